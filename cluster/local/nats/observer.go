@@ -13,6 +13,7 @@ import (
 	"lockchaos/cluster/local/polling"
 	"lockchaos/cluster/local/process"
 	"lockchaos/history"
+	"lockchaos/internal/concurrent"
 )
 
 // Observer records a lock: a key in a bucket, whose value is a random owner. It polls the leader of
@@ -39,6 +40,8 @@ const (
 	stream = "KV_" + cluster.Bucket // the stream that stores the bucket
 	// answerLimit is the time limit for an answer. While there is no leader, requests are lost.
 	answerLimit = 250 * time.Millisecond
+	// electionLimit is longer than the election timeout of NATS, which is up to 9 s.
+	electionLimit = 10 * time.Second
 )
 
 // Open creates the bucket, and begins the record.
@@ -61,11 +64,8 @@ func (o *Observer) Open(ctx context.Context) error {
 		return err
 	}
 	var last error
-	err = process.Poll(ctx, func() (bool, error) { // the members must elect a leader first
-		_, last = o.js.CreateKeyValue(&nats.KeyValueConfig{
-			Bucket: cluster.Bucket, TTL: o.TTL, Replicas: len(o.Members),
-			History: nats.KeyValueMaxHistory, // so that look finds all new changes
-		})
+	err = process.Poll(ctx, func() (bool, error) {
+		last = o.createBucket(all)
 		return last == nil, nil
 	})
 	if err != nil {
@@ -74,6 +74,47 @@ func (o *Observer) Open(ctx context.Context) error {
 	o.record(history.ChangeFound, 0)
 	o.Start(o.look)
 	return nil
+}
+
+// createBucket returns nil when the bucket exists, and each member reaches its leader.
+//
+// It avoids a second request during the election. NATS 2.9 confirms such a request although the
+// bucket has no leader and accepts no writes.
+func (o *Observer) createBucket(members []string) error {
+	if _, err := o.js.AccountInfo(); err != nil { // fails until the cluster has a leader
+		return err
+	}
+	js, err := o.conn.JetStream(nats.MaxWait(electionLimit))
+	if err != nil {
+		return err
+	}
+	_, err = js.CreateKeyValue(&nats.KeyValueConfig{
+		Bucket: cluster.Bucket, TTL: o.TTL, Replicas: len(o.Members),
+		History: nats.KeyValueMaxHistory, // so that look finds all new changes
+	})
+	if err != nil {
+		return err
+	}
+	return concurrent.Each(members, reachesLeader)
+}
+
+// reachesLeader asks the leader of the bucket through one member. Two members can elect a leader
+// before the third is connected to it.
+func reachesLeader(addr string) error {
+	conn, err := nats.Connect(addr)
+	if err != nil {
+		return err
+	}
+	defer conn.Close()
+	js, err := conn.JetStream(nats.MaxWait(answerLimit))
+	if err != nil {
+		return err
+	}
+	bucket, err := js.StreamInfo(stream)
+	if err == nil && bucket.Cluster.Leader == "" {
+		err = errors.New("the bucket has no leader")
+	}
+	return err
 }
 
 func (o *Observer) Close() {
