@@ -27,9 +27,6 @@ const Tokens = "tokens"
 // Service is the name under which Sentinels know the master.
 const Service = "locks"
 
-// Bucket is the name of the NATS bucket that stores the lock.
-const Bucket = "locks"
-
 // Spec describes a cluster to start. Each host gets a link to each node. If there are Sentinels,
 // the nodes are also linked to each other, except for the resource.
 type Spec struct {
@@ -70,15 +67,10 @@ const (
 	RoleSentinel = "sentinel" // monitors the master, and promotes a replica if the master fails
 )
 
-// Kinds of server that a node runs.
+// Kinds of server that can be the resource. Each other lock service names its own kind.
 const (
-	KindRedis     = ""
-	KindPostgres  = "postgres"
-	KindEtcd      = "etcd"        // a member of the one etcd cluster of the run
-	KindNATS      = "nats-server" // a member of the one NATS cluster of the run
-	KindZooKeeper = "zookeeper"   // a member of the one ZooKeeper cluster of the run
-	// KindKubernetes is the API server of Kubernetes, with an etcd of its own.
-	KindKubernetes = "kube-apiserver"
+	KindRedis    = ""
+	KindPostgres = "postgres"
 )
 
 // PostgresUser is the superuser of a Postgres node.

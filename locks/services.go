@@ -49,3 +49,11 @@ func services() []System {
 		},
 	}
 }
+
+// ExternalServices returns the services other than Redis that the user's own host program can use.
+func ExternalServices() []System {
+	return []System{
+		{Service: "zookeeper", Durable: true, Nodes: 3},
+		{Service: "kube-apiserver", Durable: true, Nodes: 1},
+	}
+}

@@ -19,13 +19,14 @@ type Layout string
 // LayoutSentinel is one master, two replicas and three Sentinels.
 const LayoutSentinel Layout = "sentinel"
 
-// layoutZooKeeper is three members of ZooKeeper.
-const layoutZooKeeper Layout = "zookeeper"
-
-// layoutKubernetes is one API server of Kubernetes.
-const layoutKubernetes Layout = cluster.KindKubernetes
-
-var layouts = []string{"1", "5", string(LayoutSentinel), string(layoutZooKeeper), string(layoutKubernetes)}
+// layouts returns the valid values of Layout.
+func layouts() []string {
+	all := []string{"1", "5", string(LayoutSentinel)}
+	for _, s := range locks.ExternalServices() {
+		all = append(all, s.Service)
+	}
+	return all
+}
 
 // UnmarshalText reads the number or the word.
 func (l *Layout) UnmarshalText(b []byte) error {
@@ -48,17 +49,16 @@ func (l Layout) MarshalYAML() (any, error) {
 func (s *Scenario) system() locks.System {
 	name := s.Lock.System
 	if name == locks.External {
-		switch s.Lock.Layout {
-		case LayoutSentinel:
-			name = string(LayoutSentinel)
-		case layoutZooKeeper:
-			name = "go-zookeeper"
-		case layoutKubernetes:
-			return locks.System{Nodes: 1, Service: cluster.KindKubernetes, Durable: true}
-		default:
+		for _, sys := range locks.ExternalServices() {
+			if sys.Service == string(s.Lock.Layout) {
+				return sys
+			}
+		}
+		if s.Lock.Layout != LayoutSentinel {
 			n, _ := strconv.Atoi(string(s.Lock.Layout)) // the validation has refused other values
 			return locks.System{Nodes: n}
 		}
+		name = string(LayoutSentinel)
 	}
 	sys, _ := locks.Find(name) // the system exists, because the scenario was validated
 	return sys

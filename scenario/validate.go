@@ -149,7 +149,7 @@ func (s *Scenario) validateLock() *problem {
 			must(err == nil, "lock.settings", "%v", err),
 			must(l.Key == "" || strings.Contains(l.Key, "{lock}"), "lock.key", "%q, expected {lock} in it, which stands for the name of the lock", l.Key),
 			must(len(l.Command) > 0, "lock.command", "none given, expected the command that starts the external host"),
-			oneOf("lock.nodes", string(l.Layout), layouts),
+			oneOf("lock.nodes", string(l.Layout), layouts()),
 			must(len(l.Set()) == 0, "lock", "%s is only for built-in lock systems: put the options of an external host under settings", strings.Join(l.Set(), ", ")),
 		)
 	}

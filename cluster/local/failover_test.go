@@ -227,7 +227,7 @@ func TestValidatePeers(t *testing.T) {
 	for want, spec := range map[string]cluster.Spec{
 		"2 masters": two, "0 masters": none, `unknown role "spare"`: odd,
 	} {
-		if err := validate(spec); err == nil || !strings.Contains(err.Error(), want) {
+		if err := new(Machine).validate(spec); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want %s", err, want)
 		}
 	}

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"os/exec"
-	"path/filepath"
 	"strings"
 	"time"
 
@@ -13,12 +12,8 @@ import (
 
 	"lockchaos/cluster"
 	"lockchaos/cluster/local/clock"
-	"lockchaos/cluster/local/etcd"
-	"lockchaos/cluster/local/kubernetes"
-	"lockchaos/cluster/local/nats"
-	"lockchaos/cluster/local/postgres"
 	"lockchaos/cluster/local/redisserver"
-	"lockchaos/cluster/local/zookeeper"
+	"lockchaos/cluster/local/service"
 )
 
 // Part is a program or library that is needed for some runs.
@@ -32,52 +27,45 @@ type Part struct {
 
 // Inventory looks for all parts on this machine.
 func Inventory(ctx context.Context) []Part {
-	redis := Part{Name: "redis-server", For: "all runs on real servers, also for Sentinels", Get: "apt-get install redis-server", Needed: true}
-	if path, err := redisserver.Find(); err == nil {
-		redis.Found = firstLine(ctx, path, "--version")
-	}
-	sql := Part{Name: "postgres", For: "scenarios with resource: postgres, on real servers", Get: "apt-get install postgresql"}
-	if dir, err := postgres.Find(); err == nil {
-		sql.Found = firstLine(ctx, filepath.Join(dir, "postgres"), "--version")
-	}
-	return []Part{
-		redis,
-		program(ctx, "python3", "the example host in examples/hosts/", "apt-get install python3", "--version"),
+	redis, _ := redisserver.Find()
+	python, _ := exec.LookPath("python3")
+	parts := []Part{
+		{Name: "redis-server", For: "all runs on real servers, also for Sentinels", Get: "apt-get install redis-server", Found: version(ctx, redis), Needed: true},
+		{Name: "python3", For: "the example host in examples/hosts/", Get: "apt-get install python3", Found: version(ctx, python)},
 		{Name: "libfaketime", For: "clock faults on real servers; without it, clock-jump changes TTLs, and clock-rate is impossible",
 			Get: "apt-get install libfaketime", Found: clock.FindFaketime().Lib},
-		sql,
-		program(ctx, etcd.Program, "run published, --lock etcd", "apt-get install etcd-server", "--version"),
-		program(ctx, nats.Program, "run published, --lock nats", "apt-get install nats-server", "--version"),
-		{Name: cluster.KindZooKeeper, For: "run published, --lock go-zookeeper", Found: zookeeper.Find(),
-			Get: "apt-get install libzookeeper-java default-jre-headless"},
-		program(ctx, kubernetes.Program, "run published, --lock leaderelection", "scripts/kube-apiserver.sh", "--version"),
 	}
+	for _, s := range services(nil) {
+		parts = append(parts, Part{Name: s.Kind, For: s.For, Get: s.Install, Found: version(ctx, programOf(s))})
+	}
+	return parts
 }
 
 // Missing returns how to install a kind of server, or "" if it is installed.
-func Missing(ctx context.Context, kind string) string {
-	for _, p := range Inventory(ctx) {
-		if p.Name == kind && p.Found == "" {
-			return p.Get
+func Missing(kind string) string {
+	for _, s := range services(nil) {
+		if s.Kind == kind && programOf(s) == "" {
+			return s.Install
 		}
 	}
 	return ""
 }
 
-func program(ctx context.Context, name, what, get string, args ...string) Part {
-	p := Part{Name: name, For: what, Get: get}
-	if path, err := exec.LookPath(name); err == nil {
-		p.Found = firstLine(ctx, path, args...)
+// programOf returns the path of a service's program, or "" if it is missing.
+func programOf(s service.Service) string {
+	if s.Find != nil {
+		return s.Find()
 	}
-	return p
+	path, _ := exec.LookPath(s.Kind)
+	return path
 }
 
-// firstLine returns the first line that a program prints. If the program fails or prints nothing, it
-// returns the path.
-func firstLine(ctx context.Context, path string, args ...string) string {
+// version returns the first line that a program prints for --version. If the program fails or prints
+// nothing, it returns the path.
+func version(ctx context.Context, path string) string {
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
 	defer cancel()
-	out, err := exec.CommandContext(ctx, path, args...).Output()
+	out, err := exec.CommandContext(ctx, path, "--version").Output()
 	line, _, _ := strings.Cut(strings.TrimSpace(string(out)), "\n")
 	if err != nil || line == "" {
 		return path

@@ -35,8 +35,8 @@ import (
 	"lockchaos/cluster/local/links"
 	"lockchaos/cluster/local/observer"
 	"lockchaos/cluster/local/outside"
-	"lockchaos/cluster/local/process"
 	"lockchaos/cluster/local/redisserver"
+	"lockchaos/cluster/local/service"
 	"lockchaos/cluster/local/wire"
 	"lockchaos/internal/concurrent"
 )
@@ -50,14 +50,14 @@ type Cluster struct {
 	logs    string
 	login   wire.Login
 
-	servers     map[string]server            // not changed after Up
-	families    map[string]*processList      // the processes of each server; used only by Waited
-	nodes       map[string]*redisserver.Node // the Redis servers in servers
-	links       map[pair]*links.Link         // not changed after Up
-	clients     clients
-	observers   map[string]*observer.Observer // by node; not changed after Record
-	groups      map[string][]*process.Member  // the members of each cluster, by kind of server; not changed after Up
-	lockWatcher watcher                       // records the lock if its service is not Redis; set by Record
+	servers         map[string]service.Server    // not changed after Up
+	families        map[string]*processList      // the processes of each server; used only by Waited
+	nodes           map[string]*redisserver.Node // the Redis servers in servers
+	links           map[pair]*links.Link         // not changed after Up
+	clients         clients
+	observers       map[string]*observer.Observer // by node; not changed after Record
+	groups          map[string]*service.Group     // by kind of server; not changed after Up
+	serviceObserver service.Observer              // records the lock if its service is not Redis; set by Record
 
 	// These fields do not change after Up.
 	outside    Outside
@@ -91,7 +91,7 @@ func (m *Machine) Up(ctx context.Context, spec cluster.Spec) (*Cluster, error) {
 
 func newCluster(m *Machine, spec cluster.Spec, out Outside) *Cluster {
 	return &Cluster{
-		machine: m, spec: spec, login: wire.Login(spec.Password), clients: clients{login: wire.Login(spec.Password)}, servers: map[string]server{}, families: map[string]*processList{}, nodes: map[string]*redisserver.Node{}, groups: map[string][]*process.Member{},
+		machine: m, spec: spec, login: wire.Login(spec.Password), clients: clients{login: wire.Login(spec.Password)}, servers: map[string]service.Server{}, families: map[string]*processList{}, nodes: map[string]*redisserver.Node{}, groups: map[string]*service.Group{},
 		links: map[pair]*links.Link{}, observers: map[string]*observer.Observer{}, hosts: map[string]*hostProc{}, outside: out, forwarders: map[string]*outside.Forwarder{},
 		peerListeners: map[string]*peerListener{}, announced: map[string]netip.AddrPort{}, sources: map[string]netip.Addr{},
 	}
@@ -170,7 +170,7 @@ func each[T any](list []T, f func(T) error) error {
 // plainName matches names that can be part of a file name and of a path in Toxiproxy's API.
 var plainName = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9_-]*$`)
 
-func validate(spec cluster.Spec) error {
+func (m *Machine) validate(spec cluster.Spec) error {
 	seen := map[string]bool{}
 	check := func(kind, name string) error {
 		switch {
@@ -190,9 +190,9 @@ func validate(spec cluster.Spec) error {
 		if err := check("node", n.Name); err != nil {
 			return err
 		}
-		if _, ok := services[n.Kind]; !ok {
+		if _, ok := m.services[n.Kind]; !ok && n.Kind != cluster.KindRedis {
 			return fmt.Errorf("cluster %q: node %s: unknown kind %q: use %s, or none for Redis",
-				spec.Name, n.Name, n.Kind, strings.Join(slices.Sorted(maps.Keys(services))[1:], ", "))
+				spec.Name, n.Name, n.Kind, strings.Join(slices.Sorted(maps.Keys(m.services)), ", "))
 		}
 		if !slices.Contains(persist, n.Persistence) {
 			return fmt.Errorf("cluster %q: node %s: unknown persistence %q: use one of %s",
@@ -299,11 +299,11 @@ func (c *Cluster) close() error {
 	for _, o := range c.observers {
 		o.Close()
 	}
-	if c.lockWatcher != nil {
-		c.lockWatcher.Close()
+	if c.serviceObserver != nil {
+		c.serviceObserver.Close()
 	}
 	servers := slices.Collect(maps.Values(c.servers))
-	all = errors.Join(all, concurrent.Each(servers, server.Close))
+	all = errors.Join(all, concurrent.Each(servers, service.Server.Close))
 	for _, f := range c.forwarders {
 		f.Close()
 	}

@@ -24,6 +24,7 @@ import (
 	"lockchaos/cluster/local/postgres"
 	"lockchaos/cluster/local/process"
 	"lockchaos/cluster/local/redisserver"
+	"lockchaos/cluster/local/service"
 	"lockchaos/host"
 )
 
@@ -45,6 +46,7 @@ type Machine struct {
 	clocks clock.Method
 
 	template *postgres.Template
+	services map[string]service.Service // by kind
 
 	mu       sync.Mutex
 	clusters map[*Cluster]bool
@@ -97,6 +99,10 @@ func openIn(base string) (*Machine, error) {
 	}
 	m.spawn = process.NewSpawner(m.work.Note)
 	m.template = postgres.NewTemplate(m.work.Dir, m.spawn)
+	m.services = map[string]service.Service{}
+	for _, s := range services(m.template) {
+		m.services[s.Kind] = s
+	}
 	return m, nil
 }
 

@@ -28,7 +28,7 @@ type Outside struct {
 
 // UpWith is like Up, for a cluster with nodes on other machines.
 func (m *Machine) UpWith(ctx context.Context, spec cluster.Spec, out Outside) (*Cluster, error) {
-	if err := validate(spec); err != nil {
+	if err := m.validate(spec); err != nil {
 		return nil, err
 	}
 	if spec.Password == "" {

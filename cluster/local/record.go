@@ -10,18 +10,14 @@ import (
 
 	"lockchaos/cluster"
 	"lockchaos/cluster/local/clock"
-	"lockchaos/cluster/local/etcd"
-	"lockchaos/cluster/local/nats"
 	"lockchaos/cluster/local/observer"
-	"lockchaos/cluster/local/postgres"
-	"lockchaos/cluster/local/zookeeper"
+	"lockchaos/cluster/local/service"
 	"lockchaos/cluster/record"
 	"lockchaos/history"
 	"lockchaos/internal/concurrent"
 )
 
-// observeLimit is the time limit for the start of all observers. NATS can take 9 s to elect a
-// leader.
+// observeLimit is the time limit for the start of all observers. It allows for several elections.
 const observeLimit = time.Minute
 
 // Record begins to record the lock at each node that keeps it.
@@ -43,43 +39,29 @@ func (c *Cluster) Record(ctx context.Context, rec *history.Recorder) error {
 		}
 	}
 	if len(c.observers) == 0 {
-		return c.watch(ctx, rec)
+		return c.recordService(ctx, rec)
 	}
 	return concurrent.Each(slices.Collect(maps.Values(c.observers)), func(o *observer.Observer) error { return o.Open(ctx) })
 }
 
-// watcher records the lock of a service other than Redis.
-type watcher interface {
-	Open(ctx context.Context) error
-	// Drain waits until the history contains all changes that a host can know of by now.
-	Drain()
-	Close()
-}
-
-// watch records the lock of a service other than Redis. In the history, this lock belongs to the
+// recordService records the lock of a service other than Redis. In the history, this lock belongs to the
 // first node.
-func (c *Cluster) watch(ctx context.Context, rec *history.Recorder) error {
-	var hosts []string
-	for _, h := range c.spec.Hosts {
-		hosts = append(hosts, h.Name)
-	}
-	switch n := c.spec.Nodes[0]; n.Kind {
-	case cluster.KindEtcd, cluster.KindKubernetes:
-		c.lockWatcher = &etcd.Observer{Rec: rec, Node: n.Name, Lock: c.spec.Lock, Key: c.lockKey(), Lease: n.Kind == cluster.KindKubernetes, Hosts: hosts, Members: c.groups[cluster.KindEtcd]}
-	case cluster.KindNATS:
-		c.lockWatcher = &nats.Observer{Rec: rec, Node: n.Name, Lock: c.spec.Lock, Hosts: hosts, Members: c.groups[n.Kind], TTL: c.spec.TTL}
-	case cluster.KindZooKeeper:
-		c.lockWatcher = &zookeeper.Observer{Rec: rec, Node: n.Name, Lock: c.spec.Lock, Key: c.lockKey(), Hosts: hosts, Members: c.groups[n.Kind], Dir: c.dir}
-	case cluster.KindPostgres:
-		addr, err := c.NodeAddr(n.Name)
-		if err != nil {
-			return err
-		}
-		c.lockWatcher = &postgres.Observer{Rec: rec, Node: n.Name, Lock: c.spec.Lock, Hosts: hosts, Addr: addr, Password: c.Password()}
-	default:
+func (c *Cluster) recordService(ctx context.Context, rec *history.Recorder) error {
+	n := c.spec.Nodes[0]
+	s, ok := c.machine.services[n.Kind]
+	if !ok {
 		return nil // no node keeps a lock
 	}
-	return c.lockWatcher.Open(ctx)
+	addr, err := c.NodeAddr(n.Name)
+	if err != nil {
+		return err
+	}
+	t := service.Target{Group: c.groups[n.Kind], Rec: rec, Node: n.Name, Addr: addr, Lock: c.spec.Lock, Key: c.lockKey(), TTL: c.spec.TTL}
+	for _, h := range c.spec.Hosts {
+		t.Hosts = append(t.Hosts, h.Name)
+	}
+	c.serviceObserver = s.Observe(t)
+	return c.serviceObserver.Open(ctx)
 }
 
 func (c *Cluster) observe(s cluster.NodeSpec, rec *history.Recorder, scripts *record.Scripts) (*observer.Observer, error) {
@@ -114,8 +96,8 @@ func (c *Cluster) Drain() {
 	for _, o := range c.observers {
 		o.Drain()
 	}
-	if c.lockWatcher != nil {
-		c.lockWatcher.Drain()
+	if c.serviceObserver != nil {
+		c.serviceObserver.Drain()
 	}
 }
 

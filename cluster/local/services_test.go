@@ -12,11 +12,12 @@ import (
 	"time"
 
 	"lockchaos/cluster"
+	"lockchaos/cluster/local/service"
 	"lockchaos/cluster/local/wire"
 )
 
 // echo is the smallest possible service: a program, and a probe in its protocol.
-var echo = plain("echo", startEcho, probeEcho)
+var echo = service.Service{Kind: "echo", New: service.Plain(startEcho, probeEcho), Probe: probeEcho}
 
 func startEcho(port int) *exec.Cmd {
 	cmd := exec.Command(os.Args[0])
@@ -24,7 +25,7 @@ func startEcho(port int) *exec.Cmd {
 	return cmd
 }
 
-func probeEcho(ctx context.Context, from, addr string) error {
+func probeEcho(ctx context.Context, _ wire.Login, from, addr string) error {
 	c, err := wire.DialFrom(ctx, from, addr)
 	if err != nil {
 		return err
@@ -59,10 +60,13 @@ func playEcho() {
 
 // A new kind of server can be started, probed, paused, killed and restarted like all others.
 func TestNewService(t *testing.T) {
-	services["echo"] = echo
-	defer delete(services, "echo")
+	m := open(t)
+	m.services[echo.Kind] = echo
 	const node = "n1"
-	c := up(t, cluster.Spec{Nodes: []cluster.NodeSpec{{Name: node, Kind: "echo"}}, Hosts: []cluster.HostSpec{{Name: "w1"}}})
+	c, err := m.Up(deadline(t), cluster.Spec{Nodes: []cluster.NodeSpec{{Name: node, Kind: "echo"}}, Hosts: []cluster.HostSpec{{Name: "w1"}}})
+	if err != nil {
+		t.Fatal(err)
+	}
 	defer c.Close()
 	ctx := deadline(t)
 	addr, err := c.NodeAddr(node)

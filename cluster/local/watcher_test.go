@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"os/exec"
 	"slices"
 	"strings"
 	"testing"
@@ -22,20 +21,16 @@ import (
 	"go.uber.org/zap"
 
 	"lockchaos/cluster"
-	"lockchaos/cluster/local/etcd"
-	natsserver "lockchaos/cluster/local/nats"
+	natslock "lockchaos/locks/nats"
 )
+
+func threeNodes(kind string) []cluster.NodeSpec {
+	return []cluster.NodeSpec{{Name: "n1", Kind: kind}, {Name: "n2", Kind: kind}, {Name: "n3", Kind: kind}}
+}
 
 // The client with the oldest key has the lock. Changes are recorded even while a member is down.
 func TestRecordEtcd(t *testing.T) {
-	if _, err := exec.LookPath(etcd.Program); err != nil {
-		t.Fatal(err)
-	}
-	var nodes []cluster.NodeSpec
-	for _, name := range []string{"n1", "n2", "n3"} {
-		nodes = append(nodes, cluster.NodeSpec{Name: name, Kind: cluster.KindEtcd})
-	}
-	r := recorded(t, cluster.Spec{Nodes: nodes, Hosts: []cluster.HostSpec{{Name: "w1"}, {Name: "w2"}}})
+	r := recorded(t, cluster.Spec{Nodes: threeNodes("etcd"), Hosts: []cluster.HostSpec{{Name: "w1"}, {Name: "w2"}}})
 	ctx := deadline(t)
 	var ends []string
 	for _, n := range []string{"n2", "n3"} {
@@ -102,15 +97,8 @@ func TestRecordEtcd(t *testing.T) {
 
 // A lock in NATS has an owner and a lease. Changes are recorded even while a member is down.
 func TestRecordNATS(t *testing.T) {
-	if _, err := exec.LookPath(natsserver.Program); err != nil {
-		t.Fatal(err)
-	}
-	var nodes []cluster.NodeSpec
-	for _, name := range []string{"n1", "n2", "n3"} {
-		nodes = append(nodes, cluster.NodeSpec{Name: name, Kind: cluster.KindNATS})
-	}
 	const ttl = 2 * time.Second
-	r := recorded(t, cluster.Spec{Nodes: nodes, Hosts: []cluster.HostSpec{{Name: "w1"}, {Name: "w2"}}, TTL: ttl})
+	r := recorded(t, cluster.Spec{Nodes: threeNodes("nats-server"), Hosts: []cluster.HostSpec{{Name: "w1"}, {Name: "w2"}}, TTL: ttl})
 	ctx := deadline(t)
 	if _, err := r.Link("w1", "n1").Probe(ctx); err != nil {
 		t.Error(err)
@@ -124,7 +112,7 @@ func TestRecordNATS(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	bucket, err := js.KeyValue(ctx, cluster.Bucket)
+	bucket, err := js.KeyValue(ctx, natslock.Bucket)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -186,11 +174,7 @@ func TestRecordNATS(t *testing.T) {
 // The client with the oldest child of a ZooKeeper node has the lock. The child's data can name the
 // host. Changes are recorded even while a member is down.
 func TestRecordZooKeeper(t *testing.T) {
-	var nodes []cluster.NodeSpec
-	for _, name := range []string{"n1", "n2", "n3"} {
-		nodes = append(nodes, cluster.NodeSpec{Name: name, Kind: cluster.KindZooKeeper})
-	}
-	r := recorded(t, cluster.Spec{Nodes: nodes, Hosts: []cluster.HostSpec{{Name: "w1"}, {Name: "w2"}}})
+	r := recorded(t, cluster.Spec{Nodes: threeNodes("zookeeper"), Hosts: []cluster.HostSpec{{Name: "w1"}, {Name: "w2"}}})
 	ctx := deadline(t)
 	connect := func(node string, session time.Duration) *zk.Conn {
 		t.Helper()
@@ -259,7 +243,7 @@ func TestRecordLease(t *testing.T) {
 		t.Skip("use make lease-test, which builds kube-apiserver in 10 minutes")
 	}
 	r := recorded(t, cluster.Spec{
-		Nodes: []cluster.NodeSpec{{Name: "n1", Kind: cluster.KindKubernetes}}, Hosts: []cluster.HostSpec{{Name: "w1"}, {Name: "w2"}}, LockKey: "lease",
+		Nodes: []cluster.NodeSpec{{Name: "n1", Kind: "kube-apiserver"}}, Hosts: []cluster.HostSpec{{Name: "w1"}, {Name: "w2"}}, LockKey: "lease",
 	})
 	ctx := deadline(t)
 	client := http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{InsecureSkipVerify: true}}}

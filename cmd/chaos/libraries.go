@@ -1,7 +1,6 @@
 package main
 
 import (
-	"context"
 	"fmt"
 
 	"lockchaos/cluster"
@@ -13,7 +12,7 @@ import (
 )
 
 // withLibraries leaves out scenarios whose lock library or lock service is not installed.
-func withLibraries(ctx context.Context, b *runner.Batch, args []string) (without string, err error) {
+func withLibraries(b *runner.Batch, args []string) (without string, err error) {
 	missing := map[string]error{}
 	return leaveOut(b, args, "their lock libraries are not installed", func(s *scenario.Scenario) error {
 		name := s.Lock.System
@@ -22,7 +21,7 @@ func withLibraries(ctx context.Context, b *runner.Batch, args []string) (without
 		}
 		if _, known := missing[name]; !known {
 			missing[name] = nil
-			if get := installHint(ctx, name); get != "" {
+			if get := installHint(name); get != "" {
 				missing[name] = fmt.Errorf("%s is missing: %s", name, get)
 			}
 		}
@@ -32,15 +31,15 @@ func withLibraries(ctx context.Context, b *runner.Batch, args []string) (without
 
 // installHint says how to install the missing programs of a lock. It returns "" if none are
 // missing.
-func installHint(ctx context.Context, lock string) string {
+func installHint(lock string) string {
 	if h, ok := hosts.Find(lock); ok {
 		if !h.Installed() {
 			return h.Get
 		}
-		return local.Missing(ctx, h.Nodes)
+		return local.Missing(h.Nodes)
 	}
 	if s, err := locks.Find(lock); err == nil && s.Service != "" {
-		return local.Missing(ctx, s.Service)
+		return local.Missing(s.Service)
 	}
 	return ""
 }

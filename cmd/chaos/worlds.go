@@ -24,7 +24,7 @@ func (f runFlags) prepareLocal(ctx context.Context, machine *local.Machine, batc
 	if without, err = withPostgres(ctx, machine, batch, args); err != nil {
 		return "", nil, harness(err)
 	}
-	libraries, err := withLibraries(ctx, batch, args)
+	libraries, err := withLibraries(batch, args)
 	if err != nil {
 		return "", nil, harness(err)
 	}

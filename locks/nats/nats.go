@@ -12,9 +12,11 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 	"github.com/nats-io/nuid"
 
-	"lockchaos/cluster"
 	"lockchaos/locks"
 )
+
+// Bucket is the name of the bucket that stores the lock. It must exist before a client starts.
+const Bucket = "locks"
 
 func init() { locks.AddClient("nats", open) }
 
@@ -32,7 +34,7 @@ func open(c locks.Config) (locks.Locker, error) {
 	if err != nil {
 		return nil, err
 	}
-	bucket, err := js.KeyValue(context.Background(), cluster.Bucket)
+	bucket, err := js.KeyValue(context.Background(), Bucket)
 	if err != nil {
 		conn.Close()
 		return nil, failed(err, locks.ErrUnavailable)

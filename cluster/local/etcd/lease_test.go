@@ -9,6 +9,7 @@ import (
 	"go.etcd.io/etcd/api/v3/mvccpb"
 	clientv3 "go.etcd.io/etcd/client/v3"
 
+	"lockchaos/cluster/local/service"
 	"lockchaos/history"
 )
 
@@ -45,7 +46,7 @@ func TestLease(t *testing.T) {
 				t.Fatal(err)
 			}
 			rec.Keep(&kept)
-			o := &Observer{Rec: rec, Key: "L", Lease: true, Hosts: []string{"w1", "w2"}}
+			o := &Observer{Target: service.Target{Rec: rec, Key: "L", Hosts: []string{"w1", "w2"}}, Lease: true}
 			o.progress.L = &o.mu
 			for i, v := range strings.Split(c.versions, "; ") {
 				kv := &mvccpb.KeyValue{Key: []byte("/registry/leases/default/L"), ModRevision: int64(2*i + 1)}

@@ -8,11 +8,17 @@ import (
 	"strings"
 
 	"lockchaos/cluster/local/process"
+	"lockchaos/cluster/local/service"
 	"lockchaos/cluster/local/wire"
 )
 
-// Program is the server's executable.
-const Program = "etcd"
+// Service is a cluster of etcd servers.
+var Service = service.Service{
+	Kind: "etcd", Name: "etcd",
+	For: "run published, --lock etcd", Install: "apt-get install etcd-server",
+	New: service.Clustered(Command), Probe: probe,
+	Observe: func(t service.Target) service.Observer { return &Observer{Target: t} },
+}
 
 // Command returns the command that starts the member m of a cluster, with its files in dir.
 func Command(all []*process.Member, m *process.Member, dir string, port int) *exec.Cmd {
@@ -21,13 +27,13 @@ func Command(all []*process.Member, m *process.Member, dir string, port int) *ex
 		peers = append(peers, p.Name+"=http://"+p.Peer.Addr())
 	}
 	client, peer := fmt.Sprintf("http://127.0.0.1:%d", port), "http://"+m.Peer.Addr()
-	return exec.Command(Program, "--name", m.Name, "--data-dir", dir, "--logger", "zap", "--log-level", "warn",
+	return exec.Command("etcd", "--name", m.Name, "--data-dir", dir, "--logger", "zap", "--log-level", "warn",
 		"--listen-client-urls", client, "--advertise-client-urls", client,
 		"--listen-peer-urls", peer, "--initial-advertise-peer-urls", peer, "--initial-cluster", strings.Join(peers, ","),
 		"--heartbeat-interval", "20", "--election-timeout", "200") // in milliseconds; all members are on this machine
 }
 
-// Probe checks that a member answers.
-func Probe(ctx context.Context, from, addr string) error {
+// probe checks that a member answers.
+func probe(ctx context.Context, _ wire.Login, from, addr string) error {
 	return wire.Login("").Get(ctx, from, "http://"+addr+"/version")
 }

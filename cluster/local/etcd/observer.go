@@ -11,7 +11,7 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.uber.org/zap"
 
-	"lockchaos/cluster/local/process"
+	"lockchaos/cluster/local/service"
 	"lockchaos/history"
 )
 
@@ -23,13 +23,8 @@ import (
 //
 // A lock can also be a Lease object of Kubernetes, which stores its objects in etcd.
 type Observer struct {
-	Rec     *history.Recorder
-	Node    string   // the name of the whole cluster in the history
-	Lock    string   // the name of the lock in the history
-	Key     string   // the prefix of the lock's keys, without the last slash; or the name of the Lease
-	Lease   bool     // Key names a Lease
-	Hosts   []string // the hosts that could have removed a key
-	Members []*process.Member
+	service.Target
+	Lease bool // Key names a Lease; otherwise the keys of the lock begin with Key and a slash
 
 	clients []*clientv3.Client // one for each member
 	cancel  context.CancelFunc
@@ -168,11 +163,7 @@ func (o *Observer) causeOfEnd(lease clientv3.LeaseID) string {
 }
 
 func (o *Observer) record(how, owner, by string) {
-	c := &history.Change{How: how, After: o.after, Session: true, Start: 1, Offset: o.revision}
-	if how == history.ChangeDelete && by == "" { // the event does not say which client deleted the key
-		c.Maybe = o.Hosts
-	}
-	o.Rec.Add(history.Event{Kind: history.Record, Node: o.Node, Lock: o.Lock, Host: by, Owner: owner, Change: c})
+	o.Record(owner, by, history.Change{How: how, After: o.after, Session: true, Start: 1, Offset: o.revision})
 }
 
 // Drain waits until the changes that the members have made so far are recorded.

@@ -14,24 +14,41 @@ import (
 	"os/exec"
 	"path/filepath"
 
+	"lockchaos/cluster/local/etcd"
 	"lockchaos/cluster/local/process"
+	"lockchaos/cluster/local/service"
 	"lockchaos/cluster/local/wire"
 )
 
-// Program is the server's executable.
-const Program = "kube-apiserver"
+// Service is one API server. Its Leases are recorded at its etcd.
+var Service = service.Service{
+	Kind: "kube-apiserver", Name: "Kubernetes",
+	For: "run published, --lock leaderelection", Install: "scripts/kube-apiserver.sh",
+	New: newServer, Probe: probe,
+	Observe: func(t service.Target) service.Observer { return &etcd.Observer{Target: t, Lease: true} },
+}
 
-// Server is an API server with its own etcd. Faults affect only the API server.
-type Server struct {
+// server is an API server with its own etcd. Faults affect only the API server.
+type server struct {
 	process.Server
-	Store *process.Member // its etcd
-	Dir   string
-	Login wire.Login
+	store *process.Member // its etcd
+	dir   string
+	login wire.Login
+}
+
+func newServer(g *service.Group, node string) (service.Server, error) {
+	store, err := g.Member(node+"-etcd", etcd.Command)
+	if err != nil {
+		return nil, err
+	}
+	s := &server{store: store, dir: g.DirOf(node), login: g.Login}
+	s.Server = g.Process(node, s.command, probe)
+	return s, nil
 }
 
 // Open starts both servers for the first time.
-func (s *Server) Open(ctx context.Context) error {
-	if err := s.Store.Open(ctx); err != nil {
+func (s *server) Open(ctx context.Context) error {
+	if err := s.store.Open(ctx); err != nil {
 		return err
 	}
 	if err := s.write(); err != nil {
@@ -41,12 +58,12 @@ func (s *Server) Open(ctx context.Context) error {
 }
 
 // Close ends both servers.
-func (s *Server) Close() error { return errors.Join(s.Server.Close(), s.Store.Close()) }
+func (s *server) Close() error { return errors.Join(s.Server.Close(), s.store.Close()) }
 
-func (s *Server) file(name string) string { return filepath.Join(s.Dir, name) }
+func (s *server) file(name string) string { return filepath.Join(s.dir, name) }
 
 // write writes the password and a key. The server does not start without them.
-func (s *Server) write() error {
+func (s *server) write() error {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
 		return err
@@ -56,25 +73,21 @@ func (s *Server) write() error {
 		return err
 	}
 	return errors.Join(
-		os.MkdirAll(s.Dir, 0o700),
+		os.MkdirAll(s.dir, 0o700),
 		os.WriteFile(s.file("key"), pem.EncodeToMemory(&pem.Block{Type: "EC PRIVATE KEY", Bytes: der}), 0o600),
-		os.WriteFile(s.file("password"), fmt.Appendf(nil, "%s,chaos,chaos,system:masters\n", s.Login), 0o600),
+		os.WriteFile(s.file("password"), fmt.Appendf(nil, "%s,chaos,chaos,system:masters\n", s.login), 0o600),
 	)
 }
 
-// StartCommand returns the command that starts the server.
-func (s *Server) StartCommand(port int) *exec.Cmd {
-	store, _ := s.Store.Addr() // it runs already
-	return exec.Command(Program, "--bind-address", "127.0.0.1", "--secure-port", fmt.Sprint(port), "--cert-dir", s.Dir,
+func (s *server) command(port int) *exec.Cmd {
+	store, _ := s.store.Addr() // it runs already
+	return exec.Command("kube-apiserver", "--bind-address", "127.0.0.1", "--secure-port", fmt.Sprint(port), "--cert-dir", s.dir,
 		"--etcd-servers", "http://"+store, "--storage-media-type", "application/json", // the observer reads JSON
 		"--token-auth-file", s.file("password"),
 		"--service-account-issuer", "https://localhost", "--service-account-key-file", s.file("key"), "--service-account-signing-key-file", s.file("key"),
 		"--service-cluster-ip-range", "10.0.0.0/24")
 }
 
-// Probe returns a function that checks that a server answers.
-func Probe(login wire.Login) func(ctx context.Context, from, addr string) error {
-	return func(ctx context.Context, from, addr string) error {
-		return login.Get(ctx, from, "https://"+addr+"/readyz")
-	}
+func probe(ctx context.Context, login wire.Login, from, addr string) error {
+	return login.Get(ctx, from, "https://"+addr+"/readyz")
 }

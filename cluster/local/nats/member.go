@@ -10,26 +10,31 @@ import (
 	"strings"
 
 	"lockchaos/cluster/local/process"
+	"lockchaos/cluster/local/service"
 	"lockchaos/cluster/local/wire"
 )
 
-// Program is the server's executable.
-const Program = "nats-server"
+// Service is a cluster of NATS servers.
+var Service = service.Service{
+	Kind: "nats-server", Name: "NATS",
+	For: "run published, --lock nats", Install: "apt-get install nats-server",
+	New: service.Clustered(command), Probe: probe,
+	Observe: func(t service.Target) service.Observer { return &observer{Target: t} },
+}
 
-// Command returns the command that starts the member m of a cluster, with its files in dir.
-func Command(all []*process.Member, m *process.Member, dir string, port int) *exec.Cmd {
+func command(all []*process.Member, m *process.Member, dir string, port int) *exec.Cmd {
 	var peers []string
 	for _, p := range all {
 		peers = append(peers, "nats://"+p.Peer.Addr())
 	}
-	return exec.Command(Program, "--name", m.Name, "--addr", "127.0.0.1", "--port", fmt.Sprint(port),
+	return exec.Command("nats-server", "--name", m.Name, "--addr", "127.0.0.1", "--port", fmt.Sprint(port),
 		"--jetstream", "--store_dir", dir,
 		"--cluster_name", "chaos", "--cluster", "nats://"+m.Peer.Addr(), "--routes", strings.Join(peers, ","),
 		"--no_advertise") // clients must use their links, so they must not learn the real addresses
 }
 
-// Probe checks that a member sends its greeting.
-func Probe(ctx context.Context, from, addr string) error {
+// probe checks that a member sends its greeting.
+func probe(ctx context.Context, _ wire.Login, from, addr string) error {
 	c, err := wire.DialFrom(ctx, from, addr)
 	if err != nil {
 		return err

@@ -9,24 +9,20 @@ import (
 
 	"github.com/nats-io/nats.go"
 
-	"lockchaos/cluster"
 	"lockchaos/cluster/local/polling"
 	"lockchaos/cluster/local/process"
+	"lockchaos/cluster/local/service"
 	"lockchaos/history"
 	"lockchaos/internal/concurrent"
+	client "lockchaos/locks/nats"
 )
 
-// Observer records a lock: a key in a bucket, whose value is a random owner. It polls the leader of
+// observer records a lock: a key in a bucket, whose value is a random owner. It polls the leader of
 // the bucket. It does not use a watcher of NATS, because a watcher can miss changes, and reports
 // nothing for seconds after a crash.
-type Observer struct {
+type observer struct {
 	polling.Loop
-	Rec     *history.Recorder
-	Node    string // the name of the whole cluster in the history
-	Lock    string
-	Hosts   []string // the hosts that may release the lock
-	Members []*process.Member
-	TTL     time.Duration
+	service.Target
 
 	conn     *nats.Conn
 	js       nats.JetStreamContext
@@ -37,7 +33,7 @@ type Observer struct {
 }
 
 const (
-	stream = "KV_" + cluster.Bucket // the stream that stores the bucket
+	stream = "KV_" + client.Bucket // the stream that stores the bucket
 	// answerLimit is the time limit for an answer. While there is no leader, requests are lost.
 	answerLimit = 250 * time.Millisecond
 	// electionLimit is longer than the election timeout of NATS, which is up to 9 s.
@@ -45,7 +41,7 @@ const (
 )
 
 // Open creates the bucket, and begins the record.
-func (o *Observer) Open(ctx context.Context) error {
+func (o *observer) Open(ctx context.Context) error {
 	var all []string
 	for _, m := range o.Members {
 		addr, err := m.Addr()
@@ -69,7 +65,7 @@ func (o *Observer) Open(ctx context.Context) error {
 		return last == nil, nil
 	})
 	if err != nil {
-		return fmt.Errorf("nats: cannot create the bucket %s: %w: %w", cluster.Bucket, err, last)
+		return fmt.Errorf("nats: cannot create the bucket %s: %w: %w", client.Bucket, err, last)
 	}
 	o.record(history.ChangeFound, 0)
 	o.Start(o.look)
@@ -80,7 +76,7 @@ func (o *Observer) Open(ctx context.Context) error {
 //
 // It avoids a second request during the election. NATS 2.9 confirms such a request although the
 // bucket has no leader and accepts no writes.
-func (o *Observer) createBucket(members []string) error {
+func (o *observer) createBucket(members []string) error {
 	if _, err := o.js.AccountInfo(); err != nil { // fails until the cluster has a leader
 		return err
 	}
@@ -89,7 +85,7 @@ func (o *Observer) createBucket(members []string) error {
 		return err
 	}
 	_, err = js.CreateKeyValue(&nats.KeyValueConfig{
-		Bucket: cluster.Bucket, TTL: o.TTL, Replicas: len(o.Members),
+		Bucket: client.Bucket, TTL: o.TTL, Replicas: len(o.Members),
 		History: nats.KeyValueMaxHistory, // so that look finds all new changes
 	})
 	if err != nil {
@@ -117,7 +113,7 @@ func reachesLeader(addr string) error {
 	return err
 }
 
-func (o *Observer) Close() {
+func (o *observer) Close() {
 	o.Loop.Close()
 	if o.conn != nil {
 		o.conn.Close()
@@ -125,7 +121,7 @@ func (o *Observer) Close() {
 }
 
 // look records all new changes.
-func (o *Observer) look(context.Context) error {
+func (o *observer) look(context.Context) error {
 	before, _ := o.Rec.Last()
 	bucket, err := o.js.StreamInfo(stream)
 	if err != nil {
@@ -148,7 +144,7 @@ func (o *Observer) look(context.Context) error {
 	return nil
 }
 
-func (o *Observer) apply(m *nats.RawStreamMsg) {
+func (o *observer) apply(m *nats.RawStreamMsg) {
 	if m.Header.Get("KV-Operation") != "" { // a marker for a deletion
 		o.end(history.ChangeDelete)
 		return
@@ -166,17 +162,13 @@ func (o *Observer) apply(m *nats.RawStreamMsg) {
 }
 
 // end records that the owner has lost the lock.
-func (o *Observer) end(how string) {
+func (o *observer) end(how string) {
 	if o.owner != "" {
 		o.record(how, 0)
 		o.owner = ""
 	}
 }
 
-func (o *Observer) record(how string, until time.Duration) {
-	c := &history.Change{How: how, Until: until, After: o.after, Start: 1, Offset: int64(o.revision)}
-	if how == history.ChangeDelete { // the entry does not say which client deleted it
-		c.Maybe = o.Hosts
-	}
-	o.Rec.Add(history.Event{Kind: history.Record, Node: o.Node, Lock: o.Lock, Owner: o.owner, Change: c})
+func (o *observer) record(how string, until time.Duration) {
+	o.Record(o.owner, "", history.Change{How: how, Until: until, After: o.after, Start: 1, Offset: int64(o.revision)})
 }

@@ -16,6 +16,7 @@ import (
 
 	"lockchaos/cluster"
 	"lockchaos/cluster/local/process"
+	"lockchaos/cluster/local/service"
 	"lockchaos/cluster/local/wire"
 )
 
@@ -32,9 +33,24 @@ type Node struct {
 	Proc *process.Process // the postmaster; nil before the first start
 }
 
-// NewNode returns a node that is not started yet.
-func NewNode(name, dir, log string, login wire.Login, from *Template) *Node {
-	return &Node{name: name, Dir: dir, Log: log, login: login, template: from}
+// Service is one PostgreSQL server. Each node begins with a copy of the template.
+func Service(from *Template) service.Service {
+	return service.Service{
+		Kind: cluster.KindPostgres, Name: "PostgreSQL",
+		For: "scenarios with resource: postgres, on real servers", Install: "apt-get install postgresql",
+		Find: func() string {
+			dir, err := Find()
+			if err != nil {
+				return ""
+			}
+			return filepath.Join(dir, "postgres")
+		},
+		New: func(g *service.Group, node string) (service.Server, error) {
+			return &Node{name: node, Dir: g.DirOf(node), Log: g.LogOf(node), login: g.Login, template: from}, nil
+		},
+		Probe:   func(ctx context.Context, _ wire.Login, from, addr string) error { return AskForTLS(ctx, from, addr) },
+		Observe: func(t service.Target) service.Observer { return &observer{Target: t} },
+	}
 }
 
 // control calls f. Only one control call of a node runs at a time.

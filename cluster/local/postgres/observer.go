@@ -9,18 +9,14 @@ import (
 
 	"lockchaos/cluster"
 	"lockchaos/cluster/local/polling"
+	"lockchaos/cluster/local/service"
 	"lockchaos/history"
 )
 
-// Observer records an advisory lock by polling, because PostgreSQL does not report its changes.
-type Observer struct {
+// observer records an advisory lock by polling, because PostgreSQL does not report its changes.
+type observer struct {
 	polling.Loop
-	Rec      *history.Recorder
-	Node     string
-	Lock     string
-	Hosts    []string // the hosts that may release the lock
-	Addr     string
-	Password string
+	service.Target
 
 	conn  *pgx.Conn
 	start int  // the number of the server's start
@@ -30,7 +26,7 @@ type Observer struct {
 }
 
 // Open begins the record with the current owner of the lock.
-func (o *Observer) Open(ctx context.Context) error {
+func (o *observer) Open(ctx context.Context) error {
 	if err := o.look(ctx); err != nil {
 		return fmt.Errorf("node %s: %w", o.Node, err)
 	}
@@ -38,7 +34,7 @@ func (o *Observer) Open(ctx context.Context) error {
 	return nil
 }
 
-func (o *Observer) Close() {
+func (o *observer) Close() {
 	o.Loop.Close()
 	if o.conn != nil {
 		ctx, cancel := context.WithTimeout(context.Background(), polling.LookLimit)
@@ -47,10 +43,10 @@ func (o *Observer) Close() {
 	}
 }
 
-func (o *Observer) look(ctx context.Context) error {
+func (o *observer) look(ctx context.Context) error {
 	before, _ := o.Rec.Last()
 	if o.conn == nil || o.conn.IsClosed() {
-		conn, err := pgx.Connect(ctx, cluster.PostgresURL(o.Addr, o.Password))
+		conn, err := pgx.Connect(ctx, cluster.PostgresURL(o.Addr, string(o.Login)))
 		if err != nil {
 			return err
 		}
@@ -81,13 +77,10 @@ func (o *Observer) look(ctx context.Context) error {
 	return nil
 }
 
-func (o *Observer) record(how string, owner int) {
-	e := history.Event{Kind: history.Record, Node: o.Node, Lock: o.Lock, Change: &history.Change{How: how, After: o.after, Session: true, Start: o.start}}
-	if owner != 0 {
-		e.Owner = strconv.Itoa(owner)
+func (o *observer) record(how string, pid int) {
+	owner := ""
+	if pid != 0 {
+		owner = strconv.Itoa(pid)
 	}
-	if how == history.ChangeDelete {
-		e.Change.Maybe = o.Hosts
-	}
-	o.Rec.Add(e)
+	o.Record(owner, "", history.Change{How: how, After: o.after, Session: true, Start: o.start})
 }

@@ -14,16 +14,25 @@ import (
 	"strings"
 
 	"lockchaos/cluster/local/process"
+	"lockchaos/cluster/local/service"
 	"lockchaos/cluster/local/wire"
 )
+
+// Service is a cluster of ZooKeeper servers.
+var Service = service.Service{
+	Kind: "zookeeper", Name: "ZooKeeper",
+	For: "run published, --lock go-zookeeper", Install: "apt-get install libzookeeper-java default-jre-headless",
+	Find: find, New: service.Clustered(command), Probe: probe,
+	Observe: func(t service.Target) service.Observer { return &observer{Target: t} },
+}
 
 // jars are the files of Debian's package libzookeeper-java, and a library that logs to the standard
 // error.
 const jars = "/usr/share/java/zookeeper.jar:/usr/share/java/slf4j-simple.jar"
 
-// Find returns the path of a file whose name contains ZooKeeper's version, or "" if ZooKeeper or
+// find returns the path of a file whose name contains ZooKeeper's version, or "" if ZooKeeper or
 // Java is missing.
-func Find() string {
+func find() string {
 	files, _ := filepath.Glob("/usr/share/java/zookeeper-[0-9]*.jar")
 	if _, err := exec.LookPath("java"); err != nil || len(files) == 0 {
 		return ""
@@ -43,8 +52,7 @@ admin.enableServer=false
 clientPortAddress=127.0.0.1
 `
 
-// Command returns the command that starts the member m of a cluster, with its files in dir.
-func Command(all []*process.Member, m *process.Member, dir string, port int) *exec.Cmd {
+func command(all []*process.Member, m *process.Member, dir string, port int) *exec.Cmd {
 	config := settings + fmt.Sprintf("dataDir=%s\nclientPort=%d\n", dir, port)
 	for i, p := range all {
 		config += fmt.Sprintf("server.%d=127.0.0.1:%d:%d\n", i+1, p.Peer.Number, p.Election.Number)
@@ -59,8 +67,8 @@ func Command(all []*process.Member, m *process.Member, dir string, port int) *ex
 	return cmd
 }
 
-// Probe checks that a member answers.
-func Probe(ctx context.Context, from, addr string) error {
+// probe checks that a member answers.
+func probe(ctx context.Context, _ wire.Login, from, addr string) error {
 	_, err := status(ctx, from, addr)
 	return err
 }

@@ -11,24 +11,19 @@ import (
 
 	"lockchaos/cluster/local/polling"
 	"lockchaos/cluster/local/process"
+	"lockchaos/cluster/local/service"
 	"lockchaos/history"
 )
 
-// Observer records a lock from the transaction logs of the members. It records a change when most
+// observer records a lock from the transaction logs of the members. It records a change when most
 // members have logged it. From then on, the change cannot be undone, and clients can see it.
 //
 // A lock is a node with a child for each client that wants the lock. The client with the oldest
 // child has the lock, as in all libraries that follow ZooKeeper's recipe. The data of a child can
 // be the name of its host.
-type Observer struct {
+type observer struct {
 	polling.Loop
-	Rec     *history.Recorder
-	Node    string // the name of the whole cluster in the history
-	Lock    string
-	Key     string // path of the lock's node, without the first slash
-	Hosts   []string
-	Members []*process.Member
-	Dir     string // contains a directory for each member
+	service.Target
 
 	journals []*journal
 	logged   map[int64]int // number of members that have logged each transaction
@@ -46,10 +41,10 @@ type waiting struct {
 }
 
 // Open waits until all members accept sessions, and begins the record.
-func (o *Observer) Open(ctx context.Context) error {
+func (o *observer) Open(ctx context.Context) error {
 	o.logged = map[int64]int{}
 	for _, m := range o.Members {
-		o.journals = append(o.journals, &journal{dir: filepath.Join(o.Dir, m.Name, "version-2")})
+		o.journals = append(o.journals, &journal{dir: filepath.Join(o.DirOf(m.Name), "version-2")})
 		addr, err := m.Addr()
 		if err != nil {
 			return err
@@ -68,7 +63,7 @@ func (o *Observer) Open(ctx context.Context) error {
 	return nil
 }
 
-func (o *Observer) Close() {
+func (o *observer) Close() {
 	o.Loop.Close()
 	for _, j := range o.journals {
 		j.close()
@@ -76,7 +71,7 @@ func (o *Observer) Close() {
 }
 
 // look records all new changes.
-func (o *Observer) look(context.Context) error {
+func (o *observer) look(context.Context) error {
 	before, _ := o.Rec.Last()
 	var done []transaction
 	var all error
@@ -98,7 +93,7 @@ func (o *Observer) look(context.Context) error {
 	return all
 }
 
-func (o *Observer) apply(t transaction) {
+func (o *observer) apply(t transaction) {
 	name, child := strings.CutPrefix(t.path, "/"+o.Key+"/")
 	switch {
 	case t.kind == kindCloseSession:
@@ -121,7 +116,7 @@ func (o *Observer) apply(t transaction) {
 }
 
 // remove removes children. If the first one is among them, the next client gets the lock.
-func (o *Observer) remove(t transaction, how string, gone func(waiting) bool) {
+func (o *observer) remove(t transaction, how string, gone func(waiting) bool) {
 	if len(o.waiting) == 0 {
 		return
 	}
@@ -140,13 +135,10 @@ func (o *Observer) remove(t transaction, how string, gone func(waiting) bool) {
 	}
 }
 
-func (o *Observer) record(how string, w waiting, by string) {
-	c := &history.Change{How: how, After: o.after, Session: true, Start: 1, Offset: o.last}
-	switch {
-	case how == history.ChangeSet:
+func (o *observer) record(how string, w waiting, by string) {
+	c := history.Change{How: how, After: o.after, Session: true, Start: 1, Offset: o.last}
+	if how == history.ChangeSet {
 		c.Sent = w.sent
-	case how == history.ChangeDelete && by == "":
-		c.Maybe = o.Hosts
 	}
-	o.Rec.Add(history.Event{Kind: history.Record, Node: o.Node, Lock: o.Lock, Host: by, Owner: w.name, Change: c})
+	o.Record(w.name, by, c)
 }
