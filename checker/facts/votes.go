@@ -74,6 +74,35 @@ func (r *Run) attachTenures() {
 	}
 }
 
+// attributeTakeovers names the thread that ended a tenure by taking the lock. A server cannot tell
+// threads of one process apart, so the holder would otherwise seem to have removed its own lock.
+func (r *Run) attributeTakeovers() {
+	last := map[place]*Tenure{}
+	for _, next := range r.Tenures {
+		at := place{next.Lock, next.Node}
+		if t := last[at]; t != nil && t.takenOverBy(next) {
+			end, change := *t.End, *t.End.Change // copies, because the history must not change
+			end.Host, end.Change, change.Maybe = next.Grants[0].Host, &change, nil
+			t.End = &end
+		}
+		last[at] = next
+	}
+}
+
+// takenOverBy reports whether another thread ended t in the acquire that started next. A separate
+// delete counts only after the deadline of the holder, whose client may have sent an earlier one.
+func (t *Tenure) takenOverBy(next *Tenure) bool {
+	if len(t.Grants) == 0 || len(next.Grants) == 0 {
+		return false
+	}
+	e, last := t.End, t.Terms[len(t.Terms)-1]
+	holder, taker := t.Grants[0], next.Grants[0]
+	if holder.Host == taker.Host || !slices.Contains(e.Change.Maybe, taker.Host) || Pos(e) < taker.Called() || holder.mayHaveRemoved(e) {
+		return false
+	}
+	return e == next.Set || !last.Change.Session && t.LeaseElsewhere() && t.deadline(last)-Rounding <= e.T
+}
+
 // reentered returns the tenures of other hosts that the acquire of g extended. This happens
 // with a reentrant lock if owner values are not unique: the server mistakes the host of g for the
 // owner.
