@@ -297,6 +297,9 @@ func (r *Run) withholds(o *Op) func(*Fault) bool {
 		}
 		if ends || f.Does(history.BreaksConnections) { // a host notices a broken connection only when it uses the connection again
 			from = r.instant(o.Call.T - r.History.Header.TTL).Pos
+			if g := r.ByGrant[o.Grant()]; g != nil { // the connection may be idle since the acquire, if renewals use another one
+				from = min(from, g.Returned())
+			}
 		}
 		return (ends || f.Does(history.CutsLinks, history.DelaysMessages, history.BreaksConnections)) && f.Acted(r, from, to) &&
 			f.Hits(func(target string) bool { return target == o.Call.Host || ends && r.lockNodes[target] })
