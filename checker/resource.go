@@ -144,6 +144,9 @@ func (j *judge) refusedHolders(l *facts.Lock) {
 		if e.Grant == nil || e.Op.Result() != history.Refused || j.r.Superseded(e) != nil || !facts.Holds(e) {
 			continue
 		}
+		if form := j.r.Form; form.Redis.Allow != "" && form.Fence.Equal == workload.EqualOwn && top.Grant == e.Grant {
+			continue // the fence accepts this token, so the workload's own rule refused the operation
+		}
 		f := Finding{
 			ID: RefusedHolder, Lock: l.Name, Grants: ids(e.Grant),
 			Events: seqs(e.Grant.Ret(), e.Op.Call, e.Op.Ret), At: e.Op.Ret.T,
