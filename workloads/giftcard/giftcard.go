@@ -50,7 +50,8 @@ func host() workload.Section {
 			asked = workload.CanLog(seen.Value, purchase) && (repeat || workload.LogSize(seen.Value) < balance)
 			return purchase, asked
 		})
-		if repeat = asked && last.Result == history.Unknown; asked && !repeat {
+		answered := last.Result == history.OK || last.Result == history.Refused
+		if repeat = last.Result == history.Unknown || repeat && !answered; asked && !repeat {
 			purchase += int64(o.Hosts)
 		}
 		return err

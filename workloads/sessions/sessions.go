@@ -45,18 +45,20 @@ func Workload() workload.Workload {
 }
 
 // host is one device. It remembers whether its stream is running.
+//
+// A write without an answer may take effect at any later time, or never. The device is then unsure.
+// It tries a start after a refused stop, and a stop after a refused start.
 func host() workload.Section {
-	streams := false
+	streams, unsure := false, false
 	return func(ctx context.Context, s workload.Steps, o workload.Settings, g *workload.Grant) error {
-		if streams {
-			o.Writes = 1
-		}
 		started, asked := false, int64(0)
 		last, err := workload.Update(ctx, s, o, g, func(seen workload.Answer) (int64, bool) {
 			switch {
 			case started: // a second write means that the start was accepted
 				streams, asked = true, beat
-			case streams:
+			case asked == stop:
+				return 0, false
+			case streams, unsure && seen.Value >= maxStreams: // one of these streams may be its own
 				asked = stop
 			default:
 				started, asked = seen.Value < maxStreams, start
@@ -64,7 +66,8 @@ func host() workload.Section {
 			}
 			return asked, true
 		})
-		if last.Result == history.OK || last.Result == history.Unknown {
+		unsure = unsure || last.Result == history.Unknown
+		if last.Result == history.OK || last.Result == history.Unknown || unsure && last.Result == history.Refused {
 			streams = asked != stop
 		}
 		return err
