@@ -1,6 +1,7 @@
 package facts
 
 import (
+	"cmp"
 	"slices"
 	"sort"
 	"time"
@@ -137,9 +138,11 @@ const Rounding = 2 * time.Millisecond
 // says so. Any other lease without an expiry normally has no end.
 //
 // But some clients keep the deadline themselves, for example in the value of the key. Until assumes
-// this if another host took the lock after the deadline that the client had reported.
+// this if another host took the lock after the deadline that the client had reported. Such a key
+// may also have an expiry well beyond the TTL, only for cleanup.
 func (t *Tenure) Until(e *history.Event) time.Duration {
-	if e.Change.Until != 0 {
+	replaced := t.End != nil && t.End.Change.How == history.ChangeSet && t.End.T < e.Change.Until
+	if cleanup := replaced && e.Change.Until-e.T > t.ttl+t.ttl/10; e.Change.Until != 0 && !cleanup {
 		return e.Change.Until
 	}
 	if e.Change.Session && t.End != nil && t.End.Change.How == history.ChangeExpire {
@@ -150,7 +153,7 @@ func (t *Tenure) Until(e *history.Event) time.Duration {
 			return min(named, t.End.T)
 		}
 	}
-	return Forever
+	return cmp.Or(e.Change.Until, Forever)
 }
 
 // LeaseElsewhere reports whether the client keeps its lease in another key: the lock itself has no
