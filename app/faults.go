@@ -90,6 +90,25 @@ func (t *Trial) isDown() bool {
 	return time.Now().Before(t.downUntil)
 }
 
+// startOutage takes Redis down, once for each kind of lock, and reports whether it did. It waits for
+// a request for a free lock. No client has that lock during the outage, so each write shows that the
+// application goes on without it.
+func (t *Trial) startOutage(c *command, key lockKey) bool {
+	if t.Fault != RedisDown {
+		return false
+	}
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	kind := t.known.Locks[keyPattern(key.name)]
+	warmUp := min(2, len(kind.Holds)/t.known.runs-1) // holds before the outage, because a test may fail if no work succeeds
+	if !t.tries(c) || t.Hits[kind.Pattern] > 0 || len(t.Holds) < warmUp || len(t.lock(key.name).open) > 0 {
+		return false
+	}
+	t.Hits[kind.Pattern]++
+	t.downUntil = time.Now().Add(outage)
+	return true
+}
+
 // strike applies the fault of this trial to a command by which an owner releases or extends its
 // lock. struck is false if the fault does not hit this command.
 func (t *Trial) strike(c *command, key lockKey) (o witness.Order, struck bool) {
@@ -180,9 +199,6 @@ func (t *Trial) onAcquired(h *Hold, pid int, gone func() bool) error {
 			return errCut
 		}
 		t.lock(h.Key).lateWrites = 2
-	case t.Fault == RedisDown && len(t.Holds) > 1 && t.Hits[keyPattern(h.Key)] == 0:
-		t.Hits[keyPattern(h.Key)]++
-		t.downUntil = time.Now().Add(outage)
 	}
 	return nil
 }

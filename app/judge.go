@@ -90,7 +90,7 @@ func judge(r *Result, kind *Kind) Answer {
 	}
 	if len(r.Unseen) > 0 {
 		a.say("Not all writes were seen. %s.", r.Unseen[0])
-		if a.Verdict == Fenced || a.Verdict == Harmless {
+		if a.Verdict == Fenced || a.Verdict == Harmless || a.Advice == noWrongWrite {
 			a.Verdict, a.Advice = NoAnswer, "A write that was not seen may have damaged the data."
 		}
 	}
@@ -168,6 +168,9 @@ func (a *Answer) judgeDisturbed(failed bool, kind *Kind) (Verdict, string) {
 			a.say("%s, the client gave up before the delayed reply came.", count(a.Impatient, "time", "times"))
 			return a.judgeAfterFault(failed, kind)
 		}
+		if a.Fault == RedisDown {
+			return NoAnswer, "No client asked for this lock at a time when an outage could begin."
+		}
 		return NoAnswer, "The lock was not used in this run."
 	}
 	hits := count(a.Hits, "time", "times")
@@ -194,7 +197,7 @@ func (a *Answer) judgeDisturbed(failed bool, kind *Kind) (Verdict, string) {
 // does not need the lock: the test failed because a lock command reported that the lock was lost.
 func (a *Answer) excuseFailure() {
 	switch stale := a.Accepted + a.Refused + a.Blocked; {
-	case a.Destroyed > 0, a.Hits == 0 && stale == 0:
+	case a.Destroyed > 0, a.Verdict == NoAnswer && len(a.result.Unseen) > 0, a.Hits == 0 && stale == 0:
 		return
 	case a.Accepted > 0 || a.Alone > 0:
 		a.Verdict = Untested
@@ -214,6 +217,8 @@ func (a *Answer) useNoLockResult(fenced bool) {
 	}
 }
 
+const noWrongWrite = "A test failed, but no wrong write was seen. Its output is in the report: an error may be the right reaction."
+
 // judgeAfterFault judges how the application behaved after the fault.
 func (a *Answer) judgeAfterFault(failed bool, kind *Kind) (Verdict, string) {
 	stale := a.Accepted + a.Refused
@@ -228,6 +233,9 @@ func (a *Answer) judgeAfterFault(failed bool, kind *Kind) (Verdict, string) {
 		if failed && a.Fault != RedisDown { // an error about Redis does not mean wrong data
 			return NotFenced, "The application goes on without the lock, and a test failed."
 		}
+		if failed {
+			return NoAnswer, "The application goes on without the lock, and a test failed. The cause may be wrong data, or an error from Redis."
+		}
 		return Untested, "The application goes on without the lock. No rival wrote at that time."
 	case a.Refused > 0 && a.Accepted == 0 && !failed:
 		return Fenced, "The data stays right without the lock."
@@ -236,7 +244,7 @@ func (a *Answer) judgeAfterFault(failed bool, kind *Kind) (Verdict, string) {
 	case a.Accepted > 0:
 		return Untested, "The application goes on without the lock, and no test failed."
 	case failed:
-		return NoAnswer, "A test failed, but no wrong write was seen. Its output is in the report: an error may be the right reaction."
+		return NoAnswer, noWrongWrite
 	}
 	return Harmless, "The application did not write without the lock."
 }

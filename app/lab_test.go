@@ -79,6 +79,9 @@ func (a application) test(ctx context.Context) error {
 	if err := data.Set(ctx, "counter:7", 0, 0).Err(); err != nil {
 		return err
 	}
+	if a.does("jobs") {
+		return a.runJobs(ctx, db)
+	}
 	workers := 2
 	if a.does("alone") {
 		workers = 1
@@ -107,6 +110,24 @@ func (a application) test(ctx context.Context) error {
 	}
 	if n != want && !a.does("blind") {
 		return fmt.Errorf("counted %d times, but the counter is %d", want, n)
+	}
+	return nil
+}
+
+// runJobs runs one job after the other, each under its own lock.
+func (a application) runJobs(ctx context.Context, db *pgx.Conn) error {
+	locks := redis.NewClient(&redis.Options{Addr: os.Getenv("REDIS_ADDR"), MaxRetries: -1})
+	for id := 1; id <= 4; id++ {
+		key := fmt.Sprint("lock:job:", id)
+		if locks.SetNX(ctx, key, "worker", time.Minute).Err() != nil && !a.does("fail-open") {
+			continue
+		}
+		if id != 3 || !a.does("skip") { // Redis goes down at the third job
+			if _, err := db.Exec(ctx, "insert into log (id) values ($1)", id); err != nil {
+				return err
+			}
+		}
+		locks.Eval(ctx, release, []string{key}, "worker")
 	}
 	return nil
 }
@@ -450,6 +471,9 @@ func TestVerdicts(t *testing.T) {
 			{"again", map[Fault]Verdict{LostAnswer: Harmless, Expire: NotFenced}, ""},
 			{"delete", map[Fault]Verdict{NoLock: Needed, Steal: NotFenced}, "did not compare the owner"},
 			{"fail-open", map[Fault]Verdict{LostAnswer: NotFenced, RedisDown: NotFenced}, "without the lock"},
+			{"jobs fail-open", map[Fault]Verdict{RedisDown: Untested}, "goes on without the lock"},
+			{"jobs fail-open skip", map[Fault]Verdict{RedisDown: NoAnswer}, "could not be matched to a lock"},
+			{"jobs", map[Fault]Verdict{RedisDown: Harmless}, ""},
 			{"early", map[Fault]Verdict{Expire: NotFenced}, "committed after the lock was released"},
 			{"file", map[Fault]Verdict{Expire: NoAnswer}, "a holder was paused, and a rival got the lock meanwhile"},
 			{"redlock", map[Fault]Verdict{NoLock: Needed, Expire: NotFenced, LostAnswer: Harmless, Steal: Harmless, SlowAcquire: Harmless, LostRelease: Harmless, RedisDown: Harmless}, ""},

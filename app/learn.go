@@ -13,6 +13,7 @@ type Knowledge struct {
 	Locks  map[string]*Kind // by pattern, such as lock:card:*
 	Guards map[string][]Guard
 
+	runs           int // number of quiet runs
 	acquires       map[string]int
 	changeReplies  map[string]bool
 	releaseScripts map[string]bool
@@ -69,7 +70,7 @@ func (k *Kind) patience() time.Duration {
 
 // learn finds the locks of an application, and the writes that they protect.
 func learn(trials []*Trial) *Knowledge {
-	k := &Knowledge{Locks: map[string]*Kind{}, Guards: map[string][]Guard{}, acquires: map[string]int{}, changeReplies: map[string]bool{}, releaseScripts: map[string]bool{}}
+	k := &Knowledge{runs: len(trials), Locks: map[string]*Kind{}, Guards: map[string][]Guard{}, acquires: map[string]int{}, changeReplies: map[string]bool{}, releaseScripts: map[string]bool{}}
 	kinds := map[string]*Kind{}
 	notLock := map[string]bool{}
 	for _, t := range trials {

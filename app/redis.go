@@ -195,6 +195,9 @@ func (r *redisConn) decide(words [][]byte) witness.Order {
 	}
 	struck := false
 	if uses[0].lock {
+		if r.startOutage(c, uses[0].key) {
+			return dropCommand()
+		}
 		var o witness.Order
 		if o, struck = r.strike(c, uses[0].key); o.Done != nil {
 			return o

@@ -224,6 +224,10 @@ func (t *Trial) write(ctx context.Context, key, text string, values []string) *W
 	defer t.mu.Unlock()
 	if t.known != nil {
 		if w.Lock = t.protector(w); w.Lock == "" {
+			// The proxy learns no new keys during an outage, so this write may have skipped its lock.
+			if now.Before(t.downUntil) && len(t.known.Guards[text]) > 0 && len(t.Unseen) == 0 {
+				t.Unseen = append(t.Unseen, "While Redis was down, a write could not be matched to a lock: "+shorten(text))
+			}
 			return nil
 		}
 		t.delay(ctx, w)
