@@ -144,11 +144,16 @@ func (a *Answer) judgeWithoutWrites(failed bool) (Verdict, string) {
 		a.say("%s, a holder was paused, and a rival got the lock meanwhile.", count(a.Hits, "time", "times"))
 	}
 	a.say("This lock protects no write to Redis or PostgreSQL that was seen.")
+	if strings.Contains(a.Lock, "*") {
+		a.say("A write must contain a value from the key of the lock. A hash of the value does not match.")
+	}
 	switch {
+	case a.Fault == Expire && a.Hits == 0:
+		return NoAnswer, "No rival finished its work while a holder was paused. Threads of one process are paused together, so each worker needs its own process."
 	case a.Together == 0:
 		return NoAnswer, "Two owners at once were not seen."
 	case !failed:
-		return Untested, "No test failed. Either this lock is not needed for correctness, or no test checks it."
+		return NoAnswer, "No test failed, but it is unknown whether a write came late."
 	case a.Fault == NoLock:
 		return NoAnswer, "A test failed. If it checks the data, this lock is needed."
 	}

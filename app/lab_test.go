@@ -227,6 +227,10 @@ func (a application) work(ctx context.Context, name string) (counted int, err er
 		return 0, err
 	}
 	defer db.Close(ctx)
+	key := "lock:counter:7"
+	if a.does("hash") {
+		key = "lock:counter:8f14e45fceea167a5a36dedd4bea2543"
+	}
 	for round := range 6 {
 		if a.does("neighbours") { // keys that are not locks
 			locks.SetNX(ctx, "rate:7", 0, time.Minute)
@@ -243,10 +247,10 @@ func (a application) work(ctx context.Context, name string) (counted int, err er
 		for {
 			var ok bool
 			if !a.does("again") {
-				ok, err = locks.SetNX(ctx, "lock:counter:7", owner, 700*time.Millisecond).Result()
+				ok, err = locks.SetNX(ctx, key, owner, 700*time.Millisecond).Result()
 			}
 			for a.does("again") { // like redislock, which repeats a command that got no reply
-				if ok, err = locks.Eval(ctx, acquireAgain, []string{"lock:counter:7"}, owner, 700).Bool(); err == nil {
+				if ok, err = locks.Eval(ctx, acquireAgain, []string{key}, owner, 700).Bool(); err == nil {
 					break
 				}
 				time.Sleep(10 * time.Millisecond)
@@ -259,9 +263,9 @@ func (a application) work(ctx context.Context, name string) (counted int, err er
 		lost := false
 		unlock := func() {
 			if a.does("delete") {
-				locks.Del(ctx, "lock:counter:7")
+				locks.Del(ctx, key)
 			} else {
-				lost = locks.Eval(ctx, release, []string{"lock:counter:7"}, owner).Val() == int64(0)
+				lost = locks.Eval(ctx, release, []string{key}, owner).Val() == int64(0)
 			}
 		}
 		if a.does("in-redis") {
@@ -474,6 +478,8 @@ func TestVerdicts(t *testing.T) {
 			{"jobs fail-open", map[Fault]Verdict{RedisDown: Untested}, "goes on without the lock"},
 			{"jobs fail-open skip", map[Fault]Verdict{RedisDown: NoAnswer}, "could not be matched to a lock"},
 			{"jobs", map[Fault]Verdict{RedisDown: Harmless}, ""},
+			{"hash", map[Fault]Verdict{Expire: NoAnswer}, "Threads of one process are paused together"},
+			{"hash fence", map[Fault]Verdict{NoLock: NoAnswer}, "A hash of the value does not match"},
 			{"early", map[Fault]Verdict{Expire: NotFenced}, "committed after the lock was released"},
 			{"file", map[Fault]Verdict{Expire: NoAnswer}, "a holder was paused, and a rival got the lock meanwhile"},
 			{"redlock", map[Fault]Verdict{NoLock: Needed, Expire: NotFenced, LostAnswer: Harmless, Steal: Harmless, SlowAcquire: Harmless, LostRelease: Harmless, RedisDown: Harmless}, ""},
