@@ -124,17 +124,33 @@ func (a *Answer) judgeOverlap(failed bool, kind *Kind) (Verdict, string) {
 	} else {
 		a.say("%s sent by holders that had lost the lock to a rival: %s.", count(stale, "write was", "writes were"), a.fate())
 	}
+	untried := a.result.neverStale(kind)
 	switch {
 	case a.Accepted == 0 && failed:
 		return NoAnswer, "Yet a test failed. It may check the lock itself, or not expect a refused write."
 	case a.Accepted == 0:
 		return Fenced, "The data stays right without the lock."
+	case !failed && a.Refused > 0 && len(kind.Guards) > 1:
+		return NoAnswer, "No test failed. Check whether the accepted writes are harmless, such as taking a fencing token."
+	case !failed && untried != "":
+		a.say("This write never came late: %s.", shorten(untried))
+		return NoAnswer, "No test failed, but that write may still need the lock. The accepted writes may only prepare it, such as taking a fencing token."
 	case !failed:
 		return Untested, "No test failed. Either this lock is not needed for correctness, or no test checks it."
 	case a.Fault == NoLock:
 		return Needed, "This lock is needed, and your tests cover it."
 	}
 	return NotFenced, "A holder that pauses for longer than the TTL still writes, and a test fails. Make the write conditional."
+}
+
+// neverStale returns the text of a protected write that was never stale in this run, or "".
+func (r *Result) neverStale(kind *Kind) string {
+	for _, g := range kind.Guards {
+		if !slices.ContainsFunc(r.Writes, func(w *Write) bool { return w.Stale && w.Text == g.Text }) {
+			return g.Text
+		}
+	}
+	return ""
 }
 
 // judgeWithoutWrites judges an experiment for a lock that protects something outside of Redis and

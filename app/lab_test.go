@@ -68,7 +68,7 @@ func (a application) test(ctx context.Context) error {
 		return err
 	}
 	defer db.Close(ctx)
-	if _, err := db.Exec(ctx, "drop table if exists counter; create table counter (id int, n int); insert into counter values (7, 0); drop table if exists log; create table log (id int, n int); insert into log values (8, 0)"); err != nil {
+	if _, err := db.Exec(ctx, "drop table if exists counter; create table counter (id int, n int, token int default 0); insert into counter values (7, 0); drop table if exists log; create table log (id int, n int); insert into log values (8, 0)"); err != nil {
 		return err
 	}
 	options, err := redis.ParseURL(os.Getenv("REDIS_URL"))
@@ -336,6 +336,12 @@ func (a application) countInRedis(ctx context.Context, data *redis.Client) error
 
 // count adds one to the counter.
 func (a application) count(ctx context.Context, db *pgx.Conn, unlock func()) (bool, error) {
+	var token int
+	if a.does("token") {
+		if err := db.QueryRow(ctx, "update counter set token = token + 1 where id = $1 returning token", 7).Scan(&token); err != nil {
+			return false, err
+		}
+	}
 	tx, err := db.Begin(ctx)
 	if err != nil {
 		return false, err
@@ -353,6 +359,8 @@ func (a application) count(ctx context.Context, db *pgx.Conn, unlock func()) (bo
 	switch {
 	case a.does("fence"):
 		change, args = "update counter set n = $1 where id = $2 and n = $3", append(args, n)
+	case a.does("token"):
+		change, args = change+" and token = $3", append(args, token)
 	case a.does("atomic"):
 		change, args = "update counter set n = n + 1 where id = $1", args[1:]
 	}
@@ -480,6 +488,7 @@ func TestVerdicts(t *testing.T) {
 			{"jobs", map[Fault]Verdict{RedisDown: Harmless}, ""},
 			{"hash", map[Fault]Verdict{Expire: NoAnswer}, "Threads of one process are paused together"},
 			{"hash fence", map[Fault]Verdict{NoLock: NoAnswer}, "A hash of the value does not match"},
+			{"token", map[Fault]Verdict{Expire: NoAnswer}, "fencing token"},
 			{"early", map[Fault]Verdict{Expire: NotFenced}, "committed after the lock was released"},
 			{"file", map[Fault]Verdict{Expire: NoAnswer}, "a holder was paused, and a rival got the lock meanwhile"},
 			{"redlock", map[Fault]Verdict{NoLock: Needed, Expire: NotFenced, LostAnswer: Harmless, Steal: Harmless, SlowAcquire: Harmless, LostRelease: Harmless, RedisDown: Harmless}, ""},
