@@ -152,18 +152,24 @@ func (r *Report) Headline() string {
 	}{
 		{NotFenced, "The data is not safe: a fault of a lock damages it"},
 		{Untested, "Writes without the lock were accepted, and no test noticed"},
+		{NoAnswer, "No answer: the experiments do not show whether the data is safe"},
 		{Fenced, "The data stays right without the locks"},
 		{Harmless, "The application never wrote without its lock"},
 	} {
 		for _, o := range r.Trials {
 			for _, a := range o.Answers {
-				if a.Verdict == v.verdict {
+				if a.Verdict == v.verdict && (a.Verdict != NoAnswer || a.leavesDoubt()) {
 					return v.text
 				}
 			}
 		}
 	}
 	return "No answer: the experiments could not disturb the locks"
+}
+
+// leavesDoubt reports whether an experiment without an answer outweighs the good answers of others.
+func (a Answer) leavesDoubt() bool {
+	return a.Fault == NoLock || a.Fault == Expire || a.Accepted+a.Alone > 0 || a.result != nil && len(a.result.Unseen) > 0
 }
 
 //go:embed page.tmpl
