@@ -258,7 +258,7 @@ func (t *Trial) pauseHolder(h *Hold, pid int) {
 	}
 	ended := l.ended
 	t.await(t.ctx, l, &Write{}, longestWait, kind.patience(), func(_, ended int) bool { return l.ended > ended })
-	if l.ended > ended {
+	if l.ended > ended && h.End != Released && h.End != Deleted { // the holder may have sent its own release before the pause
 		t.Hits[kind.Pattern]++
 	} else {
 		t.idle[kind.Pattern]++
