@@ -62,6 +62,9 @@ func (t *Trial) observe(c *command, key lockKey, before, after witness.Look) (go
 	if t.outOfOrder(c, key, h, before, after) {
 		return nil
 	}
+	if h != nil && !before.Held && !after.Held && h.replied.After(c.sent) {
+		h = nil // the server ran c before it granted this hold
+	}
 	if h != nil && !slices.Contains(before.Marks, h.Owner) {
 		end := Replaced
 		if h.Lease > 0 && now.After(h.Until) {

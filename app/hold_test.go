@@ -66,6 +66,7 @@ func TestReplyOrder(t *testing.T) {
 		"release after set":     {"set a; a >a; set b; free a; b >b; freed a>; free b; freed b>", "a released; b released"},
 		"release after refusal": {"set a; a >a; set b; free a; freed a>; b a>a", "a released"},
 		"old refusal":           {"set a; set b; a >a; b a>a; free a; freed a>", "a released"},
+		"old empty release":     {"free b; set a; a >a; freed >", "a never released"},
 		"too late":              {"set a; a >a; set b; b >b; free a; freed b>b; free b; freed b>", "a removed by somebody else, late; b released"},
 		"no release":            {"set a; a >a; set b; b >b; free b; freed b>", "a removed by somebody else; b released"},
 	} {
