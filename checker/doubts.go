@@ -92,9 +92,12 @@ func (j *judge) doubtRecord() {
 // run. Otherwise runs with some results would be excluded more often, which distorts all rates.
 func (j *judge) doubtMachine() {
 	ttl := j.r.History.Header.TTL
-	if late := worstLateness(j.r); late.total > ttl/lateDivisor {
-		j.disturbed = fmt.Sprintf("the machine was too busy for a lease of %s: within %s %s", ms(ttl), ms(min(ttl, lateWindow)), late)
-		j.doubt(nil, "%s", j.disturbed)
+	for _, late := range []lateness{worstLateness(j.r), worstLease(j.r)} {
+		if late.total > ttl/lateDivisor {
+			j.disturbed = fmt.Sprintf("the machine was too busy for a lease of %s: within %s %s", ms(ttl), ms(late.window), late)
+			j.doubt(nil, "%s", j.disturbed)
+			break
+		}
 	}
 	for i := range j.r.History.Events {
 		if e := &j.r.History.Events[i]; e.Kind == history.Shortage {

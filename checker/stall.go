@@ -13,15 +13,13 @@ import (
 // nothing: a holder may then outlive its lease only because the machine was slow.
 const lateDivisor = 2
 
-// lateWindow is the longest window in which delays are added up. It is long enough, because a holder
-// finishes its work in less time. A longer window would also count many delays at times when no host
-// held the lock.
+// lateWindow is the longest window in which the delays of different processes are added up. A holder
+// usually finishes its work in less time. A longer window would count many harmless delays.
 const lateWindow = 500 * time.Millisecond
 
 // lateness is the delay by the machine within one window: of the harness, of the most delayed host
-// and of the most delayed node. total is their sum, because the delays may have come one after the
-// other.
-type lateness struct{ total, harness, host, node time.Duration }
+// and of the most delayed node. total combines these three.
+type lateness struct{ window, total, harness, host, node time.Duration }
 
 func (l lateness) String() string {
 	var all []string
@@ -36,18 +34,28 @@ func (l lateness) String() string {
 	return strings.Join(all, ", ")
 }
 
-// worstLateness returns the lateness of the window with the greatest total. It checks every window
-// that ends with a stall.
+// worstLateness returns the lateness of the worst short window. It adds up the delays, because they may
+// have come one after the other.
 func worstLateness(r *facts.Run) lateness {
+	return worstWindow(r, min(r.History.Header.TTL, lateWindow), func(l lateness) time.Duration { return l.harness + l.host + l.node })
+}
+
+// worstLease returns the lateness of the lease in which a single process waited longest. Several
+// stalls can use up a long lease, although no lateWindow contains two of them.
+func worstLease(r *facts.Run) lateness {
+	return worstWindow(r, r.History.Header.TTL, func(l lateness) time.Duration { return max(l.harness, l.host, l.node) })
+}
+
+// worstWindow checks every window that ends with a stall, and returns the one with the greatest total.
+func worstWindow(r *facts.Run, within time.Duration, total func(lateness) time.Duration) lateness {
 	var worst lateness
 	waits, first := map[[2]string]time.Duration{}, 0
-	within := min(r.History.Header.TTL, lateWindow)
 	for _, e := range r.Stalls {
 		waits[[2]string{e.Host, e.Node}] += time.Duration(e.Value)
 		for ; r.Stalls[first].T <= e.T-within; first++ {
 			waits[[2]string{r.Stalls[first].Host, r.Stalls[first].Node}] -= time.Duration(r.Stalls[first].Value)
 		}
-		var now lateness
+		now := lateness{window: within}
 		for who, d := range waits {
 			switch {
 			case who[0] != "":
@@ -58,7 +66,7 @@ func worstLateness(r *facts.Run) lateness {
 				now.harness = d
 			}
 		}
-		if now.total = now.harness + now.host + now.node; now.total > worst.total {
+		if now.total = total(now); now.total > worst.total {
 			worst = now
 		}
 	}
