@@ -86,7 +86,7 @@ var badHosts = []struct {
     if op == "acquire": take(r)
     if op == "release": free(r)
     answer(r, owner="o%d" % r["id"], validity_ms=1500.5)`,
-		code: 1, says: []string{"false-lease", "blame: library", "its lease had 1500.5 ms left"}},
+		code: 1, says: []string{"false-lease", "blame: library", "its lease had 1", "ms left (acquire), but the servers had given it"}},
 	{name: "never-answers-acquire", body: `
     if op != "acquire": answer(r)`,
 		code: 2, says: []string{"did not finish within", "inconclusive"}},
