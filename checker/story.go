@@ -328,7 +328,7 @@ func (j *judge) tellOrphan(l *facts.Lock, f Finding, why string) string {
 		s = fmt.Sprintf("nobody got %s for %s, until the end of the run: %s refused", j.name(l.Name), ms(f.Lasted), wasWere(f.Count, "acquire"))
 	}
 	if why != "" {
-		s += fmt.Sprintf(". %s (%s)", capital(why), ms(f.At))
+		s += fmt.Sprintf(". %s (unused from %s on)", capital(why), ms(f.At))
 	}
 	return s
 }

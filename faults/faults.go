@@ -23,7 +23,7 @@ type Spec struct {
 	// One of the kinds of fault below.
 	Kind string `yaml:"fault"`
 	// The hosts that the fault affects. Faults of links (partition, hold, delay, reset) take hosts and
-	// nodes. Without a list, they affect all of them. All other faults of hosts need this list. The
+	// nodes. Without this list, they affect all hosts. pause-host and kill-host need this list. The
 	// fault failover takes this list only if the key "how" is isolate. The list then names the hosts that
 	// can still reach the old master (default: no host).
 	Hosts []string `yaml:"hosts,omitempty"`

@@ -55,7 +55,7 @@ func headerCut(line []byte) error {
 	if strings.HasPrefix(string(line), beginning[:min(len(line), len(beginning))]) {
 		return notBegun("the header is cut off")
 	}
-	return errors.New("not a history: the first line has no end")
+	return errors.New("not a history: the file does not begin with a lockchaos-history header")
 }
 
 // Open reads the history in a file, packed or not.

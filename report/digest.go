@@ -270,8 +270,8 @@ func NewRunSummary(s *results.Saved) *RunSummary {
 	return t
 }
 
-// LockBug describes the first error of the user's lock (--lock) that a correct lock never makes. It
-// returns "" if there is none, or if Story begins with it.
+// LockBug describes the first unexpected finding that blames the user's lock (--lock). It returns ""
+// if there is none, or if Story already begins with that finding.
 func (t *RunSummary) LockBug() string { return lockBug(t.Assessment) }
 
 // Trouble names the problem of a run without damage: extra or missing work, or a lock that nobody

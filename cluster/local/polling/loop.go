@@ -15,8 +15,8 @@ const (
 	LookLimit = 100 * time.Millisecond
 )
 
-// Loop polls a lock: it calls a function look again and again, and also before a host's call
-// returns. So each change happened between two looks.
+// Loop polls a lock: it looks at the lock regularly, and also before a host's call returns. So each
+// change happened between two looks.
 type Loop struct {
 	stop    context.CancelFunc
 	done    sync.WaitGroup
