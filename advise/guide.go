@@ -78,7 +78,7 @@ UPDATE charges SET charged = true WHERE order_id = 42;   -- after the payment pr
 		Language: "sql", Code: `BEGIN; SELECT 1 FROM users WHERE id = 5 FOR UPDATE;  -- others wait here
 DELETE FROM streams WHERE id = 5 AND (device = 'tv' OR ends < now());
 INSERT INTO streams SELECT 5, 'tv', now() + '1 min' WHERE 2 > (SELECT count(*) FROM streams WHERE id = 5);
-COMMIT;  -- stream only if this inserted a row, and repeat it every 20 s`,
+COMMIT;  -- play the stream only if a row was inserted; repeat the transaction every 20 s`,
 		Design: [2]string{
 			"One transaction locks the row of the user, counts the streams and adds one, so two devices cannot take the last place.",
 			"No lock service is part of this, so none of its failures can break the limit.",

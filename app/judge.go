@@ -140,7 +140,7 @@ func (a *Answer) judgeOverlap(failed bool, kind *Kind) (Verdict, string) {
 	case a.Fault == NoLock:
 		return Needed, "This lock is needed, and your tests cover it."
 	}
-	return NotFenced, "A holder that pauses for longer than the TTL still writes, and a test fails. Make the write conditional, unless the test only counts repeated work."
+	return NotFenced, "A holder that pauses for longer than the TTL still writes, and a test fails. Make the write conditional. If the test fails only because work was done twice, the data may still be correct."
 }
 
 // neverStale returns the text of a protected write that was never stale in this run, or "".

@@ -493,7 +493,7 @@ func TestVerdicts(t *testing.T) {
 			{"file", map[Fault]Verdict{Expire: NoAnswer}, "a holder was paused, and a rival got the lock meanwhile"},
 			{"redlock", map[Fault]Verdict{NoLock: Needed, Expire: NotFenced, LostAnswer: Harmless, Steal: Harmless, SlowAcquire: Harmless, LostRelease: Harmless, RedisDown: Harmless}, ""},
 			{"redlock fence", map[Fault]Verdict{NoLock: Fenced, Expire: Fenced}, ""},
-			{"constant", map[Fault]Verdict{NoLock: Needed, Expire: NotFenced}, "only counts repeated work"},
+			{"constant", map[Fault]Verdict{NoLock: Needed, Expire: NotFenced}, "only because work was done twice"},
 		} {
 			t.Run(c.habits, func(t *testing.T) {
 				t.Parallel()

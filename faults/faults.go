@@ -27,8 +27,8 @@ type Spec struct {
 	// fault failover takes this list only if the key "how" is isolate. The list then names the hosts that
 	// can still reach the old master (default: no host).
 	Hosts []string `yaml:"hosts,omitempty"`
-	// The lock nodes that the fault affects, by the same rules as hosts. failover always affects the
-	// master.
+	// The nodes that the fault affects. Without this list, faults of links affect all lock nodes.
+	// Faults of servers, such as pause-node, need this list. failover always affects the master.
 	Nodes []string `yaml:"nodes,omitempty"`
 	// The direction of a link fault: requests, replies or both (the default).
 	Direction string `yaml:"direction,omitempty"`

@@ -217,7 +217,7 @@ func (e *Event) validate() error {
 		}
 	case Record:
 		if e.Change == nil || !changes[e.Change.How] {
-			return errors.New("a record needs the field change, with a valid value of how")
+			return errors.New(`a record needs the field "change.how" with one of these values: found, set, extend, delete, expire, blind`)
 		}
 		if e.Node == "" {
 			return errors.New("a record needs the field node")

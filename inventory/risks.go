@@ -168,7 +168,7 @@ func (p *pattern) inspect(s *source, file string, at, end int) *Lock {
 	return l
 }
 
-// body matches the body of a function among the arguments.
+// body matches the body of a callback that is passed to a call, and all text after it.
 var body = regexp.MustCompile(`(?s)(=>|\bfunction\b[^{]*)\s*\{.*`)
 
 // oneLine shortens a call to one line. It removes the work under the lock, so that the text stays

@@ -107,7 +107,7 @@ func (o Options) Check(s System) error {
 	case o.ReadTimeout < 0:
 		return fmt.Errorf("read_timeout is %s, expected 0 or more", o.ReadTimeout)
 	case o.MaxRetries < -1:
-		return fmt.Errorf("max_retries is %d, expected 0 or more, or -1 for none", o.MaxRetries)
+		return fmt.Errorf("max_retries is %d, expected 1 or more, or -1 for none", o.MaxRetries)
 	}
 	return nil
 }

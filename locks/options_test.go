@@ -40,7 +40,7 @@ func TestOptionsCheck(t *testing.T) {
 		{"redlock", locks.Options{TimeoutFactor: ptr(math.Inf(1))}, "timeout_factor is +Inf, expected above 0, at most 100"},
 		{"redlock", locks.Options{TimeoutFactor: ptr(math.NaN())}, "timeout_factor is NaN, expected above 0, at most 100"},
 		{"single", locks.Options{ReadTimeout: -1}, "read_timeout is -1ns, expected 0 or more"},
-		{"single", locks.Options{MaxRetries: -2}, "max_retries is -2, expected 0 or more, or -1 for none"},
+		{"single", locks.Options{MaxRetries: -2}, "max_retries is -2, expected 1 or more, or -1 for none"},
 	} {
 		s, err := locks.Find(c.system)
 		if err != nil {

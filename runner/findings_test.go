@@ -39,7 +39,7 @@ func TestFindingsPage(t *testing.T) {
 		if !slices.Contains(e.blame, blame) {
 			t.Errorf("%s is blamed on the %s, but the page lists only %v", e.kind, blame, e.blame)
 		}
-		fmt.Fprintf(&page, "\n## %s\n\n%s\n\nBlame: %s.\n\n%s\n\n> %s\n", e.kind, e.means, strings.Join(e.blame, "; "), e.source(), words)
+		fmt.Fprintf(&page, "\n## %s\n\n%s\n\nPossible blame: %s.\n\n%s\n\n> %s\n", e.kind, e.means, strings.Join(e.blame, "; "), e.source(), words)
 	}
 	want := checker.IDs()
 	for i, cause := range checker.Causes() {

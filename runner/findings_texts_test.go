@@ -95,7 +95,7 @@ var explanations = []explained{
 	},
 	{
 		kind: "long-lease", blame: []string{"library", "unknown"},
-		means:    "A server gave a lock for more than one and a half times the TTL, or without an expiry. This does harm only if the host dies: other hosts then wait that long, or for ever. Some clients keep their lease elsewhere, such as in a session key. Then this is no mistake, and the blame is unknown. There is no finding if the run shows that another host gets the lock after the end of such a lease.",
+		means:    "A server gave a lock for more than one and a half times the TTL, or without an expiry. This does harm only if the host dies: other hosts then wait that long, or for ever. Some clients store the expiry outside the lock key, such as in a session key. Their lock key needs no expiry, so the blame is unknown. There is no finding if another host gets the lock after this separate expiry.",
 		scenario: "single-set-then-expire/crash-between", guard: "none",
 	},
 	{

@@ -19,8 +19,8 @@ import (
 // the protocol.
 var ErrHost = errors.New("a host failed")
 
-// ErrCommand is wrapped by the error of a run in which the user's command of a host did not start
-// or broke the protocol. Other runs with this command would fail, too.
+// ErrCommand means that the user's host program (lock.command) did not start or broke the protocol.
+// The error of the run wraps it. Other runs with this command would fail, too.
 var ErrCommand = errors.New("the command of the lock does not work")
 
 func (l *activeRun) startHosts(ctx context.Context) error {
