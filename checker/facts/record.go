@@ -120,7 +120,7 @@ func New(h *history.History) (*Run, error) {
 	r.collectGrants()
 	r.attach()
 	r.attachTenures()
-	r.attributeTakeovers()
+	r.attributeEnds()
 	r.boundLedger()
 	for _, g := range r.Grants {
 		g.Claimed = r.onlyClaimed(g)

@@ -74,19 +74,61 @@ func (r *Run) attachTenures() {
 	}
 }
 
-// attributeTakeovers names the thread that ended a tenure by taking the lock. A server cannot tell
-// threads of one process apart, so the holder would otherwise seem to have removed its own lock.
-func (r *Run) attributeTakeovers() {
+// attributeEnds names the host that ended a tenure, if the server could not. Some services do not say
+// which client removed a lock, and no server can tell threads of one process apart. The holder would
+// otherwise seem to have removed its own lock.
+func (r *Run) attributeEnds() {
+	for _, t := range r.Tenures {
+		if host := r.lateReleaser(t); host != "" {
+			t.attributeEnd(host)
+			r.Trespasses = append(r.Trespasses, Trespass{t.End, t})
+		}
+	}
 	last := map[place]*Tenure{}
 	for _, next := range r.Tenures {
 		at := place{next.Lock, next.Node}
 		if t := last[at]; t != nil && t.takenOverBy(next) {
-			end, change := *t.End, *t.End.Change // copies, because the history must not change
-			end.Host, end.Change, change.Maybe = next.Grants[0].Host, &change, nil
-			t.End = &end
+			t.attributeEnd(next.Grants[0].Host)
 		}
 		last[at] = next
 	}
+}
+
+func (t *Tenure) attributeEnd(host string) {
+	end, change := *t.End, *t.End.Change // copies, because the history must not change
+	end.Host, end.Change, change.Maybe = host, &change, nil
+	t.End = &end
+}
+
+// lateReleaser returns the host whose late release removed the lock of t, or "". It names a host
+// only if all of these are true:
+//
+//   - The holder had no reason to remove its lock.
+//   - The host had lost its own lock before its release, but the release succeeded.
+//   - No other such release was under way when the lock was removed.
+func (r *Run) lateReleaser(t *Tenure) string {
+	e := t.End
+	if e == nil || e.Change.How != history.ChangeDelete || len(t.Grants) != 1 ||
+		!slices.Contains(e.Change.Maybe, t.Grants[0].Host) || t.Grants[0].mayHaveRemoved(e) {
+		return ""
+	}
+	var hosts []string
+	for _, g := range r.Grants {
+		if g.Lock != t.Lock || g.Host == t.Grants[0].Host || !By(e, g.Host) || len(g.Releases) == 0 {
+			continue
+		}
+		o := g.Releases[0]
+		held := slices.ContainsFunc(g.Tenures, func(own *Tenure) bool {
+			return own.Node == t.Node && (own.End == nil || own.End.Seq > o.Call.Seq)
+		})
+		if !held && o.Result() == history.OK && Pos(o.Call) < Pos(e) && Earliest(e) < Pos(o.Ret) {
+			hosts = append(hosts, g.Host)
+		}
+	}
+	if len(hosts) != 1 {
+		return ""
+	}
+	return hosts[0]
 }
 
 // takenOverBy reports whether another thread ended t in the acquire that started next. A separate
