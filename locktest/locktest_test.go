@@ -135,3 +135,36 @@ func TestServe(t *testing.T) {
 const serving = "LOCKTEST_SERVING"
 
 const wrong = "LOCKTEST_WRONG"
+
+// watched is a correct lock that releases in a transaction.
+type watched struct {
+	mutex
+	c *redis.Client
+}
+
+func (w watched) Release(ctx context.Context) error {
+	return w.c.Watch(ctx, func(tx *redis.Tx) error {
+		if tx.Get(ctx, w.Name()).Val() != w.Value() {
+			return errors.New("the lock was lost")
+		}
+		_, err := tx.TxPipelined(ctx, func(p redis.Pipeliner) error { return p.Del(ctx, w.Name()).Err() })
+		return err
+	}, w.Name())
+}
+
+// A lock gets no verdict if the simulation lacks one of its commands. It passes on real servers.
+func TestUnsupportedCommand(t *testing.T) {
+	if os.Getenv(wrong) != "" {
+		locktest.Run(t, locktest.Redis(1), func(c *redis.Client, key string, ttl time.Duration) locktest.Lock {
+			return watched{mutex{redsync.New(goredis.NewPool(c)).NewMutex(key, redsync.WithExpiry(ttl), redsync.WithTries(1))}, c}
+		})
+		return
+	}
+	for servers, want := range map[string]string{"false": "the simulation does not support the command watch", "true": "--- PASS: TestUnsupportedCommand/baseline"} {
+		cmd := exec.CommandContext(t.Context(), os.Args[0], "-locktest.servers="+servers, "-test.v", "-test.run", "^TestUnsupportedCommand$/^baseline$")
+		cmd.Env = append(os.Environ(), wrong+"=1", "TMPDIR="+t.TempDir())
+		if out, _ := cmd.CombinedOutput(); !strings.Contains(string(out), want) || strings.Contains(string(out), "blame") {
+			t.Errorf("want %q and no blame, got:\n%s", want, out)
+		}
+	}
+}

@@ -120,7 +120,12 @@ func (r Run) Do(ctx context.Context, w World, out io.Writer) error {
 	}
 	rec.Threads = r.Scenario.HostNames()[:r.Scenario.Threads]
 	live := &activeRun{Run: r, cluster: c, rec: rec, resource: resource}
-	return errors.Join(live.run(ctx), rec.Close())
+	err = live.run(ctx)
+	if sim, ok := c.(interface{ Unsupported() error }); ok && sim.Unsupported() != nil {
+		err = errors.Join(sim.Unsupported(), err)
+		rec.Add(history.Event{Kind: history.Shortage, Text: sim.Unsupported().Error()})
+	}
+	return errors.Join(err, rec.Close())
 }
 
 // Spec returns the specification of the cluster that the run needs.

@@ -41,6 +41,7 @@ type Cluster struct {
 	mu           sync.Mutex
 	group        *group          // nil without replicas and Sentinels
 	redisClients []*redis.Client // clients that Close must close
+	unsupported  atomic.Pointer[error]
 	servers      map[string]*server
 	hosts        map[string]*process
 }

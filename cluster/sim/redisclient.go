@@ -30,48 +30,73 @@ func (c *Cluster) newRedisClient(d doer) *redis.Client {
 		PoolSize: 1, PipelinePoolSize: -1, Protocol: 2,
 		MaintNotificationsConfig: &maintnotifications.Config{Mode: maintnotifications.ModeDisabled},
 	})
-	client.AddHook(hook{d})
+	client.AddHook(hook{d, c})
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.redisClients = append(c.redisClients, client)
 	return client
 }
 
-type hook struct{ doer }
+type hook struct {
+	doer
+	c *Cluster
+}
 
 var _ redis.Hook = hook{}
 
-var errNoNetwork = errors.New("a simulated client has no network")
+// Unsupported returns an error if a client has used a feature of Redis that the simulation lacks. The
+// run then proves nothing, because the lock may work on a real server.
+func (c *Cluster) Unsupported() error {
+	if err := c.unsupported.Load(); err != nil {
+		return *err
+	}
+	return nil
+}
 
-func (hook) DialHook(redis.DialHook) redis.DialHook {
-	return func(context.Context, string, string) (net.Conn, error) { return nil, errNoNetwork }
+// refuse returns the error for a missing feature, and keeps the first one for Unsupported.
+func (h hook) refuse(feature string) error {
+	err := fmt.Errorf("the simulation does not support %s: use real servers (--on local, or -locktest.servers in go test)", feature)
+	h.c.unsupported.CompareAndSwap(nil, &err)
+	return err
+}
+
+func (h hook) DialHook(redis.DialHook) redis.DialHook {
+	return func(context.Context, string, string) (net.Conn, error) {
+		return nil, h.refuse("separate connections, such as for SUBSCRIBE")
+	}
 }
 
 func (h hook) ProcessHook(redis.ProcessHook) redis.ProcessHook {
 	return func(ctx context.Context, cmd redis.Cmder) error {
 		v, err := h.do(ctx, cmd.Args()...)
-		return setReply(cmd, v, err)
+		return h.setReply(cmd, v, err)
 	}
 }
 
 func (h hook) ProcessPipelineHook(redis.ProcessPipelineHook) redis.ProcessPipelineHook {
 	return func(ctx context.Context, cmds []redis.Cmder) error {
 		if len(cmds) != 2 {
-			err := fmt.Errorf("the simulation supports pipelines of two commands, not of %d", len(cmds))
+			err := h.refuse("transactions, or pipelines without exactly two commands")
 			for _, cmd := range cmds {
 				cmd.SetErr(err)
 			}
 			return err
 		}
 		first, second, err := h.pipeline(ctx, cmds[0].Args(), cmds[1].Args())
-		return errors.Join(setReply(cmds[0], first, err), setReply(cmds[1], second, err))
+		return errors.Join(h.setReply(cmds[0], first, err), h.setReply(cmds[1], second, err))
 	}
 }
 
 // setReply stores a reply in a command, as go-redis does.
-func setReply(cmd redis.Cmder, reply any, err error) error {
+func (h hook) setReply(cmd redis.Cmder, reply any, err error) error {
 	if e, ok := reply.(resp.Error); ok && err == nil {
 		err = e
+	}
+	switch e, _ := err.(resp.Error); {
+	case strings.HasPrefix(string(e), "ERR unknown "):
+		err = h.refuse("the command " + cmd.Name())
+	case strings.Contains(string(e), "Unknown Redis command"):
+		err = h.refuse("one of the commands in a Lua script")
 	}
 	if s, ok := reply.(resp.Status); ok {
 		reply = string(s)
@@ -113,7 +138,7 @@ func setReply(cmd redis.Cmder, reply any, err error) error {
 		}
 		c.SetVal(time.Duration(n) * unit)
 	default:
-		err = fmt.Errorf("the simulation does not support the command %s", cmd.Name())
+		err = h.refuse("the command " + cmd.Name())
 		cmd.SetErr(err)
 	}
 	return err
