@@ -22,7 +22,7 @@ const (
 	Final    Kind = "final"    // the value of the resource after the run
 	Stall    Kind = "stall"    // the harness, Host or Node was stalled for Value nanoseconds
 	Master   Kind = "master"   // the Sentinel named in Text made Node the master
-	Shortage Kind = "shortage" // the machine ran short of a resource, see Text: the run proves nothing
+	Shortage Kind = "shortage" // the machine or the simulation lacked something, see Text: the run proves nothing
 	Note     Kind = "note"     // a message for people; the checker ignores it
 	End      Kind = "end"      // last line of a complete history
 )
