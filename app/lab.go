@@ -38,7 +38,7 @@ type Lab struct {
 	private  *local.Cluster // nil if all servers belong to the user
 	redis    []*redisFront
 	postgres *postgres.Proxy
-	database *front
+	database *forwarder
 	commands commands
 	// PostgresError says why there is no private PostgreSQL.
 	PostgresError error

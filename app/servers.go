@@ -96,14 +96,14 @@ func withLoopback(listen string) string {
 	return "127.0.0.1:" + listen
 }
 
-// front is a local address that is forwarded to a server of the application.
-type front struct {
+// forwarder is a local address that is forwarded to a server of the application.
+type forwarder struct {
 	addr string
 	url  url.URL // the URL of the server itself
 }
 
 // local returns the URL for the application. It is the URL of the server, but with the local address.
-func (f front) local() string {
+func (f forwarder) local() string {
 	u := f.url
 	u.Host = f.addr
 	return u.String()
@@ -154,7 +154,7 @@ func (lab *Lab) openRedis(ctx context.Context, s Servers) error {
 
 // redisFront is the local address for one Redis server.
 type redisFront struct {
-	front
+	forwarder
 	*outside.Forwarder
 	listen   string        // the local address that the user has chosen; may be empty
 	client   *redis.Client // for our own commands
@@ -264,7 +264,7 @@ func (f *redisFront) close() {
 }
 
 // openPostgres opens a local address for a PostgreSQL server.
-func openPostgres(text, listen string, connect func(net.Addr) postgres.Session) (*front, *postgres.Proxy, error) {
+func openPostgres(text, listen string, connect func(net.Addr) postgres.Session) (*forwarder, *postgres.Proxy, error) {
 	if !strings.Contains(text, "://") {
 		text = "postgres://" + text
 	}
@@ -293,5 +293,5 @@ func openPostgres(text, listen string, connect func(net.Addr) postgres.Session) 
 	if err != nil {
 		return nil, nil, err
 	}
-	return &front{addr: p.Addr(), url: *u}, p, nil
+	return &forwarder{addr: p.Addr(), url: *u}, p, nil
 }

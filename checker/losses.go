@@ -32,7 +32,7 @@ func (j *judge) foreignChanges(l *facts.Lock) {
 		if x.Event.Change.How == history.ChangeExtend && x.Event != x.Tenure.Cut {
 			id = ForeignExtend
 		}
-		d := offence{actor(x.Event), id, x.Tenure.Holder(facts.Pos(x.Event))}
+		d := offence{changedBy(x.Event), id, x.Tenure.Holder(facts.Pos(x.Event))}
 		if told[d] {
 			continue
 		}
@@ -60,9 +60,9 @@ func granted(r *facts.Run, e *history.Event) bool {
 		})
 }
 
-// actor returns the host that made a change. If several hosts may have made it, actor returns the
+// changedBy returns the host that made a change. If several hosts may have made it, changedBy returns the
 // first of them.
-func actor(e *history.Event) string {
+func changedBy(e *history.Event) string {
 	if e.Host == "" && len(e.Change.Maybe) > 0 {
 		return e.Change.Maybe[0]
 	}

@@ -52,17 +52,17 @@ func (j *judge) tellCause(g1, g2 *facts.Grant, cause string, lost *facts.Tenure)
 		return fmt.Sprintf(": on %s the lease of %s ended too early%s", node, loser, by)
 	case CauseForeignRelease:
 		if lost.Cut != nil {
-			return fmt.Sprintf(": %s made the lease of %s shorter at %s", actor(lost.Cut), loser, j.at(lost.Cut))
+			return fmt.Sprintf(": %s made the lease of %s shorter at %s", changedBy(lost.Cut), loser, j.at(lost.Cut))
 		}
-		return fmt.Sprintf(": %s removed the lock of %s at %s", actor(lost.End), loser, j.at(lost.End))
+		return fmt.Sprintf(": %s removed the lock of %s at %s", changedBy(lost.End), loser, j.at(lost.End))
 	case CauseOverwrite:
-		return fmt.Sprintf(": %s overwrote the lock of %s", cmp.Or(actor(lost.End), g2.Host), loser)
+		return fmt.Sprintf(": %s overwrote the lock of %s", cmp.Or(changedBy(lost.End), g2.Host), loser)
 	case CauseSharedOwner:
 		if one, both := slices.Contains(g1.Tenures, lost), slices.Contains(g2.Tenures, lost); !one || !both {
 			if both {
 				g1 = g2
 			}
-			return fmt.Sprintf(": %s removed the lock that it shared with %s at %s", actor(lost.End), g1.Host, j.at(lost.End))
+			return fmt.Sprintf(": %s removed the lock that it shared with %s at %s", changedBy(lost.End), g1.Host, j.at(lost.End))
 		}
 		return fmt.Sprintf(": both used the owner value %q", lost.Owner)
 	case CauseStaleMessage:

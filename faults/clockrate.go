@@ -40,10 +40,10 @@ func checkRate(s Spec) error {
 }
 
 type offClock struct {
-	c     Controls
-	nodes []string
-	rate  float64
-	actor *effectOwner
+	c           Controls
+	nodes       []string
+	rate        float64
+	effectOwner *effectOwner
 }
 
 func (f *offClock) Start(ctx context.Context) (string, error) {
@@ -54,6 +54,6 @@ func (f *offClock) Start(ctx context.Context) (string, error) {
 // correction.
 func (f *offClock) Heal(ctx context.Context) (string, error) {
 	return each(f.nodes, func(n string) (string, error) {
-		return f.actor.healNode(n, func() (string, error) { return f.c.SetClockRate(ctx, n, 1) })
+		return f.effectOwner.healNode(n, func() (string, error) { return f.c.SetClockRate(ctx, n, 1) })
 	})
 }

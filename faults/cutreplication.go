@@ -16,16 +16,16 @@ var cutReplication = Kind{
 	Changes: "replication",
 	holds:   []property{replicating},
 	make: func(c Controls, s Spec, id string) Fault {
-		return &replicationCut{c: c, id: id, nodes: s.Nodes, actor: s.owner}
+		return &replicationCut{c: c, id: id, nodes: s.Nodes, effectOwner: s.owner}
 	},
 }
 
 type replicationCut struct {
-	c     Controls
-	id    string
-	nodes []string
-	actor *effectOwner
-	links *links // the links from the replicas to the master when the fault started
+	c           Controls
+	id          string
+	nodes       []string
+	effectOwner *effectOwner
+	links       *links // the links from the replicas to the master when the fault started
 }
 
 // replicationProbe is a key that is written to create replication traffic.
@@ -48,7 +48,7 @@ func (f *replicationCut) Start(ctx context.Context) (string, error) {
 			return "", err
 		}
 	}
-	f.links = newLinks(f.c, Spec{Hosts: f.nodes, Nodes: []string{master}, owner: f.actor}, f.id)
+	f.links = newLinks(f.c, Spec{Hosts: f.nodes, Nodes: []string{master}, owner: f.effectOwner}, f.id)
 	if err := f.links.apply(ctx, cluster.Rule{Drop: true, Direction: cluster.Both}); err != nil {
 		return "", err
 	}
@@ -108,6 +108,6 @@ func (f *replicationCut) Heal(ctx context.Context) (string, error) {
 	}
 	return each(f.nodes, func(n string) (string, error) {
 		proof, err := g.awaitReplica(ctx, n)
-		return f.actor.ignoreIfDown(n, proof, err)
+		return f.effectOwner.ignoreIfDown(n, proof, err)
 	})
 }

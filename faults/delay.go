@@ -46,7 +46,7 @@ type delayed struct {
 }
 
 func (f *delayed) Start(ctx context.Context) (string, error) {
-	f.actor.add(delayChange, 0, f.names...)
+	f.effectOwner.add(delayChange, 0, f.names...)
 	err := f.all(func(l cluster.Link) error { return l.Delay(ctx, f.id, f.latency, f.jitter) })
 	if err != nil {
 		return "", err
@@ -56,7 +56,7 @@ func (f *delayed) Start(ctx context.Context) (string, error) {
 	if least <= 0 {
 		return "", fmt.Errorf("a latency of %s with a jitter of %s is too small to be measured", f.latency, f.jitter)
 	}
-	f.actor.add(linkDelay, least, f.names...)
+	f.effectOwner.add(linkDelay, least, f.names...)
 	for i := range f.links.links {
 		if err := f.proveDelay(ctx, i, least); err != nil {
 			return "", err
@@ -73,9 +73,9 @@ func (f *delayed) proveDelay(ctx context.Context, i int, least time.Duration) er
 	for {
 		want := least
 		if !f.optional { // an optional fault must show only its own delay
-			want = max(least, f.actor.latency(name))
+			want = max(least, f.effectOwner.latency(name))
 		}
-		before, since := f.actor.otherFault(delayChange, name), f.actor.now()
+		before, since := f.effectOwner.otherFault(delayChange, name), f.effectOwner.now()
 		pctx, cancel := context.WithTimeout(ctx, answerLimit+4*(f.latency+f.jitter))
 		rtt, err := f.links.links[i].Probe(pctx)
 		cancel()
@@ -88,7 +88,7 @@ func (f *delayed) proveDelay(ctx context.Context, i int, least time.Duration) er
 		if rtt >= want {
 			return nil
 		}
-		alone := before == noFault && f.actor.otherFault(delayChange, name) == noFault
+		alone := before == noFault && f.effectOwner.otherFault(delayChange, name) == noFault
 		if alone || time.Now().After(end) {
 			return fmt.Errorf("link %s answered a PING in %s, expected %s or more", name, rtt, want)
 		}
@@ -97,7 +97,7 @@ func (f *delayed) proveDelay(ctx context.Context, i int, least time.Duration) er
 }
 
 func (f *delayed) Heal(ctx context.Context) (string, error) {
-	f.actor.release(linkDelay)
+	f.effectOwner.release(linkDelay)
 	err := f.all(func(l cluster.Link) error { return l.Undelay(ctx, f.id) })
 	if err != nil {
 		return "", err

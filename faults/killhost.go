@@ -13,12 +13,12 @@ var killHost = Kind{
 }
 
 type killedHost struct {
-	c     Controls
-	hosts []string
-	actor *effectOwner
+	c           Controls
+	hosts       []string
+	effectOwner *effectOwner
 }
 
 func (f *killedHost) Start(ctx context.Context) (string, error) {
-	f.actor.add(hostKilled, 0, f.hosts...)
+	f.effectOwner.add(hostKilled, 0, f.hosts...)
 	return each(f.hosts, func(h string) (string, error) { return f.c.KillHost(ctx, h) })
 }

@@ -13,10 +13,10 @@ import (
 
 // links are the links that a fault acts on: from every given host to every given node.
 type links struct {
-	id    string
-	actor *effectOwner
-	names []string // such as "w1>n3"
-	links []cluster.Link
+	id          string
+	effectOwner *effectOwner
+	names       []string // such as "w1>n3"
+	links       []cluster.Link
 	// optional means that the fault may end without an answer to a PING. The history then records
 	// the missing answer in place of a proof.
 	optional bool
@@ -25,7 +25,7 @@ type links struct {
 }
 
 func newLinks(c Controls, s Spec, id string) *links {
-	l := &links{id: id, actor: s.owner, optional: s.Optional}
+	l := &links{id: id, effectOwner: s.owner, optional: s.Optional}
 	for _, h := range s.Hosts {
 		for _, n := range s.Nodes {
 			if h == n { // a node may be in both lists
@@ -40,7 +40,7 @@ func newLinks(c Controls, s Spec, id string) *links {
 
 // newPairLinks returns the links between the given pairs of hosts and nodes.
 func newPairLinks(c Controls, s Spec, id string, ways [][2]string) *links {
-	l := &links{id: id, actor: s.owner}
+	l := &links{id: id, effectOwner: s.owner}
 	for _, w := range ways {
 		l.names = append(l.names, w[0]+">"+w[1])
 		l.links = append(l.links, c.Link(w[0], w[1]))
@@ -62,7 +62,7 @@ func (l *links) all(do func(cluster.Link) error) error {
 func (l *links) apply(ctx context.Context, r cluster.Rule) error {
 	l.mark()
 	if len(r.Commands) == 0 {
-		l.actor.add(cut, 0, l.names...)
+		l.effectOwner.add(cut, 0, l.names...)
 	}
 	return l.all(func(link cluster.Link) error { return link.Apply(ctx, l.id, r) })
 }
@@ -78,7 +78,7 @@ func (l *links) mark() {
 func (l *links) lift(ctx context.Context) error {
 	err := l.all(func(link cluster.Link) error { return link.Lift(ctx, l.id) })
 	if err == nil {
-		l.actor.release(cut)
+		l.effectOwner.release(cut)
 	}
 	return err
 }
@@ -155,7 +155,7 @@ func (l *links) proveAnswers(ctx context.Context, words string) (string, error) 
 // other fault has ended during the PING, probe sends another PING.
 func (l *links) probe(ctx context.Context, i int) (rtt time.Duration, by string, err error) {
 	for {
-		before, since, limit := l.hiddenBy(i), l.actor.now(), answerLimit
+		before, since, limit := l.hiddenBy(i), l.effectOwner.now(), answerLimit
 		if before != noFault {
 			limit = silenceTime
 		}
@@ -177,7 +177,7 @@ func (l *links) probe(ctx context.Context, i int) (rtt time.Duration, by string,
 // wasReset reports whether another fault has broken the connections of a link since the given
 // moment. A PING on such a connection must be sent again.
 func (l *links) wasReset(since moment, i int) bool {
-	return !l.optional && l.actor.otherFaultSince(since, linkReset, l.names[i]) != noFault
+	return !l.optional && l.effectOwner.otherFaultSince(since, linkReset, l.names[i]) != noFault
 }
 
 // hiddenBy returns the name of another fault that blocks PINGs on a link, or noFault.
@@ -186,10 +186,10 @@ func (l *links) hiddenBy(i int) string {
 		return noFault
 	}
 	_, node, _ := strings.Cut(l.names[i], ">")
-	if by := l.actor.otherFault(down, node); by != noFault {
+	if by := l.effectOwner.otherFault(down, node); by != noFault {
 		return stillActs(by, node)
 	}
-	if by := l.actor.otherFault(cut, l.names[i]); by != noFault {
+	if by := l.effectOwner.otherFault(cut, l.names[i]); by != noFault {
 		return stillActs(by, l.names[i])
 	}
 	return noFault

@@ -15,9 +15,9 @@ var pauseHost = Kind{
 }
 
 type pausedHost struct {
-	c     Controls
-	hosts []string
-	actor *effectOwner
+	c           Controls
+	hosts       []string
+	effectOwner *effectOwner
 }
 
 func (f *pausedHost) Start(ctx context.Context) (string, error) {
@@ -27,7 +27,7 @@ func (f *pausedHost) Start(ctx context.Context) (string, error) {
 func (f *pausedHost) Heal(ctx context.Context) (string, error) {
 	return each(f.hosts, func(h string) (string, error) {
 		proof, err := f.c.ResumeHost(ctx, h)
-		if by := f.actor.otherFault(hostKilled, h); err != nil && by != noFault { // the pause has ended, because another fault has killed the process
+		if by := f.effectOwner.otherFault(hostKilled, h); err != nil && by != noFault { // the pause has ended, because another fault has killed the process
 			return "it was killed meanwhile by " + by, nil
 		}
 		return proof, err

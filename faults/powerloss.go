@@ -46,9 +46,9 @@ func drawPower(d *drawer, s *Spec) {
 // lostPower cuts the power in Prove, at the end of the fault. Before that, there may be no unsynced
 // data to lose.
 type lostPower struct {
-	c     Controls
-	nodes []string
-	actor *effectOwner
+	c           Controls
+	nodes       []string
+	effectOwner *effectOwner
 }
 
 func (f *lostPower) Start(ctx context.Context) (string, error) {
@@ -58,7 +58,7 @@ func (f *lostPower) Start(ctx context.Context) (string, error) {
 
 // Prove cuts the power.
 func (f *lostPower) Prove(ctx context.Context) (string, error) {
-	f.actor.add(down, 0, f.nodes...)
+	f.effectOwner.add(down, 0, f.nodes...)
 	return each(f.nodes, func(n string) (string, error) { return f.c.CutPower(ctx, n) })
 }
 

@@ -17,7 +17,7 @@ var reset = Kind{
 type resetLinks struct{ *links }
 
 func (f *resetLinks) Start(ctx context.Context) (string, error) {
-	f.actor.add(linkReset, 0, f.names...)
+	f.effectOwner.add(linkReset, 0, f.names...)
 	total := 0
 	for i, link := range f.links.links {
 		n, err := link.Reset(ctx)

@@ -43,10 +43,10 @@ func drawSlow(d *drawer, s *Spec) {
 }
 
 type slowed struct {
-	c       Controls
-	nodes   []string
-	latency time.Duration
-	actor   *effectOwner
+	c           Controls
+	nodes       []string
+	latency     time.Duration
+	effectOwner *effectOwner
 }
 
 func (f *slowed) Start(ctx context.Context) (string, error) {
@@ -55,6 +55,6 @@ func (f *slowed) Start(ctx context.Context) (string, error) {
 
 func (f *slowed) Heal(ctx context.Context) (string, error) {
 	return each(f.nodes, func(n string) (string, error) {
-		return f.actor.healNode(n, func() (string, error) { return f.c.RestoreSpeed(ctx, n) })
+		return f.effectOwner.healNode(n, func() (string, error) { return f.c.RestoreSpeed(ctx, n) })
 	})
 }

@@ -227,10 +227,10 @@ func TestRefusedServers(t *testing.T) {
 	}
 }
 
-// BenchmarkFront compares the throughput through a front with that of a direct connection.
-func BenchmarkFront(b *testing.B) {
+// BenchmarkForwarder compares the throughput through a forwarder with that of a direct connection.
+func BenchmarkForwarder(b *testing.B) {
 	server := redistest.Start(b)
-	front := redisLab(b, server.Addr).redis[0].addr
+	forwarder := redisLab(b, server.Addr).redis[0].addr
 	release := redis.NewScript(`if redis.call("get", KEYS[1]) == ARGV[1] then return redis.call("del", KEYS[1]) end return 0`)
 	for _, bench := range []struct {
 		name string
@@ -250,13 +250,13 @@ func BenchmarkFront(b *testing.B) {
 			b.Run(fmt.Sprintf("%s/%d", bench.name, clients), func(b *testing.B) {
 				var rate [2]float64
 				for range 3 { // alternate, so that a busy machine slows both down
-					for i, addr := range []string{server.Addr, front} {
+					for i, addr := range []string{server.Addr, forwarder} {
 						rate[i] += throughput(b, addr, clients, bench.do)
 					}
 				}
 				b.ReportMetric(0, "ns/op")
 				b.ReportMetric(rate[0]/3, "direct/s")
-				b.ReportMetric(rate[1]/3, "front/s")
+				b.ReportMetric(rate[1]/3, "forwarder/s")
 				b.ReportMetric(rate[1]/rate[0], "ratio")
 			})
 		}
@@ -288,7 +288,7 @@ func throughput(b *testing.B, addr string, clients int, do func(*redis.Client, s
 	return float64(calls.Load()) / time.Since(start).Seconds()
 }
 
-// BenchmarkDecide measures the work of the front for each command.
+// BenchmarkDecide measures the work of the forwarder for each command.
 func BenchmarkDecide(b *testing.B) {
 	lab := redisLab(b, redistest.Start(b).Addr)
 	for _, command := range []string{"GET stock:1", "SET stock:1 7", "SET lock:1 me NX"} {
@@ -308,7 +308,7 @@ func BenchmarkDecide(b *testing.B) {
 	}
 }
 
-// The replies to two clients may reach the front in a different order than the server sent them.
+// The replies to two clients may reach the forwarder in a different order than the server sent them.
 func TestOrder(t *testing.T) {
 	t.Run("own value", func(t *testing.T) { contend(t, Released) })
 	t.Run("same value", func(t *testing.T) { contend(t, Deleted) })
