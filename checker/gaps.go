@@ -138,13 +138,14 @@ func abandonedOf(r *facts.Run, l *facts.Lock) []abandoned {
 		if set := facts.AtEvent(t.Set); a.from.Pos < set.Pos { // the command that took the lock arrived late
 			a.from = set
 		}
-		if a.why != "" && releaseForgotten(r, t) {
+		if a.why == "" || a.from.Pos >= a.to.Pos {
+			continue
+		}
+		if releaseForgotten(r, t) {
 			a.late = false
 			a.why, a.blame = t.Node+" had lost the release of "+t.Host, "lock service"
 		}
-		if a.why != "" && a.from.Pos < a.to.Pos {
-			all = append(all, a)
-		}
+		all = append(all, a)
 	}
 	slices.SortStableFunc(all, func(a, b abandoned) int { return cmp.Compare(a.from.Pos, b.from.Pos) })
 	return all
@@ -153,9 +154,9 @@ func abandonedOf(r *facts.Run, l *facts.Lock) []abandoned {
 // releaseForgotten reports whether a server still has a lock that its host had removed. Either the
 // server lost the release in a power loss, or the release had reached only the previous master.
 func releaseForgotten(r *facts.Run, t *facts.Tenure) bool {
-	return slices.ContainsFunc(r.Tenures, func(o *facts.Tenure) bool {
-		before := o.Node == t.Node && t.Set.Change.How == history.ChangeFound && o.Set.Seq < t.Set.Seq ||
-			o.Node != t.Node && r.FailsOver() && t.Set.Host == "" && o.Set.Host != ""
+	restored, copied := t.Set.Change.How == history.ChangeFound, r.FailsOver() && t.Set.Host == ""
+	return (restored || copied) && slices.ContainsFunc(r.Tenures, func(o *facts.Tenure) bool {
+		before := restored && o.Node == t.Node && o.Set.Seq < t.Set.Seq || copied && o.Node != t.Node && o.Set.Host != ""
 		return before && o.Lock == t.Lock && o.Owner == t.Owner && o.End != nil && o.End.Change.How == history.ChangeDelete && facts.By(o.End, t.Host)
 	})
 }

@@ -22,7 +22,7 @@ type Effect struct {
 // Effects lists the operations that reached the resource: from the ledger, or without a
 // ledger from the answers that the hosts got.
 func (r *Run) Effects(l *Lock) []Effect {
-	var all []Effect
+	all := make([]Effect, 0, len(r.Ledger))
 	if len(r.Ledger) > 0 {
 		for _, e := range l.Resource.entries {
 			all = append(all, e.Effect())

@@ -196,8 +196,11 @@ func (r *Run) MasterUntil(node string, from int64) Edge {
 func (r *Run) LastOf(effects []string, from, to int64, node string) *Fault {
 	var last *Fault
 	for _, f := range r.Faults {
+		if !f.Does(effects...) {
+			continue
+		}
 		on := node == "" || f.Hits(func(t string) bool { return t == node }) || f.reaches(node)
-		if on && f.Does(effects...) && f.Acted(r, from, to) && (last == nil || f.Start.Seq > last.Start.Seq) {
+		if on && f.Acted(r, from, to) && (last == nil || f.Start.Seq > last.Start.Seq) {
 			last = f
 		}
 	}
@@ -292,6 +295,9 @@ func (r *Run) Restored(o *Op, t *Tenure) bool {
 func (r *Run) withholds(o *Op) func(*Fault) bool {
 	return func(f *Fault) bool {
 		from, to, ends := Pos(o.Call), r.ReturnPos(o), f.Does(history.EndsNode)
+		if !ends && !f.Does(history.CutsLinks, history.DelaysMessages, history.BreaksConnections) {
+			return false
+		}
 		if o.Call.Do == history.Release && o.Result() == history.OK { // the client may send the release in the background, after its answer
 			to = r.instant(o.Ret.T + r.NormalDelay()).Pos
 		}
@@ -301,8 +307,7 @@ func (r *Run) withholds(o *Op) func(*Fault) bool {
 				from = min(from, g.Returned())
 			}
 		}
-		return (ends || f.Does(history.CutsLinks, history.DelaysMessages, history.BreaksConnections)) && f.Acted(r, from, to) &&
-			f.Hits(func(target string) bool { return target == o.Call.Host || ends && r.lockNodes[target] })
+		return f.Acted(r, from, to) && f.Hits(func(target string) bool { return target == o.Call.Host || ends && r.lockNodes[target] })
 	}
 }
 

@@ -2,7 +2,6 @@ package facts
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 	"time"
 
@@ -20,7 +19,7 @@ type term struct {
 // Terms returns all changes of the lease of g on its servers, in order. A removal by its own
 // host ends the promise, unless the command was meant for an earlier lock.
 func (g *Grant) Terms() []term {
-	var all []term
+	all := make([]term, 0, 2*len(g.Tenures))
 	for _, t := range g.Tenures {
 		for i, e := range t.Terms {
 			from := Edge{Pos(e), e.T, nil}
@@ -133,6 +132,10 @@ func quorumEnd(ends map[string]time.Duration, quorum int) time.Duration {
 	if len(ends) < quorum {
 		return 0
 	}
-	all := slices.Sorted(maps.Values(ends))
+	all := make([]time.Duration, 0, 8)
+	for _, end := range ends {
+		all = append(all, end)
+	}
+	slices.Sort(all)
 	return all[len(all)-quorum]
 }

@@ -55,7 +55,7 @@ if ok and action == "write" then
   version = redis.call("INCR", KEYS[3])
 end
 local after = value()
-redis.call("RPUSH", KEYS[4], string.format(
-  '{"op":%%s,"do":"%%s","host":%%s,"grant":%%s,"token":%%s,"ok":%%s,"before":%%s,"value":%%s}',
-  op, action, cjson.encode(host), grant, token, tostring(ok), before, after))
+redis.call("RPUSH", KEYS[4],
+  '{"op":' .. op .. ',"do":"' .. action .. '","host":' .. cjson.encode(host) .. ',"grant":' .. grant ..
+  ',"token":' .. token .. ',"ok":' .. tostring(ok) .. ',"before":' .. before .. ',"value":' .. after .. '}')
 return {ok and 1 or 0, tonumber(after), tonumber(version)}`
