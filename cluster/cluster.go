@@ -33,7 +33,9 @@ type Spec struct {
 	// Name labels the run in logs and temporary names.
 	Name string
 	// Seed is the seed of the random numbers in a simulated cluster. Real clusters ignore it.
-	Seed  int64
+	Seed int64
+	// Thin lets a simulated cluster use a faster client than go-redis. The history stays the same.
+	Thin  bool
 	Nodes []NodeSpec
 	Hosts []HostSpec
 	// Logs is the directory for the logs of servers and hosts.

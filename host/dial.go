@@ -7,10 +7,15 @@ import (
 	"lockchaos/locks"
 )
 
-// Dial returns a client of a node with the given options. All other settings are the defaults of
-// go-redis.
+// Dial returns a client of a node.
 func Dial(addr, password string, o locks.Options) *redis.Client {
-	return redis.NewClient(&redis.Options{
+	return redis.NewClient(Options(addr, password, o))
+}
+
+// Options returns the options of a node's client. All settings that are not in o are the defaults of
+// go-redis.
+func Options(addr, password string, o locks.Options) *redis.Options {
+	return &redis.Options{
 		Addr:                  addr,
 		Password:              password,
 		ContextTimeoutEnabled: o.ContextTimeout,
@@ -18,5 +23,5 @@ func Dial(addr, password string, o locks.Options) *redis.Client {
 		MaxRetries:            o.MaxRetries,
 		// Only cloud services announce planned maintenance. No server here does.
 		MaintNotificationsConfig: &maintnotifications.Config{Mode: maintnotifications.ModeDisabled},
-	})
+	}
 }

@@ -6,6 +6,8 @@ import (
 	"os"
 	"runtime"
 	"syscall"
+
+	"github.com/redis/go-redis/v9/logging"
 )
 
 // Main runs the built-in host as a program, on its standard input and output.
@@ -15,6 +17,7 @@ import (
 // would cost two thread switches.
 func Main(ctx context.Context) error {
 	runtime.GOMAXPROCS(1)
+	logging.Enable() // the simulation disables the log of go-redis
 	in := os.Stdin
 	// Do not change the mode of a terminal, because the change would outlive this process.
 	if info, err := in.Stat(); err == nil && info.Mode()&os.ModeNamedPipe != 0 {

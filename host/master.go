@@ -12,10 +12,14 @@ import (
 	"lockchaos/locks"
 )
 
-// DialMaster returns a client of the current master, which it finds through the Sentinels. All
-// settings that are not in the options are the defaults of go-redis.
+// DialMaster returns a client of the current master, which it finds through the Sentinels.
 func DialMaster(s SentinelInit, password string, o locks.Options) *redis.Client {
-	return redis.NewFailoverClient(&redis.FailoverOptions{
+	return redis.NewFailoverClient(MasterOptions(s, password, o))
+}
+
+// MasterOptions is like Options, for a client of the current master.
+func MasterOptions(s SentinelInit, password string, o locks.Options) *redis.FailoverOptions {
+	return &redis.FailoverOptions{
 		MasterName:            s.Master,
 		SentinelAddrs:         s.Sentinels,
 		SentinelPassword:      password,
@@ -24,7 +28,7 @@ func DialMaster(s SentinelInit, password string, o locks.Options) *redis.Client 
 		ContextTimeoutEnabled: o.ContextTimeout,
 		ReadTimeout:           o.ReadTimeout.D(),
 		MaxRetries:            o.MaxRetries,
-	})
+	}
 }
 
 // mappedDialer returns a dialer that replaces an address from a Sentinel by the address at which

@@ -100,6 +100,8 @@ type System struct {
 	// Careless means that the library does not check the time after it has taken the lock, so the
 	// lease may already be over. Other systems then return ErrTooLate.
 	Careless bool
+	// Redsync means that the lock uses the Pool of redsync. Sweeps have a faster client for it.
+	Redsync bool
 	// Tokens are the valid values of the option token, the default first.
 	Tokens []string
 	// Options are the names of the system's own options. If the service is Redis, the options in

@@ -21,6 +21,7 @@ func redlock() System {
 		Nodes:   5,
 		Options: append(slices.Clone(redsyncOptions), "token"),
 		Tokens:  []string{TokenNone, TokenNaive, TokenQuorum, TokenExternal},
+		Redsync: true,
 		New:     newRedlock,
 	}
 }
@@ -32,6 +33,7 @@ func redsyncSingle() System {
 		About:   "redsync v4 over one Redis node; no fencing token",
 		Nodes:   1,
 		Options: redsyncOptions,
+		Redsync: true,
 		New:     newRedsync,
 	}
 }

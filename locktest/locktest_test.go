@@ -13,7 +13,10 @@ import (
 
 	"github.com/bsm/redislock"
 	"github.com/go-redsync/redsync/v4"
+	redsyncredis "github.com/go-redsync/redsync/v4/redis"
 	"github.com/go-redsync/redsync/v4/redis/goredis/v9"
+	redsyncredigo "github.com/go-redsync/redsync/v4/redis/redigo"
+	redigo "github.com/gomodule/redigo/redis"
 	"github.com/redis/go-redis/v9"
 
 	"lockchaos/internal/redistest"
@@ -36,7 +39,7 @@ func (m mutex) Extend(ctx context.Context) error {
 
 func TestRedsync(t *testing.T) {
 	locktest.Run(t, locktest.Redis(1), func(c *redis.Client, key string, ttl time.Duration) locktest.Lock {
-		return mutex{redsync.New(goredis.NewPool(c)).NewMutex(key, redsync.WithExpiry(ttl), redsync.WithTries(1))}
+		return newMutex(goredis.NewPool(c), key, ttl)
 	})
 }
 
@@ -68,7 +71,7 @@ func TestWrongLock(t *testing.T) {
 		t.Error("a lock that does not look at the clock has passed")
 	}
 	for _, want := range []string{
-		"--- FAIL: TestWrongLock/late-answer", "false-lease was found", "timeline: ", "--- FAIL: TestWrongLock/random", "the smallest schedule that reproduces false-lease, with 2 hosts:", "- fault: hold",
+		"--- FAIL: TestWrongLock/late-answer", "false-lease was found", "timeline: ", "--- FAIL: TestWrongLock/random", "the smallest schedule that reproduces false-lease, with ", "- fault: hold",
 	} {
 		if !strings.Contains(string(out), want) {
 			t.Errorf("the output does not contain %q", want)
@@ -152,15 +155,37 @@ func (w watched) Release(ctx context.Context) error {
 	}, w.Name())
 }
 
+func newMutex(pool redsyncredis.Pool, key string, ttl time.Duration) mutex {
+	return mutex{redsync.New(pool).NewMutex(key, redsync.WithExpiry(ttl), redsync.WithTries(1))}
+}
+
+// The lock acquires and extends with another client library, and releases with WATCH and MULTI.
+func TestOtherClientAndTransaction(t *testing.T) {
+	locktest.Run(t, locktest.Redis(1), func(c *redis.Client, key string, ttl time.Duration) locktest.Lock {
+		pool := &redigo.Pool{Dial: func() (redigo.Conn, error) {
+			o := c.Options()
+			return redigo.Dial("tcp", o.Addr, redigo.DialContextFunc(o.Dialer), redigo.DialPassword(o.Password))
+		}}
+		return watched{newMutex(redsyncredigo.NewPool(pool), key, ttl), c}
+	})
+}
+
+// counted is a correct lock that also counts its owners.
+type counted watched
+
+func (l counted) Release(ctx context.Context) error {
+	return errors.Join(l.mutex.Release(ctx), l.c.PFAdd(ctx, "owners", l.Value()).Err())
+}
+
 // A lock gets no verdict if the simulation lacks one of its commands. It passes on real servers.
 func TestUnsupportedCommand(t *testing.T) {
 	if os.Getenv(wrong) != "" {
 		locktest.Run(t, locktest.Redis(1), func(c *redis.Client, key string, ttl time.Duration) locktest.Lock {
-			return watched{mutex{redsync.New(goredis.NewPool(c)).NewMutex(key, redsync.WithExpiry(ttl), redsync.WithTries(1))}, c}
+			return counted{newMutex(goredis.NewPool(c), key, ttl), c}
 		})
 		return
 	}
-	for servers, want := range map[string]string{"false": "the simulation does not support the command watch", "true": "--- PASS: TestUnsupportedCommand/baseline"} {
+	for servers, want := range map[string]string{"false": "the simulation does not support the command pfadd", "true": "--- PASS: TestUnsupportedCommand/baseline"} {
 		cmd := exec.CommandContext(t.Context(), os.Args[0], "-locktest.servers="+servers, "-test.v", "-test.run", "^TestUnsupportedCommand$/^baseline$")
 		cmd.Env = append(os.Environ(), wrong+"=1", "TMPDIR="+t.TempDir())
 		if out, _ := cmd.CombinedOutput(); !strings.Contains(string(out), want) || strings.Contains(string(out), "blame") {

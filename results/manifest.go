@@ -42,6 +42,8 @@ type Manifest struct {
 	Stretch int `json:"stretch,omitempty"`
 
 	System string `json:"system"`
+	// Client is the Redis client of a built-in lock system, with its version.
+	Client string `json:"client,omitempty"`
 	// Options is the scenario that was run, including all default values.
 	Options json.RawMessage `json:"options"`
 	// LockOptions holds all options of the lock system and its Redis client, including the default

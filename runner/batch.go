@@ -13,6 +13,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/redis/go-redis/v9"
+
 	"lockchaos/history"
 	"lockchaos/locks"
 	"lockchaos/results"
@@ -324,9 +326,17 @@ func (b Batch) manifest(batch string, p plannedRun) (*results.Manifest, error) {
 		Version: results.ManifestVersion, Run: filepath.Join(filepath.Base(batch), p.key.Path()), Key: p.key,
 		World: b.WorldName, Seed: b.seed(p.key), Started: time.Now(), Repeat: b.repeat(p), Lock: p.original.ReplacementLock,
 		Suite: b.Suite, Canary: p.canary, Stretch: p.stretch,
-		System: p.scenario.Lock.System, Options: options, LockOptions: lockOptions(p.scenario),
+		System: p.scenario.Lock.System, Client: lockClient(p.scenario), Options: options, LockOptions: lockOptions(p.scenario),
 		Expect: p.original.Expected(p.key.Guard, p.key.Control), Machine: machine,
 	}, nil
+}
+
+// lockClient names the Redis client of a built-in lock system. Saved runs never use the thin client.
+func lockClient(s *scenario.Scenario) string {
+	if sys, err := locks.Find(s.Lock.System); err != nil || sys.Service != "" {
+		return ""
+	}
+	return "go-redis " + redis.Version()
 }
 
 // lockOptions returns the effective options of a built-in lock system.

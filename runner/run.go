@@ -78,6 +78,8 @@ type Run struct {
 	Logs string
 	// Keep, if set, receives the history as it is written.
 	Keep *history.History
+
+	thin bool // see cluster.Spec
 }
 
 // Time limits that a scenario does not set.
@@ -130,7 +132,7 @@ func (r Run) Do(ctx context.Context, w World, out io.Writer) error {
 
 // Spec returns the specification of the cluster that the run needs.
 func (r Run) Spec() cluster.Spec {
-	s := cluster.Spec{Name: r.Name, Seed: r.Seed, Logs: r.Logs, Lock: r.lockName(), LockKey: r.Scenario.Lock.Key, TTL: r.Scenario.Lock.TTL.D()}
+	s := cluster.Spec{Name: r.Name, Seed: r.Seed, Thin: r.thin, Logs: r.Logs, Lock: r.lockName(), LockKey: r.Scenario.Lock.Key, TTL: r.Scenario.Lock.TTL.D()}
 	s.Nodes = append(r.Scenario.NodeSpecs(), r.resourceNode())
 	for i := range s.Nodes {
 		s.Nodes[i].Clock = slices.Contains(r.Scenario.Clocks(), s.Nodes[i].Name)

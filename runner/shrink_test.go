@@ -95,11 +95,11 @@ func TestShrunkFiles(t *testing.T) {
 func TestShrinkKeepsTheFault(t *testing.T) {
 	all := catalogue(t, scenario.Simulation)
 	s := all[slices.IndexFunc(all, func(s *scenario.Scenario) bool { return s.Name == "redlock/hammer" })]
-	drawn, err := s.Drawn(7)
+	drawn, err := s.Drawn(50)
 	if err != nil {
 		t.Fatal(err)
 	}
-	k := shrinker(t, "none", checker.LostUpdate, 7)
+	k := shrinker(t, "none", checker.LostUpdate, 50)
 	k.Seeds, k.Budget = 10, 1000
 	if err := k.Shrink(t.Context(), drawn); err != nil {
 		t.Fatal(err)

@@ -3,7 +3,9 @@ package runner
 import (
 	"bytes"
 	"context"
+	"crypto/sha256"
 	"encoding/json"
+	"fmt"
 	"io"
 	"runtime"
 	"slices"
@@ -65,8 +67,8 @@ func TestGrantsAreRecorded(t *testing.T) {
 	}
 }
 
-// The same seed gives the same history, byte for byte: with one thread, with two, and on busy
-// processors.
+// The same seed gives the same history, byte for byte: with one thread, with two, on busy
+// processors, and with the thin client of sweeps.
 func TestDeterminism(t *testing.T) {
 	busy, stop := context.WithCancel(t.Context())
 	defer stop()
@@ -80,6 +82,10 @@ func TestDeterminism(t *testing.T) {
 		_, got := simulate(t, s, guard, seed)
 		if !bytes.Equal(want, got) {
 			t.Fatalf("%s guard %s seed %d: the histories differ from line %d on", s.Name, guard, seed, firstLine(want, got))
+		}
+		thin := runSeed(func(f func()) { vtime.Bubble(t, f) }, Simulated, s, guard, seed)
+		if thin.Hash != fmt.Sprintf("%x", sha256.Sum256(want)) {
+			t.Errorf("%s guard %s seed %d: the thin client gives another history than go-redis", s.Name, guard, seed)
 		}
 	}
 	for range 2 {

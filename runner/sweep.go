@@ -64,8 +64,9 @@ func RunSeed(bubble func(func()), w World, s *scenario.Scenario, guard string, s
 	return out
 }
 
-// hash does the run in a bubble, and returns the hash of its history.
+// hash does the run in a bubble with the thin client, and returns the hash of its history.
 func (r Run) hash(bubble func(func()), w World) (string, error) {
+	r.thin = true
 	hash := sha256.New()
 	var err error
 	bubble(func() { err = r.Do(context.Background(), w, hash) })

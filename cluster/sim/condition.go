@@ -128,12 +128,8 @@ func (c *Cluster) RestoreSpeed(ctx context.Context, name string) (string, error)
 	c.mu.Lock()
 	latency := s.latency
 	s.latency, s.busyUntil = 0, time.Time{}
-	var queue []*message
-	if !s.paused {
-		queue, s.queue = s.queue, nil
-	}
+	c.catchUp(s)
 	c.mu.Unlock()
-	c.catchUp(queue)
 	pings := cluster.Pings(latency)
 	median, err := c.medianPing(ctx, name, pings)
 	if err != nil {
@@ -169,20 +165,18 @@ func (c *Cluster) enqueue(s *server, m *message) {
 	s.busyUntil = now.Add(d)
 	m.due = s.busyUntil
 	s.queue = append(s.queue, m)
-	after(d, func() { c.turn(s, m) })
+	c.after(d, func() { c.turn(s, m) })
 }
 
 // turn runs a message at a slow server when its turn has come. It does nothing if the message was
 // lost, or if the server was stopped meanwhile.
 func (c *Cluster) turn(s *server, m *message) {
-	c.mu.Lock()
 	i := slices.Index(s.queue, m)
 	if i < 0 || s.paused || time.Now().Before(m.due) {
-		c.mu.Unlock()
 		return
 	}
 	s.queue = slices.Delete(s.queue, i, i+1)
-	arrived := c.perform(s, m)
-	c.mu.Unlock()
-	m.answered(arrived, nil)
+	if c.perform(s, m) {
+		m.answer()
+	}
 }

@@ -249,19 +249,3 @@ func TestSlowNodeAndOtherFaults(t *testing.T) {
 		}
 	})
 }
-
-// go-redis treats READONLY as a temporary error, and retries.
-func TestReadOnlyIsRetried(t *testing.T) {
-	simulated(t, "", func(t *testing.T, ctx context.Context, c *Cluster) {
-		do(t, c, "REPLICAOF", "127.0.0.1", 1)
-		time.AfterFunc(5*time.Millisecond, func() { do(t, c, "REPLICAOF", "NO", "ONE") })
-		cl := &client{link: c.link("w1", "n1"), retries: maxRetries}
-		if v, err := cl.do(ctx, "SET", "k", "v"); err != nil || v != "OK" {
-			t.Errorf("%v, %v", v, err)
-		}
-		do(t, c, "REPLICAOF", "127.0.0.1", 1)
-		if v, err := cl.do(ctx, "SET", "k", "w"); err == nil || !strings.HasPrefix(err.Error(), "READONLY") {
-			t.Errorf("%v, %v", v, err)
-		}
-	})
-}

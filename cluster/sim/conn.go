@@ -1,232 +1,242 @@
 package sim
 
 import (
-	"context"
+	"bytes"
 	"errors"
+	"net"
+	"os"
+	"slices"
 	"strings"
+	"sync"
 	"time"
 
-	"lockchaos/cluster"
-	"lockchaos/cluster/sim/node/resp"
-	"lockchaos/internal/concurrent"
-	"lockchaos/locks"
+	noderesp "lockchaos/cluster/sim/node/resp"
+	"lockchaos/internal/resp"
 )
 
-// Defaults of go-redis v9.
-const (
-	readTimeout = time.Duration(locks.DefaultReadTimeout)
-	maxRetries  = 3
-	minBackoff  = 8 * time.Millisecond
-	maxBackoff  = 512 * time.Millisecond
+// Errors of a connection. Their texts are the same on every system, because histories contain them.
+var (
+	errRefused = netError("dial", errors.New("connection refused"))
+	errReset   = netError("read", errors.New("connection reset by peer"))
+	errTimeout = netError("read", os.ErrDeadlineExceeded)
+	errClosed  = netError("read", net.ErrClosed)
 )
 
-// client behaves like a pool of go-redis, with connections from one host to one node. It retries
-// after a network error. While it waits for a reply, it ignores the deadline of a context, unless
-// contextTimeout is set.
-type client struct {
-	link           *link
-	process        *process // nil for clients of the harness
-	timeout        time.Duration
-	retries        int
-	contextTimeout bool // the option ContextTimeoutEnabled of go-redis
+func netError(op string, err error) error {
+	return &net.OpError{Op: op, Net: "simulated link", Err: err}
 }
 
-var _ doer = (*client)(nil)
+// conn is the client's end of a connection to a node. It carries RESP 2. Write never blocks.
+type conn struct {
+	link    *link
+	process *process
+	number  int64 // orders the connections of a link that wake at the same instant
 
-// newClient returns a client of a host with the host's options.
-func newClient(l *link, p *process, o locks.Options) *client {
-	c := &client{link: l, process: p, timeout: readTimeout, retries: maxRetries, contextTimeout: o.ContextTimeout}
-	if o.ReadTimeout > 0 {
-		c.timeout = o.ReadTimeout.D()
+	// direct makes the node run each command at once. No fault of a link has an effect.
+	direct bool
+	// pooled makes Write replace a stream that broke while it was idle. With a real socket, the pool
+	// of go-redis does this itself.
+	pooled bool
+	// thin means that the client takes each reply from its message, so no reply is encoded.
+	thin bool
+	// busy reports whether the messages of a subscription must wait. It may be nil.
+	busy func() bool
+
+	// These fields are guarded by the cluster's mutex.
+	stream   *stream
+	changed  sync.Cond // wakes Read
+	written  resp.Stream
+	words    [][]byte
+	received bytes.Buffer
+	instant  bool // the received bytes have not used the link
+	stateful bool // the client has a transaction or a subscription, so it must notice a broken stream
+	closed   bool
+	deadline time.Time
+	alarm    time.Time // when a timer will wake Read
+}
+
+// dial opens a connection. It never fails: if the node is down, the first Read fails.
+func (l *link) dial(p *process) *conn {
+	l.c.mu.Lock()
+	defer l.c.mu.Unlock()
+	return l.newConn(p)
+}
+
+func (l *link) newConn(p *process) *conn {
+	k := &conn{link: l, process: p, number: l.number()}
+	k.changed.L = &l.c.mu
+	k.stream = newStream(k)
+	p.conns = append(slices.DeleteFunc(p.conns, func(x *conn) bool { return x.closed }), k)
+	return k
+}
+
+func (k *conn) Write(b []byte) (int, error) {
+	k.link.c.mu.Lock()
+	defer k.link.c.mu.Unlock()
+	if err := k.writable(); err != nil {
+		return 0, err
 	}
+	k.written.Each(b, func(b []byte) (length int, err error) {
+		if b[0] != '*' {
+			return 0, resp.ErrProtocol
+		}
+		if k.words, length, err = resp.Command(b, k.words[:0]); length > 0 && len(k.words) > 0 {
+			all, args := string(b[:length]), make([]string, len(k.words)) // the words share one allocation
+			for i, w := range k.words {
+				args[i] = all[cap(b)-cap(w):][:len(w)]
+			}
+			k.send(newMessage(k.link, args...))
+		}
+		return length, err
+	})
+	if k.written.Lost() {
+		return 0, resp.ErrProtocol
+	}
+	return len(b), nil
+}
+
+func (k *conn) writable() error {
 	switch {
-	case o.MaxRetries > 0:
-		c.retries = o.MaxRetries
-	case o.MaxRetries < 0:
-		c.retries = 0
-	}
-	return c
-}
-
-func (c *client) gate(ctx context.Context, number int64) error {
-	if c.process == nil {
-		return nil
-	}
-	return c.process.gate(ctx, &c.link.gates, number)
-}
-
-// do runs a command as go-redis would, with retries.
-func (c *client) do(ctx context.Context, args ...any) (any, error) {
-	if err := c.gate(ctx, c.link.number()); err != nil {
-		return nil, err
-	}
-	c.link.c.commands.start()
-	defer c.link.c.commands.end()
-	m := newMessage(c.link, args)
-	var err error
-	for try := range c.retries + 1 {
-		if try > 0 {
-			if serr := c.backoff(ctx, try, m.number); serr != nil {
-				return nil, serr
-			}
-			m = newMessage(c.link, args)
-		}
-		if err = c.gate(ctx, m.number); err != nil {
-			return nil, err
-		}
-		if err = ctx.Err(); err != nil {
-			c.inOrder(m.number) // the library cancels its commands to all nodes at the same instant
-			return nil, err
-		}
-		if err = c.roundTrip(ctx, m); err == nil {
-			var v any
-			if v, err = value(m.reply); err == nil || !isTemporary(err) {
-				return v, err
-			}
-		}
-		if errors.Is(err, errKilled) || ctx.Err() != nil && !isNet(err) {
-			return nil, err
-		}
-	}
-	return nil, err
-}
-
-// pipeline runs two commands, one after the other.
-func (c *client) pipeline(ctx context.Context, first, second []any) (reply, answer any, err error) {
-	if reply, err = c.do(ctx, first...); err != nil {
-		return nil, nil, err
-	}
-	answer, err = c.do(ctx, second...)
-	return reply, answer, err
-}
-
-// isTemporary reports whether go-redis retries after this error of a server.
-func isTemporary(err error) bool { return strings.HasPrefix(err.Error(), "READONLY ") }
-
-func isNet(err error) bool {
-	var n *netError
-	return errors.As(err, &n)
-}
-
-// backoff waits as long as go-redis does before a retry.
-func (c *client) backoff(ctx context.Context, try int, number int64) error {
-	low := minBackoff << (try - 1)
-	d := c.link.timers.Align(min(low+c.link.timers.Number(low), maxBackoff))
-	err := concurrent.Sleep(ctx, d)
-	if err != nil {
-		c.inOrder(number)
-	}
-	return err
-}
-
-// inOrder puts commands that end at the same instant into a fixed order. For example, the commands
-// to all nodes of a quorum time out together.
-func (c *client) inOrder(number int64) { c.link.timers.InOrder(number) }
-
-// limit returns how long the client waits for a reply; 0 means for ever.
-func (c *client) limit(ctx context.Context) time.Duration {
-	d := c.timeout
-	if end, ok := ctx.Deadline(); ok && c.contextTimeout {
-		if left := time.Until(end); d == 0 || left < d {
-			d = max(left, 1)
-		}
-	}
-	return d
-}
-
-// roundTrip sends a message to its node, and returns when the reply has arrived.
-func (c *client) roundTrip(ctx context.Context, m *message) error {
-	l, limit := c.link, c.limit(ctx)
-	start := time.Now()
-	travel, epoch, passes := l.depart(m, cluster.Requests)
-	if !passes {
-		return c.wait(ctx, m, limit)
-	}
-	if limit > 0 && travel >= limit { // the client gives up before the message has arrived
-		l.deliverAfter(m, travel, func() { l.c.arrive(m) })
-		return c.wait(ctx, m, limit)
-	}
-	time.Sleep(travel)
-	if err := l.failed(m, epoch); err != nil {
-		return err
-	}
-	if arrived, err := l.c.execute(m); err != nil || !arrived {
-		if err != nil {
-			return err
-		}
-		return c.wait(ctx, m, left(limit, start))
-	}
-	if travel, _, passes = l.depart(m, cluster.Replies); !passes {
-		return c.wait(ctx, m, left(limit, start))
-	}
-	if rest := left(limit, start); rest > 0 && travel >= rest {
-		l.deliverAfter(m, travel, func() { m.finish(nil) })
-		return c.wait(ctx, m, rest)
-	}
-	time.Sleep(travel)
-	if err := l.failed(m, epoch); err != nil {
-		return err
-	}
-	return c.gate(ctx, m.number)
-}
-
-// left returns the remaining part of a time limit, but at least 1 ns. A limit of 0 means no limit,
-// and stays 0.
-func left(limit time.Duration, start time.Time) time.Duration {
-	if limit == 0 {
-		return 0
-	}
-	return max(limit-time.Since(start), 1)
-}
-
-// failed returns the error of a connection that broke while it carried a message.
-func (l *link) failed(m *message, epoch int) error {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	if l.epoch != epoch {
-		return errReset
-	}
-	return m.err
-}
-
-// wait waits until a detached message has ended (see the type message). If the client gives up, the
-// message continues its way. A stopped process does not notice a timeout.
-func (c *client) wait(ctx context.Context, m *message, limit time.Duration) error {
-	var out <-chan time.Time
-	if limit > 0 {
-		t := time.NewTimer(limit)
-		defer t.Stop()
-		out = t.C
-	}
-	var err error
-	select {
-	case <-m.finished():
-		err = m.err
-	case <-out:
-		c.inOrder(m.number)
-		// If the run ends at the same instant, return its error instead of a timeout.
-		if err = base(ctx).Err(); err == nil {
-			err = errTimeout
-		}
-	case <-base(ctx).Done(): // the end of a run wakes all clients
-		c.inOrder(m.number)
-		err = base(ctx).Err()
-	case <-c.process.dead():
+	case k.process.ended:
 		return errKilled
+	case k.closed:
+		return errClosed
+	case k.stream.err != nil && k.pooled && !k.stateful:
+		k.stream = newStream(k)
 	}
-	if gerr := c.gate(ctx, m.number); gerr != nil {
-		return gerr
-	}
-	return err
+	return nil
 }
 
-// value converts a reply to what go-redis returns.
-func value(reply any) (any, error) {
-	switch r := reply.(type) {
-	case resp.Error:
-		return nil, r
-	case resp.Status:
-		return string(r), nil
+func (k *conn) send(m *message) {
+	switch {
+	case m.is("WATCH"), m.is("MULTI"), m.is("SUBSCRIBE"):
+		k.stateful = true
+	case m.is("UNWATCH"), m.is("EXEC"):
+		k.stateful = false
 	}
-	return reply, nil
+	if reply := setupReply(m); reply != nil && k.stream.idle() {
+		k.receive(reply, true)
+	} else if k.direct {
+		k.receive(k.link.c.runNow(m), true)
+	} else {
+		k.stream.send(m)
+	}
 }
+
+// setupReply returns the reply to a command that only sets up a client, or nil for other commands.
+//
+// These replies take no time. go-redis holds a mutex while it waits for them, and virtual time stops
+// for ever if another goroutine needs this mutex. The handshake of the stream takes the time instead.
+func setupReply(m *message) any {
+	with := func(word string) bool { return len(m.args) > 1 && strings.EqualFold(m.args[1], word) }
+	switch {
+	case m.is("HELLO"): // clients then use RESP 2
+		return noderesp.Error("ERR unknown command 'HELLO'")
+	case m.is("CLIENT") && (with("SETINFO") || with("SETNAME")), m.is("SELECT") && with("0"):
+		return noderesp.Status("OK")
+	case m.is("SENTINEL") && with("SENTINELS"): // each host already knows all Sentinels
+		return []any{}
+	}
+	return nil
+}
+
+// receive passes a reply to Read.
+func (k *conn) receive(reply any, instant bool) {
+	if k.thin {
+		reply = nil
+	}
+	k.received.Write(noderesp.Append(k.received.AvailableBuffer(), reply))
+	k.instant = instant
+	k.changed.Broadcast()
+}
+
+func (k *conn) Read(b []byte) (int, error) {
+	k.link.c.mu.Lock()
+	defer k.link.c.mu.Unlock()
+	if !k.instant || k.received.Len() == 0 {
+		if err := k.readable(); err != nil {
+			return 0, err
+		}
+	}
+	return k.received.Read(b)
+}
+
+// readable waits until bytes have arrived, and the host may read them.
+func (k *conn) readable() error {
+	c := k.link.c
+	err := k.await()
+	if err != nil { // many connections can fail at one instant, for example at the deadline of a quorum
+		c.unlocked(func() { k.link.timers.InOrder(k.number) })
+	}
+	for {
+		switch killed := k.process.gate(k.link.timers, k.number); {
+		case killed != nil:
+			return killed
+		case err != nil:
+			return err
+		case k.closed:
+			return errClosed
+		case !k.stateful || k.busy == nil || !k.busy():
+			return nil
+		}
+		c.unlocked(func() { time.Sleep(k.link.timers.Align(10 * time.Millisecond)) })
+	}
+}
+
+// await waits until there are bytes to read.
+func (k *conn) await() error {
+	for {
+		now, limited := time.Now(), !k.deadline.IsZero()
+		switch {
+		case k.closed, k.process.ended:
+			return errClosed
+		case limited && !now.Before(k.deadline):
+			return errTimeout
+		case k.received.Len() > 0:
+			return nil
+		case k.stream.err != nil:
+			return k.stream.err
+		case limited && (!k.alarm.After(now) || k.alarm.After(k.deadline)):
+			// Each command moves the deadline. To save time, an earlier timer stays until it fires.
+			k.alarm = k.deadline
+			k.link.c.after(k.deadline.Sub(now), k.changed.Broadcast)
+		}
+		k.changed.Wait()
+	}
+}
+
+// Close ends the client's side. Commands that are on their way still reach the node.
+func (k *conn) Close() error {
+	k.link.c.mu.Lock()
+	defer k.link.c.mu.Unlock()
+	k.close()
+	return nil
+}
+
+func (k *conn) close() {
+	k.closed = true
+	k.stream.unsent = nil
+	k.stream.serve()
+	k.changed.Broadcast()
+}
+
+func (k *conn) SetReadDeadline(t time.Time) error {
+	k.link.c.mu.Lock()
+	defer k.link.c.mu.Unlock()
+	k.deadline = t
+	k.changed.Broadcast()
+	return nil
+}
+
+func (k *conn) SetDeadline(t time.Time) error    { return k.SetReadDeadline(t) }
+func (k *conn) SetWriteDeadline(time.Time) error { return nil }
+func (k *conn) LocalAddr() net.Addr              { return address(k.link.host) }
+func (k *conn) RemoteAddr() net.Addr             { return address(k.link.server.name) }
+
+// address is the name of a host or node, as a network address.
+type address string
+
+const port = "6379"
+
+func (address) Network() string  { return "tcp" }
+func (a address) String() string { return string(a) + ":" + port }

@@ -4,7 +4,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"time"
+
+	"lockchaos/cluster/sim/node/resp"
 )
 
 // startTime is how long a simulated server takes to start.
@@ -23,12 +26,16 @@ func (c *Cluster) KillHost(_ context.Context, name string) (string, error) {
 	return c.withHost(name, (*process).kill)
 }
 
+// withHost calls f with a host that has not ended, and with mu held.
 func (c *Cluster) withHost(name string, f func(*process) (string, error)) (string, error) {
 	c.mu.Lock()
+	defer c.mu.Unlock()
 	p, ok := c.hosts[name]
-	c.mu.Unlock()
 	if !ok {
 		return "", fmt.Errorf("unknown host %q", name)
+	}
+	if p.ended {
+		return "", errors.New("the process has ended")
 	}
 	return f(p)
 }
@@ -51,24 +58,18 @@ func (c *Cluster) PauseNode(_ context.Context, name string) (string, error) {
 
 // ResumeNode resumes a node, which then handles the messages that have waited.
 func (c *Cluster) ResumeNode(_ context.Context, name string) (string, error) {
-	var queue []*message
-	var deferred []func()
-	proof, err := c.withNode(name, func(s *server) (string, error) {
+	return c.withNode(name, func(s *server) (string, error) {
 		if s.down {
 			return "", errNodeDown
 		}
 		s.paused = false
-		queue, s.queue = s.queue, nil
-		deferred, s.deferred = s.deferred, nil
+		c.catchUp(s)
+		for _, do := range s.deferred {
+			do()
+		}
+		s.deferred = nil
 		return "simulated process state R", nil
 	})
-	c.catchUp(queue)
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	for _, do := range deferred {
-		do()
-	}
-	return proof, err
 }
 
 // CrashNode kills a node. All messages that wait there are lost.
@@ -81,29 +82,22 @@ func (c *Cluster) CrashNode(_ context.Context, name string) (string, error) {
 
 // kill marks a node as down, drops the messages that wait there, and calls end().
 func (c *Cluster) kill(name string, end func(*server) (proof string, err error)) (string, error) {
-	var queue []*message
-	proof, err := c.withNode(name, func(s *server) (string, error) {
+	return c.withNode(name, func(s *server) (string, error) {
 		if s.down {
 			return "", errNodeDown
 		}
 		s.down, s.paused = true, false
-		queue, s.queue, s.busyUntil = s.queue, nil, time.Time{}
-		s.crashes++
-		s.deferred = nil
-		if s.replication != nil {
-			s.replication.disconnect()
+		for _, m := range s.queue {
+			m.failSoon(io.EOF)
 		}
-		for _, l := range c.links {
-			if l.server == s {
-				l.abandon()
-			}
+		s.queue, s.deferred, s.busyUntil = nil, nil, time.Time{}
+		s.crashes++
+		s.disconnect()
+		for _, l := range s.links {
+			l.used = false
 		}
 		return end(s)
 	})
-	for _, m := range queue {
-		after(m.link.timers.Between(1, time.Millisecond), func() { m.finish(errClosed) })
-	}
-	return proof, err
 }
 
 // StartNode starts a crashed node again.
@@ -143,35 +137,18 @@ func (c *Cluster) withNode(name string, f func(*server) (string, error)) (string
 }
 
 // Command runs a command at a node at once, not over a link.
-func (c *Cluster) Command(ctx context.Context, name string, args ...any) (any, error) {
-	s, ok := c.servers[name]
-	if !ok {
-		return nil, fmt.Errorf("unknown node %q", name)
+func (c *Cluster) Command(_ context.Context, name string, args ...any) (any, error) {
+	if _, err := c.server(name); err != nil {
+		return nil, err
 	}
-	v, err := direct{c, s}.do(ctx, args...)
-	if err != nil {
-		return nil, fmt.Errorf("node %s: %v: %w", name, args[0], err)
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	switch reply := c.runNow(newMessage(c.operator[name], words(args)...)).(type) {
+	case resp.Error:
+		return nil, fmt.Errorf("node %s: %v: %w", name, args[0], reply)
+	case resp.Status:
+		return string(reply), nil
+	default:
+		return reply, nil
 	}
-	return v, nil
-}
-
-// direct is a client that runs commands at a node at once, not over a link.
-type direct struct {
-	c *Cluster
-	s *server
-}
-
-func (d direct) pipeline(context.Context, []any, []any) (reply, answer any, err error) {
-	return nil, nil, errors.New("a direct client does not support pipelines")
-}
-
-func (d direct) do(_ context.Context, args ...any) (any, error) {
-	d.c.mu.Lock()
-	defer d.c.mu.Unlock()
-	if d.s.down || d.s.paused {
-		return nil, errRefused
-	}
-	m := newMessage(nil, args)
-	d.c.perform(d.s, m)
-	return value(m.reply)
 }

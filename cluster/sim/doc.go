@@ -3,9 +3,21 @@
 // bubble, which provides the virtual time. The same seed always produces the same history, byte for
 // byte.
 //
-// A differential test in package node compares the simulated nodes with a real redis-server. A lock
-// library gets a go-redis client whose commands run in this package. The package follows the rules
-// of go-redis for connections, timeouts and retries.
+// A differential test in package node compares the simulated nodes with a real redis-server.
+//
+// # Clients
+//
+// The nodes speak RESP 2 over connections in memory, so any Go client can use them.
+//
+//	go-redis ─ bytes ─► conn ─ commands ─► stream ─► link ─► node
+//
+// A lock library gets the real go-redis. To keep runs repeatable, it differs in three ways:
+//
+//   - All retries of one client wait for the same time.
+//   - Its pool never makes a command wait.
+//   - If an idle connection to the master of a Sentinel group has broken, this costs one retry.
+//
+// Sweeps use a thin client for redsync and the resource. It gives the same histories.
 //
 // # Replicas and Sentinels
 //
@@ -16,7 +28,6 @@
 //   - failover: one state machine decides for all Sentinels when the master is down, which
 //     replica becomes the master, and when the old master becomes a replica. Each Sentinel
 //     finds out by PING which nodes it can reach. Only a majority can decide.
-//   - masterClient: a host queries the Sentinels for the master, and they notify it of a new one.
 //
 // A failover takes about as long as on real servers. Some things are simpler than in Redis 7.0:
 //
@@ -25,5 +36,4 @@
 //   - A replica of a replica gets nothing until a Sentinel sends it to the master.
 //   - Commands between nodes are separate messages without a connection. So a later command can
 //     overtake an earlier one, and a lost command does not affect other commands.
-//   - A client listens to all Sentinels, not to one. It has one connection to the master.
 package sim

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"lockchaos/cluster"
+	"lockchaos/locks"
 )
 
 // other returns the nodes that keep locks, without the given ones.
@@ -22,7 +23,8 @@ var sentinels = []string{"s1", "s2", "s3"}
 
 func TestFailover(t *testing.T) {
 	grouped(t, "the master is killed", nil, func(w *world) {
-		_, by := w.answered("w1", "SET", "k", "v")
+		w.from("w1", "SET", "k", "v")
+		by := w.masterOf("w1")
 		w.want(by, "n1")
 		time.Sleep(maxTravel)
 		start := time.Now()
@@ -32,7 +34,7 @@ func TestFailover(t *testing.T) {
 			w.Errorf("it took %s", d)
 		}
 		var v any
-		v, by = w.answered("w1", "SET", "k", "w")
+		v, by = w.from("w1", "SET", "k", "w"), w.masterOf("w1")
 		w.want(v, "OK")
 		w.want(by, master)
 		w.want(w.at(master, "GET", "k"), "w")
@@ -183,7 +185,7 @@ func TestFailoverClient(t *testing.T) {
 		_, _ = w.PauseNode(w.ctx, "n1")
 		start := time.Now()
 		w.want(w.from("w1", "SET", "k", 2), "OK")
-		if d := time.Since(start); d < downAfter || d >= readTimeout {
+		if d := time.Since(start); d < downAfter || d >= locks.DefaultReadTimeout.D() {
 			w.Errorf("it took %s", d)
 		}
 	})
@@ -195,7 +197,7 @@ func TestFailoverClient(t *testing.T) {
 		time.Sleep(rejoin)
 		start := time.Now()
 		s := w.from("w1", "SET", "k", 2)
-		if s == "OK" || time.Since(start) < readTimeout {
+		if s == "OK" || time.Since(start) < locks.DefaultReadTimeout.D() {
 			w.Errorf("%v after %s", s, time.Since(start))
 		}
 	})

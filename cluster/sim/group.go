@@ -17,9 +17,7 @@ type group struct {
 	nodes      []string // the nodes that keep locks
 	sentinels  []string
 	prefer     string // the replica that Sentinels prefer
-	clients    []*masterClient
 	lastReplID int
-	closed     bool
 
 	failover
 }
@@ -42,7 +40,7 @@ func newGroup(c *Cluster, draw func(...string) *draws.Stream) *group {
 	for _, from := range g.peers() {
 		for _, to := range g.peers() {
 			if from != to {
-				c.links[[2]string{from, to}] = c.newLink(from, to, draw("odd", from, to), [lanes]*draws.Stream{}, draw)
+				c.links[[2]string{from, to}] = c.newLink(from, to, draw)
 			}
 		}
 	}
@@ -69,12 +67,7 @@ const ticksPerBeat = int(time.Second / pingPeriod)
 
 // tick does the periodic work of the nodes, until the cluster is closed.
 func (g *group) tick(timers *draws.Stream, n int) {
-	after(timers.Align(pingPeriod), func() {
-		g.c.mu.Lock()
-		defer g.c.mu.Unlock()
-		if g.closed {
-			return
-		}
+	g.c.after(timers.Align(pingPeriod), func() {
 		for _, name := range g.nodes {
 			if s := g.c.servers[name]; s.runs() && n%ticksPerBeat == 0 {
 				s.replication.heartbeat()
@@ -102,10 +95,10 @@ func (s *server) deliver(crashes int, do func()) {
 
 // send sends a command from one node of a group to another. When the reply arrives, it calls
 // then(), unless then is nil.
-func (c *Cluster) send(from *server, to string, then func(), args ...any) {
-	m, crashes := newMessage(c.link(from.name, to), args), from.crashes
+func (c *Cluster) send(from *server, to string, then func(), args ...string) {
+	m, crashes := newMessage(c.link(from.name, to), args...), from.crashes
 	if then != nil {
-		m.traits = &traits{then: c.locked(func() { from.deliver(crashes, then) })}
+		m.then = unlessLost(func() { from.deliver(crashes, then) })
 	}
 	m.link.request(m)
 }
@@ -113,17 +106,13 @@ func (c *Cluster) send(from *server, to string, then func(), args ...any) {
 // push sends a message without a request, from the node of a link to its other end. The pushes of
 // one link arrive in order. When the message arrives, push calls then().
 func (c *Cluster) push(l *link, size int64, then func()) {
-	m := newMessage(l, []any{"PUSH"})
-	m.traits = &traits{pushed: true, bytes: size, then: c.locked(then)}
+	m := newMessage(l, "PUSH")
+	m.pushed, m.size, m.then = true, size, unlessLost(then)
 	l.respond(m)
 }
 
-// locked returns the function that handles the end of a message. If the message was not lost, the
-// returned function calls then() with the cluster's mutex held.
-func (c *Cluster) locked(then func()) func(error) {
+func unlessLost(then func()) func(error) {
 	return func(err error) {
-		c.mu.Lock()
-		defer c.mu.Unlock()
 		if err == nil {
 			then()
 		}

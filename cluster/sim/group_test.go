@@ -8,7 +8,10 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/redis/go-redis/v9"
+
 	"lockchaos/cluster"
+	"lockchaos/host"
 	"lockchaos/locks"
 )
 
@@ -17,7 +20,7 @@ type world struct {
 	*testing.T
 	*Cluster
 	ctx     context.Context
-	clients map[string]*masterClient
+	clients map[string]*redis.Client
 }
 
 var groupNodes = []cluster.NodeSpec{
@@ -36,11 +39,11 @@ func grouped(t *testing.T, name string, spec func(*cluster.Spec), f func(w *worl
 			if spec != nil {
 				spec(&s)
 			}
-			w := &world{T: t, Cluster: Up(s, DefaultLatency), ctx: t.Context(), clients: map[string]*masterClient{}}
+			w := &world{T: t, Cluster: Up(s, DefaultLatency), ctx: t.Context(), clients: map[string]*redis.Client{}}
 			for _, h := range s.Hosts {
-				p := newProcess(h.Name, w.timers[h.Name], w.Cluster.gates[h.Name])
+				p := w.newProcess(h.Name)
 				w.hosts[h.Name] = p
-				w.clients[h.Name] = w.newMasterClient(p, locks.Options{})
+				w.clients[h.Name] = w.newMasterClient(p, host.MasterOptions(host.SentinelInit{Master: cluster.Service, Sentinels: w.group.sentinels}, "", locks.Options{}))
 			}
 			defer w.Close()                    // Close of this world never fails
 			time.Sleep(500 * time.Millisecond) // all nodes know each other now
@@ -60,20 +63,22 @@ func (w *world) at(node string, args ...any) any {
 
 // from sends a command to the master with the client of a host.
 func (w *world) from(host string, args ...any) any {
-	v, _ := w.answered(host, args...)
+	v, err := w.clients[host].Do(w.ctx, args...).Result()
+	if err != nil && err != redis.Nil {
+		return err.Error()
+	}
 	return v
 }
 
-// answered is like from, but also returns the node that answered.
-func (w *world) answered(host string, args ...any) (v any, by string) {
-	m, err := w.clients[host].send(w.ctx, args, nil)
-	if err != nil {
-		return err.Error(), ""
+// masterOf returns the node that answers the client of a host.
+func (w *world) masterOf(host string) string {
+	info := fmt.Sprint(w.from(host, "INFO"))
+	for name, s := range w.servers {
+		if strings.Contains(info, s.node.RunID()) {
+			return name
+		}
 	}
-	if v, err = value(m.reply); err != nil {
-		v = err.Error()
-	}
-	return v, m.link.server.name
+	return info
 }
 
 func (w *world) want(got, want any) {
@@ -221,11 +226,12 @@ func TestWait(t *testing.T) {
 	incrWait := func(w *world, replicas int, timeout time.Duration) (any, any, time.Duration) {
 		w.Helper()
 		start := time.Now()
-		v, n, err := w.clients["w1"].pipeline(w.ctx, []any{"INCR", "n"}, []any{"WAIT", replicas, timeout.Milliseconds()})
-		if err != nil {
-			w.Error(err)
+		p := w.clients["w1"].Pipeline()
+		v, n := p.Do(w.ctx, "INCR", "n"), p.Do(w.ctx, "WAIT", replicas, timeout.Milliseconds())
+		if _, err := p.Exec(w.ctx); err != nil {
+			return err, nil, time.Since(start)
 		}
-		return v, n, time.Since(start)
+		return v.Val(), n.Val(), time.Since(start)
 	}
 	grouped(t, "it returns when the replicas have the write", nil, func(w *world) {
 		w.from("w1", "PING") // this opens a connection
@@ -252,9 +258,7 @@ func TestWait(t *testing.T) {
 		defer w.cut([]string{"n1"}, []string{"n2", "n3"})()
 		w.from("w1", "PING") // this opens a connection
 		time.AfterFunc(100*time.Millisecond+1, func() { _, _ = w.CrashNode(w.ctx, "n1") })
-		start := time.Now()
-		_, _, err := w.clients["w1"].pipeline(w.ctx, []any{"INCR", "n"}, []any{"WAIT", 2, 5000})
-		if d := time.Since(start); !isNet(err) || d > 3*time.Second { // the client must not wait for the 5 s of WAIT
+		if err, _, d := incrWait(w, 2, 5*time.Second); err != errRefused || d > 3*time.Second { // the client must not wait for the 5 s of WAIT
 			w.Errorf("%v after %s", err, d)
 		}
 	})

@@ -2,10 +2,9 @@ package sim
 
 import (
 	"context"
-	"errors"
 	"fmt"
+	"io"
 	"slices"
-	"sync"
 	"sync/atomic"
 	"time"
 
@@ -21,21 +20,20 @@ type link struct {
 	// travel times of messages
 	requests, replies *draws.Stream
 
-	timers *draws.Stream        // times of errors, retries and the work of slow servers
-	gates  [lanes]*draws.Stream // times at which a host continues after a stop
+	timers *draws.Stream // times of errors, retries and the work of slow servers
 
-	numbers atomic.Int64 // the number of the latest message
+	numbers atomic.Int64
 
-	mu       sync.Mutex
-	rules    []rule
-	delays   []delay
-	held     []*waiting // in the order of their arrival
-	lost     []*message // dropped messages; their connections are broken when the rule is lifted
-	inFlight []*message // messages that are delivered by a timer
-	epoch    int        // the number of resets
-	used     bool       // a client has opened a connection
-	pushed   time.Time  // when the latest push arrives
-	counts   cluster.Counts
+	// These fields are guarded by the cluster's mutex. The exported methods lock it.
+	rules   []rule
+	delays  []delay
+	streams []*stream  // the open connections of the host
+	held    []*waiting // in the order of their arrival
+	lost    []*message // dropped messages; their connections are broken when the rule is lifted
+	epoch   int        // the number of resets
+	used    bool       // a node has sent messages, so it would have a connection
+	pushed  time.Time  // when the latest push arrives
+	counts  cluster.Counts
 }
 
 type rule struct {
@@ -69,7 +67,7 @@ const (
 // these numbers.
 func (l *link) number() int64 { return l.numbers.Add(1) }
 
-// judge returns what the rules do to a message in one direction. mu is held.
+// judge returns what the rules do to a message in one direction.
 func (l *link) judge(m *message, way cluster.Direction) verdict {
 	v := pass
 	for i := range l.rules {
@@ -88,22 +86,7 @@ func (l *link) judge(m *message, way cluster.Direction) verdict {
 	return v
 }
 
-// depart sends a message in one direction, and draws its travel time. If the message may not pass,
-// depart keeps it. epoch is the current epoch of the link.
-func (l *link) depart(m *message, way cluster.Direction) (d time.Duration, epoch int, passes bool) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	if !l.enter(m, way) {
-		return 0, l.epoch, false
-	}
-	w := l.replies
-	if way == cluster.Requests {
-		w = l.requests
-	}
-	return l.travel(w), l.epoch, true
-}
-
-// travel draws the travel time of a message. mu is held.
+// travel draws the travel time of a message.
 func (l *link) travel(d *draws.Stream) time.Duration {
 	least, most := l.c.latency.Min, l.c.latency.Max
 	t := least + d.Number(most-least)
@@ -116,19 +99,15 @@ func (l *link) travel(d *draws.Stream) time.Duration {
 	return d.Align(max(t, 1))
 }
 
-// enter reports whether a message may pass, and keeps it if not. mu is held.
+// enter reports whether a message may pass, and keeps it if not.
 func (l *link) enter(m *message, way cluster.Direction) bool {
-	size := m.size()
-	if m.probe {
-		size = 0
-	} else {
-		l.used = true
-	}
+	size := m.size
+	l.used = l.used || !m.probe && m.stream == nil
 	switch l.judge(m, way) {
 	case hold:
 		l.held = append(l.held, &waiting{m, way})
 		l.counts.HeldBytes += size
-		if way == cluster.Requests && !m.probe {
+		if way == cluster.Requests && !m.probe && !m.is("HELLO") {
 			l.counts.HeldCommands++
 		}
 		return false
@@ -145,47 +124,40 @@ func (l *link) enter(m *message, way cluster.Direction) bool {
 	return true
 }
 
-// deliverAfter delivers a message after a time. If the link is reset meanwhile, the message is
+// request sends a message to its node.
+func (l *link) request(m *message) {
+	if l.enter(m, cluster.Requests) {
+		l.carry(m, l.travel(l.requests), (*message).arrive)
+	}
+}
+
+// respond sends a message from the node to the other end of the link.
+func (l *link) respond(m *message) {
+	if !l.enter(m, cluster.Replies) {
+		return
+	}
+	d := l.travel(l.replies)
+	if m.pushed {
+		d = l.afterPushes(d)
+	}
+	l.carry(m, d, func(m *message) { m.finish(nil) })
+}
+
+// carry delivers a message after its travel time. If the link is reset meanwhile, the message is
 // lost.
-func (l *link) deliverAfter(m *message, d time.Duration, arrive func()) {
-	l.mu.Lock()
+func (l *link) carry(m *message, d time.Duration, deliver func(*message)) {
 	epoch := l.epoch
-	l.inFlight = append(l.inFlight, m)
-	l.mu.Unlock()
-	after(d, func() {
-		l.mu.Lock()
-		l.inFlight = slices.DeleteFunc(l.inFlight, func(x *message) bool { return x == m })
-		dead := l.epoch != epoch
-		l.mu.Unlock()
-		if !dead {
-			arrive()
+	l.c.after(d, func() {
+		if l.epoch == epoch {
+			deliver(m)
+		} else {
+			m.finish(errReset)
 		}
 	})
 }
 
-// request sends a detached message to its node.
-func (l *link) request(m *message) {
-	if d, _, passes := l.depart(m, cluster.Requests); passes {
-		l.deliverAfter(m, d, func() { l.c.arrive(m) })
-	}
-}
-
-// respond sends the reply of a detached message.
-func (l *link) respond(m *message) {
-	d, _, passes := l.depart(m, cluster.Replies)
-	if !passes {
-		return
-	}
-	if m.pushed {
-		d = l.afterPushes(d)
-	}
-	l.deliverAfter(m, d, func() { m.finish(nil) })
-}
-
 // afterPushes extends the travel time of a push, so that it arrives after earlier pushes.
 func (l *link) afterPushes(d time.Duration) time.Duration {
-	l.mu.Lock()
-	defer l.mu.Unlock()
 	if first := time.Until(l.pushed) + 1; d < first {
 		d = l.replies.Align(first)
 	}
@@ -194,8 +166,8 @@ func (l *link) afterPushes(d time.Duration) time.Duration {
 }
 
 func (l *link) Apply(_ context.Context, id string, r cluster.Rule) error {
-	l.mu.Lock()
-	defer l.mu.Unlock()
+	l.c.mu.Lock()
+	defer l.c.mu.Unlock()
 	if slices.ContainsFunc(l.rules, func(x rule) bool { return x.id == id }) {
 		return fmt.Errorf("rule %s is already active", id)
 	}
@@ -204,7 +176,8 @@ func (l *link) Apply(_ context.Context, id string, r cluster.Rule) error {
 }
 
 func (l *link) Lift(_ context.Context, id string) error {
-	l.mu.Lock()
+	l.c.mu.Lock()
+	defer l.c.mu.Unlock()
 	l.rules = slices.DeleteFunc(l.rules, func(r rule) bool { return r.id == id })
 	held, lost := l.held, l.lost
 	l.held, l.lost = nil, nil
@@ -219,8 +192,7 @@ func (l *link) Lift(_ context.Context, id string) error {
 			free = append(free, w)
 		}
 	}
-	l.mu.Unlock()
-	for _, w := range free { // in order, and each at its own instant
+	for _, w := range free {
 		if w.way == cluster.Requests {
 			l.request(w.m)
 		} else {
@@ -228,77 +200,72 @@ func (l *link) Lift(_ context.Context, id string) error {
 		}
 	}
 	for _, m := range lost {
-		after(l.timers.Between(1, time.Millisecond), func() { m.finish(errClosed) })
+		m.failSoon(io.EOF)
 	}
 	return nil
 }
 
 func (l *link) Delay(_ context.Context, id string, latency, jitter time.Duration) error {
-	l.mu.Lock()
-	defer l.mu.Unlock()
+	l.c.mu.Lock()
+	defer l.c.mu.Unlock()
 	l.delays = append(l.delays, delay{id, latency, jitter})
 	return nil
 }
 
 func (l *link) Undelay(_ context.Context, id string) error {
-	l.mu.Lock()
-	defer l.mu.Unlock()
+	l.c.mu.Lock()
+	defer l.c.mu.Unlock()
 	l.delays = slices.DeleteFunc(l.delays, func(d delay) bool { return d.id == id })
 	return nil
 }
 
-// Reset breaks all connections of the link, and estimates their number: one for each message that
-// was held, lost or in flight. It is at least 1 if a client has opened a connection.
+// Reset breaks all connections of the link, and returns their number.
 func (l *link) Reset(context.Context) (int, error) {
-	l.mu.Lock()
+	l.c.mu.Lock()
+	defer l.c.mu.Unlock()
 	l.epoch++
-	var broken []*message
-	for _, w := range l.held {
-		broken = append(broken, w.m)
-	}
-	broken = append(append(broken, l.lost...), l.inFlight...)
-	l.held, l.lost, l.inFlight = nil, nil, nil
-	n := len(broken)
+	n := len(l.streams)
 	if l.used {
-		n = max(n, 1)
+		n++
 	}
-	l.mu.Unlock()
-	broken = append(broken, l.c.removeQueued(l)...)
-	for _, m := range broken {
-		after(l.timers.Between(1, time.Millisecond), func() { m.finish(errReset) })
+	for len(l.streams) > 0 {
+		s := l.streams[0]
+		s.end()
+		l.c.after(l.timers.Align(1), func() { s.fail(errReset) })
 	}
+	for _, w := range l.held {
+		w.m.failSoon(errReset)
+	}
+	for _, m := range l.lost {
+		m.failSoon(errReset)
+	}
+	l.held, l.lost = nil, nil
+	l.server.queue = slices.DeleteFunc(l.server.queue, func(m *message) bool {
+		if m.link == l {
+			m.failSoon(errReset)
+		}
+		return m.link == l
+	})
 	return n, nil
 }
 
-// abandon notes that the server has closed all connections, because it died or refused a
-// connection.
-func (l *link) abandon() {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	l.used = false
-}
-
 func (l *link) Probe(ctx context.Context) (time.Duration, error) {
-	start := time.Now()
-	m := newMessage(l, []any{"PING"})
-	m.probe = true
+	start, done := time.Now(), make(chan error, 1)
+	m := newMessage(l, "PING")
+	m.probe, m.size, m.then = true, 0, func(err error) { done <- err }
+	l.c.mu.Lock()
 	l.request(m)
+	l.c.mu.Unlock()
 	select {
-	case <-m.finished():
+	case err := <-done:
+		return time.Since(start), err
 	case <-ctx.Done():
-		m.finish(ctx.Err())
+		return 0, ctx.Err()
 	}
-	if m.err != nil {
-		return 0, m.err
-	}
-	if e, ok := m.reply.(error); ok {
-		return 0, errors.Join(errors.New("PING"), e)
-	}
-	return time.Since(start), nil
 }
 
 func (l *link) Counts() cluster.Counts {
-	l.mu.Lock()
-	defer l.mu.Unlock()
+	l.c.mu.Lock()
+	defer l.c.mu.Unlock()
 	return l.counts
 }

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -19,210 +20,139 @@ var errKilled = fmt.Errorf("%w: signal: killed", host.ErrEnded)
 // can stop only at certain points, which are called gates: before and after each operation, and at
 // each command to a node.
 type process struct {
+	c      *Cluster
 	name   string
 	server *host.Server
 	timers *draws.Stream
-	gates  [lanes]*draws.Stream
+	ctx    context.Context // ends with the process
+	cancel context.CancelFunc
 
-	mu     sync.Mutex
-	resume chan struct{} // closed when the process may continue; nil if it is not stopped
-	killed chan struct{}
-	ended  bool
-	done   chan struct{}
+	// These fields are guarded by the cluster's mutex.
+	stopped, ended bool
+	resumed        sync.Cond
+	conns          []*conn
 }
 
 var _ host.Host = (*process)(nil)
 
-func newProcess(name string, timers *draws.Stream, gates [lanes]*draws.Stream) *process {
-	return &process{name: name, timers: timers, gates: gates, killed: make(chan struct{}), done: make(chan struct{})}
-}
-
-// lanes is the number of requests that a host can handle at the same time: one of the harness, and
-// one lease extension of the watchdog. Each lane has its own gates, so that two requests never
-// continue at the same instant.
-const lanes = 2
-
-type requestKey struct{}
-
-// request is the request of the harness that a command belongs to. It is a value in the context.
-type request struct {
-	base context.Context
-	lane int
-	id   int64
-}
-
-func laneOf(ctx context.Context) int {
-	r, _ := ctx.Value(requestKey{}).(request)
-	return r.lane
-}
-
-// numberOf returns a number that is different for each request of a host.
-func numberOf(ctx context.Context) int64 {
-	r, _ := ctx.Value(requestKey{}).(request)
-	return r.id
-}
-
-// base returns the context of the harness, without the deadlines of the library: a stopped process
-// does not notice a timeout.
-func base(ctx context.Context) context.Context {
-	if r, ok := ctx.Value(requestKey{}).(request); ok {
-		return r.base
-	}
-	return ctx
+func (c *Cluster) newProcess(name string) *process {
+	p := &process{c: c, name: name, timers: c.timers[name]}
+	p.ctx, p.cancel = context.WithCancel(context.Background())
+	p.resumed.L = &c.mu
+	return p
 }
 
 // gate lets a running process pass, and holds a stopped one. When the process resumes, all waiting
 // goroutines wake at the same instant. They continue one after another, in the order of their
-// numbers. A killed process needs no order, because nobody sees how its goroutines end.
-func (p *process) gate(ctx context.Context, slots *[lanes]*draws.Stream, number int64) error {
-	for {
-		p.mu.Lock()
-		resume, ended := p.resume, p.ended
-		p.mu.Unlock()
-		if ended {
-			return errKilled
-		}
-		if resume == nil {
-			return nil
-		}
-		err := p.awaitResume(ctx, resume)
-		if errors.Is(err, errKilled) {
-			return err
-		}
-		slots[laneOf(ctx)].InOrder(number)
-		if err != nil {
-			return err
-		}
+// numbers. The cluster's mutex is held.
+func (p *process) gate(order *draws.Stream, number int64) error {
+	for p.stopped && !p.ended {
+		p.resumed.Wait()
+		p.c.unlocked(func() { order.InOrder(number) })
 	}
-}
-
-// awaitResume waits until a stopped process may continue.
-func (p *process) awaitResume(ctx context.Context, resume <-chan struct{}) error {
-	select {
-	case <-resume:
-		return nil
-	case <-p.killed:
+	if p.ended {
 		return errKilled
-	case <-base(ctx).Done():
-		return base(ctx).Err()
 	}
+	return nil
 }
 
-// dead returns a channel that is closed when the process is killed. It is nil for clients of the
-// harness.
-func (p *process) dead() <-chan struct{} {
-	if p == nil {
-		return nil
-	}
-	return p.killed
+// pass is like gate, but locks the cluster's mutex itself.
+func (p *process) pass(order *draws.Stream, number int64) error {
+	p.c.mu.Lock()
+	defer p.c.mu.Unlock()
+	return p.gate(order, number)
 }
 
-// Do handles one request in the caller's goroutine.
+// Do handles one request. If ctx ends first, the library continues, as in a real process.
 func (p *process) Do(ctx context.Context, r host.Request) (host.Reply, error) {
-	lane := 0
-	if r.Op == host.OpExtend {
-		lane = 1
-	}
-	ctx = context.WithValue(ctx, requestKey{}, request{ctx, lane, r.ID})
-	if err := p.gate(ctx, &p.gates, r.ID); err != nil {
-		return host.Reply{}, p.failed(err)
-	}
-	reply := p.server.Handle(ctx, r)
-	answered := time.Now()
-	if err := p.gate(ctx, &p.gates, r.ID); err != nil {
-		return host.Reply{}, p.failed(err)
-	}
-	// The process may have been stopped after the reply. The lease continued to run during that
-	// time, so less of it is left.
-	reply.ValidityMS = max(0, reply.ValidityMS-float64(time.Since(answered))/float64(time.Millisecond))
 	if err := ctx.Err(); err != nil {
 		return host.Reply{}, p.failed(err)
 	}
-	if r.OnReply != nil {
-		r.OnReply(reply)
+	order, replies := p.c.gates[p.name], make(chan host.Reply, 1)
+	go func() {
+		if p.pass(order, r.ID) != nil {
+			return
+		}
+		reply := p.server.Handle(p.ctx, r)
+		answered := time.Now()
+		if p.pass(order, r.ID) == nil {
+			// The process may have been stopped after the reply. The lease continued to run during that
+			// time, so less of it is left.
+			reply.ValidityMS = max(0, reply.ValidityMS-float64(time.Since(answered))/float64(time.Millisecond))
+			replies <- reply
+		}
+	}()
+	select {
+	case reply := <-replies:
+		if r.OnReply != nil {
+			r.OnReply(reply)
+		}
+		return reply, nil
+	case <-p.Done():
+	case <-ctx.Done():
 	}
-	return reply, nil
+	order.InOrder(-r.ID) // the goroutine above may use r.ID at this instant
+	return host.Reply{}, p.failed(cmp.Or(ctx.Err(), errKilled))
 }
 
 func (p *process) failed(err error) error { return fmt.Errorf("host %s: %w", p.name, err) }
 
-func (p *process) Done() <-chan struct{} { return p.done }
+func (p *process) Done() <-chan struct{} { return p.ctx.Done() }
 
 // Err returns the reason why the process has ended.
 func (p *process) Err() error { return p.failed(errKilled) }
 
 // Close ends the process.
 func (p *process) Close(context.Context) error {
+	p.c.mu.Lock()
+	defer p.c.mu.Unlock()
 	p.end()
 	return nil
 }
 
-func (p *process) end() bool {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	if p.ended {
-		return false
-	}
+// end closes the connections of the process, and wakes its goroutines. The cluster's mutex is held.
+func (p *process) end() {
 	p.ended = true
-	close(p.killed)
-	close(p.done)
-	return true
-}
-
-// isOver reports whether the process has ended.
-func (p *process) isOver() bool {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	return p.ended
+	p.cancel()
+	p.resumed.Broadcast()
+	for _, k := range p.conns {
+		k.close()
+	}
 }
 
 // forwardEvents passes on the events of a process while it runs. After its end, the library may
 // still report events, but a real process could not send them.
 func (p *process) forwardEvents(events func(host.Event)) func(host.Event) {
 	return func(e host.Event) {
-		if events != nil && !p.isOver() {
+		if events != nil && p.ctx.Err() == nil {
 			events(e)
 		}
 	}
 }
 
 // yield lets other goroutines that woke at this instant continue first.
-func (p *process) yield() { time.Sleep(p.timers.Align(2 * draws.Span)) }
-
-var errNotRunning = errors.New("the process has ended")
+func (p *process) yield() { p.c.unlocked(func() { time.Sleep(p.timers.Align(2 * draws.Span)) }) }
 
 func (p *process) pause() (string, error) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	switch {
-	case p.ended:
-		return "", errNotRunning
-	case p.resume != nil:
+	if p.stopped {
 		return "", errors.New("the process is already stopped")
 	}
-	p.resume = make(chan struct{})
+	p.stopped = true
 	return "simulated process state T", nil
 }
 
 func (p *process) unpause() (string, error) {
-	p.mu.Lock()
-	if p.ended {
-		p.mu.Unlock()
-		return "", errNotRunning
+	p.stopped = false
+	for _, k := range p.conns {
+		k.stream.flush()
 	}
-	if p.resume != nil {
-		close(p.resume)
-		p.resume = nil
-	}
-	p.mu.Unlock()
+	p.resumed.Broadcast()
 	p.yield()
 	return "simulated process state R", nil
 }
 
 func (p *process) kill() (string, error) {
-	if !p.end() {
-		return "", errNotRunning
-	}
+	p.end()
 	p.yield()
 	return "simulated process killed", nil
 }

@@ -87,7 +87,7 @@ func (r *recording) put(s *server, m *message, step record.Step) {
 		left := time.UnixMilli(until + 1).Sub(s.node.Now())
 		e.Change.Until = now + left
 	}
-	if m != nil && m.link != nil && m.link.host != "" && step.How != history.ChangeExpire {
+	if m != nil && m.link.host != "" && step.How != history.ChangeExpire {
 		e.Host, e.Change.Sent = m.link.host, m.sent
 	}
 	r.to.Add(e)

@@ -3,6 +3,7 @@ package sim
 import (
 	"fmt"
 	"slices"
+	"strconv"
 	"time"
 
 	"lockchaos/cluster"
@@ -65,19 +66,19 @@ func newReplication(g *group, s *server, spec cluster.NodeSpec, timers *draws.St
 	return r
 }
 
-// do runs a command. answered is false if a WAIT follows, because the answer then comes later.
+// do runs a command. answered is false for a WAIT, because its answer comes later.
 func (r *replication) do(m *message) (answered bool) {
-	switch m.name {
-	case "INFO":
+	switch {
+	case m.is("INFO"):
 		m.reply = r.info()
-	case "REPLICAOF":
-		r.follow(fmt.Sprint(m.args[1]))
+	case m.is("REPLICAOF"):
+		r.follow(m.args[1])
 		m.reply = resp.Status("OK")
-	case "SYNC":
+	case m.is("SYNC"):
 		r.sendKeys(r.g.node(m.link.host))
-	case "ACK":
-		if m.args[1] == r.replID {
-			r.acks[m.link.host] = ack{m.args[2].(int64), time.Now()}
+	case m.is("ACK"):
+		if m.args[1] == strconv.Itoa(r.replID) {
+			r.acks[m.link.host] = ack{number(m.args[2]), time.Now()}
 			r.answerWaits(nil)
 		}
 	default:
@@ -87,7 +88,7 @@ func (r *replication) do(m *message) (answered bool) {
 			r.replicate(r.writes)
 			r.writes = nil
 		}
-		if m.next != nil && r.master == "" {
+		if m.is("WAIT") && m.reply == int64(0) && m.stream != nil { // the node has checked the arguments
 			r.wait(m)
 			return false
 		}
@@ -108,7 +109,12 @@ func (r *replication) replicas() []*replication {
 
 // replicate sends writes to all replicas. If there are no writes, it asks the replicas for an ACK.
 func (r *replication) replicate(writes [][]string) {
-	replID, before, size := r.replID, r.offset, int64(len(fmt.Sprint(writes)))
+	replID, before, size := r.replID, r.offset, int64(1)
+	for _, write := range writes {
+		for _, word := range write {
+			size += int64(len(word))
+		}
+	}
 	r.offset += size
 	for _, to := range r.replicas() {
 		r.push(to, size, func() {
@@ -141,7 +147,9 @@ func (r *replication) push(to *replication, size int64, do func()) {
 	})
 }
 
-func (r *replication) ack() { r.g.c.send(r.s, r.master, nil, "ACK", r.replID, r.offset) }
+func (r *replication) ack() {
+	r.g.c.send(r.s, r.master, nil, "ACK", strconv.Itoa(r.replID), strconv.FormatInt(r.offset, 10))
+}
 
 // sync asks the master for all its keys.
 func (r *replication) sync() {
@@ -178,14 +186,10 @@ func (r *replication) count(offset int64, after time.Time) int64 {
 // wait handles the command WAIT, which a client sends after a write. Its arguments are the number
 // of replicas that must have the write, and a timeout in milliseconds.
 func (r *replication) wait(m *message) {
-	w, crashes := &waiter{m: m, offset: r.offset}, r.s.crashes
-	var limit time.Duration
-	_, _ = fmt.Sscan(fmt.Sprintln(m.next[1:]...), &w.wants, &limit) // the arguments of WAIT are two numbers
-	after(r.timers.Align(limit*time.Millisecond), func() {
-		r.g.c.mu.Lock()
-		defer r.g.c.mu.Unlock()
-		r.s.deliver(crashes, func() { r.answerWaits(w) })
-	})
+	w, crashes := &waiter{m: m, wants: number(m.args[1]), offset: r.offset}, r.s.crashes
+	if limit := time.Duration(number(m.args[2])) * time.Millisecond; limit > 0 {
+		r.g.c.after(r.timers.Align(limit), func() { r.s.deliver(crashes, func() { r.answerWaits(w) }) })
+	}
 	r.waiters = append(r.waiters, w)
 	r.answerWaits(nil)
 	r.replicate(nil)
@@ -199,19 +203,16 @@ func (r *replication) answerWaits(expired *waiter) {
 		if n < w.wants && w != expired {
 			return false
 		}
-		w.m.answer = n
-		w.m.link.respond(w.m)
+		w.m.reply = n
+		r.g.c.after(r.timers.Align(1), w.m.answer) // not now: the next command may be a WAIT, too
 		return true
 	})
 }
 
-// disconnect closes the connections of all clients.
-func (r *replication) disconnect() {
-	r.s.disconnects++
-	for _, w := range r.waiters {
-		after(w.m.link.timers.Between(1, time.Millisecond), func() { w.m.finish(errClosed) })
-	}
-	r.waiters = nil
+// number parses an argument that is known to be a number.
+func number(s string) int64 {
+	n, _ := strconv.ParseInt(s, 10, 64)
+	return n
 }
 
 // follow makes the node a replica of the given master. If the argument is "NO", the node becomes a
@@ -222,7 +223,7 @@ func (r *replication) follow(master string) {
 	}
 	if master != r.master {
 		r.master = master
-		r.disconnect()
+		r.s.disconnect()
 		r.begin()
 	}
 }
@@ -257,12 +258,10 @@ func (r *replication) heartbeat() {
 
 // info returns the reply to INFO, with the state of the replication.
 func (r *replication) info() any {
-	m := newMessage(nil, []any{"INFO"})
-	r.g.c.run(r.s, m)
 	link := "down"
 	if r.master != "" && r.linkUp() {
 		link = "up"
 	}
 	return fmt.Sprintf("%smaster_host:%s\r\nmaster_link_status:%s\r\nslave_repl_offset:%d\r\nmaster_repl_offset:%d\r\n",
-		m.reply, r.master, link, r.offset, r.offset)
+		r.s.node.Run("INFO"), r.master, link, r.offset, r.offset)
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"lockchaos/cluster"
 	"lockchaos/cluster/sim/node/resp"
 	"lockchaos/internal/concurrent"
 )
@@ -77,10 +78,8 @@ func (g *group) announce(p *sentinel, master string, term int) {
 	if term <= p.term {
 		return
 	}
+	p.s.node.Run("PUBLISH", "+switch-master", strings.Join([]string{cluster.Service, p.master, port, master, port}, " "))
 	p.master, p.term = master, term
-	for _, f := range g.clients {
-		g.c.push(g.c.link(f.process.name, p.s.name), int64(len(master)), func() { f.switchTo(p.master) })
-	}
 }
 
 // running returns the Sentinels that are not stopped or down.
@@ -186,7 +185,7 @@ func (g *group) reconfigure(leader *sentinel) {
 		case r.master == "" && !known:
 			g.wrongMasters[name] = time.Now()
 		case r.master != "" || time.Since(since) > demoteAfter:
-			g.c.send(leader.s, name, nil, "REPLICAOF", g.master, "6379")
+			g.c.send(leader.s, name, nil, "REPLICAOF", g.master, port)
 		}
 	}
 }
@@ -195,7 +194,7 @@ func (g *group) reconfigure(leader *sentinel) {
 func (g *group) answerCommand(p *sentinel, command string) any {
 	switch {
 	case strings.EqualFold(command, "get-master-addr-by-name"):
-		return p.master // unlike in Redis, this reply has a name and no port
+		return []any{p.master, port}
 	case !strings.EqualFold(command, "failover"):
 		return resp.Error(fmt.Sprintf("ERR Unknown subcommand '%s'", command))
 	case g.requested || g.promoted != "":

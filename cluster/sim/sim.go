@@ -3,8 +3,6 @@ package sim
 import (
 	"context"
 	"fmt"
-	"maps"
-	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -29,21 +27,21 @@ type Cluster struct {
 	seed     int64
 	spec     cluster.Spec
 	latency  Latency
-	links    map[[2]string]*link             // by host and node
-	operator map[string]*link                // by node: links for probes, on which no fault acts
-	timers   map[string]*draws.Stream        // by host: times of the harness's actions on it; "" for the fault schedule
-	gates    map[string][lanes]*draws.Stream // by host: times at which it continues after a stop
+	links    map[[2]string]*link      // by host and node
+	operator map[string]*link         // by node: links for probes, on which no fault acts
+	timers   map[string]*draws.Stream // by host: times of the harness's actions on it; "" for the fault schedule
+	gates    map[string]*draws.Stream // by host: times at which it continues after a stop
 
-	commands  underway
+	harness   *process // owns the connections of the harness; no fault stops it
 	closed    sync.Once
 	recording atomic.Pointer[recording] // nil if nothing is recorded
 
-	mu           sync.Mutex
-	group        *group          // nil without replicas and Sentinels
-	redisClients []*redis.Client // clients that Close must close
-	unsupported  atomic.Pointer[error]
-	servers      map[string]*server
-	hosts        map[string]*process
+	mu          sync.Mutex
+	group       *group          // nil without replicas and Sentinels
+	clients     []*redis.Client // clients that Close must close
+	unsupported error
+	servers     map[string]*server
+	hosts       map[string]*process
 }
 
 var _ interface {
@@ -61,10 +59,10 @@ var _ interface {
 func Up(spec cluster.Spec, latency Latency) *Cluster {
 	seed := spec.Seed
 	c := &Cluster{
-		seed: seed, spec: spec, latency: latency, links: map[[2]string]*link{}, timers: map[string]*draws.Stream{}, gates: map[string][lanes]*draws.Stream{},
+		seed: seed, spec: spec, latency: latency, links: map[[2]string]*link{}, timers: map[string]*draws.Stream{}, gates: map[string]*draws.Stream{},
 		servers: map[string]*server{}, hosts: map[string]*process{}, operator: map[string]*link{},
 	}
-	c.commands.begin()
+	c.harness = c.newProcess("")
 	for _, n := range spec.Nodes {
 		c.servers[n.Name] = &server{name: n.Name, node: node.New(node.Options{Persistence: n.Persistence})}
 	}
@@ -73,30 +71,27 @@ func Up(spec cluster.Spec, latency Latency) *Cluster {
 		slot++
 		return draws.New(seed, slot, names...)
 	}
-	gates := func(names ...string) [lanes]*draws.Stream {
-		return [lanes]*draws.Stream{draw(append([]string{"gate"}, names...)...), draw(append([]string{"watchdog"}, names...)...)}
-	}
 	c.timers[""] = draw("odd")
 	for _, h := range spec.Hosts {
-		c.timers[h.Name], c.gates[h.Name] = draw("odd", h.Name), gates(h.Name)
+		c.timers[h.Name], c.gates[h.Name] = draw("odd", h.Name), draw("gate", h.Name)
 		for _, n := range spec.Nodes {
-			timers := draw("odd", h.Name, n.Name)
-			c.links[[2]string{h.Name, n.Name}] = c.newLink(h.Name, n.Name, timers, gates(h.Name, n.Name), draw)
+			c.links[[2]string{h.Name, n.Name}] = c.newLink(h.Name, n.Name, draw)
 		}
 	}
 	for _, n := range spec.Nodes {
-		timers := draw("odd", "", n.Name)
-		c.operator[n.Name] = c.newLink("", n.Name, timers, [lanes]*draws.Stream{}, draw)
+		c.operator[n.Name] = c.newLink("", n.Name, draw)
 	}
 	c.group = newGroup(c, draw)
 	return c
 }
 
-func (c *Cluster) newLink(from, to string, timers *draws.Stream, gates [lanes]*draws.Stream, draw func(...string) *draws.Stream) *link {
-	return &link{
-		c: c, host: from, server: c.servers[to], timers: timers, gates: gates,
-		requests: draw("requests", from, to), replies: draw("replies", from, to),
+func (c *Cluster) newLink(from, to string, draw func(...string) *draws.Stream) *link {
+	l := &link{
+		c: c, host: from, server: c.servers[to],
+		timers: draw("odd", from, to), requests: draw("requests", from, to), replies: draw("replies", from, to),
 	}
+	l.server.links = append(l.server.links, l)
+	return l
 }
 
 // StartHost starts a host with one of the built-in systems.
@@ -104,16 +99,17 @@ func (c *Cluster) StartHost(ctx context.Context, name string, init host.Init, ev
 	if init.System == locks.External {
 		return nil, fmt.Errorf("host %s: an external program cannot run in the simulation", name)
 	}
-	p := newProcess(name, c.timers[name], c.gates[name])
+	system, _ := locks.Find(init.System) // the host rejects an unknown system
+	p := c.newProcess(name)
 	dial := func(addr, _ string, o locks.Options) *redis.Client {
-		return c.newRedisClient(newClient(c.link(name, addr), p, o))
+		return c.link(name, addr).newClient(p, host.Options(addr, "", o), system.Redsync)
 	}
 	p.server = host.NewServer(dial, p.forwardEvents(events))
 	p.server.Draw = c.random(name)
 	init.Version, init.Host, init.Nodes = host.ProtocolVersion, name, c.lockNodes()
 	if c.group != nil {
-		p.server.DialMaster = func(_ host.SentinelInit, _ string, o locks.Options) *redis.Client {
-			return c.newRedisClient(c.newMasterClient(p, o))
+		p.server.DialMaster = func(s host.SentinelInit, _ string, o locks.Options) *redis.Client {
+			return c.newMasterClient(p, host.MasterOptions(s, "", o))
 		}
 		init.Sentinel = &host.SentinelInit{Master: cluster.Service, Sentinels: c.group.sentinels}
 	}
@@ -162,69 +158,82 @@ func (c *Cluster) link(host, node string) *link {
 // Link returns the link from a host to a node.
 func (c *Cluster) Link(host, node string) cluster.Link { return c.link(host, node) }
 
-// Client returns a client of a node over the link of a host, without retries or timeouts.
-func (c *Cluster) Client(host, node string) *redis.Client {
-	return c.newRedisClient(&client{link: c.link(host, node)})
-}
-
-func (c *Cluster) Direct(node string) *redis.Client {
-	return c.newRedisClient(direct{c, c.servers[node]})
-}
-
 // Pace delays a host, or the fault schedule if host is empty, to an instant at which nothing else
 // happens.
 func (c *Cluster) Pace(host string, part int64) { c.timers[host].InOrder(part) }
 
-// Close ends all hosts. It then waits for commands that their libraries left running, because a
-// bubble must not end before its goroutines.
+// Close ends all hosts and their clients. It gives their goroutines virtual time to end, because a
+// bubble must not end before them.
 func (c *Cluster) Close() error {
-	c.mu.Lock()
-	hosts := slices.Collect(maps.Values(c.hosts))
-	c.mu.Unlock()
-	for _, p := range hosts {
-		p.end()
-	}
 	c.closed.Do(func() {
-		c.commands.wait()
-		for _, client := range c.redisClients {
-			_ = client.Close() // a simulated client has no connections
+		c.recording.Store(nil)
+		c.mu.Lock()
+		c.harness.end()
+		for _, p := range c.hosts {
+			p.end()
 		}
-		if c.group != nil {
-			c.mu.Lock()
-			c.group.closed = true
-			c.mu.Unlock()
+		c.mu.Unlock()
+		time.Sleep(time.Second) // a search for the master must end first, see hook.searching
+		for _, client := range c.clients {
+			_ = client.Close() // fails only if the lock has closed the client
 		}
+		time.Sleep(time.Minute)
 	})
 	return nil
 }
 
-// execute runs a command at its node, in the client's goroutine. If the node is stopped or slow, it
-// queues the command, and arrived is false.
-func (c *Cluster) execute(m *message) (arrived bool, err error) {
-	s := m.link.server
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	switch {
+// after calls f after a delay, with mu held, unless the cluster is closed. The caller ensures that no
+// other event happens at that instant.
+func (c *Cluster) after(d time.Duration, f func()) {
+	time.AfterFunc(d, func() {
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		if !c.harness.ended {
+			f()
+		}
+	})
+}
+
+// unlocked releases mu while f waits.
+func (c *Cluster) unlocked(f func()) {
+	c.mu.Unlock()
+	defer c.mu.Lock()
+	f()
+}
+
+// execute runs a command at its node, and sends the reply. If the node is stopped or slow, it queues
+// the command. mu is held.
+func (c *Cluster) execute(m *message) {
+	switch s := m.link.server; {
 	case s.down:
-		m.link.abandon()
-		return false, errRefused
+		m.link.used = false
+		m.finish(errRefused)
 	case s.paused:
 		s.queue = append(s.queue, m)
-		return false, nil
 	case s.latency > 0:
 		c.enqueue(s, m)
-		return false, nil
+	case c.perform(s, m):
+		m.answer()
 	}
-	return c.perform(s, m), nil
+}
+
+// runNow runs a command of the harness, and returns the reply. mu is held.
+func (c *Cluster) runNow(m *message) any {
+	if !m.link.server.runs() {
+		return node.ErrDown
+	}
+	c.perform(m.link.server, m)
+	return m.reply
 }
 
 // perform runs a command, and records how it changed the lock. answered is false if the node
 // answers later. mu is held.
 func (c *Cluster) perform(s *server, m *message) (answered bool) {
 	defer c.recordChange(s, m)
-	switch {
-	case s.sentinel != nil && m.name == "SENTINEL":
-		m.reply = c.group.answerCommand(s.sentinel, fmt.Sprint(m.args[1]))
+	switch m.reply = setupReply(m); {
+	case m.reply != nil:
+	case s.sentinel != nil && m.is("SENTINEL"):
+		m.reply = c.group.answerCommand(s.sentinel, m.args[1])
 	case s.replication != nil:
 		return s.replication.do(m)
 	default:
@@ -234,41 +243,30 @@ func (c *Cluster) perform(s *server, m *message) (answered bool) {
 }
 
 // run executes a command on the simulated node. mu is held.
-func (c *Cluster) run(s *server, m *message) { m.reply = s.node.Do(m.args...) }
-
-// arrive runs a detached message at its node, and sends the reply.
-func (c *Cluster) arrive(m *message) {
-	arrived, err := c.execute(m)
-	m.answered(arrived, err)
-}
-
-// catchUp runs the messages that a node has queued.
-func (c *Cluster) catchUp(queue []*message) {
-	for _, m := range queue {
-		c.arrive(m)
+func (c *Cluster) run(s *server, m *message) {
+	if m.stream == nil {
+		m.reply = s.node.Run(m.args...)
+		return
+	}
+	m.reply = m.stream.session.Run(m.args...)
+	if name := m.stream.session.Unknown(); name != "" && c.unsupported == nil {
+		c.unsupported = fmt.Errorf("the simulation does not support the command %s: use real servers (--on local, or -locktest.servers in go test)", name)
 	}
 }
 
-// answered sends the reply of a detached message, if the node has answered.
-func (m *message) answered(arrived bool, err error) {
-	switch {
-	case err != nil:
-		m.finish(err)
-	case arrived:
-		m.link.respond(m)
-	}
-}
-
-// removeQueued removes the messages of a link from the queue of its node, and returns them.
-func (c *Cluster) removeQueued(l *link) []*message {
+// Unsupported returns an error if a client has used a command that the simulation lacks. The run
+// then proves nothing, because the lock may work on a real server.
+func (c *Cluster) Unsupported() error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	var gone []*message
-	l.server.queue = slices.DeleteFunc(l.server.queue, func(m *message) bool {
-		if m.link == l {
-			gone = append(gone, m)
-		}
-		return m.link == l
-	})
-	return gone
+	return c.unsupported
+}
+
+// catchUp runs the messages that a node has queued. mu is held.
+func (c *Cluster) catchUp(s *server) {
+	queue := s.queue
+	s.queue = nil
+	for _, m := range queue {
+		c.execute(m)
+	}
 }

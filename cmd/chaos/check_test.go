@@ -62,11 +62,15 @@ func copied(t *testing.T, dir, to string, names ...string) {
 func TestManifest(t *testing.T) {
 	t.Parallel()
 	var m struct {
+		Client      string
 		LockOptions map[string]any `json:"lock_options"`
 		Expect      map[string]any `json:"expect"`
 	}
 	if err := results.Load(simulated(t), results.ManifestFile, &m); err != nil {
 		t.Fatal(err)
+	}
+	if !strings.HasPrefix(m.Client, "go-redis 9.") {
+		t.Errorf("the manifest names the client %q", m.Client)
 	}
 	if got := fmt.Sprint(m.LockOptions); got != "map[acquire_timeout:none clock_ahead:0s context_timeout:false max_retries:3 read_timeout:5s token:script]" {
 		t.Errorf("lock_options: %s", got)

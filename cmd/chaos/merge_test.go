@@ -171,7 +171,7 @@ func TestMergeEmptyShard(t *testing.T) {
 // The merged shards of a sweep are the same as the whole sweep.
 func TestMergeSweep(t *testing.T) {
 	t.Parallel()
-	sweep := []string{"run", "--on", "sim", "redlock/hammer-retries", "--seeds", "1-7"}
+	sweep := []string{"run", "--on", "sim", "redlock/hammer-retries", "--seeds", "43-49"}
 	whole, out := t.TempDir(), t.TempDir()
 	command(t, append(sweep, "--results", whole)...).expect(t, results.ExitExpected, "7 seeds", "sweep.json")
 	root := sharded(t, 3, sweep...)
@@ -193,7 +193,7 @@ func TestMergeSweep(t *testing.T) {
 	}
 	a, b := read(whole), read(out)
 	k := a.Tallies[0].Kinds["double-grant/stale-message"]
-	if seeds != 7 || a.Done != 7 || k == nil || k.First.Seed != 3 || k.Confirmed != 1 || k.First.Hash == "" || !strings.Contains(k.First.Repeat, "--seed 3") {
+	if seeds != 7 || a.Done != 7 || k == nil || k.First.Seed != 44 || k.Confirmed != 1 || k.First.Hash == "" || !strings.Contains(k.First.Repeat, "--seed 44") {
 		t.Errorf("%d seeds in shards, %d in one call, %+v", seeds, a.Done, k)
 	}
 	for _, s := range []*runner.Sweep{a, b} { // the rounding errors of a sum depend on the order

@@ -32,10 +32,10 @@ func savedRunOf(t *testing.T, scenario, guard string, flags ...string) string {
 func TestShrinkInterrupted(t *testing.T) {
 	t.Parallel()
 	for _, signal := range []syscall.Signal{syscall.SIGINT, syscall.SIGTERM} {
-		dir := savedRunOf(t, "redlock/hammer", "none", "--seed", "45")
+		dir := savedRunOf(t, "redlock/hammer", "none", "--seed", "50")
 		c := command(t, "shrink", dir)
 		lines := c.start(t)
-		for line := ""; !fewer.MatchString(line) || strings.HasPrefix(line, "22 of 22 "); {
+		for line := ""; !fewer.MatchString(line) || strings.HasPrefix(line, "30 of 30 "); {
 			var err error
 			if line, err = lines.ReadString('\n'); err != nil {
 				t.Fatalf("it does not start: %v: %s", err, c.errOut.String())

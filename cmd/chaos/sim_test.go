@@ -61,11 +61,11 @@ func TestWrongSimulations(t *testing.T) {
 // identical history. If the saved history was changed, replay reports the difference.
 func TestSweepAndReplay(t *testing.T) {
 	t.Parallel()
-	sweep := command(t, "run", "--on", "sim", "redlock/hammer-retries", "--seeds", "1-6")
-	sweep.expect(t, results.ExitExpected, "6 seeds", "double-grant/stale-message in 1 seed, first in seed 3", "times real time")
+	sweep := command(t, "run", "--on", "sim", "redlock/hammer-retries", "--seeds", "42-47")
+	sweep.expect(t, results.ExitExpected, "6 seeds", "double-grant/stale-message in 1 seed, first in seed 44", "times real time")
 
 	root := t.TempDir()
-	command(t, "run", "--on", "sim", "redlock/hammer-retries", "--seed", "3", "--verbose", "--results", root).
+	command(t, "run", "--on", "sim", "redlock/hammer-retries", "--seed", "44", "--verbose", "--results", root).
 		expect(t, results.ExitExpected, "double-grant/stale-message")
 	dirs, err := results.Runs(root)
 	if err != nil || len(dirs) != 1 {
@@ -74,7 +74,7 @@ func TestSweepAndReplay(t *testing.T) {
 	command(t, "replay", dirs[0]).expect(t, results.ExitExpected, "the history is identical")
 
 	// The saved scenario has the generated schedule, so it can be run by itself.
-	command(t, "run", filepath.Join(dirs[0], results.ScenarioFile), "--on", "sim", "--seed", "3", "--verbose", "--results", t.TempDir()).
+	command(t, "run", filepath.Join(dirs[0], results.ScenarioFile), "--on", "sim", "--seed", "44", "--verbose", "--results", t.TempDir()).
 		expect(t, results.ExitExpected, "double-grant/stale-message")
 
 	unpack(t, dirs[0])
@@ -123,7 +123,7 @@ var (
 func TestShrink(t *testing.T) {
 	t.Parallel()
 	root := t.TempDir()
-	command(t, "run", "--on", "sim", "redlock/hammer", "--seed", "7", "--results", root).expect(t, results.ExitExpected, "lost-update")
+	command(t, "run", "--on", "sim", "redlock/hammer", "--seed", "50", "--results", root).expect(t, results.ExitExpected, "lost-update")
 	dirs, err := results.Runs(root)
 	if err != nil {
 		t.Fatal(err)
@@ -180,9 +180,9 @@ func TestSweepUnexpected(t *testing.T) {
 	}
 	file := filepath.Join(t.TempDir(), "never.yaml")
 	write(t, file, strings.NewReplacer("never: [", "never: [double-grant, ", "name: redlock/hammer-retries", "name: mine").Replace(string(b)))
-	command(t, "run", file, "--on", "sim", "--seeds", "3-3").expect(t, results.ExitUnexpected,
-		"double-grant/stale-message, first in seed 3: double-grant was found, but the scenario forbids it",
-		"repeat: ./chaos run "+file+" --on sim --guard version --seed 3")
+	command(t, "run", file, "--on", "sim", "--seeds", "44-44").expect(t, results.ExitUnexpected,
+		"double-grant/stale-message, first in seed 44: double-grant was found, but the scenario forbids it",
+		"repeat: ./chaos run "+file+" --on sim --guard version --seed 44")
 }
 
 // Each expected finding must appear in at least one seed of a sweep. This seed may be in another

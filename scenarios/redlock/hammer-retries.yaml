@@ -1,7 +1,7 @@
 name: redlock/hammer-retries
-about: like hammer-messages, but one acquire tries many times, and each try has a short timeout
+about: like hammer-messages, but one acquire tries many times, and a try does not wait for slow nodes
 worlds: [sim] # only there does a seed always give the same schedule
-lock: {system: redlock, ttl: 500ms, tries: 32, retry_delay: 10ms, context_timeout: true}
+lock: {system: redlock, ttl: 500ms, tries: 32, retry_delay: 10ms, fail_fast: true}
 hosts: 5
 workload: {kind: counter, discipline: checks-lease, rounds: 1, work: 5ms, rest: 5ms, retry: 20ms}
 guards: [version]

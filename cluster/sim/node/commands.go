@@ -47,7 +47,7 @@ func lookupCommand(name string) *command {
 
 func init() {
 	commandTable = map[string]*command{}
-	for _, list := range [][]*command{stringCommands, expiryCommands, hashCommands, listCommands, serverCommands, scriptCommands()} {
+	for _, list := range [][]*command{stringCommands, expiryCommands, hashCommands, listCommands, serverCommands, scriptCommands(), sessionCommands()} {
 		for _, c := range list {
 			commandTable[c.name] = c
 			commandTable[strings.ToUpper(c.name)] = c

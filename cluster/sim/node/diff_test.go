@@ -71,7 +71,8 @@ func TestDifferential(t *testing.T) {
 		return
 	}
 	for _, name := range allCommands() {
-		if used[name] < 10 {
+		inSession := slices.ContainsFunc(sessionCommands(), func(c *command) bool { return c.name == name }) // see TestSessions
+		if used[name] < 10 && !inSession {
 			t.Errorf("%s occurs %d times in the differential test, want 10", name, used[name])
 		}
 	}

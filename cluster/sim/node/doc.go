@@ -4,7 +4,7 @@
 // real redis-server, and compares all replies, including errors.
 //
 //	n := node.New(node.Options{Name: "n1", Seed: seed})
-//	n.Do("SET", "lock", "w1", "NX", "PX", 10_000) // resp.Status("OK"), or nil
+//	n.Run("SET", "lock", "w1", "NX", "PX", "500") // resp.Status("OK"), or nil
 //	n.Jump(time.Minute)                           // moves the clock of this node only
 //	n.Crash(); n.Start()                          // the keys are lost, and the run id is new
 //
@@ -13,7 +13,7 @@
 //
 // # How it works
 //
-//	Do ─► command table ─► strings, hashes, lists, expiry, server
+//	Run ► command table ─► strings, hashes, lists, expiry, server
 //	         │                      │
 //	         └► EVAL ─► script ─────┘   find, edit, put, drop, delete: the only
 //	                    (gopher-lua)    access to the keyspace; they expire keys, and
@@ -30,7 +30,7 @@
 //
 // Package script lists the differences in scripts. The node does not support:
 //
-//   - commands that are not in the command table, RESP 3, MULTI, databases
+//   - commands that are not in the command table, RESP 3, databases
 //     other than 0, blocking commands, memory limits, access control
 //   - replication by REPLICAOF: the node then refuses writes, but receives no data
 //   - a time limit for scripts: an endless script hangs the simulation

@@ -3,7 +3,6 @@ package node
 import (
 	"strings"
 	"testing"
-	"time"
 
 	"lockchaos/cluster/sim/node/resp"
 )
@@ -46,11 +45,9 @@ func TestEdges(t *testing.T) {
 		{[]any{"TYPE", "h"}, resp.Status("hash")},
 		{[]any{"HDEL", "h", "f", "f"}, int64(1)},
 		{[]any{"EXISTS", "h"}, int64(0)},
-		{[]any{"SET", "s", true, "GET"}, nil},
+		{[]any{"SET", "s", 1, "GET"}, nil},
 		{[]any{"SET", "s", 1.5, "NX", "GET"}, "1"},
-		{[]any{"SET", "s", []byte("b")}, ok},
-		{[]any{"SET", "s", time.Millisecond, "GET"}, "b"},
-		{[]any{"GETDEL", "s"}, "1000000"},
+		{[]any{"GETDEL", "s"}, "1"},
 		{[]any{"LRANGE", "l", 0, -1}, []any{}},
 		{[]any{"RPUSH", "l", 1, 2, 3}, int64(3)},
 		{[]any{"LRANGE", "l", "-100", "100"}, []any{"1", "2", "3"}},

@@ -73,17 +73,22 @@ func (n *Node) typed(key string, k kind) (*entry, any) {
 // The next four functions are the only ways to change the keyspace.
 
 // edit must be called before an entry is changed in place.
-func (n *Node) edit(key string) { n.remember(key) }
+func (n *Node) edit(key string) {
+	n.remember(key)
+	for _, s := range n.listeners {
+		s.changed = s.changed || slices.Contains(s.watched, key)
+	}
+}
 
 // put stores an entry under key.
 func (n *Node) put(key string, e *entry) {
-	n.remember(key)
+	n.edit(key)
 	n.keys[key] = e
 }
 
 // drop removes a key without replication.
 func (n *Node) drop(key string) {
-	n.remember(key)
+	n.edit(key)
 	delete(n.keys, key)
 }
 

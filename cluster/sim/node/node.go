@@ -27,7 +27,7 @@ type Options struct {
 	Persistence string
 	// OnWrite gets the effect of each write, in the form in which Redis replicates it. TTLs are
 	// absolute, options are resolved, and an expired key is a DEL. The writes of a script come one
-	// by one. All effects of a command come in order, before its Do returns. The node is locked
+	// by one. All effects of a command come in order, before its Run returns. The node is locked
 	// during the call, so OnWrite must neither block nor call the node.
 	OnWrite func(args []string)
 
@@ -51,7 +51,8 @@ type Node struct {
 	undo    undo
 	role    role
 
-	argv []string // buffer for the command of the client
+	session   *Session   // the session of the current command
+	listeners []*Session // open sessions that have used WATCH or SUBSCRIBE
 }
 
 // New makes a node and starts it.
@@ -69,46 +70,39 @@ func New(o Options) *Node {
 	return n
 }
 
-// Do executes one command as a client would send it. Arguments become strings as in go-redis. The
-// reply is an int64, a string (bulk), a Status (simple string), nil, an []any of these, or an
-// Error. A node that is down replies ErrDown.
-func (n *Node) Do(args ...any) any {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	if !n.up {
-		return ErrDown
+// Run executes one command in a session of its own.
+func (n *Node) Run(argv ...string) any { return n.Connect(func(any) {}).Run(argv...) }
+
+func (n *Node) dispatch(argv []string) any {
+	c, err := n.resolve(argv)
+	if err != "" {
+		return err
 	}
-	n.tick()
-	n.argv = n.argv[:0]
-	for _, a := range args {
-		n.argv = append(n.argv, text(a))
-	}
-	return n.dispatch(n.argv)
+	return c.run(n, argv)
 }
 
-// dispatch looks up and runs one command of a client.
-func (n *Node) dispatch(argv []string) any {
+// resolve looks up a command of a client, and checks that the node can run it.
+func (n *Node) resolve(argv []string) (*command, resp.Error) {
 	if len(argv) == 0 {
-		return resp.Error("ERR empty command")
+		return nil, "ERR empty command"
 	}
 	c := lookupCommand(argv[0])
 	if c == nil {
-		return errUnknownCommand(argv)
+		n.session.unknown = argv[0]
+		return nil, errUnknownCommand(argv)
 	}
 	if len(c.sub) > 0 {
 		sub := c.subcommand(argv)
 		if sub == nil {
-			return errUnknownSubcommand(c, argv)
+			n.session.unknown = argv[0] + " " + argv[1]
+			return nil, errUnknownSubcommand(c, argv)
 		}
 		c = sub
 	}
 	if !c.acceptsArgs(len(argv)) {
-		return errArity(c.name)
+		return nil, errArity(c.name)
 	}
-	if err := n.refusal(c); err != "" {
-		return err
-	}
-	return c.run(n, argv)
+	return c, n.refusal(c)
 }
 
 // tick sets the time for one command. During a script, the time does not change.

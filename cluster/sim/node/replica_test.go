@@ -1,6 +1,7 @@
 package node
 
 import (
+	"fmt"
 	"net"
 	"slices"
 	"strings"
@@ -25,7 +26,7 @@ func TestReplica(t *testing.T) {
 		want(t, n, nil, "EVAL", `return redis.call("GET", "k")`, 0)
 
 		in := func(d time.Duration) int64 { return time.Now().Add(d).UnixMilli() }
-		n.Apply([][]string{{"SET", "k", "v", "PXAT", text(in(time.Second))}, {"INCR", "n"}})
+		n.Apply([][]string{{"SET", "k", "v", "PXAT", fmt.Sprint(in(time.Second))}, {"INCR", "n"}})
 		want(t, n, "v", "GET", "k")
 		want(t, n, "1", "GET", "n")
 		time.Sleep(time.Second + time.Millisecond)
@@ -33,9 +34,9 @@ func TestReplica(t *testing.T) {
 		want(t, n, int64(0), "EXISTS", "k")
 		want(t, n, noKey, "PTTL", "k")
 		want(t, n, int64(2), "DBSIZE") // the expired key is hidden, but still there
-		n.Apply([][]string{{"PEXPIREAT", "k", text(in(time.Second))}})
+		n.Apply([][]string{{"PEXPIREAT", "k", fmt.Sprint(in(time.Second))}})
 		want(t, n, "v", "GET", "k") // for the master, the key existed all the time
-		n.Apply([][]string{{"PEXPIREAT", "k", text(in(-time.Second))}})
+		n.Apply([][]string{{"PEXPIREAT", "k", fmt.Sprint(in(-time.Second))}})
 		want(t, n, nil, "GET", "k")
 		want(t, n, int64(2), "DBSIZE")
 

@@ -1,11 +1,8 @@
 package node
 
 import (
-	"encoding"
-	"fmt"
 	"strconv"
 	"strings"
-	"time"
 
 	"lockchaos/cluster/sim/node/resp"
 )
@@ -57,38 +54,6 @@ func errUnknownCommand(argv []string) resp.Error {
 
 func errUnknownSubcommand(c *command, argv []string) resp.Error {
 	return resp.OneLine("ERR unknown subcommand '" + resp.CString(argv[1], longestQuote) + "'. Try " + strings.ToUpper(c.name) + " HELP.")
-}
-
-// text returns the string that go-redis would send for an argument.
-func text(a any) string {
-	switch v := a.(type) {
-	case string:
-		return v
-	case []byte:
-		return string(v)
-	case int:
-		return strconv.Itoa(v)
-	case int64:
-		return strconv.FormatInt(v, 10)
-	case uint64:
-		return strconv.FormatUint(v, 10)
-	case float64:
-		return strconv.FormatFloat(v, 'f', -1, 64)
-	case time.Duration:
-		return strconv.FormatInt(v.Nanoseconds(), 10)
-	case bool:
-		if v {
-			return "1"
-		}
-		return "0"
-	case nil:
-		return ""
-	case encoding.BinaryMarshaler:
-		if b, err := v.MarshalBinary(); err == nil {
-			return string(b)
-		}
-	}
-	return fmt.Sprint(a)
 }
 
 // integer parses like Redis' string2ll: no sign but a minus, no leading zeros, no spaces.

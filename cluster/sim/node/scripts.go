@@ -118,6 +118,7 @@ func (n *Node) scriptCommand(argv []string) any {
 	c := lookupCommand(argv[0])
 	switch {
 	case c == nil || len(c.sub) > 0 && c.subcommand(argv) == nil:
+		n.session.unknown = argv[0]
 		return resp.Error("ERR Unknown Redis command called from script")
 	case !c.acceptsArgs(len(argv)):
 		return resp.Error("ERR Wrong number of args calling Redis command from script")

@@ -19,21 +19,10 @@ var serverCommands = []*command{
 	{name: "flushdb", arity: -1, run: doFlush},
 	{name: "replicaof", arity: 3, noScript: true, run: doReplicaOf},
 	{name: "wait", arity: 3, noScript: true, run: doWait},
-	{name: "publish", arity: 3, run: func(*Node, []string) any { return int64(0) }},
 	{name: "del", arity: -2, run: doDel},
 	{name: "unlink", arity: -2, run: doDel},
 	{name: "exists", arity: -2, run: doExists},
 	{name: "type", arity: 2, run: doType},
-}
-
-func doPing(_ *Node, argv []string) any {
-	switch len(argv) {
-	case 1:
-		return resp.Status("PONG")
-	case 2:
-		return argv[1]
-	}
-	return errArity("ping")
 }
 
 func doTime(n *Node, _ []string) any {

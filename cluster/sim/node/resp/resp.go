@@ -1,8 +1,10 @@
-// Package resp has the types for errors and simple strings of the Redis protocol, and functions
-// that make texts valid for them.
+// Package resp has the types of replies in the Redis protocol, and encodes them.
 package resp
 
-import "strings"
+import (
+	"strconv"
+	"strings"
+)
 
 // Error is an error reply, without the leading "-": "WRONGTYPE Operation …".
 type Error string
@@ -14,6 +16,42 @@ func (Error) RedisError() {}
 
 // Status is a simple string reply: OK, PONG, the answer of TYPE.
 type Status string
+
+// NilArray is the reply to EXEC if a watched key has changed.
+type NilArray struct{}
+
+// Several holds the replies to one command. SUBSCRIBE has a reply for each channel.
+type Several []any
+
+// Append appends a reply in RESP 2 to b.
+func Append(b []byte, reply any) []byte {
+	switch r := reply.(type) {
+	case nil:
+		b = append(b, "$-1"...)
+	case NilArray:
+		b = append(b, "*-1"...)
+	case Status:
+		b = append(append(b, '+'), r...)
+	case Error:
+		b = append(append(b, '-'), r...)
+	case int64:
+		return appendNumber(b, ':', r)
+	case string:
+		b = append(appendNumber(b, '$', int64(len(r))), r...)
+	case []any:
+		return Append(appendNumber(b, '*', int64(len(r))), Several(r))
+	default:
+		for _, one := range reply.(Several) {
+			b = Append(b, one)
+		}
+		return b
+	}
+	return append(b, "\r\n"...)
+}
+
+func appendNumber(b []byte, kind byte, n int64) []byte {
+	return append(strconv.AppendInt(append(b, kind), n, 10), "\r\n"...)
+}
 
 // CString returns the part of s that C prints with "%.*s": the bytes before the first zero byte,
 // cut to a maximum length.
