@@ -37,7 +37,7 @@ func (r Run) Price(ctx context.Context, w World, jobs int, free bool) (Cost, err
 		return Cost{}, fmt.Errorf("start the servers: %w", err)
 	}
 	defer c.Close()
-	servers, ok := c.(cluster.Redis)
+	servers, ok := c.(Redis)
 	if !ok {
 		return Cost{}, errors.New("the cost can be measured only with Redis servers")
 	}

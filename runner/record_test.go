@@ -69,7 +69,7 @@ func recordOf(t *testing.T, w World) []string {
 	}
 	kept.Events = nil // drop the first events, because their order is not fixed
 	do := func(host, node string, s *redis.Script, args ...any) {
-		if err := s.Run(ctx, c.(cluster.Redis).Client(host, node), []string{"counter"}, args...).Err(); err != nil && !errors.Is(err, redis.Nil) {
+		if err := s.Run(ctx, c.(Redis).Client(host, node), []string{"counter"}, args...).Err(); err != nil && !errors.Is(err, redis.Nil) {
 			t.Fatalf("%s at %s: %v", host, node, err)
 		}
 	}

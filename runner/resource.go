@@ -21,6 +21,14 @@ func (r Run) resourceNode() cluster.NodeSpec {
 	return cluster.NodeSpec{Name: cluster.Resource, Persistence: cluster.PersistEverySec}
 }
 
+// Redis is a cluster that can store the resource in a Redis node.
+type Redis interface {
+	// Client returns a client that uses the link from a host to a node. It sends each command once.
+	Client(host, node string) *redis.Client
+	// Direct returns a client that uses no link, so no fault of a link affects it.
+	Direct(node string) *redis.Client
+}
+
 // Postgres is a cluster that can store the resource in a PostgreSQL database.
 type Postgres interface {
 	// Postgres creates the resource of a workload. done closes its connections.
@@ -40,7 +48,7 @@ func (r Run) resource(ctx context.Context, c Cluster) (res resource.Resource, do
 		}
 		return server.Postgres(ctx, w, r.Guard, r.Scenario.HostNames())
 	}
-	server, ok := c.(cluster.Redis)
+	server, ok := c.(Redis)
 	if !ok {
 		return nil, nil, errors.New("a Redis resource needs Redis nodes")
 	}

@@ -152,7 +152,7 @@ func (w sabotagedWorld) Up(ctx context.Context, spec cluster.Spec) (Cluster, err
 	if err != nil {
 		return nil, err
 	}
-	s := &sabotaged{c, c.(cluster.Redis), c.(cluster.Failovers), w.sabotage}
+	s := &sabotaged{c, c.(Redis), c.(cluster.Failovers), w.sabotage}
 	if p, ok := c.(cluster.Pacer); ok {
 		return paced{s, p}, nil
 	}
@@ -161,7 +161,7 @@ func (w sabotagedWorld) Up(ctx context.Context, spec cluster.Spec) (Cluster, err
 
 type sabotaged struct {
 	Cluster
-	cluster.Redis
+	Redis
 	cluster.Failovers
 	sabotage
 }

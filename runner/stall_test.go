@@ -25,12 +25,12 @@ type busyWorld struct {
 
 func (w *busyWorld) Up(ctx context.Context, spec cluster.Spec) (Cluster, error) {
 	c, err := w.World.Up(ctx, spec)
-	return &busyCluster{Cluster: c, Redis: c.(cluster.Redis), late: w.runs.Add(-1) >= 0}, err
+	return &busyCluster{Cluster: c, Redis: c.(Redis), late: w.runs.Add(-1) >= 0}, err
 }
 
 type busyCluster struct {
 	Cluster
-	cluster.Redis
+	Redis
 	late   bool
 	waited time.Duration
 }
