@@ -59,10 +59,14 @@ func (o *observer) Open(ctx context.Context) error {
 	if o.js, err = o.conn.JetStream(nats.MaxWait(answerLimit)); err != nil {
 		return err
 	}
+	defer context.AfterFunc(ctx, o.conn.Close)() // ends a request that waits for an election
 	var last error
 	err = process.Poll(ctx, func() (bool, error) {
-		last = o.createBucket(all)
-		return last == nil, nil
+		err := o.createBucket(all)
+		if last == nil || ctx.Err() == nil { // a later error says only that the connection is closed
+			last = err
+		}
+		return err == nil, nil
 	})
 	if err != nil {
 		return fmt.Errorf("nats: cannot create the bucket %s: %w: %w", client.Bucket, err, last)
