@@ -26,7 +26,7 @@ func (c *Cluster) jumpClock(ctx context.Context, name string, by time.Duration) 
 			return "", t.Err
 		}
 		if n.Clock == nil {
-			return clock.Shift(t.Conn, nil, n.Prefix, by)
+			return clock.Shift(ctx, t.Conn.Client, nil, n.Prefix, by)
 		}
 		before, err := t.Best()
 		if err != nil {

@@ -66,7 +66,7 @@ func strs(v any) []string {
 func TestEvictKeysThatAreDeleted(t *testing.T) {
 	t.Parallel()
 	c := oneNode(t)
-	client := c.clients.get(c.nodes["n1"].Port.Addr())
+	client := c.clients.Get(c.nodes["n1"].Port.Addr())
 	e, err := redisserver.NewEviction(deadline(t), client, redisserver.FillerPrefix)
 	if err != nil {
 		t.Fatal(err)

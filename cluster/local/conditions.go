@@ -75,7 +75,7 @@ func (c *Cluster) EvictKeys(ctx context.Context, name string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	client := c.clients.get(addr)
+	client := c.clients.Get(addr)
 	keys, err := client.Keys(ctx, cluster.KeyPattern(c.spec.KeyPrefix)).Result()
 	if err != nil {
 		return "", fmt.Errorf("node %s: %w", name, err)
@@ -106,7 +106,7 @@ func (c *Cluster) FreeMemory(ctx context.Context, name string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	client := c.clients.get(addr)
+	client := c.clients.Get(addr)
 	err = redisserver.Configure(ctx, client, redisserver.NoMemoryLimit)
 	var fillers []string
 	if err == nil {
@@ -135,11 +135,8 @@ func (c *Cluster) SlowNode(ctx context.Context, name string, latency time.Durati
 	if err != nil {
 		return "", err
 	}
-	switch reply, err := c.login.Ask(ctx, "", addr, "DEBUG", "SLEEP", "0"); {
-	case err != nil:
+	if _, err := c.login.Ask(ctx, addr, "DEBUG", "SLEEP", "0"); err != nil {
 		return "", fmt.Errorf("node %s: %w", name, err)
-	case reply != "OK":
-		return "", fmt.Errorf("node %s does not accept DEBUG SLEEP: it answered %q", name, reply)
 	}
 	p, err := redisserver.DialPinger(ctx, c.login, addr) // connect while the node is still fast
 	if err != nil {

@@ -78,7 +78,7 @@ func (c *Cluster) join(ctx context.Context) error {
 // of the data. If this acknowledgement arrives too early, the master ignores it and waits for the
 // next one.
 func (n member) replicates(ctx context.Context, key string, replicas []member) error {
-	if _, err := n.login.Ask(ctx, "", n.addr, "SET", key, "1"); err != nil {
+	if _, err := n.login.Ask(ctx, n.addr, "SET", key, "1"); err != nil {
 		return err
 	}
 	sent, err := n.offset(ctx, "master_repl_offset")
@@ -90,7 +90,7 @@ func (n member) replicates(ctx context.Context, key string, replicas []member) e
 			return errors.Join(err, fmt.Errorf("%s has %d of %d bytes", r.name, got, sent))
 		}
 	}
-	_, err = n.login.Ask(ctx, "", n.addr, "DEL", key)
+	_, err = n.login.Ask(ctx, n.addr, "DEL", key)
 	return err
 }
 
@@ -154,7 +154,7 @@ const switchChannel = "+switch-master"
 
 // listen collects the events of one Sentinel until close.
 func (c *Cluster) listen(ctx context.Context, n member) error {
-	sub := c.clients.get(n.addr).Subscribe(ctx, switchChannel)
+	sub := c.clients.Get(n.addr).Subscribe(ctx, switchChannel)
 	c.switches.mu.Lock()
 	c.switches.subs = append(c.switches.subs, sub)
 	c.switches.mu.Unlock()

@@ -102,10 +102,10 @@ func TestPeersGoThroughTheirLinks(t *testing.T) {
 	}
 	until(t, "the other replica has the value, too", func() bool { return get(t, c, "n2", "key") == "value" })
 
-	if reply, err := c.login.Ask(deadline(t), "", c.peerListeners["n1"].addr().String(), "PING"); err == nil {
+	if reply, err := c.login.Ask(deadline(t), c.peerListeners["n1"].addr().String(), "PING"); err == nil {
 		t.Errorf("a client that is no peer got the reply %q", reply)
 	}
-	if reply, err := c.login.Ask(deadline(t), "", n1.Port.Addr(), "PING"); err != nil {
+	if reply, err := c.login.Ask(deadline(t), n1.Port.Addr(), "PING"); err != nil {
 		t.Errorf("the node itself: %q, %v", reply, err)
 	}
 }

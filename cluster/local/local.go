@@ -54,7 +54,7 @@ type Cluster struct {
 	families        map[string]*processList      // the processes of each server; used only by Waited
 	nodes           map[string]*redisserver.Node // the Redis servers in servers
 	links           map[pair]*links.Link         // not changed after Up
-	clients         clients
+	clients         wire.Clients
 	observers       map[string]*observer.Observer // by node; not changed after Record
 	groups          map[string]*service.Group     // by kind of server; not changed after Up
 	serviceObserver service.Observer              // records the lock if its service is not Redis; set by Record
@@ -91,7 +91,7 @@ func (m *Machine) Up(ctx context.Context, spec cluster.Spec) (*Cluster, error) {
 
 func newCluster(m *Machine, spec cluster.Spec, out Outside) *Cluster {
 	return &Cluster{
-		machine: m, spec: spec, login: wire.Login(spec.Password), clients: clients{login: wire.Login(spec.Password)}, servers: map[string]service.Server{}, families: map[string]*processList{}, nodes: map[string]*redisserver.Node{}, groups: map[string]*service.Group{},
+		machine: m, spec: spec, login: wire.Login(spec.Password), clients: wire.Clients{Login: wire.Login(spec.Password)}, servers: map[string]service.Server{}, families: map[string]*processList{}, nodes: map[string]*redisserver.Node{}, groups: map[string]*service.Group{},
 		links: map[pair]*links.Link{}, observers: map[string]*observer.Observer{}, hosts: map[string]*hostProc{}, outside: out, forwarders: map[string]*outside.Forwarder{},
 		peerListeners: map[string]*peerListener{}, announced: map[string]netip.AddrPort{}, sources: map[string]netip.Addr{},
 	}
@@ -254,7 +254,7 @@ func (c *Cluster) Client(host, node string) *redis.Client {
 	if err := c.noRedis(node); err != nil {
 		return noClient(err)
 	}
-	return c.clients.get(l.Addr())
+	return c.clients.Get(l.Addr())
 }
 
 // Direct returns a Redis client of a node that uses no link.
@@ -266,7 +266,7 @@ func (c *Cluster) Direct(node string) *redis.Client {
 	if err != nil {
 		return noClient(err)
 	}
-	return c.clients.get(addr)
+	return c.clients.Get(addr)
 }
 
 // closeTimeout is the time limit for calls of Toxiproxy when a cluster is closed.
@@ -287,7 +287,7 @@ func (c *Cluster) close() error {
 
 	all := concurrent.Each(hosts, (*hostProc).end)
 	c.switches.close()
-	c.clients.close()
+	c.clients.Close()
 	for _, e := range c.peerListeners {
 		e.close()
 	}

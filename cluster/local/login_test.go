@@ -9,9 +9,9 @@ import (
 	"testing"
 
 	"github.com/jackc/pgx/v5"
+	"github.com/redis/go-redis/v9"
 
 	"lockchaos/cluster"
-	"lockchaos/cluster/local/wire"
 	"lockchaos/host"
 )
 
@@ -59,18 +59,9 @@ func tryLogin(t *testing.T, n cluster.NodeSpec, addr, password string) error {
 		}
 		return err
 	}
-	conn, err := wire.DialFrom(deadline(t), "", addr)
-	if err != nil {
-		return err
-	}
-	defer conn.Close()
-	if password != "" {
-		if _, err := wire.Exchange(conn, []string{"AUTH", password}); err != nil {
-			return err
-		}
-	}
-	_, err = wire.Exchange(conn, []string{"INFO"})
-	return err
+	client := redis.NewClient(&redis.Options{Addr: addr, Password: password, MaxRetries: -1})
+	defer client.Close()
+	return client.Info(deadline(t)).Err()
 }
 
 // readableByAll searches for a text in everything that every user can read: the arguments of all

@@ -89,13 +89,13 @@ func TestPauseNode(t *testing.T) {
 	addr, _ := c.NodeAddr("n1")
 	short, cancel := context.WithTimeout(ctx, 50*time.Millisecond)
 	defer cancel()
-	if _, err := c.login.Ask(short, "", addr, "PING"); err == nil {
+	if _, err := c.login.Ask(short, addr, "PING"); err == nil {
 		t.Error("a paused node answers")
 	}
 	if proof, err := c.ResumeNode(ctx, "n1"); err != nil || strings.Contains(proof, "state T") {
 		t.Fatal(proof, err)
 	}
-	if _, err := c.login.Ask(ctx, "", addr, "PING"); err != nil {
+	if _, err := c.login.Ask(ctx, addr, "PING"); err != nil {
 		t.Error(err)
 	}
 	if _, err := c.PauseNode(ctx, "n9"); err == nil || !strings.Contains(err.Error(), "n1") {

@@ -28,7 +28,7 @@ func (c *Cluster) Command(ctx context.Context, name string, args ...any) (any, e
 	if err != nil {
 		return nil, err
 	}
-	v, err := c.clients.get(addr).Do(ctx, args...).Result()
+	v, err := c.clients.Get(addr).Do(ctx, args...).Result()
 	if errors.Is(err, goredislib.Nil) {
 		return nil, nil
 	}

@@ -64,7 +64,7 @@ func TestCutPowerWithoutEffect(t *testing.T) {
 		}, "late", true},
 		"another file": {func(t *testing.T, c *Cluster) {
 			syncNode(t, c)
-			if err := c.clients.get(c.nodes["n1"].Port.Addr()).BgRewriteAOF(deadline(t)).Err(); err != nil {
+			if err := c.clients.Get(c.nodes["n1"].Port.Addr()).BgRewriteAOF(deadline(t)).Err(); err != nil {
 				t.Fatal(err)
 			}
 			old := c.nodes["n1"].Synced.File

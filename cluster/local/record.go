@@ -69,7 +69,7 @@ func (c *Cluster) observe(s cluster.NodeSpec, rec *history.Recorder, scripts *re
 	if err != nil {
 		return nil, err
 	}
-	client := c.clients.get(addr)
+	client := c.clients.Get(addr)
 	of := record.Target{Rec: rec, Node: s.Name, Lock: c.spec.Lock, Key: c.lockKey(), Scripts: scripts, Clock: time.Now}
 	var far *clock.Distant
 	switch n := c.nodes[s.Name]; {

@@ -198,14 +198,7 @@ func (s *plainServer) jump(ctx context.Context, prefix string, by time.Duration)
 	if err != nil {
 		return "", fmt.Errorf("%s: %w", s, err)
 	}
-	conn, err := s.dial.Dial(ctx)
-	if err != nil {
-		return "", fmt.Errorf("%s: %w", s, err)
-	}
-	defer conn.Close()
-	stop := context.AfterFunc(ctx, func() { _ = conn.SetDeadline(time.Now()) })
-	defer stop()
-	proof, err := clock.ShiftTTLs(conn, all, by)
+	proof, err := clock.ShiftTTLs(ctx, s.client, all, by)
 	if err != nil {
 		err = fmt.Errorf("%s: %w", s, err)
 	}

@@ -3,8 +3,6 @@ package clock
 import (
 	"context"
 	"fmt"
-	"net"
-	"strconv"
 	"time"
 
 	"lockchaos/cluster/local/wire"
@@ -12,18 +10,18 @@ import (
 
 // Reader reads the clock of a node over its own connection.
 type Reader struct {
-	Conn net.Conn
-	stop func() bool
+	Conn *wire.Conn
+	ctx  context.Context
 	Err  error // why the clock cannot be read; Conn is nil then
 }
 
 // DialReader connects to a server. The connection ends with ctx.
 func DialReader(ctx context.Context, as wire.Login, addr string) (*Reader, error) {
-	c, err := as.Dial(ctx, "", addr)
+	c, err := as.Connect(ctx, addr)
 	if err != nil {
 		return nil, fmt.Errorf("cannot read the clock of %s: %w", addr, err)
 	}
-	return &Reader{Conn: c, stop: context.AfterFunc(ctx, func() { _ = c.SetDeadline(time.Now()) })}, nil
+	return &Reader{Conn: c, ctx: ctx}, nil
 }
 
 // FailingReader returns a Reader whose readings fail with an error.
@@ -32,12 +30,9 @@ func FailingReader(why error) *Reader { return &Reader{Err: why} }
 // Close ends the connection.
 func (t *Reader) Close() {
 	if t.Err == nil {
-		t.stop()
-		_ = t.Conn.Close()
+		t.Conn.Close()
 	}
 }
-
-func (t *Reader) do(command ...string) ([]string, error) { return wire.Exchange(t.Conn, command) }
 
 // Reading is one reading of a clock.
 type Reading struct {
@@ -55,20 +50,11 @@ func (t *Reader) Read() (Reading, error) {
 		return Reading{}, t.Err
 	}
 	asked := time.Now()
-	reply, err := t.do("TIME")
+	shown, err := t.Conn.Time(t.ctx).Result()
 	took := time.Since(asked)
 	if err != nil {
 		return Reading{}, fmt.Errorf("TIME: %w", err)
 	}
-	if len(reply) != 2 {
-		return Reading{}, fmt.Errorf("TIME: unexpected reply %q", reply)
-	}
-	s, err1 := strconv.ParseInt(reply[0], 10, 64)
-	us, err2 := strconv.ParseInt(reply[1], 10, 64)
-	if err1 != nil || err2 != nil {
-		return Reading{}, fmt.Errorf("TIME: unexpected reply %q", reply)
-	}
-	shown := time.Unix(s, us*int64(time.Microsecond))
 	return Reading{shown, asked.Add(took / 2), took/2 + time.Microsecond}, nil
 }
 

@@ -1,14 +1,14 @@
 package clock
 
 import (
+	"context"
 	"errors"
 	"fmt"
-	"net"
-	"strconv"
 	"time"
 
+	"github.com/redis/go-redis/v9"
+
 	"lockchaos/cluster"
-	"lockchaos/cluster/local/wire"
 )
 
 // shiftScript shifts the TTLs of the given keys, or of all keys that match a pattern, as a jump of
@@ -44,19 +44,18 @@ return {tostring(shifted), tostring(gone)}`
 // ErrNoTTL means that there was no TTL to shift.
 var ErrNoTTL = errors.New("no key has a TTL: there was nothing to shift")
 
-// ShiftTTLs shifts the TTLs of keys. No other goroutine may use the connection. The caller must
-// know the keys, because a search through many keys would block the server.
-func ShiftTTLs(conn net.Conn, keys []string, by time.Duration) (proof string, err error) {
+// ShiftTTLs shifts the TTLs of keys. The caller must know the keys, because a search through many
+// keys would block the server.
+func ShiftTTLs(ctx context.Context, c *redis.Client, keys []string, by time.Duration) (proof string, err error) {
 	if len(keys) == 0 {
 		return "", ErrNoTTL
 	}
-	return Shift(conn, keys, "", by)
+	return Shift(ctx, c, keys, "", by)
 }
 
 // Shift shifts the TTLs of keys, or of all keys under a prefix if keys is empty.
-func Shift(conn net.Conn, keys []string, prefix string, by time.Duration) (string, error) {
-	command := append([]string{"EVAL", shiftScript, strconv.Itoa(len(keys))}, keys...)
-	reply, err := wire.Exchange(conn, append(command, strconv.FormatInt(by.Milliseconds(), 10), cluster.KeyPattern(prefix)))
+func Shift(ctx context.Context, c *redis.Client, keys []string, prefix string, by time.Duration) (string, error) {
+	reply, err := c.Eval(ctx, shiftScript, keys, by.Milliseconds(), cluster.KeyPattern(prefix)).StringSlice()
 	switch {
 	case err != nil:
 		return "", fmt.Errorf("cannot shift TTLs: %w", err)

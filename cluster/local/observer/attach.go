@@ -2,6 +2,7 @@ package observer
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -117,10 +118,7 @@ func (o *Observer) follow(ctx context.Context, replid string, offset int64) (ear
 		{"REPLCONF", "capa", "psync2"},
 		{"PSYNC", replid, strconv.FormatInt(offset+1, 10)},
 	} {
-		if _, err = c.Write(resp.Encode(command...)); err == nil {
-			line, err = wire.ReadLine(in)
-		}
-		if err != nil {
+		if line, err = wire.Exchange(c, in, command...); err != nil {
 			return nil, fmt.Errorf("%s: %w", command[0], err)
 		}
 	}
@@ -184,16 +182,17 @@ func (o *Observer) startBacklog(ctx context.Context, again bool) error {
 	defer c.Close() // close before the server has copied its data
 	stop := context.AfterFunc(ctx, func() { _ = c.SetDeadline(time.Now()) })
 	defer stop()
-	if _, err := wire.Exchange(c, []string{"REPLCONF", "capa", "eof"}); err != nil { // without this, the server would start a copy at once
-		return err
+	in := bufio.NewReader(c)
+	if line, err := wire.Exchange(c, in, "REPLCONF", "capa", "eof"); line != "+OK" { // without this, the server would start a copy at once
+		return cmp.Or(err, fmt.Errorf("REPLCONF: the server answers %q", line))
 	}
 	_, err = c.Write(resp.Encode("PSYNC", "?", "-1"))
 	if !again || err != nil {
 		return err
 	}
 	_ = c.SetReadDeadline(time.Now().Add(attachPeriod)) // without an error, the server does not answer yet
-	if line, _ := wire.ReadLine(bufio.NewReader(c)); strings.HasPrefix(line, "-") {
-		return fmt.Errorf("PSYNC: %s", line[1:])
+	if line, _ := in.ReadString('\n'); strings.HasPrefix(line, "-") {
+		return fmt.Errorf("PSYNC: %s", strings.TrimSpace(line[1:]))
 	}
 	return nil
 }

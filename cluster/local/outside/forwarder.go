@@ -17,6 +17,7 @@ import (
 
 	"lockchaos/cluster/local/links"
 	"lockchaos/cluster/local/wire"
+	"lockchaos/internal/resp"
 )
 
 // Forwarder listens on an address of this machine and forwards connections to a server elsewhere.
@@ -97,14 +98,14 @@ func (f *Forwarder) admit(near, far net.Conn) error {
 	defer stop()
 	in := bufio.NewReader(near)
 	for {
-		command, err := wire.ReadCommand(in)
+		command, err := readCommand(in)
 		if err != nil {
 			return err
 		}
 		reply := "-NOAUTH Authentication required.\r\n"
-		switch strings.ToUpper(command[0]) {
+		switch strings.ToUpper(string(command[0])) {
 		case "AUTH":
-			if subtle.ConstantTimeCompare([]byte(command[len(command)-1]), []byte(f.login)) == 1 {
+			if subtle.ConstantTimeCompare(command[len(command)-1], []byte(f.login)) == 1 {
 				if _, err := io.WriteString(near, "+OK\r\n"); err != nil {
 					return err
 				}
@@ -118,6 +119,26 @@ func (f *Forwarder) admit(near, far net.Conn) error {
 		}
 		if _, err := io.WriteString(near, reply); err != nil {
 			return err
+		}
+	}
+}
+
+// readCommand reads a command of a client that has not logged in yet. The command must fit into
+// the buffer of in, and is valid until the next read.
+func readCommand(in *bufio.Reader) ([][]byte, error) {
+	for size := 1; ; size++ {
+		size = max(size, in.Buffered())
+		b, err := in.Peek(size)
+		if err != nil {
+			return nil, err
+		}
+		command, length, err := resp.Command(b, nil)
+		if err != nil || b[0] != '*' || length > 0 && len(command) == 0 {
+			return nil, resp.ErrProtocol
+		}
+		if length > 0 {
+			_, err = in.Discard(length)
+			return command, err
 		}
 	}
 }

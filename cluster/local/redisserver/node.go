@@ -193,7 +193,7 @@ func (n *Node) info(ctx context.Context) (map[string]string, error) {
 	if err != nil {
 		return nil, err
 	}
-	if _, err := n.Login.Ask(ctx, "", n.Port.Addr(), "PING"); err != nil { // PING fails while the server loads its files, and INFO does not
+	if _, err := n.Login.Ask(ctx, n.Port.Addr(), "PING"); err != nil { // PING fails while the server loads its files, and INFO does not
 		return nil, err
 	}
 	return info, nil
@@ -256,7 +256,7 @@ func (n *Node) Crash(ctx context.Context) (string, error) {
 		if err != nil {
 			return "", err
 		}
-		_, err = n.Login.Ask(ctx, "", n.Port.Addr(), "PING")
+		_, err = n.Login.Ask(ctx, n.Port.Addr(), "PING")
 		if !errors.Is(err, syscall.ECONNREFUSED) {
 			return "", fmt.Errorf("node %s was killed, but %s still accepts connections: %v", n.Name, n.Port.Addr(), err)
 		}

@@ -51,14 +51,10 @@ const syncKey = "lockchaos:sync"
 
 // Sync makes the server sync its file once a second from now on. It returns after the first sync.
 func (n *Node) Sync(ctx context.Context, addr string) (Synced, error) {
-	reply, err := n.Login.Ask(ctx, "", addr, "CONFIG", "SET", "appendfsync", cluster.PersistEverySec)
-	if err == nil && reply != "OK" {
-		err = fmt.Errorf("CONFIG SET appendfsync: %s", reply)
-	}
-	if err != nil {
+	if _, err := n.Login.Ask(ctx, addr, "CONFIG", "SET", "appendfsync", cluster.PersistEverySec); err != nil {
 		return Synced{}, err
 	}
-	if _, err := n.Login.Ask(ctx, "", addr, "SET", n.Prefix+syncKey, "1"); err != nil {
+	if _, err := n.Login.Ask(ctx, addr, "SET", n.Prefix+syncKey, "1"); err != nil {
 		return Synced{}, err
 	}
 	for {
@@ -90,7 +86,7 @@ func (n *Node) trySync(ctx context.Context, addr string) (Synced, error) {
 	if err != nil {
 		return Synced{}, err
 	}
-	if _, err := n.Login.Ask(ctx, "", addr, "DEL", n.Prefix+syncKey); err != nil {
+	if _, err := n.Login.Ask(ctx, addr, "DEL", n.Prefix+syncKey); err != nil {
 		return Synced{}, err
 	}
 	var size int64
@@ -108,7 +104,7 @@ func (n *Node) trySync(ctx context.Context, addr string) (Synced, error) {
 		return size > before && !pending, err
 	})
 	if errors.Is(err, errNextSecond) { // in the next second, Redis syncs only after another write
-		_, err2 := n.Login.Ask(ctx, "", addr, "SET", n.Prefix+syncKey, "1")
+		_, err2 := n.Login.Ask(ctx, addr, "SET", n.Prefix+syncKey, "1")
 		return Synced{}, errors.Join(err2, err)
 	}
 	return Synced{File: file, Size: size, Until: asked.Add(left - syncMargin)}, err

@@ -53,12 +53,12 @@ func downAfter(i int) int {
 //     a replica whose last reply is older than five of these periods.
 //   - PUBLISH-PERIOD: a Sentinel that has not heard of a failover within four of these periods makes
 //     the new master a replica again.
-func sentinelPeriods(i int) []string {
+func sentinelPeriods(i int) []any {
 	ask := "1000"
 	if i == 0 { // Sentinel 0 should be elected
 		ask = "50"
 	}
-	return []string{
+	return []any{
 		"INFO-PERIOD", "100", "PING-PERIOD", "400", "ASK-PERIOD", ask, "PUBLISH-PERIOD", "600",
 		// After a jump in time, which a busy machine can cause, a Sentinel does nothing for this
 		// long.
@@ -123,6 +123,6 @@ func (n *Node) tune(ctx context.Context) error {
 	if n.Peering.Role != cluster.RoleSentinel {
 		return nil
 	}
-	_, err := n.Login.Ask(ctx, "", n.Port.Addr(), append([]string{"SENTINEL", "DEBUG"}, sentinelPeriods(n.Peering.Number)...)...)
+	_, err := n.Login.Ask(ctx, n.Port.Addr(), append([]any{"SENTINEL", "DEBUG"}, sentinelPeriods(n.Peering.Number)...)...)
 	return err
 }

@@ -1,13 +1,9 @@
 package redisserver
 
 import (
-	"bufio"
 	"context"
 	"fmt"
-	"net"
 	"slices"
-	"strconv"
-	"strings"
 	"sync"
 	"time"
 
@@ -15,7 +11,6 @@ import (
 	"lockchaos/cluster/local/process"
 	"lockchaos/cluster/local/wire"
 	"lockchaos/internal/concurrent"
-	"lockchaos/internal/resp"
 )
 
 // Slowness keeps a server busy. Redis runs one command at a time. Two connections, the hogs,
@@ -40,9 +35,12 @@ const hogs = 2
 func NewSlowness(as wire.Login, addr string, latency time.Duration) *Slowness {
 	ctx, cancel := context.WithCancel(context.Background())
 	s := &Slowness{Latency: latency, stop: cancel}
-	for range hogs {
-		s.hogs.Go(func() { s.hog(ctx, as, addr) })
-	}
+	s.hogs.Go(func() {
+		for ctx.Err() == nil { // continue after a restart of the server
+			_ = s.hog(ctx, as, addr)
+			_ = concurrent.Sleep(ctx, process.Tick)
+		}
+	})
 	return s
 }
 
@@ -51,20 +49,22 @@ func (s *Slowness) End() {
 	s.hogs.Wait()
 }
 
-// hog keeps the server busy until ctx ends, also after a restart of the server.
-func (s *Slowness) hog(ctx context.Context, as wire.Login, addr string) {
-	for ctx.Err() == nil {
-		if c, err := dialRaw(ctx, as, addr); err == nil {
-			for err == nil {
-				_, err = c.do("DEBUG", "SLEEP", seconds(s.Latency))
-			}
-			c.Close()
+// hog keeps the server busy until ctx or the server ends.
+func (s *Slowness) hog(ctx context.Context, as wire.Login, addr string) (err error) {
+	conns := make([]*Pinger, hogs)
+	for i := range conns { // connect all hogs first, because a sleep would delay the handshake
+		if conns[i], err = DialPinger(ctx, as, addr); err != nil {
+			return err
 		}
-		_ = concurrent.Sleep(ctx, process.Tick) // the server is down, or ctx has ended
+		defer conns[i].Close()
 	}
+	return concurrent.Each(conns, func(c *Pinger) (err error) {
+		for err == nil {
+			err = c.Do(ctx, "DEBUG", "SLEEP", s.Latency.Seconds()).Err()
+		}
+		return err
+	})
 }
-
-func seconds(d time.Duration) string { return strconv.FormatFloat(d.Seconds(), 'f', -1, 64) }
 
 // SettleLimit is how long a server may take to become slow, or fast again. On a busy machine, the
 // first PINGs may be answered before the hogs have connected.
@@ -86,15 +86,18 @@ func AwaitFast(ctx context.Context, as wire.Login, addr string, latency time.Dur
 }
 
 // Pinger measures PINGs over an open connection.
-type Pinger struct{ *rawConn }
+type Pinger struct {
+	*wire.Conn
+	ctx context.Context
+}
 
 // DialPinger connects to a server. The connection ends with the context.
 func DialPinger(ctx context.Context, as wire.Login, addr string) (*Pinger, error) {
-	c, err := dialRaw(ctx, as, addr)
+	c, err := as.Connect(ctx, addr)
 	if err != nil {
 		return nil, err
 	}
-	p := &Pinger{c}
+	p := &Pinger{c, ctx}
 	if _, err := p.Median(1, 0); err != nil { // the first PING includes the time to connect
 		p.Close()
 		return nil, err
@@ -108,8 +111,8 @@ func (p *Pinger) Median(pings int, apart time.Duration) (time.Duration, error) {
 	for range pings {
 		time.Sleep(apart)
 		start := time.Now()
-		if _, err := p.do("PING"); err != nil {
-			return 0, fmt.Errorf("PING at %s: %w", p.RemoteAddr(), err)
+		if err := p.Ping(p.ctx).Err(); err != nil {
+			return 0, fmt.Errorf("PING at %s: %w", p.Options().Addr, err)
 		}
 		took = append(took, time.Since(start))
 	}
@@ -144,38 +147,4 @@ func (p *Pinger) awaitMedian(latency time.Duration, wrong func(median time.Durat
 			return median, err
 		}
 	}
-}
-
-// rawConn is a connection that ends with a context.
-type rawConn struct {
-	net.Conn
-	in   *bufio.Reader
-	stop func() bool
-}
-
-func dialRaw(ctx context.Context, as wire.Login, addr string) (*rawConn, error) {
-	c, err := as.Dial(ctx, "", addr)
-	if err != nil {
-		return nil, err
-	}
-	stop := context.AfterFunc(ctx, func() { _ = c.SetDeadline(time.Now()) })
-	return &rawConn{c, bufio.NewReader(c), stop}, nil
-}
-
-// Close ends the connection.
-func (c *rawConn) Close() {
-	c.stop()
-	_ = c.Conn.Close() // an error of Close loses nothing
-}
-
-// do sends a command whose reply is one line.
-func (c *rawConn) do(command ...string) (string, error) {
-	if _, err := c.Write(resp.Encode(command...)); err != nil {
-		return "", err
-	}
-	line, err := c.in.ReadString('\n')
-	if err == nil && !strings.HasPrefix(line, "+") {
-		err = fmt.Errorf("unexpected reply %q", line)
-	}
-	return line, err
 }

@@ -84,23 +84,3 @@ func (c *LoggedIn) Read(b []byte) (int, error) {
 	}
 	return c.TCPConn.Read(b)
 }
-
-// Info returns the fields of one section of a server's INFO.
-func (p Login) Info(ctx context.Context, addr, section string) (map[string]string, error) {
-	text, err := p.Ask(ctx, "", addr, "INFO", section)
-	if err != nil {
-		return nil, err
-	}
-	return Fields(text), nil
-}
-
-// Fields parses the reply to INFO.
-func Fields(text string) map[string]string {
-	info := map[string]string{}
-	for line := range strings.Lines(text) {
-		if k, v, ok := strings.Cut(strings.TrimSpace(line), ":"); ok {
-			info[k] = v
-		}
-	}
-	return info
-}

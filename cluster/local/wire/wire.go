@@ -1,52 +1,23 @@
-// Package wire sends single commands to Redis servers. Each command has its own connection, from a
-// chosen local address. Clients with a pool of connections cannot do that.
+// Package wire connects the harness to the servers of a run.
 package wire
 
 import (
 	"bufio"
+	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"net"
-	"strconv"
 	"strings"
+	"sync"
 	"time"
 
+	"github.com/redis/go-redis/v9"
+	"github.com/redis/go-redis/v9/maintnotifications"
+
+	"lockchaos/cluster/local/links"
 	"lockchaos/internal/resp"
 )
-
-// Ask sends one command over a new connection and returns a simple, bulk or integer reply. from is
-// as in DialFrom.
-func (p Login) Ask(ctx context.Context, from, addr string, command ...string) (string, error) {
-	c, err := p.Dial(ctx, from, addr)
-	if err != nil {
-		return "", fmt.Errorf("%s at %s: %w", command[0], addr, err)
-	}
-	defer c.Close()
-	stop := context.AfterFunc(ctx, func() { _ = c.SetDeadline(time.Now()) })
-	defer stop()
-	reply, err := Exchange(c, command)
-	if ctx.Err() != nil && err != nil {
-		err = ctx.Err()
-	}
-	if err == nil && len(reply) != 1 {
-		err = fmt.Errorf("unexpected reply %q", reply)
-	}
-	if err != nil {
-		return "", fmt.Errorf("%s at %s: %w", command[0], addr, err)
-	}
-	return reply[0], nil
-}
-
-// Ping checks that a server answers.
-func (p Login) Ping(ctx context.Context, from, addr string) error {
-	reply, err := p.Ask(ctx, from, addr, "PING")
-	if err == nil && reply != "PONG" {
-		err = fmt.Errorf("unexpected reply %q to PING", reply)
-	}
-	return err
-}
 
 // DialFrom connects from a local address. If from is empty, the system chooses the address.
 func DialFrom(ctx context.Context, from, addr string) (*net.TCPConn, error) {
@@ -61,98 +32,132 @@ func DialFrom(ctx context.Context, from, addr string) (*net.TCPConn, error) {
 	return c.(*net.TCPConn), nil
 }
 
-// Exchange sends a command and returns its reply: a simple or bulk string, or a flat list of these.
-func Exchange(c net.Conn, command []string) ([]string, error) {
-	if _, err := c.Write(resp.Encode(command...)); err != nil {
-		return nil, err
+// Clients keeps one Redis client for each address.
+type Clients struct {
+	Login Login
+	mu    sync.Mutex
+	made  map[string]*redis.Client
+}
+
+func (p *Clients) Get(addr string) *redis.Client {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if c, ok := p.made[addr]; ok {
+		return c
 	}
-	br := bufio.NewReader(c)
-	line, err := ReadLine(br)
-	if n, list := strings.CutPrefix(line, "*"); list && err == nil {
-		return readList(br, n)
+	if p.made == nil {
+		p.made = map[string]*redis.Client{}
 	}
+	p.made[addr] = newClient(addr, func(ctx context.Context) (net.Conn, error) { return p.Login.Dial(ctx, "", addr) })
+	return p.made[addr]
+}
+
+func (p *Clients) Close() {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for _, c := range p.made {
+		_ = c.Close() // an error of Close loses nothing
+	}
+}
+
+// newClient returns a client that never repeats a command, because a repeated write could take
+// effect twice. It waits for a reply as long as the context allows, because a fault may hold the
+// reply. It sends no commands of its own except HELLO, so that the counts of a link are exact.
+func newClient(addr string, dial func(context.Context) (net.Conn, error)) *redis.Client {
+	return redis.NewClient(&redis.Options{
+		Addr:                     addr,
+		Dialer:                   func(ctx context.Context, _, _ string) (net.Conn, error) { return dial(ctx) },
+		Protocol:                 2,
+		MaxRetries:               -1,
+		DialerRetries:            1,
+		DialTimeout:              links.DialTimeout,
+		ReadTimeout:              -1,
+		WriteTimeout:             -1,
+		ContextTimeoutEnabled:    true,
+		PoolSize:                 64,
+		PoolTimeout:              time.Minute,
+		PipelinePoolSize:         -1,
+		DisableIdentity:          true,
+		MaintNotificationsConfig: &maintnotifications.Config{Mode: maintnotifications.ModeDisabled},
+	})
+}
+
+// Conn is a Redis client with a single connection. It does not reconnect.
+type Conn struct {
+	*redis.Client
+	cancel context.CancelFunc
+}
+
+// Connect connects to a Redis server. The connection ends with ctx, because go-redis ignores a
+// cancellation while it waits for a reply.
+func (p Login) Connect(ctx context.Context, addr string) (*Conn, error) {
+	c, err := p.Dial(ctx, "", addr)
 	if err != nil {
 		return nil, err
 	}
-	one, err := readString(br, line)
-	return []string{one}, err
+	ctx, cancel := context.WithCancel(ctx)
+	context.AfterFunc(ctx, func() { _ = c.Close() })
+	return &Conn{newClient(addr, func(context.Context) (net.Conn, error) { return c, nil }), cancel}, nil
 }
 
-// ReadCommand reads a command of a client that has not logged in yet: a short array of bulk
-// strings.
-func ReadCommand(br *bufio.Reader) ([]string, error) {
-	const words, length = 16, 512
-	number := func(kind string, most int) (int, error) {
-		line, err := br.ReadSlice('\n') // a line must fit into the buffer
-		if err != nil {
-			return 0, err
-		}
-		n, err := strconv.Atoi(strings.TrimSpace(strings.TrimPrefix(string(line), kind)))
-		if err != nil || line[0] != kind[0] || n < 0 || n > most {
-			return 0, fmt.Errorf("unexpected %q in a command", line)
-		}
-		return n, nil
-	}
-	n, err := number("*", words)
-	if err == nil && n == 0 {
-		err = errors.New("the command is empty")
-	}
-	var command []string
-	for range n {
-		if err != nil {
-			break
-		}
-		var size int
-		if size, err = number("$", length); err == nil {
-			word := make([]byte, size+len("\r\n"))
-			_, err = io.ReadFull(br, word)
-			command = append(command, string(word[:size]))
-		}
-	}
-	return command, err
+func (c *Conn) Close() {
+	_ = c.Client.Close()
+	c.cancel()
 }
 
-// ReadLine reads one line, without its end.
-func ReadLine(br *bufio.Reader) (string, error) {
-	line, err := br.ReadString('\n')
-	return strings.TrimRight(line, "\r\n"), err
-}
-
-func readList(br *bufio.Reader, length string) ([]string, error) {
-	n, err := strconv.Atoi(length)
+// Ask sends one command over a new connection, and returns the reply as text.
+func (p Login) Ask(ctx context.Context, addr string, command ...any) (string, error) {
+	var reply any
+	c, err := p.Connect(ctx, addr)
+	if err == nil {
+		defer c.Close()
+		reply, err = c.Do(ctx, command...).Result()
+	}
 	if err != nil {
-		return nil, fmt.Errorf("unexpected reply %q", "*"+length)
+		return "", fmt.Errorf("%s at %s: %w", command[0], addr, cmp.Or(ctx.Err(), err))
 	}
-	var list []string
-	for range n {
-		line, err := ReadLine(br)
-		if err != nil {
-			return nil, err
-		}
-		one, err := readString(br, line)
-		if err != nil {
-			return nil, err
-		}
-		list = append(list, one)
-	}
-	return list, nil
+	return fmt.Sprint(reply), nil
 }
 
-// readString returns the string whose first line was already read.
-func readString(br *bufio.Reader, line string) (string, error) {
-	switch {
-	case strings.HasPrefix(line, "+"), strings.HasPrefix(line, ":"):
-		return line[1:], nil
-	case strings.HasPrefix(line, "$"):
-		n, err := strconv.Atoi(line[1:])
-		if err != nil || n < 0 {
-			return "", fmt.Errorf("unexpected reply %q", line)
+// Info returns the fields of one section of a server's INFO.
+func (p Login) Info(ctx context.Context, addr, section string) (map[string]string, error) {
+	text, err := p.Ask(ctx, addr, "INFO", section)
+	return Fields(text), err
+}
+
+// Fields parses the reply to INFO.
+func Fields(text string) map[string]string {
+	info := map[string]string{}
+	for line := range strings.Lines(text) {
+		if k, v, ok := strings.Cut(strings.TrimSpace(line), ":"); ok {
+			info[k] = v
 		}
-		body := make([]byte, n+len("\r\n"))
-		if _, err := io.ReadFull(br, body); err != nil {
-			return "", err
-		}
-		return string(body[:n]), nil
 	}
-	return "", fmt.Errorf("unexpected reply %q", line)
+	return info
+}
+
+// Ping checks that a server answers. It must take exactly one round trip, because faults measure
+// the latency of a link with it. go-redis would need a second round trip for HELLO.
+func (p Login) Ping(ctx context.Context, from, addr string) error {
+	var reply string
+	c, err := p.Dial(ctx, from, addr)
+	if err == nil {
+		defer c.Close()
+		defer context.AfterFunc(ctx, func() { _ = c.Close() })()
+		reply, err = Exchange(c, bufio.NewReader(c), "PING")
+	}
+	if reply != "+PONG" {
+		return fmt.Errorf("PING at %s: %w", addr, cmp.Or(ctx.Err(), err, fmt.Errorf("unexpected reply %q", reply)))
+	}
+	return nil
+}
+
+// Exchange sends a command, and returns the first line of its reply. Use it only where go-redis
+// does not work, as for PSYNC.
+func Exchange(out io.Writer, in *bufio.Reader, command ...string) (string, error) {
+	if _, err := out.Write(resp.Encode(command...)); err != nil {
+		return "", err
+	}
+	line, err := in.ReadString('\n')
+	return strings.TrimSpace(line), err
 }
