@@ -13,6 +13,7 @@ import (
 	"lockchaos/cluster"
 	"lockchaos/cluster/local/clock"
 	"lockchaos/cluster/local/process"
+	"lockchaos/cluster/local/redisserver"
 )
 
 // clocked returns a cluster with one node, whose clock can be set by libfaketime.
@@ -31,7 +32,7 @@ func clocked(t *testing.T, persistence string) *Cluster {
 
 func readerOf(t *testing.T, c *Cluster) *clock.Reader {
 	t.Helper()
-	reader, err := clock.DialReader(deadline(t), c.login, c.nodes["n1"].Port.Addr())
+	reader, err := clock.DialReader(deadline(t), c.login, c.redis("n1").Port.Addr())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -46,8 +47,8 @@ func expectAhead(t *testing.T, c *Cluster, want time.Duration) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if off := (r.Ahead() - want).Abs(); off > r.Doubt+maxLeap {
-		t.Errorf("the clock is %s ahead, want %s ± %s", r.Ahead(), want, r.Doubt+maxLeap)
+	if off := (r.Ahead() - want).Abs(); off > r.Doubt+redisserver.MaxLeap {
+		t.Errorf("the clock is %s ahead, want %s ± %s", r.Ahead(), want, r.Doubt+redisserver.MaxLeap)
 	}
 }
 
@@ -129,9 +130,9 @@ func TestClockGoesOn(t *testing.T) {
 		}
 	}()
 	jumps := []time.Duration{500 * time.Millisecond, -300 * time.Millisecond}
-	leap := maxLeap // on a busy machine, a change of the rate may come late
+	leap := redisserver.MaxLeap // on a busy machine, a change of the rate may come late
 	change := func(r float64) {
-		k := c.nodes["n1"].Clock
+		k := c.redis("n1").Clock
 		by := math.Abs(r - k.Rate)
 		setRate(t, c, r)
 		leap = max(leap, time.Duration(by*float64(k.Late)))
@@ -170,7 +171,7 @@ func TestClockGoesOn(t *testing.T) {
 func TestRateLeavesNoJump(t *testing.T) {
 	t.Parallel()
 	c := clocked(t, "")
-	n := c.nodes["n1"]
+	n := c.redis("n1")
 	for _, r := range []float64{0.01, 0.9, 1.005, 1.1, 10, 100} {
 		before, err := readerOf(t, c).Best()
 		if err != nil {
@@ -187,8 +188,8 @@ func TestRateLeavesNoJump(t *testing.T) {
 		if err := n.Clock.Set(0, 1); err != nil {
 			t.Fatal(err)
 		}
-		want := before.Ahead() + drift(r, first.At.Round(0).Sub(from))
-		doubt := before.Doubt + first.Doubt*time.Duration(max(1, r)) + maxLeap
+		want := before.Ahead() + redisserver.Drift(r, first.At.Round(0).Sub(from))
+		doubt := before.Doubt + first.Doubt*time.Duration(max(1, r)) + redisserver.MaxLeap
 		if off := (first.Ahead() - want).Abs(); off > doubt {
 			t.Errorf("with a rate of %g the clock was %s ahead, want %s ± %s", r, first.Ahead(), want, doubt)
 		}
@@ -226,8 +227,8 @@ func TestRestartKeepsClock(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	want := before.Ahead() + drift(1.1, after.At.Sub(before.At))
-	if off := (after.Ahead() - want).Abs(); off > before.Doubt+after.Doubt+maxLeap {
+	want := before.Ahead() + redisserver.Drift(1.1, after.At.Sub(before.At))
+	if off := (after.Ahead() - want).Abs(); off > before.Doubt+after.Doubt+redisserver.MaxLeap {
 		t.Errorf("after a restart at a rate of 1.1 the clock is %s ahead, want %s", after.Ahead(), want)
 	}
 	setRate(t, c, 1)
@@ -252,7 +253,7 @@ func restartNode(t *testing.T, c *Cluster) {
 func TestClockFileIsNeverHalf(t *testing.T) {
 	t.Parallel()
 	c := clocked(t, "")
-	n := c.nodes["n1"]
+	n := c.redis("n1")
 	ctx, stop := context.WithCancel(t.Context())
 	done := make(chan int)
 	go func() {
@@ -304,41 +305,11 @@ func TestLibraryThatDoesNothing(t *testing.T) {
 	}
 }
 
-// If the readings do not show the expected jump, there is no proof. A jump during a change of the
-// rate is an error.
-func TestReadings(t *testing.T) {
-	t.Parallel()
-	now := time.Now()
-	read := func(at, ahead time.Duration) clock.Reading {
-		return clock.Reading{Shown: now.Add(at + ahead), At: now.Add(at), Doubt: 100 * time.Microsecond}
-	}
-	const ms = time.Millisecond
-	for _, x := range []struct {
-		moved, by time.Duration
-		rate      float64
-		ok        bool
-	}{
-		{500 * ms, 500 * ms, 1, true}, {-500 * ms, -500 * ms, 1, true}, {501 * ms, 500 * ms, 1.1, true},
-		{0, 500 * ms, 1, false}, {500 * ms, -500 * ms, 1, false}, {498 * ms, 500 * ms, 1, false},
-		{500 * time.Microsecond, 500 * time.Microsecond, 1, false}, {0, 0, 1, false},
-	} {
-		proof, err := checkJump(read(0, 7*ms), read(10*ms, 7*ms+x.moved), x.by, x.rate)
-		if (err == nil) != x.ok || x.ok != (proof != "") {
-			t.Errorf("%+v: %q, %v", x, proof, err)
-		}
-	}
-	for moved, ok := range map[time.Duration]bool{0: true, ms: true, -ms: true, 5 * ms: false, -3 * ms: false} {
-		if err := checkNoJump(read(0, 0), read(10*ms, moved), 1, 1.1); (err == nil) != ok {
-			t.Errorf("moved %s when its rate changed: %v", moved, err)
-		}
-	}
-}
-
 func TestNoSharedMemoryIsLeft(t *testing.T) {
 	t.Parallel()
 	c := clocked(t, "")
 	restartNode(t, c)
-	if left, _ := filepath.Glob(fmt.Sprintf("/dev/shm/*faketime_*_%d", c.nodes["n1"].Proc.Pid)); len(left) > 0 {
+	if left, _ := filepath.Glob(fmt.Sprintf("/dev/shm/*faketime_*_%d", c.redis("n1").Proc.Pid)); len(left) > 0 {
 		t.Errorf("left: %v", left)
 	}
 }

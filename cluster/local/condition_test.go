@@ -66,7 +66,7 @@ func strs(v any) []string {
 func TestEvictKeysThatAreDeleted(t *testing.T) {
 	t.Parallel()
 	c := oneNode(t)
-	client := c.clients.Get(c.nodes["n1"].Port.Addr())
+	client := c.clients.Get(c.redis("n1").Port.Addr())
 	e, err := redisserver.NewEviction(deadline(t), client, redisserver.FillerPrefix)
 	if err != nil {
 		t.Fatal(err)
@@ -117,7 +117,7 @@ func TestSlowNodeIsSlowLater(t *testing.T) {
 	c := oneNode(t)
 	const latency = 50 * time.Millisecond
 	late := make(chan *redisserver.Slowness, 1)
-	time.AfterFunc(4*latency, func() { late <- redisserver.NewSlowness(c.login, c.nodes["n1"].Port.Addr(), latency) })
+	time.AfterFunc(4*latency, func() { late <- redisserver.NewSlowness(c.login, c.redis("n1").Port.Addr(), latency) })
 	if median, err := awaitSlow(t, c, latency); err != nil || median < latency {
 		t.Error(median, err)
 	}
@@ -132,7 +132,7 @@ func TestRestoreSpeedIsProved(t *testing.T) {
 	if _, err := c.SlowNode(ctx, "n1", 300*time.Millisecond); err != nil {
 		t.Fatal(err)
 	}
-	if median, err := redisserver.AwaitFast(ctx, c.login, c.nodes["n1"].Port.Addr(), 300*time.Millisecond); err == nil || !strings.Contains(err.Error(), "still takes") {
+	if median, err := redisserver.AwaitFast(ctx, c.login, c.redis("n1").Port.Addr(), 300*time.Millisecond); err == nil || !strings.Contains(err.Error(), "still takes") {
 		t.Error(median, err)
 	}
 }
@@ -157,7 +157,7 @@ func errorOf(_ string, err error) error { return err }
 // medianPing returns the median time of a PING to n1.
 func medianPing(t *testing.T, c *Cluster) (time.Duration, error) {
 	t.Helper()
-	p, err := redisserver.DialPinger(deadline(t), c.login, c.nodes["n1"].Port.Addr())
+	p, err := redisserver.DialPinger(deadline(t), c.login, c.redis("n1").Port.Addr())
 	if err != nil {
 		return 0, err
 	}
@@ -167,7 +167,7 @@ func medianPing(t *testing.T, c *Cluster) (time.Duration, error) {
 
 func awaitSlow(t *testing.T, c *Cluster, latency time.Duration) (time.Duration, error) {
 	t.Helper()
-	p, err := redisserver.DialPinger(deadline(t), c.login, c.nodes["n1"].Port.Addr())
+	p, err := redisserver.DialPinger(deadline(t), c.login, c.redis("n1").Port.Addr())
 	if err != nil {
 		return 0, err
 	}
@@ -203,7 +203,7 @@ func TestResumeWaitsForNobody(t *testing.T) {
 				if took := time.Since(start); took > time.Second {
 					t.Errorf("ResumeNode took %s", took)
 				}
-				if err := <-done; err != nil && !errors.Is(err, errHalted) {
+				if err := <-done; err != nil && !errors.Is(err, redisserver.ErrHalted) {
 					t.Error(err)
 				}
 				if _, err := c.RestoreSpeed(deadline(t), "n1"); err != nil {

@@ -65,9 +65,9 @@ func TestFailover(t *testing.T) {
 		if _, err := c.StartNode(deadline(t), old); err != nil {
 			t.Fatal(err)
 		}
-		if err := c.await(deadline(t), c.member(old), "it is a replica", c.member(old).followsMaster); err != nil {
-			t.Fatal(err)
-		}
+		until(t, "the old master is a replica", func() bool {
+			return wire.Fields(c.Direct(old).Info(deadline(t), "replication").Val())["master_link_status"] == "up"
+		})
 		t.Logf("a replica in %v", time.Since(start))
 	}
 }
@@ -91,7 +91,7 @@ func TestPeersGoThroughTheirLinks(t *testing.T) {
 	if err := cut.Apply(deadline(t), "cut", cluster.Rule{Drop: true, Direction: cluster.Both}); err != nil {
 		t.Fatal(err)
 	}
-	n1 := c.nodes["n1"]
+	n1 := c.redis("n1")
 	set(t, c, "n1", "key", "value")
 	until(t, "the replica that is not cut off has the value", func() bool { return get(t, c, "n3", "key") == "value" })
 	if v := get(t, c, "n2", "key"); v != "" {
@@ -227,7 +227,7 @@ func TestValidatePeers(t *testing.T) {
 	for want, spec := range map[string]cluster.Spec{
 		"2 masters": two, "0 masters": none, `unknown role "spare"`: odd,
 	} {
-		if err := new(Machine).validate(spec); err == nil || !strings.Contains(err.Error(), want) {
+		if err := open(t).validate(spec); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want %s", err, want)
 		}
 	}

@@ -197,8 +197,8 @@ func TestClose(t *testing.T) {
 	if err := c.Close(); err != nil {
 		t.Error(err)
 	}
-	for _, n := range c.nodes {
-		until(t, "the node is gone", func() bool { return gone(n.Proc.Pid) })
+	for _, n := range c.spec.Nodes {
+		until(t, "the node is gone", func() bool { return gone(c.redis(n.Name).Proc.Pid) })
 	}
 	if _, err := os.Stat(c.dir); !os.IsNotExist(err) {
 		t.Error("the directory still exists:", err)

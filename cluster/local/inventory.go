@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"os/exec"
+	"slices"
 	"strings"
 	"time"
 
@@ -12,7 +13,6 @@ import (
 
 	"lockchaos/cluster"
 	"lockchaos/cluster/local/clock"
-	"lockchaos/cluster/local/redisserver"
 	"lockchaos/cluster/local/service"
 )
 
@@ -27,24 +27,28 @@ type Part struct {
 
 // Inventory looks for all parts on this machine.
 func Inventory(ctx context.Context) []Part {
-	redis, _ := redisserver.Find()
 	python, _ := exec.LookPath("python3")
 	parts := []Part{
-		{Name: "redis-server", For: "all runs on real servers, also for Sentinels", Get: "apt-get install redis-server", Found: version(ctx, redis), Needed: true},
 		{Name: "python3", For: "the example host in examples/hosts/", Get: "apt-get install python3", Found: version(ctx, python)},
 		{Name: "libfaketime", For: "clock faults on real servers; without it, clock-jump changes TTLs, and clock-rate is impossible",
 			Get: "apt-get install libfaketime", Found: clock.FindFaketime().Lib},
 	}
 	for _, s := range services(nil) {
-		parts = append(parts, Part{Name: s.Kind, For: s.For, Get: s.Install, Found: version(ctx, programOf(s))})
+		p := Part{Name: s.Kind, For: s.For, Get: s.Install, Found: version(ctx, programOf(s))}
+		at := len(parts)
+		if s.Kind == cluster.KindRedis { // the default kind has no name, and keeps the resource
+			p.Name, p.Needed, at = "redis-server", true, 0
+		}
+		parts = slices.Insert(parts, at, p)
 	}
 	return parts
 }
 
-// Missing returns how to install a kind of server, or "" if it is installed.
+// Missing returns how to install a kind of server, or "" if it is installed. It ignores Redis,
+// because a run without Redis must fail, not be skipped.
 func Missing(kind string) string {
 	for _, s := range services(nil) {
-		if s.Kind == kind && programOf(s) == "" {
+		if s.Kind == kind && kind != cluster.KindRedis && programOf(s) == "" {
 			return s.Install
 		}
 	}

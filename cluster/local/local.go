@@ -20,7 +20,6 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"net/netip"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -29,13 +28,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/redis/go-redis/v9"
-
 	"lockchaos/cluster"
 	"lockchaos/cluster/local/links"
-	"lockchaos/cluster/local/observer"
-	"lockchaos/cluster/local/outside"
-	"lockchaos/cluster/local/redisserver"
 	"lockchaos/cluster/local/service"
 	"lockchaos/cluster/local/wire"
 	"lockchaos/internal/concurrent"
@@ -50,25 +44,19 @@ type Cluster struct {
 	logs    string
 	login   wire.Login
 
-	servers         map[string]service.Server    // not changed after Up
-	families        map[string]*processList      // the processes of each server; used only by Waited
-	nodes           map[string]*redisserver.Node // the Redis servers in servers
-	links           map[pair]*links.Link         // not changed after Up
-	clients         wire.Clients
-	observers       map[string]*observer.Observer // by node; not changed after Record
-	groups          map[string]*service.Group     // by kind of server; not changed after Up
-	serviceObserver service.Observer              // records the lock if its service is not Redis; set by Record
+	clients   wire.Clients
+	families  map[string]*processList     // the processes of each server; used only by Waited
+	observers map[string]service.Observer // by node; not changed after Record
 
 	// These fields do not change after Up.
-	outside    Outside
-	forwarders map[string]*outside.Forwarder // for the nodes that run on other machines
+	group   service.Group
+	links   map[pair]*links.Link
+	outside Outside
 
 	// These fields are set only if nodes talk to each other. They do not change after Up.
 	peerListeners map[string]*peerListener
-	announced     map[string]netip.AddrPort // the announced address of each node
-	sources       map[string]netip.Addr     // source addresses of the local nodes
 	serving       sync.WaitGroup
-	switches      switches
+	failovers     service.Failovers
 
 	mu     sync.Mutex
 	hosts  map[string]*hostProc
@@ -91,9 +79,9 @@ func (m *Machine) Up(ctx context.Context, spec cluster.Spec) (*Cluster, error) {
 
 func newCluster(m *Machine, spec cluster.Spec, out Outside) *Cluster {
 	return &Cluster{
-		machine: m, spec: spec, login: wire.Login(spec.Password), clients: wire.Clients{Login: wire.Login(spec.Password)}, servers: map[string]service.Server{}, families: map[string]*processList{}, nodes: map[string]*redisserver.Node{}, groups: map[string]*service.Group{},
-		links: map[pair]*links.Link{}, observers: map[string]*observer.Observer{}, hosts: map[string]*hostProc{}, outside: out, forwarders: map[string]*outside.Forwarder{},
-		peerListeners: map[string]*peerListener{}, announced: map[string]netip.AddrPort{}, sources: map[string]netip.Addr{},
+		machine: m, spec: spec, outside: out, login: wire.Login(spec.Password), clients: wire.Clients{Login: wire.Login(spec.Password)},
+		families: map[string]*processList{}, observers: map[string]service.Observer{}, links: map[pair]*links.Link{},
+		peerListeners: map[string]*peerListener{}, hosts: map[string]*hostProc{},
 	}
 }
 
@@ -109,7 +97,11 @@ func (c *Cluster) up(ctx context.Context) error {
 	if err := os.MkdirAll(c.logs, 0o755); err != nil {
 		return fmt.Errorf("cannot make the log directory: %w", err)
 	}
-	if err := c.openForwarders(); err != nil {
+	c.group = service.Group{
+		Dir: c.dir, Logs: c.logs, Mark: c.machine.work.Dir, Spawn: c.machine.spawn,
+		Login: c.login, Clients: &c.clients, Clocks: c.machine.clocks, Prefix: c.spec.KeyPrefix,
+	}
+	if err := c.addNodes(); err != nil {
 		return err
 	}
 	if err := c.openPeerListeners(); err != nil {
@@ -122,7 +114,10 @@ func (c *Cluster) up(ctx context.Context) error {
 		return err
 	}
 	c.admitPeers()
-	return c.join(ctx)
+	if failsOver(c.spec) && !c.outside.Partial {
+		c.failovers, err = c.serviceOf(c.group.WithRole(cluster.RolePrimary)[0]).Join(ctx, &c.group)
+	}
+	return err
 }
 
 func (c *Cluster) upLinks(ctx context.Context) error {
@@ -140,7 +135,8 @@ func (c *Cluster) upLinks(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		l, err := links.New(ctx, c.machine.toxi, name, p.host, title, addr, c.protocolOf(p.node))
+		s := c.serviceOf(c.group.Find(p.node))
+		l, err := links.New(ctx, c.machine.toxi, name, p.host, title, addr, links.Protocol{Name: s.Name, Commands: s.Commands, Probe: s.Probe.With(c.login)})
 		if err != nil {
 			return err
 		}
@@ -190,9 +186,9 @@ func (m *Machine) validate(spec cluster.Spec) error {
 		if err := check("node", n.Name); err != nil {
 			return err
 		}
-		if _, ok := m.services[n.Kind]; !ok && n.Kind != cluster.KindRedis {
+		if _, ok := m.services[n.Kind]; !ok {
 			return fmt.Errorf("cluster %q: node %s: unknown kind %q: use %s, or none for Redis",
-				spec.Name, n.Name, n.Kind, strings.Join(slices.Sorted(maps.Keys(m.services)), ", "))
+				spec.Name, n.Name, n.Kind, strings.Join(slices.Sorted(maps.Keys(m.services))[1:], ", "))
 		}
 		if !slices.Contains(persist, n.Persistence) {
 			return fmt.Errorf("cluster %q: node %s: unknown persistence %q: use one of %s",
@@ -204,7 +200,7 @@ func (m *Machine) validate(spec cluster.Spec) error {
 			return err
 		}
 	}
-	return validatePeers(spec)
+	return m.validatePeers(spec)
 }
 
 func (c *Cluster) KeyPrefix() string { return c.spec.KeyPrefix }
@@ -241,32 +237,23 @@ func (c *Cluster) Link(host, node string) cluster.Link {
 	return noLink{c.unknown(host, node)}
 }
 
+// noLink is returned for a link that does not exist. Its methods return the error.
+type noLink struct{ err error }
+
+var _ cluster.Link = noLink{}
+
+func (n noLink) Apply(context.Context, string, cluster.Rule) error { return n.err }
+func (n noLink) Lift(context.Context, string) error                { return n.err }
+func (n noLink) Delay(context.Context, string, time.Duration, time.Duration) error {
+	return n.err
+}
+func (n noLink) Undelay(context.Context, string) error        { return n.err }
+func (n noLink) Reset(context.Context) (int, error)           { return 0, n.err }
+func (n noLink) Probe(context.Context) (time.Duration, error) { return 0, n.err }
+func (n noLink) Counts() cluster.Counts                       { return cluster.Counts{} }
+
 func (c *Cluster) unknown(host, node string) error {
 	return fmt.Errorf("there is no link from host %q to node %q; %s", host, node, c.members())
-}
-
-// Client returns a Redis client of a node that uses the link of a host.
-func (c *Cluster) Client(host, node string) *redis.Client {
-	l, ok := c.links[pair{host, node}]
-	if !ok {
-		return noClient(c.unknown(host, node))
-	}
-	if err := c.noRedis(node); err != nil {
-		return noClient(err)
-	}
-	return c.clients.Get(l.Addr())
-}
-
-// Direct returns a Redis client of a node that uses no link.
-func (c *Cluster) Direct(node string) *redis.Client {
-	addr, err := c.NodeAddr(node)
-	if err == nil {
-		err = c.noRedis(node)
-	}
-	if err != nil {
-		return noClient(err)
-	}
-	return c.clients.Get(addr)
 }
 
 // closeTimeout is the time limit for calls of Toxiproxy when a cluster is closed.
@@ -286,7 +273,9 @@ func (c *Cluster) close() error {
 	c.mu.Unlock()
 
 	all := concurrent.Each(hosts, (*hostProc).end)
-	c.switches.close()
+	if c.failovers != nil {
+		c.failovers.Close()
+	}
 	c.clients.Close()
 	for _, e := range c.peerListeners {
 		e.close()
@@ -299,14 +288,15 @@ func (c *Cluster) close() error {
 	for _, o := range c.observers {
 		o.Close()
 	}
-	if c.serviceObserver != nil {
-		c.serviceObserver.Close()
-	}
-	servers := slices.Collect(maps.Values(c.servers))
-	all = errors.Join(all, concurrent.Each(servers, service.Server.Close))
-	for _, f := range c.forwarders {
-		f.Close()
-	}
+	all = errors.Join(all, concurrent.Each(c.group.Nodes, func(n *service.Node) error {
+		if n.Forwarder != nil {
+			n.Forwarder.Close()
+		}
+		if n.Server == nil {
+			return nil
+		}
+		return n.Server.Close()
+	}))
 	all = errors.Join(all, os.RemoveAll(c.dir))
 	c.machine.leave(c)
 	return all

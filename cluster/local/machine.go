@@ -188,8 +188,14 @@ func (m *Machine) Version(ctx context.Context) (string, error) {
 }
 
 var (
-	_ cluster.Cluster  = (*Cluster)(nil)
-	_ cluster.Prefixed = (*Cluster)(nil)
+	_ cluster.Cluster      = (*Cluster)(nil)
+	_ cluster.Prefixed     = (*Cluster)(nil)
+	_ cluster.NodeControl  = (*Cluster)(nil)
+	_ cluster.ClockControl = (*Cluster)(nil)
+	_ cluster.Conditions   = (*Cluster)(nil)
+	_ cluster.Commander    = (*Cluster)(nil)
+	_ cluster.Failovers    = (*Cluster)(nil)
+	_ cluster.Switching    = (*Cluster)(nil)
 )
 
 // Start starts a command of the user. The command and its children end with this program.

@@ -15,7 +15,23 @@ import (
 
 	"lockchaos/cluster"
 	"lockchaos/cluster/local/process"
+	"lockchaos/cluster/local/redisserver"
+	"lockchaos/cluster/local/service"
 )
+
+func (c *Cluster) redis(node string) *redisserver.Node {
+	return c.group.Find(node).Server.(*redisserver.Node)
+}
+
+// addNode adds a Redis server without starting it.
+func addNode(t *testing.T, c *Cluster, spec cluster.NodeSpec) *redisserver.Node {
+	c.group.Nodes = append(c.group.Nodes, &service.Node{NodeSpec: spec})
+	s, err := redisserver.Service.New(&c.group, spec.Name)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return s.(*redisserver.Node)
+}
 
 func get(t *testing.T, c *Cluster, node, key string) string {
 	t.Helper()
@@ -121,7 +137,7 @@ func TestPortTaken(t *testing.T) {
 			conn.Close()
 		}
 	}()
-	n := newNode(c.machine, c, cluster.NodeSpec{Name: "n2"}, c.nodes["n1"].Redis)
+	n := addNode(t, c, cluster.NodeSpec{Name: "n2"})
 	tries := 0
 	n.Reserve = func(number int) (*process.Port, error) {
 		if tries++; tries == 1 {
@@ -156,7 +172,7 @@ func TestPortIsKept(t *testing.T) {
 func TestNodeThatDoesNotStart(t *testing.T) {
 	t.Parallel()
 	c := up(t, cluster.Spec{Nodes: []cluster.NodeSpec{{Name: "n1"}}})
-	n := newNode(c.machine, c, cluster.NodeSpec{Name: "n2", Persistence: "sometimes"}, c.nodes["n1"].Redis)
+	n := addNode(t, c, cluster.NodeSpec{Name: "n2", Persistence: "sometimes"})
 	err := n.Open(deadline(t))
 	defer n.Close()
 	if err == nil || !strings.Contains(err.Error(), "appendfsync") || !strings.Contains(err.Error(), n.Log) {

@@ -9,6 +9,7 @@ import (
 
 	"lockchaos/cluster"
 	"lockchaos/cluster/local/outside"
+	"lockchaos/cluster/local/service"
 	"lockchaos/cluster/local/wire"
 )
 
@@ -47,20 +48,16 @@ func (m *Machine) UpWith(ctx context.Context, spec cluster.Spec, out Outside) (*
 	return c, nil
 }
 
-// elsewhere reports whether a node runs on another machine.
-func (c *Cluster) elsewhere(node string) bool {
-	_, ok := c.outside.Servers[node]
-	return ok
-}
-
-// openForwarders opens a forwarder to each node on another machine.
-func (c *Cluster) openForwarders() error {
-	for name, s := range c.outside.Servers {
-		f, err := outside.Open(name, s, c.login)
-		if err != nil {
-			return err
+// addNodes adds all nodes to the group. A node on another machine gets a forwarder.
+func (c *Cluster) addNodes() (err error) {
+	for _, spec := range c.spec.Nodes {
+		n := &service.Node{NodeSpec: spec}
+		if s, ok := c.outside.Servers[n.Name]; ok {
+			if n.Forwarder, err = outside.Open(n.Name, s, c.login); err != nil {
+				return err
+			}
 		}
-		c.forwarders[name] = f
+		c.group.Nodes = append(c.group.Nodes, n)
 	}
 	return nil
 }

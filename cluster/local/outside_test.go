@@ -35,7 +35,7 @@ func TestOutside(t *testing.T) {
 	if c.RunID("n1") != "far" || c.RunID(cluster.Resource) == "" {
 		t.Errorf("run ids %q and %q", c.RunID("n1"), c.RunID(cluster.Resource))
 	}
-	for _, addr := range []string{c.forwarders["n1"].Addr(), c.links[pair{"w1", "n1"}].Addr()} {
+	for _, addr := range []string{c.group.Find("n1").Forwarder.Addr(), c.links[pair{"w1", "n1"}].Addr()} {
 		for _, password := range []string{"", "0123456789abcdef", c.Password()} {
 			if err := tryLogin(t, cluster.NodeSpec{Name: "n1"}, addr, password); (err == nil) != (password == c.Password()) {
 				t.Errorf("with the password %q: %v", password, err)

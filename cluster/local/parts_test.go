@@ -98,7 +98,7 @@ func playHarness() {
 	if err != nil {
 		panic(err)
 	}
-	report := map[string]int{"node": c.nodes["n1"].Proc.Pid, "stray": stray.Process.Pid}
+	report := map[string]int{"node": c.redis("n1").Proc.Pid, "stray": stray.Process.Pid}
 	for _, name := range []string{"w1", "w2"} {
 		report[name] = c.hosts[name].proc.Pid
 	}

@@ -10,6 +10,7 @@ import (
 
 	"lockchaos/cluster"
 	"lockchaos/cluster/local/links"
+	"lockchaos/cluster/local/service"
 )
 
 // peerListener listens on the address that a node announces to the other nodes, its peers. It knows
@@ -66,8 +67,13 @@ func sourceOf(i int) netip.Addr { return netip.AddrFrom4([4]byte{127, 0, 1, byte
 // maxPeers is the maximum number of nodes with their own source address.
 const maxPeers = 200
 
+// failsOver reports whether nodes talk to each other, as replicas and Sentinels do.
+func failsOver(spec cluster.Spec) bool {
+	return slices.ContainsFunc(spec.Nodes, func(n cluster.NodeSpec) bool { return n.Role != cluster.RolePrimary })
+}
+
 // validatePeers checks the roles of the nodes, and that there is exactly one master.
-func validatePeers(spec cluster.Spec) error {
+func (m *Machine) validatePeers(spec cluster.Spec) error {
 	if !failsOver(spec) {
 		return nil
 	}
@@ -76,6 +82,8 @@ func validatePeers(spec cluster.Spec) error {
 		switch {
 		case !slices.Contains([]string{cluster.RolePrimary, cluster.RoleReplica, cluster.RoleSentinel}, n.Role):
 			return fmt.Errorf("cluster %q: node %s: unknown role %q", spec.Name, n.Name, n.Role)
+		case n.Name != cluster.Resource && m.services[n.Kind].Join == nil:
+			return fmt.Errorf("cluster %q: node %s: %s does not support roles", spec.Name, n.Name, m.services[n.Kind].Name)
 		case n.Role == cluster.RolePrimary && n.Name != cluster.Resource:
 			masters++
 		}
@@ -96,15 +104,15 @@ func (c *Cluster) openPeerListeners() error {
 	if !failsOver(c.spec) {
 		return nil
 	}
-	for i, s := range c.spec.Nodes {
+	for i, s := range c.group.Nodes {
 		if s.Name == cluster.Resource {
 			continue
 		}
-		if !c.elsewhere(s.Name) {
-			c.sources[s.Name] = sourceOf(i)
+		if s.Forwarder == nil {
+			s.Source = sourceOf(i)
 		}
 		at, given := c.outside.Announced[s.Name]
-		c.announced[s.Name] = at
+		s.Announced = at
 		if given && !c.hasLocalPeer(s.Name) {
 			continue
 		}
@@ -115,25 +123,25 @@ func (c *Cluster) openPeerListeners() error {
 		if err != nil {
 			return err
 		}
-		c.peerListeners[s.Name], c.announced[s.Name] = e, e.addr()
+		c.peerListeners[s.Name], s.Announced = e, e.addr()
 	}
 	return nil
 }
 
 // hasLocalPeer reports whether another node of the group runs on this machine.
 func (c *Cluster) hasLocalPeer(node string) bool {
-	return slices.ContainsFunc(c.spec.Nodes, func(s cluster.NodeSpec) bool {
-		return s.Name != node && s.Name != cluster.Resource && !c.elsewhere(s.Name)
+	return slices.ContainsFunc(c.group.Nodes, func(s *service.Node) bool {
+		return s.Name != node && s.Name != cluster.Resource && s.Forwarder == nil
 	})
 }
 
 // peerPairs returns the links that are needed: from each local node to its peers.
 func (c *Cluster) peerPairs() []pair {
 	var pairs []pair
-	for near := range c.sources {
+	for _, near := range c.group.Nodes {
 		for far := range c.peerListeners {
-			if near != far {
-				pairs = append(pairs, pair{near, far})
+			if near.Source.IsValid() && near.Name != far {
+				pairs = append(pairs, pair{near.Name, far})
 			}
 		}
 	}
@@ -142,22 +150,10 @@ func (c *Cluster) peerPairs() []pair {
 
 // admitPeers begins to pass the connections of peers to their links.
 func (c *Cluster) admitPeers() {
-	for p, l := range c.links {
-		if source, ok := c.sources[p.host]; ok {
-			c.peerListeners[p.node].links[source] = l
-		}
+	for _, p := range c.peerPairs() {
+		c.peerListeners[p.node].links[c.group.Find(p.host).Source] = c.links[p]
 	}
 	for _, e := range c.peerListeners {
 		c.serving.Go(e.serve)
 	}
-}
-
-// nodeAt returns the node that announces an address, or "" if there is none.
-func (c *Cluster) nodeAt(addr string) string {
-	for name, at := range c.announced {
-		if at.String() == addr {
-			return name
-		}
-	}
-	return ""
 }

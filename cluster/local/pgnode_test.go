@@ -116,7 +116,7 @@ func addresses(tb testing.TB, c *Cluster) (direct, linked string) {
 // processesOf returns the pids of the server and its children.
 func processesOf(tb testing.TB, c *Cluster) []int {
 	tb.Helper()
-	pid := c.servers[cluster.Resource].(*postgres.Node).Proc.Pid
+	pid := c.group.Find(cluster.Resource).Server.(*postgres.Node).Proc.Pid
 	pids, err := process.ChildrenOf(pid)
 	if err != nil || len(pids) < 3 {
 		tb.Fatalf("children of the server: %v, %v", pids, err)
@@ -221,7 +221,7 @@ func TestPostgresClose(t *testing.T) {
 		ctx := deadline(t)
 		c := upPostgres(t)
 		var err error
-		pids, id := processesOf(t, c), segmentOf(t, c.servers[cluster.Resource].(*postgres.Node).Dir)
+		pids, id := processesOf(t, c), segmentOf(t, c.group.Find(cluster.Resource).Server.(*postgres.Node).Dir)
 		switch state {
 		case "stopped":
 			_, err = c.PauseNode(ctx, cluster.Resource)
@@ -264,7 +264,7 @@ func playPostgres() {
 	if err != nil {
 		panic(err)
 	}
-	n := c.servers[cluster.Resource].(*postgres.Node)
+	n := c.group.Find(cluster.Resource).Server.(*postgres.Node)
 	pids, err := awaitChildren(ctx, n.Proc.Pid)
 	if err == nil && os.Getenv(stoppedVariable) != "" {
 		_, err = c.PauseNode(ctx, cluster.Resource)

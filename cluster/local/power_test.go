@@ -60,15 +60,15 @@ func TestCutPowerWithoutEffect(t *testing.T) {
 		"too late": {func(t *testing.T, c *Cluster) {
 			syncNode(t, c)
 			set(t, c, "n1", "k", "v")
-			c.nodes["n1"].Synced.Until = time.Now()
+			c.redis("n1").Synced.Until = time.Now()
 		}, "late", true},
 		"another file": {func(t *testing.T, c *Cluster) {
 			syncNode(t, c)
-			if err := c.clients.Get(c.nodes["n1"].Port.Addr()).BgRewriteAOF(deadline(t)).Err(); err != nil {
+			if err := c.clients.Get(c.redis("n1").Port.Addr()).BgRewriteAOF(deadline(t)).Err(); err != nil {
 				t.Fatal(err)
 			}
-			old := c.nodes["n1"].Synced.File
-			until(t, "another file is there", func() bool { f, _, err := c.nodes["n1"].Aof(); return err == nil && f != old })
+			old := c.redis("n1").Synced.File
+			until(t, "another file is there", func() bool { f, _, err := c.redis("n1").Aof(); return err == nil && f != old })
 		}, "started the new file", false},
 		"never synced": {func(t *testing.T, c *Cluster) { set(t, c, "n1", "k", "v") }, "never synced its file", false},
 	} {
@@ -76,7 +76,7 @@ func TestCutPowerWithoutEffect(t *testing.T) {
 			t.Parallel()
 			cl := up(t, cluster.Spec{Nodes: []cluster.NodeSpec{{Name: "n1", Persistence: cluster.PersistEverySec}}})
 			c.prepare(t, cl)
-			file, size, err := cl.nodes["n1"].Aof()
+			file, size, err := cl.redis("n1").Aof()
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -107,12 +107,12 @@ func TestCutWithinACommand(t *testing.T) {
 	c := up(t, cluster.Spec{Nodes: []cluster.NodeSpec{{Name: "n1", Persistence: cluster.PersistEverySec}}})
 	syncNode(t, c)
 	set(t, c, "n1", "first", "v")
-	_, size, err := c.nodes["n1"].Aof()
+	_, size, err := c.redis("n1").Aof()
 	if err != nil {
 		t.Fatal(err)
 	}
 	set(t, c, "n1", "second", "v")
-	c.nodes["n1"].Synced.Size = size + 7
+	c.redis("n1").Synced.Size = size + 7
 	if proof, err := c.CutPower(deadline(t), "n1"); err != nil {
 		t.Fatal(proof, err)
 	}
@@ -130,7 +130,7 @@ func TestServerClockIsFresh(t *testing.T) {
 	c := up(t, cluster.Spec{Nodes: []cluster.NodeSpec{{Name: "n1", Persistence: cluster.PersistEverySec}}})
 	for range 50 {
 		asked := time.Now()
-		second, into, _, err := c.nodes["n1"].SyncClock(deadline(t))
+		second, into, _, err := c.redis("n1").SyncClock(deadline(t))
 		if err != nil {
 			t.Fatal(err)
 		}

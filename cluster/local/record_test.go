@@ -298,7 +298,7 @@ func TestObserverIsNotCounted(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer rec.Close()
-	c.spec.Nodes[0].MinReplicas = 1
+	c.group.Nodes[0].MinReplicas = 1
 	if err := c.Record(ctx, rec); err != nil {
 		t.Fatal(err)
 	}

@@ -18,7 +18,7 @@ func shortContext(t *testing.T) context.Context {
 // withUnreadClock returns a cluster whose server does not read the file of its clock.
 func withUnreadClock(t *testing.T) *Cluster {
 	c := clocked(t, "")
-	c.nodes["n1"].Clock.File += "-of-nobody"
+	c.redis("n1").Clock.File += "-of-nobody"
 	return c
 }
 
@@ -32,18 +32,18 @@ func TestSabotagedControls(t *testing.T) {
 		want     string
 	}{
 		"no SIGSTOP": {func(t *testing.T) (string, error) {
-			return oneNode(t).nodes["n1"].Proc.AwaitStopped(shortContext(t))
+			return oneNode(t).redis("n1").Proc.AwaitStopped(shortContext(t))
 		}, "not all threads have stopped"},
 		"no SIGCONT": {func(t *testing.T) (string, error) {
 			c := oneNode(t)
 			if _, err := c.PauseNode(deadline(t), "n1"); err != nil {
 				t.Fatal(err)
 			}
-			return c.nodes["n1"].Proc.AwaitResumed(shortContext(t))
+			return c.redis("n1").Proc.AwaitResumed(shortContext(t))
 		}, "threads are still stopped"},
 		"another process is killed": {func(t *testing.T) (string, error) {
 			c := oneNode(t)
-			n := c.nodes["n1"]
+			n := c.redis("n1")
 			other, err := n.Spawn.Spawn("another", exec.Command("sleep", "60"))
 			if err != nil {
 				t.Fatal(err)

@@ -38,20 +38,20 @@ func (c *Cluster) Waited() (cluster.Waits, error) {
 	for _, l := range c.links {
 		all = errors.Join(all, l.Shortage())
 	}
-	for name, n := range c.nodes {
-		if pid := n.PID(); pid != 0 {
-			d, err := runDelay(fmt.Sprintf("/proc/%d/schedstat", pid))
-			w.Nodes[name], all = d, errors.Join(all, err)
-		}
-	}
-	for name, s := range c.servers {
-		if s, ok := s.(interface{ Processes() ([]int, error) }); ok {
-			pids, err := c.families[name].list(s.Processes)
-			all = errors.Join(all, err)
-			for _, pid := range pids {
-				d, err := runDelay(fmt.Sprintf("/proc/%d/schedstat", pid))
-				w.Nodes[name], all = w.Nodes[name]+d, errors.Join(all, err)
+	for _, n := range c.group.Nodes {
+		var pids []int
+		switch s := n.Server.(type) {
+		case interface{ PID() int }:
+			if pid := s.PID(); pid != 0 {
+				pids = []int{pid}
 			}
+		case interface{ Processes() ([]int, error) }:
+			list, err := c.families[n.Name].list(s.Processes)
+			pids, all = list, errors.Join(all, err)
+		}
+		for _, pid := range pids {
+			d, err := runDelay(fmt.Sprintf("/proc/%d/schedstat", pid))
+			w.Nodes[n.Name], all = w.Nodes[n.Name]+d, errors.Join(all, err)
 		}
 	}
 	return w, all

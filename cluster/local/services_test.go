@@ -12,16 +12,17 @@ import (
 	"time"
 
 	"lockchaos/cluster"
+	"lockchaos/cluster/local/process"
 	"lockchaos/cluster/local/service"
 	"lockchaos/cluster/local/wire"
 )
 
 // echo is the smallest possible service: a program, and a probe in its protocol.
-var echo = service.Service{Kind: "echo", New: service.Plain(startEcho, probeEcho), Probe: probeEcho}
+var echo = service.Service{Kind: "echo", Name: "Echo", New: service.Clustered(startEcho), Probe: probeEcho}
 
-func startEcho(port int) *exec.Cmd {
+func startEcho(_ []*process.Member, _ *process.Member, _ string, port int) *exec.Cmd {
 	cmd := exec.Command(os.Args[0])
-	cmd.Env = []string{partVariable + "=echo", fmt.Sprintf("%s=%d", baseVariable, port)}
+	cmd.Env = append(os.Environ(), partVariable+"=echo", fmt.Sprintf("%s=%d", baseVariable, port))
 	return cmd
 }
 
@@ -110,5 +111,8 @@ func TestNewService(t *testing.T) {
 	}
 	if _, err := c.StartNode(ctx, node); err == nil {
 		t.Error("a running node was started again")
+	}
+	if _, err := c.CutPower(ctx, node); err == nil || !strings.Contains(err.Error(), "Echo does not support") {
+		t.Error("a power cut of a server that is no service.Disk:", err)
 	}
 }

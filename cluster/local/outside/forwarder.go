@@ -25,7 +25,7 @@ import (
 type Forwarder struct {
 	node     string
 	listener net.Listener
-	server   Server
+	Server   Server
 	login    wire.Login
 	// Witness wraps each connection to the server. It is nil if no witness watches the commands.
 	Witness atomic.Pointer[func(near, far net.Conn) net.Conn]
@@ -46,7 +46,7 @@ func Open(node string, server Server, as wire.Login) (*Forwarder, error) {
 	if err != nil {
 		return nil, fmt.Errorf("node %s: cannot listen on a free port of 127.0.0.1 for connections to it: %w", node, err)
 	}
-	f := &Forwarder{node: node, listener: ln, server: server, login: as}
+	f := &Forwarder{node: node, listener: ln, Server: server, login: as}
 	f.ctx, f.cancel = context.WithCancel(context.Background())
 	f.wg.Go(f.serve)
 	return f, nil
@@ -72,7 +72,7 @@ func (f *Forwarder) serve() {
 // the server had refused the connection.
 func (f *Forwarder) forward(near net.Conn) {
 	ctx, cancel := context.WithTimeout(f.ctx, links.DialTimeout)
-	far, err := f.server.Dial(ctx)
+	far, err := f.Server.Dial(ctx)
 	cancel()
 	if err != nil {
 		abort(near)
@@ -81,7 +81,7 @@ func (f *Forwarder) forward(near net.Conn) {
 	if wrap := f.Witness.Load(); wrap != nil {
 		far = (*wrap)(near, far)
 	}
-	if f.server.NoPassword {
+	if f.Server.NoPassword {
 		if err := f.admit(near, far); err != nil {
 			abort(near)
 			_ = far.Close()

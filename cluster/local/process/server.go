@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net"
 	"os/exec"
+	"path/filepath"
 	"strings"
 	"sync"
 	"syscall"
@@ -20,28 +21,30 @@ type Server struct {
 	// Command returns the command that starts the server in the foreground, on this port of
 	// 127.0.0.1. The server must set SO_REUSEADDR, as most do.
 	Command func(port int) *exec.Cmd
-	// Probe checks that the server at addr answers. from is empty, or the local address to connect
-	// from.
-	Probe func(ctx context.Context, from, addr string) error
+	// Ready waits until a new process can serve hosts, usually with Await. Mu is held.
+	Ready func(context.Context, *Server) error
+	// Reserve is ReservePort, except in tests.
+	Reserve func(number int) (*Port, error)
 
-	mu   sync.Mutex // allows only one control call at a time
-	port *Port
-	proc *Process // nil before the first start
+	Mu   sync.Mutex // allows only one control call at a time; do not hold it while a paused server may block you
+	Port *Port
+	Proc *Process // nil before the first start
 }
 
 // Open starts the server for the first time, on a free port.
 func (s *Server) Open(ctx context.Context) error {
-	s.mu.Lock()
-	defer s.mu.Unlock()
+	s.Mu.Lock()
+	defer s.Mu.Unlock()
 	var err error
 	for range PortAttempts {
-		if s.port, err = ReservePort(0); err != nil {
+		if s.Port, err = s.Reserve(0); err != nil {
 			return fmt.Errorf("node %s: %w", s.Name, err)
 		}
 		if err = s.start(ctx); !errors.Is(err, ErrPortTaken) {
 			break
 		}
-		s.port.Free()
+		s.Port.Free()
+		s.Port = nil
 	}
 	return err
 }
@@ -55,68 +58,77 @@ func (s *Server) start(ctx context.Context) error {
 		return fmt.Errorf("node %s: cannot open its log: %w", s.Name, err)
 	}
 	defer out.Close() // the child has its own file descriptor
-	cmd := s.Command(s.port.Number)
-	cmd.Stdout, cmd.Stderr, cmd.Env = out, out, append(Environment(s.Mark), cmd.Env...)
-	if s.proc, err = s.Spawn.Spawn(s.Name, cmd); err != nil {
+	cmd := s.Command(s.Port.Number)
+	cmd.Stdout, cmd.Stderr, cmd.Env = out, out, append(cmd.Environ(), MarkName+"="+s.Mark)
+	p, err := s.Spawn.Spawn(filepath.Base(cmd.Path)+" "+s.Name, cmd)
+	if err != nil {
 		return err
 	}
-	var last error
-	err = Poll(ctx, func() (bool, error) {
-		if end := s.proc.Exit(); end != "" {
-			return false, fmt.Errorf("%w (%s)", ErrEnded, end)
-		}
-		last = s.Probe(ctx, "", s.port.Addr())
-		return last == nil, nil
-	})
-	if err == nil {
+	s.Proc = p
+	if err = s.Ready(ctx, s); err == nil {
 		return nil
 	}
-	err = errors.Join(err, last, s.proc.End())
+	err = errors.Join(err, s.Proc.End())
 	log := LogSince(s.Log, from)
 	if strings.Contains(strings.ToLower(log), "address already in use") {
-		err = fmt.Errorf("%w: %s", ErrPortTaken, s.port.Addr())
+		err = fmt.Errorf("%w: %s", ErrPortTaken, s.Port.Addr())
 	}
 	return fmt.Errorf("node %s is not ready: %w; the last lines of %s:\n%s", s.Name, err, s.Log, LastLines(log))
 }
 
-func (s *Server) control(f func() (string, error)) (string, error) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.port == nil || s.proc == nil {
-		return "", fmt.Errorf("node %s has not been started", s.Name)
+// Await calls probe until it succeeds. It gives up if the process ends, or if probe returns
+// ErrPortTaken.
+func (s *Server) Await(ctx context.Context, probe func(ctx context.Context, from, addr string) error) error {
+	var last error
+	err := Poll(ctx, func() (bool, error) {
+		if end := s.Proc.Exit(); end != "" {
+			return false, fmt.Errorf("%w (%s)", ErrEnded, end)
+		}
+		last = probe(ctx, "", s.Port.Addr())
+		return last == nil || errors.Is(last, ErrPortTaken), nil
+	})
+	return errors.Join(err, last)
+}
+
+// Control calls f. Only one control call of a server runs at a time.
+func (s *Server) Control(f func() (string, error)) (string, error) {
+	s.Mu.Lock()
+	defer s.Mu.Unlock()
+	if s.Port == nil || s.Proc == nil {
+		return "", fmt.Errorf("node %s: the cluster is closed", s.Name)
 	}
 	return f()
 }
 
 func (s *Server) Addr() (string, error) {
-	return s.control(func() (string, error) { return s.port.Addr(), nil })
+	return s.Control(func() (string, error) { return s.Port.Addr(), nil })
 }
 
 func (s *Server) LogFile() string { return s.Log }
 
 // Pause stops the server with SIGSTOP.
 func (s *Server) Pause(ctx context.Context) (string, error) {
-	return s.control(func() (string, error) { return s.proc.Pause(ctx) })
+	return s.Control(func() (string, error) { return s.Proc.Pause(ctx) })
 }
 
 // Resume resumes the server with SIGCONT.
 func (s *Server) Resume(ctx context.Context) (string, error) {
-	return s.control(func() (string, error) { return s.proc.Resume(ctx) })
+	return s.Control(func() (string, error) { return s.Proc.Resume(ctx) })
 }
 
 // Crash kills the server with SIGKILL. Its port stays reserved and refuses connections.
 func (s *Server) Crash(ctx context.Context) (string, error) {
-	return s.control(func() (string, error) {
-		proof, err := s.proc.Crash(ctx)
+	return s.Control(func() (string, error) {
+		proof, err := s.Proc.Crash(ctx)
 		if err != nil {
 			return "", err
 		}
-		c, err := (&net.Dialer{}).DialContext(ctx, "tcp4", s.port.Addr())
+		c, err := (&net.Dialer{}).DialContext(ctx, "tcp4", s.Port.Addr())
 		if err == nil {
 			_ = c.Close()
 		}
 		if !errors.Is(err, syscall.ECONNREFUSED) {
-			return "", fmt.Errorf("node %s was killed, but %s still accepts connections: %v", s.Name, s.port.Addr(), err)
+			return "", fmt.Errorf("node %s was killed, but %s still accepts connections: %v", s.Name, s.Port.Addr(), err)
 		}
 		return proof + ", connect refused", nil
 	})
@@ -124,29 +136,29 @@ func (s *Server) Crash(ctx context.Context) (string, error) {
 
 // Restart starts a server that has ended, on its old port.
 func (s *Server) Restart(ctx context.Context) (string, error) {
-	return s.control(func() (string, error) {
-		old := s.proc.Pid
-		if s.proc.Exit() == "" {
+	return s.Control(func() (string, error) {
+		old := s.Proc.Pid
+		if s.Proc.Exit() == "" {
 			return "", fmt.Errorf("node %s is already running (pid %d): crash it first", s.Name, old)
 		}
 		if err := s.start(ctx); err != nil {
 			return "", err
 		}
-		return fmt.Sprintf("pid %d → %d, ready", old, s.proc.Pid), nil
+		return fmt.Sprintf("pid %d → %d, ready", old, s.Proc.Pid), nil
 	})
 }
 
 // Close kills the server and frees its port.
 func (s *Server) Close() error {
-	s.mu.Lock()
-	defer s.mu.Unlock()
+	s.Mu.Lock()
+	defer s.Mu.Unlock()
 	var err error
-	if s.proc != nil {
-		err = s.proc.End()
+	if s.Proc != nil {
+		err = s.Proc.End()
 	}
-	if s.port != nil {
-		s.port.Free()
-		s.port = nil
+	if s.Port != nil {
+		s.Port.Free()
+		s.Port = nil
 	}
 	return err
 }

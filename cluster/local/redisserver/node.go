@@ -3,21 +3,42 @@
 package redisserver
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"strconv"
-	"strings"
-	"sync"
-	"syscall"
+	"time"
 
 	"lockchaos/cluster"
 	"lockchaos/cluster/local/clock"
 	"lockchaos/cluster/local/process"
+	"lockchaos/cluster/local/redisserver/observer"
+	"lockchaos/cluster/local/service"
 	"lockchaos/cluster/local/wire"
 )
+
+// Service is Redis: independent servers, or a master with replicas and Sentinels.
+var Service = service.Service{
+	Kind: cluster.KindRedis, Name: "Redis",
+	For: "all runs on real servers, also for Sentinels", Install: "apt-get install redis-server",
+	Find: func() string { path, _ := Find(); return path },
+	New:  newNode, Probe: probe, Commands: true, Join: join, Observe: observe, PerNode: true,
+}
+
+func probe(ctx context.Context, login wire.Login, from, addr string) error {
+	return login.Ping(ctx, from, addr)
+}
+
+func observe(t service.Target) service.Observer {
+	if n, ok := t.Find(t.Node).Server.(*Node); ok && n.Clock != nil {
+		return observer.New(t, n.Clock.Now)
+	}
+	return observer.New(t, time.Now)
+}
 
 // ErrNoRedis means that redis-server is not installed.
 var ErrNoRedis = errors.New("redis-server is not installed: install it (apt-get install redis-server, on macOS brew install redis), " +
@@ -42,111 +63,66 @@ func Find() (string, error) {
 	return found, nil
 }
 
-// Node is one redis-server with its port, its directory and its log, which
-// outlive the process.
+// Node is one redis-server. With cluster.PersistNone, it restarts without its data.
 type Node struct {
-	Name      string
-	Redis     string // the executable
-	Dir       string
-	Log       string
-	Persist   string
-	Mark      string // see process.Environment
-	Spawn     *process.Spawner
-	Reserve   func(int) (*process.Port, error)
-	Peering   Peering
-	Prefix    string // the prefix of all keys of the run
-	Login     wire.Login
-	Databases int
+	process.Server
+	group   *service.Group
+	spec    *service.Node
+	program string
+	dir     string
+	persist string
 
-	Mu    sync.Mutex // allows only one control call at a time; not held during a query, because the server may be stopped
-	Port  *process.Port
-	Proc  *process.Process // nil before the first start
-	RunID string
-	// Settable means that the clock may be set. If there is a Clock, libfaketime sets it. Otherwise
-	// the TTLs are shifted instead.
-	Settable  bool
-	Clock     *clock.Clock
-	ClockLock chan struct{} // a semaphore, held while the clock is set
+	Clock     *clock.Clock  // nil without libfaketime; a jump then shifts the TTLs
+	clockLock chan struct{} // a semaphore, held while the clock is set
 
-	Synced Synced    // set by SyncNode
-	Slow   *Slowness // nil if the node is not slowed down
+	// Mu guards these fields.
+	runID  string    // empty before the first start
+	Synced Synced    // set by Sync
+	slow   *Slowness // nil if the node is not slowed down
 }
 
-// Open starts the node for the first time, on a port that is free.
-func (n *Node) Open(ctx context.Context) error {
-	if err := os.MkdirAll(n.Dir, 0o700); err != nil {
-		return fmt.Errorf("node %s: cannot make its directory: %w", n.Name, err)
+var (
+	_ service.Disk  = (*Node)(nil)
+	_ service.Clock = (*Node)(nil)
+	_ service.Speed = (*Node)(nil)
+)
+
+func newNode(g *service.Group, name string) (service.Server, error) {
+	program, err := Find()
+	if err != nil {
+		return nil, err
 	}
-	n.Mu.Lock()
-	defer n.Mu.Unlock()
-	var err error
-	for range process.PortAttempts {
-		if n.Port, err = n.Reserve(0); err != nil {
-			return fmt.Errorf("node %s: %w", n.Name, err)
-		}
-		if err = n.configure(); err != nil {
-			return err
-		}
-		if err = n.Start(ctx); err == nil || !errors.Is(err, process.ErrPortTaken) {
-			break
-		}
-		n.Port.Free()
+	n := &Node{group: g, spec: g.Find(name), program: program, dir: g.DirOf(name), clockLock: make(chan struct{}, 1)}
+	n.persist = cmp.Or(n.spec.Persistence, cluster.PersistNone)
+	n.Server = g.Process(name, n.command, nil)
+	n.Ready = n.ready
+	if n.spec.Clock && g.Clocks.Lib != "" {
+		n.Clock = clock.New(g.Clocks, filepath.Join(n.dir, clock.File))
 	}
-	return err
+	return n, os.MkdirAll(n.dir, 0o700)
 }
 
-// Start starts the server on the node's port and waits until it answers. Mu must be held.
-func (n *Node) Start(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, process.ReadyTimeout)
-	defer cancel()
-	out, from, err := process.OpenLog(n.Log)
-	if err != nil {
-		return fmt.Errorf("node %s: cannot open its log: %w", n.Name, err)
+func (n *Node) command(int) *exec.Cmd {
+	cmd := exec.Command(n.program, n.args()...)
+	cmd.Dir = n.dir
+	if n.runID == "" && cmd.Err == nil {
+		cmd.Err = n.configure()
 	}
-	defer out.Close() // the child has its own file descriptor
-	cmd := exec.Command(n.Redis, n.args()...)
-	cmd.Dir, cmd.Stdout, cmd.Stderr, cmd.Env = n.Dir, out, out, process.Environment(n.Mark)
-	if n.Clock != nil {
-		if cmd.Env, err = n.Clock.Prepare(cmd.Env); err != nil {
-			return fmt.Errorf("node %s: cannot prepare its clock: %w", n.Name, err)
-		}
+	if n.Clock != nil && cmd.Err == nil {
+		cmd.Env, cmd.Err = n.Clock.Prepare(os.Environ())
 	}
-	p, err := n.Spawn.Spawn("redis-server "+n.Name, cmd)
-	if err != nil {
-		return err
-	}
-	n.Proc = p
-	if n.Clock != nil {
-		defer clock.RemoveShared(p.Pid)
-	}
-	err = n.awaitReady(ctx)
-	if err == nil && n.Clock != nil {
-		err = n.Clock.Calibrate(ctx, n.Login, n.Port.Addr())
-	}
-	if err == nil {
-		err = n.tune(ctx)
-	}
-	if err != nil {
-		n.Proc.Kill()
-		log := process.LogSince(n.Log, from)
-		if strings.Contains(log, "Address already in use") && !errors.Is(err, process.ErrPortTaken) {
-			err = fmt.Errorf("%w: %s", process.ErrPortTaken, n.Port.Addr())
-		}
-		return fmt.Errorf("node %s: redis-server is not ready: %w; the last lines of %s:\n%s",
-			n.Name, err, n.Log, process.LastLines(log))
-	}
-	return nil
+	return cmd
 }
 
 func (n *Node) args() []string {
-	if n.Peering.Role == cluster.RoleSentinel {
+	if n.spec.Role == cluster.RoleSentinel {
 		return []string{n.configFile(), "--sentinel"}
 	}
 	// With PersistEverySec, fsyncs are off until Sync turns them on, because they matter only for a
 	// power cut. While an fsync takes long, Redis delays its writes to the file. On a busy disk,
 	// SIGKILL would then lose acknowledged writes.
-	aof, fsync := "yes", n.Persist
-	switch n.Persist {
+	aof, fsync := "yes", n.persist
+	switch n.persist {
 	case cluster.PersistNone:
 		aof, fsync = "no", "no"
 	case cluster.PersistEverySec:
@@ -154,8 +130,8 @@ func (n *Node) args() []string {
 	}
 	return append(append([]string{n.configFile()}, n.peerArgs()...),
 		"--bind", "127.0.0.1", "--port", strconv.Itoa(n.Port.Number), "--protected-mode", "yes",
-		"--dir", n.Dir, "--save", "", "--appendonly", aof, "--appendfsync", fsync,
-		"--databases", strconv.Itoa(n.Databases), "--daemonize", "no", "--loglevel", "notice", "--logfile", "",
+		"--dir", n.dir, "--save", "", "--appendonly", aof, "--appendfsync", fsync,
+		"--databases", strconv.Itoa(max(1, n.spec.Databases)), "--daemonize", "no", "--loglevel", "notice", "--logfile", "",
 		// For DEBUG SLEEP: see Slowness.
 		"--enable-debug-command", "local",
 		// A process title would overwrite the environment, which contains the Mark.
@@ -163,126 +139,73 @@ func (n *Node) args() []string {
 	)
 }
 
-// awaitReady waits until the server answers. It checks the process id, because another server might
-// listen on the port.
-func (n *Node) awaitReady(ctx context.Context) error {
-	var last error
-	err := process.Poll(ctx, func() (bool, error) {
-		if end := n.Proc.Exit(); end != "" {
-			return false, fmt.Errorf("%w (%s)", process.ErrEnded, end)
-		}
-		var info map[string]string
-		if info, last = n.info(ctx); last != nil {
-			return false, nil
-		}
-		if info["process_id"] != strconv.Itoa(n.Proc.Pid) {
-			return false, fmt.Errorf("%w: another server answers at %s (pid %s)", process.ErrPortTaken, n.Port.Addr(), info["process_id"])
-		}
-		n.RunID = info["run_id"]
-		return true, nil
-	})
-	if err != nil && ctx.Err() != nil {
-		return fmt.Errorf("no answer in time: %w", errors.Join(err, last))
+// ready waits until the server answers. Then it sets up the clock and the timers.
+func (n *Node) ready(ctx context.Context, _ *process.Server) error {
+	err := n.Await(ctx, n.identify)
+	if n.Clock != nil {
+		defer clock.RemoveShared(n.Proc.Pid)
 	}
-	return err
-}
-
-// info returns the section "server" of INFO. It fails while the node loads its files.
-func (n *Node) info(ctx context.Context) (map[string]string, error) {
-	info, err := n.section(ctx, "server")
+	if err == nil && n.Clock != nil {
+		err = n.Clock.Calibrate(ctx, n.group.Login, n.Port.Addr())
+	}
 	if err != nil {
-		return nil, err
+		return err
 	}
-	if _, err := n.Login.Ask(ctx, n.Port.Addr(), "PING"); err != nil { // PING fails while the server loads its files, and INFO does not
-		return nil, err
-	}
-	return info, nil
+	return n.tune(ctx)
 }
 
-// section returns one section of INFO.
-func (n *Node) section(ctx context.Context, name string) (map[string]string, error) {
-	return n.Login.Info(ctx, n.Port.Addr(), name)
+// identify reads the run id. It checks the process id, because another server might listen on the
+// port.
+func (n *Node) identify(ctx context.Context, _, addr string) error {
+	c, err := n.group.Login.Connect(ctx, addr)
+	if err != nil {
+		return err
+	}
+	defer c.Close()
+	text, err := c.Info(ctx, "server").Result()
+	if err := cmp.Or(err, c.Ping(ctx).Err()); err != nil { // PING fails while the server loads its files, and INFO does not
+		return err
+	}
+	info := wire.Fields(text)
+	if info["process_id"] != strconv.Itoa(n.Proc.Pid) {
+		return fmt.Errorf("%w: another server answers at %s (pid %s)", process.ErrPortTaken, addr, info["process_id"])
+	}
+	n.runID = info["run_id"]
+	return nil
 }
 
-// Close kills the server and frees its port.
+// RunID returns the run id that a node got at its last start, or "" if it is no Redis server.
+func RunID(of *service.Node) (id string) {
+	if of.Forwarder != nil {
+		return of.Forwarder.Server.RunID()
+	}
+	if n, ok := of.Server.(*Node); ok {
+		id, _ = n.Control(func() (string, error) { return n.runID, nil })
+	}
+	return id
+}
+
 func (n *Node) Close() error {
-	n.Mu.Lock()
-	defer n.Mu.Unlock()
-	var err error
-	if n.Slow != nil {
-		n.Slow.End()
-		n.Slow = nil
-	}
-	if n.Proc != nil {
-		err = n.Proc.End()
-	}
-	if n.Port != nil {
-		n.Port.Free()
-		n.Port = nil
-	}
-	return err
+	defer n.endSlowness()
+	return n.Server.Close()
 }
 
-// Control calls f. Only one control call of a node runs at a time.
-func (n *Node) Control(f func() (string, error)) (string, error) {
-	n.Mu.Lock()
-	defer n.Mu.Unlock()
-	if n.Port == nil {
-		return "", fmt.Errorf("node %s: the cluster is closed", n.Name)
-	}
-	return f()
-}
-
-func (n *Node) Addr() (string, error) {
-	return n.Control(func() (string, error) { return n.Port.Addr(), nil })
-}
-
-func (n *Node) LogFile() string { return n.Log }
-
-// Pause stops the server with SIGSTOP.
-func (n *Node) Pause(ctx context.Context) (string, error) {
-	return n.Control(func() (string, error) { return n.Proc.Pause(ctx) })
-}
-
-// Resume resumes the server with SIGCONT.
-func (n *Node) Resume(ctx context.Context) (string, error) {
-	return n.Control(func() (string, error) { return n.Proc.Resume(ctx) })
-}
-
-// Crash kills the server with SIGKILL. Its port stays reserved and refuses connections.
-func (n *Node) Crash(ctx context.Context) (string, error) {
-	return n.Control(func() (string, error) {
-		proof, err := n.Proc.Crash(ctx)
-		if err != nil {
-			return "", err
-		}
-		_, err = n.Login.Ask(ctx, n.Port.Addr(), "PING")
-		if !errors.Is(err, syscall.ECONNREFUSED) {
-			return "", fmt.Errorf("node %s was killed, but %s still accepts connections: %v", n.Name, n.Port.Addr(), err)
-		}
-		return proof + ", connect refused", nil
-	})
-}
-
-// Restart starts a server that has ended, on its old port and with its files.
+// Restart proves the new start with the run id.
 func (n *Node) Restart(ctx context.Context) (string, error) {
+	old := RunID(n.spec)
+	if _, err := n.Server.Restart(ctx); err != nil {
+		return "", err
+	}
 	return n.Control(func() (string, error) {
-		if n.Proc.Exit() == "" {
-			return "", fmt.Errorf("node %s is already running (pid %d): crash it first", n.Name, n.Proc.Pid)
-		}
-		old := n.RunID
-		if err := n.Start(ctx); err != nil {
-			return "", err
-		}
-		if n.RunID == old {
+		if n.runID == old {
 			return "", fmt.Errorf("node %s: after the start its run id is still %s", n.Name, old)
 		}
-		return fmt.Sprintf("run id %.8s… → %.8s… (pid %d)", old, n.RunID, n.Proc.Pid), nil
+		return fmt.Sprintf("run id %.8s… → %.8s… (pid %d)", old, n.runID, n.Proc.Pid), nil
 	})
 }
 
-// Halted reports whether the process of the node is stopped, as after a pause.
-func (n *Node) Halted() bool {
+// halted reports whether the process of the node is stopped, as after a pause.
+func (n *Node) halted() bool {
 	n.Mu.Lock()
 	defer n.Mu.Unlock()
 	st, err := process.StatOf(n.Proc.Pid)

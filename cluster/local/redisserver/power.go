@@ -23,7 +23,7 @@ import (
 //	│ boundary                            │ boundary
 //	├─●─────────●──────────────●──────────├─●──
 //	  │fsync    │size noted    │power cut   fsync
-//	            │(SyncNode)    │(CutPower)
+//	            │(Sync)        │(CutPower)
 //
 // CutPower cuts the file to the noted size. The bytes after it were only in the page cache, because
 // the fsync of that second was already over. Bytes that were written between the fsync and the note
@@ -39,7 +39,7 @@ type Synced struct {
 // longer.
 var ErrRate = errors.New("its clock does not run at the rate of the machine, so the time of its next sync is unknown")
 
-// startWindow is the first part of a second. Sync works only in this part, so that enough of the
+// startWindow is the first part of a second. trySync works only in this part, so that enough of the
 // second is left for the power cut. Otherwise it waits for the next second.
 const startWindow = 300 * time.Millisecond
 
@@ -49,12 +49,65 @@ const syncMargin = 10 * time.Millisecond
 // syncKey is set and deleted, because Redis syncs only after a write.
 const syncKey = "lockchaos:sync"
 
-// Sync makes the server sync its file once a second from now on. It returns after the first sync.
-func (n *Node) Sync(ctx context.Context, addr string) (Synced, error) {
-	if _, err := n.Login.Ask(ctx, addr, "CONFIG", "SET", "appendfsync", cluster.PersistEverySec); err != nil {
+// Sync waits for the next fsync of the append-only file, which comes once a second, and
+// remembers the size of the file for CutPower.
+func (n *Node) Sync(ctx context.Context) (string, error) {
+	addr, err := n.Addr()
+	if err != nil {
+		return "", err
+	}
+	switch n.persist {
+	case cluster.PersistNone:
+		return "persistence none: nothing is on disk", nil
+	case cluster.PersistAlways:
+		return "persistence always: synced before each reply", nil
+	}
+	clock := n.setting()
+	if clock.Rate != 1 {
+		return "", fmt.Errorf("node %s: %w", n.Name, ErrRate)
+	}
+	s, err := n.firstSync(ctx, addr)
+	s.Sets = clock.Sets
+	if err != nil {
+		return "", fmt.Errorf("node %s: %w", n.Name, err)
+	}
+	return n.Control(func() (string, error) {
+		n.Synced = s
+		return fmt.Sprintf("%s synced up to byte %d at most", filepath.Base(s.File), s.Size), nil
+	})
+}
+
+// CutPower kills the server, and removes the unsynced end of its append-only file. The file may
+// then end with half a command, which Redis ignores.
+func (n *Node) CutPower(ctx context.Context) (string, error) {
+	return n.Control(func() (string, error) {
+		s := n.Synced
+		n.Synced = Synced{}
+		proof, err := n.Proc.Crash(ctx)
+		if err != nil {
+			return "", err
+		}
+		ended := time.Now()
+		switch n.persist {
+		case cluster.PersistNone:
+			return proof + ", nothing was on disk", nil
+		case cluster.PersistAlways:
+			return proof + ", 0 bytes of its file were not synced", nil
+		}
+		lost, err := s.cut(n, ended)
+		if err != nil {
+			return "", fmt.Errorf("node %s: %w", n.Name, err)
+		}
+		return proof + ", " + lost, nil
+	})
+}
+
+// firstSync makes the server sync its file once a second from now on. It returns after the first sync.
+func (n *Node) firstSync(ctx context.Context, addr string) (Synced, error) {
+	if _, err := n.group.Login.Ask(ctx, addr, "CONFIG", "SET", "appendfsync", cluster.PersistEverySec); err != nil {
 		return Synced{}, err
 	}
-	if _, err := n.Login.Ask(ctx, addr, "SET", n.Prefix+syncKey, "1"); err != nil {
+	if _, err := n.group.Login.Ask(ctx, addr, "SET", n.group.Prefix+syncKey, "1"); err != nil {
 		return Synced{}, err
 	}
 	for {
@@ -86,7 +139,7 @@ func (n *Node) trySync(ctx context.Context, addr string) (Synced, error) {
 	if err != nil {
 		return Synced{}, err
 	}
-	if _, err := n.Login.Ask(ctx, addr, "DEL", n.Prefix+syncKey); err != nil {
+	if _, err := n.group.Login.Ask(ctx, addr, "DEL", n.group.Prefix+syncKey); err != nil {
 		return Synced{}, err
 	}
 	var size int64
@@ -104,7 +157,7 @@ func (n *Node) trySync(ctx context.Context, addr string) (Synced, error) {
 		return size > before && !pending, err
 	})
 	if errors.Is(err, errNextSecond) { // in the next second, Redis syncs only after another write
-		_, err2 := n.Login.Ask(ctx, addr, "SET", n.Prefix+syncKey, "1")
+		_, err2 := n.group.Login.Ask(ctx, addr, "SET", n.group.Prefix+syncKey, "1")
 		return Synced{}, errors.Join(err2, err)
 	}
 	return Synced{File: file, Size: size, Until: asked.Add(left - syncMargin)}, err
@@ -113,7 +166,7 @@ func (n *Node) trySync(ctx context.Context, addr string) (Synced, error) {
 // SyncClock returns the current second of the server's clock, and the time since that second began.
 // pending reports whether an fsync is running.
 func (n *Node) SyncClock(ctx context.Context) (second int64, into time.Duration, pending bool, err error) {
-	info, err := n.section(ctx, "everything")
+	info, err := n.group.Login.Info(ctx, n.Port.Addr(), "everything")
 	if err != nil {
 		return 0, 0, false, err
 	}
@@ -130,7 +183,7 @@ func (n *Node) SyncClock(ctx context.Context) (second int64, into time.Duration,
 
 // Aof returns the last incremental file in the manifest, and its size.
 func (n *Node) Aof() (path string, size int64, err error) {
-	dir := filepath.Join(n.Dir, "appendonlydir")
+	dir := filepath.Join(n.dir, "appendonlydir")
 	b, err := os.ReadFile(filepath.Join(dir, "appendonly.aof.manifest"))
 	if err != nil {
 		return "", 0, err
@@ -150,17 +203,17 @@ func (n *Node) Aof() (path string, size int64, err error) {
 	return path, st.Size(), nil
 }
 
-// Setting returns the setting of the node's clock. A node without a Clock has the setting of a
+// setting returns the setting of the node's clock. A node without a Clock has the setting of a
 // clock that was never set.
-func (n *Node) Setting() clock.Setting {
+func (n *Node) setting() clock.Setting {
 	if n.Clock == nil {
 		return clock.Setting{Rate: 1}
 	}
 	return n.Clock.Setting()
 }
 
-// Cut shortens the file of a killed server: it removes the data that cannot have been on disk.
-func (s Synced) Cut(n *Node, ended time.Time) (string, error) {
+// cut shortens the file of a killed server: it removes the data that cannot have been on disk.
+func (s Synced) cut(n *Node, ended time.Time) (string, error) {
 	file, size, err := n.Aof()
 	switch {
 	case err != nil:
@@ -169,7 +222,7 @@ func (s Synced) Cut(n *Node, ended time.Time) (string, error) {
 		return "", errors.New("it never synced its file, so the unsynced part is unknown")
 	case file != s.File:
 		return "", fmt.Errorf("it has started the new file %s since it synced %s", filepath.Base(file), filepath.Base(s.File))
-	case n.Setting().Sets != s.Sets:
+	case n.setting().Sets != s.Sets:
 		return "", fmt.Errorf("%w: its clock was set meanwhile, so it may have synced the file again", cluster.ErrIdle)
 	case ended.After(s.Until):
 		return "", fmt.Errorf("%w: the power was cut %s too late, and the file may have been synced again",

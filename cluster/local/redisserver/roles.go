@@ -6,23 +6,12 @@ import (
 	"net/netip"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 
 	"lockchaos/cluster"
 )
-
-// Peering holds the settings that a node needs to talk to other nodes.
-type Peering struct {
-	Role     string
-	Number   int            // the index among the nodes with the same role
-	Announce netip.AddrPort // the address for the peers; not valid without peers
-	Source   netip.Addr     // the address from which the node dials
-	First    netip.AddrPort // the address of the first master
-
-	MinReplicas int
-	Prefer      bool
-}
 
 // Settings of Sentinels, with times in milliseconds. A failover should take about a second.
 const (
@@ -66,28 +55,35 @@ func sentinelPeriods(i int) []any {
 	}
 }
 
-func (n *Node) configFile() string { return filepath.Join(n.Dir, "redis.conf") }
+// number returns the index of the node among the nodes with its role.
+func (n *Node) number() int { return slices.Index(n.group.WithRole(n.spec.Role), n.spec) }
+
+func (n *Node) firstMaster() netip.AddrPort {
+	return n.group.WithRole(cluster.RolePrimary)[0].Announced
+}
+
+func (n *Node) configFile() string { return filepath.Join(n.dir, "redis.conf") }
 
 // configure writes the configuration file before the first start. The file contains the password,
 // because every user could read it in the arguments of the process. It also contains all settings
 // that a failover changes. A Sentinel is a redis-server that is started with --sentinel.
 func (n *Node) configure() error {
-	p := n.Peering
-	lines := []string{"requirepass " + string(n.Login)} // Sentinels also use this password among themselves
+	p := n.spec
+	lines := []string{"requirepass " + string(n.group.Login)} // Sentinels also use this password among themselves
 	if p.Role != cluster.RoleSentinel {
-		lines = append(lines, "masterauth "+string(n.Login))
+		lines = append(lines, "masterauth "+string(n.group.Login))
 	}
 	switch p.Role {
 	case cluster.RoleReplica:
-		lines = append(lines, fmt.Sprintf("replicaof %s %d", p.First.Addr(), p.First.Port()))
+		lines = append(lines, fmt.Sprintf("replicaof %s %d", n.firstMaster().Addr(), n.firstMaster().Port()))
 	case cluster.RoleSentinel:
 		lines = append(lines,
-			fmt.Sprintf("port %d", n.Port.Number), "bind 127.0.0.1", "dir "+strconv.Quote(n.Dir),
+			fmt.Sprintf("port %d", n.Port.Number), "bind 127.0.0.1", "dir "+strconv.Quote(n.dir),
 			"logfile \"\"", "daemonize no", "set-proc-title no", "bind-source-addr "+p.Source.String(),
-			"sentinel announce-ip "+p.Announce.Addr().String(), fmt.Sprintf("sentinel announce-port %d", p.Announce.Port()),
-			fmt.Sprintf("sentinel monitor %s %s %d %d", cluster.Service, p.First.Addr(), p.First.Port(), quorum),
-			fmt.Sprintf("sentinel auth-pass %s %s", cluster.Service, n.Login),
-			fmt.Sprintf("sentinel down-after-milliseconds %s %d", cluster.Service, downAfter(p.Number)),
+			"sentinel announce-ip "+p.Announced.Addr().String(), fmt.Sprintf("sentinel announce-port %d", p.Announced.Port()),
+			fmt.Sprintf("sentinel monitor %s %s %d %d", cluster.Service, n.firstMaster().Addr(), n.firstMaster().Port(), quorum),
+			fmt.Sprintf("sentinel auth-pass %s %s", cluster.Service, n.group.Login),
+			fmt.Sprintf("sentinel down-after-milliseconds %s %d", cluster.Service, downAfter(n.number())),
 			fmt.Sprintf("sentinel failover-timeout %s %d", cluster.Service, failoverTimeout),
 			fmt.Sprintf("sentinel parallel-syncs %s 2", cluster.Service),
 		)
@@ -100,8 +96,8 @@ func (n *Node) configure() error {
 
 // peerArgs are the arguments of a node with peers. They override the configuration file.
 func (n *Node) peerArgs() []string {
-	p := n.Peering
-	if !p.Announce.IsValid() {
+	p := n.spec
+	if !p.Announced.IsValid() {
 		return nil
 	}
 	priority := "100"
@@ -110,7 +106,7 @@ func (n *Node) peerArgs() []string {
 	}
 	return []string{
 		"--bind-source-addr", p.Source.String(),
-		"--replica-announce-ip", p.Announce.Addr().String(), "--replica-announce-port", strconv.Itoa(int(p.Announce.Port())),
+		"--replica-announce-ip", p.Announced.Addr().String(), "--replica-announce-port", strconv.Itoa(int(p.Announced.Port())),
 		"--replica-priority", priority,
 		"--min-replicas-to-write", strconv.Itoa(p.MinReplicas), "--min-replicas-max-lag", "1",
 		"--repl-ping-replica-period", "1", "--repl-diskless-sync", "yes", "--repl-diskless-sync-delay", "0",
@@ -120,9 +116,9 @@ func (n *Node) peerArgs() []string {
 // tune shortens the timers of a Sentinel. This needs a command after each start, because the
 // configuration file has no such settings.
 func (n *Node) tune(ctx context.Context) error {
-	if n.Peering.Role != cluster.RoleSentinel {
+	if n.spec.Role != cluster.RoleSentinel {
 		return nil
 	}
-	_, err := n.Login.Ask(ctx, n.Port.Addr(), append([]any{"SENTINEL", "DEBUG"}, sentinelPeriods(n.Peering.Number)...)...)
+	_, err := n.group.Login.Ask(ctx, n.Port.Addr(), append([]any{"SENTINEL", "DEBUG"}, sentinelPeriods(n.number())...)...)
 	return err
 }

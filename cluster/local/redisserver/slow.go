@@ -1,6 +1,7 @@
 package redisserver
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -12,6 +13,64 @@ import (
 	"lockchaos/cluster/local/wire"
 	"lockchaos/internal/concurrent"
 )
+
+// Slow makes a node slow for all clients, even for those that use no link.
+func (n *Node) Slow(ctx context.Context, latency time.Duration) (string, error) {
+	addr, err := n.Addr()
+	if err != nil {
+		return "", err
+	}
+	if _, err := n.group.Login.Ask(ctx, addr, "DEBUG", "SLEEP", "0"); err != nil {
+		return "", fmt.Errorf("node %s: %w", n.Name, err)
+	}
+	p, err := DialPinger(ctx, n.group.Login, addr) // connect while the node is still fast
+	if err != nil {
+		return "", fmt.Errorf("node %s: %w", n.Name, err)
+	}
+	defer p.Close()
+	_, err = n.Control(func() (string, error) {
+		if n.slow != nil {
+			return "", fmt.Errorf("node %s is already slow", n.Name)
+		}
+		n.slow = NewSlowness(n.group.Login, addr, latency)
+		return "", nil
+	})
+	if err != nil {
+		return "", err
+	}
+	median, err := p.AwaitSlow(latency)
+	if err != nil {
+		return "", fmt.Errorf("node %s: %w", n.Name, err)
+	}
+	return fmt.Sprintf("PING took %s (median of %d)", median.Round(time.Millisecond/10), cluster.Pings(latency)), nil
+}
+
+// RestoreSpeed ends the effect of Slow.
+func (n *Node) RestoreSpeed(ctx context.Context) (string, error) {
+	addr, err := n.Addr()
+	if err != nil {
+		return "", err
+	}
+	latency := cmp.Or(n.endSlowness(), 2*SettleLimit) // if the node was not slow, AwaitFast accepts up to SettleLimit for a PING
+	median, err := AwaitFast(ctx, n.group.Login, addr, latency)
+	if err != nil {
+		return "", fmt.Errorf("node %s: %w", n.Name, err)
+	}
+	return fmt.Sprintf("PING took %s (median of %d)", median.Round(10*time.Microsecond), cluster.Pings(latency)), nil
+}
+
+// endSlowness returns the latency that the node had, or 0.
+func (n *Node) endSlowness() time.Duration {
+	n.Mu.Lock()
+	defer n.Mu.Unlock()
+	s := n.slow
+	if s == nil {
+		return 0
+	}
+	n.slow = nil
+	s.End()
+	return s.Latency
+}
 
 // Slowness keeps a server busy. Redis runs one command at a time. Two connections, the hogs,
 // send DEBUG SLEEP again and again. So one sleep is always running, and the other one is next.

@@ -2,21 +2,62 @@ package service
 
 import (
 	"context"
+	"net/netip"
 	"os/exec"
 	"path/filepath"
+	"slices"
 
+	"lockchaos/cluster"
+	"lockchaos/cluster/local/clock"
+	"lockchaos/cluster/local/outside"
 	"lockchaos/cluster/local/process"
 	"lockchaos/cluster/local/wire"
 )
 
-// Group is the state that all servers of one service share in a run.
+// Group is the state that all servers of a run share.
 type Group struct {
 	Dir     string // contains a directory for each node
 	Logs    string // contains a log file for each node
 	Mark    string // see process.Environment
 	Spawn   *process.Spawner
-	Login   wire.Login        // the password of the run
+	Login   wire.Login    // the password of the run
+	Clients *wire.Clients // for servers that speak the Redis protocol
+	Clocks  clock.Method  // how this machine sets the clocks of servers
+	Prefix  string        // the prefix of all keys of the run
+	Nodes   []*Node
 	Members []*process.Member // the servers that Member has returned
+}
+
+// Node is a node of the run.
+type Node struct {
+	cluster.NodeSpec
+	Server    Server             // nil if the node runs on another machine
+	Forwarder *outside.Forwarder // nil if the node runs on this machine
+	// If nodes have roles, they reach each other through links. For this, a server must dial from
+	// Source, and tell its peers the address Announced.
+	Source    netip.Addr
+	Announced netip.AddrPort
+}
+
+// Addr returns the address of the node itself, not of a link to it. A restart does not change it.
+func (n *Node) Addr() (string, error) {
+	if n.Forwarder != nil {
+		return n.Forwarder.Addr(), nil
+	}
+	return n.Server.Addr()
+}
+
+// Find returns the node with this name, or nil.
+func (g *Group) Find(name string) *Node {
+	if i := slices.IndexFunc(g.Nodes, func(n *Node) bool { return n.Name == name }); i >= 0 {
+		return g.Nodes[i]
+	}
+	return nil
+}
+
+// WithRole returns the nodes with a role, except the resource.
+func (g *Group) WithRole(role string) []*Node {
+	return slices.DeleteFunc(slices.Clone(g.Nodes), func(n *Node) bool { return n.Role != role || n.Name == cluster.Resource })
 }
 
 // DirOf returns the directory for the files of a node. It does not create it.
@@ -28,7 +69,10 @@ func (g *Group) LogOf(node string) string { return filepath.Join(g.Logs, node+".
 // Process returns a server with one process and one port. The server counts as started when ready
 // succeeds.
 func (g *Group) Process(node string, command func(port int) *exec.Cmd, ready Probe) process.Server {
-	return process.Server{Name: node, Log: g.LogOf(node), Mark: g.Mark, Spawn: g.Spawn, Command: command, Probe: ready.With(g.Login)}
+	return process.Server{
+		Name: node, Log: g.LogOf(node), Mark: g.Mark, Spawn: g.Spawn, Command: command, Reserve: process.ReservePort,
+		Ready: func(ctx context.Context, s *process.Server) error { return s.Await(ctx, ready.With(g.Login)) },
+	}
 }
 
 // MemberCommand returns the command that starts the member m of a cluster, with its files in dir.
@@ -60,15 +104,6 @@ func listens(ctx context.Context, _ wire.Login, from, addr string) error {
 		return err
 	}
 	return c.Close()
-}
-
-// Plain returns Service.New for a server with one process, one port and no files. command must keep
-// the server in the foreground.
-func Plain(command func(port int) *exec.Cmd, ready Probe) func(*Group, string) (Server, error) {
-	return func(g *Group, node string) (Server, error) {
-		s := g.Process(node, command, ready)
-		return &s, nil
-	}
 }
 
 // Clustered returns Service.New for servers that form one cluster. They must not tell clients their

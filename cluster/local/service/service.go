@@ -6,7 +6,10 @@ import (
 	"context"
 	"time"
 
+	"lockchaos/cluster"
+	"lockchaos/cluster/local/links"
 	"lockchaos/cluster/local/wire"
+	"lockchaos/cluster/record"
 	"lockchaos/history"
 )
 
@@ -22,12 +25,20 @@ type Service struct {
 	// Find returns the path of the server's program, or "" if it is missing. If Find is nil, Kind
 	// is the name of a program in PATH.
 	Find func() string
-	// New returns the server of a node, without starting it. Most services use Plain or Clustered.
+	// New returns the server of a node, without starting it. Most services use Clustered.
 	New func(g *Group, node string) (Server, error)
 	// Probe checks that a server answers. Network faults use it to prove their effect.
 	Probe Probe
+	// Commands means that the servers speak the Redis protocol. Links can then match commands, and
+	// faults can send them.
+	Commands bool
+	// Join waits until nodes with roles have found each other. It is nil for a service without roles.
+	Join func(context.Context, *Group) (Failovers, error)
 	// Observe returns an observer that is not open yet.
 	Observe func(Target) Observer
+	// PerNode means that nodes can disagree about the lock, so each node gets an observer. Otherwise
+	// the first node stands for all nodes in the history.
+	PerNode bool
 }
 
 // Probe checks that the server at addr answers. It connects from the local address from, unless
@@ -55,6 +66,31 @@ type Server interface {
 	Close() error
 }
 
+// Disk is a Server that can lose unsynced data: see cluster.StorageControl.
+type Disk interface {
+	Sync(ctx context.Context) (proof string, err error)
+	CutPower(ctx context.Context) (proof string, err error)
+}
+
+// Clock is a Server with a clock of its own: see cluster.ClockControl.
+type Clock interface {
+	JumpClock(ctx context.Context, by time.Duration) (proof string, err error)
+	SetClockRate(ctx context.Context, rate float64) (proof string, err error)
+}
+
+// Speed is a Server that can be slowed down: see cluster.SpeedControl.
+type Speed interface {
+	Slow(ctx context.Context, latency time.Duration) (proof string, err error)
+	RestoreSpeed(ctx context.Context) (proof string, err error)
+}
+
+// Failovers tracks the master among nodes with roles.
+type Failovers interface {
+	cluster.Failovers
+	cluster.Switching
+	Close()
+}
+
 // Observer records each change of a lock in the history.
 type Observer interface {
 	// Open waits until hosts can take the lock at every node. Then it records history.ChangeFound
@@ -66,16 +102,27 @@ type Observer interface {
 	Close()
 }
 
+// Follower is an Observer that finds the cause of each change. It sees the commands on the links to
+// its node, and the faults that can change the lock.
+type Follower interface {
+	links.Observer
+	Starting(ctx context.Context, start func() (string, error)) (string, error)
+	SettingClock(rate float64, set func() (string, error)) (string, error)
+	Evicting(now bool)
+	Settle(wait time.Duration)
+}
+
 // Target is the lock that an Observer records.
 type Target struct {
 	*Group
-	Rec   *history.Recorder
-	Node  string        // the first node; in the history, it stands for all nodes
-	Addr  string        // the address of Node
-	Lock  string        // the name of the lock in the history
-	Key   string        // the name of the lock at the server
-	TTL   time.Duration // the lease that hosts ask for
-	Hosts []string
+	Rec     *history.Recorder
+	Node    string        // see Service.PerNode
+	Addr    string        // the address of Node
+	Lock    string        // the name of the lock in the history
+	Key     string        // the name of the lock at the server
+	TTL     time.Duration // the lease that hosts ask for
+	Hosts   []string
+	Scripts *record.Scripts // the scripts that hosts have sent; all Followers share them
 }
 
 // Record adds a change to the history. by is the host that made the change, or "" if the server does

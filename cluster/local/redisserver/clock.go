@@ -1,4 +1,4 @@
-package local
+package redisserver
 
 import (
 	"context"
@@ -7,26 +7,18 @@ import (
 	"math"
 	"time"
 
-	"lockchaos/cluster"
 	"lockchaos/cluster/local/clock"
 	"lockchaos/cluster/local/process"
-	"lockchaos/cluster/local/redisserver"
 )
 
-var _ cluster.ClockControl = (*Cluster)(nil)
-
 // JumpClock moves the clock of a node forward or back.
-func (c *Cluster) JumpClock(ctx context.Context, name string, by time.Duration) (string, error) {
-	return c.SettingClock(name, 0, func() (string, error) { return c.jumpClock(ctx, name, by) })
-}
-
-func (c *Cluster) jumpClock(ctx context.Context, name string, by time.Duration) (string, error) {
-	return c.withClock(ctx, name, func(n *redisserver.Node, t *clock.Reader) (string, error) {
+func (n *Node) JumpClock(ctx context.Context, by time.Duration) (string, error) {
+	return n.withClock(ctx, func(t *clock.Reader) (string, error) {
 		if n.Clock == nil && t.Err != nil {
 			return "", t.Err
 		}
 		if n.Clock == nil {
-			return clock.Shift(ctx, t.Conn.Client, nil, n.Prefix, by)
+			return clock.Shift(ctx, t.Conn.Client, nil, n.group.Prefix, by)
 		}
 		before, err := t.Best()
 		if err != nil {
@@ -46,7 +38,7 @@ func (c *Cluster) jumpClock(ctx context.Context, name string, by time.Duration) 
 // checkJump checks that a clock has jumped by the expected duration between two readings.
 func checkJump(before, after clock.Reading, by time.Duration, rate float64) (string, error) {
 	moved := after.Ahead() - before.Ahead()
-	expected := by + drift(rate, after.At.Sub(before.At))
+	expected := by + Drift(rate, after.At.Sub(before.At))
 	doubt := uncertainty(before, after, rate)
 	if off := (moved - expected).Abs(); off > doubt || by.Abs() <= 2*doubt {
 		return "", fmt.Errorf("TIME moved by %s, expected %s (measured to within %s)", brief(moved), brief(expected), brief(doubt))
@@ -63,15 +55,15 @@ func uncertainty(before, after clock.Reading, rate float64) time.Duration {
 	return time.Duration(max(rate, 1)*float64(before.Doubt+after.Doubt)) + slack
 }
 
-// drift returns how far a clock with this rate gets ahead within a time.
-func drift(rate float64, in time.Duration) time.Duration {
+// Drift returns how far a clock with this rate gets ahead within a time.
+func Drift(rate float64, in time.Duration) time.Duration {
 	return time.Duration((rate - 1) * float64(in))
 }
 
 // SetClockRate sets the rate of a node's clock. While the server is down, SetClockRate sets the
 // rate but returns an error, because nothing can prove the effect.
-func (c *Cluster) SetClockRate(ctx context.Context, name string, rate float64) (string, error) {
-	return c.withClock(ctx, name, func(n *redisserver.Node, t *clock.Reader) (string, error) {
+func (n *Node) SetClockRate(ctx context.Context, rate float64) (string, error) {
+	return n.withClock(ctx, func(t *clock.Reader) (string, error) {
 		if n.Clock == nil {
 			return "", fmt.Errorf("only libfaketime can set the rate of a clock, but this machine sets clocks by %s: "+
 				"install it (apt-get install libfaketime) and unset %s", clock.ByShift, clock.Variable)
@@ -95,14 +87,14 @@ func (c *Cluster) SetClockRate(ctx context.Context, name string, rate float64) (
 	})
 }
 
-// maxLeap is the maximum jump that a change of the rate may cause.
-const maxLeap = time.Millisecond
+// MaxLeap is the maximum jump that a change of the rate may cause.
+const MaxLeap = time.Millisecond
 
 // checkNoJump checks that a clock did not jump between two readings while its rate was changed.
 func checkNoJump(before, after clock.Reading, old, rate float64) error {
 	passed := after.At.Sub(before.At)
-	low, high := drift(min(old, rate), passed), drift(max(old, rate), passed)
-	doubt := uncertainty(before, after, max(old, rate)) + maxLeap
+	low, high := Drift(min(old, rate), passed), Drift(max(old, rate), passed)
+	doubt := uncertainty(before, after, max(old, rate)) + MaxLeap
 	if moved := after.Ahead() - before.Ahead(); moved < low-doubt || moved > high+doubt {
 		return fmt.Errorf("TIME jumped by %s when its rate changed", brief(moved))
 	}
@@ -132,7 +124,7 @@ func checkRate(ctx context.Context, t *clock.Reader, first clock.Reading, old, r
 			return false, nil
 		}
 		shown := last.Shown.Sub(first.Shown)
-		if off := (shown - passed - drift(rate, passed)).Abs(); off > doubt {
+		if off := (shown - passed - Drift(rate, passed)).Abs(); off > doubt {
 			return false, fmt.Errorf("TIME advanced by %s in %s, expected a rate of %g (measured to within %s)", brief(shown), brief(passed), rate, brief(doubt))
 		}
 		proof = fmt.Sprintf("TIME advanced by %s in %s", brief(shown), brief(passed))
@@ -143,43 +135,43 @@ func checkRate(ctx context.Context, t *clock.Reader, first clock.Reading, old, r
 
 func brief(d time.Duration) time.Duration { return d.Round(time.Microsecond) }
 
-// withClock calls f with a node whose clock may be set, and with a reader of that clock. Only one
-// such call runs at a time for each node. Other control calls can run meanwhile: f may wait for a
-// paused node, and ResumeNode must be able to resume it.
-func (c *Cluster) withClock(ctx context.Context, name string, f func(*redisserver.Node, *clock.Reader) (string, error)) (string, error) {
-	n, addr, err := c.reach(name)
+// withClock calls f with a reader of the node's clock. Only one such call runs at a time. Other
+// control calls can run meanwhile, because f may wait for a paused node until Resume.
+func (n *Node) withClock(ctx context.Context, f func(*clock.Reader) (string, error)) (string, error) {
+	addr, err := n.Addr()
 	if err != nil {
 		return "", err
 	}
-	if !n.Settable {
-		return "", fmt.Errorf("node %s: cannot set its clock, because the node was not started with a settable clock", name)
+	if !n.spec.Clock {
+		return "", fmt.Errorf("node %s: cannot set its clock, because the node was not started with a settable clock", n.Name)
 	}
 	select {
-	case n.ClockLock <- struct{}{}:
-		defer func() { <-n.ClockLock }()
+	case n.clockLock <- struct{}{}:
+		defer func() { <-n.clockLock }()
 	case <-ctx.Done():
-		return "", fmt.Errorf("node %s: another change of its clock is still running: %w", name, ctx.Err())
+		return "", fmt.Errorf("node %s: another change of its clock is still running: %w", n.Name, ctx.Err())
 	}
 	t := clockReaderOf(ctx, n, addr)
 	defer t.Close()
-	proof, err := f(n, t)
+	proof, err := f(t)
 	if err != nil {
-		return "", fmt.Errorf("node %s: clock: %w", name, err)
+		return "", fmt.Errorf("node %s: clock: %w", n.Name, err)
 	}
 	return proof, nil
 }
 
 // clockReaderOf returns a reader of a node's clock. If the node cannot answer, each reading fails
 // with the reason.
-func clockReaderOf(ctx context.Context, n *redisserver.Node, addr string) *clock.Reader {
-	if n.Halted() {
-		return clock.FailingReader(errHalted)
+func clockReaderOf(ctx context.Context, n *Node, addr string) *clock.Reader {
+	if n.halted() {
+		return clock.FailingReader(ErrHalted)
 	}
-	t, err := clock.DialReader(ctx, n.Login, addr)
+	t, err := clock.DialReader(ctx, n.group.Login, addr)
 	if err != nil {
 		return clock.FailingReader(err)
 	}
 	return t
 }
 
-var errHalted = errors.New("its process is stopped")
+// ErrHalted means that the clock of a paused server cannot be read.
+var ErrHalted = errors.New("its process is stopped")

@@ -17,6 +17,7 @@ import (
 	goredislib "github.com/redis/go-redis/v9"
 
 	"lockchaos/cluster/local/clock"
+	"lockchaos/cluster/local/service"
 	"lockchaos/cluster/local/wire"
 	"lockchaos/cluster/record"
 	"lockchaos/internal/concurrent"
@@ -41,10 +42,10 @@ type Observer struct {
 	client    *goredislib.Client
 	dial      func(context.Context) (net.Conn, error)
 	server    *record.Server
-	Far       *clock.Distant // nil if the server runs on this machine
-	witnessed bool           // the stream is not read: see Witness
-	// MinReplicas is the setting min-replicas-to-write of the server.
-	MinReplicas int
+	far       *clock.Distant // nil if the server runs on this machine
+	witnessed bool           // the stream is not read: see witness
+	// minReplicas is the setting min-replicas-to-write of the server.
+	minReplicas int
 
 	// reachable is locked while the server is being started. A host that connects to the server
 	// holds the read lock.
@@ -78,10 +79,24 @@ const (
 	answerWait = time.Millisecond
 )
 
-// New returns an observer. If it may not read the server's stream, call Witness before Open.
-func New(of record.Target, client *goredislib.Client, dial func(context.Context) (net.Conn, error)) *Observer {
-	o := &Observer{Target: of, client: client, dial: dial, buf: make([]byte, 16<<10)}
-	o.server = record.NewServer(of, o)
+var _ service.Follower = (*Observer)(nil)
+
+// New returns an observer. now is the clock of the server, if it runs on this machine.
+func New(t service.Target, now func() time.Time) *Observer {
+	n := t.Find(t.Node)
+	o := &Observer{
+		Target: record.Target{Rec: t.Rec, Node: t.Node, Lock: t.Lock, Key: t.Key, Scripts: t.Scripts, Clock: now},
+		client: t.Clients.Get(t.Addr), minReplicas: n.MinReplicas, buf: make([]byte, 16<<10),
+		dial: func(ctx context.Context) (net.Conn, error) { return t.Login.Dial(ctx, "", t.Addr) },
+	}
+	if n.Forwarder != nil {
+		o.far = clock.NewDistant(o.client)
+		o.Clock = o.far.Now
+	}
+	o.server = record.NewServer(o.Target, o)
+	if n.Forwarder != nil && !n.Forwarder.Server.Streams {
+		o.witness(n.Forwarder)
+	}
 	return o
 }
 
@@ -249,9 +264,9 @@ func (o *Observer) Starting(ctx context.Context, start func() (string, error)) (
 func (o *Observer) SettingClock(rate float64, set func() (string, error)) (string, error) {
 	o.Drain() // these changes came before the clock was set
 	o.server.Shifting(true)
-	if o.Far != nil {
-		o.Far.Set(true, 0)
-		defer func() { o.Far.Set(false, rate) }()
+	if o.far != nil {
+		o.far.Set(true, 0)
+		defer func() { o.far.Set(false, rate) }()
 	}
 	proof, err := set()
 	if err == nil {

@@ -94,8 +94,8 @@ var (
 // follow asks the server for its stream from an offset on. early are the bytes that have already
 // arrived.
 func (o *Observer) follow(ctx context.Context, replid string, offset int64) (early []byte, err error) {
-	if o.MinReplicas > 0 {
-		if err := o.setMinReplicas(ctx, o.MinReplicas+1); err != nil {
+	if o.minReplicas > 0 {
+		if err := o.setMinReplicas(ctx, o.minReplicas+1); err != nil {
 			return nil, err
 		}
 		defer o.watching.Go(o.restoreMinReplicas)
@@ -161,7 +161,7 @@ func (o *Observer) restoreMinReplicas() {
 			return
 		}
 		if !fresh.MatchString(info) {
-			_ = o.setMinReplicas(ctx, o.MinReplicas) // the server may be gone
+			_ = o.setMinReplicas(ctx, o.minReplicas) // the server may be gone
 			return
 		}
 		time.Sleep(attachPeriod / 2)

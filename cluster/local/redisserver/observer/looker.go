@@ -11,10 +11,10 @@ import (
 	"lockchaos/cluster/witness"
 )
 
-// Witness makes the forwarder read the lock before and after each command that can change it. This
+// witness makes the forwarder read the lock before and after each command that can change it. This
 // is for servers that we did not start, and whose stream we may not read. At first, the lock is
 // free, because its key is new.
-func (o *Observer) Witness(f *outside.Forwarder) {
+func (o *Observer) witness(f *outside.Forwarder) {
 	o.witnessed = true
 	f.Witness.Store(new(func(near, far net.Conn) net.Conn {
 		order := witness.Order{Keys: []string{o.Key}, Done: func(before, after []witness.Look, reply []byte) ([]byte, error) {
