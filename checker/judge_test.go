@@ -321,7 +321,7 @@ func TestPorcupineLimits(t *testing.T) {
 	}
 }
 
-// TestDisagreement checks that contradicting oracles are an error. Unsorted spans mislead the
+// TestDisagreement checks that contradicting oracles are an error. Unsorted intervals mislead the
 // sweep but not Porcupine.
 func TestDisagreement(t *testing.T) {
 	r, err := facts.New(notation.Parse(t, "== x\nwant safe:\nwarmup\n10-11 w1 acquire ok\n12-13 w1 release ok\n")[0].H)

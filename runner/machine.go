@@ -18,20 +18,20 @@ import (
 // of a scenario are made longer, see stretch.
 type gauge struct {
 	mu     sync.Mutex
-	recent []time.Duration // the waits in the latest spans
-	first  chan struct{}   // closed after the first span
+	recent []time.Duration // the waits in the latest intervals
+	first  chan struct{}   // closed after the first interval
 }
 
-// The gauge measures spans of gaugeTicks ticks, and adds up the waits in each span. The watch of a
-// run has the same number of ticks in one lease. So the waits in a span show how long a run would
+// The gauge measures intervals of gaugeTicks ticks, and adds up the waits in each interval. The watch of a
+// run has the same number of ticks in one lease. So the waits in an interval show how long a run would
 // wait in one lease.
 const (
-	gaugeTick  = 5 * time.Millisecond
-	gaugeTicks = 20
-	gaugeSpans = 20 // together at least two seconds
+	gaugeTick      = 5 * time.Millisecond
+	gaugeTicks     = 20
+	gaugeIntervals = 20 // together at least two seconds
 )
 
-// A lease must be at least leasePerWait times as long as the median wait of a span. A run can wait
+// A lease must be at least leasePerWait times as long as the median wait of an interval. A run can wait
 // in three places: harness, host and node. In the worst lease, each of them may wait for up to
 // three times the median. These waits together must not be longer than half of the lease.
 const (
@@ -43,15 +43,15 @@ const (
 func measure(ctx context.Context) *gauge {
 	g := &gauge{first: make(chan struct{})}
 	go func() {
-		g.span() // measure one span even if the context has ended, because stretch may wait for it
+		g.interval() // measure one interval even if the context has ended, because stretch may wait for it
 		for ctx.Err() == nil {
-			g.span()
+			g.interval()
 		}
 	}()
 	return g
 }
 
-func (g *gauge) span() {
+func (g *gauge) interval() {
 	var late time.Duration
 	for range gaugeTicks {
 		start := time.Now()
@@ -60,7 +60,7 @@ func (g *gauge) span() {
 	}
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	g.recent = append(g.recent[max(0, len(g.recent)+1-gaugeSpans):], late)
+	g.recent = append(g.recent[max(0, len(g.recent)+1-gaugeIntervals):], late)
 	if len(g.recent) == 1 {
 		close(g.first)
 	}

@@ -100,27 +100,27 @@ type confirmation struct {
 // nothing was promised in the gap.
 func (r *Run) lease(g *Grant, confirmed []confirmation, cut Edge) []Interval {
 	slices.SortStableFunc(confirmed, func(a, b confirmation) int { return cmp.Compare(a.op.Ret.Seq, b.op.Ret.Seq) })
-	var spans []Interval
+	var intervals []Interval
 	for _, c := range confirmed {
 		stop := earlier(r.instant(later(c.op.Call.T, c.lasts)), cut)
 		start := Pos(c.op.Ret)
-		if n := len(spans); n > 0 && start <= spans[n-1].End {
-			if stop.Pos > spans[n-1].End {
-				spans[n-1].End, spans[n-1].EndT, spans[n-1].Until = stop.Pos, stop.T, stop.Event
+		if n := len(intervals); n > 0 && start <= intervals[n-1].End {
+			if stop.Pos > intervals[n-1].End {
+				intervals[n-1].End, intervals[n-1].EndT, intervals[n-1].Until = stop.Pos, stop.T, stop.Event
 			}
 			continue
 		}
 		if start < stop.Pos {
-			spans = append(spans, Interval{
+			intervals = append(intervals, Interval{
 				Call: Pos(c.op.Call), Start: start, StartT: c.op.Ret.T,
 				End: stop.Pos, EndT: stop.T, Until: stop.Event, Grant: g.Index,
 			})
 		}
 	}
-	return spans
+	return intervals
 }
 
-func sortSpans(s []Interval) {
+func sortIntervals(s []Interval) {
 	slices.SortFunc(s, func(a, b Interval) int {
 		return cmp.Or(cmp.Compare(a.Start, b.Start), cmp.Compare(a.End, b.End), cmp.Compare(a.Grant, b.Grant))
 	})

@@ -10,14 +10,14 @@ import (
 // Pair holds the indexes of two grants, the earlier first.
 type Pair struct{ A, B int }
 
-// Overlapping lists the pairs of grants whose spans overlap, each once and in order. Once it
+// Overlapping lists the pairs of grants whose intervals overlap, each once and in order. Once it
 // has limit pairs or more, it only counts the further overlaps and returns their number as more. The
-// spans must be sorted by start.
-func Overlapping(spans []Interval, limit int) (pairs []Pair, more int) {
+// intervals must be sorted by start.
+func Overlapping(intervals []Interval, limit int) (pairs []Pair, more int) {
 	seen := map[Pair]bool{}
 	var open byEnd
-	for i := range spans {
-		s := &spans[i]
+	for i := range intervals {
+		s := &intervals[i]
 		for len(open) > 0 && open[0].End <= s.Start {
 			heap.Pop(&open)
 		}
@@ -38,7 +38,7 @@ func Overlapping(spans []Interval, limit int) (pairs []Pair, more int) {
 	return pairs, more
 }
 
-// byEnd is a heap of spans. The span that ends first is on top.
+// byEnd is a heap of intervals. The interval that ends first is on top.
 type byEnd []*Interval
 
 func (h byEnd) Len() int { return len(h) }
@@ -56,28 +56,28 @@ func (h *byEnd) Pop() any {
 	return s
 }
 
-// intervalIndex finds the spans that cover a whole range of positions.
+// intervalIndex finds the intervals that cover a whole range of positions.
 type intervalIndex struct {
-	spans  []Interval // sorted by start
-	maxEnd []int64
+	intervals []Interval // sorted by start
+	maxEnd    []int64
 }
 
-func newIntervalIndex(spans []Interval) intervalIndex {
-	c := intervalIndex{spans, make([]int64, len(spans))}
+func newIntervalIndex(intervals []Interval) intervalIndex {
+	c := intervalIndex{intervals, make([]int64, len(intervals))}
 	var end int64
-	for i := range spans {
-		end = max(end, spans[i].End)
+	for i := range intervals {
+		end = max(end, intervals[i].End)
 		c.maxEnd[i] = end
 	}
 	return c
 }
 
-// covering calls yield with the spans that cover [from, to], the latest first, until yield returns
+// covering calls yield with the intervals that cover [from, to], the latest first, until yield returns
 // false.
 func (c intervalIndex) covering(from, to int64, yield func(*Interval) bool) {
-	i, _ := slices.BinarySearchFunc(c.spans, from, func(s Interval, p int64) int { return cmp.Compare(s.Start, p) })
+	i, _ := slices.BinarySearchFunc(c.intervals, from, func(s Interval, p int64) int { return cmp.Compare(s.Start, p) })
 	for i--; i >= 0 && c.maxEnd[i] > to; i-- {
-		if c.spans[i].covers(from, to) && !yield(&c.spans[i]) {
+		if c.intervals[i].covers(from, to) && !yield(&c.intervals[i]) {
 			return
 		}
 	}

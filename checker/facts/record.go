@@ -344,8 +344,8 @@ func (r *Run) collectLocks() {
 	}
 	slices.SortFunc(r.Locks, func(a, b *Lock) int { return cmp.Compare(a.Name, b.Name) })
 	for _, l := range r.Locks {
-		sortSpans(l.Promises)
-		sortSpans(l.Beliefs)
+		sortIntervals(l.Promises)
+		sortIntervals(l.Beliefs)
 	}
 	r.collectFinals(byName)
 	r.promised = map[string]intervalIndex{}

@@ -84,19 +84,19 @@ func Stray(e *history.Event, t *Tenure) bool {
 // server lost the lock before the end of the lease.
 func (r *Run) promisedByServers(g *Grant, cut Edge) []Interval {
 	ends := map[string]time.Duration{}
-	var spans []Interval
+	var intervals []Interval
 	update := func(from Edge) {
 		stop := earlier(r.instant(quorumEnd(ends, r.Quorum())), cut)
-		n := len(spans)
+		n := len(intervals)
 		switch {
-		case n > 0 && from.Pos <= spans[n-1].End: // the interval continues, or a new lease is shorter
-			last := &spans[n-1]
+		case n > 0 && from.Pos <= intervals[n-1].End: // the interval continues, or a new lease is shorter
+			last := &intervals[n-1]
 			if stop.Pos < from.Pos {
 				stop = from
 			}
 			last.End, last.EndT, last.Until = stop.Pos, stop.T, stop.Event
 		case from.Pos < stop.Pos:
-			spans = append(spans, Interval{Call: g.Called(), Start: from.Pos, StartT: from.T, End: stop.Pos, EndT: stop.T, Until: stop.Event, Grant: g.Index})
+			intervals = append(intervals, Interval{Call: g.Called(), Start: from.Pos, StartT: from.T, End: stop.Pos, EndT: stop.T, Until: stop.Event, Grant: g.Index})
 		}
 	}
 	begun := false
@@ -113,7 +113,7 @@ func (r *Run) promisedByServers(g *Grant, cut Edge) []Interval {
 	if !begun {
 		update(AtEvent(g.Ret()))
 	}
-	return slices.DeleteFunc(spans, func(s Interval) bool { return s.Start >= s.End })
+	return slices.DeleteFunc(intervals, func(s Interval) bool { return s.Start >= s.End })
 }
 
 // LeaseAt returns when the lease of g ends, as far as the servers had set it at position p.

@@ -99,7 +99,7 @@ func BenchmarkPorcupine1M(b *testing.B) {
 		mb := peak(func() {
 			n := 0
 			for _, chunks := range []func(func(chunk) bool){
-				spanChunks(l.Promises, c.o.ChunkOps),
+				intervalChunks(l.Promises, c.o.ChunkOps),
 				stepChunks(tokens, c.o.ChunkOps, 1<<62),
 				chunks(l.Resource, c.o.ChunkOps),
 			} {

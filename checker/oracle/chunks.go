@@ -20,28 +20,28 @@ type chunk struct {
 	openOps     int // number of operations without a known end
 }
 
-// spanChunks cuts spans, sorted by start, into chunks of at least size operations. It cuts at
-// a position M where the lock is free: all spans so far end at or before M, and the next
+// intervalChunks cuts intervals, sorted by start, into chunks of at least size operations. It cuts at
+// a position M where the lock is free: all intervals so far end at or before M, and the next
 // starts at or after M.
 //
 // The call of a later acquire may lie before M. It is moved to M, and this changes no result:
-// the lock was promised until M, so a later owner got it either after M or before the span
-// that ends at M. In the second case it would have held the lock during that whole span,
+// the lock was promised until M, so a later owner got it either after M or before the interval
+// that ends at M. In the second case it would have held the lock during that whole interval,
 // which no legal order allows.
-func spanChunks(spans []facts.Interval, size int) iter.Seq[chunk] {
+func intervalChunks(intervals []facts.Interval, size int) iter.Seq[chunk] {
 	return func(yield func(chunk) bool) {
 		from, floor, end := 0, int64(0), int64(0)
-		for i := range spans {
-			if 2*(i-from) >= size && end <= spans[i].Start {
-				if !yield(chunk{model: mutexModel(), ops: mutexOperations(spans[from:i], floor), partDecides: true}) {
+		for i := range intervals {
+			if 2*(i-from) >= size && end <= intervals[i].Start {
+				if !yield(chunk{model: mutexModel(), ops: mutexOperations(intervals[from:i], floor), partDecides: true}) {
 					return
 				}
 				from, floor = i, end
 			}
-			end = max(end, spans[i].End)
+			end = max(end, intervals[i].End)
 		}
-		if from < len(spans) {
-			yield(chunk{model: mutexModel(), ops: mutexOperations(spans[from:], floor), partDecides: true})
+		if from < len(intervals) {
+			yield(chunk{model: mutexModel(), ops: mutexOperations(intervals[from:], floor), partDecides: true})
 		}
 	}
 }

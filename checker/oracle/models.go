@@ -31,13 +31,13 @@ func mutexModel() porcupine.Model {
 	}
 }
 
-// mutexOperations returns two operations for each span. The first locks between the call that led to
-// the span and the start of the span. The second unlocks exactly at the end of the span. Calls before
+// mutexOperations returns two operations for each interval. The first locks between the call that led to
+// the interval and the start of the interval. The second unlocks exactly at the end of the interval. Calls before
 // floor are moved to floor.
-func mutexOperations(spans []facts.Interval, floor int64) []porcupine.Operation {
-	ops := make([]porcupine.Operation, 0, 2*len(spans))
-	for i := range spans {
-		s := &spans[i]
+func mutexOperations(intervals []facts.Interval, floor int64) []porcupine.Operation {
+	ops := make([]porcupine.Operation, 0, 2*len(intervals))
+	for i := range intervals {
+		s := &intervals[i]
 		ops = append(ops,
 			porcupine.Operation{Input: s, Output: locking, Call: max(s.Call, floor), Return: s.Start},
 			porcupine.Operation{Input: s, Output: unlocking, Call: s.End, Return: s.End})

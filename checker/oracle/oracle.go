@@ -120,9 +120,9 @@ func (c *consultation) sweep(property string, l *facts.Lock) bool {
 func (c *consultation) chunks(property string, l *facts.Lock) iter.Seq[chunk] {
 	switch property {
 	case PropertyMutex:
-		return spanChunks(l.Promises, c.o.ChunkOps)
+		return intervalChunks(l.Promises, c.o.ChunkOps)
 	case PropertyBeliefs:
-		return spanChunks(l.Beliefs, c.o.ChunkOps)
+		return intervalChunks(l.Beliefs, c.o.ChunkOps)
 	case PropertyTokens:
 		return stepChunks(tokens(l), c.o.ChunkOps, c.r.Last())
 	case PropertyResource:

@@ -7,14 +7,14 @@ import (
 	"lockchaos/checker/facts"
 )
 
-// disjoint reports whether no two spans overlap. The spans must be sorted by start.
-func disjoint(spans []facts.Interval) bool {
+// disjoint reports whether no two intervals overlap. The intervals must be sorted by start.
+func disjoint(intervals []facts.Interval) bool {
 	var end int64
-	for i := range spans {
-		if spans[i].Start < end {
+	for i := range intervals {
+		if intervals[i].Start < end {
 			return false
 		}
-		end = max(end, spans[i].End)
+		end = max(end, intervals[i].End)
 	}
 	return true
 }

@@ -275,9 +275,9 @@ func held(r *facts.Run, g *facts.Grant) Grant {
 	}
 }
 
-func stretches(spans []facts.Interval) []Interval {
+func stretches(intervals []facts.Interval) []Interval {
 	all := []Interval{}
-	for _, s := range spans {
+	for _, s := range intervals {
 		all = append(all, Interval{s.StartT, s.EndT})
 	}
 	return all

@@ -267,7 +267,7 @@ func (c Choice) faults(at *instants) string {
 	var b strings.Builder
 	nodes := strings.Join(c.struckNodes(), ", ")
 	lasting := func(s Strike) string {
-		from, until := at.span(s)
+		from, until := at.interval(s)
 		return fmt.Sprintf("from: at %s, for: %s}\n", from, until-from)
 	}
 	if c.Pause.On {
@@ -335,7 +335,7 @@ func (i *instants) distinct(at time.Duration) time.Duration {
 	return at
 }
 
-func (i *instants) span(s Strike) (from, until time.Duration) {
+func (i *instants) interval(s Strike) (from, until time.Duration) {
 	from = i.distinct(ms(s.At))
 	return from, i.distinct(from + ms(s.For))
 }
