@@ -100,6 +100,7 @@ var rules = []rule{
 	{RefusedHolder, (*judge).refusedHolders},
 	{LostUpdate, (*judge).lostUpdates},
 	{"invariants", (*judge).invariants},
+	{"slots", (*judge).excessHolders},
 	{Orphan, (*judge).orphans},
 	{Wedge, (*judge).stuck},
 }

@@ -2,6 +2,8 @@ package checker
 
 import (
 	"fmt"
+	"slices"
+	"strings"
 
 	"lockchaos/checker/facts"
 	"lockchaos/history"
@@ -88,6 +90,31 @@ func (j *judge) invariants(l *facts.Lock) {
 			j.add(Finding{
 				ID: i.ID, Lock: l.Name, Grants: []int64{e.Op.Grant()}, Events: seqs(e.Op.Call, e.Op.Ret, e.Event), At: e.Op.Call.T,
 				Words: words + j.tellWriter(e, nil),
+			})
+		}
+	}
+}
+
+// excessHolders finds hosts that got a slot while all slots were promised to other hosts. The value
+// of the resource hides such a host if a slot expired too early.
+func (j *judge) excessHolders(l *facts.Lock) {
+	for _, i := range j.r.Rules.Invariants {
+		if i.Holders == 0 || len(j.found[i.ID]) > 0 { // do not report the same excess twice
+			continue
+		}
+		for s, open := range l.Resource.Slots.Excess {
+			var others []string
+			var events []*history.Event
+			for _, o := range open {
+				e := j.r.EventAt(o.Start)
+				others, events = append(others, e.Host), append(events, e)
+			}
+			slices.Sort(others)
+			got := j.r.EventAt(s.Start)
+			_, words := i.Broken(int64(len(open) + 1))
+			j.add(Finding{
+				ID: i.ID, Lock: l.Name, Grants: []int64{got.Grant}, Events: seqs(events...), At: got.T,
+				Words: fmt.Sprintf("%s: %s got a slot at %s, while %s still held theirs", words, got.Host, j.at(got), strings.Join(others, " and ")),
 			})
 		}
 	}

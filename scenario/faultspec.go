@@ -7,6 +7,8 @@ import (
 
 	"lockchaos/cluster"
 	"lockchaos/faults"
+	"lockchaos/workloads"
+	"lockchaos/workloads/workload"
 )
 
 func (s *Scenario) validateFaults() *problem {
@@ -44,12 +46,19 @@ func (s *Scenario) validateServers(path string, f faults.Spec, kind faults.Kind)
 		sentinel := slices.Contains(names(s.system().Sentinels, SentinelName), n)
 		if p := first(
 			must(!kind.Data || !sentinel, at, "%s is a Sentinel and stores no keys: %s needs a lock node", n, f.Kind),
-			must(!kind.Clock || n != cluster.Resource, at, "no lease depends on the clock of the resource: name lock nodes"),
+			must(!kind.Clock || n != cluster.Resource || s.resourceExpires(), at, "no lease depends on the clock of the resource: name lock nodes"),
 		); p != nil {
 			return p
 		}
 	}
 	return nil
+}
+
+// resourceExpires reports whether the workload has a form whose data expires by the clock of the
+// resource.
+func (s *Scenario) resourceExpires() bool {
+	w, _ := workloads.Find(s.Workload.Kind) // an unknown workload has no forms
+	return slices.ContainsFunc(w.Forms, func(f workload.Form) bool { return f.Expires })
 }
 
 // validateKeys checks that the kind accepts the given keys.

@@ -19,6 +19,7 @@ scenarios:
   - single/streams-partition
   - single/streams-crash
   - sentinel/streams
+  - redlock/streams-clock
   # An order is charged twice, with each lock system and after each kind of fault.
   - "*/payment"
   - single/payment-crash

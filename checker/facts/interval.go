@@ -10,7 +10,7 @@ import (
 	"lockchaos/history"
 )
 
-// Interval is one element of Grant.Promise or Grant.Belief. It is half-open: [Start, End).
+// Interval is one element of Grant.Promise, Grant.Belief or Resource.Slots. It is half-open: [Start, End).
 type Interval struct {
 	Call         int64 // position of the call that started it
 	Start, End   int64
@@ -30,6 +30,9 @@ type Edge struct {
 
 // Pos returns the position of an event.
 func Pos(e *history.Event) int64 { return 2 * e.Seq }
+
+// EventAt is the inverse of Pos.
+func (r *Run) EventAt(p int64) *history.Event { return &r.History.Events[p/2-1] }
 
 // AtEvent returns the boundary at an event.
 func AtEvent(e *history.Event) Edge { return Edge{Pos(e), e.T, e} }

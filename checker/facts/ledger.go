@@ -2,6 +2,7 @@ package facts
 
 import (
 	"slices"
+	"time"
 
 	"lockchaos/history"
 	"lockchaos/workloads/workload"
@@ -20,6 +21,48 @@ type Resource struct {
 	Acked      int      // writes that were acknowledged to their host
 	Unledgered []*Op    // acknowledged writes that never reached the resource
 	ByOp       map[*Op]*Entry
+	Slots      Holders // empty unless the workload sets Invariant.Holders
+}
+
+// slots returns the intervals in which the resource had promised a slot to a host. As for a lock,
+// they are inner bounds: they begin at an answer, and end at a call or with the lease.
+func (r *Run) slots(x *Resource) Holders {
+	var h Holders
+	for _, i := range r.Rules.Invariants {
+		h.N = max(h.N, i.Holders)
+	}
+	if h.N == 0 || !r.ledgered() { // an incomplete ledger may lack the write that freed a slot
+		return h
+	}
+	lasts := Forever
+	if x.Expires { // the resource may round both the TTL and its clock down to milliseconds
+		lasts = r.History.Header.TTL.Truncate(time.Millisecond) - time.Millisecond
+	}
+	held := map[string][]confirmation{} // by host
+	free := func(host string, at Edge) {
+		if len(held[host]) == 0 {
+			return
+		}
+		g := x.ByOp[held[host][0].op].Grant
+		if g.Gone != nil {
+			at = earlier(at, AtEvent(g.Gone))
+		}
+		h.Intervals = append(h.Intervals, r.lease(g, held[host], at)...)
+		delete(held, host)
+	}
+	for _, e := range x.Accepted {
+		switch call := e.Op.Call; {
+		case call.Value < 0:
+			free(call.Host, AtEvent(call))
+		case e.Op.Result() == history.OK && x.ByOp[e.Op].Grant != nil:
+			held[call.Host] = append(held[call.Host], confirmation{e.Op, lasts})
+		}
+	}
+	for host := range held {
+		free(host, r.End())
+	}
+	sortIntervals(h.Intervals)
+	return h
 }
 
 // resolve compares the acknowledged writes with the ledger.

@@ -7,6 +7,39 @@ import (
 	"time"
 )
 
+// Holders is the rule "at most N holders", with the intervals that must follow it.
+type Holders struct {
+	N         int
+	Intervals []Interval // sorted by start
+}
+
+// Exclusive returns the rule of mutual exclusion.
+func Exclusive(intervals []Interval) Holders { return Holders{1, intervals} }
+
+// Excess yields each interval that breaks the rule, and the N or more intervals that are open at its
+// start. This list has no order, and the next iteration reuses it.
+func (h Holders) Excess(yield func(*Interval, []*Interval) bool) {
+	var open byEnd
+	for i := range h.Intervals {
+		s := &h.Intervals[i]
+		for len(open) > 0 && open[0].End <= s.Start {
+			heap.Pop(&open)
+		}
+		if len(open) >= h.N && !yield(s, open) {
+			return
+		}
+		heap.Push(&open, s)
+	}
+}
+
+// Legal reports whether the intervals follow the rule.
+func (h Holders) Legal() bool {
+	for range h.Excess {
+		return false
+	}
+	return true
+}
+
 // Pair holds the indexes of two grants, the earlier first.
 type Pair struct{ A, B int }
 
@@ -15,24 +48,18 @@ type Pair struct{ A, B int }
 // intervals must be sorted by start.
 func Overlapping(intervals []Interval, limit int) (pairs []Pair, more int) {
 	seen := map[Pair]bool{}
-	var open byEnd
-	for i := range intervals {
-		s := &intervals[i]
-		for len(open) > 0 && open[0].End <= s.Start {
-			heap.Pop(&open)
-		}
+	for s, open := range Exclusive(intervals).Excess {
 		if len(pairs) >= limit {
 			more += len(open)
-		} else {
-			for _, o := range open {
-				p := Pair{min(o.Grant, s.Grant), max(o.Grant, s.Grant)}
-				if p.A != p.B && !seen[p] {
-					seen[p] = true
-					pairs = append(pairs, p)
-				}
+			continue
+		}
+		for _, o := range open {
+			p := Pair{min(o.Grant, s.Grant), max(o.Grant, s.Grant)}
+			if p.A != p.B && !seen[p] {
+				seen[p] = true
+				pairs = append(pairs, p)
 			}
 		}
-		heap.Push(&open, s)
 	}
 	slices.SortFunc(pairs, func(x, y Pair) int { return cmp.Or(cmp.Compare(x.B, y.B), cmp.Compare(x.A, y.A)) })
 	return pairs, more

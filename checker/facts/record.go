@@ -352,6 +352,7 @@ func (r *Run) collectLocks() {
 	for _, l := range r.Locks {
 		r.promised[l.Name] = newIntervalIndex(l.Promises)
 		l.Resource.resolve(r.ledgered())
+		l.Resource.Slots = r.slots(l.Resource)
 	}
 }
 

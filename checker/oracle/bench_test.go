@@ -79,7 +79,7 @@ func BenchmarkSweep1M(b *testing.B) {
 		mb := peak(func() {
 			l := bigLock(million()).Locks[0]
 			b.StartTimer()
-			ok := disjoint(l.Promises) && disjoint(l.Beliefs) && ordered(tokensOf(l)) && l.Resource.Legal()
+			ok := facts.Exclusive(l.Promises).Legal() && facts.Exclusive(l.Beliefs).Legal() && ordered(tokensOf(l)) && l.Resource.Legal()
 			pairs, more := facts.Overlapping(l.Promises, 100)
 			if !ok || len(pairs)+more > 0 {
 				b.Fatal("illegal")
@@ -99,7 +99,7 @@ func BenchmarkPorcupine1M(b *testing.B) {
 		mb := peak(func() {
 			n := 0
 			for _, chunks := range []func(func(chunk) bool){
-				intervalChunks(l.Promises, c.o.ChunkOps),
+				holderChunks(facts.Exclusive(l.Promises), c.o.ChunkOps),
 				stepChunks(tokens, c.o.ChunkOps, 1<<62),
 				chunks(l.Resource, c.o.ChunkOps),
 			} {

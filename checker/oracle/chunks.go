@@ -4,6 +4,7 @@ import (
 	"iter"
 	"math"
 	"slices"
+	"sort"
 
 	"github.com/anishathalye/porcupine"
 
@@ -20,28 +21,34 @@ type chunk struct {
 	openOps     int // number of operations without a known end
 }
 
-// intervalChunks cuts intervals, sorted by start, into chunks of at least size operations. It cuts at
-// a position M where the lock is free: all intervals so far end at or before M, and the next
-// starts at or after M.
+// holderChunks cuts the intervals into chunks of at least size operations. It cuts before an interval
+// that starts while fewer than N others are open. The next chunk repeats these open intervals.
 //
-// The call of a later acquire may lie before M. It is moved to M, and this changes no result:
-// the lock was promised until M, so a later owner got it either after M or before the interval
-// that ends at M. In the second case it would have held the lock during that whole interval,
-// which no legal order allows.
-func intervalChunks(intervals []facts.Interval, size int) iter.Seq[chunk] {
+// Calls are moved to the last end before the cut. This changes no result, because a legal order stays
+// legal if a holder locks later.
+func holderChunks(h facts.Holders, size int) iter.Seq[chunk] {
 	return func(yield func(chunk) bool) {
-		from, floor, end := 0, int64(0), int64(0)
-		for i := range intervals {
-			if 2*(i-from) >= size && end <= intervals[i].Start {
-				if !yield(chunk{model: mutexModel(), ops: mutexOperations(intervals[from:i], floor), partDecides: true}) {
+		var part, open []*facts.Interval // open is sorted by end
+		var floor, end int64
+		cut := func() bool {
+			return yield(chunk{model: holdersModel(h.N), ops: holderOperations(part, floor), partDecides: true})
+		}
+		for i := range h.Intervals {
+			s := &h.Intervals[i]
+			for len(open) > 0 && open[0].End <= s.Start {
+				end, open = open[0].End, open[1:]
+			}
+			if 2*len(part) >= size && len(open) < h.N {
+				if !cut() {
 					return
 				}
-				from, floor = i, end
+				part, floor = append(part[:0], open...), end
 			}
-			end = max(end, intervals[i].End)
+			at := sort.Search(len(open), func(k int) bool { return open[k].End > s.End })
+			part, open = append(part, s), slices.Insert(open, at, s)
 		}
-		if from < len(intervals) {
-			yield(chunk{model: mutexModel(), ops: mutexOperations(intervals[from:], floor), partDecides: true})
+		if len(part) > 0 {
+			cut()
 		}
 	}
 }
@@ -93,6 +100,7 @@ func suffixMinima(steps []step) (call, key []int64) {
 
 // chunks cuts the accepted writes where all writes above the cut had returned before any
 // below was called. The next chunk needs only the value that the last write above left.
+// The chunks of the slots follow those of the writes.
 func chunks(x *facts.Resource, size int) iter.Seq[chunk] {
 	firstCall := make([]int64, len(x.Accepted)+1) // the earliest call among this write and all below it
 	firstCall[len(x.Accepted)] = math.MaxInt64
@@ -117,5 +125,6 @@ func chunks(x *facts.Resource, size int) iter.Seq[chunk] {
 			}
 			c, init = chunk{}, e.Event.Value
 		}
+		holderChunks(x.Slots, size)(yield)
 	}
 }

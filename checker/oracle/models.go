@@ -10,36 +10,32 @@ import (
 
 // The models use pointers for inputs and most states to avoid copies.
 
-// locking and unlocking are the outputs of a mutex operation.
+// locking and unlocking are the outputs of the operations of a holder. Each is the change of the
+// number of holders.
 const (
-	locking   = true
-	unlocking = false
+	locking   = 1
+	unlocking = -1
 )
 
-// mutexModel returns the model of a mutex with an owner. Its state is the interval that holds
-// the mutex, or nil. Two intervals of one grant count as two owners.
-func mutexModel() porcupine.Model {
+// holdersModel returns the model of "at most n holders". Its state is the number of holders. It
+// needs no owners, because each interval unlocks only after its lock has returned.
+func holdersModel(n int) porcupine.Model {
 	return porcupine.Model{
-		Init: func() any { return (*facts.Interval)(nil) },
-		Step: func(state, input, output any) (bool, any) {
-			holder, s := state.(*facts.Interval), input.(*facts.Interval)
-			if output == locking {
-				return holder == nil, s
-			}
-			return holder == s, (*facts.Interval)(nil)
+		Init: func() any { return 0 },
+		Step: func(state, _, output any) (bool, any) {
+			holders := state.(int) + output.(int)
+			return holders <= n, holders
 		},
 	}
 }
 
-// mutexOperations returns two operations for each interval. The first locks between the call that led to
-// the interval and the start of the interval. The second unlocks exactly at the end of the interval. Calls before
-// floor are moved to floor.
-func mutexOperations(intervals []facts.Interval, floor int64) []porcupine.Operation {
+// holderOperations returns two operations for each interval. The first locks between its call and its
+// start, but not before floor if possible. The second unlocks exactly at its end.
+func holderOperations(intervals []*facts.Interval, floor int64) []porcupine.Operation {
 	ops := make([]porcupine.Operation, 0, 2*len(intervals))
-	for i := range intervals {
-		s := &intervals[i]
+	for _, s := range intervals {
 		ops = append(ops,
-			porcupine.Operation{Input: s, Output: locking, Call: max(s.Call, floor), Return: s.Start},
+			porcupine.Operation{Input: s, Output: locking, Call: min(max(s.Call, floor), s.Start), Return: s.Start},
 			porcupine.Operation{Input: s, Output: unlocking, Call: s.End, Return: s.End})
 	}
 	return ops
@@ -96,11 +92,8 @@ func describe(m porcupine.Model, r *facts.Run) porcupine.Model {
 	}
 	m.DescribeState = func(state any) string {
 		switch s := state.(type) {
-		case *facts.Interval:
-			if s == nil {
-				return "free"
-			}
-			return fmt.Sprintf("held by %s (grant %d)", r.Grants[s.Grant].Host, r.Grants[s.Grant].ID())
+		case int:
+			return fmt.Sprintf("holders: %d", s)
 		case *step:
 			return fmt.Sprint(s.key)
 		case int64:

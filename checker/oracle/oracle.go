@@ -106,13 +106,13 @@ func (c *consultation) judge(property string) Report {
 func (c *consultation) sweep(property string, l *facts.Lock) bool {
 	switch property {
 	case PropertyMutex:
-		return disjoint(l.Promises)
+		return facts.Exclusive(l.Promises).Legal()
 	case PropertyBeliefs:
-		return disjoint(l.Beliefs)
+		return facts.Exclusive(l.Beliefs).Legal()
 	case PropertyTokens:
 		return ordered(tokens(l))
 	case PropertyResource:
-		return l.Resource.Legal()
+		return l.Resource.Legal() && l.Resource.Slots.Legal()
 	}
 	return true
 }
@@ -120,9 +120,9 @@ func (c *consultation) sweep(property string, l *facts.Lock) bool {
 func (c *consultation) chunks(property string, l *facts.Lock) iter.Seq[chunk] {
 	switch property {
 	case PropertyMutex:
-		return intervalChunks(l.Promises, c.o.ChunkOps)
+		return holderChunks(facts.Exclusive(l.Promises), c.o.ChunkOps)
 	case PropertyBeliefs:
-		return intervalChunks(l.Beliefs, c.o.ChunkOps)
+		return holderChunks(facts.Exclusive(l.Beliefs), c.o.ChunkOps)
 	case PropertyTokens:
 		return stepChunks(tokens(l), c.o.ChunkOps, c.r.Last())
 	case PropertyResource:

@@ -3,21 +3,7 @@ package oracle
 import (
 	"cmp"
 	"slices"
-
-	"lockchaos/checker/facts"
 )
-
-// disjoint reports whether no two intervals overlap. The intervals must be sorted by start.
-func disjoint(intervals []facts.Interval) bool {
-	var end int64
-	for i := range intervals {
-		if intervals[i].Start < end {
-			return false
-		}
-		end = max(end, intervals[i].End)
-	}
-	return true
-}
 
 // ordered reports whether the keys are distinct and agree with real time: no step began after
 // a step with a greater key had returned.

@@ -29,8 +29,9 @@ func Workload() workload.Workload {
 		Host:  host,
 		Next:  func(value, asked int64) int64 { return value + asked },
 		Invariants: []workload.Invariant{{
-			ID:    "over-limit",
-			Means: "One user has more streams at once than allowed",
+			ID:      "over-limit",
+			Means:   "One user has more streams at once than allowed",
+			Holders: maxStreams,
 			Broken: func(streams int64) (int, string) {
 				return int(max(streams-maxStreams, 0)), fmt.Sprintf("%d streams at once, and %d are allowed", streams, maxStreams)
 			},

@@ -48,6 +48,11 @@ type Invariant struct {
 	// Broken returns how often a value breaks the rule, and a description. Each write that
 	// increases this number is a finding.
 	Broken func(value int64) (times int, words string)
+	// Holders, if set, is N in the rule "at most N holders". A lock follows the same rule with N = 1.
+	// The value is then the number of taken slots. A write with a negative argument frees the slot of
+	// its host. Any other write takes or renews this slot. With Form.Expires, a slot lasts for one TTL.
+	// Only one invariant of a workload can set Holders.
+	Holders int
 	// Cost means that breaking the rule costs something, but does no damage. Such a finding never
 	// makes a run violated.
 	Cost bool
