@@ -7,10 +7,11 @@ import (
 	"time"
 
 	"lockchaos/history"
+	"lockchaos/workloads"
 )
 
 // History converts the record of one lock to the history of a scenario run, so that the usual
-// checker and timeline can read it. The resource is a counter of the writes that the lock protects.
+// checker and timeline can read it. The value of the resource is the number of protected writes.
 // Each hold is assigned to the first host that is not busy.
 func (r *Result) History(key string) *history.History {
 	b := builder{result: r, key: key}
@@ -53,7 +54,7 @@ func (r *Result) History(key string) *history.History {
 	}
 	return b.history(history.Header{
 		Format: history.Format, Version: history.Version, Scenario: "app/" + string(r.Fault), World: "local",
-		System: "application", TTL: cmp.Or(lease, longest, time.Second), Quorum: 1, Workload: "counter", Guard: "none", Discipline: history.Trusting, Faults: b.faults,
+		System: "application", TTL: cmp.Or(lease, longest, time.Second), Quorum: 1, Workload: workloads.Default().Name, Guard: "none", Discipline: history.Trusting, Faults: b.faults,
 	})
 }
 

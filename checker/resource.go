@@ -171,7 +171,7 @@ func (j *judge) refusedHolders(l *facts.Lock) {
 		if e.Grant == nil || e.Op.Result() != history.Refused || j.r.Superseded(e) != nil || !facts.Holds(e) {
 			continue
 		}
-		if form := j.r.Form; form.Redis.Allow != "" && form.Fence.Equal == workload.EqualOwn && top.Grant == e.Grant {
+		if form := j.r.Form; form.HasOwnRule() && form.Fence.Equal == workload.EqualOwn && top.Grant == e.Grant {
 			continue // the fence accepts this token, so the workload's own rule refused the operation
 		}
 		f := Finding{

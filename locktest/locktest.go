@@ -164,7 +164,7 @@ const hammer = `name: NAME/random
 about: random faults for three seconds
 lock: {system: NAME, ttl: 300ms}
 hosts: 3
-workload: {kind: counter, rounds: 1, work: 5ms, rest: 5ms}
+workload: {rounds: 1, work: 5ms, rest: 5ms}
 guards: [none]
 hammer:
   for: 3s

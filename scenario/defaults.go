@@ -14,6 +14,7 @@ import (
 	"lockchaos/faults"
 	"lockchaos/history"
 	"lockchaos/locks"
+	"lockchaos/workloads"
 )
 
 func (s *Scenario) defaults(w presentKeys) {
@@ -22,6 +23,7 @@ func (s *Scenario) defaults(w presentKeys) {
 			*p = v
 		}
 	}
+	set(&s.Workload.Kind, workloads.Default().Name)
 	set(&s.Workload.Discipline, history.Trusting)
 	set(&s.Nodes.Persistence, cluster.PersistNone)
 	set(&s.Resource, ResourceRedis)

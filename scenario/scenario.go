@@ -125,7 +125,7 @@ type Nodes struct {
 
 // Workload is the work that each host repeats.
 type Workload struct {
-	// One of the workloads below.
+	// One of the workloads below. The first is the default.
 	Kind string `yaml:"kind"`
 	// trusting (the default) or checks-lease. With checks-lease, a host checks its lease before it
 	// reads or writes.

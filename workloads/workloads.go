@@ -22,6 +22,10 @@ func All() []workload.Workload {
 	}
 }
 
+// Default returns the workload for tests that are only about the lock. Each of its writes adds one to
+// the value.
+func Default() workload.Workload { return All()[0] }
+
 func Names() []string {
 	var names []string
 	for _, w := range All() {

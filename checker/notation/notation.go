@@ -13,6 +13,7 @@ import (
 
 	"lockchaos/faults"
 	"lockchaos/history"
+	"lockchaos/workloads"
 )
 
 // Case is one history with its expected verdict. Times are in milliseconds:
@@ -102,7 +103,7 @@ func parseCase(t *testing.T, block string) Case {
 	c := Case{Name: strings.TrimSpace(name)}
 	n := &notation{t: t, labels: map[string]*history.Event{}, h: &history.History{Complete: true, Header: history.Header{
 		Format: history.Format, Version: history.Version, Scenario: c.Name, World: "sim", System: "single",
-		TTL: 300 * time.Millisecond, Quorum: 1, Workload: "counter", Guard: "none", Discipline: history.Trusting,
+		TTL: 300 * time.Millisecond, Quorum: 1, Workload: workloads.Default().Name, Guard: "none", Discipline: history.Trusting,
 	}}}
 	if strings.Contains(body, " record ") {
 		told := warmupRecord

@@ -123,13 +123,10 @@ func FromQuery(q url.Values) (Choice, error) {
 // Disciplines returns the disciplines that can be chosen.
 func Disciplines() []string { return []string{history.Trusting, history.ChecksLease} }
 
-// counter is the workload of the playground: the simplest.
-var counter = workloads.All()[0]
-
 // Guards returns the guards that can be chosen. Fences with wrong rules are excluded.
 func Guards() []string {
 	var names []string
-	for _, f := range counter.Forms {
+	for _, f := range workloads.Default().Forms {
 		if f.Relies != workload.Tokens || f.Fence.Equal == workload.EqualOwn {
 			names = append(names, f.Name)
 		}
@@ -212,11 +209,11 @@ func (c Choice) Scenario(verdict *checker.Verdict) (*scenario.Scenario, error) {
 	if c.Watchdog {
 		b.WriteString(", watchdog: true")
 	}
-	if form, _ := counter.Form(c.Guard); c.Lock == "redlock" && form.Relies == workload.Tokens {
+	if form, _ := workloads.Default().Form(c.Guard); c.Lock == "redlock" && form.Relies == workload.Tokens {
 		fmt.Fprintf(&b, ", token: %s", locks.TokenQuorum)
 	}
 	fmt.Fprintf(&b, "}\nhosts: %d\n", c.Hosts)
-	fmt.Fprintf(&b, "workload: {kind: %s, discipline: %s, rounds: %d, work: %dms, rest: 5ms, retry: %dms}\n", counter.Name, c.Discipline, c.Rounds, c.Work, c.retry())
+	fmt.Fprintf(&b, "workload: {kind: %s, discipline: %s, rounds: %d, work: %dms, rest: 5ms, retry: %dms}\n", workloads.Default().Name, c.Discipline, c.Rounds, c.Work, c.retry())
 	fmt.Fprintf(&b, "guards: [%s]\n", c.Guard)
 	at := &instants{taken: map[time.Duration]bool{}}
 	b.WriteString("order:\n  # w1 asks first, so it holds the lock when the faults begin.\n")

@@ -107,6 +107,9 @@ func (f Form) Fenced(about string) Form {
 	return f
 }
 
+// HasOwnRule reports whether the form can refuse an operation for another reason than its token.
+func (f Form) HasOwnRule() bool { return f.Redis.Allow != "" || f.Postgres.Allow != "" }
+
 // Guarantee is the protection of the resource: the lock, the tokens, or the resource itself.
 type Guarantee int
 
