@@ -242,7 +242,7 @@ func (j *judge) doubtFaults() {
 				if g := j.waitingHolder(); g != nil {
 					say, words = j.unmet, fmt.Sprintf("%s kept %s from %s until the run was given up", g.Host, j.name(g.Lock), j.at(g.Ret()))
 				}
-			case f.Name == "order":
+			case f.Name == history.Order:
 				words = "the order " + words
 			default:
 				words = fmt.Sprintf("fault %s (%s): %s: %s", f.ID, f.Name, badStep(e.Fault.Step), words)

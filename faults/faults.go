@@ -194,6 +194,10 @@ func (s Spec) keys() []string {
 // Link reports whether the fault acts on links.
 func (k Kind) Link() bool { return k.Hosts && k.Nodes }
 
+// AnyServer reports whether a fault of nodes or links works on every kind of server. The other faults
+// use the commands or the files of Redis.
+func (k Kind) AnyServer() bool { return k.Link() || k.Changes == "process" }
+
 // Kinds returns all kinds of fault, in the order of the documentation.
 func Kinds() []Kind {
 	return []Kind{

@@ -282,7 +282,7 @@ func (s *Schedule) awaitOrders(ctx context.Context, p Point, n int) error {
 		s.pace(p.Host, firstOrderPart+int64(i))
 		if !ok {
 			s.log.Add(history.Event{Kind: history.Fault, Host: p.Host, Fault: &history.FaultStep{
-				ID: fmt.Sprintf("order%d", i+1), Name: "order", Step: history.FaultMissed,
+				ID: fmt.Sprintf("order%d", i+1), Name: history.Order, Step: history.FaultMissed,
 				Proof: fmt.Sprintf("%q did not happen within %s", o.String(), o.limit()),
 			}})
 		}

@@ -172,8 +172,11 @@ const (
 	FaultIdle     = "idle"
 )
 
-// Deadline is the id and name of the fault that is recorded if a run does not end by itself.
-const Deadline = "deadline"
+// The harness records two of its own timeouts as fault events. They are no kinds of fault.
+const (
+	Deadline = "deadline" // id and name: the run did not end by itself
+	Order    = "order"    // name: the steps of the hosts did not happen in the order of the scenario
+)
 
 // Header is the first line of a history. It holds the settings that the checker needs.
 type Header struct {

@@ -161,10 +161,6 @@ func hasDuplicates(list []string) bool {
 	return len(slices.Compact(sorted)) != len(list)
 }
 
-// serverFaults are the node faults that work on every server. The other node faults use Redis
-// commands or the files of Redis. Link faults also work on every server.
-var serverFaults = []string{"pause-node", "crash-node", "restart-node"}
-
 // validateOtherServers refuses faults that need Redis, but hit another server.
 func (s *Scenario) validateOtherServers(path string, f faults.Spec, kind faults.Kind) *problem {
 	if !kind.Nodes {
@@ -187,7 +183,7 @@ func (s *Scenario) validateOtherServers(path string, f faults.Spec, kind faults.
 		}
 		if p := first(
 			must(len(f.Commands) == 0, path+".commands", "only Redis commands can be matched, but %s is %s: remove commands", n, server),
-			must(kind.Link() || slices.Contains(serverFaults, f.Kind), path+".nodes", "%s works only on Redis, but %s is %s", f.Kind, n, server),
+			must(kind.AnyServer(), path+".nodes", "%s works only on Redis, but %s is %s", f.Kind, n, server),
 		); p != nil {
 			return p
 		}

@@ -82,7 +82,7 @@ func (s *server) step(e, call history.Event, rest []history.Event, name string, 
 	}
 	switch {
 	case e.Kind == history.Fault && e.Fault.Step == history.FaultProved && s.h.Header.System != "sentinel" &&
-		slices.Contains([]string{"crash-node", "restart-node", "power-loss"}, e.Fault.Name) && slices.Contains(e.Fault.Targets, "n1"):
+		s.endsNode(e.Fault.ID) && slices.Contains(e.Fault.Targets, "n1"):
 		s.put(name, s.node(), history.Event{Change: &history.Change{How: history.ChangeFound, Start: 2}})
 		s.owner = ""
 		return
@@ -122,6 +122,13 @@ func (s *server) step(e, call history.Event, rest []history.Event, name string, 
 		}
 		s.take(name, how, value, e.Host, until)
 	}
+}
+
+// endsNode reports whether any step of a fault declares that it ends a node.
+func (s *server) endsNode(id string) bool {
+	return slices.ContainsFunc(s.h.Events, func(e history.Event) bool {
+		return e.Fault != nil && e.Fault.ID == id && slices.Contains(e.Fault.Effects, history.EndsNode)
+	})
 }
 
 // value returns the owner value of the grant of e.
