@@ -42,25 +42,43 @@ func TestFaultsPage(t *testing.T) {
 	}
 }
 
-// docs/faults.md lists the faults that conflict on one target.
+// docs/faults.md lists the faults that conflict on one target, and the faults that query a server.
 func TestFaultsPageOnOverlaps(t *testing.T) {
 	page, err := os.ReadFile("../docs/faults.md")
 	if err != nil {
 		t.Fatal(err)
 	}
 	killed := (&failedOver{spec: Spec{How: howKill}}).holds()
-	for _, what := range []property{process, writable, memory, clockSpeed, clockTime, speed, mastership, replicating} {
-		var names []string
-		for _, k := range Kinds() {
-			if slices.Contains(k.holds, what) || k.Name == failover.Name && slices.Contains(killed, what) {
-				names = append(names, k.Name)
+	var properties []property
+	holders := map[property][]string{}
+	var querying []string
+	for _, k := range Kinds() {
+		if k.Name == failover.Name {
+			k.holds = killed
+		}
+		for _, what := range k.holds {
+			if holders[what] == nil && what != down {
+				properties = append(properties, what)
 			}
+			holders[what] = append(holders[what], k.Name)
 		}
-		row := regexp.MustCompile(fmt.Sprintf(`(?m)^\| %s \| .* \|$`, what))
-		if !row.Match(page) {
-			t.Errorf("it has no row for %q", what)
+		if slices.Contains(k.needs, down) {
+			querying = append(querying, "`"+k.Name+"`")
 		}
-		page = row.ReplaceAll(page, fmt.Appendf(nil, "| %s | %s |", what, strings.Join(names, ", ")))
+	}
+	rows := ""
+	for _, what := range properties {
+		rows += fmt.Sprintf("| %s | %s |\n", what, strings.Join(holders[what], ", "))
+	}
+	for pattern, text := range map[string]string{
+		`(\| property of .*\n.*\n)(\|.*\n)+`:           rows,
+		`(Faults that query the server\*\* are )[^.]*`: strings.Join(querying, ", "),
+	} {
+		place := regexp.MustCompile(pattern)
+		if !place.Match(page) {
+			t.Errorf("no text matches %s", pattern)
+		}
+		page = place.ReplaceAll(page, []byte("${1}"+text))
 	}
 	golden.Check(t, "../docs/faults.md", string(page))
 }

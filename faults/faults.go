@@ -10,6 +10,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"reflect"
 	"slices"
 	"strings"
 	"time"
@@ -170,22 +171,19 @@ func (e *KeyError) Error() string { return e.Message }
 
 // keys returns the keys that are set and that only some kinds accept.
 func (s Spec) keys() []string {
-	var given []string
-	for _, k := range []struct {
-		name string
-		set  bool
-	}{
-		{"direction", s.Direction != "" && s.Direction != string(cluster.Both)},
-		{"commands", len(s.Commands) > 0},
-		{"latency", s.Latency != 0},
-		{"jitter", s.Jitter != 0},
-		{"by", s.By != 0},
-		{"rate", s.Rate != 0},
-		{"how", s.How != ""},
-		{"down", s.Down != 0},
-	} {
-		if k.set {
-			given = append(given, k.name)
+	if s.Direction == string(cluster.Both) { // every kind accepts the default
+		s.Direction = ""
+	}
+	var special, given []string
+	for _, k := range Kinds() {
+		special = append(special, k.Keys...)
+	}
+	spec := reflect.ValueOf(s)
+	for i := range spec.NumField() {
+		key, _, _ := strings.Cut(spec.Type().Field(i).Tag.Get("yaml"), ",")
+		v := spec.Field(i)
+		if empty := v.IsZero() || v.Kind() == reflect.Slice && v.Len() == 0; !empty && slices.Contains(special, key) {
+			given = append(given, key)
 		}
 	}
 	return given

@@ -3,6 +3,7 @@ package faults
 import (
 	"context"
 	"fmt"
+	"math/rand/v2"
 	"reflect"
 	"slices"
 	"strings"
@@ -140,17 +141,15 @@ func TestSchedule(t *testing.T) {
 	golden.Check(t, "testdata/schedule.txt", b.String())
 }
 
-// keysOfKinds has the YAML keys for the kinds of fault that need a setting or certain nodes.
+// keysOfKinds has the YAML keys for the faults of Sentinel groups, which a hammer cannot draw, and
+// for optional keys.
 var keysOfKinds = map[string]string{
 	"delay":           "hosts: [w1], nodes: [n1, n2], latency: 10ms, jitter: 2ms",
-	"clock-jump":      "nodes: [n1, n2], by: -2s",
-	"clock-rate":      "nodes: [n1, n2], rate: 1.1",
-	"slow":            "nodes: [n1, n2], latency: 20ms",
 	"failover":        "how: kill",
 	"cut-replication": "nodes: [n2, n3]",
 }
 
-// everyKind returns one fault of each kind.
+// everyKind returns one fault of each kind. It draws the values of required keys.
 func everyKind(t *testing.T) []Spec {
 	t.Helper()
 	text := "faults:\n"
@@ -170,7 +169,13 @@ func everyKind(t *testing.T) []Spec {
 		}
 		text += fmt.Sprintf("- {fault: %s, %s, from: after w1 read}\n", k.Name, keys)
 	}
-	return parse(t, text).Faults
+	specs := parse(t, text).Faults
+	for i, k := range Kinds() {
+		if k.Check(specs[i]) != nil {
+			(&drawer{rng: rand.New(rand.NewPCG(1, 1)), busy: map[string]time.Duration{}}).drawKeys(k, &specs[i])
+		}
+	}
+	return specs
 }
 
 // A fault whose effect was not seen is never recorded as proved. If its end fails, that is recorded

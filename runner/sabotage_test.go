@@ -4,16 +4,20 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/goccy/go-yaml"
 
 	"lockchaos/checker"
 	"lockchaos/cluster"
 	"lockchaos/cluster/local"
 	"lockchaos/cluster/sim/vtime"
 	"lockchaos/faults"
+	"lockchaos/locks"
 	"lockchaos/results"
 	"lockchaos/scenario"
 )
@@ -34,32 +38,29 @@ type sabotage struct {
 }
 
 // allSabotages returns at least one sabotage for each kind of fault. If a kind is not in sabotages,
-// its fault acts on one host or one node.
-func allSabotages() []sabotage {
+// its fault acts on w1 or n1, and a hammer draws its other keys.
+func allSabotages(t *testing.T) []sabotage {
 	all := slices.Clone(sabotages)
 	for _, k := range faults.Kinds() {
-		if slices.ContainsFunc(all, func(s sabotage) bool { return s.kind == k.Name }) {
+		if slices.ContainsFunc(all, func(s sabotage) bool { return s.kind == k.Name && s.observed == "" }) {
 			continue
 		}
-		keys := "nodes: [n1]"
-		if k.Hosts {
-			keys = "hosts: [w1]"
+		h := faults.Hammer{For: locks.Duration(time.Second), Weights: map[string]int{k.Name: 1}}
+		text, err := yaml.MarshalWithOptions(h.Draw(1, []string{"w1"}, []string{"n1"})[0], yaml.Flow(true))
+		if err != nil {
+			t.Fatal(err)
 		}
-		all = append(all, sabotage{kind: k.Name, keys: keys})
+		keys := regexp.MustCompile(`\b(` + strings.Join(append([]string{"hosts", "nodes"}, k.Keys...), "|") + `): (\[.*?\]|[^,}]*)`)
+		all = append(all, sabotage{kind: k.Name, keys: strings.Join(keys.FindAllString(string(text), -1), ", ")})
 	}
 	return all
 }
 
-// sabotages lists the faults that need special keys or a special trigger, or that are tested in
-// several ways.
+// sabotages lists special cases, and the faults that a hammer cannot draw.
 var sabotages = []sabotage{
-	{kind: "pause-host", keys: "hosts: [w1]"},
 	{kind: "pause-host", keys: "hosts: [w1]", observed: "process state S, expected T"},
-	{kind: "kill-host", keys: "hosts: [w1]"},
 	{kind: "kill-host", keys: "hosts: [w1]", observed: "it still runs"},
-	{kind: "pause-node", keys: "nodes: [n1]"},
 	{kind: "pause-node", keys: "nodes: [n1]", observed: "process state S, expected T"},
-	{kind: "crash-node", keys: "nodes: [n1]"},
 	{kind: "crash-node", keys: "nodes: [n1]", observed: "it still answers"},
 	{kind: "restart-node", keys: "nodes: [n1]"},
 	{kind: "restart-node", keys: "nodes: [n1], down: 100ms"},
@@ -70,18 +71,10 @@ var sabotages = []sabotage{
 	{kind: "partition", keys: "hosts: [w1], nodes: [n1]", leaks: true},
 	{kind: "hold", keys: "hosts: [w1], nodes: [n1]"},
 	{kind: "delay", keys: "hosts: [w1], nodes: [n1], latency: 20ms, jitter: 5ms"},
-	{kind: "reset", keys: "hosts: [w1], nodes: [n1]"},
-	{kind: "clock-jump", keys: "nodes: [n1], by: 2s"},
 	{kind: "clock-jump", keys: "nodes: [n1], by: -2s", observed: "its clock jumped by 0s, expected -2s"},
-	{kind: "clock-rate", keys: "nodes: [n1], rate: 1.1"},
 	{kind: "clock-rate", keys: "nodes: [n1], rate: 0.9", observed: "its clock advanced by 10ms in 10ms"},
-	{kind: "power-loss", keys: "nodes: [n1]"},
 	{kind: "power-loss", keys: "nodes: [n1]", observed: "it still runs"},
-	{kind: "evict", keys: "nodes: [n1]"},
 	{kind: "evict", keys: "nodes: [n1]", observed: "its keys are all there"},
-	{kind: "flush-scripts", keys: "nodes: [n1]"},
-	{kind: "read-only", keys: "nodes: [n1]"},
-	{kind: "slow", keys: "nodes: [n1], latency: 20ms"},
 	{kind: "slow", keys: "nodes: [n1], latency: 20ms", observed: "PING took 1ms at the median"},
 	{kind: "failover", keys: "how: kill", from: idleMoment, claim: "signal: killed"},
 	{kind: "failover", keys: "how: command", from: idleMoment},
@@ -264,7 +257,7 @@ func (quiet) Dropped(results.Key)                         {}
 // A fault without effect is detected. The run is then inconclusive, because the proof of the effect
 // is missing, and the exit code is 2. If the fault has its effect, the same run is as expected.
 func TestSabotagedFaults(t *testing.T) {
-	for _, s := range allSabotages() {
+	for _, s := range allSabotages(t) {
 		t.Run(s.String(), func(t *testing.T) {
 			sc := s.scenario(t)
 			if a := assess(t, Simulated, scenario.Simulation, sc); a.ExitCode() != results.ExitExpected {
@@ -300,7 +293,7 @@ func TestSabotagedFaultsOnServers(t *testing.T) {
 	t.Cleanup(func() { m.Close() })
 	own := []string{"partition", "hold", "delay", "reset", "flush-scripts", "read-only", "cut-replication"}
 	t.Run("faults", func(t *testing.T) {
-		for _, s := range sabotages {
+		for _, s := range allSabotages(t) {
 			if !slices.Contains(own, s.kind) {
 				continue
 			}
