@@ -3,10 +3,16 @@ package main
 import (
 	"context"
 	"errors"
+	"fmt"
 	"slices"
+	"strings"
 
+	"lockchaos/cluster"
 	"lockchaos/cluster/local"
+	"lockchaos/cluster/local/postgres"
 	"lockchaos/cluster/remote"
+	"lockchaos/examples/hosts"
+	"lockchaos/locks"
 	"lockchaos/results"
 	"lockchaos/runner"
 	"lockchaos/scenario"
@@ -53,4 +59,107 @@ func (f runFlags) prepareRemote(ctx context.Context, machine *local.Machine, bat
 		without += "\nNote: " + w + "\n"
 	}
 	return without, fleet.Close, nil
+}
+
+// redisHint returns a hint for a scenario that needs PostgreSQL: the same scenario can use Redis.
+func redisHint(s *scenario.Scenario) string {
+	if s.Resource != scenario.ResourcePostgres {
+		return ""
+	}
+	return ", or resource: redis in place of PostgreSQL"
+}
+
+// withPostgres prepares PostgreSQL if a scenario needs it. If PostgreSQL is missing, withPostgres
+// leaves out these scenarios. It returns a message that lists them and says how to install
+// PostgreSQL. If the user named such a scenario, it returns an error instead.
+func withPostgres(ctx context.Context, m *local.Machine, b *runner.Batch, args []string) (without string, err error) {
+	needs := func(s *scenario.Scenario) bool {
+		return s.NeedsPostgres() && len(b.GuardsOf(s)) > 0
+	}
+	if !slices.ContainsFunc(b.Scenarios, needs) {
+		return "", nil
+	}
+	b.Machine.Postgres, err = m.PostgresVersion(ctx)
+	if err == nil {
+		err = m.PreparePostgres(ctx)
+	}
+	if !errors.Is(err, postgres.ErrNoPostgres) && !errors.Is(err, postgres.ErrCannotRun) {
+		return "", err
+	}
+	without, err = leaveOut(b, args, "they need PostgreSQL", func(s *scenario.Scenario) error {
+		if needs(s) {
+			return err
+		}
+		return nil
+	})
+	b.Machine.Postgres = ""
+	return without, err
+}
+
+// withLibraries leaves out scenarios whose lock library or lock service is not installed.
+func withLibraries(b *runner.Batch, args []string) (without string, err error) {
+	missing := map[string]error{}
+	return leaveOut(b, args, "their lock libraries are not installed", func(s *scenario.Scenario) error {
+		name := s.Lock.System
+		if c := s.Lock.Command; len(c) == 3 && c[0] == cluster.Self {
+			name = c[2]
+		}
+		if _, known := missing[name]; !known {
+			missing[name] = nil
+			if get := installHint(name); get != "" {
+				missing[name] = fmt.Errorf("%s is missing: %s", name, get)
+			}
+		}
+		return missing[name]
+	})
+}
+
+// installHint says how to install the missing programs of a lock. It returns "" if none are
+// missing.
+func installHint(lock string) string {
+	if h, ok := hosts.Find(lock); ok {
+		if !h.Installed() {
+			return h.Get
+		}
+		return local.Missing(h.Nodes)
+	}
+	if s, err := locks.Find(lock); err == nil && s.Service != "" {
+		return local.Missing(s.Service)
+	}
+	return ""
+}
+
+// leaveOut removes the scenarios for which the function cannot returns an error. It returns a message
+// that lists the removed scenarios and the first of these errors. If the user named such a scenario,
+// or if no runs are left, leaveOut returns an error instead.
+func leaveOut(b *runner.Batch, args []string, why string, cannot func(*scenario.Scenario) error) (without string, err error) {
+	var left []string
+	var rest []*scenario.Scenario
+	var first error
+	runs := 0
+	for _, s := range b.Scenarios {
+		if len(b.GuardsOf(s)) == 0 { // the selected guards exclude this scenario
+			rest = append(rest, s)
+			continue
+		}
+		switch err := cannot(s); {
+		case err == nil:
+			rest, runs = append(rest, s), runs+1
+		case slices.Contains(args, s.Name) || slices.Contains(args, s.File):
+			return "", fmt.Errorf("%s: %w", s.Name, err)
+		default:
+			left = append(left, s.Name)
+			if first == nil {
+				first = err
+			}
+		}
+	}
+	switch {
+	case len(left) == 0:
+		return "", nil
+	case runs == 0:
+		return "", fmt.Errorf("%s: %w", strings.Join(left, ", "), first)
+	}
+	b.Scenarios = rest
+	return fmt.Sprintf("\nLeft out because %s: %s\n  %v\n", why, strings.Join(left, ", "), first), nil
 }
