@@ -1,8 +1,10 @@
 package report
 
 import (
+	"encoding/json"
 	"fmt"
 	"slices"
+	"strings"
 
 	"lockchaos/checker"
 	"lockchaos/workloads/workload"
@@ -113,4 +115,105 @@ func (c *Cell) kind() string {
 		f = v.Findings[f.Follows-1]
 	}
 	return f.Kind()
+}
+
+// groupQuestions fills d.Questions: it groups the cells by scenario.
+func (d *Digest) groupQuestions() {
+	by := map[string]*Question{}
+	for i := range d.Rows {
+		for _, c := range d.Rows[i].Cells {
+			if c == nil {
+				continue
+			}
+			for _, t := range c.Runs { // one control cell may have runs of several scenarios
+				key := t.World + " " + t.Scenario
+				q := by[key]
+				if q == nil {
+					q = newQuestion(t)
+					q.System = c.System // includes the world if the runs are from several worlds
+					by[key] = q
+					d.Questions = append(d.Questions, q)
+				}
+				switch {
+				case c.Column == controlColumn:
+					q.control(t)
+				case !slices.Contains(q.Cells, c):
+					q.Cells = append(q.Cells, c)
+				}
+			}
+		}
+	}
+	slices.SortStableFunc(d.Questions, func(a, b *Question) int { return a.urgency() - b.urgency() })
+}
+
+// urgency returns the sort key of a question. The most important question has the lowest one.
+func (q *Question) urgency() int {
+	least := 6 // higher than the urgency of any run
+	for _, c := range q.Cells {
+		switch u := c.Shown.urgency(); {
+		case c.Unexpected:
+			return -1
+		case u < 5:
+			least = min(least, u)
+		}
+	}
+	return least
+}
+
+// control adds the result of a run without faults. The question keeps the worst of these results.
+func (q *Question) control(t *RunSummary) {
+	if t.Replaced {
+		return
+	}
+	if q.Control == "" || t.Mark != string(checker.Safe) {
+		q.Control = t.Mark
+	}
+}
+
+// options holds the options from the manifest that a report needs.
+type options struct {
+	About string `json:"about"`
+	Lock  struct {
+		TTL string `json:"ttl"`
+	} `json:"lock"`
+	Workload struct {
+		Discipline string `json:"discipline"`
+	} `json:"workload"`
+}
+
+// Options returns the options of the scenario that a report needs. A missing option is "".
+func (t *RunSummary) Options() (about, ttl, discipline string) {
+	var o options
+	if t.Manifest == nil || json.Unmarshal(t.Manifest.Options, &o) != nil {
+		return "", "", ""
+	}
+	return o.About, o.Lock.TTL, o.Workload.Discipline
+}
+
+func newQuestion(t *RunSummary) *Question {
+	about, _, _ := t.Options()
+	q := &Question{Scenario: t.Scenario, System: t.System, About: about}
+	if t.Lock == "" || t.Lock == t.System { // otherwise it is the user's own program, whose name says nothing
+		q.lock = t.System
+	}
+	return q
+}
+
+// WorldWords describes where a run took place.
+func WorldWords(t *RunSummary) string {
+	switch t.World {
+	case "sim":
+		return "in the simulation (sim): real lock libraries with simulated Redis servers and virtual time"
+	case "local", "remote":
+		s := "on real servers on one machine (local)"
+		if t.World == "remote" {
+			s = "on real servers on other machines (remote)"
+		}
+		if m := t.Manifest; m != nil && m.Machine.Redis != "" {
+			words := strings.Fields(m.Machine.Redis)
+			s += ": " + strings.Join(words[:min(len(words), 3)], " ")
+		}
+		return s
+	}
+	return "on " + t.World
 }
