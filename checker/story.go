@@ -152,10 +152,14 @@ func (j *judge) tellFalseLease(g *facts.Grant, o *facts.Op, said, given time.Dur
 		return fmt.Sprintf("%s said at %s that it %s %s, but its lease had ended %s before", g.Host, j.at(o.Ret), got, j.name(g.Lock), ms(-given))
 	}
 	s := fmt.Sprintf("%s assumed at %s that its lease had %s left (%s), but ", g.Host, j.at(o.Ret), ms(said), o.Call.Do)
+	var last *history.Event // earlier removals may belong to earlier tries of the acquire
 	for _, t := range g.Tenures {
-		if t.End != nil && facts.Gone(t.End) && facts.By(t.End, g.Host) && facts.Pos(t.End) < facts.Pos(o.Ret) {
-			return s + "its client had removed the lock at " + j.at(t.End)
+		if e := t.End; e != nil && facts.Gone(e) && facts.By(e, g.Host) && e.Seq < o.Ret.Seq && (last == nil || e.Seq > last.Seq) {
+			last = e
 		}
+	}
+	if last != nil {
+		return s + "its client had removed the lock at " + j.at(last)
 	}
 	return s + "the servers had given it " + ms(max(given, 0))
 }

@@ -174,7 +174,8 @@ func (r *Run) lastDuring(o *Op, list []*Tenure, fits func(*Tenure) bool) *Tenure
 }
 
 // wonAt returns the position of the vote that completed the quorum of a grant, or 0 if it
-// never had enough votes.
+// never had enough votes. A vote that has ended may belong to an earlier try of the same acquire. So
+// it counts only if the grant never had a quorum without it.
 func (r *Run) wonAt(g *Grant) int64 {
 	votes := make([]int64, len(g.Tenures))
 	for i, t := range g.Tenures {
@@ -184,6 +185,17 @@ func (r *Run) wonAt(g *Grant) int64 {
 		return 0
 	}
 	slices.Sort(votes)
+	for _, at := range votes[r.Quorum()-1:] {
+		standing := 0
+		for _, t := range g.Tenures {
+			if t.from() == at || t.from() < at && (t.End == nil || Pos(t.End) > at) && t.LeaseEnd() > r.TimeOf(at) {
+				standing++
+			}
+		}
+		if standing >= r.Quorum() {
+			return at
+		}
+	}
 	return votes[r.Quorum()-1]
 }
 
