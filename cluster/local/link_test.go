@@ -293,6 +293,14 @@ func TestDelay(t *testing.T) {
 			return err == nil && rtt < 25*time.Millisecond
 		})
 	}
+	if err := l.Delay(ctx, "fraction", 1490*time.Microsecond, 500*time.Microsecond); err != nil {
+		t.Fatal(err)
+	}
+	for range 20 {
+		if rtt, err := l.Probe(ctx); err != nil || rtt < 2*990*time.Microsecond {
+			t.Fatalf("a delay with a fraction of a millisecond: the probe took %v, %v", rtt, err)
+		}
+	}
 	if err := l.Delay(ctx, "no", 0, 0); err == nil {
 		t.Error("a delay of 0 was accepted")
 	}

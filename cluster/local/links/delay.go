@@ -10,7 +10,7 @@ import (
 type delay struct{ latency, jitter time.Duration }
 
 // Delay adds latency with Toxiproxy's toxic "latency", one in each direction. Toxiproxy counts in
-// whole milliseconds, so a delay is rounded, but never to 0.
+// whole milliseconds. The latency is rounded up and the jitter down, so no message arrives too early.
 //
 // The delays of all ids are added up in one toxic. Each change removes it and adds a new one, and
 // bytes that wait in it are delivered at once. Never put two of these toxics on a link: if one is

@@ -61,7 +61,7 @@ const latencyType = "latency"
 
 func (l *Link) addLatency(sum delay) error {
 	return l.addToxics(latencyType, func(direction) any {
-		return map[string]int64{"latency": millis(sum.latency), "jitter": millis(sum.jitter)}
+		return map[string]int64{"latency": (sum.latency + time.Millisecond - 1).Milliseconds(), "jitter": sum.jitter.Milliseconds()}
 	})
 }
 
@@ -74,11 +74,4 @@ func (l *Link) removeLatency() error {
 		}
 	}
 	return nil
-}
-
-func millis(d time.Duration) int64 {
-	if d <= 0 {
-		return 0
-	}
-	return max(1, d.Round(time.Millisecond).Milliseconds())
 }
