@@ -203,7 +203,7 @@ func capital(s string) string {
 func (j *judge) tellStaleWrite(e facts.Effect, g2 *facts.Grant) string {
 	s := fmt.Sprintf("the resource accepted a write of %s after %s had got %s: it wrote %d at %s", e.Grant.Host, g2.Host, j.name(g2.Lock), j.r.Rules.Shown(e.Value), j.at(e.Op.Call))
 	if facts.Pos(e.Op.Call) < g2.Returned() { // only the ledger shows when the write arrived
-		s = fmt.Sprintf("the resource accepted a late write of %s after %s had got %s: it had sent the value %d at %s", e.Grant.Host, g2.Host, j.name(g2.Lock), j.r.Rules.Shown(e.Value), j.at(e.Op.Call))
+		s = fmt.Sprintf("the resource accepted a late write of %s after %s had got %s: the value %d was sent at %s", e.Grant.Host, g2.Host, j.name(g2.Lock), j.r.Rules.Shown(e.Value), j.at(e.Op.Call))
 	}
 	return s + j.tellSuperseded(e.Grant, g2, e.After, StaleHolder, NoGrant, SilentReacquire)
 }
@@ -263,7 +263,7 @@ func tellLoss(x *facts.Resource, e *facts.Entry, missing int) string {
 }
 
 func (j *judge) tellUnledgered(w *facts.Op) string {
-	return fmt.Sprintf("%s was told at %s that its write of %d was done, but it never reached the resource",
+	return fmt.Sprintf("%s was told at %s that its write of %d was done, but the resource has no record of it",
 		w.Call.Host, j.at(w.Ret), j.r.Rules.Shown(w.Ret.Value))
 }
 
@@ -297,14 +297,15 @@ func (j *judge) tellRegression(g1, g2 *facts.Grant) string {
 }
 
 func (j *judge) tellForeign(x facts.Trespass, host, id string) string {
-	did := "removed the lock of " + x.Tenure.Host
+	victim := cmp.Or(x.Tenure.Host, "another host") // some servers do not name their clients
+	did := "removed the lock of " + victim
 	switch {
 	case id == ForeignExtend:
-		did = "extended the lock of " + x.Tenure.Host
+		did = "extended the lock of " + victim
 	case x.Event.Change.How == history.ChangeSet:
-		did = "replaced the lock of " + x.Tenure.Host
+		did = "replaced the lock of " + victim
 	case x.Event == x.Tenure.Cut:
-		did = "made the lease of " + x.Tenure.Host + " shorter"
+		did = "made the lease of " + victim + " shorter"
 	}
 	s := fmt.Sprintf("%s %s at %s", host, did, j.at(x.Event))
 	if g := x.Tenure.Holder(facts.Pos(x.Event)); g != nil {

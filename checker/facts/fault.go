@@ -199,6 +199,9 @@ func (r *Run) LastOf(effects []string, from, to int64, node string) *Fault {
 		if !f.Does(effects...) {
 			continue
 		}
+		if r.FailsOver() && f.Does(history.EndsNode) && !f.Hits(func(t string) bool { return r.lockNodes[t] }) { // a Sentinel has no data to lose
+			continue
+		}
 		on := node == "" || f.Hits(func(t string) bool { return t == node }) || f.reaches(node)
 		if on && f.Acted(r, from, to) && (last == nil || f.Start.Seq > last.Start.Seq) {
 			last = f
@@ -257,10 +260,19 @@ func (r *Run) Hung(o *Op, node string) bool {
 	})
 }
 
+// sendsUntil returns the last position at which a client may send the commands of an operation. It
+// may send a release in the background, after its answer.
+func (r *Run) sendsUntil(o *Op) int64 {
+	if o.Call.Do == history.Release && o.Result() == history.OK {
+		return r.instant(o.Ret.T + r.NormalDelay()).Pos
+	}
+	return r.ReturnPos(o)
+}
+
 // ReadOnly reports whether a fault made a server refuse all writes during an operation.
 func (r *Run) ReadOnly(o *Op, node string) bool {
 	return slices.ContainsFunc(r.Faults, func(f *Fault) bool {
-		return f.Does(history.RefusesWrites) && slices.Contains(f.Targets, node) && f.Acted(r, Pos(o.Call), r.ReturnPos(o))
+		return f.Does(history.RefusesWrites) && slices.Contains(f.Targets, node) && f.Acted(r, Pos(o.Call), r.sendsUntil(o))
 	})
 }
 
@@ -294,12 +306,9 @@ func (r *Run) Restored(o *Op, t *Tenure) bool {
 // withholds returns a filter for the faults that held back messages of a host during an operation.
 func (r *Run) withholds(o *Op) func(*Fault) bool {
 	return func(f *Fault) bool {
-		from, to, ends := Pos(o.Call), r.ReturnPos(o), f.Does(history.EndsNode)
+		from, to, ends := Pos(o.Call), r.sendsUntil(o), f.Does(history.EndsNode)
 		if !ends && !f.Does(history.CutsLinks, history.DelaysMessages, history.BreaksConnections) {
 			return false
-		}
-		if o.Call.Do == history.Release && o.Result() == history.OK { // the client may send the release in the background, after its answer
-			to = r.instant(o.Ret.T + r.NormalDelay()).Pos
 		}
 		if ends || f.Does(history.BreaksConnections) { // a host notices a broken connection only when it uses the connection again
 			from = r.instant(o.Call.T - r.History.Header.TTL).Pos

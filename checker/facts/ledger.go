@@ -39,6 +39,12 @@ func (r *Run) slots(x *Resource) Holders {
 		lasts = r.History.Header.TTL.Truncate(time.Millisecond) - time.Millisecond
 	}
 	held := map[string][]confirmation{} // by host
+	stops := map[string][]*Op{}         // by host; a host gives up its slot even if its stop gets lost
+	for _, o := range x.Writes {
+		if o.Call.Value < 0 {
+			stops[o.Call.Host] = append(stops[o.Call.Host], o)
+		}
+	}
 	free := func(host string, at Edge) {
 		if len(held[host]) == 0 {
 			return
@@ -50,7 +56,13 @@ func (r *Run) slots(x *Resource) Holders {
 		h.Intervals = append(h.Intervals, r.lease(g, held[host], at)...)
 		delete(held, host)
 	}
+	stopBefore := func(host string, p int64) {
+		for ; len(stops[host]) > 0 && Pos(stops[host][0].Call) < p; stops[host] = stops[host][1:] {
+			free(host, AtEvent(stops[host][0].Call))
+		}
+	}
 	for _, e := range x.Accepted {
+		stopBefore(e.Op.Call.Host, Pos(e.Op.Call))
 		switch call := e.Op.Call; {
 		case call.Value < 0:
 			free(call.Host, AtEvent(call))
@@ -59,6 +71,7 @@ func (r *Run) slots(x *Resource) Holders {
 		}
 	}
 	for host := range held {
+		stopBefore(host, r.End().Pos)
 		free(host, r.End())
 	}
 	sortIntervals(h.Intervals)

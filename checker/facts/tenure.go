@@ -279,7 +279,9 @@ func (r *Run) addChange(e *history.Event) error {
 			return nil
 		}
 		if t != nil && t.Host != "" && !ByNobody(e) && !By(e, t.Host) {
-			if r.refusedIn(e) {
+			last := t.Terms[len(t.Terms)-1]
+			over := last.Change.Until == 0 && e.T >= last.T+t.ttl-Rounding // the value may hold a deadline
+			if r.refusedIn(e) && !over {
 				t.Terms = append(t.Terms, e) // the host did not get the lock, and the lock stays taken
 				return nil
 			}

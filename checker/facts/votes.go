@@ -246,8 +246,8 @@ func (r *Run) cannotHaveGranted(d *observationGap, g *Grant) bool {
 	return f != nil && f.Proved != nil && Pos(f.Proved) < g.Called()
 }
 
-// FromRefusedAcquire reports whether the host of g had got the lock in an earlier acquire, which the
-// client had reported as refused. Enough servers must still have had the lock when g returned.
+// FromRefusedAcquire reports whether g uses a lock that a refused acquire of the same host left behind.
+// A quorum must still have that lock when g returns.
 func (r *Run) FromRefusedAcquire(g *Grant) bool {
 	nodes := map[string]bool{}
 	for _, t := range r.Tenures {
