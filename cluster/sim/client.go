@@ -38,6 +38,7 @@ func (l *link) newClient(p *process, o *redis.Options, simple bool) *redis.Clien
 	o.ReadBufferSize, o.WriteBufferSize = bufferSize, bufferSize
 	o.MinRetryBackoff = l.backoff()
 	o.MaxRetryBackoff = o.MinRetryBackoff
+	o.Addr = "127.0.0.1:0" // a lock may copy the address, and a name would cause a DNS query
 	o.Dialer = func(context.Context, string, string) (net.Conn, error) { return l.dial(p), nil }
 	bypass := simple && l.c.spec.Thin
 	if bypass {

@@ -80,11 +80,15 @@ func TestConnection(t *testing.T) {
 		w.ResumeHost(w.ctx, "w1")
 		w.want((<-messages).Payload, "free")
 	})
-	connected(t, "a script cannot hide an unsupported command", locks.Options{}, func(w *world, client *redis.Client) {
-		w.want(w.Unsupported(), nil)
-		w.want(client.Eval(w.ctx, `redis.pcall("XLEN", "k") return 1`, nil).Err(), nil)
-		w.want(w.Unsupported() != nil, true)
-	})
+	for _, script := range []string{`redis.pcall("XLEN", "k")`, `redis.call("PEXPIRE", "k", 1, "NX")`, `redis.sha1hex("")`, `bit.band(1, 1)`, "#!lua\n"} {
+		connected(t, "unsupported: "+script, locks.Options{}, func(w *world, client *redis.Client) {
+			client.Eval(w.ctx, `return redis.error_reply("taken")`, nil)
+			client.Eval(w.ctx, `error("taken")`, nil)
+			w.want(w.Unsupported(), nil)
+			client.Eval(w.ctx, script, nil)
+			w.want(w.Unsupported() != nil, true)
+		})
+	}
 	grouped(t, "several commands search the master at once", nil, func(w *world) {
 		defer w.cut([]string{"w1"}, []string{"s1"})()
 		w.at("s2", "SENTINEL", "FAILOVER")

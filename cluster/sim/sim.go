@@ -250,11 +250,11 @@ func (c *Cluster) run(s *server, m *message) {
 	}
 	m.reply = m.stream.session.Run(m.args...)
 	if name := m.stream.session.Unknown(); name != "" && c.unsupported == nil {
-		c.unsupported = fmt.Errorf("the simulation does not support the command %s: use real servers (--on local, or -locktest.servers in go test)", name)
+		c.unsupported = fmt.Errorf("the simulation does not support %s: use real servers (--on local, or -locktest.servers in go test)", name)
 	}
 }
 
-// Unsupported returns an error if a client has used a command that the simulation lacks. The run
+// Unsupported returns an error if a client has used a feature that the simulation lacks. The run
 // then proves nothing, because the lock may work on a real server.
 func (c *Cluster) Unsupported() error {
 	c.mu.Lock()

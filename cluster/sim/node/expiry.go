@@ -7,9 +7,9 @@ import (
 )
 
 var expiryCommands = []*command{
-	{name: "expire", arity: 3, run: doExpire},
-	{name: "pexpire", arity: 3, run: doExpire},
-	{name: "pexpireat", arity: 3, run: doExpire},
+	{name: "expire", arity: -3, run: doExpire},
+	{name: "pexpire", arity: -3, run: doExpire},
+	{name: "pexpireat", arity: -3, run: doExpire},
 	{name: "ttl", arity: 2, run: doTTL},
 	{name: "pttl", arity: 2, run: doPTTL},
 	{name: "persist", arity: 2, run: doPersist},
@@ -18,6 +18,10 @@ var expiryCommands = []*command{
 // doExpire runs EXPIRE, PEXPIRE and PEXPIREAT. Their options are not supported.
 func doExpire(n *Node, argv []string) any {
 	name := strings.ToLower(argv[0])
+	if len(argv) > 3 {
+		n.session.unknown = "the options of " + name
+		return errSyntax
+	}
 	when, fine := integer(argv[2])
 	if !fine {
 		return errNotInteger

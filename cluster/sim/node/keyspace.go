@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"lockchaos/cluster/sim/node/resp"
+	"lockchaos/cluster/witness"
 )
 
 // kind of value.
@@ -49,8 +50,8 @@ func (n *Node) find(key string) *entry {
 	return nil
 }
 
-// Peek returns a string as it is stored, even if it has expired. until is the last millisecond
-// before it expires, or 0 if it never expires. Peek changes nothing.
+// Peek returns a string or the owner in a hash, even if the key has expired. until is the last
+// millisecond before it expires, or 0 if it never expires. Peek changes nothing.
 func (n *Node) Peek(key string) (value string, until int64, ok bool) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -58,7 +59,15 @@ func (n *Node) Peek(key string) (value string, until int64, ok bool) {
 	if e == nil {
 		return "", 0, false
 	}
-	return e.str, e.expire, true
+	if e.kind != aHash {
+		return e.str, e.expire, true
+	}
+	var names, values []string
+	for _, f := range e.hash.fields {
+		names, values = append(names, f.name), append(values, f.value)
+	}
+	_, owner := witness.HashOwner(names, values)
+	return owner, e.expire, true
 }
 
 // typed is like find, but returns an error if the value is not of the kind k.

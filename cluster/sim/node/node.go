@@ -88,13 +88,13 @@ func (n *Node) resolve(argv []string) (*command, resp.Error) {
 	}
 	c := lookupCommand(argv[0])
 	if c == nil {
-		n.session.unknown = argv[0]
+		n.session.unknown = "the command " + argv[0]
 		return nil, errUnknownCommand(argv)
 	}
 	if len(c.sub) > 0 {
 		sub := c.subcommand(argv)
 		if sub == nil {
-			n.session.unknown = argv[0] + " " + argv[1]
+			n.session.unknown = "the command " + argv[0] + " " + argv[1]
 			return nil, errUnknownSubcommand(c, argv)
 		}
 		c = sub

@@ -35,6 +35,7 @@ func (n *Node) load(source string) (*script.Script, any) {
 	}
 	s, err := script.Compile(sha, source)
 	if err != nil {
+		n.session.unknown = "a Lua script (" + err.Error() + ")"
 		return nil, resp.OneLine("ERR Error compiling script (new function): " + err.Error())
 	}
 	if n.scripts == nil {
@@ -53,7 +54,7 @@ func doEval(n *Node, argv []string) any {
 	if failed != nil {
 		return failed
 	}
-	return s.Run(argv[3:3+keys], argv[3+keys:], n.scriptCommand)
+	return n.runScript(s, argv[3:3+keys], argv[3+keys:])
 }
 
 func doEvalSHA(n *Node, argv []string) any {
@@ -70,7 +71,16 @@ func doEvalSHA(n *Node, argv []string) any {
 			return errNoScript
 		}
 	}
-	return s.Run(argv[3:3+keys], argv[3+keys:], n.scriptCommand)
+	return n.runScript(s, argv[3:3+keys], argv[3+keys:])
+}
+
+func (n *Node) runScript(s *script.Script, keys, args []string) any {
+	reply := s.Run(keys, args, n.scriptCommand)
+	e, _ := reply.(resp.Error)
+	if strings.Contains(string(e), "nonexistent global") || strings.Contains(string(e), "call a non-function") {
+		n.session.unknown = "a function in a Lua script (" + string(e) + ")"
+	}
+	return reply
 }
 
 func keyCount(argv []string) (int, any) {
@@ -118,7 +128,7 @@ func (n *Node) scriptCommand(argv []string) any {
 	c := lookupCommand(argv[0])
 	switch {
 	case c == nil || len(c.sub) > 0 && c.subcommand(argv) == nil:
-		n.session.unknown = argv[0]
+		n.session.unknown = "the command " + argv[0]
 		return resp.Error("ERR Unknown Redis command called from script")
 	case !c.acceptsArgs(len(argv)):
 		return resp.Error("ERR Wrong number of args calling Redis command from script")

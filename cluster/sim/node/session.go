@@ -50,8 +50,7 @@ func (s *Session) Run(argv ...string) any {
 	return c.run(n, argv)
 }
 
-// Unknown returns the name of the last command that the node does not have, or "". The command may
-// be part of a script.
+// Unknown describes the last feature of Redis that the client has used and the node lacks, or returns "".
 func (s *Session) Unknown() string { return s.unknown }
 
 // Close ends the session.
