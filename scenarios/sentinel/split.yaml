@@ -19,4 +19,5 @@ expect:
   none:
     outcome: violated
     findings: [double-grant/split, token-regression, stale-write, lost-update]
-  fence: {outcome: violated, findings: [double-grant/split, token-regression, stale-write], never: [lost-update]}
+    may: [double-grant/state-loss] # if the old master becomes a replica while w1 has the lock
+  fence: {outcome: violated, findings: [double-grant/split, token-regression, stale-write], may: [double-grant/state-loss], never: [lost-update]}
