@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/redis/go-redis/v9"
@@ -122,16 +123,30 @@ func (s System) Quorum() int {
 const External = "external"
 
 // added holds systems that are not built in.
-var added []System
+var (
+	added   []System
+	addedMu sync.Mutex
+)
 
-// Add adds a system to Systems and Find. Call it before other goroutines use this package.
-func Add(s System) { added = append(added, s) }
+// Add adds a system to Systems and Find, and returns its name. If another added system has the same
+// name, the name gets a number.
+func Add(s System) string {
+	addedMu.Lock()
+	defer addedMu.Unlock()
+	for name, i := s.Name, 2; slices.ContainsFunc(added, func(o System) bool { return o.Name == s.Name }); i++ {
+		s.Name = fmt.Sprintf("%s-%d", name, i)
+	}
+	added = append(added, s)
+	return s.Name
+}
 
 // Systems returns all lock systems, in the order of the documentation.
 func Systems() []System { return slices.Concat(OnRedis(), services()) }
 
 // OnRedis returns the systems that keep their locks in Redis. They can also run in the simulation.
 func OnRedis() []System {
+	addedMu.Lock()
+	defer addedMu.Unlock()
 	return append([]System{
 		single(), singleBareDel(), singleBareExpire(), singleSetThenExpire(), singleMintAfter(), singleMintBefore(),
 		redsyncSingle(), redislockSingle(), redlock(), sentinel(),

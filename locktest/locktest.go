@@ -26,6 +26,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -75,9 +76,12 @@ const Seeds = 200
 
 var onServers = flag.Bool("locktest.servers", false, "test locks on real redis-servers, not in virtual time")
 
-// hostVariable is an environment variable with the name of a test. If it is set, this process is a
-// host that uses the lock of this test.
+// hostVariable is an environment variable with the names of a lock and of its test. If it is set, this
+// process is a host of this lock.
 const hostVariable = "LOCKCHAOS_LOCKTEST"
+
+// tested holds the tests that have called Run. A host finds its lock by the name of the test.
+var tested sync.Map
 
 // Run tests a lock: first under known faults, each in a subtest, and then under random ones.
 func Run(t *testing.T, s Service, open Open) {
@@ -85,14 +89,20 @@ func Run(t *testing.T, s Service, open Open) {
 	if s.nodes != 1 {
 		t.Fatalf("locktest.Redis(%d): expected 1", s.nodes)
 	}
-	name := scenario.Word(t.Name())
-	register(name, open)
-	if os.Getenv(hostVariable) == t.Name() {
+	if _, again := tested.LoadOrStore(t, true); again {
+		t.Fatal("locktest.Run was called twice in one test: give each lock a subtest with t.Run")
+	}
+	if name, test, isHost := strings.Cut(os.Getenv(hostVariable), " "); isHost {
+		if test != t.Name() { // a subtest has the lock of this host
+			return
+		}
+		register(name, open)
 		if err := host.Main(t.Context()); err != nil {
 			fmt.Fprintln(os.Stderr, err)
 		}
 		os.Exit(0)
 	}
+	name := register(scenario.Word(t.Name()), open)
 	b := runner.Batch{World: runner.Simulated, WorldName: scenario.Simulation, Guards: []string{workload.None}, Trials: 1, Jobs: 1, Progress: runner.NoProgress{}}
 	if *onServers {
 		machine, err := local.Open(t.Context())
@@ -100,8 +110,7 @@ func Run(t *testing.T, s Service, open Open) {
 			t.Fatal(err)
 		}
 		defer machine.Close()
-		t.Setenv(hostVariable, t.Name())
-		machine.Command = []string{os.Args[0], "-test.run", testPattern(t)}
+		machine.Command = []string{"env", hostVariable + "=" + name + " " + t.Name(), os.Args[0], "-test.run", testPattern(t)}
 		b.World, b.WorldName = runner.WorldOf(machine.Up), scenario.Local
 	}
 	suite, err := scenario.FindSuite(suites.Lock, suites.Files)
@@ -152,8 +161,8 @@ func Serve(open Open) error {
 	return host.Main(context.Background())
 }
 
-func register(name string, open Open) {
-	locks.Add(locks.System{
+func register(name string, open Open) string {
+	return locks.Add(locks.System{
 		Name: name, About: "a lock under test", Nodes: 1, Careless: true,
 		New: func(c locks.Config) (locks.Locker, error) { return &locker{c, open}, nil },
 	})
@@ -168,7 +177,7 @@ workload: {rounds: 1, work: 5ms, rest: 5ms}
 guards: [none]
 hammer:
   for: 3s
-  weights: {pause-host: 3, pause-node: 1, partition: 2, hold: 3, delay: 2, reset: 1}
+  weights: {pause-host: 3, pause-node: 1, partition: 2, hold: 3, delay: 2, reset: 1, read-only: 1}
 needs: {after: {grants: 1}}
 expect: {none: {outcome: any, never: [BLAMED]}}
 `
@@ -176,8 +185,18 @@ expect: {none: {outcome: any, never: [BLAMED]}}
 // libraryFindings are the findings that only the lock library can cause.
 var libraryFindings = []string{checker.FalseLease, checker.ForeignRelease, checker.ForeignExtend, checker.NoGrant, checker.SilentReacquire}
 
-// bubble returns a function that runs its argument in virtual time.
-func bubble(t *testing.T) func(func()) { return func(f func()) { vtime.Bubble(t, f) } }
+// bubble returns a function that runs its argument in virtual time. Goroutines of the lock may remain
+// after the run, because a killed host cannot end them. They stay blocked.
+func bubble(t *testing.T) func(func()) {
+	return func(f func()) {
+		defer func() {
+			if r := recover(); r != nil && !strings.Contains(fmt.Sprint(r), "main bubble goroutine has exited") {
+				panic(r)
+			}
+		}()
+		vtime.Bubble(t, f)
+	}
+}
 
 // testPattern returns the pattern that selects just this test.
 func testPattern(t *testing.T) string { return "^" + strings.ReplaceAll(t.Name(), "/", "$/^") + "$" }

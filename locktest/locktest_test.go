@@ -3,11 +3,13 @@ package locktest_test
 import (
 	"bufio"
 	"context"
+	"crypto/rand"
 	"errors"
 	"fmt"
 	"os"
 	"os/exec"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -190,6 +192,56 @@ func TestUnsupportedCommand(t *testing.T) {
 		cmd.Env = append(os.Environ(), wrong+"=1", "TMPDIR="+t.TempDir())
 		if out, _ := cmd.CombinedOutput(); !strings.Contains(string(out), want) || strings.Contains(string(out), "blame") {
 			t.Errorf("want %q and no blame, got:\n%s", want, out)
+		}
+	}
+}
+
+// hashed is a correct lock in a hash. Its subscription never ends.
+type hashed struct {
+	c          *redis.Client
+	key, owner string
+	ttl        time.Duration
+	failOpen   bool // a mistake: an error of the server counts as success
+}
+
+func (l *hashed) Acquire(ctx context.Context) error {
+	if _, known := subscribed.LoadOrStore(l.c, true); !known {
+		o := l.c.Options()
+		redis.NewClient(&redis.Options{Addr: o.Addr, Dialer: o.Dialer}).Subscribe(ctx, "news").Channel()
+	}
+	err := l.c.Eval(ctx, `return redis.call("EXISTS", KEYS[1]) == 0 and redis.call("HSET", KEYS[1], ARGV[1], 1)
+		and redis.call("PEXPIRE", KEYS[1], ARGV[2])`, []string{l.key}, l.owner, l.ttl.Milliseconds()).Err()
+	if l.failOpen && err != redis.Nil {
+		return nil
+	}
+	return err
+}
+
+func (l *hashed) Release(ctx context.Context) error {
+	return l.c.Eval(ctx, `return redis.call("HDEL", KEYS[1], ARGV[1]) == 1`, []string{l.key}, l.owner).Err()
+}
+
+var subscribed sync.Map
+
+// Two locks get their own verdicts, although the names of their tests are alike.
+func TestTwoLocks(t *testing.T) {
+	if os.Getenv(wrong) != "" {
+		for i, name := range []string{"a_b", "a-b"} {
+			t.Run(name, func(t *testing.T) {
+				t.Parallel()
+				locktest.Run(t, locktest.Redis(1), func(c *redis.Client, key string, ttl time.Duration) locktest.Lock {
+					return &hashed{c, key, rand.Text(), ttl, i == 1}
+				})
+			})
+		}
+		return
+	}
+	cmd := exec.CommandContext(t.Context(), os.Args[0], "-test.v", "-test.run", "^TestTwoLocks$//read-only|^TestTwoLocks$//clock-jump")
+	cmd.Env = append(os.Environ(), wrong+"=1", "TMPDIR="+t.TempDir())
+	out, _ := cmd.CombinedOutput()
+	for _, want := range []string{"PASS: TestTwoLocks/a_b/clock-jump", "PASS: TestTwoLocks/a_b/read-only", "FAIL: TestTwoLocks/a-b/read-only"} {
+		if !strings.Contains(string(out), want) {
+			t.Errorf("want %q, got:\n%s", want, out)
 		}
 	}
 }

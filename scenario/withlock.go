@@ -87,7 +87,7 @@ func (s *Scenario) WithLock(text string) (*Scenario, error) {
 		return nil, err
 	}
 	if set := s.Lock.Set(); len(set) > 0 {
-		return nil, fmt.Errorf("%s tests the option %s of its lock", s.Name, strings.Join(set, ", "))
+		return nil, fmt.Errorf("%s needs its own lock, with the option %s", s.Name, strings.Join(set, ", "))
 	}
 	sys := (&Scenario{Lock: l}).system()
 	factor, otherService := 1, sys.Service != ""

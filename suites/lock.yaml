@@ -15,6 +15,7 @@ scenarios:
   - single/clock-jump
   - single/reset-links
   - single/hung-node
+  - single/read-only
   - single/late-answer
   - single/late-extend
   - single/extend-while-taken

@@ -15,9 +15,9 @@ func TestOtherLock(t *testing.T) {
 	t.Parallel()
 	root := t.TempDir()
 	command(t, "run", "--lock", "redsync-single", "--on", "sim", "--results", root).
-		expect(t, results.ExitExpected, "35 runs\n", "no difference from a correct lock in 35 runs", "35 of 35 runs on sim as with a correct lock")
+		expect(t, results.ExitExpected, "37 runs\n", "no difference from a correct lock in 37 runs", "37 of 37 runs on sim as with a correct lock")
 	command(t, "run", "--lock", "redislock", "--on", "sim", "--results", root).
-		expect(t, results.ExitUnexpected, "NOT AS EXPECTED: redislock/late-answer guard none", "worse than a correct lock in 1 of 35 runs:", "34 of 35 runs on sim as with a correct lock")
+		expect(t, results.ExitUnexpected, "NOT AS EXPECTED: redislock/late-answer guard none", "worse than a correct lock in 1 of 37 runs:", "36 of 37 runs on sim as with a correct lock")
 	command(t, "run", "single/overrun", "--lock", "single-bare-del", "--on", "sim", "--results", root).
 		expect(t, results.ExitUnexpected, "single-bare-del/overrun guard none", "foreign-release was found, but the scenario forbids it",
 			"repeat: ./chaos run single/overrun --on sim --guard none --lock single-bare-del")
@@ -72,7 +72,7 @@ expect: {none: {outcome: safe}}
 	for _, c := range [][]string{
 		{`unknown lock system "redislok", did you mean redislock?`, "redislok"},
 		{"--lock is empty", " "},
-		{"single/token-clock tests the option token", "redislock", "single/token-clock"},
+		{"single/token-clock needs its own lock, with the option token", "redislock", "single/token-clock"},
 		{"single/baseline has 1 lock nodes and 0 Sentinels, but redlock uses 5 and 0", "redlock", "single/baseline"},
 		{"--lock leaves out guards that need a fencing token", "python3 ../../examples/hosts/my_lock.py", "single/overrun", "--guard", "fence"},
 		{"a lock in another language needs real servers: use --on local", "./my_lock", "single/baseline", "--on", "sim"},
@@ -88,7 +88,7 @@ expect: {none: {outcome: safe}}
 		wrong := filepath.Join(t.TempDir(), "wrong.py")
 		write(t, wrong, text)
 		command(t, "run", "--jobs", "1", "--lock", "python3 "+wrong, "--results", root).
-			expect(t, results.ExitUsage, "the command of the lock does not work", reason, "of 37 runs done")
+			expect(t, results.ExitUsage, "the command of the lock does not work", reason, "of 39 runs done")
 		mixed := filepath.Join(filepath.Dir(wrong), "mixed.yaml") // runs with other locks continue
 		write(t, mixed, "lock: {system: external, command: [python3, "+wrong+"], nodes: 1, ttl: 1s}\nhosts: 1\n"+
 			"workload: {kind: counter, rounds: 1}\nguards: [none]\nexpect: {none: {outcome: safe}}\n")
