@@ -71,7 +71,7 @@ quick:
 # names updates the tables of docs/ and the golden files that list workloads, locks or faults.
 names:
 	$(STATIC) test ./faults ./scenario ./report ./runner ./advise -update \
-		-run '^Test(Docs|BadScenarios|FindingsPage|FaultsPage.*|KindsThatExcludeEachOther|Proofs|Schema.*)$$'
+		-run '^Test(Docs|BadScenarios|BadSuites|FindingsPage|FaultsPage.*|KindsThatExcludeEachOther|Proofs|Schema.*)$$'
 
 BENCHES = $$(git grep -l '^func Benchmark' -- '*_test.go' | xargs -n1 dirname | sort -u | sed 's|^|./|')
 

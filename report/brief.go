@@ -254,7 +254,6 @@ func guard(name string) (workload.Form, bool) {
 	return workload.Form{}, false
 }
 
-// Guards describes the guards of the runs.
 func (d *Digest) Guards() []workload.Form {
 	var all []workload.Form
 	for _, name := range workloads.Forms() {

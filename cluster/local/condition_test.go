@@ -132,7 +132,7 @@ func TestRestoreSpeedIsProved(t *testing.T) {
 	if _, err := c.SlowNode(ctx, "n1", 300*time.Millisecond); err != nil {
 		t.Fatal(err)
 	}
-	if median, err := redisserver.AwaitFast(ctx, c.login, c.redis("n1").Port.Addr(), 300*time.Millisecond); err == nil || !strings.Contains(err.Error(), "still takes") {
+	if median, err := redisserver.AwaitFast(ctx, c.login, c.redis("n1").Port.Addr(), 300*time.Millisecond); err == nil || !strings.Contains(err.Error(), "still slow") {
 		t.Error(median, err)
 	}
 }

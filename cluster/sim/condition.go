@@ -137,7 +137,7 @@ func (c *Cluster) RestoreSpeed(ctx context.Context, name string) (string, error)
 	}
 	// A PING also takes time on the link.
 	if most := 2 * c.latency.Max; median > max(latency/2, most) {
-		return "", fmt.Errorf("PING still takes %s at the median", median)
+		return "", fmt.Errorf("the server is still slow: the median PING takes %s", median)
 	}
 	return fmt.Sprintf("PING took %s (median of %d)", median, pings), nil
 }

@@ -72,7 +72,7 @@ func formatOf(cmd *cobra.Command, format, file string) (string, error) {
 		endings = append(endings, filepath.Ext(r.file))
 	}
 	slices.Sort(endings)
-	return "", usage(fmt.Errorf("-o %s: unknown ending, expected one of %s; or name the --format", file, strings.Join(slices.Compact(endings), ", ")))
+	return "", usage(fmt.Errorf("-o %s: unknown file extension: use one of %s, or pass --format", file, strings.Join(slices.Compact(endings), ", ")))
 }
 
 func reportCommand() *cobra.Command {

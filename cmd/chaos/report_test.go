@@ -143,7 +143,7 @@ func TestReportWrongCalls(t *testing.T) {
 		"not judged":     {[]string{"report", unjudged}, unjudged + ": not judged yet: run chaos check first"},
 		"half a verdict": {[]string{"report", torn}, results.VerdictFile + ": unexpected end"},
 		"compare, junit": {[]string{"compare", run, run, "--format", "junit"}, `--format "junit", expected one of terminal, markdown, json, html`},
-		"unknown ending": {[]string{"report", run, "-o", filepath.Join(torn, "r.pdf")}, "r.pdf: unknown ending, expected one of .html, .json, .md, .txt, .xml"},
+		"unknown ending": {[]string{"report", run, "-o", filepath.Join(torn, "r.pdf")}, "r.pdf: unknown file extension: use one of .html, .json, .md, .txt, .xml"},
 		"missing folder": {[]string{"report", run, "-o", "/nonsense/x.txt"}, "cannot write /nonsense/x.txt: there is no directory /nonsense"},
 		"lint no YAML":   {[]string{"lint", "report.go"}, "report.go is not a .yaml file"},
 		"compare one":    {[]string{"compare", run}, "two directories"},

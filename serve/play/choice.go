@@ -164,8 +164,8 @@ func (c Choice) check() error {
 	if s, err := locks.Find(c.Lock); err == nil && s.Sentinels == 0 && c.Fail.On {
 		return fmt.Errorf("a failover needs the lock system sentinel: %s has no replicas", c.Lock)
 	}
-	if c.unheard() && c.Fail.At < cutTakes {
-		return fmt.Errorf("the failover is at %d ms, expected at least %d ms: chaos needs this time to cut off the replicas first", c.Fail.At, cutTakes)
+	if c.unheard() && c.Fail.At < cutProofMillis {
+		return fmt.Errorf("the failover is at %d ms, expected at least %d ms: chaos needs this time to cut off the replicas first", c.Fail.At, cutProofMillis)
 	}
 	return nil
 }
@@ -288,8 +288,8 @@ func (c Choice) faults(at *instants) string {
 // unheard reports whether the replicas are cut off before the failover.
 func (c Choice) unheard() bool { return c.Fail.On && c.ReplicasCut }
 
-// cutTakes is the time that the run needs to prove that the replicas are cut off, in milliseconds.
-const cutTakes = 80
+// cutProofMillis is the time that the run needs to prove that the replicas are cut off, in milliseconds.
+const cutProofMillis = 80
 
 // failoverTakes is enough time for Sentinels to promote another master.
 const failoverTakes = 3 * time.Second

@@ -138,7 +138,7 @@ func AwaitFast(ctx context.Context, as wire.Login, addr string, latency time.Dur
 	defer p.Close()
 	return p.awaitMedian(latency, func(median time.Duration) error {
 		if median > latency/2 {
-			return fmt.Errorf("PING still takes %s at the median, expected %s or less", median, latency/2)
+			return fmt.Errorf("the server is still slow: the median PING takes %s, expected %s or less", median, latency/2)
 		}
 		return nil
 	})
