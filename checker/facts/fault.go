@@ -260,8 +260,8 @@ func (r *Run) Hung(o *Op, node string) bool {
 	})
 }
 
-// sendsUntil returns the last position at which a client may send the commands of an operation. It
-// may send a release in the background, after its answer.
+// sendsUntil returns the last position at which a client may send the commands of an operation.
+// Some clients report a release as done, and then send it in the background.
 func (r *Run) sendsUntil(o *Op) int64 {
 	if o.Call.Do == history.Release && o.Result() == history.OK {
 		return r.instant(o.Ret.T + r.NormalDelay()).Pos
@@ -305,8 +305,9 @@ func (r *Run) Restored(o *Op, t *Tenure) bool {
 
 // withholds returns a filter for the faults that held back messages of a host during an operation.
 func (r *Run) withholds(o *Op) func(*Fault) bool {
+	to := r.sendsUntil(o)
 	return func(f *Fault) bool {
-		from, to, ends := Pos(o.Call), r.sendsUntil(o), f.Does(history.EndsNode)
+		from, ends := Pos(o.Call), f.Does(history.EndsNode)
 		if !ends && !f.Does(history.CutsLinks, history.DelaysMessages, history.BreaksConnections) {
 			return false
 		}

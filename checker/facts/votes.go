@@ -105,7 +105,7 @@ func (t *Tenure) attributeEnd(host string) {
 //
 //   - The holder had no reason to remove its lock.
 //   - The host had lost its own lock before its release, but the release succeeded.
-//   - No other such release was under way when the lock was removed.
+//   - Only one late release was under way when the lock was removed.
 func (r *Run) lateReleaser(t *Tenure) string {
 	e := t.End
 	if e == nil || e.Change.How != history.ChangeDelete || len(t.Grants) != 1 ||

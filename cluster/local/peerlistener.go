@@ -67,7 +67,7 @@ func sourceOf(i int) netip.Addr { return netip.AddrFrom4([4]byte{127, 0, 1, byte
 // maxPeers is the maximum number of nodes with their own source address.
 const maxPeers = 200
 
-// failsOver reports whether nodes talk to each other, as replicas and Sentinels do.
+// failsOver reports whether the cluster has replicas or Sentinels.
 func failsOver(spec cluster.Spec) bool {
 	return slices.ContainsFunc(spec.Nodes, func(n cluster.NodeSpec) bool { return n.Role != cluster.RolePrimary })
 }

@@ -18,8 +18,8 @@ import (
 func init() { logging.Disable() }
 
 const (
-	// poolSize is so large that no command waits for a connection. For such a wait, go-redis would use
-	// a timer of another bubble, which ends the program.
+	// poolSize is so large that no command waits for a connection. go-redis shares the timers of such
+	// waits between all runs, and Go crashes if two bubbles use one timer.
 	poolSize = 1000
 	// bufferSize is small, because a run opens many connections.
 	bufferSize = 512
@@ -93,7 +93,7 @@ func (l *link) harnessClient() *redis.Client {
 type hook struct {
 	link    *link
 	process *process
-	// searching is full while a failover client searches the master. go-redis holds a mutex during the
+	// searching lets only one dial at a time search for the master. go-redis holds a mutex during the
 	// search. Other dials and the messages of Sentinels must not wait for this mutex, because virtual
 	// time would stop.
 	searching chan struct{}

@@ -135,8 +135,8 @@ func checkRate(ctx context.Context, t *clock.Reader, first clock.Reading, old, r
 
 func brief(d time.Duration) time.Duration { return d.Round(time.Microsecond) }
 
-// withClock calls f with a reader of the node's clock. Only one such call runs at a time. Other
-// control calls can run meanwhile, because f may wait for a paused node until Resume.
+// withClock calls f with a reader of the node's clock. Only one such call runs at a time. It does
+// not block Resume, because f may wait for a paused node.
 func (n *Node) withClock(ctx context.Context, f func(*clock.Reader) (string, error)) (string, error) {
 	addr, err := n.Addr()
 	if err != nil {
