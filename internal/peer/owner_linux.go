@@ -1,0 +1,110 @@
+package peer
+
+import (
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"net/netip"
+	"os"
+	"slices"
+	"strconv"
+	"strings"
+
+	"golang.org/x/sys/unix"
+)
+
+// socket is the kernel's entry for one end of a connection.
+type socket struct{ uid, inode uint64 }
+
+func ownedBy(uid int, client, server netip.AddrPort) (bool, error) {
+	s, err := askKernel(client, server)
+	if err != nil { // some kernels and sandboxes lack sock_diag
+		s, err = readTables(client, server)
+	}
+	// A closed socket shows user 0 and inode 0. It must not pass as root's.
+	return s != socket{} && s.uid == uint64(uid), err
+}
+
+// diagID is inet_diag_sockid of sock_diag(7). Ports and addresses are in network byte order.
+type diagID struct {
+	FromPort, ToPort [2]byte
+	From, To         [16]byte
+	Interface        uint32
+	Cookie           uint64
+}
+
+// askKernel looks up one socket. Its cost does not grow with the number of connections.
+func askKernel(client, server netip.AddrPort) (socket, error) {
+	fd, err := unix.Socket(unix.AF_NETLINK, unix.SOCK_DGRAM|unix.SOCK_CLOEXEC, unix.NETLINK_SOCK_DIAG)
+	if err != nil {
+		return socket{}, err
+	}
+	defer unix.Close(fd)
+	request := struct {
+		Header                 unix.NlMsghdr
+		Family, Protocol, _, _ uint8
+		States                 uint32
+		ID                     diagID
+	}{Family: unix.AF_INET6, Protocol: unix.IPPROTO_TCP, States: ^uint32(0), ID: diagID{Cookie: ^uint64(0)}}
+	request.Header = unix.NlMsghdr{Len: uint32(binary.Size(request)), Type: unix.SOCK_DIAG_BY_FAMILY, Flags: unix.NLM_F_REQUEST}
+	if client.Addr().Is4() {
+		request.Family = unix.AF_INET
+	}
+	binary.BigEndian.PutUint16(request.ID.FromPort[:], client.Port())
+	binary.BigEndian.PutUint16(request.ID.ToPort[:], server.Port())
+	copy(request.ID.From[:], client.Addr().AsSlice())
+	copy(request.ID.To[:], server.Addr().AsSlice())
+	b, _ := binary.Append(nil, binary.NativeEndian, request) // the request has a fixed size
+	if err := unix.Sendto(fd, b, 0, &unix.SockaddrNetlink{Family: unix.AF_NETLINK}); err != nil {
+		return socket{}, err
+	}
+	b = make([]byte, 1024)
+	n, _, err := unix.Recvfrom(fd, b, unix.MSG_DONTWAIT) // the kernel answers within Sendto
+	if err != nil {
+		return socket{}, err
+	}
+	var reply struct {
+		Header     unix.NlMsghdr
+		_          [4]byte
+		ID         diagID
+		_          [3]uint32
+		UID, Inode uint32
+	}
+	// Without such a connection, the kernel may answer with a listener on the client's port.
+	if _, err := binary.Decode(b[:n], binary.NativeEndian, &reply); err != nil || reply.Header.Type != unix.SOCK_DIAG_BY_FAMILY || reply.ID.ToPort != request.ID.ToPort {
+		return socket{}, errors.New("sock_diag does not know the connection")
+	}
+	return socket{uint64(reply.UID), uint64(reply.Inode)}, nil
+}
+
+// readTables looks for the socket in /proc. It returns the zero socket if there is none.
+func readTables(client, server netip.AddrPort) (socket, error) {
+	for range 3 { // a read can skip lines while other connections close
+		v4, err := os.ReadFile("/proc/net/tcp")
+		if err != nil {
+			return socket{}, err
+		}
+		v6, _ := os.ReadFile("/proc/net/tcp6") // missing without IPv6
+		for line := range strings.Lines(string(v4) + string(v6)) {
+			if f := strings.Fields(line); len(f) > 9 && spells(f[1], client) && spells(f[2], server) {
+				uid, errUID := strconv.ParseUint(f[7], 10, 64)
+				inode, errInode := strconv.ParseUint(f[9], 10, 64)
+				return socket{uid, inode}, errors.Join(errUID, errInode)
+			}
+		}
+	}
+	return socket{}, nil
+}
+
+// spells reports whether a field of /proc/net/tcp or tcp6 is this address.
+func spells(field string, a netip.AddrPort) bool {
+	ip, ok := strings.CutSuffix(field, fmt.Sprintf(":%04X", a.Port()))
+	if !ok {
+		return false
+	}
+	wide, text := a.Addr().As16(), ""
+	for word := range slices.Chunk(wide[:], 4) {
+		text += fmt.Sprintf("%08X", binary.NativeEndian.Uint32(word))
+	}
+	return ip == text || a.Addr().Is4() && ip == text[24:]
+}
