@@ -339,7 +339,7 @@ func (j *judge) availability() {
 
 // phaseEnd returns the time at which a phase ended.
 func (j *judge) phaseEnd(phase string) time.Duration {
-	from, to, faulty := j.r.Period()
+	from, to, faulty := j.r.During()
 	p := j.r.Last()
 	switch {
 	case faulty && phase == "before":

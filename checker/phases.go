@@ -43,7 +43,7 @@ func aroundFaults(r *facts.Run) []FaultOps {
 		if f.Start == nil || f.Proved == nil {
 			continue
 		}
-		from, to := facts.Pos(f.Start), f.Until(r)
+		from, to := f.InForce(r)
 		f := FaultOps{ID: f.ID, Name: f.Name, Lasts: f.Heal != nil}
 		f.Before = history.Ops{Attempts: upTo(answers, from), Grants: upTo(grants, from)}
 		f.During = history.Ops{Attempts: upTo(calls, to) - f.Before.Attempts, Grants: upTo(grants, to) - f.Before.Grants}
@@ -102,7 +102,7 @@ const (
 // phaseLatencies summarises how long acquire, extend and release took in each phase.
 func phaseLatencies(r *facts.Run) []PhaseLatency {
 	took := map[history.Do]map[string][]time.Duration{}
-	from, to, faulty := r.Period()
+	from, to, faulty := r.During()
 	for _, o := range r.Ops {
 		if o.Ret == nil {
 			continue

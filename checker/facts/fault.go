@@ -123,41 +123,6 @@ func (r *Run) Period() (from, to int64, ok bool) {
 	return from, to, ok
 }
 
-// Phases counts the acquires of each phase. Before and After count the acquires that returned in the
-// phase. During counts the acquires that were under way during the faults. An acquire that waits for
-// the end of the last fault counts in both During and After, because it may return just before or
-// just after that end.
-func (r *Run) Phases() history.Phases {
-	var p history.Phases
-	from, to, faulty := r.Period()
-	for _, o := range r.Ops {
-		if o.Call.Do != history.Acquire {
-			continue
-		}
-		if faulty && Pos(o.Call) <= to && (o.Ret == nil || Pos(o.Ret) > from) {
-			p.During.Attempts++
-		}
-		if o.Ret == nil {
-			continue
-		}
-		granted := 0
-		if o.Result() == history.OK {
-			granted = 1
-		}
-		switch at := Pos(o.Ret); {
-		case faulty && at > to:
-			p.After.Attempts++
-			p.After.Grants += granted
-		case faulty && at > from:
-			p.During.Grants += granted
-		default:
-			p.Before.Attempts++
-			p.Before.Grants += granted
-		}
-	}
-	return p
-}
-
 var (
 	StateLoss   = []string{history.LosesState, history.CutsReplication, history.ReplacesMaster}
 	ClockFaults = []string{history.ShiftsClock}
