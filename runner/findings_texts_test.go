@@ -120,7 +120,7 @@ var explanations = []explained{
 	},
 	{
 		kind: "unavailable", blame: []string{"lock service"},
-		means:    "The hosts got the lock less often than the scenario demands, or got too few answers. The finding says whether this was before, during or after the faults.",
+		means:    "The hosts got the lock less often than the scenario demands, or got too few answers. The finding says whether this was before, during or after the faults. A grant counts as \"during\" only while a fault is in full effect: not before the last of its nodes is down, not while it is being healed, and not between two healed faults.",
 		scenario: "single/read-only", guard: "none",
 	},
 	{
