@@ -49,6 +49,9 @@ func JudgeRun(r *facts.Run, o Options) (*Verdict, error) {
 	j.faultOps = v.Faults
 	j.run(reports)
 	v.Findings, v.Reasons, v.Disturbed = j.settle(), j.reasons, j.disturbed
+	if v.Disturbed != "" {
+		v.Stalled = longestStall(r)
+	}
 	j.excuse(v.Findings)
 	v.decide(r.Form)
 	v.Prevented = j.missed && j.unmetNeeds == len(j.reasons) || v.Outcome != Safe && cannotExtend(r)

@@ -128,3 +128,12 @@ func (j *judge) excuse(findings []Finding) {
 		f.Excused = f.Excused || f.ID != NoConclusion && (j.allUncertain || j.disturbed != "" && !countsWhenLate(f.ID))
 	}
 }
+
+func longestStall(r *facts.Run) (longest time.Duration) {
+	for i := range r.History.Events {
+		if e := &r.History.Events[i]; e.Kind == history.Stall {
+			longest = max(longest, time.Duration(e.Value))
+		}
+	}
+	return longest
+}

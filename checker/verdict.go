@@ -137,6 +137,8 @@ type Verdict struct {
 	// Disturbed says how the machine disturbed the run; empty if it did not. A disturbed run
 	// does not count in any rate, whatever its outcome.
 	Disturbed string `json:"disturbed,omitempty"`
+	// Stalled is the longest stall of a disturbed run.
+	Stalled time.Duration `json:"stalled,omitempty"`
 	// Prevented is set if the lock system may have prevented what the scenario needs:
 	//
 	//   - The run is inconclusive only because a trigger of the scenario never fired, or because

@@ -226,7 +226,7 @@ type Ops struct {
 	Grants int `json:"grants,omitempty" yaml:"grants"`
 }
 
-// The name and version of the format. A reader refuses every other version.
+// The name and version of the format. A reader refuses later versions.
 const (
 	Format  = "lockchaos-history"
 	Version = 2

@@ -154,7 +154,11 @@ func (h *History) parse(line []byte, n int) error {
 		return h.parseHeader(line)
 	}
 	var e Event
-	if err := strict(line, &e); err != nil {
+	if h.Header.Version == 1 {
+		if err := parseVersion1(line, &e); err != nil {
+			return err
+		}
+	} else if err := strict(line, &e); err != nil {
 		return err
 	}
 	if err := e.validate(); err != nil {
@@ -178,8 +182,8 @@ func (h *History) parseHeader(line []byte) error {
 	switch {
 	case h.Header.Format != Format:
 		return fmt.Errorf("not a history: format is %q, expected %q", h.Header.Format, Format)
-	case h.Header.Version != Version:
-		return fmt.Errorf("history version %d, this program reads version %d: run the scenario again", h.Header.Version, Version)
+	case h.Header.Version < 1 || h.Header.Version > Version:
+		return fmt.Errorf("history version %d, this program reads versions 1 to %d: use a newer chaos", h.Header.Version, Version)
 	case h.Header.TTL <= 0:
 		return fmt.Errorf("ttl is %d, expected nanoseconds above 0", h.Header.TTL)
 	}

@@ -252,6 +252,9 @@ func (c *Client) event(b []byte) error {
 	if err := json.Unmarshal(b, &e); err != nil {
 		return fmt.Errorf("%w: event %s: %w", ErrProtocol, excerpt.Of(b), err)
 	}
+	if e.ofVersion1() {
+		return nil
+	}
 	if e.Event != EventLost {
 		return fmt.Errorf("%w: unknown event in %s", ErrProtocol, excerpt.Of(b))
 	}

@@ -33,6 +33,8 @@ type Assessment struct {
 	// Replaced is set if the machine disturbed this try and another try replaced it. Then only safety
 	// differences count, because the machine cannot cause them.
 	Replaced bool `json:"replaced,omitempty"`
+	// Spoilt is copied from the manifest.
+	Spoilt int `json:"spoilt,omitempty"`
 	// Differences lists the differences between the verdict and the expected one.
 	Differences []scenario.Difference `json:"differences,omitempty"`
 	// Error is set if the harness failed.
@@ -44,6 +46,8 @@ type Assessment struct {
 
 	// Dir is the directory of the run.
 	Dir string `json:"-"`
+	// Kept is set if the run could not be judged again, see IsVersion1. Its files must stay unchanged.
+	Kept bool `json:"-"`
 }
 
 // Judge judges a new run like JudgeContext. But it saves Porcupine's page only if the run is not as
@@ -72,6 +76,8 @@ func judge(ctx context.Context, dir string, draw bool) (*Assessment, error) {
 		return a, errors.New(m.Error) // the run failed before it recorded anything
 	case reason != "":
 		a.Verdict, err = inconclusive(reason), nil
+	case err == nil && !h.Header.Judgeable():
+		return keepVerdict(dir, m, h)
 	case err == nil:
 		a.Verdict, err = checker.Judge(h)
 	}
@@ -96,7 +102,7 @@ func judge(ctx context.Context, dir string, draw bool) (*Assessment, error) {
 func (m *Manifest) assessment() *Assessment {
 	return &Assessment{
 		Run: m.Run, Key: m.Key, World: m.World, System: m.testedLock(), Lock: m.Lock, Suite: m.Suite,
-		Canary: m.Canary, Repeat: m.Repeat, Stretch: m.Stretch, Error: m.Error,
+		Canary: m.Canary, Repeat: m.Repeat, Stretch: m.Stretch, Spoilt: m.Spoilt, Error: m.Error,
 	}
 }
 

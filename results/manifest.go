@@ -28,6 +28,8 @@ type Manifest struct {
 	Dropped bool `json:"dropped,omitempty"`
 	// Replaced is set if the machine disturbed this try and another try replaced it.
 	Replaced bool `json:"replaced,omitempty"`
+	// Spoilt is the number of earlier tries that the machine disturbed.
+	Spoilt int `json:"spoilt,omitempty"`
 	// Suite is the suite that the run belongs to. Canary is set if the suite expects the run
 	// to be violated.
 	Suite  string `json:"suite,omitempty"`

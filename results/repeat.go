@@ -45,7 +45,7 @@ func Repeatable(dir string) (*Manifest, *scenario.Scenario, error) {
 		s = s.WithoutFaults()
 	}
 	s = s.Stretched(m.Stretch)
-	if err := m.checkOptions(s); err != nil {
+	if err := m.checkOptions(s); err != nil && !IsVersion1(dir) { // version 1 had other options and defaults
 		return wrong(err)
 	}
 	// Ignore an unreadable history, because other commands report it.

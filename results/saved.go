@@ -44,6 +44,9 @@ func OpenRun(dir string) (*Saved, error) {
 		return nil, err
 	}
 	s.Dir = dir
+	if Regular(filepath.Join(dir, counterPage)) == nil {
+		s.Pages = append(s.Pages, counterPage)
+	}
 	for _, p := range properties {
 		if Regular(filepath.Join(dir, page(p))) == nil {
 			s.Pages = append(s.Pages, page(p))
@@ -73,7 +76,7 @@ func (s *Saved) Timeline() *timeline.Timeline {
 	if err != nil {
 		return nil
 	}
-	if t, err := timeline.FromVerdict(h, s.Verdict); err == nil && t.From >= 0 && t.From <= t.To && t.To <= longestRun {
+	if t, err := timelineOf(s.Dir, h, s.Verdict); err == nil && t.From >= 0 && t.From <= t.To && t.To <= longestRun {
 		s.Drawing = t
 	}
 	return s.Drawing

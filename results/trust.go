@@ -159,7 +159,7 @@ func outcomeWords(a *Assessment) string {
 
 // SaveVerdict writes the verdict of a run into its directory.
 func (a *Assessment) SaveVerdict() error {
-	if a.Dir == "" || a.Verdict == nil {
+	if a.Dir == "" || a.Verdict == nil || a.Kept {
 		return nil
 	}
 	if err := Save(a.Dir, VerdictFile, a); err != nil {

@@ -325,7 +325,7 @@ func (b Batch) manifest(batch string, p plannedRun) (*results.Manifest, error) {
 	return &results.Manifest{
 		Version: results.ManifestVersion, Run: filepath.Join(filepath.Base(batch), p.key.Path()), Key: p.key,
 		World: b.WorldName, Seed: b.seed(p.key), Started: time.Now(), Repeat: b.repeat(p), Lock: p.original.ReplacementLock,
-		Suite: b.Suite, Canary: p.canary, Stretch: p.stretch,
+		Suite: b.Suite, Canary: p.canary, Stretch: p.stretch, Spoilt: max(0, p.key.Try-1),
 		System: p.scenario.Lock.System, Client: lockClient(p.scenario), Options: options, LockOptions: lockOptions(p.scenario),
 		Expect: p.original.Expected(p.key.Guard, p.key.Control), Machine: machine,
 	}, nil

@@ -184,7 +184,7 @@ func (k *Shrinker) same(s Seed) bool {
 }
 
 // wanted reports whether a finding has the kind in k.Kind, which may leave out the cause.
-func (k *Shrinker) wanted(f SeedFinding) bool { return k.Kind == f.Kind || k.Kind == id(f) }
+func (k *Shrinker) wanted(f SeedFinding) bool { return scenario.Names(k.Kind, f.Kind) }
 
 func id(f SeedFinding) string {
 	name, _, _ := strings.Cut(f.Kind, "/")

@@ -55,8 +55,7 @@ func (t *Tally) unexpected() []scenario.Difference {
 
 // forbidden reports whether a kind must not be found, even if the guard contained it.
 func (t *Tally) forbidden(kind string) bool {
-	id, _, _ := strings.Cut(kind, "/")
-	return slices.Contains(t.Expect.Never, id) || slices.Contains(t.Expect.Never, kind)
+	return slices.ContainsFunc(t.Expect.Never, func(name string) bool { return scenario.Names(name, kind) })
 }
 
 // missing returns the expected results that no seed had.
@@ -89,7 +88,7 @@ func (s *Sweep) missing(t *Tally) []scenario.Difference {
 // has reports whether a finding, with or without a cause, was in any seed.
 func (t *Tally) has(want string) bool {
 	for kind := range t.Kinds {
-		if kind == want || strings.HasPrefix(kind, want+"/") {
+		if scenario.Names(want, kind) {
 			return true
 		}
 	}

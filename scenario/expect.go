@@ -3,7 +3,6 @@ package scenario
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/goccy/go-yaml"
 
@@ -90,10 +89,7 @@ func (e Expect) anyViolation() bool {
 	return e.Outcome == string(checker.Violated) && len(e.Findings) == 0 && len(e.May) == 0
 }
 
-func matches(want string, f checker.Finding) bool {
-	id, cause, has := strings.Cut(want, "/")
-	return f.ID == id && (!has || f.Cause == cause)
-}
+func matches(want string, f checker.Finding) bool { return Names(want, f.Kind()) }
 
 // DifferenceKind decides the exit code of a difference.
 type DifferenceKind string

@@ -26,6 +26,7 @@ func Parse(source []byte, file string) (*Scenario, error) {
 	if err := s.read(source, file); err != nil {
 		return nil, err
 	}
+	s.readAliases(source)
 	return s, nil
 }
 

@@ -77,6 +77,8 @@ type Scenario struct {
 	// File is the path of the file, and Source its content.
 	File   string `yaml:"-"`
 	Source []byte `yaml:"-"`
+	// Outdated has a hint for each name in the file that a later release has replaced.
+	Outdated []string `yaml:"-"`
 
 	// ReplacementLock is the lock that has replaced the scenario's own lock, as a text for ParseLock.
 	// OriginalName is the name that the scenario had before. Both are empty without a replacement.

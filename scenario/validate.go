@@ -316,6 +316,9 @@ func CheckFinding(name string) error {
 }
 
 func validateFinding(path, id string) *problem {
+	if isAlias(id) {
+		return nil
+	}
 	id, cause, has := strings.Cut(id, "/")
 	if p := oneOf(path, id, findings); p != nil {
 		return p

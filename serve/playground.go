@@ -59,6 +59,18 @@ func (s *server) result(w http.ResponseWriter, r *http.Request) {
 	send(w, code, []byte(result))
 }
 
+// scenario serves a choice as a scenario file.
+func (s *server) scenario(w http.ResponseWriter, r *http.Request) {
+	text, err := s.Player.YAML(r.Context(), r.URL.Query())
+	if err != nil {
+		http.Error(w, err.Error(), codeOf(err))
+		return
+	}
+	w.Header().Set("Content-Type", "application/yaml; charset=utf-8")
+	w.Header().Set("Content-Disposition", `attachment; filename="`+play.File+`"`)
+	_, _ = w.Write([]byte(text)) // the visitor may have left
+}
+
 // Static returns the playground as a page that needs no server. The page runs simulations in a Web
 // Worker. first is the result of the first example, which is shown until the worker has started.
 // goScript is the script wasm_exec.js of Go, which the worker needs.

@@ -2,6 +2,7 @@ package serve
 
 import (
 	"bytes"
+	"encoding/json"
 	"errors"
 	"io/fs"
 	"net/http"
@@ -12,6 +13,7 @@ import (
 	"slices"
 	"strings"
 
+	"lockchaos/checker/timeline"
 	"lockchaos/history"
 	"lockchaos/report"
 	"lockchaos/report/page"
@@ -28,7 +30,7 @@ var errTooMany = errors.New("this directory has too many runs for one page: choo
 
 // textFiles lists the files of a run that are served unchanged as text.
 var textFiles = []string{results.HistoryFile, packed, results.VerdictFile, results.ManifestFile, results.ScenarioFile,
-	results.SummaryFile, results.SweepFile, results.ShardFile}
+	results.SummaryFile, results.SweepFile, results.ShardFile, results.TimelineFile}
 
 // packed is the name of a compressed history. The browser decompresses it.
 const packed = results.HistoryFile + history.Packed
@@ -53,7 +55,13 @@ func (s *server) runs(w http.ResponseWriter, r *http.Request) {
 		p = strings.TrimSuffix(dir, "/")
 	}
 	info, err := lstatAll(root, p)
+	if isMissing(err) && path.Base(p) == results.HistoryFile {
+		p += history.Packed
+		info, err = lstatAll(root, p)
+	}
 	switch {
+	case isMissing(err) && path.Base(p) == results.TimelineFile:
+		s.timeline(w, root, path.Dir(p))
 	case err != nil:
 		showError(w, http.StatusNotFound, errNoFile)
 	case info.IsDir() && !strings.HasSuffix(r.URL.Path, "/") && path.Base(r.URL.Path) != page.File:
@@ -105,6 +113,23 @@ func (s *server) file(w http.ResponseWriter, r *http.Request, root *os.Root, p s
 	}
 	w.Header().Set("Content-Type", kind)
 	http.ServeContent(w, r, "", info.ModTime(), f)
+}
+
+// timeline serves timeline.json for a run that has no such file.
+func (s *server) timeline(w http.ResponseWriter, root *os.Root, dir string) {
+	var run *results.Saved
+	if _, err := lstatAll(root, dir); err == nil {
+		run = s.saved(root, dir)
+	}
+	if run == nil || run.Timeline() == nil {
+		showError(w, http.StatusNotFound, errNoFile)
+		return
+	}
+	w.Header().Set("Content-Type", "text/plain; charset=utf-8")
+	_ = json.NewEncoder(w).Encode(struct { // the visitor may have left
+		Version int `json:"version"`
+		*timeline.Timeline
+	}{1, run.Timeline()})
 }
 
 // report serves the page of the runs at or below a directory. chaos report makes the same page.
@@ -170,7 +195,7 @@ func (s *server) saved(root *os.Root, dir string) *results.Saved {
 	broken := func(words string) *results.Saved {
 		return &results.Saved{Assessment: &results.Assessment{Key: results.Key{Scenario: dir, Guard: "unknown", Trial: 1}, Error: words}}
 	}
-	for _, name := range []string{results.ManifestFile, results.VerdictFile, results.HistoryFile, packed} {
+	for _, name := range []string{results.ManifestFile, results.VerdictFile, results.HistoryFile, packed, results.TimelineFile} {
 		info, err := root.Lstat(path.Join(dir, name))
 		switch {
 		case isMissing(err):

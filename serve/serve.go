@@ -80,6 +80,7 @@ func New(o Options) http.Handler {
 	mux.HandleFunc("GET /odds", s.odds)
 	mux.HandleFunc("GET /playground", s.playground)
 	mux.HandleFunc("GET /playground/result", s.result)
+	mux.HandleFunc("GET /playground/"+play.File, s.scenario)
 	mux.HandleFunc("GET /static/style.css", style)
 	mux.HandleFunc("GET /static/playground.js", script)
 	mux.HandleFunc("GET /favicon.ico", func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusNoContent) })

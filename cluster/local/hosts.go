@@ -50,13 +50,32 @@ func (c *Cluster) StartHost(
 	if err != nil {
 		return nil, err
 	}
+	init.Host, init.Version, init.Password = name, host.ProtocolVersion, c.Password()
+	init.Nodes, init.Sentinel = c.hostNodes(name), c.sentinelInit(name)
+	// A user's host on Redis may speak protocol 1. It then sends no password, even if it accepts init.
+	maybeOld := len(spec.Command) > 0 && spec.Command[0] != cluster.Self && c.spec.Nodes[0].Kind == cluster.KindRedis
+	for _, n := range c.spec.Nodes {
+		if maybeOld && n.Name != cluster.Resource && init.Password != "" {
+			c.links[pair{name, n.Name}].LogIn(init.Password)
+		}
+	}
+	h, err := c.initHost(ctx, spec, init, events)
+	if _, refused := errors.AsType[*host.Error](err); maybeOld && (refused || errors.Is(err, host.ErrEnded)) {
+		old, errOld := c.initHost(ctx, spec, init.Version1(), events)
+		if errOld == nil {
+			return old, nil
+		}
+	}
+	return h, err
+}
+
+// initHost starts the process of a host and sends it init.
+func (c *Cluster) initHost(ctx context.Context, spec cluster.HostSpec, init host.Init, events func(host.Event)) (host.Host, error) {
+	name := spec.Name
 	h, err := c.launch(spec, events)
 	if err != nil {
 		return nil, err
 	}
-	init.Host, init.Version = name, host.ProtocolVersion
-	init.Password = c.Password()
-	init.Nodes, init.Sentinel = c.hostNodes(name), c.sentinelInit(name)
 	reply, err := h.Do(ctx, host.Request{ID: initID, Op: host.OpInit, Init: &init})
 	if err == nil && !reply.OK {
 		err = fmt.Errorf("host %s rejected init: %w", name, reply.Error)

@@ -11,6 +11,7 @@ import (
 	"net"
 	"net/http"
 	"os"
+	"strings"
 	"sync"
 	"time"
 
@@ -93,6 +94,9 @@ func refusal(resp *http.Response) error {
 	var a answer
 	if err := json.NewDecoder(io.LimitReader(resp.Body, maxBody)).Decode(&a); err != nil || a.Error == "" {
 		return fmt.Errorf("the server answers %s: check that it is an agent (chaos node)", resp.Status)
+	}
+	if strings.HasSuffix(a.Error, "version of chaos on all machines") { // the words of every release
+		return fmt.Errorf("%w. The runner and its agents are one program: upgrade them together, and keep the cluster file", a.err())
 	}
 	return a.err()
 }

@@ -7,6 +7,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -43,6 +44,9 @@ func checkCommand() *cobra.Command {
 					return harness(err)
 				}
 			}
+			if kept := slices.DeleteFunc(slices.Clone(all), func(a *results.Assessment) bool { return !a.Kept }); len(kept) > 0 {
+				fmt.Fprintf(cmd.OutOrStdout(), "\nNot judged again: %d of %d runs. Their histories (version 1) have no record of the servers.\nThey keep their saved verdicts, and their files are unchanged.\n", len(kept), len(all))
+			}
 			if errs != nil {
 				return errs
 			}
@@ -72,6 +76,9 @@ func show(out io.Writer, all []*results.Assessment, verbose bool) error {
 
 // check judges all runs at or below a path, or a single history file.
 func check(ctx context.Context, path string) ([]*results.Assessment, error) {
+	if filepath.Base(path) == results.HistoryFile { // a script may name the history without .gz
+		path = results.HistoryPath(filepath.Dir(path))
+	}
 	info, err := os.Stat(path)
 	if err != nil {
 		return nil, usage(err)
@@ -138,7 +145,7 @@ func judgeFile(ctx context.Context, path string) ([]*results.Assessment, error) 
 	if ctx.Err() != nil {
 		return nil, context.Cause(ctx)
 	}
-	v, err := checker.Judge(h)
+	v, err := results.JudgeHistory(h)
 	if err != nil {
 		return nil, harness(fmt.Errorf("%s: %w", path, err))
 	}

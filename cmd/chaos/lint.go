@@ -31,6 +31,11 @@ func lintCommand() *cobra.Command {
 					errs = errors.Join(errs, err)
 					continue
 				}
+				for _, s := range what.scenarios {
+					for _, hint := range s.Outdated {
+						fmt.Fprintln(cmd.OutOrStdout(), hint)
+					}
+				}
 				if what.suite != "" {
 					fmt.Fprintf(cmd.OutOrStdout(), "%s: correct; a suite of %d scenarios\n", file, len(what.scenarios))
 					continue

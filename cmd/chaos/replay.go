@@ -126,10 +126,14 @@ func (s *savedRun) repeat(out io.Writer, do func(runner.Run, io.Writer) error) e
 	if story := v.Story(); story != "" {
 		fmt.Fprintf(out, "  %s\n", clean.Text(story))
 	}
-	if m.World == scenario.Simulation {
-		return s.compareBytes(out, was, now.Bytes())
+	switch {
+	case m.World != scenario.Simulation:
+		return s.compareVerdicts(out, v, " (histories on real servers always differ)")
+	case results.IsVersion1(s.dir):
+		fmt.Fprintln(out, "the simulation has changed since this run was saved (history version 1), so the bytes are not compared")
+		return s.compareVerdicts(out, v, "")
 	}
-	return s.compareVerdicts(out, v)
+	return s.compareBytes(out, was, now.Bytes())
 }
 
 // historyText returns the text of the history of a run.
@@ -191,8 +195,8 @@ func quoteLine(lines [][]byte, i int) string {
 	return text
 }
 
-// compareVerdicts compares only the verdicts, because two histories of real servers always differ.
-func (s *savedRun) compareVerdicts(out io.Writer, now *checker.Verdict) error {
+// compareVerdicts compares only the verdicts. why is appended to the message for equal outcomes.
+func (s *savedRun) compareVerdicts(out io.Writer, now *checker.Verdict, why string) error {
 	var a results.Assessment
 	if err := results.Load(s.dir, results.VerdictFile, &a); err != nil || a.Verdict == nil {
 		return usage(fmt.Errorf("%s has no verdict to compare with: %w", s.dir, err))
@@ -201,6 +205,6 @@ func (s *savedRun) compareVerdicts(out io.Writer, now *checker.Verdict) error {
 		fmt.Fprintf(out, "the saved run was %s\n", a.Verdict.Outcome)
 		return &exit{code: results.ExitUnexpected}
 	}
-	fmt.Fprintln(out, "the outcome is the same as in the saved run (histories on real servers always differ)")
+	fmt.Fprintln(out, "the outcome is the same as in the saved run"+why)
 	return nil
 }

@@ -66,6 +66,15 @@ func (p Player) Result(ctx context.Context, q url.Values) (template.HTML, error)
 	return template.HTML(b.String()), err
 }
 
+// YAML runs the choice in a query, and returns it as a scenario that expects the result.
+func (p Player) YAML(ctx context.Context, q url.Values) (string, error) {
+	r, err := p.result(ctx, q)
+	if err != nil {
+		return "", err
+	}
+	return r.YAML, nil
+}
+
 func (p Player) result(ctx context.Context, q url.Values) (*result, error) {
 	c, err := FromQuery(q)
 	if err != nil {

@@ -40,6 +40,7 @@ type Link struct {
 
 	rules    atomic.Pointer[ruleSet]
 	observer atomic.Pointer[Observer] // nil if no lock is recorded
+	password atomic.Pointer[string]   // see LogIn
 	counts   counts
 	// delayed is set if Toxiproxy has a latency toxic, or is about to get one.
 	delayed atomic.Bool

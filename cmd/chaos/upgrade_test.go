@@ -1,0 +1,206 @@
+package main
+
+import (
+	"encoding/json"
+	"io/fs"
+	"maps"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"lockchaos/cluster/remote"
+	"lockchaos/results"
+	"lockchaos/scenario"
+)
+
+const firstRelease = "3f55fc8"
+
+// released is the unpacked archive of a release.
+type released struct {
+	*testing.T
+	commit, dir string
+}
+
+func eachRelease(t *testing.T, test func(released)) {
+	t.Parallel()
+	for _, archive := range (released{T: t, dir: "testdata/released"}).glob("*.tar.gz") {
+		commit := strings.TrimSuffix(filepath.Base(archive), ".tar.gz")
+		t.Run(commit, func(t *testing.T) {
+			t.Parallel()
+			r := released{t, commit, t.TempDir()}
+			if out, err := exec.Command("tar", "xzf", archive, "-C", r.dir).CombinedOutput(); err != nil {
+				t.Fatalf("%v: %s", err, out)
+			}
+			test(r)
+		})
+	}
+}
+
+func (r released) glob(pattern string) []string {
+	paths, _ := filepath.Glob(filepath.Join(r.dir, pattern))
+	if len(paths) == 0 {
+		r.Fatalf("no file matches %s", pattern)
+	}
+	return paths
+}
+
+func (r released) chaos(code int, says string, args ...string) []byte {
+	r.Helper()
+	c := command(r.T, args...)
+	c.cmd.Dir = r.dir
+	c.expect(r.T, code, says)
+	return c.out.Bytes()
+}
+
+func (r released) files() map[string]string {
+	all := map[string]string{}
+	fs.WalkDir(os.DirFS(r.dir), ".", func(path string, _ fs.DirEntry, _ error) error {
+		b, _ := os.ReadFile(filepath.Join(r.dir, path))
+		all[path] = string(b)
+		return nil
+	})
+	return all
+}
+
+func TestReleasedCommandsAndNames(t *testing.T) {
+	eachRelease(t, func(r released) {
+		for line := range strings.Lines(r.files()["commands.txt"]) {
+			words := strings.Fields(line)
+			help := string(r.chaos(0, "chaos "+words[0], words[0], "--help"))
+			for _, flag := range words[1:] {
+				if !strings.Contains(help, " "+flag+" ") && !strings.Contains(help, " "+flag+",") {
+					r.Errorf("%s has lost %s", words[0], flag)
+				}
+			}
+		}
+		files := append(r.glob("scenarios/*/*.yaml"), r.glob("suites/*.yaml")...)
+		for _, file := range files {
+			if _, err := os.Stat("../.." + strings.TrimPrefix(file, r.dir)); err != nil {
+				r.Error(err)
+			}
+		}
+		for _, file := range r.glob("*-cluster.yaml") {
+			if _, err := remote.ReadMembers(file); err != nil {
+				r.Error(err)
+			}
+		}
+		says := "evict.yaml:23: silent-loss is an old name and still works. Today it is early-loss"
+		if r.commit != firstRelease {
+			says = "correct"
+			r.chaos(0, "", "inventory", "code", "--register", "locks.yaml", "--check")
+		}
+		r.chaos(0, says, append([]string{"lint"}, files...)...)
+	})
+}
+
+func TestReleasedScenariosHold(t *testing.T) {
+	corrected := []string{"single-mint-after/pause-between", "single-mint-before/overrun", "single/token-external-lost-between"} // see docs/upgrade.md
+	eachRelease(t, func(r released) {
+		args := []string{"run", "--on", "sim"}
+		for _, file := range r.glob("scenarios/*/*.yaml") {
+			s, err := scenario.Load(file)
+			if err != nil {
+				r.Fatal(err)
+			}
+			today, _ := os.ReadFile("../.." + strings.TrimPrefix(file, r.dir)) // other tests run today's files
+			if string(today) != string(s.Source) && s.RunsOn(scenario.Simulation) && s.Hammer == nil && !slices.Contains(corrected, s.Name) {
+				args = append(args, file)
+			}
+		}
+		r.chaos(0, "", append(args, "scenarios/redlock/hammer.yaml")...)
+	})
+}
+
+func TestReleasedRunsReplay(t *testing.T) {
+	eachRelease(t, func(r released) {
+		says := "the history is identical"
+		if r.commit == firstRelease {
+			says = "the bytes are not compared"
+		}
+		for _, dir := range r.glob("sim/*/*/none/t1") {
+			r.chaos(0, says, "replay", dir)
+		}
+	})
+}
+
+func TestReleasedRunsOpen(t *testing.T) {
+	eachRelease(t, func(r released) {
+		before := r.files()
+		for _, dir := range r.glob("*/*/*/*/t1") {
+			run, err := results.OpenRun(dir)
+			if err != nil {
+				r.Fatal(err)
+			}
+			if tl := run.Timeline(); tl == nil || len(tl.Grants) == 0 || len(tl.Keys) == 0 {
+				r.Errorf("%s: incomplete timeline %+v", dir, tl)
+			}
+			for name, read := range map[string]any{results.VerdictFile: run.Assessment, results.ManifestFile: run.Manifest} {
+				var was, now any
+				b, _ := json.Marshal(read)
+				json.Unmarshal(b, &now)
+				results.Load(dir, name, &was)
+				if at := lostValue(name, was, now); at != "" {
+					r.Errorf("%s: %s is lost", dir, at)
+				}
+			}
+		}
+		r.chaos(0, "<svg", "report", "local", "--format", "html")
+		r.chaos(0, "", "compare", "sim", "sim")
+		if r.commit == firstRelease {
+			r.chaos(0, "They keep their saved verdicts", "check", "sim", "local")
+			if !maps.Equal(before, r.files()) {
+				r.Error("check has changed files")
+			}
+		}
+		r.chaos(0, "", "check", "sim", r.glob("local/*/*/none/t1")[0]+"/history.jsonl")
+		r.chaos(0, "2 of 2 shards", "merge", "shards")
+		r.chaos(0, "2 of 2 shards", "merge", "sweeps")
+
+		c, url := serving(r.T, "--results", filepath.Join(r.dir, "local"))
+		run := "runs" + strings.TrimPrefix(r.glob("local/*/*/none/t1")[0], filepath.Join(r.dir, "local"))
+		for route, says := range map[string]string{
+			"": "runs/", "trend": "<html", run + "/": "<svg", run + "/history.jsonl": "lockchaos-history",
+			run + "/timeline.json": `"moments"`, "playground/playground.yaml": "expect:",
+		} {
+			if !strings.Contains(get(r.T, strings.TrimSuffix(url, "/")+"/"+route), says) {
+				r.Errorf("/%s lacks %q", route, says)
+			}
+		}
+		c.cmd.Process.Signal(os.Interrupt)
+		c.wait(r.T)
+	})
+}
+
+// lostValue returns the path of a JSON value in was that now lacks, or "".
+func lostValue(at string, was, now any) string {
+	switch was := was.(type) {
+	case map[string]any:
+		now, _ := now.(map[string]any)
+		for key := range was {
+			if lost := lostValue(at+"."+key, was[key], now[key]); lost != "" {
+				return lost
+			}
+		}
+	case []any:
+		now, _ := now.([]any)
+		for i := range was {
+			if i >= len(now) || lostValue(at, was[i], now[i]) != "" {
+				return at
+			}
+		}
+	default:
+		if was != now {
+			return at
+		}
+	}
+	return ""
+}
+
+func TestReleasedHostsRun(t *testing.T) {
+	eachRelease(t, func(r released) {
+		r.chaos(0, "as expected", "run", "examples/hosts/my-lock.yaml", "--guard", "fence")
+	})
+}
