@@ -183,7 +183,7 @@ func (h *History) parseHeader(line []byte) error {
 	case h.Header.Format != Format:
 		return fmt.Errorf("not a history: format is %q, expected %q", h.Header.Format, Format)
 	case h.Header.Version < 1 || h.Header.Version > Version:
-		return fmt.Errorf("history version %d, this program reads versions 1 to %d: use a newer chaos", h.Header.Version, Version)
+		return fmt.Errorf("history version %d, this program reads versions 1 to %d", h.Header.Version, Version)
 	case h.Header.TTL <= 0:
 		return fmt.Errorf("ttl is %d, expected nanoseconds above 0", h.Header.TTL)
 	}

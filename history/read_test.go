@@ -29,7 +29,6 @@ var broken = []struct{ name, text string }{
 	{"header is null", "null\n"},
 	{"another format", `{"format":"jepsen","version":2,"ttl":1}` + "\n"},
 	{"an event for a header", note(1, 0)},
-	{"no version", `{"format":"lockchaos-history","version":0,"ttl":1}` + "\n"},
 	{"version of the future", `{"format":"lockchaos-history","version":3,"ttl":1,"new":{"field":1}}` + "\n"},
 	{"version 0", `{"format":"lockchaos-history","ttl":1}` + "\n"},
 	{"no ttl", `{"format":"lockchaos-history","version":2}` + "\n"},

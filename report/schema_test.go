@@ -64,7 +64,7 @@ func TestSchemaFindings(t *testing.T) {
 	if n := len(list.FindAll(b, -1)); n != 1 {
 		t.Fatalf("%s has %d lists of findings, expected 1", path, n)
 	}
-	golden.Check(t, path, list.ReplaceAllString(string(b), `${1}"`+strings.Join(checker.IDs(), `", "`)+`"]`))
+	golden.Check(t, path, list.ReplaceAllString(string(b), `${1}"`+strings.Join(checker.IDs(), `", "`)+`", "silent-loss"]`)) // saved runs of version 1 have silent-loss
 }
 
 // The written JSON matches the published schemas, and the schemas reject wrong values.

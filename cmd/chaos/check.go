@@ -76,9 +76,6 @@ func show(out io.Writer, all []*results.Assessment, verbose bool) error {
 
 // check judges all runs at or below a path, or a single history file.
 func check(ctx context.Context, path string) ([]*results.Assessment, error) {
-	if filepath.Base(path) == results.HistoryFile { // a script may name the history without .gz
-		path = results.HistoryPath(filepath.Dir(path))
-	}
 	info, err := os.Stat(path)
 	if err != nil {
 		return nil, usage(err)

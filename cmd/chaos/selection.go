@@ -147,7 +147,10 @@ func withLatest(cmd *cobra.Command) *cobra.Command {
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		args = slices.Clone(args)
 		for i, arg := range args {
-			if _, err := os.Stat(arg); err == nil || !errors.Is(err, os.ErrNotExist) {
+			if filepath.Base(arg) == results.HistoryFile { // a script may name the history without .gz
+				args[i] = results.HistoryPath(filepath.Dir(arg))
+			}
+			if _, err := os.Stat(args[i]); err == nil || !errors.Is(err, os.ErrNotExist) {
 				continue
 			}
 			if arg = filepath.Clean(arg); filepath.Base(arg) != latest {
