@@ -1,7 +1,6 @@
 package record
 
 import (
-	"bytes"
 	"crypto/sha1"
 	"encoding/hex"
 	"regexp"
@@ -11,6 +10,7 @@ import (
 	"sync"
 
 	"lockchaos/history"
+	"lockchaos/internal/rediscmd"
 )
 
 // ability is what a command can do to a lock.
@@ -40,18 +40,27 @@ func (a ability) can(how string) bool {
 
 func (a ability) any() bool { return a.set || a.extend || a.delete }
 
-// abilities lists the commands that can change a lock.
-var abilities = map[string]ability{
-	"SET": {set: true}, "SETNX": {set: true}, "SETEX": {set: true}, "PSETEX": {set: true}, "GETSET": {set: true},
-	"INCR": {set: true}, "MSET": {set: true}, "MSETNX": {set: true},
-	"HSET": {set: true}, "HSETNX": {set: true}, "HMSET": {set: true}, "HINCRBY": {set: true}, "ZADD": {set: true}, "ZINCRBY": {set: true},
-	"EXPIRE": {extend: true, relative: true}, "PEXPIRE": {extend: true, relative: true},
-	"EXPIREAT": {extend: true, delete: true}, "PEXPIREAT": {extend: true, delete: true},
-	"PERSIST": {extend: true}, "GETEX": {extend: true, delete: true},
-	"DEL": {delete: true}, "UNLINK": {delete: true}, "GETDEL": {delete: true}, "HDEL": {delete: true},
-	"ZREM": {delete: true}, "ZREMRANGEBYRANK": {delete: true}, "ZREMRANGEBYSCORE": {delete: true},
-	"RENAME": anything, "RENAMENX": anything, "COPY": anything, "RESTORE": anything,
-	"FCALL": anything, "EVAL": anything, "EVALSHA": anything,
+// abilityOf returns what a command can do to a lock among its keys.
+func abilityOf(c rediscmd.Command) ability {
+	a := ability{compares: c.If == rediscmd.IfEqual}
+	switch c.Action {
+	case rediscmd.Read, rediscmd.OtherWrite:
+	case rediscmd.SetValue, rediscmd.Increment, rediscmd.SetFields, rediscmd.AddMembers:
+		a.set = true
+	case rediscmd.Expire, rediscmd.ExpireFields:
+		a.extend, a.relative = true, c.Expiry.Relative()
+		a.delete = !a.relative && c.Expiry.Unit != rediscmd.Persist // a time in the past deletes
+	case rediscmd.Delete, rediscmd.DeleteFields, rediscmd.DeleteMembers, rediscmd.DeleteRanks, rediscmd.DeleteScores, rediscmd.Flush:
+		a.delete = true
+	default:
+		return anything
+	}
+	return a
+}
+
+// or returns the ability of a script with both abilities.
+func (a ability) or(b ability) ability {
+	return ability{a.set || b.set, a.extend || b.extend, a.delete || b.delete, a.relative || b.relative, a.compares || b.compares}
 }
 
 // Scripts remembers the scripts that clients have sent, because clients later call them by their
@@ -89,7 +98,7 @@ func (s *Scripts) lookup(name string, args [][]byte) (a ability, first int) {
 			}
 		}
 	}
-	return abilities[name], 2
+	return abilityOf(rediscmd.Parse(texts(args))), 2
 }
 
 // CanChange reports whether a command that names the lock can change it.
@@ -98,7 +107,7 @@ func (s *Server) CanChange(command [][]byte) bool {
 }
 
 // readsOwner matches the calls with which a script reads the owner of a lock.
-var readsOwner = regexp.MustCompile(`(?i)call\(\s*["'](get|hget|hexists|zscore)["']`)
+var readsOwner = regexp.MustCompile(`(?i)call\(\s*["'](get|hget|hexists|zscore)["']|["']ifeq["']`)
 
 // deletesByExpiry matches a call that sets a time to live of 0 or less. Such a call deletes the
 // key.
@@ -114,24 +123,39 @@ func (s *Scripts) scriptAbility(text []byte) ability {
 	defer s.mu.Unlock()
 	a, ok := s.can[key]
 	if !ok {
-		upper := bytes.ToUpper(text)
-		contains := func(words ...string) bool {
-			return slices.ContainsFunc(words, func(w string) bool { return bytes.Contains(upper, []byte(w)) })
-		}
-		a = ability{
-			set:      contains("SET", "INCR", "ZADD", "RENAME", "COPY", "RESTORE"),
-			extend:   contains("EXPIRE", "PERSIST"),
-			delete:   contains("DEL", "UNLINK", "ZREM", "RENAME", "FLUSH", "EXPIREAT") || deletesByExpiry.Match(text),
-			relative: contains("EXPIRE"),
-			compares: readsOwner.Match(text),
-		}
-		if dynamic.Match(text) {
-			a.set, a.extend, a.delete = true, true, true
-		}
+		a = readScript(text)
 		if s.can == nil {
 			s.can = map[string]ability{}
 		}
 		s.can[key] = a
 	}
 	return a
+}
+
+// word matches a word of a script. Its first group is set if the script calls the word as a command.
+var word = regexp.MustCompile(`(?i)(p?call\(\s*["'])?([a-z_]+)`)
+
+// readScript returns the abilities of all commands that a script mentions. They need not stand in a
+// call, because scripts may give redis.call another name.
+func readScript(text []byte) ability {
+	a := ability{delete: deletesByExpiry.Match(text), compares: readsOwner.Match(text)}
+	for _, m := range word.FindAllSubmatch(text, -1) {
+		c, called := rediscmd.Named(string(m[2])), m[1] != nil
+		if called || c.Action.Writes() {
+			a = a.or(abilityOf(c))
+		}
+		a.set = a.set || called && c.Action == rediscmd.OtherWrite // it may create the key, as INCRBY does
+	}
+	if dynamic.Match(text) {
+		a = a.or(anything)
+	}
+	return a
+}
+
+func texts(words [][]byte) []string {
+	list := make([]string, len(words))
+	for i, w := range words {
+		list[i] = string(w)
+	}
+	return list
 }

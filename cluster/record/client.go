@@ -5,6 +5,7 @@ import (
 	"strings"
 	"sync/atomic"
 
+	"lockchaos/internal/rediscmd"
 	"lockchaos/internal/resp"
 )
 
@@ -18,8 +19,9 @@ type request struct {
 
 	args            []string
 	can             ability
-	script          bool // the request runs a script, so args may not show its effect
-	endsTransaction bool // the request is EXEC or DISCARD, whose reply also answers the queued requests
+	unknown         string // see unknownPart
+	script          bool   // the request runs a script, so args may not show its effect
+	endsTransaction bool   // the request is EXEC or DISCARD, whose reply also answers the queued requests
 
 	queued    bool // MULTI has queued the request
 	replied   bool
@@ -99,10 +101,10 @@ func (c *Client) ask(end int64) {
 			return
 		}
 	}
-	r.script = strings.HasPrefix(name, "EVAL") || name == "FCALL" || name == "INCR"
-	for _, a := range c.args {
-		r.args = append(r.args, string(a))
-	}
+	r.args = texts(c.args)
+	command := rediscmd.Parse(r.args)
+	r.script = command.Action == rediscmd.Script || command.Action == rediscmd.Increment
+	r.unknown = unknownPart(command)
 	r.sent, _ = c.server.Rec.Last()
 	c.held.Add(1)
 	c.server.add(r)

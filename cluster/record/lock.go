@@ -3,6 +3,7 @@
 package record
 
 import (
+	"cmp"
 	"maps"
 	"math"
 	"slices"
@@ -11,6 +12,7 @@ import (
 
 	"lockchaos/cluster/witness"
 	"lockchaos/history"
+	"lockchaos/internal/rediscmd"
 )
 
 // Lock is the state of one lock at a server. Apply keeps it up to date.
@@ -27,8 +29,24 @@ type Lock struct {
 	unknown      bool     // the state of the lock cannot be known
 	score        float64  // the owner's score, if the key is a sorted set
 	members      *members // set if the key is a sorted set with several members
+	expiries     expiries // set if the owner's field has a TTL of its own
 	// Until is the last millisecond of the lease by the server's clock; 0: it has no end.
 	Until int64
+}
+
+// expiries are the last milliseconds of a hash and of one of its fields; 0 means no expiry.
+type expiries struct{ key, field int64 }
+
+// Seen returns the lock that a look at its key shows.
+func Seen(key string, look witness.Look) Lock {
+	l := Lock{Key: key, Held: look.Held, Owner: look.Value, field: look.Field}
+	switch until := look.At.Add(look.Left).UnixMilli(); {
+	case look.FieldEnds:
+		l.expireAt(0, until)
+	case look.Ends:
+		l.Until = until
+	}
+	return l
 }
 
 // members describes a sorted set with several members. The set can be a queue or a lock for several
@@ -43,78 +61,94 @@ type members struct {
 // when the command ran, or later. how is a Change constant of package history, or "" if the lock
 // did not change. owner is the owner of the lock, or its last owner if the lock was removed.
 func (l *Lock) Apply(command []string, now int64) (how, owner string) {
-	if len(command) == 0 {
-		return "", ""
-	}
-	name, args := strings.ToUpper(command[0]), command[1:]
-	switch name {
-	case "FLUSHALL", "FLUSHDB":
+	c := rediscmd.Parse(command)
+	at := slices.IndexFunc(c.Keys, func(i int) bool { return command[i] == l.Key })
+	switch {
+	case c.Action == rediscmd.Flush:
 		return l.remove(now)
-	case "DEL", "UNLINK", "GETDEL":
-		if slices.Contains(args, l.Key) {
-			return l.remove(now)
-		}
-		return "", ""
-	}
-	if name == "MSETNX" || name == "MSET" {
-		if i := slices.Index(args, l.Key); i >= 0 && i%2 == 0 {
-			return l.take(args[i:], 1, 0)
-		}
-		return "", ""
-	}
-	if (name == "RENAME" || name == "RENAMENX" || name == "COPY") && len(args) > 1 && args[1] == l.Key {
+	case c.Action == rediscmd.Unknown && slices.Index(command, l.Key) > 0,
+		c.Action == rediscmd.OtherWrite && slices.Index(command, l.Key) == 1,
+		c.Unclear && at >= 0:
 		return l.markUnknown()
-	}
-	if len(args) == 0 || args[0] != l.Key {
+	case at < 0:
 		return "", ""
 	}
-	switch name {
-	case "SET":
-		return l.set(args, now)
-	case "SETNX", "GETSET":
-		return l.take(args, 1, 0)
-	case "INCR": // the first INCR takes the lock
+	// A server passes on only commands that had an effect, so their conditions do not matter.
+	switch c.Action {
+	case rediscmd.SetValue:
+		until := c.Expiry.Until(now, l.keyUntil())
+		l.expiries = expiries{}
+		return l.take(c.Values[at], until)
+	case rediscmd.Increment: // the first INCR takes the lock
 		if !l.Held {
-			return l.take([]string{l.Key, "1"}, 1, 0)
+			return l.take("1", 0)
 		}
-	case "HSET", "HSETNX", "HINCRBY", "HMSET":
-		var fields, values []string
-		for i := 2; i < len(args); i += 2 {
-			fields, values = append(fields, args[i-1]), append(values, args[i])
+	case rediscmd.Expire:
+		return l.extend(c.Expiry.Until(now, 0))
+	case rediscmd.Delete:
+		return l.remove(now)
+	case rediscmd.SetFields:
+		return l.setFields(c, now)
+	case rediscmd.ExpireFields:
+		if l.Held && slices.Contains(c.Fields, l.field) {
+			l.expireAt(l.keyUntil(), c.Expiry.Until(now, 0))
+			return l.take(l.Owner, l.Until)
 		}
-		if len(fields) == 0 {
-			return "", ""
-		}
-		field, owner := witness.HashOwner(fields, values)
-		if l.Held && !slices.Contains(fields, l.field) && certainty(field, owner) < certainty(l.field, l.Owner) {
-			owner = l.Owner // the command set other fields, such as a deadline
-		} else {
-			l.field = field
-		}
-		return l.take([]string{l.Key, owner}, 1, l.Until)
-	case "HDEL":
-		if slices.Contains(args[1:], l.field) {
+	case rediscmd.DeleteFields:
+		if slices.Contains(c.Fields, l.field) {
 			return l.remove(now)
 		}
-	case "ZADD", "ZINCRBY":
-		return l.addMembers(args)
-	case "ZREM":
-		return l.removeMembers(now, func(member string, _ float64) bool { return slices.Contains(args[1:], member) })
-	case "ZREMRANGEBYRANK", "ZREMRANGEBYSCORE": // these remove all members, or the members whose time is over
-		all := slices.Contains([]string{"0 -1", "-inf +inf"}, strings.Join(args[1:], " "))
-		if !all && name == "ZREMRANGEBYRANK" {
+	case rediscmd.AddMembers:
+		return l.addMembers(command[1:])
+	case rediscmd.DeleteMembers:
+		return l.removeMembers(now, func(member string, _ float64) bool { return slices.Contains(c.Fields, member) })
+	case rediscmd.DeleteRanks, rediscmd.DeleteScores: // these remove all members, or the members whose time is over
+		all := slices.Contains([]string{"0 -1", "-inf +inf"}, strings.Join(c.Values, " "))
+		if !all && c.Action == rediscmd.DeleteRanks {
 			return l.markUnknown()
 		}
-		return l.removeMembers(now, func(_ string, score float64) bool { return all || score <= scoreOf(args, 2) })
-	case "PEXPIREAT", "PERSIST":
-		return l.extend(args)
-	case "RENAME", "RENAMENX":
-		return l.remove(now)
-	case "COPY":
-	default: // commands for lists or for parts of a string
+		return l.removeMembers(now, func(_ string, score float64) bool { return all || score <= scoreOf(c.Values, 1) })
+	case rediscmd.Rename, rediscmd.Copy:
+		if at > 0 {
+			return l.markUnknown()
+		}
+		if c.Action == rediscmd.Rename {
+			return l.remove(now)
+		}
+	case rediscmd.Restore:
 		return l.markUnknown()
 	}
 	return "", ""
+}
+
+func (l *Lock) setFields(c rediscmd.Command, now int64) (how, owner string) {
+	field, owner := witness.HashOwner(c.Fields, c.Values)
+	if l.Held && !slices.Contains(c.Fields, l.field) && certainty(field, owner) < certainty(l.field, l.Owner) {
+		return l.take(l.Owner, l.Until) // the command set other fields, such as a deadline
+	}
+	old := l.expiries.field
+	if field != l.field {
+		old = 0
+	}
+	l.field = field
+	l.expireAt(l.keyUntil(), c.Expiry.Until(now, old))
+	return l.take(owner, l.Until)
+}
+
+// keyUntil returns the expiry of the key itself.
+func (l *Lock) keyUntil() int64 {
+	if l.expiries.field != 0 {
+		return l.expiries.key
+	}
+	return l.Until
+}
+
+// expireAt sets the expiries of the key and of the owner's field. The earlier one ends the lease.
+func (l *Lock) expireAt(key, field int64) {
+	l.Until, l.expiries = key, expiries{}
+	if field != 0 {
+		l.Until, l.expiries = min(field, cmp.Or(key, field)), expiries{key, field}
+	}
 }
 
 // certainty returns how surely a field of a hash names the owner. A higher value is surer.
@@ -148,7 +182,7 @@ func (l *Lock) addMembers(args []string) (how, owner string) {
 			how, owner = l.markUnknown()
 			l.members = c
 		default:
-			how, owner = l.take(args, i, l.Until)
+			how, owner = l.take(member, l.Until)
 			l.sorted, l.score = true, scoreOf(args, i-1)
 		}
 	}
@@ -215,39 +249,18 @@ func (l *Lock) Observe(found Lock, now int64) []Step {
 	return steps
 }
 
-func (l *Lock) set(args []string, now int64) (how, owner string) {
-	until := int64(0)
-	for i := 2; i < len(args); i++ { // skip the key and the value
-		switch strings.ToUpper(args[i]) {
-		case "PXAT":
-			until = number(args, i+1)
-		case "PX": // Redis before 6.2 sends PX
-			until = now + number(args, i+1)
-		case "EX":
-			until = now + 1000*number(args, i+1)
-		case "KEEPTTL":
-			until = l.Until
-		}
-	}
-	return l.take(args, 1, until)
-}
-
-func (l *Lock) take(args []string, owner int, until int64) (string, string) {
-	if owner >= len(args) {
-		return "", ""
-	}
+func (l *Lock) take(owner string, until int64) (string, string) {
 	how := history.ChangeSet
-	if l.Held && l.Owner == args[owner] {
+	if l.Held && l.Owner == owner {
 		how = history.ChangeExtend
 	}
-	l.Held, l.Owner, l.Until = true, args[owner], until
+	l.Held, l.Owner, l.Until = true, owner, until
 	l.writes++
 	l.unknown = false
 	return how, l.Owner
 }
 
-func (l *Lock) extend(args []string) (how, owner string) {
-	until := number(args, 1) // PERSIST has no time argument, so number returns 0
+func (l *Lock) extend(until int64) (how, owner string) {
 	if (l.sorted || l.members != nil) && until > 0 {
 		until--
 	}
@@ -257,7 +270,7 @@ func (l *Lock) extend(args []string) (how, owner string) {
 	if !l.Held {
 		return "", ""
 	}
-	l.Until = until
+	l.expireAt(until, l.expiries.field)
 	l.writes++
 	return history.ChangeExtend, l.Owner
 }
@@ -273,14 +286,6 @@ func (l *Lock) remove(now int64) (how, owner string) {
 	}
 	*l = Lock{Key: l.Key, ends: l.ends + 1}
 	return how, owner
-}
-
-func number(args []string, i int) int64 {
-	if i >= len(args) {
-		return 0
-	}
-	n, _ := strconv.ParseInt(args[i], 10, 64) // the server has written this number, so it is valid
-	return n
 }
 
 func scoreOf(args []string, i int) float64 {

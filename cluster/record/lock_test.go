@@ -81,7 +81,22 @@ func TestApply(t *testing.T) {
 		{9190, "ZREMRANGEBYSCORE L -inf +inf", "delete w8"},
 		{9200, "PING", ""},
 		{9200, "SELECT 0", ""},
-		{9200, "SET L", ""},
+		{9200, "SET L", "blind"},
+		// Commands of newer servers.
+		{9300, "MSETEX 2 M L L w1 NX PXAT 9400", "set w1 until 9400"},
+		{9300, "MSETEX 1 M L PXAT 9400", ""},
+		{9300, "SET L w1 IFEQ KEEPTTL", "extend w1"},
+		{9300, "DELEX L IFEQ w1", "delete w1"},
+		{9300, "HSETEX L FNX PXAT 9400 FIELDS 1 owner w2", "set w2 until 9400"},
+		{9300, "HPEXPIREAT L 9350 FIELDS 1 count", ""},
+		{9300, "PEXPIREAT L 9600", "extend w2 until 9400"},
+		{9300, "HPEXPIREAT L 9700 FIELDS 1 owner", "extend w2 until 9600"},
+		{9300, "PERSIST L", "extend w2 until 9700"},
+		{9300, "HSET L owner w2", "extend w2"},
+		{9300, "HPEXPIREAT L 9400 FIELDS 1 owner", "extend w2 until 9400"},
+		{9401, "HDEL L owner", "expire w2"},
+		{9500, "PUBLISH L free", ""},
+		{9500, "LOCK.TAKE 1 L", "blind"},
 	} {
 		how, owner := l.Apply(strings.Fields(c.command), c.now)
 		got := strings.TrimSpace(how + " " + owner)

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"lockchaos/history"
+	"lockchaos/internal/rediscmd"
 	"lockchaos/internal/resp"
 )
 
@@ -55,7 +56,8 @@ type Server struct {
 	// read. Otherwise it is nil.
 	before *Lock
 
-	turn turn
+	turn   turn
+	gaveUp sync.Once
 
 	looking sync.Mutex // locked by RecordLooks
 	looks   []*Looks   // looks that are not handled yet
@@ -167,11 +169,12 @@ func (s *Server) take(after int64) {
 	if !slices.ContainsFunc(s.words, func(w []byte) bool { return string(w) == s.Key || bytes.HasPrefix(w, flush) }) {
 		return
 	}
-	command := make([]string, len(s.words))
-	for i, w := range s.words {
-		command[i] = string(w)
+	command := texts(s.words)
+	how, owner := s.lock.Apply(command, s.Clock().UnixMilli())
+	if how == history.ChangeBlind {
+		s.giveUp(unknownPart(rediscmd.Parse(command)))
 	}
-	if how, owner := s.lock.Apply(command, s.Clock().UnixMilli()); how != "" && s.before == nil {
+	if how != "" && s.before == nil {
 		s.put(how, owner, after)
 	}
 }
@@ -339,6 +342,9 @@ func (s *Server) answer(c *Client, number int64, reply []byte) (done []*request)
 		return nil
 	}
 	r := s.pending[i]
+	if reply[0] != '-' { // a library may try a new command, and fall back if the server lacks it
+		s.giveUp(r.unknown)
+	}
 	if string(reply) == "+QUEUED\r\n" {
 		r.queued = true
 		return nil

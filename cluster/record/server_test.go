@@ -53,6 +53,24 @@ func TestBlame(t *testing.T) {
 			! SET L b PXAT 400
 			w1 < $-1
 			w2 < +OK`, "set b by w2"},
+		{"DELEX without a condition deletes the lock of another host", `
+			! SET L a PXAT 400
+			w1 > DELEX L IFEQ b
+			w3 > DELIFEQ L c
+			w2 > DELEX L
+			! DEL L
+			read`, "set a; delete a by w2"},
+		{"MSETEX takes the lock", `
+			w1 > MSETEX 1 L a NX PX 300
+			! MSETEX 1 L a NX PXAT 400
+			w1 < :1`, "set a by w1"},
+		{"a field has a TTL", `
+			w1 > HSETEX L FNX PX 300 FIELDS 1 owner a
+			! HSETEX L FNX PXAT 400 FIELDS 1 owner a
+			w1 < :1
+			w2 > HGETDEL L FIELDS 1 owner
+			! HDEL L owner
+			read`, "set a by w1; delete a by w2"},
 		{"a plain SET NX deletes nothing", `
 			w1 > SET L a PX 300
 			! SET L a PXAT 400

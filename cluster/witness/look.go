@@ -12,12 +12,14 @@ import (
 
 // Look is the state of a key at one time.
 type Look struct {
-	At    time.Time // by the server's clock
-	Value string    // for a hash, its owner as in HashOwner; for a sorted set, its last member
-	Marks []string  // texts that may name the owner: the value, all fields and values of a hash, or the first ten members of a set
-	Held  bool      // the key exists
-	Left  time.Duration
-	Ends  bool // the key expires, after Left
+	At        time.Time // by the server's clock
+	Value     string    // for a hash, its owner as in HashOwner; for a sorted set, its last member
+	Marks     []string  // texts that may name the owner: the value, all fields and values of a hash, or the first ten members of a set
+	Held      bool      // the key exists
+	Left      time.Duration
+	Ends      bool   // the key expires, after Left
+	Field     string // the field of a hash that names the owner
+	FieldEnds bool   // Left is the TTL of Field, which expires before the key; Ends is then set, too
 	// Took is the uncertainty of Left: the server may have read it later than At, by up to this
 	// time.
 	Took time.Duration
@@ -56,36 +58,44 @@ func HashOwner(fields, values []string) (field, owner string) {
 	return last, last
 }
 
-// commandsPerLook is the number of commands in one look.
-const commandsPerLook = 6
+// commandsPerLook returns the number of commands in one look.
+func (o *Order) commandsPerLook() int {
+	if o.FieldTTLs {
+		return 7
+	}
+	return 6
+}
 
 // appendLooks appends the commands for one Look at each key. Commands that do not fit the type of
 // the key fail.
-func appendLooks(out []byte, keys []string) []byte {
-	for _, k := range keys {
+func (o *Order) appendLooks(out []byte) []byte {
+	for _, k := range o.Keys {
 		out = resp.Append(out, "GET", k)
 		out = resp.Append(out, "HGETALL", k)
 		out = resp.Append(out, "ZRANGE", k, "0", "9")
 		out = append(out, "*1\r\n$4\r\nTIME\r\n"...)
 		out = resp.Append(out, "PTTL", k)
+		if o.FieldTTLs {
+			out = resp.Append(out, "EVAL", fieldTTLs, "1", k)
+		}
 		out = append(out, "*1\r\n$4\r\nTIME\r\n"...)
 	}
 	return out
 }
 
 // parseLooks reads the replies to looks at several keys.
-func parseLooks(replies [][]byte, keys int) []Look {
-	list := make([]Look, keys)
+func (o *Order) parseLooks(replies [][]byte) []Look {
+	list := make([]Look, len(o.Keys))
 	for i := range list {
-		list[i] = parseLook(replies[i*commandsPerLook:])
+		list[i] = o.parseLook(replies[i*o.commandsPerLook():])
 	}
 	return list
 }
 
-func parseLook(replies [][]byte) Look {
+func (o *Order) parseLook(replies [][]byte) Look {
 	var l Look
 	l.At = clock(replies[3])
-	l.Took = clock(replies[5]).Sub(l.At)
+	l.Took = clock(replies[o.commandsPerLook()-1]).Sub(l.At)
 	if replies[0][0] == '$' && replies[0][1] != '-' {
 		l.Held, l.Value = true, resp.Text(replies[0])
 		l.Marks = []string{l.Value}
@@ -96,7 +106,7 @@ func parseLook(replies [][]byte) Look {
 			fields, values = append(fields, resp.Text(hash[i-1])), append(values, resp.Text(hash[i]))
 		}
 		l.Held, l.Marks = true, slices.Concat(fields, values)
-		_, l.Value = HashOwner(fields, values)
+		l.Field, l.Value = HashOwner(fields, values)
 	}
 	for _, m := range resp.Elements(replies[2]) {
 		l.Held, l.Marks = true, append(l.Marks, resp.Text(m))
@@ -106,6 +116,9 @@ func parseLook(replies [][]byte) Look {
 	}
 	if ms, _ := strconv.ParseInt(resp.Text(replies[4]), 10, 64); l.Held && ms >= 0 {
 		l.Ends, l.Left = true, time.Duration(ms)*time.Millisecond
+	}
+	if o.FieldTTLs {
+		l.readFieldTTLs(replies[5])
 	}
 	return l
 }

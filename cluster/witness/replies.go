@@ -202,7 +202,7 @@ func execReply(orders []Order) func(replies [][]byte) ([]byte, error) {
 
 // size returns the number of replies to the looks and the command.
 func (o *Order) size() int {
-	n := 2*len(o.Keys)*commandsPerLook + 1
+	n := 2*len(o.Keys)*o.commandsPerLook() + 1
 	if len(o.First) > 0 {
 		n++
 	}
@@ -210,7 +210,7 @@ func (o *Order) size() int {
 }
 
 // ownIndex returns the index of the reply to the client's command.
-func (o *Order) ownIndex() int { return o.size() - 1 - len(o.Keys)*commandsPerLook }
+func (o *Order) ownIndex() int { return o.size() - 1 - len(o.Keys)*o.commandsPerLook() }
 
 // reply returns the client's reply. done has the replies to the looks and the command.
 func (o *Order) reply(done [][]byte) ([]byte, error) {
@@ -221,7 +221,7 @@ func (o *Order) reply(done [][]byte) ([]byte, error) {
 	if o.Done == nil {
 		return own, nil
 	}
-	return o.Done(parseLooks(done, len(o.Keys)), parseLooks(done[o.ownIndex()+1:], len(o.Keys)), own)
+	return o.Done(o.parseLooks(done), o.parseLooks(done[o.ownIndex()+1:]), own)
 }
 
 // executed returns the client's reply to a command that the witness has put into a transaction.

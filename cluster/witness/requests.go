@@ -167,11 +167,11 @@ func (r *requests) wrap(out, raw []byte, order *Order, atomic bool) []byte {
 		r.orders = append(r.orders, o)
 		combine = o.accepted
 	}
-	out = appendLooks(out, o.Keys)
+	out = o.appendLooks(out)
 	if len(o.First) > 0 {
 		out = resp.Append(out, o.First...)
 	}
-	out = appendLooks(append(out, raw...), o.Keys)
+	out = o.appendLooks(append(out, raw...))
 	if atomic {
 		out = append(out, "*1\r\n$4\r\nEXEC\r\n"...)
 	}

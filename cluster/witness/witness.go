@@ -21,6 +21,8 @@ type Order struct {
 	// Keys are the keys to look at. The looks run in the same transaction as the command, right
 	// before and right after it.
 	Keys []string
+	// FieldTTLs makes the looks also read the TTLs of hash fields. See HasFieldTTLs.
+	FieldTTLs bool
 	// First is a command that runs between the first look and the client's own command.
 	First []string
 	// Send replaces the client's command.

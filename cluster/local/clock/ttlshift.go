@@ -25,6 +25,16 @@ if #KEYS == 0 then repeat
 until cursor == "0" end
 local shifted, gone = 0, 0
 for key in pairs(keys) do
+	local hash = redis.pcall("HGETALL", key)
+	for i = 1, #hash, 2 do
+		local left = redis.pcall("HPTTL", key, "FIELDS", 1, hash[i])[1]
+		if not left then break end -- fields cannot expire on this server
+		if left >= 0 then
+			shifted = shifted + 1
+			if left <= by then gone = gone + 1 end
+			redis.call("HPEXPIRE", key, math.max(0, left - by), "FIELDS", 1, hash[i])
+		end
+	end
 	local left = redis.call("PTTL", key)
 	if left >= 0 then
 		shifted = shifted + 1

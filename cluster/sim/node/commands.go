@@ -1,6 +1,10 @@
 package node
 
-import "strings"
+import (
+	"strings"
+
+	"lockchaos/internal/rediscmd"
+)
 
 // command is one row of the command table.
 type command struct {
@@ -47,13 +51,24 @@ func lookupCommand(name string) *command {
 
 func init() {
 	commandTable = map[string]*command{}
-	for _, list := range [][]*command{stringCommands, expiryCommands, hashCommands, listCommands, serverCommands, scriptCommands(), sessionCommands()} {
+	for _, list := range [][]*command{stringCommands, conditionCommands, expiryCommands, hashCommands, fieldExpiryCommands, listCommands, serverCommands, scriptCommands(), sessionCommands()} {
 		for _, c := range list {
+			c.write = rediscmd.Named(c.name).Action.Writes()
 			commandTable[c.name] = c
 			commandTable[strings.ToUpper(c.name)] = c
 		}
 	}
-	for _, name := range writes {
-		commandTable[name].write = true
+}
+
+// parsed returns a command whose arguments package rediscmd reads. Arguments that it cannot read may
+// be right for a newer server, so they count as a missing feature.
+func parsed(run func(n *Node, argv []string, c rediscmd.Command) any) func(*Node, []string) any {
+	return func(n *Node, argv []string) any {
+		c := rediscmd.Parse(argv)
+		if c.Unclear || c.If == rediscmd.IfDigest || c.If == rediscmd.IfNotDigest {
+			n.session.unknown = "the options of " + argv[0]
+			return errSyntax
+		}
+		return run(n, argv, c)
 	}
 }

@@ -71,8 +71,8 @@ func TestDifferential(t *testing.T) {
 		return
 	}
 	for _, name := range allCommands() {
-		inSession := slices.ContainsFunc(sessionCommands(), func(c *command) bool { return c.name == name }) // see TestSessions
-		if used[name] < 10 && !inSession {
+		elsewhere := slices.ContainsFunc(slices.Concat(sessionCommands(), conditionCommands, fieldExpiryCommands), func(c *command) bool { return c.name == name }) // see TestSessions and TestCommandsOfNewerServers
+		if used[name] < 10 && !elsewhere {
 			t.Errorf("%s occurs %d times in the differential test, want 10", name, used[name])
 		}
 	}

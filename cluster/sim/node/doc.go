@@ -28,6 +28,9 @@
 //
 // # Where it differs from Redis
 //
+// The node also has lock commands of newer servers: SET with IFEQ or IFNE, DELEX, DELIFEQ, MSETEX,
+// and TTLs of hash fields. They follow the servers' manuals, and the differential test omits them.
+//
 // Package script lists the differences in scripts. The node does not support:
 //
 //   - commands that are not in the command table, RESP 3, databases

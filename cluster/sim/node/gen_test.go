@@ -206,7 +206,10 @@ func (g *generator) families() []func() []string {
 func (g *generator) stringCommand() []string {
 	switch g.IntN(7) {
 	case 0:
-		return []string{"SETNX", g.key(), g.value()}
+		return [][]string{
+			{g.pick("SETNX", "GETSET"), g.key(), g.value()}, {"HSETNX", g.key(), g.field(), g.value()},
+			{"SETEX", g.key(), g.ttl(1), g.value()}, {"PSETEX", g.key(), g.ttl(1000), g.value()},
+		}[g.IntN(4)]
 	case 1:
 		return []string{"GETDEL", g.key()}
 	case 2:

@@ -7,6 +7,7 @@ import (
 
 var hashCommands = []*command{
 	{name: "hset", arity: -4, run: doHSet},
+	{name: "hsetnx", arity: 4, run: parsed(doHSetEx)},
 	{name: "hget", arity: 3, run: doHGet},
 	{name: "hmget", arity: -3, run: doHMGet},
 	{name: "hgetall", arity: 2, run: doHGetAll},
@@ -19,7 +20,10 @@ var hashCommands = []*command{
 // hash keeps its fields in the order of insertion, as a small hash of Redis does.
 type hash struct{ fields []field }
 
-type field struct{ name, value string }
+type field struct {
+	name, value string
+	expire      int64 // as in entry
+}
 
 func (h *hash) clone() *hash { return &hash{slices.Clone(h.fields)} }
 
@@ -34,7 +38,7 @@ func (h *hash) set(name, value string) bool {
 		h.fields[i].value = value
 		return false
 	}
-	h.fields = append(h.fields, field{name, value})
+	h.fields = append(h.fields, field{name: name, value: value})
 	return true
 }
 
@@ -81,6 +85,7 @@ func doHSet(n *Node, argv []string) any {
 		if h.set(argv[i], argv[i+1]) {
 			added++
 		}
+		h.fields[h.find(argv[i])].expire = 0
 	}
 	n.verbatim(argv)
 	return added

@@ -41,6 +41,9 @@ func (e *entry) clone() *entry {
 // replicates the deletion. A replica only hides it until its master deletes it.
 func (n *Node) find(key string) *entry {
 	e := n.keys[key]
+	if e != nil && e.kind == aHash && !n.role.applying {
+		e = n.withoutExpiredFields(key, e)
+	}
 	if e == nil || e.expire == 0 || n.now <= e.expire || n.role.applying {
 		return e
 	}
@@ -66,7 +69,10 @@ func (n *Node) Peek(key string) (value string, until int64, ok bool) {
 	for _, f := range e.hash.fields {
 		names, values = append(names, f.name), append(values, f.value)
 	}
-	_, owner := witness.HashOwner(names, values)
+	name, owner := witness.HashOwner(names, values)
+	if f := e.hash.fields[e.hash.find(name)]; f.expire != 0 && (e.expire == 0 || f.expire < e.expire) {
+		return owner, f.expire, true
+	}
 	return owner, e.expire, true
 }
 

@@ -21,13 +21,6 @@ type role struct {
 	applying    bool // the node is applying writes of its master
 }
 
-// writes are the commands with Redis' flag "write".
-var writes = []string{
-	"set", "setnx", "getdel", "incr", "decr", "incrby", "decrby",
-	"expire", "pexpire", "pexpireat", "persist", "hset", "hdel", "hincrby", "rpush",
-	"del", "unlink", "flushall", "flushdb",
-}
-
 // refusal returns the error for a command that the node refuses in its role, or "" if it accepts
 // the command.
 func (n *Node) refusal(c *command) resp.Error {

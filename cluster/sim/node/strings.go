@@ -4,11 +4,16 @@ import (
 	"math"
 	"strconv"
 	"strings"
+
+	"lockchaos/internal/rediscmd"
 )
 
 var stringCommands = []*command{
 	{name: "set", arity: -3, run: doSet},
 	{name: "setnx", arity: 3, run: doSetNX},
+	{name: "setex", arity: 4, run: doSetEx},
+	{name: "psetex", arity: 4, run: doSetEx},
+	{name: "getset", arity: 3, run: parsed(doSetParsed)},
 	{name: "get", arity: 2, run: doGet},
 	{name: "getdel", arity: 2, run: doGetDel},
 	{name: "getrange", arity: 4, run: doGetRange},
@@ -53,7 +58,7 @@ func parseSet(opts []string) (setting, bool) {
 func doSet(n *Node, argv []string) any {
 	s, fine := parseSet(argv[3:])
 	if !fine {
-		return errSyntax
+		return parsed(doSetIf)(n, argv)
 	}
 	return n.set("set", argv[1], argv[2], s)
 }
@@ -63,6 +68,10 @@ func doSetNX(n *Node, argv []string) any {
 		return int64(0)
 	}
 	return int64(1)
+}
+
+func doSetEx(n *Node, argv []string) any {
+	return n.set(argv[0], argv[1], argv[3], setting{unit: string(rediscmd.Named(argv[0]).Expiry.Unit), time: argv[2]})
 }
 
 // set runs SET and similar commands. name is the name of the command, for errors.

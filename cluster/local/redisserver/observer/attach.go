@@ -209,7 +209,7 @@ type serverState struct {
 
 func (o *Observer) queryState(ctx context.Context) (serverState, error) {
 	var server, replication *goredislib.StringCmd
-	l, err := lookAt(ctx, o.client, o.Key, func(p goredislib.Pipeliner) {
+	l, err := o.look(ctx, func(p goredislib.Pipeliner) {
 		server, replication = p.Info(ctx, "server"), p.Info(ctx, "replication")
 	})
 	if err != nil {
@@ -217,7 +217,7 @@ func (o *Observer) queryState(ctx context.Context) (serverState, error) {
 	}
 	r := wire.Fields(replication.Val())
 	s := serverState{
-		lock: o.lockOf(l), runID: wire.Fields(server.Val())["run_id"],
+		lock: record.Seen(o.Key, l), runID: wire.Fields(server.Val())["run_id"],
 		replica: r["role"] != "master", streams: r["repl_backlog_active"] == "1", replid: r["master_replid"],
 	}
 	if s.offset, err = strconv.ParseInt(r["master_repl_offset"], 10, 64); err != nil {
@@ -226,15 +226,19 @@ func (o *Observer) queryState(ctx context.Context) (serverState, error) {
 	return s, nil
 }
 
-// lookAt reads a key, and runs more commands in the same transaction.
-func lookAt(ctx context.Context, client *goredislib.Client, key string, more func(goredislib.Pipeliner)) (witness.Look, error) {
+// look reads the lock, and runs more commands in the same transaction.
+func (o *Observer) look(ctx context.Context, more func(goredislib.Pipeliner)) (witness.Look, error) {
 	var clock, end *goredislib.TimeCmd
 	var value *goredislib.StringCmd
 	var names, values, members *goredislib.StringSliceCmd
 	var left *goredislib.DurationCmd
-	_, err := client.TxPipelined(ctx, func(p goredislib.Pipeliner) error {
+	key, addFieldTTL := o.Key, func(*witness.Look) {}
+	_, err := o.client.TxPipelined(ctx, func(p goredislib.Pipeliner) error {
 		clock, value, names, values, left = p.Time(ctx), p.Get(ctx, key), p.HKeys(ctx, key), p.HVals(ctx, key), p.PTTL(ctx, key)
 		members = p.ZRange(ctx, key, 0, -1)
+		if o.fieldTTLs {
+			addFieldTTL = witness.QueueFieldTTLs(ctx, p, key)
+		}
 		end = p.Time(ctx)
 		if more != nil {
 			more(p)
@@ -247,7 +251,7 @@ func lookAt(ctx context.Context, client *goredislib.Client, key string, more fun
 	l := witness.Look{At: clock.Val(), Took: end.Val().Sub(clock.Val()), Held: value.Err() == nil, Value: value.Val()}
 	if n := len(names.Val()); n > 0 && n == len(values.Val()) {
 		l.Held = true
-		_, l.Value = witness.HashOwner(names.Val(), values.Val())
+		l.Field, l.Value = witness.HashOwner(names.Val(), values.Val())
 	}
 	for _, m := range members.Val() {
 		if !strings.HasPrefix(m, "__") { // see record.Lock
@@ -257,5 +261,6 @@ func lookAt(ctx context.Context, client *goredislib.Client, key string, more fun
 	if left.Val() >= 0 {
 		l.Ends, l.Left = true, left.Val()
 	}
+	addFieldTTL(&l)
 	return l, nil
 }

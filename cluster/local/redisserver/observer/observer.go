@@ -17,9 +17,11 @@ import (
 	goredislib "github.com/redis/go-redis/v9"
 
 	"lockchaos/cluster/local/clock"
+	"lockchaos/cluster/local/outside"
 	"lockchaos/cluster/local/service"
 	"lockchaos/cluster/local/wire"
 	"lockchaos/cluster/record"
+	"lockchaos/cluster/witness"
 	"lockchaos/internal/concurrent"
 )
 
@@ -42,8 +44,9 @@ type Observer struct {
 	client    *goredislib.Client
 	dial      func(context.Context) (net.Conn, error)
 	server    *record.Server
-	far       *clock.Distant // nil if the server runs on this machine
-	witnessed bool           // the stream is not read: see witness
+	far       *clock.Distant     // nil if the server runs on this machine
+	witnessed *outside.Forwarder // set if the stream is not read: see witness
+	fieldTTLs bool               // fields of hashes can expire on the server
 	// minReplicas is the setting min-replicas-to-write of the server.
 	minReplicas int
 
@@ -95,14 +98,16 @@ func New(t service.Target, now func() time.Time) *Observer {
 	}
 	o.server = record.NewServer(o.Target, o)
 	if n.Forwarder != nil && !n.Forwarder.Server.Streams {
-		o.witness(n.Forwarder)
+		o.witnessed = n.Forwarder
 	}
 	return o
 }
 
 // Open connects to the server, and also starts to read changes that no link waits for.
 func (o *Observer) Open(ctx context.Context) error {
-	if o.witnessed {
+	o.fieldTTLs = witness.HasFieldTTLs(ctx, o.client, o.Key)
+	if o.witnessed != nil {
+		o.witness(o.witnessed)
 		return nil
 	}
 	err := o.await(ctx)
@@ -184,7 +189,7 @@ func (o *Observer) read() (n int, err error) {
 
 // Settle reads everything that the server has sent by now.
 func (o *Observer) Settle(wait time.Duration) {
-	if o.witnessed {
+	if o.witnessed != nil {
 		o.lookOnce(wait)
 		return
 	}

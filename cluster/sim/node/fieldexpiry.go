@@ -1,0 +1,138 @@
+package node
+
+import (
+	"slices"
+	"strconv"
+
+	"lockchaos/internal/rediscmd"
+)
+
+var fieldExpiryCommands = []*command{
+	{name: "hsetex", arity: -6, run: parsed(doHSetEx)},
+	{name: "hexpire", arity: -6, run: eachField(expireField)},
+	{name: "hpexpire", arity: -6, run: eachField(expireField)},
+	{name: "hexpireat", arity: -6, run: eachField(expireField)},
+	{name: "hpexpireat", arity: -6, run: eachField(expireField)},
+	{name: "hpersist", arity: -5, run: eachField(persistField)},
+	{name: "httl", arity: -5, run: eachField(fieldTTL)},
+	{name: "hpttl", arity: -5, run: eachField(fieldTTL)},
+}
+
+// withoutExpiredFields returns a hash without its expired fields, or nil if none is left. As with
+// keys, a master deletes them, and a replica only hides them.
+func (n *Node) withoutExpiredFields(key string, e *entry) *entry {
+	expired := func(f field) bool { return f.expire != 0 && n.now > f.expire }
+	if !slices.ContainsFunc(e.hash.fields, expired) {
+		return e
+	}
+	live := e.clone()
+	if live.hash.fields = slices.DeleteFunc(live.hash.fields, expired); len(live.hash.fields) == 0 {
+		live = nil
+	}
+	switch {
+	case n.role.replica:
+		return live
+	case live == nil:
+		n.drop(key)
+	default:
+		n.put(key, live)
+	}
+	for _, f := range e.hash.fields {
+		if expired(f) {
+			n.verbatim([]string{"HDEL", key, f.name})
+		}
+	}
+	return live
+}
+
+// doHSetEx runs HSETEX and HSETNX. It sets all fields or none.
+func doHSetEx(n *Node, argv []string, c rediscmd.Command) any {
+	key := argv[1]
+	h, failed := n.hashOf(key)
+	switch {
+	case failed != nil:
+		return failed
+	case c.Expiry.Time < 0:
+		return errExpireTime(c.Name)
+	case c.If != "" && c.If != rediscmd.IfFieldsAbsent && c.If != rediscmd.IfFieldsPresent:
+		n.session.unknown = "the options of " + argv[0]
+		return errSyntax
+	}
+	for _, name := range c.Fields {
+		if c.If != "" && (h.get(name) != nil) != (c.If == rediscmd.IfFieldsPresent) {
+			return int64(0)
+		}
+	}
+	for i, name := range c.Fields {
+		h = n.openHash(key)
+		h.set(name, c.Values[i])
+		n.verbatim([]string{"HSET", key, name, c.Values[i]})
+		f := &h.fields[h.find(name)]
+		if f.expire = c.Expiry.Until(n.now, f.expire); f.expire != 0 || c.Expiry.Timed() {
+			n.expireFieldAt(key, f, f.expire)
+		}
+	}
+	return int64(1)
+}
+
+// eachField returns a command that answers with one number for each field.
+func eachField(do func(n *Node, key string, f *field, c rediscmd.Command) int64) func(*Node, []string) any {
+	return parsed(func(n *Node, argv []string, c rediscmd.Command) any {
+		if c.Expiry.Time < 0 {
+			return errExpireTime(c.Name)
+		}
+		replies := make([]any, len(c.Fields))
+		for i, name := range c.Fields {
+			h, failed := n.hashOf(argv[1])
+			if failed != nil {
+				return failed
+			}
+			if replies[i] = noKey; h.get(name) != nil {
+				replies[i] = do(n, argv[1], &h.fields[h.find(name)], c)
+			}
+		}
+		return replies
+	})
+}
+
+func expireField(n *Node, key string, f *field, c rediscmd.Command) int64 {
+	when, ends := c.Expiry.Until(n.now, 0), f.expire != 0
+	switch {
+	case c.If == rediscmd.IfAbsent && ends, c.If == rediscmd.IfPresent && !ends,
+		c.If == rediscmd.IfLater && (!ends || when <= f.expire), c.If == rediscmd.IfEarlier && ends && when >= f.expire:
+		return 0
+	}
+	return n.expireFieldAt(key, f, when)
+}
+
+// expireFieldAt returns 1, or 2 if it has deleted the field because the time is over.
+func (n *Node) expireFieldAt(key string, f *field, when int64) int64 {
+	if when <= n.now && !n.role.replica {
+		doHDel(n, []string{"HDEL", key, f.name})
+		return 2
+	}
+	n.edit(key)
+	f.expire = when
+	n.verbatim([]string{"HPEXPIREAT", key, strconv.FormatInt(when, 10), "FIELDS", "1", f.name})
+	return 1
+}
+
+func persistField(n *Node, key string, f *field, _ rediscmd.Command) int64 {
+	if f.expire == 0 {
+		return noExpiry
+	}
+	n.edit(key)
+	f.expire = 0
+	n.verbatim([]string{"HPERSIST", key, "FIELDS", "1", f.name})
+	return 1
+}
+
+func fieldTTL(n *Node, _ string, f *field, c rediscmd.Command) int64 {
+	switch {
+	case f.expire == 0:
+		return noExpiry
+	case c.Name == "HTTL":
+		return (f.expire - n.now + 999) / 1000
+	}
+	return f.expire - n.now
+}
