@@ -2,22 +2,17 @@
 package outside
 
 import (
-	"bufio"
 	"cmp"
 	"context"
-	"crypto/subtle"
 	"errors"
 	"fmt"
 	"io"
 	"net"
-	"strings"
 	"sync"
 	"sync/atomic"
-	"time"
 
 	"lockchaos/cluster/local/links"
 	"lockchaos/cluster/local/wire"
-	"lockchaos/internal/resp"
 )
 
 // Forwarder listens on an address of this machine and forwards connections to a server elsewhere.
@@ -89,58 +84,6 @@ func (f *Forwarder) forward(near net.Conn) {
 		}
 	}
 	Splice(f.ctx, near, far)
-}
-
-// admit answers a client as a server with a password does, until the client has logged in. It
-// refuses HELLO, which asks for RESP 3. The client then continues with AUTH.
-func (f *Forwarder) admit(near, far net.Conn) error {
-	stop := context.AfterFunc(f.ctx, func() { _ = near.SetDeadline(time.Now()) })
-	defer stop()
-	in := bufio.NewReader(near)
-	for {
-		command, err := readCommand(in)
-		if err != nil {
-			return err
-		}
-		reply := "-NOAUTH Authentication required.\r\n"
-		switch strings.ToUpper(string(command[0])) {
-		case "AUTH":
-			if subtle.ConstantTimeCompare(command[len(command)-1], []byte(f.login)) == 1 {
-				if _, err := io.WriteString(near, "+OK\r\n"); err != nil {
-					return err
-				}
-				rest, _ := in.Peek(in.Buffered()) // data that the client sent after the login
-				_, err = far.Write(rest)
-				return err
-			}
-			reply = "-WRONGPASS invalid username-password pair or user is disabled.\r\n"
-		case "HELLO":
-			reply = "-ERR unknown command 'HELLO'\r\n"
-		}
-		if _, err := io.WriteString(near, reply); err != nil {
-			return err
-		}
-	}
-}
-
-// readCommand reads a command of a client that has not logged in yet. The command must fit into
-// the buffer of in, and is valid until the next read.
-func readCommand(in *bufio.Reader) ([][]byte, error) {
-	for size := 1; ; size++ {
-		size = max(size, in.Buffered())
-		b, err := in.Peek(size)
-		if err != nil {
-			return nil, err
-		}
-		command, length, err := resp.Command(b, nil)
-		if err != nil || b[0] != '*' || length > 0 && len(command) == 0 {
-			return nil, resp.ErrProtocol
-		}
-		if length > 0 {
-			_, err = in.Discard(length)
-			return command, err
-		}
-	}
 }
 
 // Splice copies bytes between two connections, in both directions. It passes on the end of a
