@@ -17,7 +17,7 @@ STATIC := CGO_ENABLED=0 $(GO)
 COMMIT := $(shell git rev-parse --short HEAD 2>/dev/null)
 LDFLAGS := -X lockchaos/results.Commit=$(COMMIT)
 
-.PHONY: build chaos test test-long test-commands test-stack test-rest quick names race check bench once deps deps-test release release-test lease-test
+.PHONY: build chaos test test-long test-commands test-stack test-rest quick names race check bench once deps deps-test release release-test lease-test valkey-test
 
 build:
 	$(STATIC) build -ldflags '$(LDFLAGS)' -o chaos ./cmd/chaos
@@ -132,6 +132,13 @@ lease-test: build
 	$(STATIC) test ./cluster/local -count=1 -run '^TestRecordLease$$' -args -kube-apiserver
 	./chaos run single/baseline --guard none --lock leaderelection
 	./chaos run single/baseline --guard none --lock leaderelection-release
+
+# valkey-test runs a suite on Debian's Valkey, for example: make valkey-test SUITE=default
+SUITE ?= quick
+valkey-test: deps build
+	server=$$(scripts/valkey.sh) && export LOCKCHAOS_REDIS_SERVER="$$server" && \
+		$(STATIC) test ./cluster/local -count=1 -run '^TestCutPower(KeepsConfirmedWrites|WithoutEffect)?$$' && \
+		./chaos run $(SUITE)
 
 deps:
 	@scripts/deps.sh

@@ -13,6 +13,7 @@ import (
 
 	"lockchaos/cluster"
 	"lockchaos/cluster/local/clock"
+	"lockchaos/cluster/local/redisserver"
 	"lockchaos/cluster/local/service"
 )
 
@@ -31,7 +32,7 @@ func Inventory(ctx context.Context) []Part {
 	parts := []Part{
 		{Name: "python3", For: "the example host in examples/hosts/", Get: "apt-get install python3", Found: version(ctx, python)},
 		{Name: "libfaketime", For: "clock faults on real servers; without it, clock-jump changes TTLs, and clock-rate is impossible",
-			Get: "apt-get install libfaketime", Found: clock.FindFaketime().Lib},
+			Get: "apt-get install libfaketime", Found: faketime()},
 	}
 	for _, s := range services(nil) {
 		p := Part{Name: s.Kind, For: s.For, Get: s.Install, Found: version(ctx, programOf(s))}
@@ -42,6 +43,17 @@ func Inventory(ctx context.Context) []Part {
 		parts = slices.Insert(parts, at, p)
 	}
 	return parts
+}
+
+// faketime returns the path of libfaketime, and says so if the Redis server cannot use it.
+func faketime() string {
+	m := clock.FindFaketime()
+	if program, err := redisserver.Find(); err == nil {
+		if err := m.Probe(program); err != nil {
+			return "not used: " + err.Error()
+		}
+	}
+	return m.Lib
 }
 
 // Missing returns how to install a kind of server, or "" if it is installed. It ignores Redis,

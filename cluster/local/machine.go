@@ -75,7 +75,7 @@ func openIn(base string) (*Machine, error) {
 	if err := addressable(links.ProbeSource); err != nil {
 		return nil, err
 	}
-	clocks, err := clock.FindMethod()
+	clocks, err := clock.MethodFor(redisserver.Service.Find())
 	if err != nil {
 		return nil, err
 	}

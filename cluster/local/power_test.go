@@ -181,3 +181,27 @@ func TestCutPowerByTheNodesClock(t *testing.T) {
 		})
 	}
 }
+
+// The server really syncs once a second, and a write that WAITAOF has confirmed survives.
+func TestCutPowerKeepsConfirmedWrites(t *testing.T) {
+	t.Parallel()
+	c := up(t, cluster.Spec{Nodes: []cluster.NodeSpec{{Name: "n1", Persistence: cluster.PersistEverySec}}})
+	ctx, conn := deadline(t), c.Direct("n1").Conn()
+	defer conn.Close()
+	if got := conn.ConfigGet(ctx, "appendfsync").Val(); got["appendfsync"] != cluster.PersistEverySec {
+		t.Fatalf("the server runs with %v", got)
+	}
+	if err := conn.Do(ctx, "WAITAOF", 0, 0, 0).Err(); err != nil {
+		t.Skip("the rest needs a newer server, as in make valkey-test:", err)
+	}
+	syncNode(t, c)
+	if err := errors.Join(conn.Set(ctx, "k", "v", 0).Err(), conn.Do(ctx, "WAITAOF", 1, 0, 0).Err()); err != nil {
+		t.Fatal(err)
+	}
+	if proof, err := c.CutPower(ctx, "n1"); err != nil || !strings.Contains(proof, "WAITAOF had confirmed") {
+		t.Fatal(proof, err)
+	}
+	if _, err := c.StartNode(ctx, "n1"); err != nil || get(t, c, "n1", "k") != "v" {
+		t.Error("the confirmed write is lost:", err)
+	}
+}

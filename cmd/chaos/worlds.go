@@ -9,9 +9,11 @@ import (
 
 	"lockchaos/cluster"
 	"lockchaos/cluster/local"
+	"lockchaos/cluster/local/clock"
 	"lockchaos/cluster/local/postgres"
 	"lockchaos/cluster/remote"
 	"lockchaos/examples/hosts"
+	"lockchaos/faults"
 	"lockchaos/locks"
 	"lockchaos/results"
 	"lockchaos/runner"
@@ -34,7 +36,11 @@ func (f runFlags) prepareLocal(ctx context.Context, machine *local.Machine, batc
 	if err != nil {
 		return "", nil, harness(err)
 	}
-	return without + libraries, func() error { return nil }, nil
+	rates, err := withClockRates(batch, args)
+	if err != nil {
+		return "", nil, harness(err)
+	}
+	return without + libraries + rates, func() error { return nil }, nil
 }
 
 // prepareRemote prepares a batch for servers on other machines, with or without agents.
@@ -111,6 +117,16 @@ func withLibraries(b *runner.Batch, args []string) (without string, err error) {
 			}
 		}
 		return missing[name]
+	})
+}
+
+// withClockRates leaves out scenarios that change the rate of a clock, if this machine cannot.
+func withClockRates(b *runner.Batch, args []string) (without string, err error) {
+	return leaveOut(b, args, "they change the rate of a clock", func(s *scenario.Scenario) error {
+		if b.Machine.Clock == clock.ByShift && slices.ContainsFunc(s.Faults, func(f faults.Spec) bool { return f.Rate != 0 }) {
+			return errors.New("only libfaketime can set the rate of a clock, and it is not in use: see chaos doctor, or use --on sim")
+		}
+		return nil
 	})
 }
 

@@ -66,7 +66,7 @@ func (n *Node) SetClockRate(ctx context.Context, rate float64) (string, error) {
 	return n.withClock(ctx, func(t *clock.Reader) (string, error) {
 		if n.Clock == nil {
 			return "", fmt.Errorf("only libfaketime can set the rate of a clock, but this machine sets clocks by %s: "+
-				"install it (apt-get install libfaketime) and unset %s", clock.ByShift, clock.Variable)
+				"install it (apt-get install libfaketime) and unset %s; chaos doctor shows whether the server runs with it", clock.ByShift, clock.Variable)
 		}
 		old := n.Clock.Setting().Rate
 		before, err := t.Best()

@@ -24,7 +24,7 @@ import (
 // Service is Redis: independent servers, or a master with replicas and Sentinels.
 var Service = service.Service{
 	Kind: cluster.KindRedis, Name: "Redis",
-	For: "all runs on real servers, also for Sentinels", Install: "apt-get install redis-server",
+	For: "all runs on real servers, also for Sentinels; valkey-server works, too", Install: "apt-get install redis-server",
 	Find: func() string { path, _ := Find(); return path },
 	New:  newNode, Probe: probe, Commands: true, Join: join, Observe: observe, PerNode: true,
 }
@@ -47,7 +47,7 @@ var ErrNoRedis = errors.New("redis-server is not installed: install it (apt-get 
 // Variable names the environment variable with the path of redis-server. It has priority over PATH.
 const Variable = "LOCKCHAOS_REDIS_SERVER"
 
-// Find returns the path of redis-server.
+// Find returns the path of redis-server, or else of valkey-server.
 func Find() (string, error) {
 	if path := os.Getenv(Variable); path != "" {
 		found, err := exec.LookPath(path)
@@ -58,6 +58,9 @@ func Find() (string, error) {
 	}
 	found, err := exec.LookPath("redis-server")
 	if err != nil {
+		if valkey, err := exec.LookPath("valkey-server"); err == nil {
+			return valkey, nil
+		}
 		return "", fmt.Errorf("%w (%w)", ErrNoRedis, err)
 	}
 	return found, nil
@@ -118,15 +121,9 @@ func (n *Node) args() []string {
 	if n.spec.Role == cluster.RoleSentinel {
 		return []string{n.configFile(), "--sentinel"}
 	}
-	// With PersistEverySec, fsyncs are off until Sync turns them on, because they matter only for a
-	// power cut. While an fsync takes long, Redis delays its writes to the file. On a busy disk,
-	// SIGKILL would then lose acknowledged writes.
 	aof, fsync := "yes", n.persist
-	switch n.persist {
-	case cluster.PersistNone:
+	if n.persist == cluster.PersistNone {
 		aof, fsync = "no", "no"
-	case cluster.PersistEverySec:
-		fsync = "no"
 	}
 	return append(append([]string{n.configFile()}, n.peerArgs()...),
 		"--bind", "127.0.0.1", "--port", strconv.Itoa(n.Port.Number), "--protected-mode", "yes",
@@ -187,6 +184,7 @@ func RunID(of *service.Node) (id string) {
 
 func (n *Node) Close() error {
 	defer n.endSlowness()
+	defer n.swapSynced(Synced{}).close()
 	return n.Server.Close()
 }
 

@@ -12,12 +12,12 @@ import (
 
 	"lockchaos/cluster"
 	"lockchaos/cluster/local/clock"
-	"lockchaos/cluster/local/process"
 	"lockchaos/internal/concurrent"
 )
 
-// Synced is the state of an append-only file after an fsync. With appendfsync everysec, Redis 7
-// syncs the file at the first flush in a new second of its clock, and not again in that second:
+// Synced is the state of an append-only file after an fsync that Sync has forced early in a second
+// of the server's clock. With appendfsync everysec, Redis 7.0 syncs again in the next second, and
+// newer servers after 1000 ms. So no server syncs again in the same second:
 //
 //	second S                              second S+1
 //	│ boundary                            │ boundary
@@ -29,10 +29,17 @@ import (
 // the fsync of that second was already over. Bytes that were written between the fsync and the note
 // are kept, though a real loss of power might have taken them.
 type Synced struct {
-	File  string    // the incremental file that the server writes to
-	Size  int64     // the number of bytes that can be on disk
-	Until time.Time // the server does not sync before this time, unless its clock is set
-	Sets  int       // how often the clock had been set before the sync
+	File    string    // the incremental file that the server writes to
+	Size    int64     // the number of bytes that can be on disk
+	Until   time.Time // the server does not sync before this time, unless its clock is set
+	Sets    int       // how often the clock had been set before the sync
+	receipt *receipt  // nil if the server has no WAITAOF
+}
+
+func (s Synced) close() {
+	if s.receipt != nil {
+		s.receipt.conn.Close()
+	}
 }
 
 // ErrRate means that the server's clock runs too fast or too slow, so its seconds are shorter or
@@ -49,7 +56,7 @@ const syncMargin = 10 * time.Millisecond
 // syncKey is set and deleted, because Redis syncs only after a write.
 const syncKey = "lockchaos:sync"
 
-// Sync waits for the next fsync of the append-only file, which comes once a second, and
+// Sync makes the server sync its append-only file at the start of a second, and
 // remembers the size of the file for CutPower.
 func (n *Node) Sync(ctx context.Context) (string, error) {
 	addr, err := n.Addr()
@@ -66,33 +73,69 @@ func (n *Node) Sync(ctx context.Context) (string, error) {
 	if clock.Rate != 1 {
 		return "", fmt.Errorf("node %s: %w", n.Name, ErrRate)
 	}
-	s, err := n.firstSync(ctx, addr)
-	s.Sets = clock.Sets
+	s, err := n.trySync(ctx, addr)
+	for errors.Is(err, errNextSecond) {
+		s, err = n.trySync(ctx, addr)
+	}
 	if err != nil {
 		return "", fmt.Errorf("node %s: %w", n.Name, err)
 	}
-	return n.Control(func() (string, error) {
-		n.Synced = s
-		return fmt.Sprintf("%s synced up to byte %d at most", filepath.Base(s.File), s.Size), nil
-	})
+	s.Sets = clock.Sets
+	n.swapSynced(s).close()
+	return fmt.Sprintf("%s synced up to byte %d at most", filepath.Base(s.File), s.Size), nil
+}
+
+func (n *Node) swapSynced(s Synced) (old Synced) {
+	n.Mu.Lock()
+	defer n.Mu.Unlock()
+	old, n.Synced = n.Synced, s
+	return old
+}
+
+// Crash kills the server. All acknowledged writes stay in its append-only file.
+func (n *Node) Crash(ctx context.Context) (string, error) {
+	n.stopSyncs(ctx)
+	return n.Server.Crash(ctx)
+}
+
+// stopSyncs prepares a kill. While an fsync runs, a server with everysec keeps new writes in its
+// memory. Without stopSyncs, the load on the machine's disk would decide what the kill loses.
+func (n *Node) stopSyncs(ctx context.Context) {
+	if addr, err := n.Addr(); err == nil && n.persist == cluster.PersistEverySec && !n.halted() {
+		ctx, cancel := context.WithTimeout(ctx, askLimit)
+		defer cancel()
+		_ = n.setSyncs(ctx, addr, "no") // a server that does not answer is killed all the same
+	}
+}
+
+func (n *Node) setSyncs(ctx context.Context, addr, policy string) error {
+	_, err := n.group.Login.Ask(ctx, addr, "CONFIG", "SET", "appendfsync", policy)
+	return err
 }
 
 // CutPower kills the server, and removes the unsynced end of its append-only file. The file may
 // then end with half a command, which Redis ignores.
 func (n *Node) CutPower(ctx context.Context) (string, error) {
+	s := n.swapSynced(Synced{})
+	defer s.close()
+	n.stopSyncs(ctx)
+	confirmed, unsure := s.receipt.given(ctx)
 	return n.Control(func() (string, error) {
-		s := n.Synced
-		n.Synced = Synced{}
 		proof, err := n.Proc.Crash(ctx)
-		if err != nil {
-			return "", err
-		}
 		ended := time.Now()
-		switch n.persist {
-		case cluster.PersistNone:
+		switch {
+		case err != nil:
+			return "", err
+		case n.persist == cluster.PersistNone:
 			return proof + ", nothing was on disk", nil
-		case cluster.PersistAlways:
+		case n.persist == cluster.PersistAlways:
 			return proof + ", 0 bytes of its file were not synced", nil
+		case unsure != nil:
+			return "", fmt.Errorf("node %s: cannot ask which writes it has confirmed as synced: %w", n.Name, unsure)
+		case confirmed && ended.Before(s.Until):
+			return proof + ", 0 bytes cut: WAITAOF had confirmed a sync, although the next sync was not due yet", nil
+		case confirmed:
+			return proof + ", 0 bytes cut: WAITAOF had confirmed a sync", nil
 		}
 		lost, err := s.cut(n, ended)
 		if err != nil {
@@ -102,29 +145,13 @@ func (n *Node) CutPower(ctx context.Context) (string, error) {
 	})
 }
 
-// firstSync makes the server sync its file once a second from now on. It returns after the first sync.
-func (n *Node) firstSync(ctx context.Context, addr string) (Synced, error) {
-	if _, err := n.group.Login.Ask(ctx, addr, "CONFIG", "SET", "appendfsync", cluster.PersistEverySec); err != nil {
-		return Synced{}, err
-	}
-	if _, err := n.group.Login.Ask(ctx, addr, "SET", n.group.Prefix+syncKey, "1"); err != nil {
-		return Synced{}, err
-	}
-	for {
-		s, err := n.trySync(ctx, addr)
-		if !errors.Is(err, errNextSecond) {
-			return s, err
-		}
-	}
-}
+// errNextSecond means that too little of this second is left.
+var errNextSecond = errors.New("too little of the second is left")
 
-// errNextSecond means that the next second began before the sync was confirmed.
-var errNextSecond = errors.New("the next second has begun")
-
-// trySync waits for the start of a second and for the fsync in it.
+// trySync waits for the start of a second, and forces an fsync in it.
 func (n *Node) trySync(ctx context.Context, addr string) (Synced, error) {
 	asked := time.Now()
-	second, into, _, err := n.SyncClock(ctx)
+	_, into, _, err := n.SyncClock(ctx)
 	if err != nil {
 		return Synced{}, err
 	}
@@ -135,32 +162,25 @@ func (n *Node) trySync(ctx context.Context, addr string) (Synced, error) {
 		}
 		return Synced{}, errNextSecond
 	}
-	file, before, err := n.Aof()
+	key := n.group.Prefix + syncKey
+	if err := n.setSyncs(ctx, addr, cluster.PersistAlways); err != nil {
+		return Synced{}, err
+	}
+	_, err = n.group.Login.Ask(ctx, addr, "SET", key, "1")
+	if err := errors.Join(err, n.setSyncs(ctx, addr, cluster.PersistEverySec)); err != nil {
+		return Synced{}, err
+	}
+	s := Synced{Until: asked.Add(left - syncMargin)}
+	if s.receipt, err = newReceipt(ctx, n.group.Login, addr, key); err != nil {
+		return Synced{}, err
+	}
+	if s.File, s.Size, err = n.Aof(); err == nil && time.Until(s.Until) < startWindow { // the disk was slow
+		err = errNextSecond
+	}
 	if err != nil {
-		return Synced{}, err
+		s.close()
 	}
-	if _, err := n.group.Login.Ask(ctx, addr, "DEL", n.group.Prefix+syncKey); err != nil {
-		return Synced{}, err
-	}
-	var size int64
-	// Once the file has grown and no fsync is running, the file was synced in this second. If Redis
-	// delays a flush because an fsync is running, the file has not grown yet.
-	err = process.Poll(ctx, func() (bool, error) {
-		now, _, pending, err := n.SyncClock(ctx)
-		if err != nil {
-			return false, err
-		}
-		if now != second {
-			return false, errNextSecond
-		}
-		_, size, err = n.Aof()
-		return size > before && !pending, err
-	})
-	if errors.Is(err, errNextSecond) { // in the next second, Redis syncs only after another write
-		_, err2 := n.group.Login.Ask(ctx, addr, "SET", n.group.Prefix+syncKey, "1")
-		return Synced{}, errors.Join(err2, err)
-	}
-	return Synced{File: file, Size: size, Until: asked.Add(left - syncMargin)}, err
+	return s, err
 }
 
 // SyncClock returns the current second of the server's clock, and the time since that second began.
@@ -188,19 +208,31 @@ func (n *Node) Aof() (path string, size int64, err error) {
 	if err != nil {
 		return "", 0, err
 	}
-	for line := range strings.Lines(string(b)) { // a line is like: file NAME seq N type i
-		if f := strings.Fields(line); len(f) == 6 && f[5] == "i" {
-			path = filepath.Join(dir, f[1])
-		}
-	}
-	if path == "" {
+	name := lastIncrement(string(b))
+	if name == "" {
 		return "", 0, fmt.Errorf("%s names no incremental file:\n%s", dir, b)
 	}
+	path = filepath.Join(dir, name)
 	st, err := os.Stat(path)
 	if err != nil {
 		return "", 0, err
 	}
 	return path, st.Size(), nil
+}
+
+// lastIncrement returns the name of the last incremental file in a manifest. A line has pairs of a
+// key and a value, in any number and order: file NAME seq 1 type i.
+func lastIncrement(manifest string) (name string) {
+	for line := range strings.Lines(manifest) {
+		pairs, words := map[string]string{}, strings.Fields(line)
+		for i := 1; i < len(words); i += 2 {
+			pairs[words[i-1]] = words[i]
+		}
+		if pairs["type"] == "i" && !strings.HasPrefix(line, "#") {
+			name = pairs["file"]
+		}
+	}
+	return name
 }
 
 // setting returns the setting of the node's clock. A node without a Clock has the setting of a

@@ -1,0 +1,31 @@
+package clock
+
+import (
+	"os"
+	"path/filepath"
+	"testing"
+)
+
+func TestMethodFor(t *testing.T) {
+	if FindFaketime().Lib == "" {
+		t.Skip("libfaketime is missing")
+	}
+	for script, works := range map[string]bool{
+		`exec redis-server "$@"`:             true,
+		`LD_PRELOAD= exec redis-server "$@"`: false,
+		`date "+ %Y "; kill -SEGV $$`:        false,
+	} {
+		program := filepath.Join(t.TempDir(), "server")
+		if err := os.WriteFile(program, []byte("#!/bin/sh\n"+script), 0o700); err != nil {
+			t.Fatal(err)
+		}
+		t.Setenv(Variable, "")
+		if method, err := MethodFor(program); err != nil || (method.String() != ByShift) != works {
+			t.Errorf("%s: %v, want libfaketime: %t", script, err, works)
+		}
+		t.Setenv(Variable, ByFaketime)
+		if _, err := MethodFor(program); (err == nil) != works {
+			t.Errorf("%s, with libfaketime demanded: %v", script, err)
+		}
+	}
+}
