@@ -22,6 +22,9 @@ func appendEvent(b []byte, e *Event) []byte {
 	b = text(b, "lock", e.Lock)
 	b = number(b, "op", e.Op)
 	b = number(b, "grant", e.Grant)
+	b = text(b, "mode", e.Mode)
+	b = number(b, "wait", int64(e.Wait))
+	b = number(b, "ttl", int64(e.TTL))
 	b = text(b, "owner", e.Owner)
 	b = number(b, "token", e.Token)
 	b = number(b, "validity", int64(e.Validity))
@@ -37,6 +40,10 @@ func appendEvent(b []byte, e *Event) []byte {
 	}
 	if e.Change != nil {
 		b = appendChange(append(b, `,"change":`...), e.Change)
+	}
+	if e.Can != nil {
+		can, _ := json.Marshal(e.Can) // cannot fail: it holds only flags and finite numbers
+		b = append(append(b, `,"can":`...), can...)
 	}
 	return append(b, "}\n"...)
 }

@@ -42,6 +42,8 @@ func randomEvent(rng *rand.Rand) Event {
 			switch f.Interface().(type) {
 			case *FaultStep:
 				f.Set(reflect.ValueOf(&FaultStep{ID: "f1", Name: "hold", Step: "start", Targets: []string{"w1>n1"}, Proof: words[rng.IntN(len(words))]}))
+			case *Abilities:
+				f.Set(reflect.ValueOf(&Abilities{Wait: true, Permits: rng.IntN(3)}))
 			case *Change:
 				c := &Change{How: words[rng.IntN(len(words))], Until: time.Duration(rng.IntN(3)), After: rng.Int64N(3), Sent: rng.Int64N(3), Start: rng.IntN(3), Offset: rng.Int64N(3)}
 				if rng.IntN(2) == 0 {

@@ -23,6 +23,7 @@ const (
 	Stall    Kind = "stall"    // the harness, Host or Node was stalled for Value nanoseconds
 	Master   Kind = "master"   // the Sentinel named in Text made Node the master
 	Shortage Kind = "shortage" // the machine or the simulation lacked something, see Text: the run proves nothing
+	Announce Kind = "announce" // the abilities of the lock, see Can; it comes before the first call
 	Note     Kind = "note"     // a message for people; the checker ignores it
 	End      Kind = "end"      // last line of a complete history
 )
@@ -35,6 +36,8 @@ const (
 	Extend  Do = "extend"
 	Check   Do = "check" // does the host still believe that it holds the lock?
 	Release Do = "release"
+	Reenter Do = "reenter" // the holder takes its lock again
+	Leave   Do = "leave"   // the holder undoes one Reenter, and keeps the lock
 	Read    Do = "read"
 	Write   Do = "write"
 )
@@ -70,6 +73,12 @@ type Event struct {
 	// Grant is the grant that this event belongs to: the Op of its acquire.
 	Grant int64 `json:"grant,omitempty"`
 
+	// Mode, Wait and TTL are the settings of an acquire, if its host has announced them: ModeRead, the
+	// longest wait, and a shorter lease than that of the header.
+	Mode string        `json:"mode,omitempty"`
+	Wait time.Duration `json:"wait,omitempty"`
+	TTL  time.Duration `json:"ttl,omitempty"`
+
 	// Owner is the owner value of the lock (return of acquire).
 	Owner string `json:"owner,omitempty"`
 	// Token is the fencing token of the grant; 0 if the system mints none.
@@ -94,6 +103,8 @@ type Event struct {
 	// change, or before it if the lock was removed. Host is the host whose command made the change;
 	// it is empty if none is known.
 	Change *Change `json:"change,omitempty"`
+	// Can is set only in an Announce.
+	Can *Abilities `json:"can,omitempty"`
 }
 
 // Change is one change of a lock, as the server itself reports it. A server's changes
@@ -136,6 +147,9 @@ const (
 // CodeUnsupported is the Code of an operation that the client does not have.
 const CodeUnsupported = "unsupported"
 
+// CodeNoAnswer is the Code of an operation that the host never answered.
+const CodeNoAnswer = "no-answer"
+
 // FaultStep is one step in the life of a fault.
 type FaultStep struct {
 	// ID is unique in the run: "f1", "f2", … in the order of the scenario.
@@ -153,6 +167,8 @@ type FaultStep struct {
 	Effects []string `json:"effects,omitempty"`
 	// Targets lists what the fault acts on: hosts, nodes, or links such as "w1>n3".
 	Targets []string `json:"targets,omitempty"`
+	// Op is the operation whose command the fault hit; 0 if it aims at none.
+	Op int64 `json:"op,omitempty"`
 	// By is how far clocks are moved forward, or back if negative. Rate is how fast they run.
 	By   time.Duration `json:"by,omitempty"`
 	Rate float64       `json:"rate,omitempty"`
@@ -190,6 +206,9 @@ type Header struct {
 	// Stretch is the factor by which all times of the scenario, including the TTL, were lengthened
 	// because the machine was busy. It is absent if it is 1.
 	Stretch int `json:"stretch,omitempty"`
+	// Stepped is set if the commands of the hosts ran one at a time, in a chosen order. Every delay is then
+	// a recorded fault, a check follows each grant, and the hosts need not use the resource.
+	Stepped bool `json:"stepped,omitempty"`
 
 	System     string        `json:"system"`     // the lock system
 	TTL        time.Duration `json:"ttl"`        // length of a lease

@@ -191,11 +191,11 @@ func (h *History) parseHeader(line []byte) error {
 }
 
 var kinds = map[Kind]bool{
-	Call: true, Return: true, Fault: true, Lost: true, Exit: true,
+	Call: true, Return: true, Fault: true, Lost: true, Exit: true, Announce: true,
 	Record: true, Ledger: true, Final: true, Stall: true, Master: true, Shortage: true, Note: true, End: true,
 }
 
-var operations = map[Do]bool{Acquire: true, Extend: true, Check: true, Release: true, Read: true, Write: true}
+var operations = map[Do]bool{Acquire: true, Extend: true, Check: true, Release: true, Reenter: true, Leave: true, Read: true, Write: true}
 
 var results = map[Result]bool{OK: true, Refused: true, Gone: true, Failed: true, Unknown: true}
 
@@ -208,6 +208,11 @@ func (e *Event) validate() error {
 		return fmt.Errorf("unknown kind %q", e.Kind)
 	}
 	switch e.Kind {
+	case Announce:
+		if e.Can == nil {
+			return fmt.Errorf("an %s needs the field can", e.Kind)
+		}
+		return e.Can.Validate()
 	case Call, Return, Ledger:
 		if !operations[e.Do] {
 			return fmt.Errorf("unknown operation %q in a %s", e.Do, e.Kind)

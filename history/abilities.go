@@ -1,0 +1,43 @@
+package history
+
+import "fmt"
+
+// Abilities says what a lock can do beyond one try for one holder. A host announces them in its reply
+// to init.
+type Abilities struct {
+	// Wait means that an acquire can wait until the lock is free.
+	Wait bool `json:"wait,omitempty"`
+	// PollMS is the longest pause between two tries of a waiter that polls.
+	PollMS float64 `json:"poll_ms,omitempty"`
+	// Reentry means that a holder can take its lock again.
+	Reentry bool `json:"reentry,omitempty"`
+	// Permits is the number of hosts that may hold the lock at once; 0 means 1.
+	Permits int `json:"permits,omitempty"`
+	// Read means that an acquire can have ModeRead.
+	Read bool `json:"read,omitempty"`
+	// TTL means that an acquire can ask for a shorter lease than that of the run.
+	TTL bool `json:"ttl,omitempty"`
+	// SeveralKeys means that no single key names the holder, as with a queue.
+	SeveralKeys bool `json:"several_keys,omitempty"`
+}
+
+// ModeRead is the mode of an acquire that shares the lock with other readers, but not with a writer.
+const ModeRead = "read"
+
+const (
+	maxPermits = 49 // a run has at most 50 hosts, and one of them must be refused
+	maxPollMS  = 60_000
+)
+
+// Validate returns an error if a value is out of range.
+func (a Abilities) Validate() error {
+	switch {
+	case a.Permits < 0 || a.Permits > maxPermits:
+		return fmt.Errorf("permits is %d, expected 1 to %d", a.Permits, maxPermits)
+	case a.PollMS < 0 || a.PollMS > maxPollMS:
+		return fmt.Errorf("poll_ms is %g, expected 0 to %d", a.PollMS, maxPollMS)
+	case a.Read && a.Permits > 1:
+		return fmt.Errorf("it has both read and %d permits, expected one of them", a.Permits)
+	}
+	return nil
+}
