@@ -65,12 +65,13 @@ func NewClient(name string, stdin io.WriteCloser, stdout io.Reader, events func(
 type waiter struct {
 	heard func(Reply)
 	reply chan Reply
+	init  *Init
 }
 
 // Do sends a request and waits for its reply.
 func (c *Client) Do(ctx context.Context, r Request) (Reply, error) {
 	ch := make(chan Reply, 1)
-	if err := c.expect(r.ID, waiter{r.OnReply, ch}); err != nil {
+	if err := c.expect(r.ID, waiter{r.OnReply, ch, r.Init}); err != nil {
 		return Reply{}, err
 	}
 	if err := c.send(ctx, r); err != nil {
@@ -220,7 +221,11 @@ func (c *Client) line(b []byte) error {
 	}
 	c.eventsInRow = 0
 	r := l.Reply
-	if err := r.validate(); err != nil {
+	err := r.validate()
+	if err == nil && r.Can != nil {
+		err = checkAbilities(b)
+	}
+	if err != nil {
 		return fmt.Errorf("%w: reply %s: %w", ErrProtocol, excerpt.Of(b), err)
 	}
 	if r.ID == 0 { // the reply to close
@@ -234,6 +239,7 @@ func (c *Client) line(b []byte) error {
 	c.mu.Unlock()
 	switch {
 	case waits:
+		w.init.announce(r)
 		if w.heard != nil {
 			w.heard(r)
 		}

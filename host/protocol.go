@@ -19,11 +19,13 @@ const ProtocolVersion = 2
 // The operations of a request.
 const (
 	OpInit    = "init"
-	OpAcquire = "acquire" // try once to get the lock, without waiting
+	OpAcquire = "acquire" // try to get the lock: once, unless WaitMS is set
 	OpExtend  = "extend"  // prolong the lease by a full TTL from now
 	OpCheck   = "check"   // report whether the host believes that it still holds the lock
 	OpRelease = "release"
-	OpClose   = "close" // reply, then exit
+	OpReenter = "reenter" // take the lock again as its holder
+	OpLeave   = "leave"   // undo one OpReenter, and keep the lock
+	OpClose   = "close"   // reply, then exit
 )
 
 // Request is one line to a host.
@@ -39,6 +41,10 @@ type Request struct {
 	// Thread is the name of the host that sends the request, if several hosts are threads of one
 	// process.
 	Thread string `json:"thread,omitempty"`
+	// Mode, WaitMS and TTLMS are the settings of an acquire. A host gets only those that it has announced.
+	Mode   string  `json:"mode,omitempty"`
+	WaitMS float64 `json:"wait_ms,omitempty"`
+	TTLMS  float64 `json:"ttl_ms,omitempty"`
 	// Init is set only for OpInit.
 	Init *Init `json:"init,omitempty"`
 	// OnReply may be nil. It is called with the reply before the next line of the host is read. It
@@ -69,6 +75,8 @@ type Init struct {
 	// Seed is the seed for the random values of the host. The same seed gives the same values.
 	Seed    int64          `json:"seed"`
 	Options map[string]any `json:"options,omitempty"`
+	// OnAnnounce may be nil. It is called before init returns, if the host announces abilities.
+	OnAnnounce func(history.Abilities) `json:"-"`
 }
 
 // SentinelInit has the settings with which a host finds the current master.
@@ -92,6 +100,8 @@ type Reply struct {
 	Token      int64   `json:"token,omitempty"`
 	ValidityMS float64 `json:"validity_ms,omitempty"`
 	Error      *Error  `json:"error,omitempty"`
+	// Can may be set in the reply to init.
+	Can *history.Abilities `json:"can,omitempty"`
 }
 
 // Validity returns the remaining time of the lease, as the host reports it.

@@ -112,13 +112,18 @@ func (s *Server) Handle(ctx context.Context, r Request) Reply {
 	var err error
 	switch r.Op {
 	case OpInit:
-		err = s.start(ctx, r.Init)
+		if err = s.start(ctx, r.Init); err == nil && s.system.Can != (history.Abilities{}) {
+			reply.Can = &s.system.Can
+			r.Init.announce(reply)
+		}
 	case OpAcquire:
 		reply, err = s.acquire(ctx, r)
 	case OpExtend:
 		reply, err = s.extend(ctx, r)
 	case OpCheck:
 		reply, err = s.check(r)
+	case OpReenter, OpLeave:
+		err = s.nest(ctx, r)
 	case OpRelease:
 		err = s.release(ctx, r)
 	default:
@@ -239,7 +244,7 @@ func (s *Server) acquire(ctx context.Context, r Request) (Reply, error) {
 	if err != nil {
 		return Reply{}, err
 	}
-	g, err := s.try(ctx, l)
+	g, err := s.try(ctx, l, r)
 	if err != nil {
 		return Reply{}, err
 	}
@@ -267,14 +272,15 @@ func (s *Server) watch(id int64, h *grantState) {
 
 // try acquires a lock within the timeout of the options. With the discipline checks-lease, it
 // returns an error if the lease is already over.
-func (s *Server) try(ctx context.Context, l locks.Locker) (*locks.Grant, error) {
+func (s *Server) try(ctx context.Context, l locks.Locker, r Request) (*locks.Grant, error) {
 	if d := s.opts.AcquireTimeout.D(); d > 0 {
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeout(ctx, d)
 		defer cancel()
 	}
-	g, err := l.Acquire(ctx)
-	if err == nil && s.init.Discipline == history.ChecksLease && expired(g.Until) {
+	g, err := acquireAsAsked(ctx, l, r)
+	// After a wait, the end of the lease may be only a lower bound.
+	if err == nil && r.WaitMS == 0 && s.init.Discipline == history.ChecksLease && expired(g.Until) {
 		err = &locks.Error{Kind: locks.ErrTooLate}
 	}
 	return g, err

@@ -13,15 +13,17 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
+	"lockchaos/history"
 	"lockchaos/internal/nearest"
 )
 
 // Grant is the result of a successful acquire.
 type Grant struct {
-	Owner string
-	Token int64           // fencing token; 0 if the system mints none
-	Until time.Time       // the end of the lease by the clock of the holder; zero if the library does not calculate it
-	Lost  <-chan struct{} // closed when the library knows that the lock is lost; may be nil
+	Owner  string
+	Token  int64           // fencing token; 0 if the system mints none
+	Until  time.Time       // the end of the lease by the clock of the holder; zero if the library does not calculate it
+	Lost   <-chan struct{} // closed when the library knows that the lock is lost; may be nil
+	Nested Nester          // nil if the lock is not reentrant
 
 	lease lease // how this grant is extended and released
 }
@@ -103,6 +105,8 @@ type System struct {
 	Careless bool
 	// Redsync means that the lock uses the Pool of redsync. Sweeps have a faster client for it.
 	Redsync bool
+	// Can holds the abilities that the host announces, see Asker and Nester.
+	Can history.Abilities
 	// Tokens are the valid values of the option token, the default first.
 	Tokens []string
 	// Options are the names of the system's own options. If the service is Redis, the options in

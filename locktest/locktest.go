@@ -16,11 +16,8 @@ package locktest
 import (
 	"bytes"
 	"context"
-	"errors"
 	"flag"
 	"fmt"
-	"io"
-	"net"
 	"os"
 	"path"
 	"path/filepath"
@@ -66,10 +63,13 @@ type Extender interface {
 type Open func(c *redis.Client, key string, ttl time.Duration) Lock
 
 // Service is the service that keeps the lock.
-type Service struct{ nodes int }
+type Service struct {
+	nodes int
+	can   Abilities
+}
 
 // Redis is a number of independent servers. Only one is possible so far.
-func Redis(servers int) Service { return Service{servers} }
+func Redis(servers int) Service { return Service{nodes: servers} }
 
 // Seeds is the number of random schedules.
 const Seeds = 200
@@ -89,6 +89,9 @@ func Run(t *testing.T, s Service, open Open) {
 	if s.nodes != 1 {
 		t.Fatalf("locktest.Redis(%d): expected 1", s.nodes)
 	}
+	if err := s.can.Validate(); err != nil {
+		t.Fatalf("locktest.Abilities: %v", err)
+	}
 	if _, again := tested.LoadOrStore(t, true); again {
 		t.Fatal("locktest.Run was called twice in one test: give each lock a subtest with t.Run")
 	}
@@ -96,13 +99,13 @@ func Run(t *testing.T, s Service, open Open) {
 		if test != t.Name() { // a subtest has the lock of this host
 			return
 		}
-		register(name, open)
+		register(name, s, open)
 		if err := host.Main(t.Context()); err != nil {
 			fmt.Fprintln(os.Stderr, err)
 		}
 		os.Exit(0)
 	}
-	name := register(scenario.Word(t.Name()), open)
+	name := register(scenario.Word(t.Name()), s, open)
 	b := runner.Batch{World: runner.Simulated, WorldName: scenario.Simulation, Guards: []string{workload.None}, Trials: 1, Jobs: 1, Progress: runner.NoProgress{}}
 	if *onServers {
 		machine, err := local.Open(t.Context())
@@ -156,14 +159,17 @@ func Run(t *testing.T, s Service, open Open) {
 
 // Serve runs a program as a host of this lock, for chaos run --lock ./program. It returns when chaos
 // has ended the host.
-func Serve(open Open) error {
-	register(locks.External, open)
+func Serve(open Open) error { return ServeWith(Abilities{}, open) }
+
+// ServeWith is like Serve, for a lock with abilities.
+func ServeWith(can Abilities, open Open) error {
+	register(locks.External, Redis(1).With(can), open)
 	return host.Main(context.Background())
 }
 
-func register(name string, open Open) string {
+func register(name string, s Service, open Open) string {
 	return locks.Add(locks.System{
-		Name: name, About: "a lock under test", Nodes: 1, Careless: true,
+		Name: name, About: "a lock under test", Nodes: 1, Careless: true, Can: s.can,
 		New: func(c locks.Config) (locks.Locker, error) { return &locker{c, open}, nil },
 	})
 }
@@ -283,37 +289,4 @@ func writePage(t *testing.T, dir string) string {
 		t.Fatal(err)
 	}
 	return filepath.Join(dir, page.File)
-}
-
-// locker makes a new Lock for each acquire.
-type locker struct {
-	locks.Config
-	open Open
-}
-
-func (l *locker) Acquire(ctx context.Context) (*locks.Grant, error) {
-	lock, start := l.open(l.Clients[0], l.Name, l.TTL), time.Now()
-	if err := lock.Acquire(ctx); err != nil {
-		kind := locks.ErrRefused
-		if network := net.Error(nil); errors.As(err, &network) || errors.Is(err, io.EOF) || errors.Is(err, context.DeadlineExceeded) {
-			kind = locks.ErrUnavailable
-		}
-		return nil, &locks.Error{Kind: kind, Cause: err}
-	}
-	return locks.NewGrant(start.Add(l.TTL), func(ctx context.Context) (time.Time, error) {
-		e, ok := lock.(Extender)
-		if !ok {
-			return time.Time{}, errors.New("this lock has no method Extend")
-		}
-		start := time.Now()
-		if err := e.Extend(ctx); err != nil {
-			return time.Time{}, &locks.Error{Kind: locks.ErrLost, Cause: err}
-		}
-		return start.Add(l.TTL), nil
-	}, func(ctx context.Context) error {
-		if err := lock.Release(ctx); err != nil {
-			return &locks.Error{Kind: locks.ErrLost, Cause: err}
-		}
-		return nil
-	}), nil
 }

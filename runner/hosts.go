@@ -49,7 +49,9 @@ func (l *activeRun) startHosts(ctx context.Context) error {
 		go func() {
 			defer wg.Done()
 			var err error
-			s.host, err = l.cluster.StartHost(ctx, name, l.init(), func(e host.Event) { l.heard(s, e) })
+			init := l.init()
+			init.OnAnnounce = func(can history.Abilities) { s.can = can }
+			s.host, err = l.cluster.StartHost(ctx, name, init, func(e host.Event) { l.heard(s, e) })
 			if err != nil {
 				errs[i] = l.hostError(err, true)
 			}
@@ -61,6 +63,9 @@ func (l *activeRun) startHosts(ctx context.Context) error {
 	}
 	all := errors.Join(errs...)
 	if all == nil {
+		all = l.announce(threads)
+	}
+	if all == nil {
 		for _, s := range l.sessions[1:threads] {
 			s.host = l.sessions[0].host
 		}
@@ -70,6 +75,20 @@ func (l *activeRun) startHosts(ctx context.Context) error {
 		}
 	}
 	return all
+}
+
+// announce records the abilities of the lock, if it has any. All processes must announce the same.
+func (l *activeRun) announce(threads int) error {
+	first := l.sessions[0]
+	for _, s := range l.sessions[threads:] {
+		if s.can != first.can {
+			return fmt.Errorf("%w: %s announced %+v, but %s announced %+v", ErrCommand, first.name, first.can, s.name, s.can)
+		}
+	}
+	if first.can != (history.Abilities{}) {
+		l.rec.Add(history.Event{Kind: history.Announce, Can: &first.can})
+	}
+	return nil
 }
 
 // hostError wraps the error of a host: in ErrCommand if the user's command is to blame, otherwise in

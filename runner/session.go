@@ -23,6 +23,7 @@ type session struct {
 	lock     string // the name of the lock in the history
 	key      string // the name of the lock for the host
 	host     host.Host
+	can      history.Abilities
 	rec      *history.Recorder
 	schedule *faults.Schedule
 	resource resource.Resource
@@ -68,7 +69,7 @@ func (s *session) step(ctx context.Context, call history.Event, act func(ret *hi
 	err := act(&ret, record)
 	if err != nil { // no answer came, so the result is unknown
 		s.pace(dog) // at the end of a run, all hosts wake
-		ret.Result, ret.Code, ret.Text = history.Unknown, "no-answer", err.Error()
+		ret.Result, ret.Code, ret.Text = history.Unknown, history.CodeNoAnswer, err.Error()
 		s.fail(err)
 		err = errors.Join(workload.ErrStopped, err)
 	}
@@ -111,7 +112,7 @@ func (s *session) request(ctx context.Context, op string, grant int64, ret *hist
 		came := time.Now()
 		ret.Result, ret.Validity = history.OK, reply.Validity()
 		if e := reply.Error; e != nil {
-			ret.Result, ret.Code, ret.Text = result(ret.Do, e), e.Code, e.Text
+			ret.Result, ret.Code, ret.Text = host.ResultOf(ret.Do, e), e.Code, e.Text
 		} else if op == host.OpAcquire {
 			ret.Owner, ret.Token, ret.Grant = reply.Owner, reply.Token, ret.Op
 			s.grant.Store(ret.Op)
@@ -122,19 +123,6 @@ func (s *session) request(ctx context.Context, op string, grant int64, ret *hist
 	}
 	_, err := s.host.Do(ctx, host.Request{ID: ret.Op, Op: op, Lock: s.key, Grant: grant, Thread: s.thread, OnReply: heard})
 	return err
-}
-
-// result maps an error of a host to the result of an operation.
-func result(do history.Do, e *host.Error) history.Result {
-	switch {
-	case e.Code == host.CodeRefused && do == history.Acquire:
-		return history.Refused
-	case e.Code == host.CodeLost && do != history.Acquire:
-		return history.Gone
-	case e.Definite:
-		return history.Failed
-	}
-	return history.Unknown
 }
 
 // Acquire tries once to get the lock. It returns nil if the lock was refused.

@@ -13,6 +13,15 @@ public class Hostkit {
 	/** Tries once to take a lock. It returns null if another host holds it. */
 	public interface Acquire { Grant acquire(String name) throws Exception; }
 
+	/** How to take a lock: the longest wait or 0, as a reader or not, and the length of the lease. */
+	public record Ask(long waitMs, boolean read, long ttlMs) {}
+
+	/** Like Open, for a lock that announces abilities. */
+	public interface OpenAsked { AcquireAsked open(Init init) throws Exception; }
+
+	/** Like Acquire. A re-entry calls it again in the same thread. */
+	public interface AcquireAsked { Grant acquire(String name, Ask ask) throws Exception; }
+
 	/** A lock that is held. */
 	public interface Grant {
 		/** Returns false if the lock was lost before. */
@@ -27,10 +36,15 @@ public class Hostkit {
 		default String owner() { return ""; }
 
 		default long token() { return 0; }
+
+		/** After a wait, returns the System.nanoTime() before the last try. */
+		default Long since() { return null; }
 	}
 
 	private static class Held {
 		Grant grant;
+		Ask ask;
+		Deque<Grant> inner = new ArrayDeque<>();
 		long end; // of the lease, in nanoseconds
 		boolean over;
 
@@ -43,37 +57,59 @@ public class Hostkit {
 
 	/** Runs the host. */
 	public static void serve(Open open) {
+		serve(Map.of(), init -> {
+			Acquire plain = open.open(init);
+			return (name, ask) -> plain.acquire(name);
+		});
+	}
+
+	/** Runs the host of a lock with abilities, such as Map.of("wait", true, "permits", 2). */
+	public static void serve(Map<String, ?> can, OpenAsked open) {
 		Map<String, Held> held = new ConcurrentHashMap<>();
 		Init init = null;
-		Acquire library = null;
+		AcquireAsked library = null;
 		for (Scanner in = new Scanner(System.in); in.hasNextLine();) {
 			String line = in.nextLine(), op = field(line, "op"), id = field(line, "id"), thread = field(line, "thread"), code = null, text = "", reply = "";
 			Held h = held.get(field(line, "grant"));
 			try {
-				long end = System.nanoTime() + (init == null ? 0 : init.ttlMs * 1_000_000); // before the command is sent
+				long began = System.nanoTime(); // a lease begins before its command is sent
+				AcquireAsked take = library;
 				switch (op) {
 				case "init" -> {
 					init = new Init(field(line, "host"), field(line, "nodes"), field(line, "password"),
-							(long) Double.parseDouble(field(line, "ttl_ms")), field(line, "discipline").equals("checks-lease"));
+							number(line, "ttl_ms", 0), field(line, "discipline").equals("checks-lease"));
 					library = open.open(init);
+					StringJoiner fields = new StringJoiner(",", ",\"can\":{", "}").setEmptyValue("");
+					can.forEach((name, value) -> fields.add("\"" + name + "\":" + value));
+					reply = fields.toString();
 				}
 				case "acquire" -> {
 					h = new Held();
-					Acquire take = library;
-					h.grant = in(thread, () -> take.acquire(field(line, "lock")));
-					h.end = end;
+					Ask ask = new Ask(number(line, "wait_ms", 0), field(line, "mode").equals("read"), number(line, "ttl_ms", init.ttlMs));
+					h.grant = in(thread, () -> take.acquire(field(line, "lock"), ask));
 					if (h.grant == null) {
 						code = "refused";
 						break;
 					}
+					h.ask = new Ask(0, ask.read, ask.ttlMs);
+					h.end = Objects.requireNonNullElse(h.grant.since(), began) + ask.ttlMs * 1_000_000;
 					held.put(id, h);
 					reply = ",\"owner\":\"" + h.grant.owner() + "\",\"token\":" + h.grant.token() + h.left();
 					if (h.grant.lost() != null) watch(id, h);
 				}
 				case "extend" -> {
 					if (h.over || !in(thread, h.grant::extend)) code = "lost";
-					else h.end = end;
+					else h.end = began + h.ask.ttlMs * 1_000_000;
 					reply = h.left();
+				}
+				case "reenter" -> {
+					Ask ask = h.ask;
+					Grant inner = h.over ? null : in(thread, () -> take.acquire(field(line, "lock"), ask));
+					if (inner == null) code = "lost";
+					else h.inner.push(inner);
+				}
+				case "leave" -> {
+					if (!in(thread, h.inner.pop()::release)) code = "lost";
 				}
 				case "check" -> { // does not query the servers
 					if (h.lost() || init.checksLease && h.grant.lost() == null && h.end <= System.nanoTime()) code = "lost";
@@ -133,6 +169,11 @@ public class Hostkit {
 	private static synchronized void say(String message) {
 		System.out.println(message);
 		System.out.flush();
+	}
+
+	private static long number(String line, String name, long absent) {
+		String text = field(line, name);
+		return text.isEmpty() ? absent : (long) Double.parseDouble(text);
 	}
 
 	/** Returns a field of a request, or "". A list is returned with commas. This works because no value contains quotes. */

@@ -9,6 +9,10 @@
 // release() and extend() return false if the lock was lost before. If the library renews the lock by
 // itself, leave out extend. lost() then returns whether the library has noticed a loss. owner and token
 // are optional. All functions can be async.
+//
+// serve(open, {wait: true, permits: 2, ...}) announces what else the lock can do. acquire gets
+// {wait_ms, mode, ttl_ms} as its second argument. A re-entry calls acquire again. After a wait, set since
+// in the grant to the performance.now() before the last try.
 'use strict';
 const readline = require('readline');
 
@@ -16,8 +20,9 @@ class No extends Error {} // another host holds the lock, or this grant has lost
 class TooLate extends Error {} // the lock was granted, but its lease was already over
 class Unsupported extends Error {}
 
-// refusals are errors of the library that mean No.
-function serve(open, ...refusals) {
+// more has the classes of the library's errors that mean No, and an object with the abilities of the lock.
+function serve(open, ...more) {
+  const refusals = more.filter((x) => typeof x === 'function'), can = more.find((x) => typeof x === 'object');
   const grants = new Map();
   let init, acquire;
   const say = (message) => process.stdout.write(JSON.stringify(message) + '\n');
@@ -28,22 +33,32 @@ function serve(open, ...refusals) {
     async init(r) {
       init = r.init;
       acquire = await open(init);
+      return { can };
     },
     async acquire(r) {
-      const end = now() + init.ttl_ms; // the lease begins before the command is sent
-      const given = await acquire(r.lock);
+      const began = now(); // the lease begins before the command is sent
+      const asked = { wait_ms: 0, mode: r.mode, ttl_ms: r.ttl_ms || init.ttl_ms };
+      const given = await acquire(r.lock, { ...asked, wait_ms: r.wait_ms || 0 });
       if (!given) throw new No('another host holds the lock');
-      const g = { ...given, end, over: false };
+      const g = { ...given, end: (given.since || began) + asked.ttl_ms, over: false, asked, inner: [] };
       grants.set(r.id, g);
       if (g.lost) watch(r.id, g);
       return { owner: g.owner, token: g.token, ...left(g) };
     },
     async extend(r) {
-      const g = grants.get(r.grant), end = now() + init.ttl_ms;
+      const g = grants.get(r.grant), end = now() + g.asked.ttl_ms;
       if (!g.extend) throw new Unsupported('the host cannot extend this lock');
       if (g.over || (await g.extend()) === false) throw new No('the lock was lost');
       g.end = end;
       return left(g);
+    },
+    async reenter(r) {
+      const g = grants.get(r.grant), inner = !g.over && (await acquire(r.lock, g.asked));
+      if (!inner) throw new No('the holder cannot enter again');
+      g.inner.push(inner);
+    },
+    async leave(r) {
+      if ((await grants.get(r.grant).inner.pop().release()) === false) throw new No('the lock was lost');
     },
     async check(r) { // does not query the servers
       const g = grants.get(r.grant);

@@ -9,38 +9,54 @@
 //
 // release and extend return false if the lock was lost before. If the library notices a loss by itself,
 // lost returns whether it has noticed one. Only release is required.
+//
+// serve($open, ['wait' => true, 'permits' => 2, ...]) announces what else the lock can do. acquire gets an
+// array with wait_ms, mode and ttl_ms as its second argument. A re-entry calls acquire again. After a
+// wait, set 'since' in the grant to the hrtime(true) before the last try.
 
 class No extends Exception {} // another host holds the lock, or this grant has lost it
 class TooLate extends Exception {} // the lock was granted, but its lease was already over
 class Unsupported extends Exception {}
 
-// $refusals are names of exceptions of the library that mean No.
-function serve(callable $open, string ...$refusals): void
+// $more has the names of the library's exceptions that mean No, and an array with the abilities of the lock.
+function serve(callable $open, string|array ...$more): void
 {
+    $refusals = array_filter($more, 'is_string');
+    $can = array_merge(...array_filter($more, 'is_array'));
     $grants = [];
     $init = $acquire = null;
     $now = fn() => hrtime(true) / 1e6;
     $left = fn($g) => ['validity_ms' => max(0, $g->end - $now())];
     $no = fn($e) => $e instanceof No || array_filter($refusals, fn($r) => $e instanceof $r);
-    $do = function ($r) use (&$grants, &$init, &$acquire, $open, $now, $left) {
+    $do = function ($r) use (&$grants, &$init, &$acquire, $open, $can, $now, $left) {
         $g = $grants[$r['grant'] ?? 0] ?? null;
-        $end = $now() + ($init['ttl_ms'] ?? 0); // a lease begins before its command is sent
+        $began = $now(); // a lease begins before its command is sent
         switch ($r['op']) {
             case 'init':
                 $init = $r['init'];
                 $acquire = $open($init);
-                return [];
+                return $can ? ['can' => $can] : [];
             case 'acquire':
-                $given = $acquire($r['lock']) ?? throw new No('another host holds the lock');
+                $asked = ['wait_ms' => 0, 'mode' => $r['mode'] ?? '', 'ttl_ms' => $r['ttl_ms'] ?? $init['ttl_ms']];
+                $given = $acquire($r['lock'], ['wait_ms' => $r['wait_ms'] ?? 0] + $asked) ?? throw new No('another host holds the lock');
                 $grants[$r['id']] = $g = (object) ($given + ['extend' => null, 'lost' => null, 'owner' => '', 'token' => 0]);
-                $g->end = $end;
+                $g->end = (isset($g->since) ? $g->since / 1e6 : $began) + $asked['ttl_ms'];
+                $g->asked = $asked;
+                $g->inner = [];
                 $g->over = false;
                 return ['owner' => $g->owner, 'token' => $g->token] + $left($g);
             case 'extend':
                 if (!$g->extend) throw new Unsupported('the host cannot extend this lock');
                 if ($g->over || ($g->extend)() === false) throw new No('the lock was lost');
-                $g->end = $end;
+                $g->end = $began + $g->asked['ttl_ms'];
                 return $left($g);
+            case 'reenter':
+                $inner = $g->over ? null : $acquire($r['lock'], $g->asked);
+                $g->inner[] = $inner ?? throw new No('the holder cannot enter again');
+                return [];
+            case 'leave':
+                if (array_pop($g->inner)['release']() === false) throw new No('the lock was lost');
+                return [];
             case 'check': // does not query the servers
                 $late = $init['discipline'] === 'checks-lease' && $g->end <= $now();
                 if ($g->over || $late || $g->lost && ($g->lost)()) throw new No('the lock was lost');

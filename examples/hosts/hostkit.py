@@ -2,6 +2,9 @@
 
 serve(open) runs the host. open(init) connects to the servers and returns a function acquire(name). That
 function tries once to take the lock. It returns a Grant, or None if another host holds the lock.
+
+serve(open, wait=True, permits=2, ...) announces what else the lock can do. acquire then gets the keyword
+arguments wait_ms, mode and ttl_ms when they apply. A re-entry calls acquire again in the same thread.
 """
 import collections, concurrent.futures, json, queue, sys, threading, time
 
@@ -9,35 +12,49 @@ class Grant:
     """A lock that is held. release() and extend() return False if it was lost before.
 
     If the library renews the lock by itself, pass lost instead of extend. lost() returns whether the
-    library has noticed a loss.
+    library has noticed a loss. After a wait, since is the time.monotonic() before the last try.
     """
-    def __init__(self, release, extend=None, lost=None, owner="", token=0):
+    def __init__(self, release, extend=None, lost=None, owner="", token=0, since=None):
         self.release, self.extend, self.lost, self.owner, self.token, self.over = release, extend, lost, owner, token, False
+        self.since, self.inner = since, []
 
 class No(Exception): """Another host holds the lock, or this grant has lost it."""
 class TooLate(Exception): """The lock was granted, but its lease was already over."""
 
 class Host:
-    def __init__(self, open): self.open, self.grants, self.output = open, {}, threading.Lock()
+    def __init__(self, open, can=None): self.open, self.can, self.grants, self.output = open, can, {}, threading.Lock()
 
     def init(self, r):
         self.ttl, self.careful = r["init"]["ttl_ms"] / 1000, r["init"]["discipline"] == "checks-lease"
         self.try_acquire = self.open(r["init"])
+        if self.can: return {"can": self.can}
 
     def acquire(self, r):
-        end = time.monotonic() + self.ttl  # the lease begins before the command is sent
-        grant = self.try_acquire(r["lock"])
+        began = time.monotonic()  # the lease begins before the command is sent
+        asked = {name: r[name] for name in ("wait_ms", "mode", "ttl_ms") if name in r}
+        grant = self.try_acquire(r["lock"], **asked)
         if not grant: raise No("another host holds the lock")
-        self.grants[r["id"]], grant.end = grant, end
+        asked.pop("wait_ms", None)
+        grant.asked, grant.ttl = asked, r["ttl_ms"] / 1000 if "ttl_ms" in r else self.ttl
+        self.grants[r["id"]], grant.end = grant, (grant.since or began) + grant.ttl
         if grant.lost: threading.Thread(target=self.watch, args=(r["id"], grant), daemon=True).start()
         return {"owner": grant.owner, "token": grant.token, **self.left(grant)}
 
     def extend(self, r):
-        grant, end = self.grants[r["grant"]], time.monotonic() + self.ttl
+        grant, began = self.grants[r["grant"]], time.monotonic()
         if not grant.extend: raise NotImplementedError("the host cannot extend this lock")
         if grant.over or grant.extend() is False: raise No("the lock was lost")
-        grant.end = end
+        grant.end = began + grant.ttl
         return self.left(grant)
+
+    def reenter(self, r: "dict[str, object]") -> None:
+        grant = self.grants[r["grant"]]
+        inner = not grant.over and self.try_acquire(r["lock"], **grant.asked)
+        if not inner: raise No("the holder cannot enter again")
+        grant.inner.append(inner)
+
+    def leave(self, r: "dict[str, object]") -> None:
+        if self.grants[r["grant"]].inner.pop().release() is False: raise No("the lock was lost")
 
     def check(self, r):  # does not query the servers
         grant = self.grants[r["grant"]]
@@ -60,9 +77,9 @@ class Host:
     def say(self, message):
         with self.output: print(json.dumps(message), flush=True)
 
-def serve(open, *refusals):
-    """refusals are exceptions of the library that mean No."""
-    host, requests = Host(open), queue.Queue()
+def serve(open, *refusals, **can):
+    """refusals are exceptions of the library that mean No. can has the abilities of the lock."""
+    host, requests = Host(open, can), queue.Queue()
 
     def answer(r):
         try: reply = {"ok": True, **(getattr(host, r["op"])(r) or {})}

@@ -1,0 +1,74 @@
+package hosts
+
+import (
+	"os"
+	"os/exec"
+	"testing"
+
+	"lockchaos/history"
+	"lockchaos/host"
+)
+
+// Each kit announces abilities, passes the settings of an acquire on, and nests re-entries.
+func TestKitsWithAbilities(t *testing.T) {
+	build := t.TempDir()
+	if out, err := exec.Command("javac", "-d", build, "Hostkit.java", "testdata/kits/Echo.java").CombinedOutput(); err != nil {
+		t.Errorf("%v: %s", err, out)
+	}
+	for _, command := range [][]string{
+		{"python3", "testdata/kits/echo.py"}, {"node", "testdata/kits/echo.js"}, {"php", "testdata/kits/echo.php"}, {"java", "-cp", build, "Echo"},
+	} {
+		t.Run(command[0], func(t *testing.T) {
+			t.Parallel()
+			client, id := startKit(t, command), int64(0)
+			do := func(r host.Request) host.Reply {
+				t.Helper()
+				id++
+				r.ID, r.Lock = id, "L"
+				reply, err := client.Do(t.Context(), r)
+				if err != nil {
+					t.Fatal(err)
+				}
+				return reply
+			}
+			var can history.Abilities
+			do(host.Request{Op: host.OpInit, Init: &host.Init{TTLMS: 900_000, OnAnnounce: func(a history.Abilities) { can = a }}})
+			if can != (history.Abilities{Wait: true, Permits: 2}) {
+				t.Errorf("announced %+v", can)
+			}
+			got := do(host.Request{Op: host.OpAcquire, WaitMS: 7, Mode: history.ModeRead, TTLMS: 60_000})
+			if got.Owner != "7 read 60000" || got.ValidityMS < 100_000 || got.ValidityMS > 160_000 { // since is 100 s ahead
+				t.Errorf("acquire: %+v", got)
+			}
+			if r := do(host.Request{Op: host.OpExtend, Grant: got.ID}); r.ValidityMS == 0 || r.ValidityMS > 60_000 {
+				t.Errorf("extend: %+v", r)
+			}
+			for _, op := range []string{host.OpReenter, host.OpLeave, host.OpCheck, host.OpReenter} {
+				if r := do(host.Request{Op: op, Grant: got.ID}); !r.OK {
+					t.Errorf("%s: %v", op, r.Error)
+				}
+			}
+			if r := do(host.Request{Op: host.OpReenter, Grant: got.ID}); r.OK || r.Error.Code != host.CodeLost {
+				t.Errorf("a third entry: %+v", r)
+			}
+		})
+	}
+}
+
+func startKit(t *testing.T, command []string) *host.Client {
+	cmd := exec.CommandContext(t.Context(), command[0], command[1:]...)
+	cmd.Env, cmd.Stderr = append(os.Environ(), "PYTHONPATH=."), t.Output()
+	in, err := cmd.StdinPipe()
+	if err != nil {
+		t.Fatal(err)
+	}
+	out, err := cmd.StdoutPipe()
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := cmd.Start(); err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = cmd.Wait() }) // the end of the context has killed it
+	return host.NewClient("w1", in, out, nil)
+}

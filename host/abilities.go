@@ -1,0 +1,68 @@
+package host
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"fmt"
+
+	"lockchaos/history"
+	"lockchaos/locks"
+)
+
+// announce passes the abilities in a reply to the function that waits for them.
+func (i *Init) announce(r Reply) {
+	if i != nil && i.OnAnnounce != nil && r.Can != nil {
+		i.OnAnnounce(*r.Can)
+	}
+}
+
+// checkAbilities checks the field can of a reply. An unknown name is an error: without its ability, a
+// correct lock would be accused.
+func checkAbilities(line []byte) error {
+	var reply struct{ Can json.RawMessage }
+	if err := json.Unmarshal(line, &reply); err != nil {
+		return err
+	}
+	var can history.Abilities
+	d := json.NewDecoder(bytes.NewReader(reply.Can))
+	d.DisallowUnknownFields()
+	if err := d.Decode(&can); err != nil {
+		return fmt.Errorf("%w, expected wait, poll_ms, reentry, permits, read, ttl or several_keys", err)
+	}
+	return can.Validate()
+}
+
+var errUnannounced = &Error{Code: CodeUnsupported, Definite: true, Text: "the lock has not announced this ability"}
+
+// acquireAsAsked takes a lock with the settings of a request.
+func acquireAsAsked(ctx context.Context, l locks.Locker, r Request) (*locks.Grant, error) {
+	ask := locks.Ask{Wait: millis(r.WaitMS), Read: r.Mode == history.ModeRead, TTL: millis(r.TTLMS)}
+	if ask == (locks.Ask{}) {
+		return l.Acquire(ctx)
+	}
+	asker, ok := l.(locks.Asker)
+	if !ok {
+		return nil, errUnannounced
+	}
+	return asker.AcquireAs(ctx, ask)
+}
+
+// nest handles OpReenter and OpLeave.
+func (s *Server) nest(ctx context.Context, r Request) error {
+	h, err := s.find(r.Grant)
+	switch {
+	case err != nil:
+		return err
+	case h.grant.Nested == nil:
+		return errUnannounced
+	case r.Op == OpReenter:
+		err = h.grant.Nested.Reenter(ctx)
+	default:
+		err = h.grant.Nested.Leave(ctx)
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	h.lost = h.lost || err != nil && toError(err).Code == CodeLost
+	return err
+}
