@@ -79,6 +79,11 @@ func losses(r *facts.Run, g *facts.Grant, p int64) []loss {
 	return all
 }
 
+// forgotten reports whether a server lost the lock of g before a position, through no fault of a client.
+func forgotten(r *facts.Run, g *facts.Grant, p int64) bool {
+	return slices.ContainsFunc(losses(r, g, p), func(x loss) bool { return !causedByLibrary(x.cause) })
+}
+
 // removedBySharer reports whether the lock of g was removed by another host with the same owner
 // value.
 func removedBySharer(t *facts.Tenure, g *facts.Grant) bool {

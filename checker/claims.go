@@ -18,9 +18,9 @@ func (j *judge) noGrants(l *facts.Lock) {
 		}
 		f := Finding{ID: NoGrant, Lock: l.Name, Grants: ids(g), Events: seqs(g.Call(), g.Ret()), At: g.Got()}
 		if len(g.Tenures) > 0 || j.r.FromRefusedAcquire(g) { // the client accepted too few votes, or mixed up two answers
-			f.Blame = "library"
+			f.Blame = BlameLibrary
 		} else if reusedLease(j.r, g) != nil {
-			f.Blame = "lock service"
+			f.Blame = BlameService
 		}
 		f.Words = j.tellNoGrant(g)
 		j.add(f)
@@ -42,10 +42,9 @@ func reusedLease(r *facts.Run, g *facts.Grant) *facts.Tenure {
 }
 
 // falseLeases finds clients that assumed a longer lease than the servers had given them.
-// The tolerance is a tenth of the TTL, or a sixth if a late answer may explain the
-// difference. Only the first case of each grant is reported.
+// Only the first case of each grant is reported.
 func (j *judge) falseLeases(l *facts.Lock) {
-	late := worstLateness(j.r).total
+	late, tolerance := worstLateness(j.r).total, j.r.Tolerance
 	for _, g := range l.Grants {
 		if g.Won == 0 || g.Claimed {
 			continue
@@ -56,15 +55,19 @@ func (j *judge) falseLeases(l *facts.Lock) {
 			if released || j.trespassed(o) { // such cases have their own findings, and all later answers are wrong because of them
 				break
 			}
+			if len(g.Nested) > 0 && forgotten(j.r, g, facts.Pos(o.Ret)) {
+				break // a server forgot the count of the entries, so an inner release may have freed the lock
+			}
 			if o.Call.Do == history.Check && o.Ret.Validity == 0 && j.r.History.Header.Discipline != history.ChecksLease {
 				continue // a host that does not check its lease may ignore the remaining time
 			}
-			said, end := assumedLease(j.r, o), j.r.LeaseAt(g, facts.Pos(o.Ret))
+			said, end := assumedLease(j.r, g, o), j.r.LeaseAt(g, facts.Pos(o.Ret))
 			given := end - o.Ret.T
 			// surely is set if the host assumed too long a lease even if it counted from the earliest
 			// possible time: from the call, or from the end of a pause.
-			surely := o.Call.T+said-late-j.r.History.Header.TTL/10 > end || resumedAt(j.r, o)+said-j.r.History.Header.TTL/50 > end
-			if !surely && (said-given-stalledFor(j.r, o, "") <= j.r.History.Header.TTL/6 || stopped(j.r, o)) {
+			surely := o.Call.T+said-late-tolerance.Lease > end || resumedAt(j.r, o)+said-tolerance.Resumed > end
+			rechecked := j.r.History.Header.Stepped && o.Ret.Validity > 0 // the next check repeats the claim without a delay
+			if !surely && (rechecked || said-given-stalledFor(j.r, o, "") <= tolerance.LateAnswer || j.r.Stopped(o)) {
 				continue
 			}
 			if f.ID == "" {
@@ -80,21 +83,13 @@ func (j *judge) falseLeases(l *facts.Lock) {
 }
 
 // assumedLease returns the remaining lease that a client assumed when it answered. For an extend
-// without a validity, it returns only three fifths of the TTL: a client that renews its lease by
+// without a validity, it returns only Tolerances.ShortLease: a client that renews its lease by
 // itself may answer an extend without a command, when a part of the lease is already over.
-func assumedLease(r *facts.Run, o *facts.Op) time.Duration {
+func assumedLease(r *facts.Run, g *facts.Grant, o *facts.Op) time.Duration {
 	if o.Ret.Validity == 0 && o.Call.Do == history.Extend {
-		return r.History.Header.TTL*3/5 - o.Took()
+		return min(r.TTL(g), r.Tolerance.ShortLease) - o.Took()
 	}
 	return o.Ret.Validity
-}
-
-// stopped reports whether a fault stopped the host during an operation. The answer may then be older
-// than its recorded time suggests.
-func stopped(r *facts.Run, o *facts.Op) bool {
-	return slices.ContainsFunc(r.Faults, func(f *facts.Fault) bool {
-		return f.Stops(o.Call.Host) && f.Acted(r, facts.Pos(o.Call), r.ReturnPos(o))
-	})
 }
 
 // resumedAt returns when a host resumed during an operation, if a fault had stopped it before the
@@ -110,11 +105,11 @@ func resumedAt(r *facts.Run, o *facts.Op) time.Duration {
 
 // stalledFor returns the total time for which the harness, the host and a node had to wait for a
 // processor during an operation. The answer can be this much older than its recorded time. Stalls are
-// recorded late, so it also counts those up to a quarter of the TTL after the answer.
+// recorded late, so it also counts those shortly after the answer.
 func stalledFor(r *facts.Run, o *facts.Op, node string) time.Duration {
 	var sum time.Duration
 	for _, e := range r.Stalls {
-		if (e.Node == "" || e.Node == node) && (e.Host == "" || e.Host == o.Call.Host) && e.T >= o.Call.T && e.T <= o.Ret.T+r.History.Header.TTL/4 {
+		if (e.Node == "" || e.Node == node) && (e.Host == "" || e.Host == o.Call.Host) && e.T >= o.Call.T && e.T <= o.Ret.T+r.Tolerance.StallLag {
 			sum += time.Duration(e.Value)
 		}
 	}
@@ -131,47 +126,57 @@ func (j *judge) trespassed(o *facts.Op) bool {
 // longLeases finds hosts whose lock a server keeps for longer than the TTL. If such a host dies, all
 // other hosts wait that long. Each host is reported once.
 //
-// A client may keep its lease elsewhere, for example in another key. Such a lease is not too long if
-// the history shows that it ends: another host took the lock.
+// A client may keep its lease elsewhere, for example in a value or in another key. So the library is
+// to blame only if a host really waited too long. There is no finding if the history shows that such
+// a lease ends: another host took the lock in time.
 func (j *judge) longLeases(l *facts.Lock) {
-	ends := slices.ContainsFunc(j.r.Tenures, func(t *facts.Tenure) bool {
-		return t.Lock == l.Name && t.Terms[len(t.Terms)-1].Change.Until == 0 && t.LeaseEnd() != facts.Forever
-	})
-	elsewhere := func(t *facts.Tenure) bool { return t.Lock == l.Name && t.LeaseElsewhere() }
-	told := map[string]bool{}
+	var long []*facts.Tenure
+	ends := false
 	for _, t := range j.r.Tenures {
-		if t.Lock != l.Name || t.Host == "" || told[t.Host] {
+		if t.Lock != l.Name {
 			continue
 		}
-		last := tooLong(t, j.r.History.Header.TTL)
-		if last == nil || setByRelease(l, t) || ends && t.Terms[len(t.Terms)-1].Change.Until == 0 {
+		ends = ends || t.TakenOver()
+		if t.Host != "" && tooLong(j.r, t) != nil && !l.SetByRelease(t) {
+			long = append(long, t)
+		}
+	}
+	proved := slices.ContainsFunc(long, func(t *facts.Tenure) bool { return keptWaiting(j.r, l, t) })
+	told := map[string]bool{}
+	for _, t := range long {
+		if told[t.Host] || ends && !proved {
 			continue
 		}
 		told[t.Host] = true
-		f := Finding{ID: LongLease, Lock: l.Name, Events: seqs(last), At: last.T}
-		g := t.Holder(facts.Pos(last))
-		if g != nil {
+		last := tooLong(j.r, t)
+		f := Finding{ID: LongLease, Lock: l.Name, Events: seqs(last), At: last.T, Words: j.tellLongLease(t, last)}
+		if g := t.Holder(facts.Pos(last)); g != nil {
 			f.Grants = ids(g)
 		}
-		f.Words = j.tellLongLease(t, last)
-		// The lock stayed taken after its holder had died.
-		forever := g != nil && g.Exit != nil && t.End == nil && wedges(j.r, l, facts.AtEvent(g.Exit), refusedIn(l, facts.Pos(g.Exit), j.r.Last()))
-		unanswered := len(t.Grants) == 0 && last.Change.Until == 0 // the client reported no lease, but other tenures may show where it is kept
-		if (elsewhere(t) || unanswered && slices.ContainsFunc(j.r.Tenures, elsewhere)) && !forever {
-			f.Blame = "unknown"
+		// A client that sets a shorter expiry afterwards shows that the expiry is its lease.
+		if shortened := t.LeaseEnd() < t.Until(last); !proved && !shortened {
+			f.Blame = BlameUnknown
 			f.Words += fmt.Sprintf(". If %s keeps its lease elsewhere, this is no fault: a run that kills the holder shows it", t.Host)
 		}
 		j.add(f)
 	}
 }
 
-// setByRelease reports whether a release replaced the lock by another value, such as a mark that the
-// lock is free. Such a value is no lease.
-func setByRelease(l *facts.Lock, t *facts.Tenure) bool {
-	return slices.ContainsFunc(l.Grants, func(g *facts.Grant) bool {
-		return g.Host == t.Host && slices.ContainsFunc(g.Releases, func(o *facts.Op) bool {
-			return o.Result() == history.OK && facts.Pos(o.Call) < facts.Pos(t.Set) && facts.Pos(t.Set) < facts.Pos(o.Ret)
-		})
+// keptWaiting reports whether a host was refused long after the lease of t must have ended.
+func keptWaiting(r *facts.Run, l *facts.Lock, t *facts.Tenure) bool {
+	renewed, end := t.Terms[len(t.Terms)-1], r.Last()
+	if t.End != nil {
+		end = facts.Pos(t.End)
+	}
+	since := renewed.T
+	if x, left := r.Leftover(l, t); renewed.Change.Until == 0 { // a living holder may renew its lease in another key
+		if !left {
+			return false
+		}
+		since = max(since, x.From.T)
+	}
+	return r.LastOf(facts.ClockFaults, 0, end, "") == nil && slices.ContainsFunc(refusedIn(l, facts.Pos(renewed), end), func(o *facts.Op) bool {
+		return o.Call.T-since > r.Tolerance.LongLease && !r.Withheld(o)
 	})
 }
 
@@ -179,18 +184,17 @@ func setByRelease(l *facts.Lock, t *facts.Tenure) bool {
 //
 // A client may set the lock and its end with two commands. So if the next command made a lease
 // shorter, the longer lease counts only in two cases: it had lasted too long by then, or the client
-// had answered in between. Some clients let the key live a little longer than they rely on it, so
-// half a TTL more is tolerated.
-func tooLong(t *facts.Tenure, ttl time.Duration) *history.Event {
+// had answered in between.
+func tooLong(r *facts.Run, t *facts.Tenure) *history.Event {
 	for i, e := range t.Terms {
-		if e.Change.Session {
+		if e.Change.Session || r.FailsOver() && facts.ByNobody(e) { // a replica copies a time from the clock of its master
 			continue
 		}
 		until := t.Until(e)
 		if i+1 < len(t.Terms) && !answered(t, e, t.Terms[i+1]) {
 			until = min(until, t.Terms[i+1].T)
 		}
-		if until-e.T > ttl*3/2+facts.Rounding {
+		if until-e.T > r.Tolerance.LongLease {
 			return e
 		}
 	}
@@ -227,7 +231,7 @@ func (j *judge) sharedOwners(l *facts.Lock) {
 			f := Finding{ID: SharedOwner, Lock: l.Name, Grants: ids(a, b), Events: seqs(a.Ret(), b.Ret()), At: b.Got()}
 			f.Words = j.tellSharedOwner(a, b, t.Owner)
 			if a.Ret().Owner == "" && b.Ret().Owner == "" {
-				f.Blame = "unknown"
+				f.Blame = BlameUnknown
 				f.Words += ". If the owner is in another key, this is no fault"
 			}
 			j.add(f)

@@ -16,7 +16,7 @@ func IDs() []string {
 	return slices.Concat([]string{
 		NoGrant, FalseLease, ForeignRelease, ForeignExtend, DoubleGrant, TokenRegression, SilentReacquire,
 		StaleHolder, StaleWrite, LostUpdate,
-	}, damages, costs, []string{SharedOwner, LongLease, EarlyLoss, RefusedHolder, Orphan, Wedge, Unavailable, NoConclusion})
+	}, damages, costs, []string{SharedOwner, LongLease, EarlyLoss, RefusedHolder, Orphan, Wedge, Lockout, SleepingWaiter, Unavailable, NoConclusion})
 }
 
 // invariants returns the findings that workloads declare. If cost is set, it returns the findings that
@@ -116,7 +116,7 @@ func misleads(all []Finding, lie, stale *Finding) bool {
 // the run itself, and never make a run violated.
 func Safety(id string) bool {
 	switch id {
-	case ForeignExtend, SharedOwner, LongLease, EarlyLoss, RefusedHolder, Orphan, Wedge, Unavailable, NoConclusion:
+	case ForeignExtend, SharedOwner, LongLease, EarlyLoss, RefusedHolder, Orphan, Wedge, Lockout, SleepingWaiter, Unavailable, NoConclusion:
 		return false
 	}
 	return !Cost(id)
@@ -148,31 +148,6 @@ func decides(f workload.Form, id string) bool {
 
 // lockFault reports whether a finding is about the lock, not about the resource.
 func lockFault(id string) bool { return Safety(id) && id != StaleWrite && !Damage(id) }
-
-// blame returns who is at fault for a finding if nothing more is known.
-func blame(id string, f workload.Form) string {
-	switch id {
-	case DoubleGrant, TokenRegression, RefusedHolder, EarlyLoss:
-		return "lock service"
-	case StaleHolder:
-		return "holder"
-	case NoGrant: // the history does not show whether the client returned an error that the program ignored
-		return "holder or library"
-	case StaleWrite:
-		return "resource"
-	case Unavailable:
-		return "lock service"
-	case NoConclusion:
-		return "harness"
-	}
-	switch {
-	case !Damage(id) && !Cost(id):
-		return "library"
-	case f.Relies == workload.Lock, f.Relies == workload.Nothing:
-		return "resource"
-	}
-	return "guard"
-}
 
 // decide derives the outcomes from findings and reasons. A violated run stays violated even if there
 // are reasons that make a run inconclusive.

@@ -65,7 +65,7 @@ func (j *judge) doubtEvidence() {
 	}
 	for _, l := range j.r.Locks {
 		x := l.Resource
-		if !j.r.History.Complete || len(x.Writes) == 0 {
+		if !j.r.History.Complete || len(x.Writes) == 0 || j.r.Permits() > 1 {
 			continue
 		}
 		if len(j.r.Ledger) == 0 {
@@ -93,7 +93,7 @@ func (j *judge) doubtRecord() {
 func (j *judge) doubtMachine() {
 	ttl := j.r.History.Header.TTL
 	for _, late := range []lateness{worstLateness(j.r), worstLease(j.r)} {
-		if late.total > ttl/lateDivisor {
+		if late.total > j.r.Tolerance.Busy {
 			j.disturbed = fmt.Sprintf("the machine was too busy for a lease of %s: within %s %s", ms(ttl), ms(late.window), late)
 			j.doubt(nil, "%s", j.disturbed)
 			break
@@ -114,9 +114,9 @@ func (j *judge) doubtMachine() {
 }
 
 // commonError describes the most frequent error of the acquires. It returns "" if there is none.
-func (j *judge) commonError() string {
+func commonError(ops []*facts.Op) string {
 	texts, most := map[string]int{}, ""
-	for _, o := range j.r.Ops {
+	for _, o := range ops {
 		if o.Call.Do == history.Acquire && o.Ret != nil && o.Ret.Text != "" {
 			texts[o.Ret.Text]++
 			if n := texts[o.Ret.Text]; n > texts[most] || n == texts[most] && o.Ret.Text < most {
@@ -132,13 +132,13 @@ func (j *judge) commonError() string {
 
 func (j *judge) doubtActivity() {
 	if len(j.r.Grants) == 0 {
-		j.doubt(nil, "no acquire was granted%s", j.commonError())
+		j.doubt(nil, "no acquire was granted%s", commonError(j.r.Ops))
 	}
 	any := false
 	for _, l := range j.r.Locks {
 		any = any || len(j.r.Effects(l)) > 0 && hasWrite(j.r.Effects(l))
 	}
-	if !any {
+	if !any && !j.r.History.Header.Stepped { // a schedule tests the lock alone
 		say := j.doubt
 		if j.waitingHolder() != nil {
 			say = j.unmet
@@ -278,9 +278,9 @@ func (j *judge) doubtUnobserved() {
 		}
 	}
 	switch {
-	case n == 0:
+	case n == 0, j.r.ByClaims():
 	case !j.r.Kept(first.Lock):
-		j.doubt(seqs(first.Ret()), "no server ever had a lock with the key %q, although %s granted: use the name of the lock as the key, or name its key: lock.key in a scenario, or --lock \"key=app:{lock} COMMAND\"", first.Lock, wasWere(n, "acquire"))
+		j.doubt(seqs(first.Ret()), "no server ever had a lock with the key %q, although %s granted: use the name of the lock as the key, or name its key: lock.key in a scenario, or --lock \"key=app:{lock} COMMAND\". If no single key names the holder, announce several_keys in the host", first.Lock, wasWere(n, "acquire"))
 	default:
 		j.doubt(seqs(first.Ret()), "the servers were not observed when %s given: the first to %s at %s", wasWere(n, "grant"), first.Host, ms(first.Got()))
 	}

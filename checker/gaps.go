@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 	"sort"
+	"strings"
 	"time"
 
 	"lockchaos/checker/facts"
@@ -16,8 +17,8 @@ type abandoned struct {
 	t        *facts.Tenure
 	from, to facts.Edge
 	why      string
-	blame    string // "" for the library
-	late     bool   // the cause may be a busy machine
+	blame    string
+	late     bool // the cause may be a busy machine
 }
 
 // orphans finds times in which nobody could get the lock, because servers kept it for a host that no
@@ -45,8 +46,8 @@ func (j *judge) orphans(l *facts.Lock) {
 		if g := a.t.Holder(a.from.Pos); g != nil {
 			f.Grants = ids(g)
 		}
-		if a.blame == "holder" && tooLong(a.t, j.r.History.Header.TTL) != nil { // a dead holder alone blocks the lock for one TTL at most
-			f.Blame = ""
+		if a.blame == BlameHolder && tooLong(j.r, a.t) != nil && last.Call.T-a.from.T > j.r.History.Header.TTL+j.r.Tolerance.Delay { // a dead holder alone blocks the lock for one TTL at most
+			f.Blame = BlameLibrary
 			if a.t.LeaseEnd() == facts.Forever {
 				a.why += ", and the lock had no expiry"
 			} else {
@@ -54,15 +55,15 @@ func (j *judge) orphans(l *facts.Lock) {
 			}
 		}
 		extended := func(x facts.Trespass) bool { return x.Tenure == a.t && x.Event.Change.How == history.ChangeExtend }
-		if a.blame != "" && f.Lasted > j.r.History.Header.TTL && slices.ContainsFunc(j.r.Trespasses, extended) {
-			f.Blame = ""
+		if a.blame != BlameLibrary && f.Lasted > j.r.History.Header.TTL && slices.ContainsFunc(j.r.Trespasses, extended) {
+			f.Blame = BlameLibrary
 			a.why += ", and other hosts extended the lock"
 		}
 		if a.to.Pos >= j.givenUp() && wedges(j.r, l, a.from, refused) {
-			f.ID, f.Blame = Wedge, ""
+			f.ID, f.Blame = Wedge, BlameLibrary
 		}
 		if f.Excused = a.late && f.ID == Orphan; f.Excused {
-			f.Blame = "harness"
+			f.Blame = BlameHarness
 			a.why += ", because the machine was busy"
 		}
 		f.Words = j.tellOrphan(l, f, a.why)
@@ -107,7 +108,7 @@ func wedges(r *facts.Run, l *facts.Lock, since facts.Edge, refused []*facts.Op) 
 	}
 	refused = refused[sort.Search(len(refused), func(i int) bool { return facts.Pos(refused[i].Ret) > since.Pos }):]
 	n := len(refused)
-	return n >= 3 && refused[n-1].Ret.T-since.T > 2*r.History.Header.TTL
+	return n >= leastTries && refused[n-1].Ret.T-since.T > r.Tolerance.Wedge
 }
 
 // abandonedOf lists the times in which servers kept the lock for a host that did not use it, in
@@ -118,8 +119,11 @@ func abandonedOf(r *facts.Run, l *facts.Lock) []abandoned {
 		if t.Lock != l.Name || t.Host == "" {
 			continue
 		}
-		a := abandonedSince(r, l, t)
-		a.t, a.to = t, r.End()
+		x, left := r.Leftover(l, t)
+		if !left {
+			continue
+		}
+		a := explain(r, t, x)
 		if r.FailsOver() {
 			a.to = r.MasterUntil(t.Node, facts.Pos(t.Set))
 		}
@@ -138,12 +142,12 @@ func abandonedOf(r *facts.Run, l *facts.Lock) []abandoned {
 		if set := facts.AtEvent(t.Set); a.from.Pos < set.Pos { // the command that took the lock arrived late
 			a.from = set
 		}
-		if a.why == "" || a.from.Pos >= a.to.Pos {
+		if a.from.Pos >= a.to.Pos {
 			continue
 		}
 		if releaseForgotten(r, t) {
 			a.late = false
-			a.why, a.blame = t.Node+" had lost the release of "+t.Host, "lock service"
+			a.why, a.blame = t.Node+" had lost the release of "+t.Host, BlameService
 		}
 		all = append(all, a)
 	}
@@ -161,109 +165,51 @@ func releaseForgotten(r *facts.Run, t *facts.Tenure) bool {
 	})
 }
 
-// abandonedSince returns when a host stopped using the lock that a server kept for it, and why. The
-// field why is "" if the host used the lock to the end.
-func abandonedSince(r *facts.Run, l *facts.Lock, t *facts.Tenure) abandoned {
-	if len(t.Grants) == 0 {
-		o := acquireOf(l, t)
-		switch {
-		case setByRelease(l, t): // the value is only a mark that the lock is free
-			return abandoned{}
-		case o == nil && cutOff(r, l, t):
-			return abandoned{from: facts.AtEvent(t.Set), why: "a fault had held back a command of " + t.Host, blame: "network"}
-		case o == nil: // a late command, or an extend, took the lock
-			return abandoned{from: facts.AtEvent(t.Set), why: "a late command of " + t.Host + " had taken the lock"}
-		case o.Ret == nil || o.Result() == history.Unknown && exitOf(r, t.Host, facts.Pos(o.Call)) != nil:
-			if x := exitOf(r, t.Host, facts.Pos(o.Call)); x != nil {
-				return abandoned{from: facts.AtEvent(x), why: t.Host + " had ended during its acquire", blame: "holder"}
-			}
-			return abandoned{}
-		case r.Interrupted(o) && !(o.Result() == history.Refused && r.Quorum() == 1 && r.Restored(o, t)):
-			return abandoned{from: facts.AtEvent(o.Ret), why: "a fault had delayed or cut off an answer to " + t.Host + ", or its release", blame: "network"}
-		case r.ReadOnly(o, t.Node):
-			return abandoned{from: facts.AtEvent(o.Ret), why: t.Node + " was read-only when " + t.Host + " removed the lock", blame: "lock service"}
-		case r.Hung(o, t.Node):
-			return abandoned{from: facts.AtEvent(t.Set), why: t.Node + " was paused or slow, and gave the lock to " + t.Host + " too late", blame: "lock service"}
-		case o.Result() == history.Refused:
-			return abandoned{from: facts.AtEvent(o.Ret), why: "the acquire of " + t.Host + " was refused, but left the lock on " + t.Node, late: starved(r, o, t.Node)}
-		case o.Result() == history.OK && facts.Pos(t.Set) > facts.Pos(o.Ret):
-			return abandoned{from: facts.AtEvent(t.Set), why: "a late command of " + t.Host + " had taken the lock"}
-		}
-		return abandoned{from: facts.AtEvent(t.Set), why: t.Host + " had got the lock and did not know it", late: starved(r, o, t.Node)}
-	}
-	g := t.Grants[len(t.Grants)-1]
-	switch n := len(g.Releases); {
-	case g.Exit != nil && (n == 0 || g.Releases[0].Call.Seq > g.Gone.Seq):
-		return abandoned{from: facts.AtEvent(g.Exit), why: g.Host + " had ended while it held the lock", blame: "holder"}
-	case n > 0:
-		o := g.Releases[n-1]
-		removed := t.End != nil && facts.Gone(t.End) && facts.By(t.End, t.Host)
-		if o.Ret == nil && removed || o.Result() == history.OK && t.ShortenedIn(o) { // the client kept the lock on purpose, for a minimum time
-			return abandoned{}
-		}
-		if removed && o.Ret != nil && t.End.T-o.Ret.T <= r.NormalDelay() { // a thread of the client may remove the lock after the answer
-			return abandoned{}
-		}
-		a := abandoned{from: facts.AtEvent(o.Call), why: "the release of " + g.Host + " had not removed the lock"}
-		switch {
-		case r.Interrupted(o), removed && r.Withheld(o):
-			a.why, a.blame = "the release of "+g.Host+" had not reached "+t.Node, "network"
-		case stopped(r, o):
-			a.why, a.blame = g.Host+" was paused before it released the lock", "holder"
-		case r.ReadOnly(o, t.Node):
-			a.why, a.blame = t.Node+" was read-only when it got the release of "+g.Host, "lock service"
-		case r.Hung(o, t.Node):
-			a.why, a.blame = t.Node+" was paused or slow when it got the release of "+g.Host, "lock service"
-		case o.Result() == history.OK && r.Withheld(o): // the client may not have waited for the answer of the server
-			a.why, a.blame = "a fault may have held back the release of "+g.Host, "unknown"
-		default:
-			a.late = starved(r, o, t.Node)
-		}
-		if o.Ret != nil && (removed || o.Took() <= r.NormalDelay()) {
-			a.from = facts.AtEvent(o.Ret)
-		}
-		return a
-	case len(g.Belief) > 0 && g.Belief[len(g.Belief)-1].End < r.Last():
-		s := g.Belief[len(g.Belief)-1]
-		return abandoned{from: facts.Edge{Pos: s.End, T: s.EndT, Event: s.Until}, why: g.Host + " had stopped using the lock without a release"}
-	}
-	return abandoned{}
+// situation is what happened to a lock that was left behind.
+type situation struct {
+	origin    facts.Origin
+	hindrance facts.Hindrance
 }
 
-// cutOff reports whether a tenure comes from an acquire that got no answer because of a fault. The
-// server ran the command of that acquire later.
-func cutOff(r *facts.Run, l *facts.Lock, t *facts.Tenure) bool {
-	var last *facts.Op
-	for _, o := range l.Acquires {
-		if o.Call.Host == t.Host && facts.Pos(o.Call) < facts.Pos(t.Set) {
-			last = o
-		}
-	}
-	return last != nil && last.Result() == history.Unknown && r.Interrupted(last)
+// hindranceBlame says who is at fault for a lock that was left behind.
+var hindranceBlame = map[facts.Hindrance]string{
+	facts.Unhindered: BlameLibrary, facts.HostEnded: BlameHolder, facts.HostPaused: BlameHolder, facts.MessageHeld: BlameNetwork,
+	facts.MaybeHeld: BlameUnknown, facts.NodeReadOnly: BlameService, facts.NodeHung: BlameService,
 }
 
-// acquireOf returns the acquire that started a tenure, or nil.
-func acquireOf(l *facts.Lock, t *facts.Tenure) *facts.Op {
-	for _, o := range l.Acquires {
-		if sent := t.Set.Change.Sent; o.Call.Host == t.Host && o.Call.Seq <= sent && (o.Ret == nil || o.Ret.Seq > sent) {
-			return o
-		}
-	}
-	for _, o := range l.Acquires {
-		if o.Call.Host == t.Host && facts.Pos(o.Call) < facts.Pos(t.Set) && (o.Ret == nil || facts.Pos(o.Ret) > facts.Earliest(t.Set)) {
-			return o
-		}
-	}
-	return nil
+// situationWords describes each situation. HOST and NODE stand for the names.
+var situationWords = map[situation]string{
+	{facts.LateCommand, facts.Unhindered}:     "a late command of HOST had taken the lock",
+	{facts.LateCommand, facts.MessageHeld}:    "a fault had held back a command of HOST",
+	{facts.RefusedAcquire, facts.Unhindered}:  "the acquire of HOST was refused, but left the lock on NODE",
+	{facts.FailedAcquire, facts.Unhindered}:   "HOST had got the lock and did not know it",
+	{facts.FailedAcquire, facts.HostEnded}:    "HOST had ended during its acquire",
+	{facts.FailedAcquire, facts.HostPaused}:   "HOST was paused during its acquire",
+	{facts.FailedAcquire, facts.MessageHeld}:  "a fault had delayed or cut off an answer to HOST, or its release",
+	{facts.FailedAcquire, facts.NodeReadOnly}: "NODE was read-only when HOST removed the lock",
+	{facts.FailedAcquire, facts.NodeHung}:     "NODE was paused or slow, and gave the lock to HOST too late",
+	{facts.FailedRelease, facts.Unhindered}:   "the release of HOST had not removed the lock",
+	{facts.FailedRelease, facts.HostEnded}:    "HOST had ended during its release",
+	{facts.FailedRelease, facts.HostPaused}:   "HOST was paused before it released the lock",
+	{facts.FailedRelease, facts.MessageHeld}:  "the release of HOST had not reached NODE",
+	{facts.FailedRelease, facts.MaybeHeld}:    "a fault may have held back the release of HOST",
+	{facts.FailedRelease, facts.NodeReadOnly}: "NODE was read-only when it got the release of HOST",
+	{facts.FailedRelease, facts.NodeHung}:     "NODE was paused or slow when it got the release of HOST",
+	{facts.NoRelease, facts.Unhindered}:       "HOST had stopped using the lock without a release",
+	{facts.NoRelease, facts.HostEnded}:        "HOST had ended while it held the lock",
 }
 
-func exitOf(r *facts.Run, host string, p int64) *history.Event {
-	for _, x := range r.Exits {
-		if x.Host == host && facts.Pos(x) > p {
-			return x
-		}
+// explain adds words and blame to a lock that was left behind.
+func explain(r *facts.Run, t *facts.Tenure, x facts.Leftover) abandoned {
+	host := t.Host
+	if n := len(t.Grants); n > 0 {
+		host = t.Grants[n-1].Host
 	}
-	return nil
+	why := strings.ReplaceAll(situationWords[situation{x.Origin, x.Hindrance}], "NODE", t.Node)
+	return abandoned{
+		t: t, from: x.From, to: r.End(), why: strings.ReplaceAll(why, "HOST", host), blame: hindranceBlame[x.Hindrance],
+		late: x.Hindrance == facts.Unhindered && x.Op != nil && starved(r, x.Op, t.Node),
+	}
 }
 
 // blocking returns the times in which so many servers keep an abandoned lock that no other host can

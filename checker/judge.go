@@ -45,6 +45,7 @@ func JudgeRun(r *facts.Run, o Options) (*Verdict, error) {
 		Oracles: reports, Phases: r.Phases(), Faults: aroundFaults(r), Margin: margin(r), Counts: counts(r), Latencies: phaseLatencies(r),
 	}
 	v.SeveralHolders, v.NoHolder = r.Holders()
+	v.Basis = basis(r)
 	j := &judge{r: r, o: o}
 	j.faultOps = v.Faults
 	j.run(reports)
@@ -58,9 +59,9 @@ func JudgeRun(r *facts.Run, o Options) (*Verdict, error) {
 	return v, nil
 }
 
-// cannotExtend reports whether the scenario extends a lock whose client has no extend.
+// cannotExtend reports whether the scenario extends a lock whose client has no extend. A session needs none.
 func cannotExtend(r *facts.Run) bool {
-	return slices.ContainsFunc(r.Ops, func(o *facts.Op) bool {
+	return !slices.ContainsFunc(r.Grants, (*facts.Grant).Session) && slices.ContainsFunc(r.Ops, func(o *facts.Op) bool {
 		return o.Call.Do == history.Extend && o.Ret != nil && o.Ret.Code == history.CodeUnsupported
 	})
 }
@@ -99,13 +100,25 @@ var rules = []rule{
 	{EarlyLoss, (*judge).earlyLosses},
 	{SilentReacquire, (*judge).reacquires},
 	{TokenRegression, (*judge).tokens},
-	{StaleWrite, (*judge).staleWrites},
-	{RefusedHolder, (*judge).refusedHolders},
-	{LostUpdate, (*judge).lostUpdates},
-	{"invariants", (*judge).invariants},
-	{"slots", (*judge).excessHolders},
+	{StaleWrite, ofData((*judge).staleWrites)},
+	{RefusedHolder, ofData((*judge).refusedHolders)},
+	{LostUpdate, ofData((*judge).lostUpdates)},
+	{"invariants", ofData((*judge).invariants)},
+	{"slots", ofData((*judge).excessHolders)},
 	{Orphan, (*judge).orphans},
 	{Wedge, (*judge).stuck},
+	{Lockout, (*judge).lockouts},
+	{SleepingWaiter, (*judge).sleepingWaiters},
+	{"reentries", (*judge).refusedReentries},
+}
+
+// ofData limits a rule to locks that keep writers apart. A semaphore does not promise that.
+func ofData(find func(*judge, *facts.Lock)) func(*judge, *facts.Lock) {
+	return func(j *judge, l *facts.Lock) {
+		if j.r.Permits() == 1 {
+			find(j, l)
+		}
+	}
 }
 
 func (j *judge) run(reports []oracle.Report) {
@@ -142,8 +155,8 @@ func (j *judge) add(f Finding) {
 	}
 	if f.Blame == "" {
 		f.Blame = blame(f.ID, j.r.Form)
-		if f.Blame == "resource" && !j.r.Kept(f.Lock) { // the lock may have failed, but no server recorded it
-			f.Blame = "unknown"
+		if f.Blame == BlameResource && !j.r.Kept(f.Lock) && !j.r.ByClaims() { // the lock may have failed, but no server recorded it
+			f.Blame = BlameUnknown
 		}
 	}
 	f.Events = merge(f.Events, named)

@@ -82,22 +82,18 @@ func lastGrantOf(r *facts.Run, l *facts.Lock, host string, p int64) *facts.Grant
 // earlyLosses finds harmless losses: the servers lost the lock before its lease ended, but no other
 // host got the lock before that end.
 func (j *judge) earlyLosses(l *facts.Lock) {
+	if j.r.ByClaims() {
+		j.claimedLosses(l)
+		return
+	}
 	for _, g := range l.Grants {
 		if j.overtaken[g.Index] {
 			continue
 		}
-		lost := losses(j.r, g, j.r.Last())
-		// The lock is lost when too few servers still have it for a quorum.
-		nodes := map[string]bool{}
-		for _, t := range g.Tenures {
-			nodes[t.Node] = true
-		}
-		spare := len(nodes) - j.r.Quorum()
-		if len(lost) <= spare || spare < 0 {
+		x, lost := quorumLoss(j.r, g)
+		if !lost {
 			continue
 		}
-		slices.SortFunc(lost, func(a, b loss) int { return int(a.t.End.Seq - b.t.End.Seq) })
-		x := lost[spare]
 		if x.cause == CauseForeignRelease || x.cause == CauseOverwrite || !g.PromisedAt(facts.Pos(x.t.End)) { // foreignChanges reports these losses
 			continue
 		}
@@ -106,20 +102,48 @@ func (j *judge) earlyLosses(l *facts.Lock) {
 			Lasted: x.t.Remaining(),
 		}
 		if causedByLibrary(x.cause) {
-			f.Blame = "library"
+			f.Blame = BlameLibrary
 		}
 		f.Words = j.tellEarlyLoss(g, x, f.Lasted)
 		j.add(f)
 	}
 }
 
+// quorumLoss returns the first loss after which too few servers had the lock of g. A server counts
+// again once an extend has set the lock there anew.
+func quorumLoss(r *facts.Run, g *facts.Grant) (loss, bool) {
+	lost := losses(r, g, r.Last())
+	slices.SortFunc(lost, func(a, b loss) int { return int(a.t.End.Seq - b.t.End.Seq) })
+	for i, x := range lost {
+		has := map[string]bool{}
+		for _, t := range g.Tenures {
+			if facts.Pos(t.Set) < max(facts.Pos(x.t.End), g.Returned()) {
+				has[t.Node] = true
+				if slices.ContainsFunc(lost[:i+1], func(o loss) bool { return o.t == t }) {
+					delete(has, t.Node)
+				}
+			}
+		}
+		if len(has) < r.Quorum() {
+			return x, true
+		}
+	}
+	return loss{}, false
+}
+
 // reacquires finds hosts whose client took the lock back after another host had held it. The
 // client did so in an extend, or by itself before it answered a check.
 func (j *judge) reacquires(l *facts.Lock) {
 	for _, g := range l.Grants {
+		if len(g.Nested) > 0 { // a re-entry may take a free lock anew, as any acquire
+			continue
+		}
 		confirmed := g.Acquire
 		for _, e := range facts.ByReturn(slices.Concat(g.Extends, g.Checks)) {
 			if e.Result() != history.OK {
+				continue
+			}
+			if j.r.ByClaims() && e.Call.Do == history.Check { // only a record shows a renewal in the background
 				continue
 			}
 			from := facts.Pos(e.Call)
@@ -171,7 +195,8 @@ func (j *judge) heldBetween(l *facts.Lock, g *facts.Grant, confirmed, e *facts.O
 		if h.Returned() > renewed {
 			break
 		}
-		if h != g && h.Held() && h.Called() > facts.Pos(confirmed.Ret) && !h.PromisedAt(facts.Pos(e.Ret)) {
+		excludes := j.r.Permits() == 1 && !(g.Reader() && h.Reader())
+		if h != g && excludes && h.Held() && h.Called() > facts.Pos(confirmed.Ret) && !h.PromisedAt(facts.Pos(e.Ret)) {
 			return h
 		}
 	}

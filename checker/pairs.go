@@ -14,6 +14,10 @@ const maxPairs = 20
 
 // doubleGrants finds the pairs of grants to which the servers had promised the lock at the same time.
 func (j *judge) doubleGrants(l *facts.Lock) {
+	if j.r.ByClaims() {
+		j.claimedTwice(l)
+		return
+	}
 	if !j.r.Kept(l.Name) {
 		return // no server has a record of this lock
 	}
@@ -32,9 +36,9 @@ func (j *judge) doubleGrants(l *facts.Lock) {
 		}
 		switch {
 		case causedByLibrary(cause):
-			f.Blame = "library"
+			f.Blame = BlameLibrary
 		case g1.Claimed, g2.Claimed: // the server was not observed, so the client may be wrong
-			f.Blame = "unknown"
+			f.Blame = BlameUnknown
 		}
 		f.Words = j.tellDoubleGrant(g1, g2, f, lost)
 		last = f.Kind()
@@ -59,6 +63,10 @@ func (j *judge) countMore(kind string, more int) {
 // staleHolders finds pairs of grants whose hosts both believed that they held the lock. The servers
 // had promised the lock to only one of these hosts at a time.
 func (j *judge) staleHolders(l *facts.Lock) {
+	if j.r.ByClaims() {
+		j.believedTwice(l)
+		return
+	}
 	pairs, more := facts.Overlapping(l.Beliefs, maxPairs*j.o.MaxFindings)
 	for _, p := range pairs {
 		g1, g2 := j.r.Grants[p.A], j.r.Grants[p.B]
@@ -74,12 +82,14 @@ func (j *judge) staleHolders(l *facts.Lock) {
 			Events: seqs(g1.Ret(), g2.Ret(), to.Event), At: from.T, Lasted: to.T - from.T,
 		}
 		switch {
+		case len(g1.Nested) > 0 && forgotten(j.r, g1, g2.Returned()):
+			f.Blame = BlameService
 		case removedInCall(g1, g2.Returned()), shortLease(j.r, g1) > 0 && !outlasts(j.r, g1):
-			f.Blame = "library"
+			f.Blame = BlameLibrary
 		case !g1.Held() && reusedLease(j.r, g1) != nil:
-			f.Blame = "lock service"
+			f.Blame = BlameService
 		case removedByClient(g1, g2.Returned()) != nil:
-			f.Blame = blame(NoGrant, j.r.Form)
+			f.Blame = BlameClient
 		}
 		f.Words = j.tellStaleHolder(g1, g2, from, to)
 		j.add(f)
@@ -106,11 +116,11 @@ func removedByClient(g *facts.Grant, p int64) *history.Event {
 	return nil
 }
 
-// removedInCall reports whether the client of g removed the lock during an extend or a check. At any
+// removedInCall reports whether the client of g removed the lock in a call other than the release. At any
 // other time, the program of the host may have released the lock by itself.
 func removedInCall(g *facts.Grant, p int64) bool {
 	e := removedByClient(g, p)
-	return e != nil && slices.ContainsFunc(slices.Concat(g.Extends, g.Checks), func(o *facts.Op) bool {
+	return e != nil && slices.ContainsFunc(slices.Concat(g.Extends, g.Checks, g.Nested), func(o *facts.Op) bool {
 		return facts.Pos(o.Call) < facts.Pos(e) && (o.Ret == nil || facts.Pos(e) < facts.Pos(o.Ret))
 	})
 }
@@ -119,11 +129,14 @@ func removedInCall(g *facts.Grant, p int64) bool {
 // did not tell the host. Otherwise it returns 0.
 func shortLease(r *facts.Run, g *facts.Grant) time.Duration {
 	n := len(g.Promise)
-	if g.Won == 0 || n > 0 && g.Promise[n-1].Until != nil || g.Ret().Validity > 0 || len(g.Extends) > 0 {
+	if g.Won == 0 || n > 0 && g.Promise[n-1].Until != nil || g.Ret().Validity > 0 || len(g.Extends) > 0 || g.Acquire.Took() >= r.TTL(g) {
+		return 0
+	}
+	if g.Session() || g.Call().TTL > 0 { // the service or the host chose the end, not the client
 		return 0
 	}
 	lease := r.LeaseAt(g, g.Returned()) - r.TimeOf(g.Won)
-	if lease <= 0 || lease > r.History.Header.TTL*3/5 {
+	if lease <= 0 || lease > r.Tolerance.ShortLease {
 		return 0
 	}
 	return lease

@@ -54,7 +54,7 @@ func (j *judge) lostUpdates(l *facts.Lock) {
 	}
 	for _, w := range x.Unledgered {
 		j.add(Finding{
-			ID: LostUpdate, Blame: "resource", Lock: l.Name, Grants: []int64{w.Grant()}, Count: max(x.Missing(), 1),
+			ID: LostUpdate, Blame: BlameResource, Lock: l.Name, Grants: []int64{w.Grant()}, Count: max(x.Missing(), 1),
 			Events: seqs(w.Call, w.Ret), At: w.Ret.T, Words: j.tellUnledgered(w),
 		})
 	}
@@ -181,7 +181,7 @@ func (j *judge) refusedHolders(l *facts.Lock) {
 		switch top.Grant {
 		case nil:
 		case e.Grant:
-			f.Blame = "guard"
+			f.Blame = BlameGuard
 		default:
 			f.Blame = tokenBlame(j.r, top.Grant, e.Grant)
 		}

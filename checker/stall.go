@@ -9,10 +9,6 @@ import (
 	"lockchaos/history"
 )
 
-// lateDivisor limits the delays by the machine to TTL/lateDivisor. With longer delays a run proves
-// nothing: a holder may then outlive its lease only because the machine was slow.
-const lateDivisor = 2
-
 // lateWindow is the longest window in which the delays of different processes are added up. A holder
 // usually finishes its work in less time. A longer window would count many harmless delays.
 const lateWindow = 500 * time.Millisecond
@@ -112,9 +108,9 @@ func countsWhenLate(id string) bool {
 //   - The operation got no answer, or a late one.
 //   - The harness, the host and the node were stalled for at least half of its time.
 //
-// The history has no stalls below a hundredth of the TTL, so a shorter operation is never starved.
+// The history has no stalls below Tolerances.LeastStall, so a shorter operation is never starved.
 func starved(r *facts.Run, o *facts.Op, node string) bool {
-	if o.Ret == nil || o.Took() < r.History.Header.TTL/100 || o.Result() != history.Unknown && o.Took() <= r.NormalDelay() {
+	if o.Ret == nil || o.Took() < r.Tolerance.LeastStall || o.Result() != history.Unknown && o.Took() <= r.NormalDelay() {
 		return false
 	}
 	return stalledFor(r, o, node) >= o.Took()/2

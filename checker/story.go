@@ -109,6 +109,8 @@ func (j *judge) tellKept(g *facts.Grant, p int64) string {
 		parts = append(parts, fmt.Sprintf("%s had ended before the grant arrived at %s", its, j.at(g.Ret())))
 	case removedByClient(g, p) != nil:
 		parts = append(parts, fmt.Sprintf("the client of %s had removed its lock at %s", g.Host, j.at(removedByClient(g, p))))
+	case last.Until == nil && last.End < j.r.Last() && g.Session():
+		parts = append(parts, fmt.Sprintf("%s ended at %s", strings.Replace(its, "lease", "session", 1), ms(last.EndT)))
 	case last.Until == nil && last.End < j.r.Last():
 		part := fmt.Sprintf("%s ended at %s", its, ms(last.EndT))
 		if short := shortLease(j.r, g); short > 0 {

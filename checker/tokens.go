@@ -66,9 +66,9 @@ const clockTokens = 1e9
 // g1.
 func tokenBlame(r *facts.Run, g1, g2 *facts.Grant) string {
 	if g1.Token() < clockTokens && (r.FailsOver() || forgot(r, g1.Order(), g2.Returned())) {
-		return "lock service"
+		return BlameService
 	}
-	return "library"
+	return BlameLibrary
 }
 
 // forgot reports whether a server may have lost its token counter between two positions: a fault that

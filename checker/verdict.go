@@ -36,6 +36,8 @@ const (
 	RefusedHolder   = "refused-holder"
 	Orphan          = "orphan"
 	Wedge           = "wedge"
+	Lockout         = "lockout"
+	SleepingWaiter  = "sleeping-waiter"
 	Unavailable     = "unavailable"
 	NoConclusion    = "inconclusive"
 )
@@ -60,8 +62,7 @@ func Causes() []string {
 type Finding struct {
 	ID    string `json:"id"`
 	Cause string `json:"cause,omitempty"`
-	// Blame names who is at fault: "lock service", "library", "holder", "holder or library",
-	// "resource", "guard", "network", "harness" or "unknown".
+	// Blame names who is at fault, for example BlameLibrary.
 	Blame string `json:"blame"`
 	// Follows is the number of the finding that caused this one, counted from 1; 0 if there is none.
 	Follows int `json:"follows,omitempty"`
@@ -118,6 +119,8 @@ type Verdict struct {
 	Findings []Finding `json:"findings"`
 	// Reasons say why the run is inconclusive.
 	Reasons []string `json:"reasons,omitempty"`
+	// Basis is set if the verdict does not rest on the record of the servers, and says why.
+	Basis string `json:"basis,omitempty"`
 
 	Counts Counts         `json:"counts"`
 	Phases history.Phases `json:"phases"`
@@ -177,7 +180,7 @@ var mainOrder = []string{
 }
 
 // weaknesses lists the findings that do not decide the outcome, by priority.
-var weaknesses = []string{Wedge, Orphan, RefusedHolder, EarlyLoss, SharedOwner, LongLease, Unavailable, NoConclusion}
+var weaknesses = []string{Wedge, Lockout, SleepingWaiter, Orphan, RefusedHolder, EarlyLoss, SharedOwner, LongLease, Unavailable, NoConclusion}
 
 // Story describes what decided a run: the first cause and the damage that followed. It is
 // empty if nothing decided the run.

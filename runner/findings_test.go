@@ -165,4 +165,19 @@ The guard decides which findings break a run. In this table, "from no-grant to d
 | all others | every finding from lost-update to double-run |
 
 If the guard made a finding harmless, the report lists the finding as contained. The findings after double-run do not violate a run. One of them is wedge: nobody can get the lock any more. Reports call a run with this finding broken, too.
+
+**A fault of the library** is a finding with the blame "library" or "holder or library" that a busy machine cannot have caused. Every command that tests your lock uses this definition. An overlap after the end of a lease is no such fault: it happens to every lock with a lease.
+
+## Tolerances
+
+[tolerance.go](../checker/facts/tolerance.go) has all limits with their reasons. In a *stepped* history, the commands ran one at a time, so some limits are tighter. The checker accepts:
+
+| difference or delay | up to | in a stepped history |
+| --- | --- | --- |
+| a claimed lease is longer than the real one | a tenth of the TTL | 4 ms |
+| the same, if a late answer may explain it | a sixth of the TTL | 4 ms in the simulation |
+| the same, if a pause of the host ended during the call | a fiftieth of the TTL | 4 ms |
+| every acquire of a free lock fails | 3 TTLs; after errors, at least 2 s | 2 TTLs; after errors, at least 2 s |
+| a waiter sleeps on after a release | half a TTL, plus its announced polling pause | the same |
+| a waiter sleeps on after an expiry or a fault | 1.5 TTLs, plus that pause | the same |
 `

@@ -10,7 +10,7 @@ var explanations = []explained{
 	},
 	{
 		kind: "false-lease", blame: []string{"library"},
-		means: "A client assumed a longer lease than the servers had given. For example, its extend failed or was never sent, or it counts the lease from the reply instead of the request. With `discipline: checks-lease`, it is also this finding if the client says after the end of the lease that it still has the lock.\n\nSmall differences do not count. The difference must be more than:\n\n- a tenth of the TTL;\n- a sixth of the TTL, if a late answer may explain the difference;\n- a fiftieth, if a pause of the host ended during the call.\n\nA host that was paused before it could act on the reply does not count either.",
+		means: "A client assumed a longer lease than the servers had given. For example, its extend failed or was never sent, or it counts the lease from the reply instead of the request. With `discipline: checks-lease`, it is also this finding if the client says after the end of the lease that it still has the lock.\n\n[Small differences](#tolerances) do not count. A host that was paused before it could act on the reply does not count either.",
 		file:  "claims", testCase: "the client never sent the extend",
 	},
 	{
@@ -95,17 +95,17 @@ var explanations = []explained{
 	},
 	{
 		kind: "long-lease", blame: []string{"library", "unknown"},
-		means:    "A server gave a lock for more than one and a half times the TTL, or without an expiry. This does harm only if the host dies: other hosts then wait that long, or for ever. Some clients store the expiry outside the lock key, such as in a session key. Their lock key needs no expiry, so the blame is unknown. There is no finding if another host gets the lock after this separate expiry.",
+		means:    "A server gave a lock for more than one and a half times the TTL, or without an expiry. This does harm only if the host dies: other hosts then wait that long, or for ever. Some clients keep the lease in a value or in another key. So the library is to blame only if a host was refused for that long, or if the client itself shortened the expiry later. Otherwise the blame is unknown, and the lock does not count as worse than a correct one. There is no finding if another host took the lock in time.",
 		scenario: "single-set-then-expire/crash-between", guard: "none",
 	},
 	{
 		kind: "early-loss", blame: []string{"lock service", "library"},
-		means: "A server lost the lock before the lease was over. No other host got it while the first one still used it, so this did no harm. The causes are the same as for a double-grant.",
+		means: "A server lost the lock before the lease was over. No other host got it while the first one still used it, so this did no harm. The causes are the same as for a double-grant. With several servers, the lock is lost only when fewer than a quorum have it.",
 		file:  "claims", testCase: "an extend reports an early loss in time",
 	},
 	{
 		kind: "refused-holder", blame: []string{"lock service", "library", "guard"},
-		means:    "A fence refused the host that had the lock. No data is lost, but the holder cannot work. The reason decides who is to blame:\n\n- Lock service: the token is too low, because a server forgot the counter.\n- Library: the token is too low, because the client did not create it together with the grant.\n- Guard: the rule of the fence is wrong.",
+		means:    "A fence refused the host that had the lock. No data is lost, but the holder cannot work. The reason decides who is to blame:\n\n- Lock service: the token is too low, because a server forgot the counter.\n- Library: the token is too low, because the client did not create it together with the grant.\n- Guard: the rule of the fence is wrong.\n\nIt is also this finding, with the library to blame, if a reentrant lock refuses its own holder.",
 		scenario: "single-mint-before/pause-between", guard: "fence",
 	},
 	{
@@ -114,9 +114,19 @@ var explanations = []explained{
 		scenario: "single/kill-holder", guard: "none",
 	},
 	{
-		kind: "wedge", blame: []string{"library"},
-		means:    "Nobody got the lock for more than two TTLs before the end of the run, and at least three acquires were refused. One cause is a key without an expiry, which somebody must delete by hand. With several servers, there is another cause: each host gets only some of the votes, again and again, or does not release them.",
+		kind: "wedge", blame: []string{"library", "unknown"},
+		means:    "Nobody got the lock for more than two TTLs before the end of the run, and at least three acquires were refused or failed. A lockout that never ends is a wedge. One cause is a key without an expiry, which somebody must delete by hand. With several servers, there is another cause: each host gets only some of the votes, again and again, or does not release them.",
 		scenario: "single-set-then-expire/crash-between", guard: "none",
+	},
+	{
+		kind: "lockout", blame: []string{"library", "unknown"},
+		means: "The lock was free and no fault was active, but every acquire failed for [several TTLs](#tolerances). Later, a host got the lock again. The finding quotes the most frequent error. In a stepped history, an unreachable minority of the nodes is no excuse. The blame is unknown if the servers may have been electing a leader.",
+		file:  "lockout", testCase: "the client recovers after four TTLs",
+	},
+	{
+		kind: "sleeping-waiter", blame: []string{"library", "unknown"},
+		means: "A waiting acquire slept on for [too long](#tolerances), although the lock was free and no fault was active. It missed the signal of a release, or it waits for the release of a dead holder. The blame is unknown if the servers may have been electing a leader.",
+		file:  "lockout", testCase: "a waiter misses the release",
 	},
 	{
 		kind: "unavailable", blame: []string{"lock service"},

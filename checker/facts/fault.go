@@ -3,7 +3,6 @@ package facts
 import (
 	"slices"
 	"strings"
-	"time"
 
 	"lockchaos/history"
 )
@@ -13,6 +12,7 @@ type Fault struct {
 	ID, Name string
 	Effects  []string
 	Targets  []string
+	Op       int64          // the operation that it hit; 0 if it names none
 	Start    *history.Event // nil if it never began
 	Struck   *history.Event // the last step that names effects
 	Proved   *history.Event
@@ -42,6 +42,7 @@ func (f *Fault) step(e *history.Event) {
 	if len(e.Fault.Effects) > 0 {
 		f.Effects, f.Struck = e.Fault.Effects, e
 	}
+	f.Op = max(f.Op, e.Fault.Op)
 	switch e.Fault.Step {
 	case history.FaultStart:
 		if f.Start == nil {
@@ -215,75 +216,6 @@ func (r *Run) Delayed(g *Grant, from, to int64) *Fault {
 		return nil
 	}
 	return nil
-}
-
-// Hung reports whether an operation got no answer or a late one, because a fault had stopped the
-// server or slowed it down.
-func (r *Run) Hung(o *Op, node string) bool {
-	return (o.Result() == history.Unknown || r.slow(o)) && slices.ContainsFunc(r.Faults, func(f *Fault) bool {
-		return f.Does(history.StopsNode, history.SlowsNode) && slices.Contains(f.Targets, node) && f.Acted(r, Pos(o.Call), r.ReturnPos(o))
-	})
-}
-
-// sendsUntil returns the last position at which a client may send the commands of an operation.
-// Some clients report a release as done, and then send it in the background.
-func (r *Run) sendsUntil(o *Op) int64 {
-	if o.Call.Do == history.Release && o.Result() == history.OK {
-		return r.instant(o.Ret.T + r.NormalDelay()).Pos
-	}
-	return r.ReturnPos(o)
-}
-
-// ReadOnly reports whether a fault made a server refuse all writes during an operation.
-func (r *Run) ReadOnly(o *Op, node string) bool {
-	return slices.ContainsFunc(r.Faults, func(f *Fault) bool {
-		return f.Does(history.RefusesWrites) && slices.Contains(f.Targets, node) && f.Acted(r, Pos(o.Call), r.sendsUntil(o))
-	})
-}
-
-// Interrupted reports whether an operation failed or was slow while a fault held back messages of
-// its host. A slow operation counts whatever its result, because a client may report a timeout as a
-// loss.
-func (r *Run) Interrupted(o *Op) bool {
-	return (o.Result() != history.OK && o.Result() != history.Gone || r.slow(o)) && r.Withheld(o)
-}
-
-// slow reports whether an operation took longer than the normal delay.
-func (r *Run) slow(o *Op) bool { return o.Ret != nil && o.Took() > r.NormalDelay() }
-
-// NormalDelay is the longest delay that needs no explanation: a tenth of the TTL.
-func (r *Run) NormalDelay() time.Duration { return r.History.Header.TTL / 10 }
-
-// Withheld reports whether a fault held back messages of a host during an operation.
-func (r *Run) Withheld(o *Op) bool { return slices.ContainsFunc(r.Faults, r.withholds(o)) }
-
-// Restored reports whether the faults only delayed the messages of a host, and were over before an
-// operation was answered. They then do not explain why a server kept the lock t: the client could
-// still remove it.
-func (r *Run) Restored(o *Op, t *Tenure) bool {
-	away := r.withholds(o)
-	return !slices.ContainsFunc(r.Faults, func(f *Fault) bool {
-		over := f.Heal != nil && Pos(t.Set) < Pos(f.Heal) && f.Until(r) < Pos(o.Ret)
-		return away(f) && (!over || f.Does(history.EndsNode, history.CutsLinks, history.BreaksConnections))
-	})
-}
-
-// withholds returns a filter for the faults that held back messages of a host during an operation.
-func (r *Run) withholds(o *Op) func(*Fault) bool {
-	to := r.sendsUntil(o)
-	return func(f *Fault) bool {
-		from, ends := Pos(o.Call), f.Does(history.EndsNode)
-		if !ends && !f.Does(history.CutsLinks, history.DelaysMessages, history.BreaksConnections) {
-			return false
-		}
-		if ends || f.Does(history.BreaksConnections) { // a host notices a broken connection only when it uses the connection again
-			from = r.instant(o.Call.T - r.History.Header.TTL).Pos
-			if g := r.ByGrant[o.Grant()]; g != nil { // the connection may be idle since the acquire, if renewals use another one
-				from = min(from, g.Returned())
-			}
-		}
-		return f.Acted(r, from, to) && f.Hits(func(target string) bool { return target == o.Call.Host || ends && r.lockNodes[target] })
-	}
 }
 
 // Hits reports whether match accepts a target of the fault. For the link w1>n1, match gets w1.

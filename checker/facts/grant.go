@@ -15,6 +15,7 @@ type Grant struct {
 	Host, Lock string
 
 	Extends, Checks, Releases []*Op // in the order of their calls
+	Nested                    []*Op // re-entries and their releases
 	Reads, writes             []*Op
 
 	lost *history.Event // the host reported that it has lost the lock
@@ -64,7 +65,18 @@ func (g *Grant) KnownAfter(p int64) bool {
 
 // PromisedAt reports whether the lock was promised to g at a position.
 func (g *Grant) PromisedAt(p int64) bool {
-	return slices.ContainsFunc(g.Promise, func(s Interval) bool { return s.Start <= p && p < s.End })
+	return includes(g.Promise, p)
+}
+
+// Reader reports whether g may share the lock with other readers.
+func (g *Grant) Reader() bool { return g.Call().Mode == history.ModeRead }
+
+// Session reports whether the lock of g ends with the session of its client.
+func (g *Grant) Session() bool { return slices.ContainsFunc(g.Tenures, (*Tenure).Session) }
+
+// Released reports whether the last release of g succeeded.
+func (g *Grant) Released() bool {
+	return len(g.Releases) > 0 && g.Releases[len(g.Releases)-1].Result() == history.OK
 }
 
 func (g *Grant) attach(o *Op) {
@@ -75,6 +87,8 @@ func (g *Grant) attach(o *Op) {
 		g.Checks = append(g.Checks, o)
 	case history.Release:
 		g.Releases = append(g.Releases, o)
+	case history.Reenter, history.Leave:
+		g.Nested = append(g.Nested, o)
 	case history.Read:
 		g.Reads = append(g.Reads, o)
 	case history.Write:
@@ -88,7 +102,7 @@ func (g *Grant) LossEvent(from int64) *history.Event {
 	if first != nil && Pos(first) <= from {
 		first = nil
 	}
-	for _, ops := range [][]*Op{g.Extends, g.Checks, g.Releases} {
+	for _, ops := range [][]*Op{g.Extends, g.Checks, g.Nested, g.Releases} {
 		for _, o := range ops {
 			if o.Result() == history.Gone && Pos(o.Ret) > from && (first == nil || o.Ret.Seq < first.Seq) {
 				first = o.Ret
@@ -118,6 +132,9 @@ func (r *Run) latestEnd(g *Grant, learned *history.Event) Edge {
 // promise returns the intervals in which the servers had promised the lock to g. If a server loses
 // the lock too early, the promise still lasts until the host learns of the loss or the lease ends.
 func (r *Run) promise(g *Grant) []Interval {
+	if r.ByClaims() {
+		return r.promisedByClaims(g, r.latestEnd(g, g.LossEvent(0)))
+	}
 	if !g.Claimed {
 		return r.promisedByServers(g, r.latestEnd(g, g.LossEvent(0)))
 	}
@@ -180,7 +197,7 @@ func (r *Run) endAtPause(g *Grant, end Edge) Edge {
 	}
 	for _, f := range r.Faults {
 		if !f.Stops(g.Host) || f.Start == nil || Pos(f.Start) > end.Pos ||
-			f.Heal != nil && (Pos(f.Heal) > end.Pos || end.T-f.Heal.T > r.History.Header.TTL/10) {
+			f.Heal != nil && (Pos(f.Heal) > end.Pos || end.T-f.Heal.T > r.Tolerance.Delay) {
 			continue
 		}
 		busy := slices.ContainsFunc(r.Ops, func(o *Op) bool {
@@ -202,6 +219,9 @@ func (r *Run) ReliesFor(o *Op) time.Duration {
 		return Forever
 	}
 	if o.Ret.Validity == 0 {
+		if g := r.ByGrant[o.Grant()]; g != nil {
+			return r.TTL(g)
+		}
 		return r.History.Header.TTL
 	}
 	return r.leaseFromCall(o, o.Ret.Validity)
@@ -261,12 +281,12 @@ func (g *Grant) Order() int64 {
 }
 
 // Minted reports whether g got a token of its own: a server gave the lock, and no earlier
-// acquire of the host shares its lease and token.
+// acquire of the host shares its lease and token. Readers may share a token.
 func (g *Grant) Minted() bool {
 	shares := func(t *Tenure) bool {
 		return slices.ContainsFunc(t.Grants, func(o *Grant) bool { return o.Index < g.Index && o.Host == g.Host && o.Token() == g.Token() })
 	}
-	return g.Token() != 0 && g.Held() && !slices.ContainsFunc(g.Tenures, shares)
+	return g.Token() != 0 && g.Held() && !g.Reader() && !slices.ContainsFunc(g.Tenures, shares)
 }
 
 // Answers returns the operations in which the client of g said that it holds the lock.

@@ -17,6 +17,11 @@ type Interval struct {
 	StartT, EndT time.Duration
 	Grant        int            // index of the grant in Run.Grants
 	Until        *history.Event // the event that ended it; nil if the lease ran out
+	Shared       bool           // the grant is a reader
+}
+
+func includes(all []Interval, p int64) bool {
+	return slices.ContainsFunc(all, func(s Interval) bool { return s.Start <= p && p < s.End })
 }
 
 func (s *Interval) covers(from, to int64) bool { return s.Start < from && to < s.End }
@@ -116,7 +121,7 @@ func (r *Run) lease(g *Grant, confirmed []confirmation, cut Edge) []Interval {
 		if start < stop.Pos {
 			intervals = append(intervals, Interval{
 				Call: Pos(c.op.Call), Start: start, StartT: c.op.Ret.T,
-				End: stop.Pos, EndT: stop.T, Until: stop.Event, Grant: g.Index,
+				End: stop.Pos, EndT: stop.T, Until: stop.Event, Grant: g.Index, Shared: g.Reader(),
 			})
 		}
 	}

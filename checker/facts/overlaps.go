@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// Holders is the rule "at most N holders", with the intervals that must follow it.
+// Holders is the rule "at most N holders, or any number of readers", with the intervals that must follow it.
 type Holders struct {
 	N         int
 	Intervals []Interval // sorted by start
@@ -16,7 +16,7 @@ type Holders struct {
 // Exclusive returns the rule of mutual exclusion.
 func Exclusive(intervals []Interval) Holders { return Holders{1, intervals} }
 
-// Excess yields each interval that breaks the rule, and the N or more intervals that are open at its
+// Excess yields each interval that breaks the rule, and the intervals that are open at its
 // start. This list has no order, and the next iteration reuses it.
 func (h Holders) Excess(yield func(*Interval, []*Interval) bool) {
 	var open byEnd
@@ -25,7 +25,8 @@ func (h Holders) Excess(yield func(*Interval, []*Interval) bool) {
 		for len(open) > 0 && open[0].End <= s.Start {
 			heap.Pop(&open)
 		}
-		if len(open) >= h.N && !yield(s, open) {
+		full := !s.Shared && len(open) >= h.N
+		if (full || slices.ContainsFunc(open, func(o *Interval) bool { return o.Shared != s.Shared })) && !yield(s, open) {
 			return
 		}
 		heap.Push(&open, s)
@@ -111,8 +112,12 @@ func (c intervalIndex) covering(from, to int64, yield func(*Interval) bool) {
 }
 
 // Closest returns the two intervals of one Lock.Beliefs with the shortest time between them, the
-// earlier first. gap is negative if they overlap. Both are nil if no lock had two grants.
+// earlier first. gap is negative if they overlap. Both are nil if no lock had two grants, or if
+// holders may share the lock.
 func (r *Run) Closest() (first, second *Interval, gap time.Duration) {
+	if r.Shared() {
+		return nil, nil, 0
+	}
 	for _, l := range r.Locks {
 		var longest *Interval
 		for i := range l.Beliefs {
@@ -147,6 +152,9 @@ func (r *Run) Holders() (several, none time.Duration) {
 			several += max(both-max(s.StartT, two), 0)
 			one, two = max(one, s.EndT), max(two, both)
 		}
+	}
+	if r.Shared() { // several holders are normal
+		several = 0
 	}
 	return several, none
 }

@@ -8,7 +8,7 @@ import (
 
 // gradual lists the effects that reach their targets one after the other. They are complete only at
 // the proof.
-var gradual = []string{history.EndsNode, history.StopsNode, history.RefusesWrites, history.CutsLinks}
+var gradual = []string{history.EndsNode, history.StopsNode, history.RefusesWrites}
 
 // InForce returns the positions between which a fault certainly acted on all its targets. It ends
 // where the healing begins: a node that starts again may grant locks long before that is proved.

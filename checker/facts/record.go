@@ -57,16 +57,18 @@ func (e *Entry) accepted() bool { return e.Event.Do == history.Write && e.Event.
 
 // Run is a history, indexed for the judges.
 type Run struct {
-	History *history.History
-	Rules   workload.Workload
-	Form    workload.Form
-	Ops     []*Op    // in the order of their calls
-	Grants  []*Grant // granted acquires, in the order of their returns
-	Locks   []*Lock  // in the order of their names
-	Ledger  []*Entry
-	Faults  []*Fault
-	Exits   []*history.Event
-	Stalls  []*history.Event
+	History   *history.History
+	Rules     workload.Workload
+	Form      workload.Form
+	Can       history.Abilities // what the hosts have announced
+	Tolerance Tolerances
+	Ops       []*Op    // in the order of their calls
+	Grants    []*Grant // granted acquires, in the order of their returns
+	Locks     []*Lock  // in the order of their names
+	Ledger    []*Entry
+	Faults    []*Fault
+	Exits     []*history.Event
+	Stalls    []*history.Event
 	// Masters holds the changes of the master that each Sentinel reported.
 	Masters []*history.Event
 
@@ -111,6 +113,8 @@ func New(h *history.History) (*Run, error) {
 		return nil, &MalformedError{0, err.Error()}
 	}
 	r.Form, _ = r.Rules.Form(h.Header.Guard)
+	r.collectAbilities()
+	r.Tolerance = tolerances(h.Header, r.Can)
 	r.collectReporters()
 	for i := range h.Events {
 		if err := r.add(&h.Events[i], i); err != nil {

@@ -68,7 +68,7 @@ type Tenure struct {
 	Node, Lock, Owner string
 	Host              string // the host whose command took the lock; "" if unknown
 	reused            bool   // its host had taken the lock with this owner value before
-	ttl               time.Duration
+	run               *Run
 	Set               *history.Event // the change that started it
 	earlierStart      int64          // position of the real start if Set was recorded too late; otherwise 0
 	// Terms holds the events that set the end of the lease: Set, and each extend by its own host.
@@ -131,9 +131,6 @@ func Earliest(e *history.Event) int64 {
 	return 2*max(e.Change.After, e.Change.Sent) + 1
 }
 
-// Rounding is how far two calculations of one deadline may differ, if it is kept in whole milliseconds.
-const Rounding = 2 * time.Millisecond
-
 // Until returns the end of the lease that an event set. The lease of a session ends when the service
 // says so. Any other lease without an expiry normally has no end.
 //
@@ -141,8 +138,8 @@ const Rounding = 2 * time.Millisecond
 // this if another host took the lock after the deadline that the client had reported. Such a key
 // may also have an expiry well beyond the TTL, only for cleanup.
 func (t *Tenure) Until(e *history.Event) time.Duration {
-	replaced := t.End != nil && t.End.Change.How == history.ChangeSet && t.End.T < e.Change.Until
-	if cleanup := replaced && e.Change.Until-e.T > t.ttl+t.ttl/10; e.Change.Until != 0 && !cleanup {
+	replaced := t.End != nil && Gone(t.End) && t.End.T < e.Change.Until
+	if cleanup := replaced && e.Change.Until-e.T > t.run.History.Header.TTL+t.run.Tolerance.Expiry; e.Change.Until != 0 && !cleanup {
 		return e.Change.Until
 	}
 	if e.Change.Session && t.End != nil && t.End.Change.How == history.ChangeExpire {
@@ -168,10 +165,10 @@ func (t *Tenure) LeaseElsewhere() bool {
 // a client may renew its lease in another key. Of several ends, the latest counts.
 //
 // The reported time starts at the call, or at the change that gave the lease, because an answer may
-// be old when it arrives. Without an answered acquire, the lease lasts one TTL.
+// be old when it arrives. Without a timely answer, the lease lasts one TTL from the call.
 func (t *Tenure) deadline(e *history.Event) time.Duration {
 	if len(t.Grants) == 0 {
-		return e.T + t.ttl
+		return t.run.askedAt(e) + t.run.History.Header.TTL
 	}
 	next := slices.IndexFunc(t.Terms, func(n *history.Event) bool { return n.Seq > e.Seq })
 	last := Forever
@@ -188,7 +185,32 @@ func (t *Tenure) deadline(e *history.Event) time.Duration {
 			}
 		}
 	}
+	if g := t.Grants[0]; last == Forever && (g.Ret().Validity > 0 || g.Acquire.Took() >= t.run.TTL(g)) {
+		return t.run.askedAt(e) + t.run.TTL(g)
+	}
 	return last
+}
+
+// askedAt returns when the host of a change began the operation that sent its command. A client may
+// calculate its deadline then, however late the command arrives.
+func (r *Run) askedAt(e *history.Event) time.Duration {
+	sent := cmp.Or(e.Change.Sent, e.Seq)
+	called := sort.Search(len(r.Ops), func(i int) bool { return r.Ops[i].Call.Seq > sent })
+	for _, o := range slices.Backward(r.Ops[:called]) {
+		if o.Call.Host == e.Host {
+			return o.Call.T
+		}
+	}
+	return e.T
+}
+
+// Session reports whether the lock ends with the session of its client, and has no lease of its own.
+func (t *Tenure) Session() bool { return t.Set.Change.Session }
+
+// TakenOver reports whether another host ended the lock after the deadline of its client, although the
+// key had not expired.
+func (t *Tenure) TakenOver() bool {
+	return t.LeaseEnd() != cmp.Or(t.Terms[len(t.Terms)-1].Change.Until, Forever)
 }
 
 // ShortenedIn reports whether an operation set an end of the lease that is no later than before.
@@ -206,7 +228,7 @@ func (t *Tenure) ShortenedIn(o *Op) bool {
 func (t *Tenure) Remaining() time.Duration {
 	until := t.LeaseEnd()
 	if until == Forever {
-		until = min(t.deadline(t.Terms[len(t.Terms)-1]), t.End.T+t.ttl)
+		until = min(t.deadline(t.Terms[len(t.Terms)-1]), t.End.T+t.run.History.Header.TTL)
 	}
 	return until - t.End.T
 }
@@ -250,6 +272,9 @@ func (r *Run) addChange(e *history.Event) error {
 		return &MalformedError{e.Seq, "a record without its change"}
 	}
 	r.lockNodes[e.Node], r.recorded = true, Pos(e)
+	if r.ByClaims() {
+		return nil
+	}
 	at := place{e.Lock, e.Node}
 	s := r.ServerLocks[at]
 	if s == nil {
@@ -280,7 +305,7 @@ func (r *Run) addChange(e *history.Event) error {
 		}
 		if t != nil && t.Host != "" && !ByNobody(e) && !By(e, t.Host) {
 			last := t.Terms[len(t.Terms)-1]
-			over := last.Change.Until == 0 && e.T >= last.T+t.ttl-Rounding // the value may hold a deadline
+			over := last.Change.Until == 0 && e.T >= r.askedAt(last)+t.run.History.Header.TTL-Rounding // the value may hold a deadline
 			if r.refusedIn(e) && !over {
 				t.Terms = append(t.Terms, e) // the host did not get the lock, and the lock stays taken
 				return nil
@@ -296,7 +321,7 @@ func (r *Run) addChange(e *history.Event) error {
 			t.Terms = append(t.Terms, e)
 		default:
 			r.Trespasses = append(r.Trespasses, Trespass{e, t})
-			if last := t.Terms[len(t.Terms)-1].Change.Until; e.Change.Until > 0 && (last == 0 || e.Change.Until < last-r.History.Header.TTL/10) {
+			if last := t.Terms[len(t.Terms)-1].Change.Until; e.Change.Until > 0 && (last == 0 || e.Change.Until < last-r.Tolerance.Expiry) {
 				t.Cut = e
 			}
 		}
@@ -318,7 +343,7 @@ func (r *Run) addChange(e *history.Event) error {
 // addsExpiry reports whether another host only gave a full TTL to a lock without an expiry. This does
 // the holder no harm. It is also true if the holder had set the same expiry just before.
 func (r *Run) addsExpiry(t *Tenure, e *history.Event) bool {
-	n, slack := len(t.Terms), r.History.Header.TTL/10
+	n, slack := len(t.Terms), r.Tolerance.Expiry
 	last := t.Terms[n-1]
 	if last.Change.Until == 0 {
 		return e.Change.Until >= last.T+r.History.Header.TTL-slack
@@ -335,7 +360,7 @@ func (s *serverLock) close(e *history.Event) {
 // open starts a tenure. A change on a replica or after a restart names no host. The host is
 // then the first one that took a lock with this owner value.
 func (r *Run) open(s *serverLock, e *history.Event) {
-	t := &Tenure{Node: e.Node, Lock: e.Lock, Owner: e.Owner, Host: e.Host, Set: e, Terms: []*history.Event{e}, ttl: r.History.Header.TTL}
+	t := &Tenure{Node: e.Node, Lock: e.Lock, Owner: e.Owner, Host: e.Host, Set: e, Terms: []*history.Event{e}, run: r}
 	if next := r.reporters[e.Owner]; next != "" && !r.fromAcquire(e) { // a fair lock passes to the next host in the queue
 		t.Host = next
 	}

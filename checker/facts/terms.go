@@ -43,8 +43,8 @@ func (g *Grant) mayHaveRemoved(e *history.Event) bool {
 	if len(g.Releases) > 0 && g.Releases[0].Call.T <= e.T {
 		return true
 	}
-	return slices.ContainsFunc(slices.Concat([]*Op{g.Acquire}, g.Extends, g.Checks), func(o *Op) bool {
-		return Pos(o.Call) < p && (o.Ret == nil || p < Pos(o.Ret)) && (o.Result() != history.OK || g.retook(p, o))
+	return slices.ContainsFunc(slices.Concat([]*Op{g.Acquire}, g.Extends, g.Checks, g.Nested), func(o *Op) bool {
+		return Pos(o.Call) < p && (o.Ret == nil || p < Pos(o.Ret)) && (o.Call.Do == history.Leave || o.Result() != history.OK || g.retook(p, o))
 	})
 }
 

@@ -62,7 +62,8 @@ func (r *Run) attachTenures() {
 				if at.lock != g.Lock || t.from() > next[g] {
 					break
 				}
-				if slices.ContainsFunc(g.Tenures, func(own *Tenure) bool { return own.Owner == t.Owner }) {
+				nested := func(o *Op) bool { return Pos(o.Call) < t.from() && t.from() < r.ReturnPos(o) }
+				if slices.ContainsFunc(g.Tenures, func(own *Tenure) bool { return own.Owner == t.Owner }) || slices.ContainsFunc(g.Nested, nested) {
 					g.Tenures = append(g.Tenures, t)
 				}
 			}

@@ -3,6 +3,7 @@ package notation
 
 import (
 	"cmp"
+	"encoding/json"
 	"fmt"
 	"regexp"
 	"slices"
@@ -27,6 +28,9 @@ import (
 //	30- w1 release             no return
 //	14 fault f1 pause-host start w1
 //	14 fault f1 clock-jump start n1 by=200
+//	14 fault f1 hold start w1>n1 hit=a
+//	                           the fault hit operation a
+//	0 can {"permits":2}        what the hosts announce
 //	40 lost w1 | 40 exit w1
 //	90 ledger a ok 0->1        the ledger entry of operation a
 //	90 ledger a refused 1->1   the same if the guard refused it
@@ -84,6 +88,7 @@ type notation struct {
 	labels map[string]*history.Event // the call of each labelled operation
 	rounds []round
 	ledger []ledgerLine
+	hits   []ledgerLine // faults that name an operation
 }
 
 // round is the call and the return of an operation. The method finish sets the grant number of both.
@@ -157,6 +162,8 @@ func (n *notation) header(fields []string) {
 			h.System = v
 		case "world":
 			h.World = v
+		case "stepped":
+			h.Stepped, h.Discipline = true, history.ChecksLease
 		case "quorum":
 			h.Quorum = n.int(v)
 		case "faults":
@@ -196,6 +203,8 @@ func (n *notation) line(f []string) []*history.Event {
 			switch key, value, _ := strings.Cut(w, "="); key {
 			case "by":
 				e.Fault.By = n.ms(value)
+			case "hit":
+				n.hits = append(n.hits, ledgerLine{e, value})
 			case "how":
 				e.Fault.How = value
 				if value == "isolate" && e.Fault.Effects != nil {
@@ -224,6 +233,8 @@ func (n *notation) line(f []string) []*history.Event {
 				e.Host, e.Owner = w, cmp.Or(e.Owner, w)
 			case key == "until":
 				e.Change.Until = n.ms(value)
+			case key == "session":
+				e.Change.Session = true
 			case key == "owner":
 				e.Owner = value
 			case key == "by":
@@ -237,6 +248,11 @@ func (n *notation) line(f []string) []*history.Event {
 			default:
 				n.t.Fatalf("cannot read %q", w)
 			}
+		}
+	case "can":
+		e.Kind = history.Announce
+		if err := json.Unmarshal([]byte(f[2]), &e.Can); err != nil {
+			n.t.Fatal(err)
 		}
 	case "stall":
 		e.Kind, e.Value = history.Stall, int64(n.ms(f[2]))
@@ -282,6 +298,14 @@ func (n *notation) op(e *history.Event, to string, f []string) []*history.Event 
 			ret.Owner = v
 		case set && k == "validity":
 			ret.Validity = n.ms(v)
+		case set && k == "error":
+			ret.Text = v
+		case set && k == "mode":
+			e.Mode = v
+		case set && k == "wait":
+			e.Wait = n.ms(v)
+		case set && k == "ttl":
+			e.TTL = n.ms(v)
 		case set && k == "lock":
 			e.Lock, ret.Lock = v, v
 		case set && k == "grant":
@@ -336,6 +360,9 @@ func (n *notation) finish(events []*history.Event) {
 		if r.ret != nil {
 			r.ret.Op, r.ret.Grant = r.call.Op, g
 		}
+	}
+	for _, l := range n.hits {
+		l.e.Fault.Op = n.labels[l.label].Op
 	}
 	for _, l := range n.ledger {
 		call := n.labels[l.label]

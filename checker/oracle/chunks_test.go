@@ -31,3 +31,28 @@ func TestHolders(t *testing.T) {
 		}
 	}
 }
+
+// Both oracles agree with a comparison of all pairs: only readers may overlap.
+func TestReadersAndWriters(t *testing.T) {
+	rng, seen := rand.New(rand.NewPCG(2, 2)), map[string]int{}
+	for range 1000 {
+		l, want := &facts.Lock{}, AnswerOK
+		for start := int64(10); start < 35; start += 2 + rng.Int64N(3) {
+			s := facts.Interval{Call: start - rng.Int64N(10), Start: start, End: start + 1 + rng.Int64N(5), Shared: rng.IntN(4) > 0}
+			for _, o := range l.Promises {
+				if o.End > s.Start && !(o.Shared && s.Shared) {
+					want = AnswerIllegal
+				}
+			}
+			l.Promises = append(l.Promises, s)
+		}
+		c := consultation{&facts.Run{Locks: []*facts.Lock{l}}, Limits{ChunkOps: 1 + rng.IntN(6), MaxChunkOps: 100}, time.Now().Add(time.Hour)}
+		if got := c.judge(PropertyMutex); got.Sweep != want || got.Porcupine != want {
+			t.Fatalf("%+v, want %s for %v", got, want, l.Promises)
+		}
+		seen[want]++
+	}
+	if min(seen[AnswerOK], seen[AnswerIllegal]) < 100 {
+		t.Errorf("the cases are one-sided: %v", seen)
+	}
+}

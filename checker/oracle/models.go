@@ -17,14 +17,18 @@ const (
 	unlocking = -1
 )
 
-// holdersModel returns the model of "at most n holders". Its state is the number of holders. It
-// needs no owners, because each interval unlocks only after its lock has returned.
+// holdersModel returns the model of "at most n holders, or any number of readers". Its state is the
+// number of holders, or minus the number of readers. It needs no owners, because each interval unlocks
+// only after its lock has returned.
 func holdersModel(n int) porcupine.Model {
 	return porcupine.Model{
 		Init: func() any { return 0 },
-		Step: func(state, _, output any) (bool, any) {
-			holders := state.(int) + output.(int)
-			return holders <= n, holders
+		Step: func(state, input, output any) (bool, any) {
+			holders, change := state.(int), output.(int)
+			if input.(*facts.Interval).Shared {
+				return holders <= 0, holders - change
+			}
+			return holders >= 0 && holders+change <= n, holders + change
 		},
 	}
 }
@@ -93,6 +97,9 @@ func describe(m porcupine.Model, r *facts.Run) porcupine.Model {
 	m.DescribeState = func(state any) string {
 		switch s := state.(type) {
 		case int:
+			if s < 0 {
+				return fmt.Sprintf("readers: %d", -s)
+			}
 			return fmt.Sprintf("holders: %d", s)
 		case *step:
 			return fmt.Sprint(s.key)

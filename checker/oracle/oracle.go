@@ -86,6 +86,9 @@ func Consult(r *facts.Run, o Limits) ([]Report, error) {
 func (c *consultation) judge(property string) Report {
 	rep := Report{Property: property, Sweep: AnswerOK, Porcupine: AnswerOK}
 	for _, l := range c.r.Locks {
+		if property == PropertyResource && c.r.Permits() > 1 {
+			continue // a semaphore does not keep writers apart
+		}
 		if !c.sweep(property, l) {
 			rep.Sweep = AnswerIllegal
 		}
@@ -106,9 +109,9 @@ func (c *consultation) judge(property string) Report {
 func (c *consultation) sweep(property string, l *facts.Lock) bool {
 	switch property {
 	case PropertyMutex:
-		return facts.Exclusive(l.Promises).Legal()
+		return c.r.Admits(l.Promises).Legal()
 	case PropertyBeliefs:
-		return facts.Exclusive(l.Beliefs).Legal()
+		return c.r.Admits(l.Beliefs).Legal()
 	case PropertyTokens:
 		return ordered(tokens(l))
 	case PropertyResource:
@@ -120,9 +123,9 @@ func (c *consultation) sweep(property string, l *facts.Lock) bool {
 func (c *consultation) chunks(property string, l *facts.Lock) iter.Seq[chunk] {
 	switch property {
 	case PropertyMutex:
-		return holderChunks(facts.Exclusive(l.Promises), c.o.ChunkOps)
+		return holderChunks(c.r.Admits(l.Promises), c.o.ChunkOps)
 	case PropertyBeliefs:
-		return holderChunks(facts.Exclusive(l.Beliefs), c.o.ChunkOps)
+		return holderChunks(c.r.Admits(l.Beliefs), c.o.ChunkOps)
 	case PropertyTokens:
 		return stepChunks(tokens(l), c.o.ChunkOps, c.r.Last())
 	case PropertyResource:

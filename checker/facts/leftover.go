@@ -1,0 +1,147 @@
+package facts
+
+import (
+	"slices"
+	"sort"
+
+	"lockchaos/history"
+)
+
+// Origin says how a lock came to stay on a server although its host did not use it.
+type Origin int
+
+// The origins of a Leftover.
+const (
+	LateCommand    Origin = iota + 1 // a command took the lock after its operation was over
+	RefusedAcquire                   // the acquire took the lock, but reported a refusal
+	FailedAcquire                    // the acquire took the lock, but reported an error or nothing
+	FailedRelease                    // the release did not remove the lock
+	NoRelease                        // the host never called the release
+)
+
+// Leftover is a lock that a server kept for a host that did not use it.
+type Leftover struct {
+	Origin    Origin
+	Hindrance Hindrance
+	Op        *Op  // the operation that should have removed the lock; nil if there is none
+	From      Edge // from here on, the host did not use the lock
+}
+
+// Leftover returns how the host of t left its lock behind. ok is false if it used the lock to the end.
+func (r *Run) Leftover(l *Lock, t *Tenure) (x Leftover, ok bool) {
+	if len(t.Grants) == 0 {
+		return r.leftByAcquire(l, t)
+	}
+	g := t.Grants[len(t.Grants)-1]
+	switch n := len(g.Releases); {
+	case g.Exit != nil && (n == 0 || g.Releases[0].Call.Seq > g.Gone.Seq):
+		return Leftover{Origin: NoRelease, Hindrance: HostEnded, From: AtEvent(g.Exit)}, true
+	case n > 0:
+		return r.leftByRelease(g, t)
+	case len(g.Belief) > 0 && g.Belief[len(g.Belief)-1].End < r.Last() && !r.History.Header.Stepped: // a schedule may end before a release
+		s := g.Belief[len(g.Belief)-1]
+		return Leftover{Origin: NoRelease, From: Edge{s.End, s.EndT, s.Until}}, true
+	}
+	return x, false
+}
+
+func (r *Run) leftByAcquire(l *Lock, t *Tenure) (x Leftover, ok bool) {
+	if l.SetByRelease(t) {
+		return x, false
+	}
+	o := acquireOf(l, t)
+	if o == nil {
+		x = Leftover{Origin: LateCommand, From: AtEvent(t.Set)}
+		if r.heldBack(l, t) {
+			x.Hindrance = MessageHeld
+		}
+		return x, true
+	}
+	x = Leftover{Origin: FailedAcquire, Hindrance: r.Hindered(o, t), Op: o, From: AtEvent(t.Set)}
+	switch exit := r.EndedIn(o); {
+	case exit != nil:
+		x.From = AtEvent(exit)
+	case o.Ret == nil:
+		return x, false
+	case x.Hindrance == NodeHung:
+	case x.Hindrance != Unhindered:
+		x.From = AtEvent(o.Ret)
+	case o.Result() == history.Refused:
+		x.Origin, x.From = RefusedAcquire, AtEvent(o.Ret)
+	case o.Result() == history.OK && Pos(t.Set) > Pos(o.Ret):
+		x.Origin, x.Op = LateCommand, nil
+	}
+	return x, true
+}
+
+func (r *Run) leftByRelease(g *Grant, t *Tenure) (x Leftover, ok bool) {
+	o, removed := g.Releases[len(g.Releases)-1], t.RemovedByHost()
+	if o.Result() == history.OK && t.ShortenedIn(o) { // the client keeps the lock on purpose, for a minimum time
+		return x, false
+	}
+	if removed && (o.Ret == nil || t.End.T-o.Ret.T <= r.NormalDelay()) { // a thread of the client may remove the lock after the answer
+		return x, false
+	}
+	x = Leftover{Origin: FailedRelease, Hindrance: r.Hindered(o, t), Op: o, From: AtEvent(o.Call)}
+	if o.Ret != nil && (removed || !r.slow(o)) {
+		x.From = AtEvent(o.Ret)
+	}
+	if x.Hindrance == Unhindered && r.outOfStep(g, t) {
+		x.Hindrance = MessageHeld
+	}
+	return x, true
+}
+
+// outOfStep reports whether a fault left the client of g unsure of what the server stores, so that its
+// release could not fit: it lost the answer to a new owner value or to a new count of re-entries.
+func (r *Run) outOfStep(g *Grant, t *Tenure) bool {
+	unsure := g.Nested
+	if r.History.Header.Stepped {
+		unsure = slices.Concat(unsure, g.Extends)
+	}
+	return slices.ContainsFunc(unsure, func(o *Op) bool { return o.Result() != history.OK && r.Hindered(o, t) != Unhindered })
+}
+
+// heldBack reports whether a fault delayed the command that started t beyond the end of its operation.
+func (r *Run) heldBack(l *Lock, t *Tenure) bool {
+	if r.History.Header.Stepped {
+		return slices.ContainsFunc(r.Faults, func(f *Fault) bool { return f.touches(t.Host, t.Node) && f.Acted(r, 0, Pos(t.Set)) })
+	}
+	var last *Op
+	for _, o := range l.Acquires {
+		if o.Call.Host == t.Host && Pos(o.Call) < Pos(t.Set) {
+			last = o
+		}
+	}
+	return last != nil && last.Result() == history.Unknown && r.Interrupted(last)
+}
+
+// RemovedByHost reports whether the host of t ended it.
+func (t *Tenure) RemovedByHost() bool { return t.End != nil && Gone(t.End) && By(t.End, t.Host) }
+
+// SetByRelease reports whether a release replaced the lock by another value, such as a mark that the
+// lock is free. Such a value is no lease.
+func (l *Lock) SetByRelease(t *Tenure) bool {
+	return slices.ContainsFunc(l.Grants, func(g *Grant) bool {
+		return g.Host == t.Host && slices.ContainsFunc(g.Releases, func(o *Op) bool {
+			return o.Result() == history.OK && Pos(o.Call) < Pos(t.Set) && Pos(t.Set) < Pos(o.Ret)
+		})
+	})
+}
+
+// acquireOf returns the acquire that started a tenure, or nil.
+func acquireOf(l *Lock, t *Tenure) *Op {
+	sent := t.Set.Change.Sent
+	called := sort.Search(len(l.Acquires), func(i int) bool { return l.Acquires[i].Call.Seq > sent })
+	for _, o := range slices.Backward(l.Acquires[:called]) {
+		if o.Call.Host == t.Host && (o.Ret == nil || o.Ret.Seq > sent) {
+			return o
+		}
+	}
+	for _, o := range l.Acquires {
+		if o.Call.Host == t.Host && Pos(o.Call) < Pos(t.Set) && (o.Ret == nil || Pos(o.Ret) > Earliest(t.Set)) {
+			return o
+		}
+	}
+	return nil
+}

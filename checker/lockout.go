@@ -1,0 +1,141 @@
+package checker
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"lockchaos/checker/facts"
+	"lockchaos/history"
+)
+
+// leastTries is the number of failed acquires that shows that a lock cannot be had.
+const leastTries = 3
+
+// lockouts finds long times in which the lock was free and no fault was in the way, but every acquire
+// failed. Such a time is a wedge if it lasts until the end of the run.
+func (j *judge) lockouts(l *facts.Lock) {
+	if !longWithoutGrant(l, j.r.End().T, j.r.Tolerance.Wedge) {
+		return
+	}
+	for _, v := range j.r.Vacancies(l, j.r.Tolerance.Wedge) {
+		for _, tries := range failedIn(l, v) {
+			j.lockout(l, tries)
+		}
+	}
+}
+
+// longWithoutGrant reports whether more than least passed between two grants, or at either end of the
+// run. It spares most runs the search for vacancies.
+func longWithoutGrant(l *facts.Lock, end, least time.Duration) bool {
+	for _, g := range slices.Backward(l.Grants) {
+		if end-g.Got() > least {
+			return true
+		}
+		end = g.Got()
+	}
+	return end > least
+}
+
+// failedIn returns the series of failed acquires in a vacancy. A grant ends a series.
+func failedIn(l *facts.Lock, v facts.Vacancy) [][]*facts.Op {
+	series := [][]*facts.Op{nil}
+	for _, o := range facts.ByReturn(l.Acquires) {
+		switch {
+		case o.Call.T < v.From || o.Ret.T > v.To || o.Ret.Code == history.CodeNoAnswer:
+		case o.Result() == history.OK:
+			series = append(series, nil)
+		default:
+			series[len(series)-1] = append(series[len(series)-1], o)
+		}
+	}
+	return slices.DeleteFunc(series, func(tries []*facts.Op) bool { return len(tries) < leastTries })
+}
+
+func (j *judge) lockout(l *facts.Lock, tries []*facts.Op) {
+	first, last := tries[0].Call, tries[len(tries)-1].Ret
+	f := Finding{ID: Lockout, Lock: l.Name, At: first.T, Lasted: last.T - first.T, Count: len(tries), Events: seqs(first, last)}
+	limit, until := j.r.Tolerance.Lockout, ""
+	if len(grantsAfter(l, facts.Pos(last))) == 0 {
+		f.ID, limit, until = Wedge, j.r.Tolerance.Wedge, ", until the end of the run"
+	}
+	failures := slices.DeleteFunc(slices.Clone(tries), func(o *facts.Op) bool { return o.Result() == history.Refused })
+	if len(failures) > 0 {
+		limit = max(limit, j.r.Tolerance.Reconnect)
+	}
+	told := func(o Finding) bool {
+		return o.Lock == l.Name && o.LibraryFault() && o.At < last.T && first.T < o.At+o.Lasted
+	}
+	// A lock that never worked is not set up, so its run proves nothing.
+	if f.Lasted <= limit || len(l.Grants) == 0 && !j.r.History.Header.Stepped || slices.ContainsFunc(slices.Concat(j.found[Wedge], j.found[Orphan]), told) {
+		return
+	}
+	if _, _, faulty := j.r.Period(); faulty && j.r.Elects() {
+		f.Blame = BlameUnknown
+	}
+	f.Words = fmt.Sprintf("nobody got %s for %s%s, although it was free. %s failed, the first at %s%s",
+		j.name(l.Name), ms(f.Lasted), until, count(len(tries), "acquire"), j.at(first), commonError(failures))
+	if down := j.r.LastOf([]string{history.CutsLinks, history.EndsNode}, facts.Pos(last), facts.Pos(last), ""); down != nil {
+		f.Words += ". A majority of the nodes could be reached"
+	}
+	j.add(f)
+}
+
+// sleepingWaiters finds waiting acquires that went on waiting although the lock was free.
+func (j *judge) sleepingWaiters(l *facts.Lock) {
+	if !j.r.Can.Wait {
+		return
+	}
+	for _, v := range j.r.Vacancies(l, j.r.Tolerance.Wakeup) {
+		for _, o := range l.Acquires {
+			from, to := max(v.From, o.Call.T), min(v.To, o.Call.T+o.Call.Wait, j.r.TimeOf(j.r.ReturnPos(o)))
+			if x := j.r.EndedIn(o); x != nil {
+				to = min(to, x.T)
+			}
+			if to-from <= j.r.Tolerance.Wakeup || to-from-worstLease(j.r).total <= wakeupLimit(j.r, l, o, from) {
+				continue
+			}
+			f := Finding{ID: SleepingWaiter, Lock: l.Name, At: from, Lasted: to - from, Events: seqs(o.Call, o.Ret)}
+			if _, _, faulty := j.r.Period(); faulty && j.r.Elects() {
+				f.Blame = BlameUnknown
+			}
+			f.Words = fmt.Sprintf("%s went on waiting for %s although %s was free. It began to wait at %s, and the lock was free from %s on",
+				o.Call.Host, ms(f.Lasted), j.name(l.Name), j.at(o.Call), ms(from))
+			j.add(f)
+		}
+	}
+}
+
+// wakeupLimit returns how long a waiter may sleep after the lock became free. It gets more time if a
+// lease ran out or a fault may have lost the signal, because it must then look by itself.
+func wakeupLimit(r *facts.Run, l *facts.Lock, waiter *facts.Op, free time.Duration) time.Duration {
+	since := waiter.Call.T - r.Tolerance.Recheck
+	lossy := func(f *facts.Fault) bool {
+		return f.Start != nil && r.Lossy(f) && f.Start.T <= free && r.TimeOf(f.Until(r)) >= since
+	}
+	released := func(g *facts.Grant) bool { // the release freed the lock, not the end of a lease
+		return g.Released() && g.Releases[0].Ret.T >= waiter.Call.T && g.Releases[0].Call.T <= free
+	}
+	expired := func(g *facts.Grant) bool {
+		return !g.Released() && len(g.Releases) > 0 && g.Releases[0].Call.T >= since && g.Got() <= free
+	}
+	if slices.ContainsFunc(r.Faults, lossy) || slices.ContainsFunc(l.Grants, expired) || !slices.ContainsFunc(l.Grants, released) {
+		return r.Tolerance.Recheck
+	}
+	return r.Tolerance.Wakeup
+}
+
+// refusedReentries finds holders that could not enter their own lock again, although no fault had
+// touched it.
+func (j *judge) refusedReentries(l *facts.Lock) {
+	for _, g := range l.Grants {
+		for _, o := range g.Nested {
+			if o.Call.Do == history.Reenter && o.Result() == history.Gone && g.PromisedAt(facts.Pos(o.Ret)-1) && !j.r.Troubled(g, o) {
+				j.add(Finding{
+					ID: RefusedHolder, Blame: BlameLibrary, Lock: l.Name, Grants: ids(g), At: o.Ret.T,
+					Words: fmt.Sprintf("%s could not enter %s again at %s, although it held it. It had got it at %s", g.Host, j.name(l.Name), j.at(o.Ret), j.at(g.Ret())),
+				})
+			}
+		}
+	}
+}

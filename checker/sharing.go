@@ -1,0 +1,147 @@
+package checker
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"lockchaos/checker/facts"
+	"lockchaos/history"
+)
+
+// This file judges a lock whose key cannot tell who holds it, see facts.Run.ByClaims.
+
+// basis returns the value of Verdict.Basis.
+func basis(r *facts.Run) string {
+	const claims = "judged from the grants and leases that the hosts report, because "
+	switch {
+	case r.Permits() > 1:
+		return fmt.Sprintf("%sthe lock has %d permits; the data is not judged", claims, r.Permits())
+	case r.Can.Read:
+		return claims + "readers share the lock"
+	case r.Can.SeveralKeys:
+		return claims + "the lock is in several keys"
+	}
+	return ""
+}
+
+// crowd is a set of grants that the lock must not admit together.
+type crowd struct {
+	grants   []*facts.Grant // in the order of their returns
+	from, to facts.Edge
+}
+
+// crowds returns each set of grants whose intervals break the rule of the lock, once.
+func crowds(r *facts.Run, intervals []facts.Interval) []crowd {
+	var all []crowd
+	seen := map[string]bool{}
+	for s, open := range r.Admits(intervals).Excess {
+		c := crowd{[]*facts.Grant{r.Grants[s.Grant]}, facts.Edge{Pos: s.Start, T: s.StartT}, facts.Edge{Pos: s.End, T: s.EndT}}
+		for _, o := range open {
+			if s.Shared && o.Shared {
+				continue
+			}
+			c.grants = append(c.grants, r.Grants[o.Grant])
+			if o.End < c.to.Pos {
+				c.to = facts.Edge{Pos: o.End, T: o.EndT}
+			}
+		}
+		slices.SortFunc(c.grants, func(a, b *facts.Grant) int { return a.Index - b.Index })
+		if key := fmt.Sprint(ids(c.grants...)); !seen[key] {
+			seen[key], all = true, append(all, c)
+		}
+	}
+	return all
+}
+
+// claimedTwice finds more running leases than the lock admits.
+func (j *judge) claimedTwice(l *facts.Lock) {
+	for _, c := range crowds(j.r, l.Promises) {
+		f := j.crowded(DoubleGrant, l, c, "had")
+		since := c.from.Pos
+		for _, g := range c.grants {
+			since, j.overtaken[g.Index] = min(since, g.Called()), true
+		}
+		var by *facts.Fault
+		if f.Cause, by = serviceFailure(j.r, since, c.from.Pos); by != nil {
+			f.Words += " (" + j.strike(by) + ")"
+		} else {
+			f.Blame = BlameLibrary
+		}
+		j.add(f)
+	}
+}
+
+// serviceFailure returns a fault after which the servers may have dropped a lease between two
+// positions, with the cause that it stands for. The fault is nil if there is none.
+func serviceFailure(r *facts.Run, from, to int64) (cause string, by *facts.Fault) {
+	if f := r.LastOf(facts.StateLoss, from, to, ""); f != nil {
+		return CauseStateLoss, f
+	}
+	if f := r.LastOf(facts.ClockFaults, 0, to, ""); f != nil { // the clock may stay wrong
+		return CauseEarlyExpiry, f
+	}
+	if f := r.LastOf(slices.Concat(promoting, []string{history.CutsLinks}), 0, to, ""); f != nil && r.FailsOver() {
+		return CauseSplit, f
+	}
+	return "", nil
+}
+
+// believedTwice finds hosts that relied on the lock after their lease, while it had no room for them.
+func (j *judge) believedTwice(l *facts.Lock) {
+	for _, c := range crowds(j.r, l.Beliefs) {
+		if i := slices.IndexFunc(c.grants, func(g *facts.Grant) bool { return !g.PromisedAt(c.from.Pos) }); i >= 0 {
+			f := j.crowded(StaleHolder, l, c, "relied on")
+			f.Words += ". " + capital(j.tellKept(c.grants[i], c.from.Pos))
+			j.add(f)
+		}
+	}
+}
+
+// crowded returns the finding for a crowd. did says what its hosts did with the lock.
+func (j *judge) crowded(id string, l *facts.Lock, c crowd, did string) Finding {
+	var who, when []string
+	for _, g := range c.grants {
+		name := g.Host
+		if g.Reader() {
+			name = "the reader " + name
+		} else if j.r.Can.Read {
+			name = "the writer " + name
+		}
+		who, when = append(who, name), append(when, fmt.Sprintf("%s got it at %s", g.Host, j.at(g.Ret())))
+	}
+	last := len(who) - 1
+	words := fmt.Sprintf("%s and %s %s %s at the same time", strings.Join(who[:last], ", "), who[last], did, j.name(l.Name))
+	if j.r.Permits() > 1 {
+		words += fmt.Sprintf(", but it has only %d permits", j.r.Permits())
+	}
+	return Finding{ID: id, Lock: l.Name, Grants: ids(c.grants...), At: c.from.T, Lasted: c.to.T - c.from.T, Words: words + ". " + strings.Join(when, ", ")}
+}
+
+// claimedLosses finds holders whose extend or release found the lock gone before the end of the lease,
+// although no fault had touched them or a node.
+func (j *judge) claimedLosses(l *facts.Lock) {
+	for _, g := range l.Grants {
+		end := g.Call().T + j.r.ClaimedFor(g, g.Acquire)
+		for _, o := range facts.ByReturn(slices.Concat(g.Extends, g.Releases)) {
+			if o.Call.Do == history.Extend && len(g.Releases) > 0 && o.Ret.Seq > g.Releases[0].Call.Seq {
+				continue // the extend raced with the release
+			}
+			if o.Call.Do == history.Extend && o.Result() == history.OK {
+				end = o.Call.T + j.r.ClaimedFor(g, o)
+				continue
+			}
+			if o.Result() != history.Gone || o.Ret.T >= end || j.overtaken[g.Index] || j.r.Troubled(g, o) {
+				break
+			}
+			if _, by := serviceFailure(j.r, g.Called(), facts.Pos(o.Ret)); by == nil {
+				j.add(Finding{
+					ID: EarlyLoss, Blame: BlameLibrary, Lock: l.Name, Grants: ids(g), At: o.Ret.T, Lasted: end - o.Ret.T,
+					Words: fmt.Sprintf("the %s of %s found %s gone at %s, %s before the end of its lease. %s had got it at %s",
+						o.Call.Do, g.Host, j.name(l.Name), j.at(o.Ret), ms(end-o.Ret.T), g.Host, j.at(g.Ret())),
+				})
+			}
+			break
+		}
+	}
+}
