@@ -39,6 +39,15 @@ type Answer struct {
 	Failed []string
 	// Tried counts the broken scenarios and all scenarios, by guard.
 	Tried map[string]*Share
+	// Topology names the servers on which the lock of a user ran, such as "five nodes".
+	Topology string
+	// Basis is the checker.Verdict.Basis of its runs.
+	Basis string
+	// Untested is set if the lock got no fault, but other locks did. Summaries leave it out.
+	Untested bool
+
+	safeRuns int  // the number of runs behind Withstood
+	unlike   bool // the other locks got different tests
 }
 
 // Harm is one kind of damage with its causes.
@@ -67,54 +76,57 @@ func (d *Digest) Answers() []*Answer {
 		rows = rows[n:]
 	}
 	slices.SortStableFunc(all, func(a, b *Answer) int { return len(b.Questions) - len(a.Questions) })
+	arrange(all)
 	return all
 }
 
 // compare says how the lock of --lock compares with a correct one. It returns "" without --lock.
 // Only a safety result counts as a difference: the machine may have caused any other difference.
+// A known fault is as expected, but it is still a difference.
 func (a *Answer) compare(rows []Row) string {
 	runs, same := 0, 0
 	worse, findings := 0, []string(nil)
-	for _, r := range rows {
-		for _, c := range r.Cells {
-			if c == nil {
-				continue
+	for c, t := range runsOf(rows) {
+		if t.Lock == "" || t.Replaced && t.AsExpected {
+			continue
+		}
+		runs++
+		if t.ExitCode() != results.ExitUnexpected && len(t.Known) == 0 {
+			if t.AsExpected && !t.Doubted() && !t.unclear() {
+				same++
 			}
-			for _, t := range c.Runs {
-				if t.Lock == "" || t.Replaced && t.AsExpected {
-					continue
-				}
-				runs++
-				if t.AsExpected && !t.Doubted() && !t.unclear() {
-					same++
-				}
-				if t.ExitCode() != results.ExitUnexpected {
-					continue
-				}
-				worse++
-				a.Worse = true
-				if c.Column != controlColumn && c.harm() != "" && !slices.Contains(a.Own, c.cause()) {
-					a.Own = append(a.Own, c.cause())
-				}
-				for _, d := range t.Differences {
-					if id, _, ok := strings.Cut(d.Text, " was found"); ok && d.Kind == scenario.Safety && !slices.Contains(findings, id) {
-						findings = append(findings, id)
-					}
-				}
+			continue
+		}
+		worse++
+		a.Worse = true
+		if c.Column != controlColumn && c.harm() != "" {
+			a.Own = appendNew(a.Own, c.cause())
+		}
+		for _, d := range t.Differences {
+			if id, _, ok := strings.Cut(d.Text, " was found"); ok && d.Kind == scenario.Safety {
+				findings = appendNew(findings, id)
 			}
 		}
+		for _, id := range t.Known {
+			findings = appendNew(findings, id+" (known)")
+		}
 	}
+	all := count(runs, "run") + a.on()
 	switch {
 	case runs == 0:
 		return ""
 	case worse > 0:
-		return strings.TrimSuffix(fmt.Sprintf("worse than a correct lock in %d of %s: %s", worse, count(runs, "run"), upTo(findings, 4)), ": ")
+		s := strings.TrimSuffix(fmt.Sprintf("worse than a correct lock in %d of %s: %s", worse, count(runs, "run"), upTo(findings, 4)), ": ")
+		if a.Topology != "" {
+			s += "; it ran" + a.on()
+		}
+		return s
 	case same == 0:
-		return "no run shows how it compares with a correct lock"
+		return "no run" + a.on() + " shows how it compares with a correct lock"
 	case same < runs:
-		return fmt.Sprintf("no difference from a correct lock in %d of %s, and the others are unclear", same, count(runs, "run"))
+		return fmt.Sprintf("no difference from a correct lock in %d of %s, and the others are unclear", same, all)
 	}
-	return fmt.Sprintf("no difference from a correct lock in %s", count(runs, "run"))
+	return "no difference from a correct lock in " + all
 }
 
 // systemAbout returns the first clause of the description of a lock system, or "" if there is none.
@@ -182,15 +194,17 @@ func (d *Digest) answer(rows []Row) *Answer {
 	a.Helped = slices.DeleteFunc(a.Helped, func(guard string) bool { return slices.Contains(a.Failed, guard) })
 	for _, c := range rows[lockAlone].Cells {
 		if c != nil && c.Column != controlColumn && c.Mark == string(checker.Safe) && len(c.faults()) > 0 && !seen[c.cause()] {
-			seen[c.cause()] = true
-			a.Withstood = append(a.Withstood, c.cause())
+			a.Withstood, a.safeRuns = appendNew(a.Withstood, c.cause()), a.safeRuns+c.Rate.Of
 		}
 	}
 	for _, h := range append(a.Broken, a.Costs...) {
 		sortCauses(h.Causes)
 	}
 	sortCauses(a.Withstood)
-	a.Compared = a.compare(rows)
+	a.noteReach(rows)
+	if a.Compared = a.compare(rows); a.Compared == "" {
+		a.About += a.on()
+	}
 	for _, r := range rows {
 		for _, c := range r.Cells { // the controls and the baseline come first
 			if c == nil || c.Column != controlColumn && c.Column != baseline {
@@ -212,9 +226,10 @@ func (d *Digest) answer(rows []Row) *Answer {
 
 // twoHolders reports whether the lock admitted two hosts without a fault.
 func (t *RunSummary) twoHolders() bool {
-	return t.ExitCode() == results.ExitUnexpected && !t.Disturbed() && t.Verdict != nil && len(t.Verdict.Faults) == 0 &&
+	known := slices.Contains(t.Known, checker.DoubleGrant)
+	return (known || t.ExitCode() == results.ExitUnexpected) && !t.Disturbed() && t.Verdict != nil && len(t.Verdict.Faults) == 0 &&
 		slices.ContainsFunc(t.Verdict.Findings, func(f checker.Finding) bool {
-			return f.ID == checker.DoubleGrant && f.Blame == "library" && !f.Excused
+			return f.ID == checker.DoubleGrant && (known || f.LibraryFault())
 		})
 }
 
@@ -223,7 +238,7 @@ func (a *Answer) noFault() string {
 	if a.NoFault == "" {
 		return ""
 	}
-	return fmt.Sprintf("two hosts get the lock even without a fault (%s)", a.NoFault)
+	return fmt.Sprintf("two hosts get the lock%s even without a fault (%s)", a.on(), a.NoFault)
 }
 
 // sortCauses sorts causes in the order of the fault catalogue, which starts with the most common
@@ -319,5 +334,5 @@ func (c *Cell) faults() []string {
 // - The run is violated, and the scenario accepts any outcome.
 func (t *RunSummary) unclear() bool {
 	v := t.Verdict
-	return v != nil && (v.Prevented || v.Outcome == checker.Violated && t.Manifest != nil && t.Manifest.Expect.Outcome == scenario.AnyOutcome)
+	return v != nil && (v.Prevented || v.Outcome == checker.Violated && t.Manifest != nil && cmp.Or(t.Manifest.Expect.Correct, &t.Manifest.Expect).Outcome == scenario.AnyOutcome)
 }

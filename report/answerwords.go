@@ -13,6 +13,7 @@ import (
 // Verdict says in a few words how many locks broke. For a single lock of a user, it compares that
 // lock with a correct one.
 func Verdict(all []*Answer) string {
+	all = firstScreen(all)
 	broke, untested := 0, 0
 	for _, a := range all {
 		switch a.Tone() {
@@ -29,7 +30,7 @@ func Verdict(all []*Answer) string {
 	case len(all) == 1 && all[0].Compared != "":
 		compared := all[0].Compared
 		if i := strings.IndexAny(compared, ":;"); i >= 0 {
-			compared = compared[:i]
+			compared = compared[:i] + all[0].on()
 		}
 		return all[0].System + ": " + compared
 	case untested == len(all):
@@ -103,17 +104,34 @@ func (a *Answer) BrokenBy(width int) string {
 			causes, cases = append(causes, h.Causes...), append(cases, h.Cases...)
 		}
 		sortCauses(causes)
-		if all := append(causes, cases...); len(all) > 0 {
-			return with + fitWords(slices.Compact(all), width)
+		if all := slices.Compact(append(causes, cases...)); len(all) > 0 && a.unlike {
+			return with + examples(all, width)
+		} else if len(all) > 0 {
+			return with + fitWords(all, width)
 		}
 	}
 	if len(a.Withstood) > 0 {
-		return with + "nothing; it withstood " + fitWords(a.Withstood, width-len("nothing; it withstood "))
+		nothing := "nothing in " + count(a.safeRuns, "run") + " with "
+		return with + nothing + fitWords(a.Withstood, width-len(nothing))
 	}
 	if len(a.Tried) > 0 {
 		return "not tested under faults"
 	}
 	return "inconclusive"
+}
+
+// examples lists the first causes that fit into a line. It does not count the others, because their
+// number shows only how many tests the lock got.
+func examples(causes []string, width int) string {
+	const more = ", …"
+	s := causes[0]
+	for _, cause := range causes[1:] {
+		if utf8.RuneCountInString(s+", "+cause+more) > width {
+			return s + more
+		}
+		s += ", " + cause
+	}
+	return s
 }
 
 // SafeWith names the guards that protected the data, in at most width characters. It returns "" if
@@ -129,7 +147,7 @@ func (a *Answer) SafeWith(width int) string {
 // lock, and the causes that broke the tested lock.
 func (a *Answer) Words() string {
 	s := a.words(2)
-	for _, before := range []string{a.Compared, a.About} {
+	for _, before := range []string{a.Basis, a.Compared, a.About} {
 		if before != "" {
 			s = before + ". " + capital(s)
 		}
@@ -159,7 +177,7 @@ func (a *Answer) words(most int) string {
 		parts = append(parts, "not safe with "+upTo(a.Failed, most))
 	}
 	if len(a.Withstood) > 0 {
-		parts = append(parts, "withstands "+upTo(a.Withstood, most))
+		parts = append(parts, "no damage seen in "+count(a.safeRuns, "run")+" with "+upTo(a.Withstood, most))
 	}
 	switch {
 	case len(a.Tried) == 0:

@@ -29,14 +29,14 @@ const (
 // runs. For a single scenario it says what happened. width is the width of the terminal, or 0 if w
 // is not a terminal.
 func Brief(w io.Writer, d *Digest, width int) error {
-	all, text, table, wide := d.Answers(), "", "", briefWidth
+	all, text, table, wide := firstScreen(d.Answers()), "", "", briefWidth
 	if width > 0 {
 		wide = min(width, wide)
 	}
 	if len(d.Questions) == 1 {
 		text = d.Questions[0].outcomes(wide)
-		if all[0].Compared != "" {
-			text = hanging(wide, "", 2, all[0].System+": "+all[0].Compared+".") + "\n" + text
+		if a := all[0]; a.Compared+a.Topology+a.Basis != "" {
+			text = hanging(wide, "", 2, a.System+": "+strings.Join(appendNew(nil, cmp.Or(a.Compared, a.About), a.Basis), "; ")+".") + "\n" + text
 		}
 	} else {
 		text, table = answerTable(all, wide), d.guardTable(all, wide)
@@ -72,7 +72,9 @@ func (d *Digest) expected() string {
 	as := d.Counted()
 	switch {
 	case d.replaced():
-		good = "as with a correct lock"
+		if knownFaults(as) == "" {
+			good = "as with a correct lock"
+		}
 	case d.selfTest():
 		subject, good = "self-test of this program: ", "as documented"
 	}
@@ -96,10 +98,26 @@ func (d *Digest) expected() string {
 	if prevented > 0 {
 		s += fmt.Sprintf(" (in %d, the tested situation did not occur, perhaps because of the lock)", prevented)
 	}
+	s += knownFaults(as)
 	if doubted > 0 {
 		s += whyDoubted(as, doubted)
 	}
 	return s
+}
+
+// knownFaults counts the runs that show a known fault, and names their locks. It returns the end of a
+// sentence, or "".
+func knownFaults(as []*results.Assessment) string {
+	n, systems := 0, []string(nil)
+	for _, a := range results.NotReplaced(as) {
+		if len(a.Known) > 0 {
+			n, systems = n+1, appendNew(systems, a.System)
+		}
+	}
+	if n == 0 {
+		return ""
+	}
+	return fmt.Sprintf("; known faults of %s showed in %s", strings.Join(systems, ", "), count(n, "run"))
 }
 
 // Counted returns the runs that count: all except replaced tries. With --lock, it also leaves out
@@ -167,8 +185,11 @@ func answerTable(all []*Answer, width int) string {
 		cause, helped := a.BrokenBy(middle-2), a.SafeWith(right)
 		text += strings.TrimRight(pad(clean.Line(a.System, maxName), left)+pad(clean.Line(cause, maxWords), middle)+helped, " ") + "\n"
 		if about := cmp.Or(a.Compared, a.About); about != "" && (a.Compared != "" || 2*len(all) < most) {
-			text += hanging(width, "  ", 2, about)
+			text += hanging(width, "  ", 2, strings.Join(appendNew(nil, about, a.Basis), "; "))
 		}
+	}
+	if warning := NoRanking(all); warning != "" {
+		text += hanging(width, "", 0, warning)
 	}
 	return text + "\n"
 }
@@ -193,6 +214,9 @@ func fitWords(words []string, width int) string {
 // leaves out the locks and the guards with the fewest scenarios.
 func (d *Digest) guardTable(all []*Answer, width int) string {
 	const most = 4
+	if NoRanking(all) != "" {
+		all = []*Answer{total(all)}
+	}
 	tried := map[string]int{}
 	small := max(0, len(all)-most)
 	all = all[:len(all)-small]
@@ -242,6 +266,18 @@ func (d *Digest) guardTable(all []*Answer, width int) string {
 		rarest := slices.MinFunc(guards, func(a, b string) int { return tried[a] - tried[b] })
 		guards = slices.DeleteFunc(guards, func(g string) bool { return g == rarest })
 	}
+}
+
+// total adds up the scenarios of all locks, by guard.
+func total(all []*Answer) *Answer {
+	sum := &Answer{System: "all locks", Tried: map[string]*Share{}}
+	for _, a := range all {
+		for guard, share := range a.Tried {
+			before := cmp.Or(sum.Tried[guard], &Share{})
+			sum.Tried[guard] = &Share{before.Broken + share.Broken, before.Of + share.Of}
+		}
+	}
+	return sum
 }
 
 // guard returns the description of a guard. All workloads with this guard describe it alike.

@@ -59,14 +59,14 @@ func Comment(w io.Writer, d *Digest) error {
 }
 
 func markdownSelfTest(d *Digest) string {
-	return md(d.SelfTest()) + ".\n"
+	return strings.TrimSpace(md(d.SelfTest())+". "+NoRanking(d.Answers())) + "\n"
 }
 
 // markdownAnswers returns a line for each lock system. The value of most is the maximum number of
 // systems. A last line counts the omitted systems.
 func markdownAnswers(d *Digest, most int) []string {
 	var lines []string
-	all := d.Answers()
+	all := firstScreen(d.Answers())
 	for i, s := range all {
 		if i == most {
 			lines = append(lines, fmt.Sprintf("- and %d more: see the report\n", len(all)-i))
@@ -137,8 +137,8 @@ func markdownScenarios(d *Digest) []string {
 	return rows
 }
 
-// Problems lists the problems of a run except its findings: an error, unexpected results, and
-// reasons why the run proves nothing.
+// Problems lists the problems of a run except its findings: an error, unexpected results, known
+// faults, and reasons why the run proves nothing.
 func Problems(t *RunSummary) []string {
 	var all []string
 	if t.Error != "" {
@@ -146,6 +146,9 @@ func Problems(t *RunSummary) []string {
 	}
 	for _, d := range t.Differences {
 		all = append(all, "not as expected: "+d.Text)
+	}
+	if len(t.Known) > 0 {
+		all = append(all, "a known fault of this lock, which a correct lock does not have: "+strings.Join(t.Known, ", "))
 	}
 	if t.Verdict != nil {
 		for _, r := range t.Verdict.Reasons {

@@ -243,7 +243,7 @@ func tally(v *checker.Verdict, which func(checker.Finding) bool) string {
 }
 
 // blameWords explains the names in a verdict that a new reader does not understand.
-var blameWords = map[string]string{"holder": "host that continued without the lock"}
+var blameWords = map[string]string{checker.BlameHolder: "host that continued without the lock"}
 
 // blameText names the components to blame for the first causes.
 func blameText(v *checker.Verdict) string {
@@ -307,7 +307,7 @@ func lockBug(a *results.Assessment) string {
 		odd := func(d scenario.Difference) bool {
 			return d.Kind == scenario.Safety && strings.HasPrefix(d.Text, f.ID+" was found")
 		}
-		if f.Blame != "library" || f.Excused || !slices.ContainsFunc(a.Differences, odd) {
+		if !f.LibraryFault() || !slices.ContainsFunc(a.Differences, odd) {
 			continue
 		}
 		if main >= 0 && (i == main || a.Verdict.Findings[main].Follows == i+1) {
@@ -366,6 +366,7 @@ func summary(b *strings.Builder, as []*results.Assessment, dir string) {
 	if doubted > 0 {
 		fmt.Fprintf(b, ", %d NOT to be trusted (marked ?)", doubted)
 	}
+	b.WriteString(knownFaults(as))
 	if n := len(as) - standing; n > 0 {
 		fmt.Fprintf(b, "; %s repeated, because the machine disturbed them", tries(n))
 	}

@@ -37,6 +37,8 @@ type Assessment struct {
 	Spoilt int `json:"spoilt,omitempty"`
 	// Differences lists the differences between the verdict and the expected one.
 	Differences []scenario.Difference `json:"differences,omitempty"`
+	// Known lists the findings that are as expected only because they are known faults of the lock.
+	Known []string `json:"known,omitempty"`
 	// Error is set if the harness failed.
 	Error   string           `json:"error,omitempty"`
 	Verdict *checker.Verdict `json:"verdict,omitempty"`
@@ -85,7 +87,7 @@ func judge(ctx context.Context, dir string, draw bool) (*Assessment, error) {
 		a.Error = err.Error()
 		return a, err
 	}
-	a.Differences = m.Expect.Compare(a.Verdict)
+	a.Differences, a.Known = m.Expect.Compare(a.Verdict), m.knownFaults(a.Verdict)
 	a.AsExpected = len(a.Differences) == 0 && a.Error == ""
 	if h != nil && (draw || !a.AsExpected) {
 		if err := savePage(dir, h, a.Verdict.Oracles); err != nil {
@@ -96,6 +98,16 @@ func judge(ctx context.Context, dir string, draw bool) (*Assessment, error) {
 		a.Replace()
 	}
 	return a, a.SaveVerdict()
+}
+
+// knownFaults returns the value of Assessment.Known. An older manifest does not have the result of a
+// correct lock. There, a replaced lock lacks OtherLock only if its result is listed as known.
+func (m *Manifest) knownFaults(v *checker.Verdict) []string {
+	e := m.Expect
+	if m.Lock != "" && !e.OtherLock && e.Correct == nil {
+		e.Correct = &scenario.Expect{Outcome: scenario.AnyOutcome, May: []string{checker.Unavailable}, OtherLock: true}
+	}
+	return e.KnownFaults(v)
 }
 
 // assessment returns a new assessment of the run. Its Verdict is not set.
@@ -167,7 +179,7 @@ func noHistoryReason(err error) string {
 func inconclusive(reason string) *checker.Verdict {
 	return &checker.Verdict{
 		Outcome: checker.Inconclusive, Lock: checker.Inconclusive, Resource: checker.Inconclusive, Reasons: []string{reason},
-		Findings: []checker.Finding{{ID: checker.NoConclusion, Blame: "harness", Words: reason}},
+		Findings: []checker.Finding{{ID: checker.NoConclusion, Blame: checker.BlameHarness, Words: reason}},
 	}
 }
 

@@ -66,11 +66,11 @@ func (e Expect) Unexpected(f checker.Finding) (Difference, bool) {
 		return slices.ContainsFunc(list, func(want string) bool { return matches(want, f) })
 	}
 	switch {
-	case f.Excused:
+	case f.Excused, e.OtherLock && f.Suspicion():
 		return Difference{}, false
 	case listed(e.Never):
 		return Difference{Safety, f.ID + " was found, but the scenario forbids it"}, true
-	case e.OtherLock && f.Blame == "library":
+	case e.OtherLock && f.LibraryFault():
 		return Difference{Safety, f.ID + " was found, and the library is to blame"}, true
 	case listed(e.Findings) || listed(e.May):
 		return Difference{}, false
@@ -78,6 +78,8 @@ func (e Expect) Unexpected(f checker.Finding) (Difference, bool) {
 		return Difference{Availability, "fewer acquires than the scenario demands"}, true
 	case f.ID == checker.Wedge:
 		return Difference{Availability, "nobody could get the lock any more"}, true
+	case (f.ID == checker.Lockout || f.ID == checker.SleepingWaiter) && !f.Suspicion():
+		return Difference{Availability, "a host could not get the lock although it was free"}, true
 	case e.Outcome == AnyOutcome || e.anyViolation() || f.Contained || !checker.Safety(f.ID):
 		return Difference{}, false
 	}

@@ -184,3 +184,12 @@ func TestCatalogue(t *testing.T) {
 		}
 	}
 }
+
+func TestSuspicionIsNoAccusation(t *testing.T) {
+	e := scenario.Expect{Outcome: "safe", Never: []string{checker.LongLease}, OtherLock: true}
+	for blame, want := range map[string]bool{checker.BlameUnknown: false, checker.BlameLibrary: true} {
+		if _, got := e.Unexpected(checker.Finding{ID: checker.LongLease, Blame: blame}); got != want {
+			t.Errorf("blame %s: unexpected is %t", blame, got)
+		}
+	}
+}

@@ -203,6 +203,8 @@ type Expect struct {
 	// then accepted. An inconclusive run is accepted if the lock may have prevented a step of the
 	// scenario. A finding that blames the library is never accepted.
 	OtherLock bool `yaml:"other_lock,omitempty" json:"other_lock,omitempty"`
+	// Correct is the result of a correct lock. It is set only if this result is a known fault.
+	Correct *Expect `yaml:"-" json:"correct,omitempty"`
 }
 
 const (

@@ -54,6 +54,8 @@ type Entry struct {
 	// Guards limits the runs to these guards. Trials is the number of trials (1).
 	Guards []string `yaml:"guards,omitempty"`
 	Trials int      `yaml:"trials,omitempty"`
+	// Except lists locks of the suite with which the situation of the scenario cannot occur.
+	Except []string `yaml:"except,omitempty"`
 }
 
 // UnmarshalYAML reads a name, or the keys of an Entry.
@@ -131,6 +133,9 @@ func (s *Suite) validate() []*problem {
 		for k, g := range e.Guards {
 			p = first(p, oneOf(fmt.Sprintf("%s.guards[%d]", path, k), g, workloads.Forms()))
 		}
+		for k, lock := range e.Except {
+			p = first(p, must(slices.Contains(s.Locks, lock), fmt.Sprintf("%s.except[%d]", path, k), "%q is not in the list locks", lock))
+		}
 		ps = append(ps, p)
 	}
 	return ps
@@ -185,6 +190,7 @@ type Selection struct {
 // Select looks up all scenarios of a suite. A later entry for a scenario replaces an earlier one.
 func (s *Suite) Select(c Catalogue) (*Selection, error) {
 	sel := &Selection{Trials: map[string]int{}}
+	except := map[string][]string{} // by scenario
 	for i, e := range s.Scenarios {
 		found, err := s.entry(c, fmt.Sprintf("scenarios[%d]", i), e)
 		if err != nil {
@@ -199,7 +205,7 @@ func (s *Suite) Select(c Catalogue) (*Selection, error) {
 			if have := sel.Scenarios[k]; have.File != one.File {
 				return nil, s.at(&problem{fmt.Sprintf("scenarios[%d]", i), fmt.Sprintf("two scenarios have the name %s: %s and %s", one.Name, have.File, one.File)})
 			}
-			sel.Scenarios[k], sel.Trials[one.Name] = one, e.Trials
+			sel.Scenarios[k], sel.Trials[one.Name], except[one.Name] = one, e.Trials, e.Except
 		}
 	}
 	if len(s.Locks) > 0 {
@@ -208,6 +214,9 @@ func (s *Suite) Select(c Catalogue) (*Selection, error) {
 		if err != nil {
 			return nil, s.at(&problem{"locks", err.Error()})
 		}
+		sel.Scenarios = slices.DeleteFunc(sel.Scenarios, func(one *Scenario) bool {
+			return slices.Contains(except[one.OriginalName], one.ReplacementLock)
+		})
 		for _, one := range sel.Scenarios {
 			sel.Trials[one.Name] = sel.Trials[one.OriginalName]
 		}
@@ -217,11 +226,11 @@ func (s *Suite) Select(c Catalogue) (*Selection, error) {
 				switch {
 				case path.Dir(one.Name) == name:
 					for guard := range one.Expect {
-						one.Expect[guard] = s.Known[name]
+						one.Expect[guard] = s.Known[name].insteadOf(one.Expect[guard])
 					}
 					one.Control, found = NoControl, true
 				case one.Name == name && one.Expect[workload.None].Outcome != "":
-					one.Expect[workload.None], found = s.Known[name], true
+					one.Expect[workload.None], found = s.Known[name].insteadOf(one.Expect[workload.None]), true
 				}
 			}
 			if !found {

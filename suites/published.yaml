@@ -24,7 +24,9 @@ known: # see docs/record.md
 scenarios: # without guards, which protect the resource from any lock
   - {scenario: single/baseline, guards: [none]}
   - {scenario: single/pause-after-acquire, guards: [none]}
-  - {scenario: single/overrun, guards: [none]}
+  - scenario: single/overrun
+    guards: [none]
+    except: [rueidislock, etcd, go-zookeeper, kazoo, curator, leaderelection, leaderelection-release, postgres] # they keep the lock while the host works
   - single/watchdog-long-work
   - {scenario: single/partition-holder, guards: [none]}
   - single/told-in-time

@@ -28,7 +28,7 @@ var files embed.FS
 var tmpl = template.Must(template.New("page.tmpl").Funcs(template.FuncMap{
 	"plain": plain, "time": drawing.Time, "css": func() template.CSS { return template.CSS(CSS()) }, "word": word,
 	"problems": report.Problems, "short": short, "sentence": sentence,
-	"verdict": report.Verdict, "said": said, "fault": fault, "trial": trial, "world": report.WorldWords,
+	"verdict": report.Verdict, "unranked": report.NoRanking, "said": said, "fault": fault, "trial": trial, "world": report.WorldWords,
 }).ParseFS(files, "page.tmpl", "batch.tmpl", "compare.tmpl"))
 
 // File is the name of the page in a directory of results.

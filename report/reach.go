@@ -1,0 +1,126 @@
+package report
+
+import (
+	"encoding/json"
+	"fmt"
+	"path"
+	"slices"
+	"strconv"
+	"strings"
+
+	"lockchaos/locks"
+	"lockchaos/scenario"
+)
+
+// This file says how far an answer reaches: on which servers a lock ran, and with which tests.
+
+// topology names the lock servers of a run, such as "five nodes". It returns "" if they are unknown.
+func (t *RunSummary) topology() string {
+	var o struct {
+		Lock struct {
+			System string
+			Nodes  any
+		}
+	}
+	if t.Manifest == nil || json.Unmarshal(t.Manifest.Options, &o) != nil {
+		return ""
+	}
+	sys, err := locks.Find(o.Lock.System)
+	switch {
+	case o.Lock.Nodes != nil:
+		return layoutWords(fmt.Sprint(o.Lock.Nodes))
+	case err != nil:
+		return ""
+	case sys.Service != "":
+		return sys.Service
+	case sys.Sentinels > 0:
+		return layoutWords(string(scenario.LayoutSentinel))
+	}
+	return layoutWords(strconv.Itoa(sys.Nodes))
+}
+
+func layoutWords(layout string) string {
+	if words, ok := map[string]string{"1": "one node", "3": "three nodes", "5": "five nodes", string(scenario.LayoutSentinel): "Sentinel"}[layout]; ok {
+		return words
+	}
+	return layout
+}
+
+// noteReach sets the topology and the basis of an answer.
+func (a *Answer) noteReach(rows []Row) {
+	var all []string
+	for _, t := range runsOf(rows) {
+		if t.Verdict != nil && t.Verdict.Basis != "" {
+			a.Basis = t.Verdict.Basis
+		}
+		if t.Lock != "" || t.System == locks.External { // the name of a built-in lock tells its topology
+			all = appendNew(all, t.topology())
+		}
+	}
+	a.Topology = strings.Join(all, " and ")
+}
+
+// on returns the topology as the end of a sentence, or "".
+func (a *Answer) on() string {
+	if a.Topology == "" {
+		return ""
+	}
+	return " on " + a.Topology
+}
+
+// runsOf yields each run of some rows with its cell.
+func runsOf(rows []Row) func(func(*Cell, *RunSummary) bool) {
+	return func(yield func(*Cell, *RunSummary) bool) {
+		for _, r := range rows {
+			for _, c := range r.Cells {
+				for i := 0; c != nil && i < len(c.Runs); i++ {
+					if !yield(c, c.Runs[i]) {
+						return
+					}
+				}
+			}
+		}
+	}
+}
+
+// appendNew appends the words that are not empty and not in the list yet.
+func appendNew(list []string, words ...string) []string {
+	for _, w := range words {
+		if w != "" && !slices.Contains(list, w) {
+			list = append(list, w)
+		}
+	}
+	return list
+}
+
+// arrange marks the answers that leave the first screen, and those that must not be ranked.
+func arrange(all []*Answer) {
+	tested := slices.DeleteFunc(slices.Clone(all), func(a *Answer) bool { return a.Tone() == "" && len(a.Tried) > 0 && a.Compared == "" })
+	unlike := slices.ContainsFunc(tested, func(a *Answer) bool { return a.Compared == "" && !slices.Equal(a.tests(), tested[0].tests()) })
+	for _, a := range all {
+		a.Untested, a.unlike = len(tested) > 0 && !slices.Contains(tested, a), unlike
+	}
+}
+
+// tests returns the names of the scenarios without the lock, sorted.
+func (a *Answer) tests() []string {
+	var names []string
+	for _, q := range a.Questions {
+		names = append(names, path.Base(q.Scenario))
+	}
+	slices.Sort(names)
+	return names
+}
+
+// firstScreen returns the answers that a summary shows.
+func firstScreen(all []*Answer) []*Answer {
+	return slices.DeleteFunc(slices.Clone(all), func(a *Answer) bool { return a.Untested })
+}
+
+// NoRanking warns that the locks got different tests. It returns "" if they got the same.
+func NoRanking(all []*Answer) string {
+	if len(all) == 0 || !all[0].unlike {
+		return ""
+	}
+	return "This is no ranking: each lock got different tests. ./chaos versus gives them the same faults."
+}

@@ -1,0 +1,67 @@
+package report
+
+import (
+	"io"
+	"strings"
+	"testing"
+
+	"lockchaos/checker"
+	"lockchaos/results"
+)
+
+func paused(system, name string, outcome checker.Outcome, findings ...checker.Finding) *results.Saved {
+	a := assess(system, name, "none", 1, outcome, findings...)
+	a.Verdict.Faults = []checker.FaultOps{{ID: "f1", Name: "pause-host"}}
+	return &results.Saved{Assessment: a}
+}
+
+func briefly(w io.Writer, d *Digest) error { return Brief(w, d, 0) }
+
+func textOf(t *testing.T, write func(io.Writer, *Digest) error, runs ...*results.Saved) string {
+	t.Helper()
+	var b strings.Builder
+	if err := write(&b, NewDigest(runs)); err != nil {
+		t.Fatal(err)
+	}
+	return b.String()
+}
+
+func TestKnownFaultIsNamedEverywhere(t *testing.T) {
+	late, fine := paused("lib", "late", checker.Violated, checker.Finding{ID: checker.FalseLease}), paused("lib", "fine", checker.Safe)
+	late.Lock, fine.Lock, late.Known = "lib", "lib", []string{checker.FalseLease}
+	for _, write := range []func(io.Writer, *Digest) error{briefly, Markdown, Comment, JUnit, JSON} {
+		got := textOf(t, write, late, fine)
+		if !strings.Contains(got, "known fault") || strings.Contains(got, "no difference") || strings.Contains(got, "as with a correct lock") || strings.Contains(got, "like every lock") {
+			t.Error(got)
+		}
+	}
+}
+
+func TestAnswerNamesTopology(t *testing.T) {
+	for lock, want := range map[string]string{
+		`"system":"external","nodes":1`: "one node", `"system":"external","nodes":5`: "five nodes",
+		`"system":"external","nodes":"sentinel"`: "Sentinel", `"system":"redlock"`: "five nodes", `"system":"sentinel"`: "Sentinel",
+	} {
+		for _, flag := range []string{"python3 mine.py", ""} { // by --lock, or by a scenario
+			run := paused("external", "a", checker.Safe)
+			run.Lock, run.Manifest = flag, &results.Manifest{Options: []byte(`{"lock":{` + lock + `}}`)}
+			if got := textOf(t, briefly, run); !strings.Contains(got, " on "+want+".") {
+				t.Errorf("%s: %s", lock, got)
+			}
+		}
+	}
+}
+
+func TestUnlikeLocksAreNotRanked(t *testing.T) {
+	first := paused("first", "a", checker.Violated, checker.Finding{ID: checker.LostUpdate})
+	idle := &results.Saved{Assessment: assess("idle", baseline, "none", 1, checker.Safe)}
+	for _, write := range []func(io.Writer, *Digest) error{briefly, Comment} {
+		got := textOf(t, write, first, paused("second", "b", checker.Safe), idle)
+		if !strings.Contains(got, "chaos versus") || strings.Contains(got, "idle") || !strings.Contains(got, "in 1 run with a paused host") {
+			t.Error(got)
+		}
+		if got := textOf(t, write, first, paused("second", "a", checker.Safe), idle); strings.Contains(got, "no ranking") {
+			t.Error(got)
+		}
+	}
+}
