@@ -51,6 +51,7 @@ type Cluster struct {
 	// These fields do not change after Up.
 	group   service.Group
 	links   map[pair]*links.Link
+	api     *links.API
 	outside Outside
 
 	// These fields are set only if nodes talk to each other. They do not change after Up.
@@ -81,7 +82,7 @@ func newCluster(m *Machine, spec cluster.Spec, out Outside) *Cluster {
 	return &Cluster{
 		machine: m, spec: spec, outside: out, login: wire.Login(spec.Password), clients: wire.Clients{Login: wire.Login(spec.Password)},
 		families: map[string]*processList{}, observers: map[string]service.Observer{}, links: map[pair]*links.Link{},
-		peerListeners: map[string]*peerListener{}, hosts: map[string]*hostProc{},
+		peerListeners: map[string]*peerListener{}, hosts: map[string]*hostProc{}, api: links.NewAPI(spec.Password),
 	}
 }
 
@@ -140,6 +141,7 @@ func (c *Cluster) upLinks(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
+		l.UseAPI(c.api)
 		mu.Lock()
 		defer mu.Unlock()
 		c.links[p] = l
@@ -285,6 +287,7 @@ func (c *Cluster) close() error {
 	defer cancel()
 	list := slices.Collect(maps.Values(c.links))
 	all = errors.Join(all, concurrent.Each(list, func(l *links.Link) error { return l.Close(ctx) }))
+	c.api.Close()
 	for _, o := range c.observers {
 		o.Close()
 	}

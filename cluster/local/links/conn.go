@@ -11,9 +11,10 @@ import (
 // conn is one connection through a link: the client's side, the server's side
 // and the two flows between them.
 type conn struct {
-	link  *Link
-	name  string
-	probe bool // a connection of the harness, which is not counted
+	link     *Link
+	name     string
+	probe    bool // a connection of the harness, which is not counted
+	commands bool // the requests are Redis commands
 
 	client, server *net.TCPConn
 	flows          [directions]*flow
@@ -107,13 +108,12 @@ func (s source) Read(b []byte) (int, error) {
 			s.conn.clientGone.Store(true)
 		}
 		if err == nil && f.mayBypass() {
-			if s.dir == requests {
-				f.parse.skip(b[:n])
-			}
+			f.skip(b[:n])
 			s.conn.sinks[s.dir].put(b[:n])
 			continue
 		}
 		f.inToxiproxy.Add(int64(n))
+		f.meter.in(n, err != nil)
 		return n, err
 	}
 }
@@ -133,7 +133,7 @@ func (s source) note(b []byte, err error) {
 // mayBypass reports whether the current bytes may bypass Toxiproxy. Call it after the bytes were
 // read. Then it sees every rule whose Apply returned before the bytes were sent.
 func (f *flow) mayBypass() bool {
-	return f.inToxiproxy.Load() == 0 && f.link.rules.Load().quiet[f.dir] && !f.link.delayed.Load() && !f.lost.Load()
+	return f.inToxiproxy.Load() == 0 && f.link.rules.Load().quiet[f.dir] && !f.link.hasToxics.Load() && !f.lost.Load()
 }
 
 // sink is the end of one direction. It counts the delivered bytes. Its Write never fails: after a
@@ -154,6 +154,7 @@ var _ io.WriteCloser = (*sink)(nil)
 
 // Write is called by Toxiproxy.
 func (s *sink) Write(p []byte) (int, error) {
+	s.conn.flows[s.dir].meter.out(len(p))
 	s.put(p)
 	s.conn.flows[s.dir].inToxiproxy.Add(-int64(len(p)))
 	return len(p), nil
@@ -207,6 +208,11 @@ func (s *sink) count(n int) {
 
 // Close is called by Toxiproxy when the direction has ended.
 func (s *sink) Close() error {
+	f := s.conn.flows[s.dir]
+	close(f.closed)
+	if f.meter.closed() && f.link.resets(s.dir) {
+		s.conn.reset()
+	}
 	s.conn.end(s.dir)
 	return nil
 }

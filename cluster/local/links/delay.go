@@ -4,6 +4,8 @@ import (
 	"context"
 	"fmt"
 	"time"
+
+	"lockchaos/internal/toxic"
 )
 
 // delay is the latency that one id adds.
@@ -13,8 +15,7 @@ type delay struct{ latency, jitter time.Duration }
 // whole milliseconds. The latency is rounded up and the jitter down, so no message arrives too early.
 //
 // The delays of all ids are added up in one toxic. Each change removes it and adds a new one, and
-// bytes that wait in it are delivered at once. Never put two of these toxics on a link: if one is
-// removed while a connection ends, Toxiproxy mixes up its lists, and panics later.
+// bytes that wait in it are delivered at once.
 func (l *Link) Delay(ctx context.Context, id string, latency, jitter time.Duration) error {
 	if latency < 0 || jitter < 0 || latency+jitter == 0 {
 		return fmt.Errorf("%s: delay %q of %v ± %v: it must be greater than 0", l.title, id, latency, jitter)
@@ -24,13 +25,13 @@ func (l *Link) Delay(ctx context.Context, id string, latency, jitter time.Durati
 	if !taken {
 		// Keep the entry even after an error, so that Undelay can clean up.
 		l.delays[id] = delay{latency, jitter}
-		l.staleDelays = true
+		l.sumDelays()
 	}
 	l.mu.Unlock()
 	if taken {
 		return fmt.Errorf("%s: delay %q is already active: end it first, or use another id", l.title, id)
 	}
-	return l.callToxiproxy(ctx, "add delay "+id, l.applyDelays)
+	return l.callToxiproxy(ctx, "add delay "+id, l.applyToxics)
 }
 
 // Undelay ends a delay. Bytes that wait in it are delivered at once.
@@ -38,37 +39,24 @@ func (l *Link) Undelay(ctx context.Context, id string) error {
 	l.mu.Lock()
 	if _, there := l.delays[id]; there {
 		delete(l.delays, id)
-		l.staleDelays = true
+		l.sumDelays()
 	}
-	todo := l.staleDelays // it is still true if the last call failed
 	l.mu.Unlock()
-	if !todo {
-		return nil
-	}
-	return l.callToxiproxy(ctx, "end delay "+id, l.applyDelays)
+	return l.callToxiproxy(ctx, "end delay "+id, l.applyToxics)
 }
 
-// applyDelays sets the sum of all delays in Toxiproxy. Only callToxiproxy may call it.
-func (l *Link) applyDelays() error {
-	l.mu.Lock()
+// sumDelays makes the toxics for the sum of all delays. mu must be held.
+func (l *Link) sumDelays() {
 	var sum delay
 	for _, d := range l.delays {
 		sum.latency += d.latency
 		sum.jitter += d.jitter
 	}
-	l.staleDelays = false
-	l.mu.Unlock()
-	l.delayed.Store(true) // no byte may bypass Toxiproxy from now on
-	err := l.removeLatency()
-	if err == nil && sum != (delay{}) {
-		err = l.addLatency(sum)
-	} else if err == nil {
-		l.delayed.Store(false)
+	if l.latencies = nil; len(l.delays) == 0 {
+		return
 	}
-	if err != nil {
-		l.mu.Lock()
-		l.staleDelays = true
-		l.mu.Unlock()
+	times := map[string]int64{"latency": (sum.latency + time.Millisecond - 1).Milliseconds(), "jitter": sum.jitter.Milliseconds()}
+	for _, stream := range streams {
+		l.latencies = append(l.latencies, &activeToxic{Toxic: toxic.Toxic{Type: toxic.Latency, Stream: stream, Toxicity: 1, Attributes: times}})
 	}
-	return err
 }

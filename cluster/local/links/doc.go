@@ -9,8 +9,9 @@
 //     no rule drops in this direction any more.
 //   - Dropping has priority over holding. Held bytes are dropped if they are released
 //     while another rule drops.
-//   - Delays are Toxiproxy's latency toxics, in whole milliseconds.
-//   - Without a rule or a delay, bytes bypass Toxiproxy, and go directly from one socket
+//   - Delays are Toxiproxy's latency toxics, in whole milliseconds. They and all other
+//     toxics are set through Toxiproxy's client: see API.
+//   - Without a rule or a toxic, bytes bypass Toxiproxy, and go directly from one socket
 //     to the other.
 //   - Every control call ends with its context. If Toxiproxy does not finish a call in
 //     time, the link's connections are reset, and the error says so.

@@ -8,6 +8,8 @@ import (
 	"github.com/Shopify/toxiproxy/v2/stream"
 
 	"lockchaos/cluster"
+	"lockchaos/internal/resp"
+	"lockchaos/internal/toxic"
 )
 
 // maxKept limits the undelivered bytes of one direction of a connection. Above it, the gate stops
@@ -30,11 +32,15 @@ type flow struct {
 	conn *conn
 	dir  direction
 
-	parse parser // requests only
-	// head is the start of a request whose name is not complete, so no rule applies yet.
-	head  []byte
-	fresh bool // the current bytes are the start of a request
-	known bool // the name of that request is known
+	meter meter
+	// closed is closed when nothing more comes out. A toxic that has closed the connection no longer
+	// reads, so the gate then discards its bytes.
+	closed chan struct{}
+
+	parser resp.Stream // requests only
+	words  [][]byte
+	// head is an incomplete request. No rule applies to it yet, and a server could not run it.
+	head []byte
 
 	queue   []piece
 	bytes   int // bytes in the queue
@@ -46,6 +52,10 @@ type flow struct {
 	inToxiproxy atomic.Int64
 }
 
+func (c *conn) newFlow(d direction) *flow {
+	return &flow{link: c.link, conn: c, dir: d, closed: make(chan struct{}), meter: meter{report: func(p toxic.Passage) { c.link.saw(d, p) }}}
+}
+
 func (f *flow) empty() bool { return len(f.queue) == 0 && len(f.head) == 0 }
 
 // Admit queues or drops a chunk. If there are rules for commands, it first splits the chunk into
@@ -53,73 +63,70 @@ func (f *flow) empty() bool { return len(f.queue) == 0 && len(f.head) == 0 }
 func (f *flow) Admit(c *stream.StreamChunk, rs *ruleSet) {
 	switch {
 	case rs.quiet[f.dir]:
-		if f.dir == requests {
-			f.parse.skip(c.Data)
-		}
+		f.skip(c.Data)
 		f.flushHead()
-		f.fresh = false
 		f.enqueue(piece{chunk: c, passed: true})
 	case rs.cut[f.dir]:
-		if f.dir == requests {
-			f.parse.skip(c.Data)
-		}
+		f.skip(c.Data)
 		f.lose(len(f.head) + len(c.Data))
-		f.head, f.fresh = nil, false
-	case f.dir == replies || !f.link.protocol.Commands:
+		f.head = nil
+	case f.dir == replies || !f.conn.commands:
 		f.judgeNew(piece{chunk: c}, rs)
 	default:
 		f.cutRequests(c, rs)
 	}
 }
 
+// skip follows bytes that no rule for commands applies to, so that a later rule finds the start of
+// the next request.
+func (f *flow) skip(b []byte) {
+	if f.dir == requests && f.conn.commands {
+		f.parser.Each(b, f.parse)
+	}
+}
+
+func (f *flow) parse(b []byte) (n int, err error) {
+	f.words, n, err = resp.Command(b, f.words[:0])
+	return n, err
+}
+
+// cutRequests applies the rules to each request that a chunk completes.
 func (f *flow) cutRequests(c *stream.StreamChunk, rs *ruleSet) {
-	begin := 0
-	for i := 0; i < len(c.Data); {
-		if f.parse.boundary() {
-			f.cut(c, begin, i, rs)
-			begin, f.fresh, f.known = i, true, false
+	gone := f.parser.Rest() - len(f.head) // bytes of the current request that came before the rules
+	data := append(f.head, c.Data...)
+	next := func(size int) (p piece) {
+		p.chunk, data = &stream.StreamChunk{Data: data[:size], Timestamp: c.Timestamp}, data[size:]
+		return p
+	}
+	f.parser.Each(c.Data, func(b []byte) (int, error) {
+		n, err := f.parse(b)
+		if n == 0 {
+			return 0, err
 		}
-		n, ev := f.parse.next(c.Data[i:])
-		i += n
-		f.known = f.known || ev != parsedAll
+		p := next(n - gone)
+		if p.starts = gone == 0 && len(f.words) > 0; p.starts {
+			if p.name = strings.ToUpper(string(f.words[0])); p.name == "EVAL" {
+				p.onlyCall = cluster.OnlyCall(p.chunk.Data)
+			}
+		}
+		gone = 0
+		f.judgeNew(p, rs)
+		return n, nil
+	})
+	if len(data) > 0 && (gone > 0 || f.parser.Lost()) {
+		f.judgeNew(next(len(data)), rs)
 	}
-	if f.fresh && !f.known {
-		f.head = append(f.head, c.Data[begin:]...)
-		return
-	}
-	f.cut(c, begin, len(c.Data), rs)
+	f.head = data
 }
 
-// cut applies the rules to the head and a part of a chunk. Both belong to one request, whose name
-// the parser still knows.
-func (f *flow) cut(c *stream.StreamChunk, from, to int, rs *ruleSet) {
-	data := c.Data[from:to]
-	if len(f.head) > 0 {
-		data = append(f.head, data...)
-		f.head = nil
-	}
-	if len(data) == 0 {
-		return
-	}
-	p := piece{chunk: &stream.StreamChunk{Data: data, Timestamp: c.Timestamp}, starts: f.fresh}
-	if f.fresh {
-		p.name = strings.ToUpper(string(f.parse.name()))
-		if p.name == "EVAL" {
-			p.onlyCall = cluster.OnlyCall(data)
-		}
-	}
-	f.fresh = false
-	f.judgeNew(p, rs)
-}
-
-// flushHead queues the head without waiting for the name of its request.
+// flushHead queues the head without waiting for the end of its request.
 func (f *flow) flushHead() {
 	if len(f.head) == 0 {
 		return
 	}
 	c := &stream.StreamChunk{Data: f.head, Timestamp: time.Now()}
 	f.enqueue(piece{chunk: c, starts: true, passed: true})
-	f.head, f.fresh = nil, false
+	f.head = nil
 }
 
 func (f *flow) judgeNew(p piece, rs *ruleSet) {
@@ -195,6 +202,7 @@ func (f *flow) countHeld(rs *ruleSet) {
 // lose counts dropped bytes. The stream is broken from here on.
 func (f *flow) lose(n int) {
 	f.lost.Store(true)
+	f.meter.stop()
 	f.conn.lost(f.dir, n)
 	f.inToxiproxy.Add(-int64(n))
 }

@@ -19,7 +19,7 @@ func init() { toxics.Register(gateType, new(gate)) }
 // gate is a toxic that is always installed, in both directions of each link. It applies the link's
 // rules: pass, hold, drop.
 //
-//	client ─► source ─► noop ─► gate ─► [latency] ─► sink ─► server
+//	client ─► source ─► noop ─► gate ─► [toxics] ──► sink ─► server
 //	              │              │                    ▲
 //	              │            rules of the link      │
 //	              └── without a rule or a delay ──────┘
@@ -82,9 +82,7 @@ func (f *flow) pass(stub *toxics.ToxicStub, rs *ruleSet) (again bool) {
 			f.Admit(c, now)
 			return true
 		}
-		if f.dir == requests {
-			f.parse.skip(c.Data)
-		}
+		f.skip(c.Data)
 		return f.handOn(stub, c)
 	}
 }
@@ -92,6 +90,8 @@ func (f *flow) pass(stub *toxics.ToxicStub, rs *ruleSet) (again bool) {
 func (f *flow) handOn(stub *toxics.ToxicStub, c *stream.StreamChunk) (again bool) {
 	select {
 	case stub.Output <- c:
+		return true
+	case <-f.closed:
 		return true
 	case <-stub.Interrupt:
 		f.enqueue(piece{chunk: c, passed: true})
@@ -108,8 +108,9 @@ func (f *flow) regulate(stub *toxics.ToxicStub, rs *ruleSet) (again bool) {
 	}
 	// A nil channel is never ready.
 	var out chan<- *stream.StreamChunk
+	var closed <-chan struct{}
 	if head != nil {
-		out = stub.Output
+		out, closed = stub.Output, f.closed
 	}
 	in := stub.Input
 	if f.eof || f.bytes > maxKept {
@@ -120,6 +121,8 @@ func (f *flow) regulate(stub *toxics.ToxicStub, rs *ruleSet) (again bool) {
 		return false
 	case <-rs.changed:
 	case out <- head:
+		f.shift()
+	case <-closed:
 		f.shift()
 	case c := <-in:
 		if c == nil {

@@ -2,6 +2,7 @@ package links
 
 import (
 	"context"
+	"crypto/rand"
 	"errors"
 	"fmt"
 	"net"
@@ -11,6 +12,7 @@ import (
 	"time"
 
 	toxiproxy "github.com/Shopify/toxiproxy/v2"
+	toxiclient "github.com/Shopify/toxiproxy/v2/client"
 	"github.com/Shopify/toxiproxy/v2/stream"
 
 	"lockchaos/cluster"
@@ -42,21 +44,26 @@ type Link struct {
 	observer atomic.Pointer[Observer] // nil if no lock is recorded
 	password atomic.Pointer[string]   // see LogIn
 	counts   counts
-	// delayed is set if Toxiproxy has a latency toxic, or is about to get one.
-	delayed atomic.Bool
+	// hasToxics is set if Toxiproxy has a toxic besides the gate, or is about to get one.
+	hasToxics atomic.Bool
 
-	control chan struct{} // semaphore for control calls of Toxiproxy
+	api, ownAPI *API
+
+	control   chan struct{}              // semaphore for control calls of Toxiproxy; it guards the next two fields
+	handle    *toxiclient.Proxy          // nil before the first toxic
+	installed [directions][]*activeToxic // the toxics that Toxiproxy has after the gate
 
 	starting     sync.Mutex // held while a connection starts
 	startingConn *conn      // the connection that is starting
 
-	mu          sync.Mutex // guards the fields below, and changes of rules
-	conns       map[*conn]bool
-	delays      map[string]delay
-	staleDelays bool // Toxiproxy may still have old delays
-	serial      int
-	closed      bool
-	shortage    error // last error for lack of files, ports or memory
+	mu        sync.Mutex // guards the fields below, and changes of rules
+	conns     map[*conn]bool
+	delays    map[string]delay
+	latencies []*activeToxic // the sum of delays
+	toxics    []*activeToxic
+	serial    int
+	closed    bool
+	shortage  error // last error for lack of files, ports or memory
 
 	wg     sync.WaitGroup
 	ctx    context.Context // ends when the link is closed
@@ -94,6 +101,8 @@ func New(ctx context.Context, t *toxiproxy.ApiServer, name, from, title, upstrea
 		control: make(chan struct{}, 1), conns: map[*conn]bool{}, delays: map[string]delay{},
 	}
 	l.ctx, l.cancel = context.WithCancel(context.Background())
+	l.ownAPI = NewAPI(rand.Text())
+	l.api = l.ownAPI
 	l.rules.Store(newRuleSet(nil))
 	gateLinks.Store(l.key(), l)
 	if err := l.addProxy(ctx); err != nil {
@@ -138,22 +147,25 @@ func (l *Link) accept() {
 }
 
 // Admit serves a connection. It returns false if the link is closed.
-func (l *Link) Admit(client *net.TCPConn) bool {
+func (l *Link) Admit(client *net.TCPConn) bool { return l.AdmitTo(client, l.upstream) }
+
+// AdmitTo is like Admit, for any port of the node. Rules for commands apply only to its main port.
+func (l *Link) AdmitTo(client *net.TCPConn, addr string) bool {
 	l.mu.Lock() // so that Close waits for this connection
 	defer l.mu.Unlock()
 	if l.closed {
 		_ = client.Close()
 		return false
 	}
-	l.wg.Go(func() { l.serve(client) })
+	l.wg.Go(func() { l.serve(client, addr) })
 	return true
 }
 
 // serve connects to the node and hands both connections to Toxiproxy.
-func (l *Link) serve(client *net.TCPConn) {
+func (l *Link) serve(client *net.TCPConn, addr string) {
 	from, _ := netip.ParseAddrPort(client.RemoteAddr().String())
 	probe := from.Addr() == ProbeSource
-	server, err := l.dial()
+	server, err := l.dial(addr)
 	if err != nil { // send a reset, as if the node had refused the connection
 		_ = client.SetLinger(0)
 		_ = client.Close()
@@ -162,18 +174,18 @@ func (l *Link) serve(client *net.TCPConn) {
 	if !probe {
 		l.counts.connections.Add(1)
 	}
-	if !l.start(client, server.(*net.TCPConn), probe) {
+	if !l.start(client, server.(*net.TCPConn), probe, l.protocol.Commands && addr == l.upstream) {
 		_ = server.Close()
 		_ = client.Close()
 	}
 }
 
 // dial connects to the node. If the node is being started, it waits for that first.
-func (l *Link) dial() (net.Conn, error) {
+func (l *Link) dial(addr string) (net.Conn, error) {
 	if o := l.observer.Load(); o != nil {
 		defer (*o).Reach()()
 	}
-	c, err := (&net.Dialer{Timeout: DialTimeout}).DialContext(l.ctx, "tcp4", l.upstream)
+	c, err := (&net.Dialer{Timeout: DialTimeout}).DialContext(l.ctx, "tcp4", addr)
 	l.noteShortage(err)
 	return c, err
 }
@@ -195,20 +207,21 @@ func (l *Link) Shortage() error {
 	return l.shortage
 }
 
-func (l *Link) start(client, server *net.TCPConn, probe bool) bool {
+func (l *Link) start(client, server *net.TCPConn, probe, commands bool) bool {
 	l.starting.Lock()
 	defer l.starting.Unlock()
 	l.mu.Lock()
 	l.serial++
 	c := newConn(l, fmt.Sprint(l.serial), client, server, probe)
+	c.commands = commands
 	if o := l.observer.Load(); o != nil && !probe {
 		c.record = (*o).Connect(l.from, server.LocalAddr().String())
 	}
 	l.mu.Unlock()
 
 	l.startingConn = c // StartLink calls the gate's NewState, which reads startingConn
-	c.flows[requests] = &flow{link: l, conn: c, dir: requests}
-	c.flows[replies] = &flow{link: l, conn: c, dir: replies}
+	c.flows[requests] = c.newFlow(requests)
+	c.flows[replies] = c.newFlow(replies)
 	// Register the connection before it carries a byte, so that Lift finds it.
 	if !l.remember(c) {
 		return false
@@ -283,6 +296,7 @@ func (l *Link) Close(ctx context.Context) error {
 	}
 	l.setRules(nil) // wakes the gates that hold bytes
 	err := l.removeProxy(ctx)
+	l.ownAPI.Close()
 	l.wg.Wait()
 	gateLinks.Delete(l.key())
 	return err
