@@ -44,6 +44,7 @@ var doubts = []struct {
 	{"meetings", (*judge).doubtFaultOps},
 	{"faults", (*judge).doubtFaults},
 	{"sight", (*judge).doubtUnobserved},
+	{"permits", (*judge).doubtPermits},
 	{"exits", (*judge).doubtExits},
 }
 
@@ -271,7 +272,7 @@ func (j *judge) doubtUnobserved() {
 	var first *facts.Grant
 	n := 0
 	for _, g := range j.r.Grants {
-		if g.Claimed {
+		if g.Claimed && !j.r.Fleeting(g) {
 			if n++; first == nil {
 				first = g
 			}

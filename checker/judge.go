@@ -46,6 +46,9 @@ func JudgeRun(r *facts.Run, o Options) (*Verdict, error) {
 	}
 	v.SeveralHolders, v.NoHolder = r.Holders()
 	v.Basis = basis(r)
+	if !r.History.Header.Stepped { // a schedule is only one of many
+		v.Unused = unused(r)
+	}
 	j := &judge{r: r, o: o}
 	j.faultOps = v.Faults
 	j.run(reports)

@@ -25,6 +25,28 @@ func basis(r *facts.Run) string {
 	return ""
 }
 
+// unused returns the value of Verdict.Unused.
+func unused(r *facts.Run) []string {
+	var names []string
+	note := func(name string, can bool, uses func(*facts.Op) bool) {
+		if can && !slices.ContainsFunc(r.Ops, uses) {
+			names = append(names, name)
+		}
+	}
+	note("wait", r.Can.Wait, func(o *facts.Op) bool { return o.Call.Wait > 0 })
+	note("reentry", r.Can.Reentry, func(o *facts.Op) bool { return o.Call.Do == history.Reenter })
+	note("read", r.Can.Read, func(o *facts.Op) bool { return o.Call.Mode == history.ModeRead })
+	return names
+}
+
+// doubtPermits checks that a semaphore had to refuse a host.
+func (j *judge) doubtPermits() {
+	if n := j.r.Permits(); n > 1 && len(j.r.Hosts) <= n && !j.r.History.Header.Stepped {
+		j.unmet(nil, "%s cannot exceed %d permits: the scenario needs %d hosts", count(len(j.r.Hosts), "host"), n, n+1)
+		j.missed = true
+	}
+}
+
 // crowd is a set of grants that the lock must not admit together.
 type crowd struct {
 	grants   []*facts.Grant // in the order of their returns

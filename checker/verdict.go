@@ -121,6 +121,8 @@ type Verdict struct {
 	Reasons []string `json:"reasons,omitempty"`
 	// Basis is set if the verdict does not rest on the record of the servers, and says why.
 	Basis string `json:"basis,omitempty"`
+	// Unused lists the announced abilities that the run did not use.
+	Unused []string `json:"unused,omitempty"`
 
 	Counts Counts         `json:"counts"`
 	Phases history.Phases `json:"phases"`

@@ -41,7 +41,7 @@ type Answer struct {
 	Tried map[string]*Share
 	// Topology names the servers on which the lock of a user ran, such as "five nodes".
 	Topology string
-	// Basis is the checker.Verdict.Basis of its runs.
+	// Basis is the checker.Verdict.Basis of its runs, with the abilities that none of them used.
 	Basis string
 	// Untested is set if the lock got no fault, but other locks did. Summaries leave it out.
 	Untested bool
@@ -99,7 +99,7 @@ func (a *Answer) compare(rows []Row) string {
 		}
 		worse++
 		a.Worse = true
-		if c.Column != controlColumn && c.harm() != "" {
+		if c.Column != controlColumn && (c.harm() != "" || len(t.Known) > 0) {
 			a.Own = appendNew(a.Own, c.cause())
 		}
 		for _, d := range t.Differences {

@@ -1,6 +1,7 @@
 package report
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"path"
@@ -48,16 +49,24 @@ func layoutWords(layout string) string {
 
 // noteReach sets the topology and the basis of an answer.
 func (a *Answer) noteReach(rows []Row) {
-	var all []string
+	var all, unused []string
+	judged := false
 	for _, t := range runsOf(rows) {
-		if t.Verdict != nil && t.Verdict.Basis != "" {
-			a.Basis = t.Verdict.Basis
+		if v := t.Verdict; v != nil && v.Counts.Grants > 0 {
+			if !judged {
+				unused, judged = slices.Clone(v.Unused), true
+			}
+			unused = slices.DeleteFunc(unused, func(name string) bool { return !slices.Contains(v.Unused, name) })
+			a.Basis = cmp.Or(a.Basis, v.Basis)
 		}
 		if t.Lock != "" || t.System == locks.External { // the name of a built-in lock tells its topology
 			all = appendNew(all, t.topology())
 		}
 	}
 	a.Topology = strings.Join(all, " and ")
+	if len(unused) > 0 {
+		a.Basis = strings.Join(appendNew(nil, a.Basis, "announced, but not tested: "+strings.Join(unused, ", ")), "; ")
+	}
 }
 
 // on returns the topology as the end of a sentence, or "".

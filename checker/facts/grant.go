@@ -135,7 +135,7 @@ func (r *Run) promise(g *Grant) []Interval {
 	if r.ByClaims() {
 		return r.promisedByClaims(g, r.latestEnd(g, g.LossEvent(0)))
 	}
-	if !g.Claimed {
+	if !g.Claimed || r.Fleeting(g) {
 		return r.promisedByServers(g, r.latestEnd(g, g.LossEvent(0)))
 	}
 	return r.lease(g, r.confirmations(g, func(*Op) time.Duration { return r.History.Header.TTL }), r.latestEnd(g, g.LossEvent(0)))

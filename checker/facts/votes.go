@@ -219,7 +219,17 @@ func (r *Run) onlyClaimed(g *Grant) bool {
 			votes++
 		}
 	}
-	return !r.Kept(g.Lock) || votes >= r.Quorum() && !r.claimsForeignLock(g)
+	return !r.Kept(g.Lock) || r.Fleeting(g) || votes >= r.Quorum() && !r.claimsForeignLock(g)
+}
+
+// Fleeting reports whether the session of g may have got the lock and ended between two looks of an
+// observer that polls. Such an observer records no offsets.
+func (r *Run) Fleeting(g *Grant) bool {
+	ends := func(f *Fault) bool {
+		return f.Does(history.BreaksConnections, history.EndsNode) && f.Acted(r, g.Called(), g.Returned())
+	}
+	polled := func(t *Tenure) bool { return t.Session() && t.Set.Change.Offset == 0 }
+	return len(g.Tenures) == 0 && slices.ContainsFunc(r.Faults, ends) && slices.ContainsFunc(r.Tenures, polled)
 }
 
 // claimsForeignLock reports whether g claims the lock of another host: only that host has taken the
