@@ -29,7 +29,6 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
-	"lockchaos/checker"
 	"lockchaos/cluster/local"
 	"lockchaos/cluster/sim/vtime"
 	"lockchaos/host"
@@ -135,7 +134,7 @@ func Run(t *testing.T, s Service, open Open) {
 	if *onServers { // on real servers, a seed does not repeat a run
 		return
 	}
-	random, err := scenario.Parse([]byte(strings.NewReplacer("NAME", name, "BLAMED", strings.Join(libraryFindings, ", ")).Replace(hammer)), "random.yaml")
+	random, err := scenario.Parse([]byte(strings.ReplaceAll(hammer, "NAME", name)), "random.yaml")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -145,10 +144,7 @@ func Run(t *testing.T, s Service, open Open) {
 			if got.Error != "" {
 				t.Fatal(got.Error)
 			}
-			i := slices.IndexFunc(got.Findings, func(f runner.SeedFinding) bool {
-				id, _, _ := strings.Cut(f.Kind, "/")
-				return slices.Contains(libraryFindings, id)
-			})
+			i := slices.IndexFunc(got.Findings, func(f runner.SeedFinding) bool { return f.Library })
 			if i >= 0 {
 				runSchedule(t, b, random, seed)
 				shrink(t, random, seed, got.Findings[i].Kind)
@@ -185,11 +181,8 @@ hammer:
   for: 3s
   weights: {pause-host: 3, pause-node: 1, partition: 2, hold: 3, delay: 2, reset: 1, read-only: 1}
 needs: {after: {grants: 1}}
-expect: {none: {outcome: any, never: [BLAMED]}}
+expect: {none: {outcome: any, other_lock: true}}
 `
-
-// libraryFindings are the findings that only the lock library can cause.
-var libraryFindings = []string{checker.FalseLease, checker.ForeignRelease, checker.ForeignExtend, checker.NoGrant, checker.SilentReacquire}
 
 // bubble returns a function that runs its argument in virtual time. Goroutines of the lock may remain
 // after the run, because a killed host cannot end them. They stay blocked.

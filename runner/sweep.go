@@ -43,6 +43,8 @@ type SeedFinding struct {
 	Contained bool   `json:"contained,omitempty"`
 	Count     int    `json:"count"`
 	Words     string `json:"words"`
+	// Library is set if an instance is a fault of the library. It is not saved.
+	Library bool `json:"-"`
 
 	at time.Duration // the time of the first instance
 }
@@ -125,6 +127,7 @@ func seedFindings(v *checker.Verdict) []SeedFinding {
 			all = append(all, SeedFinding{Kind: kind, Contained: f.Contained, Words: f.Words, at: f.At})
 		}
 		all[i].Count++
+		all[i].Library = all[i].Library || f.LibraryFault()
 		all[i].Contained = all[i].Contained && f.Contained
 	}
 	return all
