@@ -59,8 +59,7 @@ func (l Lock) name() string {
 	if l.System != locks.External {
 		return l.System
 	}
-	file := path.Base(l.Command[len(l.Command)-1])
-	return Word(strings.TrimSuffix(file, path.Ext(file)))
+	return commandName(l.Command)
 }
 
 // Word turns a text into a word that can be part of a scenario's name.
@@ -139,6 +138,7 @@ func (s *Scenario) WithLock(text string) (*Scenario, error) {
 		e.OtherLock = true
 		c.Expect[g] = e
 	}
+	known := c.adaptToConnection()
 	w, err := c.withSource(fmt.Sprintf("%s with the lock %s", s.Name, l.name()))
 	if err != nil {
 		return nil, err
@@ -147,6 +147,7 @@ func (s *Scenario) WithLock(text string) (*Scenario, error) {
 	if err != nil {
 		return nil, err
 	}
+	n.expectKnown(known)
 	n.ReplacementLock, n.OriginalName, n.original = text, s.Name, s
 	return n, nil
 }

@@ -9,6 +9,7 @@ use Symfony\Component\Lock\{LockFactory, Store\RedisStore};
 serve(function ($init) {
     $redis = new Redis();
     $redis->connect(...explode(':', $init['nodes'][0]));
+    $redis->setOption(Redis::OPT_READ_TIMEOUT, 5 * $init['ttl_ms'] / 1000); // otherwise a host that is cut off blocks for a minute
     if ($init['password'] ?? '') $redis->auth($init['password']);
     $factory = new LockFactory(new RedisStore($redis));
     return function ($name) use ($factory, $init) {
