@@ -35,6 +35,10 @@ func (l *activeRun) startHosts(ctx context.Context) error {
 			drain: l.cluster.Drain, ttl: l.Scenario.Lock.TTL.D(), watchdog: l.Scenario.Lock.Watchdog,
 			watchdogs: map[int64]context.CancelFunc{}, pace: func(int64) {}, progress: func(bool) {},
 		}
+		s.wait, s.reenter = l.Scenario.Workload.Wait.D(), l.Scenario.Workload.Reenter
+		if slices.Contains(l.Scenario.Workload.Readers, name) {
+			s.mode = history.ModeRead
+		}
 		if p, ok := l.cluster.(cluster.Pacer); ok {
 			s.pace = func(grant int64) { p.Pace(name, grant) }
 		}
@@ -84,6 +88,9 @@ func (l *activeRun) announce(threads int) error {
 		if s.can != first.can {
 			return fmt.Errorf("%w: %s announced %+v, but %s announced %+v", ErrCommand, first.name, first.can, s.name, s.can)
 		}
+	}
+	if err := l.Scenario.Workload.Fits(first.can); err != nil {
+		return fmt.Errorf("%w: %w", ErrCommand, err)
 	}
 	if first.can != (history.Abilities{}) {
 		l.rec.Add(history.Event{Kind: history.Announce, Can: &first.can})

@@ -34,6 +34,10 @@ type session struct {
 	watchdog bool
 	progress func(made bool) // called after each operation; made is false after a failed acquire
 
+	mode    string        // the mode of each acquire
+	wait    time.Duration // how long each acquire waits
+	reenter bool          // the host enters each grant a second time
+
 	grant atomic.Int64 // the last grant of the host
 
 	mu        sync.Mutex
@@ -107,13 +111,13 @@ func reached(e history.Event) bool {
 
 // request sends a request to the host. It records the replies in the order in which the host sent them,
 // because a watchdog may get its reply at the same time.
-func (s *session) request(ctx context.Context, op string, grant int64, ret *history.Event, record func()) error {
+func (s *session) request(ctx context.Context, ret *history.Event, record func()) error {
 	heard := func(reply host.Reply) {
 		came := time.Now()
 		ret.Result, ret.Validity = history.OK, reply.Validity()
 		if e := reply.Error; e != nil {
 			ret.Result, ret.Code, ret.Text = host.ResultOf(ret.Do, e), e.Code, e.Text
-		} else if op == host.OpAcquire {
+		} else if ret.Do == history.Acquire {
 			ret.Owner, ret.Token, ret.Grant = reply.Owner, reply.Token, ret.Op
 			s.grant.Store(ret.Op)
 		}
@@ -121,14 +125,21 @@ func (s *session) request(ctx context.Context, op string, grant int64, ret *hist
 		ret.Validity = max(0, ret.Validity-time.Since(came)) // in the history, the validity starts at this event
 		record()
 	}
-	_, err := s.host.Do(ctx, host.Request{ID: ret.Op, Op: op, Lock: s.key, Grant: grant, Thread: s.thread, OnReply: heard})
+	r := host.RequestFor(*ret, s.key)
+	r.Thread, r.OnReply = s.thread, heard
+	_, err := s.host.Do(ctx, r)
 	return err
+}
+
+// ask runs an operation of the host on a grant.
+func (s *session) ask(ctx context.Context, do history.Do, g *workload.Grant) (history.Event, error) {
+	return s.step(ctx, event(do, g), func(ret *history.Event, record func()) error { return s.request(ctx, ret, record) })
 }
 
 // Acquire tries once to get the lock. It returns nil if the lock was refused.
 func (s *session) Acquire(ctx context.Context) (*workload.Grant, error) {
-	ret, err := s.step(ctx, history.Event{Do: history.Acquire}, func(ret *history.Event, record func()) error {
-		err := s.request(ctx, host.OpAcquire, 0, ret, record)
+	ret, err := s.step(ctx, history.Event{Do: history.Acquire, Mode: s.mode, Wait: s.wait}, func(ret *history.Event, record func()) error {
+		err := s.request(ctx, ret, record)
 		if err == nil && ret.Result == history.OK {
 			s.startWatchdog(ctx, ret.Op)
 		}
@@ -137,22 +148,24 @@ func (s *session) Acquire(ctx context.Context) (*workload.Grant, error) {
 	if err != nil || ret.Result != history.OK {
 		return nil, err
 	}
-	return &workload.Grant{Op: ret.Op, Owner: ret.Owner, Token: ret.Token}, nil
+	g := &workload.Grant{Op: ret.Op, Owner: ret.Owner, Token: ret.Token, Reader: s.mode == history.ModeRead}
+	if s.reenter {
+		if ret, err = s.ask(ctx, history.Reenter, g); err == nil && ret.Result == history.OK {
+			_, err = s.ask(ctx, history.Leave, g)
+		}
+	}
+	return g, err
 }
 
 // Check asks the host whether it believes that it still has the lock.
 func (s *session) Check(ctx context.Context, g *workload.Grant) (bool, error) {
-	ret, err := s.step(ctx, event(history.Check, g), func(ret *history.Event, record func()) error {
-		return s.request(ctx, host.OpCheck, g.Op, ret, record)
-	})
+	ret, err := s.ask(ctx, history.Check, g)
 	return ret.Result == history.OK, err
 }
 
 // Extend extends the lease.
 func (s *session) Extend(ctx context.Context, g *workload.Grant) (history.Result, error) {
-	ret, err := s.step(ctx, event(history.Extend, g), func(ret *history.Event, record func()) error {
-		return s.request(ctx, host.OpExtend, g.Op, ret, record)
-	})
+	ret, err := s.ask(ctx, history.Extend, g)
 	return ret.Result, err
 }
 
@@ -161,7 +174,7 @@ func (s *session) Extend(ctx context.Context, g *workload.Grant) (history.Result
 func (s *session) Release(ctx context.Context, g *workload.Grant) error {
 	_, err := s.step(ctx, event(history.Release, g), func(ret *history.Event, record func()) error {
 		s.stopWatchdog(g.Op)
-		return s.request(ctx, host.OpRelease, g.Op, ret, record)
+		return s.request(ctx, ret, record)
 	})
 	return err
 }

@@ -143,6 +143,13 @@ type Workload struct {
 	Rest Times `yaml:"rest,omitempty"`
 	// The time between two tries to acquire (10ms).
 	Retry Times `yaml:"retry,omitempty"`
+	// How long each acquire waits for the lock. The host must announce the ability wait.
+	Wait locks.Duration `yaml:"wait,omitempty"`
+	// After each grant, the holder enters the lock again and leaves it. The host must announce the
+	// ability reentry.
+	Reenter bool `yaml:"reenter,omitempty"`
+	// The hosts that take the lock as readers, and do not write. The host must announce the ability read.
+	Readers []string `yaml:"readers,omitempty"`
 }
 
 // Times is one time or several. Each try to acquire uses the next one.

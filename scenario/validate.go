@@ -188,6 +188,7 @@ func (s *Scenario) validateWorkload() *problem {
 		w.Work.atLeast(0, "workload.work", "0 or more"),
 		w.Rest.atLeast(0, "workload.rest", "0 or more"),
 		w.Retry.atLeast(1, "workload.retry", "above 0"),
+		s.validateAbilities(),
 	)
 }
 

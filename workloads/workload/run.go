@@ -18,6 +18,10 @@ func (w Workload) Run(ctx context.Context, s Steps, o Settings, more func(done i
 		}
 		pause := o.Retry.of(o)
 		if g != nil {
+			section := section
+			if g.Reader {
+				section = view
+			}
 			if err := section(ctx, s, o, g); err != nil {
 				return stopped(err)
 			}

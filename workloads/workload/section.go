@@ -50,3 +50,12 @@ func update(ctx context.Context, s Steps, o Settings, g *Grant, decide func(Answ
 	}
 	return written, err
 }
+
+// view is the section of a reader: read, work, release.
+func view(ctx context.Context, s Steps, o Settings, g *Grant) error {
+	_, err := Update(ctx, s, o, g, func(Answer) (int64, bool) {
+		_ = concurrent.Sleep(ctx, o.Work.of(o)) // if the run has ended, the release says so
+		return 0, false
+	})
+	return err
+}

@@ -177,9 +177,10 @@ func (c Cycle) of(o Settings) time.Duration {
 
 // Grant is a held lock.
 type Grant struct {
-	Op    int64 // the number of the acquire
-	Owner string
-	Token int64
+	Reader bool  // the host shares the lock with other readers, so it must not write
+	Op     int64 // the number of the acquire
+	Owner  string
+	Token  int64
 }
 
 // Steps are the actions of a host. Each step is recorded, and faults may delay it. The error wraps

@@ -1,0 +1,35 @@
+package scenario
+
+import (
+	"fmt"
+
+	"lockchaos/history"
+)
+
+// validateAbilities checks the keys of the workload that use an ability of the lock.
+func (s *Scenario) validateAbilities() *problem {
+	w := s.Workload
+	p := first(
+		must(w.Wait >= 0, "workload.wait", "%s, expected 0 or more", w.Wait),
+		must(w.Wait == 0 || s.Threads == 0, "workload.wait", "not with threads, because a waiter would hold up the other threads of its host"),
+		must(len(w.Readers) < s.Hosts || len(w.Readers) == 0, "workload.readers", "%d of %d hosts, expected at least one writer", len(w.Readers), s.Hosts),
+	)
+	for i, name := range w.Readers {
+		p = first(p, oneOf(fmt.Sprintf("workload.readers[%d]", i), name, s.HostNames()))
+	}
+	return p
+}
+
+// Fits returns an error if the workload uses an ability that the lock has not announced.
+func (w Workload) Fits(can history.Abilities) error {
+	const text = "workload.%s needs a lock that announces the ability %s"
+	switch {
+	case w.Wait > 0 && !can.Wait:
+		return fmt.Errorf(text, "wait", "wait")
+	case w.Reenter && !can.Reentry:
+		return fmt.Errorf(text, "reenter", "reentry")
+	case len(w.Readers) > 0 && !can.Read:
+		return fmt.Errorf(text, "readers", "read")
+	}
+	return nil
+}
