@@ -15,10 +15,11 @@ const leastTries = 3
 // lockouts finds long times in which the lock was free and no fault was in the way, but every acquire
 // failed. Such a time is a wedge if it lasts until the end of the run.
 func (j *judge) lockouts(l *facts.Lock) {
-	if !longWithoutGrant(l, j.r.End().T, j.r.Tolerance.Wedge) {
+	least := min(j.r.Tolerance.Wedge, j.r.Tolerance.Unreleased)
+	if !longWithoutGrant(l, j.r.End().T, least) {
 		return
 	}
-	for _, v := range j.r.Vacancies(l, j.r.Tolerance.Wedge) {
+	for _, v := range j.r.Vacancies(l, least) {
 		for _, tries := range failedIn(l, v) {
 			j.lockout(l, tries)
 		}
@@ -49,25 +50,28 @@ func failedIn(l *facts.Lock, v facts.Vacancy) [][]*facts.Op {
 			series[len(series)-1] = append(series[len(series)-1], o)
 		}
 	}
-	return slices.DeleteFunc(series, func(tries []*facts.Op) bool { return len(tries) < leastTries })
+	return slices.DeleteFunc(series, func(tries []*facts.Op) bool { return len(tries) == 0 })
 }
 
 func (j *judge) lockout(l *facts.Lock, tries []*facts.Op) {
 	first, last := tries[0].Call, tries[len(tries)-1].Ret
 	f := Finding{ID: Lockout, Lock: l.Name, At: first.T, Lasted: last.T - first.T, Count: len(tries), Events: seqs(first, last)}
-	limit, until := j.r.Tolerance.Lockout, ""
-	if len(grantsAfter(l, facts.Pos(last))) == 0 {
-		f.ID, limit, until = Wedge, j.r.Tolerance.Wedge, ", until the end of the run"
-	}
 	failures := slices.DeleteFunc(slices.Clone(tries), func(o *facts.Op) bool { return o.Result() == history.Refused })
+	limit, needed, until := j.r.Tolerance.Lockout, leastTries, ""
+	switch {
+	case len(grantsAfter(l, facts.Pos(last))) == 0:
+		f.ID, limit, until = Wedge, j.r.Tolerance.Wedge, ", until the end of the run"
+	case len(failures) == 0 && nothingLost(j.r, l, last):
+		limit, needed = j.r.Tolerance.Unreleased, 2
+	}
 	if len(failures) > 0 {
-		limit = max(limit, j.r.Tolerance.Reconnect)
+		limit = max(limit, j.r.Tolerance.Wedge, j.r.Tolerance.Reconnect)
 	}
 	told := func(o Finding) bool {
 		return o.Lock == l.Name && o.LibraryFault() && o.At < last.T && first.T < o.At+o.Lasted
 	}
-	// A lock that never worked is not set up, so its run proves nothing.
-	if f.Lasted <= limit || len(l.Grants) == 0 && !j.r.History.Header.Stepped || slices.ContainsFunc(slices.Concat(j.found[Wedge], j.found[Orphan]), told) {
+	unused := len(l.Grants) == 0 && !j.r.History.Header.Stepped // a lock that never worked is not set up, so its run proves nothing
+	if f.Lasted <= limit || len(tries) < needed || unused || slices.ContainsFunc(slices.Concat(j.found[Wedge], j.found[Orphan]), told) {
 		return
 	}
 	if _, _, faulty := j.r.Period(); faulty && j.r.Elects() {
@@ -79,6 +83,15 @@ func (j *judge) lockout(l *facts.Lock, tries []*facts.Op) {
 		f.Words += ". A majority of the nodes could be reached"
 	}
 	j.add(f)
+}
+
+// nothingLost reports whether no lease can have been left behind before an event: no fault had begun,
+// and no release had failed.
+func nothingLost(r *facts.Run, l *facts.Lock, e *history.Event) bool {
+	return !slices.ContainsFunc(r.Faults, func(f *facts.Fault) bool { return f.Acted(r, 0, facts.Pos(e)) }) &&
+		!slices.ContainsFunc(l.Grants, func(g *facts.Grant) bool {
+			return len(g.Releases) > 0 && g.Releases[0].Call.Seq < e.Seq && !g.Released()
+		})
 }
 
 // sleepingWaiters finds waiting acquires that went on waiting although the lock was free.

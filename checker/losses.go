@@ -150,7 +150,7 @@ func (j *judge) reacquires(l *facts.Lock) {
 			if e.Call.Do == history.Check {
 				from = facts.Pos(confirmed.Ret)
 			}
-			at := renewed(j.r, g, from, facts.Pos(e.Ret))
+			at := j.r.RenewedAt(g, from, facts.Pos(e.Ret))
 			if h := j.heldBetween(l, g, confirmed, e, at); h != nil {
 				j.add(Finding{
 					ID: SilentReacquire, Lock: l.Name, Grants: ids(g, h),
@@ -162,20 +162,6 @@ func (j *judge) reacquires(l *facts.Lock) {
 			}
 		}
 	}
-}
-
-// renewed returns the first position between from and to at which a server renewed the lease
-// of g, or 0 if none did.
-func renewed(r *facts.Run, g *facts.Grant, from, to int64) int64 {
-	if g.Claimed {
-		return from
-	}
-	for _, t := range g.Terms() {
-		if t.Until > 0 && from < t.Pos && t.Pos < to {
-			return t.Pos
-		}
-	}
-	return 0
 }
 
 // heldBetween returns another grant that held the lock between two operations of g: confirmed, which

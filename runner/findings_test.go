@@ -178,6 +178,7 @@ If the guard made a finding harmless, the report lists the finding as contained.
 | the same, if a late answer may explain it | a sixth of the TTL | 4 ms in the simulation |
 | the same, if a pause of the host ended during the call | a fiftieth of the TTL | 4 ms |
 | every acquire of a free lock fails | 3 TTLs; after errors, at least 2 s | 2 TTLs; after errors, at least 2 s |
+| the same with refusals, if the lock is judged from its claims | 3 TTLs | one TTL; half a TTL before the first fault |
 | a waiter sleeps on after a release | half a TTL, plus its announced polling pause | the same |
 | a waiter sleeps on after an expiry or a fault | 1.5 TTLs, plus that pause | the same |
 `

@@ -114,7 +114,7 @@ func New(h *history.History) (*Run, error) {
 	}
 	r.Form, _ = r.Rules.Form(h.Header.Guard)
 	r.collectAbilities()
-	r.Tolerance = tolerances(h.Header, r.Can)
+	r.Tolerance = r.tolerances()
 	r.collectReporters()
 	for i := range h.Events {
 		if err := r.add(&h.Events[i], i); err != nil {

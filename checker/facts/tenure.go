@@ -174,18 +174,23 @@ func (t *Tenure) deadline(e *history.Event) time.Duration {
 	last := Forever
 	for _, g := range t.Grants {
 		for _, o := range g.Answers() {
-			if o.Ret.Seq < e.Seq || o.Ret.Validity == 0 {
+			until := max(o.Call.T, e.T) + o.Ret.Validity
+			tooLate := o.Ret.Validity == 0 && o.Call.Do != history.Check && o.Took() >= t.run.TTL(g)
+			if tooLate {
+				until = o.Call.T + t.run.TTL(g)
+			}
+			if o.Ret.Seq < e.Seq || o.Ret.Validity == 0 && !tooLate {
 				continue
 			}
 			if last != Forever && next >= 0 && o.Ret.Seq > t.Terms[next].Seq {
 				return last
 			}
-			if until := max(o.Call.T, e.T) + o.Ret.Validity; last == Forever || until > last {
+			if last == Forever || until > last {
 				last = until
 			}
 		}
 	}
-	if g := t.Grants[0]; last == Forever && (g.Ret().Validity > 0 || g.Acquire.Took() >= t.run.TTL(g)) {
+	if g := t.Grants[0]; last == Forever && g.Ret().Validity > 0 {
 		return t.run.askedAt(e) + t.run.TTL(g)
 	}
 	return last

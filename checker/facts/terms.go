@@ -127,6 +127,24 @@ func (r *Run) LeaseAt(g *Grant, p int64) time.Duration {
 	return quorumEnd(ends, r.Quorum())
 }
 
+// RenewedAt returns the first position between from and to at which a server renewed the lease of g. It
+// returns 0 if fewer servers than a quorum did.
+func (r *Run) RenewedAt(g *Grant, from, to int64) (first int64) {
+	if g.Claimed {
+		return from
+	}
+	var nodes []string
+	for _, t := range g.Terms() {
+		if t.Until > 0 && from < t.Pos && t.Pos < to && !slices.Contains(nodes, t.node) {
+			first, nodes = cmp.Or(first, t.Pos), append(nodes, t.node)
+		}
+	}
+	if len(nodes) < r.Quorum() {
+		return 0
+	}
+	return first
+}
+
 // quorumEnd returns the time until which at least a quorum of the leases last.
 func quorumEnd(ends map[string]time.Duration, quorum int) time.Duration {
 	if len(ends) < quorum {

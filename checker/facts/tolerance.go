@@ -1,10 +1,6 @@
 package facts
 
-import (
-	"time"
-
-	"lockchaos/history"
-)
+import "time"
 
 // Rounding is how far two calculations of one deadline may differ, if it is kept in whole milliseconds.
 const Rounding = 2 * time.Millisecond
@@ -28,13 +24,15 @@ type Tolerances struct {
 	LongLease  time.Duration // some clients let the key live longer than they rely on it
 	Wedge      time.Duration // a lost answer blocks the lock for one TTL, and its retry for another
 	Lockout    time.Duration // the same for a lock that recovers; random retries need some more time
+	Unreleased time.Duration // the same before the first fault, when no lease can be left behind
 	Reconnect  time.Duration // clients wait before they connect again, whatever the TTL is
 	Wakeup     time.Duration // a waiter may poll, and so notice a release late
 	Recheck    time.Duration // if no release wakes a waiter, it may sleep for a whole lease first
 }
 
-func tolerances(h history.Header, can history.Abilities) Tolerances {
-	ttl, poll := h.TTL, time.Duration(can.PollMS*float64(time.Millisecond))
+func (r *Run) tolerances() Tolerances {
+	h := r.History.Header
+	ttl, poll := h.TTL, time.Duration(r.Can.PollMS*float64(time.Millisecond))
 	t := Tolerances{
 		Lease: ttl / 10, LateAnswer: ttl / 6, Resumed: ttl / 50, Busy: ttl / 2, StallLag: ttl / 4, LeastStall: ttl / 100,
 		Delay: ttl / 10, Expiry: ttl / 10, ShortLease: ttl * 3 / 5, LongLease: ttl*3/2 + Rounding,
@@ -46,6 +44,10 @@ func tolerances(h history.Header, can history.Abilities) Tolerances {
 		if h.World == "sim" { // a real host may still wait for a processor before it answers
 			t.LateAnswer = clocks
 		}
+	}
+	t.Unreleased = t.Lockout
+	if h.Stepped && r.ByClaims() { // only refusals can show a lease that is too long, or a release that does nothing
+		t.Lockout, t.Unreleased = ttl, ttl/2
 	}
 	return t
 }
