@@ -17,6 +17,7 @@ import (
 
 	"lockchaos/cluster/local"
 	"lockchaos/internal/nearest"
+	"lockchaos/internal/worker"
 	"lockchaos/report"
 	"lockchaos/report/clean"
 	"lockchaos/results"
@@ -134,7 +135,7 @@ func (f runFlags) run(ctx context.Context, args []string, out io.Writer) error {
 			return usage(err)
 		case f.on != scenario.Simulation:
 			return usage(errors.New("--seeds needs --on sim"))
-		case f.part != nil && os.Getenv(inSimulation) != "":
+		case f.part != nil && worker.Inside():
 			f.sweepPart(list, seeds, out)
 		}
 		return f.sweep(ctx, args, what, seeds, out)
@@ -326,7 +327,7 @@ func (f *runFlags) readShard(given func(flag string) bool) error {
 	if err != nil {
 		return fmt.Errorf("--shard %w", err)
 	}
-	if s.Of > results.MostShards && os.Getenv(inSimulation) == "" {
+	if s.Of > results.MostShards && !worker.Inside() {
 		return fmt.Errorf("--shard %q: at most %d shards", f.shard, results.MostShards)
 	}
 	f.part = &s

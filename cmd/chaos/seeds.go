@@ -7,15 +7,12 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
-	"os/exec"
 	"path/filepath"
 	"strconv"
 	"strings"
-	"sync"
 	"time"
 
-	"lockchaos/cluster/sim/vtime"
+	"lockchaos/internal/worker"
 	"lockchaos/report"
 	"lockchaos/results"
 	"lockchaos/runner"
@@ -42,7 +39,7 @@ func seedRange(s string) (results.SeedRange, error) {
 // sweepPart runs one part of the seeds in this process, and writes a line of JSON for each run. It
 // runs in the children of sweep, and does not return.
 func (f runFlags) sweepPart(list []*scenario.Scenario, seeds results.SeedRange, out io.Writer) {
-	vtime.Main(func(bubble func(func())) int {
+	simulateUntil(context.Background(), nil, func(bubble func(func())) int {
 		w := bufio.NewWriter(out)
 		enc := json.NewEncoder(w)
 		// Count offsets, not seeds: after the largest seed, the next one would overflow.
@@ -135,67 +132,22 @@ func sweepOutcome(s *runner.Sweep, why []error) error {
 // runChildren runs the sweep in f.jobs child processes. The value of most is the maximum number of
 // processes. runChildren calls the function take with the result of each run.
 func (f runFlags) runChildren(ctx context.Context, args []string, most int, take func(runner.Seed)) error {
-	if f.jobs = min(f.jobs, most); f.jobs < 1 { // a shard may have no seeds
-		return nil
-	}
-	seeds := make(chan runner.Seed)
-	var wg sync.WaitGroup
-	errs := make([]error, f.jobs)
-	for i := range f.jobs {
-		wg.Add(1)
-		go func() {
-			defer wg.Done()
-			errs[i] = f.runChild(ctx, args, i, seeds)
-		}()
-	}
-	go func() {
-		wg.Wait()
-		close(seeds)
-	}()
-	for s := range seeds {
-		take(s)
-	}
-	return errors.Join(errs...)
-}
-
-// runChild runs one part of the shard in a child process.
-func (f runFlags) runChild(ctx context.Context, args []string, part int, seeds chan<- runner.Seed) error {
 	whole := results.Shard{Of: 1}
 	if f.part != nil {
 		whole = *f.part
 	}
-	self, err := os.Executable()
-	if err != nil {
-		return err
-	}
-	argv := append([]string{"run", "--on", scenario.Simulation, "--seeds", f.seeds,
-		"--shard", whole.Part(part, f.jobs).String()}, args...)
-	for _, g := range f.guards {
-		argv = append(argv, "--guard", g)
-	}
-	cmd := exec.CommandContext(ctx, self, argv...)
-	cmd.Env = append(os.Environ(), "GOMAXPROCS=1", inSimulation+"=1")
-	cmd.Stderr = os.Stderr
-	pipe, err := cmd.StdoutPipe()
-	if err != nil {
-		return err
-	}
-	if err := cmd.Start(); err != nil {
-		return err
-	}
-	d := json.NewDecoder(pipe)
-	for {
-		var s runner.Seed
-		if err = d.Decode(&s); err != nil {
-			break
+	calls := make([][]string, min(f.jobs, most)) // a shard may have no seeds
+	for i := range calls {
+		calls[i] = append([]string{"run", "--on", scenario.Simulation, "--seeds", f.seeds, "--shard", whole.Part(i, len(calls)).String()}, args...)
+		for _, g := range f.guards {
+			calls[i] = append(calls[i], "--guard", g)
 		}
-		seeds <- s
+		if f.lock != "" {
+			calls[i] = append(calls[i], "--lock", f.lock)
+		}
 	}
-	if errors.Is(err, io.EOF) {
-		err = nil
+	if err := worker.Collect(ctx, calls, take); err != nil {
+		return fmt.Errorf("part of the sweep failed: %w", err)
 	}
-	if werr := cmd.Wait(); werr != nil {
-		err = fmt.Errorf("part of the sweep failed: %w", werr)
-	}
-	return err
+	return nil
 }
