@@ -40,9 +40,9 @@ func short(s string) string {
 // first write error, which Err and Close return. A run with such an error must not be judged.
 type Recorder struct {
 	mu   sync.Mutex
-	w    *bufio.Writer
-	buf  []byte   // the current line
-	keep *History // if not nil, the recorder also stores all events here
+	w    *bufio.Writer // nil for NewMemory
+	buf  []byte        // the current line
+	keep *History      // if not nil, the recorder also stores all events here
 	// Threads lists the hosts that are threads of one process. A server cannot tell which of them
 	// sent a command. Set it before the first event.
 	Threads []string
@@ -101,7 +101,9 @@ func (r *Recorder) Put(e *Event) {
 		r.anyThread(e)
 	}
 	e.Owner, e.Code, e.Text = short(e.Owner), short(e.Code), short(e.Text)
-	r.buf = appendEvent(r.buf[:0], e)
+	if r.w != nil {
+		r.buf = appendEvent(r.buf[:0], e)
+	}
 	r.size += int64(len(r.buf))
 	if r.size > maxSize {
 		r.ended = true
@@ -109,8 +111,10 @@ func (r *Recorder) Put(e *Event) {
 		return
 	}
 	r.ended = e.Kind == End
-	_, err := r.w.Write(r.buf)
-	r.setErr(err)
+	if r.w != nil {
+		_, err := r.w.Write(r.buf)
+		r.setErr(err)
+	}
 	if r.keep != nil {
 		r.keep.Events = append(r.keep.Events, *e)
 		r.keep.Complete = e.Kind == End
@@ -148,7 +152,9 @@ func (r *Recorder) NextOp() int64 {
 func (r *Recorder) Flush() error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.setErr(r.w.Flush())
+	if r.w != nil {
+		r.setErr(r.w.Flush())
+	}
 	return r.err
 }
 
@@ -164,8 +170,10 @@ func (r *Recorder) Failed() <-chan struct{} { return r.failed }
 
 // Close flushes and stops the recorder. It does not close the writer.
 func (r *Recorder) Close() error {
-	close(r.stop)
-	<-r.done
+	if r.w != nil {
+		close(r.stop)
+		<-r.done
+	}
 	return r.Flush()
 }
 

@@ -29,6 +29,8 @@ type Server struct {
 	// DialMaster connects to the master of a system with a failover. The default is the function
 	// DialMaster. It may be changed before init.
 	DialMaster func(s SentinelInit, password string, o locks.Options) *redis.Client
+	// Cold makes init open no connections.
+	Cold bool
 
 	dial Dialer
 	emit func(Event) // may be called by several goroutines at once
@@ -171,7 +173,7 @@ func (s *Server) start(ctx context.Context, init *Init) error {
 	if opts.Token == locks.TokenExternal {
 		n++
 	}
-	if len(init.Nodes) != n {
+	if fewer := n - len(init.Nodes); fewer != 0 && !(system.OnThree && fewer == 2) {
 		return badRequest("%d nodes, but %s needs %d", len(init.Nodes), system.Name, n)
 	}
 	s.mu.Lock()
@@ -190,7 +192,9 @@ func (s *Server) start(ctx context.Context, init *Init) error {
 			s.clients = append(s.clients, s.dial(addr, init.Password, opts))
 		}
 	}
-	s.warm(ctx)
+	if !s.Cold {
+		s.warm(ctx)
+	}
 	return nil
 }
 

@@ -95,6 +95,8 @@ type System struct {
 	Durable bool
 	// Nodes is the number of lock nodes.
 	Nodes int
+	// OnThree means that the system also works on three nodes in place of five.
+	OnThree bool
 	// Replicas and Sentinels come in addition to the one node, which is the first master. With
 	// Sentinels, a lock gets one client, which follows the current master.
 	Replicas, Sentinels int

@@ -19,6 +19,7 @@ func redlock() System {
 		Name:    "redlock",
 		About:   "redsync v4 over five independent Redis nodes; no fencing token, unless the option token is set",
 		Nodes:   5,
+		OnThree: true,
 		Options: append(slices.Clone(redsyncOptions), "token"),
 		Tokens:  []string{TokenNone, TokenNaive, TokenQuorum, TokenExternal},
 		Redsync: true,

@@ -35,7 +35,7 @@ type Asker interface {
 // locker makes a new Lock for each acquire.
 type locker struct {
 	locks.Config
-	open Open
+	open OpenNodes
 }
 
 func (l *locker) Acquire(ctx context.Context) (*locks.Grant, error) {
@@ -44,7 +44,7 @@ func (l *locker) Acquire(ctx context.Context) (*locks.Grant, error) {
 
 func (l *locker) AcquireAs(ctx context.Context, ask locks.Ask) (*locks.Grant, error) {
 	ttl := cmp.Or(ask.TTL, l.TTL)
-	h := &held{l.open(l.Clients[0], l.Name, ttl), ask.Read, ttl}
+	h := &held{l.open(l.Clients, l.Name, ttl), ask.Read, ttl}
 	since, err := h.enter(ctx, ask.Wait, locks.ErrRefused)
 	if err != nil {
 		return nil, err

@@ -33,7 +33,7 @@ func TestAbilitiesReachTheLock(t *testing.T) {
 	var calls logged
 	var announced Abilities
 	can, node := Abilities{Wait: true, Read: true, TTL: true, Reentry: true}, redistest.Start(t)
-	name := register("able", Redis(1).With(can), func(_ *redis.Client, _ string, ttl time.Duration) Lock {
+	name := register("able", Redis(1).With(can), func(_ []*redis.Client, _ string, ttl time.Duration) Lock {
 		_ = calls.add(ttl)
 		return &calls
 	})

@@ -61,14 +61,29 @@ type Extender interface {
 // Open returns a new Lock. It is called for each acquire.
 type Open func(c *redis.Client, key string, ttl time.Duration) Lock
 
+// OpenNodes is like Open, with a client for each server, as a Redlock needs.
+type OpenNodes func(clients []*redis.Client, key string, ttl time.Duration) Lock
+
+func (open Open) nodes(clients []*redis.Client, key string, ttl time.Duration) Lock {
+	return open(clients[0], key, ttl)
+}
+
 // Service is the service that keeps the lock.
 type Service struct {
 	nodes int
 	can   Abilities
 }
 
-// Redis is a number of independent servers. Only one is possible so far.
+// Redis is a number of independent servers: 1, 3 or 5.
 func Redis(servers int) Service { return Service{nodes: servers} }
+
+func (s Service) alone(t *testing.T) Service {
+	t.Helper()
+	if s.nodes != 1 {
+		t.Fatalf("locktest.Redis(%d): expected 1, or use RunNodes or ExploreNodes", s.nodes)
+	}
+	return s
+}
 
 // Seeds is the number of random schedules.
 const Seeds = 200
@@ -85,34 +100,18 @@ var tested sync.Map
 // Run tests a lock: first under known faults, each in a subtest, and then under random ones.
 func Run(t *testing.T, s Service, open Open) {
 	t.Helper()
-	if s.nodes != 1 {
-		t.Fatalf("locktest.Redis(%d): expected 1", s.nodes)
+	RunNodes(t, s.alone(t), open.nodes)
+}
+
+// RunNodes is like Run, for a lock on several servers. It leaves out the known faults that suit only one.
+func RunNodes(t *testing.T, s Service, open OpenNodes) {
+	t.Helper()
+	name, machine := prepare(t, s, open)
+	if name == "" {
+		return
 	}
-	if err := s.can.Validate(); err != nil {
-		t.Fatalf("locktest.Abilities: %v", err)
-	}
-	if _, again := tested.LoadOrStore(t, true); again {
-		t.Fatal("locktest.Run was called twice in one test: give each lock a subtest with t.Run")
-	}
-	if name, test, isHost := strings.Cut(os.Getenv(hostVariable), " "); isHost {
-		if test != t.Name() { // a subtest has the lock of this host
-			return
-		}
-		register(name, s, open)
-		if err := host.Main(t.Context()); err != nil {
-			fmt.Fprintln(os.Stderr, err)
-		}
-		os.Exit(0)
-	}
-	name := register(scenario.Word(t.Name()), s, open)
 	b := runner.Batch{World: runner.Simulated, WorldName: scenario.Simulation, Guards: []string{workload.None}, Trials: 1, Jobs: 1, Progress: runner.NoProgress{}}
-	if *onServers {
-		machine, err := local.Open(t.Context())
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer machine.Close()
-		machine.Command = []string{"env", hostVariable + "=" + name + " " + t.Name(), os.Args[0], "-test.run", testPattern(t)}
+	if machine != nil {
 		b.World, b.WorldName = runner.WorldOf(machine.Up), scenario.Local
 	}
 	suite, err := scenario.FindSuite(suites.Lock, suites.Files)
@@ -123,7 +122,7 @@ func Run(t *testing.T, s Service, open Open) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, extends := open(nil, "", 0).(Extender)
+	_, extends := open(make([]*redis.Client, s.nodes), "", 0).(Extender)
 	for _, one := range known.Scenarios {
 		with, err := one.WithLock(name)
 		if err != nil || one.Lock.Watchdog && !extends || !one.RunsOn(b.WorldName) {
@@ -153,19 +152,55 @@ func Run(t *testing.T, s Service, open Open) {
 	})
 }
 
+// prepare registers the lock of a test, and opens the machine if the test uses real servers. In a host, it
+// serves the lock, or returns no name if another test has it.
+func prepare(t *testing.T, s Service, open OpenNodes) (name string, machine *local.Machine) {
+	t.Helper()
+	if s.nodes != 1 && s.nodes != 3 && s.nodes != 5 {
+		t.Fatalf("locktest.Redis(%d): expected 1, 3 or 5", s.nodes)
+	}
+	if err := s.can.Validate(); err != nil {
+		t.Fatalf("locktest.Abilities: %v", err)
+	}
+	if _, again := tested.LoadOrStore(t, true); again {
+		t.Fatal("locktest.Run or Explore was called twice in one test: give each lock a subtest with t.Run")
+	}
+	if name, test, isHost := strings.Cut(os.Getenv(hostVariable), " "); isHost {
+		if test != t.Name() { // a subtest has the lock of this host
+			return "", nil
+		}
+		register(name, s, open)
+		if err := host.Main(t.Context()); err != nil {
+			fmt.Fprintln(os.Stderr, err)
+		}
+		os.Exit(0)
+	}
+	name = register(scenario.Word(t.Name()), s, open)
+	if !*onServers {
+		return name, nil
+	}
+	machine, err := local.Open(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = machine.Close() })
+	machine.Command = []string{"env", hostVariable + "=" + name + " " + t.Name(), os.Args[0], "-test.run", testPattern(t)}
+	return name, machine
+}
+
 // Serve runs a program as a host of this lock, for chaos run --lock ./program. It returns when chaos
 // has ended the host.
 func Serve(open Open) error { return ServeWith(Abilities{}, open) }
 
 // ServeWith is like Serve, for a lock with abilities.
 func ServeWith(can Abilities, open Open) error {
-	register(locks.External, Redis(1).With(can), open)
+	register(locks.External, Redis(1).With(can), open.nodes)
 	return host.Main(context.Background())
 }
 
-func register(name string, s Service, open Open) string {
+func register(name string, s Service, open OpenNodes) string {
 	return locks.Add(locks.System{
-		Name: name, About: "a lock under test", Nodes: 1, Careless: true, Can: s.can,
+		Name: name, About: "a lock under test", Nodes: s.nodes, Careless: true, Can: s.can,
 		New: func(c locks.Config) (locks.Locker, error) { return &locker{c, open}, nil },
 	})
 }

@@ -29,6 +29,10 @@ const (
 // runs. For a single scenario it says what happened. width is the width of the terminal, or 0 if w
 // is not a terminal.
 func Brief(w io.Writer, d *Digest, width int) error {
+	if d.Search() != nil {
+		_, err := io.WriteString(w, searchText(d, width))
+		return err
+	}
 	all, text, table, wide := firstScreen(d.Answers()), "", "", briefWidth
 	if width > 0 {
 		wide = min(width, wide)

@@ -128,6 +128,9 @@ func NewDigest(runs []*results.Saved) *Digest {
 	if d.Missing = missing(as); d.Missing != "" {
 		d.Headline += "; " + d.Missing
 	}
+	if s := d.Search(); s != nil {
+		d.Headline = strings.TrimSuffix(s.Answer, ".")
+	}
 	m := newMatrix(as)
 	d.Columns = m.columns
 	for _, r := range m.rows {

@@ -6,6 +6,7 @@ import (
 	"io"
 	"strings"
 
+	"lockchaos/internal/sequence"
 	"lockchaos/report/clean"
 	"lockchaos/results"
 )
@@ -115,6 +116,10 @@ func newJunitCase(t *RunSummary) junitCase {
 	}
 	for _, p := range Problems(t) {
 		say("%s", p)
+	}
+	if t.Manifest != nil && t.Manifest.Search != nil {
+		say("%s", t.Manifest.Search.Answer)
+		out = append(out, sequence.Text(t.Steps()))
 	}
 	if t.Repeat != "" {
 		say("repeat: %s", t.Repeat)

@@ -18,6 +18,9 @@ const maxWords = 600
 
 // Markdown writes a report for a CI step summary or a comment.
 func Markdown(w io.Writer, d *Digest) error {
+	if d.Search() != nil {
+		return searchMarkdown(w, d, true)
+	}
 	var b strings.Builder
 	fmt.Fprintf(&b, "## What breaks each lock?\n\n%s\n", markdownSelfTest(d))
 	parts := markdownAnswers(d, 100)
@@ -40,6 +43,9 @@ func Markdown(w io.Writer, d *Digest) error {
 // Comment writes at most ten lines for a pull request: the self-test, unexpected results, and the
 // answer for each lock.
 func Comment(w io.Writer, d *Digest) error {
+	if d.Search() != nil {
+		return searchMarkdown(w, d, false)
+	}
 	const most = 10
 	lines := []string{markdownSelfTest(d)}
 	for _, g := range d.Groups() {

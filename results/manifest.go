@@ -53,6 +53,8 @@ type Manifest struct {
 	LockOptions map[string]any  `json:"lock_options,omitempty"`
 	Expect      scenario.Expect `json:"expect"`
 	Machine     Machine         `json:"machine"`
+	// Search is set if chaos explore has saved the run.
+	Search *Search `json:"search,omitempty"`
 }
 
 // ManifestVersion is the version of the manifest's format.

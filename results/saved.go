@@ -66,13 +66,16 @@ const MaxPage = 2 << 20
 // pageLimit is the time limit for finding and drawing a Porcupine page.
 const pageLimit = 2 * time.Second
 
+// History reads the history of the run.
+func (s *Saved) History() (*history.History, error) { return open(HistoryPath(s.Dir)) }
+
 // Timeline returns the data for drawing the run. The first call reads the history. It returns nil
 // if the history is missing, damaged or impossible.
 func (s *Saved) Timeline() *timeline.Timeline {
 	if s.Drawing != nil || s.Assessment == nil || s.Verdict == nil || s.Dir == "" {
 		return s.Drawing
 	}
-	h, err := open(HistoryPath(s.Dir))
+	h, err := s.History()
 	if err != nil {
 		return nil
 	}

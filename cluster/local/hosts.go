@@ -72,7 +72,7 @@ func (c *Cluster) StartHost(
 // initHost starts the process of a host and sends it init.
 func (c *Cluster) initHost(ctx context.Context, spec cluster.HostSpec, init host.Init, events func(host.Event)) (host.Host, error) {
 	name := spec.Name
-	h, err := c.launch(spec, events)
+	h, err := c.launch(spec, func(in, out *os.File) host.Host { return c.machine.NewHost(name, in, out, events) })
 	if err != nil {
 		return nil, err
 	}
@@ -113,7 +113,7 @@ func (c *Cluster) hostNodes(name string) []string {
 func (c *Cluster) logOf(name string) string { return filepath.Join(c.logs, name+".log") }
 
 // launch starts the process of a host and connects to it.
-func (c *Cluster) launch(spec cluster.HostSpec, events func(host.Event)) (*hostProc, error) {
+func (c *Cluster) launch(spec cluster.HostSpec, connect func(in, out *os.File) host.Host) (*hostProc, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.closed {
@@ -134,7 +134,7 @@ func (c *Cluster) launch(spec cluster.HostSpec, events func(host.Event)) (*hostP
 		return nil, fmt.Errorf("host %s: cannot open its log: %w", spec.Name, err)
 	}
 	defer log.Close()
-	h, err := c.spawnHost(spec, command, log, events)
+	h, err := c.spawnHost(spec, command, log, connect)
 	if err != nil {
 		return nil, fmt.Errorf("%w (in the directory %q)", err, cmp.Or(spec.Dir, "."))
 	}
@@ -143,7 +143,7 @@ func (c *Cluster) launch(spec cluster.HostSpec, events func(host.Event)) (*hostP
 }
 
 func (c *Cluster) spawnHost(
-	spec cluster.HostSpec, command []string, log *os.File, events func(host.Event),
+	spec cluster.HostSpec, command []string, log *os.File, connect func(in, out *os.File) host.Host,
 ) (*hostProc, error) {
 	// Do not use the pipes of exec.Cmd: they would be closed before the last lines are read.
 	inRead, inWrite, err := os.Pipe()
@@ -169,7 +169,7 @@ func (c *Cluster) spawnHost(
 		return nil, err
 	}
 	h := &hostProc{name: spec.Name, proc: p, log: log.Name(), from: from, done: make(chan struct{}), hasChildren: len(spec.Command) > 0}
-	h.Host = c.machine.NewHost(spec.Name, inWrite, outRead, events)
+	h.Host = connect(inWrite, outRead)
 	go h.enforce(c.machine.limits)
 	go func() {
 		<-h.Host.Done()

@@ -229,7 +229,7 @@ func root() *cobra.Command {
 		return fmt.Errorf("%w%s", err, nearest.Hint("--"+unknown.GetSpecifiedName(), names))
 	})
 	cmd.SetOut(clean.NewScreen(os.Stdout))
-	cmd.AddCommand(runCommand(), appCommand(), watchCommand(), withLatest(mergeCommand()), withLatest(checkCommand()), withLatest(reportCommand()), withLatest(compareCommand()), serveCommand(), playCommand(), withLatest(replayCommand()), withLatest(shrinkCommand()), listCommand(), lintCommand(), cleanCommand(), adviseCommand(), oddsCommand(), pausesCommand(), inventoryCommand(), doctorCommand(), hostCommand(), nodeCommand())
+	cmd.AddCommand(runCommand(), exploreCommand(), appCommand(), watchCommand(), withLatest(mergeCommand()), withLatest(checkCommand()), withLatest(reportCommand()), withLatest(compareCommand()), serveCommand(), playCommand(), withLatest(replayCommand()), withLatest(shrinkCommand()), listCommand(), lintCommand(), cleanCommand(), adviseCommand(), oddsCommand(), pausesCommand(), inventoryCommand(), doctorCommand(), hostCommand(), nodeCommand())
 	return cmd
 }
 

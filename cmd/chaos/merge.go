@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"lockchaos/internal/explore"
 	"lockchaos/report"
 	"lockchaos/results"
 	"lockchaos/runner"
@@ -24,7 +25,7 @@ func mergeCommand() *cobra.Command {
 	var f mergeFlags
 	cmd := &cobra.Command{
 		Use:     "merge directory ...",
-		Short:   "Join the shards of chaos run --shard into one result; a directory may hold many shards",
+		Short:   "Join the shards of run or explore into one result; a directory may hold many shards",
 		Example: "  chaos merge /results/nightly --results results/runs\n  chaos merge shard0/ shard1/ shard2/",
 		Args:    needsArgs("the directories of all shards", 0),
 		RunE:    func(cmd *cobra.Command, args []string) error { return f.merge(args, cmd.OutOrStdout()) },
@@ -38,6 +39,13 @@ func mergeCommand() *cobra.Command {
 func (f mergeFlags) merge(paths []string, out io.Writer) error {
 	if err := newRoot(f.results); err != nil {
 		return usage(err)
+	}
+	searches, err := explore.FindShards(paths)
+	if err != nil {
+		return usage(err)
+	}
+	if len(searches) > 0 {
+		return f.search(searches, paths, out)
 	}
 	found, err := results.FindShards(paths)
 	if err != nil {
@@ -89,6 +97,20 @@ func (f mergeFlags) runs(set *results.Set, out io.Writer) error {
 		return nil
 	}
 	return &exit{code: sum.ExitCode}
+}
+
+// search merges the shards of chaos explore.
+func (f mergeFlags) search(shards []*explore.Shard, paths []string, out io.Writer) error {
+	for _, path := range paths {
+		if others, _ := results.FindShards([]string{path}); len(others) > 0 { // an error means that there are none
+			return usage(fmt.Errorf("%s is a shard of chaos run, but others are shards of chaos explore: merge them separately", others[0].Dir))
+		}
+	}
+	whole, err := explore.Merge(shards, f.mixedCommits)
+	if err != nil {
+		return mergeError(err)
+	}
+	return showSearch(out, nil, whole, f.results, "terminal")
 }
 
 // sweep merges the shards of a sweep.

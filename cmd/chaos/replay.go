@@ -30,6 +30,9 @@ func replayCommand() *cobra.Command {
 		Short: "Repeat a saved run with the same scenario, seed and options, and compare the histories",
 		Args:  needsArgs("the directory of one run", 1),
 		RunE: func(cmd *cobra.Command, args []string) error {
+			if run := savedSchedule(args[0]); run != nil {
+				return replaySchedule(cmd.Context(), cmd.OutOrStdout(), run)
+			}
 			saved, err := open(args[0])
 			if err != nil {
 				return usage(err)

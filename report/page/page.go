@@ -16,20 +16,22 @@ import (
 
 	"lockchaos/checker"
 	"lockchaos/checker/timeline"
+	"lockchaos/internal/sequence"
 	"lockchaos/report"
 	"lockchaos/report/clean"
 	"lockchaos/report/drawing"
 	"lockchaos/results"
 )
 
-//go:embed page.tmpl batch.tmpl compare.tmpl page.css
+//go:embed page.tmpl search.tmpl batch.tmpl compare.tmpl page.css
 var files embed.FS
 
 var tmpl = template.Must(template.New("page.tmpl").Funcs(template.FuncMap{
 	"plain": plain, "time": drawing.Time, "css": func() template.CSS { return template.CSS(CSS()) }, "word": word,
 	"problems": report.Problems, "short": short, "sentence": sentence,
 	"verdict": report.Verdict, "unranked": report.NoRanking, "said": said, "fault": fault, "trial": trial, "world": report.WorldWords,
-}).ParseFS(files, "page.tmpl", "batch.tmpl", "compare.tmpl"))
+	"sequence": func(steps []sequence.Step) template.HTML { return template.HTML(drawing.Sequence(steps)) },
+}).ParseFS(files, "page.tmpl", "search.tmpl", "batch.tmpl", "compare.tmpl"))
 
 // File is the name of the page in a directory of results.
 const File = "report.html"
@@ -41,6 +43,10 @@ const maxWords = 1000
 // Links to the files of runs are relative to base.
 func Write(w io.Writer, d *report.Digest, base string) error {
 	v := &view{Digest: d, Base: base}
+	if d.Search() != nil {
+		v.Single = true
+		return tmpl.ExecuteTemplate(w, "search.tmpl", v)
+	}
 	if len(d.Runs) == 1 {
 		v.Single = true
 		return tmpl.Execute(w, v)

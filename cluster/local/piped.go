@@ -1,0 +1,67 @@
+package local
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"time"
+
+	"lockchaos/cluster"
+	"lockchaos/history"
+	"lockchaos/host"
+)
+
+// PipedHost is a host whose pipes and links the caller serves itself. It has the log and the limits of
+// every host.
+type PipedHost struct {
+	In, Out *os.File // its standard input and output
+	Pid     int
+
+	proc  *hostProc
+	ended *io.PipeWriter
+}
+
+// LaunchPiped starts a host that need not be in the spec, and sends it nothing.
+func (c *Cluster) LaunchPiped(spec cluster.HostSpec) (*PipedHost, error) {
+	p := new(PipedHost)
+	h, err := c.launch(spec, func(in, out *os.File) host.Host {
+		var silence io.Reader // the cluster closes the pipes when this reader ends
+		silence, p.ended = io.Pipe()
+		p.In, p.Out = in, out
+		return host.NewClient(spec.Name, in, silence, nil)
+	})
+	if err != nil {
+		return nil, err
+	}
+	p.proc, p.Pid = h, h.proc.Pid
+	return p, nil
+}
+
+// Explain adds to an error how the process ended, and the reason from its log.
+func (p *PipedHost) Explain(err error) error {
+	select {
+	case <-p.proc.proc.Done:
+	case <-time.After(exitGrace):
+	}
+	return p.proc.withEnd(fmt.Errorf("host %s: %w", p.proc.name, err))
+}
+
+// End kills the host with all its processes.
+func (p *PipedHost) End() error { return errors.Join(p.proc.proc.End(), p.ended.Close()) }
+
+// RecordPrefixed is like Record, with a new prefix for the key of the lock. With EndRecord, it lets one
+// cluster serve many histories.
+func (c *Cluster) RecordPrefixed(ctx context.Context, rec *history.Recorder, prefix string) error {
+	c.spec.KeyPrefix = prefix
+	return c.Record(ctx, rec)
+}
+
+// EndRecord stops the observers.
+func (c *Cluster) EndRecord() {
+	for _, o := range c.observers {
+		o.Close()
+	}
+	clear(c.observers)
+}

@@ -1,0 +1,31 @@
+package history
+
+import (
+	"encoding/json"
+	"time"
+)
+
+// A Note with the Code CodeCommand is a command of Host at Node in a stepped history. Its Text is the
+// command, an Arrow and the reply.
+const (
+	CodeCommand = "command"
+	Arrow       = " → "
+)
+
+// NewMemory returns a recorder that only stores the history in h, and needs no Close. It is for searches,
+// which save few of their histories.
+func NewMemory(h *History, header Header) *Recorder {
+	header.Format, header.Version = Format, Version
+	h.Header = header
+	return &Recorder{header: header, keep: h, start: time.Now()}
+}
+
+// Bytes returns the history as a recorder writes it.
+func (h *History) Bytes() []byte {
+	b, _ := json.Marshal(h.Header) // cannot fail: it holds only texts and numbers
+	b = append(b, '\n')
+	for i := range h.Events {
+		b = appendEvent(b, &h.Events[i])
+	}
+	return b
+}

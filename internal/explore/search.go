@@ -1,0 +1,193 @@
+// Package explore searches the schedules of a lock for a fault, those with the fewest deviations first.
+// Package stepping runs one schedule. The packages simulated and servers are its two transports.
+package explore
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"hash/crc32"
+	"slices"
+	"sync"
+	"time"
+
+	"lockchaos/internal/explore/stepping"
+	"lockchaos/results"
+)
+
+// Search is the plan of a search. It ends with the first level that shows a fault.
+type Search struct {
+	Subject stepping.Subject
+	Runner  Runner
+	Jobs    int           // schedules at a time
+	Depth   int           // the most deviations; 0 for no limit
+	For     time.Duration // 0 for no limit
+	Shard   *results.Shard
+	Goal    string // see Job
+	// First ends the search at the first fault. KeepGoing also searches the levels below a fault.
+	First, KeepGoing bool
+	// Allow, if set, selects the deviations.
+	Allow func(stepping.Deviation) bool
+	// Progress, if set, is called after each schedule with the state of its level.
+	Progress func(depth int, l results.Level)
+
+	keep int // replaces maxKept in tests
+}
+
+// errEnough ends a search without a failure.
+var errEnough = errors.New("the search has reached its limit")
+
+// search is a Search that is under way.
+type search struct {
+	Search
+	whole context.Context // has no time limit, because a finding is repeated even if the time is over
+	stop  context.CancelCauseFunc
+
+	kept    []branch
+	planned int // schedules of the next level, without the arrivals of late requests
+
+	confirming sync.Mutex // guards shortest, and the cases and Unrepeated of the report
+	report     *Report
+	shortest   map[string]example // by kind of fault
+}
+
+// Run searches. After an error or an interrupt, the report has what was done until then.
+func (plan Search) Run(ctx context.Context) (*Report, error) {
+	s := &search{Search: plan, whole: ctx, planned: 1, shortest: map[string]example{}}
+	s.report = &Report{Subject: s.Subject, Depth: s.Depth, Shard: s.Shard, Started: time.Now()}
+	ctx, s.stop = context.WithCancelCause(ctx)
+	defer s.stop(nil)
+	for depth := 0; ctx.Err() == nil && s.planned > 0 && (s.Depth == 0 || depth <= s.Depth); depth++ {
+		if depth == 1 && s.For > 0 {
+			defer time.AfterFunc(s.For-time.Since(s.report.Started), func() { s.stop(errEnough) }).Stop()
+		}
+		s.level(ctx, depth)
+		if len(s.report.Faults()) > 0 && !s.KeepGoing && depth > 0 { // a small fault without deviations must not hide worse ones
+			break
+		}
+	}
+	s.shorten()
+	s.report.Took, s.report.Exhausted = time.Since(s.report.Started).Seconds(), s.planned == 0 && ctx.Err() == nil
+	if err := context.Cause(ctx); err != errEnough {
+		return s.report, err
+	}
+	return s.report, nil
+}
+
+// level is the state of the search for one number of deviations.
+type level struct {
+	results.Level
+	frontier
+	depth         int
+	planned, done int // without arrivals
+	below         []branch
+	deeper        int // schedules of the next level
+	cutShort      bool
+}
+
+type finished struct {
+	schedule stepping.Schedule
+	*Outcome
+	err error
+}
+
+// level runs all schedules with this number of deviations.
+func (s *search) level(ctx context.Context, depth int) {
+	l := &level{depth: depth, planned: s.planned, frontier: frontier{kept: slices.Clone(s.kept)}}
+	if depth == 0 {
+		l.roots = []stepping.Schedule{{Situation: stepping.Contention}}
+	}
+	room, done := cmp.Or(s.keep, maxKept), make(chan finished)
+	for running := 0; ; running-- {
+		for running < max(s.Jobs, 1) && !l.cutShort {
+			schedule, ok := l.pop()
+			if l.cutShort = ok && ctx.Err() != nil; !ok || l.cutShort {
+				break
+			}
+			running++
+			leaf := depth > 0 && schedule.Depth() == depth && (depth == s.Depth || l.deeper > room)
+			go func() {
+				o, err := s.try(ctx, Job{Job: stepping.Job{Schedule: schedule}, Goal: s.Goal, Leaf: leaf})
+				done <- finished{schedule, o, err}
+			}()
+		}
+		if running == 0 {
+			break
+		}
+		if f := <-done; f.err != nil {
+			l.cutShort = true
+			s.stop(f.err)
+		} else {
+			s.count(l, f)
+		}
+		if l.estimate(); s.Progress != nil {
+			s.Progress(depth, l.Level)
+		}
+	}
+	if l.NotRun = max(l.NotRun, 1); !l.cutShort {
+		l.NotRun = 0
+	}
+	if s.planned = l.deeper; depth == 0 || l.deeper <= room {
+		s.kept = l.below
+	}
+	s.report.Levels = append(s.report.Levels, l.Level)
+}
+
+// estimate assumes that the schedules to come have as many arrivals as those so far.
+func (l *level) estimate() {
+	l.NotRun = 0
+	l.NotRun = max(0, l.planned-l.done) * max(l.Total(), 1) / max(l.done, 1)
+}
+
+// count adds a schedule to its level, and plans those that follow from it.
+func (s *search) count(l *level, f finished) {
+	ds, inner := f.schedule.Deviations, f.schedule.Depth() < l.depth
+	s.report.Hosts = max(s.report.Hosts, f.Hosts)
+	if len(ds) == 0 && f.schedule.Situation == stepping.Contention {
+		for _, name := range f.Situations[1:] {
+			l.roots, l.planned = append(l.roots, stepping.Schedule{Situation: name}), l.planned+1
+		}
+	}
+	if !inner && (len(ds) == 0 || ds[len(ds)-1].Cost() > 0) {
+		l.done++
+	}
+	switch {
+	case f.Doubt != "":
+		l.Unclear++
+		s.report.Doubt = cmp.Or(s.report.Doubt, f.Doubt)
+	case f.Diverged:
+		l.Diverged++
+	case !inner:
+		l.Ran++
+		l.Faulty += min(len(f.Faults), 1)
+	}
+	if !f.conclusive() || f.Faults != nil {
+		return
+	}
+	now, later := branch{from: f.schedule}, branch{from: f.schedule}
+	for _, d := range f.Next {
+		switch {
+		case s.Allow != nil && !s.Allow(d), len(ds) == 0 && !s.owns(f.schedule.With(d)):
+			f.Deeper -= d.Cost()
+		case inner || d.Cost() == 0:
+			now.next = append(now.next, d)
+		default:
+			later.next = append(later.next, d)
+		}
+	}
+	if l.push(now); !inner {
+		l.deeper += f.Deeper
+	}
+	if len(later.next) > 0 {
+		mix(later.next)
+		l.below = append(l.below, later)
+	}
+}
+
+// owns reports whether a schedule with one deviation, and so all below it, belongs to this shard.
+func (s *search) owns(first stepping.Schedule) bool {
+	sum := crc32.ChecksumIEEE(fmt.Append(nil, first))
+	s.report.Tree += sum
+	return s.Shard == nil || s.Shard.Contains(int(sum>>1))
+}

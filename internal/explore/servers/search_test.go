@@ -1,0 +1,139 @@
+package servers
+
+import (
+	"context"
+	"os"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+
+	"lockchaos/cluster/local"
+	"lockchaos/cluster/sim/vtime"
+	"lockchaos/host"
+	"lockchaos/internal/explore"
+	"lockchaos/internal/explore/simulated"
+	"lockchaos/internal/explore/stepping"
+	"lockchaos/scenario"
+)
+
+func TestMain(m *testing.M) {
+	if slices.Equal(os.Args[1:], []string{"host"}) {
+		host.Main(context.Background())
+		return
+	}
+	m.Run()
+}
+
+const python = "python3 ../../../examples/hosts/testdata/locks/"
+
+func open(tb testing.TB, lock string, nodes int) explore.Search {
+	subject, err := explore.NewSubject(lock, stepping.Subject{World: scenario.Local, Nodes: nodes})
+	if err != nil {
+		tb.Fatal(err)
+	}
+	machine, err := local.Open(tb.Context())
+	if err != nil {
+		tb.Fatal(err)
+	}
+	pool := NewPool(tb.Context(), machine, subject)
+	tb.Cleanup(func() { pool.Close(); machine.Close() })
+	return explore.Search{Subject: subject, Runner: pool, Jobs: Jobs, Depth: 1}
+}
+
+// Both transports derive the same schedules, also after a deviation of each kind.
+func TestSameAsSimulation(t *testing.T) {
+	t.Parallel()
+	s := open(t, "single-bare-del", 1)
+	compare := func(schedule stepping.Schedule) *explore.Outcome {
+		job := explore.Job{Job: stepping.Job{Schedule: schedule}}
+		want, err := simulated.Runner{Subject: s.Subject, Bubble: func(f func()) { vtime.Bubble(t, f) }}.Run(t.Context(), job)
+		if err != nil {
+			t.Fatal(err)
+		}
+		var got *explore.Outcome
+		for range 3 { // the pauses of go-redis are random
+			if got, err = s.Conclude(t.Context(), job); err != nil {
+				t.Fatal(err)
+			}
+			if !got.Diverged && slices.Equal(got.Faults, want.Faults) && slices.Equal(got.Next, want.Next) {
+				return want
+			}
+		}
+		t.Errorf("%v:\nservers    %+v\nsimulation %+v", schedule, got, want)
+		return want
+	}
+	root, seen := stepping.Schedule{Situation: stepping.Contention}, map[stepping.Kind]bool{}
+	for _, d := range compare(root).Next {
+		if d.Act == 1 && !seen[d.Kind] {
+			seen[d.Kind] = true
+			compare(root.With(d))
+		}
+	}
+	if len(seen) != 14 {
+		t.Errorf("only these kinds were offered: %v", seen)
+	}
+}
+
+func TestBlockedWaiter(t *testing.T) {
+	for code, lock := range []string{"wakeup.py fixed", "wakeup.py"} {
+		t.Run(lock, func(t *testing.T) {
+			t.Parallel()
+			s := open(t, python+lock, 1)
+			s.Jobs, s.Allow = 1, func(d stepping.Deviation) bool { return d.Kind == stepping.Switch && d.At == "BLPOP" && d.Nth == 0 }
+			expect(t, s, code)
+		})
+	}
+}
+
+func expect(tb testing.TB, s explore.Search, code int) {
+	s.First = true
+	r, err := s.Run(tb.Context())
+	if err != nil || r.ExitCode() != code {
+		tb.Errorf("exit code %d, %v, want %d", r.ExitCode(), err, code)
+	}
+	for _, c := range r.Faults() {
+		tb.Log(c.Finding, c.Schedule)
+	}
+	tb.Log(r.Answer(), r.Notes())
+}
+
+// TestEveryLock finds each faulty lock in each of several calls, and accuses no correct one.
+func TestEveryLock(t *testing.T) {
+	calls, _ := strconv.Atoi(os.Getenv("LOCKCHAOS_EXPLORE_CALLS"))
+	if calls == 0 {
+		t.Skip("make explore runs this")
+	}
+	locks := []string{"fair.py fixed"}
+	for name := range strings.FieldsSeq("reentry takeover wakeup quorum scripts readers semaphore") {
+		locks = append(locks, name+".py", name+".py fixed")
+	}
+	for name := range strings.FieldsSeq(`ExpiryApart LookThenSet LookThenDelete DeleteByClock ExtendAnyOwner ExtendHidesError OwnerOfProcess
+		Retry RetryAssumesSuccess DeleteAfterError WatchdogDies ReleaseThenRetry GoodRetry GoodTransaction GoodBackgroundRelease GoodWatchdog`) {
+		locks = append(locks, "mistakes.py "+name)
+	}
+	for _, lock := range locks {
+		group, code, times, nodes := "faulty/", 1, calls, 1
+		if strings.Contains(lock, "fixed") || strings.Contains(lock, "Good") {
+			group, code, times = "correct/", 0, 1
+		}
+		if strings.HasPrefix(lock, "quorum") {
+			nodes = 5
+		}
+		for range times {
+			t.Run(group+lock, func(t *testing.T) {
+				s := open(t, python+lock, nodes)
+				s.Depth += code
+				expect(t, s, code)
+			})
+		}
+	}
+}
+
+func BenchmarkPythonHost(b *testing.B) {
+	for b.Loop() {
+		s := open(b, "python3 ../../../examples/hosts/my_lock.py", 1)
+		s.Allow = func(stepping.Deviation) bool { return !testing.Short() }
+		expect(b, s, 0)
+	}
+}

@@ -1,0 +1,77 @@
+package simulated
+
+import (
+	"bytes"
+	"fmt"
+	"testing"
+
+	"lockchaos/checker"
+	"lockchaos/cluster/sim/vtime"
+	"lockchaos/history"
+	"lockchaos/internal/explore"
+	"lockchaos/internal/explore/stepping"
+	"lockchaos/internal/golden"
+	"lockchaos/internal/sequence"
+)
+
+func bubble(t *testing.T) func(func()) { return func(f func()) { vtime.Bubble(t, f) } }
+
+func search(t *testing.T, lock string, s explore.Search) *explore.Report {
+	var err error
+	if s.Subject, err = explore.NewSubject(lock, s.Subject); err != nil {
+		t.Fatal(err)
+	}
+	s.Runner = Runner{s.Subject, bubble(t)}
+	r, err := s.Run(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	return r
+}
+
+var oneTry = map[string]any{"tries": 1}
+
+var faultyLocks = [][2]string{
+	{"single-bare-del", checker.ForeignRelease}, {"single-bare-expire", checker.ForeignExtend}, {"single-set-then-expire", checker.LongLease},
+	{"single-mint-after", checker.FalseLease}, {"single-mint-before", checker.TokenRegression}, {"redislock", checker.FalseLease},
+	{"redsync-single", "double-grant/stale-message"}, {"redlock", "double-grant/stale-message"},
+}
+
+func TestFaultyLocks(t *testing.T) {
+	var text bytes.Buffer
+	for _, c := range faultyLocks {
+		r := search(t, c[0], explore.Search{Depth: 1})
+		faults := r.Faults()
+		if len(faults) == 0 || faults[0].Finding != c[1] {
+			t.Fatalf("%s: %s, want %s first", c[0], r.Answer(), c[1])
+		}
+		h, err := history.ReadAll(bytes.NewReader(faults[0].History), c[0])
+		if err != nil {
+			t.Fatal(err)
+		}
+		v, _ := checker.Judge(h)
+		fmt.Fprintf(&text, "%s: %s\n%s\n", c[0], c[1], sequence.Text(sequence.Of(h, &v.LibraryFaults()[0])))
+	}
+	golden.Check(t, "testdata/faults.txt", text.String())
+}
+
+func TestCorrectLocks(t *testing.T) {
+	for lock, s := range map[string]stepping.Subject{"single": {Hosts: 3}, "redsync-single": {Options: oneTry}, "redlock": {Options: oneTry, Nodes: 3}} {
+		if r := search(t, lock, explore.Search{Subject: s, Depth: 1}); r.ExitCode() != 0 || r.Levels[1].Ran < 200 {
+			t.Errorf("%s: %s %s", lock, r.Answer(), r.Notes())
+		}
+	}
+}
+
+func TestTwoHolders(t *testing.T) {
+	for _, c := range []struct {
+		lock           string
+		maxNodes, want int
+	}{{"redsync-single", 1, 1}, {"redlock", 3, 1}, {"redlock", 2, 2}} {
+		r, err := TwoHolders(t.Context(), bubble(t), c.lock, oneTry, c.maxNodes, 2)
+		if err != nil || len(r.Faults()) == 0 || r.Faults()[0].Depth() != c.want || !r.Complete(c.want-1) {
+			t.Fatalf("%v: %v, %s", c, err, r.Answer())
+		}
+		t.Log(c, r.Faults()[0].Schedule, r.Notes())
+	}
+}

@@ -1,0 +1,187 @@
+package stepping
+
+import (
+	"errors"
+	"fmt"
+	"time"
+
+	"lockchaos/history"
+	"lockchaos/host"
+)
+
+// actor is a host during one schedule.
+type actor struct {
+	index   int
+	name    string
+	booting bool
+	bootErr error
+
+	program []act
+	at      int            // the current act
+	op      *history.Event // the open call, or nil
+	grant   int64
+	gotAt   int  // the act of the last grant
+	lost    bool // the host knows that it has lost its grant
+	entered bool // a re-entry is open
+	tries   int  // failed acquires of the current act
+	triedAt int  // play.progress at the last of them
+	hasty   bool // the last acquire failed, and is repeated at once
+
+	busyUntil int  // the tick at which its work ends
+	checkDue  bool // it must say whether it still holds the lock
+	dead      bool
+	wasReset  bool // its pool may have a broken connection
+	course
+
+	hold    *hold                // set while its messages are held back
+	overrun *history.FaultStep   // set while it works past its lease
+	hit     []*history.FaultStep // faults that end with the operation
+	pending []pending
+	counts  []count
+}
+
+// course is what has happened to a host since its last call.
+type course struct {
+	asleep    bool // it waits for another host, so all others go first
+	slept     bool
+	wasHeld   bool
+	refused   int       // commands to unreachable nodes
+	lastShape string    // of its last command
+	patience  time.Time // when a silent host counts as asleep
+}
+
+func (h *actor) opID() int64 {
+	if h.op == nil {
+		return 0
+	}
+	return h.op.Op
+}
+
+func (h *actor) finished() bool { return h.dead || h.at == len(h.program) }
+
+// waitLeases is how many TTLs a waiting acquire may take.
+const waitLeases = 4
+
+// begin starts the next act of a host.
+func (p *play) begin(h *actor) {
+	a := h.program[h.at]
+	switch {
+	case a == work:
+		h.at, h.busyUntil = h.at+1, p.ticks+1
+		p.yield(h)
+	case a == die:
+		p.die(h)
+	case a.do == history.Leave && !h.entered, h.lost && (a.do == history.Extend || a.do == history.Reenter):
+		h.at++
+	case h.overrun != nil:
+		p.heal(h.overrun)
+		h.overrun = nil
+		p.call(h, a)
+	case h.grant == 0 || !p.deviateAtRest(h, "holds"):
+		p.call(h, a)
+	}
+}
+
+// call sends an operation to a host.
+func (p *play) call(h *actor, a act) {
+	e := history.Event{Kind: history.Call, Do: a.do, Host: h.name, Lock: LockName, Op: p.rec.NextOp(), Grant: h.grant}
+	if a.read {
+		e.Mode = history.ModeRead
+	}
+	if a.wait && h.tries == 0 {
+		e.Wait = waitLeases * p.subject.TTL
+	}
+	if a.short {
+		e.TTL = p.subject.TTL / 4
+	}
+	p.rec.Put(&e)
+	h.op, h.course = &e, course{}
+	r := host.RequestFor(e, p.name)
+	if r.ID += p.requests; r.Grant != 0 {
+		r.Grant += p.requests
+	}
+	p.stage.Ask(h.index, r)
+}
+
+// hear handles a line from a host, or its end.
+func (p *play) hear(in *Input) {
+	h := &p.actors[in.Host]
+	switch {
+	case h.booting && in.Ended != nil:
+		h.booting, h.bootErr = false, in.Ended
+	case h.booting && in.Reply != nil:
+		if h.booting = false; in.Reply.Error != nil {
+			h.bootErr = fmt.Errorf("host %s rejected init: %w", h.name, in.Reply.Error)
+		} else if in.Reply.Can != nil {
+			p.can = *in.Reply.Can
+		}
+	case errors.Is(in.Ended, host.ErrProtocol), in.Ended != nil && p.rec == nil:
+		p.err = fmt.Errorf("%w: %w", ErrHost, in.Ended)
+	case in.Ended != nil:
+		if !h.dead {
+			p.rec.Add(history.Event{Kind: history.Exit, Host: h.name, Text: in.Ended.Error()})
+			p.Doubt = in.Ended.Error()
+		}
+		h.dead = true
+		p.kill(h)
+	case in.Event != nil:
+		if g := in.Event.Grant; h.grant != 0 && !h.dead && (g == 0 || g == h.grant+p.requests) {
+			h.lost = true
+			p.rec.Add(history.Event{Kind: history.Lost, Host: h.name, Lock: LockName, Grant: h.grant, Text: in.Event.Text})
+		}
+	case h.op != nil:
+		p.returned(h, in.Reply)
+	}
+}
+
+// returned records the reply to an operation, and moves the host on in its program.
+func (p *play) returned(h *actor, r *host.Reply) {
+	e := *h.op
+	e.Kind, e.Result, e.Validity = history.Return, history.OK, r.Validity()
+	h.op, h.asleep = nil, false
+	switch {
+	case r.Error != nil:
+		e.Result, e.Code, e.Text = host.ResultOf(e.Do, r.Error), r.Error.Code, r.Error.Text
+		h.lost = h.lost || e.Result == history.Gone
+	case e.Do == history.Acquire:
+		e.Owner, e.Token, e.Grant = r.Owner, r.Token, e.Op
+		h.grant, h.gotAt, h.lost = e.Op, h.at, false
+	}
+	if e.Do == history.Reenter || e.Do == history.Leave {
+		h.entered = e.Do == history.Reenter && r.OK
+	}
+	if e.Do == history.Release {
+		h.grant = 0
+	}
+	if h.dead || p.free {
+		return
+	}
+	p.rec.Put(&e)
+	if e.Do == history.Check {
+		return
+	}
+	p.healHits(h)
+	if e.Wait > 0 {
+		p.barren = 0
+		p.endExpiry(h, r.OK)
+	}
+	if e.Do == history.Acquire && !r.OK {
+		// The first error may come from a broken connection in the client's pool. A host that was held may
+		// have left something behind that its next try meets.
+		h.hasty = (e.Result != history.Refused || h.wasHeld) && !h.hasty
+		if h.tries, h.triedAt = h.tries+1, p.progress; !h.hasty {
+			p.yield(h)
+		}
+		return
+	}
+	if e.Do == history.Acquire || e.Do == history.Release {
+		p.state = p.state*31 + uint32(h.index) + 1
+	}
+	h.at, h.tries, h.hasty, h.checkDue = h.at+1, 0, false, true
+	if e.Do == history.Release && r.OK && p.can.Permits <= 1 && !p.can.Read { // no lease runs that a stall could end
+		p.stalled = 0
+	}
+	p.changes++
+	p.advance()
+	p.yield(h)
+}

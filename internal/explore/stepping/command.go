@@ -1,0 +1,97 @@
+package stepping
+
+import (
+	"crypto/sha1"
+	"encoding/hex"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+
+	"lockchaos/internal/rediscmd"
+	"lockchaos/internal/resp"
+)
+
+// command is a request of a host on its way to a node.
+type command struct {
+	words  []string
+	name   string  // in upper case
+	script *script // the script that it loads or runs, if known
+	sent   int64   // the last event before the host sent it
+	op     int64   // the operation of its host at that time; 0 in the background
+	ours   bool    // it names the lock
+	seen   bool    // it has been counted at a point
+}
+
+// shape is the same for all commands that a lock sends from one place in its code.
+func (m *command) shape() string {
+	if m.script != nil {
+		return m.script.shape
+	}
+	return m.name
+}
+
+func (m *command) writes() bool {
+	return m.name == "EXEC" || rediscmd.Named(m.name).Action != rediscmd.Read && !strings.HasSuffix(m.name, "SUBSCRIBE") && m.name != "WATCH"
+}
+
+func (m *command) String() string {
+	if m.script != nil && len(m.words) > 2 {
+		return m.script.shape + " " + strings.Join(m.words[3:], " ")
+	}
+	return strings.TrimSpace(m.name + " " + strings.Join(m.words[1:], " "))
+}
+
+// replyText returns a reply without its framing.
+func replyText(reply []byte) string {
+	if len(reply) == 0 {
+		return "(waits)"
+	}
+	if n, _ := resp.Reply(reply); n > 0 {
+		reply = reply[:n]
+	}
+	if slices.Contains([]string{"$-1\r\n", "*-1\r\n", "_\r\n"}, string(reply)) {
+		return "nil"
+	}
+	if !strings.ContainsRune("*~>%", rune(reply[0])) {
+		return resp.Text(reply)
+	}
+	var parts []string
+	for _, e := range resp.Elements(reply) {
+		parts = append(parts, replyText(e))
+	}
+	return "[" + strings.Join(parts, " ") + "]"
+}
+
+// script is a Lua script. Its shape lists the commands that it calls.
+type script struct{ text, sha, shape string }
+
+var (
+	scriptCall = regexp.MustCompile(`(?i)(?:redis|server)\.p?call\s*\(\s*["'](\w+)`)
+
+	scriptsMu sync.Mutex
+	scripts   = map[string]*script{} // by text
+)
+
+// maxScripts limits the cache, because a lock may write its owner into the text of a script.
+const maxScripts = 1000
+
+func scriptOf(text string) *script {
+	scriptsMu.Lock()
+	defer scriptsMu.Unlock()
+	if s := scripts[text]; s != nil {
+		return s
+	}
+	if len(scripts) >= maxScripts {
+		clear(scripts)
+	}
+	var calls []string
+	for _, match := range scriptCall.FindAllStringSubmatch(text, -1) {
+		if name := strings.ToUpper(match[1]); !slices.Contains(calls, name) {
+			calls = append(calls, name)
+		}
+	}
+	sum := sha1.Sum([]byte(text))
+	scripts[text] = &script{text, hex.EncodeToString(sum[:]), "EVAL{" + strings.Join(calls, " ") + "}"}
+	return scripts[text]
+}

@@ -1,0 +1,315 @@
+package stepping
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strconv"
+	"time"
+
+	"lockchaos/history"
+)
+
+// leaseTicks is the number of ticks in which a lease surely ends.
+const leaseTicks = 2
+
+// hold keeps all messages of a host back until a tick.
+type hold struct {
+	due   int
+	fault *history.FaultStep
+}
+
+// cut makes nodes unreachable until a tick, for one host or, if host is nil, for all.
+type cut struct {
+	host  *actor
+	nodes NodeSet
+	due   int
+	fault *history.FaultStep
+}
+
+// lateness delays one request to some nodes. If its sender still waits at the due tick, it arrives then.
+// Otherwise it is lost, unless the schedule has an Arrival for it.
+type lateness struct {
+	index, host, due int
+	writes           bool
+	offered          int // play.changes at the last point for its arrival
+	faults           []*history.FaultStep
+}
+
+var refusals = map[Kind]string{
+	ReadOnly:    "READONLY You can't write against a read only replica.",
+	OutOfMemory: "OOM command not allowed when used memory > 'maxmemory'.",
+}
+
+// deviate carries out a deviation, or the default if d has no kind. group has the connections on which
+// the command of the point waits. index is the place of d in the schedule.
+func (p *play) deviate(h *actor, group []*connection, d Deviation, index int) {
+	switch d.Kind {
+	case Restart:
+		p.restart(h, d.Nodes)
+	case Unreachable:
+		p.disconnect(h, d.Nodes)
+	case NoScript:
+		p.heal(p.fault(d.Kind, h, d.Nodes.names(""), "the scripts are flushed on "+d.Nodes.String()))
+		for node := range p.subject.Nodes {
+			p.operate(node, "SCRIPT", "FLUSH")
+			p.forgetScripts(node)
+		}
+	case Overrun:
+		h.overrun = p.fault(d.Kind, h, []string{h.name}, h.name+" works for longer than a lease", history.StopsHost)
+		h.busyUntil = p.ticks + leaseTicks
+		p.yield(h)
+	case Death:
+		p.die(h)
+	default:
+		var hit []*connection
+		var nodes NodeSet
+		for _, c := range group {
+			if d.Nodes.has(c.node) {
+				hit, nodes = append(hit, c), nodes|1<<c.node
+			} else {
+				p.deliver(c)
+			}
+		}
+		if hit != nil {
+			p.strike(h, hit, nodes, d.Kind, index)
+		}
+	}
+}
+
+// strike carries out a deviation of one command on its way to some nodes.
+func (p *play) strike(h *actor, hit []*connection, nodes NodeSet, kind Kind, index int) {
+	links, m := nodes.names(h.name+">"), hit[0].queue[0]
+	what := m.shape() + " of " + h.name
+	if nodes != p.all {
+		what += " to " + nodes.String()
+	}
+	holdFor := func(ticks int, words string) {
+		h.hold, h.asleep = &hold{p.ticks + ticks, p.fault(kind, h, p.all.names(h.name+">"), words, history.DelaysMessages)}, false
+		p.yield(h)
+	}
+	switch kind {
+	case Switch:
+		holdFor(0, "other hosts go before "+what)
+	case ExpireRequest:
+		holdFor(leaseTicks, what+" is delayed for longer than a lease")
+	case ExpireReply, LateReply:
+		for _, c := range hit {
+			p.execute(c, "")
+		}
+		if kind == LateReply {
+			holdFor(1, "the reply is delayed for 0.6 leases")
+		} else {
+			holdFor(leaseTicks, "the reply is delayed for longer than a lease")
+		}
+	case LostReply:
+		h.hit = append(h.hit, p.fault(kind, h, links, "the connection breaks after "+what, history.BreaksConnections))
+		for _, c := range hit {
+			p.execute(c, " (the reply is lost)")
+			p.reset(c)
+		}
+	case LostRequest, LateRequest:
+		p.delay(h, hit, links, what, kind, index)
+	case ReadOnly, OutOfMemory:
+		h.hit = append(h.hit, p.fault(kind, h, nodes.names(""), what+" gets an error reply", history.RefusesWrites))
+		for _, c := range hit {
+			p.refuse(c, refusals[kind])
+		}
+	}
+	if h.op == nil {
+		p.healHits(h)
+	}
+}
+
+func (p *play) delay(h *actor, hit []*connection, links []string, what string, kind Kind, index int) {
+	if n := len(p.lates); n == 0 || p.lates[n-1].index != index {
+		p.lates = append(p.lates, &lateness{index: index, host: h.index, due: p.ticks + 1, writes: hit[0].queue[0].writes(), offered: p.changes})
+	}
+	l := p.lates[len(p.lates)-1]
+	switch {
+	case kind == LateRequest:
+		l.faults = append(l.faults, p.fault(kind, h, links, what+" is delayed", history.DelaysMessages))
+	case p.arrives(l):
+		l.faults = append(l.faults, p.fault(LateRequest, h, links, what+" is delayed, and its connection breaks", history.DelaysMessages, history.BreaksConnections))
+	default:
+		h.hit = append(h.hit, p.fault(kind, h, links, what+" is lost, and its connection breaks", history.BreaksConnections))
+	}
+	for _, c := range hit {
+		if c.late = l; kind == LostRequest {
+			p.reset(c)
+		}
+	}
+}
+
+// arrives reports whether the schedule has an Arrival for a request.
+func (p *play) arrives(l *lateness) bool {
+	return slices.ContainsFunc(p.job.Deviations[p.done:], func(d Deviation) bool { return d.Kind == Arrival && d.Of == l.index })
+}
+
+// land lets a late request reach its nodes. Unless abandoned is set, it leaves out those for which the
+// host no longer waits.
+func (p *play) land(l *lateness, abandoned bool) {
+	for _, c := range p.conns {
+		if c.late == l && (abandoned || !c.gone) {
+			p.stage.Pace()
+			c.late = nil
+			p.execute(c, " (arrives late)")
+			p.actors[c.host].asleep = p.actors[c.host].asleep && c.gone
+		}
+	}
+	if !p.arrives(l) {
+		p.heal(l.faults...)
+		l.faults = nil
+	}
+}
+
+// refuse answers the first command of a connection with an error, in place of the node.
+func (p *play) refuse(c *connection, text string) {
+	m := c.queue[0]
+	if c.queue = c.queue[1:]; c.multi {
+		_, err := c.Run([]string{"DISCARD"})
+		p.err, c.multi, c.multiOurs, text = cmp.Or(p.err, err), false, false, "EXECABORT Transaction discarded because of: "+text
+	}
+	if c.replies = append(c.replies, "-"+text+"\r\n"...); p.job.Trace {
+		p.note(c, m.op, m.String(), text)
+	}
+}
+
+func (p *play) die(h *actor) {
+	p.fault(Death, h, []string{h.name}, h.name+" dies", history.EndsHost)
+	p.rec.Add(history.Event{Kind: history.Exit, Host: h.name})
+	p.healHits(h)
+	if h.dead = true; !p.Reuse || h.op != nil && h.op.Wait > 0 { // the node must see the end of a subscriber
+		p.kill(h)
+	}
+	for _, c := range p.conns {
+		if c.host == h.index && c.blocked {
+			p.reset(c)
+		}
+	}
+	p.advance()
+}
+
+func (p *play) restart(h *actor, nodes NodeSet) {
+	f := p.fault(Restart, h, nodes.names(""), "restart without data: "+nodes.String(), history.EndsNode, history.LosesState)
+	for _, c := range p.conns {
+		if nodes.has(c.node) {
+			c.late = nil
+			p.reset(c)
+		}
+	}
+	for node := range p.subject.Nodes {
+		if nodes.has(node) {
+			p.err = cmp.Or(p.err, p.stage.Restart(node))
+			p.forgetScripts(node)
+		}
+	}
+	p.heal(f)
+	p.yield(h)
+}
+
+func (p *play) forgetScripts(node int) {
+	p.forgotten[node] = slices.AppendSeq(p.forgotten[node], maps.Values(p.loaded[node]))
+	clear(p.loaded[node])
+}
+
+// disconnect makes nodes unreachable. Nobody reaches a minority, because the lock must work without it.
+// A majority is cut off only from h, so that its rivals can go on.
+func (p *play) disconnect(h *actor, nodes NodeSet) {
+	x, who, links := &cut{h, nodes, p.ticks + leaseTicks, nil}, h.name+" cannot", nodes.names(h.name+">")
+	if nodes.Len() < p.subject.Quorum() {
+		x.host, x.due, who, links = nil, p.ticks+p.ticksToFail(), "no host can", nil
+		for _, o := range p.hosts {
+			links = append(links, nodes.names(o.name+">")...)
+		}
+	}
+	x.fault = p.fault(Unreachable, nil, links, who+" reach "+nodes.String(), history.CutsLinks, history.BreaksConnections)
+	p.cuts = append(p.cuts, x)
+	for _, c := range p.conns {
+		if p.isCut(c) {
+			p.reset(c)
+		}
+	}
+}
+
+func (p *play) isCut(c *connection) bool {
+	return slices.ContainsFunc(p.cuts, func(x *cut) bool { return x.nodes.has(c.node) && (x.host == nil || x.host.index == c.host) })
+}
+
+func (p *play) lift(h *actor) {
+	p.heal(h.hold.fault)
+	h.hold, h.patience, h.wasHeld = nil, time.Time{}, h.op != nil
+	p.advance()
+}
+
+// endExpiry lets hosts go on that were held for the end of a lease. A waiter has taken the lock in the
+// middle of the tick, and would have released it by its end.
+func (p *play) endExpiry(waiter *actor, granted bool) {
+	for _, h := range p.hosts {
+		if !granted || h == waiter {
+			continue
+		}
+		if h.hold != nil && h.hold.due == p.ticks+1 && h.hold.fault.Name != string(LateReply) {
+			h.hold.due = p.ticks
+		}
+		if h.overrun != nil && h.busyUntil == p.ticks+1 {
+			h.busyUntil = p.ticks
+		}
+	}
+}
+
+// endFaults ends the cuts and delays that are due.
+func (p *play) endFaults() {
+	p.cuts = slices.DeleteFunc(p.cuts, func(x *cut) bool {
+		needed := slices.ContainsFunc(p.hosts, func(h *actor) bool { return !h.finished() && !h.program[h.at].last })
+		if x.due > p.ticks && needed {
+			return false
+		}
+		p.heal(x.fault)
+		p.advance()
+		return true
+	})
+	for _, l := range p.lates {
+		if l.due <= p.ticks || p.over() {
+			p.land(l, false)
+		}
+	}
+}
+
+// unsettled reports whether a deviation or a waiter needs time to pass. The epilogue begins only after
+// that: its release would wake a forgotten waiter.
+func (p *play) unsettled() bool {
+	return len(p.cuts) > 0 || slices.ContainsFunc(p.hosts, func(h *actor) bool {
+		return h.hold != nil && h.hold.due > p.ticks || h.overrun != nil && h.busyUntil > p.ticks || h.asleep && !h.finished() && !h.program[h.at].last
+	}) || slices.ContainsFunc(p.conns, func(c *connection) bool { return c.late != nil && !c.gone && !p.actors[c.host].dead })
+}
+
+// fault records the start of a deviation. It needs no further proof, because no message moves without us.
+// If h is not nil, the fault hits its operation.
+func (p *play) fault(kind Kind, h *actor, targets []string, words string, effects ...string) *history.FaultStep {
+	p.faults++
+	f := &history.FaultStep{ID: "f" + strconv.Itoa(p.faults), Name: string(kind), Targets: targets}
+	if h != nil && kind != Restart {
+		f.Op = h.opID()
+	}
+	start, proved := *f, *f
+	start.Step, start.Effects, proved.Step, proved.Proof = history.FaultStart, effects, history.FaultProved, words
+	p.rec.Add(history.Event{Kind: history.Fault, Fault: &start})
+	p.rec.Add(history.Event{Kind: history.Fault, Fault: &proved})
+	return f
+}
+
+func (p *play) heal(faults ...*history.FaultStep) {
+	for _, f := range faults {
+		for _, name := range []string{history.FaultHeal, history.FaultHealed} {
+			step := *f
+			step.Step = name
+			p.rec.Add(history.Event{Kind: history.Fault, Fault: &step})
+		}
+	}
+}
+
+func (p *play) healHits(h *actor) {
+	p.heal(h.hit...)
+	h.hit = nil
+}

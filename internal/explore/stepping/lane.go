@@ -1,0 +1,246 @@
+package stepping
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"lockchaos/history"
+	"lockchaos/host"
+	"lockchaos/locks"
+)
+
+// ErrHost is wrapped by the error for a host that cannot be explored at all.
+var ErrHost = errors.New("the host does not work")
+
+// Lane runs schedules on one stage, one after another.
+type Lane struct {
+	// Reuse keeps the processes for the next schedule. A host that dies is then only cut off.
+	Reuse bool
+
+	subject    Subject
+	stage      Stage
+	discipline string
+	can        history.Abilities
+	version1   bool // the host speaks protocol 1
+	running    [MaxHosts]bool
+	conns      []*connection                // by host, node and age
+	loaded     [MaxNodes]map[string]*script // the scripts that each node has, by SHA1
+	forgotten  [MaxNodes][]*script          // scripts that a deviation has removed
+	requests   int64                        // IDs of requests that earlier schedules have used
+}
+
+// NewLane returns a lane. The caller closes the stage.
+func NewLane(s Subject, stage Stage) *Lane {
+	l := &Lane{subject: s, stage: stage, discipline: history.ChecksLease}
+	if s.System != locks.External {
+		if system, _ := locks.Find(s.System); system.Careless { // the check of the built-in host would hide an expired grant
+			l.discipline = history.Trusting
+		}
+	}
+	for node := range s.Nodes {
+		l.loaded[node] = map[string]*script{}
+	}
+	return l
+}
+
+// Job is a schedule to run.
+type Job struct {
+	Schedule
+	// Trace adds each command to the history.
+	Trace bool `json:"trace,omitempty"`
+}
+
+// Result is a finished schedule.
+type Result struct {
+	History *history.History
+	// Next lists the deviations that can follow those of the schedule.
+	Next []Deviation
+	// Situations names all situations of this lock.
+	Situations []string
+	Hosts      int
+	// Diverged is set if the hosts never came to the point of a deviation.
+	Diverged bool
+	// Doubt says why the schedule proves nothing, whatever its verdict.
+	Doubt string
+	// Busy is set if the reason is the load of the machine.
+	Busy bool
+	// Clean is set if the lane can run another schedule.
+	Clean bool
+}
+
+// Run runs one schedule. After an error, the lane cannot be used again.
+func (l *Lane) Run(ctx context.Context, job Job) (*Result, error) {
+	p := &play{Lane: l, ctx: ctx, job: job, all: 1<<l.subject.Nodes - 1, tick: l.subject.TTL * 3 / 5}
+	atStart, err := p.cast()
+	if err != nil {
+		return nil, err
+	}
+	p.History = &history.History{Events: make([]history.Event, 0, 64+16*l.subject.Nodes)}
+	p.rec = history.NewMemory(p.History, history.Header{
+		Scenario: l.subject.Name + "/" + job.Situation, World: l.subject.World, Stepped: true, System: l.subject.System,
+		TTL: l.subject.TTL, Quorum: l.subject.Quorum(), Workload: "counter", Guard: "none", Discipline: l.discipline,
+	})
+	if can := l.can; can != (history.Abilities{}) {
+		p.rec.Add(history.Event{Kind: history.Announce, Host: HostNames[0], Can: &can})
+	}
+	if p.name, err = l.stage.Record(p.rec); err != nil {
+		return nil, err
+	}
+	if atStart != 0 {
+		p.heal(p.fault(Unreachable, p.hosts[0], atStart.names("w1>"), "w1 could not reach "+atStart.String()+" while it started", history.CutsLinks))
+	}
+	p.Clean = p.run() && atStart == 0
+	p.rec.Add(history.Event{Kind: history.End})
+	p.Diverged, p.Hosts = p.done < len(job.Deviations), len(p.hosts)
+	if p.steps == 0 {
+		p.Doubt = "no command named the lock, so no schedule can be derived: use the name of the lock in its keys"
+	}
+	if l.Reuse && p.Clean {
+		p.tidy()
+	}
+	l.stage.EndRecord()
+	l.requests += p.rec.NextOp()
+	p.attribute()
+	return &p.Result, p.err
+}
+
+// cast starts the hosts that the situation needs, and gives them their programs. It returns the nodes
+// that the first host could not reach meanwhile.
+func (p *play) cast() (unreachable NodeSet, err error) {
+	for i := range p.actors {
+		p.actors[i].index, p.actors[i].name = i, HostNames[i]
+	}
+	first := &p.actors[0]
+	if p.job.Situation == Contention && p.subject.System == locks.External { // the built-in host makes its lock only after init
+		unreachable = p.choose(first, "starts", func(offer offer) { offer(Unreachable, p.subsets(p.all)...) }).Nodes
+	}
+	if unreachable != 0 {
+		p.kill(first)
+		p.cuts = []*cut{{first, unreachable, 0, nil}}
+		_ = p.boot(first) // a host may refuse to start without its nodes: it is then started again
+		p.cuts = nil
+	}
+	if err := p.start(first); err != nil {
+		return 0, err
+	}
+	all := situations(p.can, p.subject.Hosts)
+	for _, s := range all {
+		if len(s.programs) > MaxHosts {
+			return 0, fmt.Errorf("%w: it announces %d permits, but a search allows at most %d", ErrHost, p.can.Permits, MaxHosts-2)
+		}
+		p.Situations = append(p.Situations, s.name)
+	}
+	i := slices.Index(p.Situations, p.job.Situation)
+	if i < 0 {
+		return 0, fmt.Errorf("%w: it does not announce the abilities for the situation %q", ErrHost, p.job.Situation)
+	}
+	for n, program := range all[i].programs {
+		h := &p.actors[n]
+		if err := p.start(h); err != nil {
+			return 0, err
+		}
+		h.program, p.hosts = slices.Concat(program, epilogue), append(p.hosts, h)
+	}
+	return unreachable, p.err
+}
+
+// start makes sure that a host runs, with the version of the protocol that it accepts.
+func (p *play) start(h *actor) error {
+	if p.running[h.index] {
+		return nil
+	}
+	err := p.boot(h)
+	if err != nil && p.err == nil && !errors.Is(err, errSilent) && p.subject.System == locks.External && !p.version1 {
+		if p.version1 = true; p.boot(h) == nil {
+			return nil
+		}
+	}
+	if err != nil && p.err == nil {
+		return fmt.Errorf("%w: %w", ErrHost, err)
+	}
+	return p.err
+}
+
+const (
+	initID    = 1 << 50 // above all other IDs, and exact in JavaScript
+	bootLimit = 45 * time.Second
+)
+
+var errSilent = fmt.Errorf("no reply to init within %s", bootLimit)
+
+// boot starts a host, and serves its commands until it has answered init.
+func (p *play) boot(h *actor) (err error) {
+	s := p.subject
+	init := host.Init{
+		Version: host.ProtocolVersion, Host: h.name, System: s.System, TTLMS: float64(s.TTL.Milliseconds()),
+		Discipline: p.discipline, Seed: 1, Options: s.Options,
+	}
+	if init.Nodes, init.Password, err = p.stage.Launch(h.index); err != nil {
+		return err
+	}
+	if p.version1 {
+		init = init.Version1()
+	}
+	p.running[h.index], h.booting, h.bootErr = true, true, nil
+	p.stage.Ask(h.index, host.Request{ID: initID, Op: host.OpInit, Init: &init})
+	for began := time.Now(); h.booting && p.err == nil; p.listen(p.tick) {
+		if !p.firstReset.IsZero() && time.Since(p.firstReset) > 2*p.tick { // the client waits for its nodes
+			p.cuts = nil
+		}
+		if time.Since(began) > bootLimit {
+			h.booting, h.bootErr = false, errSilent
+		}
+	}
+	if h.bootErr != nil {
+		p.kill(h)
+	}
+	return h.bootErr
+}
+
+// kill ends the process of a host.
+func (p *play) kill(h *actor) {
+	if p.running[h.index] {
+		p.running[h.index] = false
+		p.stage.Kill(h.index)
+	}
+	for _, c := range p.conns {
+		if c.host == h.index {
+			p.reset(c)
+		}
+	}
+}
+
+// tidy prepares the next schedule. Hosts that played dead release their locks, and the nodes get their
+// scripts back.
+func (p *play) tidy() {
+	p.free, p.cuts = true, nil
+	for _, c := range p.conns {
+		if c.late != nil {
+			p.drop(c)
+		}
+	}
+	for node, scripts := range p.forgotten {
+		for _, s := range scripts {
+			p.operate(node, "SCRIPT", "LOAD", s.text)
+			p.loaded[node][s.sha] = s
+		}
+		p.forgotten[node] = nil
+	}
+	for _, h := range p.hosts {
+		if !h.dead || !p.running[h.index] {
+			continue
+		}
+		h.dead = false
+		p.listen(0)
+		if h.op == nil && h.grant != 0 {
+			p.call(h, release)
+			p.listen(0)
+		}
+		if h.op != nil || h.wasReset || h.entered {
+			p.kill(h)
+		}
+	}
+}

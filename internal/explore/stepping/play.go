@@ -1,0 +1,223 @@
+package stepping
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"lockchaos/history"
+)
+
+// play is a schedule that is under way. By default, the hosts take turns with one operation each.
+type play struct {
+	*Lane
+	Result
+	ctx  context.Context
+	job  Job
+	rec  *history.Recorder // nil while the hosts start
+	name string            // of the lock, for the hosts
+	all  NodeSet
+	err  error
+	free bool // the schedule is over, and all commands pass
+
+	actors [MaxHosts]actor
+	hosts  []*actor // those with a program
+	turn   int
+
+	progress int    // grows when a refused host has a reason to try again
+	changes  int    // finished acts
+	state    uint32 // see Point
+	steps    int    // commands that needed a decision
+	done     int    // deviations that have happened
+	points   []Point
+	marks    []NodeSet // the nodes of each deviation
+	faults   int
+	cuts     []*cut
+	lates    []*lateness
+	effects  []effect
+
+	tick       time.Duration
+	ticks      int
+	barren     int       // ticks since the last act or fault
+	tickEnd    time.Time // zero while hosts can go on
+	firstReset time.Time // when a host first met an unreachable node
+
+	// Real time that the machine has taken for the steps themselves.
+	measured        time.Time
+	waited, stalled time.Duration
+}
+
+// run plays the programs, and reports whether all hosts came to their end.
+func (p *play) run() bool {
+	p.measured, p.waited = time.Now(), 0
+	for p.listen(0); p.err == nil; p.listen(0) {
+		p.measure()
+		p.endFaults()
+		if p.arrive() {
+			continue
+		}
+		if h := p.next(false); h != nil {
+			p.step(h)
+			continue
+		}
+		if p.over() {
+			break
+		}
+		if p.tickEnd.IsZero() {
+			p.tickEnd = time.Now().Add(p.tick)
+		}
+		if left := time.Until(p.tickEnd); left <= 0 {
+			if p.nextTick(); p.barren > p.ticksToFail()+2 {
+				break
+			}
+		} else if h := p.next(true); h != nil {
+			p.step(h)
+		} else {
+			p.listen(left)
+		}
+	}
+	for _, h := range p.hosts {
+		p.healHits(h)
+		if !h.finished() {
+			p.rec.Add(history.Event{Kind: history.Fault, Fault: &history.FaultStep{
+				ID: history.Deadline, Name: history.Deadline, Step: history.FaultError,
+				Proof: fmt.Sprintf("%s did not finish its %s within %s", h.name, h.program[h.at].do, time.Duration(p.barren)*p.tick),
+			}})
+			return false
+		}
+	}
+	return true
+}
+
+// ticksToFail is how long hosts must try in vain until the checker calls a lock unavailable.
+func (p *play) ticksToFail() int { return 2 + int(max(3*p.subject.TTL, 3*time.Second)/p.tick) }
+
+func (p *play) over() bool {
+	return !slices.ContainsFunc(p.hosts, func(h *actor) bool { return !h.finished() || h.hold != nil })
+}
+
+// next returns the host that goes on now, or nil. Checks and renewals do not wait for their turn.
+func (p *play) next(asleep bool) *actor {
+	for _, h := range p.hosts {
+		if c := p.head(h); h.mustCheck() || c != nil && h.op == nil && h.hold == nil {
+			return h
+		}
+	}
+	for i := range p.hosts {
+		if h := p.hosts[(p.turn+i)%len(p.hosts)]; h.asleep == asleep && p.ready(h) {
+			p.turn = h.index
+			return h
+		}
+	}
+	return nil
+}
+
+func (h *actor) mustCheck() bool {
+	return h.checkDue && h.grant != 0 && h.op == nil && !h.dead && !h.lost && h.overrun == nil
+}
+
+// head returns the first connection of a host with a command that can go on, or nil.
+func (p *play) head(h *actor) *connection {
+	for _, c := range p.conns {
+		if c.host == h.index && c.ready() && !h.dead && p.needsDecision(h, c) {
+			return c
+		}
+	}
+	return nil
+}
+
+func (p *play) ready(h *actor) bool {
+	switch {
+	case h.dead:
+		return false
+	case h.hold != nil:
+		return h.hold.due <= p.ticks
+	case h.op != nil:
+		return !h.asleep || p.head(h) != nil
+	case h.finished() || h.busyUntil > p.ticks, h.program[h.at].last && p.unsettled():
+		return false
+	}
+	return h.tries == 0 || h.hasty || h.triedAt != p.progress
+}
+
+// step lets a host do one thing.
+func (p *play) step(h *actor) {
+	switch c := p.head(h); {
+	case h.mustCheck():
+		h.checkDue = false
+		p.call(h, act{do: history.Check})
+	case h.hold != nil:
+		p.lift(h)
+	case c != nil:
+		h.patience = time.Time{}
+		if h.op == nil || h.lastShape != "" {
+			p.stage.Pace()
+		}
+		p.command(h, c)
+	case h.op == nil:
+		p.stage.Pace()
+		p.begin(h)
+	default:
+		p.awaitSilent(h)
+	}
+}
+
+// awaitSilent waits for a host whose operation has neither an answer nor a command. It may pause before a
+// retry, so it keeps its turn for a while, unless it clearly waits for somebody else.
+func (p *play) awaitSilent(h *actor) {
+	if h.patience.IsZero() {
+		h.patience = time.Now().Add(p.tick / 2)
+	}
+	blocked := slices.ContainsFunc(p.conns, func(c *connection) bool { return c.host == h.index && !c.gone && (c.blocked || c.late != nil) })
+	if left := time.Until(h.patience); left > 0 && !blocked && h.op.Wait == 0 {
+		p.listen(left)
+		return
+	}
+	p.sleep(h)
+}
+
+// sleep lets all other hosts go before a host that waits.
+func (p *play) sleep(h *actor) {
+	h.asleep = true
+	p.yield(h)
+	if h.op.Wait > 0 && !h.slept {
+		h.slept = true
+		p.deviateAtRest(h, "waits")
+	}
+}
+
+func (p *play) yield(h *actor) {
+	if p.turn == h.index {
+		p.turn++
+	}
+}
+
+// advance notes that something has changed, so that refused hosts try again and the tick starts anew.
+func (p *play) advance() { p.progress, p.barren, p.tickEnd = p.progress+1, 0, time.Time{} }
+
+// nextTick ends a tick. The rivals go first, so that a late host meets the next holder.
+func (p *play) nextTick() {
+	p.ticks, p.progress, p.barren, p.tickEnd, p.stalled = p.ticks+1, p.progress+1, p.barren+1, time.Time{}, 0
+	for _, h := range p.hosts {
+		h.checkDue = true
+	}
+	p.turn = 1 + slices.IndexFunc(p.hosts, func(h *actor) bool { return h.hold != nil || h.overrun != nil })
+	if p.turn == 0 {
+		p.turn = 1 + slices.IndexFunc(p.hosts, func(h *actor) bool { return h.grant != 0 && !h.dead })
+	}
+}
+
+// measure records the real time that the steps have taken as a stall. Beyond half a tick, a lease may
+// have ended in an earlier tick than planned.
+func (p *play) measure() {
+	took := time.Since(p.measured) - p.waited
+	if took < p.subject.TTL/100 || p.subject.World == "sim" {
+		return
+	}
+	p.rec.Add(history.Event{Kind: history.Stall, Value: int64(took)})
+	p.measured, p.waited = time.Now(), 0
+	if p.stalled += took; p.stalled > p.tick/2 {
+		p.Busy, p.Doubt = true, fmt.Sprintf("the machine was too busy for a lease of %s: try a longer one with --ttl", p.subject.TTL)
+	}
+}

@@ -1,0 +1,240 @@
+package stepping
+
+import (
+	"slices"
+
+	"lockchaos/history"
+)
+
+// Loops have no end, so only their first rounds have points.
+const (
+	maxRepeats = 2 // of one command in an operation, or in the background of a grant
+	maxTries   = 3 // of one acquire
+)
+
+// count says how often a host has sent a command to a node at one place of its program.
+type count struct {
+	act, try, node int
+	shape          string
+	n              int
+}
+
+// background is the value of Point.Try for commands outside an operation.
+const background = -1
+
+func (h *actor) place(c *connection) count {
+	if m := c.queue[0]; m.op == 0 {
+		return count{act: h.gotAt, try: background, node: c.node, shape: m.shape()}
+	}
+	return count{act: h.at, try: h.tries, node: c.node, shape: c.queue[0].shape()}
+}
+
+func (h *actor) counter(at count) *int {
+	for i := len(h.counts) - 1; i >= 0; i-- {
+		if at.n = h.counts[i].n; at == h.counts[i] {
+			return &h.counts[i].n
+		}
+	}
+	at.n = 0
+	h.counts = append(h.counts, at)
+	return &h.counts[len(h.counts)-1].n
+}
+
+// repeats returns how often the host has sent the first command of a connection before.
+func (h *actor) repeats(c *connection) int {
+	if c.queue[0].seen {
+		return *h.counter(h.place(c)) - 1
+	}
+	return *h.counter(h.place(c))
+}
+
+func (h *actor) mayDeviate() bool {
+	return !h.finished() && !h.program[h.at].fixed && h.tries < maxTries
+}
+
+// offer names a deviation that is possible at a point, once for each set of nodes.
+type offer func(Kind, ...NodeSet)
+
+func (p *play) choose(h *actor, at string, list func(offer)) Deviation {
+	return p.chooseAt(Point{Host: h.index, Act: h.at, Try: h.tries, At: at}, list)
+}
+
+// chooseAt returns the planned deviation for a point, or one without a kind. After the last planned
+// deviation, it collects those that list offers.
+func (p *play) chooseAt(at Point, list func(offer)) Deviation {
+	p.points = append(p.points, at)
+	for _, earlier := range p.points[:len(p.points)-1] {
+		if earlier == p.points[len(p.points)-1] {
+			at.Nth++
+		}
+	}
+	at.State = p.state
+	if p.done == len(p.job.Deviations) {
+		list(func(k Kind, sets ...NodeSet) {
+			for _, nodes := range sets {
+				p.Next = append(p.Next, Deviation{Point: at, Kind: k, Nodes: nodes})
+			}
+		})
+	} else if d := p.job.Deviations[p.done]; d.Point == at {
+		d.Nodes &= p.all // the schedule may come from a file
+		p.take(d)
+		return d
+	}
+	return Deviation{}
+}
+
+// take notes that a deviation happens. Every host must get the lock once more after it.
+func (p *play) take(d Deviation) {
+	p.done, p.marks = p.done+1, append(p.marks, d.Nodes)
+	p.advance()
+	for _, h := range p.hosts {
+		if h.at > len(h.program)-len(epilogue) {
+			h.program = append(h.program, epilogue...)
+		}
+	}
+}
+
+// subsets returns the sets of nodes that a deviation can hit: one node, the largest minority, the
+// smallest majority, and all.
+func (p *play) subsets(of NodeSet, marks ...NodeSet) []NodeSet {
+	return slices.DeleteFunc(of.subsets(append(marks, p.marks...)), func(s NodeSet) bool { return s != of && s.Len() > p.subject.Quorum() })
+}
+
+// pending is the rest of a deviation on several nodes, for a host that asks them one after another.
+type pending struct {
+	Deviation
+	index int
+	op    int64
+}
+
+// command decides about a command of a host, and about the same command to the other nodes.
+func (p *play) command(h *actor, first *connection) {
+	m, place, repeats := first.queue[0], h.place(first), h.repeats(first)
+	if h.op != nil && !h.asleep && !m.seen && (repeats >= maxRepeats || repeats > 0 && h.op.Wait > 0 && m.shape() == h.lastShape) { // it polls
+		p.sleep(h)
+		return
+	}
+	p.steps++
+	opens := h.op != nil && h.lastShape == ""
+	h.lastShape = m.shape()
+	var group []*connection
+	var asked, unasked NodeSet
+	for _, c := range p.conns {
+		if c.host == h.index && c.ready() && !asked.has(c.node) && p.needsDecision(h, c) && c.queue[0].shape() == m.shape() {
+			group, asked = append(group, c), asked|1<<c.node
+			if !c.queue[0].seen {
+				c.queue[0].seen = true
+				*h.counter(h.place(c))++
+			}
+		}
+	}
+	for place.node = range p.subject.Nodes {
+		if asked.Len() == 1 && *h.counter(place) <= repeats {
+			unasked |= 1 << place.node
+		}
+	}
+	for i := range h.pending {
+		if x := &h.pending[i]; x.op == m.op && x.At == m.shape() && x.Nodes&asked != 0 {
+			p.deviate(h, group, x.Deviation, x.index)
+			x.Nodes &^= asked
+			return
+		}
+	}
+	var d Deviation
+	if repeats < maxRepeats && (m.op != 0 && h.mayDeviate() || m.op == 0 && !h.program[h.gotAt].last) {
+		d = p.chooseAt(Point{Host: h.index, Act: place.act, Try: place.try, At: place.shape}, func(offer offer) {
+			p.offerAtCommand(offer, h, m, asked, unasked, opens)
+		})
+	}
+	p.deviate(h, group, d, p.done-1)
+	if d.Nodes &= unasked; d.Nodes != 0 && d.Kind != Restart && d.Kind != Unreachable && d.Kind != NoScript {
+		h.pending = append(h.pending, pending{d, p.done - 1, m.op})
+	}
+}
+
+// offerAtCommand lists the deviations for a command. It waits at the nodes in asked, and may still come
+// to those in unasked. opens is set for the first command of an operation.
+func (p *play) offerAtCommand(offer offer, h *actor, m *command, asked, unasked NodeSet, opens bool) {
+	hit := slices.DeleteFunc(p.subsets(asked|unasked, asked), func(s NodeSet) bool { return s&asked == 0 })
+	if slices.ContainsFunc(p.hosts, func(o *actor) bool { return o != h && !o.finished() }) {
+		offer(Switch, p.subsets(asked)...)
+	}
+	if p.survivors() > 1 {
+		offer(Death, asked)
+	}
+	if unasked != 0 && asked|unasked != p.all { // the first and the last node of a round stand for those between
+		return
+	}
+	offer(ExpireRequest, asked)
+	offer(LostRequest, hit...)
+	if m.writes() { // for a read, these change nothing at the node
+		offer(LostReply, hit...)
+		offer(LateRequest, hit...)
+		offer(ReadOnly, hit...)
+		offer(OutOfMemory, asked|unasked)
+	}
+	if h.op == nil || h.op.Do != history.Release {
+		offer(ExpireReply, asked)
+		offer(LateReply, asked)
+	}
+	if m.script != nil {
+		offer(NoScript, p.all)
+	}
+	if opens || asked|unasked == p.all {
+		offer(Unreachable, p.subsets(p.all)...)
+	}
+	if !opens { // the point "holds" covers a restart between two operations
+		offer(Restart, p.subsets(p.all, asked|unasked)...)
+	}
+}
+
+// survivors counts the live hosts. One must remain to show the state of the lock.
+func (p *play) survivors() (n int) {
+	for _, h := range p.hosts {
+		if !h.dead {
+			n++
+		}
+	}
+	return n
+}
+
+// deviateAtRest is the point of a holder between two operations, or of a sleeping waiter. It reports
+// whether a deviation happened.
+func (p *play) deviateAtRest(h *actor, state string) bool {
+	if !h.mayDeviate() {
+		return false
+	}
+	d := p.choose(h, state, func(offer offer) {
+		if h.op == nil {
+			offer(Overrun, 0)
+		} else {
+			offer(Unreachable, p.all)
+		}
+		if h.op != nil && p.survivors() > 1 {
+			offer(Death, 0)
+		}
+		offer(Restart, p.subsets(p.all)...)
+	})
+	p.deviate(h, nil, d, p.done-1)
+	return d.Kind != ""
+}
+
+// arrive is the point at which a late request can reach its node: after each finished act. It reports
+// whether one did.
+func (p *play) arrive() bool {
+	for _, l := range p.lates {
+		if l.offered == p.changes || !l.writes || !slices.ContainsFunc(p.conns, func(c *connection) bool { return c.late == l }) {
+			continue
+		}
+		l.offered = p.changes
+		d := Deviation{Point: Point{Host: l.host, At: "late", Nth: p.changes, State: p.state}, Kind: Arrival, Of: l.index}
+		if p.done == len(p.job.Deviations) {
+			p.Next = append(p.Next, d)
+		} else if p.job.Deviations[p.done] == d {
+			p.take(d)
+			p.land(l, true)
+			return true
+		}
+	}
+	return false
+}

@@ -1,0 +1,122 @@
+package stepping
+
+import (
+	"math/bits"
+	"slices"
+	"strings"
+)
+
+// Schedule is a situation, and the deviations from its default order.
+type Schedule struct {
+	Situation  string      `json:"situation"`
+	Deviations []Deviation `json:"deviations,omitempty"`
+}
+
+// With returns the schedule with one more deviation.
+func (s Schedule) With(d Deviation) Schedule {
+	return Schedule{s.Situation, append(slices.Clip(s.Deviations), d)}
+}
+
+// Depth returns the number of deviations that count.
+func (s Schedule) Depth() (n int) {
+	for _, d := range s.Deviations {
+		n += d.Cost()
+	}
+	return n
+}
+
+// Deviation is one decision against the default.
+type Deviation struct {
+	Point
+	Kind  Kind    `json:"kind"`
+	Nodes NodeSet `json:"nodes,omitempty"`
+	// Of is the index of the deviation whose request arrives (Arrival).
+	Of int `json:"of,omitempty"`
+}
+
+// Cost is 0 for the arrival of a late request, whose delay has been counted, and otherwise 1.
+func (d Deviation) Cost() int {
+	if d.Kind == Arrival {
+		return 0
+	}
+	return 1
+}
+
+// Point is a moment in a schedule. It is named by what a host does, not by a count of steps, because
+// the number of polls and renewals varies in real time.
+type Point struct {
+	Host  int    `json:"host"`
+	Act   int    `json:"act,omitempty"` // position in the host's program
+	Try   int    `json:"try,omitempty"` // failed acquires at this position
+	At    string `json:"at"`            // the shape of a command, or a state of the host
+	Nth   int    `json:"nth,omitempty"` // earlier points that agree in the fields above
+	State uint32 `json:"state"`         // hash of the order of grants and releases so far
+}
+
+// Kind is a kind of deviation.
+type Kind string
+
+// The kinds of deviation. docs/explore.md describes them.
+const (
+	Switch        Kind = "switch"
+	LostRequest   Kind = "lost-request"
+	LostReply     Kind = "lost-reply"
+	LateRequest   Kind = "late-request"
+	LateReply     Kind = "late-reply"
+	Arrival       Kind = "arrival"
+	NoScript      Kind = "no-script"
+	ReadOnly      Kind = "read-only"
+	OutOfMemory   Kind = "out-of-memory"
+	ExpireRequest Kind = "expire-before-request"
+	ExpireReply   Kind = "expire-before-reply"
+	Overrun       Kind = "overrun"
+	Death         Kind = "death"
+	Unreachable   Kind = "unreachable"
+	Restart       Kind = "restart"
+)
+
+// NodeSet has one bit for each node.
+type NodeSet uint8
+
+func (s NodeSet) has(node int) bool { return s&(1<<node) != 0 }
+
+// Len returns the number of nodes.
+func (s NodeSet) Len() int { return bits.OnesCount8(uint8(s)) }
+
+func (s NodeSet) first() NodeSet { return s & -s }
+
+// names returns the names of the nodes, each after a prefix.
+func (s NodeSet) names(prefix string) (all []string) {
+	for node, name := range NodeNames {
+		if s.has(node) {
+			all = append(all, prefix+name)
+		}
+	}
+	return all
+}
+
+func (s NodeSet) String() string { return strings.Join(s.names(""), ", ") }
+
+// subsets returns the non-empty subsets of s that differ by more than a renaming of equal nodes. Two
+// nodes are equal if none of the marks has only one of them.
+func (s NodeSet) subsets(marks []NodeSet) []NodeSet {
+	all := []NodeSet{0}
+	for s != 0 {
+		equal := s
+		for _, m := range marks {
+			if m&s.first() == 0 {
+				m = ^m
+			}
+			equal &= m
+		}
+		s &^= equal
+		without := all
+		for some := NodeSet(0); some != equal; {
+			some |= (equal &^ some).first()
+			for _, others := range without {
+				all = append(all, others|some)
+			}
+		}
+	}
+	return all[1:]
+}

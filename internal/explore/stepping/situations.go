@@ -1,0 +1,72 @@
+package stepping
+
+import (
+	"slices"
+
+	"lockchaos/history"
+)
+
+// act is one step in the program of a host.
+type act struct {
+	do    history.Do
+	read  bool // the acquire shares the lock with other readers
+	wait  bool // the acquire waits
+	short bool // the acquire asks for a quarter of the TTL
+	fixed bool // no deviation hits the act, because another situation covers it
+	last  bool // the acquire shows that the lock works after all deviations
+}
+
+var (
+	acquire = act{do: history.Acquire}
+	await   = act{do: history.Acquire, wait: true}
+	read    = act{do: history.Acquire, read: true}
+	extend  = act{do: history.Extend}
+	reenter = act{do: history.Reenter}
+	leave   = act{do: history.Leave}
+	release = act{do: history.Release}
+	work    = act{do: "work"} // lasts one tick
+	die     = act{do: "die"}
+
+	// epilogue ends the program of every host.
+	epilogue = []act{{do: history.Acquire, fixed: true, last: true}, fixed(release)}
+)
+
+func fixed(a act) act {
+	a.fixed = true
+	return a
+}
+
+// situation has a program for each host. It says what the hosts want, and nothing about faults.
+type situation struct {
+	name     string
+	programs [][]act
+}
+
+// Contention is the situation that every lock has.
+const Contention = "contention"
+
+// situations returns the situations for a lock. In each, more hosts want the lock than may have it.
+func situations(can history.Abilities, hosts int) []situation {
+	permits := max(can.Permits, 1)
+	rivals := max(permits, hosts-1)
+	times := func(n int, program ...act) [][]act { return slices.Repeat([][]act{program}, n) }
+	var all []situation
+	add := func(offered bool, name string, programs ...[][]act) {
+		if offered {
+			all = append(all, situation{name, slices.Concat(programs...)})
+		}
+	}
+	add(true, Contention, times(1, acquire, extend, release), times(rivals, acquire, release))
+	add(true, "long-work", times(permits, fixed(acquire), work, extend, work, fixed(release)), times(1, fixed(acquire), fixed(release)))
+	add(true, "dead-holder", times(1, fixed(acquire), die), times(permits+1, work, work, acquire, fixed(release)))
+	add(can.Wait, "waiter", times(permits, fixed(acquire), release), times(1, await, fixed(release)))
+	add(can.Wait, "long-wait", times(permits, fixed(acquire), work, fixed(extend), work, fixed(release)), times(1, await, fixed(release)), times(1, fixed(await), fixed(release)))
+	add(can.Reentry, "reentry", times(1, fixed(acquire), reenter, leave, release), times(permits, fixed(acquire), fixed(release)))
+	add(can.Reentry, "late-reentry", times(1, fixed(acquire), work, fixed(reenter), work, fixed(leave), fixed(release)), times(permits, fixed(acquire), fixed(release)))
+	add(can.Read, "readers", times(1, read, extend, release), times(1, read, release), times(1, acquire, fixed(release)))
+	add(can.Read, "writer-first", times(1, fixed(acquire), fixed(release)), times(1, act{do: history.Acquire, read: true, wait: can.Wait}, fixed(release)))
+	add(can.Read, "late-reader", times(1, fixed(read), work, work, fixed(release)), times(1, work, fixed(read), work, fixed(release)), times(1, fixed(acquire), fixed(release)))
+	add(can.TTL, "short-lease", times(1, act{do: history.Acquire, read: can.Read, fixed: true}, work, fixed(release)),
+		times(1, act{do: history.Acquire, read: can.Read, short: true, fixed: true}, die), times(permits, fixed(acquire), work, fixed(release)))
+	return all
+}

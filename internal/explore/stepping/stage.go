@@ -1,0 +1,104 @@
+// Package stepping runs one schedule: it passes the commands of unchanged hosts to their nodes one at a
+// time, deviates from the default order at chosen points, and records an ordinary history.
+//
+// # Time
+//
+// Time passes only while no host can go on, in ticks of 0.6 TTL. A lease therefore ends in the middle
+// of a tick, far from any decision, and a schedule also repeats in real time.
+package stepping
+
+import (
+	"fmt"
+	"time"
+
+	"lockchaos/history"
+	"lockchaos/host"
+)
+
+// LockName is the name of the lock in every history.
+const LockName = "lock"
+
+// Subject is a lock under test, with its settings.
+type Subject struct {
+	Name    string         `json:"name"`
+	World   string         `json:"world"`
+	System  string         `json:"system"`
+	Command []string       `json:"command,omitempty"` // of an external host
+	Key     string         `json:"key,omitempty"`     // see cluster.Spec.LockKey
+	Options map[string]any `json:"options,omitempty"`
+	Nodes   int            `json:"nodes"`
+	Hosts   int            `json:"hosts"` // the least number of hosts that contend
+	TTL     time.Duration  `json:"ttl"`
+}
+
+// Quorum returns the number of nodes that must vote for a grant.
+func (s Subject) Quorum() int { return s.Nodes/2 + 1 }
+
+// Stage is a transport: hosts and nodes between which nothing moves by itself. Both count from 0. One
+// goroutine uses a stage.
+type Stage interface {
+	// Launch starts a host, and returns the addresses and the password for its init.
+	Launch(host int) (nodes []string, password string, err error)
+	// Kill ends a host. None of its input arrives afterwards.
+	Kill(host int)
+	// Ask sends a request to a host.
+	Ask(host int, r host.Request)
+	// Wait returns all new input as soon as the hosts are quiet. It waits up to d for the first input.
+	// The result is valid until the next call.
+	Wait(d time.Duration) ([]Input, error)
+	// Pace separates two steps in time.
+	Pace()
+	// Dial returns a connection to a node that belongs to no host.
+	Dial(node int) Conn
+	// Restart kills a node, and starts it empty.
+	Restart(node int) error
+	// Record begins to record an unused lock, and returns its name for the hosts.
+	Record(rec *history.Recorder) (name string, err error)
+	// EndRecord ends the record.
+	EndRecord()
+	Close()
+}
+
+// Conn is a connection from a host to a node, cut in the middle.
+type Conn interface {
+	// Run executes a command at the node, and records its changes. It returns nil if the command blocks:
+	// the reply then comes as Input.Push.
+	Run(command []string) ([]byte, error)
+	// Reply passes bytes to the host.
+	Reply(b []byte)
+	// Break resets the host's half. Run still works.
+	Break()
+	// Close ends both halves.
+	Close()
+}
+
+// Input is something that a host or a node has sent.
+type Input struct {
+	Host  int
+	Reply *host.Reply
+	Event *host.Event
+	Ended error // the host has ended, or has violated the protocol
+
+	Node    int
+	Conn    Conn
+	Command []string
+	Push    []byte // from the node: a message of a subscription, or the reply to a blocked command
+	Closed  bool   // one end has closed the connection
+}
+
+// Limits of a subject.
+const (
+	MaxHosts = 12
+	MaxNodes = 5
+)
+
+// HostNames and NodeNames give the name for an index.
+var HostNames, NodeNames = numbered("w", MaxHosts), numbered("n", MaxNodes)
+
+func numbered(prefix string, n int) []string {
+	names := make([]string, n)
+	for i := range names {
+		names[i] = fmt.Sprint(prefix, i+1)
+	}
+	return names
+}

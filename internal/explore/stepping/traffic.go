@@ -1,0 +1,249 @@
+package stepping
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strings"
+	"time"
+
+	"lockchaos/history"
+)
+
+// connection is a Conn with the messages that wait on it.
+type connection struct {
+	Conn
+	host, node int
+	queue      []*command
+	replies    []byte    // not yet passed to the host
+	late       *lateness // set while the first command is delayed
+	blocked    bool      // the node has not answered the last command
+	multi      bool      // a transaction is open
+	multiOurs  bool      // the transaction names the lock
+	gone       bool      // the host no longer uses the connection
+	closed     bool
+}
+
+// effect is a range of events that one command has caused at a node.
+type effect struct {
+	after, upTo, sent int64
+	host, node        int
+}
+
+// maxRounds limits the exchanges in one call of listen, because a host may send commands for ever.
+const maxRounds = 50
+
+// listen takes in what hosts and nodes send, and passes on all messages that need no decision. It waits
+// up to d if nothing happens.
+func (p *play) listen(d time.Duration) {
+	if p.forward() {
+		d = 0
+	}
+	for range maxRounds {
+		began := time.Now()
+		inputs, err := p.stage.Wait(d)
+		p.waited += min(d, time.Since(began))
+		if p.err = cmp.Or(p.err, context.Cause(p.ctx), err); p.err != nil {
+			return
+		}
+		for i := range inputs { // replies first: a command that came with one belongs to the background
+			if inputs[i].Conn == nil {
+				p.hear(&inputs[i])
+			}
+		}
+		for i := range inputs {
+			if inputs[i].Conn != nil {
+				p.receive(&inputs[i])
+			}
+		}
+		if d = 0; !p.forward() {
+			return
+		}
+	}
+	p.stage.Pace()
+}
+
+func (p *play) receive(in *Input) {
+	i := slices.IndexFunc(p.conns, func(c *connection) bool { return c.Conn == in.Conn })
+	if i < 0 {
+		for i = len(p.conns); i > 0 && cmp.Or(p.conns[i-1].host-in.Host, p.conns[i-1].node-in.Node) > 0; {
+			i--
+		}
+		p.conns = slices.Insert(p.conns, i, &connection{Conn: in.Conn, host: in.Host, node: in.Node})
+	}
+	c, h := p.conns[i], &p.actors[in.Host]
+	switch {
+	case in.Closed:
+		c.gone = true
+	case in.Push != nil:
+		c.replies, c.blocked, h.asleep = append(c.replies, in.Push...), false, false
+		if p.job.Trace && p.rec != nil {
+			p.note(c, h.opID(), "(wakes up)", replyText(in.Push))
+		}
+	default:
+		m := &command{words: in.Command, name: strings.ToUpper(in.Command[0]), op: h.opID()}
+		if p.rec != nil {
+			m.sent, _ = p.rec.Last()
+			m.ours = slices.ContainsFunc(m.words[1:], func(w string) bool { return strings.Contains(w, p.name) })
+		}
+		c.queue = append(c.queue, m)
+	}
+}
+
+// maxReconnects is how often a host may try an unreachable node in one operation, and keep its turn.
+const maxReconnects = 4
+
+// forward passes on the messages that need no decision, and reports whether there were any.
+func (p *play) forward() (moved bool) {
+	for _, c := range p.conns {
+		h := &p.actors[c.host]
+		if c.gone && (len(c.queue) == 0 || c.blocked) {
+			p.drop(c)
+		}
+		if c.closed || h.dead || h.hold != nil {
+			continue
+		}
+		moved = p.flush(c) || moved
+		for c.ready() && p.err == nil {
+			if p.isCut(c) {
+				p.reset(c)
+				if h.refused++; h.refused <= maxReconnects*p.subject.Nodes {
+					h.patience = time.Time{}
+				}
+			} else if p.needsDecision(h, c) {
+				break
+			} else {
+				p.deliver(c)
+			}
+			moved = true
+		}
+	}
+	p.conns = slices.DeleteFunc(p.conns, func(c *connection) bool { return c.closed })
+	return moved
+}
+
+func (c *connection) ready() bool { return len(c.queue) > 0 && c.late == nil && !c.blocked }
+
+// needsDecision reports whether the first command of a connection is a step of the lock. Logins and the
+// loading of scripts are not, so the steps are the same in a new process and in a used one.
+func (p *play) needsDecision(h *actor, c *connection) bool {
+	m := c.queue[0]
+	switch {
+	case m.name == "SCRIPT":
+		if len(m.words) == 3 && strings.EqualFold(m.words[1], "LOAD") {
+			m.script = scriptOf(m.words[2])
+		}
+		m.ours = false
+	case len(m.words) < 3:
+	case strings.HasPrefix(m.name, "EVALSHA"):
+		if m.script = p.loaded[c.node][strings.ToLower(m.words[1])]; m.script == nil {
+			return false
+		}
+	case strings.HasPrefix(m.name, "EVAL") && m.script == nil:
+		m.script = scriptOf(m.words[1])
+	}
+	if m.name == "EXEC" {
+		m.ours = c.multiOurs
+	} else if c.multi {
+		return false
+	}
+	return m.ours && !p.free && h.program != nil && (m.op != 0 || m.seen || h.repeats(c) < maxRepeats)
+}
+
+// deliver runs the first command of a connection, and passes the reply on.
+func (p *play) deliver(c *connection) {
+	p.execute(c, "")
+	p.flush(c)
+}
+
+// execute runs the first command of a connection, and keeps the reply. remark follows it in the trace.
+func (p *play) execute(c *connection, remark string) {
+	m := c.queue[0]
+	c.queue = c.queue[1:]
+	e := effect{sent: m.sent, host: c.host, node: c.node}
+	if p.rec != nil {
+		e.after, _ = p.rec.Last()
+	}
+	reply, err := c.Run(m.words)
+	p.err = cmp.Or(p.err, err)
+	c.replies, c.blocked = append(c.replies, reply...), reply == nil
+	c.multi = m.name == "MULTI" || c.multi && m.name != "EXEC" && m.name != "DISCARD"
+	c.multiOurs = c.multi && (c.multiOurs || m.ours)
+	if m.script != nil {
+		p.loaded[c.node][m.script.sha] = m.script
+	}
+	if p.rec == nil {
+		return
+	}
+	if e.upTo, _ = p.rec.Last(); e.upTo > e.after {
+		p.effects = append(p.effects, e)
+	}
+	firstUse := m.name == "EVALSHA" && m.script == nil && p.forgotten[c.node] == nil
+	if p.job.Trace && m.ours && !firstUse {
+		p.note(c, m.op, m.String(), replyText(reply)+remark)
+	}
+}
+
+func (p *play) flush(c *connection) bool {
+	if len(c.replies) == 0 {
+		return false
+	}
+	if !c.gone {
+		c.Reply(c.replies)
+	}
+	c.replies = c.replies[:0]
+	return true
+}
+
+// note adds a command and its reply to the history.
+func (p *play) note(c *connection, op int64, command, reply string) {
+	p.rec.Add(history.Event{
+		Kind: history.Note, Code: history.CodeCommand, Host: HostNames[c.host], Node: NodeNames[c.node], Op: op,
+		Text: strings.ToValidUTF8(strings.ReplaceAll(command+history.Arrow+reply, p.name, LockName), "?"),
+	})
+}
+
+// reset breaks a connection. A late request is still on its way.
+func (p *play) reset(c *connection) {
+	p.actors[c.host].wasReset = true
+	if p.firstReset.IsZero() && p.isCut(c) {
+		p.firstReset = time.Now()
+	}
+	if c.late == nil {
+		p.drop(c)
+		return
+	}
+	c.Break()
+	c.gone = true
+}
+
+// drop ends a connection with all its messages.
+func (p *play) drop(c *connection) {
+	if !c.closed {
+		c.Close()
+	}
+	c.queue, c.late, c.blocked, c.gone, c.closed = nil, nil, false, true, true
+}
+
+// operate sends a command to a node, as an operator would.
+func (p *play) operate(node int, words ...string) {
+	c := p.stage.Dial(node)
+	defer c.Close()
+	_, err := c.Run(words)
+	p.err = cmp.Or(p.err, err)
+}
+
+// attribute names the host of each change. Only one command runs at a time, so nothing is guessed.
+func (p *play) attribute() {
+	for _, e := range p.effects {
+		for i := e.after; i < e.upTo; i++ {
+			x := &p.History.Events[i]
+			if x.Kind != history.Record || x.Node != NodeNames[e.node] {
+				continue
+			}
+			if how := x.Change.How; how == history.ChangeSet || how == history.ChangeExtend || how == history.ChangeDelete {
+				x.Host, x.Change.Sent, x.Change.After = HostNames[e.host], e.sent, 0
+			}
+		}
+	}
+}

@@ -1,0 +1,236 @@
+// Package sequence turns a stepped history into the steps that a reader follows: the lock's own commands,
+// its answers, and the deviations between them.
+package sequence
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"lockchaos/checker"
+	"lockchaos/history"
+	"lockchaos/report/clean"
+)
+
+// Step is a command of Host at Nodes, an answer of Host (no Nodes), or something that happens to all (no
+// Host).
+type Step struct {
+	Host         string
+	Nodes        []string
+	Words, Reply string
+	Deviation    bool
+	Here         bool // the finding happens at this step
+
+	first, last int64 // its events
+}
+
+// Of returns the steps of a history up to the end of a finding, or all steps if f is nil.
+func Of(h *history.History, f *checker.Finding) []Step {
+	var steps []Step
+	owners, leases := ownerNames(h), map[string]time.Duration{}
+	from, before := int64(0), time.Duration(0)
+	var idle map[int64]bool
+	if f != nil && checker.Safety(f.ID) {
+		idle = idleTries(h)
+	}
+	for _, e := range h.Events {
+		if idle[e.Op] || e.Kind == history.Record && e.Change.How == history.ChangeExpire {
+			continue
+		}
+		s, shown := stepOf(&e, f, owners)
+		if shown || e.Kind == history.Record {
+			steps, before = appendTime(steps, leases, e.T, e.T-before, h.Header.TTL), e.T
+		}
+		if e.Kind == history.Record {
+			leases[e.Node] = e.Change.Until
+			if e.Host != "" {
+				from = cmp.Or(from, e.Seq) // a change comes before the note of its command
+			}
+		}
+		if !shown {
+			continue
+		}
+		s.first, s.last, from = cmp.Or(from, e.Seq), e.Seq, 0
+		if n := len(steps) - 1; n >= 0 && steps[n].continues(s) {
+			steps[n].Nodes, steps[n].last = append(steps[n].Nodes, e.Node), e.Seq
+		} else {
+			steps = append(steps, s)
+		}
+	}
+	if f != nil && len(f.Events) > 0 {
+		steps = mark(steps, h, f)
+	}
+	return shortened(steps)
+}
+
+// idleTries finds the acquires that were refused after a single command, and that no fault or change
+// belongs to.
+func idleTries(h *history.History) map[int64]bool {
+	idle, commands := map[int64]bool{}, map[int64]string{}
+	var open int64 // the last call, while nothing of interest has happened since
+	for _, e := range h.Events {
+		switch {
+		case e.Kind == history.Call:
+			open = e.Op
+		case e.Kind == history.Note && e.Op == open && cmp.Or(commands[open], e.Text) == e.Text:
+			commands[open] = e.Text
+		case e.Kind == history.Return && e.Op == open && e.Result == history.Refused:
+			idle[open] = true
+		case e.Kind != history.Stall:
+			open = -1
+		}
+	}
+	return idle
+}
+
+func (s Step) continues(next Step) bool {
+	return s.Nodes != nil && next.Nodes != nil && s.Host == next.Host && s.Words == next.Words && s.Reply == next.Reply && !slices.Contains(s.Nodes, next.Nodes[0])
+}
+
+// appendTime adds a step if a lease has ended by now, or if much time has passed.
+func appendTime(steps []Step, leases map[string]time.Duration, now, passed, ttl time.Duration) []Step {
+	var words []string
+	if passed > ttl/5 {
+		words = append(words, fmt.Sprintf("%.1f s pass", passed.Seconds()))
+	}
+	for node, until := range leases {
+		if until != 0 && until <= now {
+			delete(leases, node)
+			words = append(words, "the lease ends")
+		}
+	}
+	if words == nil {
+		return steps
+	}
+	return append(steps, Step{Words: strings.Join(slices.Compact(words), ", ")})
+}
+
+func stepOf(e *history.Event, f *checker.Finding, owners *strings.Replacer) (s Step, shown bool) {
+	switch {
+	case e.Kind == history.Note && e.Code == history.CodeCommand:
+		command, reply, _ := strings.Cut(owners.Replace(e.Text), history.Arrow)
+		words := strings.Fields(command)
+		for i, w := range words {
+			if words[i] = brief(w, 24); randomValue.MatchString(w) {
+				words[i] = "…"
+			}
+		}
+		return Step{Host: e.Host, Nodes: []string{e.Node}, Words: brief(strings.Join(words, " "), 56), Reply: brief(reply, 40)}, true
+	case e.Kind == history.Fault && e.Fault.Step == history.FaultProved:
+		return Step{Words: brief(e.Fault.Proof, 120), Deviation: true}, true
+	case e.Kind == history.Lost:
+		return Step{Host: e.Host, Words: "reports the loss of the lock"}, true
+	case e.Kind == history.Return && (e.Do != history.Check || f != nil && slices.Contains(f.Events, e.Seq)):
+		words := fmt.Sprintf("%s: %s", strings.TrimSpace(e.Mode+" "+string(e.Do)), cmp.Or(e.Code, string(e.Result)))
+		if e.Validity > 0 && f != nil && f.ID == checker.FalseLease {
+			words += fmt.Sprintf(", valid for %d ms", e.Validity.Milliseconds())
+		}
+		return Step{Host: e.Host, Words: brief(words, 56)}, true
+	}
+	return s, false
+}
+
+// randomValue matches hashes, and owner values that never got the lock.
+var randomValue = regexp.MustCompile(`[0-9a-f-]{16}|^[\w+/-]{20,}=+$`)
+
+// brief shortens a text of a host or node.
+func brief(text string, most int) string {
+	if runes := []rune(text); len(runes) > most {
+		text = string(runes[:most-1]) + "…"
+	}
+	return clean.Line(text, len(text)*8)
+}
+
+// ownerNames replaces each random owner value by the name of its host: w1, then w1#2.
+func ownerNames(h *history.History) *strings.Replacer {
+	const shortest = 8 // a shorter value may be part of other words
+	var pairs []string
+	seen, values := map[string]bool{}, map[string]int{}
+	for _, e := range h.Events {
+		if len(e.Owner) >= shortest && e.Host != "" && !seen[e.Owner] {
+			seen[e.Owner] = true
+			values[e.Host]++
+			pairs = append(pairs, e.Owner, strings.TrimSuffix(fmt.Sprintf("%s#%d", e.Host, values[e.Host]), "#1"))
+		}
+	}
+	return strings.NewReplacer(pairs...)
+}
+
+// mark cuts the steps after a finding. It marks the last command that harmed a lock, or else the last
+// step.
+func mark(steps []Step, h *history.History, f *checker.Finding) []Step {
+	end := slices.Max(f.Events)
+	if i := slices.IndexFunc(steps, func(s Step) bool { return s.last >= end }); i >= 0 {
+		steps = steps[:i+1]
+	}
+	here := len(steps) - 1
+	for i, s := range steps {
+		for seq := s.first; s.Nodes != nil && seq <= s.last; seq++ {
+			if (slices.Contains(f.Events, seq) || f.Cause != "" && seq > f.Events[0]) && f.ID != checker.FalseLease && harms(h, seq) {
+				here = i
+			}
+		}
+	}
+	if here >= 0 {
+		steps[here].Here = true
+	}
+	return steps
+}
+
+// harms reports whether an event changes a lock that its node already has.
+func harms(h *history.History, seq int64) bool {
+	e := h.Events[seq-1]
+	for _, earlier := range slices.Backward(h.Events[:seq-1]) {
+		if e.Kind == history.Record && earlier.Kind == history.Record && earlier.Node == e.Node {
+			return earlier.Change.How == history.ChangeSet || earlier.Change.How == history.ChangeExtend
+		}
+	}
+	return false
+}
+
+// shortened leaves out the middle of each long stretch without a deviation, such as a loop of retries.
+func shortened(steps []Step) (short []Step) {
+	const head, tail = 12, 6
+	for len(steps) > 0 {
+		n := 1 + slices.IndexFunc(steps, func(s Step) bool { return s.Deviation || s.Here })
+		if n = cmp.Or(n, len(steps)); n > head+tail+4 {
+			short = append(append(short, steps[:head]...), Step{Words: fmt.Sprintf("… %d more steps", n-head-tail)})
+			steps, n = steps[n-tail:], tail
+		}
+		short, steps = append(short, steps[:n]...), steps[n:]
+	}
+	return short
+}
+
+// Text returns the steps as lines for a terminal.
+func Text(steps []Step) string {
+	several := slices.ContainsFunc(steps, func(s Step) bool { return slices.ContainsFunc(s.Nodes, func(n string) bool { return n != "n1" }) })
+	width := 0
+	for _, s := range steps {
+		if s.Nodes != nil {
+			width = max(width, len([]rune(s.Words)))
+		}
+	}
+	var b strings.Builder
+	for _, s := range steps {
+		line := fmt.Sprintf("  %-3s %s", s.Host, s.Words)
+		switch {
+		case s.Deviation:
+			line = "  !   " + s.Words
+		case s.Nodes != nil && several:
+			line = fmt.Sprintf("  %-3s %-*s → %s: %s", s.Host, width, s.Words, strings.Join(s.Nodes, " "), s.Reply)
+		case s.Nodes != nil:
+			line = fmt.Sprintf("  %-3s %-*s → %s", s.Host, width, s.Words, s.Reply)
+		case s.Host != "":
+			line = fmt.Sprintf("  %-3s   = %s", s.Host, s.Words)
+		}
+		if s.Here {
+			line += "   ← here"
+		}
+		b.WriteString(clean.Text(line) + "\n")
+	}
+	return b.String()
+}

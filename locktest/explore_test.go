@@ -1,0 +1,65 @@
+package locktest_test
+
+import (
+	"context"
+	"errors"
+	"os"
+	"os/exec"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/go-redsync/redsync/v4"
+	redsyncredis "github.com/go-redsync/redsync/v4/redis"
+	"github.com/go-redsync/redsync/v4/redis/goredis/v9"
+	"github.com/redis/go-redis/v9"
+
+	"lockchaos/locktest"
+)
+
+func redlock(clients []*redis.Client, key string, ttl time.Duration) locktest.Lock {
+	var pools []redsyncredis.Pool
+	for _, c := range clients {
+		pools = append(pools, goredis.NewPool(c))
+	}
+	return mutex{redsync.New(pools...).NewMutex(key, redsync.WithExpiry(ttl))}
+}
+
+func TestExploreRedlock(t *testing.T) { locktest.ExploreNodes(t, locktest.Redis(3), redlock) }
+
+func TestRunRedlock(t *testing.T) {
+	if os.Getenv("LOCKCHAOS_EXPLORE_CALLS") == "" {
+		t.Skip("make explore runs this")
+	}
+	locktest.RunNodes(t, locktest.Redis(3), redlock)
+}
+
+// getThenDel compares the owner, and deletes the lock with a second command.
+type getThenDel struct {
+	mutex
+	c *redis.Client
+}
+
+func (l getThenDel) Release(ctx context.Context) error {
+	if l.c.Get(ctx, l.Name()).Val() != l.Value() {
+		return errors.New("lost")
+	}
+	return l.c.Del(ctx, l.Name()).Err()
+}
+
+func TestExploreWrongLock(t *testing.T) {
+	if os.Getenv(wrong) != "" {
+		locktest.Explore(t, locktest.Redis(1), func(c *redis.Client, key string, ttl time.Duration) locktest.Lock {
+			return getThenDel{redlock([]*redis.Client{c}, key, ttl).(mutex), c}
+		})
+		return
+	}
+	cmd := exec.CommandContext(t.Context(), os.Args[0], "-test.run", "^TestExploreWrongLock$")
+	cmd.Env = append(os.Environ(), wrong+"=1", "TMPDIR="+t.TempDir())
+	out, _ := cmd.CombinedOutput()
+	for _, want := range []string{"--- FAIL", "BROKEN with 1 deviation (foreign-release)", "DEL lock → 1 ← here", "repeat: go test", "report.html"} {
+		if !strings.Contains(strings.Join(strings.Fields(string(out)), " "), want) {
+			t.Errorf("%q is missing in:\n%s", want, out)
+		}
+	}
+}
