@@ -1,0 +1,140 @@
+package twins
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"strconv"
+	"strings"
+	"time"
+
+	"lockchaos/history"
+	"lockchaos/locks"
+)
+
+// design is a correct lock as three scripts. Each returns 1 or 0.
+type design struct {
+	name                  string
+	can                   history.Abilities
+	take, extend, release string
+	// inValue is set if the client writes the end of its lease into the owner value.
+	inValue bool
+}
+
+const (
+	names   = "local call, key, me, ttl, mode, now, was = redis.call, KEYS[1], ARGV[1], tonumber(ARGV[2]), ARGV[3], tonumber(ARGV[4]), ARGV[5] "
+	clock   = "local time = call('TIME') now = time[1] * 1000 + math.floor(time[2] / 1000) "
+	ifOwner = "if call('GET', key) ~= was then return 0 end "
+	ifField = "if call('HEXISTS', key, me) == 0 then return 0 end "
+	setNX   = "return call('SET', key, me, 'NX', 'PX', ttl) and 1 or 0"
+	renew   = "return call('PEXPIRE', key, math.max(ttl, call('PTTL', key)))"
+	remove  = "return call('DEL', key)"
+	sweep   = clock + `local all, held = call('HGETALL', key), 0
+for i = 1, #all, 2 do
+  if tonumber(all[i + 1]) < now then call('HDEL', key, all[i]) else held = held + 1 end
+end `
+	hold = "call('HSET', key, me, string.format('%d', now + ttl)) return 1"
+)
+
+func semaphore(name string, can history.Abilities) design {
+	return design{
+		name: name, can: can, take: sweep + "if held >= " + strconv.Itoa(max(can.Permits, 1)) + " then return 0 end " + hold,
+		extend: sweep + ifField + hold, release: "return call('HDEL', key, me)",
+	}
+}
+
+func counting(name string, can history.Abilities) design {
+	return design{
+		name: name, can: can,
+		take:   "if call('EXISTS', key) == 1 then " + ifField + " end call('HINCRBY', key, me, 1) " + renew,
+		extend: ifField + renew, release: ifField + "if call('HINCRBY', key, me, -1) > 0 then return 1 end " + remove,
+	}
+}
+
+var designs = []design{
+	{name: "polling", can: history.Abilities{Wait: true, TTL: true}, take: setNX, extend: ifOwner + renew, release: ifOwner + remove},
+	{
+		name: "lease-in-value", inValue: true,
+		take:    "local old = call('GET', key) if old and tonumber(string.match(old, ':(%d+)$')) >= now then return 0 end call('SET', key, me) return 1",
+		extend:  ifOwner + "call('SET', key, me) return 1",
+		release: ifOwner + remove,
+	},
+	semaphore("lease-in-field", history.Abilities{}),
+	semaphore("semaphore", history.Abilities{Permits: 2, Wait: true, TTL: true}),
+	counting("reentrant", history.Abilities{Reentry: true}),
+	counting("unobserved", history.Abilities{Reentry: true, SeveralKeys: true, Wait: true}),
+	{
+		name: "readers", can: history.Abilities{Read: true, TTL: true, Wait: true},
+		take:    "local held = call('HGET', key, 'mode') if held and held .. mode ~= 'readread' then return 0 end call('HSET', key, 'mode', mode, me, 1) " + renew,
+		extend:  ifField + renew,
+		release: ifField + "call('HDEL', key, me) if call('HLEN', key) > 1 then return 1 end " + remove,
+	},
+}
+
+func (d design) system() locks.System {
+	return locks.System{Name: d.name, Nodes: 1, Can: d.can, New: func(c locks.Config) (locks.Locker, error) { return client{d, c}, nil }}
+}
+
+type client struct {
+	design
+	locks.Config
+}
+
+func (c client) Acquire(ctx context.Context) (*locks.Grant, error) {
+	return c.AcquireAs(ctx, locks.Ask{})
+}
+
+func (c client) AcquireAs(ctx context.Context, ask locks.Ask) (*locks.Grant, error) {
+	h := &holder{client: c, ttl: cmp.Or(ask.TTL, c.TTL), mode: "write", owner: fmt.Sprintf("%s-%016x", c.Host, time.Now().UnixNano())}
+	if ask.Read {
+		h.mode = history.ModeRead
+	}
+	for deadline := time.Now().Add(ask.Wait); ; time.Sleep(c.TTL / 7) {
+		until, err := h.run(ctx, c.take, locks.ErrRefused)
+		switch {
+		case err == nil && !time.Now().Before(until):
+			return nil, &locks.Error{Kind: locks.ErrTooLate}
+		case err == nil:
+			g := locks.NewGrant(until, func(ctx context.Context) (time.Time, error) { return h.run(ctx, c.extend, locks.ErrLost) }, h.Leave)
+			g.Owner, g.Nested = h.owner, h
+			return g, nil
+		case !errors.Is(err, locks.ErrRefused) || !time.Now().Before(deadline):
+			return nil, err
+		}
+	}
+}
+
+type holder struct {
+	client
+	owner, mode string
+	ttl         time.Duration
+}
+
+// run runs a script, and returns the end of a lease that it has set. no is the error for the reply 0.
+func (h *holder) run(ctx context.Context, script string, no error) (time.Time, error) {
+	now, owner := time.Now(), h.owner
+	if h.inValue {
+		id, _, _ := strings.Cut(owner, ":")
+		owner = fmt.Sprint(id, ":", now.Add(h.ttl).UnixMilli())
+	}
+	done, err := h.Clients[0].Eval(ctx, names+script, []string{h.Name}, owner, h.ttl.Milliseconds(), h.mode, now.UnixMilli(), h.owner).Bool()
+	switch {
+	case err != nil:
+		return now, &locks.Error{Kind: locks.ErrUnavailable, Cause: err}
+	case !done:
+		return now, &locks.Error{Kind: no, Definite: true}
+	}
+	h.owner = owner
+	return now.Add(h.ttl), nil
+}
+
+func (h *holder) Reenter(ctx context.Context) error {
+	_, err := h.run(ctx, h.take, locks.ErrLost)
+	return err
+}
+
+func (h *holder) Leave(ctx context.Context) error {
+	_, err := h.run(ctx, h.release, locks.ErrLost)
+	return err
+}

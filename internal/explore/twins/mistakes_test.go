@@ -1,0 +1,66 @@
+package twins
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"lockchaos/checker"
+	"lockchaos/cluster/sim/vtime"
+	"lockchaos/internal/explore"
+	"lockchaos/internal/explore/simulated"
+	"lockchaos/internal/explore/stepping"
+	"lockchaos/locks"
+)
+
+// One mistake in a script of a correct lock gives a fault of the library, with at most one deviation.
+func TestMistakesAreFound(t *testing.T) {
+	for _, m := range []struct{ design, script, right, wrong, want string }{
+		{"polling", "take", "'PX'", "'EX'", checker.LongLease},
+		{"polling", "take", "'PX', ttl", "'PX', ttl * 2", checker.LongLease},
+		{"polling", "take", "'PX', ttl", "'PX', ttl - 20", checker.FalseLease},
+		{"lease-in-value", "take", ">= now", ">= now + 500", checker.DoubleGrant},
+		{"lease-in-value", "take", ">= now", ">= now - 2500", checker.LongLease},
+		{"lease-in-value", "release", ifOwner, "", checker.ForeignRelease},
+		{"lease-in-field", "extend", ifField, "", checker.DoubleGrant},
+		{"semaphore", "take", "held >=", "held >", checker.DoubleGrant},
+		{"semaphore", "take", "held >= 2", "held >= 1", checker.Lockout},
+		{"semaphore", "take", "< now", "< 0", checker.Wedge},
+		{"semaphore", "extend", ifField, "", checker.DoubleGrant},
+		{"semaphore", "extend", hold, "return 1", checker.EarlyLoss},
+		{"semaphore", "release", "'HDEL', key, me", "'DEL', key", checker.EarlyLoss},
+		{"semaphore", "release", "'HDEL'", "'HEXISTS'", checker.Lockout},
+		{"reentrant", "take", ifField, "return 0", checker.RefusedHolder},
+		{"reentrant", "take", "'HINCRBY'", "'HSET'", checker.FalseLease},
+		{"reentrant", "release", "> 0", ">= 0", checker.Orphan},
+		{"unobserved", "take", "'HINCRBY'", "'HSET'", checker.DoubleGrant},
+		{"unobserved", "take", renew, "return call('PEXPIRE', key, 3 * ttl)", checker.Lockout},
+		{"unobserved", "release", "> 0", ">= 0", checker.Lockout},
+		{"readers", "take", "held .. mode ~= 'readread'", "mode ~= 'read'", checker.DoubleGrant},
+		{"readers", "take", renew, "return call('PEXPIRE', key, ttl)", checker.DoubleGrant},
+		{"readers", "take", renew, "return held and 1 or call('PEXPIRE', key, ttl)", checker.EarlyLoss},
+		{"readers", "release", "> 1", "> 9", checker.DoubleGrant},
+	} {
+		d := designs[slices.IndexFunc(designs, func(d design) bool { return d.name == m.design })]
+		script := map[string]*string{"take": &d.take, "extend": &d.extend, "release": &d.release}[m.script]
+		*script, d.name = strings.Replace(*script, m.right, m.wrong, 1), "wrong"
+		d.can.Wait = false // a waiter would also show most of these mistakes
+		subject, err := explore.NewSubject(locks.Add(d.system()), stepping.Subject{Options: map[string]any{"max_retries": -1}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		runner := simulated.Runner{Subject: subject, Bubble: func(f func()) { vtime.Bubble(t, f) }}
+		r, err := explore.Search{Subject: subject, Runner: runner, Depth: 1}.Run(t.Context())
+		if err != nil {
+			t.Fatal(err)
+		}
+		var found []string
+		for _, f := range r.Faults() {
+			id, _, _ := strings.Cut(f.Finding, "/")
+			found = append(found, id)
+		}
+		if !slices.Contains(found, m.want) {
+			t.Errorf("%s with %q in its %s: found %v, want %s", m.design, m.wrong, m.script, found, m.want)
+		}
+	}
+}

@@ -1,0 +1,90 @@
+// Package twins checks that no schedule, however odd, makes the checker accuse a correct lock.
+package twins
+
+import (
+	"bytes"
+	"flag"
+	"math/rand/v2"
+	"testing"
+
+	"lockchaos/checker"
+	"lockchaos/cluster/sim/vtime"
+	"lockchaos/history"
+	"lockchaos/internal/explore"
+	"lockchaos/internal/explore/simulated"
+	"lockchaos/internal/explore/stepping"
+	"lockchaos/internal/sequence"
+	"lockchaos/locks"
+)
+
+var walks = flag.Int("walks", 40, "the number of random walks for each lock")
+
+// deepest is the most deviations in one walk. A complete search never gets that far.
+const deepest = 5
+
+func TestCorrectLocksAreNeverAccused(t *testing.T) {
+	all := map[string]stepping.Subject{
+		"single":         {Hosts: 3},
+		"redsync-single": {Options: map[string]any{"tries": 1}},
+		"redlock":        {Options: map[string]any{"tries": 1}, Nodes: 3},
+	}
+	for _, d := range designs {
+		all[locks.Add(d.system())] = stepping.Subject{Options: map[string]any{"max_retries": -1}} // the scripts must not run twice
+	}
+	for name, s := range all {
+		t.Run(name, func(t *testing.T) {
+			subject, err := explore.NewSubject(name, s)
+			if err != nil {
+				t.Fatal(err)
+			}
+			walk(t, simulated.Runner{Subject: subject, Bubble: func(f func()) { vtime.Bubble(t, f) }})
+		})
+	}
+}
+
+// walk adds random deviations to the situations of a lock, and shows the shortest schedule for each kind
+// of accusation.
+func walk(t *testing.T, r simulated.Runner) {
+	run := func(s stepping.Schedule, trace bool) *explore.Outcome {
+		o, err := r.Run(t.Context(), explore.Job{Job: stepping.Job{Schedule: s, Trace: trace}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		return o
+	}
+	rng, accused := rand.New(rand.NewPCG(1, 1)), map[string]stepping.Schedule{}
+	ran, unclear := 0, 0
+	situations := run(stepping.Schedule{Situation: stepping.Contention}, false).Situations
+	for _, situation := range situations {
+		root := run(stepping.Schedule{Situation: situation}, false)
+		for range *walks / len(situations) {
+			s, o := stepping.Schedule{Situation: situation}, root
+			for o.Faults == nil && len(o.Next) > 0 && s.Depth() < deepest {
+				s = s.With(o.Next[min(rng.IntN(len(o.Next)), rng.IntN(len(o.Next)))]) // an early deviation leaves room for more
+				if o, ran = run(s, false), ran+1; o.Doubt != "" || o.Diverged {
+					unclear++
+				}
+			}
+			if o.Faults != nil {
+				if old, ok := accused[o.Faults[0]]; !ok || s.Depth() < old.Depth() {
+					accused[o.Faults[0]] = s
+				}
+			}
+		}
+	}
+	if t.Logf("%d schedules, %d without a verdict", ran, unclear); unclear*10 >= ran {
+		t.Error("too few schedules have a verdict")
+	}
+	for kind, s := range accused {
+		h, err := history.ReadAll(bytes.NewReader(run(s, true).History), kind)
+		if err != nil {
+			t.Fatal(err)
+		}
+		v, err := checker.Judge(h)
+		if err != nil {
+			t.Fatal(err)
+		}
+		f := v.LibraryFaults()[0]
+		t.Errorf("%s with %d deviations in %s: %s\n%s", kind, s.Depth(), s.Situation, f.Words, sequence.Text(sequence.Of(h, &f)))
+	}
+}
