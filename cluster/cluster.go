@@ -103,7 +103,16 @@ type NodeSpec struct {
 	Prefer bool
 	// Databases is the number of databases. 0 means 1.
 	Databases int
+	// DownAfter is how long the master must be silent before a Sentinel replaces it. 0 means
+	// DefaultDownAfter.
+	DownAfter time.Duration
 }
+
+// DefaultDownAfter is the default of NodeSpec.DownAfter, and its lowest value.
+const DefaultDownAfter = time.Second
+
+// ExtraDownAfter returns how much longer than by default a Sentinel waits for a silent master.
+func (n NodeSpec) ExtraDownAfter() time.Duration { return max(0, n.DownAfter-DefaultDownAfter) }
 
 // Self is the first word of a command that starts this program.
 const Self = "chaos"

@@ -30,6 +30,7 @@ type Spec struct {
 	Hosts []string `yaml:"hosts,omitempty"`
 	// The nodes that the fault affects. Without this list, faults of links affect all lock nodes.
 	// Faults of servers, such as pause-node, need this list. failover always affects the master.
+	// A role can stand for nodes: holder, minority, majority, replicas or all.
 	Nodes []string `yaml:"nodes,omitempty"`
 	// The direction of a link fault: requests, replies or both (the default).
 	Direction string `yaml:"direction,omitempty"`

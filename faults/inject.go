@@ -92,12 +92,20 @@ func (s *Schedule) start(f *scheduledFault) {
 	if f.state != waiting {
 		return
 	}
+	if err := s.aim(f); err != nil {
+		s.refuse(f, err)
+		return
+	}
 	if err := f.spec.owner.reserve(f.kind.holds, f.kind.needs, f.targets()...); err != nil {
 		s.refuse(f, err)
 		return
 	}
 	s.log.Add(f.step(history.FaultStart, ""))
-	ctx, cancel := context.WithTimeout(s.ctx, actionLimit)
+	limit := actionLimit
+	if f.kind.Failovers { // Sentinels with a long down-after need more time
+		limit = max(limit, f.spec.Most.D())
+	}
+	ctx, cancel := context.WithTimeout(s.ctx, limit)
 	defer cancel()
 	since := f.spec.owner.now()
 	if f.queriesServers() {

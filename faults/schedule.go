@@ -34,6 +34,10 @@ type Schedule struct {
 	faults []*scheduledFault
 	orders []Order
 
+	controls  Controls
+	lockKey   string
+	lockNodes []string
+
 	pace func(host string, part int64) // orders goroutines that wake at the same instant; see cluster.Pacer
 
 	mu      sync.Mutex
@@ -77,7 +81,7 @@ const (
 // NewSchedule plans the faults. Call Fill for the specs first. The time of "at" triggers counts
 // from Run.
 func NewSchedule(log Log, c Controls, specs []Spec, orders []Order) (*Schedule, error) {
-	s := &Schedule{log: log, orders: orders, counts: map[Point]int{}, passed: map[Point]int{}, changed: make(chan struct{}), pace: func(string, int64) {}}
+	s := &Schedule{log: log, controls: c, orders: orders, counts: map[Point]int{}, passed: map[Point]int{}, changed: make(chan struct{}), pace: func(string, int64) {}}
 	if p, ok := c.(cluster.Pacer); ok {
 		s.pace = p.Pace
 	}
@@ -93,10 +97,13 @@ func NewSchedule(log Log, c Controls, specs []Spec, orders []Order) (*Schedule, 
 		id := fmt.Sprintf("f%d", i+1)
 		spec.owner = &effectOwner{fmt.Sprintf("%s (%s)", id, spec.Kind), all}
 		s.faults = append(s.faults, &scheduledFault{
-			id: id, spec: spec, fault: kind.make(c, spec, id), kind: kind, acting: make(chan struct{}, 1),
+			id: id, spec: spec, kind: kind, acting: make(chan struct{}, 1),
 			started: make(chan struct{}), ended: make(chan struct{}),
 		})
 		s.faults[i].part = int64(i)
+		if !slices.Contains(spec.Nodes, Holder) { // otherwise aim creates the fault when it starts
+			s.faults[i].fault = kind.make(c, spec, id)
+		}
 	}
 	return s, nil
 }
@@ -280,7 +287,7 @@ func (s *Schedule) awaitOrders(ctx context.Context, p Point, n int) error {
 			return err
 		}
 		s.pace(p.Host, firstOrderPart+int64(i))
-		if !ok {
+		if !ok && o.Within == 0 {
 			s.log.Add(history.Event{Kind: history.Fault, Host: p.Host, Fault: &history.FaultStep{
 				ID: fmt.Sprintf("order%d", i+1), Name: history.Order, Step: history.FaultMissed,
 				Proof: fmt.Sprintf("%q did not happen within %s", o.String(), o.limit()),
@@ -354,8 +361,11 @@ func (s *Schedule) healBlockers(f *scheduledFault) {
 	if !f.queriesServers() {
 		return
 	}
+	s.mu.Lock()
+	nodes := f.nodes()
+	s.mu.Unlock()
 	for _, o := range s.faults {
-		if o != f && o.spec.owner.has(down, f.nodes()) {
+		if o != f && o.spec.owner.has(down, nodes) {
 			s.heal(o, false)
 		}
 	}

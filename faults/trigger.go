@@ -1,6 +1,7 @@
 package faults
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"strconv"
@@ -125,17 +126,24 @@ func parsePoint(host, verb, nth string) (Point, error) {
 type Order struct {
 	Step  Point   // Before is always set
 	After Trigger // a time, or a point without Before
-	text  string
-	most  time.Duration // the longest wait for the point; 0 means waitLimit
+	// Within, if set, ends the wait for the point after this time. The order is then not missed.
+	Within time.Duration
+	text   string
+	most   time.Duration // the longest wait for the point; 0 means waitLimit
 }
 
 // String returns the order as it was written.
 func (o Order) String() string { return o.text }
 
-func (o Order) limit() time.Duration { return max(o.most, waitLimit) }
+func (o Order) limit() time.Duration { return cmp.Or(o.Within, max(o.most, waitLimit)) }
 
 // Later returns the order with its times multiplied by n.
 func (o Order) Later(n int) Order {
+	if order, _, limited := strings.Cut(o.text, orAfter); limited {
+		o.Within *= time.Duration(n)
+		o.text = order + orAfter + o.Within.String()
+		return o
+	}
 	step := strings.TrimSuffix(o.text, o.After.text)
 	o.After = o.After.Later(n)
 	o.text = step + o.After.text
@@ -147,6 +155,9 @@ func (o Order) Later(n int) Order {
 func (o Order) MarshalText() ([]byte, error) { return []byte(o.text), nil }
 
 const orderHelp = `expected "w2 acquires after w1 acquired" or "w2 acquires at 100ms"`
+
+// orAfter separates an order from the longest time that it waits.
+const orAfter = " or after "
 
 var orderForm = regexp.MustCompile(`^(w\d+) ([a-z]+)(?: (\d+))? ((?:after|at) .+)$`)
 
@@ -165,10 +176,16 @@ func (o *Order) UnmarshalText(b []byte) error {
 		return fmt.Errorf("order %q: write the waiting step in the present tense, %s", s, orderHelp)
 	}
 	var after Trigger
-	if err := after.UnmarshalText([]byte(m[4])); err != nil {
+	trigger, limit, limited := strings.Cut(m[4], orAfter)
+	if err := after.UnmarshalText([]byte(trigger)); err != nil {
 		return fmt.Errorf("order %q: %w", s, err)
 	}
 	*o = Order{Step: step, After: after, text: s}
+	if limited {
+		if o.Within, err = time.ParseDuration(limit); err != nil || o.Within <= 0 || after.Timed {
+			return fmt.Errorf(`order %q: expected a step and a time above 0, as in "w1 writes after w2 wrote or after 2s"`, s)
+		}
+	}
 	return nil
 }
 

@@ -4,11 +4,13 @@
 package runner
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -174,11 +176,13 @@ type activeRun struct {
 }
 
 func (l *activeRun) run(ctx context.Context) error {
-	specs := faults.Fill(l.Scenario.Faults, l.Scenario.HostNames(), l.Scenario.NodeNames())
+	specs := faults.Fill(l.Scenario.PlacedFaults(), l.Scenario.HostNames(), l.Scenario.NodeNames())
 	schedule, err := faults.NewSchedule(l.rec, l.cluster, specs, l.Scenario.Order)
 	if err != nil {
 		return err
 	}
+	key := strings.ReplaceAll(cmp.Or(l.Scenario.Lock.Key, "{lock}"), "{lock}", cluster.Key(l.cluster, l.lockName()))
+	schedule.LockIn(key, l.Scenario.DataNodes())
 	l.schedule, l.closing = schedule, make(chan struct{})
 	if c, ok := l.cluster.(cluster.Switching); ok {
 		c.OnSwitch(func(sentinel, master string) {

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"os"
 	"path"
 	"slices"
@@ -31,14 +32,16 @@ func (c Catalogue) Names() ([]string, error) {
 		}
 		return err
 	})
+	twins, unread := c.twins()
+	names = slices.AppendSeq(names, maps.Keys(twins))
 	slices.Sort(names)
-	return names, err
+	return names, errors.Join(err, unread)
 }
 
 // Get reads one scenario of the catalogue.
 func (c Catalogue) Get(name string) (*Scenario, error) {
 	file := name + ".yaml"
-	b, err := fs.ReadFile(c.files, file)
+	b, err := c.source(name)
 	if err != nil {
 		return nil, err
 	}

@@ -63,7 +63,8 @@ This is the file of single/pause-after-acquire:
   * The steps are acquires/acquired, reads/read, checks/checked, writes/wrote, extends/extended, releases/released. The second word of each pair means that the step is over. For acquired and extended, it must have succeeded.
   * A number names a later step of the same kind: ` + "`w2 acquires 2`" + ` is the second try of w2 to get the lock, successful or not.
   * In ` + "`until`" + `, the steps count from the moment when the fault takes effect.
-* **An order** makes a step wait for a trigger: ` + "`w2 acquires after w1 acquired`" + `.
+* **An order** makes a step wait for a trigger: ` + "`w2 acquires after w1 acquired`" + `. If the trigger does not come within 10 s, the run is inconclusive. With a time limit, the trigger need not come: ` + "`w1 writes after w2 wrote or after 2s`" + `.
+* **[Roles](faults.md#roles)** such as ` + "`nodes: [minority]`" + ` let one scenario run on every lock.
 * **Errors** name the file, the line and the allowed values. Unknown keys are errors, and so is a 0 without a meaning, such as ` + "`retry: 0s`" + `.
 `
 

@@ -30,6 +30,7 @@ func (s *Scenario) validateFault(path string, f faults.Spec) *problem {
 		validateKeys(path, f, kind),
 		oneOf(path+".direction", f.Direction, directions),
 		s.validateTimes(path, f, kind),
+		s.validateRoles(path, f, kind),
 		s.validateTargets(path, f, kind),
 		s.validateOtherServers(path, f, kind),
 		s.validateServers(path, f, kind),
@@ -131,7 +132,7 @@ func (s *Scenario) validateTargets(path string, f faults.Spec, kind faults.Kind)
 	}
 	if kind.Failovers { // the nodes must keep locks and replicate
 		for i, n := range f.Nodes {
-			if p := oneOf(fmt.Sprintf("%s.nodes[%d]", path, i), n, s.DataNodes()); p != nil {
+			if p := oneOf(fmt.Sprintf("%s.nodes[%d]", path, i), n, s.DataNodes()); p != nil && n != RoleReplicas && n != RoleMinority {
 				return p
 			}
 		}

@@ -12,7 +12,7 @@ import (
 	"lockchaos/scenario/located"
 )
 
-// Layout says which nodes an external host uses: "1", "5", "sentinel", or the name of another
+// Layout says which nodes an external host uses: "1", "3", "5", "sentinel", or the name of another
 // service.
 type Layout string
 
@@ -21,7 +21,7 @@ const LayoutSentinel Layout = "sentinel"
 
 // layouts returns the valid values of Layout.
 func layouts() []string {
-	all := []string{"1", "5", string(LayoutSentinel)}
+	all := []string{"1", "3", "5", string(LayoutSentinel)}
 	for _, s := range locks.ExternalServices() {
 		all = append(all, s.Service)
 	}
@@ -101,7 +101,7 @@ func (s *Scenario) NodeSpecs() []cluster.NodeSpec {
 		case name == cluster.Tokens: // the token service must not lose its counter
 			spec.Persistence = cluster.PersistAlways
 		case i >= sys.Nodes+sys.Replicas:
-			spec = cluster.NodeSpec{Name: name, Role: cluster.RoleSentinel}
+			spec = cluster.NodeSpec{Name: name, Role: cluster.RoleSentinel, DownAfter: s.Nodes.DownAfter.D()}
 		case i >= sys.Nodes:
 			spec.Role, spec.Prefer = cluster.RoleReplica, name == s.Nodes.Prefer
 		}
@@ -146,6 +146,9 @@ func (s *Scenario) validateNodes() *problem {
 			"%d, expected 0 to %d", s.Nodes.MinReplicas, sys.Replicas),
 		must(s.failsOver() || s.Nodes.Prefer == "", "nodes.prefer", "only for a lock with replicas"),
 		s.validatePrefer(replicas),
+		must(s.failsOver() || s.Nodes.DownAfter == 0, "nodes.down_after", "only for a lock with replicas"),
+		must(s.Nodes.DownAfter == 0 || s.Nodes.DownAfter.D() >= cluster.DefaultDownAfter, "nodes.down_after",
+			"%s, expected at least %s", s.Nodes.DownAfter, cluster.DefaultDownAfter),
 	)
 }
 

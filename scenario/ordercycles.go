@@ -86,7 +86,7 @@ func (s *Scenario) requiredOrders(t faults.Trigger) []int {
 	var all []int
 	before := s.stepsBefore(t.Point)
 	for i, o := range s.Order {
-		if o.Step.Host == t.Point.Host && before[o.Step.Do] >= o.Step.Nth {
+		if o.Within == 0 && o.Step.Host == t.Point.Host && before[o.Step.Do] >= o.Step.Nth {
 			all = append(all, i)
 		}
 	}

@@ -98,7 +98,7 @@ type Lock struct {
 	Watchdog bool `yaml:"watchdog,omitempty"`
 	// The host program of the system external, with its arguments.
 	Command []string `yaml:"command,omitempty"`
-	// The nodes of the system external: 1, 5, sentinel, zookeeper (three members) or kube-apiserver.
+	// The nodes of the system external: 1, 3, 5, sentinel, zookeeper (three members) or kube-apiserver.
 	// With 5, a host has the lock if it has it on 3 of them.
 	Layout Layout `yaml:"nodes,omitempty"`
 	// The key in which an external host keeps the lock, if its library does not use the name of the
@@ -123,6 +123,9 @@ type Nodes struct {
 	MinReplicas int `yaml:"min_replicas,omitempty"`
 	// The replica that Sentinels prefer as the new master.
 	Prefer string `yaml:"prefer,omitempty"`
+	// How long the master must be silent before the Sentinels replace it: their
+	// down-after-milliseconds (1s; the default of Redis is 30s).
+	DownAfter locks.Duration `yaml:"down_after,omitempty"`
 }
 
 // Workload is the work that each host repeats.
@@ -270,7 +273,7 @@ func (s *Scenario) Clocks() []string {
 	var nodes []string
 	for _, f := range s.Faults {
 		if k, ok := faults.Find(f.Kind); ok && k.Clock {
-			nodes = append(nodes, f.Nodes...)
+			nodes = append(nodes, s.possibleNodes(f)...)
 		}
 	}
 	return nodes

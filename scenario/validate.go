@@ -264,7 +264,7 @@ func (s *Scenario) hostExists(path, host string) *problem {
 }
 
 func (s *Scenario) nodeExists(path, node string) *problem {
-	if node == cluster.Resource || slices.Contains(s.NodeNames(), node) {
+	if node == cluster.Resource || isRole(node) || slices.Contains(s.NodeNames(), node) {
 		return nil
 	}
 	all := s.DataNodes()
@@ -272,7 +272,7 @@ func (s *Scenario) nodeExists(path, node string) *problem {
 	if others := s.NodeNames()[len(all):]; len(others) > 0 {
 		expected += ", " + nameRange(others)
 	}
-	return &problem{path, fmt.Sprintf("node %q, expected %s, or %s", node, expected, cluster.Resource)}
+	return &problem{path, fmt.Sprintf("node %q, expected %s, or %s, or a role: %s", node, expected, cluster.Resource, strings.Join(roles, ", "))}
 }
 
 func (s *Scenario) validateExpect() *problem {

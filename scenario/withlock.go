@@ -12,6 +12,7 @@ import (
 	"github.com/google/shlex"
 
 	"lockchaos/checker"
+	"lockchaos/cluster"
 	"lockchaos/examples/hosts"
 	"lockchaos/internal/nearest"
 	"lockchaos/locks"
@@ -21,14 +22,24 @@ import (
 
 // ParseLock reads a lock that replaces the lock of a scenario. The text is a built-in system, or
 // the command of an external host, quoted as for a shell. key=laravel:{lock} before the command
-// sets the key of the lock.
+// sets the key of the lock, and nodes=5 its nodes.
 func ParseLock(text string) (Lock, error) {
 	words, err := shlex.Split(text)
 	if err != nil {
 		return Lock{}, fmt.Errorf("%q: a quotation mark is not closed", text)
 	}
-	if len(words) > 1 && strings.HasPrefix(words[0], "key=") {
-		return Lock{System: locks.External, Command: words[1:], Layout: "1", Key: strings.TrimPrefix(words[0], "key=")}, nil
+	host := Lock{System: locks.External, Command: words, Layout: "1"}
+	for ; len(host.Command) > 1; host.Command = host.Command[1:] {
+		if key, ok := strings.CutPrefix(host.Command[0], "key="); ok {
+			host.Key = key
+		} else if nodes, ok := strings.CutPrefix(host.Command[0], "nodes="); ok {
+			host.Layout = Layout(nodes)
+		} else {
+			break
+		}
+	}
+	if p := oneOf("nodes", string(host.Layout), layouts()); p != nil {
+		return Lock{}, fmt.Errorf("nodes %s", p.message)
 	}
 	if len(words) == 0 {
 		return Lock{}, errors.New("no lock given, expected a lock system or the command of a host")
@@ -51,8 +62,27 @@ func ParseLock(text string) (Lock, error) {
 			return Lock{}, fmt.Errorf("unknown lock system %q%s; or the command of a host, such as \"python3 my_lock.py\"", words[0], nearest.Instead(words[0], names))
 		}
 	}
-	return Lock{System: locks.External, Command: words, Layout: "1"}, nil
+	return host, nil
 }
+
+// OnNodes returns the text for ParseLock that runs the command of a host on the given nodes, see
+// Layout.
+func OnNodes(text, nodes string) (string, error) {
+	l, err := ParseLock(text)
+	if err != nil {
+		return "", err
+	}
+	if l.System != locks.External || l.Command[0] == cluster.Self {
+		return "", fmt.Errorf("%s has its own nodes: only the command of a host can choose them", l.name())
+	}
+	if p := oneOf("nodes", nodes, layouts()); p != nil {
+		return "", errors.New(p.message)
+	}
+	return "nodes=" + nodes + " " + text, nil
+}
+
+// Name returns the short name of the lock: its system, or a word from the command of its host.
+func (l Lock) Name() string { return l.name() }
 
 // name returns the lock's part of the name of a scenario.
 func (l Lock) name() string {
@@ -102,20 +132,11 @@ func (s *Scenario) WithLock(text string) (*Scenario, error) {
 	}
 	l.TTL, l.Watchdog = c.Lock.TTL, c.Lock.Watchdog
 	c.Lock, c.Name = l, l.name()+"/"+path.Base(s.Name)
-	if otherService && s.system().Nodes == 1 {
-		c.adaptToService()
-	} else if a, b := c.system(), s.system(); a.Nodes != b.Nodes || a.Sentinels != b.Sentinels {
-		return nil, fmt.Errorf("%s has %d lock nodes and %d Sentinels, but %s uses %d and %d", s.Name, b.Nodes, b.Sentinels, l.name(), a.Nodes, a.Sentinels)
+	if err := c.moveFrom(s); err != nil {
+		return nil, err
 	}
 	if l.System == locks.External || !c.mints() {
-		w, err := workloads.Find(s.Workload.Kind)
-		if err != nil {
-			return nil, err
-		}
-		c = *c.Only(slices.DeleteFunc(slices.Clone(s.Guards), func(g string) bool {
-			form, _ := w.Form(g)
-			return form.Relies == workload.Tokens
-		}))
+		c = *c.withoutFences()
 		for g, e := range c.Expect { // an external lock may have tokens, too
 			if slices.Contains(e.Findings, checker.TokenRegression) {
 				e.May = append(slices.Clone(e.May), checker.TokenRegression)
@@ -157,15 +178,13 @@ func (s *Scenario) losesData() bool {
 	return slices.ContainsFunc(s.Expect[workload.None].Findings, func(f string) bool { return strings.HasSuffix(f, "/"+checker.CauseStateLoss) })
 }
 
-// adaptToService changes a scenario for one Redis server to another service, whose members form one
-// cluster. A fault of the Redis server becomes a fault of all members.
-func (s *Scenario) adaptToService() {
-	s.Faults = slices.Clone(s.Faults)
-	for i, f := range s.Faults {
-		if n := slices.Index(f.Nodes, NodeName(0)); n >= 0 {
-			s.Faults[i].Nodes = slices.Replace(slices.Clone(f.Nodes), n, n+1, s.DataNodes()...)
-		}
-	}
+// withoutFences returns the scenario without the guards that need a fencing token.
+func (s *Scenario) withoutFences() *Scenario {
+	w, _ := workloads.Find(s.Workload.Kind) // the workload exists, because the scenario was validated
+	return s.Only(slices.DeleteFunc(slices.Clone(s.Guards), func(g string) bool {
+		form, _ := w.Form(g)
+		return form.Relies == workload.Tokens
+	}))
 }
 
 // WithLocks returns every scenario with every lock. It leaves out a scenario that does not suit a

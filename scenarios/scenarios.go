@@ -3,7 +3,8 @@ package scenarios
 
 import "embed"
 
-// Files holds one YAML file for each scenario, in a folder for its lock system.
+// Files holds one YAML file for each scenario, in a folder for its lock system. twins.yml lists the
+// scenarios that differ from another only in their lock.
 //
-//go:embed */*.yaml
+//go:embed */*.yaml twins.yml
 var Files embed.FS

@@ -47,7 +47,7 @@ func newGroup(c *Cluster, draw func(...string) *draws.Stream) *group {
 	for _, n := range c.spec.Nodes {
 		s := c.servers[n.Name]
 		if n.Role == cluster.RoleSentinel {
-			s.sentinel = &sentinel{s: s, master: g.master, seen: map[string]time.Time{}}
+			s.sentinel = &sentinel{s: s, master: g.master, seen: map[string]time.Time{}, downAfter: downAfter + n.ExtraDownAfter()}
 		} else if n.Name != cluster.Resource {
 			s.replication = newReplication(g, s, n, draw("wait", n.Name))
 		}

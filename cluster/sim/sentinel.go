@@ -20,6 +20,7 @@ type sentinel struct {
 	term      int                  // the term of the current master. Each failover begins a new term
 	seen      map[string]time.Time // for each other node, when the last answered PING was sent
 	lastPings time.Time
+	downAfter time.Duration
 }
 
 // failover is the state machine that decides for all Sentinels together who is the master.
@@ -46,7 +47,7 @@ const (
 )
 
 // reaches reports whether another node has answered lately.
-func (p *sentinel) reaches(name string) bool { return time.Since(p.seen[name]) < downAfter }
+func (p *sentinel) reaches(name string) bool { return time.Since(p.seen[name]) < p.downAfter }
 
 // ping sends a PING to all other nodes. After a stop or a crash, the Sentinel first assumes that
 // all of them are up.

@@ -83,7 +83,7 @@ func (n *Node) configure() error {
 			"sentinel announce-ip "+p.Announced.Addr().String(), fmt.Sprintf("sentinel announce-port %d", p.Announced.Port()),
 			fmt.Sprintf("sentinel monitor %s %s %d %d", cluster.Service, n.firstMaster().Addr(), n.firstMaster().Port(), quorum),
 			fmt.Sprintf("sentinel auth-pass %s %s", cluster.Service, n.group.Login),
-			fmt.Sprintf("sentinel down-after-milliseconds %s %d", cluster.Service, downAfter(n.number())),
+			fmt.Sprintf("sentinel down-after-milliseconds %s %d", cluster.Service, downAfter(n.number())+int(p.ExtraDownAfter().Milliseconds())),
 			fmt.Sprintf("sentinel failover-timeout %s %d", cluster.Service, failoverTimeout),
 			fmt.Sprintf("sentinel parallel-syncs %s 2", cluster.Service),
 		)
