@@ -1,4 +1,4 @@
-# On Debian with Go, "make chaos" runs the default suite on real servers, and
+# On Debian with Go, "make chaos" compares the locks on real servers, and
 # "make test" runs every test. Both install the missing packages.
 
 GO ?= go
@@ -22,9 +22,9 @@ LDFLAGS := -X lockchaos/results.Commit=$(COMMIT)
 build:
 	$(STATIC) build -ldflags '$(LDFLAGS)' -o chaos ./cmd/chaos
 
-# chaos installs missing packages and runs the default suite.
+# chaos installs missing packages and compares one Redis, Sentinel and Redlock.
 chaos: deps build
-	./chaos run
+	./chaos versus
 
 # Tests mostly wait for real servers, so several tests run at the same time.
 AT_ONCE := -parallel $(shell expr 3 \* $$(nproc))

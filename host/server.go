@@ -108,6 +108,15 @@ func NewServer(dial Dialer, emit func(Event)) *Server {
 	return &Server{DialMaster: DialMaster, dial: dial, emit: emit, locks: map[string]locks.Locker{}, grants: map[int64]*grantState{}}
 }
 
+// Disconnect closes the Redis clients of the host.
+func (s *Server) Disconnect() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, c := range s.clients {
+		_ = c.Close() // the only error is that it is closed already
+	}
+}
+
 // Handle executes a request and returns the reply.
 func (s *Server) Handle(ctx context.Context, r Request) Reply {
 	var reply Reply

@@ -324,7 +324,7 @@ func (b Batch) manifest(batch string, p plannedRun) (*results.Manifest, error) {
 	}
 	return &results.Manifest{
 		Version: results.ManifestVersion, Run: filepath.Join(filepath.Base(batch), p.key.Path()), Key: p.key,
-		World: b.WorldName, Seed: b.seed(p.key), Started: time.Now(), Repeat: b.repeat(p), Lock: p.original.ReplacementLock,
+		World: b.WorldName, Seed: b.seed(p.key), Started: time.Now(), Repeat: b.repeat(batch, p), Lock: p.original.ReplacementLock,
 		Suite: b.Suite, Canary: p.canary, Stretch: p.stretch, Spoilt: max(0, p.key.Try-1),
 		System: p.scenario.Lock.System, Client: lockClient(p.scenario), Options: options, LockOptions: lockOptions(p.scenario),
 		Expect: p.original.Expected(p.key.Guard, p.key.Control), Machine: machine,
@@ -349,8 +349,12 @@ func lockOptions(s *scenario.Scenario) map[string]any {
 }
 
 // repeat returns the command that does this run again.
-func (b Batch) repeat(p plannedRun) string {
-	return repeat(p.original, strings.TrimSpace(b.WorldName+" "+b.WorldFlags), p.key.Guard, b.seed(p.key))
+func (b Batch) repeat(batch string, p plannedRun) string {
+	s := *p.original
+	if s.File == "" { // a generated scenario exists only as the copy in the directory of its run
+		s.File = filepath.Join(batch, p.key.Path(), results.ScenarioFile)
+	}
+	return repeat(&s, strings.TrimSpace(b.WorldName+" "+b.WorldFlags), p.key.Guard, b.seed(p.key))
 }
 
 func repeat(s *scenario.Scenario, world, guard string, seed int64) string {

@@ -66,12 +66,17 @@ func RunSeed(bubble func(func()), w World, s *scenario.Scenario, guard string, s
 	return out
 }
 
+// Thin returns the run with the faster client of the simulation, see cluster.Spec.
+func (r Run) Thin() Run {
+	r.thin = true
+	return r
+}
+
 // hash does the run in a bubble with the thin client, and returns the hash of its history.
 func (r Run) hash(bubble func(func()), w World) (string, error) {
-	r.thin = true
 	hash := sha256.New()
 	var err error
-	bubble(func() { err = r.Do(context.Background(), w, hash) })
+	bubble(func() { err = r.Thin().Do(context.Background(), w, hash) })
 	return hex.EncodeToString(hash.Sum(nil)), err
 }
 

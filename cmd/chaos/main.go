@@ -229,7 +229,19 @@ func root() *cobra.Command {
 		return fmt.Errorf("%w%s", err, nearest.Hint("--"+unknown.GetSpecifiedName(), names))
 	})
 	cmd.SetOut(clean.NewScreen(os.Stdout))
-	cmd.AddCommand(runCommand(), exploreCommand(), appCommand(), watchCommand(), withLatest(mergeCommand()), withLatest(checkCommand()), withLatest(reportCommand()), withLatest(compareCommand()), serveCommand(), playCommand(), withLatest(replayCommand()), withLatest(shrinkCommand()), listCommand(), lintCommand(), cleanCommand(), adviseCommand(), oddsCommand(), pausesCommand(), inventoryCommand(), doctorCommand(), hostCommand(), nodeCommand())
+	group := func(title string, commands ...*cobra.Command) {
+		cmd.AddGroup(&cobra.Group{ID: title, Title: title + ":"})
+		for _, c := range commands {
+			c.GroupID = title
+		}
+		cmd.AddCommand(commands...)
+	}
+	group("Choose a lock", versusCommand(), adviseCommand(), oddsCommand(), pausesCommand())
+	group("Test a lock", exploreCommand(), runCommand(), listCommand(), lintCommand(), withLatest(replayCommand()), withLatest(shrinkCommand()))
+	group("Test an application", appCommand(), watchCommand(), inventoryCommand())
+	group("Read results", withLatest(reportCommand()), withLatest(compareCommand()), withLatest(checkCommand()), withLatest(mergeCommand()), serveCommand(), cleanCommand())
+	group("Set up machines", doctorCommand(), nodeCommand())
+	cmd.AddCommand(playCommand(), hostCommand())
 	return cmd
 }
 

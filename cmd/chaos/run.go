@@ -29,12 +29,15 @@ import (
 // maxJobs is the maximum number of concurrent runs. Each run starts its own processes.
 const maxJobs = 1000
 
+const worldHelp = "where to run: local (real servers on this machine), sim (a simulation, needs no servers) or remote (servers on other machines)"
+
 type runFlags struct {
 	on      string
 	trials  int
 	jobs    int
 	guards  []string
 	lock    string
+	nodes   string
 	seed    int64
 	seeds   string
 	results string
@@ -67,6 +70,9 @@ func runCommand() *cobra.Command {
 			if f.failed && len(args) > 0 {
 				return usage(errors.New("--failed accepts no scenarios: it repeats unexpected runs of the latest results"))
 			}
+			if err := f.applyNodes(); err != nil {
+				return usage(err)
+			}
 			f.worldGiven = cmd.Flags().Changed("on")
 			if err := f.readShard(cmd.Flags().Changed); err != nil {
 				return usage(err)
@@ -79,13 +85,13 @@ func runCommand() *cobra.Command {
 			return f.run(cmd.Context(), args, out)
 		},
 	}
-	cmd.Flags().StringVar(&f.on, "on", scenario.Local,
-		"where to run: local (real servers on this machine), sim (a simulation, needs no servers) or remote (servers on other machines)")
+	cmd.Flags().StringVar(&f.on, "on", scenario.Local, worldHelp)
 	f.remote.add(cmd.Flags())
 	cmd.Flags().IntVar(&f.trials, "trials", 1, fmt.Sprintf("number of trials of each run, at most %d; without this flag, a suite can set its own", scenario.MaxTrials))
 	cmd.Flags().IntVar(&f.jobs, "jobs", 0, "number of concurrent runs (default: two per processor; one per processor with --seeds; always one with --on sim without --seeds)")
 	cmd.Flags().StringSliceVar(&f.guards, "guard", nil, "run only these guards (default: all guards of each scenario)")
 	cmd.Flags().StringVar(&f.lock, "lock", "", "test this lock in place of the scenarios' own: a lock system, or the command of a host, such as \"python3 my_lock.py\"; without scenarios, run the suite lock")
+	cmd.Flags().StringVar(&f.nodes, "nodes", "", nodesHelp)
 	cmd.Flags().Int64Var(&f.seed, "seed", runner.DefaultSeed, "seed of the first trial")
 	cmd.Flags().StringVar(&f.seeds, "seeds", "", "run each seed of a range such as 1-2000 and print the findings by kind; --results or --shard saves them (only with --on sim)")
 	cmd.Flags().StringVar(&f.shard, "shard", "", "run only one part, such as 0/4 for the first of four; chaos merge joins the parts")
@@ -147,12 +153,18 @@ func (f runFlags) run(ctx context.Context, args []string, out io.Writer) error {
 	if !f.trialsGiven {
 		batch.TrialsOf = what.trials
 	}
+	return f.inWorld(ctx, batch, args, out, func(batch runner.Batch) error { return f.runBatch(ctx, batch, out) })
+}
+
+// inWorld prepares a batch for the world of --on, and calls run with it. For the simulation, it
+// ends the program instead of returning.
+func (f runFlags) inWorld(ctx context.Context, batch runner.Batch, args []string, out io.Writer, run func(runner.Batch) error) error {
 	if f.on == scenario.Simulation {
 		simulateUntil(ctx, nil, func(bubble func(func())) int { // after a signal, the batch itself saves its report
 			batch.World, batch.Around, batch.Jobs = runner.Simulated, bubble, 1
 			batch.Machine = results.ThisMachine("simulated")
 			batch.Machine.Clock = "simulated"
-			return finish(f.runBatch(ctx, batch, out))
+			return finish(run(batch))
 		})
 	}
 	if err := local.Files(batch.Clusters()); err != nil {
@@ -174,7 +186,7 @@ func (f runFlags) run(ctx context.Context, args []string, out io.Writer) error {
 	case err != nil:
 		return err
 	}
-	err = f.runBatch(ctx, batch, out)
+	err = run(batch)
 	fmt.Fprint(out, without)
 	return joinShutdown(err, end())
 }

@@ -39,12 +39,20 @@ func findWithLock(args []string, world, lock string) (*selection, error) {
 	if err != nil {
 		return nil, fmt.Errorf("--lock: %w", err)
 	}
-	if len(args) == 0 {
+	standard := len(args) == 0
+	if standard {
 		args = []string{suites.Lock}
 	}
 	what, err := find(args, world)
 	if err != nil {
 		return nil, err
+	}
+	if standard && l.Topology().Quorum() > 1 { // a lock on several nodes must also work without some of them
+		s, err := scenario.NewCatalogue(scenarios.Files).Get("redlock/minority-down")
+		if err != nil {
+			return nil, err
+		}
+		what.scenarios = append(what.scenarios, s)
 	}
 	named := func(s *scenario.Scenario) bool { return slices.Contains(args, s.Name) || slices.Contains(args, s.File) }
 	if what.scenarios, err = scenario.WithLocks(what.scenarios, []string{lock}, named); err != nil {
@@ -56,6 +64,22 @@ func findWithLock(args []string, world, lock string) (*selection, error) {
 		}
 	}
 	return what, nil
+}
+
+const nodesHelp = "the servers for the host of --lock: 1 (default), 3 or 5 independent Redis nodes, or sentinel"
+
+// applyNodes makes --nodes a part of --lock, so that manifests and repeat commands have it.
+func (f *runFlags) applyNodes() (err error) {
+	if f.nodes == "" {
+		return nil
+	}
+	if f.lock == "" {
+		return errors.New("--nodes needs --lock with the command of a host")
+	}
+	if f.lock, err = scenario.OnNodes(f.lock, f.nodes); err != nil {
+		return fmt.Errorf("--nodes: %w", err)
+	}
+	return nil
 }
 
 // scripts lists the endings of files that need an interpreter.

@@ -21,6 +21,7 @@ func Workload() workload.Workload {
 		Host:  host,
 		Next:  workload.Log,
 		Size:  workload.LogSize,
+		Race:  workload.Race{Rounds: balance - 1},
 		Invariants: []workload.Invariant{
 			{ID: "redeemed-twice", Means: "A gift card paid twice for one purchase, because a host repeated a request that got no answer", Broken: func(redeemed int64) (int, string) {
 				n, purchase := workload.Repeats(redeemed)

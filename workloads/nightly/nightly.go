@@ -25,6 +25,7 @@ func Workload() workload.Workload {
 		Host:  host,
 		Next:  workload.Log,
 		Size:  workload.LogSize,
+		Race:  workload.Race{Writes: 1},
 		Invariants: []workload.Invariant{
 			{ID: "double-run", Means: "A job ran more than once in one night", Broken: double},
 			{ID: "missed-run", Cost: true, Means: "A job did not run in one night, because its host died after it had recorded the start", Broken: missed},

@@ -28,6 +28,7 @@ func Workload() workload.Workload {
 		About: fmt.Sprintf("each user may have %d streams. A host takes the lock, counts the streams and starts one more. In its next round, it stops this stream. workload.writes adds heartbeats after the start", maxStreams),
 		Host:  host,
 		Next:  func(value, asked int64) int64 { return value + asked },
+		Race:  workload.Race{Rounds: 1},
 		Invariants: []workload.Invariant{{
 			ID:      "over-limit",
 			Means:   "One user has more streams at once than allowed",

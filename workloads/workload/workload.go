@@ -28,11 +28,19 @@ type Workload struct {
 	Size func(value int64) int64
 	// Invariants hold for the value after every write.
 	Invariants []Invariant
+	// Race says when a second holder damages the data. The zero value means: after the first read.
+	Race Race
 
 	// Redis and Postgres describe how a server stores the value. If Store.Value is empty, the
 	// workload does not run on that server.
 	Redis, Postgres Store
 	Forms           []Form
+}
+
+// Race is the point of a workload at which a second holder breaks an invariant.
+type Race struct {
+	Rounds int // the rounds that a third host does before, for example to use up a limit
+	Writes int // the writes that the first holder does before, in its first round
 }
 
 // Section is one critical section of a host that has just got the lock. It must have the steps of
