@@ -107,6 +107,10 @@ func (r *requests) command(out, raw []byte) []byte {
 	if !special[name] {
 		return r.wrap(out, raw, &r.order, !blocking[name])
 	}
+	if r.refused(name) {
+		r.plain()
+		return append(out, raw...)
+	}
 	if r.multi && (name == "CLIENT" || name == "UNWATCH") {
 		r.orders = append(r.orders, Order{})
 	}
@@ -149,6 +153,20 @@ func (r *requests) command(out, raw []byte) []byte {
 	}
 	r.plain()
 	return append(out, raw...)
+}
+
+// refused reports whether the server answers the command in r.args with an error, and keeps its
+// transaction and its watched keys.
+func (r *requests) refused(name string) bool {
+	switch name {
+	case "MULTI", "UNWATCH", "RESET":
+		return len(r.args) > 1
+	case "DISCARD":
+		return len(r.args) > 1 || !r.multi
+	case "EXEC":
+		return !r.multi
+	}
+	return false
 }
 
 // wrap appends a command together with its looks.
