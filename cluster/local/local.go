@@ -137,7 +137,7 @@ func (c *Cluster) upLinks(ctx context.Context) error {
 			return err
 		}
 		s := c.serviceOf(c.group.Find(p.node))
-		l, err := links.New(ctx, c.machine.toxi, name, p.host, title, addr, links.Protocol{Name: s.Name, Commands: s.Commands, Probe: s.Probe.With(c.login)})
+		l, err := links.New(ctx, c.machine.toxi, name, p.host, title, addr, links.Protocol{Name: s.Name, Commands: s.Commands, Admit: s.Admit, Probe: s.Probe.With(c.login)})
 		if err != nil {
 			return err
 		}

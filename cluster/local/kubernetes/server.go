@@ -31,13 +31,13 @@ var Service = service.Service{
 // server is an API server with its own etcd. Faults affect only the API server.
 type server struct {
 	process.Server
-	store *process.Member // its etcd
+	store service.Server // its etcd
 	dir   string
 	login wire.Login
 }
 
 func newServer(g *service.Group, node string) (service.Server, error) {
-	store, err := g.Member(node+"-etcd", etcd.Command)
+	store, err := etcd.New(g, node+"-etcd")
 	if err != nil {
 		return nil, err
 	}

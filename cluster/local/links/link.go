@@ -163,6 +163,10 @@ func (l *Link) AdmitTo(client *net.TCPConn, addr string) bool {
 
 // serve connects to the node and hands both connections to Toxiproxy.
 func (l *Link) serve(client *net.TCPConn, addr string) {
+	if admit := l.protocol.Admit; admit != nil && admit(client) != nil {
+		_ = client.Close()
+		return
+	}
 	from, _ := netip.ParseAddrPort(client.RemoteAddr().String())
 	probe := from.Addr() == ProbeSource
 	server, err := l.dial(addr)

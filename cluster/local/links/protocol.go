@@ -3,6 +3,7 @@ package links
 import (
 	"context"
 	"fmt"
+	"net"
 	"time"
 )
 
@@ -13,6 +14,8 @@ type Protocol struct {
 	Commands bool
 	// Probe checks that the server at addr answers. It connects from the local address from.
 	Probe func(ctx context.Context, from, addr string) error
+	// Admit refuses a client by returning an error. It may be nil.
+	Admit func(client net.Conn) error
 }
 
 // Probe checks that the node answers through the link.

@@ -5,8 +5,12 @@ package nats
 import (
 	"bufio"
 	"context"
+	"errors"
 	"fmt"
+	"net"
+	"os"
 	"os/exec"
+	"path/filepath"
 	"strings"
 
 	"lockchaos/cluster/local/process"
@@ -18,19 +22,42 @@ import (
 var Service = service.Service{
 	Kind: "nats-server", Name: "NATS",
 	For: "run published, --lock nats", Install: "apt-get install nats-server",
-	New: service.Clustered(command), Probe: probe,
+	New: newMember, Admit: service.OwnUser, Probe: probe,
 	Observe: func(t service.Target) service.Observer { return &observer{Target: t} },
 }
 
-func command(all []*process.Member, m *process.Member, dir string, port int) *exec.Cmd {
-	var peers []string
-	for _, p := range all {
-		peers = append(peers, "nats://"+p.Peer.Addr())
+// settings are in a file, because every user can read the arguments of a process. Clients must use
+// their links, so no member advertises its address. A fault may delay a login, hence the timeouts.
+const settings = `listen: %[1]q
+authorization { token: %[2]q, timeout: 600 }
+cluster {
+	name: chaos, listen: %[3]q, no_advertise: true
+	authorization { user: chaos, password: %[2]q, timeout: 600 }
+	routes: [%[4]s]
+}
+`
+
+// newMember returns a member that requires the password of the run. Its door logs in for hosts. NATS
+// has no port for elections, so the server takes its clients there.
+func newMember(g *service.Group, node string) (service.Server, error) {
+	m, err := g.Member(node, func(all []*process.Member, m *process.Member, dir string, _ int) *exec.Cmd {
+		var peers []string
+		for _, p := range all {
+			peers = append(peers, fmt.Sprintf(`"nats://chaos:%s@%s"`, g.Login, p.Peer.Addr()))
+		}
+		file := filepath.Join(dir, "nats.conf")
+		cmd := exec.Command("nats-server", "--config", file, "--name", m.Name, "--jetstream", "--store_dir", dir)
+		cmd.Err = errors.Join(cmd.Err, os.MkdirAll(dir, 0o700),
+			os.WriteFile(file, fmt.Appendf(nil, settings, m.Election.Addr(), g.Login, m.Peer.Addr(), strings.Join(peers, ",")), 0o600))
+		return cmd
+	})
+	if err != nil {
+		return nil, err
 	}
-	return exec.Command("nats-server", "--name", m.Name, "--addr", "127.0.0.1", "--port", fmt.Sprint(port),
-		"--jetstream", "--store_dir", dir,
-		"--cluster_name", "chaos", "--cluster", "nats://"+m.Peer.Addr(), "--routes", strings.Join(peers, ","),
-		"--no_advertise") // clients must use their links, so they must not learn the real addresses
+	return service.NewDoor(m, func(ctx context.Context) (net.Conn, error) {
+		c, err := wire.DialFrom(ctx, "", m.Election.Addr())
+		return &loggedIn{Conn: c, password: g.Login}, err
+	}), nil
 }
 
 // probe checks that a member sends its greeting.

@@ -4,6 +4,7 @@ package service
 
 import (
 	"context"
+	"net"
 	"time"
 
 	"lockchaos/cluster"
@@ -29,6 +30,9 @@ type Service struct {
 	New func(g *Group, node string) (Server, error)
 	// Probe checks that a server answers. Network faults use it to prove their effect.
 	Probe Probe
+	// Admit lets a link refuse a client. A service with a Door sets OwnUser, because a link connects as
+	// our user.
+	Admit func(client net.Conn) error
 	// Commands means that the servers speak the Redis protocol. Links can then match commands, and
 	// faults can send them.
 	Commands bool

@@ -1,0 +1,92 @@
+package service
+
+import (
+	"context"
+	"errors"
+	"net"
+	"os"
+
+	"lockchaos/cluster/local/outside"
+	"lockchaos/cluster/local/process"
+	"lockchaos/internal/concurrent"
+	"lockchaos/internal/peer"
+)
+
+// AnyUserVariable lets hosts that run as another user, such as in a container, through OwnUser.
+const AnyUserVariable = "LOCKCHAOS_ANY_USER"
+
+// OwnUser returns an error for a connection from another user of the machine.
+func OwnUser(client net.Conn) error {
+	if os.Getenv(AnyUserVariable) == "1" {
+		return nil
+	}
+	return peer.Check(client)
+}
+
+// Door is a member whose clients send no password. The server itself listens where other users cannot
+// get in. The port of the member belongs to this program, which forwards only our own user.
+type Door struct {
+	*process.Member
+	enter func(context.Context) (net.Conn, error)
+	shut  func() // guarded by Mu
+}
+
+// NewDoor puts a door before a member that has not started yet. enter connects to the server itself.
+func NewDoor(m *process.Member, enter func(context.Context) (net.Conn, error)) *Door {
+	d := &Door{Member: m, enter: enter, shut: func() {}}
+	m.Ready = d.open
+	return d
+}
+
+// open waits for the server, and then listens until its process ends.
+func (d *Door) open(ctx context.Context, s *process.Server) error {
+	d.shut()
+	if err := s.Await(ctx, func(ctx context.Context, _, _ string) error {
+		c, err := d.enter(ctx)
+		if err != nil {
+			return err
+		}
+		return c.Close()
+	}); err != nil {
+		return err
+	}
+	l, err := net.Listen("tcp4", s.Port.Addr())
+	if err != nil {
+		return err
+	}
+	alive, cancel := context.WithCancel(context.Background())
+	d.shut = func() { _ = l.Close() }
+	go func(p *process.Process) {
+		<-p.Done
+		cancel()
+		_ = l.Close()
+	}(s.Proc)
+	go func() {
+		for {
+			if client, err := l.Accept(); err == nil {
+				go d.forward(alive, client)
+			} else if errors.Is(err, net.ErrClosed) || concurrent.Sleep(alive, process.Tick) != nil {
+				return
+			}
+		}
+	}()
+	return nil
+}
+
+func (d *Door) forward(ctx context.Context, client net.Conn) {
+	defer client.Close()
+	if OwnUser(client) != nil {
+		return
+	}
+	if server, err := d.enter(ctx); err == nil {
+		outside.Splice(ctx, client, server)
+	}
+}
+
+// Crash closes the port first, because the proof of a crash is a refused connection.
+func (d *Door) Crash(ctx context.Context) (string, error) {
+	d.Mu.Lock()
+	d.shut()
+	d.Mu.Unlock()
+	return d.Member.Crash(ctx)
+}
