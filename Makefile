@@ -140,6 +140,13 @@ valkey-test: deps build
 		$(STATIC) test ./cluster/local -count=1 -run '^TestCutPower(KeepsConfirmedWrites|WithoutEffect)?$$' && \
 		./chaos run $(SUITE)
 
+# app-test checks the answers of "chaos app" for many applications, TIMES times each. One pass takes
+# some minutes, so "make test" does not run it.
+TIMES := 10
+.PHONY: app-test
+app-test: deps-test build
+	$(STATIC) test ./app -count=$(TIMES) -timeout 0 -run '^Test(Acceptance|Twice)$$' -args -chaos "$(CURDIR)/chaos"
+
 deps:
 	@scripts/deps.sh
 

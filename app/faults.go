@@ -2,17 +2,11 @@ package app
 
 import (
 	"errors"
-	"net"
-	"os"
-	"path/filepath"
 	"slices"
-	"strconv"
-	"strings"
-	"syscall"
 	"time"
 
-	"lockchaos/cluster/local/process"
 	"lockchaos/cluster/witness"
+	"lockchaos/internal/rediscmd"
 )
 
 // Fault is the way in which an experiment disturbs the locks.
@@ -48,18 +42,8 @@ const (
 // errCut ends a connection.
 var errCut = errors.New("the experiment cuts this connection")
 
-// stealScript is a script that gives a lock to a rival. It keeps the type of the key.
-const stealScript = `local t = redis.call('type', KEYS[1]).ok
-redis.call('del', KEYS[1])
-if t == 'hash' then redis.call('hset', KEYS[1], ARGV[1], 1)
-elseif t == 'zset' then redis.call('zadd', KEYS[1], 1, ARGV[1])
-else redis.call('set', KEYS[1], ARGV[1]) end
-return redis.call('pexpire', KEYS[1], ARGV[2])`
-
-// dropCommand replaces a command by one without effect, and ends the connection without a reply.
-func dropCommand() witness.Order {
-	return witness.Order{Send: []string{"PING"}, Done: func([]witness.Look, []witness.Look, []byte) ([]byte, error) { return nil, errCut }}
-}
+// overlaps reports whether the fault lets two owners have the lock at once.
+func (f Fault) overlaps() bool { return f == NoLock || f == Expire }
 
 // chance says whether a fault hits a hold. This is decided once for each hold, so a Redlock is hit on
 // all its servers or on none.
@@ -73,11 +57,12 @@ const (
 
 // hits reports whether the fault of this trial hits a hold. mu is held.
 func (t *Trial) hits(h *Hold) bool {
-	if kind := keyPattern(h.Key); h.hit == undecided {
+	if kind := t.known.pattern(h.Key); h.hit == undecided {
 		h.hit = spared
 		if t.Hits[kind]+t.Impatient[kind] < maxHits {
 			h.hit = hit
 			t.Hits[kind]++
+			t.failed[kind] = h.Key
 		}
 	}
 	return h.hit == hit
@@ -90,97 +75,121 @@ func (t *Trial) isDown() bool {
 	return time.Now().Before(t.downUntil)
 }
 
-// startOutage takes Redis down, once for each kind of lock, and reports whether it did. It waits for
-// a request for a free lock. No client has that lock during the outage, so each write shows that the
-// application goes on without it.
-func (t *Trial) startOutage(c *command, key lockKey) bool {
-	if t.Fault != RedisDown {
+// disturb applies the fault of this trial before a command on a lock. It returns false if the command
+// must not reach the server.
+func (t *Trial) disturb(c *command, u *use) (send bool) {
+	if t.gate != nil {
+		t.gate.reachLock(c, u.key)
+		return true
+	}
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if t.Fault == RedisDown && t.startOutage(c, u.key) {
 		return false
 	}
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	kind := t.known.Locks[keyPattern(key.name)]
-	warmUp := min(2, len(kind.Holds)/t.known.runs-1) // holds before the outage, because a test may fail if no work succeeds
-	if !t.tries(c) || t.Hits[kind.Pattern] > 0 || len(t.Holds) < warmUp || len(t.lock(key.name).open) > 0 {
+	t.makeRoom(c, u.key)
+	h := t.victim(c, u.key)
+	switch {
+	case h == nil:
+	case t.Fault == LostRelease && !slices.Contains(h.dropped, c.front.node):
+		h.dropped = append(h.dropped, c.front.node)
 		return false
-	}
-	t.Hits[kind.Pattern]++
-	t.downUntil = time.Now().Add(outage)
-	return true
-}
-
-// strike applies the fault of this trial to a command by which an owner releases or extends its
-// lock. struck is false if the fault does not hit this command.
-func (t *Trial) strike(c *command, key lockKey) (o witness.Order, struck bool) {
-	if t.Fault != Steal && t.Fault != LostRelease || t.tries(c) {
-		return o, false
-	}
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	h := t.holder(key, c.node)
-	if h == nil || h.ghost || h.destroyed || t.Fault == LostRelease && !t.releases(c) {
-		return o, false
-	}
-	// Ignore the release of a client that is only waiting for the lock. It contains the name of that
-	// client, not the name of the holder.
-	if !slices.Contains(c.words, h.Owner) && !deletes(c) || !t.hits(h) {
-		return o, false
-	}
-	if t.Fault == LostRelease {
-		if slices.Contains(h.dropped, c.node) {
-			return o, false
-		}
-		h.dropped = append(h.dropped, c.node)
-		return dropCommand(), true
-	}
-	o.First = []string{"EVAL", stealScript, "1", key.copy, rival, strconv.FormatInt(rivalLease.Milliseconds(), 10)}
-	return o, true
-}
-
-// releases reports whether a command releases locks.
-func (t *Trial) releases(c *command) bool { return deletes(c) || t.releaseScripts[c.script] }
-
-// deletes reports whether a command deletes its keys without a check of their owner.
-func deletes(c *command) bool { return c.name == "DEL" || c.name == "UNLINK" || c.name == "GETDEL" }
-
-// recordStolen records the effect of a command on a lock that the experiment had just given to a
-// rival.
-func (t *Trial) recordStolen(c *command, key lockKey, after witness.Look) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	defer t.notify()
-	now := time.Now()
-	h := t.holder(key, c.node)
-	if h != nil {
-		t.leave(h, c.node, Taken, now)
+	case t.Fault == Steal && t.replace(h, c.front, rival):
+		u.loser = h
 		if t.releases(c) {
 			h.triedAfterLoss = c.sent
 		}
-	}
-	if !slices.Contains(after.Marks, rival) {
-		if h != nil && !h.destroyed {
-			h.destroyed = true // count a Redlock once, not once for each server
-			t.Destroyed[keyPattern(key.name)]++
+		look := ownedBy(rival)
+		look.Left = rivalLease
+		thief := t.enter(c, u.key, look, time.Now())
+		if thief.ghost = true; thief.field != "" { // older servers have no TTL for a field
+			time.AfterFunc(rivalLease, func() {
+				t.mu.Lock()
+				defer t.mu.Unlock()
+				t.takeAway(thief)
+			})
 		}
+	}
+	return true
+}
+
+// startOutage takes Redis down, once for each kind of lock, and reports whether it did. It waits for
+// a request for a free lock. No client has that lock during the outage, so each write shows that the
+// application goes on without it. mu is held.
+func (t *Trial) startOutage(c *command, key lockKey) bool {
+	kind := t.known.kindOf(key.name)
+	warmUp := min(2, len(kind.Holds)/t.known.runs-1) // holds before the outage, because a test may fail if no work succeeds
+	held := slices.ContainsFunc(t.lock(key.name).open, func(h *Hold) bool { return h.To.IsZero() && !h.over(c.sent) })
+	if !t.tries(c) || t.Hits[kind.Pattern] > 0 || len(t.Holds) < warmUp || held {
+		return false
+	}
+	t.Hits[kind.Pattern]++
+	t.failed[kind.Pattern], t.downUntil = key.name, time.Now().Add(outage)
+	return true
+}
+
+// victim returns the hold that a command releases or extends, if the fault hits it. mu is held.
+func (t *Trial) victim(c *command, key lockKey) *Hold {
+	if t.Fault != Steal && (t.Fault != LostRelease || !t.releases(c)) || t.tries(c) || c.Action == rediscmd.Read {
+		return nil
+	}
+	h := t.holder(key, c.front.node)
+	// The release of a client that is only waiting for the lock does not name the holder.
+	if h == nil || h.ghost || h.destroyed || !c.names(h.Owner) && (!c.deletes() || c.If == rediscmd.IfEqual) || !t.hits(h) {
+		return nil
+	}
+	return h
+}
+
+// recordStolen records the effect of a command on a lock that the experiment had just given to a
+// rival.
+func (t *Trial) recordStolen(c *command, u use, before, after witness.Look) {
+	if !slices.Contains(before.Marks, rival) || slices.Contains(after.Marks, rival) {
 		return
 	}
-	t.enter(key, rival, c.node, after, now, now).ghost = true
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if thief := t.holder(u.key, c.front.node); thief != nil && thief.Owner == rival {
+		t.leave(thief, c.front.node, Replaced, time.Now())
+	}
+	if !u.loser.destroyed {
+		u.loser.destroyed = true // count a Redlock once, not once for each server
+		t.Destroyed[t.known.pattern(u.key.name)]++
+	}
+}
+
+// noteRelease remembers the reply to a successful release. It reports whether a failed release must
+// get that reply, so that the application raises no error about its lost lock.
+func (t *Trial) noteRelease(c *command, key lockKey, removed bool, reply []byte) (conceal bool) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if t.known == nil {
+		if removed {
+			t.releaseReplies[c.form()] = string(reply)
+		}
+		return false
+	}
+	return (t.known.conceal || t.Fault == NoLock) && !removed && t.releaseReplies[c.form()] != "" &&
+		slices.ContainsFunc(t.lock(key.name).former, (*Hold).lost)
 }
 
 // onAcquired is called when an owner has got a lock on a server. It may delay the reply or drop it.
-func (t *Trial) onAcquired(h *Hold, pid int, gone func() bool) error {
+func (t *Trial) onAcquired(h *Hold, gone func() bool) error {
+	if t.gate != nil {
+		t.gate.granted(h)
+		return nil
+	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
+	if t.Fault == NoLock {
+		t.keepCopy(h)
+	}
 	switch {
-	case t.Fault == NoLock: // set a long TTL, because the key must not expire while a write is delayed
-		for _, node := range h.nodes {
-			go t.limitTTL(node, h)
-		}
 	case t.Fault == LostAnswer && t.hits(h):
 		h.ghost = true
 		return errCut
-	case t.Fault == Expire && len(h.nodes) == t.quorum && len(t.known.Locks[keyPattern(h.Key)].Guards) == 0 && t.mayBeStale(h.Key):
-		go t.pauseHolder(h, pid)
+	case t.Fault.overlaps() && len(h.servers) == t.quorum && (t.known.meet || len(t.known.kindOf(h.Key).Guards) == 0):
+		t.meet(h)
 	case t.Fault == SlowAcquire && h.Lease > 0 && h.Lease <= longestLease && t.hits(h):
 		const tick = 10 * time.Millisecond
 		end := h.Until.Add(tick)
@@ -193,8 +202,8 @@ func (t *Trial) onAcquired(h *Hold, pid int, gone func() bool) error {
 			h.ghost = true
 			if h.hit == hit {
 				h.hit = spared
-				t.Hits[keyPattern(h.Key)]--
-				t.Impatient[keyPattern(h.Key)]++
+				t.Hits[t.known.pattern(h.Key)]--
+				t.Impatient[t.known.pattern(h.Key)]++
 			}
 			return errCut
 		}
@@ -209,7 +218,7 @@ func (t *Trial) mayBeStale(key string) bool {
 	l := t.lock(key)
 	switch t.Fault {
 	case NoLock, Expire:
-		kind := t.known.Locks[keyPattern(key)]
+		kind := t.known.kindOf(key)
 		return kind.Contended && (t.Fault == NoLock || kind.expires())
 	case LostAnswer:
 		return l.ghost() != nil
@@ -237,66 +246,4 @@ func (l *lock) ghost() (ghost *Hold) {
 		}
 	}
 	return ghost
-}
-
-// pauseHolder pauses the process of a holder in the middle of its work until a rival has had the
-// lock. It is used if the proxies see no write under the lock, because then there is no write to
-// delay.
-func (t *Trial) pauseHolder(h *Hold, pid int) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	kind, l := t.known.Locks[keyPattern(h.Key)], t.lock(h.Key)
-	if t.Hits[kind.Pattern]+t.idle[kind.Pattern] >= maxHits {
-		return
-	}
-	middle := h.From.Add(time.Duration(kind.Use.Median * float64(kind.Use.Lease) / 2))
-	t.mu.Unlock()
-	time.Sleep(time.Until(middle))
-	t.mu.Lock()
-	if pid == 0 || !h.To.IsZero() || l.delayed != nil || syscall.Kill(pid, syscall.SIGSTOP) != nil {
-		return
-	}
-	ended := l.ended
-	t.await(t.ctx, l, &Write{}, longestWait, kind.patience(), func(_, ended int) bool { return l.ended > ended })
-	if l.ended > ended && h.End != Released && h.End != Deleted { // the holder may have sent its own release before the pause
-		t.Hits[kind.Pattern]++
-	} else {
-		t.idle[kind.Pattern]++
-	}
-	_ = syscall.Kill(pid, syscall.SIGCONT) // the process may have ended
-}
-
-// processOf returns the process in a process group that has the other end of a connection, or 0.
-func processOf(client net.Conn, root int) int {
-	addr, ok := client.RemoteAddr().(*net.TCPAddr)
-	if !ok {
-		return 0
-	}
-	socket := ""
-	for _, table := range []string{"/proc/net/tcp", "/proc/net/tcp6"} {
-		b, _ := os.ReadFile(table) // missing on macOS
-		for line := range strings.Lines(string(b)) {
-			// f[1] is the local address as IP:PORT in hexadecimal, f[3] the state (01: connected),
-			// f[9] the inode.
-			f := strings.Fields(line)
-			if len(f) < 10 {
-				continue
-			}
-			_, hex, _ := strings.Cut(f[1], ":")
-			if port, err := strconv.ParseInt(hex, 16, 32); err == nil && int(port) == addr.Port && f[3] == "01" {
-				socket = "socket:[" + f[9] + "]"
-			}
-		}
-	}
-	group, _ := process.GroupOf(root)
-	for _, pid := range group {
-		dir := filepath.Join("/proc", strconv.Itoa(pid), "fd")
-		files, _ := os.ReadDir(dir) // the process may have ended
-		for _, f := range files {
-			if to, err := os.Readlink(filepath.Join(dir, f.Name())); err == nil && to == socket {
-				return pid
-			}
-		}
-	}
-	return 0
 }

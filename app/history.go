@@ -20,7 +20,7 @@ func (r *Result) History(key string) *history.History {
 	if len(holds) == 0 { // the lock was not used
 		return nil
 	}
-	writes := slices.DeleteFunc(slices.Clone(r.Writes), func(w *Write) bool { return w.Lock != key })
+	writes := slices.DeleteFunc(slices.Clone(r.Writes), func(w *Write) bool { return !slices.Contains(w.locks, key) })
 	b.start = holds[0].requested
 	for _, w := range writes {
 		if w.Came.Before(b.start) {
@@ -118,7 +118,7 @@ func (b *builder) hold(h *grant, copied int) {
 	e.Kind = history.Call
 	b.add(h.requested, e)
 	node := "redis"
-	if h.copy != h.Key { // the experiment gave each owner its own key
+	if b.result.Fault == NoLock && h.field == "" { // the experiment gave each owner its own key
 		node = fmt.Sprintf("copy%d", copied+1)
 	}
 	// If an experiment took the lock away, the lease ends at that time.

@@ -1,10 +1,15 @@
 package app
 
 import (
+	"math"
 	"slices"
+	"strconv"
 	"time"
 
+	"lockchaos/cluster/record"
 	"lockchaos/cluster/witness"
+	"lockchaos/history"
+	"lockchaos/internal/rediscmd"
 )
 
 // Hold is the time in which one owner had a lock.
@@ -21,17 +26,26 @@ type Hold struct {
 	// Late means that the owner released or extended the lock after it had lost it.
 	Late bool `json:"late,omitempty"`
 
-	client         string    // the address of the connection that got the lock
-	copy           string    // the key in Redis; it differs from Key if the experiment gives each owner its own key
-	nodes          []int     // the servers on which the owner has the key
-	requested      time.Time // when the owner sent the command that got the lock; for a Redlock, the last such command
-	replied        time.Time // when the reply to that command was seen
-	triedAfterLoss time.Time // when the owner tried to release or extend a lock that it had lost
-	hit            chance    // whether the fault of the trial hits this hold
-	waited         bool      // a write was delayed, but no rival came
-	dropped        []int     // servers whose first release was lost
-	ghost          bool      // the owner does not know that it has the lock
-	destroyed      bool      // a release or an extend of the owner removed the lock of the next owner
+	from           *sender // the connection that got the lock
+	form           string  // of the command that got the lock
+	db             int
+	copy, field    string        // see lockKey
+	servers        []*redisFront // the servers on which the owner has the key
+	shortened      time.Time     // when the owner made its lease shorter, which may be its release
+	shortenedBy    string        // the form of that command
+	extended       int           // how often the lease began again
+	renewed        bool          // a command that compares the owner extended the lease
+	afterMiss      bool          // a client read the key just before it was set
+	ownDelete      bool          // the connection that set the key deleted it
+	second         bool          // the hold began while another holder was paused
+	requested      time.Time     // when the owner sent the command that got the lock; for a Redlock, the last such command
+	replied        time.Time     // when the reply to that command was seen
+	triedAfterLoss time.Time     // when the owner tried to release or extend a lock that it had lost
+	hit            chance        // whether the fault of the trial hits this hold
+	waited         bool          // a write was delayed, but no rival came
+	dropped        []int         // servers whose first release was lost
+	ghost          bool          // the owner does not know that it has the lock
+	destroyed      bool          // a release or an extend of the owner removed the lock of the next owner
 }
 
 // End says how a hold ended.
@@ -51,83 +65,156 @@ func (h *Hold) inside(at time.Time) bool {
 	return !h.From.IsZero() && !at.Before(h.From) && (h.To.IsZero() || at.Before(h.To))
 }
 
+// lost reports whether the hold ended against the will of its owner.
+func (h *Hold) lost() bool { return h.End == Expired || h.End == Replaced || h.End == Taken }
+
+// expiryDoubt is how much earlier than Hold.Until a lease may end, because its reply took time.
+const expiryDoubt = 20 * time.Millisecond
+
+// over reports whether the lease has ended.
+func (h *Hold) over(now time.Time) bool { return h.Lease > 0 && now.Add(expiryDoubt).After(h.Until) }
+
+// expires reports whether a pause ends the hold. Some locks have their deadline as their value, in
+// Unix seconds or milliseconds.
+func (h *Hold) expires() bool {
+	deadline, _ := strconv.ParseFloat(h.Owner, 64) // 0 for other values
+	soon := func(unix float64) bool { return math.Abs(unix-float64(h.From.Unix())) < 24*60*60 }
+	return h.Lease > 0 || soon(deadline) || soon(deadline/1000)
+}
+
+func (h *Hold) on(node int) bool {
+	return slices.ContainsFunc(h.servers, func(f *redisFront) bool { return f.node == node })
+}
+
+// change returns what a command did to a lock, by the rules of a server's record: a Change constant
+// of package history, or "".
+func change(before, after witness.Look) string {
+	if d := before.Left - after.Left; d >= 0 && d < expiryDoubt { // only time has passed between the looks
+		after.Left = before.Left
+	}
+	l := record.Lock{Held: before.Held, Owner: before.Value, Until: before.Left.Milliseconds()}
+	steps := l.Observe(record.Lock{Held: after.Held, Owner: after.Value, Until: after.Left.Milliseconds()}, 0)
+	if len(steps) == 0 {
+		return ""
+	}
+	return steps[len(steps)-1].How
+}
+
 // observe updates the state of a lock after a command, from the values of its key before and after
 // the command. If an owner got the key, observe returns the hold.
 func (t *Trial) observe(c *command, key lockKey, before, after witness.Look) (got *Hold) {
-	now := time.Now()
+	now, node := time.Now(), c.front.node
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	defer t.notify()
-	h := t.holder(key, c.node)
+	l, h := t.lock(key.name), t.holder(key, node)
+	if c.Action == rediscmd.Unknown || c.Unclear {
+		l.unknown = c.Name
+	}
 	if t.outOfOrder(c, key, h, before, after) {
 		return nil
 	}
 	if h != nil && !before.Held && !after.Held && h.replied.After(c.sent) {
 		h = nil // the server ran c before it granted this hold
 	}
-	if h != nil && !slices.Contains(before.Marks, h.Owner) {
+	if h != nil && !slices.Contains(before.Marks, h.Owner) && !(before.Held && c.Takes()) {
 		end := Replaced
-		if h.Lease > 0 && now.After(h.Until) {
+		if h.over(now) {
 			end = Expired
 		}
-		t.leave(h, c.node, end, now)
+		t.leave(h, node, end, now)
 		h = nil
 	}
-	var owner string // the longest argument that the command has added to the key
-	for i, w := range c.words {
-		if slices.Contains(c.keys, i) || len(w) <= len(owner) || !slices.Contains(after.Marks, w) || slices.Contains(before.Marks, w) {
-			continue
-		}
-		owner = w
-		if !before.Held && c.script != "" {
-			t.acquires[c.script] = i
-		}
-	}
-	l := t.lock(key.name)
-	for _, old := range l.former { // a former owner may not know that it has lost the lock
-		lost := old.End == Expired || old.End == Replaced || old.End == Taken
-		if lost && old != h && !t.tries(c) && old.copy == key.copy && slices.Contains(c.words, old.Owner) {
-			old.Late = true
-			if t.known == nil || t.releases(c) {
-				old.triedAfterLoss = c.sent
-			}
-		}
-	}
-	names := h != nil && slices.Contains(c.words, h.Owner)
-	switch {
-	case owner != "" && before.Held && h != nil && slices.Contains(after.Marks, h.Owner):
+	t.noteLate(c, key, h)
+	switch how := change(before, after); {
+	case how == history.ChangeSet && before.Value == "":
+		return t.granted(c, key, after, now)
+	case h != nil && (how == history.ChangeDelete || how == history.ChangeSet && after.Value == ""): // a set may keep a mark
+		h.ownDelete, t.takers[c.from.process()] = c.from == h.from, true
+		t.leave(h, node, t.released(c, before), c.sent)
+	case how == history.ChangeSet && h != nil && c.If == rediscmd.IfPresent && after.Ends && keyPattern(after.Value) == keyPattern(h.Owner) && len(h.Owner) >= tokenLength:
+		h.Owner = after.Value // the value has a time in it, as with ShedLock
+		t.extend(c, h, before, after, now)
+	case how == history.ChangeSet, h != nil && t.tries(c) && len(after.Marks) > len(before.Marks):
 		l.shared = true
-	case owner != "" && c.script == "" && !c.nx: // the command overwrites any owner, so the key is not a lock
-		l.shared = l.shared || before.Held
-	case owner != "" && (c.nx || after.Ends):
-		if h != nil {
-			t.leave(h, c.node, Replaced, now)
+		if h != nil && t.names.named(key.name) {
+			h.Owner = after.Value
+		} else if h != nil && !slices.Contains(after.Marks, h.Owner) {
+			t.leave(h, node, Replaced, now)
 		}
-		h := t.enter(key, owner, c.node, after, c.sent, now)
-		h.client = c.client
-		return h
-	case h != nil && !slices.Contains(after.Marks, h.Owner):
-		l.shared = l.shared || after.Held && c.script == "" // the command changed the value but kept the key, as for a counter
-		if names {
-			t.leave(h, c.node, Released, c.sent)
-			if c.script != "" {
-				t.releaseScripts[c.script] = true
-			}
-		} else {
-			t.leave(h, c.node, Deleted, c.sent)
-		}
-	case names && after.Left > before.Left:
-		h.Until = now.Add(after.Left)
-		h.Lease = max(h.Lease, after.Left)
-		h.ghost = false
+	case how == history.ChangeExtend && h != nil:
+		t.extend(c, h, before, after, now)
 	case before.Held && t.tries(c):
-		l.refused = append(l.refused, now)
-		if owner := t.requestedOwner(c); l.firstRefused[owner].IsZero() {
-			l.firstRefused[owner] = c.sent
-		}
-		l.sameValue = l.sameValue || c.nx && names
+		l.refuse(c, t.requestedOwner(c))
+		l.sameValue = l.sameValue || c.Takes() && h != nil && c.names(h.Owner)
 	}
 	return nil
+}
+
+// granted handles a command that created a key. It returns nil if the command is no acquire.
+func (t *Trial) granted(c *command, key lockKey, after witness.Look, now time.Time) *Hold {
+	if !c.Takes() && (c.script == "" || !after.Ends) && !t.names.named(key.name) || t.known != nil && !t.known.takesLock(key.name, c.form()) {
+		return nil
+	}
+	if c.script != "" {
+		t.acquires[c.script] = slices.Index(c.arguments(), after.Value)
+	}
+	t.takers[c.from.process()] = true
+	return t.enter(c, key, after, now)
+}
+
+// released returns how a command that removed a lock ended the hold.
+func (t *Trial) released(c *command, before witness.Look) End {
+	t.releaseForms[c.form()] = true
+	if c.Compares() || c.guarded || c.Action == rediscmd.Unknown && slices.Contains(c.words, before.Value) || slices.ContainsFunc(before.Marks, c.names) {
+		return Released
+	}
+	return Deleted
+}
+
+// extend handles a command that changed the TTL of a lock.
+func (t *Trial) extend(c *command, h *Hold, before, after witness.Look, now time.Time) {
+	own := c.names(h.Owner) && !t.tries(c)
+	switch {
+	case !after.Ends: // the key has become permanent, as a mark does
+		h.Lease = 0
+	case !before.Ends: // SETNX, then EXPIRE
+	case after.Left < before.Left && after.Left < h.Lease*9/10:
+		h.shortened, h.shortenedBy = c.sent, c.form()
+		if t.known != nil && t.releases(c) {
+			t.close(h, Released, c.sent)
+		}
+	case own && (c.script != "" || c.Compares() || c.guarded):
+		h.renewed = true
+	case after.Left <= 2*h.Lease && (c.names(h.Owner) || t.lock(h.Key).lastRefused != c.from):
+		h.extended++
+	}
+	h.Until, h.Lease = now.Add(after.Left), max(h.Lease, after.Left)
+	h.ghost = h.ghost && !c.names(h.Owner)
+}
+
+func (l *lock) refuse(c *command, owner string) {
+	l.refused, l.lastRefused = append(l.refused, c.sent), c.from
+	if l.firstRefused == nil {
+		l.firstRefused = map[string]time.Time{}
+	}
+	if l.firstRefused[owner].IsZero() {
+		l.firstRefused[owner] = c.sent
+	}
+}
+
+// noteLate records that a former owner uses a lock that it has lost. now is the current hold.
+func (t *Trial) noteLate(c *command, key lockKey, now *Hold) {
+	for _, old := range t.lock(key.name).former {
+		if !old.lost() || old == now || t.tries(c) || old.copy != key.copy {
+			continue
+		}
+		compares := c.names(old.Owner) && (c.script != "" || c.Compares())
+		old.Late = old.Late || compares
+		if compares && t.known == nil || t.known != nil && t.releases(c) && (c.names(old.Owner) || c.deletes() && c.from == old.from) {
+			old.triedAfterLoss = c.sent
+		}
+	}
 }
 
 // maxFormer limits how many former owners each lock remembers for outOfOrder.
@@ -137,6 +224,9 @@ const maxFormer = 32
 // happens because the replies to two clients may arrive in any order. If c released a lock,
 // outOfOrder corrects the end of that hold.
 func (t *Trial) outOfOrder(c *command, key lockKey, now *Hold, before, after witness.Look) bool {
+	if t.tries(c) && change(before, after) == "" && now == nil { // a refusal counts in any order
+		return false
+	}
 	other := now == nil || !slices.Contains(before.Marks, now.Owner)
 	if !other && !now.replied.After(c.sent) { // if all owners use the same value, only the time distinguishes them
 		return false
@@ -148,11 +238,7 @@ func (t *Trial) outOfOrder(c *command, key lockKey, now *Hold, before, after wit
 			continue
 		}
 		if !slices.Contains(after.Marks, h.Owner) && (h.End == Replaced || h.End == Expired) {
-			h.To, h.End, h.Late, h.triedAfterLoss = c.sent, Deleted, false, time.Time{}
-			if slices.Contains(c.words, h.Owner) {
-				h.End = Released
-			}
-			l.ended++
+			h.To, h.End, h.Late, h.triedAfterLoss = c.sent, t.released(c, before), false, time.Time{}
 			l.shared = l.shared || after.Held && c.script == ""
 			return true
 		}
@@ -164,7 +250,7 @@ func (t *Trial) outOfOrder(c *command, key lockKey, now *Hold, before, after wit
 // holder returns the hold that has a key on a server, or nil.
 func (t *Trial) holder(key lockKey, node int) *Hold {
 	for _, h := range t.lock(key.name).open {
-		if h.copy == key.copy && slices.Contains(h.nodes, node) {
+		if h.copy == key.copy && h.on(node) {
 			return h
 		}
 	}
@@ -173,46 +259,66 @@ func (t *Trial) holder(key lockKey, node int) *Hold {
 
 // enter records that an owner got the key on a server. The owner has the lock when it has the key
 // on a quorum of servers.
-func (t *Trial) enter(key lockKey, owner string, node int, look witness.Look, sent, now time.Time) *Hold {
+func (t *Trial) enter(c *command, key lockKey, look witness.Look, now time.Time) *Hold {
 	l := t.lock(key.name)
-	i := slices.IndexFunc(l.open, func(h *Hold) bool {
-		return h.copy == key.copy && h.Owner == owner && !slices.Contains(h.nodes, node)
-	})
+	i := slices.IndexFunc(l.open, func(h *Hold) bool { return h.copy == key.copy && h.Owner == look.Value && !h.on(c.front.node) })
 	if i < 0 {
 		i = len(l.open)
-		l.open = append(l.open, &Hold{Key: key.name, copy: key.copy, Owner: owner, End: Unended})
+		l.open = append(l.open, &Hold{
+			Key: key.name, Owner: look.Value, End: Unended,
+			from: c.from, form: c.form(), db: c.db, copy: key.copy, field: key.field, afterMiss: t.misses.take(key.name),
+		})
 	}
 	h := l.open[i]
-	h.nodes = append(h.nodes, node)
-	h.requested, h.replied = sent, now
+	h.servers = append(h.servers, c.front)
+	h.requested, h.replied = c.sent, now
 	h.Lease, h.Until = look.Left, now.Add(look.Left)
-	l.held = true
-	if len(h.nodes) == t.quorum {
-		h.From = now
-		if first, ok := l.firstRefused[owner]; ok {
-			h.Wait = now.Sub(first)
-			delete(l.firstRefused, owner)
-		}
-		t.Holds = append(t.Holds, h)
+	if len(h.servers) != t.quorum {
+		return h
+	}
+	h.From = now
+	if first, ok := l.firstRefused[t.requestedOwner(c)]; ok {
+		h.Wait = now.Sub(first)
+		delete(l.firstRefused, t.requestedOwner(c))
+	}
+	t.Holds = append(t.Holds, h)
+	if t.known != nil {
+		t.working = append(t.working, h)
+	}
+	if l.pause != nil {
+		l.pause.rivals, h.second = true, true
 	}
 	return h
 }
 
 // leave records that an owner lost the key on a server.
 func (t *Trial) leave(h *Hold, node int, end End, at time.Time) {
-	h.nodes = slices.DeleteFunc(h.nodes, func(n int) bool { return n == node })
+	h.servers = slices.DeleteFunc(h.servers, func(f *redisFront) bool { return f.node == node })
 	l := t.lock(h.Key)
 	l.former = append(l.former[max(0, len(l.former)-maxFormer):], h)
-	if len(h.nodes) < t.quorum && !h.From.IsZero() && h.To.IsZero() {
-		h.To, h.End = at, end
-		if end == Expired {
-			h.To = h.Until
-		}
-		if end == Released || end == Deleted {
-			l.ended++
-		}
+	if len(h.servers) < t.quorum {
+		t.close(h, end, at)
 	}
-	if len(h.nodes) == 0 {
+	if len(h.servers) == 0 {
 		l.open = slices.DeleteFunc(l.open, func(o *Hold) bool { return o == h })
+	}
+}
+
+// close records the end of a hold, unless it has ended already.
+func (t *Trial) close(h *Hold, end End, at time.Time) {
+	if h.From.IsZero() || !h.To.IsZero() {
+		return
+	}
+	switch h.To, h.End = at, end; {
+	case end == Released || end == Deleted:
+		h.shortened = time.Time{}
+		t.budget.prove(h.Key)
+		if p := t.lock(h.Key).pause; p != nil && !p.wrote.IsZero() {
+			p.released = true
+		}
+	case !h.shortened.IsZero() && end != Taken:
+		h.To, h.End, t.releaseForms[h.shortenedBy] = h.shortened, Released, true
+	case end == Expired && h.Until.Before(at):
+		h.To = h.Until
 	}
 }

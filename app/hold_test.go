@@ -1,6 +1,7 @@
 package app
 
 import (
+	"bytes"
 	"fmt"
 	"strings"
 	"testing"
@@ -9,17 +10,23 @@ import (
 	"lockchaos/cluster/witness"
 )
 
+func sentAt(at time.Time, words ...string) *command {
+	c := (&keySpec{}).parse(bytes.Fields([]byte(strings.Join(words, " "))))
+	c.sent, c.front = at, &redisFront{}
+	return c
+}
+
 // The wait of an owner lasts from its first refused attempt until it has the lock.
 func TestWait(t *testing.T) {
 	trial := newTrial(Quiet, nil, 1, nil)
 	start := time.Now().Add(-time.Minute)
 	try := func(owner string, after time.Duration, before, now string) {
-		c := &command{name: "SET", words: []string{"SET", "lock", owner, "NX"}, keys: []int{1}, nx: true, sent: start.Add(after)}
-		look := func(owner string) witness.Look { return witness.Look{Held: true, Marks: []string{owner}} }
+		c := sentAt(start.Add(after), "SET", "lock", owner, "NX")
+		look := func(owner string) witness.Look { return witness.Look{Held: true, Value: owner, Marks: []string{owner}} }
 		if before == "" {
-			trial.observe(c, lockKey{"lock", "lock"}, witness.Look{}, look(now))
+			trial.observe(c, lockKey{name: "lock", copy: "lock"}, witness.Look{}, look(now))
 		} else {
-			trial.observe(c, lockKey{"lock", "lock"}, look(before), look(now))
+			trial.observe(c, lockKey{name: "lock", copy: "lock"}, look(before), look(now))
 		}
 	}
 	try("a", 0, "", "a")
@@ -35,8 +42,8 @@ func TestWait(t *testing.T) {
 func TestLostAnswerWithoutTTL(t *testing.T) {
 	for _, lease := range []time.Duration{0, time.Minute} {
 		trial := newTrial(LostAnswer, nil, 1, nil)
-		c := &command{name: "SET", words: []string{"SET", "lock", "a", "NX"}, keys: []int{1}, nx: true, sent: time.Now()}
-		trial.observe(c, lockKey{"lock", "lock"}, witness.Look{}, witness.Look{Held: true, Marks: []string{"a"}, Left: lease})
+		c := sentAt(time.Now(), "SET", "lock", "a", "NX")
+		trial.observe(c, lockKey{name: "lock", copy: "lock"}, witness.Look{}, witness.Look{Held: true, Value: "a", Marks: []string{"a"}, Left: lease})
 		trial.Holds[0].ghost = true
 		if !trial.mayBeStale("lock") {
 			t.Errorf("TTL %v: no write counts as stale", lease)
@@ -48,10 +55,10 @@ func TestLostAnswerWithoutTTL(t *testing.T) {
 func TestReplyOrder(t *testing.T) {
 	const script = "release"
 	set := func(owner string) *command {
-		return &command{name: "SET", words: []string{"SET", "lock", owner, "NX"}, keys: []int{1}, nx: true}
+		return sentAt(time.Time{}, "SET", "lock", owner, "NX")
 	}
 	free := func(owner string) *command {
-		return &command{name: "EVALSHA", words: []string{"EVALSHA", script, "1", "lock", owner}, keys: []int{3}, script: script}
+		return sentAt(time.Time{}, "EVALSHA", script, "1", "lock", owner)
 	}
 	look := func(owner string) witness.Look {
 		if owner == "" {
@@ -84,7 +91,7 @@ func TestReplyOrder(t *testing.T) {
 					sent["freed"] = free(rest)
 					sent["freed"].sent = time.Now()
 				case seen:
-					trial.observe(sent[what], lockKey{"lock", "lock"}, look(before), look(after))
+					trial.observe(sent[what], lockKey{name: "lock", copy: "lock"}, look(before), look(after))
 				}
 			}
 			var got []string
@@ -105,11 +112,11 @@ func TestReplyOrder(t *testing.T) {
 // A key that is incremented is not a lock, in whatever order the replies arrive.
 func TestRaisedNumber(t *testing.T) {
 	look := func(n string) witness.Look { return witness.Look{Held: true, Value: n, Marks: []string{n}} }
-	set := &command{name: "SETNX", words: []string{"SETNX", "rate", "0"}, keys: []int{1}, nx: true}
-	raise := &command{name: "INCRBY", words: []string{"INCRBY", "rate", "1"}, keys: []int{1}}
+	set := sentAt(time.Time{}, "SETNX", "rate", "0")
+	raise := sentAt(time.Time{}, "INCRBY", "rate", "1")
 	for _, replies := range [][][2]string{{{"0", "1"}, {"1", "2"}}, {{"1", "2"}, {"0", "1"}}} {
 		trial := newTrial(Quiet, nil, 1, nil)
-		key := lockKey{"rate", "rate"}
+		key := lockKey{name: "rate", copy: "rate"}
 		trial.observe(set, key, witness.Look{}, look("0"))
 		for _, r := range replies {
 			trial.observe(raise, key, look(r[0]), look(r[1]))
@@ -128,14 +135,14 @@ func TestUnusualTTLs(t *testing.T) {
 		start := time.Now()
 		for i := range 3 {
 			owner, sent := fmt.Sprint("owner", i), start.Add(time.Duration(i)*time.Second)
-			free, held := witness.Look{}, witness.Look{Held: true, Marks: []string{owner}, Left: lease}
-			trial.observe(&command{name: "SET", words: []string{"SET", "lock", owner, "NX"}, keys: []int{1}, nx: true, sent: sent}, lockKey{"lock", "lock"}, free, held)
+			free, held := witness.Look{}, witness.Look{Held: true, Value: owner, Marks: []string{owner}, Left: lease}
+			trial.observe(sentAt(sent, "SET", "lock", owner, "NX"), lockKey{name: "lock", copy: "lock"}, free, held)
 			before := held
 			if lease > 0 {
 				time.Sleep(2 * lease)
 				before = free
 			}
-			trial.observe(&command{name: "EVAL", words: []string{"EVAL", "release", "1", "lock", owner}, keys: []int{3}, script: "release", sent: sent}, lockKey{"lock", "lock"}, before, free)
+			trial.observe(sentAt(sent, "EVAL", "release", "1", "lock", owner), lockKey{name: "lock", copy: "lock"}, before, free)
 		}
 		return trial
 	}

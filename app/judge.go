@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"html/template"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -33,10 +34,11 @@ type Answer struct {
 	Evidence []string `json:"evidence"` // in full sentences
 	Advice   string   `json:"advice"`
 
-	Picture template.HTML     `json:"-"`
-	Moments []timeline.Moment `json:"-"`
-	History string            `json:"history,omitempty"` // the name of a file
-	result  *Result
+	Picture   template.HTML     `json:"-"`
+	Moments   []timeline.Moment `json:"-"`
+	History   string            `json:"history,omitempty"` // the name of a file
+	result    *Result
+	overwrote bool // an accepted stale write may have undone the write of a rival
 
 	Hits      int `json:"hits"`      // how often the fault hit the lock
 	Together  int `json:"together"`  // holds that began while somebody else had the lock
@@ -48,12 +50,13 @@ type Answer struct {
 	Destroyed int `json:"destroyed"` // releases that deleted a rival's lock
 }
 
-// judge returns the answer for one kind of lock. It checks whether two owners had the lock at once,
-// whether a stale write was accepted, and whether a test failed. A failed test alone proves no
-// damage, because the test may check only the lock itself.
+// judge returns the answer for one kind of lock. A failed test counts against the lock only if two
+// owners worked at once. inquiry.confirm checks that the failure repeats.
 func judge(r *Result, kind *Kind) Answer {
+	r.mu.Lock()
+	defer r.mu.Unlock()
 	a := Answer{
-		Fault: r.Fault, Lock: kind.Pattern, Together: countOverlaps(r.Holds, kind.Pattern),
+		Fault: r.Fault, Lock: kind.Pattern, Together: r.countOverlaps(kind.Pattern),
 		Hits: r.Hits[kind.Pattern], Destroyed: r.Destroyed[kind.Pattern],
 		Impatient: r.Impatient[kind.Pattern], result: r,
 	}
@@ -63,30 +66,40 @@ func judge(r *Result, kind *Kind) Answer {
 	}
 	ignored := ""
 	for _, w := range r.Writes {
-		if keyPattern(w.Lock) == kind.Pattern && !w.Accepted.IsZero() && !held(holds[w.Lock], w) {
+		keys := r.locksOf(w, kind)
+		if len(keys) > 0 && !w.Accepted.IsZero() && !slices.ContainsFunc(keys, func(key string) bool { return held(holds[key], w) }) {
 			a.Alone++
 		}
 		switch {
-		case keyPattern(w.Lock) != kind.Pattern || w.Unknown:
+		case len(keys) == 0 || w.Unknown:
 		case w.Blocked:
 			a.Blocked++
 		case w.Stale && w.Ignored != "":
 			a.Accepted++
-			ignored = w.Ignored
+			ignored, a.overwrote = w.Ignored, true
 		case !w.Stale:
 		case w.Accepted.IsZero():
 			a.Refused++
 		default:
 			a.Accepted++
+			a.overwrote = a.overwrote || !additive.MatchString(w.Text)
 		}
 	}
 	if ignored != "" {
 		a.say("After a write that changed nothing, the application went on: %s.", clean.Line(ignored, 80))
 	}
-	if r.Fault == NoLock || r.Fault == Expire {
+	if r.Fault.overlaps() {
 		a.Verdict, a.Advice = a.judgeOverlap(r.Failed, kind)
 	} else {
 		a.Verdict, a.Advice = a.judgeDisturbed(r.Failed, kind)
+	}
+	switch {
+	case kind.unknown != "":
+		a.Verdict, a.Advice = NoAnswer, kind.unknownCommand()
+	case a.accuses() && r.stopped > 0:
+		a.Verdict, a.Advice = NoAnswer, "The command did not end, so it has not checked the data. Raise --timeout."
+	case a.accuses() && r.known.conceal && (lostLock.MatchString(r.Failure()) || a.Accepted == 0 && a.Refused > 0 && refusal.MatchString(r.Failure())):
+		a.Verdict, a.Advice = NoAnswer, "The test fails with an error about the lost lock or the refused write, which may be the right reaction. "+useTwice
 	}
 	if len(r.Unseen) > 0 {
 		a.say("Not all writes were seen. %s.", r.Unseen[0])
@@ -95,6 +108,33 @@ func judge(r *Result, kind *Kind) Answer {
 		}
 	}
 	return a
+}
+
+var (
+	// additive matches writes that cannot undo the write of a rival.
+	additive = regexp.MustCompile(`(?i)^(INSERT|H?INCR|DECR|[LR]PUSH|[SX]ADD|DEL )|\bSET \S+ ?= ?\(?[a-z"][\w."]* ?[+-] ?\S+ WHERE`)
+	// lostLock and refusal match the errors of libraries that have noticed a rival.
+	lostLock = regexp.MustCompile(`(?i)Lock\w*(Error|Exception)|IllegalMonitorState|no longer owned|lock (was |is )?(already |not )(expired|held|owned)|lost (the |its )?lock|lock (was )?lost`)
+	refusal  = regexp.MustCompile(`(?i)stale|optimistic|conflict|could not serialize|deadlock|duplicate key|unique constraint|expected to update|watched`)
+)
+
+const useTwice = "Give one job or request to --twice, which needs no test."
+
+// refusedLate is the advice for the verdict Fenced.
+const refusedLate = "The observed data stays right without the lock."
+
+func (k *Kind) unknownCommand() string {
+	return fmt.Sprintf("The command %s was used on the lock, and chaos does not know what it does.", shorten(k.unknown))
+}
+
+// accuses reports whether the answer blames a failed test on two owners at once.
+func (a Answer) accuses() bool {
+	return a.Verdict == Needed || a.Verdict == NotFenced && a.Destroyed == 0
+}
+
+// locksOf returns the locks of one kind that should protect a write.
+func (r *Result) locksOf(w *Write, kind *Kind) []string {
+	return slices.DeleteFunc(slices.Clone(w.locks), func(key string) bool { return r.known.pattern(key) != kind.Pattern })
 }
 
 // held reports whether somebody held the lock when the application sent w. It ignores a hold that
@@ -109,71 +149,50 @@ func (a *Answer) judgeOverlap(failed bool, kind *Kind) (Verdict, string) {
 	switch {
 	case a.Fault == Expire && !kind.expires():
 		return NoAnswer, "This lock has no TTL, so a pause does not end it. But if its holder dies, nobody gets it any more."
-	case !kind.Contended, stale == 0 && kind.Refused == 0:
-		return NoAnswer, fmt.Sprintf("%s, but two clients never wanted this lock at the same time. Add a test in which they do.", count(len(kind.Holds), "hold", "holds"))
-	case len(kind.Guards) == 0:
-		return a.judgeWithoutWrites(failed)
-	case stale == 0 && a.Blocked > 0 && !failed:
-		a.say("%s delayed, and the database made the rival wait meanwhile.", count(a.Blocked, "write was", "writes were"))
-		return Fenced, "The data stays right without the lock, because the database locks it too."
-	case stale == 0:
-		return NoAnswer, "No rival changed the data while a write waited."
-	}
-	if a.Fault == NoLock {
+	case a.Together == 0 && kind.Refused == 0:
+		return NoAnswer, fmt.Sprintf("%s, but two clients never wanted this lock at the same time. %s", count(len(kind.Holds), "hold", "holds"), useTwice)
+	case a.Together == 0:
+		return NoAnswer, "No rival asked for the lock while its holder was paused. " + useTwice
+	case stale > 0 && a.Fault == NoLock:
 		a.say("%s sent after a rival had changed the data: %s.", count(stale, "write was", "writes were"), a.fate())
-	} else {
+	case stale > 0:
 		a.say("%s sent by holders that had lost the lock to a rival: %s.", count(stale, "write was", "writes were"), a.fate())
+	case a.Blocked > 0:
+		a.say("%s delayed, and the database made the rival wait meanwhile.", count(a.Blocked, "write was", "writes were"))
+	default:
+		a.say("Two owners worked at the same time.")
 	}
-	untried := a.result.neverStale(kind)
+	untried := a.result.neverDelayed(kind)
 	switch {
-	case a.Accepted == 0 && failed:
-		return NoAnswer, "Yet a test failed. It may check the lock itself, or not expect a refused write."
-	case a.Accepted == 0:
-		return Fenced, "The data stays right without the lock."
-	case !failed && a.Refused > 0 && len(kind.Guards) > 1:
-		return NoAnswer, "No test failed. Check whether the accepted writes are harmless, such as taking a fencing token."
-	case !failed && untried != "":
-		a.say("This write never came late: %s.", shorten(untried))
-		return NoAnswer, "No test failed, but that write may still need the lock. The accepted writes may only prepare it, such as taking a fencing token."
-	case !failed:
-		return Untested, "No test failed. Either this lock is not needed for correctness, or no test checks it."
-	case a.Fault == NoLock:
+	case failed && a.Fault == NoLock:
 		return Needed, "This lock is needed, and your tests cover it."
+	case failed && a.Accepted == 0:
+		return NotFenced, "A test fails when a holder pauses for longer than the TTL. No late write was seen to take effect, so look at its other effects, such as calls and files."
+	case failed:
+		return NotFenced, "A holder that pauses for longer than the TTL still writes, and a test fails. Make the write conditional. If the test fails only because work was done twice, the data may still be correct."
+	case len(kind.Guards) == 0 && stale == 0:
+		return NoAnswer, "No test failed, but no write under this lock was seen. Show its service to chaos with --through."
+	case stale+a.Blocked == 0:
+		return NoAnswer, "No rival changed the data while a write waited. " + useTwice
+	case a.overwrote || a.Accepted > 0 && a.Refused == 0:
+		return Untested, "No test failed. Either this lock is not needed for correctness, or no test checks it."
+	case untried != "":
+		a.say("This write never came late: %s.", shorten(untried))
+		return NoAnswer, "No test failed, but that write may still need the lock. " + useTwice
+	case a.Accepted > 0:
+		a.say("The accepted writes only add to the data, as taking a fencing token does.")
 	}
-	return NotFenced, "A holder that pauses for longer than the TTL still writes, and a test fails. Make the write conditional. If the test fails only because work was done twice, the data may still be correct."
+	return Fenced, refusedLate
 }
 
-// neverStale returns the text of a protected write that was never stale in this run, or "".
-func (r *Result) neverStale(kind *Kind) string {
+// neverDelayed returns the text of a protected write that never waited for a rival, or "".
+func (r *Result) neverDelayed(kind *Kind) string {
 	for _, g := range kind.Guards {
-		if !slices.ContainsFunc(r.Writes, func(w *Write) bool { return w.Stale && w.Text == g.Text }) {
+		if r.delayed[g.Text] == 0 && slices.ContainsFunc(r.Writes, func(w *Write) bool { return w.Text == g.Text }) {
 			return g.Text
 		}
 	}
 	return ""
-}
-
-// judgeWithoutWrites judges an experiment for a lock that protects something outside of Redis and
-// PostgreSQL. No write could be delayed, so the experiment paused the process of the holder.
-func (a *Answer) judgeWithoutWrites(failed bool) (Verdict, string) {
-	if a.Fault == Expire && a.Hits > 0 {
-		a.say("%s, a holder was paused, and a rival got the lock meanwhile.", count(a.Hits, "time", "times"))
-	}
-	a.say("This lock protects no write to Redis or PostgreSQL that was seen.")
-	if strings.Contains(a.Lock, "*") {
-		a.say("A write must contain a value from the key of the lock. A hash of the value does not match.")
-	}
-	switch {
-	case a.Fault == Expire && a.Hits == 0:
-		return NoAnswer, "No rival finished its work while a holder was paused. Threads of one process are paused together, so each worker needs its own process."
-	case a.Together == 0:
-		return NoAnswer, "Two owners at once were not seen."
-	case !failed:
-		return NoAnswer, "No test failed, but it is unknown whether a write came late."
-	case a.Fault == NoLock:
-		return NoAnswer, "A test failed. If it checks the data, this lock is needed."
-	}
-	return NoAnswer, "A test failed. If it checks the data, a pause longer than the TTL damages the data."
 }
 
 // judgeDisturbed judges an experiment that disturbs the commands of the lock.
@@ -192,7 +211,7 @@ func (a *Answer) judgeDisturbed(failed bool, kind *Kind) (Verdict, string) {
 		if a.Fault == RedisDown {
 			return NoAnswer, "No client asked for this lock at a time when an outage could begin."
 		}
-		return NoAnswer, "The lock was not used in this run."
+		return NoAnswer, "No command of this run gave the fault a chance."
 	}
 	hits := count(a.Hits, "time", "times")
 	switch a.Fault {
@@ -214,27 +233,20 @@ func (a *Answer) judgeDisturbed(failed bool, kind *Kind) (Verdict, string) {
 	return a.judgeAfterFault(failed, kind)
 }
 
-// excuseFailure judges a failed test again if the same tests pass without any lock. Then the data
-// does not need the lock: the test failed because a lock command reported that the lock was lost.
-func (a *Answer) excuseFailure() {
-	switch stale := a.Accepted + a.Refused + a.Blocked; {
-	case a.Destroyed > 0, a.Verdict == NoAnswer && len(a.result.Unseen) > 0, a.Hits == 0 && stale == 0:
-		return
-	case a.Accepted > 0 || a.Alone > 0:
-		a.Verdict = Untested
-	case stale > 0:
-		a.Verdict = Fenced
-	default:
-		a.Verdict = Harmless
-	}
-	a.Advice = "Without this lock, the tests pass. So this failure does not come from two owners at once."
-}
-
-// useNoLockResult corrects the verdict if the resource refused all stale writes in the run without
-// any lock. Then writes without the lock do no harm.
-func (a *Answer) useNoLockResult(fenced bool) {
-	if fenced && a.Verdict == Untested && a.Accepted == 0 {
-		a.Verdict, a.Advice = Fenced, "As the run without this lock shows, the data stays right."
+// useNoLockResult corrects the verdict by the answer to the experiment without any lock. If the tests
+// pass there although rivals wrote, the data does not need the lock.
+func (a *Answer) useNoLockResult(without Answer) {
+	stale := a.Accepted + a.Refused + a.Blocked
+	switch {
+	case without.Verdict != Fenced && without.Verdict != Untested, a.Destroyed > 0, len(a.result.Unseen) > 0, a.Hits == 0 && stale == 0:
+	case a.Fault == Expire && a.accuses(): // this failure has repeated, and no release reported an error
+	case a.result.Failed:
+		a.Verdict, a.Advice = without.Verdict, "Without this lock, the tests pass. So this failure does not come from two owners at once."
+		if stale+a.Alone == 0 {
+			a.Verdict = Harmless
+		}
+	case a.Verdict == Untested && without.Verdict == Fenced && !a.Fault.overlaps():
+		a.Verdict, a.Advice = Fenced, "As the run without this lock shows, the observed data stays right."
 	}
 }
 
@@ -248,10 +260,10 @@ func (a *Answer) judgeAfterFault(failed bool, kind *Kind) (Verdict, string) {
 	}
 	switch {
 	case len(kind.Guards) == 0:
-		return NoAnswer, "This lock protects no write to Redis or PostgreSQL that was seen."
+		return NoAnswer, "No write under this lock was seen. Show its service to chaos with --through."
 	case stale == 0 && a.Alone > 0:
 		a.say("%s sent while nobody had the lock.", count(a.Alone, "write was", "writes were"))
-		if failed && a.Fault != RedisDown { // an error about Redis does not mean wrong data
+		if failed && a.Fault != RedisDown && kind.Refused > 0 { // without a rival, only an error can be the cause
 			return NotFenced, "The application goes on without the lock, and a test failed."
 		}
 		if failed {
@@ -259,7 +271,7 @@ func (a *Answer) judgeAfterFault(failed bool, kind *Kind) (Verdict, string) {
 		}
 		return Untested, "The application goes on without the lock. No rival wrote at that time."
 	case a.Refused > 0 && a.Accepted == 0 && !failed:
-		return Fenced, "The data stays right without the lock."
+		return Fenced, refusedLate
 	case a.Accepted > 0 && failed:
 		return NotFenced, "The application goes on without the lock."
 	case a.Accepted > 0:
@@ -267,7 +279,7 @@ func (a *Answer) judgeAfterFault(failed bool, kind *Kind) (Verdict, string) {
 	case failed:
 		return NoAnswer, noWrongWrite
 	}
-	return Harmless, "The application did not write without the lock."
+	return Harmless, "No write without the lock was seen."
 }
 
 // ID identifies the answer on a page.
@@ -303,11 +315,11 @@ func (a *Answer) fate() string {
 
 // countOverlaps counts the holds on one kind of lock that began while somebody else had the same
 // lock. It also counts all later holds on a lock that the experiment took away from an owner.
-func countOverlaps(holds []*Hold, pattern string) int {
+func (r *Result) countOverlaps(pattern string) int {
 	last := map[string][]*Hold{}
 	n := 0
-	for _, h := range slices.SortedFunc(slices.Values(holds), func(a, b *Hold) int { return a.From.Compare(b.From) }) {
-		if keyPattern(h.Key) != pattern {
+	for _, h := range slices.SortedFunc(slices.Values(r.Holds), func(a, b *Hold) int { return a.From.Compare(b.From) }) {
+		if r.known.pattern(h.Key) != pattern {
 			continue
 		}
 		inside := slices.DeleteFunc(last[h.Key], func(o *Hold) bool { return o.End != Taken && !o.inside(h.From) })
@@ -340,7 +352,7 @@ func (r *Result) worst(pattern string) string {
 	}
 	var worst string
 	for _, key := range slices.Sorted(maps.Keys(weight)) {
-		if keyPattern(key) == pattern && (worst == "" || weight[key] > weight[worst]) {
+		if r.known.pattern(key) == pattern && (worst == "" || weight[key] > weight[worst]) {
 			worst = key
 		}
 	}

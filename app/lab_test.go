@@ -27,6 +27,12 @@ import (
 
 // The test binary is also the application under test.
 func TestMain(m *testing.M) {
+	if words := strings.Fields(os.Getenv("JOB")); len(words) > 0 {
+		if err := runJob(context.Background(), words, os.Args[1:]); err != nil {
+			log.Fatal(err)
+		}
+		return
+	}
 	if habits := os.Getenv("APP_HABITS"); habits != "" {
 		log.SetFlags(0)
 		if err := (application{habits: strings.Fields(habits)}).test(context.Background()); err != nil {
@@ -35,8 +41,15 @@ func TestMain(m *testing.M) {
 		return
 	}
 	logging.Disable() // go-redis reports each server that a test has stopped
-	os.Exit(m.Run())
+	code := m.Run()
+	if shared, err := machine(); err == nil {
+		shared.Close()
+	}
+	os.Exit(code)
 }
+
+// machine is shared, so that PostgreSQL is initialised only once.
+var machine = sync.OnceValues(func() (*local.Machine, error) { return local.Open(context.Background()) })
 
 // application increments a counter in PostgreSQL, under a lock in Redis. Each habit changes one
 // detail, such as how it releases the lock.
@@ -385,11 +398,10 @@ func (a application) count(ctx context.Context, db *pgx.Conn, unlock func()) (bo
 
 // If a test fails, only the lock that the data needs is blamed.
 func TestSeveralLocks(t *testing.T) {
-	m, err := local.Open(t.Context())
+	m, err := machine()
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer m.Close()
 	lab, err := Open(t.Context(), m, Servers{})
 	if err != nil {
 		t.Fatal(err)
@@ -409,11 +421,10 @@ func TestSeveralLocks(t *testing.T) {
 // A command that exceeds its time limit can clean up before it is killed, as a Docker client does.
 // Each server can listen at its own address, which the command gets in its environment.
 func TestSlowCommand(t *testing.T) {
-	m, err := local.Open(t.Context())
+	m, err := machine()
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer m.Close()
 	lab, err := Open(t.Context(), m, Servers{Listen: []string{"127.0.0.2:0"}, ListenPostgres: "127.0.0.3:0"})
 	if err != nil {
 		t.Fatal(err)
@@ -431,11 +442,10 @@ func TestSlowCommand(t *testing.T) {
 
 // With sslmode=prefer, which is also the default for PGHOST, the server may be without TLS.
 func TestPreferTLS(t *testing.T) {
-	m, err := local.Open(t.Context())
+	m, err := machine()
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer m.Close()
 	first, err := Open(t.Context(), m, Servers{})
 	if err != nil {
 		t.Fatal(err)
@@ -458,11 +468,10 @@ func TestPreferTLS(t *testing.T) {
 }
 
 func TestVerdicts(t *testing.T) {
-	m, err := local.Open(t.Context())
+	m, err := machine()
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer m.Close()
 	t.Run("all", func(t *testing.T) {
 		for _, c := range []struct {
 			habits string
@@ -484,13 +493,13 @@ func TestVerdicts(t *testing.T) {
 			{"delete", map[Fault]Verdict{NoLock: Needed, Steal: NotFenced}, "did not compare the owner"},
 			{"fail-open", map[Fault]Verdict{LostAnswer: NotFenced, RedisDown: NotFenced}, "without the lock"},
 			{"jobs fail-open", map[Fault]Verdict{RedisDown: Untested}, "goes on without the lock"},
-			{"jobs fail-open skip", map[Fault]Verdict{RedisDown: NoAnswer}, "could not be matched to a lock"},
+			{"jobs fail-open skip", map[Fault]Verdict{RedisDown: Untested}, "goes on without the lock"},
 			{"jobs", map[Fault]Verdict{RedisDown: Harmless}, ""},
-			{"hash", map[Fault]Verdict{Expire: NoAnswer}, "Threads of one process are paused together"},
-			{"hash fence", map[Fault]Verdict{NoLock: NoAnswer}, "A hash of the value does not match"},
-			{"token", map[Fault]Verdict{Expire: NoAnswer}, "fencing token"},
+			{"hash", map[Fault]Verdict{Expire: NotFenced}, ""},
+			{"hash fence", map[Fault]Verdict{NoLock: Fenced}, ""},
+			{"token", map[Fault]Verdict{Expire: Fenced}, "fencing token"},
 			{"early", map[Fault]Verdict{Expire: NotFenced}, "committed after the lock was released"},
-			{"file", map[Fault]Verdict{Expire: NoAnswer}, "a holder was paused, and a rival got the lock meanwhile"},
+			{"file", map[Fault]Verdict{Expire: NotFenced}, "such as calls and files"},
 			{"redlock", map[Fault]Verdict{NoLock: Needed, Expire: NotFenced, LostAnswer: Harmless, Steal: Harmless, SlowAcquire: Harmless, LostRelease: Harmless, RedisDown: Harmless}, ""},
 			{"redlock fence", map[Fault]Verdict{NoLock: Fenced, Expire: Fenced}, ""},
 			{"constant", map[Fault]Verdict{NoLock: Needed, Expire: NotFenced}, "only because work was done twice"},

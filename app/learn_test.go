@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// A lock protects writes that happen only while it is held, and that contain a value of its key.
+// A lock protects writes that its holder sends. A value of its key is only a hint.
 func TestGuards(t *testing.T) {
 	for name, test := range map[string]struct {
 		events string // in order: take KEY, free KEY, or a write as TEXT(VALUES)
@@ -28,7 +28,7 @@ func TestGuards(t *testing.T) {
 		},
 		"not a value by chance": {
 			"take card:7; log(1); log(2); log(3); log(7); free card:7",
-			nil,
+			[]string{"card:*: log value 0, 4 of 4"},
 		},
 		"a lock for everything": {
 			"create(1); take cron; update(1); update(2); free cron; take cron; update(3); free cron; drop(1)",

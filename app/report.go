@@ -21,10 +21,13 @@ import (
 
 // Report is the result of a series of runs.
 type Report struct {
-	Command []string  `json:"command"`
-	Quiet   int       `json:"quiet"` // runs without a fault
-	Locks   []Lock    `json:"locks"`
-	Trials  []Outcome `json:"trials"`
+	Command  []string   `json:"command"`
+	Quiet    int        `json:"quiet"` // runs without a fault
+	Locks    []Lock     `json:"locks"`
+	Trials   []Outcome  `json:"trials"`
+	Advisory []Advisory `json:"advisory,omitempty"`
+	Doubts   []Doubt    `json:"doubts,omitempty"`
+	Observed []string   `json:"observed,omitempty"` // the services whose writes were seen
 }
 
 // Lock is one kind of lock.
@@ -59,10 +62,28 @@ func (k *Knowledge) List() []Lock {
 	return list
 }
 
+// write prints the locks, and the keys that may be locks.
+func (k *Knowledge) write(w io.Writer) {
+	for _, l := range k.List() {
+		l.Write(w)
+	}
+	for _, a := range k.advisory {
+		fmt.Fprintf(w, "  %s\n", a)
+	}
+	for _, d := range k.doubts[:min(len(k.doubts), maxListed)] {
+		fmt.Fprintf(w, "  %s\n", d)
+	}
+	for _, pattern := range k.Names.Locks {
+		if k.Locks[pattern] == nil {
+			fmt.Fprintf(w, "  --lock '%s' fits no key that a client has set\n", shorten(pattern))
+		}
+	}
+}
+
 // Write prints how the quiet runs used the lock.
 func (l Lock) Write(w io.Writer) {
 	u := l.Use
-	fmt.Fprintf(w, "  %s  %s, %s\n", l.Pattern, count(u.Holds, "hold", "holds"), u.Waits())
+	fmt.Fprintf(w, "  %s  %s, %s\n", shorten(l.Pattern), count(u.Holds, "hold", "holds"), u.Waits())
 	if u.Lease == 0 {
 		fmt.Fprintf(w, "    It never expires: if its holder crashes, it stays locked.\n")
 	} else {
@@ -117,12 +138,16 @@ func (o Outcome) Write(w io.Writer) {
 	result := "passed"
 	if o.Failed {
 		result = "FAILED  " + shorten(o.Failure)
+	} else if slices.ContainsFunc(o.Answers, func(a Answer) bool { return a.Verdict == NotFenced }) {
+		result = "NOT FENCED"
+	} else if slices.ContainsFunc(o.Answers, func(a Answer) bool { return a.Verdict == NoAnswer || a.Verdict == Untested }) {
+		result = "nothing proved"
 	}
 	fmt.Fprintf(w, "%-13s %s\n", o.Fault, result)
 	for _, a := range o.Answers {
 		where := ""
 		if len(o.Answers) > 1 {
-			where = a.Lock + ": "
+			where = shorten(a.Lock) + ": "
 		}
 		if a.Verdict == NoAnswer {
 			where = "NO ANSWER  " + where
@@ -144,28 +169,60 @@ func (r *Report) Broken() bool {
 	})
 }
 
-// Headline is the most important answer.
-func (r *Report) Headline() string {
-	for _, v := range []struct {
-		verdict Verdict
-		text    string
-	}{
-		{NotFenced, "The data is not safe: a fault of a lock damages it"},
-		{Untested, "Writes without the lock were accepted, and no test noticed"},
-		{NoAnswer, "No answer: the experiments do not show whether the data is safe"},
-		{Fenced, "The data stays right without the locks"},
-		{Harmless, "The application never wrote without its lock"},
-	} {
+// decisive returns the most important answer.
+func (r *Report) decisive() Answer {
+	for _, verdict := range []Verdict{NotFenced, Untested, NoAnswer, Needed, Fenced, Harmless} {
 		for _, o := range r.Trials {
 			for _, a := range o.Answers {
-				if a.Verdict == v.verdict && (a.Verdict != NoAnswer || a.leavesDoubt()) {
-					return v.text
+				if a.Verdict == verdict && (a.Verdict != NoAnswer || a.leavesDoubt()) {
+					return a
 				}
 			}
 		}
 	}
+	return Answer{}
+}
+
+// Answered reports whether the experiments have proved something about the data.
+func (r *Report) Answered() bool {
+	return slices.Contains([]Verdict{NotFenced, Needed, Fenced, Harmless}, r.decisive().Verdict)
+}
+
+// Headline is the most important answer.
+func (r *Report) Headline() string {
+	switch r.decisive().Verdict {
+	case NotFenced:
+		return "The data is not safe: a fault of a lock damages it"
+	case Untested:
+		return "No answer: writes without the lock were accepted, and no test noticed"
+	case NoAnswer:
+		return "No answer: the experiments do not show whether the data is safe"
+	case Needed:
+		return "The data needs its lock"
+	case Fenced:
+		return "The observed writes are fenced"
+	case Harmless:
+		return "No write without the lock was seen"
+	}
+	if len(r.Locks) == 0 && len(r.Advisory) > 0 {
+		return "No answer: the only locks are advisory locks, which no pause can end"
+	}
 	return "No answer: the experiments could not disturb the locks"
 }
+
+// Reach says what the headline covers, or what to do if nothing was proved.
+func (r *Report) Reach() string {
+	switch a := r.decisive(); {
+	case a.Verdict == NotFenced:
+		return fmt.Sprintf("The experiment %q shows that %s is not fenced.", a.Fault, shorten(a.Lock))
+	case !r.Answered():
+		return "Nothing was proved. " + useTwice
+	}
+	return "Observed: " + strings.Join(r.Observed, ", ") + ". Other effects, such as calls to a vendor, were not observed and may happen twice: use --twice with --through or --check."
+}
+
+// Conclusion returns the verdict in one line.
+func (r *Report) Conclusion() string { return r.Headline() + ". " + r.Reach() }
 
 // leavesDoubt reports whether an experiment without an answer outweighs the good answers of others.
 func (a Answer) leavesDoubt() bool {
@@ -175,11 +232,13 @@ func (a Answer) leavesDoubt() bool {
 //go:embed page.tmpl
 var pageText string
 
-var pageTemplate = template.Must(template.New("page").Funcs(template.FuncMap{
+var pageTemplate = template.Must(template.New("page").Funcs(pageFuncs).Parse(pageText))
+
+var pageFuncs = template.FuncMap{
 	"css": func() template.CSS { return template.CSS(page.CSS()) }, "time": drawing.Time, "percent": percent,
 	"plain": func(s string) string { return clean.Line(s, 1000) },
 	"join":  func(words []string) string { return strings.Join(words, " ") },
-}).Parse(pageText))
+}
 
 // Save writes the report into a directory: a page, and the same data as JSON. For each experiment,
 // it writes the history of the worst lock. For each kind of lock, it writes how long the lock was
@@ -212,6 +271,10 @@ func (r *Report) Save(dir string) error {
 			return err
 		}
 	}
+	return savePage(dir, pageTemplate, r)
+}
+
+func savePage(dir string, t *template.Template, r any) error {
 	if err := results.Save(dir, "report.json", r); err != nil {
 		return err
 	}
@@ -220,7 +283,7 @@ func (r *Report) Save(dir string) error {
 		return err
 	}
 	defer f.Close()
-	return pageTemplate.Execute(f, r)
+	return t.Execute(f, r)
 }
 
 // save writes the history of an answer, and draws its picture.

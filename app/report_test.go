@@ -14,7 +14,7 @@ func TestHeadline(t *testing.T) {
 		{Answer{Fault: Expire}, "No answer"},
 		{Answer{Fault: RedisDown, Alone: 1}, "No answer"},
 		{Answer{Fault: SlowAcquire, Accepted: 1}, "No answer"},
-		{Answer{Fault: SlowAcquire}, "The application never wrote"},
+		{Answer{Fault: SlowAcquire}, "No write without the lock was seen"},
 	} {
 		c.open.Verdict = NoAnswer
 		r := Report{Trials: []Outcome{{Answers: []Answer{{Fault: Steal, Verdict: Harmless}}}, {Answers: []Answer{c.open}}}}

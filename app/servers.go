@@ -3,23 +3,21 @@ package app
 import (
 	"cmp"
 	"context"
-	"crypto/tls"
-	"errors"
 	"fmt"
 	"net"
 	"net/url"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
 
-	"github.com/redis/go-redis/v9"
+	"github.com/jackc/pgx/v5/pgconn"
 
-	"lockchaos/app/postgres"
+	"lockchaos/app/internal/sockets"
 	"lockchaos/cluster"
 	"lockchaos/cluster/local"
-	"lockchaos/cluster/local/outside"
-	"lockchaos/cluster/local/wire"
-	"lockchaos/cluster/witness"
+	"lockchaos/cluster/local/process"
+	"lockchaos/internal/peer"
 )
 
 // Servers has the addresses of the application's servers. Open starts a private server for each
@@ -33,6 +31,13 @@ type Servers struct {
 	Postgres string // host:port, or a URL such as postgres://user:password@host:port/name
 	// ListenPostgres is like Listen, for PostgreSQL.
 	ListenPostgres string
+	// Through has other TCP services, as NAME=host:port or NAME=URL. Each gets a relay.
+	Through []string
+	Names   Names
+	// Owned allows servers on other machines that a Sentinel or a cluster names.
+	Owned bool
+	// AnyUser lets the proxies log in for other users of this machine, too.
+	AnyUser bool
 }
 
 // FillFromEnv fills in missing addresses from environment variables such as REDIS_URL.
@@ -55,6 +60,9 @@ func (s *Servers) FillFromEnv(env func(string) string) {
 		s.Postgres = addr
 	} else if host := join(env("PGHOST"), env("PGPORT"), "5432"); host != "" {
 		u := url.URL{Scheme: "postgres", Host: host, Path: "/" + env("PGDATABASE"), RawQuery: "sslmode=" + cmp.Or(env("PGSSLMODE"), "prefer")}
+		if filepath.IsAbs(env("PGHOST")) { // the directory of a Unix socket
+			u.Host, u.RawQuery = "", url.Values{"host": {env("PGHOST")}}.Encode()
+		}
 		if env("PGUSER") != "" {
 			u.User = url.UserPassword(env("PGUSER"), env("PGPASSWORD"))
 		}
@@ -68,10 +76,19 @@ func isPostgres(u string) bool { return u == "" || strings.HasPrefix(u, "postgre
 // Remote returns the addresses that are not on this machine.
 func (s *Servers) Remote() []string {
 	var list []string
-	for _, text := range append(slices.Clone(s.Redis), s.Postgres) {
-		if text == "" {
-			continue
+	all := slices.Clone(s.Redis)
+	for _, service := range s.Through {
+		_, addr, _ := strings.Cut(service, "=")
+		all = append(all, addr)
+	}
+	if _, settings, err := readPostgres(s.Postgres); s.Postgres != "" && err == nil {
+		for _, server := range append(settings.Fallbacks, &pgconn.FallbackConfig{Host: settings.Host, Port: settings.Port}) {
+			if network, addr := pgconn.NetworkAddress(server.Host, server.Port); network == "tcp" && !slices.Contains(all, addr) {
+				all = append(all, addr)
+			}
 		}
+	}
+	for _, text := range all {
 		if !strings.Contains(text, "://") {
 			text = "tcp://" + text
 		}
@@ -79,13 +96,34 @@ func (s *Servers) Remote() []string {
 		if err != nil || u.Host == "" {
 			continue // Open reports the error
 		}
-		addrs, err := net.LookupHost(u.Hostname())
-		loopback := err == nil && !slices.ContainsFunc(addrs, func(a string) bool { return !net.ParseIP(a).IsLoopback() })
-		if !loopback {
+		if !isLoopback(u.Hostname()) {
 			list = append(list, u.Host)
 		}
 	}
 	return list
+}
+
+func isLoopback(host string) bool {
+	addrs, err := net.LookupHost(host)
+	return err == nil && !slices.ContainsFunc(addrs, func(a string) bool { return !net.ParseIP(a).IsLoopback() })
+}
+
+// admit decides whether a proxy may log in for a client. On loopback, the client must belong to our
+// user or to the command. Containers come through other addresses, and their user is unknown.
+func (lab *Lab) admit(client net.Conn) error {
+	if lab.servers.AnyUser || !client.LocalAddr().(*net.TCPAddr).IP.IsLoopback() {
+		return nil
+	}
+	err := peer.Check(client)
+	if err == nil {
+		return nil
+	}
+	if root := int(lab.trial.Load().command.Load()); root != 0 {
+		if group, _ := process.GroupOf(root); sockets.Owner(group, client.RemoteAddr()) != 0 { // the command may have ended
+			return nil
+		}
+	}
+	return fmt.Errorf("%w. To allow it, add --any-user", err)
 }
 
 // withLoopback adds the loopback address if listen is only a port.
@@ -127,171 +165,3 @@ func (s *Servers) startPrivate(ctx context.Context, m *local.Machine, database b
 }
 
 func privateName(i int) string { return "redis" + strconv.Itoa(i+1) }
-
-// openRedis opens a local address for each Redis server.
-func (lab *Lab) openRedis(ctx context.Context, s Servers) error {
-	if len(s.Redis) > 0 && len(s.Listen) > len(s.Redis) {
-		return settingError("there are %d addresses to listen on, but only %d Redis servers: name one server for each address", len(s.Listen), len(s.Redis))
-	}
-	for i := range max(1, len(s.Redis), len(s.Listen)) {
-		f := &redisFront{}
-		if i < len(s.Listen) {
-			f.listen = withLoopback(s.Listen[i])
-		}
-		var err error
-		if len(s.Redis) > 0 {
-			err = f.openOutside(ctx, s.Redis[i])
-		} else {
-			err = f.openPrivate(ctx, lab.private, privateName(i))
-		}
-		if err != nil {
-			return err
-		}
-		lab.redis = append(lab.redis, f)
-	}
-	return nil
-}
-
-// redisFront is the local address for one Redis server.
-type redisFront struct {
-	forwarder
-	*outside.Forwarder
-	listen   string        // the local address that the user has chosen; may be empty
-	client   *redis.Client // for our own commands
-	password string        // the password of a private server; the application does not need it
-}
-
-// openOutside opens a local address for a Redis server of the user.
-func (f *redisFront) openOutside(ctx context.Context, text string) error {
-	if !strings.Contains(text, "://") {
-		text = "redis://" + text
-	}
-	u, err := url.Parse(text)
-	if err != nil {
-		return settingError("cannot read the address of a Redis server: %w", errors.Unwrap(err)) // err itself contains the password
-	}
-	query := u.Query()
-	unchecked := query.Get("skip_verify") == "true" || strings.HasSuffix(strings.ToLower(query.Get("ssl_cert_reqs")), "none")
-	for name := range query {
-		if name == "skip_verify" || strings.HasPrefix(name, "ssl_") {
-			query.Del(name) // the application connects to this machine without TLS
-		}
-	}
-	own := *u
-	own.RawQuery = "" // other libraries have options that go-redis rejects
-	options, err := redis.ParseURL(own.String())
-	if err != nil {
-		return settingError("cannot use the Redis address %s: %w", u.Redacted(), err)
-	}
-	if options.TLSConfig != nil {
-		options.TLSConfig.InsecureSkipVerify = unchecked //nolint:gosec // as the user's URL says
-	}
-	u.RawQuery = query.Encode()
-	f.url, f.client = *u, redis.NewClient(options)
-	f.url.Scheme = "redis" // the application connects to this machine without TLS
-	dial := func(ctx context.Context) (net.Conn, error) {
-		if options.TLSConfig != nil {
-			return (&tls.Dialer{Config: options.TLSConfig}).DialContext(ctx, "tcp", options.Addr)
-		}
-		return (&net.Dialer{}).DialContext(ctx, options.Network, options.Addr)
-	}
-	return f.open(ctx, u.Redacted(), dial)
-}
-
-// openPrivate opens a local address for a server that this program has started.
-func (f *redisFront) openPrivate(ctx context.Context, c *local.Cluster, name string) error {
-	addr, err := c.NodeAddr(name)
-	if err != nil {
-		return err
-	}
-	f.password = c.Password()
-	f.url = url.URL{Scheme: "redis", Host: addr, Path: "/0"}
-	f.client = redis.NewClient(&redis.Options{Addr: addr, Password: f.password})
-	return f.open(ctx, addr, func(ctx context.Context) (net.Conn, error) {
-		return wire.Login(f.password).Dial(ctx, "", addr)
-	})
-}
-
-func (f *redisFront) open(ctx context.Context, name string, dial func(context.Context) (net.Conn, error)) error {
-	mode, err := f.mode(ctx)
-	if err == nil && mode != "" && mode != "standalone" {
-		err = fmt.Errorf("it is a %s, and its clients connect to servers that chaos does not see: give the address of a single server or a master", mode)
-	}
-	if err != nil {
-		return errors.Join(settingError("cannot use Redis at %s: %w", name, err), f.client.Close())
-	}
-	if f.Forwarder, err = outside.Open("redis", outside.Server{Dial: dial, Listen: f.listen}, ""); err != nil {
-		return errors.Join(err, f.client.Close())
-	}
-	f.addr = f.Forwarder.Addr()
-	return nil
-}
-
-// mode returns standalone, sentinel or cluster.
-func (f *redisFront) mode(ctx context.Context) (string, error) {
-	// Every user may use HELLO, but some may not use INFO. Before version 6, there is no HELLO.
-	if hello, err := f.client.Do(ctx, "HELLO").Result(); err == nil {
-		if about, ok := hello.(map[any]any); ok {
-			return fmt.Sprint(about["mode"]), nil
-		}
-	}
-	info, err := f.client.InfoMap(ctx, "server").Result()
-	return info["Server"]["redis_mode"], err
-}
-
-// watch lets the trial see each command to the Redis servers.
-func (lab *Lab) watch(ctx context.Context) error {
-	list, err := lab.redis[0].client.Command(ctx).Result()
-	if err != nil {
-		return settingError("cannot read the list of commands from Redis: allow the user to run COMMAND: %w", err)
-	}
-	lab.commands = newCommands(list)
-	for node, f := range lab.redis {
-		f.Witness.Store(new(func(near, far net.Conn) net.Conn {
-			t := lab.trial.Load()
-			if t.isDown() {
-				_ = far.Close()
-			}
-			return witness.New(far, t.connect(near, node, f.password).decide)
-		}))
-	}
-	return nil
-}
-
-func (f *redisFront) close() {
-	f.Forwarder.Close()
-	_ = f.client.Close()
-}
-
-// openPostgres opens a local address for a PostgreSQL server.
-func openPostgres(text, listen string, connect func(net.Addr) postgres.Session) (*forwarder, *postgres.Proxy, error) {
-	if !strings.Contains(text, "://") {
-		text = "postgres://" + text
-	}
-	u, err := url.Parse(text)
-	if err != nil {
-		return nil, nil, settingError("PostgreSQL address: %w", err)
-	}
-	if !isPostgres(u.Scheme) || u.Hostname() == "" {
-		return nil, nil, settingError("PostgreSQL address %s: use host:port or a URL such as postgres://user:password@host:port/name", u.Redacted())
-	}
-	if u.Port() == "" {
-		u.Host = net.JoinHostPort(u.Hostname(), "5432")
-	}
-	config := postgres.Config{Server: u.Host, Listen: withLoopback(listen), Connect: connect}
-	query := u.Query()
-	switch mode := query.Get("sslmode"); mode {
-	case "require", "prefer", "allow":
-		config.TLS = &tls.Config{InsecureSkipVerify: true} //nolint:gosec // as the user's sslmode says
-		config.PlainToo = mode != "require"
-	case "verify-full", "verify-ca":
-		config.TLS = &tls.Config{}
-	}
-	query.Set("sslmode", "disable") // the connection between the application and this machine has no TLS
-	u.RawQuery = query.Encode()
-	p, err := postgres.Open(config)
-	if err != nil {
-		return nil, nil, err
-	}
-	return &forwarder{addr: p.Addr(), url: *u}, p, nil
-}

@@ -2,6 +2,7 @@ package app
 
 import (
 	"bytes"
+	"context"
 	"crypto/tls"
 	"fmt"
 	"io"
@@ -48,11 +49,11 @@ func TestLocksAreSeen(t *testing.T) {
 		want           []string // key, owner, lease, end
 	}{
 		{"plain", "SET a me NX PX 9000; SET a you NX; DEL a", []string{"a me 9s deleted"}},
-		{"old", "SETNX a me; SETNX a you; PEXPIRE a 9000; DEL a", []string{"a me 0s deleted"}},
+		{"old", "SETNX a me; SETNX a you; PEXPIRE a 9000; DEL a", []string{"a me 9s deleted"}},
 		{"options", "SET a me EX 9 NX; FLUSHDB; SET a you NX GET", []string{"a me 9s removed by somebody else", "a you 0s never released"}},
 		{"other databases", "SET a me NX; SELECT 99; SELECT 2; SET a you NX; FLUSHDB; RESET; DEL a", []string{"a me 0s deleted", "db2:a you 0s removed by somebody else"}},
 		{"RESP 3", "HELLO 3; SUBSCRIBE news; SET a me NX; DEL a", []string{"a me 0s deleted"}},
-		{"transaction", "MULTI; SET a me NX; EXEC; WATCH a; MULTI; DEL a; EXEC", []string{"a me 0s deleted"}},
+		{"transaction", "MULTI; SET a me NX; EXEC; WATCH a; MULTI; DEL a; EXEC", []string{"a me 0s released"}},
 		{"other database in a transaction", "MULTI; SELECT 2; SET a me NX; EXEC; DEL a; SELECT 0; SET a you NX", []string{"db2:a me 0s deleted", "a you 0s never released"}},
 		{"replies off", "CLIENT REPLY OFF; SET a me NX; CLIENT REPLY ON; DEL a", []string{"a me 0s deleted"}},
 		{"undeclared key", "SET a me NX; EVAL return(redis.call('del',ARGV[1])) 0 a", []string{"a me 0s deleted"}},
@@ -190,7 +191,7 @@ func withTLS(t *testing.T, addr string) string {
 	return l.Addr().String()
 }
 
-// Sentinels and cluster nodes are rejected, because their clients also connect to other servers. A
+// Sentinels and cluster nodes are rejected if they know no master. A
 // server is also rejected if the user may not run COMMAND.
 func TestRefusedServers(t *testing.T) {
 	plain := redistest.Start(t)
@@ -227,10 +228,12 @@ func TestRefusedServers(t *testing.T) {
 	}
 }
 
-// BenchmarkForwarder compares the throughput through a forwarder with that of a direct connection.
+// BenchmarkForwarder compares the throughput through a forwarder with that of a direct connection,
+// and of a plain TCP relay.
 func BenchmarkForwarder(b *testing.B) {
 	server := redistest.Start(b)
 	forwarder := redisLab(b, server.Addr).redis[0].addr
+	plain := plainRelay(b, server.Addr)
 	release := redis.NewScript(`if redis.call("get", KEYS[1]) == ARGV[1] then return redis.call("del", KEYS[1]) end return 0`)
 	for _, bench := range []struct {
 		name string
@@ -248,9 +251,9 @@ func BenchmarkForwarder(b *testing.B) {
 		server.Set(b.Context(), "stock:1", 1, 0)
 		for _, clients := range []int{1, 50} {
 			b.Run(fmt.Sprintf("%s/%d", bench.name, clients), func(b *testing.B) {
-				var rate [2]float64
+				var rate [3]float64
 				for range 3 { // alternate, so that a busy machine slows both down
-					for i, addr := range []string{server.Addr, forwarder} {
+					for i, addr := range []string{server.Addr, forwarder, plain} {
 						rate[i] += throughput(b, addr, clients, bench.do)
 					}
 				}
@@ -258,9 +261,19 @@ func BenchmarkForwarder(b *testing.B) {
 				b.ReportMetric(rate[0]/3, "direct/s")
 				b.ReportMetric(rate[1]/3, "forwarder/s")
 				b.ReportMetric(rate[1]/rate[0], "ratio")
+				b.ReportMetric(rate[1]/rate[2], "of-relay")
 			})
 		}
 	}
+}
+
+func plainRelay(b *testing.B, addr string) string {
+	f, err := outside.Open("relay", outside.Server{Dial: func(context.Context) (net.Conn, error) { return net.Dial("tcp", addr) }}, "")
+	if err != nil {
+		b.Fatal(err)
+	}
+	b.Cleanup(f.Close)
+	return f.Addr()
 }
 
 // throughput returns the number of calls in a second.
@@ -298,7 +311,7 @@ func BenchmarkDecide(b *testing.B) {
 			var conn *redisConn
 			for i := range b.N {
 				if i%maxWrites == 0 {
-					conn = newTrial(Quiet, lab.commands, 1, nil).connect(nil, 0, "")
+					conn = &redisConn{Trial: newTrial(Quiet, lab.commands, 1, nil), lab: lab, front: lab.redis[0]}
 				}
 				if o := conn.decide(words); o.Done != nil {
 					_, _ = o.Done(nil, nil, []byte("+OK\r\n"))

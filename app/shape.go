@@ -1,7 +1,6 @@
 package app
 
 import (
-	"slices"
 	"strings"
 	"unicode"
 )
@@ -87,38 +86,6 @@ func contains(key, value string) bool {
 			return true
 		}
 	}
-}
-
-// wordIndex maps each word to the locks that have it in their key. Keys without a number or id are
-// also under "".
-type wordIndex map[string][]string
-
-func (x wordIndex) add(name string) {
-	words := valuesOf(name)
-	if !strings.Contains(keyPattern(name), "*") {
-		words = append(words, "")
-	}
-	slices.Sort(words)
-	for _, w := range slices.Compact(words) {
-		x[w] = append(x[w], name)
-	}
-}
-
-// candidates returns the locks that may protect a write, because their keys contain
-// w.Values[value]. If value is -1, it returns the locks whose keys have no number or id.
-func (x wordIndex) candidates(w *Write, value int) []string {
-	if value < 0 {
-		return x[""]
-	}
-	if value >= len(w.Values) {
-		return nil
-	}
-	v := w.Values[value]
-	words := valuesOf(v)
-	if len(words) == 0 {
-		return nil
-	}
-	return slices.DeleteFunc(slices.Clone(x[words[0]]), func(name string) bool { return !contains(name, v) })
 }
 
 func alphanumeric(b byte) bool {

@@ -2,6 +2,7 @@ package app
 
 import (
 	"context"
+	"regexp"
 	"time"
 
 	"lockchaos/app/postgres"
@@ -10,6 +11,7 @@ import (
 // sqlConn is one connection of the application to PostgreSQL.
 type sqlConn struct {
 	*Trial
+	from *sender
 	// The fields below are guarded by Trial.mu.
 	open    []*Write // changes of the open transaction
 	refused *Write   // a stale write of the open transaction that changed nothing
@@ -19,19 +21,26 @@ type sqlConn struct {
 // Send records a write, and may delay it.
 func (s *sqlConn) Send(ctx context.Context, st postgres.Statement) func(postgres.Outcome) {
 	var w *Write
+	s.seen.Add(1)
 	if st.Kind == postgres.Write {
-		w = s.write(ctx, "", st.Text, st.Values)
+		w = &Write{Text: st.Text, Values: st.Values, from: s.from}
+		s.write(ctx, w)
+	} else if s.gate != nil {
+		s.gate.reachStatement(ctx, st, s.hasChanges())
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	sent := time.Now()
-	if s.known != nil && (st.Kind == postgres.Write || st.Kind == postgres.Lock) {
-		s.unanswered[s] = sent
+	if st.Kind == postgres.Write || st.Kind == postgres.Lock || s.gate != nil {
+		s.unanswered[s.from] = sent
 	}
 	return func(o postgres.Outcome) {
 		s.mu.Lock()
 		defer s.mu.Unlock()
-		delete(s.unanswered, s)
+		s.replied(s.from)
+		if o.Error == "" {
+			s.noteAdvisory(st, sent)
+		}
 		if w != nil {
 			s.recordResult(w, o)
 		}
@@ -59,7 +68,7 @@ func (s *sqlConn) Send(ctx context.Context, st postgres.Statement) func(postgres
 func (s *sqlConn) recordResult(w *Write, o postgres.Outcome) {
 	w.Unknown = o.Error == postgres.NoReply
 	switch {
-	case o.Error != "" || o.Rows == 0:
+	case o.Error != "" || o.Rows == 0 && !uncounted.MatchString(w.Text):
 		w.Accepted = time.Time{} // the server undid the write
 	case o.InTransaction:
 		s.open = append(s.open, w)
@@ -68,22 +77,18 @@ func (s *sqlConn) recordResult(w *Write, o postgres.Outcome) {
 	}
 }
 
-// blocked reports whether a statement has waited for its reply for longer than finish. mu is held.
-func (t *Trial) blocked() bool {
-	for _, asked := range t.unanswered {
-		if time.Since(asked) > finish {
-			return true
-		}
-	}
-	return false
+// uncounted matches the writes for which the server reports no number of rows.
+var uncounted = regexp.MustCompile(`(?i)^(CALL|DO|TRUNCATE)\b`)
+
+// hasChanges reports whether the open transaction has changed data.
+func (s *sqlConn) hasChanges() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return len(s.open) > 0
 }
 
 // Lost records that the proxy no longer sees the writes of this connection.
-func (s *sqlConn) Lost(reason error) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.Unseen = append(s.Unseen, "PostgreSQL: "+reason.Error())
-}
+func (s *sqlConn) Lost(reason error) { s.missed("PostgreSQL: " + reason.Error()) }
 
 // Close does nothing: writes that were not committed count as not accepted.
 func (s *sqlConn) Close() {}

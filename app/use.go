@@ -40,6 +40,8 @@ func (h *Hold) Used() float64 {
 		return 0
 	case !h.triedAfterLoss.IsZero():
 		return float64(h.triedAfterLoss.Sub(h.From)) / float64(h.Lease)
+	case !h.shortened.IsZero():
+		return float64(h.shortened.Sub(h.From)) / float64(h.Lease)
 	case h.End == Expired || h.To.IsZero():
 		return 1
 	}
@@ -54,10 +56,11 @@ func (h *Hold) Took() time.Duration {
 	return h.To.Sub(h.From)
 }
 
-func (k *Knowledge) use(kind *Kind, trials []*Trial, uses []usages) Use {
+func useOf(kind *Kind) Use {
 	u := Use{Holds: len(kind.Holds), Refused: kind.Refused}
 	shares := make([]float64, 0, len(kind.Holds))
 	for _, h := range kind.Holds {
+		u.Lease = max(u.Lease, h.Lease)
 		if h.Wait > 0 {
 			u.Waited++
 			u.Wait = max(u.Wait, h.Wait)
@@ -65,7 +68,6 @@ func (k *Knowledge) use(kind *Kind, trials []*Trial, uses []usages) Use {
 		if h.To.IsZero() && (h.Lease == 0 || time.Now().Before(h.Until)) { // the owner may still release the lock
 			continue
 		}
-		u.Lease = max(u.Lease, h.Lease)
 		shares = append(shares, h.Used())
 		switch {
 		case h.Late:
@@ -87,22 +89,5 @@ func (k *Knowledge) use(kind *Kind, trials []*Trial, uses []usages) Use {
 	u.Median, u.P99, u.Longest = at(0.5), at(0.99), at(1)
 	holds := slices.SortedFunc(slices.Values(kind.Holds), func(a, b *Hold) int { return cmp.Compare(b.Used(), a.Used()) })
 	u.Closest = holds[:min(len(holds), maxClosest)]
-	for i, t := range trials {
-		for _, w := range t.Writes {
-			for _, g := range k.Guards[w.Text] {
-				if g.Lock != kind.Pattern || w.Accepted.IsZero() {
-					continue
-				}
-				for _, l := range uses[i].candidates(w, g.Value) {
-					if h := l.at(w.Sent); h != nil && l.kind == kind.Pattern {
-						u.Writes++
-						if !h.To.IsZero() && w.Accepted.After(h.To) {
-							u.Early++
-						}
-					}
-				}
-			}
-		}
-	}
 	return u
 }

@@ -2,11 +2,15 @@ package app
 
 import (
 	"context"
+	"fmt"
+	"io"
 	"maps"
 	"slices"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
+
+	"lockchaos/internal/concurrent"
 )
 
 // Watcher records how the locks of a running system are used. It disturbs nothing.
@@ -23,9 +27,13 @@ func OpenWatcher(ctx context.Context, s Servers, window time.Duration) (*Watcher
 	if err != nil {
 		return nil, err
 	}
-	w := &Watcher{Lab: lab, trial: newTrial(Quiet, lab.commands, lab.quorum(), nil), window: window}
-	w.trial.ctx = ctx
-	lab.trial.Store(w.trial)
+	w := &Watcher{Lab: lab, trial: lab.trial.Load(), window: window}
+	w.trial.forget(time.Now().Add(-window))
+	go func() {
+		for concurrent.Sleep(ctx, min(max(window/10, 10*time.Millisecond), time.Minute)) == nil && !lab.isClosed() {
+			w.trial.forget(time.Now().Add(-window))
+		}
+	}()
 	return w, nil
 }
 
@@ -42,23 +50,33 @@ func (w *Watcher) Addresses() [][2]string {
 }
 
 // Locks returns how the locks were used within the window.
-func (w *Watcher) Locks() []Lock {
-	return learn([]*Trial{w.trial.recent(time.Now().Add(-w.window))}).List()
+func (w *Watcher) Locks() []Lock { return w.learn().List() }
+
+// Write prints how the locks were used within the window, and which other keys may be locks.
+func (w *Watcher) Write(out io.Writer) {
+	known := w.learn()
+	switch {
+	case len(known.Locks)+len(known.advisory) > 0:
+	case len(known.doubts) > 0:
+		fmt.Fprintln(out, "no key proved to be a lock")
+	default:
+		fmt.Fprintln(out, "no lock was used")
+	}
+	known.write(out)
 }
 
-// recent forgets everything that ended before from, and returns a copy of what remains.
-func (t *Trial) recent(from time.Time) *Trial {
+func (w *Watcher) learn() *Knowledge {
+	w.trial.forget(time.Now().Add(-w.window))
+	return learn([]*Trial{w.trial.snapshot()})
+}
+
+// snapshot returns a copy of the record, so that clients need not wait while it is read.
+func (t *Trial) snapshot() *Trial {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.Holds = slices.DeleteFunc(t.Holds, func(h *Hold) bool { return !h.To.IsZero() && h.To.Before(from) })
-	t.Writes = slices.DeleteFunc(t.Writes, func(w *Write) bool { return w.Sent.Before(from) })
-	maps.DeleteFunc(t.locks, func(_ string, l *lock) bool {
-		l.refused = slices.DeleteFunc(l.refused, func(at time.Time) bool { return at.Before(from) })
-		l.former = slices.DeleteFunc(l.former, func(h *Hold) bool { return h.To.Before(from) })
-		maps.DeleteFunc(l.firstRefused, func(_ string, first time.Time) bool { return first.Before(from) })
-		return len(l.open) == 0 && len(l.refused) == 0 && len(l.former) == 0
-	})
 	c := newTrial(t.Fault, t.commands, t.quorum, nil)
+	c.names, c.budget, c.advisory = t.names, t.budget, maps.Clone(t.advisory)
+	c.habits.add(t.habits)
 	for _, h := range t.Holds {
 		c.Holds = append(c.Holds, new(*h))
 	}

@@ -33,6 +33,9 @@ if [ "$for" = test ]; then
 	command -v chromium >/dev/null 2>&1 || command -v chromium-browser >/dev/null 2>&1 ||
 		command -v google-chrome >/dev/null 2>&1 || missing="$missing chromium"
 	need curl curl
+	need mariadb mariadb-client-core
+	[ -x /usr/sbin/mariadbd ] || missing="$missing mariadb-server-core"
+	[ -d /usr/lib/python3/dist-packages/sqlalchemy ] || missing="$missing python3-sqlalchemy"
 	docker compose version >/dev/null 2>&1 || need docker-compose docker-compose
 	need node nodejs
 	need etcd etcd-server

@@ -26,6 +26,13 @@ type Config struct {
 	TLS *tls.Config
 	// PlainToo allows connections that are not encrypted if the server has no TLS.
 	PlainToo bool
+	// Settings say how to connect to the server. If they are set, Server only names it in messages, and
+	// TLS and PlainToo have no effect.
+	Settings *pgconn.Config
+	// Admit refuses a client by returning an error. It may be nil.
+	Admit func(client net.Conn) error
+	// Database is told the database that each client asks for. It may be nil.
+	Database func(name string)
 	// Listen is the address for clients. If it is empty, a free port of 127.0.0.1 is chosen.
 	Listen string
 	// Connect is called for each new connection, before its login.
@@ -159,11 +166,19 @@ const (
 
 func (p *Proxy) serve(client net.Conn) {
 	startup, code, err := readStartup(client)
+	if err == nil && p.config.Admit != nil {
+		err = p.config.Admit(client)
+	}
 	if err != nil {
 		sendError(client, err)
 		return
 	}
-	raw, err := (&net.Dialer{}).DialContext(p.ctx, p.network, p.address)
+	var raw net.Conn
+	if p.config.Settings != nil {
+		raw, err = dial(p.ctx, p.config.Settings)
+	} else {
+		raw, err = (&net.Dialer{}).DialContext(p.ctx, p.network, p.address)
+	}
 	if err != nil {
 		sendError(client, fmt.Errorf("the proxy cannot connect to PostgreSQL at %s: %w", p.config.Server, err))
 		return
@@ -173,7 +188,7 @@ func (p *Proxy) serve(client net.Conn) {
 		return
 	}
 	server := raw
-	if p.config.TLS != nil {
+	if p.config.TLS != nil && p.config.Settings == nil {
 		if server, err = p.encrypt(raw); err != nil {
 			sendError(client, fmt.Errorf("the proxy cannot use TLS with PostgreSQL at %s: %w", p.config.Server, err))
 			return
@@ -186,6 +201,9 @@ func (p *Proxy) serve(client net.Conn) {
 	if code == cancelRequest {
 		_, _ = io.Copy(io.Discard, server) // the server closes the connection when it has handled the request
 		return
+	}
+	if m := new(pgproto3.StartupMessage); p.config.Database != nil && m.Decode(startup[4:]) == nil {
+		p.config.Database(cmp.Or(m.Parameters["database"], m.Parameters["user"]))
 	}
 	ctx, cancel := context.WithCancel(p.ctx)
 	defer cancel()

@@ -21,61 +21,102 @@ import (
 	"lockchaos/results"
 )
 
+// appOptions are the flags of the command app.
+type appOptions struct {
+	servers                       app.Servers
+	series                        app.Series
+	copies                        app.Twice
+	only                          []string
+	twice, verbose, requireAnswer bool
+	root                          string
+}
+
 func appCommand() *cobra.Command {
-	var servers app.Servers
-	var s app.Series
-	var only []string
-	var verbose, own bool
-	var root string
+	var o appOptions
 	cmd := &cobra.Command{
 		Use:   "app [flags] -- COMMAND",
-		Short: "Remove the locks of your application, and see whether its tests notice",
-		Long: "app first runs a command, such as the tests of your application, a few times without a fault. It\n" +
-			"finds the locks that the command uses in Redis, and the writes that they protect. Then it runs\n" +
-			"the command again for each fault of the locks, and reports whether wrong data was written.\n\n" +
+		Short: "Find out whether an expired lock damages the data of your application",
+		Long: "app really runs COMMAND many times, with all its effects. Use test data, and mocks of your vendors.\n\n" +
+			"With --twice, COMMAND is one job or one request. Two copies run one after the other, and then\n" +
+			"overlapped: the first stops before each of its effects in turn, its lease ends, and the second\n" +
+			"runs. An outcome that no serial order gives is damage. Exit code: 1 damage, 0 none, 2 no answer.\n\n" +
+			"Without --twice, COMMAND is a test in which several clients want one lock. It runs a few times\n" +
+			"without a fault, and then with each fault of its locks.\n\n" +
 			"The command gets the addresses of its servers in REDIS_URL, REDIS_ADDR, REDIS_HOST, REDIS_PORT,\n" +
 			"DATABASE_URL, PGHOST and PGPORT. If you set them, chaos uses the servers that they name.\n" +
 			"Without them, and without --redis and --postgres, it starts private servers.",
-		Args: needsArgs("a command, for example: chaos app -- go test -count=1 ./...", 0),
+		Example: `  chaos app --twice --setup "python3 manage.py migrate" -- python3 manage.py send_invoices
+  chaos app --twice --serve "python3 server.py" -- curl -X POST localhost:8000/redeem
+  chaos app --require-answer -- go test -count=1 ./...`,
+		Args: needsArgs("a command, for example: chaos app --twice -- python3 job.py", 0),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			s.Args = args
-			if verbose {
-				s.Show = cmd.ErrOrStderr()
+			o.series.Args = args
+			if o.verbose {
+				o.series.Show = cmd.ErrOrStderr()
 			}
-			switch {
-			case s.Quiet < 1:
-				return usage(fmt.Errorf("--quiet %d: at least one run without a fault is needed, to find the locks", s.Quiet))
-			case s.Stop < 0 || s.Stop == 0 && cmd.Flags().Changed("timeout"):
-				return usage(fmt.Errorf("--timeout %v: use a positive time", s.Stop))
-			}
-			for _, v := range s.Env {
-				name, value, _ := strings.Cut(v, "=")
-				if value != "redis" && value != "postgres" && !strings.Contains(value, "{redis}") && !strings.Contains(value, "{postgres}") || name == "" {
-					return usage(fmt.Errorf("--env %s: use NAME=redis, NAME=postgres, or NAME= and a text with {redis} or {postgres}", v))
-				}
-			}
-			var err error
-			if s.Faults, err = chosenFaults(only); err != nil {
+			if err := o.check(cmd.Flags()); err != nil {
 				return usage(err)
 			}
-			return runApp(cmd.Context(), cmd.OutOrStdout(), servers, s, root, own)
+			return o.run(cmd.Context(), cmd.OutOrStdout())
 		},
 	}
-	flags := cmd.Flags()
-	addServers(flags, &servers, &own)
+	flags, s := cmd.Flags(), &o.series
+	addServers(flags, &o.servers)
+	flags.BoolVar(&o.twice, "twice", false, "overlap two copies of a job or request, and compare the outcome; needs no test")
+	flags.StringVar(&o.copies.Serve, "serve", "", "with --twice: a shell `command` that starts the server for the request; with {port}, each copy gets its own")
+	flags.StringVar(&o.copies.Check, "check", "", "with --twice: a shell `command` that fails if the data is wrong, or prints values to compare")
+	flags.IntVar(&o.copies.Stops, "stops", app.DefaultStops, "with --twice: the maximum number of points at which the first copy is stopped")
+	flags.StringVar(&s.Setup, "setup", "", "a shell `command` that creates the starting state once; private servers are restored to it")
+	flags.StringVar(&s.Reset, "reset", "", "a shell `command` that restores the starting state of your own servers and files before each run")
+	flags.StringArrayVar(&o.servers.Through, "through", nil, "another TCP service, as `NAME=ADDRESS`; the command gets the address of a relay in NAME, NAME_HOST and NAME_PORT")
+	flags.BoolVar(&o.requireAnswer, "require-answer", false, "end with exit code 2 if nothing was proved")
 	flags.StringArrayVar(&s.Env, "env", nil, "a variable that gets an address, as NAME=redis or 'NAME=jdbc:postgresql://{postgres}/app'")
-	flags.StringSliceVar(&only, "only", nil, "run only these experiments: "+strings.Join(faultNames(), ", "))
+	flags.StringSliceVar(&o.only, "only", nil, "run only these experiments: "+strings.Join(faultNames(), ", "))
 	flags.IntVar(&s.Quiet, "quiet", 3, "number of runs without a fault")
-	flags.DurationVar(&s.Stop, "timeout", 0, "maximum time for one run of the command (default: 30 s plus five times a run without a fault)")
-	flags.StringVar(&root, "results", "results/app", "directory for the reports")
-	flags.BoolVarP(&verbose, "verbose", "v", false, "show the output of the command")
+	flags.DurationVar(&s.Stop, "timeout", 0, "maximum time for one run of the command (default: at least 30 s plus five times a run without a fault)")
+	flags.StringVar(&o.root, "results", "results/app", "directory for the reports")
+	flags.BoolVarP(&o.verbose, "verbose", "v", false, "show the output of the command")
 	return cmd
+}
+
+func (o *appOptions) check(flags *pflag.FlagSet) (err error) {
+	s := &o.series
+	switch {
+	case s.Quiet < 1:
+		return fmt.Errorf("--quiet %d: at least one run without a fault is needed, to find the locks", s.Quiet)
+	case s.Stop < 0 || s.Stop == 0 && flags.Changed("timeout"):
+		return fmt.Errorf("--timeout %v: use a positive time", s.Stop)
+	case o.copies.Stops < 1:
+		return fmt.Errorf("--stops %d: use a positive number", o.copies.Stops)
+	case o.twice && (flags.Changed("only") || flags.Changed("quiet")):
+		return errors.New("--only and --quiet are for the experiments on a test: leave them out with --twice")
+	case o.copies.Serve != "" && strings.Contains(o.copies.Serve, "{port}") != strings.Contains(strings.Join(s.Args, " "), "{port}"):
+		return errors.New("write {port} both in --serve and in the command, or in neither")
+	}
+	for _, name := range []string{"serve", "check", "stops"} {
+		if flags.Changed(name) && !o.twice {
+			return fmt.Errorf("--%s needs --twice", name)
+		}
+	}
+	places := []string{"{redis}", "{postgres}"}
+	for _, service := range o.servers.Through {
+		name, _, _ := strings.Cut(service, "=")
+		places = append(places, "{"+name+"}")
+	}
+	for _, v := range s.Env {
+		name, value, _ := strings.Cut(v, "=")
+		if value != "redis" && value != "postgres" && !slices.ContainsFunc(places, func(p string) bool { return strings.Contains(value, p) }) || name == "" {
+			return fmt.Errorf("--env %s: use NAME=redis, NAME=postgres, or NAME= and a text with %s", v, strings.Join(places, " or "))
+		}
+	}
+	s.Faults, err = chosenFaults(o.only)
+	return err
 }
 
 // consent returns an error if a server is on another machine, unless the user has set
 // --i-own-these-servers.
-func consent(servers app.Servers, own bool, what string) error {
-	if far := servers.Remote(); len(far) > 0 && !own {
+func consent(servers app.Servers, what string) error {
+	if far := servers.Remote(); len(far) > 0 && !servers.Owned {
 		return usage(fmt.Errorf("these servers are not on this machine, and others may use them: %s. chaos would %s\nTo allow this, add --%s",
 			strings.Join(far, ", "), what, ownFlag))
 	}
@@ -83,12 +124,15 @@ func consent(servers app.Servers, own bool, what string) error {
 }
 
 // addServers adds the flags for the servers of an application.
-func addServers(flags *pflag.FlagSet, servers *app.Servers, own *bool) {
-	flags.StringArrayVar(&servers.Redis, "redis", nil, "the application's Redis, as host:port or a URL; repeat the flag for the servers of a Redlock")
+func addServers(flags *pflag.FlagSet, servers *app.Servers) {
+	flags.StringArrayVar(&servers.Redis, "redis", nil, "the application's Redis, Sentinel or cluster node, as host:port or a URL; repeat the flag for the servers of a Redlock")
 	flags.StringVar(&servers.Postgres, "postgres", "", "the application's PostgreSQL, as host:port or a URL")
 	flags.StringArrayVar(&servers.Listen, "listen", nil, "the address that the application uses for its Redis, as port or host:port (default: a free port); repeat the flag for several servers")
 	flags.StringVar(&servers.ListenPostgres, "listen-postgres", "", "the same for its PostgreSQL")
-	flags.BoolVar(own, ownFlag, false, "allow the use of servers that are not on this machine")
+	flags.StringArrayVar(&servers.Names.Locks, "lock", nil, "a `pattern` for keys that are locks, such as 'user:*'")
+	flags.StringArrayVar(&servers.Names.Ignore, "ignore", nil, "a `pattern` for keys that are no locks; app --twice also leaves such keys, tables and columns out of the comparison")
+	flags.BoolVar(&servers.AnyUser, "any-user", false, "let other users of this machine use the proxies, even where chaos logs in for them")
+	flags.BoolVar(&servers.Owned, ownFlag, false, "allow the use of servers that are not on this machine")
 }
 
 func faultNames() []string {
@@ -113,12 +157,13 @@ func chosenFaults(only []string) ([]app.Fault, error) {
 	return chosen, nil
 }
 
-func runApp(ctx context.Context, out io.Writer, servers app.Servers, s app.Series, root string, own bool) error {
-	servers.FillFromEnv(os.Getenv)
-	if err := consent(servers, own, `make experiments:
-  - remove locks that the command uses, and other locks with similar keys: delete and replace the keys
+func (o *appOptions) run(ctx context.Context, out io.Writer) error {
+	o.servers.FillFromEnv(os.Getenv)
+	if err := consent(o.servers, `make experiments:
+  - run the command many times, with all its effects
+  - delete and replace the locks that the command has taken
   - create keys such as lock:card:7~~owner, and delete them at the end of each run
-  - hold back writes of the command for up to a second`); err != nil {
+  - hold back writes of the command while a rival works`); err != nil {
 		return err
 	}
 	m, err := local.Open(ctx)
@@ -126,7 +171,7 @@ func runApp(ctx context.Context, out io.Writer, servers app.Servers, s app.Serie
 		return harness(err)
 	}
 	defer m.Close()
-	lab, err := app.Open(ctx, m, servers)
+	lab, err := app.Open(ctx, m, o.servers)
 	if err != nil {
 		return harness(err)
 	}
@@ -134,23 +179,46 @@ func runApp(ctx context.Context, out io.Writer, servers app.Servers, s app.Serie
 	if lab.PostgresError != nil {
 		fmt.Fprintln(out, "the command gets no PostgreSQL:", lab.PostgresError)
 	}
-	rep, failure := lab.Do(ctx, s, out)
-	if rep == nil {
-		return harness(failure)
+	if o.twice {
+		o.copies.Command, o.copies.Start = o.series.Command, o.series.Start
+		c, err := lab.Twice(ctx, o.copies, out)
+		if err == nil {
+			err = o.save(out, c.Save)
+		}
+		if err != nil {
+			return harness(err)
+		}
+		return concludeApp(out, c.Conclusion(), c.Verdict == app.Damage, c.Verdict == app.NoAnswer)
 	}
-	dir, err := results.NewBatch(root, time.Now())
-	if err == nil {
-		err = rep.Save(dir)
+	rep, err := lab.Do(ctx, o.series, out)
+	if rep != nil {
+		err = errors.Join(err, o.save(out, rep.Save))
 	}
 	if err != nil {
-		return harness(errors.Join(failure, err))
+		return harness(err)
 	}
-	fmt.Fprintln(out, "report:", filepath.Join(dir, page.File))
-	if failure != nil {
-		return harness(failure)
+	return concludeApp(out, rep.Conclusion(), rep.Broken(), o.requireAnswer && !rep.Answered())
+}
+
+func (o *appOptions) save(out io.Writer, write func(dir string) error) error {
+	dir, err := results.NewBatch(o.root, time.Now())
+	if err == nil {
+		err = write(dir)
 	}
-	if rep.Broken() {
+	if err == nil {
+		fmt.Fprintln(out, "report:", filepath.Join(dir, page.File))
+	}
+	return err
+}
+
+// concludeApp prints the last line, and returns the exit code.
+func concludeApp(out io.Writer, conclusion string, damage, open bool) error {
+	fmt.Fprintln(out, conclusion)
+	switch {
+	case damage:
 		return &exit{results.ExitUnexpected, nil}
+	case open:
+		return &exit{results.ExitInconclusive, nil}
 	}
 	return nil
 }

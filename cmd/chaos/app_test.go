@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/redis/go-redis/v9"
+
 	"lockchaos/internal/redistest"
 	"lockchaos/results"
 )
@@ -23,6 +25,11 @@ func TestAppRefuses(t *testing.T) {
 		{"--redis 127.0.0.1:1 -- true", "connection refused"},
 		{"--redis http://127.0.0.1 -- true", "http://127.0.0.1"},
 		{"--postgres mysql://127.0.0.1/shop -- true", "use host:port or a URL such as postgres://"},
+		{"--check true -- true", "--check needs --twice"},
+		{"--twice --only expire -- true", "leave them out with --twice"},
+		{"--twice --serve {port} -- true", "both in --serve and in the command"},
+		{"--through 3306 -- true", "use NAME=host:port"},
+		{"--through DB=127.0.0.1:70000 -- true", "between 1 and 65535"},
 		{"-- /nothing/here", "no such file"},
 		{"-- false", "the command fails without any fault"},
 		{"-- true", "sent nothing to Redis through chaos"},
@@ -37,8 +44,8 @@ func TestAppRefuses(t *testing.T) {
 	}
 }
 
-// If the program ends for any reason, the command and its children end, too. An interrupt also
-// removes the locks of the command.
+// If the program ends for any reason, the command and its children end, too. The keys of a quiet
+// run stay.
 func TestAppEnds(t *testing.T) {
 	t.Parallel()
 	for _, signal := range []os.Signal{os.Interrupt, os.Kill} {
@@ -64,8 +71,8 @@ touch "$1"
 				t.Fatal(err)
 			}
 			c.wait(t) // until all children have ended
-			if keys := redis.Info(t.Context(), "keyspace").Val(); signal == os.Interrupt && strings.Contains(keys, "keys=") {
-				t.Errorf("keys are left: %s", keys)
+			if keys := redis.Info(t.Context(), "keyspace").Val(); strings.Count(keys, "keys=1") != 2 {
+				t.Errorf("keys are missing: %s", keys)
 			}
 		})
 	}

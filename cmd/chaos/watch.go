@@ -20,7 +20,6 @@ func watchCommand() *cobra.Command {
 	var servers app.Servers
 	var metrics string
 	var window time.Duration
-	var own bool
 	cmd := &cobra.Command{
 		Use:   "watch --redis ADDRESS --listen PORT",
 		Short: "Record how a running system uses its locks",
@@ -30,19 +29,19 @@ func watchCommand() *cobra.Command {
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			switch {
-			case len(servers.Redis) == 0:
+			case len(servers.Redis) == 0 && servers.Postgres == "":
 				return errors.New("watch needs the address of a Redis: --redis host:port")
 			case window <= 0:
 				return fmt.Errorf("--window %v: use a positive time", window)
 			}
-			if err := consent(servers, own, "record the locks: each lock command runs in a transaction that also reads the lock"); err != nil {
+			if err := consent(servers, "record the locks: each lock command runs in a transaction that also reads the lock"); err != nil {
 				return err
 			}
 			return watch(cmd.Context(), cmd.OutOrStdout(), servers, metrics, window)
 		},
 	}
 	flags := cmd.Flags()
-	addServers(flags, &servers, &own)
+	addServers(flags, &servers)
 	flags.StringVar(&metrics, "metrics", "", "the address for Prometheus, as host:port (default: none)")
 	flags.DurationVar(&window, "window", 10*time.Minute, "length of the time window that the result covers")
 	return cmd
@@ -69,19 +68,7 @@ func watch(ctx context.Context, out io.Writer, servers app.Servers, metrics stri
 	for _, a := range w.Addresses() {
 		fmt.Fprintf(out, "%s forwards to %s\n", a[0], a[1])
 	}
-	for tick := time.Tick(window / 10); ctx.Err() == nil; {
-		select {
-		case <-tick:
-			w.Locks() // Locks also removes old data
-		case <-ctx.Done():
-		}
-	}
-	locks := w.Locks()
-	if len(locks) == 0 {
-		fmt.Fprintln(out, "no lock was used")
-	}
-	for _, l := range locks {
-		l.Write(out)
-	}
+	<-ctx.Done()
+	w.Write(out)
 	return nil
 }

@@ -1,0 +1,242 @@
+package app
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"lockchaos/app/internal/state"
+)
+
+// checkTable is the name of the output of Twice.Check in a state.
+const checkTable = "check"
+
+// effects sums up the writes of both copies.
+type effects struct {
+	accepted       map[string]int // by the class of the step
+	total, refused int
+	holds, busy    int // grants of locks, and refused tries
+}
+
+func (t *Trial) effects() effects {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	e := effects{accepted: map[string]int{}, holds: len(t.Holds)}
+	for _, w := range t.Writes {
+		switch _, acquires := t.acquires[w.script]; {
+		case w.opaque || w.Unknown || acquires:
+		case w.Accepted.IsZero():
+			e.refused++
+		default:
+			e.accepted[w.step().class]++
+			e.total++
+		}
+	}
+	for _, l := range t.locks {
+		e.busy += len(l.refused)
+	}
+	return e
+}
+
+var successStatus = regexp.MustCompile(`\b20\d$`)
+
+// ending is the answer of a copy to its caller, without numbers and ids: its exit code, and the last
+// line of its output.
+func (r *Result) ending() string {
+	return r.exit + " " + withoutRandomWords(successStatus.ReplaceAllString(r.lastLine(), "success"))
+}
+
+func (r *Result) lastLine() string {
+	text := strings.TrimSpace(r.stdout)
+	if json.Valid([]byte(text)) {
+		return shorten(text)
+	}
+	return text[strings.LastIndexByte(text, '\n')+1:]
+}
+
+// baseline compares the serial runs, at the point that of chooses.
+func (c *contest) baseline(of func(*round) state.State) *state.Baseline {
+	var states []state.State
+	for _, r := range c.serials {
+		states = append(states, of(r))
+	}
+	names := c.lab.servers.Names
+	return state.NewBaseline(c.serials[0].start, states, func(p state.Place) bool {
+		return len(names.Ignore) > 0 && slices.ContainsFunc([]string{p.String(), p.Table + " " + p.Column, p.Table + "." + p.Column}, names.ignored)
+	})
+}
+
+func afterBoth(r *round) state.State  { return r.end }
+func afterFirst(r *round) state.State { return r.half }
+
+// judge compares an overlapped run with the serial runs.
+func (c *contest) judge(r *round, at step) Stop {
+	s, serial := Stop{At: at.String(), Result: same}, c.serials[0]
+	switch {
+	case r.stoppedAt == nil:
+		if s.Result = notReached; at.kind == effectStep {
+			c.report.doubt("The command takes other steps in each run. If it keeps data elsewhere, add --reset.")
+		}
+		return s
+	case r.results[0].stopped+r.results[1].stopped > 0:
+		s.Result = unclear
+		c.report.doubt("A copy did not end within %v. Raise --timeout.", c.Stop.Round(time.Second))
+		return s
+	case r.second == waited:
+		s.Note = "the second copy had to wait"
+	case r.second == stuck:
+		s.Result, s.Note = unclear, "the second copy did not go on"
+		if c.serverCount() == 1 {
+			c.report.doubt("The server did not handle both requests at once. Write %s for its port, in --serve and in the command: each copy then gets its own server.", portMark)
+		} else {
+			c.report.doubt("The second copy waited for something that chaos does not see. If that is a service, add --through.")
+		}
+	}
+	c.doubtKeys(r)
+	got, want := r.trial.effects(), serial.trial.effects()
+	differences := c.baseline(afterBoth).Compare(serial.end, r.end)
+	gaveUp := c.gaveUp(r, at, got, want)
+	if gaveUp || got.refused > want.refused {
+		differences = slices.DeleteFunc(differences, c.isToken)
+	}
+	if gaveUp && len(differences) > 0 {
+		if once := slices.DeleteFunc(c.baseline(afterFirst).Compare(serial.half, r.end), c.isToken); len(once) == 0 || itemWise(differences, once) {
+			differences, s.Note = nil, "one copy was refused, and its work is missing"
+			if c.usual[r.results[0].ending()] && c.usual[r.results[1].ending()] {
+				c.report.note("A refused copy ended like a successful one. Its caller cannot know that the work is missing.")
+			}
+		}
+	}
+	for _, d := range differences {
+		s.Differences = append(s.Differences, Difference{d.String(), d.Want, d.Got})
+	}
+	if r.check != nil && r.check.Failed {
+		s.Differences = slices.Insert(s.Differences, 0, Difference{checkTable, "passes", "fails: " + shorten(r.check.Failure())})
+	}
+	if len(s.Differences) == 0 && r.repeats <= serial.repeats && got.refused <= want.refused && (got.total > want.total || len(c.opaque) > 0) {
+		s.Differences = c.doubleSuccess(r)
+	}
+	if len(s.Differences) > 0 {
+		s.Result, s.Outputs = damaged, []string{lastLines(r.results[0].Output), lastLines(r.results[1].Output)}
+	}
+	return s
+}
+
+// gaveUp reports whether one copy was seen not to do its work. Then the outcome of a single copy is
+// right, too. In a lost update, all writes of both copies are accepted.
+func (c *contest) gaveUp(r *round, at step, got, want effects) bool {
+	unusual := func(i int) bool {
+		steady := c.serials[0].results[i].ending() == c.serials[1].results[i].ending()
+		return !c.usual[r.results[i].ending()] && (steady || r.results[i].Failed)
+	}
+	complains := unusual(0) && r.trial.known.conceal || unusual(1)
+	switch {
+	case got.busy > want.busy && got.holds < want.holds:
+		return true
+	case want.total == 0 || len(c.opaque) > 0 && got.total >= want.total: // no proxy sees a refusal
+		return complains
+	}
+	return got.total < want.total && (complains || got.refused > want.refused || got.accepted[at.class] < want.accepted[at.class] || 2*got.total <= want.total)
+}
+
+var tokenName = regexp.MustCompile(`(?i)fenc|token(\b|_)|epoch|version|generation|revision|(\b|_)(lock|seq|term)(\b|_)`)
+
+// isToken reports whether a difference is a fencing token that a refused copy has used up.
+func (c *contest) isToken(d state.Difference) bool {
+	want, errWant := strconv.Atoi(d.Want)
+	got, errGot := strconv.Atoi(d.Got)
+	if errWant != nil || errGot != nil || d.Count || got <= want || got > want+2 || !tokenName.MatchString(d.String()) {
+		return false
+	}
+	c.report.note("%s is taken for a fencing token: it may be higher after a refused write.", shorten(d.String()))
+	return true
+}
+
+// itemWise reports whether a copy was refused for some rows of a column, and did its work for the others.
+// twice and once are the differences from the outcome of two copies and of one copy.
+func itemWise(twice, once []state.Difference) bool {
+	covers := func(these, those []state.Difference) bool {
+		return !slices.ContainsFunc(these, func(d state.Difference) bool {
+			return d.Count || slices.ContainsFunc(those, func(o state.Difference) bool { return o.Table == d.Table && o.Row == d.Row }) ||
+				!slices.ContainsFunc(those, func(o state.Difference) bool { return o.Table == d.Table && o.Column == d.Column })
+		})
+	}
+	return covers(twice, once) && covers(once, twice)
+}
+
+// doubleSuccess finds two copies that both did the work that only the first does in a serial order.
+// The data can be the same, as when one voucher is redeemed twice.
+func (c *contest) doubleSuccess(r *round) []Difference {
+	const name = "answers"
+	first, second := c.serials[0].results[0], c.serials[0].results[1]
+	switch won := first.ending(); {
+	case r.results[0].ending() != won && r.trial.known.conceal, r.results[1].ending() != won, c.lab.servers.Names.ignored(name):
+	case second.ending() != won && (c.Serve != "" || second.Failed):
+		return []Difference{{fmt.Sprintf("%s like %q", name, shorten(cmp.Or(first.lastLine(), first.exit))), "1", "2"}}
+	case len(c.opaque) == 0:
+		c.report.note("Both copies did work that only one does in a serial order. The compared data is the same, but any other effect happened twice.")
+	}
+	return nil
+}
+
+// doubtKeys reports keys that kept the second copy out, but whose lease was not ended.
+func (c *contest) doubtKeys(r *round) {
+	t := r.trial
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	for _, reason := range t.Unseen {
+		c.report.doubt("Not all writes were seen. %s.", reason)
+	}
+	for _, d := range c.known.doubts {
+		refused := slices.ContainsFunc(t.Writes, func(w *Write) bool {
+			return w.key != "" && w.Accepted.IsZero() && c.known.pattern(w.key) == strings.Split(d.Pattern, "#")[0]
+		})
+		if d.mayExclude && (refused && len(c.known.Locks) == 0 || r.second == waited && refused) {
+			c.report.doubt("%s, and otherwise --ignore.", d)
+		}
+	}
+}
+
+// conclude states the reach of the answer, and what keeps the runs from giving one.
+func (c *contest) conclude() {
+	rep, serial, b := c.report, c.serials[0], c.baseline(afterBoth)
+	rep.Locks, rep.Advisory, rep.Doubts, rep.Varying = c.known.List(), c.known.advisory, c.known.doubts, b.Varying()
+	rep.Observed = slices.DeleteFunc(c.lab.observed(), func(name string) bool { return slices.Contains(c.opaque, name) || c.lab.servers.Names.ignored(name) })
+	uncovered := rep.doubt
+	if c.Check != "" {
+		rep.Observed, uncovered = append(rep.Observed, "your check"), rep.note
+	} else if len(c.opaque) > 0 {
+		rep.doubt("chaos cannot read the data of %s. Add --check with a command that prints or checks it.", strings.Join(c.opaque, ", "))
+	}
+	for _, addr := range c.bypassed {
+		uncovered("The command reaches %s without chaos. Add --through NAME=%[1]s, or --ignore %[1]s.", addr)
+	}
+	for _, kind := range c.known.Locks {
+		if kind.unknown != "" {
+			rep.doubt("%s", kind.unknownCommand())
+		}
+	}
+	hidden := slices.ContainsFunc(rep.Varying, func(name string) bool { return strings.HasPrefix(name, checkTable+" ") })
+	compared := c.Check != "" && !hidden || slices.ContainsFunc(b.Changes(serial.start, serial.end), func(d state.Difference) bool {
+		_, err := strconv.ParseFloat(d.Got, 64)
+		return d.Table != checkTable || !d.Count && err == nil
+	})
+	switch {
+	case c.messages == 0:
+		rep.doubt("The command sent nothing through chaos. Give it the addresses with --env, --listen or --through.")
+	case hidden && c.Reset == "":
+		rep.doubt("The output of --check differs between serial runs. Add --reset for its data, or print only steady values.")
+	case !compared && len(rep.Varying) > 0:
+		rep.doubt("Each value that the command changes also differs between serial runs. Fix the starting state with --reset, or add a --check that fails on damage.")
+	case !compared:
+		rep.doubt("The command changed no data that chaos sees. Give it work with --setup, or add --through or --check.")
+	case !slices.ContainsFunc(rep.Stops, func(s Stop) bool { return s.Result != notReached }):
+		rep.doubt("The command has no step at which chaos can stop it. Name its lock with --lock, or its service with --through.")
+	}
+	rep.decide()
+}

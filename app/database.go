@@ -1,0 +1,146 @@
+package app
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"net"
+	"net/url"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+
+	"github.com/jackc/pgx/v5"
+
+	"lockchaos/app/postgres"
+)
+
+// databaseFront is the local address for the PostgreSQL server.
+type databaseFront struct {
+	forwarder
+	proxy    *postgres.Proxy
+	settings *pgx.ConnConfig // for connections to the server itself
+	private  bool
+	used     *sync.Map // the names of the databases that clients have asked for
+}
+
+// readPostgres reads an address together with the variables, such as PGSSLMODE, that complete it.
+func readPostgres(text string) (*url.URL, *pgx.ConnConfig, error) {
+	if !strings.Contains(text, "://") {
+		text = "postgres://" + text
+	}
+	u, err := url.Parse(text)
+	if err != nil {
+		return nil, nil, settingError("cannot read the address of PostgreSQL: %w", errors.Unwrap(err)) // err itself contains the password
+	}
+	if !isPostgres(u.Scheme) {
+		return nil, nil, settingError("PostgreSQL address %s: use host:port or a URL such as postgres://user:password@host:port/name", u.Redacted())
+	}
+	settings, err := pgx.ParseConfig("postgres" + text[len(u.Scheme):]) // SQLAlchemy writes postgresql+psycopg2
+	if err != nil {
+		return nil, nil, settingError("PostgreSQL address: %w", err)
+	}
+	// With sslmode=allow, only a failed login leads to TLS. The proxy does not log in, so TLS comes first.
+	if next := settings.Fallbacks; settings.TLSConfig == nil && len(next) > 0 && next[0].Host == settings.Host {
+		settings.TLSConfig, next[0].TLSConfig = next[0].TLSConfig, nil
+	}
+	maps.DeleteFunc(settings.RuntimeParams, func(name, _ string) bool { return name != "options" }) // the server refuses options of other libraries
+	return u, settings, nil
+}
+
+// forProxyOnly reports whether a parameter of a URL, or a variable without its PG, describes the way
+// to the server. The application must not get it, because it connects to the proxy without TLS.
+func forProxyOnly(name string) bool {
+	name = strings.ReplaceAll(strings.ToLower(name), "_", "")
+	return strings.HasPrefix(name, "ssl") || slices.Contains([]string{"channelbinding", "requiressl", "gssencmode", "host", "hostaddr", "port", "service"}, name)
+}
+
+// openPostgres opens a local address for a PostgreSQL server.
+func (lab *Lab) openPostgres(text, listen string, private bool) error {
+	u, settings, err := readPostgres(text)
+	if err != nil {
+		return err
+	}
+	u.Host = net.JoinHostPort(settings.Host, strconv.Itoa(int(settings.Port)))
+	config := postgres.Config{Server: u.Host, Settings: &settings.Config, Listen: withLoopback(listen), Connect: func(client net.Addr) postgres.Session {
+		t := lab.trial.Load()
+		return &sqlConn{Trial: t, from: t.newSender(client)}
+	}}
+	used := &sync.Map{}
+	config.Database = func(name string) { used.Store(name, true) }
+	if lendsIdentity(u, settings) {
+		config.Admit = lab.admit
+	}
+	kept := slices.DeleteFunc(strings.Split(u.RawQuery, "&"), func(pair string) bool {
+		name, _, _ := strings.Cut(pair, "=")
+		return name == "" || forProxyOnly(name)
+	})
+	u.RawQuery = strings.Join(append(kept, "sslmode=disable"), "&")
+	p, err := postgres.Open(config)
+	if err != nil {
+		return err
+	}
+	lab.database = &databaseFront{forwarder{p.Addr(), *u}, p, settings, private, used}
+	return nil
+}
+
+// lendsIdentity reports whether the server may take each client of the proxy for our user, because
+// of a Unix socket or a client certificate.
+func lendsIdentity(u *url.URL, settings *pgx.ConnConfig) bool {
+	home, _ := os.UserHomeDir() // without a home, there is no default certificate
+	_, err := os.Stat(filepath.Join(home, ".postgresql", "postgresql.crt"))
+	certificate := err == nil || cmp.Or(u.Query().Get("sslcert"), u.Query().Get("service"), os.Getenv("PGSSLCERT"), os.Getenv("PGSERVICE")) != ""
+	return filepath.IsAbs(settings.Host) || settings.TLSConfig != nil && certificate
+}
+
+// environment returns env with the variables that lead a client to the proxy.
+func (db *databaseFront) environment(env []string) []string {
+	env = slices.DeleteFunc(env, func(v string) bool {
+		name, _, _ := strings.Cut(v, "=")
+		return strings.HasPrefix(name, "PG") && forProxyOnly(name[len("PG"):])
+	})
+	host, port, _ := net.SplitHostPort(db.addr)
+	env = append(env, "PGHOST="+host, "PGPORT="+port, "PGSSLMODE=disable")
+	if isPostgres(os.Getenv("DATABASE_URL")) {
+		env = append(env, "DATABASE_URL="+db.local())
+	}
+	for name, value := range map[string]string{"PGUSER": db.settings.User, "PGPASSWORD": db.settings.Password, "PGDATABASE": db.settings.Database} {
+		if value != "" {
+			env = append(env, name+"="+value)
+		}
+	}
+	return env
+}
+
+// in calls do with a connection to a database of the server itself.
+func (db *databaseFront) in(ctx context.Context, name string, do func(*pgx.Conn) error) error {
+	settings := db.settings.Copy()
+	settings.Database = name
+	conn, err := pgx.ConnectConfig(ctx, settings)
+	if err != nil {
+		return err
+	}
+	defer conn.Close(ctx)
+	return do(conn)
+}
+
+// openPrivatePostgres creates a database on the private server, and opens a local address for it.
+func (lab *Lab) openPrivatePostgres(ctx context.Context, listen string) error {
+	addr, err := lab.private.NodeAddr("postgres")
+	if err != nil {
+		return err
+	}
+	text := fmt.Sprintf("postgres://postgres:%s@%s/app?sslmode=disable&sslrootcert=&channel_binding=disable", lab.private.Password(), addr)
+	if err := lab.openPostgres(text, listen, true); err != nil {
+		return err
+	}
+	return lab.database.in(ctx, "template1", func(conn *pgx.Conn) error {
+		_, err := conn.Exec(ctx, "CREATE DATABASE app")
+		return err
+	})
+}

@@ -1,0 +1,102 @@
+package app
+
+import (
+	"maps"
+	"slices"
+	"strings"
+	"time"
+)
+
+// A Watcher follows only a sample of the keys that no owner releases, such as marks for finished work.
+const (
+	maxUnproven = 20_000 // of all kinds
+	maxOfKind   = 2_000
+)
+
+// budget limits the memory of a Watcher. A nil budget allows everything.
+type budget struct {
+	names    Names
+	proven   map[string]bool // kinds of keys that an owner has released or renewed
+	followed map[string]int  // the number of keys of each other kind
+	total    int
+}
+
+// family is a coarse pattern for a key, which also covers most random ids.
+func family(key string) string {
+	return keyPattern(key[:strings.LastIndexAny(key, ":#/")+1])
+}
+
+// allows reports whether a new key may be followed, and counts it.
+func (b *budget) allows(key string) bool {
+	if b == nil || b.names.named(key) {
+		return true
+	}
+	kind := family(key)
+	switch {
+	case b.proven[keyPattern(key)]:
+		return true
+	case b.total >= maxUnproven || b.followed[kind] >= maxOfKind:
+		return false
+	}
+	b.followed[kind]++
+	b.total++
+	return true
+}
+
+// prove returns a key to the budget, because its owner has released it.
+func (b *budget) prove(key string) {
+	if b != nil {
+		if pattern := keyPattern(key); !b.proven[pattern] {
+			b.proven[pattern] = true
+			b.followed[family(key)]--
+			b.total--
+		}
+	}
+}
+
+// forget drops everything that ended before from. No command shows that a key has expired, so forget
+// also ends such holds.
+func (t *Trial) forget(from time.Time) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	b := &budget{names: t.names, proven: map[string]bool{}, followed: map[string]int{}}
+	for _, h := range t.Holds {
+		if h.End == Released || h.End == Deleted || h.renewed {
+			b.proven[keyPattern(h.Key)] = true
+		}
+	}
+	now, crowded := time.Now(), len(t.locks) >= maxOfKind
+	old := func(h *Hold) bool { return len(h.servers) == 0 && h.To.Before(from) }
+	for key, l := range t.locks {
+		for _, h := range slices.Clone(l.open) {
+			// A key that is older than the window makes room, unless its kind is known as a lock.
+			idle := crowded && h.replied.Before(from) && h.extended == 0 && !b.proven[keyPattern(key)] && !b.names.named(key)
+			for len(h.servers) > 0 && (idle || h.over(now.Add(-2*expiryDoubt))) {
+				t.leave(h, h.servers[0].node, Expired, now)
+			}
+			if idle {
+				h.To = h.From
+			}
+		}
+		l.refused = slices.DeleteFunc(l.refused, func(at time.Time) bool { return at.Before(from) })
+		before := len(l.former)
+		if l.former = slices.DeleteFunc(l.former, old); len(l.former) < before {
+			l.read = 0
+		}
+		maps.DeleteFunc(l.firstRefused, func(_ string, first time.Time) bool { return first.Before(from) })
+		if len(l.open)+len(l.refused)+len(l.former) == 0 {
+			delete(t.locks, key)
+		} else {
+			b.allows(key)
+		}
+	}
+	t.budget = b
+	t.Holds = slices.DeleteFunc(t.Holds, old)
+	t.Writes = slices.DeleteFunc(t.Writes, func(w *Write) bool { return w.Sent.Before(from) })
+	maps.DeleteFunc(t.fields, func(hash string, fields []string) bool {
+		return !slices.ContainsFunc(fields, func(field string) bool { return t.locks[keyName(0, hash, field)] != nil })
+	})
+	if len(t.acquires)+len(t.releaseForms) > maxReplies { // the application writes values into its scripts
+		t.habits = newHabits()
+	}
+}

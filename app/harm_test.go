@@ -1,0 +1,170 @@
+package app
+
+import (
+	"bufio"
+	"fmt"
+	"io"
+	"math/rand/v2"
+	"net"
+	"os"
+	"runtime"
+	"strings"
+	"testing"
+	"time"
+
+	"lockchaos/internal/redistest"
+)
+
+func openLab(t testing.TB, s Servers) *Lab {
+	t.Helper()
+	m, err := machine()
+	if err != nil {
+		t.Fatal(err)
+	}
+	lab, err := Open(t.Context(), m, s)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(lab.Close)
+	return lab
+}
+
+// labOn returns a lab for a Redis of the test. It starts no PostgreSQL: that address is never used.
+func labOn(t testing.TB, addr string, names Names) *Lab {
+	return openLab(t, Servers{Redis: []string{addr}, Postgres: addr, Names: names})
+}
+
+// talk sends commands in one go, and returns all replies.
+func talk(t testing.TB, addr string, commands ...string) string {
+	t.Helper()
+	conn, err := net.Dial("tcp", addr)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer conn.Close()
+	go func() {
+		io.WriteString(conn, strings.Join(commands, "\r\n")+"\r\nQUIT\r\n")
+		if len(commands) < 3 { // a Sentinel does not know QUIT
+			conn.(*net.TCPConn).CloseWrite()
+		}
+	}()
+	replies, err := io.ReadAll(conn)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(replies)
+}
+
+// content lists the keys of two databases, with their values and their TTLs in hours.
+func content(t *testing.T, addr, pattern string) string {
+	list := `EVAL "local all = redis.call('keys', ARGV[1]) table.sort(all) for i, k in ipairs(all) do ` +
+		`all[i] = k .. ' ' .. math.floor(redis.call('ttl', k) / 3600) .. ' ' .. redis.call('dump', k) end return all" 0 ` + pattern
+	return talk(t, addr, list, "SELECT 1", list)
+}
+
+const releaseLine = `EVAL "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) end return 0" 1 `
+
+func randomCommands(r *rand.Rand) (list []string) {
+	forms := strings.Split(`SETNX @ %;SET @ % NX;SET @ % NX EX 5000;SET @ % NX GET;SET @ % XX EX 9000;SET @ %;MSETNX @ % z %;GET @;DEL @;GETDEL @;`+
+		`UNLINK @ z;INCR @;EXPIRE @ 5000;PERSIST @;HSETNX @ f %;HSET @ f %;HDEL @ f;HGET @ f;ZADD @ 1 %;RPUSH @ %;RENAME @ z;SELECT 0;SELECT 1;SELECT 99;`+
+		`MULTI;EXEC;EXEC;DISCARD;WATCH @;UNWATCH;WATCH;MULTI @;EXEC @;SETNX @;SET @ % NX EX;HSETNX @;EVAL;EVAL x 9 @;EVALSHA 00 1 @;DEL;NOTHING @;RESET;`+
+		`EVAL "return redis.call('set', KEYS[1], ARGV[1], 'nx', 'ex', 5000)" 1 @ %;`+releaseLine+"@ %", ";")
+	for range 30 {
+		fill := strings.NewReplacer("@", fmt.Sprint("key:", r.IntN(3)), "%", []string{"1", "yes", "owner-123456"}[r.IntN(3)])
+		list = append(list, fill.Replace(forms[r.IntN(len(forms))]))
+	}
+	return list
+}
+
+// Random commands give the same replies and the same keys directly, through watch, and in a quiet run.
+func TestProxyChangesNothing(t *testing.T) {
+	t.Parallel()
+	server := redistest.Start(t)
+	watcher, err := OpenWatcher(t.Context(), Servers{Redis: []string{server.Addr}}, 50*time.Millisecond)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer watcher.Close()
+	lab := labOn(t, server.Addr, Names{})
+	for seed := range uint64(400) {
+		commands := randomCommands(rand.New(rand.NewPCG(seed, 0)))
+		outcome := func(replies string) string {
+			defer server.FlushAll(t.Context())
+			return replies + content(t, server.Addr, "*")
+		}
+		want := outcome(talk(t, server.Addr, commands...))
+		if got := outcome(talk(t, watcher.redis[0].addr, commands...)); got != want {
+			t.Fatalf("seed %d, watch: %q\ngot  %q\nwant %q", seed, commands, got, want)
+		}
+		if seed%10 > 0 {
+			continue
+		}
+		r, err := lab.Run(t.Context(), sending(commands...), Quiet, nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := outcome(r.Output); got != want {
+			t.Fatalf("seed %d, quiet run: %q\ngot  %q\nwant %q", seed, commands, got, want)
+		}
+	}
+}
+
+// sending returns a command that does the same as talk.
+func sending(commands ...string) Command {
+	const script = `exec 3<>/dev/tcp/$REDIS_HOST/$REDIS_PORT; printf '%s\r\n' "$@" QUIT >&3; cat <&3; true`
+	return Command{Args: append([]string{"bash", "-c", script, "bash"}, commands...)}
+}
+
+// Marks, caches and data survive all experiments, even if their keys look like the key of the lock.
+func TestExperimentsSpareData(t *testing.T) {
+	t.Parallel()
+	server := redistest.Start(t)
+	commands := []string{
+		"SET user:2 data", "SETNX mail:sent:7 yes", "SET seen:7 1 NX EX 5000", "SET user:3 mark NX EX 5000", "GET cache:7", "SET cache:7 value NX EX 5000",
+		"HSET order:7 total 5", "HSETNX order:7 lock owner-123456", "SET user:1 owner-123456 NX PX 60000", "SET stock:7 1", releaseLine + "user:1 owner-123456",
+		`EVAL "if redis.call('hget', KEYS[1], 'lock') == ARGV[1] then redis.call('hdel', KEYS[1], 'lock') end" 1 order:7 owner-123456`,
+	}
+	talk(t, server.Addr, commands...)
+	want := content(t, server.Addr, "*")
+	server.FlushAll(t.Context())
+	command := Command{Args: []string{"sh", "-c", `echo "$0" | redis-cli -u "$REDIS_URL"; true`, strings.Join(commands, "\n")}}
+	r, err := labOn(t, server.Addr, Names{}).Do(t.Context(), Series{Command: command, Quiet: 2, Faults: Faults}, io.Discard)
+	if err != nil || len(r.Locks) != 2 {
+		t.Fatalf("%+v, %v", r, err)
+	}
+	if got := content(t, server.Addr, "*"); got != want {
+		t.Errorf("got  %q\nwant %q", got, want)
+	}
+}
+
+func TestOwnServerIsNotReset(t *testing.T) {
+	t.Parallel()
+	server := redistest.Start(t)
+	lab, job := labOn(t, server.Addr, Names{}), Twice{Command: sending("INCR runs")}
+	if _, err := lab.Twice(t.Context(), job, io.Discard); err == nil || !strings.Contains(err.Error(), "--reset") || server.Value(t, "runs") != "" {
+		t.Fatalf("without --reset: %v", err)
+	}
+	job.Reset = "true"
+	c, err := lab.Twice(t.Context(), job, io.Discard)
+	if runs := server.Value(t, "runs"); err != nil || c.Verdict != NoAnswer || runs != "10" {
+		t.Errorf("%s runs are counted: %+v, %v", runs, c, err)
+	}
+}
+
+func TestStrangerAtProxy(t *testing.T) {
+	t.Parallel()
+	if os.Geteuid() != 0 || runtime.GOOS != "linux" {
+		t.Skip("only root on Linux can connect as another user")
+	}
+	for anyUser, want := range map[bool]string{false: "--any-user", true: "+PONG"} {
+		conn, err := redistest.DialAsStranger(openLab(t, Servers{AnyUser: anyUser}).redis[0].addr)
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer conn.Close()
+		io.WriteString(conn, "PING\r\n")
+		if got, err := bufio.NewReader(conn).ReadString('\n'); !strings.Contains(got, want) {
+			t.Errorf("%q, %v; want %s", got, err, want)
+		}
+	}
+}

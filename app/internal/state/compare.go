@@ -1,0 +1,209 @@
+package state
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// Place is the place of one value.
+type Place struct{ Table, Row, Column string }
+
+func (p Place) String() string {
+	return strings.Join(strings.Fields(p.Table+" "+p.Row+" "+p.Column), " ")
+}
+
+// Difference is a value that two states disagree on.
+type Difference struct {
+	Place
+	Want, Got string
+	Count     bool // the value is a number of rows
+}
+
+// Baseline knows which values are the same in all runs that should have the same outcome.
+type Baseline struct {
+	ignored  func(Place) bool
+	named    map[Place]bool  // tables and rows that can be found by their name or key
+	families map[string]bool // families of tables whose names change
+	varying  map[Place]bool  // without a row, the column of all rows that have no steady key
+}
+
+// NewBaseline compares the ends of runs that began with start.
+func NewBaseline(start State, ends []State, ignored func(Place) bool) *Baseline {
+	b := &Baseline{ignored: ignored, named: map[Place]bool{}, families: map[string]bool{}, varying: map[Place]bool{}}
+	seen := map[Place]int{}
+	for _, s := range ends {
+		for p := range s.names() {
+			seen[p]++
+		}
+	}
+	for p, n := range seen {
+		b.named[p] = n == len(ends)
+	}
+	for p := range start.names() {
+		b.named[p] = b.named[p] || seen[p] == 0
+	}
+	for _, s := range ends {
+		for name, t := range s {
+			if !b.named[Place{Table: name}] && t.Family != "" {
+				b.families[t.Family] = true
+			}
+		}
+	}
+	for _, view := range []func(State) map[Place]value{b.columns, b.values} {
+		first := view(ends[0])
+		for _, s := range ends[1:] {
+			for _, d := range differences(first, view(s)) {
+				b.varying[d.Place] = true
+			}
+		}
+	}
+	return b
+}
+
+func (s State) names() map[Place]bool {
+	all := map[Place]bool{}
+	for name, t := range s {
+		all[Place{Table: name}] = true
+		for _, r := range t.Rows {
+			all[Place{Table: name, Row: r.Key}] = true
+		}
+	}
+	return all
+}
+
+// value is a text, or a number of rows.
+type value struct {
+	text string
+	rows int
+}
+
+// each visits all rows. It removes each key that is not the same in all runs.
+func (b *Baseline) each(s State, visit func(name string, t *Table, r Row)) {
+	for name, t := range s {
+		if b.ignored(Place{Table: name}) {
+			continue
+		}
+		if !b.named[Place{Table: name}] && b.families[t.Family] {
+			name = t.Family
+		}
+		for _, r := range t.Rows {
+			if !b.named[Place{Table: name, Row: r.Key}] {
+				r.Key = ""
+			}
+			visit(name, t, r)
+		}
+	}
+}
+
+// columns returns the sorted content of each column, for the rows without a steady key.
+func (b *Baseline) columns(s State) map[Place]value {
+	lists := map[Place][]string{}
+	b.each(s, func(table string, _ *Table, r Row) {
+		for name, text := range r.Values {
+			if p := (Place{table, "", name}); r.Key == "" {
+				lists[p] = append(lists[p], text)
+			}
+		}
+	})
+	all := map[Place]value{}
+	for p, list := range lists {
+		slices.Sort(list)
+		all[p] = value{text: fmt.Sprintf("%q", list)}
+	}
+	return all
+}
+
+// values returns all that is compared: the size of each table, each value of a row with a steady key,
+// and how often each other row occurs.
+func (b *Baseline) values(s State) map[Place]value {
+	all := map[Place]value{}
+	count := func(p Place) { all[p] = value{rows: all[p].rows + 1} }
+	b.each(s, func(table string, t *Table, r Row) {
+		var content []string
+		for name, text := range r.Values {
+			switch p := (Place{table, r.Key, name}); {
+			case b.varying[p] || b.ignored(p):
+			case r.Key != "":
+				all[p] = value{text: cmp.Or(text, "empty")}
+			default:
+				content = append(content, strings.TrimPrefix(name+"="+text, "="))
+			}
+		}
+		if r.Key != Only {
+			count(Place{table, sizeRow, t.Unit})
+		}
+		if slices.Sort(content); len(content) > 0 {
+			count(Place{Table: table, Row: t.Unit + " with " + strings.Join(content, " ")})
+		}
+	})
+	return all
+}
+
+// sizeRow is the row of the place that has the size of a table. A report does not show it.
+const sizeRow = "\t"
+
+func differences(want, got map[Place]value) (list []Difference) {
+	both := maps.Clone(want)
+	maps.Copy(both, got)
+	for p, either := range both {
+		switch w, g := want[p], got[p]; {
+		case w == g:
+		case either.rows > 0:
+			list = append(list, Difference{p, strconv.Itoa(w.rows), strconv.Itoa(g.rows), true})
+		default:
+			list = append(list, Difference{p, cmp.Or(w.text, "missing"), cmp.Or(g.text, "missing"), false})
+		}
+	}
+	slices.SortFunc(list, func(a, b Difference) int { return strings.Compare(a.String(), b.String()) })
+	return list
+}
+
+// Changes returns all steady values that differ between two states.
+func (b *Baseline) Changes(from, to State) []Difference {
+	return slices.DeleteFunc(differences(b.values(from), b.values(to)), func(d Difference) bool { return b.varying[d.Place] || b.ignored(d.Place) })
+}
+
+// Compare returns the changes that may be damage. If a table has another size, it does not also list
+// the rows.
+func (b *Baseline) Compare(want, got State) (list []Difference) {
+	resized := map[string]bool{}
+	for _, d := range b.Changes(want, got) { // the size of a table comes before its rows
+		w, g := want[d.Table], got[d.Table]
+		if t := cmp.Or(w, g); t != nil && t.Expires && (w == nil || g == nil) || d.Count && resized[d.Table] {
+			continue
+		}
+		if d.Row == sizeRow {
+			resized[d.Table] = true
+			d.Got += got.note(d)
+		}
+		list = append(list, d)
+	}
+	return list
+}
+
+func (s State) note(d Difference) string {
+	if cmp.Or(cmp.Compare(len(d.Got), len(d.Want)), cmp.Compare(d.Got, d.Want)) > 0 {
+		for name, t := range s {
+			if t.Note != "" && (name == d.Table || t.Family == d.Table) {
+				return ", " + t.Note
+			}
+		}
+	}
+	return ""
+}
+
+// Varying lists the columns with values that are not compared, because they differ between the runs.
+func (b *Baseline) Varying() []string {
+	all := map[string]bool{}
+	for p := range b.varying {
+		all[Place{Table: p.Table, Column: p.Column}.String()] = true
+	}
+	for family := range b.families {
+		all["the names of "+family] = true
+	}
+	return slices.Sorted(maps.Keys(all))
+}

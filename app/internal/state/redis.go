@@ -1,0 +1,90 @@
+package state
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/redis/go-redis/v9"
+)
+
+// Keys lists the keys of a Redis database.
+func Keys(ctx context.Context, c redis.Cmdable, skip func(key string) bool) ([]string, error) {
+	keys := map[string]bool{}
+	scan := c.Scan(ctx, 0, "", 1000).Iterator()
+	for scan.Next(ctx) {
+		if !skip(scan.Val()) {
+			keys[scan.Val()] = true
+		}
+		if len(keys) > MaxRows {
+			return nil, fmt.Errorf("it has more than %d keys", MaxRows)
+		}
+	}
+	return slices.Collect(maps.Keys(keys)), scan.Err()
+}
+
+// ReadRedis adds the keys of a database, with prefix before their names.
+func (s State) ReadRedis(ctx context.Context, c redis.Cmdable, prefix string, skip func(key string) bool) error {
+	keys, err := Keys(ctx, c, skip)
+	if err != nil {
+		return err
+	}
+	for _, key := range keys {
+		t := &Table{Family: prefix + key[:strings.IndexAny(key, ":/")+1] + "*", Unit: "entries", Expires: c.PTTL(ctx, key).Val() > 0}
+		switch err := t.readKey(ctx, c, key); {
+		case err == nil:
+			s[prefix+key] = t
+		case !errors.Is(err, redis.Nil): // Nil means that the key has just expired
+			return fmt.Errorf("key %q: %w", key, err)
+		}
+	}
+	return nil
+}
+
+func (t *Table) readKey(ctx context.Context, c redis.Cmdable, key string) error {
+	add := func(key string, values map[string]string) { t.Rows = append(t.Rows, NewRow(key, values)) }
+	single := func(value *redis.StringCmd) error {
+		add(Only, map[string]string{"": value.Val()})
+		return value.Err()
+	}
+	members := func(list *redis.StringSliceCmd) error {
+		for _, m := range list.Val() {
+			add("", map[string]string{"": m})
+		}
+		return list.Err()
+	}
+	switch c.Type(ctx, key).Val() {
+	case "string":
+		return single(c.Get(ctx, key))
+	case "list":
+		return members(c.LRange(ctx, key, 0, -1))
+	case "set":
+		return members(c.SMembers(ctx, key))
+	case "hash":
+		all, err := c.HGetAll(ctx, key).Result()
+		for field, value := range all {
+			add(field, map[string]string{"": value})
+		}
+		return err
+	case "zset":
+		all, err := c.ZRangeWithScores(ctx, key, 0, -1).Result()
+		for _, z := range all {
+			add(fmt.Sprint(z.Member), map[string]string{"": fmt.Sprint(z.Member), "score": fmt.Sprint(z.Score)})
+		}
+		return err
+	case "stream":
+		all, err := c.XRange(ctx, key, "-", "+").Result()
+		for _, m := range all {
+			values := map[string]string{}
+			for name, v := range m.Values {
+				values[name] = fmt.Sprint(v)
+			}
+			add("", values)
+		}
+		return err
+	}
+	return single(c.Dump(ctx, key))
+}

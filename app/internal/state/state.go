@@ -1,0 +1,109 @@
+// Package state reads the data that a command has left in its services, and compares runs by it.
+package state
+
+import (
+	"encoding/json"
+	"maps"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"unicode"
+)
+
+// State has tables by their names. A Redis key, or all HTTP requests to one path, also form a table.
+type State map[string]*Table
+
+// Table is a set of rows. Their order has no meaning.
+type Table struct {
+	Rows []Row
+	// Family stands for the name of the table if that differs from run to run. It may be empty.
+	Family string
+	// Unit is the word for the rows in a report, and Note explains a number of rows that is too high.
+	Unit, Note string
+	// Expires means that the table has a TTL, so its absence is no damage.
+	Expires bool
+
+	sequences map[string]column // for each column with generated numbers, the column that generates them
+	key       []string          // the columns of Row.Key
+}
+
+type column struct{ table, name string }
+
+// Row has values by their columns.
+type Row struct {
+	Key    string // such as id=42; empty if nothing identifies the row
+	Values map[string]string
+}
+
+// Only is the key of the row in a table that is a single value.
+const Only = " "
+
+// MaxRows limits the rows of a table, and the keys of a Redis database.
+const MaxRows = 100_000
+
+var fieldName = regexp.MustCompile(`^[A-Za-z_-]+[0-9]?$`)
+
+// NewRow splits JSON objects among the values into their fields. So a time in one field does not
+// hide the others.
+func NewRow(key string, values map[string]string) Row {
+	r := Row{key, make(map[string]string, len(values))}
+	for name, value := range values {
+		r.set(name, value)
+	}
+	return r
+}
+
+func (r Row) set(name, value string) {
+	var object map[string]json.RawMessage
+	var list []json.RawMessage
+	if strings.HasPrefix(value, "[") && json.Unmarshal([]byte(value), &list) == nil {
+		r.Values[name+".length"] = strconv.Itoa(len(list))
+	}
+	isID := func(field string) bool { return !fieldName.MatchString(field) }
+	if !strings.HasPrefix(value, "{") || json.Unmarshal([]byte(value), &object) != nil || len(object) == 0 || slices.ContainsFunc(slices.Collect(maps.Keys(object)), isID) {
+		r.Values[name] = value
+		return
+	}
+	for field, raw := range object {
+		text := string(raw)
+		_ = json.Unmarshal(raw, &text) // removes the quotes of a string, and leaves other values
+		r.set(strings.TrimPrefix(name+"."+field, "."), text)
+	}
+}
+
+// Lines makes a table from the output of a command. Each word is a value.
+func Lines(output string) *Table {
+	t := &Table{Unit: "lines"}
+	for line := range strings.Lines(output) {
+		values, words := map[string]string{}, strings.FieldsFunc(line, func(r rune) bool { return unicode.IsSpace(r) || r == '|' || r == ',' })
+		for i, word := range words {
+			values["word "+strconv.Itoa(i+1)] = word
+		}
+		t.Rows = append(t.Rows, Row{"line " + strconv.Itoa(len(t.Rows)+1), values})
+	}
+	return t
+}
+
+// ForgetIDs removes the numbers that sequences have generated since start. A rollback or another
+// order changes them without any damage.
+func (s State) ForgetIDs(start State) {
+	for _, t := range s {
+		for name, source := range t.sequences {
+			old := map[string]bool{null: true}
+			if before := start[source.table]; before != nil {
+				for _, r := range before.Rows {
+					old[r.Values[source.name]] = true
+				}
+			}
+			for i, r := range t.Rows {
+				if old[r.Values[name]] {
+					continue
+				}
+				if r.Values[name] = "new"; slices.Contains(t.key, name) {
+					t.Rows[i].Key = ""
+				}
+			}
+		}
+	}
+}

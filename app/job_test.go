@@ -1,0 +1,159 @@
+package app
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"net/http"
+	"os"
+	"os/exec"
+	"strings"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/redis/go-redis/v9"
+)
+
+// job is one piece of work under a lock. The variable JOB has its resource and its way to write.
+type job struct {
+	resource, way string
+	locks         redis.UniversalClient
+}
+
+// runJob does the work once, or for each request if it gets a port.
+func runJob(ctx context.Context, words, args []string) error {
+	j := job{words[0], words[1], nil}
+	switch addr := os.Getenv("REDIS_ADDR"); os.Getenv("TOPOLOGY") {
+	case sentinelMode:
+		j.locks = redis.NewFailoverClient(&redis.FailoverOptions{MasterName: "main", SentinelAddrs: []string{addr}, ReadTimeout: time.Minute})
+	case clusterMode:
+		j.locks = redis.NewClusterClient(&redis.ClusterOptions{Addrs: []string{addr}, ReadTimeout: time.Minute})
+	default:
+		j.locks = redis.NewClient(&redis.Options{Addr: addr, ReadTimeout: time.Minute})
+	}
+	if len(args) == 0 {
+		return j.run(ctx)
+	}
+	return http.ListenAndServe("127.0.0.1:"+args[0], http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { fmt.Fprintln(w, "result:", j.run(ctx)) }))
+}
+
+func (j job) run(ctx context.Context) error {
+	owner := fmt.Sprintf("owner-%x", rand.Uint64())
+	if got, err := j.locks.SetNX(ctx, "lock:user:7", owner, time.Minute).Result(); !got {
+		return err
+	}
+	err := map[string]func(context.Context) error{"postgres": j.postgres, "mariadb": j.mariadb, "vendor": j.vendor, "redis": j.redis, "file": j.file}[j.resource](ctx)
+	if j.way != "unreleased" && j.locks.Eval(ctx, release, []string{"lock:user:7"}, owner).Val() == int64(0) {
+		return cmp.Or(err, errors.New("cannot release a lock that is no longer owned"))
+	}
+	if j.way == "afterwards" {
+		return j.locks.Incr(ctx, "finished").Err()
+	}
+	return err
+}
+
+const schema = `CREATE TABLE savings (id int PRIMARY KEY, balance int, fence int); INSERT INTO savings VALUES (42, 1000, 0);
+	CREATE TABLE entries (id serial PRIMARY KEY, name text UNIQUE, at timestamptz DEFAULT now())`
+
+func (j job) postgres(ctx context.Context) error {
+	db, err := pgx.Connect(ctx, os.Getenv("DATABASE_URL"))
+	if err != nil {
+		return err
+	}
+	defer db.Close(ctx)
+	change := func(format string, args ...any) error {
+		done, err := db.Exec(ctx, fmt.Sprintf(format, args...))
+		if err == nil && done.Update() && done.RowsAffected() == 0 {
+			return errors.New("conflict")
+		}
+		return err
+	}
+	read, token := "SELECT balance FROM savings", int64(0)
+	switch j.way {
+	case "setup":
+		return change(schema)
+	case "token":
+		token = j.locks.Incr(ctx, "fence:7").Val()
+	case "row-lock":
+		read += " FOR UPDATE"
+		change("BEGIN")
+		defer change("COMMIT")
+	}
+	var balance int
+	if err := db.QueryRow(ctx, read).Scan(&balance); err != nil {
+		return err
+	}
+	switch j.way {
+	case "safe":
+		return errors.Join(change("UPDATE savings SET balance = balance + 5"), change("INSERT INTO entries (name) VALUES ('%x')", rand.Uint64()))
+	case "token":
+		return change("UPDATE savings SET balance = %d, fence = %d WHERE fence < %[2]d", balance+5, token)
+	case "half-fenced":
+		return errors.Join(change("INSERT INTO entries DEFAULT VALUES"), change("UPDATE savings SET balance = %d WHERE balance = %d", balance+5, balance))
+	case "rolled-back": // the first copy uses up an id
+		if balance == 1000 {
+			return errors.Join(change("BEGIN"), change("INSERT INTO entries DEFAULT VALUES"), func() error {
+				if err := change("UPDATE savings SET balance = 0 WHERE balance = 1000"); err != nil {
+					return change("ROLLBACK")
+				}
+				return change("COMMIT")
+			}())
+		}
+		return nil
+	case "voucher":
+		if balance == 0 {
+			return errors.New("already redeemed")
+		}
+		return change("UPDATE savings SET balance = 0")
+	}
+	return change("UPDATE savings SET balance = %d", balance+5)
+}
+
+const mariadbClient = `mariadb --no-defaults --protocol tcp -h "$DB_HOST" -P "$DB_PORT" -N -e `
+
+func (j job) mariadb(context.Context) error {
+	sql := "SELECT balance INTO @old FROM bank.savings; UPDATE bank.savings SET balance = @old + 5"
+	if j.way == "safe" {
+		sql = "UPDATE bank.savings SET balance = balance + 5"
+	}
+	return exec.Command("sh", "-c", mariadbClient+`"$0"`, sql).Run()
+}
+
+func (j job) vendor(ctx context.Context) error {
+	if j.locks.Get(ctx, "order:7").Val() == "paid" {
+		return nil
+	}
+	r, err := http.NewRequest("POST", os.Getenv("VENDOR")+"/charges", strings.NewReader(fmt.Sprintf(`{"cents": 5, "at": %d}`, time.Now().UnixNano())))
+	if err != nil {
+		return err
+	}
+	if j.way == "safe" {
+		r.Header.Set("Idempotency-Key", "order-7")
+	}
+	if _, err := http.DefaultClient.Do(r); err != nil {
+		return err
+	}
+	if j.way == "slow" {
+		time.Sleep(time.Second)
+	}
+	return j.locks.Set(ctx, "order:7", "paid", 0).Err()
+}
+
+func (j job) redis(ctx context.Context) error {
+	n, _ := j.locks.Get(ctx, "stock").Int()
+	switch j.way {
+	case "afterwards":
+		return j.locks.Incr(ctx, "stock").Err()
+	case "random":
+		n += rand.IntN(1e9)
+	}
+	return j.locks.Set(ctx, "stock", n+1, 0).Err()
+}
+
+func (j job) file(context.Context) error {
+	b, _ := os.ReadFile(os.Getenv("FILE"))
+	time.Sleep(200 * time.Millisecond)
+	return os.WriteFile(os.Getenv("FILE"), append(b, '+'), 0o600)
+}

@@ -1,0 +1,123 @@
+package app
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"net"
+	"net/url"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"lockchaos/app/internal/relay"
+)
+
+// service is a TCP service other than Redis and PostgreSQL, behind a relay.
+type service struct {
+	*relay.Relay
+	name string
+	url  url.URL // as the user gave it; without a scheme for host:port
+}
+
+var (
+	variableName = regexp.MustCompile(`^[A-Za-z_][A-Za-z0-9_]*$`)
+	usualPorts   = map[string]string{"http": "80", "https": "443", "mysql": "3306", "mariadb": "3306"}
+)
+
+// readService reads NAME=ADDRESS. addr is host:port.
+func readService(text string) (s service, addr string, err error) {
+	name, place, _ := strings.Cut(text, "=")
+	if !variableName.MatchString(name) || place == "" {
+		return s, "", settingError("--through: use NAME=host:port or NAME=URL. NAME is the variable in which the command gets the address")
+	}
+	if !strings.Contains(place, "://") {
+		place = "//" + place
+	}
+	u, err := url.Parse(place)
+	if err != nil {
+		return s, "", settingError("--through %s: cannot read the address: %w", name, errors.Unwrap(err)) // err itself contains the password
+	}
+	port := cmp.Or(u.Port(), usualPorts[u.Scheme])
+	if n, err := strconv.ParseUint(port, 10, 16); err != nil || n == 0 || u.Hostname() == "" {
+		return s, "", settingError("--through %s: %q needs a host, and a port between 1 and 65535", name, u.Host)
+	}
+	return service{name: name, url: *u}, net.JoinHostPort(u.Hostname(), port), nil
+}
+
+func (lab *Lab) openRelays(ctx context.Context, through []string) error {
+	host := "127.0.0.1"
+	if len(lab.servers.Listen) > 0 { // a container reaches all servers at one host
+		if chosen, _, err := net.SplitHostPort(lab.servers.Listen[0]); err == nil {
+			host = chosen
+		}
+	}
+	for _, text := range through {
+		s, addr, err := readService(text)
+		if err != nil {
+			return err
+		}
+		if slices.ContainsFunc(lab.relays, func(other service) bool { return other.name == s.name }) {
+			return settingError("--through %s: this name is given twice", s.name)
+		}
+		s.Relay, err = relay.Open(ctx, host, addr, s.url.Scheme == "https", func(client net.Addr) relay.Hook {
+			t := lab.trial.Load()
+			return t.relayed(s.name, t.newSender(client))
+		})
+		if err != nil {
+			return err
+		}
+		lab.relays = append(lab.relays, s)
+	}
+	return nil
+}
+
+// environment returns the variables that lead a client to the relay.
+func (s service) environment() []string {
+	u := s.url
+	if u.Host = s.Addr(); u.Scheme == "https" {
+		u.Scheme = "http"
+	}
+	return []string{s.name + "=" + strings.TrimPrefix(u.String(), "//"), s.name + "_HOST=" + u.Hostname(), s.name + "_PORT=" + u.Port()}
+}
+
+// readable matches the start of an SQL statement, up to its first string. Other bytes of a message
+// are not shown, because they may be a password.
+var readable = regexp.MustCompile(`(?is)^.{0,8}?((?:(?:SELECT|INSERT|UPDATE|DELETE|REPLACE|CALL)\s|COMMIT)[ !#-&(-~]{0,100})`)
+
+// unreadable begins the text of all other messages.
+const unreadable = "a message to "
+
+// relayed returns the hook for one connection to a service.
+func (t *Trial) relayed(name string, from *sender) relay.Hook {
+	return func(ctx context.Context, request *relay.Request, start []byte) func() {
+		t.seen.Add(1)
+		w := &Write{Text: unreadable + name, service: name, from: from, opaque: request == nil}
+		if request != nil {
+			w.Text, w.Values = request.Method+" "+withoutRandomWords(request.URL.Path), valuesOf(request.URL.RequestURI())
+		} else if m := readable.FindSubmatch(start); m != nil {
+			w.Text, w.Values = name+": "+keyPattern(string(m[1])), valuesOf(string(m[1]))
+		}
+		if request == nil || request.Changes() {
+			t.write(ctx, w)
+		} else if t.gate != nil {
+			t.gate.reach(ctx, step{text: w.Text, class: name + " " + request.Method, kind: effectStep})
+		}
+		t.mu.Lock()
+		defer t.mu.Unlock()
+		t.unanswered[from] = time.Now()
+		return func() {
+			t.mu.Lock()
+			defer t.mu.Unlock()
+			t.replied(from)
+			if w.Unknown = false; request == nil || request.Accepted() {
+				t.accept(w.Sent, w)
+			}
+			if request != nil && t.gate != nil {
+				t.requests = append(t.requests, *request)
+			}
+		}
+	}
+}

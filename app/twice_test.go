@@ -1,0 +1,156 @@
+package app
+
+import (
+	"bytes"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"lockchaos/cluster/local/process"
+)
+
+func TestTwice(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		job  string // the resource, the way to write, and options for the test
+		want Verdict
+		says string
+	}{
+		{"postgres unsafe", Damage, "savings id=42 balance one after the other: 1010 overlapped: 1005"},
+		{"postgres safe", NoDamage, "serial runs differ: entries at, entries name"},
+		{"postgres unsafe endpoint long", Damage, "overlapped: 1005"},
+		{"postgres safe endpoint long", NoDamage, ""},
+		{"postgres token", NoDamage, "one copy was refused"},
+		{"postgres half-fenced long", Damage, "overlapped: 1005"},
+		{"postgres rolled-back long", NoDamage, "the second copy had to wait"},
+		{"postgres row-lock long", NoDamage, "the second copy had to wait"},
+		{"postgres voucher endpoint long", Damage, `answers like "result: <nil>"`},
+		{"mariadb unsafe check", Damage, "one after the other: 1010 overlapped: 1005"},
+		{"mariadb safe check endpoint long", NoDamage, ""},
+		{"mariadb unsafe check endpoint long", Damage, "overlapped: 1005"},
+		{"mariadb safe check long", NoDamage, ""},
+		{"mariadb unsafe long", NoAnswer, "Add --check"},
+		{"vendor unsafe", Damage, "POST /charges one after the other: 1 overlapped: 2, without an idempotency key"},
+		{"vendor safe long", NoDamage, "POST /charges at"},
+		{"vendor unsafe endpoint long", Damage, "overlapped: 2"},
+		{"vendor safe endpoint", NoDamage, ""},
+		{"vendor slow direct long", NoAnswer, "Add --through NAME=127.0.0.1:"},
+		{"redis unsafe servers long", Damage, "Redis stock one after the other: 2 overlapped: 1"},
+		{"redis unsafe sentinel", Damage, "overlapped: 1"},
+		{"redis unsafe cluster long", Damage, "overlapped: 1"},
+		{"redis afterwards", NoDamage, ""},
+		{"redis random", NoAnswer, "also differs between serial runs"},
+		{"redis unreleased", NoAnswer, "--lock 'lock:user:*'"},
+		{"redis unreleased named long", Damage, "overlapped: 1"},
+		{"file unsafe check long", Damage, "overlapped: +"},
+		{"file unsafe", NoAnswer, "changed no data that chaos sees"},
+	} {
+		t.Run(c.job, func(t *testing.T) {
+			if strings.HasSuffix(c.job, " long") && *acceptance == "" {
+				t.Skip("part of make app-test")
+			}
+			t.Parallel()
+			servers, twice := prepareJob(t, c.job)
+			var out bytes.Buffer
+			got, err := openLab(t, servers).Twice(t.Context(), twice, &out)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if text := out.String() + got.Conclusion(); got.Verdict != c.want || !strings.Contains(strings.Join(strings.Fields(text), " "), c.says) {
+				t.Errorf("want %s and %q:\n%s", c.want, c.says, text)
+			}
+			if err := got.Save(t.TempDir()); err != nil {
+				t.Error(err)
+			}
+		})
+	}
+}
+
+func prepareJob(t *testing.T, text string) (s Servers, twice Twice) {
+	has := func(word string) bool { return slices.Contains(strings.Fields(text), word) }
+	twice.Command = Command{Args: os.Args[:1], Env: []string{"JOB=" + text}}
+	if !has("postgres") { // a server that is never used saves the start of a private one
+		s.Postgres, twice.Reset = "127.0.0.1:"+reservedPort(t), "true"
+	}
+	check := ""
+	switch {
+	case has("postgres"):
+		twice.Setup = "JOB='postgres setup' " + os.Args[0]
+	case has("mariadb"):
+		s.Through = []string{"DB=" + startMariaDB(t)}
+		twice.Reset = mariadbClient + "'CREATE OR REPLACE DATABASE bank; CREATE TABLE bank.savings AS SELECT 1000 AS balance'"
+		check = mariadbClient + "'SELECT balance FROM bank.savings'"
+	case has("vendor"):
+		vendor := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
+		t.Cleanup(vendor.Close)
+		if s.Through = []string{"VENDOR=" + vendor.URL}; has("direct") {
+			twice.Env, s.Through = append(twice.Env, s.Through...), nil
+		}
+	case has("file"):
+		twice.Env, twice.Reset, check = append(twice.Env, "FILE="+filepath.Join(t.TempDir(), "counter")), `rm -f "$FILE"`, `cat "$FILE"`
+	case has(sentinelMode):
+		sentinel, master := startSentinel(t)
+		s.Redis, twice.Env, twice.Reset = []string{sentinel.Addr}, append(twice.Env, "TOPOLOGY=sentinel"), "redis-cli -u redis://"+master.Addr+" DEL stock"
+	case has(clusterMode):
+		s.Redis, twice.Env, twice.Reset = []string{startCluster(t)[0].Addr}, append(twice.Env, "TOPOLOGY=cluster"), `redis-cli -c -u "$REDIS_URL" DEL stock`
+	case has("named"):
+		s.Names.Locks = []string{"lock:*"}
+	}
+	if has("check") {
+		twice.Check = check
+	}
+	if port := portMark; has("endpoint") || has("servers") {
+		if has("endpoint") {
+			port = reservedPort(t)
+		}
+		twice.Serve, twice.Args = os.Args[0]+" "+port, []string{"curl", "--noproxy", "*", "-X", "POST", "127.0.0.1:" + port}
+	}
+	return s, twice
+}
+
+func reservedPort(t *testing.T) string {
+	port, err := process.ReservePort(0)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(port.Free)
+	return strconv.Itoa(port.Number)
+}
+
+func startMariaDB(t *testing.T) string {
+	m, err := machine()
+	if err != nil {
+		t.Fatal(err)
+	}
+	port, dir := reservedPort(t), t.TempDir()
+	p, err := m.Start("MariaDB", exec.Command("/usr/sbin/mariadbd", "--no-defaults", "--user=root", "--datadir="+dir, "--tmpdir="+dir, "--socket=s", "--bind-address=127.0.0.1", "--port="+port,
+		"--skip-grant-tables", "--skip-name-resolve", "--innodb-log-file-size=4M", "--innodb-buffer-pool-size=16M", "--innodb-flush-log-at-trx-commit=0"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { p.End() })
+	for !accepts(t.Context(), "127.0.0.1:"+port) {
+		if time.Sleep(50 * time.Millisecond); p.Exit() != "" {
+			t.Fatal("MariaDB: ", p.Exit())
+		}
+	}
+	return "127.0.0.1:" + port
+}
+
+func TestComparisonPageShowsText(t *testing.T) {
+	const hostile = "<script>alert(1)</script>"
+	c := Comparison{Command: []string{hostile}, Verdict: Damage, Varying: []string{hostile}, Stops: []Stop{
+		{At: hostile, Outputs: []string{hostile}, Differences: []Difference{{hostile, hostile, hostile}}},
+	}}
+	var page strings.Builder
+	if err := comparisonTemplate.Execute(&page, &c); err != nil || strings.Contains(page.String(), "<script") || !strings.Contains(page.String(), "&lt;script") {
+		t.Errorf("%v: %s", err, page.String())
+	}
+}
