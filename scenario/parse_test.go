@@ -142,7 +142,7 @@ var bad = []struct {
 	{"settings of a built-in lock", with("read_timeout: 1s", "settings: {a: 1}"), 3},
 	{"node count of a built-in lock", with("read_timeout: 1s", "nodes: 5"), 3},
 	{"external without a command", ext("command: [./host], ", ""), 1},
-	{"external over three nodes", ext("nodes: 1", "nodes: 3"), 1},
+	{"external over four nodes", ext("nodes: 1", "nodes: 4"), 1},
 	{"external over very many nodes", ext("nodes: 1", "nodes: 999999999999") + "faults: [{fault: kill-host, hosts: [w9], from: at 1s}]\n", 1},
 	{"external with a built-in's option", ext("nodes: 1", "nodes: 1, tries: 3"), 1},
 	{"external with a setting that JSON cannot encode", ext("a: 1", "a: .nan"), 1},

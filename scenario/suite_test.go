@@ -52,7 +52,7 @@ func TestBadSuites(t *testing.T) {
 		{"pattern without a match", head + "scenarios:\n  - \"zookeeper/*\"\n", 4},
 		{"bad pattern", head + "scenarios:\n  - \"single/[\"\n", 4},
 		{"unknown lock", head + "locks: [redislock,\n  redislok]\nscenarios: [single/baseline]\n", 4},
-		{"a lock that suits no scenario", head + "scenarios: [single/baseline]\nlocks: [redlock]\n", 4},
+		{"a lock that suits no scenario", head + "scenarios: [sentinel/lost-lock]\nlocks: [redlock]\n", 4},
 		{"a known bug of a lock that is not listed", head + "scenarios: [single/baseline]\nlocks: [redislock]\nknown: {redislock/overrun: {outcome: violated}}\n", 5},
 		{"missing file", head + "scenarios:\n  - none.yaml\n", 4},
 		{"broken file", head + "scenarios:\n  - broken.yaml\n", 2},
