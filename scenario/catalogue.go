@@ -58,7 +58,7 @@ var ErrUnknown = errors.New("unknown scenario")
 // Find resolves an argument: a file (with the ending .yaml or .yml), a name, or a pattern for names
 // such as "single/*".
 func (c Catalogue) Find(arg string) ([]*Scenario, error) {
-	if ext := path.Ext(arg); ext == ".yaml" || ext == ".yml" {
+	if isYAML(arg) {
 		s, err := Load(arg)
 		if errors.Is(err, os.ErrNotExist) {
 			return nil, fmt.Errorf("%w: no file %s", ErrUnknown, arg)
@@ -115,4 +115,10 @@ func suggest(arg string, names []string) string {
 	}
 	best, _ := nearest.Name(arg, names)
 	return best
+}
+
+// isYAML reports whether an argument names a file, by its extension in any case.
+func isYAML(arg string) bool {
+	ext := strings.ToLower(path.Ext(arg))
+	return ext == ".yaml" || ext == ".yml"
 }

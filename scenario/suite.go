@@ -149,7 +149,7 @@ const SuitePrefix = "suites:"
 // suite x, if there is no such file on disk.
 func FindSuite(arg string, files fs.FS) (*Suite, error) {
 	name := arg + ".yaml"
-	if ext := path.Ext(arg); ext == ".yaml" || ext == ".yml" {
+	if isYAML(arg) {
 		source, err := located.Read(arg)
 		if err == nil && isSuite(source, arg) {
 			return ParseSuite(source, arg)
@@ -257,7 +257,7 @@ func (s *Suite) Select(c Catalogue) (*Selection, error) {
 // entry finds the scenarios of one entry. at is the path of the entry in the file.
 func (s *Suite) entry(c Catalogue, at string, e Entry) ([]*Scenario, error) {
 	arg := e.Scenario
-	if ext := path.Ext(arg); ext == ".yaml" || ext == ".yml" {
+	if isYAML(arg) {
 		if s.embedded {
 			return nil, s.at(&problem{at, fmt.Sprintf("%q: a built-in suite cannot name files", arg)})
 		}
