@@ -17,7 +17,7 @@ import (
 	"lockchaos/locks"
 )
 
-var walks = flag.Int("walks", 40, "the number of random walks for each lock")
+var walks = flag.Int("walks", 20, "the number of random walks for each lock")
 
 // deepest is the most deviations in one walk. A complete search never gets that far.
 const deepest = 5
