@@ -1,5 +1,7 @@
 package inventory
 
+import "strings"
+
 // library describes the code that uses one lock library. To add a library, add an entry to
 // libraries, and an example to testdata.
 //
@@ -16,6 +18,8 @@ type library struct {
 	text          bool   // take is also searched in strings, for example in SQL
 	byHand        bool   // the call also has other uses, as SET NX does; it is a lock only if the code around it mentions one
 	returnsResult bool   // the result of take says whether the host has the lock
+	encloses      bool   // the call runs the work, and releases the lock before it returns
+	untilCommit   bool   // the lock ends with the transaction
 
 	key     int    // index of the key among the arguments; a context.Context at the start does not count
 	ttl     string // matches the arguments of a lock with a TTL; "" if the library always sets a TTL
@@ -62,10 +66,12 @@ var libraries = []library{
 	{name: byHand, in: "go", marks: "SetArgs(", byHand: true, returnsResult: true,
 		take: `\.SetArgs\(`, args: `"(?i:nx)"`, ttl: `\bTTL:|\bExpireAt:`,
 		expire: `\.P?Expire\w*\(\s*[\w.()]+,\s*{key},`, del: `\.(?:Del|Unlink)\(\s*[\w.()]+,\s*{key}\s*\)`},
+	{name: byHand, in: "go", marks: ".Nx()", byHand: true, returnsResult: true, // valkey-go and rueidis
+		take: `\.Do\(`, args: `\.Set\(\).*\.Nx\(\)`, ttl: `\.(?:Ex|Px)\w*\(`},
 
 	// Java and Kotlin
 	{name: "Redisson", in: "java", marks: "org.redisson",
-		take:    `\.get(?:Fair|Spin|Fenced|Multi|Red|ReadWrite)?Lock\(`,
+		take: `\.get(?:Fair|Spin|Fenced|Multi|Red|ReadWrite)?Lock\(`, args: `\S`,
 		acquire: `{lock}tryLock\(`, release: `{lock}(?:unlock|forceUnlock)\(`},
 	{name: "ShedLock", in: "java", marks: "shedlock",
 		take: `@SchedulerLock\(|\bnew LockConfiguration\(`},
@@ -90,16 +96,16 @@ var libraries = []library{
 		expire: `\.p?expire(?:At)?\(\s*{key},`, del: `\.(?:del|unlink)\(\s*{key}\s*\)`},
 
 	// Python
-	{name: "redis-py", in: "python", marks: "redis core.cache",
-		take: `\b(?i:\w*(?:redis|client|conn|connection|cache|rdb)|r)\.lock\(`, args: `\S`,
-		ttl:     `\btimeout\s*=\s*[^\sN]|^[^,=]+,\s*[^\s,=N][^,=]*(?:,|$)|\*\*`,
-		acquire: `{lock}acquire\(\s*(?:False|blocking\s*=\s*False|.*\bblocking_timeout\b)`, release: `{lock}release\(`},
+	pythonLock("valkey-py", "valkey", `(?i:\w*(?:valkey|client|conn|connection|cache)|r|vk?)`),
+	pythonLock("redis-py", "redis core.cache", `(?i:\w*(?:redis|client|conn|connection|cache|rdb)|r)`),
 	{name: "python-redis-lock", in: "python", marks: "redis_lock",
 		take: `\bredis_lock\.Lock\(`, ttl: `\bexpire\s*=\s*[^\sN]|\*\*`,
 		acquire: `{lock}acquire\(\s*(?:False|blocking\s*=\s*False|.*\btimeout\b)`, release: `{lock}release\(`},
 	{name: "ZooKeeper", in: "python", marks: "kazoo",
 		take: `\.(?:Lock|ReadLock|WriteLock|Semaphore|Election)\(`, args: `\S`,
 		acquire: `{lock}acquire\(\s*(?:False|blocking\s*=\s*False)`, release: `{lock}release\(`},
+	pythonLockClass("valkey-py", "valkey"),
+	pythonLockClass("redis-py", "redis"),
 	{name: "etcd", in: "python", marks: "etcd3", take: `\b(?i:\w*etcd\w*|client)\.lock\(`,
 		acquire: `{lock}acquire\(`, release: `{lock}release\(`},
 	{name: "Consul", in: "python", marks: "consul", byHand: true, take: `\.kv\.put\(`, args: `\bacquire\s*=`, returnsResult: true},
@@ -119,6 +125,8 @@ var libraries = []library{
 	// JavaScript and TypeScript
 	{name: "node-redlock", in: "javascript", marks: "redlock",
 		take: `\b(?i:\w*redlock)\.(?:acquire|using|lock|disposer)\(`, release: `{lock}(?:release|unlock)\(`},
+	{name: "node-redlock", in: "javascript", marks: "redlock Redlock",
+		take: `\.(?:acquire|using|lock)\(`, args: `^\s*\[.*\],|^[^,]+,\s*(?:\d|[\w.]*(?i:ttl|duration))`, release: `{lock}(?:release|unlock)\(`},
 	{name: "redis-semaphore", in: "javascript", marks: "redis-semaphore", take: `\bnew (?:Redlock)?(?:Mutex|(?:Multi)?Semaphore)\(`,
 		acquire: `{lock}tryAcquire\(`, release: `{lock}release\(`},
 	{name: "Consul", in: "javascript", marks: "consul", take: `\b(?i:\w*consul)\.lock\(`},
@@ -150,6 +158,8 @@ var libraries = []library{
 
 	// Ruby
 	{name: "redlock-rb", in: "ruby", marks: "Redlock", take: `\b(?i:\w*(?:lock|dlm)\w*)\.lock!?\(`},
+	{name: "Suo", in: "ruby", marks: "Suo::", take: `\bSuo::Client::\w+\.new\(`, release: `{lock}unlock\(`},
+	{name: "activejob-uniqueness", in: "ruby", marks: ":until_ :while_", take: `\bunique\(`, args: `^\s*:(?:until|while)_`},
 	{name: "with_advisory_lock", in: "ruby", marks: "with_advisory_lock", take: `\bwith_advisory_lock(?:_result)?!?\(`},
 	{name: "advisory lock", in: "ruby", marks: "get_advisory_lock", take: `\.get_advisory_lock\(`, returnsResult: true},
 	{name: "sidekiq-unique-jobs", in: "ruby", marks: "sidekiq_options", text: true, take: `\block:\s*:(?:until|while)_\w+`},
@@ -179,6 +189,9 @@ var libraries = []library{
 		expire: `\.KeyExpire(?:Async)?\(\s*{key},`, del: `\.KeyDelete(?:Async)?\(\s*{key}\s*\)`},
 
 	// Any language
+	{name: byHand, marks: "onlyIfDoesNotExist ONLY_IF_DOES_NOT_EXIST OnlyIfDoesNotExist", byHand: true, returnsResult: true, // Valkey GLIDE
+		take: `\.(?:set|SetWithOptions)\(`, args: `(?i)only_?if_?does_?not_?exist`, ttl: `(?i)expiry`,
+		expire: `\.p?expire\(\s*{key},`, del: `\.(?:del|delete|unlink)\(\s*\[\s*{key}\s*\]\s*\)`},
 	{name: byHand, marks: `"NX" 'NX' "nx" 'nx' "SETNX" 'SETNX' "setnx" 'setnx'`, byHand: true, returnsResult: true,
 		take: `\b(?i:do|call|execute|\w*command|\w*pipeline)\(`, args: `^(?:\w+,\s*)?[\[\s]*["'](?i:set["'],.*["']nx["']|setnx["'])`,
 		key: 1, ttl: `["'](?i:ex|px|exat|pxat)["']`,
@@ -187,7 +200,22 @@ var libraries = []library{
 	// Strings in any language, and files with SQL or Lua
 	{name: "advisory lock", marks: "advisory_lock advisory_xact_lock GET_LOCK( get_lock( sp_getapplock", text: true,
 		take: `\bpg_(?:try_)?advisory_(?:xact_)?lock(?:_shared)?\(|(?i:\bSELECT\s+GET_LOCK)\(|\bsp_getapplock[\s"']`},
-	{name: byHand, marks: "redis.call(", text: true, byHand: true,
-		take: `\bredis\.call\(`, args: `^\s*['"](?i:set)['"],.*['"](?i:nx)['"]|^\s*['"](?i:setnx)['"]`, key: 1,
-		ttl: `['"](?i:ex|px|exat|pxat)['"]`, expire: `\bredis\.call\(\s*['"](?i:p?expire)['"],\s*{key}`},
+	{name: byHand, marks: "redis.call( server.call(", text: true, byHand: true,
+		take: `\b(?:redis|server)\.call\(`, args: `^\s*['"](?i:set)['"],.*['"](?i:nx)['"]|^\s*['"](?i:setnx)['"]`, key: 1,
+		ttl: `['"](?i:ex|px|exat|pxat)['"]`, expire: `\b(?:redis|server)\.call\(\s*['"](?i:p?expire)['"],\s*{key}`},
+}
+
+// pythonLock describes the method lock of redis-py, and of its fork for Valkey. client matches the name of
+// the connection, or of a function that returns it.
+func pythonLock(name, marks, client string) library {
+	return library{name: name, in: "python", marks: marks, take: `\b` + client + `(?:\([^()]*\))?\.lock\(`, args: `\S`,
+		ttl:     `\btimeout\s*=\s*[^\sN]|^[^,=]+,\s*[^\s,=N][^,=]*(?:,|$)|\*\*`,
+		acquire: `{lock}acquire\(\s*(?:False|blocking\s*=\s*False|.*\bblocking_timeout\b)`, release: `{lock}release\(`}
+}
+
+// pythonLockClass describes their class Lock, which gets the connection first.
+func pythonLockClass(name, module string) library {
+	l := pythonLock(name, module+".lock "+module+".asyncio.lock", "")
+	l.take, l.args, l.key, l.ttl = `\b(?:Redis|Valkey)?Lock\(`, `,`, 1, strings.Replace(l.ttl, `^[^,=]+,`, `^[^,=]+,[^,=]+,`, 1)
+	return l
 }

@@ -41,6 +41,7 @@ type entry struct {
 	Risks    string // the IDs of the risks, "none" or "gone"
 	Purpose  string
 	Fence    string
+	Wrapper  any            // in an entry without a file: the name of a function that takes a lock
 	Own      map[string]any `yaml:",inline"` // all keys that people have added
 
 	line int      // the first line in the register, from 0
@@ -56,24 +57,48 @@ type register struct {
 	newline string
 }
 
+var (
+	preamble    = regexp.MustCompile(`^\s*(?:#.*|---\s*)?$`)
+	wrapperName = regexp.MustCompile(`^@?\w+(?:(?:\.|::|#|->)\w+)*[?!]?$`)
+	// noFence matches the texts by which people say that there is no fence yet.
+	noFence = regexp.MustCompile(`(?is)^[^\pL\pN]*(?:(?:to.?do|tb[acd]|fixme|wip|xxx|none|not yet|no fenc\w+|n/a)\b.*|no\s*[,.;:(].*|` +
+		`(?:no?|nope|false|off|0|n\.?a|nil|null|nothing|unknown|missing|pending|later|not (?:needed|applicable|implemented))?[^\pL\pN]*)$`)
+)
+
+// Wrappers returns the wrappers that a register names, for Inventory.Wrappers. file is its name in errors.
+func Wrappers(register []byte, file string) ([]string, error) {
+	r, err := parseRegister(register, file)
+	if err != nil {
+		return nil, err
+	}
+	var names []string
+	for _, e := range r.entries {
+		if e.namesWrapper() {
+			names = append(names, fmt.Sprint(e.Wrapper))
+		}
+	}
+	return names, nil
+}
+
+func (e *entry) namesWrapper() bool { return e.File == "" && e.Wrapper != nil }
+
 // parseRegister parses a register. file is its name in errors.
 func parseRegister(b []byte, file string) (*register, error) {
 	r := &register{newline: "\n"}
 	if bytes.Contains(b, []byte("\r\n")) {
 		r.newline = "\r\n"
 	}
-	if b = bytes.TrimSpace(bytes.TrimPrefix(b, []byte("\ufeff"))); len(b) == 0 {
+	if b = bytes.TrimRight(plainText(b), " \t\n\x1a"); len(b) == 0 {
 		b = []byte(heading)
 	}
 	for i, line := range strings.Split(strings.TrimRight(string(b), "\n"), "\n") {
-		line = strings.TrimSuffix(line, "\r")
 		switch {
 		case strings.HasPrefix(line, "- "):
 			r.entries = append(r.entries, &entry{line: i, text: []string{line}})
 		case len(r.entries) > 0:
 			e := r.entries[len(r.entries)-1]
 			e.text = append(e.text, line)
-		case strings.TrimSpace(line) != "" && line[0] != '#' && line != "---":
+		case !preamble.MatchString(line):
 			return nil, fmt.Errorf("%s:%d: expected a list of locks; each starts with \"- file:\"", file, i+1)
 		default:
 			r.head = append(r.head, line)
@@ -112,6 +137,13 @@ func (e *entry) parse(file string) (err error) {
 	}
 	read.line, read.text = e.line, e.text
 	*e = *read
+	if e.namesWrapper() {
+		if name := fmt.Sprint(e.Wrapper); !wrapperName.MatchString(name) {
+			return fmt.Errorf("%s:%d: wrapper %q: expected one name, such as with_lock or Locks.run", file, e.line+1, name)
+		}
+		return nil
+	}
+	e.Purpose = strings.ToLower(strings.TrimSpace(e.Purpose))
 	if e.File == "" || e.Code == "" {
 		return fmt.Errorf("%s:%d: this entry needs the keys file and code, so that chaos can find the lock again", file, e.line+1)
 	}
@@ -183,7 +215,7 @@ func (v *Inventory) compare(r *register) {
 	}
 	for _, e := range r.entries {
 		if e.lock == nil {
-			if e.Risks != gone {
+			if e.Risks != gone && !e.namesWrapper() {
 				v.Gone = append(v.Gone, &Lock{File: e.File, Function: e.Function, Library: e.Library, Code: e.Code, Purpose: e.Purpose, Fence: e.Fence, Change: gone})
 				e.set("risks", gone)
 			}
@@ -191,7 +223,7 @@ func (v *Inventory) compare(r *register) {
 		}
 		l := e.lock
 		l.Purpose, l.Fence = e.Purpose, e.Fence
-		if l.Purpose == correctness && l.Fence == "" {
+		if l.Purpose == correctness && noFence.MatchString(l.Fence) {
 			l.Risks = append(l.Risks, Risk{Kind: kindOf("no-fence"), Line: l.Line})
 		}
 		l.compare(e)

@@ -17,6 +17,7 @@ type Kind struct {
 // Kinds are all risks, the worst first.
 var Kinds = []*Kind{
 	{"unchecked", "nobody checks whether the host got the lock", "The work also runs without the lock.", "Use the result, and stop if the lock is taken.", "error"},
+	{"only-logs", "a failed try only logs", "The work also runs without the lock.", "Return or throw after the message.", "error"},
 	{"no-ttl", "no TTL", "If the holder dies, nobody gets the lock again.", "Set a TTL in the command that takes the lock.", "error"},
 	{"late-ttl", "the TTL is set in a second step", "If the holder dies between the two steps, nobody gets the lock again.", "Set the TTL in the command that takes the lock.", "warning"},
 	{"plain-del", "plain DEL", "After the TTL, it removes the lock of the next holder.", "Compare the owner and delete the key in one script.", "error"},
@@ -115,9 +116,9 @@ func (p *pattern) inspect(s *source, file string, at, end int) *Lock {
 	args, after := "", end
 	if s.text[end-1] == ' ' && !argument.MatchString(s.text[end:]) {
 		return nil
-	} else if strings.IndexByte("( ", s.text[end-1]) >= 0 {
+	} else if strings.IndexByte("({ ", s.text[end-1]) >= 0 {
 		args, after = s.arguments(end)
-	} else {
+	} else if p.library.take != "" { // the use of a wrapper ends with its name
 		after += strings.IndexAny(s.text[end:]+"\n", ",\n")
 	}
 	from := s.statement(at)
@@ -148,6 +149,9 @@ func (p *pattern) inspect(s *source, file string, at, end int) *Lock {
 	if p.returnsResult && !later && !callback.MatchString(args) && s.ignored(start, after) {
 		x.add("unchecked", start)
 	}
+	if p.returnsResult && x.onlyLogs(start, after) {
+		x.add("only-logs", start)
+	}
 	if p.ttl != nil && !later && !callback.MatchString(args) && !p.ttl.MatchString(args) {
 		if len(x.calls(p.expire)) > 0 {
 			x.add("late-ttl", start)
@@ -155,11 +159,15 @@ func (p *pattern) inspect(s *source, file string, at, end int) *Lock {
 			x.add("no-ttl", start)
 		}
 	}
-	if (scoped.MatchString(before) || withBlock.MatchString(s.text[after:])) && x.beforeCommit(start) {
+	if (p.encloses && !s.annotates(start) || p.name == ownLibrary && inlineWork.MatchString(args) || scoped.MatchString(before) || withBlock.MatchString(s.text[after:])) && x.beforeCommit(start) {
 		x.add("before-commit", start)
 	}
 	x.inspectUses(start)
 	l := &Lock{File: file, Line: s.row(start) + 1, Function: x.in.name, Library: p.name, Code: oneLine(s.text[start:after])}
+	if p.library.take == "" {
+		l.Code = oneLine(work.ReplaceAllString(s.text[start:after], "$1 …)"))
+	}
+	l.opening, l.scope, l.variable, l.inField, l.wrappers = end, x.in.from, x.lock, x.field, x.wrappers(l, start, after)
 	for _, k := range Kinds {
 		if at := x.found[k]; at > 0 {
 			l.Risks = append(l.Risks, Risk{Kind: k, Line: s.row(at-1) + 1})
@@ -170,6 +178,9 @@ func (p *pattern) inspect(s *source, file string, at, end int) *Lock {
 
 // body matches the body of a callback that is passed to a call, and all text after it.
 var body = regexp.MustCompile(`(?s)(=>|\bfunction\b[^{]*)\s*\{.*`)
+
+// work is like body, for the callbacks that wrappers get in Java, Go and Python.
+var work = regexp.MustCompile(`(?s)(\s->|\bfunc\b|\blambda\b)[ (:{\n].*`)
 
 // oneLine shortens a call to one line. It removes the work under the lock, so that the text stays
 // the same when only the work changes.
@@ -218,7 +229,7 @@ func (x *site) calls(pattern string) []call {
 	pattern = strings.NewReplacer("{lock}", `\b`+regexp.QuoteMeta(x.lock)+`[!?]*(?:\.|->)\s*`, "{key}", key).Replace(pattern)
 	var all []call
 	from, text := 0, x.text
-	if ofLock && !x.field {
+	if ofLock && !x.field || pattern == anyRelease {
 		from, text = x.in.from, x.text[x.in.from:x.in.to]
 	}
 	for _, m := range regexp.MustCompile(pattern).FindAllStringIndex(text, -1) {
@@ -331,6 +342,8 @@ func (x *site) inspectUses(start int) {
 	for _, c := range x.calls(x.acquire) {
 		if x.ignored(c.start, c.end) && !callback.MatchString(c.args) {
 			x.add("unchecked", c.start)
+		} else if x.onlyLogs(c.start, c.end) {
+			x.add("only-logs", c.start)
 		}
 	}
 	function := x.text[x.in.from:x.in.to]
@@ -400,6 +413,9 @@ var (
 
 // beforeCommit reports whether the code at an offset runs in a transaction, before its COMMIT.
 func (x *site) beforeCommit(at int) bool {
+	if x.untilCommit {
+		return false
+	}
 	in := x.scopeOf(at)
 	for line := range strings.Lines(in.around) {
 		if transaction.MatchString(line) && !noCommit.MatchString(line) {

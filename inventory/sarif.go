@@ -74,7 +74,10 @@ func (v *Inventory) SARIF(w io.Writer) error {
 			seen[identity]++
 			sum := sha256.Sum256(fmt.Appendf(nil, "%s\x00%d", identity, seen[identity]))
 			result := sarifResult{Rule: r.ID, Level: r.Level, Message: sarifText{fmt.Sprintf("%s: %s. %s %s", l.Library, r.Title, r.Why, r.Do)},
-				Locations: make([]sarifLocation, 1), Fingerprints: map[string]string{"lock/v1": hex.EncodeToString(sum[:16])}}
+				Locations: make([]sarifLocation, 1), Fingerprints: map[string]string{
+					"lock/v1":                 hex.EncodeToString(sum[:16]),
+					"primaryLocationLineHash": hex.EncodeToString(sum[:8]) + ":1", // GitHub reads only this key
+				}}
 			p := &result.Locations[0].Physical
 			p.Artifact.URI = (&url.URL{Path: l.File}).String()
 			p.Region.Line = r.Line

@@ -123,8 +123,8 @@ func (s *source) indent(row int) (width int, first byte) {
 	return 0, 0
 }
 
-// maxArgs limits the length of a list of arguments, in bytes.
-const maxArgs = 4000
+// maxArgs limits the length of a list of arguments, in bytes. It may contain the work under the lock.
+const maxArgs = 40_000
 
 // noBracket matches the code after the arguments of a call without brackets, which Ruby allows.
 var noBracket = regexp.MustCompile(`^(?:\s*\n| (?:do|if|unless|and|or)\b| [{&|?])`)
@@ -184,15 +184,17 @@ type scope struct {
 	from, to int    // offsets
 	around   string // the first lines of all blocks around the code within the function, with annotations
 	owners   string // the same for the blocks around the function, such as its class
+	outer    []int  // the rows of these blocks, from the inside out
 }
 
 // Patterns for the first line of a function: with a keyword, as an arrow function, and as a method.
-// noName matches lines that only look like a method.
+// noName matches lines that only look like a method, unless modifier matches, too.
 var (
-	keyword = regexp.MustCompile(`\b(?:func|def|fun|function)\s+(?:\([^)]*\)\s*|<[^>]*>\s*|self\.)?&?([\w.]+[?!]?)`)
-	arrow   = regexp.MustCompile(`\b([\w$]+)\s*(?::[^=]+)?[:=]\s*(?:async\s*)?(?:function\b|(?:\([^()]*\)|\w+)\s*(?::[^=]+)?=>)`)
-	method  = regexp.MustCompile(`^\s*(?:[\w<>\[\],.?]+\s+)*([\w$]+)\s*(?:<[^>]*>)?\([^;]*$`)
-	noName  = regexp.MustCompile(`^\s*[})]*\s*(?:if|for|foreach|while|switch|catch|return|new|else|elseif|using|lock|synchronized|await|with|match|fixed|when|try|do|super|this|throw|yield|case)\b|=>|->`)
+	keyword  = regexp.MustCompile(`\b(?:func|def|fun|function)\s+(?:\([^)]*\)\s*|<[^>]*>\s*|self\.)?&?([\w.]+[?!]?)`)
+	arrow    = regexp.MustCompile(`\b([\w$]+)\s*(?::[^=]+)?[:=]\s*(?:async\s*)?(?:function\b|(?:<[^>]*>)?(?:\((?:[^()]|\([^()]*\))*\)|\w+)\s*(?::[^=]+)?=>)`)
+	method   = regexp.MustCompile(`^\s*(?:[\w<>\[\],.?]+\s+)*([\w$]+)\s*(?:<[^>]*>)?\([^;]*$`)
+	modifier = regexp.MustCompile(`^\s*(?:public|private|protected|static|async)\s+\w|^\s*\w+(?:<.*>)?\(\w+\??: `)
+	noName   = regexp.MustCompile(`^\s*[})]*\s*(?:if|for|foreach|while|switch|catch|return|new|else|elseif|using|lock|synchronized|await|with|match|fixed|when|try|do|super|this|throw|yield|case)\b|=>|->`)
 )
 
 // function returns the name of the function that starts in a line.
@@ -202,14 +204,19 @@ func (s *source) function(line string) string {
 	}
 	switch languages[s.ext] {
 	case "java", "c#", "javascript":
-		if m := arrow.FindStringSubmatch(line); m != nil {
+		if m := arrow.FindStringSubmatch(line); m != nil && !(modifier.MatchString(line) && method.MatchString(line)) {
 			return m[1]
 		}
-		if m := method.FindStringSubmatch(line); m != nil && !noName.MatchString(line) {
+		if m := method.FindStringSubmatch(line); m != nil && s.ext != ".kt" && (!noName.MatchString(line) || modifier.MatchString(line)) {
 			return m[1]
 		}
 	}
 	return ""
+}
+
+// isAnnotation reports whether a line that begins with this character is an annotation.
+func (s *source) isAnnotation(first byte) bool {
+	return first == '@' && languages[s.ext] != "ruby" || first == '[' && s.ext == ".cs"
 }
 
 // scopeOf finds the function around an offset. It uses the indentation, because that works for all
@@ -218,11 +225,10 @@ func (s *source) scopeOf(at int) scope {
 	found := scope{to: len(s.text)}
 	row := s.row(at)
 	width, first := s.indent(row)
-	isAnnotation := func(first byte) bool { return first == '@' || first == '[' && s.ext == ".cs" }
-	annotation := isAnnotation(first)
-	for isAnnotation(first) && row+1 < len(s.line) { // the function begins below its annotations
+	annotation := s.isAnnotation(first)
+	for w := width; annotation && (s.isAnnotation(first) || w > width || first == ')' || first == '}') && row+1 < len(s.line); { // the function begins below its annotations
 		row++
-		_, first = s.indent(row)
+		w, first = s.indent(row)
 	}
 	for i := row; i >= 0 && (i == row || width > 0); i-- {
 		w, first := s.indent(i)
@@ -238,7 +244,13 @@ func (s *source) scopeOf(at int) scope {
 		if i < row || annotation || keyword.MatchString(line) {
 			name = s.function(line)
 		}
+		if head, _, ok := strings.Cut(line, ") {"); name == "" && ok && i == row && (annotation || s.line[i]+len(head) < at) { // a method on one line
+			name = s.function(head)
+		} else if m := arrow.FindStringSubmatchIndex(line); name == "" && m != nil && s.line[i]+m[1] <= at && languages[s.ext] == "javascript" {
+			name = line[m[2]:m[3]]
+		}
 		if found.name != "" {
+			found.outer = append(found.outer, i)
 			found.owners += s.annotated(i, w) + "\n"
 			continue
 		}

@@ -14,6 +14,11 @@ import (
 // maxOpen limits how many locks without a purpose are listed.
 const maxOpen = 10
 
+const (
+	importedTitle  = "imported, but no use found"
+	importedAdvice = `Locks may be missing here. Name the function that takes them in the register: "- wrapper: NAME".`
+)
+
 // Risky returns the number of locks with a risk, and the number of locks with a risk that is not in
 // the register. Without a register, both numbers are the same.
 func (v *Inventory) Risky() (all, changed int) {
@@ -36,12 +41,23 @@ type section struct {
 
 // summary returns the numbers of locks, risks and changes.
 func (v *Inventory) summary() []string {
-	files := map[string]bool{}
+	files, wrappers, uses := map[string]bool{}, 0, 0
 	for _, l := range v.Locks {
 		files[l.File] = true
+		if l.Callers > 0 {
+			wrappers++
+		} else if l.Via != "" {
+			uses++
+		}
 	}
 	risky, _ := v.Risky()
 	lines := []string{fmt.Sprintf("%s in %s, %d risky.", count(len(v.Locks), "lock"), count(len(files), "file"), risky)}
+	if uses > 0 {
+		lines[0] += fmt.Sprintf(" This counts %s, and %s through a wrapper.", count(wrappers, "wrapper"), count(uses, "use"))
+	}
+	if len(v.Imported) > 0 {
+		lines[0] += " A lock library is imported, but no use of it was found."
+	}
 	if v.Register != "" {
 		changes := map[string]int{}
 		for _, l := range v.Locks {
@@ -74,7 +90,7 @@ func (v *Inventory) sections() []section {
 		if shown(l) && len(l.Risks) == 0 {
 			rest.rows = append(rest.rows, l.row(l.Line))
 		}
-		if v.Register != "" && l.Purpose == "" && l.Change != "new" {
+		if v.Register != "" && l.Purpose == "" && l.Change != "new" && l.Callers == 0 {
 			open.rows = append(open.rows, l.row(l.Line))
 		}
 	}
@@ -85,7 +101,11 @@ func (v *Inventory) sections() []section {
 	for _, l := range v.Gone {
 		lost.rows = append(lost.rows, l.row(0))
 	}
-	return slices.DeleteFunc(append(all, rest, lost, open), func(s section) bool { return len(s.rows) == 0 })
+	imported := section{title: importedTitle, text: importedAdvice}
+	for _, l := range v.Imported {
+		imported.rows = append(imported.rows, l.row(l.Line))
+	}
+	return slices.DeleteFunc(append(all, imported, rest, lost, open), func(s section) bool { return len(s.rows) == 0 })
 }
 
 // row describes a lock. line is the line of the lock or of its risk, or 0.
@@ -94,7 +114,14 @@ func (l *Lock) row(line int) []string {
 	if line > 0 {
 		place += ":" + strconv.Itoa(line)
 	}
-	return []string{place, l.Library, l.Code}
+	library := l.Library
+	if l.Via != "" {
+		library += " via " + l.Via
+	}
+	if l.Callers > 0 {
+		library += " (wrapper, " + count(l.Callers, "use") + ")"
+	}
+	return []string{place, library, l.Code}
 }
 
 // notes returns what was searched and skipped, and some advice.
@@ -106,6 +133,12 @@ func (v *Inventory) notes() []string {
 	}
 	if len(skipped) > 0 {
 		notes = append(notes, "skipped: "+strings.Join(skipped, ", "))
+	}
+	for _, name := range v.Wrappers {
+		w := namedWrapper(name)
+		if !slices.ContainsFunc(v.Locks, func(l *Lock) bool { return l.Via == w.name }) {
+			notes = append(notes, "no use found of the wrapper "+name)
+		}
 	}
 	if v.Unnamed > 0 {
 		notes = append(notes, fmt.Sprintf("not counted: %s of SET NX, because no name or text nearby says lock, lease, leader or acquire", count(v.Unnamed, "use")))
@@ -190,6 +223,9 @@ func (v *Inventory) CSV(out io.Writer) error {
 		for _, r := range risks {
 			lines = append(lines, []string{l.File, strconv.Itoa(r.Line), l.Function, l.Library, l.Code, r.ID, r.Why, r.Do, l.Purpose, l.Fence, l.Change})
 		}
+	}
+	for _, l := range v.Imported {
+		lines = append(lines, []string{l.File, strconv.Itoa(l.Line), "", l.Library, l.Code, "", importedTitle, importedAdvice, "", "", ""})
 	}
 	for _, line := range lines {
 		for i, cell := range line {

@@ -78,15 +78,21 @@ func (f inventoryFlags) search(ctx context.Context, dir string, out io.Writer) e
 		}
 	}
 	v := &inventory.Inventory{Tests: f.tests}
-	if err := v.Search(ctx, os.DirFS(dir)); err != nil {
-		return harness(err)
-	}
 	var before, after []byte
 	if f.register != "" {
 		var err error
 		if before, err = os.ReadFile(f.register); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return usage(err)
 		}
+		if v.Wrappers, err = inventory.Wrappers(before, f.register); err != nil {
+			return usage(err)
+		}
+	}
+	if err := v.Search(ctx, os.DirFS(dir)); err != nil {
+		return harness(err)
+	}
+	if f.register != "" {
+		var err error
 		if after, err = v.Compare(before, f.register); err != nil {
 			return usage(err)
 		}
