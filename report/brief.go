@@ -59,13 +59,7 @@ func Brief(w io.Writer, d *Digest, width int) error {
 		text += cut(words, max(room, 6))
 	}
 	text += d.expected() + "\n"
-	if len(d.Questions) > 1 {
-		next := "./chaos advise says what protects your data"
-		if d.selfTest() {
-			next = "./chaos run --lock \"python3 my_lock.py\" tests your own lock, " + next
-		}
-		text += "next: " + next + "\n"
-	}
+	text += d.nextStep()
 	_, err := io.WriteString(w, Wrapped(clean.Text(text), width))
 	return err
 }

@@ -1,0 +1,39 @@
+package report
+
+import (
+	"strings"
+
+	"lockchaos/report/clean"
+)
+
+// nextStep returns the last line of a brief report, or "".
+func (d *Digest) nextStep() string {
+	const advise = "./chaos advise says what protects your data\n"
+	switch explore := d.ExploreCommand(); {
+	case explore != "":
+		return "next: " + explore + " looks for bugs that no scenario names\n"
+	case len(d.Questions) < 2:
+		return ""
+	case d.selfTest():
+		return "next: ./chaos run --lock \"python3 my_lock.py\" tests your own lock, " + advise
+	}
+	return "next: " + advise
+}
+
+// ExploreCommand returns the command that searches the schedules of the lock of --lock. It returns "" if
+// there is no single such lock on independent Redis nodes.
+func (d *Digest) ExploreCommand() string {
+	var quoted []string
+	for _, t := range d.Runs {
+		if _, lock, ok := strings.Cut(t.Repeat, " --lock "); ok && t.Lock != "" {
+			if !strings.HasSuffix(strings.TrimSuffix(t.topology(), "s"), " node") {
+				return ""
+			}
+			quoted = appendNew(quoted, lock)
+		}
+	}
+	if len(quoted) != 1 {
+		return ""
+	}
+	return "./chaos explore --lock " + clean.Line(quoted[0], maxWords)
+}
