@@ -47,18 +47,18 @@ func Brief(w io.Writer, d *Digest, width int) error {
 	}
 	text = missingNotice(d.Missing, wide) + text
 	odd := complaints(shortened(d.Assessments()), len(d.Questions) == 1)
-	if len(odd) == 0 && lines(text+table) <= briefLines {
+	if len(odd) == 0 && lines(text+table+d.serverLine()) <= briefLines {
 		text += table
 	}
 	for i, words := range odd {
-		room := briefLines - lines(text) - 2
+		room := briefLines - lines(text+d.serverLine()) - 2
 		if i > 0 && lines(words) > room {
 			text += fmt.Sprintf("and %d more: see the report, or use --verbose\n\n", len(odd)-i)
 			break
 		}
 		text += cut(words, max(room, 6))
 	}
-	text += d.expected() + "\n"
+	text += d.serverLine() + d.expected() + "\n"
 	text += d.nextStep()
 	_, err := io.WriteString(w, Wrapped(clean.Text(text), width))
 	return err

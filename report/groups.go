@@ -209,9 +209,8 @@ func WorldWords(t *RunSummary) string {
 		if t.World == "remote" {
 			s = "on real servers on other machines (remote)"
 		}
-		if m := t.Manifest; m != nil && m.Machine.Redis != "" {
-			words := strings.Fields(m.Machine.Redis)
-			s += ": " + strings.Join(words[:min(len(words), 3)], " ")
+		if servers := serversOf(t); len(servers) > 0 {
+			s += ": " + strings.Join(servers, ", ")
 		}
 		return s
 	}

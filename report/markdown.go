@@ -23,6 +23,9 @@ func Markdown(w io.Writer, d *Digest) error {
 	}
 	var b strings.Builder
 	fmt.Fprintf(&b, "## What breaks each lock?\n\n%s\n", markdownSelfTest(d))
+	if line := d.serverLine(); line != "" {
+		b.WriteString(line + "\n")
+	}
 	parts := markdownAnswers(d, 100)
 	for _, g := range d.Groups() {
 		parts = append(parts, markdownGroup(g))
