@@ -157,6 +157,8 @@ func guessCause(r *facts.Run, g1, g2 *facts.Grant) string {
 		return ""
 	case struck(history.IsolatesMaster), struck(history.CutsLinks) && struck(history.ReplacesMaster), g1.KnownAfter(g2.Returned()):
 		return CauseSplit
+	case slices.ContainsFunc(r.Faults, func(f *facts.Fault) bool { return r.SplitsCluster(f) && f.Acted(r, from, g2.Returned()) }):
+		return CauseSplit
 	case slices.ContainsFunc(r.Faults, func(f *facts.Fault) bool { return f.Acted(r, 0, g2.Returned()) }):
 		return CauseStateLoss
 	}

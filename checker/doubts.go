@@ -109,7 +109,11 @@ func (j *judge) doubtMachine() {
 	}
 	if e := unexplainedFailover(j.r); e != nil {
 		j.allUncertain = true
-		j.disturbed = fmt.Sprintf("the Sentinels made %s the master at %s, and no fault explains that", e.Node, ms(e.T))
+		by := "Sentinels"
+		if e.Text == history.ByCluster {
+			by = e.Text
+		}
+		j.disturbed = fmt.Sprintf("the %s made %s the master at %s, and no fault explains that", by, e.Node, ms(e.T))
 		j.doubt(seqs(e), "%s", j.disturbed)
 	}
 }

@@ -81,7 +81,7 @@ func unexplainedFailover(r *facts.Run) *history.Event {
 	for _, e := range r.Masters {
 		struck := 0
 		for _, f := range r.Faults {
-			if f.Does(promoting...) && f.Start != nil && f.Start.Seq < e.Seq {
+			if (f.Does(promoting...) || r.SplitsCluster(f)) && f.Start != nil && f.Start.Seq < e.Seq {
 				struck += max(len(f.Targets), 1)
 			}
 		}

@@ -20,12 +20,12 @@ import (
 // is rejected with an error that names the first.
 func TestKindsThatExcludeEachOther(t *testing.T) {
 	var b strings.Builder
-	for _, first := range Kinds() {
+	for _, first := range simulatedKinds() {
 		if !first.Heals && first.Name != killHost.Name {
 			continue // this fault ends before another can start
 		}
 		var not []string
-		for _, second := range Kinds() {
+		for _, second := range simulatedKinds() {
 			if first.Link() && second.Link() {
 				continue // link faults do not conflict
 			}

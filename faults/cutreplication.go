@@ -69,7 +69,7 @@ func (f *replicationCut) proveLag(ctx context.Context, g group, master string) (
 			return "", err
 		}
 	}
-	if _, err := g.Command(ctx, master, "SET", cluster.Key(f.c, replicationProbe), f.id); err != nil {
+	if _, err := g.Command(ctx, master, "SET", masterKey(f.c, replicationProbe), f.id); err != nil {
 		return "", err
 	}
 	written, err := g.replication(ctx, master)

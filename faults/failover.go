@@ -14,7 +14,7 @@ import (
 // Ways to cause a failover.
 const (
 	howKill    = "kill"    // the master is killed
-	howCommand = "command" // an operator sends SENTINEL FAILOVER
+	howCommand = "command" // an operator sends SENTINEL FAILOVER or CLUSTER FAILOVER
 	howIsolate = "isolate" // the master is cut off, alone or with some hosts
 )
 
@@ -123,6 +123,10 @@ func (f *failedOver) cause(ctx context.Context) (string, error) {
 		return fmt.Sprintf("%s: %s", f.oldMaster, proof), err
 	case howCommand:
 		sentinel := f.sentinel()
+		if shards, ok := f.c.(cluster.Shards); ok && sentinel == "" {
+			replica, err := shards.Promote(ctx)
+			return replica + " ran CLUSTER FAILOVER", err
+		}
 		err := poll(ctx, func() error { // the Sentinel refuses while an earlier failover is running
 			_, err := f.c.Command(ctx, sentinel, "SENTINEL", "FAILOVER", cluster.Service)
 			return err

@@ -51,6 +51,14 @@ type Spec struct {
 	How string `yaml:"how,omitempty"`
 	// How long restart-node keeps a server down.
 	Down locks.Duration `yaml:"down,omitempty"`
+	// With the fault toxic: latency, bandwidth, slicer, slow_close, timeout, limit_data or reset_peer.
+	Type string `yaml:"type,omitempty"`
+	// With the fault toxic: upstream for requests, or downstream for replies (the default).
+	Stream string `yaml:"stream,omitempty"`
+	// With the fault toxic: the share of connections that it acts on (1).
+	Toxicity *float64 `yaml:"toxicity,omitempty"`
+	// With the fault toxic: its attributes, with the names and units of Toxiproxy.
+	Attributes map[string]int64 `yaml:"attributes,omitempty"`
 
 	// Allows the fault to have no effect, such as a hold while no message is sent. Without this key,
 	// such a run is inconclusive.
@@ -132,8 +140,10 @@ type Kind struct {
 	// UndoneBySentinels means that Sentinels would undo the fault, because they decide which nodes are
 	// replicas.
 	UndoneBySentinels bool
-	// Failovers means that the fault needs replicas and Sentinels.
+	// Failovers means that the fault needs replicas that can become the master.
 	Failovers bool
+	Sharded   bool // needs a Redis Cluster
+	Real      bool // the simulation does not have the fault
 	// Changes names the part of a server that the fault changes, for example its "process". Such a
 	// fault needs a server that the run has started. It is empty for host faults, link faults and
 	// clock-jump, which work on any server.
@@ -203,7 +213,8 @@ func Kinds() []Kind {
 		pauseHost, killHost, pauseNode, crashNode, restartNode, partition, hold, delay, reset,
 		clockJump, clockRate,
 		powerLoss, evict, flushScripts, readOnly, slow,
-		failover, cutReplication,
+		failover, cutReplication, moveSlot,
+		toxicKind,
 	}
 }
 

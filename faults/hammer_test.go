@@ -12,7 +12,7 @@ import (
 func everything() Hammer {
 	h := Hammer{For: locks.Duration(10 * time.Second), Every: locks.Duration(100 * time.Millisecond),
 		Lasts: locks.Duration(200 * time.Millisecond), Weights: map[string]int{}}
-	for _, k := range Kinds() {
+	for _, k := range simulatedKinds() {
 		h.Weights[k.Name] = 1
 	}
 	return h
@@ -38,7 +38,7 @@ func TestHammer(t *testing.T) {
 			kinds[s.Kind]++
 		}
 	}
-	for _, k := range Kinds() {
+	for _, k := range simulatedKinds() {
 		if kinds[k.Name] == 0 {
 			t.Errorf("%s was never drawn", k.Name)
 		}

@@ -1,6 +1,7 @@
 package faults
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -17,12 +18,15 @@ func (f *scheduledFault) step(step, proof string) history.Event {
 	var effects []string
 	if step == history.FaultStart && !f.kind.AtEnd || step == history.FaultProved && f.kind.AtEnd {
 		effects = f.kind.Effects
+		if f.spec.toxic().Closes() {
+			effects = closingEffects
+		}
 		if f.spec.How == howIsolate {
 			effects = append(slices.Clone(effects), history.IsolatesMaster)
 		}
 	}
 	return history.Event{Kind: history.Fault, Fault: &history.FaultStep{
-		ID: f.id, Name: f.spec.Kind, How: f.spec.How, Step: step, Effects: effects, Targets: f.targets(), By: f.spec.By.D(), Rate: f.spec.Rate, Proof: proof,
+		ID: f.id, Name: f.spec.Kind, How: cmp.Or(f.spec.How, f.spec.Type), Step: step, Effects: effects, Targets: f.targets(), By: f.spec.By.D(), Rate: f.spec.Rate, Proof: proof,
 	}}
 }
 

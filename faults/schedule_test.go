@@ -149,11 +149,14 @@ var keysOfKinds = map[string]string{
 	"cut-replication": "nodes: [n2, n3]",
 }
 
+// simulatedKinds omits the kinds that need real servers. The tests of the runner cover those.
+func simulatedKinds() []Kind { return slices.DeleteFunc(Kinds(), func(k Kind) bool { return k.Real }) }
+
 // everyKind returns one fault of each kind. It draws the values of required keys.
 func everyKind(t *testing.T) []Spec {
 	t.Helper()
 	text := "faults:\n"
-	for _, k := range Kinds() {
+	for _, k := range simulatedKinds() {
 		keys := keysOfKinds[k.Name]
 		switch {
 		case keys != "":
@@ -170,7 +173,7 @@ func everyKind(t *testing.T) []Spec {
 		text += fmt.Sprintf("- {fault: %s, %s, from: after w1 read}\n", k.Name, keys)
 	}
 	specs := parse(t, text).Faults
-	for i, k := range Kinds() {
+	for i, k := range simulatedKinds() {
 		if k.Check(specs[i]) != nil {
 			(&drawer{rng: rand.New(rand.NewPCG(1, 1)), busy: map[string]time.Duration{}}).drawKeys(k, &specs[i])
 		}
@@ -355,7 +358,7 @@ func TestFill(t *testing.T) {
 func TestKindsAreWellFormed(t *testing.T) {
 	seen := map[string]bool{}
 	for _, k := range Kinds() {
-		if seen[k.Name] || k.About == "" || !k.Hosts && !k.Nodes {
+		if seen[k.Name] || k.About == "" || !k.Hosts && !k.Nodes && !k.Sharded {
 			t.Errorf("%+v: the name is a duplicate, or About or the targets are missing", k)
 		}
 		seen[k.Name] = true

@@ -28,6 +28,9 @@ const (
 	End      Kind = "end"      // last line of a complete history
 )
 
+// ByCluster is the Text of a Master event in a Redis Cluster: Node now owns the slot of the lock.
+const ByCluster = "cluster"
+
 // Do names an operation.
 type Do string
 

@@ -65,7 +65,9 @@ type Init struct {
 	// Sentinel is set for a system with a failover. Nodes are then the first master and its
 	// replicas.
 	Sentinel *SentinelInit `json:"sentinel,omitempty"`
-	TTLMS    float64       `json:"ttl_ms"`
+	// Cluster is set for a Redis Cluster. Nodes are then its first masters, and their replicas.
+	Cluster *ClusterInit `json:"cluster,omitempty"`
+	TTLMS   float64      `json:"ttl_ms"`
 	// Discipline is trusting or checks-lease. With checks-lease, the host compares the lease with its
 	// clock, and a check fails when the lease is over.
 	Discipline string `json:"discipline"`

@@ -40,6 +40,7 @@ type Server struct {
 	system  locks.System
 	opts    locks.Options
 	clients []*redis.Client
+	cluster *redis.ClusterClient // nil outside a Redis Cluster
 	locks   map[string]locks.Locker
 	grants  map[int64]*grantState
 }
@@ -115,6 +116,9 @@ func (s *Server) Disconnect() {
 	for _, c := range s.clients {
 		_ = c.Close() // the only error is that it is closed already
 	}
+	if s.cluster != nil {
+		_ = s.cluster.Close()
+	}
 }
 
 // Handle executes a request and returns the reply.
@@ -168,6 +172,9 @@ func (s *Server) start(ctx context.Context, init *Init) error {
 	if (init.Sentinel != nil) != (system.Sentinels > 0) {
 		return badRequest("system %s has %d Sentinels, but sentinel is %v", system.Name, system.Sentinels, init.Sentinel)
 	}
+	if system.Sharded && init.Cluster == nil {
+		return badRequest("system %s needs the settings of a Redis Cluster", system.Name)
+	}
 	if init.TTLMS < 1 || init.TTLMS > maxTTLMS {
 		return badRequest("ttl_ms is %g, expected 1 to %g", init.TTLMS, float64(maxTTLMS))
 	}
@@ -197,11 +204,14 @@ func (s *Server) start(ctx context.Context, init *Init) error {
 	if init.Sentinel != nil {
 		s.clients = []*redis.Client{s.DialMaster(*init.Sentinel, init.Password, opts)}
 	} else {
-		for _, addr := range init.Nodes {
+		for _, addr := range init.Nodes[:len(init.Nodes)-system.Replicas] {
 			s.clients = append(s.clients, s.dial(addr, init.Password, opts))
 		}
 	}
-	if !s.Cold {
+	if system.Sharded {
+		s.cluster = dialCluster(*init.Cluster, init.Password, opts)
+		s.warmCluster(ctx)
+	} else if !s.Cold {
 		s.warm(ctx)
 	}
 	return nil
@@ -243,7 +253,7 @@ func (s *Server) locker(name string) (locks.Locker, error) {
 		clients, tokens = clients[:last], clients[last]
 	}
 	l, err := s.system.New(locks.Config{
-		Clients: clients, Nodes: s.init.Nodes, Password: s.init.Password, Tokens: tokens, Name: name, Host: s.init.Host, Options: s.opts, RandomValues: s.Draw,
+		Clients: clients, Cluster: s.cluster, Nodes: s.init.Nodes, Password: s.init.Password, Tokens: tokens, Name: name, Host: s.init.Host, Options: s.opts, RandomValues: s.Draw,
 		TTL: time.Duration(s.init.TTLMS * float64(time.Millisecond)), Careful: s.init.Discipline == history.ChecksLease,
 	})
 	if err == nil {

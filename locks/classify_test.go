@@ -94,7 +94,7 @@ func TestError(t *testing.T) {
 func TestFind(t *testing.T) {
 	for _, s := range Systems() {
 		got, err := Find(s.Name)
-		if err != nil || got.Name != s.Name || s.About == "" || s.Service == "" && s.Quorum() != s.Nodes/2+1 {
+		if err != nil || got.Name != s.Name || s.About == "" || s.Service == "" && !s.Sharded && s.Quorum() != s.Nodes/2+1 {
 			t.Errorf("%s: got %+v, %v", s.Name, got, err)
 		}
 	}

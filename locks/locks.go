@@ -64,13 +64,14 @@ type Locker interface {
 
 // Config holds everything that a lock system needs.
 type Config struct {
-	Clients  []*redis.Client // one for each node; only one with Sentinels; none if the service is not Redis
-	Nodes    []string        // the addresses of the nodes
-	Password string          // the password of the nodes
-	Tokens   *redis.Client   // the service that mints tokens, or nil
-	Name     string          // the key of the lock
-	Host     string          // the host that uses the lock
-	Careful  bool            // the host treats the lock as lost when it cannot know whether it still holds it
+	Clients  []*redis.Client      // one for each node; only one with Sentinels; none if the service is not Redis
+	Cluster  *redis.ClusterClient // set in a Redis Cluster; Clients then has its first masters
+	Nodes    []string             // the addresses of the nodes
+	Password string               // the password of the nodes
+	Tokens   *redis.Client        // the service that mints tokens, or nil
+	Name     string               // the key of the lock
+	Host     string               // the host that uses the lock
+	Careful  bool                 // the host treats the lock as lost when it cannot know whether it still holds it
 	TTL      time.Duration
 	Options  Options
 	RandomValues
@@ -100,6 +101,8 @@ type System struct {
 	// Replicas and Sentinels come in addition to the one node, which is the first master. With
 	// Sentinels, a lock gets one client, which follows the current master.
 	Replicas, Sentinels int
+	// Sharded means that the Nodes are the masters of a Redis Cluster, each with one of the Replicas.
+	Sharded bool
 	// Mints reports whether every grant has a fencing token, whatever the options are.
 	Mints bool
 	// Careless means that the library does not check the time after it has taken the lock, so the
@@ -119,7 +122,7 @@ type System struct {
 
 // Quorum returns the number of nodes that must vote for a grant.
 func (s System) Quorum() int {
-	if s.Service != "" {
+	if s.Service != "" || s.Sharded {
 		return 1
 	}
 	return s.Nodes/2 + 1
@@ -147,9 +150,10 @@ func Add(s System) string {
 }
 
 // Systems returns all lock systems, in the order of the documentation.
-func Systems() []System { return slices.Concat(OnRedis(), services()) }
+func Systems() []System { return slices.Concat(OnRedis(), onCluster(), services()) }
 
-// OnRedis returns the systems that keep their locks in Redis. They can also run in the simulation.
+// OnRedis returns the systems that keep their locks in Redis, but not in a Redis Cluster. They can also
+// run in the simulation.
 func OnRedis() []System {
 	addedMu.Lock()
 	defer addedMu.Unlock()

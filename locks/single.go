@@ -54,13 +54,15 @@ return 0`)
 type singleLocker struct {
 	Config
 	expire, del *redis.Script // scripts with the lock as KEYS, and the owner and the new TTL as ARGV
+	server      redis.Scripter
+	counter     string // the key of the token counter
 }
 
 func newSingle(c Config) *singleLocker {
 	if c.Value == nil {
 		c.Value = randomValue
 	}
-	return &singleLocker{c, compareExtend, compareDelete}
+	return &singleLocker{c, compareExtend, compareDelete, c.Clients[0], c.Name + ":token"}
 }
 
 func randomValue() (string, error) {
@@ -75,7 +77,7 @@ func (l *singleLocker) Acquire(ctx context.Context) (*Grant, error) {
 		return nil, err
 	}
 	start := time.Now()
-	token, err := l.eval(ctx, setAndMint, []string{l.Name, l.Name + ":token"}, owner, l.TTL.Milliseconds())
+	token, err := l.eval(ctx, setAndMint, []string{l.Name, l.counter}, owner, l.TTL.Milliseconds())
 	if err != nil {
 		return nil, err
 	}
@@ -119,7 +121,7 @@ func (s *singleLease) release(ctx context.Context) error {
 
 // eval runs a script on the one node and returns its number.
 func (l *singleLocker) eval(ctx context.Context, s *redis.Script, keys []string, args ...any) (int64, error) {
-	n, err := s.Run(ctx, l.Clients[0], keys, args...).Int64()
+	n, err := s.Run(ctx, l.server, keys, args...).Int64()
 	if err != nil && !errors.Is(err, redis.Nil) { // redis.Nil means that the script returned false
 		return 0, l.unreachable(err)
 	}

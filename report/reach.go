@@ -34,6 +34,8 @@ func (t *RunSummary) topology() string {
 		return ""
 	case sys.Service != "":
 		return sys.Service
+	case sys.Sharded:
+		return layoutWords(string(scenario.LayoutCluster))
 	case sys.Sentinels > 0:
 		return layoutWords(string(scenario.LayoutSentinel))
 	}
@@ -41,7 +43,7 @@ func (t *RunSummary) topology() string {
 }
 
 func layoutWords(layout string) string {
-	if words, ok := map[string]string{"1": "one node", "3": "three nodes", "5": "five nodes", string(scenario.LayoutSentinel): "Sentinel"}[layout]; ok {
+	if words, ok := map[string]string{"1": "one node", "3": "three nodes", "5": "five nodes", string(scenario.LayoutSentinel): "Sentinel", string(scenario.LayoutCluster): "Redis Cluster"}[layout]; ok {
 		return words
 	}
 	return layout

@@ -37,12 +37,12 @@ type sabotage struct {
 	leaks bool
 }
 
-// allSabotages returns at least one sabotage for each kind of fault. If a kind is not in sabotages,
+// allSabotages returns at least one sabotage for each simulated kind of fault. If a kind is not in sabotages,
 // its fault acts on w1 or n1, and a hammer draws its other keys.
 func allSabotages(t *testing.T) []sabotage {
 	all := slices.Clone(sabotages)
 	for _, k := range faults.Kinds() {
-		if slices.ContainsFunc(all, func(s sabotage) bool { return s.kind == k.Name && s.observed == "" }) {
+		if k.Real || slices.ContainsFunc(all, func(s sabotage) bool { return s.kind == k.Name && s.observed == "" }) {
 			continue
 		}
 		h := faults.Hammer{For: locks.Duration(time.Second), Weights: map[string]int{k.Name: 1}}

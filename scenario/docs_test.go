@@ -221,7 +221,7 @@ func (d *reference) systems() {
 		}
 		fmt.Fprintf(d, "| `%s` | %d | %s | %s | %s |\n", s.Name, s.Nodes, mints, code(s.Options), s.About)
 	}
-	fmt.Fprintf(d, "| `%s` | 1, 5, a Sentinel group, ZooKeeper or Kubernetes | as the host says | `command`, `nodes`, `settings`, `may_end` | any program that speaks the [host protocol](host-protocol.md) |\n", locks.External)
+	fmt.Fprintf(d, "| `%s` | 1, 5, a Sentinel group, a Redis Cluster, ZooKeeper or Kubernetes | as the host says | `command`, `nodes`, `settings`, `may_end` | any program that speaks the [host protocol](host-protocol.md) |\n", locks.External)
 }
 
 func (d *reference) guards() {

@@ -26,6 +26,8 @@ func (s *Scenario) validateFault(path string, f faults.Spec) *problem {
 		return oneOf(path+".fault", f.Kind, kindNames())
 	}
 	return first(
+		must(!kind.Sharded || s.system().Sharded, path+".fault", "%s needs a Redis Cluster, but the lock system %s uses none", f.Kind, s.Lock.System),
+		must(!kind.UndoneBySentinels || !s.system().Sharded, path+".fault", "a Redis Cluster does not allow %s: use failover", f.Kind),
 		must(!kind.Failovers || s.failsOver(), path+".fault", "%s needs replicas and Sentinels, but the lock system %s has none", f.Kind, s.Lock.System),
 		validateKeys(path, f, kind),
 		oneOf(path+".direction", f.Direction, directions),
@@ -46,6 +48,7 @@ func (s *Scenario) validateServers(path string, f faults.Spec, kind faults.Kind)
 		at := fmt.Sprintf("%s.nodes[%d]", path, i)
 		sentinel := slices.Contains(names(s.system().Sentinels, SentinelName), n)
 		if p := first(
+			must(!kind.Failovers || s.mayReplicate(n, kind), at, "%s does not follow the master of the lock: use %s", n, RoleReplicas),
 			must(!kind.Data || !sentinel, at, "%s is a Sentinel and stores no keys: %s needs a lock node", n, f.Kind),
 			must(!kind.Clock || n != cluster.Resource || s.resourceExpires(), at, "no lease depends on the clock of the resource: name lock nodes"),
 		); p != nil {
@@ -190,4 +193,20 @@ func (s *Scenario) validateOtherServers(path string, f faults.Spec, kind faults.
 		}
 	}
 	return nil
+}
+
+// realFault returns the name of a fault that the simulation does not have, or "".
+func (s *Scenario) realFault() string {
+	for _, kind := range faults.Kinds() {
+		if kind.Real && slices.ContainsFunc(s.Faults, func(f faults.Spec) bool { return f.Kind == kind.Name }) {
+			return kind.Name
+		}
+	}
+	return ""
+}
+
+// mayReplicate reports whether a node or role can be a replica of the lock's master.
+func (s *Scenario) mayReplicate(node string, kind faults.Kind) bool {
+	moves := slices.ContainsFunc(s.Faults, func(f faults.Spec) bool { k, _ := faults.Find(f.Kind); return k.Sharded })
+	return !s.system().Sharded || moves || node == NodeName(0) || slices.Equal(s.NodesIn(node, kind), s.NodesIn(RoleReplicas, kind))
 }

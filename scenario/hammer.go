@@ -34,10 +34,16 @@ func (s *Scenario) validateHammer() *problem {
 		if !ok {
 			return oneOf(path, kind, kindNames())
 		}
+		if p := must(!k.Data || !s.system().Sharded, path, "a hammer cannot draw %s for a Redis Cluster, because only one master has the lock", kind); p != nil {
+			return p
+		}
 		if p := must(!k.Data || !s.failsOver(), path, "a hammer cannot draw %s for a Sentinel group, because it might hit a Sentinel", kind); p != nil {
 			return p
 		}
 		if p := must(!k.Failovers, path, "a hammer cannot draw %s, because its target depends on who is the master", kind); p != nil {
+			return p
+		}
+		if p := must(!k.Real, path, "a hammer cannot draw %s: write it under faults", kind); p != nil {
 			return p
 		}
 		w := h.Weights[kind]

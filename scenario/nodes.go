@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"cmp"
 	"fmt"
 	"strconv"
 	"strings"
@@ -19,9 +20,12 @@ type Layout string
 // LayoutSentinel is one master, two replicas and three Sentinels.
 const LayoutSentinel Layout = "sentinel"
 
+// LayoutCluster is a Redis Cluster: three masters with one replica each.
+const LayoutCluster Layout = "cluster"
+
 // layouts returns the valid values of Layout.
 func layouts() []string {
-	all := []string{"1", "3", "5", string(LayoutSentinel)}
+	all := []string{"1", "3", "5", string(LayoutSentinel), string(LayoutCluster)}
 	for _, s := range locks.ExternalServices() {
 		all = append(all, s.Service)
 	}
@@ -54,18 +58,18 @@ func (s *Scenario) system() locks.System {
 				return sys
 			}
 		}
-		if s.Lock.Layout != LayoutSentinel {
+		if s.Lock.Layout != LayoutSentinel && s.Lock.Layout != LayoutCluster {
 			n, _ := strconv.Atoi(string(s.Lock.Layout)) // the validation has refused other values
 			return locks.System{Nodes: n}
 		}
-		name = string(LayoutSentinel)
+		name = string(s.Lock.Layout)
 	}
 	sys, _ := locks.Find(name) // the system exists, because the scenario was validated
 	return sys
 }
 
-// failsOver reports whether the lock has replicas, and Sentinels that make one of them the master.
-func (s *Scenario) failsOver() bool { return s.system().Sentinels > 0 }
+// failsOver reports whether the lock has replicas that can become the master.
+func (s *Scenario) failsOver() bool { return s.system().Replicas > 0 }
 
 // DataNodes are the lock nodes that keep locks: n1, n2, …, the replicas last.
 func (s *Scenario) DataNodes() []string {
@@ -104,6 +108,9 @@ func (s *Scenario) NodeSpecs() []cluster.NodeSpec {
 			spec = cluster.NodeSpec{Name: name, Role: cluster.RoleSentinel, DownAfter: s.Nodes.DownAfter.D()}
 		case i >= sys.Nodes:
 			spec.Role, spec.Prefer = cluster.RoleReplica, name == s.Nodes.Prefer
+		}
+		if sys.Sharded {
+			spec.Role, spec.DownAfter = cmp.Or(spec.Role, cluster.RoleShard), s.Nodes.DownAfter.D()
 		}
 		specs = append(specs, spec)
 	}
@@ -145,6 +152,8 @@ func (s *Scenario) validateNodes() *problem {
 		must(s.Nodes.MinReplicas >= 0 && s.Nodes.MinReplicas <= sys.Replicas, "nodes.min_replicas",
 			"%d, expected 0 to %d", s.Nodes.MinReplicas, sys.Replicas),
 		must(s.failsOver() || s.Nodes.Prefer == "", "nodes.prefer", "only for a lock with replicas"),
+		must(!sys.Sharded || s.Nodes.MinReplicas <= 1, "nodes.min_replicas", "%d, but each master has only one replica", s.Nodes.MinReplicas),
+		must(!sys.Sharded || s.Nodes.Prefer == "", "nodes.prefer", "only for Sentinels: each master has only one replica"),
 		s.validatePrefer(replicas),
 		must(s.failsOver() || s.Nodes.DownAfter == 0, "nodes.down_after", "only for a lock with replicas"),
 		must(s.Nodes.DownAfter == 0 || s.Nodes.DownAfter.D() >= cluster.DefaultDownAfter, "nodes.down_after",

@@ -26,7 +26,7 @@ func TestCheckBorrowed(t *testing.T) {
 		bad := 0
 		for _, f := range s.Faults {
 			switch f.Kind {
-			case "partition", "hold", "delay", "reset", "pause-host", "kill-host", "clock-jump":
+			case "partition", "hold", "delay", "reset", "toxic", "pause-host", "kill-host", "clock-jump":
 			default:
 				bad++
 			}

@@ -30,6 +30,17 @@ func (s *Scenario) NodesIn(role string, kind faults.Kind) []string {
 	if kind.AnyServer() { // a Sentinel usually shares the machine and the network of a data node
 		sentinels = names(sys.Sentinels, SentinelName)
 	}
+	if sys.Sharded { // only masters vote, and each takes its replica with it
+		masters, replicas, most := data[:sys.Nodes], data[sys.Nodes:], sys.Nodes/2+1
+		switch role {
+		case RoleMinority:
+			return slices.Concat(masters[most:], replicas[most:])
+		case RoleMajority:
+			return slices.Concat(masters[:most], replicas[:most])
+		case RoleReplicas: // the other replicas never get the lock
+			return replicas[:1]
+		}
+	}
 	half := func(list []string) int { return min(len(list), len(list)/2+1) }
 	switch role {
 	case RoleHolder:

@@ -98,7 +98,7 @@ type Lock struct {
 	Watchdog bool `yaml:"watchdog,omitempty"`
 	// The host program of the system external, with its arguments.
 	Command []string `yaml:"command,omitempty"`
-	// The nodes of the system external: 1, 3, 5, sentinel, zookeeper (three members) or kube-apiserver.
+	// The nodes of the system external: 1, 3, 5, sentinel, cluster, zookeeper (three members) or kube-apiserver.
 	// With 5, a host has the lock if it has it on 3 of them.
 	Layout Layout `yaml:"nodes,omitempty"`
 	// The key in which an external host keeps the lock, if its library does not use the name of the
@@ -247,10 +247,10 @@ func (s *Scenario) RunsOn(world string) bool {
 	if s.Lock.System == locks.External && world == Simulation {
 		return false // a real program cannot use virtual time
 	}
-	if (s.Resource == ResourcePostgres || s.Threads > 0) && world == Simulation {
+	if (s.Resource == ResourcePostgres || s.Threads > 0 || s.realFault() != "") && world == Simulation {
 		return false // a real server cannot use virtual time either
 	}
-	if s.system().Service != "" {
+	if sys := s.system(); sys.Service != "" || sys.Sharded {
 		return world == Local
 	}
 	return len(s.Worlds) == 0 || slices.Contains(s.Worlds, world) ||

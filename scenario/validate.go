@@ -127,6 +127,8 @@ func (s *Scenario) validateWorlds() *problem {
 		if p := first(
 			oneOf(path, w, []string{Local, Simulation, Remote}),
 			must(s.Lock.System != locks.External || w != Simulation, path, "an external host is a real program and cannot run in the simulation"),
+			must(!s.system().Sharded || w == Local, path, "a Redis Cluster runs only on this machine"),
+			must(s.realFault() == "" || w != Simulation, path, "the fault %s needs real servers", s.realFault()),
 			must(s.system().Service == "" || w == Local, path, "%s runs only on this machine", s.system().Service),
 			must(s.Resource != ResourcePostgres || w != Simulation, path, "a PostgreSQL resource is a real server and cannot run in the simulation: use resource: redis"),
 		); p != nil {

@@ -143,3 +143,11 @@ scenarios:
   - redlock/flush-scripts
   # A server without free memory evicts the lock.
   - single/evict
+  # Replies arrive in pieces.
+  - single/sliced-replies
+  # Redis Cluster.
+  - cluster/lost-lock
+  - cluster/minority-master
+  - cluster/moving-slot
+  - cluster/planned-failover
+  - cluster-redlock/no-majority

@@ -7,7 +7,7 @@ import "lockchaos/host"
 func (c *Cluster) InitOf(name string, init host.Init, direct bool) (host.Init, error) {
 	init.Host, init.Version = name, host.ProtocolVersion
 	init.Password = c.Password()
-	init.Nodes, init.Sentinel = c.hostNodes(name), c.sentinelInit(name)
+	init.Nodes, init.Sentinel, init.Cluster = c.hostNodes(name), c.sentinelInit(name), c.clusterInit(name)
 	if !direct {
 		return init, nil
 	}
@@ -22,10 +22,14 @@ func (c *Cluster) InitOf(name string, init host.Init, direct bool) (host.Init, e
 	for i, link := range init.Nodes {
 		init.Nodes[i] = behind[link]
 	}
-	if s := init.Sentinel; s != nil {
-		for announced, link := range s.Addresses {
-			s.Addresses[announced] = behind[link]
-		}
+	var addresses map[string]string
+	if init.Sentinel != nil {
+		addresses = init.Sentinel.Addresses
+	} else if init.Cluster != nil {
+		addresses = init.Cluster.Addresses
+	}
+	for announced, link := range addresses {
+		addresses[announced] = behind[link]
 	}
 	return init, nil
 }

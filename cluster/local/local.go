@@ -100,7 +100,7 @@ func (c *Cluster) up(ctx context.Context) error {
 	}
 	c.group = service.Group{
 		Dir: c.dir, Logs: c.logs, Mark: c.machine.work.Dir, Spawn: c.machine.spawn,
-		Login: c.login, Clients: &c.clients, Clocks: c.machine.clocks, Prefix: c.spec.KeyPrefix,
+		Login: c.login, Clients: &c.clients, Clocks: c.machine.clocks, Prefix: c.spec.KeyPrefix, LockKey: c.lockKey(),
 	}
 	if err := c.addNodes(); err != nil {
 		return err
@@ -116,7 +116,7 @@ func (c *Cluster) up(ctx context.Context) error {
 	}
 	c.admitPeers()
 	if failsOver(c.spec) && !c.outside.Partial {
-		c.failovers, err = c.serviceOf(c.group.WithRole(cluster.RolePrimary)[0]).Join(ctx, &c.group)
+		c.failovers, err = c.serviceOf(slices.Concat(c.group.WithRole(cluster.RolePrimary), c.group.WithRole(cluster.RoleShard))[0]).Join(ctx, &c.group)
 	}
 	return err
 }
@@ -294,6 +294,9 @@ func (c *Cluster) close() error {
 	all = errors.Join(all, concurrent.Each(c.group.Nodes, func(n *service.Node) error {
 		if n.Forwarder != nil {
 			n.Forwarder.Close()
+		}
+		if n.Bus != nil {
+			defer n.Bus.Free()
 		}
 		if n.Server == nil {
 			return nil

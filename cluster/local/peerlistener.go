@@ -10,6 +10,7 @@ import (
 
 	"lockchaos/cluster"
 	"lockchaos/cluster/local/links"
+	"lockchaos/cluster/local/process"
 	"lockchaos/cluster/local/service"
 )
 
@@ -22,6 +23,7 @@ type peerListener struct {
 	node     string
 	listener net.Listener
 	links    map[netip.Addr]*links.Link // by source address; not changed after serve
+	bus      *peerListener              // for the bus of a Redis Cluster, which uses the same links; or nil
 }
 
 func openPeerListener(node string, at netip.AddrPort) (*peerListener, error) {
@@ -36,7 +38,7 @@ func (e *peerListener) addr() netip.AddrPort { return e.listener.Addr().(*net.TC
 
 // serve passes connections to their links until close. Connections that arrive before serve is
 // called wait in the queue of the listener.
-func (e *peerListener) serve() {
+func (e *peerListener) serve(admit func(*links.Link, *net.TCPConn) bool) {
 	for {
 		c, err := e.listener.Accept()
 		if errors.Is(err, net.ErrClosed) {
@@ -54,11 +56,26 @@ func (e *peerListener) serve() {
 			_ = tcp.Close()
 			continue
 		}
-		l.Admit(tcp)
+		admit(l, tcp)
 	}
 }
 
-func (e *peerListener) close() { _ = e.listener.Close() }
+func (e *peerListener) close() {
+	_ = e.listener.Close()
+	if e.bus != nil {
+		e.bus.close()
+	}
+}
+
+// openBus gives a node of a Redis Cluster a port for its bus, and an address to announce for it.
+func (e *peerListener) openBus(n *service.Node) (err error) {
+	if e.bus, err = openPeerListener(n.Name, anyPort); err != nil {
+		return err
+	}
+	e.bus.links, n.AnnouncedBus = e.links, e.bus.addr()
+	n.Bus, err = process.ReservePort(0)
+	return err
+}
 
 // sourceOf returns the address from which the i-th node of a cluster dials. Linux has all addresses
 // of 127.0.0.0/8. On macOS, the user must add them.
@@ -76,6 +93,9 @@ func failsOver(spec cluster.Spec) bool {
 func (m *Machine) validatePeers(spec cluster.Spec) error {
 	if !failsOver(spec) {
 		return nil
+	}
+	if slices.ContainsFunc(spec.Nodes, func(n cluster.NodeSpec) bool { return n.Role == cluster.RoleShard }) {
+		return validateShards(spec)
 	}
 	masters := 0
 	for _, n := range spec.Nodes {
@@ -124,6 +144,11 @@ func (c *Cluster) openPeerListeners() error {
 			return err
 		}
 		c.peerListeners[s.Name], s.Announced = e, e.addr()
+		if c.group.Sharded() {
+			if err := e.openBus(s); err != nil {
+				return err
+			}
+		}
 	}
 	return nil
 }
@@ -154,6 +179,10 @@ func (c *Cluster) admitPeers() {
 		c.peerListeners[p.node].links[c.group.Find(p.host).Source] = c.links[p]
 	}
 	for _, e := range c.peerListeners {
-		c.serving.Go(e.serve)
+		c.serving.Go(func() { e.serve((*links.Link).Admit) })
+		if e.bus != nil {
+			addr := c.group.Find(e.node).Bus.Addr()
+			c.serving.Go(func() { e.bus.serve(func(l *links.Link, peer *net.TCPConn) bool { return l.AdmitTo(peer, addr) }) })
+		}
 	}
 }

@@ -86,7 +86,7 @@ func (c *Cluster) RunID(name string) string {
 
 // sentinelInit returns the addresses for finding the master, or nil if the master never changes.
 func (c *Cluster) sentinelInit(name string) *host.SentinelInit {
-	if !failsOver(c.spec) {
+	if !failsOver(c.spec) || c.group.Sharded() {
 		return nil
 	}
 	s := &host.SentinelInit{Master: cluster.Service, Addresses: map[string]string{}}
@@ -114,12 +114,12 @@ func (c *Cluster) EvictKeys(ctx context.Context, name string) (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("node %s: %w", name, err)
 	}
-	keys = slices.DeleteFunc(keys, func(k string) bool { return strings.HasPrefix(k, c.key("lockchaos:")) })
+	keys = slices.DeleteFunc(keys, func(k string) bool { return strings.HasPrefix(k, c.SlotKey("lockchaos:")) })
 	if len(keys) == 0 {
 		return "", fmt.Errorf("node %s: %w: it has no key", name, cluster.ErrIdle)
 	}
 	c.evicting(name, true)
-	e, err := redisserver.NewEviction(ctx, client, c.key(redisserver.FillerPrefix))
+	e, err := redisserver.NewEviction(ctx, client, c.SlotKey(redisserver.FillerPrefix))
 	if err != nil {
 		return "", fmt.Errorf("node %s: %w", name, err)
 	}
@@ -144,7 +144,7 @@ func (c *Cluster) FreeMemory(ctx context.Context, name string) (string, error) {
 	var fillers []string
 	if err == nil {
 		c.evicting(name, false)
-		fillers, err = client.Keys(ctx, cluster.KeyPattern(c.key(redisserver.FillerPrefix))).Result()
+		fillers, err = client.Keys(ctx, cluster.KeyPattern(c.SlotKey(redisserver.FillerPrefix))).Result()
 	}
 	if err == nil && len(fillers) > 0 {
 		err = client.Del(ctx, fillers...).Err()

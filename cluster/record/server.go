@@ -56,8 +56,9 @@ type Server struct {
 	// read. Otherwise it is nil.
 	before *Lock
 
-	turn   turn
-	gaveUp sync.Once
+	turn     turn
+	expected atomic.Pointer[Lock] // see Expect
+	gaveUp   sync.Once
 
 	looking sync.Mutex // locked by RecordLooks
 	looks   []*Looks   // looks that are not handled yet
@@ -170,6 +171,10 @@ func (s *Server) take(after int64) {
 		return
 	}
 	command := texts(s.words)
+	if s.arrives(command) {
+		s.put(history.ChangeFound, s.lock.Owner, after)
+		return
+	}
 	how, owner := s.lock.Apply(command, s.Clock().UnixMilli())
 	if how == history.ChangeBlind {
 		s.giveUp(unknownPart(rediscmd.Parse(command)))

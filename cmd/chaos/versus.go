@@ -84,7 +84,7 @@ func versusCommand() *cobra.Command {
 	flags.IntVar(&s.Seeds, "seeds", s.Seeds, "the number of simulated runs for each cell with the fault at a random moment")
 	flags.StringVar(&f.on, "on", scenario.Local, worldHelp)
 	f.remote.add(flags)
-	flags.IntVar(&f.jobs, "jobs", 0, "number of concurrent runs on real servers (default: five per processor)")
+	flags.IntVar(&f.jobs, "jobs", 0, "number of concurrent runs on real servers (default: five per processor, three with cluster)")
 	flags.StringVar(&f.output, "format", "terminal", "the format of the standard output: terminal, html, markdown or json; all are saved")
 	flags.StringVar(&f.results, "results", results.DefaultRoot, "directory for saved runs")
 	flags.BoolVarP(&f.verbose, "verbose", "v", false, "print each run")
@@ -108,6 +108,9 @@ func (f *versusFlags) plan() (*versus.Table, error) {
 		f.jobs = 5 * runtime.NumCPU() // these runs mostly wait for a lease to end
 	}
 	table, err := versus.New(f.settings, f.on, f.locks)
+	if err == nil && table.HasCluster() && !f.jobsGiven {
+		f.jobs = 3 * runtime.NumCPU() // the nodes of a cluster gossip all the time
+	}
 	if err != nil {
 		return nil, err
 	}

@@ -85,6 +85,9 @@ type Data struct {
 func pageOf(a *results.Assessment) string { return path.Join(filepath.ToSlash(a.Path()), page.File) }
 
 func (c *Cell) read(t *Table, runs []*results.Assessment) {
+	if c.readGrantless(runs) {
+		return
+	}
 	c.Answer, c.Data = OneHolder, map[string]Data{}
 	for _, guard := range c.worst.Guards {
 		a, h := c.proved(runs, c.worst, guard)

@@ -19,7 +19,7 @@ func (t *Table) Conclude() {
 		t.Conclusion = append(t.Conclusion, fmt.Sprintf("No lock here survives %s.", list(all, "or")))
 	}
 	t.Conclusion = append(t.Conclusion, t.protection())
-	t.Notes = slices.Concat(t.disagreements(), t.shortcuts(), t.reach())
+	t.Notes = slices.Concat(t.disagreements(), t.shortcuts(), t.clusterNotes(), t.reach())
 }
 
 func (t *Table) nouns(is func([]*Cell) bool) []string {

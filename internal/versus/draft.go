@@ -31,10 +31,11 @@ type draft struct {
 	holding   string // w1 has the lock, and no rival has asked yet
 	unhurried string // a long proof costs w1 no time of its lease
 
-	stepped  bool          // a lasting fault ends at a step of w1, if the row names one
-	lead     time.Duration // the time from acquiring to holding, if these are times
-	hold     time.Duration // how long w1 keeps the lock at the worst moment, unless a rival writes earlier
-	trusting bool          // the holder does not check its lease
+	stepped   bool          // a lasting fault ends at a step of w1, if the row names one
+	lead      time.Duration // the time from acquiring to holding, if these are times
+	hold      time.Duration // how long w1 keeps the lock at the worst moment, unless a rival writes earlier
+	trusting  bool          // the holder does not check its lease
+	grantless bool          // no grant is expected, so the checker can have no verdict
 
 	skip *Skip
 	err  error
@@ -57,7 +58,7 @@ func (t *Table) draft(l *Lock, name, about string) *draft {
 	if l.system.Service == "" {
 		d.Nodes.Persistence = s.Persistence
 	}
-	if l.system.Sentinels > 0 {
+	if l.system.Replicas > 0 {
 		d.Nodes.DownAfter = locks.Duration(s.DownAfter)
 	}
 	return d
@@ -193,6 +194,9 @@ func (d *draft) finish() (*scenario.Scenario, error) {
 	d.Expect = map[string]scenario.Expect{}
 	for _, g := range d.Guards {
 		d.Expect[g] = scenario.Expect{Outcome: scenario.AnyOutcome, May: []string{checker.Wedge, checker.Unavailable}}
+	}
+	if d.grantless {
+		d.Order, d.Expect[workload.None] = nil, scenario.Expect{Outcome: string(checker.Inconclusive)}
 	}
 	source, err := yaml.Marshal(&d.Scenario)
 	if err = errors.Join(d.err, err); err != nil {

@@ -83,6 +83,10 @@ func restartsEmpty(d *draft) {
 func losesPower(d *draft) { d.aroundAcquire(on("power-loss", scenario.RoleHolder)) }
 
 func hangs(d *draft) {
+	if d.lock.system.Sharded && d.stepped {
+		masterWakes(d)
+		return
+	}
 	d.lasting(on("pause-node", scenario.RoleHolder), d.holding, "before w1 releases")
 }
 
@@ -110,6 +114,8 @@ var noPeerLinks = &Skip{"no peer links", "chaos cannot cut the links between the
 
 func splits(d *draft) {
 	switch sys := d.lock.system; {
+	case sys.Sharded:
+		masterInMinority(d)
 	case sys.Replicas > 0:
 		d.lasting(faults.Spec{Kind: "failover", How: "isolate", Hosts: w1}, d.unhurried, "after w1 released")
 	case sys.Service != "" && sys.Nodes > 1:

@@ -127,6 +127,8 @@ func topology(sys locks.System) string {
 		return "one " + sys.Service
 	case sys.Service != "":
 		return fmt.Sprintf("%d %s members", sys.Nodes, sys.Service)
+	case sys.Sharded:
+		return fmt.Sprintf("%d masters, %d replicas", sys.Nodes, sys.Replicas)
 	case sys.Sentinels > 0:
 		return fmt.Sprintf("%d Redis, %d Sentinels", sys.Nodes+sys.Replicas, sys.Sentinels)
 	case sys.Nodes == 1:

@@ -49,6 +49,7 @@ func New(s Settings, world string, texts []string) (*Table, error) {
 	if t.Locks, err = newLocks(texts, s); err != nil {
 		return nil, err
 	}
+	t.addClusterRows()
 	for _, r := range t.Rows {
 		for _, l := range t.Locks {
 			c, err := t.plan(r, l)

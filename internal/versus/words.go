@@ -29,7 +29,7 @@ func (t *Table) Word(c *Cell) string {
 		return "- " + c.Skip.Short
 	case c.Skip != nil:
 		return "untried: " + c.Skip.Short
-	case c.Answer.failed():
+	case c.Answer.failed(), c.Answer == NeverGranted:
 		return strings.ToUpper(strings.ReplaceAll(string(c.Answer), "-", " "))
 	case c.failed():
 		return fmt.Sprintf("FAILS %d of %d (sim)", c.Rate.N, c.Rate.Of)

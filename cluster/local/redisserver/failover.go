@@ -39,6 +39,9 @@ type failovers struct {
 
 // join waits until all replicas and Sentinels are connected, and subscribes to the Sentinels.
 func join(ctx context.Context, g *service.Group) (_ service.Failovers, err error) {
+	if g.Sharded() {
+		return joinShards(ctx, g)
+	}
 	ctx, cancel := context.WithTimeoutCause(ctx, joinLimit, fmt.Errorf("after %s", joinLimit))
 	defer cancel()
 	s := &failovers{Group: g, addrs: map[*service.Node]string{}}

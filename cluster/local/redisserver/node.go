@@ -10,6 +10,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"time"
 
@@ -125,7 +126,7 @@ func (n *Node) args() []string {
 	if n.persist == cluster.PersistNone {
 		aof, fsync = "no", "no"
 	}
-	return append(append([]string{n.configFile()}, n.peerArgs()...),
+	return append(slices.Concat([]string{n.configFile()}, n.peerArgs(), n.shardArgs()),
 		"--bind", "127.0.0.1", "--port", strconv.Itoa(n.Port.Number), "--protected-mode", "yes",
 		"--dir", n.dir, "--save", "", "--appendonly", aof, "--appendfsync", fsync,
 		"--databases", strconv.Itoa(max(1, n.spec.Databases)), "--daemonize", "no", "--loglevel", "notice", "--logfile", "",

@@ -162,7 +162,7 @@ func (n *Node) trySync(ctx context.Context, addr string) (Synced, error) {
 		}
 		return Synced{}, errNextSecond
 	}
-	key := n.group.Prefix + syncKey
+	key := n.group.SlotKey(syncKey)
 	if err := n.setSyncs(ctx, addr, cluster.PersistAlways); err != nil {
 		return Synced{}, err
 	}

@@ -73,10 +73,16 @@ func (n *Node) configure() error {
 	if p.Role != cluster.RoleSentinel {
 		lines = append(lines, "masterauth "+string(n.group.Login))
 	}
-	switch p.Role {
-	case cluster.RoleReplica:
+	switch {
+	case p.Bus != nil:
+		settings, err := n.configureShard()
+		if err != nil {
+			return fmt.Errorf("node %s: cannot write its view of the cluster: %w", n.Name, err)
+		}
+		lines = append(lines, settings...)
+	case p.Role == cluster.RoleReplica:
 		lines = append(lines, fmt.Sprintf("replicaof %s %d", n.firstMaster().Addr(), n.firstMaster().Port()))
-	case cluster.RoleSentinel:
+	case p.Role == cluster.RoleSentinel:
 		lines = append(lines,
 			fmt.Sprintf("port %d", n.Port.Number), "bind 127.0.0.1", "dir "+strconv.Quote(n.dir),
 			"logfile \"\"", "daemonize no", "set-proc-title no", "bind-source-addr "+p.Source.String(),

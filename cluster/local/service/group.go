@@ -12,6 +12,7 @@ import (
 	"lockchaos/cluster/local/outside"
 	"lockchaos/cluster/local/process"
 	"lockchaos/cluster/local/wire"
+	"lockchaos/internal/hashslot"
 )
 
 // Group is the state that all servers of a run share.
@@ -24,6 +25,7 @@ type Group struct {
 	Clients *wire.Clients // for servers that speak the Redis protocol
 	Clocks  clock.Method  // how this machine sets the clocks of servers
 	Prefix  string        // the prefix of all keys of the run
+	LockKey string        // the key of the lock
 	Nodes   []*Node
 	Members []*process.Member // the servers that Member has returned
 }
@@ -37,6 +39,9 @@ type Node struct {
 	// Source, and tell its peers the address Announced.
 	Source    netip.Addr
 	Announced netip.AddrPort
+	// AnnouncedBus is like Announced, for the bus of a Redis Cluster. It leads to the port Bus.
+	AnnouncedBus netip.AddrPort
+	Bus          *process.Port
 }
 
 // Addr returns the address of the node itself, not of a link to it. A restart does not change it.
@@ -58,6 +63,17 @@ func (g *Group) Find(name string) *Node {
 // WithRole returns the nodes with a role, except the resource.
 func (g *Group) WithRole(role string) []*Node {
 	return slices.DeleteFunc(slices.Clone(g.Nodes), func(n *Node) bool { return n.Role != role || n.Name == cluster.Resource })
+}
+
+// Sharded reports whether the nodes form a Redis Cluster.
+func (g *Group) Sharded() bool { return len(g.WithRole(cluster.RoleShard)) > 0 }
+
+// SlotKey returns the full name of a key that the master of the lock accepts.
+func (g *Group) SlotKey(name string) string {
+	if g.Sharded() {
+		return hashslot.Beside(g.LockKey, ":"+name)
+	}
+	return g.Prefix + name
 }
 
 // DirOf returns the directory for the files of a node. It does not create it.

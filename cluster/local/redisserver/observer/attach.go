@@ -228,12 +228,19 @@ func (o *Observer) queryState(ctx context.Context) (serverState, error) {
 
 // look reads the lock, and runs more commands in the same transaction.
 func (o *Observer) look(ctx context.Context, more func(goredislib.Pipeliner)) (witness.Look, error) {
+	if o.sharded {
+		return o.lookInShard(ctx, more)
+	}
+	return o.lookOver(ctx, o.client, more)
+}
+
+func (o *Observer) lookOver(ctx context.Context, client goredislib.Cmdable, more func(goredislib.Pipeliner)) (witness.Look, error) {
 	var clock, end *goredislib.TimeCmd
 	var value *goredislib.StringCmd
 	var names, values, members *goredislib.StringSliceCmd
 	var left *goredislib.DurationCmd
 	key, addFieldTTL := o.Key, func(*witness.Look) {}
-	_, err := o.client.TxPipelined(ctx, func(p goredislib.Pipeliner) error {
+	_, err := client.TxPipelined(ctx, func(p goredislib.Pipeliner) error {
 		clock, value, names, values, left = p.Time(ctx), p.Get(ctx, key), p.HKeys(ctx, key), p.HVals(ctx, key), p.PTTL(ctx, key)
 		members = p.ZRange(ctx, key, 0, -1)
 		if o.fieldTTLs {

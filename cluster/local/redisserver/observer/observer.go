@@ -47,6 +47,7 @@ type Observer struct {
 	far       *clock.Distant     // nil if the server runs on this machine
 	witnessed *outside.Forwarder // set if the stream is not read: see witness
 	fieldTTLs bool               // fields of hashes can expire on the server
+	sharded   bool               // the server belongs to a Redis Cluster
 	// minReplicas is the setting min-replicas-to-write of the server.
 	minReplicas int
 
@@ -89,7 +90,7 @@ func New(t service.Target, now func() time.Time) *Observer {
 	n := t.Find(t.Node)
 	o := &Observer{
 		Target: record.Target{Rec: t.Rec, Node: t.Node, Lock: t.Lock, Key: t.Key, Scripts: t.Scripts, Clock: now},
-		client: t.Clients.Get(t.Addr), minReplicas: n.MinReplicas, buf: make([]byte, 16<<10),
+		client: t.Clients.Get(t.Addr), minReplicas: n.MinReplicas, sharded: t.Sharded(), buf: make([]byte, 16<<10),
 		dial: func(ctx context.Context) (net.Conn, error) { return t.Login.Dial(ctx, "", t.Addr) },
 	}
 	if n.Forwarder != nil {
