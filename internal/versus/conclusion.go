@@ -87,7 +87,7 @@ func (t *Table) protection() string {
 	if n, _ := t.damaged(nil, t.Guards[0]); n == 0 {
 		return "No run with the lock alone showed wrong data, so these runs say nothing about the guards."
 	}
-	cells := slices.Collect(t.cells())
+	cells := slices.DeleteFunc(slices.Collect(t.cells()), func(c *Cell) bool { return c.Answer == NeverGranted }) // no grant, no write
 	var everywhere, parts []string
 	for _, g := range t.Guards[1:] {
 		switch n, of := t.damaged(nil, g); {
