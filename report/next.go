@@ -1,6 +1,7 @@
 package report
 
 import (
+	"regexp"
 	"strings"
 
 	"lockchaos/report/clean"
@@ -20,6 +21,9 @@ func (d *Digest) nextStep() string {
 	return "next: " + advise
 }
 
+// nodesPrefix matches a quoted lock that begins with its nodes, for which explore has a flag.
+var nodesPrefix = regexp.MustCompile(`^'nodes=(\d) (.*)`)
+
 // ExploreCommand returns the command that searches the schedules of the lock of --lock. It returns "" if
 // there is no single such lock on independent Redis nodes.
 func (d *Digest) ExploreCommand() string {
@@ -35,5 +39,5 @@ func (d *Digest) ExploreCommand() string {
 	if len(quoted) != 1 {
 		return ""
 	}
-	return "./chaos explore --lock " + clean.Line(quoted[0], maxWords)
+	return "./chaos explore --lock " + clean.Line(nodesPrefix.ReplaceAllString(quoted[0], "'$2 --nodes $1"), maxWords)
 }
