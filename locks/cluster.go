@@ -1,6 +1,10 @@
 package locks
 
-import "lockchaos/internal/hashslot"
+import (
+	"github.com/redis/go-redis/v9"
+
+	"lockchaos/internal/hashslot"
+)
 
 // onCluster returns the systems that keep their locks in a Redis Cluster.
 func onCluster() []System {
@@ -20,5 +24,6 @@ func onCluster() []System {
 func newCluster(c Config) (Locker, error) {
 	l := newSingle(c)
 	l.server, l.counter = c.Cluster, hashslot.Beside(c.Name, ":token")
+	l.send = (*redis.Script).Eval // each new master would answer EVALSHA with NOSCRIPT
 	return l, nil
 }

@@ -55,6 +55,7 @@ type singleLocker struct {
 	Config
 	expire, del *redis.Script // scripts with the lock as KEYS, and the owner and the new TTL as ARGV
 	server      redis.Scripter
+	send        func(*redis.Script, context.Context, redis.Scripter, []string, ...any) *redis.Cmd
 	counter     string // the key of the token counter
 }
 
@@ -62,7 +63,7 @@ func newSingle(c Config) *singleLocker {
 	if c.Value == nil {
 		c.Value = randomValue
 	}
-	return &singleLocker{c, compareExtend, compareDelete, c.Clients[0], c.Name + ":token"}
+	return &singleLocker{c, compareExtend, compareDelete, c.Clients[0], (*redis.Script).Run, c.Name + ":token"}
 }
 
 func randomValue() (string, error) {
@@ -121,7 +122,7 @@ func (s *singleLease) release(ctx context.Context) error {
 
 // eval runs a script on the one node and returns its number.
 func (l *singleLocker) eval(ctx context.Context, s *redis.Script, keys []string, args ...any) (int64, error) {
-	n, err := s.Run(ctx, l.server, keys, args...).Int64()
+	n, err := l.send(s, ctx, l.server, keys, args...).Int64()
 	if err != nil && !errors.Is(err, redis.Nil) { // redis.Nil means that the script returned false
 		return 0, l.unreachable(err)
 	}
