@@ -17,6 +17,9 @@ type Question struct {
 	Target    float64       // maximum double runs per second; 0 for no target
 	Price     float64       // cost of a double run; 0 if it is unknown
 	Precision float64       // half the width of the 95 % interval, relative to the value
+	Readings  []Reading
+
+	quorum int
 }
 
 // Answer compares the lock of today with alternatives. It counts double runs in a million jobs and
@@ -45,6 +48,10 @@ type Answer struct {
 	// Measured reports whether the input has measured times. The intervals then include their sampling
 	// error.
 	Measured bool `json:"measured"`
+	// Readings describes the files of measured times.
+	Readings []Reading `json:"readings,omitempty"`
+	// Causes is absent if the input has no failures of servers.
+	Causes *Causes `json:"double_runs_per_day_by_cause,omitempty"`
 }
 
 // Row is the result for one way to lock. Every double run writes stale data unless the
@@ -98,6 +105,7 @@ func (s *Studies) Answer() *Answer {
 	}
 	now := s.main.Odds(s.TTL.Seconds(), false)
 	a.Jobs, a.Asked, a.Limit = now.Throughput*day, s.Rate*day, now.Limit
+	a.Readings, a.Causes = s.Readings, s.causes(now)
 	for _, n := range []time.Duration{1, 2, 5, 10} {
 		a.Rows = append(a.Rows, s.row(n*s.TTL, false))
 	}
@@ -106,7 +114,8 @@ func (s *Studies) Answer() *Answer {
 	}
 	if s.Tokens {
 		fence := a.Rows[0]
-		fence.Fence, fence.Stale = true, Estimate{}
+		lost := (now.Restart + now.Failover) * a.Jobs // the token counter is lost with the lock
+		fence.Fence, fence.Stale = true, Estimate{lost, lost, lost}
 		a.Rows = append(a.Rows, fence)
 	}
 	if s.heavy != nil {
@@ -147,7 +156,7 @@ const maxTTL = 30 * day
 // second is not above it. If no TTL up to maxTTL meets the target, the result is "".
 func (s *Study) shortest(from time.Duration, target float64, watchdog bool) string {
 	meets := func(ttl float64) bool {
-		o := s.Odds(ttl, watchdog)
+		o := s.fitted(ttl, watchdog)
 		return o.Double.High*o.Throughput <= target
 	}
 	low, high := from.Seconds(), float64(maxTTL)

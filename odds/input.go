@@ -1,6 +1,7 @@
 package odds
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -15,7 +16,7 @@ import (
 
 // Locks are the systems whose double runs the model describes. Other systems also fail in ways that
 // the model does not cover.
-var Locks = []string{"single", "redsync-single", "redislock", "redlock"}
+var Locks = []string{"single", "redsync-single", "redislock", "sentinel", "redlock"}
 
 // Input is a Question as text, as the user writes it.
 type Input struct {
@@ -24,6 +25,11 @@ type Input struct {
 	Workers, Keys                               int
 	Price                                       float64
 	Together                                    bool
+	// Restarts and Failovers are rates, see Failures.
+	Restarts, Failovers string
+	Lag, Downtime       time.Duration
+	// These say how to read the files of Work and Pauses, where the files leave it open.
+	Unit, Column, PausesUnit, PausesColumn, Decimal string
 }
 
 // Question parses and checks the input. An error begins with the name of the wrong value.
@@ -49,13 +55,19 @@ func (i Input) Question() (Question, error) {
 	case i.Keys < 1:
 		return q, fmt.Errorf("keys %d: expected 1 or more", i.Keys)
 	}
+	work, pauses := i.options()
+	if err := cmp.Or(work.Check(), pauses.Check()); err != nil {
+		return q, err
+	}
 	for _, read := range []struct {
 		name, value string
 		into        func(string) error
 	}{
-		{"work", i.Work, func(s string) (err error) { q.Work, err = law.Parse(s); return }},
+		{"work", i.Work, func(s string) (err error) { q.Work, _, err = q.times("work", s, work); return }},
 		{"rate", i.Rate, func(s string) (err error) { q.Rate, err = law.ParseRate(s); return }},
-		{"pauses", i.Pauses, func(s string) (err error) { q.PauseRate, q.Pause, err = parsePauses(s); return }},
+		{"pauses", i.Pauses, func(s string) error { return q.pauses(s, pauses) }},
+		{"restarts", i.Restarts, func(s string) (err error) { q.Restarts, err = law.ParseRate(s); return }},
+		{"failovers", i.Failovers, func(s string) (err error) { q.Failovers, err = law.ParseRate(s); return }},
 		{"target", i.Target, func(s string) (err error) { q.Target, err = law.ParseRate(s); return }},
 		{"precision", i.Precision, func(s string) (err error) { q.Precision, err = parsePercentage(s); return }},
 	} {
@@ -66,21 +78,8 @@ func (i Input) Question() (Question, error) {
 			return q, fmt.Errorf("%s %q: %w", read.name, read.value, err)
 		}
 	}
-	return q, nil
-}
-
-// parsePauses reads a rate and a law, as in 6/h,p50=80ms,p99=4s.
-func parsePauses(s string) (float64, law.Law, error) {
-	rate, length, ok := strings.Cut(s, ",")
-	if !ok {
-		return 0, law.Law{}, errors.New("expected a rate and a length, as in 6/h,p50=80ms,p99=4s or 6/h,pauses.txt")
-	}
-	perSecond, err := law.ParseRate(rate)
-	if err != nil {
-		return 0, law.Law{}, err
-	}
-	l, err := law.Parse(length)
-	return perSecond, l, err
+	err = i.failures(&q, system)
+	return q, err
 }
 
 // parsePercentage reads a percentage from 1% to 50%.

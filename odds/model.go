@@ -24,6 +24,7 @@ type Model struct {
 	// Together means that all workers start each job at once, as for a nightly job. So another worker
 	// always waits for the lock.
 	Together bool
+	Failures
 }
 
 // heavy returns the model with the heavier tails of its laws. It returns false if the input
@@ -70,7 +71,7 @@ func (m Model) job(r *rand.Rand, u, rarest float64, paused bool) job {
 	if m.PauseRate == 0 {
 		return j
 	}
-	n, w := drawCount(r, m.PauseRate*work, paused)
+	n, w := drawCount(r, min(m.PauseRate*work, samplePauses), paused) // the limit protects the memory from a job of days
 	j.weight *= w
 	if n == 0 {
 		return j

@@ -48,7 +48,7 @@ func (s *Studies) Plot(w io.Writer, page bool) error {
 			g.Curves = append(g.Curves, curve("watchdog, heavier tail", s.heavy, true, 1))
 		}
 	}
-	if s.Tokens {
+	if s.Tokens && s.Restarts+s.Failovers == 0 { // a server that loses locks also loses its tokens
 		g.Curves = append(g.Curves, drawing.Curve{Name: "fence: 0", Colour: 2, Points: [][2]float64{{ttls[0], 0}, {ttls[len(ttls)-1], 0}}})
 	}
 	if s.Target > 0 {

@@ -8,6 +8,9 @@ import (
 
 	"gonum.org/v1/gonum/stat"
 	"gonum.org/v1/gonum/stat/distuv"
+
+	"lockchaos/odds/law"
+	"lockchaos/report/stats"
 )
 
 // Estimate is a number with its 95 % interval.
@@ -25,6 +28,8 @@ type Odds struct {
 	Double     Estimate // probability of a double run per job
 	Throughput float64  // jobs per second
 	Limit      Limit    // why Throughput is below the rate at which jobs arrive
+	// Lease, Restart and Failover are the parts of Double.Value, by cause.
+	Lease, Restart, Failover float64
 }
 
 // Limit is the reason why jobs wait longer and longer.
@@ -92,6 +97,9 @@ func (s *sample) odds(ttl float64, watchdog bool) Odds {
 	default:
 		o.Double.Value = s.queued(free, served, lost)
 	}
+	o.Lease = o.Double.Value
+	o.Restart, o.Failover = s.lostByServers(free, served)
+	o.Double.Value += o.Restart + o.Failover
 	if most := float64(m.Keys) / served; most < o.Throughput {
 		o.Throughput, o.Limit = most, ByLock
 	}
@@ -107,19 +115,30 @@ func (s *sample) odds(ttl float64, watchdog bool) Odds {
 // load and the transform of the service time, the Pollaczek-Khinchine formula gives the probability
 // that nobody waits when a holder starts. Later a rival arrives at a constant rate.
 func (s *sample) queued(free []float64, served, lost float64) float64 {
-	m, n := s.model, float64(len(s.jobs))
-	// While a holder works on, the other hosts do all jobs.
-	rate := min(m.Rate, float64(m.Workers-1)/s.busy) / float64(m.Keys)
-	some := 0.0   // probability that a job arrives before the lock is free
+	rate, alone := s.rivals(free, served)
 	missed := 0.0 // probability that the lease ends too early, and no job arrives before the holder ends
 	for i, j := range s.jobs {
-		some -= j.weight * math.Expm1(-rate*free[i]) / n
 		if free[i] < j.end {
-			missed += j.weight * math.Exp(-rate*j.end) / n
+			missed += j.weight * math.Exp(-rate*j.end) / float64(len(s.jobs))
 		}
 	}
-	alone := max(0, 1-rate*served) / (1 - some) // probability that no job waits when a holder starts
 	return lost - alone*missed
+}
+
+// rivals returns the rate at which rivals of a holder arrive, and the probability that no job waits when
+// a holder starts.
+func (s *sample) rivals(free []float64, served float64) (rate, alone float64) {
+	m := s.model
+	// While a holder works on, the other hosts do all jobs.
+	rate = min(m.Rate, float64(m.Workers-1)/s.busy) / float64(m.Keys)
+	some := 0.0 // probability that a job arrives before the lock is free
+	for i, j := range s.jobs {
+		some -= j.weight * math.Expm1(-rate*free[i]) / float64(len(s.jobs))
+	}
+	if rate*served >= 1 {
+		return rate, 0
+	}
+	return rate, (1 - rate*served) / (1 - some)
 }
 
 // Study holds the samples for one model.
@@ -165,13 +184,40 @@ func newStudy(m Model, ttl, precision float64, progress func(Odds), r *rand.Rand
 }
 
 // Odds returns the result for one TTL. If times were measured, the interval also includes
-// their sampling error (bootstrap).
+// their sampling error, and long times that the measurement may have missed.
 func (s *Study) Odds(ttl float64, watchdog bool) Odds {
+	o := s.fitted(ttl, watchdog)
+	m := s.samples[0].model
+	more := unseen(m.Pause.Sample, ttl, m.PauseRate*s.samples[0].busy, o.Lease)
+	if !watchdog {
+		more += unseen(m.Work.Sample, ttl, 1, o.Lease)
+	}
+	o.Double.High = max(o.Double.High, min(1, o.Double.Value+more))
+	return o
+}
+
+// unseen returns how much more probable a double run may be, because times above the TTL may be more
+// frequent than measured. A bootstrap never draws a hump that the sample lacks, so this uses the exact
+// interval of a share. A job draws perJob of these times, and has a double run with the probability double.
+func unseen(s *law.Sample, ttl, perJob, double float64) float64 {
+	if s == nil {
+		return 0
+	}
+	least, most := s.Over(ttl)
+	seen := float64(least) / float64(s.N)
+	if least > 0 { // the estimate shows how often a long time meets a rival
+		perJob = min(perJob, double/seen)
+	}
+	return (stats.NewRate(most, s.N).High - seen) * perJob
+}
+
+// fitted is like Odds, but trusts the fitted tail: its interval comes from the bootstrap.
+func (s *Study) fitted(ttl float64, watchdog bool) Odds {
 	o := s.calculated(ttl, watchdog)
 	if len(s.resampled) == 0 || o.Double.Value == 0 {
 		return o
 	}
-	values := doubles(s.resampled, ttl, watchdog)
+	values := doubles(oddsOf(s.resampled, ttl, watchdog))
 	slices.Sort(values)
 	tail := len(values) / 40
 	o.Double.Low = min(o.Double.Low, values[tail])
@@ -181,8 +227,12 @@ func (s *Study) Odds(ttl float64, watchdog bool) Odds {
 
 // calculated returns the result with an interval for the error of the calculation.
 func (s *Study) calculated(ttl float64, watchdog bool) Odds {
-	o := s.samples[0].odds(ttl, watchdog)
-	values := doubles(s.samples, ttl, watchdog)
+	all := oddsOf(s.samples, ttl, watchdog)
+	o, values := Odds{Throughput: all[0].Throughput, Limit: all[0].Limit}, doubles(all)
+	for _, x := range all {
+		n := float64(len(all))
+		o.Lease, o.Restart, o.Failover = o.Lease+x.Lease/n, o.Restart+x.Restart/n, o.Failover+x.Failover/n
+	}
 	mean, deviation := stat.MeanStdDev(values, nil)
 	o.Double = Estimate{Value: mean, High: s.samples[0].model.rarest()}
 	if n := float64(len(values)); mean > 0 {
@@ -192,12 +242,21 @@ func (s *Study) calculated(ttl float64, watchdog bool) Odds {
 	return o
 }
 
-// doubles returns the probability of a double run for each sample.
-func doubles(samples []*sample, ttl float64, watchdog bool) []float64 {
-	all := make([]float64, len(samples))
+// doubles returns the probability of a double run in each result.
+func doubles(all []Odds) []float64 {
+	values := make([]float64, len(all))
+	for i, o := range all {
+		values[i] = o.Double.Value
+	}
+	return values
+}
+
+// oddsOf returns the result of each sample.
+func oddsOf(samples []*sample, ttl float64, watchdog bool) []Odds {
+	all := make([]Odds, len(samples))
 	var group sync.WaitGroup
 	for i, s := range samples {
-		group.Go(func() { all[i] = s.odds(ttl, watchdog).Double.Value })
+		group.Go(func() { all[i] = s.odds(ttl, watchdog) })
 	}
 	group.Wait()
 	return all

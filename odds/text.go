@@ -8,6 +8,9 @@ import (
 	"strconv"
 	"strings"
 	"text/tabwriter"
+
+	"lockchaos/report"
+	"lockchaos/report/clean"
 )
 
 // JSON writes the answer as JSON.
@@ -19,7 +22,7 @@ func (a *Answer) JSON(w io.Writer) error {
 
 // Text writes the answer for a terminal.
 func (a *Answer) Text(w io.Writer) error {
-	fmt.Fprintf(w, "%s\n\n", strings.Join(a.summary(), "\n"))
+	fmt.Fprintf(w, "%s\n\n", strings.Join(a.summary(clean.Text), "\n"))
 	t := tabwriter.NewWriter(w, 0, 0, 3, ' ', 0)
 	for _, line := range a.table() {
 		fmt.Fprintln(t, strings.Join(line, "\t"))
@@ -34,7 +37,7 @@ func (a *Answer) Text(w io.Writer) error {
 // Markdown writes the answer for a design document.
 func (a *Answer) Markdown(w io.Writer) error {
 	var b strings.Builder
-	fmt.Fprintf(&b, "%s\n\n", strings.Join(a.summary(), "  \n"))
+	fmt.Fprintf(&b, "%s\n\n", strings.Join(a.summary(report.EscapeMarkdown), "  \n"))
 	for i, line := range a.table() {
 		fmt.Fprintf(&b, "| %s |\n", strings.Join(line, " | "))
 		if i == 0 {
@@ -46,8 +49,8 @@ func (a *Answer) Markdown(w io.Writer) error {
 	return err
 }
 
-// summary is the answer in a few lines.
-func (a *Answer) summary() []string {
+// summary is the answer in a few lines. It applies escape to lines with texts from files.
+func (a *Answer) summary(escape func(string) string) []string {
 	now := a.Rows[0]
 	lines := []string{fmt.Sprintf("%s, TTL %s: %s double runs in a million jobs (95 %% interval %s to %s), %s.",
 		a.Lock, now.TTL, number(now.Million.Value), number(now.Million.Low), number(now.Million.High), rateText(now.Day.Value))}
@@ -57,6 +60,12 @@ func (a *Answer) summary() []string {
 	}
 	if a.Warning != "" {
 		lines = []string{a.Warning, lines[0]}
+	}
+	lines = append(lines, a.Causes.summary()...)
+	for _, r := range a.Readings {
+		for _, line := range r.lines() {
+			lines = append(lines, escape(line))
+		}
 	}
 	lines = append(lines, "Each double run writes stale data, unless a fence at the resource refuses the write.")
 	switch a.Limit {
@@ -104,7 +113,7 @@ func (a *Answer) table() [][]string {
 			name += ", fence"
 		}
 		line := []string{name, estimateText(r.Day), estimateText(r.Stale)}
-		if r.Fence {
+		if r.Fence && r.Stale.Value == 0 {
 			line[2] = "0"
 		}
 		if a.Price > 0 {
@@ -134,6 +143,10 @@ func (a *Answer) notes() []string {
 	}
 	if a.Heavy != "" {
 		notes = append(notes, `The input does not say how long the longest times are. "Heavier tail" assumes that they are longer: a Pareto tail beyond the last known quantile.`)
+	}
+	notes = append(notes, a.Causes.notes()...)
+	if a.Measured && len(a.Needed) > 0 {
+		notes = append(notes, "The TTL for the target trusts the fitted tail beyond the measured times.")
 	}
 	if a.Measured {
 		return append(notes, "The interval covers the random choice of the measured values and the error of the calculation.")

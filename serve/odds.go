@@ -79,11 +79,8 @@ func (p *oddsPage) read(r *http.Request) (odds.Question, error) {
 		}
 	}
 	p.Together = given.Has("together")
-	_, pause, _ := strings.Cut(p.Pauses, ",")
-	for _, law := range []string{p.Work, pause} {
-		if _, err := time.ParseDuration(law); err != nil && law != "" && !strings.Contains(law, "=") {
-			return odds.Question{}, fmt.Errorf("%q: expected a time such as 40ms, or quantiles such as p50=40ms,p99=2s", law)
-		}
+	if files := p.Files(); len(files) > 0 {
+		return odds.Question{}, fmt.Errorf("%q: expected a time such as 40ms, or quantiles such as p50=40ms,p99=2s", files[0])
 	}
 	return p.Question()
 }

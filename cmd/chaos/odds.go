@@ -39,6 +39,8 @@ func oddsCommand() *cobra.Command {
 		Long: "Estimates how often two hosts will work under one lock at once, because work or a pause took\n" +
 			"longer than the lease. It compares longer TTLs, a watchdog and a fence at the resource.\n\n" +
 			"--work and --pauses take " + strings.ReplaceAll(law.Forms, "a file", "\na file") + ".\n\n" +
+			"A file can also be a CSV table, a Prometheus histogram, a GC log of the JVM, or Go's gctrace.\n" +
+			"A log gives --pauses its rate, too.\n\n" +
 			"chaos pauses measures the pauses of a machine. docs/odds.md describes the model.",
 		Example: "  chaos odds --ttl 1s --work p50=40ms,p99=2s --pauses 6/h,p50=80ms,p99=4s --rate 20/s --workers 8\n" +
 			"  chaos odds --ttl 30s --work work.txt --pauses 6/h,pauses.txt --rate 2/min --target 1/year --plot odds.svg",
@@ -52,6 +54,15 @@ func oddsCommand() *cobra.Command {
 	flags.DurationVar(&f.TTL, "ttl", 0, "length of a lease")
 	flags.StringVar(&f.Work, "work", "", "how long a job works under the lock")
 	flags.StringVar(&f.Pauses, "pauses", "", "how often a host is paused, and for how long: 6/h,p50=80ms,p99=4s (without it, the odds are too low)")
+	flags.StringVar(&f.Unit, "unit", "", "unit of the bare numbers in a file: ns, us, ms, s, min or h")
+	flags.StringVar(&f.Column, "column", "", "the column of a file that has the times, by name or number; for k6 and Prometheus, the metric")
+	flags.StringVar(&f.PausesUnit, "pauses-unit", "", "like --unit, for the file of --pauses if --work is a file too")
+	flags.StringVar(&f.PausesColumn, "pauses-column", "", "like --column, for the file of --pauses if --work is a file too")
+	flags.StringVar(&f.Decimal, "decimal", "", "the decimal mark in files where 1,234 is ambiguous: point or comma")
+	flags.StringVar(&f.Restarts, "restarts", "", "how often one lock server restarts without its locks, such as 2/year")
+	flags.StringVar(&f.Failovers, "failovers", "", "with --lock sentinel: how often a replica becomes the master, such as 4/year")
+	flags.DurationVar(&f.Lag, "lag", 0, "how far the replica is behind at a failover")
+	flags.DurationVar(&f.Downtime, "downtime", 0, "how long nobody gets a lock after a restart or failover (default 0, the worst case)")
 	flags.StringVar(&f.Rate, "rate", "", "number of jobs that arrive, such as 20/s")
 	flags.IntVar(&f.Workers, "workers", 8, "number of hosts that do the jobs")
 	flags.BoolVar(&f.Together, "together", false, "all workers start each job at the same time, like a nightly job, and wait for the lock")

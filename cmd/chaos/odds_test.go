@@ -21,7 +21,7 @@ func TestOdds(t *testing.T) {
 	command(t, append(args, "--work", "40ms", "--lock", "redlock", "--price", "2", "--format", "markdown")...).
 		expect(t, results.ExitExpected, "no double run seen; there are fewer than", "| TTL 1s |", "| cost a year |")
 	for flag, says := range map[string]string{
-		"--lock=sentinel":    `--lock "sentinel", expected one of single`,
+		"--lock=postgres":    `--lock "postgres", expected one of single`,
 		"--ttl=0s":           "--ttl 0s: expected 1ms to",
 		"--work=p50=1s":      `--work "p50=1s": "p50=1s": expected at least two quantiles`,
 		"--pauses=6/h":       `--pauses "6/h": expected a rate and a length`,

@@ -25,6 +25,8 @@ type Law struct {
 	// Resample returns the law of another sample from the same source. It is nil if the law
 	// does not come from measured values.
 	Resample func(*rand.Rand) Law
+	// Sample is the measured values, or nil.
+	Sample *Sample
 }
 
 // Quantile is a time that a share of all times exceeds. For p99 the share is 0.01.
@@ -53,7 +55,7 @@ func weibull(a, b Quantile) Law {
 }
 
 // lognormal fits a lognormal law between each two quantiles. Beyond the last quantile, the slope
-// stays the same.
+// stays the same, up to maxSlope.
 func lognormal(q []Quantile) Law {
 	above := func(share float64) float64 {
 		i := 1
@@ -67,6 +69,10 @@ func lognormal(q []Quantile) Law {
 	a, b := q[len(q)-2], q[len(q)-1]
 	sigma := math.Log(b.Time/a.Time) / (normal(b.Share) - normal(a.Share))
 	t := tail{share: b.Share, from: b.Time, slope: sigma / steepness(b.Share)}
+	if t.slope > maxSlope {
+		t.slope = maxSlope
+		above = t.withBody(above, t.lognormal)
+	}
 	return Law{Text: "lognormal", Above: above, Heavy: &Law{Text: "Pareto tail", Above: t.withBody(above, t.pareto)}}
 }
 
@@ -79,6 +85,10 @@ func steepness(share float64) float64 {
 	x := normal(share)
 	return math.Exp(-logRoot2Pi-x*x/2) / share
 }
+
+// maxSlope limits a fitted tail: ten times rarer is at most ten times longer. A steeper step in the
+// input is the way to a second hump, such as a timeout, and does not go on.
+const maxSlope = 1
 
 // tail continues a law beyond the longest time that the input determines.
 type tail struct {
@@ -96,63 +106,10 @@ func (t tail) lognormal(share float64) float64 {
 func (t tail) withBody(body, tail func(float64) float64) func(float64) float64 {
 	return func(share float64) float64 {
 		if share < t.share {
-			return tail(share)
+			return min(tail(share), longestTime.Seconds())
 		}
 		return body(share)
 	}
-}
-
-// tailValues is the number of measured values that set the slope of the tail.
-const tailValues = 10
-
-// MinValues is the smallest number of measured values for a law.
-const MinValues = 2 * tailValues
-
-// measured is the law of at least MinValues values in ascending order.
-func measured(values []float64) Law {
-	n := len(values)
-	t := tail{share: tailValues / float64(n), from: values[n-tailValues-1]}
-	for _, v := range values[n-tailValues:] {
-		t.slope += math.Log(v/t.from) / tailValues
-	}
-	body := func(share float64) float64 { return values[min(int((1-share)*float64(n)), n-1)] }
-	return Law{
-		Text:  fmt.Sprintf("%d measured values with a lognormal tail", n),
-		Above: t.withBody(body, t.lognormal),
-		Heavy: &Law{Text: "Pareto tail", Above: t.withBody(body, t.pareto)},
-		Resample: func(r *rand.Rand) Law {
-			return measured(resample(values, r))
-		},
-	}
-}
-
-// resample draws the same number of values, with replacement. The values come in ascending order,
-// because the indexes are sums of exponential times.
-func resample(values []float64, r *rand.Rand) []float64 {
-	at := make([]float64, len(values))
-	sum := 0.0
-	for i := range at {
-		sum += r.ExpFloat64()
-		at[i] = sum
-	}
-	sum += r.ExpFloat64()
-	for i := range at {
-		at[i] = values[int(at[i]/sum*float64(len(values)))]
-	}
-	return at
-}
-
-// Measured returns the law of measured values.
-func Measured(values []time.Duration) (Law, error) {
-	if len(values) < MinValues {
-		return Law{}, fmt.Errorf("%d values, expected at least %d", len(values), MinValues)
-	}
-	seconds := make([]float64, len(values))
-	for i, v := range values {
-		seconds[i] = v.Seconds()
-	}
-	slices.Sort(seconds)
-	return measured(seconds), nil
 }
 
 func secondsText(seconds float64) string { return Text(time.Duration(seconds * float64(time.Second))) }

@@ -1,7 +1,6 @@
 package law
 
 import (
-	"bufio"
 	"errors"
 	"fmt"
 	"io"
@@ -11,6 +10,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"lockchaos/internal/measured"
 )
 
 // Forms lists what Parse accepts, for help texts and errors.
@@ -18,10 +19,13 @@ const Forms = "quantiles (p50=40ms,p99=2s), a time (40ms), a file with one time 
 	"(exponential,mean=50ms; uniform,min=10ms,max=50ms; lognormal or weibull,p50=40ms,p99=2s)"
 
 // longestTime is the longest time that is accepted. It is far longer than any lease.
-const longestTime = 1000 * 24 * time.Hour
+const longestTime = measured.Longest
 
 // Parse reads a law in one of the Forms. Its parts can also be separated by spaces.
 func Parse(text string) (Law, error) {
+	if IsFile(text) {
+		return file(text)
+	}
 	if strings.Contains(text, "=") {
 		text = strings.Join(strings.FieldsFunc(text, func(r rune) bool { return r == ',' || r == ' ' }), ",")
 	}
@@ -32,17 +36,14 @@ func Parse(text string) (Law, error) {
 		return constant(d.Seconds()), nil
 	}
 	name, rest, _ := strings.Cut(text, ",")
-	switch {
-	case strings.Contains(name, "="): // a text like p50=40ms without the name of a law is a list of quantiles
+	if strings.Contains(name, "=") { // a text like p50=40ms without the name of a law is a list of quantiles
 		l, err := named("lognormal", text)
 		l.Text = "lognormal through " + text
 		return l, err
-	case slices.Contains([]string{"lognormal", "weibull", "exponential", "uniform"}, name):
-		l, err := named(name, rest)
-		l.Heavy = nil // do not try a heavier tail, because the user has chosen the law
-		return l, err
 	}
-	return file(text)
+	l, err := named(name, rest)
+	l.Heavy = nil // do not try a heavier tail, because the user has chosen the law
+	return l, err
 }
 
 func check(d time.Duration) error {
@@ -103,47 +104,55 @@ func named(name, text string) (Law, error) {
 	return l, nil
 }
 
-// file reads measured values.
-func file(path string) (Law, error) {
-	f, err := os.Open(path)
-	if errors.Is(err, os.ErrNotExist) {
-		return Law{}, fmt.Errorf("no file has this name; expected %s", Forms)
-	}
-	if err != nil {
-		return Law{}, err
-	}
-	defer f.Close()
-	values, err := Read(f)
-	if err != nil {
-		return Law{}, err
-	}
-	return Measured(values)
+// IsFile reports whether Parse takes a text for the name of a file.
+func IsFile(text string) bool {
+	_, err := time.ParseDuration(text)
+	name, _, _ := strings.Cut(strings.ReplaceAll(strings.TrimLeft(text, " ,"), " ", ","), ",")
+	quantiles := strings.Contains(name, "=") && !strings.Contains(name, "/")
+	return err != nil && !quantiles && !slices.Contains([]string{"lognormal", "weibull", "exponential", "uniform"}, name)
 }
 
-// maxValues limits the memory for a file.
-const maxValues = 1_000_000
-
-// Read reads one time per line. It skips empty lines and lines that start with #.
-func Read(r io.Reader) ([]time.Duration, error) {
-	var values []time.Duration
-	lines := bufio.NewScanner(r)
-	for n := 1; lines.Scan(); n++ {
-		line := strings.TrimSpace(lines.Text())
-		if line == "" || line[0] == '#' {
-			continue
-		}
-		d, err := time.ParseDuration(line)
-		if err == nil {
-			err = check(d)
-		}
-		if err != nil {
-			return nil, fmt.Errorf("line %d: expected a time like 12.5ms (%w)", n, err)
-		}
-		if values = append(values, d); len(values) > maxValues {
-			return nil, fmt.Errorf("line %d: expected at most %d values", n, maxValues)
-		}
+// FileText returns the content of a file of measured values.
+func FileText(path string) (string, error) {
+	f, err := os.Open(path)
+	if errors.Is(err, os.ErrNotExist) {
+		return "", fmt.Errorf("no file has this name; expected %s", Forms)
 	}
-	return values, lines.Err()
+	if err != nil {
+		return "", err
+	}
+	defer f.Close()
+	return measured.Text(f)
+}
+
+// file reads measured values.
+func file(path string) (Law, error) {
+	text, err := FileText(path)
+	if err != nil {
+		return Law{}, err
+	}
+	t, err := measured.Parse(text, measured.Options{})
+	if err != nil {
+		return Law{}, err
+	}
+	return Of(t)
+}
+
+// Read reads a list or a table of times with units. It skips empty lines and lines that start with #.
+func Read(r io.Reader) ([]time.Duration, error) {
+	text, err := measured.Text(r)
+	if err != nil {
+		return nil, err
+	}
+	t, err := measured.Parse(text, measured.Options{})
+	if err != nil {
+		return nil, err
+	}
+	var values []time.Duration
+	for _, v := range t.Values {
+		values = append(values, time.Duration(math.Round(v*float64(time.Second))))
+	}
+	return values, nil
 }
 
 // units are the seconds in each unit of a rate.

@@ -1,0 +1,23 @@
+package measured
+
+import (
+	"bytes"
+	"strings"
+	"unicode/utf8"
+
+	"golang.org/x/text/encoding/charmap"
+	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/transform"
+)
+
+// decode accepts UTF-8, UTF-16 with a byte-order mark, and Windows-1252, with any line ends.
+func decode(b []byte) string {
+	if !utf8.Valid(b) {
+		b, _, _ = transform.Bytes(unicode.BOMOverride(charmap.Windows1252.NewDecoder()), b) // these decoders replace bad bytes
+	}
+	text := string(bytes.TrimRight(b, "\x1a"))
+	for _, pair := range [][2]string{{"\r\n", "\n"}, {"\r", "\n"}, {"\ufeff", ""}, {"\u200b", ""}, {"\u00a0", " "}, {"\u202f", " "}} {
+		text = strings.ReplaceAll(text, pair[0], pair[1])
+	}
+	return text
+}

@@ -1,0 +1,237 @@
+package measured
+
+import (
+	"cmp"
+	"encoding/csv"
+	"fmt"
+	"iter"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// row is a line of a table that is neither empty nor a comment.
+type row struct {
+	line  int
+	cells []string
+}
+
+func (r row) at(column int) string {
+	if column < 0 || column >= len(r.cells) {
+		return ""
+	}
+	return r.cells[column]
+}
+
+// whole is the separator of a list with one value in each line.
+const whole = '\x1f'
+
+// rows splits a text. The cells of a row are valid until the next row. A quotation never spans
+// lines, so that a stray quotation mark cannot swallow values.
+func rows(text string, separator rune) iter.Seq[row] {
+	return func(yield func(row) bool) {
+		var r row
+		quoted := newQuotedLines(separator)
+		for line := range strings.Lines(text) {
+			r.line++
+			if line = strings.Trim(line, " \n"); line == "" || line[0] == '#' && !strings.HasPrefix(line[1:], string(separator)) || line[0] == '#' && separator == ' ' {
+				continue
+			}
+			switch {
+			case separator == ' ':
+				r.cells = words(r.cells[:0], line)
+			case strings.Contains(line, `"`):
+				r.cells = quoted(line)
+			default:
+				r.cells = slices.AppendSeq(r.cells[:0], strings.SplitSeq(line, string(separator)))
+			}
+			filled := false
+			for i, c := range r.cells {
+				r.cells[i] = strings.TrimSpace(c)
+				filled = filled || r.cells[i] != ""
+			}
+			if filled && !yield(r) {
+				return
+			}
+		}
+	}
+}
+
+func newQuotedLines(separator rune) func(line string) []string {
+	var source strings.Reader
+	r := csv.NewReader(&source)
+	r.Comma, r.LazyQuotes, r.FieldsPerRecord, r.TrimLeadingSpace = separator, true, -1, separator != '\t'
+	return func(line string) []string {
+		source.Reset(line)
+		cells, err := r.Read()
+		if err != nil {
+			return []string{line}
+		}
+		return cells
+	}
+}
+
+// words splits a line at spaces, but keeps a unit with its number or name.
+func words(cells []string, line string) []string {
+	for word := range strings.FieldsSeq(line) {
+		if _, unit := Seconds(strings.Trim(word, "()[]")); unit && len(cells) > 0 {
+			cells[len(cells)-1] += " " + word
+		} else {
+			cells = append(cells, word)
+		}
+	}
+	return cells
+}
+
+// sampleRows is the number of rows from which the layout is derived.
+const sampleRows = 2000
+
+func sample(text string, separator rune) []row {
+	var all []row
+	for r := range rows(text, separator) {
+		if all = append(all, row{r.line, slices.Clone(r.cells)}); len(all) == sampleRows {
+			break
+		}
+	}
+	return all
+}
+
+func isNumber(cell string) bool {
+	_, ok := scan(cell)
+	return ok
+}
+
+func most(all []row, is func(row) bool) bool {
+	return 2*len(slices.DeleteFunc(slices.Clone(all), is)) < len(all)
+}
+
+// separatorOf finds the separator of the columns.
+func separatorOf(text string, o Options) (rune, error) {
+	for _, s := range "\t;|, " {
+		all := sample(text, s)
+		if !most(all, func(r row) bool { return len(r.cells) > 1 }) || !slices.ContainsFunc(all, func(r row) bool { return slices.ContainsFunc(r.cells, isNumber) }) {
+			continue
+		}
+		if s == ',' || s == ' ' {
+			return markOrSeparator(text, s, all, o)
+		}
+		return s, nil
+	}
+	return whole, nil
+}
+
+// markOrSeparator decides whether a line such as "487,7" has one number or two.
+func markOrSeparator(text string, s rune, split []row, o Options) (rune, error) {
+	first := slices.IndexFunc(split, func(r row) bool { return isNumber(r.at(0)) })
+	named := first > 0 && len(split[first-1].cells) == len(split[first].cells) && len(split[first].cells) > 1
+	if !most(sample(text, whole), func(r row) bool { return isNumber(r.at(0)) }) || first < 0 {
+		spaced := s == ',' && most(sample(text, ' '), func(r row) bool { // such as "60s 487,7ms"
+			return len(r.cells) > 1 && !slices.ContainsFunc(r.cells, func(c string) bool {
+				return strings.Contains(c, ",") && (!isNumber(c) || strings.HasSuffix(c, ",") || strings.HasPrefix(c, ","))
+			})
+		})
+		if spaced {
+			return ' ', nil
+		}
+		return s, nil
+	}
+	data := split[first:]
+	rising := slices.IsSortedFunc(data, func(a, b row) int { return cmp.Compare(logNumber(a.at(0)), logNumber(b.at(0))) })
+	switch {
+	case o.Decimal == "comma" && s == ',':
+		return whole, nil
+	case named || o.Column == "2":
+		return s, nil
+	case first > 0 || o.Decimal != "" || !rising && s == ',':
+		return whole, nil
+	}
+	return 0, fmt.Errorf("line %d: %.40q can be one number or two columns: %s, or %s", data[0].line, strings.Join(data[0].cells, string(s)), o.Ask("decimal", "comma"), o.Ask("column", "2"))
+}
+
+// layout says where a table has its times.
+type layout struct {
+	separator rune
+	header    row // empty if there is none
+	first     row // the first row with values
+	column    int
+	metric    int // the column of k6 that names the metric of a row, or -1
+}
+
+func layoutOf(text string, o Options) (l layout, err error) {
+	if l.separator, err = separatorOf(text, o); err != nil {
+		return l, err
+	}
+	all := sample(text, l.separator)
+	if len(all) == 0 {
+		return layout{separator: whole, metric: -1}, nil
+	}
+	var numeric []int
+	for c := range all[len(all)/2].cells {
+		filled := slices.DeleteFunc(slices.Clone(all), func(r row) bool { return absent(r.at(c)) })
+		if most(filled, func(r row) bool { return isNumber(r.at(c)) }) {
+			numeric = append(numeric, c)
+		}
+	}
+	start := slices.IndexFunc(all, func(r row) bool {
+		return slices.ContainsFunc(numeric, func(c int) bool { return isNumber(r.at(c)) || mistyped.MatchString(r.at(c)) })
+	})
+	if start < 0 {
+		r := all[len(all)/2]
+		return l, fmt.Errorf("line %d: expected a time like 12.5ms, not %.60q", r.line, strings.Join(r.cells, " "))
+	}
+	l.first = all[start]
+	for _, r := range all[:start] { // a row without values may follow the header
+		if !absent(r.at(numeric[len(numeric)-1])) {
+			l.header = r
+		}
+	}
+	if l.metric, l.column = l.named("metric_name"), l.named("metric_value"); l.metric < 0 || l.column < 0 {
+		l.metric = -1
+		l.column, err = l.choose(numeric, all[start:], o)
+	}
+	return l, err
+}
+
+// mistyped matches a wrong value, which must not pass for a title.
+var mistyped = regexp.MustCompile(`^[-<>~]?\d+([.,]\d+)? ?\pL{0,3}$`)
+
+// absent reports whether a cell says that nothing was measured.
+func absent(cell string) bool {
+	return strings.Trim(cell, "-") == "" || cell[0] > '9' && slices.Contains([]string{"nan", "null", "n/a", "na", "undefined"}, strings.ToLower(cell)) || cell == "#N/A"
+}
+
+func (l layout) named(name string) int {
+	return slices.IndexFunc(l.header.cells, func(c string) bool { return strings.EqualFold(c, name) })
+}
+
+// choose returns the column of the option, or the only one that can have times.
+func (l layout) choose(numeric []int, data []row, o Options) (int, error) {
+	var names []string
+	for _, c := range numeric {
+		names = append(names, fmt.Sprintf("%d (%.40q)", c+1, cmp.Or(l.header.at(c), l.first.at(c))))
+	}
+	if o.Column != "" {
+		if c := l.named(o.Column); c >= 0 {
+			return c, nil
+		}
+		if n, err := strconv.Atoi(o.Column); err == nil && n >= 1 && n <= max(len(l.first.cells), len(l.header.cells)) {
+			return n - 1, nil
+		}
+		return 0, fmt.Errorf("there is no column %q; these have numbers: %s", o.Column, strings.Join(names, ", "))
+	}
+	if len(l.first.cells) > 1 {
+		numeric = slices.DeleteFunc(numeric, func(c int) bool { return isAxis(data, c) })
+	}
+	if len(numeric) != 1 {
+		return 0, fmt.Errorf("line %d: which column has the times: %s? To say it, %s", l.first.line, strings.Join(names, ", "), o.Ask("column", "with its number or name"))
+	}
+	return numeric[0], nil
+}
+
+// isAxis reports whether a column numbers the rows, or has timestamps since 1970.
+func isAxis(data []row, c int) bool {
+	first, i := logNumber(data[0].at(c)), -1.0
+	counts := most(data, func(r row) bool { i++; return r.at(c) == strconv.FormatFloat(first+i, 'f', -1, 64) })
+	return counts || first > 1e9 && most(data, func(r row) bool { ratio := logNumber(r.at(c)) / first; return ratio > 0.99 && ratio < 1.01 })
+}

@@ -1,0 +1,124 @@
+package measured
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// cell is a number and its line.
+type cell struct {
+	number
+	line int
+}
+
+// readTable reads one column of a table, or a list.
+func readTable(text string, o Options) (*Times, error) {
+	l, err := layoutOf(text, o)
+	if err != nil {
+		return nil, err
+	}
+	t, name, metric := &Times{Source: "a list"}, l.header.at(l.column), ""
+	unit := cmp.Or(strings.ToLower(o.Unit), UnitOf(name))
+	switch {
+	case l.metric >= 0:
+		if metric, err = l.chooseMetric(text, o); err != nil {
+			return nil, err
+		}
+		t.Source = fmt.Sprintf("the k6 metric %.60q", metric)
+		if unit = cmp.Or(unit, UnitOf(metric)); k6Time.MatchString(metric) {
+			unit = cmp.Or(unit, "ms")
+		}
+	case name != "":
+		t.Source = fmt.Sprintf("the column %.60q", name)
+	case len(l.first.cells) > 1:
+		t.Source = fmt.Sprintf("column %d", l.column+1)
+	}
+	cells, err := l.cells(text, metric, t)
+	if err != nil {
+		return nil, err
+	}
+	mark, err := decimalMark(cells, l.separator == ';', o)
+	if err != nil {
+		return nil, err
+	}
+	var seen []string
+	t.Values = make([]float64, 0, len(cells))
+	for _, c := range cells {
+		v, ok := c.value(mark)
+		u := cmp.Or(c.unit, unit)
+		switch {
+		case !ok:
+			return nil, fmt.Errorf("line %d: %.40q is no number with the decimal mark %q", c.line, c.digits, mark)
+		case u == "" && v != 0:
+			return nil, fmt.Errorf("line %d: %.40q has no unit: %s", c.line, c.digits, o.Ask("unit", "ms, s, us or ns"))
+		case u != "" && !slices.Contains(seen, u):
+			seen = append(seen, u)
+		}
+		if err := t.add(c.line, c.digits, v*units[u]); err != nil {
+			return nil, err
+		}
+	}
+	t.Unit = cmp.Or(strings.Join(seen, " and "), "s")
+	return t, nil
+}
+
+// k6Time matches the built-in metrics of k6 that are times. k6 writes them in milliseconds.
+var k6Time = regexp.MustCompile(`^((http_req|grpc_req|iteration|group|ws_session)_duration|http_req_(blocked|\w+ing))$`)
+
+func (l layout) chooseMetric(text string, o Options) (string, error) {
+	all := map[string]bool{}
+	for r := range rows(text, l.separator) {
+		if r.line >= l.first.line && r.at(l.metric) != l.header.at(l.metric) && !isTotal(r) {
+			all[r.at(l.metric)] = true
+		}
+	}
+	names := slices.Sorted(maps.Keys(all))
+	switch {
+	case all[o.Column]:
+		return o.Column, nil
+	case len(names) == 1 && slices.Contains([]string{"", l.header.at(l.column), fmt.Sprint(l.column + 1)}, o.Column):
+		return names[0], nil
+	}
+	return "", fmt.Errorf("which metric of k6 has the times: %.600s? To say it, %s", strings.Join(names, ", "), o.Ask("column", "with its name"))
+}
+
+// isTotal reports whether a row sums up the others, as in a spreadsheet.
+func isTotal(r row) bool {
+	label := strings.TrimSuffix(r.at(0), ":")
+	return label >= "A" && slices.ContainsFunc([]string{"total", "totals", "grand total", "subtotal", "sum", "average", "mean"}, func(w string) bool { return strings.EqualFold(w, label) })
+}
+
+// cells returns the numbers of the column. It refuses any other text there, because a word such as
+// "timeout" may stand for the longest time.
+func (l layout) cells(text, metric string, t *Times) ([]cell, error) {
+	all := make([]cell, 0, min(strings.Count(text, "\n"), MaxValues)+1)
+	skipped, firstSkipped := 0, 0
+	width := max(len(l.first.cells), len(l.header.cells))
+	if len(l.header.cells) > 1 && l.separator != ' ' {
+		width = len(l.header.cells)
+	}
+	for r := range rows(text, l.separator) {
+		if r.line < l.first.line || r.at(l.metric) != metric || slices.Equal(r.cells, l.header.cells) {
+			continue
+		}
+		n, ok := scan(r.at(l.column))
+		switch {
+		case absent(r.at(l.column)) || isTotal(r):
+			skipped, firstSkipped = skipped+1, cmp.Or(firstSkipped, r.line)
+		case r.at(width) != "":
+			return nil, fmt.Errorf("line %d: %d columns, expected %d: put quotation marks around a value that contains %q", r.line, len(r.cells), width, l.separator)
+		case !ok:
+			return nil, fmt.Errorf("line %d: expected a time like 12.5ms, not %.40q", r.line, r.at(l.column))
+		case len(all) <= MaxValues: // add refuses the first value beyond the limit
+			all = append(all, cell{n, r.line})
+		}
+	}
+	if skipped > 0 {
+		t.Warnings = append(t.Warnings, fmt.Sprintf("Rows with a total or without a value were left out: %d, the first in line %d.", skipped, firstSkipped))
+	}
+	return all, nil
+}
