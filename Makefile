@@ -79,6 +79,12 @@ BENCHES = $$(git grep -l '^func Benchmark' -- '*_test.go' | xargs -n1 dirname | 
 race: deps-test
 	$(GO) test -race -timeout 30m ./...
 
+# lint checks the files that are newer than the last release, and the exported Go names.
+.PHONY: lint
+lint:
+	@scripts/deps.sh lint
+	scripts/lint.sh
+
 # check must pass before a commit.
 check:
 	@bad=$$(gofmt -l $$(git ls-files '*.go')); if [ -n "$$bad" ]; then echo "not gofmt-ed: $$bad"; exit 1; fi
@@ -88,7 +94,7 @@ check:
 		(cd $$module && $(GO) vet ./... && "$$staticcheck" ./...) || exit; done
 	$(MAKE) test
 
-# bench measures the times in the README.
+# bench measures the times in docs/figures.md.
 bench: deps
 	$(STATIC) test -run '^$$' -bench . -benchtime 1x $(BENCHES)
 
@@ -132,6 +138,12 @@ lease-test: build
 	$(STATIC) test ./cluster/local -count=1 -run '^TestRecordLease$$' -args -kube-apiserver
 	./chaos run single/baseline --guard none --lock leaderelection
 	./chaos run single/baseline --guard none --lock leaderelection-release
+
+# versus-test checks that TIMES calls of "chaos versus" on real servers give the safety cells of the
+# simulation. Each call takes minutes, so "make test" does not run it.
+.PHONY: versus-test
+versus-test: deps
+	$(STATIC) test ./cmd/chaos -count=$(TIMES) -timeout 0 -v -run '^TestVersus$$' -args -versus-on local
 
 # valkey-test runs a suite on Debian's Valkey, for example: make valkey-test SUITE=default
 SUITE ?= quick

@@ -5,6 +5,7 @@
 #   deps.sh test      also for tests: chromium (web pages), curl (examples/ci/),
 #                     Docker, docker-compose and debootstrap (compose/), etcd, NATS,
 #                     ZooKeeper, Node, PHP, Java and lock libraries (examples/hosts)
+#   deps.sh lint      also for make lint: the checkers of shell, Python, JavaScript and PHP
 #   deps.sh release   also for make release-test: Docker, debootstrap and rpm
 #   deps.sh servers   only the servers, for compose/Dockerfile
 set -eu
@@ -27,6 +28,13 @@ ls /usr/lib/postgresql/*/bin/initdb >/dev/null 2>&1 || command -v initdb >/dev/n
 if [ "$for" = test ] || [ "$for" = release ]; then
 	need docker docker.io
 	[ -x /usr/sbin/debootstrap ] || missing="$missing debootstrap"
+fi
+if [ "$for" = lint ]; then
+	need shellcheck shellcheck
+	need pyflakes3 pyflakes3
+	need mypy mypy
+	need node nodejs
+	need php php-cli
 fi
 [ "$for" != release ] || need rpm rpm
 if [ "$for" = test ]; then

@@ -1,0 +1,76 @@
+#!/usr/bin/env bash
+# Checks the files that were added after the last release, and that no exported Go name has changed.
+set -euo pipefail
+cd "$(dirname "$0")/.."
+
+release=41394114
+apidiff=golang.org/x/exp/cmd/apidiff@v0.0.0-20261121134650-e1094eeca1b5
+export CGO_ENABLED=0
+
+git cat-file -e "$release^{commit}" 2>/dev/null || {
+	echo "lint: the clone lacks the commit $release: run git fetch --unshallow" >&2
+	exit 1
+}
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+
+# added lists the new files with an ending. The inventory's test data are fragments, not programs.
+added() {
+	local paths=("*.$1" ':!inventory/testdata')
+	git diff --name-only --no-renames --diff-filter=A "$release" -- "${paths[@]}"
+	git ls-files --others --exclude-standard -- "${paths[@]}"
+}
+
+# silent runs a check that must succeed and print nothing.
+silent() {
+	local name=$1 out
+	shift
+	if out=$("$@" 2>&1) && [ -z "$out" ]; then
+		echo "lint: $name ok"
+	else
+		printf 'lint: %s FAILED\n%s\n' "$name" "$out"
+		touch "$work/failed"
+	fi
+}
+
+# onNew runs a tool on the packages with new files, in each module. It drops the findings in older
+# files, and prints everything else, so that a broken tool cannot pass.
+onNew() {
+	local module dirs
+	for module in $(git ls-files '*go.mod' | xargs -n1 dirname); do
+		dirs=$(cd "$module" && go list -f '{{.Dir}}' ./...) || return
+		dirs=$(grep -Fxf <(added go | xargs -r -n1 dirname | sed "s|^|$PWD/|") <<<"$dirs") || continue
+		(cd "$module" && xargs -d '\n' "$@" <<<"$dirs" 2>&1) |
+			grep -vFf <(cd "$module" && git ls-tree -r --name-only "$release" | sed -n 's/\.go$/.go:/p') |
+			grep -vE '^(#|go: downloading)' || true
+	done
+}
+
+incompatible() {
+	local cache
+	cache=${XDG_CACHE_HOME:-$HOME/.cache}/lockchaos/api-$release-$(go env GOVERSION)
+	if [ ! -s "$cache" ]; then
+		mkdir -p "$work/old" "${cache%/*}"
+		git archive "$release" | tar -x -C "$work/old"
+		(cd "$work/old" && "$work/apidiff" -m -w "$work/api" lockchaos) && mv "$work/api" "$cache" || return
+	fi
+	"$work/apidiff" -m -incompatible "$cache" lockchaos 2>&1 | sed '/^Ignoring internal package/d'
+}
+
+GOBIN=$work go install "$apidiff"
+staticcheck=$(go tool -n staticcheck)
+for module in $(git ls-files '*go.mod' | xargs -n1 dirname); do
+	(cd "$module" && go list ./... >/dev/null) # messages about downloads must not count as findings
+done
+
+added go | silent gofmt xargs -r gofmt -l
+silent vet onNew go vet
+silent staticcheck onNew "$staticcheck"
+silent apidiff incompatible
+added sh | silent shellcheck xargs -r shellcheck
+added py | silent pyflakes xargs -r pyflakes3
+added py | sed '\|/testdata/|d' | MYPYPATH=examples/hosts silent mypy xargs -r -n1 mypy --strict --no-error-summary \
+	--follow-imports=silent --ignore-missing-imports --allow-untyped-calls --cache-dir "$work/mypy"
+added js | silent node xargs -r -n1 node --check
+added php | silent php bash -o pipefail -c 'xargs -r -n1 php -l | sed "/^No syntax errors/d"'
+[ ! -e "$work/failed" ]
