@@ -144,7 +144,7 @@ const findingsHead = `# Findings
 
 A *finding* is a failure that ` + "`chaos`" + ` has found in a run, such as ` + "`stale-holder`" + `. Look up what each finding means, which part is to blame, and how a report describes it.
 
-A *host* is a lock client. The *resource* is the server whose data the lock protects. A *guard* is a check of each write at the resource.
+[How it works](how.md#words) defines host, resource and guard.
 
 The checker compares three sources, and blames the one that does not match the others:
 

@@ -48,7 +48,7 @@ Test a lock with a scenario of your own. It is a YAML file with the lock, the wo
 ./chaos run single/pause-after-acquire     # a built-in scenario: ./chaos list shows all
 ` + "```" + `
 
-A *host* is a lock client. The *resource* is the server whose data the lock protects. A *guard* is a check of each write at the resource. There is one run for each guard, and one run without faults for comparison (the *control*).
+[How it works](how.md#words) defines host, resource and guard. There is one run for each guard, and one run without faults for comparison (the *control*).
 
 This is the file of single/pause-after-acquire:
 
