@@ -4,6 +4,7 @@
 # arguments and the exit code are those of chaos run.
 #   compose/run.sh quick
 #   compose/run.sh 'redlock/*' --guard none
+#   compose/run.sh versus --ttl 10s    (the arguments of chaos versus)
 set -euo pipefail
 
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
@@ -28,6 +29,10 @@ compose+=(-f "$here/compose.yaml")
 # The results belong to the caller, or to user 1000 if the caller is root.
 if [ "$(id -u)" != 0 ]; then
 	export CHAOS_UID="${CHAOS_UID:-$(id -u)}" CHAOS_GID="${CHAOS_GID:-$(id -g)}"
+fi
+if [ "${1:-}" = versus ]; then
+	export CHAOS_COMMAND=versus
+	set -- --on remote "${@:2}" # without any argument, CHAOS_RUN would be the default suite
 fi
 [ $# -eq 0 ] || export CHAOS_RUN="${*@Q}" # Compose splits it as a shell does
 COMMIT=${COMMIT:-$(git -C "$here" rev-parse --short HEAD 2>/dev/null || true)}
