@@ -56,21 +56,21 @@ func TestTables(t *testing.T) {
 
 func TestNothingIsGuessed(t *testing.T) {
 	for text, want := range map[string]string{
-		"487.7\n296.6\n":                    `line 1: "487.7" has no unit: pass --unit`,
-		"min\n48\n29\n":                     "has no unit",
-		"488ms\n297ms\n1,185ms\n":           `line 3: "1,185ms" can be a fraction or have thousands: pass --decimal`,
-		"488ms\n297ms\n1.185ms\n":           "can be a fraction or have thousands",
-		"1,48ms\n2,29ms\n3,80ms\n":          "can be one number or two columns",
-		"60s 487.7ms\n120s 296.6ms\n":       "which column",
-		k6:                                  "which metric of k6 has the times: http_req_duration, http_reqs?",
-		"4ms\n5ms\ntimeout\n6ms\n":          `line 3: expected a time like 12.5ms, not "timeout"`,
-		"-4ms\n5ms\n6ms\n":                  "line 1: expected a time",
-		"4.5ms\n5,5ms\n6.5ms\n":             "line 2:",
-		"job,ms\na,5\nb,1,200\nc,9\n":       "line 3: 3 columns, expected 2",
-		"4ms\n99999h\n":                     "is not between",
-		"PK\x03\x04\x00":                    "no text file",
-		"x: med=300ms max=2s p(90)=830ms":   "p50=300ms,p90=830ms",
-		"[1s][gc] GC(0) Concurrent 9.5ms\n": "has no pauses",
+		"487.7\n296.6\n":                        `line 1: "487.7" has no unit: pass --unit`,
+		"min\n48\n29\n":                         "has no unit",
+		"488ms\n297ms\n1,185ms\n":               `line 3: "1,185ms" can be a fraction or have thousands: pass --decimal`,
+		"488ms\n297ms\n1.185ms\n":               "can be a fraction or have thousands",
+		"1,48ms\n2,29ms\n3,80ms\n":              "can be one number or two columns",
+		"60s 487.7ms\n120s 296.6ms\n":           "which column",
+		k6:                                      "which metric of k6 has the times: http_req_duration, http_reqs?",
+		"4ms\n5ms\ntimeout\n6ms\n":              `line 3: expected a time like 12.5ms, not "timeout"`,
+		"-4ms\n5ms\n6ms\n":                      "line 1: expected a time",
+		"4.5ms\n5,5ms\n6.5ms\n":                 "line 2:",
+		"job,ms\na,5\nb,1,200\nc,9\nd,7\ne,8\n": "line 3: 3 columns, expected 2",
+		"4ms\n99999h\n":                         "is not between",
+		"PK\x03\x04\x00":                        "no text file",
+		"x: med=300ms max=2s p(90)=830ms":       "p50=300ms,p90=830ms",
+		"[1s][gc] GC(0) Concurrent 9.5ms\n":     "has no pauses",
 	} {
 		if _, got := read(text, Options{}); !strings.Contains(got, want) {
 			t.Errorf("%q: %s, expected %s", text, got, want)
