@@ -28,6 +28,7 @@ func TestMeasurementsCount(t *testing.T) {
 		says                       string
 	}{
 		{outlier, "FILE", "1/day,1ms", "", 864, "100 values in s and us from a list; median 39.8ms, longest 30s; 1 exceeded the TTL"},
+		{outlier + "0ms", "FILE", "1/day,1ms", "", 855, "101 values"},
 		{outlier, "500ms", "6/h,FILE", "", 0.72, "100 values are few"},
 		{log, "500ms", "FILE", "", 0.72, "6.06 pauses an hour"},
 		{histogram, "FILE", "", `job_seconds{q="a"}`, 864, "10 times are above the last bucket"},
@@ -46,7 +47,7 @@ func TestMeasurementsCount(t *testing.T) {
 		}
 		a := q.Study(func(Odds) {}).Answer()
 		var text strings.Builder
-		if err := a.Text(&text); err != nil || !strings.Contains(text.String(), c.says) || c.day > 0 && math.Abs(a.Rows[0].Day.Value/c.day-1) > 0.15 {
+		if err := a.Text(&text); err != nil || !strings.Contains(text.String(), c.says) || c.day > 0 && !(math.Abs(a.Rows[0].Day.Value/c.day-1) < 0.15) {
 			t.Errorf("expected %g a day and %q:\n%s", c.day, c.says, &text)
 		}
 	}

@@ -68,7 +68,7 @@ func (m Model) job(r *rand.Rand, u, rarest float64, paused bool) job {
 	share, weight := drawShare(u, 0.5, rarest)
 	work := m.Work.Above(share)
 	j := job{weight: weight, end: work}
-	if m.PauseRate == 0 {
+	if m.PauseRate*work == 0 {
 		return j
 	}
 	n, w := drawCount(r, min(m.PauseRate*work, samplePauses), paused) // the limit protects the memory from a job of days

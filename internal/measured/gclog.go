@@ -61,7 +61,7 @@ func goTrace(text string) (*Times, error) {
 }
 
 var (
-	jvmPause  = regexp.MustCompile(`GC\(\d+\) (?:[YyO]: )?Pause .* ` + logDigits + `ms\W*$`)
+	jvmPause  = regexp.MustCompile(`GC\(\d+\) (?:[YyO]: )?Pause .* ` + logDigits + `ms\b`)
 	jvmUptime = regexp.MustCompile(`\[` + logDigits + `(s|ms|ns) *\]|` + logDigits + `: \[(?:Full )?GC`)
 	jvmDate   = regexp.MustCompile(`\d{4}-\d\d-\d\dT[\d:.]+[+-]\d{4}`)
 	// Java 8 nests the times of phases in a pause. The last one after a comma is the total.

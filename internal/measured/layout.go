@@ -27,14 +27,15 @@ func (r row) at(column int) string {
 // whole is the separator of a list with one value in each line.
 const whole = '\x1f'
 
-// rows splits a text. The cells of a row are valid until the next row. A quotation never spans
-// lines, so that a stray quotation mark cannot swallow values.
+// rows splits a text. The cells of a row are valid until the next row.
 func rows(text string, separator rune) iter.Seq[row] {
 	return func(yield func(row) bool) {
 		var r row
 		quoted := newQuotedLines(separator)
-		for line := range strings.Lines(text) {
-			r.line++
+		for rest, next := text, 1; rest != ""; {
+			var line string
+			line, rest = cutRow(rest, separator)
+			r.line, next = next, next+1+strings.Count(line, "\n")
 			if line = strings.Trim(line, " \n"); line == "" || line[0] == '#' && !strings.HasPrefix(line[1:], string(separator)) || line[0] == '#' && separator == ' ' {
 				continue
 			}
@@ -56,6 +57,20 @@ func rows(text string, separator rune) iter.Seq[row] {
 			}
 		}
 	}
+}
+
+// cutRow cuts the first line from a text. It adds further lines only for a cell that is properly
+// quoted, so that a stray quotation mark cannot swallow values.
+func cutRow(text string, separator rune) (line, rest string) {
+	line, rest, _ = strings.Cut(text, "\n")
+	if strings.Count(line, `"`)%2 == 0 || line[0] != '"' && !strings.Contains(line, string(separator)+`"`) {
+		return line, rest
+	}
+	_, after, closed := strings.Cut(rest, `"`)
+	if end, more, _ := strings.Cut(after, "\n"); closed && (end == "" || rune(end[0]) == separator) {
+		return text[:len(text)-len(after)+len(end)], more
+	}
+	return line, rest
 }
 
 func newQuotedLines(separator rune) func(line string) []string {
@@ -180,6 +195,9 @@ func layoutOf(text string, o Options) (l layout, err error) {
 		r := all[len(all)/2]
 		return l, fmt.Errorf("line %d: expected a time like 12.5ms, not %.60q", r.line, strings.Join(r.cells, " "))
 	}
+	for start > 0 && alike(all[start-1], all[start]) {
+		start--
+	}
 	l.first = all[start]
 	for _, r := range all[:start] { // a row without values may follow the header
 		if !absent(r.at(numeric[len(numeric)-1])) {
@@ -191,6 +209,19 @@ func layoutOf(text string, o Options) (l layout, err error) {
 		l.column, err = l.choose(numeric, all[start:], o)
 	}
 	return l, err
+}
+
+var digit = regexp.MustCompile(`\d`)
+
+// alike reports whether two rows have a cell that differs only in its digits, such as a timestamp.
+// A header is not like the row below it.
+func alike(a, b row) bool {
+	for i, c := range a.cells {
+		if len(a.cells) == len(b.cells) && digit.MatchString(c) && digit.ReplaceAllString(c, "0") == digit.ReplaceAllString(b.at(i), "0") {
+			return true
+		}
+	}
+	return false
 }
 
 // mistyped matches a wrong value, which must not pass for a title.

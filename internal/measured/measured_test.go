@@ -40,6 +40,7 @@ var tables = map[string]struct {
 	"Grafana":          {text: "sep=,\n\"Time\",\"job, all\"\n2026-12-01 10:00:00,\n2026-12-01 10:00:00,487.7 ms\n2026-12-01 10:01:00,1.185 s\n2026-12-01 10:02:00,0 ms\n2026-12-01 10:02:00,2.5 ms\n"},
 	"spreadsheet":      {text: "Jobs 2026;;\n;;\n#;Tag;Dauer (ms)\n1;01.12.2026;487,7\n2;01.12.2026;1.185\n3;01.12.2026;0\n4;01.12.2026;2,5\nTotal;;1675,2\n"},
 	"quoted":           {text: "at,duration_ms\n1796000000000,\"487.7\"\n1796000060000,\"1,185\"\n1796000120000,0\n1796000180000,2.5E+00\n"},
+	"line break":       {text: "note,ms\n\"two\nlines\",487.7\n5\" disk,1185\nb,0\nc,2.5\n"},
 	"unit by flag":     {"0.4877\n1.185\n0\n0.0025\n", Options{Unit: "s"}},
 	"column by flag":   {"60s 487.7 ms\n120s 1185 ms\n180s 0 ms\n240s 2.5 ms\n", Options{Column: "2"}},
 	"column by name":   {"wait (s)\twork (ms)\n7\t487.7\n3\t1185\n9\t0\n1\t2.5\n", Options{Column: "Work (ms)"}},
@@ -67,10 +68,11 @@ func TestNothingIsGuessed(t *testing.T) {
 		"-4ms\n5ms\n6ms\n":                      "line 1: expected a time",
 		"4.5ms\n5,5ms\n6.5ms\n":                 "line 2:",
 		"job,ms\na,5\nb,1,200\nc,9\nd,7\ne,8\n": "line 3: 3 columns, expected 2",
-		"4ms\n99999h\n":                         "is not between",
-		"PK\x03\x04\x00":                        "no text file",
-		"x: med=300ms max=2s p(90)=830ms":       "p50=300ms,p90=830ms",
-		"[1s][gc] GC(0) Concurrent 9.5ms\n":     "has no pauses",
+		"at,took\n10:00,timeout\n10:01,4ms\n10:02,5ms\n10:03,6ms\n": "line 2: expected a time",
+		"4ms\n99999h\n":                     "is not between",
+		"PK\x03\x04\x00":                    "no text file",
+		"x: med=300ms max=2s p(90)=830ms":   "p50=300ms,p90=830ms",
+		"[1s][gc] GC(0) Concurrent 9.5ms\n": "has no pauses",
 	} {
 		if _, got := read(text, Options{}); !strings.Contains(got, want) {
 			t.Errorf("%q: %s, expected %s", text, got, want)
