@@ -50,8 +50,9 @@ func (c *Cluster) StartHost(
 	if err != nil {
 		return nil, err
 	}
-	init.Host, init.Version, init.Password = name, host.ProtocolVersion, c.Password()
-	init.Nodes, init.Sentinel, init.Cluster = c.hostNodes(name), c.sentinelInit(name), c.clusterInit(name)
+	if init, err = c.InitOf(name, init, false); err != nil {
+		return nil, err
+	}
 	// A user's host on Redis may speak protocol 1. It then sends no password, even if it accepts init.
 	maybeOld := len(spec.Command) > 0 && spec.Command[0] != cluster.Self && c.spec.Nodes[0].Kind == cluster.KindRedis
 	for _, n := range c.spec.Nodes {

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
@@ -16,9 +15,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"lockchaos/internal/concurrent"
 	"lockchaos/internal/nearest"
 	"lockchaos/internal/versus"
+	"lockchaos/internal/worker"
 	"lockchaos/report"
 	"lockchaos/report/clean"
 	"lockchaos/results"
@@ -191,19 +190,13 @@ func (f versusFlags) fill(ctx context.Context, table *versus.Table, batch runner
 
 // sampleAll simulates the seeds in one child process for each processor.
 func sampleAll(ctx context.Context) ([]versus.Sample, error) {
-	parts := make([]results.Shard, runtime.NumCPU())
-	for i := range parts {
-		parts[i] = results.Shard{Index: i, Of: len(parts)}
+	calls := make([][]string, runtime.NumCPU())
+	for i := range calls {
+		calls[i] = append(slices.Clone(os.Args[1:]), "--sample", results.Shard{Index: i, Of: len(calls)}.String())
 	}
-	samples := make([][]versus.Sample, len(parts))
-	err := concurrent.Each(parts, func(part results.Shard) error {
-		var out bytes.Buffer
-		if err := supervise(ctx, append(slices.Clone(os.Args[1:]), "--sample", part.String()), &out); err != nil {
-			return err
-		}
-		return json.Unmarshal(out.Bytes(), &samples[part.Index])
-	})
-	return slices.Concat(samples...), err
+	var all []versus.Sample
+	err := worker.Collect(ctx, calls, func(part []versus.Sample) { all = append(all, part...) })
+	return all, err
 }
 
 func (f versusFlags) samplePart(table *versus.Table, bubble func(func())) error {

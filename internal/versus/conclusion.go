@@ -166,7 +166,10 @@ func (t *Table) reach() []string {
 	all := []string{fmt.Sprintf("At the worst moment, the holder keeps the lock for up to %s, 90 %% of its lease. Outages and rates use %s of work on a counter.", t.Settings.hold(), t.Settings.Work)}
 	for _, l := range t.Locks {
 		if l.system.Quorum() > 1 {
-			all = append(all, fmt.Sprintf("With one fault, %s holds the lock on all nodes. Contention alone can leave it a bare majority: the last two rows then apply.", l.Name))
+			all = append(all, fmt.Sprintf("With one fault, %s holds the lock on all nodes. Contention alone can leave it a bare majority: the last two rows then apply. In these rows, a rival with a token does not hear from the holder's other nodes.", l.Name))
+		}
+		if l.system.Sentinels > 0 {
+			all = append(all, fmt.Sprintf("A dead or hung master of %s stays away until its failover is over. If it returns earlier, there can be two masters, as in a split network.", l.Name))
 		}
 		if l.lock.FailFast {
 			all = append(all, fmt.Sprintf("Under faults, %s uses fail_fast and context_timeout. With redsync's defaults, one hung node stalls every call.", l.Name))

@@ -94,6 +94,9 @@ func (t *Table) worst(r *Row, l *Lock) *draft {
 	if wait := d.hold - time.Duration(1+race.Writes)*t.Settings.Work; wait > 0 {
 		d.order(wait, "w1 checks %d after w2 wrote", 2+race.Writes)
 	}
+	if d.hold == 0 { // a fault keeps w1 away for a fixed time, and a second round of w2 could undo its first
+		d.order(t.Settings.lasts(), "w2 releases after w1 released")
+	}
 	for i, h := range d.HostNames()[2:] {
 		try := 1
 		if i == 0 && race.Rounds > 0 {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"slices"
 
 	"lockchaos/checker"
 	"lockchaos/history"
@@ -19,11 +20,23 @@ type Sample struct {
 	Cell   string
 	Seed   int64
 	Answer Answer
+	// Fewest is the result of a search instead. Cell is then the name of its lock.
+	Fewest *Fewest
 }
 
 // Simulate runs one part of the seeds of all cells whose lock the simulation has.
 func (t *Table) Simulate(bubble func(func()), part results.Shard) ([]Sample, error) {
 	var all []Sample
+	for i, l := range t.Locks {
+		if i%part.Of != part.Index {
+			continue
+		}
+		f, err := l.fewest(bubble)
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, Sample{Cell: l.Name, Fewest: f})
+	}
 	n := 0
 	for c := range t.cells() {
 		if !c.worst.RunsOn(scenario.Simulation) {
@@ -37,7 +50,7 @@ func (t *Table) Simulate(bubble func(func()), part results.Shard) ([]Sample, err
 			if err != nil {
 				return nil, fmt.Errorf("simulate %s with the seed %d: %w", c.worst.Name, seed, err)
 			}
-			all = append(all, Sample{c.worst.Name, seed, answer})
+			all = append(all, Sample{Cell: c.worst.Name, Seed: seed, Answer: answer})
 		}
 	}
 	return all, nil
@@ -69,6 +82,11 @@ func (t *Table) sample(bubble func(func()), c *Cell, seed int64) (answer Answer,
 
 // Count adds the samples of all parts to the cells. A run that proves nothing is in no rate.
 func (t *Table) Count(samples []Sample) {
+	for _, l := range t.Locks {
+		if i := slices.IndexFunc(samples, func(s Sample) bool { return s.Cell == l.Name }); i >= 0 {
+			l.Fewest = samples[i].Fewest
+		}
+	}
 	for c := range t.cells() {
 		failed, of := 0, 0
 		for _, s := range samples {

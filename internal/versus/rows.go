@@ -62,14 +62,25 @@ var w1 = []string{scenario.HostName(0)}
 
 func on(kind, role string) faults.Spec { return faults.Spec{Kind: kind, Nodes: []string{role}} }
 
-func dies(d *draft) { d.lasting(on("crash-node", scenario.RoleHolder), d.holding, "after w1 released") }
+func dies(d *draft) {
+	d.lasting(on("crash-node", scenario.RoleHolder), d.holding, d.unlessReplaced("after w1 released"))
+}
+
+// unlessReplaced returns the step at which a server comes back. A master stays away for the whole
+// fault instead: if it came back in the middle of its failover, chance would decide the cell.
+func (d *draft) unlessReplaced(step string) string {
+	if d.lock.system.Sentinels > 0 {
+		return ""
+	}
+	return step
+}
 
 func diesUnreplicated(d *draft) {
 	if d.lock.system.Replicas == 0 && d.lock.system.Service != "" && d.lock.Servers > 1 {
 		d.skip = noPeerLinks
 	}
 	dies(d)
-	d.lasting(on("cut-replication", scenario.RoleReplicas), d.acquiring, "after w1 released")
+	d.lasting(on("cut-replication", scenario.RoleReplicas), d.acquiring, d.unlessReplaced("after w1 released"))
 }
 
 func restartsEmpty(d *draft) {
@@ -87,7 +98,7 @@ func hangs(d *draft) {
 		masterWakes(d)
 		return
 	}
-	d.lasting(on("pause-node", scenario.RoleHolder), d.holding, "before w1 releases")
+	d.lasting(on("pause-node", scenario.RoleHolder), d.holding, d.unlessReplaced("before w1 releases"))
 }
 
 // isSlow delays the links. The fault slow exists only for Redis, and steady traffic would overload it.
@@ -144,8 +155,15 @@ func lateWrite(d *draft) {
 
 func afterMinorityCut(then func(*draft)) func(*draft) {
 	return func(d *draft) {
-		d.aroundAcquire(on("partition", scenario.RoleMinority))
+		cut := on("partition", scenario.RoleMinority)
+		if d.lock.system.Sentinels > 0 { // go-redis may wait for a silent Sentinel for longer than the run takes
+			cut.Nodes = d.NodesIn(scenario.RoleMinority, faults.Kind{Data: true})
+		}
+		d.aroundAcquire(cut)
 		then(d)
+		if q := d.Quorum(); q > 1 && d.stepped && d.lock.Fenced { // at worst, the nodes that know the last token answer too late
+			d.lasting(faults.Spec{Kind: "partition", Hosts: d.HostNames()[1:2], Nodes: d.DataNodes()[1:q]}, d.holding, "after w1 released")
+		}
 	}
 }
 

@@ -93,7 +93,8 @@ type Lock struct {
 	// Fenced is set if the lock has fencing tokens.
 	Fenced bool `json:"fenced"`
 
-	Cost Cost `json:"cost"`
+	Cost   Cost    `json:"cost"`
+	Fewest *Fewest `json:"fewest_deviations,omitempty"`
 
 	lock   scenario.Lock
 	system locks.System

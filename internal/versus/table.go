@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"lockchaos/report/clean"
 	"lockchaos/results"
 	"lockchaos/scenario"
 	"lockchaos/workloads"
@@ -116,12 +117,12 @@ func (t *Table) Doubts() []string {
 	var all []string
 	for c := range t.cells() {
 		if len(c.Doubts) > 0 {
-			all = append(all, fmt.Sprintf("%s, %s: %s", c.Lock, c.row.Title, c.Doubts[0]))
+			all = append(all, fmt.Sprintf("%s, %s: %s", c.Lock, c.row.Title, clean.Line(c.Doubts[0], 2*width)))
 		}
 	}
 	for _, l := range t.Locks {
 		if l.Cost.Error != "" {
-			all = append(all, fmt.Sprintf("%s, cost: %s", l.Name, l.Cost.Error))
+			all = append(all, fmt.Sprintf("%s, cost: %s", l.Name, clean.Line(l.Cost.Error, 2*width)))
 		}
 	}
 	return all

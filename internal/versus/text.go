@@ -9,7 +9,6 @@ import (
 	"text/tabwriter"
 
 	"lockchaos/report"
-	"lockchaos/report/clean"
 )
 
 const (
@@ -44,7 +43,7 @@ func (t *Table) Terminal(w io.Writer, columns int) error {
 	fmt.Fprintf(&b, "%s\n\n%s", legend, report.Wrapped(strings.Join(t.Conclusion, "\n")+"\n", width))
 	doubts := t.Doubts()
 	for _, d := range doubts[:min(len(doubts), shownDoubts)] {
-		b.WriteString(report.Wrapped("NOT PROVED: "+clean.Line(d, 3*width)+"\n", width))
+		b.WriteString(report.Wrapped("NOT PROVED: "+d+"\n", width))
 	}
 	if len(doubts) > shownDoubts {
 		fmt.Fprintf(&b, "NOT PROVED: %d more, see the page\n", len(doubts)-shownDoubts)

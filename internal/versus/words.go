@@ -199,7 +199,7 @@ func (t *Table) Rates() [][]string {
 			case c.Rate == nil:
 				line = append(line, "not simulated")
 			default:
-				line = append(line, fmt.Sprintf("%d of %d (%.3g to %.3g %%)", c.Rate.N, c.Rate.Of, 100*c.Rate.Low, 100*c.Rate.High))
+				line = append(line, fmt.Sprintf("%d of %d (%.1f to %.1f %%)", c.Rate.N, c.Rate.Of, 100*c.Rate.Low, 100*c.Rate.High))
 			}
 		}
 		all = append(all, line)
@@ -218,6 +218,7 @@ func (t *Table) Sections() []section {
 	return slices.DeleteFunc([]section{
 		{"How often? (simulated)", "The same fault comes at a random moment, with the same seeds for each lock. A fault of a host hits w1, " +
 			"whether or not it has the lock. Each cell counts the runs in which the lock failed, with the 95 % interval.", t.Rates()},
+		t.fewestSection(),
 		{"Cost", "A plain loop acquires and releases, with the defaults of the library. " +
 			"Each cell has p50 and p99 of a granted acquire, and the grants in a second.", t.Costs()},
 	}, func(s section) bool { return s.Lines == nil })

@@ -1,0 +1,86 @@
+package main
+
+import (
+	"flag"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+	"unicode/utf8"
+
+	"lockchaos/internal/golden"
+	"lockchaos/internal/versus"
+	"lockchaos/results"
+)
+
+var versusOn = flag.String("versus-on", "sim", "the world of TestVersus")
+
+// Both worlds must give the safety cells of one golden file.
+func TestVersus(t *testing.T) {
+	t.Parallel()
+	root := t.TempDir()
+	c := within(t, 20*time.Minute, "versus", "--on", *versusOn, "--seeds", "2", "--results", root)
+	c.expect(t, results.ExitExpected, "No lock here survives", "versus.html")
+	_, shown, _ := strings.Cut(c.out.String(), "\n\n")
+	lines := strings.Split(strings.TrimSpace(shown), "\n")
+	for i, line := range lines[:len(lines)-1] {
+		if i >= 44 || utf8.RuneCountInString(line) > 100 {
+			t.Errorf("line %d does not fit into 45 lines of 100 columns: %s", i+1, line)
+		}
+	}
+	dir, err := results.Latest(root)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var table versus.Table
+	if err := results.Load(dir, "versus.json", &table); err != nil {
+		t.Fatal(err)
+	}
+	var cells strings.Builder
+	for _, r := range table.Rows {
+		for _, c := range r.Cells {
+			fmt.Fprintf(&cells, "%-18s %-9s %s", r.ID, c.Lock, c.Answer)
+			for _, g := range table.Guards {
+				if c.Data[g.Name].Damage > 0 {
+					fmt.Fprintf(&cells, ", damage with %s", g.Name)
+				}
+			}
+			if c.TokensFell {
+				cells.WriteString(", tokens fell")
+			}
+			cells.WriteByte('\n')
+			if c.Skip != nil {
+				continue
+			}
+			if _, err := os.ReadFile(filepath.Join(dir, c.Page)); err != nil || c.Rate == nil || c.Rate.Of != 2 {
+				t.Errorf("%s, %s: timeline: %v; rate: %v", r.ID, c.Lock, err, c.Rate)
+			}
+		}
+	}
+	for _, l := range table.Locks {
+		if l.Fewest != nil {
+			fmt.Fprintf(&cells, "fewest deviations  %-9s %d\n", l.Name, l.Fewest.Deviations)
+		}
+	}
+	golden.Check(t, "testdata/versus.golden", cells.String())
+	command(t, "compare", dir, dir, "--fail-on", "new").expect(t, results.ExitExpected)
+	command(t, "run", filepath.Join(dir, "redlock.versus-minority-clock/none/t1", results.ScenarioFile), "--on", "sim", "--guard", "none", "--results", t.TempDir()).
+		expect(t, results.ExitExpected, "both had the lock")
+}
+
+func TestVersusRefuses(t *testing.T) {
+	t.Parallel()
+	for args, says := range map[string]string{
+		"--work 3s":                "--work 3s: expected less than 2.7s",
+		"--workload paymnt":        "payment",
+		"--locks single,single":    "listed twice",
+		"--locks etcd --on sim":    "etcd cannot run with --on sim",
+		"--nodes 5":                "--nodes needs --lock",
+		"--lock redlock --nodes 3": "redlock has its own nodes",
+		"--lock ./absent":          "the command of the lock",
+	} {
+		command(t, append([]string{"versus", "--results", t.TempDir()}, strings.Fields(args)...)...).expect(t, results.ExitUsage, says)
+	}
+}
