@@ -73,7 +73,7 @@ expect: {none: {outcome: safe}}
 		{`unknown lock system "redislok", did you mean redislock?`, "redislok"},
 		{"--lock is empty", " "},
 		{"single/token-clock needs its own lock, with the option token", "redislock", "single/token-clock"},
-		{"single/baseline has 1 lock nodes and 0 Sentinels, but redlock uses 5 and 0", "redlock", "single/baseline"},
+		{"sentinel/lost-lock has 1 lock nodes and 3 Sentinels, but redlock uses 5 and 0", "redlock", "sentinel/lost-lock"},
 		{"--lock leaves out guards that need a fencing token", "python3 ../../examples/hosts/my_lock.py", "single/overrun", "--guard", "fence"},
 		{"a lock in another language needs real servers: use --on local", "./my_lock", "single/baseline", "--on", "sim"},
 	} {

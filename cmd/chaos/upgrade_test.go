@@ -78,7 +78,8 @@ func TestReleasedCommandsAndNames(t *testing.T) {
 		}
 		files := append(r.glob("scenarios/*/*.yaml"), r.glob("suites/*.yaml")...)
 		for _, file := range files {
-			if _, err := os.Stat("../.." + strings.TrimPrefix(file, r.dir)); err != nil {
+			_, name, _ := strings.Cut(strings.TrimPrefix(file, r.dir+"/"), "/")
+			if _, err := find([]string{strings.TrimSuffix(name, ".yaml")}, scenario.Local); err != nil {
 				r.Error(err)
 			}
 		}
