@@ -74,6 +74,8 @@ type Init struct {
 	// KeyPrefix is set if other programs use the same servers. Then the host may use only keys with
 	// this prefix. The name of a lock already contains the prefix.
 	KeyPrefix string `json:"key_prefix,omitempty"`
+	// Stepped is set by chaos explore. The host then passes on a grant even if its lease is over.
+	Stepped bool `json:"stepped,omitempty"`
 	// Seed is the seed for the random values of the host. The same seed gives the same values.
 	Seed    int64          `json:"seed"`
 	Options map[string]any `json:"options,omitempty"`

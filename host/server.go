@@ -303,7 +303,7 @@ func (s *Server) try(ctx context.Context, l locks.Locker, r Request) (*locks.Gra
 	}
 	g, err := acquireAsAsked(ctx, l, r)
 	// After a wait, the end of the lease may be only a lower bound.
-	if err == nil && r.WaitMS == 0 && s.init.Discipline == history.ChecksLease && expired(g.Until) {
+	if err == nil && r.WaitMS == 0 && s.init.Discipline == history.ChecksLease && !s.init.Stepped && expired(g.Until) {
 		err = &locks.Error{Kind: locks.ErrTooLate}
 	}
 	return g, err

@@ -3,7 +3,7 @@ package host
 // Version1 returns the same configuration for a host of protocol 1. Such a host knows no password, so
 // its links must log in for it.
 func (i Init) Version1() Init {
-	i.Version, i.Password = 1, ""
+	i.Version, i.Password, i.Stepped = 1, "", false
 	return i
 }
 

@@ -5,10 +5,11 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"path"
 	"slices"
+	"strconv"
 	"time"
 
+	"lockchaos/cluster"
 	"lockchaos/internal/explore/stepping"
 	"lockchaos/locks"
 	"lockchaos/scenario"
@@ -27,13 +28,17 @@ func NewSubject(lock string, s stepping.Subject) (stepping.Subject, error) {
 	if err != nil {
 		return s, err
 	}
-	s.Name, s.System, s.Command, s.Key = scenario.Word(path.Base(lock)), l.System, l.Command, l.Key
+	s.Name, s.System, s.Command, s.Key = l.Name(), l.System, l.Command, l.Key
 	s.TTL, s.Hosts = cmp.Or(s.TTL, DefaultTTL), cmp.Or(s.Hosts, 2)
 	if l.System == locks.External {
-		if l.Layout != "1" {
+		nodes, err := strconv.Atoi(string(l.Layout))
+		if err != nil {
 			return s, notRedis(lock)
 		}
-		s.World, s.Nodes = cmp.Or(s.World, scenario.Local), cmp.Or(s.Nodes, 1)
+		if s.Nodes = cmp.Or(s.Nodes, nodes); s.Nodes != nodes && (nodes > 1 || l.Command[0] == cluster.Self) {
+			return s, fmt.Errorf("--nodes %d: %s uses %s", s.Nodes, lock, plural(nodes, "node"))
+		}
+		s.World = cmp.Or(s.World, scenario.Local)
 		return s, check(s)
 	}
 	system, _ := locks.Find(l.System) // ParseLock has found it

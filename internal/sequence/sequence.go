@@ -163,11 +163,17 @@ func ownerNames(h *history.History) *strings.Replacer {
 // step.
 func mark(steps []Step, h *history.History, f *checker.Finding) []Step {
 	end := slices.Max(f.Events)
-	if i := slices.IndexFunc(steps, func(s Step) bool { return s.last >= end }); i >= 0 {
-		steps = steps[:i+1]
+	here := slices.IndexFunc(steps, func(s Step) bool { return s.last >= end })
+	if here < 0 {
+		here = len(steps) - 1
 	}
-	here := len(steps) - 1
+	shown := here + 1
 	for i, s := range steps {
+		if s.Deviation { // a later deviation can be the reason why a command does harm
+			shown = min(max(shown, i+2), len(steps))
+		}
+	}
+	for i, s := range steps[:here+1] {
 		for seq := s.first; s.Nodes != nil && seq <= s.last; seq++ {
 			if (slices.Contains(f.Events, seq) || f.Cause != "" && seq > f.Events[0]) && f.ID != checker.FalseLease && harms(h, seq) {
 				here = i
@@ -177,7 +183,7 @@ func mark(steps []Step, h *history.History, f *checker.Finding) []Step {
 	if here >= 0 {
 		steps[here].Here = true
 	}
-	return steps
+	return steps[:shown]
 }
 
 // harms reports whether an event changes a lock that its node already has.

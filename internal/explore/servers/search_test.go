@@ -108,7 +108,7 @@ func TestEveryLock(t *testing.T) {
 	for name := range strings.FieldsSeq("reentry takeover wakeup quorum scripts readers semaphore") {
 		locks = append(locks, name+".py", name+".py fixed")
 	}
-	for name := range strings.FieldsSeq(`ExpiryApart LookThenSet LookThenDelete DeleteByClock ExtendAnyOwner ExtendHidesError OwnerOfProcess
+	for name := range strings.FieldsSeq(`ExpiryApart LookThenSet LookThenDelete DeleteByClock ExtendAnyOwner ExtendTakesAnew ExtendHidesError OwnerOfProcess
 		Retry RetryAssumesSuccess DeleteAfterError WatchdogDies ReleaseThenRetry GoodRetry GoodTransaction GoodBackgroundRelease GoodWatchdog`) {
 		locks = append(locks, "mistakes.py "+name)
 	}

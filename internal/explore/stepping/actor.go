@@ -183,5 +183,7 @@ func (p *play) returned(h *actor, r *host.Reply) {
 	}
 	p.changes++
 	p.advance()
-	p.yield(h)
+	if !h.program[h.at-1].brief {
+		p.yield(h)
+	}
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"unicode/utf8"
 
 	"lockchaos/internal/rediscmd"
 	"lockchaos/internal/resp"
@@ -31,15 +32,34 @@ func (m *command) shape() string {
 	return m.name
 }
 
+// label is a shape that fits into a line.
+func (m *command) label() string {
+	if calls := strings.Fields(m.shape()); len(calls) > 3 {
+		return calls[0] + " " + calls[1] + " … " + calls[len(calls)-1]
+	}
+	return m.shape()
+}
+
 func (m *command) writes() bool {
 	return m.name == "EXEC" || rediscmd.Named(m.name).Action != rediscmd.Read && !strings.HasSuffix(m.name, "SUBSCRIBE") && m.name != "WATCH"
 }
 
 func (m *command) String() string {
 	if m.script != nil && len(m.words) > 2 {
-		return m.script.shape + " " + strings.Join(m.words[3:], " ")
+		return m.label() + " " + printable(m.words[3:])
 	}
-	return strings.TrimSpace(m.name + " " + strings.Join(m.words[1:], " "))
+	return strings.TrimSpace(m.name + " " + printable(m.words[1:]))
+}
+
+// printable joins words, with those that are not text in hexadecimal.
+func printable(words []string) string {
+	words = slices.Clone(words)
+	for i, w := range words {
+		if !utf8.ValidString(w) {
+			words[i] = hex.EncodeToString([]byte(w))
+		}
+	}
+	return strings.Join(words, " ")
 }
 
 // replyText returns a reply without its framing.
@@ -54,7 +74,7 @@ func replyText(reply []byte) string {
 		return "nil"
 	}
 	if !strings.ContainsRune("*~>%", rune(reply[0])) {
-		return resp.Text(reply)
+		return printable([]string{resp.Text(reply)})
 	}
 	var parts []string
 	for _, e := range resp.Elements(reply) {

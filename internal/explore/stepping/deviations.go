@@ -80,7 +80,7 @@ func (p *play) deviate(h *actor, group []*connection, d Deviation, index int) {
 // strike carries out a deviation of one command on its way to some nodes.
 func (p *play) strike(h *actor, hit []*connection, nodes NodeSet, kind Kind, index int) {
 	links, m := nodes.names(h.name+">"), hit[0].queue[0]
-	what := m.shape() + " of " + h.name
+	what := m.label() + " of " + h.name
 	if nodes != p.all {
 		what += " to " + nodes.String()
 	}

@@ -20,26 +20,20 @@ type Lane struct {
 	// Reuse keeps the processes for the next schedule. A host that dies is then only cut off.
 	Reuse bool
 
-	subject    Subject
-	stage      Stage
-	discipline string
-	can        history.Abilities
-	version1   bool // the host speaks protocol 1
-	running    [MaxHosts]bool
-	conns      []*connection                // by host, node and age
-	loaded     [MaxNodes]map[string]*script // the scripts that each node has, by SHA1
-	forgotten  [MaxNodes][]*script          // scripts that a deviation has removed
-	requests   int64                        // IDs of requests that earlier schedules have used
+	subject   Subject
+	stage     Stage
+	can       history.Abilities
+	version1  bool // the host speaks protocol 1
+	running   [MaxHosts]bool
+	conns     []*connection                // by host, node and age
+	loaded    [MaxNodes]map[string]*script // the scripts that each node has, by SHA1
+	forgotten [MaxNodes][]*script          // scripts that a deviation has removed
+	requests  int64                        // IDs of requests that earlier schedules have used
 }
 
 // NewLane returns a lane. The caller closes the stage.
 func NewLane(s Subject, stage Stage) *Lane {
-	l := &Lane{subject: s, stage: stage, discipline: history.ChecksLease}
-	if s.System != locks.External {
-		if system, _ := locks.Find(s.System); system.Careless { // the check of the built-in host would hide an expired grant
-			l.discipline = history.Trusting
-		}
-	}
+	l := &Lane{subject: s, stage: stage}
 	for node := range s.Nodes {
 		l.loaded[node] = map[string]*script{}
 	}
@@ -81,7 +75,7 @@ func (l *Lane) Run(ctx context.Context, job Job) (*Result, error) {
 	p.History = &history.History{Events: make([]history.Event, 0, 64+16*l.subject.Nodes)}
 	p.rec = history.NewMemory(p.History, history.Header{
 		Scenario: l.subject.Name + "/" + job.Situation, World: l.subject.World, Stepped: true, System: l.subject.System,
-		TTL: l.subject.TTL, Quorum: l.subject.Quorum(), Workload: "counter", Guard: "none", Discipline: l.discipline,
+		TTL: l.subject.TTL, Quorum: l.subject.Quorum(), Workload: "counter", Guard: "none", Discipline: history.ChecksLease,
 	})
 	if can := l.can; can != (history.Abilities{}) {
 		p.rec.Add(history.Event{Kind: history.Announce, Host: HostNames[0], Can: &can})
@@ -176,7 +170,7 @@ func (p *play) boot(h *actor) (err error) {
 	s := p.subject
 	init := host.Init{
 		Version: host.ProtocolVersion, Host: h.name, System: s.System, TTLMS: float64(s.TTL.Milliseconds()),
-		Discipline: p.discipline, Seed: 1, Options: s.Options,
+		Discipline: history.ChecksLease, Stepped: true, Seed: 1, Options: s.Options,
 	}
 	if init.Nodes, init.Password, err = p.stage.Launch(h.index); err != nil {
 		return err

@@ -12,6 +12,7 @@ type act struct {
 	read  bool // the acquire shares the lock with other readers
 	wait  bool // the acquire waits
 	short bool // the acquire asks for a quarter of the TTL
+	brief bool // the host keeps its turn after the act
 	fixed bool // no deviation hits the act, because another situation covers it
 	last  bool // the acquire shows that the lock works after all deviations
 }
@@ -58,6 +59,8 @@ func situations(can history.Abilities, hosts int) []situation {
 	}
 	add(true, Contention, times(1, acquire, extend, release), times(rivals, acquire, release))
 	add(true, "long-work", times(permits, fixed(acquire), work, extend, work, fixed(release)), times(1, fixed(acquire), fixed(release)))
+	add(true, "brief-rival", times(1, fixed(acquire), extend, fixed(release)), times(permits-1, fixed(acquire), fixed(release)),
+		times(1, act{do: history.Acquire, fixed: true, brief: true}, fixed(release)))
 	add(true, "dead-holder", times(1, fixed(acquire), die), times(permits+1, work, work, acquire, fixed(release)))
 	add(can.Wait, "waiter", times(permits, fixed(acquire), release), times(1, await, fixed(release)))
 	add(can.Wait, "long-wait", times(permits, fixed(acquire), work, fixed(extend), work, fixed(release)), times(1, await, fixed(release)), times(1, fixed(await), fixed(release)))

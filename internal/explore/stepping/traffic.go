@@ -78,7 +78,7 @@ func (p *play) receive(in *Input) {
 	case in.Push != nil:
 		c.replies, c.blocked, h.asleep = append(c.replies, in.Push...), false, false
 		if p.job.Trace && p.rec != nil {
-			p.note(c, h.opID(), "(wakes up)", replyText(in.Push))
+			p.note(c, h.opID(), "(gets a message)", replyText(in.Push))
 		}
 	default:
 		m := &command{words: in.Command, name: strings.ToUpper(in.Command[0]), op: h.opID()}

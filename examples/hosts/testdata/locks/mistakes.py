@@ -36,6 +36,11 @@ class ExtendAnyOwner(Lock):
         return self.redis.call("SET", self.key, self.owner, "XX", "PX", self.ttl)
 
 
+class ExtendTakesAnew(Lock):
+    def extend(self):
+        return super().extend() or self.take()
+
+
 class ExtendHidesError(Lock):
     def extend(self):
         with contextlib.suppress(OSError):
