@@ -93,10 +93,11 @@ func assumedLease(r *facts.Run, g *facts.Grant, o *facts.Op) time.Duration {
 }
 
 // resumedAt returns when a host resumed during an operation, if a fault had stopped it before the
-// call. Otherwise it returns 0.
+// call, or had held back a stepped acquire. Otherwise it returns 0.
 func resumedAt(r *facts.Run, o *facts.Op) time.Duration {
 	for _, f := range r.Faults {
-		if f.Stops(o.Call.Host) && f.Proved != nil && f.Proved.Seq < o.Call.Seq && f.Heal != nil && o.Call.Seq < f.Heal.Seq && f.Heal.Seq < o.Ret.Seq {
+		held := r.History.Header.Stepped && o.Call.Do == history.Acquire && f.Does(history.DelaysMessages) && f.Steps[0].Fault.Op == o.ID
+		if (held || f.Stops(o.Call.Host) && f.Proved != nil && f.Proved.Seq < o.Call.Seq) && f.Heal != nil && o.Call.Seq < f.Heal.Seq && f.Heal.Seq < o.Ret.Seq {
 			return f.Heal.T
 		}
 	}
