@@ -19,6 +19,7 @@ type Answer struct {
 	Case
 	Command string // the command that repeats the runs
 	Where   string // where the runs took place: "simulation" or "real servers"
+	Lock    string // the lock that replaced the lock of the scenario, or ""
 	Rows    []Row
 	// Proven is set if the runs confirm the advice of the guide.
 	Proven bool
@@ -111,19 +112,23 @@ func (r Row) frequency() string {
 // unproven is the warning above runs that contradict the guide.
 const unproven = "NOT PROVEN: these runs do not show what the guide says. Do not rely on its advice."
 
-// Text writes the answer in about ten lines.
+// Text writes the code, and about ten lines around it.
 func (a *Answer) Text(w io.Writer) error {
 	var b strings.Builder
+	use := "Use"
 	switch {
 	case !a.Proven:
 		fmt.Fprintln(&b, unproven)
 	case len(a.Rows) == 1:
 		fmt.Fprintf(&b, "Yes, a lock is enough to %s. ", a.Does)
+	case a.EnoughIf != "":
+		fmt.Fprintf(&b, "A lock alone is enough to %s only if %s. ", a.Does, a.EnoughIf)
+		use = "Otherwise use"
 	default:
 		fmt.Fprintf(&b, "No, a lock alone is not enough to %s. ", a.Does)
 	}
-	fmt.Fprintf(&b, "Use %s:\n  %s\n", a.Form, strings.ReplaceAll(a.Code, "\n", "\n  "))
-	fmt.Fprintf(&b, "Measured (%s), with a pause longer than the lease: %s.\n", a.Where, a.result())
+	fmt.Fprintf(&b, "%s %s:\n\n%s", use, a.Form, a.plainCode())
+	fmt.Fprintf(&b, "Measured (%s), with a pause longer than the lease: %s.\n", a.setting(), a.result())
 	if a.Rows[0].cost() != "" {
 		var all []string
 		for _, r := range a.Rows {
@@ -132,7 +137,10 @@ func (a *Answer) Text(w io.Writer) error {
 		fmt.Fprintf(&b, "%s: %s.\n", costTitle, strings.Join(all, "; "))
 	}
 	fmt.Fprintf(&b, "Repeat it: %s\n", a.Command)
-	fmt.Fprintf(&b, "For the design document (--format markdown writes a page with pictures):\n  %s\n", strings.Join(a.Design[:], "\n  "))
+	if a.EnoughIf != "" {
+		fmt.Fprintf(&b, "  %s\n", a.assumption())
+	}
+	fmt.Fprintf(&b, "For the design document (--format markdown writes a page with pictures):\n  %s\n", strings.Join(slices.Concat(a.Design[:], a.Notes), "\n  "))
 	if len(a.Also) > 0 {
 		var names []string
 		for _, c := range a.Also {
@@ -142,6 +150,19 @@ func (a *Answer) Text(w io.Writer) error {
 	}
 	_, err := io.WriteString(w, b.String())
 	return err
+}
+
+// setting says where the runs took place, and with which lock if the user chose one.
+func (a *Answer) setting() string {
+	if a.Lock == "" {
+		return a.Where
+	}
+	return a.Where + ", lock " + a.Lock
+}
+
+// assumption explains the verdict that Command prints for a case with EnoughIf.
+func (a *Answer) assumption() string {
+	return fmt.Sprintf(`This command assumes that %s, so it reports "no damage, but %s".`, a.EnoughIf, a.Finding)
 }
 
 // result describes the damage with each form of protection in one sentence.

@@ -3,6 +3,7 @@ package advise
 import (
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 
@@ -20,8 +21,11 @@ func TestDocs(t *testing.T) {
 	table := "| what you do | what protects it | shown by |\n| --- | --- | --- |\n"
 	for _, c := range Cases {
 		table += fmt.Sprintf("| %s | %s | `./chaos advise %s` |\n", c.Does, c.Form, c.Name)
-		fmt.Fprintf(&forms, "### %s%s\n\nUse %s. %s\n\n```%s\n%s\n```\n\n", strings.ToUpper(c.Does[:1]), c.Does[1:], c.Form, strings.Join(c.Design[:], " "), c.Language, c.Code)
-		for _, l := range c.Limits {
+		fmt.Fprintf(&forms, "### %s%s\n\nUse %s. %s\n\n%s", strings.ToUpper(c.Does[:1]), c.Does[1:], c.Form, strings.Join(c.Design[:], " "), c.markdownCode())
+		if c.EnoughIf != "" {
+			fmt.Fprintf(&forms, "* The lock alone is enough if %s.\n", c.EnoughIf)
+		}
+		for _, l := range slices.Concat(c.Notes, c.Limits) {
 			fmt.Fprintf(&forms, "* %s\n", l)
 		}
 		forms.WriteString("\n")

@@ -42,9 +42,17 @@ type Case struct {
 	Question string    // the flag of the question whose answer leads to this case
 	Form     string    // the right form of protection
 	Language string    // the language of Code: sql or lua
-	Code     string    // a few lines of at most 110 characters
+	Code     string    // one complete file, without its last line end
 	Design   [2]string // two sentences for a design document
 	Limits   []string
+
+	// RedisCode is a Lua script that can replace Code, or "".
+	RedisCode string
+	// EnoughIf is the condition under which the lock alone is enough, or "". The scenario assumes it, so
+	// its verdict calls Finding a cost, not damage.
+	EnoughIf string
+	// Notes holds the limits that even the short answer must name.
+	Notes []string
 
 	// Scenario is the name of a scenario that shows the case. Guard is the right form of protection in
 	// this scenario. The runs compare Guard with the lock alone, see Guards.
@@ -59,9 +67,7 @@ type Case struct {
 var Cases = []Case{
 	{
 		Name: "payment", Does: "charge a card once for each order", Question: "atomic", Form: "a unique key for the order",
-		Language: "sql", Code: `CREATE TABLE charges (order_id int PRIMARY KEY, charged bool DEFAULT false);
-INSERT INTO charges VALUES (42) ON CONFLICT DO NOTHING;  -- charge only if this inserted a row
-UPDATE charges SET charged = true WHERE order_id = 42;   -- after the payment provider has confirmed`,
+		Language: "sql", Code: code("payment.sql"),
 		Design: [2]string{
 			"The number of the order is a unique key of the table of charges, so the database refuses a second charge.",
 			"The payment provider gets the same number as its idempotency key, and a job repeats the request for each row that stays uncharged.",
@@ -75,27 +81,23 @@ UPDATE charges SET charged = true WHERE order_id = 42;   -- after the payment pr
 	},
 	{
 		Name: "streams", Does: "allow at most N, such as 2 streams for each user", Question: "atomic", Form: "an atomic count at the resource",
-		Language: "sql", Code: `BEGIN; SELECT 1 FROM users WHERE id = 5 FOR UPDATE;  -- others wait here
-DELETE FROM streams WHERE id = 5 AND (device = 'tv' OR ends < now());
-INSERT INTO streams SELECT 5, 'tv', now() + '1 min' WHERE 2 > (SELECT count(*) FROM streams WHERE id = 5);
-COMMIT;  -- play the stream only if a row was inserted; repeat the transaction every 20 s`,
+		Language: "sql", Code: code("streams.sql"), RedisCode: code("streams.lua"),
 		Design: [2]string{
 			"One transaction locks the row of the user, counts the streams and adds one, so two devices cannot take the last place.",
 			"No lock service is part of this, so none of its failures can break the limit.",
 		},
 		Limits: []string{
-			"PostgreSQL needs the isolation level READ COMMITTED, its default. With REPEATABLE READ, the count can miss a new stream.",
-			"A device that dies keeps its place until its row expires. To see this, run `./chaos run single/streams-crash --on sim`.",
-			"In Redis, count the streams and add the new one in a single script.",
+			"With the isolation level REPEATABLE READ or SERIALIZABLE, a call can fail with a serialization error. Repeat the call.",
+			"A device must stop playing when its TTL is over without an answer, because another device can then take its place.",
+			"No stream expires in the measured runs. A device that dies keeps its place until its TTL is over. To see this with the guard slots, run `./chaos run single/streams-crash --on sim`.",
+			"Redis can forget streams in a restart or a failover. A user can then exceed the limit until each device has called again.",
 		},
 		Scenario: "single/streams", Guard: "atomic", Finding: "over-limit", Harm: "a user had more streams than allowed",
 		Writes: withValue("starts a stream (streams: %d)"),
 	},
 	{
 		Name: "gift-card", Does: "spend a balance, such as a gift card", Question: "atomic", Form: "a conditional UPDATE",
-		Language: "sql", Code: `BEGIN; INSERT INTO purchases VALUES (42);  -- an error: this purchase is already paid
-UPDATE card SET balance = balance - 10 WHERE id = 7 AND balance >= 10;  -- no row: ROLLBACK
-COMMIT;`,
+		Language: "sql", Code: code("gift-card.sql"),
 		Design: [2]string{
 			"The database checks and changes the balance in one statement, so it never falls below zero.",
 			"The number of the purchase is a unique key in the same transaction, so a repeated request does not pay twice.",
@@ -108,15 +110,13 @@ COMMIT;`,
 	},
 	{
 		Name: "document", Does: "change a shared value, such as a document", Question: "token", Form: "a fencing token that the resource checks",
-		Language: "sql", Code: `UPDATE document SET token = 34 WHERE id = 1 AND token <= 34 RETURNING text;  -- read
-UPDATE document SET text = 'new' WHERE id = 1 AND token = 34;                 -- write
--- If either changes no row, a newer holder was here: start again.`,
+		Language: "sql", Code: code("document.sql"),
 		Design: [2]string{
-			"The lock gives each holder a higher token, and the database refuses reads and writes with an older one.",
-			"A holder that was paused past its lease gets an error and starts again, so it overwrites nothing.",
+			"The lock gives each holder a higher token, and the database refuses reads and writes with an older one, or with the same token from another owner.",
+			"A holder that was paused past its lease is refused and starts again, so it overwrites nothing.",
 		},
 		Limits: []string{
-			"The token must rise with each grant. A lock that loses its data can repeat a token.",
+			"The token must start above 0 and rise with each grant. If the lock loses its counter, the database refuses new holders until their tokens pass the stored one.",
 			"If each change is a single UPDATE, you need no lock: let the UPDATE compare a version number of the row.",
 		},
 		Scenario: "single/pause-after-acquire", Guard: "fence-read", Finding: "lost-update", Harm: "an update was lost",
@@ -124,15 +124,19 @@ UPDATE document SET text = 'new' WHERE id = 1 AND token = 34;                 --
 	},
 	{
 		Name: "nightly", Does: "run a job once a night", Question: "singleton", Form: "a lock and a unique key for the night",
-		Language: "sql", Code: `CREATE TABLE runs (job text, night date, done bool DEFAULT false, PRIMARY KEY (job, night));
-INSERT INTO runs VALUES ('invoices', '2026-12-19') ON CONFLICT DO NOTHING;  -- run only if this inserted a row
-UPDATE runs SET done = true WHERE job = 'invoices' AND night = '2026-12-19';  -- after the job`,
+		Language: "sql", Code: code("nightly.sql"),
 		Design: [2]string{
 			"The night is a unique key of the table of runs, so only one host can start the job. The lock only saves the other hosts a useless INSERT.",
-			"If the host dies during the job, the night has no run. So you need an alarm for a job that is not done in the morning.",
+			"If the host dies during the job, another host takes over after a timeout, and the database accepts only the results of the last attempt.",
+		},
+		EnoughIf: "a second run does no damage",
+		Notes: []string{
+			"The runs measure start_run without a takeover. A takeover repeats effects outside the database, such as mails: give each an idempotency key.",
+			"Kubernetes does not replace the unique key. A CronJob can start two Jobs for one night, or none. A Lease expires under a paused holder like any lock.",
 		},
 		Limits: []string{
-			"If a host dies after it has added the row, no other host runs the job, because the row exists. " +
+			"Choose a timeout above the longest run, or no attempt can finish. Keep an alarm for a job that is not done in the morning.",
+			"Without take_over_run, a night has no run if its host dies after it has added the row. " +
 				"To see this, run `./chaos run single/nightly-crash --on sim`.",
 			"To estimate how often a second host starts the job while the first still runs it, use `./chaos odds --ttl 30s --work p50=5s,p99=60s --pauses 6/h,p50=80ms,p99=4s --rate 1/day --workers 3 --together`.",
 			"Use the planned date of the job, not the clock of the host. If a host starts late, its clock may show the next date.",
@@ -147,15 +151,14 @@ UPDATE runs SET done = true WHERE job = 'invoices' AND night = '2026-12-19';  --
 	},
 	{
 		Name: "relay", Does: "pass on events in order, with one worker", Question: "singleton", Form: "a lock and a unique key for each event",
-		Language: "sql", Code: `INSERT INTO seen VALUES (42) ON CONFLICT DO NOTHING;
--- Consumer: handle event 42 only if this inserted a row.
-DELETE FROM outbox WHERE event = 42;  -- worker: the event that it has published, not the oldest`,
+		Language: "sql", Code: code("relay.sql"),
 		Design: [2]string{
 			"The lock chooses the worker, but for a short time there can be two.",
 			"Consumers remember the number of each event and ignore it the second time, so a second worker does no damage.",
 		},
 		Limits: []string{
 			"The consumer must add the number in the same transaction in which it handles the event.",
+			"Concurrent transactions can commit their events in another order than their numbers. Do not replace the table seen by a highest number.",
 			"If the receiver of the events can check a fencing token, it can refuse the old worker instead: `./chaos run single/relay --guard fence --on sim`.",
 		},
 		Scenario: "single/relay", Guard: "idempotency-key", Finding: "lost-event", Harm: "an event was lost",
@@ -165,8 +168,7 @@ DELETE FROM outbox WHERE event = 42;  -- worker: the event that it has published
 	},
 	{
 		Name: "cache", Does: "refresh a cache", Question: "breaks", Form: "a plain lock; accept a rare double run",
-		Language: "lua", Code: `redis.call("SET", KEYS[1], ARGV[1], "NX", "PX", 30000)  -- OK: you have it; ARGV[1] is random
-if redis.call("GET", KEYS[1]) == ARGV[1] then redis.call("DEL", KEYS[1]) end  -- release your own`,
+		Language: "lua", Code: code("cache.lua"),
 		Design: [2]string{
 			"A lock with a timeout avoids most double refreshes of the cache.",
 			"Two hosts can still refresh it at once, which costs one more query and breaks nothing.",

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"net/url"
+	"slices"
 	"strings"
 
 	"lockchaos/report/drawing"
@@ -24,11 +25,13 @@ func (a *Answer) Markdown(w io.Writer, base string) ([]Picture, error) {
 		fmt.Fprintf(&b, "**%s**\n\n**Decision:** open. The guide suggests %s.", unproven, a.Form)
 	case len(a.Rows) == 1:
 		fmt.Fprintf(&b, "**Is a lock enough?** Yes, because a double run breaks nothing.\n\n**Decision:** %s.", a.Form)
+	case a.EnoughIf != "":
+		fmt.Fprintf(&b, "**Is a lock enough?** Only if %s: %s in %s.\n\n**Decision:** %s.", a.EnoughIf, a.Harm, a.Rows[0].frequency(), a.Form)
 	default:
 		fmt.Fprintf(&b, "**Is a lock enough?** No: %s in %s.\n\n**Decision:** %s.", a.Harm, a.Rows[0].frequency(), a.Form)
 	}
-	fmt.Fprintf(&b, " %s\n\n```%s\n%s\n```\n\n", strings.Join(a.Design[:], " "), a.Language, a.Code)
-	fmt.Fprintf(&b, "## Measured (%s)\n\nIn each run, the holder is paused for longer than its lease.\n\n| protected by | %s in |\n| --- | --- |\n", a.Where, a.Harm)
+	fmt.Fprintf(&b, " %s\n\n%s", strings.Join(a.Design[:], " "), a.markdownCode())
+	fmt.Fprintf(&b, "## Measured (%s)\n\nIn each run, the holder is paused for longer than its lease.\n\n| protected by | %s in |\n| --- | --- |\n", a.setting(), a.Harm)
 	for _, r := range a.Rows {
 		fmt.Fprintf(&b, "| %s | %s |\n", r.Form, r.frequency())
 	}
@@ -39,6 +42,9 @@ func (a *Answer) Markdown(w io.Writer, base string) ([]Picture, error) {
 		}
 	}
 	fmt.Fprintf(&b, "\nRepeat it with lockchaos:\n\n```\n%s\n```\n", a.Command)
+	if a.EnoughIf != "" {
+		fmt.Fprintf(&b, "\n%s\n", a.assumption())
+	}
 	var pictures []Picture
 	for i, r := range a.Rows {
 		if r.shown == nil || r.shown.Drawing == nil {
@@ -67,7 +73,7 @@ func (a *Answer) Markdown(w io.Writer, base string) ([]Picture, error) {
 
 // limits lists what the runs and the form of protection do not guarantee.
 func (a *Answer) limits() []string {
-	all := append(a.Limits[:len(a.Limits):len(a.Limits)],
+	all := append(slices.Concat(a.Notes, a.Limits),
 		"The pause is made on purpose. The runs show that the damage can happen, not how often: `./chaos odds` estimates that.")
 	if a.Where == worlds[scenario.Simulation] {
 		all = append(all, "The lock library is real, and the servers are simulated. `--on local` uses real servers.")

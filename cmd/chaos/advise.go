@@ -17,6 +17,7 @@ import (
 
 	"lockchaos/advise"
 	"lockchaos/cluster/local"
+	"lockchaos/locks"
 	"lockchaos/results"
 	"lockchaos/runner"
 	"lockchaos/scenario"
@@ -26,6 +27,7 @@ import (
 
 type adviseFlags struct {
 	on, format, file string
+	lock             string
 	trials           int
 	answers          map[string]*string // the answers of the user, by the flag of the question
 }
@@ -38,7 +40,7 @@ func adviseCommand() *cobra.Command {
 		Long: "Says whether a lock is enough for what you do, and what protects it instead. It runs the lock\n" +
 			"alone and the right protection, to show the difference. Without a case it asks what you do. If no\n" +
 			"case fits, it asks some questions, which flags can answer.\n\nThe cases are:" + advise.List(),
-		Example: "  chaos advise\n  chaos advise payment --format markdown\n  chaos advise --breaks yes --atomic no --token yes --on local",
+		Example: "  chaos advise\n  chaos advise payment --format markdown\n  chaos advise payment --lock redlock\n  chaos advise --breaks yes --atomic no --token yes --on local",
 		Args:    cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := f.check(); err != nil {
@@ -61,6 +63,7 @@ func adviseCommand() *cobra.Command {
 		f.answers[q.Flag] = cmd.Flags().String(q.Flag, "", q.Asks+" yes or no")
 	}
 	cmd.Flags().StringVar(&f.on, "on", scenario.Simulation, "where to run the case: sim (a simulation, needs no servers) or local (real servers on this machine)")
+	cmd.Flags().StringVar(&f.lock, "lock", "", "the lock to measure, as for run: a lock system such as redlock or sentinel, or the command of a host (default: one Redis node)")
 	cmd.Flags().IntVar(&f.trials, "trials", 20, "number of runs with the lock alone, and the same number with the right protection")
 	cmd.Flags().StringVar(&f.format, "format", "terminal", "terminal, or markdown for a page with pictures")
 	cmd.Flags().StringVarP(&f.file, "output", "o", "", "file for the page; its pictures are saved beside it (default: advise-CASE.md)")
@@ -157,14 +160,39 @@ func (f adviseFlags) advise(ctx context.Context, cases []advise.Case, out io.Wri
 	return errors.Join(err, wrong)
 }
 
+// scenarioOf returns the scenario of a case, with the lock of --lock.
+func (f adviseFlags) scenarioOf(c advise.Case) (*scenario.Scenario, error) {
+	if f.lock == "" {
+		return scenario.NewCatalogue(scenarios.Files).Get(c.Scenario)
+	}
+	what, err := findWithLock([]string{c.Scenario}, f.on, f.lock)
+	if err != nil {
+		return nil, err
+	}
+	s := what.scenarios[0]
+	if !slices.Contains(s.Guards, c.Guard) {
+		return nil, fmt.Errorf("--lock %q: the case %s needs fencing tokens, and this lock is not known to give them. "+
+			"Leave out --lock, or see Redlock with added tokens: chaos run redlock/pause-after-acquire-fenced --on sim", f.lock, c.Name)
+	}
+	return s, nil
+}
+
 // measure runs a case with the lock alone and with the right form of protection. If the runs
 // contradict the guide, it returns an answer and an error.
 func (f adviseFlags) measure(ctx context.Context, c advise.Case) (*advise.Answer, error) {
+	s, err := f.scenarioOf(c)
+	if err != nil {
+		return nil, usage(err)
+	}
 	dir, err := os.MkdirTemp("", "lockchaos-advise-*")
 	if err != nil {
 		return nil, harness(err)
 	}
 	args := []string{"run", c.Scenario, "--on", f.on, "--guard", strings.Join(c.Guards(), ","), "--trials", fmt.Sprint(f.trials)}
+	repeat := "./chaos " + strings.Join(args, " ")
+	if f.lock != "" {
+		args, repeat = append(args, "--lock", f.lock), repeat+" --lock "+runner.Quote(f.lock)
+	}
 	if f.on == scenario.Local {
 		fmt.Fprintln(os.Stderr, "Running the case on real servers. This can take a minute.")
 	}
@@ -179,9 +207,9 @@ func (f adviseFlags) measure(ctx context.Context, c advise.Case) (*advise.Answer
 		return nil, errors.Join(rerr, os.RemoveAll(dir))
 	}
 	a := advise.NewAnswer(c, runs)
-	a.Command = "./chaos " + strings.Join(args, " ")
-	if f.on == scenario.Local {
-		if err := measureCosts(ctx, a); err != nil {
+	a.Command, a.Lock = repeat, f.lock
+	if f.on == scenario.Local && hasCosts(s.Lock) {
+		if err := measureCosts(ctx, a, s.WithoutFaults()); err != nil {
 			return nil, errors.Join(err, os.RemoveAll(dir))
 		}
 	}
@@ -191,18 +219,19 @@ func (f adviseFlags) measure(ctx context.Context, c advise.Case) (*advise.Answer
 	return a, &exit{results.ExitUnexpected, fmt.Errorf("the runs do not show what the guide says: %s has the evidence", dir)}
 }
 
+// hasCosts reports whether runner.Run.Price can use the lock: a built-in client of fixed Redis nodes.
+func hasCosts(l scenario.Lock) bool {
+	system, err := locks.Find(l.System)
+	return err == nil && len(l.Command) == 0 && system.Service == "" && l.Topology().Sentinels == 0
+}
+
 // measureCosts measures the cost of each form of protection on real servers.
-func measureCosts(ctx context.Context, a *advise.Answer) error {
-	found, err := scenario.NewCatalogue(scenarios.Files).Find(a.Scenario)
-	if err != nil {
-		return harness(err)
-	}
+func measureCosts(ctx context.Context, a *advise.Answer, s *scenario.Scenario) error {
 	machine, err := local.Open(ctx)
 	if err != nil {
 		return harness(err)
 	}
 	defer machine.Close()
-	s := found[0].WithoutFaults()
 	s.Hosts = advise.Rivals
 	for i, guard := range a.Guards() {
 		run := runner.Run{Name: "cost", World: scenario.Local, Scenario: s, Guard: guard, Logs: machine.Dir()}

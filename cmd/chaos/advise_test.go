@@ -12,7 +12,7 @@ import (
 	"lockchaos/scenario"
 )
 
-// The runs confirm the advice for each case, and the output has about ten lines.
+// The runs confirm the advice for each case, and the output has about ten lines besides the code.
 func TestAdvise(t *testing.T) {
 	t.Parallel()
 	guide, err := os.ReadFile("../../docs/decisions.md")
@@ -25,12 +25,19 @@ func TestAdvise(t *testing.T) {
 			trials = "20"
 		}
 		r := command(t, "advise", c.Name, "--trials", trials)
-		r.expect(t, results.ExitExpected, "enough to "+c.Does+". Use "+c.Form, c.Harm+" in "+trials+" of "+trials+" runs")
-		if n := strings.Count(r.out.String(), "\n"); n > 10 || strings.Contains(r.out.String(), "NOT PROVEN") {
+		r.expect(t, results.ExitExpected, "enough to "+c.Does, c.Form+":\n\n"+c.Code+"\n\n", c.Harm+" in "+trials+" of "+trials+" runs")
+		if n := strings.Count(r.out.String(), "\n") - strings.Count(c.Code+c.RedisCode, "\n"); n > 13 || strings.Contains(r.out.String(), "NOT PROVEN") {
 			t.Errorf("%d lines:\n%s", n, r.out.String())
 		}
-		if c.Name == "nightly" && !strings.Contains(r.out.String(), "If the host dies during the job, the night has no run.") {
-			t.Errorf("the main danger is missing:\n%s", r.out.String())
+		if c.Guard != "none" { // the answer and the command that it shows agree about the lock alone
+			answer, verdict := "No, a lock alone is not enough", "broken, "
+			if c.EnoughIf != "" {
+				answer, verdict = "only if "+c.EnoughIf, "no damage, but "+c.Finding
+			}
+			if !strings.Contains(r.out.String(), answer) {
+				t.Errorf("%q is missing:\n%s", answer, r.out.String())
+			}
+			command(t, "run", c.Scenario, "--on", "sim", "--guard", "none", "--results", t.TempDir()).expect(t, results.ExitExpected, verdict)
 		}
 		if c.Name == "payment" && !strings.Contains(string(guide), "$ ./chaos advise payment\n"+r.out.String()+"```") {
 			t.Errorf("docs/decisions.md shows another answer than:\n%s", r.out.String())
@@ -62,20 +69,25 @@ func TestAdviseQuestions(t *testing.T) {
 		code int
 		says string
 	}{
-		"":                                    {results.ExitUsage, "name a case, as in chaos advise payment, or answer with flags:\n  --breaks"},
-		"--breaks yes":                        {results.ExitUsage, "an answer is missing"},
-		"--breaks yes --atomic maybe":         {results.ExitUsage, `--atomic "maybe": expected yes or no`},
-		"--breaks no --trials 1":              {results.ExitExpected, "Yes, a lock is enough to refresh a cache. Use a plain lock"},
-		"--breaks y --atomic y":               {results.ExitExpected, "The same answers fit these cases: streams"},
-		"payment --breaks yes":                {results.ExitUsage, "not both"},
-		"parcel":                              {results.ExitUsage, `unknown case "parcel", expected one of payment, streams`},
-		"payment --on remote":                 {results.ExitUsage, `--on "remote": expected sim or local`},
-		"payment --trials 0":                  {results.ExitUsage, "--trials 0: expected 1 to"},
-		"payment --format pdf":                {results.ExitUsage, `--format "pdf": expected terminal or markdown`},
-		"payment -o x.md":                     {results.ExitUsage, "--output needs --format markdown"},
-		"payment --format markdown -o x/":     {results.ExitUsage, `--output "x/": expected a file that ends in .md`},
-		"payment --format markdown -o x/y.md": {results.ExitUsage, `--output "x/y.md": stat x: no such file`},
-		"payment --trials 1 --on local":       {results.ExitExpected, "Cost of a job while 8 hosts compete for it"},
+		"":                                              {results.ExitUsage, "name a case, as in chaos advise payment, or answer with flags:\n  --breaks"},
+		"--breaks yes":                                  {results.ExitUsage, "an answer is missing"},
+		"--breaks yes --atomic maybe":                   {results.ExitUsage, `--atomic "maybe": expected yes or no`},
+		"--breaks no --trials 1":                        {results.ExitExpected, "Yes, a lock is enough to refresh a cache. Use a plain lock"},
+		"--breaks y --atomic y":                         {results.ExitExpected, "The same answers fit these cases: streams"},
+		"payment --breaks yes":                          {results.ExitUsage, "not both"},
+		"parcel":                                        {results.ExitUsage, `unknown case "parcel", expected one of payment, streams`},
+		"payment --on remote":                           {results.ExitUsage, `--on "remote": expected sim or local`},
+		"payment --lock redlock --trials 1":             {results.ExitExpected, "--trials 1 --lock redlock\n"},
+		"payment --lock sentinel --trials 1":            {results.ExitExpected, "Measured (simulation, lock sentinel)"},
+		"payment --lock redlok":                         {results.ExitUsage, `--lock: unknown lock system "redlok"`},
+		"document --lock redlock":                       {results.ExitUsage, "the case document needs fencing tokens"},
+		"nightly --trials 1":                            {results.ExitExpected, "A CronJob can start two Jobs"},
+		"payment --trials 0":                            {results.ExitUsage, "--trials 0: expected 1 to"},
+		"payment --format pdf":                          {results.ExitUsage, `--format "pdf": expected terminal or markdown`},
+		"payment -o x.md":                               {results.ExitUsage, "--output needs --format markdown"},
+		"payment --format markdown -o x/":               {results.ExitUsage, `--output "x/": expected a file that ends in .md`},
+		"payment --format markdown -o x/y.md":           {results.ExitUsage, `--output "x/y.md": stat x: no such file`},
+		"payment --trials 1 --on local":                 {results.ExitExpected, "Cost of a job while 8 hosts compete for it"},
 		"--breaks y --atomic n --token n --singleton n": {results.ExitExpected, advise.Otherwise},
 	} {
 		command(t, append([]string{"advise"}, strings.Fields(args)...)...).expect(t, want.code, want.says)
