@@ -153,6 +153,7 @@ type caller struct {
 // Patterns for the code between the name of a wrapper and its arguments.
 var (
 	opensCall     = regexp.MustCompile(`^(?:<[\w<>\[\], .?]*>)?\(`)
+	opensGoCall   = regexp.MustCompile(`^(?:\[[\w\[\]{}, .*]+\])?\(`)
 	opensRubyCall = regexp.MustCompile(`^(?:\.new)?[?!]?(?:\(| ["':@\w]|)`)
 	opensBlock    = regexp.MustCompile(`^(?: do\b| \{|\n)`)
 	decorates     = regexp.MustCompile(`^\s*@[\w.]*$`)
@@ -166,6 +167,9 @@ func (c caller) opening(w *wrapper, at, end int) int {
 		return 0
 	}
 	decorator, call := language != "ruby" && decorates.MatchString(lineBefore(c.content, at)), opensCall.FindString(rest)
+	if language == "go" {
+		call = opensGoCall.FindString(rest)
+	}
 	switch {
 	case w.form == annotating && !decorator, strings.HasPrefix(rest, ".") && language != "ruby":
 		return 0

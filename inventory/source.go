@@ -278,7 +278,7 @@ func (s *source) statement(at int) int {
 // continues reports whether a statement continues after the end of a line.
 func (s *source) continues(end int) bool {
 	before, after := strings.TrimRight(s.code[:end], " \t\r\n"), strings.TrimLeft(s.code[end:], " \t\r\n")
-	return before != "" && strings.IndexByte("=(,.&|+\\[", before[len(before)-1]) >= 0 ||
+	return before != "" && strings.IndexByte("=(,.&|+\\[", before[len(before)-1]) >= 0 || strings.HasSuffix(before, "=>") ||
 		after != "" && strings.IndexByte(".?&|,)]", after[0]) >= 0 || strings.HasPrefix(after, "->")
 }
 

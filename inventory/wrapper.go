@@ -36,6 +36,7 @@ var (
 	cleansUp    = regexp.MustCompile(`(?i)\bdefer\b(?:.*|\s+func\((?s:.{0,200}))(?:unlock|release)|\b(?:finally|ensure)\b(?s:.{0,300})(?:unlock|release|\.del)`)
 	anyRelease  = `\b(?i:\w*unlock\w*|release(?:_?lock)?(?:async)?)\(`
 	releasing   = regexp.MustCompile(anyRelease)
+	handsBack   = regexp.MustCompile(`\breturn\s+(?:func\(|(?:async\s*)?\(\)\s*[=-]>|lambda:)(?s:.{0,200}?)` + anyRelease)
 	returning   = regexp.MustCompile(`(?:\breturn\b|=>|\bfun\b.*=)[^=]*$`)
 	yields      = regexp.MustCompile(`\byield\b|[(, ]&\w*\)`)
 	lastInRuby  = regexp.MustCompile(`^(?:\s|end\b)*$`)
@@ -66,7 +67,7 @@ func (x *site) wrappers(l *Lock, start, end int) []*wrapper {
 		return nil
 	case x.encloses && !named:
 		return nil
-	case named || returned && !releasing.MatchString(rest):
+	case named, returned && !releasing.MatchString(rest), handsBack.MatchString(rest):
 		rules.encloses, rules.release = x.encloses, anyRelease
 		rules.returnsResult = !x.encloses && !throws.MatchString(rest) && (returned && x.returnsResult || saysResult.MatchString(d.head) || strings.HasPrefix(d.name, "try"))
 		if returned && len(x.calls(x.acquire)) == 0 { // the caller gets the lock object of the library
