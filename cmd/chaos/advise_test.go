@@ -82,6 +82,7 @@ func TestAdviseQuestions(t *testing.T) {
 		"payment --lock redlok":                         {results.ExitUsage, `--lock: unknown lock system "redlok"`},
 		"document --lock redlock":                       {results.ExitUsage, "the case document needs fencing tokens"},
 		"nightly --trials 1":                            {results.ExitExpected, "A CronJob can start two Jobs"},
+		"payment --lock postgres":                       {results.ExitUsage, "this lock has no lease"},
 		"payment --trials 0":                            {results.ExitUsage, "--trials 0: expected 1 to"},
 		"payment --format pdf":                          {results.ExitUsage, `--format "pdf": expected terminal or markdown`},
 		"payment -o x.md":                               {results.ExitUsage, "--output needs --format markdown"},
