@@ -184,7 +184,7 @@ func dump(n *Node) string {
 	for key, e := range n.keys {
 		s := fmt.Sprintf("%q %s %q %q %d", key, kindNames[e.kind], e.str, e.list, e.expire)
 		if e.hash != nil {
-			s += fmt.Sprintf(" %q", e.hash.fields)
+			s += fmt.Sprintf(" %#v", e.hash.fields)
 		}
 		out = append(out, s)
 	}
