@@ -121,7 +121,11 @@ func (c *Comparison) Conclusion() string {
 		return "No answer: nothing was proved. " + c.Open[0]
 	}
 	reached := slices.DeleteFunc(slices.Clone(c.Stops), func(s Stop) bool { return s.Result == notReached })
-	return fmt.Sprintf("No damage at %s. Compared: %s. Other services and files were not observed.", count(len(reached), "stop", "stops"), strings.Join(c.Observed, ", "))
+	lease := ""
+	if len(c.Locks) == 0 {
+		lease = " No lease was ended, because no lock in Redis was found."
+	}
+	return fmt.Sprintf("No damage at %s.%s Compared: %s. Other services and files were not observed.", count(len(reached), "stop", "stops"), lease, strings.Join(c.Observed, ", "))
 }
 
 //go:embed comparison.tmpl

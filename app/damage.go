@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"lockchaos/app/internal/state"
+	"lockchaos/internal/rediscmd"
 )
 
 // checkTable is the name of the output of Twice.Check in a state.
@@ -87,8 +88,10 @@ func (c *contest) judge(r *round, at step) Stop {
 		s.Result = unclear
 		c.report.doubt("A copy did not end within %v. Raise --timeout.", c.Stop.Round(time.Second))
 		return s
-	case r.second == waited:
+	case r.second == blocked, r.second == retrying:
 		s.Note = "the second copy had to wait"
+	case r.second == stuck && at.kind == lockStep && len(r.servers) == 1 && slices.ContainsFunc(serial.steps, func(s step) bool { return s.kind == effectStep }):
+		s.Note = "the second request had to wait" // both use one connection to Redis; the other stops decide
 	case r.second == stuck:
 		s.Result, s.Note = unclear, "the second copy did not go on"
 		if c.serverCount() == 1 {
@@ -106,9 +109,8 @@ func (c *contest) judge(r *round, at step) Stop {
 	}
 	if gaveUp && len(differences) > 0 {
 		if once := slices.DeleteFunc(c.baseline(afterFirst).Compare(serial.half, r.end), c.isToken); len(once) == 0 || itemWise(differences, once) {
-			differences, s.Note = nil, "one copy was refused, and its work is missing"
-			if c.usual[r.results[0].ending()] && c.usual[r.results[1].ending()] {
-				c.report.note("A refused copy ended like a successful one. Its caller cannot know that the work is missing.")
+			if s.Note = "its late write was refused, but it ended as if it had succeeded"; !c.hidesRefusal(r) {
+				differences, s.Note = nil, "one copy was refused, and its work is missing"
 			}
 		}
 	}
@@ -142,6 +144,21 @@ func (c *contest) gaveUp(r *round, at step, got, want effects) bool {
 		return complains
 	}
 	return got.total < want.total && (complains || got.refused > want.refused || got.accepted[at.class] < want.accepted[at.class] || 2*got.total <= want.total)
+}
+
+// hidesRefusal reports whether the first copy lost a write, and gave its caller no sign of that.
+func (c *contest) hidesRefusal(r *round) bool {
+	report := func(of *Result) string {
+		if c.Serve != "" { // curl prints its progress to the standard error
+			return of.ending() + withoutRandomWords(of.stdout)
+		}
+		return of.exit + withoutRandomWords(of.Output)
+	}
+	t := r.trial
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	late := slices.ContainsFunc(t.Writes, func(w *Write) bool { return w.Sent.After(r.resumed) && !w.Unknown && w.Accepted.IsZero() })
+	return late && (!t.known.conceal || report(r.results[0]) == report(c.serials[0].results[0]))
 }
 
 var tokenName = regexp.MustCompile(`(?i)fenc|token(\b|_)|epoch|version|generation|revision|(\b|_)(lock|seq|term)(\b|_)`)
@@ -196,8 +213,14 @@ func (c *contest) doubtKeys(r *round) {
 		refused := slices.ContainsFunc(t.Writes, func(w *Write) bool {
 			return w.key != "" && w.Accepted.IsZero() && c.known.pattern(w.key) == strings.Split(d.Pattern, "#")[0]
 		})
-		if d.mayExclude && (refused && len(c.known.Locks) == 0 || r.second == waited && refused) {
+		if d.mayExclude && (len(c.known.Locks) == 0 || r.second == retrying && refused) {
 			c.report.doubt("%s, and otherwise --ignore.", d)
+		}
+	}
+	for _, w := range t.Writes {
+		set := w.key != "" && !w.Accepted.IsZero() && rediscmd.Named(strings.Fields(w.Text)[0]).Action != rediscmd.Delete
+		if name := "Redis " + w.key; set && len(c.known.Locks)+len(c.known.doubts) == 0 && r.start[name] == nil && r.end[name] == nil && !t.names.ignored(w.key) {
+			c.report.doubt("%s, and otherwise --ignore.", Doubt{Pattern: keyPattern(w.key), Reason: "it exists only while the command works"})
 		}
 	}
 }

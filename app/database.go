@@ -129,6 +129,13 @@ func (db *databaseFront) in(ctx context.Context, name string, do func(*pgx.Conn)
 	return do(conn)
 }
 
+// hasWaiter reports whether a statement waits for a lock, and is not just slow. db may be nil.
+func (db *databaseFront) hasWaiter(ctx context.Context) (waits bool) {
+	return db != nil && db.in(ctx, db.settings.Database, func(conn *pgx.Conn) error {
+		return conn.QueryRow(ctx, "SELECT EXISTS (SELECT FROM pg_locks WHERE NOT granted)").Scan(&waits)
+	}) == nil && waits
+}
+
 // openPrivatePostgres creates a database on the private server, and opens a local address for it.
 func (lab *Lab) openPrivatePostgres(ctx context.Context, listen string) error {
 	addr, err := lab.private.NodeAddr("postgres")

@@ -10,6 +10,7 @@ import (
 // A Watcher follows only a sample of the keys that no owner releases, such as marks for finished work.
 const (
 	maxUnproven = 20_000 // of all kinds
+	maxOfFamily = 6_000
 	maxOfKind   = 2_000
 )
 
@@ -17,7 +18,7 @@ const (
 type budget struct {
 	names    Names
 	proven   map[string]bool // kinds of keys that an owner has released or renewed
-	followed map[string]int  // the number of keys of each other kind
+	followed map[string]int  // the number of keys of each other kind and family
 	total    int
 }
 
@@ -31,14 +32,15 @@ func (b *budget) allows(key string) bool {
 	if b == nil || b.names.named(key) {
 		return true
 	}
-	kind := family(key)
+	kind, group := keyPattern(key), family(key)
 	switch {
-	case b.proven[keyPattern(key)]:
+	case b.proven[kind]:
 		return true
-	case b.total >= maxUnproven || b.followed[kind] >= maxOfKind:
+	case b.total >= maxUnproven || b.followed[group] >= maxOfFamily || b.followed[kind] >= maxOfKind:
 		return false
 	}
 	b.followed[kind]++
+	b.followed[group]++
 	b.total++
 	return true
 }

@@ -153,7 +153,7 @@ func (t *Trial) observe(c *command, key lockKey, before, after witness.Look) (go
 
 // granted handles a command that created a key. It returns nil if the command is no acquire.
 func (t *Trial) granted(c *command, key lockKey, after witness.Look, now time.Time) *Hold {
-	if !c.Takes() && (c.script == "" || !after.Ends) && !t.names.named(key.name) || t.known != nil && !t.known.takesLock(key.name, c.form()) {
+	if !c.Takes() && (!after.Ends || c.script == "" && !t.names.named(key.name)) || t.known != nil && !t.known.takesLock(key.name, c.form()) {
 		return nil
 	}
 	if c.script != "" {

@@ -90,6 +90,9 @@ func (j job) postgres(ctx context.Context) error {
 		return errors.Join(change("UPDATE savings SET balance = balance + 5"), change("INSERT INTO entries (name) VALUES ('%x')", rand.Uint64()))
 	case "token":
 		return change("UPDATE savings SET balance = %d, fence = %d WHERE fence < %[2]d", balance+5, token)
+	case "silent":
+		change("UPDATE savings SET balance = %d WHERE balance = %d", balance+5, balance)
+		return nil
 	case "half-fenced":
 		return errors.Join(change("INSERT INTO entries DEFAULT VALUES"), change("UPDATE savings SET balance = %d WHERE balance = %d", balance+5, balance))
 	case "rolled-back": // the first copy uses up an id

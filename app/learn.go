@@ -53,7 +53,7 @@ func (k *Knowledge) kindOf(key string) *Kind { return k.Locks[k.pattern(key)] }
 // takesLock reports whether a key that a command of this form sets was shown or named to be a lock.
 func (k *Knowledge) takesLock(key, form string) bool {
 	kind := k.kindOf(key)
-	return kind != nil && (kind.forms[form] || k.named(key))
+	return kind != nil && kind.forms[form]
 }
 
 // learn finds the locks of an application, and the writes that they protect.

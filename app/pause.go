@@ -58,6 +58,9 @@ func (t *Trial) delay(ctx context.Context, w *Write) (delayed bool) {
 // hasTurn reports whether a write may be delayed. After a delay, the rival is done, so the writes of
 // a hold take turns. A write gives up its turn only once, because the others may not come. mu is held.
 func (t *Trial) hasTurn(w *Write, kind *Kind) bool {
+	if t.known.delayed[w.Text] > 0 { // this run is for the writes that earlier runs have missed
+		return false
+	}
 	delays := func(text string) int { return t.delayed[text] + t.known.delayed[text] }
 	behind := slices.ContainsFunc(kind.Guards, func(g Guard) bool { return delays(g.Text) < delays(w.Text) })
 	t.yielded[w.Text] = behind && !t.yielded[w.Text]

@@ -26,6 +26,7 @@ type round struct {
 	check            *Result // the last run of Twice.Check
 	repeats          int     // HTTP requests that did not count, because they were idempotent
 	stoppedAt        *step   // nil if the first copy was not stopped
+	resumed          time.Time
 	paused           time.Duration
 	second           progress
 }
@@ -35,7 +36,8 @@ type progress int
 
 const (
 	finished progress = iota
-	waited            // for a database, or for a key in Redis
+	blocked           // a database made it wait
+	retrying          // it asked for a key or a row again and again
 	stuck             // for a reason that no proxy saw
 )
 
@@ -242,7 +244,11 @@ func (r *round) reaches(ctx context.Context, first *child) bool {
 // that both copies share keeps running.
 func (r *round) holdStill(ctx context.Context, at *step, worker *child, meanwhile func() (*child, error)) (*child, error) {
 	r.stoppedAt = at
-	defer func(start time.Time) { r.paused = time.Since(start) }(time.Now())
+	start, work := time.Now(), meanwhile
+	meanwhile = func() (*child, error) {
+		defer func() { r.resumed, r.paused = time.Now(), time.Since(start) }()
+		return work()
+	}
 	if len(r.servers) == 1 || at.kind == grantStep {
 		return meanwhile()
 	}
@@ -286,9 +292,8 @@ func (r *round) overlap(ctx context.Context, at step) error {
 
 // follow waits until the second copy has ended, or cannot go on without the first.
 func (r *round) follow(ctx context.Context, second *child) progress {
-	const blockedAfter = 500 * time.Millisecond
 	t := r.trial
-	seen, active := t.seen.Load(), time.Now()
+	seen, active, before := t.seen.Load(), time.Now(), t.effects()
 	for expected := seen + r.messages; ; {
 		select {
 		case <-second.Done:
@@ -301,16 +306,23 @@ func (r *round) follow(ctx context.Context, second *child) progress {
 		case <-time.After(pollInterval):
 		}
 		t.mu.Lock()
-		blocked := t.blocked(blockedAfter + 2*r.slowest)
+		slow, silent := t.blocked(2*finish), t.blocked(2*time.Second+3*r.slowest)
 		t.mu.Unlock()
 		if now := t.seen.Load(); now > seen && now <= expected { // on a busy machine, it only needs longer
 			seen, active = now, time.Now()
 		}
-		switch late := time.Since(active) > r.patience; {
-		case blocked, late && (t.seen.Load() > expected || t.effects().busy > 0): // it tries again and again
-			return waited
-		case late:
-			return stuck
+		if silent || slow && r.lab.database.hasWaiter(ctx) {
+			return blocked
 		}
+		if time.Since(active) < r.patience {
+			continue
+		}
+		switch now := t.effects(); {
+		case now.busy > before.busy || now.refused > before.refused || len(r.servers) == 0 && t.seen.Load() > expected:
+			return retrying
+		case now.holds > before.holds && r.stoppedAt.kind == timedStep: // such as for the lock on a file
+			return blocked
+		}
+		return stuck
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -98,7 +99,7 @@ func (q *inquiry) search(ctx context.Context, fault Fault) (*Result, error) {
 		if !open {
 			break
 		}
-		known.delayed, known.meet = r.delayed, runs == maxRuns-1 || !untried || len(r.delayed) == tried && runs > 1
+		known.delayed, known.meet = maps.Clone(r.delayed), runs == maxRuns-1 || !untried || len(r.delayed) == tried && runs > 2
 		tried = len(r.delayed)
 		var next *Result
 		if next, err = q.run(ctx, fault, &known); err != nil || next.Failed {

@@ -50,7 +50,7 @@ func (lab *Lab) serve(ctx context.Context, request Command, line string) (*child
 	soon, cancel := context.WithTimeout(ctx, 2*time.Second) // workers of the last server may still be ending
 	defer cancel()
 	if addr != "" && process.PollEvery(soon, pollInterval, func() (bool, error) { return !accepts(ctx, addr), nil }) != nil {
-		return nil, request, settingError("--serve: another program listens on %s. Stop it: chaos starts the server itself", addr)
+		return nil, request, cmp.Or(context.Cause(ctx), settingError("--serve: another program listens on %s. Stop it: chaos starts the server itself", addr))
 	}
 	server, err := lab.start(request.shell(line))
 	if err != nil {

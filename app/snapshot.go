@@ -104,7 +104,7 @@ func (s *snapshot) restore(ctx context.Context) error {
 	for _, k := range s.keys {
 		errs = append(errs, k.server.in(ctx, k.db, func(c redis.Cmdable) error { return c.Restore(ctx, k.name, k.ttl, k.value).Err() }))
 	}
-	if err := cmp.Or(append(errs, nil)...); err != nil {
+	if err := cmp.Or(errs...); err != nil {
 		return fmt.Errorf("cannot restore the private Redis: %w", err)
 	}
 	err := s.changeDatabases(ctx, func(present []string) (statements []string) {

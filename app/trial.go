@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"lockchaos/app/internal/relay"
+	"lockchaos/internal/rediscmd"
 )
 
 // Trial is one run of the command.
@@ -139,7 +140,7 @@ func (t *Trial) isLock(c *command, key lockKey) bool {
 	if t.locks[key.name] == nil {
 		switch {
 		case t.known != nil && !t.known.takesLock(key.name, c.form()),
-			t.known == nil && !c.Takes() && c.script == "" && !t.names.named(key.name),
+			t.known == nil && !c.Takes() && c.script == "" && !(c.Action == rediscmd.SetValue && c.Expiry.Timed() && t.names.named(key.name)),
 			t.names.ignored(key.name), !t.budget.allows(key.name):
 			return false
 		}

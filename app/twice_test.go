@@ -28,6 +28,7 @@ func TestTwice(t *testing.T) {
 		{"postgres unsafe endpoint long", Damage, "overlapped: 1005"},
 		{"postgres safe endpoint long", NoDamage, ""},
 		{"postgres token", NoDamage, "one copy was refused"},
+		{"postgres silent long", Damage, "ended as if it had succeeded"},
 		{"postgres half-fenced long", Damage, "overlapped: 1005"},
 		{"postgres rolled-back long", NoDamage, "the second copy had to wait"},
 		{"postgres row-lock long", NoDamage, "the second copy had to wait"},

@@ -42,6 +42,7 @@ func TestRecognition(t *testing.T) {
 		"add and delete":     {commands: "SET :1:a true NX EX 60; DEL :1:a", want: ":*:a"},
 		"random ids":         {commands: "SET a:ch_3NxQ7bLk2p 1 NX EX 9; DEL a:ch_3NxQ7bLk2p; SET a:ch_9ZtR4mWq8c 1 NX EX 9; DEL a:ch_9ZtR4mWq8c", want: "a:ch_*"},
 		"named":              {commands: "SET a:anna 1 NX EX 60; SET a:bob 1 NX EX 60", want: "a:*", names: Names{Locks: []string{"a:*"}}},
+		"named, but data":    {commands: "SET a:1 5; INCR a:2", names: Names{Locks: []string{"a:*"}}},
 		"ignored":            {commands: take + renew, names: Names{Ignore: []string{"a:*"}}},
 		"cache":              {commands: "GET a:1; " + take + "GET a:1; DEL a:1"},
 		"mark":               {commands: "SETNX a:1 yes; EXPIRE a:1 60; SETNX a:1 yes; EXPIRE a:1 61; SETNX a:1 yes; EXPIRE a:1 62"},
