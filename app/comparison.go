@@ -125,7 +125,7 @@ func (c *Comparison) Conclusion() string {
 	if len(c.Locks) == 0 {
 		lease = " No lease was ended, because no lock in Redis was found."
 	}
-	return fmt.Sprintf("No damage at %s.%s Compared: %s. Other services and files were not observed.", count(len(reached), "stop", "stops"), lease, strings.Join(c.Observed, ", "))
+	return fmt.Sprintf("No damage at %s.%s Compared: %s. Other services and files were not observed: they need --through or --check.", count(len(reached), "stop", "stops"), lease, strings.Join(c.Observed, ", "))
 }
 
 //go:embed comparison.tmpl

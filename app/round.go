@@ -165,7 +165,7 @@ func (r *round) survey(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	found := r.worker(first).bypasses(ctx)
+	found := r.lab.bypasses(ctx, r.worker(first))
 	err = r.finish(ctx, 0, first)
 	r.bypassed = slices.DeleteFunc(found(), r.lab.servers.Names.ignored)
 	switch {

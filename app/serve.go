@@ -4,9 +4,8 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"maps"
 	"net"
-	"os"
+	"net/netip"
 	"regexp"
 	"runtime"
 	"slices"
@@ -88,7 +87,7 @@ func (p *child) sockets() []sockets.Socket {
 
 // bypasses samples the connections of a process until found is called. found returns the addresses
 // that the process reached without a proxy. A short connection may be missed.
-func (p *child) bypasses(ctx context.Context) (found func() []string) {
+func (lab *Lab) bypasses(ctx context.Context, p *child) (found func() []string) {
 	ctx, cancel := context.WithCancel(ctx)
 	seen := map[sockets.Socket]bool{}
 	var sampler sync.WaitGroup
@@ -104,11 +103,8 @@ func (p *child) bypasses(ctx context.Context) (found func() []string) {
 	return func() (list []string) {
 		cancel()
 		sampler.Wait()
-		if len(seen) == 0 {
-			return nil
-		}
-		listeners := map[uint16]bool{}
-		for _, s := range slices.AppendSeq(sockets.Of([]int{os.Getpid()}), maps.Keys(seen)) {
+		listeners := lab.ports()
+		for s := range seen {
 			listeners[s.Local.Port()] = listeners[s.Local.Port()] || s.Listens()
 		}
 		for s := range seen {
@@ -119,4 +115,22 @@ func (p *child) bypasses(ctx context.Context) (found func() []string) {
 		slices.Sort(list)
 		return slices.Compact(list)
 	}
+}
+
+// ports returns the ports of all proxies and relays.
+func (lab *Lab) ports() map[uint16]bool {
+	ports := map[uint16]bool{}
+	add := func(listener string) { ports[netip.MustParseAddrPort(listener).Port()] = true }
+	lab.mu.Lock()
+	defer lab.mu.Unlock()
+	for _, f := range slices.Concat(lab.redis, lab.neighbours) {
+		add(f.addr)
+	}
+	for _, s := range lab.relays {
+		add(s.Addr())
+	}
+	if lab.database != nil {
+		add(lab.database.addr)
+	}
+	return ports
 }
