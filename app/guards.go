@@ -26,6 +26,7 @@ const minShare = 0.7
 type tally struct {
 	under, outside  int
 	accepted, early int
+	sole            bool        // some write had no other kind of lock
 	hints           map[int]int // for each index of a value, how often the key contained it
 }
 
@@ -47,7 +48,9 @@ func (k *Knowledge) findGuards(trials []*Trial) {
 		k.replay(t, func(w *Write, holders map[*Kind]*Hold, inUse map[*Kind]time.Time) {
 			k.texts[w.Text]++
 			for kind, h := range holders {
-				of(kind, w).add(w, h)
+				c := of(kind, w)
+				c.add(w, h)
+				c.sole = c.sole || len(holders) == 1
 			}
 			for kind := range inUse {
 				if len(holders) == 0 {
@@ -56,9 +59,14 @@ func (k *Knowledge) findGuards(trials []*Trial) {
 			}
 		})
 	}
+	most := map[string]int{}
+	for l, c := range tallies {
+		most[l.text] = max(most[l.text], c.under)
+	}
 	for l, c := range tallies {
 		g := Guard{Lock: l.kind.Pattern, Text: l.text, Value: -1, Under: c.under, Of: c.under + c.outside, always: c.under == k.texts[l.text]}
-		if float64(g.Under) < minShare*float64(g.Of) {
+		byChance := !c.sole && float64(g.Under) < minShare*float64(most[l.text]) // another thread held this lock
+		if byChance || float64(g.Under) < minShare*float64(g.Of) {
 			continue
 		}
 		for i, n := range c.hints {

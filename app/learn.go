@@ -136,7 +136,13 @@ func contended(holds []*Hold) bool {
 // locks.
 func (k *Knowledge) only(pattern string) *Knowledge {
 	one := *k
-	one.Locks = map[string]*Kind{pattern: k.Locks[pattern]}
+	kind := *k.Locks[pattern]
+	for _, other := range k.Locks {
+		if other.Pattern != pattern && other.Use.Lease > 0 { // a pause must not let that lock expire
+			kind.patience = min(kind.patience, other.Use.Lease/3)
+		}
+	}
+	one.Locks = map[string]*Kind{pattern: &kind}
 	one.Guards = map[string][]Guard{}
 	for _, g := range k.Locks[pattern].Guards {
 		one.Guards[g.Text] = []Guard{g}

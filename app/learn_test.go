@@ -34,6 +34,10 @@ func TestGuards(t *testing.T) {
 			"create(1); take cron; update(1); update(2); free cron; take cron; update(3); free cron; drop(1)",
 			[]string{"cron: update value 0, 3 of 3"},
 		},
+		"not the lock of another thread": {
+			"take card:7; update(6 7); update(5 7); take log:4; update(4 7); free log:4; free card:7",
+			[]string{"card:*: update value 2, 3 of 3"},
+		},
 		"a name": {
 			"take user:alice; update(alice 1); free user:alice; take user:bob; update(bob 2); free user:bob",
 			[]string{"user:alice: update value 1, 1 of 1", "user:bob: update value 1, 1 of 1"},
