@@ -167,9 +167,13 @@ func (q *inquiry) confirm(ctx context.Context, failed *Result, answers []Answer)
 	if err := q.recover(ctx, failed); err != nil {
 		return err
 	}
+	// The rivals for one lock may all have been paused under another lock.
+	starved := func(a Answer) bool {
+		return a.Verdict == NoAnswer && a.Fault.overlaps() && q.known.Locks[a.Lock].Refused > 0
+	}
 	repeated := slices.Clone(answers)
 	for i, a := range answers {
-		if a.accuses() {
+		if a.accuses() || starved(a) {
 			again, err := q.repeat(ctx, failed.Fault, *failed.known.only(a.Lock))
 			if err != nil {
 				return err
@@ -185,7 +189,7 @@ func (q *inquiry) confirm(ctx context.Context, failed *Result, answers []Answer)
 	}
 	explained := slices.ContainsFunc(repeated, Answer.accuses)
 	for i, a := range repeated {
-		if !answers[i].accuses() || a.accuses() {
+		if !answers[i].accuses() && !starved(answers[i]) || a.accuses() {
 			continue
 		}
 		if !explained && !a.result.Failed && failed.Fault == NoLock {
@@ -207,7 +211,9 @@ func (q *inquiry) repeat(ctx context.Context, fault Fault, known Knowledge) (ans
 		if err != nil {
 			return nil, err
 		}
-		answers = Judge(r)
+		if latest := Judge(r); answers == nil || slices.ContainsFunc(latest, func(a Answer) bool { return a.Verdict != NoAnswer }) {
+			answers = latest
+		}
 	}
 	return answers, nil
 }
