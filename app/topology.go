@@ -51,6 +51,7 @@ func (lab *Lab) masters(ctx context.Context) ([]*redisFront, error) {
 
 func (f *redisFront) masterAddresses(ctx context.Context) (list []string, err error) {
 	if f.mode == clusterMode {
+		//lint:ignore SA1019 Redis 6 has no CLUSTER SHARDS.
 		slots, err := f.client.ClusterSlots(ctx).Result()
 		for _, s := range slots {
 			list = append(list, s.Nodes[0].Addr)

@@ -69,8 +69,7 @@ silent staticcheck onNew "$staticcheck"
 silent apidiff incompatible
 added sh | silent shellcheck xargs -r shellcheck
 added py | silent pyflakes xargs -r pyflakes3
-added py | sed '\|/testdata/|d' | MYPYPATH=examples/hosts silent mypy xargs -r -n1 mypy --strict --no-error-summary \
-	--follow-imports=silent --ignore-missing-imports --allow-untyped-calls --cache-dir "$work/mypy"
+added py | sed '\|/testdata/|d' | silent mypy xargs -r -n1 mypy --config-file scripts/mypy.ini --cache-dir "$work/mypy"
 added js | silent node xargs -r -n1 node --check
 added php | silent php bash -o pipefail -c 'xargs -r -n1 php -l | sed "/^No syntax errors/d"'
 [ ! -e "$work/failed" ]

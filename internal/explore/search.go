@@ -60,7 +60,8 @@ func (plan Search) Run(ctx context.Context) (*Report, error) {
 	defer s.stop(nil)
 	for depth := 0; ctx.Err() == nil && s.planned > 0 && (s.Depth == 0 || depth <= s.Depth); depth++ {
 		if depth == 1 && s.For > 0 {
-			defer time.AfterFunc(s.For-time.Since(s.report.Started), func() { s.stop(errEnough) }).Stop()
+			limit := time.AfterFunc(s.For-time.Since(s.report.Started), func() { s.stop(errEnough) })
+			defer limit.Stop()
 		}
 		s.level(ctx, depth)
 		if len(s.report.Faults()) > 0 && !s.KeepGoing && depth > 0 { // a small fault without deviations must not hide worse ones
