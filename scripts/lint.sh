@@ -70,6 +70,6 @@ silent apidiff incompatible
 added sh | silent shellcheck xargs -r shellcheck
 added py | silent pyflakes xargs -r pyflakes3
 added py | sed '\|/testdata/|d' | silent mypy xargs -r -n1 mypy --config-file scripts/mypy.ini --cache-dir "$work/mypy"
-added js | silent node xargs -r -n1 node --check
+{ added js && added cjs; } | silent node xargs -r -n1 node --check
 added php | silent php bash -o pipefail -c 'xargs -r -n1 php -l | sed "/^No syntax errors/d"'
 [ ! -e "$work/failed" ]

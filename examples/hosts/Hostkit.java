@@ -22,6 +22,9 @@ public class Hostkit {
 	/** Like Acquire. A re-entry calls it again in the same thread. */
 	public interface AcquireAsked { Grant acquire(String name, Ask ask) throws Exception; }
 
+	/** Throw it if the lock was granted, but its lease was already over. */
+	public static class TooLate extends RuntimeException {}
+
 	/** A lock that is held. */
 	public interface Grant {
 		/** Returns false if the lock was lost before. */
@@ -123,13 +126,15 @@ public class Hostkit {
 				}
 			} catch (UnsupportedOperationException e) {
 				code = "unsupported";
+			} catch (TooLate e) {
+				code = "too-late";
 			} catch (Exception e) { // the server may have run the command or not
 				code = "unavailable";
 				text = e.toString().replaceAll("[\"\\\\\\p{Cntrl}]", "'");
 			}
 			if (code != null) {
 				if (code.equals("lost")) h.over = true;
-				reply = ",\"error\":{\"code\":\"" + code + "\",\"definite\":" + !code.equals("unavailable") + ",\"text\":\"" + text + "\"}";
+				reply = ",\"error\":{\"code\":\"" + code + "\",\"definite\":" + !Set.of("unavailable", "too-late").contains(code) + ",\"text\":\"" + text + "\"}";
 			}
 			say("{\"id\":" + id + ",\"ok\":" + (code == null) + reply + "}");
 			if (op.equals("close")) System.exit(0);

@@ -1,23 +1,28 @@
-// A lock on one Redis, without any library: SET NX PX, and scripts that compare the owner.
+// A lock on one Redis, with a lease and a fencing token. To test your own, replace the body of main.
 //
 //	javac -d build Hostkit.java MyLock.java
-//	./chaos run --lock "java -cp build MyLock"
+//	chaos explore --lock "java -cp build MyLock"
 import java.io.*;
 import java.net.Socket;
 import java.util.UUID;
 
 public class MyLock {
+	// The token must be created together with the lock.
+	static final String ACQUIRE = "return redis.call('SET', KEYS[1], ARGV[1], 'NX', 'PX', ARGV[2]) and redis.call('INCR', KEYS[1] .. ':token') or 0";
 	static final String EXTEND = "return redis.call('GET', KEYS[1]) == ARGV[1] and redis.call('PEXPIRE', KEYS[1], ARGV[2]) or 0";
 	static final String RELEASE = "return redis.call('GET', KEYS[1]) == ARGV[1] and redis.call('DEL', KEYS[1]) or 0";
 
 	public static void main(String[] args) {
 		Hostkit.serve(init -> name -> {
 			String owner = UUID.randomUUID().toString(), ttl = "" + init.ttlMs();
-			if (!"OK".equals(ask(init, "SET", name, owner, "NX", "PX", ttl))) return null;
+			long began = System.nanoTime(), token = Long.parseLong(ask(init, "EVAL", ACQUIRE, "1", name, owner, ttl));
+			if (token == 0) return null; // another host has the lock
+			if (System.nanoTime() - began >= init.ttlMs() * 1_000_000) throw new Hostkit.TooLate();
 			return new Hostkit.Grant() {
 				public boolean release() throws IOException { return "1".equals(ask(init, "EVAL", RELEASE, "1", name, owner)); }
 				public boolean extend() throws IOException { return "1".equals(ask(init, "EVAL", EXTEND, "1", name, owner, ttl)); }
 				public String owner() { return owner; }
+				public long token() { return token; }
 			};
 		});
 	}

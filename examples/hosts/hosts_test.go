@@ -16,18 +16,17 @@ import (
 
 // commands has a host in each language, with a lock on one Redis.
 var commands = map[string][]string{
-	"my_lock.py":  {"python3", "my_lock.py"},
 	"redis_py.py": {"python3", "redis_py.py"},
 	"my_lock.js":  {"node", "my_lock.js"},
 	"symfony.php": {"php", "symfony.php"},
 }
 
 func TestHosts(t *testing.T) {
-	build := t.TempDir()
-	if out, err := exec.Command("javac", "-d", build, "Hostkit.java", "MyLock.java").CombinedOutput(); err != nil {
-		t.Errorf("%v: %s", err, out)
+	for _, k := range Kits() {
+		if k.Command != "" {
+			commands["init "+k.Name] = written(t, k)
+		}
 	}
-	commands["MyLock.java"] = []string{"java", "-cp", build, "MyLock"}
 	for name, command := range commands {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -67,6 +66,20 @@ func TestHosts(t *testing.T) {
 			}
 		})
 	}
+}
+
+// written writes and builds a kit in a project of ES modules, and returns the command of its host.
+func written(t *testing.T, k Kit) []string {
+	dir := t.TempDir()
+	if _, err := k.Write(dir); err != nil {
+		t.Fatal(err)
+	}
+	build := exec.Command("sh", "-ec", `echo '{"type": "module"}' >package.json; `+k.Build)
+	build.Dir = dir
+	if out, err := build.CombinedOutput(); err != nil {
+		t.Errorf("%s: %v: %s", k.Build, err, out)
+	}
+	return []string{"sh", "-c", `cd "$0" && exec ` + k.Command, dir}
 }
 
 // asks returns a function that sends a request and checks the reply. want is ok, or the code of the

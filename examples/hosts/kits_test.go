@@ -15,7 +15,16 @@ func TestKitsWithAbilities(t *testing.T) {
 	if out, err := exec.Command("javac", "-d", build, "Hostkit.java", "testdata/kits/Echo.java").CombinedOutput(); err != nil {
 		t.Errorf("%v: %s", err, out)
 	}
+	for _, file := range []string{"gohost/hostkit.go", "testdata/kits/echo.go"} { // go build wants one folder
+		if out, err := exec.Command("cp", file, build).CombinedOutput(); err != nil {
+			t.Fatalf("%v: %s", err, out)
+		}
+	}
+	if out, err := exec.Command("go", "build", "-C", build, "-o", "echo", "hostkit.go", "echo.go").CombinedOutput(); err != nil {
+		t.Errorf("%v: %s", err, out)
+	}
 	for _, command := range [][]string{
+		{"env", build + "/echo"},
 		{"python3", "testdata/kits/echo.py"}, {"node", "testdata/kits/echo.js"}, {"php", "testdata/kits/echo.php"}, {"java", "-cp", build, "Echo"},
 	} {
 		t.Run(command[0], func(t *testing.T) {

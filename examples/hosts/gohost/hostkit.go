@@ -1,0 +1,222 @@
+// This file is the host protocol of lockchaos for a lock in Go. It needs only the standard library,
+// so your go.mod alone decides which versions are tested. Standard output belongs to chaos.
+
+package main
+
+import (
+	"encoding/json"
+	"errors"
+	"os"
+	"sync"
+	"sync/atomic"
+	"time"
+)
+
+// Init has the settings of the run.
+type Init struct {
+	Host       string
+	Nodes      []string // the addresses of the servers
+	Password   string
+	TTLMS      float64 `json:"ttl_ms"`
+	Discipline string
+	Options    map[string]any
+}
+
+// Ask says how to take the lock. Wait and Read are set only for a lock that announces them.
+type Ask struct {
+	TTL, Wait time.Duration
+	Read      bool
+}
+
+// Acquire tries once to take a lock. A re-entry calls it again.
+type Acquire func(name string, ask Ask) (*Grant, error)
+
+// Grant is a lock that is held. Only Release is required.
+type Grant struct {
+	Release, Extend func() error
+	// Lost replaces Extend if the library renews the lock by itself. It reports whether the library
+	// has noticed a loss.
+	Lost  func() bool
+	Owner string
+	Token int64
+	Since time.Time // after a wait: the time before the last try
+}
+
+// Any other error means that the server may have run the command or not.
+var (
+	ErrNo      = errors.New("another host has the lock, or this grant has lost it")
+	ErrTooLate = errors.New("the lock was granted, but its lease was already over")
+)
+
+// Serve runs the host. open connects to the servers. can announces what else the lock can do, such as
+// {"wait": true, "permits": 2}.
+func Serve(can map[string]any, open func(Init) (Acquire, error)) {
+	k := &kit{can: can, open: open, grants: map[int64]*kitGrant{}}
+	for in := json.NewDecoder(os.Stdin); ; {
+		var r kitRequest
+		if in.Decode(&r) != nil {
+			return
+		}
+		if r.Op == "close" {
+			k.answer(r)
+			return
+		}
+		go k.answer(r) // a check must not wait for a slow extend
+	}
+}
+
+type kitRequest struct {
+	ID, Grant      int64
+	Op, Lock, Mode string
+	WaitMS         float64 `json:"wait_ms"`
+	TTLMS          float64 `json:"ttl_ms"`
+	Init           Init
+}
+
+type kitGrant struct {
+	*Grant
+	ask   Ask
+	end   atomic.Pointer[time.Time]
+	over  atomic.Bool
+	inner []*Grant
+}
+
+func (g *kitGrant) lost() bool { return g.over.Load() || g.Lost != nil && g.Lost() }
+
+// renew notes that a lease began, and tells its rest.
+func (g *kitGrant) renew(began time.Time, reply map[string]any) {
+	end := began.Add(g.ask.TTL)
+	g.end.Store(&end)
+	g.tell(reply)
+}
+
+func (g *kitGrant) tell(reply map[string]any) {
+	if g.Lost == nil {
+		reply["validity_ms"] = max(0, time.Until(*g.end.Load()).Seconds()*1000)
+	}
+}
+
+type kit struct {
+	can     map[string]any
+	open    func(Init) (Acquire, error)
+	init    Init
+	acquire Acquire
+	library sync.Mutex // the library gets one call at a time
+	mu      sync.Mutex // guards grants and the output
+	grants  map[int64]*kitGrant
+}
+
+func (k *kit) answer(r kitRequest) {
+	if r.Op != "check" && r.Op != "close" {
+		k.library.Lock()
+		defer k.library.Unlock()
+	}
+	k.mu.Lock()
+	g := k.grants[r.Grant]
+	k.mu.Unlock()
+	reply := map[string]any{"id": r.ID}
+	err := k.do(r, g, reply)
+	if reply["ok"] = err == nil; err != nil {
+		code, definite := "unavailable", false
+		switch {
+		case errors.Is(err, ErrNo) && g == nil:
+			code, definite = "refused", true
+		case errors.Is(err, ErrNo):
+			code, definite = "lost", true
+			g.over.Store(true)
+		case errors.Is(err, ErrTooLate):
+			code = "too-late"
+		case errors.Is(err, errors.ErrUnsupported):
+			code, definite = "unsupported", true
+		}
+		reply["error"] = map[string]any{"code": code, "definite": definite, "text": err.Error()}
+	}
+	k.say(reply)
+}
+
+func (k *kit) do(r kitRequest, g *kitGrant, reply map[string]any) (err error) {
+	began := time.Now() // a lease begins before its command is sent
+	switch r.Op {
+	case "init":
+		k.init = r.Init
+		if k.acquire, err = k.open(r.Init); k.can != nil {
+			reply["can"] = k.can
+		}
+	case "acquire":
+		err = k.take(r, began, reply)
+	case "extend":
+		if g.Extend == nil {
+			return errors.ErrUnsupported
+		}
+		if g.over.Load() {
+			return ErrNo
+		}
+		if err = g.Extend(); err == nil {
+			g.renew(began, reply)
+		}
+	case "reenter":
+		if g.over.Load() {
+			return ErrNo
+		}
+		var inner *Grant
+		if inner, err = k.acquire(r.Lock, g.ask); err == nil {
+			g.inner = append(g.inner, inner)
+		}
+	case "leave":
+		last := len(g.inner) - 1
+		err, g.inner = g.inner[last].Release(), g.inner[:last]
+	case "check": // does not query the servers
+		if g.lost() || k.init.Discipline == "checks-lease" && g.Lost == nil && !began.Before(*g.end.Load()) {
+			return ErrNo
+		}
+		g.tell(reply)
+	case "release":
+		known := g.lost()
+		g.over.Store(true)
+		if err = g.Release(); err == nil && known {
+			err = ErrNo
+		}
+	}
+	return err
+}
+
+func (k *kit) take(r kitRequest, began time.Time, reply map[string]any) error {
+	if r.TTLMS == 0 {
+		r.TTLMS = k.init.TTLMS
+	}
+	ask := Ask{TTL: millis(r.TTLMS), Wait: millis(r.WaitMS), Read: r.Mode == "read"}
+	given, err := k.acquire(r.Lock, ask)
+	if err != nil {
+		return err
+	}
+	if !given.Since.IsZero() {
+		began = given.Since
+	}
+	g := &kitGrant{Grant: given, ask: Ask{TTL: ask.TTL, Read: ask.Read}}
+	g.renew(began, reply)
+	reply["owner"], reply["token"] = g.Owner, g.Token
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	if k.grants[r.ID] = g; g.Lost != nil {
+		go k.watch(r.ID, g)
+	}
+	return nil
+}
+
+// watch sends an event when the library notices that a lock is lost.
+func (k *kit) watch(id int64, g *kitGrant) {
+	for !g.lost() {
+		time.Sleep(5 * time.Millisecond)
+	}
+	if !g.over.Load() {
+		k.say(map[string]any{"event": "lost", "grant": id})
+	}
+}
+
+func (k *kit) say(message map[string]any) {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	_ = json.NewEncoder(os.Stdout).Encode(message) // if chaos has ended, so does the input
+}
+
+func millis(ms float64) time.Duration { return time.Duration(ms * float64(time.Millisecond)) }

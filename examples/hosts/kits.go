@@ -1,0 +1,89 @@
+//go:build !js
+
+package hosts
+
+import (
+	"embed"
+	"errors"
+	"fmt"
+	"io/fs"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+)
+
+//go:embed hostkit.* Hostkit.java my_lock.py my_lock.php MyLock.java gohost starter
+var kitFiles embed.FS
+
+// Kit is a working example that needs nothing but its language.
+type Kit struct {
+	Name    string
+	Example string // the file that the user changes
+	Build   string // a line for the shell; may be ""
+	Command string // starts the host; "" for a scenario
+	// files maps the name that the user gets to the embedded file.
+	files map[string]string
+}
+
+// Kits lists the kits of chaos init.
+func Kits() []Kit {
+	return []Kit{
+		{Name: "python", Example: "my_lock.py", Command: "python3 my_lock.py",
+			files: map[string]string{"my_lock.py": "my_lock.py", "hostkit.py": "hostkit.py"}},
+		// The ending .cjs also works in a project of ES modules.
+		{Name: "node", Example: "my_lock.cjs", Command: "node my_lock.cjs",
+			files: map[string]string{"my_lock.cjs": "starter/my_lock.cjs", "hostkit.cjs": "hostkit.js"}},
+		{Name: "php", Example: "my_lock.php", Command: "php my_lock.php",
+			files: map[string]string{"my_lock.php": "my_lock.php", "hostkit.php": "hostkit.php"}},
+		{Name: "java", Example: "MyLock.java", Build: "javac -d build Hostkit.java MyLock.java",
+			Command: "java -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -cp build MyLock",
+			files:   map[string]string{"MyLock.java": "MyLock.java", "Hostkit.java": "Hostkit.java"}},
+		// A folder of its own keeps package main apart from the user's package.
+		{Name: "go", Example: "lockhost/my_lock.go", Build: "go build -o lockhost/host lockhost/*.go", Command: "lockhost/host",
+			files: map[string]string{"lockhost/my_lock.go": "gohost/my_lock.go", "lockhost/hostkit.go": "gohost/hostkit.go"}},
+		{Name: "scenario", Example: "my-scenario.yaml", files: map[string]string{"my-scenario.yaml": "starter/my-scenario.yaml"}},
+	}
+}
+
+// Write creates the files of the kit in dir, and returns the names of the new ones. It writes nothing
+// if one of them exists with other content.
+func (k Kit) Write(dir string) (written []string, err error) {
+	missing := map[string][]byte{}
+	for _, name := range slices.Sorted(maps.Keys(k.files)) {
+		want, err := kitFiles.ReadFile(k.files[name])
+		if err != nil {
+			return nil, err
+		}
+		path := filepath.Join(dir, name)
+		if _, err := os.Lstat(path); errors.Is(err, fs.ErrNotExist) {
+			missing[name] = want
+		} else if err != nil {
+			return nil, err
+		} else if have, _ := os.ReadFile(path); string(have) != string(want) { // an unreadable file differs
+			return nil, fmt.Errorf("%s exists with other content, so nothing was written: rename it, or use another folder", path)
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(missing)) {
+		if err := create(filepath.Join(dir, name), missing[name]); err != nil {
+			return written, err
+		}
+		written = append(written, name)
+	}
+	return written, nil
+}
+
+func create(path string, content []byte) error {
+	if err := os.MkdirAll(filepath.Dir(path), 0o777); err != nil {
+		return err
+	}
+	f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o666)
+	if err != nil {
+		return err
+	}
+	_, err = f.Write(content)
+	if err = errors.Join(err, f.Close()); err != nil {
+		return errors.Join(err, os.Remove(path)) // half a file would block the next try
+	}
+	return nil
+}
