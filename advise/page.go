@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"lockchaos/internal/program"
 	"lockchaos/report/drawing"
 	"lockchaos/scenario"
 )
@@ -77,6 +78,9 @@ func (a *Answer) limits() []string {
 		"The pause is made on purpose. The runs show that the damage can happen, not how often: `./chaos odds` estimates that.")
 	if a.Where == worlds[scenario.Simulation] {
 		all = append(all, "The lock library is real, and the servers are simulated. `--on local` uses real servers.")
+	}
+	for i, text := range all {
+		all[i] = program.In(text)
 	}
 	return all
 }

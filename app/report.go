@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"lockchaos/checker/timeline"
+	"lockchaos/internal/program"
 	"lockchaos/report/clean"
 	"lockchaos/report/drawing"
 	"lockchaos/report/page"
@@ -235,7 +236,7 @@ var pageText string
 var pageTemplate = template.Must(template.New("page").Funcs(pageFuncs).Parse(pageText))
 
 var pageFuncs = template.FuncMap{
-	"css": func() template.CSS { return template.CSS(page.CSS()) }, "time": drawing.Time, "percent": percent,
+	"css": func() template.CSS { return template.CSS(page.CSS()) }, "time": drawing.Time, "percent": percent, "program": program.Name,
 	"plain": func(s string) string { return clean.Line(s, 1000) },
 	"join":  func(words []string) string { return strings.Join(words, " ") },
 }

@@ -25,7 +25,7 @@ var Kinds = []*Kind{
 	{"before-commit", "release before COMMIT", "The next holder still reads the old data.", "Release the lock after the transaction has ended.", "error"},
 	{"request-context", "release on the context of the request", "If the caller gives up, the lock is not released.", "Release with context.WithoutCancel and a timeout.", "warning"},
 	{"ignored-result", "ignored result of an unlock or extend", "The result may say that the lock was lost during the work, but the program ignores it.", "Handle or log the result.", "note"},
-	{"no-fence", "correctness depends on the lock alone", "A lock can expire while its holder still works.", `Let the resource refuse old holders (see docs/decisions.md, question 3), and describe this under the key "fence" in the register.`, "error"},
+	{"no-fence", "correctness depends on the lock alone", "A lock can expire while its holder still works.", `Let the resource refuse old holders (chaos advise shows how), and describe this under the key "fence" in the register.`, "error"},
 }
 
 // Risk is a risk of a lock.

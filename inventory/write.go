@@ -9,6 +9,8 @@ import (
 	"strconv"
 	"strings"
 	"text/tabwriter"
+
+	"lockchaos/internal/program"
 )
 
 // maxOpen limits how many locks without a purpose are listed.
@@ -147,7 +149,7 @@ func (v *Inventory) notes() []string {
 		notes = append(notes, "To note what each lock is for, and to see only changes next time, add: --register locks.yaml")
 	}
 	if len(v.Locks) > 0 {
-		notes = append(notes, "Do you need the lock, and is it enough? Four questions: docs/decisions.md")
+		notes = append(notes, "Do you need the lock, and is it enough? "+program.Name()+" advise asks four questions.")
 	}
 	return notes
 }

@@ -4,6 +4,7 @@ import (
 	"math"
 	"time"
 
+	"lockchaos/internal/program"
 	"lockchaos/odds/law"
 )
 
@@ -101,7 +102,7 @@ func (s *Studies) Answer() *Answer {
 	if s.PauseRate > 0 {
 		a.Pause = s.Pause.Text
 	} else {
-		a.Warning, watchdogs = noPauses, watchdogs[:1]
+		a.Warning, watchdogs = program.In(noPauses), watchdogs[:1]
 	}
 	now := s.main.Odds(s.TTL.Seconds(), false)
 	a.Jobs, a.Asked, a.Limit = now.Throughput*day, s.Rate*day, now.Limit

@@ -11,6 +11,7 @@ import (
 	"unicode/utf8"
 
 	"lockchaos/checker"
+	"lockchaos/internal/program"
 	"lockchaos/locks"
 	"lockchaos/report/clean"
 	"lockchaos/results"
@@ -251,7 +252,7 @@ func (d *Digest) guardTable(all []*Answer, width int) string {
 			if strings.Contains(b.String(), "·") {
 				legend = append(legend, "·: not tried")
 			}
-			b.WriteString(hanging(width, "", 0, strings.Join(legend, "; ")) + "./chaos list explains all guards")
+			b.WriteString(hanging(width, "", 0, strings.Join(legend, "; ")) + program.Name() + " list explains all guards")
 			if left+small > 0 {
 				b.WriteString("; the report has all locks and guards")
 			}

@@ -4,19 +4,20 @@ import (
 	"regexp"
 	"strings"
 
+	"lockchaos/internal/program"
 	"lockchaos/report/clean"
 )
 
 // nextStep returns the last line of a brief report, or "".
 func (d *Digest) nextStep() string {
-	const advise = "./chaos advise says what protects your data\n"
+	advise := program.Name() + " advise says what protects your data\n"
 	switch explore := d.ExploreCommand(); {
 	case explore != "":
 		return "next: " + explore + " looks for bugs that no scenario names\n"
 	case len(d.Questions) < 2:
 		return ""
 	case d.selfTest():
-		return "next: ./chaos run --lock \"python3 my_lock.py\" tests your own lock, " + advise
+		return "next: " + program.Name() + " init python begins a test of your own lock, " + advise
 	}
 	return "next: " + advise
 }
@@ -39,5 +40,5 @@ func (d *Digest) ExploreCommand() string {
 	if len(quoted) != 1 {
 		return ""
 	}
-	return "./chaos explore --lock " + clean.Line(nodesPrefix.ReplaceAllString(quoted[0], "'$2 --nodes $1"), maxWords)
+	return program.Name() + " explore --lock " + clean.Line(nodesPrefix.ReplaceAllString(quoted[0], "'$2 --nodes $1"), maxWords)
 }

@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 
+	"lockchaos/internal/program"
 	"lockchaos/locks"
 	"lockchaos/scenario"
 )
@@ -133,5 +134,5 @@ func NoRanking(all []*Answer) string {
 	if len(all) == 0 || !all[0].unlike {
 		return ""
 	}
-	return "This is no ranking: each lock got different tests. ./chaos versus gives them the same faults."
+	return "This is no ranking: each lock got different tests. " + program.Name() + " versus gives them the same faults."
 }

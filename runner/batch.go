@@ -13,9 +13,11 @@ import (
 	"sync"
 	"time"
 
+	"github.com/google/shlex"
 	"github.com/redis/go-redis/v9"
 
 	"lockchaos/history"
+	"lockchaos/internal/program"
 	"lockchaos/locks"
 	"lockchaos/results"
 	"lockchaos/scenario"
@@ -362,7 +364,7 @@ func repeat(s *scenario.Scenario, world, guard string, seed int64) string {
 	if !strings.HasPrefix(s.File, scenario.CataloguePrefix) {
 		name = s.File
 	}
-	cmd := fmt.Sprintf("./chaos run %s --on %s --guard %s", Quote(name), world, guard)
+	cmd := fmt.Sprintf("%s run %s --on %s --guard %s", program.Name(), Quote(name), world, guard)
 	if seed != DefaultSeed {
 		cmd += fmt.Sprintf(" --seed %d", seed)
 	}
@@ -376,17 +378,12 @@ const DefaultSeed = 1
 
 // ScenarioOfCommand returns the scenario or file in a command that repeats a run.
 func ScenarioOfCommand(cmd string) string {
-	word, _, _ := strings.Cut(strings.TrimPrefix(cmd, "./chaos run "), " --on ")
-	if strings.HasPrefix(word, "'") {
-		word = strings.ReplaceAll(strings.Trim(word, "'"), `'\''`, "'")
+	words, _ := shlex.Split(cmd) // after an error, it returns the words before it
+	if len(words) < 3 {
+		return ""
 	}
-	return word
+	return words[2]
 }
 
 // Quote makes a word safe for a shell.
-func Quote(s string) string {
-	if s != "" && strings.Trim(s, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789/._-+:@%") == "" {
-		return s
-	}
-	return "'" + strings.ReplaceAll(s, "'", `'\''`) + "'"
-}
+func Quote(s string) string { return program.Quote(s) }

@@ -14,6 +14,7 @@ import (
 	"sync"
 	"time"
 
+	"lockchaos/internal/program"
 	"lockchaos/internal/secret"
 	"lockchaos/report/clean"
 	"lockchaos/report/page"
@@ -27,7 +28,7 @@ var files embed.FS
 // chaos show no page.
 var tmpl = sync.OnceValue(func() *template.Template {
 	return template.Must(template.New("").Funcs(template.FuncMap{
-		"plain": plain, "word": word, "when": when, "field": newField,
+		"plain": plain, "word": word, "when": when, "field": newField, "program": program.Name,
 	}).ParseFS(files, "web/*.tmpl"))
 })
 

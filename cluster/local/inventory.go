@@ -30,7 +30,7 @@ type Part struct {
 func Inventory(ctx context.Context) []Part {
 	python, _ := exec.LookPath("python3")
 	parts := []Part{
-		{Name: "python3", For: "the example host in examples/hosts/", Get: "apt-get install python3", Found: version(ctx, python)},
+		{Name: "python3", For: "the example of init python", Get: "apt-get install python3", Found: version(ctx, python)},
 		{Name: "libfaketime", For: "clock faults on real servers; without it, clock-jump changes TTLs, and clock-rate is impossible",
 			Get: "apt-get install libfaketime", Found: faketime()},
 	}

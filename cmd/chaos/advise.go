@@ -18,6 +18,7 @@ import (
 	"lockchaos/advise"
 	"lockchaos/cluster"
 	"lockchaos/cluster/local"
+	"lockchaos/internal/program"
 	"lockchaos/locks"
 	"lockchaos/results"
 	"lockchaos/runner"
@@ -194,7 +195,7 @@ func (f adviseFlags) measure(ctx context.Context, c advise.Case) (*advise.Answer
 		return nil, harness(err)
 	}
 	args := []string{"run", c.Scenario, "--on", f.on, "--guard", strings.Join(c.Guards(), ","), "--trials", fmt.Sprint(f.trials)}
-	repeat := "./chaos " + strings.Join(args, " ")
+	repeat := program.Name() + " " + strings.Join(args, " ")
 	if f.lock != "" {
 		args, repeat = append(args, "--lock", f.lock), repeat+" --lock "+runner.Quote(f.lock)
 	}

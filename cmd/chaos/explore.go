@@ -24,6 +24,7 @@ import (
 	virtual "lockchaos/internal/explore/simulated"
 	"lockchaos/internal/explore/stepping"
 	"lockchaos/internal/nearest"
+	"lockchaos/internal/program"
 	"lockchaos/internal/sequence"
 	"lockchaos/internal/worker"
 	"lockchaos/report"
@@ -45,7 +46,7 @@ func exploreCommand() *cobra.Command {
 		Short: "Find bugs in a Redis lock by trying every schedule of its own commands",
 		Long: "Passes the commands of an unchanged lock to Redis one at a time, and tries every deviation at\n" +
 			"each of them: another host goes first, a message is lost or late, the lease ends, a host dies,\n" +
-			"a node restarts. Schedules with fewer deviations come first. See docs/explore.md.\n\n" +
+			"a node restarts. Schedules with fewer deviations come first. The manual has more: " + manualPage("explore") + ".\n\n" +
 			"Exit codes: 0 no fault, and all schedules with 1 deviation ran; 1 a fault; 2 incomplete.",
 		Example: "  chaos explore --lock \"python3 my_lock.py\"\n  chaos explore --lock \"node redlock.js\" --nodes 3 --depth 1\n  chaos explore --lock redlock --option tries=1 --for 10m",
 		Args:    cobra.NoArgs,
@@ -171,7 +172,7 @@ func searchError(err error) error {
 
 // showSearch saves a search below root, and prints its answer. Another format than terminal goes to stdout.
 func showSearch(out, stdout io.Writer, found *explore.Report, root, format string) error {
-	batch, runs, err := found.Save(root, func(dir string) string { return "./chaos replay " + shellWord(dir) })
+	batch, runs, err := found.Save(root, func(dir string) string { return program.Name() + " replay " + program.Quote(dir) })
 	if err != nil {
 		return harness(err)
 	}
@@ -186,14 +187,6 @@ func showSearch(out, stdout io.Writer, found *explore.Report, root, format strin
 		return harness(err)
 	}
 	return &exit{code: found.ExitCode()}
-}
-
-// shellWord quotes a path for a shell, if it needs that.
-func shellWord(path string) string {
-	if !strings.ContainsAny(path, " \t\n\"'\\$`&|;<>()*?[]{}#~!") {
-		return path
-	}
-	return "'" + strings.ReplaceAll(path, "'", `'\''`) + "'"
 }
 
 // savedSchedule returns the only run at or below dir, if it comes from a search.

@@ -8,6 +8,7 @@ import (
 
 	"lockchaos/examples/hosts"
 	"lockchaos/faults"
+	"lockchaos/internal/program"
 	"lockchaos/locks"
 	"lockchaos/report"
 	"lockchaos/scenario"
@@ -33,7 +34,7 @@ func listCommand() *cobra.Command {
 			for _, h := range hosts.All() {
 				systems = append(systems, []string{h.Name, h.About + "; only with --lock"})
 			}
-			section("LOCK SYSTEMS", append(systems, []string{locks.External, "any program that speaks the host protocol: docs/host-protocol.md"}))
+			section("LOCK SYSTEMS", append(systems, []string{locks.External, "your own program in any language: " + program.Name() + " init writes an example"}))
 			for _, l := range workloads.All() {
 				loads = append(loads, []string{l.Name, l.About})
 			}

@@ -22,6 +22,7 @@ import (
 	"lockchaos/cluster/local/process"
 	"lockchaos/cluster/remote"
 	"lockchaos/internal/nearest"
+	"lockchaos/internal/program"
 	_ "lockchaos/locks/etcd"
 	_ "lockchaos/locks/nats"
 	_ "lockchaos/locks/postgres"
@@ -30,7 +31,10 @@ import (
 	"lockchaos/results"
 )
 
-func main() { os.Exit(run(os.Args[1:])) }
+func main() {
+	program.Called(os.Args[0])
+	os.Exit(run(os.Args[1:]))
+}
 
 // exit is an error with an exit code. If err is nil, no message is printed.
 type exit struct {
@@ -233,11 +237,12 @@ func root() *cobra.Command {
 		cmd.AddGroup(&cobra.Group{ID: title, Title: title + ":"})
 		for _, c := range commands {
 			c.GroupID = title
+			c.Example = strings.ReplaceAll(c.Example, "  chaos ", "  "+program.Name()+" ")
 		}
 		cmd.AddCommand(commands...)
 	}
 	group("Choose a lock", versusCommand(), adviseCommand(), oddsCommand(), pausesCommand())
-	group("Test a lock", exploreCommand(), runCommand(), listCommand(), lintCommand(), withLatest(replayCommand()), withLatest(shrinkCommand()))
+	group("Test a lock", initCommand(), exploreCommand(), runCommand(), listCommand(), lintCommand(), withLatest(replayCommand()), withLatest(shrinkCommand()))
 	group("Test an application", appCommand(), watchCommand(), inventoryCommand())
 	group("Read results", withLatest(reportCommand()), withLatest(compareCommand()), withLatest(checkCommand()), withLatest(mergeCommand()), serveCommand(), cleanCommand())
 	group("Set up machines", doctorCommand(), nodeCommand())

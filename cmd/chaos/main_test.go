@@ -16,9 +16,15 @@ import (
 // asChaos makes the test binary act as the program itself and as its hosts.
 const asChaos = "LOCKCHAOS_TEST_AS_CHAOS"
 
+// byName is a value of asChaos. Hints then have the name of the call, instead of ./chaos.
+const byName = "by name"
+
 func TestMain(m *testing.M) {
 	if how := os.Getenv(asBroken); how != "" {
 		breakDown(how)
+	}
+	if os.Getenv(asChaos) == byName {
+		main()
 	}
 	if os.Getenv(asChaos) != "" {
 		os.Exit(run(os.Args[1:]))

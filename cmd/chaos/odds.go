@@ -41,7 +41,7 @@ func oddsCommand() *cobra.Command {
 			"--work and --pauses take " + strings.ReplaceAll(law.Forms, "a file", "\na file") + ".\n\n" +
 			"A file can also be a CSV table, a Prometheus histogram, a GC log of the JVM, or Go's gctrace.\n" +
 			"A log gives --pauses its rate, too.\n\n" +
-			"chaos pauses measures the pauses of a machine. docs/odds.md describes the model.",
+			"chaos pauses measures the pauses of a machine.\nThe manual describes the model: " + manualPage("odds") + ".",
 		Example: "  chaos odds --ttl 1s --work p50=40ms,p99=2s --pauses 6/h,p50=80ms,p99=4s --rate 20/s --workers 8\n" +
 			"  chaos odds --ttl 30s --work work.txt --pauses 6/h,pauses.txt --rate 2/min --target 1/year --plot odds.svg",
 		Args: cobra.NoArgs,

@@ -11,6 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"lockchaos/internal/program"
 	"lockchaos/odds/law"
 	"lockchaos/odds/pauses"
 	"lockchaos/runner"
@@ -78,7 +79,7 @@ func (f pausesFlags) measure(ctx context.Context, out io.Writer) error {
 	if len(all) < law.MinValues {
 		fmt.Fprintf(out, "chaos odds needs at least %d pauses: measure for longer\n", law.MinValues)
 	} else {
-		fmt.Fprintf(out, "use: ./chaos odds --pauses %.0f/h,%s …\n", float64(len(all))/took.Hours(), runner.Quote(f.file))
+		fmt.Fprintf(out, "use: %s odds --pauses %.0f/h,%s …\n", program.Name(), float64(len(all))/took.Hours(), runner.Quote(f.file))
 	}
 	return context.Cause(ctx)
 }

@@ -17,6 +17,7 @@ import (
 
 	"lockchaos/cluster/local"
 	"lockchaos/internal/nearest"
+	"lockchaos/internal/program"
 	"lockchaos/internal/worker"
 	"lockchaos/report"
 	"lockchaos/report/clean"
@@ -214,7 +215,7 @@ func (f runFlags) runBatch(ctx context.Context, batch runner.Batch, out io.Write
 	dir, done, err := batch.Run(ctx)
 	if errors.Is(err, runner.ErrNothing) {
 		if f.lock != "" && len(f.guards) > 0 {
-			err = fmt.Errorf("%w. --lock leaves out guards that need a fencing token: to test them, name your host in a copy of examples/hosts/my-lock.yaml", err)
+			err = fmt.Errorf("%w. --lock leaves out guards that need a fencing token: to test them, name your host in the file that %s init scenario writes", err, program.Name())
 		}
 		return usage(err)
 	}

@@ -13,6 +13,7 @@ import (
 
 	"lockchaos/cluster"
 	"lockchaos/internal/nearest"
+	"lockchaos/internal/program"
 	"lockchaos/results"
 	"lockchaos/runner"
 	"lockchaos/scenario"
@@ -83,7 +84,7 @@ func (f *runFlags) applyNodes() (err error) {
 }
 
 // scripts lists the endings of files that need an interpreter.
-var scripts = []string{".py", ".js", ".mjs", ".ts", ".php", ".rb", ".sh", ".jar"}
+var scripts = []string{".py", ".js", ".cjs", ".mjs", ".ts", ".php", ".rb", ".sh", ".jar"}
 
 // checkHostCommand checks that the program of a host exists, and also the script that it runs.
 func checkHostCommand(command []string) error {
@@ -98,7 +99,7 @@ func checkHostCommand(command []string) error {
 			continue
 		}
 		if _, err := os.Stat(word); err != nil {
-			return fmt.Errorf("the command of the lock: %w. To begin, copy examples/hosts/my_lock.py and hostkit.py", err)
+			return fmt.Errorf("the command of the lock: %w. To begin with a working example, run %s init %s", err, program.Name(), kitFor(word))
 		}
 	}
 	return nil

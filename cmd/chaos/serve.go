@@ -115,6 +115,7 @@ func playerCommand() *exec.Cmd {
 		self, _ = os.Executable() // after an error, cmd.Start fails
 	}
 	cmd := exec.Command(self, player)
+	cmd.Args[0] = os.Args[0] // the child suggests commands by this name
 	cmd.Env = append(os.Environ(), "GOMAXPROCS=1")
 	return cmd
 }

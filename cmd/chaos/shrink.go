@@ -12,6 +12,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"lockchaos/internal/program"
 	"lockchaos/report"
 	"lockchaos/report/clean"
 	"lockchaos/results"
@@ -146,8 +147,8 @@ func (s *shrinking) save(f runner.Shrunk, cut bool) error {
 	}
 	path := filepath.Join(s.saved.dir, shrunkFile)
 	was := s.saved.scenario
-	fmt.Fprintf(s.out, "%s: %d of %d faults and %d of %d hosts are left after %d runs\n\n%s\nrepeat: ./chaos run %s --on sim --seed %d\n",
+	fmt.Fprintf(s.out, "%s: %d of %d faults and %d of %d hosts are left after %d runs\n\n%s\nrepeat: %s run %s --on sim --seed %d\n",
 		s.k.Kind, len(small.Faults), len(was.Faults), small.Hosts, was.Hosts, f.Runs,
-		strings.TrimRight(clean.Text(string(small.Source)), "\n"), runner.Quote(path), f.Seed)
+		strings.TrimRight(clean.Text(string(small.Source)), "\n"), program.Name(), runner.Quote(path), f.Seed)
 	return nil
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"lockchaos/internal/nearest"
+	"lockchaos/internal/program"
 	"lockchaos/internal/versus"
 	"lockchaos/internal/worker"
 	"lockchaos/report"
@@ -118,7 +119,7 @@ func (f *versusFlags) plan() (*versus.Table, error) {
 			return nil, err
 		}
 	}
-	table.Command = "./chaos"
+	table.Command = program.Name()
 	for _, word := range os.Args[1:] {
 		table.Command += " " + runner.Quote(word)
 	}

@@ -25,7 +25,7 @@ const curator = ".:/usr/share/java/curator-recipes.jar:/usr/share/java/slf4j-sim
 
 // install builds the hosts in the directory go. They are separate programs, because their libraries
 // are large and go-zero handles the signals of its process.
-const install = "go install -C examples/hosts/go ./..."
+const install = "go install -C examples/hosts/go ./... # in a clone of lockchaos"
 
 // All lists the hosts.
 func All() []Host {

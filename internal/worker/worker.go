@@ -60,6 +60,7 @@ func run(ctx context.Context, args []string, in io.Reader, out io.Writer, stop o
 	runtime.LockOSThread() // the kernel kills a child when the thread that started it ends
 	defer runtime.UnlockOSThread()
 	cmd := exec.Command(self, args...)
+	cmd.Args[0] = os.Args[0] // the child suggests commands by this name
 	cmd.Env = append(append(os.Environ(), Variable+"=1"), env...)
 	cmd.Stdin, cmd.Stdout, cmd.Stderr = in, out, os.Stderr
 	cmd.ExtraFiles = []*os.File{w}            // the first extra file gets the descriptor crashFD

@@ -16,6 +16,7 @@ import (
 
 	"lockchaos/checker"
 	"lockchaos/checker/timeline"
+	"lockchaos/internal/program"
 	"lockchaos/internal/sequence"
 	"lockchaos/report"
 	"lockchaos/report/clean"
@@ -28,7 +29,7 @@ var files embed.FS
 
 var tmpl = template.Must(template.New("page.tmpl").Funcs(template.FuncMap{
 	"plain": plain, "time": drawing.Time, "css": func() template.CSS { return template.CSS(CSS()) }, "word": word,
-	"problems": report.Problems, "short": short, "sentence": sentence,
+	"program": program.Name, "problems": report.Problems, "short": short, "sentence": sentence,
 	"verdict": report.Verdict, "unranked": report.NoRanking, "said": said, "fault": fault, "trial": trial, "world": report.WorldWords,
 	"sequence": func(steps []sequence.Step) template.HTML { return template.HTML(drawing.Sequence(steps)) },
 }).ParseFS(files, "page.tmpl", "search.tmpl", "batch.tmpl", "compare.tmpl"))

@@ -12,6 +12,7 @@ import (
 	"lockchaos/checker"
 	"lockchaos/history"
 	"lockchaos/internal/nearest"
+	"lockchaos/internal/program"
 	"lockchaos/locks"
 	"lockchaos/scenario"
 	"lockchaos/workloads"
@@ -192,7 +193,7 @@ const File = "playground.yaml"
 
 // Command returns the command that runs the scenario file.
 func (c Choice) Command() string {
-	s := "./chaos run " + File + " --on sim"
+	s := program.Name() + " run " + File + " --on sim"
 	if c.Seed != 1 {
 		s += fmt.Sprintf(" --seed %d", c.Seed)
 	}

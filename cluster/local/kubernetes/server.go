@@ -23,7 +23,7 @@ import (
 // Service is one API server. Its Leases are recorded at its etcd.
 var Service = service.Service{
 	Kind: "kube-apiserver", Name: "Kubernetes",
-	For: "run published, --lock leaderelection", Install: "scripts/kube-apiserver.sh",
+	For: "run published, --lock leaderelection", Install: "scripts/kube-apiserver.sh # in a clone of lockchaos",
 	New: newServer, Probe: probe,
 	Observe: func(t service.Target) service.Observer { return &etcd.Observer{Target: t, Lease: true} },
 }

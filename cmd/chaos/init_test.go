@@ -1,0 +1,106 @@
+package main
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"lockchaos/examples/hosts"
+	"lockchaos/results"
+)
+
+// installed is a call of the program by another name, outside the checkout.
+func installed(t *testing.T, name, dir string, args ...string) *chaos {
+	c := command(t, args...)
+	c.cmd.Args[0], c.cmd.Dir, c.cmd.Env = name, dir, append(c.cmd.Env, asChaos+"="+byName)
+	return c
+}
+
+// TestHosts in examples/hosts runs the example of each kit, and make install-test explores it.
+func TestInit(t *testing.T) {
+	t.Parallel()
+	for _, k := range hosts.Kits() {
+		dir, next := t.TempDir(), ` chaos explore --lock "`+k.Command+`"`
+		if k.Command == "" {
+			next = " chaos run " + k.Example
+		}
+		installed(t, "chaos", dir, "init", k.Name).expect(t, results.ExitExpected, "wrote "+k.Example, "next: "+k.Build, next)
+		if _, err := os.Stat(filepath.Join(dir, k.Example)); err != nil {
+			t.Error(err)
+		}
+	}
+}
+
+func TestInitOverwritesNothing(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	mine, kit := filepath.Join(dir, "my_lock.py"), filepath.Join(dir, "hostkit.py")
+	write(t, mine, "my work")
+	installed(t, "chaos", dir, "init", "python").expect(t, results.ExitUsage, "my_lock.py exists with other content")
+	if left, _ := os.ReadDir(dir); len(left) != 1 {
+		t.Errorf("the folder has %v", left)
+	}
+	if err := os.Rename(mine, mine+".old"); err != nil {
+		t.Fatal(err)
+	}
+	if err := os.Symlink("elsewhere", kit); err != nil {
+		t.Fatal(err)
+	}
+	installed(t, "chaos", dir, "init", "python").expect(t, results.ExitUsage, "hostkit.py exists")
+	if err := os.Remove(kit); err != nil {
+		t.Fatal(err)
+	}
+	for range 2 {
+		installed(t, "chaos", dir, "init", "python").expect(t, results.ExitExpected, "next: ")
+	}
+	if text, _ := os.ReadFile(mine + ".old"); string(text) != "my work" {
+		t.Errorf("the user's file has %q", text)
+	}
+	installed(t, "chaos", dir, "init", "pyton").expect(t, results.ExitUsage, `"pyton"`, "python")
+	installed(t, "chaos", dir, "init").expect(t, results.ExitUsage, "node, php")
+}
+
+// No hint names the program or the files of a checkout, also if a child process writes it.
+func TestHintsOutsideTheCheckout(t *testing.T) {
+	t.Parallel()
+	const name, quoted = "/my tools/lc", "'/my tools/lc' "
+	dir := t.TempDir()
+	installed(t, name, dir, "init", "scenario").expect(t, results.ExitExpected, quoted+"run")
+	for _, c := range []struct {
+		args string
+		code int
+		says string
+	}{
+		{"run my-scenario.yaml --on sim", 0, "run my-scenario.yaml --on sim"},
+		{"run single/overrun --on sim --guard none --lock single-bare-del", 1, "explore --lock"},
+		{"run --failed", 1, "run single/overrun"},
+		{"report latest --format html", 0, ""},
+		{"explore --lock single-bare-del", 1, "replay"},
+		{"explore --lock sh,absent.php", 64, "init php"},
+		{"advise streams --trials 1", 0, "run single/streams"},
+		{"odds --ttl 1s --rate 1/s --work 5ms", 0, "pauses"},
+		{"inventory --help", 0, "inventory ."},
+		{"explore --help", 0, "explore --lock"},
+		{"odds --help", 0, "odds --ttl"},
+		{"list", 0, "init"},
+	} {
+		args := strings.Fields(c.args)
+		args[len(args)-1] = strings.Replace(args[len(args)-1], ",", " ", 1)
+		call := installed(t, name, dir, args...)
+		if c.says == "" {
+			call.expect(t, c.code, "/my tools/lc")
+		} else {
+			call.expect(t, c.code, quoted+c.says)
+		}
+		for _, wrong := range []string{"./chaos", "examples/", "docs/"} {
+			if all := call.out.String() + call.errOut.String(); strings.Contains(all, wrong) {
+				t.Errorf("%s names %s:\n%s", c.args, wrong, all)
+			}
+		}
+	}
+	installed(t, name, dir, "advise", "streams", "--trials", "1", "--format", "markdown").expect(t, results.ExitExpected)
+	if page, err := os.ReadFile(filepath.Join(dir, "advise-streams.md")); !strings.Contains(string(page), quoted+"odds") || strings.Contains(string(page), "./chaos") {
+		t.Errorf("the page of advise: %v\n%s", err, page)
+	}
+}
