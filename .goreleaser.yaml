@@ -35,6 +35,8 @@ nfpms:
     section: devel
     contents:
       - {src: LICENSE, dst: /usr/share/doc/lockchaos/copyright}
+      - {src: README.md, dst: /usr/share/doc/lockchaos/README.md}
+      - {src: docs, dst: /usr/share/doc/lockchaos/docs}
       - {src: examples/ci, dst: /usr/share/doc/lockchaos/examples/ci}
       - {src: "examples/hosts/*.[jpy]*", dst: /usr/share/doc/lockchaos/examples/hosts}
     overrides:

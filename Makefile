@@ -129,6 +129,12 @@ release-test:
 	base=$$(compose/base-image.sh) && export "$$base" GO_IMAGE="$${base#*=}" && $(MAKE) release && \
 		$(STATIC) test ./release -count=1 -v -timeout 30m -run '^TestRelease$$' -args -dist "$(CURDIR)/dist"
 
+# install-test installs the last commit from a git URL, and tries it outside the checkout. It takes
+# minutes, so "make test" does not run it.
+.PHONY: install-test
+install-test: deps-test
+	$(STATIC) test ./release -count=1 -v -timeout 0 -run '^TestInstallFromGit$$' -args -install
+
 # lease-test tests Leases on a real API server of Kubernetes. If this server is missing, lease-test
 # builds it, which takes 10 minutes or more. So "make test" does not run it.
 lease-test: export PATH := $(shell $(GO) env GOPATH)/bin:$(PATH)

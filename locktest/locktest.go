@@ -176,6 +176,7 @@ func prepare(t *testing.T, s Service, open OpenNodes) (name string, machine *loc
 		os.Exit(0)
 	}
 	name = register(scenario.Word(t.Name()), s, open)
+	t.Logf("testing with go-redis %s; lockchaos may have raised this version in your go.mod", redis.Version())
 	if !*onServers {
 		return name, nil
 	}

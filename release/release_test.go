@@ -76,8 +76,10 @@ func TestRelease(t *testing.T) {
 		output(t, "docker", "run", "--rm", "--network", "none", "--volume", dir+":/dist:ro", os.Getenv("BASE_IMAGE"), "sh", "-ec", `
 			apt-get install --yes /dist/`+start+`linux_amd64.deb
 			useradd --create-home tester
-			su - tester -c "chaos doctor && chaos run single/pause-after-acquire single/postgres-pause-after-acquire single/clock-jump"`)
+			su - tester -c "chaos doctor && chaos run single/pause-after-acquire single/postgres-pause-after-acquire single/clock-jump"
+			su - tester -c "$0"`, firstSteps)
 		if files := output(t, "dpkg-deb", "--contents", filepath.Join(dir, start+"linux_amd64.deb")); !strings.Contains(files, "/usr/share/doc/lockchaos/examples/hosts/my_lock.py") ||
+			!strings.Contains(files, "/usr/share/doc/lockchaos/docs/explore.md") ||
 			!strings.Contains(files, "/usr/share/doc/lockchaos/examples/ci/gitlab-ci.yml") {
 			t.Errorf("the package has no examples:\n%s", files)
 		}
