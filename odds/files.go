@@ -25,6 +25,8 @@ type Reading struct {
 	// Rate is the number of pauses in a second, if a log shows it.
 	Rate     float64  `json:"rate,omitempty"`
 	Warnings []string `json:"warnings,omitempty"`
+
+	open bool // some times are above the last bucket
 }
 
 // fewValues is the number of values below which even p99.9 is unknown.
@@ -57,7 +59,7 @@ func (q *Question) times(of, text string, o measured.Options) (l law.Law, rate f
 }
 
 func reading(of string, t *measured.Times, s *law.Sample, ttl time.Duration) Reading {
-	r := Reading{Of: of, Source: t.Source, Unit: t.Unit, Count: s.N, Median: s.Longest(s.N / 2), Longest: s.Longest(0), Warnings: t.Warnings}
+	r := Reading{Of: of, Source: t.Source, Unit: t.Unit, Count: s.N, Median: s.Longest(s.N / 2), Longest: s.Longest(0), Warnings: t.Warnings, open: s.Open > 0}
 	r.OverTTL, r.MaybeOverTTL = s.Over(ttl.Seconds())
 	warn := func(when bool, format string, args ...any) {
 		if when {
@@ -83,8 +85,12 @@ func (r Reading) lines() []string {
 	if r.MaybeOverTTL > r.OverTTL {
 		over += fmt.Sprint(" to ", r.MaybeOverTTL)
 	}
+	longest := timeText(r.Longest)
+	if r.open {
+		longest = "at least " + longest
+	}
 	lines := []string{fmt.Sprintf("Read for --%s: %d values in %s from %s; median %s, longest %s; %s exceeded the TTL.",
-		r.Of, r.Count, r.Unit, r.Source, timeText(r.Median), timeText(r.Longest), over)}
+		r.Of, r.Count, r.Unit, r.Source, timeText(r.Median), longest, over)}
 	if r.Rate > 0 {
 		lines[0] += fmt.Sprintf(" The file has %s pauses an hour.", number(r.Rate*3600))
 	}
@@ -103,7 +109,7 @@ func splitPauses(text string) (rate, length string) {
 	return "", text
 }
 
-var errNoRate = errors.New("expected a rate and a length, as in 6/h,p50=80ms,p99=4s or 6/h,pauses.txt. Only a log with timestamps needs no rate")
+var errNoRate = errors.New("expected a rate and a length, as in 6/h,p50=80ms,p99=4s or 6/h,pauses.txt. Only the log of one program, with timestamps, needs no rate")
 
 func (q *Question) pauses(text string, o measured.Options) (err error) {
 	if _, err := law.ParseRate(text); err == nil {

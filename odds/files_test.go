@@ -33,6 +33,7 @@ func TestMeasurementsCount(t *testing.T) {
 		{log, "500ms", "FILE", "", 0.72, "6.06 pauses an hour"},
 		{histogram, "FILE", "", `job_seconds{q="a"}`, 864, "10 times are above the last bucket"},
 		{histogram, "FILE", "", "", 432, "2 series were added up"},
+		{strings.ReplaceAll(histogram, "\n", " 1796000000.123\n") + "# EOF\n", "FILE", "", "", 432, "longest at least 10s"},
 		{strings.Repeat("200ms\n350ms\n", 15), "FILE", "", "", 0, "The 15 longest values are all about 350ms"},
 		{"", "p50=40ms,p99=200ms,p99.9=30s", "", "", 150, "p99.9=30s"},
 	} {

@@ -12,17 +12,29 @@ import (
 // gcLog collects pauses, and the period that the lines of a log cover.
 type gcLog struct {
 	Times
-	line    int
-	last    float64
-	stamped bool
+	line         int
+	last         float64
+	rises, falls int
+	stamped      bool
 }
 
 // at notes the time of a line. A time that falls means that the program was started again.
 func (l *gcLog) at(seconds float64) {
 	if l.stamped && seconds > l.last {
 		l.Period += seconds - l.last
+		l.rises++
+	} else if seconds < l.last-1 {
+		l.falls++
 	}
 	l.last, l.stamped = seconds, true
+}
+
+// times returns the pauses. If the time falls often, the log mixes several programs and has no period.
+func (l *gcLog) times() *Times {
+	if l.falls > 2 && 20*l.falls > l.rises {
+		l.Period = 0
+	}
+	return &l.Times
 }
 
 // logNumber parses digits that a pattern has matched. The JVM writes the decimal mark of its locale.
@@ -57,22 +69,26 @@ func goTrace(text string) (*Times, error) {
 	if mixed > 0 {
 		l.Warnings = []string{fmt.Sprintf("Lines of the trace that are mixed with other output were left out: %d.", mixed)}
 	}
-	return &l.Times, nil
+	return l.times(), nil
 }
 
 var (
-	jvmPause  = regexp.MustCompile(`GC\(\d+\) (?:[YyO]: )?Pause .* ` + logDigits + `ms\b`)
+	jvmPause  = regexp.MustCompile(`(?:GC\(\d+\) (?:[YyO]: )?Pause|(?:Allocation|Relocation) Stall \().* ` + logDigits + `ms\b`)
 	jvmUptime = regexp.MustCompile(`\[` + logDigits + `(s|ms|ns) *\]|` + logDigits + `: \[(?:Full )?GC`)
 	jvmDate   = regexp.MustCompile(`\d{4}-\d\d-\d\dT[\d:.]+[+-]\d{4}`)
-	// Java 8 nests the times of phases in a pause. The last one after a comma is the total.
-	java8Pause = regexp.MustCompile(`\[(?:Full )?GC (?:\(|pause|remark|cleanup).*, ` + logDigits + ` secs\]`)
+	// Java 8 nests the times of phases in a pause. The last one after a comma is the total. Some flags
+	// put other lines between the start and the total.
+	java8Start = regexp.MustCompile(`\[(?:Full )?GC (?:\(|pause|remark|cleanup)`)
+	java8Total = regexp.MustCompile(`.*, ` + logDigits + ` secs\]`)
 )
 
 // jvmLog reads the output of -Xlog:gc, -Xlog:gc*, or -Xloggc of Java 8. Concurrent phases are no pauses.
+// A stall of ZGC is one, because the thread that waits for memory may hold the lock.
 func jvmLog(text string) (*Times, error) {
 	l := gcLog{Times: Times{Source: "the pauses in a GC log of the JVM", Unit: "ms"}}
+	started := false // a pause of Java 8 has no total yet
 	for line := range strings.Lines(text) {
-		if l.line++; !strings.Contains(line, "GC") && !strings.Contains(line, "[gc") {
+		if l.line++; !started && !strings.Contains(line, "GC") && !strings.Contains(line, "[gc") && !strings.Contains(line, " Stall (") {
 			continue
 		}
 		if date, err := time.Parse("2006-01-02T15:04:05-0700", jvmDate.FindString(line)); err == nil {
@@ -85,8 +101,10 @@ func jvmLog(text string) (*Times, error) {
 		m := jvmPause.FindStringSubmatch(line)
 		if m != nil {
 			l.Unit = "ms"
-		} else if m = java8Pause.FindStringSubmatch(line); m != nil {
-			l.Unit = "s"
+		} else if started = started || java8Start.MatchString(line); !started {
+			continue
+		} else if m = java8Total.FindStringSubmatch(line); m != nil {
+			l.Unit, started = "s", false
 		} else {
 			continue
 		}
@@ -97,5 +115,5 @@ func jvmLog(text string) (*Times, error) {
 	if len(l.Values) == 0 {
 		return nil, errors.New("this GC log has no pauses: start Java with -Xlog:gc*")
 	}
-	return &l.Times, nil
+	return l.times(), nil
 }

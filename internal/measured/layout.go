@@ -36,7 +36,7 @@ func rows(text string, separator rune) iter.Seq[row] {
 			var line string
 			line, rest = cutRow(rest, separator)
 			r.line, next = next, next+1+strings.Count(line, "\n")
-			if line = strings.Trim(line, " \n"); line == "" || line[0] == '#' && !strings.HasPrefix(line[1:], string(separator)) || line[0] == '#' && separator == ' ' {
+			if line = strings.Trim(line, " \n"); line == "" || isComment(line, separator) {
 				continue
 			}
 			switch {
@@ -57,6 +57,11 @@ func rows(text string, separator rune) iter.Seq[row] {
 			}
 		}
 	}
+}
+
+// isComment tells a comment from a row whose first cell is "#" or "#1207".
+func isComment(line string, separator rune) bool {
+	return line[0] == '#' && (separator == ' ' || strings.HasPrefix(line, "# ") || !strings.ContainsRune(line, separator))
 }
 
 // cutRow cuts the first line from a text. It adds further lines only for a cell that is properly
@@ -170,7 +175,8 @@ type layout struct {
 	header    row // empty if there is none
 	first     row // the first row with values
 	column    int
-	metric    int // the column of k6 that names the metric of a row, or -1
+	blank     []int // other columns that are empty at the start, and may have times further down
+	metric    int   // the column of k6 that names the metric of a row, or -1
 }
 
 func layoutOf(text string, o Options) (l layout, err error) {
@@ -207,6 +213,11 @@ func layoutOf(text string, o Options) (l layout, err error) {
 	if l.metric, l.column = l.named("metric_name"), l.named("metric_value"); l.metric < 0 || l.column < 0 {
 		l.metric = -1
 		l.column, err = l.choose(numeric, all[start:], o)
+		for c := range l.header.cells {
+			if o.Column == "" && !slices.Contains(numeric, c) && !slices.ContainsFunc(all[start:], func(r row) bool { return !absent(r.at(c)) && !isNumber(r.at(c)) }) {
+				l.blank = append(l.blank, c)
+			}
+		}
 	}
 	return l, err
 }
@@ -229,7 +240,7 @@ var mistyped = regexp.MustCompile(`^[-<>~]?\d+([.,]\d+)? ?\pL{0,3}$`)
 
 // absent reports whether a cell says that nothing was measured.
 func absent(cell string) bool {
-	return strings.Trim(cell, "-") == "" || cell[0] > '9' && slices.Contains([]string{"nan", "null", "n/a", "na", "undefined"}, strings.ToLower(cell)) || cell == "#N/A"
+	return strings.Trim(cell, "-:+") == "" || cell[0] > '9' && slices.Contains([]string{"nan", "null", "n/a", "na", "undefined"}, strings.ToLower(cell)) || cell == "#N/A"
 }
 
 func (l layout) named(name string) int {
@@ -238,10 +249,7 @@ func (l layout) named(name string) int {
 
 // choose returns the column of the option, or the only one that can have times.
 func (l layout) choose(numeric []int, data []row, o Options) (int, error) {
-	var names []string
-	for _, c := range numeric {
-		names = append(names, fmt.Sprintf("%d (%.40q)", c+1, cmp.Or(l.header.at(c), l.first.at(c))))
-	}
+	names := l.names(numeric)
 	if o.Column != "" {
 		if c := l.named(o.Column); c >= 0 {
 			return c, nil
@@ -249,15 +257,34 @@ func (l layout) choose(numeric []int, data []row, o Options) (int, error) {
 		if n, err := strconv.Atoi(o.Column); err == nil && n >= 1 && n <= max(len(l.first.cells), len(l.header.cells)) {
 			return n - 1, nil
 		}
-		return 0, fmt.Errorf("there is no column %q; these have numbers: %s", o.Column, strings.Join(names, ", "))
+		return 0, fmt.Errorf("there is no column %q; these have numbers: %s", o.Column, names)
 	}
 	if len(l.first.cells) > 1 {
-		numeric = slices.DeleteFunc(numeric, func(c int) bool { return isAxis(data, c) })
+		numeric = slices.DeleteFunc(numeric, func(c int) bool { return isAxis(data, c) || l.isTimeOfDay(c) })
 	}
 	if len(numeric) != 1 {
-		return 0, fmt.Errorf("line %d: which column has the times: %s? To say it, %s", l.first.line, strings.Join(names, ", "), o.Ask("column", "with its number or name"))
+		return 0, whichColumn(l.first.line, names, o)
 	}
 	return numeric[0], nil
+}
+
+func (l layout) names(columns []int) string {
+	var names []string
+	for _, c := range columns {
+		names = append(names, fmt.Sprintf("%d (%.40q)", c+1, cmp.Or(l.header.at(c), l.first.at(c))))
+	}
+	return strings.Join(names, ", ")
+}
+
+func whichColumn(line int, names string, o Options) error {
+	return fmt.Errorf("line %d: which column has the times: %.600s? To say it, %s", line, names, o.Ask("column", "with its number or name"))
+}
+
+var durationName = regexp.MustCompile(`(?i)dur|dauer|elapsed|took|latency|run.?time`)
+
+// isTimeOfDay reports whether a column has values like 10:30:00, and its name does not call them durations.
+func (l layout) isTimeOfDay(c int) bool {
+	return clock.MatchString(l.first.at(c)) && !durationName.MatchString(l.header.at(c))
 }
 
 // isAxis reports whether a column numbers the rows, or has timestamps since 1970.

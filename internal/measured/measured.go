@@ -87,6 +87,7 @@ func Text(r io.Reader) (string, error) {
 
 var (
 	k6Summary   = regexp.MustCompile(`\bmed=(\S+)\s+max=\S+\s+p\((\d+)\)=(\S+)`)
+	jsonStart   = regexp.MustCompile(`^\s*(?:\{\s*"|\[\s*(?:[\[{"]|[\d.]+,\s))`)
 	pausesTitle = regexp.MustCompile(`^# pauses of \S+ or more in (\S+)`)
 )
 
@@ -95,8 +96,10 @@ func Parse(text string, o Options) (*Times, error) {
 	switch {
 	case strings.Contains(text, " ms clock, "):
 		return goTrace(text)
-	case strings.Contains(text, " GC(") || strings.Contains(text, " secs]") || strings.HasPrefix(text, "GC("):
+	case strings.Contains(text, " GC(") || strings.Contains(text, " secs]") || strings.Contains("\n"+text[:min(len(text), 4096)], "\nGC("):
 		return jvmLog(text)
+	case jsonStart.MatchString(text[:min(len(text), 100)]):
+		return nil, errors.New("this is JSON: export CSV instead, or write one time in each line, for example with jq")
 	case strings.Contains(text, " med="):
 		if m := k6Summary.FindStringSubmatch(text); m != nil {
 			return nil, fmt.Errorf("a summary of k6 has no single times: save them with k6 run --out csv=times.csv, or give the quantiles of your metric, as in p50=%s,p%s=%s", m[1], m[2], m[3])

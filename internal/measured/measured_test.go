@@ -41,6 +41,17 @@ var tables = map[string]struct {
 	"spreadsheet":      {text: "Jobs 2026;;\n;;\n#;Tag;Dauer (ms)\n1;01.12.2026;487,7\n2;01.12.2026;1.185\n3;01.12.2026;0\n4;01.12.2026;2,5\nTotal;;1675,2\n"},
 	"quoted":           {text: "at,duration_ms\n1796000000000,\"487.7\"\n1796000060000,\"1,185\"\n1796000120000,0\n1796000180000,2.5E+00\n"},
 	"line break":       {text: "note,ms\n\"two\nlines\",487.7\n5\" disk,1185\nb,0\nc,2.5\n"},
+	"# in a cell":      {text: "# by channel\nchannel,ms\nmail,487.7\n#ops,1185\n# a comment, 7\nmail,0\nmail,2.5\n"},
+	"a job named sum":  {text: "job,ms\nmail,487.7\nsum,1185\nmail,0\nmail,2.5\n\nMax,1185\nCount,4\n"},
+	"sum without name": {text: "job;ms\na;487,7\nb;1185\nc;0\nd;2,5\n;1675,2\n"},
+	"clock":            {text: "start,duration\n10:00:00,0:00:00.4877\n09:30:00,00:00:01.185\n11:00:00,0:00:00\n11:00:07,0:00:00.0025\n"},
+	"Markdown":         {text: "| job | ms |\n|---|---:|\n| a | 487.7 |\n| a | 1185 |\n| a | 0 |\n| a | 2.5 |\n"},
+	"psql":             {text: " took_ms\n---------\n 487.7\n 1185\n 0\n 2.5\n(4 rows)\n"},
+	"labels":           {text: "Time,\"job_seconds{q=\"\"a\"\"}\"\na,0.4877\nb,1.185\nc,0\nd,0.0025\n"},
+	"no decorators":    {text: "Using G1\nGC(0) Pause Full 487.7ms\nGC(1) Pause Young 1185ms\nGC(2) Pause Remark 0.000ms\nGC(2) Pause Cleanup 2.5ms\n"},
+	"stalls of ZGC":    {text: "[1s][gc] GC(0) Pause Mark Start 487.7ms\n[2s][gc] Allocation Stall (main) 1185ms\n[2s][gc] GC(0) Pause Mark End 0.000ms\n[3s][gc] Relocation Stall (pool-1 (a)) 2.5ms\n"},
+	"Java 8, split": {text: "1.0: [GC (Allocation Failure) 1.0: [ParNew\nDesired survivor size 8 bytes\n: 9K->1K(9K), 0.4 secs] 9K->2K(30K), 0.4877 secs] [Times: real=0.49 secs]\n" +
+		"2.0: [GC pause (young)\n, 1.185 secs]\n3.0: [GC concurrent-mark-end, 0.7 secs]\n4.0: [GC cleanup 2K->2K(30K), 0.0 secs]\n5.0: [Full GC (System.gc()) 2K->1K(30K), 0.0025 secs]\n"},
 	"unit by flag":     {"0.4877\n1.185\n0\n0.0025\n", Options{Unit: "s"}},
 	"column by flag":   {"60s 487.7 ms\n120s 1185 ms\n180s 0 ms\n240s 2.5 ms\n", Options{Column: "2"}},
 	"column by name":   {"wait (s)\twork (ms)\n7\t487.7\n3\t1185\n9\t0\n1\t2.5\n", Options{Column: "Work (ms)"}},
@@ -68,7 +79,11 @@ func TestNothingIsGuessed(t *testing.T) {
 		"-4ms\n5ms\n6ms\n":                      "line 1: expected a time",
 		"4.5ms\n5,5ms\n6.5ms\n":                 "line 2:",
 		"job,ms\na,5\nb,1,200\nc,9\nd,7\ne,8\n": "line 3: 3 columns, expected 2",
-		"at,took\n10:00,timeout\n10:01,4ms\n10:02,5ms\n10:03,6ms\n": "line 2: expected a time",
+		"at,took\n10:00,timeout\n10:01,4ms\n10:02,5ms\n10:03,6ms\n":      "line 2: expected a time",
+		"at,a,b\nx,4ms,\nx,,30s\nx,5ms,\nx,6ms,\n":                       "which column",
+		"at,a,b\n" + strings.Repeat("x,4ms,\n", sampleRows) + "x,,30s\n": "which column",
+		"{\"ms\": 4.5, \"n\": 1}\n{\"ms\": 5, \"n\": 1}\n":               "JSON",
+		"[\n 4.5,\n 5\n]\n":                 "JSON",
 		"4ms\n99999h\n":                     "is not between",
 		"PK\x03\x04\x00":                    "no text file",
 		"x: med=300ms max=2s p(90)=830ms":   "p50=300ms,p90=830ms",
@@ -95,6 +110,17 @@ func TestLogs(t *testing.T) {
 		if times, got := read(string(b), Options{}); times == nil || fmt.Sprintf("%s in %.1f s", got, times.Period) != want {
 			t.Errorf("%s: %s, %+v", file, got, times)
 		}
+	}
+}
+
+// The uptimes of two programs do not add up to a period, so the user must give the rate.
+func TestLogOfTwoPrograms(t *testing.T) {
+	var log string
+	for i := range 20 {
+		log += fmt.Sprintf("gc %d @%d.0s 0%%: 1+2+3 ms clock, 1+2/2/2+3 ms cpu\n", i, i+i%2*90_000)
+	}
+	if times, got := read(log, Options{}); times == nil || times.Period != 0 {
+		t.Errorf("%s: %+v", got, times)
 	}
 }
 

@@ -15,7 +15,7 @@ var units = func() map[string]float64 {
 	for seconds, names := range map[float64]string{
 		1e-9: "ns nanos nanosecond nanoseconds", 1e-6: "us µs μs usec micros microsecond microseconds",
 		1e-3: "ms msec msecs millis millisecond milliseconds", 1: "s sec secs second seconds",
-		60: "m min mins minute minutes", 3600: "h hour hours",
+		60: "m min mins minute minutes", 3600: "h hr hrs hour hours", 86400: "day days",
 	} {
 		for name := range strings.FieldsSeq(names) {
 			all[name] = seconds
@@ -36,6 +36,7 @@ var unitAtEnd = regexp.MustCompile(`[(\[](?:in )?(\pL+)[)\]]$|(?i:(?:^|[ _-])([m
 
 // UnitOf returns the unit at the end of the name of a column or metric, or "".
 func UnitOf(name string) string {
+	name, _, _ = strings.Cut(name, "{") // the labels of a series
 	if m := unitAtEnd.FindStringSubmatch(name); m != nil {
 		if unit := strings.ToLower(strings.Join(m[1:], "")); units[unit] > 0 {
 			return unit
@@ -48,6 +49,9 @@ func UnitOf(name string) string {
 type number struct{ digits, unit string }
 
 var spacedThousands = regexp.MustCompile(`^\d{1,3}([ '’]\d{3})+([.,]\d+)?$`)
+
+// clock matches a duration of a spreadsheet, such as 0:01:30.5.
+var clock = regexp.MustCompile(`^(\d+):([0-5]\d):([0-5]\d(?:\.\d+)?)$`)
 
 func scan(cell string) (n number, ok bool) {
 	cell = strings.TrimPrefix(cell, "+")
@@ -64,6 +68,7 @@ func scan(cell string) (n number, ok bool) {
 		n.digits = strings.NewReplacer(" ", "", "'", "", "’", "").Replace(n.digits)
 		return n, true
 	}
+	cell = clock.ReplaceAllString(cell, "${1}h${2}m${3}s")
 	if d, err := time.ParseDuration(cell); err == nil && d >= 0 { // such as 1m30s
 		return number{strconv.FormatInt(int64(d), 10) + "e-9", "s"}, true
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
+	"math"
 	"regexp"
 	"slices"
 	"strings"
@@ -37,7 +38,7 @@ func readTable(text string, o Options) (*Times, error) {
 	case len(l.first.cells) > 1:
 		t.Source = fmt.Sprintf("column %d", l.column+1)
 	}
-	cells, err := l.cells(text, metric, t)
+	cells, err := l.cells(text, metric, o, t)
 	if err != nil {
 		return nil, err
 	}
@@ -62,6 +63,10 @@ func readTable(text string, o Options) (*Times, error) {
 			return nil, err
 		}
 	}
+	if n := len(cells); endsWithSum(t.Values) {
+		t.Values = t.Values[:n-1]
+		t.Warnings = append(t.Warnings, fmt.Sprintf("Line %d was left out, because it is the sum of the others.", cells[n-1].line))
+	}
 	t.Unit = cmp.Or(strings.Join(seen, " and "), "s")
 	return t, nil
 }
@@ -72,7 +77,7 @@ var k6Time = regexp.MustCompile(`^((http_req|grpc_req|iteration|group|ws_session
 func (l layout) chooseMetric(text string, o Options) (string, error) {
 	all := map[string]bool{}
 	for r := range rows(text, l.separator) {
-		if r.line >= l.first.line && r.at(l.metric) != l.header.at(l.metric) && !isTotal(r) {
+		if r.line >= l.first.line && r.at(l.metric) != l.header.at(l.metric) && !isTotal(r) && !statistic.MatchString(r.at(0)) {
 			all[r.at(l.metric)] = true
 		}
 	}
@@ -89,14 +94,32 @@ func (l layout) chooseMetric(text string, o Options) (string, error) {
 // isTotal reports whether a row sums up the others, as in a spreadsheet.
 func isTotal(r row) bool {
 	label := strings.TrimSuffix(r.at(0), ":")
-	return label >= "A" && slices.ContainsFunc([]string{"total", "totals", "grand total", "subtotal", "sum", "average", "mean"}, func(w string) bool { return strings.EqualFold(w, label) })
+	return label >= "A" && slices.ContainsFunc([]string{"total", "totals", "grand total", "subtotal"}, func(w string) bool { return strings.EqualFold(w, label) })
+}
+
+// statistic matches the label of a row below a table. Further up, such a word can be the name of a job.
+var statistic = regexp.MustCompile(`^(?i:sum|summe|gesamt|somme|average|avg|mean|mittelwert|median|min(?:imum)?|max(?:imum)?|count|std\.? ?dev|p\d\d[\d.]*):?$`)
+
+// maxStatistics is the largest number of such rows.
+const maxStatistics = 10
+
+// rowCount matches the last line of psql.
+var rowCount = regexp.MustCompile(`^\(\d+ rows\)$`)
+
+// endsWithSum reports whether the last value is a total, whatever its label.
+func endsWithSum(values []float64) bool {
+	sum, n := 0.0, len(values)-1
+	for _, v := range values[:max(n, 0)] {
+		sum += v
+	}
+	return n >= 4 && slices.Min(values[:n]) < slices.Max(values[:n]) && sum > slices.Max(values[:n]) && math.Abs(values[n]/sum-1) < 1e-4
 }
 
 // cells returns the numbers of the column. It refuses any other text there, because a word such as
 // "timeout" may stand for the longest time.
-func (l layout) cells(text, metric string, t *Times) ([]cell, error) {
+func (l layout) cells(text, metric string, o Options, t *Times) ([]cell, error) {
 	all := make([]cell, 0, min(strings.Count(text, "\n"), MaxValues)+1)
-	skipped, firstSkipped := 0, 0
+	skipped, firstSkipped, body := 0, 0, 0 // body is the number of cells above the statistics
 	width := max(len(l.first.cells), len(l.header.cells))
 	if len(l.header.cells) > 1 && l.separator != ' ' {
 		width = len(l.header.cells)
@@ -106,7 +129,10 @@ func (l layout) cells(text, metric string, t *Times) ([]cell, error) {
 			continue
 		}
 		n, ok := scan(r.at(l.column))
-		switch {
+		switch other := slices.IndexFunc(l.blank, func(c int) bool { return isNumber(r.at(c)) }); {
+		case other >= 0 && !isTotal(r):
+			return nil, whichColumn(r.line, l.names([]int{l.column, l.blank[other]}), o)
+		case !ok && rowCount.MatchString(strings.Join(r.cells, " ")):
 		case absent(r.at(l.column)) || isTotal(r):
 			skipped, firstSkipped = skipped+1, cmp.Or(firstSkipped, r.line)
 		case r.at(width) != "":
@@ -114,8 +140,13 @@ func (l layout) cells(text, metric string, t *Times) ([]cell, error) {
 		case !ok:
 			return nil, fmt.Errorf("line %d: expected a time like 12.5ms, not %.40q", r.line, r.at(l.column))
 		case len(all) <= MaxValues: // add refuses the first value beyond the limit
-			all = append(all, cell{n, r.line})
+			if all = append(all, cell{n, r.line}); r.at(0) < "A" || !statistic.MatchString(r.at(0)) {
+				body = len(all)
+			}
 		}
+	}
+	if n := len(all) - body; n > 0 && n <= maxStatistics && body > 0 {
+		all, skipped, firstSkipped = all[:body], skipped+n, cmp.Or(firstSkipped, all[body].line)
 	}
 	if skipped > 0 {
 		t.Warnings = append(t.Warnings, fmt.Sprintf("Rows with a total or without a value were left out: %d, the first in line %d.", skipped, firstSkipped))

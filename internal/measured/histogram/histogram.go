@@ -21,8 +21,9 @@ import (
 
 var (
 	bucketLine = regexp.MustCompile(`(?m)^[ \t]*([\w:]+)_bucket\{.*\ble=".*\}\s+\d`)
-	// exemplar matches an addition of OpenMetrics that the parser refuses.
-	exemplar = regexp.MustCompile(` # \{.*$`)
+	// exemplar and timestamp match additions of OpenMetrics that the parser refuses.
+	exemplar  = regexp.MustCompile(` # \{.*$`)
+	timestamp = regexp.MustCompile(`( [\d.e+]+) [\d.e+]+$`)
 )
 
 // Is reports whether a text has the format of a page /metrics.
@@ -83,7 +84,7 @@ func parse(text, name string) ([]*dto.Metric, error) {
 	fmt.Fprintf(&own, "# TYPE %s histogram\n", name)
 	for line := range strings.Lines(text) {
 		if line = strings.TrimSpace(line); strings.HasPrefix(line, name+"_") {
-			own.WriteString(exemplar.ReplaceAllString(line, ""))
+			own.WriteString(timestamp.ReplaceAllString(exemplar.ReplaceAllString(line, ""), "$1"))
 		}
 		own.WriteByte('\n')
 	}
