@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"io/fs"
+	"iter"
 	"path"
 	"regexp"
 	"slices"
@@ -29,21 +30,21 @@ func (v *Inventory) follow(ctx context.Context, dir fs.FS, files []*codeFile) {
 		level = append(level, namedWrapper(name))
 	}
 	for n := 0; n < maxLevels && len(level) > 0; n++ {
-		byName := map[string][]*wrapper{}
 		for _, w := range level {
 			for _, i := range interfaces {
 				if i.implementedBy(w) {
 					w.types = append(slices.Clip(w.types), i.name)
 				}
 			}
-			name := strings.TrimRight(w.name, "?!")
-			byName[name] = append(byName[name], w)
 		}
-		added := make([][]*Lock, len(files))
+		s, contents, added := newSurvey(level), make([]string, len(files)), make([][]*Lock, len(files))
 		each(ctx, len(files), func(i int) {
 			content, _ := read(dir, files[i].name) // it was readable a moment ago
-			added[i] = files[i].findCallers(string(content), byName)
+			if text := string(content); s.read(files[i].name, text) {
+				contents[i] = text
+			}
 		})
+		each(ctx, len(files), func(i int) { added[i] = files[i].findCallers(contents[i], s) })
 		level = wrappersOf(slices.Concat(added...))
 	}
 }
@@ -69,17 +70,36 @@ func isWord(c byte) bool {
 	return c == '_' || c >= '0' && c <= '9' || c|0x20 >= 'a' && c|0x20 <= 'z' || c >= 0x80
 }
 
+// wordsIn yields the words of a text with their offsets.
+func wordsIn(content string) iter.Seq2[int, string] {
+	return func(yield func(int, string) bool) {
+		for at, end := 0, 0; at < len(content); at = end + 1 {
+			for end = at; end < len(content) && isWord(content[end]); {
+				end++
+			}
+			if end > at && !yield(at, content[at:end]) {
+				return
+			}
+		}
+	}
+}
+
 // findCallers adds the uses of wrappers to the locks of the file, and returns them. Separating code from
 // comments is slow, so it happens only after a name and its receiver fit.
-func (f *codeFile) findCallers(content string, byName map[string][]*wrapper) []*Lock {
+func (f *codeFile) findCallers(content string, s *survey) []*Lock {
 	before := len(f.locks)
-	c := caller{f, content, map[[2]string]bool{}}
-	for at, end := 0, 0; at < len(content); at = end + 1 {
-		for end = at; end < len(content) && isWord(content[end]); {
-			end++
+	c := caller{f, s, content, map[[2]string]bool{}}
+	aliases := s.defaultImports(f.name, content)
+	for at, word := range wordsIn(content) {
+		wrappers, aliased := aliases[word]
+		if !aliased {
+			wrappers = s.byName[word]
 		}
-		for _, w := range byName[content[at:end]] {
-			if open := c.opening(w, at, end); open > 0 && c.means(w, at, open) {
+		for _, w := range wrappers {
+			end := at + len(word)
+			if m := renamed.FindStringSubmatch(lineAfter(content, end)); m != nil && !aliased && c.importsWrapper(w) {
+				aliases[m[1]+m[2]] = append(aliases[m[1]+m[2]], w)
+			} else if open := c.opening(w, at, end); open > 0 && (aliased && receiverAt(content, at) == "" || !aliased && c.means(w, at, open)) {
 				if f.source == nil {
 					f.source = parse(path.Ext(f.name), content)
 				}
@@ -121,8 +141,11 @@ func (f *codeFile) addCaller(w *wrapper, at, open int) {
 		return
 	}
 	in := s.scopeOf(at)
+	if w.form == constructed && slices.Contains(w.makers, in.name) && w.inner.File == f.name {
+		return
+	}
 	for _, l := range f.locks {
-		sameObject := w.form == called && l.through != nil && l.through.form == constructed && l.through.class == w.class
+		sameObject := w.form == called && l.through != nil && l.through.form == constructed && l.through.class == w.class && l.scope == in.from
 		onListed := l.variable != "" && l.variable == receiverAt(s.code, at) && (l.inField || l.scope == in.from)
 		retries := l == w.inner && l.scope == in.from
 		if l.opening == open || sameObject || onListed || retries {
@@ -146,6 +169,7 @@ func (f *codeFile) addCaller(w *wrapper, at, open int) {
 // caller is a file that may use wrappers.
 type caller struct {
 	*codeFile
+	*survey
 	content string
 	linked  map[[2]string]bool // results of hasType
 }
@@ -173,7 +197,7 @@ func (c caller) opening(w *wrapper, at, end int) int {
 	switch {
 	case w.form == annotating && !decorator, strings.HasPrefix(rest, ".") && language != "ruby":
 		return 0
-	case language == "go" && w.form == constructed:
+	case language == "go" && w.form == constructed && w.name == w.class:
 		if strings.HasPrefix(rest, "{") && !strings.HasPrefix(rest, "{}") {
 			return end + 1
 		}
@@ -190,6 +214,8 @@ func (c caller) opening(w *wrapper, at, end int) int {
 			return end + len(name)
 		case spaced:
 			return end + len(name) + 1
+		case w.form == called && strings.HasSuffix(c.content[:at], "."):
+			return end + len(name)
 		}
 	}
 	return 0
@@ -199,6 +225,12 @@ func (c caller) opening(w *wrapper, at, end int) int {
 func lineBefore(content string, at int) string {
 	near := content[max(0, at-200):at]
 	return near[strings.LastIndexByte(near, '\n')+1:]
+}
+
+// lineAfter returns the start of the line after an offset.
+func lineAfter(content string, at int) string {
+	line, _, _ := strings.Cut(content[at:min(at+200, len(content))], "\n")
+	return line
 }
 
 var lastReceiver = regexp.MustCompile(`(\w*)(?:\.(?:new|getInstance|instance|INSTANCE))?(?:\([^()]*\))?[!?&]*\s*(?:\.|->|::)$`)
@@ -220,7 +252,13 @@ var (
 	commonName = regexp.MustCompile(`^(?:try|get|r|read|write|with|new|create|acquire|obtain)?(?:lock(?:ed|er|context|interruptibly)?|mutex|lease)(?:async)?$`)
 	// lockService matches names of objects that give locks by name.
 	lockService = regexp.MustCompile(`locker$|lock(?:ing)?(?:service|svc|manager|mgr|client|provider|factory|helper|utils?|template)$|(?:redis|redisson|dist|distributed)lock$`)
-	separators  = strings.NewReplacer("_", "", "-", "", ".", "", "!", "", "?", "")
+	// exclusiveName matches other names that few functions have.
+	exclusiveName = regexp.MustCompile(`exclusiv|singleton|serially|critical|onlyonce|oneatatime`)
+	// localTry matches the arguments of tryLock for a lock within one process, or on a file.
+	localTry = regexp.MustCompile(`^\s*(?:\d|[^,]*,\s*[\w.]*(?:[A-Z]{4}|[uU]nit)\s*\))`)
+	// onlyWork matches arguments that begin with a function, not with a key.
+	onlyWork   = regexp.MustCompile(`^(?:async\b|\(|function\b|\w+\))`)
+	separators = strings.NewReplacer("_", "", "-", "", ".", "", "!", "", "?", "")
 )
 
 // plainName makes lock_service and LockService equal.
@@ -246,11 +284,10 @@ func (c caller) means(w *wrapper, at, open int) bool {
 	case lockWord.MatchString(w.name) && !commonName.MatchString(plainName(w.name)):
 		return true
 	case w.form == constructed || w.class == "":
-		module := declaration{}.types(w.inner.File)[0]
 		if !own {
-			return c.hasType(on, module) && (language != "go" || !neighbour)
+			return c.hasType(on, moduleOf(w.inner.File)) && (language != "go" || !neighbour) || w.object != "" && on == w.object
 		}
-		return home || on == "" && (neighbour && language != "python" && language != "javascript" || c.imports(w.name, module))
+		return home || on == "" && (neighbour && language != "python" && language != "javascript" || c.importsWrapper(w))
 	case own && on == "" && language != "java" && language != "c#" && language != "ruby": // a method needs a receiver
 		return false
 	case own:
@@ -258,7 +295,31 @@ func (c caller) means(w *wrapper, at, open int) bool {
 	case language == "go" && hasArguments != (w.arity > 0):
 		return false
 	}
-	return slices.ContainsFunc(w.types, isType) || hasArguments && w.arity > 0 && lockService.MatchString(plainName(on))
+	return slices.ContainsFunc(w.types, isType) || hasArguments && w.arity > 0 && lockService.MatchString(plainName(on)) || c.nameSuffices(w, open, hasArguments)
+}
+
+// nameSuffices reports whether a method stands for the wrapper, although the type of its receiver is unknown.
+func (c caller) nameSuffices(w *wrapper, open int, hasArguments bool) bool {
+	name := plainName(w.name)
+	switch {
+	case c.rivals[strings.TrimRight(w.name, "?!")], w.name == "with_lock": // Active Record has this method
+		return false
+	case exclusiveName.MatchString(name):
+		return w.arity < 2 || !onlyWork.MatchString(lineAfter(c.content, open))
+	case !lockWord.MatchString(w.name) || !hasArguments || w.arity == 0 || localTry.MatchString(lineAfter(c.content, open)):
+		return false
+	}
+	return name != "lock" || path.Ext(c.name) == ".go" && w.arity > 1 && strings.Contains(lineAfter(c.content, open), ",")
+}
+
+// importsWrapper reports whether the file imports a wrapper from its module, or from a package above it.
+func (c caller) importsWrapper(w *wrapper) bool {
+	if w.inner == nil {
+		return c.imports(w.name, "")
+	}
+	return slices.ContainsFunc(append(strings.Split(path.Dir(w.inner.File), "/"), moduleOf(w.inner.File)), func(module string) bool {
+		return module != "." && c.imports(w.name, module)
+	})
 }
 
 var expressions sync.Map // by their text
@@ -278,7 +339,7 @@ func (c caller) hasLine(word, pattern string) bool {
 	found, known := c.linked[key]
 	if !known && strings.Contains(c.content, word) {
 		for line := range strings.Lines(c.content) {
-			if found = strings.Contains(line, word) && matches(pattern, line); found {
+			if found = strings.Contains(line, word) && matches(pattern, line) && !commentLine.MatchString(line); found {
 				break
 			}
 		}
@@ -298,15 +359,30 @@ func (c caller) imports(name, module string) bool {
 	if language := languages[path.Ext(c.name)]; language != "python" && language != "javascript" {
 		return c.hasLine(name, `^(?:import|use)\s.*\b`+name+`\b`) && !c.hasLine(name, `^import (?:java|kotlin)`)
 	}
-	return strings.Contains(c.content, module) && matches(`\b`+from+` import (?:\*|(?:\([^)]*|.*)\b`+name+`\b)|\b`+name+`\b[\w\s,]*\}?\s*(?:from|=\s*require\()\s*['"].*\b`+from+`\b`, c.content)
+	return strings.Contains(c.content, module) && matches(`\b`+from+` import (?:\*|(?:\([^)]*|.*)\b`+name+`\b)|\b`+name+`\b[\w\s,:]*\}?\s*(?:from|=\s*require\()\s*['"].*\b`+from+`\b`, c.content)
 }
 
-// hasType reports whether a receiver has the name of a type, or is declared with that type.
+// localLocks matches the modules of locks within one machine.
+const localLocks = `(?:sync|threading|asyncio|multiprocessing|concurrent\.locks)`
+
+var commentLine = regexp.MustCompile(`^\s*(?:# |//|/?\* )`)
+
+// hasType reports whether a receiver has the name of a type, or is declared with that type. A field
+// may have an underscore before the name of the parameter that sets it.
 func (c caller) hasType(receiver, name string) bool {
 	if plain := plainName(name); receiver == name || plainName(receiver) == strings.TrimSuffix(plain, "impl") && !commonName.MatchString(plain) {
 		return true
 	}
 	r, t := regexp.QuoteMeta(receiver), regexp.QuoteMeta(name)
-	return receiver != "" && !c.hasLine(name, `\b(?:sync|threading|asyncio|concurrent\.locks)\.`+t+`\b`) &&
-		c.hasLine(name, `\b`+t+`(?:<.*>)?\??\s+(?:as\s+)?\$?`+r+`\b|\b`+r+`\b[\s:=*&]+(?:new\s+)?(?:\w+\.)*(?:New)?`+t+`\b`)
+	if !commonName.MatchString(plainName(name)) {
+		r = `_*` + strings.TrimLeft(r, "_")
+	}
+	switch {
+	case receiver == "" || matches(`^`+localLocks+`$`, receiver) || c.hasLine(name, `\b`+localLocks+`(?:\.| import .*\b)`+t+`\b`):
+		return false
+	case c.hasLine(name, `\b`+t+`(?:<.*>)?\??\s+(?:as\s+)?\$?`+r+`\b|\b`+r+`\b[\s:=*&|]+(?:new\s+|Optional\[|Annotated\[|")?(?:\w+(?:\.|::))*(?:New)?`+t+`\b|^(?:import|\t)\s*`+r+` ".*/`+t+`"`):
+		return true
+	}
+	declaredHere := `\b` + r + `\s*(?::?=[^=]|: \w)|^(?:\t|var )` + r + ` +\S|\b[A-Z][\w<>]* \$?` + r + `\s*[;,)]|[(,] ?` + r + ` \*?[\w.]+[,)]`
+	return c.holders[newHolder(c.name, receiver, name)] && !c.hasLine(receiver, declaredHere)
 }

@@ -20,6 +20,7 @@ type declaration struct {
 
 var (
 	classLine  = regexp.MustCompile(`\b(?:class|object|module|trait|interface)\s+(?:\w+::)*([A-Za-z_]\w*)(.*)`)
+	inherits   = regexp.MustCompile(`^\s+(?:extends|implements|:)\s`)
 	typeName   = regexp.MustCompile(`\b[A-Z]\w+`)
 	goMethod   = regexp.MustCompile(`(?m)^func\s*\(\s*(?:\w+\s+)?\*?(\w+)[^)]*\)\s*(\w+)`)
 	generics   = regexp.MustCompile(`<[^<>]*>`)
@@ -33,6 +34,9 @@ func (s *source) declare(in scope) declaration {
 	for _, row := range in.outer {
 		line := s.lineText(row)
 		if m := classLine.FindStringSubmatch(line); m != nil {
+			for next := row + 1; next < len(s.line) && inherits.MatchString(s.lineText(next)); next++ {
+				m[2] += s.lineText(next)
+			}
 			d.class, d.parents = m[1], slices.DeleteFunc(typeName.FindAllString(generics.ReplaceAllString(m[2], ""), -1), commonBase.MatchString)
 			break
 		}
@@ -114,13 +118,14 @@ func arity(list string) int {
 }
 
 // implementedBy reports whether the interface has the method of a wrapper, and only methods of its class.
+// These may stand in other files, so a word for a lock in the name of the interface is enough, too.
 func (i goInterface) implementedBy(w *wrapper) bool {
 	if n, ok := i.arity[w.name]; !ok || n != w.arity {
 		return false
 	}
 	for name := range i.arity {
 		if !slices.Contains(w.methods, name) {
-			return false
+			return w.class != "" && lockWord.MatchString(i.name)
 		}
 	}
 	return true

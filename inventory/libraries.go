@@ -108,6 +108,9 @@ var libraries = []library{
 	pythonLockClass("redis-py", "redis"),
 	{name: "etcd", in: "python", marks: "etcd3", take: `\b(?i:\w*etcd\w*|client)\.lock\(`,
 		acquire: `{lock}acquire\(`, release: `{lock}release\(`},
+	{name: "redis-py", in: "python", marks: ".lock(", // a client from another file
+		take: `\b(?i:\w*(?:cache|store|conn|connection|rds|rdb|kv)|r)(?:\([^()]*\))?\.lock\(`, args: `,\s*(?:blocking_)?timeout\s*=`,
+		ttl: pythonLock("", "", "").ttl, acquire: pythonLock("", "", "").acquire, release: `{lock}release\(`},
 	{name: "Consul", in: "python", marks: "consul", byHand: true, take: `\.kv\.put\(`, args: `\bacquire\s*=`, returnsResult: true},
 	{name: "Redlock", in: "python", marks: "redlock Redlock", take: `\b(?i:dlm|\w*redlock\w*|\w*lock_manager)\.lock\(|\bRedlock\(\s*key=`},
 	{name: "tooz", in: "python", marks: "tooz coordination", take: `\b(?i:\w*coord\w*)\.get_lock\(`},
@@ -158,6 +161,7 @@ var libraries = []library{
 
 	// Ruby
 	{name: "redlock-rb", in: "ruby", marks: "Redlock", take: `\b(?i:\w*(?:lock|dlm)\w*)\.lock!?\(`},
+	{name: "redlock-rb", in: "ruby", marks: "redlock REDLOCK lock_manager LOCK_MANAGER", take: `\b(?i:\w*redlock\w*|lock_manager)\.lock!?\(`, args: `,\s*(?:\d[\d_]{2}|.*(?i:ttl|_ms))`},
 	{name: "Suo", in: "ruby", marks: "Suo::", take: `\bSuo::Client::\w+\.new\(`, release: `{lock}unlock\(`},
 	{name: "activejob-uniqueness", in: "ruby", marks: ":until_ :while_", take: `\bunique\(`, args: `^\s*:(?:until|while)_`},
 	{name: "with_advisory_lock", in: "ruby", marks: "with_advisory_lock", take: `\bwith_advisory_lock(?:_result)?!?\(`},

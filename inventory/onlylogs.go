@@ -26,7 +26,7 @@ func (x *site) onlyLogs(start, end int) bool {
 			return false
 		}
 		result = regexp.QuoteMeta(m[2])
-		failed := `(?:if\s*\(?\s*(?:!|not\s)|unless\s)\s*` + result + `\b`
+		failed := `(?:if\s*\(?\s*(?:err != nil \|\| )?(?:!|not\s)|unless\s)\s*` + result + `\b|if\s*\(?` + result + `(?: is None| ===? (?:null|false|False)|\.nil\?)`
 		if m[2] == "err" {
 			failed, result = `^[\s;]*(?:if )?err != nil`, ""
 		}

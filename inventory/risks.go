@@ -92,6 +92,9 @@ var (
 // start returns the offset of the expression on which a method is called.
 func (s *source) start(at int) int {
 	before := s.text[s.statement(at):at]
+	if strings.HasSuffix(before, "$") { // a variable of PHP
+		return at - 1
+	}
 	if strings.IndexByte(".-:", s.text[at]) < 0 && !strings.HasSuffix(before, ".") && !strings.HasSuffix(before, ">") {
 		return at
 	}
@@ -125,7 +128,7 @@ func (p *pattern) inspect(s *source, file string, at, end int) *Lock {
 	before := s.text[from:at]
 	start := s.start(at)
 	x := &site{pattern: p, source: s, in: s.scopeOf(at), found: map[*Kind]int{}}
-	if !p.args.MatchString(args) {
+	if !p.args.MatchString(args) || x.neverTakes(before, after) {
 		return nil
 	}
 	if p.byHand && !s.meansLock(at, s.text[from:after], file, x.in) {

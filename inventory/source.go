@@ -232,7 +232,7 @@ func (s *source) scopeOf(at int) scope {
 	}
 	for i := row; i >= 0 && (i == row || width > 0); i-- {
 		w, first := s.indent(i)
-		if first == 0 || i < row && w >= width {
+		if first == 0 || i < row && (w >= width || inherits.MatchString(s.lineText(i))) {
 			continue
 		}
 		if i < row && strings.IndexByte(")}]{", first) >= 0 { // a line such as "} else {": its block begins further up, with the same indentation

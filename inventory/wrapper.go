@@ -19,33 +19,40 @@ const (
 
 // wrapper is code of the user that takes a lock for its callers.
 type wrapper struct {
-	name    string
-	form    form
-	class   string   // "" for a plain function
-	types   []string // names by which callers know the class or the module
-	methods []string // in Go: the methods of the class in its file
-	arity   int
-	inner   *Lock    // the lock that it takes; nil if the register names the wrapper
-	rules   *pattern // the risks of a caller
+	name      string
+	form      form
+	class     string   // "" for a plain function
+	types     []string // names by which callers know the class or the module
+	methods   []string // in Go: the methods of the class in its file
+	makers    []string // in Go: the functions in its file that return an object of the class
+	object    string   // in JavaScript: the variable whose object literal has the function
+	isDefault bool     // in JavaScript: it is the default export
+	arity     int
+	inner     *Lock    // the lock that it takes; nil if the register names the wrapper
+	rules     *pattern // the risks of a caller
 }
 
 // Patterns for what a function does with its lock.
 var (
-	inlineWork  = regexp.MustCompile(`=>|\s->|\)->\s*\{|\b(?:function|func|lambda|delegate)\b|\)\s*\{`)
-	resource    = regexp.MustCompile(`^\s*try\s*\(`)
-	cleansUp    = regexp.MustCompile(`(?i)\bdefer\b(?:.*|\s+func\((?s:.{0,200}))(?:unlock|release)|\b(?:finally|ensure)\b(?s:.{0,300})(?:unlock|release|\.del)`)
-	anyRelease  = `\b(?i:\w*unlock\w*|release(?:_?lock)?(?:async)?)\(`
-	releasing   = regexp.MustCompile(anyRelease)
-	handsBack   = regexp.MustCompile(`\breturn\s+(?:func\(|(?:async\s*)?\(\)\s*[=-]>|lambda:)(?s:.{0,200}?)` + anyRelease)
-	returning   = regexp.MustCompile(`(?:\breturn\b|=>|\bfun\b.*=)[^=]*$`)
-	yields      = regexp.MustCompile(`\byield\b|[(, ]&\w*\)`)
-	lastInRuby  = regexp.MustCompile(`^(?:\s|end\b)*$`)
-	constructor = regexp.MustCompile(`^(?:__init__|__a?enter__|__call__|initialize|constructor|__construct)$`)
-	keyName     = regexp.MustCompile(`(?i)key|name|id$|resource|path`)
-	notTaking   = regexp.MustCompile(`(?i)unlock|release|renew|extend|refresh|^_?(?:is|has)_?lock`)
-	saysResult  = regexp.MustCompile(`\b(?:bool|[bB]oolean)\b|\berror\s*\{`)
-	throws      = regexp.MustCompile(`\b(?:throw|raise)\b`)
-	pointcut    = regexp.MustCompile(`@annotation\(\s*(?:\w+\.)*(\w+)|[aA]nnotation\([^()]*?(\w+)(?:\.|::)class`)
+	inlineWork    = regexp.MustCompile(`=>|\s->|\)->\s*\{|\b(?:function|func|lambda|delegate)\b|\)\s*\{`)
+	resource      = regexp.MustCompile(`^\s*try\s*\(`)
+	cleansUp      = regexp.MustCompile(`(?i)\bdefer\b(?:.*|\s+func\((?s:.{0,200}))(?:unlock|release)|\b(?:finally|ensure)\b(?s:.{0,300})(?:unlock|release|\.del)`)
+	anyRelease    = `\b(?i:\w*unlock\w*|release(?:_?lock)?(?:async)?)\(`
+	releasing     = regexp.MustCompile(anyRelease)
+	handsBack     = regexp.MustCompile(`\breturn\s+(?:func\(|(?:async\s*)?\(\)\s*[=-]>|lambda:)(?s:.{0,200}?)` + anyRelease)
+	returning     = regexp.MustCompile(`(?:\breturn\b|=>|\bfun\b.*=)[^=]*$`)
+	returnsStruct = regexp.MustCompile(`\breturn &?[\w.]*(?i:lock|locker|mutex|lease|guard|handle)\{`)
+	yields        = regexp.MustCompile(`\byield\b|[(, ]&\w*\)`)
+	lastInRuby    = regexp.MustCompile(`^(?:\s|end\b)*$`)
+	constructor   = regexp.MustCompile(`^(?:__init__|__a?enter__|__call__|initialize|constructor|__construct)$`)
+	keyName       = regexp.MustCompile(`(?i)key|name|id$|resource|path`)
+	notTaking     = regexp.MustCompile(`(?:^|_)un[lL]ock|Un[lL]ock|(?i:release|renew|extend|refresh|^_?(?:is|has)_?lock)`)
+	saysResult    = regexp.MustCompile(`\b(?:bool|[bB]oolean)\b|\berror\s*\{`)
+	refuses       = regexp.MustCompile(`\breturn (?:None|False|false|null|nil)\b`)
+	workName      = regexp.MustCompile(`(?i)callback|action|supplier|runnable|callable|^(?:cb|fn)$`)
+	objectLiteral = regexp.MustCompile(`\bconst (\w+)[^=\n]*= \{`)
+	throws        = regexp.MustCompile(`\b(?:throw|raise)\b`)
+	pointcut      = regexp.MustCompile(`@annotation\(\s*(?:\w+\.)*(\w+)|[aA]nnotation\((?:[^()]|\(\))*?(\w+)(?:\.|::)class`)
 )
 
 // wrappers returns the ways in which other code can take the lock l through the function around it. The
@@ -57,6 +64,10 @@ func (x *site) wrappers(l *Lock, start, end int) []*wrapper {
 	d := x.declare(x.in)
 	rest := x.code[start:max(end, x.in.to)]
 	w := &wrapper{name: d.name, class: d.class, types: d.types(l.File), methods: d.methods, arity: len(d.params), inner: l}
+	if m := objectLiteral.FindStringSubmatch(x.in.owners); m != nil {
+		w.object = m[1]
+	}
+	w.isDefault = d.class == "" && languages[x.ext] == "javascript" && matches(`(?:export default|module\.exports =) (?:async )?(?:function )?`+regexp.QuoteMeta(d.name)+`\b`, x.code)
 	rules := library{name: x.name, untilCommit: x.untilCommit || strings.Contains(l.Code, "xact")}
 	named := lockWord.MatchString(d.name) || acquires.MatchString(d.name) ||
 		lockWord.MatchString(d.class) && (mayAcquire.MatchString(d.name) || d.constructs())
@@ -69,7 +80,7 @@ func (x *site) wrappers(l *Lock, start, end int) []*wrapper {
 		return nil
 	case named, returned && !releasing.MatchString(rest), handsBack.MatchString(rest):
 		rules.encloses, rules.release = x.encloses, anyRelease
-		rules.returnsResult = !x.encloses && !throws.MatchString(rest) && (returned && x.returnsResult || saysResult.MatchString(d.head) || strings.HasPrefix(d.name, "try"))
+		rules.returnsResult = !x.encloses && !throws.MatchString(rest) && (x.returnsResult && (returned || x.ext != ".go" && refuses.MatchString(rest)) || saysResult.MatchString(d.head) || strings.HasPrefix(d.name, "try"))
 		if returned && len(x.calls(x.acquire)) == 0 { // the caller gets the lock object of the library
 			rules.acquire, rules.reports = x.acquire, x.reports
 		}
@@ -105,7 +116,14 @@ func (x *site) forms(w *wrapper, d declaration, rest string) (all []*wrapper) {
 		if w.rules.returnsResult {
 			rules.acquire = `{lock}` + regexp.QuoteMeta(d.name) + `\(`
 		}
-		as(constructed, d.class, compile(rules))
+		if x.ext == ".go" {
+			for _, m := range regexp.MustCompile(`(?m)^func (\w+)\(.*\) \(?\*?`+regexp.QuoteMeta(d.class)+`\b`).FindAllStringSubmatch(x.code, -1) {
+				w.makers = append(w.makers, m[1])
+			}
+		}
+		for _, name := range append([]string{d.class}, w.makers...) {
+			as(constructed, name, compile(rules))
+		}
 	}
 	if !d.constructs() {
 		all = append(all, w)
@@ -130,7 +148,8 @@ func (x *site) doesOwnWork(start, end int) bool {
 // returnsLock reports whether the function returns the result of the call.
 func (x *site) returnsLock(start, end int) bool {
 	rest := x.code[end:max(end, x.in.to)]
-	if returning.MatchString(x.code[x.statement(start):start]) || x.ext == ".rb" && lastInRuby.MatchString(rest) {
+	if returning.MatchString(x.code[x.statement(start):start]) || x.ext == ".rb" && lastInRuby.MatchString(rest) ||
+		x.ext == ".go" && returnsStruct.MatchString(x.in.around) {
 		return true
 	}
 	return x.lock != "" && x.lock != "err" && x.lock != "_" && regexp.MustCompile(`\breturn\b.*\b`+regexp.QuoteMeta(x.lock)+`\b`).MatchString(rest)
@@ -142,6 +161,12 @@ func (x *site) runsWorkOfCaller(d declaration, rest, call string, named bool) bo
 		return true
 	}
 	names := slices.Concat(d.params, d.captured)
+	if languages[x.ext] == "java" && strings.Contains(rest, ".proceed(") && pointcut.MatchString(x.text) ||
+		slices.ContainsFunc(names, func(n string) bool {
+			return workName.MatchString(n) && matches(`\W`+regexp.QuoteMeta(n)+`\.(?i:do|run|exec|handle|process|call)\w*\(`, rest)
+		}) {
+		return true
+	}
 	if len(names) == 0 {
 		return false
 	}
@@ -157,9 +182,26 @@ func (x *site) runsWorkOfCaller(d declaration, rest, call string, named bool) bo
 
 // types returns the names by which other files may refer to the class or the module of a function.
 func (d declaration) types(file string) []string {
+	return append([]string{cmp.Or(d.class, moduleOf(file))}, d.parents...)
+}
+
+func moduleOf(file string) string {
 	module := strings.TrimSuffix(path.Base(file), path.Ext(file))
 	if module == "index" || module == "__init__" || path.Ext(file) == ".go" {
-		module = path.Base(path.Dir(file))
+		return path.Base(path.Dir(file))
 	}
-	return append([]string{cmp.Or(d.class, module)}, d.parents...)
+	return module
+}
+
+// Patterns for code that gets the object of a lock only to release it or to ask about it.
+var (
+	onlyAsks    = regexp.MustCompile(`^\s*(?:\.|->)(?i:(?:force_?)?(?:unlock|release)(?:async)?|(?:is_?)?locked|isHeld\w*|owned)\(`)
+	releaseOnly = regexp.MustCompile(`^(?i:_?(?:force_?)?(?:un_?lock|release(?:\w*lock)?)|is_?(?:locked|held\w*))$`)
+)
+
+// neverTakes reports whether the call that ends at an offset makes an object that does not take its lock.
+func (x *site) neverTakes(before string, end int) bool {
+	rest := x.code[end:max(end, x.in.to)]
+	return x.acquire != "" && (onlyAsks.MatchString(rest) ||
+		releaseOnly.MatchString(x.in.name) && !scoped.MatchString(before) && !matches(`(?:\.|->)(?i:(?:try)?lock|acquire|get|block)\w*\(|\bwith\s`, rest))
 }

@@ -11,12 +11,19 @@ import (
 	"golang.org/x/text/encoding/unicode"
 )
 
-func TestWrappers(t *testing.T) {
-	text, err := os.ReadFile("testdata/wrappers.txt")
-	if err != nil {
-		t.Fatal(err)
+func codeBases(t testing.TB) (all []string) {
+	for _, name := range []string{"basics", "frameworks", "layers", "lookalikes"} {
+		text, err := os.ReadFile("testdata/wrappers/" + name + ".txt")
+		if err != nil {
+			t.Fatal(err)
+		}
+		all = append(all, strings.Split(string(text), "\n=== ")[1:]...)
 	}
-	for _, part := range strings.Split(string(text), "\n=== ")[1:] {
+	return all
+}
+
+func TestWrappers(t *testing.T) {
+	for _, part := range codeBases(t) {
 		for _, newline := range []string{"\n", "\r\n"} {
 			files, code := strings.Split(part, "\n--- "), fstest.MapFS{}
 			var want []string
@@ -24,7 +31,7 @@ func TestWrappers(t *testing.T) {
 				lines := strings.Split(file, "\n")
 				code[lines[0]] = &fstest.MapFile{Data: []byte(strings.Join(lines[1:], newline) + newline)}
 				for n, line := range lines {
-					if _, risks, ok := strings.Cut(line, " LOCK"); ok {
+					if _, risks, ok := strings.Cut(strings.Replace(line, "// LOCK", "# LOCK", 1), "# LOCK"); ok {
 						want = append(want, fmt.Sprintf("%s:%d%s", lines[0], n, risks))
 					}
 				}
@@ -102,11 +109,7 @@ func TestFingerprintSurvivesAMove(t *testing.T) {
 
 // No code, however broken, makes the search panic.
 func FuzzSearch(f *testing.F) {
-	text, err := os.ReadFile("testdata/wrappers.txt")
-	if err != nil {
-		f.Fatal(err)
-	}
-	for _, file := range strings.Split(string(text), "\n--- ")[1:] {
+	for _, file := range strings.Split(strings.Join(codeBases(f), "\n"), "\n--- ")[1:] {
 		name, code, _ := strings.Cut(file, "\n")
 		f.Add(name[strings.LastIndexByte(name, '.'):], code)
 	}
