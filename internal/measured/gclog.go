@@ -73,7 +73,7 @@ func goTrace(text string) (*Times, error) {
 }
 
 var (
-	jvmPause  = regexp.MustCompile(`(?:GC\(\d+\) (?:[YyO]: )?Pause|(?:Allocation|Relocation) Stall \().* ` + logDigits + `ms\b`)
+	jvmPause  = regexp.MustCompile(`^(?:GC\(\d+\) (?:[YyO]: )?Pause |(?:Allocation|Relocation) Stall \()`)
 	jvmUptime = regexp.MustCompile(`\[` + logDigits + `(s|ms|ns) *\]|` + logDigits + `: \[(?:Full )?GC`)
 	jvmDate   = regexp.MustCompile(`\d{4}-\d\d-\d\dT[\d:.]+[+-]\d{4}`)
 	// Java 8 nests the times of phases in a pause. The last one after a comma is the total. Some flags
@@ -81,6 +81,31 @@ var (
 	java8Start = regexp.MustCompile(`\[(?:Full )?GC (?:\(|pause|remark|cleanup)`)
 	java8Total = regexp.MustCompile(`.*, ` + logDigits + ` secs\]`)
 )
+
+// pauseIn returns the milliseconds of the pause that a line of -Xlog reports, or "". Plain searches come
+// first, because a pattern for the whole line takes seconds for a million lines.
+func pauseIn(line string) string {
+	at := strings.Index(line, "GC(")
+	if at < 0 {
+		at = max(0, strings.Index(line, " Stall (")-len("Allocation"))
+	}
+	end := strings.LastIndex(line, "ms")
+	if end < at || !jvmPause.MatchString(line[at:]) {
+		return ""
+	}
+	if before := strings.TrimRight(line[:end], "0123456789.,"); strings.HasSuffix(before, " ") {
+		return line[len(before):end]
+	}
+	return ""
+}
+
+func dateIn(line string) (time.Time, bool) {
+	if strings.Count(line, ":") < 2 {
+		return time.Time{}, false
+	}
+	date, err := time.Parse("2006-01-02T15:04:05-0700", jvmDate.FindString(line))
+	return date, err == nil
+}
 
 // jvmLog reads the output of -Xlog:gc, -Xlog:gc*, or -Xloggc of Java 8. Concurrent phases are no pauses.
 // A stall of ZGC is one, because the thread that waits for memory may hold the lock.
@@ -91,24 +116,24 @@ func jvmLog(text string) (*Times, error) {
 		if l.line++; !started && !strings.Contains(line, "GC") && !strings.Contains(line, "[gc") && !strings.Contains(line, " Stall (") {
 			continue
 		}
-		if date, err := time.Parse("2006-01-02T15:04:05-0700", jvmDate.FindString(line)); err == nil {
+		if date, ok := dateIn(line); ok {
 			l.at(float64(date.UnixMilli()) / 1000)
 		} else if m := jvmUptime.FindStringSubmatch(line); m != nil && m[1] != "" {
 			l.at(logNumber(m[1]) * units[m[2]])
 		} else if m != nil {
 			l.at(logNumber(m[3]))
 		}
-		m := jvmPause.FindStringSubmatch(line)
-		if m != nil {
+		length := pauseIn(line)
+		if length != "" {
 			l.Unit = "ms"
 		} else if started = started || java8Start.MatchString(line); !started {
 			continue
-		} else if m = java8Total.FindStringSubmatch(line); m != nil {
-			l.Unit, started = "s", false
+		} else if m := java8Total.FindStringSubmatch(line); m != nil {
+			length, l.Unit, started = m[1], "s", false
 		} else {
 			continue
 		}
-		if err := l.add(l.line, m[1], logNumber(m[1])*units[l.Unit]); err != nil {
+		if err := l.add(l.line, length, logNumber(length)*units[l.Unit]); err != nil {
 			return nil, err
 		}
 	}

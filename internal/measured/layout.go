@@ -260,7 +260,7 @@ func (l layout) choose(numeric []int, data []row, o Options) (int, error) {
 		return 0, fmt.Errorf("there is no column %q; these have numbers: %s", o.Column, names)
 	}
 	if len(l.first.cells) > 1 {
-		numeric = slices.DeleteFunc(numeric, func(c int) bool { return isAxis(data, c) || l.isTimeOfDay(c) })
+		numeric = slices.DeleteFunc(slices.Clone(numeric), func(c int) bool { return isAxis(data, c) || l.isTimeOfDay(c) })
 	}
 	if len(numeric) != 1 {
 		return 0, whichColumn(l.first.line, names, o)

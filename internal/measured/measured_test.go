@@ -52,6 +52,8 @@ var tables = map[string]struct {
 	"stalls of ZGC":    {text: "[1s][gc] GC(0) Pause Mark Start 487.7ms\n[2s][gc] Allocation Stall (main) 1185ms\n[2s][gc] GC(0) Pause Mark End 0.000ms\n[3s][gc] Relocation Stall (pool-1 (a)) 2.5ms\n"},
 	"Java 8, split": {text: "1.0: [GC (Allocation Failure) 1.0: [ParNew\nDesired survivor size 8 bytes\n: 9K->1K(9K), 0.4 secs] 9K->2K(30K), 0.4877 secs] [Times: real=0.49 secs]\n" +
 		"2.0: [GC pause (young)\n, 1.185 secs]\n3.0: [GC concurrent-mark-end, 0.7 secs]\n4.0: [GC cleanup 2K->2K(30K), 0.0 secs]\n5.0: [Full GC (System.gc()) 2K->1K(30K), 0.0025 secs]\n"},
+	"row numbers last": {text: "TOOK_S,n\n0.4877,0\n1.185,1\n0,2\n0.0025,3\n"},
+	"row of units":     {text: "job,took\n-,s\na,0.4877\nb,1.185\nc,0\nd,0.0025\n"},
 	"unit by flag":     {"0.4877\n1.185\n0\n0.0025\n", Options{Unit: "s"}},
 	"column by flag":   {"60s 487.7 ms\n120s 1185 ms\n180s 0 ms\n240s 2.5 ms\n", Options{Column: "2"}},
 	"column by name":   {"wait (s)\twork (ms)\n7\t487.7\n3\t1185\n9\t0\n1\t2.5\n", Options{Column: "Work (ms)"}},

@@ -32,7 +32,7 @@ func Seconds(unit string) (float64, bool) {
 
 // unitAtEnd matches "time (ms)", "job_seconds" and "durationMs". Short words such as "min" and "us"
 // have other meanings, so they need brackets.
-var unitAtEnd = regexp.MustCompile(`[(\[](?:in )?(\pL+)[)\]]$|(?i:(?:^|[ _-])([mnµμ]s|secs?|millis|\pL*seconds|minutes))$|_(u?s)$|[a-z](Ms|Millis|Seconds)$`)
+var unitAtEnd = regexp.MustCompile(`[(\[](?:in )?(\pL+)[)\]]$|(?i:(?:^|[ _-])([mnµμ]s|secs?|millis|\pL*seconds|minutes))$|(?i:_(s))$|_(us)$|^(s)$|[a-z](Ms|Millis|Seconds)$`)
 
 // UnitOf returns the unit at the end of the name of a column or metric, or "".
 func UnitOf(name string) string {
