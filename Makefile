@@ -27,7 +27,8 @@ chaos: deps build
 	./chaos versus
 
 # Tests mostly wait for real servers, so several tests run at the same time.
-AT_ONCE := -parallel $(shell expr 3 \* $$(nproc))
+# On a busy machine, a package can take longer than the default limit of 10 minutes.
+AT_ONCE := -parallel $(shell expr 3 \* $$(nproc)) -timeout 40m
 
 # Packages with many goroutines are tested with the race detector.
 RACY := ./runner ./history ./faults ./host ./workloads ./cluster/local/... ./cluster/record ./cluster/remote ./cluster/witness ./serve/play

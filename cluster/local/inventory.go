@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
 	"os/exec"
 	"slices"
 	"strings"
@@ -49,7 +50,7 @@ func Inventory(ctx context.Context) []Part {
 func faketime() string {
 	m := clock.FindFaketime()
 	if program, err := redisserver.Find(); err == nil {
-		if err := m.Probe(program); err != nil {
+		if err := m.Probe(program, os.TempDir()); err != nil {
 			return "not used: " + err.Error()
 		}
 	}

@@ -75,10 +75,6 @@ func openIn(base string) (*Machine, error) {
 	if err := addressable(links.ProbeSource); err != nil {
 		return nil, err
 	}
-	clocks, err := clock.MethodFor(redisserver.Service.Find())
-	if err != nil {
-		return nil, err
-	}
 	if err := process.MakeBase(base); err != nil {
 		return nil, err
 	}
@@ -87,7 +83,7 @@ func openIn(base string) (*Machine, error) {
 		NewHost: func(name string, in io.WriteCloser, out io.Reader, events func(host.Event)) host.Host {
 			return host.NewClient(name, in, out, events)
 		},
-		clusters: map[*Cluster]bool{}, clocks: clocks, toxi: links.NewToxiproxy(), limits: defaultLimits,
+		clusters: map[*Cluster]bool{}, toxi: links.NewToxiproxy(), limits: defaultLimits,
 	}
 	var sweepErr error
 	m.swept, sweepErr = Sweep(base)
@@ -96,6 +92,9 @@ func openIn(base string) (*Machine, error) {
 	}
 	if m.work, err = process.NewWorkdir(base); err != nil {
 		return nil, err
+	}
+	if m.clocks, err = clock.MethodFor(redisserver.Service.Find(), m.work.Dir); err != nil {
+		return nil, errors.Join(err, m.work.Remove())
 	}
 	m.spawn = process.NewSpawner(m.work.Note)
 	m.template = postgres.NewTemplate(m.work.Dir, m.spawn)

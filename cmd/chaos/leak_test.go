@@ -51,6 +51,9 @@ func TestLeaks(t *testing.T) {
 			t.Fatal(err)
 		}
 		ports := c.listening(t, wait)
+		if round == rounds-1 && seen+len(ports) == 0 { // on a busy machine, all signals came before the first server
+			eventually(t, func() bool { ports = c.listening(t, 0); return len(ports) > 0 })
+		}
 		seen += len(ports)
 		if err := c.cmd.Process.Signal(signal); err != nil {
 			t.Fatal(err)

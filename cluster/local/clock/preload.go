@@ -22,12 +22,12 @@ const preloadLimit = 5 * time.Second
 // their allocator directly, as Debian's Valkey does, and has no effect on a static program.
 //
 // Without a port, the server sets itself up, logs that it cannot listen, and ends. Its log must
-// then show the year of the faked clock.
-func (m Method) Probe(program string) error {
+// then show the year of the faked clock. Its files go into a new directory below work.
+func (m Method) Probe(program, work string) error {
 	if m.Lib == "" {
 		return nil
 	}
-	dir, err := os.MkdirTemp("", "lockchaos-preload") // also takes a core dump
+	dir, err := os.MkdirTemp(work, "lockchaos-preload") // also takes a core dump
 	if err != nil {
 		return err
 	}
@@ -62,12 +62,12 @@ func (m Method) Probe(program string) error {
 
 // MethodFor is like FindMethod, but falls back to ByShift if a server program fails the Probe.
 // program is empty if no server is installed.
-func MethodFor(program string) (Method, error) {
+func MethodFor(program, work string) (Method, error) {
 	m, err := FindMethod()
 	if err != nil || program == "" {
 		return m, err
 	}
-	switch err := m.Probe(program); {
+	switch err := m.Probe(program, work); {
 	case err == nil:
 		return m, nil
 	case os.Getenv(Variable) == ByFaketime:

@@ -20,11 +20,11 @@ func TestMethodFor(t *testing.T) {
 			t.Fatal(err)
 		}
 		t.Setenv(Variable, "")
-		if method, err := MethodFor(program); err != nil || (method.String() != ByShift) != works {
+		if method, err := MethodFor(program, t.TempDir()); err != nil || (method.String() != ByShift) != works {
 			t.Errorf("%s: %v, want libfaketime: %t", script, err, works)
 		}
 		t.Setenv(Variable, ByFaketime)
-		if _, err := MethodFor(program); (err == nil) != works {
+		if _, err := MethodFor(program, t.TempDir()); (err == nil) != works {
 			t.Errorf("%s, with libfaketime demanded: %v", script, err)
 		}
 	}
