@@ -182,7 +182,7 @@ func answerTable(all []*Answer, width int) string {
 	text := pad("", left) + pad("what broke the lock", middle) + "data safe with\n"
 	for _, a := range all {
 		cause, helped := a.BrokenBy(middle-2), a.SafeWith(right)
-		text += strings.TrimRight(pad(clean.Line(a.System, maxName), left)+pad(clean.Line(cause, maxWords), middle)+helped, " ") + "\n"
+		text += strings.TrimRight(pad(clean.Line(a.System, maxName), left)+pad(clean.Line(cause, maxWords)+"  ", middle)+helped, " ") + "\n"
 		if about := cmp.Or(a.Compared, a.About); about != "" && (a.Compared != "" || 2*len(all) < most) {
 			text += hanging(width, "  ", 2, strings.Join(appendNew(nil, about, a.Basis), "; "))
 		}
