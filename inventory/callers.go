@@ -141,7 +141,7 @@ func (f *codeFile) addCaller(w *wrapper, at, open int) {
 		return
 	}
 	in := s.scopeOf(at)
-	if w.form == constructed && slices.Contains(w.makers, in.name) && w.inner.File == f.name {
+	if w.form == constructed && slices.Contains(w.makers, in.name) && w.inner.File == f.name || w.form == constant && in.name == "" {
 		return
 	}
 	for _, l := range f.locks {
@@ -161,6 +161,9 @@ func (f *codeFile) addCaller(w *wrapper, at, open int) {
 	if l := w.rules.inspect(s, f.name, at, open); l != nil {
 		if l.Via, l.through = w.name, w; w.inner != nil {
 			l.inner = []*Lock{w.inner}
+		}
+		if w.form == constant {
+			l.Code = oneLine(s.lineText(s.row(at)))
 		}
 		f.locks = append(f.locks, l)
 	}
@@ -195,6 +198,10 @@ func (c caller) opening(w *wrapper, at, end int) int {
 		call = opensGoCall.FindString(rest)
 	}
 	switch {
+	case w.form == constant:
+		return end
+	case w.form == property && at > 0 && c.content[at-1] == '.' && !strings.HasPrefix(rest, "."):
+		return end
 	case w.form == annotating && !decorator, strings.HasPrefix(rest, ".") && language != "ruby":
 		return 0
 	case language == "go" && w.form == constructed && w.name == w.class:
@@ -279,6 +286,8 @@ func (c caller) means(w *wrapper, at, open int) bool {
 	switch {
 	case w.form == annotating:
 		return true
+	case w.form == constant:
+		return home || language == "go" && neighbour && on == ""
 	case own && !home && c.defines(w.name), language == "go" && !neighbour && w.name[0] >= 'a':
 		return false
 	case lockWord.MatchString(w.name) && !commonName.MatchString(plainName(w.name)):
@@ -380,7 +389,7 @@ func (c caller) hasType(receiver, name string) bool {
 	switch {
 	case receiver == "" || matches(`^`+localLocks+`$`, receiver) || c.hasLine(name, `\b`+localLocks+`(?:\.| import .*\b)`+t+`\b`):
 		return false
-	case c.hasLine(name, `\b`+t+`(?:<.*>)?\??\s+(?:as\s+)?\$?`+r+`\b|\b`+r+`\b[\s:=*&|]+(?:new\s+|Optional\[|Annotated\[|")?(?:\w+(?:\.|::))*(?:New)?`+t+`\b|^(?:import|\t)\s*`+r+` ".*/`+t+`"`):
+	case c.hasLine(name, `\b`+t+`(?:<.*>)?\??\s+(?:as\s+)?\$?`+r+`\b|\b`+r+`\b[\s:=*&|]+(?:new\s+|Optional\[|Annotated\[|")?(?:\w+(?:\.|::))*(?:New)?`+t+`\b|^(?:import|\t)\s*`+r+` ".*/`+t+`"|(?:\* as `+r+` from |\b`+r+` = require\()['"].*/`+t+`\b`):
 		return true
 	}
 	declaredHere := `\b` + r + `\s*(?::?=[^=]|: \w)|^(?:\t|var )` + r + ` +\S|\b[A-Z][\w<>]* \$?` + r + `\s*[;,)]|[(,] ?` + r + ` \*?[\w.]+[,)]`

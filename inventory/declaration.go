@@ -73,6 +73,10 @@ func (s *source) signature(name string, from int) (head string, params []string)
 	for _, param := range split(generics.ReplaceAllString(list, "")) {
 		param, _, _ = strings.Cut(param, "=")
 		param, _, _ = strings.Cut(param, ":")
+		if strings.HasPrefix(param, "{") { // JavaScript takes an object apart
+			params = append(params, wordsOnly.FindAllString(param, -1)...)
+			continue
+		}
 		words := wordsOnly.FindAllString(param, -1)
 		if s.ext != ".go" { // the name comes after the type
 			slices.Reverse(words)

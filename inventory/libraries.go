@@ -161,6 +161,7 @@ var libraries = []library{
 
 	// Ruby
 	{name: "redlock-rb", in: "ruby", marks: "Redlock", take: `\b(?i:\w*(?:lock|dlm)\w*)\.lock!?\(`},
+	{name: "redlock-rb", in: "ruby", marks: "Redlock", take: `\.lock!?\(`, args: `,`},
 	{name: "redlock-rb", in: "ruby", marks: "redlock REDLOCK lock_manager LOCK_MANAGER", take: `\b(?i:\w*redlock\w*|lock_manager)\.lock!?\(`, args: `,\s*(?:\d[\d_]{2}|.*(?i:ttl|_ms))`},
 	{name: "Suo", in: "ruby", marks: "Suo::", take: `\bSuo::Client::\w+\.new\(`, release: `{lock}unlock\(`},
 	{name: "activejob-uniqueness", in: "ruby", marks: ":until_ :while_", take: `\bunique\(`, args: `^\s*:(?:until|while)_`},

@@ -298,7 +298,7 @@ func (s *source) annotated(row, width int) string {
 // endOf returns the offset after the block that starts in a line.
 func (s *source) endOf(row, width int) int {
 	for i := row + 1; i < len(s.line); i++ {
-		if w, first := s.indent(i); first != 0 && w <= width && first != '{' && first != ')' {
+		if w, first := s.indent(i); first != 0 && w <= width && first != '{' && first != ')' && (first != '}' || !strings.HasSuffix(s.lineText(i), "{")) {
 			if strings.IndexByte("}]", first) >= 0 && i+1 < len(s.line) {
 				return s.line[i+1]
 			}

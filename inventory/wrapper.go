@@ -15,6 +15,8 @@ const (
 	called      form = iota // a function, a method or a decorator
 	constructed             // a class whose object is one lock
 	annotating              // an annotation that an aspect turns into a lock
+	constant                // a name for the text of a script or a query
+	property                // a method of Python that needs no brackets
 )
 
 // wrapper is code of the user that takes a lock for its callers.
@@ -49,7 +51,7 @@ var (
 	notTaking     = regexp.MustCompile(`(?:^|_)un[lL]ock|Un[lL]ock|(?i:release|renew|extend|refresh|^_?(?:is|has)_?lock)`)
 	saysResult    = regexp.MustCompile(`\b(?:bool|[bB]oolean)\b|\berror\s*\{`)
 	refuses       = regexp.MustCompile(`\breturn (?:None|False|false|null|nil)\b`)
-	workName      = regexp.MustCompile(`(?i)callback|action|supplier|runnable|callable|^(?:cb|fn)$`)
+	workName      = regexp.MustCompile(`(?i)callback|action|supplier|runnable|callable|^(?:cb|fn|job|task|work|next|handler)$`)
 	objectLiteral = regexp.MustCompile(`\bconst (\w+)[^=\n]*= \{`)
 	throws        = regexp.MustCompile(`\b(?:throw|raise)\b`)
 	pointcut      = regexp.MustCompile(`@annotation\(\s*(?:\w+\.)*(\w+)|[aA]nnotation\((?:[^()]|\(\))*?(\w+)(?:\.|::)class`)
@@ -58,6 +60,9 @@ var (
 // wrappers returns the ways in which other code can take the lock l through the function around it. The
 // call of l is at [start, end). A function that does its own work under the lock is no wrapper.
 func (x *site) wrappers(l *Lock, start, end int) []*wrapper {
+	if x.in.name == "" && x.pattern.text {
+		return x.constant(l, start)
+	}
 	if x.in.name == "" || x.annotates(start) || notTaking.MatchString(x.in.name) {
 		return nil
 	}
@@ -89,6 +94,17 @@ func (x *site) wrappers(l *Lock, start, end int) []*wrapper {
 	}
 	w.rules = compile(rules)
 	return x.forms(w, d, rest)
+}
+
+// constant returns the name of the string that contains an offset.
+func (x *site) constant(l *Lock, at int) []*wrapper {
+	from := len(strings.TrimRight(x.code[:at], "\x00\n\t +"))
+	m := assigned.FindStringSubmatch(x.code[x.statement(from):from])
+	if m == nil {
+		return nil
+	}
+	rules := library{name: x.name, untilCommit: strings.Contains(l.Code, "xact")}
+	return []*wrapper{{name: strings.TrimLeft(m[2], "$"), form: constant, inner: l, rules: compile(rules)}}
 }
 
 // forms returns the wrapper once for each way in which callers reach it.
@@ -124,6 +140,9 @@ func (x *site) forms(w *wrapper, d declaration, rest string) (all []*wrapper) {
 		for _, name := range append([]string{d.class}, w.makers...) {
 			as(constructed, name, compile(rules))
 		}
+	}
+	if x.ext == ".py" && strings.Contains(x.in.around, "property\n") {
+		w.form = property
 	}
 	if !d.constructs() {
 		all = append(all, w)
@@ -163,7 +182,7 @@ func (x *site) runsWorkOfCaller(d declaration, rest, call string, named bool) bo
 	names := slices.Concat(d.params, d.captured)
 	if languages[x.ext] == "java" && strings.Contains(rest, ".proceed(") && pointcut.MatchString(x.text) ||
 		slices.ContainsFunc(names, func(n string) bool {
-			return workName.MatchString(n) && matches(`\W`+regexp.QuoteMeta(n)+`\.(?i:do|run|exec|handle|process|call)\w*\(`, rest)
+			return workName.MatchString(n) && matches(`\W`+regexp.QuoteMeta(n)+`\.(?i:do|run|exec|handle|call|serve)\w*\(`, rest)
 		}) {
 		return true
 	}
@@ -177,7 +196,7 @@ func (x *site) runsWorkOfCaller(d declaration, rest, call string, named bool) bo
 	runs := `[^\w.>]` + param + `(?:\(|::proceed|\.(?:call|apply|accept|proceed|[iI]nvoke)\b|\.(?:run|get|execute)\(\))|call_user_func\w*\(\s*` + param
 	handsOn := (named || x.encloses && x.ext != ".py" && x.ext != ".rb") && regexp.MustCompile(`,\s*`+param+`\s*\)$`).MatchString(call) &&
 		(x.encloses || strings.Contains(call, ".using("))
-	return handsOn || regexp.MustCompile(runs).MatchString(rest) || d.nested && strings.Contains(rest, ".apply(this")
+	return handsOn || regexp.MustCompile(runs).MatchString(rest) || d.nested && (strings.Contains(rest, ".apply(this") || strings.Contains(rest, ".call(this"))
 }
 
 // types returns the names by which other files may refer to the class or the module of a function.

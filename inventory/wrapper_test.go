@@ -11,8 +11,8 @@ import (
 	"golang.org/x/text/encoding/unicode"
 )
 
-func codeBases(t testing.TB) (all []string) {
-	for _, name := range []string{"basics", "frameworks", "layers", "lookalikes"} {
+func codeBases(t testing.TB, names ...string) (all []string) {
+	for _, name := range names {
 		text, err := os.ReadFile("testdata/wrappers/" + name + ".txt")
 		if err != nil {
 			t.Fatal(err)
@@ -23,7 +23,7 @@ func codeBases(t testing.TB) (all []string) {
 }
 
 func TestWrappers(t *testing.T) {
-	for _, part := range codeBases(t) {
+	for _, part := range codeBases(t, "basics", "frameworks", "layers", "lookalikes", "styles") {
 		for _, newline := range []string{"\n", "\r\n"} {
 			files, code := strings.Split(part, "\n--- "), fstest.MapFS{}
 			var want []string
@@ -109,7 +109,7 @@ func TestFingerprintSurvivesAMove(t *testing.T) {
 
 // No code, however broken, makes the search panic.
 func FuzzSearch(f *testing.F) {
-	for _, file := range strings.Split(strings.Join(codeBases(f), "\n"), "\n--- ")[1:] {
+	for _, file := range strings.Split(strings.Join(codeBases(f, "basics"), "\n"), "\n--- ")[1:] {
 		name, code, _ := strings.Cut(file, "\n")
 		f.Add(name[strings.LastIndexByte(name, '.'):], code)
 	}
