@@ -177,7 +177,7 @@ func keptWaiting(r *facts.Run, l *facts.Lock, t *facts.Tenure) bool {
 		since = max(since, x.From.T)
 	}
 	return r.LastOf(facts.ClockFaults, 0, end, "") == nil && slices.ContainsFunc(refusedIn(l, facts.Pos(renewed), end), func(o *facts.Op) bool {
-		return o.Call.T-since > r.Tolerance.LongLease && !r.Withheld(o)
+		return o.Call.T-since > t.Overdue(r.Tolerance.LongLease) && !r.Withheld(o)
 	})
 }
 

@@ -46,7 +46,7 @@ func (j *judge) orphans(l *facts.Lock) {
 		if g := a.t.Holder(a.from.Pos); g != nil {
 			f.Grants = ids(g)
 		}
-		if a.blame == BlameHolder && tooLong(j.r, a.t) != nil && last.Call.T-a.from.T > j.r.History.Header.TTL+j.r.Tolerance.Delay { // a dead holder alone blocks the lock for one TTL at most
+		if a.blame == BlameHolder && tooLong(j.r, a.t) != nil && last.Call.T-a.from.T > a.t.Overdue(j.r.History.Header.TTL+j.r.Tolerance.Delay) { // a dead holder alone blocks the lock for one TTL at most
 			f.Blame = BlameLibrary
 			if a.t.LeaseEnd() == facts.Forever {
 				a.why += ", and the lock had no expiry"

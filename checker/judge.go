@@ -110,6 +110,7 @@ var rules = []rule{
 	{"slots", ofData((*judge).excessHolders)},
 	{Orphan, (*judge).orphans},
 	{Wedge, (*judge).stuck},
+	{"votes", (*judge).keptVotes},
 	{Lockout, (*judge).lockouts},
 	{SleepingWaiter, (*judge).sleepingWaiters},
 	{"reentries", (*judge).refusedReentries},

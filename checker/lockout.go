@@ -21,7 +21,7 @@ func (j *judge) lockouts(l *facts.Lock) {
 	}
 	for _, v := range j.r.Vacancies(l, least) {
 		for _, tries := range failedIn(l, v) {
-			j.lockout(l, tries)
+			j.lockout(l, v, tries)
 		}
 	}
 }
@@ -43,7 +43,7 @@ func failedIn(l *facts.Lock, v facts.Vacancy) [][]*facts.Op {
 	series := [][]*facts.Op{nil}
 	for _, o := range facts.ByReturn(l.Acquires) {
 		switch {
-		case o.Call.T < v.From || o.Ret.T > v.To || o.Ret.Code == history.CodeNoAnswer:
+		case o.Call.T < v.From || o.Ret.T > v.To || o.Ret.Code == history.CodeNoAnswer || !v.Invites(o):
 		case o.Result() == history.OK:
 			series = append(series, nil)
 		default:
@@ -53,7 +53,7 @@ func failedIn(l *facts.Lock, v facts.Vacancy) [][]*facts.Op {
 	return slices.DeleteFunc(series, func(tries []*facts.Op) bool { return len(tries) == 0 })
 }
 
-func (j *judge) lockout(l *facts.Lock, tries []*facts.Op) {
+func (j *judge) lockout(l *facts.Lock, v facts.Vacancy, tries []*facts.Op) {
 	first, last := tries[0].Call, tries[len(tries)-1].Ret
 	f := Finding{ID: Lockout, Lock: l.Name, At: first.T, Lasted: last.T - first.T, Count: len(tries), Events: seqs(first, last)}
 	failures := slices.DeleteFunc(slices.Clone(tries), func(o *facts.Op) bool { return o.Result() == history.Refused })
@@ -71,18 +71,25 @@ func (j *judge) lockout(l *facts.Lock, tries []*facts.Op) {
 		return o.Lock == l.Name && o.LibraryFault() && o.At < last.T && first.T < o.At+o.Lasted
 	}
 	unused := len(l.Grants) == 0 && !j.r.History.Header.Stepped // a lock that never worked is not set up, so its run proves nothing
-	if f.Lasted <= limit || len(tries) < needed || unused || slices.ContainsFunc(slices.Concat(j.found[Wedge], j.found[Orphan]), told) {
+	if f.Lasted <= limit || len(tries) < needed || unused || slices.ContainsFunc(slices.Concat(j.found[Wedge], j.found[Orphan], j.found[Lockout]), told) {
 		return
 	}
 	if _, _, faulty := j.r.Period(); faulty && j.r.Elects() {
 		f.Blame = BlameUnknown
 	}
-	f.Words = fmt.Sprintf("nobody got %s for %s%s, although it was free. %s failed, the first at %s%s",
-		j.name(l.Name), ms(f.Lasted), until, count(len(tries), "acquire"), j.at(first), commonError(failures))
+	f.Words = fmt.Sprintf("nobody got %s for %s%s, although it was %s. %s failed, the first at %s%s",
+		j.name(l.Name), ms(f.Lasted), until, free(v), count(len(tries), "acquire"), j.at(first), commonError(failures))
 	if down := j.r.LastOf([]string{history.CutsLinks, history.EndsNode}, facts.Pos(last), facts.Pos(last), ""); down != nil {
 		f.Words += ". A majority of the nodes could be reached"
 	}
 	j.add(f)
+}
+
+func free(v facts.Vacancy) string {
+	if v.Readers {
+		return "free for readers"
+	}
+	return "free"
 }
 
 // nothingLost reports whether no lease can have been left behind before an event: no fault had begun,
@@ -99,21 +106,23 @@ func (j *judge) sleepingWaiters(l *facts.Lock) {
 	if !j.r.Can.Wait {
 		return
 	}
+	told := map[*facts.Op]bool{} // in a vacancy for all hosts
 	for _, v := range j.r.Vacancies(l, j.r.Tolerance.Wakeup) {
 		for _, o := range l.Acquires {
 			from, to := max(v.From, o.Call.T), min(v.To, o.Call.T+o.Call.Wait, j.r.TimeOf(j.r.ReturnPos(o)))
 			if x := j.r.EndedIn(o); x != nil {
 				to = min(to, x.T)
 			}
-			if to-from <= j.r.Tolerance.Wakeup || to-from-worstLease(j.r).total <= wakeupLimit(j.r, l, o, from) {
+			if !v.Invites(o) || v.Readers && told[o] || to-from <= j.r.Tolerance.Wakeup || to-from-worstLease(j.r).total <= wakeupLimit(j.r, l, o, from) {
 				continue
 			}
 			f := Finding{ID: SleepingWaiter, Lock: l.Name, At: from, Lasted: to - from, Events: seqs(o.Call, o.Ret)}
 			if _, _, faulty := j.r.Period(); faulty && j.r.Elects() {
 				f.Blame = BlameUnknown
 			}
-			f.Words = fmt.Sprintf("%s went on waiting for %s although %s was free. It began to wait at %s, and the lock was free from %s on",
-				o.Call.Host, ms(f.Lasted), j.name(l.Name), j.at(o.Call), ms(from))
+			f.Words = fmt.Sprintf("%s went on waiting for %s although %s was %s. It began to wait at %s, and the lock was free from %s on",
+				o.Call.Host, ms(f.Lasted), j.name(l.Name), free(v), j.at(o.Call), ms(from))
+			told[o] = true
 			j.add(f)
 		}
 	}

@@ -17,13 +17,17 @@ func (j *judge) tokens(l *facts.Lock) {
 			minted = append(minted, g)
 		}
 	}
+	began := (*facts.Grant).Called
+	if j.r.History.Header.Stepped { // the order at the servers is exact, so it also counts for concurrent acquires
+		began = (*facts.Grant).Order
+	}
 	byCall := slices.Clone(minted)
-	slices.SortFunc(byCall, func(a, b *facts.Grant) int { return cmp.Compare(a.Called(), b.Called()) })
+	slices.SortFunc(byCall, func(a, b *facts.Grant) int { return cmp.Compare(began(a), began(b)) })
 	told := map[facts.Pair]bool{}
-	var top *facts.Grant // the grant with the greatest token among those that returned before g was called
+	var top *facts.Grant // the grant with the greatest token among those that returned before g began
 	i := 0
 	for _, g := range byCall {
-		for ; i < len(minted) && minted[i].Returned() < g.Called(); i++ {
+		for ; i < len(minted) && minted[i].Returned() < began(g); i++ {
 			if top == nil || minted[i].Token() > top.Token() {
 				top = minted[i]
 			}

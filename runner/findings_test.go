@@ -181,4 +181,5 @@ If the guard made a finding harmless, the report lists the finding as contained.
 | the same with refusals, if the lock is judged from its claims | 3 TTLs | one TTL; half a TTL before the first fault |
 | a waiter sleeps on after a release | half a TTL, plus its announced polling pause | the same |
 | a waiter sleeps on after an expiry or a fault | 1.5 TTLs, plus that pause | the same |
+| a lease that is not the expiry of the key lasts too long | a tenth of the TTL | 1 s, because it may be in whole seconds |
 `

@@ -65,7 +65,7 @@ var explanations = []explained{
 	},
 	{
 		kind: "token-regression", blame: []string{"lock service", "library"},
-		means:    "An acquire got a fencing token that is not greater than the token of an earlier grant. A [fence](fencing.md) can then accept an old holder or refuse the new one. The lock service is to blame if a server forgot the counter, otherwise the library. If the two acquires ran at the same time, only an equal token is a finding. If a fence then refuses the holder because of a lower token, the finding is refused-holder.",
+		means:    "An acquire got a fencing token that is not greater than the token of an earlier grant. A [fence](fencing.md) can then accept an old holder or refuse the new one. The lock service is to blame if a server forgot the counter, otherwise the library. If the two acquires ran at the same time, only an equal token is a finding, except in a stepped history. If a fence then refuses the holder because of a lower token, the finding is refused-holder.",
 		scenario: "redlock/token-naive", guard: "none",
 	},
 	{
@@ -110,7 +110,7 @@ var explanations = []explained{
 	},
 	{
 		kind: "orphan", blame: []string{"holder", "library", "lock service", "network", "harness", "unknown"},
-		means:    "A server kept the lock for a host that no longer used it, and refused other hosts. The lock is free again after the TTL. The reason decides who is to blame:\n\n- Holder: the host had died, or was paused before its release.\n- Network: a fault stopped the release.\n- Library: the release removed nothing, or the reply to the acquire was lost without a fault. A delayed acquire can also take the lock and still report a refusal. If the delay was over by then, the library should have removed the lock.\n- Lock service: the server hung, was read-only or forgot the release.\n- Harness: the machine was too busy to answer the client in time. The finding then does not count.\n- Unknown: the client reported the release at once, but a fault may have held the command back.\n\nThere is no finding if a release shortens the lease on purpose, or removes the lock within a tenth of the TTL after its answer.",
+		means:    "A server kept the lock for a host that no longer used it, and refused other hosts. The lock is free again after the TTL. The reason decides who is to blame:\n\n- Holder: the host had died, or was paused before its release.\n- Network: a fault stopped the release.\n- Library: the release removed nothing, or the reply to the acquire was lost without a fault. A delayed acquire can also take the lock and still report a refusal. If the delay was over by then, the library should have removed the lock. In a stepped history, a lock that stays on one reachable node of a Redlock is enough.\n- Lock service: the server hung, was read-only or forgot the release.\n- Harness: the machine was too busy to answer the client in time. The finding then does not count.\n- Unknown: the client reported the release at once, but a fault may have held the command back.\n\nThere is no finding if a release shortens the lease on purpose, or removes the lock within a tenth of the TTL after its answer.",
 		scenario: "single/kill-holder", guard: "none",
 	},
 	{
@@ -120,7 +120,7 @@ var explanations = []explained{
 	},
 	{
 		kind: "lockout", blame: []string{"library", "unknown"},
-		means: "The lock was free and no fault was active, but every acquire failed for [several TTLs](#tolerances). Later, a host got the lock again. The finding quotes the most frequent error. In a stepped history, an unreachable minority of the nodes is no excuse. The blame is unknown if the servers may have been electing a leader.",
+		means: "The lock was free and no fault was active, but every acquire failed for [several TTLs](#tolerances). Later, a host got the lock again. The finding quotes the most frequent error. In a stepped history, an unreachable minority of the nodes is no excuse, and the lock is free for a reader while only readers want it. The blame is unknown if the servers may have been electing a leader.",
 		file:  "lockout", testCase: "the client recovers after four TTLs",
 	},
 	{

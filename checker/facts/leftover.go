@@ -97,9 +97,44 @@ func (r *Run) leftByRelease(g *Grant, t *Tenure) (x Leftover, ok bool) {
 func (r *Run) outOfStep(g *Grant, t *Tenure) bool {
 	unsure := g.Nested
 	if r.History.Header.Stepped {
-		unsure = slices.Concat(unsure, g.Extends)
+		unsure = slices.Concat(unsure, g.Extends, r.hitBefore(g, t))
 	}
 	return slices.ContainsFunc(unsure, func(o *Op) bool { return o.Result() != history.OK && r.Hindered(o, t) != Unhindered })
+}
+
+// hitBefore returns the operations of the host of g that met a fault before g, and that may have changed
+// t. If the owner is a thread, a failed acquire or release leaves an entry, to which g then adds its own.
+func (r *Run) hitBefore(g *Grant, t *Tenure) (ops []*Op) {
+	for _, o := range r.Ops {
+		if o.Call.Host != g.Host || Pos(o.Call) >= g.Called() {
+			continue
+		}
+		during := r.ReturnPos(o) > Pos(t.Set)
+		hit := func(f *Fault) bool { return f.Op == o.ID && (during || f.Until(r) > Pos(t.Set)) }
+		if during && o.Result() == history.Unknown || slices.ContainsFunc(r.Faults, hit) {
+			ops = append(ops, o)
+		}
+	}
+	return ops
+}
+
+// Neglected returns the failed acquire or the release that should have removed t, although nothing was in
+// its way. It returns nil if the client has any excuse: a fault has touched its link to this node, it was
+// short of time, or it knew that it had lost the lock.
+func (r *Run) Neglected(l *Lock, t *Tenure) *Op {
+	x, left := r.Leftover(l, t)
+	if !left || x.Op == nil || x.Op.Ret == nil || t.RemovedByHost() || r.slow(x.Op) || Pos(t.Set) > Pos(x.Op.Ret) {
+		return nil
+	}
+	if g := r.ByGrant[x.Op.Grant()]; g != nil && g.LossEvent(0) != nil && g.LossEvent(0) != x.Op.Ret {
+		return nil
+	}
+	if slices.ContainsFunc(r.Faults, func(f *Fault) bool {
+		return f.touches(t.Host, t.Node) || f.Op == x.Op.ID && f.Does(history.DelaysMessages)
+	}) {
+		return nil
+	}
+	return x.Op
 }
 
 // heldBack reports whether a fault delayed the command that started t beyond the end of its operation.

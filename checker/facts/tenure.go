@@ -218,6 +218,15 @@ func (t *Tenure) TakenOver() bool {
 	return t.LeaseEnd() != cmp.Or(t.Terms[len(t.Terms)-1].Change.Until, Forever)
 }
 
+// Overdue returns the least time after its last renewal at which t lasts too long. limit applies to the
+// expiry of a key.
+func (t *Tenure) Overdue(limit time.Duration) time.Duration {
+	if t.Terms[len(t.Terms)-1].Change.Until != 0 && !t.TakenOver() {
+		return limit
+	}
+	return max(limit, t.run.History.Header.TTL+t.run.Tolerance.Deadline)
+}
+
 // ShortenedIn reports whether an operation set an end of the lease that is no later than before.
 func (t *Tenure) ShortenedIn(o *Op) bool {
 	for i, e := range t.Terms {

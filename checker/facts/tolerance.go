@@ -22,6 +22,7 @@ type Tolerances struct {
 	Expiry     time.Duration // two expiries this close are the same lease, set by two commands
 	ShortLease time.Duration // the least lease that is left when a client renews it by itself
 	LongLease  time.Duration // some clients let the key live longer than they rely on it
+	Deadline   time.Duration // a deadline in the value of the key may be rounded up to a whole second
 	Wedge      time.Duration // a lost answer blocks the lock for one TTL, and its retry for another
 	Lockout    time.Duration // the same for a lock that recovers; random retries need some more time
 	Unreleased time.Duration // the same before the first fault, when no lease can be left behind
@@ -41,7 +42,8 @@ func (r *Run) tolerances() Tolerances {
 	if h.Stepped {
 		const clocks = 2 * Rounding // the client and the server both round
 		t.Lease, t.Resumed, t.Lockout = clocks, clocks, t.Wedge
-		if h.World == "sim" { // a real host may still wait for a processor before it answers
+		t.Deadline = time.Second // a search has a short lease, which its user has not chosen
+		if h.World == "sim" {    // a real host may still wait for a processor before it answers
 			t.LateAnswer = clocks
 		}
 	}

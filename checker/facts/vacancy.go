@@ -11,7 +11,13 @@ import (
 
 // Vacancy is a time in which a host should get the lock: it had room for one more holder, and no
 // fault was in the way.
-type Vacancy struct{ From, To time.Duration }
+type Vacancy struct {
+	From, To time.Duration
+	Readers  bool // only a reader should get the lock
+}
+
+// Invites reports whether an acquire should succeed in the vacancy.
+func (v Vacancy) Invites(o *Op) bool { return !v.Readers || o.Call.Mode == history.ModeRead }
 
 // occupancy is a change of the number of permits that may be in use.
 type occupancy struct {
@@ -19,16 +25,35 @@ type occupancy struct {
 	permits int
 }
 
-// Vacancies returns the vacancies of a lock that are longer than least, in order. They are inner
-// bounds: in doubt, the lock counts as taken.
+// Vacancies returns the vacancies of a lock that are longer than least. They are inner bounds: in doubt,
+// the lock counts as taken. In a stepped history, those for readers follow those for all hosts.
 func (r *Run) Vacancies(l *Lock, least time.Duration) []Vacancy {
+	found := r.vacancies(l, least, false)
+	if r.Can.Read && r.History.Header.Stepped {
+		found = append(found, r.vacancies(l, least, true)...)
+	}
+	return found
+}
+
+func (r *Run) vacancies(l *Lock, least time.Duration, readers bool) []Vacancy {
 	var changes []occupancy
 	all, end := r.Permits(), r.End().T
 	occupy := func(from, to time.Duration, permits int) {
 		changes = append(changes, occupancy{from, permits}, occupancy{max(from, min(to, end)), -permits})
 	}
 	for _, g := range l.Grants {
-		occupy(g.Got(), r.usedUntil(g), 1)
+		if !readers || !g.Reader() {
+			occupy(g.Got(), r.usedUntil(g), 1)
+		}
+	}
+	for _, o := range l.Acquires { // a lock may keep new readers out for a writer that has asked
+		if readers && o.Call.Mode != history.ModeRead {
+			until := r.TimeOf(r.ReturnPos(o))
+			if o.Result() != history.OK {
+				until += r.History.Header.TTL
+			}
+			occupy(o.Call.T, until, all)
+		}
 	}
 	for _, t := range r.Tenures {
 		if t.Lock == l.Name && !r.takenBack(l, t) {
@@ -57,7 +82,7 @@ func (r *Run) Vacancies(l *Lock, least time.Duration) []Vacancy {
 		case full:
 			since = c.at
 		case used >= all && c.at-since > least:
-			found = append(found, Vacancy{since, c.at})
+			found = append(found, Vacancy{since, c.at, readers})
 		}
 	}
 	return found

@@ -1,0 +1,43 @@
+package checker
+
+import (
+	"fmt"
+	"slices"
+
+	"lockchaos/checker/facts"
+	"lockchaos/history"
+)
+
+// keptVotes finds nodes of a Redlock on which a client left its lock without a reason. Other hosts may
+// still get a quorum, but no longer if one more node fails. Only a stepped history shows that no fault
+// has touched a node.
+func (j *judge) keptVotes(l *facts.Lock) {
+	if !j.r.History.Header.Stepped || j.r.Quorum() == 1 || slices.ContainsFunc(j.found[Orphan], Finding.LibraryFault) {
+		return
+	}
+	for _, t := range j.r.Tenures {
+		if t.Lock != l.Name || t.Host == "" {
+			continue
+		}
+		o := j.r.Neglected(l, t)
+		if o == nil {
+			continue
+		}
+		i := slices.IndexFunc(l.Acquires, func(next *facts.Op) bool {
+			return next.Call.Seq > o.Ret.Seq && next.Ret != nil && next.Ret.T < t.LeaseEnd() && (t.End == nil || next.Ret.Seq < t.End.Seq)
+		})
+		if i < 0 {
+			continue
+		}
+		what := "its release"
+		if o.Call.Do == history.Acquire {
+			what = "its failed acquire"
+		}
+		j.add(Finding{
+			ID: Orphan, Blame: BlameLibrary, Lock: l.Name, At: o.Ret.T, Lasted: l.Acquires[i].Ret.T - o.Ret.T, Events: seqs(t.Set, o.Ret),
+			Words: fmt.Sprintf("%s left its lock on %s after %s at %s, although it could reach this node. No other host can get the vote of %[2]s until the lease ends",
+				t.Host, t.Node, what, j.at(o.Ret)),
+		})
+		return
+	}
+}
