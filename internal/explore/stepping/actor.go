@@ -3,6 +3,7 @@ package stepping
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"lockchaos/history"
@@ -30,6 +31,7 @@ type actor struct {
 	busyUntil int  // the tick at which its work ends
 	checkDue  bool // it must say whether it still holds the lock
 	dead      bool
+	shaken    bool // a renewal in the background or a release has failed, or may have
 	wasReset  bool // its pool may have a broken connection
 	course
 
@@ -89,7 +91,9 @@ func (p *play) call(h *actor, a act) {
 		e.Mode = history.ModeRead
 	}
 	if a.wait && h.tries == 0 {
-		e.Wait = waitLeases * p.subject.TTL
+		if e.Wait = waitLeases * p.subject.TTL; a.hurry {
+			e.Wait = p.tick / 2
+		}
 	}
 	if a.short {
 		e.TTL = p.subject.TTL / 4
@@ -176,6 +180,10 @@ func (p *play) returned(h *actor, r *host.Reply) {
 	}
 	if e.Do == history.Acquire || e.Do == history.Release {
 		p.state = p.state*31 + uint32(h.index) + 1
+	}
+	h.shaken = h.shaken || e.Do == history.Release && !r.OK
+	if h.shaken && h.program[h.at].last && e.Validity == 0 { // the lock renews itself, and must show that it still does
+		h.shaken, h.program = false, slices.Insert(h.program, h.at+1, work, fixed(extend), work)
 	}
 	h.at, h.tries, h.hasty, h.checkDue = h.at+1, 0, false, true
 	if e.Do == history.Release && r.OK && p.can.Permits <= 1 && !p.can.Read { // no lease runs that a stall could end

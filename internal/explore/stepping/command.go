@@ -44,6 +44,13 @@ func (m *command) writes() bool {
 	return m.name == "EXEC" || rediscmd.Named(m.name).Action != rediscmd.Read && !strings.HasSuffix(m.name, "SUBSCRIBE") && m.name != "WATCH"
 }
 
+// housekeeping lists the commands with arguments that touch no key and no channel.
+var housekeeping = strings.Fields("ACL AUTH CLIENT CLUSTER COMMAND CONFIG ECHO FUNCTION HELLO INFO PING SCRIPT SELECT SENTINEL WAIT")
+
+func (m *command) usesData() bool {
+	return len(m.words) > 1 && rediscmd.Named(m.name).Action != rediscmd.Unknown && !slices.Contains(housekeeping, m.name)
+}
+
 func (m *command) String() string {
 	if m.script != nil && len(m.words) > 2 {
 		return m.label() + " " + printable(m.words[3:])

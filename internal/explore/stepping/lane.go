@@ -24,6 +24,7 @@ type Lane struct {
 	stage     Stage
 	can       history.Abilities
 	version1  bool // the host speaks protocol 1
+	named     bool // a command has contained the name of the lock; some libraries send only a digest
 	running   [MaxHosts]bool
 	conns     []*connection                // by host, node and age
 	loaded    [MaxNodes]map[string]*script // the scripts that each node has, by SHA1
@@ -90,7 +91,7 @@ func (l *Lane) Run(ctx context.Context, job Job) (*Result, error) {
 	p.rec.Add(history.Event{Kind: history.End})
 	p.Diverged, p.Hosts = p.done < len(job.Deviations), len(p.hosts)
 	if p.steps == 0 {
-		p.Doubt = "no command named the lock, so no schedule can be derived: use the name of the lock in its keys"
+		p.Doubt = "the host sent no command for the lock, so no schedule can be derived: connect to the addresses in init"
 	}
 	if l.Reuse && p.Clean {
 		p.tidy()

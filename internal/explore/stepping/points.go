@@ -49,7 +49,13 @@ func (h *actor) repeats(c *connection) int {
 }
 
 func (h *actor) mayDeviate() bool {
-	return !h.finished() && !h.program[h.at].fixed && h.tries < maxTries
+	if h.finished() || h.program[h.at].fixed {
+		return false
+	}
+	if h.program[h.at].hurry {
+		return h.tries == 0 && h.slept
+	}
+	return h.tries < maxTries
 }
 
 // offer names a deviation that is possible at a point, once for each set of nodes.
@@ -141,11 +147,12 @@ func (p *play) command(h *actor, first *connection) {
 		}
 	}
 	var d Deviation
-	if repeats < maxRepeats && (m.op != 0 && h.mayDeviate() || m.op == 0 && !h.program[h.gotAt].last) {
+	if m.op != 0 && h.mayDeviate() && (repeats == 0 || repeats < maxRepeats && !h.program[h.at].hurry) || m.op == 0 && repeats < maxRepeats && !h.program[h.gotAt].calm {
 		d = p.chooseAt(Point{Host: h.index, Act: place.act, Try: place.try, At: place.shape}, func(offer offer) {
 			p.offerAtCommand(offer, h, m, asked, unasked, opens)
 		})
 	}
+	h.shaken = h.shaken || m.op == 0 && d.Kind != ""
 	p.deviate(h, group, d, p.done-1)
 	if d.Nodes &= unasked; d.Nodes != 0 && d.Kind != Restart && d.Kind != Unreachable && d.Kind != NoScript {
 		h.pending = append(h.pending, pending{d, p.done - 1, m.op})

@@ -11,6 +11,8 @@ type act struct {
 	do    history.Do
 	read  bool // the acquire shares the lock with other readers
 	wait  bool // the acquire waits
+	hurry bool // the wait ends within the tick, and only the commands that end it have deviations
+	calm  bool // no deviation hits the background of the grant either
 	short bool // the acquire asks for a quarter of the TTL
 	brief bool // the host keeps its turn after the act
 	fixed bool // no deviation hits the act, because another situation covers it
@@ -21,6 +23,7 @@ var (
 	acquire = act{do: history.Acquire}
 	await   = act{do: history.Acquire, wait: true}
 	read    = act{do: history.Acquire, read: true}
+	keep    = act{do: history.Acquire, fixed: true, calm: true}
 	extend  = act{do: history.Extend}
 	reenter = act{do: history.Reenter}
 	leave   = act{do: history.Leave}
@@ -28,8 +31,11 @@ var (
 	work    = act{do: "work"} // lasts one tick
 	die     = act{do: "die"}
 
+	// renewal keeps a lock for one more tick.
+	renewal = []act{work, fixed(extend)}
+
 	// epilogue ends the program of every host.
-	epilogue = []act{{do: history.Acquire, fixed: true, last: true}, fixed(release)}
+	epilogue = []act{{do: history.Acquire, fixed: true, calm: true, last: true}, fixed(release)}
 )
 
 func fixed(a act) act {
@@ -59,15 +65,23 @@ func situations(can history.Abilities, hosts int) []situation {
 	}
 	add(true, Contention, times(1, acquire, extend, release), times(rivals, acquire, release))
 	add(true, "long-work", times(permits, fixed(acquire), work, extend, work, fixed(release)), times(1, fixed(acquire), fixed(release)))
+	add(true, "many-renewals", times(permits, slices.Concat([]act{keep}, slices.Repeat(renewal, 3), []act{work, fixed(release)})...), times(1, keep, fixed(release)))
 	add(true, "brief-rival", times(1, fixed(acquire), extend, fixed(release)), times(permits-1, fixed(acquire), fixed(release)),
 		times(1, act{do: history.Acquire, fixed: true, brief: true}, fixed(release)))
 	add(true, "dead-holder", times(1, fixed(acquire), die), times(permits+1, work, work, acquire, fixed(release)))
 	add(can.Wait, "waiter", times(permits, fixed(acquire), release), times(1, await, fixed(release)))
 	add(can.Wait, "long-wait", times(permits, fixed(acquire), work, fixed(extend), work, fixed(release)), times(1, await, fixed(release)), times(1, fixed(await), fixed(release)))
+	add(can.Wait, "timeout", times(permits, keep, work, fixed(release)), times(1, act{do: history.Acquire, wait: true, hurry: true, calm: true}, fixed(release)),
+		times(1, work, keep, fixed(release)))
 	add(can.Reentry, "reentry", times(1, fixed(acquire), reenter, leave, release), times(permits, fixed(acquire), fixed(release)))
 	add(can.Reentry, "late-reentry", times(1, fixed(acquire), work, fixed(reenter), work, fixed(leave), fixed(release)), times(permits, fixed(acquire), fixed(release)))
+	add(can.Reentry, "after-reentry", times(1, slices.Concat([]act{keep, fixed(reenter), fixed(leave)}, renewal, renewal, []act{work, fixed(release)})...),
+		times(permits-1, slices.Concat([]act{keep}, renewal, renewal, []act{work, fixed(release)})...), times(1, keep, fixed(release)))
 	add(can.Read, "readers", times(1, read, extend, release), times(1, read, release), times(1, acquire, fixed(release)))
 	add(can.Read, "writer-first", times(1, fixed(acquire), fixed(release)), times(1, act{do: history.Acquire, read: true, wait: can.Wait}, fixed(release)))
+	add(can.Read, "two-readers", times(1, keep, fixed(release), work, work, work),
+		times(2, slices.Concat([]act{{do: history.Acquire, read: true, wait: can.Wait, fixed: true, calm: true}}, renewal, renewal, []act{work, fixed(release)})...))
+	add(can.Read, "long-read", times(1, slices.Concat([]act{fixed(read)}, renewal, renewal, []act{work, fixed(release)})...), times(1, keep, fixed(release)))
 	add(can.Read, "late-reader", times(1, fixed(read), work, work, fixed(release)), times(1, work, fixed(read), work, fixed(release)), times(1, fixed(acquire), fixed(release)))
 	add(can.TTL, "short-lease", times(1, act{do: history.Acquire, read: can.Read, fixed: true}, work, fixed(release)),
 		times(1, act{do: history.Acquire, read: can.Read, short: true, fixed: true}, die), times(permits, fixed(acquire), work, fixed(release)))

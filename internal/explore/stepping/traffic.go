@@ -84,10 +84,20 @@ func (p *play) receive(in *Input) {
 		m := &command{words: in.Command, name: strings.ToUpper(in.Command[0]), op: h.opID()}
 		if p.rec != nil {
 			m.sent, _ = p.rec.Last()
-			m.ours = slices.ContainsFunc(m.words[1:], func(w string) bool { return strings.Contains(w, p.name) })
+			m.ours = p.concerns(h, m)
 		}
 		c.queue = append(c.queue, m)
 	}
+}
+
+// concerns reports whether a command belongs to the lock. One without the name of the lock, such as that
+// for a counter of tokens, does so inside an operation. While a host waits, it may be a heartbeat.
+func (p *play) concerns(h *actor, m *command) bool {
+	if slices.ContainsFunc(m.words[1:], func(w string) bool { return strings.Contains(w, p.name) }) {
+		p.named = true
+		return true
+	}
+	return m.usesData() && (!p.named || h.op != nil && h.op.Do != history.Check && !h.asleep && !h.slept && !h.wasHeld && h.hold == nil)
 }
 
 // maxReconnects is how often a host may try an unreachable node in one operation, and keep its turn.

@@ -20,6 +20,8 @@ type design struct {
 	take, extend, release string
 	// inValue is set if the client writes the end of its lease into the owner value.
 	inValue bool
+	// perHost is set if all acquires of a host have the same owner value, as those of a thread do.
+	perHost bool
 }
 
 const (
@@ -87,6 +89,9 @@ func (c client) Acquire(ctx context.Context) (*locks.Grant, error) {
 
 func (c client) AcquireAs(ctx context.Context, ask locks.Ask) (*locks.Grant, error) {
 	h := &holder{client: c, ttl: cmp.Or(ask.TTL, c.TTL), mode: "write", owner: fmt.Sprintf("%s-%016x", c.Host, time.Now().UnixNano())}
+	if c.perHost {
+		h.owner = c.Host + "-0123456789abcdef"
+	}
 	if ask.Read {
 		h.mode = history.ModeRead
 	}

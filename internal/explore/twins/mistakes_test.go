@@ -39,28 +39,39 @@ func TestMistakesAreFound(t *testing.T) {
 		{"readers", "take", "held .. mode ~= 'readread'", "mode ~= 'read'", checker.DoubleGrant},
 		{"readers", "take", renew, "return call('PEXPIRE', key, ttl)", checker.DoubleGrant},
 		{"readers", "take", renew, "return held and 1 or call('PEXPIRE', key, ttl)", checker.EarlyLoss},
+		{"readers", "take", "held .. mode ~= 'readread'", "true", checker.Lockout},
 		{"readers", "release", "> 1", "> 9", checker.DoubleGrant},
 	} {
 		d := designs[slices.IndexFunc(designs, func(d design) bool { return d.name == m.design })]
 		script := map[string]*string{"take": &d.take, "extend": &d.extend, "release": &d.release}[m.script]
 		*script, d.name = strings.Replace(*script, m.right, m.wrong, 1), "wrong"
 		d.can.Wait = false // a waiter would also show most of these mistakes
-		subject, err := explore.NewSubject(locks.Add(d.system()), stepping.Subject{Options: map[string]any{"max_retries": -1}})
-		if err != nil {
-			t.Fatal(err)
-		}
-		runner := simulated.Runner{Subject: subject, Bubble: func(f func()) { vtime.Bubble(t, f) }}
-		r, err := explore.Search{Subject: subject, Runner: runner, Depth: 1}.Run(t.Context())
-		if err != nil {
-			t.Fatal(err)
-		}
-		var found []string
+		t.Run(m.design+" with "+m.wrong+" in its "+m.script, func(t *testing.T) { expectFault(t, d.system(), false, m.want) })
+	}
+}
+
+// expectFault tries the schedules with one deviation: all, or up to the first fault. If want is empty, the
+// lock must pass.
+func expectFault(t *testing.T, system locks.System, first bool, want string) {
+	t.Helper()
+	subject, err := explore.NewSubject(locks.Add(system), stepping.Subject{Options: map[string]any{"max_retries": -1}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	runner := simulated.Runner{Subject: subject, Bubble: func(f func()) { vtime.Bubble(t, f) }}
+	r, err := explore.Search{Subject: subject, Runner: runner, Depth: 1, First: first}.Run(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	var found []string
+	for _, f := range r.Faults() {
+		id, _, _ := strings.Cut(f.Finding, "/")
+		found = append(found, id)
+	}
+	if want == "" && r.ExitCode() != 0 || want != "" && !slices.Contains(found, want) {
+		t.Errorf("found %v, want %q: %s %s", found, want, r.Answer(), r.Notes())
 		for _, f := range r.Faults() {
-			id, _, _ := strings.Cut(f.Finding, "/")
-			found = append(found, id)
-		}
-		if !slices.Contains(found, m.want) {
-			t.Errorf("%s with %q in its %s: found %v, want %s", m.design, m.wrong, m.script, found, m.want)
+			t.Log(story(t, f.History))
 		}
 	}
 }

@@ -76,15 +76,20 @@ func walk(t *testing.T, r simulated.Runner) {
 		t.Error("too few schedules have a verdict")
 	}
 	for kind, s := range accused {
-		h, err := history.ReadAll(bytes.NewReader(run(s, true).History), kind)
-		if err != nil {
-			t.Fatal(err)
-		}
-		v, err := checker.Judge(h)
-		if err != nil {
-			t.Fatal(err)
-		}
-		f := v.LibraryFaults()[0]
-		t.Errorf("%s with %d deviations in %s: %s\n%s", kind, s.Depth(), s.Situation, f.Words, sequence.Text(sequence.Of(h, &f)))
+		t.Errorf("%s with %d deviations in %s: %s", kind, s.Depth(), s.Situation, story(t, run(s, true).History))
 	}
+}
+
+// story returns the first fault of a history, with its steps.
+func story(t *testing.T, saved []byte) string {
+	h, err := history.ReadAll(bytes.NewReader(saved), "the schedule")
+	if err != nil {
+		t.Fatal(err)
+	}
+	v, err := checker.Judge(h)
+	if err != nil {
+		t.Fatal(err)
+	}
+	f := v.LibraryFaults()[0]
+	return f.Words + "\n" + sequence.Text(sequence.Of(h, &f))
 }
