@@ -49,6 +49,9 @@ func (r *Run) vacancies(l *Lock, least time.Duration, readers bool) []Vacancy {
 	for _, o := range l.Acquires { // a lock may keep new readers out for a writer that has asked
 		if readers && o.Call.Mode != history.ModeRead {
 			until := r.TimeOf(r.ReturnPos(o))
+			if x := r.EndedIn(o); x != nil {
+				until = x.T
+			}
 			if o.Result() != history.OK {
 				until += r.History.Header.TTL
 			}

@@ -137,7 +137,7 @@ func (p *play) cast() (unreachable NodeSet, err error) {
 		if err := p.start(h); err != nil {
 			return 0, err
 		}
-		h.program, p.hosts = slices.Concat(program, epilogue), append(p.hosts, h)
+		h.program, p.hosts = slices.Concat(program, epilogue(p.can)), append(p.hosts, h)
 	}
 	return unreachable, p.err
 }

@@ -93,9 +93,10 @@ func (p *play) chooseAt(at Point, list func(offer)) Deviation {
 func (p *play) take(d Deviation) {
 	p.done, p.marks = p.done+1, append(p.marks, d.Nodes)
 	p.advance()
+	acts := epilogue(p.can)
 	for _, h := range p.hosts {
-		if h.at > len(h.program)-len(epilogue) {
-			h.program = append(h.program, epilogue...)
+		if h.at > len(h.program)-len(acts) {
+			h.program = append(h.program, acts...)
 		}
 	}
 }

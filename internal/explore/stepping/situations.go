@@ -23,20 +23,35 @@ var (
 	acquire = act{do: history.Acquire}
 	await   = act{do: history.Acquire, wait: true}
 	read    = act{do: history.Acquire, read: true}
-	keep    = act{do: history.Acquire, fixed: true, calm: true}
+	keep    = calm(acquire)
 	extend  = act{do: history.Extend}
 	reenter = act{do: history.Reenter}
 	leave   = act{do: history.Leave}
 	release = act{do: history.Release}
 	work    = act{do: "work"} // lasts one tick
 	die     = act{do: "die"}
-
-	// renewal keeps a lock for one more tick.
-	renewal = []act{work, fixed(extend)}
-
-	// epilogue ends the program of every host.
-	epilogue = []act{{do: history.Acquire, fixed: true, calm: true, last: true}, fixed(release)}
 )
+
+// epilogue ends the program of every host.
+func epilogue(can history.Abilities) []act {
+	last := keep
+	last.last = true
+	acts := []act{last, fixed(release)}
+	if last.read = true; can.Read { // readers go first, because a writer may clear what keeps them out
+		return append([]act{last, fixed(release)}, acts...)
+	}
+	return acts
+}
+
+// long returns a program that begins with the acts, and then works for one tick more than it renews.
+func long(renewals int, first ...act) []act {
+	return slices.Concat(first, slices.Repeat([]act{work, fixed(extend)}, renewals), []act{work, fixed(release)})
+}
+
+func calm(a act) act {
+	a.fixed, a.calm = true, true
+	return a
+}
 
 func fixed(a act) act {
 	a.fixed = true
@@ -57,6 +72,7 @@ func situations(can history.Abilities, hosts int) []situation {
 	permits := max(can.Permits, 1)
 	rivals := max(permits, hosts-1)
 	times := func(n int, program ...act) [][]act { return slices.Repeat([][]act{program}, n) }
+	share := act{do: history.Acquire, read: true, wait: can.Wait}
 	var all []situation
 	add := func(offered bool, name string, programs ...[][]act) {
 		if offered {
@@ -65,23 +81,24 @@ func situations(can history.Abilities, hosts int) []situation {
 	}
 	add(true, Contention, times(1, acquire, extend, release), times(rivals, acquire, release))
 	add(true, "long-work", times(permits, fixed(acquire), work, extend, work, fixed(release)), times(1, fixed(acquire), fixed(release)))
-	add(true, "many-renewals", times(permits, slices.Concat([]act{keep}, slices.Repeat(renewal, 3), []act{work, fixed(release)})...), times(1, keep, fixed(release)))
+	add(true, "many-renewals", times(permits, long(3, keep)...), times(1, keep, fixed(release)))
 	add(true, "brief-rival", times(1, fixed(acquire), extend, fixed(release)), times(permits-1, fixed(acquire), fixed(release)),
 		times(1, act{do: history.Acquire, fixed: true, brief: true}, fixed(release)))
 	add(true, "dead-holder", times(1, fixed(acquire), die), times(permits+1, work, work, acquire, fixed(release)))
 	add(can.Wait, "waiter", times(permits, fixed(acquire), release), times(1, await, fixed(release)))
 	add(can.Wait, "long-wait", times(permits, fixed(acquire), work, fixed(extend), work, fixed(release)), times(1, await, fixed(release)), times(1, fixed(await), fixed(release)))
+	add(can.Wait, "after-wait", times(permits, keep, fixed(release)), times(1, long(2, calm(await))...), times(1, work, keep, fixed(release)))
 	add(can.Wait, "timeout", times(permits, keep, work, fixed(release)), times(1, act{do: history.Acquire, wait: true, hurry: true, calm: true}, fixed(release)),
 		times(1, work, keep, fixed(release)))
 	add(can.Reentry, "reentry", times(1, fixed(acquire), reenter, leave, release), times(permits, fixed(acquire), fixed(release)))
 	add(can.Reentry, "late-reentry", times(1, fixed(acquire), work, fixed(reenter), work, fixed(leave), fixed(release)), times(permits, fixed(acquire), fixed(release)))
-	add(can.Reentry, "after-reentry", times(1, slices.Concat([]act{keep, fixed(reenter), fixed(leave)}, renewal, renewal, []act{work, fixed(release)})...),
-		times(permits-1, slices.Concat([]act{keep}, renewal, renewal, []act{work, fixed(release)})...), times(1, keep, fixed(release)))
-	add(can.Read, "readers", times(1, read, extend, release), times(1, read, release), times(1, acquire, fixed(release)))
-	add(can.Read, "writer-first", times(1, fixed(acquire), fixed(release)), times(1, act{do: history.Acquire, read: true, wait: can.Wait}, fixed(release)))
-	add(can.Read, "two-readers", times(1, keep, fixed(release), work, work, work),
-		times(2, slices.Concat([]act{{do: history.Acquire, read: true, wait: can.Wait, fixed: true, calm: true}}, renewal, renewal, []act{work, fixed(release)})...))
-	add(can.Read, "long-read", times(1, slices.Concat([]act{fixed(read)}, renewal, renewal, []act{work, fixed(release)})...), times(1, keep, fixed(release)))
+	add(can.Reentry, "after-reentry", times(1, long(2, keep, fixed(reenter), fixed(leave))...), times(permits-1, long(2, keep)...), times(1, keep, fixed(release)))
+	add(can.Read, "readers", times(1, fixed(read), extend, release), times(1, read, release), times(1, acquire, fixed(release)))
+	add(can.Read, "reader-first", times(1, read, fixed(release)), times(1, fixed(acquire), fixed(release)))
+	add(can.Read, "writer-first", times(1, acquire, release), times(1, share, fixed(release)))
+	add(can.Read && can.Wait, "waiting-writer", times(1, fixed(read), release), times(1, await, fixed(release)))
+	add(can.Read, "two-readers", times(1, keep, fixed(release), work, work, work), times(2, long(2, calm(share))...))
+	add(can.Read, "long-read", times(1, long(2, fixed(read))...), times(1, keep, fixed(release)))
 	add(can.Read, "late-reader", times(1, fixed(read), work, work, fixed(release)), times(1, work, fixed(read), work, fixed(release)), times(1, fixed(acquire), fixed(release)))
 	add(can.TTL, "short-lease", times(1, act{do: history.Acquire, read: can.Read, fixed: true}, work, fixed(release)),
 		times(1, act{do: history.Acquire, read: can.Read, short: true, fixed: true}, die), times(permits, fixed(acquire), work, fixed(release)))

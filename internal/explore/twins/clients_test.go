@@ -33,14 +33,23 @@ func TestMistakesOfClientsAreFound(t *testing.T) {
 		{handmade{mistake: "only the first renewal is sent"}, 1, can{}, checker.FalseLease, false},
 		{handmade{mistake: "only the first renewal is sent", watchdog: true}, 1, can{}, checker.FalseLease, false},
 		{handmade{mistake: "a failed renewal stops all later watchdogs", watchdog: true}, 1, can{}, checker.FalseLease, false},
+		{handmade{mistake: "a waiter gets no watchdog", watchdog: true}, 1, can{Wait: true}, checker.FalseLease, false},
 		{handmade{mistake: "an inner release stops the watchdog", watchdog: true}, 1, can{Reentry: true}, checker.FalseLease, true},
 	} {
 		t.Run(c.mistake, func(t *testing.T) {
-			expectFault(t, c.system(c.nodes, c.can), true, c.want)
+			expectFault(t, c.system(c.nodes, c.can), c.want)
 			if c.mistake = ""; c.twin {
-				expectFault(t, c.system(c.nodes, c.can), true, "")
+				expectFault(t, c.system(c.nodes, c.can), "")
 			}
 		})
+	}
+}
+
+func TestRaceOfReaderAndWriterIsFound(t *testing.T) {
+	d := designs[slices.IndexFunc(designs, func(d design) bool { return d.can.Read })]
+	d.can = history.Abilities{Read: true}
+	for _, d.look = range []string{"read", "write"} {
+		expectFault(t, d.system(), checker.DoubleGrant)
 	}
 }
 
@@ -49,13 +58,13 @@ func TestMistakesOfClientsAreFound(t *testing.T) {
 func TestOwnerOfThreadIsNotAccused(t *testing.T) {
 	d := counting("thread", history.Abilities{Reentry: true})
 	d.perHost = true
-	expectFault(t, d.system(), true, "")
+	expectFault(t, d.system(), "")
 }
 
 func TestDeadlineInWholeSecondsIsNotAccused(t *testing.T) {
 	d := designs[slices.IndexFunc(designs, func(d design) bool { return d.inValue })]
 	d.take = strings.Replace(d.take, ">= now", ">= now - now % 1000", 1)
-	expectFault(t, d.system(), true, "")
+	expectFault(t, d.system(), "")
 }
 
 // handmade is a Redlock that asks its nodes one after another. It is correct unless it has a mistake.
@@ -63,6 +72,7 @@ type handmade struct {
 	locks.Config
 	mistake          string
 	watchdog, digest bool
+	waited           bool
 	failed           *atomic.Bool // a renewal has failed
 }
 
@@ -108,6 +118,7 @@ func (l handmade) Acquire(ctx context.Context) (*locks.Grant, error) {
 func (l handmade) AcquireAs(ctx context.Context, ask locks.Ask) (*locks.Grant, error) {
 	for deadline := time.Now().Add(ask.Wait); ; time.Sleep(l.TTL / 7) {
 		g, err := l.try(ctx)
+		l.waited = true
 		if !errors.Is(err, locks.ErrRefused) || ask.Wait == 0 {
 			return g, err
 		}
@@ -170,7 +181,7 @@ func (h *handmadeGrant) extend(ctx context.Context) (time.Time, error) {
 
 // watch renews the lease. expiry reports the loss of the lock.
 func (h *handmadeGrant) watch(ctx context.Context, expiry *time.Timer) {
-	dead := h.failed.Load() && h.has("a failed renewal stops")
+	dead := h.failed.Load() && h.has("a failed renewal stops") || h.waited && h.has("a waiter gets no")
 	for time.Sleep(h.TTL / 3); !dead && !h.stopped.Load(); time.Sleep(h.TTL / 3) {
 		until, err := h.extend(ctx)
 		if err != nil || !expiry.Stop() {

@@ -22,6 +22,8 @@ type design struct {
 	inValue bool
 	// perHost is set if all acquires of a host have the same owner value, as those of a thread do.
 	perHost bool
+	// look is the mode, if any, whose hosts look for those of the other mode in a command of its own.
+	look string
 }
 
 const (
@@ -96,7 +98,7 @@ func (c client) AcquireAs(ctx context.Context, ask locks.Ask) (*locks.Grant, err
 		h.mode = history.ModeRead
 	}
 	for deadline := time.Now().Add(ask.Wait); ; time.Sleep(c.TTL / 7) {
-		until, err := h.run(ctx, c.take, locks.ErrRefused)
+		until, err := h.take(ctx)
 		switch {
 		case err == nil && !time.Now().Before(until):
 			return nil, &locks.Error{Kind: locks.ErrTooLate}
@@ -114,6 +116,16 @@ type holder struct {
 	client
 	owner, mode string
 	ttl         time.Duration
+}
+
+func (h *holder) take(ctx context.Context) (time.Time, error) {
+	if h.look != h.mode {
+		return h.run(ctx, h.design.take, locks.ErrRefused)
+	}
+	if until, err := h.run(ctx, "local held = call('HGET', key, 'mode') return (not held or held .. mode == 'readread') and 1 or 0", locks.ErrRefused); err != nil {
+		return until, err
+	}
+	return h.run(ctx, "if call('HGET', key, 'mode') == mode and mode == 'write' then return 0 end call('HSET', key, 'mode', mode, me, 1) "+renew, locks.ErrRefused)
 }
 
 // run runs a script, and returns the end of a lease that it has set. no is the error for the reply 0.
@@ -135,7 +147,7 @@ func (h *holder) run(ctx context.Context, script string, no error) (time.Time, e
 }
 
 func (h *holder) Reenter(ctx context.Context) error {
-	_, err := h.run(ctx, h.take, locks.ErrLost)
+	_, err := h.run(ctx, h.design.take, locks.ErrLost)
 	return err
 }
 

@@ -13,6 +13,10 @@ import (
 	"lockchaos/locks"
 )
 
+// writerFirst keeps readers out after a writer was refused, even if this writer dies.
+const writerFirst = `then if mode == 'write' then call('SET', key .. ':next', 1) end return 0 end
+if mode == 'write' then call('DEL', key .. ':next') elseif call('EXISTS', key .. ':next') == 1 then return 0 end`
+
 // One mistake in a script of a correct lock gives a fault of the library, with at most one deviation.
 func TestMistakesAreFound(t *testing.T) {
 	for _, m := range []struct{ design, script, right, wrong, want string }{
@@ -40,38 +44,37 @@ func TestMistakesAreFound(t *testing.T) {
 		{"readers", "take", renew, "return call('PEXPIRE', key, ttl)", checker.DoubleGrant},
 		{"readers", "take", renew, "return held and 1 or call('PEXPIRE', key, ttl)", checker.EarlyLoss},
 		{"readers", "take", "held .. mode ~= 'readread'", "true", checker.Lockout},
+		{"readers", "take", "then return 0 end", writerFirst, checker.Wedge},
 		{"readers", "release", "> 1", "> 9", checker.DoubleGrant},
 	} {
 		d := designs[slices.IndexFunc(designs, func(d design) bool { return d.name == m.design })]
 		script := map[string]*string{"take": &d.take, "extend": &d.extend, "release": &d.release}[m.script]
 		*script, d.name = strings.Replace(*script, m.right, m.wrong, 1), "wrong"
 		d.can.Wait = false // a waiter would also show most of these mistakes
-		t.Run(m.design+" with "+m.wrong+" in its "+m.script, func(t *testing.T) { expectFault(t, d.system(), false, m.want) })
+		t.Run(m.design+"/"+m.script+"/"+m.want, func(t *testing.T) { expectFault(t, d.system(), m.want) })
 	}
 }
 
-// expectFault tries the schedules with one deviation: all, or up to the first fault. If want is empty, the
-// lock must pass.
-func expectFault(t *testing.T, system locks.System, first bool, want string) {
+// expectFault tries the schedules with one deviation. If want is empty, the lock must pass.
+func expectFault(t *testing.T, system locks.System, want string) {
 	t.Helper()
 	subject, err := explore.NewSubject(locks.Add(system), stepping.Subject{Options: map[string]any{"max_retries": -1}})
 	if err != nil {
 		t.Fatal(err)
 	}
 	runner := simulated.Runner{Subject: subject, Bubble: func(f func()) { vtime.Bubble(t, f) }}
-	r, err := explore.Search{Subject: subject, Runner: runner, Depth: 1, First: first}.Run(t.Context())
-	if err != nil {
-		t.Fatal(err)
-	}
-	var found []string
-	for _, f := range r.Faults() {
-		id, _, _ := strings.Cut(f.Finding, "/")
-		found = append(found, id)
-	}
-	if want == "" && r.ExitCode() != 0 || want != "" && !slices.Contains(found, want) {
-		t.Errorf("found %v, want %q: %s %s", found, want, r.Answer(), r.Notes())
-		for _, f := range r.Faults() {
-			t.Log(story(t, f.History))
+	wanted := func(c explore.Case) bool { return strings.Split(c.Finding, "/")[0] == want }
+	var r *explore.Report
+	for _, first := range []bool{true, false} { // the first fault is mostly the right one, and takes less time
+		if r, err = (explore.Search{Subject: subject, Runner: runner, Depth: 1, First: first}).Run(t.Context()); err != nil {
+			t.Fatal(err)
 		}
+		if want == "" && r.ExitCode() == 0 || slices.ContainsFunc(r.Faults(), wanted) {
+			return
+		}
+	}
+	t.Errorf("want %q: %s %s", want, r.Answer(), r.Notes())
+	for _, f := range r.Faults() {
+		t.Log(story(t, f.History))
 	}
 }
