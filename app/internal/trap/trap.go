@@ -1,0 +1,25 @@
+// Package trap shows the effects of a command that pass no proxy: changes of files, and TCP
+// connections. Its user may delay each of them. It works on Linux, through seccomp notifications.
+package trap
+
+import "net/netip"
+
+// Kind is the purpose of a system call.
+type Kind int
+
+const (
+	// Write opens a file for writing, writes to it, or renames it.
+	Write Kind = iota
+	// Lock asks for a lock on a file, as each transaction of SQLite does.
+	Lock
+	Connect
+)
+
+// Call is a system call that has not happened yet.
+type Call struct {
+	Kind Kind
+	Path string         // absolute; empty for Connect
+	Addr netip.AddrPort // only for Connect
+	// Inside means that the process is inside a section that a file lock protects.
+	Inside bool
+}
