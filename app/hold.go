@@ -32,6 +32,7 @@ type Hold struct {
 	copy, field    string        // see lockKey
 	servers        []*redisFront // the servers on which the owner has the key
 	shortened      time.Time     // when the owner made its lease shorter, which may be its release
+	term           time.Duration // the TTL that the owner set last
 	shortenedBy    string        // the form of that command
 	extended       int           // how often the lease began again
 	renewed        bool          // a command that compares the owner extended the lease
@@ -189,7 +190,7 @@ func (t *Trial) extend(c *command, h *Hold, before, after witness.Look, now time
 	case after.Left <= 2*h.Lease && (c.names(h.Owner) || t.lock(h.Key).lastRefused != c.from):
 		h.extended++
 	}
-	h.Until, h.Lease = now.Add(after.Left), max(h.Lease, after.Left)
+	h.Until, h.Lease, h.term = now.Add(after.Left), max(h.Lease, after.Left), after.Left
 	h.ghost = h.ghost && !c.names(h.Owner)
 }
 
@@ -311,6 +312,9 @@ func (t *Trial) close(h *Hold, end End, at time.Time) {
 	}
 	switch h.To, h.End = at, end; {
 	case end == Released || end == Deleted:
+		if !h.shortened.IsZero() && h.term > 0 { // the first TTL was only a default
+			h.Lease = h.term
+		}
 		h.shortened = time.Time{}
 		t.budget.prove(h.Key)
 		if p := t.lock(h.Key).pause; p != nil && !p.wrote.IsZero() {

@@ -157,3 +157,16 @@ func TestUnusualTTLs(t *testing.T) {
 		t.Errorf("the history has no TTL: %+v", h)
 	}
 }
+
+// Symfony takes a lock for five minutes, and then sets the TTL that the application has asked for.
+func TestShortenedLease(t *testing.T) {
+	trial, key := newTrial(Quiet, nil, 1, nil), lockKey{name: "lock", copy: "lock"}
+	long, short := ownedBy("me"), ownedBy("me")
+	long.Left, long.Ends, short.Left, short.Ends = 10*time.Hour, true, time.Hour, true
+	trial.observe(sentAt(time.Now(), "SET", "lock", "me", "NX"), key, witness.Look{}, long)
+	trial.observe(sentAt(time.Now(), "EVAL", "refresh", "1", "lock", "me"), key, long, short)
+	trial.observe(sentAt(time.Now(), "EVAL", "release", "1", "lock", "me"), key, short, witness.Look{})
+	if use := learn([]*Trial{trial}).Locks["lock"].Use; use.Lease != time.Hour || use.Longest > 0.5 {
+		t.Errorf("%+v", use)
+	}
+}
