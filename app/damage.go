@@ -80,7 +80,7 @@ func (c *contest) judge(r *round, at step) Stop {
 	s, serial := Stop{At: at.String(), Result: same}, c.serials[0]
 	switch {
 	case r.stoppedAt == nil:
-		if s.Result = notReached; at.kind == effectStep {
+		if s.Result = notReached; at.kind == effectStep || strings.HasPrefix(at.text, fileLock) {
 			c.report.doubt("The command takes other steps in each run. If it keeps data elsewhere, add --reset.")
 		}
 		return s
@@ -140,7 +140,7 @@ func (c *contest) gaveUp(r *round, at step, got, want effects) bool {
 	switch {
 	case got.busy > want.busy && got.holds < want.holds:
 		return true
-	case want.total == 0 || len(c.opaque) > 0 && got.total >= want.total: // no proxy sees a refusal
+	case want.total == 0 || (len(c.opaque) > 0 || c.Check != "" && len(c.bypassed.data()) > 0) && got.total >= want.total: // no proxy sees a refusal
 		return complains
 	}
 	return got.total < want.total && (complains || got.refused > want.refused || got.accepted[at.class] < want.accepted[at.class] || 2*got.total <= want.total)
@@ -217,9 +217,14 @@ func (c *contest) doubtKeys(r *round) {
 			c.report.doubt("%s, and otherwise --ignore.", d)
 		}
 	}
+	// A key that lasts only as long as the work may have kept the second copy out.
+	idle := !slices.ContainsFunc(t.Writes, func(w *Write) bool {
+		return !w.Accepted.IsZero() && w.Came.Before(r.resumed) && w.Came.After(r.resumed.Add(-r.paused))
+	}) && r.second != blocked
 	for _, w := range t.Writes {
 		set := w.key != "" && !w.Accepted.IsZero() && rediscmd.Named(strings.Fields(w.Text)[0]).Action != rediscmd.Delete
-		if name := "Redis " + w.key; set && len(c.known.Locks)+len(c.known.doubts) == 0 && r.start[name] == nil && r.end[name] == nil && !t.names.ignored(w.key) {
+		if name := redisData + w.key; set && (idle && w.Came.Before(r.resumed) || len(c.known.Locks)+len(c.known.doubts) == 0) &&
+			r.start[name] == nil && r.end[name] == nil && t.locks[w.key] == nil && !c.lockParts[w.key] && !t.names.ignored(w.key) {
 			c.report.doubt("%s, and otherwise --ignore.", Doubt{Pattern: keyPattern(w.key), Reason: "it exists only while the command works"})
 		}
 	}
@@ -236,8 +241,19 @@ func (c *contest) conclude() {
 	} else if len(c.opaque) > 0 {
 		rep.doubt("chaos cannot read the data of %s. Add --check with a command that prints or checks it.", strings.Join(c.opaque, ", "))
 	}
-	for _, addr := range c.bypassed {
+	for _, addr := range c.bypassed.addresses {
 		uncovered("The command reaches %s without chaos. Add --through NAME=%[1]s, or --ignore %[1]s.", addr)
+	}
+	if files := c.bypassed.data(); c.Check == "" && len(files) > 0 {
+		rep.doubt("The command writes the file %s under its lock. Add --check and --reset for it, or --ignore '%[1]s'.", shorten(files[0]))
+	} else if c.Check == "" && len(c.bypassed.files) > 0 {
+		rep.note("The file %s was not compared. If it is more than a log, add --check.", shorten(c.bypassed.files[0]))
+	}
+	for _, p := range b.Hidden(serial.half, serial.end) {
+		if slices.ContainsFunc(serial.steps, func(s step) bool { return s.kind == readStep && slices.Contains(s.data, dataName(p.Table)) }) {
+			name := shorten(state.Place{Table: p.Table, Column: p.Column}.String())
+			uncovered("Each copy reads and changes %s, but serial runs differ there. Add a --check that fails on damage, or --ignore '%[1]s'.", name)
+		}
 	}
 	for _, kind := range c.known.Locks {
 		if kind.unknown != "" {

@@ -21,6 +21,7 @@ type step struct {
 	number int
 	held   bool          // the copy had a lock
 	after  time.Duration // for a timedStep
+	data   []string      // the tables or keys that it reads or changes; see dataName
 }
 
 type stepKind int
@@ -30,6 +31,8 @@ const (
 	lockStep                   // before a holder checks, extends or releases its lock
 	grantStep                  // after an acquire, until the second copy has the lock too
 	timedStep                  // some time after an acquire
+	readStep                   // before a read from Redis or PostgreSQL
+	fileStep                   // before a system call that changes or locks a file
 )
 
 func (s step) String() string {
@@ -48,9 +51,31 @@ func (w *Write) step() step {
 	case w.opaque:
 		s.class = w.service
 	case w.service != "" || w.key != "":
-		s.class = w.service + " " + verb + w.script
+		s.class, s.data = w.service+" "+verb+w.script, []string{redisData + w.key}
+	default:
+		s.data = tablesOf(w.Text)
 	}
 	return s
+}
+
+const redisData = "Redis "
+
+var tableName = regexp.MustCompile(`(?i)\b(?:FROM|JOIN|INTO|UPDATE)(?: ONLY)? ([\w."]+)`)
+
+func tablesOf(statement string) (names []string) {
+	for _, m := range tableName.FindAllStringSubmatch(statement, -1) {
+		names = append(names, dataName(m[1]))
+	}
+	return names
+}
+
+// dataName returns the name of a table without its schema and quotes, or the name of a Redis key as it
+// is in a state.
+func dataName(table string) string {
+	if strings.HasPrefix(table, redisData) {
+		return table
+	}
+	return strings.ToLower(strings.Trim(table[strings.LastIndexByte(table, '.')+1:], `"`))
 }
 
 // gate records the steps of a trial, and stops at one of them. Trial.mu guards it.
@@ -76,6 +101,13 @@ func (g *gate) arm(target *step) {
 	g.trial.mu.Lock()
 	defer g.trial.mu.Unlock()
 	g.counts, g.target = map[string]int{}, target
+}
+
+// held reports whether a copy has a lock.
+func (g *gate) held() bool {
+	g.trial.mu.Lock()
+	defer g.trial.mu.Unlock()
+	return slices.ContainsFunc(g.trial.working, func(h *Hold) bool { return h.To.IsZero() })
 }
 
 // record counts a step, and returns the target if this step is the target.
@@ -127,15 +159,28 @@ var builtIn = regexp.MustCompile(`(?i)\b(pg_\w+|version|current_\w+|set_config|n
 func (g *gate) reachStatement(ctx context.Context, s postgres.Statement, uncommitted bool) {
 	if s.Kind == postgres.Commit && uncommitted || call.MatchString(s.Text) && !builtIn.MatchString(s.Text) {
 		g.reach(ctx, step{text: s.Text, class: s.Text})
+	} else if tables := tablesOf(s.Text); len(tables) > 0 && (s.Kind == postgres.Read || s.Kind == postgres.Lock) {
+		g.reach(ctx, step{kind: readStep, text: s.Text, class: s.Text, data: tables})
 	}
 }
+
+// reachRead handles a command that reads keys other than locks.
+func (g *gate) reachRead(c *command) {
+	s := step{kind: readStep, text: c.Name + " " + keyPattern(c.words[c.Keys[0]]), class: "read " + c.Name}
+	for _, i := range c.Keys {
+		s.data = append(s.data, redisData+keyName(c.db, c.words[i], ""))
+	}
+	g.reach(g.trial.ctx, s)
+}
+
+const releaseOf = "the release of "
 
 func (g *gate) reachLock(c *command, key lockKey) {
 	t := g.trial
 	t.mu.Lock()
 	tries, text := t.tries(c), "a check of "
 	if t.releases(c) {
-		text = "the release of "
+		text = releaseOf
 	}
 	t.mu.Unlock()
 	if text += t.known.pattern(key.name); !tries {
@@ -151,55 +196,4 @@ func (g *gate) granted(h *Hold) {
 	if pattern := t.known.pattern(h.Key); complete {
 		g.reach(t.ctx, step{kind: grantStep, text: pattern, class: pattern})
 	}
-}
-
-// chooseStops returns the steps of one copy at which it is stopped, the most promising ones first. Of
-// the repeats of a step in a loop, it takes the first two and the last, and counts the others.
-//
-// The first stop comes after the last effect under a lock. It shows how the application reports a lost
-// lock when all its work is done.
-func chooseStops(steps []step) (stops []step, repeats int) {
-	total, seen := map[string]int{}, map[string]int{}
-	var closing, inside, outside []step
-	for _, s := range steps {
-		total[s.text]++
-	}
-	for i, s := range steps {
-		seen[s.text]++
-		switch n := seen[s.text]; {
-		case s.kind == lockStep && i > 0 && steps[i-1].kind != lockStep && s.held:
-			closing = []step{s}
-		case s.kind != effectStep:
-		case n > 2 && n < total[s.text] && !strings.HasPrefix(s.text, unreadable):
-			repeats++
-		default:
-			if total[s.text] > 1 {
-				s.text += fmt.Sprintf(" (%d of %d)", n, total[s.text])
-			}
-			if s.held {
-				inside = append(inside, s)
-			} else {
-				outside = append(outside, s)
-			}
-		}
-	}
-	return slices.Concat(closing, inside, outside), repeats
-}
-
-// blindStops returns stops for effects that no proxy sees, such as writes to a file. Timed stops need
-// a process that runs only the first copy.
-func blindStops(steps []step, known *Knowledge, timed bool) (stops []step) {
-	const parts = 4
-	for _, s := range steps {
-		if s.kind != grantStep || s.number > 1 {
-			continue
-		}
-		for i := time.Duration(1); timed && i < parts; i++ {
-			at := s
-			at.kind, at.after = timedStep, known.Locks[s.text].Holds[0].Took()*i/parts
-			stops = append(stops, at)
-		}
-		stops = append(stops, s)
-	}
-	return stops
 }

@@ -40,11 +40,27 @@ func runJob(ctx context.Context, words, args []string) error {
 }
 
 func (j job) run(ctx context.Context) error {
-	owner := fmt.Sprintf("owner-%x", rand.Uint64())
-	if got, err := j.locks.SetNX(ctx, "lock:user:7", owner, time.Minute).Result(); !got {
+	owner, lease, options := fmt.Sprintf("owner-%x", rand.Uint64()), time.Minute, os.Getenv("JOB")
+	if strings.Contains(options, "outer") { // a second lock, which is hard to recognise
+		if strings.Contains(options, "outer-nx") && !j.locks.SetNX(ctx, "running", 1, 5*time.Hour).Val() ||
+			strings.Contains(options, "outer-set") && (j.locks.Exists(ctx, "running").Val() == 1 || j.locks.Set(ctx, "running", 1, time.Minute).Err() != nil) {
+			return nil
+		}
+		defer j.locks.Del(ctx, "running")
+	}
+	if j.way == "timed" {
+		lease = 4 * time.Second
+	}
+	if got, err := j.locks.SetNX(ctx, "lock:user:7", owner, lease).Result(); !got {
 		return err
 	}
-	err := map[string]func(context.Context) error{"postgres": j.postgres, "mariadb": j.mariadb, "vendor": j.vendor, "redis": j.redis, "file": j.file}[j.resource](ctx)
+	if strings.Contains(options, "refreshed") { // as Symfony does
+		j.locks.Set(ctx, "probe", 1, 0)
+		if j.locks.Eval(ctx, "return redis.call('get', KEYS[1]) == ARGV[1] and redis.call('expire', KEYS[1], 30)", []string{"lock:user:7"}, owner).Err() != nil {
+			return errors.New("somebody else has it")
+		}
+	}
+	err := map[string]func(context.Context) error{"postgres": j.postgres, "mariadb": j.mariadb, "sqlite": j.sqlite, "vendor": j.vendor, "redis": j.redis, "file": j.file}[j.resource](ctx)
 	if j.way != "unreleased" && j.locks.Eval(ctx, release, []string{"lock:user:7"}, owner).Val() == int64(0) {
 		return cmp.Or(err, errors.New("cannot release a lock that is no longer owned"))
 	}
@@ -55,7 +71,7 @@ func (j job) run(ctx context.Context) error {
 }
 
 const schema = `CREATE TABLE savings (id int PRIMARY KEY, balance int, fence int); INSERT INTO savings VALUES (42, 1000, 0);
-	CREATE TABLE entries (id serial PRIMARY KEY, name text UNIQUE, at timestamptz DEFAULT now())`
+	CREATE TABLE entries (id serial PRIMARY KEY, name text UNIQUE, note text, at timestamptz DEFAULT now()); CREATE SEQUENCE numbers`
 
 func (j job) postgres(ctx context.Context) error {
 	db, err := pgx.Connect(ctx, os.Getenv("DATABASE_URL"))
@@ -76,6 +92,11 @@ func (j job) postgres(ctx context.Context) error {
 		return change(schema)
 	case "token":
 		token = j.locks.Incr(ctx, "fence:7").Val()
+	case "two-reads", "numbered":
+		var done bool
+		if err := db.QueryRow(ctx, "SELECT EXISTS (SELECT FROM entries)").Scan(&done); done || err != nil {
+			return err
+		}
 	case "row-lock":
 		read += " FOR UPDATE"
 		change("BEGIN")
@@ -90,6 +111,16 @@ func (j job) postgres(ctx context.Context) error {
 		return errors.Join(change("UPDATE savings SET balance = balance + 5"), change("INSERT INTO entries (name) VALUES ('%x')", rand.Uint64()))
 	case "token":
 		return change("UPDATE savings SET balance = %d, fence = %d WHERE fence < %[2]d", balance+5, token)
+	case "two-reads": // the condition does not cover the first read
+		return change("WITH paid AS (UPDATE savings SET balance = %d WHERE balance = %d RETURNING 1) INSERT INTO entries (name) SELECT NULL FROM paid", balance+5, balance)
+	case "numbered": // as Hibernate does
+		var id int
+		if err := db.QueryRow(ctx, "SELECT nextval('numbers')").Scan(&id); err != nil {
+			return err
+		}
+		return change("INSERT INTO entries (id, name, note) VALUES (7, 'december', 'invoice %d') ON CONFLICT DO NOTHING", id)
+	case "random":
+		return errors.Join(change("INSERT INTO entries DEFAULT VALUES"), change("UPDATE savings SET balance = %d", balance+rand.IntN(1e6)))
 	case "silent":
 		change("UPDATE savings SET balance = %d WHERE balance = %d", balance+5, balance)
 		return nil
@@ -124,6 +155,19 @@ func (j job) mariadb(context.Context) error {
 	return exec.Command("sh", "-c", mariadbClient+`"$0"`, sql).Run()
 }
 
+const sqliteClient = `/usr/bin/python3 -ISc 'import sqlite3, sys
+db, rows = sqlite3.connect(sys.argv[1], timeout=60, isolation_level=None), [()]
+for sql in sys.argv[2:]: rows = db.execute(sql, rows[0]).fetchall()
+print(*sum(rows, ()))' "$FILE" `
+
+func (j job) sqlite(context.Context) error {
+	statements := "'SELECT balance FROM savings' 'UPDATE savings SET balance = ? + 5'"
+	if j.way == "safe" {
+		statements = "'UPDATE savings SET balance = balance + 5'"
+	}
+	return exec.Command("sh", "-c", sqliteClient+statements).Run()
+}
+
 func (j job) vendor(ctx context.Context) error {
 	if j.locks.Get(ctx, "order:7").Val() == "paid" {
 		return nil
@@ -138,15 +182,24 @@ func (j job) vendor(ctx context.Context) error {
 	if _, err := http.DefaultClient.Do(r); err != nil {
 		return err
 	}
-	if j.way == "slow" {
-		time.Sleep(time.Second)
-	}
 	return j.locks.Set(ctx, "order:7", "paid", 0).Err()
 }
 
 func (j job) redis(ctx context.Context) error {
+	start := time.Now()
+	if j.way == "two-reads" && j.locks.Exists(ctx, "sold").Val() == 1 {
+		return nil
+	}
 	n, _ := j.locks.Get(ctx, "stock").Int()
 	switch j.way {
+	case "two-reads": // the condition does not cover the first read
+		const sell = "if (redis.call('get', KEYS[1]) or '0') == ARGV[1] then redis.call('incr', KEYS[1]) redis.call('set', KEYS[2], 1) end return 0"
+		return j.locks.Eval(ctx, sell, []string{"stock", "sold"}, n).Err()
+	case "blob":
+		return errors.Join(j.locks.Incr(ctx, "runs").Err(), j.locks.Set(ctx, "stock", fmt.Sprint("\x80", n+1, start), 0).Err())
+	case "timed": // a pause changes the data, and outlasts the lease
+		time.Sleep(2 * time.Second)
+		return errors.Join(j.locks.Incr(ctx, "stock").Err(), j.locks.RPush(ctx, "slow", time.Since(start) > 4*time.Second).Err())
 	case "afterwards":
 		return j.locks.Incr(ctx, "stock").Err()
 	case "random":
@@ -155,8 +208,15 @@ func (j job) redis(ctx context.Context) error {
 	return j.locks.Set(ctx, "stock", n+1, 0).Err()
 }
 
-func (j job) file(context.Context) error {
+func (j job) file(ctx context.Context) error {
+	switch j.way {
+	case "late": // only a stop at the write hits the gap after the read
+		time.Sleep(100 * time.Millisecond)
+	case "counted":
+		j.locks.Incr(ctx, "runs")
+	case "append":
+		return exec.Command("sh", "-c", `echo + >> "$FILE"`).Run()
+	}
 	b, _ := os.ReadFile(os.Getenv("FILE"))
-	time.Sleep(200 * time.Millisecond)
 	return os.WriteFile(os.Getenv("FILE"), append(b, '+'), 0o600)
 }

@@ -74,7 +74,7 @@ func learn(trials []*Trial) *Knowledge {
 	forms := map[string]bool{}
 	for _, pattern := range slices.Sorted(maps.Keys(kinds)) {
 		kind := kinds[pattern]
-		shown, doubt := kind.evidence()
+		shown, doubt := kind.evidence(trials[0].job)
 		if k.named(kind.Holds[0].Key) {
 			shown = kind.Holds
 		}

@@ -26,7 +26,7 @@ func (d Doubt) String() string {
 const longestBlindLease = time.Hour
 
 // evidence returns the holds that show keys to be locks. If there are none, it returns the reason.
-func (k *Kind) evidence() (holds []*Hold, doubt Doubt) {
+func (k *Kind) evidence(job bool) (holds []*Hold, doubt Doubt) {
 	share := func(is func(*Hold) bool) (n int) {
 		for _, h := range k.Holds {
 			if is(h) {
@@ -49,7 +49,7 @@ func (k *Kind) evidence() (holds []*Hold, doubt Doubt) {
 		case h.extended > 1 && token && !h.afterMiss && (k.Refused > 0 || k.read <= h.extended && !isDocument(h.Owner)):
 			holds = append(holds, h)
 		case cache:
-		case h.End == Deleted && 2*deleted >= len(k.Holds) && (handedOver || h.Lease <= longestBlindLease && (h.Lease > 0 || h.ownDelete && k.Refused == 0)),
+		case h.End == Deleted && 2*deleted >= len(k.Holds) && (handedOver || (job || h.Lease <= longestBlindLease) && (h.Lease > 0 || h.ownDelete && k.Refused == 0)),
 			token && (!h.shortened.IsZero() || h.End == Expired && handedOver):
 			holds = append(holds, h)
 		}

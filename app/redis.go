@@ -56,6 +56,9 @@ func (r *redisConn) decide(words [][]byte) witness.Order {
 		c.Action = rediscmd.Read
 	}
 	uses := r.uses(c)
+	if s.read && r.gate != nil && len(uses) == 0 && len(c.Keys) > 0 {
+		r.gate.reachRead(c)
+	}
 	order := witness.Order{FieldTTLs: r.lab.fieldTTLs}
 	for i := range uses {
 		u := &uses[i]

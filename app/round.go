@@ -19,6 +19,8 @@ type round struct {
 	commands [2]Command
 	servers  []*child
 
+	unproxied unproxied
+
 	results [2]*Result
 	steps   []step // of the first copy
 	// start, half and end are the data before the copies, between them, and after them.
@@ -41,8 +43,9 @@ const (
 	stuck             // for a reason that no proxy saw
 )
 
-// play restores the starting state, lets schedule run the copies, and reads the outcome.
-func (c *contest) play(ctx context.Context, known *Knowledge, schedule func(*round, context.Context) error) (r *round, err error) {
+// play restores the starting state, lets schedule run the copies, and reads the outcome. With traps,
+// the system calls of the first copy are steps, too.
+func (c *contest) play(ctx context.Context, known *Knowledge, traps bool, schedule func(*round, context.Context) error) (r *round, err error) {
 	if err := c.snapshot.restore(ctx); err != nil {
 		return nil, err
 	}
@@ -52,10 +55,13 @@ func (c *contest) play(ctx context.Context, known *Knowledge, schedule func(*rou
 	if known != nil {
 		r.trial.gate = newGate(r.trial)
 	}
+	if r.trial.job = true; traps {
+		r.commands[0].trap = r.trapped
+	}
 	c.lab.trial.Store(r.trial)
 	defer func() { err = errors.Join(err, r.close()) }()
 	for i := range c.serverCount() {
-		server, request, err := c.lab.serve(ctx, c.Command, c.Serve)
+		server, request, err := c.lab.serve(ctx, r.commands[i], c.Serve)
 		if err != nil {
 			return r, err
 		}
@@ -159,16 +165,9 @@ func (r *round) runCopy(ctx context.Context, i int) error {
 	return r.finish(ctx, i, p)
 }
 
-// survey runs both copies without touching anything, to find their locks and their other services.
+// survey runs both copies without touching anything, to find their locks.
 func (r *round) survey(ctx context.Context) error {
-	first, err := r.lab.start(r.commands[0])
-	if err != nil {
-		return err
-	}
-	found := r.lab.bypasses(ctx, r.worker(first))
-	err = r.finish(ctx, 0, first)
-	r.bypassed = slices.DeleteFunc(found(), r.lab.servers.Names.ignored)
-	switch {
+	switch err := r.runCopy(ctx, 0); {
 	case err != nil:
 		return err
 	case r.results[0].Failed && len(r.servers) > 0:
@@ -320,7 +319,7 @@ func (r *round) follow(ctx context.Context, second *child) progress {
 		switch now := t.effects(); {
 		case now.busy > before.busy || now.refused > before.refused || len(r.servers) == 0 && t.seen.Load() > expected:
 			return retrying
-		case now.holds > before.holds && r.stoppedAt.kind == timedStep: // such as for the lock on a file
+		case now.holds > before.holds && (r.stoppedAt.kind == timedStep || r.stoppedAt.kind == fileStep): // such as for the lock on a file
 			return blocked
 		}
 		return stuck

@@ -13,6 +13,7 @@ import (
 	"syscall"
 	"time"
 
+	"lockchaos/app/internal/trap"
 	"lockchaos/cluster/local/process"
 	"lockchaos/report/clean"
 )
@@ -26,7 +27,8 @@ type Command struct {
 	// runs.
 	Stop time.Duration
 
-	keepStdout bool // fill Result.stdout; Result.Output then has the standard error last
+	keepStdout bool            // fill Result.stdout; Result.Output then has the standard error last
+	trap       func(trap.Call) // may be nil
 }
 
 // Result is one run of the command.
@@ -70,7 +72,7 @@ type child struct {
 	out, errors bytes.Buffer
 	started     time.Time
 	limit       time.Duration
-	release     func() // ends the watchdog
+	release     func() // ends the watchdog and the trap
 }
 
 // start starts a command in the current trial. The caller must call wait or stop.
@@ -84,7 +86,14 @@ func (lab *Lab) start(c Command) (*child, error) {
 		cmd.Stderr = io.MultiWriter(&p.errors, show)
 	}
 	var err error
+	removeTrap := func() {}
+	if c.trap != nil {
+		if removeTrap, err = trap.Set(cmd, c.trap); err != nil {
+			return nil, err
+		}
+	}
 	if p.Process, err = lab.machine.Start("the command", cmd); err != nil {
+		removeTrap()
 		if len(c.Args) == 1 && strings.Contains(c.Args[0], " ") {
 			return nil, settingError("%w: write the command without quotes", err)
 		}
@@ -94,9 +103,13 @@ func (lab *Lab) start(c Command) (*child, error) {
 	release, err := startWatchdog(p.Process)
 	if err != nil {
 		p.Kill()
+		removeTrap()
 		return nil, err
 	}
-	p.release = sync.OnceFunc(release)
+	p.release = sync.OnceFunc(func() {
+		release()
+		removeTrap()
+	})
 	return p, nil
 }
 

@@ -11,12 +11,10 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"sync"
 	"time"
 
 	"lockchaos/app/internal/sockets"
 	"lockchaos/cluster/local/process"
-	"lockchaos/internal/concurrent"
 )
 
 // portMark stands for a free port in Twice.Serve and in the command. Each copy then gets its own server.
@@ -61,8 +59,9 @@ func (lab *Lab) serve(ctx context.Context, request Command, line string) (*child
 		if server.Exit() != "" {
 			return false, process.ErrEnded
 		}
-		return addr != "" && accepts(ctx, addr) || addr == "" && slices.ContainsFunc(server.sockets(), sockets.Socket.Listens), nil
+		return addr != "" && accepts(ctx, addr) || addr == "" && slices.ContainsFunc(socketsOfGroup(server.Pid), sockets.Socket.Listens), nil
 	}) == nil {
+		request.trap = nil
 		return server, request, nil
 	}
 	if err := errors.Join(server.stop(), context.Cause(ctx)); err != nil {
@@ -80,41 +79,9 @@ func accepts(ctx context.Context, addr string) bool {
 	return err == nil
 }
 
-func (p *child) sockets() []sockets.Socket {
-	group, _ := process.GroupOf(p.Pid) // the command may have ended
+func socketsOfGroup(leader int) []sockets.Socket {
+	group, _ := process.GroupOf(leader) // the command may have ended
 	return sockets.Of(group)
-}
-
-// bypasses samples the connections of a process until found is called. found returns the addresses
-// that the process reached without a proxy. A short connection may be missed.
-func (lab *Lab) bypasses(ctx context.Context, p *child) (found func() []string) {
-	ctx, cancel := context.WithCancel(ctx)
-	seen := map[sockets.Socket]bool{}
-	var sampler sync.WaitGroup
-	sampler.Go(func() {
-		for rest := pollInterval; concurrent.Sleep(ctx, rest) == nil; {
-			start := time.Now()
-			for _, s := range p.sockets() {
-				seen[s] = true
-			}
-			rest = min(pollInterval+2*time.Since(start), 10*pollInterval) // the command needs the processor
-		}
-	})
-	return func() (list []string) {
-		cancel()
-		sampler.Wait()
-		listeners := lab.ports()
-		for s := range seen {
-			listeners[s.Local.Port()] = listeners[s.Local.Port()] || s.Listens()
-		}
-		for s := range seen {
-			if !listeners[s.Local.Port()] && !listeners[s.Remote.Port()] {
-				list = append(list, s.Remote.String())
-			}
-		}
-		slices.Sort(list)
-		return slices.Compact(list)
-	}
 }
 
 // ports returns the ports of all proxies and relays.

@@ -122,6 +122,22 @@ func (s *snapshot) restore(ctx context.Context) error {
 	return s.lab.aside(ctx, "--reset", *s.reset)
 }
 
+// skipNumbers lets each sequence of the private PostgreSQL skip some numbers, as a rollback does.
+func (s *snapshot) skipNumbers(ctx context.Context) error {
+	const skip = `SELECT setval(format('%I.%I', schemaname, sequencename), next::bigint)
+		FROM pg_sequences, LATERAL (SELECT coalesce(last_value, start_value) + 10.0 * increment_by AS next) n
+		WHERE next BETWEEN min_value AND max_value`
+	for _, name := range s.databases {
+		if err := s.lab.database.in(ctx, name, func(conn *pgx.Conn) error {
+			_, err := conn.Exec(ctx, skip)
+			return err
+		}); err != nil {
+			return fmt.Errorf("private PostgreSQL: cannot advance the sequences of %s: %w", name, err)
+		}
+	}
+	return nil
+}
+
 // changeDatabases runs statements on the private PostgreSQL, if there is one.
 func (s *snapshot) changeDatabases(ctx context.Context, plan func(present []string) []string) error {
 	db := s.lab.database

@@ -20,6 +20,7 @@ type Trial struct {
 	quorum   int             // the number of servers on which an owner must have its key
 	known    *Knowledge      // results of the quiet runs; nil in a quiet run
 	gate     *gate           // stops the first of two copies; nil without Twice
+	job      bool            // the command is no test, so it does not clean up at its end
 	ctx      context.Context // ends with the run
 	seen     atomic.Int64    // number of messages to all servers
 	toRedis  atomic.Int64    // number of commands to Redis

@@ -46,14 +46,14 @@ type contest struct {
 	// The survey finds these.
 	known     *Knowledge
 	lockParts map[string]bool // keys that an acquire changes beside its lock
-	bypassed  []string        // addresses that the command reaches without a proxy
 	opaque    []string        // services whose messages are not understood
 	patience  time.Duration   // how long a copy may be silent
 	slowest   time.Duration   // the longest wait for a reply
 	messages  int64           // of both copies
 
-	serials []*round
-	usual   map[string]bool // the endings of copies that have done their work
+	serials  []*round
+	bypassed unproxied       // in the first serial run
+	usual    map[string]bool // the endings of copies that have done their work
 }
 
 // Twice makes all runs, and prints each result at once.
@@ -70,8 +70,13 @@ func (lab *Lab) Twice(ctx context.Context, t Twice, out io.Writer) (*Comparison,
 	if err := c.explore(ctx); err != nil {
 		return nil, err
 	}
-	for range 2 {
-		if err := c.addSerial(ctx); err != nil {
+	if c.addSerial(ctx, true, (*round).serial) == nil {
+		c.bypassed = c.serials[0].bypassed()
+	} else {
+		c.report.note("The command fails while chaos observes its system calls, as sudo does. Its files and other connections were not seen.")
+	}
+	for len(c.serials) < 2 {
+		if err := c.addSerial(ctx, false, (*round).serial); err != nil {
 			return nil, err
 		}
 	}
@@ -117,7 +122,7 @@ func needsReset(servers []string) error {
 func (c *contest) explore(ctx context.Context) error {
 	var trials []*Trial
 	for len(trials) < 1 || c.Reset != "" && len(trials) < 2 { // a reset may make new ids
-		r, err := c.play(ctx, nil, (*round).survey)
+		r, err := c.play(ctx, nil, false, (*round).survey)
 		if err != nil {
 			return err
 		}
@@ -146,8 +151,8 @@ func (c *contest) explore(ctx context.Context) error {
 	return nil
 }
 
-func (c *contest) addSerial(ctx context.Context) error {
-	r, err := c.play(ctx, c.known, (*round).serial)
+func (c *contest) addSerial(ctx context.Context, traps bool, schedule func(*round, context.Context) error) error {
+	r, err := c.play(ctx, c.known, traps, schedule)
 	switch {
 	case err != nil:
 		return err
@@ -163,9 +168,9 @@ func (c *contest) addSerial(ctx context.Context) error {
 
 // plan returns the stops to try.
 func (c *contest) plan() []step {
-	steps := c.serials[0].steps
+	steps := slices.DeleteFunc(slices.Clone(c.serials[0].steps), func(s step) bool { return s.kind == fileStep && c.Check == "" })
 	stops, repeats := chooseStops(steps)
-	if c.Check != "" {
+	if c.Check != "" && (len(c.opaque)+len(c.bypassed.data()) == 0 || len(c.bypassed.addresses) > 0) {
 		stops = append(stops, blindStops(steps, c.known, c.serverCount() != 1)...)
 	}
 	if repeats > 0 {
@@ -185,7 +190,7 @@ func (c *contest) try(ctx context.Context, at step) (Stop, error) {
 	overlap := func(r *round, ctx context.Context) error { return r.overlap(ctx, at) }
 	concealed := *c.known
 	concealed.conceal = true
-	r, err := c.play(ctx, &concealed, overlap)
+	r, err := c.play(ctx, &concealed, at.kind == fileStep, overlap)
 	if err != nil {
 		return Stop{}, err
 	}
@@ -195,7 +200,7 @@ func (c *contest) try(ctx context.Context, at step) (Stop, error) {
 		}
 		return s, nil
 	}
-	if err := c.control(ctx, at, r.paused); err != nil {
+	if err := c.control(ctx, &concealed, at, r.paused); err != nil {
 		return Stop{}, err
 	}
 	s := c.judge(r, at)
@@ -203,7 +208,7 @@ func (c *contest) try(ctx context.Context, at step) (Stop, error) {
 		if s.Result != damaged {
 			return s, nil
 		}
-		again, err := c.play(ctx, c.known, overlap)
+		again, err := c.play(ctx, c.known, at.kind == fileStep, overlap)
 		if err != nil {
 			return Stop{}, err
 		}
@@ -217,17 +222,26 @@ func (c *contest) try(ctx context.Context, at step) (Stop, error) {
 }
 
 // control adds a serial run in which the first copy pauses as long as it did in an overlapped run. It
-// shows the values that depend on the time or on the duration.
-func (c *contest) control(ctx context.Context, at step, pause time.Duration) error {
-	r, err := c.play(ctx, c.known, func(r *round, ctx context.Context) error {
-		return r.stopFirst(ctx, &at, func() (*child, error) { return nil, concurrent.Sleep(ctx, pause) })
-	})
+// shows the values that depend on the time, on the duration, or on a sequence.
+func (c *contest) control(ctx context.Context, concealed *Knowledge, at step, pause time.Duration) error {
+	serial := func(at *step) func(*round, context.Context) error {
+		return func(r *round, ctx context.Context) error {
+			if err := c.snapshot.skipNumbers(ctx); err != nil {
+				return err
+			}
+			return r.stopFirst(ctx, at, func() (*child, error) { return nil, concurrent.Sleep(ctx, pause) })
+		}
+	}
+	r, err := c.play(ctx, concealed, at.kind == fileStep, serial(&at))
 	if err != nil {
 		return err
 	}
 	first := c.serials[0]
 	if !maps.Equal(r.trial.effects().accepted, first.trial.effects().accepted) || r.results[0].ending() != first.results[0].ending() || r.check != nil && r.check.Failed {
-		return c.addSerial(ctx) // the pause alone has changed the work
+		if c.addSerial(ctx, false, serial(nil)) == nil { // the pause alone has changed the work
+			return nil
+		}
+		return c.addSerial(ctx, false, (*round).serial) // the command needs certain ids
 	}
 	c.serials = append(c.serials, r)
 	return nil

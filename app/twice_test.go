@@ -42,7 +42,7 @@ func TestTwice(t *testing.T) {
 		{"vendor safe long", NoDamage, "POST /charges at"},
 		{"vendor unsafe endpoint long", Damage, "overlapped: 2"},
 		{"vendor safe endpoint", NoDamage, ""},
-		{"vendor slow direct long", NoAnswer, "Add --through NAME=127.0.0.1:"},
+		{"vendor unsafe direct long", NoAnswer, "Add --through NAME=127.0.0.1:"},
 		{"redis unsafe servers long", Damage, "Redis stock one after the other: 2 overlapped: 1"},
 		{"redis unsafe sentinel", Damage, "overlapped: 1"},
 		{"redis unsafe cluster long", Damage, "overlapped: 1"},
@@ -51,7 +51,20 @@ func TestTwice(t *testing.T) {
 		{"redis unreleased", NoAnswer, "--lock 'lock:user:*'"},
 		{"redis unreleased named long", Damage, "overlapped: 1"},
 		{"file unsafe check long", Damage, "overlapped: +"},
-		{"file unsafe", NoAnswer, "changed no data that chaos sees"},
+		{"file unsafe", NoAnswer, "Add --check"},
+		{"file late check", Damage, "before a write to"},
+		{"file append check refreshed long", NoDamage, ""},
+		{"file counted long", NoAnswer, "Add --check"},
+		{"sqlite unsafe check long", Damage, "one after the other: 1010 overlapped: 1005"},
+		{"sqlite safe check long", NoDamage, ""},
+		{"postgres two-reads long", Damage, "before SELECT balance"},
+		{"postgres numbered long", NoDamage, "entries note"},
+		{"postgres random long", NoAnswer, "savings balance"},
+		{"redis two-reads", Damage, "before GET stock"},
+		{"redis blob long", NoAnswer, "Redis stock"},
+		{"redis timed long", NoDamage, ""},
+		{"redis unsafe outer-nx long", Damage, "overlapped: 1"},
+		{"redis unsafe outer-set long", NoAnswer, "--lock 'running'"},
 	} {
 		t.Run(c.job, func(t *testing.T) {
 			if strings.HasSuffix(c.job, " long") && *acceptance == "" {
@@ -96,6 +109,9 @@ func prepareJob(t *testing.T, text string) (s Servers, twice Twice) {
 		}
 	case has("file"):
 		twice.Env, twice.Reset, check = append(twice.Env, "FILE="+filepath.Join(t.TempDir(), "counter")), `rm -f "$FILE"`, `cat "$FILE"`
+	case has("sqlite"):
+		twice.Env, check = append(twice.Env, "FILE="+filepath.Join(t.TempDir(), "db")), sqliteClient+"'SELECT balance FROM savings'"
+		twice.Reset = `rm -f "$FILE"; ` + sqliteClient + "'CREATE TABLE savings AS SELECT 1000 AS balance'"
 	case has(sentinelMode):
 		sentinel, master := startSentinel(t)
 		s.Redis, twice.Env, twice.Reset = []string{sentinel.Addr}, append(twice.Env, "TOPOLOGY=sentinel"), "redis-cli -u redis://"+master.Addr+" DEL stock"

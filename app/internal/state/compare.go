@@ -146,6 +146,8 @@ func (b *Baseline) values(s State) map[Place]value {
 // sizeRow is the row of the place that has the size of a table. A report does not show it.
 const sizeRow = "\t"
 
+const missing = "missing"
+
 func differences(want, got map[Place]value) (list []Difference) {
 	both := maps.Clone(want)
 	maps.Copy(both, got)
@@ -155,7 +157,7 @@ func differences(want, got map[Place]value) (list []Difference) {
 		case either.rows > 0:
 			list = append(list, Difference{p, strconv.Itoa(w.rows), strconv.Itoa(g.rows), true})
 		default:
-			list = append(list, Difference{p, cmp.Or(w.text, "missing"), cmp.Or(g.text, "missing"), false})
+			list = append(list, Difference{p, cmp.Or(w.text, missing), cmp.Or(g.text, missing), false})
 		}
 	}
 	slices.SortFunc(list, func(a, b Difference) int { return strings.Compare(a.String(), b.String()) })
