@@ -100,6 +100,7 @@ func situations(can history.Abilities, hosts int) []situation {
 	add(can.Read, "two-readers", times(1, keep, fixed(release), work, work, work), times(2, long(2, calm(share))...))
 	add(can.Read, "long-read", times(1, long(2, fixed(read))...), times(1, keep, fixed(release)))
 	add(can.Read, "late-reader", times(1, fixed(read), work, work, fixed(release)), times(1, work, fixed(read), work, fixed(release)), times(1, fixed(acquire), fixed(release)))
+	add(permits > 1, "late-holder", times(1, keep, work, work, fixed(release)), times(1, work, keep, work, fixed(release)), times(permits-1, work, work, keep, fixed(release)))
 	add(can.TTL, "short-lease", times(1, act{do: history.Acquire, read: can.Read, fixed: true}, work, fixed(release)),
 		times(1, act{do: history.Acquire, read: can.Read, short: true, fixed: true}, die), times(permits, fixed(acquire), work, fixed(release)))
 	return all

@@ -53,6 +53,13 @@ func TestRaceOfReaderAndWriterIsFound(t *testing.T) {
 	}
 }
 
+func TestKeyThatEndsWithItsFirstHolderIsFound(t *testing.T) {
+	d := semaphore("first", history.Abilities{Permits: 2})
+	d.take = strings.Replace(d.take, "return 1", "if held == 0 then call('PEXPIRE', key, ttl) end return 1", 1)
+	d.extend = strings.Replace(d.extend, "return 1", renew, 1)
+	expectFault(t, d.system(), checker.EarlyLoss)
+}
+
 // A lost release leaves an entry, and the next acquire of the thread adds one. This costs one lease, as any
 // lost release does.
 func TestOwnerOfThreadIsNotAccused(t *testing.T) {
