@@ -166,6 +166,12 @@ TIMES := 10
 app-test: deps-test build
 	$(STATIC) test ./app -count=$(TIMES) -timeout 0 -run '^Test(Acceptance|Twice)$$' -args -chaos "$(CURDIR)/chaos"
 
+# explore-test checks that each of TIMES searches on real servers finds the bug of each faulty lock, and
+# that no correct lock is accused. This takes long, so "make test" does not run it.
+.PHONY: explore-test
+explore-test: deps
+	LOCKCHAOS_EXPLORE_CALLS=$(TIMES) $(STATIC) test ./internal/explore/servers -count=1 -timeout 0 -v -run '^TestEveryLock$$'
+
 deps:
 	@scripts/deps.sh
 

@@ -102,10 +102,10 @@ func expect(tb testing.TB, s explore.Search, code int) {
 func TestEveryLock(t *testing.T) {
 	calls, _ := strconv.Atoi(os.Getenv("LOCKCHAOS_EXPLORE_CALLS"))
 	if calls == 0 {
-		t.Skip("make explore runs this")
+		t.Skip("make explore-test runs this")
 	}
-	locks := []string{"fair.py fixed"}
-	for name := range strings.FieldsSeq("reentry takeover wakeup quorum scripts readers semaphore") {
+	locks := strings.Fields("single-bare-del single-bare-expire single-set-then-expire single-mint-after single-mint-before redsync-single")
+	for name := range strings.FieldsSeq("reentry takeover wakeup quorum scripts readers semaphore fair") {
 		locks = append(locks, name+".py", name+".py fixed")
 	}
 	for name := range strings.FieldsSeq(`ExpiryApart LookThenSet LookThenDelete DeleteByClock ExtendAnyOwner ExtendTakesAnew ExtendHidesError OwnerOfProcess
@@ -120,9 +120,13 @@ func TestEveryLock(t *testing.T) {
 		if strings.HasPrefix(lock, "quorum") {
 			nodes = 5
 		}
+		command := lock
+		if strings.Contains(lock, ".py") {
+			command = python + lock
+		}
 		for range times {
 			t.Run(group+lock, func(t *testing.T) {
-				s := open(t, python+lock, nodes)
+				s := open(t, command, nodes)
 				s.Depth += code
 				expect(t, s, code)
 			})
