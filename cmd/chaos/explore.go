@@ -201,7 +201,7 @@ func savedSchedule(dir string) *results.Saved {
 
 // replaySchedule runs a saved schedule again, and compares the faults.
 func replaySchedule(ctx context.Context, out io.Writer, run *results.Saved) error {
-	subject, schedule, err := explore.ScheduleOf(run)
+	subject, job, err := explore.ScheduleOf(run)
 	if err = cmp.Or(err, checkHostCommand(subject.Command)); err != nil {
 		return usage(err)
 	}
@@ -210,7 +210,7 @@ func replaySchedule(ctx context.Context, out io.Writer, run *results.Saved) erro
 		return harness(err)
 	}
 	defer end()
-	o, err := explore.Search{Subject: subject, Runner: runner}.Conclude(ctx, explore.Job{Job: stepping.Job{Schedule: schedule, Trace: true}})
+	o, err := explore.Search{Subject: subject, Runner: runner}.Conclude(ctx, explore.Job{Job: job})
 	if err != nil {
 		return searchError(err)
 	}

@@ -30,6 +30,7 @@ func (s Search) Conclude(ctx context.Context, job Job) (o *Outcome, err error) {
 			busy++
 		default:
 			failed++
+			job.Phase = cmp.Or(job.Phase, job.parent)
 		}
 	}
 	return o, nil
@@ -50,6 +51,7 @@ func (s *search) try(ctx context.Context, job Job) (*Outcome, error) {
 	defer s.confirming.Unlock()
 	job.Trace = true
 	if o.Faults != nil && o.conclusive() {
+		job.Phase = o.Phase
 		s.consider(job, o)
 		if o, err = s.confirm(job, o); err != nil || o.Faults != nil {
 			return o, err
@@ -75,7 +77,7 @@ func (s *search) hasFault() bool {
 // confirm repeats the first schedule with each kind of fault in new processes. The fault counts if it
 // shows there twice. If it never does, an earlier schedule or the machine has caused it.
 func (s *search) confirm(job Job, first *Outcome) (o *Outcome, err error) {
-	found := Case{Schedule: job.Schedule, Finding: first.Faults[0]}
+	found := Case{Schedule: job.Schedule, Phase: job.Phase, Finding: first.Faults[0]}
 	if s.report.has(found) || s.First && len(s.report.Faults()) > 0 {
 		return first, nil
 	}
@@ -120,7 +122,7 @@ func (s *search) shorten() {
 	for i, c := range s.report.Cases {
 		if best, ok := s.shortest[c.Finding]; ok && !s.First && fmt.Sprint(best.job.Schedule) != fmt.Sprint(c.Schedule) {
 			if o, err := s.Runner.Run(s.whole, best.job); err == nil && o.conclusive() && slices.Contains(o.Faults, c.Finding) {
-				s.report.Cases[i].Schedule, s.report.Cases[i].History = best.job.Schedule, o.History
+				s.report.Cases[i] = Case{Schedule: best.job.Schedule, Phase: best.job.Phase, Finding: c.Finding, History: o.History}
 			}
 		}
 	}

@@ -3,15 +3,19 @@ package explore
 import (
 	"math/rand/v2"
 	"slices"
+	"time"
 
 	"lockchaos/internal/explore/stepping"
 )
 
 // branch is a schedule that has run, with deviations that can follow it.
 type branch struct {
-	from stepping.Schedule
-	next []stepping.Deviation
+	from  stepping.Schedule
+	next  []stepping.Deviation
+	phase time.Duration
 }
+
+func (b branch) rest() branch { return branch{b.from, b.next[1:], b.phase} }
 
 // maxKept is the number of deviations that a level keeps for the next one. Beyond it, deeper levels run
 // the schedules above them again. That costs about 1 % more runs, and keeps the memory flat.
@@ -32,23 +36,24 @@ func (f *frontier) push(b branch) {
 	}
 }
 
-func (f *frontier) pop() (s stepping.Schedule, ok bool) {
+func (f *frontier) pop() (job Job, ok bool) {
 	var b branch
 	switch n := len(f.found); {
 	case len(f.roots) > 0:
-		s, f.roots = f.roots[0], f.roots[1:]
-		return s, true
+		job.Schedule, f.roots = f.roots[0], f.roots[1:]
+		return job, true
 	case n > 0:
 		b, f.found = f.found[n-1], f.found[:n-1]
-		f.push(branch{b.from, b.next[1:]})
+		f.push(b.rest())
 	case len(f.kept) > 0:
 		if b, f.kept = f.kept[0], f.kept[1:]; len(b.next) > 1 {
-			f.kept = append(f.kept, branch{b.from, b.next[1:]})
+			f.kept = append(f.kept, b.rest())
 		}
 	default:
-		return s, false
+		return job, false
 	}
-	return b.from.With(b.next[0]), true
+	job.Schedule, job.parent = b.from.With(b.next[0]), b.phase
+	return job, true
 }
 
 // mix orders deviations so that a short search tries many points, and each kind with each number of nodes.

@@ -24,6 +24,8 @@ type Job struct {
 	Goal string `json:"goal,omitempty"`
 	// Leaf leaves out the deviations that would lead to the next level.
 	Leaf bool `json:"leaf,omitempty"`
+
+	parent time.Duration // the phase of the run that has offered the last deviation
 }
 
 // Outcome is a judged schedule.
@@ -37,6 +39,7 @@ type Outcome struct {
 	Deeper     int                  `json:"deeper,omitempty"`     // number of deviations that lead to the next level
 	Situations []string             `json:"situations,omitempty"` // only without deviations
 	Hosts      int                  `json:"hosts"`
+	Phase      time.Duration        `json:"phase,omitempty"`
 	History    []byte               `json:"history,omitempty"` // only with a trace
 }
 
@@ -46,7 +49,7 @@ func Judge(job Job, r *stepping.Result) (*Outcome, error) {
 	if err != nil {
 		return nil, fmt.Errorf("schedule %v: %w", job.Schedule, err)
 	}
-	o := &Outcome{Doubt: cmp.Or(r.Doubt, v.Disturbed), Busy: r.Busy || v.Disturbed != "", Diverged: r.Diverged, Hosts: r.Hosts}
+	o := &Outcome{Doubt: cmp.Or(r.Doubt, v.Disturbed), Busy: r.Busy || v.Disturbed != "", Diverged: r.Diverged, Hosts: r.Hosts, Phase: r.Phase}
 	for _, f := range v.Findings {
 		if f.ID == job.Goal || job.Goal == "" && f.LibraryFault() {
 			o.Faults, o.Length = append(o.Faults, f.Kind()), cmp.Or(o.Length, callsUntil(r.History, f.At))

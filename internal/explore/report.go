@@ -44,9 +44,10 @@ type Report struct {
 // default schedule.
 type Case struct {
 	stepping.Schedule
-	Finding string `json:"finding,omitempty"`
-	Unclear bool   `json:"unclear,omitempty"`
-	History []byte `json:"-"`
+	Phase   time.Duration `json:"phase,omitempty"` // see stepping.Result
+	Finding string        `json:"finding,omitempty"`
+	Unclear bool          `json:"unclear,omitempty"`
+	History []byte        `json:"-"`
 }
 
 func (r *Report) has(like Case) bool {

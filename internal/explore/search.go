@@ -102,15 +102,15 @@ func (s *search) level(ctx context.Context, depth int) {
 	room, done := cmp.Or(s.keep, maxKept), make(chan finished)
 	for running := 0; ; running-- {
 		for running < max(s.Jobs, 1) && !l.cutShort {
-			schedule, ok := l.pop()
+			job, ok := l.pop()
 			if l.cutShort = ok && ctx.Err() != nil; !ok || l.cutShort {
 				break
 			}
 			running++
-			leaf := depth > 0 && schedule.Depth() == depth && (depth == s.Depth || l.deeper > room)
+			job.Goal, job.Leaf = s.Goal, depth > 0 && job.Depth() == depth && (depth == s.Depth || l.deeper > room)
 			go func() {
-				o, err := s.try(ctx, Job{Job: stepping.Job{Schedule: schedule}, Goal: s.Goal, Leaf: leaf})
-				done <- finished{schedule, o, err}
+				o, err := s.try(ctx, job)
+				done <- finished{job.Schedule, o, err}
 			}()
 		}
 		if running == 0 {
@@ -166,7 +166,7 @@ func (s *search) count(l *level, f finished) {
 	if !f.conclusive() || f.Faults != nil {
 		return
 	}
-	now, later := branch{from: f.schedule}, branch{from: f.schedule}
+	now, later := branch{from: f.schedule, phase: f.Phase}, branch{from: f.schedule, phase: f.Phase}
 	for _, d := range f.Next {
 		switch {
 		case s.Allow != nil && !s.Allow(d), len(ds) == 0 && !s.owns(f.schedule.With(d)):

@@ -1,12 +1,14 @@
 package explore
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"lockchaos/internal/explore/stepping"
 	"lockchaos/results"
@@ -81,7 +83,14 @@ func TestAnswers(t *testing.T) {
 		"diverges once":     {func(j Job, o *Outcome) { o.Diverged = at(j, 5) && runs.Add(1) == 1 }, 0, "0 diverged"},
 		"diverges":          {func(j Job, o *Outcome) { o.Diverged = at(j, 5) }, 2, "15 of 16 schedules with 1 deviation, and in 54 with 2"},
 		"diverges at depth": {func(j Job, o *Outcome) { o.Diverged = at(j, 2, 5) }, 0, "55 of 56 with 2"},
-		"unclear":           {func(_ Job, o *Outcome) { o.Doubt = "no key" }, 2, "The first unclear schedule: no key"},
+		"fault at one phase": {func(j Job, o *Outcome) {
+			o.Phase = cmp.Or(j.Phase, time.Duration(runs.Add(1)))
+			fault(at(j, 5) && (!j.Trace || j.Phase > 0), o)
+		}, 1, "1 showed"},
+		"repeats at one phase": {func(j Job, o *Outcome) {
+			o.Phase, o.Diverged = 7, at(j, 5) && j.Phase != 7
+		}, 0, "0 diverged"},
+		"unclear": {func(_ Job, o *Outcome) { o.Doubt = "no key" }, 2, "The first unclear schedule: no key"},
 		"interrupted": {func(Job, *Outcome) {
 			if runs.Add(1) == 6 {
 				interrupt()

@@ -46,6 +46,8 @@ type Job struct {
 	Schedule
 	// Trace adds each command to the history.
 	Trace bool `json:"trace,omitempty"`
+	// Phase, if set, is the Result.Phase of a run to repeat.
+	Phase time.Duration `json:"phase,omitempty"`
 }
 
 // Result is a finished schedule.
@@ -56,6 +58,9 @@ type Result struct {
 	// Situations names all situations of this lock.
 	Situations []string
 	Hosts      int
+	// Phase is the fraction of the second at which real time stood when the schedule began. A lock that
+	// counts in whole seconds behaves alike only at the same phase.
+	Phase time.Duration
 	// Diverged is set if the hosts never came to the point of a deviation.
 	Diverged bool
 	// Doubt says why the schedule proves nothing, whatever its verdict.
@@ -73,6 +78,7 @@ func (l *Lane) Run(ctx context.Context, job Job) (*Result, error) {
 	if err != nil {
 		return nil, err
 	}
+	p.awaitPhase()
 	p.History = &history.History{Events: make([]history.Event, 0, 64+16*l.subject.Nodes)}
 	p.rec = history.NewMemory(p.History, history.Header{
 		Scenario: l.subject.Name + "/" + job.Situation, World: l.subject.World, Stepped: true, System: l.subject.System,
@@ -100,6 +106,20 @@ func (l *Lane) Run(ctx context.Context, job Job) (*Result, error) {
 	l.requests += p.rec.NextOp()
 	p.attribute()
 	return &p.Result, p.err
+}
+
+func (p *play) awaitPhase() {
+	if p.subject.World == "sim" {
+		return
+	}
+	start := time.Now()
+	if p.job.Phase > 0 {
+		start = start.Add((p.job.Phase%time.Second + time.Second - time.Duration(start.Nanosecond())) % time.Second)
+	}
+	for p.err == nil && time.Now().Before(start) {
+		p.listen(time.Until(start))
+	}
+	p.Phase = time.Duration(start.Nanosecond())
 }
 
 // cast starts the hosts that the situation needs, and gives them their programs. It returns the nodes
