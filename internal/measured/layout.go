@@ -265,7 +265,13 @@ func (l layout) choose(numeric []int, data []row, o Options) (int, error) {
 	if len(numeric) != 1 {
 		return 0, whichColumn(l.first.line, names, o)
 	}
-	return numeric[0], nil
+	c := numeric[0]
+	if n, _ := scan(l.first.at(c)); n.unit == "" && UnitOf(l.header.at(c)) == "" && !durationName.MatchString(l.header.at(c)) {
+		if other := slices.IndexFunc(l.header.cells, durationName.MatchString); other >= 0 {
+			return 0, whichColumn(l.first.line, l.names([]int{c, other}), o)
+		}
+	}
+	return c, nil
 }
 
 func (l layout) names(columns []int) string {
@@ -280,7 +286,7 @@ func whichColumn(line int, names string, o Options) error {
 	return fmt.Errorf("line %d: which column has the times: %.600s? To say it, %s", line, names, o.Ask("column", "with its number or name"))
 }
 
-var durationName = regexp.MustCompile(`(?i)dur|dauer|elapsed|took|latency|run.?time`)
+var durationName = regexp.MustCompile(`(?i)dura|duré|dauer|elapsed|took|latency|run.?time`)
 
 // isTimeOfDay reports whether a column has values like 10:30:00, and its name does not call them durations.
 func (l layout) isTimeOfDay(c int) bool {

@@ -87,6 +87,7 @@ func Text(r io.Reader) (string, error) {
 
 var (
 	k6Summary   = regexp.MustCompile(`\bmed=(\S+)\s+max=\S+\s+p\((\d+)\)=(\S+)`)
+	jvmCycle    = regexp.MustCompile(`GC\(\d+\) `)
 	jsonStart   = regexp.MustCompile(`^\s*(?:\{\s*"|\[\s*(?:[\[{"]|[\d.]+,\s))`)
 	pausesTitle = regexp.MustCompile(`^# pauses of \S+ or more in (\S+)`)
 )
@@ -96,7 +97,7 @@ func Parse(text string, o Options) (*Times, error) {
 	switch {
 	case strings.Contains(text, " ms clock, "):
 		return goTrace(text)
-	case strings.Contains(text, " GC(") || strings.Contains(text, " secs]") || strings.Contains("\n"+text[:min(len(text), 4096)], "\nGC("):
+	case jvmCycle.MatchString(text) || strings.Contains(text, " secs]"):
 		return jvmLog(text)
 	case jsonStart.MatchString(text[:min(len(text), 100)]):
 		return nil, errors.New("this is JSON: export CSV instead, or write one time in each line, for example with jq")

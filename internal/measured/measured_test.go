@@ -54,6 +54,7 @@ var tables = map[string]struct {
 		"2.0: [GC pause (young)\n, 1.185 secs]\n3.0: [GC concurrent-mark-end, 0.7 secs]\n4.0: [GC cleanup 2K->2K(30K), 0.0 secs]\n5.0: [Full GC (System.gc()) 2K->1K(30K), 0.0025 secs]\n"},
 	"row numbers last": {text: "TOOK_S,n\n0.4877,0\n1.185,1\n0,2\n0.0025,3\n"},
 	"row of units":     {text: "job,took\n-,s\na,0.4877\nb,1.185\nc,0\nd,0.0025\n"},
+	"minutes and ISO":  {text: "note,duration\nafter GC(full),00:00.4877\nb,PT1.185S\nc,PT0S\nd,0:00.0025\n"},
 	"unit by flag":     {"0.4877\n1.185\n0\n0.0025\n", Options{Unit: "s"}},
 	"column by flag":   {"60s 487.7 ms\n120s 1185 ms\n180s 0 ms\n240s 2.5 ms\n", Options{Column: "2"}},
 	"column by name":   {"wait (s)\twork (ms)\n7\t487.7\n3\t1185\n9\t0\n1\t2.5\n", Options{Column: "Work (ms)"}},
@@ -85,7 +86,8 @@ func TestNothingIsGuessed(t *testing.T) {
 		"at,a,b\nx,4ms,\nx,,30s\nx,5ms,\nx,6ms,\n":                       "which column",
 		"at,a,b\n" + strings.Repeat("x,4ms,\n", sampleRows) + "x,,30s\n": "which column",
 		"{\"ms\": 4.5, \"n\": 1}\n{\"ms\": 5, \"n\": 1}\n":               "JSON",
-		"[\n 4.5,\n 5\n]\n":                 "JSON",
+		"[\n 4.5,\n 5\n]\n": "JSON",
+		"job_id,duration\n71,long\n12,short\n55,short\n": "which column",
 		"4ms\n99999h\n":                     "is not between",
 		"PK\x03\x04\x00":                    "no text file",
 		"x: med=300ms max=2s p(90)=830ms":   "p50=300ms,p90=830ms",
@@ -94,6 +96,12 @@ func TestNothingIsGuessed(t *testing.T) {
 		if _, got := read(text, Options{}); !strings.Contains(got, want) {
 			t.Errorf("%q: %s, expected %s", text, got, want)
 		}
+	}
+}
+
+func TestUnitAgainstHeader(t *testing.T) {
+	if times, got := read("took (s)\n1\n2\n", Options{Unit: "ms"}); times == nil || len(times.Warnings) != 1 {
+		t.Errorf("%s: %+v", got, times)
 	}
 }
 

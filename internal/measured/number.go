@@ -50,8 +50,9 @@ type number struct{ digits, unit string }
 
 var spacedThousands = regexp.MustCompile(`^\d{1,3}([ '’]\d{3})+([.,]\d+)?$`)
 
-// clock matches a duration of a spreadsheet, such as 0:01:30.5.
-var clock = regexp.MustCompile(`^(\d+):([0-5]\d):([0-5]\d(?:\.\d+)?)$`)
+// clock matches a duration of a spreadsheet, such as 0:01:30 or 01:30.5. Without a fraction, 01:30 can
+// mean hours or minutes.
+var clock = regexp.MustCompile(`^(?:(\d+):([0-5]\d):([0-5]\d(?:\.\d+)?)|(\d+):([0-5]\d\.\d+))$`)
 
 func scan(cell string) (n number, ok bool) {
 	cell = strings.TrimPrefix(cell, "+")
@@ -68,7 +69,10 @@ func scan(cell string) (n number, ok bool) {
 		n.digits = strings.NewReplacer(" ", "", "'", "", "’", "").Replace(n.digits)
 		return n, true
 	}
-	cell = clock.ReplaceAllString(cell, "${1}h${2}m${3}s")
+	cell = clock.ReplaceAllString(cell, "0${1}h${2}${4}m${3}${5}s")
+	if iso, ok := strings.CutPrefix(cell, "PT"); ok { // as Java writes it: PT1M30S
+		cell = strings.ToLower(iso)
+	}
 	if d, err := time.ParseDuration(cell); err == nil && d >= 0 { // such as 1m30s
 		return number{strconv.FormatInt(int64(d), 10) + "e-9", "s"}, true
 	}

@@ -24,6 +24,9 @@ func readTable(text string, o Options) (*Times, error) {
 	}
 	t, name, metric := &Times{Source: "a list"}, l.header.at(l.column), ""
 	unit := cmp.Or(strings.ToLower(o.Unit), UnitOf(name))
+	if own := UnitOf(name); own != "" && units[own] != units[unit] {
+		t.Warnings = append(t.Warnings, fmt.Sprintf("The header says %s, but the numbers were read in %s, as the flag says.", own, unit))
+	}
 	switch {
 	case l.metric >= 0:
 		if metric, err = l.chooseMetric(text, o); err != nil {
