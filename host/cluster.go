@@ -2,7 +2,7 @@ package host
 
 import (
 	"context"
-	"log/slog"
+	"log"
 	"maps"
 	"slices"
 	"time"
@@ -45,6 +45,6 @@ func dialCluster(c ClusterInit, password string, o locks.Options) *redis.Cluster
 func (s *Server) warmCluster(ctx context.Context) {
 	ping := func(ctx context.Context, node *redis.Client) error { return node.Ping(ctx).Err() }
 	if err := s.cluster.ForEachShard(ctx, ping); err != nil {
-		slog.Warn("a node does not answer", "err", err)
+		log.Printf("a node does not answer: %v", err)
 	}
 }

@@ -7,7 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"log/slog"
+	"log"
 	"sync"
 	"time"
 
@@ -66,7 +66,7 @@ func Serve(ctx context.Context, in io.Reader, out io.Writer, dial Dialer) error 
 			err = buf.Flush()
 		}
 		if err != nil {
-			slog.Error("cannot write to the harness", "err", err)
+			log.Printf("cannot write to the harness: %v", err)
 		}
 	}
 	s := NewServer(dial, func(e Event) { write(e) })
@@ -228,7 +228,7 @@ func (s *Server) warm(ctx context.Context) {
 		go func() {
 			defer wg.Done()
 			if err := c.PTTL(ctx, s.init.KeyPrefix+"lockchaos:warm").Err(); err != nil {
-				slog.Warn("a node does not answer", "err", err)
+				log.Printf("a node does not answer: %v", err)
 			}
 		}()
 	}

@@ -2,11 +2,7 @@
 // languages. docs/host-protocol.md describes both.
 package hosts
 
-import (
-	"os/exec"
-
-	"lockchaos/cluster"
-)
+import "lockchaos/cluster"
 
 // Host is a host for one library. Its files are embedded in this program.
 type Host struct {
@@ -82,6 +78,3 @@ func Find(name string) (Host, bool) {
 
 // Command returns the command for the host. Its first word is a placeholder for this program.
 func (h Host) Command() []string { return []string{cluster.Self, "host", h.Name} }
-
-// Installed reports whether the library and its language are installed.
-func (h Host) Installed() bool { return exec.Command(h.check[0], h.check[1:]...).Run() == nil }

@@ -58,3 +58,6 @@ func (h Host) prepare(dir, ready string) error {
 	}
 	return os.Rename(temporary, ready) // if this process is killed earlier, the next one starts again
 }
+
+// Installed reports whether the library and its language are installed.
+func (h Host) Installed() bool { return exec.Command(h.check[0], h.check[1:]...).Run() == nil }

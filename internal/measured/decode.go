@@ -1,7 +1,12 @@
+//go:build !js
+
 package measured
 
 import (
 	"bytes"
+	"errors"
+	"fmt"
+	"io"
 	"strings"
 	"unicode/utf8"
 
@@ -9,6 +14,22 @@ import (
 	"golang.org/x/text/encoding/unicode"
 	"golang.org/x/text/transform"
 )
+
+// Text reads a whole file as UTF-8 with plain line ends.
+func Text(r io.Reader) (string, error) {
+	b, err := io.ReadAll(io.LimitReader(r, MaxBytes+1))
+	if err != nil {
+		return "", err
+	}
+	if len(b) > MaxBytes {
+		return "", fmt.Errorf("the file is larger than %d MiB: export a shorter period, or a histogram", MaxBytes>>20)
+	}
+	text := decode(b)
+	if strings.Contains(text, "\x00") {
+		return "", errors.New("this is no text file: unpack it, or save it as CSV")
+	}
+	return text, nil
+}
 
 // decode accepts UTF-8, UTF-16 with a byte-order mark, and Windows-1252, with any line ends.
 func decode(b []byte) string {

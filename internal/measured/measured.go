@@ -5,7 +5,6 @@ package measured
 import (
 	"errors"
 	"fmt"
-	"io"
 	"regexp"
 	"strings"
 	"time"
@@ -67,22 +66,6 @@ type Times struct {
 type Bucket struct {
 	From, To float64
 	Count    int
-}
-
-// Text reads a whole file as UTF-8 with plain line ends.
-func Text(r io.Reader) (string, error) {
-	b, err := io.ReadAll(io.LimitReader(r, MaxBytes+1))
-	if err != nil {
-		return "", err
-	}
-	if len(b) > MaxBytes {
-		return "", fmt.Errorf("the file is larger than %d MiB: export a shorter period, or a histogram", MaxBytes>>20)
-	}
-	text := decode(b)
-	if strings.Contains(text, "\x00") {
-		return "", errors.New("this is no text file: unpack it, or save it as CSV")
-	}
-	return text, nil
 }
 
 var (

@@ -8,8 +8,6 @@ import (
 	"sort"
 	"time"
 
-	"gonum.org/v1/gonum/stat/distuv"
-
 	"lockchaos/internal/measured"
 )
 
@@ -101,7 +99,7 @@ func (s *Sample) resample(r *rand.Rand) *Sample {
 	for k := -1; k < s.N; {
 		step := min(1+k/64, s.N-k)
 		k += step
-		ranks, sums = append(ranks, k), append(sums, sums[len(sums)-1]+distuv.Gamma{Alpha: float64(step), Beta: 1, Src: r}.Rand())
+		ranks, sums = append(ranks, k), append(sums, sums[len(sums)-1]+gaps(step, r))
 	}
 	place := func(k int) int {
 		i, _ := slices.BinarySearch(ranks, k)
@@ -153,4 +151,19 @@ func Measured(values []time.Duration) (Law, error) {
 		t.Values[i] = v.Seconds()
 	}
 	return Of(t)
+}
+
+// gaps draws the sum of n exponential gaps, by the method of Marsaglia and Tsang. gonum's distuv has it
+// too, but would add its linear algebra to the playground's download.
+func gaps(n int, r *rand.Rand) float64 {
+	if n == 1 {
+		return r.ExpFloat64()
+	}
+	for d := float64(n) - 1.0/3; ; {
+		z := r.NormFloat64()
+		cube := math.Pow(1+z/math.Sqrt(9*d), 3)
+		if cube > 0 && math.Log(r.Float64()) < z*z/2+d*(1-cube+math.Log(cube)) {
+			return d * cube
+		}
+	}
 }
