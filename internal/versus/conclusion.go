@@ -19,6 +19,9 @@ func (t *Table) Conclude() {
 		t.Conclusion = append(t.Conclusion, fmt.Sprintf("No lock here survives %s.", list(all, "or")))
 	}
 	t.Conclusion = append(t.Conclusion, t.protection())
+	if slices.ContainsFunc(slices.Collect(t.cells()), func(c *Cell) bool { return c.Traffic != nil && c.Traffic.Stretch > 1 }) {
+		t.Conclusion = append(t.Conclusion, "The machine was busy, so outages and costs are too high. Repeat the call on a quiet machine.")
+	}
 	t.Notes = slices.Concat(t.disagreements(), t.shortcuts(), t.clusterNotes(), t.reach())
 }
 
@@ -96,7 +99,7 @@ func (t *Table) protection() string {
 		case of == len(cells):
 			everywhere = append(everywhere, g.Words)
 		case of > 0:
-			parts = append(parts, fmt.Sprintf("With %s, the data stayed right in %d cells; %d have no such result.", g.Words, of, len(cells)-of))
+			parts = append(parts, fmt.Sprintf("With %s, the data stayed right in %d of %d cells. The rest have no result.", g.Words, of, len(cells)))
 		}
 	}
 	if len(everywhere) > 0 {

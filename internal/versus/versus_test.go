@@ -103,6 +103,19 @@ func TestNoClaimWithoutProof(t *testing.T) {
 	}
 }
 
+// A longer lease gives a longer outage, so the first screen must say it.
+func TestBusyMachineIsNamed(t *testing.T) {
+	table, runs := simulate(t, Defaults(), "paused", "single")
+	table.Read(runs)
+	for stretch, want := range []bool{false, false, true} {
+		table.Rows[0].Cells[0].Traffic.Stretch = stretch
+		table.Conclude()
+		if got := strings.Contains(strings.Join(table.Conclusion, " "), "machine was busy"); got != want {
+			t.Errorf("stretch %d: %q", stretch, table.Conclusion)
+		}
+	}
+}
+
 func TestCostOnRealServers(t *testing.T) {
 	machine, err := local.Open(t.Context())
 	if err != nil {
