@@ -113,6 +113,8 @@ var rules = []rule{
 	{"votes", (*judge).keptVotes},
 	{Lockout, (*judge).lockouts},
 	{SleepingWaiter, (*judge).sleepingWaiters},
+	{"haste", (*judge).hastyWaiters},
+	{"hangs", (*judge).hangs},
 	{"reentries", (*judge).refusedReentries},
 }
 

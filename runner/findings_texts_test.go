@@ -115,12 +115,12 @@ var explanations = []explained{
 	},
 	{
 		kind: "wedge", blame: []string{"library", "unknown"},
-		means:    "Nobody got the lock for more than two TTLs before the end of the run, and at least three acquires were refused or failed. A lockout that never ends is a wedge. One cause is a key without an expiry, which somebody must delete by hand. With several servers, there is another cause: each host gets only some of the votes, again and again, or does not release them.",
+		means:    "Nobody got the lock for more than two TTLs before the end of the run, and at least three acquires were refused or failed. A lockout that never ends is a wedge. One cause is a key without an expiry, which somebody must delete by hand. With several servers, there is another cause: each host gets only some of the votes, again and again, or does not release them. In a stepped history, it is also this finding if a call never returns.",
 		scenario: "single-set-then-expire/crash-between", guard: "none",
 	},
 	{
 		kind: "lockout", blame: []string{"library", "unknown"},
-		means: "The lock was free and no fault was active, but every acquire failed for [several TTLs](#tolerances). Later, a host got the lock again. The finding quotes the most frequent error. In a stepped history, an unreachable minority of the nodes is no excuse, and the lock is free for a reader while only readers want it. The blame is unknown if the servers may have been electing a leader.",
+		means: "The lock was free and no fault was active, but every acquire failed for [several TTLs](#tolerances). Later, a host got the lock again. The finding quotes the most frequent error. In a stepped history, an unreachable minority of the nodes is no excuse, and the lock is free for a reader while only readers want it. There, it is also this finding if a waiter gives up in the first half of its time without a fault. The blame is unknown if the servers may have been electing a leader.",
 		file:  "lockout", testCase: "the client recovers after four TTLs",
 	},
 	{

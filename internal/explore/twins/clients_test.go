@@ -28,6 +28,8 @@ func TestMistakesOfClientsAreFound(t *testing.T) {
 		{handmade{mistake: "a refused acquire keeps its votes"}, 3, can{}, checker.Orphan, false},
 		{handmade{mistake: "the release stops at the first error"}, 3, can{}, checker.Orphan, true},
 		{handmade{mistake: "a waiter deletes the lock when its time is over"}, 1, can{Wait: true}, checker.ForeignRelease, true},
+		{handmade{mistake: "a waiter tries only twice"}, 1, can{Wait: true}, checker.Lockout, false},
+		{handmade{mistake: "an error leaves a mutex locked"}, 1, can{}, checker.Wedge, false},
 		{handmade{mistake: "the token comes first, from a counter for all locks"}, 1, can{}, checker.TokenRegression, false},
 		{handmade{mistake: "the release compares first", digest: true}, 1, can{SeveralKeys: true}, checker.DoubleGrant, true},
 		{handmade{mistake: "only the first renewal is sent"}, 1, can{}, checker.FalseLease, false},
@@ -80,7 +82,7 @@ type handmade struct {
 	mistake          string
 	watchdog, digest bool
 	waited           bool
-	failed           *atomic.Bool // a renewal has failed
+	failed           *atomic.Bool // an acquire has failed, or with a watchdog a renewal
 }
 
 func (l handmade) system(nodes int, can history.Abilities) locks.System {
@@ -124,11 +126,17 @@ func (l handmade) Acquire(ctx context.Context) (*locks.Grant, error) {
 
 func (l handmade) AcquireAs(ctx context.Context, ask locks.Ask) (*locks.Grant, error) {
 	for deadline := time.Now().Add(ask.Wait); ; time.Sleep(l.TTL / 7) {
+		if l.has("an error leaves a mutex") && l.failed.Load() {
+			<-ctx.Done()
+		}
 		g, err := l.try(ctx)
-		l.waited = true
-		if !errors.Is(err, locks.ErrRefused) || ask.Wait == 0 {
+		if errors.Is(err, locks.ErrUnavailable) && !l.watchdog {
+			l.failed.Store(true)
+		}
+		if !errors.Is(err, locks.ErrRefused) || ask.Wait == 0 || l.waited && l.has("a waiter tries only twice") {
 			return g, err
 		}
+		l.waited = true
 		if !time.Now().Before(deadline) {
 			if l.has("a waiter deletes") {
 				l.Clients[0].Del(ctx, l.Name)
