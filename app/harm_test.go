@@ -1,7 +1,6 @@
 package app
 
 import (
-	"bufio"
 	"fmt"
 	"io"
 	"math/rand/v2"
@@ -162,8 +161,8 @@ func TestStrangerAtProxy(t *testing.T) {
 			t.Fatal(err)
 		}
 		defer conn.Close()
-		io.WriteString(conn, "PING\r\n")
-		if got, err := bufio.NewReader(conn).ReadString('\n'); !strings.Contains(got, want) {
+		io.WriteString(conn, "PING\r\nQUIT\r\n")
+		if got, err := io.ReadAll(conn); err != nil || !strings.Contains(string(got), want) { // a reset can destroy the message
 			t.Errorf("%q, %v; want %s", got, err, want)
 		}
 	}

@@ -5,9 +5,11 @@ import (
 	"crypto/tls"
 	"errors"
 	"fmt"
+	"io"
 	"net"
 	"net/url"
 	"strings"
+	"time"
 
 	"github.com/redis/go-redis/v9"
 
@@ -140,7 +142,7 @@ func (lab *Lab) serveRedis(f *redisFront) (err error) {
 func (lab *Lab) follow(f *redisFront, near, far net.Conn) net.Conn {
 	if f.private || f.options.Network == "unix" {
 		if err := lab.admit(near); err != nil {
-			_, _ = fmt.Fprintf(near, "-NOAUTH %v\r\n", err) // the client may be gone
+			refuse(near, err)
 			_ = far.Close()
 			return far
 		}
@@ -158,6 +160,14 @@ func (lab *Lab) follow(f *redisFront, near, far net.Conn) net.Conn {
 	}
 	r.server = witness.New(far, r.decide)
 	return r.server
+}
+
+// refuse sends an error, and waits until the client has closed. An earlier reset could destroy the error.
+func refuse(client net.Conn, reason error) {
+	_ = client.SetDeadline(time.Now().Add(5 * time.Second)) // the client may be gone at each step
+	_, _ = fmt.Fprintf(client, "-NOAUTH %v\r\n", reason)
+	_ = client.(*net.TCPConn).CloseWrite()
+	_, _ = io.Copy(io.Discard, client)
 }
 
 // askMode returns standalone, sentinel or cluster.
