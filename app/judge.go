@@ -121,7 +121,7 @@ var (
 const useTwice = "Give one job or request to --twice, which needs no test."
 
 // refusedLate is the advice for the verdict Fenced.
-const refusedLate = "The observed data stays right without the lock."
+const refusedLate = "No late write damaged the observed data. Only --twice also pauses a holder between two reads."
 
 func (k *Kind) unknownCommand() string {
 	return fmt.Sprintf("The command %s was used on the lock, and chaos does not know what it does.", shorten(k.unknown))
