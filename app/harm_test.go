@@ -120,6 +120,7 @@ func TestExperimentsSpareData(t *testing.T) {
 	server := redistest.Start(t)
 	commands := []string{
 		"SET user:2 data", "SETNX mail:sent:7 yes", "SET seen:7 1 NX EX 5000", "SET user:3 mark NX EX 5000", "GET cache:7", "SET cache:7 value NX EX 5000",
+		"SET tried:1 yes NX EX 600", "DEL tried:1", "SET tried:2 yes NX EX 600", // the first work failed, so its mark is taken back
 		"HSET order:7 total 5", "HSETNX order:7 lock owner-123456", "SET user:1 owner-123456 NX PX 60000", "SET stock:7 1", releaseLine + "user:1 owner-123456",
 		`EVAL "if redis.call('hget', KEYS[1], 'lock') == ARGV[1] then redis.call('hdel', KEYS[1], 'lock') end" 1 order:7 owner-123456`,
 	}

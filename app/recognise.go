@@ -39,6 +39,7 @@ func (k *Kind) evidence(job bool) (holds []*Hold, doubt Doubt) {
 	// A client of a lock may read the value once before its release, and once after a refusal.
 	cache := k.read > k.Refused+deleted || 2*share(func(h *Hold) bool { return h.afterMiss || isDocument(h.Owner) }) > len(k.Holds)
 	permanent := share(func(h *Hold) bool { return h.End == Unended && !h.To.IsZero() && h.Lease == 0 }) > 0
+	kept := share(func(h *Hold) bool { return h.End == Unended && !h.To.IsZero() }) > 0 // a mark is deleted only if its work fails
 	handedOver := share(func(h *Hold) bool { return h.Wait > 0 }) > 0
 	for _, h := range k.Holds {
 		token := len(h.Owner) >= tokenLength && !k.sameValue
@@ -49,7 +50,7 @@ func (k *Kind) evidence(job bool) (holds []*Hold, doubt Doubt) {
 		case h.extended > 1 && token && !h.afterMiss && (k.Refused > 0 || k.read <= h.extended && !isDocument(h.Owner)):
 			holds = append(holds, h)
 		case cache:
-		case h.End == Deleted && 2*deleted >= len(k.Holds) && (handedOver || (job || h.Lease <= longestBlindLease) && (h.Lease > 0 || h.ownDelete && k.Refused == 0)),
+		case h.End == Deleted && 2*deleted >= len(k.Holds) && (handedOver && !(job && kept) || !kept && (job || h.Lease <= longestBlindLease) && (h.Lease > 0 || h.ownDelete && k.Refused == 0)),
 			token && (!h.shortened.IsZero() || h.End == Expired && handedOver):
 			holds = append(holds, h)
 		}
