@@ -137,10 +137,11 @@ func (c *contest) gaveUp(r *round, at step, got, want effects) bool {
 		return !c.usual[r.results[i].ending()] && (steady || r.results[i].Failed)
 	}
 	complains := unusual(0) && r.trial.known.conceal || unusual(1)
+	blind := len(c.opaque) > 0 || c.Check != "" && (len(c.bypassed.data()) > 0 || at.kind == timedStep || at.kind == grantStep)
 	switch {
 	case got.busy > want.busy && got.holds < want.holds:
 		return true
-	case want.total == 0 || (len(c.opaque) > 0 || c.Check != "" && len(c.bypassed.data()) > 0) && got.total >= want.total: // no proxy sees a refusal
+	case want.total == 0 || blind && got.total >= want.total: // no proxy sees a refusal
 		return complains
 	}
 	return got.total < want.total && (complains || got.refused > want.refused || got.accepted[at.class] < want.accepted[at.class] || 2*got.total <= want.total)

@@ -64,6 +64,9 @@ func (j job) run(ctx context.Context) error {
 	if j.way != "unreleased" && j.locks.Eval(ctx, release, []string{"lock:user:7"}, owner).Val() == int64(0) {
 		return cmp.Or(err, errors.New("cannot release a lock that is no longer owned"))
 	}
+	if j.way == "wal" && err == nil {
+		return exec.Command("sh", "-c", `rm -f "$FILE-wal"; echo + >> "$FILE"`).Run()
+	}
 	if j.way == "afterwards" {
 		return j.locks.Incr(ctx, "finished").Err()
 	}
@@ -214,6 +217,8 @@ func (j job) file(ctx context.Context) error {
 		time.Sleep(100 * time.Millisecond)
 	case "counted":
 		j.locks.Incr(ctx, "runs")
+	case "wal": // like SQLite, it refuses a conflict, and changes the file itself only after the release
+		return exec.Command("sh", "-c", `old=$(cat "$FILE"); : > "$FILE-wal"; test "$old" = "$(cat "$FILE")"`).Run()
 	case "append":
 		return exec.Command("sh", "-c", `echo + >> "$FILE"`).Run()
 	}

@@ -55,6 +55,7 @@ func TestTwice(t *testing.T) {
 		{"file late check", Damage, "before a write to"},
 		{"file append check refreshed long", NoDamage, ""},
 		{"file counted long", NoAnswer, "Add --check"},
+		{"file wal check refreshed long", NoDamage, "one copy was refused"},
 		{"sqlite unsafe check long", Damage, "one after the other: 1010 overlapped: 1005"},
 		{"sqlite safe check long", NoDamage, ""},
 		{"postgres two-reads long", Damage, "before SELECT balance"},

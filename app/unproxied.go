@@ -38,7 +38,7 @@ func (r *round) trapped(c trap.Call) {
 	if c.Kind == trap.Write {
 		s.text, s.class = "a write to "+withoutRandomWords(name), "write "+keyPattern(filepath.Dir(name))
 		t.mu.Lock()
-		addOnce(&r.unproxied.files, name)
+		addOnce(&r.unproxied.files, strings.TrimSuffix(name, "-wal")) // SQLite moves these changes to the database later
 		t.mu.Unlock()
 	}
 	if !c.Inside { // there, the second copy could only wait
