@@ -246,7 +246,7 @@ func (c *contest) conclude() {
 		uncovered("The command reaches %s without chaos. Add --through NAME=%[1]s, or --ignore %[1]s.", addr)
 	}
 	if files := c.bypassed.data(); c.Check == "" && len(files) > 0 {
-		rep.doubt("The command writes the file %s under its lock. Add --check and --reset for it, or --ignore '%[1]s'.", shorten(files[0]))
+		rep.doubt("The command may change the file %s under its lock. Add --check and --reset for it, or --ignore '%[1]s'.", shorten(files[0]))
 	} else if c.Check == "" && len(c.bypassed.files) > 0 {
 		rep.note("The file %s was not compared. If it is more than a log, add --check.", shorten(c.bypassed.files[0]))
 	}

@@ -11,8 +11,8 @@ import (
 // the repeats of a step in a loop, it takes the first two and the last, and counts the others.
 //
 // The first stop comes after the last effect under a lock. It shows how the application reports a lost
-// lock when all its work is done.
-func chooseStops(steps []step) (stops []step, repeats int) {
+// lock when all its work is done. If effects may be unseen, only the release is sure to come after them.
+func chooseStops(steps []step, unseen bool) (stops []step, repeats int) {
 	steps = withoutIdleReads(steps)
 	total, seen := map[string]int{}, map[string]int{}
 	var closing, inside, outside, reads []step
@@ -24,11 +24,12 @@ func chooseStops(steps []step) (stops []step, repeats int) {
 		seen[s.text]++
 		switch n := seen[s.text]; {
 		case s.kind == lockStep:
-			if s.held && (worked || closing == nil && strings.HasPrefix(s.text, releaseOf)) {
+			if s.held && (worked && !unseen || closing == nil && strings.HasPrefix(s.text, releaseOf)) {
 				closing = []step{s}
 			}
 			worked = false
 		case s.kind == grantStep:
+			worked = false
 		case n > 2 && n < total[s.text] && !strings.HasPrefix(s.text, unreadable) && !strings.HasPrefix(s.text, fileLock):
 			worked = true
 			repeats++

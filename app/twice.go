@@ -169,8 +169,9 @@ func (c *contest) addSerial(ctx context.Context, traps bool, schedule func(*roun
 // plan returns the stops to try.
 func (c *contest) plan() []step {
 	steps := slices.DeleteFunc(slices.Clone(c.serials[0].steps), func(s step) bool { return s.kind == fileStep && c.Check == "" })
-	stops, repeats := chooseStops(steps)
-	if c.Check != "" && (len(c.opaque)+len(c.bypassed.data()) == 0 || len(c.bypassed.addresses) > 0) {
+	unseen := c.Check != "" && (len(c.opaque)+len(c.bypassed.data()) == 0 || len(c.bypassed.addresses) > 0)
+	stops, repeats := chooseStops(steps, unseen)
+	if unseen {
 		stops = append(stops, blindStops(steps, c.known, c.serverCount() != 1)...)
 	}
 	if repeats > 0 {

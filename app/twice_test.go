@@ -55,6 +55,7 @@ func TestTwice(t *testing.T) {
 		{"file late check", Damage, "before a write to"},
 		{"file append check refreshed long", NoDamage, ""},
 		{"file counted long", NoAnswer, "Add --check"},
+		{"file append check refreshed unseen long", NoDamage, "until both copies have"},
 		{"file wal check refreshed long", NoDamage, "one copy was refused"},
 		{"sqlite unsafe check long", Damage, "one after the other: 1010 overlapped: 1005"},
 		{"sqlite safe check long", NoDamage, ""},
@@ -120,6 +121,9 @@ func prepareJob(t *testing.T, text string) (s Servers, twice Twice) {
 		s.Redis, twice.Env, twice.Reset = []string{startCluster(t)[0].Addr}, append(twice.Env, "TOPOLOGY=cluster"), `redis-cli -c -u "$REDIS_URL" DEL stock`
 	case has("named"):
 		s.Names.Locks = []string{"lock:*"}
+	}
+	if has("unseen") { // as in a container
+		s.Names.Ignore = []string{"*/counter"}
 	}
 	if has("check") {
 		twice.Check = check
