@@ -18,6 +18,7 @@ known: # see docs/record.md
   etcd/lost-release: {outcome: safe, findings: [wedge]}
   go-zookeeper/lost-release: {outcome: safe, findings: [wedge]}
   go-zookeeper/reset-links: {outcome: safe, may: [wedge]}
+  go-zookeeper/hung-node: {outcome: safe, findings: [unavailable], may: [wedge]} # if a waiting host loses its connection
   leaderelection-release/pause-after-acquire: {outcome: any, may: [foreign-release, double-grant, silent-reacquire, stale-holder, stale-write, lost-update]}
   leaderelection-release/partition-holder: {outcome: any, may: [foreign-release, double-grant, silent-reacquire, stale-holder, stale-write, lost-update]}
   nats: {outcome: any, may: [unavailable]} # NATS servers before 2.9.21

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"testing"
 
+	"lockchaos/checker"
 	"lockchaos/scenario"
 	"lockchaos/scenarios"
 	"lockchaos/suites"
@@ -88,5 +89,15 @@ func TestPublishedLocksMeetFaults(t *testing.T) {
 				t.Errorf("%s has no scenario %s, only %v", lock, name, runs[lock])
 			}
 		}
+	}
+}
+
+// A hung server can break a connection while a host waits. The known bug of go-zookeeper then shows.
+func TestKnownBugByChance(t *testing.T) {
+	_, sel := selected(t, "published")
+	i := slices.IndexFunc(sel.Scenarios, func(s *scenario.Scenario) bool { return s.Name == "go-zookeeper/hung-node" })
+	v := &checker.Verdict{Outcome: checker.Safe, Findings: []checker.Finding{{ID: checker.Wedge, Blame: checker.BlameLibrary}, {ID: checker.Unavailable}}}
+	if e := sel.Scenarios[i].Expect["none"]; len(e.Compare(v)) > 0 || !slices.Equal(e.KnownFaults(v), []string{checker.Wedge}) {
+		t.Errorf("differences %v, known %v", e.Compare(v), e.KnownFaults(v))
 	}
 }
