@@ -103,7 +103,8 @@ func (c *contest) judge(r *round, at step) Stop {
 	c.doubtKeys(r)
 	got, want := r.trial.effects(), serial.trial.effects()
 	differences := c.baseline(afterBoth).Compare(serial.end, r.end)
-	gaveUp := c.gaveUp(r, at, got, want)
+	onlyInCheck := len(differences) > 0 && !slices.ContainsFunc(differences, func(d state.Difference) bool { return d.Table != checkTable })
+	gaveUp := c.gaveUp(r, at, got, want, len(c.opaque) > 0 || onlyInCheck)
 	if gaveUp || got.refused > want.refused {
 		differences = slices.DeleteFunc(differences, c.isToken)
 	}
@@ -130,14 +131,14 @@ func (c *contest) judge(r *round, at step) Stop {
 }
 
 // gaveUp reports whether one copy was seen not to do its work. Then the outcome of a single copy is
-// right, too. In a lost update, all writes of both copies are accepted.
-func (c *contest) gaveUp(r *round, at step, got, want effects) bool {
+// right, too. In a lost update, all writes of both copies are accepted. blind means that no proxy may
+// have seen the missing work.
+func (c *contest) gaveUp(r *round, at step, got, want effects, blind bool) bool {
 	unusual := func(i int) bool {
 		steady := c.serials[0].results[i].ending() == c.serials[1].results[i].ending()
 		return !c.usual[r.results[i].ending()] && (steady || r.results[i].Failed)
 	}
 	complains := unusual(0) && r.trial.known.conceal || unusual(1)
-	blind := len(c.opaque) > 0 || c.Check != "" && (len(c.bypassed.data()) > 0 || at.kind == timedStep || at.kind == grantStep)
 	switch {
 	case got.busy > want.busy && got.holds < want.holds:
 		return true

@@ -57,6 +57,7 @@ func TestTwice(t *testing.T) {
 		{"file counted long", NoAnswer, "Add --check"},
 		{"file append check refreshed unseen long", NoDamage, "until both copies have"},
 		{"file wal check refreshed long", NoDamage, "one copy was refused"},
+		{"file wal long", NoAnswer, "may change the file"},
 		{"sqlite unsafe check long", Damage, "one after the other: 1010 overlapped: 1005"},
 		{"sqlite safe check long", NoDamage, ""},
 		{"postgres two-reads long", Damage, "before SELECT balance"},
