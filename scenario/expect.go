@@ -47,7 +47,8 @@ func (e Expect) Compare(v *checker.Verdict) []Difference {
 	}
 	for _, f := range v.Findings {
 		d, ok := e.Unexpected(f)
-		if v.Disturbed != "" && e.Outcome == string(checker.Violated) { // the disturbance may be the cause of the finding
+		missed := len(v.Reasons) > 0 && f.Blame == checker.BlameHolder              // the holder may have waited for a step that never came
+		if (v.Disturbed != "" || missed) && e.Outcome == string(checker.Violated) { // the disturbance may be the cause of the finding
 			d.Kind = Proof
 		}
 		if ok && !slices.Contains(diffs, d) {

@@ -193,3 +193,14 @@ func TestSuspicionIsNoAccusation(t *testing.T) {
 		}
 	}
 }
+
+// A busy machine can make a fault miss its moment. The holder then waits for an order past its lease.
+func TestMissedFaultIsNoWrongResult(t *testing.T) {
+	e := scenario.Expect{Outcome: string(checker.Violated), Findings: []string{checker.DoubleGrant}}
+	for blame, want := range map[string]scenario.DifferenceKind{checker.BlameHolder: scenario.Proof, checker.BlameLibrary: scenario.Safety} {
+		v := &checker.Verdict{Outcome: checker.Violated, Reasons: []string{"a fault is not proved"}, Findings: []checker.Finding{{ID: checker.StaleHolder, Blame: blame}}}
+		if diffs := e.Compare(v); len(diffs) != 2 || diffs[1].Kind != want {
+			t.Errorf("%s: %v", blame, diffs)
+		}
+	}
+}
