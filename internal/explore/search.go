@@ -122,6 +122,9 @@ func (s *search) level(ctx context.Context, depth int) {
 		} else {
 			s.count(l, f)
 		}
+		if depth > 0 && l.deeper > room { // the next level will not use them
+			l.below = nil
+		}
 		if l.estimate(); s.Progress != nil {
 			s.Progress(depth, l.Level)
 		}

@@ -53,7 +53,7 @@ func BenchmarkDepth(b *testing.B) {
 
 // BenchmarkMemory compares the live heap after some schedules, and after ten times as many.
 func BenchmarkMemory(b *testing.B) {
-	some := 15_000
+	some := 4_000
 	if testing.Short() {
 		some = 20
 	}
