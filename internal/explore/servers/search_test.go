@@ -28,7 +28,11 @@ func TestMain(m *testing.M) {
 const python = "python3 ../../../examples/hosts/testdata/locks/"
 
 func open(tb testing.TB, lock string, nodes int) explore.Search {
-	subject, err := explore.NewSubject(lock, stepping.Subject{World: scenario.Local, Nodes: nodes})
+	return openWith(tb, lock, stepping.Subject{World: scenario.Local, Nodes: nodes})
+}
+
+func openWith(tb testing.TB, lock string, settings stepping.Subject) explore.Search {
+	subject, err := explore.NewSubject(lock, settings)
 	if err != nil {
 		tb.Fatal(err)
 	}
@@ -44,7 +48,8 @@ func open(tb testing.TB, lock string, nodes int) explore.Search {
 // Both transports derive the same schedules, also after a deviation of each kind.
 func TestSameAsSimulation(t *testing.T) {
 	t.Parallel()
-	s := open(t, "single-bare-del", 1)
+	oneRetry := map[string]any{"max_retries": 1} // with more, the random pauses of go-redis can outlast a lease
+	s := openWith(t, "single-bare-del", stepping.Subject{World: scenario.Local, Options: oneRetry})
 	compare := func(schedule stepping.Schedule) *explore.Outcome {
 		job := explore.Job{Job: stepping.Job{Schedule: schedule}}
 		want, err := simulated.Runner{Subject: s.Subject, Bubble: func(f func()) { vtime.Bubble(t, f) }}.Run(t.Context(), job)
@@ -52,7 +57,7 @@ func TestSameAsSimulation(t *testing.T) {
 			t.Fatal(err)
 		}
 		var got *explore.Outcome
-		for range 3 { // the pauses of go-redis are random
+		for range 3 { // a busy machine can end a lease
 			if got, err = s.Conclude(t.Context(), job); err != nil {
 				t.Fatal(err)
 			}
