@@ -99,7 +99,7 @@ func isRole(name string) bool { return slices.Contains(roles, name) }
 func (s *Scenario) validateRoles(path string, f faults.Spec, kind faults.Kind) *problem {
 	for i, role := range f.Nodes {
 		if len(s.NodesIn(role, kind)) == 0 {
-			return &problem{fmt.Sprintf("%s.nodes[%d]", path, i), fmt.Sprintf("the lock %s has no %s: it uses only %s", s.Lock.Name(), role, nameRange(s.DataNodes()))}
+			return &problem{fmt.Sprintf("%s.nodes[%d]", path, i), fmt.Sprintf("the lock %s has no %s: it uses only %s. Name a lock that has, also if --lock will replace it", s.Lock.Name(), role, nameRange(s.DataNodes()))}
 		}
 	}
 	return nil

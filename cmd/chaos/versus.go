@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -168,6 +169,9 @@ func (f versusFlags) fill(ctx context.Context, table *versus.Table, batch runner
 	table.Read(done)
 	fmt.Fprint(progress, "simulating random moments\n\n")
 	samples, err := sampleAll(ctx) // after an error, the table is still saved
+	if why := cmp.Or(context.Cause(ctx), err); why != nil {
+		table.Unfinished = why.Error()
+	}
 	table.Count(samples)
 	table.Conclude()
 	base := filepath.Join(dir, versus.Suite)

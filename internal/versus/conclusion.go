@@ -43,6 +43,7 @@ func breaksAll(cells []*Cell) bool {
 func (t *Table) step(a, b int) string {
 	sooner := func(x, y *Cell) bool {
 		return x.Traffic != nil && y.Traffic != nil && !x.Traffic.Whole && x.held() && x.Traffic.Stretch == y.Traffic.Stretch &&
+			!y.Traffic.onlyAfter(t.Settings) &&
 			(y.Traffic.Whole || y.Traffic.Outage-x.Traffic.Outage > max(t.Settings.outage(), x.Traffic.Outage))
 	}
 	immune := func(cells []*Cell, i int) bool { // a fault that cannot happen is no gain if a part of it already breaks the lock
@@ -54,7 +55,8 @@ func (t *Table) step(a, b int) string {
 		words string
 		is    func(c []*Cell) bool
 	}{
-		{"survives", func(c []*Cell) bool { return c[a].failed() && immune(c, b) }},
+		{"survives", func(c []*Cell) bool { return c[a].failed() && c[b].held() }},
+		{"cannot have", func(c []*Cell) bool { return c[a].failed() && c[b].Skip != nil && immune(c, b) }},
 		{"is back sooner after", func(c []*Cell) bool { return sooner(c[b], c[a]) }},
 		{"is back later after", func(c []*Cell) bool { return sooner(c[a], c[b]) }},
 		{"is also broken by", func(c []*Cell) bool { return c[b].failed() && immune(c, a) }},
@@ -105,7 +107,8 @@ func (t *Table) protection() string {
 	if len(everywhere) > 0 {
 		parts = slices.Insert(parts, 0, fmt.Sprintf("The data stayed right everywhere with %s.", list(everywhere, "or")))
 	}
-	if slices.ContainsFunc(cells, func(c *Cell) bool { return c.TokensFell }) {
+	fenced := slices.ContainsFunc(t.Guards, func(g Guard) bool { return g.fence })
+	if fenced && slices.ContainsFunc(cells, func(c *Cell) bool { return c.TokensFell }) {
 		parts = append(parts, "Where tokens go backwards, a fence also refuses rightful holders.")
 	}
 	return strings.Join(parts, " ")
@@ -161,7 +164,7 @@ func (t *Table) shortcuts() []string {
 			all = append(all, fmt.Sprintf("The timeouts of %s are set for short runs. A fault of one server hits its first member, which need not be the leader.", l.Name))
 		}
 	}
-	return append(all, fmt.Sprintf("A lasting fault takes %s, and a restart takes milliseconds. \"No lock\" without a time lasts as long as the fault.", s.lasts()))
+	return append(all, fmt.Sprintf("A lasting fault takes %s, and a restart takes milliseconds. \"No lock\" without a time lasts as long as the fault. \"+\" and \"after\" mark an outage after its end, for example because a delayed request took the lock for a host that had given up.", s.lasts()))
 }
 
 // reach says what the table assumes, and what it did not try.

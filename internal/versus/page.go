@@ -17,7 +17,8 @@ var pageSource string
 // HTML writes the page. Its links are relative to the directory of the batch.
 func (t *Table) HTML(w io.Writer) error {
 	tmpl, err := template.New(Suite).Funcs(template.FuncMap{
-		"css": func() template.CSS { return template.CSS(page.CSS()) }, "class": t.class, "chart": t.chart,
+		"unbroken": strings.NewReplacer(", ", ", ", " ", "\u00a0").Replace, // lines break only after a comma
+		"css":      func() template.CSS { return template.CSS(page.CSS()) }, "class": t.class, "chart": t.chart,
 	}).Parse(pageSource)
 	if err != nil {
 		return err

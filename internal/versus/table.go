@@ -30,6 +30,8 @@ type Table struct {
 	// Conclusion and Notes are sentences that Conclude derives from the cells and the settings.
 	Conclusion []string `json:"conclusion"`
 	Notes      []string `json:"notes"`
+	// Unfinished says why the simulation ended early.
+	Unfinished string `json:"unfinished,omitempty"`
 
 	workload workload.Workload
 }
@@ -119,6 +121,9 @@ func (t *Table) Doubts() []string {
 		if len(c.Doubts) > 0 {
 			all = append(all, fmt.Sprintf("%s, %s: %s", c.Lock, c.row.Title, clean.Line(c.Doubts[0], 2*width)))
 		}
+	}
+	if t.Unfinished != "" {
+		all = append(all, "the simulation of random moments did not finish: "+clean.Line(t.Unfinished, 2*width))
 	}
 	for _, l := range t.Locks {
 		if l.Cost.Error != "" {

@@ -11,7 +11,9 @@ type Traffic struct {
 	// Outage is the longest time between two grants, less the work of the first.
 	Outage time.Duration `json:"outage"`
 	// Whole is set if only the end of the fault ended the outage.
-	Whole    bool            `json:"whole,omitempty"`
+	Whole bool `json:"whole,omitempty"`
+	// After is the part of the outage that came after the end of a lasting fault.
+	After    time.Duration   `json:"after,omitempty"`
 	FaultEnd time.Duration   `json:"fault_end"`
 	End      time.Duration   `json:"end"`
 	Grants   []time.Duration `json:"grants"`
@@ -51,10 +53,17 @@ func trafficOf(h *history.History, s Settings) *Traffic {
 		}
 		if gap := to - from - s.Work*time.Duration(max(1, t.Stretch)); gap > t.Outage {
 			t.Outage, t.Whole = gap, to >= t.FaultEnd && t.FaultEnd-from > s.lasts()/2
+			if t.After = 0; t.FaultEnd > s.lasts()/2 {
+				t.After = min(gap, max(0, to-t.FaultEnd))
+			}
 		}
 	}
 	return t
 }
+
+// onlyAfter reports whether grants went on during the fault. A request that the fault had held back can
+// then still take the lock for a host that has given up.
+func (t *Traffic) onlyAfter(s Settings) bool { return t.After > 0 && t.Outage-t.After < s.outage() }
 
 // pace returns the grants in a second during the fault, or in the whole run if the fault was brief.
 func (t *Traffic) pace() float64 {

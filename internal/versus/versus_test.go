@@ -42,6 +42,8 @@ func TestCellsFollowTheSettings(t *testing.T) {
 	}{
 		{"loses-power", "single", "ok", func(s *Settings) { s.Persistence = "always" }},
 		{"dies", "single", "no lock", func(s *Settings) { s.Persistence = "none" }},
+		{"hangs", "single", "no lock +3.0 s", func(*Settings) {}}, // the server wakes up, and grants an abandoned request
+		{"split", "single", "no lock 3.0 s after", func(*Settings) {}},
 		{"dies", "sentinel", "no lock 30.", func(s *Settings) { s.DownAfter = 30 * time.Second }},
 		{"dies-unreplicated", "sentinel", "no lock 5.", func(s *Settings) { s.DownAfter = 5 * time.Second }}, // the lease ends first
 		{"split", "sentinel", "TWO HOLDERS", func(s *Settings) { s.DownAfter = 20 * time.Second }},
@@ -88,6 +90,7 @@ func TestNoClaimWithoutProof(t *testing.T) {
 		},
 	} {
 		table, runs := simulate(t, Defaults(), "restarts-empty", "single", "redlock")
+		table.Unfinished = "interrupted"
 		table.Read(spoil(table, runs))
 		table.Conclude()
 		survives := slices.ContainsFunc(table.Conclusion, func(s string) bool { return strings.Contains(s, "redlock survives an empty restart") })
@@ -96,9 +99,26 @@ func TestNoClaimWithoutProof(t *testing.T) {
 		}
 		for _, write := range []func(io.Writer) error{table.HTML, table.Markdown} {
 			var page strings.Builder
-			if err := write(&page); err != nil || strings.Contains(page.String(), "<script>") {
+			if err := write(&page); err != nil || strings.Contains(page.String(), "<script>") || !strings.Contains(page.String(), "interrupted") {
 				t.Errorf("%s: %v\n%s", name, err, &page)
 			}
+		}
+	}
+}
+
+// The conclusion rests only on cells that were run, and on no outage that began after its fault.
+func TestConclusionClaimsNoMore(t *testing.T) {
+	for row, c := range map[string]struct{ first, not string }{
+		"split": {"single", "back sooner"}, "dies-unreplicated": {"sentinel", "survives"},
+	} {
+		table, runs := simulate(t, Defaults(), row, c.first, "redlock")
+		if other := table.Rows[0].variantOf; other != "" {
+			main, more := simulate(t, Defaults(), other, c.first, "redlock")
+			table.Rows, runs = append(table.Rows, main.Rows...), append(runs, more...)
+		}
+		table.Read(runs)
+		if table.Conclude(); strings.Contains(table.Conclusion[0], c.not) {
+			t.Errorf("%s: %s", row, table.Conclusion[0])
 		}
 	}
 }

@@ -49,8 +49,12 @@ func (t *Table) outage(c *Cell) string {
 	switch {
 	case c.Traffic == nil || c.Traffic.Outage < t.Settings.outage():
 		return ""
+	case c.Traffic.Whole && c.Traffic.After >= t.Settings.outage():
+		return "no lock +" + seconds(c.Traffic.After)
 	case c.Traffic.Whole:
 		return "no lock"
+	case c.Traffic.onlyAfter(t.Settings):
+		return "no lock " + seconds(c.Traffic.Outage) + " after"
 	}
 	return "no lock " + seconds(c.Traffic.Outage)
 }
@@ -76,7 +80,7 @@ func (t *Table) brief(c *Cell) string {
 }
 
 const legend = "* wrong data with the lock alone   ! also with a guard   < fencing tokens went backwards\n" +
-	"A time is how long nobody got the lock. \"no lock\" without a time lasts as long as the fault."
+	"A time is how long nobody got the lock. No time: the whole fault. \"+\", \"after\": after its end."
 
 // Details returns the other answers of a cell.
 func (t *Table) Details(c *Cell) string {
