@@ -206,6 +206,10 @@ func explain(r *facts.Run, t *facts.Tenure, x facts.Leftover) abandoned {
 		host = t.Grants[n-1].Host
 	}
 	why := strings.ReplaceAll(situationWords[situation{x.Origin, x.Hindrance}], "NODE", t.Node)
+	hit := func(f *facts.Fault) bool { return slices.Contains(f.Targets, t.Node) }
+	if x.Hindrance == facts.NodeHung && !slices.ContainsFunc(r.Faults, hit) {
+		why = "HOST had waited for another server, which was paused or slow"
+	}
 	return abandoned{
 		t: t, from: x.From, to: r.End(), why: strings.ReplaceAll(why, "HOST", host), blame: hindranceBlame[x.Hindrance],
 		late: x.Hindrance == facts.Unhindered && x.Op != nil && starved(r, x.Op, t.Node),

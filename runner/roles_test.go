@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"lockchaos/checker"
 	"lockchaos/history"
 	"lockchaos/scenario"
 )
@@ -74,4 +75,17 @@ func TestOrderWithTimeLimit(t *testing.T) {
 		}
 	}
 	t.Error("nobody wrote")
+}
+
+// w2 waits at the paused master, and gets the lock from the next one too late. That is no fault of its library.
+func TestHungMasterExcusesTheNext(t *testing.T) {
+	text := strings.NewReplacer("5s", "1s", ", context_timeout: true", "", "hosts: 2", "hosts: 3").Replace(withRoles)
+	s, err := scenario.Parse(fmt.Appendf(nil, text, "sentinel", "", "{fault: pause-node, nodes: [holder], from: after w1 read 2, for: 2s}"), "roles.yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	h, _ := simulate(t, s, "none", 1)
+	if v, err := checker.Judge(h); err != nil || len(v.Findings) == 0 || len(v.LibraryFaults()) > 0 {
+		t.Errorf("%+v, %v", v, err)
+	}
 }

@@ -120,10 +120,10 @@ func (r *Run) Troubled(g *Grant, o *Op) bool {
 }
 
 // Hung reports whether an operation got no answer or a late one, because a fault had stopped the
-// server or slowed it down.
+// server or slowed it down. In a group that fails over, the operation may have waited at another server.
 func (r *Run) Hung(o *Op, node string) bool {
 	return (o.Result() == history.Unknown || r.slow(o)) && slices.ContainsFunc(r.Faults, func(f *Fault) bool {
-		return f.Does(history.StopsNode, history.SlowsNode) && slices.Contains(f.Targets, node) && f.Acted(r, Pos(o.Call), r.ReturnPos(o))
+		return f.Does(history.StopsNode, history.SlowsNode) && (slices.Contains(f.Targets, node) || r.FailsOver()) && f.Acted(r, Pos(o.Call), r.ReturnPos(o))
 	})
 }
 
