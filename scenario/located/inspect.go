@@ -3,6 +3,7 @@ package located
 import (
 	"fmt"
 	"reflect"
+	"strconv"
 
 	"github.com/goccy/go-yaml/ast"
 	"github.com/goccy/go-yaml/parser"
@@ -64,8 +65,12 @@ func (i *inspector) Visit(n ast.Node) ast.Visitor {
 func (i *inspector) checkInt(n ast.Node, t reflect.Type) {
 	switch n.(type) {
 	case *ast.FloatNode, *ast.InfinityNode, *ast.NanNode:
-		if t != nil && t.Kind() == reflect.Int {
+		if t != nil && t.Kind() == reflect.Int || t == reflect.TypeFor[int64]() {
 			i.refuse(n, fmt.Sprintf("%s, expected a whole number", n))
+		}
+	case *ast.StringNode:
+		if _, err := strconv.ParseInt(n.GetToken().Value, 10, 64); err != nil && t == reflect.TypeFor[int64]() {
+			i.refuse(n, fmt.Sprintf("%s, expected a whole number without a unit", n))
 		}
 	}
 }
