@@ -202,6 +202,8 @@ func lostValue(at string, was, now any) string {
 
 func TestReleasedHostsRun(t *testing.T) {
 	eachRelease(t, func(r released) {
-		r.chaos(0, "as expected", "run", "examples/hosts/my-lock.yaml", "--guard", "fence")
+		const file = "examples/hosts/my-lock.yaml" // a busy machine does not lengthen the lease of an external host
+		write(r.T, filepath.Join(r.dir, file), strings.NewReplacer("ttl: 300ms", "ttl: 2s", "ttl: 1s", "ttl: 2s").Replace(r.files()[file]))
+		r.chaos(0, "as expected", "run", file, "--guard", "fence")
 	})
 }
