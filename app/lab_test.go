@@ -413,7 +413,7 @@ func TestSeveralLocks(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if a := r.Trials[0].Answers; len(a) != 2 || a[0].Verdict != Needed || a[1].Verdict != Untested {
+	if a := r.Trials[0].Answers; len(a) != 2 || a[0].Verdict != Needed || a[1].Verdict != Untested || a[0].Refused+a[1].Refused > 0 { // a refused try is no refused write
 		t.Error(out.String())
 	}
 }

@@ -23,6 +23,8 @@ type Knowledge struct {
 	conceal bool           // the release of a lost lock reports success
 	meet    bool           // two owners begin their work together, and no write is delayed
 	delayed map[string]int // Trial.delayed of the earlier runs of this experiment
+	// undisturbed has the locks that this run passes on like data. Their commands are no protected writes.
+	undisturbed map[string]*Kind
 }
 
 // Kind is a kind of lock: all locks whose keys differ only in numbers and ids.
@@ -142,7 +144,8 @@ func (k *Knowledge) only(pattern string) *Knowledge {
 			kind.patience = min(kind.patience, other.Use.Lease/3)
 		}
 	}
-	one.Locks = map[string]*Kind{pattern: &kind}
+	one.Locks, one.undisturbed = map[string]*Kind{pattern: &kind}, maps.Clone(k.Locks)
+	delete(one.undisturbed, pattern)
 	one.Guards = map[string][]Guard{}
 	for _, g := range k.Locks[pattern].Guards {
 		one.Guards[g.Text] = []Guard{g}

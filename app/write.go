@@ -136,6 +136,9 @@ func (t *Trial) attribute(w *Write) {
 	if _, acquires := t.acquires[w.script]; acquires { // such as the counter for fencing tokens
 		return
 	}
+	if w.key != "" && t.known.undisturbed[t.known.pattern(w.key)] != nil {
+		return
+	}
 	t.working = slices.DeleteFunc(t.working, func(h *Hold) bool { return !t.works(h) })
 	open := slices.DeleteFunc(slices.Clone(t.working), func(h *Hold) bool { return h.ghost || !t.known.mayGuard(h.Key, w.Text) })
 	for _, h := range t.holders(w, open) {
