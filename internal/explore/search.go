@@ -8,7 +8,6 @@ import (
 	"errors"
 	"fmt"
 	"hash/crc32"
-	"slices"
 	"sync"
 	"time"
 
@@ -44,7 +43,7 @@ type search struct {
 	whole context.Context // has no time limit, because a finding is repeated even if the time is over
 	stop  context.CancelCauseFunc
 
-	kept    []branch
+	kept    queues
 	planned int // schedules of the next level, without the arrivals of late requests
 
 	confirming sync.Mutex // guards shortest, and the cases and Unrepeated of the report
@@ -82,7 +81,8 @@ type level struct {
 	frontier
 	depth         int
 	planned, done int // without arrivals
-	below         []branch
+	below         queues
+	recoveries    recoveries
 	deeper        int // schedules of the next level
 	cutShort      bool
 }
@@ -95,7 +95,7 @@ type finished struct {
 
 // level runs all schedules with this number of deviations.
 func (s *search) level(ctx context.Context, depth int) {
-	l := &level{depth: depth, planned: s.planned, frontier: frontier{kept: slices.Clone(s.kept)}}
+	l := &level{depth: depth, planned: s.planned, recoveries: recoveries{}, frontier: frontier{kept: s.kept.clone()}}
 	if depth == 0 {
 		l.roots = []stepping.Schedule{{Situation: stepping.Contention}}
 	}
@@ -123,7 +123,7 @@ func (s *search) level(ctx context.Context, depth int) {
 			s.count(l, f)
 		}
 		if depth > 0 && l.deeper > room { // the next level will not use them
-			l.below = nil
+			l.below = queues{}
 		}
 		if l.estimate(); s.Progress != nil {
 			s.Progress(depth, l.Level)
@@ -183,10 +183,7 @@ func (s *search) count(l *level, f finished) {
 	if l.push(now); !inner {
 		l.deeper += f.Deeper
 	}
-	if len(later.next) > 0 {
-		mix(later.next)
-		l.below = append(l.below, later)
-	}
+	l.below.add(l.recoveries.split(later))
 }
 
 // owns reports whether a schedule with one deviation, and so all below it, belongs to this shard.

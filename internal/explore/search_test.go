@@ -62,6 +62,28 @@ func TestEveryScheduleCountsOnce(t *testing.T) {
 	}
 }
 
+// A short search first disturbs the code that handles a failure, once for each pair of deviations.
+func TestRecoveryGoesFirst(t *testing.T) {
+	var second []string
+	lock := tree(func(job Job, o *Outcome) {
+		for i := range o.Next {
+			d := &o.Next[i]
+			if d.Act = d.Nth / 4; d.Nth == 5 {
+				d.Kind = stepping.LostReply
+			}
+		}
+		if ds := job.Deviations; len(ds) == 2 {
+			second = append(second, fmt.Sprint(ds[0].Nth, ds[1].Nth))
+		}
+	})
+	if r, err := (Search{Runner: lock, Depth: 2}).Run(t.Context()); err != nil || r.Levels[2].Ran != 56 {
+		t.Fatal(r.Levels, err)
+	}
+	if first := slices.Sorted(slices.Values(second[:2])); !slices.Equal(first, []string{"5 6", "5 7"}) || strings.HasPrefix(second[2], "5") && strings.HasPrefix(second[3], "5") {
+		t.Errorf("the order is %q", second)
+	}
+}
+
 func TestAnswers(t *testing.T) {
 	fault := func(when bool, o *Outcome) {
 		if when {

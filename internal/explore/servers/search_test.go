@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+	"time"
 
 	"lockchaos/cluster/local"
 	"lockchaos/cluster/sim/vtime"
@@ -114,7 +115,7 @@ func TestEveryLock(t *testing.T) {
 		locks = append(locks, name+".py", name+".py fixed")
 	}
 	for name := range strings.FieldsSeq(`ExpiryApart LookThenSet LookThenDelete DeleteByClock ExtendAnyOwner ExtendTakesAnew ExtendHidesError OwnerOfProcess
-		Retry RetryAssumesSuccess DeleteAfterError WatchdogDies ReleaseThenRetry GoodRetry GoodTransaction GoodBackgroundRelease GoodWatchdog`) {
+		Retry RetryAssumesSuccess DeleteAfterError WatchdogDies ReleaseThenRetry GoodRetry GoodAbsoluteExpiry GoodTransaction GoodBackgroundRelease GoodWatchdog`) {
 		locks = append(locks, "mistakes.py "+name)
 	}
 	for _, lock := range locks {
@@ -132,7 +133,9 @@ func TestEveryLock(t *testing.T) {
 		for range times {
 			t.Run(group+lock, func(t *testing.T) {
 				s := open(t, command, nodes)
-				s.Depth += code
+				if code == 1 { // the default limits of the command
+					s.Depth, s.For = 0, time.Minute
+				}
 				expect(t, s, code)
 			})
 		}

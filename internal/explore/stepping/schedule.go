@@ -42,6 +42,12 @@ func (d Deviation) Cost() int {
 	return 1
 }
 
+// HitsRecoveryFrom reports whether an earlier deviation made a command of the same operation fail.
+func (d Deviation) HitsRecoveryFrom(earlier Deviation) bool {
+	failures := []Kind{LostRequest, LostReply, LateRequest, NoScript, ReadOnly, OutOfMemory, Unreachable, Restart}
+	return d.Host == earlier.Host && d.Act == earlier.Act && d.Try == earlier.Try && slices.Contains(failures, earlier.Kind)
+}
+
 // Point is a moment in a schedule. It is named by what a host does, not by a count of steps, because
 // the number of polls and renewals varies in real time.
 type Point struct {

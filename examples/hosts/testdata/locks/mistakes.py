@@ -92,6 +92,11 @@ class ReleaseThenRetry(GoodRetry):
         return super().recover()
 
 
+class GoodAbsoluteExpiry(Lock):
+    def take(self):
+        return self.redis.call("SET", self.key, self.owner, "NX", "PXAT", int(time.time() * 1000) + self.ttl)
+
+
 class GoodTransaction(Lock):
     def release(self):
         self.redis.call("WATCH", self.key)
