@@ -77,19 +77,22 @@ func (j *judge) lockout(l *facts.Lock, v facts.Vacancy, tries []*facts.Op) {
 	if _, _, faulty := j.r.Period(); faulty && j.r.Elects() {
 		f.Blame = BlameUnknown
 	}
-	f.Words = fmt.Sprintf("nobody got %s for %s%s, although it was %s. %s failed, the first at %s%s",
-		j.name(l.Name), ms(f.Lasted), until, free(v), count(len(tries), "acquire"), j.at(first), commonError(failures))
+	f.Words = fmt.Sprintf("nobody got %s for %s%s, although %s. %s failed, the first at %s%s",
+		j.name(l.Name), ms(f.Lasted), until, free(j.r, "it", v), count(len(tries), "acquire"), j.at(first), commonError(failures))
 	if down := j.r.LastOf([]string{history.CutsLinks, history.EndsNode}, facts.Pos(last), facts.Pos(last), ""); down != nil {
 		f.Words += ". A majority of the nodes could be reached"
 	}
 	j.add(f)
 }
 
-func free(v facts.Vacancy) string {
-	if v.Readers {
-		return "free for readers"
+func free(r *facts.Run, lock string, v facts.Vacancy) string {
+	switch {
+	case v.Readers:
+		return lock + " was free for readers"
+	case r.Permits() > 1:
+		return lock + " had a free permit"
 	}
-	return "free"
+	return lock + " was free"
 }
 
 // nothingLost reports whether no lease can have been left behind before an event: no fault had begun,
@@ -120,8 +123,8 @@ func (j *judge) sleepingWaiters(l *facts.Lock) {
 			if _, _, faulty := j.r.Period(); faulty && j.r.Elects() {
 				f.Blame = BlameUnknown
 			}
-			f.Words = fmt.Sprintf("%s went on waiting for %s although %s was %s. It began to wait at %s, and the lock was free from %s on",
-				o.Call.Host, ms(f.Lasted), j.name(l.Name), free(v), j.at(o.Call), ms(from))
+			f.Words = fmt.Sprintf("%s went on waiting for %s although %s. It began to wait at %s, and the lock was free from %s on",
+				o.Call.Host, ms(f.Lasted), free(j.r, j.name(l.Name), v), j.at(o.Call), ms(from))
 			told[o] = true
 			j.add(f)
 		}

@@ -31,7 +31,7 @@ type Job struct {
 // Outcome is a judged schedule.
 type Outcome struct {
 	Faults     []string             `json:"faults,omitempty"` // kinds of findings, causes first
-	Length     int                  `json:"length,omitempty"` // operations until the first fault
+	Length     int                  `json:"length,omitempty"` // how much there is to read until the first fault
 	Doubt      string               `json:"doubt,omitempty"`  // why the schedule proves nothing
 	Busy       bool                 `json:"busy,omitempty"`   // the reason is the load of the machine
 	Diverged   bool                 `json:"diverged,omitempty"`
@@ -52,7 +52,7 @@ func Judge(job Job, r *stepping.Result) (*Outcome, error) {
 	o := &Outcome{Doubt: cmp.Or(r.Doubt, v.Disturbed), Busy: r.Busy || v.Disturbed != "", Diverged: r.Diverged, Hosts: r.Hosts, Phase: r.Phase}
 	for _, f := range v.Findings {
 		if f.ID == job.Goal || job.Goal == "" && f.LibraryFault() {
-			o.Faults, o.Length = append(o.Faults, f.Kind()), cmp.Or(o.Length, callsUntil(r.History, f.At))
+			o.Faults, o.Length = append(o.Faults, f.Kind()), cmp.Or(o.Length, lengthUntil(r.History, f.At))
 		}
 	}
 	if o.Faults == nil && len(v.Reasons) > 0 {
@@ -74,10 +74,15 @@ func Judge(job Job, r *stepping.Result) (*Outcome, error) {
 
 func (o *Outcome) conclusive() bool { return o.Doubt == "" && !o.Diverged }
 
-func callsUntil(h *history.History, end time.Duration) (n int) {
-	for i := range h.Events {
-		if e := &h.Events[i]; e.Kind == history.Call && e.T <= end {
+// lengthUntil counts the operations. A fault counts as many, because a reader takes it for a part of the cause.
+func lengthUntil(h *history.History, end time.Duration) (n int) {
+	const perFault = 20
+	for i := 0; i < len(h.Events) && h.Events[i].T <= end; i++ {
+		switch e := &h.Events[i]; {
+		case e.Kind == history.Call:
 			n++
+		case e.Kind == history.Fault && e.Fault.Step == history.FaultStart:
+			n += perFault
 		}
 	}
 	return n

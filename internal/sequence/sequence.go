@@ -123,7 +123,7 @@ func stepOf(e *history.Event, f *checker.Finding, owners *strings.Replacer) (s S
 		return Step{Words: brief(e.Fault.Proof, 120), Deviation: true}, true
 	case e.Kind == history.Lost:
 		return Step{Host: e.Host, Words: "reports the loss of the lock"}, true
-	case e.Kind == history.Return && (e.Do != history.Check || f != nil && slices.Contains(f.Events, e.Seq)):
+	case e.Kind == history.Return && e.Code != history.CodeUnsupported && (e.Do != history.Check || f != nil && slices.Contains(f.Events, e.Seq)):
 		words := fmt.Sprintf("%s: %s", strings.TrimSpace(e.Mode+" "+string(e.Do)), cmp.Or(e.Code, string(e.Result)))
 		if e.Validity > 0 && f != nil && f.ID == checker.FalseLease {
 			words += fmt.Sprintf(", valid for %d ms", e.Validity.Milliseconds())

@@ -66,6 +66,9 @@ const waitLeases = 4
 
 // begin starts the next act of a host.
 func (p *play) begin(h *actor) {
+	if p.keepsPermit(h) {
+		h.program = slices.Insert(h.program, h.at, work, fixed(extend))
+	}
 	a := h.program[h.at]
 	switch {
 	case a == work:
@@ -165,6 +168,9 @@ func (p *play) returned(h *actor, r *host.Reply) {
 		return
 	}
 	p.healHits(h)
+	if h.program[h.at].joinsCrowd() {
+		p.answerInCrowd(r.OK)
+	}
 	if e.Wait > 0 {
 		p.barren = 0
 		p.endExpiry(h, r.OK)

@@ -36,6 +36,7 @@ type play struct {
 	cuts     []*cut
 	lates    []*lateness
 	effects  []effect
+	crowd    crowd
 
 	tick       time.Duration
 	ticks      int
@@ -135,7 +136,7 @@ func (p *play) ready(h *actor) bool {
 		return h.hold.due <= p.ticks
 	case h.op != nil:
 		return !h.asleep || p.head(h) != nil
-	case h.finished() || h.busyUntil > p.ticks, h.program[h.at].last && p.unsettled():
+	case h.finished() || h.busyUntil > p.ticks, h.program[h.at].last && p.unsettled(), h.program[h.at].joinsCrowd() && !p.gathered():
 		return false
 	}
 	return h.tries == 0 || h.hasty || h.triedAt != p.progress

@@ -93,6 +93,7 @@ func (p *play) chooseAt(at Point, list func(offer)) Deviation {
 func (p *play) take(d Deviation) {
 	p.done, p.marks = p.done+1, append(p.marks, d.Nodes)
 	p.advance()
+	p.crowd = crowd{}
 	acts := epilogue(p.can)
 	for _, h := range p.hosts {
 		if h.at > len(h.program)-len(acts) {
@@ -231,7 +232,7 @@ func (p *play) deviateAtRest(h *actor, state string) bool {
 // whether one did.
 func (p *play) arrive() bool {
 	for _, l := range p.lates {
-		if l.offered == p.changes || !l.writes || !slices.ContainsFunc(p.conns, func(c *connection) bool { return c.late == l }) {
+		if l.offered == p.changes || p.crowd.open || !l.writes || !slices.ContainsFunc(p.conns, func(c *connection) bool { return c.late == l }) {
 			continue
 		}
 		l.offered = p.changes

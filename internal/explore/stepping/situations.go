@@ -17,6 +17,8 @@ type act struct {
 	brief bool // the host keeps its turn after the act
 	fixed bool // no deviation hits the act, because another situation covers it
 	last  bool // the acquire shows that the lock works after all deviations
+
+	crowded bool // the act belongs to the crowd of a semaphore
 }
 
 var (
@@ -37,6 +39,9 @@ func epilogue(can history.Abilities) []act {
 	last := keep
 	last.last = true
 	acts := []act{last, fixed(release)}
+	if can.Permits > 1 {
+		acts = append(acts, crowded(last), crowded(fixed(release)))
+	}
 	if last.read = true; can.Read { // readers go first, because a writer may clear what keeps them out
 		return append([]act{last, fixed(release)}, acts...)
 	}
@@ -50,6 +55,11 @@ func long(renewals int, first ...act) []act {
 
 func calm(a act) act {
 	a.fixed, a.calm = true, true
+	return a
+}
+
+func crowded(a act) act {
+	a.crowded = true
 	return a
 }
 

@@ -1,0 +1,44 @@
+package stepping
+
+import "slices"
+
+// crowd is the last part of a schedule for a semaphore: all hosts ask for a permit at once. While they take
+// turns, a permit that was lost or returned twice does no harm.
+type crowd struct {
+	open      bool // all hosts have come to it
+	starved   bool // a host was refused although a permit should be free
+	keepUntil int  // the tick until which the holders then keep theirs
+}
+
+// starveTicks lets the lease of a forgotten permit end, and the refusals after it last for more than a TTL.
+const starveTicks = 5
+
+// gathered reports whether the hosts may begin to ask.
+func (p *play) gathered() bool {
+	p.crowd.open = p.crowd.open || !slices.ContainsFunc(p.hosts, func(h *actor) bool { return !h.finished() && !h.program[h.at].joinsCrowd() })
+	return p.crowd.open
+}
+
+func (a act) joinsCrowd() bool { return a.crowded && a.last }
+
+// answerInCrowd notes the result of an acquire in the crowd.
+func (p *play) answerInCrowd(granted bool) {
+	holders := 0
+	for _, h := range p.hosts {
+		if h.grant != 0 && !h.dead && !h.lost {
+			holders++
+		}
+	}
+	switch {
+	case granted:
+		p.crowd.keepUntil = 0
+	case holders > 0 && holders < p.can.Permits && !p.crowd.starved:
+		p.crowd.starved, p.crowd.keepUntil = true, p.ticks+starveTicks
+	}
+}
+
+// keepsPermit reports whether a holder puts off its release, because that would hide a lost permit.
+func (p *play) keepsPermit(h *actor) bool {
+	a := h.program[h.at]
+	return a.crowded && !a.joinsCrowd() && !h.lost && p.ticks < p.crowd.keepUntil
+}
