@@ -148,8 +148,10 @@ func (f *exploreFlags) explore(ctx context.Context, stdout io.Writer) error {
 	}
 	width, live := terminal(out)
 	progress := report.NewStatus(out, live, width)
+	broken := false
 	f.Runner, f.Progress = runner, func(depth int, l results.Level) {
-		progress.Show(func() string { return explore.ProgressLine(depth, l) })
+		broken = broken || l.Faulty > 0
+		progress.Show(func() string { return explore.ProgressLine(depth, l, broken) })
 	}
 	found, err := f.Run(ctx)
 	end()

@@ -158,9 +158,13 @@ func add(to *results.Level, l results.Level) {
 	*to = results.Level{Ran: to.Ran + l.Ran, Faulty: to.Faulty + l.Faulty, Diverged: to.Diverged + l.Diverged, Unclear: to.Unclear + l.Unclear, NotRun: to.NotRun + l.NotRun}
 }
 
-// ProgressLine describes a level that is under way.
-func ProgressLine(depth int, l results.Level) string {
-	return fmt.Sprintf("%s: %s of about %s schedules, %s with a fault", plural(depth, "deviation"), number(l.Total()-l.NotRun), number(roundUp(l.Total())), number(l.Faulty))
+// ProgressLine describes a level that is under way. broken is set if it or an earlier level has a fault.
+func ProgressLine(depth int, l results.Level, broken bool) string {
+	line := fmt.Sprintf("%s: %s of about %s schedules", plural(depth, "deviation"), number(l.Total()-l.NotRun), number(roundUp(l.Total())))
+	if broken {
+		return line + ". Found a fault; Ctrl-C shows it now"
+	}
+	return line + ", no fault so far"
 }
 
 // roundUp keeps two significant digits.

@@ -107,6 +107,7 @@ func situations(can history.Abilities, hosts int) []situation {
 	add(can.Read, "reader-first", times(1, read, fixed(release)), times(1, fixed(acquire), fixed(release)))
 	add(can.Read, "writer-first", times(1, acquire, release), times(1, share, fixed(release)))
 	add(can.Read && can.Wait, "waiting-writer", times(1, fixed(read), release), times(1, await, fixed(release)))
+	add(can.Read && can.Reentry, "reader-reentry", times(1, long(1, calm(read), fixed(reenter), fixed(leave))...), times(1, calm(read), fixed(release)), times(1, keep, fixed(release)))
 	add(can.Read, "two-readers", times(1, keep, fixed(release), work, work, work), times(2, long(2, calm(share))...))
 	add(can.Read, "long-read", times(1, long(2, fixed(read))...), times(1, keep, fixed(release)))
 	add(can.Read, "late-reader", times(1, fixed(read), work, work, fixed(release)), times(1, work, fixed(read), work, fixed(release)), times(1, fixed(acquire), fixed(release)))

@@ -55,6 +55,19 @@ func TestRaceOfReaderAndWriterIsFound(t *testing.T) {
 	}
 }
 
+// A reader that leaves its inner hold must stay a reader.
+func TestReentryOfReaderIsFound(t *testing.T) {
+	d := designs[slices.IndexFunc(designs, func(d design) bool { return d.can.Read })]
+	d.can = history.Abilities{Read: true, Reentry: true}
+	d.take = "local held = call('HGET', key, 'mode') if held and held .. mode ~= 'readread' then " + ifField + " end " +
+		"call('HSET', key, 'mode', mode) call('HINCRBY', key, me, 1) " + renew
+	last := d.release
+	d.release = ifField + "if call('HINCRBY', key, me, -1) > 0 then return 1 end " + last
+	expectFault(t, d.system(), "")
+	d.release = ifField + "if mode == 'write' and call('HINCRBY', key, me, -1) > 0 then return 1 end " + last
+	expectFault(t, d.system(), checker.DoubleGrant)
+}
+
 func TestKeyThatEndsWithItsFirstHolderIsFound(t *testing.T) {
 	d := semaphore("first", history.Abilities{Permits: 2})
 	d.take = strings.Replace(d.take, "return 1", "if held == 0 then call('PEXPIRE', key, ttl) end return 1", 1)
