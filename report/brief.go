@@ -97,11 +97,24 @@ func (d *Digest) expected() string {
 	if prevented > 0 {
 		s += fmt.Sprintf(" (in %d, the tested situation did not occur, perhaps because of the lock)", prevented)
 	}
+	if n := d.acceptedAnyway(); n > 0 {
+		s += fmt.Sprintf(" (%d broken, but the scenario accepts any outcome)", n)
+	}
 	s += knownFaults(as)
 	if doubted > 0 {
 		s += whyDoubted(as, doubted)
 	}
 	return s
+}
+
+// acceptedAnyway counts the broken runs of --lock that are as expected only because anything would be.
+func (d *Digest) acceptedAnyway() (n int) {
+	for _, t := range d.Runs {
+		if t.Lock != "" && t.AsExpected && !t.Replaced && t.unclear() && !t.Verdict.Prevented {
+			n++
+		}
+	}
+	return n
 }
 
 // knownFaults counts the runs that show a known fault, and names their locks. It returns the end of a

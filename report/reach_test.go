@@ -7,6 +7,7 @@ import (
 
 	"lockchaos/checker"
 	"lockchaos/results"
+	"lockchaos/scenario"
 )
 
 func paused(system, name string, outcome checker.Outcome, findings ...checker.Finding) *results.Saved {
@@ -34,6 +35,14 @@ func TestKnownFaultIsNamedEverywhere(t *testing.T) {
 		if !strings.Contains(got, "known fault") || strings.Contains(got, "no difference") || strings.Contains(got, "as with a correct lock") || strings.Contains(got, "like every lock") {
 			t.Error(got)
 		}
+	}
+}
+
+func TestLastLineNamesAcceptedDamage(t *testing.T) {
+	run := paused("lib", "random", checker.Violated, checker.Finding{ID: checker.LostUpdate})
+	run.Lock, run.Manifest = "lib", &results.Manifest{Expect: scenario.Expect{Outcome: scenario.AnyOutcome}}
+	if got := textOf(t, briefly, run); !strings.Contains(got, "(1 broken, but the scenario accepts any outcome)") {
+		t.Error(got)
 	}
 }
 
