@@ -55,8 +55,8 @@ func Judge(job Job, r *stepping.Result) (*Outcome, error) {
 			o.Faults, o.Length = append(o.Faults, f.Kind()), cmp.Or(o.Length, lengthUntil(r.History, f.At))
 		}
 	}
-	if o.Faults == nil && len(v.Reasons) > 0 {
-		o.Doubt = cmp.Or(o.Doubt, v.Reasons[0])
+	if o.Faults == nil {
+		o.Doubt = cmp.Or(o.Doubt, r.Untested, cmp.Or(v.Reasons...))
 	}
 	for _, d := range r.Next {
 		if o.Deeper += d.Cost(); !job.Leaf || d.Cost() == 0 {

@@ -2,6 +2,7 @@ package servers
 
 import (
 	"context"
+	"fmt"
 	"os"
 	"slices"
 	"strconv"
@@ -88,6 +89,20 @@ func TestBlockedWaiter(t *testing.T) {
 			s := open(t, python+lock, 1)
 			s.Jobs, s.Allow = 1, func(d stepping.Deviation) bool { return d.Kind == stepping.Switch && d.At == "BLPOP" && d.Nth == 0 }
 			expect(t, s, code)
+		})
+	}
+}
+
+// A search that never reaches a part of the lock must not pass it.
+func TestHostThatDoesNotWork(t *testing.T) {
+	for lock, says := range map[string]string{"TypoInAcquire": "does not work: the host sent no command for the lock: its acquire failed: AttributeError", "TypoInExtend": "renewals are not tested: AttributeError"} {
+		t.Run(lock, func(t *testing.T) {
+			t.Parallel()
+			s := open(t, python+"mistakes.py "+lock, 1)
+			o, err := s.Conclude(t.Context(), explore.Job{Job: stepping.Job{Schedule: stepping.Schedule{Situation: stepping.Contention}}})
+			if got := fmt.Sprint(o, err); !strings.Contains(got, says) {
+				t.Error(got)
+			}
 		})
 	}
 }

@@ -65,6 +65,8 @@ type Result struct {
 	Diverged bool
 	// Doubt says why the schedule proves nothing, whatever its verdict.
 	Doubt string
+	// Untested says why the schedule proves nothing, unless it shows a fault.
+	Untested string
 	// Busy is set if the reason is the load of the machine.
 	Busy bool
 	// Clean is set if the lane can run another schedule.
@@ -96,9 +98,7 @@ func (l *Lane) Run(ctx context.Context, job Job) (*Result, error) {
 	p.Clean = p.run() && atStart == 0
 	p.rec.Add(history.Event{Kind: history.End})
 	p.Diverged, p.Hosts = p.done < len(job.Deviations), len(p.hosts)
-	if p.steps == 0 {
-		p.Doubt = "the host sent no command for the lock, so no schedule can be derived: connect to the addresses in init"
-	}
+	p.checkHealth()
 	if l.Reuse && p.Clean {
 		p.tidy()
 	}

@@ -92,6 +92,16 @@ class ReleaseThenRetry(GoodRetry):
         return super().recover()
 
 
+class TypoInAcquire(Lock):
+    def take(self):
+        return self.redis.cal("SET")
+
+
+class TypoInExtend(Lock):
+    def extend(self):
+        return self.redis.cal("PEXPIRE")
+
+
 class GoodAbsoluteExpiry(Lock):
     def take(self):
         return self.redis.call("SET", self.key, self.owner, "NX", "PXAT", int(time.time() * 1000) + self.ttl)

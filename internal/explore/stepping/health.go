@@ -1,0 +1,40 @@
+package stepping
+
+import (
+	"fmt"
+
+	"lockchaos/history"
+)
+
+// checkHealth looks at the first schedule of a search, in which nothing is in the way of the hosts. A
+// search says nothing about an operation that does not work there.
+func (p *play) checkHealth() {
+	first := p.job.Situation == Contention && len(p.job.Deviations) == 0
+	if p.steps == 0 {
+		p.Doubt = "the host sent no command for the lock: " + p.whySilent()
+		if first && !p.Busy && p.err == nil {
+			p.err = fmt.Errorf("%w: %s", ErrHost, p.Doubt)
+		}
+		return
+	}
+	for i := 0; first && i < len(p.History.Events); i++ {
+		if e := &p.History.Events[i]; e.Kind == history.Return && e.Do == history.Extend && e.Result != history.OK && e.Code != history.CodeUnsupported {
+			p.Untested = fmt.Sprintf("the extend of %s failed without any fault, so renewals are not tested: %s", e.Host, e.Text)
+		}
+	}
+}
+
+func (p *play) whySilent() string {
+	why := "its acquire did not return"
+	for _, e := range p.History.Events {
+		switch {
+		case e.Kind == history.Exit && e.Text != "":
+			return e.Text
+		case e.Kind == history.Return && e.Text != "" && e.Result != history.Refused:
+			return fmt.Sprintf("its %s failed: %s", e.Do, e.Text)
+		case e.Kind == history.Return:
+			why = "connect to the addresses in init"
+		}
+	}
+	return why
+}
