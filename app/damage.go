@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"regexp"
 	"slices"
 	"strconv"
@@ -122,7 +123,9 @@ func (c *contest) judge(r *round, at step) Stop {
 		s.Differences = slices.Insert(s.Differences, 0, Difference{checkTable, "passes", "fails: " + shorten(r.check.Failure())})
 	}
 	if len(s.Differences) == 0 && r.repeats <= serial.repeats && got.refused <= want.refused && (got.total > want.total || len(c.opaque) > 0) {
-		s.Differences = c.doubleSuccess(r)
+		if s.Differences = c.lostCodes(r); len(s.Differences) == 0 {
+			s.Differences = c.doubleSuccess(r)
+		}
 	}
 	if len(s.Differences) > 0 {
 		s.Result, s.Outputs = damaged, []string{lastLines(r.results[0].Output), lastLines(r.results[1].Output)}
@@ -186,6 +189,32 @@ func itemWise(twice, once []state.Difference) bool {
 		})
 	}
 	return covers(twice, once) && covers(once, twice)
+}
+
+// lostCodes finds a random value that both copies tell their callers in a serial order. If only one
+// answer has the stored value, the other caller got a value that was overwritten.
+func (c *contest) lostCodes(r *round) (list []Difference) {
+	if r.results[0].Failed && r.trial.known.conceal || r.results[1].Failed || c.lab.servers.Names.ignored("answers") {
+		return nil
+	}
+	b := c.baseline(afterBoth)
+	told := func(of *round, answers int) map[state.Place]string {
+		codes := b.Codes(of.end)
+		maps.DeleteFunc(codes, func(_ state.Place, code string) bool {
+			return answers != len(slices.DeleteFunc(slices.Clone(of.results[:]), func(r *Result) bool { return !strings.Contains(r.stdout, code) }))
+		})
+		return codes
+	}
+	lost := told(r, 1)
+	for _, serial := range c.serials {
+		shared := told(serial, 2)
+		maps.DeleteFunc(lost, func(p state.Place, _ string) bool { return shared[p] == "" })
+	}
+	for p := range lost {
+		list = append(list, Difference{"answers with the stored " + p.String(), "2", "1"})
+	}
+	slices.SortFunc(list, func(a, b Difference) int { return strings.Compare(a.What, b.What) })
+	return list
 }
 
 // doubleSuccess finds two copies that both did the work that only the first does in a serial order.
@@ -263,7 +292,7 @@ func (c *contest) conclude() {
 		}
 	}
 	hidden := slices.ContainsFunc(rep.Varying, func(name string) bool { return strings.HasPrefix(name, checkTable+" ") })
-	compared := c.Check != "" && !hidden || slices.ContainsFunc(b.Changes(serial.start, serial.end), func(d state.Difference) bool {
+	compared := c.Check != "" && !hidden || len(b.Shifted(serial.half)) > 0 || slices.ContainsFunc(b.Changes(serial.start, serial.end), func(d state.Difference) bool {
 		_, err := strconv.ParseFloat(d.Got, 64)
 		return d.Table != checkTable || !d.Count && err == nil
 	})

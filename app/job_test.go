@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"math/rand/v2"
 	"net/http"
 	"os"
@@ -20,11 +21,12 @@ import (
 type job struct {
 	resource, way string
 	locks         redis.UniversalClient
+	answer        io.Writer
 }
 
 // runJob does the work once, or for each request if it gets a port.
 func runJob(ctx context.Context, words, args []string) error {
-	j := job{words[0], words[1], nil}
+	j := job{words[0], words[1], nil, os.Stdout}
 	switch addr := os.Getenv("REDIS_ADDR"); os.Getenv("TOPOLOGY") {
 	case sentinelMode:
 		j.locks = redis.NewFailoverClient(&redis.FailoverOptions{MasterName: "main", SentinelAddrs: []string{addr}, ReadTimeout: time.Minute})
@@ -36,7 +38,11 @@ func runJob(ctx context.Context, words, args []string) error {
 	if len(args) == 0 {
 		return j.run(ctx)
 	}
-	return http.ListenAndServe("127.0.0.1:"+args[0], http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { fmt.Fprintln(w, "result:", j.run(ctx)) }))
+	return http.ListenAndServe("127.0.0.1:"+args[0], http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		request := j
+		request.answer = w
+		fmt.Fprintln(w, "result:", request.run(ctx))
+	}))
 }
 
 func (j job) run(ctx context.Context) error {
@@ -74,7 +80,8 @@ func (j job) run(ctx context.Context) error {
 }
 
 const schema = `CREATE TABLE savings (id int PRIMARY KEY, balance int, fence int); INSERT INTO savings VALUES (42, 1000, 0);
-	CREATE TABLE entries (id serial PRIMARY KEY, name text UNIQUE, note text, at timestamptz DEFAULT now()); CREATE SEQUENCE numbers`
+	CREATE TABLE entries (id serial PRIMARY KEY, name text UNIQUE, note text, at timestamptz DEFAULT now()); CREATE SEQUENCE numbers;
+	CREATE TABLE plans (id int PRIMARY KEY, ends timestamptz, code text); INSERT INTO plans VALUES (1), (2)`
 
 func (j job) postgres(ctx context.Context) error {
 	db, err := pgx.Connect(ctx, os.Getenv("DATABASE_URL"))
@@ -88,6 +95,10 @@ func (j job) postgres(ctx context.Context) error {
 			return errors.New("conflict")
 		}
 		return err
+	}
+	text := func(query string) (value string) {
+		db.QueryRow(ctx, query).Scan(&value) // no row and NULL are empty
+		return value
 	}
 	read, token := "SELECT balance FROM savings", int64(0)
 	switch j.way {
@@ -124,6 +135,23 @@ func (j job) postgres(ctx context.Context) error {
 		return change("INSERT INTO entries (id, name, note) VALUES (7, 'december', 'invoice %d') ON CONFLICT DO NOTHING", id)
 	case "random":
 		return errors.Join(change("INSERT INTO entries DEFAULT VALUES"), change("UPDATE savings SET balance = %d", balance+rand.IntN(1e6)))
+	case "extended":
+		ends := text("SELECT coalesce(ends, now())::text FROM plans WHERE id = 1")
+		return errors.Join(change("UPDATE plans SET ends = timestamptz '%s' + '30 days' WHERE id = 1", ends), change("INSERT INTO entries DEFAULT VALUES"))
+	case "extended-safely":
+		return change("UPDATE plans SET ends = coalesce(ends, now()) + '30 days' WHERE id = 1")
+	case "chained":
+		return change("INSERT INTO entries (name, note) VALUES ('%x', '%s')", rand.Uint64(), cmp.Or(text("SELECT name FROM entries ORDER BY id DESC"), "first"))
+	case "coded", "coded-safely":
+		code := text("SELECT code FROM plans WHERE id = 1")
+		if value := fmt.Sprintf("'%x'", rand.Uint64()); code == "" {
+			if j.way == "coded-safely" {
+				value = "coalesce(code, " + value + ")"
+			}
+			code = text("UPDATE plans SET code = " + value + " WHERE id = 1 RETURNING code")
+		}
+		fmt.Fprintln(j.answer, code)
+		return change("INSERT INTO entries DEFAULT VALUES")
 	case "silent":
 		change("UPDATE savings SET balance = %d WHERE balance = %d", balance+5, balance)
 		return nil

@@ -25,6 +25,7 @@ type Difference struct {
 
 // Baseline knows which values are the same in all runs that should have the same outcome.
 type Baseline struct {
+	ends     []State
 	ignored  func(Place) bool
 	named    map[Place]bool  // tables and rows that can be found by their name or key
 	families map[string]bool // families of tables whose names change
@@ -33,7 +34,7 @@ type Baseline struct {
 
 // NewBaseline compares the ends of runs that began with start.
 func NewBaseline(start State, ends []State, ignored func(Place) bool) *Baseline {
-	b := &Baseline{ignored: ignored, named: map[Place]bool{}, families: map[string]bool{}, varying: map[Place]bool{}}
+	b := &Baseline{ends: ends, ignored: ignored, named: map[Place]bool{}, families: map[string]bool{}, varying: map[Place]bool{}}
 	seen := map[Place]int{}
 	for _, s := range ends {
 		for p := range s.names() {
@@ -184,7 +185,7 @@ func (b *Baseline) Compare(want, got State) (list []Difference) {
 		}
 		list = append(list, d)
 	}
-	return list
+	return slices.Concat(list, b.Shifted(got), b.reused(got))
 }
 
 func (s State) note(d Difference) string {

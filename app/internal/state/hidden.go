@@ -1,12 +1,9 @@
 package state
 
 import (
-	"math"
 	"regexp"
-	"slices"
 	"strconv"
 	"strings"
-	"time"
 	"unicode"
 	"unicode/utf8"
 )
@@ -27,9 +24,9 @@ func (b *Baseline) Hidden(half, end State) (list []Place) {
 }
 
 func mayAccumulate(value string) bool {
-	if n, err := strconv.ParseFloat(value, 64); err == nil {
-		const year = 365 * 24 * 60 * 60
-		return !slices.ContainsFunc([]float64{1, 1e3, 1e6, 1e9}, func(unit float64) bool { return math.Abs(n/unit-float64(time.Now().Unix())) < year })
+	if _, err := strconv.ParseFloat(value, 64); err == nil {
+		_, isTime := parseTime(value)
+		return !isTime
 	}
 	return !utf8.ValidString(value) || strings.ContainsFunc(value, unicode.IsControl) || strings.ContainsAny(value, "{[")
 }
