@@ -111,9 +111,12 @@ func (c *contest) judge(r *round, at step) Stop {
 	}
 	if gaveUp && len(differences) > 0 {
 		if once := slices.DeleteFunc(c.baseline(afterFirst).Compare(serial.half, r.end), c.isToken); len(once) == 0 || itemWise(differences, once) {
-			if s.Note = "its late write was refused, but it ended as if it had succeeded"; !c.hidesRefusal(r) {
+			if s.Note = "its late write was refused, but it ended as if it had succeeded"; !c.hidesRefusal(r) || len(once) == 0 && c.lostClaim(r, differences) {
 				differences, s.Note = nil, "one copy was refused, and its work is missing"
 			}
+		} else if table := c.failureLog(r, differences, once); table != "" {
+			differences, s.Result, s.Note = nil, unclear, "one copy was refused, and then wrote to "+table
+			c.report.doubt("A copy reported that it was refused, and then wrote to %s. If that only records the failure, add --ignore '%[1]s'. Otherwise it is damage.", table)
 		}
 	}
 	for _, d := range differences {
@@ -159,11 +162,53 @@ func (c *contest) hidesRefusal(r *round) bool {
 		}
 		return of.exit + withoutRandomWords(of.Output)
 	}
+	refused, _ := r.refusal()
+	return refused != nil && (!r.trial.known.conceal || report(r.results[0]) == report(c.serials[0].results[0]))
+}
+
+// refusal returns the first write that was refused after the stop, and the writes that followed it.
+func (r *round) refusal() (refused *Write, later []*Write) {
 	t := r.trial
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	late := slices.ContainsFunc(t.Writes, func(w *Write) bool { return w.Sent.After(r.resumed) && !w.Unknown && w.Accepted.IsZero() })
-	return late && (!t.known.conceal || report(r.results[0]) == report(c.serials[0].results[0]))
+	i := slices.IndexFunc(t.Writes, func(w *Write) bool { return w.Sent.After(r.resumed) && !w.Unknown && w.Accepted.IsZero() })
+	if i < 0 {
+		return nil, nil
+	}
+	return t.Writes[i], slices.Clone(t.Writes[i+1:])
+}
+
+func (w *Write) touches(table string) bool { return slices.Contains(w.step().data, dataName(table)) }
+
+// lostClaim reports whether a job lost the race for an item, and skipped the work on it. In a serial
+// order, the second copy takes another item. That item is untouched here, so it waits for the next run.
+// A request gets no such credit: its caller was told of a success.
+func (c *contest) lostClaim(r *round, missing []state.Difference) bool {
+	serial := c.serials[0]
+	refused, _ := r.refusal()
+	got, want := r.trial.effects(), serial.trial.effects()
+	if c.Serve != "" || refused == nil || got.total+got.refused >= want.total+want.refused {
+		return false
+	}
+	items := slices.DeleteFunc(slices.Clone(missing), func(d state.Difference) bool { return !refused.touches(d.Table) })
+	first := c.baseline(afterFirst).Changes(serial.start, serial.half)
+	return len(items) > 0 && !slices.ContainsFunc(items, func(d state.Difference) bool {
+		return d.Count || slices.ContainsFunc(first, func(o state.Difference) bool { return o.Table == d.Table && o.Row == d.Row })
+	})
+}
+
+// failureLog returns the table in which a refused copy may have recorded its failure. That table alone
+// differs from the outcome of one copy, and its rows are not those of two successful copies either.
+func (c *contest) failureLog(r *round, twice, once []state.Difference) string {
+	table := once[0].Table
+	elsewhere := func(d state.Difference) bool { return d.Table != table }
+	refused, later := r.refusal()
+	if refused == nil || refused.touches(table) || c.hidesRefusal(r) || slices.ContainsFunc(once, elsewhere) ||
+		!slices.ContainsFunc(twice, func(d state.Difference) bool { return d.Table == table }) ||
+		!slices.ContainsFunc(later, func(w *Write) bool { return w.touches(table) }) {
+		return ""
+	}
+	return strings.TrimPrefix(table, redisData)
 }
 
 var tokenName = regexp.MustCompile(`(?i)fenc|token(\b|_)|epoch|version|generation|revision|(\b|_)(lock|seq|term)(\b|_)`)

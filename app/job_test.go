@@ -152,6 +152,16 @@ func (j job) postgres(ctx context.Context) error {
 		}
 		fmt.Fprintln(j.answer, code)
 		return change("INSERT INTO entries DEFAULT VALUES")
+	case "claimed": // a worker takes the next free row, and leaves quietly if another was faster
+		if change("UPDATE plans SET code = 'taken' WHERE code IS NULL AND id = %s", text("SELECT min(id)::text FROM plans WHERE code IS NULL")) != nil {
+			return nil
+		}
+		return change("INSERT INTO entries DEFAULT VALUES")
+	case "logged":
+		err := change("UPDATE savings SET balance = %d WHERE balance = %d", balance+5, balance)
+		return errors.Join(err, change("INSERT INTO entries (note) VALUES ('error: %v')", err))
+	case "booked": // it reports the conflict, but books the entry
+		return errors.Join(change("UPDATE savings SET balance = %d WHERE balance = %d", balance+5, balance), change("INSERT INTO entries DEFAULT VALUES"))
 	case "silent":
 		change("UPDATE savings SET balance = %d WHERE balance = %d", balance+5, balance)
 		return nil

@@ -68,6 +68,11 @@ func TestTwice(t *testing.T) {
 		{"postgres chained long", Damage, "entries rows with note=first one after the other: 1 overlapped: 2"},
 		{"postgres coded endpoint long", Damage, "answers with the stored plans id=1 code one after the other: 2 overlapped: 1"},
 		{"postgres coded-safely endpoint long", NoDamage, ""},
+		{"postgres claimed long", NoDamage, "one copy was refused"},
+		{"postgres claimed endpoint long", Damage, "ended as if it had succeeded"},
+		{"postgres logged long", NoAnswer, "--ignore 'entries'"},
+		{"postgres logged ignored long", NoDamage, "one copy was refused"},
+		{"postgres booked long", Damage, "overlapped: 1005"},
 		{"redis two-reads", Damage, "before GET stock"},
 		{"redis blob long", NoAnswer, "Redis stock"},
 		{"redis timed long", NoDamage, ""},
@@ -130,6 +135,9 @@ func prepareJob(t *testing.T, text string) (s Servers, twice Twice) {
 	}
 	if has("unseen") { // as in a container
 		s.Names.Ignore = []string{"*/counter"}
+	}
+	if has("ignored") {
+		s.Names.Ignore = []string{"entries"}
 	}
 	if has("check") {
 		twice.Check = check
