@@ -79,8 +79,12 @@ func JUnit(w io.Writer, d *Digest) error {
 	}
 	if d.Missing != "" { // missing runs must not look like passed ones
 		trouble := &junitTrouble{Message: clean.Line(d.Missing, maxWords), Type: "missing"}
-		all.Suites = append(all.Suites, &junitSuite{Name: "shards", Tests: 1, Errors: 1,
-			Cases: []junitCase{{Class: "shards", Name: "all shards are complete", Time: "0.000", Error: trouble}}})
+		class, name := "shards", "all shards are complete"
+		if d.Search() != nil {
+			class, name = "search", "the search is complete"
+		}
+		all.Suites = append(all.Suites, &junitSuite{Name: class, Tests: 1, Errors: 1,
+			Cases: []junitCase{{Class: class, Name: name, Time: "0.000", Error: trouble}}})
 		all.Tests, all.Errors = all.Tests+1, all.Errors+1
 	}
 	for _, s := range all.Suites {
@@ -107,12 +111,16 @@ func newJunitCase(t *RunSummary) junitCase {
 	say := func(format string, args ...any) {
 		out = append(out, clean.Line(fmt.Sprintf(format, args...), maxWords))
 	}
-	say("outcome: %s", t.Outcome())
-	if t.Blame != "" {
-		say("blame: %s", t.Blame)
-	}
-	if t.Story != "" {
-		say("%s%s: %s", t.Held(), t.Kinds, t.Story)
+	if broken := t.Broken(); broken != "" { // the main finding of such a run may be one that every lock has
+		say("%s", broken)
+	} else {
+		say("outcome: %s", t.Outcome())
+		if t.Blame != "" {
+			say("blame: %s", t.Blame)
+		}
+		if t.Story != "" {
+			say("%s%s: %s", t.Held(), t.Kinds, t.Story)
+		}
 	}
 	for _, p := range Problems(t) {
 		say("%s", p)

@@ -28,7 +28,7 @@ func (d *Digest) Search() *results.Search {
 
 // found returns the finding for which a search has saved the run, or nil.
 func (t *RunSummary) found() *checker.Finding {
-	if t.Verdict == nil {
+	if t.Verdict == nil || t.Manifest == nil || t.Manifest.Search == nil {
 		return nil
 	}
 	faults := t.Verdict.LibraryFaults()

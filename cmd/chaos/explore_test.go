@@ -15,6 +15,7 @@ func TestExploreFindsAndReplays(t *testing.T) {
 	command(t, "explore", "--lock", "single-bare-del", "--results", root).expect(t, 1, "BROKEN with 1 deviation (foreign-release)", "← here", "repeat: ./chaos replay "+root)
 	command(t, "replay", latest).expect(t, 0, "← here", "the same as in the saved run: foreign-release")
 	command(t, "check", latest).expect(t, 1, "BROKEN with 1 deviation")
+	command(t, "report", latest, "--format", "junit").expect(t, 0, ">BROKEN with 1 deviation (foreign-release)")
 	command(t, "shrink", latest).expect(t, 64, "schedule of chaos explore")
 	for format, says := range map[string]string{"html": "pic sequence", "junit": `failures="1"`, "markdown": "← here", "comment": "- BROKEN"} {
 		command(t, "report", latest, "--format", format).expect(t, 0, says)
@@ -36,7 +37,7 @@ func TestExploreShards(t *testing.T) {
 		t.Errorf("%v: %s", err, &c.out)
 	}
 	command(t, "merge", root, "--results", merged).expect(t, 2, "NO VERDICT", "1 of 2 shards are missing")
-	command(t, "report", merged, "--format", "junit").expect(t, 0, `errors="1"`)
+	command(t, "report", merged, "--format", "junit").expect(t, 0, `errors="1"`, "the search is complete")
 	shard("single", "1/2").expect(t, 0)
 	command(t, "merge", root, "--results", merged).expect(t, 0, "No fault of the lock in all ")
 	shard("single-bare-del", "1/2").run(t)

@@ -74,12 +74,12 @@ func Judge(job Job, r *stepping.Result) (*Outcome, error) {
 
 func (o *Outcome) conclusive() bool { return o.Doubt == "" && !o.Diverged }
 
-// lengthUntil counts the operations. A fault counts as many, because a reader takes it for a part of the cause.
+// lengthUntil counts the operations until end. A fault counts as many, because a reader takes it for a part of the cause.
 func lengthUntil(h *history.History, end time.Duration) (n int) {
 	const perFault = 20
-	for i := 0; i < len(h.Events) && h.Events[i].T <= end; i++ {
+	for i := range h.Events {
 		switch e := &h.Events[i]; {
-		case e.Kind == history.Call:
+		case e.Kind == history.Call && e.T <= end:
 			n++
 		case e.Kind == history.Fault && e.Fault.Step == history.FaultStart:
 			n += perFault
