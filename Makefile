@@ -170,7 +170,7 @@ app-test: deps-test build
 # that no correct lock is accused. This takes long, so "make test" does not run it.
 .PHONY: explore-test
 explore-test: deps
-	LOCKCHAOS_EXPLORE_CALLS=$(TIMES) $(STATIC) test ./internal/explore/servers -count=1 -timeout 0 -v -run '^TestEveryLock$$'
+	LOCKCHAOS_EXPLORE_CALLS=$(TIMES) $(STATIC) test -p 1 ./internal/explore/servers ./locktest -count=1 -timeout 0 -v -run '^Test(EveryLock|RunRedlock)$$'
 
 deps:
 	@scripts/deps.sh

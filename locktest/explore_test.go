@@ -29,7 +29,7 @@ func TestExploreRedlock(t *testing.T) { locktest.ExploreNodes(t, locktest.Redis(
 
 func TestRunRedlock(t *testing.T) {
 	if os.Getenv("LOCKCHAOS_EXPLORE_CALLS") == "" {
-		t.Skip("make explore runs this")
+		t.Skip("make explore-test runs this")
 	}
 	locktest.RunNodes(t, locktest.Redis(3), redlock)
 }
