@@ -390,6 +390,8 @@ func toError(err error) *Error {
 		code = CodeTooLate
 	case errors.Is(err, locks.ErrUnavailable):
 		code = CodeUnavailable
+	case errors.Is(err, errors.ErrUnsupported):
+		return &Error{Code: CodeUnsupported, Definite: true, Text: err.Error()}
 	}
 	var le *locks.Error
 	definite := errors.As(err, &le) && le.Definite

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"net"
 	"time"
@@ -85,7 +86,7 @@ func (h *held) enter(ctx context.Context, wait time.Duration, no error) (since t
 func (h *held) extend(ctx context.Context) (time.Time, error) {
 	e, ok := h.lock.(Extender)
 	if !ok {
-		return time.Time{}, errors.New("this lock has no method Extend")
+		return time.Time{}, fmt.Errorf("%w: this lock has no method Extend", errors.ErrUnsupported)
 	}
 	start := time.Now()
 	if err := e.Extend(ctx); err != nil {
