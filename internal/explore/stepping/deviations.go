@@ -32,7 +32,8 @@ type cut struct {
 type lateness struct {
 	index, host, due int
 	writes           bool
-	offered          int // play.changes at the last point for its arrival
+	overtaken        bool // it is sent in the background, so the hosts go first in the due tick
+	offered          int  // play.changes at the last point for its arrival
 	faults           []*history.FaultStep
 }
 
@@ -128,6 +129,7 @@ func (p *play) delay(h *actor, hit []*connection, links []string, what string, k
 	l := p.lates[len(p.lates)-1]
 	switch {
 	case kind == LateRequest:
+		l.overtaken = hit[0].queue[0].op == 0
 		l.faults = append(l.faults, p.fault(kind, h, links, what+" is delayed", history.DelaysMessages))
 	case p.arrives(l):
 		l.faults = append(l.faults, p.fault(LateRequest, h, links, what+" is delayed, and its connection breaks", history.DelaysMessages, history.BreaksConnections))
@@ -270,18 +272,32 @@ func (p *play) endFaults() {
 		return true
 	})
 	for _, l := range p.lates {
-		if l.due <= p.ticks || p.over() {
+		if l.due <= p.ticks && !l.overtaken || p.over() {
 			p.land(l, false)
 		}
 	}
 }
 
-// unsettled reports whether a deviation or a waiter needs time to pass. The epilogue begins only after
-// that: its release would wake a forgotten waiter.
+// landOvertaken lets the due requests from the background arrive, and reports whether there were any. An old
+// renewal can then meet the next grant of its host.
+func (p *play) landOvertaken() (landed bool) {
+	for _, l := range p.lates {
+		if l.overtaken && l.due <= p.ticks {
+			l.overtaken, landed = false, true
+			p.land(l, false)
+			p.advance()
+		}
+	}
+	return landed
+}
+
+// unsettled reports whether a deviation or a waiter needs time to pass.
 func (p *play) unsettled() bool {
 	return len(p.cuts) > 0 || slices.ContainsFunc(p.hosts, func(h *actor) bool {
-		return h.hold != nil && h.hold.due > p.ticks || h.overrun != nil && h.busyUntil > p.ticks || h.asleep && !h.finished() && !h.program[h.at].last
-	}) || slices.ContainsFunc(p.conns, func(c *connection) bool { return c.late != nil && !c.gone && !p.actors[c.host].dead })
+		return h.hold != nil && h.hold.due > p.ticks || h.overrun != nil && h.busyUntil > p.ticks || h.asleep && !h.finished() && !h.program[h.at].patient
+	}) || slices.ContainsFunc(p.conns, func(c *connection) bool {
+		return c.late != nil && !c.gone && !p.actors[c.host].dead && (!c.late.overtaken || c.late.due > p.ticks)
+	})
 }
 
 // fault records the start of a deviation. It needs no further proof, because no message moves without us.

@@ -65,6 +65,9 @@ func (p *play) run() bool {
 		if p.over() {
 			break
 		}
+		if p.landOvertaken() {
+			continue
+		}
 		if p.tickEnd.IsZero() {
 			p.tickEnd = time.Now().Add(p.tick)
 		}
@@ -136,7 +139,7 @@ func (p *play) ready(h *actor) bool {
 		return h.hold.due <= p.ticks
 	case h.op != nil:
 		return !h.asleep || p.head(h) != nil
-	case h.finished() || h.busyUntil > p.ticks, h.program[h.at].last && p.unsettled(), h.program[h.at].joinsCrowd() && !p.gathered():
+	case h.finished() || h.busyUntil > p.ticks, h.program[h.at].patient && p.unsettled(), h.program[h.at].joinsCrowd() && !p.gathered():
 		return false
 	}
 	return h.tries == 0 || h.hasty || h.triedAt != p.progress

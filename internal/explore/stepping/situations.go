@@ -18,6 +18,7 @@ type act struct {
 	fixed bool // no deviation hits the act, because another situation covers it
 	last  bool // the acquire shows that the lock works after all deviations
 
+	patient bool // the acquire begins only when no host waits, because its release would wake a forgotten waiter
 	crowded bool // the act belongs to the crowd of a semaphore
 }
 
@@ -36,7 +37,7 @@ var (
 
 // epilogue ends the program of every host.
 func epilogue(can history.Abilities) []act {
-	last := keep
+	last := patient(keep)
 	last.last = true
 	acts := []act{last, fixed(release)}
 	if can.Permits > 1 {
@@ -55,6 +56,11 @@ func long(renewals int, first ...act) []act {
 
 func calm(a act) act {
 	a.fixed, a.calm = true, true
+	return a
+}
+
+func patient(a act) act {
+	a.patient = true
 	return a
 }
 
@@ -95,10 +101,11 @@ func situations(can history.Abilities, hosts int) []situation {
 	add(true, "brief-rival", times(1, fixed(acquire), extend, fixed(release)), times(permits-1, fixed(acquire), fixed(release)),
 		times(1, act{do: history.Acquire, fixed: true, brief: true}, fixed(release)))
 	add(true, "dead-holder", times(1, fixed(acquire), die), times(permits+1, work, work, acquire, fixed(release)))
-	add(can.Wait, "waiter", times(permits, fixed(acquire), release), times(1, await, fixed(release)))
+	add(can.Wait, "waiter", times(permits, fixed(acquire), release, patient(keep), fixed(release)), times(1, await, fixed(release), calm(await), fixed(release)))
 	add(can.Wait, "long-wait", times(permits, fixed(acquire), work, fixed(extend), work, fixed(release)), times(1, await, fixed(release)), times(1, fixed(await), fixed(release)))
 	add(can.Wait, "after-wait", times(permits, keep, fixed(release)), times(1, long(2, calm(await))...), times(1, work, keep, fixed(release)))
-	add(can.Wait, "timeout", times(permits, keep, work, fixed(release)), times(1, act{do: history.Acquire, wait: true, hurry: true, calm: true}, fixed(release)),
+	add(can.Wait, "timeout", times(permits, keep, work, fixed(release)),
+		times(1, act{do: history.Acquire, wait: true, hurry: true, calm: true}, fixed(release), calm(await), fixed(release)),
 		times(1, work, keep, fixed(release)))
 	add(can.Reentry, "reentry", times(1, fixed(acquire), reenter, leave, release), times(permits, fixed(acquire), fixed(release)))
 	add(can.Reentry, "late-reentry", times(1, fixed(acquire), work, fixed(reenter), work, fixed(leave), fixed(release)), times(permits, fixed(acquire), fixed(release)))

@@ -29,12 +29,15 @@ func TestMistakesOfClientsAreFound(t *testing.T) {
 		{handmade{mistake: "the release stops at the first error"}, 3, can{}, checker.Orphan, true},
 		{handmade{mistake: "a waiter deletes the lock when its time is over"}, 1, can{Wait: true}, checker.ForeignRelease, true},
 		{handmade{mistake: "a waiter tries only twice"}, 1, can{Wait: true}, checker.Lockout, false},
+		{handmade{mistake: "a second wait never wakes"}, 1, can{Wait: true}, checker.SleepingWaiter, false},
+		{handmade{mistake: "a wait after a timeout never wakes"}, 1, can{Wait: true}, checker.SleepingWaiter, false},
 		{handmade{mistake: "an error leaves a mutex locked"}, 1, can{}, checker.Wedge, false},
 		{handmade{mistake: "the token comes first, from a counter for all locks"}, 1, can{}, checker.TokenRegression, false},
 		{handmade{mistake: "the release compares first", digest: true}, 1, can{SeveralKeys: true}, checker.DoubleGrant, true},
 		{handmade{mistake: "only the first renewal is sent"}, 1, can{}, checker.FalseLease, false},
 		{handmade{mistake: "only the first renewal is sent", watchdog: true}, 1, can{}, checker.FalseLease, false},
 		{handmade{mistake: "a failed renewal stops all later watchdogs", watchdog: true}, 1, can{}, checker.FalseLease, false},
+		{handmade{mistake: "a late renewal stops the next watchdog", watchdog: true}, 1, can{}, checker.FalseLease, true},
 		{handmade{mistake: "a waiter gets no watchdog", watchdog: true}, 1, can{Wait: true}, checker.FalseLease, false},
 		{handmade{mistake: "an inner release stops the watchdog", watchdog: true}, 1, can{Reentry: true}, checker.FalseLease, true},
 	} {
@@ -96,12 +99,15 @@ type handmade struct {
 	watchdog, digest bool
 	waited           bool
 	failed           *atomic.Bool // an acquire has failed, or with a watchdog a renewal
+	subscribed       *atomic.Bool // an earlier wait has left its entry behind
+	current          *atomic.Pointer[handmadeGrant]
 }
 
 func (l handmade) system(nodes int, can history.Abilities) locks.System {
 	return locks.System{Name: "handmade", Nodes: nodes, Can: can, New: func(c locks.Config) (locks.Locker, error) {
 		l := l
-		if l.Config, l.failed = c, new(atomic.Bool); l.digest {
+		l.current = new(atomic.Pointer[handmadeGrant])
+		if l.Config, l.failed, l.subscribed = c, new(atomic.Bool), new(atomic.Bool); l.digest {
 			l.Name = fmt.Sprintf("%x", c.Name)
 		}
 		return l, nil
@@ -149,8 +155,13 @@ func (l handmade) AcquireAs(ctx context.Context, ask locks.Ask) (*locks.Grant, e
 		if !errors.Is(err, locks.ErrRefused) || ask.Wait == 0 || l.waited && l.has("a waiter tries only twice") {
 			return g, err
 		}
+		if !l.waited && l.subscribed.Swap(l.has("a second wait")) {
+			time.Sleep(time.Until(deadline))
+			return nil, err
+		}
 		l.waited = true
 		if !time.Now().Before(deadline) {
+			l.subscribed.Store(l.has("a wait after a timeout"))
 			if l.has("a waiter deletes") {
 				l.Clients[0].Del(ctx, l.Name)
 			}
@@ -210,10 +221,14 @@ func (h *handmadeGrant) extend(ctx context.Context) (time.Time, error) {
 // watch renews the lease. expiry reports the loss of the lock.
 func (h *handmadeGrant) watch(ctx context.Context, expiry *time.Timer) {
 	dead := h.failed.Load() && h.has("a failed renewal stops") || h.waited && h.has("a waiter gets no")
+	h.current.Store(h)
 	for time.Sleep(h.TTL / 3); !dead && !h.stopped.Load(); time.Sleep(h.TTL / 3) {
 		until, err := h.extend(ctx)
 		if err != nil || !expiry.Stop() {
 			h.failed.Store(true)
+			if h.has("a late renewal") {
+				h.current.Load().stopped.Store(true)
+			}
 			return
 		}
 		expiry.Reset(time.Until(until))
