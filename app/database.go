@@ -14,6 +14,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 
 	"github.com/jackc/pgx/v5"
 
@@ -26,7 +27,9 @@ type databaseFront struct {
 	proxy    *postgres.Proxy
 	settings *pgx.ConnConfig // for connections to the server itself
 	private  bool
-	used     *sync.Map // the names of the databases that clients have asked for
+	used     *sync.Map    // the names of the databases that clients have asked for
+	visited  atomic.Bool  // a client has connected since learnWriters
+	writers  atomic.Value // of the type writers
 }
 
 // readPostgres reads an address together with the variables, such as PGSSLMODE, that complete it.
@@ -67,12 +70,13 @@ func (lab *Lab) openPostgres(text, listen string, private bool) error {
 		return err
 	}
 	u.Host = net.JoinHostPort(settings.Host, strconv.Itoa(int(settings.Port)))
+	db := &databaseFront{settings: settings, private: private, used: &sync.Map{}}
 	config := postgres.Config{Server: u.Host, Settings: &settings.Config, Listen: withLoopback(listen), Connect: func(client net.Addr) postgres.Session {
 		t := lab.trial.Load()
-		return &sqlConn{Trial: t, from: t.newSender(client)}
+		db.visited.Store(true)
+		return &sqlConn{Trial: t, from: t.newSender(client), writers: db.knownWriters()}
 	}}
-	used := &sync.Map{}
-	config.Database = func(name string) { used.Store(name, true) }
+	config.Database = func(name string) { db.used.Store(name, true) }
 	if lendsIdentity(u, settings) {
 		config.Admit = lab.admit
 	}
@@ -85,7 +89,8 @@ func (lab *Lab) openPostgres(text, listen string, private bool) error {
 	if err != nil {
 		return err
 	}
-	lab.database = &databaseFront{forwarder{p.Addr(), *u}, p, settings, private, used}
+	db.forwarder, db.proxy = forwarder{p.Addr(), *u}, p
+	lab.database = db
 	return nil
 }
 

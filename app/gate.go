@@ -53,7 +53,7 @@ func (w *Write) step() step {
 	case w.service != "" || w.key != "":
 		s.class, s.data = w.service+" "+verb+w.script, []string{redisData + w.key}
 	default:
-		s.data = tablesOf(w.Text)
+		s.data = append(tablesOf(w.Text), w.indirect...)
 	}
 	return s
 }

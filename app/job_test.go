@@ -81,7 +81,9 @@ func (j job) run(ctx context.Context) error {
 
 const schema = `CREATE TABLE savings (id int PRIMARY KEY, balance int, fence int); INSERT INTO savings VALUES (42, 1000, 0);
 	CREATE TABLE entries (id serial PRIMARY KEY, name text UNIQUE, note text, at timestamptz DEFAULT now()); CREATE SEQUENCE numbers;
-	CREATE TABLE plans (id int PRIMARY KEY, ends timestamptz, code text); INSERT INTO plans VALUES (1), (2)`
+	CREATE TABLE plans (id int PRIMARY KEY, ends timestamptz, code text); INSERT INTO plans VALUES (1), (2); CREATE SCHEMA bank;
+	CREATE FUNCTION bank.store(int) RETURNS void LANGUAGE sql AS 'UPDATE savings SET balance = $1';
+	CREATE FUNCTION bank.swap(int, int) RETURNS bool LANGUAGE plpgsql AS 'BEGIN UPDATE savings SET balance = $2 WHERE balance = $1; RETURN found; END'`
 
 func (j job) postgres(ctx context.Context) error {
 	db, err := pgx.Connect(ctx, os.Getenv("DATABASE_URL"))
@@ -162,6 +164,17 @@ func (j job) postgres(ctx context.Context) error {
 		return errors.Join(err, change("INSERT INTO entries (note) VALUES ('error: %v')", err))
 	case "booked": // it reports the conflict, but books the entry
 		return errors.Join(change("UPDATE savings SET balance = %d WHERE balance = %d", balance+5, balance), change("INSERT INTO entries DEFAULT VALUES"))
+	case "function": // as Sequel does
+		return change(`SELECT "bank"."store"(CAST(%d AS int)) AS "v" LIMIT 1`, balance+5)
+	case "swap-function", "swap-with": // only the value in the reply shows a refusal
+		query := "SELECT bank.swap(%d, %d)::text"
+		if j.way == "swap-with" {
+			query = "WITH changed AS (UPDATE savings SET balance = %[2]d WHERE balance = %[1]d RETURNING 1) SELECT (count(*) = 1)::text FROM changed"
+		}
+		if text(fmt.Sprintf(query, balance, balance+5)) != "true" {
+			return errors.New("conflict")
+		}
+		return nil
 	case "silent":
 		change("UPDATE savings SET balance = %d WHERE balance = %d", balance+5, balance)
 		return nil

@@ -58,6 +58,8 @@ func (lab *Lab) Run(ctx context.Context, c Command, fault Fault, known *Knowledg
 	trial.end()
 	if fault != Quiet {
 		err = errors.Join(err, trial.cleanUp(known))
+	} else {
+		lab.database.learnWriters(ctx)
 	}
 	if err != nil {
 		return nil, err

@@ -11,7 +11,8 @@ import (
 // sqlConn is one connection of the application to PostgreSQL.
 type sqlConn struct {
 	*Trial
-	from *sender
+	from    *sender
+	writers writers
 	// The fields below are guarded by Trial.mu.
 	open    []*Write // changes of the open transaction
 	refused *Write   // a stale write of the open transaction that changed nothing
@@ -22,8 +23,12 @@ type sqlConn struct {
 func (s *sqlConn) Send(ctx context.Context, st postgres.Statement) func(postgres.Outcome) {
 	var w *Write
 	s.seen.Add(1)
+	tables, calls := s.writers.calledBy(st.Text)
+	if calls && (st.Kind == postgres.Read || st.Kind == postgres.Lock) {
+		st.Kind = postgres.Write
+	}
 	if st.Kind == postgres.Write {
-		w = &Write{Text: st.Text, Values: st.Values, from: s.from}
+		w = &Write{Text: st.Text, Values: st.Values, from: s.from, indirect: tables}
 		s.write(ctx, w)
 	} else if s.gate != nil {
 		s.gate.reachStatement(ctx, st, s.hasChanges())

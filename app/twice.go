@@ -127,6 +127,7 @@ func (c *contest) explore(ctx context.Context) error {
 			return err
 		}
 		trials = append(trials, r.trial)
+		c.lab.database.learnWriters(ctx)
 		c.patience, c.messages = max(c.patience, 3*time.Second+3*r.results[0].Took), r.trial.seen.Load()
 		c.known = learn(trials)
 		if err := r.trial.cleanUp(c.known); err != nil {

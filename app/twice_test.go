@@ -73,6 +73,7 @@ func TestTwice(t *testing.T) {
 		{"postgres logged long", NoAnswer, "--ignore 'entries'"},
 		{"postgres logged ignored long", NoDamage, "one copy was refused"},
 		{"postgres booked long", Damage, "overlapped: 1005"},
+		{"postgres function long", Damage, "overlapped: 1005"},
 		{"redis two-reads", Damage, "before GET stock"},
 		{"redis blob long", NoAnswer, "Redis stock"},
 		{"redis timed long", NoDamage, ""},

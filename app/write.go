@@ -31,12 +31,13 @@ type Write struct {
 	// Unknown means that the connection ended before the reply.
 	Unknown bool `json:"unknown,omitempty"`
 
-	key     string   // the key that a Redis command changes
-	script  string   // the script that changes it
-	locks   []string // Lock, and other locks that the sender may hold
-	from    *sender
-	service string // the name of the relay that the write went through
-	opaque  bool   // the relay does not understand the message
+	key      string   // the key that a Redis command changes
+	script   string   // the script that changes it
+	locks    []string // Lock, and other locks that the sender may hold
+	from     *sender
+	service  string   // the name of the relay that the write went through
+	opaque   bool     // the relay does not understand the message
+	indirect []string // the tables of the stored functions that it calls
 }
 
 // sender is one connection of the application.
