@@ -22,7 +22,8 @@ const checkTable = "check"
 type effects struct {
 	accepted       map[string]int // by the class of the step
 	total, refused int
-	holds, busy    int // grants of locks, and refused tries
+	holds, busy    int  // grants of locks, and refused tries
+	unsure         bool // an accepted write may have changed nothing
 }
 
 func (t *Trial) effects() effects {
@@ -37,6 +38,7 @@ func (t *Trial) effects() effects {
 		default:
 			e.accepted[w.step().class]++
 			e.total++
+			e.unsure = e.unsure || w.mayHideRefusal()
 		}
 	}
 	for _, l := range t.locks {
@@ -105,7 +107,7 @@ func (c *contest) judge(r *round, at step) Stop {
 	got, want := r.trial.effects(), serial.trial.effects()
 	differences := c.baseline(afterBoth).Compare(serial.end, r.end)
 	onlyInCheck := len(differences) > 0 && !slices.ContainsFunc(differences, func(d state.Difference) bool { return d.Table != checkTable })
-	gaveUp := c.gaveUp(r, at, got, want, len(c.opaque) > 0 || onlyInCheck)
+	gaveUp := c.gaveUp(r, at, got, want, len(c.opaque) > 0 || onlyInCheck || got.unsure)
 	if gaveUp || got.refused > want.refused {
 		differences = slices.DeleteFunc(differences, c.isToken)
 	}

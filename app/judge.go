@@ -64,7 +64,7 @@ func judge(r *Result, kind *Kind) Answer {
 	for _, h := range r.Holds {
 		holds[h.Key] = append(holds[h.Key], h)
 	}
-	ignored := ""
+	ignored, unsure := "", 0 // unsure counts the accepted writes that may have changed nothing
 	for _, w := range r.Writes {
 		keys := r.locksOf(w, kind)
 		if len(keys) > 0 && !w.Accepted.IsZero() && !slices.ContainsFunc(keys, func(key string) bool { return held(holds[key], w) }) {
@@ -83,6 +83,9 @@ func judge(r *Result, kind *Kind) Answer {
 		default:
 			a.Accepted++
 			a.overwrote = a.overwrote || !additive.MatchString(w.Text)
+			if w.mayHideRefusal() {
+				unsure++
+			}
 		}
 	}
 	if ignored != "" {
@@ -98,7 +101,7 @@ func judge(r *Result, kind *Kind) Answer {
 		a.Verdict, a.Advice = NoAnswer, kind.unknownCommand()
 	case a.accuses() && r.stopped > 0:
 		a.Verdict, a.Advice = NoAnswer, "The command did not end, so it has not checked the data. Raise --timeout."
-	case a.accuses() && r.known.conceal && (lostLock.MatchString(r.Failure()) || a.Accepted == 0 && a.Refused > 0 && refusal.MatchString(r.Failure())):
+	case a.accuses() && r.known.conceal && (lostLock.MatchString(r.Failure()) || a.Accepted == unsure && a.Refused+unsure > 0 && refusal.MatchString(r.Failure())):
 		a.Verdict, a.Advice = NoAnswer, "The test fails with an error about the lost lock or the refused write, which may be the right reaction. "+useTwice
 	}
 	if len(r.Unseen) > 0 {

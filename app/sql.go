@@ -3,6 +3,8 @@ package app
 import (
 	"context"
 	"regexp"
+	"slices"
+	"strings"
 	"time"
 
 	"lockchaos/app/postgres"
@@ -84,6 +86,24 @@ func (s *sqlConn) recordResult(w *Write, o postgres.Outcome) {
 
 // uncounted matches the writes for which the server reports no number of rows.
 var uncounted = regexp.MustCompile(`(?i)^(CALL|DO|TRUNCATE)\b`)
+
+var (
+	innerSQL = regexp.MustCompile(`"[^"]*"|\([^()"]*\)`)
+	mainVerb = regexp.MustCompile(`(?i)\b(SELECT|CALL|DO|EXECUTE|INSERT|UPDATE|DELETE|MERGE|TRUNCATE|COPY)\b`)
+)
+
+// mayHideRefusal reports whether a write looks accepted even if it changed nothing. PostgreSQL counts
+// changed rows only for the outermost statement, and not for a function or a WITH query inside it.
+func (w *Write) mayHideRefusal() bool {
+	if w.service != "" || w.key != "" {
+		return w.opaque
+	}
+	outer := w.Text
+	for innerSQL.MatchString(outer) {
+		outer = innerSQL.ReplaceAllString(outer, " ")
+	}
+	return slices.Contains([]string{"SELECT", "CALL", "DO", "EXECUTE"}, strings.ToUpper(mainVerb.FindString(outer)))
+}
 
 // hasChanges reports whether the open transaction has changed data.
 func (s *sqlConn) hasChanges() bool {

@@ -74,6 +74,8 @@ func TestTwice(t *testing.T) {
 		{"postgres logged ignored long", NoDamage, "one copy was refused"},
 		{"postgres booked long", Damage, "overlapped: 1005"},
 		{"postgres function long", Damage, "overlapped: 1005"},
+		{"postgres swap-function long", NoDamage, "one copy was refused"},
+		{"postgres swap-with long", NoDamage, "one copy was refused"},
 		{"redis two-reads", Damage, "before GET stock"},
 		{"redis blob long", NoAnswer, "Redis stock"},
 		{"redis timed long", NoDamage, ""},
