@@ -53,6 +53,8 @@ type Difference struct {
 	What       string `json:"what"`
 	Serial     string `json:"serial"`
 	Overlapped string `json:"overlapped"`
+
+	column string // as in Comparison.Varying; empty if the difference is not in one column
 }
 
 func (s Stop) has(d Difference) bool {
@@ -96,6 +98,9 @@ func (c *Comparison) decide() {
 	switch {
 	case slices.ContainsFunc(c.Stops, func(s Stop) bool { return s.Result == damaged }):
 		c.Verdict, c.Open = Damage, nil
+		for _, d := range c.Stops[len(c.Stops)-1].Differences { // the first damage ends the search
+			c.Varying = slices.DeleteFunc(c.Varying, func(name string) bool { return name == d.column })
+		}
 	case len(c.Open) > 0:
 		c.Verdict = NoAnswer
 	default:

@@ -122,10 +122,10 @@ func (c *contest) judge(r *round, at step) Stop {
 		}
 	}
 	for _, d := range differences {
-		s.Differences = append(s.Differences, Difference{d.String(), d.Want, d.Got})
+		s.Differences = append(s.Differences, Difference{d.String(), d.Want, d.Got, d.ColumnName()})
 	}
 	if r.check != nil && r.check.Failed {
-		s.Differences = slices.Insert(s.Differences, 0, Difference{checkTable, "passes", "fails: " + shorten(r.check.Failure())})
+		s.Differences = slices.Insert(s.Differences, 0, Difference{What: checkTable, Serial: "passes", Overlapped: "fails: " + shorten(r.check.Failure())})
 	}
 	if len(s.Differences) == 0 && r.repeats <= serial.repeats && got.refused <= want.refused && (got.total > want.total || len(c.opaque) > 0) {
 		if s.Differences = c.lostCodes(r); len(s.Differences) == 0 {
@@ -258,7 +258,7 @@ func (c *contest) lostCodes(r *round) (list []Difference) {
 		maps.DeleteFunc(lost, func(p state.Place, _ string) bool { return shared[p] == "" })
 	}
 	for p := range lost {
-		list = append(list, Difference{"answers with the stored " + p.String(), "2", "1"})
+		list = append(list, Difference{"answers with the stored " + p.String(), "2", "1", state.Difference{Place: p}.ColumnName()})
 	}
 	slices.SortFunc(list, func(a, b Difference) int { return strings.Compare(a.What, b.What) })
 	return list
@@ -272,7 +272,7 @@ func (c *contest) doubleSuccess(r *round) []Difference {
 	switch won := first.ending(); {
 	case r.results[0].ending() != won && r.trial.known.conceal, r.results[1].ending() != won, c.lab.servers.Names.ignored(name):
 	case second.ending() != won && (c.Serve != "" || second.Failed):
-		return []Difference{{fmt.Sprintf("%s like %q", name, shorten(cmp.Or(first.lastLine(), first.exit))), "1", "2"}}
+		return []Difference{{What: fmt.Sprintf("%s like %q", name, shorten(cmp.Or(first.lastLine(), first.exit))), Serial: "1", Overlapped: "2"}}
 	case len(c.opaque) == 0:
 		c.report.note("Both copies did work that only one does in a serial order. The compared data is the same, but any other effect happened twice.")
 	}

@@ -96,6 +96,15 @@ func TestTwice(t *testing.T) {
 			if text := out.String() + got.Conclusion(); got.Verdict != c.want || !strings.Contains(strings.Join(strings.Fields(text), " "), c.says) {
 				t.Errorf("want %s and %q:\n%s", c.want, c.says, text)
 			}
+			for _, s := range got.Stops {
+				for _, d := range s.Differences {
+					for _, name := range got.Varying {
+						if table, column, _ := strings.Cut(name, " "); contains(d.What, table) && contains(d.What, column) {
+							t.Errorf("%s is listed as not compared, but has the damage %s", name, d.What)
+						}
+					}
+				}
+			}
 			if err := got.Save(t.TempDir()); err != nil {
 				t.Error(err)
 			}
@@ -186,7 +195,7 @@ func startMariaDB(t *testing.T) string {
 func TestComparisonPageShowsText(t *testing.T) {
 	const hostile = "<script>alert(1)</script>"
 	c := Comparison{Command: []string{hostile}, Verdict: Damage, Varying: []string{hostile}, Stops: []Stop{
-		{At: hostile, Outputs: []string{hostile}, Differences: []Difference{{hostile, hostile, hostile}}},
+		{At: hostile, Outputs: []string{hostile}, Differences: []Difference{{What: hostile, Serial: hostile, Overlapped: hostile}}},
 	}}
 	var page strings.Builder
 	if err := comparisonTemplate.Execute(&page, &c); err != nil || strings.Contains(page.String(), "<script") || !strings.Contains(page.String(), "&lt;script") {

@@ -21,6 +21,13 @@ type Difference struct {
 	Place
 	Want, Got string
 	Count     bool // the value is a number of rows
+
+	counted string // the column whose values were counted, if Place has none
+}
+
+// ColumnName returns the name that Baseline.Varying has for the column of the difference.
+func (d Difference) ColumnName() string {
+	return Place{Table: d.Table, Column: cmp.Or(d.Column, d.counted)}.String()
 }
 
 // Baseline knows which values are the same in all runs that should have the same outcome.
@@ -156,9 +163,9 @@ func differences(want, got map[Place]value) (list []Difference) {
 		switch w, g := want[p], got[p]; {
 		case w == g:
 		case either.rows > 0:
-			list = append(list, Difference{p, strconv.Itoa(w.rows), strconv.Itoa(g.rows), true})
+			list = append(list, Difference{Place: p, Want: strconv.Itoa(w.rows), Got: strconv.Itoa(g.rows), Count: true})
 		default:
-			list = append(list, Difference{p, cmp.Or(w.text, missing), cmp.Or(g.text, missing), false})
+			list = append(list, Difference{Place: p, Want: cmp.Or(w.text, missing), Got: cmp.Or(g.text, missing)})
 		}
 	}
 	slices.SortFunc(list, func(a, b Difference) int { return strings.Compare(a.String(), b.String()) })

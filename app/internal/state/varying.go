@@ -126,7 +126,7 @@ func (b *Baseline) reused(got State) []Difference {
 			_, isTime := parseTime(text)
 			if _, err := strconv.ParseFloat(text, 64); !isTime && (err != nil || !bookkeeping.MatchString(p.Column)) {
 				row := "rows with " + strings.TrimPrefix(p.Column+"="+text, "=")
-				list = append(list, Difference{Place{Table: p.Table, Row: row}, "1", strconv.Itoa(n), true})
+				list = append(list, Difference{Place{Table: p.Table, Row: row}, "1", strconv.Itoa(n), true, p.Column})
 			}
 		}
 		return list
