@@ -226,7 +226,7 @@ func (j job) vendor(ctx context.Context) error {
 	if j.locks.Get(ctx, "order:7").Val() == "paid" {
 		return nil
 	}
-	r, err := http.NewRequest("POST", os.Getenv("VENDOR")+"/charges", strings.NewReader(fmt.Sprintf(`{"cents": 5, "at": %d}`, time.Now().UnixNano())))
+	r, err := http.NewRequest("POST", os.Getenv("VENDOR")+"/v1/charges", strings.NewReader(fmt.Sprintf(`{"cents": 5, "at": %d}`, time.Now().UnixNano())))
 	if err != nil {
 		return err
 	}

@@ -6,11 +6,11 @@ import (
 )
 
 // keyPattern returns the name of a key with * in place of each number, id and e-mail address. It
-// must be fast, because it runs for each write of the application.
+// keeps the number of the database. It must be fast, because it runs for each write of the application.
 func keyPattern(key string) string {
 	var b strings.Builder
 	from := 0
-	for at := 0; at < len(key); {
+	for at := databaseLength(key); at < len(key); {
 		n := idLength(key[at:])
 		if at == 0 || !alphanumeric(key[at-1]) {
 			n = max(n, emailLength(key[at:]))
@@ -29,6 +29,16 @@ func keyPattern(key string) string {
 	}
 	b.WriteString(key[from:])
 	return b.String()
+}
+
+// databaseLength returns the length of the prefix that keyName adds for a database.
+func databaseLength(key string) int {
+	if rest, ok := strings.CutPrefix(key, "db"); ok {
+		if n := prefix(rest, isDigit); n > 0 && strings.HasPrefix(rest[n:], ":") {
+			return len("db:") + n
+		}
+	}
+	return 0
 }
 
 // idLength returns the length of the number or id at the start of s. An id has at least 16

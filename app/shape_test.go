@@ -9,6 +9,8 @@ func TestShape(t *testing.T) {
 	for key, want := range map[string]string{
 		"lock:card:17":             "lock:card:* [lock card 17]",
 		"7":                        "* [7]",
+		"db1:lock:7":               "db1:lock:* [db1 lock 7]",
+		"db1x:db2:":                "db*x:db*: [db1x db2]",
 		"a1b2":                     "a*b* [a1b2]",
 		"deadbeef":                 "deadbeef [deadbeef]",
 		"x:0123456789abcdefABCD:y": "x:*:y [x 0123456789abcdefABCD y]",

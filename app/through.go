@@ -90,13 +90,26 @@ var readable = regexp.MustCompile(`(?is)^.{0,8}?((?:(?:SELECT|INSERT|UPDATE|DELE
 // unreadable begins the text of all other messages.
 const unreadable = "a message to "
 
+var apiVersion = regexp.MustCompile(`^v\d\d?(\.\d+)?((alpha|beta)\d*)?$`)
+
+// pathPattern replaces the numbers and ids in the path of a request, but keeps the version of the API.
+func pathPattern(path string) string {
+	parts := strings.Split(path, "/")
+	for i, part := range parts {
+		if !apiVersion.MatchString(part) {
+			parts[i] = withoutRandomWords(part)
+		}
+	}
+	return strings.Join(parts, "/")
+}
+
 // relayed returns the hook for one connection to a service.
 func (t *Trial) relayed(name string, from *sender) relay.Hook {
 	return func(ctx context.Context, request *relay.Request, start []byte) func() {
 		t.seen.Add(1)
 		w := &Write{Text: unreadable + name, service: name, from: from, opaque: request == nil}
 		if request != nil {
-			w.Text, w.Values = request.Method+" "+withoutRandomWords(request.URL.Path), valuesOf(request.URL.RequestURI())
+			w.Text, w.Values = request.Method+" "+pathPattern(request.URL.Path), valuesOf(request.URL.RequestURI())
 		} else if m := readable.FindSubmatch(start); m != nil {
 			w.Text, w.Values = name+": "+keyPattern(string(m[1])), valuesOf(string(m[1]))
 		}
