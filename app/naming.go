@@ -134,6 +134,7 @@ func commonPattern(a, b string) string {
 	if len(as) != len(bs) {
 		return ""
 	}
+	inWord := func(b byte) bool { return alphanumeric(b) || b == '*' }
 	for i, x := range as {
 		y := bs[i]
 		if x == y {
@@ -141,12 +142,14 @@ func commonPattern(a, b string) string {
 		}
 		start, end := "", ""
 		for at := 2; at < len(x)-2; at++ { // shorter words are equal by chance
-			if alphanumeric(x[at]) || x[at] == '*' {
+			if inWord(x[at]) {
 				continue
 			}
 			if strings.HasPrefix(y, x[:at+1]) {
-				start = x[:at+1]
-			} else if end == "" && strings.HasSuffix(y[len(start):], x[at:]) {
+				if inWord(x[at-1]) { // a second sign may be part of the id
+					start = x[:at+1]
+				}
+			} else if end == "" && inWord(x[at+1]) && strings.HasSuffix(y[len(start):], x[at:]) {
 				end = x[at:]
 			}
 		}

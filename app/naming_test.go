@@ -31,3 +31,12 @@ func TestRandomIDs(t *testing.T) {
 		}
 	}
 }
+
+// Two ids may begin or end with the same sign by chance.
+func TestCommonPatternLeavesSignsToTheID(t *testing.T) {
+	for _, keys := range [][2]string{{"job-abc--lock", "job-xyz--lock"}, {"job-_abc-lock", "job-_xyz-lock"}} {
+		if got := commonPattern(keys[0], keys[1]); got != "job-*-lock" {
+			t.Errorf("%q: %s, want job-*-lock", keys, got)
+		}
+	}
+}
