@@ -129,6 +129,7 @@ func (s *search) level(ctx context.Context, depth int) {
 			s.Progress(depth, l.Level)
 		}
 	}
+	l.estimate()
 	if l.NotRun = max(l.NotRun, 1); !l.cutShort {
 		l.NotRun = 0
 	}
@@ -162,6 +163,7 @@ func (s *search) count(l *level, f finished) {
 		s.report.Doubt = cmp.Or(s.report.Doubt, f.Doubt)
 	case f.Diverged:
 		l.Diverged++
+		s.report.Diverged = cmp.Or(s.report.Diverged, f.schedule.Describe())
 	case !inner:
 		l.Ran++
 		l.Faulty += min(len(f.Faults), 1)

@@ -97,14 +97,15 @@ func TestAnswers(t *testing.T) {
 		code int
 		says string
 	}{
-		"correct":           {nil, 0, "all 16 schedules with 1 deviation, and in all 56 with 2"},
-		"shallow fault":     {func(j Job, o *Outcome) { fault(at(j, 5), o) }, 1, "all 16 schedules with 1 deviation: 1 showed"},
-		"deep fault":        {func(j Job, o *Outcome) { fault(at(j, 2, 5), o) }, 1, "all 56 with 2: 1 showed"},
-		"only when reused":  {func(j Job, o *Outcome) { fault(at(j, 5) && !j.Trace, o) }, 0, "1 finding did not repeat"},
-		"once when new":     {func(j Job, o *Outcome) { fault(at(j, 5) && runs.Add(1) <= 2, o) }, 2, "only in some of its runs"},
-		"diverges once":     {func(j Job, o *Outcome) { o.Diverged = at(j, 5) && runs.Add(1) == 1 }, 0, "0 diverged"},
-		"diverges":          {func(j Job, o *Outcome) { o.Diverged = at(j, 5) }, 2, "15 of 16 schedules with 1 deviation, and in 54 with 2"},
-		"diverges at depth": {func(j Job, o *Outcome) { o.Diverged = at(j, 2, 5) }, 0, "55 of 56 with 2"},
+		"correct":            {nil, 0, "all 16 schedules with 1 deviation, and in all 56 with 2"},
+		"shallow fault":      {func(j Job, o *Outcome) { fault(at(j, 5), o) }, 1, "all 16 schedules with 1 deviation: 1 showed"},
+		"deep fault":         {func(j Job, o *Outcome) { fault(at(j, 2, 5), o) }, 1, "all 56 with 2: 1 showed"},
+		"only when reused":   {func(j Job, o *Outcome) { fault(at(j, 5) && !j.Trace, o) }, 0, "1 finding did not repeat"},
+		"once when new":      {func(j Job, o *Outcome) { fault(at(j, 5) && runs.Add(1) <= 2, o) }, 2, "only in some of its runs"},
+		"diverges once":      {func(j Job, o *Outcome) { o.Diverged = at(j, 5) && runs.Add(1) == 1 }, 0, "0 diverged"},
+		"diverges":           {func(j Job, o *Outcome) { o.Diverged = at(j, 5) }, 2, "15 of 16 schedules with 1 deviation, and in 54 with 2"},
+		"names who diverges": {func(j Job, o *Outcome) { o.Diverged = at(j, 5) }, 2, "The first: other, switch of w1"},
+		"diverges at depth":  {func(j Job, o *Outcome) { o.Diverged = at(j, 2, 5) }, 0, "55 of 56 with 2"},
 		"fault at one phase": {func(j Job, o *Outcome) {
 			o.Phase = cmp.Or(j.Phase, time.Duration(runs.Add(1)))
 			fault(at(j, 5) && (!j.Trace || j.Phase > 0), o)

@@ -23,7 +23,7 @@ type actor struct {
 	grant   int64
 	gotAt   int  // the act of the last grant
 	lost    bool // the host knows that it has lost its grant
-	entered bool // a re-entry is open
+	entered int  // open re-entries
 	tries   int  // failed acquires of the current act
 	triedAt int  // play.progress at the last of them
 	hasty   bool // the last acquire failed, and is repeated at once
@@ -76,7 +76,7 @@ func (p *play) begin(h *actor) {
 		p.yield(h)
 	case a == die:
 		p.die(h)
-	case a.do == history.Leave && !h.entered, h.lost && (a.do == history.Extend || a.do == history.Reenter):
+	case a.do == history.Leave && h.entered == 0, h.lost && (a.do == history.Extend || a.do == history.Reenter):
 		h.at++
 	case h.overrun != nil:
 		p.heal(h.overrun)
@@ -154,10 +154,12 @@ func (p *play) returned(h *actor, r *host.Reply) {
 		e.Owner, e.Token, e.Grant = r.Owner, r.Token, e.Op
 		h.grant, h.gotAt, h.lost = e.Op, h.at, false
 	}
-	if e.Do == history.Reenter || e.Do == history.Leave {
-		h.entered = e.Do == history.Reenter && r.OK
-	}
-	if e.Do == history.Release {
+	switch {
+	case e.Do == history.Reenter && r.OK:
+		h.entered++
+	case e.Do == history.Leave:
+		h.entered--
+	case e.Do == history.Release:
 		h.grant = 0
 	}
 	if h.dead || p.free {

@@ -254,7 +254,7 @@ func (p *play) tidy() {
 			p.call(h, release)
 			p.listen(0)
 		}
-		if h.op != nil || h.wasReset || h.entered {
+		if h.op != nil || h.wasReset || h.entered > 0 {
 			p.kill(h)
 		}
 	}

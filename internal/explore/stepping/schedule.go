@@ -1,6 +1,7 @@
 package stepping
 
 import (
+	"fmt"
 	"math/bits"
 	"slices"
 	"strings"
@@ -15,6 +16,15 @@ type Schedule struct {
 // With returns the schedule with one more deviation.
 func (s Schedule) With(d Deviation) Schedule {
 	return Schedule{s.Situation, append(slices.Clip(s.Deviations), d)}
+}
+
+// Describe names the situation and the deviations for a reader.
+func (s Schedule) Describe() string {
+	parts := []string{s.Situation}
+	for _, d := range s.Deviations {
+		parts = append(parts, fmt.Sprintf("%s of %s (%s)", d.Kind, HostNames[d.Host], d.At))
+	}
+	return strings.Join(parts, ", ")
 }
 
 // Depth returns the number of deviations that count.

@@ -111,8 +111,8 @@ func situations(can history.Abilities, hosts int) []situation {
 	add(can.Reentry, "late-reentry", times(1, fixed(acquire), work, fixed(reenter), work, fixed(leave), fixed(release)), times(permits, fixed(acquire), fixed(release)))
 	add(can.Reentry, "after-reentry", times(1, long(2, keep, fixed(reenter), fixed(leave))...), times(permits-1, long(2, keep)...), times(1, keep, fixed(release)))
 	add(can.Read, "readers", times(1, fixed(read), extend, release), times(1, read, release), times(1, acquire, fixed(release)))
-	add(can.Read, "reader-first", times(1, read, fixed(release)), times(1, fixed(acquire), fixed(release)))
-	add(can.Read, "writer-first", times(1, acquire, release), times(1, share, fixed(release)))
+	add(can.Read, "reader-first", times(1, read, extend, fixed(release)), times(1, fixed(acquire), fixed(release)))
+	add(can.Read, "writer-first", times(1, acquire, extend, release), times(1, share, fixed(release)))
 	add(can.Read && can.Wait, "waiting-writer", times(1, fixed(read), release), times(1, await, fixed(release)))
 	add(can.Read && can.Reentry, "reader-reentry", times(1, long(1, calm(read), fixed(reenter), fixed(leave))...), times(1, calm(read), fixed(release)), times(1, keep, fixed(release)))
 	add(can.Read, "two-readers", times(1, keep, fixed(release), work, work, work), times(2, long(2, calm(share))...))
@@ -121,5 +121,5 @@ func situations(can history.Abilities, hosts int) []situation {
 	add(permits > 1, "late-holder", times(1, keep, work, work, fixed(release)), times(1, work, keep, work, fixed(release)), times(permits-1, work, work, keep, fixed(release)))
 	add(can.TTL, "short-lease", times(1, act{do: history.Acquire, read: can.Read, fixed: true}, work, fixed(release)),
 		times(1, act{do: history.Acquire, read: can.Read, short: true, fixed: true}, die), times(permits, fixed(acquire), work, fixed(release)))
-	return all
+	return append(all, mixed(can)...)
 }

@@ -57,7 +57,7 @@ func walk(t *testing.T, r simulated.Runner) {
 	situations := run(stepping.Schedule{Situation: stepping.Contention}, false).Situations
 	for _, situation := range situations {
 		root := run(stepping.Schedule{Situation: situation}, false)
-		for range *walks / len(situations) {
+		for range max(1, *walks/len(situations)) {
 			s, o := stepping.Schedule{Situation: situation}, root
 			for o.Faults == nil && len(o.Next) > 0 && s.Depth() < deepest {
 				s = s.With(o.Next[min(rng.IntN(len(o.Next)), rng.IntN(len(o.Next)))]) // an early deviation leaves room for more
