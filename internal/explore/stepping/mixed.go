@@ -48,9 +48,12 @@ func (c *caller) hold() []act {
 	acts, depth := []act{first}, 0
 	for range c.IntN(6) {
 		switch {
-		case c.ticks > 0 && c.oneIn(3):
-			acts, c.ticks = append(acts, work), c.ticks-1
 		case first.short: // a lock may renew a short lease to its default length
+		case c.ticks > 0 && c.oneIn(3):
+			if slices.Contains(acts, work) { // to overrun a lease is a deviation
+				acts = append(acts, fixed(extend))
+			}
+			acts, c.ticks = append(acts, work), c.ticks-1
 		case c.can.Reentry && c.oneIn(2):
 			acts, depth = append(acts, fixed(reenter)), depth+1
 		case depth > 0 && c.oneIn(2):
