@@ -156,6 +156,11 @@ func (j *judge) claimedLosses(l *facts.Lock) {
 			if o.Result() != history.Gone || o.Ret.T >= end || j.overtaken[g.Index] || j.r.Troubled(g, o) {
 				break
 			}
+			if slices.ContainsFunc(g.Nested, func(n *facts.Op) bool {
+				return n.Call.Do == history.Reenter && n.Result() == history.Gone && n.Ret.Seq < o.Ret.Seq
+			}) {
+				break // refusedReentries reports the cause
+			}
 			if _, by := serviceFailure(j.r, g.Called(), facts.Pos(o.Ret)); by == nil {
 				j.add(Finding{
 					ID: EarlyLoss, Blame: BlameLibrary, Lock: l.Name, Grants: ids(g), At: o.Ret.T, Lasted: end - o.Ret.T,
