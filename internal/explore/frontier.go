@@ -21,20 +21,31 @@ func (b branch) rest() branch { return branch{b.from, b.next[1:], b.phase} }
 // the schedules above them again. That costs about 1 % more runs, and keeps the memory flat.
 const maxKept = 100_000
 
-// queues has the branches that a level has planned for the next one: first the new recoveries, then the
-// rest. Within a queue they take turns, so that a level that is cut short has tried a part of each.
-type queues [2][]branch
+// queues has the branches that a level has planned for the next one, by the rank of their deviations. Within
+// a queue they take turns, so that a level that is cut short has tried a part of each.
+type queues [ranks][]branch
 
-func (q *queues) add(branches ...branch) {
-	for i, b := range branches {
-		if len(b.next) > 0 {
-			mix(b.next)
-			q[i] = append(q[i], b)
+// add splits a branch by rank.
+func (q *queues) add(b branch, seen recoveries) {
+	var parts [ranks][]stepping.Deviation
+	for _, d := range b.next {
+		rank := seen.rank(b.from, d)
+		parts[rank] = append(parts[rank], d)
+	}
+	for rank, next := range parts {
+		if len(next) > 0 {
+			mix(next)
+			q[rank] = append(q[rank], branch{b.from, next, b.phase})
 		}
 	}
 }
 
-func (q *queues) clone() queues { return queues{slices.Clone(q[0]), slices.Clone(q[1])} }
+func (q *queues) clone() (all queues) {
+	for rank := range q {
+		all[rank] = slices.Clone(q[rank])
+	}
+	return all
+}
 
 func (q *queues) pop() (b branch, ok bool) {
 	for i := range q {
@@ -89,23 +100,33 @@ type step struct {
 
 func stepOf(d stepping.Deviation) step { return step{d.Kind, d.At, d.Nth, d.Nodes.Len()} }
 
-// recoveries has the pairs of a failure and a second deviation in the same operation.
+// A recovery is a second deviation in an operation that the first has made fail. It hits the code that
+// handles errors, which no schedule with fewer deviations disturbs. So a short search tries these first.
+const (
+	newRecovery = iota // no earlier one has this second deviation after the same command
+	newFailure         // no earlier one also has the same kind of failure
+	anyOther
+	ranks
+)
+
+// recoveries has the pairs of a failure and a second deviation that are planned.
 type recoveries map[[2]step]bool
 
-// split takes the new recoveries out of a branch. They hit the code that handles errors, which no schedule
-// with fewer deviations disturbs. So a short search tries them first.
-func (seen recoveries) split(b branch) (fresh, rest branch) {
-	fresh, rest = branch{from: b.from, phase: b.phase}, branch{from: b.from, phase: b.phase}
-	for _, d := range b.next {
-		into := &rest
-		if n := len(b.from.Deviations); n > 0 && d.HitsRecoveryFrom(b.from.Deviations[n-1]) {
-			if pair := [2]step{stepOf(b.from.Deviations[n-1]), stepOf(d)}; !seen[pair] {
-				seen[pair], into = true, &fresh
-			}
-		}
-		into.next = append(into.next, d)
+func (seen recoveries) rank(from stepping.Schedule, d stepping.Deviation) int {
+	n := len(from.Deviations)
+	if n == 0 || !d.HitsRecoveryFrom(from.Deviations[n-1]) {
+		return anyOther
 	}
-	return fresh, rest
+	failure := stepOf(from.Deviations[n-1])
+	loose, exact := [2]step{{at: failure.at}, stepOf(d)}, [2]step{failure, stepOf(d)}
+	rank := anyOther
+	if !seen[loose] {
+		rank = newRecovery
+	} else if !seen[exact] {
+		rank = newFailure
+	}
+	seen[loose], seen[exact] = true, true
+	return rank
 }
 
 // mix orders deviations so that a short search tries many points, and each kind with each number of nodes.

@@ -185,7 +185,7 @@ func (s *search) count(l *level, f finished) {
 	if l.push(now); !inner {
 		l.deeper += f.Deeper
 	}
-	l.below.add(l.recoveries.split(later))
+	l.below.add(later, l.recoveries)
 }
 
 // owns reports whether a schedule with one deviation, and so all below it, belongs to this shard.
