@@ -1,17 +1,12 @@
 package twins
 
 import (
-	"slices"
 	"strings"
 	"testing"
 
 	"lockchaos/checker"
 	"lockchaos/history"
 )
-
-func named(name string) design {
-	return designs[slices.IndexFunc(designs, func(d design) bool { return d.name == name })]
-}
 
 // These mistakes need no fault, only a caller that uses the lock in a certain order.
 func TestMistakesForSomeCallersAreFound(t *testing.T) {

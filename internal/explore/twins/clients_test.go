@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -51,7 +50,7 @@ func TestMistakesOfClientsAreFound(t *testing.T) {
 }
 
 func TestRaceOfReaderAndWriterIsFound(t *testing.T) {
-	d := designs[slices.IndexFunc(designs, func(d design) bool { return d.can.Read })]
+	d := named("readers")
 	d.can = history.Abilities{Read: true}
 	for _, d.look = range []string{"read", "write"} {
 		expectFault(t, d.system(), checker.DoubleGrant)
@@ -60,7 +59,7 @@ func TestRaceOfReaderAndWriterIsFound(t *testing.T) {
 
 // A reader that leaves its inner hold must stay a reader.
 func TestReentryOfReaderIsFound(t *testing.T) {
-	d := designs[slices.IndexFunc(designs, func(d design) bool { return d.can.Read })]
+	d := named("readers")
 	d.can = history.Abilities{Read: true, Reentry: true}
 	d.take = "local held = call('HGET', key, 'mode') if held and held .. mode ~= 'readread' then " + ifField + " end " +
 		"call('HSET', key, 'mode', mode) call('HINCRBY', key, me, 1) " + renew
@@ -87,7 +86,7 @@ func TestOwnerOfThreadIsNotAccused(t *testing.T) {
 }
 
 func TestDeadlineInWholeSecondsIsNotAccused(t *testing.T) {
-	d := designs[slices.IndexFunc(designs, func(d design) bool { return d.inValue })]
+	d := named("lease-in-value")
 	d.take = strings.Replace(d.take, ">= now", ">= now - now % 1000", 1)
 	expectFault(t, d.system(), "")
 }

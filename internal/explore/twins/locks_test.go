@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -74,6 +75,10 @@ var designs = []design{
 		extend:  ifField + renew,
 		release: ifField + "call('HDEL', key, me) if call('HLEN', key) > 1 then return 1 end " + remove,
 	},
+}
+
+func named(name string) design {
+	return designs[slices.IndexFunc(designs, func(d design) bool { return d.name == name })]
 }
 
 func (d design) system() locks.System {

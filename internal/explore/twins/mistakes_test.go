@@ -47,7 +47,7 @@ func TestMistakesAreFound(t *testing.T) {
 		{"readers", "take", "then return 0 end", writerFirst, checker.Wedge},
 		{"readers", "release", "> 1", "> 9", checker.DoubleGrant},
 	} {
-		d := designs[slices.IndexFunc(designs, func(d design) bool { return d.name == m.design })]
+		d := named(m.design)
 		script := map[string]*string{"take": &d.take, "extend": &d.extend, "release": &d.release}[m.script]
 		*script, d.name = strings.Replace(*script, m.right, m.wrong, 1), "wrong"
 		d.can.Wait = false // a waiter would also show most of these mistakes

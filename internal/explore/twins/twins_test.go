@@ -55,10 +55,14 @@ func walk(t *testing.T, r simulated.Runner) {
 	rng, accused := rand.New(rand.NewPCG(1, 1)), map[string]stepping.Schedule{}
 	ran, unclear := 0, 0
 	situations := run(stepping.Schedule{Situation: stepping.Contention}, false).Situations
-	for _, situation := range situations {
-		root := run(stepping.Schedule{Situation: situation}, false)
-		for range max(1, *walks/len(situations)) {
-			s, o := stepping.Schedule{Situation: situation}, root
+	roots, branching := make([]*explore.Outcome, len(situations)), 0 // only situations that offer deviations share the walks
+	for i, situation := range situations {
+		roots[i] = run(stepping.Schedule{Situation: situation}, false)
+		branching += min(len(roots[i].Next), 1)
+	}
+	for i, situation := range situations {
+		for range max(1, *walks/max(branching, 1)) {
+			s, o := stepping.Schedule{Situation: situation}, roots[i]
 			for o.Faults == nil && len(o.Next) > 0 && s.Depth() < deepest {
 				s = s.With(o.Next[min(rng.IntN(len(o.Next)), rng.IntN(len(o.Next)))]) // an early deviation leaves room for more
 				if o, ran = run(s, false), ran+1; o.Doubt != "" || o.Diverged {
