@@ -2,6 +2,7 @@ package stepping
 
 import (
 	"slices"
+	"sync"
 
 	"lockchaos/history"
 )
@@ -83,8 +84,24 @@ type situation struct {
 // Contention is the situation that every lock has.
 const Contention = "contention"
 
-// situations returns the situations for a lock. In each, more hosts want the lock than may have it.
+// knownSituations keeps the results of situations, because every schedule of a search asks for the same.
+var knownSituations sync.Map
+
+// situations returns the situations for a lock. The caller must not change them.
 func situations(can history.Abilities, hosts int) []situation {
+	type key struct {
+		can   history.Abilities
+		hosts int
+	}
+	all, ok := knownSituations.Load(key{can, hosts})
+	if !ok {
+		all, _ = knownSituations.LoadOrStore(key{can, hosts}, newSituations(can, hosts))
+	}
+	return all.([]situation)
+}
+
+// newSituations builds the situations for a lock. In each, more hosts want the lock than may have it.
+func newSituations(can history.Abilities, hosts int) []situation {
 	permits := max(can.Permits, 1)
 	rivals := max(permits, hosts-1)
 	times := func(n int, program ...act) [][]act { return slices.Repeat([][]act{program}, n) }
