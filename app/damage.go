@@ -113,7 +113,7 @@ func (c *contest) judge(r *round, at step) Stop {
 	}
 	if gaveUp && len(differences) > 0 {
 		if once := slices.DeleteFunc(c.baseline(afterFirst).Compare(serial.half, r.end), c.isToken); len(once) == 0 || itemWise(differences, once) {
-			if s.Note = "its late write was refused, but it ended as if it had succeeded"; !c.hidesRefusal(r) || len(once) == 0 && c.lostClaim(r, differences) {
+			if s.Note = "its late write was refused, but it ended as if it had succeeded"; !c.hidesRefusal(r) || len(once) == 0 && c.lostClaim(r, differences, got, want) {
 				differences, s.Note = nil, "one copy was refused, and its work is missing"
 			}
 		} else if table := c.failureLog(r, differences, once); table != "" {
@@ -185,10 +185,9 @@ func (w *Write) touches(table string) bool { return slices.Contains(w.step().dat
 // lostClaim reports whether a job lost the race for an item, and skipped the work on it. In a serial
 // order, the second copy takes another item. That item is untouched here, so it waits for the next run.
 // A request gets no such credit: its caller was told of a success.
-func (c *contest) lostClaim(r *round, missing []state.Difference) bool {
+func (c *contest) lostClaim(r *round, missing []state.Difference, got, want effects) bool {
 	serial := c.serials[0]
 	refused, _ := r.refusal()
-	got, want := r.trial.effects(), serial.trial.effects()
 	if c.Serve != "" || refused == nil || got.total+got.refused >= want.total+want.refused {
 		return false
 	}

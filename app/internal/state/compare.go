@@ -32,16 +32,17 @@ func (d Difference) ColumnName() string {
 
 // Baseline knows which values are the same in all runs that should have the same outcome.
 type Baseline struct {
-	ends     []State
 	ignored  func(Place) bool
 	named    map[Place]bool  // tables and rows that can be found by their name or key
 	families map[string]bool // families of tables whose names change
 	varying  map[Place]bool  // without a row, the column of all rows that have no steady key
+
+	varied []map[Place][]string // for each run, its values at the varying places
 }
 
 // NewBaseline compares the ends of runs that began with start.
 func NewBaseline(start State, ends []State, ignored func(Place) bool) *Baseline {
-	b := &Baseline{ends: ends, ignored: ignored, named: map[Place]bool{}, families: map[string]bool{}, varying: map[Place]bool{}}
+	b := &Baseline{ignored: ignored, named: map[Place]bool{}, families: map[string]bool{}, varying: map[Place]bool{}}
 	seen := map[Place]int{}
 	for _, s := range ends {
 		for p := range s.names() {
@@ -68,6 +69,9 @@ func NewBaseline(start State, ends []State, ignored func(Place) bool) *Baseline 
 				b.varying[d.Place] = true
 			}
 		}
+	}
+	for _, s := range ends {
+		b.varied = append(b.varied, b.varyingValues(s))
 	}
 	return b
 }

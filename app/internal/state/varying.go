@@ -25,18 +25,14 @@ func (b *Baseline) varyingValues(s State) map[Place][]string {
 
 // compareVarying calls compare for each varying place, with its values in each run and in got.
 func (b *Baseline) compareVarying(got State, compare func(p Place, runs [][]string, got []string) []Difference) (list []Difference) {
-	var ends []map[Place][]string
-	for _, s := range b.ends {
-		ends = append(ends, b.varyingValues(s))
-	}
 	for p, values := range b.varyingValues(got) {
 		var runs [][]string
-		for _, end := range ends {
+		for _, end := range b.varied {
 			if len(end[p]) == len(values) { // the size of a table is compared elsewhere
 				runs = append(runs, end[p])
 			}
 		}
-		if len(runs) == len(ends) {
+		if len(runs) == len(b.varied) {
 			list = append(list, compare(p, runs, values)...)
 		}
 	}
