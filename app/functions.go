@@ -13,7 +13,8 @@ import (
 // have no schema.
 type writers map[string][]string
 
-// functionsQuery lists the functions of the user that PostgreSQL allows to write.
+// functionsQuery lists the user's functions that can write. These are the plain functions (prokind f)
+// that are VOLATILE (provolatile v). A query cannot call a trigger function, so those are left out.
 const functionsQuery = `
 SELECT lower(p.proname), regexp_replace(pg_get_functiondef(p.oid), '\s+', ' ', 'g')
 FROM pg_proc p

@@ -100,7 +100,7 @@ func TestTwice(t *testing.T) {
 				for _, d := range s.Differences {
 					for _, name := range got.Varying {
 						if table, column, _ := strings.Cut(name, " "); contains(d.What, table) && contains(d.What, column) {
-							t.Errorf("%s is listed as not compared, but has the damage %s", name, d.What)
+							t.Errorf("the report finds damage in %q, but also lists the column %q as not compared", d.What, name)
 						}
 					}
 				}

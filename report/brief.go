@@ -107,7 +107,7 @@ func (d *Digest) expected() string {
 	return s
 }
 
-// acceptedAnyway counts the broken runs of --lock that are as expected only because anything would be.
+// acceptedAnyway counts the broken runs of --lock whose scenario accepts any outcome.
 func (d *Digest) acceptedAnyway() (n int) {
 	for _, t := range d.Runs {
 		if t.Lock != "" && t.AsExpected && !t.Replaced && t.unclear() && !t.Verdict.Prevented {

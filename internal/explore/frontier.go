@@ -21,8 +21,8 @@ func (b branch) rest() branch { return branch{b.from, b.next[1:], b.phase} }
 // the schedules above them again. That costs about 1 % more runs, and keeps the memory flat.
 const maxKept = 100_000
 
-// queues has the branches that a level has planned for the next one, by the rank of their deviations. Within
-// a queue they take turns, so that a level that is cut short has tried a part of each.
+// queues holds the branches for the next level, in one queue for each rank. A lower rank runs first.
+// The branches of a queue take turns, so that a level that is cut short has tried a part of each.
 type queues [ranks][]branch
 
 // add splits a branch by rank.
@@ -91,7 +91,7 @@ func (f *frontier) pop() (job Job, ok bool) {
 	return job, true
 }
 
-// step is a deviation without its place in a schedule.
+// step identifies similar deviations: the same kind at the same command, for any host and situation.
 type step struct {
 	kind       stepping.Kind
 	at         string
@@ -100,11 +100,11 @@ type step struct {
 
 func stepOf(d stepping.Deviation) step { return step{d.Kind, d.At, d.Nth, d.Nodes.Len()} }
 
-// A recovery is a second deviation in an operation that the first has made fail. It hits the code that
-// handles errors, which no schedule with fewer deviations disturbs. So a short search tries these first.
+// The ranks of deviations. A recovery is a deviation that follows a failed command in the same operation.
+// It tests the error handling of the lock, so recoveries run first.
 const (
-	newRecovery = iota // no earlier one has this second deviation after the same command
-	newFailure         // no earlier one also has the same kind of failure
+	newRecovery = iota // the first recovery with this step after this failed command
+	newFailure         // a known recovery, but the command has failed in a new way
 	anyOther
 	ranks
 )

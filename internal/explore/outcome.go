@@ -74,7 +74,8 @@ func Judge(job Job, r *stepping.Result) (*Outcome, error) {
 
 func (o *Outcome) conclusive() bool { return o.Doubt == "" && !o.Diverged }
 
-// lengthUntil counts the operations until end. A fault counts as many, because a reader takes it for a part of the cause.
+// lengthUntil counts the operations until end, and adds a penalty for each fault. A trace with a needless
+// fault misleads its reader.
 func lengthUntil(h *history.History, end time.Duration) (n int) {
 	const perFault = 20
 	for i := range h.Events {

@@ -34,8 +34,8 @@ type Report struct {
 	Cases     []Case `json:"cases"`
 	// Doubt is the reason of the first unclear schedule.
 	Doubt string `json:"doubt,omitempty"`
-	// Diverged describes the first schedule that diverged.
-	Diverged string `json:"diverged,omitempty"`
+	// FirstDiverged names the situation and the deviations of the first schedule that did not repeat.
+	FirstDiverged string `json:"diverged,omitempty"`
 	// Unrepeated counts findings that new processes did not confirm.
 	Unrepeated int `json:"unrepeated,omitempty"`
 	// Missing says why merged shards are not a whole search.
@@ -150,7 +150,7 @@ func (r *Report) Notes() []string {
 	}
 	note(r.Missing != "", r.Missing)
 	note(sum.NotRun > 0 && r.Missing == "" && r.ExitCode() == results.ExitInconclusive, "A verdict needs all schedules with 1 deviation: pass --depth 1 without --for.")
-	note(sum.Diverged > 0, "A schedule diverges if the lock does not repeat its earlier steps, for example because of random pauses, or timers that end together. The first: "+r.Diverged+".")
+	note(sum.Diverged > 0, "A schedule diverges if the lock does not repeat its earlier steps, for example because of random pauses, or timers that end together. The first: "+r.FirstDiverged+".")
 	note(sum.Unclear > 0, "The first unclear schedule: "+r.Doubt+".")
 	note(r.Unrepeated > 0, plural(r.Unrepeated, "finding")+" did not repeat in new processes.")
 	return notes

@@ -163,7 +163,7 @@ func (s *search) count(l *level, f finished) {
 		s.report.Doubt = cmp.Or(s.report.Doubt, f.Doubt)
 	case f.Diverged:
 		l.Diverged++
-		s.report.Diverged = cmp.Or(s.report.Diverged, f.schedule.Describe())
+		s.report.FirstDiverged = cmp.Or(s.report.FirstDiverged, f.schedule.Describe())
 	case !inner:
 		l.Ran++
 		l.Faulty += min(len(f.Faults), 1)

@@ -25,7 +25,7 @@ type Difference struct {
 	counted string // the column whose values were counted, if Place has none
 }
 
-// ColumnName returns the name that Baseline.Varying has for the column of the difference.
+// ColumnName returns the table and the column, in the same format as Baseline.Varying.
 func (d Difference) ColumnName() string {
 	return Place{Table: d.Table, Column: cmp.Or(d.Column, d.counted)}.String()
 }

@@ -40,15 +40,15 @@ func (b *Baseline) compareVarying(got State, compare func(p Place, runs [][]stri
 	return list
 }
 
-// A varying time counts if it is further from the times of the runs than leastShift plus spreadFactor
-// times their spread. The factor keeps a random delay from counting.
+// A time is shifted if it lies outside the range of the serial runs by more than
+// leastShift + spreadFactor * (width of that range). A random delay widens the range, and so is no shift.
 const (
 	leastShift   = 10 * 60 // seconds
 	spreadFactor = 50
 )
 
-// Shifted returns the times in got that are far from those of all runs, such as the end of a
-// subscription that was extended only once.
+// Shifted compares the timestamps in got with those of the serial runs, and returns the large differences.
+// An example is a subscription that was extended once instead of twice.
 func (b *Baseline) Shifted(got State) []Difference {
 	return b.compareVarying(got, func(p Place, runs [][]string, got []string) []Difference {
 		var all [][]moment
@@ -109,8 +109,8 @@ func parseTime(text string) (seconds float64, ok bool) {
 	return 0, false
 }
 
-// reused returns the values of a varying column that each run has once, and got more often. An
-// example is the last hash of a chain, if both copies append to it.
+// reused finds duplicates in a varying column: each serial run has the value once, but got has it
+// several times. An example is the last hash of a chain, if both copies append to it.
 func (b *Baseline) reused(got State) []Difference {
 	return b.compareVarying(got, func(p Place, runs [][]string, got []string) (list []Difference) {
 		uses := tally(got)

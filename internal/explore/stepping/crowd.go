@@ -21,7 +21,8 @@ func (p *play) gathered() bool {
 
 func (a act) joinsCrowd() bool { return a.crowded && a.last }
 
-// answerInCrowd notes the result of an acquire in the crowd.
+// answerInCrowd handles the result of an acquire. If a host is refused although a permit should be free,
+// the holders keep their permits for starveTicks, or until a host gets one.
 func (p *play) answerInCrowd(granted bool) {
 	holders := 0
 	for _, h := range p.hosts {
@@ -37,7 +38,8 @@ func (p *play) answerInCrowd(granted bool) {
 	}
 }
 
-// keepsPermit reports whether a holder puts off its release, because that would hide a lost permit.
+// keepsPermit reports whether a holder must delay its release. A release would let the refused host in,
+// and so hide that a permit is lost.
 func (p *play) keepsPermit(h *actor) bool {
 	a := h.program[h.at]
 	return a.crowded && !a.joinsCrowd() && !h.lost && p.ticks < p.crowd.keepUntil

@@ -52,7 +52,7 @@ func (d Deviation) Cost() int {
 	return 1
 }
 
-// HitsRecoveryFrom reports whether an earlier deviation made a command of the same operation fail.
+// HitsRecoveryFrom reports whether d is in the same operation as earlier, and earlier made a command fail.
 func (d Deviation) HitsRecoveryFrom(earlier Deviation) bool {
 	failures := []Kind{LostRequest, LostReply, LateRequest, NoScript, ReadOnly, OutOfMemory, Unreachable, Restart}
 	return d.Host == earlier.Host && d.Act == earlier.Act && d.Try == earlier.Try && slices.Contains(failures, earlier.Kind)
