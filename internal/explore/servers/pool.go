@@ -2,6 +2,7 @@ package servers
 
 import (
 	"context"
+	"errors"
 	"runtime"
 	"sync"
 	"time"
@@ -46,6 +47,14 @@ func NewPool(ctx context.Context, m *local.Machine, s stepping.Subject) *Pool {
 
 // Run runs a schedule. One with a trace gets new processes.
 func (p *Pool) Run(ctx context.Context, job explore.Job) (*explore.Outcome, error) {
+	o, err := p.run(ctx, job)
+	if job.Silent = errors.Is(err, stepping.ErrFlood); job.Silent {
+		return p.run(ctx, job)
+	}
+	return o, err
+}
+
+func (p *Pool) run(ctx context.Context, job explore.Job) (*explore.Outcome, error) {
 	l := p.enter(job.Trace)
 	defer p.idle(true)
 	if err := context.Cause(ctx); err != nil {

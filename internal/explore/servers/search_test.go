@@ -93,6 +93,25 @@ func TestBlockedWaiter(t *testing.T) {
 	}
 }
 
+// node-redis 4.5 opens two connections for each one that is reset during its login.
+func TestFloodOfConnections(t *testing.T) {
+	t.Parallel()
+	s := open(t, "env NODE_PATH=/usr/share/nodejs node ../../../examples/hosts/my_lock.js", 1)
+	run := func(schedule stepping.Schedule) *explore.Outcome {
+		o, err := s.Conclude(t.Context(), explore.Job{Job: stepping.Job{Schedule: schedule}})
+		if err != nil || o.Doubt != "" || o.Diverged || o.Faults != nil {
+			t.Fatalf("%s: %+v, %v", schedule.Describe(), o, err)
+		}
+		return o
+	}
+	root := stepping.Schedule{Situation: stepping.Contention}
+	for _, d := range run(root).Next {
+		if d.Kind == stepping.Unreachable && d.Host == 0 && d.Act == 0 { // at the start, and in the acquire
+			run(root.With(d))
+		}
+	}
+}
+
 // A search that never reaches a part of the lock must not pass it.
 func TestHostThatDoesNotWork(t *testing.T) {
 	for lock, says := range map[string]string{"TypoInAcquire": "does not work: the host sent no command for the lock: its acquire failed: AttributeError", "TypoInExtend": "renewals are not tested: AttributeError"} {

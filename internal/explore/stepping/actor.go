@@ -29,10 +29,12 @@ type actor struct {
 	hasty   bool // the last acquire failed, and is repeated at once
 
 	busyUntil int  // the tick at which its work ends
+	expiredAt int  // the last tick until which a hold or an overrun waits for the end of its lease
 	checkDue  bool // it must say whether it still holds the lock
 	dead      bool
 	shaken    bool // a renewal in the background or a release has failed, or may have
 	wasReset  bool // its pool may have a broken connection
+	resets    int  // of its connections to unreachable nodes in this tick
 	course
 
 	hold    *hold                // set while its messages are held back
@@ -78,6 +80,8 @@ func (p *play) begin(h *actor) {
 		p.die(h)
 	case a.do == history.Leave && h.entered == 0, h.lost && (a.do == history.Extend || a.do == history.Reenter):
 		h.at++
+	case h.overrun != nil && p.leaseLasts(h):
+		h.busyUntil = p.ticks + 1
 	case h.overrun != nil:
 		p.heal(h.overrun)
 		h.overrun = nil

@@ -10,19 +10,8 @@ import (
 	"lockchaos/history"
 )
 
-// leaseTicks is the number of ticks in which a lease surely ends.
-const leaseTicks = 2
-
 // hold keeps all messages of a host back until a tick.
 type hold struct {
-	due   int
-	fault *history.FaultStep
-}
-
-// cut makes nodes unreachable until a tick, for one host or, if host is nil, for all.
-type cut struct {
-	host  *actor
-	nodes NodeSet
 	due   int
 	fault *history.FaultStep
 }
@@ -58,7 +47,7 @@ func (p *play) deviate(h *actor, group []*connection, d Deviation, index int) {
 		}
 	case Overrun:
 		h.overrun = p.fault(d.Kind, h, []string{h.name}, h.name+" works for longer than a lease", history.StopsHost)
-		h.busyUntil = p.ticks + leaseTicks
+		h.busyUntil, h.expiredAt = p.ticks+leaseTicks, p.ticks+longLeaseTicks
 		p.yield(h)
 	case Death:
 		p.die(h)
@@ -87,6 +76,9 @@ func (p *play) strike(h *actor, hit []*connection, nodes NodeSet, kind Kind, ind
 	}
 	holdFor := func(ticks int, words string) {
 		h.hold, h.asleep = &hold{p.ticks + ticks, p.fault(kind, h, p.all.names(h.name+">"), words, history.DelaysMessages)}, false
+		if h.expiredAt = 0; ticks == leaseTicks {
+			h.expiredAt = p.ticks + longLeaseTicks
+		}
 		p.yield(h)
 	}
 	switch kind {
@@ -215,49 +207,14 @@ func (p *play) forgetScripts(node int) {
 	clear(p.loaded[node])
 }
 
-// disconnect makes nodes unreachable. Nobody reaches a minority, because the lock must work without it.
-// A majority is cut off only from h, so that its rivals can go on.
-func (p *play) disconnect(h *actor, nodes NodeSet) {
-	x, who, links := &cut{h, nodes, p.ticks + leaseTicks, nil}, h.name+" cannot", nodes.names(h.name+">")
-	if nodes.Len() < p.subject.Quorum() {
-		x.host, x.due, who, links = nil, p.ticks+p.ticksToFail(), "no host can", nil
-		for _, o := range p.hosts {
-			links = append(links, nodes.names(o.name+">")...)
-		}
-	}
-	x.fault = p.fault(Unreachable, nil, links, who+" reach "+nodes.String(), history.CutsLinks, history.BreaksConnections)
-	p.cuts = append(p.cuts, x)
-	for _, c := range p.conns {
-		if p.isCut(c) {
-			p.reset(c)
-		}
-	}
-}
-
-func (p *play) isCut(c *connection) bool {
-	return slices.ContainsFunc(p.cuts, func(x *cut) bool { return x.nodes.has(c.node) && (x.host == nil || x.host.index == c.host) })
-}
-
 func (p *play) lift(h *actor) {
+	if p.leaseLasts(h) {
+		h.hold.due = p.ticks + 1
+		return
+	}
 	p.heal(h.hold.fault)
 	h.hold, h.patience, h.wasHeld = nil, time.Time{}, h.op != nil
 	p.advance()
-}
-
-// endExpiry lets hosts go on that were held for the end of a lease. A waiter has taken the lock in the
-// middle of the tick, and would have released it by its end.
-func (p *play) endExpiry(waiter *actor, granted bool) {
-	for _, h := range p.hosts {
-		if !granted || h == waiter {
-			continue
-		}
-		if h.hold != nil && h.hold.due == p.ticks+1 && h.hold.fault.Name != string(LateReply) {
-			h.hold.due = p.ticks
-		}
-		if h.overrun != nil && h.busyUntil == p.ticks+1 {
-			h.busyUntil = p.ticks
-		}
-	}
 }
 
 // endFaults ends the cuts and delays that are due.

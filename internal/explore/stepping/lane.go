@@ -15,6 +15,10 @@ import (
 // ErrHost is wrapped by the error for a host that cannot be explored at all.
 var ErrHost = errors.New("the host does not work")
 
+// ErrFlood ends a schedule in which a host connects to an unreachable node without a pause. Run it again
+// with Job.Silent.
+var ErrFlood = errors.New("a host floods an unreachable node with connections")
+
 // Lane runs schedules on one stage, one after another.
 type Lane struct {
 	// Reuse keeps the processes for the next schedule. A host that dies is then only cut off.
@@ -48,6 +52,9 @@ type Job struct {
 	Trace bool `json:"trace,omitempty"`
 	// Phase, if set, is the Result.Phase of a run to repeat.
 	Phase time.Duration `json:"phase,omitempty"`
+	// Silent lets an unreachable node ignore new connections. By default it resets them, so that the lock
+	// sees an error at once.
+	Silent bool `json:"-"`
 }
 
 // Result is a finished schedule.
@@ -202,7 +209,7 @@ func (p *play) boot(h *actor) (err error) {
 	p.running[h.index], h.booting, h.bootErr = true, true, nil
 	p.stage.Ask(h.index, host.Request{ID: initID, Op: host.OpInit, Init: &init})
 	for began := time.Now(); h.booting && p.err == nil; p.listen(p.tick) {
-		if !p.firstReset.IsZero() && time.Since(p.firstReset) > 2*p.tick { // the client waits for its nodes
+		if !p.firstCut.IsZero() && time.Since(p.firstCut) > 2*p.tick { // the client waits for its nodes
 			p.cuts = nil
 		}
 		if time.Since(began) > bootLimit {

@@ -38,11 +38,11 @@ type play struct {
 	effects  []effect
 	crowd    crowd
 
-	tick       time.Duration
-	ticks      int
-	barren     int       // ticks since the last act or fault
-	tickEnd    time.Time // zero while hosts can go on
-	firstReset time.Time // when a host first met an unreachable node
+	tick     time.Duration
+	ticks    int
+	barren   int       // ticks since the last act or fault
+	tickEnd  time.Time // zero while hosts can go on
+	firstCut time.Time // when a host first met an unreachable node
 
 	// Real time that the machine has taken for the steps themselves.
 	measured        time.Time
@@ -204,7 +204,7 @@ func (p *play) advance() { p.progress, p.barren, p.tickEnd = p.progress+1, 0, ti
 func (p *play) nextTick() {
 	p.ticks, p.progress, p.barren, p.tickEnd, p.stalled = p.ticks+1, p.progress+1, p.barren+1, time.Time{}, 0
 	for _, h := range p.hosts {
-		h.checkDue = true
+		h.checkDue, h.resets = true, 0
 	}
 	p.turn = 1 + slices.IndexFunc(p.hosts, func(h *actor) bool { return h.hold != nil || h.overrun != nil })
 	if p.turn == 0 {

@@ -18,6 +18,7 @@ type connection struct {
 	replies    []byte    // not yet passed to the host
 	late       *lateness // set while the first command is delayed
 	blocked    bool      // the node has not answered the last command
+	ignored    bool      // its node is unreachable, and silent
 	multi      bool      // a transaction is open
 	multiOurs  bool      // the transaction names the lock
 	gone       bool      // the host no longer uses the connection
@@ -100,26 +101,20 @@ func (p *play) concerns(h *actor, m *command) bool {
 	return m.usesData() && (!p.named || h.op != nil && h.op.Do != history.Check && !h.asleep && !h.slept && !h.wasHeld && h.hold == nil)
 }
 
-// maxReconnects is how often a host may try an unreachable node in one operation, and keep its turn.
-const maxReconnects = 4
-
 // forward passes on the messages that need no decision, and reports whether there were any.
 func (p *play) forward() (moved bool) {
 	for _, c := range p.conns {
 		h := &p.actors[c.host]
-		if c.gone && (len(c.queue) == 0 || c.blocked) {
+		if c.gone && (len(c.queue) == 0 || c.blocked || c.ignored) {
 			p.drop(c)
 		}
 		if c.closed || h.dead || h.hold != nil {
 			continue
 		}
-		moved = p.flush(c) || moved
+		moved, c.ignored = p.flush(c) || moved, c.ignored && p.isCut(c)
 		for c.ready() && p.err == nil {
 			if p.isCut(c) {
-				p.reset(c)
-				if h.refused++; h.refused <= maxReconnects*p.subject.Nodes {
-					h.patience = time.Time{}
-				}
+				p.turnAway(h, c)
 			} else if p.needsDecision(h, c) {
 				break
 			} else {
@@ -132,7 +127,9 @@ func (p *play) forward() (moved bool) {
 	return moved
 }
 
-func (c *connection) ready() bool { return len(c.queue) > 0 && c.late == nil && !c.blocked }
+func (c *connection) ready() bool {
+	return len(c.queue) > 0 && c.late == nil && !c.blocked && !c.ignored
+}
 
 // needsDecision reports whether the first command of a connection is a step of the lock. Logins and the
 // loading of scripts are not, so the steps are the same in a new process and in a used one.
@@ -216,9 +213,6 @@ func (p *play) note(c *connection, op int64, command, reply string) {
 // reset breaks a connection. A late request is still on its way.
 func (p *play) reset(c *connection) {
 	p.actors[c.host].wasReset = true
-	if p.firstReset.IsZero() && p.isCut(c) {
-		p.firstReset = time.Now()
-	}
 	if c.late == nil {
 		p.drop(c)
 		return

@@ -25,6 +25,8 @@ type design struct {
 	perHost bool
 	// look is the mode, if any, whose hosts look for those of the other mode in a command of its own.
 	look string
+	// unchecked is set if the client passes on a grant whose lease is over.
+	unchecked bool
 }
 
 const (
@@ -65,6 +67,7 @@ var designs = []design{
 		extend:  ifOwner + "call('SET', key, me) return 1",
 		release: ifOwner + remove,
 	},
+	{name: "padded", take: "ttl = ttl * 1.5 " + setNX, extend: "ttl = ttl * 1.5 " + ifOwner + renew, release: ifOwner + remove},
 	semaphore("lease-in-field", history.Abilities{}),
 	semaphore("semaphore", history.Abilities{Permits: 2, Wait: true, TTL: true}),
 	counting("reentrant", history.Abilities{Reentry: true}),
@@ -105,7 +108,7 @@ func (c client) AcquireAs(ctx context.Context, ask locks.Ask) (*locks.Grant, err
 	for deadline := time.Now().Add(ask.Wait); ; time.Sleep(c.TTL / 7) {
 		until, err := h.take(ctx)
 		switch {
-		case err == nil && !time.Now().Before(until):
+		case err == nil && !c.unchecked && !time.Now().Before(until):
 			return nil, &locks.Error{Kind: locks.ErrTooLate}
 		case err == nil:
 			g := locks.NewGrant(until, func(ctx context.Context) (time.Time, error) { return h.run(ctx, c.extend, locks.ErrLost) }, h.Leave)

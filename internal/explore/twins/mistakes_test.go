@@ -55,6 +55,13 @@ func TestMistakesAreFound(t *testing.T) {
 	}
 }
 
+// Some locks let the key live longer than the TTL. A delay must still outlast it.
+func TestPaddedLeaseEnds(t *testing.T) {
+	d := named("padded")
+	d.name, d.unchecked = "unchecked", true
+	expectFault(t, d.system(), checker.FalseLease)
+}
+
 // expectFault tries the schedules with one deviation. If want is empty, the lock must pass.
 func expectFault(t *testing.T, system locks.System, want string) {
 	t.Helper()

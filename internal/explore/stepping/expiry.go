@@ -1,0 +1,36 @@
+package stepping
+
+import "slices"
+
+const (
+	// leaseTicks is the number of ticks in which a lease of one TTL surely ends.
+	leaseTicks = 2
+	// longLeaseTicks is the same for the longest lease that the checker accepts. Some locks add a margin to
+	// the TTL, or round it up.
+	longLeaseTicks = 5
+)
+
+// leaseLasts reports whether a host that waits for the end of its lease must wait another tick, because
+// that lease still keeps a rival out.
+func (p *play) leaseLasts(h *actor) bool {
+	rival := func(o *actor) bool { return o != h && !o.finished() }
+	return p.ticks < h.expiredAt &&
+		slices.ContainsFunc(p.hosts, func(o *actor) bool { return rival(o) && o.tries > 0 }) &&
+		!slices.ContainsFunc(p.hosts, func(o *actor) bool { return rival(o) && o.grant != 0 })
+}
+
+// endExpiry lets hosts go on that were held for the end of a lease. A waiter has taken the lock in the
+// middle of the tick, and would have released it by its end.
+func (p *play) endExpiry(waiter *actor, granted bool) {
+	for _, h := range p.hosts {
+		if !granted || h == waiter {
+			continue
+		}
+		if h.hold != nil && h.hold.due == p.ticks+1 && h.hold.fault.Name != string(LateReply) {
+			h.hold.due = p.ticks
+		}
+		if h.overrun != nil && h.busyUntil == p.ticks+1 {
+			h.busyUntil = p.ticks
+		}
+	}
+}
