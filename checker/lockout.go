@@ -16,11 +16,11 @@ const leastTries = 3
 // failed. Such a time is a wedge if it lasts until the end of the run.
 func (j *judge) lockouts(l *facts.Lock) {
 	least := min(j.r.Tolerance.Wedge, j.r.Tolerance.Unreleased)
-	if !longWithoutGrant(l, j.r.End().T, least) {
+	if !countsPermits(j.r) && !longWithoutGrant(l, j.r.End().T, least) {
 		return
 	}
 	for _, v := range j.r.Vacancies(l, least) {
-		for _, tries := range failedIn(l, v) {
+		for _, tries := range failedIn(j.r, l, v) {
 			j.lockout(l, v, tries)
 		}
 	}
@@ -38,14 +38,21 @@ func longWithoutGrant(l *facts.Lock, end, least time.Duration) bool {
 	return end > least
 }
 
-// failedIn returns the series of failed acquires in a vacancy. A grant ends a series.
-func failedIn(l *facts.Lock, v facts.Vacancy) [][]*facts.Op {
+// countsPermits reports whether a semaphore must give a free permit to each host that asks. Only a
+// stepped history shows that no race has made it refuse.
+func countsPermits(r *facts.Run) bool { return r.History.Header.Stepped && r.Permits() > 1 }
+
+// failedIn returns the series of failed acquires in a vacancy. A grant ends a series. With countsPermits,
+// it must go to a host of that series, because the other permits may still change hands.
+func failedIn(r *facts.Run, l *facts.Lock, v facts.Vacancy) [][]*facts.Op {
 	series := [][]*facts.Op{nil}
 	for _, o := range facts.ByReturn(l.Acquires) {
 		switch {
 		case o.Call.T < v.From || o.Ret.T > v.To || o.Ret.Code == history.CodeNoAnswer || !v.Invites(o):
 		case o.Result() == history.OK:
-			series = append(series, nil)
+			if !countsPermits(r) || slices.ContainsFunc(series[len(series)-1], func(x *facts.Op) bool { return x.Call.Host == o.Call.Host }) {
+				series = append(series, nil)
+			}
 		default:
 			series[len(series)-1] = append(series[len(series)-1], o)
 		}
@@ -77,8 +84,12 @@ func (j *judge) lockout(l *facts.Lock, v facts.Vacancy, tries []*facts.Op) {
 	if _, _, faulty := j.r.Period(); faulty && j.r.Elects() {
 		f.Blame = BlameUnknown
 	}
-	f.Words = fmt.Sprintf("nobody got %s for %s%s, although %s. %s failed, the first at %s%s",
-		j.name(l.Name), ms(f.Lasted), until, free(j.r, "it", v), count(len(tries), "acquire"), j.at(first), commonError(failures))
+	who := "nobody got"
+	if len(grantsAfter(l, facts.Pos(first))) > len(grantsAfter(l, facts.Pos(last))) && countsPermits(j.r) {
+		who = first.Host + " did not get"
+	}
+	f.Words = fmt.Sprintf("%s %s for %s%s, although %s. %s failed, the first at %s%s",
+		who, j.name(l.Name), ms(f.Lasted), until, free(j.r, "it", v), count(len(tries), "acquire"), j.at(first), commonError(failures))
 	if down := j.r.LastOf([]string{history.CutsLinks, history.EndsNode}, facts.Pos(last), facts.Pos(last), ""); down != nil {
 		f.Words += ". A majority of the nodes could be reached"
 	}

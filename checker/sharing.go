@@ -87,11 +87,19 @@ func (j *judge) claimedTwice(l *facts.Lock) {
 		var by *facts.Fault
 		if f.Cause, by = serviceFailure(j.r, since, c.from.Pos); by != nil {
 			f.Words += " (" + j.strike(by) + ")"
-		} else {
-			f.Blame = BlameLibrary
+		} else if f.Blame = BlameLibrary; expiredAtOnce(j.r, c) {
+			g := c.grants[len(c.grants)-1]
+			f.ID, f.until = FalseLease, c.to.T
+			f.Words = fmt.Sprintf("%s reported a grant although its acquire had taken %s, longer than the lease. So %s", g.Host, ms(g.Acquire.Took()), f.Words)
 		}
 		j.add(f)
 	}
+}
+
+// expiredAtOnce reports whether a crowd exists only because the last acquire answered after its lease.
+func expiredAtOnce(r *facts.Run, c crowd) bool {
+	g := c.grants[len(c.grants)-1]
+	return r.History.Header.Stepped && c.from.Pos == facts.Pos(g.Ret()) && g.Call().Wait == 0 && g.Acquire.Took() > r.TTL(g)
 }
 
 // serviceFailure returns a fault after which the servers may have dropped a lease between two

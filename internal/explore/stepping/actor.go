@@ -177,6 +177,9 @@ func (p *play) returned(h *actor, r *host.Reply) {
 	if h.program[h.at].joinsCrowd() {
 		p.answerInCrowd(r.OK)
 	}
+	if e.Do == history.Extend && e.Code == history.CodeUnsupported {
+		p.renewInCrowd(h)
+	}
 	if e.Wait > 0 {
 		p.barren = 0
 		p.endExpiry(h, r.OK)

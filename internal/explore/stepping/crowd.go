@@ -1,6 +1,10 @@
 package stepping
 
-import "slices"
+import (
+	"slices"
+
+	"lockchaos/history"
+)
 
 // crowd is the last part of a schedule for a semaphore: all hosts ask for a permit at once. While they take
 // turns, a permit that was lost or returned twice does no harm.
@@ -43,4 +47,11 @@ func (p *play) answerInCrowd(granted bool) {
 func (p *play) keepsPermit(h *actor) bool {
 	a := h.program[h.at]
 	return a.crowded && !a.joinsCrowd() && !h.lost && p.ticks < p.crowd.keepUntil
+}
+
+// renewInCrowd lets a holder that cannot extend its lease take a new permit, before a rival has its turn.
+func (p *play) renewInCrowd(h *actor) {
+	if h.program[h.at+1].crowded && p.ticks < p.crowd.keepUntil {
+		h.program = slices.Insert(h.program, h.at+1, act{do: history.Release, fixed: true, brief: true}, keep)
+	}
 }

@@ -2,6 +2,7 @@ package twins
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"testing"
 	"time"
@@ -30,6 +31,8 @@ end local used = tonumber(call('GET', key .. ':n') or 0) `
 	}{
 		"a correct semaphore":        {counted{two, []string{permit + hold}, extend, []string{ifField + uncount}}, ""},
 		"a permit is lost":           {counted{two, []string{permit + "return 1", clock + hold}, extend, []string{ifField + uncount}}, checker.Lockout},
+		"correct, without an extend": {counted{two, []string{permit + hold}, "", []string{ifField + uncount}}, ""},
+		"lost, without an extend":    {counted{two, []string{permit + "return 1", clock + hold}, "", []string{ifField + uncount}}, checker.Lockout},
 		"a permit is returned twice": {counted{two, []string{permit + hold}, extend, []string{ifField + "return 1", uncount}}, checker.DoubleGrant},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -44,7 +47,7 @@ end local used = tonumber(call('GET', key .. ':n') or 0) `
 type counted struct {
 	can     history.Abilities
 	take    []string
-	extend  string
+	extend  string // empty if the lock has none
 	release []string
 }
 
@@ -72,6 +75,11 @@ func (c countedClient) Acquire(ctx context.Context) (*locks.Grant, error) {
 		return nil, &locks.Error{Kind: locks.ErrTooLate}
 	}
 	return locks.NewGrant(until,
-		func(ctx context.Context) (time.Time, error) { return all(ctx, locks.ErrLost, c.extend) },
+		func(ctx context.Context) (time.Time, error) {
+			if c.extend == "" {
+				return until, errors.ErrUnsupported
+			}
+			return all(ctx, locks.ErrLost, c.extend)
+		},
 		func(ctx context.Context) error { _, err := all(ctx, locks.ErrLost, c.release...); return err }), nil
 }

@@ -55,11 +55,13 @@ func TestMistakesAreFound(t *testing.T) {
 	}
 }
 
-// Some locks let the key live longer than the TTL. A delay must still outlast it.
-func TestPaddedLeaseEnds(t *testing.T) {
-	d := named("padded")
-	d.name, d.unchecked = "unchecked", true
-	expectFault(t, d.system(), checker.FalseLease)
+// An expired grant is found if the key lives longer than the TTL, and if the key cannot tell its holders.
+func TestExpiredGrantIsFound(t *testing.T) {
+	for _, name := range []string{"padded", "semaphore", "readers"} {
+		d := named(name)
+		d.name, d.unchecked, d.can.Wait = "unchecked", true, false
+		t.Run(name, func(t *testing.T) { expectFault(t, d.system(), checker.FalseLease) })
+	}
 }
 
 // expectFault tries the schedules with one deviation. If want is empty, the lock must pass.
