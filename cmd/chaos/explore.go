@@ -212,7 +212,7 @@ func replaySchedule(ctx context.Context, out io.Writer, run *results.Saved) erro
 		return harness(err)
 	}
 	defer end()
-	o, err := explore.Search{Subject: subject, Runner: runner}.Conclude(ctx, explore.Job{Job: job})
+	o, err := explore.Search{Subject: subject, Runner: runner}.Conclude(ctx, job)
 	if err != nil {
 		return searchError(err)
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"math/bits"
 	"slices"
 
 	"lockchaos/internal/explore/stepping"
@@ -15,14 +16,17 @@ func (s Search) attempts() int {
 	if s.Subject.World == scenario.Simulation {
 		return 1
 	}
-	return 4
+	return 5
 }
 
-// Conclude runs one job, and repeats it a few times while it diverges or is unclear.
+// Conclude runs one job, and repeats it a few times while it diverges or is unclear. A job with a trace
+// repeats a known run, so it must keep the order of its grants.
 func (s Search) Conclude(ctx context.Context, job Job) (o *Outcome, err error) {
 	const busyAttempts = 8
+	exact := job.Trace
 	for failed, busy := 0, 0; failed < s.attempts() && busy < busyAttempts; {
-		job.Trace = job.Trace || failed >= 2 // a used process may be the reason
+		job.AnyOrder = !exact && failed >= 2
+		job.Trace = exact || failed >= 3 // a used process may be the reason
 		switch o, err = s.Runner.Run(ctx, job); {
 		case err != nil || o.conclusive():
 			return o, err
@@ -49,11 +53,13 @@ func (s *search) try(ctx context.Context, job Job) (*Outcome, error) {
 	}
 	s.confirming.Lock()
 	defer s.confirming.Unlock()
-	job.Trace = true
+	if job.Trace = true; o.Reordered != nil {
+		job.Deviations = o.Reordered
+	}
 	if o.Faults != nil && o.conclusive() {
 		job.Phase = o.Phase
 		s.consider(job, o)
-		if o, err = s.confirm(job, o); err != nil || o.Faults != nil {
+		if o, err = s.confirm(ctx, job, o); err != nil || o.Faults != nil {
 			return o, err
 		}
 	}
@@ -74,33 +80,51 @@ func (s *search) hasFault() bool {
 	return len(s.report.Faults()) > 0
 }
 
+// maxUnrepeated is how often a busy machine may explain one kind of fault.
+const maxUnrepeated = 3
+
 // confirm repeats the first schedule with each kind of fault in new processes. The fault counts if it
 // shows there twice. If it never does, an earlier schedule or the machine has caused it.
-func (s *search) confirm(job Job, first *Outcome) (o *Outcome, err error) {
-	found := Case{Schedule: job.Schedule, Phase: job.Phase, Finding: first.Faults[0]}
-	if s.report.has(found) || s.First && len(s.report.Faults()) > 0 {
+func (s *search) confirm(ctx context.Context, job Job, first *Outcome) (o *Outcome, err error) {
+	kind := first.Faults[0]
+	if s.report.has(Case{Finding: kind}) || s.First && len(s.report.Faults()) > 0 {
 		return first, nil
 	}
-	needed := min(2, s.attempts())
-	for shown, missed := 0, 0; missed < needed; {
-		if o, err = s.Conclude(s.whole, job); err != nil || !o.conclusive() {
-			return o, err
-		}
-		if !slices.Contains(o.Faults, found.Finding) {
-			missed++
-		} else if shown++; shown == needed {
-			found.History = o.History
-			if s.report.Cases = append(s.report.Cases, found); s.First {
-				s.stop(errEnough)
+	s.unrepeated[kind]++
+	n := s.unrepeated[kind]
+	often := &Outcome{Doubt: "several schedules showed " + kind + ", but new processes did not repeat it"}
+	if n > maxUnrepeated && (bits.OnesCount(uint(n)) > 1 || ctx.Err() != nil) { // repeat ever fewer, or the search would stall
+		s.report.Unrepeated++
+		return often, nil
+	}
+	needed, sometimes := min(2, s.attempts()), false
+	for _, job.Warm = range []bool{false, true}[:needed] {
+		for shown := 1; ; shown++ {
+			if o, err = s.Conclude(s.whole, job); err != nil || !o.conclusive() {
+				return o, err
 			}
-			return o, nil
-		}
-		if missed == needed && (shown > 0 || o.Faults != nil) {
-			o.Faults, o.Doubt = nil, "a schedule showed "+found.Finding+" only in some of its runs"
+			if sometimes = sometimes || o.Faults != nil; !slices.Contains(o.Faults, kind) {
+				break
+			}
+			if shown == needed {
+				if s.report.Cases = append(s.report.Cases, caseOf(job, kind, o)); s.First {
+					s.stop(errEnough)
+				}
+				return o, nil
+			}
 		}
 	}
-	s.report.Unrepeated++
+	switch s.report.Unrepeated++; {
+	case sometimes:
+		o.Faults, o.Doubt = nil, "a schedule showed "+kind+" only in some of its runs"
+	case n > maxUnrepeated:
+		o.Doubt = often.Doubt
+	}
 	return o, nil
+}
+
+func caseOf(job Job, kind string, o *Outcome) Case {
+	return Case{Schedule: job.Schedule, Phase: job.Phase, Warm: job.Warm, Finding: kind, History: o.History}
 }
 
 // example is a schedule that shows a fault.
@@ -121,8 +145,9 @@ func (s *search) consider(job Job, o *Outcome) {
 func (s *search) shorten() {
 	for i, c := range s.report.Cases {
 		if best, ok := s.shortest[c.Finding]; ok && !s.First && fmt.Sprint(best.job.Schedule) != fmt.Sprint(c.Schedule) {
+			best.job.Warm = c.Warm
 			if o, err := s.Runner.Run(s.whole, best.job); err == nil && o.conclusive() && slices.Contains(o.Faults, c.Finding) {
-				s.report.Cases[i] = Case{Schedule: best.job.Schedule, Phase: best.job.Phase, Finding: c.Finding, History: o.History}
+				s.report.Cases[i] = caseOf(best.job, c.Finding, o)
 			}
 		}
 	}

@@ -26,6 +26,7 @@ type options struct {
 	Subject  stepping.Subject  `json:"subject"`
 	Schedule stepping.Schedule `json:"schedule"`
 	Phase    time.Duration     `json:"phase,omitempty"`
+	Warm     bool              `json:"warm,omitempty"`
 }
 
 func (r *Report) key(c Case) results.Key {
@@ -75,7 +76,7 @@ func (r *Report) saveRun(batch string, c Case, repeat func(string) string) (*res
 		Expect: scenario.Expect{Outcome: scenario.AnyOutcome, OtherLock: true},
 		Search: &results.Search{Answer: r.Answer(), Notes: r.Notes(), Levels: r.Levels, Deviations: c.Depth(), Finding: c.Finding},
 	}
-	m.Options, err = json.Marshal(options{r.Subject, c.Schedule, c.Phase})
+	m.Options, err = json.Marshal(options{r.Subject, c.Schedule, c.Phase, c.Warm})
 	err = errors.Join(err, results.Save(dir, results.ManifestFile, m), results.SaveBytes(dir, results.HistoryFile, c.History))
 	if err = cmp.Or(err, history.Pack(filepath.Join(dir, results.HistoryFile))); err != nil {
 		return nil, err
@@ -84,11 +85,11 @@ func (r *Report) saveRun(batch string, c Case, repeat func(string) string) (*res
 }
 
 // ScheduleOf returns the lock of a saved run, and the job that repeats it. The error is a *results.FileError.
-func ScheduleOf(run *results.Saved) (stepping.Subject, stepping.Job, error) {
+func ScheduleOf(run *results.Saved) (stepping.Subject, Job, error) {
 	var o options
 	err := json.Unmarshal(run.Manifest.Options, &o)
 	if err = cmp.Or(err, check(o.Subject)); err != nil {
 		err = &results.FileError{Path: filepath.Join(run.Dir, results.ManifestFile), Err: fmt.Errorf("options: %w", err)}
 	}
-	return o.Subject, stepping.Job{Schedule: o.Schedule, Trace: true, Phase: o.Phase}, err
+	return o.Subject, Job{Job: stepping.Job{Schedule: o.Schedule, Trace: true, Phase: o.Phase}, Warm: o.Warm}, err
 }

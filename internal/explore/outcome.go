@@ -24,6 +24,8 @@ type Job struct {
 	Goal string `json:"goal,omitempty"`
 	// Leaf leaves out the deviations that would lead to the next level.
 	Leaf bool `json:"leaf,omitempty"`
+	// Warm lets new processes run the default schedule first, so that their connections are open.
+	Warm bool `json:"-"`
 
 	parent time.Duration // the phase of the run that has offered the last deviation
 }
@@ -35,6 +37,7 @@ type Outcome struct {
 	Doubt      string               `json:"doubt,omitempty"`  // why the schedule proves nothing
 	Busy       bool                 `json:"busy,omitempty"`   // the reason is the load of the machine
 	Diverged   bool                 `json:"diverged,omitempty"`
+	Reordered  []stepping.Deviation `json:"-"` // see stepping.Result
 	Next       []stepping.Deviation `json:"next,omitempty"`
 	Deeper     int                  `json:"deeper,omitempty"`     // number of deviations that lead to the next level
 	Situations []string             `json:"situations,omitempty"` // only without deviations
@@ -49,7 +52,7 @@ func Judge(job Job, r *stepping.Result) (*Outcome, error) {
 	if err != nil {
 		return nil, fmt.Errorf("schedule %v: %w", job.Schedule, err)
 	}
-	o := &Outcome{Doubt: cmp.Or(r.Doubt, v.Disturbed), Busy: r.Busy || v.Disturbed != "", Diverged: r.Diverged, Hosts: r.Hosts, Phase: r.Phase}
+	o := &Outcome{Doubt: cmp.Or(r.Doubt, v.Disturbed), Busy: r.Busy || v.Disturbed != "", Diverged: r.Diverged, Reordered: r.Reordered, Hosts: r.Hosts, Phase: r.Phase}
 	for _, f := range v.Findings {
 		if f.ID == job.Goal || job.Goal == "" && f.LibraryFault() {
 			o.Faults, o.Length = append(o.Faults, f.Kind()), cmp.Or(o.Length, lengthUntil(r.History, f.At))

@@ -38,6 +38,8 @@ type Report struct {
 	FirstDiverged string `json:"diverged,omitempty"`
 	// Unrepeated counts findings that new processes did not confirm.
 	Unrepeated int `json:"unrepeated,omitempty"`
+	// Reordered counts schedules whose deviations happened only after another order of the grants.
+	Reordered int `json:"reordered,omitempty"`
 	// Missing says why merged shards are not a whole search.
 	Missing string `json:"missing,omitempty"`
 }
@@ -47,6 +49,7 @@ type Report struct {
 type Case struct {
 	stepping.Schedule
 	Phase   time.Duration `json:"phase,omitempty"` // see stepping.Result
+	Warm    bool          `json:"warm,omitempty"`  // see Job
 	Finding string        `json:"finding,omitempty"`
 	Unclear bool          `json:"unclear,omitempty"`
 	History []byte        `json:"-"`
@@ -151,6 +154,7 @@ func (r *Report) Notes() []string {
 	note(r.Missing != "", r.Missing)
 	note(sum.NotRun > 0 && r.Missing == "" && r.ExitCode() == results.ExitInconclusive, "A verdict needs all schedules with 1 deviation: pass --depth 1 without --for.")
 	note(sum.Diverged > 0, "A schedule diverges if the lock does not repeat its earlier steps, for example because of random pauses, or timers that end together. The first: "+r.FirstDiverged+".")
+	note(r.Reordered > 0, "In "+plural(r.Reordered, "schedule")+", the hosts got the lock in another order than planned.")
 	note(sum.Unclear > 0, "The first unclear schedule: "+r.Doubt+".")
 	note(r.Unrepeated > 0, plural(r.Unrepeated, "finding")+" did not repeat in new processes.")
 	return notes

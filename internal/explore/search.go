@@ -46,14 +46,15 @@ type search struct {
 	kept    queues
 	planned int // schedules of the next level, without the arrivals of late requests
 
-	confirming sync.Mutex // guards shortest, and the cases and Unrepeated of the report
+	confirming sync.Mutex // guards the two maps, and the cases and Unrepeated of the report
 	report     *Report
 	shortest   map[string]example // by kind of fault
+	unrepeated map[string]int     // the same
 }
 
 // Run searches. After an error or an interrupt, the report has what was done until then.
 func (plan Search) Run(ctx context.Context) (*Report, error) {
-	s := &search{Search: plan, whole: ctx, planned: 1, shortest: map[string]example{}}
+	s := &search{Search: plan, whole: ctx, planned: 1, shortest: map[string]example{}, unrepeated: map[string]int{}}
 	s.report = &Report{Subject: s.Subject, Depth: s.Depth, Shard: s.Shard, Started: time.Now()}
 	ctx, s.stop = context.WithCancelCause(ctx)
 	defer s.stop(nil)
@@ -166,6 +167,7 @@ func (s *search) count(l *level, f finished) {
 		s.report.FirstDiverged = cmp.Or(s.report.FirstDiverged, f.schedule.Describe())
 	case !inner:
 		l.Ran++
+		s.report.Reordered += min(len(f.Reordered), 1)
 		l.Faulty += min(len(f.Faults), 1)
 	}
 	if !f.conclusive() || f.Faults != nil {

@@ -97,10 +97,24 @@ func TestAnswers(t *testing.T) {
 		code int
 		says string
 	}{
-		"correct":            {nil, 0, "all 16 schedules with 1 deviation, and in all 56 with 2"},
-		"shallow fault":      {func(j Job, o *Outcome) { fault(at(j, 5), o) }, 1, "all 16 schedules with 1 deviation: 1 showed"},
-		"deep fault":         {func(j Job, o *Outcome) { fault(at(j, 2, 5), o) }, 1, "all 56 with 2: 1 showed"},
-		"only when reused":   {func(j Job, o *Outcome) { fault(at(j, 5) && !j.Trace, o) }, 0, "1 finding did not repeat"},
+		"correct":           {nil, 0, "all 16 schedules with 1 deviation, and in all 56 with 2"},
+		"shallow fault":     {func(j Job, o *Outcome) { fault(at(j, 5), o) }, 1, "all 16 schedules with 1 deviation: 1 showed"},
+		"deep fault":        {func(j Job, o *Outcome) { fault(at(j, 2, 5), o) }, 1, "all 56 with 2: 1 showed"},
+		"only when reused":  {func(j Job, o *Outcome) { fault(at(j, 5) && !j.Trace, o) }, 0, "1 finding did not repeat"},
+		"only when warm":    {func(j Job, o *Outcome) { fault(at(j, 5) && (!j.Trace || j.Warm), o) }, 1, "1 showed"},
+		"often when reused": {func(j Job, o *Outcome) { fault(j.Depth() == 1 && !j.Trace, o) }, 2, "several schedules showed no-grant"},
+		"repeats in another order": {func(j Job, o *Outcome) {
+			if o.Diverged = at(j, 5) && !j.AnyOrder; j.AnyOrder {
+				o.Reordered = j.Deviations
+			}
+		}, 0, "In 1 schedule, the hosts got the lock in another order"},
+		"fault in another order": {func(j Job, o *Outcome) {
+			other := at(j, 5) && (j.AnyOrder || j.Deviations[0].State == 7)
+			o.Diverged = at(j, 5) && !other
+			if fault(other, o); j.AnyOrder {
+				o.Reordered = []stepping.Deviation{{Point: stepping.Point{Nth: 5, State: 7}, Kind: stepping.Switch}}
+			}
+		}, 1, "1 showed"},
 		"once when new":      {func(j Job, o *Outcome) { fault(at(j, 5) && runs.Add(1) <= 2, o) }, 2, "only in some of its runs"},
 		"diverges once":      {func(j Job, o *Outcome) { o.Diverged = at(j, 5) && runs.Add(1) == 1 }, 0, "0 diverged"},
 		"diverges":           {func(j Job, o *Outcome) { o.Diverged = at(j, 5) }, 2, "15 of 16 schedules with 1 deviation, and in 54 with 2"},

@@ -1,6 +1,7 @@
 package servers
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"runtime"
@@ -69,7 +70,7 @@ func (p *Pool) run(ctx context.Context, job explore.Job) (*explore.Outcome, erro
 		l = &lane{stepping.NewLane(p.subject, stage), stage}
 		l.Reuse = !job.Trace
 	}
-	result, err := l.Run(ctx, job.Job)
+	result, err := l.play(ctx, job)
 	if err == nil && l.Reuse && result.Clean && l.stage.schedules < maxUses {
 		p.keep(l)
 	} else {
@@ -84,6 +85,22 @@ func (p *Pool) run(ctx context.Context, job explore.Job) (*explore.Outcome, erro
 		p.mu.Unlock()
 	}
 	return explore.Judge(job, result)
+}
+
+// play runs a schedule, after the default one if the job asks for warm processes.
+func (l *lane) play(ctx context.Context, job explore.Job) (*stepping.Result, error) {
+	if job.Warm {
+		l.Reuse = true
+		r, err := l.Run(ctx, stepping.Job{Schedule: stepping.Schedule{Situation: stepping.Contention}})
+		if l.Reuse = false; err != nil {
+			return nil, err
+		}
+		if !r.Clean {
+			r.Doubt = cmp.Or(r.Doubt, "the default schedule did not end")
+			return r, nil
+		}
+	}
+	return l.Run(ctx, job.Job)
 }
 
 // enter waits for a free processor, because a crowded machine ends leases by itself. It returns a used

@@ -19,6 +19,7 @@ import (
 	"lockchaos/cluster/local"
 	"lockchaos/history"
 	"lockchaos/host"
+	"lockchaos/internal/concurrent"
 	"lockchaos/internal/explore/stepping"
 )
 
@@ -208,16 +209,21 @@ func (s *stage) Pace() {}
 
 func (s *stage) Dial(node int) stepping.Conn { return &conn{stage: s, node: node, login: true} }
 
-func (s *stage) Restart(node int) error {
-	if c := s.controls[node]; c != nil {
-		c.Close()
-		s.controls[node] = nil
+// Restart restarts the nodes side by side, because leases go on meanwhile.
+func (s *stage) Restart(nodes []int) error {
+	for _, node := range nodes {
+		if c := s.controls[node]; c != nil {
+			c.Close()
+			s.controls[node] = nil
+		}
 	}
-	_, err := s.cluster.CrashNode(s.ctx, stepping.NodeNames[node])
-	if err == nil {
-		_, err = s.cluster.StartNode(s.ctx, stepping.NodeNames[node])
-	}
-	return err
+	return concurrent.Each(nodes, func(node int) error {
+		_, err := s.cluster.CrashNode(s.ctx, stepping.NodeNames[node])
+		if err == nil {
+			_, err = s.cluster.StartNode(s.ctx, stepping.NodeNames[node])
+		}
+		return err
+	})
 }
 
 func (s *stage) Record(rec *history.Recorder) (string, error) {

@@ -164,13 +164,15 @@ func (s *stage) Pace() {
 
 func (s *stage) Dial(node int) stepping.Conn { return link{s.connect(nil, node)} }
 
-func (s *stage) Restart(index int) error {
-	n := s.nodes[index]
-	n.Crash()
-	n.Start()
-	s.Pace()
-	n.lock, n.starts = record.Lock{Key: key}, n.starts+1
-	s.put(index, record.Step{How: history.ChangeFound})
+func (s *stage) Restart(nodes []int) error {
+	for _, index := range nodes {
+		n := s.nodes[index]
+		n.Crash()
+		n.Start()
+		s.Pace()
+		n.lock, n.starts = record.Lock{Key: key}, n.starts+1
+		s.put(index, record.Step{How: history.ChangeFound})
+	}
 	return nil
 }
 

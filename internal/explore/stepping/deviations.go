@@ -192,12 +192,14 @@ func (p *play) restart(h *actor, nodes NodeSet) {
 			p.reset(c)
 		}
 	}
+	var indexes []int
 	for node := range p.subject.Nodes {
 		if nodes.has(node) {
-			p.err = cmp.Or(p.err, p.stage.Restart(node))
+			indexes = append(indexes, node)
 			p.forgetScripts(node)
 		}
 	}
+	p.err = cmp.Or(p.err, p.stage.Restart(indexes))
 	p.heal(f)
 	p.yield(h)
 }

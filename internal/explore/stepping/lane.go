@@ -52,6 +52,8 @@ type Job struct {
 	Trace bool `json:"trace,omitempty"`
 	// Phase, if set, is the Result.Phase of a run to repeat.
 	Phase time.Duration `json:"phase,omitempty"`
+	// AnyOrder lets a deviation happen at its point even if the hosts got the lock in another order.
+	AnyOrder bool `json:"-"`
 	// Silent lets an unreachable node ignore new connections. By default it resets them, so that the lock
 	// sees an error at once.
 	Silent bool `json:"-"`
@@ -70,6 +72,8 @@ type Result struct {
 	Phase time.Duration
 	// Diverged is set if the hosts never came to the point of a deviation.
 	Diverged bool
+	// Reordered has the deviations as they happened, if that was only possible with Job.AnyOrder.
+	Reordered []Deviation
 	// Doubt says why the schedule proves nothing, whatever its verdict.
 	Doubt string
 	// Untested says why the schedule proves nothing, unless it shows a fault.

@@ -81,12 +81,31 @@ func (p *play) chooseAt(at Point, list func(offer)) Deviation {
 				p.Next = append(p.Next, Deviation{Point: at, Kind: k, Nodes: nodes})
 			}
 		})
-	} else if d := p.job.Deviations[p.done]; d.Point == at {
+	} else if d := p.job.Deviations[p.done]; p.reaches(at, d) {
 		d.Nodes &= p.all // the schedule may come from a file
 		p.take(d)
 		return d
 	}
 	return Deviation{}
+}
+
+// reaches reports whether the next deviation happens at a point. Random pauses, and timeouts that end
+// with a tick, can change the order of the grants before it.
+func (p *play) reaches(at Point, d Deviation) bool {
+	if d.Point == at {
+		return true
+	}
+	if d.State = at.State; d.Kind == Arrival { // two acts can end at once
+		d.Nth = max(d.Nth, at.Nth)
+	}
+	if d.Point != at || !p.job.AnyOrder {
+		return false
+	}
+	if p.Reordered == nil {
+		p.Reordered = slices.Clone(p.job.Deviations)
+	}
+	p.Reordered[p.done].Point = at
+	return true
 }
 
 // take notes that a deviation happens. Every host must get the lock once more after it.
@@ -239,7 +258,7 @@ func (p *play) arrive() bool {
 		d := Deviation{Point: Point{Host: l.host, At: "late", Nth: p.changes, State: p.state}, Kind: Arrival, Of: l.index}
 		if p.done == len(p.job.Deviations) {
 			p.Next = append(p.Next, d)
-		} else if p.job.Deviations[p.done] == d {
+		} else if next := p.job.Deviations[p.done]; next.Kind == Arrival && next.Of == l.index && p.reaches(d.Point, next) {
 			p.take(d)
 			p.land(l, true)
 			return true

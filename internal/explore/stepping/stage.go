@@ -50,8 +50,8 @@ type Stage interface {
 	Pace()
 	// Dial returns a connection to a node that belongs to no host.
 	Dial(node int) Conn
-	// Restart kills a node, and starts it empty.
-	Restart(node int) error
+	// Restart kills nodes, and starts them empty.
+	Restart(nodes []int) error
 	// Record begins to record an unused lock, and returns its name for the hosts.
 	Record(rec *history.Recorder) (name string, err error)
 	// EndRecord ends the record.
