@@ -164,6 +164,20 @@ func (j *judge) reacquires(l *facts.Lock) {
 	}
 }
 
+// excludes reports whether the lock had no room for g when h got it.
+func (j *judge) excludes(l *facts.Lock, h, g *facts.Grant) bool {
+	if j.r.Permits() == 1 {
+		return !g.Reader() || !h.Reader()
+	}
+	holders := 1
+	for _, o := range l.Grants[:len(l.Grants)-len(grantsAfter(l, h.Returned()))] {
+		if o != g && o != h && o.PromisedAt(h.Returned()) {
+			holders++
+		}
+	}
+	return holders >= j.r.Permits()
+}
+
 // heldBetween returns another grant that held the lock between two operations of g: confirmed, which
 // last started or renewed the lease of g, and e, which renewed that lease again. The other grant must
 // no longer hold the lock when e returns. heldBetween returns nil if there is no such grant, or if the
@@ -181,8 +195,7 @@ func (j *judge) heldBetween(l *facts.Lock, g *facts.Grant, confirmed, e *facts.O
 		if h.Returned() > renewed {
 			break
 		}
-		excludes := j.r.Permits() == 1 && !(g.Reader() && h.Reader())
-		if h != g && excludes && h.Held() && h.Called() > facts.Pos(confirmed.Ret) && !h.PromisedAt(facts.Pos(e.Ret)) {
+		if h != g && j.excludes(l, h, g) && h.Held() && h.Called() > facts.Pos(confirmed.Ret) && !h.PromisedAt(facts.Pos(e.Ret)) {
 			return h
 		}
 	}

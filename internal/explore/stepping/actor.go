@@ -204,6 +204,9 @@ func (p *play) returned(h *actor, r *host.Reply) {
 	if e.Do == history.Release && r.OK && p.can.Permits <= 1 && !p.can.Read { // no lease runs that a stall could end
 		p.stalled = 0
 	}
+	if e.Do == history.Acquire && (p.can.Permits > 1 || p.can.Read || p.can.SeveralKeys) {
+		p.checkAll() // no record shows who holds such a lock, so the other holders must say it now
+	}
 	p.changes++
 	p.advance()
 	if !h.program[h.at-1].brief {

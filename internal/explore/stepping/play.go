@@ -117,6 +117,13 @@ func (p *play) next(asleep bool) *actor {
 	return nil
 }
 
+// checkAll lets each holder say whether it still has the lock.
+func (p *play) checkAll() {
+	for _, h := range p.hosts {
+		h.checkDue = true
+	}
+}
+
 func (h *actor) mustCheck() bool {
 	return h.checkDue && h.grant != 0 && h.op == nil && !h.dead && !h.lost && h.overrun == nil
 }
@@ -204,8 +211,9 @@ func (p *play) advance() { p.progress, p.barren, p.tickEnd = p.progress+1, 0, ti
 func (p *play) nextTick() {
 	p.ticks, p.progress, p.barren, p.tickEnd, p.stalled = p.ticks+1, p.progress+1, p.barren+1, time.Time{}, 0
 	for _, h := range p.hosts {
-		h.checkDue, h.resets = true, 0
+		h.resets = 0
 	}
+	p.checkAll()
 	p.turn = 1 + slices.IndexFunc(p.hosts, func(h *actor) bool { return h.hold != nil || h.overrun != nil })
 	if p.turn == 0 {
 		p.turn = 1 + slices.IndexFunc(p.hosts, func(h *actor) bool { return h.grant != 0 && !h.dead })

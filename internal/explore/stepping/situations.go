@@ -106,6 +106,7 @@ func newSituations(can history.Abilities, hosts int) []situation {
 	rivals := max(permits, hosts-1)
 	times := func(n int, program ...act) [][]act { return slices.Repeat([][]act{program}, n) }
 	share := act{do: history.Acquire, read: true, wait: can.Wait}
+	briefRival := times(1, act{do: history.Acquire, fixed: true, brief: true}, fixed(release))
 	var all []situation
 	add := func(offered bool, name string, programs ...[][]act) {
 		if offered {
@@ -115,8 +116,8 @@ func newSituations(can history.Abilities, hosts int) []situation {
 	add(true, Contention, times(1, acquire, extend, release), times(rivals, acquire, release))
 	add(true, "long-work", times(permits, fixed(acquire), work, extend, work, fixed(release)), times(1, fixed(acquire), fixed(release)))
 	add(true, "many-renewals", times(permits, long(3, keep)...), times(1, keep, fixed(release)))
-	add(true, "brief-rival", times(1, fixed(acquire), extend, fixed(release)), times(permits-1, fixed(acquire), fixed(release)),
-		times(1, act{do: history.Acquire, fixed: true, brief: true}, fixed(release)))
+	add(true, "brief-rival", times(1, fixed(acquire), extend, fixed(release)), times(permits-1, long(2, keep)...), briefRival)
+	add(can.Read, "brief-writer", times(1, fixed(read), extend, fixed(release)), briefRival)
 	add(true, "dead-holder", times(1, fixed(acquire), die), times(permits+1, work, work, acquire, fixed(release)))
 	add(can.Wait, "waiter", times(permits, fixed(acquire), release, patient(keep), fixed(release)), times(1, await, fixed(release), calm(await), fixed(release)))
 	add(can.Wait, "long-wait", times(permits, fixed(acquire), work, fixed(extend), work, fixed(release)), times(1, await, fixed(release)), times(1, fixed(await), fixed(release)))

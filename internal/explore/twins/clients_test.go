@@ -37,6 +37,7 @@ func TestMistakesOfClientsAreFound(t *testing.T) {
 		{handmade{mistake: "only the first renewal is sent", watchdog: true}, 1, can{}, checker.FalseLease, false},
 		{handmade{mistake: "a failed renewal stops all later watchdogs", watchdog: true}, 1, can{}, checker.FalseLease, false},
 		{handmade{mistake: "a late renewal stops the next watchdog", watchdog: true}, 1, can{}, checker.FalseLease, true},
+		{handmade{mistake: "a stuck watchdog reports no loss", watchdog: true}, 1, can{SeveralKeys: true}, checker.DoubleGrant, true},
 		{handmade{mistake: "a waiter gets no watchdog", watchdog: true}, 1, can{Wait: true}, checker.FalseLease, false},
 		{handmade{mistake: "an inner release stops the watchdog", watchdog: true}, 1, can{Reentry: true}, checker.FalseLease, true},
 	} {
@@ -222,8 +223,12 @@ func (h *handmadeGrant) watch(ctx context.Context, expiry *time.Timer) {
 	dead := h.failed.Load() && h.has("a failed renewal stops") || h.waited && h.has("a waiter gets no")
 	h.current.Store(h)
 	for time.Sleep(h.TTL / 3); !dead && !h.stopped.Load(); time.Sleep(h.TTL / 3) {
+		blind := h.has("a stuck watchdog") && expiry.Stop()
 		until, err := h.extend(ctx)
-		if err != nil || !expiry.Stop() {
+		if blind && err != nil {
+			expiry.Reset(0)
+		}
+		if err != nil || !blind && !expiry.Stop() {
 			h.failed.Store(true)
 			if h.has("a late renewal") {
 				h.current.Load().stopped.Store(true)

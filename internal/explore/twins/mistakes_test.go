@@ -31,6 +31,7 @@ func TestMistakesAreFound(t *testing.T) {
 		{"semaphore", "take", "held >= 2", "held >= 1", checker.Lockout},
 		{"semaphore", "take", "< now", "< 0", checker.Wedge},
 		{"semaphore", "extend", ifField, "", checker.DoubleGrant},
+		{"semaphore", "extend", ifField, "if held >= 2 then " + ifField + " end ", checker.SilentReacquire},
 		{"semaphore", "extend", hold, "return 1", checker.EarlyLoss},
 		{"semaphore", "release", "'HDEL', key, me", "'DEL', key", checker.EarlyLoss},
 		{"semaphore", "release", "'HDEL'", "'HEXISTS'", checker.Lockout},
@@ -45,6 +46,7 @@ func TestMistakesAreFound(t *testing.T) {
 		{"readers", "take", renew, "return held and 1 or call('PEXPIRE', key, ttl)", checker.EarlyLoss},
 		{"readers", "take", "held .. mode ~= 'readread'", "true", checker.Lockout},
 		{"readers", "take", "then return 0 end", writerFirst, checker.Wedge},
+		{"readers", "extend", ifField, "if mode == 'read' and call('HSETNX', key, 'mode', mode) == 1 then call('HSET', key, me, 1) end " + ifField, checker.SilentReacquire},
 		{"readers", "release", "> 1", "> 9", checker.DoubleGrant},
 	} {
 		d := named(m.design)
