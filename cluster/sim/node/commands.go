@@ -51,7 +51,7 @@ func lookupCommand(name string) *command {
 
 func init() {
 	commandTable = map[string]*command{}
-	for _, list := range [][]*command{stringCommands, conditionCommands, expiryCommands, hashCommands, fieldExpiryCommands, listCommands, serverCommands, scriptCommands(), sessionCommands()} {
+	for _, list := range [][]*command{stringCommands, conditionCommands, expiryCommands, hashCommands, fieldExpiryCommands, listCommands, setCommands, sortedSetCommands, serverCommands, scriptCommands(), sessionCommands()} {
 		for _, c := range list {
 			c.write = rediscmd.Named(c.name).Action.Writes()
 			commandTable[c.name] = c
@@ -66,8 +66,7 @@ func parsed(run func(n *Node, argv []string, c rediscmd.Command) any) func(*Node
 	return func(n *Node, argv []string) any {
 		c := rediscmd.Parse(argv)
 		if c.Unclear || c.If == rediscmd.IfDigest || c.If == rediscmd.IfNotDigest {
-			n.session.unknown = "the options of " + argv[0]
-			return errSyntax
+			return n.unsupported(argv)
 		}
 		return run(n, argv, c)
 	}

@@ -182,7 +182,7 @@ func anys(list []string) []any { return bulks(list) }
 func dump(n *Node) string {
 	var out []string
 	for key, e := range n.keys {
-		s := fmt.Sprintf("%q %s %q %q %d", key, kindNames[e.kind], e.str, e.list, e.expire)
+		s := fmt.Sprintf("%q %s %q %q %v %d", key, kindNames[e.kind], e.str, e.list, e.sorted, e.expire)
 		if e.hash != nil {
 			s += fmt.Sprintf(" %#v", e.hash.fields)
 		}
@@ -206,6 +206,10 @@ func alike(args []string, sim, redis any) bool {
 	case "info":
 		_, isText := redis.(string)
 		return isText == reflect.DeepEqual(reflect.TypeOf(sim), reflect.TypeOf("")) // both are texts, or both are errors
+	case "smembers":
+		a, _ := sim.([]any)
+		b, is := redis.([]any)
+		return is && len(a) == len(b) && !slices.ContainsFunc(b, func(m any) bool { return !slices.Contains(a, m) })
 	case "time":
 		return alikeTimes(sim, redis)
 	}

@@ -1,5 +1,5 @@
-// Package node simulates one Redis node in virtual time. A node stores strings, hashes and lists,
-// and runs Lua scripts. Keys expire by the node's own clock. It behaves like Redis 7.0.15. A
+// Package node simulates one Redis node in virtual time. A node stores strings, hashes, lists, sets
+// and sorted sets, and runs Lua scripts. Keys expire by the node's own clock. It behaves like Redis 7.0.15. A
 // differential test checks this: it sends the same random commands and scripts to a node and to a
 // real redis-server, and compares all replies, including errors.
 //
@@ -13,7 +13,7 @@
 //
 // # How it works
 //
-//	Run ► command table ─► strings, hashes, lists, expiry, server
+//	Run ► command table ─► strings, collections, expiry, server
 //	         │                      │
 //	         └► EVAL ─► script ─────┘   find, edit, put, drop, delete: the only
 //	                    (gopher-lua)    access to the keyspace; they expire keys, and

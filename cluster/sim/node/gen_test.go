@@ -49,7 +49,9 @@ func (g *generator) steps() []step {
 		return []step{{args: []string{"SET", g.key(), g.value(), "PX", "1"}, pause: true}}
 	case r < 6:
 		return g.onReplica()
-	case r < 260:
+	case r < 40:
+		return g.collectionSteps()
+	case r < 290:
 		return []step{{args: g.script()}}
 	}
 	args := g.command()
@@ -251,7 +253,7 @@ func (g *generator) hashCommand() []string {
 	case 5:
 		return []string{g.pick("HGET", "HEXISTS"), key, g.field()}
 	}
-	return []string{g.pick("HGETALL", "HLEN"), key}
+	return []string{g.pick("HGETALL", "HLEN", "HKEYS", "HVALS"), key}
 }
 
 func (g *generator) otherCommand() []string {

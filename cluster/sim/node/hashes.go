@@ -3,6 +3,7 @@ package node
 import (
 	"slices"
 	"strconv"
+	"strings"
 )
 
 var hashCommands = []*command{
@@ -11,6 +12,8 @@ var hashCommands = []*command{
 	{name: "hget", arity: 3, run: doHGet},
 	{name: "hmget", arity: -3, run: doHMGet},
 	{name: "hgetall", arity: 2, run: doHGetAll},
+	{name: "hkeys", arity: 2, run: doHGetAll},
+	{name: "hvals", arity: 2, run: doHGetAll},
 	{name: "hexists", arity: 3, run: doHExists},
 	{name: "hlen", arity: 2, run: doHLen},
 	{name: "hdel", arity: -3, run: doHDel},
@@ -120,6 +123,7 @@ func doHMGet(n *Node, argv []string) any {
 	return out
 }
 
+// doHGetAll runs HGETALL, HKEYS and HVALS.
 func doHGetAll(n *Node, argv []string) any {
 	h, failed := n.hashOf(argv[1])
 	if failed != nil {
@@ -128,7 +132,12 @@ func doHGetAll(n *Node, argv []string) any {
 	out := []any{}
 	if h != nil {
 		for _, f := range h.fields {
-			out = append(out, f.name, f.value)
+			if !strings.EqualFold(argv[0], "hvals") {
+				out = append(out, f.name)
+			}
+			if !strings.EqualFold(argv[0], "hkeys") {
+				out = append(out, f.value)
+			}
 		}
 	}
 	return out

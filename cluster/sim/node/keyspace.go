@@ -15,9 +15,11 @@ const (
 	aString kind = iota
 	aHash
 	aList
+	aSet
+	aSortedSet
 )
 
-var kindNames = [...]resp.Status{aString: "string", aHash: "hash", aList: "list"}
+var kindNames = [...]resp.Status{aString: "string", aHash: "hash", aList: "list", aSet: "set", aSortedSet: "zset"}
 
 // entry is one key's value with its expiry.
 type entry struct {
@@ -25,7 +27,8 @@ type entry struct {
 	str    string
 	hash   *hash
 	list   []string // clones share the list, so it may only be appended to
-	expire int64    // in milliseconds of the node's clock; 0 for none
+	sorted sorted
+	expire int64 // in milliseconds of the node's clock; 0 for none
 }
 
 func (e *entry) clone() *entry {
@@ -54,12 +57,13 @@ func (n *Node) find(key string) *entry {
 }
 
 // Peek returns a string or the owner in a hash, even if the key has expired. until is the last
-// millisecond before it expires, or 0 if it never expires. Peek changes nothing.
+// millisecond before it expires, or 0 if it never expires. Peek changes nothing. A list or a set names no
+// owner, so it counts as absent.
 func (n *Node) Peek(key string) (value string, until int64, ok bool) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	e := n.keys[key]
-	if e == nil {
+	if e == nil || e.kind != aString && e.kind != aHash {
 		return "", 0, false
 	}
 	if e.kind != aHash {
