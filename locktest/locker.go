@@ -50,7 +50,10 @@ func (l *locker) AcquireAs(ctx context.Context, ask locks.Ask) (*locks.Grant, er
 	if err != nil {
 		return nil, err
 	}
-	g := locks.NewGrant(since.Add(ttl), h.extend, h.Leave)
+	g := locks.NewGrant(h.leaseEnd(since), h.extend, h.Leave)
+	if w, ok := h.lock.(Watchdog); ok {
+		g.Lost = w.Lost()
+	}
 	g.Nested = h
 	return g, nil
 }
@@ -92,7 +95,15 @@ func (h *held) extend(ctx context.Context) (time.Time, error) {
 	if err := e.Extend(ctx); err != nil {
 		return time.Time{}, &locks.Error{Kind: locks.ErrLost, Cause: err}
 	}
-	return start.Add(h.ttl), nil
+	return h.leaseEnd(start), nil
+}
+
+// leaseEnd returns the end of a lease that began at start. It is zero for a Watchdog, whose lease moves on.
+func (h *held) leaseEnd(start time.Time) time.Time {
+	if _, ok := h.lock.(Watchdog); ok {
+		return time.Time{}
+	}
+	return start.Add(h.ttl)
 }
 
 func (h *held) Reenter(ctx context.Context) error {

@@ -58,6 +58,13 @@ type Extender interface {
 	Extend(ctx context.Context) error
 }
 
+// Watchdog is a Lock that renews itself in the background. Its holder may work for longer than a TTL.
+type Watchdog interface {
+	// Lost returns a channel that is closed when the holder must stop. It is called after the acquire.
+	// The library must close the channel before the lease ends, even while a renewal hangs.
+	Lost() <-chan struct{}
+}
+
 // Open returns a new Lock. It is called for each acquire.
 type Open func(c *redis.Client, key string, ttl time.Duration) Lock
 
