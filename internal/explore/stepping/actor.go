@@ -204,7 +204,7 @@ func (p *play) returned(h *actor, r *host.Reply) {
 	if e.Do == history.Release && r.OK && p.can.Permits <= 1 && !p.can.Read { // no lease runs that a stall could end
 		p.stalled = 0
 	}
-	if e.Do == history.Acquire && (p.can.Permits > 1 || p.can.Read || p.can.SeveralKeys) {
+	if e.Do == history.Acquire && !observed(p.can) {
 		p.checkAll() // no record shows who holds such a lock, so the other holders must say it now
 	}
 	p.changes++

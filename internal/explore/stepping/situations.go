@@ -114,7 +114,7 @@ func newSituations(can history.Abilities, hosts int) []situation {
 		}
 	}
 	add(true, Contention, times(1, acquire, extend, release), times(rivals, acquire, release))
-	add(true, "long-work", times(permits, fixed(acquire), work, extend, work, fixed(release)), times(1, fixed(acquire), fixed(release)))
+	add(true, "long-work", times(1, fixed(acquire), work, extend, work, fixed(release)), times(permits-1, long(2, keep)...), times(1, fixed(acquire), fixed(release)))
 	add(true, "many-renewals", times(permits, long(3, keep)...), times(1, keep, fixed(release)))
 	add(true, "brief-rival", times(1, fixed(acquire), extend, fixed(release)), times(permits-1, long(2, keep)...), briefRival)
 	add(can.Read, "brief-writer", times(1, fixed(read), extend, fixed(release)), briefRival)
@@ -134,10 +134,10 @@ func newSituations(can history.Abilities, hosts int) []situation {
 	add(can.Read && can.Wait, "waiting-writer", times(1, fixed(read), release), times(1, await, fixed(release)))
 	add(can.Read && can.Reentry, "reader-reentry", times(1, long(1, calm(read), fixed(reenter), fixed(leave))...), times(1, calm(read), fixed(release)), times(1, keep, fixed(release)))
 	add(can.Read, "two-readers", times(1, keep, fixed(release), work, work, work), times(2, long(2, calm(share))...))
-	add(can.Read, "long-read", times(1, long(2, fixed(read))...), times(1, keep, fixed(release)))
+	add(can.Read, "long-read", times(1, long(1, fixed(read), work, extend)...), times(1, keep, fixed(release)))
 	add(can.Read, "late-reader", times(1, fixed(read), work, work, fixed(release)), times(1, work, fixed(read), work, fixed(release)), times(1, fixed(acquire), fixed(release)))
 	add(permits > 1, "late-holder", times(1, keep, work, work, fixed(release)), times(1, work, keep, work, fixed(release)), times(permits-1, work, work, keep, fixed(release)))
 	add(can.TTL, "short-lease", times(1, act{do: history.Acquire, read: can.Read, fixed: true}, work, fixed(release)),
 		times(1, act{do: history.Acquire, read: can.Read, short: true, fixed: true}, die), times(permits, fixed(acquire), work, fixed(release)))
-	return append(all, mixed(can)...)
+	return slices.Concat(all, silences(can), mixed(can))
 }

@@ -27,6 +27,8 @@ type design struct {
 	look string
 	// unchecked is set if the client passes on a grant whose lease is over.
 	unchecked bool
+	// hidesErrors is the mode, if any, whose extend takes the reply OOM for a success.
+	hidesErrors string
 }
 
 const (
@@ -70,6 +72,7 @@ var designs = []design{
 	{name: "padded", take: "ttl = ttl * 1.5 " + setNX, extend: "ttl = ttl * 1.5 " + ifOwner + renew, release: ifOwner + remove},
 	semaphore("lease-in-field", history.Abilities{}),
 	semaphore("semaphore", history.Abilities{Permits: 2, Wait: true, TTL: true}),
+	sortedSemaphore, counterSemaphore, timedReaders,
 	counting("reentrant", history.Abilities{Reentry: true}),
 	counting("unobserved", history.Abilities{Reentry: true, SeveralKeys: true, Wait: true}),
 	{
@@ -111,7 +114,7 @@ func (c client) AcquireAs(ctx context.Context, ask locks.Ask) (*locks.Grant, err
 		case err == nil && !c.unchecked && !time.Now().Before(until):
 			return nil, &locks.Error{Kind: locks.ErrTooLate}
 		case err == nil:
-			g := locks.NewGrant(until, func(ctx context.Context) (time.Time, error) { return h.run(ctx, c.extend, locks.ErrLost) }, h.Leave)
+			g := locks.NewGrant(until, h.renew, h.Leave)
 			g.Owner, g.Nested = h.owner, h
 			return g, nil
 		case !errors.Is(err, locks.ErrRefused) || !time.Now().Before(deadline):
@@ -152,6 +155,14 @@ func (h *holder) run(ctx context.Context, script string, no error) (time.Time, e
 	}
 	h.owner = owner
 	return now.Add(h.ttl), nil
+}
+
+func (h *holder) renew(ctx context.Context) (time.Time, error) {
+	until, err := h.run(ctx, h.extend, locks.ErrLost)
+	if h.hidesErrors == h.mode && strings.Contains(fmt.Sprint(err), "OOM") {
+		return until.Add(h.ttl), nil
+	}
+	return until, err
 }
 
 func (h *holder) Reenter(ctx context.Context) error {
