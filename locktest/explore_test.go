@@ -48,16 +48,44 @@ func (l getThenDel) Release(ctx context.Context) error {
 }
 
 func TestExploreWrongLock(t *testing.T) {
+	expectBroken(t, func(c *redis.Client, key string, ttl time.Duration) locktest.Lock {
+		return getThenDel{redlock([]*redis.Client{c}, key, ttl).(mutex), c}
+	}, "BROKEN with 1 deviation (foreign-release)", "DEL lock → 1 ← here", "repeat: go test", "report.html")
+}
+
+// mintsFirst takes its token before the lock, so a slow host gets the lock with an old token.
+type mintsFirst struct {
+	locktest.Lock
+	c     *redis.Client
+	key   string
+	token int64
+}
+
+func (l *mintsFirst) Acquire(ctx context.Context) (err error) {
+	if l.token, err = l.c.Incr(ctx, l.key+":token").Result(); err != nil {
+		return err
+	}
+	return l.Lock.Acquire(ctx)
+}
+
+func (l *mintsFirst) Token() int64 { return l.token }
+
+func TestExploreTokens(t *testing.T) {
+	expectBroken(t, func(c *redis.Client, key string, ttl time.Duration) locktest.Lock {
+		return &mintsFirst{Lock: redlock([]*redis.Client{c}, key, ttl), c: c, key: key}
+	}, "(token-regression")
+}
+
+// expectBroken explores a lock in a child process, whose test must fail with these words.
+func expectBroken(t *testing.T, open locktest.Open, words ...string) {
 	if os.Getenv(wrong) != "" {
-		locktest.Explore(t, locktest.Redis(1), func(c *redis.Client, key string, ttl time.Duration) locktest.Lock {
-			return getThenDel{redlock([]*redis.Client{c}, key, ttl).(mutex), c}
-		})
+		locktest.Explore(t, locktest.Redis(1), open)
 		return
 	}
-	cmd := exec.CommandContext(t.Context(), os.Args[0], "-test.run", "^TestExploreWrongLock$")
+	cmd := exec.CommandContext(t.Context(), os.Args[0], "-test.run", "^"+t.Name()+"$")
 	cmd.Env = append(os.Environ(), wrong+"=1", "TMPDIR="+t.TempDir())
 	out, _ := cmd.CombinedOutput()
-	for _, want := range []string{"--- FAIL", "BROKEN with 1 deviation (foreign-release)", "DEL lock → 1 ← here", "repeat: go test", "report.html"} {
+	for _, want := range append(words, "--- FAIL") {
 		if !strings.Contains(strings.Join(strings.Fields(string(out)), " "), want) {
 			t.Errorf("%q is missing in:\n%s", want, out)
 		}

@@ -54,6 +54,9 @@ func (l *locker) AcquireAs(ctx context.Context, ask locks.Ask) (*locks.Grant, er
 	if w, ok := h.lock.(Watchdog); ok {
 		g.Lost = w.Lost()
 	}
+	if f, ok := h.lock.(Fencer); ok {
+		g.Token = f.Token()
+	}
 	g.Nested = h
 	return g, nil
 }

@@ -65,6 +65,12 @@ type Watchdog interface {
 	Lost() <-chan struct{}
 }
 
+// Fencer is a Lock with fencing tokens. Each grant must have a higher token than the one before.
+type Fencer interface {
+	// Token is called after the acquire.
+	Token() int64
+}
+
 // Open returns a new Lock. It is called for each acquire.
 type Open func(c *redis.Client, key string, ttl time.Duration) Lock
 

@@ -4,9 +4,6 @@ import (
 	"context"
 	"crypto/rand"
 	"errors"
-	"os"
-	"os/exec"
-	"strings"
 	"testing"
 	"time"
 
@@ -80,13 +77,5 @@ func TestWatchdog(t *testing.T) {
 }
 
 func TestLazyWatchdog(t *testing.T) {
-	if os.Getenv(wrong) != "" {
-		locktest.Explore(t, locktest.Redis(1), openGuarded(true))
-		return
-	}
-	cmd := exec.CommandContext(t.Context(), os.Args[0], "-test.run", "^TestLazyWatchdog$")
-	cmd.Env = append(os.Environ(), wrong+"=1", "TMPDIR="+t.TempDir())
-	if out, _ := cmd.CombinedOutput(); !strings.Contains(string(out), "BROKEN with 0 deviations (false-lease)") {
-		t.Errorf("the fault is missing in:\n%s", out)
-	}
+	expectBroken(t, openGuarded(true), "BROKEN with 0 deviations (false-lease)")
 }
