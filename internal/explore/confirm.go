@@ -11,12 +11,15 @@ import (
 	"lockchaos/scenario"
 )
 
-// attempts is how often a schedule may run until it is conclusive.
+const maxAttempts = 5
+
+// attempts is how often a schedule may run until it is conclusive. In the simulation, only a diverged one
+// runs again, because the lock may pause for a random time.
 func (s Search) attempts() int {
 	if s.Subject.World == scenario.Simulation {
 		return 1
 	}
-	return 5
+	return maxAttempts
 }
 
 // Conclude runs one job, and repeats it a few times while it diverges or is unclear. A job with a trace
@@ -24,7 +27,7 @@ func (s Search) attempts() int {
 func (s Search) Conclude(ctx context.Context, job Job) (o *Outcome, err error) {
 	const busyAttempts = 8
 	exact := job.Trace
-	for failed, busy := 0, 0; failed < s.attempts() && busy < busyAttempts; {
+	for failed, busy := 0, 0; (failed < s.attempts() || o.Diverged && failed < maxAttempts) && busy < busyAttempts; {
 		job.AnyOrder = !exact && failed >= 2
 		job.Trace = exact || failed >= 3 // a used process may be the reason
 		switch o, err = s.Runner.Run(ctx, job); {

@@ -37,7 +37,7 @@ type Outcome struct {
 	Doubt      string               `json:"doubt,omitempty"`  // why the schedule proves nothing
 	Busy       bool                 `json:"busy,omitempty"`   // the reason is the load of the machine
 	Diverged   bool                 `json:"diverged,omitempty"`
-	Reordered  []stepping.Deviation `json:"-"` // see stepping.Result
+	Reordered  []stepping.Deviation `json:"reordered,omitempty"` // see stepping.Result
 	Next       []stepping.Deviation `json:"next,omitempty"`
 	Deeper     int                  `json:"deeper,omitempty"`     // number of deviations that lead to the next level
 	Situations []string             `json:"situations,omitempty"` // only without deviations

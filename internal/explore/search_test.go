@@ -12,6 +12,7 @@ import (
 
 	"lockchaos/internal/explore/stepping"
 	"lockchaos/results"
+	"lockchaos/scenario"
 )
 
 // tree is a lock with two situations of eight points. Its function may change each outcome.
@@ -81,6 +82,14 @@ func TestRecoveryGoesFirst(t *testing.T) {
 	}
 	if first := slices.Sorted(slices.Values(second[:2])); !slices.Equal(first, []string{"5 6", "5 7"}) || strings.HasPrefix(second[2], "5") && strings.HasPrefix(second[3], "5") {
 		t.Errorf("the order is %q", second)
+	}
+}
+
+// A simulated lock can pause for a random time, too.
+func TestSimulationAcceptsAnotherOrder(t *testing.T) {
+	lock := tree(func(j Job, o *Outcome) { o.Diverged = at(j, 5) && !j.AnyOrder })
+	if r, _ := (Search{Subject: stepping.Subject{World: scenario.Simulation}, Runner: lock, Depth: 1}).Run(t.Context()); r.ExitCode() != 0 {
+		t.Error(r.Answer())
 	}
 }
 

@@ -49,6 +49,7 @@ type course struct {
 	asleep    bool // it waits for another host, so all others go first
 	slept     bool
 	wasHeld   bool
+	woken     bool      // see command
 	refused   int       // commands to unreachable nodes
 	lastShape string    // of its last command
 	patience  time.Time // when a silent host counts as asleep
@@ -104,6 +105,9 @@ func (p *play) call(h *actor, a act) {
 	}
 	if a.short {
 		e.TTL = p.subject.TTL / 4
+	}
+	for _, o := range p.hosts {
+		o.woken = o.woken || a.do == history.Release && o.op != nil && o.op.Wait > 0
 	}
 	p.rec.Put(&e)
 	h.op, h.course = &e, course{}

@@ -21,6 +21,7 @@ type command struct {
 	sent   int64   // the last event before the host sent it
 	op     int64   // the operation of its host at that time; 0 in the background
 	ours   bool    // it names the lock
+	woken  bool    // its host waits, and another host has begun a release since the call
 	seen   bool    // it has been counted at a point
 }
 

@@ -53,7 +53,7 @@ type Job struct {
 	// Phase, if set, is the Result.Phase of a run to repeat.
 	Phase time.Duration `json:"phase,omitempty"`
 	// AnyOrder lets a deviation happen at its point even if the hosts got the lock in another order.
-	AnyOrder bool `json:"-"`
+	AnyOrder bool `json:"any_order,omitempty"`
 	// Silent lets an unreachable node ignore new connections. By default it resets them, so that the lock
 	// sees an error at once.
 	Silent bool `json:"-"`

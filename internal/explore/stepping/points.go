@@ -6,7 +6,8 @@ import (
 	"lockchaos/history"
 )
 
-// Loops have no end, so only their first rounds have points.
+// Loops have no end, so only their first rounds have points. For a waiter, the rounds start anew with the
+// first release of another host, because its next try can succeed.
 const (
 	maxRepeats = 2 // of one command in an operation, or in the background of a grant
 	maxTries   = 3 // of one acquire
@@ -16,6 +17,7 @@ const (
 type count struct {
 	act, try, node int
 	shape          string
+	woken          bool
 	n              int
 }
 
@@ -26,7 +28,7 @@ func (h *actor) place(c *connection) count {
 	if m := c.queue[0]; m.op == 0 {
 		return count{act: h.gotAt, try: background, node: c.node, shape: m.shape()}
 	}
-	return count{act: h.at, try: h.tries, node: c.node, shape: c.queue[0].shape()}
+	return count{act: h.at, try: h.tries, node: c.node, shape: c.queue[0].shape(), woken: c.queue[0].woken}
 }
 
 func (h *actor) counter(at count) *int {

@@ -82,7 +82,7 @@ func (p *play) receive(in *Input) {
 			p.note(c, h.opID(), "(gets a message)", replyText(in.Push))
 		}
 	default:
-		m := &command{words: in.Command, name: strings.ToUpper(in.Command[0]), op: h.opID()}
+		m := &command{words: in.Command, name: strings.ToUpper(in.Command[0]), op: h.opID(), woken: h.woken}
 		if p.rec != nil {
 			m.sent, _ = p.rec.Last()
 			m.ours = p.concerns(h, m)

@@ -27,6 +27,8 @@ type design struct {
 	look string
 	// unchecked is set if the client passes on a grant whose lease is over.
 	unchecked bool
+	// eager is set if a waiter tries twice at once, as after a SUBSCRIBE. It does not check its grant.
+	eager bool
 	// hidesErrors is the mode, if any, whose extend takes the reply OOM for a success.
 	hidesErrors string
 }
@@ -108,10 +110,13 @@ func (c client) AcquireAs(ctx context.Context, ask locks.Ask) (*locks.Grant, err
 	if ask.Read {
 		h.mode = history.ModeRead
 	}
-	for deadline := time.Now().Add(ask.Wait); ; time.Sleep(c.TTL / 7) {
+	for deadline, waited := time.Now().Add(ask.Wait), false; ; time.Sleep(c.TTL / 7) {
 		until, err := h.take(ctx)
+		if c.eager && ask.Wait > 0 && !waited && errors.Is(err, locks.ErrRefused) {
+			until, err = h.take(ctx)
+		}
 		switch {
-		case err == nil && !c.unchecked && !time.Now().Before(until):
+		case err == nil && !c.unchecked && !(c.eager && waited) && !time.Now().Before(until):
 			return nil, &locks.Error{Kind: locks.ErrTooLate}
 		case err == nil:
 			g := locks.NewGrant(until, h.renew, h.Leave)
@@ -120,6 +125,7 @@ func (c client) AcquireAs(ctx context.Context, ask locks.Ask) (*locks.Grant, err
 		case !errors.Is(err, locks.ErrRefused) || !time.Now().Before(deadline):
 			return nil, err
 		}
+		waited = true
 	}
 }
 

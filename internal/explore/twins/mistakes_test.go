@@ -66,6 +66,13 @@ func TestExpiredGrantIsFound(t *testing.T) {
 	}
 }
 
+// The try that ends a wait gets deviations, even if it is not one of the first two.
+func TestExpiredGrantOfWaiterIsFound(t *testing.T) {
+	d := named("polling")
+	d.name, d.eager = "eager", true
+	expectFault(t, d.system(), checker.FalseLease)
+}
+
 // expectFault tries the schedules with one deviation. If want is empty, the lock must pass.
 func expectFault(t *testing.T, system locks.System, want string) {
 	t.Helper()
