@@ -25,7 +25,11 @@ func silences(can history.Abilities) (all []situation) {
 		all = append(all, situation{name, slices.Concat(programs, rivals)})
 	}
 	add("all-dead", idleTicks, slices.Repeat([][]act{{keep, die}}, min(permits, 2))...)
+	add("late-release", leaseTicks+1, []act{keep, work, work, fixed(release), die})
 	renewals := slices.Repeat([]act{fixed(extend)}, 4)
+	if can.Reentry {
+		renewals = append(renewals, fixed(reenter), fixed(reenter), fixed(reenter))
+	}
 	add("dead-renewer", leaseTicks, slices.Concat([]act{keep}, renewals, []act{die}))
 	if can.Read {
 		add("dead-reader", leaseTicks, slices.Concat([]act{share}, renewals, []act{die}), slices.Repeat([]act{share, fixed(release)}, 2))

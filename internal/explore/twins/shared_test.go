@@ -53,6 +53,7 @@ func TestMistakesBeforeSilenceAreFound(t *testing.T) {
 		{"a release takes the earliest deadline", timedReaders, "release", "-1, -1", "0, 0", checker.DoubleGrant},
 		{"the deadlines expire before the counter", counterSemaphore, "take extend", "me) return 1", "me) return call('PEXPIRE', key, 2 * ttl)", checker.Wedge},
 		{"only one permit comes back", counterSemaphore, "take", "call('ZREMRANGEBYSCORE', key, 0, now - 1)", "math.min(1, call('ZREMRANGEBYSCORE', key, 0, now - 1))", checker.Lockout},
+		{"an expired permit is not returned", counterSemaphore, "release", "if call", clock + "if tonumber(call('ZSCORE', key, me) or now) < now then return call('ZREM', key, me) end if call", checker.Lockout},
 		{"extends of a permit pile up", counterSemaphore, "extend", "now + ttl", piled, checker.Lockout},
 		{"extends of a reader pile up", timedReaders, "extend", addDeadline, "local to = mode == 'read' and " + piled + " or now + ttl call('ZADD', key, to, me) return call('PEXPIREAT', key, to)", checker.Lockout},
 	} {
