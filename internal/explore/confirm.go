@@ -25,7 +25,10 @@ func (s Search) attempts() int {
 // Conclude runs one job, and repeats it a few times while it diverges or is unclear. A job with a trace
 // repeats a known run, so it must keep the order of its grants.
 func (s Search) Conclude(ctx context.Context, job Job) (o *Outcome, err error) {
-	const busyAttempts = 8
+	busyAttempts := 8
+	if job.canWait && !job.Trace {
+		busyAttempts = 2
+	}
 	exact := job.Trace
 	for failed, busy := 0, 0; (failed < s.attempts() || o.Diverged && failed < maxAttempts) && busy < busyAttempts; {
 		job.AnyOrder = !exact && failed >= 2
@@ -51,7 +54,7 @@ func (s *search) try(ctx context.Context, job Job) (*Outcome, error) {
 		return nil, errEnough
 	}
 	o, err := s.Conclude(ctx, job)
-	if err != nil || o.Faults == nil && o.Doubt == "" && !example {
+	if err != nil || o.Busy && job.canWait || o.Faults == nil && o.Doubt == "" && !example {
 		return o, err
 	}
 	s.confirming.Lock()

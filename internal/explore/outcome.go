@@ -27,7 +27,8 @@ type Job struct {
 	// Warm lets new processes run the default schedule first, so that their connections are open.
 	Warm bool `json:"-"`
 
-	parent time.Duration // the phase of the run that has offered the last deviation
+	canWait bool          // if the machine is too busy, the schedule runs again at the end of its level
+	parent  time.Duration // the phase of the run that has offered the last deviation
 }
 
 // Outcome is a judged schedule.

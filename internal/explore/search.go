@@ -86,10 +86,11 @@ type level struct {
 	recoveries    recoveries
 	deeper        int // schedules of the next level
 	cutShort      bool
+	busy          []finished // they run again when the rest is done, one at a time
 }
 
 type finished struct {
-	schedule stepping.Schedule
+	job Job
 	*Outcome
 	err error
 }
@@ -104,6 +105,10 @@ func (s *search) level(ctx context.Context, depth int) {
 	for running := 0; ; running-- {
 		for running < max(s.Jobs, 1) && !l.cutShort {
 			job, ok := l.pop()
+			if job.canWait = true; !ok && running == 0 && len(l.busy) > 0 && ctx.Err() == nil {
+				job, ok, l.busy = l.busy[0].job, true, l.busy[1:]
+				job.canWait = false
+			}
 			if l.cutShort = ok && ctx.Err() != nil; !ok || l.cutShort {
 				break
 			}
@@ -111,7 +116,7 @@ func (s *search) level(ctx context.Context, depth int) {
 			job.Goal, job.Leaf = s.Goal, depth > 0 && job.Depth() == depth && (depth == s.Depth || l.deeper > room)
 			go func() {
 				o, err := s.try(ctx, job)
-				done <- finished{job.Schedule, o, err}
+				done <- finished{job, o, err}
 			}()
 		}
 		if running == 0 {
@@ -120,6 +125,8 @@ func (s *search) level(ctx context.Context, depth int) {
 		if f := <-done; f.err != nil {
 			l.cutShort = true
 			s.stop(f.err)
+		} else if f.Busy && f.job.canWait {
+			l.busy = append(l.busy, f)
 		} else {
 			s.count(l, f)
 		}
@@ -129,6 +136,9 @@ func (s *search) level(ctx context.Context, depth int) {
 		if l.estimate(); s.Progress != nil {
 			s.Progress(depth, l.Level)
 		}
+	}
+	for _, f := range l.busy {
+		s.count(l, f)
 	}
 	l.estimate()
 	if l.NotRun = max(l.NotRun, 1); !l.cutShort {
@@ -148,9 +158,9 @@ func (l *level) estimate() {
 
 // count adds a schedule to its level, and plans those that follow from it.
 func (s *search) count(l *level, f finished) {
-	ds, inner := f.schedule.Deviations, f.schedule.Depth() < l.depth
+	ds, inner := f.job.Deviations, f.job.Depth() < l.depth
 	s.report.Hosts = max(s.report.Hosts, f.Hosts)
-	if len(ds) == 0 && f.schedule.Situation == stepping.Contention {
+	if len(ds) == 0 && f.job.Situation == stepping.Contention {
 		for _, name := range f.Situations[1:] {
 			l.roots, l.planned = append(l.roots, stepping.Schedule{Situation: name}), l.planned+1
 		}
@@ -164,7 +174,7 @@ func (s *search) count(l *level, f finished) {
 		s.report.Doubt = cmp.Or(s.report.Doubt, f.Doubt)
 	case f.Diverged:
 		l.Diverged++
-		s.report.FirstDiverged = cmp.Or(s.report.FirstDiverged, f.schedule.Describe())
+		s.report.FirstDiverged = cmp.Or(s.report.FirstDiverged, f.job.Describe())
 	case !inner:
 		l.Ran++
 		s.report.Reordered += min(len(f.Reordered), 1)
@@ -173,10 +183,10 @@ func (s *search) count(l *level, f finished) {
 	if !f.conclusive() || f.Faults != nil {
 		return
 	}
-	now, later := branch{from: f.schedule, phase: f.Phase}, branch{from: f.schedule, phase: f.Phase}
+	now, later := branch{from: f.job.Schedule, phase: f.Phase}, branch{from: f.job.Schedule, phase: f.Phase}
 	for _, d := range f.Next {
 		switch {
-		case s.Allow != nil && !s.Allow(d), len(ds) == 0 && !s.owns(f.schedule.With(d)):
+		case s.Allow != nil && !s.Allow(d), len(ds) == 0 && !s.owns(f.job.With(d)):
 			f.Deeper -= d.Cost()
 		case inner || d.Cost() == 0:
 			now.next = append(now.next, d)

@@ -124,7 +124,17 @@ func TestAnswers(t *testing.T) {
 				o.Reordered = []stepping.Deviation{{Point: stepping.Point{Nth: 5, State: 7}, Kind: stepping.Switch}}
 			}
 		}, 1, "1 showed"},
-		"once when new":      {func(j Job, o *Outcome) { fault(at(j, 5) && runs.Add(1) <= 2, o) }, 2, "only in some of its runs"},
+		"once when new": {func(j Job, o *Outcome) { fault(at(j, 5) && runs.Add(1) <= 2, o) }, 2, "only in some of its runs"},
+		"busy beside others": {func(j Job, o *Outcome) {
+			if o.Busy = at(j, 5) && j.canWait; o.Busy {
+				o.Doubt = "busy"
+			}
+		}, 0, "all 16 schedules with 1 deviation, and in all 56 with 2"},
+		"always busy": {func(j Job, o *Outcome) {
+			if o.Busy = at(j, 5); o.Busy {
+				o.Doubt = "busy"
+			}
+		}, 2, "1 unclear"},
 		"diverges once":      {func(j Job, o *Outcome) { o.Diverged = at(j, 5) && runs.Add(1) == 1 }, 0, "0 diverged"},
 		"diverges":           {func(j Job, o *Outcome) { o.Diverged = at(j, 5) }, 2, "15 of 16 schedules with 1 deviation, and in 54 with 2"},
 		"names who diverges": {func(j Job, o *Outcome) { o.Diverged = at(j, 5) }, 2, "The first: other, switch of w1"},
