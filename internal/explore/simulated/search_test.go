@@ -3,6 +3,7 @@ package simulated
 import (
 	"bytes"
 	"fmt"
+	"slices"
 	"testing"
 
 	"lockchaos/checker"
@@ -73,5 +74,32 @@ func TestTwoHolders(t *testing.T) {
 			t.Fatalf("%v: %v, %s", c, err, r.Answer())
 		}
 		t.Log(c, r.Faults()[0].Schedule, r.Notes())
+	}
+}
+
+// A deviation still happens if the grants before it differ from those of the run that has offered it.
+func TestAnyOrder(t *testing.T) {
+	subject, _ := explore.NewSubject("single", stepping.Subject{})
+	run := func(s stepping.Schedule, anyOrder bool) *explore.Outcome {
+		o, err := Runner{subject, bubble(t)}.Run(t.Context(), explore.Job{Job: stepping.Job{Schedule: s, AnyOrder: anyOrder}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		return o
+	}
+	first := func(s stepping.Schedule, kind stepping.Kind) stepping.Deviation {
+		next := run(s, false).Next
+		return next[slices.IndexFunc(next, func(d stepping.Deviation) bool { return d.Kind == kind })]
+	}
+	root := stepping.Schedule{Situation: stepping.Contention}
+	lost, late := root.With(first(root, stepping.LostRequest)), root.With(first(root, stepping.LateRequest))
+	otherState, afterTheEnd, afterItLanded := first(root, stepping.Death), first(lost, stepping.Arrival), first(late, stepping.Arrival)
+	otherState.State++
+	afterTheEnd.Nth, afterItLanded.Nth = 99, 99
+	for _, s := range []stepping.Schedule{root.With(otherState), lost.With(afterTheEnd), late.With(afterItLanded)} {
+		o := run(s, true)
+		if !run(s, false).Diverged || o.Diverged || o.Doubt != "" || o.Reordered == nil {
+			t.Fatalf("%s: %+v", s.Describe(), o)
+		}
 	}
 }

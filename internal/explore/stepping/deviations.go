@@ -143,6 +143,7 @@ func (p *play) arrives(l *lateness) bool {
 // land lets a late request reach its nodes. Unless abandoned is set, it leaves out those for which the
 // host no longer waits.
 func (p *play) land(l *lateness, abandoned bool) {
+	abandoned = abandoned || p.arriveAtLast(l)
 	for _, c := range p.conns {
 		if c.late == l && (abandoned || !c.gone) {
 			p.stage.Pace()

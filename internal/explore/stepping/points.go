@@ -103,11 +103,16 @@ func (p *play) reaches(at Point, d Deviation) bool {
 	if d.Point != at || !p.job.AnyOrder {
 		return false
 	}
+	p.reorder(at)
+	return true
+}
+
+// reorder notes that the next deviation happens at another point than planned.
+func (p *play) reorder(at Point) {
 	if p.Reordered == nil {
 		p.Reordered = slices.Clone(p.job.Deviations)
 	}
 	p.Reordered[p.done].Point = at
-	return true
 }
 
 // take notes that a deviation happens. Every host must get the lock once more after it.
@@ -247,24 +252,4 @@ func (p *play) deviateAtRest(h *actor, state string) bool {
 	})
 	p.deviate(h, nil, d, p.done-1)
 	return d.Kind != ""
-}
-
-// arrive is the point at which a late request can reach its node: after each finished act. It reports
-// whether one did.
-func (p *play) arrive() bool {
-	for _, l := range p.lates {
-		if l.offered == p.changes || p.crowd.open || !l.writes || !slices.ContainsFunc(p.conns, func(c *connection) bool { return c.late == l }) {
-			continue
-		}
-		l.offered = p.changes
-		d := Deviation{Point: Point{Host: l.host, At: "late", Nth: p.changes, State: p.state}, Kind: Arrival, Of: l.index}
-		if p.done == len(p.job.Deviations) {
-			p.Next = append(p.Next, d)
-		} else if next := p.job.Deviations[p.done]; next.Kind == Arrival && next.Of == l.index && p.reaches(d.Point, next) {
-			p.take(d)
-			p.land(l, true)
-			return true
-		}
-	}
-	return false
 }

@@ -1,0 +1,48 @@
+package stepping
+
+import "slices"
+
+// arrive is the point at which a late request can reach its node: after each finished act. It reports
+// whether one did.
+func (p *play) arrive() bool {
+	for _, l := range p.lates {
+		if l.offered == p.changes || p.crowd.open || !l.writes || !slices.ContainsFunc(p.conns, func(c *connection) bool { return c.late == l }) {
+			continue
+		}
+		l.offered = p.changes
+		d := p.arrival(l)
+		if p.done == len(p.job.Deviations) {
+			p.Next = append(p.Next, d)
+		} else if p.arrivesNext(l) && p.reaches(d.Point, p.job.Deviations[p.done]) {
+			p.take(d)
+			p.land(l, true)
+			return true
+		}
+	}
+	return false
+}
+
+func (p *play) arrival(l *lateness) Deviation {
+	return Deviation{Point: Point{Host: l.host, At: "late", Nth: p.changes, State: p.state}, Kind: Arrival, Of: l.index}
+}
+
+// arrivesNext reports whether the next deviation is the arrival of a request.
+func (p *play) arrivesNext(l *lateness) bool {
+	rest := p.job.Deviations[p.done:]
+	return len(rest) > 0 && rest[0].Kind == Arrival && rest[0].Of == l.index
+}
+
+// arriveAtLast takes a planned arrival whose point can no longer come, because fewer acts have ended than
+// in the run that offered it. It reports whether it did.
+func (p *play) arriveAtLast(l *lateness) bool {
+	pending := func(gone bool) bool {
+		return slices.ContainsFunc(p.conns, func(c *connection) bool { return c.late == l && c.gone == gone })
+	}
+	if !p.job.AnyOrder || !p.arrivesNext(l) || pending(true) && !p.over() || !pending(true) && !pending(false) {
+		return false
+	}
+	d := p.arrival(l)
+	p.reorder(d.Point)
+	p.take(d)
+	return true
+}
