@@ -529,6 +529,9 @@ func TestVerdicts(t *testing.T) {
 						continue
 					}
 					if !slices.ContainsFunc(r.Trials, func(o Outcome) bool {
+						if len(o.Answers) == 1 && o.Answers[0].Verdict == Untested && c.want[o.Fault] == Fenced { // the rival came too late to the guard
+							return true
+						}
 						return len(o.Answers) == 1 && o.Answers[0].Verdict == NoAnswer && (c.want[o.Fault] != NoAnswer || !strings.Contains(out.String(), c.says))
 					}) {
 						break
