@@ -195,7 +195,7 @@ func (j *judge) heldBetween(l *facts.Lock, g *facts.Grant, confirmed, e *facts.O
 		if h.Returned() > renewed {
 			break
 		}
-		if h != g && j.excludes(l, h, g) && h.Held() && h.Called() > facts.Pos(confirmed.Ret) && !h.PromisedAt(facts.Pos(e.Ret)) {
+		if h != g && h.Held() && h.Called() > facts.Pos(confirmed.Ret) && !h.PromisedAt(facts.Pos(e.Ret)) && j.excludes(l, h, g) {
 			return h
 		}
 	}

@@ -87,7 +87,10 @@ func (j *judge) claimedTwice(l *facts.Lock) {
 		var by *facts.Fault
 		if f.Cause, by = serviceFailure(j.r, since, c.from.Pos); by != nil {
 			f.Words += " (" + j.strike(by) + ")"
-		} else if f.Blame = BlameLibrary; expiredAtOnce(j.r, c) {
+		} else {
+			f.Blame = BlameLibrary
+		}
+		if by == nil && expiredAtOnce(j.r, c) {
 			g := c.grants[len(c.grants)-1]
 			f.ID, f.until = FalseLease, c.to.T
 			f.Words = fmt.Sprintf("%s reported a grant although its acquire had taken %s, longer than the lease. So %s", g.Host, ms(g.Acquire.Took()), f.Words)

@@ -59,7 +59,8 @@ func (s *search) try(ctx context.Context, job Job) (*Outcome, error) {
 	}
 	s.confirming.Lock()
 	defer s.confirming.Unlock()
-	if job.Trace = true; o.Reordered != nil {
+	job.Trace = true
+	if o.Reordered != nil {
 		job.Deviations = o.Reordered
 	}
 	if o.Faults != nil && o.conclusive() {

@@ -105,7 +105,8 @@ func (s *search) level(ctx context.Context, depth int) {
 	for running := 0; ; running-- {
 		for running < max(s.Jobs, 1) && !l.cutShort {
 			job, ok := l.pop()
-			if job.canWait = true; !ok && running == 0 && len(l.busy) > 0 && ctx.Err() == nil {
+			job.canWait = true
+			if !ok && running == 0 && len(l.busy) > 0 && ctx.Err() == nil {
 				job, ok, l.busy = l.busy[0].job, true, l.busy[1:]
 				job.canWait = false
 			}

@@ -71,3 +71,9 @@ func parsed(run func(n *Node, argv []string, c rediscmd.Command) any) func(*Node
 		return run(n, argv, c)
 	}
 }
+
+// unsupported rejects a command with an option that the simulation lacks. The session notes the option.
+func (n *Node) unsupported(argv []string) any {
+	n.session.unknown = "the options of " + argv[0]
+	return errSyntax
+}

@@ -55,8 +55,7 @@ func doHSetEx(n *Node, argv []string, c rediscmd.Command) any {
 	case c.Expiry.Time < 0:
 		return errExpireTime(c.Name)
 	case c.If != "" && c.If != rediscmd.IfFieldsAbsent && c.If != rediscmd.IfFieldsPresent:
-		n.session.unknown = "the options of " + argv[0]
-		return errSyntax
+		return n.unsupported(argv)
 	}
 	for _, name := range c.Fields {
 		if c.If != "" && (h.get(name) != nil) != (c.If == rediscmd.IfFieldsPresent) {

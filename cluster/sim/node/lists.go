@@ -1,10 +1,6 @@
 package node
 
-import (
-	"slices"
-
-	"lockchaos/cluster/sim/node/resp"
-)
+import "slices"
 
 var listCommands = []*command{
 	{name: "rpush", arity: -3, run: onList(aList, doRPush)},
@@ -69,12 +65,6 @@ func withoutCount(run func(*Node, []string) any) func(*Node, []string) any {
 		}
 		return run(n, argv)
 	}
-}
-
-// unsupported answers a command whose options only a real server has.
-func (n *Node) unsupported(argv []string) resp.Error {
-	n.session.unknown = "the options of " + argv[0]
-	return errSyntax
 }
 
 // span converts the first and the last index, which may count from the end, to the bounds of a slice.

@@ -50,7 +50,8 @@ func silences(can history.Abilities) (all []situation) {
 		add("visitor-"+name, leaseTicks, append(slices.Clone(holders), slices.Concat(idle(1, visitor), acts, []act{die}))...)
 	}
 	visit("releases", fixed(release))
-	if visit("extends", fixed(extend)); can.Reentry {
+	visit("extends", fixed(extend))
+	if can.Reentry {
 		visit("reenters", fixed(reenter))
 		visit("leaves", fixed(reenter), fixed(leave))
 	}
