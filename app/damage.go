@@ -182,8 +182,8 @@ func (r *round) refusal() (refused *Write, later []*Write) {
 
 func (w *Write) touches(table string) bool { return slices.Contains(w.step().data, dataName(table)) }
 
-// lostClaim reports whether a job lost the race for an item, and skipped its work. In a serial order,
-// the two copies process two items. Here the second item is unchanged, so a later job can still process it.
+// lostClaim reports whether a job lost the race for an item, and skipped its work. Two jobs in a row
+// would process two items. Here the loser left its item unchanged, so a later job can still process it.
 // This does not excuse a request, because its caller was told of a success.
 func (c *contest) lostClaim(r *round, missing []state.Difference, got, want effects) bool {
 	serial := c.serials[0]

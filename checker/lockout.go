@@ -38,8 +38,8 @@ func longWithoutGrant(l *facts.Lock, end, least time.Duration) bool {
 	return end > least
 }
 
-// countsPermits reports whether a semaphore must give a free permit to each host that asks. Only a
-// stepped history shows that no race has made it refuse.
+// countsPermits reports whether the checker expects a semaphore to grant every free permit. It does so only
+// in a stepped history. In other histories, a race between two acquires can explain a refusal.
 func countsPermits(r *facts.Run) bool { return r.History.Header.Stepped && r.Permits() > 1 }
 
 // failedIn returns the series of failed acquires in a vacancy. A grant ends a series. With countsPermits,

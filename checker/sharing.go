@@ -99,7 +99,7 @@ func (j *judge) claimedTwice(l *facts.Lock) {
 	}
 }
 
-// expiredAtOnce reports whether a crowd exists only because the last acquire answered after its lease.
+// expiredAtOnce reports whether the last grant of a crowd had already expired when its acquire returned.
 func expiredAtOnce(r *facts.Run, c crowd) bool {
 	g := c.grants[len(c.grants)-1]
 	return r.History.Header.Stepped && c.from.Pos == facts.Pos(g.Ret()) && g.Call().Wait == 0 && g.Acquire.Took() > r.TTL(g)

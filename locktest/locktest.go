@@ -58,7 +58,8 @@ type Extender interface {
 	Extend(ctx context.Context) error
 }
 
-// Watchdog is a Lock that renews itself in the background. Its holder may work for longer than a TTL.
+// Watchdog is a Lock that extends its lease in the background. The test then holds it for longer than a
+// TTL, and checks that it is still held.
 type Watchdog interface {
 	// Lost returns a channel that is closed when the holder must stop. It is called after the acquire.
 	// The library must close the channel before the lease ends, even while a renewal hangs.

@@ -87,7 +87,7 @@ func (s *search) hasFault() bool {
 	return len(s.report.Faults()) > 0
 }
 
-// maxUnrepeated is how often a busy machine may explain one kind of fault.
+// maxUnrepeated is how many unconfirmed faults of one kind are ignored. Further ones make the search unclear.
 const maxUnrepeated = 3
 
 // confirm repeats the first schedule with each kind of fault in new processes. The fault counts if it
@@ -100,7 +100,7 @@ func (s *search) confirm(ctx context.Context, job Job, first *Outcome) (o *Outco
 	s.unrepeated[kind]++
 	n := s.unrepeated[kind]
 	often := &Outcome{Doubt: "several schedules showed " + kind + ", but new processes did not repeat it"}
-	if n > maxUnrepeated && (bits.OnesCount(uint(n)) > 1 || ctx.Err() != nil) { // repeat ever fewer, or the search would stall
+	if n > maxUnrepeated && (bits.OnesCount(uint(n)) > 1 || ctx.Err() != nil) { // repeat only the 4th, 8th, 16th, …, or the search would stall
 		s.report.Unrepeated++
 		return often, nil
 	}

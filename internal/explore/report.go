@@ -154,7 +154,7 @@ func (r *Report) Notes() []string {
 	note(r.Missing != "", r.Missing)
 	note(sum.NotRun > 0 && r.Missing == "" && r.ExitCode() == results.ExitInconclusive, "A verdict needs all schedules with 1 deviation: let --depth 1 run to its end, without --for.")
 	note(sum.Diverged > 0, "A schedule diverges if the lock does not repeat its earlier steps, for example because of random pauses, or timers that end together. The first: "+r.FirstDiverged+".")
-	note(r.Reordered > 0, "In "+plural(r.Reordered, "schedule")+", the hosts got the lock in another order than planned. The deviations still happened, so the verdict holds.")
+	note(r.Reordered > 0, "In "+plural(r.Reordered, "schedule")+", the hosts got the lock in another order than planned. Their deviations still happened, so they count.")
 	note(sum.Unclear > 0, "The first unclear schedule: "+r.Doubt+".")
 	note(r.Unrepeated > 0, plural(r.Unrepeated, "finding")+" did not repeat in new processes.")
 	return notes

@@ -40,8 +40,8 @@ func (b *Baseline) compareVarying(got State, compare func(p Place, runs [][]stri
 	return list
 }
 
-// A time is shifted if it lies outside the range of the serial runs by more than
-// leastShift + spreadFactor * (width of that range). A random delay widens the range, and so is no shift.
+// The serial runs give a range for each stored time. A time counts as shifted if it is far outside that range:
+// by more than leastShift + spreadFactor * width. A random delay widens the range, so it does not count.
 const (
 	leastShift   = 10 * 60 // seconds
 	spreadFactor = 50
@@ -110,7 +110,7 @@ func parseTime(text string) (seconds float64, ok bool) {
 }
 
 // reused finds duplicates in a varying column: each serial run has the value once, but got has it
-// several times. An example is the last hash of a chain, if both copies append to it.
+// several times. For example, both copies append to a hash chain and store the same previous hash.
 func (b *Baseline) reused(got State) []Difference {
 	return b.compareVarying(got, func(p Place, runs [][]string, got []string) (list []Difference) {
 		uses := tally(got)

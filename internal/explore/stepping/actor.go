@@ -29,12 +29,12 @@ type actor struct {
 	hasty   bool // the last acquire failed, and is repeated at once
 
 	busyUntil int  // the tick at which its work ends
-	expiredAt int  // the last tick until which a hold or an overrun waits for the end of its lease
+	expiredAt int  // at this tick, a hold or an overrun stops waiting for the end of the lease
 	checkDue  bool // it must say whether it still holds the lock
 	dead      bool
 	shaken    bool // a renewal in the background or a release has failed, or may have
 	wasReset  bool // its pool may have a broken connection
-	resets    int  // of its connections to unreachable nodes in this tick
+	resets    int  // connections that unreachable nodes have reset in this tick
 	course
 
 	hold    *hold                // set while its messages are held back

@@ -42,8 +42,8 @@ func (p *play) answerInCrowd(granted bool) {
 	}
 }
 
-// keepsPermit reports whether a holder must delay its release. A release would let the refused host in,
-// and so hide that a permit is lost.
+// keepsPermit reports whether a holder must delay its release. Otherwise the refused host would get
+// this permit, and the search would miss that another permit is lost.
 func (p *play) keepsPermit(h *actor) bool {
 	a := h.program[h.at]
 	return a.crowded && !a.joinsCrowd() && !h.lost && p.ticks < p.crowd.keepUntil

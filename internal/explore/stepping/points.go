@@ -6,8 +6,8 @@ import (
 	"lockchaos/history"
 )
 
-// Loops have no end, so only their first rounds have points. For a waiter, the rounds start anew with the
-// first release of another host, because its next try can succeed.
+// Loops have no end, so only their first rounds have points. The count of a waiter starts again
+// when another host first releases the lock. So the try that ends the wait has points, too.
 const (
 	maxRepeats = 2 // of one command in an operation, or in the background of a grant
 	maxTries   = 3 // of one acquire
@@ -91,8 +91,8 @@ func (p *play) chooseAt(at Point, list func(offer)) Deviation {
 	return Deviation{}
 }
 
-// reaches reports whether the next deviation happens at a point. Random pauses, and timeouts that end
-// with a tick, can change the order of the grants before it.
+// reaches reports whether the planned deviation d must happen at the current point. With Job.AnyOrder, it
+// ignores the order of the earlier grants, because random pauses and timeouts can change that order.
 func (p *play) reaches(at Point, d Deviation) bool {
 	if d.Point == at {
 		return true

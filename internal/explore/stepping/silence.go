@@ -12,8 +12,8 @@ func observed(can history.Abilities) bool { return can.Permits <= 1 && !can.Read
 // idleTicks lets keys expire that live for up to three leases.
 const idleTicks = 6
 
-// silences returns situations in which nobody uses the lock for a while. A key with a wrong expiry shows only
-// then, because the next operation of any host would repair it. They get no deviations.
+// silences returns situations in which nobody uses the lock for a while. They reveal a key with a wrong
+// expiry, which the next operation of any host would correct. These situations get no deviations.
 func silences(can history.Abilities) (all []situation) {
 	if observed(can) {
 		return nil

@@ -7,7 +7,7 @@ import (
 	"lockchaos/history"
 )
 
-// cut makes nodes unreachable until a tick, for one host or, if host is nil, for all.
+// cut makes nodes unreachable for a host until the tick due. If host is nil, no host reaches them.
 type cut struct {
 	host  *actor
 	nodes NodeSet
