@@ -13,18 +13,17 @@ type crowd struct {
 const (
 	leastCrowd = 2
 	cutFactor  = 0.7
-	rise       = 0.15 // for each schedule that was not disturbed
-	cutPause   = 3 * time.Second
+	rise       = 0.075 // for each second of a schedule that was not disturbed
 )
 
 func (c *crowd) hasRoom() bool { return c.limit == 0 || c.running < int(c.limit) }
 
 // learn takes the result of a schedule that still counts as running.
-func (c *crowd) learn(busy bool, now time.Time) {
+func (c *crowd) learn(busy bool, began, now time.Time) {
 	switch {
-	case busy && now.Sub(c.cutAt) >= cutPause:
+	case busy && began.After(c.cutAt):
 		c.limit, c.cutAt = max(leastCrowd, cutFactor*float64(c.running)), now
 	case !busy && c.limit > 0:
-		c.limit += rise
+		c.limit += rise * max(now.Sub(began).Seconds(), 2)
 	}
 }

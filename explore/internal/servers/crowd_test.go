@@ -17,7 +17,7 @@ func TestCrowdFollowsTheMachine(t *testing.T) {
 			}
 			now = now.Add(2 * time.Second / time.Duration(c.running))
 			busy := c.running > carries
-			c.learn(busy, now)
+			c.learn(busy, now.Add(-2*time.Second), now)
 			if step > 500 && !busy {
 				good, all = good+1, all+c.running
 			}
@@ -26,5 +26,17 @@ func TestCrowdFollowsTheMachine(t *testing.T) {
 		if good < 1500*2/5 || all/good < carries*2/3 {
 			t.Errorf("the machine carries %d: %d of 1500 schedules were not disturbed, %d at a time", carries, good, all/max(good, 1))
 		}
+	}
+}
+
+// One stall of the machine disturbs all schedules that run, and they report it at different times.
+func TestCrowdCutsOnceForOneStall(t *testing.T) {
+	c, began := crowd{running: 20}, time.Unix(1, 0)
+	for i := range 10 {
+		c.learn(true, began, began.Add(time.Duration(i+1)*time.Second))
+		c.running--
+	}
+	if c.limit != 14 {
+		t.Errorf("the limit is %v", c.limit)
 	}
 }

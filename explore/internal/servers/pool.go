@@ -23,8 +23,8 @@ const maxMemory = 2600 << 20
 // firstLanes start before the size of a lane is known.
 const firstLanes = 4
 
-// serverMemory is about the resident size of an empty Redis.
-const serverMemory = 12 << 20
+// serverMemory is about what an empty Redis does not share with others.
+const serverMemory = 4 << 20
 
 // maxUses is the number of schedules after which a lane is replaced, because hosts and servers keep
 // something of each lock.
@@ -94,9 +94,10 @@ func (p *Pool) run(ctx context.Context, job search.Job) (*search.Outcome, error)
 		l.Reuse, stage.shares = !fresh, shares && !fresh
 	}
 	cold := l.stage.schedules == 0 // its first steps load code, so their time says nothing about the machine
+	began := time.Now()
 	result, err := l.play(ctx, job)
 	reusable := err == nil && l.Reuse && result.Clean && l.stage.schedules < maxUses
-	reusable = p.learn(l, reusable, err == nil && result.Busy && !cold)
+	reusable = p.learn(l, reusable, err == nil && result.Busy && !cold, began)
 	if !reusable {
 		l.stage.Close()
 		l = nil
@@ -109,12 +110,12 @@ func (p *Pool) run(ctx context.Context, job search.Job) (*search.Outcome, error)
 
 // learn notes what a schedule has shown about the hosts and the machine. It reports whether the lane is
 // kept: processes grow, so a reusable one may no longer fit.
-func (p *Pool) learn(l *lane, reusable, busy bool) (kept bool) {
+func (p *Pool) learn(l *lane, reusable, busy bool, began time.Time) (kept bool) {
 	size := l.stage.memory() + uint64(p.subject.Servers())*serverMemory
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.shares = p.shares || l.stage.can.Clients
-	p.crowd.learn(busy, time.Now())
+	p.crowd.learn(busy, began, time.Now())
 	p.sizes[l] = size
 	kept = reusable && p.fits(p.lanes-1)
 	if !kept {

@@ -132,15 +132,15 @@ func (p *tasks) list(buf []byte) {
 	}
 }
 
-// memory returns the resident bytes of all processes.
+// memory returns the resident bytes of all processes. It leaves out mapped files, which all hosts share.
 func (t *threads) memory() (sum uint64) {
 	for _, p := range t.family {
 		process, err := procfs.NewProc(p.pid)
 		if err != nil { // it has ended
 			continue
 		}
-		if stat, err := process.Stat(); err == nil {
-			sum += uint64(stat.ResidentMemory())
+		if status, err := process.NewStatus(); err == nil {
+			sum += status.VmRSS - status.RssFile
 		}
 	}
 	return sum
