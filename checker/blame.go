@@ -61,6 +61,7 @@ const (
 	nodeFailed     circumstance = "the server hung, was read-only or forgot the release"
 	busyMachine    circumstance = "the machine was too busy to answer the client in time, so the finding does not count"
 	functionsLost  circumstance = "a server restarted without its data, and so lost the Redis functions of the lock"
+	permitsLost    circumstance = "a server restarted without its data, and a semaphore may keep its number of permits there"
 	electing       circumstance = "the servers may have been electing a leader"
 )
 
@@ -86,7 +87,7 @@ var blames = map[string]map[circumstance]string{
 	},
 	Wedge:          {plain: BlameLibrary, functionsLost: BlameService, electing: BlameUnknown},
 	Lockout:        {plain: BlameLibrary, functionsLost: BlameService, electing: BlameUnknown, rolledBack: BlameService},
-	SleepingWaiter: {plain: BlameLibrary, electing: BlameUnknown},
+	SleepingWaiter: {plain: BlameLibrary, permitsLost: BlameService, electing: BlameUnknown},
 	Crash:          {plain: BlameClient},
 	FalseLoss:      {plain: BlameLibrary},
 	Overstay:       {plain: BlameLibrary},

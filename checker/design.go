@@ -16,7 +16,7 @@ func (j *judge) markLimits() {
 	for i := range j.findings {
 		f := &j.findings[i]
 		ofStaleHolder := f.ID == StaleHolder || f.ID == StaleWrite || family(f.ID) == LostUpdate
-		f.ByDesign = f.why == functionsLost || ofStaleHolder && !f.LibraryFault() && slices.ContainsFunc(f.Grants, j.neverTold)
+		f.ByDesign = f.why == functionsLost || f.why == permitsLost || ofStaleHolder && !f.LibraryFault() && slices.ContainsFunc(f.Grants, j.neverTold)
 	}
 }
 
@@ -33,10 +33,14 @@ func (j *judge) neverTold(grant int64) bool {
 // Unlike cached scripts, functions are data, so a client need not load them again.
 func lostFunctions(r *facts.Run, o *facts.Op) bool {
 	const reply = "Function not found" // Redis and Valkey answer FCALL with these words
-	restarted := func(f *facts.Fault) bool {
-		return f.Does(history.EndsNode) && f.Does(history.LosesState) && f.Acted(r, 0, facts.Pos(o.Ret))
-	}
-	return strings.Contains(o.Ret.Text, reply) && slices.ContainsFunc(r.Faults, restarted)
+	return strings.Contains(o.Ret.Text, reply) && restartedEmpty(r, 0, facts.Pos(o.Ret))
+}
+
+// restartedEmpty reports whether a server restarted without its data between two positions.
+func restartedEmpty(r *facts.Run, from, to int64) bool {
+	return slices.ContainsFunc(r.Faults, func(f *facts.Fault) bool {
+		return f.Does(history.EndsNode) && f.Does(history.LosesState) && f.Acted(r, from, to)
+	})
 }
 
 // preventedBy returns the value of Verdict.PreventedBy.

@@ -160,7 +160,11 @@ func (d *detector) sleepingWaiters(l *facts.Lock) {
 				continue
 			}
 			told[o] = true
-			d.add(incident{ID: SleepingWaiter, why: election(d.r), At: from, Lasted: slept, Events: seqs(o.Call, o.Ret)}, func(j *judge) string {
+			why := election(d.r)
+			if d.r.Permits() > 1 && restartedEmpty(d.r, facts.Pos(o.Call), d.r.ReturnPos(o)) {
+				why = permitsLost
+			}
+			d.add(incident{ID: SleepingWaiter, why: why, At: from, Lasted: slept, Events: seqs(o.Call, o.Ret)}, func(j *judge) string {
 				return fmt.Sprintf("%s went on waiting for %s although %s. It began to wait at %s, and the lock was free from %s on",
 					o.Call.Host, ms(slept), free(j.r, j.name(l.Name), v), j.at(o.Call), ms(from))
 			})
