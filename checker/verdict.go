@@ -247,3 +247,16 @@ func (v *Verdict) top(contained bool) int {
 	}
 	return -1
 }
+
+// Failure returns the finding to report to somebody else: the first bug of the library, or else the main
+// finding. It returns nil if there is none.
+func (v *Verdict) Failure() *Finding {
+	i := slices.IndexFunc(v.Findings, Finding.LibraryFault)
+	if i < 0 {
+		i = v.MainFinding()
+	}
+	if i < 0 {
+		return nil
+	}
+	return &v.Findings[i]
+}

@@ -2,15 +2,20 @@ package explore
 
 import (
 	"bytes"
+	"cmp"
 	"context"
+	"errors"
 	"slices"
+	"time"
 
 	"lockchaos/checker"
 	"lockchaos/cluster/local/process"
 	"lockchaos/explore/internal/cause"
 	"lockchaos/explore/internal/search"
+	"lockchaos/explore/internal/servers"
 	"lockchaos/history"
 	"lockchaos/results"
+	"lockchaos/scenario"
 )
 
 // Replayed is a saved schedule that has run again.
@@ -22,45 +27,95 @@ type Replayed struct {
 	Cause string
 	// Doubt says why this run cannot be compared with the saved one.
 	Doubt string
+	// Diverged is set if the lock no longer sends the commands of the saved schedule.
+	Diverged bool
+	// Near counts the schedules that Recheck has tried around the saved one. If one of them shows the saved
+	// bug, the fields above describe it.
+	Near int
 }
 
 // Replay runs the schedule of a run that Result.Save has written. Its errors are like those of Search.
 func Replay(ctx context.Context, run *results.Saved, where Place) (*Replayed, error) {
+	return replay(ctx, run, Options{Place: where}, false)
+}
+
+// Recheck is Replay for a lock that may have changed. It uses Lock, Progress and Place of the options. If the
+// saved bug does not show on o.Lock, or if the commands have changed, it searches near the schedule.
+func Recheck(ctx context.Context, run *results.Saved, o Options) (*Replayed, error) {
+	return replay(ctx, run, o, true)
+}
+
+func replay(ctx context.Context, run *results.Saved, o Options, maySearch bool) (*Replayed, error) {
 	subject, job, err := search.ScheduleOf(run)
+	saved := savedBug{run.Manifest.Search}
+	switch {
+	case err != nil || o.Lock == "":
+	case saved.Finding == "":
+		err = errors.New("the saved schedule shows no bug, so it cannot check another lock: run chaos explore")
+	default:
+		subject, err = search.Replace(subject, o.Lock)
+	}
 	if err != nil {
 		return nil, &process.SettingError{Err: err}
 	}
-	plan := search.Search{Subject: subject, Jobs: 1}
-	_, end, err := where.open(ctx, &plan)
+	plan := search.Search{Subject: subject, Jobs: o.jobs(subject)}
+	_, end, err := o.open(ctx, &plan)
 	if err != nil {
 		return nil, err
 	}
 	defer end()
-	o, err := plan.Conclude(ctx, job)
+	outcome, err := plan.Conclude(ctx, job)
 	if err != nil {
 		return nil, blameHost(err)
 	}
-	r := &Replayed{Doubt: o.Doubt}
-	if o.Diverged && r.Doubt == "" {
-		r.Doubt = "the lock no longer sends the commands of this schedule: run chaos explore again"
+	r := &Replayed{Doubt: outcome.Doubt, Diverged: outcome.Diverged}
+	if r.Diverged {
+		r.Doubt = cmp.Or(r.Doubt, "the lock no longer sends the commands of this schedule: run chaos explore again")
 	}
-	r.History, err = history.ReadAll(bytes.NewReader(o.History), "the new history")
-	if err != nil {
+	if err := r.show(outcome.History, saved, outcome.Faults); err != nil {
 		return nil, err
 	}
-	v, err := checker.Judge(r.History)
-	if err != nil {
-		return nil, err
-	}
-	if o.Faults == nil {
+	stillFails := r.Doubt == "" && r.Bug != nil && r.Bug.Kind() == saved.Finding
+	if !maySearch || saved.Finding == "" || stillFails || o.Lock == "" && !r.Diverged {
 		return r, nil
 	}
-	saved := run.Manifest.Search
-	same := func(c cause.Cause) bool {
-		return saved.Cause == nil && c.Finding == saved.Finding || saved.Cause != nil && c.Name == saved.Cause.Name
+	if pool, ok := plan.Runner.(*servers.Pool); ok {
+		pool.Memory = servers.FreeMemory()
 	}
-	found := o.Faults[max(0, slices.IndexFunc(o.Faults, same))]
-	r.Cause = found.Name
+	if o.Progress != nil {
+		plan.Progress = (&progress{Options: o, began: time.Now()}).show
+	}
+	plan.MayStretch = subject.World != scenario.Simulation
+	near, err := plan.Near(ctx, job.Schedule, saved.Finding)
+	if err != nil {
+		return nil, blameHost(err)
+	}
+	return r, r.addNear(near, saved, job.Depth())
+}
+
+// savedBug is the bug for which a run was saved.
+type savedBug struct{ *results.Search }
+
+func (b savedBug) is(c cause.Cause) bool {
+	return b.Cause == nil && c.Finding == b.Finding || b.Cause != nil && c.Name == b.Cause.Name
+}
+
+// show sets the history, and the cause that is most like the saved one.
+func (r *Replayed) show(text []byte, saved savedBug, causes []cause.Cause) (err error) {
+	r.History, err = history.ReadAll(bytes.NewReader(text), "the new history")
+	if err != nil {
+		return err
+	}
+	v, err := checker.Judge(r.History)
+	if err != nil || causes == nil {
+		return err
+	}
+	i := slices.IndexFunc(causes, saved.is)
+	if i < 0 {
+		i = slices.IndexFunc(causes, func(c cause.Cause) bool { return c.Finding == saved.Finding })
+	}
+	found := causes[max(0, i)]
+	r.Bug, r.Cause = nil, found.Name
 	if saved.Cause == nil {
 		r.Cause = found.Finding
 	}
@@ -69,5 +124,33 @@ func Replay(ctx context.Context, run *results.Saved, where Place) (*Replayed, er
 			r.Bug = &f
 		}
 	}
-	return r, nil
+	return nil
+}
+
+// addNear adds the result of the search near the saved schedule, which has this number of deviations. Only
+// a complete search that has reached them can show that the bug is gone.
+func (r *Replayed) addNear(near *search.Report, saved savedBug, depth int) error {
+	for _, l := range near.Levels {
+		r.Near += l.Ran
+	}
+	r.Doubt = ""
+	for _, c := range near.Faults() {
+		found := cause.Cause{Name: c.Cause, Finding: c.Finding, At: c.At}
+		if saved.is(found) {
+			return r.show(c.History, saved, []cause.Cause{found})
+		}
+	}
+	switch faults := near.Faults(); {
+	case near.Complete(depth) && depth < len(near.Levels) && near.Levels[depth].Ran > 0:
+		if r.Diverged { // this run is no evidence
+			r.History, r.Bug, r.Cause = nil, nil, ""
+		}
+	case len(faults) > 0:
+		r.Doubt = "the search near the saved schedule met " + faults[0].Cause + ", which may hide the saved bug: run chaos explore"
+	case near.Complete(depth):
+		r.Doubt = "the lock has no command at which the saved deviations can happen: run chaos explore"
+	default:
+		r.Doubt = "the search near the saved schedule is incomplete: " + cmp.Or(near.Doubt, "the lock did not repeat its steps")
+	}
+	return nil
 }

@@ -36,6 +36,7 @@ func appendEvent(b []byte, e *Event) []byte {
 	b = text(b, "result", string(e.Result))
 	b = text(b, "code", e.Code)
 	b = text(b, "text", e.Text)
+	b = text(b, "script", e.Script)
 	if e.Fault != nil {
 		b = append(b, `,"fault":`...)
 		step, _ := json.Marshal(e.Fault) // cannot fail: it holds only strings and finite numbers

@@ -103,6 +103,8 @@ type Event struct {
 	// Note.
 	Code string `json:"code,omitempty"`
 	Text string `json:"text,omitempty"`
+	// Script is the Lua script that the command in a Note runs. Value is then its number of keys.
+	Script string `json:"script,omitempty"`
 
 	Fault *FaultStep `json:"fault,omitempty"`
 	// Change describes how Lock changed on Node (record). Owner is then the owner value after the

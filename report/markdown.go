@@ -16,8 +16,14 @@ const MaxMarkdown = 60_000
 // maxWords is the maximum length of an external text in a report, in characters.
 const maxWords = 600
 
-// Markdown writes a report for a CI step summary or a comment.
+// Markdown writes a report for a CI step summary or a comment. For a single failure, it writes one for the
+// tracker of the library.
 func Markdown(w io.Writer, d *Digest) error {
+	if len(d.Runs) == 1 && d.Runs[0].failure() != nil {
+		if h, err := d.Runs[0].History(); err == nil {
+			return writeUpstream(w, d.Runs[0], h)
+		}
+	}
 	if d.Search() != nil {
 		return searchMarkdown(w, d, true)
 	}

@@ -36,6 +36,8 @@ type Manifest struct {
 	Canary bool   `json:"canary,omitempty"`
 	// Repeat is the command that repeats the run.
 	Repeat string `json:"repeat"`
+	// Folder leads from the directory of the run to the folder in which a host of the user has started.
+	Folder string `json:"folder,omitempty"`
 	// Lock is the value of --lock if it replaced the lock of the scenario, see scenario.ParseLock.
 	Lock string `json:"lock,omitempty"`
 

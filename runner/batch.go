@@ -259,6 +259,9 @@ func (b Batch) prepare(batch string, p *plannedRun) (dir string, m *results.Mani
 	if m, err = b.manifest(batch, *p); err != nil {
 		return "", nil, err
 	}
+	if len(p.scenario.Lock.Command) > 0 {
+		m.SetFolder(dir)
+	}
 	if err := errors.Join(results.SaveBytes(dir, results.ScenarioFile, p.source), results.Save(dir, results.ManifestFile, m)); err != nil {
 		return "", nil, fmt.Errorf("write the run's files: %w", err)
 	}

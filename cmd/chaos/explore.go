@@ -156,39 +156,3 @@ func showSearch(out, stdout io.Writer, found *explore.Result, root, format strin
 	}
 	return &exit{code: found.ExitCode()}
 }
-
-// savedSchedule returns the only run at or below dir, if it comes from a search.
-func savedSchedule(dir string) *results.Saved {
-	if dirs, _ := results.Runs(dir); len(dirs) == 1 { // replay reports the errors
-		if run, err := results.OpenRun(dirs[0]); err == nil && run.Manifest.Search != nil {
-			return run
-		}
-	}
-	return nil
-}
-
-// showReplay prints how a saved schedule runs now.
-func showReplay(ctx context.Context, out io.Writer, run *results.Saved) error {
-	r, err := explore.Replay(ctx, run, ownPlace(ctx))
-	if err != nil {
-		return harness(err)
-	}
-	was, now := cmp.Or(run.Manifest.Search.Finding, "no bug"), "no bug"
-	if c := run.Manifest.Search.Cause; c != nil {
-		was = c.Name
-	}
-	if r.Bug != nil {
-		now = r.Cause
-		fmt.Fprintf(out, "BROKEN (%s): %s.\n", r.Bug.Kind(), r.Bug.Words)
-	}
-	fmt.Fprint(out, report.Sequence(r.History, r.Bug))
-	switch {
-	case r.Doubt != "":
-		return &exit{results.ExitInconclusive, errors.New(r.Doubt)}
-	case was != now:
-		fmt.Fprintf(out, "the saved run showed %s, this one shows %s\n", was, now)
-		return &exit{code: results.ExitUnexpected}
-	}
-	fmt.Fprintf(out, "the outcome is the same as in the saved run: %s\n", now)
-	return nil
-}

@@ -1,228 +1,150 @@
 package main
 
 import (
-	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
 	"os"
 	"path/filepath"
-	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/spf13/cobra"
 
-	"lockchaos/checker"
 	"lockchaos/cluster/local"
-	"lockchaos/history"
-	"lockchaos/internal/input"
-	"lockchaos/report/clean"
+	"lockchaos/cmd/chaos/internal/failure"
+	"lockchaos/internal/worker"
 	"lockchaos/results"
 	"lockchaos/runner"
 	"lockchaos/scenario"
 )
 
+// replay is one call of chaos replay.
+type replay struct {
+	far  remoteFlags
+	lock string
+	yes  bool
+
+	out         io.Writer
+	file        *failure.Opened // nil unless the run comes from a failure file
+	ranStranger bool            // the host of that file was started
+}
+
 func replayCommand() *cobra.Command {
-	var far remoteFlags
+	var r replay
 	cmd := &cobra.Command{
-		Use:   "replay run-directory",
-		Short: "Repeat a saved run with the same scenario, seed and options, and compare the histories",
-		Args:  needsArgs("the directory of one run", 1),
+		Use:   "replay run-directory-or-file",
+		Short: "Repeat a saved run or a failure file, also on another version of the lock",
+		Long: "Repeats a saved run with the same scenario, seed and options, or a saved schedule of explore.\n" +
+			"chaos report RUN -o FILE.zip saves a run as one file, which replays on any machine.\n\n" +
+			"Exit codes: 0 the same result as saved; 1 another result; 2 no verdict.\n" +
+			"With --lock: 0 the bug is gone; 1 it is still there; 2 no verdict.",
+		Example: "  chaos replay failure.zip\n  chaos replay failure.zip --lock LIBRARY@VERSION\n  chaos replay latest --lock \"python3 my_fixed_lock.py\"",
+		Args:    needsArgs("the directory of one run, or a failure file", 1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if strings.HasSuffix(args[0], ".schedule.json") {
-				run, err := scheduleFile(args[0])
-				if err != nil {
-					return usage(err)
-				}
-				return showReplay(cmd.Context(), cmd.OutOrStdout(), run)
+			r.out = cmd.OutOrStdout()
+			if failure.Is(args[0]) {
+				return r.failureFile(cmd.Context(), args[0])
 			}
-			if run := savedSchedule(args[0]); run != nil {
-				return showReplay(cmd.Context(), cmd.OutOrStdout(), run)
-			}
-			saved, err := open(args[0])
-			if err != nil {
-				return usage(err)
-			}
-			if err := far.check(saved.manifest.World); err != nil {
-				return usage(err)
-			}
-			ctx, out := cmd.Context(), cmd.OutOrStdout()
-			if saved.manifest.World == scenario.Simulation {
-				simulate(ctx, func(bubble func(func())) int {
-					return finish(saved.repeat(out, func(r runner.Run, w io.Writer) (err error) {
-						bubble(func() { err = r.Do(context.Background(), runner.Simulated, w) })
-						return err
-					}))
-				})
-			}
-			if err := installAll(ctx, []*scenario.Scenario{saved.scenario}); err != nil {
-				return err
-			}
-			machine, err := local.Open(ctx)
-			if err != nil {
-				return harness(err)
-			}
-			defer machine.Close()
-			var world runner.World = runner.WorldOf(machine.Up)
-			end := func() error { return nil }
-			if saved.manifest.World == scenario.Remote {
-				fleet, err := far.open(ctx, machine)
-				if err != nil {
-					return err
-				}
-				if err := errors.Join(fleet.CheckNodes(specOf(saved.scenario)), fleet.CheckFaults(saved.scenario, specOf(saved.scenario))); err != nil {
-					return usage(errors.Join(err, fleet.Close()))
-				}
-				world, end = remoteWorld{fleet}, fleet.Close
-			}
-			err = saved.repeat(out, func(r runner.Run, w io.Writer) error { return r.Do(ctx, world, w) })
-			return joinShutdown(err, end())
+			return r.path(cmd.Context(), args[0])
 		},
 	}
-	far.add(cmd.Flags())
+	cmd.Flags().StringVar(&r.lock, "lock", "", "check a fix: use this library as NAME@VERSION, this lock system, or the command of this host")
+	cmd.Flags().BoolVar(&r.yes, "yes", false, "run the host that a failure file brings, without a question")
+	r.far.add(cmd.Flags())
 	return cmd
 }
 
-// savedRun is a run directory that was read from disk.
-type savedRun struct {
-	dir      string
-	manifest results.Manifest
-	scenario *scenario.Scenario
-}
-
-// open reads a run directory. dir may also be a parent directory with only one run.
-func open(dir string) (*savedRun, error) {
-	if runs, err := results.Runs(dir); err == nil {
-		if len(runs) > 1 {
-			return nil, fmt.Errorf("%s holds %d runs, name one of them:\n%s", dir, len(runs), strings.Join(runs, "\n"))
-		}
-		dir = runs[0]
-	}
-	m, sc, err := results.Repeatable(dir)
-	if errors.Is(err, os.ErrNotExist) && results.Regular(filepath.Join(dir, results.ManifestFile)) != nil {
-		return nil, fmt.Errorf("%s is not a run directory: it has no %s", dir, results.ManifestFile)
-	}
+func (r *replay) failureFile(ctx context.Context, file string) (err error) {
+	r.file, err = openFailure(file)
 	if err != nil {
-		return nil, err
+		return err
 	}
-	return &savedRun{dir: dir, manifest: *m, scenario: sc}, nil
+	defer r.file.Close()
+	err = r.path(ctx, r.file.Run)
+	if e, ok := errors.AsType[*exit](err); ok && r.ranStranger && e.code >= results.ExitUsage && ctx.Err() == nil {
+		e.err = fmt.Errorf("%w\nIf the host lacks a package: unzip the file, install the package in its folder host, and replay the file from there with --lock and the command above", e.err)
+	}
+	return err
 }
 
-// repeat runs the saved run again, and compares the results.
-func (s *savedRun) repeat(out io.Writer, do func(runner.Run, io.Writer) error) error {
-	m := s.manifest
-	was, err := historyText(s.dir)
+func (r *replay) path(ctx context.Context, path string) error {
+	if strings.HasSuffix(path, ".schedule.json") {
+		run, err := scheduleFile(path)
+		if err != nil {
+			return usage(err)
+		}
+		return r.schedule(ctx, run)
+	}
+	if run := savedSchedule(path); run != nil {
+		return r.schedule(ctx, run)
+	}
+	saved, err := open(path)
+	if err == nil && r.lock != "" {
+		err = saved.replaceLock(r.lock)
+	}
+	if err == nil {
+		err = r.far.check(saved.manifest.World)
+	}
 	if err != nil {
 		return usage(err)
 	}
-	logs, err := os.MkdirTemp("", "lockchaos-replay-*")
-	if err != nil {
-		return harness(err)
+	if saved.manifest.World == scenario.Simulation {
+		return r.simulated(ctx, saved)
 	}
-	defer os.RemoveAll(logs)
-	var now bytes.Buffer
-	h := &history.History{}
-	dir, err := os.Getwd()
-	if err != nil {
-		return harness(err)
-	}
-	r := runner.Run{Name: m.Key.String(), World: m.World, Scenario: s.scenario, Stretch: m.Stretch, Guard: m.Guard, Seed: m.Seed, Dir: dir, Logs: logs, Keep: h}
-	if err := do(r, &now); err != nil {
-		return harness(err)
-	}
-	v, err := checker.Judge(h)
-	if err != nil {
-		return harness(err)
-	}
-	fmt.Fprintf(out, "%s on %s, seed %d: %s\n", m.Key, m.World, m.Seed, v.Outcome)
-	if story := v.Story(); story != "" {
-		fmt.Fprintf(out, "  %s\n", clean.Text(story))
-	}
-	switch {
-	case m.World != scenario.Simulation:
-		return s.compareVerdicts(out, v, " (histories on real servers always differ)")
-	case results.IsVersion1(s.dir):
-		fmt.Fprintln(out, "the simulation has changed since this run was saved (history version 1), so the bytes are not compared")
-		return s.compareVerdicts(out, v, "")
-	}
-	return s.compareBytes(out, was, now.Bytes())
+	return r.onServers(ctx, saved)
 }
 
-// historyText returns the text of the history of a run.
-func historyText(dir string) ([]byte, error) {
-	path := results.HistoryPath(dir)
-	if err := results.Regular(path); err != nil {
-		return nil, err
+// again runs a saved scenario with do, and says what has changed.
+func (r *replay) again(saved *savedRun, do func(runner.Run, io.Writer) error) error {
+	if r.lock != "" {
+		return r.recheck(saved, do)
 	}
-	f, err := history.OpenText(path)
-	if err != nil {
-		return nil, err
-	}
-	defer f.Close()
-	return input.Limit(history.MaxSize + history.MaxLine).Read(f)
+	return saved.repeat(r.out, do)
 }
 
-// compareBytes reports whether two histories are identical.
-func (s *savedRun) compareBytes(out io.Writer, was, now []byte) error {
-	line, x, y := firstDifference(was, now)
-	if line == 0 {
-		fmt.Fprintf(out, "the history is identical: %d lines, %d bytes\n", bytes.Count(now, []byte("\n")), len(now))
-		return nil
+func (r *replay) simulated(ctx context.Context, saved *savedRun) error {
+	if !worker.Inside() { // this process stays, to remove the folder of a failure file
+		args := []string{"replay"}
+		if r.lock != "" {
+			args = append(args, "--lock", r.lock)
+		}
+		return supervise(ctx, append(args, "--", saved.dir), os.Stdout)
 	}
-	fmt.Fprintf(out, "the history differs from line %d on:\n  saved: %s\n  now:   %s\n", line, x, y)
-	reason := "the saved files were changed, or another version of chaos or of a library made them, or the simulation has a bug"
-	if unlike := s.manifest.Machine.VersionChanges(results.ThisMachine("")); len(unlike) > 0 {
-		reason += " (it was saved with " + strings.Join(unlike, "; ") + ")"
-	}
-	return harness(errors.New("not identical: " + reason))
-}
-
-// firstDifference returns the number of the first line that differs, and both versions of the line.
-// The first line is 1. It returns 0 if the texts are equal. Line ends count, even at the end of the
-// file.
-func firstDifference(was, now []byte) (line int, x, y string) {
-	if bytes.Equal(was, now) {
-		return 0, "", ""
-	}
-	a, b := slices.Collect(bytes.Lines(was)), slices.Collect(bytes.Lines(now))
-	i := 0
-	for i < min(len(a), len(b)) && bytes.Equal(a[i], b[i]) {
-		i++
-	}
-	return i + 1, quoteLine(a, i), quoteLine(b, i)
-}
-
-// quoteLine formats a line for a message. It quotes invisible characters, and says if the line does
-// not exist.
-func quoteLine(lines [][]byte, i int) string {
-	if i >= len(lines) {
-		return "(no more lines)"
-	}
-	text, ended := strings.CutSuffix(string(lines[i]), "\n")
-	if clean.Text(text) != text {
-		text = strconv.Quote(text)
-	}
-	switch {
-	case text == "":
-		return "(an empty line)"
-	case !ended:
-		return text + " (without a line end)"
-	}
-	return text
-}
-
-// compareVerdicts compares only the verdicts. why is appended to the message for equal outcomes.
-func (s *savedRun) compareVerdicts(out io.Writer, now *checker.Verdict, why string) error {
-	var a results.Assessment
-	if err := results.Load(s.dir, results.VerdictFile, &a); err != nil || a.Verdict == nil {
-		return usage(fmt.Errorf("%s has no verdict to compare with: %w", s.dir, err))
-	}
-	if a.Verdict.Outcome != now.Outcome {
-		fmt.Fprintf(out, "the saved run was %s\n", a.Verdict.Outcome)
-		return &exit{code: results.ExitUnexpected}
-	}
-	fmt.Fprintln(out, "the outcome is the same as in the saved run"+why)
+	simulate(ctx, func(bubble func(func())) int {
+		return finish(r.again(saved, func(run runner.Run, w io.Writer) (err error) {
+			bubble(func() { err = run.Do(context.Background(), runner.Simulated, w) })
+			return err
+		}))
+	})
 	return nil
+}
+
+func (r *replay) onServers(ctx context.Context, saved *savedRun) error {
+	machine, err := local.Open(ctx)
+	if err != nil {
+		return harness(err)
+	}
+	defer machine.Close()
+	var world runner.World = runner.WorldOf(machine.Up)
+	end := func() error { return nil }
+	if saved.manifest.World == scenario.Remote {
+		fleet, err := r.far.open(ctx, machine)
+		if err != nil {
+			return err
+		}
+		if err := errors.Join(fleet.CheckNodes(specOf(saved.scenario)), fleet.CheckFaults(saved.scenario, specOf(saved.scenario))); err != nil {
+			return usage(errors.Join(err, fleet.Close()))
+		}
+		world, end = remoteWorld{fleet}, fleet.Close
+	}
+	saved.dir, err = filepath.Abs(saved.dir) // the host may run in another folder
+	if err == nil {
+		err = r.prepare(ctx, saved.scenario.Lock.Command, saved.manifest.HostFolder(saved.dir))
+	}
+	if err != nil {
+		return joinShutdown(usage(cmp.Or(context.Cause(ctx), err)), end())
+	}
+	return joinShutdown(r.again(saved, func(run runner.Run, w io.Writer) error { return run.Do(ctx, world, w) }), end())
 }

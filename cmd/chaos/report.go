@@ -13,6 +13,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"lockchaos/cmd/chaos/internal/failure"
 	"lockchaos/explore"
 	"lockchaos/internal/nearest"
 	"lockchaos/report"
@@ -78,6 +79,7 @@ func formatOf(cmd *cobra.Command, format, file string) (string, error) {
 
 func reportCommand() *cobra.Command {
 	var format, file string
+	var include []string
 	names := formats()
 	cmd := &cobra.Command{
 		Use:     "report run-or-batch-directory ...",
@@ -88,6 +90,17 @@ func reportCommand() *cobra.Command {
 			if trend, _ := cmd.Flags().GetBool("trend"); trend {
 				return writeTrend(cmd, args, file)
 			}
+			if filepath.Ext(file) == failure.Extension && len(args) == 1 && !cmd.Flags().Changed("format") {
+				return saveFailure(cmd.OutOrStdout(), args[0], file, include)
+			}
+			if include != nil {
+				return usage(errors.New("--include needs one run, and -o FILE" + failure.Extension))
+			}
+			args, end, err := openFailures(args)
+			if err != nil {
+				return err
+			}
+			defer end()
 			format, err := formatOf(cmd, format, file)
 			if err != nil {
 				return err
@@ -112,7 +125,8 @@ func reportCommand() *cobra.Command {
 		},
 	}
 	cmd.Flags().StringVar(&format, "format", "terminal", strings.Join(names, ", ")+"; the name of the output file can imply it")
-	cmd.Flags().StringVarP(&file, "output", "o", "", "file to write to (default: standard output)")
+	cmd.Flags().StringVarP(&file, "output", "o", "", "file to write to (default: standard output); FILE.zip saves one failure, which replays on any machine")
+	cmd.Flags().StringArrayVar(&include, "include", nil, "with FILE.zip: a further file or folder that your host needs; may be repeated")
 	cmd.Flags().Bool("trend", false, "write an HTML page of all suites in a results directory over time")
 	return cmd
 }

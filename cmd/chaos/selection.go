@@ -3,6 +3,7 @@ package main
 import (
 	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -104,6 +105,15 @@ var scripts = []string{".py", ".js", ".cjs", ".mjs", ".ts", ".php", ".rb", ".sh"
 
 // checkHostCommand checks that the program of a host exists, and also the script that it runs.
 func checkHostCommand(command []string) error {
+	err := findHostCommand(command)
+	if missing, ok := errors.AsType[*fs.PathError](err); ok && missing.Path != command[0] {
+		return fmt.Errorf("%w. To begin with a working example, run %s init %s", err, program.Name(), kitFor(missing.Path))
+	}
+	return err
+}
+
+// findHostCommand is checkHostCommand without advice.
+func findHostCommand(command []string) error {
 	if len(command) == 0 || command[0] == cluster.Self {
 		return nil
 	}
@@ -115,7 +125,7 @@ func checkHostCommand(command []string) error {
 			continue
 		}
 		if _, err := os.Stat(word); err != nil {
-			return fmt.Errorf("the command of the lock: %w. To begin with a working example, run %s init %s", err, program.Name(), kitFor(word))
+			return fmt.Errorf("the command of the lock: %w", err)
 		}
 	}
 	return nil

@@ -15,6 +15,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"lockchaos/cluster/sim/vtime"
+	"lockchaos/cmd/chaos/internal/failure"
 	"lockchaos/internal/secret"
 	"lockchaos/results"
 	"lockchaos/serve"
@@ -49,7 +50,7 @@ func serveCommand() *cobra.Command {
 		},
 	}
 	cmd.Flags().StringVar(&f.addr, "addr", "127.0.0.1:8080", "address to listen on; port 0 means any free port")
-	cmd.Flags().StringVar(&f.results, "results", results.DefaultRoot, "directory of the saved runs")
+	cmd.Flags().StringVar(&f.results, "results", results.DefaultRoot, "directory of the saved runs, or a failure file")
 	cmd.Flags().BoolVar(&f.public, "public", false, "allow an address that other machines can reach; this needs a token")
 	addTokenFile(cmd.Flags(), &f.token)
 	cmd.Flags().StringSliceVar(&f.hosts, "host", nil, "another host name that browsers may use for the server")
@@ -66,6 +67,15 @@ func (f serveFlags) serve(ctx context.Context, out io.Writer) error {
 	}
 	if err := token.MayListen(f.addr); err != nil {
 		return usage(fmt.Errorf("--addr %w", err))
+	}
+	shown := f.results
+	if failure.Is(f.results) {
+		opened, err := openFailure(f.results)
+		if err != nil {
+			return err
+		}
+		defer opened.Close()
+		f.results = opened.Root
 	}
 	if info, err := os.Stat(f.results); err == nil && !info.IsDir() {
 		return usage(fmt.Errorf("--results %q is not a directory", f.results))
@@ -86,7 +96,7 @@ func (f serveFlags) serve(ctx context.Context, out io.Writer) error {
 		ReadHeaderTimeout: 5 * time.Second, ReadTimeout: 10 * time.Second, WriteTimeout: time.Minute, IdleTimeout: time.Minute,
 		MaxHeaderBytes: 16 << 10,
 	}
-	if _, err := fmt.Fprintf(out, "http://%s/ shows %s; Ctrl-C ends it\n", l.Addr(), f.results); err != nil {
+	if _, err := fmt.Fprintf(out, "http://%s/ shows %s; Ctrl-C ends it\n", l.Addr(), shown); err != nil {
 		return harness(errors.Join(err, l.Close()))
 	}
 	ended := make(chan error, 1)

@@ -12,7 +12,7 @@ import (
 	"lockchaos/scenario"
 )
 
-const maxAttempts = 5
+const maxAttempts, sampleAttempts = 5, 2
 
 // maxStretch is the greatest factor by which a busy machine makes the lease of a schedule longer.
 const maxStretch = 4
@@ -33,9 +33,12 @@ func (s Search) Conclude(ctx context.Context, job Job) (o *Outcome, err error) {
 	if job.canWait && !job.Trace {
 		busyAttempts = 2
 	}
-	exact := job.Trace
-	for failed, busy := 0, 0; (failed < s.attempts() || o.Diverged && failed < maxAttempts) && busy < busyAttempts; {
-		job.AnyOrder = !exact && failed >= 2
+	exact, most := job.Trace, maxAttempts
+	if job.Generated() && !exact && s.Subject.World != scenario.Simulation { // a verdict does not need it, and its long runs would hold up the end of the search
+		most = sampleAttempts
+	}
+	for failed, busy := 0, 0; failed < most && (failed < s.attempts() || o.Diverged) && busy < busyAttempts; {
+		job.AnyOrder = !exact && failed >= most/2
 		job.Trace = exact || failed >= 3 || o != nil && o.Crashed // a used process may be the reason
 		o, err = s.run(ctx, job)
 		switch {
@@ -59,6 +62,9 @@ func (s Search) run(ctx context.Context, job Job) (*Outcome, error) {
 	o, err := s.Runner.Run(ctx, job)
 	if err == nil && job.inherited != nil {
 		o.keep(func(c cause.Cause) bool { return !slices.Contains(job.inherited, c.Stem()) })
+	}
+	if err == nil && s.finding != "" {
+		o.keep(func(c cause.Cause) bool { return c.Finding == s.finding })
 	}
 	return o, err
 }

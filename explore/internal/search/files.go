@@ -82,6 +82,9 @@ func (r *Report) saveRun(batch string, c Case, place int, repeat func(string) st
 	if c.Accepted {
 		m.Expect = scenario.Expect{Outcome: scenario.AnyOutcome, May: checker.IDs()}
 	}
+	if len(r.Subject.Command) > 0 {
+		m.SetFolder(dir)
+	}
 	subject := r.Subject
 	subject.TTL = cmp.Or(c.Lease, subject.TTL)
 	m.Options, err = json.Marshal(options{subject, c.Schedule, c.Phase, c.Warm})

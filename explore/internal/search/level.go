@@ -37,7 +37,7 @@ type finished struct {
 func (s *search) level(ctx context.Context, depth int) {
 	l := &level{depth: depth, planned: s.planned, recoveries: recoveries{}, frontier: frontier{kept: s.kept.clone()}}
 	if depth == 0 {
-		l.roots = []stepping.Schedule{{Situation: stepping.Contention}}
+		l.roots = []stepping.Schedule{*cmp.Or(s.root, &stepping.Schedule{Situation: stepping.Contention})}
 	}
 	room := cmp.Or(s.keep, maxKept)
 	s.runLevel(ctx, l, room)
@@ -138,7 +138,7 @@ func (s *search) count(l *level, f finished) {
 	if f.Lease != 0 && f.conclusive() {
 		s.report.Stretched++
 	}
-	if len(ds) == 0 && f.job.Situation == stepping.Contention {
+	if len(ds) == 0 && f.job.Situation == stepping.Contention && s.root == nil {
 		s.planSituations(l, f)
 	}
 	isNew := !inner || l.generated

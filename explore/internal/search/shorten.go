@@ -37,7 +37,7 @@ func (s *search) consider(job Job, o *Outcome) {
 
 // shorten replaces each confirmed case by the shortest example, if new processes show the cause there too.
 func (s *search) shorten() {
-	if s.First {
+	if s.First || s.root != nil {
 		return
 	}
 	var wg sync.WaitGroup

@@ -2,6 +2,7 @@ package stepping
 
 import (
 	"fmt"
+	"strconv"
 	"strings"
 	"time"
 
@@ -22,9 +23,9 @@ func (p *play) trace(c *connection, m *command, reply string) {
 		return
 	}
 	for _, q := range queued {
-		p.note(c, q.by, q.op, q.String(), "queued")
+		p.noteCommand(c, q, "queued")
 	}
-	p.note(c, m.by, m.op, m.String(), reply)
+	p.noteCommand(c, m, reply)
 }
 
 // ownDelay returns a remark if a command has waited for its turn for long, and no deviation says so. A
@@ -36,11 +37,20 @@ func (p *play) ownDelay(m *command) string {
 	return fmt.Sprintf(" (chaos held it for %d ms)", time.Since(m.came).Milliseconds())
 }
 
-// note adds a command and its reply to the history.
-func (p *play) note(c *connection, h *actor, op int64, command, reply string) {
+func (p *play) noteCommand(c *connection, m *command, reply string) {
+	e := p.note(c, m.by, m.op, m.String(), reply)
+	if m.script != nil && len(m.words) > 2 {
+		e.Script = strings.ToValidUTF8(m.script.text, "?")
+		e.Value, _ = strconv.ParseInt(m.words[2], 10, 64) // the node refuses any other word
+	}
+	p.rec.Add(e)
+}
+
+// note returns the event for a command and its reply.
+func (p *play) note(c *connection, h *actor, op int64, command, reply string) history.Event {
 	plain := strings.NewReplacer(p.name, LockName, strings.TrimSuffix(p.name, LockName)+"other-", "other-")
-	p.rec.Add(history.Event{
+	return history.Event{
 		Kind: history.Note, Code: history.CodeCommand, Host: h.name, Node: p.serverAt(c.node), Op: op,
 		Text: strings.ToValidUTF8(plain.Replace(command+history.Arrow+reply), "?"),
-	})
+	}
 }

@@ -86,7 +86,7 @@ func (p *play) receive(in *Input) {
 	case in.Push != nil:
 		c.replies, c.blocked, h.asleep = append(c.replies, in.Push...), false, false
 		if p.job.Trace && p.rec != nil {
-			p.note(c, h, h.opID(), "(gets a message)", replyText(in.Push))
+			p.rec.Add(p.note(c, h, h.opID(), "(gets a message)", replyText(in.Push)))
 		}
 	default:
 		m := &command{words: in.Command, name: strings.ToUpper(in.Command[0]), by: h, came: time.Now(), faults: p.faults, op: h.opID(), woken: h.woken}

@@ -7,7 +7,6 @@ import (
 	"flag"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -82,20 +81,11 @@ func repeat(t *testing.T, b *Bug, lock string) repetition {
 	return r
 }
 
-// repeatSchedule replays a copy of the schedule that names the lock. A fixed version may leave the
-// schedule, because it sends other commands.
+// repeatSchedule replays the schedule on the lock.
 func repeatSchedule(t *testing.T, b *Bug, lock string) repetition {
-	text, err := os.ReadFile(filepath.Join(repository, b.beside(b.Schedule)))
-	if err != nil || !strings.Contains(string(text), b.Seen()) {
-		t.Fatalf("%s is no schedule of %s: %v", b.Schedule, b.Seen(), err)
-	}
-	file := filepath.Join(t.TempDir(), filepath.Base(b.Schedule))
-	if err := os.WriteFile(file, []byte(strings.ReplaceAll(string(text), b.Seen(), lock)), 0o644); err != nil {
-		t.Fatal(err)
-	}
-	out := execute(t, []string{"replay", file})
-	judged := strings.Contains(out, "the saved run") || strings.Contains(out, "no longer sends the commands")
-	return repetition{strings.Contains(out, "BROKEN ("+b.Finding), judged, out}
+	out := execute(t, append(b.Command(lock), "--lock", lock))
+	shown := strings.Contains(out, "STILL THERE")
+	return repetition{shown, shown || strings.Contains(out, "The bug is gone"), out}
 }
 
 // execute returns the command and its output. The exit code does not matter.

@@ -1,0 +1,111 @@
+package main
+
+import (
+	"archive/zip"
+	"io"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+// unzipped returns all files of a failure file as one text.
+func unzipped(t *testing.T, file string) string {
+	z, err := zip.OpenReader(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer z.Close()
+	var all strings.Builder
+	for _, f := range z.File {
+		r, err := f.Open()
+		if err == nil {
+			_, err = io.Copy(&all, r)
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	return all.String()
+}
+
+func TestFailureFileOfTheSimulation(t *testing.T) {
+	t.Parallel()
+	sender, receiver := user{t: t, dir: t.TempDir()}, user{t: t, dir: t.TempDir()}
+	run, schedule := filepath.Join(receiver.dir, "run.zip"), filepath.Join(receiver.dir, "schedule.zip")
+	sender.chaos("run", "single-bare-del/overrun", "--on", "sim", "--guard", "none").expect(t, 0)
+	sender.chaos("report", "latest", "-o", run).expect(t, 0, "run/scenario.yaml", "run/history.jsonl", "report.md")
+	sender.chaos("explore", "--lock", "single-bare-del", "--only", "overrun").expect(t, 1)
+	sender.chaos("report", "latest", "-o", schedule).expect(t, 0)
+
+	replay := receiver.chaos("replay", "run.zip")
+	replay.expect(t, 0, "the history is identical")
+	if left, _ := filepath.Glob(filepath.Join(replay.tmp, "lockchaos-failure-*")); left != nil {
+		t.Errorf("left over: %q", left)
+	}
+	receiver.chaos("replay", "schedule.zip").expect(t, 0, "the same as in the saved run: foreign-release-in-release")
+	for _, file := range []string{"run.zip", "schedule.zip"} {
+		receiver.chaos("replay", file, "--lock", "single-bare-del").expect(t, 1, "STILL THERE on single-bare-del: foreign-release")
+		receiver.chaos("replay", file, "--lock", "single").expect(t, 0, "The bug is gone on single")
+		receiver.chaos("report", file, "--format", "markdown").expect(t, 0,
+			"### What the caller did", "client w1: acquire → ok", "A client removes or shortens only its own lock.", "### Versions", "chaos replay "+file)
+	}
+}
+
+func TestFailureFileOfAnOwnHost(t *testing.T) {
+	t.Parallel()
+	sender, receiver := user{t: t, dir: t.TempDir()}, user{t: t, dir: t.TempDir(), env: []string{"DB_PASSWORD=swordfish-7"}}
+	sender.chaos("init", "python").expect(t, 0)
+	correct, err := os.ReadFile(filepath.Join(sender.dir, "my_lock.py"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	const (
+		careful  = `return redis.call("GET", KEYS[1]) == ARGV[1] and redis.call("DEL", KEYS[1]) or 0`
+		careless = `return redis.call("DEL", KEYS[1])`
+	)
+	variant := func(name, release, beforeScripts string) string {
+		text := strings.Replace(string(correct), careful, release, 1) + "# swordfish-7\n"
+		text = strings.ReplaceAll(text, "= 'return", "= '"+beforeScripts+"return")
+		if err := os.WriteFile(filepath.Join(sender.dir, name), []byte(text), 0o644); err != nil {
+			t.Fatal(err)
+		}
+		return "python3 " + filepath.Join(sender.dir, name)
+	}
+	sender.chaos("explore", "--lock", variant("bad.py", careless, "")+" --password hunter22", "--only", "contention,expire-before-request").expect(t, 1)
+	runs, _ := filepath.Glob(filepath.Join(sender.dir, "results/runs/*/*.foreign-release-in-release"))
+	if len(runs) != 1 {
+		t.Fatal(runs)
+	}
+	receiver.chaos("report", runs[0], "-o", "bug.zip").expect(t, 0, "host/bad.py", "host/hostkit.py", "a password or a path is replaced")
+	all := unzipped(t, filepath.Join(receiver.dir, "bug.zip"))
+	for _, private := range []string{sender.dir, receiver.dir, "hunter22", "swordfish"} {
+		if i := strings.Index(all, private); i >= 0 {
+			t.Errorf("the file has %q", all[max(0, i-50):i+len(private)])
+		}
+	}
+	receiver.chaos("report", "bug.zip", "--format", "markdown").expect(t, 0, "EVAL <script 2> 1 lock ", careless)
+	receiver.chaos("replay", "bug.zip").expect(t, 64, "python3 bad.py --password removed", "nothing ran")
+	receiver.chaos("replay", "bug.zip", "--yes").expect(t, 0, "the same as in the saved run: foreign-release-in-release")
+
+	const searched, otherCommand = "so chaos searched near it", `redis.call("EXISTS", KEYS[1]) `
+	receiver.chaos("replay", "bug.zip", "--lock", variant("other.py", careless, otherCommand)).expect(t, 1, searched, "STILL THERE")
+	receiver.chaos("replay", "bug.zip", "--lock", variant("fixed.py", careful, otherCommand)).expect(t, 0, searched, "The bug is gone")
+}
+
+func TestReplayFindsTheFolderOfItsHost(t *testing.T) {
+	t.Parallel()
+	sender, other := user{t: t, dir: t.TempDir()}, user{t: t, dir: t.TempDir()}
+	sender.chaos("init", "python").expect(t, 0)
+	sender.chaos("run", "single/baseline", "--guard", "none", "--lock", "python3 my_lock.py").expect(t, 0)
+	runs, _ := filepath.Glob(filepath.Join(sender.dir, "results/runs/*/*/none/t1*"))
+	run := runs[len(runs)-1]
+	replay := other.chaos("replay", run)
+	if code := replay.run(t); code > 1 || !strings.Contains(replay.out.String(), "on local") { // a busy machine may change the outcome
+		t.Errorf("exit code %d: %s", code, &replay.errOut)
+	}
+	if err := os.Remove(filepath.Join(sender.dir, "my_lock.py")); err != nil {
+		t.Fatal(err)
+	}
+	other.chaos("replay", run).expect(t, 64, "my_lock.py", "Name the host with --lock")
+}

@@ -1,0 +1,94 @@
+// Package failure packs one saved run into a zip file for somebody else, and unpacks such a file.
+//
+//	failure.json   the format, its version, and the list of contents
+//	report.md      a report for an issue tracker
+//	run/           manifest, scenario, history and verdict
+//	host/          the files of the host, unless it comes with this program
+package failure
+
+import (
+	"encoding/json"
+	"slices"
+
+	"lockchaos/cluster"
+	"lockchaos/examples/hosts"
+	"lockchaos/internal/input"
+	"lockchaos/libraries"
+	"lockchaos/results"
+)
+
+// Extension ends the name of a failure file.
+const Extension = ".zip"
+
+const (
+	format  = "lockchaos-failure"
+	version = 1
+
+	indexFile  = "failure.json"
+	reportFile = "report.md"
+	runFolder  = "run"
+	hostFolder = "host"
+)
+
+// The limits of a failure file.
+const (
+	maxPacked   input.Limit = 64 << 20
+	maxUnpacked input.Limit = 256 << 20
+	maxFiles                = 10_000
+)
+
+var runFiles = []string{results.ManifestFile, results.ScenarioFile, results.HistoryFile, results.VerdictFile}
+
+// index is failure.json. Only people read its list, because a stranger can write anything there.
+type index struct {
+	Format  string  `json:"format"`
+	Version int     `json:"version"`
+	Files   []Entry `json:"files"`
+}
+
+// Entry is one file inside a failure file.
+type Entry struct {
+	Name   string `json:"name"`
+	Size   int    `json:"size"`
+	Remark string `json:"remark,omitempty"`
+}
+
+// IsOurs reports whether the command of a host runs only a built-in host or a library of the catalogue.
+func IsOurs(command []string) bool {
+	if len(command) == 0 {
+		return true
+	}
+	library, _ := libraries.OfCommand(command) // a wrong library is not ours
+	return library != nil || slices.ContainsFunc(hosts.All(), func(h hosts.Host) bool { return slices.Equal(h.Command(), command) })
+}
+
+// lock is the part of a manifest's options that names the host, in a scenario or in a search.
+type lock struct {
+	Command  []string
+	Settings map[string]any
+	Options  map[string]any
+}
+
+func lockOf(m *results.Manifest) (lock, error) {
+	var options struct{ Lock, Subject lock }
+	err := json.Unmarshal(m.Options, &options)
+	if m.Search != nil {
+		return options.Subject, err
+	}
+	return options.Lock, err
+}
+
+// hasOwnFiles reports whether the user has written the host.
+func (l lock) hasOwnFiles() bool { return len(l.Command) > 0 && l.Command[0] != cluster.Self }
+
+// Command returns the command of the host of a saved run, or nil.
+func Command(m *results.Manifest) []string {
+	l, _ := lockOf(m) // the replay reports wrong options
+	return l.Command
+}
+
+// NamesFiles reports whether a command names a file or a folder that exists in folder.
+func NamesFiles(command []string, folder string) bool {
+	h, err := findHost(lock{Command: command}, folder, nil)
+	return err == nil && len(h.files) > 0
+}

@@ -1,0 +1,205 @@
+package failure
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// host is a host of the user, as another machine can run it.
+type host struct {
+	folder  string   // in which it ran
+	root    string   // in which it will run
+	command []string // for root
+	files   []string
+	folders []string // that its command names; they are searched for imports
+	notes   []string
+}
+
+// findHost collects the files that the command of a host names, and those that they import.
+func findHost(l lock, folder string, include []string) (*host, error) {
+	folder, err := filepath.Abs(folder)
+	if err != nil {
+		return nil, err
+	}
+	h := &host{folder: folder, root: folder, command: l.Command}
+	if !l.hasOwnFiles() && include != nil {
+		return nil, errors.New("--include needs a host of your own, but this lock comes with chaos")
+	}
+	if !l.hasOwnFiles() {
+		return h, nil
+	}
+	for i, word := range l.Command {
+		eachPath(word, func(name string) string { h.addNamed(name, i == 0); return name })
+		h.addAll(h.mentioned(word, folder, anyWord))
+		if i > 0 && l.Command[i-1] == "-m" {
+			h.addAll(h.module(word+".__main__", folder))
+		}
+	}
+	if err := h.checkFound(l.Command); err != nil {
+		return nil, err
+	}
+	for i := 0; i < len(h.files); i++ { // the list grows
+		h.addAll(h.imports(h.files[i]))
+	}
+	for _, name := range include {
+		if err := h.include(name); err != nil {
+			return nil, fmt.Errorf("--include: %w", err)
+		}
+	}
+	h.moveCommand()
+	h.notes = append(h.notes, "The receiver needs "+h.command[0]+" and the packages that the host imports. --include PATH packs further files.")
+	return h, nil
+}
+
+// eachPath replaces the parts of a word that may be paths, as in -Dfile=a or a:b/*.
+func eachPath(word string, replace func(string) string) string {
+	at := strings.Index(word, "=") + 1
+	parts := strings.Split(word[at:], ":")
+	for i, part := range parts {
+		if name := strings.TrimSuffix(part, "/*"); name != "" {
+			parts[i] = replace(name) + part[len(name):]
+		}
+	}
+	return word[:at] + strings.Join(parts, ":")
+}
+
+func (h *host) absolute(name string) string {
+	if filepath.IsAbs(name) {
+		return filepath.Clean(name)
+	}
+	return filepath.Join(h.folder, name)
+}
+
+// interpreter matches the programs that the receiver has, even if the sender has a copy in the project.
+var interpreter = regexp.MustCompile(`^(python[\d.]*|php[\d.]*|node|deno|bun|java|ruby|perl|go|sh|bash|env)$`)
+
+var systemFolders = []string{"/usr", "/bin", "/sbin", "/lib", "/etc", "/dev", "/proc", "/nix"}
+
+// isInstalled reports whether a path belongs to the machine, and not to the project.
+func (h *host) isInstalled(file string) bool {
+	inProject := h.folder != "/" && below(h.folder, file)
+	return isInterpreter(file) || !inProject && slices.ContainsFunc(systemFolders, func(dir string) bool { return below(dir, file) })
+}
+
+func isInterpreter(file string) bool {
+	return interpreter.MatchString(filepath.Base(file)) && isFile(file)
+}
+
+func below(dir, file string) bool {
+	rel, err := filepath.Rel(dir, file)
+	return err == nil && filepath.IsLocal(rel)
+}
+
+func isFile(file string) bool {
+	info, err := os.Stat(file)
+	return err == nil && info.Mode().IsRegular()
+}
+
+// addNamed adds a file of the command. Of a folder, it adds what Java and Go take from there.
+func (h *host) addNamed(name string, isProgram bool) {
+	file := h.absolute(name)
+	info, err := os.Stat(file)
+	switch {
+	case err != nil || isProgram && !strings.Contains(name, "/") || h.isInstalled(file):
+	case info.IsDir():
+		h.folders = append(h.folders, file)
+		h.addAll(loadable(file))
+	case isPrivate(file):
+		h.notes = append(h.notes, filepath.Base(file)+" is not packed, because such files hold secrets.")
+	default:
+		h.addAll([]string{file})
+	}
+}
+
+// isPrivate reports whether a file is of a kind that holds an environment or a key.
+func isPrivate(file string) bool {
+	name := filepath.Base(file)
+	return strings.HasPrefix(name, ".") || slices.Contains([]string{".env", ".pem", ".key", ".p12", ".pfx", ".jks"}, filepath.Ext(name))
+}
+
+func (h *host) addAll(files []string) {
+	for _, file := range files {
+		if !slices.Contains(h.files, file) && isFile(file) && !h.isInstalled(file) && !isPrivate(file) {
+			h.files = append(h.files, file)
+		}
+	}
+}
+
+// checkFound returns an error if a script or a program of the command is gone.
+func (h *host) checkFound(command []string) error {
+	for i, word := range command {
+		isPath := isSource(word) && !strings.ContainsAny(word, " =:") || i == 0 && strings.Contains(word, "/")
+		if _, err := os.Stat(h.absolute(word)); isPath && err != nil {
+			return fmt.Errorf("the host's file %s is missing: save the failure in the folder in which the host ran", word)
+		}
+	}
+	return nil
+}
+
+// include adds a file, or all files below a folder.
+func (h *host) include(name string) error {
+	top, err := filepath.Abs(name)
+	if err != nil {
+		return err
+	}
+	return filepath.WalkDir(top, func(file string, d fs.DirEntry, err error) error {
+		switch {
+		case err != nil:
+			return err
+		case file == top && !d.IsDir() && isPrivate(file):
+			return fmt.Errorf("%s: such files hold secrets, so they are never packed", name)
+		case d.IsDir() && file != top && isPrivate(file):
+			return fs.SkipDir
+		case len(h.files) > maxFiles:
+			return fmt.Errorf("%s has more than %d files", name, maxFiles)
+		}
+		h.addAll([]string{file})
+		return nil
+	})
+}
+
+// moveCommand chooses the root, and names each path of the command from there.
+func (h *host) moveCommand() {
+	dirs := slices.Clone(h.folders)
+	for _, file := range h.files {
+		dirs = append(dirs, filepath.Dir(file))
+	}
+	outside := func(dir string) bool { return !below(h.root, dir) }
+	if slices.ContainsFunc(dirs, outside) {
+		h.root = dirs[0]
+	}
+	for slices.ContainsFunc(dirs, outside) {
+		h.root = filepath.Dir(h.root)
+	}
+	h.command = slices.Clone(h.command)
+	for i, word := range h.command {
+		h.command[i] = eachPath(word, func(name string) string { return h.moved(name, i == 0) })
+	}
+}
+
+func (h *host) moved(name string, isProgram bool) string {
+	file := h.absolute(name)
+	isPacked := slices.Contains(h.files, file) || slices.Contains(h.folders, file)
+	switch {
+	case isInterpreter(file) && strings.HasPrefix(filepath.Base(file), "python"): // the name in a virtual environment may be unknown elsewhere
+		return "python3"
+	case isInterpreter(file) || isProgram && h.isInstalled(file):
+		return filepath.Base(file)
+	case !isPacked || h.root == h.folder && filepath.IsLocal(name):
+		return name
+	case isProgram:
+		return "./" + h.relative(file)
+	}
+	return h.relative(file)
+}
+
+func (h *host) relative(file string) string {
+	rel, _ := filepath.Rel(h.root, file) // both are absolute
+	return rel
+}

@@ -1,0 +1,127 @@
+package failure
+
+import (
+	"archive/zip"
+	"bytes"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+type member struct {
+	name, text string
+	mode       fs.FileMode
+	claims     uint64 // a false size
+}
+
+func zipOf(t testing.TB, members ...member) []byte {
+	var b bytes.Buffer
+	z := zip.NewWriter(&b)
+	for _, m := range members {
+		header := &zip.FileHeader{Name: m.name, UncompressedSize64: m.claims, CompressedSize64: uint64(len(m.text))}
+		header.SetMode(m.mode | 0o644)
+		create := z.CreateHeader
+		if m.claims > 0 {
+			create = z.CreateRaw
+		}
+		w, err := create(header)
+		if err != nil {
+			t.Fatal(err)
+		}
+		_, _ = w.Write([]byte(m.text))
+	}
+	if err := z.Close(); err != nil {
+		t.Fatal(err)
+	}
+	return b.Bytes()
+}
+
+var (
+	goodIndex    = member{name: indexFile, text: `{"format":"lockchaos-failure","version":1}`}
+	goodManifest = member{name: "run/manifest.json", text: `{"version":1,"scenario":"a/b","guard":"none","trial":1,"repeat":"rm -r ~","folder":".."}`}
+	goodVerdict  = member{name: "run/verdict.json", text: `{"scenario":"a/b","guard":"none","trial":1,"repeat":"rm -r ~","verdict":{"outcome":"violated"}}`}
+)
+
+// openZip returns what Open has left in the temporary folder.
+func openZip(t *testing.T, packed []byte) (o *Opened, left []string, err error) {
+	file, temporary := filepath.Join(t.TempDir(), "x.zip"), t.TempDir()
+	if err := os.WriteFile(file, packed, 0o644); err != nil {
+		t.Fatal(err)
+	}
+	t.Setenv("TMPDIR", temporary)
+	o, err = Open(file, "our command")
+	_ = filepath.WalkDir(temporary, func(path string, d fs.DirEntry, _ error) error {
+		if !d.IsDir() {
+			text, _ := os.ReadFile(path)
+			left = append(left, d.Name()+": "+string(text))
+		}
+		return nil
+	})
+	return o, left, err
+}
+
+func TestOpenRefuses(t *testing.T) {
+	with := func(m ...member) []byte { return zipOf(t, append(m, goodIndex, goodManifest, goodVerdict)...) }
+	many := make([]member, maxFiles)
+	for says, packed := range map[string][]byte{
+		`"../x": the name leads out`:         with(member{name: "../x"}),
+		`"host/../../x": the name leads out`: with(member{name: "host/../../x"}),
+		`"/tmp/x": the name leads out`:       with(member{name: "/tmp/x"}),
+		"invisible characters":               with(member{name: "host/a\x1b[2Kb"}),
+		"not a regular file":                 with(member{name: "host/link", text: "/etc", mode: fs.ModeSymlink}),
+		"two files have this name":           with(goodManifest),
+		"larger than 256 MiB":                with(member{name: "host/big", text: "x", claims: 1 << 40}),
+		`"host/liar"`:                        with(member{name: "host/liar", text: "more than it says", claims: 2}),
+		"expected at most 10000":             with(many...),
+		"only a part of one":                 with()[:100],
+		"it has no failure.json":             zipOf(t, goodManifest),
+		"version 2, this program reads":      zipOf(t, member{name: indexFile, text: `{"format":"lockchaos-failure","version":2}`}),
+		"run/manifest.json":                  zipOf(t, goodIndex, member{name: "host/x"}),
+		"name no run":                        zipOf(t, goodIndex, goodVerdict, member{name: goodManifest.name, text: `{"version":1,"scenario":"a","guard":"../../.."}`}),
+	} {
+		_, left, err := openZip(t, packed)
+		if err == nil || !strings.Contains(err.Error(), says) || left != nil {
+			t.Errorf("%s: got %v, and the files %q", says, err, left)
+		}
+	}
+}
+
+func TestOpenTakesOnlyData(t *testing.T) {
+	o, left, err := openZip(t, zipOf(t, goodIndex, goodManifest, goodVerdict, member{name: "run/report.html", text: "<script>"}, member{name: "host/a/b.py"}))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer o.Close()
+	all := strings.Join(left, "\n")
+	if strings.Contains(all, "<script>") || strings.Contains(all, "rm -r") || strings.Contains(all, "folder") || !strings.Contains(all, "our command") {
+		t.Error(all)
+	}
+	if len(o.HostFiles) != 1 || o.HostFiles[0].Name != "a/b.py" {
+		t.Error(o.HostFiles)
+	}
+}
+
+func TestIsOurs(t *testing.T) {
+	for command, want := range map[string]bool{
+		"": true, "chaos host redis-py": true, "chaos host redisson@3.43.0 fair": true,
+		"chaos clean --results /": false, "chaos host redisson@../x fair": false, "chaos host redis-py x y": false, "python3 x.py": false,
+	} {
+		if IsOurs(strings.Fields(command)) != want {
+			t.Errorf("%q: expected %t", command, want)
+		}
+	}
+}
+
+func FuzzUnzip(f *testing.F) {
+	f.Add(zipOf(f, goodIndex, member{name: "host/a"}))
+	f.Fuzz(func(t *testing.T, packed []byte) {
+		files, _ := unzip(packed)
+		for name := range files {
+			if !filepath.IsLocal(name) {
+				t.Errorf("accepted %q", name)
+			}
+		}
+	})
+}

@@ -1,0 +1,182 @@
+package failure
+
+import (
+	"archive/zip"
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"maps"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+	"unicode/utf8"
+
+	"lockchaos/history"
+	"lockchaos/internal/input"
+	"lockchaos/internal/program"
+	"lockchaos/report"
+	"lockchaos/results"
+)
+
+// Packed is a failure file in memory.
+type Packed struct {
+	Zip   []byte
+	Files []Entry
+	// Notes say what the receiver needs, and what was left out.
+	Notes []string
+}
+
+// Pack packs the run in dir for a file with this name. include names further files and folders of the host.
+func Pack(dir, name string, include []string) (*Packed, error) {
+	run, err := results.OpenRun(dir)
+	if err != nil {
+		return nil, err
+	}
+	l, err := lockOf(run.Manifest)
+	if err != nil {
+		return nil, fmt.Errorf("%s: options: %w", filepath.Join(dir, results.ManifestFile), err)
+	}
+	h, err := findHost(l, run.Manifest.HostFolder(dir), include)
+	if err != nil {
+		return nil, err
+	}
+	s, files := newScrubber(l, h, run.Manifest.Lock, os.Environ()), map[string]content{}
+	if err := errors.Join(addRun(files, dir, s), addHost(files, h, s, run.Manifest.Started)); err != nil {
+		return nil, err
+	}
+	if err := addReport(files, "chaos replay "+program.Quote(name)); err != nil {
+		return nil, fmt.Errorf("%s cannot be packed: %w", dir, err)
+	}
+	p := &Packed{Files: entries(files), Notes: h.notes}
+	list, _ := json.MarshalIndent(index{format, version, p.Files}, "", "\t") // texts and numbers always have a JSON form
+	files[indexFile] = content{data: append(list, '\n')}
+	p.Zip, err = compress(files, run.Manifest.Started)
+	return p, err
+}
+
+func addRun(files map[string]content, dir string, s *scrubber) error {
+	for _, name := range runFiles {
+		data, err := readRunFile(dir, name)
+		if errors.Is(err, fs.ErrNotExist) && name == results.ScenarioFile { // a schedule has none
+			continue
+		}
+		if err == nil {
+			data, err = s.runFile(name, data)
+		}
+		if err != nil {
+			return fmt.Errorf("%s: %w", filepath.Join(dir, name), err)
+		}
+		files[path.Join(runFolder, name)] = content{data: data}
+	}
+	return nil
+}
+
+func readRunFile(dir, name string) ([]byte, error) {
+	if name != results.HistoryFile {
+		return maxUnpacked.ReadRegular(filepath.Join(dir, name))
+	}
+	file := results.HistoryPath(dir)
+	if err := results.Regular(file); err != nil {
+		return nil, err
+	}
+	f, err := history.OpenText(file)
+	if err != nil {
+		return nil, err
+	}
+	defer f.Close()
+	return maxUnpacked.Read(f)
+}
+
+func addHost(files map[string]content, h *host, s *scrubber, ran time.Time) error {
+	for _, file := range h.files {
+		info, err := os.Stat(file)
+		if err != nil {
+			return err
+		}
+		data, err := maxUnpacked.ReadRegular(file)
+		if err != nil {
+			return err
+		}
+		var remarks []string
+		if info.ModTime().After(ran) {
+			remarks = append(remarks, "CHANGED since the run")
+		}
+		if isText(data) {
+			clean := s.source(string(data))
+			if clean != string(data) {
+				remarks = append(remarks, "a password or a path is replaced")
+			}
+			data = []byte(clean)
+		} else {
+			remarks = append(remarks, "no text, so not checked for passwords and paths")
+		}
+		files[path.Join(hostFolder, h.relative(file))] = content{data, info.Mode()&0o100 != 0, strings.Join(remarks, "; ")}
+	}
+	return nil
+}
+
+func isText(data []byte) bool { return utf8.Valid(data) && !bytes.Contains(data, []byte{0}) }
+
+// addReport opens the files as a receiver does, and adds the report of what it finds.
+func addReport(files map[string]content, repeat string) error {
+	o, err := lay(files, repeat)
+	if err != nil {
+		return err
+	}
+	defer o.Close()
+	run, err := results.OpenRun(o.Run)
+	if err == nil && run.Manifest.Search == nil {
+		_, _, err = results.Repeatable(o.Run)
+	}
+	if err != nil {
+		return err
+	}
+	for _, name := range []string{results.ManifestFile, results.VerdictFile} { // they have the new command
+		data, err := input.Result.ReadRegular(filepath.Join(o.Run, name))
+		if err != nil {
+			return err
+		}
+		files[path.Join(runFolder, name)] = content{data: data}
+	}
+	var b bytes.Buffer
+	err = report.Markdown(&b, report.NewDigest([]*results.Saved{run}))
+	files[reportFile] = content{data: b.Bytes()}
+	return err
+}
+
+func entries(files map[string]content) (all []Entry) {
+	for _, name := range slices.Sorted(maps.Keys(files)) {
+		all = append(all, Entry{name, len(files[name].data), files[name].remark})
+	}
+	return all
+}
+
+// compress writes the zip file. It refuses one that Open would refuse.
+func compress(files map[string]content, date time.Time) ([]byte, error) {
+	var b bytes.Buffer
+	z := zip.NewWriter(&b)
+	for _, e := range entries(files) {
+		header := &zip.FileHeader{Name: e.Name, Method: zip.Deflate, Modified: date.UTC()}
+		header.SetMode(files[e.Name].mode())
+		w, err := z.CreateHeader(header)
+		if err == nil {
+			_, err = w.Write(files[e.Name].data)
+		}
+		if err != nil {
+			return nil, err
+		}
+	}
+	if err := z.Close(); err != nil {
+		return nil, err
+	}
+	if b.Len() > int(maxPacked) {
+		return nil, input.TooLarge(maxPacked)
+	}
+	_, err := unzip(b.Bytes())
+	return b.Bytes(), err
+}

@@ -1,0 +1,148 @@
+package failure
+
+import (
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"unicode"
+
+	"lockchaos/internal/program"
+	"lockchaos/locks"
+	"lockchaos/scenario"
+)
+
+// removed stands in place of a secret.
+const removed = "removed"
+
+var (
+	// secretName matches flags, settings and variables. A bare token or key belongs to a lock.
+	secretName = regexp.MustCompile(`(?i:pass(word|wd)?|secret|credentials?|auth|(api|auth|access|private|secret)[-_]?(key|token))$|[A-Z]_(TOKEN|KEY)$`)
+	// secretsInText have the secret as their second group. A placeholder such as {password} is none.
+	secretsInText = []*regexp.Regexp{
+		regexp.MustCompile(`(://[^/@:\s"']*:)([^/@\s"'{$%][^/\s"']*)(@)`),
+		regexp.MustCompile(`((?i:password|passwd|secret|api_?key)["']?(?::| ?=) ?["'])([^"'{$%\s]+)(["'])`),
+		regexp.MustCompile(`((?:PASSWORD|SECRET)["'], ?["'])([^"'{$%\s]+)(["'])`),
+	}
+)
+
+// scrubber removes the secrets and the paths of this machine from the files of a failure.
+type scrubber struct {
+	root, home string
+	paths      *regexp.Regexp
+	known      *strings.Replacer // of secrets, and of the texts that were made from the command
+	was, now   []string          // the command
+}
+
+// newScrubber learns the secrets from the lock and from the environment. lockText is the value of --lock.
+func newScrubber(l lock, h *host, lockText string, environment []string) *scrubber {
+	s := &scrubber{root: h.root, was: l.Command}
+	s.home, _ = os.UserHomeDir() // without one, no path is below it
+	s.paths = regexp.MustCompile(`(^|[\s"'(\[=,:]|file://)((?:` + regexp.QuoteMeta(h.root) + `|/[\w.@+-]+)(?:/[\w.@+-]*)*)`)
+	s.paths.Longest()
+	public, secrets := withoutSecrets(l.Command)
+	for _, settings := range []map[string]any{l.Settings, l.Options} {
+		for name, value := range settings {
+			if text, ok := value.(string); ok && secretName.MatchString(name) {
+				secrets = append(secrets, text)
+			}
+		}
+	}
+	_, inherited := withoutSecrets(environment)
+	var pairs []string
+	for _, secret := range slices.Concat(secrets, inherited) {
+		if isDistinct(secret) {
+			pairs = append(pairs, secret, removed)
+		}
+	}
+	s.known = strings.NewReplacer(pairs...)
+	s.now, _ = withoutSecrets(h.command)
+	for i, word := range s.now {
+		s.now[i] = s.source(word)
+	}
+	if l.hasOwnFiles() {
+		s.known = strings.NewReplacer(append(s.renamings(lockText, public), pairs...)...)
+	}
+	return s
+}
+
+// renamings returns the old and the new form of the texts that quote the command.
+func (s *scrubber) renamings(lockText string, public []string) (pairs []string) {
+	if lockText != "" && !slices.Equal(s.was, s.now) && strings.Contains(lockText, s.was[0]) {
+		words := make([]string, len(s.now))
+		for i, word := range s.now {
+			words[i] = program.Quote(word)
+		}
+		pairs = append(pairs, lockText, strings.Join(words, " "))
+	}
+	name := func(command []string) string { return scenario.Lock{System: locks.External, Command: command}.Name() }
+	if name(s.was) != name(public) {
+		pairs = append(pairs, name(s.was), name(public))
+	}
+	return pairs
+}
+
+// withoutSecrets removes the values from --password X, PASSWORD=X and addresses, and returns them.
+func withoutSecrets(words []string) (public, secrets []string) {
+	public = slices.Clone(words)
+	for i, word := range words {
+		name, value, assigns := strings.Cut(word, "=")
+		followsFlag := i > 0 && strings.HasPrefix(words[i-1], "-") && secretName.MatchString(words[i-1])
+		switch address := secretsInText[0].FindStringSubmatch(word); {
+		case followsFlag && !strings.HasPrefix(word, "-"):
+			public[i], secrets = removed, append(secrets, word)
+		case assigns && secretName.MatchString(name):
+			public[i], secrets = name+"="+removed, append(secrets, value)
+		case address != nil:
+			public[i], secrets = strings.Replace(word, address[0], address[1]+removed+address[3], 1), append(secrets, address[2])
+		}
+	}
+	return public, secrets
+}
+
+// isDistinct reports whether a secret can be replaced wherever it stands. A word such as redis cannot.
+func isDistinct(secret string) bool {
+	const shortest, longestWord = 6, 15
+	isMixed := strings.ContainsFunc(secret, unicode.IsLetter) && strings.ContainsFunc(secret, func(r rune) bool { return !unicode.IsLetter(r) })
+	return !filepath.IsAbs(secret) && (len(secret) > longestWord || len(secret) >= shortest && isMixed)
+}
+
+// source cleans a text that must still work, so it keeps the paths that other machines have, too.
+func (s *scrubber) source(text string) string {
+	return s.clean(text, func(file string) string {
+		if s.home == "/" || !below(s.home, file) {
+			return file
+		}
+		return "~" + strings.TrimPrefix(file, s.home)
+	})
+}
+
+// evidence cleans a text that only people read. Of each path of this machine, it keeps the last part.
+func (s *scrubber) evidence(text string) string {
+	return s.clean(text, func(file string) string {
+		top, rest, _ := strings.Cut(file[1:], "/")
+		if _, err := os.Stat("/" + top); err != nil || rest == "" { // the name of a lock can look like a path
+			return file
+		}
+		if filepath.Clean(file) == s.home {
+			return "~"
+		}
+		return "…/" + filepath.Base(file)
+	})
+}
+
+// clean removes the secrets from a text. outside returns the new form of a path that is not below the root.
+func (s *scrubber) clean(text string, outside func(string) string) string {
+	text = s.known.Replace(text)
+	for _, secret := range secretsInText {
+		text = secret.ReplaceAllString(text, "${1}"+removed+"${3}")
+	}
+	return s.paths.ReplaceAllStringFunc(text, func(match string) string {
+		parts := s.paths.FindStringSubmatch(match)
+		if s.root != "/" && below(s.root, parts[2]) {
+			return parts[1] + "." + strings.TrimPrefix(parts[2], s.root)
+		}
+		return parts[1] + outside(parts[2])
+	})
+}

@@ -1,0 +1,126 @@
+package main
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"slices"
+
+	"lockchaos/checker"
+	"lockchaos/cmd/chaos/internal/failure"
+	"lockchaos/libraries"
+	"lockchaos/locks"
+	"lockchaos/results"
+	"lockchaos/runner"
+	"lockchaos/scenario"
+)
+
+// This file has replay --lock, which asks whether another lock has the saved bug.
+
+func (r *replay) stillThere(bug string) error {
+	fmt.Fprintf(r.out, "STILL THERE on %s: %s\n", r.lock, bug)
+	return &exit{code: results.ExitUnexpected}
+}
+
+func (r *replay) gone(bug, tried string) error {
+	_, err := fmt.Fprintf(r.out, "The bug is gone on %s: no %s in %s.\n", r.lock, bug, tried)
+	return err
+}
+
+// inSavedForm adds the form of the saved library to a library that names none.
+func inSavedForm(lock string, m *results.Manifest) string {
+	command := failure.Command(m)
+	if library, _ := libraries.OfCommand(command); library == nil || lock == "" {
+		return lock
+	}
+	with, _ := scenario.WithOptions(lock, map[string]any{"kind": command[len(command)-1]})
+	if _, err := scenario.ParseLock(with); err != nil { // it names a form, or lacks this one
+		return lock
+	}
+	return with
+}
+
+// replaceLock gives the saved scenario another lock on the same nodes.
+func (s *savedRun) replaceLock(text string) error {
+	old := s.scenario.Lock
+	text = inSavedForm(text, &s.manifest)
+	if with, err := scenario.OnNodes(text, string(old.Layout)); err == nil { // otherwise the lock has its own nodes
+		text = with
+	}
+	l, err := scenario.ParseLock(text)
+	if err != nil {
+		return err
+	}
+	next := *s.scenario
+	switch {
+	case l.System != old.System:
+		with, err := s.scenario.WithLock(text)
+		if err != nil {
+			return err
+		}
+		next = *with
+	case l.System != locks.External:
+	case l.Layout != cmp.Or(old.Layout, "1"):
+		return fmt.Errorf("%s does not run on the nodes of the saved run (%s)", text, cmp.Or(old.Layout, "1"))
+	default:
+		next.Lock.Command, next.Lock.Key, next.Lock.Settings = l.Command, cmp.Or(l.Key, old.Key), map[string]any{}
+		maps.Copy(next.Lock.Settings, old.Settings)
+		maps.Copy(next.Lock.Settings, l.Settings)
+	}
+	if !slices.Contains(next.Guards, s.manifest.Guard) {
+		return fmt.Errorf("the saved run has the guard %s, which needs fencing tokens. Write a scenario with your lock", s.manifest.Guard)
+	}
+	if !next.RunsOn(s.manifest.World) {
+		s.manifest.World = scenario.Local
+	}
+	s.scenario = &next
+	return nil
+}
+
+// realTries is how many runs on real servers must lack a finding until it counts as gone.
+const realTries = 3
+
+// recheck runs the saved scenario, whose lock is replaced, and looks for its finding.
+func (r *replay) recheck(s *savedRun, do func(runner.Run, io.Writer) error) error {
+	saved, err := s.verdict()
+	if err != nil {
+		return err
+	}
+	bug := saved.Failure()
+	if bug == nil {
+		return usage(errors.New("the saved run has no finding, so it cannot check another lock: use chaos run --lock"))
+	}
+	needed, tried := realTries, fmt.Sprintf("%d runs of the saved scenario", realTries)
+	if s.manifest.World == scenario.Simulation {
+		needed, tried = 1, "the saved scenario with the saved seed"
+	}
+	doubt := ""
+	for left := 2 * realTries; left > 0 && needed > 0; left-- {
+		v, err := s.run(r.out, io.Discard, do)
+		switch {
+		case err != nil:
+			return err
+		case repeats(v, bug):
+			return r.stillThere(bug.Kind())
+		case v.Disturbed != "":
+			doubt = v.Disturbed
+		case len(v.Reasons) > 0:
+			doubt, left = v.Reasons[0], 0
+		default:
+			needed--
+		}
+	}
+	if needed > 0 {
+		return &exit{results.ExitInconclusive, errors.New("no verdict: " + doubt)}
+	}
+	return r.gone(bug.Kind(), tried)
+}
+
+// repeats reports whether a verdict has a finding again. A bug of a library must be one again.
+func repeats(v *checker.Verdict, bug *checker.Finding) bool {
+	return slices.ContainsFunc(v.Findings, func(f checker.Finding) bool {
+		return f.ID == bug.ID && !f.Excused && (f.LibraryFault() || !bug.LibraryFault())
+	})
+}

@@ -1,0 +1,71 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+
+	"lockchaos/explore"
+	"lockchaos/report"
+	"lockchaos/results"
+)
+
+// savedSchedule returns the only run at or below dir, if it comes from a search.
+func savedSchedule(dir string) *results.Saved {
+	if dirs, _ := results.Runs(dir); len(dirs) == 1 { // replay reports the errors
+		if run, err := results.OpenRun(dirs[0]); err == nil && run.Manifest.Search != nil {
+			return run
+		}
+	}
+	return nil
+}
+
+// schedule prints how a saved schedule runs now.
+func (r *replay) schedule(ctx context.Context, run *results.Saved) error {
+	width, live := terminal(r.out)
+	progress := report.NewStatus(r.out, live, width)
+	o := explore.Options{Lock: inSavedForm(r.lock, run.Manifest), Place: ownPlace(ctx), Progress: progress.Show}
+	o.CheckHost = func(command []string) error { return r.prepare(ctx, command, run.Manifest.HostFolder(run.Dir)) }
+	now, err := explore.Recheck(ctx, run, o)
+	progress.Clear()
+	if err != nil {
+		return harness(err)
+	}
+	saved := run.Manifest.Search
+	was, is := cmp.Or(saved.Finding, "no bug"), cmp.Or(now.Cause, "no bug")
+	if saved.Cause != nil {
+		was = saved.Cause.Name
+	}
+	r.showSchedule(now)
+	switch {
+	case now.Doubt != "":
+		return &exit{results.ExitInconclusive, errors.New("no verdict: " + now.Doubt)}
+	case r.lock != "" && was == is:
+		return r.stillThere(was)
+	case r.lock != "" && now.Near == 0:
+		return r.stillThere(was + ", now under the name " + is)
+	case r.lock != "":
+		if now.Bug != nil {
+			fmt.Fprintln(r.out, "This is another cause than the saved one.")
+		}
+		return r.gone(was, fmt.Sprintf("%d schedules with the saved calls and deviations, at each command", now.Near))
+	case was != is:
+		fmt.Fprintf(r.out, "the saved run showed %s, this one shows %s\n", was, is)
+		return &exit{code: results.ExitUnexpected}
+	}
+	fmt.Fprintf(r.out, "the outcome is the same as in the saved run: %s\n", is)
+	return nil
+}
+
+func (r *replay) showSchedule(now *explore.Replayed) {
+	if now.Diverged && now.Near > 0 {
+		fmt.Fprintf(r.out, "The lock no longer sends the commands of the saved schedule, so chaos searched near it: %d schedules.\n", now.Near)
+	}
+	if now.Bug != nil {
+		fmt.Fprintf(r.out, "BROKEN (%s): %s.\ncause: %s\n", now.Bug.Kind(), now.Bug.Words, now.Cause)
+	}
+	if now.History != nil {
+		fmt.Fprint(r.out, report.Sequence(now.History, now.Bug))
+	}
+}

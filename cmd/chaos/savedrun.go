@@ -1,0 +1,189 @@
+package main
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+
+	"lockchaos/checker"
+	"lockchaos/history"
+	"lockchaos/internal/input"
+	"lockchaos/report/clean"
+	"lockchaos/results"
+	"lockchaos/runner"
+	"lockchaos/scenario"
+)
+
+// savedRun is a run directory that was read from disk.
+type savedRun struct {
+	dir      string
+	manifest results.Manifest
+	scenario *scenario.Scenario
+}
+
+// open reads a run directory. dir may also be a parent directory with only one run.
+func open(dir string) (*savedRun, error) {
+	if runs, err := results.Runs(dir); err == nil {
+		if len(runs) > 1 {
+			return nil, fmt.Errorf("%s holds %d runs, name one of them:\n%s", dir, len(runs), strings.Join(runs, "\n"))
+		}
+		dir = runs[0]
+	}
+	m, sc, err := results.Repeatable(dir)
+	if errors.Is(err, os.ErrNotExist) && results.Regular(filepath.Join(dir, results.ManifestFile)) != nil {
+		return nil, fmt.Errorf("%s is not a run directory: it has no %s", dir, results.ManifestFile)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return &savedRun{dir: dir, manifest: *m, scenario: sc}, nil
+}
+
+// run runs the scenario once, writes its history to w, and prints its outcome.
+func (s *savedRun) run(out, w io.Writer, do func(runner.Run, io.Writer) error) (*checker.Verdict, error) {
+	m := s.manifest
+	logs, err := os.MkdirTemp("", "lockchaos-replay-*")
+	if err != nil {
+		return nil, harness(err)
+	}
+	defer os.RemoveAll(logs)
+	h := &history.History{}
+	dir, err := os.Getwd()
+	if err != nil {
+		return nil, harness(err)
+	}
+	r := runner.Run{Name: m.Key.String(), World: m.World, Scenario: s.scenario, Stretch: m.Stretch, Guard: m.Guard, Seed: m.Seed, Dir: dir, Logs: logs, Keep: h}
+	if err := do(r, w); err != nil {
+		return nil, harness(err)
+	}
+	v, err := checker.Judge(h)
+	if err != nil {
+		return nil, harness(err)
+	}
+	fmt.Fprintf(out, "%s on %s, seed %d: %s\n", m.Key, m.World, m.Seed, v.Outcome)
+	story := v.Story()
+	if f := v.Failure(); story == "" && f != nil && f.LibraryFault() {
+		story = f.Kind() + ": " + f.Words
+	}
+	if story != "" {
+		fmt.Fprintf(out, "  %s\n", clean.Text(story))
+	}
+	return v, nil
+}
+
+// repeat runs the saved run again, and compares the results.
+func (s *savedRun) repeat(out io.Writer, do func(runner.Run, io.Writer) error) error {
+	m := s.manifest
+	was, err := historyText(s.dir)
+	if err != nil {
+		return usage(err)
+	}
+	var now bytes.Buffer
+	v, err := s.run(out, &now, do)
+	if err != nil {
+		return err
+	}
+	switch {
+	case m.World != scenario.Simulation:
+		return s.compareVerdicts(out, v, " (histories on real servers always differ)")
+	case results.IsVersion1(s.dir):
+		fmt.Fprintln(out, "the simulation has changed since this run was saved (history version 1), so the bytes are not compared")
+		return s.compareVerdicts(out, v, "")
+	}
+	return s.compareBytes(out, was, now.Bytes())
+}
+
+// historyText returns the text of the history of a run.
+func historyText(dir string) ([]byte, error) {
+	path := results.HistoryPath(dir)
+	if err := results.Regular(path); err != nil {
+		return nil, err
+	}
+	f, err := history.OpenText(path)
+	if err != nil {
+		return nil, err
+	}
+	defer f.Close()
+	return input.Limit(history.MaxSize + history.MaxLine).Read(f)
+}
+
+// compareBytes reports whether two histories are identical.
+func (s *savedRun) compareBytes(out io.Writer, was, now []byte) error {
+	line, x, y := firstDifference(was, now)
+	if line == 0 {
+		fmt.Fprintf(out, "the history is identical: %d lines, %d bytes\n", bytes.Count(now, []byte("\n")), len(now))
+		return nil
+	}
+	fmt.Fprintf(out, "the history differs from line %d on:\n  saved: %s\n  now:   %s\n", line, x, y)
+	reason := "the saved files were changed, or another version of chaos or of a library made them, or the simulation has a bug"
+	if unlike := s.manifest.Machine.VersionChanges(results.ThisMachine("")); len(unlike) > 0 {
+		reason += " (it was saved with " + strings.Join(unlike, "; ") + ")"
+	}
+	return harness(errors.New("not identical: " + reason))
+}
+
+// firstDifference returns the number of the first line that differs, and both versions of the line.
+// The first line is 1. It returns 0 if the texts are equal. Line ends count, even at the end of the
+// file.
+func firstDifference(was, now []byte) (line int, x, y string) {
+	if bytes.Equal(was, now) {
+		return 0, "", ""
+	}
+	a, b := slices.Collect(bytes.Lines(was)), slices.Collect(bytes.Lines(now))
+	i := 0
+	for i < min(len(a), len(b)) && bytes.Equal(a[i], b[i]) {
+		i++
+	}
+	return i + 1, quoteLine(a, i), quoteLine(b, i)
+}
+
+// quoteLine formats a line for a message. It quotes invisible characters, and says if the line does
+// not exist.
+func quoteLine(lines [][]byte, i int) string {
+	if i >= len(lines) {
+		return "(no more lines)"
+	}
+	text, ended := strings.CutSuffix(string(lines[i]), "\n")
+	if clean.Text(text) != text {
+		text = strconv.Quote(text)
+	}
+	switch {
+	case text == "":
+		return "(an empty line)"
+	case !ended:
+		return text + " (without a line end)"
+	}
+	return text
+}
+
+// compareVerdicts compares only the verdicts. why is appended to the message for equal outcomes.
+func (s *savedRun) compareVerdicts(out io.Writer, now *checker.Verdict, why string) error {
+	saved, err := s.verdict()
+	if err != nil {
+		return err
+	}
+	if saved.Outcome != now.Outcome {
+		fmt.Fprintf(out, "the saved run was %s\n", saved.Outcome)
+		return &exit{code: results.ExitUnexpected}
+	}
+	if bugs := saved.LibraryFaults(); len(bugs) > 0 && len(now.LibraryFaults()) == 0 {
+		fmt.Fprintf(out, "the saved run showed a bug of the library (%s), this one shows none\n", bugs[0].Kind())
+		return &exit{code: results.ExitUnexpected}
+	}
+	fmt.Fprintln(out, "the outcome is the same as in the saved run"+why)
+	return nil
+}
+
+func (s *savedRun) verdict() (*checker.Verdict, error) {
+	var a results.Assessment
+	if err := results.Load(s.dir, results.VerdictFile, &a); err != nil || a.Verdict == nil {
+		return nil, usage(fmt.Errorf("%s has no verdict to compare with: %w", s.dir, err))
+	}
+	return a.Verdict, nil
+}

@@ -1,0 +1,39 @@
+package search
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"slices"
+
+	"lockchaos/explore/internal/stepping"
+	"lockchaos/locks"
+)
+
+// Near searches around a schedule that once showed a finding: it tries the same calls with the same kinds of
+// deviation, at every command. It ignores findings of other kinds.
+func (plan Search) Near(ctx context.Context, saved stepping.Schedule, finding string) (*Report, error) {
+	plan.root, plan.finding = &stepping.Schedule{Situation: saved.Situation, Calls: saved.Calls}, finding
+	plan.Depth, plan.KeepGoing = max(saved.Depth(), 1), true
+	plan.Allow = func(d stepping.Deviation) bool {
+		return d.Cost() == 0 || slices.ContainsFunc(saved.Deviations, func(was stepping.Deviation) bool { return was.Kind == d.Kind })
+	}
+	return plan.Run(ctx)
+}
+
+// Replace returns a subject with another lock on the same nodes. lock is a text for scenario.ParseLock. A host
+// keeps the settings and the key of the old host, unless the text has its own.
+func Replace(old stepping.Subject, lock string) (stepping.Subject, error) {
+	s, err := NewSubject(lock, stepping.Subject{Nodes: old.Nodes, Replica: old.Replica, Hosts: old.Hosts, TTL: old.TTL})
+	switch {
+	case err != nil || s.System != old.System:
+		return s, err
+	case s.System != locks.External:
+		return old, nil
+	}
+	options := map[string]any{}
+	maps.Copy(options, old.Options)
+	maps.Copy(options, s.Options)
+	s.Options, s.Key = options, cmp.Or(s.Key, old.Key)
+	return s, nil
+}
