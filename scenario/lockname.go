@@ -24,5 +24,14 @@ func commandName(command []string) string {
 	return stem(command[len(command)-1])
 }
 
+// Family returns the name of the lock without the version of its library.
+func (l Lock) Family() string {
+	if l.Title() != "" {
+		library, _, _ := strings.Cut(l.Command[2], "@")
+		return Word(library + "-" + l.Command[3])
+	}
+	return l.name()
+}
+
 // libraryName names the host of a library after the library, its version and its form.
 func libraryName(command []string) string { return Word(strings.Join(command[2:], "-")) }

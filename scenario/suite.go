@@ -28,6 +28,9 @@ type Suite struct {
 	// About is one line for chaos list.
 	About     string  `yaml:"about"`
 	Scenarios []Entry `yaml:"scenarios"`
+	// Searches are calls of chaos explore, and Comparisons are calls of chaos versus.
+	Searches    []Search     `yaml:"searches,omitempty"`
+	Comparisons []Comparison `yaml:"comparisons,omitempty"`
 	// Locks replace the locks of the scenarios, one after the other, see ParseLock.
 	Locks []string `yaml:"locks,omitempty"`
 	// Known lists known bugs of these locks, with the expected results without a guard. A key is a
@@ -113,7 +116,7 @@ func (s *Suite) validate() []*problem {
 	ps := []*problem{
 		must(nameForm.MatchString(s.Name) && !strings.Contains(s.Name, "/"), "suite", "%q, expected small letters, digits and -", s.Name),
 		must(!strings.ContainsFunc(s.About, unicode.IsControl), "about", "%q, expected one line", s.About),
-		must(len(s.Scenarios) > 0, "scenarios", "none given, expected names, patterns or files of scenarios"),
+		must(len(s.Scenarios) > 0 || s.HasParts(), "scenarios", "none given, expected names, patterns or files of scenarios"),
 		must(s.Control == "" || s.Control == NoControl, "control", "%q, expected %s", s.Control, NoControl),
 		must(s.Canary.Scenario != "", "canary", "no scenario given"),
 		oneOf("canary.guard", s.Canary.Guard, workloads.Forms()),
@@ -138,7 +141,7 @@ func (s *Suite) validate() []*problem {
 		}
 		ps = append(ps, p)
 	}
-	return ps
+	return append(ps, s.validateParts()...)
 }
 
 // SuitePrefix is the start of the file name of an embedded suite.

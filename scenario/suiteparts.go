@@ -1,0 +1,104 @@
+package scenario
+
+import (
+	"fmt"
+	"path/filepath"
+	"regexp"
+
+	"lockchaos/locks"
+)
+
+// Search is a call of chaos explore in a suite. Each key but name stands for the flag of that name.
+type Search struct {
+	// The name of its folder and its line in the trend. The default is the lock without its version.
+	Name string `yaml:"name"`
+	// A lock system, a library as NAME@VERSION, or the command of a host.
+	Lock string `yaml:"lock"`
+	// Options of the lock, such as {kind: fair}.
+	Options map[string]any `yaml:"options"`
+	// local or sim. The default is sim for a built-in lock system, and otherwise local. The flag --on of run does
+	// not change it.
+	On string `yaml:"on"`
+	// Independent Redis nodes: 1 to 5.
+	Nodes *int `yaml:"nodes"`
+	// The only node has a replica, which lags or takes over.
+	Replica bool `yaml:"replica"`
+	// Hosts that contend from the start (2).
+	Hosts *int `yaml:"hosts"`
+	// The length of a lease (1s).
+	TTL *locks.Duration `yaml:"ttl"`
+	// The most deviations in one schedule. Set it, so that each night tries the same schedules.
+	Depth *int `yaml:"depth"`
+	// A time limit. A search that reaches it before its verdict is incomplete.
+	For *locks.Duration `yaml:"for"`
+	// After a bug, also try schedules with more deviations.
+	KeepGoing bool `yaml:"keep_going"`
+	// Try only these situations and deviations.
+	Only []string `yaml:"only"`
+	// A file with the causes that do not fail the search, relative to the suite.
+	Accept string `yaml:"accept"`
+}
+
+// Comparison is a call of chaos versus in a suite. Each key but name stands for the flag of that name.
+type Comparison struct {
+	// The name of its folder and its line in the trend (locks).
+	Name string `yaml:"name"`
+	// The columns, each with its settings, such as sentinel:hardened.
+	Locks []string `yaml:"locks"`
+	// local or sim. The default is the flag --on of run.
+	On string `yaml:"on"`
+	// The length of a lease (3s).
+	TTL *locks.Duration `yaml:"ttl"`
+	// How long a host works under the lock (50ms).
+	Work *locks.Duration `yaml:"work"`
+	// Hosts that want the lock (3).
+	Hosts *int `yaml:"hosts"`
+	// The work under the lock (counter).
+	Workload string `yaml:"workload"`
+	// How often Redis syncs its file: none, everysec or always (everysec).
+	Persistence string `yaml:"persistence"`
+	// How long the master must be silent before the Sentinels replace it (1s).
+	DownAfter *locks.Duration `yaml:"down_after"`
+	// Simulated runs for each cell with the fault at a random moment (10).
+	Seeds *int `yaml:"seeds"`
+}
+
+// HasParts reports whether the suite has more than scenarios.
+func (s *Suite) HasParts() bool { return len(s.Searches)+len(s.Comparisons) > 0 }
+
+// Beside returns the path of a file that the suite names.
+func (s *Suite) Beside(file string) string {
+	if filepath.IsAbs(file) {
+		return file
+	}
+	return filepath.Join(filepath.Dir(s.file), file)
+}
+
+// ErrorAt returns an error with the line of a value in the suite, such as searches[0].depth.
+func (s *Suite) ErrorAt(path, message string) error { return s.at(&problem{path, message}) }
+
+var partName = regexp.MustCompile(`^[a-z0-9][a-z0-9-]{0,79}$`)
+
+// validateParts checks what is no flag. The commands check the rest.
+func (s *Suite) validateParts() (ps []*problem) {
+	named := func(path, name string) *problem {
+		return must(name == "" || partName.MatchString(name), path+".name", "%q, expected at most 80 small letters, digits and -", name)
+	}
+	for i, x := range s.Searches {
+		path := fmt.Sprintf("searches[%d]", i)
+		ps = append(ps, first(
+			must(x.Lock != "", path, "no lock given, expected a key such as lock: redis-py@8.2.1"),
+			named(path, x.Name),
+			must(x.Only == nil || len(x.Only) > 0, path+".only", "an empty list, expected situations or deviations"),
+		))
+	}
+	for i, x := range s.Comparisons {
+		path := fmt.Sprintf("comparisons[%d]", i)
+		ps = append(ps, first(
+			must(len(x.Locks) > 0, path, "no locks given, expected a key such as locks: [single, redlock]"),
+			named(path, x.Name),
+			must(x.On == "" || x.On == Local || x.On == Simulation, path+".on", "%q, expected local or sim", x.On),
+		))
+	}
+	return ps
+}
