@@ -296,7 +296,7 @@ func (r *Report) SaveRounds(dir string) error {
 }
 
 func savePage(dir string, t *template.Template, r any) error {
-	if err := results.Save(dir, "report.json", r); err != nil {
+	if err := results.Save(dir, File, r); err != nil {
 		return err
 	}
 	f, err := os.Create(filepath.Join(dir, page.File))

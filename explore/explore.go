@@ -67,19 +67,10 @@ type Result struct{ report search.Report }
 // Search runs a search. After an error or an interrupt, the result has what was done until then, or is
 // nil if nothing was judged. An error that the user must correct is a *process.SettingError.
 func Search(ctx context.Context, o Options) (*Result, error) {
-	subject, err := search.NewSubject(o.Lock, stepping.Subject{World: o.World, Nodes: o.Nodes, Replica: o.Replica, Hosts: o.Hosts, TTL: o.TTL, Options: o.Settings})
+	plan, err := o.plan()
 	if err != nil {
 		return nil, &process.SettingError{Err: err}
 	}
-	plan := search.Search{Subject: subject, Depth: o.Depth, For: o.For, Spare: o.Spare, KeepGoing: o.KeepGoing, Shard: o.Shard, Jobs: o.jobs(subject)}
-	plan.Callers, plan.Only = true, o.Only
-	if o.Accept != "" {
-		plan.Accept, err = cause.ReadAccepted(o.Accept)
-	}
-	if err != nil {
-		return nil, &process.SettingError{Err: err}
-	}
-	plan.MayStretch = o.TTL == 0 && subject.World != scenario.Simulation
 	if o.Progress != nil {
 		plan.Progress = (&progress{Options: o, began: time.Now()}).show
 	}
@@ -96,12 +87,43 @@ func Search(ctx context.Context, o Options) (*Result, error) {
 		return nil, blameHost(err)
 	}
 	found.Machine = machine
+	if err != nil {
+		found.Stopped = err.Error()
+	}
 	for i, c := range found.Cases {
 		if o.Known != nil && c.Cause != "" {
-			found.Cases[i].Known = o.Known(subject.Command, c.Cause)
+			found.Cases[i].Known = o.Known(plan.Subject.Command, c.Cause)
 		}
 	}
 	return &Result{*found}, blameHost(err)
+}
+
+func (o Options) plan() (search.Search, error) {
+	subject, err := search.NewSubject(o.Lock, stepping.Subject{World: o.World, Nodes: o.Nodes, Replica: o.Replica, Hosts: o.Hosts, TTL: o.TTL, Options: o.Settings})
+	if err != nil {
+		return search.Search{}, err
+	}
+	plan := search.Search{Subject: subject, Depth: o.Depth, For: o.For, Spare: o.Spare, KeepGoing: o.KeepGoing, Shard: o.Shard, Jobs: o.jobs(subject)}
+	plan.Callers, plan.Only = true, o.Only
+	plan.MayStretch = o.TTL == 0 && subject.World != scenario.Simulation
+	if o.Accept == "" {
+		return plan, nil
+	}
+	plan.Accept, err = cause.ReadAccepted(o.Accept)
+	if err != nil {
+		return plan, fmt.Errorf("--accept: %w", err)
+	}
+	return plan, nil
+}
+
+// Heading checks the options without starting anything, and returns the kind and the subject of their result.
+// The error is one that the user must correct.
+func (o Options) Heading() (*results.Result, error) {
+	plan, err := o.plan()
+	if err != nil {
+		return nil, err
+	}
+	return (&search.Report{Subject: plan.Subject, Only: o.Only, Shard: o.Shard}).Heading(), nil
 }
 
 func (o Options) jobs(s stepping.Subject) int {
@@ -175,6 +197,14 @@ func (r *Result) Save(root string, repeat func(dir string) string) (batch string
 	return r.report.Save(root, repeat)
 }
 
+// SaveIn is like Save for a batch that exists.
+func (r *Result) SaveIn(batch string, repeat func(dir string) string) ([]*results.Assessment, error) {
+	return r.report.SaveIn(batch, repeat)
+}
+
+// Describe returns the result in the shape of all results, with a check for each cause.
+func (r *Result) Describe() *results.Result { return r.report.Describe() }
+
 // MarshalJSON implements json.Marshaler.
 func (r *Result) MarshalJSON() ([]byte, error) { return json.Marshal(&r.report) }
 
@@ -194,19 +224,13 @@ func Merge(paths []string, mixedCommits bool) (*Result, error) {
 	return &Result{*whole}, nil
 }
 
-// Compare pairs the causes of the searches that are saved in two directories. It returns nil if neither
-// has a search. The error is one that the user must correct.
+// Compare pairs the causes of the searches that are saved in two directories. The error is one that the user
+// must correct.
 func Compare(a, b string) (*results.SearchChanges, error) {
 	old, errA := search.Open(a)
 	now, errB := search.Open(b)
-	switch err := cmp.Or(errA, errB); {
-	case err != nil || old == nil && now == nil:
+	if err := cmp.Or(errA, errB); err != nil {
 		return nil, err
-	case old == nil:
-		a, b = b, a
-		fallthrough
-	case now == nil:
-		return nil, fmt.Errorf("%s has a search, but %s has none: compare two searches, or two sets of runs", a, b)
 	}
 	return search.Compare(old, now), nil
 }

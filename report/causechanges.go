@@ -9,10 +9,13 @@ import (
 
 // Sides says in the plural what A and B are.
 func (x *Comparison) Sides() string {
-	if x.Causes != nil {
+	switch {
+	case x.Causes != nil:
 		return "searches"
+	case x.HasCells():
+		return "sets of runs"
 	}
-	return "sets of runs"
+	return "results"
 }
 
 func (x *Comparison) causesHeadline() string {
@@ -23,11 +26,14 @@ func (x *Comparison) causesHeadline() string {
 			parts = append(parts, "INCOMPLETE: search "+string(rune('A'+i))+" ("+clean.Line(gap, maxWords)+").")
 		}
 	}
+	if x.Gap != "" {
+		parts = append(parts, "INCOMPLETE: search "+clean.Line(x.Gap, maxWords)+".")
+	}
 	switch {
-	case len(c.Came) > 0 && c.GapA == "":
-		parts = append(parts, "NEWLY BROKEN: B has "+count(len(c.Came), "cause")+" that A lacks.")
-	case len(c.Came) > 0:
-		parts = append(parts, "B has "+count(len(c.Came), "cause")+" that A did not show.")
+	case len(c.New()) > 0 && c.GapA == "":
+		parts = append(parts, "NEWLY BROKEN: B has "+count(len(c.New()), "cause")+" that A lacks.")
+	case len(c.New()) > 0:
+		parts = append(parts, "B has "+count(len(c.New()), "cause")+" that A did not show.")
 	case parts == nil:
 		parts = append(parts, "B has no new cause.")
 	}
@@ -37,11 +43,11 @@ func (x *Comparison) causesHeadline() string {
 	return strings.Join(parts, " ")
 }
 
-// CauseLines has a line for each cause of two searches. It is nil for other results.
+// CauseLines has a line for each cause of two searches, or for each check that has changed.
 func (x *Comparison) CauseLines() (lines []string) {
 	c := x.Causes
 	if c == nil {
-		return nil
+		return x.lines
 	}
 	list := func(change, unsure, gap string, causes []results.Cause) {
 		if gap != "" {
@@ -49,6 +55,9 @@ func (x *Comparison) CauseLines() (lines []string) {
 		}
 		for _, one := range causes {
 			line := change + ": " + causeWords(one)
+			if one.Accepted {
+				line += "; accepted"
+			}
 			if one.Known != nil {
 				line += clean.Line("; known as "+one.Known.Name+" "+one.Known.Address, maxWords)
 			}

@@ -13,7 +13,7 @@ import (
 	"lockchaos/results"
 )
 
-// Comparison compares two sets of runs, A and B.
+// Comparison compares two results, A and B: by their cells, their causes, their checks, or their parts.
 type Comparison struct {
 	A, B string // the headline of each set
 	// Changed holds the cells that differ, and Same the cells that do not. Alone holds the cells that
@@ -26,6 +26,18 @@ type Comparison struct {
 	Missing              int // number of trials of A that do not exist in B because B is incomplete
 	// Causes is set if A and B are searches. They then have no cells.
 	Causes *results.SearchChanges
+	// Parts has a comparison for each part of B, if A or B is a suite with parts. Each has a Title.
+	Parts []*Comparison
+	Title string
+	// Dropped has the titles of the parts that only A has.
+	Dropped []string
+	// Gap names a result that is incomplete, and says why.
+	Gap string
+	// Failures lists all new failures, also those of the parts.
+	Failures []Failure
+
+	byChecks bool
+	lines    []string // the checks that have changed
 }
 
 // NewComparison compares two sets of runs.
@@ -51,6 +63,7 @@ func NewComparison(a, b *Digest) *Comparison {
 		}
 		if c.New() {
 			x.New++
+			x.Failures = append(x.Failures, c.failure())
 		}
 		if c.B != nil && c.B.Mark == "error" {
 			x.Failed++
@@ -73,10 +86,13 @@ func (x *Comparison) Headline() string {
 	if x.Causes != nil {
 		return x.causesHeadline()
 	}
+	if !x.HasCells() {
+		return x.checksHeadline()
+	}
 	if x.Compared == 0 {
 		s := "Nothing was compared: no cell is in both sets."
-		if x.New+x.Missing > 0 {
-			s += " " + x.Regressions()
+		if x.New+x.Missing > 0 || x.Gap != "" {
+			s = x.Regressions() + ". No cell is in both sets."
 		}
 		return s
 	}
@@ -100,6 +116,9 @@ func (x *Comparison) Regressions() string {
 	}
 	if x.Missing > 0 {
 		parts = append(parts, fmt.Sprintf("INCOMPLETE: B lacks %s of A", count(x.Missing, "result")))
+	}
+	if x.Gap != "" {
+		parts = append(parts, "INCOMPLETE: "+clean.Line(x.Gap, maxWords))
 	}
 	return cmp.Or(strings.Join(parts, ", "), "Nothing is newly broken.")
 }
@@ -132,6 +151,9 @@ func (x *Comparison) Notes() string {
 			}
 			notes = append(notes, fmt.Sprintf("%c: not run in %s: %s.", 'A'+i, count(len(cells), "cell"), strings.Join(shown, "; ")))
 		}
+	}
+	if len(x.Dropped) > 0 {
+		notes = append(notes, "B: not run: "+clean.Line(strings.Join(x.Dropped, "; "), maxWords)+".")
 	}
 	if x.Few > 0 {
 		have := "1 cell has"
@@ -178,31 +200,55 @@ func (c *Change) Note() string {
 // Terminal writes the differences for a terminal.
 func (x *Comparison) Terminal(w io.Writer) error {
 	var s strings.Builder
-	fmt.Fprintf(&s, "%s\n\nA: %s\nB: %s\n\n", x.Headline(), x.A, x.B)
+	x.terminal(&s)
+	for _, p := range x.Parts {
+		fmt.Fprintf(&s, "\n%s: ", clean.Line(p.Title, maxWords))
+		p.terminal(&s)
+	}
+	_, err := io.WriteString(w, clean.Text(s.String()))
+	return err
+}
+
+func (x *Comparison) terminal(s *strings.Builder) {
+	fmt.Fprintf(s, "%s\n\nA: %s\nB: %s\n\n", x.Headline(), x.A, x.B)
 	for _, line := range x.CauseLines() {
-		fmt.Fprintln(&s, line)
+		fmt.Fprintln(s, line)
 	}
 	for _, c := range x.Changed {
-		fmt.Fprintf(&s, "%s × %s, %s\n", clean.Line(c.System, maxWords), clean.Line(c.Guard, maxWords), clean.Line(c.Column, maxWords))
-		fmt.Fprintf(&s, "  A: %s\n  B: %s\n", c.A.Story(), c.B.Story())
+		fmt.Fprintf(s, "%s × %s, %s\n", clean.Line(c.System, maxWords), clean.Line(c.Guard, maxWords), clean.Line(c.Column, maxWords))
+		fmt.Fprintf(s, "  A: %s\n  B: %s\n", c.A.Story(), c.B.Story())
 		if says := c.Note(); says != "" {
-			fmt.Fprintf(&s, "  %s\n", says)
+			fmt.Fprintf(s, "  %s\n", says)
 		}
 		s.WriteByte('\n')
 	}
 	if notes := x.Notes(); notes != "" {
-		fmt.Fprintln(&s, notes)
+		fmt.Fprintln(s, notes)
 	}
-	_, err := io.WriteString(w, clean.Text(s.String()))
-	return err
 }
 
 // Markdown writes the differences as a table for a pull-request comment.
 func (x *Comparison) Markdown(w io.Writer) error {
 	var s strings.Builder
 	fmt.Fprintf(&s, "## Lock chaos: two %s\n\n**%s**\n\n- **A**: %s\n- **B**: %s\n\n", x.Sides(), md(x.Headline()), md(x.A), md(x.B))
-	for _, line := range x.CauseLines() {
-		fmt.Fprintf(&s, "- %s\n", md(line))
+	x.markdown(&s)
+	for _, p := range x.Parts {
+		fmt.Fprintf(&s, "\n**%s**: %s\n\n", md(p.Title), md(p.Headline()))
+		p.markdown(&s)
+	}
+	_, err := io.WriteString(w, s.String())
+	return err
+}
+
+func (x *Comparison) markdown(s *strings.Builder) {
+	const room = 1000 // for the notes below the table
+	lines := x.CauseLines()
+	for i, line := range lines {
+		if s.Len()+len(md(line)) > MaxMarkdown-room {
+			fmt.Fprintf(s, "- and %d more\n", len(lines)-i)
+			break
+		}
+		fmt.Fprintf(s, "- %s\n", md(line))
 	}
 	if len(x.Changed) > 0 {
 		s.WriteString("| lock system | guard | fault | A | B | more than chance? |\n| --- | --- | --- | --- | --- | --- |\n")
@@ -213,76 +259,15 @@ func (x *Comparison) Markdown(w io.Writer) error {
 			says = "**" + says + "**"
 		}
 		row := fmt.Sprintf("| %s | %s | %s | %s | %s | %s |\n", md(c.System), md(c.Guard), md(c.Column), md(c.A.Story()), md(c.B.Story()), says)
-		const room = 1000 // for the notes below the table
 		if s.Len()+len(row) > MaxMarkdown-room {
-			fmt.Fprintf(&s, "\n*%s left out, because the report would be too long.*\n", count(len(x.Changed)-i, "cell"))
+			fmt.Fprintf(s, "\n*%s left out, because the report would be too long.*\n", count(len(x.Changed)-i, "cell"))
 			break
 		}
 		s.WriteString(row)
 	}
 	if notes := x.Notes(); notes != "" {
-		fmt.Fprintf(&s, "\n%s\n", md(strings.ReplaceAll(notes, "\n", " ")))
+		fmt.Fprintf(s, "\n%s\n", md(strings.ReplaceAll(notes, "\n", " ")))
 	}
-	_, err := io.WriteString(w, s.String())
-	return err
-}
-
-// The name and version of the JSON format of a comparison. docs/compare.schema.json describes it.
-const (
-	CompareFormat  = "lockchaos-comparison"
-	CompareVersion = 1
-)
-
-type jsonComparison struct {
-	Format   string                 `json:"format"`
-	Version  int                    `json:"version"`
-	A        string                 `json:"a"`
-	B        string                 `json:"b"`
-	Compared int                    `json:"compared"`
-	Few      int                    `json:"too_few_trials"`
-	Cells    []jsonChange           `json:"cells"`
-	Causes   *results.SearchChanges `json:"causes,omitempty"`
-}
-
-type jsonChange struct {
-	System      string    `json:"system"`
-	Guard       string    `json:"guard"`
-	Column      string    `json:"column"`
-	Changed     bool      `json:"changed"`
-	New         bool      `json:"newly_violated"`
-	A           *jsonSide `json:"a"`
-	B           *jsonSide `json:"b"`
-	P           *float64  `json:"p,omitempty"`
-	Significant bool      `json:"significant"`
-}
-
-type jsonSide struct {
-	Outcome    string     `json:"outcome"`
-	Violated   stats.Rate `json:"violated"`
-	Unclear    int        `json:"unclear"`
-	Disturbed  int        `json:"disturbed"`
-	Anyway     int        `json:"violated_anyway"`
-	AsExpected bool       `json:"as_expected"`
-	Found      []string   `json:"found"`
-}
-
-// JSON writes all cells as JSON, the changed ones first.
-func (x *Comparison) JSON(w io.Writer) error {
-	side := func(c *Cell) *jsonSide {
-		if c == nil {
-			return nil
-		}
-		return &jsonSide{c.Mark, c.Rate, c.Unclear, c.Disturbed, c.Anyway, !c.Unexpected, append([]string{}, c.kinds()...)}
-	}
-	r := jsonComparison{Format: CompareFormat, Version: CompareVersion, A: x.A, B: x.B, Compared: x.Compared, Few: x.Few, Cells: []jsonChange{}, Causes: x.Causes}
-	for i, c := range slices.Concat(x.Changed, x.Alone, x.Same) {
-		j := jsonChange{System: c.System, Guard: c.Guard, Column: c.Column, Changed: i < len(x.Changed)+len(x.Alone), New: c.newlyViolated(), A: side(c.A), B: side(c.B), Significant: c.Significant}
-		if c.A != nil && c.B != nil {
-			j.P = &c.P
-		}
-		r.Cells = append(r.Cells, j)
-	}
-	return writeJSON(w, r)
 }
 
 // Change compares one cell of two sets of runs.

@@ -24,6 +24,18 @@ type Digest struct {
 	Columns   []string
 	Rows      []Row
 	Runs      []*RunSummary
+	// Result is the result that the runs belong to, or nil. See PartOf.
+	Result *results.Result
+}
+
+// PartOf notes the result that the runs belong to. The runs of a call that was killed do not show that others
+// are missing.
+func (d *Digest) PartOf(r *results.Result) {
+	d.Result = r
+	if !r.Complete && d.Missing == "" {
+		d.Missing = r.Gap
+		d.Headline += "; " + d.Missing
+	}
 }
 
 // Question is one scenario, with its result for each guard.

@@ -22,6 +22,8 @@ type jsonReport struct {
 	Headline string     `json:"headline"`
 	Cells    []jsonCell `json:"cells"`
 	Runs     []jsonRun  `json:"runs"`
+
+	Result *results.Result `json:"result,omitempty"`
 }
 
 type jsonCell struct {
@@ -48,7 +50,17 @@ type jsonRun struct {
 // JSON writes the report as JSON: the saved verdicts, the manifests, and the rate of
 // violations of each cell.
 func JSON(w io.Writer, d *Digest) error {
-	r := jsonReport{Format: JSONFormat, Version: JSONVersion, Headline: d.Headline, Cells: []jsonCell{}, Runs: []jsonRun{}}
+	r := newJSONReport(d.Headline)
+	r.add(d)
+	r.Result = d.Result
+	return writeJSON(w, r)
+}
+
+func newJSONReport(headline string) *jsonReport {
+	return &jsonReport{Format: JSONFormat, Version: JSONVersion, Headline: headline, Cells: []jsonCell{}, Runs: []jsonRun{}}
+}
+
+func (r *jsonReport) add(d *Digest) {
 	for _, row := range d.Rows {
 		for _, c := range row.Cells {
 			if c != nil {
@@ -59,7 +71,6 @@ func JSON(w io.Writer, d *Digest) error {
 	for _, t := range d.Runs {
 		r.Runs = append(r.Runs, jsonRun{t.Assessment, t.Manifest})
 	}
-	return writeJSON(w, r)
 }
 
 func writeJSON(w io.Writer, v any) error {

@@ -4,6 +4,7 @@ import (
 	"encoding/xml"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"lockchaos/report/clean"
@@ -56,37 +57,46 @@ type junitTrouble struct {
 // - failure: any other unexpected result
 func JUnit(w io.Writer, d *Digest) error {
 	all := junitSuites{Name: "lockchaos"}
-	by := map[string]*junitSuite{}
-	for _, t := range d.Runs {
-		s := by[t.Scenario]
-		if s == nil {
-			s = &junitSuite{Name: clean.Line(t.Scenario, maxWords)}
-			by[t.Scenario], all.Suites = s, append(all.Suites, s)
-		}
-		c := newJunitCase(t)
-		s.Tests, all.Tests = s.Tests+1, all.Tests+1
-		if c.Failure != nil {
-			s.Failures, all.Failures = s.Failures+1, all.Failures+1
-		}
-		if c.Error != nil {
-			s.Errors, all.Errors = s.Errors+1, all.Errors+1
-		}
-		if c.Skipped != nil {
-			s.Skipped++
-		}
-		s.seconds += t.Took.Seconds()
-		s.Cases = append(s.Cases, c)
-	}
+	all.addRuns("", d)
 	if d.Missing != "" { // missing runs must not look like passed ones
 		trouble := &junitTrouble{Message: clean.Line(d.Missing, maxWords), Type: "missing"}
 		class, name := "shards", "all shards are complete"
 		if d.Search() != nil {
 			class, name = "search", "the search is complete"
 		}
-		all.Suites = append(all.Suites, &junitSuite{Name: class, Tests: 1, Errors: 1,
-			Cases: []junitCase{{Class: class, Name: name, Time: "0.000", Error: trouble}}})
-		all.Tests, all.Errors = all.Tests+1, all.Errors+1
+		all.add(class, junitCase{Class: class, Name: name, Time: "0.000", Error: trouble}, 0)
 	}
+	return all.write(w)
+}
+
+// addRuns adds a suite for each scenario. prefix is the beginning of their names.
+func (all *junitSuites) addRuns(prefix string, d *Digest) {
+	for _, t := range d.Runs {
+		all.add(prefix+clean.Line(t.Scenario, maxWords), newJunitCase(t), t.Took.Seconds())
+	}
+}
+
+func (all *junitSuites) add(suite string, c junitCase, seconds float64) {
+	i := slices.IndexFunc(all.Suites, func(s *junitSuite) bool { return s.Name == suite })
+	if i < 0 {
+		i, all.Suites = len(all.Suites), append(all.Suites, &junitSuite{Name: suite})
+	}
+	s := all.Suites[i]
+	s.Tests, all.Tests = s.Tests+1, all.Tests+1
+	if c.Failure != nil {
+		s.Failures, all.Failures = s.Failures+1, all.Failures+1
+	}
+	if c.Error != nil {
+		s.Errors, all.Errors = s.Errors+1, all.Errors+1
+	}
+	if c.Skipped != nil {
+		s.Skipped++
+	}
+	s.seconds += seconds
+	s.Cases = append(s.Cases, c)
+}
+
+func (all *junitSuites) write(w io.Writer) error {
 	for _, s := range all.Suites {
 		s.Time = fmt.Sprintf("%.3f", s.seconds)
 	}

@@ -27,6 +27,15 @@ func (d *Digest) Search() *results.Search {
 	return s
 }
 
+// SearchNotes returns the notes of the search. The first says why it is incomplete, unless its answer does.
+func (d *Digest) SearchNotes() []string {
+	s := d.Search()
+	if d.Missing == "" || d.Missing == s.Answer {
+		return s.Notes
+	}
+	return append([]string{"INCOMPLETE: " + clean.Line(d.Missing, maxWords) + "."}, s.Notes...)
+}
+
 // found returns the finding for which a search has saved the run, or nil.
 func (t *RunSummary) found() *checker.Finding {
 	if t.Verdict == nil || t.Manifest == nil || t.Manifest.Search == nil {
@@ -122,7 +131,7 @@ func searchText(d *Digest, width int) string {
 		}
 		text += "\n"
 	}
-	for _, line := range append([]string{d.Search().Answer}, d.Search().Notes...) {
+	for _, line := range append([]string{d.Search().Answer}, d.SearchNotes()...) {
 		text += hanging(wide, "", 2, line)
 	}
 	return clean.Text(text)
@@ -131,7 +140,7 @@ func searchText(d *Digest, width int) string {
 // searchMarkdown writes the answer of a search, and a line for each fault. steps adds their commands.
 func searchMarkdown(w io.Writer, d *Digest, steps bool) error {
 	const most = 8 // a comment has at most ten lines
-	text := md(d.Search().Answer) + " " + md(strings.Join(d.Search().Notes, " ")) + "\n"
+	text := md(d.Search().Answer) + " " + md(strings.Join(d.SearchNotes(), " ")) + "\n"
 	runs := d.Runs
 	if !steps {
 		runs = runs[:min(len(runs), most)]

@@ -41,15 +41,14 @@ func Batches(root string) ([]string, error) {
 	return dirs, nil
 }
 
-// Latest returns the newest directory in root with a result. A call of chaos run that is still
-// running has no result.
+// Latest returns the newest directory in root with a result. The result may be incomplete.
 func Latest(root string) (string, error) {
 	dirs, err := Batches(root)
 	if err != nil {
 		return "", err
 	}
 	for _, dir := range slices.Backward(dirs) {
-		for _, file := range []string{SummaryFile, SweepFile} {
+		for _, file := range []string{ResultFile, SummaryFile, SweepFile, "report.json"} {
 			if _, err := os.Stat(filepath.Join(dir, file)); err == nil {
 				return dir, nil
 			}

@@ -131,24 +131,28 @@ func (s FoundShard) readRun(r PlannedRun) (*Assessment, error) {
 // a single call of chaos run, but without reports. The shards do not change. The error is a
 // *FileError or an error of the file system.
 func (s *Set) Merge(root string) (dir string, sum *Summary, err error) {
+	dir, err = s.NewBatch(root)
+	if err != nil {
+		return "", nil, err
+	}
+	sum, err = s.MergeInto(dir)
+	if err != nil { // remove the incomplete copy, which would look like a complete batch
+		return "", nil, errors.Join(err, os.RemoveAll(dir))
+	}
+	return dir, sum, nil
+}
+
+// MergeInto is like Merge for a directory that exists.
+func (s *Set) MergeInto(dir string) (sum *Summary, err error) {
 	var parts []*shardRuns
 	for _, one := range s.Shards {
 		x, err := readShard(one)
 		if err != nil {
-			return "", nil, err
+			return nil, err
 		}
 		parts = append(parts, x)
 	}
 	merged := s.Merged(missingRuns(s, parts))
-	if dir, err = s.NewBatch(root); err != nil {
-		return "", nil, err
-	}
-	made := dir
-	defer func() {
-		if err != nil { // remove the incomplete copy, which would look like a complete batch
-			err = errors.Join(err, os.RemoveAll(made))
-		}
-	}()
 	var as []*Assessment
 	plan := s.Shards[0].Plan
 	for _, r := range plan.Runs {
@@ -156,7 +160,7 @@ func (s *Set) Merge(root string) (dir string, sum *Summary, err error) {
 			if a.Dir != "" {
 				to := filepath.Join(dir, a.Path())
 				if err := copyDir(a.Dir, to); err != nil {
-					return "", nil, err
+					return nil, err
 				}
 				a.Dir = to
 			}
@@ -167,13 +171,13 @@ func (s *Set) Merge(root string) (dir string, sum *Summary, err error) {
 		Incomplete(as, words)
 	}
 	if err := SaveTrust(as); err != nil {
-		return "", nil, err
+		return nil, err
 	}
 	sum = Summarise(plan.Suite, plan.World, plan.LeftOut, as)
 	if sum.Merged = merged; len(merged.Missing) > 0 {
 		sum.ExitCode = Worse(sum.ExitCode, ExitInconclusive)
 	}
-	return dir, sum, Save(dir, SummaryFile, sum)
+	return sum, Save(dir, SummaryFile, sum)
 }
 
 // missingRuns describes the missing runs of each shard.

@@ -1,6 +1,7 @@
 // Package results reads and writes the directory of a run: its layout, manifest and verdict.
 //
 //	results/runs/20261129-201501-3f2a/            one call of chaos run
+//	  result.json                                 the kind, subject and answer, and whether it is complete
 //	  summary.json                                the results: canary, controls, every run
 //	  shard.json                                  for a shard only: its number and the whole plan
 //	  sweep.json                                  for a sweep over seeds only, instead of all other files

@@ -1,6 +1,9 @@
 package results
 
-import "time"
+import (
+	"slices"
+	"time"
+)
 
 // SearchFile is the result of one call of chaos explore, in its batch directory.
 const SearchFile = "search.json"
@@ -78,10 +81,15 @@ type SearchChanges struct {
 	Note   string  `json:"note,omitempty"`
 }
 
-// ExitCode is 1 if B has a cause that a complete A lacks, otherwise 2 if a search is incomplete.
+// New returns the causes that came, and are not accepted.
+func (x *SearchChanges) New() []Cause {
+	return slices.DeleteFunc(slices.Clone(x.Came), func(c Cause) bool { return c.Accepted })
+}
+
+// ExitCode is 1 if B has a new cause that a complete A lacks, otherwise 2 if a search is incomplete.
 func (x *SearchChanges) ExitCode() int {
 	switch {
-	case len(x.Came) > 0 && x.GapA == "":
+	case len(x.New()) > 0 && x.GapA == "":
 		return ExitUnexpected
 	case x.GapA != "" || x.GapB != "":
 		return ExitInconclusive

@@ -47,6 +47,7 @@ type Batch struct {
 	Jobs     int // maximum number of runs at a time
 	Seed     int64
 	Root     string // the directory for results, usually results/runs
+	Dir      string // if set, the runs are saved here, and not in a new directory below Root
 	Machine  results.Machine
 	Progress Progress
 
@@ -86,7 +87,7 @@ func (b Batch) Run(ctx context.Context) (string, []*results.Assessment, error) {
 	if len(all) == 0 {
 		return "", nil, ErrNothing
 	}
-	dir, err := results.NewBatch(b.Root, time.Now())
+	dir, err := b.dir()
 	if err != nil {
 		return "", nil, err
 	}
@@ -131,6 +132,13 @@ func (b Batch) Run(ctx context.Context) (string, []*results.Assessment, error) {
 	close(next)
 	wg.Wait()
 	return b.finish(ctx, dir, slices.Concat(out...), len(plan))
+}
+
+func (b Batch) dir() (string, error) {
+	if b.Dir != "" {
+		return b.Dir, nil
+	}
+	return results.NewBatch(b.Root, time.Now())
 }
 
 // finish saves the trust and the summary of a batch. tries has nil for each interrupted try.

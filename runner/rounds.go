@@ -28,7 +28,7 @@ func (b Batch) RunRounds(ctx context.Context, next func([]*results.Assessment) R
 	if len(plan) == 0 {
 		return "", nil, ErrNothing
 	}
-	dir, err := results.NewBatch(b.Root, time.Now())
+	dir, err := b.dir()
 	if err != nil {
 		return "", nil, err
 	}

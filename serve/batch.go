@@ -15,11 +15,13 @@ import (
 	"lockchaos/checker"
 	"lockchaos/internal/input"
 	"lockchaos/results"
+	"lockchaos/results/kinds"
 )
 
-// batch is the result of one call of chaos run, as the list shows it.
+// batch is the result of one call, as the list shows it.
 type batch struct {
 	series
+	Result *results.Result
 	Name   string
 	When   time.Time
 	Shard  string // such as "1/3"; "" if the batch has all runs
@@ -41,10 +43,9 @@ type run struct {
 	Link       string // "" if the run has no page
 }
 
-// cached is a batch with the time and size of its file when it was read.
+// cached is a batch with the times and sizes of its files when it was read.
 type cached struct {
-	at    time.Time
-	size  int64
+	files string
 	batch *batch
 }
 
@@ -79,36 +80,64 @@ func (s *server) forget(names []string) {
 	}
 }
 
-// load reads the summary of a batch or sweep, or returns it from the cache if the file has not
-// changed.
+// load reads a batch, or returns it from the cache if its files have not changed.
 func (s *server) load(root *os.Root, name string) *batch {
-	file := path.Join(name, results.SummaryFile)
-	info, err := root.Lstat(file)
-	if isMissing(err) {
-		file = path.Join(name, results.SweepFile)
-		info, err = root.Lstat(file)
-	}
-	if err != nil {
-		b := &batch{Name: name, When: startTime(name, root), Problem: "still running, or interrupted: it has no summary"}
-		if !isMissing(err) {
-			b.Problem = "its summary cannot be read"
+	files := ""
+	for _, file := range []string{results.ResultFile, results.SummaryFile, results.SweepFile} {
+		if info, err := root.Lstat(path.Join(name, file)); err == nil {
+			files += fmt.Sprintln(file, info.ModTime(), info.Size())
 		}
-		return b
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if c, ok := s.cache[name]; ok && c.at.Equal(info.ModTime()) && c.size == info.Size() {
+	if c, ok := s.cache[name]; ok && c.files == files {
 		return c.batch
 	}
-	b, err := read(root, file, info)
+	r := s.resultIn(root, name)
+	b := runsOf(root, name, r)
+	b.series, b.Result, b.Shard = series{r.Kind, r.Subject, r.World, r.Lock}, r, shardWords(r.Shard)
+	b.Name, b.When = name, r.Started.Local()
+	if r.Started.IsZero() {
+		b.When = startTime(name, root)
+	}
+	if kinds.Ended(r) {
+		s.cache[name] = cached{files, b}
+	}
+	return b
+}
+
+// runsOf reads the runs of the scenarios of a result, or its sweep.
+func runsOf(root *os.Root, dir string, r *results.Result) *batch {
+	if i := slices.IndexFunc(r.Parts, func(p *results.Result) bool { return p.Kind == results.KindRun }); i >= 0 {
+		b := runsOf(root, path.Join(dir, r.Parts[i].Folder()), r.Parts[i])
+		b.Problem = "" // the part says it
+		return b
+	}
+	file := path.Join(dir, results.SummaryFile)
+	switch {
+	case r.Kind == results.KindSweep:
+		file = path.Join(dir, results.SweepFile)
+	case r.Parts != nil, r.Kind != results.KindRun && r.Kind != "":
+		return &batch{}
+	}
+	_, err := lstatAll(root, dir)
+	var info fs.FileInfo
+	if err == nil {
+		info, err = root.Lstat(file)
+	}
+	if isMissing(err) {
+		return &batch{Problem: "still running, or interrupted: it has no summary"}
+	}
+	var b *batch
+	if err == nil {
+		b, err = read(root, file, info)
+	}
 	if err != nil {
-		b = &batch{Problem: unreadable(err)}
+		return &batch{Problem: unreadable(err)}
 	}
-	b.Name, b.When = name, startTime(name, root)
 	for i := range b.Runs {
-		b.Runs[i].Link = link(name, b.Runs[i].Path())
+		b.Runs[i].Link = link(dir, b.Runs[i].Path())
 	}
-	s.cache[name] = cached{info.ModTime(), info.Size(), b}
 	return b
 }
 
@@ -123,15 +152,11 @@ func unreadable(err error) string {
 
 // summary has the fields of a summary file that the list needs.
 type summary struct {
-	Version int            `json:"version"`
-	Suite   string         `json:"suite"`
-	World   string         `json:"world"`
-	Shard   *results.Shard `json:"shard"`
-	Doubts  []string       `json:"doubts"`
+	Version int      `json:"version"`
+	Doubts  []string `json:"doubts"`
 	Runs    []struct {
 		results.Key
 		System     string `json:"system"`
-		Lock       string `json:"lock"`
 		AsExpected bool   `json:"as_expected"`
 		Replaced   bool   `json:"replaced"`
 		Error      string `json:"error"`
@@ -169,9 +194,8 @@ func read(root *os.Root, file string, info fs.FileInfo) (*batch, error) {
 	if sum.Version < 1 || sum.Version > results.SummaryVersion {
 		return nil, fmt.Errorf("summary version %d, this program reads up to %d", sum.Version, results.SummaryVersion)
 	}
-	x := &batch{series: series{Suite: sum.Suite, World: sum.World}, Shard: shardWords(sum.Shard), Doubts: len(sum.Doubts)}
+	x := &batch{Doubts: len(sum.Doubts)}
 	for _, r := range sum.Runs {
-		x.Lock = cmp.Or(x.Lock, r.Lock) // the value of --lock; the canary of a suite has none, because it keeps its own lock
 		y := run{Key: r.Key, System: r.System, Mark: "error", Unexpected: !r.AsExpected, Replaced: r.Replaced}
 		if v := r.Verdict; v != nil {
 			if o := string(v.Outcome); r.Error == "" && slices.Contains(outcomes, o) {

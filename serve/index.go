@@ -3,6 +3,8 @@ package serve
 import (
 	"net/http"
 	"slices"
+
+	"lockchaos/results"
 )
 
 // Limits for one page.
@@ -22,6 +24,12 @@ func (f filter) matches(r run) bool {
 	return (f.Lock == "" || r.System == f.Lock) &&
 		(f.Fault == "" || slices.Contains(r.Faults, f.Fault)) &&
 		(f.Outcome == "" || r.Mark == f.Outcome || f.Outcome == unexpected && r.Unexpected)
+}
+
+// matchesWhole selects a result that is more than its runs. Its suite has been checked.
+func (f filter) matchesWhole(b *batch) bool {
+	outcomeFits := f.Outcome == "" || f.Outcome == unexpected && b.Result.Status() != results.Passed
+	return !b.OnlyRuns() && f.Lock == "" && f.Fault == "" && outcomeFits
 }
 
 // unexpected is the filter value for all runs that are not as expected.
@@ -103,7 +111,7 @@ func (p *indexPage) fill(names []string, load func(string) *batch) {
 				l.Shown = append(l.Shown, r)
 			}
 		}
-		if len(l.Shown)+l.More > 0 || !p.Filtered {
+		if len(l.Shown)+l.More > 0 || !p.Filtered || p.matchesWhole(b) {
 			p.Batches = append(p.Batches, l)
 		}
 	}

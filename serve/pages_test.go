@@ -155,7 +155,7 @@ func TestManyRuns(t *testing.T) {
 	writeSummary(t, root, "20260301-100000-a", "", many...)
 	s := server(t, root)
 	body := page(t, s, "/?lock=single")
-	expectText(t, "the list", body, "and 600 more", "36 calls of chaos run in total", `href="/?from=20260106-100000-a&amp;lock=single"`)
+	expectText(t, "the list", body, "and 600 more", "36 calls in total", `href="/?from=20260106-100000-a&amp;lock=single"`)
 	if n := strings.Count(body, "<tr>"); n > 500 {
 		t.Errorf("%d lines", n)
 	}

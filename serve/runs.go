@@ -18,6 +18,7 @@ import (
 	"lockchaos/report"
 	"lockchaos/report/page"
 	"lockchaos/results"
+	"lockchaos/versus"
 )
 
 // Limits for one page: the number of runs, and the size of each file of a run.
@@ -30,7 +31,8 @@ var errTooMany = errors.New("this directory has too many runs for one page: choo
 
 // textFiles lists the files of a run that are served unchanged as text.
 var textFiles = []string{results.HistoryFile, packed, results.VerdictFile, results.ManifestFile, results.ScenarioFile,
-	results.SummaryFile, results.SweepFile, results.ShardFile, results.TimelineFile}
+	results.SummaryFile, results.SweepFile, results.ShardFile, results.TimelineFile,
+	results.ResultFile, results.SearchFile, versus.File, "versus.md"}
 
 // packed is the name of a compressed history. The browser decompresses it.
 const packed = results.HistoryFile + history.Packed
@@ -93,7 +95,7 @@ func lstatAll(root *os.Root, p string) (fs.FileInfo, error) {
 func (s *server) file(w http.ResponseWriter, r *http.Request, root *os.Root, p string, info fs.FileInfo) {
 	name := path.Base(p)
 	drawn := picture.MatchString(name)
-	if !drawn && !slices.Contains(textFiles, name) {
+	if !drawn && name != versus.Page && !slices.Contains(textFiles, name) {
 		showError(w, http.StatusNotFound, errNoFile)
 		return
 	}
@@ -107,6 +109,10 @@ func (s *server) file(w http.ResponseWriter, r *http.Request, root *os.Root, p s
 	if drawn {
 		kind = "text/html; charset=utf-8"
 		w.Header().Set("Content-Security-Policy", policyPicture)
+	}
+	if name == versus.Page {
+		kind = "text/html; charset=utf-8"
+		w.Header().Set("Content-Security-Policy", policySaved)
 	}
 	if name == packed {
 		w.Header().Set("Content-Encoding", "gzip")
@@ -134,8 +140,13 @@ func (s *server) timeline(w http.ResponseWriter, root *os.Root, dir string) {
 
 // report serves the page of the runs at or below a directory. chaos report makes the same page.
 func (s *server) report(w http.ResponseWriter, root *os.Root, p string) {
+	result := s.resultIn(root, p)
+	if result.Parts != nil {
+		s.withoutRuns(w, root, p, result)
+		return
+	}
 	dirs, err := findRuns(root, p)
-	if err != nil {
+	if err != nil && (result.Kind == "" || errors.Is(err, errTooMany)) {
 		code := http.StatusNotFound
 		if errors.Is(err, errTooMany) {
 			code = http.StatusUnprocessableEntity
@@ -150,12 +161,20 @@ func (s *server) report(w http.ResponseWriter, root *os.Root, p string) {
 			all = append(all, x)
 		}
 	}
+	if len(all) == 0 && result.Kind != "" {
+		s.withoutRuns(w, root, p, result)
+		return
+	}
 	if len(all) == 0 {
 		showError(w, http.StatusNotFound, errors.New("no run in this directory has been judged yet"))
 		return
 	}
+	d := report.NewDigest(all)
+	if result.Kind != "" {
+		d.PartOf(result)
+	}
 	var b bytes.Buffer
-	if err := page.Write(&b, report.NewDigest(all), base); err != nil {
+	if err := page.Write(&b, d, base); err != nil {
 		showError(w, http.StatusInternalServerError, err)
 		return
 	}

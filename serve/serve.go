@@ -16,6 +16,7 @@ import (
 
 	"lockchaos/internal/program"
 	"lockchaos/internal/secret"
+	"lockchaos/report"
 	"lockchaos/report/clean"
 	"lockchaos/report/page"
 	"lockchaos/serve/play"
@@ -29,6 +30,7 @@ var files embed.FS
 var tmpl = sync.OnceValue(func() *template.Template {
 	return template.Must(template.New("").Funcs(template.FuncMap{
 		"plain": plain, "word": word, "when": when, "field": newField, "program": program.Name,
+		"status": report.StatusWord, "answer": report.AnswerWords, "tone": page.Tone,
 	}).ParseFS(files, "web/*.tmpl"))
 })
 

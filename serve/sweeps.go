@@ -58,7 +58,7 @@ func readSweep(b []byte) (*batch, error) {
 		}
 		x.Tallies = append(x.Tallies, y)
 	}
-	return &batch{series: series{Suite: s.Suite, World: s.World}, Sweep: x, Shard: shardWords(s.Shard)}, nil
+	return &batch{Sweep: x}, nil
 }
 
 // shardWords formats a shard as "1/3", or as "" if s is nil.

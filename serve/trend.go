@@ -11,7 +11,7 @@ import (
 	"slices"
 	"strings"
 
-	"lockchaos/report/page"
+	"lockchaos/results"
 )
 
 // tally counts runs. Each run is counted as Expected, Unexpected, Inconclusive or Failed. A run
@@ -47,10 +47,23 @@ func count(runs []run) tally {
 
 // series identifies comparable results: the same suite in the same world with the same lock. Lock
 // is the value of --lock, or "" if each scenario used its own lock.
-type series struct{ Suite, World, Lock string }
+// For any kind but run, Suite is the subject.
+type series struct {
+	Kind               results.Kind
+	Suite, World, Lock string
+}
+
+// Noun names the kind at the beginning of a heading.
+func (s series) Noun() string {
+	noun := s.Kind.Noun()
+	return strings.ToUpper(noun[:min(1, len(noun))]) + noun[min(1, len(noun)):]
+}
 
 func (s series) String() string {
-	text := word(s.Suite) + " on " + word(s.World)
+	text := word(s.Suite)
+	if s.World != "" {
+		text += " on " + word(s.World)
+	}
 	if s.Lock != "" {
 		text += " with " + word(s.Lock)
 	}
@@ -63,6 +76,9 @@ func (s series) Trend() string {
 	if s.Lock != "" {
 		q.Set("lock", s.Lock)
 	}
+	if s.Kind != results.KindRun {
+		q.Set("kind", string(s.Kind))
+	}
 	return "/trend?" + q.Encode()
 }
 
@@ -71,8 +87,17 @@ type trendPage struct {
 	Title   string
 	All     []series
 	Points  []point // the newest first
+	Strips  []strip
+	HasRuns bool
 	Picture template.HTML
+	Outside outside
 	Left    int // number of older batches that are not shown
+}
+
+// outside lists the batches that belong to no series.
+type outside struct {
+	Partial int      // shards, and scenarios outside a suite
+	Unknown []string // the names of batches whose subject cannot be read
 }
 
 type point struct {
@@ -86,18 +111,18 @@ const maxPoints = 60
 
 // trend serves the results of a suite over time.
 func (s *server) trend(w http.ResponseWriter, r *http.Request) {
-	all, newest, err := s.suites()
+	all, newest, left, err := s.suites()
 	if err != nil {
 		showError(w, http.StatusInternalServerError, fmt.Errorf("the results directory cannot be read"))
 		return
 	}
 	q := r.URL.Query()
-	chosen := series{q.Get("suite"), q.Get("world"), q.Get("lock")}
-	if chosen == (series{}) {
+	chosen := series{cmp.Or(results.Kind(q.Get("kind")), results.KindRun), q.Get("suite"), q.Get("world"), q.Get("lock")}
+	if chosen == (series{Kind: results.KindRun}) {
 		chosen = newest
 	}
-	p := newTrend(chosen, all[chosen], func(b *batch) string { return "/runs/" + b.Name + "/" })
-	p.All = inOrder(all)
+	p := newTrend(chosen, all[chosen], func(b *batch) string { return "/runs/" + b.Name + "/" + b.Page() })
+	p.All, p.Outside = inOrder(all), left
 	show(w, http.StatusOK, "trend.tmpl", p)
 }
 
@@ -105,35 +130,40 @@ func (s *server) trend(w http.ResponseWriter, r *http.Request) {
 // server. Its links work if it is saved in that directory.
 func Trend(w io.Writer, root string) error {
 	s := &server{Options: Options{Root: root}, cache: map[string]cached{}}
-	all, _, err := s.suites()
+	all, _, left, err := s.suites()
 	if err != nil {
 		return err
 	}
 	var pages []*trendPage
 	for _, k := range inOrder(all) {
-		pages = append(pages, newTrend(k, all[k], func(b *batch) string { return "./" + b.Name + "/" + page.File }))
+		pages = append(pages, newTrend(k, all[k], func(b *batch) string { return "./" + b.Name + "/" + cmp.Or(b.Result.Page, results.ResultFile) }))
 	}
-	return tmpl().ExecuteTemplate(w, "trends.tmpl", map[string]any{"CSS": template.CSS(css()), "Suites": pages})
+	return tmpl().ExecuteTemplate(w, "trends.tmpl", map[string]any{"CSS": template.CSS(css()), "Suites": pages, "Outside": left})
 }
 
 // suites returns the batches of each suite, the newest first, and the suite that ran last.
-func (s *server) suites() (by map[series][]*batch, newest series, err error) {
+func (s *server) suites() (by map[series][]*batch, newest series, left outside, err error) {
 	by = map[series][]*batch{}
 	root, err := s.open()
 	if isMissing(err) {
-		return by, newest, nil
+		return by, newest, left, nil
 	}
 	if err != nil {
-		return nil, newest, err
+		return nil, newest, left, err
 	}
 	defer root.Close()
 	names, err := s.names(root)
 	if err != nil {
-		return nil, newest, err
+		return nil, newest, left, err
 	}
 	for _, name := range names[:min(len(names), maxSearched)] {
 		b := s.load(root, name)
-		if b.Suite == "" || len(b.Runs) == 0 || b.Shard != "" { // a shard is not comparable with a whole suite
+		if b.Suite == "" && b.World == "" && b.Result.Page == "" {
+			left.Unknown = append(left.Unknown, name)
+			continue
+		}
+		if b.Suite == "" || b.Shard != "" { // a shard is not comparable with a whole suite
+			left.Partial++
 			continue
 		}
 		if len(by) == 0 {
@@ -141,12 +171,15 @@ func (s *server) suites() (by map[series][]*batch, newest series, err error) {
 		}
 		by[b.series] = append(by[b.series], b)
 	}
-	return by, newest, nil
+	for _, batches := range by { // names have only whole seconds
+		slices.SortStableFunc(batches, func(a, b *batch) int { return b.When.Compare(a.When) })
+	}
+	return by, newest, left, nil
 }
 
 func inOrder(by map[series][]*batch) []series {
 	return slices.SortedFunc(maps.Keys(by), func(a, b series) int {
-		return cmp.Or(cmp.Compare(a.Suite, b.Suite), cmp.Compare(a.World, b.World), cmp.Compare(a.Lock, b.Lock))
+		return cmp.Or(cmp.Compare(b.Noun(), a.Noun()), cmp.Compare(a.Suite, b.Suite), cmp.Compare(a.World, b.World), cmp.Compare(a.Lock, b.Lock))
 	})
 }
 
@@ -154,7 +187,9 @@ func newTrend(k series, of []*batch, link func(*batch) string) *trendPage {
 	p := &trendPage{series: k, Title: "Trend", Left: max(0, len(of)-maxPoints)}
 	for _, b := range of[:len(of)-p.Left] {
 		p.Points = append(p.Points, point{b, count(b.Runs), link(b)})
+		p.HasRuns = p.HasRuns || len(b.Runs) > 0
 	}
+	p.Strips = strips(p.Points)
 	p.Picture = template.HTML(bars(p.Points))
 	return p
 }

@@ -66,8 +66,12 @@ func (c *Comparison) Run(ctx context.Context, batch runner.Batch, args []string,
 		t.Unfinished = why.Error()
 	}
 	t.Count(s.samples)
+	err = cmp.Or(err, s.err)
+	if t.World == scenario.Simulation && !c.keepRuns {
+		err = errors.Join(err, c.trim())
+	}
 	t.Conclude()
-	return true, errors.Join(cmp.Or(err, s.err), c.save())
+	return true, errors.Join(err, c.save())
 }
 
 // costTries is how often the cost is measured after the runs, if the machine has disturbed it.

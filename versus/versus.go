@@ -14,6 +14,12 @@ import (
 	"lockchaos/versus/internal/table"
 )
 
+// The folder of a comparison has it as JSON in File, and as HTML in Page.
+const (
+	File = table.Suite + ".json"
+	Page = table.Suite + ".html"
+)
+
 // Options describe a comparison. Start from Defaults.
 type Options struct {
 	Locks   []string // the columns: lock systems, libraries or commands of hosts, each with settings such as :hardened
@@ -21,6 +27,8 @@ type Options struct {
 	Command string // the line that repeats the comparison, for its pages
 	// CheckHost may refuse the command of a host.
 	CheckHost func(command []string) error
+	// KeepRuns saves all runs of the simulation. Otherwise only those that show a failure stay.
+	KeepRuns bool
 
 	TTL, Work, DownAfter  time.Duration
 	Hosts                 int
@@ -39,7 +47,8 @@ func Defaults() Options {
 
 // Comparison is first a plan, and after Run also its result. Its JSON form is versus.json.
 type Comparison struct {
-	table *table.Table
+	table    *table.Table
+	keepRuns bool
 	// Dir is the directory of the saved runs and pages. Run sets it and Runs.
 	Dir  string
 	Runs []*results.Assessment
@@ -58,7 +67,7 @@ func Plan(o Options) (*Comparison, error) {
 		}
 	}
 	t.Command = o.Command
-	return &Comparison{table: t}, nil
+	return &Comparison{table: t, keepRuns: o.KeepRuns}, nil
 }
 
 // Sample simulates one part of the random moments, and writes them for Run.
@@ -101,8 +110,14 @@ func (c *Comparison) ExitCode() int {
 	return results.ExitInconclusive
 }
 
+// Describe returns the comparison in the shape of all results, with a check for each cell.
+func (c *Comparison) Describe() *results.Result { return c.table.Describe() }
+
 // MarshalJSON implements json.Marshaler.
 func (c *Comparison) MarshalJSON() ([]byte, error) { return json.Marshal(c.table) }
 
 // UnmarshalJSON implements json.Unmarshaler.
-func (c *Comparison) UnmarshalJSON(text []byte) error { return json.Unmarshal(text, &c.table) }
+func (c *Comparison) UnmarshalJSON(text []byte) error {
+	c.table = new(table.Table)
+	return c.table.UnmarshalJSON(text)
+}

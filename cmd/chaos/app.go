@@ -9,7 +9,6 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -167,6 +166,15 @@ func (o *appOptions) run(ctx context.Context, out io.Writer) error {
   - hold back writes of the command while a rival works`); err != nil {
 		return err
 	}
+	r := app.Heading(o.series.Args, o.twice)
+	if err := begin(r, o.root, ""); err != nil {
+		return err
+	}
+	return endWithReports(ctx, r, o.experiment(ctx, r.Dir, out))
+}
+
+// experiment runs the command, and saves the result in dir.
+func (o *appOptions) experiment(ctx context.Context, dir string, out io.Writer) error {
 	m, err := local.Open(ctx)
 	if err != nil {
 		return harness(err)
@@ -184,7 +192,7 @@ func (o *appOptions) run(ctx context.Context, out io.Writer) error {
 		o.copies.Command, o.copies.Start = o.series.Command, o.series.Start
 		c, err := lab.Twice(ctx, o.copies, out)
 		if err == nil {
-			err = o.save(out, c)
+			err = o.save(out, dir, c)
 		}
 		if err != nil {
 			return harness(err)
@@ -193,7 +201,7 @@ func (o *appOptions) run(ctx context.Context, out io.Writer) error {
 	}
 	rep, err := lab.Do(ctx, o.series, out)
 	if rep != nil {
-		err = errors.Join(err, o.save(out, rep))
+		err = errors.Join(err, o.save(out, dir, rep))
 	}
 	if err != nil {
 		return harness(err)
@@ -207,11 +215,8 @@ type appResult interface {
 	SaveRounds(dir string) error
 }
 
-func (o *appOptions) save(out io.Writer, r appResult) error {
-	dir, err := results.NewBatch(o.root, time.Now())
-	if err == nil {
-		err = r.Save(dir)
-	}
+func (o *appOptions) save(out io.Writer, dir string, r appResult) error {
+	err := r.Save(dir)
 	if err == nil && o.saveRounds {
 		err = r.SaveRounds(dir)
 	}

@@ -34,7 +34,7 @@ func TestAppRefuses(t *testing.T) {
 	} {
 		t.Run(test.args, func(t *testing.T) {
 			t.Parallel()
-			c := command(t, append([]string{"app"}, strings.Fields(test.args)...)...)
+			c := command(t, append([]string{"app", "--results", t.TempDir()}, strings.Fields(test.args)...)...)
 			if code := c.run(t); code != results.ExitUsage || !strings.Contains(c.errOut.String(), test.says) {
 				t.Errorf("exit code %d, and it does not say %q: %s", code, test.says, c.errOut.String())
 			}
@@ -58,7 +58,8 @@ redis-cli -u "$REDIS_URL" -n 3 SET lock:1 me NX
 touch "$1"
 (sleep 1000; true)`)
 			alive := filepath.Join(dir, "alive")
-			c := command(t, "app", "--redis", redis.Addr, "--", "sh", script, alive)
+			root := t.TempDir()
+			c := command(t, "app", "--results", root, "--redis", redis.Addr, "--", "sh", script, alive)
 			if err := c.cmd.Start(); err != nil {
 				t.Fatal(err)
 			}
@@ -69,6 +70,9 @@ touch "$1"
 				t.Fatal(err)
 			}
 			c.wait(t) // until all children have ended
+			if marks := trendOf(reported(t, root, "--trend")); len(marks) != 1 || marks[0] != string(results.Unanswered) {
+				t.Errorf("the trend has %q, expected an incomplete result", marks)
+			}
 			if keys := redis.Info(t.Context(), "keyspace").Val(); strings.Count(keys, "keys=1") != 2 {
 				t.Errorf("keys are missing: %s", keys)
 			}

@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"lockchaos/results"
+	"lockchaos/results/kinds"
 )
 
 // rangeOf returns the names of the first and the last directory in brackets. It returns "" if there
@@ -36,21 +37,20 @@ func cleanCommand() *cobra.Command {
 			if keep < 1 {
 				return usage(fmt.Errorf("--keep %d: expected 1 or more", keep))
 			}
-			dirs, err := results.Batches(root)
+			old, kept, err := kinds.Surplus(root, keep)
 			if absent := errors.Is(err, fs.ErrNotExist); err != nil && (!absent || cmd.Flags().Changed("results")) {
 				return usage(err)
 			}
-			old := dirs[:max(0, len(dirs)-keep)]
 			for _, dir := range old {
 				if err := os.RemoveAll(dir); err != nil {
 					return harness(err)
 				}
 			}
-			fmt.Fprintf(cmd.OutOrStdout(), "%s: %d removed%s, %d kept\n", root, len(old), rangeOf(old), len(dirs)-len(old))
+			fmt.Fprintf(cmd.OutOrStdout(), "%s: %d removed%s, %d kept\n", root, len(old), rangeOf(old), kept)
 			return nil
 		},
 	}
-	cmd.Flags().IntVar(&keep, "keep", 20, "number of the newest results to keep")
+	cmd.Flags().IntVar(&keep, "keep", 20, "number of the newest results to keep of each suite, search or comparison")
 	cmd.Flags().StringVar(&root, "results", results.DefaultRoot, "directory with saved runs")
 	return cmd
 }

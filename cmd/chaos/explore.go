@@ -37,10 +37,13 @@ type exploreFlags struct {
 	explore.Options
 	shard, results, format string
 	options                []string
+	into                   string
+	heading                *results.Result
 }
 
-func exploreCommand() *cobra.Command {
-	var f exploreFlags
+func exploreCommand() *cobra.Command { return new(exploreFlags).command() }
+
+func (f *exploreFlags) command() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "explore --lock LOCK",
 		Short: "Find bugs in a Redis lock by trying every schedule of its own commands",
@@ -57,7 +60,10 @@ func exploreCommand() *cobra.Command {
 			if err := f.read(cmd); err != nil {
 				return usage(err)
 			}
-			return f.explore(cmd.Context(), cmd.OutOrStdout())
+			if err := begin(f.heading, f.results, f.into); err != nil {
+				return err
+			}
+			return end(cmd.Context(), f.heading, f.explore(cmd.Context(), cmd.OutOrStdout()))
 		},
 	}
 	flags := cmd.Flags()
@@ -77,6 +83,7 @@ func exploreCommand() *cobra.Command {
 	flags.StringVar(&f.shard, "shard", "", "search only one part, such as 0/4 for the first of four; chaos merge joins the parts")
 	flags.StringVar(&f.format, "format", "terminal", "also write the report to the standard output as: "+strings.Join(formats()[1:], ", "))
 	flags.StringVar(&f.results, "results", results.DefaultRoot, "directory for saved runs")
+	addInto(flags, &f.into)
 	return cmd
 }
 
@@ -109,16 +116,20 @@ func (f *exploreFlags) read(cmd *cobra.Command) (err error) {
 	run := runFlags{shard: f.shard}
 	err = run.readShard(given)
 	f.Shard = run.part
-	return cmp.Or(err, newRoot(f.results))
+	if err := cmp.Or(err, newRoot(f.results)); err != nil {
+		return err
+	}
+	f.heading, err = f.Heading()
+	if err == nil {
+		f.heading.Call = callOf(results.KindExplore, cmd.Flags())
+	}
+	return err
 }
 
 func (f *exploreFlags) explore(ctx context.Context, stdout io.Writer) error {
 	out := stdout
 	if f.format != "terminal" { // the report is the only text on standard output
 		out = clean.NewScreen(os.Stderr)
-	}
-	if err := os.MkdirAll(f.results, 0o755); err != nil {
-		return harness(fmt.Errorf("results directory: %w", err))
 	}
 	width, live := terminal(out)
 	progress := report.NewStatus(out, live, width)
@@ -131,16 +142,18 @@ func (f *exploreFlags) explore(ctx context.Context, stdout io.Writer) error {
 	if found == nil {
 		return harness(err)
 	}
-	shown := showSearch(out, stdout, found, f.results, f.format)
+	shown := showSearch(out, stdout, found, f.heading.Dir, f.format)
 	if err != nil {
 		return harness(err)
 	}
 	return shown
 }
 
-// showSearch saves a search below root, and prints its answer. Another format than terminal goes to stdout.
-func showSearch(out, stdout io.Writer, found *explore.Result, root, format string) error {
-	batch, runs, err := found.Save(root, func(dir string) string { return program.Name() + " replay " + program.Quote(dir) })
+func replayCommandOf(dir string) string { return program.Name() + " replay " + program.Quote(dir) }
+
+// showSearch saves a search in a batch, and prints its answer. Another format than terminal goes to stdout.
+func showSearch(out, stdout io.Writer, found *explore.Result, batch, format string) error {
+	runs, err := found.SaveIn(batch, replayCommandOf)
 	if err != nil {
 		return harness(err)
 	}
@@ -149,10 +162,10 @@ func showSearch(out, stdout io.Writer, found *explore.Result, root, format strin
 	}
 	d, err := renderAll(out, batch, runs, false)
 	if format != "terminal" {
-		err = errors.Join(err, render(stdout, renderings()[slices.Index(formats(), format)], d, ""))
+		err = errors.Join(err, render(stdout, renderingOf(format), d, ""))
 	}
 	if err != nil {
 		return harness(err)
 	}
-	return &exit{code: found.ExitCode()}
+	return &exit{code: found.Describe().ExitCode}
 }

@@ -3,6 +3,7 @@ package main
 import (
 	"errors"
 	"fmt"
+	"io"
 	"maps"
 	"os"
 	"path/filepath"
@@ -36,6 +37,10 @@ func lintCommand() *cobra.Command {
 						fmt.Fprintln(cmd.OutOrStdout(), hint)
 					}
 				}
+				if what.parted != nil {
+					errs = errors.Join(errs, lintParts(cmd.OutOrStdout(), file, what))
+					continue
+				}
 				if what.suite != "" {
 					fmt.Fprintf(cmd.OutOrStdout(), "%s: correct; a suite of %d scenarios\n", file, len(what.scenarios))
 					continue
@@ -63,4 +68,17 @@ func lintCommand() *cobra.Command {
 			return nil
 		},
 	}
+}
+
+func lintParts(out io.Writer, file string, what *selection) error {
+	parts, err := partsOf(what.parted, scenario.Local, nil)
+	if err != nil {
+		return err
+	}
+	fmt.Fprintf(out, "%s: correct; a suite of %d scenarios", file, len(what.scenarios))
+	for _, p := range parts {
+		fmt.Fprintf(out, "; %s", p.Title())
+	}
+	fmt.Fprintln(out)
+	return nil
 }

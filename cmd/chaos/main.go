@@ -90,6 +90,13 @@ func withSignal(ctx context.Context, err error) error {
 
 // finish prints the error and returns the exit code.
 func finish(err error) int {
+	if err != nil && !readerGone(err) && err.Error() != "" {
+		printError(err)
+	}
+	return exitCodeOf(err)
+}
+
+func exitCodeOf(err error) int {
 	if err == nil {
 		return results.ExitExpected
 	}
@@ -103,9 +110,6 @@ func finish(err error) int {
 	}
 	if errors.Is(err, errInterrupted) {
 		code = results.ExitInterrupted
-	}
-	if text := err.Error(); text != "" {
-		printError(err)
 	}
 	return code
 }
@@ -244,7 +248,7 @@ func root() *cobra.Command {
 	group("Choose a lock", versusCommand(), adviseCommand(), oddsCommand(), pausesCommand())
 	group("Test a lock", initCommand(), exploreCommand(), runCommand(), listCommand(), lintCommand(), withLatest(replayCommand()), withLatest(shrinkCommand()))
 	group("Test an application", appCommand(), watchCommand(), inventoryCommand())
-	group("Read results", withLatest(reportCommand()), withLatest(compareCommand()), withLatest(checkCommand()), withLatest(mergeCommand()), serveCommand(), cleanCommand())
+	group("Read results", withLatest(reportCommand()), compareCommand(), withLatest(checkCommand()), withLatest(mergeCommand()), serveCommand(), cleanCommand())
 	group("Set up machines", doctorCommand(), nodeCommand())
 	cmd.AddCommand(playCommand(), hostCommand())
 	return cmd

@@ -1,10 +1,12 @@
 package main
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -12,6 +14,7 @@ import (
 	"lockchaos/explore"
 	"lockchaos/report"
 	"lockchaos/results"
+	"lockchaos/results/kinds"
 	"lockchaos/runner"
 )
 
@@ -28,7 +31,7 @@ func mergeCommand() *cobra.Command {
 		Short:   "Join the shards of run or explore into one result; a directory may hold many shards",
 		Example: "  chaos merge /results/nightly --results results/runs\n  chaos merge shard0/ shard1/ shard2/",
 		Args:    needsArgs("the directories of all shards", 0),
-		RunE:    func(cmd *cobra.Command, args []string) error { return f.merge(args, cmd.OutOrStdout()) },
+		RunE:    func(cmd *cobra.Command, args []string) error { return f.merge(cmd.Context(), args, cmd.OutOrStdout()) },
 	}
 	cmd.Flags().StringVar(&f.results, "results", results.DefaultRoot, "directory for the joined result")
 	cmd.Flags().BoolVar(&f.mixedCommits, "mixed-commits", false, "also join shards of different commits of chaos; the result names the commits")
@@ -36,16 +39,18 @@ func mergeCommand() *cobra.Command {
 	return cmd
 }
 
-func (f mergeFlags) merge(paths []string, out io.Writer) error {
+func (f mergeFlags) merge(ctx context.Context, paths []string, out io.Writer) error {
 	if err := newRoot(f.results); err != nil {
 		return usage(err)
 	}
-	search, err := explore.Merge(paths, f.mixedCommits)
-	if err != nil {
+	shards, err := shardsIn(paths)
+	switch {
+	case err != nil:
 		return usage(err)
-	}
-	if search != nil {
-		return f.search(search, paths, out)
+	case len(shards) > 0 && shards[0].Parts != nil:
+		return f.night(ctx, shards, out)
+	case len(shards) > 0 && shards[0].Kind == results.KindExplore:
+		return f.search(ctx, shards, out)
 	}
 	found, err := results.FindShards(paths)
 	if err != nil {
@@ -64,6 +69,23 @@ func (f mergeFlags) merge(paths []string, out io.Writer) error {
 		return f.sweep(set, out)
 	}
 	return f.runs(set, out)
+}
+
+// shardsIn returns the shards at or below the paths. They must be of one kind.
+func shardsIn(paths []string) (shards []*results.Result, err error) {
+	found, _, err := kinds.Find(paths...)
+	for _, r := range found {
+		listed := func(s *results.Result) bool { return sameFolder(s.Dir, r.Dir) }
+		if r.Shard == nil || slices.ContainsFunc(shards, listed) {
+			continue
+		}
+		shards = append(shards, r)
+		isSearch := func(s *results.Result) bool { return s.Kind == results.KindExplore }
+		if first := shards[0]; isSearch(first) != isSearch(r) || (first.Parts == nil) != (r.Parts == nil) {
+			return nil, fmt.Errorf("%s (%s) and %s (%s) are shards of different kinds: merge them separately", first.Dir, first.Title(), r.Dir, r.Title())
+		}
+	}
+	return shards, err
 }
 
 // mergeError returns err as an error of the user if a file of a shard is bad, otherwise as an error
@@ -100,13 +122,27 @@ func (f mergeFlags) runs(set *results.Set, out io.Writer) error {
 }
 
 // search merges the shards of chaos explore.
-func (f mergeFlags) search(whole *explore.Result, paths []string, out io.Writer) error {
-	for _, path := range paths {
-		if others, _ := results.FindShards([]string{path}); len(others) > 0 { // an error means that there are none
-			return usage(fmt.Errorf("%s is a shard of chaos run, but others are shards of chaos explore: merge them separately", others[0].Dir))
-		}
+func (f mergeFlags) search(ctx context.Context, shards []*results.Result, out io.Writer) error {
+	whole, err := explore.Merge(dirsOf(shards), f.mixedCommits)
+	if err != nil {
+		return usage(err)
 	}
-	return showSearch(out, nil, whole, f.results, "terminal")
+	if whole == nil {
+		return &exit{results.ExitInconclusive, fmt.Errorf("%s: %w", shards[0].Title(), errNoPiece)}
+	}
+	r := whole.Describe()
+	r.Call = shards[0].Call
+	if err := begin(r, f.results, ""); err != nil {
+		return err
+	}
+	return end(ctx, r, showSearch(out, nil, whole, r.Dir, "terminal"))
+}
+
+func dirsOf(all []*results.Result) (dirs []string) {
+	for _, r := range all {
+		dirs = append(dirs, r.Dir)
+	}
+	return dirs
 }
 
 // sweep merges the shards of a sweep.

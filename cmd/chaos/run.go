@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 	"golang.org/x/term"
 
 	"lockchaos/cluster/local"
@@ -49,6 +50,8 @@ type runFlags struct {
 	remote  remoteFlags
 
 	shard string
+	into  string
+	flags *pflag.FlagSet
 
 	failed      bool // repeat the runs that were not as expected
 	worldGiven  bool
@@ -75,7 +78,7 @@ func runCommand() *cobra.Command {
 			if err := cmp.Or(f.applyOptions(), f.applyNodes()); err != nil {
 				return usage(err)
 			}
-			f.worldGiven = cmd.Flags().Changed("on")
+			f.flags, f.worldGiven = cmd.Flags(), cmd.Flags().Changed("on")
 			if err := f.readShard(cmd.Flags().Changed); err != nil {
 				return usage(err)
 			}
@@ -98,20 +101,32 @@ func runCommand() *cobra.Command {
 	cmd.Flags().Int64Var(&f.seed, "seed", runner.DefaultSeed, "seed of the first trial")
 	cmd.Flags().StringVar(&f.seeds, "seeds", "", "run each seed of a range such as 1-2000 and print the findings by kind; --results or --shard saves them (only with --on sim)")
 	cmd.Flags().StringVar(&f.shard, "shard", "", "run only one part, such as 0/4 for the first of four; chaos merge joins the parts")
-	cmd.Flags().BoolVar(&f.failed, "failed", false, "repeat the unexpected runs of the latest results")
+	cmd.Flags().BoolVar(&f.failed, "failed", false, "repeat the unexpected runs of the latest results, and their searches and comparisons that did not pass")
 	cmd.Flags().StringVar(&f.format, "format", "terminal", "also write the report to the standard output as: "+strings.Join(formats()[1:], ", "))
 	cmd.Flags().StringVar(&f.results, "results", results.DefaultRoot, "directory for saved runs")
+	addInto(cmd.Flags(), &f.into)
 	cmd.Flags().BoolVarP(&f.verbose, "verbose", "v", false, "print each run, the whole matrix and what happened in each broken run")
 	return cmd
 }
 
 func (f runFlags) run(ctx context.Context, args []string, out io.Writer) error {
-	what, err := f.find(args)
+	var last *results.Result
+	if f.failed {
+		var err error
+		last, err = f.lastResult()
+		if err != nil {
+			return usage(err)
+		}
+		if last.Kind != results.KindRun || last.Parts != nil {
+			return f.repeatParts(ctx, last, out)
+		}
+	}
+	what, err := f.find(args, last)
 	if err != nil {
 		return usage(err)
 	}
 	if f.failed && len(what.scenarios) == 0 {
-		fmt.Fprintln(out, "the latest results are all as expected")
+		fmt.Fprintln(out, allAsExpected)
 		return nil
 	}
 	if err := f.checkSeed(what.trials); err != nil {
@@ -130,6 +145,13 @@ func (f runFlags) run(ctx context.Context, args []string, out io.Writer) error {
 		if named := slices.Contains(args, cmp.Or(s.OriginalName, s.Name)) || slices.Contains(args, s.File); named && !s.RunsOn(f.on) {
 			return usage(fmt.Errorf("%s cannot run with --on %s: use --on %s%s", s.Name, f.on, otherWorld(f.on), redisHint(s)))
 		}
+	}
+	if what.parted != nil && f.into == "" {
+		n, err := f.planNight(args[0], what)
+		if err != nil {
+			return usage(err)
+		}
+		return f.runNight(ctx, n, out)
 	}
 	if f.jobs == 0 {
 		f.jobs = runtime.NumCPU()
@@ -156,7 +178,22 @@ func (f runFlags) run(ctx context.Context, args []string, out io.Writer) error {
 	if !f.trialsGiven {
 		batch.TrialsOf = what.trials
 	}
-	return f.inWorld(ctx, batch, args, out, func(batch runner.Batch) error { return f.runBatch(ctx, batch, out) })
+	return f.inWorld(ctx, batch, args, out, func(batch runner.Batch) error {
+		r := headingOfRuns(batch)
+		if err := begin(r, f.results, f.into); err != nil {
+			return err
+		}
+		batch.Dir = r.Dir
+		return end(ctx, r, f.runBatch(ctx, batch, out))
+	})
+}
+
+func headingOfRuns(b runner.Batch) *results.Result {
+	r := &results.Result{Kind: results.KindRun, Subject: b.Suite, World: b.WorldName, Shard: b.Shard}
+	if len(b.Scenarios) > 0 {
+		r.Lock = results.Unversioned(b.Scenarios[0].ReplacementLock)
+	}
+	return r
 }
 
 // inWorld prepares a batch for the world of --on, and calls run with it. For the simulation, it
@@ -235,7 +272,7 @@ func (f runFlags) runBatch(ctx context.Context, batch runner.Batch, out io.Write
 		d, unwritten := renderAll(out, dir, done, f.verbose)
 		err = errors.Join(err, unwritten)
 		if f.report != nil {
-			err = errors.Join(err, render(f.report, renderings()[slices.Index(formats(), f.format)], d, ""))
+			err = errors.Join(err, render(f.report, renderingOf(f.format), d, ""))
 		}
 		if left := batch.LeftOut(); len(left) > 0 {
 			fmt.Fprint(out, report.Wrapped(fmt.Sprintf("\nLeft out because they do not support --on %s: %s\n", batch.WorldName, strings.Join(left, ", ")), columns(out)))
@@ -290,8 +327,8 @@ func (f runFlags) check() error {
 	return nil
 }
 
-// find checks the flags, and selects the scenarios to run.
-func (f *runFlags) find(args []string) (*selection, error) {
+// find checks the flags, and selects the scenarios to run. last is the result for --failed.
+func (f *runFlags) find(args []string, last *results.Result) (*selection, error) {
 	if !f.failed {
 		if err := f.check(); err != nil {
 			return nil, err
@@ -301,7 +338,7 @@ func (f *runFlags) find(args []string) (*selection, error) {
 		}
 		return find(args, f.on)
 	}
-	what, err := f.repeatFailed(f.worldGiven)
+	what, err := f.repeatFailed(last)
 	if err != nil {
 		return nil, err
 	}

@@ -65,16 +65,29 @@ func (f runFlags) sweep(ctx context.Context, args []string, found *selection, se
 		return usage(runner.ErrNothing)
 	}
 	sweep.Suite, sweep.Machine = found.suite, results.ThisMachine("simulated")
-	dir, err := f.beginSweep(sweep, found.scenarios)
-	if err != nil {
-		return harness(err)
+	if !f.save {
+		return f.runSweep(ctx, args, sweep, "", out)
 	}
+	r := sweep.Describe()
+	if err := begin(r, f.results, ""); err != nil {
+		return err
+	}
+	if f.part != nil {
+		if err := sweep.Plan(found.scenarios).Save(r.Dir); err != nil {
+			return end(ctx, r, harness(err))
+		}
+	}
+	return end(ctx, r, f.runSweep(ctx, args, sweep, r.Dir, out))
+}
+
+// runSweep runs a sweep, and saves it if dir is not "".
+func (f runFlags) runSweep(ctx context.Context, args []string, sweep *runner.Sweep, dir string, out io.Writer) error {
 	width, live := terminal(out)
 	if f.part != nil {
-		fmt.Fprintf(out, "shard %s of seeds %s: ", f.part, seeds)
+		fmt.Fprintf(out, "shard %s of seeds %s: ", f.part, sweep.Seeds)
 	}
 	progress := report.NewSweepProgress(out, live, width, sweep.Planned)
-	err = f.runChildren(ctx, args, sweep.Planned/len(sweep.Tallies), func(s runner.Seed) {
+	err := f.runChildren(ctx, args, sweep.Planned/len(sweep.Tallies), func(s runner.Seed) {
 		sweep.Add(s)
 		progress.Done(sweep.Done)
 	})
@@ -94,18 +107,6 @@ func (f runFlags) sweep(ctx context.Context, args []string, found *selection, se
 		return harness(err)
 	}
 	return sweepOutcome(sweep, why)
-}
-
-// beginSweep creates the directory of a sweep, and saves the plan of its shard there. It returns ""
-// if the sweep is not saved.
-func (f runFlags) beginSweep(s *runner.Sweep, list []*scenario.Scenario) (dir string, err error) {
-	if !f.save {
-		return "", nil
-	}
-	if dir, err = results.NewBatch(f.results, s.Started); err != nil || f.part == nil {
-		return dir, err
-	}
-	return dir, s.Plan(list).Save(dir)
 }
 
 // saveSweep prints the result of a sweep, and saves it if dir is not "".

@@ -16,7 +16,6 @@ import (
 	"lockchaos/internal/nearest"
 	"lockchaos/internal/program"
 	"lockchaos/results"
-	"lockchaos/runner"
 	"lockchaos/scenario"
 	"lockchaos/scenarios"
 	"lockchaos/suites"
@@ -29,6 +28,7 @@ type selection struct {
 	suite     string
 	trials    map[string]int
 	canary    *scenario.Scenario
+	parted    *scenario.Suite // the suite, if it also has searches or comparisons
 }
 
 // findWithLock selects scenarios and replaces their lock. It leaves out scenarios that do not
@@ -46,8 +46,8 @@ func findWithLock(args []string, world, lock string) (*selection, error) {
 		args = []string{suites.Lock}
 	}
 	what, err := find(args, world)
-	if err != nil {
-		return nil, err
+	if err != nil || what.parted != nil { // planNight refuses --lock
+		return what, err
 	}
 	if standard {
 		more, err := findScenarios(scenario.NewCatalogue(scenarios.Files), furtherScenarios(l))
@@ -155,7 +155,11 @@ func find(args []string, world string) (*selection, error) {
 		if err != nil {
 			return nil, err
 		}
-		return &selection{sel.Scenarios, suite.Name, sel.Trials, sel.Canary}, nil
+		what := &selection{scenarios: sel.Scenarios, suite: suite.Name, trials: sel.Trials, canary: sel.Canary}
+		if suite.HasParts() {
+			what.parted = suite
+		}
+		return what, nil
 	}
 	list, err := findScenarios(catalogue, args)
 	if errors.Is(err, scenario.ErrUnknown) && len(args) == 1 {
@@ -201,22 +205,9 @@ func withLatest(cmd *cobra.Command) *cobra.Command {
 			if filepath.Base(arg) == results.HistoryFile { // a script may name the history without .gz
 				args[i] = results.HistoryPath(filepath.Dir(arg))
 			}
-			if _, err := os.Stat(args[i]); err == nil || !errors.Is(err, os.ErrNotExist) {
-				continue
-			}
-			if arg = filepath.Clean(arg); filepath.Base(arg) != latest {
-				return usage(fmt.Errorf("%s does not exist; %s stands for the newest results", arg, latest))
-			}
-			root := results.DefaultRoot
-			if arg != latest {
-				root = filepath.Dir(arg)
-			}
-			dir, err := results.Latest(root)
-			if errors.Is(err, os.ErrNotExist) {
-				err = fmt.Errorf("there is no directory %s; chaos run writes results into %s", root, results.DefaultRoot)
-			}
+			dir, err := resolveLatest(args[i], results.Latest)
 			if err != nil {
-				return usage(fmt.Errorf("%s: %w", arg, err))
+				return usage(err)
 			}
 			args[i] = dir
 		}
@@ -225,64 +216,33 @@ func withLatest(cmd *cobra.Command) *cobra.Command {
 	return cmd
 }
 
+// resolveLatest returns the path that an argument stands for. newest chooses the result for latest.
+func resolveLatest(arg string, newest func(root string) (string, error)) (string, error) {
+	if _, err := os.Stat(arg); !errors.Is(err, os.ErrNotExist) {
+		return arg, nil
+	}
+	arg = filepath.Clean(arg)
+	if filepath.Base(arg) != latest {
+		return "", fmt.Errorf("%s does not exist; %s stands for the newest results", arg, latest)
+	}
+	root := results.DefaultRoot
+	if arg != latest {
+		root = filepath.Dir(arg)
+	}
+	dir, err := newest(root)
+	if errors.Is(err, os.ErrNotExist) {
+		err = fmt.Errorf("there is no directory %s; chaos run writes results into %s", root, results.DefaultRoot)
+	}
+	if err != nil {
+		return "", fmt.Errorf("%s: %w", arg, err)
+	}
+	return dir, nil
+}
+
 // newRoot returns an error if the directory for new results has the name "latest".
 func newRoot(dir string) error {
 	if filepath.Base(dir) == latest {
 		return fmt.Errorf("--results %s: %s stands for the newest results, so choose another name", dir, latest)
 	}
 	return nil
-}
-
-// repeatFailed selects the runs of the latest results that were not as expected. It also restores
-// their world and seeds.
-func (f *runFlags) repeatFailed(worldGiven bool) (*selection, error) {
-	dir, err := results.Latest(f.results)
-	if err != nil {
-		return nil, fmt.Errorf("--failed: %w", err)
-	}
-	var was results.Summary
-	if err := results.Load(dir, results.SummaryFile, &was); err != nil {
-		if _, sweep := os.Stat(filepath.Join(dir, results.SweepFile)); sweep == nil {
-			err = fmt.Errorf("the latest results (%s) are a sweep. chaos report %[1]s shows the command that repeats each finding", dir)
-		}
-		return nil, fmt.Errorf("--failed: %w", err)
-	}
-	if !worldGiven {
-		f.on = was.World
-	}
-	what := &selection{trials: map[string]int{}}
-	guards := map[string][]string{}
-	catalogue := scenario.NewCatalogue(scenarios.Files)
-	for _, a := range was.Runs {
-		if a.AsExpected {
-			continue
-		}
-		var m results.Manifest
-		if err := results.Load(filepath.Join(dir, a.Path()), results.ManifestFile, &m); err == nil {
-			f.seed = m.Seed - int64(a.Trial-1)
-		} else if !errors.Is(err, os.ErrNotExist) {
-			return nil, fmt.Errorf("--failed: %w", err)
-		}
-		if guards[a.Scenario] == nil {
-			list, err := catalogue.Find(runner.ScenarioOfCommand(a.Repeat))
-			if err != nil {
-				return nil, fmt.Errorf("--failed: %s: %w", a.Key, err)
-			}
-			if m.Lock != "" {
-				if list[0], err = list[0].WithLock(m.Lock); err != nil {
-					return nil, fmt.Errorf("--failed: %w", err)
-				}
-			}
-			what.scenarios = append(what.scenarios, list...)
-		}
-		guards[a.Scenario] = append(guards[a.Scenario], a.Guard)
-		what.trials[a.Scenario] = max(what.trials[a.Scenario], a.Trial)
-	}
-	if len(what.scenarios) == 0 && was.ExitCode != results.ExitExpected {
-		return nil, fmt.Errorf("--failed: the latest results (%s) have no unexpected runs, but they are incomplete or untrusted. Repeat the whole command without --failed", dir)
-	}
-	for i, s := range what.scenarios {
-		what.scenarios[i] = s.Only(guards[s.Name])
-	}
-	return what, nil
 }

@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"lockchaos/internal/nearest"
 	"lockchaos/internal/program"
@@ -34,8 +35,13 @@ type versusFlags struct {
 
 var versusFormats = []string{"html", "json", "markdown", "terminal"}
 
-func versusCommand() *cobra.Command {
-	f := versusFlags{runFlags: runFlags{trials: 1, format: "terminal"}, options: versus.Defaults()}
+func newVersusFlags() *versusFlags {
+	return &versusFlags{runFlags: runFlags{trials: 1, format: "terminal"}, options: versus.Defaults()}
+}
+
+func versusCommand() *cobra.Command { return newVersusFlags().command() }
+
+func (f *versusFlags) command() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "versus",
 		Short: "Compare one Redis, Sentinel and Redlock under the same faults",
@@ -59,7 +65,7 @@ func versusCommand() *cobra.Command {
 			"  chaos versus --locks sentinel,sentinel:wait=1,redisson@4.8.0:nodes=sentinel,redlock:hardened,etcd\n  chaos versus --lock \"python3 my_redlock.py\" --nodes 5",
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			f.jobsGiven = cmd.Flags().Changed("jobs")
+			f.flags, f.jobsGiven = cmd.Flags(), cmd.Flags().Changed("jobs")
 			c, err := f.plan()
 			if err != nil {
 				return usage(err)
@@ -87,6 +93,8 @@ func versusCommand() *cobra.Command {
 	flags.StringVar(&f.output, "format", "terminal", "the format of the standard output: terminal, html, markdown or json; all are saved")
 	flags.StringVar(&f.results, "results", results.DefaultRoot, "directory for saved runs")
 	flags.BoolVarP(&f.verbose, "verbose", "v", false, "print each run")
+	flags.BoolVar(&s.KeepRuns, "keep-runs", false, "with --on sim: save every run, not only those that show a failure")
+	addInto(flags, &f.into)
 	flags.StringVar(&f.sample, "sample", "", "")
 	flags.Lookup("sample").Hidden = true
 	return cmd
@@ -106,7 +114,9 @@ func (f *versusFlags) plan() (*versus.Comparison, error) {
 	}
 	o.World, o.Command, o.CheckHost = f.on, program.Name(), checkHostCommand
 	for _, word := range os.Args[1:] {
-		o.Command += " " + runner.Quote(word)
+		if !strings.HasPrefix(word, "--"+intoFlag+"=") {
+			o.Command += " " + runner.Quote(word)
+		}
 	}
 	return versus.Plan(*o)
 }
@@ -130,7 +140,19 @@ func (f versusFlags) compare(ctx context.Context, c *versus.Comparison, out io.W
 		f.jobs = batch.Jobs
 	}
 	batch.Jobs, batch.Root, batch.Canary, batch.Progress = f.jobs, f.results, standard.canary, report.NewProgress(progress, live, width, f.verbose)
-	return f.inWorld(ctx, batch, nil, progress, func(batch runner.Batch) error { return f.show(ctx, c, batch, progress, out) })
+	return f.inWorld(ctx, batch, nil, progress, func(batch runner.Batch) error {
+		r := headingOfVersus(c, f.flags)
+		if err := begin(r, f.results, f.into); err != nil {
+			return err
+		}
+		batch.Dir = r.Dir
+		return endWithReports(ctx, r, f.show(ctx, c, batch, progress, out))
+	})
+}
+
+func headingOfVersus(c *versus.Comparison, flags *pflag.FlagSet) *results.Result {
+	planned := c.Describe()
+	return &results.Result{Kind: planned.Kind, Subject: planned.Subject, World: planned.World, Call: callOf(planned.Kind, flags)}
 }
 
 // show runs a comparison, and prints its table.
@@ -147,7 +169,7 @@ func (f versusFlags) show(ctx context.Context, c *versus.Comparison, batch runne
 	if f.output == "terminal" { // other formats allow no further line
 		progress = out
 	}
-	fmt.Fprintln(progress, "page:", filepath.Join(c.Dir, "versus.html"))
+	fmt.Fprintln(progress, "page:", filepath.Join(c.Dir, versus.Page))
 	switch {
 	case ctx.Err() != nil:
 		return context.Cause(ctx)

@@ -68,7 +68,8 @@ func TestVersus(t *testing.T) {
 			if c.Skip != nil {
 				continue
 			}
-			if _, err := os.ReadFile(filepath.Join(dir, c.Page)); err != nil || c.Rate == nil || c.Rate.Of != 1 {
+			_, err := os.ReadFile(filepath.Join(dir, c.Page))
+			if saved := err == nil; saved != (c.Answer != "one-holder") || c.Rate == nil || c.Rate.Of != 1 {
 				t.Errorf("%s, %s: timeline: %v; rate: %v", r.ID, c.Lock, err, c.Rate)
 			}
 		}
@@ -79,6 +80,9 @@ func TestVersus(t *testing.T) {
 		}
 	}
 	golden.Check(t, "testdata/versus.golden", cells.String())
+	if runs, err := results.Runs(dir); err != nil || len(runs) > 40 {
+		t.Errorf("%d runs are saved, expected only those that show a failure: %v", len(runs), err)
+	}
 	command(t, "compare", dir, dir, "--fail-on", "new").expect(t, results.ExitExpected)
 	command(t, "run", filepath.Join(dir, "redlock.versus-minority-clock/none/t1", results.ScenarioFile), "--on", "sim", "--guard", "none", "--results", t.TempDir()).
 		expect(t, results.ExitExpected, "both had the lock")

@@ -171,3 +171,23 @@ func Collect[T any](ctx context.Context, calls [][]string, take func(T)) error {
 	wg.Wait()
 	return errors.Join(errs...)
 }
+
+// Call runs this program with args as an ordinary command, not as a worker, and returns its exit code. When ctx
+// ends, the command gets an interrupt.
+func Call(ctx context.Context, args []string, out io.Writer) (exitCode int, err error) {
+	self, err := os.Executable()
+	if err != nil {
+		return 0, err
+	}
+	runtime.LockOSThread() // see run
+	defer runtime.UnlockOSThread()
+	cmd := exec.CommandContext(ctx, self, args...)
+	cmd.Args[0] = os.Args[0]
+	cmd.Stdout, cmd.Stderr, cmd.SysProcAttr = out, os.Stderr, subprocess.Attributes()
+	cmd.Cancel = func() error { return cmd.Process.Signal(os.Interrupt) }
+	err = cmd.Run()
+	if cmd.ProcessState != nil && cmd.ProcessState.Exited() {
+		return cmd.ProcessState.ExitCode(), nil
+	}
+	return 0, err
+}

@@ -24,15 +24,16 @@ import (
 	"lockchaos/results"
 )
 
-//go:embed page.tmpl search.tmpl batch.tmpl compare.tmpl page.css
+//go:embed page.tmpl search.tmpl batch.tmpl compare.tmpl overview.tmpl page.css
 var files embed.FS
 
 var tmpl = template.Must(template.New("page.tmpl").Funcs(template.FuncMap{
 	"plain": plain, "time": drawing.Time, "css": func() template.CSS { return template.CSS(CSS()) }, "word": word,
 	"program": program.Name, "problems": report.Problems, "short": short, "sentence": sentence,
 	"verdict": report.Verdict, "unranked": report.NoRanking, "said": said, "fault": fault, "trial": trial, "world": report.WorldWords,
+	"status": report.StatusWord, "answer": report.AnswerWords, "tone": Tone,
 	"sequence": func(steps []sequence.Step) template.HTML { return template.HTML(drawing.Sequence(steps)) },
-}).ParseFS(files, "page.tmpl", "search.tmpl", "batch.tmpl", "compare.tmpl"))
+}).ParseFS(files, "page.tmpl", "search.tmpl", "batch.tmpl", "compare.tmpl", "overview.tmpl"))
 
 // File is the name of the page in a directory of results.
 const File = "report.html"
@@ -245,7 +246,15 @@ func (v *view) link(t *report.RunSummary, name string) string {
 	if _, err := os.Stat(path); err != nil && name != File {
 		return ""
 	}
-	base, err1 := filepath.Abs(v.Base)
+	return relative(v.Base, path)
+}
+
+// relative returns the link from a page in the directory base to a file. It returns "" if base is "".
+func relative(base, path string) string {
+	if base == "" {
+		return ""
+	}
+	base, err1 := filepath.Abs(base)
 	abs, err2 := filepath.Abs(path)
 	if err1 != nil || err2 != nil {
 		return ""

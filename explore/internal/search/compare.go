@@ -2,7 +2,6 @@ package search
 
 import (
 	"fmt"
-	"io/fs"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -10,33 +9,14 @@ import (
 	"lockchaos/results"
 )
 
-// Open reads the only search at or below a directory, without its histories. It returns nil if there is
-// none, or if the directory also has other results.
-func Open(root string) (*Report, error) {
-	var dirs []string
-	_ = filepath.WalkDir(root, func(file string, _ fs.DirEntry, _ error) error { // the reader of runs reports errors
-		if filepath.Base(file) == results.SearchFile {
-			dirs = append(dirs, filepath.Dir(file))
-		}
-		return nil
-	})
-	runs, _ := results.Runs(root) // an interrupted search may have none
-	if len(dirs) > 1 {
-		return nil, fmt.Errorf("%s has %d searches: name one, such as %s", root, len(dirs), filepath.Join(root, "latest"))
-	}
-	if dirs == nil {
-		return nil, nil
-	}
-	own, _ := results.Runs(dirs[0])
-	if len(own) < len(runs) {
-		return nil, nil
-	}
+// Open reads the search in a directory, without its histories.
+func Open(dir string) (*Report, error) {
 	r := &Report{}
-	if err := results.Load(dirs[0], results.SearchFile, r); err != nil {
+	if err := results.Load(dir, results.SearchFile, r); err != nil {
 		return nil, err
 	}
 	if err := r.checkFormat(); err != nil {
-		return nil, &results.FileError{Path: filepath.Join(dirs[0], results.SearchFile), Err: err}
+		return nil, &results.FileError{Path: filepath.Join(dir, results.SearchFile), Err: err}
 	}
 	return r, nil
 }
@@ -79,15 +59,9 @@ func (r *Report) hasLike(c Case) bool {
 // gap says why a search may lack a cause that it would have shown if it had tried as much as the other one.
 // It returns "" if there is no such reason.
 func (r *Report) gap(other *Report) string {
-	var sum results.Level
-	for _, l := range r.Levels[:min(len(r.Levels), verdictDepth+1)] {
-		add(&sum, l)
-	}
-	switch {
-	case r.Missing != "":
-		return strings.TrimSuffix(r.Missing, ".")
-	case sum.NotRun > 0 || len(r.Levels) <= verdictDepth && !r.Exhausted:
-		return "it did not run to its end"
+	switch sum := r.neededLevels(); {
+	case r.cutShort() != "":
+		return r.cutShort()
 	case r.Callers.Cut:
 		return "it ended before its generated callers had run"
 	case sum.Ran < sum.Total():
@@ -98,4 +72,23 @@ func (r *Report) gap(other *Report) string {
 		return "it tried only " + strings.Join(r.Only, ", ")
 	}
 	return ""
+}
+
+// cutShort says why schedules that a verdict needs did not run, or returns "".
+func (r *Report) cutShort() string {
+	switch {
+	case r.Missing != "":
+		return strings.TrimSuffix(r.Missing, ".")
+	case r.neededLevels().NotRun > 0 || len(r.Levels) <= verdictDepth && !r.Exhausted:
+		return "it did not run to its end"
+	}
+	return r.Stopped
+}
+
+// neededLevels sums the levels that a verdict needs.
+func (r *Report) neededLevels() (sum results.Level) {
+	for _, l := range r.Levels[:min(len(r.Levels), verdictDepth+1)] {
+		add(&sum, l)
+	}
+	return sum
 }

@@ -42,6 +42,12 @@ func (r *Report) Save(root string, repeat func(dir string) string) (batch string
 	if err != nil {
 		return "", nil, err
 	}
+	runs, err = r.SaveIn(batch, repeat)
+	return batch, runs, err
+}
+
+// SaveIn is like Save for a batch that exists.
+func (r *Report) SaveIn(batch string, repeat func(dir string) string) (runs []*results.Assessment, err error) {
 	switch r.ExitCode() {
 	case results.ExitUnexpected:
 		r.Cases = r.Faults()
@@ -52,16 +58,18 @@ func (r *Report) Save(root string, repeat func(dir string) string) (batch string
 	for i, c := range r.Cases {
 		a, err := r.saveRun(batch, c, i, repeat)
 		if err != nil {
-			return "", nil, err
+			return nil, err
 		}
 		runs = append(runs, a)
 	}
 	if r.ExitCode() == results.ExitInconclusive {
 		results.Incomplete(runs, r.Answer())
+	} else if r.Stopped != "" {
+		results.Incomplete(runs, r.Stopped)
 	}
 	sum := results.Summarise("", r.Subject.World, nil, runs)
 	sum.Shard, sum.ExitCode, r.Format, r.Version = r.Shard, r.ExitCode(), format, version
-	return batch, runs, errors.Join(results.SaveTrust(runs), results.Save(batch, results.SearchFile, r), results.Save(batch, results.SummaryFile, sum))
+	return runs, errors.Join(results.SaveTrust(runs), results.Save(batch, results.SearchFile, r), results.Save(batch, results.SummaryFile, sum))
 }
 
 func (r *Report) saveRun(batch string, c Case, place int, repeat func(string) string) (*results.Assessment, error) {

@@ -78,7 +78,7 @@ func Merge(shards []*Shard, mixedCommits bool) (*Report, error) {
 		if what := s.differs(first, mixedCommits); what != "" {
 			return nil, &results.FileError{Path: s.file, Err: fmt.Errorf("%s differs from %s: these shards are not from the same search", what, first.file)}
 		}
-		if other := parts[s.Shard.Index]; other == nil || slices.CompareFunc(s.Levels, other.Levels, func(a, b results.Level) int { return a.Ran - b.Ran }) > 0 {
+		if other := parts[s.Shard.Index]; other == nil || s.cameFurther(other) {
 			parts[s.Shard.Index] = s
 		}
 		cases, depths = append(cases, s.Cases...), max(depths, len(s.Levels))
@@ -103,6 +103,13 @@ func Merge(shards []*Shard, mixedCommits bool) (*Report, error) {
 		r.Missing = fmt.Sprintf("%d of %d shards are missing.", n, first.Shard.Of)
 	}
 	return r, nil
+}
+
+func (s *Shard) cameFurther(o *Shard) bool {
+	if (s.Stopped == "") != (o.Stopped == "") {
+		return s.Stopped == ""
+	}
+	return slices.CompareFunc(s.Levels, o.Levels, func(a, b results.Level) int { return a.Ran - b.Ran }) > 0
 }
 
 func (s *Shard) differs(o *Shard, mixedCommits bool) string {
@@ -137,6 +144,7 @@ func (r *Report) join(s *Shard, absent []int) {
 		}
 	}
 	r.Callers.add(s.Callers)
+	r.Stopped = cmp.Or(r.Stopped, s.Stopped)
 	for _, c := range s.Cases {
 		whole := &r.Cases[slices.IndexFunc(r.Cases, func(o Case) bool { return o.name() == c.name() })]
 		if c.Depth() == 0 && !c.Generated() { // each shard has counted these

@@ -49,6 +49,8 @@ type Report struct {
 	Caveats []string `json:"caveats,omitempty"`
 	// Missing says why merged shards are not a whole search.
 	Missing string `json:"missing,omitempty"`
+	// Stopped is the interrupt or the error that ended the search early.
+	Stopped string `json:"stopped,omitempty"`
 
 	limited bool // by Search.For
 }

@@ -193,7 +193,10 @@ func (t *Table) data(l *Lock, g Guard) Entry {
 		}
 		needed, tested = needed || c.failed(), tested || ran && !d.Idle
 	}
-	ran := slices.ContainsFunc(t.Rows, func(r *Row) bool { return t.cell(r, l).Data[t.Guards[0].Name].Page != "" })
+	ran := slices.ContainsFunc(t.Rows, func(r *Row) bool {
+		_, ok := t.cell(r, l).Data[t.Guards[0].Name]
+		return ok
+	})
 	switch {
 	case g.Tokens && !l.Fenced && ran:
 		return Entry{Text: noToken}

@@ -36,6 +36,8 @@ type Table struct {
 	Tables []Grid `json:"tables,omitempty"`
 	// Unfinished says why the simulation ended early.
 	Unfinished string `json:"unfinished,omitempty"`
+	// Trimmed is set if only the runs that show a failure are saved.
+	Trimmed bool `json:"trimmed,omitempty"`
 
 	workload workload.Workload
 }

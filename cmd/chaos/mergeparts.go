@@ -1,0 +1,149 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"slices"
+	"strings"
+
+	"lockchaos/explore"
+	"lockchaos/results"
+	"lockchaos/results/kinds"
+)
+
+// night merges the shards of a suite with parts, one part after the other.
+func (f mergeFlags) night(ctx context.Context, shards []*results.Result, out io.Writer) error {
+	first := slices.MinFunc(shards, func(a, b *results.Result) int { return a.Started.Compare(b.Started) })
+	for _, s := range shards {
+		if planOf(s) != planOf(first) {
+			return usage(fmt.Errorf("%s has %s, but %s has %s: these shards are not from the same call", s.Dir, planOf(s), first.Dir, planOf(first)))
+		}
+	}
+	whole := &results.Result{Kind: results.KindRun, Subject: first.Subject, World: first.World, Started: first.Started}
+	for _, p := range allParts(first) {
+		whole.Parts = append(whole.Parts, &results.Result{Kind: p.Kind, Name: p.Name, Subject: p.Subject, World: p.World, Call: p.Call})
+	}
+	if err := beginParts(whole, f.results); err != nil {
+		return err
+	}
+	for _, p := range whole.Parts {
+		if err := f.part(p, piecesOf(p, shards)); err != nil {
+			return errors.Join(err, os.RemoveAll(whole.Dir))
+		}
+	}
+	if err := cmp.Or(end(ctx, whole, nil), showParts(out, whole)); err != nil {
+		return harness(err)
+	}
+	return &exit{code: whole.ExitCode}
+}
+
+// allParts returns the parts of all shards, in an order that is the same for each shard.
+func allParts(shard *results.Result) []*results.Result {
+	comparison := func(p *results.Result) string {
+		if p.Kind == results.KindVersus {
+			return p.Name
+		}
+		return ""
+	}
+	all := slices.Concat(shard.Parts, shard.Elsewhere)
+	slices.SortStableFunc(all, func(a, b *results.Result) int { return strings.Compare(comparison(a), comparison(b)) })
+	return all
+}
+
+// planOf describes what all shards of one call have in common.
+func planOf(shard *results.Result) string {
+	var titles []string
+	for _, p := range allParts(shard) {
+		titles = append(titles, p.Title())
+	}
+	return fmt.Sprintf("%s on %s in %d shards (%s)", shard.Title(), shard.World, shard.Shard.Of, strings.Join(titles, "; "))
+}
+
+// piecesOf returns what the shards have of one part.
+func piecesOf(p *results.Result, shards []*results.Result) (pieces []*results.Result) {
+	for _, s := range shards {
+		if i := slices.IndexFunc(s.Parts, func(piece *results.Result) bool { return piece.Folder() == p.Folder() }); i >= 0 {
+			pieces = append(pieces, s.Parts[i])
+		}
+	}
+	return pieces
+}
+
+// errNoPiece means that no shard has saved anything of a part.
+var errNoPiece = errors.New("no shard has a result of it")
+
+// part merges the pieces of one part into its folder.
+func (f mergeFlags) part(p *results.Result, pieces []*results.Result) error {
+	join := map[results.Kind]func(*results.Result, []*results.Result) error{
+		results.KindRun: f.joinRuns, results.KindExplore: f.joinSearch, results.KindVersus: copyBest,
+	}[p.Kind]
+	if join == nil {
+		return usage(fmt.Errorf("%s cannot be a part of a suite", p.Title()))
+	}
+	err := join(p, pieces)
+	if errors.Is(err, errNoPiece) {
+		_, err = kinds.End(p, results.ExitInconclusive, err.Error())
+	}
+	if err != nil {
+		return mergeError(err)
+	}
+	return nil
+}
+
+func (f mergeFlags) joinRuns(p *results.Result, pieces []*results.Result) error {
+	var dirs []string
+	for _, piece := range pieces {
+		if _, err := results.OpenPlan(piece.Dir); !errors.Is(err, os.ErrNotExist) {
+			dirs = append(dirs, piece.Dir)
+		}
+	}
+	if dirs == nil {
+		return errNoPiece
+	}
+	found, err := results.FindShards(dirs)
+	if err != nil {
+		return err
+	}
+	set, err := results.Together(found, f.mixedCommits, results.RunsState)
+	if err != nil {
+		return err
+	}
+	sum, err := set.MergeInto(p.Dir)
+	if err != nil {
+		return err
+	}
+	return endMerged(p, sum.Runs)
+}
+
+func (f mergeFlags) joinSearch(p *results.Result, pieces []*results.Result) error {
+	whole, err := explore.Merge(dirsOf(pieces), f.mixedCommits)
+	if err != nil || whole == nil {
+		return cmp.Or(err, errNoPiece)
+	}
+	runs, err := whole.SaveIn(p.Dir, replayCommandOf)
+	if err != nil {
+		return err
+	}
+	return endMerged(p, runs)
+}
+
+func endMerged(p *results.Result, runs []*results.Assessment) (err error) {
+	if len(runs) > 0 {
+		_, err = renderAll(io.Discard, p.Dir, runs, false)
+	}
+	_, unsaved := kinds.End(p, results.ExitExpected, "")
+	return errors.Join(err, unsaved)
+}
+
+// copyBest copies a part that only one shard runs. If this shard ran twice, it prefers a complete copy.
+func copyBest(p *results.Result, pieces []*results.Result) error {
+	if len(pieces) == 0 {
+		return errNoPiece
+	}
+	best := pieces[max(0, slices.IndexFunc(pieces, func(piece *results.Result) bool { return piece.Complete }))]
+	return cmp.Or(os.RemoveAll(p.Dir), os.CopyFS(p.Dir, os.DirFS(best.Dir)))
+}

@@ -1,0 +1,126 @@
+package main
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"path/filepath"
+
+	"lockchaos/report"
+	"lockchaos/report/page"
+	"lockchaos/results"
+	"lockchaos/runner"
+	"lockchaos/versus"
+)
+
+// writer writes a report. base is the directory of its file, or "" for standard output.
+type writer func(w io.Writer, base string) error
+
+// ownReports has the reports that say more about a kind than its overview does. Each returns nil for a format
+// that it leaves to the overview.
+var ownReports = map[results.Kind]func(*results.Result, rendering) (writer, error){
+	results.KindRun:     reportOfRuns,
+	results.KindExplore: reportOfRuns,
+	results.KindSweep:   reportOfSweep,
+	results.KindVersus:  reportOfVersus,
+}
+
+// reportOf returns the report of a result of any kind. An incomplete result may lack files, and then gets its overview.
+func reportOf(r *results.Result, form rendering) (write writer, own bool, err error) {
+	if ownReport := ownReports[r.Kind]; ownReport != nil && r.Parts == nil {
+		write, err = ownReport(r, form)
+	}
+	if write != nil || err != nil && r.Complete {
+		return write, true, err
+	}
+	o := report.Overview{Result: r, Runs: map[*results.Result]*report.Digest{}}
+	if form.listsRuns {
+		for _, p := range o.Leaves() {
+			o.Runs[p], _ = runsOf(p) // without runs, the checks stand for the part
+		}
+	}
+	return func(w io.Writer, base string) error { return form.overview(w, o, base) }, false, nil
+}
+
+// runsOf reads the saved runs of a result.
+func runsOf(r *results.Result) (*report.Digest, error) {
+	paths := r.RunDirs
+	if paths == nil {
+		paths = []string{r.Dir}
+	}
+	d, err := digest(paths)
+	if err == nil {
+		d.PartOf(r)
+	}
+	return d, err
+}
+
+func reportOfRuns(r *results.Result, form rendering) (writer, error) {
+	d, err := runsOf(r)
+	if err != nil {
+		return nil, err
+	}
+	return func(w io.Writer, base string) error { return form.write(w, d, base) }, nil
+}
+
+func reportOfSweep(r *results.Result, form rendering) (writer, error) {
+	if form.format != "terminal" && form.format != "json" {
+		return nil, nil
+	}
+	s, err := runner.OpenSweep(r.Dir)
+	if err != nil {
+		return nil, readError(err)
+	}
+	return func(w io.Writer, _ string) error {
+		if form.format == "terminal" {
+			return report.Sweep(w, s)
+		}
+		e := json.NewEncoder(w)
+		e.SetIndent("", "  ")
+		return e.Encode(s)
+	}, nil
+}
+
+func reportOfVersus(r *results.Result, form rendering) (writer, error) {
+	if form.format != "terminal" && form.format != "markdown" || !r.Complete { // only the overview knows all gaps
+		return nil, nil
+	}
+	var c versus.Comparison
+	if err := results.Load(r.Dir, versus.File, &c); err != nil {
+		return nil, readError(err)
+	}
+	return func(w io.Writer, _ string) error { return c.Write(w, form.format, columns(w)) }, nil
+}
+
+// showResult writes the report of a result to a file, or to out if file is "". If the result has no data at all, it
+// ends with exit code 2.
+func showResult(out io.Writer, r *results.Result, form rendering, file string) error {
+	write, own, err := reportOf(r, form)
+	if err != nil {
+		return err
+	}
+	empty := !own && r.Page == ""
+	if !empty || form.format != "terminal" || file != "" {
+		err = save(out, file, func(w io.Writer) error { return write(w, baseOf(file)) })
+	}
+	if err == nil && empty {
+		return &exit{results.ExitInconclusive, fmt.Errorf("%s: %s", r.Dir, r.Gap)}
+	}
+	return err
+}
+
+// saveReports writes the reports of a result into its folder. It leaves the page of a kind that has its own.
+func saveReports(r *results.Result) (errs error) {
+	for _, form := range savedForms() {
+		if form.file == page.File && r.Parts == nil {
+			continue
+		}
+		write, _, err := reportOf(r, form)
+		if err == nil {
+			err = save(nil, filepath.Join(r.Dir, form.file), func(w io.Writer) error { return write(w, r.Dir) })
+		}
+		errs = errors.Join(errs, err)
+	}
+	return errs
+}

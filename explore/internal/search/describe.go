@@ -1,0 +1,67 @@
+package search
+
+import (
+	"fmt"
+	"maps"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"lockchaos/report/page"
+	"lockchaos/results"
+	"lockchaos/scenario"
+)
+
+// Describe returns the search in the shape of all results, with a check for each cause.
+func (r *Report) Describe() *results.Result {
+	d := r.Heading()
+	if err := r.checkFormat(); err != nil {
+		d.Lacks(results.SearchFile + " cannot be read: " + err.Error())
+		return d
+	}
+	d.Answer, d.ExitCode, d.Complete = r.Answer(), r.ExitCode(), true
+	if len(r.Cases) > 0 {
+		d.Page = page.File
+	}
+	for _, c := range r.Faults() {
+		check := results.Check{Name: c.name(), Status: results.Failed, Words: string(c.Harm), Run: filepath.ToSlash(r.key(c).Path())}
+		if c.Accepted {
+			check.Status = results.Known
+		}
+		if c.Count > 0 {
+			check.Words += ", in " + plural(c.Count, "schedule")
+		}
+		if c.Known != nil {
+			check.Words += "; known as " + c.Known.Name
+		}
+		d.Checks = append(d.Checks, check)
+	}
+	if gap := r.cutShort(); gap != "" {
+		d.Lacks(gap)
+	} else if d.ExitCode == results.ExitInconclusive {
+		d.Lacks("some schedules had no verdict")
+	}
+	return d
+}
+
+// Heading returns the kind and the subject. They are known before the search runs.
+func (r *Report) Heading() *results.Result {
+	s := r.Subject
+	words := []string{s.Name}
+	if lock := (scenario.Lock{Command: s.Command}); lock.Title() != "" {
+		words[0] = lock.Family()
+	}
+	if s.Nodes > 1 {
+		words = append(words, plural(s.Nodes, "node"))
+	}
+	if s.Replica {
+		words = append(words, "a replica")
+	}
+	for _, name := range slices.Sorted(maps.Keys(s.Options)) {
+		words = append(words, fmt.Sprintf("%s=%v", name, s.Options[name]))
+	}
+	if r.Only != nil {
+		words = append(words, "only "+strings.Join(slices.Sorted(slices.Values(r.Only)), " "))
+	}
+	return &results.Result{Kind: results.KindExplore, Subject: strings.Join(words, ", "), World: s.World, Shard: r.Shard, Started: r.Started}
+}

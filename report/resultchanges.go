@@ -1,0 +1,159 @@
+package report
+
+import (
+	"cmp"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"lockchaos/report/clean"
+	"lockchaos/results"
+)
+
+// Failure is a problem that the second result of a comparison has, and the first has not.
+type Failure struct {
+	// Part is the title of the part of a suite, or "".
+	Part string `json:"part,omitempty"`
+	Name string `json:"name"`
+	// Dir is the folder of a saved run that shows the failure, as chaos replay takes it. It is "" if there is
+	// none: a sweep and chaos app save no runs.
+	Dir string `json:"dir,omitempty"`
+}
+
+// failure returns the run of a cell with a new problem.
+func (c *Change) failure() Failure {
+	f := Failure{Name: fmt.Sprintf("%s × %s, %s", c.System, c.Guard, c.Column)}
+	shows := func(t *RunSummary) bool { return t.Mark == violated && !t.AsExpected }
+	if i := slices.IndexFunc(c.B.Runs, shows); i >= 0 {
+		f.Dir = c.B.Runs[i].Dir
+	} else if c.B.Shown != nil {
+		f.Dir = c.B.Shown.Dir
+	}
+	return f
+}
+
+func failureOf(r *results.Result, c results.Check) Failure {
+	if c.Run == "" {
+		return Failure{Name: c.Name}
+	}
+	return Failure{Name: c.Name, Dir: filepath.Join(r.Dir, c.Run)}
+}
+
+// CompareCauses returns the comparison of two searches. b is the second one.
+func CompareCauses(causes *results.SearchChanges, b *results.Result) *Comparison {
+	x := &Comparison{A: causes.A, B: causes.B, Causes: causes}
+	for _, c := range b.Checks {
+		if slices.ContainsFunc(causes.New(), func(came results.Cause) bool { return came.Name == c.Name }) && causes.GapA == "" {
+			x.Failures = append(x.Failures, failureOf(b, c))
+		}
+	}
+	return x
+}
+
+// CompareChecks pairs the checks of two results of any kind by their names. a is nil if there is no first result.
+func CompareChecks(a, b *results.Result) *Comparison {
+	a = cmp.Or(a, &results.Result{Answer: "not run", Complete: true})
+	x := &Comparison{A: AnswerWords(a), B: AnswerWords(b), byChecks: true}
+	was := map[string]results.Status{}
+	for _, c := range a.Checks {
+		was[c.Name] = c.Status
+	}
+	fails := func(s results.Status) bool { return s == results.Failed || s == results.Known }
+	for _, c := range b.Checks {
+		before := was[c.Name]
+		paired := (before == results.Passed || fails(before)) && c.Status != results.Unanswered
+		if paired {
+			x.Compared++
+		}
+		change := ""
+		switch {
+		case fails(c.Status) && before == results.Passed, c.Status == results.Failed && !paired && a.Complete:
+			change, x.Failures = "came", append(x.Failures, failureOf(b, c))
+		case c.Status == results.Failed && !paired:
+			change, x.Gap = "only in B", "A ("+a.Gap+")"
+		case c.Status == results.Passed && fails(before):
+			change, c.Words = "went", ""
+		case c.Status == results.Failed:
+			change = "stayed"
+		default:
+			continue
+		}
+		x.lines = append(x.lines, change+": "+checkWords(c))
+	}
+	if !a.Complete && x.Compared == 0 {
+		x.Gap = "A (" + a.Gap + ")"
+	}
+	x.Against(b)
+	return x
+}
+
+// Against notes whether the second result is incomplete. It may then hide a new failure.
+func (x *Comparison) Against(b *results.Result) {
+	saidAlready := x.Missing > 0 || x.Causes != nil && x.Causes.GapB != ""
+	if !b.Complete && !saidAlready {
+		x.Gap = "B (" + b.Gap + ")"
+	}
+}
+
+// AddPart adds the comparison of one part of a suite.
+func (x *Comparison) AddPart(title string, part *Comparison) {
+	part.Title = title
+	x.Parts = append(x.Parts, part)
+	x.Compared += part.Compared
+	for _, f := range part.Failures {
+		f.Part = title
+		x.Failures = append(x.Failures, f)
+	}
+}
+
+// ExitCode is 1 for a new failure. Otherwise it is 70 if runs of B failed, and 2 if a gap may hide a new failure.
+func (x *Comparison) ExitCode() int {
+	code := results.ExitExpected
+	switch {
+	case len(x.Failures) > 0:
+		code = results.ExitUnexpected
+	case x.Failed > 0:
+		code = results.ExitHarness
+	case x.Missing > 0 || x.Gap != "":
+		code = results.ExitInconclusive
+	case x.Causes != nil:
+		code = x.Causes.ExitCode()
+	}
+	for _, p := range x.Parts {
+		code = results.Worse(code, p.ExitCode())
+	}
+	return code
+}
+
+// Empty reports whether A and B have nothing in common that could be compared.
+func (x *Comparison) Empty() bool {
+	return x.Compared == 0 && x.Causes == nil && !slices.ContainsFunc(x.Parts, func(p *Comparison) bool { return !p.Empty() })
+}
+
+// HasCells reports whether the comparison pairs the cells of two sets of runs.
+func (x *Comparison) HasCells() bool { return x.Causes == nil && x.Parts == nil && !x.byChecks }
+
+// checksHeadline is the headline of a comparison of checks, or of parts.
+func (x *Comparison) checksHeadline() string {
+	var words []string
+	if n := len(x.Failures); n > 0 {
+		words = append(words, "NEWLY BROKEN: B has "+count(n, "failure")+" that A lacks.")
+	}
+	var open []string
+	for _, p := range x.Parts {
+		if code := p.ExitCode(); code != results.ExitExpected && code != results.ExitUnexpected {
+			open = append(open, p.Title)
+		}
+	}
+	if gap := cmp.Or(strings.Join(open, "; "), x.Gap); gap != "" {
+		words = append(words, "INCOMPLETE: "+clean.Line(gap, maxWords)+".")
+	}
+	switch {
+	case words != nil:
+		return strings.Join(words, " ")
+	case x.Parts == nil && x.Compared == 0:
+		return "B has no new failure, and no check is in both results."
+	}
+	return "Nothing is newly broken."
+}

@@ -1,0 +1,249 @@
+// Package kinds reads the saved result of any command into one shape, results.Result. No other code needs to
+// know which files a kind has. To add a kind, list it in readers.
+package kinds
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"time"
+
+	"lockchaos/app"
+	"lockchaos/explore"
+	"lockchaos/internal/input"
+	"lockchaos/report/page"
+	"lockchaos/results"
+	"lockchaos/versus"
+)
+
+// reader reads one kind from the file that has its data.
+type reader struct {
+	kind results.Kind
+	file string
+	read func(text []byte) (*results.Result, error)
+}
+
+// readers are in the order in which a folder of an earlier release is tried: a search also has a summary, and a
+// run may have a report in JSON.
+var readers = []reader{
+	{results.KindExplore, results.SearchFile, described[explore.Result]},
+	{results.KindVersus, versus.File, described[versus.Comparison]},
+	{results.KindSweep, results.SweepFile, readSweep},
+	{results.KindRun, results.SummaryFile, readSummary},
+	{results.KindApp, app.File, app.Describe},
+}
+
+func described[T any, P interface {
+	*T
+	Describe() *results.Result
+}](text []byte) (*results.Result, error) {
+	var saved T
+	if err := input.JSON(text, &saved); err != nil {
+		return nil, err
+	}
+	return P(&saved).Describe(), nil
+}
+
+// Open reads the result in a folder, see Read.
+func Open(dir string) *results.Result {
+	r := Read(os.DirFS(dir), ".")
+	r.Dir = dir
+	for _, p := range r.Parts {
+		p.Dir = filepath.Join(dir, p.Folder())
+	}
+	return r
+}
+
+// Read reads the result in a folder of fsys. A result that is missing or damaged is incomplete, and its gap
+// says why. Read follows no link to a file.
+func Read(fsys fs.FS, dir string) *results.Result {
+	call, err := readCall(fsys, dir)
+	if errors.Is(err, fs.ErrNotExist) {
+		return readWithoutCall(fsys, dir)
+	}
+	if err != nil {
+		r := readWithoutCall(fsys, dir)
+		r.Gap = ""
+		r.Lacks(unreadable(results.ResultFile, err))
+		return r
+	}
+	return withData(fsys, dir, *call)
+}
+
+// partName matches the names that a suite file allows, so the folder of a part lies within its suite.
+var partName = regexp.MustCompile(`^[a-z0-9][a-z0-9-]*$`)
+
+func readCall(fsys fs.FS, dir string) (*results.Result, error) {
+	text, err := readFile(fsys, path.Join(dir, results.ResultFile))
+	if err != nil {
+		return nil, err
+	}
+	var call results.Result
+	if err := input.JSON(text, &call); err != nil {
+		return nil, err
+	}
+	if call.Format != results.ResultFormat || call.Version != results.ResultVersion {
+		return nil, fmt.Errorf("format %q version %d, expected %s version %d", call.Format, call.Version, results.ResultFormat, results.ResultVersion)
+	}
+	if readerOf(call.Kind) == nil {
+		return nil, fmt.Errorf("unknown kind %q", call.Kind)
+	}
+	for i, p := range slices.Concat(call.Parts, call.Elsewhere) {
+		if p == nil || readerOf(p.Kind) == nil || !partName.MatchString(p.Name) {
+			return nil, fmt.Errorf("part %d has no valid kind or name", i+1)
+		}
+	}
+	return &call, nil
+}
+
+func readerOf(kind results.Kind) *reader {
+	if i := slices.IndexFunc(readers, func(r reader) bool { return r.kind == kind }); i >= 0 {
+		return &readers[i]
+	}
+	return nil
+}
+
+// withData completes what a call has recorded about itself. The worse of the record and the data counts.
+func withData(fsys fs.FS, dir string, call results.Result) *results.Result {
+	r := &call
+	if r.Parts != nil || r.Elsewhere != nil {
+		r.Parts, r.Page = append([]*results.Result{}, r.Parts...), page.File
+		for i, planned := range r.Parts {
+			r.Parts[i] = readPart(fsys, path.Join(dir, planned.Folder()), planned)
+		}
+		r.Join()
+		return settled(r)
+	}
+	data := readerOf(r.Kind).readIn(fsys, dir)
+	r.Answer, r.Page, r.Checks = data.Answer, data.Page, data.Checks
+	r.EndsWith(data.ExitCode)
+	if !data.Complete {
+		r.Lacks(data.Gap)
+	}
+	return settled(r)
+}
+
+func readPart(fsys fs.FS, dir string, planned *results.Result) *results.Result {
+	call, err := readCall(fsys, dir)
+	if err != nil {
+		r := &results.Result{Kind: planned.Kind, Name: planned.Name, Call: planned.Call}
+		r.Lacks(unreadable(results.ResultFile, err))
+		return settled(r)
+	}
+	call.Kind, call.Name, call.Parts, call.Elsewhere = planned.Kind, planned.Name, nil, nil
+	return withData(fsys, dir, *call)
+}
+
+func readWithoutCall(fsys fs.FS, dir string) *results.Result {
+	for _, reader := range readers {
+		if _, err := fs.Lstat(fsys, path.Join(dir, reader.file)); !errors.Is(err, fs.ErrNotExist) {
+			return settled(reader.readIn(fsys, dir))
+		}
+	}
+	r := &results.Result{}
+	r.Lacks(notEnded)
+	return settled(r)
+}
+
+func (x reader) readIn(fsys fs.FS, dir string) *results.Result {
+	var r *results.Result
+	text, err := readFile(fsys, path.Join(dir, x.file))
+	if err == nil {
+		r, err = x.read(text)
+	}
+	if err != nil {
+		r = &results.Result{}
+		r.Lacks(unreadable(x.file, err))
+	}
+	r.Kind = x.kind
+	return r
+}
+
+// settled makes the exit code agree with the rest of a result.
+func settled(r *results.Result) *results.Result {
+	if r.ExitCode == results.ExitExpected && r.Count(results.Failed) > 0 {
+		r.EndsWith(results.ExitUnexpected)
+	}
+	if !r.Complete {
+		r.Lacks(notEnded)
+	}
+	r.Answer = cmp.Or(r.Answer, "No answer.")
+	return r
+}
+
+func readFile(fsys fs.FS, name string) ([]byte, error) {
+	info, err := fs.Lstat(fsys, name)
+	switch {
+	case err != nil:
+		return nil, err
+	case !info.Mode().IsRegular():
+		return nil, input.ErrIrregular
+	}
+	f, err := fsys.Open(name)
+	if err != nil {
+		return nil, err
+	}
+	defer f.Close()
+	return input.Result.Read(f)
+}
+
+// unreadable describes the error of a file without its path, because pages show it.
+func unreadable(file string, err error) string {
+	if errors.Is(err, fs.ErrNotExist) {
+		return file + " is missing"
+	}
+	if p, ok := errors.AsType[*fs.PathError](err); ok {
+		err = p.Err
+	}
+	return file + " cannot be read: " + err.Error()
+}
+
+const notEnded = "it has not ended: it is still running, or was killed"
+
+// Begin records in r.Dir that a call has begun. Until End, its result is incomplete.
+func Begin(r *results.Result) error {
+	if r.Started.IsZero() {
+		r.Started = time.Now()
+	}
+	call := *r
+	call.Gap = ""
+	call.Lacks(notEnded)
+	return save(&call)
+}
+
+// End records the end of a call that Begin has recorded, and returns its result. A gap that is not empty says
+// why the call ended early.
+func End(begun *results.Result, exitCode int, gap string) (*results.Result, error) {
+	call := *begun
+	call.Complete, call.Gap, call.ExitCode = gap == "", gap, results.ExitExpected
+	call.EndsWith(exitCode)
+	r := withData(os.DirFS(call.Dir), ".", call)
+	for _, p := range r.Parts {
+		p.Dir = filepath.Join(r.Dir, p.Folder())
+	}
+	return r, save(r)
+}
+
+// Ended reports whether the call of a result has recorded its end.
+func Ended(r *results.Result) bool { return r.Gap != notEnded }
+
+func save(r *results.Result) error {
+	call := withoutChecks(r)
+	call.Format, call.Version = results.ResultFormat, results.ResultVersion
+	return results.Save(r.Dir, results.ResultFile, call)
+}
+
+func withoutChecks(r *results.Result) *results.Result {
+	short := *r
+	short.Checks, short.Parts = nil, nil
+	for _, p := range r.Parts {
+		short.Parts = append(short.Parts, withoutChecks(p))
+	}
+	return &short
+}

@@ -1,0 +1,210 @@
+package results
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+)
+
+// ResultFile has the Result of a call, without its checks. The call writes it before its work and again at its
+// end, so a call that was killed is incomplete. Releases up to 37bea4d4 did not write it.
+const ResultFile = "result.json"
+
+// The name and version of the format of ResultFile.
+const (
+	ResultFormat  = "lockchaos-result"
+	ResultVersion = 1
+)
+
+// Kind says which command made a result.
+type Kind string
+
+// The kinds of results. A sweep is chaos run with --seeds.
+const (
+	KindRun     Kind = "run"
+	KindSweep   Kind = "sweep"
+	KindExplore Kind = "explore"
+	KindVersus  Kind = "versus"
+	KindApp     Kind = "app"
+)
+
+// Result is the shape that all kinds of results have. Package kinds reads it from a folder.
+type Result struct {
+	Format  string `json:"format,omitempty"`
+	Version int    `json:"version,omitempty"`
+
+	Kind Kind `json:"kind"`
+	// Name tells the parts of a suite apart. Other results have none.
+	Name string `json:"name,omitempty"`
+	// Subject says what was tested. It has no version of a library, so it stays the same after an upgrade. It
+	// is empty for scenarios outside a suite. Lock replaced the locks of the scenarios.
+	Subject string    `json:"subject"`
+	Lock    string    `json:"lock,omitempty"`
+	World   string    `json:"world,omitempty"`
+	Shard   *Shard    `json:"shard,omitempty"`
+	Started time.Time `json:"started,omitzero"`
+	// Call has the arguments of chaos that repeat a search, a comparison or a part of a suite.
+	Call []string `json:"call,omitempty"`
+
+	Answer string `json:"answer"`
+	// Complete is set if all planned work was done. Otherwise Gap says why not.
+	Complete bool   `json:"complete"`
+	Gap      string `json:"gap,omitempty"`
+	// ExitCode is 0 only if the result is complete, and proves something.
+	ExitCode int `json:"exit_code"`
+	// Page is the path of the saved page within the folder. It is empty if the result has no data.
+	Page   string  `json:"page,omitempty"`
+	Checks []Check `json:"checks,omitempty"`
+
+	// Parts are the scenarios, searches and comparisons of a suite. Elsewhere lists those of other shards.
+	Parts     []*Result `json:"parts,omitempty"`
+	Elsewhere []*Result `json:"elsewhere,omitempty"`
+
+	// Dir is the folder. RunDirs is set for runs that were gathered from several folders.
+	Dir     string   `json:"-"`
+	RunDirs []string `json:"-"`
+}
+
+// Check is one question that a result answers: a run, a cause of a search, a cell of versus, or an
+// experiment of app.
+type Check struct {
+	// Name is the same in each result of a subject.
+	Name   string `json:"name"`
+	Status Status `json:"status"`
+	Words  string `json:"words,omitempty"`
+	// Run is the folder of a saved run that shows it, within the folder of the result.
+	Run string `json:"run,omitempty"`
+}
+
+// Status is the outcome of a Check or a Result.
+type Status string
+
+// Only a check can be Known: the lock failed, but this is accepted or a limit of its design.
+const (
+	Passed     Status = "passed"
+	Known      Status = "known"
+	Failed     Status = "failed"
+	Unanswered Status = "incomplete"
+)
+
+// Status returns Passed, Failed or Unanswered. A failure counts even in an incomplete result.
+func (r *Result) Status() Status {
+	failedPart := slices.ContainsFunc(r.Parts, func(p *Result) bool { return p.Status() == Failed })
+	switch {
+	case r.ExitCode == ExitUnexpected || r.ExitCode == ExitAvailability || r.Count(Failed) > 0 || failedPart:
+		return Failed
+	case r.ExitCode != ExitExpected || !r.Complete:
+		return Unanswered
+	}
+	return Passed
+}
+
+// Count returns the number of checks with a status.
+func (r *Result) Count(s Status) (n int) {
+	for _, c := range r.Checks {
+		if c.Status == s {
+			n++
+		}
+	}
+	return n
+}
+
+// Lacks marks the result as incomplete. The first reason stays.
+func (r *Result) Lacks(gap string) {
+	r.Complete, r.Gap = false, cmp.Or(r.Gap, gap)
+	r.EndsWith(ExitInconclusive)
+}
+
+// EndsWith takes an exit code if it is worse than that of the result. Unlike Worse, it knows the exit
+// codes of a whole call.
+func (r *Result) EndsWith(code int) {
+	order := []int{ExitExpected, ExitAvailability, ExitInconclusive, ExitHarness, ExitUsage, ExitUnexpected, ExitInterrupted}
+	if !slices.Contains(order, code) {
+		code = ExitHarness
+	}
+	if slices.Index(order, code) > slices.Index(order, r.ExitCode) {
+		r.ExitCode = code
+	}
+}
+
+// Join derives the answer of a result from its parts.
+func (r *Result) Join() {
+	by := map[Status][]string{}
+	for _, p := range r.Parts {
+		by[p.Status()] = append(by[p.Status()], p.Title())
+		r.EndsWith(p.ExitCode)
+		if !p.Complete {
+			r.Lacks(p.Title() + ": " + p.Gap)
+		}
+	}
+	r.Answer = fmt.Sprintf("%d of %d parts passed.", len(by[Passed]), len(r.Parts))
+	if names := by[Failed]; names != nil {
+		r.Answer += " Failed: " + strings.Join(names, "; ") + "."
+	}
+	if names := by[Unanswered]; names != nil {
+		r.Answer += " No answer: " + strings.Join(names, "; ") + "."
+	}
+}
+
+// Leaves returns the results without parts: the result itself, or those below it.
+func (r *Result) Leaves() []*Result {
+	if r.Parts == nil {
+		return []*Result{r}
+	}
+	var all []*Result
+	for _, p := range r.Parts {
+		all = append(all, p.Leaves()...)
+	}
+	return all
+}
+
+// Title names the kind and the subject, such as "search redsync-mutex".
+func (r *Result) Title() string {
+	subject := cmp.Or(r.Name, r.Subject)
+	switch {
+	case r.Kind == "":
+		return "unknown result"
+	case r.Kind == KindRun && r.Subject == "" && r.Parts != nil:
+		return "results"
+	case r.Kind == KindRun && (r.Name != "" || r.Subject == ""):
+		return "scenarios"
+	}
+	return r.Kind.Noun() + " " + subject
+}
+
+// Noun returns the word for one result of the kind.
+func (k Kind) Noun() string {
+	return cmp.Or(map[Kind]string{KindRun: "suite", KindExplore: "search", KindVersus: "comparison", KindApp: "application"}[k], string(k))
+}
+
+// Folder returns the name of the folder of a part, within that of its suite.
+func (r *Result) Folder() string {
+	if r.Kind == KindRun {
+		return r.Name
+	}
+	return string(r.Kind) + "." + r.Name
+}
+
+// Series is equal for results that answer the same question at different times.
+type Series struct {
+	Kind                 Kind
+	Subject, Lock, World string
+	Shard                Shard
+}
+
+// Series returns the series of the result.
+func (r *Result) Series() Series {
+	s := Series{Kind: r.Kind, Subject: r.Subject, Lock: r.Lock, World: r.World}
+	if r.Shard != nil {
+		s.Shard = *r.Shard
+	}
+	return s
+}
+
+var libraryVersion = regexp.MustCompile(`^([a-z0-9-]+)@[^:\s]+`)
+
+// Unversioned removes the version from a lock that is a library: NAME@VERSION:OPTION=VALUE.
+func Unversioned(lock string) string { return libraryVersion.ReplaceAllString(lock, "$1") }

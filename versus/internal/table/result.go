@@ -1,0 +1,114 @@
+package table
+
+import (
+	"cmp"
+	"fmt"
+	"path"
+	"slices"
+	"strings"
+
+	"lockchaos/results"
+	"lockchaos/scenario"
+)
+
+// Describe returns the comparison in the shape of all results. It has a check for each cell, and for each guard
+// on each lock. A lock that fails is Known: a comparison expects nothing.
+func (t *Table) Describe() *results.Result {
+	r := &results.Result{
+		Kind: results.KindVersus, World: t.World, Started: t.Started, Complete: true, Page: Suite + ".html",
+		Answer: strings.Join(t.Conclusion[:min(len(t.Conclusion), 2)], " "),
+	}
+	var names []string
+	for _, l := range t.Locks {
+		names = append(names, t.lastingLabel(l))
+		r.Checks = append(r.Checks, t.checks(l)...)
+	}
+	r.Subject = strings.Join(names, ", ")
+	if gaps := t.Gaps(); len(gaps) > 0 {
+		r.Lacks(gaps[0].Words)
+	}
+	r.Answer = cmp.Or(r.Answer, fmt.Sprintf("%d of %d checks passed.", r.Count(results.Passed), len(r.Checks)))
+	return r
+}
+
+// lastingLabel names a column without the version of its library, unless only that tells two columns apart.
+func (t *Table) lastingLabel(l *Lock) string {
+	label := func(l *Lock) string {
+		bare := *l
+		if lock := (scenario.Lock{Command: l.Command}); lock.Title() != "" {
+			bare.Head = lock.Family()
+		}
+		return bare.Label()
+	}
+	if slices.ContainsFunc(t.Locks, func(other *Lock) bool { return other != l && label(other) == label(l) }) {
+		return l.Label()
+	}
+	return label(l)
+}
+
+func (t *Table) checks(l *Lock) (all []results.Check) {
+	label := t.lastingLabel(l)
+	for _, r := range t.Rows {
+		if c := t.cell(r, l); c.Skip == nil {
+			check := c.check()
+			check.Name = label + ": one holder, " + r.ID
+			all = append(all, check)
+		}
+	}
+	for _, g := range t.Guards {
+		check := results.Check{Name: label + ": the data is right, guard " + g.Name, Status: results.Passed}
+		switch e := t.data(l, g); e.Text {
+		case dataWrong:
+			check.Status, check.Words, check.Run = results.Known, "wrong data, "+e.Story, runOf(e.Page)
+		case dataRight, rightIfTried:
+		default: // the cells have the gaps
+			continue
+		}
+		all = append(all, check)
+	}
+	return all
+}
+
+func (c *Cell) check() results.Check {
+	switch {
+	case c.Answer.failed(), c.Answer == NeverGranted:
+		return results.Check{Status: results.Known, Words: strings.ReplaceAll(string(c.Answer), "-", " ") + ": " + c.Story, Run: runOf(c.Page)}
+	case c.failed():
+		return results.Check{Status: results.Known, Words: "the lock failed only in the simulation"}
+	case c.Answer != OneHolder:
+		return results.Check{Status: results.Unanswered, Words: strings.Join(c.Doubts, "; "), Run: runOf(c.Page)}
+	}
+	return results.Check{Status: results.Passed}
+}
+
+// runOf returns the folder of the run with a page, or "".
+func runOf(page string) string {
+	dir, _ := path.Split(page)
+	return strings.TrimSuffix(dir, "/")
+}
+
+// Trim removes the links to all runs but the evidence of a check. It returns the folders of these runs.
+func (t *Table) Trim() map[string]bool {
+	kept := map[string]bool{}
+	for _, c := range t.Describe().Checks {
+		kept[c.Run] = true
+	}
+	unlink := func(page string) string {
+		if kept[runOf(page)] {
+			return page
+		}
+		return ""
+	}
+	for c := range t.cells() {
+		c.Page = unlink(c.Page)
+		for guard, d := range c.Data {
+			d.Page = unlink(d.Page)
+			c.Data[guard] = d
+		}
+		if c.Traffic != nil {
+			c.Traffic.Page = unlink(c.Traffic.Page)
+		}
+	}
+	t.Trimmed = true
+	return kept
+}
