@@ -57,6 +57,9 @@ type Inventory struct {
 	Wrappers []string       // further wrappers to follow, see the function Wrappers
 	Imported []*Lock        // imports of lock libraries of which no use was found
 
+	// Folder is the path of the searched folder within its repository, with slashes. It is "" for the root.
+	Folder string
+
 	Register string  // the file of the register, "" without one
 	Gone     []*Lock // locks of the register that are no longer in the code
 

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"net/url"
+	"path"
 	"slices"
 	"strings"
 )
@@ -64,7 +65,7 @@ type (
 	}
 )
 
-// SARIF writes all risks for code scanning. Paths are relative to the folder that was searched.
+// SARIF writes all risks for code scanning. Paths start at the root of the repository, see Folder.
 func (v *Inventory) SARIF(w io.Writer) error {
 	run := sarifRun{Results: []sarifResult{}}
 	run.Tool.Driver.Name = "chaos inventory"
@@ -77,6 +78,10 @@ func (v *Inventory) SARIF(w io.Writer) error {
 	seen := map[string]int{}
 	for _, l := range v.Locks {
 		facts := l.sarifFacts()
+		facts.File = path.Join(v.Folder, facts.File)
+		if facts.Manifest != "" {
+			facts.Manifest = path.Join(v.Folder, facts.Manifest)
+		}
 		run.Properties.Locks = append(run.Properties.Locks, facts)
 		for _, r := range l.sarifRemarks() {
 			identity := strings.Join([]string{r.ID, l.File, l.Function, l.Code}, "\x00")
@@ -88,7 +93,7 @@ func (v *Inventory) SARIF(w io.Writer) error {
 					"primaryLocationLineHash": hex.EncodeToString(sum[:8]) + ":1", // GitHub reads only this key
 				}}
 			p := &result.Locations[0].Physical
-			p.Artifact.URI = (&url.URL{Path: l.File}).String()
+			p.Artifact.URI = (&url.URL{Path: facts.File}).String()
 			p.Region.Line = r.Line
 			run.Results = append(run.Results, result)
 		}

@@ -79,7 +79,7 @@ func (f inventoryFlags) search(ctx context.Context, dir string, out io.Writer) e
 			return usage(fmt.Errorf("--output %s would overwrite the register: choose another file", f.file))
 		}
 	}
-	v := &inventory.Inventory{Tests: f.tests}
+	v := &inventory.Inventory{Tests: f.tests, Folder: folderInRepository(dir)}
 	var before, after []byte
 	if f.register != "" {
 		var err error
@@ -131,4 +131,23 @@ func (f inventoryFlags) readRegister() ([]byte, error) {
 		return nil, fmt.Errorf("--register %s: the file is empty: run without --check to fill it", f.register)
 	}
 	return b, nil
+}
+
+// folderInRepository returns the path of a folder from the root of its Git repository. It returns "" for a folder
+// outside any repository.
+func folderInRepository(dir string) string {
+	dir, err := filepath.Abs(dir)
+	if err == nil {
+		dir, err = filepath.EvalSymlinks(dir)
+	}
+	for root := dir; err == nil; root = filepath.Dir(root) {
+		if _, absent := os.Lstat(filepath.Join(root, ".git")); absent == nil { // a file in a worktree or a submodule
+			folder, _ := filepath.Rel(root, dir)
+			return filepath.ToSlash(folder)
+		}
+		if root == filepath.Dir(root) {
+			break
+		}
+	}
+	return ""
 }

@@ -45,3 +45,18 @@ func TestInventoryBadInput(t *testing.T) {
 		t.Errorf("the register has changed:\n%s", b)
 	}
 }
+
+func TestSARIFPathsStartAtTheRepository(t *testing.T) {
+	t.Parallel()
+	root := t.TempDir()
+	service := filepath.Join(root, "services", "my shop")
+	if err := os.MkdirAll(service, 0o755); err != nil {
+		t.Fatal(err)
+	}
+	write(t, filepath.Join(service, "job.py"), "import redis\nr = redis.Redis()\nwith r.lock('job'):\n    work()\n")
+	contains(t, "outside a repository", reads(t, 0, inventoryCommand(), service, "--format", "sarif"), `"uri": "job.py"`)
+	write(t, filepath.Join(root, ".git"), "gitdir: elsewhere\n")
+	for _, dir := range []string{service, root} {
+		contains(t, dir, reads(t, 0, inventoryCommand(), dir, "--format", "sarif"), `"uri": "services/my%20shop/job.py"`)
+	}
+}
