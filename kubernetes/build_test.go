@@ -25,6 +25,7 @@ var builds = []struct {
 	{"overlays/suite", "storage"},
 	{"overlays/nightly", "storage"},
 	{"overlays/sim-sweep", "storage-shared"},
+	{"overlays/sim-suite", "storage-shared"},
 	{"overlays/merge", "storage-shared"},
 	{"overlays/serve", "storage"},
 }

@@ -40,7 +40,7 @@ func clusterFile(s *set) []string {
 			count[role]++
 		}
 	}
-	if len(want) == 0 && len(s.configs) == 0 {
+	if len(want) == 0 && s.configs["cluster"] == nil {
 		return nil // no nodes in this build
 	}
 	var bad problemList

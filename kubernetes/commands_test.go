@@ -113,14 +113,15 @@ func TestRuns(t *testing.T) {
 					continue
 				}
 				found++
-				if !exists("../suites/"+c.Args[1]+".yaml") && !exists("../scenarios/"+c.Args[1]+".yaml") {
+				mounted := exists(filepath.Join(b.dir, strings.TrimPrefix(c.Args[1], "/etc/chaos/suite/")))
+				if !mounted && !exists("../suites/"+c.Args[1]+".yaml") && !exists("../scenarios/"+c.Args[1]+".yaml") {
 					t.Errorf("%s: no suite or scenario %s", p.in(c), c.Args[1])
 				}
 			}
 		}
 	}
-	if found != 3 {
-		t.Errorf("%d containers run something, expected those of suite, nightly and sim-sweep", found)
+	if found != 4 {
+		t.Errorf("%d containers run something, expected those of suite, nightly, sim-sweep and sim-suite", found)
 	}
 }
 
