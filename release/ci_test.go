@@ -2,11 +2,10 @@ package release
 
 import (
 	"fmt"
-	"net/http"
-	"net/http/httptest"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -50,10 +49,14 @@ expect: {none: {outcome: safe}}
 	if err != nil {
 		t.Fatal(err)
 	}
-	j.write(t, "locks/suite.yaml", strings.Replace(string(suite), "# - my-lock.yaml", "- my-lock.yaml", 1))
+	scenarios, _, _ := strings.Cut(string(suite), "searches:") // a library needs real servers and a download
+	j.write(t, "locks/suite.yaml", strings.Replace(scenarios, "# - my-lock.yaml", "- my-lock.yaml", 1)+quickSearch)
+	j.write(t, "locks/comment.py", j.read("lockchaos/examples/ci/comment.py"))
 	j.write(t, "locks/my-lock.yaml", own)
 	return j
 }
+
+const quickSearch = "searches: [{name: ours, lock: single, only: [contention, lost-reply]}]\n"
 
 func (j *job) write(t *testing.T, name, text string) {
 	t.Helper()
@@ -152,7 +155,9 @@ func (s store) github(t *testing.T, name string, j *job) bool {
 	parse(t, name, &w)
 	ok := true
 	for _, step := range w.Jobs["locks"].Steps {
-		always := step.If == "always()" || step.If == "always() && !github.event.pull_request.head.repo.fork"
+		always := slices.Contains([]string{
+			"always()", "always() && !github.event.pull_request.head.repo.fork", "always() && steps.libraries.outputs.cache-hit != 'true'",
+		}, step.If)
 		if step.If != "" && !always {
 			t.Fatalf("%s: unknown condition %s", name, step.If)
 		}
@@ -160,12 +165,15 @@ func (s store) github(t *testing.T, name string, j *job) bool {
 			continue
 		}
 		path, _ := step.With["path"].(string)
+		if path == "~/.cache/lockchaos/libraries" { // these jobs install none
+			continue
+		}
 		action, _, _ := strings.Cut(step.Uses, "@")
 		switch action {
 		case "":
 			var env []string
 			for k, v := range step.Env {
-				env = append(env, k+"="+v)
+				env = append(env, k+"="+strings.NewReplacer("${{ github.token }}", "secret", "${{ github.event.number }}", "7").Replace(v))
 			}
 			ok = j.sh(step.Run, env...) && ok
 		case "actions/cache/restore":
@@ -230,39 +238,24 @@ func (s store) gitlab(t *testing.T, name string, protected bool, j *job) bool {
 
 // The steps of the CI examples save a trend, post a comment, and fail only if a lock got worse.
 func TestCI(t *testing.T) {
-	var posted string
-	api := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if r.Method != http.MethodPost || r.URL.Path != "/projects/3/merge_requests/7/notes" || r.Header.Get("Private-Token") != "secret" {
-			http.Error(w, r.Method+" "+r.URL.String(), http.StatusBadRequest)
-			return
-		}
-		posted = r.FormValue("body")
-	}))
-	t.Cleanup(api.Close)
+	hub, lab := newComments(t, "/repos/o/r/issues/7/comments", "PATCH /repos/o/r/issues/comments/"), newComments(t, gitlabNotes, "PUT "+gitlabNotes+"/")
 	services := map[string]struct {
-		env     []string
-		nightly func(store, *job) bool
-		change  func(store, *job) bool
-		comment func(*job) string
+		env      []string
+		nightly  func(store, *job) bool
+		change   func(store, *job) bool
+		comments *comments
 	}{
 		"github": {
-			[]string{"GITHUB_STEP_SUMMARY=summary.md", "GITHUB_HEAD_REF=my-branch"},
+			[]string{"GITHUB_STEP_SUMMARY=summary.md", "GITHUB_API_URL=" + hub.url, "GITHUB_REPOSITORY=o/r", "GITHUB_WORKFLOW=locks", "GITHUB_JOB=locks"},
 			func(s store, j *job) bool { return s.github(t, "github-nightly.yml", j) },
-			func(s store, j *job) bool {
-				j.write(t, "bin/gh", `#!/bin/sh
-[ "$GH_TOKEN" = '${{ github.token }}' ] && [ "$*" = "pr comment my-branch --edit-last --create-if-none --body-file comment.md" ] && cp comment.md posted.md`)
-				return s.github(t, "github-pull-request.yml", j)
-			},
-			func(j *job) string { return j.read("posted.md") },
+			func(s store, j *job) bool { return s.github(t, "github-pull-request.yml", j) },
+			hub,
 		},
 		"gitlab": {
-			[]string{"CI_API_V4_URL=" + api.URL, "CI_PROJECT_ID=3", "CI_MERGE_REQUEST_IID=7", "LOCKS_TOKEN=secret"},
+			[]string{"CI_API_V4_URL=" + lab.url, "CI_PROJECT_ID=3", "CI_MERGE_REQUEST_IID=7", "CI_JOB_NAME=locks/locks", "LOCKS_TOKEN=secret"},
 			func(s store, j *job) bool { return s.gitlab(t, "locks-nightly", true, j) },
-			func(s store, j *job) bool {
-				posted = ""
-				return s.gitlab(t, "locks-merge-request", false, j)
-			},
-			func(*job) string { return posted },
+			func(s store, j *job) bool { return s.gitlab(t, "locks-merge-request", false, j) },
+			lab,
 		},
 	}
 	for name, ci := range services {
@@ -280,11 +273,14 @@ func TestCI(t *testing.T) {
 			run("a pull request before the first night, with a broken lock", ci.change, true, false)
 			run("a night", ci.nightly, false, true)
 			j := run("a pull request", ci.change, false, true)
-			if c := ci.comment(j); !strings.Contains(c, "**redsync-single**: redsync v4 over one Redis node. Broken: lost-update after a paused host") {
+			if !j.sh("lockchaos/chaos lint lockchaos/examples/ci/suite.yaml") {
+				t.Errorf("the example suite is wrong:\n%s", &j.log)
+			}
+			if c := ci.comments.ours(t); !strings.Contains(c, "**passed**: suite locks. 2 of 2 parts passed.") {
 				t.Errorf("the comment is %q", c)
 			}
-			j = run("a pull request that breaks the lock", ci.change, true, false)
-			if c := ci.comment(j); !strings.Contains(c, "NEWLY BROKEN") {
+			run("a pull request that breaks the lock", ci.change, true, false)
+			if c := ci.comments.ours(t); !strings.Contains(c, "NEWLY BROKEN") {
 				t.Errorf("the comment is %q", c)
 			}
 			j = run("a night with a broken lock", ci.nightly, true, false)

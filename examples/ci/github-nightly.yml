@@ -15,8 +15,15 @@ jobs:
         with: {go-version-file: lockchaos/go.mod, cache-dependency-path: lockchaos/go.sum}
       - uses: actions/cache/restore@v5
         with: {path: results/runs, key: "lock-results-${{ github.run_id }}", restore-keys: lock-results-}
+      - uses: actions/cache/restore@v5
+        id: libraries
+        with:
+          path: ~/.cache/lockchaos/libraries
+          key: lock-libraries-${{ hashFiles('locks/**', 'lockchaos/libraries/**', 'lockchaos/examples/hosts/**') }}
+          restore-keys: lock-libraries-
       - run: make -C lockchaos deps build
-      - run: lockchaos/chaos run locks/suite.yaml --format comment >>"$GITHUB_STEP_SUMMARY"
+      # With exec, chaos gets the signal that cancels the job, and saves the night as incomplete.
+      - run: exec lockchaos/chaos run locks/suite.yaml --format comment >>"$GITHUB_STEP_SUMMARY"
       - if: always()
         run: |
           lockchaos/chaos clean --keep 30
@@ -24,6 +31,9 @@ jobs:
       - if: always()
         uses: actions/cache/save@v5
         with: {path: results/runs, key: "lock-results-${{ github.run_id }}"}
+      - if: always() && steps.libraries.outputs.cache-hit != 'true'
+        uses: actions/cache/save@v5
+        with: {path: ~/.cache/lockchaos/libraries, key: "${{ steps.libraries.outputs.cache-primary-key }}"}
       - if: always()
         uses: actions/upload-artifact@v6
         with: {name: results, path: results/runs}

@@ -14,17 +14,24 @@ jobs:
         with: {go-version-file: lockchaos/go.mod, cache-dependency-path: lockchaos/go.sum}
       - uses: actions/cache/restore@v5 # the results of the nightly job
         with: {path: results/runs, key: lock-results-, restore-keys: lock-results-}
+      - uses: actions/cache/restore@v5 # the libraries that it has installed
+        with: {path: ~/.cache/lockchaos/libraries, key: lock-libraries-, restore-keys: lock-libraries-}
       - run: make -C lockchaos deps build
       - run: |
-          lockchaos/chaos run locks/suite.yaml --results results/new --format comment >comment.md || {
-            [ $? = 1 ] # other exit codes are errors or missing evidence
-            lockchaos/chaos compare results/runs/latest results/new/latest --fail-on new --format markdown >>comment.md
-          }
+          run=0 new=0
+          lockchaos/chaos run locks/suite.yaml --results results/new --format comment >comment.md || run=$?
+          echo >>comment.md
+          lockchaos/chaos compare results/runs/latest results/new/latest --fail-on new --format markdown >>comment.md || new=$?
+          case "run $run, compare $new" in
+            *"compare 1") exit 1 ;; # a new failure
+            "run 0, "* | "run 1, compare 0") ;; # no failure, or only those of last night
+            *) exit 1 ;; # an error, or missing evidence
+          esac
       - if: always()
         run: cat comment.md >>"$GITHUB_STEP_SUMMARY"
       - if: always() && !github.event.pull_request.head.repo.fork # a fork may not comment
-        run: gh pr comment "$GITHUB_HEAD_REF" --edit-last --create-if-none --body-file comment.md
-        env: {GH_TOKEN: "${{ github.token }}"}
+        run: python3 locks/comment.py comment.md
+        env: {LOCKS_TOKEN: "${{ github.token }}", PULL_REQUEST: "${{ github.event.number }}"}
       - if: always()
         uses: actions/upload-artifact@v6
         with: {name: results, path: results/new}

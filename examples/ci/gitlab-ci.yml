@@ -6,6 +6,7 @@
     GIT_SUBMODULE_STRATEGY: recursive
     GOPATH: $CI_PROJECT_DIR/.go
     GOCACHE: $CI_PROJECT_DIR/.go/build
+    XDG_CACHE_HOME: $CI_PROJECT_DIR/.cache
   before_script:
     - make -C lockchaos deps build
   artifacts:
@@ -18,10 +19,13 @@ locks-nightly:
     - if: $CI_PIPELINE_SOURCE == "schedule"
   cache:
     - &go {key: lock-go, paths: [.go]}
+    - &libraries {key: lock-libraries, paths: [.cache/lockchaos/libraries], when: always}
     # Merge requests may read this cache, because it holds no programs.
     - &results {key: lock-results, paths: [results/runs], when: always, unprotect: true}
+  artifacts:
+    reports: {junit: junit.xml}
   script:
-    - lockchaos/chaos run locks/suite.yaml --format comment >comment.md
+    - lockchaos/chaos run locks/suite.yaml --format junit >junit.xml
   after_script:
     - lockchaos/chaos clean --keep 30
     - lockchaos/chaos report results/runs --trend -o results/runs/trend.html
@@ -32,17 +36,21 @@ locks-merge-request:
     - if: $CI_PIPELINE_SOURCE == "merge_request_event"
   cache:
     - *go
+    - *libraries
     - {<<: *results, policy: pull}
   artifacts:
     reports: {junit: results/new/*/report.junit.xml}
   script:
     - |
-      lockchaos/chaos run locks/suite.yaml --results results/new --format comment >comment.md || {
-        [ $? = 1 ] # other exit codes are errors or missing evidence
-        lockchaos/chaos compare results/runs/latest results/new/latest --fail-on new --format markdown >>comment.md
-      }
+      run=0 new=0
+      lockchaos/chaos run locks/suite.yaml --results results/new --format comment >comment.md || run=$?
+      echo >>comment.md
+      lockchaos/chaos compare results/runs/latest results/new/latest --fail-on new --format markdown >>comment.md || new=$?
+      case "run $run, compare $new" in
+        *"compare 1") exit 1 ;; # a new failure
+        "run 0, "* | "run 1, compare 0") ;; # no failure, or only those of last night
+        *) exit 1 ;; # an error, or missing evidence
+      esac
   after_script:
     # LOCKS_TOKEN is a project access token with the scope api.
-    - |
-      [ -z "$LOCKS_TOKEN" ] || curl --fail --silent --show-error --header "PRIVATE-TOKEN: $LOCKS_TOKEN" --data-urlencode body@comment.md \
-        "$CI_API_V4_URL/projects/$CI_PROJECT_ID/merge_requests/$CI_MERGE_REQUEST_IID/notes" >/dev/null
+    - '[ -z "$LOCKS_TOKEN" ] || python3 locks/comment.py comment.md'

@@ -3,3 +3,10 @@ about: the locks of this repository
 scenarios:
   - redsync-single/*    # the library redsync with one Redis server
   # - my-lock.yaml      # a file next to this one
+searches:
+  - lock: redsync@4.18.1            # the version that you ship; chaos list shows the other libraries
+    depth: 1
+    only: [contention, waiter]      # without this key, it tries all situations and takes minutes
+    accept: accepted-causes.txt
+comparisons:
+  - {locks: [single, redlock], on: sim}
