@@ -3,6 +3,7 @@ package results
 import (
 	"cmp"
 	"fmt"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -186,6 +187,14 @@ func (r *Result) Folder() string {
 		return r.Name
 	}
 	return string(r.Kind) + "." + r.Name
+}
+
+// LiesIn sets the folder of the result, and those of its parts.
+func (r *Result) LiesIn(dir string) {
+	r.Dir = dir
+	for _, p := range r.Parts {
+		p.Dir = filepath.Join(dir, p.Folder())
+	}
 }
 
 // Series is equal for results that answer the same question at different times.

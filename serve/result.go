@@ -31,16 +31,14 @@ func (l listedFiles) Open(name string) (fs.File, error) {
 // resultIn reads the result in a folder. Its kind is "" if there is none.
 func (s *server) resultIn(root *os.Root, dir string) *results.Result {
 	r := kinds.Read(listedFiles{root}, dir)
-	r.Dir = filepath.Join(s.Root, filepath.FromSlash(dir))
-	for _, p := range r.Parts {
-		p.Dir = filepath.Join(r.Dir, p.Folder())
-	}
+	r.LiesIn(filepath.Join(s.Root, filepath.FromSlash(dir)))
 	return r
 }
 
-// withoutRuns serves a result that has parts, or no runs: the page that it has saved, or else its overview.
-func (s *server) withoutRuns(w http.ResponseWriter, root *os.Root, dir string, r *results.Result) {
-	if r.Parts == nil && r.Page == page.File && r.Complete {
+// withoutRuns serves a result that has parts, or no runs: the page that it has saved, or else its overview. An
+// incomplete result shows its overview first, which links to the page by its name.
+func (s *server) withoutRuns(w http.ResponseWriter, root *os.Root, dir string, r *results.Result, byName bool) {
+	if r.Parts == nil && r.Page == page.File && (r.Complete || byName) {
 		if saved, err := fs.ReadFile(listedFiles{root}, path.Join(dir, r.Page)); err == nil {
 			w.Header().Set("Content-Security-Policy", policySaved)
 			send(w, http.StatusOK, saved)

@@ -69,7 +69,7 @@ func (s *server) runs(w http.ResponseWriter, r *http.Request) {
 	case info.IsDir() && !strings.HasSuffix(r.URL.Path, "/") && path.Base(r.URL.Path) != page.File:
 		http.Redirect(w, r, "/runs/"+p+"/", http.StatusMovedPermanently) // the / at the end makes the relative links of the page work
 	case info.IsDir():
-		s.report(w, root, p)
+		s.report(w, root, p, path.Base(r.URL.Path) == page.File)
 	default:
 		s.file(w, r, root, p, info)
 	}
@@ -139,10 +139,10 @@ func (s *server) timeline(w http.ResponseWriter, root *os.Root, dir string) {
 }
 
 // report serves the page of the runs at or below a directory. chaos report makes the same page.
-func (s *server) report(w http.ResponseWriter, root *os.Root, p string) {
+func (s *server) report(w http.ResponseWriter, root *os.Root, p string, byName bool) {
 	result := s.resultIn(root, p)
 	if result.Parts != nil {
-		s.withoutRuns(w, root, p, result)
+		s.withoutRuns(w, root, p, result, byName)
 		return
 	}
 	dirs, err := findRuns(root, p)
@@ -162,7 +162,7 @@ func (s *server) report(w http.ResponseWriter, root *os.Root, p string) {
 		}
 	}
 	if len(all) == 0 && result.Kind != "" {
-		s.withoutRuns(w, root, p, result)
+		s.withoutRuns(w, root, p, result, byName)
 		return
 	}
 	if len(all) == 0 {

@@ -77,7 +77,7 @@ func TestHarnessUnderFaults(t *testing.T) {
 				return
 			case <-time.After(upTo(500 * time.Millisecond)):
 			}
-			if runs, _ := filepath.Glob(filepath.Join(root, "*", "*")); len(runs) == 0 {
+			if runs, _ := filepath.Glob(filepath.Join(root, "*", "*", "*")); len(runs) == 0 {
 				continue // chaos ends at once if it cannot open files at its start
 			}
 			fault := harnessFaults[rng.IntN(len(harnessFaults))]

@@ -101,8 +101,8 @@ func beginParts(r *results.Result, root string) error {
 	if err := begin(r, root, ""); err != nil {
 		return err
 	}
+	r.LiesIn(r.Dir)
 	for _, p := range r.Parts {
-		p.Dir = filepath.Join(r.Dir, p.Folder())
 		if err := errors.Join(os.Mkdir(p.Dir, 0o755), kinds.Begin(p)); err != nil {
 			return harness(err)
 		}

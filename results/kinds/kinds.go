@@ -9,7 +9,6 @@ import (
 	"io/fs"
 	"os"
 	"path"
-	"path/filepath"
 	"regexp"
 	"slices"
 	"time"
@@ -53,10 +52,7 @@ func described[T any, P interface {
 // Open reads the result in a folder, see Read.
 func Open(dir string) *results.Result {
 	r := Read(os.DirFS(dir), ".")
-	r.Dir = dir
-	for _, p := range r.Parts {
-		p.Dir = filepath.Join(dir, p.Folder())
-	}
+	r.LiesIn(dir)
 	return r
 }
 
@@ -224,9 +220,7 @@ func End(begun *results.Result, exitCode int, gap string) (*results.Result, erro
 	call.Complete, call.Gap, call.ExitCode = gap == "", gap, results.ExitExpected
 	call.EndsWith(exitCode)
 	r := withData(os.DirFS(call.Dir), ".", call)
-	for _, p := range r.Parts {
-		p.Dir = filepath.Join(r.Dir, p.Folder())
-	}
+	r.LiesIn(call.Dir)
 	return r, save(r)
 }
 
