@@ -232,16 +232,22 @@ public class Hostkit {
 		void warmUp(String name) {
 			if (warm) return;
 			warm = true;
+			boolean waits = Boolean.TRUE.equals(can.get("wait"));
+			Init other = new Init(init.host, init.nodes, init.password, init.ttlMs, init.checksLease, init.line, new CopyOnWriteArrayList<>());
 			try {
 				Grant first = library.acquire(name, new Ask(0, false, init.ttlMs));
 				if (first == null) return;
 				try {
+					// A thread of the same client may wait without any command.
+					AcquireAsked rival = waits && Boolean.TRUE.equals(can.get("clients")) ? open.open(other) : library;
 					in("rival", () -> {
-						Grant second = library.acquire(name, new Ask(Boolean.TRUE.equals(can.get("wait")) ? 100 : 0, false, init.ttlMs));
+						Grant second = rival.acquire(name, new Ask(waits ? 100 : 0, false, init.ttlMs));
 						return second != null && second.release();
 					});
 				} finally {
-					threads.remove("rival").shutdown();
+					thread("rival").shutdown();
+					threads.remove("rival");
+					closeAll(other);
 					first.release();
 				}
 			} catch (Exception e) {
@@ -254,14 +260,18 @@ public class Hostkit {
 			held.values().forEach(h -> h.over = true);
 			requests.shutdownNow();
 			threads.values().forEach(ExecutorService::shutdownNow);
-			for (AutoCloseable part : init.toClose) {
+			closeAll(init);
+			say("{\"id\":" + field(line, "id") + ",\"ok\":true}");
+		}
+
+		static void closeAll(Init client) {
+			for (AutoCloseable part : client.toClose) {
 				try {
 					part.close();
 				} catch (Exception e) {
 					System.err.println("close: " + e);
 				}
 			}
-			say("{\"id\":" + field(line, "id") + ",\"ok\":true}");
 		}
 
 		/** Calls the library in the thread of the request, because a reentrant lock belongs to a thread. */

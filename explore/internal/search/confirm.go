@@ -39,7 +39,8 @@ func (s Search) Conclude(ctx context.Context, job Job) (o *Outcome, err error) {
 	}
 	for failed, busy := 0, 0; failed < most && (failed < s.attempts() || o.Diverged) && busy < busyAttempts; {
 		job.AnyOrder = !exact && failed >= most/2
-		job.Trace = exact || failed >= 3 || o != nil && o.Crashed // a used process may be the reason
+		job.NewClients = failed%2 == 1 && o.Diverged
+		job.Trace = exact || failed >= 3 && !job.NewClients || o != nil && o.Crashed // a used process may be the reason
 		o, err = s.run(ctx, job)
 		switch {
 		case err != nil || o.conclusive():

@@ -55,6 +55,9 @@ type Job struct {
 	Phase time.Duration `json:"phase,omitempty"`
 	// AnyOrder lets a deviation happen at its point even if the hosts got the lock in another order.
 	AnyOrder bool `json:"any_order,omitempty"`
+	// NewClients replaces the clients that earlier schedules have used. A client may send some commands only
+	// once, for example to subscribe.
+	NewClients bool `json:"-"`
 	// Silent lets an unreachable node ignore new connections. By default it resets them, so that the lock
 	// sees an error at once.
 	Silent bool `json:"-"`
@@ -149,6 +152,12 @@ func (p *play) awaitPhase() {
 func (p *play) cast() (unreachable NodeSet, err error) {
 	for i := range p.actors {
 		p.actors[i].index, p.actors[i].client, p.actors[i].name = i, i, HostNames[i]
+	}
+	if p.job.NewClients {
+		for i := range p.actors {
+			p.kill(&p.actors[i])
+			p.actors[i].wasReset = false
+		}
 	}
 	first := &p.actors[0]
 	if p.job.Situation == Contention && p.subject.System == locks.External { // the built-in host makes its lock only after init
