@@ -5,7 +5,7 @@ details: >-
   The thread gets an exception, but its command takes the lock, and the watchdog renews it.
 affected:
   - package: {ecosystem: Maven, name: "org.redisson:redisson"}
-    versions: [3.46.0]
+    versions: [4.8.0, 3.46.0, 3.43.0]
 database_specific:
   evidence: replay
   causes: [wedge-after-cancel]

@@ -5,10 +5,10 @@ details: >-
   All holds of a thread have one owner value. An unlock that arrives late can remove its next lock.
 affected:
   - package: {ecosystem: Maven, name: "org.redisson:redisson"}
-    versions: [4.8.0]
+    versions: [4.8.0, 3.43.0]
 database_specific:
   evidence: replay
-  causes: [double-grant-stale-message]
+  causes: [double-grant-stale-message, false-lease-in-hold-after-failed-release]
   form: watchdog
   search: true
   finding: double-grant

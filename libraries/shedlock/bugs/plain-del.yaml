@@ -1,7 +1,7 @@
 id: x_lockchaos-shedlock-plain-del
 modified: 2026-12-26T00:00:00Z
 summary: the unlock removes the lock of the next holder
-details: The Redis providers unlock with a plain `DEL`, also after `lockAtMostFor`.
+details: The Redis providers unlock with a plain `DEL`, and extend with `SET XX`, also after `lockAtMostFor`.
 affected:
   - package: {ecosystem: Maven, name: "net.javacrumbs.shedlock:shedlock-provider-redis-spring"}
     versions: [7.10.1]
@@ -17,6 +17,7 @@ references:
   - {type: WEB, url: "https://github.com/lukas-krecan/ShedLock/commit/b0efa014c"}
 database_specific:
   evidence: replay
+  causes: [foreign-release-in-release, foreign-release-in-extend, double-grant-overwrite, double-grant-stale-message, silent-reacquire, false-lease-in-release, false-lease-in-release-after-late-acquire, false-lease-in-background-after-failed-release]
   form: default
   scenario: single/overrun
   flags: [--guard, none]

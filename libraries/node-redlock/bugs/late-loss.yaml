@@ -1,0 +1,16 @@
+id: x_lockchaos-node-redlock-late-loss
+modified: 2026-12-26T00:00:00Z
+summary: a holder learns too late that it has lost the lock
+details: >-
+  `using` aborts its signal only after a renewal has failed. While a renewal has no reply, the lease can end.
+affected:
+  - package: {ecosystem: npm, name: redlock}
+    versions: [5.0.0-beta.2]
+database_specific:
+  evidence: replay
+  causes: [false-lease-in-hold-after-late-renewal]
+  form: using
+  search: true
+  finding: false-lease
+  workaround: Give ioredis a `commandTimeout` below `automaticExtensionThreshold`.
+  change: Abort the signal with a timer at the end of the lease.
