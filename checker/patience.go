@@ -20,8 +20,9 @@ func (d *detector) hastyWaiters(l *facts.Lock) {
 	}
 	for _, o := range l.Acquires {
 		hasty := o.Result() == history.Refused && o.Call.Wait >= tolerance.LeastWait*d.r.History.Header.TTL && o.Took() < o.Call.Wait/tolerance.Patience
-		hindered := func(f *facts.Fault) bool { // a client may report an error or a timeout as a refusal
-			return f.Acted(d.r, 0, facts.Pos(o.Ret)) && (d.r.Lossy(f) || d.r.TimeOf(f.Until(d.r))-f.Start.T > d.r.Tolerance.LeastStall)
+		hindered := func(f *facts.Fault) bool { // a client may report an error, a timeout or a cancel as a refusal
+			cancelled := f.Op == o.Call.Op && f.Does(history.DelaysMessages)
+			return f.Acted(d.r, 0, facts.Pos(o.Ret)) && (cancelled || d.r.Lossy(f) || d.r.TimeOf(f.Until(d.r))-f.Start.T > d.r.Tolerance.LeastStall)
 		}
 		if !hasty || slices.ContainsFunc(d.r.Faults, hindered) {
 			continue
