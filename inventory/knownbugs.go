@@ -48,7 +48,7 @@ func newRelease(library, form, ecosystem, usual string, version manifests.Versio
 		if r.exact() {
 			found.reach = b.In(ecosystem, r.Package, r.Text)
 		}
-		otherForm := r.exact() && form != "" && b.Form != "" && b.Form != form
+		otherForm := r.exact() && form != "" && !b.InForm(form)
 		switch {
 		case found.reach == bugs.Absent, found.reach == bugs.Unchecked && otherForm:
 		case found.reach == bugs.Unchecked:

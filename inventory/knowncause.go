@@ -20,7 +20,7 @@ func KnownCause(command []string, cause string) *results.KnownBug {
 	all := catalogue.All()
 	library := all[slices.IndexFunc(all, func(l catalogue.Library) bool { return l.Name == name })]
 	for _, b := range bugs.Of(library.Ecosystem, library.Packages[0]) {
-		mayHave := b.In(library.Ecosystem, library.Packages[0], version) != bugs.Absent && (b.Form == "" || b.Form == command[3])
+		mayHave := b.In(library.Ecosystem, library.Packages[0], version) != bugs.Absent && b.InForm(command[3])
 		if !mayHave || !slices.Contains(b.Causes, cause) {
 			continue
 		}

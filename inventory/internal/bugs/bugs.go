@@ -48,6 +48,7 @@ type Own struct {
 	Evidence Evidence
 	Passes   []string // NAME@VERSION of each library that we ran without seeing the bug
 	Form     string   // the value of the option kind
+	Also     []string // further forms that have the bug
 	With     string   // the servers and clients of our runs, unless it is one Redis
 
 	// A bug with the evidence Replay has at least one of these three. The record replays the first that it has.
@@ -132,6 +133,8 @@ func (b *Bug) check() error {
 		return errors.New("the evidence replay needs a finding, and one of scenario, schedule and search")
 	case b.Evidence != Replay && hasProof:
 		return fmt.Errorf("evidence %s: a bug with a scenario, a schedule or a search has the evidence replay", b.Evidence)
+	case slices.ContainsFunc(b.Also, func(form string) bool { return b.Form == "" || !slices.Contains(b.Library.Forms(), form) }):
+		return fmt.Errorf("also %q: expected a form, and further ones of %s", b.Also, strings.Join(b.Library.Forms(), ", "))
 	case b.Form != "" && !slices.Contains(b.Library.Forms(), b.Form):
 		return fmt.Errorf("form %q: expected one of %s", b.Form, strings.Join(b.Library.Forms(), ", "))
 	}
@@ -155,4 +158,9 @@ func (b *Bug) checkPasses() error {
 		}
 	}
 	return nil
+}
+
+// InForm reports whether a form of the lock may have the bug.
+func (b *Bug) InForm(form string) bool {
+	return b.Form == "" || b.Form == form || slices.Contains(b.Also, form)
 }

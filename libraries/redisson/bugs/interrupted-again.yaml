@@ -8,7 +8,8 @@ affected:
     versions: [4.8.0, 3.46.0, 3.43.0]
 database_specific:
   evidence: replay
-  causes: [wedge-after-cancel]
+  causes: [wedge-after-cancel, sleeping-waiter-after-cancel]
+  also: [fair]
   form: watchdog
   search: true
   finding: wedge
