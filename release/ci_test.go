@@ -182,7 +182,7 @@ func (s store) github(t *testing.T, name string, j *job) bool {
 			key, _, _ := strings.Cut(step.With["key"].(string), "$") // later jobs find the cache by the prefix of its key
 			s.save(t, j, key, path)
 		case "actions/upload-artifact":
-			if ok && !exists(filepath.Join(j.dir, path)) {
+			if ok && step.With["if-no-files-found"] != "ignore" && !exists(filepath.Join(j.dir, path)) {
 				t.Errorf("%s: no %s to upload", name, path)
 			}
 		case "actions/setup-go":
@@ -286,6 +286,9 @@ func TestCI(t *testing.T) {
 			j = run("a night with a broken lock", ci.nightly, true, false)
 			if trend := j.read("results/runs/trend.html"); strings.Count(trend, "<tr><td>") != 2 {
 				t.Errorf("the trend does not show two nights:\n%s", trend[strings.LastIndex(trend, "<table"):])
+			}
+			if !j.sh("lockchaos/chaos replay results/failures/1-*.zip") {
+				t.Errorf("the file of the new failure does not replay:\n%s", &j.log)
 			}
 			if j.sh("lockchaos/chaos run --failed") || !strings.Contains(j.log.String(), "\n2 runs\n") {
 				t.Errorf("the broken lock is not repeated:\n%s", &j.log)

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -13,6 +14,7 @@ import (
 	"lockchaos/explore"
 	"lockchaos/internal/nearest"
 	"lockchaos/report"
+	"lockchaos/report/clean"
 	"lockchaos/report/page"
 	"lockchaos/results"
 	"lockchaos/results/kinds"
@@ -29,7 +31,7 @@ var compareFormats = []struct {
 }
 
 func compareCommand() *cobra.Command {
-	var format, file, failOn string
+	var format, file, failOn, saveTo string
 	var names []string
 	for _, f := range compareFormats {
 		names = append(names, f.name)
@@ -66,14 +68,24 @@ func compareCommand() *cobra.Command {
 				return err
 			}
 			err = save(cmd.OutOrStdout(), file, func(w io.Writer) error { return compareFormats[i].write(x, w) })
-			if err != nil || failOn == "" {
+			if err != nil {
 				return err
+			}
+			if saveTo != "" {
+				err = saveNewFailures(clean.NewScreen(os.Stderr), x.Failures, saveTo)
+			}
+			if failOn == "" {
+				return err
+			}
+			if err != nil { // only a new failure has a file, and its exit code matters more
+				printError(err)
 			}
 			return failOnNew(x, old, now)
 		},
 	}
 	cmd.Flags().StringVar(&format, "format", "terminal", strings.Join(names, ", ")+"; the name of the output file can imply it")
 	cmd.Flags().StringVar(&failOn, "fail-on", "", "new: end with exit code 1 if the second result has a failure that the first lacks, and with 2 if it is incomplete")
+	cmd.Flags().StringVar(&saveTo, "save", "", "a folder that gets one file for each new failure, for chaos replay")
 	cmd.Flags().StringVarP(&file, "output", "o", "", "file to write to (default: standard output)")
 	return cmd
 }

@@ -1,15 +1,20 @@
 package main
 
 import (
+	"errors"
 	"fmt"
 	"io"
+	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"lockchaos/checker"
 	"lockchaos/cmd/chaos/internal/failure"
 	"lockchaos/internal/program"
+	"lockchaos/report"
 	"lockchaos/results"
+	"lockchaos/scenario"
 )
 
 // openFailure unpacks a failure file. The caller closes it.
@@ -29,16 +34,16 @@ func openFailures(paths []string) (dirs []string, end func(), err error) {
 			o.Close()
 		}
 	}
-	for _, path := range paths {
-		if failure.Is(path) {
-			o, err := openFailure(path)
+	for _, p := range paths {
+		if failure.Is(p) {
+			o, err := openFailure(p)
 			if err != nil {
 				end()
 				return nil, nil, err
 			}
-			opened, path = append(opened, o), o.Run
+			opened, p = append(opened, o), o.Run
 		}
-		dirs = append(dirs, path)
+		dirs = append(dirs, p)
 	}
 	return dirs, end, nil
 }
@@ -68,6 +73,42 @@ func saveFailure(out io.Writer, path, file string, include []string) error {
 	return err
 }
 
+// saveNewFailures saves each failure of a comparison that has a run as one file in dir.
+func saveNewFailures(out io.Writer, failures []report.Failure, dir string) (errs error) {
+	for i, f := range failures {
+		if f.Dir == "" {
+			continue
+		}
+		if err := os.MkdirAll(dir, 0o755); err != nil {
+			return usage(fmt.Errorf("--save: %w", err))
+		}
+		name := fmt.Sprintf("%d-%.100s%s", i+1, fileWord(f.Part+" "+f.Name), failure.Extension)
+		errs = errors.Join(errs, saveFailure(out, f.Dir, filepath.Join(dir, name), nil))
+	}
+	return errs
+}
+
+func fileWord(text string) string {
+	return strings.Join(strings.FieldsFunc(scenario.Word(text), func(r rune) bool { return r == '-' }), "-")
+}
+
+// offerFile says how to save the first of the worst runs as one file.
+func offerFile(out io.Writer, runs []*results.Assessment) {
+	if failed := worstRuns(runs); len(failed) > 0 {
+		name := fileWord(filepath.Base(failed[0].Scenario)) + failure.Extension
+		fmt.Fprintf(out, "a failure as one file: %s report %s -o %s\n", program.Name(), program.Quote(failed[0].Dir), name)
+	}
+}
+
+// worstRuns returns the unexpected failures, or all failures if each is expected.
+func worstRuns(runs []*results.Assessment) []*results.Assessment {
+	failed := slices.DeleteFunc(slices.Clone(runs), func(a *results.Assessment) bool { return !hasFailed(a) || a.Dir == "" || a.Canary })
+	if !slices.ContainsFunc(failed, func(a *results.Assessment) bool { return !a.AsExpected }) {
+		return failed
+	}
+	return slices.DeleteFunc(failed, func(a *results.Assessment) bool { return a.AsExpected })
+}
+
 // failedRun returns the only run at or below path, or the only one that has failed.
 func failedRun(path string) (string, error) {
 	dirs, err := results.Runs(path)
@@ -77,12 +118,15 @@ func failedRun(path string) (string, error) {
 	if len(dirs) == 1 {
 		return dirs[0], nil
 	}
-	var failed []string
+	var runs []*results.Assessment
 	for _, dir := range dirs {
-		run, err := results.OpenRun(dir)
-		if err == nil && hasFailed(run.Assessment) {
-			failed = append(failed, dir)
+		if run, err := results.OpenRun(dir); err == nil { // a run without a verdict is no failure
+			runs = append(runs, run.Assessment)
 		}
+	}
+	var failed []string
+	for _, a := range worstRuns(runs) {
+		failed = append(failed, a.Dir)
 	}
 	switch len(failed) {
 	case 0:
@@ -94,7 +138,11 @@ func failedRun(path string) (string, error) {
 }
 
 func hasFailed(a *results.Assessment) bool {
-	return a.Verdict != nil && !a.Replaced && (a.Verdict.Outcome == checker.Violated || len(a.Verdict.LibraryFaults()) > 0 || !a.AsExpected && a.Verdict.Failure() != nil)
+	if a.Verdict == nil || a.Replaced {
+		return false
+	}
+	f := a.Verdict.Failure()
+	return f != nil && (a.Verdict.Outcome == checker.Violated || f.LibraryFault() || !a.AsExpected)
 }
 
 // fileList has a line for each file. Many plain files of one folder share a line.

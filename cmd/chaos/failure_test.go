@@ -33,9 +33,9 @@ func TestFailureFileOfTheSimulation(t *testing.T) {
 	t.Parallel()
 	sender, receiver := user{t: t, dir: t.TempDir()}, user{t: t, dir: t.TempDir()}
 	run, schedule := filepath.Join(receiver.dir, "run.zip"), filepath.Join(receiver.dir, "schedule.zip")
-	sender.chaos("run", "single-bare-del/overrun", "--on", "sim", "--guard", "none").expect(t, 0)
+	sender.chaos("run", "single-bare-del/overrun", "--on", "sim", "--guard", "none").expect(t, 0, "a failure as one file: ./chaos report results/runs/")
 	sender.chaos("report", "latest", "-o", run).expect(t, 0, "run/scenario.yaml", "run/history.jsonl", "report.md")
-	sender.chaos("explore", "--lock", "single-bare-del", "--only", "overrun").expect(t, 1)
+	sender.chaos("explore", "--lock", "single-bare-del", "--only", "overrun").expect(t, 1, "-o foreign-release-in-release.zip")
 	sender.chaos("report", "latest", "-o", schedule).expect(t, 0)
 
 	replay := receiver.chaos("replay", "run.zip")

@@ -29,6 +29,8 @@ func (r *replay) prepare(ctx context.Context, command []string, ranIn string) er
 		r.ranStranger, ranIn = true, r.file.Host
 	case checkHostCommand(command) == nil && failure.NamesFiles(command, "."):
 		return nil
+	case !failure.NamesFiles(command, ranIn):
+		ranIn = "."
 	}
 	if err := os.Chdir(ranIn); err != nil {
 		return err

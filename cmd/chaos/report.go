@@ -218,6 +218,7 @@ func renderAll(out io.Writer, batch string, done []*results.Assessment, verbose 
 	} else {
 		errs = errors.Join(errs, report.Brief(out, d, columns(out)))
 	}
+	offerFile(out, done)
 	if errs == nil {
 		_, errs = fmt.Fprintf(out, "report: %s\n", filepath.Join(batch, page.File))
 	}

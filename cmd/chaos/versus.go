@@ -170,6 +170,7 @@ func (f versusFlags) show(ctx context.Context, c *versus.Comparison, batch runne
 		progress = out
 	}
 	fmt.Fprintln(progress, "page:", filepath.Join(c.Dir, versus.Page))
+	offerFile(clean.NewScreen(os.Stderr), c.Runs) // the table has no room for it
 	switch {
 	case ctx.Err() != nil:
 		return context.Cause(ctx)

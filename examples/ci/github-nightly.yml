@@ -26,6 +26,7 @@ jobs:
       - run: exec lockchaos/chaos run locks/suite.yaml --format comment >>"$GITHUB_STEP_SUMMARY"
       - if: always()
         run: |
+          lockchaos/chaos compare latest latest --save results/failures || true # the first night has nothing to compare with
           lockchaos/chaos clean --keep 30
           lockchaos/chaos report results/runs --trend -o results/runs/trend.html
       - if: always()
@@ -37,3 +38,6 @@ jobs:
       - if: always()
         uses: actions/upload-artifact@v6
         with: {name: results, path: results/runs}
+      - if: always()
+        uses: actions/upload-artifact@v6
+        with: {name: new-failures, path: results/failures, if-no-files-found: ignore}

@@ -21,7 +21,7 @@ jobs:
           run=0 new=0
           lockchaos/chaos run locks/suite.yaml --results results/new --format comment >comment.md || run=$?
           echo >>comment.md
-          lockchaos/chaos compare results/runs/latest results/new/latest --fail-on new --format markdown >>comment.md || new=$?
+          lockchaos/chaos compare results/runs/latest results/new/latest --fail-on new --save results/failures --format markdown >>comment.md || new=$?
           case "run $run, compare $new" in
             *"compare 1") exit 1 ;; # a new failure
             "run 0, "* | "run 1, compare 0") ;; # no failure, or only those of last night
@@ -35,3 +35,6 @@ jobs:
       - if: always()
         uses: actions/upload-artifact@v6
         with: {name: results, path: results/new}
+      - if: always()
+        uses: actions/upload-artifact@v6
+        with: {name: new-failures, path: results/failures, if-no-files-found: ignore}

@@ -27,6 +27,7 @@ locks-nightly:
   script:
     - lockchaos/chaos run locks/suite.yaml --format junit >junit.xml
   after_script:
+    - lockchaos/chaos compare latest latest --save results/failures || true # the first night has nothing to compare with
     - lockchaos/chaos clean --keep 30
     - lockchaos/chaos report results/runs --trend -o results/runs/trend.html
 
@@ -45,7 +46,7 @@ locks-merge-request:
       run=0 new=0
       lockchaos/chaos run locks/suite.yaml --results results/new --format comment >comment.md || run=$?
       echo >>comment.md
-      lockchaos/chaos compare results/runs/latest results/new/latest --fail-on new --format markdown >>comment.md || new=$?
+      lockchaos/chaos compare results/runs/latest results/new/latest --fail-on new --save results/failures --format markdown >>comment.md || new=$?
       case "run $run, compare $new" in
         *"compare 1") exit 1 ;; # a new failure
         "run 0, "* | "run 1, compare 0") ;; # no failure, or only those of last night

@@ -41,7 +41,11 @@ func Pack(dir, name string, include []string) (*Packed, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%s: options: %w", filepath.Join(dir, results.ManifestFile), err)
 	}
-	h, err := findHost(l, run.Manifest.HostFolder(dir), include)
+	folder := run.Manifest.HostFolder(dir)
+	if !NamesFiles(l.Command, folder) { // the results have moved
+		folder = "."
+	}
+	h, err := findHost(l, folder, include)
 	if err != nil {
 		return nil, err
 	}
