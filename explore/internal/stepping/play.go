@@ -257,6 +257,9 @@ func (p *play) measure() {
 	}
 	p.rec.Add(history.Event{Kind: history.Stall, Value: int64(took)})
 	p.measured, p.waited = time.Now(), 0
+	if !slices.ContainsFunc(p.hosts, func(h *actor) bool { return h.grant != 0 }) { // many short holds may follow each other in one tick
+		p.stalled = 0
+	}
 	p.stalled += took
 	if p.stalled > p.tick/2 {
 		p.Busy, p.Doubt = true, fmt.Sprintf("the machine was too busy for a lease of %s: try a longer one with --ttl", p.subject.TTL)
