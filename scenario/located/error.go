@@ -42,7 +42,29 @@ func locate(err error, source []byte, file string, t reflect.Type) error {
 	if !errors.As(err, &y) || y.GetToken() == nil {
 		return &Error{File: file, Message: escape(err.Error())}
 	}
+	if wrong, ok := errors.AsType[*yaml.TypeError](err); ok && wrong.SrcType != nil && wrong.DstType != nil {
+		return AtToken(file, y.GetToken(), fmt.Sprintf("this is %s, expected %s", typeWords(wrong.SrcType), typeWords(wrong.DstType)))
+	}
 	return AtToken(file, y.GetToken(), y.GetMessage()+suggestKeys(source, err, t))
+}
+
+// typeWords names a type for the author of a file.
+func typeWords(t reflect.Type) string {
+	switch t.Kind() {
+	case reflect.Slice, reflect.Array:
+		return "a list"
+	case reflect.Map, reflect.Struct:
+		return "a mapping"
+	case reflect.String:
+		return "a text"
+	case reflect.Bool:
+		return "true or false"
+	case reflect.Pointer:
+		return typeWords(t.Elem())
+	case reflect.Float32, reflect.Float64:
+		return "a number"
+	}
+	return "a whole number"
 }
 
 // AtToken returns an error for a place in a file.
