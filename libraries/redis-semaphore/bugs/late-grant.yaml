@@ -8,7 +8,7 @@ affected:
     versions: [5.8.0]
 database_specific:
   evidence: replay
-  causes: [false-lease-in-late-acquire]
+  causes: [false-lease-in-late-acquire, double-grant-after-failed-acquire, double-grant-after-late-acquire, double-grant-after-repeated-acquire]
   search: true
   finding: false-lease
   change: >-

@@ -8,7 +8,8 @@ affected:
     versions: [5.8.0]
 database_specific:
   evidence: replay
-  causes: [false-lease-in-hold-after-late-renewal]
+  causes: [false-lease-in-hold-after-late-renewal, double-grant-after-late-renewal]
+  also: [semaphore]
   form: mutex
   search: true
   finding: false-lease

@@ -11,6 +11,7 @@ affected:
 database_specific:
   evidence: replay
   causes: [crash-after-failed-renewal]
+  also: [semaphore]
   search: true
   form: mutex
   scenario: ./renewal-error.scenario.yaml

@@ -11,7 +11,7 @@ affected:
       - {type: ECOSYSTEM, events: [{introduced: "0"}]}
 database_specific:
   evidence: replay
-  causes: [double-grant]
+  causes: [double-grant, double-grant-after-cancel]
   finding: double-grant
   search: true
   form: semaphore

@@ -9,7 +9,7 @@ affected:
 database_specific:
   evidence: replay
   causes: [wedge-after-cancel, sleeping-waiter-after-cancel]
-  also: [fair]
+  also: [fair, read-write]
   form: watchdog
   search: true
   finding: wedge

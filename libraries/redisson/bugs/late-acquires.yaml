@@ -10,7 +10,8 @@ affected:
       - {type: ECOSYSTEM, events: [{introduced: "0"}]}
 database_specific:
   evidence: replay
-  causes: [orphan-in-release-after-late-acquire, orphan-in-release-after-failed-acquire, orphan-in-acquire-after-delay]
+  causes: [orphan-in-release-after-late-acquire, orphan-in-release-after-failed-acquire, orphan-in-acquire-after-delay, sleeping-waiter-after-late-acquire]
+  also: [read-write]
   search: true
   form: watchdog
   scenario: ./late-acquires.scenario.yaml

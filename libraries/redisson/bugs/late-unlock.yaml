@@ -9,7 +9,7 @@ affected:
 database_specific:
   evidence: replay
   causes: [double-grant-stale-message, false-lease-in-hold-after-failed-release, double-grant-after-failed-release]
-  also: [fair]
+  also: [fair, read-write]
   form: watchdog
   search: true
   finding: double-grant
