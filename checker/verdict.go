@@ -248,8 +248,8 @@ func (v *Verdict) top(contained bool) int {
 	return -1
 }
 
-// Failure returns the finding to report to somebody else: the first bug of the library, or else the main
-// finding. It returns nil if there is none.
+// Failure returns the finding to report to somebody else: the first bug of the library, or else the cause
+// of the main finding. It returns nil if there is none.
 func (v *Verdict) Failure() *Finding {
 	i := slices.IndexFunc(v.Findings, Finding.LibraryFault)
 	if i < 0 {
@@ -257,6 +257,9 @@ func (v *Verdict) Failure() *Finding {
 	}
 	if i < 0 {
 		return nil
+	}
+	if f := v.Findings[i]; !f.LibraryFault() && f.Follows > 0 && f.Follows <= len(v.Findings) {
+		i = f.Follows - 1
 	}
 	return &v.Findings[i]
 }

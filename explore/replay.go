@@ -32,6 +32,8 @@ type Replayed struct {
 	// Near counts the schedules that Recheck has tried around the saved one. If one of them shows the saved
 	// bug, the fields above describe it.
 	Near int
+	// Others names the other causes that these schedules show.
+	Others []string
 }
 
 // Replay runs the schedule of a run that Result.Save has written. Its errors are like those of Search.
@@ -86,7 +88,7 @@ func replay(ctx context.Context, run *results.Saved, o Options, maySearch bool) 
 		plan.Progress = (&progress{Options: o, began: time.Now()}).show
 	}
 	plan.MayStretch = subject.World != scenario.Simulation
-	near, err := plan.Near(ctx, job.Schedule, saved.Finding)
+	near, err := plan.Near(ctx, job.Schedule)
 	if err != nil {
 		return nil, blameHost(err)
 	}
@@ -139,14 +141,15 @@ func (r *Replayed) addNear(near *search.Report, saved savedBug, depth int) error
 		if saved.is(found) {
 			return r.show(c.History, saved, []cause.Cause{found})
 		}
+		r.Others = append(r.Others, c.Cause)
 	}
-	switch faults := near.Faults(); {
+	switch {
 	case near.Complete(depth) && depth < len(near.Levels) && near.Levels[depth].Ran > 0:
 		if r.Diverged { // this run is no evidence
 			r.History, r.Bug, r.Cause = nil, nil, ""
 		}
-	case len(faults) > 0:
-		r.Doubt = "the search near the saved schedule met " + faults[0].Cause + ", which may hide the saved bug: run chaos explore"
+	case r.Others != nil:
+		r.Doubt = "the search near the saved schedule met " + r.Others[0] + ", which may hide the saved bug: run chaos explore"
 	case near.Complete(depth):
 		r.Doubt = "the lock has no command at which the saved deviations can happen: run chaos explore"
 	default:

@@ -127,7 +127,7 @@ func searchText(d *Digest, width int) string {
 		}
 		text += sequence.Text(t.Steps()) + "repeat: " + t.Repeat + "\n"
 		if only := t.cause().Only; only != "" {
-			text += "check a fix: add --only " + clean.Line(only, maxWords) + "\n"
+			text += "check a fix: add --lock NEW to that, or --only " + clean.Line(only, maxWords) + " to the search\n"
 		}
 		text += "\n"
 	}

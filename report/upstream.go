@@ -12,7 +12,7 @@ import (
 
 	"lockchaos/checker"
 	"lockchaos/history"
-	"lockchaos/internal/program"
+	"lockchaos/locks"
 	"lockchaos/report/clean"
 	"lockchaos/report/internal/sequence"
 	"lockchaos/scenario"
@@ -97,7 +97,11 @@ func writeUpstream(w io.Writer, t *RunSummary, h *history.History) error {
 }
 
 func (u *upstream) title() string {
-	return cmp.Or(scenario.Lock{Command: u.lock.Command}.Title(), u.System)
+	if len(u.lock.Command) == 0 {
+		return u.System
+	}
+	host := scenario.Lock{System: locks.External, Command: u.lock.Command}
+	return cmp.Or(host.Title(), host.Name())
 }
 
 func (u *upstream) section(title, text string) { fmt.Fprintf(u, "\n### %s\n\n%s", title, text) }
@@ -115,7 +119,7 @@ func (u *upstream) callers() string {
 		involved := u.h.Header.Stepped || len(u.found.Grants) == 0 || slices.Contains(u.found.Grants, cmp.Or(e.Grant, e.Op))
 		switch {
 		case e.Kind == history.Fault && e.Fault.Step == history.FaultProved:
-			faults = append(faults, "- chaos: "+md(e.Fault.Proof)+"\n")
+			faults = append(faults, "- chaos: "+md(u.faultWords(e))+"\n")
 		case e.Kind == history.Call && e.Do != history.Check && involved:
 			calls[e.Host] = append(calls[e.Host], u.callWords(e))
 		case e.Kind == history.Note && e.Code == history.CodeAnswer && e.Host != "":
@@ -131,6 +135,14 @@ func (u *upstream) callers() string {
 		text += "- client " + md(host) + ": " + md(strings.Join(list, "; ")) + "\n"
 	}
 	return text + strings.Join(faults[max(0, len(faults)-mostFaults):], "")
+}
+
+// faultWords describes a fault. The proof of a scenario's fault is a measurement, which tells a reader little.
+func (u *upstream) faultWords(e history.Event) string {
+	if u.h.Header.Stepped {
+		return e.Fault.Proof
+	}
+	return fmt.Sprintf("%s of %s, at %s", e.Fault.Name, strings.Join(e.Fault.Targets, ", "), e.T.Round(time.Millisecond))
 }
 
 // callWords describes a call with its answer.
@@ -152,14 +164,15 @@ func (u *upstream) callWords(call history.Event) string {
 
 func (u *upstream) story() string {
 	if u.Manifest.Search == nil {
-		text := md(capital(u.found.Words+".")) + " Blame: " + md(u.found.Blame) + ".\n"
-		if u.Story != "" && u.Story != u.found.Words {
-			text += "\nThe result: " + md(u.Story) + ".\n"
+		words := u.found.Words
+		if strings.Contains(u.Story, words) { // it goes on to the damage
+			words = u.Story
 		}
-		for _, problem := range Problems(u.RunSummary) {
-			text += "\n" + md(capital(problem)) + ".\n"
+		text := md(words) + ". Blame: " + md(u.found.Blame) + ".\n\n" + indented(u.decidingEvents())
+		for _, reason := range u.Verdict.Reasons {
+			text += "\nThis run proves less: " + md(reason) + ".\n"
 		}
-		return text + "\n" + indented(u.decidingEvents())
+		return text + "\nA scenario records the changes of the lock. Only `chaos explore` records its commands.\n"
 	}
 	return md(u.Broken()) + "\n\n" + indented(strings.Join(append(u.CauseLines(), ""), "\n")+sequence.Text(sequence.Of(u.h, u.found))) +
 		"\nA line with `=` is a call or an answer of the lock, and a line with `!` is an injected fault.\n\n" + md(u.Manifest.Search.Answer) + "\n"
@@ -222,11 +235,12 @@ func (u *upstream) nodes() string {
 }
 
 func (u *upstream) repeat() string {
-	text := indented(clean.Line(u.Repeat, maxWords))
+	_, arguments, _ := strings.Cut(u.Repeat, " ") // the path of the program is that of the sender
+	text := indented("chaos " + clean.Line(arguments, maxWords))
 	if strings.Contains(u.Repeat, " replay ") {
 		return text + "\nTo check a fix, add `--lock NAME@VERSION`, or `--lock` with the command of a patched host.\n"
 	}
-	return text + "\nTo attach this run, save it with " + mdCode(program.Name()+" report RUN -o failure.zip") + ".\n"
+	return text + "\nTo attach this run, save it with `chaos report RUN -o failure.zip`.\n"
 }
 
 // details adds the commands and the scripts, as far as the report has room.

@@ -105,15 +105,13 @@ func failOnNew(x *report.Comparison, old, now string) error {
 
 // sidesOf resolves latest in the arguments of compare. It then means a result of the same kind as the other one.
 func sidesOf(first, second string) (old, now string, err error) {
-	newest := results.Latest
-	if a, err := kinds.Gather(first); err == nil { // otherwise it is latest, or compare reports the error
-		newest = func(root string) (string, error) {
-			r, err := kinds.Newest(root, func(r *results.Result) bool { return r.Kind == a.Kind })
-			if r == nil || err != nil {
-				return results.Latest(root)
-			}
-			return r.Dir, nil
+	a, unknown := kinds.Gather(first) // after an error, it is latest, or compare reports the error
+	newest := func(root string) (string, error) {
+		r, err := kinds.Newest(root, func(r *results.Result) bool { return !isRepeat(r) && (unknown != nil || r.Kind == a.Kind) })
+		if r == nil || err != nil {
+			return results.Latest(root)
 		}
+		return r.Dir, nil
 	}
 	now, err = resolveLatest(second, newest)
 	if err != nil {

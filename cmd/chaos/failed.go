@@ -61,6 +61,9 @@ func (f runFlags) repeatParts(ctx context.Context, last *results.Result, out io.
 	return f.runNight(ctx, n, out)
 }
 
+// isRepeat reports whether repeatParts has made a result.
+func isRepeat(r *results.Result) bool { return r.Parts != nil && r.Subject == "" }
+
 const allAsExpected = "the latest results are all as expected"
 
 // again plans the repetition of one result. The error continues a sentence about the latest results.

@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/spf13/cobra"
+
 	"lockchaos/checker"
 	"lockchaos/cmd/chaos/internal/failure"
 	"lockchaos/internal/program"
@@ -48,8 +50,44 @@ func openFailures(paths []string) (dirs []string, end func(), err error) {
 	return dirs, end, nil
 }
 
+// withFailureFiles makes a command that runs nothing accept failure files.
+func withFailureFiles(cmd *cobra.Command) *cobra.Command {
+	run := cmd.RunE
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		dirs, end, err := openFailures(args)
+		if err != nil {
+			return err
+		}
+		defer end()
+		return run(cmd, dirs)
+	}
+	return cmd
+}
+
+// refusingFailureFiles makes a command refuse failure files. It would run their hosts without a question.
+func refusingFailureFiles(cmd *cobra.Command) *cobra.Command {
+	run := cmd.RunE
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		if err := refuseFailureFiles(args...); err != nil {
+			return err
+		}
+		return run(cmd, args)
+	}
+	return cmd
+}
+
+func refuseFailureFiles(paths ...string) error {
+	if i := slices.IndexFunc(paths, failure.Is); i >= 0 {
+		return usage(fmt.Errorf("%s is a failure file: repeat it with %s replay, or read it with %[2]s report", paths[i], program.Name()))
+	}
+	return nil
+}
+
 // saveFailure saves the run at path as one file, and lists its contents.
 func saveFailure(out io.Writer, path, file string, include []string) error {
+	if err := refuseFailureFiles(path); err != nil {
+		return err
+	}
 	dir, err := failedRun(path)
 	if err != nil {
 		return usage(err)

@@ -44,6 +44,9 @@ func TestFailureFileOfTheSimulation(t *testing.T) {
 		t.Errorf("left over: %q", left)
 	}
 	receiver.chaos("replay", "schedule.zip").expect(t, 0, "the same as in the saved run: foreign-release-in-release")
+	receiver.chaos("report", "schedule.zip", "--format", "json").expect(t, 0, `"exit_code": 1`)
+	receiver.chaos("check", "schedule.zip").expect(t, 1, "BROKEN with 1 deviation")
+	receiver.chaos("run", "run.zip").expect(t, 64, "run.zip is a failure file")
 	for _, file := range []string{"run.zip", "schedule.zip"} {
 		receiver.chaos("replay", file, "--lock", "single-bare-del").expect(t, 1, "STILL THERE on single-bare-del: foreign-release")
 		receiver.chaos("replay", file, "--lock", "single").expect(t, 0, "The bug is gone on single")
@@ -86,11 +89,24 @@ func TestFailureFileOfAnOwnHost(t *testing.T) {
 	}
 	receiver.chaos("report", "bug.zip", "--format", "markdown").expect(t, 0, "EVAL <script 2> 1 lock ", careless)
 	receiver.chaos("replay", "bug.zip").expect(t, 64, "python3 bad.py --password removed", "nothing ran")
+	z, err := zip.OpenReader(filepath.Join(receiver.dir, "bug.zip"))
+	if err == nil {
+		defer z.Close()
+		err = os.CopyFS(filepath.Join(receiver.dir, "bug"), z)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, folder := range []string{"bug", "bug/run"} {
+		receiver.chaos("replay", folder).expect(t, 64, "hostkit.py", "nothing ran")
+	}
 	receiver.chaos("replay", "bug.zip", "--yes").expect(t, 0, "the same as in the saved run: foreign-release-in-release")
 
 	const searched, otherCommand = "so chaos searched near it", `redis.call("EXISTS", KEYS[1]) `
 	receiver.chaos("replay", "bug.zip", "--lock", variant("other.py", careless, otherCommand)).expect(t, 1, searched, "STILL THERE")
 	receiver.chaos("replay", "bug.zip", "--lock", variant("fixed.py", careful, otherCommand)).expect(t, 0, searched, "The bug is gone")
+	const keeps = `return 1`
+	receiver.chaos("replay", "bug.zip", "--lock", variant("keeps.py", keeps, "")).expect(t, 2, "met orphan", "may hide the saved bug")
 }
 
 func TestReplayFindsTheFolderOfItsHost(t *testing.T) {

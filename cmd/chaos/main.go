@@ -246,9 +246,10 @@ func root() *cobra.Command {
 		cmd.AddCommand(commands...)
 	}
 	group("Choose a lock", versusCommand(), adviseCommand(), oddsCommand(), pausesCommand())
-	group("Test a lock", initCommand(), exploreCommand(), runCommand(), listCommand(), lintCommand(), withLatest(replayCommand()), withLatest(shrinkCommand()))
+	group("Test a lock", initCommand(), exploreCommand(), refusingFailureFiles(runCommand()), listCommand(), lintCommand(), withLatest(replayCommand()), refusingFailureFiles(withLatest(shrinkCommand())))
 	group("Test an application", appCommand(), watchCommand(), inventoryCommand())
-	group("Read results", withLatest(reportCommand()), compareCommand(), withLatest(checkCommand()), withLatest(mergeCommand()), serveCommand(), cleanCommand())
+	group("Read results", withLatest(reportCommand()), withFailureFiles(compareCommand()), withFailureFiles(withLatest(checkCommand())),
+		refusingFailureFiles(withLatest(mergeCommand())), serveCommand(), cleanCommand())
 	group("Set up machines", doctorCommand(), nodeCommand())
 	cmd.AddCommand(playCommand(), hostCommand())
 	return cmd

@@ -64,7 +64,7 @@ func (r *replay) failureFile(ctx context.Context, file string) (err error) {
 	defer r.file.Close()
 	err = r.path(ctx, r.file.Run)
 	if e, ok := errors.AsType[*exit](err); ok && r.ranStranger && e.code >= results.ExitUsage && ctx.Err() == nil {
-		e.err = fmt.Errorf("%w\nIf the host lacks a package: unzip the file, install the package in its folder host, and replay the file from there with --lock and the command above", e.err)
+		e.err = fmt.Errorf("%w\nIf the host lacks a package, unzip the file, install the package in its folder host, and replay the unzipped folder. The sender can add a missing file with --include", e.err)
 	}
 	return err
 }
@@ -82,7 +82,11 @@ func (r *replay) path(ctx context.Context, path string) error {
 	}
 	saved, err := open(path)
 	if err == nil && r.lock != "" {
+		world := saved.manifest.World
 		err = saved.replaceLock(r.lock)
+		if saved.manifest.World != world {
+			fmt.Fprintf(r.out, "%s does not run on %s, so it runs on real servers of this machine.\n", r.lock, world)
+		}
 	}
 	if err == nil {
 		err = r.far.check(saved.manifest.World)

@@ -7,9 +7,11 @@ import (
 	"io"
 	"maps"
 	"slices"
+	"strings"
 
 	"lockchaos/checker"
 	"lockchaos/cmd/chaos/internal/failure"
+	"lockchaos/internal/program"
 	"lockchaos/libraries"
 	"lockchaos/locks"
 	"lockchaos/results"
@@ -22,6 +24,16 @@ import (
 func (r *replay) stillThere(bug string) error {
 	fmt.Fprintf(r.out, "STILL THERE on %s: %s\n", r.lock, bug)
 	return &exit{code: results.ExitUnexpected}
+}
+
+func (r *replay) replaced(bug, other string) error {
+	fmt.Fprintf(r.out, "ANOTHER BUG on %s: %s is gone, but the same run now shows %s\n", r.lock, bug, other)
+	return &exit{code: results.ExitUnexpected}
+}
+
+// isNew reports whether a finding is a bug of the library that the saved verdict lacks. That may be nil.
+func isNew(f *checker.Finding, saved *checker.Verdict) bool {
+	return f != nil && f.LibraryFault() && (saved == nil || !repeats(saved, f))
 }
 
 func (r *replay) gone(bug, tried string) error {
@@ -50,6 +62,9 @@ func (s *savedRun) replaceLock(text string) error {
 		text = with
 	}
 	l, err := scenario.ParseLock(text)
+	if name, _, hasSettings := strings.Cut(text, ":"); err != nil && hasSettings && name == old.System {
+		return fmt.Errorf("--lock %s: these settings change the faults, too. Compare both with %s versus --locks %s,%[1]s", text, program.Name(), name)
+	}
 	if err != nil {
 		return err
 	}
@@ -104,6 +119,8 @@ func (r *replay) recheck(s *savedRun, do func(runner.Run, io.Writer) error) erro
 			return err
 		case repeats(v, bug):
 			return r.stillThere(bug.Kind())
+		case isNew(v.Failure(), saved):
+			return r.replaced(bug.Kind(), v.Failure().Kind())
 		case v.Disturbed != "":
 			doubt = v.Disturbed
 		case len(v.Reasons) > 0:
@@ -114,6 +131,9 @@ func (r *replay) recheck(s *savedRun, do func(runner.Run, io.Writer) error) erro
 	}
 	if needed > 0 {
 		return &exit{results.ExitInconclusive, errors.New("no verdict: " + doubt)}
+	}
+	if bug.LibraryFault() {
+		fmt.Fprintf(r.out, "A scenario tries only one timing. To try each command, run %s explore --lock %s\n", program.Name(), program.Quote(r.lock))
 	}
 	return r.gone(bug.Kind(), tried)
 }

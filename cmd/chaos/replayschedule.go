@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 
 	"lockchaos/explore"
 	"lockchaos/report"
@@ -45,9 +46,11 @@ func (r *replay) schedule(ctx context.Context, run *results.Saved) error {
 		return r.stillThere(was)
 	case r.lock != "" && now.Near == 0:
 		return r.stillThere(was + ", now under the name " + is)
+	case r.lock != "" && now.Bug != nil && isNew(now.Bug, run.Verdict):
+		return r.replaced(was, is)
 	case r.lock != "":
-		if now.Bug != nil {
-			fmt.Fprintln(r.out, "This is another cause than the saved one.")
+		if now.Others != nil {
+			fmt.Fprintf(r.out, "Other bugs show near the saved schedule: %s.\n", strings.Join(now.Others, ", "))
 		}
 		return r.gone(was, fmt.Sprintf("%d schedules with the saved calls and deviations, at each command", now.Near))
 	case was != is:

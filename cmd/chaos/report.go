@@ -147,6 +147,9 @@ func writeTrend(cmd *cobra.Command, args []string, file string) error {
 	if _, err := os.Stat(args[0]); err != nil {
 		return usage(err)
 	}
+	if err := refuseFailureFiles(args[0]); err != nil {
+		return err
+	}
 	return save(cmd.OutOrStdout(), file, func(w io.Writer) error { return serve.Trend(w, args[0]) })
 }
 

@@ -67,6 +67,7 @@ func Gather(paths ...string) (*results.Result, error) {
 		return nil, fmt.Errorf("%s has no runs (no %s), and no other result", paths[0], results.ManifestFile)
 	}
 	scenarios := &results.Result{Kind: results.KindRun, Complete: true, Page: page.File, RunDirs: runs}
+	addRuns(scenarios, resultOfRuns(runs))
 	all := &results.Result{Kind: results.KindRun, Complete: true, Page: page.File}
 	for _, r := range found {
 		if r.Kind != results.KindRun || r.Parts != nil {
@@ -84,6 +85,23 @@ func Gather(paths ...string) (*results.Result, error) {
 	}
 	all.Join()
 	return all, nil
+}
+
+// resultOfRuns describes runs that lie in no result. The reader of the runs reports one that is damaged.
+func resultOfRuns(dirs []string) *results.Result {
+	r := &results.Result{Complete: true}
+	for _, dir := range dirs {
+		run, err := results.OpenRun(dir)
+		if err != nil {
+			r.EndsWith(results.ExitInconclusive)
+			continue
+		}
+		c := checkOfRun(run.Assessment)
+		c.Run = dir
+		r.Checks = append(r.Checks, c)
+		r.EndsWith(run.ExitCode())
+	}
+	return r
 }
 
 func addRuns(to, r *results.Result) {

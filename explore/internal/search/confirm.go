@@ -64,9 +64,6 @@ func (s Search) run(ctx context.Context, job Job) (*Outcome, error) {
 	if err == nil && job.inherited != nil {
 		o.keep(func(c cause.Cause) bool { return !slices.Contains(job.inherited, c.Stem()) })
 	}
-	if err == nil && s.finding != "" {
-		o.keep(func(c cause.Cause) bool { return c.Finding == s.finding })
-	}
 	return o, err
 }
 

@@ -10,10 +10,9 @@ import (
 	"lockchaos/locks"
 )
 
-// Near searches around a schedule that once showed a finding: it tries the same calls with the same kinds of
-// deviation, at every command. It ignores findings of other kinds.
-func (plan Search) Near(ctx context.Context, saved stepping.Schedule, finding string) (*Report, error) {
-	plan.root, plan.finding = &stepping.Schedule{Situation: saved.Situation, Calls: saved.Calls}, finding
+// Near searches around a saved schedule: it tries the same calls with the same kinds of deviation, at every command.
+func (plan Search) Near(ctx context.Context, saved stepping.Schedule) (*Report, error) {
+	plan.root = &stepping.Schedule{Situation: saved.Situation, Calls: saved.Calls}
 	plan.Depth, plan.KeepGoing = max(saved.Depth(), 1), true
 	plan.Allow = func(d stepping.Deviation) bool {
 		return d.Cost() == 0 || slices.ContainsFunc(saved.Deviations, func(was stepping.Deviation) bool { return was.Kind == d.Kind })

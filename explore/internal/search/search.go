@@ -39,8 +39,7 @@ type Search struct {
 	// generated callers is CallersDepth.
 	Progress func(depth int, l results.Level)
 
-	root    *stepping.Schedule // replaces the situations, see Near
-	finding string             // the only kind that counts, if set
+	root *stepping.Schedule // replaces the situations, see Near
 
 	keep int // replaces maxKept in tests
 }

@@ -18,6 +18,7 @@ type host struct {
 	command []string // for root
 	files   []string
 	folders []string // that its command names; they are searched for imports
+	named   []string // words of its files that may be files of data
 	notes   []string
 }
 
@@ -53,7 +54,14 @@ func findHost(l lock, folder string, include []string) (*host, error) {
 		}
 	}
 	h.moveCommand()
-	h.notes = append(h.notes, "The receiver needs "+h.command[0]+" and the packages that the host imports. --include PATH packs further files.")
+	slices.Sort(h.named)
+	for _, file := range slices.Compact(h.named) {
+		if below(h.root, file) && h.wants(file) {
+			h.notes = append(h.notes, h.relative(file)+" is not packed, although the host names it. If the host needs it, add it with --include.")
+		}
+	}
+	h.notes = append(h.notes, "The receiver needs "+h.command[0]+" and the packages that the host imports.",
+		"chaos knows a password only by its name, so read the files of the host before you publish them.")
 	return h, nil
 }
 
@@ -125,10 +133,15 @@ func isPrivate(file string) bool {
 
 func (h *host) addAll(files []string) {
 	for _, file := range files {
-		if !slices.Contains(h.files, file) && isFile(file) && !h.isInstalled(file) && !isPrivate(file) {
+		if h.wants(file) {
 			h.files = append(h.files, file)
 		}
 	}
+}
+
+// wants reports whether a file may be packed, and is not yet.
+func (h *host) wants(file string) bool {
+	return !slices.Contains(h.files, file) && isFile(file) && !h.isInstalled(file) && !isPrivate(file)
 }
 
 // checkFound returns an error if a script or a program of the command is gone.

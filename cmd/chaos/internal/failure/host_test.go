@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"lockchaos/examples/hosts"
 )
 
 func project(t *testing.T, files map[string]string) string {
@@ -43,7 +45,8 @@ func TestFindHost(t *testing.T) {
 		"js/package.json":      "",
 		"lib/index.js":         "",
 		"php/host.php":         "require __DIR__ . '/kit.php';",
-		"php/kit.php":          "",
+		"php/kit.php":          "read('conf.json');",
+		"php/conf.json":        "",
 		"build/a/Lock.class":   "",
 		"build/notes.txt":      "",
 		"jars/x.jar":           "",
@@ -75,6 +78,10 @@ func TestFindHost(t *testing.T) {
 			t.Errorf("%s: got %q with %q", c.command, moved, files)
 		}
 	}
+	h, err := findHost(lock{Command: []string{"php", "php/host.php"}}, dir, nil)
+	if err != nil || !strings.Contains(h.notes[0], "php/conf.json is not packed") {
+		t.Errorf("a file of data: %v, %v", h, err)
+	}
 	if _, err := findHost(lock{Command: []string{"python3", "gone.py"}}, dir, nil); err == nil || !strings.Contains(err.Error(), "gone.py is missing") {
 		t.Errorf("a missing script: %v", err)
 	}
@@ -105,18 +112,43 @@ func TestScrub(t *testing.T) {
 		}
 	}
 	for text, want := range map[string]string{
-		`Redis(password="x1")`:                   `Redis(password="removed")`,
-		`getenv("DB_PASSWORD", "x1")`:            `getenv("DB_PASSWORD", "removed")`,
-		`open("/home/someone/other/x")`:          `open("~/other/x")`,
-		`"redis://:x1@db"`:                       `"redis://:removed@db"`,
-		"#!/usr/bin/env python3":                 "",
-		`f"redis://:{password}@{host}"`:          "",
-		`password=init.get("password", "")`:      "",
-		`x ? init.password : "none"`:             "",
-		`for key in ["password", "nodes"]: pass`: "",
+		`Redis(password="x1")`:                                `Redis(password="removed")`,
+		`getenv("DB_PASSWORD", "x1")`:                         `getenv("DB_PASSWORD", "removed")`,
+		`open("/home/someone/other/x")`:                       `open("~/other/x")`,
+		`"redis://:x1@db"`:                                    `"redis://:removed@db"`,
+		`db_password: str = "x1"`:                             `db_password: str = "removed"`,
+		`REDIS_PASS = 'x1'`:                                   `REDIS_PASS = 'removed'`,
+		`AUTH = ("default", "x1")`:                            `AUTH = ("removed", "removed")`,
+		`{"redisPass": "x 1", 'secret' => 'x2'}`:              `{"redisPass": "removed", 'secret' => 'removed'}`,
+		`bypass = "yes"; if password == "": ask("AUTH", "x")`: "",
+		"#!/usr/bin/env python3":                              "",
+		`f"redis://:{password}@{host}"`:                       "",
+		`password=init.get("password", "")`:                   "",
+		`x ? init.password : "none"`:                          "",
+		`for key in ["password", "nodes"]: pass`:              "",
 	} {
 		if got := s.source(text); got != want && (want != "" || got != text) {
 			t.Errorf("source %q: got %q", text, got)
+		}
+	}
+	const settings = "redis:\n  db_password: x1\n  port: 1\nrequirepass x2\npassword=${FROM_ENV}\n"
+	if got := s.hostFile("a.conf", settings); got != strings.NewReplacer("x1", removed, "x2", removed).Replace(settings) {
+		t.Error(got)
+	}
+}
+
+// Our kits name passwords, but have none.
+func TestScrubKeepsTheKits(t *testing.T) {
+	s := newScrubber(lock{}, &host{root: "/project"}, "", nil)
+	for _, kit := range hosts.Kits() {
+		files, err := kit.Contents()
+		if err != nil {
+			t.Fatal(err)
+		}
+		for name, text := range files {
+			if s.hostFile(name, string(text)) != string(text) {
+				t.Errorf("%s was changed", name)
+			}
 		}
 	}
 }

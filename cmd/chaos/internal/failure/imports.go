@@ -67,6 +67,7 @@ func (h *host) mentioned(text, dir string, words *regexp.Regexp) (found []string
 				found = append(found, filepath.Join(dir, name+extension))
 			}
 		}
+		h.named = append(h.named, filepath.Join(dir, name), h.absolute(name))
 	}
 	return found
 }

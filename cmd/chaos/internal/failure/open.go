@@ -1,8 +1,6 @@
 package failure
 
 import (
-	"archive/zip"
-	"bytes"
 	"errors"
 	"fmt"
 	"io"
@@ -12,14 +10,16 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"unicode"
 
-	"lockchaos/internal/input"
 	"lockchaos/results"
 )
 
-// Is reports whether a file is meant as a failure file, by its name or by its first bytes.
+// Is reports whether a path is meant as a failure file, by its name or by its first bytes. One that was
+// unzipped counts, too.
 func Is(file string) bool {
+	if unzippedAt(file) != "" {
+		return true
+	}
 	if info, err := os.Stat(file); err != nil || !info.Mode().IsRegular() {
 		return false
 	}
@@ -49,19 +49,27 @@ func (o *Opened) Close() { _ = os.RemoveAll(o.temporary) } // the system cleans 
 
 // Open unpacks a failure file, and runs nothing. repeat replaces the command that the file suggests.
 func Open(file, repeat string) (*Opened, error) {
+	open := openZipped
+	if unzippedAt(file) != "" {
+		open = openUnzipped
+	}
+	o, err := open(file, repeat)
+	if p, ok := errors.AsType[*fs.PathError](err); err == nil || ok && p.Path == file {
+		return o, err
+	}
+	return nil, fmt.Errorf("%s: %w", file, err)
+}
+
+func openZipped(file, repeat string) (*Opened, error) {
 	packed, err := maxPacked.ReadRegular(file)
 	if err != nil {
 		return nil, err
 	}
 	files, err := unzip(packed)
 	if err != nil {
-		return nil, fmt.Errorf("%s: %w", file, err)
+		return nil, err
 	}
-	o, err := lay(files, repeat)
-	if err != nil {
-		return nil, fmt.Errorf("%s: %w", file, err)
-	}
-	return o, nil
+	return lay(files, repeat)
 }
 
 // content is a file in memory.
@@ -69,76 +77,6 @@ type content struct {
 	data       []byte
 	executable bool
 	remark     string
-}
-
-// unzip reads a whole failure file, so that nothing is written if a part of it is wrong.
-func unzip(packed []byte) (map[string]content, error) {
-	z, err := zip.NewReader(bytes.NewReader(packed), int64(len(packed)))
-	if err != nil && !errors.Is(err, zip.ErrInsecurePath) { // checkEntry names such a path
-		return nil, fmt.Errorf("no failure file, or only a part of one: %w", err)
-	}
-	if len(z.File) > maxFiles {
-		return nil, fmt.Errorf("it has %d files, expected at most %d", len(z.File), maxFiles)
-	}
-	files, room := map[string]content{}, maxUnpacked
-	for _, f := range z.File {
-		if f.Mode().IsDir() {
-			continue
-		}
-		if err := checkEntry(f, files); err != nil {
-			return nil, fmt.Errorf("%q: %w", f.Name, err)
-		}
-		if f.UncompressedSize64 > uint64(room) { // package zip refuses an entry that is larger than it says
-			return nil, fmt.Errorf("unpacked, %w", input.TooLarge(maxUnpacked))
-		}
-		data, err := readEntry(f)
-		if err != nil {
-			return nil, fmt.Errorf("%q: %w", f.Name, err)
-		}
-		files[f.Name], room = content{data: data, executable: f.Mode()&0o100 != 0}, room-input.Limit(len(data))
-	}
-	return files, checkIndex(files)
-}
-
-func checkEntry(f *zip.File, earlier map[string]content) error {
-	_, twice := earlier[f.Name]
-	switch invisible := func(r rune) bool { return !unicode.IsPrint(r) }; {
-	case !fs.ValidPath(f.Name) || strings.Contains(f.Name, `\`):
-		return errors.New("the name leads out of its folder")
-	case strings.ContainsFunc(f.Name, invisible):
-		return errors.New("the name has invisible characters")
-	case !f.Mode().IsRegular():
-		return input.ErrIrregular
-	case twice:
-		return errors.New("two files have this name")
-	}
-	return nil
-}
-
-func readEntry(f *zip.File) ([]byte, error) {
-	r, err := f.Open()
-	if err != nil {
-		return nil, err
-	}
-	defer r.Close()
-	return input.Limit(f.UncompressedSize64).Read(r)
-}
-
-func checkIndex(files map[string]content) error {
-	f, ok := files[indexFile]
-	if !ok {
-		return fmt.Errorf("no failure file: it has no %s", indexFile)
-	}
-	var x index
-	switch err := input.JSON(f.data, &x); {
-	case err != nil:
-		return fmt.Errorf("%s: %w", indexFile, err)
-	case x.Format != format:
-		return fmt.Errorf("%s: format %q, expected %q", indexFile, x.Format, format)
-	case x.Version < 1 || x.Version > version:
-		return fmt.Errorf("%s: version %d, this program reads up to %d", indexFile, x.Version, version)
-	}
-	return nil
 }
 
 // lay writes the run and the host into a new temporary folder, and checks the run.
@@ -197,6 +135,9 @@ func (o *Opened) adopt(repeat string) error {
 	run, err := results.OpenRun(o.Run)
 	if err != nil {
 		return err
+	}
+	if _, err := run.History(); err != nil {
+		return fmt.Errorf("the evidence is damaged: %w", err)
 	}
 	m := run.Manifest
 	if !filepath.IsLocal(m.Path()) || strings.Count(m.Path(), "/") != 2 {

@@ -41,6 +41,7 @@ func zipOf(t testing.TB, members ...member) []byte {
 var (
 	goodIndex    = member{name: indexFile, text: `{"format":"lockchaos-failure","version":1}`}
 	goodManifest = member{name: "run/manifest.json", text: `{"version":1,"scenario":"a/b","guard":"none","trial":1,"repeat":"rm -r ~","folder":".."}`}
+	goodHistory  = member{name: "run/history.jsonl", text: `{"format":"lockchaos-history","version":2,"scenario":"a/b","world":"sim","system":"single","ttl":1000000,"quorum":1,"workload":"counter","guard":"none","discipline":"trusting"}` + "\n"}
 	goodVerdict  = member{name: "run/verdict.json", text: `{"scenario":"a/b","guard":"none","trial":1,"repeat":"rm -r ~","verdict":{"outcome":"violated"}}`}
 )
 
@@ -63,7 +64,9 @@ func openZip(t *testing.T, packed []byte) (o *Opened, left []string, err error) 
 }
 
 func TestOpenRefuses(t *testing.T) {
-	with := func(m ...member) []byte { return zipOf(t, append(m, goodIndex, goodManifest, goodVerdict)...) }
+	with := func(m ...member) []byte {
+		return zipOf(t, append(m, goodIndex, goodManifest, goodVerdict, goodHistory)...)
+	}
 	many := make([]member, maxFiles)
 	for says, packed := range map[string][]byte{
 		`"../x": the name leads out`:         with(member{name: "../x"}),
@@ -79,7 +82,8 @@ func TestOpenRefuses(t *testing.T) {
 		"it has no failure.json":             zipOf(t, goodManifest),
 		"version 2, this program reads":      zipOf(t, member{name: indexFile, text: `{"format":"lockchaos-failure","version":2}`}),
 		"run/manifest.json":                  zipOf(t, goodIndex, member{name: "host/x"}),
-		"name no run":                        zipOf(t, goodIndex, goodVerdict, member{name: goodManifest.name, text: `{"version":1,"scenario":"a","guard":"../../.."}`}),
+		"the evidence is damaged":            zipOf(t, goodIndex, goodManifest, goodVerdict),
+		"name no run":                        zipOf(t, goodIndex, goodVerdict, goodHistory, member{name: goodManifest.name, text: `{"version":1,"scenario":"a","guard":"../../.."}`}),
 	} {
 		_, left, err := openZip(t, packed)
 		if err == nil || !strings.Contains(err.Error(), says) || left != nil {
@@ -89,7 +93,7 @@ func TestOpenRefuses(t *testing.T) {
 }
 
 func TestOpenTakesOnlyData(t *testing.T) {
-	o, left, err := openZip(t, zipOf(t, goodIndex, goodManifest, goodVerdict, member{name: "run/report.html", text: "<script>"}, member{name: "host/a/b.py"}))
+	o, left, err := openZip(t, zipOf(t, goodIndex, goodManifest, goodVerdict, goodHistory, member{name: "run/report.html", text: "<script>"}, member{name: "host/a/b.py"}))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -100,6 +104,20 @@ func TestOpenTakesOnlyData(t *testing.T) {
 	}
 	if len(o.HostFiles) != 1 || o.HostFiles[0].Name != "a/b.py" {
 		t.Error(o.HostFiles)
+	}
+}
+
+func TestOpenAFileThatWasZippedAgain(t *testing.T) {
+	for _, separator := range []string{"/", `\`} {
+		members := []member{goodIndex, goodManifest, goodVerdict, goodHistory}
+		for i := range members {
+			members[i].name = strings.ReplaceAll("bug/"+members[i].name, "/", separator)
+		}
+		o, _, err := openZip(t, zipOf(t, append(members, member{name: "__MACOSX/bug/._failure.json"})...))
+		if err != nil {
+			t.Fatal(err)
+		}
+		o.Close()
 	}
 }
 

@@ -111,7 +111,7 @@ func addHost(files map[string]content, h *host, s *scrubber, ran time.Time) erro
 			remarks = append(remarks, "CHANGED since the run")
 		}
 		if isText(data) {
-			clean := s.source(string(data))
+			clean := s.hostFile(file, string(data))
 			if clean != string(data) {
 				remarks = append(remarks, "a password or a path is replaced")
 			}

@@ -19,12 +19,20 @@ const removed = "removed"
 var (
 	// secretName matches flags, settings and variables. A bare token or key belongs to a lock.
 	secretName = regexp.MustCompile(`(?i:pass(word|wd)?|secret|credentials?|auth|(api|auth|access|private|secret)[-_]?(key|token))$|[A-Z]_(TOKEN|KEY)$`)
-	// secretsInText have the secret as their second group. A placeholder such as {password} is none.
-	secretsInText = []*regexp.Regexp{
-		regexp.MustCompile(`(://[^/@:\s"']*:)([^/@\s"'{$%][^/\s"']*)(@)`),
-		regexp.MustCompile(`((?i:password|passwd|secret|api_?key)["']?(?::| ?=) ?["'])([^"'{$%\s]+)(["'])`),
-		regexp.MustCompile(`((?:PASSWORD|SECRET)["'], ?["'])([^"'{$%\s]+)(["'])`),
-	}
+	// login matches an address with a password, its second group. A placeholder such as {password} is none.
+	login = regexp.MustCompile(`(://[^/@:\s"']*:)([^/@\s"'{$%][^/\s"']*)(@)`)
+	// inSource matches a secret name that gets a text, or a pair of texts, which is the second group.
+	inSource = regexp.MustCompile(`(` + secretWord + `["'\]]{0,2}(?:(?:: ?[\w|\[\] ]+?)? ?:?=>? ?|: ?)|(?:PASS|PASSWORD|SECRET)["'], ?)` +
+		`(` + literal + `|\(` + literal + `, ?` + literal + `\))`)
+	anyLiteral = regexp.MustCompile(literal)
+	// inSettings matches a line of a file of settings, whose values need no quotes.
+	inSettings = regexp.MustCompile(`(?m)^([\w \t.-]*` + secretWord + `[ \t]*[:= \t][ \t]*)([^\s"'{$%:=][^\r\n]*)`)
+)
+
+const (
+	// secretWord ends a name in a text. A short word must begin a part of that name, unlike in bypass.
+	secretWord = `(?:(?i:password|passwd|secret|api_?key|requirepass|masterauth)|(?:\b|_)(?i:pass|pwd|auth)|[a-z](?:Pass|Pwd|Auth))`
+	literal    = `["'][^"'{$%\n]+["']`
 )
 
 // scrubber removes the secrets and the paths of this machine from the files of a failure.
@@ -89,7 +97,7 @@ func withoutSecrets(words []string) (public, secrets []string) {
 	for i, word := range words {
 		name, value, assigns := strings.Cut(word, "=")
 		followsFlag := i > 0 && strings.HasPrefix(words[i-1], "-") && secretName.MatchString(words[i-1])
-		switch address := secretsInText[0].FindStringSubmatch(word); {
+		switch address := login.FindStringSubmatch(word); {
 		case followsFlag && !strings.HasPrefix(word, "-"):
 			public[i], secrets = removed, append(secrets, word)
 		case assigns && secretName.MatchString(name):
@@ -106,6 +114,14 @@ func isDistinct(secret string) bool {
 	const shortest, longestWord = 6, 15
 	isMixed := strings.ContainsFunc(secret, unicode.IsLetter) && strings.ContainsFunc(secret, func(r rune) bool { return !unicode.IsLetter(r) })
 	return !filepath.IsAbs(secret) && (len(secret) > longestWord || len(secret) >= shortest && isMixed)
+}
+
+// hostFile cleans a text file of the host.
+func (s *scrubber) hostFile(name, text string) string {
+	if !isSource(name) && !strings.HasPrefix(text, "#!") {
+		text = inSettings.ReplaceAllString(text, "${1}"+removed)
+	}
+	return s.source(text)
 }
 
 // source cleans a text that must still work, so it keeps the paths that other machines have, too.
@@ -135,9 +151,11 @@ func (s *scrubber) evidence(text string) string {
 // clean removes the secrets from a text. outside returns the new form of a path that is not below the root.
 func (s *scrubber) clean(text string, outside func(string) string) string {
 	text = s.known.Replace(text)
-	for _, secret := range secretsInText {
-		text = secret.ReplaceAllString(text, "${1}"+removed+"${3}")
-	}
+	text = login.ReplaceAllString(text, "${1}"+removed+"${3}")
+	text = inSource.ReplaceAllStringFunc(text, func(match string) string {
+		parts := inSource.FindStringSubmatch(match)
+		return parts[1] + anyLiteral.ReplaceAllStringFunc(parts[2], func(was string) string { return was[:1] + removed + was[:1] })
+	})
 	return s.paths.ReplaceAllStringFunc(text, func(match string) string {
 		parts := s.paths.FindStringSubmatch(match)
 		if s.root != "/" && below(s.root, parts[2]) {
