@@ -9,7 +9,7 @@ affected:
 database_specific:
   evidence: replay
   causes: [false-lease-in-hold-after-late-renewal, double-grant-after-late-renewal]
-  also: [semaphore]
+  also: [semaphore, redlock]
   form: mutex
   search: true
   finding: false-lease

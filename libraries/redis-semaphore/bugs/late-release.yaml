@@ -1,0 +1,15 @@
+id: x_lockchaos-redis-semaphore-late-release
+modified: 2026-12-26T00:00:00Z
+summary: a late clean-up removes the lock of the next try
+details: >-
+  All tries of an acquire have one identifier, and each failed try deletes it from the nodes.
+affected:
+  - package: {ecosystem: npm, name: redis-semaphore}
+    versions: [5.8.0]
+database_specific:
+  evidence: replay
+  causes: [double-grant-stale-message]
+  form: redlock
+  search: true
+  finding: double-grant
+  change: Give each try its own identifier.

@@ -1,0 +1,16 @@
+id: x_lockchaos-redis-semaphore-slowest-node
+modified: 2026-12-26T00:00:00Z
+summary: one silent node holds up a Redlock
+details: >-
+  An acquire waits for the answers of all nodes. Meanwhile its lease runs, and its renewals have not begun.
+affected:
+  - package: {ecosystem: npm, name: redis-semaphore}
+    versions: [5.8.0]
+database_specific:
+  evidence: replay
+  causes: [false-lease-in-hold-after-late-acquire, sleeping-waiter-after-repeated-acquire]
+  form: redlock
+  search: true
+  finding: false-lease
+  workaround: Give ioredis a `commandTimeout` far below `lockTimeout`.
+  change: Return as soon as a majority has answered, and count the lease from the request.
