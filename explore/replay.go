@@ -61,6 +61,7 @@ func replay(ctx context.Context, run *results.Saved, o Options, maySearch bool) 
 		return nil, &process.SettingError{Err: err}
 	}
 	plan := search.Search{Subject: subject, Jobs: o.jobs(subject)}
+	plan.MayStretch = subject.World != scenario.Simulation && len(subject.Options) == 0 // a timeout among the options would not grow with the lease
 	_, end, err := o.open(ctx, &plan)
 	if err != nil {
 		return nil, err
@@ -87,7 +88,6 @@ func replay(ctx context.Context, run *results.Saved, o Options, maySearch bool) 
 	if o.Progress != nil {
 		plan.Progress = (&progress{Options: o, began: time.Now()}).show
 	}
-	plan.MayStretch = subject.World != scenario.Simulation
 	near, err := plan.Near(ctx, job.Schedule)
 	if err != nil {
 		return nil, blameHost(err)

@@ -172,7 +172,8 @@ func (s *savedRun) compareVerdicts(out io.Writer, now *checker.Verdict, why stri
 		fmt.Fprintf(out, "the saved run was %s\n", saved.Outcome)
 		return &exit{code: results.ExitUnexpected}
 	}
-	if bugs := saved.LibraryFaults(); len(bugs) > 0 && len(now.LibraryFaults()) == 0 {
+	bugs, sameRules := saved.LibraryFaults(), !results.IsVersion1(s.dir)
+	if sameRules && len(bugs) > 0 && len(now.LibraryFaults()) == 0 {
 		fmt.Fprintf(out, "the saved run showed a bug of the library (%s), this one shows none\n", bugs[0].Kind())
 		return &exit{code: results.ExitUnexpected}
 	}
