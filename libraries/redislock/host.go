@@ -17,14 +17,14 @@ func main() {
 	Serve(map[string]any{"wait": true, "poll_ms": pause.Milliseconds(), "ttl": true}, open)
 }
 
-// retry is a RetryStrategy that knows when the last try began.
+// retry is a RetryStrategy that knows a time before the last try.
 type retry struct{ try, end time.Time }
 
 func (r *retry) NextBackoff() time.Duration {
 	if time.Now().Add(pause).After(r.end) {
 		return 0
 	}
-	r.try = time.Now().Add(pause)
+	r.try = time.Now() // after a slow try, the library may skip the pause
 	return pause
 }
 
