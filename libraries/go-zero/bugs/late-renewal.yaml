@@ -9,6 +9,7 @@ affected:
     versions: [1.10.3]
 database_specific:
   evidence: replay
+  causes: [silent-reacquire]
   scenario: single/late-extend
   search: true
   finding: silent-reacquire

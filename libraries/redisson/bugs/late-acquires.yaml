@@ -11,7 +11,7 @@ affected:
 database_specific:
   evidence: replay
   causes: [orphan-in-release-after-late-acquire, orphan-in-release-after-failed-acquire, orphan-in-acquire-after-delay, sleeping-waiter-after-late-acquire]
-  also: [read-write]
+  also: [lease, read-write, spin]
   search: true
   form: watchdog
   scenario: ./late-acquires.scenario.yaml

@@ -9,7 +9,7 @@ affected:
 database_specific:
   evidence: replay
   causes: [double-grant-stale-message, false-lease-in-hold-after-failed-release, double-grant-after-failed-release]
-  also: [fair, read-write]
+  also: [lease, fair, read-write, fenced, spin, multi]
   form: watchdog
   search: true
   finding: double-grant

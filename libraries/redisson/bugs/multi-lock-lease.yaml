@@ -8,7 +8,7 @@ affected:
     versions: [4.8.0]
 database_specific:
   evidence: replay
-  causes: [long-lease, foreign-extend-in-acquire, foreign-release-in-acquire]
+  causes: [long-lease, foreign-extend-in-acquire, foreign-extend-in-reenter, foreign-release-in-acquire, wedge-after-death, lockout-after-death, sleeping-waiter-after-death, sleeping-waiter-after-repeated-acquire]
   form: multi
   search: true
   finding: long-lease

@@ -9,6 +9,7 @@ affected:
     versions: [1.0.80]
 database_specific:
   evidence: replay
+  causes: [false-lease-in-hold-after-late-renewal]
   scenario: ./late-loss.scenario.yaml
   search: true
   finding: false-lease

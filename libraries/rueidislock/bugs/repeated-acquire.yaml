@@ -13,6 +13,7 @@ references:
   - {type: INTRODUCED, url: "https://github.com/redis/rueidis/commit/8294951"}
 database_specific:
   evidence: replay
+  causes: [orphan-in-acquire-after-retry]
   passes: [rueidislock@1.0.69]
   scenario: ./repeated-acquire.scenario.yaml
   search: true

@@ -8,7 +8,7 @@ affected:
     versions: [1.0.80, 1.0.70]
 database_specific:
   evidence: replay
-  causes: [sleeping-waiter-after-late-acquire]
+  causes: [sleeping-waiter-after-late-acquire, sleeping-waiter-after-failed-acquire]
   search: true
   scenario: ./slow-waiter.scenario.yaml
   finding: sleeping-waiter

@@ -1,6 +1,6 @@
 id: x_lockchaos-spring-integration-dead-holder
 modified: 2026-12-26T00:00:00Z
-summary: a waiter sleeps after its holder has died
+summary: a waiter sleeps if a lock ends without a release
 details: >-
   With `PUB_SUB_LOCK`, only an unlock wakes a waiter. After an expiry, it sleeps to the end of its wait.
 affected:
@@ -8,7 +8,7 @@ affected:
     versions: [7.2.0]
 database_specific:
   evidence: replay
-  causes: [sleeping-waiter-after-death]
+  causes: [sleeping-waiter, sleeping-waiter-after-death, sleeping-waiter-after-cancel, sleeping-waiter-after-failed-release, sleeping-waiter-after-late-extend, sleeping-waiter-after-late-release, sleeping-waiter-after-overrun, sleeping-waiter-after-restart]
   form: pub-sub
   search: true
   finding: sleeping-waiter

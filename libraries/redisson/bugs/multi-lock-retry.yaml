@@ -1,0 +1,15 @@
+id: x_lockchaos-redisson-multi-lock-retry
+modified: 2026-12-26T00:00:00Z
+summary: a multi lock counts its own retry as a re-entry
+details: >-
+  A waiter tries again after an error. If the failed command also runs, the unlock leaves the key.
+affected:
+  - package: {ecosystem: Maven, name: "org.redisson:redisson"}
+    versions: [4.8.0]
+database_specific:
+  evidence: replay
+  causes: [orphan-in-release-after-repeated-acquire, orphan-in-release-after-error, orphan-in-release-after-failed-acquire]
+  form: multi
+  search: true
+  finding: orphan
+  change: Give each acquire an id, and let the script ignore an id that it has seen.
