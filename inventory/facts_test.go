@@ -75,11 +75,13 @@ func shop() fstest.MapFS {
 
 func TestVersionsAndBugs(t *testing.T) {
 	v := search(t, shop())
-	known := func(ecosystem, name, version string) string {
-		all := slices.DeleteFunc(bugs.Of(ecosystem, name), func(b *bugs.Bug) bool { return b.In(ecosystem, name, version) < bugs.Inferred })
+	known := func(ecosystem, name, version string, form ...string) string {
+		all := slices.DeleteFunc(bugs.Of(ecosystem, name), func(b *bugs.Bug) bool {
+			return b.In(ecosystem, name, version) < bugs.Inferred || form != nil && !b.InForm(form[0])
+		})
 		return count(len(all), "known bug")
 	}
-	redisson, redisPy := known("Maven", "org.redisson:redisson", "3.43.0"), known("PyPI", "redis", "2.10.6")
+	redisson, redisPy := known("Maven", "org.redisson:redisson", "3.43.0", "lease"), known("PyPI", "redis", "2.10.6")
 	var got []string
 	for _, l := range v.Locks {
 		got = append(got, l.File+": "+strings.Join(l.facts(), "; "))
@@ -91,7 +93,7 @@ func TestVersionsAndBugs(t *testing.T) {
 		"jobs/jobs.py: unresolved: unreadable; 1s; bugs unknown",
 		"lib/guard.py: 2.10.6; 5s; " + redisPy,
 		"odd/odd.js: range: =HYPERLINK(1)|<b>x</b>; 1s; bugs unknown",
-		"pay/Pay.java: 3.43.0; 5s; " + redisson + " in other forms",
+		"pay/Pay.java: 3.43.0; 5s; " + redisson,
 		"shop/stock.rb: 2.0.6; 2s; not in the record",
 		"tool/without_files.go: version not found; 1m; bugs unknown",
 		"web/fork.js: 1.4.0; 1s; " + known("npm", "@sesamecare-oss/redlock", "1.4.0"),
