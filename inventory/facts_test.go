@@ -12,6 +12,7 @@ import (
 	"testing/fstest"
 
 	"lockchaos/inventory/internal/bugs"
+	"lockchaos/inventory/internal/manifests"
 	catalogue "lockchaos/libraries"
 )
 
@@ -130,6 +131,13 @@ func TestVersionsAndBugs(t *testing.T) {
 	var log sarifLog
 	if err := json.Unmarshal(sarif.Bytes(), &log); err != nil || len(log.Runs[0].Properties.Locks) != len(v.Locks) {
 		t.Errorf("%v: %s", err, &sarif)
+	}
+}
+
+func TestBugsOfOtherForms(t *testing.T) {
+	r := newRelease("Redisson", "semaphore", "Maven", "org.redisson:redisson", manifests.Version{Text: "3.43.0", Precision: manifests.Exact})
+	if got := r.bugCount(); !strings.HasSuffix(got, " known bugs in other forms") {
+		t.Error(got)
 	}
 }
 
