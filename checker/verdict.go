@@ -248,8 +248,8 @@ func (v *Verdict) top(contained bool) int {
 	return -1
 }
 
-// Failure returns the finding to report to somebody else: the first bug of the library, or else the cause
-// of the main finding. It returns nil if there is none.
+// Failure returns the finding that a bug report is about, or nil. This is the first bug of the library. Without
+// such a bug, it is the main finding, or the finding that caused the main one.
 func (v *Verdict) Failure() *Finding {
 	i := slices.IndexFunc(v.Findings, Finding.LibraryFault)
 	if i < 0 {

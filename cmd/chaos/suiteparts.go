@@ -16,8 +16,8 @@ import (
 	"lockchaos/scenario"
 )
 
-// This file turns the searches and comparisons of a suite into calls of explore and versus. These commands check
-// the values, so a key means the same as its flag.
+// This file turns the searches and comparisons of a suite into calls of explore and versus. Each key becomes the
+// flag of the same name, and the command checks its value.
 
 // part is a planned part of a suite. at is the path of its entry in the file, such as searches[0].
 type part struct {

@@ -28,8 +28,8 @@ type reader struct {
 	read func(text []byte) (*results.Result, error)
 }
 
-// readers are in the order in which a folder of an earlier release is tried: a search also has a summary, and a
-// run may have a report in JSON.
+// readers has one entry for each kind. A folder without result.json gets the first kind whose file it has. The
+// order matters, because a search also has the summary of a run, and a run may have a file named like that of app.
 var readers = []reader{
 	{results.KindExplore, results.SearchFile, described[explore.Result]},
 	{results.KindVersus, versus.File, described[versus.Comparison]},

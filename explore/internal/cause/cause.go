@@ -74,8 +74,8 @@ var rules = map[string]rule{
 	checker.Overstay:        {harm: WrongAnswer, anyOccasion: true},
 }
 
-// Of returns the causes of a verdict, each name once. It skips a finding that counts rejects, or that follows
-// from another counted one.
+// Of returns the causes of a verdict, each name once. The function counts selects the findings. A selected finding
+// is skipped if it follows from another selected finding.
 func Of(h *history.History, v *checker.Verdict, counts func(checker.Finding) bool, hit stepping.Hit) (all []Cause) {
 	for i := range v.Findings {
 		f := &v.Findings[i]

@@ -11,7 +11,7 @@ import (
 )
 
 // InFull returns the commands of the trace of a finding without any abbreviation, and the texts of their scripts.
-// A command names its script by the number in that list, from 1.
+// In a command, <script 1> stands for the first of these texts.
 func InFull(h *history.History, f *checker.Finding) (commands string, scripts []string) {
 	var last int64
 	for _, s := range Of(h, f) {

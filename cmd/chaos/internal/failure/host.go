@@ -125,7 +125,7 @@ func (h *host) addNamed(name string, isProgram bool) {
 	}
 }
 
-// isPrivate reports whether a file is of a kind that holds an environment or a key.
+// isPrivate reports whether a file is hidden, or has the extension of an environment file or a private key.
 func isPrivate(file string) bool {
 	name := filepath.Base(file)
 	return strings.HasPrefix(name, ".") || slices.Contains([]string{".env", ".pem", ".key", ".p12", ".pfx", ".jks"}, filepath.Ext(name))

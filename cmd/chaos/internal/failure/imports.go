@@ -10,8 +10,8 @@ import (
 	"lockchaos/internal/input"
 )
 
-// This file guesses which files of the project a host needs. The functions return candidates, which need
-// not exist. A miss costs the sender an --include, but a file too many may be private. So they stay narrow.
+// This file guesses which files of the project a host needs. Its functions return paths that may not exist.
+// They prefer to miss a file: the sender can add it with --include, but an extra file may leak private data.
 
 var sourceExtensions = []string{".py", ".js", ".cjs", ".mjs", ".ts", ".php", ".rb", ".pl", ".sh", ".java", ".go"}
 

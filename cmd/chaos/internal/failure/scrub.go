@@ -109,7 +109,8 @@ func withoutSecrets(words []string) (public, secrets []string) {
 	return public, secrets
 }
 
-// isDistinct reports whether a secret can be replaced wherever it stands. A word such as redis cannot.
+// isDistinct reports whether a secret is unusual enough to replace in all texts. Replacing a password such as
+// "redis" everywhere would break the host.
 func isDistinct(secret string) bool {
 	const shortest, longestWord = 6, 15
 	isMixed := strings.ContainsFunc(secret, unicode.IsLetter) && strings.ContainsFunc(secret, func(r rune) bool { return !unicode.IsLetter(r) })
@@ -148,7 +149,8 @@ func (s *scrubber) evidence(text string) string {
 	})
 }
 
-// clean removes the secrets from a text. outside returns the new form of a path that is not below the root.
+// clean removes the secrets from a text, and makes the paths in the host's folder relative. It calls outside to
+// rewrite each other absolute path.
 func (s *scrubber) clean(text string, outside func(string) string) string {
 	text = s.known.Replace(text)
 	text = login.ReplaceAllString(text, "${1}"+removed+"${3}")
