@@ -73,17 +73,36 @@ type looper struct {
 // caller sends a request to a lock library.
 type caller func(context.Context, host.Request) (host.Reply, error)
 
-func (l *looper) measure(ctx context.Context, loop *Loop) error {
-	var callers []caller
+// slowLinks returns the links that get the latency of a loop. A replica is as far from its master as a host is,
+// or WAIT would cost nothing.
+func (l *looper) slowLinks(loop *Loop) (all []cluster.Link) {
+	if loop.Latency == 0 {
+		return nil
+	}
 	for _, name := range l.Scenario.HostNames()[:loop.Hosts] {
 		for _, node := range l.Scenario.NodeNames() {
-			if link := l.cluster.Link(name, node); loop.Latency > 0 {
-				if err := link.Delay(ctx, l.key, loop.Latency, 0); err != nil {
-					return err
-				}
-				defer link.Undelay(ctx, l.key)
-			}
+			all = append(all, l.cluster.Link(name, node))
 		}
+	}
+	replicas := slices.DeleteFunc(l.Scenario.NodeSpecs(), func(n cluster.NodeSpec) bool { return n.Role != cluster.RoleReplica })
+	data := l.Scenario.DataNodes()
+	for _, replica := range replicas {
+		for _, master := range data[:len(data)-len(replicas)] {
+			all = append(all, l.cluster.Link(replica.Name, master))
+		}
+	}
+	return all
+}
+
+func (l *looper) measure(ctx context.Context, loop *Loop) error {
+	for _, link := range l.slowLinks(loop) {
+		if err := link.Delay(ctx, l.key, loop.Latency, 0); err != nil {
+			return err
+		}
+		defer link.Undelay(ctx, l.key)
+	}
+	var callers []caller
+	for _, name := range l.Scenario.HostNames()[:loop.Hosts] {
 		call, end, err := l.open(ctx, name, loop.Latency == 0)
 		if err != nil {
 			return err

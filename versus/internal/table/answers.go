@@ -249,7 +249,8 @@ func (t *Table) costGrid() Grid {
 	if t.World == scenario.Simulation {
 		return g
 	}
-	g.About += " A plain loop acquires and releases, without faults. Times are medians, and include the token if the lock has one. All servers share one machine here."
+	g.About += " A plain loop acquires and releases, without faults. Times are medians, and include the token if the lock has one. All servers share one machine here. " +
+		"The round trip is added between clients and servers, and between a Redis and its replicas."
 	g.Lines = append(g.Lines,
 		t.costLine("an acquire on one machine", 0, func(x runner.Loop) Entry { return Entry{Text: milliseconds(x.Median)} }),
 		t.costLine("an acquire, 2 ms round trip", 2, func(x runner.Loop) Entry { return Entry{Text: milliseconds(x.Median)} }),

@@ -2,6 +2,7 @@ package table
 
 import (
 	"testing"
+	"time"
 
 	"lockchaos/cluster/local"
 	"lockchaos/runner"
@@ -31,6 +32,32 @@ func TestCostOnRealServers(t *testing.T) {
 	for _, l := range cost.Loops { // a busy machine only makes the times longer
 		if l.Median <= 2*l.Latency || l.P99 < l.Median || l.Rate <= 0 {
 			t.Errorf("%+v", l)
+		}
+	}
+}
+
+func TestWaitCostsARoundTrip(t *testing.T) {
+	machine, err := local.Open(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer machine.Close()
+	for _, l := range []string{"sentinel:wait=1", "cluster"} {
+		table := planned(t, Defaults(), scenario.Local, "", l)
+		const latency = 20 * time.Millisecond
+		d := table.draft(table.Locks[0], "cost", "")
+		s, err := d.finish()
+		if err != nil {
+			t.Fatal(err)
+		}
+		run := runner.Run{Name: s.Name, World: scenario.Local, Scenario: s}
+		measured, err := run.Loops(t.Context(), runner.WorldOf(machine.Up), loopTime, []runner.Loop{{Hosts: 1, Latency: latency}})
+		if err != nil {
+			t.Fatalf("%s: %v", l, err)
+		}
+		trips := time.Duration(1 + s.Lock.Wait) // to the master, and from there to a replica
+		if least := trips * 2 * latency; measured[0].Median < least {
+			t.Errorf("%s: an acquire took %s, but its round trips take %s", l, measured[0].Median, least)
 		}
 	}
 }
