@@ -176,23 +176,23 @@ func (t *Table) afterDeadServer() string {
 		if c.Traffic == nil {
 			continue
 		}
-		stops := "for " + t.outage(c).Text
+		state := "was out for " + t.outage(c).Text
 		switch t.outage(c).Text {
 		case noOutage:
-			stops = "not at all"
+			state = "kept running"
 		case tillFixed:
-			stops = "until it was fixed"
+			state = "was out until the repair"
 		}
 		machines := fmt.Sprintf("%d machines", l.Machines)
 		if l.Machines == 1 {
 			machines = "1 machine"
 		}
-		parts = append(parts, fmt.Sprintf("%s on %s %s", l.Label(), machines, stops))
+		parts = append(parts, fmt.Sprintf("%s (%s) %s", l.Label(), machines, state))
 	}
 	if parts == nil {
 		return ""
 	}
-	return "A dead server stopped " + list(parts, "and") + "."
+	return "After a server died, " + list(parts, "and") + "."
 }
 
 // list joins words: "a, b and c".

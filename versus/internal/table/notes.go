@@ -52,7 +52,7 @@ func (t *Table) Columns() []string {
 		}
 	}
 	if added != nil {
-		all = append(all, list(added, "and")+": has no token of its own. Its fences and its cost include one that chaos adds")
+		all = append(all, list(added, "and")+": has no token of its own. This test adds one, and counts it in the cost")
 	}
 	if led != nil {
 		all = append(all, list(led, "and")+": a fault hits the first member. The outage is longer if that is the leader")
@@ -165,6 +165,7 @@ func (t *Table) shortcuts() []string {
 			fmt.Sprintf("down-after is shorter than its default of %s. The outage of a failover grows with it: set --down-after.", usualDownAfter)),
 		t.about(hasSentinels, "the Sentinels poll faster than by default, their failover-timeout is 2s instead of 3m, and their first election succeeds."),
 		t.about((*Lock).elects, "the servers' timeouts are set for short runs. The client has its default timeouts, so it may wait for a hung member."),
+		t.about((*Lock).elects, "no round trip is added between the members, so an acquire on a real network costs one more."),
 		t.about(func(l *Lock) bool { return l.Setup.Persistence == "always" }, "the cost of appendfsync always is that of the disk under TMPDIR. Yours may be much slower."),
 	)
 }

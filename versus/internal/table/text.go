@@ -32,6 +32,7 @@ func (t *Table) Terminal(w io.Writer, columns int) error {
 	writeBlocks(&b, t.terminalLines(), max(width, columns))
 	b.WriteByte('\n')
 	paragraph("", t.Columns()...)
+	paragraph("", "no: not seen in these runs; n/a: this fault cannot happen to this lock")
 	if t.Busy() != "" {
 		paragraph("", t.Busy())
 	}
