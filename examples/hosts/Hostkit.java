@@ -258,10 +258,22 @@ public class Hostkit {
 		/** Ends this client as if its process had died. chaos has cut its connections. */
 		void close(String line) {
 			held.values().forEach(h -> h.over = true);
-			requests.shutdownNow();
-			threads.values().forEach(ExecutorService::shutdownNow);
+			List<ExecutorService> callers = new ArrayList<>(threads.values());
+			callers.add(requests);
+			// A library may swallow the interrupt and try again. On a closed client, it would do so without a pause,
+			// and this process would never sleep again. So the client stays open until its calls have returned.
+			do callers.forEach(ExecutorService::shutdownNow);
+			while (!callers.stream().allMatch(Client::endsSoon));
 			closeAll(init);
 			say("{\"id\":" + field(line, "id") + ",\"ok\":true}");
+		}
+
+		static boolean endsSoon(ExecutorService caller) {
+			try {
+				return caller.awaitTermination(250, TimeUnit.MILLISECONDS);
+			} catch (InterruptedException e) {
+				return false;
+			}
 		}
 
 		static void closeAll(Init client) {

@@ -3,6 +3,7 @@ package hosts
 import (
 	"os"
 	"os/exec"
+	"sync"
 	"testing"
 
 	"lockchaos/history"
@@ -62,6 +63,27 @@ func TestKitsWithAbilities(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestJavaKitClosesAClientAfterItsCalls(t *testing.T) {
+	build := t.TempDir()
+	out, err := exec.Command("javac", "-d", build, "Hostkit.java", "testdata/kits/Stubborn.java").CombinedOutput()
+	if err != nil {
+		t.Fatalf("%v: %s", err, out)
+	}
+	client := startKit(t, []string{"java", "-cp", build, "Stubborn"})
+	do := func(r host.Request) {
+		_, err := client.Do(t.Context(), r)
+		if err != nil {
+			t.Errorf("%s: %v", r.Op, err)
+		}
+	}
+	do(host.Request{ID: 1, Op: host.OpInit, Client: "a", Init: &host.Init{Host: "w1"}})
+	var acquire sync.WaitGroup
+	acquire.Go(func() { do(host.Request{ID: 2, Op: host.OpAcquire, Client: "a", Lock: "L"}) })
+	do(host.Request{ID: 3, Op: host.OpInit, Client: "b", Init: &host.Init{Host: "witness"}}) // returns once the acquire runs
+	do(host.Request{ID: 4, Op: host.OpClose, Client: "a"})
+	acquire.Wait()
 }
 
 func startKit(t *testing.T, command []string) *host.Client {
