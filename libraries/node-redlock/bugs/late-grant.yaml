@@ -6,6 +6,8 @@ details: >-
 affected:
   - package: {ecosystem: npm, name: redlock}
     versions: [5.0.0-beta.2]
+  - package: {ecosystem: npm, name: "@sesamecare-oss/redlock"}
+    versions: [1.4.0]
 database_specific:
   evidence: replay
   causes: [false-lease-in-late-acquire, false-lease-in-late-extend]

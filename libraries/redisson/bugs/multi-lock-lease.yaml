@@ -9,6 +9,7 @@ affected:
 database_specific:
   evidence: replay
   causes: [long-lease, foreign-extend-in-acquire, foreign-extend-in-reenter, foreign-release-in-acquire, wedge-after-death, lockout-after-death, sleeping-waiter-after-death, sleeping-waiter-after-repeated-acquire]
+  also: [redlock]
   form: multi
   search: true
   finding: long-lease
