@@ -100,7 +100,7 @@ func (t *Table) Busy() string {
 	if !spoilt && !slices.ContainsFunc(t.Locks, func(l *Lock) bool { return l.Cost.Busy }) {
 		return ""
 	}
-	return busy + ": other work on this machine disturbed each try, so the figure is left out"
+	return busy + ": other work disturbed each measurement"
 }
 
 func (t *Table) notes() []string {

@@ -32,10 +32,7 @@ func (t *Table) Terminal(w io.Writer, columns int) error {
 	writeBlocks(&b, t.terminalLines(), max(width, columns))
 	b.WriteByte('\n')
 	paragraph("", t.Columns()...)
-	paragraph("", "no: not seen in these runs; n/a: this fault cannot happen to this lock")
-	if t.Busy() != "" {
-		paragraph("", t.Busy())
-	}
+	paragraph("", strings.TrimSuffix("no: not seen in these runs; n/a: cannot happen; "+t.Busy(), "; "))
 	gaps := t.Gaps()
 	for _, g := range gaps[:min(len(gaps), shownGaps)] {
 		paragraph("NOT PROVED: ", strings.TrimSuffix(g.Words+": "+g.Reason, ": "))
