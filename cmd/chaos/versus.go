@@ -55,7 +55,7 @@ func (f *versusFlags) command() *cobra.Command {
 			"  down_after=5s        as --down-after\n" +
 			"  wait=1, kind=fair    any option of the lock or the library\n\n" +
 			"Exit codes:\n" +
-			"  0    every cell has a proved answer, even if it is two holders; a busy machine may leave out times\n" +
+			"  0    each tried cell has a proved answer, even two holders; a busy machine may leave out times\n" +
 			"  2    some cell has no answer\n" +
 			"  64   a wrong flag, or a lock whose command does not start\n" +
 			"  70   an error of chaos or the machine\n" +

@@ -90,7 +90,7 @@ func (c *Cell) doubted() bool {
 }
 
 func (t *Table) holdersGrid() Grid {
-	g := Grid{Question: "Can two clients have the lock?", About: "Each fault strikes at its worst moment. Every holder checks its lease before it writes. " +
+	g := Grid{Question: "Can two clients have the lock?", About: "Each fault strikes at its worst moment. Every holder checks its lease before it writes, as far as its library tells of a loss. " +
 		"YES means that a client still worked as the holder, or that its write took effect, after another client had got the lock."}
 	for _, r := range t.Rows {
 		g.Lines = append(g.Lines, t.rowLine(r, r.How, holders))
@@ -163,7 +163,7 @@ func seconds(d time.Duration) string { return fmt.Sprintf("%.1f s", d.Seconds())
 
 func (t *Table) dataGrid() Grid {
 	g := Grid{Question: "What keeps the data right?", About: "Each guard is a check at the resource. It runs under every fault that broke the lock above. " +
-		"WRONG means that at least one of these runs damaged the data."}
+		"WRONG means that at least one of these runs damaged the data. \"Right so far\" means that some faults were not tried on the lock."}
 	for _, guard := range t.guardsByStrength() {
 		g.Lines = append(g.Lines, t.line(guard.Words, guard.About, func(l *Lock) Entry { return t.data(l, guard) }))
 	}
@@ -229,7 +229,7 @@ func (t *Table) tokenGrid() Grid {
 		case !l.Fenced:
 			return Entry{Text: noToken}
 		case fell != nil:
-			return Entry{Text: "NO", Detail: "not after " + list(fell, "or"), Tone: bad}
+			return Entry{Text: "NO", Detail: "they fell after " + list(fell, "or"), Tone: bad}
 		case t.count(l, (*Cell).open) > 0:
 			return Entry{Text: "yes, where tried", Tone: good}
 		}

@@ -31,6 +31,8 @@ type Lock struct {
 	// Fenced is set if the lock has fencing tokens. AddedToken means that they are ours, not the library's.
 	Fenced     bool `json:"fenced"`
 	AddedToken bool `json:"added_token,omitempty"`
+	// Caveats are the limits that the host has announced, see checker.Verdict.
+	Caveats []string `json:"caveats,omitempty"`
 
 	Cost   Cost    `json:"cost"`
 	Fewest *Fewest `json:"fewest_deviations,omitempty"`

@@ -24,7 +24,7 @@ func (t *Table) Debate() []Objection {
 		{byKleppmann, "Redlock has no fencing token.", "True. The fences here use a counter on a majority of its nodes. See its cost, and whether it always rises."},
 		{byKleppmann, "One clock jump or one lost disk breaks a bare majority.", "The rows with a minority cut."},
 		{byKleppmann, "Its safety rests on limits for delays, pauses and clock errors.", "The rows with a pause, a late write or a clock jump each exceed one of these limits."},
-		{byKleppmann, "One Redis is enough to save work. Correctness needs consensus and a fence.", "Compare the columns of single. --locks can add etcd or go-zookeeper."},
+		{byKleppmann, "One Redis is enough to save work. Correctness needs consensus and a fence.", "Compare single with etcd or go-zookeeper: --locks chooses the columns."},
 		{byAntirez, "The client checks the time after it acquires, so an earlier delay does no harm.", "The row \"holder pauses, then checks\". For a pause within the acquire, run redlock/pause-before-validity-check."},
 		{byAntirez, "A pause after that check breaks every lock that expires.", "Each column gets the same holder and the same pause."},
 		{byAntirez, "A resource that can check a token can also compare and set, and needs no rising number.", "The third table has a check without a token. A resource that can check nothing has only its first line."},

@@ -111,3 +111,16 @@ func TestBrokenJSONIsRefused(t *testing.T) {
 		}
 	}
 }
+
+func TestCaveatsOfAHostAreShown(t *testing.T) {
+	const caveat = "the library does not tell of a loss"
+	table := planned(t, Defaults(), scenario.Local, "paused", "single")
+	drive(t, table, func(done []*results.Assessment) {
+		for _, a := range done {
+			a.Verdict.Caveats = []string{caveat}
+		}
+	})
+	if text := terminal(t, table); strings.Count(text, "single: "+caveat) != 1 {
+		t.Errorf("expected the caveat once in:\n%s", text)
+	}
+}

@@ -41,6 +41,9 @@ func (t *Table) Columns() []string {
 	}
 	var added, piped, led []string
 	for _, l := range t.Locks {
+		for _, caveat := range l.Caveats {
+			all = append(all, l.Label()+": "+clean.Line(caveat, 3*width))
+		}
 		if l.AddedToken && !slices.Contains(added, l.Head) {
 			added = append(added, l.Head)
 		}
@@ -56,6 +59,7 @@ func (t *Table) Columns() []string {
 	}
 	if led != nil {
 		all = append(all, list(led, "and")+": a fault hits the first member. The outage is longer if that is the leader")
+		all = append(all, t.about(func(l *Lock) bool { return l.Options["fail_fast"] == true }, "its client does not wait for a hung server, but that of "+list(led, "and")+" may")...)
 	}
 	if piped != nil {
 		all = append(all, list(piped, "and")+": its cost includes a pipe and a proxy, so it is too high")

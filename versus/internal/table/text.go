@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"unicode/utf8"
 
@@ -33,6 +34,10 @@ func (t *Table) Terminal(w io.Writer, columns int) error {
 	b.WriteByte('\n')
 	paragraph("", t.Columns()...)
 	paragraph("", strings.TrimSuffix("no: not seen in these runs; n/a: cannot happen; "+t.Busy(), "; "))
+	untried := func(c *Cell) bool { return c.Skip != nil && !c.Skip.Impossible }
+	if slices.ContainsFunc(t.Rows, func(r *Row) bool { return slices.ContainsFunc(r.Cells, untried) }) {
+		paragraph("", "untried: it can happen, but this test cannot cause it; "+rightIfTried+": right under the other faults")
+	}
 	gaps := t.Gaps()
 	for _, g := range gaps[:min(len(gaps), shownGaps)] {
 		paragraph("NOT PROVED: ", strings.TrimSuffix(g.Words+": "+g.Reason, ": "))

@@ -54,6 +54,9 @@ func (c *Cell) examine(a *results.Assessment) *try {
 
 func (c *Cell) judge(x *try, h *history.History) {
 	x.note(x.Verdict)
+	if c.lock.Caveats == nil {
+		c.lock.Caveats = x.Verdict.Caveats
+	}
 	x.tokens = slices.ContainsFunc(h.Events, func(e history.Event) bool { return granted(e) && e.Token > 0 })
 	x.stalled = stallsOf(h).worst(0, math.MaxInt64) > c.lock.settings.TTL/20
 	story := neverGranted(h)
