@@ -73,8 +73,8 @@ type looper struct {
 // caller sends a request to a lock library.
 type caller func(context.Context, host.Request) (host.Reply, error)
 
-// slowLinks returns the links that get the latency of a loop. A replica is as far from its master as a host is,
-// or WAIT would cost nothing.
+// slowLinks returns the links that get the latency of a loop. They include the links from replicas to masters,
+// because WAIT needs a round trip there.
 func (l *looper) slowLinks(loop *Loop) (all []cluster.Link) {
 	if loop.Latency == 0 {
 		return nil

@@ -74,8 +74,8 @@ var rules = map[string]rule{
 	checker.Overstay:        {harm: WrongAnswer, anyOccasion: true},
 }
 
-// Of returns the causes of a verdict, each name once. The function counts selects the findings. A selected finding
-// is skipped if it follows from another selected finding.
+// Of returns the causes in a verdict, without duplicates. It uses only the findings for which counts returns true,
+// and skips those that are a consequence of another such finding.
 func Of(h *history.History, v *checker.Verdict, counts func(checker.Finding) bool, hit stepping.Hit) (all []Cause) {
 	for i := range v.Findings {
 		f := &v.Findings[i]

@@ -90,7 +90,7 @@ func (c *Cell) doubted() bool {
 }
 
 func (t *Table) holdersGrid() Grid {
-	g := Grid{Question: "Can two clients have the lock?", About: "Each fault strikes at its worst moment. Every holder checks its lease before it writes, as far as its library tells of a loss. " +
+	g := Grid{Question: "Can two clients have the lock?", About: "Each fault strikes at its worst moment. Every holder checks its lease before it writes. The check passes if the library does not report a loss. " +
 		"YES means that a client still worked as the holder, or that its write took effect, after another client had got the lock."}
 	for _, r := range t.Rows {
 		g.Lines = append(g.Lines, t.rowLine(r, r.How, holders))

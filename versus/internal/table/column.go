@@ -31,7 +31,7 @@ type Lock struct {
 	// Fenced is set if the lock has fencing tokens. AddedToken means that they are ours, not the library's.
 	Fenced     bool `json:"fenced"`
 	AddedToken bool `json:"added_token,omitempty"`
-	// Caveats are the limits that the host has announced, see checker.Verdict.
+	// Caveats has notes on the library for the reader, such as its scaled timeouts. They come from checker.Verdict.
 	Caveats []string `json:"caveats,omitempty"`
 
 	Cost   Cost    `json:"cost"`

@@ -57,7 +57,7 @@ func TestWaitCostsARoundTrip(t *testing.T) {
 		}
 		trips := time.Duration(1 + s.Lock.Wait) // to the master, and from there to a replica
 		if least := trips * 2 * latency; measured[0].Median < least {
-			t.Errorf("%s: an acquire took %s, but its round trips take %s", l, measured[0].Median, least)
+			t.Errorf("%s: the median acquire took %s, expected at least %s for its round trips", l, measured[0].Median, least)
 		}
 	}
 }
