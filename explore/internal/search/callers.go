@@ -8,6 +8,7 @@ import (
 
 	"lockchaos/explore/internal/stepping"
 	"lockchaos/results"
+	"lockchaos/scenario"
 )
 
 // CallersDepth stands for the generated callers where a number of deviations is expected.
@@ -39,15 +40,34 @@ func (c Callers) notes() (notes []string) {
 	return notes
 }
 
+// levelWithCallers runs a level, and the generated callers if it is the last one that a verdict needs.
+//
+// On real servers, the callers mostly wait for time to pass, so they run beside the level. With a time limit
+// they follow it, because the verdict comes first.
+func (s *search) levelWithCallers(ctx context.Context, depth int) {
+	if depth == verdictDepth && s.hasCallers() && s.canOverlap() {
+		set := s.fixedSet()
+		s.level(ctx, depth, set)
+		s.report.Callers.add(Callers{Level: set.Level, Cut: set.cutShort})
+		return
+	}
+	s.level(ctx, depth)
+	isLast := depth == verdictDepth || depth == 0 && s.planned == 0
+	if isLast && s.hasCallers() {
+		s.runCallers(ctx)
+	}
+}
+
+func (s *search) hasCallers() bool { return s.Callers && s.only.hasCallers() }
+
+func (s *search) canOverlap() bool { return s.For == 0 && s.Subject.World != scenario.Simulation }
+
 // runCallers runs the fixed set of generated callers. If the search has a time limit and goes on, further
 // sets get half of the time that is left.
 func (s *search) runCallers(ctx context.Context) {
-	if !s.Callers || !s.only.hasCallers() {
-		return
-	}
 	size := stepping.FixedCallers(s.can)
 	began := time.Now()
-	s.report.Callers.Cut = !s.runSet(ctx, s.only.callerNumbers(size))
+	s.report.Callers.Cut = !s.runSet(ctx, s.fixedSet())
 	if s.For == 0 || s.Depth != 0 || s.only.numbers != nil {
 		return
 	}
@@ -56,7 +76,7 @@ func (s *search) runCallers(ctx context.Context) {
 		if time.Until(end) < time.Since(began)/time.Duration(sets) {
 			return
 		}
-		s.runSet(ctx, numbers(sets*size+1, size))
+		s.runSet(ctx, s.setOf(numbers(sets*size+1, size)))
 	}
 }
 
@@ -68,15 +88,24 @@ func numbers(first, count int) []int {
 	return all
 }
 
-// runSet runs the callers with these numbers, each also with its deviations. It reports whether it came to the end.
-func (s *search) runSet(ctx context.Context, numbers []int) bool {
+func (s *search) fixedSet() *level {
+	return s.setOf(s.only.callerNumbers(stepping.FixedCallers(s.can)))
+}
+
+// setOf plans the callers with these numbers, each also with its deviations.
+func (s *search) setOf(numbers []int) *level {
 	l := &level{depth: 1, generated: true, recoveries: recoveries{}}
 	for _, n := range numbers {
 		if s.Shard == nil || s.Shard.Contains(n) {
 			l.roots, l.planned = append(l.roots, stepping.Caller(s.can, n)), l.planned+1
 		}
 	}
-	s.runLevel(ctx, l, 0)
-	add(&s.report.Callers.Level, l.Level)
-	return !l.cutShort
+	return l
+}
+
+// runSet runs a set of callers alone. It reports whether it came to the end.
+func (s *search) runSet(ctx context.Context, set *level) bool {
+	s.runLevels(ctx, []*level{set})
+	add(&s.report.Callers.Level, set.Level)
+	return !set.cutShort
 }

@@ -20,6 +20,8 @@ type level struct {
 	depth         int
 	generated     bool // it has the generated callers, with and without a deviation
 	planned, done int  // without arrivals
+	running       int
+	room          int // how many schedules it may keep for the next level
 	below         queues
 	recoveries    recoveries
 	deeper        int // schedules of the next level
@@ -30,80 +32,101 @@ type level struct {
 type finished struct {
 	job Job
 	*Outcome
-	err error
+	level *level
+	err   error
 }
 
-// level runs all schedules with this number of deviations.
-func (s *search) level(ctx context.Context, depth int) {
-	l := &level{depth: depth, planned: s.planned, recoveries: recoveries{}, frontier: frontier{kept: s.kept.clone()}}
+// level runs all schedules with this number of deviations, and the others beside them.
+func (s *search) level(ctx context.Context, depth int, others ...*level) {
+	l := &level{depth: depth, planned: s.planned, room: cmp.Or(s.keep, maxKept), recoveries: recoveries{}, frontier: frontier{kept: s.kept.clone()}}
 	if depth == 0 {
 		l.roots = []stepping.Schedule{*cmp.Or(s.root, &stepping.Schedule{Situation: stepping.Contention})}
 	}
-	room := cmp.Or(s.keep, maxKept)
-	s.runLevel(ctx, l, room)
+	s.runLevels(ctx, append([]*level{l}, others...))
 	s.planned = l.deeper
-	if depth == 0 || l.deeper <= room {
+	if depth == 0 || l.deeper <= l.room {
 		s.kept = l.below
 	}
 	s.report.Levels = append(s.report.Levels, l.Level)
 }
 
-// runLevel runs the jobs of a level, and completes its counts.
-func (s *search) runLevel(ctx context.Context, l *level, room int) {
-	s.runJobs(ctx, l, room)
-	for _, f := range l.busy {
-		s.count(l, f)
-	}
-	l.NotRun = 0
-	if l.cutShort {
-		l.estimate()
-		l.NotRun = max(l.NotRun, 1)
-	}
-}
-
-// runJobs runs the jobs of a level, s.Jobs at a time. room is how many schedules the next level may keep.
-func (s *search) runJobs(ctx context.Context, l *level, room int) {
-	depth, done := l.depth, make(chan finished)
+// runLevels runs the jobs of some levels side by side, and completes their counts.
+func (s *search) runLevels(ctx context.Context, levels []*level) {
+	done := make(chan finished)
 	for running := 0; ; running-- {
-		for running < max(s.Jobs, 1) && !l.cutShort {
-			job, ok := l.nextJob(ctx, running == 0 || s.MayStretch && running < fewJobs)
-			if !ok {
-				break
-			}
+		for running < max(s.Jobs, 1) && s.startJob(ctx, levels, running, done) {
 			running++
-			job.Goal, job.Leaf = s.Goal, depth > 0 && job.Depth() == depth && (depth == s.Depth || l.deeper > room || l.generated)
-			go func() {
-				o, err := s.try(ctx, job)
-				done <- finished{job, o, err}
-			}()
 		}
 		if running == 0 {
 			break
 		}
-		if f := <-done; f.err != nil {
-			l.cutShort = true
-			s.stop(f.err)
-		} else if f.Busy && f.job.canWait {
-			l.busy = append(l.busy, f)
-		} else {
+		s.endJob(<-done)
+		s.showProgress(levels)
+	}
+	for _, l := range levels {
+		for _, f := range l.busy {
 			s.count(l, f)
 		}
-		if depth > 0 && l.deeper > room { // the next level will not use them
-			l.below = queues{}
+		l.NotRun = 0
+		if l.cutShort {
+			l.estimate()
+			l.NotRun = max(l.NotRun, 1)
 		}
-		l.estimate()
-		s.showProgress(l)
 	}
 }
 
-func (s *search) showProgress(l *level) {
-	switch {
-	case s.Progress == nil:
-	case l.generated:
-		s.Progress(CallersDepth, l.Level)
-	default:
-		s.Progress(l.depth, l.Level)
+// startJob starts a job of the level that has the fewest under way. It reports whether any level had one.
+func (s *search) startJob(ctx context.Context, levels []*level, running int, done chan<- finished) bool {
+	idle := running == 0 || s.MayStretch && running < fewJobs
+	for _, l := range slices.SortedStableFunc(slices.Values(levels), func(a, b *level) int { return a.running - b.running }) {
+		job, ok := l.nextJob(ctx, idle)
+		if !ok {
+			continue
+		}
+		l.running++
+		isLast := l.depth == s.Depth || l.deeper > l.room || l.generated
+		job.Goal, job.Leaf = s.Goal, l.depth > 0 && job.Depth() == l.depth && isLast
+		go func() {
+			o, err := s.try(ctx, job)
+			done <- finished{job, o, l, err}
+		}()
+		return true
 	}
+	return false
+}
+
+func (s *search) endJob(f finished) {
+	l := f.level
+	l.running--
+	switch {
+	case f.err != nil:
+		l.cutShort = true
+		s.stop(f.err)
+	case f.Busy && f.job.canWait:
+		l.busy = append(l.busy, f)
+	default:
+		s.count(l, f)
+	}
+	if l.depth > 0 && l.deeper > l.room { // the next level will not use them
+		l.below = queues{}
+	}
+	l.estimate()
+}
+
+// showProgress reports the sum of the levels, under the name of the first.
+func (s *search) showProgress(levels []*level) {
+	if s.Progress == nil {
+		return
+	}
+	var sum results.Level
+	for _, l := range levels {
+		add(&sum, l.Level)
+	}
+	depth := levels[0].depth
+	if levels[0].generated {
+		depth = CallersDepth
+	}
+	s.Progress(depth, sum)
 }
 
 // fewJobs is how many busy schedules run again at a time, if they may have a longer lease.
@@ -111,6 +134,9 @@ const fewJobs = 8
 
 // nextJob returns the job to start now. A busy one runs again only if the search is idle.
 func (l *level) nextJob(ctx context.Context, idle bool) (Job, bool) {
+	if l.cutShort {
+		return Job{}, false
+	}
 	job, ok := l.pop()
 	job.canWait = true
 	onlyBusyLeft := !ok && idle && len(l.busy) > 0

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -72,5 +73,32 @@ func TestLongerLeaseOnBusyMachine(t *testing.T) {
 	r, _ := plan.Run(t.Context())
 	if faults := r.Faults(); len(faults) != 1 || faults[0].Lease != 4*time.Second || r.Stretched != 1 {
 		t.Errorf("%+v: %s", faults, r.Notes())
+	}
+}
+
+// The callers wait most of their time, so they do not wait for the end of the level, too.
+func TestCallersRunBesideTheVerdict(t *testing.T) {
+	for limit, wantBeside := range map[time.Duration]bool{0: true, time.Hour: false} {
+		var callers atomic.Int32
+		var beside atomic.Bool
+		began := make(chan struct{})
+		lock := tree(func(job Job, o *Outcome) {
+			switch {
+			case job.Generated() && callers.Add(1) == 1:
+				close(began)
+			case !job.Generated() && len(job.Deviations) == 1 && limit == 0:
+				<-began
+				beside.Store(true)
+			case !job.Generated() && callers.Load() > 0:
+				beside.Store(true)
+			}
+		})
+		r, err := Search{Runner: lock, Callers: true, Depth: 1, Jobs: 4, For: limit}.Run(t.Context())
+		if err != nil || beside.Load() != wantBeside {
+			t.Errorf("limit %s: beside is %v, error %v", limit, beside.Load(), err)
+		}
+		if r.Levels[1].Ran != 16 || r.Callers.Programs != 12 || r.Callers.Ran != 12*9 || r.Callers.Cut {
+			t.Errorf("limit %s: %+v, %+v", limit, r.Levels, r.Callers)
+		}
 	}
 }

@@ -86,10 +86,7 @@ func (plan Search) Run(ctx context.Context) (*Report, error) {
 			limit := time.AfterFunc(s.Spare-time.Since(s.report.Started), func() { s.stop(errEnough) })
 			defer limit.Stop()
 		}
-		s.level(ctx, depth)
-		if depth == verdictDepth || depth == 0 && s.planned == 0 {
-			s.runCallers(ctx)
-		}
+		s.levelWithCallers(ctx, depth)
 		if depth > 0 && s.hasEnough() { // a small fault without deviations must not hide worse ones
 			break
 		}
