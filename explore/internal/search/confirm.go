@@ -87,8 +87,8 @@ func (s *search) try(ctx context.Context, job Job) (*Outcome, error) {
 
 // record adds a schedule to the report if it is the example, the first unclear one, or a confirmed fault.
 func (s *search) record(ctx context.Context, job Job, o *Outcome, example bool) (_ *Outcome, err error) {
-	s.confirming.Lock()
-	defer s.confirming.Unlock()
+	s.mu.Lock()
+	defer s.mu.Unlock()
 	job.Trace, job.Lease = true, o.Lease
 	if o.Reordered != nil {
 		job.Deviations = o.Reordered
@@ -118,8 +118,11 @@ func (s *search) record(ctx context.Context, job Job, o *Outcome, example bool) 
 }
 
 func (s *search) hasFault() bool {
-	s.confirming.Lock()
-	defer s.confirming.Unlock()
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for len(s.confirming) > 0 {
+		s.confirmed.Wait()
+	}
 	return len(s.report.Faults()) > 0
 }
 
@@ -127,9 +130,9 @@ func (s *search) hasFault() bool {
 const maxUnrepeated = 3
 
 // confirm repeats the first schedule of each cause in new processes. A cause counts if it shows there twice.
-// If it never does, an earlier schedule or the machine has caused it.
+// If it never does, an earlier schedule or the machine has caused it. The caller holds s.mu.
 func (s *search) confirm(ctx context.Context, job Job, first *Outcome) (o *Outcome, err error) {
-	open := s.unconfirmed(first)
+	open := s.awaitTurn(first)
 	if open == nil || s.First && len(s.report.Faults()) > 0 {
 		s.consider(job, first)
 		return first, nil
@@ -142,11 +145,16 @@ func (s *search) confirm(ctx context.Context, job Job, first *Outcome) (o *Outco
 		s.report.Unrepeated++
 		return often, nil
 	}
+	s.confirming[name] = true
+	defer s.confirmed.Broadcast()
+	defer delete(s.confirming, name)
 	sometimes := false
 	for _, warm := range []bool{false, true}[:s.repetitions()] {
 		job.Warm = warm
 		var unsteady bool
+		s.mu.Unlock()
 		o, unsteady, err = s.repeat(job)
+		s.mu.Lock()
 		if errors.Is(err, errEnough) {
 			return &Outcome{Doubt: "it showed " + name + ", but the time ended before new processes could repeat that"}, nil
 		}
@@ -168,6 +176,24 @@ func (s *search) confirm(ctx context.Context, job Job, first *Outcome) (o *Outco
 		o.Doubt = often.Doubt
 	}
 	return o, nil
+}
+
+// maxConfirming is how many causes new processes repeat at a time. They take memory beyond the limit of the pool.
+const maxConfirming = 3
+
+// awaitTurn returns the unconfirmed causes of an outcome, as soon as the first of them may be repeated.
+func (s *search) awaitTurn(o *Outcome) []cause.Cause {
+	room := maxConfirming
+	if s.First {
+		room = 1
+	}
+	for {
+		open := s.unconfirmed(o)
+		if open == nil || !s.confirming[open[0].Name] && len(s.confirming) < room {
+			return open
+		}
+		s.confirmed.Wait()
+	}
 }
 
 // repetitions is how often new processes must show a cause.

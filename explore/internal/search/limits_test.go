@@ -102,3 +102,33 @@ func TestCallersRunBesideTheVerdict(t *testing.T) {
 		}
 	}
 }
+
+// Each repetition here ends only after that of the other cause has begun.
+func TestCausesAreConfirmedSideBySide(t *testing.T) {
+	began := map[string]chan struct{}{"orphan": make(chan struct{}), "wedge": make(chan struct{})}
+	repeats := map[string]*atomic.Int32{"orphan": {}, "wedge": {}}
+	lock := tree(func(job Job, o *Outcome) {
+		if len(job.Deviations) == 0 {
+			return
+		}
+		names := []string{"orphan", "wedge"}
+		mine, other := names[job.Deviations[0].Nth%2], names[1-job.Deviations[0].Nth%2]
+		o.Faults = showing(mine)
+		if !job.Trace {
+			return
+		}
+		if repeats[mine].Add(1) == 1 {
+			close(began[mine])
+		}
+		<-began[other]
+	})
+	r, err := Search{Runner: lock, Depth: 1, Jobs: 16}.Run(t.Context())
+	if err != nil || len(r.Faults()) != 2 || r.Levels[1].Faulty != 16 {
+		t.Fatal(r.Answer(), err)
+	}
+	for name, n := range repeats {
+		if n.Load() > 3 { // twice to confirm it, and once for a shorter example
+			t.Errorf("new processes repeated %s %d times", name, n.Load())
+		}
+	}
+}

@@ -60,7 +60,9 @@ type search struct {
 	kept    queues
 	planned int // schedules of the next level, without the arrivals of late requests
 
-	confirming sync.Mutex // guards the three maps, and the cases and Unrepeated of the report
+	mu         sync.Mutex      // guards the four maps, and the cases and Unrepeated of the report
+	confirmed  sync.Cond       // tells that a cause has left confirming
+	confirming map[string]bool // the causes that new processes are repeating now
 	report     *Report
 	shortest   map[string]example // by cause
 	unrepeated map[string]int     // the same
@@ -76,8 +78,9 @@ func (plan Search) Run(ctx context.Context) (*Report, error) {
 	}
 	s := &search{
 		Search: plan, whole: ctx, planned: 1, counts: map[string]int{}, seen: map[string]time.Duration{},
-		shortest: map[string]example{}, unrepeated: map[string]int{}, aliases: map[string]string{},
+		shortest: map[string]example{}, unrepeated: map[string]int{}, aliases: map[string]string{}, confirming: map[string]bool{},
 	}
+	s.confirmed.L = &s.mu
 	s.report = &Report{Subject: s.Subject, Depth: s.Depth, Shard: s.Shard, Only: s.Only, Accept: s.Accept, Started: time.Now(), limited: s.For > 0}
 	ctx, s.stop = context.WithCancelCause(ctx)
 	defer s.stop(nil)
