@@ -209,10 +209,12 @@ record-test: deps-test build
 
 # bugs searches the buggy and the fixed version of each fixed bug with default flags, and prints how many
 # it found. This takes hours. BUG chooses some as above. SEARCHES=DIR keeps the searches, and uses those that are there.
+# With TIMES=10, a bug counts if nine of ten searches find it. Each ends at the first sight of the bug.
 ## chaos explore on both versions of each fixed bug (needs Maven, npm and pip)
 .PHONY: bugs
+bugs: TIMES := 1
 bugs: deps-test build
-	$(STATIC) test ./inventory/internal/bugs -count=1 -timeout 0 -v -run '^TestScore$$/$(BUG)' -args -chaos "$(CURDIR)/chaos" -searches "$(abspath $(SEARCHES))"
+	$(STATIC) test ./inventory/internal/bugs -count=1 -timeout 0 -v -run '^TestScore$$/$(BUG)' -args -chaos "$(CURDIR)/chaos" -searches "$(abspath $(SEARCHES))" -times $(TIMES)
 
 # libraries-test installs the newest tested version of each library, and checks that the search of each form
 # has a verdict. This takes more than an hour.

@@ -10,8 +10,7 @@ import (
 // progress turns the counts of a search into a line for the user.
 type progress struct {
 	Options
-	began  time.Time
-	broken bool
+	began time.Time
 
 	// The speed is measured from a mark in each level, because the first schedules also start processes.
 	depth, markDone int
@@ -23,12 +22,11 @@ const (
 	leastMeasure = 20 // schedules after it that an estimate needs
 )
 
-func (p *progress) show(depth int, l results.Level) {
-	p.broken = p.broken || l.Faulty > l.Accepted
+func (p *progress) show(depth int, l results.Level, found []string) {
 	if done := l.Total() - l.NotRun; depth != p.depth || done <= warmUp {
 		p.depth, p.markDone, p.mark = depth, done, time.Now()
 	}
-	p.Progress(func() string { return search.ProgressLine(depth, l, p.broken, p.left(l)) })
+	p.Progress(func() string { return search.ProgressLine(depth, l, found, p.left(l)) })
 }
 
 // left estimates the time until the level or the search ends. It returns 0 if it cannot tell.

@@ -136,9 +136,9 @@ func add(to *results.Level, l results.Level) {
 	}
 }
 
-// ProgressLine describes a level that is under way. broken is set if it or an earlier level has a fault.
+// ProgressLine describes a level that is under way. found has the causes that fail the search so far.
 // left is the estimated time until its end, or 0.
-func ProgressLine(depth int, l results.Level, broken bool, left time.Duration) string {
+func ProgressLine(depth int, l results.Level, found []string, left time.Duration) string {
 	part := plural(depth, "deviation")
 	if depth == CallersDepth {
 		part = "generated callers"
@@ -147,8 +147,8 @@ func ProgressLine(depth int, l results.Level, broken bool, left time.Duration) s
 	if left >= time.Second {
 		line += fmt.Sprintf(", about %s left", left.Round(time.Second))
 	}
-	if broken {
-		return line + ". Found a bug; Ctrl-C shows it now"
+	if len(found) > 0 {
+		return line + ". Ctrl-C shows the bugs so far: " + strings.Join(found, ", ")
 	}
 	return line + ", no bug so far"
 }

@@ -126,7 +126,7 @@ func (s *search) showProgress(levels []*level) {
 	if levels[0].generated {
 		depth = CallersDepth
 	}
-	s.Progress(depth, sum)
+	s.Progress(depth, sum, s.found)
 }
 
 // fewJobs is how many busy schedules run again at a time, if they may have a longer lease.
@@ -199,12 +199,23 @@ func (s *search) tally(l *level, f finished, isNew, accepted bool) {
 			l.Accepted += min(len(f.Faults), 1)
 		}
 		for _, c := range f.Faults {
-			s.counts[c.Name]++
-			s.seen[c.Name] = cmp.Or(s.seen[c.Name], time.Since(s.report.Started))
+			s.sight(c.Name)
 		}
 		if l.generated && len(f.job.Deviations) == 0 {
 			s.report.Callers.Programs++
 		}
+	}
+}
+
+// sight counts a schedule for its cause.
+func (s *search) sight(name string) {
+	s.counts[name]++
+	if s.counts[name] > 1 {
+		return
+	}
+	s.seen[name] = time.Since(s.report.Started)
+	if !slices.Contains(s.Accept, name) {
+		s.found = append(s.found, name)
 	}
 }
 

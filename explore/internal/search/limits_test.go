@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"lockchaos/explore/internal/stepping"
+	"lockchaos/results"
 )
 
 // slow is a lock whose schedules take one second each.
@@ -130,5 +131,21 @@ func TestCausesAreConfirmedSideBySide(t *testing.T) {
 		if n.Load() > 3 { // twice to confirm it, and once for a shorter example
 			t.Errorf("new processes repeated %s %d times", name, n.Load())
 		}
+	}
+}
+
+func TestProgressNamesTheCauses(t *testing.T) {
+	lock := tree(func(job Job, o *Outcome) {
+		if at(job, 2) || at(job, 3) {
+			o.Faults = showing("orphan", "wedge", "crash")
+		}
+	})
+	var last string
+	show := func(depth int, l results.Level, found []string) { last = ProgressLine(depth, l, found, 0) }
+	if _, err := (Search{Runner: lock, Depth: 1, Accept: []string{"wedge"}, Progress: show}).Run(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	if want := "1 deviation: 16 of about 16 schedules. Ctrl-C shows the bugs so far: orphan, crash"; last != want {
+		t.Errorf("the line is %q", last)
 	}
 }

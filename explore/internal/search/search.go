@@ -36,8 +36,8 @@ type Search struct {
 	// Accept names the causes that do not fail the search.
 	Accept []string
 	// Progress, if set, is called after each schedule with the state of its level. The depth of the
-	// generated callers is CallersDepth.
-	Progress func(depth int, l results.Level)
+	// generated callers is CallersDepth. found has the causes that fail the search, in the order of their first sight.
+	Progress func(depth int, l results.Level, found []string)
 
 	root *stepping.Schedule // replaces the situations, see Near
 
@@ -57,6 +57,7 @@ type search struct {
 	only    selection
 	counts  map[string]int           // schedules by cause
 	seen    map[string]time.Duration // when each cause first counted
+	found   []string                 // see Progress
 	kept    queues
 	planned int // schedules of the next level, without the arrivals of late requests
 

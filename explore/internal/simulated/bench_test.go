@@ -63,7 +63,7 @@ func BenchmarkMemory(b *testing.B) {
 			defer stop()
 			subject, _ := search.NewSubject("single", stepping.Subject{})
 			n := 0
-			search.Search{Subject: subject, Runner: Runner{subject, bubble(t)}, KeepGoing: true, Progress: func(int, results.Level) {
+			search.Search{Subject: subject, Runner: Runner{subject, bubble(t)}, KeepGoing: true, Progress: func(int, results.Level, []string) {
 				n++
 				if n == some || n == 10*some {
 					var m runtime.MemStats

@@ -3,7 +3,6 @@ package bugs
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"flag"
 	"os"
 	"os/exec"
@@ -89,16 +88,35 @@ func repeatSchedule(t *testing.T, b *Bug, lock string) repetition {
 }
 
 // execute returns the command and its output. The exit code does not matter.
-func execute(t *testing.T, args []string) string {
+func execute(t *testing.T, args []string) string { return executeUntil(t, args, nil) }
+
+// executeUntil is like execute, but interrupts the command when its output has one of the words.
+func executeUntil(t *testing.T, args, words []string) string {
 	ctx, cancel := context.WithTimeout(t.Context(), time.Hour)
 	defer cancel()
+	out := &watchedOutput{words: words, found: cancel}
 	cmd := exec.CommandContext(ctx, *chaos, args...)
 	cmd.Dir, cmd.Cancel = repository, func() error { return cmd.Process.Signal(os.Interrupt) }
-	out, err := cmd.CombinedOutput()
-	if _, ended := errors.AsType[*exec.ExitError](err); err != nil && !ended {
+	cmd.Stdout, cmd.Stderr = out, out
+	if err := cmd.Run(); cmd.ProcessState == nil {
 		t.Fatal(err)
 	}
-	return "./chaos " + strings.Join(args, " ") + "\n" + string(out)
+	return "./chaos " + strings.Join(args, " ") + "\n" + out.text.String()
+}
+
+// watchedOutput keeps the output of a command, and calls found for a line of progress with one of the words.
+type watchedOutput struct {
+	text  strings.Builder
+	words []string
+	found func()
+}
+
+func (w *watchedOutput) Write(p []byte) (int, error) {
+	_, causes, _ := strings.Cut(string(p), "bugs so far: ")
+	if slices.ContainsFunc(strings.Fields(strings.ReplaceAll(causes, ",", "")), func(c string) bool { return slices.Contains(w.words, c) }) {
+		w.found()
+	}
+	return w.text.Write(p)
 }
 
 // hasEvent reports whether the history of a run has an event with these fields.

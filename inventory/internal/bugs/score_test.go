@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"flag"
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -13,7 +14,10 @@ import (
 	"lockchaos/results"
 )
 
-var searches = flag.String("searches", "", "a directory that keeps the searches of TestScore")
+var (
+	searches = flag.String("searches", "", "a directory that keeps the searches of TestScore")
+	times    = flag.Int("times", 1, "how often TestScore searches each buggy version")
+)
 
 // TestScore counts the fixed bugs that a default search finds. A miss is a figure, and no failure. The test
 // fails if a fixed version is accused of its old bug.
@@ -23,26 +27,26 @@ func TestScore(t *testing.T) {
 	}
 	root := cmp.Or(*searches, t.TempDir())
 	var rows []string
-	var seconds []float64
+	var medians []float64
 	for _, b := range All() {
 		if len(b.Passes) == 0 || b.Lock != "" || !b.repaired() {
 			continue
 		}
 		t.Run(b.Library.Name+"/"+b.Name(), func(t *testing.T) {
-			buggy, fixed := searchOf(t, root, b, b.Seen()), searchOf(t, root, b, b.Passes[0])
-			result, seen := score(t, b, buggy, fixed)
+			result, seconds := score(t, root, b)
 			rows = append(rows, fmt.Sprintf("%-42s %s", b.Library.Name+"/"+b.Name(), result))
-			if seen > 0 {
-				seconds = append(seconds, seen)
+			if len(seconds)*10 >= *times*9 {
+				medians = append(medians, median(seconds))
 			}
 		})
 	}
-	t.Logf("\n%s\n\nfound %d of %d", strings.Join(rows, "\n"), len(seconds), len(rows))
-	if len(seconds) > 0 {
-		slices.Sort(seconds)
-		t.Logf("median time to the first sight: %.0f s", seconds[len(seconds)/2])
+	t.Logf("\n%s\n\nfound %d of %d", strings.Join(rows, "\n"), len(medians), len(rows))
+	if len(medians) > 0 {
+		t.Logf("median time to the first sight: %.0f s", median(medians))
 	}
 }
+
+func median(values []float64) float64 { return slices.Sorted(slices.Values(values))[len(values)/2] }
 
 // repaired reports whether a later version or a fork has fixed the bug. Passes alone does not tell,
 // because it may name a version from before the bug.
@@ -53,51 +57,73 @@ func (b *Bug) repaired() bool {
 // sightings has the seconds until each cause of a search showed.
 type sightings map[string]float64
 
-// score returns the result of one bug in words, and the seconds until it showed, or 0.
-func score(t *testing.T, b *Bug, buggy, fixed sightings) (string, float64) {
-	var first float64
-	for _, cause := range b.Causes {
-		if fixed[cause] > 0 {
-			t.Errorf("%s shows %s, too", b.Passes[0], cause)
-			return "the fixed version is accused", 0
-		}
-		if seen := buggy[cause]; seen > 0 {
+// first returns the seconds until one of the causes showed, or 0.
+func (s sightings) first(causes []string) (first float64) {
+	for _, cause := range causes {
+		if seen := s[cause]; seen > 0 {
 			first = min(cmp.Or(first, seen), seen)
 		}
 	}
-	if first > 0 {
-		return fmt.Sprintf("found after %.0f s", first), first
-	}
-	words := "missed"
-	for cause := range buggy {
-		if fixed[cause] == 0 {
-			words += "; only the buggy version has " + cause
-		}
-	}
-	return words, 0
+	return first
 }
 
-// searchOf runs a search with default flags, unless root has it.
-func searchOf(t *testing.T, root string, b *Bug, lock string) sightings {
-	args := (&Bug{Library: b.Library, Own: Own{Search: true, Form: b.Form, Nodes: b.Nodes}}).Command(lock)
-	dir := filepath.Join(root, strings.Join(args[2:], ""))
-	batches, _ := os.ReadDir(dir) // it may be missing
-	if len(batches) == 0 {
-		t.Log(execute(t, append(args, "--results", dir)))
-		batches, _ = os.ReadDir(dir)
-	}
-	var search struct {
-		Cases []struct {
-			Cause string
-			Seen  float64
+// score returns the result of one bug in words, and the seconds until it showed in each search that found it.
+func score(t *testing.T, root string, b *Bug) (words string, seconds []float64) {
+	var buggy sightings
+	for i := range *times {
+		buggy = searchOf(t, root, b, b.Seen(), i, b.Causes)
+		if seen := buggy.first(b.Causes); seen > 0 {
+			seconds = append(seconds, seen)
 		}
 	}
-	if len(batches) == 0 || results.Load(filepath.Join(dir, batches[0].Name()), results.SearchFile, &search) != nil {
-		t.Fatalf("%s has no search", dir)
+	if seconds == nil {
+		return "missed; the search showed " + cmp.Or(strings.Join(slices.Sorted(maps.Keys(buggy)), ", "), "nothing"), nil
 	}
-	all := sightings{}
-	for _, c := range search.Cases {
-		all[c.Cause] = c.Seen
+	if searchOf(t, root, b, b.Passes[0], 0, nil).first(b.Causes) > 0 {
+		t.Errorf("%s also shows one of %s", b.Passes[0], b.Causes)
+		return "the fixed version is accused", nil
+	}
+	return fmt.Sprintf("found in %d of %d, after %.0f s", len(seconds), *times, median(seconds)), seconds
+}
+
+// searchOf returns the nth search of a lock with default flags, from 0. It runs the search unless root has it.
+// The search may end as soon as it shows one of the causes in enough.
+func searchOf(t *testing.T, root string, b *Bug, lock string, nth int, enough []string) sightings {
+	args := (&Bug{Library: b.Library, Own: Own{Search: true, Form: b.Form, Nodes: b.Nodes}}).Command(lock)
+	dir := filepath.Join(root, strings.Join(args[1:], ""))
+	usable := savedSearches(dir, enough)
+	if len(usable) <= nth {
+		t.Log(executeUntil(t, append(args, "--results", dir), enough))
+		usable = savedSearches(dir, enough)
+	}
+	if len(usable) <= nth {
+		t.Fatalf("%s lacks search %d", dir, nth+1)
+	}
+	return usable[nth]
+}
+
+// savedSearches returns the searches in a directory that came to their end, or show one of the causes in enough.
+func savedSearches(dir string, enough []string) (all []sightings) {
+	batches, _ := os.ReadDir(dir) // it may be missing
+	for _, batch := range batches {
+		var search struct {
+			Stopped string
+			Cases   []struct {
+				Cause string
+				Seen  float64
+			}
+		}
+		if !batch.IsDir() || results.Load(filepath.Join(dir, batch.Name()), results.SearchFile, &search) != nil {
+			continue
+		}
+		seen := sightings{}
+		for _, c := range search.Cases {
+			seen[c.Cause] = c.Seen
+		}
+		delete(seen, "") // the default schedule, or an unclear one
+		if search.Stopped == "" || seen.first(enough) > 0 {
+			all = append(all, seen)
+		}
 	}
 	return all
 }
