@@ -209,3 +209,28 @@ class Pay {
 		}
 	}
 }
+
+func TestFormsOfRedisPy(t *testing.T) {
+	for code, want := range map[string]string{
+		"async with r.lock('a', timeout=5):\n        pass":  "asyncio",
+		"l = r.lock('a', timeout=5)\n    await l.acquire()": "asyncio",
+		"with r.lock('a', timeout=5):\n        pass":        "with",
+		"l = r.lock('a', timeout=5)\n    l.acquire()":       "acquire",
+	} {
+		v := search(t, fstest.MapFS{"a.py": {Data: []byte("import redis\nasync def f(r):\n    " + code + "\n")}})
+		if got := v.Locks[0].release.form; got != want {
+			t.Errorf("%s: the form is %q", code, got)
+		}
+	}
+}
+
+func TestAdviceWithoutAnExactVersion(t *testing.T) {
+	for precision, want := range map[manifests.Precision]string{
+		manifests.Range: "Pin the version", manifests.NotFound: "--lock redisson@VERSION", manifests.Unresolved: "--lock redisson@VERSION",
+	} {
+		got := newRelease("Redisson", "", "Maven", "org.redisson:redisson", manifests.Version{Precision: precision}).sentence()
+		if !strings.Contains(got, want) {
+			t.Errorf("no %q in: %s", want, got)
+		}
+	}
+}

@@ -36,8 +36,8 @@ var formRules = []formRule{
 	{"redis-semaphore", "redlock", inUsage(`\bnew RedlockMutex\(`)},
 	{"redis-semaphore", "semaphore", inUsage(`\bnew Semaphore\(`)},
 	{"redis-semaphore", "mutex", inUsage(`\bnew Mutex\(`)},
-	{"redis-py", "with", inUsage(`(?m)^\s*(?:async\s+)?with\b`)},
-	{"redis-py", "asyncio", inUsage(`\bawait\b.*\.acquire\(`)},
+	{"redis-py", "asyncio", inUsage(`(?m)^\s*async\s+with\b|\bawait\b.*\.acquire\(`)},
+	{"redis-py", "with", inUsage(`(?m)^\s*with\b`)},
 	{"redis-py", "acquire", inUsage(`\.acquire\(`)},
 	{"python-redis-lock", "renew", inUsage(`\bauto_renewal\s*=\s*True`)},
 }

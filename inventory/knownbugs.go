@@ -110,7 +110,7 @@ func (r *release) sentence() string {
 		return ""
 	}
 	if !r.exact() {
-		return fmt.Sprintf("%s (%s): some versions have known bugs, %d in all. Pin the version, or commit a lock file.", r.title, r.version(), len(r.unchecked))
+		return fmt.Sprintf("%s (%s): some versions have known bugs, %d in all. %s", r.title, r.version(), len(r.unchecked), r.advice())
 	}
 	text, option := r.title+" "+r.Text, ""
 	if r.form != "" {
@@ -134,6 +134,18 @@ func (r *release) sentence() string {
 		text += fmt.Sprintf("; %s: %s explore --lock %s@%s%s", verb, program.Name(), r.lock, r.Text, option)
 	}
 	return text
+}
+
+// advice says what to do about a version that is not exact. Only a range can be pinned: other versions
+// may stand in a file outside the folder, or belong to a fork.
+func (r *release) advice() string {
+	switch {
+	case r.Precision == manifests.Range:
+		return "Pin the version, or commit a lock file."
+	case r.lock == "":
+		return "Ask your build tool which version it takes."
+	}
+	return fmt.Sprintf("Ask your build tool which version it takes, then run %s explore --lock %s@VERSION", program.Name(), r.lock)
 }
 
 // listed returns the bugs to show for a release. Without an exact version, the list would mislead.
