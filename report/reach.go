@@ -17,8 +17,8 @@ import (
 
 // This file says how far an answer reaches: on which servers a lock ran, and with which tests.
 
-// library names the library of a run, its version and its form. It returns "" for another lock.
-func (t *RunSummary) library() string {
+// Library names the library of a run, its version and its form. It returns "" for another lock.
+func (t *RunSummary) Library() string {
 	var o struct{ Lock struct{ Command []string } }
 	if t.Manifest == nil || json.Unmarshal(t.Manifest.Options, &o) != nil {
 		return ""
@@ -72,7 +72,7 @@ func (a *Answer) noteReach(rows []Row) {
 			unused = slices.DeleteFunc(unused, func(name string) bool { return !slices.Contains(v.Unused, name) })
 			a.Basis = cmp.Or(a.Basis, v.Basis)
 		}
-		a.library = cmp.Or(a.library, t.library())
+		a.library = cmp.Or(a.library, t.Library())
 		a.About = cmp.Or(a.library, a.About)
 		if t.Lock != "" || t.System == locks.External { // the name of a built-in lock tells its topology
 			all = appendNew(all, t.topology())

@@ -20,7 +20,7 @@ func initCommand() *cobra.Command {
 	for _, k := range kits {
 		names = append(names, k.Name)
 	}
-	use := "init " + strings.Join(names, "|") + "|LIBRARY[@VERSION]"
+	use := "init " + strings.Join(names, "|") + "|LIBRARY[@VERSION][:kind=FORM]"
 	for _, l := range libraries.Installable() {
 		names = append(names, l.Name)
 	}
@@ -57,10 +57,15 @@ func findKit(text string, names []string) (hosts.Kit, error) {
 	if i := slices.IndexFunc(kits, func(k hosts.Kit) bool { return k.Name == text }); i >= 0 {
 		return kits[i], nil
 	}
-	if name, _, _ := strings.Cut(text, "@"); !slices.Contains(names, name) {
+	release, form, hasForm := strings.Cut(text, ":kind=")
+	if name, _, _ := strings.Cut(release, "@"); !slices.Contains(names, name) {
 		return hosts.Kit{}, fmt.Errorf("init %q%s", text, nearest.Instead(name, names))
 	}
-	library, err := libraries.Choose(text, nil)
+	options := map[string]any{}
+	if hasForm {
+		options["kind"] = form
+	}
+	library, err := libraries.Choose(release, options)
 	if err != nil {
 		return hosts.Kit{}, err
 	}

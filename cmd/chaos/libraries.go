@@ -71,16 +71,22 @@ func readOptions(texts []string) (map[string]any, error) {
 	return options, nil
 }
 
-// applyOptions makes --option a part of --lock, so that manifests and repeat commands have it.
-func (f *runFlags) applyOptions() error {
-	options, err := readOptions(f.options)
+const optionHelp = "an option of the library of --lock, such as kind=fair; may be repeated"
+
+// withOptions makes --option a part of --lock, so that manifests and repeat commands have it.
+func withOptions(lock string, texts []string) (string, error) {
+	options, err := readOptions(texts)
 	if len(options) == 0 {
-		return err
+		return lock, err
 	}
-	text, isLibrary := scenario.WithOptions(f.lock, options)
+	text, isLibrary := scenario.WithOptions(lock, options)
 	if !isLibrary {
-		return errors.New("--option needs --lock with a library of chaos list. For another lock, write its options into a scenario")
+		return lock, errors.New("--option needs --lock with a library of chaos list. For another lock, write its options into a scenario")
 	}
-	f.lock = text
-	return nil
+	return text, nil
+}
+
+func (f *runFlags) applyOptions() (err error) {
+	f.lock, err = withOptions(f.lock, f.options)
+	return err
 }

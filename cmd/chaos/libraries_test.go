@@ -70,6 +70,29 @@ func TestReleasedLibraries(t *testing.T) {
 	}
 }
 
+// The name of a scenario says nothing about its library, so each answer must.
+func TestAnswersNameTheLibrary(t *testing.T) {
+	t.Parallel()
+	u, file := newUser(t), filepath.Join(t.TempDir(), "mine.yaml")
+	text := `about: mine
+lock: {system: "redis-py@8.2.1:kind=asyncio", ttl: 2s}
+hosts: 2
+workload: {kind: counter, rounds: 2, work: 5ms, rest: 5ms}
+guards: [none]
+expect: {none: {outcome: safe}}
+`
+	if err := os.WriteFile(file, []byte(text), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	const title = "redis-py 8.2.1, asyncio"
+	u.chaos("run", file).expect(t, results.ExitExpected, title)
+	for _, format := range []string{"junit", "html", "markdown"} {
+		u.chaos("report", "latest", "--format", format).expect(t, results.ExitExpected, title)
+	}
+	u.chaos("replay", "latest").expect(t, results.ExitExpected, "The saved run had "+title)
+	u.chaos("replay", "latest", "--lock", "redis-py@8.2.1", "--option", "kind=none").expect(t, results.ExitUsage, `kind "none"`)
+}
+
 func TestLibraryThatCannotRun(t *testing.T) {
 	t.Parallel()
 	u := newUser(t)
@@ -88,6 +111,7 @@ func TestLibraryThatCannotRun(t *testing.T) {
 	u.chaos("explore", "--lock", "redisson:nodes=sentinel").expect(t, results.ExitUsage, "Use chaos run --lock")
 	u.chaos("run", "--lock", "single", "--option", "tries=1").expect(t, results.ExitUsage, "--option needs --lock with a library")
 	u.chaos("list").expect(t, results.ExitExpected, "redisson@4.8.0", "forms: watchdog, lease")
+	newUser(t).chaos("init", "redisson:kind=fair").expect(t, results.ExitExpected, "RedissonHost fair")
 	u.chaos("init", "redisson@3.43.0").expect(t, results.ExitExpected, "wrote lockhost/pom.xml", "RedissonHost watchdog")
 }
 

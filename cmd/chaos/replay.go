@@ -22,9 +22,10 @@ import (
 
 // replay is one call of chaos replay.
 type replay struct {
-	far  remoteFlags
-	lock string
-	yes  bool
+	far     remoteFlags
+	lock    string
+	options []string
+	yes     bool
 
 	out         io.Writer
 	file        *failure.Opened // nil unless the run comes from a failure file
@@ -44,6 +45,11 @@ func replayCommand() *cobra.Command {
 		Args:    needsArgs("the directory of one run, or a failure file", 1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			r.out = cmd.OutOrStdout()
+			lock, err := withOptions(r.lock, r.options)
+			if err != nil {
+				return usage(err)
+			}
+			r.lock = lock
 			if failure.Is(args[0]) {
 				return r.failureFile(cmd.Context(), args[0])
 			}
@@ -51,6 +57,7 @@ func replayCommand() *cobra.Command {
 		},
 	}
 	cmd.Flags().StringVar(&r.lock, "lock", "", "check a fix: use this library as NAME@VERSION, this lock system, or the command of this host")
+	cmd.Flags().StringArrayVar(&r.options, "option", nil, optionHelp)
 	cmd.Flags().BoolVar(&r.yes, "yes", false, "run the host that a failure file brings, without a question")
 	r.far.add(cmd.Flags())
 	return cmd
@@ -81,6 +88,9 @@ func (r *replay) path(ctx context.Context, path string) error {
 		return r.schedule(ctx, run)
 	}
 	saved, err := open(path)
+	if err == nil {
+		r.nameLibrary(&saved.manifest)
+	}
 	if err == nil && r.lock != "" {
 		world := saved.manifest.World
 		err = saved.replaceLock(r.lock)

@@ -41,23 +41,24 @@ func (r *replay) gone(bug, tried string) error {
 	return err
 }
 
-// inSavedForm adds the form of the saved library to a library that names none.
-func inSavedForm(lock string, m *results.Manifest) string {
+// nameLibrary says which library the saved run had, and adds its form to a --lock that names none.
+func (r *replay) nameLibrary(m *results.Manifest) {
 	command := failure.Command(m)
-	if library, _ := libraries.OfCommand(command); library == nil || lock == "" {
-		return lock
+	library, _ := libraries.OfCommand(command)
+	if library == nil {
+		return
 	}
-	with, _ := scenario.WithOptions(lock, map[string]any{"kind": command[len(command)-1]})
-	if _, err := scenario.ParseLock(with); err != nil { // it names a form, or lacks this one
-		return lock
+	fmt.Fprintf(r.out, "The saved run had %s.\n", library)
+	with, _ := scenario.WithOptions(r.lock, map[string]any{"kind": command[len(command)-1]})
+	_, err := scenario.ParseLock(with) // it fails if the lock names a form, or lacks this one
+	if r.lock != "" && err == nil {
+		r.lock = with
 	}
-	return with
 }
 
 // replaceLock gives the saved scenario another lock on the same nodes.
 func (s *savedRun) replaceLock(text string) error {
 	old := s.scenario.Lock
-	text = inSavedForm(text, &s.manifest)
 	if with, err := scenario.OnNodes(text, string(old.Layout)); err == nil { // otherwise the lock has its own nodes
 		text = with
 	}

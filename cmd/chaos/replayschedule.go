@@ -24,9 +24,10 @@ func savedSchedule(dir string) *results.Saved {
 
 // schedule prints how a saved schedule runs now.
 func (r *replay) schedule(ctx context.Context, run *results.Saved) error {
+	r.nameLibrary(run.Manifest)
 	width, live := terminal(r.out)
 	progress := report.NewStatus(r.out, live, width)
-	o := explore.Options{Lock: inSavedForm(r.lock, run.Manifest), Place: ownPlace(ctx), Progress: progress.Show}
+	o := explore.Options{Lock: r.lock, Place: ownPlace(ctx), Progress: progress.Show}
 	o.CheckHost = func(command []string) error { return r.prepare(ctx, command, run.Manifest.HostFolder(run.Dir)) }
 	now, err := explore.Recheck(ctx, run, o)
 	progress.Clear()

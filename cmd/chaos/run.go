@@ -96,7 +96,7 @@ func runCommand() *cobra.Command {
 	cmd.Flags().IntVar(&f.jobs, "jobs", 0, "number of concurrent runs (default: two per processor; one per processor with --seeds; always one with --on sim without --seeds)")
 	cmd.Flags().StringSliceVar(&f.guards, "guard", nil, "run only these guards (default: all guards of each scenario)")
 	cmd.Flags().StringVar(&f.lock, "lock", "", "test this lock in place of the scenarios' own: a lock system, a library as NAME@VERSION, or the command of a host, such as \"python3 my_lock.py\"; without scenarios, run the suite lock")
-	cmd.Flags().StringArrayVar(&f.options, "option", nil, "an option of the library of --lock, such as kind=fair; may be repeated")
+	cmd.Flags().StringArrayVar(&f.options, "option", nil, optionHelp)
 	cmd.Flags().StringVar(&f.nodes, "nodes", "", nodesHelp)
 	cmd.Flags().Int64Var(&f.seed, "seed", runner.DefaultSeed, "seed of the first trial")
 	cmd.Flags().StringVar(&f.seeds, "seeds", "", "run each seed of a range such as 1-2000 and print the findings by kind; --results or --shard saves them (only with --on sim)")

@@ -1,6 +1,7 @@
 package page
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -23,7 +24,7 @@ func facts(t *report.RunSummary) []fact {
 	}
 	about, ttl, discipline := t.Options()
 	all := []fact{
-		{"run", m.Run}, {"scenario", about}, {"world", t.World}, {"lock system", t.System}, {"lease", ttl}, {"holders", discipline},
+		{"run", m.Run}, {"scenario", about}, {"world", t.World}, {"lock system", cmp.Or(t.Library(), t.System)}, {"lease", ttl}, {"holders", discipline},
 		{"guard", t.Guard}, {"seed", fmt.Sprint(m.Seed)}, {"started", m.Started.UTC().Format(time.RFC3339)},
 	}
 	if t.Took > 0 {
