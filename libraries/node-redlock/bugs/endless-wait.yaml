@@ -12,5 +12,6 @@ references:
   - {type: FIX, url: "https://github.com/mike-marcacci/node-redlock/commit/ab6c09c"}
 database_specific:
   evidence: program
+  causes: [lockout]
   passes: [node-redlock@5.0.0-beta.2]
   form: acquire

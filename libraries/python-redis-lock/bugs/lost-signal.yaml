@@ -14,5 +14,6 @@ references:
   - {type: FIX, url: "https://github.com/ionelmc/python-redis-lock/commit/c1afd64"}
 database_specific:
   evidence: program
+  causes: [sleeping-waiter, sleeping-waiter-after-repeated-acquire]
   passes: [python-redis-lock@3.4.0]
   form: renew

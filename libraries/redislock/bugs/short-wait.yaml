@@ -12,5 +12,6 @@ references:
   - {type: FIX, url: "https://github.com/bsm/redislock/commit/050e802"}
 database_specific:
   evidence: program
+  causes: [lockout]
   passes: [redislock@0.7.2]
   form: obtain

@@ -13,6 +13,7 @@ references:
   - {type: FIX, url: "https://github.com/go-redsync/redsync/commit/5e3c32b"}
 database_specific:
   evidence: replay
+  causes: [false-lease-in-extend-after-delay, false-lease-in-extend-after-overrun, false-lease-in-extend-after-restart, false-lease-in-extend-after-failed-acquire, false-lease-in-extend-after-slow-link]
   passes: [redsync@4.0.4]
   form: mutex
   scenario: ./extend-always-ok.scenario.yaml

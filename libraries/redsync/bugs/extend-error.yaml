@@ -13,6 +13,8 @@ references:
   - {type: FIX, url: "https://github.com/go-redsync/redsync/commit/879d3ae"}
 database_specific:
   evidence: program
+  causes: [false-lease-in-extend-after-error, false-lease-in-extend-after-failed-acquire, false-lease-in-extend-after-failed-release]
+  nodes: 3
   passes: [redsync@4.12.1]
   form: mutex
   notes: >-

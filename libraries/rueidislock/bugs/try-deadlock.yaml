@@ -13,6 +13,7 @@ references:
   - {type: FIX, url: "https://github.com/redis/rueidis/commit/4816b0e"}
 database_specific:
   evidence: program
+  causes: [wedge-in-endless-call]
   passes: [rueidislock@1.0.12]
   form: context
   notes: >-
