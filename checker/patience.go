@@ -84,3 +84,20 @@ func (d *detector) hangs(l *facts.Lock) {
 		}
 	}
 }
+
+// wedge: So does a call that sends one command 50 times without waiting for a reply.
+func (d *detector) runaways(l *facts.Lock) {
+	for i := range d.r.History.Events {
+		note := &d.r.History.Events[i]
+		if note.Kind != history.Note || note.Code != history.CodeRunaway {
+			continue
+		}
+		for _, o := range d.r.Ops {
+			if o.Call.Op == note.Op && o.Call.Lock == l.Name {
+				d.add(incident{ID: Wedge, At: note.T, Events: seqs(o.Call, note)}, func(j *judge) string {
+					return fmt.Sprintf("the %s of %s %s, so the schedule was ended. It was called at %s", o.Call.Do, o.Call.Host, note.Text, j.at(o.Call))
+				})
+			}
+		}
+	}
+}

@@ -31,6 +31,7 @@ var rules = []rule{
 	{"votes", (*detector).keptVotes},
 	{"stuck", (*detector).stuck},
 	{"hangs", (*detector).hangs},
+	{"runaways", (*detector).runaways},
 	{"lockouts", (*detector).lockouts},
 	{"haste", (*detector).hastyWaiters},
 	{"sleeping waiters", (*detector).sleepingWaiters},

@@ -18,6 +18,10 @@ const CodeAnswer = "answer"
 // A Note with the Code CodeOtherKey has as its Text a key that changed at Node before that of the lock did.
 const CodeOtherKey = "other-key"
 
+// A Note with the Code CodeRunaway ends a stepped history: the call Op of Host repeats a command, and waits
+// for no reply.
+const CodeRunaway = "runaway"
+
 // NewMemory returns a recorder that only stores the history in h, and needs no Close. It is for searches,
 // which save few of their histories.
 func NewMemory(h *History, header Header) *Recorder {

@@ -175,7 +175,15 @@ func claim(h *history.History, f *checker.Finding) string {
 // usually blocks acquire, extend and release alike.
 const endlessCall = "endless-call"
 
+// IsRunaway reports whether a finding is that of a call that waits for no reply.
+func IsRunaway(h *history.History, f *checker.Finding) bool {
+	return slices.ContainsFunc(f.Events, func(seq int64) bool { return h.Events[seq-1].Code == history.CodeRunaway })
+}
+
 func hanging(h *history.History, f *checker.Finding) string {
+	if IsRunaway(h, f) {
+		return "busy-loop"
+	}
 	if len(f.Events) == 1 && h.Events[f.Events[0]-1].Kind == history.Call {
 		return endlessCall
 	}

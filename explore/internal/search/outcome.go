@@ -63,7 +63,10 @@ func Judge(job Job, r *stepping.Result) (*Outcome, error) {
 	}
 	o := &Outcome{Doubt: cmp.Or(r.Doubt, v.Disturbed), Busy: r.Busy || v.Disturbed != "", Diverged: r.Diverged, Reordered: r.Reordered, Hosts: r.Hosts, Phase: r.Phase}
 	o.Lease, o.Caveats, o.Crashed = job.Lease, v.Caveats, r.Crashed
-	counts := func(f checker.Finding) bool { return f.ID == job.Goal || job.Goal == "" && f.LibraryFault() }
+	counts := func(f checker.Finding) bool {
+		isWanted := f.ID == job.Goal || job.Goal == "" && f.LibraryFault()
+		return isWanted && (!r.Runaway || cause.IsRunaway(r.History, &f))
+	}
 	o.Faults = cause.Of(r.History, v, counts, r.Hit)
 	if o.Faults == nil {
 		o.Doubt = cmp.Or(o.Doubt, r.Untested, cmp.Or(v.Reasons...))

@@ -144,6 +144,28 @@ func TestFloodOfConnections(t *testing.T) {
 	}
 }
 
+// A host that spins takes a processor, but the machine is not to blame.
+func TestCallThatWaitsForNoReply(t *testing.T) {
+	for lock, want := range map[string][]string{"runaway.py": {"wedge-in-busy-loop-after-failed-acquire"}, "runaway.py fixed": nil} {
+		t.Run(lock, func(t *testing.T) {
+			s := open(t, python+lock, 1)
+			s.Only, s.MayStretch = []string{stepping.Contention, "out-of-memory"}, true
+			s.Allow = func(d stepping.Deviation) bool { return d.Host == 0 && d.Act == 0 }
+			r, err := s.Run(t.Context())
+			if err != nil {
+				t.Fatal(err)
+			}
+			var got []string
+			for _, c := range r.Faults() {
+				got = append(got, c.Cause)
+			}
+			if !slices.Equal(got, want) || !r.Complete(1) {
+				t.Errorf("causes %q: %s %s", got, r.Answer(), r.Notes())
+			}
+		})
+	}
+}
+
 // A search that never reaches a part of the lock must not pass it.
 func TestHostThatDoesNotWork(t *testing.T) {
 	for lock, says := range map[string]string{"TypoInAcquire": "does not work: the host sent no command for the lock: its acquire failed: AttributeError", "TypoInExtend": "renewals are not tested: AttributeError"} {

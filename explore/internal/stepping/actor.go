@@ -58,6 +58,7 @@ type course struct {
 	cancelled bool
 	woken     bool      // see command
 	refused   int       // commands to unreachable nodes
+	unawaited int       // see maxUnawaited
 	lastShape string    // of its last command
 	patience  time.Time // when a silent host counts as asleep
 }

@@ -60,6 +60,10 @@ type play struct {
 func (p *play) run() bool {
 	p.measured, p.waited = time.Now(), 0
 	for p.listen(0); p.err == nil; p.listen(0) {
+		if p.Runaway { // the host has taken the time of the last step, so that is no stall
+			p.Untested = "a call sent commands without waiting for replies"
+			return false
+		}
 		p.measure()
 		p.endFaults()
 		p.endLag()

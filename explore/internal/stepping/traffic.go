@@ -64,7 +64,7 @@ func (p *play) listen(d time.Duration) {
 			}
 		}
 		d = 0
-		if !p.forward() {
+		if p.Runaway || !p.forward() {
 			return
 		}
 	}
@@ -98,6 +98,7 @@ func (p *play) receive(in *Input) {
 			h.held().onlyReply = false
 		}
 		m.wasHeld = h.held() != nil
+		p.noteUnawaited(h, in.Node, m)
 		c.queue = append(c.queue, m)
 	}
 }

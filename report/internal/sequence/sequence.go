@@ -112,7 +112,7 @@ func stepOf(e *history.Event, f *checker.Finding, owners *strings.Replacer) (s S
 		return commandStep(e, owners), true
 	case e.Kind == history.Fault && e.Fault.Step == history.FaultProved:
 		return Step{Words: brief(e.Fault.Proof, 120), Deviation: true}, true
-	case e.Kind == history.Note && e.Code == history.CodeAnswer:
+	case e.Kind == history.Note && (e.Code == history.CodeAnswer || e.Code == history.CodeRunaway):
 		return Step{Host: e.Host, Words: brief(e.Text, 56)}, true
 	case e.Kind == history.Exit && e.Text != "":
 		return Step{Host: e.Host, Words: "its process ends"}, true

@@ -34,13 +34,16 @@ class Node:
                 self.stream = socket.create_connection(self.address, timeout=30).makefile("rwb")
                 if self.password:
                     self.call("AUTH", self.password)
-            parts = [str(word).encode() for word in words]
-            self.stream.write(b"*%d\r\n" % len(parts) + b"".join(b"$%d\r\n%s\r\n" % (len(p), p) for p in parts))
-            self.stream.flush()
+            self.send(*words)
             return self.reply()
         except OSError:
             self.stream = None
             raise
+
+    def send(self, *words):
+        parts = [str(word).encode() for word in words]
+        self.stream.write(b"*%d\r\n" % len(parts) + b"".join(b"$%d\r\n%s\r\n" % (len(p), p) for p in parts))
+        self.stream.flush()
 
     def reply(self):
         line = self.stream.readline().decode()

@@ -1,0 +1,16 @@
+id: x_lockchaos-redisson-multi-lock-interrupt
+modified: 2026-12-27T00:00:00Z
+summary: an interrupted multi lock floods the server
+details: >-
+  `RedissonMultiLock.tryLock` takes each exception for a refusal, and tries again. The thread is still
+  interrupted, so each try sends its command and fails at once. `lockInterruptibly` never returns.
+affected:
+  - package: {ecosystem: Maven, name: "org.redisson:redisson"}
+    versions: [4.8.0]
+database_specific:
+  evidence: replay
+  causes: [wedge-in-busy-loop-after-cancel]
+  form: multi
+  search: true
+  finding: wedge
+  change: If the thread is interrupted, release the locks so far, and throw `InterruptedException`.
