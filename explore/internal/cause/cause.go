@@ -119,10 +119,19 @@ func describe(h *history.History, f *checker.Finding, hit stepping.Hit) Cause {
 		return c
 	}
 	selfMade := r.anyOccasion || f.Cause != "" || culprit == endlessCall || strings.HasPrefix(culprit, dead)
-	if met := occasion(hit, culprit); met != "" && !selfMade {
+	if met := occasion(hit, culprit); met != "" && !selfMade && hit.At <= evidenceEnds(h, f) {
 		c.Name += "-after-" + met
 	}
 	return c
+}
+
+// evidenceEnds returns the time at which the evidence of a finding is complete. A later deviation has no part in it.
+func evidenceEnds(h *history.History, f *checker.Finding) time.Duration {
+	last := f.At + f.Lasted
+	for _, seq := range f.Events {
+		last = max(last, h.Events[seq-1].T)
+	}
+	return last
 }
 
 // occasion names a deviation as the library sees it. It leaves out the operation if that is the culprit.

@@ -1,6 +1,10 @@
 package stepping
 
-import "lockchaos/history"
+import (
+	"time"
+
+	"lockchaos/history"
+)
 
 // Hit says where a deviation met the library.
 type Hit struct {
@@ -9,6 +13,8 @@ type Hit struct {
 	During history.Do
 	// Repeated is set if the library sent the command again, without a new call of its program.
 	Repeated bool
+	// At is its time in the history.
+	At time.Duration
 }
 
 // Renewal is Hit.During for a command outside all operations.
@@ -23,6 +29,9 @@ type hit struct {
 // hitOf describes a deviation that happens now.
 func (p *play) hitOf(d Deviation) hit {
 	x := hit{Hit: Hit{Kind: d.Kind}, Deviation: d}
+	if p.rec != nil {
+		_, x.At = p.rec.Last()
+	}
 	switch h := p.host(d.Host); {
 	case d.Kind == Arrival:
 	case d.Try == background:
