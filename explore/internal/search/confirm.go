@@ -48,11 +48,11 @@ func (s Search) Conclude(ctx context.Context, job Job) (o *Outcome, err error) {
 		case o.Busy:
 			busy++
 			if s.MayStretch && busy >= 2 {
-				job.Lease = min(2*cmp.Or(job.Lease, s.Subject.TTL), maxStretch*s.Subject.TTL)
+				job.Lease = min(2*cmp.Or(o.Lease, s.Subject.TTL), maxStretch*s.Subject.TTL)
 			}
 		default:
 			failed++
-			job.Phase = cmp.Or(job.Phase, job.parent)
+			job.Phase, job.Lease = cmp.Or(job.Phase, job.parent), o.Lease
 		}
 	}
 	return o, nil
@@ -60,6 +60,9 @@ func (s Search) Conclude(ctx context.Context, job Job) (o *Outcome, err error) {
 
 // run runs a job once.
 func (s Search) run(ctx context.Context, job Job) (*Outcome, error) {
+	if s.MayStretch {
+		job.LongestLease = maxStretch * s.Subject.TTL
+	}
 	o, err := s.Runner.Run(ctx, job)
 	if err == nil && job.inherited != nil {
 		o.keep(func(c cause.Cause) bool { return !slices.Contains(job.inherited, c.Stem()) })

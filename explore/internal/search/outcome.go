@@ -30,6 +30,8 @@ type Job struct {
 	Warm bool `json:"-"`
 	// Lease, if set, replaces the TTL of the subject, which is too short for this machine.
 	Lease time.Duration `json:"-"`
+	// LongestLease, if set, lets the runner choose a longer lease for a job without a trace.
+	LongestLease time.Duration `json:"-"`
 
 	canWait   bool          // if the machine is too busy, the schedule runs again at the end of its level
 	parent    time.Duration // the phase of the run that has offered the last deviation

@@ -43,7 +43,7 @@ type Report struct {
 	Unrepeated int `json:"unrepeated,omitempty"`
 	// Reordered counts schedules whose deviations happened only after another order of the grants.
 	Reordered int `json:"reordered,omitempty"`
-	// Stretched counts schedules that ran with a longer lease, because the machine was busy.
+	// Stretched counts schedules that ran with a longer lease, because their steps were too slow for the usual one.
 	Stretched int `json:"stretched,omitempty"`
 	// Caveats are those of checker.Verdict.
 	Caveats []string `json:"caveats,omitempty"`

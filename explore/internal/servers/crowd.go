@@ -8,12 +8,16 @@ type crowd struct {
 	running int
 	limit   float64   // 0 until the machine was too busy
 	cutAt   time.Time // schedules that began before it say nothing about the new limit
+	lowCuts int       // cuts of a small crowd, since it was last large
 }
 
 const (
 	leastCrowd = 2
 	cutFactor  = 0.7
 	rise       = 0.075 // for each second of a schedule that was not disturbed
+
+	smallCrowd, largeCrowd = 12, 16
+	mostLowCuts            = 6
 )
 
 func (c *crowd) hasRoom() bool { return c.limit == 0 || c.running < int(c.limit) }
@@ -23,7 +27,20 @@ func (c *crowd) learn(busy bool, began, now time.Time) {
 	switch {
 	case busy && began.After(c.cutAt):
 		c.limit, c.cutAt = max(leastCrowd, cutFactor*float64(c.running)), now
+		if c.running <= smallCrowd {
+			c.lowCuts++
+		}
 	case !busy && c.limit > 0:
 		c.limit += rise * max(now.Sub(began).Seconds(), 2)
+		if c.limit > largeCrowd {
+			c.lowCuts = 0
+		}
 	}
 }
+
+// stuck reports whether even a few schedules side by side are too slow for the lease. A longer lease then
+// ends the search sooner, because many more of them can wait at once.
+func (c *crowd) stuck() bool { return c.lowCuts >= mostLowCuts }
+
+// restart begins again with a longer lease.
+func (c *crowd) restart(now time.Time) { c.limit, c.cutAt, c.lowCuts = smallCrowd, now, 0 }

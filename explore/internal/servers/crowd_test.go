@@ -3,6 +3,8 @@ package servers
 import (
 	"testing"
 	"time"
+
+	"lockchaos/explore/internal/stepping"
 )
 
 // A machine is too busy above some number of schedules, each of which takes two seconds.
@@ -38,5 +40,32 @@ func TestCrowdCutsOnceForOneStall(t *testing.T) {
 	}
 	if c.limit != 14 {
 		t.Errorf("the limit is %v", c.limit)
+	}
+}
+
+func TestLeaseGrowsOnlyIfFewSchedulesAreTooMany(t *testing.T) {
+	for name, c := range map[string]struct {
+		carries       int // with a lease of 1 s
+		longest, want time.Duration
+	}{
+		"a fast lock":      {30, 4 * time.Second, 0},
+		"a slow lock":      {8, 4 * time.Second, 2 * time.Second},
+		"a very slow lock": {1, 4 * time.Second, 4 * time.Second},
+		"a lease by --ttl": {1, 0, 0},
+	} {
+		p, now := &Pool{subject: stepping.Subject{TTL: time.Second}}, time.Now()
+		for range 2000 {
+			for p.crowd.running < Jobs && p.crowd.hasRoom() {
+				p.crowd.running++
+			}
+			now = now.Add(2 * time.Second / time.Duration(p.crowd.running))
+			seconds := int(max(p.lease, time.Second).Seconds())
+			p.crowd.learn(p.crowd.running > c.carries*seconds*seconds, now.Add(-2*time.Second), now)
+			p.stretch(c.longest)
+			p.crowd.running--
+		}
+		if p.lease != c.want {
+			t.Errorf("%s: the lease is %s", name, p.lease)
+		}
 	}
 }

@@ -44,6 +44,7 @@ type Pool struct {
 	active  int // schedules that need a processor now
 	urgent  int // repetitions of findings that wait for one
 	crowd   crowd
+	lease   time.Duration // of the lanes that are kept; 0 for the TTL of the subject
 	free    []*lane
 	lanes   int              // that are kept, or will be
 	sizes   map[*lane]uint64 // of those that have run a schedule
@@ -53,6 +54,7 @@ type Pool struct {
 type lane struct {
 	*stepping.Lane
 	stage *stage
+	lease time.Duration // see Pool
 }
 
 // NewPool returns a pool without processes. Close it before the machine.
@@ -76,12 +78,19 @@ func (p *Pool) Run(ctx context.Context, job search.Job) (*search.Outcome, error)
 }
 
 func (p *Pool) run(ctx context.Context, job search.Job) (*search.Outcome, error) {
-	fresh := job.Trace || job.Lease != 0 || job.DisturbsStart()
+	fresh := job.Trace || job.DisturbsStart() || job.Lease > p.keptLease()
 	l, shares := p.enter(fresh)
 	defer p.idle(true)
 	defer func() { p.leave(l, fresh) }()
 	if err := context.Cause(ctx); err != nil {
 		return nil, err
+	}
+	if !fresh {
+		job.Lease = p.keptLease()
+	}
+	if l != nil && l.lease != job.Lease {
+		p.discard(l)
+		l = nil
 	}
 	if l == nil {
 		subject := p.subject
@@ -90,7 +99,7 @@ func (p *Pool) run(ctx context.Context, job search.Job) (*search.Outcome, error)
 		if err != nil {
 			return nil, err
 		}
-		l = &lane{stepping.NewLane(subject, stage), stage}
+		l = &lane{stepping.NewLane(subject, stage), stage, job.Lease}
 		l.Reuse, stage.shares = !fresh, shares && !fresh
 	}
 	cold := l.stage.schedules == 0 // its first steps load code, so their time says nothing about the machine
@@ -98,8 +107,9 @@ func (p *Pool) run(ctx context.Context, job search.Job) (*search.Outcome, error)
 	result, err := l.play(ctx, job)
 	reusable := err == nil && l.Reuse && result.Clean && l.stage.schedules < maxUses
 	reusable = p.learn(l, reusable, err == nil && result.Busy && !cold, began)
+	p.stretch(job.LongestLease)
 	if !reusable {
-		l.stage.Close()
+		p.discard(l)
 		l = nil
 	}
 	if err != nil {
@@ -117,11 +127,32 @@ func (p *Pool) learn(l *lane, reusable, busy bool, began time.Time) (kept bool) 
 	p.shares = p.shares || l.stage.can.Clients
 	p.crowd.learn(busy, began, time.Now())
 	p.sizes[l] = size
-	kept = reusable && p.fits(p.lanes-1)
-	if !kept {
-		delete(p.sizes, l)
+	return reusable && p.fits(p.lanes-1)
+}
+
+// discard ends the processes of a lane.
+func (p *Pool) discard(l *lane) {
+	l.stage.Close()
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	delete(p.sizes, l)
+}
+
+func (p *Pool) keptLease() time.Duration {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.lease
+}
+
+// stretch doubles the lease of all further schedules if it is too short for this lock on this machine.
+func (p *Pool) stretch(longest time.Duration) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	doubled := 2 * cmp.Or(p.lease, p.subject.TTL)
+	if p.crowd.stuck() && doubled <= longest {
+		p.lease = doubled
+		p.crowd.restart(time.Now())
 	}
-	return kept
 }
 
 // fits reports whether the memory has room for a number of lanes. Until one is measured, it has room for few.
