@@ -8,8 +8,8 @@ affected:
     versions: [4.8.0, 3.43.0]
 database_specific:
   evidence: replay
-  causes: [double-grant-stale-message, false-lease-in-hold-after-failed-release, double-grant-after-failed-release]
-  also: [lease, fair, read-write, fenced, spin, multi]
+  causes: [double-grant-stale-message, false-lease-in-hold-after-failed-release, double-grant-after-failed-release, double-grant-foreign-release]
+  also: [lease, fair, read-write, fenced, spin, multi, redlock]
   form: watchdog
   search: true
   finding: double-grant

@@ -10,6 +10,7 @@ affected:
 database_specific:
   evidence: replay
   causes: [wedge-in-busy-loop-after-cancel]
+  also: [redlock]
   form: multi
   search: true
   finding: wedge

@@ -8,7 +8,7 @@ affected:
     versions: [4.8.0]
 database_specific:
   evidence: replay
-  causes: [orphan-in-release-after-repeated-acquire, orphan-in-release-after-error, orphan-in-release-after-retry, orphan-in-release-after-failed-acquire]
+  causes: [orphan-in-release-after-repeated-acquire, orphan-in-release-after-error, orphan-in-release-after-retry, orphan-in-release-after-failed-acquire, orphan-in-release-after-failed-reenter]
   also: [redlock]
   form: multi
   search: true
