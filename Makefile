@@ -217,7 +217,7 @@ bugs: deps-test build
 	$(STATIC) test ./inventory/internal/bugs -count=1 -timeout 0 -v -run '^TestScore$$/$(BUG)' -args -chaos "$(CURDIR)/chaos" -searches "$(abspath $(SEARCHES))" -times $(TIMES)
 
 # libraries-test installs the newest tested version of each library, and checks that the search of each form
-# has a verdict. This takes more than an hour.
+# has a verdict. This takes about three hours.
 ## chaos explore for each form of each library
 .PHONY: libraries-test
 libraries-test: deps-test
