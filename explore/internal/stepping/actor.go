@@ -255,6 +255,7 @@ func (p *play) returned(h *actor, r *host.Reply) {
 		p.endExpiry(h, r.OK)
 	}
 	if e.Do == history.Acquire && !r.OK {
+		p.excuseSlow(h, e.Result)
 		// The first error may come from a broken connection in the client's pool. A host that was held may
 		// have left something behind that its next try meets.
 		h.hasty = (e.Result != history.Refused || h.wasHeld) && !h.hasty && !h.cancelled

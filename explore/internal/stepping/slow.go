@@ -2,12 +2,13 @@ package stepping
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"lockchaos/history"
 )
 
-// latency is the delay of each reply on a slow link. Every lock must bear it.
+// latency is the delay of each reply on a slow link. A holder must bear it.
 func (p *play) latency() time.Duration { return p.subject.TTL / 10 }
 
 // slowDown delays each reply to the client of a host, until the host has released its lock.
@@ -20,6 +21,18 @@ func (p *play) speedUp(h *actor) {
 	if h.slow != nil {
 		p.heal(h.slow)
 		h.slow = nil
+	}
+}
+
+// excuseSlow ends a slow link after a failed acquire that no holder explains. The timeout of a client may be
+// shorter than the latency, and it would then never get the lock.
+func (p *play) excuseSlow(h *actor, result history.Result) {
+	isHeld := slices.ContainsFunc(p.hosts, func(o *actor) bool { return o.grant != 0 })
+	if result == history.Refused && isHeld {
+		return
+	}
+	for _, thread := range h.threads() {
+		p.speedUp(thread)
 	}
 }
 

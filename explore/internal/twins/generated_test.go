@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"lockchaos/checker"
 	"lockchaos/cluster/sim/vtime"
 	"lockchaos/explore/internal/search"
 	"lockchaos/explore/internal/simulated"
@@ -44,4 +45,22 @@ func TestGeneratedCallersFindAndShrink(t *testing.T) {
 		fmt.Fprintf(&text, "%s: %s\ncalls: %s\n%s\n", d.name, c.Cause, c.Calls, story(t, c.History))
 	}
 	golden.Check(t, "testdata/generated.txt", text.String())
+}
+
+// redsync waits for a twentieth of the lease, so it is right to fail on a slow link.
+func TestShortTimeoutIsNoWedge(t *testing.T) {
+	subject, err := search.NewSubject("redsync-single", stepping.Subject{Options: map[string]any{"context_timeout": true}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	runner := simulated.Runner{Subject: subject, Bubble: func(f func()) { vtime.Bubble(t, f) }}
+	r, err := search.Search{Subject: subject, Runner: runner, Depth: 1, Callers: true, Only: []string{"slow"}}.Run(t.Context())
+	if err != nil || r.Callers.Ran <= r.Callers.Programs || r.Callers.Unclear > 0 {
+		t.Fatalf("%s %s, %v", r.Answer(), r.Notes(), err)
+	}
+	for _, c := range r.Faults() {
+		if c.Finding == checker.Wedge || c.Finding == checker.Lockout {
+			t.Errorf("%s in %s", c.Cause, c.Calls)
+		}
+	}
 }
