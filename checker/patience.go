@@ -85,8 +85,11 @@ func (d *detector) hangs(l *facts.Lock) {
 	}
 }
 
-// wedge: So does a call that sends one command 50 times without waiting for a reply.
+// wedge: `explore` also reports a call that sends one command 50 times without waiting for a reply.
 func (d *detector) runaways(l *facts.Lock) {
+	if !d.r.History.Header.Stepped {
+		return
+	}
 	for i := range d.r.History.Events {
 		note := &d.r.History.Events[i]
 		if note.Kind != history.Note || note.Code != history.CodeRunaway {

@@ -136,8 +136,8 @@ func (r *release) sentence() string {
 	return text
 }
 
-// advice says what to do about a version that is not exact. Only a range can be pinned: other versions
-// may stand in a file outside the folder, or belong to a fork.
+// advice says what to do about a version that is not exact. Pinning helps only for a range.
+// In the other cases, the version may be in a file outside the folder, or the package may be a fork.
 func (r *release) advice() string {
 	switch {
 	case r.Precision == manifests.Range:

@@ -133,8 +133,9 @@ func newJunitCase(t *RunSummary) junitCase {
 			say("%s%s: %s", t.Held(), t.Kinds, t.Story)
 		}
 	}
-	if t.Library() != "" {
-		say("lock: %s", t.Library())
+	library := t.Library()
+	if library != "" {
+		say("lock: %s", library)
 	}
 	for _, p := range Problems(t) {
 		say("%s", p)

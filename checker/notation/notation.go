@@ -44,7 +44,7 @@ import (
 //	50 stall 290 w1            the same for w1; for a node: 50 stall 290 node n1
 //	60 master n2 s1            the Sentinel s1 reported that n2 is the master
 //	60 shortage files          the machine had no free files
-//	70 runaway w1 a            the operation a of w1 waits for no reply
+//	70 runaway a               operation a repeats a command without waiting for a reply
 //	warmup                     one harmless round of w0 between 1 and 3 ms that writes 1
 //	noend, cut                 the last line is missing, or is cut off
 //	bare                       do not generate a missing ledger or final value
@@ -272,8 +272,8 @@ func (n *notation) line(f []string) []*history.Event {
 	case "shortage":
 		e.Kind, e.Text = history.Shortage, "the machine was short of "+f[2]
 	case "runaway":
-		e.Kind, e.Code, e.Host, e.Text = history.Note, history.CodeRunaway, f[2], "sent SET 50 times without waiting for a reply"
-		n.ledger = append(n.ledger, ledgerLine{e, f[3]})
+		e.Kind, e.Code, e.Text = history.Note, history.CodeRunaway, "sent SET 50 times without waiting for a reply"
+		n.ledger = append(n.ledger, ledgerLine{e, f[2]})
 	case "final":
 		e.Kind, e.Value = history.Final, int64(n.int(f[2]))
 	case "ledger":

@@ -41,7 +41,7 @@ func (r *replay) gone(bug, tried string) error {
 	return err
 }
 
-// nameLibrary says which library the saved run had, and adds its form to a --lock that names none.
+// nameLibrary prints the library of the saved run. If --lock has no form, it gets the saved one.
 func (r *replay) nameLibrary(m *results.Manifest) {
 	command := failure.Command(m)
 	library, _ := libraries.OfCommand(command)
@@ -49,9 +49,12 @@ func (r *replay) nameLibrary(m *results.Manifest) {
 		return
 	}
 	fmt.Fprintf(r.out, "The saved run had %s.\n", library)
+	if r.lock == "" {
+		return
+	}
 	with, _ := scenario.WithOptions(r.lock, map[string]any{"kind": command[len(command)-1]})
 	_, err := scenario.ParseLock(with) // it fails if the lock names a form, or lacks this one
-	if r.lock != "" && err == nil {
+	if err == nil {
 		r.lock = with
 	}
 }

@@ -119,7 +119,8 @@ func describe(h *history.History, f *checker.Finding, hit stepping.Hit) Cause {
 		return c
 	}
 	selfMade := r.anyOccasion || f.Cause != "" || culprit == endlessCall || strings.HasPrefix(culprit, dead)
-	if met := occasion(hit, culprit); met != "" && !selfMade && hit.At <= evidenceEnds(h, f) {
+	mayBeOccasion := !selfMade && hit.At <= evidenceEnds(h, f)
+	if met := occasion(hit, culprit); met != "" && mayBeOccasion {
 		c.Name += "-after-" + met
 	}
 	return c

@@ -9,7 +9,7 @@ import (
 	"lockchaos/history"
 )
 
-// A race can show a bug in any schedule, also before its deviation.
+// A bug that needs only a race can show before the deviation of its schedule.
 func TestLaterDeviationIsNoPartOfTheName(t *testing.T) {
 	h := &history.History{Events: []history.Event{{Seq: 1, Kind: history.Call}, {Seq: 2, Kind: history.Return, T: 4 * time.Second}}}
 	f := &checker.Finding{ID: checker.SleepingWaiter, At: time.Second, Events: []int64{1, 2}}

@@ -30,7 +30,7 @@ type Job struct {
 	Warm bool `json:"-"`
 	// Lease, if set, replaces the TTL of the subject, which is too short for this machine.
 	Lease time.Duration `json:"-"`
-	// LongestLease, if set, lets the runner choose a longer lease for a job without a trace.
+	// LongestLease is the limit up to which the runner may lengthen the lease of reused hosts. 0 forbids that.
 	LongestLease time.Duration `json:"-"`
 
 	canWait   bool          // if the machine is too busy, the schedule runs again at the end of its level

@@ -8,7 +8,7 @@ type crowd struct {
 	running int
 	limit   float64   // 0 until the machine was too busy
 	cutAt   time.Time // schedules that began before it say nothing about the new limit
-	lowCuts int       // cuts of a small crowd, since it was last large
+	lowCuts int       // cuts at smallCrowd or below, since the limit was last above largeCrowd
 }
 
 const (
@@ -38,8 +38,7 @@ func (c *crowd) learn(busy bool, began, now time.Time) {
 	}
 }
 
-// stuck reports whether even a few schedules side by side are too slow for the lease. A longer lease then
-// ends the search sooner, because many more of them can wait at once.
+// stuck reports whether the steps are too slow for the lease even with few schedules side by side.
 func (c *crowd) stuck() bool { return c.lowCuts >= mostLowCuts }
 
 // restart begins again with a longer lease.

@@ -54,7 +54,6 @@ type Pool struct {
 type lane struct {
 	*stepping.Lane
 	stage *stage
-	lease time.Duration // see Pool
 }
 
 // NewPool returns a pool without processes. Close it before the machine.
@@ -88,18 +87,18 @@ func (p *Pool) run(ctx context.Context, job search.Job) (*search.Outcome, error)
 	if !fresh {
 		job.Lease = p.keptLease()
 	}
-	if l != nil && l.lease != job.Lease {
+	subject := p.subject
+	subject.TTL = cmp.Or(job.Lease, subject.TTL)
+	if l != nil && l.stage.subject.TTL != subject.TTL {
 		p.discard(l)
 		l = nil
 	}
 	if l == nil {
-		subject := p.subject
-		subject.TTL = cmp.Or(job.Lease, subject.TTL)
 		stage, err := newStage(p.ctx, p.machine, subject, p.idle)
 		if err != nil {
 			return nil, err
 		}
-		l = &lane{stepping.NewLane(subject, stage), stage, job.Lease}
+		l = &lane{stepping.NewLane(subject, stage), stage}
 		l.Reuse, stage.shares = !fresh, shares && !fresh
 	}
 	cold := l.stage.schedules == 0 // its first steps load code, so their time says nothing about the machine
@@ -144,7 +143,7 @@ func (p *Pool) keptLease() time.Duration {
 	return p.lease
 }
 
-// stretch doubles the lease of all further schedules if it is too short for this lock on this machine.
+// stretch doubles the lease of all further schedules, up to longest, if the crowd is stuck.
 func (p *Pool) stretch(longest time.Duration) {
 	p.mu.Lock()
 	defer p.mu.Unlock()

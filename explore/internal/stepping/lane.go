@@ -88,7 +88,7 @@ type Result struct {
 	// Crashed is set if the process of a host has ended by itself.
 	Crashed bool
 	// Runaway is set if the schedule was ended because a call sent commands without waiting for replies.
-	// That has taken the time of all hosts, so no other finding counts.
+	// The loop has delayed all hosts, so no other finding counts.
 	Runaway bool
 	// Busy is set if the reason is the load of the machine.
 	Busy bool

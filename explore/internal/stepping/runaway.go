@@ -11,8 +11,8 @@ import (
 // deviation holds it back. A client that times out does so a few times.
 const maxUnawaited = 50
 
-// noteUnawaited ends the schedule if a call sends commands in a loop that waits for no reply. Such a host
-// takes a whole processor, so the schedules beside it would prove nothing.
+// noteUnawaited ends the schedule if a call sends commands in a loop that waits for no reply. The loop
+// uses a whole processor, and would slow down all other schedules.
 func (p *play) noteUnawaited(h *actor, node int, m *command) {
 	inCall := m.ours && h.op != nil && h.aside == "" && !p.free
 	if !inCall || m.wasHeld || p.Runaway {

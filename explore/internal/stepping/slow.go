@@ -8,7 +8,7 @@ import (
 	"lockchaos/history"
 )
 
-// latency is the delay of each reply on a slow link. A holder must bear it.
+// latency is the delay of each reply on a slow link. A holder must keep its lock despite it.
 func (p *play) latency() time.Duration { return p.subject.TTL / 10 }
 
 // slowDown delays each reply to the client of a host, until the host has released its lock.
@@ -24,8 +24,8 @@ func (p *play) speedUp(h *actor) {
 	}
 }
 
-// excuseSlow ends a slow link after a failed acquire that no holder explains. The timeout of a client may be
-// shorter than the latency, and it would then never get the lock.
+// excuseSlow ends a slow link after a failed acquire, unless another host had the lock. A client whose
+// timeout is shorter than the latency would otherwise never get the lock.
 func (p *play) excuseSlow(h *actor, result history.Result) {
 	isHeld := slices.ContainsFunc(p.hosts, func(o *actor) bool { return o.grant != 0 })
 	if result == history.Refused && isHeld {
