@@ -24,10 +24,10 @@ func (p *play) speedUp(h *actor) {
 	}
 }
 
-// excuseSlow ends a slow link after a failed acquire, unless another host had the lock. A client whose
+// excuseSlow ends a slow link after a failed acquire, unless a live host had the lock. A client whose
 // timeout is shorter than the latency would otherwise never get the lock.
 func (p *play) excuseSlow(h *actor, result history.Result) {
-	isHeld := slices.ContainsFunc(p.hosts, func(o *actor) bool { return o.grant != 0 })
+	isHeld := slices.ContainsFunc(p.hosts, func(o *actor) bool { return o.grant != 0 && !o.dead })
 	if result == history.Refused && isHeld {
 		return
 	}
