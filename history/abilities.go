@@ -35,6 +35,8 @@ type Abilities struct {
 	Names bool `json:"names,omitempty"`
 	// ReadInWrite means that a writer can enter again as a reader.
 	ReadInWrite bool `json:"read_in_write,omitempty"`
+	// Downgrade means that such a writer can release its write lock first, and go on as a reader.
+	Downgrade bool `json:"downgrade,omitempty"`
 	// Endless means that the library has a call that waits without a limit. The host uses it for EndlessWait.
 	Endless bool `json:"endless,omitempty"`
 	// Cancel means that an acquire under way can be cancelled or interrupted.
@@ -77,6 +79,8 @@ func (a Abilities) Validate() error {
 		return fmt.Errorf("it has both read and %d permits, expected one of them", a.Permits)
 	case a.ReadInWrite && !(a.Read && a.Reentry):
 		return errors.New("it has read_in_write, which also needs read and reentry")
+	case a.Downgrade && !a.ReadInWrite:
+		return errors.New("it has downgrade, which also needs read_in_write")
 	case a.Endless && !a.Wait:
 		return errors.New("it has endless, which also needs wait")
 	}

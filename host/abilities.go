@@ -28,7 +28,7 @@ func checkAbilities(line []byte) error {
 	d := json.NewDecoder(bytes.NewReader(reply.Can))
 	d.DisallowUnknownFields()
 	if err := d.Decode(&can); err != nil {
-		return fmt.Errorf("%w, expected wait, poll_ms, reentry, permits, read, ttl, several_keys, silent_loss, synced, threads, names, read_in_write, endless, cancel, release_twice, key, clients or scaled", err)
+		return fmt.Errorf("%w, expected wait, poll_ms, reentry, permits, read, ttl, several_keys, silent_loss, synced, threads, names, read_in_write, downgrade, endless, cancel, release_twice, key, clients or scaled", err)
 	}
 	return can.Validate()
 }

@@ -147,7 +147,7 @@ func (u *upstream) faultWords(e history.Event) string {
 
 // callWords describes a call with its answer.
 func (u *upstream) callWords(call history.Event) string {
-	words := strings.TrimSpace(call.Mode + " " + string(call.Do))
+	words := sequence.CallName(&call)
 	switch {
 	case call.Wait == history.EndlessWait:
 		words += " with an endless wait"

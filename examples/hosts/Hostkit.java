@@ -70,7 +70,7 @@ public class Hostkit {
 	}
 
 	private static class Held {
-		Grant grant;
+		volatile Grant grant;
 		Ask ask;
 		Deque<Grant> inner = new ArrayDeque<>();
 		long end; // of the lease, in nanoseconds
@@ -175,7 +175,10 @@ public class Hostkit {
 					else h.inner.push(inner);
 				}
 				case "leave" -> {
-					if (!in(thread, h.inner.pop()::release)) code = "lost";
+					Grant inner = h.inner.pop(), outer = h.grant;
+					boolean downgrades = field(line, "mode").equals("read");
+					if (downgrades) h.grant = inner;
+					if (!in(thread, (downgrades ? outer : inner)::release)) code = "lost";
 				}
 				case "check" -> { // does not query the servers
 					if (h.lost() || init.checksLease && h.grant.lost() == null && h.end <= System.nanoTime()) code = "lost";

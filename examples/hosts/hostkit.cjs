@@ -75,7 +75,9 @@ function client(open, refusals, can) {
       g.inner.push(inner);
     },
     async leave(r) {
-      if ((await grants.get(r.grant).inner.pop().release()) === false) throw new No('the lock was lost');
+      const g = grants.get(r.grant), inner = g.inner.pop(), leaving = r.mode ? { ...g } : inner;
+      if (r.mode) Object.assign(g, inner); // a downgrade
+      if ((await leaving.release()) === false) throw new No('the lock was lost');
     },
     async check(r) { // does not query the servers
       const g = grants.get(r.grant);

@@ -51,11 +51,16 @@ function serve(callable $open, string|array ...$more): void
                 $g->end = $began + $g->asked['ttl_ms'];
                 return $left($g);
             case 'reenter':
-                $inner = $g->over ? null : $acquire($r['lock'], $g->asked);
+                $inner = $g->over ? null : $acquire($r['lock'], ['mode' => $r['mode'] ?? $g->asked['mode']] + $g->asked);
                 $g->inner[] = $inner ?? throw new No('the holder cannot enter again');
                 return [];
             case 'leave':
-                if (array_pop($g->inner)['release']() === false) throw new No('the lock was lost');
+                $inner = array_pop($g->inner) + ['extend' => null, 'lost' => null];
+                $release = $inner['release'];
+                if (isset($r['mode'])) { // a downgrade
+                    [$release, $g->release, $g->extend, $g->lost] = [$g->release, $release, $inner['extend'], $inner['lost']];
+                }
+                if ($release() === false) throw new No('the lock was lost');
                 return [];
             case 'check': // does not query the servers
                 $late = $init['discipline'] === 'checks-lease' && $g->end <= $now();

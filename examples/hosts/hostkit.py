@@ -65,7 +65,12 @@ class Host:
         grant.inner.append(inner)
 
     def leave(self, r: "dict[str, object]") -> None:
-        if self.grants[r["grant"]].inner.pop().release() is False: raise No("the lock was lost")
+        grant = self.grants[r["grant"]]
+        inner = grant.inner.pop()
+        release = inner.release
+        if "mode" in r:  # a downgrade
+            release, grant.release, grant.extend, grant.lost = grant.release, inner.release, inner.extend, inner.lost
+        if release() is False: raise No("the lock was lost")
 
     def check(self, r):  # does not query the servers
         grant = self.grants[r["grant"]]

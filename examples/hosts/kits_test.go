@@ -10,7 +10,7 @@ import (
 	"lockchaos/host"
 )
 
-// Each kit announces abilities, passes the settings of an acquire on, and nests re-entries.
+// Each kit announces abilities, passes the settings of an acquire on, nests re-entries, and downgrades.
 func TestKitsWithAbilities(t *testing.T) {
 	build := t.TempDir()
 	if out, err := exec.Command("javac", "-d", build, "Hostkit.java", "testdata/kits/Echo.java").CombinedOutput(); err != nil {
@@ -45,6 +45,14 @@ func TestKitsWithAbilities(t *testing.T) {
 			do(host.Request{Op: host.OpInit, Init: &host.Init{TTLMS: 900_000, OnAnnounce: func(a history.Abilities) { can = a }}})
 			if can != (history.Abilities{Wait: true, Permits: 2}) {
 				t.Errorf("announced %+v", can)
+			}
+			writer := do(host.Request{Op: host.OpAcquire}).ID
+			for _, r := range []host.Request{{Op: host.OpReenter, Mode: history.ModeRead}, {Op: host.OpLeave, Mode: history.ModeRead}, {Op: host.OpExtend}, {Op: host.OpRelease}} {
+				r.Grant = writer
+				reply := do(r)
+				if !reply.OK {
+					t.Errorf("%s of a writer that downgrades: %v", r.Op, reply.Error)
+				}
 			}
 			got := do(host.Request{Op: host.OpAcquire, WaitMS: 7, Mode: history.ModeRead, TTLMS: 60_000})
 			if got.Owner != "7 read 60000" || got.ValidityMS < 100_000 || got.ValidityMS > 160_000 { // since is 100 s ahead

@@ -29,7 +29,7 @@ public final class RedissonHost {
 		can.put("silent_loss", !hasLease(form));
 		switch (form) {
 		case "fair" -> can.put("several_keys", true);
-		case "read-write" -> can.putAll(Map.of("read", true, "read_in_write", true));
+		case "read-write" -> can.putAll(Map.of("read", true, "read_in_write", true, "downgrade", true));
 		case "semaphore" -> can.put("permits", PERMITS);
 		case "spin" -> can.put("poll_ms", 130); // the longest pause of its default back-off
 		default -> {}

@@ -83,14 +83,16 @@ type kitRequest struct {
 }
 
 type kitGrant struct {
-	*Grant
+	grant atomic.Pointer[Grant] // a downgrade replaces it
 	ask   Ask
 	end   atomic.Pointer[time.Time]
 	over  atomic.Bool
 	inner []*Grant
 }
 
-func (g *kitGrant) lost() bool { return g.over.Load() || g.Lost != nil && g.Lost() }
+func (g *kitGrant) renewsItself() bool { return g.grant.Load().Lost != nil }
+
+func (g *kitGrant) lost() bool { return g.over.Load() || g.renewsItself() && g.grant.Load().Lost() }
 
 // renew notes that a lease began, and tells its rest.
 func (g *kitGrant) renew(began time.Time, reply map[string]any) {
@@ -100,7 +102,7 @@ func (g *kitGrant) renew(began time.Time, reply map[string]any) {
 }
 
 func (g *kitGrant) tell(reply map[string]any) {
-	if g.Lost == nil {
+	if !g.renewsItself() {
 		reply["validity_ms"] = max(0, time.Until(*g.end.Load()).Seconds()*1000)
 	}
 }
@@ -161,13 +163,13 @@ func (k *kit) do(r kitRequest, g *kitGrant, reply map[string]any) (err error) {
 			cancel.(context.CancelFunc)()
 		}
 	case "extend":
-		if g.Extend == nil {
+		if g.grant.Load().Extend == nil {
 			return errors.ErrUnsupported
 		}
 		if g.over.Load() {
 			return ErrNo
 		}
-		if err = g.Extend(); err == nil {
+		if err = g.grant.Load().Extend(); err == nil {
 			g.renew(began, reply)
 		}
 	case "reenter":
@@ -181,17 +183,20 @@ func (k *kit) do(r kitRequest, g *kitGrant, reply map[string]any) (err error) {
 			g.inner = append(g.inner, inner)
 		}
 	case "leave":
-		last := len(g.inner) - 1
-		err, g.inner = g.inner[last].Release(), g.inner[:last]
+		leaving := g.inner[len(g.inner)-1]
+		if r.Mode == "read" { // a downgrade
+			leaving = g.grant.Swap(leaving)
+		}
+		err, g.inner = leaving.Release(), g.inner[:len(g.inner)-1]
 	case "check": // does not query the servers
-		if g.lost() || k.init.Discipline == "checks-lease" && g.Lost == nil && !began.Before(*g.end.Load()) {
+		if g.lost() || k.init.Discipline == "checks-lease" && !g.renewsItself() && !began.Before(*g.end.Load()) {
 			return ErrNo
 		}
 		g.tell(reply)
 	case "release":
 		known := g.lost()
 		g.over.Store(true)
-		if err = g.Release(); err == nil && known {
+		if err = g.grant.Load().Release(); err == nil && known {
 			err = ErrNo
 		}
 	}
@@ -213,15 +218,17 @@ func (k *kit) take(r kitRequest, began time.Time, reply map[string]any) error {
 	if !given.Since.IsZero() {
 		began = given.Since
 	}
-	g := &kitGrant{Grant: given, ask: Ask{TTL: ask.TTL, Read: ask.Read, Context: context.Background()}}
+	g := &kitGrant{ask: Ask{TTL: ask.TTL, Read: ask.Read, Context: context.Background()}}
+	g.grant.Store(given)
 	g.renew(began, reply)
-	reply["owner"], reply["token"] = g.Owner, g.Token
-	if !given.Since.IsZero() || g.Lost != nil {
+	reply["owner"], reply["token"] = given.Owner, given.Token
+	if !given.Since.IsZero() || g.renewsItself() {
 		reply["exact"] = true
 	}
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	if k.grants[r.ID] = g; g.Lost != nil {
+	k.grants[r.ID] = g
+	if g.renewsItself() {
 		go k.watch(r.ID, g)
 	}
 	return nil

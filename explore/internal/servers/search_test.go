@@ -125,6 +125,19 @@ func TestReplicaTakesOver(t *testing.T) {
 	}
 }
 
+// The twin is correct, so no reader may be among the rivals of a writer that has downgraded.
+func TestDowngrade(t *testing.T) {
+	for code, lock := range []string{"downgrade.py fixed", "downgrade.py"} {
+		t.Run(lock, func(t *testing.T) {
+			t.Parallel()
+			s := open(t, python+lock, 1)
+			s.Only, s.Callers, s.MayStretch = []string{"callers"}, true, true
+			s.Allow = func(stepping.Deviation) bool { return false }
+			expect(t, s, code)
+		})
+	}
+}
+
 // node-redis 4.5 opens two connections for each one that is reset during its login.
 func TestFloodOfConnections(t *testing.T) {
 	t.Parallel()
@@ -199,7 +212,7 @@ func TestEveryLock(t *testing.T) {
 		t.Skip("make explore-test runs this")
 	}
 	locks := strings.Fields("single-bare-del single-bare-expire single-set-then-expire single-mint-after single-mint-before redsync-single")
-	for name := range strings.FieldsSeq("reentry takeover wakeup quorum scripts readers semaphore fair") {
+	for name := range strings.FieldsSeq("reentry takeover wakeup quorum scripts readers downgrade semaphore fair") {
 		locks = append(locks, name+".py", name+".py fixed")
 	}
 	for name := range strings.FieldsSeq(`ExpiryApart LookThenSet LookThenDelete DeleteByClock ExtendAnyOwner ExtendTakesAnew ExtendHidesError OwnerOfProcess

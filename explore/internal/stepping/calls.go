@@ -42,7 +42,19 @@ type setting struct {
 }
 
 func (a *act) settings() []setting {
-	return []setting{{"read", &a.read}, {"wait", &a.wait}, {"hurry", &a.hurry}, {"timed", &a.timed}, {"endless", &a.endless}, {"short", &a.short}, {"brief", &a.brief}}
+	return []setting{
+		{"read", &a.read}, {"wait", &a.wait}, {"hurry", &a.hurry}, {"timed", &a.timed}, {"endless", &a.endless}, {"short", &a.short}, {"brief", &a.brief},
+		{"downgrade", &a.demotes},
+	}
+}
+
+func (a act) isDowngrade() bool { return a.demotes }
+
+func (a act) isReader() bool { return a.do == history.Acquire && a.read }
+
+// has reports whether any host makes such a call.
+func (c callers) has(call func(act) bool) bool {
+	return slices.ContainsFunc(slices.Concat(c.programs...), call)
 }
 
 func (a act) String() string {
@@ -129,6 +141,9 @@ func (c callers) check(can history.Abilities) error {
 	if len(c.programs) <= max(can.Permits, 1) {
 		return errors.New("too few hosts contend")
 	}
+	if c.has(act.isDowngrade) && c.has(act.isReader) {
+		return errors.New("a host that downgrades can have only writers as rivals")
+	}
 	for i, program := range c.programs {
 		last := i == len(c.programs)-1
 		mayDie := !last && !(c.threaded && i == 0)
@@ -151,11 +166,15 @@ type callerState struct {
 	holds, reads, short, released, other, dead bool
 	depth                                      int
 	readsInside                                bool // a writer has entered as a reader, and cannot enter as a writer again
+	mayDowngrade                               bool // no extend has made the write lease outlast the read lease
 }
 
 // allows is the grammar of legal calls.
 func (s callerState) allows(a act, can history.Abilities) bool {
 	if s.dead {
+		return false
+	}
+	if a.demotes && !(can.Downgrade && s.mayDowngrade && a.do == history.Leave) {
 		return false
 	}
 	plain := !a.wait && !a.hurry && !a.timed && !a.endless && !a.short
@@ -178,11 +197,13 @@ func (s *callerState) apply(a act) {
 	case history.Acquire:
 		s.holds, s.reads, s.short = true, a.read, a.short
 	case history.Reenter:
-		s.depth, s.readsInside = s.depth+1, a.read
+		s.depth, s.readsInside, s.mayDowngrade = s.depth+1, a.read, a.read && s.depth == 0
+	case history.Extend:
+		s.mayDowngrade = false
 	case history.Leave:
-		s.depth, s.readsInside = s.depth-1, false
+		s.depth, s.readsInside, s.mayDowngrade = s.depth-1, a.demotes, false
 	case history.Release:
-		s.holds, s.released = false, true
+		s.holds, s.released, s.readsInside = false, true, false
 	case takeOther, releaseOther:
 		s.other = a.do == takeOther
 	case die.do:

@@ -8,7 +8,7 @@ import (
 )
 
 var everyAbility = history.Abilities{
-	Wait: true, Reentry: true, Read: true, TTL: true, Threads: true, Names: true, ReadInWrite: true, Endless: true, Cancel: true, ReleaseTwice: true,
+	Wait: true, Reentry: true, Read: true, TTL: true, Threads: true, Names: true, ReadInWrite: true, Downgrade: true, Endless: true, Cancel: true, ReleaseTwice: true,
 }
 
 // abilitiesOf turns each bit of a number into an ability.
@@ -16,6 +16,7 @@ func abilitiesOf(bits int) history.Abilities {
 	on := func(bit int) bool { return bits>>bit&1 == 1 }
 	can := history.Abilities{Wait: on(0), Reentry: on(1), Read: on(2), TTL: on(3), Threads: on(4), Names: on(5), Cancel: on(6), ReleaseTwice: on(7)}
 	can.Endless, can.ReadInWrite = can.Wait && on(8), can.Read && can.Reentry && on(8)
+	can.Downgrade = can.ReadInWrite && on(9)
 	if !can.Read && on(9) {
 		can.Permits = 3
 	}
@@ -43,7 +44,7 @@ func TestFixedSetUsesTheWholeGrammar(t *testing.T) {
 	for number := range FixedCallers(everyAbility) {
 		all.WriteString(Caller(everyAbility, number+1).Calls + " ")
 	}
-	for word := range strings.FieldsSeq("thread take-other release-again reenter+read acquire+read +endless +timed +hurry +short !cancel !slow !lost-reply die") {
+	for word := range strings.FieldsSeq("thread take-other release-again reenter+read acquire+read +endless +timed +hurry +short +downgrade !cancel !slow !lost-reply die") {
 		if !strings.Contains(all.String(), word) {
 			t.Errorf("no caller has %s", word)
 		}
@@ -52,20 +53,24 @@ func TestFixedSetUsesTheWholeGrammar(t *testing.T) {
 
 func TestIllegalCalls(t *testing.T) {
 	for calls, says := range map[string]string{
-		"release; idle":                           "w1 cannot call release there",
-		"acquire; idle":                           "w1 ends without a release",
-		"acquire acquire release; idle":           "w1 cannot call acquire there",
-		"acquire reenter release; idle":           "w1 cannot call release there",
-		"acquire+read reenter+read; idle":         "cannot call reenter+read",
-		"idle; acquire die":                       "w2 cannot call die there",
-		"acquire die; thread idle":                "w1 cannot call die there",
-		"acquire+hurry release; idle":             "cannot call acquire+hurry",
-		"acquire release":                         "too few hosts",
-		"acquire+fast release; idle":              `unknown setting "fast"`,
-		"acquire!flood release; idle":             "unknown deviation",
-		"idle; thread idle; idle":                 "only the last is a thread",
-		"fly; idle":                               "cannot call fly",
-		strings.Repeat("idle;", MaxHosts) + "die": "at most 12 hosts",
+		"release; idle":                                                      "w1 cannot call release there",
+		"acquire; idle":                                                      "w1 ends without a release",
+		"acquire acquire release; idle":                                      "w1 cannot call acquire there",
+		"acquire reenter release; idle":                                      "w1 cannot call release there",
+		"acquire+read reenter+read; idle":                                    "cannot call reenter+read",
+		"acquire reenter leave+downgrade; idle":                              "cannot call leave+downgrade",
+		"acquire reenter+read extend leave+downgrade; idle":                  "cannot call leave+downgrade",
+		"acquire reenter+read leave+downgrade reenter; idle":                 "cannot call reenter there",
+		"acquire reenter+read leave+downgrade release; acquire+read release": "only writers as rivals",
+		"idle; acquire die":                                                  "w2 cannot call die there",
+		"acquire die; thread idle":                                           "w1 cannot call die there",
+		"acquire+hurry release; idle":                                        "cannot call acquire+hurry",
+		"acquire release":                                                    "too few hosts",
+		"acquire+fast release; idle":                                         `unknown setting "fast"`,
+		"acquire!flood release; idle":                                        "unknown deviation",
+		"idle; thread idle; idle":                                            "only the last is a thread",
+		"fly; idle":                                                          "cannot call fly",
+		strings.Repeat("idle;", MaxHosts) + "die":                            "at most 12 hosts",
 	} {
 		c, err := parseCallers(calls)
 		if err == nil {

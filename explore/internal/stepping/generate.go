@@ -24,14 +24,18 @@ const (
 	cancels
 	dies
 	hasSlowLink
+	downgrades
 	habits
 )
+
+// withoutDowngrade has the habits that a caller with a downgrade cannot have.
+var withoutDowngrade = []habit{reads, readsInWrite}
 
 // habitPairs returns each pair of the habits that a lock allows, and each habit alone, in a fixed order.
 func habitPairs(can history.Abilities) (pairs [][2]habit, allowed []habit) {
 	offered := [habits]bool{
 		sharesClient: can.Threads, holdsOther: can.Names, waits: can.Wait, reenters: can.Reentry, reads: can.Read, readsInWrite: can.ReadInWrite,
-		asksShort: can.TTL, releasesTwice: can.ReleaseTwice, cancels: can.Cancel, dies: true, hasSlowLink: true,
+		asksShort: can.TTL, releasesTwice: can.ReleaseTwice, cancels: can.Cancel, dies: true, hasSlowLink: true, downgrades: can.Downgrade,
 	}
 	for h := range habits {
 		if !offered[h] {
@@ -39,7 +43,9 @@ func habitPairs(can history.Abilities) (pairs [][2]habit, allowed []habit) {
 		}
 		allowed = append(allowed, h)
 		for _, other := range allowed {
-			pairs = append(pairs, [2]habit{other, h})
+			if h != downgrades || !slices.Contains(withoutDowngrade, other) {
+				pairs = append(pairs, [2]habit{other, h})
+			}
 		}
 	}
 	return pairs, allowed
@@ -62,10 +68,13 @@ func Caller(can history.Abilities, number int) Schedule {
 	pairs, allowed := habitPairs(can)
 	g := generator{Rand: rand.New(rand.NewPCG(uint64(number), 2)), can: can, ticks: callerTicks}
 	for _, h := range allowed {
-		g.has[h] = h != hasSlowLink && g.oneIn(4) // a slow link needs a long hold, which costs time
+		g.has[h] = h < hasSlowLink && g.oneIn(4) // a slow link needs a long hold, and a downgrade rules out other habits
 	}
 	for _, h := range pairs[(number-1)%len(pairs)] {
 		g.has[h] = true
+	}
+	for _, h := range withoutDowngrade {
+		g.has[h] = g.has[h] && !g.has[downgrades]
 	}
 	return Schedule{Situation: fmt.Sprint(CallerPrefix, number), Calls: g.callers().String()}
 }
@@ -74,6 +83,11 @@ const (
 	callerTicks  = 7 // the work of all hosts together
 	slowTicks    = 8 // small delays need many renewals to add up
 	hitsInCaller = 2 // calls that get a deviation
+)
+
+var (
+	readInside = act{do: history.Reenter, read: true}
+	downgrade  = act{do: history.Leave, demotes: true}
 )
 
 // generator draws the programs of one situation.
@@ -151,7 +165,10 @@ func (g *generator) hold(ticks int) []act {
 		body = g.around(body, reenter, leave)
 	}
 	if g.uses(readsInWrite) && !first.read && !first.short && !slices.Contains(body, reenter) {
-		body = g.around(body, act{do: history.Reenter, read: true}, leave)
+		body = g.around(body, readInside, leave)
+	}
+	if g.uses(downgrades) && !first.short && !slices.Contains(body, reenter) {
+		body = slices.Concat([]act{readInside, downgrade}, body)
 	}
 	acts := slices.Concat([]act{first}, body, []act{release})
 	if g.uses(holdsOther) {

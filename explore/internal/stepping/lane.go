@@ -179,6 +179,7 @@ func (p *play) cast() (unreachable NodeSet, err error) {
 	if err != nil {
 		return 0, err
 	}
+	p.epilogue = epilogue(p.can, c.has(act.isDowngrade))
 	for n, program := range c.programs {
 		h := &p.actors[n]
 		if c.threaded && n == len(c.programs)-1 {
@@ -187,7 +188,7 @@ func (p *play) cast() (unreachable NodeSet, err error) {
 		if err := p.start(h); err != nil {
 			return 0, err
 		}
-		h.program, p.hosts = slices.Concat(program, epilogue(p.can)), append(p.hosts, h)
+		h.program, p.hosts = slices.Concat(program, p.epilogue), append(p.hosts, h)
 	}
 	return unreachable, p.err
 }

@@ -22,6 +22,8 @@ type play struct {
 	err  error
 	free bool // the schedule is over, and all commands pass
 
+	epilogue []act
+
 	actors  [MaxHosts]actor
 	hosts   []*actor // those with a program
 	turn    int

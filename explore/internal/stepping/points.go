@@ -145,10 +145,9 @@ func (p *play) take(d Deviation) {
 	p.hits = append(p.hits, p.hitOf(d))
 	p.advance()
 	p.crowd = crowd{}
-	acts := epilogue(p.can)
 	for _, h := range p.hosts {
-		if h.at > len(h.program)-len(acts) {
-			h.program = append(h.program, acts...)
+		if h.at > len(h.program)-len(p.epilogue) {
+			h.program = append(h.program, p.epilogue...)
 		}
 	}
 }

@@ -21,6 +21,7 @@ type act struct {
 
 	timed   bool // the wait ends after one TTL
 	endless bool // the wait has no limit
+	demotes bool // the leave releases the write lock, and keeps the read lock that was taken inside it
 	only    Kind // if set, no other deviation hits the act or the background of its grant
 
 	patient bool // the acquire begins only when no host waits, because its release would wake a forgotten waiter
@@ -40,8 +41,9 @@ var (
 	die     = act{do: "die"}
 )
 
-// epilogue ends the program of every host.
-func epilogue(can history.Abilities) []act {
+// epilogue ends the program of every host. It has no reader if a host downgrades: the history shows that host as
+// a writer, so all its rivals must be writers.
+func epilogue(can history.Abilities, downgrades bool) []act {
 	last := patient(keep)
 	last.last = true
 	acts := []act{last, fixed(release)}
@@ -49,7 +51,7 @@ func epilogue(can history.Abilities) []act {
 		acts = append(acts, crowded(last), crowded(fixed(release)))
 	}
 	last.read = true
-	if can.Read { // readers go first, because a writer may clear what keeps them out
+	if can.Read && !downgrades { // readers go first, because a writer may clear what keeps them out
 		return append([]act{last, fixed(release)}, acts...)
 	}
 	return acts

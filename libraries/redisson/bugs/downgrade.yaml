@@ -13,5 +13,6 @@ references:
   - {type: FIX, url: "https://github.com/redisson/redisson/commit/86c49d5a8"}
 database_specific:
   evidence: program
+  causes: [double-grant]
   passes: [redisson@3.17.1]
   form: read-write

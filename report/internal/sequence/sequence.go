@@ -121,7 +121,7 @@ func stepOf(e *history.Event, f *checker.Finding, owners *strings.Replacer) (s S
 	case e.Kind == history.Lost:
 		return Step{Host: e.Host, Words: "reports the loss of the lock"}, true
 	case e.Kind == history.Return && e.Code != history.CodeUnsupported && matters:
-		words := fmt.Sprintf("%s: %s", strings.TrimSpace(e.Mode+" "+string(e.Do)), cmp.Or(e.Code, string(e.Result)))
+		words := fmt.Sprintf("%s: %s", CallName(e), cmp.Or(e.Code, string(e.Result)))
 		if e.Validity > 0 && f != nil && f.ID == checker.FalseLease {
 			words += fmt.Sprintf(", valid for %d ms", e.Validity.Milliseconds())
 		}
@@ -239,4 +239,12 @@ func Text(steps []Step) string {
 		b.WriteString(clean.Text(line) + "\n")
 	}
 	return b.String()
+}
+
+// CallName names the call of an event, with its mode.
+func CallName(e *history.Event) string {
+	if e.Do == history.Leave && e.Mode == history.ModeRead {
+		return "downgrade"
+	}
+	return strings.TrimSpace(e.Mode + " " + string(e.Do))
 }

@@ -7,17 +7,22 @@ import (
 )
 
 func main() {
-	entries := 0
+	entries := map[bool]int{} // by Ask.Read
 	acquire := func(_ string, ask Ask) (*Grant, error) {
-		if entries == 2 {
+		if entries[true]+entries[false] == 2 {
 			return nil, ErrNo
 		}
-		entries++
+		entries[ask.Read]++
 		return &Grant{
-			Release: func() error { entries--; return nil },
-			Extend:  func() error { return nil },
-			Owner:   fmt.Sprint(ask.Wait.Milliseconds(), map[bool]string{true: " read "}[ask.Read], ask.TTL.Milliseconds()),
-			Since:   time.Now().Add(100 * time.Second),
+			Release: func() error { entries[ask.Read]--; return nil },
+			Extend: func() error {
+				if !ask.Read || entries[false] > 0 {
+					return ErrNo
+				}
+				return nil
+			},
+			Owner: fmt.Sprint(ask.Wait.Milliseconds(), map[bool]string{true: " read "}[ask.Read], ask.TTL.Milliseconds()),
+			Since: time.Now().Add(100 * time.Second),
 		}, nil
 	}
 	Serve(map[string]any{"wait": true, "permits": 2}, func(Init) (Acquire, error) { return acquire, nil })

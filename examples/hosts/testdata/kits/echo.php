@@ -2,12 +2,12 @@
 // The lock of echo.py.
 require __DIR__ . '/../../hostkit.php';
 
-$entries = new SplStack();
+$entries = new ArrayObject(['' => 0, 'read' => 0]);
 serve(fn(array $init): callable => function (string $name, array $asked) use ($entries): ?array {
-    if (count($entries) === 2) return null;
-    $entries->push($name);
+    if ($entries[''] + $entries['read'] === 2) return null;
+    $entries[$asked['mode']] += 1;
     return [
-        'release' => fn(): string => $entries->pop(), 'extend' => fn(): bool => true,
+        'release' => fn(): int => $entries[$asked['mode']] -= 1, 'extend' => fn(): bool => $asked['mode'] === 'read' && $entries[''] === 0,
         'owner' => "$asked[wait_ms] $asked[mode] $asked[ttl_ms]", 'since' => hrtime(true) + 100e9,
     ];
 }, RangeException::class, ['wait' => true, 'permits' => 2]);
