@@ -13,5 +13,6 @@ references:
   - {type: FIX, url: "https://github.com/redisson/redisson/commit/f08dfd894"}
 database_specific:
   evidence: program
+  causes: [wedge]
   passes: [redisson@3.32.0, redisson@3.36.0]
   form: fair

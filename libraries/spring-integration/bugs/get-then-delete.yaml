@@ -12,6 +12,7 @@ references:
   - {type: FIX, url: "https://github.com/spring-projects/spring-integration/commit/0450a323ec"}
 database_specific:
   evidence: replay
+  causes: [foreign-release-in-release]
   passes: [spring-integration@6.1.3]
   form: spin
   scenario: single/late-delete
