@@ -16,6 +16,8 @@ type hold struct {
 	fault *history.FaultStep
 	// onlyReply is set while nothing but a reply waits.
 	onlyReply bool
+	// goesFirst is set if the messages must meet a free lock, and not the next holder.
+	goesFirst bool
 }
 
 // lateness delays one request to some nodes. If its sender still waits at the due tick, it arrives then.

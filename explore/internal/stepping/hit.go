@@ -54,7 +54,8 @@ func (p *play) host(index int) *actor {
 func (p *play) noteRepeat(c *connection, m *command) {
 	for i := range p.hits {
 		x := &p.hits[i]
-		same := x.op == m.op && x.Deviation.At == m.shape() && x.Deviation.Nodes.has(c.node)
+		sameCommand := x.Deviation.At == m.shape() || x.Deviation.At == latePoll
+		same := x.op == m.op && sameCommand && x.Deviation.Nodes.has(c.node)
 		x.Repeated = x.Repeated || same && m.op != 0 && !m.seen
 	}
 }

@@ -246,6 +246,11 @@ func (p *play) nextTick() {
 	if p.turn == 0 {
 		p.turn = 1 + slices.IndexFunc(p.hosts, func(h *actor) bool { return h.grant != 0 && !h.dead })
 	}
+	for _, h := range p.hosts {
+		if h.hold != nil && h.hold.goesFirst {
+			p.turn = h.index
+		}
+	}
 }
 
 // measure records the real time that the steps have taken as a stall. Beyond half a tick, a lease may

@@ -196,9 +196,14 @@ func (p *play) command(h *actor, first *connection) {
 		d = p.chooseAt(Point{Host: h.index, Act: place.act, Try: place.try, At: place.shape}, func(offer offer) {
 			p.offerAtCommand(offer, h, m, asked, unasked, opens)
 		})
+	} else if h.pollsInHurry(m, repeats) {
+		d = p.choose(h, latePoll, func(offer offer) { offer(ExpireRequest, asked) })
 	}
 	h.shaken = h.shaken || m.op == 0 && d.Kind != ""
 	p.deviate(h, group, d, p.done-1)
+	if d.At == latePoll && h.hold != nil {
+		h.hold.goesFirst = true
+	}
 	d.Nodes &= unasked
 	hitsNodesAtOnce := slices.Contains([]Kind{Restart, Unreachable, NoScript}, d.Kind)
 	if d.Nodes != 0 && !hitsNodesAtOnce {
@@ -220,6 +225,14 @@ func (h *actor) hasPoint(m *command, repeats int) bool {
 		return repeats < maxRepeats && !h.program[h.gotAt].calm
 	}
 	return h.mayDeviate() && (repeats == 0 || repeats < maxRepeats && !h.program[h.at].hurry)
+}
+
+// latePoll is the point of a waiter whose time is almost over.
+const latePoll = "polls"
+
+// pollsInHurry reports whether m is the first poll of a short wait. If it is late, it wins after the wait is over.
+func (h *actor) pollsInHurry(m *command, repeats int) bool {
+	return m.op != 0 && repeats == 1 && h.mayDeviate() && h.program[h.at].hurry
 }
 
 // gather returns one connection for each node at which a command like m waits, and counts these commands.

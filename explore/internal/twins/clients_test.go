@@ -27,6 +27,7 @@ func TestMistakesOfClientsAreFound(t *testing.T) {
 		{handmade{mistake: "a refused acquire keeps its votes"}, 3, can{}, checker.Orphan, false},
 		{handmade{mistake: "the release stops at the first error"}, 3, can{}, checker.Orphan, true},
 		{handmade{mistake: "a waiter deletes the lock when its time is over"}, 1, can{Wait: true}, checker.ForeignRelease, true},
+		{handmade{mistake: "a waiter drops a late win", watchdog: true}, 1, can{Wait: true}, checker.Wedge, false},
 		{handmade{mistake: "a waiter tries only twice"}, 1, can{Wait: true}, checker.Lockout, false},
 		{handmade{mistake: "a second wait never wakes"}, 1, can{Wait: true}, checker.SleepingWaiter, false},
 		{handmade{mistake: "a wait after a timeout never wakes"}, 1, can{Wait: true}, checker.SleepingWaiter, false},
@@ -154,6 +155,9 @@ func (l handmade) AcquireAs(ctx context.Context, ask locks.Ask) (*locks.Grant, e
 		if errors.Is(err, locks.ErrUnavailable) && !l.watchdog {
 			l.failed.Store(true)
 		}
+		if err == nil && l.waited && l.has("a waiter drops a late win") && time.Now().After(deadline) {
+			return nil, &locks.Error{Kind: locks.ErrRefused, Definite: true}
+		}
 		givesUp := l.waited && l.has("a waiter tries only twice")
 		if !errors.Is(err, locks.ErrRefused) || ask.Wait == 0 || givesUp {
 			return g, err
@@ -185,6 +189,9 @@ func (l handmade) try(ctx context.Context) (_ *locks.Grant, err error) {
 		until = time.Now().Add(l.TTL)
 	}
 	err = l.vote(ctx, setNX, h.owner, locks.ErrRefused)
+	if l.waited && l.has("a waiter drops a late win") { // it starts its watchdog for any win
+		until = time.Now().Add(l.TTL)
+	}
 	if err == nil && !time.Now().Before(until) {
 		err = &locks.Error{Kind: locks.ErrTooLate}
 	}
