@@ -2,9 +2,11 @@ package twins
 
 import (
 	"bytes"
+	"context"
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 
 	"lockchaos/checker"
 	"lockchaos/cluster/sim/vtime"
@@ -47,9 +49,32 @@ func TestGeneratedCallersFindAndShrink(t *testing.T) {
 	golden.Check(t, "testdata/generated.txt", text.String())
 }
 
-// redsync waits for a twentieth of the lease, so it is right to fail on a slow link.
+// impatient waits for a twentieth of the lease, and reports a timeout as a refusal.
+type impatient struct{ client }
+
+func (c impatient) Acquire(ctx context.Context) (*locks.Grant, error) {
+	began := time.Now()
+	g, err := c.client.Acquire(ctx)
+	if err == nil && time.Since(began) > c.TTL/20 {
+		_ = g.Release(ctx)
+		return nil, &locks.Error{Kind: locks.ErrRefused, Definite: true}
+	}
+	return g, err
+}
+
+// redsync also waits for a twentieth of the lease. Both are right to fail on a slow link.
 func TestShortTimeoutIsNoWedge(t *testing.T) {
-	subject, err := search.NewSubject("redsync-single", stepping.Subject{Options: map[string]any{"context_timeout": true}})
+	refuses := locks.Add(locks.System{Name: "impatient", Nodes: 1, New: func(c locks.Config) (locks.Locker, error) {
+		return impatient{client{named("polling"), c}}, nil
+	}})
+	t.Run("refusal", func(t *testing.T) { expectNoWedgeOnSlowLink(t, refuses, nil) })
+	t.Run("error", func(t *testing.T) {
+		expectNoWedgeOnSlowLink(t, "redsync-single", map[string]any{"context_timeout": true})
+	})
+}
+
+func expectNoWedgeOnSlowLink(t *testing.T, lock string, options map[string]any) {
+	subject, err := search.NewSubject(lock, stepping.Subject{Options: options})
 	if err != nil {
 		t.Fatal(err)
 	}
