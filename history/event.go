@@ -77,7 +77,8 @@ type Event struct {
 	Grant int64 `json:"grant,omitempty"`
 
 	// Mode, Wait and TTL are the settings of an acquire, if its host has announced them: ModeRead, the
-	// longest wait, and a shorter lease than that of the header. A Leave with ModeRead is a downgrade.
+	// longest wait, and a shorter lease than that of the header.
+	// A Leave can also have ModeRead. The host then releases its write lock, and keeps its read lock.
 	Mode string        `json:"mode,omitempty"`
 	Wait time.Duration `json:"wait,omitempty"`
 	TTL  time.Duration `json:"ttl,omitempty"`

@@ -5,6 +5,8 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"reflect"
+	"strings"
 
 	"lockchaos/history"
 	"lockchaos/locks"
@@ -28,9 +30,20 @@ func checkAbilities(line []byte) error {
 	d := json.NewDecoder(bytes.NewReader(reply.Can))
 	d.DisallowUnknownFields()
 	if err := d.Decode(&can); err != nil {
-		return fmt.Errorf("%w, expected wait, poll_ms, reentry, permits, read, ttl, several_keys, silent_loss, synced, threads, names, read_in_write, downgrade, endless, cancel, release_twice, key, clients or scaled", err)
+		return fmt.Errorf("%w, expected %s", err, abilityNames())
 	}
 	return can.Validate()
+}
+
+// abilityNames lists the JSON names of all abilities, as in "wait, read or ttl".
+func abilityNames() string {
+	var names []string
+	for _, field := range reflect.VisibleFields(reflect.TypeFor[history.Abilities]()) {
+		name, _, _ := strings.Cut(field.Tag.Get("json"), ",")
+		names = append(names, name)
+	}
+	last := len(names) - 1
+	return strings.Join(names[:last], ", ") + " or " + names[last]
 }
 
 var errUnannounced = &Error{Code: CodeUnsupported, Definite: true, Text: "the lock has not announced this ability"}

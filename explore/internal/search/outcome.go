@@ -30,7 +30,7 @@ type Job struct {
 	Warm bool `json:"-"`
 	// Lease, if set, replaces the TTL of the subject, which is too short for this machine.
 	Lease time.Duration `json:"-"`
-	// LongestLease is the limit up to which the runner may lengthen the lease of reused hosts. 0 forbids that.
+	// LongestLease is the longest lease that the runner may choose on a busy machine. With 0, it keeps the lease.
 	LongestLease time.Duration `json:"-"`
 
 	canWait   bool          // if the machine is too busy, the schedule runs again at the end of its level

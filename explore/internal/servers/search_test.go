@@ -125,7 +125,7 @@ func TestReplicaTakesOver(t *testing.T) {
 	}
 }
 
-// The twin is correct, so no reader may be among the rivals of a writer that has downgraded.
+// The search finds a downgrade that drops the read lock, and passes a correct one.
 func TestDowngrade(t *testing.T) {
 	for code, lock := range []string{"downgrade.py fixed", "downgrade.py"} {
 		t.Run(lock, func(t *testing.T) {

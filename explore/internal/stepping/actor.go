@@ -107,7 +107,7 @@ func (p *play) begin(h *actor) {
 // call sends an operation to a host.
 func (p *play) call(h *actor, a act) {
 	e := history.Event{Kind: history.Call, Do: a.do, Host: h.name, Lock: LockName, Op: p.rec.NextOp(), Grant: h.grant}
-	if a.read || a.demotes {
+	if a.read || a.downgrades {
 		e.Mode = history.ModeRead
 	}
 	if a.wait && h.tries == 0 {

@@ -44,11 +44,11 @@ type setting struct {
 func (a *act) settings() []setting {
 	return []setting{
 		{"read", &a.read}, {"wait", &a.wait}, {"hurry", &a.hurry}, {"timed", &a.timed}, {"endless", &a.endless}, {"short", &a.short}, {"brief", &a.brief},
-		{"downgrade", &a.demotes},
+		{"downgrade", &a.downgrades},
 	}
 }
 
-func (a act) isDowngrade() bool { return a.demotes }
+func (a act) isDowngrade() bool { return a.downgrades }
 
 func (a act) isReader() bool { return a.do == history.Acquire && a.read }
 
@@ -166,7 +166,7 @@ type callerState struct {
 	holds, reads, short, released, other, dead bool
 	depth                                      int
 	readsInside                                bool // a writer has entered as a reader, and cannot enter as a writer again
-	mayDowngrade                               bool // no extend has made the write lease outlast the read lease
+	mayDowngrade                               bool // a writer has entered as a reader, and has not extended since
 }
 
 // allows is the grammar of legal calls.
@@ -174,7 +174,8 @@ func (s callerState) allows(a act, can history.Abilities) bool {
 	if s.dead {
 		return false
 	}
-	if a.demotes && !(can.Downgrade && s.mayDowngrade && a.do == history.Leave) {
+	downgradeIsLegal := can.Downgrade && s.mayDowngrade && a.do == history.Leave
+	if a.downgrades && !downgradeIsLegal {
 		return false
 	}
 	plain := !a.wait && !a.hurry && !a.timed && !a.endless && !a.short
@@ -201,7 +202,7 @@ func (s *callerState) apply(a act) {
 	case history.Extend:
 		s.mayDowngrade = false
 	case history.Leave:
-		s.depth, s.readsInside, s.mayDowngrade = s.depth-1, a.demotes, false
+		s.depth, s.readsInside, s.mayDowngrade = s.depth-1, a.downgrades, false
 	case history.Release:
 		s.holds, s.released, s.readsInside = false, true, false
 	case takeOther, releaseOther:

@@ -16,7 +16,7 @@ type hold struct {
 	fault *history.FaultStep
 	// onlyReply is set while nothing but a reply waits.
 	onlyReply bool
-	// goesFirst is set if the messages must meet a free lock, and not the next holder.
+	// goesFirst lets the host go before its rivals when the hold ends, so that it finds the lock free.
 	goesFirst bool
 }
 

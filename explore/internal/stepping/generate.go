@@ -43,7 +43,8 @@ func habitPairs(can history.Abilities) (pairs [][2]habit, allowed []habit) {
 		}
 		allowed = append(allowed, h)
 		for _, other := range allowed {
-			if h != downgrades || !slices.Contains(withoutDowngrade, other) {
+			clash := h == downgrades && slices.Contains(withoutDowngrade, other)
+			if !clash {
 				pairs = append(pairs, [2]habit{other, h})
 			}
 		}
@@ -68,7 +69,8 @@ func Caller(can history.Abilities, number int) Schedule {
 	pairs, allowed := habitPairs(can)
 	g := generator{Rand: rand.New(rand.NewPCG(uint64(number), 2)), can: can, ticks: callerTicks}
 	for _, h := range allowed {
-		g.has[h] = h < hasSlowLink && g.oneIn(4) // a slow link needs a long hold, and a downgrade rules out other habits
+		onlyInItsPairs := h == hasSlowLink || h == downgrades // the first costs time, and the second rules out other habits
+		g.has[h] = !onlyInItsPairs && g.oneIn(4)
 	}
 	for _, h := range pairs[(number-1)%len(pairs)] {
 		g.has[h] = true
@@ -87,7 +89,7 @@ const (
 
 var (
 	readInside = act{do: history.Reenter, read: true}
-	downgrade  = act{do: history.Leave, demotes: true}
+	downgrade  = act{do: history.Leave, downgrades: true}
 )
 
 // generator draws the programs of one situation.

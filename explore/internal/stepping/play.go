@@ -235,7 +235,7 @@ func (p *play) yield(h *actor) {
 // advance notes that something has changed, so that refused hosts try again and the tick starts anew.
 func (p *play) advance() { p.progress, p.barren, p.tickEnd = p.progress+1, 0, time.Time{} }
 
-// nextTick ends a tick. The rivals go first, so that a late host meets the next holder.
+// nextTick ends a tick. Without hold.goesFirst, the rivals go first, so that a late host meets the next holder.
 func (p *play) nextTick() {
 	p.ticks, p.progress, p.barren, p.tickEnd, p.stalled = p.ticks+1, p.progress+1, p.barren+1, time.Time{}, 0
 	for _, h := range p.hosts {

@@ -227,7 +227,7 @@ func (h *actor) hasPoint(m *command, repeats int) bool {
 	return h.mayDeviate() && (repeats == 0 || repeats < maxRepeats && !h.program[h.at].hurry)
 }
 
-// latePoll is the point of a waiter whose time is almost over.
+// latePoll is the value of Point.At for the first poll of a short wait.
 const latePoll = "polls"
 
 // pollsInHurry reports whether m is the first poll of a short wait. If it is late, it wins after the wait is over.

@@ -19,10 +19,10 @@ type act struct {
 	fixed bool // no deviation hits the act, because another situation covers it
 	last  bool // the acquire shows that the lock works after all deviations
 
-	timed   bool // the wait ends after one TTL
-	endless bool // the wait has no limit
-	demotes bool // the leave releases the write lock, and keeps the read lock that was taken inside it
-	only    Kind // if set, no other deviation hits the act or the background of its grant
+	timed      bool // the wait ends after one TTL
+	endless    bool // the wait has no limit
+	downgrades bool // the leave releases the write lock, and keeps the read lock that was taken inside it
+	only       Kind // if set, no other deviation hits the act or the background of its grant
 
 	patient bool // the acquire begins only when no host waits, because its release would wake a forgotten waiter
 	crowded bool // the act belongs to the crowd of a semaphore

@@ -24,8 +24,8 @@ func (p *play) speedUp(h *actor) {
 	}
 }
 
-// excuseSlow ends a slow link after a failed acquire, unless a live host had the lock. A client whose
-// timeout is shorter than the latency would otherwise never get the lock.
+// excuseSlow ends a slow link after a failed acquire, because a client with a short timeout could never get
+// the lock over it. The link stays slow if the acquire was refused while a live host had the lock.
 func (p *play) excuseSlow(h *actor, result history.Result) {
 	isHeld := slices.ContainsFunc(p.hosts, func(o *actor) bool { return o.grant != 0 && !o.dead })
 	if result == history.Refused && isHeld {

@@ -62,7 +62,7 @@ func (c impatient) Acquire(ctx context.Context) (*locks.Grant, error) {
 	return g, err
 }
 
-// redsync also waits for a twentieth of the lease. Both are right to fail on a slow link.
+// A slow link delays replies for longer than impatient and redsync wait. So their acquires may fail on it.
 func TestShortTimeoutIsNoWedge(t *testing.T) {
 	refuses := locks.Add(locks.System{Name: "impatient", Nodes: 1, New: func(c locks.Config) (locks.Locker, error) {
 		return impatient{client{named("polling"), c}}, nil
