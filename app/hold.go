@@ -279,10 +279,15 @@ func (o *observer) holder(key lockKey, node int) *Hold {
 func (o *observer) enter(c *command, key lockKey, look witness.Look, now time.Time) *Hold {
 	l := o.lock(key.name)
 	i := slices.IndexFunc(l.open, func(h *Hold) bool { return h.copy == key.copy && h.Owner == look.Value && !h.on(c.front.node) })
+	var leftover []*redisFront
+	if i >= 0 && !l.open[i].To.IsZero() { // the owner tries again, and some servers still have its key
+		leftover, l.open[i].servers = l.open[i].servers, nil
+		l.open, i = slices.Delete(l.open, i, i+1), -1
+	}
 	if i < 0 {
 		i = len(l.open)
 		l.open = append(l.open, &Hold{
-			Key: key.name, Owner: look.Value, End: Unended,
+			Key: key.name, Owner: look.Value, End: Unended, servers: leftover,
 			from: c.from, form: c.form(), scripted: c.script != "", db: c.db, copy: key.copy, field: key.field, afterMiss: o.misses.take(key.name),
 		})
 	}
@@ -290,7 +295,7 @@ func (o *observer) enter(c *command, key lockKey, look witness.Look, now time.Ti
 	h.servers = append(h.servers, c.front)
 	h.requested, h.replied = c.sent, now
 	h.Lease, h.Until, h.earliest, h.marks = look.Left, now.Add(look.Left), c.sent.Add(look.Left), look.Marks
-	if len(h.servers) != o.quorum {
+	if len(h.servers) < o.quorum || !h.From.IsZero() {
 		return h
 	}
 	h.From = now

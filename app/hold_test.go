@@ -109,6 +109,39 @@ func TestReplyOrder(t *testing.T) {
 	}
 }
 
+// A Redlock may use one value for all its tries. A failed try can reach the quorum with keys that an
+// earlier one left behind. The try that succeeds is then another hold.
+func TestSameOwnerAgain(t *testing.T) {
+	trial := newObserver(nil, 3, nil)
+	key, nodes := lockKey{name: "lock", copy: "lock"}, []*redisFront{{node: 0}, {node: 1}, {node: 2}, {node: 3}, {node: 4}}
+	free, taken := witness.Look{}, witness.Look{Held: true, Ends: true, Left: time.Minute, Value: "a", Marks: []string{"a"}}
+	send := func(before, after witness.Look, words string, to ...int) {
+		for _, node := range to {
+			c := sentAt(time.Now(), words)
+			c.front = nodes[node]
+			trial.observe(c, key, before, after)
+		}
+	}
+	const set, release = "SET lock a NX", "EVALSHA release 1 lock a"
+	send(free, taken, set, 0, 1, 2)
+	send(taken, free, release, 0, 1) // node 2 keeps its key
+	between := time.Now()
+	send(free, taken, set, 0, 1, 3)
+	during := time.Now()
+	send(taken, free, release, 0, 1, 2, 3)
+	if len(trial.Holds) != 2 || trial.Holds[0] == trial.Holds[1] {
+		t.Fatalf("%d holds, want two different ones", len(trial.Holds))
+	}
+	for at, want := range map[time.Time]bool{between: false, during: true} {
+		if got := held(trial.Holds, &Write{Came: at}); got != want {
+			t.Errorf("held at %v: %v, in %+v and %+v", at, got, *trial.Holds[0], *trial.Holds[1])
+		}
+	}
+	if open := trial.lock("lock").open; len(open) > 0 {
+		t.Errorf("a hold stays open: %+v", *open[0])
+	}
+}
+
 // A key that is incremented is not a lock, in whatever order the replies arrive.
 func TestRaisedNumber(t *testing.T) {
 	look := func(n string) witness.Look { return witness.Look{Held: true, Value: n, Marks: []string{n}} }
