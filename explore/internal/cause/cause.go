@@ -24,6 +24,9 @@ type Cause struct {
 	Harm    Harm          `json:"harm"`
 	At      time.Duration `json:"at"`     // of the finding
 	Length  int           `json:"length"` // how much there is to read until then
+	// Distant is set if the deviation in the name was over before the failed hold began. It may only have
+	// changed the order of the hosts.
+	Distant bool `json:"distant,omitempty"`
 }
 
 // Stem returns the name without what the library had met before.
@@ -121,9 +124,29 @@ func describe(h *history.History, f *checker.Finding, hit stepping.Hit) Cause {
 	selfMade := r.anyOccasion || f.Cause != "" || culprit == endlessCall || strings.HasPrefix(culprit, dead)
 	mayBeOccasion := !selfMade && hit.At <= evidenceEnds(h, f)
 	if met := occasion(hit, culprit); met != "" && mayBeOccasion {
-		c.Name += "-after-" + met
+		c.Name, c.Distant = c.Name+"-after-"+met, beganInCalm(h, f, hit)
 	}
 	return c
+}
+
+// beganInCalm reports whether the last deviation and all faults were over when the first grant of a finding
+// was requested.
+func beganInCalm(h *history.History, f *checker.Finding, hit stepping.Hit) bool {
+	if len(f.Grants) == 0 {
+		return false
+	}
+	open := map[string]bool{}
+	for i := range h.Events {
+		switch e := &h.Events[i]; {
+		case e.Kind == history.Fault && e.Fault.Step == history.FaultStart:
+			open[e.Fault.ID] = true
+		case e.Kind == history.Fault && e.Fault.Step == history.FaultHealed:
+			delete(open, e.Fault.ID)
+		case e.Kind == history.Call && e.Op == f.Grants[0]:
+			return len(open) == 0 && hit.At < e.T
+		}
+	}
+	return false
 }
 
 // evidenceEnds returns the time at which the evidence of a finding is complete. A later deviation has no part in it.

@@ -21,3 +21,29 @@ func TestLaterDeviationIsNoPartOfTheName(t *testing.T) {
 		}
 	}
 }
+
+func TestDistant(t *testing.T) {
+	fault := func(step string) history.Event {
+		return history.Event{Kind: history.Fault, Fault: &history.FaultStep{ID: "f1", Step: step}}
+	}
+	start, healed, acquire := fault(history.FaultStart), fault(history.FaultHealed), history.Event{Kind: history.Call, Op: 7}
+	for name, c := range map[string]struct {
+		events []history.Event
+		hit    time.Duration
+		want   bool
+	}{
+		"before the acquire":     {[]history.Event{start, healed, acquire}, 0, true},
+		"still in effect":        {[]history.Event{start, acquire, healed}, 0, false},
+		"in the hold":            {[]history.Event{acquire, start, healed}, 1, false},
+		"just after the acquire": {[]history.Event{acquire, start, healed}, 0, false},
+	} {
+		for i := range c.events {
+			c.events[i].Seq, c.events[i].T = int64(i+1), time.Duration(i)
+		}
+		f := &checker.Finding{ID: checker.SleepingWaiter, At: time.Second, Grants: []int64{7}}
+		got := describe(&history.History{Events: c.events}, f, stepping.Hit{Kind: stepping.Restart, At: c.hit})
+		if got.Distant != c.want || got.Name != "sleeping-waiter-after-restart" {
+			t.Errorf("%s: %+v", name, got)
+		}
+	}
+}

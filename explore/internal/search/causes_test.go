@@ -50,6 +50,37 @@ func TestCauses(t *testing.T) {
 	}
 }
 
+func TestDistantDeviation(t *testing.T) {
+	for name, c := range map[string]struct {
+		bugs map[int]string // ~ marks a distant cause
+		want string
+	}{
+		"with its stem":      {map[int]string{1: "orphan", 2: "~orphan-after-error"}, "orphan"},
+		"in the other order": {map[int]string{1: "~orphan-after-error", 2: "orphan"}, "orphan"},
+		"there is no stem":   {map[int]string{1: "~orphan-after-error", 2: "wedge"}, "orphan-after-error wedge"},
+		"it is also near":    {map[int]string{1: "orphan", 2: "orphan-after-error", 3: "~orphan-after-error"}, "orphan orphan-after-error"},
+		"near, other order":  {map[int]string{1: "~orphan-after-error", 2: "orphan-after-error", 3: "orphan"}, "orphan orphan-after-error"},
+	} {
+		lock := tree(func(j Job, o *Outcome) {
+			for point, marked := range c.bugs {
+				if at(j, point) {
+					o.Faults = showing(strings.TrimPrefix(marked, "~"))
+					o.Faults[0].Distant = marked[0] == '~'
+				}
+			}
+		})
+		r, _ := Search{Runner: lock, Depth: 1}.Run(t.Context())
+		var causes []string
+		schedules := 0
+		for _, f := range r.Faults() {
+			causes, schedules = append(causes, f.Cause), schedules+f.Count
+		}
+		if got := strings.Join(slices.Sorted(slices.Values(causes)), " "); got != c.want || schedules != len(c.bugs) {
+			t.Errorf("%s: %s in %d schedules", name, got, schedules)
+		}
+	}
+}
+
 // A used process can meet a bug in another way than a new one.
 func TestNameOfNewProcessesCounts(t *testing.T) {
 	lock := tree(func(j Job, o *Outcome) {

@@ -228,9 +228,7 @@ func (s *search) repeat(job Job) (o *Outcome, unsteady bool, err error) {
 func (s *search) unconfirmed(o *Outcome) (open []cause.Cause) {
 	for i := range o.Faults {
 		c := &o.Faults[i]
-		if !s.report.has(Case{Cause: c.Name}) {
-			c.Name = cmp.Or(s.aliases[c.Name], c.Name)
-		}
+		s.rename(c)
 		if !s.report.has(Case{Cause: c.Name}) {
 			open = append(open, *c)
 		}

@@ -199,7 +199,7 @@ func (s *search) tally(l *level, f finished, isNew, accepted bool) {
 			l.Accepted += min(len(f.Faults), 1)
 		}
 		for _, c := range f.Faults {
-			s.sight(c.Name)
+			s.sight(c)
 		}
 		if l.generated && len(f.job.Deviations) == 0 {
 			s.report.Callers.Programs++
@@ -208,8 +208,12 @@ func (s *search) tally(l *level, f finished, isNew, accepted bool) {
 }
 
 // sight counts a schedule for its cause.
-func (s *search) sight(name string) {
+func (s *search) sight(c cause.Cause) {
+	name := c.Name
 	s.counts[name]++
+	if c.Distant {
+		s.distant[name]++
+	}
 	if s.counts[name] > 1 {
 		return
 	}

@@ -95,6 +95,7 @@ func Merge(shards []*Shard, mixedCommits bool) (*Report, error) {
 	for _, index := range slices.Sorted(maps.Keys(parts)) {
 		r.join(parts[index], absent)
 	}
+	r.foldDistant()
 	for depth := 1; depth < depths; depth++ {
 		l := &r.Levels[depth]
 		l.NotRun += absent[depth] * max(1, l.Total()/max(1, first.Shard.Of-absent[depth]))
@@ -147,6 +148,7 @@ func (r *Report) join(s *Shard, absent []int) {
 	r.Stopped = cmp.Or(r.Stopped, s.Stopped)
 	for _, c := range s.Cases {
 		whole := &r.Cases[slices.IndexFunc(r.Cases, func(o Case) bool { return o.name() == c.name() })]
+		whole.Distant = whole.Distant && c.Distant
 		if c.Depth() == 0 && !c.Generated() { // each shard has counted these
 			whole.Count = max(whole.Count, c.Count)
 		} else {

@@ -56,6 +56,7 @@ type search struct {
 	can     history.Abilities
 	only    selection
 	counts  map[string]int           // schedules by cause
+	distant map[string]int           // those of them in which the cause was distant
 	seen    map[string]time.Duration // when each cause first counted
 	found   []string                 // see Progress
 	kept    queues
@@ -78,7 +79,7 @@ func (plan Search) Run(ctx context.Context) (*Report, error) {
 		defer cancel()
 	}
 	s := &search{
-		Search: plan, whole: ctx, planned: 1, counts: map[string]int{}, seen: map[string]time.Duration{},
+		Search: plan, whole: ctx, planned: 1, counts: map[string]int{}, distant: map[string]int{}, seen: map[string]time.Duration{},
 		shortest: map[string]example{}, unrepeated: map[string]int{}, aliases: map[string]string{}, confirming: map[string]bool{},
 	}
 	s.confirmed.L = &s.mu
@@ -115,7 +116,9 @@ func (s *search) finish() {
 	for i := range s.report.Cases {
 		c := &s.report.Cases[i]
 		c.Count, c.Seen = s.counts[c.Cause], s.seen[c.Cause].Seconds()
+		c.Distant = s.distant[c.Cause] > 0 && s.distant[c.Cause] == c.Count
 	}
+	s.report.foldDistant()
 	if s.only.kinds != nil && !s.only.met && s.report.ExitCode() != results.ExitUnexpected {
 		s.report.Missing = "No selected situation has a selected deviation. Some need --replica, or an ability."
 	}

@@ -1,6 +1,7 @@
 package stepping
 
 import (
+	"slices"
 	"time"
 
 	"lockchaos/history"
@@ -9,7 +10,7 @@ import (
 // Hit says where a deviation met the library.
 type Hit struct {
 	Kind Kind
-	// During is the operation of the host, Renewal for a command from the background, or "" at rest.
+	// During is the operation of the host, Renewal, or "" at rest.
 	During history.Do
 	// Repeated is set if the library sent the command again, without a new call of its program.
 	Repeated bool
@@ -17,7 +18,7 @@ type Hit struct {
 	At time.Duration
 }
 
-// Renewal is Hit.During for a command outside all operations.
+// Renewal is Hit.During for a command outside all operations, while its client has the lock.
 const Renewal history.Do = "renewal"
 
 type hit struct {
@@ -35,7 +36,9 @@ func (p *play) hitOf(d Deviation) hit {
 	switch h := p.host(d.Host); {
 	case d.Kind == Arrival:
 	case d.Try == background:
-		x.During = Renewal
+		if slices.ContainsFunc(h.threads(), func(t *actor) bool { return t.grant != 0 }) {
+			x.During = Renewal
+		}
 	case h.op != nil:
 		x.During, x.op = h.op.Do, h.op.Op
 	}
