@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"lockchaos/explore/internal/stepping"
 	"lockchaos/results"
 )
 
@@ -125,6 +126,11 @@ func TestCompare(t *testing.T) {
 		r.Levels[1].NotRun++
 		return r
 	}
+	with := func(settings stepping.Subject, names ...string) *Report {
+		r := searched(Search{}, names...)
+		r.Subject = settings
+		return r
+	}
 	withoutCauses := searched(Search{}, "orphan-in-release")
 	withoutCauses.Cases[len(withoutCauses.Cases)-1].Cause = ""
 	for name, c := range map[string]struct {
@@ -139,6 +145,9 @@ func TestCompare(t *testing.T) {
 		"cut, but new":      {searched(Search{}), cut(searched(Search{}, "orphan")), 1, []string{"orphan"}, nil},
 		"first is cut":      {cut(searched(Search{})), searched(Search{}, "orphan"), 2, []string{"orphan"}, nil},
 		"second tried less": {searched(Search{}, "orphan"), searched(Search{Only: []string{"contention"}}, "orphan"), 2, nil, []string{"orphan"}},
+		"another lease":     {with(stepping.Subject{TTL: 1}, "orphan"), with(stepping.Subject{TTL: 2}), 2, nil, []string{"orphan"}},
+		"other nodes":       {with(stepping.Subject{Nodes: 3}), with(stepping.Subject{Nodes: 4}, "wedge"), 2, []string{"wedge"}, nil},
+		"no replica":        {with(stepping.Subject{Replica: true}, "orphan"), with(stepping.Subject{}), 2, nil, []string{"orphan"}},
 		"an old release":    {withoutCauses, searched(Search{}, "orphan-in-release"), 0, nil, nil},
 	} {
 		x := Compare(c.a, c.b)

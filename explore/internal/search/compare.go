@@ -70,6 +70,14 @@ func (r *Report) gap(other *Report) string {
 		return "it is only shard " + r.Shard.String()
 	case r.Only != nil && !slices.Equal(slices.Sorted(slices.Values(r.Only)), slices.Sorted(slices.Values(other.Only))):
 		return "it tried only " + strings.Join(r.Only, ", ")
+	case r.Subject.TTL != other.Subject.TTL:
+		return fmt.Sprintf("its lease was %v, not %v", r.Subject.TTL, other.Subject.TTL)
+	case r.Subject.Nodes != other.Subject.Nodes:
+		return fmt.Sprintf("it had %s, not %d", plural(r.Subject.Nodes, "node"), other.Subject.Nodes)
+	case r.Subject.Hosts < other.Subject.Hosts:
+		return fmt.Sprintf("it began with %s, not %d", plural(r.Subject.Hosts, "host"), other.Subject.Hosts)
+	case r.Subject.Replica != other.Subject.Replica:
+		return "only one of the searches had a replica"
 	}
 	return ""
 }
