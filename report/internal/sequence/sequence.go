@@ -189,7 +189,10 @@ func mark(steps []Step, h *history.History, f *checker.Finding) []Step {
 	for i, s := range steps[:here+1] {
 		for seq := s.First; s.Nodes != nil && seq <= s.Last; seq++ {
 			involved := slices.Contains(f.Events, seq) || f.Cause != "" && seq > f.Events[0]
-			if involved && f.ID != checker.FalseLease && harms(h, seq) {
+			if !involved || !harms(h, seq) {
+				continue
+			}
+			if f.ID != checker.FalseLease || h.Events[seq-1].Change.How == history.ChangeDelete { // an extend makes no lease false
 				here = i
 			}
 		}
