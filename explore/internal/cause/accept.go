@@ -1,12 +1,14 @@
 package cause
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
 
 	"lockchaos/checker"
 	"lockchaos/internal/input"
+	"lockchaos/internal/nearest"
 	"lockchaos/scenario"
 )
 
@@ -28,11 +30,17 @@ func parseAccepted(path string, text []byte) (names []string, err error) {
 		}
 		begins := func(id string) bool { return name == id || strings.HasPrefix(name, id+"-") }
 		if name != scenario.Word(name) || !slices.ContainsFunc(checker.IDs(), begins) {
-			return nil, fmt.Errorf("%s:%d: %.80q is no cause: expected one name in a line, as explore prints it behind \"cause:\", and # before a comment", path, i+1, strings.TrimSpace(line))
+			return nil, fmt.Errorf("%s:%d: %.80q is no cause%s", path, i+1, strings.TrimSpace(line), advice(name))
 		}
 		if !slices.Contains(names, name) {
 			names = append(names, name)
 		}
 	}
 	return names, nil
+}
+
+// advice ends the error about a name that begins with no finding.
+func advice(name string) string {
+	finding, _, _ := strings.Cut(Cause{Name: name}.Stem(), "-in-")
+	return cmp.Or(nearest.Hint(finding, checker.IDs()), `: expected one name in a line, as explore prints it behind "cause:", and # before a comment`)
 }

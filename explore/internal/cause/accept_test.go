@@ -24,6 +24,9 @@ func TestAccepted(t *testing.T) {
 			t.Errorf("%q: %v", line, err)
 		}
 	}
+	if _, err := parseAccepted("causes", []byte("false-laese-in-hold")); !strings.Contains(fmt.Sprint(err), "did you mean false-lease?") {
+		t.Error(err)
+	}
 }
 
 func FuzzAccepted(f *testing.F) {

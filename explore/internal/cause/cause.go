@@ -95,10 +95,10 @@ func Of(h *history.History, v *checker.Verdict, counts func(checker.Finding) boo
 }
 
 // follows reports whether c only repeats a cause that the same schedule has shown before. A lease that is too
-// long or left behind blocks the lock in several ways, and a holder that has lost its lock goes on.
+// long or left behind blocks the lock in several ways, and a holder that has lost its lock goes on, or is refused.
 func (c Cause) follows(earlier Cause) bool {
 	blocks := earlier.Finding == checker.LongLease || earlier.Finding == checker.Orphan || earlier.Finding == checker.Wedge
-	misled := c.Finding == checker.StaleHolder && earlier.Harm == TwoHolders
+	misled := (c.Finding == checker.StaleHolder || c.Finding == checker.RefusedHolder) && earlier.Harm == TwoHolders
 	return c.Name == earlier.Name || misled || blocks && c.Harm == NoHolder && c.Finding != checker.Crash
 }
 
@@ -121,7 +121,8 @@ func describe(h *history.History, f *checker.Finding, hit stepping.Hit) Cause {
 		c.Harm = WrongAnswer // the caller can see the time that has passed
 		return c
 	}
-	selfMade := r.anyOccasion || f.Cause != "" || culprit == endlessCall || strings.HasPrefix(culprit, dead)
+	removed := f.ID == checker.FalseLease && change(h, f) != ""
+	selfMade := r.anyOccasion || removed || f.Cause != "" || culprit == endlessCall || strings.HasPrefix(culprit, dead)
 	mayBeOccasion := !selfMade && hit.At <= evidenceEnds(h, f)
 	if met := occasion(hit, culprit); met != "" && mayBeOccasion {
 		c.Name, c.Distant = c.Name+"-after-"+met, beganInCalm(h, f, hit)

@@ -47,3 +47,19 @@ func TestDistant(t *testing.T) {
 		}
 	}
 }
+
+// A release that removes the lock of another holder is one bug, whatever let it happen and whatever follows.
+func TestRemovalIsOneCause(t *testing.T) {
+	h := &history.History{Events: []history.Event{
+		{Seq: 1, Kind: history.Call, Host: "w2", Do: history.Release},
+		{Seq: 2, Kind: history.Record, Host: "w2", Change: &history.Change{How: history.ChangeDelete}},
+		{Seq: 3, Kind: history.Return, Host: "w1", Do: history.Check},
+	}}
+	for id, want := range map[string]string{checker.FalseLease: "false-lease-in-release", checker.ForeignRelease: "foreign-release-in-release"} {
+		v := &checker.Verdict{Findings: []checker.Finding{{ID: id, Events: []int64{2, 3}}, {ID: checker.RefusedHolder, Events: []int64{3}}}}
+		got := Of(h, v, func(checker.Finding) bool { return true }, stepping.Hit{Kind: stepping.LostReply, During: history.Extend})
+		if len(got) != 1 || got[0].Name != want {
+			t.Errorf("%s: %+v", id, got)
+		}
+	}
+}

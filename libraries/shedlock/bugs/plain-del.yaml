@@ -17,7 +17,7 @@ references:
   - {type: WEB, url: "https://github.com/lukas-krecan/ShedLock/commit/b0efa014c"}
 database_specific:
   evidence: replay
-  causes: [foreign-release-in-release, foreign-release-in-extend, double-grant-overwrite, double-grant-stale-message, silent-reacquire, false-lease-in-release, false-lease-in-release-after-late-acquire, false-lease-in-background-after-failed-release]
+  causes: [foreign-release-in-release, foreign-release-in-extend, double-grant-overwrite, double-grant-stale-message, silent-reacquire, false-lease-in-release, false-lease-in-background]
   form: default
   scenario: single/overrun
   flags: [--guard, none]
