@@ -3,6 +3,7 @@ package servers
 import (
 	"errors"
 	"fmt"
+	"io"
 	"net"
 	"slices"
 	"strings"
@@ -94,14 +95,19 @@ func (c *conn) Run(command []string) (reply []byte, err error) {
 			err = fmt.Errorf("node %s: %s: %w", s.serverAt(c.node), command[0], err)
 		}
 	}()
-	if err := c.send(command...); err != nil {
-		return nil, err
-	}
 	mayBlock := slices.Contains(blocking, strings.ToUpper(command[0]))
-	if mayBlock {
+	err = c.send(command...)
+	switch {
+	case err != nil:
+	case mayBlock:
 		err = s.nextTurn(c.node)
-	} else {
+	default:
 		reply, err = c.receive()
+	}
+	if c.host != nil && isClosed(err) { // for example after QUIT; the next round trip fails if the server has ended
+		c.Break()
+		c.post(stepping.Input{Closed: true})
+		reply, mayBlock, err = []byte{}, false, nil
 	}
 	err = errors.Join(err, s.nextTurn(c.node), s.awaitReplica())
 	var patience time.Duration
@@ -114,6 +120,10 @@ func (c *conn) Run(command []string) (reply []byte, err error) {
 	local.HideObserver(reply)
 	s.cluster.Drain()
 	return reply, err
+}
+
+func isClosed(err error) bool {
+	return errors.Is(err, io.EOF) || errors.Is(err, unix.ECONNRESET) || errors.Is(err, unix.EPIPE)
 }
 
 // nextTurn waits for a round trip to a server. The server writes all replies, messages and changes of one

@@ -138,6 +138,17 @@ func TestDowngrade(t *testing.T) {
 	}
 }
 
+// A node that closes the connection of a client has not failed.
+func TestCommandOnClosedConnection(t *testing.T) {
+	t.Parallel()
+	s := open(t, python+"quits.py", 1)
+	s.MayStretch = true
+	o, err := s.Conclude(t.Context(), search.Job{Job: stepping.Job{Schedule: stepping.Schedule{Situation: stepping.Contention}}})
+	if err != nil || o.Doubt != "" || o.Faults != nil {
+		t.Errorf("%+v, %v", o, err)
+	}
+}
+
 // node-redis 4.5 opens two connections for each one that is reset during its login.
 func TestFloodOfConnections(t *testing.T) {
 	t.Parallel()

@@ -77,8 +77,11 @@ func printable(words []string) string {
 
 // replyText returns a reply without its framing.
 func replyText(reply []byte) string {
-	if len(reply) == 0 {
+	if reply == nil {
 		return "(waits)"
+	}
+	if len(reply) == 0 {
+		return "(the node has closed the connection)"
 	}
 	if n, _ := resp.Reply(reply); n > 0 {
 		reply = reply[:n]
