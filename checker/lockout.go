@@ -102,18 +102,23 @@ func (j *judge) tellLockout(l *facts.Lock, v facts.Vacancy, f incident, tries, f
 	if f.ID == Wedge {
 		until = ", until the end of the run"
 	}
+	dead := slices.IndexFunc(l.Grants, func(g *facts.Grant) bool {
+		return g.Exit != nil && len(g.Releases) == 0 && g.Exit.Seq < first.Seq && j.r.History.Header.Stepped
+	})
+	state := free(j.r, "it", v)
+	if dead >= 0 && !v.Readers && j.r.Permits() <= 1 {
+		state = "no live host had it"
+	}
 	s := fmt.Sprintf("%s %s for %s%s, although %s. %s failed, the first at %s%s",
-		who, j.name(l.Name), ms(f.Lasted), until, free(j.r, "it", v), count(len(tries), "acquire"), j.at(first), commonError(failures))
+		who, j.name(l.Name), ms(f.Lasted), until, state, count(len(tries), "acquire"), j.at(first), commonError(failures))
 	if down := j.r.LastOf([]string{history.CutsLinks, history.EndsNode}, facts.Pos(last), facts.Pos(last), ""); down != nil {
 		s += ". A majority of the nodes could be reached"
 	}
 	if f.why == functionsLost {
 		s += ". The server had lost the functions with its data, so the program must load them again"
 	}
-	for _, g := range l.Grants {
-		if g.Exit != nil && len(g.Releases) == 0 && g.Exit.Seq < first.Seq && j.r.History.Header.Stepped {
-			return fmt.Sprintf("%s. The lock of %s, which had died at %s, may have outlasted its lease", s, g.Host, j.at(g.Exit))
-		}
+	if dead >= 0 {
+		s += fmt.Sprintf(". The lock of %s, which had died at %s, may have outlasted its lease", l.Grants[dead].Host, j.at(l.Grants[dead].Exit))
 	}
 	return s
 }
