@@ -35,7 +35,7 @@ type Options struct {
 
 	Depth     int           // the most deviations in one schedule; 0 for no limit
 	For       time.Duration // ends the search, even without a verdict; 0 for no limit
-	Spare     time.Duration // ends the search if it has a verdict; 0 for no limit
+	Spare     time.Duration // ends the search if it has a verdict, and does not count the wait for generated callers; 0 for no limit
 	KeepGoing bool          // after a bug, also try schedules with more deviations
 	Jobs      int           // schedules at a time; 0 for as many as processors and memory allow
 	Shard     *results.Shard

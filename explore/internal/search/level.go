@@ -52,7 +52,7 @@ func (s *search) level(ctx context.Context, depth int, others ...*level) {
 
 // runLevels runs the jobs of some levels side by side, and completes their counts.
 func (s *search) runLevels(ctx context.Context, levels []*level) {
-	done := make(chan finished)
+	done, onlyCallers := make(chan finished), time.Now()
 	for running := 0; ; running-- {
 		for running < max(s.Jobs, 1) && s.startJob(ctx, levels, running, done) {
 			running++
@@ -60,9 +60,14 @@ func (s *search) runLevels(ctx context.Context, levels []*level) {
 		if running == 0 {
 			break
 		}
-		s.endJob(<-done)
+		f := <-done
+		if !f.level.generated {
+			onlyCallers = time.Now()
+		}
+		s.endJob(f)
 		s.showProgress(levels)
 	}
+	s.waited += time.Since(onlyCallers)
 	for _, l := range levels {
 		for _, f := range l.busy {
 			s.count(l, f)

@@ -11,6 +11,7 @@ import (
 
 	"lockchaos/explore/internal/stepping"
 	"lockchaos/results"
+	"lockchaos/scenario"
 )
 
 // slow is a lock whose schedules take one second each.
@@ -44,6 +45,7 @@ func TestLimitsOfTime(t *testing.T) {
 		"limit in a repetition":  {Search{For: 2500 * ms}, broken, 2500 * ms, 2, "it showed no-grant, but the time ended"},
 		"verdict after the time": {Search{Spare: time.Second}, nil, 18 * time.Second, 0, "in all 16 schedules with 1 deviation ("},
 		"time after the verdict": {Search{Spare: 20500 * ms}, nil, 20500 * ms, 0, "in 2 of about 56 with 2"},
+		"the callers are extra":  {Search{Spare: 20500 * ms, Callers: true, Subject: stepping.Subject{World: scenario.Simulation}}, nil, 128500 * ms, 0, "in 2 of about 56 with 2"},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			c.plan.Runner = slow{c.lock}

@@ -20,7 +20,7 @@ type Search struct {
 	Jobs    int           // schedules at a time
 	Depth   int           // the most deviations; 0 for no limit
 	For     time.Duration // ends all work; 0 for no limit
-	Spare   time.Duration // ends only the levels that a verdict does not need; 0 for no limit
+	Spare   time.Duration // ends only the levels that a verdict does not need, and does not count the wait for callers; 0 for no limit
 	Shard   *results.Shard
 	Goal    string // see Job
 	// First ends the search at the first fault. KeepGoing also searches the levels below a fault.
@@ -61,6 +61,8 @@ type search struct {
 	found   []string                 // see Progress
 	kept    queues
 	planned int // schedules of the next level, without the arrivals of late requests
+	// waited is the time in which only generated callers ran.
+	waited time.Duration
 
 	mu         sync.Mutex      // guards the four maps, and the cases and Unrepeated of the report
 	confirmed  sync.Cond       // tells that a cause has left confirming
@@ -88,7 +90,7 @@ func (plan Search) Run(ctx context.Context) (*Report, error) {
 	defer s.stop(nil)
 	for depth := 0; depth == 0 || s.goesOn(ctx, depth); depth++ {
 		if depth == verdictDepth+1 && s.Spare > 0 {
-			limit := time.AfterFunc(s.Spare-time.Since(s.report.Started), func() { s.stop(errEnough) })
+			limit := time.AfterFunc(s.spareLeft(), func() { s.stop(errEnough) })
 			defer limit.Stop()
 		}
 		s.levelWithCallers(ctx, depth)
@@ -127,9 +129,11 @@ func (s *search) finish() {
 // verdictDepth is the last level that a verdict needs.
 const verdictDepth = 1
 
+func (s *search) spareLeft() time.Duration { return s.Spare + s.waited - time.Since(s.report.Started) }
+
 // goesOn reports whether the search begins a level.
 func (s *search) goesOn(ctx context.Context, depth int) bool {
-	noSpareTime := depth > verdictDepth && s.Spare > 0 && time.Since(s.report.Started) >= s.Spare
+	noSpareTime := depth > verdictDepth && s.Spare > 0 && s.spareLeft() <= 0
 	tooDeep := s.Depth > 0 && depth > s.Depth
 	return ctx.Err() == nil && s.planned > 0 && !tooDeep && !noSpareTime
 }
