@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"lockchaos/explore/internal/stepping"
+	"lockchaos/history"
 	"lockchaos/results"
 	"lockchaos/scenario"
 )
@@ -150,4 +151,33 @@ func TestProgressNamesTheCauses(t *testing.T) {
 	if want := "1 deviation: 16 of about 16 schedules. Ctrl-C shows the bugs so far: orphan, crash"; last != want {
 		t.Errorf("the line is %q", last)
 	}
+}
+
+// spinning is a lock with a bug in the first caller. Each shorter caller takes an hour.
+type spinning struct{ tree }
+
+func (s spinning) Run(ctx context.Context, job Job) (*Outcome, error) {
+	if job.Generated() && job.Calls != stepping.Caller(history.Abilities{}, 1).Calls {
+		select {
+		case <-time.After(time.Hour):
+		case <-ctx.Done():
+			return nil, context.Cause(ctx)
+		}
+	}
+	return s.tree.Run(ctx, job)
+}
+
+func TestShrinkingEndsInTime(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		lock := spinning{func(job Job, o *Outcome) {
+			if job.Generated() {
+				o.Faults = showing("wedge")
+			}
+		}}
+		began := time.Now()
+		r, err := Search{Runner: lock, Callers: true, Depth: 1, Only: []string{"caller-1"}}.Run(t.Context())
+		if took := time.Since(began); err != nil || took != shrinkTime || len(r.Faults()) != 1 {
+			t.Errorf("%s, %v: %s", took, err, r.Answer())
+		}
+	})
 }

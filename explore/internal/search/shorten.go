@@ -2,9 +2,11 @@ package search
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"slices"
 	"sync"
+	"time"
 
 	"lockchaos/explore/internal/stepping"
 	"lockchaos/scenario"
@@ -79,20 +81,23 @@ func (s *search) spawn(wg *sync.WaitGroup, f func()) {
 const (
 	shrinkRuns, simulatedShrinkRuns = 100, 2000
 	shrinkWave                      = 24
+	shrinkTime                      = 2 * time.Minute // on real servers, where a host that spins makes each run slow
 )
 
 // shrink removes calls from a generated caller for as long as the cause shows. It tries a wave of edits one by
 // one, and then those together that did no harm. room limits the schedules at a time.
 func (s *search) shrink(job Job, name string, room chan struct{}) Job {
+	ctx, cancel := context.WithTimeout(s.whole, shrinkTime)
+	defer cancel()
 	runs := shrinkRuns
 	if s.Subject.World == scenario.Simulation {
-		runs = simulatedShrinkRuns
+		ctx, runs = s.whole, simulatedShrinkRuns
 	}
 	try := func(sets [][]stepping.Edit) []*Job {
 		runs -= len(sets)
-		return s.tryEdits(job, name, sets, room)
+		return s.tryEdits(ctx, job, name, sets, room)
 	}
-	for from := 0; job.Generated() && runs > 0 && s.whole.Err() == nil; {
+	for from := 0; job.Generated() && runs > 0 && ctx.Err() == nil; {
 		edits := job.Edits(s.can)
 		if from >= len(edits) {
 			break
@@ -119,7 +124,7 @@ func (s *search) shrink(job Job, name string, room chan struct{}) Job {
 }
 
 // tryEdits runs a job once for each set of edits. A result is nil if the edited job does not show the cause.
-func (s *search) tryEdits(job Job, name string, sets [][]stepping.Edit, room chan struct{}) []*Job {
+func (s *search) tryEdits(ctx context.Context, job Job, name string, sets [][]stepping.Edit, room chan struct{}) []*Job {
 	found := make([]*Job, len(sets))
 	var wg sync.WaitGroup
 	for i, edits := range sets {
@@ -128,7 +133,7 @@ func (s *search) tryEdits(job Job, name string, sets [][]stepping.Edit, room cha
 		s.spawn(&wg, func() {
 			room <- struct{}{}
 			defer func() { <-room }()
-			found[i] = s.stillShows(next, name)
+			found[i] = s.stillShows(ctx, next, name)
 		})
 	}
 	wg.Wait()
@@ -136,10 +141,13 @@ func (s *search) tryEdits(job Job, name string, sets [][]stepping.Edit, room cha
 }
 
 // stillShows runs a changed job. It returns the job that repeats this run, or nil if the cause is gone.
-func (s *search) stillShows(job Job, name string) *Job {
+func (s *search) stillShows(ctx context.Context, job Job, name string) *Job {
+	if ctx.Err() != nil {
+		return nil
+	}
 	probe := job
 	probe.Trace, probe.AnyOrder, probe.Warm, probe.Phase = false, true, false, 0
-	o, err := s.run(s.whole, probe)
+	o, err := s.run(ctx, probe)
 	if err != nil || !o.conclusive() {
 		return nil
 	}
