@@ -106,7 +106,8 @@ func (j *judge) tellLockout(l *facts.Lock, v facts.Vacancy, f incident, tries, f
 		return g.Exit != nil && len(g.Releases) == 0 && g.Exit.Seq < first.Seq && j.r.History.Header.Stepped
 	})
 	state := free(j.r, "it", v)
-	if dead >= 0 && !v.Readers && j.r.Permits() <= 1 {
+	exclusive := !v.Readers && j.r.Permits() <= 1
+	if dead >= 0 && exclusive {
 		state = "no live host had it"
 	}
 	s := fmt.Sprintf("%s %s for %s%s, although %s. %s failed, the first at %s%s",

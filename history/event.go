@@ -76,8 +76,8 @@ type Event struct {
 	// Grant is the grant that this event belongs to: the Op of its acquire.
 	Grant int64 `json:"grant,omitempty"`
 
-	// Mode, Wait and TTL are the settings of an acquire, if its host has announced them: ModeRead, the
-	// longest wait, and a shorter lease than that of the header.
+	// Mode, Wait and TTL are the settings of an acquire, if its host has announced them. Mode is ModeRead
+	// for a reader. Wait limits the wait for the lock. TTL replaces the lease of the header with a shorter one.
 	// A Leave can also have ModeRead. The host then releases its write lock, and keeps its read lock.
 	Mode string        `json:"mode,omitempty"`
 	Wait time.Duration `json:"wait,omitempty"`

@@ -41,6 +41,6 @@ func parseAccepted(path string, text []byte) (names []string, err error) {
 
 // advice ends the error about a name that begins with no finding.
 func advice(name string) string {
-	finding, _, _ := strings.Cut(Cause{Name: name}.Stem(), "-in-")
+	finding, _, _ := strings.Cut(Stem(name), "-in-")
 	return cmp.Or(nearest.Hint(finding, checker.IDs()), `: expected one name in a line, as explore prints it behind "cause:", and # before a comment`)
 }

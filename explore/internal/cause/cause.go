@@ -30,8 +30,11 @@ type Cause struct {
 }
 
 // Stem returns the name without what the library had met before.
-func (c Cause) Stem() string {
-	stem, _, _ := strings.Cut(c.Name, "-after-")
+func (c Cause) Stem() string { return Stem(c.Name) }
+
+// Stem returns the part of a name before "-after-".
+func Stem(name string) string {
+	stem, _, _ := strings.Cut(name, "-after-")
 	return stem
 }
 
@@ -125,14 +128,14 @@ func describe(h *history.History, f *checker.Finding, hit stepping.Hit) Cause {
 	selfMade := r.anyOccasion || removed || f.Cause != "" || culprit == endlessCall || strings.HasPrefix(culprit, dead)
 	mayBeOccasion := !selfMade && hit.At <= evidenceEnds(h, f)
 	if met := occasion(hit, culprit); met != "" && mayBeOccasion {
-		c.Name, c.Distant = c.Name+"-after-"+met, beganInCalm(h, f, hit)
+		c.Name, c.Distant = c.Name+"-after-"+met, isDistant(h, f, hit)
 	}
 	return c
 }
 
-// beganInCalm reports whether the last deviation and all faults were over when the first grant of a finding
-// was requested.
-func beganInCalm(h *history.History, f *checker.Finding, hit stepping.Hit) bool {
+// isDistant reports whether the first acquire of a finding began after the deviation, and while no fault
+// was active.
+func isDistant(h *history.History, f *checker.Finding, hit stepping.Hit) bool {
 	if len(f.Grants) == 0 {
 		return false
 	}

@@ -7,11 +7,11 @@ import (
 	"lockchaos/explore/internal/cause"
 )
 
-// A bug that needs no fault can also show long after one, because each deviation changes the order of the
-// hosts. A name with that deviation would blame the lock for another bug. So a distant cause counts for its
-// stem, if the search has that too.
+// A deviation changes the order of the hosts, and so it can trigger an unrelated bug much later. For example,
+// the bug "orphan" can then show as "orphan-after-error", which is the name of another bug. cause.Cause.Distant
+// marks such a name. If the search also finds "orphan", both count as "orphan".
 
-// rename gives a cause the name under which the report has it. The caller holds s.mu.
+// rename changes the name of a cause if the report already has that cause under another name. The caller holds s.mu.
 func (s *search) rename(c *cause.Cause) {
 	switch {
 	case c.Distant && s.report.has(Case{Cause: c.Stem()}):
@@ -21,11 +21,12 @@ func (s *search) rename(c *cause.Cause) {
 	}
 }
 
-// foldDistant joins the distant causes to their stems, which showed later or in another shard.
+// foldDistant merges each distant cause into the cause with its shorter name. rename misses these if the
+// search found the shorter name later, or in another shard.
 func (r *Report) foldDistant() {
 	var folded []string
 	for _, c := range r.Cases {
-		stem := cause.Cause{Name: c.Cause}.Stem()
+		stem := cause.Stem(c.Cause)
 		i := slices.IndexFunc(r.Cases, func(o Case) bool { return o.Cause == stem })
 		if c.Distant && i >= 0 && stem != c.Cause {
 			r.Cases[i].Count += c.Count

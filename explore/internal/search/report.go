@@ -70,7 +70,7 @@ type Case struct {
 	At       time.Duration     `json:"at,omitempty"`   // of the finding
 	Seen     float64           `json:"seen,omitempty"` // the seconds of the search until its first schedule was confirmed
 	Accepted bool              `json:"accepted,omitempty"`
-	Distant  bool              `json:"distant,omitempty"` // in all its schedules, see cause.Cause
+	Distant  bool              `json:"distant,omitempty"` // cause.Cause.Distant was set in all its schedules
 	Known    *results.KnownBug `json:"known,omitempty"`
 	Unclear  bool              `json:"unclear,omitempty"`
 	History  []byte            `json:"-"`

@@ -138,7 +138,7 @@ func TestDowngrade(t *testing.T) {
 	}
 }
 
-// A node that closes the connection of a client has not failed.
+// The search goes on if a client sends a command on a connection that Redis has closed.
 func TestCommandOnClosedConnection(t *testing.T) {
 	t.Parallel()
 	s := open(t, python+"quits.py", 1)

@@ -16,7 +16,7 @@ type hold struct {
 	fault *history.FaultStep
 	// onlyReply is set while nothing but a reply waits.
 	onlyReply bool
-	// goesFirst lets the host go before its rivals when the hold ends, so that it finds the lock free.
+	// goesFirst delivers the delayed messages before any rival acts. They then find the lock free.
 	goesFirst bool
 }
 

@@ -18,7 +18,7 @@ type Hit struct {
 	At time.Duration
 }
 
-// Renewal is Hit.During for a command outside all operations, while its client has the lock.
+// Renewal is the value of Hit.During for a background command of a client that has the lock.
 const Renewal history.Do = "renewal"
 
 type hit struct {

@@ -71,7 +71,8 @@ type Stage interface {
 // Conn is a connection from a host to a node, cut in the middle.
 type Conn interface {
 	// Run executes a command at the node, and records its changes. It returns nil if the command blocks:
-	// the reply then comes as Input.Push. The reply is empty if the node has closed the connection.
+	// the reply then comes as Input.Push.
+	// It returns an empty slice that is not nil if the node has closed the connection.
 	Run(command []string) ([]byte, error)
 	// Reply passes bytes to the host.
 	Reply(b []byte)

@@ -192,7 +192,7 @@ func mark(steps []Step, h *history.History, f *checker.Finding) []Step {
 			if !involved || !harms(h, seq) {
 				continue
 			}
-			if f.ID != checker.FalseLease || h.Events[seq-1].Change.How == history.ChangeDelete { // an extend makes no lease false
+			if f.ID != checker.FalseLease || h.Events[seq-1].Change.How == history.ChangeDelete { // only a removal can cause a false lease
 				here = i
 			}
 		}

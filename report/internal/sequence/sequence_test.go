@@ -8,7 +8,7 @@ import (
 	"lockchaos/history"
 )
 
-// A false lease is the fault of the command that removed the lock, if there is one, and else of the claim.
+// The trace of a false lease marks the command that removed the lock. Without one, it marks the host's answer.
 func TestMarkOfFalseLease(t *testing.T) {
 	for how, want := range map[string]int{history.ChangeDelete: 1, history.ChangeExtend: 2, history.ChangeExpire: 2} {
 		h := &history.History{Events: []history.Event{

@@ -1,4 +1,4 @@
-"""A correct lock whose client sends a command behind QUIT, as old versions of Redisson do."""
+"""A correct lock whose client sends QUIT twice. Redis closes the connection after the first."""
 import contextlib
 
 from plain import Lock
