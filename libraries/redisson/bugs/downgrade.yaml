@@ -13,6 +13,8 @@ references:
   - {type: FIX, url: "https://github.com/redisson/redisson/commit/86c49d5a8"}
 database_specific:
   evidence: program
-  causes: [double-grant]
   passes: [redisson@3.17.1]
   form: read-write
+  notes: >-
+    A search reaches this bug, but gives it the cause `double-grant`. Version 3.17.1 also has that cause,
+    because it renews with the id of another thread.
