@@ -190,6 +190,20 @@ func TestCallThatWaitsForNoReply(t *testing.T) {
 	}
 }
 
+// w3 has reserved the lock of the dead w1. If only the polls of w2 passed, the lock would stay free.
+func TestWaitersTakeTurns(t *testing.T) {
+	s := open(t, python+"eager.py", 1)
+	s.MayStretch = true
+	schedule := stepping.Schedule{Situation: stepping.CallerPrefix + "1", Calls: "acquire die; work acquire+wait release; acquire+wait release"}
+	o, err := s.Conclude(t.Context(), search.Job{Job: stepping.Job{Schedule: schedule}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if o.Faults != nil || o.Doubt != "" {
+		t.Errorf("causes %v, doubt %q", o.Faults, o.Doubt)
+	}
+}
+
 // A search that never reaches a part of the lock must not pass it.
 func TestHostThatDoesNotWork(t *testing.T) {
 	for lock, says := range map[string]string{"TypoInAcquire": "does not work: the host sent no command for the lock: its acquire failed: AttributeError", "TypoInExtend": "renewals are not tested: AttributeError"} {

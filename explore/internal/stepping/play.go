@@ -28,6 +28,7 @@ type play struct {
 	hosts   []*actor // those with a program
 	turn    int
 	stepped *actor // the host of the last step
+	polls   int    // steps that this host has taken in a row while it was asleep
 
 	progress int    // grows when a refused host has a reason to try again
 	changes  int    // finished acts
@@ -91,8 +92,7 @@ func (p *play) run() bool {
 				break
 			}
 		} else if h := p.next(true); h != nil {
-			p.polled, p.waitedThen = time.Now(), p.waited
-			p.step(h)
+			p.poll(h)
 		} else {
 			p.listen(left)
 		}
@@ -199,6 +199,24 @@ func (p *play) step(h *actor) {
 		p.begin(h)
 	default:
 		p.awaitSilent(h)
+	}
+}
+
+// pollsInTurn is how many commands a sleeping host may send to each node in one turn. One try should fit.
+const pollsInTurn = 8
+
+// poll lets a sleeping host do one thing while the tick lasts. A host that polls without a pause must not
+// keep the turn, because another waiter may be the only one that can take the lock.
+func (p *play) poll(h *actor) {
+	if p.stepped != h {
+		p.polls = 0
+	}
+	p.polled, p.waitedThen = time.Now(), p.waited
+	p.step(h)
+	p.polls++
+	starves := func(o *actor) bool { return o != h && o.asleep && p.ready(o) }
+	if h.asleep && p.polls >= pollsInTurn*p.subject.Nodes && slices.ContainsFunc(p.hosts, starves) {
+		p.yield(h)
 	}
 }
 
