@@ -94,6 +94,13 @@ func TestHarnessUnderFaults(t *testing.T) {
 	<-quiet
 	judged, faulty := 0, false
 	all := summaries(t, root)
+	// On a busy machine, a fault of files can last so long that all remaining runs fail, or even the
+	// summary. Then the other faults get no chance, but the saved verdicts must be right.
+	cutShort := len(all) == 0 || namesFileFault(all[len(all)-1].Error)
+	if len(all) == 0 {
+		expectFileFault(t, c, code)
+		all = savedVerdicts(t, root)
+	}
 	for _, a := range all {
 		// A single-bare lock deletes or extends the key without checking its owner. If the fault delays
 		// such a request, the request can really break the lock of another host. So these findings are
@@ -118,6 +125,9 @@ func TestHarnessUnderFaults(t *testing.T) {
 		}
 	}
 	t.Logf("exit code %d: %d of %d tries judged", code, judged, len(all))
+	if cutShort {
+		return
+	}
 	if judged == 0 {
 		t.Error("nothing was judged")
 	}
@@ -126,6 +136,60 @@ func TestHarnessUnderFaults(t *testing.T) {
 			t.Errorf("no run was affected when %s", fault.name)
 		}
 	}
+}
+
+// If no write succeeds from some point on, chaos says why it ends, and the earlier verdicts stay.
+func TestWritesFailUntilTheEnd(t *testing.T) {
+	t.Parallel()
+	root := t.TempDir()
+	c := command(t, "run", "redlock/baseline", "--guard", "none", "--trials", "100", "--jobs", "1", "--results", root)
+	if err := c.cmd.Start(); err != nil {
+		t.Fatal(err)
+	}
+	deadline := time.Now().Add(callTimeout)
+	for len(savedVerdicts(t, root)) == 0 && time.Now().Before(deadline) {
+		time.Sleep(100 * time.Millisecond)
+	}
+	_, err := limited(c.cmd.Process.Pid, unix.RLIMIT_FSIZE, 0)
+	if err != nil {
+		t.Error(err)
+	}
+	expectFileFault(t, c, c.wait(t))
+	listed, saved := summaries(t, root), savedVerdicts(t, root)
+	if len(listed) != 0 || len(saved) == 0 {
+		t.Errorf("%d runs in a summary, %d saved verdicts", len(listed), len(saved))
+	}
+}
+
+// expectFileFault checks that a call has failed, and has named a fault of files as the reason.
+func expectFileFault(t *testing.T, c *chaos, code int) {
+	t.Helper()
+	if code != results.ExitHarness || !namesFileFault(c.errOut.String()) {
+		t.Errorf("exit code %d: %s%s", code, c.out.String(), c.errOut.String())
+	}
+}
+
+func namesFileFault(text string) bool {
+	return strings.Contains(text, unix.EFBIG.Error()) || strings.Contains(text, unix.EMFILE.Error())
+}
+
+// savedVerdicts returns the verdict of each run below root that has saved one.
+func savedVerdicts(t *testing.T, root string) []*results.Assessment {
+	t.Helper()
+	files, err := filepath.Glob(filepath.Join(root, "*", "*", "*", "*", results.VerdictFile))
+	if err != nil {
+		t.Fatal(err)
+	}
+	var all []*results.Assessment
+	for _, file := range files {
+		a := &results.Assessment{Dir: filepath.Dir(file)}
+		err := results.Load(a.Dir, results.VerdictFile, a)
+		if err != nil {
+			t.Fatal(err)
+		}
+		all = append(all, a)
+	}
+	return all
 }
 
 // summaries returns the runs of all batches below root, except for batches without a summary.
