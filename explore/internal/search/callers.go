@@ -94,7 +94,7 @@ func (s *search) fixedSet() *level {
 
 // setOf plans the callers with these numbers, each also with its deviations.
 func (s *search) setOf(numbers []int) *level {
-	l := &level{depth: 1, generated: true, recoveries: recoveries{}}
+	l := &level{depth: 1, generated: true}
 	for _, n := range numbers {
 		if s.Shard == nil || s.Shard.Contains(n) {
 			l.roots, l.planned = append(l.roots, stepping.Caller(s.can, n)), l.planned+1

@@ -18,6 +18,19 @@ type branch struct {
 
 func (b branch) rest() branch { return branch{b.from, b.next[1:], b.phase, b.inherited} }
 
+// place orders branches by their last deviation: first the plain situation, then early hosts and acts.
+func (b branch) place() []int {
+	n, situation := len(b.from.Deviations), 1
+	if n == 0 {
+		return nil
+	}
+	if b.from.Situation == stepping.Contention {
+		situation = 0
+	}
+	last := b.from.Deviations[n-1]
+	return []int{situation, last.Host, last.Act, last.Try}
+}
+
 // maxKept is the number of deviations that a level keeps for the next one. Beyond it, deeper levels run
 // the schedules above them again. That costs about 1 % more runs, and keeps the memory flat.
 const maxKept = 100_000
@@ -26,19 +39,30 @@ const maxKept = 100_000
 // The branches of a queue take turns, so that a level that is cut short has tried a part of each.
 type queues [ranks][]branch
 
-// add splits a branch by rank.
-func (q *queues) add(b branch, seen recoveries) {
-	var parts [ranks][]stepping.Deviation
-	for _, d := range b.next {
-		rank := seen.rank(b.from, d)
-		parts[rank] = append(parts[rank], d)
+// newQueues splits branches by rank. Of similar recoveries, the earliest one gets the best rank,
+// because more rivals come after it and can show its harm.
+func newQueues(branches []branch) (q queues) {
+	order := make([]int, len(branches))
+	for i := range order {
+		order[i] = i
 	}
-	for rank, next := range parts {
-		if len(next) > 0 {
-			mix(next)
-			q[rank] = append(q[rank], branch{b.from, next, b.phase, b.inherited})
+	slices.SortStableFunc(order, func(i, j int) int { return slices.Compare(branches[i].place(), branches[j].place()) })
+	parts, seen := make([][ranks][]stepping.Deviation, len(branches)), recoveries{}
+	for _, i := range order {
+		for _, d := range branches[i].next {
+			rank := seen.rank(branches[i].from, d)
+			parts[i][rank] = append(parts[i][rank], d)
 		}
 	}
+	for i, b := range branches {
+		for rank, next := range parts[i] {
+			if len(next) > 0 {
+				mix(next)
+				q[rank] = append(q[rank], branch{b.from, next, b.phase, b.inherited})
+			}
+		}
+	}
+	return q
 }
 
 func (q *queues) clone() (all queues) {

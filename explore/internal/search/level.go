@@ -22,8 +22,7 @@ type level struct {
 	planned, done int  // without arrivals
 	running       int
 	room          int // how many schedules it may keep for the next level
-	below         queues
-	recoveries    recoveries
+	below         []branch
 	deeper        int // schedules of the next level
 	cutShort      bool
 	busy          []finished // they run again when the rest is done, a few at a time
@@ -38,14 +37,14 @@ type finished struct {
 
 // level runs all schedules with this number of deviations, and the others beside them.
 func (s *search) level(ctx context.Context, depth int, others ...*level) {
-	l := &level{depth: depth, planned: s.planned, room: cmp.Or(s.keep, maxKept), recoveries: recoveries{}, frontier: frontier{kept: s.kept.clone()}}
+	l := &level{depth: depth, planned: s.planned, room: cmp.Or(s.keep, maxKept), frontier: frontier{kept: s.kept.clone()}}
 	if depth == 0 {
 		l.roots = []stepping.Schedule{*cmp.Or(s.root, &stepping.Schedule{Situation: stepping.Contention})}
 	}
 	s.runLevels(ctx, append([]*level{l}, others...))
 	s.planned = l.deeper
 	if depth == 0 || l.deeper <= l.room {
-		s.kept = l.below
+		s.kept = newQueues(l.below)
 	}
 	s.report.Levels = append(s.report.Levels, l.Level)
 }
@@ -113,7 +112,7 @@ func (s *search) endJob(f finished) {
 		s.count(l, f)
 	}
 	if l.depth > 0 && l.deeper > l.room { // the next level will not use them
-		l.below = queues{}
+		l.below = nil
 	}
 	l.estimate()
 }
@@ -272,7 +271,9 @@ func (s *search) branchOut(l *level, f finished, inner bool) {
 	if !inner {
 		l.deeper += f.Deeper
 	}
-	l.below.add(later, l.recoveries)
+	if len(later.next) > 0 {
+		l.below = append(l.below, later)
+	}
 }
 
 // allows reports whether a deviation may follow a job.
