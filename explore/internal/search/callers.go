@@ -58,6 +58,16 @@ func (s *search) levelWithCallers(ctx context.Context, depth int) {
 	}
 }
 
+// callersShare returns the part of a time that went to the generated callers, by their share of the running jobs.
+func callersShare(levels []*level, running int, took time.Duration) (share time.Duration) {
+	for _, l := range levels {
+		if l.generated {
+			share += took * time.Duration(l.running) / time.Duration(running)
+		}
+	}
+	return share
+}
+
 func (s *search) hasCallers() bool { return s.Callers && s.only.hasCallers() }
 
 func (s *search) canOverlap() bool { return s.For == 0 && s.Subject.World != scenario.Simulation }

@@ -51,7 +51,7 @@ func (s *search) level(ctx context.Context, depth int, others ...*level) {
 
 // runLevels runs the jobs of some levels side by side, and completes their counts.
 func (s *search) runLevels(ctx context.Context, levels []*level) {
-	done, onlyCallers := make(chan finished), time.Now()
+	done, since := make(chan finished), time.Now()
 	for running := 0; ; running-- {
 		for running < max(s.Jobs, 1) && s.startJob(ctx, levels, running, done) {
 			running++
@@ -60,13 +60,11 @@ func (s *search) runLevels(ctx context.Context, levels []*level) {
 			break
 		}
 		f := <-done
-		if !f.level.generated {
-			onlyCallers = time.Now()
-		}
+		s.waited += callersShare(levels, running, time.Since(since))
+		since = time.Now()
 		s.endJob(f)
 		s.showProgress(levels)
 	}
-	s.waited += time.Since(onlyCallers)
 	for _, l := range levels {
 		for _, f := range l.busy {
 			s.count(l, f)

@@ -47,6 +47,7 @@ func TestLimitsOfTime(t *testing.T) {
 		"verdict after the time": {Search{Spare: time.Second}, nil, 18 * time.Second, 0, "in all 16 schedules with 1 deviation ("},
 		"time after the verdict": {Search{Spare: 20500 * ms}, nil, 20500 * ms, 0, "in 2 of about 56 with 2"},
 		"the callers are extra":  {Search{Spare: 20500 * ms, Callers: true, Subject: stepping.Subject{World: scenario.Simulation}}, nil, 128500 * ms, 0, "in 2 of about 56 with 2"},
+		"also beside the level":  {Search{Spare: 20500 * ms, Callers: true, Jobs: 2}, nil, 74500 * ms, 0, "in 20 of about 56 with 2"},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			c.plan.Runner = slow{c.lock}

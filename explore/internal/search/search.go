@@ -20,7 +20,7 @@ type Search struct {
 	Jobs    int           // schedules at a time
 	Depth   int           // the most deviations; 0 for no limit
 	For     time.Duration // ends all work; 0 for no limit
-	Spare   time.Duration // ends only the levels that a verdict does not need, and does not count the wait for callers; 0 for no limit
+	Spare   time.Duration // ends only the levels that a verdict does not need, and does not count the time of the callers; 0 for no limit
 	Shard   *results.Shard
 	Goal    string // see Job
 	// First ends the search at the first fault. KeepGoing also searches the levels below a fault.
@@ -61,7 +61,7 @@ type search struct {
 	found   []string                 // see Progress
 	kept    queues
 	planned int // schedules of the next level, without the arrivals of late requests
-	// waited is the time in which only generated callers ran.
+	// waited is the time that the generated callers have taken, see callersShare.
 	waited time.Duration
 
 	mu         sync.Mutex      // guards the four maps, and the cases and Unrepeated of the report
