@@ -3,7 +3,7 @@ modified: 2026-12-26T00:00:00Z
 summary: a repeated unlock reports a loss
 details: >-
   The reply to `unlock` is late, so the client sends it again. The copy finds no key, and the holder gets
-  `IllegalMonitorStateException`.
+  `IllegalMonitorStateException`. After a re-entry, the copy frees a lock that its thread still holds.
 affected:
   - package: {ecosystem: Maven, name: "org.redisson:redisson"}
     versions: [3.23.5]
@@ -13,6 +13,7 @@ references:
   - {type: FIX, url: "https://github.com/redisson/redisson/commit/2669597d8"}
 database_specific:
   evidence: program
+  causes: [stale-holder-in-leave-after-retry]
   passes: [redisson@3.27.2]
   form: watchdog
   notes: >-
