@@ -55,9 +55,14 @@ type play struct {
 	// Real time that the machine has taken for the steps themselves.
 	measured        time.Time
 	waited, stalled time.Duration
+	totalStall      time.Duration // the sum of all stalls of the schedule
 	polled          time.Time     // when the last step began, if it only filled the wait for a tick
 	waitedThen      time.Duration // waited at that time
 }
+
+// maxTotalStall is the time that a schedule may lose on a busy machine. Below this limit, the schedule
+// runs to its end even without a verdict, so that the next schedule can use the same processes.
+const maxTotalStall = 15 * time.Second
 
 // run plays the programs, and reports whether all hosts came to their end.
 func (p *play) run() bool {
@@ -68,6 +73,9 @@ func (p *play) run() bool {
 			return false
 		}
 		p.measure()
+		if p.Busy && p.totalStall > maxTotalStall {
+			return false
+		}
 		p.endFaults()
 		p.endLag()
 		if p.arrive() {
@@ -290,6 +298,7 @@ func (p *play) measure() {
 		p.stalled = 0
 	}
 	p.stalled += took
+	p.totalStall += took
 	if p.stalled > p.tick/2 {
 		p.Busy, p.Doubt = true, fmt.Sprintf("the machine was too busy for a lease of %s: try a longer one with --ttl", p.subject.TTL)
 	}
