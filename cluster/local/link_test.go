@@ -82,6 +82,7 @@ func TestHoldCommands(t *testing.T) {
 		b.raw(part)
 		b.silent()
 	}
+	until(t, "the link has read the last part", func() bool { return l.Counts().HeldCommands >= 3 })
 	if n := l.Counts().HeldCommands; n != 3 {
 		t.Errorf("%d commands were held, want 3", n)
 	}
@@ -186,7 +187,7 @@ func TestCutIsComplete(t *testing.T) {
 	a := dial(t, c, "w1", "n1")
 	a.send("PING")
 	a.expect("+PONG")
-	if err := l.Delay(ctx, "slow", 50*time.Millisecond, 0); err != nil {
+	if err := l.Delay(ctx, "slow", time.Second, 0); err != nil {
 		t.Fatal(err)
 	}
 	before := l.Counts()
