@@ -22,6 +22,16 @@ func shifted(t *testing.T) *Cluster {
 	return c
 }
 
+// checkTTL checks that a key has the TTL want, less the time that has passed since begin.
+func checkTTL(t *testing.T, c *Cluster, key string, want time.Duration, begin time.Time) {
+	t.Helper()
+	left := pttl(t, c, key)
+	least := want - time.Since(begin) - time.Second
+	if left > want || left < least {
+		t.Fatalf("%s has %s left, want %s to %s", key, left, least, want)
+	}
+}
+
 func TestShiftedTTLs(t *testing.T) {
 	t.Parallel()
 	c := shifted(t)
@@ -31,6 +41,7 @@ func TestShiftedTTLs(t *testing.T) {
 	}
 	const keys = 3000
 	const many = "for i = 0, ARGV[1] - 1 do redis.call('SET', 'long' .. i, i, 'PX', 600000) end"
+	begin := time.Now()
 	for _, args := range [][]any{{"EVAL", many, 0, keys}, {"SET", "short", 1, "PX", 60_000}, {"SET", "for ever", 1}} {
 		if _, err := c.Command(ctx, "n1", args...); err != nil {
 			t.Fatal(err)
@@ -42,9 +53,7 @@ func TestShiftedTTLs(t *testing.T) {
 	}
 	jump(t, c, -50*time.Second)
 	for i := range keys {
-		if left := pttl(t, c, fmt.Sprint("long", i)); left > 550*time.Second || left < 530*time.Second {
-			t.Fatalf("key %d has %s left, want about 550s", i, left)
-		}
+		checkTTL(t, c, fmt.Sprint("long", i), 550*time.Second, begin)
 	}
 	if v := get(t, c, "n1", "short"); v != "" {
 		t.Errorf("the short one is still %q", v)
@@ -66,6 +75,7 @@ func TestShiftedTTLsOfAPrefix(t *testing.T) {
 		t.Fatal(err)
 	}
 	others := []string{`ab*?^\:{1}:counter`, `a[b]xx^\:{1}:counter`, `a[b]*?^:{1}:counter`, "counter", "x" + prefix + "counter"}
+	begin := time.Now()
 	for _, key := range append(others, prefix+"counter") {
 		if _, err := c.Command(ctx, "n1", "SET", key, 1, "PX", 60_000); err != nil {
 			t.Fatal(err)
@@ -74,13 +84,9 @@ func TestShiftedTTLsOfAPrefix(t *testing.T) {
 	if proof := jump(t, c, 20*time.Second); !strings.Contains(proof, ": 1 key(s), 0 of them") {
 		t.Errorf("proof %q, want 1 key in it", proof)
 	}
-	if left := pttl(t, c, prefix+"counter"); left > 40*time.Second || left < 30*time.Second {
-		t.Errorf("the key under the prefix has %s left, want about 40s", left)
-	}
+	checkTTL(t, c, prefix+"counter", 40*time.Second, begin)
 	for _, key := range others {
-		if left := pttl(t, c, key); left < 50*time.Second {
-			t.Errorf("%s has %s left, want nearly 60s", key, left)
-		}
+		checkTTL(t, c, key, 60*time.Second, begin)
 	}
 }
 
