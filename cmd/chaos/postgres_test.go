@@ -73,3 +73,16 @@ func TestPostgresRun(t *testing.T) {
 		t.Errorf("%v, the manifest is %s", err, b)
 	}
 }
+
+// Threads that share a connection both get its advisory lock. They take turns on the connection,
+// because pgx fails a call while another one runs.
+func TestSharedConnection(t *testing.T) {
+	t.Parallel()
+	for _, lock := range []string{"postgres", "postgres-transaction"} {
+		cmd := command(t, "run", "single/shared-client", "--lock", lock, "--results", t.TempDir())
+		if err := os.Chmod(filepath.Dir(cmd.tmp), 0o755); err != nil { // PostgreSQL does not run as root
+			t.Fatal(err)
+		}
+		cmd.expect(t, results.ExitUnexpected, lock+"/shared-client", "double-grant was found, and the library is to blame")
+	}
+}

@@ -4,6 +4,7 @@ package etcd
 import (
 	"context"
 	"errors"
+	"sync"
 	"time"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
@@ -16,7 +17,9 @@ func init() { locks.AddClient("etcd", open) }
 
 type locker struct {
 	locks.Config
-	client  *clientv3.Client
+	client *clientv3.Client
+
+	mu      sync.Mutex
 	session *concurrency.Session // one session for the whole process, as the documentation of etcd recommends
 }
 
@@ -25,16 +28,25 @@ func open(c locks.Config) (locks.Locker, error) {
 	return &locker{Config: c, client: client}, err
 }
 
+// liveSession returns the session of the process. A session that has ended is replaced.
+func (l *locker) liveSession() (*concurrency.Session, error) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.session != nil && !ended(l.session) {
+		return l.session, nil
+	}
+	s, err := concurrency.NewSession(l.client, concurrency.WithTTL(int((l.TTL+time.Second-1)/time.Second)))
+	l.session = s
+	return s, err
+}
+
 // Acquire tries once.
 func (l *locker) Acquire(ctx context.Context) (*locks.Grant, error) {
-	if l.session == nil || ended(l.session) {
-		s, err := concurrency.NewSession(l.client, concurrency.WithTTL(int((l.TTL+time.Second-1)/time.Second)))
-		if err != nil {
-			return nil, failed(err, locks.ErrUnavailable)
-		}
-		l.session = s
+	s, err := l.liveSession()
+	if err != nil {
+		return nil, failed(err, locks.ErrUnavailable)
 	}
-	m, s := concurrency.NewMutex(l.session, l.Name), l.session
+	m := concurrency.NewMutex(s, l.Name)
 	if err := m.TryLock(ctx); err != nil {
 		return nil, failed(err, locks.ErrRefused)
 	}

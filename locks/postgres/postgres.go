@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -26,8 +27,10 @@ type locker struct {
 	locks.Config
 	conns       int
 	transaction bool // the lock belongs to a transaction, not to a session
-	open        []*pgx.Conn
-	next        int
+
+	mu   sync.Mutex // held during each call, because a connection of pgx serves only one thread at a time
+	open []*pgx.Conn
+	next int
 }
 
 // conn returns the next connection. A connection that is closed is replaced.
@@ -54,6 +57,8 @@ func (l *locker) query(ctx context.Context, c *pgx.Conn, function string) (ok bo
 
 // Acquire tries once.
 func (l *locker) Acquire(ctx context.Context) (*locks.Grant, error) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
 	c, err := l.conn(ctx)
 	if err != nil {
 		return nil, unavailable(err)
@@ -76,6 +81,8 @@ func (l *locker) Acquire(ctx context.Context) (*locks.Grant, error) {
 		return nil, &locks.Error{Kind: locks.ErrRefused, Definite: true}
 	}
 	extend := func(ctx context.Context) (time.Time, error) { // there is no lease: the lock lasts as long as its connection
+		l.mu.Lock()
+		defer l.mu.Unlock()
 		if err := c.Ping(ctx); err != nil {
 			return time.Time{}, &locks.Error{Kind: locks.ErrLost, Cause: err}
 		}
@@ -87,6 +94,8 @@ func (l *locker) Acquire(ctx context.Context) (*locks.Grant, error) {
 }
 
 func (l *locker) release(ctx context.Context, c *pgx.Conn) error {
+	l.mu.Lock()
+	defer l.mu.Unlock()
 	if l.transaction {
 		if _, err := c.Exec(ctx, "COMMIT"); err != nil {
 			return unavailable(err)
