@@ -204,6 +204,7 @@ explore-test: deps
 # installs these versions, and takes long. BUG=redisson or BUG=redisson/next-thread chooses some.
 ## the known bugs of docs/bugs.md (needs Maven, npm and pip)
 .PHONY: record-test
+record-test: export PATH := $(shell $(GO) env GOPATH)/bin:$(PATH)
 record-test: deps-test build
 	$(STATIC) test ./inventory/internal/bugs -count=1 -timeout 0 -v -run '^TestRecord$$/$(BUG)' -args -chaos "$(CURDIR)/chaos"
 

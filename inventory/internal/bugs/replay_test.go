@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"lockchaos/checker"
+	"lockchaos/examples/hosts"
 	"lockchaos/history"
 	"lockchaos/results"
 )
@@ -32,6 +33,9 @@ func TestRecord(t *testing.T) {
 			continue
 		}
 		t.Run(b.Library.Name+"/"+b.Name(), func(t *testing.T) {
+			if lacksKubernetes(b) {
+				t.Skip("it needs an API server of Kubernetes and its host: make lease-test builds both")
+			}
 			r := repeat(t, b, b.Seen())
 			for n := 1; n < tries && !r.shown; n++ {
 				t.Logf("try %d did not show it:\n%s", n, r.output)
@@ -52,6 +56,16 @@ func TestRecord(t *testing.T) {
 	}
 }
 
+// lacksKubernetes reports whether a bug needs programs that only make lease-test installs.
+func lacksKubernetes(b *Bug) bool {
+	host, _ := hosts.Find(b.Library.Name)
+	if host.Nodes != "kube-apiserver" {
+		return false
+	}
+	_, err := exec.LookPath(host.Nodes)
+	return err != nil || !host.Installed()
+}
+
 type repetition struct {
 	shown  bool // a run has the finding of the bug
 	judged bool // a run had a verdict; chaos repeats those that a busy machine disturbs
@@ -63,7 +77,9 @@ func repeat(t *testing.T, b *Bug, lock string) repetition {
 		return repeatSchedule(t, b, lock)
 	}
 	dir := t.TempDir()
-	r := repetition{output: execute(t, append(b.Command(lock), "--results", dir))}
+	// A search may end at its first cause with the finding of the bug.
+	enough := slices.DeleteFunc(slices.Clone(b.Causes), func(cause string) bool { return !strings.HasPrefix(cause, b.Finding) })
+	r := repetition{output: executeUntil(t, append(b.Command(lock), "--results", dir), enough)}
 	runs, _ := results.Runs(dir) // without runs, nothing is shown or judged
 	for _, run := range runs {
 		var a results.Assessment
