@@ -114,13 +114,14 @@ func (p *Proxy) Addr() string { return p.listener.Addr().String() }
 
 // Close ends all connections, and waits until each session is closed.
 func (p *Proxy) Close() error {
-	p.cancel()
-	err := p.listener.Close()
 	p.mu.Lock()
 	for c := range p.open {
 		_ = c.Close() // the goroutine of the connection may close it too
 	}
+	// A statement that Send delays goes on from here, and must find its connection closed.
+	p.cancel()
 	p.mu.Unlock()
+	err := p.listener.Close()
 	p.running.Wait()
 	return err
 }
