@@ -35,10 +35,8 @@ func TestLeaks(t *testing.T) {
 		rounds, latest, file = n, 40*time.Second, "full"
 	}
 	t.Parallel()
-	tmp := t.TempDir()                                         // each call first removes the files of killed calls
-	if err := os.Chmod(filepath.Dir(tmp), 0o755); err != nil { // PostgreSQL does not run as root
-		t.Fatal(err)
-	}
+	tmp := t.TempDir() // each call first removes the files of killed calls
+	admitPostgres(t, tmp)
 	rng := rand.New(rand.NewPCG(1, 2))
 	seen := 0
 	for round := range rounds {

@@ -9,6 +9,15 @@ import (
 	"lockchaos/results"
 )
 
+// admitPostgres lets other users reach a directory from t.TempDir. If the test runs as root, PostgreSQL
+// runs as another user.
+func admitPostgres(t *testing.T, tmp string) {
+	t.Helper()
+	if err := os.Chmod(filepath.Dir(tmp), 0o755); err != nil {
+		t.Fatal(err)
+	}
+}
+
 // Without PostgreSQL, a named scenario is an error that says how to install it. Scenarios
 // from a pattern are left out with a message.
 func TestNoPostgres(t *testing.T) {
@@ -57,9 +66,7 @@ func TestPostgresRun(t *testing.T) {
 	t.Parallel()
 	root := t.TempDir()
 	cmd := command(t, "run", "single/postgres-pause-after-acquire", "--guard", "fence", "--results", root)
-	if err := os.Chmod(filepath.Dir(cmd.tmp), 0o755); err != nil { // PostgreSQL does not run as root
-		t.Fatal(err)
-	}
+	admitPostgres(t, cmd.tmp)
 	cmd.expect(t, results.ExitExpected, "2 of 2 runs on local as expected")
 	if a := assessment(t, root, "fence"); a.Verdict.Counts.Stale == 0 {
 		t.Error("the fence refused nothing")
@@ -80,9 +87,7 @@ func TestSharedConnection(t *testing.T) {
 	t.Parallel()
 	for _, lock := range []string{"postgres", "postgres-transaction"} {
 		cmd := command(t, "run", "single/shared-client", "--lock", lock, "--results", t.TempDir())
-		if err := os.Chmod(filepath.Dir(cmd.tmp), 0o755); err != nil { // PostgreSQL does not run as root
-			t.Fatal(err)
-		}
+		admitPostgres(t, cmd.tmp)
 		cmd.expect(t, results.ExitUnexpected, lock+"/shared-client", "double-grant was found, and the library is to blame")
 	}
 }

@@ -100,9 +100,7 @@ func TestInterruptedBeforeRuns(t *testing.T) {
 		}
 	}
 	c := command(t, "run", "single/postgres-crash", "single/baseline", "--guard", "none", "--results", t.TempDir())
-	if err := os.Chmod(filepath.Dir(c.tmp), 0o755); err != nil {
-		t.Fatal(err)
-	}
+	admitPostgres(t, c.tmp)
 	c.cmd.Env = append(c.cmd.Env, "LOCKCHAOS_POSTGRES_BIN="+bin)
 	if err := c.cmd.Start(); err != nil {
 		t.Fatal(err)
