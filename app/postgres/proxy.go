@@ -118,7 +118,7 @@ func (p *Proxy) Close() error {
 	for c := range p.open {
 		_ = c.Close() // the goroutine of the connection may close it too
 	}
-	// A statement that Send delays goes on from here, and must find its connection closed.
+	// Cancel only now: this ends the delays of Send, and a delayed statement must not reach the server.
 	p.cancel()
 	p.mu.Unlock()
 	err := p.listener.Close()

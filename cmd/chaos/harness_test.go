@@ -104,7 +104,7 @@ func TestHarnessUnderFaults(t *testing.T) {
 	for _, a := range all {
 		// A single-bare lock deletes or extends the key without checking its owner. If the fault delays
 		// such a request, the request can really break the lock of another host. So these findings are
-		// correct. Such a try is replaced, unless a fault of files ends it.
+		// correct. chaos repeats a try with such a delay, unless the try has failed with a file error.
 		disturbed := a.Replaced || namesFileFault(a.Error)
 		careless := disturbed && strings.HasPrefix(a.System, "single-bare-")
 		for _, d := range a.Differences {

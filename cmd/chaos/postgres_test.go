@@ -81,8 +81,8 @@ func TestPostgresRun(t *testing.T) {
 	}
 }
 
-// Threads that share a connection both get its advisory lock. They take turns on the connection,
-// because pgx fails a call while another one runs.
+// An advisory lock belongs to a connection, so two threads that share one connection both get the lock.
+// The run must show this double grant, and not fail with the error "conn busy" of pgx.
 func TestSharedConnection(t *testing.T) {
 	t.Parallel()
 	for _, lock := range []string{"postgres", "postgres-transaction"} {

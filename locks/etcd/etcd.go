@@ -28,7 +28,7 @@ func open(c locks.Config) (locks.Locker, error) {
 	return &locker{Config: c, client: client}, err
 }
 
-// liveSession returns the session of the process. A session that has ended is replaced.
+// liveSession returns the etcd session that all threads share. It opens a new one if the last has ended.
 func (l *locker) liveSession() (*concurrency.Session, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -56,7 +56,7 @@ func TestRecord(t *testing.T) {
 	}
 }
 
-// lacksKubernetes reports whether a bug needs programs that only make lease-test installs.
+// lacksKubernetes reports whether a bug needs kube-apiserver, and that server or the library's host is missing.
 func lacksKubernetes(b *Bug) bool {
 	host, _ := hosts.Find(b.Library.Name)
 	if host.Nodes != "kube-apiserver" {
@@ -77,7 +77,7 @@ func repeat(t *testing.T, b *Bug, lock string) repetition {
 		return repeatSchedule(t, b, lock)
 	}
 	dir := t.TempDir()
-	// A search may end at its first cause with the finding of the bug.
+	// A whole search is slow, so stop it when it shows b.Finding. The name of a cause starts with its finding.
 	enough := slices.DeleteFunc(slices.Clone(b.Causes), func(cause string) bool { return !strings.HasPrefix(cause, b.Finding) })
 	r := repetition{output: executeUntil(t, append(b.Command(lock), "--results", dir), enough)}
 	runs, _ := results.Runs(dir) // without runs, nothing is shown or judged
