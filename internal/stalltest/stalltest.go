@@ -1,4 +1,5 @@
-// Package stalltest gives a test the evidence that it needs to repeat a run: the machine was too busy.
+// Package stalltest lets a test on real servers pass on a busy machine. It has a lease that suits the machine,
+// a wait for an event, and the evidence that a test needs to repeat a run.
 package stalltest
 
 import (
@@ -29,14 +30,18 @@ func During(run func()) time.Duration {
 
 func longestStall(ctx context.Context) (longest time.Duration) {
 	for more := true; more; more = ctx.Err() == nil {
-		start := time.Now()
-		for range ticks {
-			time.Sleep(tick)
-		}
-		waited := time.Since(start) - interval
-		if waited >= limit {
+		if waited := waitInInterval(); waited >= limit {
 			longest = max(longest, waited)
 		}
 	}
 	return longest
+}
+
+// waitInInterval sleeps for one interval, and returns how long the process meanwhile waited for a processor.
+func waitInInterval() time.Duration {
+	start := time.Now()
+	for range ticks {
+		time.Sleep(tick)
+	}
+	return time.Since(start) - interval
 }
