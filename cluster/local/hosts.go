@@ -17,6 +17,7 @@ import (
 	"lockchaos/cluster"
 	"lockchaos/cluster/local/process"
 	"lockchaos/host"
+	"lockchaos/internal/gate"
 )
 
 var _ cluster.HostControl = (*Cluster)(nil)
@@ -122,6 +123,9 @@ func (c *Cluster) launch(spec cluster.HostSpec, connect func(in, out *os.File) h
 	}
 	if old := c.hosts[spec.Name]; old != nil && old.proc.Exit() == "" {
 		return nil, fmt.Errorf("host %s is already running (pid %d)", spec.Name, old.proc.Pid)
+	}
+	if err := gate.Check(spec.Command); err != nil {
+		return nil, err
 	}
 	command := spec.Command
 	if len(command) == 0 {

@@ -5,12 +5,14 @@ import (
 	"encoding/csv"
 	"errors"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/spf13/pflag"
 
+	"lockchaos/internal/gate"
 	"lockchaos/report/clean"
 	"lockchaos/results"
 	"lockchaos/results/kinds"
@@ -61,6 +63,8 @@ func end(ctx context.Context, r *results.Result, outcome error) error {
 	if wrongCall { // it must not become the latest result
 		return errors.Join(outcome, os.RemoveAll(r.Dir))
 	}
+	gate.Admit(remoteCall(r.Call)) // it has run, so --failed may repeat it
+	gate.Remember(filepath.Dir(r.Dir))
 	ended, err := kinds.End(r, code, gap)
 	*r = *ended
 	return joinSaving(outcome, err)

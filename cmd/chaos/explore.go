@@ -25,9 +25,22 @@ import (
 
 // ownPlace runs the schedules of a search in workers of this program, or on new servers.
 func ownPlace(ctx context.Context) explore.Place {
-	return explore.Place{Worker: []string{"explore"}, CheckHost: func(command []string) error {
-		return cmp.Or(checkHostCommand(command), install(ctx, command))
-	}}
+	return explore.Place{Worker: []string{"explore"}, CheckHost: func(command []string) error { return prepareTypedHost(ctx, command) }}
+}
+
+// prepareTypedHost checks, admits and installs a host that the user has named.
+func prepareTypedHost(ctx context.Context, command []string) error {
+	if err := checkTypedHost(ctx, command); err != nil {
+		return err
+	}
+	return install(ctx, command)
+}
+
+func checkTypedHost(ctx context.Context, command []string) error {
+	if err := checkHostCommand(command); err != nil {
+		return err
+	}
+	return origin{}.admit(ctx, command)
 }
 
 // spareTime is how long a search without limits goes deeper than its verdict needs.

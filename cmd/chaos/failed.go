@@ -69,6 +69,7 @@ const allAsExpected = "the latest results are all as expected"
 // again plans the repetition of one result. The error continues a sentence about the latest results.
 func (f runFlags) again(was *results.Result) (part, error) {
 	p := &results.Result{Kind: was.Kind, Name: was.Name, Subject: was.Subject, World: was.World, Call: was.Call}
+	from := origin{saved: was.Dir, yes: f.yes}
 	repeatable := []results.Kind{results.KindRun, results.KindExplore, results.KindVersus}
 	switch {
 	case was.Kind == results.KindApp:
@@ -77,11 +78,12 @@ func (f runFlags) again(was *results.Result) (part, error) {
 		return part{}, fmt.Errorf("do not say which call made them: call it again yourself. %s report %s shows what failed", program.Name(), was.Dir)
 	case was.Kind == results.KindRun && was.Complete && was.Status() == results.Failed:
 		p.Call = append([]string{"run", "--failed", "--results=" + was.Dir}, f.given(append([]string{"on", "jobs", "verbose"}, remoteFlagNames...)...)...)
+		from.typedServers = true
 	}
 	if p.Name == "" {
 		p.Name = "again"
 	}
-	return part{Result: p}, nil
+	return part{Result: p, from: from}, nil
 }
 
 func errIncomplete(last *results.Result) error {

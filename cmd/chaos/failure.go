@@ -64,7 +64,7 @@ func withFailureFiles(cmd *cobra.Command) *cobra.Command {
 	return cmd
 }
 
-// refusingFailureFiles makes a command refuse failure files. It would run their hosts without a question.
+// refusingFailureFiles makes a command refuse failure files, and name the commands that take them.
 func refusingFailureFiles(cmd *cobra.Command) *cobra.Command {
 	run := cmd.RunE
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {

@@ -7,6 +7,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"lockchaos/results"
 )
 
 // unzipped returns all files of a failure file as one text.
@@ -107,6 +109,22 @@ func TestFailureFileOfAnOwnHost(t *testing.T) {
 	receiver.chaos("replay", "bug.zip", "--lock", variant("fixed.py", careful, otherCommand)).expect(t, 0, searched, "The bug is gone")
 	const keeps = `return 1`
 	receiver.chaos("replay", "bug.zip", "--lock", variant("keeps.py", keeps, "")).expect(t, 2, "met orphan", "may hide the saved bug")
+}
+
+// Patterns cannot know each secret, so a file that the host imports travels only on request.
+func TestFailureFileLeavesSettingsOut(t *testing.T) {
+	t.Parallel()
+	u := user{t: t, dir: t.TempDir()}
+	u.chaos("init", "python").expect(t, 0)
+	write(t, filepath.Join(u.dir, "settings.py"), "VENDOR = 'made-up-value'\n")
+	edit(t, u.dir, "my_lock.py", func(text string) string { return text + "import settings\n" })
+	u.chaos("explore", "--lock", "python3 my_lock.py", "--only", "contention,lost-reply").run(t)
+	runs, _ := results.Runs(filepath.Join(u.dir, "results"))
+	u.chaos("report", runs[0], "-o", "bug.zip").expect(t, 0, "host/my_lock.py", "host/hostkit.py", "--include settings.py", "goes in as: python3 my_lock.py")
+	if strings.Contains(unzipped(t, filepath.Join(u.dir, "bug.zip")), "made-up-value") {
+		t.Error("the settings are in the file")
+	}
+	u.chaos("report", runs[0], "-o", "whole.zip", "--include", "settings.py").expect(t, 0, "host/settings.py")
 }
 
 func TestReplayFindsTheFolderOfItsHost(t *testing.T) {

@@ -21,6 +21,7 @@ import (
 
 	"lockchaos/cluster/local/process"
 	"lockchaos/cluster/remote"
+	"lockchaos/internal/gate"
 	"lockchaos/internal/nearest"
 	"lockchaos/internal/program"
 	_ "lockchaos/locks/etcd"
@@ -70,6 +71,7 @@ var errInterrupted = errors.New("interrupted")
 func run(args []string) int {
 	ctx, stop := interruptible()
 	defer stop()
+	gate.Close()
 	cmd := root()
 	cmd.SetArgs(args)
 	return finish(withSignal(ctx, cmd.ExecuteContext(ctx)))

@@ -77,6 +77,9 @@ func (n *night) deal(all []part) {
 
 // runNight runs all parts, even after one has failed. It saves and prints their common answer.
 func (f runFlags) runNight(ctx context.Context, n *night, out io.Writer) error {
+	if err := admitParts(ctx, n.parts); err != nil {
+		return usage(err)
+	}
 	if err := beginParts(n.Result, f.results); err != nil {
 		return err
 	}

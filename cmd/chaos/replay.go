@@ -28,6 +28,7 @@ type replay struct {
 	yes     bool
 
 	out         io.Writer
+	source      string          // the saved run or the file
 	file        *failure.Opened // nil unless the run comes from a failure file
 	ranStranger bool            // the host of that file was started
 }
@@ -50,15 +51,19 @@ func replayCommand() *cobra.Command {
 				return usage(err)
 			}
 			r.lock = lock
-			if failure.Is(args[0]) {
-				return r.failureFile(cmd.Context(), args[0])
+			r.source = args[0]
+			if runs, _ := results.Runs(r.source); len(runs) == 1 { // the only run may be an unzipped failure file
+				r.source = runs[0]
+			}
+			if failure.Is(r.source) {
+				return r.failureFile(cmd.Context(), r.source)
 			}
 			return r.path(cmd.Context(), args[0])
 		},
 	}
 	cmd.Flags().StringVar(&r.lock, "lock", "", "check a fix: use this library as NAME@VERSION, this lock system, or the command of this host")
 	cmd.Flags().StringArrayVar(&r.options, "option", nil, optionHelp)
-	cmd.Flags().BoolVar(&r.yes, "yes", false, "run the host that a failure file brings, without a question")
+	cmd.Flags().BoolVar(&r.yes, "yes", false, yesHelp)
 	r.far.add(cmd.Flags())
 	return cmd
 }

@@ -54,6 +54,7 @@ type runFlags struct {
 	flags *pflag.FlagSet
 
 	failed      bool // repeat the runs that were not as expected
+	yes         bool
 	worldGiven  bool
 	trialsGiven bool
 	jobsGiven   bool
@@ -61,28 +62,18 @@ type runFlags struct {
 	save        bool           // whether to save the result of a sweep
 }
 
-func runCommand() *cobra.Command {
-	var f runFlags
+func runCommand() *cobra.Command { return new(runFlags).command() }
+
+func (f *runFlags) command() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "run [suite | scenario | pattern | file.yaml] ...",
 		Short: "Run a suite or scenarios; without an argument, the default suite",
 		Example: "  chaos run\n  chaos run quick\n  chaos run single/pause-after-acquire --trials 5\n" +
 			"  chaos run 'redlock/*' --guard none\n  chaos run my-scenario.yaml --results /tmp/runs",
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if err := f.checkSweepFlags(cmd.Flags().Changed); err != nil {
+			if err := f.read(cmd, args); err != nil {
 				return usage(err)
 			}
-			if f.failed && len(args) > 0 {
-				return usage(errors.New("--failed accepts no scenarios: it repeats unexpected runs of the latest results"))
-			}
-			if err := cmp.Or(f.applyOptions(), f.applyNodes()); err != nil {
-				return usage(err)
-			}
-			f.flags, f.worldGiven = cmd.Flags(), cmd.Flags().Changed("on")
-			if err := f.readShard(cmd.Flags().Changed); err != nil {
-				return usage(err)
-			}
-			f.trialsGiven, f.jobsGiven = cmd.Flags().Changed("trials"), cmd.Flags().Changed("jobs")
 			out := cmd.OutOrStdout()
 			if f.format != "terminal" { // the report is the only text on standard output
 				f.report, out = out, clean.NewScreen(os.Stderr)
@@ -102,6 +93,7 @@ func runCommand() *cobra.Command {
 	cmd.Flags().StringVar(&f.seeds, "seeds", "", "run each seed of a range such as 1-2000 and print the findings by kind; --results or --shard saves them (only with --on sim)")
 	cmd.Flags().StringVar(&f.shard, "shard", "", "run only one part, such as 0/4 for the first of four; chaos merge joins the parts")
 	cmd.Flags().BoolVar(&f.failed, "failed", false, "repeat the unexpected runs of the latest results, and their searches and comparisons that did not pass")
+	cmd.Flags().BoolVar(&f.yes, "yes", false, yesHelp)
 	cmd.Flags().StringVar(&f.format, "format", "terminal", "also write the report to the standard output as: "+strings.Join(formats()[1:], ", "))
 	cmd.Flags().StringVar(&f.results, "results", results.DefaultRoot, "directory for saved runs")
 	addInto(cmd.Flags(), &f.into)
@@ -109,8 +101,23 @@ func runCommand() *cobra.Command {
 	return cmd
 }
 
+// read checks and completes the flags that need no file.
+func (f *runFlags) read(cmd *cobra.Command, args []string) error {
+	given := cmd.Flags().Changed
+	if err := f.checkSweepFlags(given); err != nil {
+		return err
+	}
+	if f.failed && len(args) > 0 {
+		return errors.New("--failed accepts no scenarios: it repeats unexpected runs of the latest results")
+	}
+	f.flags, f.worldGiven = cmd.Flags(), given("on")
+	f.trialsGiven, f.jobsGiven = given("trials"), given("jobs")
+	return cmp.Or(f.applyOptions(), f.applyNodes(), f.readShard(given))
+}
+
 func (f runFlags) run(ctx context.Context, args []string, out io.Writer) error {
 	var last *results.Result
+	from := origin{yes: f.yes}
 	if f.failed {
 		var err error
 		last, err = f.lastResult()
@@ -120,6 +127,7 @@ func (f runFlags) run(ctx context.Context, args []string, out io.Writer) error {
 		if last.Kind != results.KindRun || last.Parts != nil {
 			return f.repeatParts(ctx, last, out)
 		}
+		from.saved = last.Dir
 	}
 	what, err := f.find(args, last)
 	if err != nil {
@@ -137,6 +145,9 @@ func (f runFlags) run(ctx context.Context, args []string, out io.Writer) error {
 		if err := checkHostCommand(s.Lock.Command); err != nil && s.RunsOn(f.on) {
 			return usage(err)
 		}
+	}
+	if err := from.admitScenarios(ctx, what, f.on); err != nil {
+		return usage(err)
 	}
 	if c := what.canary; c != nil && !c.RunsOn(f.on) {
 		return usage(fmt.Errorf("suite %s cannot run with --on %[3]s, because its canary %[2]s cannot", what.suite, c.Name, f.on))

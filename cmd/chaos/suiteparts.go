@@ -22,7 +22,8 @@ import (
 // part is a planned part of a suite. at is the path of its entry in the file, such as searches[0].
 type part struct {
 	*results.Result
-	at string
+	at   string
+	from origin // of its call
 }
 
 // partsOf returns the searches and comparisons of a suite. world is the value of --on, and remote has its flags.
@@ -35,7 +36,7 @@ func partsOf(suite *scenario.Suite, world string, remote []string) (parts []part
 		if slices.ContainsFunc(parts, func(p part) bool { return p.Folder() == heading.Folder() }) {
 			return suite.ErrorAt(at+".name", fmt.Sprintf("two entries have the name %s: give each its own name", name))
 		}
-		parts = append(parts, part{heading, at})
+		parts = append(parts, part{Result: heading, at: at})
 		return nil
 	}
 	for i, s := range suite.Searches {
@@ -89,7 +90,7 @@ func planVersus(args []string) (*results.Result, error) {
 	if err := parseFlags(cmd, args); err != nil {
 		return nil, err
 	}
-	c, err := f.plan()
+	c, err := f.plan(checkHostCommand)
 	if err != nil {
 		return nil, err
 	}

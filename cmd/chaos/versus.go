@@ -66,7 +66,7 @@ func (f *versusFlags) command() *cobra.Command {
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			f.flags, f.jobsGiven = cmd.Flags(), cmd.Flags().Changed("jobs")
-			c, err := f.plan()
+			c, err := f.plan(func(command []string) error { return checkTypedHost(cmd.Context(), command) })
 			if err != nil {
 				return usage(err)
 			}
@@ -100,8 +100,8 @@ func (f *versusFlags) command() *cobra.Command {
 	return cmd
 }
 
-// plan checks the flags.
-func (f *versusFlags) plan() (*versus.Comparison, error) {
+// plan checks the flags. checkHost may refuse the command of a host.
+func (f *versusFlags) plan(checkHost func(command []string) error) (*versus.Comparison, error) {
 	if err := errors.Join(f.check(), f.applyNodes()); err != nil {
 		return nil, err
 	}
@@ -112,7 +112,7 @@ func (f *versusFlags) plan() (*versus.Comparison, error) {
 	if f.lock != "" {
 		o.Locks = append(o.Locks, f.lock)
 	}
-	o.World, o.Command, o.CheckHost = f.on, program.Name(), checkHostCommand
+	o.World, o.Command, o.CheckHost = f.on, program.Name(), checkHost
 	for _, word := range os.Args[1:] {
 		if !strings.HasPrefix(word, "--"+intoFlag+"=") {
 			o.Command += " " + runner.Quote(word)

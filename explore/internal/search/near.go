@@ -28,6 +28,7 @@ func Replace(old stepping.Subject, lock string) (stepping.Subject, error) {
 	case err != nil || s.System != old.System:
 		return s, err
 	case s.System != locks.External:
+		old.Command = nil // only a changed file gives a built-in lock a command
 		return old, nil
 	}
 	options := map[string]any{}

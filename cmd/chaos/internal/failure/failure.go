@@ -34,7 +34,10 @@ const (
 const (
 	maxPacked   input.Limit = 64 << 20
 	maxUnpacked input.Limit = 256 << 20
-	maxFiles                = 10_000
+	maxFiles                = 10_000 // and as many folders
+	maxDepth                = 32     // parts of one name
+	maxName                 = 1024   // bytes
+	maxPart                 = 255    // bytes, as file systems allow
 )
 
 var runFiles = []string{results.ManifestFile, results.ScenarioFile, results.HistoryFile, results.VerdictFile}
@@ -90,5 +93,5 @@ func Command(m *results.Manifest) []string {
 // NamesFiles reports whether a command names a file or a folder that exists in folder.
 func NamesFiles(command []string, folder string) bool {
 	h, err := findHost(lock{Command: command}, folder, nil)
-	return err == nil && len(h.files) > 0
+	return err == nil && len(h.needed) > 0
 }

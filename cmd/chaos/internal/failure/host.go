@@ -16,13 +16,15 @@ type host struct {
 	folder  string   // in which it ran
 	root    string   // in which it will run
 	command []string // for root
-	files   []string
+	files   []string // that are packed
+	needed  []string // that it seems to need, packed or not
 	folders []string // that its command names; they are searched for imports
 	named   []string // words of its files that may be files of data
 	notes   []string
 }
 
-// findHost collects the files that the command of a host names, and those that they import.
+// findHost collects the files that the command of a host names, and those that they import. Any of them may
+// hold a secret, so it packs only the host's own file, the kit, and the files of include.
 func findHost(l lock, folder string, include []string) (*host, error) {
 	folder, err := filepath.Abs(folder)
 	if err != nil {
@@ -45,23 +47,25 @@ func findHost(l lock, folder string, include []string) (*host, error) {
 	if err := h.checkFound(l.Command); err != nil {
 		return nil, err
 	}
-	for i := 0; i < len(h.files); i++ { // the list grows
-		h.addAll(h.imports(h.files[i]))
-	}
+	own := h.ownFiles()
+	var included []string
 	for _, name := range include {
-		if err := h.include(name); err != nil {
+		files, err := filesBelow(name)
+		if err != nil {
 			return nil, fmt.Errorf("--include: %w", err)
+		}
+		included = append(included, files...)
+	}
+	h.addAll(included)
+	for i := 0; i < len(h.needed); i++ { // the list grows
+		h.addAll(h.imports(h.needed[i]))
+	}
+	for _, file := range h.needed {
+		if slices.Contains(own, file) || isKit(file) || slices.Contains(included, file) {
+			h.files = append(h.files, file)
 		}
 	}
 	h.moveCommand()
-	slices.Sort(h.named)
-	for _, file := range slices.Compact(h.named) {
-		if below(h.root, file) && h.wants(file) {
-			h.notes = append(h.notes, h.relative(file)+" is not packed, although the host names it. If the host needs it, add it with --include.")
-		}
-	}
-	h.notes = append(h.notes, "The receiver needs "+h.command[0]+" and the packages that the host imports.",
-		"chaos knows a password only by its name, so read the files of the host before you publish them.")
 	return h, nil
 }
 
@@ -134,14 +138,14 @@ func isPrivate(file string) bool {
 func (h *host) addAll(files []string) {
 	for _, file := range files {
 		if h.wants(file) {
-			h.files = append(h.files, file)
+			h.needed = append(h.needed, file)
 		}
 	}
 }
 
-// wants reports whether a file may be packed, and is not yet.
+// wants reports whether a file may be packed, and is not known yet.
 func (h *host) wants(file string) bool {
-	return !slices.Contains(h.files, file) && isFile(file) && !h.isInstalled(file) && !isPrivate(file)
+	return !slices.Contains(h.needed, file) && isFile(file) && !h.isInstalled(file) && !isPrivate(file)
 }
 
 // checkFound returns an error if a script or a program of the command is gone.
@@ -155,13 +159,13 @@ func (h *host) checkFound(command []string) error {
 	return nil
 }
 
-// include adds a file, or all files below a folder.
-func (h *host) include(name string) error {
+// filesBelow returns a file, or all files below a folder.
+func filesBelow(name string) (files []string, err error) {
 	top, err := filepath.Abs(name)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	return filepath.WalkDir(top, func(file string, d fs.DirEntry, err error) error {
+	err = filepath.WalkDir(top, func(file string, d fs.DirEntry, err error) error {
 		switch {
 		case err != nil:
 			return err
@@ -169,18 +173,20 @@ func (h *host) include(name string) error {
 			return fmt.Errorf("%s: such files hold secrets, so they are never packed", name)
 		case d.IsDir() && file != top && isPrivate(file):
 			return fs.SkipDir
-		case len(h.files) > maxFiles:
+		case len(files) > maxFiles:
 			return fmt.Errorf("%s has more than %d files", name, maxFiles)
+		case !d.IsDir():
+			files = append(files, file)
 		}
-		h.addAll([]string{file})
 		return nil
 	})
+	return files, err
 }
 
 // moveCommand chooses the root, and names each path of the command from there.
 func (h *host) moveCommand() {
 	dirs := slices.Clone(h.folders)
-	for _, file := range h.files {
+	for _, file := range h.needed {
 		dirs = append(dirs, filepath.Dir(file))
 	}
 	outside := func(dir string) bool { return !below(h.root, dir) }
@@ -198,13 +204,13 @@ func (h *host) moveCommand() {
 
 func (h *host) moved(name string, isProgram bool) string {
 	file := h.absolute(name)
-	isPacked := slices.Contains(h.files, file) || slices.Contains(h.folders, file)
+	isNeeded := slices.Contains(h.needed, file) || slices.Contains(h.folders, file)
 	switch {
 	case isInterpreter(file) && strings.HasPrefix(filepath.Base(file), "python"): // the name in a virtual environment may be unknown elsewhere
 		return "python3"
 	case isInterpreter(file) || isProgram && h.isInstalled(file):
 		return filepath.Base(file)
-	case !isPacked || h.root == h.folder && filepath.IsLocal(name):
+	case !isNeeded || h.root == h.folder && filepath.IsLocal(name):
 		return name
 	case isProgram:
 		return "./" + h.relative(file)

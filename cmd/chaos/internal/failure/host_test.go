@@ -1,6 +1,7 @@
 package failure
 
 import (
+	"cmp"
 	"os"
 	"path/filepath"
 	"slices"
@@ -24,63 +25,96 @@ func project(t *testing.T, files map[string]string) string {
 	return dir
 }
 
+func packed(h *host) string {
+	var files []string
+	for _, file := range h.files {
+		files = append(files, h.relative(file))
+	}
+	slices.Sort(files)
+	return strings.Join(files, " ")
+}
+
+// advised returns the values of --include that the sender is told.
+func advised(h *host) (files []string) {
+	for _, note := range h.advice() {
+		if file, ok := strings.CutPrefix(note, "  --include "); ok {
+			files = append(files, file)
+		}
+	}
+	return files
+}
+
 func TestFindHost(t *testing.T) {
 	dir := project(t, map[string]string{
-		"locks/my_lock.py":     "import os, hostkit as kit\nfrom app.lock import (\n  Lock,\n)\n# not settings.py\n",
-		"locks/hostkit.py":     "",
-		"app/__init__.py":      "",
-		"app/lock.py":          "from . import scripts\nfrom .retry import wait\n",
-		"app/scripts.py":       "",
-		"app/retry.py":         "",
-		"app/billing.py":       "",
-		"settings.py":          "",
-		"requirements.txt":     "",
-		".env":                 "",
-		".venv/bin/python":     "",
-		"js/host.cjs":          "require('./kit'); require('../lib'); require('ioredis'); require('./node_modules/x.js'); require('./lua.js')",
-		"js/kit.cjs":           "",
-		"js/lua.js":            "read(__dirname + '/release.lua')",
-		"js/release.lua":       "",
-		"js/node_modules/x.js": "",
-		"js/package.json":      "",
-		"lib/index.js":         "",
-		"php/host.php":         "require __DIR__ . '/kit.php';",
-		"php/kit.php":          "read('conf.json');",
-		"php/conf.json":        "",
-		"build/a/Lock.class":   "",
-		"build/notes.txt":      "",
-		"jars/x.jar":           "",
-		"bin/host":             "\x00",
-		"start.sh":             "#!/bin/sh\nexec php php/host.php",
-		"elsewhere/x":          "",
+		"locks/my_lock.py":         "import os, hostkit as kit\nfrom app.lock import (\n  Lock,\n)\n# not settings.py\n",
+		"locks/hostkit.py":         "",
+		"app/__init__.py":          "",
+		"app/lock.py":              "from . import scripts\nfrom .retry import wait\n",
+		"app/scripts.py":           "",
+		"app/retry.py":             "",
+		"app/billing.py":           "",
+		"settings.py":              "",
+		"requirements.txt":         "",
+		".env":                     "",
+		".venv/bin/python":         "",
+		"js/host.cjs":              "require('./kit'); require('../lib'); require('ioredis'); require('./node_modules/x.js'); require('./lua.js')",
+		"js/kit.cjs":               "",
+		"js/lua.js":                "read(__dirname + '/release.lua')",
+		"js/release.lua":           "",
+		"js/node_modules/x.js":     "",
+		"js/package.json":          "",
+		"lib/index.js":             "",
+		"php/host.php":             "require __DIR__ . '/kit.php';",
+		"php/kit.php":              "read('conf.json');",
+		"php/conf.json":            "",
+		"build/a/Lock.class":       "",
+		"build/a/Lock$1.class":     "",
+		"build/a/Settings.class":   "",
+		"build/Hostkit$Call.class": "",
+		"js/hosted.cjs":            "require('./hostkit.cjs')",
+		"js/hostkit.cjs":           "",
+		"go/config.go":             "package main",
+		"go/hostkit.go":            "package main",
+		"go/main.go":               "package main\nfunc main() {}",
+		"build/notes.txt":          "",
+		"jars/x.jar":               "",
+		"bin/host":                 "\x00",
+		"start.sh":                 "#!/bin/sh\nexec php php/host.php",
+		"elsewhere/x":              "",
 	})
-	python := "app/__init__.py app/lock.py app/retry.py app/scripts.py locks/hostkit.py locks/my_lock.py requirements.txt"
-	for _, c := range []struct{ in, command, moved, files string }{
-		{".", "python3 locks/my_lock.py fixed", "python3 locks/my_lock.py fixed", python},
-		{".", "DIR/.venv/bin/python DIR/locks/my_lock.py", "python3 locks/my_lock.py", python},
-		{".", "python3 -m locks.my_lock", "python3 -m locks.my_lock", python},
-		{".", "node --env-file=.env js/host.cjs", "node --env-file=.env js/host.cjs", "js/host.cjs js/kit.cjs js/lua.js js/package.json js/release.lua lib/index.js"},
-		{"elsewhere", "php ../php/host.php", "php host.php", "host.php kit.php"},
-		{".", "java -cp DIR/build:jars/* a.Lock", "java -cp build:jars/* a.Lock", "build/a/Lock.class jars/x.jar"},
-		{"elsewhere", "DIR/bin/host", "./host", "host"},
-		{".", "./start.sh", "./start.sh", "php/host.php php/kit.php start.sh"},
+	const python, imported = "locks/hostkit.py locks/my_lock.py", "app/__init__.py app/lock.py app/retry.py app/scripts.py requirements.txt"
+	for _, c := range []struct{ in, command, moved, files, left string }{
+		{".", "python3 locks/my_lock.py fixed", "python3 locks/my_lock.py fixed", python, imported},
+		{".", "DIR/.venv/bin/python DIR/locks/my_lock.py", "python3 locks/my_lock.py", python, imported},
+		{".", "python3 -m locks.my_lock", "python3 -m locks.my_lock", python, imported},
+		{".", "python3 -u locks/my_lock.py --config=settings.py php/conf.json", "", python, "app/__init__.py app/lock.py app/retry.py app/scripts.py php/conf.json requirements.txt settings.py"},
+		{".", "node --env-file=.env js/host.cjs", "", "js/host.cjs", "js/kit.cjs js/lua.js js/package.json js/release.lua lib/index.js"},
+		{".", "node -r ./lib/index.js js/hosted.cjs", "", "js/hosted.cjs js/hostkit.cjs", "js/package.json lib/index.js"},
+		{"elsewhere", "php ../php/host.php", "php host.php", "host.php", "DIR/php/conf.json DIR/php/kit.php"},
+		{".", "java -cp DIR/build:jars/* a.Lock", "java -cp build:jars/* a.Lock", "build/Hostkit$Call.class build/a/Lock$1.class build/a/Lock.class", "build/a/Settings.class jars/x.jar"},
+		{".", "java -Xmx64m -jar jars/x.jar", "", "jars/x.jar", ""},
+		{".", "go run ./go", "", "go/hostkit.go go/main.go", "go/config.go"},
+		{"elsewhere", "DIR/bin/host", "./host", "host", ""},
+		{".", "bin/host settings.py", "", "bin/host", "requirements.txt settings.py"},
+		{".", "./start.sh", "", "start.sh", "php/conf.json php/host.php php/kit.php"},
 	} {
-		h, err := findHost(lock{Command: strings.Fields(strings.ReplaceAll(c.command, "DIR", dir))}, filepath.Join(dir, c.in), nil)
+		t.Chdir(filepath.Join(dir, c.in))
+		l := lock{Command: strings.Fields(strings.ReplaceAll(c.command, "DIR", dir))}
+		h, err := findHost(l, ".", nil)
 		if err != nil {
 			t.Fatalf("%s: %v", c.command, err)
 		}
-		var files []string
-		for _, file := range h.files {
-			files = append(files, h.relative(file))
+		if moved := strings.Join(h.command, " "); moved != cmp.Or(c.moved, c.command) || packed(h) != c.files {
+			t.Errorf("%s: got %q with %q", c.command, moved, packed(h))
 		}
-		slices.Sort(files)
-		if moved, files := strings.Join(h.command, " "), strings.Join(files, " "); moved != c.moved || files != c.files {
-			t.Errorf("%s: got %q with %q", c.command, moved, files)
+		left := advised(h)
+		if got := strings.ReplaceAll(strings.Join(left, " "), dir, "DIR"); got != c.left {
+			t.Errorf("%s: it advises to include %q", c.command, got)
 		}
-	}
-	h, err := findHost(lock{Command: []string{"php", "php/host.php"}}, dir, nil)
-	if err != nil || !strings.Contains(h.notes[0], "php/conf.json is not packed") {
-		t.Errorf("a file of data: %v, %v", h, err)
+		whole, err := findHost(l, ".", left)
+		if err != nil || advised(whole) != nil || len(whole.files) != len(h.files)+len(left) {
+			t.Errorf("%s with these flags: %v, %v", c.command, whole, err)
+		}
 	}
 	if _, err := findHost(lock{Command: []string{"python3", "gone.py"}}, dir, nil); err == nil || !strings.Contains(err.Error(), "gone.py is missing") {
 		t.Errorf("a missing script: %v", err)
@@ -112,20 +146,27 @@ func TestScrub(t *testing.T) {
 		}
 	}
 	for text, want := range map[string]string{
-		`Redis(password="x1")`:                                `Redis(password="removed")`,
-		`getenv("DB_PASSWORD", "x1")`:                         `getenv("DB_PASSWORD", "removed")`,
-		`open("/home/someone/other/x")`:                       `open("~/other/x")`,
-		`"redis://:x1@db"`:                                    `"redis://:removed@db"`,
-		`db_password: str = "x1"`:                             `db_password: str = "removed"`,
-		`REDIS_PASS = 'x1'`:                                   `REDIS_PASS = 'removed'`,
-		`AUTH = ("default", "x1")`:                            `AUTH = ("removed", "removed")`,
-		`{"redisPass": "x 1", 'secret' => 'x2'}`:              `{"redisPass": "removed", 'secret' => 'removed'}`,
-		`bypass = "yes"; if password == "": ask("AUTH", "x")`: "",
-		"#!/usr/bin/env python3":                              "",
-		`f"redis://:{password}@{host}"`:                       "",
-		`password=init.get("password", "")`:                   "",
-		`x ? init.password : "none"`:                          "",
-		`for key in ["password", "nodes"]: pass`:              "",
+		`Redis(password="x1")`:                                   `Redis(password="removed")`,
+		`getenv("DB_PASSWORD", "x1")`:                            `getenv("DB_PASSWORD", "removed")`,
+		`open("/home/someone/other/x")`:                          `open("~/other/x")`,
+		`"redis://:x1@db"`:                                       `"redis://:removed@db"`,
+		`db_password: str = "x1"`:                                `db_password: str = "removed"`,
+		`REDIS_PASS = 'x1'`:                                      `REDIS_PASS = 'removed'`,
+		`AUTH = ("default", "x1")`:                               `AUTH = ("removed", "removed")`,
+		`{"redisPass": "x 1", 'secret' => 'x2'}`:                 `{"redisPass": "removed", 'secret' => 'removed'}`,
+		`SECRET_KEY  = b"x$1%"`:                                  `SECRET_KEY  = b"removed"`,
+		`AWS_SECRET_ACCESS_KEY = "x1"`:                           `AWS_SECRET_ACCESS_KEY = "removed"`,
+		`GITHUB_TOKEN = "made-up-03"`:                            `GITHUB_TOKEN = "removed"`,
+		`connect("host=db user=app password=x1 port=1")`:         `connect("host=db user=app password=removed port=1")`,
+		`config.setPassword("x1")`:                               `config.setPassword("removed")`,
+		`LOCK_KEY = "the-job-lock"; NEXT_TOKEN = "return 1 + 1"`: "",
+		`Redis(host="db", password=secret)`:                      "",
+		`bypass = "yes"; if password == "": ask("AUTH", "x")`:    "",
+		"#!/usr/bin/env python3":                                 "",
+		`f"redis://:{password}@{host}"`:                          "",
+		`password=init.get("password", "")`:                      "",
+		`x ? init.password : "none"`:                             "",
+		`for key in ["password", "nodes"]: pass`:                 "",
 	} {
 		if got := s.source(text); got != want && (want != "" || got != text) {
 			t.Errorf("source %q: got %q", text, got)

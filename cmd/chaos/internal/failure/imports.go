@@ -11,7 +11,7 @@ import (
 )
 
 // This file guesses which files of the project a host needs. Its functions return paths that may not exist.
-// They prefer to miss a file: the sender can add it with --include, but an extra file may leak private data.
+// The guess packs nothing: it tells the sender what to add with --include.
 
 var sourceExtensions = []string{".py", ".js", ".cjs", ".mjs", ".ts", ".php", ".rb", ".pl", ".sh", ".java", ".go"}
 
@@ -59,6 +59,7 @@ func (h *host) mentioned(text, dir string, words *regexp.Regexp) (found []string
 		isPackage := slices.ContainsFunc(strings.Split(name, "/"), func(part string) bool { return slices.Contains(packageFolders, part) })
 		switch {
 		case isPackage:
+			continue
 		case isSource(name) || filepath.Ext(name) == ".lua":
 			found = append(found, filepath.Join(dir, name), h.absolute(name))
 		case strings.HasPrefix(name, "./") || strings.HasPrefix(name, "../"):
@@ -89,8 +90,11 @@ func (h *host) pythonImports(text, dir string) (found []string) {
 // module returns the files of a Python module and of the packages above it.
 func (h *host) module(name, dir string) (found []string) {
 	bases := append([]string{dir, h.folder}, h.folders...)
-	if len(h.files) > 0 {
-		bases = append(bases, filepath.Dir(h.files[0]))
+	if len(h.needed) > 0 {
+		bases = append(bases, filepath.Dir(h.needed[0]))
+	}
+	for above := filepath.Dir(dir); below(h.folder, above) && above != h.folder; above = filepath.Dir(above) { // a host may add one to its path
+		bases = append(bases, above)
 	}
 	plain := strings.TrimLeft(name, ".")
 	if dots := len(name) - len(plain); dots > 0 {

@@ -1,6 +1,7 @@
 package failure
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -37,17 +38,36 @@ func Is(file string) bool {
 type Opened struct {
 	// Root holds one batch, as a directory of results does. Run is the directory of its only run.
 	Root, Run string
-	// Host is the folder with the files of the host, which HostFiles lists.
+	// Host is the folder for the files of the host, which HostFiles lists. UnpackHost fills it.
 	Host      string
 	HostFiles []Entry
 
 	temporary string
+	packed    map[string]content // the files of the host
+}
+
+// UnpackHost writes the files of the host. Only a replay needs them.
+func (o *Opened) UnpackHost(ctx context.Context) error {
+	root, err := os.OpenRoot(o.Host)
+	if err != nil {
+		return err
+	}
+	defer root.Close()
+	for name, c := range o.packed {
+		if ctx.Err() != nil {
+			return context.Cause(ctx)
+		}
+		if err := errors.Join(root.MkdirAll(path.Dir(name), 0o700), root.WriteFile(name, c.data, c.mode())); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // Close removes the folder.
 func (o *Opened) Close() { _ = os.RemoveAll(o.temporary) } // the system cleans up what remains
 
-// Open unpacks a failure file, and runs nothing. repeat replaces the command that the file suggests.
+// Open unpacks the run of a failure file, and runs nothing. repeat replaces the command that the file suggests.
 func Open(file, repeat string) (*Opened, error) {
 	open := openZipped
 	if unzippedAt(file) != "" {
@@ -79,7 +99,7 @@ type content struct {
 	remark     string
 }
 
-// lay writes the run and the host into a new temporary folder, and checks the run.
+// lay writes the run into a new temporary folder, and checks the run.
 func lay(files map[string]content, repeat string) (_ *Opened, err error) {
 	dir, err := os.MkdirTemp("", "lockchaos-failure-*")
 	if err != nil {
@@ -103,21 +123,18 @@ func lay(files map[string]content, repeat string) (_ *Opened, err error) {
 }
 
 func (o *Opened) write(files map[string]content) error {
-	root, err := os.OpenRoot(o.temporary)
-	if err != nil {
-		return err
-	}
-	defer root.Close()
+	o.packed = map[string]content{}
 	for _, e := range entries(files) {
+		c := files[e.Name]
 		folder, name, _ := strings.Cut(e.Name, "/")
 		switch {
-		case folder == hostFolder:
+		case folder == hostFolder && name != "":
 			o.HostFiles = append(o.HostFiles, Entry{Name: name, Size: e.Size})
-		case folder != runFolder || !slices.Contains(runFiles, name): // so no page of a stranger is served
-			continue
-		}
-		if err := errors.Join(root.MkdirAll(path.Dir(e.Name), 0o700), root.WriteFile(e.Name, files[e.Name].data, files[e.Name].mode())); err != nil {
-			return err
+			o.packed[name] = c
+		case folder == runFolder && slices.Contains(runFiles, name): // so no page of a stranger is served
+			if err := os.WriteFile(filepath.Join(o.Run, name), c.data, 0o644); err != nil {
+				return err
+			}
 		}
 	}
 	return nil

@@ -3,6 +3,7 @@ package failure
 import (
 	"archive/zip"
 	"bytes"
+	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -68,7 +69,16 @@ func TestOpenRefuses(t *testing.T) {
 		return zipOf(t, append(m, goodIndex, goodManifest, goodVerdict, goodHistory)...)
 	}
 	many := make([]member, maxFiles)
+	var bushy []member
+	for i := range maxFiles / 10 {
+		bushy = append(bushy, member{name: fmt.Sprint("host/", i, strings.Repeat("/a", 20))})
+	}
 	for says, packed := range map[string][]byte{
+		"1502 parts, expected at most 32":    with(member{name: "host/" + strings.Repeat("a/", 1500) + "b"}),
+		"and 255 in each part":               with(member{name: "host/" + strings.Repeat("a", 256)}),
+		"expected at most 1024 bytes":        with(member{name: "host" + strings.Repeat("/"+strings.Repeat("a", 200), 6)}),
+		"more than 10000 folders":            with(bushy...),
+		"a file and a folder":                with(member{name: "host/a"}, member{name: "host/a/b"}),
 		`"../x": the name leads out`:         with(member{name: "../x"}),
 		`"host/../../x": the name leads out`: with(member{name: "host/../../x"}),
 		`"/tmp/x": the name leads out`:       with(member{name: "/tmp/x"}),
@@ -104,6 +114,12 @@ func TestOpenTakesOnlyData(t *testing.T) {
 	}
 	if len(o.HostFiles) != 1 || o.HostFiles[0].Name != "a/b.py" {
 		t.Error(o.HostFiles)
+	}
+	if strings.Contains(all, "b.py") {
+		t.Error("the host was unpacked, although nobody replays it")
+	}
+	if err := o.UnpackHost(t.Context()); err != nil || !isFile(filepath.Join(o.Host, "a/b.py")) {
+		t.Errorf("the host was not unpacked: %v", err)
 	}
 }
 

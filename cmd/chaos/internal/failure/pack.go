@@ -56,7 +56,10 @@ func Pack(dir, name string, include []string) (*Packed, error) {
 	if err := addReport(files, "chaos replay "+program.Quote(name)); err != nil {
 		return nil, fmt.Errorf("%s cannot be packed: %w", dir, err)
 	}
-	p := &Packed{Files: entries(files), Notes: h.notes}
+	p := &Packed{Files: entries(files)}
+	if l.hasOwnFiles() {
+		p.Notes = append([]string{"The command of the host goes in as: " + quoted(s.now)}, h.advice()...)
+	}
 	list, _ := json.MarshalIndent(index{format, version, p.Files}, "", "\t") // texts and numbers always have a JSON form
 	files[indexFile] = content{data: append(list, '\n')}
 	p.Zip, err = compress(files, run.Manifest.Started)
@@ -113,7 +116,7 @@ func addHost(files map[string]content, h *host, s *scrubber, ran time.Time) erro
 		if isText(data) {
 			clean := s.hostFile(file, string(data))
 			if clean != string(data) {
-				remarks = append(remarks, "a password or a path is replaced")
+				remarks = append(remarks, "a password or a path is replaced; others may remain")
 			}
 			data = []byte(clean)
 		} else {

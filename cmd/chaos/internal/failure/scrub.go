@@ -22,17 +22,21 @@ var (
 	// login matches an address with a password, its second group. A placeholder such as {password} is none.
 	login = regexp.MustCompile(`(://[^/@:\s"']*:)([^/@\s"'{$%][^/\s"']*)(@)`)
 	// inSource matches a secret name that gets a text, or a pair of texts, which is the second group.
-	inSource = regexp.MustCompile(`(` + secretWord + `["'\]]{0,2}(?:(?:: ?[\w|\[\] ]+?)? ?:?=>? ?|: ?)|(?:PASS|PASSWORD|SECRET)["'], ?)` +
+	inSource = regexp.MustCompile(`(` + secretWord + `["'\]]{0,2}(?:(?:: ?[\w|\[\] ]+?)?[ \t]*:?=>?[ \t]*|: *)[bru]?|(?:PASS|PASSWORD|SECRET)["'], ?|set(?:Password|Secret)\()` +
 		`(` + literal + `|\(` + literal + `, ?` + literal + `\))`)
 	anyLiteral = regexp.MustCompile(literal)
+	// inPairs matches a password inside a text of several settings, as in "host=db password=x".
+	inPairs = regexp.MustCompile(`(["'][\w ]+=[^"'\n,()]*[ ;&](?i:password|pwd)=)[^\s"';&{$%]+`)
+	// tokenConstant wants a value of one word, because a host may keep a script for fencing tokens under such a name.
+	tokenConstant = regexp.MustCompile(`([A-Z]_TOKEN["'\]]{0,2}[ \t]*[:=][ \t]*["'])[\w.+/=-]{8,}(["'])`)
 	// inSettings matches a line of a file of settings, whose values need no quotes.
 	inSettings = regexp.MustCompile(`(?m)^([\w \t.-]*` + secretWord + `[ \t]*[:= \t][ \t]*)([^\s"'{$%:=][^\r\n]*)`)
 )
 
 const (
 	// secretWord ends a name in a text. A short word must begin a part of that name, unlike in bypass.
-	secretWord = `(?:(?i:password|passwd|secret|api_?key|requirepass|masterauth)|(?:\b|_)(?i:pass|pwd|auth)|[a-z](?:Pass|Pwd|Auth))`
-	literal    = `["'][^"'{$%\n]+["']`
+	secretWord = `(?:(?i:password|passwd|secret|(?:api|secret|access|private)_?key|(?:api|access|auth)_?token|requirepass|masterauth)|(?:\b|_)(?i:pass|pwd|auth)|[a-z](?:Pass|Pwd|Auth))`
+	literal    = `["'][^"'{$%\n][^"'{\n]*["']`
 )
 
 // scrubber removes the secrets and the paths of this machine from the files of a failure.
@@ -78,17 +82,22 @@ func newScrubber(l lock, h *host, lockText string, environment []string) *scrubb
 // renamings returns the old and the new form of the texts that quote the command.
 func (s *scrubber) renamings(lockText string, public []string) (pairs []string) {
 	if lockText != "" && !slices.Equal(s.was, s.now) && strings.Contains(lockText, s.was[0]) {
-		words := make([]string, len(s.now))
-		for i, word := range s.now {
-			words[i] = program.Quote(word)
-		}
-		pairs = append(pairs, lockText, strings.Join(words, " "))
+		pairs = append(pairs, lockText, quoted(s.now))
 	}
 	name := func(command []string) string { return scenario.Lock{System: locks.External, Command: command}.Name() }
 	if name(s.was) != name(public) {
 		pairs = append(pairs, name(s.was), name(public))
 	}
 	return pairs
+}
+
+// quoted returns a command as a line for a shell.
+func quoted(command []string) string {
+	words := make([]string, len(command))
+	for i, word := range command {
+		words[i] = program.Quote(word)
+	}
+	return strings.Join(words, " ")
 }
 
 // withoutSecrets removes the values from --password X, PASSWORD=X and addresses, and returns them.
@@ -154,6 +163,8 @@ func (s *scrubber) evidence(text string) string {
 func (s *scrubber) clean(text string, outside func(string) string) string {
 	text = s.known.Replace(text)
 	text = login.ReplaceAllString(text, "${1}"+removed+"${3}")
+	text = inPairs.ReplaceAllString(text, "${1}"+removed)
+	text = tokenConstant.ReplaceAllString(text, "${1}"+removed+"${2}")
 	text = inSource.ReplaceAllStringFunc(text, func(match string) string {
 		parts := inSource.FindStringSubmatch(match)
 		return parts[1] + anyLiteral.ReplaceAllStringFunc(parts[2], func(was string) string { return was[:1] + removed + was[:1] })

@@ -31,7 +31,7 @@ func unzip(packed []byte) (map[string]content, error) {
 			continue
 		}
 		if err := checkEntry(f, files); err != nil {
-			return nil, fmt.Errorf("%q: %w", f.Name, err)
+			return nil, fmt.Errorf("%.200q: %w", f.Name, err)
 		}
 		if f.UncompressedSize64 > uint64(room) { // package zip refuses an entry that is larger than it says
 			return nil, fmt.Errorf("unpacked, %w", input.TooLarge(maxUnpacked))
@@ -42,8 +42,28 @@ func unzip(packed []byte) (map[string]content, error) {
 		}
 		files[f.Name], room = content{data: data, executable: f.Mode()&0o100 != 0}, room-input.Limit(len(data))
 	}
+	if err := checkFolders(files); err != nil {
+		return nil, err
+	}
 	files = withoutTopFolder(files)
 	return files, checkIndex(files)
+}
+
+// checkFolders limits the folders. They take room on a disk, but almost none in a zip file.
+func checkFolders(files map[string]content) error {
+	folders := map[string]bool{}
+	for name := range files {
+		for dir := path.Dir(name); dir != "."; dir = path.Dir(dir) {
+			if _, isFile := files[dir]; isFile {
+				return fmt.Errorf("%q: a file and a folder have this name", dir)
+			}
+			folders[dir] = true
+		}
+		if len(folders) > maxFiles {
+			return fmt.Errorf("it has more than %d folders", maxFiles)
+		}
+	}
+	return nil
 }
 
 // withoutTopFolder undoes what happens if somebody unzips a failure file, and zips its folder.
@@ -64,7 +84,14 @@ func withoutTopFolder(files map[string]content) map[string]content {
 
 func checkEntry(f *zip.File, earlier map[string]content) error {
 	_, twice := earlier[f.Name]
-	switch invisible := func(r rune) bool { return !unicode.IsPrint(r) }; {
+	parts := strings.Split(f.Name, "/")
+	tooLong := func(part string) bool { return len(part) > maxPart }
+	invisible := func(r rune) bool { return !unicode.IsPrint(r) }
+	switch {
+	case len(parts) > maxDepth:
+		return fmt.Errorf("the name has %d parts, expected at most %d", len(parts), maxDepth)
+	case len(f.Name) > maxName || slices.ContainsFunc(parts, tooLong):
+		return fmt.Errorf("the name is too long: expected at most %d bytes, and %d in each part", maxName, maxPart)
 	case !fs.ValidPath(f.Name):
 		return errors.New("the name leads out of its folder")
 	case strings.ContainsFunc(f.Name, invisible):

@@ -1,0 +1,129 @@
+package main
+
+import (
+	"bufio"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"golang.org/x/term"
+
+	"lockchaos/cmd/chaos/internal/failure"
+	"lockchaos/internal/gate"
+	"lockchaos/internal/program"
+	"lockchaos/report/clean"
+	"lockchaos/results"
+	"lockchaos/scenario"
+)
+
+const yesHelp = "run the host that saved results or a failure file name, without a question"
+
+// origin says where the command of a host comes from. The zero value stands for the user's keyboard.
+type origin struct {
+	saved string // the path of the saved input
+	files string // lists the files that come with the command
+	yes   bool
+
+	typedServers bool // the flags for other machines are the user's, although the call repeats saved results
+}
+
+// admit lets a command through the gate if it is ours, or if the user has typed it or agrees to it. The
+// command will run in the working folder.
+func (o origin) admit(ctx context.Context, command []string) error {
+	switch {
+	case failure.IsOurs(command):
+	case gate.Inherited():
+		return gate.Check(command)
+	case o.saved == "", gate.Check(command) == nil, gate.Remembers(command, o.saved):
+	default:
+		if err := o.ask(ctx, command); err != nil {
+			return err
+		}
+	}
+	gate.Admit(command)
+	return nil
+}
+
+// admitScenarios admits the hosts of the scenarios that run in a world.
+func (o origin) admitScenarios(ctx context.Context, what *selection, world string) error {
+	for _, s := range append(slices.Clone(what.scenarios), what.canary) {
+		if s == nil || !s.RunsOn(world) {
+			continue
+		}
+		from := o
+		if o.saved == "" && isSavedScenario(s) && !namesCommand(s.ReplacementLock, s.Lock.Command) {
+			from.saved = s.File
+		}
+		if err := from.admit(ctx, s.Lock.Command); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// namesCommand reports whether a value of --lock stands for this command.
+func namesCommand(lock string, command []string) bool {
+	l, err := scenario.ParseLock(lock)
+	return err == nil && slices.Equal(l.Command, command)
+}
+
+// isSavedScenario tells the copy in a saved run from a file that the user has written.
+func isSavedScenario(s *scenario.Scenario) bool {
+	folder, name := filepath.Split(s.File)
+	_, err := os.Stat(filepath.Join(folder, results.ManifestFile))
+	return err == nil && (name == results.ScenarioFile || name == shrunkFile)
+}
+
+// ask shows a command, and returns an error unless the user agrees to it.
+func (o origin) ask(ctx context.Context, command []string) error {
+	folder, err := os.Getwd()
+	if err != nil {
+		return err
+	}
+	words := make([]string, len(command))
+	for i, word := range command {
+		words[i] = wholeLine(program.Quote(word))
+	}
+	screen := clean.NewScreen(os.Stderr)
+	fmt.Fprintf(screen, "%s names a command, which would run with your rights:\n  %s\n", wholeLine(o.saved), strings.Join(words, " "))
+	if o.files != "" {
+		fmt.Fprintf(screen, "It brings these files:\n%s", o.files)
+	} else {
+		fmt.Fprintf(screen, "Its folder would be %s\n", wholeLine(folder))
+	}
+	if o.yes {
+		return nil
+	}
+	if !term.IsTerminal(int(os.Stdin.Fd())) {
+		return errors.New("nothing ran. Read the command and its files, and add --yes if you trust them")
+	}
+	if o.files != "" {
+		fmt.Fprintf(screen, "You can read them in %s. ", wholeLine(folder))
+	}
+	fmt.Fprint(screen, "Run this command? [y/N] ")
+	return awaitYes(ctx)
+}
+
+// wholeLine makes a stranger's text one harmless line, and cuts nothing.
+func wholeLine(text string) string { return clean.Line(text, 2*len(text)+100) }
+
+func awaitYes(ctx context.Context) error {
+	answer := make(chan string, 1)
+	go func() {
+		line, _ := bufio.NewReader(os.Stdin).ReadString('\n') // the end of the input means no
+		answer <- strings.ToLower(strings.TrimSpace(line))
+	}()
+	select {
+	case <-ctx.Done():
+		return context.Cause(ctx)
+	case word := <-answer:
+		if word == "y" || word == "yes" {
+			return nil
+		}
+	}
+	return errors.New("nothing ran")
+}
