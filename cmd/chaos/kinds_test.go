@@ -299,12 +299,12 @@ func TestReleasedResultsHaveTheShape(t *testing.T) {
 		want := map[string]results.Kind{
 			"sim": results.KindRun, "local": results.KindRun, "shards": results.KindRun, "host-runs": results.KindRun, "sweeps": results.KindSweep,
 			"searches": results.KindExplore, "search-shards": results.KindExplore, "host-searches": results.KindExplore,
-			"versus": results.KindVersus, "app": results.KindApp, "app-twice": results.KindApp,
+			"nights": results.KindRun, "versus": results.KindVersus, "app": results.KindApp, "app-twice": results.KindApp,
 		}
 		for _, dir := range r.glob("*/2026*") {
 			folder := filepath.Base(filepath.Dir(dir))
 			status := results.Passed
-			if strings.HasSuffix(folder, "searches") || strings.HasPrefix(folder, "app") {
+			if strings.HasSuffix(folder, "searches") || strings.HasPrefix(folder, "app") || folder == "nights" {
 				status = results.Failed
 			}
 			if got := kinds.Open(dir); got.Kind != want[folder] || !got.Complete || got.Status() != status {

@@ -24,6 +24,9 @@ const firstRelease = "3f55fc8"
 // earlyReleases saved no searches, no versus, no results of app, and no hosts with abilities.
 var earlyReleases = []string{firstRelease, "4139411"}
 
+// beforeNights saved no failure files, no result.json and no nights, and read no accept file.
+var beforeNights = append([]string{"37bea4d4"}, earlyReleases...)
+
 // released is the unpacked archive of a release.
 type released struct {
 	*testing.T
@@ -275,7 +278,7 @@ func TestReleasedSearchesOpen(t *testing.T) {
 func TestReleasedSchedulesReplay(t *testing.T) {
 	eachReleaseExcept(t, earlyReleases, func(r released) {
 		for _, dir := range r.glob("*searches/*/*/none/t1") {
-			r.chaos(0, "the outcome is the same as in the saved run", "replay", dir)
+			r.chaos(0, "the outcome is the same as in the saved run", "replay", dir, "--yes")
 		}
 	})
 }
@@ -297,5 +300,39 @@ func TestReleasedAppResultsOpen(t *testing.T) {
 		opensAs[app.Comparison](r, "app-twice/*/report.json")
 		r.chaos(0, "stale-write", "check", r.glob("app/*/expire-1.jsonl")[0])
 		r.chaos(0, "work", "odds", "--ttl", "1s", "--rate", "20/s", "--work", r.glob("app/*/work-1.txt")[0])
+	})
+}
+
+func TestReleasedFailureFilesOpen(t *testing.T) {
+	eachReleaseExcept(t, beforeNights, func(r released) {
+		r.chaos(0, "the history is identical", "replay", "failures/scenario.zip")
+		r.chaos(0, "the same as in the saved run: foreign-release-in-release", "replay", "failures/schedule.zip")
+		r.chaos(0, "The bug is gone on single", "replay", "failures/schedule.zip", "--lock", "single")
+		r.chaos(results.ExitUsage, "locks/plain.py", "replay", "failures/host.zip")
+		r.chaos(0, "the same as in the saved run: foreign-release-in-reenter", "replay", "failures/host.zip", "--yes")
+		for _, file := range r.glob("failures/*.zip") {
+			r.chaos(0, "### Versions", "report", file, "--format", "markdown")
+		}
+	})
+}
+
+func TestReleasedNightsOpen(t *testing.T) {
+	eachReleaseExcept(t, beforeNights, func(r released) {
+		opensAs[results.Result](r, "*/*/"+results.ResultFile)
+		opensAs[results.Result](r, "nights/*/*/"+results.ResultFile)
+		const answer = "FAILED: suite night. 3 of 4 parts passed. Failed: search broken."
+		r.chaos(0, answer, "report", "nights/latest")
+		r.chaos(results.ExitUnexpected, answer, "run", "night.yaml", "--on", "sim", "--results", "today")
+		r.chaos(0, "", "compare", "nights/latest", "today/latest", "--fail-on", "new")
+		r.chaos(0, `<a class="failed"`, "report", "nights", "--trend")
+		r.chaos(results.ExitUnexpected, "0 of 1 part", "run", "--failed", "--results", "nights")
+	})
+}
+
+func TestReleasedAcceptFileAccepts(t *testing.T) {
+	eachReleaseExcept(t, beforeNights, func(r released) {
+		search := []string{"explore", "--lock", "single-bare-del", "--only", "overrun"}
+		r.chaos(results.ExitUnexpected, "foreign-release-in-release", search...)
+		r.chaos(0, "Accepted, and still there", append(search, "--accept", "accepted-causes.txt")...)
 	})
 }
