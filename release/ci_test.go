@@ -51,7 +51,9 @@ expect: {none: {outcome: safe}}
 	}
 	scenarios, _, _ := strings.Cut(string(suite), "searches:") // a library needs real servers and a download
 	j.write(t, "locks/suite.yaml", strings.Replace(scenarios, "# - my-lock.yaml", "- my-lock.yaml", 1)+quickSearch)
-	j.write(t, "locks/comment.py", j.read("lockchaos/examples/ci/comment.py"))
+	for _, script := range []string{"comment.py", "last_night.py"} {
+		j.write(t, "locks/"+script, j.read("lockchaos/examples/ci/"+script))
+	}
 	j.write(t, "locks/my-lock.yaml", own)
 	return j
 }
@@ -179,6 +181,9 @@ func (s store) github(t *testing.T, name string, j *job) bool {
 		case "actions/cache/restore":
 			s.restore(t, j, step.With["restore-keys"].(string), path)
 		case "actions/cache/save":
+			if !strings.Contains(step.With["key"].(string), "github.run_attempt") {
+				t.Errorf("%s: a repeated job cannot save %s, because its key exists", name, path)
+			}
 			key, _, _ := strings.Cut(step.With["key"].(string), "$") // later jobs find the cache by the prefix of its key
 			s.save(t, j, key, path)
 		case "actions/upload-artifact":
@@ -215,14 +220,15 @@ func (s store) gitlab(t *testing.T, name string, protected bool, j *job) bool {
 	var jobs map[string]gitlabJob
 	parse(t, "gitlab-ci.yml", &jobs)
 	g := jobs[name]
-	suffix := func(unprotect bool) string {
-		if protected && !unprotect {
-			return "-protected"
-		}
-		return "-non_protected"
+	suffix := "-non_protected"
+	if protected {
+		suffix = "-protected"
 	}
 	for _, c := range g.Cache {
-		s.restore(t, j, c.Key+suffix(c.Unprotect), c.Paths[0])
+		if c.Unprotect {
+			t.Errorf("%s: each branch can write the cache %s", name, c.Key)
+		}
+		s.restore(t, j, c.Key+suffix, c.Paths[0])
 	}
 	ok := j.sh(strings.Join(append(jobs[".locks"].Before, g.Script...), "\n"))
 	if !j.sh(strings.Join(g.After, "\n")) {
@@ -230,7 +236,7 @@ func (s store) gitlab(t *testing.T, name string, protected bool, j *job) bool {
 	}
 	for _, c := range g.Cache {
 		if c.Policy != "pull" && (ok || c.When == "always") && exists(filepath.Join(j.dir, c.Paths[0])) {
-			s.save(t, j, c.Key+suffix(c.Unprotect), c.Paths[0])
+			s.save(t, j, c.Key+suffix, c.Paths[0])
 		}
 	}
 	return ok
@@ -239,6 +245,7 @@ func (s store) gitlab(t *testing.T, name string, protected bool, j *job) bool {
 // The steps of the CI examples save a trend, post a comment, and fail only if a lock got worse.
 func TestCI(t *testing.T) {
 	hub, lab := newComments(t, "/repos/o/r/issues/7/comments", "PATCH /repos/o/r/issues/comments/"), newComments(t, gitlabNotes, "PUT "+gitlabNotes+"/")
+	nights := newNights(lab)
 	services := map[string]struct {
 		env      []string
 		nightly  func(store, *job) bool
@@ -252,8 +259,11 @@ func TestCI(t *testing.T) {
 			hub,
 		},
 		"gitlab": {
-			[]string{"CI_API_V4_URL=" + lab.url, "CI_PROJECT_ID=3", "CI_MERGE_REQUEST_IID=7", "CI_JOB_NAME=locks/locks", "LOCKS_TOKEN=secret"},
-			func(s store, j *job) bool { return s.gitlab(t, "locks-nightly", true, j) },
+			[]string{"CI_API_V4_URL=" + lab.url, "CI_PROJECT_ID=3", "CI_DEFAULT_BRANCH=main", "CI_MERGE_REQUEST_IID=7", "CI_JOB_NAME=locks/locks", "LOCKS_TOKEN=secret"},
+			func(s store, j *job) bool {
+				defer nights.add(t, j)
+				return s.gitlab(t, "locks-nightly", true, j)
+			},
 			func(s store, j *job) bool { return s.gitlab(t, "locks-merge-request", false, j) },
 			lab,
 		},

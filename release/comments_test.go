@@ -35,6 +35,7 @@ var (
 // comments is the API for the comments of one pull request. It has one comment on each page.
 type comments struct {
 	url string
+	mux *http.ServeMux
 	mu  sync.Mutex
 	all []comment
 }
@@ -70,7 +71,7 @@ func newComments(t *testing.T, list, edit string) *comments {
 	})
 	server := httptest.NewServer(mux)
 	t.Cleanup(server.Close)
-	c.url = server.URL
+	c.url, c.mux = server.URL, mux
 	return c
 }
 

@@ -10,11 +10,12 @@ jobs:
     timeout-minutes: 60
     steps:
       - uses: actions/checkout@v6
-        with: {submodules: true}
+        # A private copy of lockchaos needs the secret LOCKCHAOS_READ_TOKEN.
+        with: {submodules: true, token: "${{ secrets.LOCKCHAOS_READ_TOKEN || github.token }}", persist-credentials: false}
       - uses: actions/setup-go@v6
         with: {go-version-file: lockchaos/go.mod, cache-dependency-path: lockchaos/go.sum}
       - uses: actions/cache/restore@v5
-        with: {path: results/runs, key: "lock-results-${{ github.run_id }}", restore-keys: lock-results-}
+        with: {path: results/runs, key: "lock-results-${{ github.run_id }}-${{ github.run_attempt }}", restore-keys: lock-results-}
       - uses: actions/cache/restore@v5
         id: libraries
         with:
@@ -31,7 +32,7 @@ jobs:
           lockchaos/chaos report results/runs --trend -o results/runs/trend.html
       - if: always()
         uses: actions/cache/save@v5
-        with: {path: results/runs, key: "lock-results-${{ github.run_id }}"}
+        with: {path: results/runs, key: "lock-results-${{ github.run_id }}-${{ github.run_attempt }}"}
       - if: always() && steps.libraries.outputs.cache-hit != 'true'
         uses: actions/cache/save@v5
         with: {path: ~/.cache/lockchaos/libraries, key: "${{ steps.libraries.outputs.cache-primary-key }}"}

@@ -9,7 +9,8 @@ jobs:
     timeout-minutes: 30
     steps:
       - uses: actions/checkout@v6
-        with: {submodules: true}
+        # A private copy of lockchaos needs the secret LOCKCHAOS_READ_TOKEN.
+        with: {submodules: true, token: "${{ secrets.LOCKCHAOS_READ_TOKEN || github.token }}", persist-credentials: false}
       - uses: actions/setup-go@v6
         with: {go-version-file: lockchaos/go.mod, cache-dependency-path: lockchaos/go.sum}
       - uses: actions/cache/restore@v5 # the results of the nightly job

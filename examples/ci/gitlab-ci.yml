@@ -4,6 +4,7 @@
   image: golang:1.26-bookworm
   variables:
     GIT_SUBMODULE_STRATEGY: recursive
+    GIT_SUBMODULE_FORCE_HTTPS: "true" # the token of the job then reaches a private copy of lockchaos
     GOPATH: $CI_PROJECT_DIR/.go
     GOCACHE: $CI_PROJECT_DIR/.go/build
     XDG_CACHE_HOME: $CI_PROJECT_DIR/.cache
@@ -16,12 +17,12 @@
 locks-nightly:
   extends: .locks
   rules:
-    - if: $CI_PIPELINE_SOURCE == "schedule"
+    - if: $CI_PIPELINE_SOURCE == "schedule" && $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH
   cache:
     - &go {key: lock-go, paths: [.go]}
     - &libraries {key: lock-libraries, paths: [.cache/lockchaos/libraries], when: always}
-    # Merge requests may read this cache, because it holds no programs.
-    - &results {key: lock-results, paths: [results/runs], when: always, unprotect: true}
+    # Only protected branches can write this cache. Merge requests read the artifacts of this job.
+    - {key: lock-results, paths: [results/runs], when: always}
   artifacts:
     reports: {junit: junit.xml}
   script:
@@ -38,10 +39,11 @@ locks-merge-request:
   cache:
     - *go
     - *libraries
-    - {<<: *results, policy: pull}
   artifacts:
     reports: {junit: results/new/*/report.junit.xml}
   script:
+    # LOCKS_TOKEN is a project access token with the scope api.
+    - python3 locks/last_night.py
     - |
       run=0 new=0
       lockchaos/chaos run locks/suite.yaml --results results/new --format comment >comment.md || run=$?
@@ -53,5 +55,4 @@ locks-merge-request:
         *) exit 1 ;; # an error, or missing evidence
       esac
   after_script:
-    # LOCKS_TOKEN is a project access token with the scope api.
     - '[ -z "$LOCKS_TOKEN" ] || python3 locks/comment.py comment.md'
