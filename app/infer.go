@@ -40,6 +40,10 @@ func (n *listener) recordHeard(c *command, l heard, reply []byte) {
 		n.idleProbes()[c.script]++
 		n.mu.Unlock()
 	}
+	if found.Unsized && l.key.field == "" {
+		n.loseTrack(l.key, "the server does not tell the size of their keys: allow MEMORY USAGE")
+		return
+	}
 	after, ok := n.narrow(found, l.key)
 	if !ok {
 		return

@@ -144,6 +144,45 @@ func TestLargeKeysAreNotRead(t *testing.T) {
 	}
 }
 
+// A server may lack the command that tells the size of a key, or deny it. watch then reads only hashes
+// and sorted sets in a compact encoding, and says what it has missed.
+func TestKeysOfUnknownSizeAreNotRead(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct{ removed, rights, want string }{
+		"no MEMORY":        {removed: "MEMORY", want: "a  1 hold"},
+		"MEMORY denied":    {rights: "-memory", want: "a  1 hold"},
+		"OBJECT is denied": {removed: "MEMORY", rights: "-object", want: "does not tell the size"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			var options []string
+			if c.removed != "" {
+				options = []string{"--rename-command", c.removed, ""}
+			}
+			server, fat := redistest.Start(t, options...), strings.Repeat("x", 1<<20)
+			talk(t, server.Addr, "ACL SETUSER watcher on >pw ~* +@all "+c.rights)
+			for _, fill := range [][]any{{"RPUSH", "list", fat}, {"SADD", "set", fat}, {"ZADD", "zset", 1, fat}, {"HSET", "hash", fat, 1}} {
+				if err := server.Do(t.Context(), fill...).Err(); err != nil {
+					t.Fatal(err)
+				}
+			}
+			w := openWatcher(t, "redis://watcher:pw@"+server.Addr, Names{}, time.Hour)
+			for _, key := range []string{"list", "set", "zset", "hash"} {
+				talk(t, w.redis[0].addr, `EVAL "return redis.call('exists', KEYS[1])" 1 `+key)
+			}
+			stats := server.Info(t.Context(), "commandstats").Val()
+			if read := regexp.MustCompile(`cmdstat_(hgetall|hkeys|lrange|smembers|zrange):`).FindAllString(stats, -1); read != nil || !strings.Contains(stats, "cmdstat_llen") {
+				t.Errorf("the server ran %q:\n%s", read, stats)
+			}
+			talk(t, w.redis[0].addr, fmt.Sprintf("EVAL %q 1 a owner-123456 60000", takeHash))
+			talk(t, w.redis[0].addr, fmt.Sprintf("EVAL %q 2 a mark owner-123456", freeHash))
+			var out bytes.Buffer
+			if w.Write(&out); !strings.Contains(out.String(), c.want) {
+				t.Errorf("want %q:\n%s", c.want, &out)
+			}
+		})
+	}
+}
+
 // BenchmarkLargeKey reports the time of a script on keys with 1,000,000 members, as a multiple of its
 // time on keys with 10.
 func BenchmarkLargeKey(b *testing.B) {
@@ -263,7 +302,7 @@ func TestWatchAdmitsGaps(t *testing.T) {
 	t.Parallel()
 	server := redistest.Start(t)
 	talk(t, server.Addr, "ACL SETUSER blind on >pw ~* +@connection +command")
-	const take, free = "SET a:1 owner-123456 NX PX 100", releaseLine + "a:1 owner-123456"
+	const take, free = "SET a:1 owner-123456 NX PX 60000", releaseLine + "a:1 owner-123456"
 	renew := fmt.Sprintf("EVAL %q 1 a:1 owner-123456 60000", renewHash)
 	for name, c := range map[string]struct {
 		user, earlier, want string

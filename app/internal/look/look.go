@@ -35,6 +35,7 @@ type Key struct {
 	witness.Look
 	// Partial means that the key is too large, or of a type that is not read.
 	Partial   bool
+	Unsized   bool // it is a partial hash or sorted set, and the server does not tell its size in bytes
 	Permanent bool // the key exists, and has no TTL
 
 	content []string                 // equal for equal values, as far as they were read
@@ -119,6 +120,7 @@ func parse(words []string, n int) (Keys, error) {
 		kind, ttl, size, whole := words[0], words[1], words[2], words[3]
 		k := &keys[i]
 		k.Partial, k.Permanent = whole != "1", ttl == "-1"
+		k.Unsized = whole == "?"
 		k.Left, k.Ends = milliseconds(ttl)
 		k.read(kind, words[headerLength:][:count])
 		k.content = append(k.content, kind, size)

@@ -1,17 +1,25 @@
 -- Reads each key, but never more than ARGV[1] members or ARGV[2] bytes of it. ARGV[3] says whether
 -- fields can expire. The arguments from the fifth on are fields to read from a hash that is too large.
--- For each key, the reply has: type, TTL, size, "1" if whole, the number of items, and the items.
+-- For each key, the reply has: type, TTL, size, "1" if whole or "?" if its bytes are unknown, the number
+-- of items, and the items.
 -- If ARGV[4] is true, the server's count of changes comes last.
 local members, bytes, out = tonumber(ARGV[1]), tonumber(ARGV[2]), {}
 local sizes = {string = 'strlen', hash = 'hlen', zset = 'zcard', list = 'llen', set = 'scard', stream = 'xlen'}
+local compact = {ziplist = true, listpack = true, listpackex = true}
 local function text(n) return string.format('%.0f', n) end
 for _, key in ipairs(KEYS) do
   local kind, size, items = redis.call('type', key).ok, 0, {}
   if sizes[kind] then size = redis.call(sizes[kind], key) end
   local whole = kind == 'none' or kind == 'string' and size <= bytes
+  local unread = '0'
   if sizes[kind] and kind ~= 'string' and kind ~= 'stream' and size <= members then
     local used = redis.pcall('memory', 'usage', key, 'samples', 0)
-    whole = type(used) ~= 'number' or used <= bytes
+    if type(used) == 'number' then
+      whole = used <= bytes
+    elseif kind == 'hash' or kind == 'zset' then
+      -- The server keeps these in a compact encoding only while each member is short.
+      whole, unread = compact[redis.pcall('object', 'encoding', key)], '?'
+    end
   end
   if kind == 'hash' then
     local fields = whole and redis.call('hkeys', key) or {unpack(ARGV, 5)}
@@ -28,7 +36,7 @@ for _, key in ipairs(KEYS) do
   elseif kind == 'list' then items = redis.call('lrange', key, 0, -1)
   elseif kind == 'set' then items = redis.call('smembers', key)
   end
-  for _, word in ipairs({kind, text(redis.call('pttl', key)), text(size), whole and '1' or '0', text(#items)}) do
+  for _, word in ipairs({kind, text(redis.call('pttl', key)), text(size), whole and '1' or unread, text(#items)}) do
     out[#out + 1] = word
   end
   for _, item in ipairs(items) do out[#out + 1] = item end
