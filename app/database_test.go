@@ -16,7 +16,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"lockchaos/internal/redistest"
+	"lockchaos/internal/stalltest"
 )
 
 // The settings for TLS apply between the proxy and the server, and do not reach the application.
@@ -57,7 +57,7 @@ func TestPostgresTLS(t *testing.T) {
 	check("", "channel_binding=require", "channel binding")
 
 	root := enableTLS(t, server)
-	redistest.Until(t, "the server has TLS", func() bool { return strings.Contains(connect(t, ""), "encrypted true") })
+	stalltest.Until(t, "the server has TLS", func() bool { return strings.Contains(connect(t, ""), "encrypted true") })
 	check("PGSSLMODE=require", "", "encrypted true")
 	check("PGCHANNELBINDING=require", "sslnegotiation=postgres", "encrypted true")
 	check("", "sslmode=allow", "encrypted true")

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"log"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -23,6 +22,7 @@ import (
 	"github.com/redis/go-redis/v9/logging"
 
 	"lockchaos/cluster/local"
+	"lockchaos/internal/concurrent"
 	"lockchaos/internal/stalltest"
 )
 
@@ -36,7 +36,11 @@ func TestMain(m *testing.M) {
 	}
 	if habits := os.Getenv("APP_HABITS"); habits != "" {
 		log.SetFlags(0)
-		if err := (application{habits: strings.Fields(habits)}).test(context.Background()); err != nil {
+		lease, err := time.ParseDuration(os.Getenv("APP_LEASE"))
+		if err != nil {
+			log.Fatal(err)
+		}
+		if err := (application{strings.Fields(habits), lease}).test(context.Background()); err != nil {
 			log.Fatal("FAIL: ", err)
 		}
 		return
@@ -54,7 +58,20 @@ var machine = sync.OnceValues(func() (*local.Machine, error) { return local.Open
 
 // application increments a counter in PostgreSQL, under a lock in Redis. Each habit changes one
 // detail, such as how it releases the lock.
-type application struct{ habits []string }
+type application struct {
+	habits []string
+	lease  time.Duration
+}
+
+// applicationSeries returns the runs of an application. Its lease is short only if a fault waits for its end.
+func applicationSeries(habits string, faults ...Fault) Series {
+	lease := time.Minute
+	if slices.ContainsFunc(faults, func(f Fault) bool { return f == LostAnswer || f == SlowAcquire || f == LostRelease }) {
+		lease = min(stalltest.Lease(700*time.Millisecond), longestLease)
+	}
+	env := []string{"APP_HABITS=" + habits, "APP_LEASE=" + lease.String(), "NODES=redis"}
+	return Series{Command: Command{Args: os.Args[:1], Env: env, Stop: stalltest.Patience}, Quiet: 1, Faults: faults}
+}
 
 func (a application) does(habit string) bool {
 	for _, h := range a.habits {
@@ -96,15 +113,19 @@ func (a application) test(ctx context.Context) error {
 	if a.does("jobs") {
 		return a.runJobs(ctx, db)
 	}
-	workers := 2
+	workers, stage := 2, newTurns()
 	if a.does("alone") {
 		workers = 1
+		stage[1].leave()
 	}
 	var all sync.WaitGroup
 	counted := make([]int, workers)
 	errs := make([]error, workers)
 	for i := range workers {
-		all.Go(func() { counted[i], errs[i] = a.work(ctx, fmt.Sprintf("worker-%d-%d", i, os.Getpid())) })
+		all.Go(func() {
+			defer stage[i].leave()
+			counted[i], errs[i] = a.work(ctx, fmt.Sprintf("worker-%d-%d", i, os.Getpid()), stage[i])
+		})
 	}
 	all.Wait()
 	if err := errors.Join(errs...); err != nil {
@@ -146,30 +167,8 @@ func (a application) runJobs(ctx context.Context, db *pgx.Conn) error {
 	return nil
 }
 
-// countInFile lets two processes count in a file. No proxy sees these writes.
+// countInFile lets two workers count in a file. No proxy sees these writes.
 func (a application) countInFile(ctx context.Context) error {
-	if file := os.Getenv("COUNTER"); file != "" {
-		locks := redis.NewClient(&redis.Options{Addr: os.Getenv("REDIS_ADDR")})
-		owner := fmt.Sprint("process-", os.Getpid())
-		for locks.Incr(ctx, file); locks.Get(ctx, file).Val() != "2"; { // wait until both have started
-			time.Sleep(time.Millisecond)
-		}
-		for range 5 {
-			for !locks.SetNX(ctx, "lock:file", owner, time.Second).Val() {
-				time.Sleep(10 * time.Millisecond)
-			}
-			b, err := os.ReadFile(file)
-			if err != nil {
-				return err
-			}
-			time.Sleep(40 * time.Millisecond)
-			if err := os.WriteFile(file, append(b, '+'), 0o600); err != nil {
-				return err
-			}
-			locks.Eval(ctx, release, []string{"lock:file"}, owner)
-		}
-		return nil
-	}
 	dir, err := os.MkdirTemp("", "")
 	if err != nil {
 		return err
@@ -179,19 +178,37 @@ func (a application) countInFile(ctx context.Context) error {
 	if err := os.WriteFile(file, nil, 0o600); err != nil {
 		return err
 	}
-	var children []*exec.Cmd
-	for range 2 {
-		c := exec.Command(os.Args[0])
-		c.Env = append(os.Environ(), "COUNTER="+file)
-		if err := c.Start(); err != nil {
-			return err
+	// A holder writes only after its rival has read the file too, has been refused, or has left.
+	meet, left := make(chan struct{}), make(chan struct{})
+	leave := sync.OnceFunc(func() { close(left) })
+	err = concurrent.Each([]string{"worker-ann", "worker-bob"}, func(owner string) error {
+		defer leave()
+		locks := redis.NewClient(&redis.Options{Addr: os.Getenv("REDIS_ADDR"), ReadTimeout: time.Minute})
+		for range 5 {
+			for !locks.SetNX(ctx, "lock:file", owner, time.Minute).Val() {
+				select {
+				case <-meet:
+				case <-time.After(10 * time.Millisecond):
+				}
+			}
+			b, err := os.ReadFile(file)
+			if err != nil {
+				return err
+			}
+			select {
+			case meet <- struct{}{}:
+			case <-meet:
+			case <-left:
+			}
+			if err := os.WriteFile(file, append(b, '+'), 0o600); err != nil {
+				return err
+			}
+			locks.Eval(ctx, release, []string{"lock:file"}, owner)
 		}
-		children = append(children, c)
-	}
-	for _, c := range children {
-		if err := c.Wait(); err != nil {
-			return err
-		}
+		return nil
+	})
+	if err != nil {
+		return err
 	}
 	if b, err := os.ReadFile(file); err != nil || len(b) != 10 {
 		return fmt.Errorf("counted 10 times, but the counter is %d (%v)", len(b), err)
@@ -200,10 +217,10 @@ func (a application) countInFile(ctx context.Context) error {
 }
 
 // redlock does the same work under a lock on several servers.
-func (a application) redlock(ctx context.Context) (counted int, err error) {
+func (a application) redlock(ctx context.Context, turn *turns) (counted int, err error) {
 	var pools []pool.Pool
 	for addr := range strings.SplitSeq(os.Getenv("NODES"), ",") {
-		pools = append(pools, goredis.NewPool(redis.NewClient(&redis.Options{Addr: addr, MaxRetries: -1})))
+		pools = append(pools, goredis.NewPool(redis.NewClient(&redis.Options{Addr: addr, MaxRetries: -1, ReadTimeout: time.Minute})))
 	}
 	db, err := pgx.Connect(ctx, os.Getenv("DATABASE_URL"))
 	if err != nil {
@@ -211,10 +228,9 @@ func (a application) redlock(ctx context.Context) (counted int, err error) {
 	}
 	defer db.Close(ctx)
 	locks := redsync.New(pools...)
-	for range 6 {
-		m := locks.NewMutex("lock:counter:7", redsync.WithExpiry(2*time.Second), redsync.WithTries(200), redsync.WithRetryDelay(20*time.Millisecond))
-		for m.LockContext(ctx) != nil { // LockContext gives up if the replies are slow
-		}
+	for range rounds {
+		m := locks.NewMutex("lock:counter:7", redsync.WithExpiry(a.lease), redsync.WithTimeoutFactor(1))
+		turn.acquire(func() bool { return m.TryLockContext(ctx) == nil })
 		done, err := a.count(ctx, db, func() { _, _ = m.UnlockContext(ctx) })
 		if err != nil {
 			return counted, err
@@ -226,15 +242,15 @@ func (a application) redlock(ctx context.Context) (counted int, err error) {
 	return counted, nil
 }
 
-func (a application) work(ctx context.Context, name string) (counted int, err error) {
+func (a application) work(ctx context.Context, name string, turn *turns) (counted int, err error) {
 	if a.does("redlock") {
-		return a.redlock(ctx)
+		return a.redlock(ctx, turn)
 	}
 	options, err := redis.ParseURL(os.Getenv("REDIS_URL"))
 	if err != nil {
 		return 0, err
 	}
-	options.MaxRetries = -1
+	options.MaxRetries, options.ReadTimeout = -1, time.Minute
 	locks := redis.NewClient(options)
 	db, err := pgx.Connect(ctx, os.Getenv("DATABASE_URL"))
 	if err != nil {
@@ -245,7 +261,7 @@ func (a application) work(ctx context.Context, name string) (counted int, err er
 	if a.does("hash") {
 		key = "lock:counter:8f14e45fceea167a5a36dedd4bea2543"
 	}
-	for round := range 6 {
+	for round := range rounds {
 		if a.does("neighbours") { // keys that are not locks
 			locks.SetNX(ctx, "rate:7", 0, time.Minute)
 			locks.IncrBy(ctx, "rate:7", 1)
@@ -258,22 +274,14 @@ func (a application) work(ctx context.Context, name string) (counted int, err er
 		if a.does("constant") {
 			owner = "locked"
 		}
-		for {
-			var ok bool
-			if !a.does("again") {
-				ok, err = locks.SetNX(ctx, key, owner, 700*time.Millisecond).Result()
+		turn.acquire(func() bool {
+			if a.does("again") { // like redislock, which repeats a command that got no reply
+				got, _ := locks.Eval(ctx, acquireAgain, []string{key}, owner, a.lease.Milliseconds()).Bool()
+				return got
 			}
-			for a.does("again") { // like redislock, which repeats a command that got no reply
-				if ok, err = locks.Eval(ctx, acquireAgain, []string{key}, owner, 700).Bool(); err == nil {
-					break
-				}
-				time.Sleep(10 * time.Millisecond)
-			}
-			if ok || err != nil && a.does("fail-open") {
-				break
-			}
-			time.Sleep(10 * time.Millisecond)
-		}
+			got, err := locks.SetNX(ctx, key, owner, a.lease).Result()
+			return got || err != nil && a.does("fail-open")
+		})
 		lost := false
 		unlock := func() {
 			if a.does("delete") {
@@ -314,10 +322,9 @@ func (a application) work(ctx context.Context, name string) (counted int, err er
 // log increments another counter under a second lock. The increment is atomic, so it does not need
 // the lock.
 func (a application) log(ctx context.Context, locks *redis.Client, db *pgx.Conn, owner string) error {
-	for !locks.SetNX(ctx, "lock:log:8", owner, time.Second).Val() {
+	for !locks.SetNX(ctx, "lock:log:8", owner, a.lease).Val() {
 		time.Sleep(10 * time.Millisecond)
 	}
-	time.Sleep(10 * time.Millisecond)
 	_, err := db.Exec(ctx, "update log set n = n + 1 where id = $1", 8)
 	locks.Eval(ctx, release, []string{"lock:log:8"}, owner)
 	return err
@@ -408,7 +415,7 @@ func TestSeveralLocks(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer lab.Close()
-	s := Series{Command: Command{Args: []string{os.Args[0]}, Env: []string{"APP_HABITS=log"}, Stop: time.Minute}, Quiet: 1, Faults: []Fault{NoLock}}
+	s := applicationSeries("log", NoLock)
 	var out bytes.Buffer
 	r, err := lab.Do(t.Context(), s, &out)
 	if err != nil {
@@ -432,7 +439,7 @@ func TestSlowCommand(t *testing.T) {
 	}
 	defer lab.Close()
 	script := `trap "echo tidy; exit" TERM; echo $REDIS_HOST $PGHOST; while :; do sleep 0.1; done`
-	r, err := lab.Run(t.Context(), Command{Args: []string{"sh", "-c", script}, Stop: 2 * time.Second}, Quiet, nil)
+	r, err := lab.Run(t.Context(), Command{Args: []string{"sh", "-c", script}, Stop: stalltest.Lease(2 * time.Second)}, Quiet, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -466,26 +473,6 @@ func TestPreferTLS(t *testing.T) {
 	if err := conn.Close(t.Context()); err != nil {
 		t.Error(err)
 	}
-}
-
-// maxTries limits the tries of a series that the machine disturbs.
-const maxTries = 5
-
-// provesNothing reports whether a trial has missed its case: the workers did not meet, or the rival came
-// too late to the guard. explained says whether the output has the expected reason.
-func provesNothing(r *Report, want map[Fault]Verdict, explained bool) bool {
-	return slices.ContainsFunc(r.Trials, func(o Outcome) bool {
-		if len(o.Answers) != 1 {
-			return false
-		}
-		switch o.Answers[0].Verdict {
-		case Untested:
-			return want[o.Fault] == Fenced
-		case NoAnswer:
-			return want[o.Fault] != NoAnswer || !explained
-		}
-		return false
-	})
 }
 
 func TestVerdicts(t *testing.T) {
@@ -536,23 +523,9 @@ func TestVerdicts(t *testing.T) {
 					t.Fatal(err)
 				}
 				defer lab.Close()
-				s := Series{Command: Command{Args: []string{os.Args[0]}, Env: []string{"APP_HABITS=" + c.habits, "NODES=redis"}, Stop: time.Minute}, Quiet: 1}
-				for _, f := range Faults {
-					if c.want[f] != "" {
-						s.Faults = append(s.Faults, f)
-					}
-				}
+				faults := slices.DeleteFunc(slices.Clone(Faults), func(f Fault) bool { return c.want[f] == "" })
 				var out bytes.Buffer
-				var r *Report
-				for try := 1; ; try++ {
-					out.Reset()
-					stall := stalltest.During(func() { r, err = lab.Do(t.Context(), s, &out) })
-					proved := err == nil && !provesNothing(r, c.want, strings.Contains(out.String(), c.says))
-					if proved || stall == 0 || try == maxTries {
-						break
-					}
-					t.Logf("try %d is repeated: it proved nothing, and the machine stalled for %v (error: %v)\n%s", try, stall, err, &out)
-				}
+				r, err := lab.Do(t.Context(), applicationSeries(c.habits, faults...), &out)
 				if err != nil {
 					t.Fatal(err)
 				}

@@ -57,15 +57,15 @@ func startNewerRedis(t *testing.T) string {
 
 func TestNewerCommands(t *testing.T) {
 	t.Parallel()
-	const take, work = "SET a me NX PX 9000\n", "SET stock 1\n"
+	const take, work = "SET a me NX PX 60000\n", "SET stock 1\n"
 	lab := labOn(t, startNewerRedis(t), Names{})
 	for commands, want := range map[string]Verdict{
-		take + work + "DELEX a IFEQ me":                              Harmless,
-		take + work + "SET a me IFEQ me PX 9000\nDELIFEQ a me":       Harmless,
-		take + work + "DELEX a":                                      NotFenced,
-		take + work + "CAD a me":                                     NoAnswer,
-		"MSETEX 1 a me NX PX 9000\n" + work + "DELIFEQ a me":         Harmless,
-		"HSETEX a FNX PX 9000 FIELDS 1 by me\n" + work + "HDEL a by": NotFenced,
+		take + work + "DELEX a IFEQ me":                               Harmless,
+		take + work + "SET a me IFEQ me PX 60000\nDELIFEQ a me":       Harmless,
+		take + work + "DELEX a":                                       NotFenced,
+		take + work + "CAD a me":                                      NoAnswer,
+		"MSETEX 1 a me NX PX 60000\n" + work + "DELIFEQ a me":         Harmless,
+		"HSETEX a FNX PX 60000 FIELDS 1 by me\n" + work + "HDEL a by": NotFenced,
 	} {
 		var out bytes.Buffer
 		command := Command{Args: []string{"sh", "-c", `echo "$0" | while read -r words; do redis-cli -u "$REDIS_URL" $words; done`, commands}}

@@ -20,7 +20,8 @@ const (
 
 // pause is the time in which a message of a holder waits for a rival.
 type pause struct {
-	holds    []*Hold   // a rival may take the lock from these holds
+	holds    []*Hold // a rival may take the lock from these holds
+	began    time.Time
 	rivals   bool      // somebody else works under the same lock
 	wrote    time.Time // when a write of a rival was last accepted
 	released bool      // a rival has released the lock after its write
@@ -41,7 +42,7 @@ func (e *experiment) ended(h *Hold) {
 
 func (e *experiment) accepted(w *Write) {
 	for _, key := range w.locks {
-		if p := e.pauses[key]; p != nil && p.rivals {
+		if p := e.pauses[key]; p != nil && p.rivals && w.Accepted.After(p.began) { // the holder may have read an earlier write
 			p.wrote = time.Now()
 		}
 	}
@@ -133,7 +134,7 @@ func (e *experiment) hasTurn(w *Write, kind *Kind) bool {
 
 // newPause prepares a pause of the holder of some locks. mu is held.
 func (e *experiment) newPause(keys []string) *pause {
-	p := &pause{rivals: !e.Fault.overlaps()} // after the other faults, the sender has no lock
+	p := &pause{began: time.Now(), rivals: !e.Fault.overlaps()} // after the other faults, the sender has no lock
 	for _, key := range keys {
 		p.holds = append(p.holds, e.lock(key).open...)
 		owners := 0
@@ -152,7 +153,8 @@ func (e *experiment) newPause(keys []string) *pause {
 func (e *experiment) await(ctx context.Context, p *pause, keys []string, patience time.Duration, done func() bool) {
 	longest := patience
 	for _, h := range p.holds {
-		if h.Lease > 0 && h.To.IsZero() && e.Fault != NoLock { // the lease must not expire without a rival
+		running := h.Lease > 0 && h.To.IsZero() && time.Now().Before(h.Until)
+		if running && e.Fault != NoLock { // the lease must not expire without a rival
 			longest = min(longest, time.Until(h.Until)/2)
 		}
 	}

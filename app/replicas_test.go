@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"lockchaos/internal/redistest"
+	"lockchaos/internal/stalltest"
 )
 
 // A client such as Lettuce reads the addresses of a master and its replicas from INFO and ROLE.
@@ -53,6 +54,6 @@ func TestForeignReplicaKeepsItsAddress(t *testing.T) {
 func startReplica(t *testing.T, master *redistest.Server, args ...string) *redistest.Server {
 	talk(t, master.Addr, "CONFIG SET repl-diskless-sync-delay 0")
 	replica := redistest.Start(t, append(strings.Fields("--replicaof "+strings.Replace(master.Addr, ":", " ", 1)), args...)...)
-	redistest.Until(t, "the replica is online", func() bool { return strings.Contains(master.Info(t.Context(), "replication").Val(), "state=online") })
+	stalltest.Until(t, "the replica is online", func() bool { return strings.Contains(master.Info(t.Context(), "replication").Val(), "state=online") })
 	return replica
 }

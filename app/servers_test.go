@@ -114,7 +114,7 @@ func TestRedlock(t *testing.T) {
 		defer c.Close()
 		pools = append(pools, goredis.NewPool(c))
 	}
-	m := redsync.New(pools...).NewMutex("a")
+	m := redsync.New(pools...).NewMutex("a", redsync.WithExpiry(time.Hour))
 	if err := m.Lock(); err != nil {
 		t.Fatal(err)
 	}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"lockchaos/internal/redistest"
+	"lockchaos/internal/stalltest"
 )
 
 func startSentinel(t *testing.T) (sentinel, master *redistest.Server) {
@@ -24,8 +25,7 @@ func startCluster(t *testing.T) (nodes []*redistest.Server) {
 	}
 	talk(t, nodes[0].Addr, "CLUSTER MEET "+strings.Replace(nodes[1].Addr, ":", " ", 1)+" "+bus)
 	for _, n := range nodes {
-		redistest.Until(t, "the cluster has formed", func() bool {
-			time.Sleep(50 * time.Millisecond)
+		stalltest.Until(t, "the cluster has formed", func() bool {
 			return strings.Contains(n.ClusterInfo(t.Context()).Val(), "cluster_state:ok")
 		})
 	}

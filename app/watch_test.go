@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"lockchaos/internal/redistest"
+	"lockchaos/internal/stalltest"
 )
 
 func openWatcher(t testing.TB, addr string, names Names, window time.Duration) *Watcher {
@@ -87,7 +88,7 @@ func TestWatchForgets(t *testing.T) {
 	t.Parallel()
 	w := openWatcher(t, redistest.Start(t).Addr, Names{}, 100*time.Millisecond)
 	setMarks(t, w, 0, 100)
-	redistest.Until(t, "the expired keys are forgotten", func() bool {
+	stalltest.Until(t, "the expired keys are forgotten", func() bool {
 		c := w.listener.snapshot()
 		return len(c.Holds)+len(c.locks)+len(c.Writes) == 0
 	})

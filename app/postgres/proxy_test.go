@@ -26,6 +26,7 @@ import (
 
 	"lockchaos/cluster"
 	"lockchaos/cluster/local"
+	"lockchaos/internal/stalltest"
 )
 
 // The tests share one server, because it takes a second to start.
@@ -357,15 +358,23 @@ func TestStatements(t *testing.T) {
 			"lost: standard_conforming_strings is off: the proxy cannot tell where a string ends",
 		}},
 		"cancelled": {run: func(ctx context.Context, conn *pgx.Conn) error {
-			ctx, cancel := context.WithTimeout(ctx, 200*time.Millisecond)
+			ctx, cancel := context.WithCancel(ctx)
 			defer cancel()
+			direct := connect(t, server(t))
+			go func() {
+				defer cancel()
+				stalltest.Eventually(func() (sleeps bool) {
+					err := direct.QueryRow(ctx, "SELECT count(*) > 0 FROM pg_stat_activity WHERE wait_event = 'PgSleep'").Scan(&sleeps)
+					return sleeps || err != nil
+				})
+			}()
 			_, err := conn.Exec(ctx, "SELECT pg_sleep(60)")
-			if !errors.Is(err, context.DeadlineExceeded) {
+			if !errors.Is(err, context.Canceled) {
 				return fmt.Errorf("cancelled query: %w", err)
 			}
 			select {
 			case <-conn.PgConn().CleanupDone():
-			case <-time.After(10 * time.Second):
+			case <-time.After(stalltest.Patience):
 				return errors.New("the server did not cancel the query")
 			}
 			return nil
@@ -529,11 +538,11 @@ func TestTLS(t *testing.T) {
 	trusted := x509.NewCertPool()
 	trusted.AddCert(parsed)
 	p, r := open(t, Config{Server: server(t), TLS: &tls.Config{RootCAs: trusted}})
-	conn, err := pgx.Connect(t.Context(), cluster.PostgresURL(p.Addr(), password))
-	for until := time.Now().Add(10 * time.Second); err != nil && time.Now().Before(until); { // the server needs a moment to read its new settings
-		time.Sleep(10 * time.Millisecond)
+	var conn *pgx.Conn
+	stalltest.Eventually(func() bool { // the server needs a moment to read its new settings
 		conn, err = pgx.Connect(t.Context(), cluster.PostgresURL(p.Addr(), password))
-	}
+		return err == nil
+	})
 	if err != nil {
 		t.Fatal(err)
 	}

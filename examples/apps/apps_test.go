@@ -1,14 +1,17 @@
 package apps
 
 import (
+	"fmt"
 	"net"
 	"os"
 	"os/exec"
 	"testing"
+	"time"
 
 	"lockchaos/cluster"
 	"lockchaos/cluster/local"
 	"lockchaos/internal/redistest"
+	"lockchaos/internal/stalltest"
 )
 
 // scripts/deps.sh installs packages for Debian's Python. Another python3 may be first in PATH.
@@ -30,7 +33,7 @@ func TestApps(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	env := append(os.Environ(), "PYTHONDONTWRITEBYTECODE=1",
+	env := append(os.Environ(), "PYTHONDONTWRITEBYTECODE=1", fmt.Sprint("LOCK_SECONDS=", stalltest.Lease(2*time.Second).Seconds()),
 		"REDIS_URL=redis://"+net.JoinHostPort(redisHost, redisPort), "REDIS_HOST="+redisHost, "REDIS_PORT="+redisPort,
 		"DATABASE_URL="+cluster.PostgresURL(addr, password),
 		"PGHOST="+pgHost, "PGPORT="+pgPort, "PGUSER="+cluster.PostgresUser, "PGPASSWORD="+password, "PGDATABASE=template1")

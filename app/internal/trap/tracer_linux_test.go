@@ -15,7 +15,7 @@ import (
 	"testing"
 
 	"lockchaos/cluster/local/process"
-	"lockchaos/internal/redistest"
+	"lockchaos/internal/stalltest"
 )
 
 // python returns a trapped command in a new directory.
@@ -137,7 +137,7 @@ for line in sys.stdin: print(os.listdir())`, func(Call) {
 	}
 	io.WriteString(in, "\n") // an answer during the pause would lack the directory
 	close(release)
-	redistest.Until(t, "the delayed call is done", func() bool {
+	stalltest.Until(t, "the delayed call is done", func() bool {
 		_, err := os.Stat(filepath.Join(cmd.Dir, "late"))
 		return err == nil
 	})

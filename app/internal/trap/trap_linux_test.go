@@ -14,7 +14,7 @@ import (
 	"sync"
 	"testing"
 
-	"lockchaos/internal/redistest"
+	"lockchaos/internal/stalltest"
 )
 
 func TestCalls(t *testing.T) {
@@ -75,7 +75,7 @@ func TestDaemonIsKilled(t *testing.T) {
 	w.Close()
 	pid, _ := bufio.NewReader(r).ReadString('\n')
 	remove()
-	redistest.Until(t, "the daemon has ended", func() bool {
+	stalltest.Until(t, "the daemon has ended", func() bool {
 		_, err := os.Readlink("/proc/" + strings.TrimSpace(pid) + "/exe")
 		return err != nil
 	})

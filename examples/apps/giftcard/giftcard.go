@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"strconv"
 	"time"
 
 	"github.com/go-redsync/redsync/v4"
@@ -86,8 +87,10 @@ func (s *Shop) SpendFenced(ctx context.Context, card string, cents int) error {
 
 // locked runs a transaction while it holds the lock of the card.
 func (s *Shop) locked(ctx context.Context, card string, pay func(pgx.Tx) error) error {
-	lock := s.locks.NewMutex("lock:card:"+card, redsync.WithExpiry(time.Second), redsync.WithRetryDelay(50*time.Millisecond))
-	wait, cancel := context.WithTimeout(ctx, 2*time.Second)
+	seconds, _ := strconv.Atoi(os.Getenv("LOCK_SECONDS")) // 0 if it is not set
+	ttl := time.Duration(max(1, seconds)) * time.Second
+	lock := s.locks.NewMutex("lock:card:"+card, redsync.WithExpiry(ttl), redsync.WithRetryDelay(50*time.Millisecond))
+	wait, cancel := context.WithTimeout(ctx, 2*ttl)
 	defer cancel()
 	if err := lock.LockContext(wait); err != nil {
 		return fmt.Errorf("cannot lock card %s: %w", card, err)

@@ -1,7 +1,10 @@
 """Books seats. The locks are in Redis, and the bookings in PostgreSQL."""
+import os
 from contextlib import contextmanager, suppress
 
 from redis.exceptions import LockError, RedisError
+
+TTL: int = int(os.environ.get("LOCK_SECONDS", "1"))
 
 
 def book(db, redis, seat, customer):
@@ -26,9 +29,9 @@ def book_fenced(db, redis, seat, customer):
 
 @contextmanager
 def locked(redis, name):
-    lock = redis.lock(name, timeout=1, sleep=0.03, blocking_timeout=2)
+    lock = redis.lock(name, timeout=TTL, sleep=0.03, blocking_timeout=2 * TTL)
     if not lock.acquire():
-        raise LockError(f"{name} is still locked after 2 seconds")
+        raise LockError(f"{name} is still locked after {2 * TTL} seconds")
     try:
         yield
     finally:

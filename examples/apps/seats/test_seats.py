@@ -29,7 +29,7 @@ def check(test, book):
     sql.execute("insert into seat select generate_series(%s, %s)", [numbers[0], numbers[-1]])
 
     dbs = [connect(schema) for _ in CUSTOMERS]
-    redises = [Redis(os.environ["REDIS_HOST"], int(os.environ["REDIS_PORT"]), socket_timeout=0.5) for _ in CUSTOMERS]
+    redises = [Redis(os.environ["REDIS_HOST"], int(os.environ["REDIS_PORT"]), socket_timeout=seats.TTL / 2) for _ in CUSTOMERS]
 
     def try_to_book(db, redis, seat, customer):
         try:

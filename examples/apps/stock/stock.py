@@ -1,7 +1,10 @@
 """Sells from a stock. Both the stock and its locks are in Redis."""
+import os
 from contextlib import contextmanager, suppress
 
 from redis.exceptions import LockError, RedisError
+
+TTL: int = int(os.environ.get("LOCK_SECONDS", "1"))
 
 
 def sell(redis, item):
@@ -34,9 +37,9 @@ def sell_fenced(redis, item):
 
 @contextmanager
 def locked(redis, name):
-    lock = redis.lock(name, timeout=1, sleep=0.03, blocking_timeout=2)
+    lock = redis.lock(name, timeout=TTL, sleep=0.03, blocking_timeout=2 * TTL)
     if not lock.acquire():
-        raise LockError(f"{name} is still locked after 2 seconds")
+        raise LockError(f"{name} is still locked after {2 * TTL} seconds")
     try:
         yield
     finally:

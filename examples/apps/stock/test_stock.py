@@ -17,7 +17,7 @@ START = 100
 
 def check(test, sell):
     item = f"test{random.randrange(10**9)}"
-    tills = [Redis.from_url(os.environ["REDIS_URL"], socket_timeout=0.5) for _ in range(2)]
+    tills = [Redis.from_url(os.environ["REDIS_URL"], socket_timeout=stock.TTL / 2) for _ in range(2)]
     office = Redis.from_url(os.environ["REDIS_URL"], retry=Retry(ConstantBackoff(0.2), 20), retry_on_error=[ConnectionError])
     office.set(f"stock:{item}", START)
     test.addCleanup(office.delete, f"stock:{item}")
