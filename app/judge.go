@@ -155,13 +155,14 @@ func (a *Answer) judgeOverlap(s sighting) (Verdict, string) {
 		return NoAnswer, "No test failed, but no write under this lock was seen. Show its service to chaos with --through."
 	case stale+a.Blocked == 0:
 		return NoAnswer, "No rival changed the data while a write waited. " + useTwice
-	case a.overwrote || a.Accepted > 0 && a.Refused == 0:
+	case a.Accepted > 0:
+		if !a.overwrote && a.Refused > 0 {
+			a.say("The accepted writes only add to the data. That is harmless for a fencing token, but not for a counter or a new row: --twice compares them.")
+		}
 		return Untested, "No test failed. Either this lock is not needed for correctness, or no test checks it."
 	case s.Untried != "":
 		a.say("This write never came late: %s.", shorten(s.Untried))
 		return NoAnswer, "No test failed, but that write may still need the lock. " + useTwice
-	case a.Accepted > 0:
-		a.say("The accepted writes only add to the data, as taking a fencing token does.")
 	}
 	return Fenced, refusedLate
 }
@@ -215,8 +216,10 @@ func (a *Answer) useNoLockResult(without Answer) {
 		a.Verdict, a.Advice = without.Verdict, "Without this lock, the tests pass. So this failure does not come from two owners at once."
 		if stale+a.Alone == 0 {
 			a.Verdict = Harmless
+		} else if a.Accepted > 0 {
+			a.Verdict = Untested
 		}
-	case a.Verdict == Untested && without.Verdict == Fenced && !a.Fault.overlaps():
+	case a.Verdict == Untested && without.Verdict == Fenced && !a.Fault.overlaps() && a.Accepted == 0:
 		a.Verdict, a.Advice = Fenced, "As the run without this lock shows, the observed data stays right."
 	}
 }

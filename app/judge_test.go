@@ -3,6 +3,8 @@ package app
 import (
 	"testing"
 	"time"
+
+	"lockchaos/app/internal/verdict"
 )
 
 // A test fails with a conflict after a late write. That is damage only if the write took effect.
@@ -29,6 +31,31 @@ func TestConflictAfterLateWrite(t *testing.T) {
 		kind.Pattern, kind.Holds = "lock", r.Holds
 		if got := judge(r.see(kind)); got.Verdict != c.want {
 			t.Errorf("%s: %s (%s), want %s", w.Text, got.Verdict, got.Advice, c.want)
+		}
+	}
+}
+
+// One late write is refused, and the other is accepted. No test fails, but nothing shows that the accepted
+// write is harmless.
+func TestAcceptedLateWriteIsNotFenced(t *testing.T) {
+	for _, accepted := range []Write{
+		{Text: "INCR sales", key: "sales"},
+		{Text: "RPUSH mails", key: "mails"},
+		{Text: "INSERT INTO charges VALUES (?)"},
+		{Text: "UPDATE t SET n = n + ? WHERE id = ?"},
+	} {
+		for _, fault := range []Fault{NoLock, Expire, SlowAcquire} {
+			for _, failed := range []bool{false, true} {
+				s := sighting{Fault: fault, Failed: failed, Hits: 1, Together: 1, Guards: 2, Expires: true, Late: []lateWrite{
+					{Text: "UPDATE t SET n = ? WHERE n = ?", Fate: verdict.Refused},
+					{Text: accepted.Text, Fate: verdict.Accepted, OnlyAdds: accepted.onlyAdds()},
+				}}
+				a := judge(s)
+				alone := a.Verdict
+				if a.useNoLockResult(Answer{Verdict: Fenced}); alone == Fenced || a.Verdict == Fenced {
+					t.Errorf("%s, %s, failed: %t: %s, and %s after a fenced run without the lock", accepted.Text, fault, failed, alone, a.Verdict)
+				}
+			}
 		}
 	}
 }

@@ -505,7 +505,7 @@ func TestVerdicts(t *testing.T) {
 			{"jobs", map[Fault]Verdict{RedisDown: Harmless}, ""},
 			{"hash", map[Fault]Verdict{Expire: NotFenced}, ""},
 			{"hash fence", map[Fault]Verdict{NoLock: Fenced}, ""},
-			{"token", map[Fault]Verdict{Expire: Fenced}, "fencing token"},
+			{"token", map[Fault]Verdict{Expire: Untested}, "fencing token"},
 			{"early", map[Fault]Verdict{Expire: NotFenced}, "committed after the lock was released"},
 			{"file", map[Fault]Verdict{Expire: NotFenced}, "such as calls and files"},
 			{"redlock", map[Fault]Verdict{NoLock: Needed, Expire: NotFenced, LostAnswer: Harmless, Steal: Harmless, SlowAcquire: Harmless, LostRelease: Harmless, RedisDown: Harmless}, ""},

@@ -68,7 +68,8 @@ func (r *Result) see(kind *Kind) sighting {
 // increment matches an UPDATE that sets one column to a column plus or minus a value.
 var increment = regexp.MustCompile(`(?i)^UPDATE [^=]+ SET ([\w."]+) ?= ?\(?([a-z"][\w."]*) ?[+-] ?[^\s,]+ WHERE `)
 
-// onlyAdds reports whether the kind of a write cannot undo the write of a rival.
+// onlyAdds reports whether the kind of a write cannot undo the write of a rival. Such a write may still
+// be damage, so this only words a hint.
 func (w *Write) onlyAdds() bool {
 	if w.key != "" {
 		verb, _, _ := strings.Cut(w.Text, " ")
