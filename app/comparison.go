@@ -33,7 +33,8 @@ type Comparison struct {
 	Observed []string   `json:"observed"`
 	Varying  []string   `json:"varying,omitempty"` // values that differ between serial runs
 	Notes    []string   `json:"notes,omitempty"`
-	Open     []string   `json:"open,omitempty"` // reasons why the absence of damage proves nothing
+	Trusted  []string   `json:"trusted,omitempty"` // repeated requests that the vendor is trusted to carry out once
+	Open     []string   `json:"open,omitempty"`    // reasons why the absence of damage proves nothing
 
 	rounds *verdict.Case
 }
@@ -65,7 +66,7 @@ func stopOf(judged verdict.Stop) Stop {
 // compare judges all rounds.
 func compare(c *verdict.Case) *Comparison {
 	r := verdict.Judge(c, Names{Ignore: c.Ignore}.ignored)
-	report := &Comparison{Verdict: NoDamage, Varying: r.Varying, Notes: r.Notes, Open: r.Open, rounds: c}
+	report := &Comparison{Verdict: NoDamage, Varying: r.Varying, Notes: r.Notes, Trusted: r.Trusted, Open: r.Open, rounds: c}
 	for _, s := range r.Stops {
 		report.Stops = append(report.Stops, stopOf(s))
 	}
@@ -118,11 +119,14 @@ func (c *Comparison) Conclusion() string {
 		return "No answer: nothing was proved. " + c.Open[0]
 	}
 	reached := slices.DeleteFunc(slices.Clone(c.Stops), func(s Stop) bool { return s.Result == verdict.NotReached })
-	lease := ""
-	if len(c.Locks) == 0 {
-		lease = " No lease was ended, because no lock in Redis was found."
+	limits := ""
+	if len(c.Trusted) > 0 {
+		limits = " chaos trusted the vendor to ignore a repeated " + shorten(strings.Join(c.Trusted, ", ")) + "."
 	}
-	return fmt.Sprintf("No damage at %s.%s Compared: %s. Other services and files were not observed: they need --through or --check.", count(len(reached), "stop", "stops"), lease, strings.Join(c.Observed, ", "))
+	if len(c.Locks) == 0 {
+		limits += " No lease was ended, because no lock in Redis was found."
+	}
+	return fmt.Sprintf("No damage at %s.%s Compared: %s. Other services and files were not observed: they need --through or --check.", count(len(reached), "stop", "stops"), limits, strings.Join(c.Observed, ", "))
 }
 
 //go:embed comparison.tmpl

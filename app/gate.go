@@ -8,7 +8,9 @@ import (
 	"sync/atomic"
 	"time"
 
+	"lockchaos/app/internal/sockets"
 	"lockchaos/app/internal/verdict"
+	"lockchaos/cluster/local/process"
 )
 
 // gate is the user of an observer that records the steps of two copies, and stops the first at one of
@@ -21,6 +23,7 @@ type gate struct {
 	target  *verdict.Step  // nil if nothing is to be stopped any more
 	meeting bool           // the next grant opens the gate
 	phase   atomic.Int64   // a verdict.Phase
+	second  atomic.Int64   // the process that leads the second copy; 0 if the copies share a server
 	reached chan struct{}
 	opened  chan struct{}
 	open    func()
@@ -34,7 +37,7 @@ func newGate(o *observer) *gate {
 		close(g.opened)
 	})
 	o.user = g
-	o.lookups.Store(0) // the phase tells the copies apart
+	o.lookups.Store(0) // see copyOf
 	return g
 }
 
@@ -96,7 +99,28 @@ func (g *gate) beforeStep(ctx context.Context, s verdict.Step) { g.reach(ctx, s)
 func (g *gate) beforeWrite(ctx context.Context, w *Write) (record, delayed bool) {
 	delayed = g.reach(ctx, w.step())
 	w.phase = verdict.Phase(g.phase.Load())
+	if delayed {
+		w.copy = verdict.FirstCopy
+	} else if w.phase == verdict.Resumed {
+		w.copy = g.copyOf(w.from)
+	}
 	return !g.names.ignoreAll(w.tables), delayed
+}
+
+// copyOf looks up the copy that has a connection. After the stop, both copies may be running.
+func (g *gate) copyOf(s *sender) verdict.Sender {
+	owns := func(leader int64) bool {
+		group, _ := process.GroupOf(int(leader)) // the copy may have ended
+		return sockets.Owner(group, s.addr) != 0
+	}
+	switch {
+	case g.second.Load() == 0, verdict.Sender(s.copy.Load()) != verdict.UnknownCopy:
+	case owns(g.command.Load()):
+		s.copy.Store(int64(verdict.FirstCopy))
+	case owns(g.second.Load()):
+		s.copy.Store(int64(verdict.SecondCopy))
+	}
+	return verdict.Sender(s.copy.Load())
 }
 
 func (w *Write) step() verdict.Step {

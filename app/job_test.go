@@ -36,6 +36,7 @@ func runJob(ctx context.Context, words, args []string) error {
 	default:
 		j.locks = redis.NewClient(&redis.Options{Addr: addr, ReadTimeout: time.Minute})
 	}
+	j.locks.AddHook(jobNames)
 	if len(args) == 0 {
 		return j.run(ctx)
 	}
@@ -61,6 +62,12 @@ func (j job) run(ctx context.Context) error {
 	}
 	if j.way == "timed" {
 		lease = 4 * time.Second
+	}
+	if strings.Contains(options, "endless") {
+		lease = 0
+	}
+	if strings.Contains(options, "bare") { // no lock in Redis
+		return j.postgres(ctx)
 	}
 	if got, err := j.locks.SetNX(ctx, "lock:user:7", owner, lease).Result(); !got {
 		return err
@@ -96,15 +103,17 @@ const schema = `CREATE TABLE savings (id int PRIMARY KEY, balance int, fence int
 	CREATE TABLE accounts (id int PRIMARY KEY, balance int, version int DEFAULT 0, updated_at timestamptz); INSERT INTO accounts VALUES (1, 1000), (2, 1000);
 	CREATE TABLE audit (id uuid PRIMARY KEY DEFAULT gen_random_uuid(), took float DEFAULT random(), at timestamp DEFAULT now());
 	CREATE VIEW overview AS SELECT balance FROM savings; CREATE TABLE schema_migrations (version int);
+	CREATE TABLE leases (id int PRIMARY KEY, until timestamptz);
 	CREATE FUNCTION bank.store(int) RETURNS void LANGUAGE sql AS 'UPDATE savings SET balance = $1';
 	CREATE FUNCTION bank.swap(int, int) RETURNS bool LANGUAGE plpgsql AS 'BEGIN UPDATE savings SET balance = $2 WHERE balance = $1; RETURN found; END'`
 
 func (j job) postgres(ctx context.Context) error {
-	db, err := pgx.Connect(ctx, os.Getenv("DATABASE_URL"))
+	conn, err := pgx.Connect(ctx, os.Getenv("DATABASE_URL"))
 	if err != nil {
 		return err
 	}
-	defer db.Close(ctx)
+	defer conn.Close(ctx)
+	db := renamedDB{conn}
 	change := func(format string, args ...any) error {
 		done, err := db.Exec(ctx, fmt.Sprintf(format, args...))
 		if err == nil && done.Update() && done.RowsAffected() == 0 {
@@ -133,6 +142,22 @@ func (j job) postgres(ctx context.Context) error {
 				return err
 			}
 		}
+	case "leased", "leased-unsafe", "leased-at-least": // a lock in a row, as ShedLock takes it
+		const take = "INSERT INTO leases VALUES (1, now() + '1 hour') ON CONFLICT (id) DO UPDATE SET until = excluded.until WHERE leases.until <= now() RETURNING 'got'"
+		change("BEGIN")
+		got := text(take) != ""
+		change("COMMIT")
+		if !got && change("UPDATE leases SET until = now() + '1 hour' WHERE until <= now()") != nil {
+			return nil
+		}
+		balance, until := "balance", "now()"
+		switch j.way {
+		case "leased-unsafe":
+			balance = text("SELECT balance::text FROM savings")
+		case "leased-at-least":
+			until = "now() + '10 minutes'"
+		}
+		return errors.Join(change("UPDATE savings SET balance = %s + 5", balance), change("UPDATE leases SET until = %s", until))
 	case "transfer": // the second half may be refused
 		old := text("SELECT balance::text FROM accounts WHERE id = 2")
 		return errors.Join(change("UPDATE accounts SET balance = balance - 5 WHERE id = 1"), change("UPDATE accounts SET balance = balance + 5 WHERE id = 2 AND balance = %s", old))
@@ -286,7 +311,7 @@ func (j job) vendor(ctx context.Context) error {
 	if j.locks.Get(ctx, "order:7").Val() == "paid" {
 		return nil
 	}
-	r, err := http.NewRequest("POST", os.Getenv("VENDOR")+"/v1/charges", strings.NewReader(fmt.Sprintf(`{"cents": 5, "at": %d}`, time.Now().UnixNano())))
+	r, err := http.NewRequest("POST", os.Getenv("VENDOR")+"/v1/charges", strings.NewReader(fmt.Sprintf(jobNames.apply(`{"cents": 5, "at": %d}`), time.Now().UnixNano())))
 	if err != nil {
 		return err
 	}

@@ -5,12 +5,10 @@ import (
 	"compress/gzip"
 	"encoding/json"
 	"flag"
-	"fmt"
 	"io"
 	"math/rand/v2"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -46,7 +44,12 @@ func keepRounds(t *testing.T, name string, rounds any) {
 
 func recorded(t *testing.T, name string) []byte {
 	t.Helper()
-	f, err := os.Open(roundsPath(name))
+	return unpacked(t, roundsPath(name))
+}
+
+func unpacked(t *testing.T, path string) []byte {
+	t.Helper()
+	f, err := os.Open(path)
 	if err != nil {
 		t.Fatalf("%v: run make app-test RECORD=-record", err)
 	}
@@ -127,27 +130,6 @@ func TestRecordedApplications(t *testing.T) {
 		}
 		if code != c.code || !strings.Contains(text, c.says) {
 			t.Errorf("%s: exit code %d, want %d and %q: %s", c.name, code, c.code, c.says, text)
-		}
-	}
-}
-
-// No name of a key, table or column changes a verdict.
-func TestRenaming(t *testing.T) {
-	own := regexp.MustCompile(`\b(savings|balance|entries|fence|stock|note|name|at|ends|code|plans|accounts|version|updated_at|audit|took|runs|sales|conversions|lifetime_value|cache|cents)\b`)
-	for seed := range uint64(5) {
-		r := rand.New(rand.NewPCG(seed, 0))
-		tempting := strings.Fields("time token version fence epoch duration took seq lock id at by ms log cache")
-		names := map[string]string{}
-		for _, c := range twiceCases {
-			renamed := own.ReplaceAllStringFunc(string(recorded(t, c.job)), func(name string) string {
-				if names[name] == "" {
-					names[name] = fmt.Sprintf("%c_%s", 'a'+len(names), tempting[r.IntN(len(tempting))])
-				}
-				return names[name]
-			})
-			if got := compare(decode[*verdict.Case](t, []byte(renamed))); got.Verdict != c.want {
-				t.Errorf("seed %d, %s: want %s with %v:\n%s", seed, c.job, c.want, names, printed(got))
-			}
 		}
 	}
 }

@@ -66,7 +66,6 @@ func (c *contest) play(ctx context.Context, start *snapshot, known *Knowledge, t
 	if r.Round.Start, err = r.lab.readState(ctx, r.isLock); err != nil {
 		return r, err
 	}
-	r.Round.Start.Since(r.Round.Start)
 	if err := schedule(r, ctx); err != nil {
 		return r, err
 	}
@@ -104,9 +103,8 @@ func (r *round) outcome(ctx context.Context, check string) (state.End, error) {
 	if err != nil {
 		return state.End{}, err
 	}
-	s.Since(r.Round.Start)
 	r.mu.Lock()
-	r.Repeats = s.AddRequests(r.requests)
+	requests := state.Requests(r.requests)
 	maps.DeleteFunc(s, func(name string, t *state.Table) bool { return t.TTL > 0 && r.parts[keyPattern(name)] })
 	r.mu.Unlock()
 	if check != "" {
@@ -116,7 +114,7 @@ func (r *round) outcome(ctx context.Context, check string) (state.End, error) {
 		}
 		s[verdict.CheckTable] = state.Lines(r.check.stdout)
 	}
-	return state.End{State: s, Began: r.began, Ended: time.Now(), Skipped: r.skipped}, nil
+	return state.End{State: s, Began: r.began, Ended: time.Now(), Skipped: r.skipped, Requests: requests}, nil
 }
 
 // worker returns the process that does the work of the first copy.
@@ -282,6 +280,12 @@ func (r *round) overlap(ctx context.Context, at verdict.Step) error {
 		second, err := r.lab.start(r.commands[1])
 		if err != nil {
 			return nil, err
+		}
+		switch len(r.servers) {
+		case 0:
+			r.gate.second.Store(int64(second.Pid))
+		case 2:
+			r.gate.second.Store(int64(r.servers[1].Pid))
 		}
 		r.Second = r.follow(ctx, second, at)
 		soon, cancel := context.WithTimeout(ctx, 2*time.Second)

@@ -34,7 +34,7 @@ func (r *round) value() *verdict.Round {
 }
 
 func (w *Write) value() verdict.Write {
-	v := verdict.Write{Class: w.step().Class, Tables: w.tables, Phase: w.phase, Fate: verdict.Accepted}
+	v := verdict.Write{Class: w.step().Class, Tables: w.tables, Phase: w.phase, Sender: w.copy, Fate: verdict.Accepted}
 	carried := w.words
 	if carried == nil {
 		carried = w.Values

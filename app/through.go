@@ -129,7 +129,7 @@ func (o *observer) relayed(name string, from *sender) relay.Hook {
 			o.mu.Lock()
 			defer o.mu.Unlock()
 			replied()
-			w.Unknown = false
+			w.Unknown = request != nil && request.Unclear()
 			if request == nil || request.Accepted() {
 				o.accept(w.Sent, w)
 			}

@@ -147,6 +147,9 @@ func (c *contest) survey(ctx context.Context, start *snapshot) error {
 			verdict.AddOnce(&record.Gaps, unknownCommand(kind.unknown))
 		}
 	}
+	for _, a := range c.known.advisory {
+		record.Advisory = append(record.Advisory, a.Function)
+	}
 	if c.messages == 0 {
 		verdict.AddOnce(&record.Gaps, "The command sent nothing through chaos. Give it the addresses with --env, --listen or --through.")
 	}
@@ -192,7 +195,7 @@ func (c *contest) plan() []verdict.Step {
 		return s.Phase != verdict.First || s.Is(verdict.File, verdict.FileLock) && c.Check == ""
 	})
 	unseen := c.Check != "" && (len(record.Opaque)+len(record.Files) == 0 || len(record.Addresses) > 0)
-	stops := verdict.Plan(steps, unseen)
+	stops := record.Plan(steps, unseen)
 	for _, s := range steps { // neither a proxy nor the trap sees the effects in a container
 		if !unseen || s.Kind != verdict.Grant || s.Number > 1 {
 			continue
@@ -217,7 +220,7 @@ func (c *contest) playStops(ctx context.Context, out io.Writer) error {
 		tasks = append(tasks, c.overlap(ctx, c.concealed, at))
 	}
 	if len(stops) > 0 {
-		fmt.Fprintln(out, "overlapped: the first copy stops, its lease ends, and the second copy runs")
+		fmt.Fprintln(out, c.heading())
 	}
 	var played []*round
 	for i := range tasks {
@@ -242,6 +245,16 @@ func (c *contest) playStops(ctx context.Context, out io.Writer) error {
 		}
 	}
 	return nil
+}
+
+// heading says what happens at each stop.
+func (c *contest) heading() string {
+	for _, kind := range c.known.Locks {
+		if kind.expires() {
+			return "overlapped: the first copy stops, its lease ends, and the second copy runs"
+		}
+	}
+	return "overlapped: the first copy stops, and the second copy runs. There is no lease in Redis to end"
 }
 
 func (c *contest) overlap(ctx context.Context, known *Knowledge, at verdict.Step) task {

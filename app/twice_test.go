@@ -13,9 +13,10 @@ import (
 	"strconv"
 	"strings"
 	"testing"
-	"time"
 
+	"lockchaos/app/internal/verdict"
 	"lockchaos/cluster/local/process"
+	"lockchaos/internal/stalltest"
 )
 
 // twiceCases are jobs with their true verdicts. Each also has its recorded rounds: see recorded_test.go.
@@ -29,7 +30,7 @@ var twiceCases = []struct {
 	{"postgres unsafe endpoint long", Damage, "overlapped: 1005"},
 	{"postgres safe endpoint long", NoDamage, ""},
 	{"postgres token", NoDamage, "one copy was refused"},
-	{"postgres silent long", Damage, "ended as if it had succeeded"},
+	{"postgres silent long", Damage, "its write to savings was refused after the stop, but it ended as if it had succeeded"},
 	{"postgres half-fenced long", Damage, "overlapped: 1005"},
 	{"postgres rolled-back long", NoDamage, "the second copy had to wait"},
 	{"postgres row-lock long", NoDamage, "the second copy had to wait"},
@@ -42,7 +43,8 @@ var twiceCases = []struct {
 	{"vendor unsafe", Damage, "before POST /v1/charges POST /v1/charges one after the other: 1 overlapped: 2, without an idempotency key"},
 	{"vendor safe long", NoDamage, "POST /v1/charges at"},
 	{"vendor unsafe endpoint long", Damage, "overlapped: 2"},
-	{"vendor safe endpoint", NoDamage, ""},
+	{"vendor safe endpoint", NoDamage, "trusted the vendor to ignore a repeated POST /v1/charges with the same Idempotency-Key"},
+	{"vendor unsafe failing long", NoAnswer, "POST /v1/charges got a server error"},
 	{"vendor unsafe direct long", NoAnswer, "Add --through NAME=127.0.0.1:"},
 	{"redis unsafe servers long", Damage, "Redis stock one after the other: 2 overlapped: 1"},
 	{"redis unsafe sentinel", Damage, "overlapped: 1"},
@@ -111,10 +113,20 @@ var twiceCases = []struct {
 	{"redis pass-safely long", NoDamage, ""},
 	{"redis rotated long", Damage, "Redis turns order one after the other: 3 1 2 overlapped: 2 3 1"},
 	{"file log long", NoAnswer, "For a log, add --ignore"},
+	{"postgres leased bare", NoAnswer, "A lock that chaos cannot end"},
+	{"postgres leased bare endpoint long", NoAnswer, "A lock that chaos cannot end"},
+	{"postgres leased-unsafe bare long", NoAnswer, "A lock that chaos cannot end"},
+	{"postgres leased-unsafe long", NoAnswer, "A lock that chaos cannot end"},
+	{"postgres leased-at-least bare long", NoAnswer, "A lock that chaos cannot end"},
+	{"postgres leased-at-least long", NoAnswer, "A lock that chaos cannot end"},
+	{"postgres safe bare long", NoDamage, "No lease was ended"},
+	{"postgres silent bare long", Damage, "ended as if it had succeeded"},
+	{"redis unsafe endless long", NoAnswer, "A lock that chaos cannot end"},
 }
 
 func TestTwice(t *testing.T) {
 	t.Parallel()
+	t.Run("renamed", renameAll)
 	for _, c := range twiceCases {
 		t.Run(c.job, func(t *testing.T) {
 			if strings.HasSuffix(c.job, " long") && *acceptance == "" {
@@ -134,6 +146,12 @@ func TestTwice(t *testing.T) {
 				if tail := got.rounds.Serial[0].Copies[1].Tail; got.rounds.Attempts[0].Rounds[0].Copies[1].Tail == tail {
 					t.Errorf("the first stop used the servers of the first round: %s", tail)
 				}
+			}
+			if noLease := strings.Contains(c.job, "bare") || strings.Contains(c.job, "endless"); strings.Contains(out.String(), "its lease ends") == noLease {
+				t.Errorf("the heading is wrong about the lease:\n%s", &out)
+			}
+			if c.job == "postgres leased bare" && runtime.GOOS == "linux" && !secondWritesAfterStop(got.rounds) {
+				t.Error("no write after a stop belongs to the second copy")
 			}
 			if len(got.Advisory)+len(got.Locks) > 1 && !strings.Contains(c.job, "outer") {
 				t.Errorf("more than one lock:\n%s", &out)
@@ -155,6 +173,12 @@ func TestTwice(t *testing.T) {
 	}
 }
 
+func secondWritesAfterStop(c *verdict.Case) bool {
+	return slices.ContainsFunc(c.Attempts, func(a *verdict.Attempt) bool {
+		return slices.ContainsFunc(a.Rounds[0].Writes, func(w verdict.Write) bool { return w.Phase == verdict.Resumed && w.Sender == verdict.SecondCopy })
+	})
+}
+
 func prepareJob(t *testing.T, text string) (s Servers, twice Twice) {
 	has := func(word string) bool { return slices.Contains(strings.Fields(text), word) }
 	twice.Command = Command{Args: os.Args[:1], Env: []string{"JOB=" + text}}
@@ -170,7 +194,11 @@ func prepareJob(t *testing.T, text string) (s Servers, twice Twice) {
 		twice.Reset = mariadbClient + "'CREATE OR REPLACE DATABASE bank; CREATE TABLE bank.savings AS SELECT 1000 AS balance'"
 		check = mariadbClient + "'SELECT balance FROM bank.savings'"
 	case has("vendor"):
-		vendor := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
+		vendor := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+			if has("failing") {
+				w.WriteHeader(http.StatusGatewayTimeout)
+			}
+		}))
 		t.Cleanup(vendor.Close)
 		if s.Through = []string{"VENDOR=" + vendor.URL}; has("direct") {
 			twice.Env, s.Through = append(twice.Env, s.Through...), nil
@@ -244,10 +272,9 @@ func startMariaDB(t *testing.T) string {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { p.End() })
-	for !accepts(t.Context(), "127.0.0.1:"+port) {
-		if time.Sleep(50 * time.Millisecond); p.Exit() != "" {
-			t.Fatal("MariaDB: ", p.Exit())
-		}
+	stalltest.Until(t, "MariaDB listens", func() bool { return p.Exit() != "" || accepts(t.Context(), "127.0.0.1:"+port) })
+	if p.Exit() != "" {
+		t.Fatal("MariaDB: ", p.Exit())
 	}
 	return "127.0.0.1:" + port
 }

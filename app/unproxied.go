@@ -40,7 +40,7 @@ func (r *round) trapped(c trap.Call) {
 	works := r.gate.held() || len(r.contest.known.Locks) == 0 && r.gate.counts != nil // its lock may be elsewhere
 	counts := works && !ignored
 	if c.Kind == trap.Write {
-		s = verdict.Step{Kind: verdict.File, Text: "a write to " + withoutRandomWords(name), Class: "write " + keyPattern(filepath.Dir(name))}
+		s = verdict.Step{Kind: verdict.File, Text: "a write to " + withoutRandomWords(name), Class: "write " + keyPattern(filepath.Dir(name)), Path: name}
 	}
 	if !ignored {
 		r.unproxied.note(name, counts && c.Kind == trap.Write)

@@ -40,17 +40,20 @@ type Write struct {
 	opaque  bool     // the relay does not understand the message
 	words   []string // all that it carries, if Values does not have that
 	phase   verdict.Phase
+	copy    verdict.Sender
 	notRun  bool     // the server did not run it, as after NOSCRIPT
 	tables  []string // see verdict.Step
 }
 
 // sender is one connection of the application.
 type sender struct {
-	pid atomic.Int64 // its process; 0 while that is unknown
+	addr net.Addr
+	pid  atomic.Int64 // its process; 0 while that is unknown
+	copy atomic.Int64 // a verdict.Sender
 }
 
 func (o *observer) newSender(client net.Addr) *sender {
-	s := &sender{}
+	s := &sender{addr: client}
 	if root := int(o.command.Load()); root != 0 && o.lookups.Add(-1) >= 0 {
 		go func() {
 			if group, _ := process.GroupOf(root); len(group) > 1 { // the command may have ended

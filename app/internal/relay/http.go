@@ -33,6 +33,11 @@ func (r Request) Accepted() bool {
 	return r.Changes() && r.Status >= http.StatusOK && r.Status <= http.StatusSeeOther
 }
 
+// Unclear reports whether the service may have carried out a change without saying so.
+func (r Request) Unclear() bool {
+	return r.Changes() && (r.Status == 0 || r.Status >= http.StatusInternalServerError)
+}
+
 // serveHTTP forwards the requests of one client. Each gets a new connection to the service.
 func (r *Relay) serveHTTP(ctx context.Context, client net.Conn, hook Hook) {
 	target := &url.URL{Scheme: "http", Host: r.service}

@@ -2,50 +2,38 @@ package state
 
 import (
 	"bytes"
-	"cmp"
 	"encoding/json"
+	"hash/maphash"
 	"maps"
-	"net/http"
 	"net/url"
-	"regexp"
-	"slices"
 	"strings"
 
 	"lockchaos/app/internal/relay"
 )
 
-var idempotencyKey = regexp.MustCompile(`(?i)idempoten|^PayPal-Request-Id$|^Repeatability-Request-Id$`)
+// Request is the record of an HTTP request to a service.
+type Request struct {
+	Method, Path, Query string
+	Values              map[string]string // the fields of the query and the body
+	// Headers has a hash of each header that is not empty. The values may be passwords.
+	Headers           map[string]uint64
+	Accepted, Unclear bool // see relay.Request
+}
 
-// AddRequests adds the HTTP requests that a service has accepted. A repeated PUT or DELETE replaces
-// the earlier one, and a request with a known idempotency key does not count. AddRequests returns the
-// number of such repeats.
-func (s State) AddRequests(requests []relay.Request) (repeats int) {
-	keys := map[string]bool{}
-	for _, r := range requests {
-		if !r.Accepted() {
-			continue
-		}
-		name, row := r.Method+" "+r.URL.Path, rowOf(r)
-		root, _, _ := strings.Cut(strings.TrimPrefix(r.URL.Path, "/"), "/")
-		t := cmp.Or(s[name], &Table{Family: r.Method + " /" + root + "/*", Note: "without an idempotency key"})
-		s[name] = t
-		if key := keyOf(r.Header, row); key != "" {
-			if keys[name+" "+key] {
-				repeats++
-				continue
-			}
-			keys[name+" "+key], t.Note = true, "with different idempotency keys"
-		}
-		if r.Method == http.MethodPut || r.Method == http.MethodDelete {
-			row.Key = cmp.Or(r.URL.RawQuery, Only)
-			if i := slices.IndexFunc(t.Rows, func(old Row) bool { return old.Key == row.Key }); i >= 0 {
-				t.Rows = slices.Delete(t.Rows, i, i+1)
-				repeats++
+var headerSeed = maphash.MakeSeed()
+
+// Requests returns the records of some requests.
+func Requests(all []relay.Request) (list []Request) {
+	for _, r := range all {
+		headers := map[string]uint64{}
+		for name, values := range r.Header {
+			if value := strings.Join(values, ""); value != "" {
+				headers[name] = maphash.String(headerSeed, value)
 			}
 		}
-		t.Rows = append(t.Rows, row)
+		list = append(list, Request{r.Method, r.URL.Path, r.URL.RawQuery, rowOf(r).Values, headers, r.Accepted(), r.Unclear()})
 	}
-	return repeats
+	return list
 }
 
 func rowOf(r relay.Request) Row {
@@ -58,20 +46,4 @@ func rowOf(r relay.Request) Row {
 		values[name] = strings.Join(list, ",")
 	}
 	return NewRow("", values)
-}
-
-func keyOf(header http.Header, row Row) string {
-	var parts []string
-	for name := range header {
-		if idempotencyKey.MatchString(name) {
-			parts = append(parts, header.Get(name))
-		}
-	}
-	for name, value := range row.Values {
-		if idempotencyKey.MatchString(name) && value != "null" {
-			parts = append(parts, value)
-		}
-	}
-	slices.Sort(parts)
-	return strings.Join(parts, "")
 }

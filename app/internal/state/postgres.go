@@ -42,16 +42,16 @@ func (s State) ReadPostgres(ctx context.Context, conn *pgx.Conn, prefix string, 
 	ids := slices.DeleteFunc(slices.Clone(columns), func(c sqlColumn) bool { return !c.Key || !c.Generated })
 	tables := map[string]*Table{}
 	for _, c := range columns {
-		t := cmp.Or(tables[c.Table], &Table{Unit: "rows", Family: prefix + "other tables", sequences: map[string]column{}})
+		t := cmp.Or(tables[c.Table], &Table{Unit: "rows", Family: prefix + "other tables", Sequences: map[string]Column{}})
 		tables[c.Table] = t
 		if c.Key {
-			t.key = append(t.key, c.Name)
+			t.Key = append(t.Key, c.Name)
 		}
 		stem, named := strings.CutSuffix(c.Name, "_id")
 		if c.Generated {
-			t.sequences[c.Name] = column{prefix + c.Table, c.Name}
+			t.Sequences[c.Name] = Column{prefix + c.Table, c.Name}
 		} else if i := slices.IndexFunc(ids, func(id sqlColumn) bool { return id.Table == c.Refers }); i >= 0 {
-			t.sequences[c.Name] = column{prefix + ids[i].Table, ids[i].Name}
+			t.Sequences[c.Name] = Column{prefix + ids[i].Table, ids[i].Name}
 		} else if named && slices.ContainsFunc(ids, func(id sqlColumn) bool { return id.Table == stem || id.Table == stem+"s" }) {
 			t.MaybeIDs = append(t.MaybeIDs, c.Name)
 		}
@@ -76,8 +76,8 @@ func (t *Table) read(ctx context.Context, conn *pgx.Conn, name string) error {
 		return result.Err
 	case len(result.Rows) > MaxRows:
 		return fmt.Errorf("it has more than %d rows", MaxRows)
-	case t.key == nil:
-		t.key = []string{"id"}
+	case t.Key == nil:
+		t.Key = []string{"id"}
 	}
 	uses := map[string]int{}
 	for _, row := range result.Rows {
@@ -88,7 +88,7 @@ func (t *Table) read(ctx context.Context, conn *pgx.Conn, name string) error {
 			if row[i] == nil {
 				values[f.Name] = null
 			}
-			if slices.Contains(t.key, f.Name) {
+			if slices.Contains(t.Key, f.Name) {
 				key = append(key, f.Name+"="+values[f.Name])
 			}
 		}

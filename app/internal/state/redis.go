@@ -68,7 +68,7 @@ func (t *Table) readKey(ctx context.Context, c redis.Cmdable, key string) error 
 	case "string":
 		return single(c.Get(ctx, key))
 	case "list":
-		t.ordered = true
+		t.Ordered = true
 		return members(c.LRange(ctx, key, 0, -1))
 	case "set":
 		return members(c.SMembers(ctx, key))

@@ -30,19 +30,21 @@ type Table struct {
 	// MaybeIDs are the columns that only their name links to the generated ids of a table.
 	MaybeIDs []string
 
-	ordered   bool
-	sequences map[string]column // for each column with generated numbers, the column that generates them
-	key       []string          // the columns of Row.Key
+	Ordered   bool              `json:",omitempty"` // the rows are a list
+	Sequences map[string]Column `json:",omitempty"` // for each column with generated numbers, the column that generates them
+	Key       []string          `json:",omitempty"` // the columns of Row.Key
 }
 
 // End is the data at the end of a run.
 type End struct {
 	State
 	Began, Ended time.Time
-	Skipped      bool // the sequences had skipped numbers: see Skip
+	Skipped      bool      // the sequences had skipped numbers: see Skip
+	Requests     []Request `json:",omitempty"` // all HTTP requests so far
 }
 
-type column struct{ table, name string }
+// Column is a column of an SQL table.
+type Column struct{ Table, Name string }
 
 // Row has values by their columns.
 type Row struct {
@@ -102,29 +104,42 @@ func Lines(output string) *Table {
 	return t
 }
 
-// Since removes what another order of harmless work changes: the numbers that sequences have generated
-// since start, and the places of new entries in a list.
-func (s State) Since(start State) {
-	for name, t := range s {
-		if t.ordered && start[name] != nil {
+// Since returns a state without what another order of harmless work changes: the numbers that sequences
+// have generated since start, and the places of new entries in a list.
+func (s State) Since(start State) State {
+	plain := State{}
+	for name, original := range s {
+		t := new(*original)
+		plain[name] = t
+		if t.Ordered && start[name] != nil {
+			t.Facts = maps.Clone(t.Facts)
 			t.Facts["order"] = t.orderOf(start[name].Rows)
 		}
-		for name, source := range t.sequences {
-			old := map[string]bool{null: true}
-			if before := start[source.table]; before != nil {
-				for _, r := range before.Rows {
-					old[r.Values[source.name]] = true
-				}
-			}
-			for i, r := range t.Rows {
-				if old[r.Values[name]] {
-					continue
-				}
-				r.Values[name] = "new"
-				if slices.Contains(t.key, name) {
-					t.Rows[i].Key = ""
-				}
-			}
+		for column, source := range t.Sequences {
+			t.hideNewNumbers(column, start[source.Table], source.Name)
+		}
+	}
+	return plain
+}
+
+// hideNewNumbers replaces each value of a column that the source did not have yet. before may be nil.
+func (t *Table) hideNewNumbers(column string, before *Table, source string) {
+	old := map[string]bool{null: true}
+	if before != nil {
+		for _, r := range before.Rows {
+			old[r.Values[source]] = true
+		}
+	}
+	t.Rows = slices.Clone(t.Rows)
+	for i := range t.Rows {
+		r := &t.Rows[i]
+		if old[r.Values[column]] {
+			continue
+		}
+		r.Values = maps.Clone(r.Values)
+		r.Values[column] = "new"
+		if slices.Contains(t.Key, column) {
+			r.Key = ""
 		}
 	}
 }

@@ -37,7 +37,7 @@ func TestCompareVarying(t *testing.T) {
 			for v := range strings.SplitSeq(values, ",") {
 				table.Rows = append(table.Rows, NewRow("", map[string]string{"c": v}))
 			}
-			return End{State{"t": table}, began, began.Add(2 * time.Second), run == 1}
+			return End{State: State{"t": table}, Began: began, Ended: began.Add(2 * time.Second), Skipped: run == 1}
 		}
 		b, overlapped := NewBaseline(State{}, []End{end(c.first, 0), end(c.second, 1)}, func(Place) bool { return false }), end(c.overlapped, 2)
 		got := ""

@@ -20,6 +20,8 @@ type Case struct {
 	Servers int      // the number of servers that --serve starts for a round
 	// Counters is the number of counters that no state shows: those of locks, and sequences.
 	Counters int
+	// Advisory are the functions with which the command takes advisory locks of PostgreSQL.
+	Advisory []string `json:",omitempty"`
 	// Opaque are the services whose messages are not understood.
 	Opaque []string
 	// Addresses and Files are the effects of the first copy that passed no proxy.
@@ -48,8 +50,9 @@ type Round struct {
 	Writes []Write
 	// Holds counts the grants of locks, and Busy the refused tries.
 	Holds, Busy int
-	Repeats     int      // HTTP requests that do not count, because they were idempotent
 	Gaps        []string // see Case.Gaps
+	// Repeats counts the HTTP requests that the states lack. Only rounds of earlier releases have it.
+	Repeats int
 
 	Stopped bool // the first copy came to its stop
 	Second  Progress
@@ -58,6 +61,10 @@ type Round struct {
 	// Between is the data before the second of two serial copies, or before the stopped copy goes on. Its
 	// State is nil if it could not be read.
 	Between, End state.End
+
+	ready   *Round // the result of prepared; only that round has the next fields
+	at      Step
+	repeats []repeat
 }
 
 // DidWorkOf reports whether the first copy ended as in another round, and the same writes took effect.
@@ -94,6 +101,16 @@ const (
 	First   Phase = iota
 	Second        // after the first copy, or while it is stopped
 	Resumed       // after the stop
+	either        // after the stop, while both copies run; only in a prepared round
+)
+
+// Sender is the copy whose process was seen to send a write.
+type Sender int
+
+const (
+	UnknownCopy Sender = iota
+	FirstCopy
+	SecondCopy
 )
 
 // Write is a message that may change data.
@@ -103,6 +120,15 @@ type Write struct {
 	Numbers []string // all numbers among its values
 	Phase   Phase
 	Fate    Fate
+	Sender  Sender `json:",omitempty"` // known only in the phase Resumed
+}
+
+// target names what a write changes.
+func (w Write) target() string {
+	if len(w.Tables) == 0 {
+		return short(w.Class)
+	}
+	return short(w.Tables[0])
 }
 
 // Fate is what became of a write.
@@ -128,6 +154,7 @@ type Step struct {
 	Tables []string
 	Reads  bool // the reply may show data
 	Phase  Phase
+	Path   string `json:",omitempty"` // for the kind File
 }
 
 // Kind is the kind of a step.
@@ -176,6 +203,13 @@ func (all writes) to(table string) writes {
 
 func (all writes) like(other Write) writes {
 	return all.where(func(w Write) bool { return w.Class == other.Class })
+}
+
+// beside returns the writes that share a table with another write.
+func (all writes) beside(other Write) writes {
+	return all.where(func(w Write) bool {
+		return slices.ContainsFunc(w.Tables, func(table string) bool { return slices.Contains(other.Tables, table) })
+	})
 }
 
 func (all writes) in(phases ...Phase) writes {

@@ -39,6 +39,7 @@ type Result struct {
 	Stops   []Stop
 	Varying []string // the columns whose values differ between serial runs
 	Notes   []string
+	Trusted []string // the repeated requests that count once, because the vendor promises that
 	Open    []string // reasons why the absence of damage proves nothing
 }
 
@@ -63,6 +64,7 @@ type judge struct {
 }
 
 func newJudge(c *Case, ignored func(name string) bool) *judge {
+	c = c.prepared()
 	j := &judge{Case: c, ignored: ignored, serial: c.Serial[0], usual: map[string]bool{}, compared: map[*Round][]state.Difference{}}
 	var ends, halves []state.End
 	for _, r := range c.Serial {
@@ -93,14 +95,14 @@ func (j *judge) unlikeTwo(r *Round) []state.Difference {
 // Next returns the result of one attempt of a case so far, and the round that it needs next. ignored
 // reports whether a name fits Case.Ignore.
 func Next(c *Case, a *Attempt, ignored func(name string) bool) (Stop, Need) {
-	return newJudge(c, ignored).attempt(a)
+	return newJudge(c, ignored).attempt(a.prepared())
 }
 
 // Judge returns the answer for a case. ignored is as for Next.
 func Judge(c *Case, ignored func(name string) bool) Result {
 	j := newJudge(c, ignored)
 	j.Varying = j.two.Varying()
-	for _, a := range c.Attempts {
+	for _, a := range j.Attempts {
 		s, _ := j.attempt(a)
 		j.Stops, j.Damaged = append(j.Stops, s), j.Damaged || s.Result == Damage
 		for _, d := range s.Differences {
@@ -129,18 +131,27 @@ func (j *judge) attempt(a *Attempt) (Stop, Need) {
 		return s, Nothing
 	}
 	j.waited(&s, r, a.At)
+	j.weighRequests(r)
 	for _, gap := range r.Gaps {
 		j.doubt("%s", gap)
 	}
 	found, note := j.outcome(r)
 	s.Note = cmp.Or(note, s.Note)
+	if r.Second != Stuck && !certain(found) && j.keptOut(r) {
+		s.Result, s.Note = Unclear, "another lock may have kept the second copy out"
+		j.doubt(otherLock)
+		return s, Nothing
+	}
 	if len(found) == 0 {
 		return s, Nothing
 	}
 	s.Result = Unclear
 	if !certain(found) {
 		for _, f := range found {
-			j.doubt("%s Add %s if that is harmless, or if your --check fails on damage there.", f.doubt, flag(f.column))
+			if f.column != "" {
+				f.doubt += " Add " + flag(f.column) + " if that is harmless, or if your --check fails on damage there."
+			}
+			j.doubt("%s", f.doubt)
 		}
 		return s, Control
 	}

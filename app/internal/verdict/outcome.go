@@ -10,7 +10,7 @@ import (
 
 // finding is a way in which an outcome is not, or may not be, that of a serial order.
 type finding struct {
-	column string // the name for --ignore
+	column string // the name for --ignore; empty if that flag cannot help
 	doubt  string // why it may be harmless; empty if it is certain
 }
 
@@ -40,11 +40,18 @@ func (j *judge) outcome(r *Round) (found []finding, note string) {
 		return found, ""
 	}
 	once := j.against(reference{Baseline: j.one, writes: writes(j.serial.Writes).in(First)}, r)
+	hidden := j.hiddenRefusals(r)
+	own := hidden.in(Resumed)
+	lost := own.where(func(w Write) bool { return !j.mayBeAcquire(r, w) })
 	switch {
 	case certain(once):
 		return found, ""
-	case j.hidesRefusal(r):
-		return found, "its late write was refused, but it ended as if it had succeeded"
+	case len(lost) > 0:
+		return found, "its write to " + lost[0].target() + " was refused after the stop, but it ended as if it had succeeded"
+	case len(own) > 0:
+		once = []finding{{doubt: otherLock}}
+	case len(hidden) > 0:
+		once = []finding{{doubt: "chaos cannot tell which copy lost its write to " + hidden[0].target() + ". With --serve, write {port} for the port: each copy then gets its own server."}}
 	case len(once) == 0:
 		return nil, "one copy was refused, and its work is missing"
 	}
@@ -126,7 +133,7 @@ func (j *judge) differences(r *Round) (list []Difference) {
 func (j *judge) wrongAnswers(r *Round, concealed bool) (list []Difference) {
 	got, want := writes(r.Writes), writes(j.serial.Writes)
 	didMore := len(got.done()) > len(want.done()) && len(got.refused()) <= len(want.refused()) || len(j.Opaque) > 0
-	if !didMore || r.Repeats > j.serial.Repeats || j.ignored(answers) {
+	if !didMore || len(r.repeats) > len(j.serial.repeats) || j.ignored(answers) {
 		return nil
 	}
 	if !r.Copies[1].Failed && !(concealed && r.Copies[0].Failed) {

@@ -3,14 +3,15 @@ package verdict
 import (
 	"fmt"
 	"slices"
+	"strings"
 )
 
 // Plan returns the steps of one copy at which it is stopped, the most promising ones first.
 //
 // The first stop comes after the last effect under a lock. It shows how the application reports a lost
 // lock when all its work is done. If effects may be unseen, only the release is sure to come after them.
-func Plan(steps []Step, unseen bool) []Step {
-	steps = withoutIdleReads(steps)
+func (c *Case) Plan(steps []Step, unseen bool) []Step {
+	steps = withoutIdleReads(slices.DeleteFunc(slices.Clone(steps), c.makesSemaphore))
 	total, seen := map[string]int{}, map[string]int{}
 	var closing, inside, outside, reads, middle []Step
 	for _, s := range steps {
@@ -44,6 +45,12 @@ func Plan(steps []Step, unseen bool) []Step {
 		}
 	}
 	return slices.Concat(closing, inside, outside, reads, middle)
+}
+
+// makesSemaphore reports whether a step creates or removes a semaphore that ends with the copy, as those
+// of Python's multiprocessing do. The C library keeps it in a file, which holds no data.
+func (c *Case) makesSemaphore(s Step) bool {
+	return strings.HasPrefix(s.Path, "/dev/shm/sem.") && !slices.Contains(c.Files, s.Path)
 }
 
 // withoutIdleReads removes each read before which a stop can show nothing new: the copy has not yet

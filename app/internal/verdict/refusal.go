@@ -43,20 +43,24 @@ func (j *judge) refusals(r *Round) writes {
 	return refused.where(func(w Write) bool { return len(refused.like(w)) > len(usual.like(w)) })
 }
 
-// hidesRefusal reports whether the first copy lost a write, and its caller takes the work for done.
+// hiddenRefusals returns the writes that the first copy may have lost, if its caller takes the work for done.
 //
 // A job may end quietly if the rows that a second job would have changed are still waiting for the
 // next job. A request may not, because its caller was told of a success.
-func (j *judge) hidesRefusal(r *Round) bool {
-	late := j.refusals(r).in(Resumed)
+func (j *judge) hiddenRefusals(r *Round) writes {
+	own, usual := writes(r.Writes).in(First, Resumed, either).refused(), writes(j.serial.Writes).in(First).refused()
+	late := j.refusals(r).in(Resumed, either).where(func(w Write) bool { return len(own.like(w)) > len(usual.like(w)) })
 	if len(late) == 0 || r.Copies[0].Report != j.serial.Copies[0].Report {
-		return false
+		return nil
 	}
 	taken := j.one.Compare(state.End{State: j.serial.Start, Began: j.serial.Between.Began, Ended: j.serial.Between.Ended})
 	missing := slices.DeleteFunc(j.unlikeTwo(r), func(d state.Difference) bool { return len(late.to(d.Table)) == 0 })
 	missing = slices.DeleteFunc(missing, func(d state.Difference) bool { return d.Count })
 	waiting := len(missing) > 0 && !slices.ContainsFunc(missing, func(d state.Difference) bool { return hasRow(taken, d) })
-	return j.Servers > 0 || !waiting
+	if waiting && j.Servers == 0 {
+		return nil
+	}
+	return late
 }
 
 func hasRow(list []state.Difference, of state.Difference) bool {
