@@ -83,7 +83,7 @@ func TestRenaming(t *testing.T) {
 	t.Parallel()
 	runRenamed(t, "vendor unsafe", "cents=idempotent", Damage)
 	runRenamed(t, "vendor unsafe", "cents=idempotency_key", Damage)
-	runRenamed(t, "postgres unsafe", "savings=audit_log balance=version", Damage)
+	runRenamed(t, "postgres unsafe", "savings=audit_log balance=lock_version", Damage)
 	runRenamed(t, "redis half-fenced", "conversions=fence_token stock=cache", Damage)
 	runRenamed(t, "redis amount", "lifetime_value=took_ms", NoAnswer)
 }

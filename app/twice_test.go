@@ -147,7 +147,7 @@ func TestTwice(t *testing.T) {
 					t.Errorf("the first stop used the servers of the first round: %s", tail)
 				}
 			}
-			if noLease := strings.Contains(c.job, "bare") || strings.Contains(c.job, "endless"); strings.Contains(out.String(), "its lease ends") == noLease {
+			if noLease := len(got.Locks) == 0 || strings.Contains(c.job, "endless"); strings.Contains(out.String(), "its lease ends") == noLease {
 				t.Errorf("the heading is wrong about the lease:\n%s", &out)
 			}
 			if c.job == "postgres leased bare" && runtime.GOOS == "linux" && !secondWritesAfterStop(got.rounds) {
