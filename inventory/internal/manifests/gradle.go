@@ -18,13 +18,25 @@ var (
 	coordinates = regexp.MustCompile(`["']([\w.-]+):([\w.-]+)(?::((?:\$\{[^}\n]*\}|[^"':@\n])*)(?:[:@][^"'\n]*)?)?["'](?:\s*\+\s*([\w.]+))?`)
 	namedParts  = regexp.MustCompile(`\bgroup\s*[:=]\s*["']([\w.-]+)["']\s*,\s*name\s*[:=]\s*["']([\w.-]+)["'](?:\s*,\s*version\s*[:=]\s*(?:["']([^"'\n]*)["']|([\w.]+)))?`)
 
-	gradleVariable   = regexp.MustCompile(`\$\{([^${}]+)\}|\$([\w.]*\w)`)
-	gradleAssignment = regexp.MustCompile(`(?m)(\w+)["']?\]?\s*(?::\s*String\s*)?(?:=|:|by extra\()\s*["']([^"'\n]+)["']|\bset\(\s*["']([\w.]+)["']\s*,\s*["']([^"'\n]+)["']`)
+	gradleVariable = regexp.MustCompile(`\$\{([^${}]+)\}|\$([\w.]*\w)`)
+	// gradleAssignment matches an assignment. The groups are the forms of the name, and the value if it is one plain text.
+	gradleAssignment = regexp.MustCompile(`(?m)(?:(\w+)["']?\]?[ \t]*(?::\s*String\s*)?(?:\+?=|by extra\()|\bset\(\s*["']([\w.]+)["']\s*,)\s*(?:["']([^"'\n]+)["'][ \t]*(?:$|[;,)}]))?`)
 	gradleProperty   = regexp.MustCompile(`(?m)^[ \t]*([\w.-]+)[ \t]*[=:][ \t]*(\S+)`)
-	lastName         = regexp.MustCompile(`["']([\w.-]+)["']\W*$|(\w+)\W*$`)
-	gradleProject    = regexp.MustCompile(`\bproject\(\s*(?:path\s*[:=]\s*)?["']:?([\w:.-]+)["']`)
-	catalogueUse     = regexp.MustCompile(`\b\w*[lL]ibs\.([\w.]+)`)
+	// ownVariable matches a variable of the project. A member of any other object may have the same name.
+	ownVariable = regexp.MustCompile(`^(?:(?:rootProject|project|ext|extra)\.)*(?:(\w+)|(?:ext|extra|properties|property|findProperty|get)[(\[]["']([\w.-]+)["'][)\]])$`)
+	// gradleRule matches the words by which a script chooses among versions.
+	gradleRule = regexp.MustCompile(`(?:^|[^\w-])(?:force|isForce|forcedModules|setForcedModules|strictly|useVersion|useTarget|dependencySubstitution|componentSelection|constraints|enforcedPlatform|dependencySet|versionCatalogs\s*\{[\s\S]*\bversion)\b|\bversion\s*\{`)
+	// gradlePlatform matches the use of a BOM. The groups are the mark of a test, and the BOM.
+	gradlePlatform = regexp.MustCompile(`(\btest\w*[\s(]+)?\b(?:platform\s*\(|mavenBom\b)[\s(]*([^\s)]+)`)
+	gradleProject  = regexp.MustCompile(`\bproject\(\s*(?:path\s*[:=]\s*)?["']:?([\w:.-]+)["']`)
+	catalogueUse   = regexp.MustCompile(`\b\w*[lL]ibs\.([\w.]+)`)
 )
+
+const gradleBuilds = "build.gradle build.gradle.kts"
+
+func gradleFormat() *format {
+	return &format{ecosystem: "Maven", names: gradleBuilds, shared: true, read: readGradle}
+}
 
 func withoutComments(text []byte) string {
 	return gradleComment.ReplaceAllStringFunc(string(text), func(s string) string {
@@ -35,7 +47,8 @@ func withoutComments(text []byte) string {
 	})
 }
 
-// variablesIn returns the texts that a build file or gradle.properties assigns. A name with two values has none.
+// variablesIn returns the texts that a build file or gradle.properties assigns. A name with two values, or
+// with a computed one, has none.
 func (t *Tree) variablesIn(file string) map[string]string {
 	if known := t.variables[file]; known != nil {
 		return known
@@ -48,11 +61,8 @@ func (t *Tree) variablesIn(file string) map[string]string {
 		found = gradleAssignment.FindAllStringSubmatch(withoutComments(text), -1)
 	}
 	for _, m := range found {
-		name, value := m[1], m[2]
-		if name == "" {
-			name, value = m[3], m[4]
-		}
-		if earlier, twice := all[name]; twice && earlier != value {
+		name, value := strings.Join(m[1:len(m)-1], ""), m[len(m)-1]
+		if earlier, twice := all[name]; value == "" || twice && earlier != value {
 			value = "${" + name + "}"
 		}
 		all[name] = value
@@ -60,20 +70,23 @@ func (t *Tree) variablesIn(file string) map[string]string {
 	return all
 }
 
-// variable returns the value of an expression such as rootProject.ext.lockVersion, or "".
-func (t *Tree) variable(file, expression string) string {
-	m := lastName.FindStringSubmatch(expression)
+// variable returns the value of an expression such as rootProject.ext.lockVersion, or "". All files
+// that assign it must agree.
+func (t *Tree) variable(file, expression string) (value string) {
+	m := ownVariable.FindStringSubmatch(strings.TrimSpace(expression))
 	if m == nil {
 		return ""
 	}
 	for _, dir := range upwards(path.Dir(file)) {
 		for _, name := range []string{"build.gradle", "build.gradle.kts", "gradle.properties"} {
-			if value := t.variablesIn(path.Join(dir, name))[m[1]+m[2]]; value != "" {
-				return value
+			here := t.variablesIn(path.Join(dir, name))[m[1]+m[2]]
+			if here != "" && value != "" && here != value {
+				return ""
 			}
+			value = cmp.Or(value, here)
 		}
 	}
-	return ""
+	return value
 }
 
 func readGradle(t *Tree, m *manifest, content []byte) error {
@@ -98,6 +111,12 @@ func readGradle(t *Tree, m *manifest, content []byte) error {
 	for i, d := range m.dependencies {
 		m.dependencies[i] = withBOM(boms, d)
 	}
+	for _, use := range gradlePlatform.FindAllStringSubmatch(text, -1) {
+		if use[1] == "" {
+			m.platforms = append(m.platforms, cmp.Or(aliases[strings.TrimPrefix(use[2], "libs.")].name, use[2]))
+		}
+	}
+	m.hasRules = gradleRule.MatchString(text)
 	m.module = true
 	root := t.gradleRoot(m.file)
 	for _, use := range gradleProject.FindAllStringSubmatch(text, -1) {
@@ -164,7 +183,10 @@ func readCatalogue(_ *Tree, m *manifest, text []byte) error {
 // richVersion reads a version of a catalogue, which is a text or a table of constraints.
 func richVersion(in table, key string) string {
 	rich := in.table(key)
-	return cmp.Or(in.text(key), rich.text("strictly"), rich.text("require"), rich.text("prefer"))
+	if version := cmp.Or(in.text(key), rich.text("strictly"), rich.text("require")); version != "" || rich.text("prefer") == "" {
+		return version
+	}
+	return "prefer " + rich.text("prefer") // any other request beats it
 }
 
 var lockedArtifact = regexp.MustCompile(`(?m)^[ \t]*([\w.-]+:[\w.-]+):([^=\s]+)(?:=(.*))?`)

@@ -11,7 +11,17 @@ import (
 
 // Version returns the version of one of the packages for a source file. The ecosystem is named as in the
 // OSV schema. The nearest module counts, and in it the first of the packages.
+// A version that the build can override in a way that we do not follow is unresolved.
 func (t *Tree) Version(file, ecosystem string, packages []string) Version {
+	d := t.nearest(file, ecosystem, packages)
+	if hasVersion(d) {
+		d = d.doubted(t.doubt(file, ecosystem, d))
+	}
+	return Version{d.precision, printable(d.text), cmp.Or(d.real, d.name), d.file}
+}
+
+// nearest returns what the nearest module and its lock files say.
+func (t *Tree) nearest(file, ecosystem string, packages []string) dependency {
 	var declared []dependency
 	inModule := false // a folder further down has a module of its own
 	for _, dir := range upwards(path.Dir(file)) {
@@ -38,9 +48,12 @@ func (t *Tree) Version(file, ecosystem string, packages []string) Version {
 			return settle(ecosystem, declared, locked(locks, file, declared, packages))
 		}
 		if broken != "" && len(declared) == 0 {
-			return Version{Precision: Unresolved, Text: "unreadable", File: broken, Package: packages[0]}
+			return dependency{precision: Unresolved, text: "unreadable", file: broken, name: packages[0]}
 		}
-		if broken != "" || slices.ContainsFunc(manifests, func(m *manifest) bool { return m.root }) {
+		if broken != "" {
+			return settle(ecosystem, declared, nil).doubted("but " + broken + " is unreadable")
+		}
+		if slices.ContainsFunc(manifests, func(m *manifest) bool { return m.root }) {
 			break
 		}
 		inModule = inModule || slices.ContainsFunc(manifests, func(m *manifest) bool { return m.module || len(m.dependencies) > 0 })
@@ -94,7 +107,7 @@ func pick(all []dependency, packages []string) []dependency {
 			case d.name == name:
 				own = append(own, d)
 			case strings.Contains(name, ":") && strings.HasPrefix(d.name, name+"-"):
-				d.name = name
+				d.name, d.implied = name, true
 				family = append(family, d)
 			}
 		}

@@ -67,11 +67,11 @@ func parsePOM(file string, text []byte) (*pom, error) {
 		a.Group, a.Name, a.Version = strings.TrimSpace(a.Group), strings.TrimSpace(a.Name), strings.TrimSpace(a.Version)
 	}
 	p.Group, p.Version = cmp.Or(p.Group, p.Parent.Group), cmp.Or(p.Version, p.Parent.Version)
-	for _, profile := range p.Profiles {
-		if strings.TrimSpace(profile.Default) == "true" {
-			p.Properties.All = append(p.Properties.All, profile.Properties.All...)
-			p.Dependencies, p.Managed = slices.Concat(profile.Dependencies, p.Dependencies), slices.Concat(profile.Managed, p.Managed)
-		}
+	if len(p.Profiles) == 1 && strings.TrimSpace(p.Profiles[0].Default) == "true" { // any other profile could turn it off
+		profile := p.Profiles[0]
+		p.Properties.All = append(p.Properties.All, profile.Properties.All...)
+		p.Dependencies, p.Managed = slices.Concat(profile.Dependencies, p.Dependencies), slices.Concat(profile.Managed, p.Managed)
+		p.Profiles = nil
 	}
 	return p, nil
 }
@@ -154,14 +154,35 @@ func (t *Tree) lineage(p *pom) (all []*pom) {
 // project is a POM with all that it inherits.
 type project struct {
 	lineage    []*pom
-	properties map[string]string
+	properties map[string]string // without those that a profile or a flag may change
+	profiles   []section         // which may be active or not
 }
 
+var mavenFlag = regexp.MustCompile(`(?:-D|--define)\s*([\w.-]+)=`)
+
 func (t *Tree) project(p *pom) project {
-	all := project{t.lineage(p), map[string]string{}}
+	all := project{lineage: t.lineage(p), properties: map[string]string{}}
 	for _, ancestor := range slices.Backward(all.lineage) {
 		for _, property := range ancestor.Properties.All {
 			all.properties[property.XMLName.Local] = strings.TrimSpace(property.Value)
+		}
+		for _, profile := range ancestor.Profiles {
+			all.profiles = append(all.profiles, profile.section)
+		}
+	}
+	for _, profile := range all.profiles {
+		for _, property := range profile.Properties.All {
+			if all.properties[property.XMLName.Local] != strings.TrimSpace(property.Value) {
+				delete(all.properties, property.XMLName.Local)
+			}
+		}
+	}
+	for _, dir := range upwards(path.Dir(p.file)) {
+		for _, file := range t.glob(dir, ".mvn/maven.config .mvn/jvm.config") {
+			flags, _ := t.text(file, input.Source) // Maven cannot read it either
+			for _, flag := range mavenFlag.FindAllSubmatch(flags, -1) {
+				delete(all.properties, string(flag[1]))
+			}
 		}
 	}
 	all.properties["project.version"], all.properties["project.groupId"] = p.Version, p.Group
@@ -229,7 +250,7 @@ func readPOM(t *Tree, m *manifest, text []byte) error {
 	m.module = true
 	p, managed, direct := t.project(own), map[string]dependency{}, map[string]bool{}
 	t.managed(p, managed, map[*pom]bool{})
-	boms := map[string]dependency{}
+	boms, manager := map[string]dependency{}, t.outsideManager(p)
 	for name, d := range managed {
 		noteBOM(boms, name, d)
 	}
@@ -245,6 +266,10 @@ func readPOM(t *Tree, m *manifest, text []byte) error {
 				d = withBOM(boms, mavenVersion(name, version))
 				d.file = cmp.Or(d.file, ancestor.file)
 			}
+			if strings.TrimSpace(a.Scope) == "provided" {
+				d = unresolved(name, "provided by the server")
+			}
+			d.manager = manager
 			m.add(d)
 			if sibling := t.module(name); sibling != nil {
 				m.includes = append(m.includes, sibling.file)
@@ -259,7 +284,33 @@ func readPOM(t *Tree, m *manifest, text []byte) error {
 			m.add(d)
 		}
 	}
+	for _, profile := range p.profiles {
+		for _, a := range slices.Concat(profile.Dependencies, profile.Managed) {
+			if name, version := p.resolve(a); version != "" {
+				m.add(unresolved(name, "set by a profile"))
+			}
+		}
+	}
 	return nil
+}
+
+// outsideManager returns a parent or an imported BOM that the folder lacks, or "". Those of Spring do not
+// count, because they leave the versions of other lock libraries alone.
+func (t *Tree) outsideManager(p project) string {
+	managers := []artifact{p.lineage[len(p.lineage)-1].Parent.artifact}
+	for _, ancestor := range p.lineage {
+		for _, a := range ancestor.Managed {
+			if name, _ := p.resolve(a); strings.TrimSpace(a.Scope) == "import" && t.module(name) == nil {
+				managers = append(managers, a)
+			}
+		}
+	}
+	for _, a := range managers {
+		if name, _ := p.resolve(a); a.Name != "" && !strings.HasPrefix(name, "org.springframework") {
+			return name
+		}
+	}
+	return ""
 }
 
 // noteBOM remembers a bill of materials by its group.

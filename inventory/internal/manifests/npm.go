@@ -137,7 +137,7 @@ func yarnEntry(heading string) (entry dependency) {
 }
 
 // peers matches what pnpm appends to a version.
-var peers = regexp.MustCompile(`\(.*|^(\d[^_]*)_.*`)
+var peers = regexp.MustCompile(`\(.*|^(\d[^_(]*)_.*`)
 
 // readPNPMLock reads the direct dependencies of each module, in the formats 5 to 9.
 func readPNPMLock(_ *Tree, m *manifest, text []byte) error {
@@ -165,6 +165,9 @@ func readPNPMLock(_ *Tree, m *manifest, text []byte) error {
 		hasVersion := value != "" && (len(rest) == 2 || len(rest) == 3 && key == "version")
 		if hasVersion && strings.HasSuffix(rest[0], "ependencies") && rest[0] != "patchedDependencies" {
 			d := npmVersion(rest[1], peers.ReplaceAllString(value, "$1"))
+			if _, suffix, _ := strings.Cut(value, "("); strings.HasPrefix(suffix, "patch_hash=") {
+				d = d.doubted(patched)
+			}
 			d.scope = m.beside(module)
 			m.add(d)
 		}

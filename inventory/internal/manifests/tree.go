@@ -25,7 +25,7 @@ func formats() []*format {
 	return []*format{
 		{ecosystem: "Go", names: "go.mod", read: readGoMod},
 		{ecosystem: "Maven", names: "pom.xml", read: readPOM},
-		{ecosystem: "Maven", names: "build.gradle build.gradle.kts", shared: true, read: readGradle},
+		gradleFormat(),
 		{ecosystem: "Maven", names: "gradle/*.versions.toml", shared: true, read: readCatalogue},
 		{ecosystem: "Maven", names: "gradle.lockfile gradle/dependency-locks/*.lockfile", locks: true, read: readGradleLock},
 		{ecosystem: "npm", names: "package.json", shared: true, read: readPackage},
@@ -55,6 +55,8 @@ type manifest struct {
 	module       bool     // the file marks a module, even without dependencies
 	root         bool     // no file in a folder above belongs to this build
 	broken       bool
+	hasRules     bool     // a script of Gradle has rules that choose versions
+	platforms    []string // the BOMs that a script of Gradle applies
 }
 
 // Tree reads the files of one repository, each at most once. It is not safe for concurrent use.
@@ -67,12 +69,14 @@ type Tree struct {
 	poms      map[string]*pom // by file; nil for a broken one
 	artifacts map[string]string
 	variables map[string]map[string]string // of Gradle, by file
+	scripts   map[string][]string          // see sharedScripts
+	passages  map[[2]string]string         // see mentions
 }
 
 // New returns the tree for a repository.
 func New(dir fs.FS) *Tree {
 	return &Tree{dir: dir, folders: map[[2]string][]*manifest{}, manifests: map[string]*manifest{}, problems: map[string]string{},
-		poms: map[string]*pom{}, variables: map[string]map[string]string{}}
+		poms: map[string]*pom{}, variables: map[string]map[string]string{}, scripts: map[string][]string{}, passages: map[[2]string]string{}}
 }
 
 // Problems returns one line for each file that Version needed and could not read.
@@ -97,14 +101,20 @@ func (t *Tree) in(dir, ecosystem string) []*manifest {
 		if f.ecosystem != ecosystem {
 			continue
 		}
-		for pattern := range strings.FieldsSeq(f.names) {
-			files, _ := fs.Glob(t.dir, path.Join(globSigns.Replace(dir), pattern)) // the pattern is well formed
-			for _, file := range files {
-				all = append(all, t.load(file, f))
-			}
+		for _, file := range t.glob(dir, f.names) {
+			all = append(all, t.load(file, f))
 		}
 	}
 	t.folders[key] = all
+	return all
+}
+
+// glob returns the files of a folder that match one of the patterns, which spaces separate.
+func (t *Tree) glob(dir, patterns string) (all []string) {
+	for pattern := range strings.FieldsSeq(patterns) {
+		files, _ := fs.Glob(t.dir, path.Join(globSigns.Replace(dir), pattern)) // the pattern is well formed
+		all = append(all, files...)
+	}
 	return all
 }
 

@@ -39,6 +39,18 @@ type dependency struct {
 	indirect  bool     // the file only says which version to take if something needs the package
 	scope     string   // in a lock file: the folder whose code gets this version; "" for all
 	asked     []string // in a lock file: the ranges for which this version was chosen
+	locked    bool     // the version comes from a lock file
+	implied   bool     // the version is that of a starter, which brings the package
+	manager   string   // a parent or BOM outside the folder, which can change what a starter brings
+}
+
+// doubted returns the dependency as unresolved, unless the reason is "".
+func (d dependency) doubted(reason string) dependency {
+	if reason != "" {
+		d.precision = Unresolved
+		d.text += ", " + reason
+	}
+	return d
 }
 
 // Texts for unresolved versions.
@@ -70,7 +82,7 @@ func unresolved(name, text string) dependency {
 }
 
 // settle makes one answer of the manifests and the lock files. If they disagree, it names both.
-func settle(ecosystem string, declared, locked []dependency) Version {
+func settle(ecosystem string, declared, locked []dependency) dependency {
 	if ecosystem == "Maven" && len(locked) > 0 { // Gradle raises a declared version if another dependency needs it
 		declared = nil
 	}
@@ -78,14 +90,14 @@ func settle(ecosystem string, declared, locked []dependency) Version {
 	pins := slices.DeleteFunc(slices.Clone(declared), func(d dependency) bool { return !isExact(d) })
 	all := slices.Concat(locked, pins, ranges, declared)
 	if len(all) == 0 {
-		return Version{}
+		return dependency{}
 	}
 	first := all[0]
 	var texts []string
 	for _, d := range all {
 		first.real = cmp.Or(first.real, d.real)
 		open := d.text == elsewhere || d.precision == Unresolved && len(locked) > 0 && isExact(first) && !slices.ContainsFunc(locked, d.same)
-		agrees := d.text == first.text || open ||
+		agrees := d.text == first.text || open || strings.HasSuffix(first.text, patched) ||
 			d.precision == Range && (!isExact(first) || allows(ecosystem, d.text, first.text))
 		if !agrees && !slices.Contains(texts, d.text) && len(texts) < 3 {
 			texts = append(texts, d.text)
@@ -98,7 +110,8 @@ func settle(ecosystem string, declared, locked []dependency) Version {
 	if len(texts) > 0 {
 		first.precision, first.text = Unresolved, first.text+" or "+strings.Join(texts, " or ")
 	}
-	return Version{first.precision, printable(first.text), cmp.Or(first.real, first.name), first.file}
+	first.locked = len(locked) > 0
+	return first
 }
 
 // foreign matches the source of a package that comes from no registry.
