@@ -60,8 +60,15 @@ func (h *Host) Kit() (hosts.Kit, error) {
 // commandFile has the command that runs an installed host in its folder.
 const commandFile = "command.json"
 
-// place returns the folder of the installed host. Its name changes with the sources.
-func (h *Host) place(sources hosts.Kit) (string, error) {
+// runtimeVariable passes the runtime of an ecosystem on to the hosts that this process starts. So they
+// need not ask for it, which is slow.
+func (h *Host) runtimeVariable() string {
+	return "LOCKCHAOS_RUNTIME_" + strings.ToUpper(h.library.Ecosystem)
+}
+
+// place returns the folder of the installed host. Its name changes with the sources and the runtime.
+// Without a runtime, any installation of these sources will do.
+func (h *Host) place(sources hosts.Kit, runtime string) (string, error) {
 	cache, err := os.UserCacheDir()
 	if err != nil {
 		return "", fmt.Errorf("no folder for libraries: %w", err)
@@ -71,7 +78,17 @@ func (h *Host) place(sources hosts.Kit) (string, error) {
 	for _, name := range slices.Sorted(maps.Keys(files)) {
 		fmt.Fprintf(sum, "%q %q\n", name, files[name])
 	}
-	return filepath.Join(cache, "lockchaos", "libraries", fmt.Sprintf("%s@%s-%.4x", h.library.Name, h.version, sum.Sum(nil))), err
+	root := filepath.Join(cache, "lockchaos", "libraries")
+	prefix := fmt.Sprintf("%s@%s-%.4x", h.library.Name, h.version, sum.Sum(nil))
+	if runtime == "" {
+		entries, _ := os.ReadDir(root) // it may be missing
+		for _, e := range entries {
+			if dir := filepath.Join(root, e.Name()); strings.HasPrefix(e.Name(), prefix) && installed(dir) != nil {
+				return dir, err
+			}
+		}
+	}
+	return filepath.Join(root, fmt.Sprintf("%s-%.4x", prefix, sha256.Sum256([]byte(runtime)))), err
 }
 
 // installed returns the command of the host in dir, or nil if it must be installed.
@@ -93,11 +110,12 @@ func installed(dir string) (command []string) {
 // Install installs the library with the user's package manager, and builds the host, unless the user's
 // cache has it. It tells log what it does.
 func (h *Host) Install(ctx context.Context, log io.Writer) error {
-	_, _, err := h.install(ctx, log)
-	return err
+	runtime := toolchain.For(h.library.Ecosystem).Runtime(ctx)
+	_, _, err := h.install(ctx, runtime, log)
+	return errors.Join(err, os.Setenv(h.runtimeVariable(), runtime))
 }
 
-func (h *Host) install(ctx context.Context, log io.Writer) (dir string, command []string, err error) {
+func (h *Host) install(ctx context.Context, runtime string, log io.Writer) (dir string, command []string, err error) {
 	defer func() {
 		if err != nil {
 			err = fmt.Errorf("cannot install %s: %w", h.release(), err)
@@ -107,7 +125,7 @@ func (h *Host) install(ctx context.Context, log io.Writer) (dir string, command 
 	if err != nil {
 		return "", nil, err
 	}
-	dir, err = h.place(sources)
+	dir, err = h.place(sources, runtime)
 	if err != nil {
 		return "", nil, err
 	}
@@ -168,7 +186,11 @@ func lockFolder(ctx context.Context, dir string) (*os.File, error) {
 
 // Start replaces this process by the host.
 func (h *Host) Start(ctx context.Context) error {
-	dir, command, err := h.install(ctx, os.Stderr)
+	runtime, known := os.LookupEnv(h.runtimeVariable())
+	if !known {
+		runtime = toolchain.For(h.library.Ecosystem).Runtime(ctx)
+	}
+	dir, command, err := h.install(ctx, runtime, os.Stderr)
 	if err != nil {
 		return err
 	}

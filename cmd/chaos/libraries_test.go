@@ -1,7 +1,6 @@
 package main
 
 import (
-	"flag"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -9,11 +8,8 @@ import (
 	"testing"
 	"time"
 
-	"lockchaos/libraries"
 	"lockchaos/results"
 )
-
-var allForms = flag.Bool("all-forms", false, "explore each form of each library")
 
 // user is somebody with an empty folder and an empty cache of libraries.
 type user struct {
@@ -103,7 +99,7 @@ func TestLibraryThatCannotRun(t *testing.T) {
 		if strings.Contains(c.errOut.String(), "secret") {
 			t.Errorf("the error shows a password: %s", &c.errOut)
 		}
-		u.withTools("exit 1", "python3").chaos(command, "--lock", "redis-py@8.2.1").expect(t, results.ExitUsage, "it needs pip (apt-get install python3-pip)")
+		u.withTools("exit 1", "python3").chaos(command, "--lock", "redis-py@8.2.1").expect(t, results.ExitUsage, "it needs Python (apt-get install python3)")
 		u.chaos(command, "--lock", "node-redlock@4.2.0", "--option", "kind=using").expect(t, results.ExitUsage, "this version has no method using")
 		u.chaos(command, "--lock", "redisson@4.8.0;id").expect(t, results.ExitUsage, "expected an exact version")
 		u.chaos(command, "--lock", "redisson", "--option", "kind=fairy").expect(t, results.ExitUsage, "did you mean fair")
@@ -113,25 +109,6 @@ func TestLibraryThatCannotRun(t *testing.T) {
 	u.chaos("list").expect(t, results.ExitExpected, "redisson@4.8.0", "forms: watchdog, lease")
 	newUser(t).chaos("init", "redisson:kind=fair").expect(t, results.ExitExpected, "RedissonHost fair")
 	u.chaos("init", "redisson@3.43.0").expect(t, results.ExitExpected, "wrote lockhost/pom.xml", "RedissonHost watchdog")
-}
-
-// TestEveryForm explores each form of each library on its newest version, with no other flag.
-func TestEveryForm(t *testing.T) {
-	if !*allForms {
-		t.Skip("make libraries-test runs this")
-	}
-	u := newUser(t)
-	for _, l := range libraries.Installable() {
-		for _, form := range l.Forms() {
-			t.Run(l.Name+"/"+form, func(t *testing.T) {
-				c := u.chaos("explore", "--lock", l.Name+"@"+l.Version, "--option", "kind="+form)
-				if code := c.run(t); code != results.ExitExpected && code != results.ExitUnexpected {
-					t.Errorf("exit code %d: %s", code, &c.errOut)
-				}
-				t.Log(&c.out)
-			})
-		}
-	}
 }
 
 func TestHostTellsItsKey(t *testing.T) {

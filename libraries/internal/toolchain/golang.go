@@ -5,6 +5,7 @@ import (
 	"debug/buildinfo"
 	"fmt"
 	"path/filepath"
+	"strings"
 )
 
 var golang = Toolchain{
@@ -12,7 +13,8 @@ var golang = Toolchain{
 	ByHand: func(_ Project, dir string) (build, run string) {
 		return fmt.Sprintf("GOWORK=off go build -C %s -mod=mod -o host", dir), dir + "/host"
 	},
-	tools: []tool{{"Go", "see go.dev/doc/install", []string{"go"}}},
+	runtime: []string{"go", "-C", "/", "version"}, // the go.mod of the user's folder must not choose another Go
+	tools:   []tool{{"Go", "see go.dev/doc/install", []string{"go"}}},
 }
 
 func goMod(p Project) map[string][]byte {
@@ -23,14 +25,21 @@ func goMod(p Project) map[string][]byte {
 	return map[string][]byte{"go.mod": text}
 }
 
+func goNotFetched(err error) error {
+	if output := outputOf(err); strings.Contains(output, "requires go >=") || strings.Contains(output, "toolchain not available") {
+		return withRemedy(err, "This version needs a newer Go. Put one first in PATH, or set GOTOOLCHAIN=auto.")
+	}
+	return notFetched(err, "GOPROXY and ~/.netrc")
+}
+
 func installGo(ctx context.Context, f Folder, p Project) ([]string, error) {
 	f.env = []string{"GOWORK=off", "CGO_ENABLED=0"}
 	library := p.Packages[0]
 	if _, err := f.run(ctx, "go", "mod", "download", library.Name+"@v"+library.Version); err != nil {
-		return nil, err
+		return nil, goNotFetched(err)
 	}
 	if _, err := f.run(ctx, "go", "list", "-mod=mod", "-buildvcs=false", "-deps"); err != nil { // fetches the other modules
-		return nil, err
+		return nil, goNotFetched(err)
 	}
 	if _, err := f.run(ctx, "go", "build", "-mod=mod", "-buildvcs=false", "-trimpath", "-o", "host"); err != nil {
 		return nil, misfit(err)

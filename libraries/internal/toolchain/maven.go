@@ -20,12 +20,19 @@ var maven = Toolchain{
 		return fmt.Sprintf("mvn -B -q -f %s %s && javac -d %[1]s/classes -cp '%[1]s/lib/*' %[1]s/*.java", dir, strings.Join(copyJars, " ")),
 			fmt.Sprintf("java %s -cp %s/classes:%[2]s/lib/* %s", strings.Join(smallJVM[:2], " "), dir, mainClass(p))
 	},
+	runtime: []string{"java", "--version"},
 	tools: []tool{
-		{"Java", "apt-get install default-jdk-headless", []string{"java"}},
-		{"a JDK", "apt-get install default-jdk-headless", []string{"javac"}},
+		{"Java", getJDK, []string{"java", "--version"}},
+		{"a JDK", getJDK, []string{"javac", "--release", javaRelease, "--version"}},
 		{"Maven", "apt-get install maven", []string{"mvn"}},
 	},
 }
+
+const (
+	// javaRelease is the oldest Java that our hosts run on. They are compiled for it, because javac may be newer than java.
+	javaRelease = "17"
+	getJDK      = "version " + javaRelease + " or later, first in PATH; apt-get install default-jdk-headless"
+)
 
 var (
 	copyJars = []string{"org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy-dependencies", "-DoutputDirectory=lib"}
@@ -56,12 +63,15 @@ func pom(p Project) map[string][]byte {
 }
 
 func installMaven(ctx context.Context, f Folder, p Project) ([]string, error) {
-	if _, err := f.run(ctx, append([]string{"mvn", "-B", "-q"}, copyJars...)...); err != nil {
-		return nil, err
+	if _, err := f.run(ctx, append([]string{"mvn", "-B", "-q", "-U"}, copyJars...)...); err != nil { // -U forgets earlier failures
+		return nil, notFetched(err, "~/.m2/settings.xml")
 	}
 	jars, _ := fs.Glob(os.DirFS(f.Path), "lib/*.jar") // the pattern is well formed
 	path := strings.Join(append([]string{"host.jar"}, jars...), ":")
-	if _, err := f.run(ctx, "javac", "-nowarn", "-proc:none", "-d", "classes", "-cp", path, p.Main, "Hostkit.java"); err != nil {
+	if _, err := f.run(ctx, "javac", "--release", javaRelease, "-nowarn", "-proc:none", "-d", "classes", "-cp", path, p.Main, "Hostkit.java"); err != nil {
+		if strings.Contains(outputOf(err), "class file has wrong version") {
+			return nil, withRemedy(err, "This version needs a newer JDK. Put one first in PATH.")
+		}
 		return nil, misfit(err)
 	}
 	if err := writeJar(filepath.Join(f.Path, "host.jar"), filepath.Join(f.Path, "classes")); err != nil {
@@ -69,6 +79,9 @@ func installMaven(ctx context.Context, f Folder, p Project) ([]string, error) {
 	}
 	java := func(flags ...string) []string {
 		return slices.Concat([]string{"java"}, smallJVM, flags, []string{"-cp", path, mainClass(p)})
+	}
+	if err := f.tryHost(ctx, java(), p); err != nil {
+		return nil, withRemedy(err, "The host does not start with this Java. Put the bin folder of a newer JDK first in PATH.")
 	}
 	// An archive of the loaded classes halves the time of each start. Without it, the JVM starts as usual.
 	rehearse(ctx, f, append(java("-XX:ArchiveClassesAtExit=classes.jsa"), p.Form))

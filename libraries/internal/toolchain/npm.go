@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 )
 
@@ -14,7 +15,8 @@ var npm = Toolchain{
 	ByHand: func(p Project, dir string) (build, run string) {
 		return fmt.Sprintf("%s --prefix %s", strings.Join(npmInstall, " "), dir), "node " + dir + "/" + p.Main
 	},
-	tools: []tool{{"Node.js", "apt-get install nodejs", []string{"node"}}, {"npm", "apt-get install npm", []string{"npm"}}},
+	runtime: []string{"node", "--version"},
+	tools:   []tool{{"Node.js", "apt-get install nodejs", []string{"node"}}, {"npm", "apt-get install npm", []string{"npm"}}},
 }
 
 // npmInstall ignores the peers of a package, because old versions demand an old client for no reason.
@@ -30,7 +32,7 @@ func packageJSON(p Project) map[string][]byte {
 }
 
 func installNPM(ctx context.Context, f Folder, p Project) ([]string, error) {
-	if _, err := f.run(ctx, append(npmInstall, "--prefix", f.Path, "--global=false", "--no-update-notifier")...); err != nil {
+	if err := fetchNPM(ctx, f); err != nil {
 		return nil, err
 	}
 	library := p.Packages[0]
@@ -45,5 +47,46 @@ func installNPM(ctx context.Context, f Folder, p Project) ([]string, error) {
 	if strings.TrimPrefix(got.Version, "v") != library.Version {
 		return nil, otherVersion(library, got.Version)
 	}
-	return []string{"node", p.Main}, nil
+	command := []string{"node", p.Main}
+	err = f.tryHost(ctx, command, p)
+	switch output := outputOf(err); {
+	case err == nil:
+		return command, nil
+	case strings.Contains(output, "SyntaxError"), strings.Contains(output, "ERR_REQUIRE_ESM"):
+		return nil, withRemedy(err, "This version needs a newer Node.js. Put one first in PATH.")
+	}
+	return nil, misfit(err)
+}
+
+// fetchNPM installs the packages with the settings of the user's project, too.
+func fetchNPM(ctx context.Context, f Folder) error {
+	words := append(slices.Clone(npmInstall), "--prefix", f.Path, "--global=false", "--no-update-notifier")
+	settings := "~/.npmrc"
+	if own := projectNPMRC(); own != "" {
+		link := filepath.Join(f.Path, ".npmrc") // a copy would leave a token in the cache
+		if err := os.Symlink(own, link); err != nil {
+			return err
+		}
+		defer os.Remove(link)
+		settings = own + " or " + settings
+		f.Path = filepath.Dir(own) // paths in the file start there
+	}
+	_, err := f.run(ctx, words...)
+	return notFetched(err, settings)
+}
+
+// projectNPMRC returns the nearest .npmrc that is in the working directory, or beside a package.json above it.
+func projectNPMRC() string {
+	exists := func(path string) bool {
+		_, err := os.Stat(path)
+		return err == nil
+	}
+	start, _ := os.Getwd() // without one, there is no project
+	for dir := start; dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
+		isProject := dir == start || exists(filepath.Join(dir, "package.json"))
+		if file := filepath.Join(dir, ".npmrc"); isProject && exists(file) {
+			return file
+		}
+	}
+	return ""
 }

@@ -9,7 +9,6 @@ import (
 	"io"
 	"os"
 	"os/exec"
-	"regexp"
 	"runtime"
 	"slices"
 	"strings"
@@ -41,7 +40,8 @@ type Toolchain struct {
 	// ByHand returns two lines for the user's shell: one builds the host in dir, and one runs it.
 	ByHand func(p Project, dir string) (build, run string)
 
-	tools []tool // the runtime comes first, because an installed host needs nothing else
+	runtime []string // a command that prints what runs the host, with its version
+	tools   []tool   // the runtime comes first, because an installed host needs nothing else
 }
 
 // tool is a program that an installation needs.
@@ -53,6 +53,12 @@ type tool struct {
 // For returns the toolchain of an ecosystem of the OSV schema.
 func For(ecosystem string) Toolchain {
 	return map[string]Toolchain{"Maven": maven, "npm": npm, "PyPI": pip, "Go": golang}[ecosystem]
+}
+
+// Runtime returns a text that changes with the user's Java, Node.js, Python or Go. It is "" if that is missing.
+func (t Toolchain) Runtime(ctx context.Context) string {
+	text, err := Folder{}.run(ctx, t.runtime...)
+	return text + outputOf(err) // one that refuses the question, such as Java 8, is not the one that built the host
 }
 
 // Check returns an error if a tool is missing.
@@ -85,6 +91,12 @@ func (f Folder) command(ctx context.Context, words ...string) *exec.Cmd {
 	return cmd
 }
 
+// tryHost starts a host without any request, so that it loads its library and ends.
+func (f Folder) tryHost(ctx context.Context, command []string, p Project) error {
+	_, err := f.run(ctx, append(slices.Clone(command), p.Form)...)
+	return err
+}
+
 // run returns the standard output of a command. Its error has the cause that the tool has printed.
 func (f Folder) run(ctx context.Context, words ...string) (string, error) {
 	runtime.LockOSThread() // the child ends with the thread that started it
@@ -97,51 +109,7 @@ func (f Folder) run(ctx context.Context, words ...string) (string, error) {
 	case ctx.Err() != nil:
 		return "", context.Cause(ctx)
 	case err != nil:
-		return "", fmt.Errorf("%s: %s", words[0], cause(stderr.String()+stdout.String(), err))
+		return "", &failure{words[0], stderr.String() + stdout.String(), err}
 	}
 	return strings.TrimSpace(stdout.String()), nil
-}
-
-var (
-	colour    = regexp.MustCompile("\x1b\\[[0-9;]*m")
-	errorLine = regexp.MustCompile(`(?i)\berror\b`)
-	// noise matches the lines of progress, and the advice that tools print after each error.
-	noise = regexp.MustCompile(`^(go: (downloading|finding|found)|#|npm (error|ERR!)( code| A complete log| notarget (In most|a package)|$)|\[ERROR\]( (To see|Re-run|For more|\[Help|->)|$))`)
-	// javacSymbol matches an error of javac up to the name that it misses, which is three lines further down.
-	javacSymbol = regexp.MustCompile(`cannot find symbol\n.*\n.*\n\s*symbol:\s*`)
-	// addressLogin matches the user and password in an address of the user's registry.
-	addressLogin = regexp.MustCompile(`://[^/@\s]+@`)
-)
-
-// cause picks the lines of a tool's output that say why it failed.
-func cause(output string, exit error) string {
-	const maxLines, maxLength = 3, 300
-	var lines []string
-	output = javacSymbol.ReplaceAllString(output, "cannot find the ")
-	for line := range strings.Lines(addressLogin.ReplaceAllString(colour.ReplaceAllString(output, ""), "://")) {
-		line = strings.TrimSpace(line)
-		if len(line) > maxLength {
-			line = strings.ToValidUTF8(line[:maxLength], "") + " …"
-		}
-		if line != "" && !noise.MatchString(line) {
-			lines = append(lines, line)
-		}
-	}
-	if slices.ContainsFunc(lines, errorLine.MatchString) {
-		lines = slices.DeleteFunc(lines, func(line string) bool { return !errorLine.MatchString(line) })
-	}
-	if len(lines) == 0 {
-		return exit.Error()
-	}
-	return strings.Join(lines[:min(len(lines), maxLines)], "\n  ")
-}
-
-// misfit is the error for a version against which the host does not compile.
-func misfit(err error) error {
-	return fmt.Errorf("our host does not fit this version. chaos init writes it for you to change. %w", err)
-}
-
-// otherVersion is the error for a package manager that took a version as a pattern.
-func otherVersion(p Package, got string) error {
-	return fmt.Errorf("%s has no version %s: the nearest is %s", p.Name, p.Version, got)
 }

@@ -1,0 +1,86 @@
+package bugs
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"os/exec"
+	"slices"
+	"strings"
+	"testing"
+
+	"lockchaos/libraries"
+	"lockchaos/results"
+)
+
+// TestEveryForm explores each form of each library on its newest version, with no other flag.
+func TestEveryForm(t *testing.T) {
+	if *chaos == "" {
+		t.Skip("make libraries-test runs this test")
+	}
+	for _, l := range libraries.Installable() {
+		for _, form := range l.Forms() {
+			t.Run(l.Name+"/"+form, func(t *testing.T) {
+				dir := t.TempDir()
+				cmd := exec.CommandContext(t.Context(), *chaos, "explore", "--lock", l.Name+"@"+l.Version, "--option", "kind="+form, "--results", dir)
+				out, err := cmd.CombinedOutput()
+				t.Logf("%s", out)
+				searches := savedSearches(dir, nil)
+				if len(searches) != 1 {
+					t.Fatalf("the search did not come to its end: %v", err)
+				}
+				if err := checkForm(expectedBugs(l, form), cmd.ProcessState.ExitCode(), searches[0]); err != nil {
+					t.Error(err)
+				}
+			})
+		}
+	}
+}
+
+// expectedBugs returns the entries of the record that a default search of a form shows on the newest version.
+func expectedBugs(l libraries.Library, form string) []*Bug {
+	return slices.DeleteFunc(Of(l.Ecosystem, l.Packages[0]), func(b *Bug) bool {
+		has := b.In(l.Ecosystem, l.Packages[0], l.Version) >= Inferred && b.InForm(form)
+		return !has || !b.searchFinds() || b.Nodes > 0
+	})
+}
+
+// checkForm returns an error if a search has missed an expected bug, or accuses a form that has none.
+func checkForm(expected []*Bug, exitCode int, seen sightings) error {
+	want := results.ExitExpected
+	if len(expected) > 0 {
+		want = results.ExitUnexpected
+	}
+	var errs []error
+	if exitCode != want {
+		errs = append(errs, fmt.Errorf("exit code %d, want %d; the search showed %q", exitCode, want, slices.Sorted(maps.Keys(seen))))
+	}
+	for _, b := range expected {
+		if seen.first(b.Causes) == 0 {
+			errs = append(errs, fmt.Errorf("the search missed %s: it showed none of %s", fullName(b), b.Causes))
+		}
+	}
+	return errors.Join(errs...)
+}
+
+func TestCheckForm(t *testing.T) {
+	expected := expectedBugs(find(t, "redis-py/late-grant").Library, "with")
+	both := sightings{"false-lease-in-late-extend": 1, "orphan-in-acquire-after-retry": 2}
+	for _, c := range []struct {
+		expected []*Bug
+		exitCode int
+		seen     sightings
+		want     string
+	}{
+		{expected, 1, both, "<nil>"},
+		{nil, 0, nil, "<nil>"},
+		{expected, 0, nil, "exit code 0, want 1"},
+		{expected, 2, both, "exit code 2, want 1"},
+		{expected, 1, sightings{"false-lease-in-late-extend": 1}, "missed redis-py/repeated-acquire"},
+		{nil, 1, both, "exit code 1, want 0"},
+	} {
+		if got := fmt.Sprint(checkForm(c.expected, c.exitCode, c.seen)); !strings.Contains(got, c.want) {
+			t.Errorf("exit code %d with %v: got %s, want %s", c.exitCode, c.seen, got, c.want)
+		}
+	}
+}
