@@ -210,6 +210,7 @@ record-test: deps-test build
 
 # bugs searches the buggy and the fixed version of each fixed bug with default flags, and prints how many
 # it found. This takes hours. BUG chooses some as above. SEARCHES=DIR keeps the searches, and uses those that are there.
+# It fails if it misses a bug that docs/bugs.md marks as found.
 # With TIMES=10, a bug counts if nine of ten searches find it. Each ends at the first sight of the bug.
 ## chaos explore on both versions of each fixed bug (needs Maven, npm and pip)
 .PHONY: bugs
@@ -218,11 +219,11 @@ bugs: deps-test build
 	$(STATIC) test ./inventory/internal/bugs -count=1 -timeout 0 -v -run '^TestScore$$/$(BUG)' -args -chaos "$(CURDIR)/chaos" -searches "$(abspath $(SEARCHES))" -times $(TIMES)
 
 # libraries-test installs the newest tested version of each library, and checks that the search of each form
-# has a verdict. This takes about three hours.
+# shows the bugs that the record expects. This takes about three hours. FORM=redis-py or FORM=redis-py/with chooses some.
 ## chaos explore for each form of each library
 .PHONY: libraries-test
-libraries-test: deps-test
-	$(STATIC) test ./cmd/chaos -count=1 -timeout 0 -v -run '^TestEveryForm$$' -args -all-forms
+libraries-test: deps-test build
+	$(STATIC) test ./inventory/internal/bugs -count=1 -timeout 0 -v -run '^TestEveryForm$$/$(FORM)' -args -chaos "$(CURDIR)/chaos"
 
 # soak-test interrupts the full suite TIMES times, and tries each false claim of a client as often.
 ## many rounds of interrupts and of false claims

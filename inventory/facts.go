@@ -5,6 +5,8 @@ import (
 	"io"
 	"slices"
 	"strings"
+
+	"lockchaos/inventory/internal/bugs"
 )
 
 // facts returns the cells with the version, the TTL and the known bugs of a lock.
@@ -60,7 +62,7 @@ func (v *Inventory) gapSummary() string {
 	return fmt.Sprintf(" Callers of %s may be missing.", count(n, "lock"))
 }
 
-const bugsLegend = "We ran the versions marked seen. Inferred comes from the history of the library."
+const bugsLegend = "We ran the versions marked seen. Inferred comes from the history of the library. A possible bug needs its condition or form, or was not checked."
 
 func (v *Inventory) bugsText(w io.Writer) {
 	releases := v.buggyReleases()
@@ -120,12 +122,13 @@ func (l *Lock) remarks() []Risk {
 }
 
 // knownBugs is the rule of SARIF for a lock whose library has bugs in this version.
-var knownBugs = &Kind{"known-bugs", "known bugs", "This version of the library has bugs in its locks.", "Upgrade if a fix exists, or let the resource refuse old holders.", "note"}
+var knownBugs = &Kind{"known-bugs", "known bugs", "This version of the library has bugs or documented limits in its locks.", "Upgrade if a fix exists, or let the resource refuse old holders.", "note"}
 
 // sarifRemarks is remarks with one more entry if the library has known bugs.
 func (l *Lock) sarifRemarks() []Risk {
 	all := l.remarks()
-	if l.release != nil && len(l.release.known) > 0 && l.Via == "" {
+	checked := func(b knownBug) bool { return b.reach != bugs.Unchecked }
+	if slices.ContainsFunc(l.release.listed(), checked) && l.Via == "" {
 		kind := *knownBugs
 		kind.Why, kind.Do = kind.Do, l.release.sentence() // it ends with a command
 		all = append(all, Risk{Kind: &kind, Line: l.Line})
@@ -152,7 +155,11 @@ type sarifBug struct {
 	Summary string `json:"summary"`
 	Basis   string `json:"basis"`
 	Form    string `json:"form,omitempty"`
-	Fixed   string `json:"fixed,omitempty"`
+	Fixed   string `json:"fixed,omitempty"` // the last of FixedIn
+
+	Kind      string   `json:"kind"`
+	Condition string   `json:"condition,omitempty"`
+	FixedIn   []string `json:"fixedIn,omitempty"`
 }
 
 func (l *Lock) sarifFacts() sarifLock {
@@ -161,7 +168,11 @@ func (l *Lock) sarifFacts() sarifLock {
 		facts.Package, facts.Version, facts.Manifest = r.Package, r.Text, r.File
 	}
 	for _, b := range l.release.listed() {
-		facts.Bugs = append(facts.Bugs, sarifBug{b.ID, b.Summary, b.basis(), b.Form, b.Fixed()})
+		bug := sarifBug{ID: b.ID, Summary: b.Summary, Basis: b.basis(), Form: b.Form, Kind: b.Kind, Condition: b.Condition, FixedIn: b.Fixed()}
+		if n := len(bug.FixedIn); n > 0 {
+			bug.Fixed = bug.FixedIn[n-1]
+		}
+		facts.Bugs = append(facts.Bugs, bug)
 	}
 	return facts
 }

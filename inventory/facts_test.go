@@ -57,7 +57,7 @@ func shop() fstest.MapFS {
 		"web/old/old.js":        "const Redlock = require('redlock');\nredlock.lock('a', 1000);\n",
 		"cron/build.gradle":     "dependencies { implementation 'net.javacrumbs.shedlock:shedlock-provider-redis-jedis4:6.2.0' }",
 		"cron/Cron.java":        "import net.javacrumbs.shedlock.*;\nclass Cron {\n  @SchedulerLock(lockAtMostFor = \"1h\")\n  void a() {}\n}\n",
-		"cron/sql/build.gradle": "dependencies { implementation 'net.javacrumbs.shedlock:shedlock-provider-jdbc-template:6.3.0' }",
+		"cron/sql/build.gradle": "dependencies { implementation 'net.javacrumbs.shedlock:shedlock-provider-jdbc-template:6.2.0' }",
 		"cron/sql/Cron.java":    "import net.javacrumbs.shedlock.*;\nclass Cron {\n  @SchedulerLock(lockAtMostFor = \"1h\")\n  void a() {}\n}\n",
 		"odd/package.json":      `{"dependencies": {"redlock": "=HYPERLINK(1)|<b>x</b>"}}`,
 		"odd/odd.js":            "import Redlock from 'redlock';\nredlock.acquire(['a'], 1000);\n",
@@ -76,29 +76,23 @@ func shop() fstest.MapFS {
 
 func TestVersionsAndBugs(t *testing.T) {
 	v := search(t, shop())
-	known := func(ecosystem, name, version string, form ...string) string {
-		all := slices.DeleteFunc(bugs.Of(ecosystem, name), func(b *bugs.Bug) bool {
-			return b.In(ecosystem, name, version) < bugs.Inferred || form != nil && !b.InForm(form[0])
-		})
-		return count(len(all), "known bug")
-	}
-	redisson, redisPy := known("Maven", "org.redisson:redisson", "3.43.0", "lease"), known("PyPI", "redis", "2.10.6")
+	const redisPy = "2 possible bugs"
 	var got []string
 	for _, l := range v.Locks {
 		got = append(got, l.File+": "+strings.Join(l.facts(), "; "))
 	}
 	want := []string{
-		"cron/Cron.java: 6.2.0; 1h; " + known("Maven", "net.javacrumbs.shedlock:shedlock-provider-redis-jedis4", "6.2.0"),
-		"cron/sql/Cron.java: 6.3.0; 1h; not in the record",
+		"cron/Cron.java: 6.2.0; 1h; 1 documented limit",
+		"cron/sql/Cron.java: 6.2.0; 1h; not in the record",
 		"jobs/jobs.py: 2.10.6; 5s; " + redisPy, // the version of the wrapper
 		"jobs/jobs.py: unresolved: unreadable; 1s; bugs unknown",
 		"lib/guard.py: 2.10.6; 5s; " + redisPy,
 		"odd/odd.js: range: =HYPERLINK(1)|<b>x</b>; 1s; bugs unknown",
-		"pay/Pay.java: 3.43.0; 5s; " + redisson,
+		"pay/Pay.java: 3.43.0; 5s; 2 known bugs, 1 possible bug",
 		"shop/stock.rb: 2.0.6; 2s; not in the record",
 		"tool/without_files.go: version not found; 1m; bugs unknown",
-		"web/fork.js: 1.4.0; 1s; " + known("npm", "@sesamecare-oss/redlock", "1.4.0"),
-		"web/old/old.js: 4.2.0; 1s; 1 possible bug",
+		"web/fork.js: 1.4.0; 1s; 2 possible bugs",
+		"web/old/old.js: 4.2.0; 1s; not tested",
 		"web/range.js: range: ^5.0.0-beta.2; 1s; bugs unknown",
 	}
 	if !slices.Equal(got, want) {
@@ -197,16 +191,75 @@ class Pay {
 		}
 	}
 	watchdog, fair, unknown := got[0], got[1], got[2]
-	if watchdog.elsewhere == 0 || fair.elsewhere <= watchdog.elsewhere || len(unknown.known) != len(watchdog.known)+watchdog.elsewhere {
+	if watchdog.elsewhere == 0 || fair.elsewhere <= watchdog.elsewhere || unknown.elsewhere > 0 || len(unknown.known) != len(watchdog.known) || len(unknown.possible) <= len(watchdog.possible) {
 		t.Errorf("%s\n%s\n%s", watchdog.sentence(), fair.sentence(), unknown.sentence())
 	}
 	if !strings.HasSuffix(fair.sentence(), "--lock redisson@3.43.0 --option kind=fair") {
 		t.Error(fair.sentence())
 	}
 	for _, s := range v.sections() {
-		if s.title == "no known risk" && strings.Contains(fmt.Sprint(s.rows), "Pay.java") {
+		if s.title == "not tested" && strings.Contains(fmt.Sprint(s.rows), "Pay.java") {
 			t.Errorf("%s: %q", s.title, s.rows)
 		}
+	}
+}
+
+func textOf(t *testing.T, files map[string]string) string {
+	code := fstest.MapFS{}
+	for name, text := range files {
+		code[name] = &fstest.MapFile{Data: []byte(text)}
+	}
+	var out strings.Builder
+	if err := search(t, code).Text(&out); err != nil {
+		t.Fatal(err)
+	}
+	return out.String()
+}
+
+func TestUntestedLocksDoNotReassure(t *testing.T) {
+	for _, files := range []map[string]string{
+		{"Gemfile": "gem 'redlock', '2.0.6'", "stock.rb": "lock_manager.lock('stock', 2000)"},
+		{"package.json": `{"dependencies": {"redlock": "4.2.0"}}`, "a.js": "redlock.lock('a', 1000);"},
+		{"a.sql": "SELECT pg_advisory_xact_lock(1);"},
+	} {
+		if text := textOf(t, files); !strings.Contains(text, "NOT TESTED") || strings.Contains(strings.ToLower(text), "no known") {
+			t.Error(text)
+		}
+	}
+}
+
+func TestConditions(t *testing.T) {
+	const retried, zeroTTL = "refused by its own key (seen; only if the client retries", "only if the lock has `timeout=0`"
+	const job = "\ndef job():\n    with r.lock('a', timeout=9):\n        work()\n"
+	for code, want := range map[string]string{
+		"r = redis.from_url(url)" + job:                                          "",
+		"r = redis.Redis.from_url(url)" + job:                                    "",
+		"r = redis.Redis(connection_pool=redis.ConnectionPool(host=h))" + job:    "",
+		"r = redis.Redis(host=h)" + job:                                          retried,
+		"r = redis.from_url(url, retry_on_timeout=True)" + job:                   retried,
+		"r = redis.RedisCluster.from_url(url)" + job:                             retried,
+		"from app import pool\nr = redis.Redis(connection_pool=pool)" + job:      retried,
+		"from app import r\nother = redis.from_url(url)" + job:                   retried,
+		"r = redis.from_url(url)\nif local:\n    r = redis.Redis()" + job:        retried,
+		"r = redis.from_url(url)" + strings.Replace(job, "job()", "job(r)", 1):   retried,
+		"r = redis.from_url(url)" + strings.Replace(job, "9", "settings.TTL", 1): zeroTTL,
+	} {
+		text := textOf(t, map[string]string{"requirements.txt": "redis==8.2.1", "a.py": "import redis\n" + code})
+		for _, entry := range []string{retried, zeroTTL} {
+			if strings.Contains(text, entry) != (entry == want) {
+				t.Errorf("%s\nis wrong about %q:\n%s", code, entry, text)
+			}
+		}
+	}
+}
+
+func TestEachFixedBranchIsNamed(t *testing.T) {
+	text := textOf(t, map[string]string{
+		"build.gradle": "dependencies { implementation 'org.springframework.integration:spring-integration-redis:6.0.5' }",
+		"A.java":       "class A { void a(RedisLockRegistry registry) { registry.obtain(\"a\").lock(); } }",
+	})
+	if !strings.Contains(text, "fixed in 6.0.7 and 6.1.3") {
+		t.Error(text)
 	}
 }
 

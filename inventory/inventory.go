@@ -43,6 +43,7 @@ type Lock struct {
 	ttl            ttl
 	usage          string   // the code that shows its form
 	packages       []string // that may have its library
+	neverRetries   bool     // its file shows that the client repeats no command
 	release        *release // nil if it has no package
 }
 
@@ -250,6 +251,7 @@ func (f *codeFile) find(content []byte) (locks []*Lock, unnamed int) {
 				continue
 			}
 			matched[at[1]] = true
+			lock.neverRetries = neverRetries(lock, s.text)
 			lock.packages = importedPackages(languages[ext], l.name, s.text)
 			locks = append(locks, lock)
 			if len(locks) > maxLocks {

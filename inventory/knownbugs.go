@@ -20,7 +20,8 @@ type release struct {
 	lock      string // the name for --lock, if chaos can install the library
 	recorded  bool   // the record covers the package
 	known     []knownBug
-	unchecked []knownBug // this version may have them
+	possible  []knownBug // they depend on the set-up or the form, or were not checked in this version
+	limits    []knownBug // the library documents them
 	elsewhere int        // the number of known bugs that were seen in other forms
 }
 
@@ -30,7 +31,8 @@ type knownBug struct {
 }
 
 // newRelease looks up a version in the record. usual is the package to assume if no manifest names one.
-func newRelease(library, form, ecosystem, usual string, version manifests.Version) *release {
+// The code of the lock has ruled out the needs in unmet.
+func newRelease(library, form, ecosystem, usual string, version manifests.Version, unmet ...bugs.Need) *release {
 	r := &release{Version: version, title: library, form: form}
 	r.Package = cmp.Or(r.Package, usual)
 	for _, l := range catalogue.All() {
@@ -49,12 +51,15 @@ func newRelease(library, form, ecosystem, usual string, version manifests.Versio
 			found.reach = b.In(ecosystem, r.Package, r.Text)
 		}
 		otherForm := r.exact() && form != "" && !b.InForm(form)
+		unsureForm := form == "" && b.Form != "" && !b.InForm(b.Library.Forms()[0])
 		switch {
-		case found.reach == bugs.Absent, found.reach == bugs.Unchecked && otherForm:
-		case found.reach == bugs.Unchecked:
-			r.unchecked = append(r.unchecked, found)
+		case found.reach == bugs.Absent, slices.Contains(unmet, b.Needs), found.reach == bugs.Unchecked && otherForm:
 		case otherForm:
 			r.elsewhere++
+		case b.IsLimit():
+			r.limits = append(r.limits, found)
+		case found.reach == bugs.Unchecked, b.Condition != "", unsureForm:
+			r.possible = append(r.possible, found)
 		default:
 			r.known = append(r.known, found)
 		}
@@ -85,7 +90,8 @@ func (r *release) version() string {
 	return r.precision() + ": " + r.Text
 }
 
-// bugCount returns a few words about the bugs. It says "no known bugs" only if the record has looked at this version.
+// bugCount returns a few words about the bugs. It never says that a version has none, because the record
+// has only what we tested.
 func (r *release) bugCount() string {
 	switch {
 	case r == nil:
@@ -94,40 +100,41 @@ func (r *release) bugCount() string {
 		return "not in the record"
 	case !r.exact():
 		return "bugs unknown"
-	case len(r.known) == 0 && len(r.unchecked) > 0:
-		return count(len(r.unchecked), "possible bug")
-	case len(r.known) == 0 && r.elsewhere > 0:
-		return count(r.elsewhere, "known bug") + " in other forms"
-	case len(r.known) == 0:
-		return "no known bugs"
 	}
-	return count(len(r.known), "known bug")
+	return cmp.Or(strings.Join(r.counts(), ", "), "not tested")
+}
+
+// counts returns the number of each sort of entry that the release has.
+func (r *release) counts() (all []string) {
+	for i, entries := range [][]knownBug{r.known, r.possible, r.limits} {
+		if len(entries) > 0 {
+			all = append(all, count(len(entries), []string{"known bug", "possible bug", "documented limit"}[i]))
+		}
+	}
+	if all == nil && r.elsewhere > 0 {
+		return []string{count(r.elsewhere, "known bug") + " in other forms"}
+	}
+	return all
 }
 
 // sentence says what the record has for a release, and how to see it. It is "" if the record has nothing.
 func (r *release) sentence() string {
-	if r == nil || len(r.known)+len(r.unchecked)+r.elsewhere == 0 {
+	if r == nil || r.counts() == nil {
 		return ""
 	}
 	if !r.exact() {
-		return fmt.Sprintf("%s (%s): some versions have known bugs, %d in all. %s", r.title, r.version(), len(r.unchecked), r.advice())
+		return fmt.Sprintf("%s (%s): depending on its version, it has %s. %s", r.title, r.version(), prose(r.counts()), r.advice())
 	}
 	text, option := r.title+" "+r.Text, ""
 	if r.form != "" {
 		text, option = text+" (kind="+r.form+")", " --option kind="+r.form
 	}
-	verb := "repeat"
-	switch {
-	case len(r.known) > 0 && len(r.unchecked) > 0:
-		text += fmt.Sprintf(" has %s, and may have %d more", count(len(r.known), "known bug"), len(r.unchecked))
-	case len(r.known) > 0:
-		text += " has " + count(len(r.known), "known bug")
-	case len(r.unchecked) > 0:
-		text += " may have " + count(len(r.unchecked), "known bug") + " of other versions"
-	default:
-		text, verb = text+" has no known bug", "search"
+	text += " has " + prose(r.counts())
+	verb := "search"
+	if len(r.listed()) > 0 {
+		verb = "repeat"
 	}
-	if r.elsewhere > 0 {
+	if len(r.listed()) > 0 && r.elsewhere > 0 {
 		text += fmt.Sprintf("; other forms have %d", r.elsewhere)
 	}
 	if r.lock != "" {
@@ -153,7 +160,7 @@ func (r *release) listed() []knownBug {
 	if r == nil || !r.exact() {
 		return nil
 	}
-	return slices.Concat(r.known, r.unchecked)
+	return slices.Concat(r.known, r.possible, r.limits)
 }
 
 // basis says why we think that the version has the bug.
@@ -171,10 +178,25 @@ func (b knownBug) line() string {
 	if b.Form != "" && b.Form != b.Library.Forms()[0] {
 		details = append(details, "kind="+b.Form)
 	}
-	if fixed := b.Fixed(); fixed != "" {
-		details = append(details, "fixed in "+fixed)
+	if b.IsLimit() {
+		details = append(details, "a documented limit")
+	}
+	if b.Condition != "" {
+		details = append(details, "only if "+b.Condition)
+	}
+	if fixed := b.Fixed(); fixed != nil {
+		details = append(details, "fixed in "+prose(fixed))
 	}
 	return b.Summary + " (" + strings.Join(details, "; ") + ")"
+}
+
+// prose joins one or more items as "a, b and c".
+func prose(items []string) string {
+	last := len(items) - 1
+	if last == 0 {
+		return items[0]
+	}
+	return strings.Join(items[:last], ", ") + " and " + items[last]
 }
 
 // buggyReleases returns one release for each sentence, in the order of the locks.

@@ -10,8 +10,17 @@ import (
 )
 
 // KnownCause returns the bug of the record that a search shows under the name of a cause, or nil. command is
-// that of the host, which names library, version and form.
+// that of the host, which names library, version and form. The search has the usual number of nodes.
 func KnownCause(command []string, cause string) *results.KnownBug {
+	return knownCause(command, cause, 0)
+}
+
+// KnownCauseOn returns KnownCause for a search on a number of nodes. 0 stands for the usual one, which is odd.
+func KnownCauseOn(nodes int) func(command []string, cause string) *results.KnownBug {
+	return func(command []string, cause string) *results.KnownBug { return knownCause(command, cause, nodes) }
+}
+
+func knownCause(command []string, cause string, nodes int) *results.KnownBug {
 	host, _ := catalogue.OfCommand(command) // any other host has no record
 	if host == nil {
 		return nil
@@ -21,10 +30,11 @@ func KnownCause(command []string, cause string) *results.KnownBug {
 	library := all[slices.IndexFunc(all, func(l catalogue.Library) bool { return l.Name == name })]
 	for _, b := range bugs.Of(library.Ecosystem, library.Packages[0]) {
 		mayHave := b.In(library.Ecosystem, library.Packages[0], version) != bugs.Absent && b.InForm(command[3])
-		if !mayHave || !slices.Contains(b.Causes, cause) {
+		ruledOut := b.Needs == bugs.EvenNodes && (nodes == 0 || nodes%2 == 1)
+		if !mayHave || ruledOut || !slices.Contains(b.Causes, cause) {
 			continue
 		}
-		known := &results.KnownBug{Name: b.Library.Name + "/" + b.Name(), Summary: b.Summary}
+		known := &results.KnownBug{Name: b.Library.Name + "/" + b.Name(), Summary: b.Summary, Kind: b.Kind, Condition: b.Condition}
 		if len(b.References) > 0 {
 			known.Address = b.References[0].URL
 		}

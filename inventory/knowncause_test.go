@@ -20,3 +20,16 @@ func TestKnownCause(t *testing.T) {
 		}
 	}
 }
+
+func TestKnownCauseHasKindAndCondition(t *testing.T) {
+	known := KnownCause([]string{cluster.Self, "host", "shedlock@7.10.1", "default"}, "foreign-release-in-release")
+	if got := known.Label(); got != "shedlock/plain-del (a documented limit; only if `safeUpdate` is off, as by default)" {
+		t.Error(got)
+	}
+	for nodes, want := range map[int]bool{0: false, 2: true, 3: false} {
+		tied := KnownCauseOn(nodes)([]string{cluster.Self, "host", "node-redlock@5.0.0-beta.2", "acquire"}, "wedge-in-endless-call")
+		if (tied != nil) != want {
+			t.Errorf("on %d nodes: %+v", nodes, tied)
+		}
+	}
+}

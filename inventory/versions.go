@@ -1,6 +1,7 @@
 package inventory
 
 import (
+	"fmt"
 	"io/fs"
 	"path"
 	"strings"
@@ -64,11 +65,11 @@ func (v *Inventory) findVersions(dir fs.FS) {
 		if len(origin.packages) == 0 {
 			continue
 		}
-		form := formOf(l, origin)
-		key := [3]string{path.Dir(origin.File), origin.Library + " " + strings.Join(origin.packages, " "), form}
+		form, unmet := formOf(l, origin), unmetNeeds(l, origin)
+		key := [3]string{path.Dir(origin.File), origin.Library + " " + strings.Join(origin.packages, " "), fmt.Sprint(form, unmet)}
 		if known[key] == nil {
 			ecosystem := ecosystems[languages[path.Ext(origin.File)]]
-			known[key] = newRelease(origin.Library, form, ecosystem, origin.packages[0], tree.Version(origin.File, ecosystem, origin.packages))
+			known[key] = newRelease(origin.Library, form, ecosystem, origin.packages[0], tree.Version(origin.File, ecosystem, origin.packages), unmet...)
 		}
 		l.release = known[key]
 	}

@@ -88,8 +88,8 @@ func (v *Inventory) sections() []section {
 		all = append(all, s)
 	}
 	all = append(all, v.hintSections(shown)...)
-	buggy := section{title: "check the library", text: "The code shows no risk, but the library has known bugs, or may have them."}
-	rest := section{title: "no known risk"}
+	buggy := section{title: "check the library", text: "The code shows no risk, but the library has known bugs or limits, or may have them."}
+	rest := section{title: "not tested", text: "The code shows no risk, but we have no result for this lock in this version. To test it: " + program.Name() + " app --twice -- YOUR_JOB"}
 	open := section{title: "no purpose yet", text: "Write efficiency or correctness into " + v.Register + "."}
 	for _, l := range v.Locks {
 		switch {

@@ -59,7 +59,7 @@ func (x *Comparison) CauseLines() (lines []string) {
 				line += "; accepted"
 			}
 			if one.Known != nil {
-				line += clean.Line("; known as "+one.Known.Name+" "+one.Known.Address, maxWords)
+				line += clean.Line("; known as "+one.Known.Label()+" "+one.Known.Address, maxWords)
 			}
 			lines = append(lines, line)
 		}

@@ -78,7 +78,7 @@ func (t *RunSummary) CauseLines() (lines []string) {
 	}
 	lines = append(lines, "cause: "+causeWords(c))
 	if k := c.Known; k != nil {
-		lines = append(lines, clean.Line(fmt.Sprintf("known: %s, %s. %s", k.Name, k.Summary, k.Address), maxWords))
+		lines = append(lines, clean.Line(fmt.Sprintf("known: %s, %s. %s", k.Label(), k.Summary, k.Address), maxWords))
 	}
 	if c.Calls != "" {
 		lines = append(lines, clean.Line("calls: "+c.Calls, maxWords))

@@ -2,6 +2,7 @@ package results
 
 import (
 	"slices"
+	"strings"
 	"time"
 )
 
@@ -48,6 +49,25 @@ type KnownBug struct {
 	Summary string `json:"summary"`
 	// Address is that of the report or the fix upstream, if there is one.
 	Address string `json:"address,omitempty"`
+	// Kind is bug, or limit if the library documents the behaviour. Older results lack it.
+	Kind string `json:"kind,omitempty"`
+	// Condition completes "only if", for an entry that depends on the user's set-up.
+	Condition string `json:"condition,omitempty"`
+}
+
+// Label returns the name of the entry, and says whether it is a documented limit or has a condition.
+func (k *KnownBug) Label() string {
+	var remarks []string
+	if k.Kind == "limit" {
+		remarks = append(remarks, "a documented limit")
+	}
+	if k.Condition != "" {
+		remarks = append(remarks, "only if "+k.Condition)
+	}
+	if remarks == nil {
+		return k.Name
+	}
+	return k.Name + " (" + strings.Join(remarks, "; ") + ")"
 }
 
 // Level counts the schedules with one number of deviations.

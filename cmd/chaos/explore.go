@@ -146,7 +146,7 @@ func (f *exploreFlags) explore(ctx context.Context, stdout io.Writer) error {
 	}
 	width, live := terminal(out)
 	progress := report.NewStatus(out, live, width)
-	f.Progress, f.Place, f.Known = progress.Show, ownPlace(ctx), inventory.KnownCause
+	f.Progress, f.Place, f.Known = progress.Show, ownPlace(ctx), inventory.KnownCauseOn(f.Nodes)
 	found, err := explore.Search(ctx, f.Options)
 	progress.Clear()
 	if found == nil && ctx.Err() != nil {

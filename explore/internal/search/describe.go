@@ -32,7 +32,7 @@ func (r *Report) Describe() *results.Result {
 			check.Words += ", in " + plural(c.Count, "schedule")
 		}
 		if c.Known != nil {
-			check.Words += "; known as " + c.Known.Name
+			check.Words += "; known as " + c.Known.Label()
 		}
 		d.Checks = append(d.Checks, check)
 	}

@@ -39,12 +39,22 @@ type Affected struct {
 	// known about other versions.
 	Ranges []struct {
 		Type   string
-		Events []struct{ Introduced, Fixed string }
+		Events []event
 	}
 }
 
+// event begins or ends a range. Limit is the first version of a branch that does not have the bug, and no fix.
+type event struct{ Introduced, Fixed, Limit string }
+
+func (e event) version() string { return e.Introduced + e.Fixed + e.Limit }
+
 // Own has the keys that the OSV schema lacks.
 type Own struct {
+	Kind       string // bug, or limit if the library documents the behaviour
+	Documented string // for a limit: what the documentation says
+	Condition  string // what must be true of the user's set-up; it completes "only if"
+	Needs      Need   // the condition, if a program can rule it out
+
 	Evidence Evidence
 	Passes   []string // NAME@VERSION of each library that we ran without seeing the bug
 	Form     string   // the value of the option kind
@@ -63,13 +73,23 @@ type Own struct {
 	Event   map[string]string // fields of an event that the history must also have, if the finding has other causes, too
 	Rate    string            // how often the command has shown it, if we counted
 
-	Causes []string // the names under which explore shows the bug
+	Causes []string // the names under which a default search shows the bug
 	Nodes  int      // the number of nodes that explore needs for that, if not the usual one
 
 	Workaround string
 	Change     string // what the library could do
 	Notes      string // Markdown that is too long for the page
 }
+
+// Need is a condition that the code of a lock, or the set-up of a search, can rule out.
+type Need string
+
+// The needs.
+const (
+	Retries   Need = "retries"    // the client repeats a command after an error
+	ZeroTTL   Need = "zero-ttl"   // the lock has a TTL of 0
+	EvenNodes Need = "even-nodes" // the number of nodes is even
+)
 
 // Evidence says how sure we are of a bug.
 type Evidence string
@@ -143,8 +163,23 @@ func (b *Bug) check() error {
 			return err
 		}
 	}
-	return b.checkPasses()
+	return errors.Join(b.checkKind(), b.checkPasses())
 }
+
+func (b *Bug) checkKind() error {
+	switch {
+	case b.Kind != "bug" && !b.IsLimit():
+		return fmt.Errorf("kind %q: expected bug or limit", b.Kind)
+	case b.IsLimit() != (b.Documented != ""):
+		return errors.New("a limit needs the key documented, and a bug does not have it")
+	case b.Needs != "" && (b.Condition == "" || !slices.Contains([]Need{Retries, ZeroTTL, EvenNodes}, b.Needs)):
+		return fmt.Errorf("needs %q: expected retries, zero-ttl or even-nodes, with a condition", b.Needs)
+	}
+	return nil
+}
+
+// IsLimit reports whether the entry is a documented limit, and so no bug.
+func (b *Bug) IsLimit() bool { return b.Kind == "limit" }
 
 func (b *Bug) checkPasses() error {
 	for _, lock := range b.Passes {

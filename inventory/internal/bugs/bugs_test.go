@@ -3,6 +3,7 @@ package bugs
 import (
 	"os"
 	"path"
+	"slices"
 	"strings"
 	"testing"
 	"testing/fstest"
@@ -20,6 +21,7 @@ affected:
     ranges:
       - {type: ECOSYSTEM, events: [{introduced: 3.9.0}, {fixed: 3.11.0}]}
 database_specific:
+  kind: bug
   evidence: replay
   passes: [redisson@3.12.0]
   form: fair
@@ -50,6 +52,39 @@ func TestReach(t *testing.T) {
 	}
 }
 
+func TestBranches(t *testing.T) {
+	const spring = "org.springframework.integration:spring-integration-redis"
+	for name, c := range map[string]struct {
+		fixed   string
+		reaches map[string]Reach
+	}{
+		"get-then-delete":    {"6.0.7 6.1.3", map[string]Reach{"5.0.10.RELEASE": Absent, "5.0.11.RELEASE": Inferred, "5.1.1.RELEASE": Absent, "6.0.7": Absent}},
+		"interrupted-unlock": {"6.5.9 7.0.5", map[string]Reach{"5.0.4.RELEASE": Absent, "5.0.5.RELEASE": Inferred}},
+		"colliding-names":    {"7.0.6 7.1.1", map[string]Reach{"6.5.10": Inferred, "7.0.0": Absent}},
+		"shared-owner":       {"", map[string]Reach{"7.1.0": Inferred, "99.0.0": Unchecked}},
+	} {
+		b := find(t, "spring-integration/"+name)
+		if got := strings.Join(b.Fixed(), " "); got != c.fixed {
+			t.Errorf("%s is fixed in %q, want %q", name, got, c.fixed)
+		}
+		for version, want := range c.reaches {
+			if got := b.In("Maven", spring, version); got != want {
+				t.Errorf("%s in %s: reach %d, want %d", name, version, got, want)
+			}
+		}
+	}
+}
+
+func fullName(b *Bug) string { return b.Library.Name + "/" + b.Name() }
+
+func find(t *testing.T, name string) *Bug {
+	i := slices.IndexFunc(All(), func(b *Bug) bool { return fullName(b) == name })
+	if i < 0 {
+		t.Fatalf("the record lacks %s", name)
+	}
+	return All()[i]
+}
+
 func TestCommand(t *testing.T) {
 	all, err := readSample(sample)
 	if err != nil {
@@ -70,6 +105,9 @@ func TestBadFiles(t *testing.T) {
 		{"fixed: 3.11.0", "fixed: 3.8.0", `event "3.8.0"`},
 		{"@3.12.0", "@3.10.1", "listed as affected"},
 		{"redisson@", "redison@", `passes "redison@3.12.0"`},
+		{"  kind: bug\n", "", `kind "": expected bug or limit`},
+		{"kind: bug", "kind: limit", "a limit needs the key documented"},
+		{"kind: bug", "kind: bug\n  needs: retries", "with a condition"},
 		{"fair", "unfair", `form "unfair"`},
 		{"replay", "unconfirmed", "has the evidence replay"},
 		{"  scenario: ./sample.scenario.yaml\n", "", "needs a finding, and one of"},

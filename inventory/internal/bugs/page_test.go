@@ -23,11 +23,12 @@ See the known bugs of published lock libraries by version, and repeat them. ~./c
 make record-test          # runs each command below, also on the fixed version
 ~~~
 
-No lock with a timeout is safe if its holder is paused, a clock jumps, or a server loses its data: see [fencing](fencing.md). This page lists only bugs and weaknesses that other libraries avoid.
+No lock with a timeout is safe if its holder is paused, a clock jumps, or a server loses its data: see [fencing](fencing.md). This page lists only bugs and limits that other libraries avoid.
 
+* An entry is a **bug**, or a **documented limit** if the library describes the behaviour itself. **Only if** names what must be true of your set-up. These judgements are model-labelled, from the source and the documentation of each library.
 * **Seen** and **not seen** name versions that we ran. **Inferred** versions come from the source and the history of the library. If they have no beginning, we did not find one.
 * **Unconfirmed** means that we saw a bug in a trial, but have no scenario or schedule that shows it.
-* † marks a bug that [~explore~](test-a-lock.md#try-every-schedule) finds without a scenario, with one deviation. The example locks ~my_lock~ in all five languages pass the same search.
+* † marks a bug that [~explore~](test-a-lock.md#try-every-schedule) finds without a scenario. The example locks ~my_lock~ in all five languages pass the same search.
 
 Each title links to the file of the bug, which can have a short program and a proposed change. The runs use one Redis, unless the library names other servers.
 `
@@ -67,11 +68,11 @@ func entry(b *Bug, sameServers bool) string {
 		title = b.Summary
 	}
 	mark := ""
-	if b.Search {
+	if b.Search || b.searchFinds() {
 		mark = " †"
 	}
 	text := fmt.Sprintf("\n### [%s](../%s)%s\n\n%s\n\n", title, b.File, mark, strings.TrimSpace(b.Details+" "+b.Workaround))
-	facts := versionFacts(b)
+	facts := slices.Concat(kindFacts(b), versionFacts(b))
 	if b.With != "" && !sameServers {
 		facts = append(facts, "Servers: "+b.With+".")
 	}
@@ -95,6 +96,20 @@ func list(items []string) string {
 	return items[0]
 }
 
+func kindFacts(b *Bug) []string {
+	facts := []string{"**Bug.**"}
+	if b.IsLimit() {
+		facts = []string{"**Documented limit.**", b.Documented}
+	}
+	if b.Condition != "" {
+		facts = append(facts, "**Only if** "+b.Condition+".")
+	}
+	if len(b.Also) > 0 {
+		facts = append(facts, "Forms: "+list(append([]string{b.Form}, b.Also...))+".")
+	}
+	return facts
+}
+
 func versionFacts(b *Bug) (facts []string) {
 	facts = append(facts, map[Evidence]string{Replay: "Seen", Program: "Seen with a small program", Unconfirmed: "**Unconfirmed.** Seen"}[b.Evidence]+
 		" in "+list(b.Affected[0].Versions))
@@ -102,16 +117,24 @@ func versionFacts(b *Bug) (facts []string) {
 		facts[0] += ", not in " + strings.ReplaceAll(list(b.Passes), b.Library.Name+"@", "")
 	}
 	facts[0] += "."
+	var spans []string
 	for _, r := range b.Affected[0].Ranges {
-		var words []string
-		for _, e := range r.Events {
-			if e.Fixed != "" {
-				words = append(words, "before "+e.Fixed)
-			} else if e.Introduced != "0" {
-				words = append(words, "since "+e.Introduced)
+		for pair := range slices.Chunk(r.Events, 2) {
+			var words []string
+			if pair[0].Introduced != "0" {
+				words = append(words, "since "+pair[0].Introduced)
 			}
+			if len(pair) == 2 {
+				words = append(words, "before "+pair[1].version())
+			}
+			spans = append(spans, cmp.Or(strings.Join(words, ", "), "all versions"))
 		}
-		facts = append(facts, "Inferred: "+cmp.Or(strings.Join(words, ", "), "all versions")+".")
+	}
+	if spans != nil {
+		facts = append(facts, "Inferred: "+strings.Join(spans, "; ")+".")
+	}
+	if fixed := b.Fixed(); fixed != nil {
+		facts = append(facts, "Fixed in "+list(fixed)+".")
 	}
 	return facts
 }
@@ -119,7 +142,7 @@ func versionFacts(b *Bug) (facts []string) {
 func TestBugsPage(t *testing.T) {
 	text := page(All())
 	golden.Check(t, path.Join(repository, "docs/bugs.md"), text)
-	if n := len(strings.Fields(text)); n > 400+60*len(All()) {
+	if n := len(strings.Fields(text)); n > 400+70*len(All()) {
 		t.Errorf("the page has %d words: move details of bugs to their notes", n)
 	}
 }

@@ -19,8 +19,8 @@ var (
 	times    = flag.Int("times", 1, "how often TestScore searches each buggy version")
 )
 
-// TestScore counts the fixed bugs that a default search finds. A miss is a figure, and no failure. The test
-// fails if a fixed version is accused of its old bug.
+// TestScore counts the fixed bugs that a default search finds. It fails if it misses a bug that the record
+// lists as found, or if a fixed version is accused of its old bug.
 func TestScore(t *testing.T) {
 	if *chaos == "" {
 		t.Skip("make bugs runs this test")
@@ -28,15 +28,15 @@ func TestScore(t *testing.T) {
 	root := cmp.Or(*searches, t.TempDir())
 	var rows []string
 	var medians []float64
-	for _, b := range All() {
-		if len(b.Passes) == 0 || b.Lock != "" || !b.repaired() {
-			continue
-		}
+	for _, b := range scored() {
 		t.Run(b.Library.Name+"/"+b.Name(), func(t *testing.T) {
 			result, seconds := score(t, root, b)
 			rows = append(rows, fmt.Sprintf("%-42s %s", b.Library.Name+"/"+b.Name(), result))
-			if len(seconds)*10 >= *times*9 {
+			if often(len(seconds), *times) {
 				medians = append(medians, median(seconds))
+			}
+			if err := checkFloor(b, len(seconds), *times); err != nil {
+				t.Error(err)
 			}
 		})
 	}
@@ -46,12 +46,53 @@ func TestScore(t *testing.T) {
 	}
 }
 
+// scored returns the bugs of which we can search a buggy and a fixed version.
+func scored() []*Bug {
+	return slices.DeleteFunc(slices.Clone(All()), func(b *Bug) bool { return len(b.Passes) == 0 || b.Lock != "" || !b.repaired() })
+}
+
+// searchFinds reports whether a default search finds the bug today.
+func (b *Bug) searchFinds() bool { return len(b.Causes) > 0 }
+
+func often(found, searches int) bool { return found*10 >= searches*9 }
+
+// checkFloor returns an error if the searches have lost a bug.
+func checkFloor(b *Bug, found, searches int) error {
+	if b.searchFinds() && !often(found, searches) {
+		return fmt.Errorf("%d of %d searches found %s, but the record says that a search shows %s", found, searches, fullName(b), b.Causes)
+	}
+	return nil
+}
+
+func TestFloor(t *testing.T) {
+	found, missed := find(t, "redisson/fair-waiter"), find(t, "redisson/downgrade")
+	for _, c := range []struct {
+		bug             *Bug
+		found, searches int
+		fails           bool
+	}{{found, 0, 1, true}, {found, 8, 10, true}, {found, 9, 10, false}, {found, 1, 1, false}, {missed, 0, 1, false}} {
+		if err := checkFloor(c.bug, c.found, c.searches); (err != nil) != c.fails {
+			t.Errorf("%s in %d of %d searches: %v", fullName(c.bug), c.found, c.searches, err)
+		}
+	}
+}
+
+// Nobody can lower the floor without a change to the published score.
+func TestFloorIsPublished(t *testing.T) {
+	floor := slices.DeleteFunc(scored(), func(b *Bug) bool { return !b.searchFinds() })
+	want := fmt.Sprintf("%d fixed bugs, and the search finds %d of them", len(scored()), len(floor))
+	figures, err := os.ReadFile(filepath.Join(repository, "docs/figures.md"))
+	if err != nil || !strings.Contains(string(figures), want) {
+		t.Errorf("docs/figures.md does not say %q: %v", want, err)
+	}
+}
+
 func median(values []float64) float64 { return slices.Sorted(slices.Values(values))[len(values)/2] }
 
 // repaired reports whether a later version or a fork has fixed the bug. Passes alone does not tell,
 // because it may name a version from before the bug.
 func (b *Bug) repaired() bool {
-	return b.Fixed() != "" || !strings.HasPrefix(b.Passes[0], b.Library.Name+"@")
+	return b.Fixed() != nil || !strings.HasPrefix(b.Passes[0], b.Library.Name+"@")
 }
 
 // sightings has the seconds until each cause of a search showed.

@@ -5,6 +5,8 @@ import (
 	"slices"
 
 	"deps.dev/util/semver"
+
+	"lockchaos/libraries"
 )
 
 // Reach says what is known about a bug in one version.
@@ -45,7 +47,24 @@ func (b *Bug) In(ecosystem, name, version string) Reach {
 	if a == nil || slices.Contains(b.Passes, b.Library.Name+"@"+version) {
 		return Absent
 	}
-	return a.reach(version)
+	reach := a.reach(version)
+	if newest := b.newestTested(name); reach == Inferred && newest != "" && systems[ecosystem].Compare(version, newest) > 0 {
+		return Unchecked // an open range says nothing about the future
+	}
+	return reach
+}
+
+// newestTested returns the newest version of a package that we ran, or "".
+func (b *Bug) newestTested(name string) string {
+	for _, l := range libraries.Installable() {
+		if l.Ecosystem == b.Library.Ecosystem && l.Packages[0] == name {
+			return l.Version
+		}
+	}
+	if b.Library.Version == "" && name == b.Library.Packages[0] {
+		return slices.MaxFunc(b.Affected[0].Versions, systems[b.Library.Ecosystem].Compare)
+	}
+	return b.Library.Version
 }
 
 func (a *Affected) reach(version string) Reach {
@@ -62,7 +81,7 @@ func (a *Affected) reach(version string) Reach {
 	for _, r := range a.Ranges {
 		has := false
 		for _, e := range r.Events {
-			if e.Introduced == "0" || system.Compare(e.Introduced+e.Fixed, version) <= 0 {
+			if e.Introduced == "0" || system.Compare(e.version(), version) <= 0 {
 				has = e.Introduced != ""
 			}
 		}
@@ -73,12 +92,16 @@ func (a *Affected) reach(version string) Reach {
 	return Absent
 }
 
-// Fixed returns the version that fixed the bug, or "".
-func (b *Bug) Fixed() (version string) {
+// Fixed returns the version that fixed the bug in each branch, the oldest first.
+func (b *Bug) Fixed() (versions []string) {
 	for _, r := range b.Affected[0].Ranges {
-		version = r.Events[len(r.Events)-1].Fixed
+		for _, e := range r.Events {
+			if e.Fixed != "" {
+				versions = append(versions, e.Fixed)
+			}
+		}
 	}
-	return version
+	return versions
 }
 
 func (a *Affected) check() error {
@@ -92,9 +115,9 @@ func (a *Affected) check() error {
 			return fmt.Errorf("range of the type %q: expected ECOSYSTEM with events", r.Type)
 		}
 		for i, e := range r.Events {
-			version := e.Introduced + e.Fixed
-			alternates := i%2 == 0 && e.Fixed == "" || i%2 == 1 && e.Introduced == ""
-			rises := i == 0 || system.Compare(r.Events[i-1].Introduced+r.Events[i-1].Fixed, version) < 0
+			version := e.version()
+			alternates := i%2 == 0 && e.Introduced == version || i%2 == 1 && e.Introduced == ""
+			rises := i == 0 || system.Compare(r.Events[i-1].version(), version) < 0
 			if !alternates || !rises {
 				return fmt.Errorf("event %q: introduced and fixed must alternate, with rising versions", version)
 			}

@@ -1,5 +1,5 @@
 id: x_lockchaos-curator-old-session
-modified: 2026-12-26T00:00:00Z
+modified: 2026-12-29T00:00:00Z
 summary: two clients have the lock after a session has ended
 details: >-
   The session ends during `InterProcessMutex.acquire`, and the client takes the znode of its old session
@@ -10,6 +10,8 @@ affected:
 references:
   - {type: REPORT, url: "https://github.com/apache/curator/issues/1121"}
 database_specific:
+  kind: bug
+  condition: the retry policy lasts longer than the session
   evidence: replay
   with: three members of ZooKeeper 3.8.0
   scenario: examples/hosts/curator-old-session.yaml

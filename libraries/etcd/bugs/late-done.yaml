@@ -1,5 +1,5 @@
 id: x_lockchaos-etcd-late-done
-modified: 2026-12-26T00:00:00Z
+modified: 2026-12-29T00:00:00Z
 summary: Session.Done comes after another client has the lock
 details: >-
   `recvKeepAlive` counts the TTL from the arrival of the answer, and `deadlineLoop` looks only once a
@@ -8,6 +8,7 @@ affected:
   - package: {ecosystem: Go, name: go.etcd.io/etcd/client/v3}
     versions: [3.7.4]
 database_specific:
+  kind: bug
   evidence: replay
   with: three members of etcd 3.4.23
   scenario: single/partition-holder

@@ -1,5 +1,5 @@
 id: x_lockchaos-etcd-lost-unlock
-modified: 2026-12-26T00:00:00Z
+modified: 2026-12-29T00:00:00Z
 summary: a mutex stays locked after a short cut of the connection
 details: >-
   `Unlock` sends the delete only once. After its error, the key stays as long as the session lives.
@@ -9,6 +9,8 @@ affected:
 references:
   - {type: WEB, url: "https://github.com/etcd-io/etcd/issues/22082"}
 database_specific:
+  kind: bug
+  condition: the session stays open after the error
   evidence: replay
   with: three members of etcd 3.4.23
   scenario: single/lost-release

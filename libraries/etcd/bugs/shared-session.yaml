@@ -1,5 +1,5 @@
 id: x_lockchaos-etcd-shared-session
-modified: 2026-12-26T00:00:00Z
+modified: 2026-12-29T00:00:00Z
 summary: two mutexes of one session do not exclude each other
 details: >-
   The name of the key contains only the lease of the session, so both mutexes have the same key.
@@ -7,6 +7,11 @@ affected:
   - package: {ecosystem: Go, name: go.etcd.io/etcd/client/v3}
     versions: [3.7.4]
 database_specific:
+  kind: limit
+  documented: >-
+    The reference of etcd's lock service says that two calls with one lease count as one. That of `NewMutex`
+    does not.
+  condition: two mutexes with one name share a session
   evidence: replay
   with: three members of etcd 3.4.23
   scenario: single/shared-client
@@ -14,7 +19,7 @@ database_specific:
   finding: double-grant
   rate: 20 of 20 runs
   workaround: Give each goroutine a session of its own.
-  change: Say so in the documentation of `NewMutex`.
+  change: Say so in the documentation of `NewMutex`, too.
   notes: |
     ```go
     session, err := concurrency.NewSession(client)

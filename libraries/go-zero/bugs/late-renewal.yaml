@@ -1,5 +1,5 @@
 id: x_lockchaos-go-zero-late-renewal
-modified: 2026-12-26T00:00:00Z
+modified: 2026-12-29T00:00:00Z
 summary: a late renewal takes a lost lock again
 details: >-
   Programs renew with a second `Acquire`, which `lockscript.lua` cannot tell from a first one. It returns
@@ -8,6 +8,8 @@ affected:
   - package: {ecosystem: Go, name: github.com/zeromicro/go-zero}
     versions: [1.10.3]
 database_specific:
+  kind: bug
+  condition: the program renews with a second `Acquire`
   evidence: replay
   causes: [silent-reacquire]
   scenario: single/late-extend

@@ -1,5 +1,5 @@
 id: x_lockchaos-go-zookeeper-left-znode
-modified: 2026-12-26T00:00:00Z
+modified: 2026-12-29T00:00:00Z
 summary: a lock stays taken after a short cut of the connection
 details: >-
   `Unlock` sends the delete only once, and a failed `LockWithData` forgets the name of its znode. The
@@ -10,6 +10,8 @@ affected:
 references:
   - {type: REPORT, url: "https://github.com/samuel/go-zookeeper/issues/229"}
 database_specific:
+  kind: bug
+  condition: the session stays open after the error
   evidence: replay
   with: three members of ZooKeeper 3.8.0
   scenario: single/lost-release

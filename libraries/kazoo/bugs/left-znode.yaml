@@ -1,5 +1,5 @@
 id: x_lockchaos-kazoo-left-znode
-modified: 2026-12-26T00:00:00Z
+modified: 2026-12-29T00:00:00Z
 summary: a failed acquire can leave its znode
 details: >-
   If the connection breaks while `acquire(blocking=False)` deletes its znode, `_best_effort_cleanup`
@@ -11,6 +11,8 @@ references:
   - {type: REPORT, url: "https://github.com/python-zk/kazoo/issues/732"}
   - {type: FIX, url: "https://github.com/python-zk/kazoo/pull/760"}
 database_specific:
+  kind: bug
+  condition: an acquire does not block, or has a timeout
   evidence: replay
   with: three members of ZooKeeper 3.8.0
   scenario: single/cut-waiting

@@ -1,5 +1,5 @@
 id: x_lockchaos-leaderelection-late-loss
-modified: 2026-12-26T00:00:00Z
+modified: 2026-12-29T00:00:00Z
 summary: a leader learns too late that it has lost the lease
 details: >-
   With `ReleaseOnCancel`, the context of a leader that is cut off ends only after `release` has waited for
@@ -8,6 +8,9 @@ affected:
   - package: {ecosystem: Go, name: k8s.io/client-go}
     versions: [0.36.8]
 database_specific:
+  kind: bug
+  condition: >-
+    `ReleaseOnCancel` is on
   evidence: replay
   with: one API server of Kubernetes 1.36.8 with its etcd
   scenario: single/partition-holder

@@ -1,5 +1,5 @@
 id: x_lockchaos-leaderelection-late-release
-modified: 2026-12-26T00:00:00Z
+modified: 2026-12-29T00:00:00Z
 summary: a leader that was cut off releases the lease of the next leader
 details: >-
   With `ReleaseOnCancel`, `release` gets the newest Lease, but `IsLeader` checks an older copy. A third
@@ -7,9 +7,14 @@ details: >-
 affected:
   - package: {ecosystem: Go, name: k8s.io/client-go}
     versions: [0.36.8]
+    ranges:
+      - {type: ECOSYSTEM, events: [{introduced: 0.34.0}]}
 references:
   - {type: INTRODUCED, url: "https://github.com/kubernetes/kubernetes/pull/132849"}
 database_specific:
+  kind: bug
+  condition: >-
+    `ReleaseOnCancel` is on
   evidence: replay
   with: one API server of Kubernetes 1.36.8 with its etcd
   scenario: examples/hosts/leaderelection-release.yaml

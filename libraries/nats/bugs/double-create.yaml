@@ -1,5 +1,5 @@
 id: x_lockchaos-nats-double-create
-modified: 2026-12-26T00:00:00Z
+modified: 2026-12-29T00:00:00Z
 summary: two hosts that ask at once both get the lock
 details: >-
   The server can accept two creates of one key in a bucket. The versions are those of the server.
@@ -11,6 +11,7 @@ affected:
 references:
   - {type: REPORT, url: "https://github.com/nats-io/nats-server/issues/4320"}
 database_specific:
+  kind: bug
   evidence: replay
   passes: [nats@2.15.3]
   with: three members of NATS, client 1.56.0

@@ -1,5 +1,5 @@
 id: x_lockchaos-node-redlock-endless-wait
-modified: 2026-12-26T00:00:00Z
+modified: 2026-12-29T00:00:00Z
 summary: a wait without a limit ends at once
 details: >-
   With `retryCount: -1`, `acquire` gives up after its first try.
@@ -11,6 +11,9 @@ affected:
 references:
   - {type: FIX, url: "https://github.com/mike-marcacci/node-redlock/commit/ab6c09c"}
 database_specific:
+  kind: bug
+  condition: >-
+    `retryCount` is -1
   evidence: program
   causes: [lockout]
   passes: [node-redlock@5.0.0-beta.2]

@@ -1,5 +1,5 @@
 id: x_lockchaos-node-redlock-first-try
-modified: 2026-12-26T00:00:00Z
+modified: 2026-12-29T00:00:00Z
 summary: a lock that was won after a long wait looks expired
 details: >-
   `acquire` counts the lease from its first try, so `extend` and `using` fail. The fix was merged, but not
@@ -13,6 +13,7 @@ references:
   - {type: FIX, url: "https://github.com/mike-marcacci/node-redlock/pull/274"}
   - {type: REPORT, url: "https://github.com/mike-marcacci/node-redlock/issues/296"}
 database_specific:
+  kind: bug
   evidence: replay
   causes: [false-loss]
   finding: false-loss

@@ -1,17 +1,22 @@
 id: x_lockchaos-node-redlock-late-grant
-modified: 2026-12-26T00:00:00Z
+modified: 2026-12-29T00:00:00Z
 summary: a lock is granted after its lease is over
 details: >-
-  `acquire` does not look at the time that its reply took.
+  `acquire` does not look at the time that its reply took. Version 4 did.
 affected:
   - package: {ecosystem: npm, name: redlock}
     versions: [5.0.0-beta.2]
+    ranges:
+      - {type: ECOSYSTEM, events: [{introduced: 5.0.0-alpha.0}]}
   - package: {ecosystem: npm, name: "@sesamecare-oss/redlock"}
     versions: [1.4.0]
 database_specific:
+  kind: bug
+  condition: the client's timeout is longer than the lease
   evidence: replay
   causes: [false-lease-in-late-acquire, false-lease-in-late-extend]
   search: true
   finding: false-lease
+  workaround: Compare `lock.expiration` with the time before you start.
   change: >-
     If the lease has passed when the reply comes, report a failure.

@@ -1,5 +1,5 @@
 id: x_lockchaos-node-redlock-tied-vote
-modified: 2026-12-26T00:00:00Z
+modified: 2026-12-29T00:00:00Z
 summary: a tied vote never returns
 details: >-
   A try ends only if a majority is for or against it. On two or four nodes, a tie has neither.
@@ -12,13 +12,16 @@ affected:
     ranges:
       - {type: ECOSYSTEM, events: [{introduced: 1.4.0}]}
 database_specific:
+  kind: bug
+  condition: the number of nodes is even
+  needs: even-nodes
   evidence: replay
   causes: [wedge-in-endless-call]
   nodes: 2
   finding: wedge
   search: true
   with: two or four Redis
-  workaround: Use an odd number of nodes.
+  workaround: Use an odd number of nodes, as the README advises.
   notes: The source of the fork `@sesamecare-oss/redlock` 1.4.0 counts the votes in the same way.
   change: >-
     In `_attemptOperation`, count the vote as against as soon as a quorum for it has become impossible.

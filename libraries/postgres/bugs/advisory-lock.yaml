@@ -1,5 +1,5 @@
 id: x_lockchaos-postgres-advisory-lock
-modified: 2026-12-26T00:00:00Z
+modified: 2026-12-29T00:00:00Z
 summary: an advisory lock lives and ends with its connection
 details: >-
   A holder that is cut off blocks everybody until the server notices it (`single/partition-holder`). If
@@ -9,6 +9,10 @@ affected:
   - package: {ecosystem: Go, name: github.com/jackc/pgx/v5}
     versions: [5.13.0]
 database_specific:
+  kind: limit
+  documented: >-
+    The manual of PostgreSQL says that the lock belongs to the session, and that a session always gets its
+    own lock again.
   evidence: replay
   with: one PostgreSQL 15; the version is that of pgx
   scenario: single/shared-client

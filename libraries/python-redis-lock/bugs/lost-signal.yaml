@@ -1,5 +1,5 @@
 id: x_lockchaos-python-redis-lock-lost-signal
-modified: 2026-12-26T00:00:00Z
+modified: 2026-12-29T00:00:00Z
 summary: a waiter misses the release
 details: >-
   The holder releases between the refused SET of a waiter and its BLPOP. The signal is deleted at once, so
@@ -13,6 +13,7 @@ references:
   - {type: REPORT, url: "https://github.com/ionelmc/python-redis-lock/issues/71"}
   - {type: FIX, url: "https://github.com/ionelmc/python-redis-lock/commit/c1afd64"}
 database_specific:
+  kind: bug
   evidence: program
   causes: [sleeping-waiter, sleeping-waiter-after-repeated-acquire]
   passes: [python-redis-lock@3.4.0]

@@ -1,5 +1,5 @@
 id: x_lockchaos-python-redis-lock-no-daemon
-modified: 2026-12-26T00:00:00Z
+modified: 2026-12-29T00:00:00Z
 summary: a program that ends without a release keeps the lock
 details: >-
   The thread of `auto_renewal` is no daemon. If the main thread ends while a global variable has the lock,
@@ -12,6 +12,9 @@ affected:
 references:
   - {type: FIX, url: "https://github.com/ionelmc/python-redis-lock/commit/8a8cb18"}
 database_specific:
+  kind: bug
+  condition: >-
+    `auto_renewal` is on
   evidence: program
   passes: [python-redis-lock@4.0.1]
   form: renew

@@ -1,5 +1,5 @@
 id: x_lockchaos-python-redis-lock-renewal-error
-modified: 2026-12-26T00:00:00Z
+modified: 2026-12-29T00:00:00Z
 summary: one failed renewal ends all renewals
 details: The thread of `auto_renewal` ends at its first error, and nothing tells the holder.
 affected:
@@ -8,6 +8,9 @@ affected:
     ranges:
       - {type: ECOSYSTEM, events: [{introduced: 2.2.0}]}
 database_specific:
+  kind: bug
+  condition: >-
+    `auto_renewal` is on
   evidence: replay
   causes: [false-lease-in-hold-after-failed-renewal]
   search: true

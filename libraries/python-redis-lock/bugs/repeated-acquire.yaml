@@ -1,5 +1,5 @@
 id: x_lockchaos-python-redis-lock-repeated-acquire
-modified: 2026-12-26T00:00:00Z
+modified: 2026-12-29T00:00:00Z
 summary: a repeated acquire is refused by its own key
 details: >-
   After a lost reply, redis-py repeats `SET`, and the lock takes its own key for that of a rival.
@@ -7,6 +7,9 @@ affected:
   - package: {ecosystem: PyPI, name: python-redis-lock}
     versions: [4.0.1]
 database_specific:
+  kind: bug
+  condition: the client retries, as `Redis(host=…)` does since redis-py 6.0.0
+  needs: retries
   evidence: replay
   causes: [orphan-in-acquire-after-retry]
   search: true

@@ -1,5 +1,5 @@
 id: x_lockchaos-redis-py-cancelled-release
-modified: 2026-12-26T00:00:00Z
+modified: 2026-12-29T00:00:00Z
 summary: a cancelled release cannot be repeated
 details: >-
   With asyncio, `release` forgets its token before it sends the command. If its task is cancelled then,
@@ -12,6 +12,7 @@ affected:
 references:
   - {type: FIX, url: "https://github.com/redis/redis-py/commit/334cb3b4"}
 database_specific:
+  kind: bug
   evidence: program
   passes: [redis-py@7.2.0]
   form: asyncio

@@ -1,5 +1,5 @@
 id: x_lockchaos-redis-py-late-grant
-modified: 2026-12-26T00:00:00Z
+modified: 2026-12-29T00:00:00Z
 summary: a lock is granted after its lease is over
 details: >-
   `Lock.acquire` does not look at the time that its reply took. Another client can have the lock by then.
@@ -9,6 +9,8 @@ affected:
     ranges:
       - {type: ECOSYSTEM, events: [{introduced: "0"}]}
 database_specific:
+  kind: bug
+  condition: the client's timeout is longer than the lease
   evidence: replay
   causes: [false-lease-in-late-acquire, false-lease-in-late-extend]
   scenario: single/late-answer

@@ -1,5 +1,5 @@
 id: x_lockchaos-redis-py-reacquire
-modified: 2026-12-26T00:00:00Z
+modified: 2026-12-29T00:00:00Z
 summary: reacquire() deletes a lock without a timeout
 details: >-
   With `timeout=0`, it sets a TTL of 0 and returns True. Another host gets the lock while the first one
@@ -12,6 +12,9 @@ affected:
 references:
   - {type: REPORT, url: "https://github.com/redis/redis-py/issues/4279"}
 database_specific:
+  kind: bug
+  condition: the lock has `timeout=0`
+  needs: zero-ttl
   evidence: replay
   scenario: examples/hosts/redis-py-reacquire.yaml
   lock: none

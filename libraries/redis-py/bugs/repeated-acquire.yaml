@@ -1,5 +1,5 @@
 id: x_lockchaos-redis-py-repeated-acquire
-modified: 2026-12-26T00:00:00Z
+modified: 2026-12-29T00:00:00Z
 summary: a repeated acquire is refused by its own key
 details: >-
   After a lost reply, the client repeats `SET` and takes its own key for that of a rival. Nobody gets the
@@ -10,6 +10,9 @@ affected:
     ranges:
       - {type: ECOSYSTEM, events: [{introduced: 6.0.0}]}
 database_specific:
+  kind: bug
+  condition: the client retries, as `Redis(host=…)` does since redis-py 6.0.0
+  needs: retries
   evidence: replay
   causes: [orphan-in-acquire-after-retry]
   search: true
@@ -18,8 +21,8 @@ database_specific:
   finding: orphan
   event: {do: acquire, host: w1, result: refused}
   notes: >-
-    Since 6.0.0, the client repeats commands by default. Earlier versions leave the key, too, but raise an
-    error instead of returning False.
+    A client from `from_url` or with an explicit pool repeats nothing by default, like all clients before
+    6.0.0. It leaves the key, too, but raises an error instead of returning False.
   change: >-
     Take the lock with a script that also succeeds if the key already has this token, or look at the value
     after a refusal.

@@ -1,5 +1,5 @@
 id: x_lockchaos-redis-py-with-after-timeout
-modified: 2026-12-26T00:00:00Z
+modified: 2026-12-29T00:00:00Z
 summary: the block of with runs without the lock
 details: >-
   `with lock:` ignores that the wait has timed out.
@@ -7,11 +7,13 @@ affected:
   - package: {ecosystem: PyPI, name: redis}
     versions: [2.10.6]
     ranges:
-      - {type: ECOSYSTEM, events: [{introduced: "0"}, {fixed: 3.0.0}]}
+      - {type: ECOSYSTEM, events: [{introduced: 2.10.0}, {fixed: 3.0.0}]}
 references:
   - {type: REPORT, url: "https://github.com/redis/redis-py/issues/621"}
   - {type: FIX, url: "https://github.com/redis/redis-py/commit/c99d2b98"}
 database_specific:
+  kind: bug
+  condition: the lock has a `blocking_timeout`
   evidence: replay
   causes: [no-grant]
   search: true

@@ -1,5 +1,5 @@
 id: x_lockchaos-redis-semaphore-late-loss
-modified: 2026-12-26T00:00:00Z
+modified: 2026-12-29T00:00:00Z
 summary: a holder learns too late that it has lost the lock
 details: >-
   `onLockLost` is called only after a reply. A holder whose refresh gets none goes on beyond its lease.
@@ -7,6 +7,8 @@ affected:
   - package: {ecosystem: npm, name: redis-semaphore}
     versions: [5.8.0]
 database_specific:
+  kind: bug
+  condition: ioredis has no short `commandTimeout`
   evidence: replay
   causes: [false-lease-in-hold-after-late-renewal, double-grant-after-late-renewal]
   also: [semaphore, redlock]

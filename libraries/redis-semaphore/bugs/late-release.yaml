@@ -1,5 +1,5 @@
 id: x_lockchaos-redis-semaphore-late-release
-modified: 2026-12-26T00:00:00Z
+modified: 2026-12-29T00:00:00Z
 summary: a late clean-up removes the lock of the next try
 details: >-
   All tries of an acquire have one identifier, and each failed try deletes it from the nodes.
@@ -7,6 +7,7 @@ affected:
   - package: {ecosystem: npm, name: redis-semaphore}
     versions: [5.8.0]
 database_specific:
+  kind: bug
   evidence: replay
   causes: [double-grant-stale-message]
   form: redlock

@@ -1,5 +1,5 @@
 id: x_lockchaos-redis-semaphore-refresh-after-release
-modified: 2026-12-26T00:00:00Z
+modified: 2026-12-29T00:00:00Z
 summary: a refresh during the release reports a loss
 details: >-
   A release overtakes a refresh that must first load its script. The refresh raises `LostLockError`, which
@@ -12,6 +12,7 @@ affected:
 references:
   - {type: FIX, url: "https://github.com/swarthy/redis-semaphore/commit/96c2b48"}
 database_specific:
+  kind: bug
   evidence: program
   passes: [redis-semaphore@5.5.1]
   form: mutex

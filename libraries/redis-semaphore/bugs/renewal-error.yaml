@@ -1,5 +1,5 @@
 id: x_lockchaos-redis-semaphore-renewal-error
-modified: 2026-12-26T00:00:00Z
+modified: 2026-12-29T00:00:00Z
 summary: an error of a renewal ends the process
 details: >-
   A timer runs the renewal, and nothing catches its error. Node ends on the unhandled rejection.
@@ -9,6 +9,7 @@ affected:
     ranges:
       - {type: ECOSYSTEM, events: [{introduced: 4.0.0}]}
 database_specific:
+  kind: bug
   evidence: replay
   causes: [crash-after-failed-renewal]
   also: [semaphore]

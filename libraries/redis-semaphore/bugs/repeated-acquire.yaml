@@ -1,5 +1,5 @@
 id: x_lockchaos-redis-semaphore-repeated-acquire
-modified: 2026-12-26T00:00:00Z
+modified: 2026-12-29T00:00:00Z
 summary: a repeated acquire is refused by its own key
 details: >-
   After a lost reply, ioredis repeats `SET`, and the mutex takes its own key for that of a rival.
@@ -7,6 +7,9 @@ affected:
   - package: {ecosystem: npm, name: redis-semaphore}
     versions: [5.8.0]
 database_specific:
+  kind: bug
+  condition: >-
+    `autoResendUnfulfilledCommands` of ioredis is on, as by default
   evidence: replay
   causes: [orphan-in-acquire-after-retry]
   form: mutex

@@ -1,5 +1,5 @@
 id: x_lockchaos-redis-semaphore-shorter-timeout
-modified: 2026-12-26T00:00:00Z
+modified: 2026-12-29T00:00:00Z
 summary: a client removes the live permits of others
 details: >-
   Each client judges all permits by its own `lockTimeout`. A client with a shorter one takes live permits
@@ -10,6 +10,8 @@ affected:
     ranges:
       - {type: ECOSYSTEM, events: [{introduced: "0"}]}
 database_specific:
+  kind: bug
+  condition: clients of one key differ in `lockTimeout`
   evidence: replay
   causes: [double-grant, double-grant-after-cancel]
   finding: double-grant

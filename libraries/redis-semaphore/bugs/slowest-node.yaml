@@ -1,5 +1,5 @@
 id: x_lockchaos-redis-semaphore-slowest-node
-modified: 2026-12-26T00:00:00Z
+modified: 2026-12-29T00:00:00Z
 summary: one silent node holds up a Redlock
 details: >-
   An acquire waits for the answers of all nodes. Meanwhile its lease runs, and its renewals have not begun.
@@ -7,6 +7,8 @@ affected:
   - package: {ecosystem: npm, name: redis-semaphore}
     versions: [5.8.0]
 database_specific:
+  kind: bug
+  condition: ioredis has no short `commandTimeout`
   evidence: replay
   causes: [false-lease-in-hold-after-late-acquire, sleeping-waiter-after-repeated-acquire]
   form: redlock

@@ -1,5 +1,5 @@
 id: x_lockchaos-redislock-late-grant
-modified: 2026-12-26T00:00:00Z
+modified: 2026-12-29T00:00:00Z
 summary: a lock is granted after its lease is over
 details: >-
   `Obtain` does not look at the time that its reply took.
@@ -7,6 +7,8 @@ affected:
   - package: {ecosystem: Go, name: github.com/bsm/redislock}
     versions: [0.9.4]
 database_specific:
+  kind: bug
+  condition: the client's timeout is longer than the lease
   evidence: replay
   causes: [false-lease-in-late-acquire, false-lease-in-late-extend]
   scenario: single/late-answer

@@ -1,5 +1,5 @@
 id: x_lockchaos-redislock-short-wait
-modified: 2026-12-26T00:00:00Z
+modified: 2026-12-29T00:00:00Z
 summary: a waiter gives up after one lease
 details: >-
   `Obtain` stops its retries after the TTL, even if the deadline of its context is later.
@@ -11,6 +11,7 @@ affected:
 references:
   - {type: FIX, url: "https://github.com/bsm/redislock/commit/050e802"}
 database_specific:
+  kind: bug
   evidence: program
   causes: [lockout]
   passes: [redislock@0.7.2]

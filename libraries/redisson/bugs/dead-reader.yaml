@@ -1,5 +1,5 @@
 id: x_lockchaos-redisson-dead-reader
-modified: 2026-12-26T00:00:00Z
+modified: 2026-12-29T00:00:00Z
 summary: a live reader renews the lease of a dead reader
 details: >-
   The watchdog of a read lock renews the entries of all readers. A dead reader blocks writers for as long
@@ -13,6 +13,7 @@ references:
   - {type: FIX, url: "https://github.com/redisson/redisson/pull/7098"}
   - {type: INTRODUCED, url: "https://github.com/redisson/redisson/commit/387dd9307"}
 database_specific:
+  kind: bug
   evidence: replay
   causes: [lockout-in-dead-reader]
   search: true

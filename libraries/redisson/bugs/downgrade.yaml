@@ -1,5 +1,5 @@
 id: x_lockchaos-redisson-downgrade
-modified: 2026-12-26T00:00:00Z
+modified: 2026-12-29T00:00:00Z
 summary: a read lock expires after a downgrade
 details: >-
   A thread takes the write lock, then the read lock, and releases the write lock. The renewals end, so
@@ -12,6 +12,8 @@ affected:
 references:
   - {type: FIX, url: "https://github.com/redisson/redisson/commit/86c49d5a8"}
 database_specific:
+  kind: bug
+  condition: a writer takes the read lock, and then releases the write lock
   evidence: program
   passes: [redisson@3.17.1]
   form: read-write

@@ -1,5 +1,5 @@
 id: x_lockchaos-redisson-expired-unlock
-modified: 2026-12-26T00:00:00Z
+modified: 2026-12-29T00:00:00Z
 summary: the unlock of an expired read or write lock succeeds
 details: >-
   A holder calls `unlock` after its lease has ended. If the key is gone, it gets no exception and does not
@@ -12,6 +12,7 @@ affected:
 references:
   - {type: FIX, url: "https://github.com/redisson/redisson/commit/1ce49b7a2"}
 database_specific:
+  kind: bug
   evidence: program
   passes: [redisson@3.44.0]
   form: read-write

@@ -1,5 +1,5 @@
 id: x_lockchaos-redisson-fair-waiter
-modified: 2026-12-26T00:00:00Z
+modified: 2026-12-29T00:00:00Z
 summary: a waiter of a fair lock sleeps on after the holder has died
 details: >-
   The holder renews its lease while another client waits, and then dies. The waiter has computed a wrong
@@ -12,6 +12,7 @@ affected:
 references:
   - {type: FIX, url: "https://github.com/redisson/redisson/commit/f08dfd894"}
 database_specific:
+  kind: bug
   evidence: program
   causes: [wedge]
   passes: [redisson@3.32.0, redisson@3.36.0]

@@ -1,5 +1,5 @@
 id: x_lockchaos-redisson-interrupted-acquire
-modified: 2026-12-26T00:00:00Z
+modified: 2026-12-29T00:00:00Z
 summary: an interrupted acquire keeps the lock forever
 details: >-
   A thread is interrupted before the reply to its `tryLock` arrives. It gets an exception, but the
@@ -12,6 +12,7 @@ affected:
 references:
   - {type: FIX, url: "https://github.com/redisson/redisson/commit/6153d0557"}
 database_specific:
+  kind: bug
   evidence: replay
   causes: [wedge-after-cancel]
   finding: wedge

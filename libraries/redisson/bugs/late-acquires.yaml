@@ -1,5 +1,5 @@
 id: x_lockchaos-redisson-late-acquires
-modified: 2026-12-26T00:00:00Z
+modified: 2026-12-29T00:00:00Z
 summary: acquires that timed out count as re-entries
 details: >-
   A hung node runs them later, with the same owner. The next unlock succeeds, but leaves the key.
@@ -9,6 +9,7 @@ affected:
     ranges:
       - {type: ECOSYSTEM, events: [{introduced: "0"}]}
 database_specific:
+  kind: bug
   evidence: replay
   causes: [orphan-in-release-after-late-acquire, orphan-in-release-after-failed-acquire, orphan-in-acquire-after-delay, sleeping-waiter-after-late-acquire]
   also: [lease, read-write, spin]

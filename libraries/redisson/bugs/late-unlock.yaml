@@ -1,5 +1,5 @@
 id: x_lockchaos-redisson-late-unlock
-modified: 2026-12-26T00:00:00Z
+modified: 2026-12-29T00:00:00Z
 summary: a late unlock removes the next hold
 details: >-
   All holds of a thread have one owner value. An unlock that arrives late can remove its next lock.
@@ -7,6 +7,7 @@ affected:
   - package: {ecosystem: Maven, name: "org.redisson:redisson"}
     versions: [4.8.0, 3.43.0]
 database_specific:
+  kind: bug
   evidence: replay
   causes: [double-grant-stale-message, false-lease-in-hold-after-failed-release, double-grant-after-failed-release, double-grant-foreign-release]
   also: [lease, fair, read-write, fenced, spin, multi, redlock]

@@ -1,5 +1,5 @@
 id: x_lockchaos-redisson-multi-lock-expiry
-modified: 2026-12-26T00:00:00Z
+modified: 2026-12-29T00:00:00Z
 summary: everybody gets a multi lock
 details: >-
   With a lease time and no time to wait, `RedissonMultiLock` sets a negative expiry, which deletes the
@@ -13,6 +13,9 @@ references:
   - {type: REPORT, url: "https://github.com/redisson/redisson/issues/2172"}
   - {type: FIX, url: "https://github.com/redisson/redisson/commit/d7b029327"}
 database_specific:
+  kind: bug
+  condition: >-
+    `tryLock` has a lease time and no time to wait
   evidence: replay
   causes: [double-grant]
   search: true

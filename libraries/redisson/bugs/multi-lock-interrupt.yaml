@@ -1,5 +1,5 @@
 id: x_lockchaos-redisson-multi-lock-interrupt
-modified: 2026-12-27T00:00:00Z
+modified: 2026-12-29T00:00:00Z
 summary: an interrupted multi lock floods the server
 details: >-
   `RedissonMultiLock.tryLock` takes each exception for a refusal, and tries again. The thread is still
@@ -8,6 +8,7 @@ affected:
   - package: {ecosystem: Maven, name: "org.redisson:redisson"}
     versions: [4.8.0]
 database_specific:
+  kind: bug
   evidence: replay
   causes: [wedge-in-busy-loop-after-cancel]
   also: [redlock]

@@ -1,5 +1,5 @@
 id: x_lockchaos-redisson-multi-lock-retry
-modified: 2026-12-26T00:00:00Z
+modified: 2026-12-29T00:00:00Z
 summary: a multi lock counts its own retry as a re-entry
 details: >-
   A waiter tries again after an error. If the failed command also runs, the unlock leaves the key.
@@ -7,6 +7,7 @@ affected:
   - package: {ecosystem: Maven, name: "org.redisson:redisson"}
     versions: [4.8.0]
 database_specific:
+  kind: bug
   evidence: replay
   causes: [orphan-in-release-after-repeated-acquire, orphan-in-release-after-error, orphan-in-release-after-retry, orphan-in-release-after-failed-acquire, orphan-in-release-after-failed-reenter]
   also: [redlock]

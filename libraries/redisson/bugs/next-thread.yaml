@@ -1,5 +1,5 @@
 id: x_lockchaos-redisson-next-thread
-modified: 2026-12-26T00:00:00Z
+modified: 2026-12-29T00:00:00Z
 summary: the watchdog does not renew the lock of the next thread
 details: >-
   A thread that has entered twice stays in the queue of the watchdog after it has left. The watchdog then
@@ -13,6 +13,8 @@ references:
   - {type: REPORT, url: "https://github.com/redisson/redisson/issues/6144"}
   - {type: INTRODUCED, url: "https://github.com/redisson/redisson/commit/981d7332c"}
 database_specific:
+  kind: bug
+  condition: a thread enters the lock again
   evidence: replay
   causes: [false-lease-in-hold]
   search: true

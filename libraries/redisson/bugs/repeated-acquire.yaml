@@ -1,5 +1,5 @@
 id: x_lockchaos-redisson-repeated-acquire
-modified: 2026-12-26T00:00:00Z
+modified: 2026-12-29T00:00:00Z
 summary: a repeated acquire counts as a re-entry
 details: >-
   The client sends an acquire again after a timeout. Both copies run, so the unlock leaves the key.
@@ -11,12 +11,15 @@ affected:
 references:
   - {type: FIX, url: "https://github.com/redisson/redisson/commit/85be4d67a"}
 database_specific:
+  kind: bug
   evidence: replay
   causes: [orphan-in-release-after-repeated-acquire]
   search: true
   passes: [redisson@3.37.0]
+  also: [lease, fair, read-write, fenced, spin]
   form: watchdog
   scenario: ./repeated-acquire.scenario.yaml
   flags: [--option, timeout=1500ms]
   finding: orphan
   blame: library
+  notes: The fix also changed the other forms, which were not run.

@@ -1,5 +1,5 @@
 id: x_lockchaos-redisson-repeated-unlock
-modified: 2026-12-26T00:00:00Z
+modified: 2026-12-29T00:00:00Z
 summary: a repeated unlock reports a loss
 details: >-
   The reply to `unlock` is late, so the client sends it again. The copy finds no key, and the holder gets
@@ -12,9 +12,12 @@ affected:
 references:
   - {type: FIX, url: "https://github.com/redisson/redisson/commit/2669597d8"}
 database_specific:
+  kind: bug
   evidence: program
   causes: [stale-holder-in-leave-after-retry]
   passes: [redisson@3.27.2]
+  also: [lease, fair, read-write, fenced, spin]
   form: watchdog
   notes: >-
-    To see it, pause the server for 5 s just before the unlock.
+    To see it, pause the server for 5 s just before the unlock. The fix also changed the other forms,
+    which were not run.

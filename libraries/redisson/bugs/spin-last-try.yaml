@@ -1,5 +1,5 @@
 id: x_lockchaos-redisson-spin-last-try
-modified: 2026-12-26T00:00:00Z
+modified: 2026-12-29T00:00:00Z
 summary: a spin lock reports a failure after it has won
 details: >-
   If the last try succeeds after the waiting time, `tryLock` returns false. The watchdog keeps renewing
@@ -12,6 +12,7 @@ affected:
 references:
   - {type: FIX, url: "https://github.com/redisson/redisson/commit/428f3cebb"}
 database_specific:
+  kind: bug
   evidence: program
   passes: [redisson@3.17.1]
   form: spin

@@ -1,5 +1,5 @@
 id: x_lockchaos-redisson-unsynced-replicas
-modified: 2026-12-26T00:00:00Z
+modified: 2026-12-29T00:00:00Z
 summary: a lock is granted although no replica has it
 details: >-
   The acquire sends WAIT, but ignores how many replicas have answered. After a failover, a second client
@@ -12,6 +12,8 @@ affected:
 references:
   - {type: FIX, url: "https://github.com/redisson/redisson/commit/e2b3973c3"}
 database_specific:
+  kind: bug
+  condition: the server has replicas
   evidence: replay
   passes: [redisson@3.16.8]
   form: watchdog

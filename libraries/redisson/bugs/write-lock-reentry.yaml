@@ -1,5 +1,5 @@
 id: x_lockchaos-redisson-write-lock-reentry
-modified: 2026-12-26T00:00:00Z
+modified: 2026-12-29T00:00:00Z
 summary: each re-entry makes the lease of a write lock longer
 details: >-
   The script adds a whole lease to the rest, so a holder that dies inside a re-entry blocks for several
@@ -12,6 +12,8 @@ affected:
 references:
   - {type: INTRODUCED, url: "https://github.com/redisson/redisson/commit/cbda17c68"}
 database_specific:
+  kind: bug
+  condition: a writer enters the lock again
   evidence: replay
   causes: [lockout-in-dead-holder]
   search: true

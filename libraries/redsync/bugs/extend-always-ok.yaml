@@ -1,5 +1,5 @@
 id: x_lockchaos-redsync-extend-always-ok
-modified: 2026-12-26T00:00:00Z
+modified: 2026-12-29T00:00:00Z
 summary: Extend succeeds on a lost lock
 details: >-
   A holder calls `Extend` after its key has expired. The library takes every reply for a success, even if
@@ -12,6 +12,7 @@ affected:
 references:
   - {type: FIX, url: "https://github.com/go-redsync/redsync/commit/5e3c32b"}
 database_specific:
+  kind: bug
   evidence: replay
   causes: [false-lease-in-extend-after-delay, false-lease-in-extend-after-overrun, false-lease-in-extend-after-restart, false-lease-in-extend-after-failed-acquire, false-lease-in-extend-after-slow-link]
   passes: [redsync@4.0.4]

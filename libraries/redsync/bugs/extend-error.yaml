@@ -1,5 +1,5 @@
 id: x_lockchaos-redsync-extend-error
-modified: 2026-12-26T00:00:00Z
+modified: 2026-12-29T00:00:00Z
 summary: an error in Extend releases the lock
 details: >-
   If one node answers `Extend` with an error, the library deletes the key on all nodes. `Until` still
@@ -12,6 +12,7 @@ affected:
 references:
   - {type: FIX, url: "https://github.com/go-redsync/redsync/commit/879d3ae"}
 database_specific:
+  kind: bug
   evidence: program
   causes: [false-lease-in-extend-after-error, false-lease-in-extend-after-failed-acquire, false-lease-in-extend-after-failed-release]
   nodes: 3

@@ -1,5 +1,5 @@
 id: x_lockchaos-redsync-late-extend
-modified: 2026-12-26T00:00:00Z
+modified: 2026-12-29T00:00:00Z
 summary: Extend succeeds after the new lease is over
 details: >-
   `Extend` does not look at the time that its reply took.
@@ -11,6 +11,7 @@ affected:
 references:
   - {type: FIX, url: "https://github.com/go-redsync/redsync/commit/acd8018"}
 database_specific:
+  kind: bug
   evidence: replay
   causes: [false-lease-in-late-extend]
   finding: false-lease

@@ -1,5 +1,5 @@
 id: x_lockchaos-redsync-late-release
-modified: 2026-12-26T00:00:00Z
+modified: 2026-12-29T00:00:00Z
 summary: a late release removes the lock of the next try
 details: >-
   `Lock` uses one value for all its tries, and sends a release after each failed try. If that release
@@ -10,6 +10,7 @@ affected:
     ranges:
       - {type: ECOSYSTEM, events: [{introduced: 4.0.0}]}
 database_specific:
+  kind: bug
   evidence: replay
   causes: [double-grant-stale-message]
   with: one or five Redis 7.0.15, go-redis 9.23.0

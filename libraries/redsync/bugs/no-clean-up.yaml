@@ -1,5 +1,5 @@
 id: x_lockchaos-redsync-no-clean-up
-modified: 2026-12-26T00:00:00Z
+modified: 2026-12-29T00:00:00Z
 summary: a failed Lock leaves its key
 details: >-
   If no node answers in time, `Lock` returns the error and sends no release. The key blocks everybody for
@@ -12,6 +12,7 @@ affected:
 references:
   - {type: FIX, url: "https://github.com/go-redsync/redsync/commit/3d3e3d5"}
 database_specific:
+  kind: bug
   evidence: replay
   causes: [orphan-in-acquire-after-delay]
   search: true

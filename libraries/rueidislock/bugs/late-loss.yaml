@@ -1,5 +1,5 @@
 id: x_lockchaos-rueidislock-late-loss
-modified: 2026-12-26T00:00:00Z
+modified: 2026-12-29T00:00:00Z
 summary: a holder learns too late that it has lost the lock
 details: >-
   `monitoring` moves its own deadline before it sends a renewal. The context of a holder that is cut off
@@ -8,6 +8,7 @@ affected:
   - package: {ecosystem: Go, name: github.com/redis/rueidis}
     versions: [1.0.80]
 database_specific:
+  kind: bug
   evidence: replay
   causes: [false-lease-in-hold-after-late-renewal]
   scenario: ./late-loss.scenario.yaml

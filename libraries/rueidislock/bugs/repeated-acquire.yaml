@@ -1,5 +1,5 @@
 id: x_lockchaos-rueidislock-repeated-acquire
-modified: 2026-12-26T00:00:00Z
+modified: 2026-12-29T00:00:00Z
 summary: a repeated acquire is refused by its own key
 details: >-
   If the connection breaks before the reply, the client repeats the command and takes its own key for that
@@ -12,6 +12,7 @@ affected:
 references:
   - {type: INTRODUCED, url: "https://github.com/redis/rueidis/commit/8294951"}
 database_specific:
+  kind: bug
   evidence: replay
   causes: [orphan-in-acquire-after-retry]
   passes: [rueidislock@1.0.69]

@@ -1,5 +1,5 @@
 id: x_lockchaos-rueidislock-server-clock
-modified: 2026-12-26T00:00:00Z
+modified: 2026-12-29T00:00:00Z
 summary: all clients get the lock if the clock of the server is ahead
 details: >-
   The client calculates the time of expiry (`PXAT`, `PEXPIREAT`). If the server is ahead by more than
@@ -10,6 +10,8 @@ affected:
     ranges:
       - {type: ECOSYSTEM, events: [{introduced: "0"}]}
 database_specific:
+  kind: bug
+  condition: the server's clock is ahead by more than `KeyValidity`
   evidence: replay
   scenario: single/clock-jump
   finding: no-grant

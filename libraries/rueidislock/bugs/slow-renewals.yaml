@@ -1,5 +1,5 @@
 id: x_lockchaos-rueidislock-slow-renewals
-modified: 2026-12-26T00:00:00Z
+modified: 2026-12-29T00:00:00Z
 summary: slow renewals add up until the lock expires
 details: >-
   Each renewal adds a fixed interval to the deadline, but the next interval begins only after the reply.
@@ -11,6 +11,7 @@ affected:
 references:
   - {type: FIX, url: "https://github.com/redis/rueidis/pull/924"}
 database_specific:
+  kind: bug
   evidence: replay
   causes: [false-lease-in-hold-after-slow-link]
   search: true

@@ -1,5 +1,5 @@
 id: x_lockchaos-rueidislock-slow-waiter
-modified: 2026-12-26T00:00:00Z
+modified: 2026-12-29T00:00:00Z
 summary: a waiter sleeps although the lock is free
 details: >-
   After a try that takes over 20 ms (`TryNextAfter`), a waiter deletes its own key, and nothing wakes it.
@@ -7,6 +7,8 @@ affected:
   - package: {ecosystem: Go, name: github.com/redis/rueidis}
     versions: [1.0.80, 1.0.70]
 database_specific:
+  kind: bug
+  condition: client-side caching is on, as by default
   evidence: replay
   causes: [sleeping-waiter-after-late-acquire, sleeping-waiter-after-failed-acquire]
   search: true

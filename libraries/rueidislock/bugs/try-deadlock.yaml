@@ -1,5 +1,5 @@
 id: x_lockchaos-rueidislock-try-deadlock
-modified: 2026-12-26T00:00:00Z
+modified: 2026-12-29T00:00:00Z
 summary: repeated tries block a locker forever
 details: >-
   A caller repeats `TryWithContext` while another client takes turns with it. The locker miscounts its
@@ -12,6 +12,7 @@ affected:
 references:
   - {type: FIX, url: "https://github.com/redis/rueidis/commit/4816b0e"}
 database_specific:
+  kind: bug
   evidence: program
   causes: [wedge-in-endless-call]
   passes: [rueidislock@1.0.12]

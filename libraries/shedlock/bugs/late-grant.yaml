@@ -1,15 +1,19 @@
 id: x_lockchaos-shedlock-late-grant
-modified: 2026-12-26T00:00:00Z
+modified: 2026-12-29T00:00:00Z
 summary: a lock is granted after its lease is over
 details: >-
-  `lock` does not look at the time that its reply took.
+  `lock` does not look at the time that its reply took. The timeout of Lettuce is 60 s by default, so a
+  `lockAtMostFor` of minutes is not affected.
 affected:
   - package: {ecosystem: Maven, name: "net.javacrumbs.shedlock:shedlock-provider-redis-spring"}
     versions: [7.10.1]
 database_specific:
+  kind: bug
+  condition: the client's timeout is longer than the lease
   evidence: replay
   causes: [false-lease-in-late-acquire, false-lease-in-late-extend]
   search: true
   finding: false-lease
+  workaround: Keep `commandTimeout` below `lockAtMostFor`.
   change: >-
     If the lease has passed when the reply comes, report a failure.

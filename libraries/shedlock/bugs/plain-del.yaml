@@ -1,5 +1,5 @@
 id: x_lockchaos-shedlock-plain-del
-modified: 2026-12-26T00:00:00Z
+modified: 2026-12-29T00:00:00Z
 summary: the unlock removes the lock of the next holder
 details: The Redis providers unlock with a plain `DEL`, and extend with `SET XX`, also after `lockAtMostFor`.
 affected:
@@ -16,6 +16,12 @@ affected:
 references:
   - {type: WEB, url: "https://github.com/lukas-krecan/ShedLock/commit/b0efa014c"}
 database_specific:
+  kind: limit
+  documented: >-
+    The README calls a task that outlasts `lockAtMostFor` unpredictable, and the builder offers `safeUpdate`
+    for it.
+  condition: >-
+    `safeUpdate` is off, as by default
   evidence: replay
   causes: [foreign-release-in-release, foreign-release-in-extend, double-grant-overwrite, double-grant-stale-message, silent-reacquire, false-lease-in-release, false-lease-in-background]
   form: default

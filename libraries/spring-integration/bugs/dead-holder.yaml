@@ -1,12 +1,15 @@
 id: x_lockchaos-spring-integration-dead-holder
-modified: 2026-12-26T00:00:00Z
+modified: 2026-12-29T00:00:00Z
 summary: a waiter sleeps if a lock ends without a release
 details: >-
   With `PUB_SUB_LOCK`, only an unlock wakes a waiter. After an expiry, it sleeps to the end of its wait.
 affected:
   - package: {ecosystem: Maven, name: "org.springframework.integration:spring-integration-redis"}
     versions: [7.2.0]
+    ranges:
+      - {type: ECOSYSTEM, events: [{introduced: 5.5.7}]}
 database_specific:
+  kind: bug
   evidence: replay
   causes: [sleeping-waiter, sleeping-waiter-after-death, sleeping-waiter-after-cancel, sleeping-waiter-after-failed-release, sleeping-waiter-after-late-extend, sleeping-waiter-after-late-release, sleeping-waiter-after-overrun, sleeping-waiter-after-restart]
   form: pub-sub

@@ -1,15 +1,19 @@
 id: x_lockchaos-spring-integration-late-grant
-modified: 2026-12-26T00:00:00Z
+modified: 2026-12-29T00:00:00Z
 summary: a lock is granted after its lease is over
 details: >-
-  `tryLock` does not look at the time that its reply took.
+  `tryLock` does not look at the time that its reply took. By default, the timeout of Lettuce and the lease
+  are both 60 s, so it needs a shorter lease or a longer timeout.
 affected:
   - package: {ecosystem: Maven, name: "org.springframework.integration:spring-integration-redis"}
     versions: [7.2.0]
 database_specific:
+  kind: bug
+  condition: the client's timeout is longer than the lease
   evidence: replay
   causes: [false-lease-in-late-acquire, false-lease-in-late-extend]
   search: true
   finding: false-lease
+  workaround: Keep `commandTimeout` below the lease.
   change: >-
     If the lease has passed when the reply comes, report a failure.

@@ -1,5 +1,5 @@
 id: x_lockchaos-spring-integration-shared-owner
-modified: 2026-12-26T00:00:00Z
+modified: 2026-12-29T00:00:00Z
 summary: a late unlock removes the next hold
 details: All holds of one `RedisLockRegistry` have the same owner value.
 affected:
@@ -10,6 +10,7 @@ affected:
 references:
   - {type: INTRODUCED, url: "https://github.com/spring-projects/spring-integration/commit/f7f7bdd067"}
 database_specific:
+  kind: bug
   evidence: replay
   causes: [double-grant-stale-message]
   finding: double-grant

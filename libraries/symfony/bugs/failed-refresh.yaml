@@ -1,5 +1,5 @@
 id: x_lockchaos-symfony-failed-refresh
-modified: 2026-12-26T00:00:00Z
+modified: 2026-12-29T00:00:00Z
 summary: isExpired() is false after a failed refresh()
 details: >-
   `Lock::refresh` and `RedisStore::putOffExpiration` set the new lifetime before the server answers.
@@ -8,6 +8,8 @@ affected:
   - package: {ecosystem: Packagist, name: symfony/lock}
     versions: [5.4.53]
 database_specific:
+  kind: bug
+  condition: the program goes on after the exception
   evidence: program
   change: Set the lifetime only after the server has agreed.
   notes: |

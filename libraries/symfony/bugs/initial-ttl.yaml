@@ -1,5 +1,5 @@
 id: x_lockchaos-symfony-initial-ttl
-modified: 2026-12-26T00:00:00Z
+modified: 2026-12-29T00:00:00Z
 summary: a process that dies leaves the lock for five minutes
 details: >-
   `acquire` first stores the lock with the `initialTtl` of the store, 300 s, and sets the real TTL with a
@@ -8,6 +8,9 @@ affected:
   - package: {ecosystem: Packagist, name: symfony/lock}
     versions: [5.4.53]
 database_specific:
+  kind: bug
+  condition: >-
+    `initialTtl` is longer than the TTL of the lock
   evidence: replay
   scenario: single/kill-acquiring
   search: true
