@@ -111,6 +111,34 @@ func TestLibraryThatCannotRun(t *testing.T) {
 	u.chaos("init", "redisson@3.43.0").expect(t, results.ExitExpected, "wrote lockhost/pom.xml", "RedissonHost watchdog")
 }
 
+// The record no longer has this entry, but the files of users still name it and its cause.
+func TestRemovedBugStaysValid(t *testing.T) {
+	const name, cause = "redisson/multi-lock-unlock", "orphan-in-release-after-repeated-leave"
+	eachReleaseExcept(t, beforeNights, func(r released) {
+		write := func(file, text string) {
+			if err := os.WriteFile(filepath.Join(r.dir, file), []byte(text), 0o644); err != nil {
+				r.Fatal(err)
+			}
+		}
+		known := `"known": {"name": "` + name + `", "summary": "it hides errors"}, `
+		for file, text := range r.files() {
+			if strings.HasPrefix(file, "host-searches/") && strings.HasSuffix(file, results.ManifestFile) {
+				write(file, strings.Replace(text, `"harm":`, known+`"harm":`, 1))
+			}
+		}
+		r.chaos(0, "known: "+name+", it hides errors.", "report", r.glob("host-searches/*")[0])
+
+		write("accepted", cause+" # "+name+"\nforeign-release-in-release\n")
+		r.chaos(0, "Accepted, and still there", "explore", "--lock", "single-bare-del", "--only", "overrun", "--accept", "accepted")
+
+		write("locks.yaml", "- file: Job.java\n  code: r.getRedLock(a, b)\n  risks: gone\n  note: "+name+"\n")
+		r.chaos(0, "Changes since", "inventory", r.TempDir(), "--register", "locks.yaml")
+		if !strings.Contains(r.files()["locks.yaml"], name) {
+			r.Error("the register has lost the name")
+		}
+	})
+}
+
 func TestHostTellsItsKey(t *testing.T) {
 	t.Parallel()
 	const lock = "python3 ../../examples/hosts/testdata/locks/prefixed.py"
