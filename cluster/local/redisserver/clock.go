@@ -101,10 +101,12 @@ func checkNoJump(before, after clock.Reading, old, rate float64) error {
 	return nil
 }
 
-// The minimum and the maximum time for measuring the rate of a clock.
+// The times for measuring the rate of a clock. On a busy machine, replies are slow, and a small change of the
+// rate needs more than the usual time.
 const (
 	shortestWatch = 20 * time.Millisecond
-	longestWatch  = 3 * time.Second
+	usualWatch    = 3 * time.Second
+	longestWatch  = 40 * time.Second
 )
 
 // checkRate checks that a clock has the new rate. It reads the clock until the difference from the
@@ -118,7 +120,8 @@ func checkRate(ctx context.Context, t *clock.Reader, first clock.Reading, old, r
 		passed := last.At.Sub(first.At)
 		doubt := uncertainty(first, last, max(old, rate))
 		if apart := math.Abs(rate-old) * float64(passed); passed < shortestWatch || rate != old && apart < 3*float64(doubt) {
-			if passed > longestWatch {
+			hopeless := math.Abs(rate-old)*float64(longestWatch) < 3*float64(uncertainty(first, first, max(old, rate)))
+			if passed > longestWatch || passed > usualWatch && hopeless {
 				return false, fmt.Errorf("cannot measure a rate of %g instead of %g within %s: the replies to TIME take too long", rate, old, brief(passed))
 			}
 			return false, nil

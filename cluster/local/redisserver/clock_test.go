@@ -1,10 +1,13 @@
 package redisserver
 
 import (
+	"io"
+	"net"
 	"testing"
 	"time"
 
 	"lockchaos/cluster/local/clock"
+	"lockchaos/internal/redistest"
 )
 
 // If the readings do not show the expected jump, there is no proof. A jump during a change of the
@@ -34,5 +37,54 @@ func TestReadings(t *testing.T) {
 		if err := checkNoJump(read(0, 0), read(10*ms, moved), 1, 1.1); (err == nil) != ok {
 			t.Errorf("moved %s when its rate changed: %v", moved, err)
 		}
+	}
+}
+
+// slowProxy passes one connection on, and delays each request by a millisecond.
+func slowProxy(t *testing.T, to string) string {
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	server, err := net.Dial("tcp", to)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { l.Close(); server.Close() })
+	go func() {
+		client, err := l.Accept()
+		if err != nil {
+			return
+		}
+		go io.Copy(client, server)
+		for request := make([]byte, 1024); err == nil; {
+			var n int
+			n, err = client.Read(request)
+			time.Sleep(time.Millisecond)
+			server.Write(request[:n])
+		}
+	}()
+	return l.Addr().String()
+}
+
+// Slow replies, as on a busy machine, only make the proof of a small change take longer.
+func TestRateIsSeenWithSlowReplies(t *testing.T) {
+	t.Parallel()
+	reader, err := clock.DialReader(t.Context(), "pw", slowProxy(t, redistest.Start(t, "--requirepass", "pw").Addr))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer reader.Close()
+	first, err := reader.Best()
+	if err != nil {
+		t.Fatal(err)
+	}
+	showsAfter := 2 * usualWatch
+	old := 1 + 3*float64(uncertainty(first, first, 1))/float64(showsAfter)
+	if _, err := checkRate(t.Context(), reader, first, old, 1); err != nil {
+		t.Error(err)
+	}
+	if _, err := checkRate(t.Context(), reader, first, 1.000001, 1); err == nil {
+		t.Error("it has proved a change that is too small to measure")
 	}
 }

@@ -21,7 +21,7 @@ import (
 
 const (
 	askLimit   = 500 * time.Millisecond
-	joinLimit  = 15 * time.Second
+	joinLimit  = 25 * time.Second
 	joinPeriod = 10 * time.Millisecond
 )
 
@@ -57,7 +57,7 @@ func join(ctx context.Context, g *service.Group) (_ service.Failovers, err error
 		all(cluster.RoleReplica, "it follows its master", s.followsMaster),
 		all(cluster.RoleSentinel, "it knows the replicas and the other Sentinels", s.knowsNodes),
 		concurrent.Each(g.WithRole(cluster.RoleSentinel), func(n *service.Node) error { return s.listen(ctx, n) }),
-		all(cluster.RolePrimary, "its replicas have all its data", s.replicates),
+		concurrent.Each(g.WithRole(cluster.RolePrimary), func(n *service.Node) error { return s.awaitReplication(ctx, n) }),
 	)
 	if err != nil {
 		s.Close()
@@ -66,39 +66,49 @@ func join(ctx context.Context, g *service.Group) (_ service.Failovers, err error
 	return s, nil
 }
 
-// replicates checks that a write reaches all replicas. A replica may get no writes for a second
-// after its link is up. The master sends them only when the replica has acknowledged the first copy
-// of the data. If this acknowledgement arrives too early, the master ignores it and waits for the
+// awaitReplication waits until a write has reached all replicas. A replica may get no writes for a
+// second after its link is up. The master sends them only when the replica has acknowledged the first
+// copy of the data. If this acknowledgement arrives too early, the master ignores it and waits for the
 // next one.
-func (s *failovers) replicates(ctx context.Context, n *service.Node) error {
+//
+// It writes only once, because on a busy machine the replicas would lag behind each new write.
+func (s *failovers) awaitReplication(ctx context.Context, n *service.Node) error {
 	key := s.Prefix + "lockchaos:joined"
-	if _, err := s.Login.Ask(ctx, s.addrs[n], "SET", key, "1"); err != nil {
-		return err
-	}
-	sent, err := s.offset(ctx, n, "master_repl_offset")
-	if err != nil {
-		return err
-	}
-	for _, r := range s.WithRole(cluster.RoleReplica) {
-		if got, err := s.offset(ctx, r, "slave_repl_offset"); err != nil || got < max(sent, 1) {
-			return errors.Join(err, fmt.Errorf("%s has %d of %d bytes", r.Name, got, sent))
+	var sent int64
+	return await(ctx, n, "its replicas have all its data", func(ctx context.Context, n *service.Node) (err error) {
+		if sent == 0 { // the offset stays 0 until a replica has connected
+			if _, err := s.Login.Ask(ctx, s.addrs[n], "SET", key, "1"); err != nil {
+				return err
+			}
+			if sent, err = s.offset(ctx, n, "master_repl_offset"); err != nil {
+				return err
+			}
 		}
-	}
-	_, err = s.Login.Ask(ctx, s.addrs[n], "DEL", key)
-	return err
+		for _, r := range s.WithRole(cluster.RoleReplica) {
+			if got, err := s.offset(ctx, r, "slave_repl_offset"); err != nil || got < max(sent, 1) {
+				return errors.Join(err, fmt.Errorf("%s has %d of %d bytes", r.Name, got, sent))
+			}
+		}
+		_, err = s.Login.Ask(ctx, s.addrs[n], "DEL", key)
+		return err
+	})
 }
 
 // await calls check until it succeeds. The error message says "waiting until", followed by the
 // parameter what.
 func await(ctx context.Context, n *service.Node, what string, check func(context.Context, *service.Node) error) error {
 	var last error
+	limit := askLimit
 	err := process.PollEvery(ctx, joinPeriod, func() (bool, error) {
 		if local, ok := n.Server.(*Node); ok && local.Proc.Exit() != "" {
 			return false, fmt.Errorf("%w (%s)", process.ErrEnded, local.Proc.Exit())
 		}
-		actx, cancel := context.WithTimeout(ctx, askLimit)
+		actx, cancel := context.WithTimeout(ctx, limit)
 		defer cancel()
 		last = check(actx, n)
+		if actx.Err() != nil { // on a busy machine, no check may fit into the usual time
+			limit *= 2
+		}
 		return last == nil, nil
 	})
 	if err != nil {

@@ -151,6 +151,11 @@ var errNextSecond = errors.New("too little of the second is left")
 
 // trySync waits for the start of a second, and forces an fsync in it.
 func (n *Node) trySync(ctx context.Context, addr string) (Synced, error) {
+	c, err := n.group.Login.Connect(ctx, addr) // on a busy machine, a connection for each command takes most of the second
+	if err != nil {
+		return Synced{}, err
+	}
+	defer c.Close()
 	asked := time.Now()
 	_, into, _, err := n.SyncClock(ctx)
 	if err != nil {
@@ -164,11 +169,11 @@ func (n *Node) trySync(ctx context.Context, addr string) (Synced, error) {
 		return Synced{}, errNextSecond
 	}
 	key := n.group.SlotKey(syncKey)
-	if err := n.setSyncs(ctx, addr, cluster.PersistAlways); err != nil {
+	if err := c.ConfigSet(ctx, "appendfsync", cluster.PersistAlways).Err(); err != nil {
 		return Synced{}, err
 	}
-	_, err = n.group.Login.Ask(ctx, addr, "SET", key, "1")
-	if err := errors.Join(err, n.setSyncs(ctx, addr, cluster.PersistEverySec)); err != nil {
+	err = c.Set(ctx, key, "1", 0).Err()
+	if err := errors.Join(err, c.ConfigSet(ctx, "appendfsync", cluster.PersistEverySec).Err()); err != nil {
 		return Synced{}, err
 	}
 	s := Synced{Until: asked.Add(left - syncMargin)}
