@@ -103,7 +103,7 @@ func TestClaims(t *testing.T) {
 				t.Fatal(err)
 			}
 			for range max(trials, 1) {
-				for tries := 1; !claim(t, m, s, c.first, c.blame, c.never); tries++ {
+				for tries := 1; !claim(t, m, suited(s), c.first, c.blame, c.never); tries++ {
 					if tries == 10 {
 						t.Fatal("the machine disturbed all tries")
 					}

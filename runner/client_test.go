@@ -64,7 +64,7 @@ func (c *client) do(r host.Request) (host.Reply, error) {
 	case host.OpInit:
 		c.init, c.ttl = *r.Init, time.Duration(r.Init.TTLMS)*time.Millisecond
 		c.redis = goredislib.NewClient(&goredislib.Options{
-			Addr: r.Init.Nodes[0], Password: r.Init.Password, Protocol: 2, MaxRetries: -1, DisableIdentity: true,
+			Addr: r.Init.Nodes[0], Password: r.Init.Password, Protocol: 2, MaxRetries: -1, ReadTimeout: -1, DisableIdentity: true,
 			MaintNotificationsConfig: &maintnotifications.Config{Mode: maintnotifications.ModeDisabled},
 		})
 		return host.Reply{}, c.redis.Ping(ctx).Err() // connect now, so that a fault affects the first acquire and not the login

@@ -8,6 +8,8 @@ import (
 	"github.com/redis/go-redis/v9/logging"
 
 	"lockchaos/host"
+	"lockchaos/internal/stalltest"
+	"lockchaos/scenario"
 )
 
 // TestMain lets the test binary also run as the built-in host, as a plain client or as an external
@@ -31,4 +33,10 @@ func TestMain(m *testing.M) {
 	}
 	logging.Disable() // go-redis reports each server that a test has stopped
 	os.Exit(m.Run())
+}
+
+// suited makes all times of a scenario for real servers as long as the load of the machine demands.
+func suited(s *scenario.Scenario) *scenario.Scenario {
+	quiet := s.Lock.TTL.D()
+	return s.Stretched(int(stalltest.Lease(quiet) / quiet))
 }

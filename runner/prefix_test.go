@@ -78,13 +78,14 @@ expect: {%[2]s: {outcome: safe}}
 		"quorum tokens": {"redlock, token: quorum, ttl: 1s", "fence-read", "evict, nodes: [n1], from: after w1 acquired 2, for: 50ms", "n3"},
 		"tokens apart":  {"redlock, token: external, ttl: 1s", "version", "read-only, nodes: [n1], from: after w1 acquired 2, for: 50ms", cluster.Tokens},
 		"power":         {"single-mint-after, ttl: 1s", "atomic", "power-loss, nodes: [n1], from: before w1 acquires 2, until: after w1 acquired 2", "n1"},
-		"sentinel":      {"sentinel, ttl: 1s", "none", "cut-replication, nodes: [n2], from: before w1 acquires 2, for: 100ms", "n1"},
+		"sentinel":      {"sentinel, ttl: 1s", "none", "cut-replication, nodes: [n2], from: before w1 acquires 2, until: after w1 acquired 2", "n1"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s, err := scenario.Parse(fmt.Appendf(nil, run, c.lock, c.guard, c.fault), "prefix.yaml")
 			if err != nil {
 				t.Fatal(err)
 			}
+			s = suited(s)
 			w := &prefixedWorld{World: WorldOf(m.Up), prefix: "lockchaos:{a[b}:"}
 			var keep history.History
 			r := Run{Name: name, World: scenario.Local, Scenario: s, Guard: c.guard, Seed: 1, Logs: t.TempDir(), Keep: &keep}

@@ -4,10 +4,12 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"lockchaos/checker"
 	"lockchaos/cluster/local"
 	"lockchaos/history"
+	"lockchaos/locks"
 	"lockchaos/results"
 	"lockchaos/scenario"
 	"lockchaos/scenarios"
@@ -43,7 +45,11 @@ func TestOnlyOnRealServers(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			a := run(t, name, func(*scenario.Scenario) {})
+			a := run(t, name, func(s *scenario.Scenario) {
+				if slices.Contains([]string{"cluster/moving-slot", "cluster-redlock/no-majority"}, name) { // a stall must not replace a master
+					s.Nodes.DownAfter = locks.Duration(time.Minute)
+				}
+			})
 			h, err := history.Open(results.HistoryPath(a.Dir))
 			if err != nil {
 				t.Fatal(err)

@@ -16,6 +16,7 @@ import (
 	"lockchaos/cluster/local"
 	"lockchaos/cluster/sim/vtime"
 	"lockchaos/history"
+	"lockchaos/internal/stalltest"
 )
 
 // A simulated and a real server record the same changes for the same commands.
@@ -26,9 +27,10 @@ func TestRecordsAgree(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { m.Close() })
-	real := recordOf(t, WorldOf(m.Up))
+	second := stalltest.Lease(time.Second)
+	real := recordOf(t, WorldOf(m.Up), second)
 	var simulated []string
-	vtime.Bubble(t, func() { simulated = recordOf(t, Simulated) })
+	vtime.Bubble(t, func() { simulated = recordOf(t, Simulated, second) })
 	if !slices.Equal(real, simulated) {
 		t.Errorf("a real server:\n  %s\na simulated one:\n  %s", strings.Join(real, "\n  "), strings.Join(simulated, "\n  "))
 	}
@@ -46,7 +48,9 @@ var (
 	deletes  = redis.NewScript(`return redis.call("DEL", KEYS[1])`)
 )
 
-func recordOf(t *testing.T, w World) []string {
+// recordOf counts leases in a unit that is one second on an idle machine.
+func recordOf(t *testing.T, w World, unit time.Duration) []string {
+	long, longer, short := 5*unit.Milliseconds(), 9*unit.Milliseconds(), unit.Milliseconds()/5
 	ctx := context.Background()
 	c, err := w.Up(ctx, cluster.Spec{
 		Name: "record", Lock: "counter",
@@ -74,32 +78,32 @@ func recordOf(t *testing.T, w World) []string {
 		}
 	}
 	for _, node := range []string{"n1", "n2"} {
-		do("w1", node, acquires, "a", 5000)
-		do("w2", node, acquires, "b", 5000) // refused, because owner a holds the lock
-		do("w2", node, extends, "b", 9000)  // refused, because owner b does not hold the lock
-		do("w1", node, extends, "a", 9000)
+		do("w1", node, acquires, "a", long)
+		do("w2", node, acquires, "b", long)  // refused, because owner a holds the lock
+		do("w2", node, extends, "b", longer) // refused, because owner b does not hold the lock
+		do("w1", node, extends, "a", longer)
 		do("w2", node, releases, "b")
 		do("w1", node, releases, "a")
 		do("w1", node, releases, "a") // without effect, because owner a has already released the lock
-		do("w2", node, acquires, "c", 200)
-		time.Sleep(250 * time.Millisecond)
+		do("w2", node, acquires, "c", short)
+		stalltest.Until(t, "the lease of c has ended", func() bool { return c.(Redis).Client("w2", node).Exists(ctx, "counter").Val() == 0 })
 		do("w2", node, releases, "c") // the lease of owner c is over
-		do("w1", node, acquires, "d", 5000)
+		do("w1", node, acquires, "d", long)
 		do("w2", node, deletes) // this deletes the lock of another client
-		do("w1", node, acquires, "e", 5000)
+		do("w1", node, acquires, "e", long)
 		for _, step := range []func(context.Context, string) (string, error){c.CrashNode, c.StartNode} {
 			if _, err := step(ctx, node); err != nil {
 				t.Fatal(err)
 			}
 		}
-		do("w2", node, acquires, "f", 5000) // if the server saves its data, owner e still holds the lock
+		do("w2", node, acquires, "f", long) // if the server saves its data, owner e still holds the lock
 	}
 	c.Drain()
 	var list []string
 	for _, e := range kept.Events {
 		left := ""
 		if e.Change.Until != 0 {
-			left = fmt.Sprintf("for %d s", (e.Change.Until-e.T+time.Second/2)/time.Second)
+			left = fmt.Sprintf("for %d units", (e.Change.Until-e.T+unit/2)/unit)
 		}
 		list = append(list, strings.Join([]string{e.Node, e.Change.How, e.Owner, e.Host, left, fmt.Sprintf("start %d", e.Change.Start)}, " "))
 	}

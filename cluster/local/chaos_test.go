@@ -18,6 +18,7 @@ import (
 	"lockchaos/cluster"
 	"lockchaos/cluster/local/links"
 	"lockchaos/cluster/local/wire"
+	"lockchaos/internal/stalltest"
 )
 
 // TestRandomOperations applies all operations to a link, in random order and under traffic. After
@@ -58,11 +59,11 @@ func TestRandomOperations(t *testing.T) {
 	a := dial(t, c, "w1", "n1")
 	a.send("ECHO", "well")
 	a.expect("$4", "well")
-	if took := time.Since(start); took > 5*time.Second {
+	if took := time.Since(start); took > stalltest.Lease(5*time.Second) {
 		t.Errorf("recovery took %v", took)
 	}
 	a.Close()
-	until(t, "all connections are forgotten", connections(l, 0))
+	stalltest.Until(t, "all connections are forgotten", connections(l, 0))
 	t.Logf("%+v", l.Counts())
 }
 

@@ -9,6 +9,7 @@ import (
 
 	"lockchaos/cluster"
 	"lockchaos/cluster/local/redisserver"
+	"lockchaos/internal/stalltest"
 )
 
 func oneNode(t *testing.T) *Cluster {
@@ -100,7 +101,7 @@ func TestSlowNode(t *testing.T) {
 	if _, err := c.StartNode(ctx, "n1"); err != nil {
 		t.Fatal(err)
 	}
-	until(t, "it is slow again", func() bool {
+	stalltest.Until(t, "it is slow again", func() bool {
 		median, err := medianPing(t, c)
 		return err == nil && median >= latency
 	})
@@ -200,7 +201,7 @@ func TestResumeWaitsForNobody(t *testing.T) {
 				if _, err := c.ResumeNode(deadline(t), "n1"); err != nil {
 					t.Fatal(err)
 				}
-				if took := time.Since(start); took > time.Second {
+				if took := time.Since(start); took > stalltest.Lease(time.Second) {
 					t.Errorf("ResumeNode took %s", took)
 				}
 				if err := <-done; err != nil && !errors.Is(err, redisserver.ErrHalted) {
@@ -230,7 +231,7 @@ func TestClockOfASilentNode(t *testing.T) {
 				t.Fatal(err)
 			}
 			start := time.Now()
-			if proof, err := c.SetClockRate(deadline(t), "n1", 1); err == nil || time.Since(start) > time.Second {
+			if proof, err := c.SetClockRate(deadline(t), "n1", 1); err == nil || time.Since(start) > stalltest.Lease(time.Second) {
 				t.Errorf("%q, %v, after %s", proof, err, time.Since(start))
 			}
 			if proof, err := c.JumpClock(deadline(t), "n1", time.Hour); err == nil {

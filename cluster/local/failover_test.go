@@ -12,6 +12,7 @@ import (
 	"lockchaos/cluster"
 	"lockchaos/cluster/local/wire"
 	"lockchaos/host"
+	"lockchaos/internal/stalltest"
 	"lockchaos/locks"
 )
 
@@ -65,7 +66,7 @@ func TestFailover(t *testing.T) {
 		if _, err := c.StartNode(deadline(t), old); err != nil {
 			t.Fatal(err)
 		}
-		until(t, "the old master is a replica", func() bool {
+		stalltest.Until(t, "the old master is a replica", func() bool {
 			return wire.Fields(c.Direct(old).Info(deadline(t), "replication").Val())["master_link_status"] == "up"
 		})
 		t.Logf("a replica in %v", time.Since(start))
@@ -93,14 +94,14 @@ func TestPeersGoThroughTheirLinks(t *testing.T) {
 	}
 	n1 := c.redis("n1")
 	set(t, c, "n1", "key", "value")
-	until(t, "the replica that is not cut off has the value", func() bool { return get(t, c, "n3", "key") == "value" })
+	stalltest.Until(t, "the replica that is not cut off has the value", func() bool { return get(t, c, "n3", "key") == "value" })
 	if v := get(t, c, "n2", "key"); v != "" {
 		t.Errorf("the replica that is cut off has %q", v)
 	}
 	if err := cut.Lift(deadline(t), "cut"); err != nil {
 		t.Fatal(err)
 	}
-	until(t, "the other replica has the value, too", func() bool { return get(t, c, "n2", "key") == "value" })
+	stalltest.Until(t, "the other replica has the value, too", func() bool { return get(t, c, "n2", "key") == "value" })
 
 	if reply, err := c.login.Ask(deadline(t), c.peerListeners["n1"].addr().String(), "PING"); err == nil {
 		t.Errorf("a client that is no peer got the reply %q", reply)
@@ -145,7 +146,7 @@ func TestHostFollowsTheMaster(t *testing.T) {
 		t.Fatal(err)
 	}
 	now := master(t, c)
-	until(t, "the client has found the new master", func() bool {
+	stalltest.Until(t, "the client has found the new master", func() bool {
 		_, err := g.Extend(deadline(t))
 		return err == nil
 	})
@@ -209,7 +210,7 @@ func TestMasterWantsReplicas(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	until(t, "the master refuses", func() bool {
+	stalltest.Until(t, "the master refuses", func() bool {
 		_, err := c.Command(deadline(t), "n1", "SET", "key", "other")
 		return err != nil && strings.Contains(err.Error(), "NOREPLICAS")
 	})

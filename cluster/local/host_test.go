@@ -14,6 +14,7 @@ import (
 	"lockchaos/cluster"
 	"lockchaos/cluster/local/process"
 	"lockchaos/host"
+	"lockchaos/internal/stalltest"
 )
 
 func specWith(hosts ...cluster.HostSpec) cluster.Spec {
@@ -185,20 +186,20 @@ func TestClose(t *testing.T) {
 	}
 	stuck := dial(t, c, "w1", "n1")
 	stuck.send("SET", "a", "1")
-	until(t, "the request is held", func() bool { return l.Counts().HeldBytes > 0 })
+	stalltest.Until(t, "the request is held", func() bool { return l.Counts().HeldBytes > 0 })
 
 	start := time.Now()
 	if err := c.Close(); err != nil {
 		t.Error(err)
 	}
-	if took := time.Since(start); took > 2*time.Second {
+	if took := time.Since(start); took > stalltest.Lease(2*time.Second) {
 		t.Errorf("close took %v", took)
 	}
 	if err := c.Close(); err != nil {
 		t.Error(err)
 	}
 	for _, n := range c.spec.Nodes {
-		until(t, "the node is gone", func() bool { return gone(c.redis(n.Name).Proc.Pid) })
+		stalltest.Until(t, "the node is gone", func() bool { return gone(c.redis(n.Name).Proc.Pid) })
 	}
 	if _, err := os.Stat(c.dir); !os.IsNotExist(err) {
 		t.Error("the directory still exists:", err)
@@ -213,7 +214,7 @@ func TestClose(t *testing.T) {
 		t.Error(err)
 	}
 	stuck.Close()
-	until(t, "the goroutines have ended", func() bool { return runtime.NumGoroutine() <= before+2 })
+	stalltest.Until(t, "the goroutines have ended", func() bool { return runtime.NumGoroutine() <= before+2 })
 }
 
 func TestUnknownNames(t *testing.T) {

@@ -8,6 +8,7 @@ import (
 
 	"lockchaos/cluster"
 	"lockchaos/host"
+	"lockchaos/internal/stalltest"
 )
 
 func init() {
@@ -45,7 +46,7 @@ func TestHostLimits(t *testing.T) {
 			t.Errorf("want %q: %v", want, err)
 		}
 	}
-	until(t, "the log is cut", func() bool {
+	stalltest.Until(t, "the log is cut", func() bool {
 		info, err := os.Stat(c.logOf("w1"))
 		return err == nil && info.Size() == m.limits.log
 	})

@@ -13,6 +13,7 @@ import (
 	"lockchaos/cluster"
 	"lockchaos/cluster/local/links"
 	"lockchaos/cluster/local/wire"
+	"lockchaos/internal/stalltest"
 )
 
 func TestHold(t *testing.T) {
@@ -23,7 +24,7 @@ func TestHold(t *testing.T) {
 	apply(t, l, "q", cluster.Rule{Direction: cluster.Requests})
 	a.send("SET", "a", "1")
 	a.send("SET", "a", "2")
-	until(t, "both are held", func() bool { return l.Counts().HeldCommands == 2 })
+	stalltest.Until(t, "both are held", func() bool { return l.Counts().HeldCommands == 2 })
 	if got := get(t, c, "n1", "a"); got != "" {
 		t.Errorf("a held request has reached the node: %q", got)
 	}
@@ -36,7 +37,7 @@ func TestHold(t *testing.T) {
 
 	apply(t, l, "p", cluster.Rule{Direction: cluster.Replies})
 	a.send("SET", "a", "3")
-	until(t, "the request is there", func() bool { return get(t, c, "n1", "a") == "3" })
+	stalltest.Until(t, "the request is there", func() bool { return get(t, c, "n1", "a") == "3" })
 	a.silent()
 	lift(t, l, "p")
 	a.expect("+OK")
@@ -45,7 +46,7 @@ func TestHold(t *testing.T) {
 	b := dial(t, c, "w1", "n1") // a connection that comes later
 	b.send("PING")
 	b.silent()
-	until(t, "the new connection is held, too", func() bool { return l.Counts().HeldCommands == 3 })
+	stalltest.Until(t, "the new connection is held, too", func() bool { return l.Counts().HeldCommands == 3 })
 	lift(t, l, "b")
 	b.expect("+PONG")
 
@@ -82,7 +83,7 @@ func TestHoldCommands(t *testing.T) {
 		b.raw(part)
 		b.silent()
 	}
-	until(t, "the link has read the last part", func() bool { return l.Counts().HeldCommands >= 3 })
+	stalltest.Until(t, "the link has read the last part", func() bool { return l.Counts().HeldCommands >= 3 })
 	if n := l.Counts().HeldCommands; n != 3 {
 		t.Errorf("%d commands were held, want 3", n)
 	}
@@ -107,7 +108,7 @@ func TestRuleInTheMiddle(t *testing.T) {
 	for i := 1; i < len(whole); i++ {
 		before := l.Counts().RequestBytes
 		a.raw(whole[:i])
-		until(t, "the start is delivered", func() bool { return l.Counts().RequestBytes == before+int64(i) })
+		stalltest.Until(t, "the start is delivered", func() bool { return l.Counts().RequestBytes == before+int64(i) })
 		apply(t, l, "set", cluster.Rule{Commands: []string{"SET"}})
 		a.raw(whole[i:])
 		a.expect("+OK")
@@ -126,7 +127,7 @@ func TestRulesTogether(t *testing.T) {
 	apply(t, l, "all", cluster.Rule{Direction: cluster.Requests})
 	a.send("PING")
 	a.send("SET", "a", "1")
-	until(t, "both are held", func() bool { return l.Counts().HeldCommands == 2 })
+	stalltest.Until(t, "both are held", func() bool { return l.Counts().HeldCommands == 2 })
 	apply(t, l, "set", cluster.Rule{Commands: []string{"SET"}})
 	if err := l.Apply(deadline(t), "set", cluster.Rule{}); err == nil {
 		t.Error("an id was accepted twice")
@@ -162,7 +163,7 @@ func TestDrop(t *testing.T) {
 			apply(t, l, "cut", r)
 			apply(t, l, "other", r)
 			a.raw(request("SET", "a", "1") + request("PING"))
-			until(t, "something is dropped", func() bool { return l.Counts().DroppedBytes > 0 })
+			stalltest.Until(t, "something is dropped", func() bool { return l.Counts().DroppedBytes > 0 })
 			a.silent()
 			lift(t, l, "cut")
 			a.silent() // the other rule still cuts the link, so the client must not notice anything
@@ -193,7 +194,7 @@ func TestCutIsComplete(t *testing.T) {
 	before := l.Counts()
 	a.send("SET", "a", "1")
 	apply(t, l, "cut", cluster.Rule{Drop: true})
-	until(t, "it is dropped", func() bool { return l.Counts().DroppedBytes > 0 })
+	stalltest.Until(t, "it is dropped", func() bool { return l.Counts().DroppedBytes > 0 })
 	if now := l.Counts(); now.RequestBytes != before.RequestBytes {
 		t.Errorf("%+v → %+v", before, now)
 	}
@@ -218,7 +219,7 @@ func TestLateMessage(t *testing.T) {
 			for range 5 {
 				checkLateRequests(t, c, l, many, f)
 			}
-			until(t, "the connections are forgotten", connections(l, 0))
+			stalltest.Until(t, "the connections are forgotten", connections(l, 0))
 		})
 	}
 }
@@ -233,9 +234,9 @@ func checkLateRequests(t *testing.T, c *Cluster, l *links.Link, many int, leave 
 	for range many {
 		a.send("INCR", "a")
 	}
-	until(t, "all are held", func() bool { return l.Counts().HeldCommands == before+int64(many) })
+	stalltest.Until(t, "all are held", func() bool { return l.Counts().HeldCommands == before+int64(many) })
 	leave(a)
-	until(t, "the client has gone", func() bool { _, gone := l.Connections(); return gone == 1 })
+	stalltest.Until(t, "the client has gone", func() bool { _, gone := l.Connections(); return gone == 1 })
 	if err := l.Delay(deadline(t), "interrupt", time.Millisecond, 0); err != nil {
 		t.Fatal(err)
 	}
@@ -249,7 +250,7 @@ func checkLateRequests(t *testing.T, c *Cluster, l *links.Link, many int, leave 
 		t.Errorf("the node has %s", got)
 	}
 	lift(t, l, "hold")
-	until(t, "all have arrived", func() bool { return get(t, c, "n1", "a") == fmt.Sprint(many+1) })
+	stalltest.Until(t, "all have arrived", func() bool { return get(t, c, "n1", "a") == fmt.Sprint(many+1) })
 }
 
 func TestDelay(t *testing.T) {
@@ -289,7 +290,7 @@ func TestDelay(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		until(t, "probes are fast again", func() bool {
+		stalltest.Until(t, "probes are fast again", func() bool {
 			rtt, err := l.Probe(ctx)
 			return err == nil && rtt < 25*time.Millisecond
 		})
@@ -316,10 +317,10 @@ func TestReset(t *testing.T) {
 		conn.expect("+PONG")
 	}
 	gone.Close()
-	until(t, "one has gone", connections(l, 2))
+	stalltest.Until(t, "one has gone", connections(l, 2))
 	apply(t, l, "hold", cluster.Rule{})
 	b.send("SET", "a", "1")
-	until(t, "it is held", func() bool { return l.Counts().HeldBytes > 0 })
+	stalltest.Until(t, "it is held", func() bool { return l.Counts().HeldBytes > 0 })
 	if n, err := l.Reset(deadline(t)); n != 2 || err != nil {
 		t.Errorf("%d were reset, %v; want 2", n, err)
 	}
@@ -329,7 +330,7 @@ func TestReset(t *testing.T) {
 		}
 	}
 	lift(t, l, "hold")
-	until(t, "the connections are forgotten", connections(l, 0))
+	stalltest.Until(t, "the connections are forgotten", connections(l, 0))
 	if got := get(t, c, "n1", "a"); got != "" {
 		t.Errorf("a request of a broken connection has arrived: %q", got)
 	}
@@ -392,7 +393,7 @@ func TestBlockedWrite(t *testing.T) {
 	defer cancel()
 	start := time.Now()
 	_ = l.Undelay(short, "slow")
-	if took := time.Since(start); took > 2*time.Second {
+	if took := time.Since(start); took > stalltest.Lease(2*time.Second) {
 		t.Errorf("the call took %v", took)
 	}
 	if _, err := c.ResumeNode(ctx, "n1"); err != nil {

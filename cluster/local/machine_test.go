@@ -16,6 +16,7 @@ import (
 	"lockchaos/cluster"
 	"lockchaos/cluster/local/process"
 	"lockchaos/cluster/local/redisserver"
+	"lockchaos/internal/stalltest"
 )
 
 func gone(pid int) bool {
@@ -63,7 +64,7 @@ func TestKilledHarness(t *testing.T) {
 	}
 	_ = cmd.Wait()
 	for _, name := range []string{"node", "w1", "w2"} {
-		until(t, name+" is gone", func() bool { return gone(pids[name]) })
+		stalltest.Until(t, name+" is gone", func() bool { return gone(pids[name]) })
 	}
 	if gone(pids["stray"]) {
 		t.Fatal("the stray process is gone before the sweep")
@@ -76,7 +77,7 @@ func TestKilledHarness(t *testing.T) {
 	if s := m.Swept(); len(s.Dirs) != 1 || len(s.Killed) != 1 || !strings.HasPrefix(s.Killed[0], "stray") {
 		t.Errorf("swept %+v, want one directory and the stray process", s)
 	}
-	until(t, "the stray process is gone", func() bool { return gone(pids["stray"]) })
+	stalltest.Until(t, "the stray process is gone", func() bool { return gone(pids["stray"]) })
 	if err := m.Close(); err != nil {
 		t.Fatal(err)
 	}
@@ -237,7 +238,7 @@ func TestSpawnAndKill(t *testing.T) {
 		t.Fatal(err)
 	}
 	var group []int
-	until(t, "the group has three members", func() bool {
+	stalltest.Until(t, "the group has three members", func() bool {
 		group, err = process.GroupOf(p.Pid)
 		return err == nil && len(group) == 3
 	})
@@ -252,7 +253,7 @@ func TestSpawnAndKill(t *testing.T) {
 		t.Error(proof, err)
 	}
 	for _, pid := range group {
-		until(t, "the whole group is gone", func() bool { return gone(pid) })
+		stalltest.Until(t, "the whole group is gone", func() bool { return gone(pid) })
 	}
 	if _, err := p.Pause(ctx); !errors.Is(err, process.ErrEnded) {
 		t.Error("pause after the end:", err)
@@ -282,7 +283,7 @@ func TestLeaderEnds(t *testing.T) {
 	if _, err := fmt.Fscan(r, &pid); err != nil {
 		t.Fatal(err)
 	}
-	until(t, "the grandchild is gone", func() bool { return gone(pid) })
+	stalltest.Until(t, "the grandchild is gone", func() bool { return gone(pid) })
 	if p.Exit() != "exit status 0" {
 		t.Error(p.Exit())
 	}

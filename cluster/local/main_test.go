@@ -5,12 +5,11 @@ import (
 	"fmt"
 	"os"
 	"testing"
-	"time"
 
 	"github.com/redis/go-redis/v9/logging"
 
 	"lockchaos/cluster"
-	"lockchaos/cluster/local/process"
+	"lockchaos/internal/stalltest"
 )
 
 // TestMain runs the tests, or another part of this binary: see parts_test.go.
@@ -32,7 +31,7 @@ func TestMain(m *testing.M) {
 
 // deadline returns a context with far more time than any of these tests needs.
 func deadline(tb testing.TB) context.Context {
-	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
+	ctx, cancel := context.WithTimeout(context.Background(), stalltest.Patience)
 	tb.Cleanup(cancel)
 	return ctx
 }
@@ -60,13 +59,4 @@ func up(tb testing.TB, spec cluster.Spec) *Cluster {
 		tb.Fatal(err)
 	}
 	return c
-}
-
-// until waits until ok returns true.
-func until(tb testing.TB, what string, ok func() bool) {
-	tb.Helper()
-	err := process.Poll(deadline(tb), func() (bool, error) { return ok(), nil })
-	if err != nil {
-		tb.Fatalf("waiting until %s: %v", what, err)
-	}
 }

@@ -24,6 +24,7 @@ import (
 	"lockchaos/cluster"
 	"lockchaos/cluster/local/postgres"
 	"lockchaos/cluster/local/process"
+	"lockchaos/internal/stalltest"
 )
 
 var pgSpec = cluster.Spec{
@@ -331,7 +332,7 @@ func TestPostgresOfKilledHarness(t *testing.T) {
 		_ = cmd.Wait()
 		if stopped == "" {
 			for _, pid := range report.PIDs {
-				until(t, "the server is gone", func() bool { return gone(pid) })
+				stalltest.Until(t, "the server is gone", func() bool { return gone(pid) })
 			}
 		} else if gone(report.PIDs[0]) {
 			t.Error("a stopped process has ended, so the sweep cannot be tested")
@@ -498,7 +499,7 @@ func TestPostgresLink(t *testing.T) {
 		}
 		done := make(chan error, 1)
 		go func() { done <- ask() }()
-		until(t, "bytes are held", func() bool { return link.Counts().HeldBytes > before.HeldBytes })
+		stalltest.Until(t, "bytes are held", func() bool { return link.Counts().HeldBytes > before.HeldBytes })
 		if now := link.Counts(); now.ReplyBytes != before.ReplyBytes {
 			t.Errorf("%s: %d bytes of replies have come through", direction, now.ReplyBytes-before.ReplyBytes)
 		}

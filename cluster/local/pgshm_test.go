@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"lockchaos/cluster/local/postgres"
+	"lockchaos/internal/stalltest"
 )
 
 // awaitShared waits until a server in a work directory, usually of initdb, has this many pieces of
@@ -18,7 +19,7 @@ import (
 func awaitShared(t *testing.T, work string, pieces int) (pid int, names []string) {
 	t.Helper()
 
-	until(t, "a server has shared memory", func() bool {
+	stalltest.Until(t, "a server has shared memory", func() bool {
 		for _, e := range postgres.Servers(work) {
 			names = postgres.PosixOf(e.PID)
 			slices.Sort(names)
@@ -93,7 +94,7 @@ func TestPostgresTemplateOfKilledHarness(t *testing.T) {
 	if err := syscall.Kill(pid, syscall.SIGSTOP); err != nil {
 		t.Fatal(err)
 	}
-	until(t, "the harness has noted it", func() bool {
+	stalltest.Until(t, "the harness has noted it", func() bool {
 		found, _ := filepath.Glob(filepath.Join(base, "*", postgres.PosixList))
 		if len(found) == 0 {
 			return false
@@ -105,7 +106,7 @@ func TestPostgresTemplateOfKilledHarness(t *testing.T) {
 	if err := errors.Join(cmd.Process.Signal(syscall.SIGSTOP), syscall.Kill(pid, syscall.SIGKILL)); err != nil {
 		t.Fatal(err)
 	}
-	until(t, "the server is gone", func() bool { return gone(pid) })
+	stalltest.Until(t, "the server is gone", func() bool { return gone(pid) })
 	_ = cmd.Process.Kill()
 	_ = cmd.Wait()
 	checkSweep(t, base, pid, names)

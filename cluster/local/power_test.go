@@ -10,6 +10,7 @@ import (
 
 	"lockchaos/cluster"
 	"lockchaos/cluster/local/redisserver"
+	"lockchaos/internal/stalltest"
 )
 
 // Data that was written before SyncNode survives a power cut, and later data does not. But a server
@@ -71,7 +72,7 @@ func TestCutPowerWithoutEffect(t *testing.T) {
 			if err := c.clients.Get(c.redis("n1").Port.Addr()).BgRewriteAOF(deadline(t)).Err(); err != nil {
 				t.Fatal(err)
 			}
-			until(t, "another file is there", func() bool {
+			stalltest.Until(t, "another file is there", func() bool {
 				file, _, _ := c.redis("n1").Aof()
 				now, err := os.Stat(file)
 				return err == nil && !os.SameFile(now, old)

@@ -124,7 +124,14 @@ func (r *recording) changes() []string {
 
 func (r *recording) expect(want ...string) {
 	r.Helper()
-	if got := r.changes(); !slices.Equal(got, want) {
+	got := r.changes()
+	if r.spec.Nodes[0].Kind != cluster.KindRedis { // Drain does not wait for a slow look at a service that we poll
+		stalltest.Eventually(func() bool {
+			got = append(got, r.changes()...)
+			return len(got) >= len(want)
+		})
+	}
+	if !slices.Equal(got, want) {
 		r.Errorf("recorded:\n  %s\nwant:\n  %s", strings.Join(got, "\n  "), strings.Join(want, "\n  "))
 	}
 }
@@ -133,18 +140,18 @@ func TestRecord(t *testing.T) {
 	t.Parallel()
 	r := recorded(t, cluster.Spec{Nodes: []cluster.NodeSpec{{Name: "n1"}}, Hosts: []cluster.HostSpec{{Name: "w1"}, {Name: "w2"}}})
 	r.expect("n1 found")
-	r.do("w1", "n1", "+OK", "SET L a NX PX 5000")
+	r.do("w1", "n1", "+OK", "SET L a NX PX 60000")
 	r.expect("n1 set a by w1")
-	r.do("w2", "n1", "$-1", "SET L b NX PX 5000")
+	r.do("w2", "n1", "$-1", "SET L b NX PX 60000")
 	r.expect()
-	r.do("w1", "n1", ":1", "PEXPIRE L 6000")
+	r.do("w1", "n1", ":1", "PEXPIRE L 70000")
 	r.expect("n1 extend a by w1")
 	r.do("w2", "n1", ":1", "DEL L")
 	r.expect("n1 delete a by w2")
 	r.do("w2", "n1", ":0", "DEL L")
 	r.do("w2", "n1", "+OK", "SET L b PX 20")
-	time.Sleep(30 * time.Millisecond)
-	r.do("w1", "n1", "+OK", "SET L c NX PX 5000")
+	stalltest.Until(t, "the lease has ended", func() bool { return get(t, r.Cluster, "n1", "L") == "" })
+	r.do("w1", "n1", "+OK", "SET L c NX PX 60000")
 	r.expect("n1 set b by w2", "n1 expire b", "n1 set c by w1")
 }
 
@@ -167,7 +174,7 @@ func TestRecordComesBeforeTheReply(t *testing.T) {
 		all.Go(func() {
 			for i := range rounds {
 				owner := fmt.Sprintf("%s-%d", h.Name, i)
-				c.send("SET", "L", owner, "NX", "PX", "5000")
+				c.send("SET", "L", owner, "NX", "PX", "60000")
 				if reply, _ := c.line(10 * time.Second); reply != "+OK" {
 					continue
 				}
@@ -220,13 +227,13 @@ func TestRecordOverFaults(t *testing.T) {
 		r.clients = map[pair]*client{}
 	}
 	for _, n := range []string{"n1", "n2"} {
-		r.do("w1", n, "+OK", "SET L a PX 5000")
+		r.do("w1", n, "+OK", "SET L a PX 60000")
 		reboot(n)
 		r.do("w2", n, ":0", "DEL M")
 	}
 	r.expect("n1 set a by w1", "n1 found", "n2 set a by w1", "n2 found a")
 
-	r.do("w1", "n1", "+OK", "SET L b PX 5000")
+	r.do("w1", "n1", "+OK", "SET L b PX 60000")
 	if _, err := r.Command(ctx, "n1", "REPLICAOF", "127.0.0.1", "1"); err != nil {
 		t.Fatal(err)
 	}
@@ -237,7 +244,7 @@ func TestRecordOverFaults(t *testing.T) {
 	r.do("w1", "n1", ":1", "DEL L")
 	r.expect("n1 set b by w1", "n1 delete b by w1")
 
-	r.do("w1", "n1", "+OK", "SET L c PX 5000")
+	r.do("w1", "n1", "+OK", "SET L c PX 60000")
 	if _, err := r.EvictKeys(ctx, "n1"); err != nil {
 		t.Fatal(err)
 	}
@@ -250,14 +257,14 @@ func TestRecordOfLateRequest(t *testing.T) {
 	t.Parallel()
 	ctx := deadline(t)
 	r := recorded(t, cluster.Spec{Nodes: []cluster.NodeSpec{{Name: "n1"}}, Hosts: []cluster.HostSpec{{Name: "w1"}, {Name: "w2"}}})
-	r.do("w1", "n1", "+OK", "SET L a PX 5000")
+	r.do("w1", "n1", "+OK", "SET L a PX 60000")
 	l := r.links[pair{"w1", "n1"}]
 	apply(t, l, "late", cluster.Rule{Direction: cluster.Requests})
 	late := r.clients[pair{"w1", "n1"}]
 	sent := r.rec.Add(history.Event{Kind: history.Note}).Seq
 	late.send("DEL", "L")
-	until(t, "the link holds it", func() bool { return l.Counts().HeldCommands > 0 })
-	r.do("w2", "n1", "+OK", "SET L b PX 5000")
+	stalltest.Until(t, "the link holds it", func() bool { return l.Counts().HeldCommands > 0 })
+	r.do("w2", "n1", "+OK", "SET L b PX 60000")
 	lift(t, l, "late")
 	late.expect(":1")
 	r.expect("n1 found", "n1 set a by w1", "n1 set b by w2", "n1 delete b by w1")
@@ -270,8 +277,8 @@ func TestRecordOfLateRequest(t *testing.T) {
 		t.Fatal(err)
 	}
 	before := l.Counts().RequestBytes
-	late.send("SET", "L", "c", "PX", "5000")
-	until(t, "it is on its way", func() bool { return l.Counts().RequestBytes > before })
+	late.send("SET", "L", "c", "PX", "60000")
+	stalltest.Until(t, "it is on its way", func() bool { return l.Counts().RequestBytes > before })
 	time.Sleep(50 * time.Millisecond) // the link counts the request before it writes it
 	if _, err := l.Reset(ctx); err != nil {
 		t.Fatal(err)
@@ -280,7 +287,7 @@ func TestRecordOfLateRequest(t *testing.T) {
 	if _, err := r.ResumeNode(ctx, "n1"); err != nil {
 		t.Fatal(err)
 	}
-	until(t, "the server has run the request", func() bool { return get(t, r.Cluster, "n1", "L") == "c" })
+	stalltest.Until(t, "the server has run the request", func() bool { return get(t, r.Cluster, "n1", "L") == "c" })
 	r.expect("n1 set c by w1")
 }
 
@@ -328,16 +335,18 @@ func TestRecordOfClocks(t *testing.T) {
 				m.clocks = clock.Method{}
 			}
 			r := recordedOn(t, m, cluster.Spec{Nodes: []cluster.NodeSpec{{Name: "n1", Clock: true}}, Hosts: []cluster.HostSpec{{Name: "w1"}}})
+			lease := stalltest.Lease(5 * time.Second)
+			set := fmt.Sprint("SET L a PX ", lease.Milliseconds())
 			for _, by := range []time.Duration{time.Hour, -time.Minute} {
-				r.do("w1", "n1", "+OK", "SET L a PX 5000")
+				r.do("w1", "n1", "+OK", set)
 				jump(t, r.Cluster, by)
 				r.do("w1", "n1", "+PONG", "PING")
 			}
-			r.do("w1", "n1", "+OK", "SET L a PX 5000")
+			r.do("w1", "n1", "+OK", set)
 			r.expect("n1 found", "n1 set a by w1", "n1 expire a", "n1 set a by w1", "n1 extend a by w1")
 			for _, e := range r.events() {
-				if left := e.Change.Until - e.T; e.Change.Until != 0 && (left > 5001*time.Millisecond || left < 4900*time.Millisecond) {
-					t.Errorf("event %d: %s: %s are left, want 5s", e.Seq, e.Change.How, left)
+				if left := e.Change.Until - e.T; e.Change.Until != 0 && (left > lease+time.Millisecond || left < lease-lease/50) {
+					t.Errorf("event %d: %s: %s are left, want %s", e.Seq, e.Change.How, left, lease)
 				}
 			}
 		})
@@ -347,12 +356,12 @@ func TestRecordOfClocks(t *testing.T) {
 // A failover disconnects the observers. Still, the records of both masters have no gap.
 func TestRecordOverFailovers(t *testing.T) {
 	t.Parallel()
-	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	ctx, cancel := context.WithTimeout(t.Context(), stalltest.Patience)
 	defer cancel()
 	r := recorded(t, groupSpec("w1"))
 	old := master(t, r.Cluster)
 	r.do("w1", old, "+OK", "SET L a PX 60000")
-	until(t, "the replicas have it", func() bool { return get(t, r.Cluster, "n2", "L") == "a" && get(t, r.Cluster, "n3", "L") == "a" })
+	stalltest.Until(t, "the replicas have it", func() bool { return get(t, r.Cluster, "n2", "L") == "a" && get(t, r.Cluster, "n3", "L") == "a" })
 	for try := 1; ; try++ {
 		var err error
 		stall := stalltest.During(func() {
@@ -373,7 +382,7 @@ func TestRecordOverFailovers(t *testing.T) {
 	}
 	second := master(t, r.Cluster)
 	r.do("w1", second, "+OK", "SET L b PX 60000")
-	until(t, "the old master has it", func() bool { return get(t, r.Cluster, old, "L") == "b" })
+	stalltest.Until(t, "the old master has it", func() bool { return get(t, r.Cluster, old, "L") == "b" })
 	if _, err := r.CrashNode(ctx, second); err != nil {
 		t.Fatal(err)
 	}
@@ -386,10 +395,18 @@ func TestRecordOverFailovers(t *testing.T) {
 	if _, err := r.StartNode(ctx, second); err != nil {
 		t.Fatal(err)
 	}
-	until(t, "the restarted node has the data of the new master", func() bool { return get(t, r.Cluster, second, "L") == "" })
-	time.Sleep(50 * time.Millisecond)
-	r.Drain()
-	owners := map[string]string{}
+	stalltest.Until(t, "the restarted node has the data of the new master", func() bool { return get(t, r.Cluster, second, "L") == "" })
+	stalltest.Until(t, "the lock is free in the record of each node", func() bool {
+		r.Drain()
+		owners := map[string]string{}
+		for _, e := range r.events() {
+			owners[e.Node] = e.Owner
+			if e.Change.How == history.ChangeDelete || e.Owner == "" {
+				delete(owners, e.Node)
+			}
+		}
+		return len(owners) == 0
+	})
 	var byHosts []string
 	for _, e := range r.events() {
 		if e.Change.How == history.ChangeBlind {
@@ -398,18 +415,9 @@ func TestRecordOverFailovers(t *testing.T) {
 		if e.Host != "" {
 			byHosts = append(byHosts, strings.Join([]string{e.Node, e.Change.How, e.Owner}, " "))
 		}
-		owners[e.Node] = e.Owner
-		if e.Change.How == history.ChangeDelete {
-			owners[e.Node] = ""
-		}
 	}
 	if want := []string{old + " set a", second + " set b", third + " delete b"}; !slices.Equal(byHosts, want) {
 		t.Errorf("the hosts have done %q, want %q", byHosts, want)
-	}
-	for node, owner := range owners {
-		if owner != "" {
-			t.Errorf("in the record of %s, %s still has the lock", node, owner)
-		}
 	}
 }
 

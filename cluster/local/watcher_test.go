@@ -21,6 +21,7 @@ import (
 	"go.uber.org/zap"
 
 	"lockchaos/cluster"
+	"lockchaos/internal/stalltest"
 	natslock "lockchaos/locks/nats"
 )
 
@@ -68,36 +69,30 @@ func TestRecordEtcd(t *testing.T) {
 			t.Fatalf("proof %q, %v, want %q", got, err, proof)
 		}
 	}
-	want := func(changes ...string) {
-		t.Helper()
-		if got := strings.Join(r.changes(), "; "); got != strings.Join(changes, "; ") {
-			t.Errorf("changes: %s, want %s", got, strings.Join(changes, "; "))
-		}
-	}
-	want("n1 found")
+	r.expect("n1 found")
 	put("other/key")
 	put("L/a")
 	put("L/b") // this client waits for the lock
-	want("n1 set L/a")
+	r.expect("n1 set L/a")
 	remove("L/a")
-	want("n1 delete L/a maybe by w1, w2", "n1 set L/b")
+	r.expect("n1 delete L/a maybe by w1, w2", "n1 set L/b")
 	if _, err := c.Revoke(ctx, leases["L/b"]); err != nil {
 		t.Fatal(err)
 	}
-	want("n1 expire L/b")
+	r.expect("n1 expire L/b")
 	control(r.CrashNode, "n1", "signal: killed")
 	put("L/c")
-	want("n1 set L/c")
+	r.expect("n1 set L/c")
 	control(r.StartNode, "n1", "ready")
 	control(r.PauseNode, "n1", "process state T")
 	remove("L/c")
-	want("n1 delete L/c maybe by w1, w2")
+	r.expect("n1 delete L/c maybe by w1, w2")
 	control(r.ResumeNode, "n1", "process state")
 }
 
 // A lock in NATS has an owner and a lease. Changes are recorded even while a member is down.
 func TestRecordNATS(t *testing.T) {
-	const ttl = 2 * time.Second
+	ttl := stalltest.Lease(2 * time.Second)
 	r := recorded(t, cluster.Spec{Nodes: threeNodes("nats-server"), Hosts: []cluster.HostSpec{{Name: "w1"}, {Name: "w2"}}, TTL: ttl})
 	ctx := deadline(t)
 	if _, err := r.Link("w1", "n1").Probe(ctx); err != nil {
@@ -128,16 +123,6 @@ func TestRecordNATS(t *testing.T) {
 		}
 		return revision
 	}
-	next := func(want string) {
-		t.Helper()
-		got := r.changes()
-		for len(got) == 0 && ctx.Err() == nil {
-			got = r.changes()
-		}
-		if !slices.Equal(got, []string{want}) {
-			t.Errorf("changes: %q, want %s", got, want)
-		}
-	}
 	r.expect("n1 found")
 	revision := create("a")
 	r.expect("n1 set a")
@@ -151,7 +136,7 @@ func TestRecordNATS(t *testing.T) {
 	r.expect("n1 delete a maybe by w1, w2")
 	create("b")
 	r.expect("n1 set b")
-	next("n1 expire b")
+	r.expect("n1 expire b")
 
 	status, err := bucket.Status(ctx)
 	if err != nil {
@@ -165,7 +150,7 @@ func TestRecordNATS(t *testing.T) {
 		t.Fatal(err)
 	}
 	create("c")
-	next("n1 set c") // the observer may have to connect again
+	r.expect("n1 set c") // the observer may have to connect again
 	if _, err := r.StartNode(ctx, follower); err != nil {
 		t.Error(err)
 	}
@@ -203,7 +188,7 @@ func TestRecordZooKeeper(t *testing.T) {
 		}
 	}
 	const child = zk.FlagEphemeral | zk.FlagSequence
-	c1, c2 := connect("n2", time.Minute), connect("n3", time.Second)
+	c1, c2 := connect("n2", time.Minute), connect("n3", stalltest.Lease(time.Second))
 	create(c1, "/L", "", 0)
 	create(c1, "/Lother", "", 0)
 	r.expect("n1 found")
@@ -216,13 +201,7 @@ func TestRecordZooKeeper(t *testing.T) {
 	if err := r.Link("w1", "n3").Apply(ctx, "cut", cluster.Rule{Drop: true, Direction: cluster.Both}); err != nil {
 		t.Fatal(err)
 	}
-	var got []string
-	for len(got) == 0 && ctx.Err() == nil {
-		got = r.changes()
-	}
-	if want := []string{"n1 expire b-0000000001", "n1 set c-0000000002"}; !slices.Equal(got, want) {
-		t.Errorf("changes: %q, want %q", got, want)
-	}
+	r.expect("n1 expire b-0000000001", "n1 set c-0000000002")
 	for _, step := range []func(context.Context, string) (string, error){r.CrashNode, r.StartNode} {
 		if _, err := step(ctx, "n1"); err != nil { // n1 is never the first leader
 			t.Fatal(err)
@@ -315,9 +294,10 @@ func TestRecordAdvisoryLock(t *testing.T) {
 	}
 	want := func(changes ...string) {
 		t.Helper()
-		if got := strings.Join(r.changes(), "; "); got != strings.ReplaceAll(strings.Join(changes, "; "), "PID", process) {
-			t.Errorf("changes: %s, want %s of %s", got, strings.Join(changes, "; "), process)
+		for i := range changes {
+			changes[i] = strings.ReplaceAll(changes[i], "PID", process)
 		}
+		r.expect(changes...)
 	}
 	want("n1 found")
 	c := connect()
@@ -330,14 +310,7 @@ func TestRecordAdvisoryLock(t *testing.T) {
 	if err := c.Close(ctx); err != nil {
 		t.Fatal(err)
 	}
-	for time.Sleep(100 * time.Millisecond); ; { // the server ends the session a little later
-		if got := r.changes(); len(got) > 0 {
-			if got[0] != "n1 expire "+process {
-				t.Errorf("changes: %v", got)
-			}
-			break
-		}
-	}
+	want("n1 expire PID")
 	do(connect(), "SELECT pg_advisory_lock(1)")
 	want("n1 set PID")
 	for _, step := range []func(context.Context, string) (string, error){r.CrashNode, r.StartNode} {

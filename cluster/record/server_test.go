@@ -8,6 +8,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"lockchaos/history"
@@ -580,7 +581,9 @@ func TestMissingLooks(t *testing.T) {
 
 // If a request is delivered just after the server has closed the connection, nobody waits for its
 // reply.
-func TestDeliverAfterClose(t *testing.T) {
+func TestDeliverAfterClose(t *testing.T) { synctest.Test(t, testDeliverAfterClose) }
+
+func testDeliverAfterClose(t *testing.T) {
 	s, _ := looking(t)
 	for _, host := range []string{"w1", "w2"} {
 		c := s.Connect(host, host)

@@ -4,6 +4,7 @@ import (
 	"io"
 	"slices"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"lockchaos/history"
@@ -14,7 +15,9 @@ import (
 // such commands of the previous client. If the previous client has disconnected, the next one waits
 // until the server has run the remaining commands. An incomplete transaction does not block other
 // clients, even if a fault holds back the rest of it.
-func TestTurn(t *testing.T) {
+func TestTurn(t *testing.T) { synctest.Test(t, testTurn) }
+
+func testTurn(t *testing.T) {
 	rec, err := history.NewRecorder(io.Discard, history.Header{})
 	if err != nil {
 		t.Fatal(err)

@@ -14,11 +14,12 @@ import (
 	"lockchaos/cluster"
 	"lockchaos/cluster/local"
 	"lockchaos/internal/secret"
+	"lockchaos/internal/stalltest"
 )
 
 func deadline(t *testing.T) context.Context {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	ctx, cancel := context.WithTimeout(t.Context(), stalltest.Patience)
 	t.Cleanup(cancel)
 	return ctx
 }
@@ -109,7 +110,7 @@ func TestPeers(t *testing.T) {
 		return err == nil && v == value
 	}
 	set("one")
-	until(t, "the replica has the first value", func() bool { return copied("one") })
+	stalltest.Until(t, "the replica has the first value", func() bool { return copied("one") })
 	l := c.Link("n2", "n1")
 	if got := l.Counts(); got.ReplyBytes == 0 || got.Connections == 0 {
 		t.Errorf("nothing came over the link: %+v", got)
@@ -135,7 +136,7 @@ func TestPeers(t *testing.T) {
 	if err := l.Lift(deadline(t), "cut"); err != nil {
 		t.Fatal(err)
 	}
-	until(t, "the replica has the second value", func() bool { return copied("two") })
+	stalltest.Until(t, "the replica has the second value", func() bool { return copied("two") })
 	if n, err := l.Reset(deadline(t)); err != nil || n == 0 {
 		t.Errorf("reset %d connections: %v", n, err)
 	}
@@ -145,19 +146,6 @@ func TestPeers(t *testing.T) {
 	for _, name := range []string{"n1", "n2"} {
 		if b, err := os.ReadFile(filepath.Join(logs, name+".log")); err != nil || !strings.Contains(string(b), "Ready to accept connections") {
 			t.Errorf("the log of %s: %v", name, err)
-		}
-	}
-}
-
-func until(t *testing.T, what string, ok func() bool) {
-	t.Helper()
-	tick := time.NewTicker(10 * time.Millisecond)
-	defer tick.Stop()
-	for ctx := deadline(t); !ok(); {
-		select {
-		case <-tick.C:
-		case <-ctx.Done():
-			t.Fatal("waited in vain until ", what)
 		}
 	}
 }
@@ -262,7 +250,7 @@ func TestHold(t *testing.T) {
 	if err := first.agents["n1"].conn.Close(); err != nil { // as if the runner had died
 		t.Fatal(err)
 	}
-	until(t, "the agent is free", func() bool {
+	stalltest.Until(t, "the agent is free", func() bool {
 		h, err := AskHealth(deadline(t), addr, token)
 		return err == nil && h.Held == ""
 	})

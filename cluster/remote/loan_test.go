@@ -17,6 +17,7 @@ import (
 	"lockchaos/history"
 	"lockchaos/internal/redistest"
 	"lockchaos/internal/secret"
+	"lockchaos/internal/stalltest"
 	"lockchaos/runner"
 	"lockchaos/scenario"
 )
@@ -137,6 +138,7 @@ func TestPlainRuns(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := parsed(t, c.lock, c.guard, c.fault)
+			s = s.Stretched(int(stalltest.Lease(time.Second) / time.Second))
 			var keep history.History
 			logs := t.TempDir()
 			r := runner.Run{Name: name, World: scenario.Remote, Scenario: s, Guard: c.guard, Seed: 1, Logs: logs, Keep: &keep}

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"lockchaos/internal/redistest"
+	"lockchaos/internal/stalltest"
 	"lockchaos/results"
 )
 
@@ -63,7 +64,7 @@ touch "$1"
 			if err := c.cmd.Start(); err != nil {
 				t.Fatal(err)
 			}
-			if !eventually(t, func() bool { _, err := os.Stat(alive); return err == nil }) {
+			if !stalltest.Eventually(func() bool { _, err := os.Stat(alive); return err == nil }) {
 				t.Fatalf("the command was not run: %s", c.errOut.String())
 			}
 			if err := c.cmd.Process.Signal(signal); err != nil {

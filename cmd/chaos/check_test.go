@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"lockchaos/history"
+	"lockchaos/internal/stalltest"
 	"lockchaos/results"
 )
 
@@ -126,7 +127,7 @@ func TestCheckInterrupted(t *testing.T) {
 	if err := c.cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
-	if !eventually(t, func() bool {
+	if !stalltest.Eventually(func() bool {
 		_, err := os.Stat(filepath.Join(root, "r0000", results.VerdictFile))
 		return err == nil
 	}) {

@@ -131,7 +131,7 @@ func TestReplayFindsTheFolderOfItsHost(t *testing.T) {
 	t.Parallel()
 	sender, other := user{t: t, dir: t.TempDir()}, user{t: t, dir: t.TempDir()}
 	sender.chaos("init", "python").expect(t, 0)
-	sender.chaos("run", "single/baseline", "--guard", "none", "--lock", "python3 my_lock.py").expect(t, 0)
+	sender.chaos("run", suited(t, "single/baseline"), "--guard", "none", "--lock", "python3 my_lock.py").expect(t, 0)
 	runs, _ := filepath.Glob(filepath.Join(sender.dir, "results/runs/*/*/none/t1*"))
 	run := runs[len(runs)-1]
 	replay := other.chaos("replay", run)

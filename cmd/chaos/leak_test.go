@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"lockchaos/internal/stalltest"
 	"lockchaos/results"
 )
 
@@ -50,7 +51,7 @@ func TestLeaks(t *testing.T) {
 		}
 		ports := c.listening(t, wait)
 		if round == rounds-1 && seen+len(ports) == 0 { // on a busy machine, all signals came before the first server
-			eventually(t, func() bool { ports = c.listening(t, 0); return len(ports) > 0 })
+			stalltest.Eventually(func() bool { ports = c.listening(t, 0); return len(ports) > 0 })
 		}
 		seen += len(ports)
 		if err := c.cmd.Process.Signal(signal); err != nil {

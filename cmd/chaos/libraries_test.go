@@ -8,7 +8,12 @@ import (
 	"testing"
 	"time"
 
+	"github.com/goccy/go-yaml"
+
+	"lockchaos/internal/stalltest"
 	"lockchaos/results"
+	"lockchaos/scenario"
+	"lockchaos/scenarios"
 )
 
 // user is somebody with an empty folder and an empty cache of libraries.
@@ -44,11 +49,30 @@ func (u user) withTools(script string, names ...string) user {
 	return u
 }
 
+// suited returns a built-in scenario with times that suit the machine. chaos itself does not lengthen the lease
+// of an external host.
+func suited(t *testing.T, name string) (file string) {
+	s, err := scenario.NewCatalogue(scenarios.Files).Get(name)
+	if err != nil {
+		t.Fatal(err)
+	}
+	quiet := s.Lock.TTL.D()
+	longer := s.Stretched(int(stalltest.Lease(quiet) / quiet))
+	longer.Lock.Options = s.Lock.Options // --lock refuses a scenario with options
+	text, err := yaml.Marshal(longer)
+	if err != nil {
+		t.Fatal(err)
+	}
+	file = filepath.Join(t.TempDir(), "suited.yaml")
+	write(t, file, string(text))
+	return file
+}
+
 // Each package manager installs a released library, which then shows a bug that it really has. The
 // replay works without that package manager.
 func TestReleasedLibraries(t *testing.T) {
 	for _, c := range []struct{ tool, lock, scenario, title, finding string }{
-		{"Maven", "shedlock", "single/overrun", "ShedLock 7.10.1, default", "foreign-release"},
+		{"Maven", "shedlock", suited(t, "single/overrun"), "ShedLock 7.10.1, default", "foreign-release"},
 		{"npm", "node-redlock", "single/late-answer", "node-redlock 5.0.0-beta.2, acquire", "false-lease"},
 		{"pip", "redis-py:kind=with", "single/late-answer", "redis-py 8.2.1, with", "false-lease"},
 		{"Go", "redislock@0.9.4", "single/late-answer", "bsm/redislock 0.9.4", "false-lease"},
@@ -57,7 +81,7 @@ func TestReleasedLibraries(t *testing.T) {
 			t.Parallel()
 			u := newUser(t)
 			u.chaos("run", c.scenario, "--guard", "none", "--lock", c.lock).expect(t, results.ExitUnexpected, " with "+c.tool+" into ", c.title, c.finding)
-			again := u.withTools("exit 1", "mvn", "npm", "python3", "go").chaos("run", "single/baseline", "--guard", "none", "--lock", c.lock)
+			again := u.withTools("exit 1", "mvn", "npm", "python3", "go").chaos("run", suited(t, "single/baseline"), "--guard", "none", "--lock", c.lock)
 			again.expect(t, results.ExitExpected, "no difference from a correct lock")
 			if strings.Contains(again.errOut.String(), "installing") {
 				t.Errorf("the second call says: %s", &again.errOut)
@@ -71,7 +95,7 @@ func TestAnswersNameTheLibrary(t *testing.T) {
 	t.Parallel()
 	u, file := newUser(t), filepath.Join(t.TempDir(), "mine.yaml")
 	text := `about: mine
-lock: {system: "redis-py@8.2.1:kind=asyncio", ttl: 2s}
+lock: {system: "redis-py@8.2.1:kind=asyncio", ttl: 1m}
 hosts: 2
 workload: {kind: counter, rounds: 2, work: 5ms, rest: 5ms}
 guards: [none]
@@ -143,7 +167,7 @@ func TestHostTellsItsKey(t *testing.T) {
 	t.Parallel()
 	const lock = "python3 ../../examples/hosts/testdata/locks/prefixed.py"
 	root := t.TempDir()
-	command(t, "run", "single/baseline", "--guard", "none", "--results", root, "--lock", lock+" tells").expect(t, results.ExitExpected, "1 of 1 run")
+	command(t, "run", suited(t, "single/baseline"), "--guard", "none", "--results", root, "--lock", lock+" tells").expect(t, results.ExitExpected, "1 of 1 run")
 	command(t, "check", filepath.Join(root, "latest")).expect(t, results.ExitExpected)
-	command(t, "run", "single/baseline", "--guard", "none", "--results", root, "--lock", lock).expect(t, results.ExitInconclusive, `"app:counter"`)
+	command(t, "run", suited(t, "single/baseline"), "--guard", "none", "--results", root, "--lock", lock).expect(t, results.ExitInconclusive, `"app:counter"`)
 }

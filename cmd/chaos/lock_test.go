@@ -23,7 +23,7 @@ func TestOtherLock(t *testing.T) {
 			"repeat: ./chaos run single/overrun --on sim --guard none --lock single-bare-del")
 	command(t, "run", "--failed", "--results", root).expect(t, results.ExitUnexpected, "single-bare-del/overrun")
 
-	command(t, "run", "single/baseline", "--lock", "python3 ../../examples/hosts/my_lock.py", "--guard", "none", "--results", root).
+	command(t, "run", suited(t, "single/baseline"), "--lock", "python3 ../../examples/hosts/my_lock.py", "--guard", "none", "--results", root).
 		expect(t, results.ExitExpected, "my-lock/baseline", "1 of 1 run on local as with a correct lock")
 
 	command(t, "run", "single/shared-client", "--lock", "etcd", "--results", root).
@@ -53,7 +53,7 @@ expect: {none: {outcome: safe}}
 			t.Fatal(err)
 		}
 	}
-	command(t, "run", "single/baseline", "--lock", "key=app:{lock} python3 "+python, "--guard", "none", "--results", root).
+	command(t, "run", suited(t, "single/baseline"), "--lock", "key=app:{lock} python3 "+python, "--guard", "none", "--results", root).
 		expect(t, results.ExitExpected, "prefixed/baseline", "1 of 1 run on local as with a correct lock")
 
 	// A reentrant lock that identifies its holder by the thread works, because each host of a process

@@ -11,6 +11,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"lockchaos/internal/stalltest"
 )
 
 // asChaos makes the test binary act as the program itself and as its hosts.
@@ -102,25 +104,9 @@ func (c *chaos) children(t *testing.T) []string {
 // kills them, which takes a moment.
 func (c *chaos) waitForChildren(t *testing.T) {
 	t.Helper()
-	if left := eventually(t, func() bool { return len(c.children(t)) == 0 }); !left {
+	if left := stalltest.Eventually(func() bool { return len(c.children(t)) == 0 }); !left {
 		t.Errorf("processes are left over:\n%s", strings.Join(c.children(t), "\n"))
 	}
-}
-
-// eventually polls until ok returns true. It returns false after a generous timeout.
-func eventually(t *testing.T, ok func() bool) bool {
-	t.Helper()
-	deadline := time.After(20 * time.Second)
-	tick := time.NewTicker(10 * time.Millisecond)
-	defer tick.Stop()
-	for !ok() {
-		select {
-		case <-tick.C:
-		case <-deadline:
-			return false
-		}
-	}
-	return true
 }
 
 // expect runs the call and checks the exit code and the output.

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"lockchaos/internal/stalltest"
 	"lockchaos/report"
 	"lockchaos/results"
 	"lockchaos/runner"
@@ -230,7 +231,7 @@ func TestMergeInterruptedSweep(t *testing.T) {
 	if err := c.cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
-	if !eventually(t, func() bool { return len(c.children(t)) > 0 }) {
+	if !stalltest.Eventually(func() bool { return len(c.children(t)) > 0 }) {
 		t.Error("it does not start")
 	}
 	if err := c.cmd.Process.Signal(os.Interrupt); err != nil {

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"lockchaos/internal/stalltest"
 	"lockchaos/results"
 	"lockchaos/results/kinds"
 )
@@ -39,7 +40,7 @@ func signalledNight(t *testing.T, root string, signal os.Signal) (int, string) {
 	if err := c.cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
-	if !eventually(t, func() bool { return strings.Contains(strings.Join(c.children(t), "\n"), " explore ") }) {
+	if !stalltest.Eventually(func() bool { return strings.Contains(strings.Join(c.children(t), "\n"), " explore ") }) {
 		t.Error("the search has not begun")
 	}
 	if err := c.cmd.Process.Signal(signal); err != nil {

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"lockchaos/internal/stalltest"
 	"lockchaos/results"
 )
 
@@ -107,7 +108,7 @@ func TestRemoteEnds(t *testing.T) {
 		if err := c.cmd.Start(); err != nil {
 			t.Fatal(err)
 		}
-		if !eventually(t, func() bool { return strings.Contains(histories(t, root), `"step":"proved"`) }) {
+		if !stalltest.Eventually(func() bool { return strings.Contains(histories(t, root), `"step":"proved"`) }) {
 			_ = c.cmd.Process.Kill()
 			t.Fatalf("the run does not start: %s%s", c.out.String(), c.errOut.String())
 		}
@@ -149,7 +150,7 @@ func TestRemoteAgentDies(t *testing.T) {
 	if err := c.cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
-	if !eventually(t, func() bool { return strings.Contains(histories(t, root), `"step":"proved"`) }) {
+	if !stalltest.Eventually(func() bool { return strings.Contains(histories(t, root), `"step":"proved"`) }) {
 		t.Errorf("the run does not start: %s%s", c.out.String(), c.errOut.String())
 	}
 	for _, n := range nodes {

@@ -10,6 +10,7 @@ import (
 	"syscall"
 	"testing"
 
+	"lockchaos/internal/stalltest"
 	"lockchaos/results"
 )
 
@@ -280,7 +281,7 @@ func startEndless(t *testing.T, root string) *chaos {
 	if err := c.cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
-	if !eventually(t, func() bool { return strings.Contains(histories(t, root), `"step":"proved"`) }) {
+	if !stalltest.Eventually(func() bool { return strings.Contains(histories(t, root), `"step":"proved"`) }) {
 		_ = c.cmd.Process.Kill() // stop the run before the message below reads its output
 		t.Fatalf("the run does not start: %s%s", c.out.String(), c.errOut.String())
 	}

@@ -9,6 +9,7 @@ import (
 	"syscall"
 	"testing"
 
+	"lockchaos/internal/stalltest"
 	"lockchaos/results"
 )
 
@@ -21,7 +22,7 @@ func TestInterruptedBatch(t *testing.T) {
 	if err := c.cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
-	if !eventually(t, func() bool { return strings.Contains(histories(t, root), `"step":"proved"`) }) {
+	if !stalltest.Eventually(func() bool { return strings.Contains(histories(t, root), `"step":"proved"`) }) {
 		t.Error("the second run does not start")
 	}
 	if err := c.cmd.Process.Signal(os.Interrupt); err != nil {
@@ -105,7 +106,7 @@ func TestInterruptedBeforeRuns(t *testing.T) {
 	if err := c.cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
-	if !eventually(t, func() bool { return strings.Contains(strings.Join(c.children(t), "\n"), filepath.Join(bin, "initdb")) }) {
+	if !stalltest.Eventually(func() bool { return strings.Contains(strings.Join(c.children(t), "\n"), filepath.Join(bin, "initdb")) }) {
 		t.Error("no initdb is begun")
 	}
 	if err := c.cmd.Process.Signal(os.Interrupt); err != nil {

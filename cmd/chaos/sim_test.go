@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"lockchaos/internal/stalltest"
 	"lockchaos/results"
 )
 
@@ -215,7 +216,7 @@ func TestSimulationInterrupted(t *testing.T) {
 	if err := c.cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
-	if !eventually(t, func() bool {
+	if !stalltest.Eventually(func() bool {
 		long, _ := filepath.Glob(filepath.Join(root, "*", "long", "none", "t1", results.HistoryFile))
 		return len(long) > 0
 	}) {
@@ -241,7 +242,7 @@ func TestSweepInterrupted(t *testing.T) {
 			if err := c.cmd.Start(); err != nil {
 				t.Fatal(err)
 			}
-			if !eventually(t, func() bool { return len(c.children(t)) == runtime.NumCPU() }) {
+			if !stalltest.Eventually(func() bool { return len(c.children(t)) == runtime.NumCPU() }) {
 				t.Errorf("children: %v, expected one a processor", c.children(t))
 			}
 			for _, signal := range signals {

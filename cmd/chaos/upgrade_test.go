@@ -10,10 +10,12 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"lockchaos/app"
 	"lockchaos/cluster/remote"
 	"lockchaos/explore"
+	"lockchaos/internal/stalltest"
 	"lockchaos/results"
 	"lockchaos/scenario"
 	"lockchaos/versus"
@@ -252,7 +254,8 @@ func lostValue(at string, was, now any) string {
 func TestReleasedHostsRun(t *testing.T) {
 	eachRelease(t, func(r released) {
 		const file = "examples/hosts/my-lock.yaml" // a busy machine does not lengthen the lease of an external host
-		write(r.T, filepath.Join(r.dir, file), strings.NewReplacer("ttl: 300ms", "ttl: 2s", "ttl: 1s", "ttl: 2s").Replace(r.files()[file]))
+		ttl := "ttl: " + stalltest.Lease(2*time.Second).String()
+		write(r.T, filepath.Join(r.dir, file), strings.NewReplacer("ttl: 300ms", ttl, "ttl: 1s", ttl).Replace(r.files()[file]))
 		r.chaos(0, "as expected", "run", file, "--guard", "fence")
 	})
 }
