@@ -73,9 +73,12 @@ func namesCommand(lock string, command []string) bool {
 
 // isSavedScenario tells the copy in a saved run from a file that the user has written.
 func isSavedScenario(s *scenario.Scenario) bool {
-	folder, name := filepath.Split(s.File)
-	_, err := os.Stat(filepath.Join(folder, results.ManifestFile))
-	return err == nil && (name == results.ScenarioFile || name == shrunkFile)
+	target, _ := filepath.EvalSymlinks(s.File) // a built-in scenario has none
+	return slices.ContainsFunc([]string{s.File, target}, func(file string) bool {
+		folder, name := filepath.Split(file)
+		_, err := os.Stat(filepath.Join(folder, results.ManifestFile))
+		return err == nil && (name == results.ScenarioFile || name == shrunkFile)
+	})
 }
 
 // ask shows a command, and returns an error unless the user agrees to it.

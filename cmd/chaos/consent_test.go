@@ -48,6 +48,9 @@ expect: {none: {outcome: violated}}
 		}
 	}
 	s.replaceHost()
+	if err := os.Symlink(filepath.Join(s.run("run"), results.ScenarioFile), filepath.Join(s.dir, "link.yaml")); err != nil {
+		t.Fatal(err)
+	}
 	return s
 }
 
@@ -121,7 +124,7 @@ func TestNoReaderRunsASavedCommand(t *testing.T) {
 		"run.zip": {"replay"}, "search.zip": {"replay"},
 		"run-download": {"replay"}, "search-download": {"replay"}, "search-download/bug": {"replay"}, "search-download/bug/run": {"replay"},
 		s.run("run"): {"replay"}, s.run("search"): {"replay"}, s.run("built-in"): {"replay"}, "bug.schedule.json": {"replay"},
-		filepath.Join(s.run("run"), results.ScenarioFile): {"run"},
+		filepath.Join(s.run("run"), results.ScenarioFile): {"run"}, "link.yaml": {"run"},
 		"run": {"run", "--failed", "--results"}, "night": {"run", "--failed", "--results"},
 		"explore-call": {"run", "--failed", "--results"}, "versus-call": {"run", "--failed", "--results"},
 		"hidden-call": nil,
@@ -180,4 +183,10 @@ func TestSavedCallToOtherMachinesAsks(t *testing.T) {
 	}
 	write(t, filepath.Join(dir, results.ResultFile), `{"format": "lockchaos-result", "version": 1, "kind": "versus", "call": ["versus", "--on=remote", "--cluster=theirs.yaml"]}`)
 	command(t, "run", "--failed", "--results", filepath.Dir(dir)).expect(t, results.ExitUsage, "--cluster=theirs.yaml", "nothing ran")
+}
+
+func TestTextOfAShellIsNoScript(t *testing.T) {
+	if err := checkHostCommand([]string{"sh", "-c", "cd locks; exec python3 my_lock.py"}); err != nil {
+		t.Error(err)
+	}
 }

@@ -107,7 +107,7 @@ func saveFailure(out io.Writer, path, file string, include []string) error {
 	for _, note := range p.Notes {
 		fmt.Fprintln(out, note)
 	}
-	_, err = fmt.Fprintf(out, "repeat it anywhere: %s replay %s\n", program.Name(), program.Quote(file))
+	_, err = fmt.Fprintf(out, "try it before you send it: %s replay %s\n", program.Name(), program.Quote(file))
 	return err
 }
 

@@ -120,8 +120,9 @@ func findHostCommand(command []string) error {
 	if _, err := exec.LookPath(command[0]); err != nil {
 		return fmt.Errorf("the command of the lock: %w", err)
 	}
-	for _, word := range command[1:] {
-		if strings.HasPrefix(word, "-") || !slices.Contains(scripts, filepath.Ext(word)) {
+	for i, word := range command[1:] {
+		isProgramText := i > 0 && command[i] == "-c" // as in sh -c
+		if isProgramText || strings.HasPrefix(word, "-") || !slices.Contains(scripts, filepath.Ext(word)) {
 			continue
 		}
 		if _, err := os.Stat(word); err != nil {

@@ -48,6 +48,9 @@ func (h *host) imports(file string) (found []string) {
 	}
 	if extension == ".py" || extension == "" {
 		found = append(found, h.pythonImports(text, dir)...)
+		for _, match := range quotedWord.FindAllStringSubmatch(text, -1) { // as in import_module("name")
+			h.named = append(h.named, h.module(match[1], dir)...)
+		}
 	}
 	return append(found, h.mentioned(text, dir, quotedWord)...)
 }

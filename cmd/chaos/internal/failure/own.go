@@ -74,14 +74,14 @@ func (h *host) advice() []string {
 		}
 	}
 	slices.Sort(missing)
-	if missing != nil {
+	if len(missing) > 0 {
 		notes = append(notes, "NOT packed, although the host seems to need them. Read each for secrets, and then add its flag:")
 	}
 	for _, file := range slices.Compact(missing) {
 		notes = append(notes, "  --include "+program.Quote(fromHere(file)))
 	}
 	return append(notes, "The receiver needs "+h.command[0]+" and the packages that the host imports.",
-		"chaos replaces only secrets that it can tell by a usual name, and misses others. Read the files before you publish them.")
+		"chaos replaces some secrets, such as a quoted password, and misses others. Read the files before you publish them.")
 }
 
 // fromHere returns the path of a file as the user would type it.

@@ -35,7 +35,7 @@ var (
 
 const (
 	// secretWord ends a name in a text. A short word must begin a part of that name, unlike in bypass.
-	secretWord = `(?:(?i:password|passwd|secret|(?:api|secret|access|private)_?key|(?:api|access|auth)_?token|requirepass|masterauth)|(?:\b|_)(?i:pass|pwd|auth)|[a-z](?:Pass|Pwd|Auth))`
+	secretWord = `(?:(?i:password|passwd|secret|(?:api|secret|access|private)_?key|(?:api|access|auth)_?token|authorization|requirepass|masterauth)|(?:\b|_)(?i:pass|pwd|auth)|[a-z](?:Pass|Pwd|Auth))`
 	literal    = `["'][^"'{$%\n][^"'{\n]*["']`
 )
 
