@@ -96,3 +96,16 @@ func search(t *testing.T, dir fs.FS) *Inventory {
 	}
 	return v
 }
+
+// An alias keeps its exact version only if it leads to a package of the same library.
+func TestAlias(t *testing.T) {
+	for name, want := range map[string]string{"@corp/fork": "unresolved: from @corp/fork 1.4.0", "@sesamecare-oss/redlock": "1.4.0"} {
+		v := search(t, fstest.MapFS{
+			"package.json": {Data: []byte(`{"dependencies": {"redlock": "npm:` + name + `@1.4.0"}}`)},
+			"a.js":         {Data: []byte("import Redlock from 'redlock'\nconst lock = await redlock.acquire(['a'], 5000)\n")},
+		})
+		if got := v.Locks[0].release.version(); got != want {
+			t.Errorf("%s: got %q, want %q", name, got, want)
+		}
+	}
+}

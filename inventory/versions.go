@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io/fs"
 	"path"
+	"slices"
 	"strings"
 
 	"lockchaos/inventory/internal/manifests"
@@ -68,8 +69,13 @@ func (v *Inventory) findVersions(dir fs.FS) {
 		form, unmet := formOf(l, origin), unmetNeeds(l, origin)
 		key := [3]string{path.Dir(origin.File), origin.Library + " " + strings.Join(origin.packages, " "), fmt.Sprint(form, unmet)}
 		if known[key] == nil {
-			ecosystem := ecosystems[languages[path.Ext(origin.File)]]
-			known[key] = newRelease(origin.Library, form, ecosystem, origin.packages[0], tree.Version(origin.File, ecosystem, origin.packages), unmet...)
+			language := languages[path.Ext(origin.File)]
+			ecosystem := ecosystems[language]
+			version := tree.Version(origin.File, ecosystem, origin.packages)
+			if version.Package != "" && !slices.Contains(strings.Fields(packageNames[language][origin.Library]), version.Package) {
+				version.Precision, version.Text = manifests.Unresolved, "from "+version.Package+" "+version.Text // an alias for a fork
+			}
+			known[key] = newRelease(origin.Library, form, ecosystem, origin.packages[0], version, unmet...)
 		}
 		l.release = known[key]
 	}

@@ -25,11 +25,17 @@ var (
 	// ownVariable matches a variable of the project. A member of any other object may have the same name.
 	ownVariable = regexp.MustCompile(`^(?:(?:rootProject|project|ext|extra)\.)*(?:(\w+)|(?:ext|extra|properties|property|findProperty|get)[(\[]["']([\w.-]+)["'][)\]])$`)
 	// gradleRule matches the words by which a script chooses among versions.
-	gradleRule = regexp.MustCompile(`(?:^|[^\w-])(?:force|isForce|forcedModules|setForcedModules|strictly|useVersion|useTarget|dependencySubstitution|componentSelection|constraints|enforcedPlatform|dependencySet|versionCatalogs\s*\{[\s\S]*\bversion)\b|\bversion\s*\{`)
+	gradleRule = regexp.MustCompile(`(?:^|[^\w-])(?:force|isForce|forcedModules|setForcedModules|strictly|useVersion|useTarget|dependencySubstitution|componentSelection|constraints|enforcedPlatform|dependencySet|replacedBy|capabilitiesResolution|versionCatalogs\s*\{[\s\S]*\bversion)\b|\b(?:version|artifact)\s*\{`)
 	// gradlePlatform matches the use of a BOM. The groups are the mark of a test, and the BOM.
 	gradlePlatform = regexp.MustCompile(`(\btest\w*[\s(]+)?\b(?:platform\s*\(|mavenBom\b)[\s(]*([^\s)]+)`)
 	gradleProject  = regexp.MustCompile(`\bproject\(\s*(?:path\s*[:=]\s*)?["']:?([\w:.-]+)["']`)
 	catalogueUse   = regexp.MustCompile(`\b\w*[lL]ibs\.([\w.]+)`)
+
+	gradleStatement = regexp.MustCompile(`(?:[,(]\s*|[^;\n])+`)
+	// gradleOtherCode matches the first sign of a test, of a provided library (group 1) or of a classifier (group 2).
+	gradleOtherCode = regexp.MustCompile(`\btest[A-Z]\w*[ \t]*[("'gl]|\b(compileOnly|provided)|(\bclassifier\b|["'][\w.-]+:[\w.-]+:[^"':\n]*:)`)
+	// gradleImport matches the use of another script or build. The groups are the verb, and the path if it is plain.
+	gradleImport = regexp.MustCompile(`\b(includeBuild\b|apply[\s({]*from\b)[\s:=(]*(?:(?:\w+\.)?file\()?(?:["'](?:\$\{?(?:\w+\.)?(?:root|project)Dir\}?/)?([^"'$\n]+)["'])?`)
 )
 
 const gradleBuilds = "build.gradle build.gradle.kts"
@@ -89,23 +95,35 @@ func (t *Tree) variable(file, expression string) (value string) {
 	return value
 }
 
-func readGradle(t *Tree, m *manifest, content []byte) error {
-	text, boms := withoutComments(content), map[string]dependency{}
+// namedIn returns the dependencies that a part of a script names.
+func (t *Tree) namedIn(file, text string, aliases map[string]dependency) (all []dependency) {
 	for _, found := range slices.Concat(coordinates.FindAllStringSubmatch(text, -1), namedParts.FindAllStringSubmatch(text, -1)) {
 		version := found[3]
 		if found[4] != "" {
 			version += "${" + found[4] + "}"
 		}
-		version = expand(version, gradleVariable, func(name string) string { return t.variable(m.file, name) })
-		d := mavenVersion(found[1]+":"+found[2], version)
+		version = expand(version, gradleVariable, func(name string) string { return t.variable(file, name) })
+		all = append(all, mavenVersion(found[1]+":"+found[2], version))
+	}
+	for _, use := range catalogueUse.FindAllStringSubmatch(text, -1) {
+		if d, ok := aliases[strings.TrimSuffix(use[1], ".get")]; ok {
+			all = append(all, d)
+		}
+	}
+	return all
+}
+
+func readGradle(t *Tree, m *manifest, content []byte) error {
+	text, boms, aliases := withoutComments(content), map[string]dependency{}, t.catalogueAbove(m.file)
+	for _, d := range t.namedIn(m.file, text, aliases) {
 		noteBOM(boms, d.name, d)
 		m.add(d)
 	}
-	aliases := t.catalogueAbove(m.file)
-	for _, use := range catalogueUse.FindAllStringSubmatch(text, -1) {
-		if d, ok := aliases[strings.TrimSuffix(use[1], ".get")]; ok {
-			noteBOM(boms, d.name, d)
-			m.add(d)
+	for _, statement := range gradleStatement.FindAllString(text, -1) {
+		if sign := gradleOtherCode.FindStringSubmatch(statement); sign != nil && sign[1]+sign[2] != "" {
+			for _, d := range t.namedIn(m.file, statement, aliases) {
+				m.add(unresolved(d.name, map[bool]string{true: provided, false: variant}[sign[1] != ""]))
+			}
 		}
 	}
 	for i, d := range m.dependencies {
@@ -124,6 +142,17 @@ func readGradle(t *Tree, m *manifest, content []byte) error {
 			if file := path.Join(root, strings.ReplaceAll(use[1], ":", "/"), name); t.exists(file) {
 				m.includes = append(m.includes, file)
 			}
+		}
+	}
+	for _, use := range gradleImport.FindAllStringSubmatch(text, -1) {
+		files := slices.DeleteFunc([]string{m.beside(use[2]), path.Join(root, use[2])}, func(f string) bool { return !t.exists(f) })
+		switch {
+		case use[2] == "" || len(files) == 0:
+			m.usesUnread = true
+		case use[1] != "includeBuild":
+			m.includes = append(m.includes, files...)
+		case path.Base(use[2]) != "build-logic" || !within(files[0], root): // sharedScripts has only these plugins
+			m.usesUnread = true
 		}
 	}
 	m.root = root == path.Dir(m.file)

@@ -17,7 +17,7 @@ func (t *Tree) Version(file, ecosystem string, packages []string) Version {
 	if hasVersion(d) {
 		d = d.doubted(t.doubt(file, ecosystem, d))
 	}
-	return Version{d.precision, printable(d.text), cmp.Or(d.real, d.name), d.file}
+	return Version{d.precision, printable(d.text), printable(cmp.Or(d.real, d.name)), d.file}
 }
 
 // nearest returns what the nearest module and its lock files say.
@@ -72,14 +72,18 @@ func upwards(dir string) []string {
 }
 
 // declarations returns what the manifests say about the packages. It reads the files that they include
-// until one has an exact version.
+// until one has an exact version. For pip it reads them all, because each can name a fork.
 func (t *Tree) declarations(level []*manifest, packages []string) (all []dependency) {
 	seen := map[string]bool{}
-	for len(level) > 0 && !slices.ContainsFunc(all, isExact) {
+	unread := ""
+	for len(level) > 0 && (level[0].ecosystem == "PyPI" || !slices.ContainsFunc(all, isExact)) {
 		var next []*manifest
 		var here []dependency
 		for _, m := range level {
 			seen[m.file] = true
+			if m.broken {
+				unread = strings.ReplaceAll(notRead, "FILE", m.file)
+			}
 			here = append(here, m.dependencies...)
 		}
 		for _, m := range level {
@@ -93,6 +97,11 @@ func (t *Tree) declarations(level []*manifest, packages []string) (all []depende
 			packages = []string{all[0].name}
 		}
 		all, level = append(all, pick(here, packages)...), next
+	}
+	for i, d := range all {
+		if isExact(d) {
+			all[i] = d.doubted(unread)
+		}
 	}
 	return all
 }

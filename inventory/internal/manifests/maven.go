@@ -21,6 +21,20 @@ type artifact struct {
 	Name    string `xml:"artifactId"`
 	Version string `xml:"version"`
 	Scope   string `xml:"scope"`
+	Variant string `xml:"classifier"`
+}
+
+// otherCode says why the program may not run the release that a dependency names, or returns "".
+func (a artifact) otherCode() string {
+	switch scope := strings.TrimSpace(a.Scope); {
+	case a.Variant != "":
+		return variant
+	case scope == "system":
+		return "from a file"
+	case scope == "provided" || strings.Contains(scope, "$"):
+		return provided
+	}
+	return ""
 }
 
 // section is the part of a POM that a profile has, too.
@@ -158,7 +172,10 @@ type project struct {
 	profiles   []section         // which may be active or not
 }
 
-var mavenFlag = regexp.MustCompile(`(?:-D|--define)\s*([\w.-]+)=`)
+var (
+	mavenFlag     = regexp.MustCompile(`(?:-D|--define)\s*([\w.-]+)=`)
+	mavenSettings = regexp.MustCompile(`(?:^|\s)(?:-[gpi]?s|--[\w-]*settings)[\s="']*([^\s"']+)`)
+)
 
 func (t *Tree) project(p *pom) project {
 	all := project{lineage: t.lineage(p), properties: map[string]string{}}
@@ -178,11 +195,18 @@ func (t *Tree) project(p *pom) project {
 		}
 	}
 	for _, dir := range upwards(path.Dir(p.file)) {
+		settings := t.glob(dir, ".mvn/settings.xml .mvn/*.properties")
 		for _, file := range t.glob(dir, ".mvn/maven.config .mvn/jvm.config") {
 			flags, _ := t.text(file, input.Source) // Maven cannot read it either
 			for _, flag := range mavenFlag.FindAllSubmatch(flags, -1) {
 				delete(all.properties, string(flag[1]))
 			}
+			for _, flag := range mavenSettings.FindAllSubmatch(flags, -1) {
+				settings = append(settings, path.Join(dir, string(flag[1])))
+			}
+		}
+		for _, file := range settings {
+			maps.DeleteFunc(all.properties, func(name, _ string) bool { return t.mentions(file, wholeFile, name) })
 		}
 	}
 	all.properties["project.version"], all.properties["project.groupId"] = p.Version, p.Group
@@ -223,10 +247,10 @@ func (t *Tree) managed(p project, all map[string]dependency, seen map[*pom]bool)
 	for _, ancestor := range p.lineage {
 		for _, a := range ancestor.Managed {
 			name, version := p.resolve(a)
-			if _, known := all[name]; known {
+			if _, known := all[name]; known || a.Variant != "" { // an entry with a classifier manages only that variant
 				continue
 			}
-			d := mavenVersion(name, version)
+			d := mavenVersion(name, cmp.Or(a.otherCode(), version))
 			d.file = ancestor.file
 			all[name] = d
 			if bom := t.module(name); strings.TrimSpace(a.Scope) == "import" && bom != nil {
@@ -257,17 +281,17 @@ func readPOM(t *Tree, m *manifest, text []byte) error {
 	for _, ancestor := range p.lineage {
 		for _, a := range ancestor.Dependencies {
 			name, version := p.resolve(a)
-			if direct[name] {
+			if direct[name] && a.Variant == "" || a.Variant != "" && strings.TrimSpace(a.Scope) == "test" {
 				continue
 			}
 			direct[name] = true
 			d, isManaged := managed[name]
-			if version != "" || !isManaged {
+			if !isManaged || version != "" && (a.Scope != "" || !isForeign(d)) { // a managed scope applies to any version
 				d = withBOM(boms, mavenVersion(name, version))
 				d.file = cmp.Or(d.file, ancestor.file)
 			}
-			if strings.TrimSpace(a.Scope) == "provided" {
-				d = unresolved(name, "provided by the server")
+			if reason := a.otherCode(); reason != "" {
+				d = unresolved(name, reason)
 			}
 			d.manager = manager
 			m.add(d)
@@ -286,7 +310,7 @@ func readPOM(t *Tree, m *manifest, text []byte) error {
 	}
 	for _, profile := range p.profiles {
 		for _, a := range slices.Concat(profile.Dependencies, profile.Managed) {
-			if name, version := p.resolve(a); version != "" {
+			if name, version := p.resolve(a); version+a.otherCode() != "" {
 				m.add(unresolved(name, "set by a profile"))
 			}
 		}

@@ -42,9 +42,9 @@ func readPackage(_ *Tree, m *manifest, text []byte) error {
 		return err
 	}
 	seen := map[string]bool{}
-	for _, list := range []map[string]string{file.Dependencies, file.OptionalDependencies, file.DevDependencies, file.PeerDependencies} {
+	for i, list := range []map[string]string{file.Dependencies, file.OptionalDependencies, file.DevDependencies, file.PeerDependencies} {
 		for name, version := range list {
-			if !seen[name] {
+			if isPeer := i == 3; !isPeer || !seen[name] { // the tool and its flags choose among the other lists
 				m.add(npmVersion(name, version))
 			}
 			seen[name] = true
@@ -65,7 +65,7 @@ func decodeJSON(text []byte, into any) error {
 
 func readPackageLock(_ *Tree, m *manifest, text []byte) error {
 	var file struct {
-		Packages, Dependencies map[string]struct{ Name, Version string }
+		Packages, Dependencies map[string]struct{ Name, Version, Resolved string }
 	}
 	if err := decodeJSON(text, &file); err != nil {
 		return err
@@ -84,6 +84,9 @@ func readPackageLock(_ *Tree, m *manifest, text []byte) error {
 		}
 		p := file.Packages[place]
 		d := npmVersion(name, cmp.Or(p.Version, "link:"))
+		if strings.HasPrefix(p.Resolved, "git") || strings.HasPrefix(p.Resolved, "file:") {
+			d = unresolved(name, notReleased)
+		}
 		d.real, d.scope = p.Name, m.beside(dir)
 		m.add(d)
 	}

@@ -60,7 +60,7 @@ var overrides = []override{
 
 // doubt says why the code in a source file may get another version than d, or returns "".
 func (t *Tree) doubt(file, ecosystem string, d dependency) string {
-	if ecosystem == "Maven" && !d.locked {
+	if ecosystem == "Maven" {
 		return t.javaDoubt(file, d)
 	}
 	for _, o := range overrides {
@@ -105,7 +105,7 @@ func (t *Tree) javaDoubt(file string, d dependency) string {
 		return ""
 	}
 	for _, script := range t.gradleScripts(file) {
-		if script.mayChange(d) {
+		if script.usesUnread || !d.locked && script.mayChange(d) {
 			return strings.ReplaceAll(mayOverride, "FILE", script.file)
 		}
 	}

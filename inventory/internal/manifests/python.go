@@ -16,6 +16,8 @@ var (
 	nameSeparator = regexp.MustCompile(`[-_.]+`)
 	includeLine   = regexp.MustCompile(`^\s*(?:-[rc]\s*|--(?:requirement|constraint)[\s=]+)([^\s:]+)(?:\s|$)`)
 	eggName       = regexp.MustCompile(`^[^#]*\S#egg=([\w.-]+)`)
+	// sourceName matches a path or an address without #egg. The group is the likely name of its package.
+	sourceName = regexp.MustCompile(`^\s*(?:-e\s*|--editable[\s=]+)?[\w.][^\s#]*/([A-Za-z][\w-]*?)(?:-py|-fork|-\d\S*)?(?:[./@#\[\s]|$)`)
 )
 
 // pythonVersion reads a constraint of pip, Poetry or Pipenv.
@@ -37,6 +39,8 @@ func (m *manifest) require(line string) {
 		m.add(pythonVersion(found[1], "@"))
 	} else if found := requirement.FindStringSubmatch(strings.TrimSpace(line)); found != nil {
 		m.add(pythonVersion(found[1], found[2]))
+	} else if found := sourceName.FindStringSubmatch(line); found != nil {
+		m.add(pythonVersion(found[1], "@"))
 	}
 }
 
@@ -85,7 +89,7 @@ func readPythonProject(_ *Tree, m *manifest, text []byte) error {
 		for name := range packages {
 			details := packages.table(name)
 			version := cmp.Or(packages.text(name), details.text("version"))
-			if details.text("git")+details.text("path")+details.text("url") != "" {
+			if details.text("git")+details.text("path")+details.text("url")+details.text("file") != "" {
 				version = "@"
 			}
 			m.add(pythonVersion(name, version))

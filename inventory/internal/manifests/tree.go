@@ -56,6 +56,7 @@ type manifest struct {
 	root         bool     // no file in a folder above belongs to this build
 	broken       bool
 	hasRules     bool     // a script of Gradle has rules that choose versions
+	usesUnread   bool     // a script of Gradle uses a script or a build that we do not read
 	platforms    []string // the BOMs that a script of Gradle applies
 }
 

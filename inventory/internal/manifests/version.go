@@ -57,6 +57,8 @@ func (d dependency) doubted(reason string) dependency {
 const (
 	elsewhere   = "set elsewhere"
 	notReleased = "from git or a file"
+	provided    = "provided by the server"
+	variant     = "from a variant with a classifier"
 )
 
 func isExact(d dependency) bool                 { return d.precision == Exact }
@@ -65,9 +67,15 @@ func hasVersion(d dependency) bool              { return d.precision >= Range }
 
 var plainVersion = regexp.MustCompile(`^\d[\w.+-]{0,60}$`)
 
+// releaseVersion matches the usual forms of a published version. Forks add other suffixes, such as +corp1.
+var releaseVersion = regexp.MustCompile(`(?i)^[\d.]+(?:[.-]?(?:release|final|ga|alpha|beta|rc|pre|post|dev|[abm])[.\d-]*)*(?:[-.\d]*\d{14}-[\da-f]{12})?(?:\+incompatible)?$`)
+
 // exactly returns a dependency on one version. A text that is no version stays unresolved.
 func exactly(name, text string) dependency {
 	if version := strings.TrimPrefix(text, "v"); plainVersion.MatchString(version) {
+		if !releaseVersion.MatchString(version) {
+			return unresolved(name, version+", not a known form of release")
+		}
 		return dependency{name: name, text: version, precision: Exact}
 	}
 	return unresolved(name, text)
@@ -84,7 +92,7 @@ func unresolved(name, text string) dependency {
 // settle makes one answer of the manifests and the lock files. If they disagree, it names both.
 func settle(ecosystem string, declared, locked []dependency) dependency {
 	if ecosystem == "Maven" && len(locked) > 0 { // Gradle raises a declared version if another dependency needs it
-		declared = nil
+		declared = slices.DeleteFunc(slices.Clone(declared), func(d dependency) bool { return !isForeign(d) })
 	}
 	ranges := slices.DeleteFunc(slices.Clone(declared), func(d dependency) bool { return d.precision != Range })
 	pins := slices.DeleteFunc(slices.Clone(declared), func(d dependency) bool { return !isExact(d) })
@@ -104,7 +112,7 @@ func settle(ecosystem string, declared, locked []dependency) dependency {
 		}
 	}
 	// A lock file also has a number for a package from git, but that code is not the release.
-	if i := slices.IndexFunc(declared, func(d dependency) bool { return foreign.MatchString(d.text) }); i >= 0 {
+	if i := slices.IndexFunc(declared, isForeign); i >= 0 {
 		first, texts = declared[i], nil
 	}
 	if len(texts) > 0 {
@@ -114,8 +122,15 @@ func settle(ecosystem string, declared, locked []dependency) dependency {
 	return first
 }
 
-// foreign matches the source of a package that comes from no registry.
-var foreign = regexp.MustCompile(`^(?:from |git|file:|link:|https?:|workspace:|[\w.-]+/[\w.-]+)`)
+var (
+	foreign  = regexp.MustCompile(`^(?:from |provided |git|[^\s$]*(?:[:/]|\.tgz$))`)
+	followed = regexp.MustCompile(`^(?:catalog:|patch:|npm:[\^~<>=*\d])`)
+)
+
+// isForeign reports whether the code may not be the release: it has a path, or a protocol that we do not follow.
+func isForeign(d dependency) bool {
+	return foreign.MatchString(d.text) && !followed.MatchString(d.text)
+}
 
 var systems = map[string]semver.System{"npm": semver.NPM, "PyPI": semver.PyPI, "RubyGems": semver.RubyGems}
 
