@@ -34,6 +34,7 @@ type Comparison struct {
 	Varying  []string   `json:"varying,omitempty"` // values that differ between serial runs
 	Notes    []string   `json:"notes,omitempty"`
 	Trusted  []string   `json:"trusted,omitempty"` // repeated requests that the vendor is trusted to carry out once
+	Reads    []string   `json:"reads,omitempty"`   // requests that were not compared, such as a GET
 	Open     []string   `json:"open,omitempty"`    // reasons why the absence of damage proves nothing
 
 	rounds *verdict.Case
@@ -66,7 +67,7 @@ func stopOf(judged verdict.Stop) Stop {
 // compare judges all rounds.
 func compare(c *verdict.Case) *Comparison {
 	r := verdict.Judge(c, Names{Ignore: c.Ignore}.ignored)
-	report := &Comparison{Verdict: NoDamage, Varying: r.Varying, Notes: r.Notes, Trusted: r.Trusted, Open: r.Open, rounds: c}
+	report := &Comparison{Verdict: NoDamage, Varying: r.Varying, Notes: r.Notes, Trusted: r.Trusted, Reads: r.Reads, Open: r.Open, rounds: c}
 	for _, s := range r.Stops {
 		report.Stops = append(report.Stops, stopOf(s))
 	}
@@ -126,7 +127,11 @@ func (c *Comparison) Conclusion() string {
 	if len(c.Locks) == 0 {
 		limits += " No lease was ended, because no lock in Redis was found."
 	}
-	return fmt.Sprintf("No damage at %s.%s Compared: %s. Other services and files were not observed: they need --through or --check.", count(len(reached), "stop", "stops"), limits, strings.Join(c.Observed, ", "))
+	reads := ""
+	if len(c.Reads) > 0 {
+		reads = " Requests that count as reads were not compared: " + shorten(strings.Join(c.Reads, ", ")) + ". If one has an effect, let --check print the mock's log."
+	}
+	return fmt.Sprintf("No damage at %s.%s Compared: %s.%s Other services and files were not observed: they need --through or --check.", count(len(reached), "stop", "stops"), limits, strings.Join(c.Observed, ", "), reads)
 }
 
 //go:embed comparison.tmpl

@@ -60,6 +60,9 @@ func (j job) run(ctx context.Context) error {
 		}
 		defer j.locks.Del(ctx, "running")
 	}
+	if strings.Contains(options, "tallied") { // it logs its start before it asks for any lock
+		j.locks.RPush(ctx, "starts", "started")
+	}
 	if j.way == "timed" {
 		lease = 4 * time.Second
 	}
@@ -158,6 +161,16 @@ func (j job) postgres(ctx context.Context) error {
 			until = "now() + '10 minutes'"
 		}
 		return errors.Join(change("UPDATE savings SET balance = %s + 5", balance), change("UPDATE leases SET until = %s", until))
+	case "tried": // it leaves quietly if the lock is busy
+		if text("SELECT pg_try_advisory_lock(7)::text") != "true" {
+			return nil
+		}
+		return change("UPDATE savings SET balance = balance + 5")
+	case "overtaken": // its lock in the same row keeps nobody out, and only the release is refused
+		owner := 1 + rand.IntN(1e9)
+		change("UPDATE savings SET fence = %d", owner)
+		change("UPDATE savings SET balance = %s", text("SELECT (balance + 5)::text FROM savings"))
+		return change("UPDATE savings SET fence = 0 WHERE fence = %d", owner)
 	case "transfer": // the second half may be refused
 		old := text("SELECT balance::text FROM accounts WHERE id = 2")
 		return errors.Join(change("UPDATE accounts SET balance = balance - 5 WHERE id = 1"), change("UPDATE accounts SET balance = balance + 5 WHERE id = 2 AND balance = %s", old))
@@ -314,6 +327,9 @@ func (j job) vendor(ctx context.Context) error {
 	r, err := http.NewRequest("POST", os.Getenv("VENDOR")+"/v1/charges", strings.NewReader(fmt.Sprintf(jobNames.apply(`{"cents": 5, "at": %d}`), time.Now().UnixNano())))
 	if err != nil {
 		return err
+	}
+	if j.way == "get" {
+		r.Method = http.MethodGet
 	}
 	if j.way == "safe" {
 		r.Header.Set("Idempotency-Key", "order-7")

@@ -199,6 +199,48 @@ func TestHiding(t *testing.T) {
 	}
 }
 
+// countRuns lets each copy raise a counter before it does anything else. It counts in words, because a
+// number could pass for a fencing token.
+func countRuns(c *verdict.Case) {
+	add := func(r *verdict.Round, between string) {
+		set := func(s state.State, n string) {
+			if s != nil {
+				s["tally"] = &state.Table{Rows: []state.Row{{Key: "id=1", Values: map[string]string{"n": n}}}}
+			}
+		}
+		set(r.Start, "none")
+		set(r.Between.State, between)
+		set(r.End.State, "two")
+		for _, phase := range []verdict.Phase{verdict.First, verdict.Second} {
+			at := slices.IndexFunc(r.Writes, func(w verdict.Write) bool { return w.Phase >= phase })
+			if at < 0 {
+				at = len(r.Writes)
+			}
+			r.Writes = slices.Insert(r.Writes, at, verdict.Write{Class: "count", Tables: []string{"tally"}, Phase: phase, Fate: verdict.Accepted})
+		}
+	}
+	for _, r := range c.Serial {
+		add(r, "one")
+	}
+	for _, a := range c.Attempts {
+		for _, r := range a.Rounds {
+			add(r, "two")
+		}
+		a.Rounds = append(a.Rounds, a.Rounds[0]) // each difference repeats
+	}
+}
+
+// A counter of runs neither causes nor hides damage.
+func TestCountingRuns(t *testing.T) {
+	for _, c := range twiceCases {
+		rounds := decode[*verdict.Case](t, recorded(t, c.job))
+		countRuns(rounds)
+		if got := compare(rounds); (got.Verdict == Damage) != (c.want == Damage) {
+			t.Errorf("%s: %s without the counter, but with it:\n%s", c.job, c.want, printed(got))
+		}
+	}
+}
+
 // A late write whose effect was not seen is never taken for a refused one.
 func TestHidingLateWrites(t *testing.T) {
 	hidden := 0

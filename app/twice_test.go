@@ -121,6 +121,10 @@ var twiceCases = []struct {
 	{"postgres leased-at-least long", NoAnswer, "A lock that chaos cannot end"},
 	{"postgres safe bare long", NoDamage, "No lease was ended"},
 	{"postgres silent bare long", Damage, "ended as if it had succeeded"},
+	{"postgres leased bare tallied long", NoAnswer, "--ignore 'Redis starts'"},
+	{"postgres tried bare tallied long", NoAnswer, "--ignore 'Redis starts'"},
+	{"postgres overtaken bare tallied long", Damage, "overlapped: 1005"},
+	{"vendor get long", NoDamage, "were not compared: GET /v1/charges."},
 	{"redis unsafe endless long", NoAnswer, "A lock that chaos cannot end"},
 }
 

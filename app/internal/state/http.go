@@ -20,6 +20,9 @@ type Request struct {
 	Accepted, Unclear bool // see relay.Request
 }
 
+// Reads reports whether the method counts as a read.
+func (r Request) Reads() bool { return !relay.Request{Method: r.Method}.Changes() }
+
 var headerSeed = maphash.MakeSeed()
 
 // Requests returns the records of some requests.

@@ -1,7 +1,8 @@
 // Package verdict judges the rounds of "chaos app --twice". It is pure: it uses no server, lock or clock.
 //
 // It has one rule. The outcome of two overlapping copies must equal that of two serial copies, or that
-// of one copy if the other was seen to be refused.
+// of one copy if the other was seen to be refused. If the refused copy may have done a prefix of its work,
+// there is no answer.
 //
 // A difference is excused only by evidence from the rounds, by a type, or by the user's --ignore. A name,
 // a threshold, or something that was not seen may lead to no answer, but never to "no damage".

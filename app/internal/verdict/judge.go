@@ -40,6 +40,7 @@ type Result struct {
 	Varying []string // the columns whose values differ between serial runs
 	Notes   []string
 	Trusted []string // the repeated requests that count once, because the vendor promises that
+	Reads   []string // the requests that were not compared, because their method counts as a read
 	Open    []string // reasons why the absence of damage proves nothing
 }
 
@@ -140,6 +141,7 @@ func (j *judge) attempt(a *Attempt) (Stop, Need) {
 	if r.Second != Stuck && !certain(found) && j.keptOut(r) {
 		s.Result, s.Note = Unclear, "another lock may have kept the second copy out"
 		j.doubt(otherLock)
+		j.doubtAll(slices.DeleteFunc(found, func(f finding) bool { return !f.prefix }))
 		return s, Nothing
 	}
 	if len(found) == 0 {
@@ -147,12 +149,7 @@ func (j *judge) attempt(a *Attempt) (Stop, Need) {
 	}
 	s.Result = Unclear
 	if !certain(found) {
-		for _, f := range found {
-			if f.column != "" {
-				f.doubt += " Add " + flag(f.column) + " if that is harmless, or if your --check fails on damage there."
-			}
-			j.doubt("%s", f.doubt)
-		}
+		j.doubtAll(found)
 		return s, Control
 	}
 	shown := j.differences(r)
@@ -167,6 +164,15 @@ func (j *judge) attempt(a *Attempt) (Stop, Need) {
 	}
 	s.Result, s.Differences, s.Outputs = Damage, shown, []string{r.Copies[0].Tail, r.Copies[1].Tail}
 	return s, Nothing
+}
+
+func (j *judge) doubtAll(found []finding) {
+	for _, f := range found {
+		if f.column != "" {
+			f.doubt += " Add " + flag(f.column) + " if that is harmless, or if your --check fails on damage there."
+		}
+		j.doubt("%s", f.doubt)
+	}
 }
 
 // waited says why the second copy did not end while the first was stopped.

@@ -12,6 +12,7 @@ import (
 type finding struct {
 	column string // the name for --ignore; empty if that flag cannot help
 	doubt  string // why it may be harmless; empty if it is certain
+	prefix bool   // a refused copy may have caused it
 }
 
 func certain(list []finding) bool {
@@ -36,7 +37,9 @@ func (j *judge) outcome(r *Round) (found []finding, note string) {
 	if !certain(found) && len(j.wrongAnswers(r, true)) > 0 {
 		return []finding{{}}, ""
 	}
-	if len(found) == 0 || !j.oneRefused(r) {
+	refused := j.oneRefused(r)
+	skipped := certain(found) && j.secondCutShort(r) && !j.didTwice(r) && !j.lostUpdate(r)
+	if len(found) == 0 || !refused && !skipped {
 		return found, ""
 	}
 	once := j.against(reference{Baseline: j.one, writes: writes(j.serial.Writes).in(First)}, r)
@@ -52,6 +55,8 @@ func (j *judge) outcome(r *Round) (found []finding, note string) {
 		once = []finding{{doubt: otherLock}}
 	case len(hidden) > 0:
 		once = []finding{{doubt: "chaos cannot tell which copy lost its write to " + hidden[0].target() + ". With --serve, write {port} for the port: each copy then gets its own server."}}
+	case len(once) == 0 && !refused:
+		return []finding{{doubt: "The second copy skipped work, but chaos saw no refusal. Let a refused copy fail, or print another last line."}}, ""
 	case len(once) == 0:
 		return nil, "one copy was refused, and its work is missing"
 	}
@@ -73,15 +78,17 @@ func (j *judge) against(want reference, r *Round) (found []finding) {
 		case d.Doubtful:
 			f.doubt = fmt.Sprintf("%s is %s, but %s after serial copies.", name, short(d.Got), short(d.Want))
 		case want.Baseline == j.one && j.recordsFailure(r, d):
-			f = finding{d.Table, "A copy reported that it was refused, and then wrote to " + short(d.Table) + "."}
+			f = finding{column: d.Table, doubt: "A copy reported that it was refused, and then wrote to " + short(d.Table) + "."}
 		case want.Baseline == j.one && j.partlyDone(r, d):
 			f.doubt = "A copy changed some rows of " + short(f.column) + ", and was refused for others."
+		case want.Baseline == j.one && j.mayBePrefix(r, d):
+			f.doubt, f.prefix = "A copy seems to have been refused, but it changed "+short(f.column)+".", true
 		}
 		found = append(found, f)
 	}
 	for _, p := range want.Opaque(r.Start, r.End.State) {
 		if column := (state.Difference{Place: p}).ColumnName(); p.Table != CheckTable && j.mayHide(want, r, p) {
-			found = append(found, finding{column, "Both copies changed " + short(column) + ", but it cannot be compared: it also differs between serial runs."})
+			found = append(found, finding{column: column, doubt: "Both copies changed " + short(column) + ", but it cannot be compared: it also differs between serial runs."})
 		}
 	}
 	return found

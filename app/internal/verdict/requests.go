@@ -80,7 +80,11 @@ func (j *judge) weighRequests(r *Round) {
 		}
 	}
 	for _, q := range r.End.Requests {
-		if name := q.Method + " " + q.Path; q.Unclear && !j.ignored(name) {
+		switch name := q.Method + " " + q.Path; {
+		case j.ignored(name):
+		case q.Reads():
+			AddOnce(&j.Reads, name)
+		case q.Unclear:
 			j.doubt("%s got a server error or no reply, so its effect is unknown. Let the mock answer it, or add %s.", short(name), flag(name))
 		}
 	}
