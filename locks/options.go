@@ -40,6 +40,8 @@ type Options struct {
 	WaitTimeout Duration `json:"wait_timeout,omitempty" yaml:"wait_timeout,omitempty"`
 	// Releases the lock again if fewer replicas have answered. Without this, the host keeps the lock.
 	WaitChecked bool `json:"wait_checked,omitempty" yaml:"wait_checked,omitempty"`
+	// Lets each extend wait for the replicas, too. If fewer have answered, the host keeps its earlier deadline.
+	WaitOnExtend bool `json:"wait_on_extend,omitempty" yaml:"wait_on_extend,omitempty"`
 
 	// The time limit of an acquire, set as the deadline of its context (none).
 	AcquireTimeout Duration `json:"acquire_timeout,omitempty" yaml:"acquire_timeout,omitempty"`
@@ -104,6 +106,8 @@ func (o Options) Check(s System) error {
 		return fmt.Errorf("wait_timeout is %s, expected whole milliseconds", o.WaitTimeout)
 	case o.Wait == 0 && (o.WaitTimeout != 0 || o.WaitChecked):
 		return fmt.Errorf("wait_timeout and wait_checked need the option wait")
+	case o.Wait == 0 && o.WaitOnExtend:
+		return fmt.Errorf("wait_on_extend needs the option wait")
 	case o.ReadTimeout < 0:
 		return fmt.Errorf("read_timeout is %s, expected 0 or more", o.ReadTimeout)
 	case o.MaxRetries < -1:
@@ -129,7 +133,7 @@ func (o Options) Map() map[string]any {
 var defaults = map[string]any{
 	"tries": 1, "retry_delay": "50ms-250ms", "drift_factor": 0.01, "timeout_factor": 0.05,
 	"fail_fast": false, "set_nx_on_extend": false, "acquire_timeout": "none",
-	"wait": 0, "wait_timeout": "100ms", "wait_checked": false, "clock_ahead": "0s",
+	"wait": 0, "wait_timeout": "100ms", "wait_checked": false, "wait_on_extend": false, "clock_ahead": "0s",
 	"context_timeout": false, "read_timeout": DefaultReadTimeout.String(), "max_retries": 3,
 }
 

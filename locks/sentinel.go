@@ -16,7 +16,7 @@ func sentinel() System {
 		Name:  "sentinel",
 		About: "like single, on the master of a Sentinel group; it has two replicas, optionally with WAIT after each acquire",
 		Nodes: 1, Replicas: 2, Sentinels: 3, Mints: true,
-		Options: []string{"wait", "wait_timeout", "wait_checked"},
+		Options: []string{"wait", "wait_timeout", "wait_checked", "wait_on_extend"},
 		New:     newSentinel,
 	}
 }
@@ -67,7 +67,31 @@ func (l *waitingLocker) Acquire(ctx context.Context) (*Grant, error) {
 	if !time.Now().Before(until) {
 		return nil, &Error{Kind: ErrTooLate}
 	}
+	if l.Options.WaitOnExtend {
+		return &Grant{Owner: owner, Token: token, Until: until, lease: &waitingLease{lease, l}}, nil
+	}
 	return &Grant{Owner: owner, Token: token, Until: until, lease: lease}, nil
+}
+
+// waitingLease sends WAIT after each extend. A master that is cut off still confirms an extend, but its successor
+// has only the earlier expiry.
+type waitingLease struct {
+	*singleLease
+	locker *waitingLocker
+}
+
+func (s *waitingLease) extend(ctx context.Context) (time.Time, error) {
+	l, start := s.locker, time.Now()
+	extended, acked, err := l.evalWait(ctx, l.expire, []string{l.Name}, s.owner, l.TTL.Milliseconds())
+	switch {
+	case err != nil:
+		return time.Time{}, err
+	case extended == 0:
+		return time.Time{}, &Error{Kind: ErrLost, Definite: true}
+	case acked < int64(l.Options.Wait):
+		return time.Time{}, &Error{Kind: ErrUnavailable, Cause: &tooFewError{acked, l.Options.Wait}}
+	}
+	return start.Add(l.TTL), nil
 }
 
 // giveBack releases a lock that too few replicas have. If the release fails, the lock may stay
