@@ -34,39 +34,38 @@ func (c *Comparison) Batch() runner.Batch {
 }
 
 // Run measures all parts of the table. On real servers, it does one after the other, so that they do not disturb
-// each other. The random moments run in copies of this program, whose arguments are args and a shard. These copies
+// each other. The searches and random moments run in copies of this program, whose arguments are args and a shard. These copies
 // must call Sample.
 //
 // After an error, done says whether the table has results anyway, and its pages are saved.
 func (c *Comparison) Run(ctx context.Context, batch runner.Batch, args []string, progress io.Writer) (done bool, err error) {
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
 	t := c.table
 	t.Machine = batch.Machine
-	simulated := make(chan simulation, 1)
+	gate := load.NewGate()
+	if t.World != scenario.Simulation {
+		fmt.Fprintln(progress, "measuring the cost of each lock")
+		if err := c.measure(ctx, batch, gate); err != nil {
+			return false, err
+		}
+	}
+	fmt.Fprintln(progress, "searching each cell in the simulation")
+	unfinished := c.search(ctx, &batch, args)
 	if t.World == scenario.Simulation {
-		go func() { simulated <- simulate(ctx, args) }()
 		c.Dir, c.Runs, err = batch.RunRounds(ctx, func(done []*results.Assessment) runner.Round {
 			keys, _ := t.Next(done)
 			return runner.Round{Keys: keys}
 		})
 	} else {
-		err = c.runOnServers(ctx, batch, progress)
+		err = c.runOnServers(ctx, batch, gate, progress)
 	}
 	if len(c.Runs) == 0 || errors.Is(err, runner.ErrCommand) {
 		return false, err
 	}
 	t.Read(c.Runs)
-	if t.World != scenario.Simulation {
-		fmt.Fprintln(progress, "simulating random moments")
-		simulated <- simulate(ctx, args)
-	}
-	s := <-simulated
-	if why := cmp.Or(context.Cause(ctx), s.err); why != nil {
+	if why := cmp.Or(context.Cause(ctx), unfinished); why != nil {
 		t.Unfinished = why.Error()
 	}
-	t.Count(s.samples)
-	err = cmp.Or(err, s.err)
+	err = cmp.Or(err, unfinished)
 	if t.World == scenario.Simulation && !c.keepRuns {
 		err = errors.Join(err, c.trim())
 	}
@@ -74,22 +73,19 @@ func (c *Comparison) Run(ctx context.Context, batch runner.Batch, args []string,
 	return true, errors.Join(err, c.save())
 }
 
-// costTries is how often the cost is measured after the runs, if the machine has disturbed it.
-const costTries = 2
+// laterTurns is how often the cost is measured after the runs, at most. One turn is spare, for a busy machine.
+const laterTurns = 3
 
-func (c *Comparison) runOnServers(ctx context.Context, batch runner.Batch, progress io.Writer) (err error) {
-	t, gate := c.table, load.NewGate()
-	measure := func() error {
-		err := t.Measure(ctx, batch.World, func(f func()) bool { return gate.Undisturbed(ctx, f) })
-		if err != nil {
-			return &process.SettingError{Err: err}
-		}
-		return nil
+func (c *Comparison) measure(ctx context.Context, batch runner.Batch, gate *load.Gate) error {
+	err := c.table.Measure(ctx, batch.World, func(f func()) bool { return gate.Undisturbed(ctx, f) })
+	if err != nil {
+		return &process.SettingError{Err: err}
 	}
-	fmt.Fprintln(progress, "measuring the cost of each lock")
-	if err := measure(); err != nil {
-		return err
-	}
+	return nil
+}
+
+func (c *Comparison) runOnServers(ctx context.Context, batch runner.Batch, gate *load.Gate, progress io.Writer) (err error) {
+	t := c.table
 	left := newEstimate(batch.Progress, t)
 	batch.Progress = left
 	fewest := min(batch.Jobs, 2*runtime.NumCPU()) // this many runs go on however busy the machine is
@@ -106,28 +102,27 @@ func (c *Comparison) runOnServers(ctx context.Context, batch runner.Batch, progr
 		left.begin(round)
 		return round
 	})
-	for i := 0; i < costTries && err == nil; i++ {
-		err = measure()
+	for i := 0; i < laterTurns && err == nil; i++ {
+		err = c.measure(ctx, batch, gate)
 	}
 	return err
 }
 
-type simulation struct {
-	samples []table.Sample
-	err     error
-}
-
-// simulate collects the random moments from copies of this program.
-func simulate(ctx context.Context, args []string) (s simulation) {
-	if ctx.Err() != nil {
-		return s
-	}
+// search collects the searches and the random moments from copies of this program. It gives the batch the ways that
+// have broken a lock.
+func (c *Comparison) search(ctx context.Context, batch *runner.Batch, args []string) error {
 	calls := make([][]string, runtime.NumCPU())
 	for i := range calls {
 		calls[i] = append(slices.Clone(args), results.Shard{Index: i, Of: len(calls)}.String())
 	}
-	s.err = worker.Collect(ctx, calls, func(part []table.Sample) { s.samples = append(s.samples, part...) })
-	return s
+	var samples []table.Sample
+	err := worker.Collect(ctx, calls, func(part []table.Sample) { samples = append(samples, part...) })
+	err = errors.Join(err, c.table.Count(samples))
+	leftOut := func(s *scenario.Scenario) bool { // because this machine cannot run it
+		return !slices.ContainsFunc(batch.Scenarios, func(planned *scenario.Scenario) bool { return planned.Name == s.Name })
+	}
+	batch.Scenarios = slices.DeleteFunc(c.table.Scenarios(), leftOut)
+	return err
 }
 
 func (c *Comparison) save() (err error) {

@@ -70,7 +70,7 @@ func Plan(o Options) (*Comparison, error) {
 	return &Comparison{table: t, keepRuns: o.KeepRuns}, nil
 }
 
-// Sample simulates one part of the random moments, and writes them for Run.
+// Sample simulates one part of the searches and random moments, and writes them for Run.
 func (c *Comparison) Sample(bubble func(func()), part results.Shard, out io.Writer) error {
 	samples, err := c.table.Simulate(bubble, part)
 	if err != nil {

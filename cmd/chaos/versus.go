@@ -45,7 +45,8 @@ func (f *versusFlags) command() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "versus",
 		Short: "Compare one Redis, Sentinel and Redlock under the same faults",
-		Long: "versus runs the same workload under the same faults on each lock, and prints a conclusion and four tables.\n" +
+		Long: "versus runs the same workload under the same faults on each lock. It searches the moment, the holder, the target\n" +
+			"and the TTL in the simulation, and shows each failure on real servers. It prints an advice and five tables.\n" +
 			"It also writes a page for a design review.\n\n" +
 			"A lock can carry settings, each after a colon, and can stand twice:\n" +
 			"  hardened             the safeguards that Redis documents for these servers\n" +

@@ -19,7 +19,7 @@ func TestVersus(t *testing.T) {
 	root := t.TempDir()
 	c := within(t, 30*time.Minute, "versus", "--on", "sim", "--seeds", "1", "--results", root)
 	c.expect(t, results.ExitExpected, "versus.html")
-	if !strings.HasPrefix(c.out.String(), "No lock here keeps two clients apart") {
+	if !strings.HasPrefix(c.out.String(), "Protect the data with a version number") {
 		t.Errorf("the standard output does not begin with the conclusion:\n%s", c.out.String())
 	}
 	lines := strings.Split(strings.TrimSpace(c.out.String()), "\n")
@@ -35,8 +35,9 @@ func TestVersus(t *testing.T) {
 	var table struct {
 		Guards []struct{ Name string }
 		Locks  []struct {
-			Name   string
-			Fewest *struct{ Deviations int } `json:"fewest_deviations"`
+			Name     string
+			Fewest   *struct{ Deviations int } `json:"fewest_deviations"`
+			Smallest struct{ Sets [][]string } `json:"smallest_sets"`
 		}
 		Rows []struct {
 			ID    string
@@ -45,6 +46,7 @@ func TestVersus(t *testing.T) {
 				Data               map[string]struct{ Damage int }
 				TokensFell         bool `json:"tokens_fell"`
 				Skip               any
+				Search             struct{ Only struct{ Short string } }
 				Rate               *struct{ Of int } `json:"simulated_rate"`
 			}
 		}
@@ -56,6 +58,9 @@ func TestVersus(t *testing.T) {
 	for _, r := range table.Rows {
 		for _, c := range r.Cells {
 			fmt.Fprintf(&cells, "%-18s %-17s %s", r.ID, c.Lock, c.Answer)
+			if only := c.Search.Only.Short; only != "" {
+				fmt.Fprintf(&cells, " (%s)", only)
+			}
 			for _, g := range table.Guards {
 				if c.Data[g.Name].Damage > 0 {
 					fmt.Fprintf(&cells, ", damage with %s", g.Name)
@@ -78,9 +83,12 @@ func TestVersus(t *testing.T) {
 		if l.Fewest != nil {
 			fmt.Fprintf(&cells, "fewest deviations  %-17s %d\n", l.Name, l.Fewest.Deviations)
 		}
+		for _, set := range l.Smallest.Sets {
+			fmt.Fprintf(&cells, "smallest set       %-17s %s\n", l.Name, strings.Join(set, " + "))
+		}
 	}
 	golden.Check(t, "testdata/versus.golden", cells.String())
-	if runs, err := results.Runs(dir); err != nil || len(runs) > 40 {
+	if runs, err := results.Runs(dir); err != nil || len(runs) > 50 {
 		t.Errorf("%d runs are saved, expected only those that show a failure: %v", len(runs), err)
 	}
 	command(t, "compare", dir, dir, "--fail-on", "new").expect(t, results.ExitExpected)

@@ -22,6 +22,7 @@ func forms() []workload.Form {
 	}
 	return append(all,
 		workload.Form{Name: "version", About: "compare-and-set: a write names the version that it read; no token needed",
+			Noun:     "a version number that each write checks",
 			Relies:   workload.Itself,
 			Redis:    workload.Step{Allow: `action == "read" or seen == version`, Write: set.Write},
 			Postgres: workload.Step{Allow: `action = 'read' OR seen = version`, Write: update.Write}},

@@ -86,6 +86,7 @@ func forms() []workload.Form {
 	}
 	once := none
 	once.Name, once.About, once.Relies = "run-once", "the night is a unique key: only the host that adds the row runs the job", workload.Itself
+	once.Noun = "a unique key for the night"
 	once.Redis.Allow = `action == "read" or asked % 2 == 0 or ` + workload.RedisNew
 	once.Postgres.Allow = `action = 'read' OR asked % 2 = 0 OR NOT EXISTS (SELECT FROM jobs WHERE step = asked)`
 	return []workload.Form{none, once}

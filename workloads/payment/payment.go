@@ -53,7 +53,7 @@ func forms() []workload.Form {
 	none := workload.Form{Name: workload.None, About: "the vendor executes every charge, so only the lock prevents a second one", Redis: redis, Postgres: postgres}
 	fence := none.Fenced("the vendor refuses a token below the highest that it has seen")
 	atomic := workload.Form{Name: "atomic", About: "the number of the order is a unique key, or an idempotency key of the vendor, so no lock is needed", Relies: workload.Itself,
-		Redis: redis, Postgres: postgres}
+		Noun: "a unique key for the order", Redis: redis, Postgres: postgres}
 	atomic.Redis.Allow = `action == "read" or ` + workload.RedisNew
 	atomic.Postgres.Allow = `action = 'read' OR NOT EXISTS (SELECT FROM charges WHERE order_id = asked)`
 	return []workload.Form{none, fence, atomic, none.FencedOnWrites()}

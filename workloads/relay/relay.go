@@ -65,6 +65,7 @@ func forms() []workload.Form {
 	fence := none.Fenced("the topic refuses events with the fencing token of an earlier leader")
 	key := none
 	key.Name, key.About, key.Relies = "idempotency-key", "consumers remember the number of each event, and ignore it the second time", workload.Itself
+	key.Noun = "a unique key for each event"
 	key.Redis.Allow = `action == "read" or ` + workload.RedisNew
 	key.Postgres.Allow = `action = 'read' OR NOT EXISTS (SELECT FROM topic WHERE event = asked)`
 	return []workload.Form{none, fence, key, none.FencedOnWrites()}

@@ -76,6 +76,8 @@ type Store struct {
 type Form struct {
 	Name  string
 	About string
+	// Noun names a guard that relies on itself in an advice, such as "a unique key for the order".
+	Noun string
 	// Relies says what protects the resource. It decides which findings make a run violated.
 	Relies Guarantee
 	// Fence is the rule for fencing tokens, if Relies is Tokens.

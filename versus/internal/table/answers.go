@@ -4,9 +4,9 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
-	"lockchaos/runner"
 	"lockchaos/scenario"
 )
 
@@ -43,14 +43,31 @@ const (
 	costly = "costly"
 )
 
-// answers returns the four tables.
+// answers returns the main tables.
 func (t *Table) answers() []Grid {
+	return slices.Insert(t.firstGrids(), 1, t.laterGrids()...)
+}
+
+// The JSON has laterGrids after firstGrids, so that each table keeps its position there.
+func (t *Table) firstGrids() []Grid {
 	return []Grid{t.holdersGrid(), t.outageGrid(), t.dataGrid(), t.costGrid()}
+}
+
+func (t *Table) laterGrids() []Grid {
+	if !t.searched() {
+		return nil
+	}
+	return []Grid{t.smallestGrid()}
+}
+
+// searched is false for the tables of earlier releases, which picked one moment for each cell.
+func (t *Table) searched() bool {
+	return slices.ContainsFunc(slices.Collect(t.cells()), func(c *Cell) bool { return c.Search != Search{} })
 }
 
 // Details returns the further tables that have results.
 func (t *Table) Details() []Grid {
-	all := []Grid{t.tokenGrid(), t.ratesGrid(), t.fewestGrid(), t.loopsGrid()}
+	all := []Grid{t.waysGrid(), t.tokenGrid(), t.ratesGrid(), t.fewestGrid(), t.loopsGrid()}
 	return slices.DeleteFunc(all, func(g Grid) bool { return g.Lines == nil })
 }
 
@@ -90,10 +107,28 @@ func (c *Cell) doubted() bool {
 }
 
 func (t *Table) holdersGrid() Grid {
-	g := Grid{Question: "Can two clients have the lock?", About: "Each fault strikes at its worst moment. Every holder checks its lease before it writes. The check passes if the library does not report a loss. " +
+	g := Grid{Question: "Can two clients have the lock?", About: "Each cell is a search: the fault strikes around each command of a holder with short and with long work, at each target, and with a lease that is shorter and longer than a failover. Every holder checks its lease before it writes. The check passes if the library does not report a loss. " +
 		"YES means that a client still worked as the holder, or that its write took effect, after another client had got the lock."}
 	for _, r := range t.Rows {
 		g.Lines = append(g.Lines, t.rowLine(r, r.How, holders))
+	}
+	return g
+}
+
+const onlySimulated = "YES (sim)"
+
+func (t *Table) waysGrid() Grid {
+	g := Grid{Question: "How many ways were tried?", About: "A way is a holder, a moment, a target and a TTL. Only ways whose run had an answer count, and a search ends at its first failure."}
+	if !t.searched() {
+		return g
+	}
+	for _, r := range t.Rows {
+		g.Lines = append(g.Lines, t.rowLine(r, "", func(c *Cell) Entry {
+			if t.World == scenario.Simulation {
+				return Entry{Text: fmt.Sprintf("%d simulated", c.Search.Simulated)}
+			}
+			return Entry{Text: fmt.Sprintf("%d real", c.Search.Real), Detail: fmt.Sprintf("%d simulated", c.Search.Simulated)}
+		}))
 	}
 	return g
 }
@@ -103,10 +138,12 @@ func holders(c *Cell) Entry {
 	switch {
 	case c.Answer == Broken:
 		e.Text, e.Detail, e.Tone = "other bug", c.Story, bad
+	case c.Answer.failed() && c.Search.Only != nil:
+		e.Text, e.Detail, e.Tone = "YES ("+c.Search.Only.Short+")", "only "+c.Search.Way, bad
 	case c.Answer.failed():
-		e.Text, e.Tone = "YES", bad
+		e.Text, e.Detail, e.Tone = "YES", c.Search.Way, bad
 	case c.failed():
-		e = Entry{Text: "YES (sim)", Detail: "only in the simulation", Tone: bad}
+		e = Entry{Text: onlySimulated, Detail: strings.TrimSuffix("only in the simulation; "+c.Search.Way, "; "), Page: c.Page, Tone: bad}
 	case c.Answer == NeverGranted:
 		e.Text, e.Tone = "none gets it", costly
 	case c.Answer != OneHolder:
@@ -235,70 +272,5 @@ func (t *Table) tokenGrid() Grid {
 		}
 		return Entry{Text: "yes", Tone: good}
 	})}
-	return g
-}
-
-func (t *Table) costGrid() Grid {
-	g := Grid{Question: "What does it cost?", About: "A Sentinel shares a machine with a Redis."}
-	g.Lines = []Line{t.line("machines", "", func(l *Lock) Entry {
-		if l.Machines == 0 { // earlier releases did not count them
-			return Entry{Text: "not known"}
-		}
-		return Entry{Text: fmt.Sprint(l.Machines)}
-	})}
-	if t.World == scenario.Simulation {
-		return g
-	}
-	g.About += " A plain loop acquires and releases, without faults. Times are medians, and include the token if the lock has one. All servers share one machine here. " +
-		"The round trip is added between clients and servers, and between a Redis and its replicas."
-	g.Lines = append(g.Lines,
-		t.costLine("an acquire on one machine", 0, func(x runner.Loop) Entry { return Entry{Text: milliseconds(x.Median)} }),
-		t.costLine("an acquire, 2 ms round trip", 2, func(x runner.Loop) Entry { return Entry{Text: milliseconds(x.Median)} }),
-		t.costLine(fmt.Sprintf("grants a second, %d clients", contenders), 1, func(x runner.Loop) Entry { return Entry{Text: fmt.Sprintf("%.0f", x.Rate)} }))
-	return g
-}
-
-func (t *Table) costLine(title string, loop int, entry func(runner.Loop) Entry) Line {
-	return t.line(title, "", func(l *Lock) Entry {
-		switch measured := l.Cost.compared(); {
-		case loop < len(measured):
-			return entry(measured[loop])
-		case l.Cost.Busy:
-			return Entry{Text: busy}
-		case l.Cost.Error != "":
-			return Entry{Text: "unclear"}
-		}
-		return Entry{Text: "not run"}
-	})
-}
-
-func milliseconds(d time.Duration) string { return fmt.Sprintf("%.2f ms", d.Seconds()*1000) }
-
-func (t *Table) loopsGrid() Grid {
-	g := Grid{Question: "The cost in detail", About: "Each cell has the median of a granted acquire, its 99th percentile, and the grants in a second."}
-	if t.World == scenario.Simulation {
-		return g
-	}
-	entry := func(x runner.Loop) Entry {
-		return Entry{Text: milliseconds(x.Median), Detail: fmt.Sprintf("p99 %s, %.0f/s", milliseconds(x.P99), x.Rate)}
-	}
-	for i, x := range loops {
-		who, where := "one client", "one machine"
-		if x.Hosts > 1 {
-			who = fmt.Sprintf("%d clients", x.Hosts)
-		}
-		if x.Latency > 0 {
-			where = fmt.Sprintf("%d ms round trip", 2*x.Latency.Milliseconds())
-		}
-		g.Lines = append(g.Lines, t.costLine(who+", "+where, i, entry))
-	}
-	if slices.ContainsFunc(t.Locks, func(l *Lock) bool { return l.Cost.TokenLoops != nil }) {
-		g.Lines = append(g.Lines, t.line("one client, without our token", "", func(l *Lock) Entry {
-			if l.Cost.TokenLoops == nil {
-				return Entry{Text: "n/a"}
-			}
-			return entry(l.Cost.Loops[0])
-		}))
-	}
 	return g
 }

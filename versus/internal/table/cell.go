@@ -51,6 +51,7 @@ type Cell struct {
 	Lock   string `json:"lock"`
 	Answer Answer `json:"answer"`
 	Skip   *Skip  `json:"skip,omitempty"`
+	Search Search `json:"search,omitzero"`
 	// Story says how the lock failed. Page is the timeline of that run, relative to the batch.
 	Story string `json:"story,omitempty"`
 	Page  string `json:"page,omitempty"`
@@ -62,7 +63,7 @@ type Cell struct {
 	// Busy is set if Traffic is absent because the machine disturbed each try.
 	Busy bool `json:"too_busy,omitempty"`
 	// Rate is how often the lock failed with the fault at random moments, in the simulation.
-	// Simulated is the answer of the simulation for the worst moment.
+	// Simulated is the answer of the search in the simulation.
 	Rate      *stats.Rate `json:"simulated_rate,omitempty"`
 	Simulated Answer      `json:"simulated_answer,omitempty"`
 	// Doubts lists the runs that prove nothing.
@@ -74,11 +75,9 @@ type Cell struct {
 	lock           *Lock
 	worst, traffic *scenario.Scenario
 	runs           []*run
-
-	mayRefuse  bool // a safeguard may keep w1 from the lock at the worst moment
-	keptAway   bool // a fault, not the end of its lease, decides when w1 writes
-	onAllNodes bool // the row assumes that all independent nodes have the lock
-	lasting    bool // under traffic, the fault lasts until it is repaired
+	attempts       []*attempt // the first has the scenario worst
+	decisive       *attempt   // the attempt that broke the lock, or else the first
+	lasting        bool       // under traffic, the fault lasts until it is repaired
 }
 
 // Data is the state of the resource after a run with one guard.
@@ -96,14 +95,19 @@ const notRun = "it was not run"
 func (c *Cell) fill() {
 	c.Answer, c.Story, c.Page, c.Discarded, c.Doubts = OneHolder, "", "", "", nil
 	c.Data, c.TokensFell, c.Traffic, c.Busy = map[string]Data{}, false, nil, false
+	c.decisive, c.Search.Real = c.attempts[0], 0
 	for _, r := range c.runs {
 		if r.guard == workload.None {
 			c.takeAnswers(r)
 		}
 	}
+	c.Search.Way, c.Search.Only = "", nil
+	if c.Answer.failed() || c.Simulated.failed() {
+		c.Search.Way, c.Search.Only = c.decisive.words, c.decisive.condition
+	}
 	answered := true
 	for _, r := range c.runs {
-		if c.needs(r) && !c.take(r) && r == c.runs[0] {
+		if c.needs(r) && !c.isSpare(r) && !c.take(r) && r == c.runs[0] {
 			answered = false
 		}
 	}
@@ -118,6 +122,9 @@ func (c *Cell) fill() {
 // takeAnswers adds the failures of a run to the cell, unless the machine caused them. A failure counts even if
 // its try is otherwise inconclusive.
 func (c *Cell) takeAnswers(r *run) {
+	if x := r.best(); r.attempt != nil && x != nil && (x.doubt == "" || x.answer.failed() && !x.busy) {
+		c.Search.Real++
+	}
 	for _, x := range r.tries {
 		switch {
 		case x.busy && x.answer.failed():
@@ -125,6 +132,7 @@ func (c *Cell) takeAnswers(r *run) {
 		case x.busy:
 		case x.answer.worse(c.Answer) || x.answer == NeverGranted:
 			c.Answer, c.Story, c.Page = x.answer, x.story, x.page()
+			c.decisive = cmp.Or(r.attempt, c.decisive)
 		}
 		c.TokensFell = c.TokensFell || x.fell && !x.busy
 	}
@@ -155,8 +163,17 @@ func (c *Cell) take(r *run) bool {
 
 // needs reports whether the cell needs a run. A guard has nothing to prevent where the lock holds.
 func (c *Cell) needs(r *run) bool {
-	return r.guard == workload.None || c.Answer.failed() && (!r.tokens || c.lock.Fenced)
+	switch {
+	case c.isSpare(r):
+		return r.guard == workload.None && c.Answer == OneHolder
+	case r.guard == workload.None:
+		return true
+	}
+	return c.Answer.failed() && (!r.tokens || c.lock.Fenced)
 }
+
+// isSpare reports whether a run belongs to a further way. It runs once, and counts only if it has an answer.
+func (c *Cell) isSpare(r *run) bool { return r.attempt != nil && r.attempt != c.decisive }
 
 // failed reports whether the lock failed in any run: at the worst moment, or in the simulation.
 func (c *Cell) failed() bool {
@@ -165,6 +182,9 @@ func (c *Cell) failed() bool {
 
 // held reports whether every run proves that the lock held.
 func (c *Cell) held() bool { return c.Answer == OneHolder && !c.failed() }
+
+// safe reports whether the lock held, or the fault cannot happen to it.
+func (c *Cell) safe() bool { return c.held() || c.Skip != nil && c.Skip.Impossible }
 
 // open reports whether the fault can happen to the lock, but the cell has no answer.
 func (c *Cell) open() bool {

@@ -27,12 +27,16 @@ func (t *Table) addClusterRows() {
 	if !t.hasCluster() {
 		return
 	}
-	t.Rows = slices.Insert(t.Rows, slices.Index(t.Rows, t.row("split"))+1,
-		&Row{ID: "slot-moves", Title: "the lock's slot moves", noun: "a moving slot", Timed: true, variantOf: "no-fault", write: slotMoves,
+	t.Rows = slices.Insert(t.Rows, slices.Index(t.Rows, t.row("split"))+1, clusterRows()...)
+}
+
+func clusterRows() []*Row {
+	return []*Row{
+		{ID: "slot-moves", Title: "the lock's slot moves", noun: "a moving slot", Timed: true, variantOf: "no-fault", write: slotMoves,
 			How: "A resharding moves the keys of the lock to another master. The slot stays open meanwhile."},
-		&Row{ID: "cluster-redlock", Title: "Redlock over its masters", noun: "Redlock over its masters", variantOf: "no-fault", write: redlockOverMasters,
+		{ID: "cluster-redlock", Title: "Redlock over its masters", noun: "Redlock over its masters", variantOf: "no-fault", hasMoment: true, write: redlockOverMasters,
 			How: "Nothing fails, but redsync takes the three masters of one cluster for independent servers."},
-	)
+	}
 }
 
 func (d *draft) needsCluster() {
@@ -102,7 +106,7 @@ func (t *Table) clusterNotes() []string {
 	return []string{
 		fmt.Sprintf("The cluster's node timeout is half of its down-after; the default of Redis is 15s. Its client reloads the slots after %s: by default, go-redis tries a dead master for up to 1m.",
 			host.ClusterReload),
-		"At the worst moment, the cluster's master hangs during an acquire, and wakes after it was replaced.",
-		fmt.Sprintf("When the network splits, the cluster's master is in the minority. At the worst moment, its clients have a read timeout of %s. The simulation has no cluster.", splitReadTimeout),
+		"In the usual way, the cluster's master hangs during an acquire, and wakes after it was replaced.",
+		fmt.Sprintf("When the network splits, the cluster's master is in the minority. Its clients have a read timeout of %s. The simulation has no cluster.", splitReadTimeout),
 	}
 }

@@ -36,7 +36,12 @@ type Lock struct {
 
 	Cost   Cost    `json:"cost"`
 	Fewest *Fewest `json:"fewest_deviations,omitempty"`
+	// Smallest has the smallest sets of faults that break the lock.
+	Smallest *Smallest `json:"smallest_sets,omitempty"`
 
+	text     string   // as the user wrote it
+	given    Settings // before the column has replaced some
+	variants []*Lock  // see proportions
 	lock     scenario.Lock
 	own      locks.Options // the options without those that the table adds for faults and fences
 	system   locks.System
@@ -78,6 +83,7 @@ func newLocks(texts []string, s Settings) ([]*Lock, error) {
 		for head, n := l.Head, 2; slices.ContainsFunc(all, func(o *Lock) bool { return o.Label() == l.Label() }); n++ {
 			l.Head = fmt.Sprintf("%s-%d", head, n)
 		}
+		l.variants = l.proportions()
 		all = append(all, l)
 	}
 	return all, nil
@@ -100,7 +106,7 @@ func newLock(text string, s Settings) (*Lock, error) {
 	}
 	l := &Lock{
 		Head: lock.Name(), Topology: topology(sys), Servers: sys.Nodes + sys.Replicas + sys.Sentinels, Machines: sys.Nodes + sys.Replicas,
-		Command: lock.Command, lock: lock, system: sys, settings: s, changed: len(chosen) > 0,
+		Command: lock.Command, text: text, given: s, lock: lock, system: sys, settings: s, changed: len(chosen) > 0,
 	}
 	if err := l.configure(chosen); err != nil {
 		return nil, fmt.Errorf("the lock %s: %w", text, err)

@@ -11,14 +11,14 @@ import (
 func TestColumns(t *testing.T) {
 	for text, want := range map[string]string{
 		"single":                                 "single | single | 1 | ",
-		"single:hardened":                        "single-hardened | hardened single | 1 | appendfsync always, a restart waits 3s",
-		"single:persistence=none:hardened":       "single-persistence-none-hardened | single (persistence=none:hardened) | 1 | a restart waits 3s",
+		"single:hardened":                        "single-hardened | hardened single | 1 | appendfsync always, noeviction, a restart waits 3s",
+		"single:persistence=none:hardened":       "single-persistence-none-hardened | single (persistence=none:hardened) | 1 | noeviction, a restart waits 3s",
 		"sentinel:wait=2":                        "sentinel-wait-2 | sentinel (wait=2) | 3 | WAIT 2",
-		"sentinel:hardened:wait=0":               "sentinel-hardened-wait-0 | sentinel (hardened:wait=0) | 3 | min-replicas-to-write 1, down-after 3s, a restart waits 6s",
-		"redlock:hardened":                       "redlock-hardened | hardened redlock | 5 | a restart waits 3s",
+		"sentinel:hardened:wait=0":               "sentinel-hardened-wait-0 | sentinel (hardened:wait=0) | 3 | min-replicas-to-write 1, down-after 3s, noeviction, a restart waits 6s",
+		"redlock:hardened":                       "redlock-hardened | hardened redlock | 5 | noeviction, a restart waits 3s",
 		"etcd":                                   "etcd | etcd | 3 | ",
-		"nodes=5 python3 my.py a:b:hardened":     "my-a-b-hardened | hardened my-a-b | 5 | a restart waits 3s",
-		"redisson@4.8.0:nodes=sentinel:hardened": "redisson-4-8-0-watchdog-hardened | Redisson 4.8.0 (nodes=sentinel:hardened) | 3 | min-replicas-to-write 1, down-after 3s, a restart waits 6s",
+		"nodes=5 python3 my.py a:b:hardened":     "my-a-b-hardened | hardened my-a-b | 5 | noeviction, a restart waits 3s",
+		"redisson@4.8.0:nodes=sentinel:hardened": "redisson-4-8-0-watchdog-hardened | Redisson 4.8.0 (nodes=sentinel:hardened) | 3 | min-replicas-to-write 1, down-after 3s, noeviction, a restart waits 6s",
 	} {
 		table, err := New(Defaults(), scenario.Local, []string{text})
 		if err != nil {

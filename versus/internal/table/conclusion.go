@@ -8,9 +8,9 @@ import (
 
 // Conclude derives the tables and the sentences from the cells. It claims nothing from a cell without an answer.
 func (t *Table) Conclude() {
-	all := []string{t.weaknessOfAll(), t.protection(), t.ownWeaknesses(), t.withoutSafeguards(), t.afterDeadServer()}
+	all := []string{t.guardAdvice(), t.lockAdvice(), t.protection(), t.ownWeaknesses(), t.withoutSafeguards(), t.afterDeadServer()}
 	t.Conclusion = slices.DeleteFunc(all, func(s string) bool { return s == "" })
-	t.Tables, t.Notes = t.answers(), t.notes()
+	t.Tables, t.Notes = append(t.firstGrids(), t.laterGrids()...), t.notes()
 }
 
 // nouns names the rows that fit. A row with two faults is left out if its main fault alone fits, too.
@@ -26,15 +26,21 @@ func (t *Table) nouns(fits func(*Row) bool) []string {
 }
 
 func breaksAll(r *Row) bool {
-	return !slices.ContainsFunc(r.Cells, func(c *Cell) bool { return !c.failed() })
+	return !slices.ContainsFunc(r.Cells, func(c *Cell) bool { return !c.failed() || c.Search.Only != nil })
 }
 
-func (t *Table) weaknessOfAll() string {
-	nouns := t.nouns(breaksAll)
-	if nouns == nil {
-		return ""
+// results returns a function that reports whether a guard has one of some results on any lock.
+func (t *Table) results(g Guard) (has func(texts ...string) bool) {
+	entries := t.line("", "", func(l *Lock) Entry { return t.data(l, g) }).Entries
+	return func(texts ...string) bool {
+		return slices.ContainsFunc(entries, func(e Entry) bool { return slices.Contains(texts, e.Text) })
 	}
-	return fmt.Sprintf("No lock here keeps two clients apart after %s.", list(nouns, "or"))
+}
+
+// keepsRight reports whether a guard kept the data right on each lock that can use it.
+func (t *Table) keepsRight(g Guard) bool {
+	has := t.results(g)
+	return has(dataRight, rightIfTried) && !has(dataWrong, "unclear", "not run")
 }
 
 // protection says which guards kept the data right. It names a guard only if it has a result on each lock that
@@ -42,14 +48,11 @@ func (t *Table) weaknessOfAll() string {
 func (t *Table) protection() string {
 	var right, wrong []string
 	for _, g := range t.guardsByStrength() {
-		texts := t.line("", "", func(l *Lock) Entry { return t.data(l, g) }).Entries
-		has := func(words ...string) bool {
-			return slices.ContainsFunc(texts, func(e Entry) bool { return slices.Contains(words, e.Text) })
-		}
+		has := t.results(g)
 		switch {
 		case has(dataWrong):
 			wrong = append(wrong, g.Words)
-		case has("unclear", "not run") || !has(dataRight, rightIfTried):
+		case !t.keepsRight(g):
 		case has(noToken):
 			right = append(right, g.Words+" (if the lock has tokens)")
 		default:
@@ -121,10 +124,10 @@ func (t *Table) ownWeaknesses() string {
 	if len(who) == 0 {
 		return ""
 	}
-	if t.weaknessOfAll() == "" {
+	if t.nouns(breaksAll) == nil {
 		return failedOn("In these runs, ", "failed ", who, what)
 	}
-	return failedOn("Beyond that, ", "failed ", who, what)
+	return failedOn("Besides the faults that break all, ", "failed ", who, what)
 }
 
 // failedOn makes a sentence in which only the first clause has the verb.
@@ -143,7 +146,7 @@ func (t *Table) withoutSafeguards() string {
 		if twin == nil {
 			return ""
 		}
-		return list(t.nouns(func(r *Row) bool { return t.cell(r, l).failed() && t.cell(r, twin).held() }), "or")
+		return list(t.nouns(func(r *Row) bool { return t.cell(r, l).failed() && t.cell(r, twin).safe() }), "or")
 	})
 	if len(who) > 0 {
 		return failedOn("Without safeguards, ", "also failed ", who, what)

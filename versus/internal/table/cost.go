@@ -1,8 +1,10 @@
 package table
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"slices"
 	"time"
 
 	"lockchaos/locks"
@@ -11,64 +13,84 @@ import (
 
 // Cost is the speed of a lock library without faults.
 type Cost struct {
-	// Loops has one entry for each of loops.
+	// Loops has one entry for each of loops: the turn with the median rate.
 	Loops []runner.Loop `json:"loops,omitempty"`
 	// TokenLoops are the loops again, for a lock whose fencing token costs extra requests. WithToken is the first.
 	TokenLoops []runner.Loop `json:"loops_with_token,omitempty"`
 	WithToken  *runner.Loop  `json:"with_token,omitempty"`
-	// Busy is set if the loops are absent because the machine disturbed each try.
+	// Turns and TokenTurns have the loops of each turn that the machine did not disturb.
+	Turns      [][]runner.Loop `json:"turns,omitempty"`
+	TokenTurns [][]runner.Loop `json:"turns_with_token,omitempty"`
+	// Busy is set if the loops are absent because the machine disturbed too many turns.
 	Busy  bool   `json:"too_busy,omitempty"`
 	Error string `json:"error,omitempty"`
 }
 
-// compared returns the loops that include the token, as those of all other locks do.
-func (c Cost) compared() []runner.Loop {
-	if c.TokenLoops != nil {
-		return c.TokenLoops
-	}
-	return c.Loops
-}
-
 const (
 	contenders = 8
-	loopTime   = 300 * time.Millisecond
+	loopTime   = 150 * time.Millisecond
+	// Each lock is measured in up to this many turns. With fewer than leastTurns, noise cannot be told from a difference.
+	turns      = 3
+	leastTurns = 2
 )
 
 var loops = []runner.Loop{
 	{Hosts: 1}, {Hosts: contenders}, {Hosts: 1, Latency: time.Millisecond}, {Hosts: contenders, Latency: time.Millisecond},
 }
 
-// Measure measures the cost of each lock that has none yet, on real servers. undisturbed calls its argument, if the
-// machine allows it, and reports whether nothing else disturbed it. Measure returns an error only if the command
-// of a host does not work.
+// Measure gives one turn to each lock that needs one, on real servers. Calls that lie apart meet other states of the
+// machine. undisturbed calls its argument, if the machine allows it, and reports whether nothing else disturbed it.
+// Measure returns an error only if the command of a host does not work.
 func (t *Table) Measure(ctx context.Context, w runner.World, undisturbed func(func()) bool) error {
 	for _, l := range t.Locks {
-		if l.Cost.Loops != nil {
+		if len(l.Cost.Turns) == turns {
 			continue
 		}
-		var cost Cost
+		var own, withToken []runner.Loop
 		var err error
-		calm := undisturbed(func() { cost.Loops, err = t.measure(ctx, w, l, l.own) })
+		calm := undisturbed(func() { own, err = t.measure(ctx, w, l, l.own) })
 		if calm && err == nil && l.AddedToken {
-			withToken := l.own
-			withToken.Token = l.lock.Token
-			calm = undisturbed(func() { cost.TokenLoops, err = t.measure(ctx, w, l, withToken) })
+			options := l.own
+			options.Token = l.lock.Token
+			calm = undisturbed(func() { withToken, err = t.measure(ctx, w, l, options) })
 		}
 		switch {
 		case ctx.Err() != nil:
 			return nil
 		case errors.Is(err, runner.ErrCommand):
 			return err
-		case !calm:
-			cost = Cost{Busy: true}
-		case err != nil:
-			cost = Cost{Error: err.Error()}
-		case l.AddedToken:
-			cost.WithToken = &cost.TokenLoops[0]
+		case calm && err == nil:
+			l.Cost.add(own, withToken)
+		case calm && l.Cost.Loops == nil:
+			l.Cost.Error = err.Error()
 		}
-		l.Cost = cost
+		l.Cost.Busy = l.Cost.Loops == nil && l.Cost.Error == ""
 	}
 	return nil
+}
+
+func (c *Cost) add(own, withToken []runner.Loop) {
+	c.Error = ""
+	c.Turns = append(c.Turns, own)
+	if withToken != nil {
+		c.TokenTurns = append(c.TokenTurns, withToken)
+	}
+	if len(c.Turns) < leastTurns {
+		return
+	}
+	c.Loops = medians(c.Turns)
+	if withToken != nil {
+		c.TokenLoops = medians(c.TokenTurns)
+		c.WithToken = &c.TokenLoops[0]
+	}
+}
+
+func medians(turns [][]runner.Loop) (all []runner.Loop) {
+	for i := range loops {
+		byRate := slices.SortedFunc(slices.Values(turns), func(a, b []runner.Loop) int { return cmp.Compare(a[i].Rate, b[i].Rate) })
+		all = append(all, byRate[len(byRate)/2][i])
+	}
+	return all
 }
 
 func (t *Table) measure(ctx context.Context, w runner.World, l *Lock, o locks.Options) ([]runner.Loop, error) {

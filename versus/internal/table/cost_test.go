@@ -25,7 +25,11 @@ func TestCostOnRealServers(t *testing.T) {
 	if cost := measure(func(f func()) bool { f(); return false }); !cost.Busy || cost.Loops != nil {
 		t.Errorf("a disturbed cost is kept: %+v", cost)
 	}
-	cost := measure(func(f func()) bool { f(); return true })
+	calm := func(f func()) bool { f(); return true }
+	if cost := measure(calm); cost.Loops != nil {
+		t.Errorf("one turn gives a figure: %+v", cost)
+	}
+	cost := measure(calm)
 	if len(cost.Loops) != len(loops) || cost.Busy {
 		t.Fatalf("%+v", cost)
 	}
@@ -58,6 +62,20 @@ func TestWaitCostsARoundTrip(t *testing.T) {
 		trips := time.Duration(1 + s.Lock.Wait) // to the master, and from there to a replica
 		if least := trips * 2 * latency; measured[0].Median < least {
 			t.Errorf("%s: the median acquire took %s, expected at least %s for its round trips", l, measured[0].Median, least)
+		}
+	}
+}
+
+func TestFiguresHaveOnlyDigitsThatHold(t *testing.T) {
+	for want, rates := range map[string][]float64{
+		"490": {486, 492, 494}, "500": {486, 452, 530}, "300–600": {486, 336, 552}, "5100": {5130}, "0.17": {0.171, 0.168}, "9–10": {9.4, 9.8},
+	} {
+		var turns [][]runner.Loop
+		for _, r := range rates {
+			turns = append(turns, []runner.Loop{{Rate: r}})
+		}
+		if got := rate.in(turns, 0); got != want {
+			t.Errorf("%v: %s, expected %s", rates, got, want)
 		}
 	}
 }

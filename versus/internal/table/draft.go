@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"math/rand/v2"
+	"strings"
 	"time"
 
 	"github.com/goccy/go-yaml"
@@ -23,6 +24,9 @@ type draft struct {
 	scenario.Scenario
 	settings Settings
 	lock     *Lock
+	way      *way
+	// condition is what this way needs besides the faults of the row, or nil.
+	condition *Condition
 
 	// The triggers at which a row can start a fault.
 	acquiring faults.Trigger // w1 is about to acquire
@@ -38,6 +42,8 @@ type draft struct {
 	hold      time.Duration // how long w1 keeps the lock at the worst moment, unless a rival writes earlier
 	prelude   time.Duration // how long a third host works before w1 begins
 	patience  time.Duration // how long w2 waits for the grant of w1, if the lock may rightly refuse it; otherwise 0
+	length    time.Duration // how long a lasting fault lasts
+	racer     string        // the host that asks at the same moment as w1, or ""
 	trusting  bool          // the holder does not check its lease
 	grantless bool          // no grant is expected, so the checker can have no verdict
 
@@ -46,20 +52,24 @@ type draft struct {
 
 func (t *Table) draft(l *Lock, name, about string) *draft {
 	s := l.settings
-	d := &draft{settings: s, lock: l, hold: s.hold()}
+	d := &draft{settings: s, lock: l, way: &way{}, hold: s.hold(), length: s.lasts()}
 	d.Name, d.About, d.Lock, d.Hosts = l.Name+"/versus-"+name, about, l.lock, s.Hosts
-	retry := locks.Duration(s.retry())
-	d.Workload = scenario.Workload{
-		Kind: workloads.Default().Name, Rounds: 1, Work: scenario.Times{locks.Duration(s.Work)}, Rest: scenario.Times{retry * 3 / 2},
-	}
-	for _, percent := range []locks.Duration{100, 71, 127, 89, 113, 79, 121} { // with equal times, hosts would split the votes again and again
-		d.Workload.Retry = append(d.Workload.Retry, retry*percent/100)
-	}
+	d.Workload = scenario.Workload{Kind: workloads.Default().Name, Rounds: 1, Work: scenario.Times{locks.Duration(s.Work)}}
+	d.retryEach(s.retry())
 	d.Guards, d.Control = []string{workload.None}, scenario.NoControl
 	d.Needs.After.Grants = 1
 	d.Deadline = locks.Duration(scenario.DefaultDeadline + 3*s.lasts() + 6*s.cycle() + l.Setup.RestartDelay)
 	d.Nodes = scenario.Nodes{Persistence: l.Setup.Persistence, MinReplicas: l.Setup.MinReplicas, DownAfter: locks.Duration(l.Setup.DownAfter)}
 	return d
+}
+
+// retryEach sets the mean time between two tries of a host.
+func (d *draft) retryEach(mean time.Duration) {
+	retry := locks.Duration(mean.Round(time.Millisecond))
+	d.Workload.Rest, d.Workload.Retry = scenario.Times{retry * 3 / 2}, nil
+	for _, percent := range []locks.Duration{100, 71, 127, 89, 113, 79, 121} { // with equal times, hosts would split the votes again and again
+		d.Workload.Retry = append(d.Workload.Retry, retry*percent/100)
+	}
 }
 
 // cycle is about the time in which every host gets the lock once.
@@ -71,10 +81,12 @@ func (s Settings) rounds() int { return max(2, int(2*time.Second/s.cycle())) }
 // leadIn is the round of w1 in which the fault comes under traffic.
 func (s Settings) leadIn() int { return 1 + int(600*time.Millisecond/(s.Work+s.retry()*3/2)) }
 
-// worst puts the fault at the worst moment: w1 has the lock and has read, and w2 asks for the lock. w1 writes
-// between the read and the write of w2, or at the last moment of its lease. So no step presumes the result.
-func (t *Table) worst(r *Row, l *Lock) *draft {
-	d := t.draft(l, r.ID, r.Title+", at the worst moment")
+// worst puts the fault into a hold: w1 has the lock and has read, and w2 asks for the lock. w1 writes between the
+// read and the write of w2, or at the last moment of its work. So no step presumes the result.
+func (t *Table) worst(r *Row, column *Lock, w *way) *draft {
+	l, condition := w.withTimes(column)
+	d := t.draft(l, r.ID, r.Title)
+	d.way, d.condition = w, condition
 	s, race := l.settings, t.workload.Race
 	d.Workload.Kind, d.Guards = t.workload.Name, nil
 	for _, g := range t.Guards {
@@ -89,7 +101,20 @@ func (t *Table) worst(r *Row, l *Lock) *draft {
 	}
 	d.unhurried, d.writing = d.acquiring, faults.On(before("w1", history.Write, 1+race.Writes))
 	d.stopping, d.prelude = d.holding, time.Duration(race.Rounds)*s.cycle()
+	if l != column { // a longer lease needs no more tries
+		d.retryEach(s.TTL / 30)
+	}
+	if !r.hasRace {
+		d.pickRace()
+	}
+	d.pickHolder()
+	sameOrder := l != column && l.system.Replicas == 0 // without a failover, a longer lease reorders no commands
+	if !r.hasMoment && d.racer == "" && !sameOrder {
+		d.pickMoment()
+	}
 	r.write(d)
+	d.About = strings.TrimSuffix(r.Title+": "+w.String(), ": ")
+	d.Deadline += locks.Duration(d.hold)
 	d.order(w2Asks.Point, d.read.Point, cmp.Or(d.patience, d.Deadline.D()))
 	if wait := d.hold - time.Duration(1+race.Writes)*s.Work; wait > 0 {
 		d.order(before("w1", history.Check, 2+race.Writes), d.rivalRead.Point, wait)
@@ -100,7 +125,9 @@ func (t *Table) worst(r *Row, l *Lock) *draft {
 	}
 	for i, h := range d.HostNames()[2:] {
 		try := 1
-		if i == 0 && race.Rounds > 0 {
+		if h == d.racer {
+			try++
+		} else if i == 0 && race.Rounds > 0 {
 			try += race.Rounds
 			d.Workload.Rounds = race.Rounds
 			d.order(before("w1", history.Acquire, 1), after(h, history.Release, race.Rounds), d.Deadline.D())
@@ -186,7 +213,7 @@ func (d *draft) add(f faults.Spec, from faults.Trigger) {
 
 // lasting adds a fault that stays. At the worst moment it may end at until, when all is decided.
 func (d *draft) lasting(f faults.Spec, from, until faults.Trigger) {
-	f.For = locks.Duration(d.settings.lasts())
+	f.For = locks.Duration(d.length)
 	if d.stepped {
 		f.Until = until
 	}

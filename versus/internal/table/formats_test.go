@@ -5,6 +5,7 @@ import (
 	"html"
 	"io"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -30,7 +31,9 @@ func mixed(t *testing.T) *Table {
 	etcd := table.Locks[3]
 	for c := range table.cells() {
 		if c.lock == etcd {
-			c.runs[0].asked, c.runs[len(c.runs)-1].asked = 1, 1
+			for _, r := range c.runs {
+				r.asked = 1
+			}
 		}
 	}
 	loop := func(median time.Duration) []runner.Loop {
@@ -66,12 +69,19 @@ func TestFormatsAgree(t *testing.T) {
 				t.Fatalf("the %s lacks %q at its place", format, words)
 			}
 		}
-		for _, sentence := range saved.Conclusion {
+		sentences := saved.Conclusion
+		if format == "terminal" {
+			sentences = sentences[:shownSentences]
+		}
+		for _, sentence := range sentences {
 			next(sentence)
 		}
-		for _, g := range saved.Tables {
+		for _, g := range slices.Concat(saved.Tables[:1], saved.Tables[4:], saved.Tables[1:4]) {
 			next(g.Question)
 			for _, line := range g.Lines {
+				if format == "terminal" { // it folds lines, and has a golden file
+					break
+				}
 				next(line.Title)
 				for _, e := range line.Entries {
 					next(e.Text)
@@ -79,7 +89,7 @@ func TestFormatsAgree(t *testing.T) {
 			}
 		}
 	}
-	if len(saved.Tables) != 4 || terminal(t, &saved) != text {
+	if len(saved.Tables) != 5 || terminal(t, &saved) != text {
 		t.Errorf("a saved table shows:\n%s", terminal(t, &saved))
 	}
 }
@@ -95,7 +105,9 @@ func TestUsersTextStaysText(t *testing.T) {
 
 func TestFewSeedsShowNoRate(t *testing.T) {
 	table := simulate(t, Defaults(), "paused", "single")
-	table.Count([]Sample{{Cell: table.Rows[0].Cells[0].worst.Name, Seed: 1, Answer: TwoHolders}})
+	if err := table.Count([]Sample{{Cell: table.Rows[0].Cells[0].worst.Name, Seed: 1, Answer: TwoHolders}}); err != nil {
+		t.Fatal(err)
+	}
 	for seeds, shown := range map[int]bool{20: false, leastSeeds: true} {
 		table.Settings.Seeds = seeds
 		if strings.Contains(written(t, table.HTML), "How often") != shown {

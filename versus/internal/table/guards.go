@@ -13,6 +13,8 @@ type Guard struct {
 	About string `json:"about"`
 	// Tokens is set if the guard needs fencing tokens.
 	Tokens bool `json:"needs_tokens,omitempty"`
+
+	noun string // names a guard without tokens in the advice
 }
 
 const textbookWords = "the textbook fence on writes"
@@ -29,7 +31,7 @@ func guardsOf(w workload.Workload) []Guard {
 		if words == "" {
 			words, about = "the "+f.Name+" check", f.About
 		}
-		all = append(all, Guard{f.Name, words, about, f.Relies == workload.Tokens})
+		all = append(all, Guard{f.Name, words, about, f.Relies == workload.Tokens, f.Noun})
 	}
 	add("the lock alone", "the resource accepts every write", func(f workload.Form) bool { return f.Name == workload.None })
 	add("a fence on reads and writes",

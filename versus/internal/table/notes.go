@@ -20,7 +20,14 @@ func (t *Table) Heading() string {
 	if t.World == scenario.Simulation {
 		where = "Simulated"
 	}
-	return fmt.Sprintf("%s: %s, %d clients, TTL %s, work %s, persistence %s, down-after %s", where, s.Workload, s.Hosts, s.TTL, s.Work, s.Persistence, s.DownAfter)
+	text := fmt.Sprintf("%s: %s, %d clients, TTL %s, work %s", where, s.Workload, s.Hosts, s.TTL, s.Work)
+	if slices.ContainsFunc(t.Locks, func(l *Lock) bool { return l.Setup.Persistence == s.Persistence }) {
+		text += ", persistence " + s.Persistence
+	}
+	if slices.ContainsFunc(t.Locks, func(l *Lock) bool { return l.Setup.DownAfter == s.DownAfter }) {
+		text += ", down-after " + s.DownAfter.String()
+	}
+	return text
 }
 
 // Columns says what a reader must know to compare the columns.
@@ -55,7 +62,7 @@ func (t *Table) Columns() []string {
 		}
 	}
 	if added != nil {
-		all = append(all, list(added, "and")+": has no token of its own. This test adds one, and counts it in the cost")
+		all = append(all, list(added, "and")+": has no token of its own. This test adds one for the fences")
 	}
 	if led != nil {
 		all = append(all, list(led, "and")+": a fault hits the first member. The outage is longer if that is the leader")
@@ -88,7 +95,7 @@ func (t *Table) Gaps() []Gap {
 		all = slices.Insert(all, 0, Gap{Words: fmt.Sprintf("runs of %d cells were not done", unrun)})
 	}
 	if t.Unfinished != "" {
-		all = append(all, Gap{Words: "the simulation of random moments did not finish", Reason: clean.Line(t.Unfinished, 2*width)})
+		all = append(all, Gap{Words: "the search in the simulation did not finish", Reason: clean.Line(t.Unfinished, 2*width)})
 	}
 	for _, l := range t.Locks {
 		if l.Cost.Error != "" {
@@ -179,15 +186,16 @@ func (t *Table) reach() []string {
 	s := t.Settings
 	return slices.Concat(
 		[]string{
-			fmt.Sprintf("\"No\" holds for these faults at these moments, and is no proof. At the worst moment, the holder keeps the lock for up to %s, 90 %% of its lease.", s.hold()),
+			fmt.Sprintf("\"No\" holds for the ways that were tried, and is no proof. A holder without renewals keeps the lock for up to %s, 90 %% of its lease.", s.hold()),
 			fmt.Sprintf("Outages use %s of work on a counter. A lasting fault is repaired after a lease and a failover would be over. A delayed request can then still take the lock for a client that has given up. In a split network, grants on either side count.", s.Work),
 		},
 		t.about(func(l *Lock) bool { return l.system.Quorum() > 1 },
-			"with one fault, all nodes have the lock. Contention alone can leave a holder with a bare majority: the rows with a minority cut then apply."),
+			"a race needs no fault. If two clients ask at once, the winner may have only a bare majority, and one server that loses the lock is then enough."),
 		t.about(func(l *Lock) bool { return l.lock.FailFast }, "redsync runs with fail_fast and context_timeout under faults. With its defaults, one hung node stalls every call."),
-		t.about(hasSentinels, "a dead or hung master stays away until its failover is over. If it returns earlier, there can be two masters, as in a split network."),
+		t.about(hasSentinels, "a master that wakes in the middle of its failover may still have a replica, which confirms a lock that its successor lacks."),
 		t.about(func(l *Lock) bool { return l.lock.Wait > 0 },
-			"only the acquire waits for a replica, not a renewal. WAIT is no consensus: the lock is lost if Sentinel promotes a replica that did not answer it. See the scenario sentinel/wait-one."),
+			"WAIT is no consensus: the lock is lost if Sentinel promotes a replica that did not answer it. See the scenario sentinel/wait-one."),
+		t.about(func(l *Lock) bool { return l.lock.Wait > 0 && !l.lock.WaitOnExtend }, "only the acquire waits for a replica, not a renewal: add wait_on_extend=true."),
 		t.about(func(l *Lock) bool { return l.hardened && l.lock.AcquireTimeout > 0 }, "an acquire has a timeout. If it waited for the failover, it would take a lock whose lease is over."),
 		t.about(func(l *Lock) bool { return l.Setup.MinReplicas > 0 },
 			"a master that is cut off accepts writes for up to 3 s more. Without WAIT, a lock from that time can outlast the failover."),

@@ -1,66 +1,83 @@
 package table
 
 import (
-	"context"
+	"errors"
 	"fmt"
-	"io"
 	"slices"
 
-	"lockchaos/checker"
-	"lockchaos/history"
 	"lockchaos/report/stats"
 	"lockchaos/results"
-	"lockchaos/runner"
 	"lockchaos/scenario"
-	"lockchaos/workloads/workload"
 )
 
-// Sample is the result of one simulated run of a cell. The seed 0 stands for the worst moment.
+// Sample is the result of one piece of the simulation. The seed 0 stands for the search of a cell.
 type Sample struct {
 	Cell   string
 	Seed   int64
 	Answer Answer
-	// Fewest is the result of a search instead. Cell is then the name of its lock.
+	// Ways counts the ways of a search that had an answer. Picks is the way that broke the lock.
+	Ways  int
+	Picks []int
+	// Fewest and Sets are the results for a whole column instead. Cell is then the name of its lock.
 	Fewest *Fewest
+	Sets   *Smallest
 }
 
-// Simulate runs one part of the seeds of all cells whose lock the simulation has.
+// Simulate does one part of the searches and random moments of all locks that the simulation has.
 func (t *Table) Simulate(bubble func(func()), part results.Shard) ([]Sample, error) {
 	var all []Sample
 	for i, l := range t.Locks {
 		if i%part.Of != part.Index {
 			continue
 		}
-		f, err := l.fewest(bubble)
+		s, err := t.searchColumn(bubble, l)
 		if err != nil {
 			return nil, err
 		}
-		all = append(all, Sample{Cell: l.Name, Fewest: f})
+		all = append(all, s)
 	}
-	n := 0
-	for c := range t.cells() {
-		if !c.worst.RunsOn(scenario.Simulation) {
-			continue
-		}
-		random, err := t.random(c.row, c.lock, 1).finish()
-		if err != nil {
-			return nil, err
-		}
-		for seed := range int64(t.Settings.Seeds) + 1 {
-			n++
-			if n%part.Of != part.Index {
+	for i, r := range t.Rows {
+		for k, c := range r.Cells {
+			isOurs := (i+k)%part.Of == part.Index // the hardened columns take longest, so each part gets some of them
+			if !isOurs || c.Skip != nil || !c.worst.RunsOn(scenario.Simulation) {
 				continue
 			}
-			s := c.worst
-			if seed > 0 {
-				s = retimed(random, t.random(c.row, c.lock, seed))
-			}
-			answer, err := sample(bubble, s, seed)
+			samples, err := t.simulateCell(bubble, c)
 			if err != nil {
-				return nil, fmt.Errorf("simulate %s with the seed %d: %w", c.worst.Name, seed, err)
+				return nil, err
 			}
-			all = append(all, Sample{Cell: c.worst.Name, Seed: seed, Answer: answer})
+			all = append(all, samples...)
 		}
+	}
+	return all, nil
+}
+
+func (t *Table) searchColumn(bubble func(func()), l *Lock) (s Sample, err error) {
+	s.Cell = l.Name
+	if s.Fewest, err = l.fewest(bubble); err != nil {
+		return s, err
+	}
+	s.Sets, err = t.searchSets(bubble, l)
+	return s, err
+}
+
+func (t *Table) simulateCell(bubble func(func()), c *Cell) ([]Sample, error) {
+	found, err := t.search(bubble, c.row, c.lock)
+	if err != nil {
+		return nil, err
+	}
+	found.Cell = c.worst.Name
+	random, err := t.random(c.row, c.lock, 1).finish()
+	if err != nil {
+		return nil, err
+	}
+	all := []Sample{found}
+	for seed := int64(1); seed <= int64(t.Settings.Seeds); seed++ {
+		answer, err := sample(bubble, retimed(random, t.random(c.row, c.lock, seed)), seed)
+		if err != nil {
+			return nil, fmt.Errorf("simulate %s with the seed %d: %w", c.worst.Name, seed, err)
+		}
+		all = append(all, Sample{Cell: c.worst.Name, Seed: seed, Answer: answer})
 	}
 	return all, nil
 }
@@ -75,29 +92,12 @@ func retimed(s *scenario.Scenario, d *draft) *scenario.Scenario {
 	return &with
 }
 
-func sample(bubble func(func()), s *scenario.Scenario, seed int64) (answer Answer, err error) {
-	r := runner.Run{Name: s.Name, World: scenario.Simulation, Scenario: s, Guard: workload.None, Seed: max(seed, runner.DefaultSeed), Keep: &history.History{}}
-	bubble(func() { err = r.Thin().Do(context.Background(), runner.Simulated, io.Discard) })
-	if err != nil {
-		return "", err
-	}
-	v, err := checker.Judge(r.Keep)
-	if err != nil {
-		return "", err
-	}
-	one := try{answer: OneHolder}
-	if len(v.Reasons) > 0 {
-		one.answer = Unclear
-	}
-	one.note(v)
-	return one.answer, nil
-}
-
-// Count adds the samples of all parts to the cells. A run that proves nothing is in no rate.
-func (t *Table) Count(samples []Sample) {
+// Count adds the samples of all parts to the cells. A run that proves nothing is in no rate. A cell whose search
+// has broken the lock then runs that way, so call Count before Scenarios and Next.
+func (t *Table) Count(samples []Sample) (err error) {
 	for _, l := range t.Locks {
 		if i := slices.IndexFunc(samples, func(s Sample) bool { return s.Cell == l.Name }); i >= 0 {
-			l.Fewest = samples[i].Fewest
+			l.Fewest, l.Smallest = samples[i].Fewest, samples[i].Sets
 		}
 	}
 	for c := range t.cells() {
@@ -106,7 +106,10 @@ func (t *Table) Count(samples []Sample) {
 			switch {
 			case s.Cell != c.worst.Name:
 			case s.Seed == 0:
-				c.Simulated = s.Answer
+				c.Simulated, c.Search.Simulated = s.Answer, s.Ways
+				if s.Picks != nil {
+					err = errors.Join(err, t.stage(c, t.worst(c.row, c.lock, &way{picks: s.Picks})))
+				}
 			case s.Answer.failed():
 				failed, of = failed+1, of+1
 			case s.Answer == OneHolder:
@@ -117,6 +120,7 @@ func (t *Table) Count(samples []Sample) {
 			c.Rate = new(stats.NewRate(failed, of))
 		}
 	}
+	return err
 }
 
 // leastSeeds is the number of runs with which two rates that differ by a factor of two are usually told apart.

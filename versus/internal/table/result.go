@@ -72,7 +72,11 @@ func (t *Table) checks(l *Lock) (all []results.Check) {
 func (c *Cell) check() results.Check {
 	switch {
 	case c.Answer.failed(), c.Answer == NeverGranted:
-		return results.Check{Status: results.Known, Words: strings.ReplaceAll(string(c.Answer), "-", " ") + ": " + c.Story, Run: runOf(c.Page)}
+		what := strings.ReplaceAll(string(c.Answer), "-", " ")
+		if c.Search.Only != nil {
+			what += ", only " + c.Search.Only.Words
+		}
+		return results.Check{Status: results.Known, Words: what + ": " + c.Story, Run: runOf(c.Page)}
 	case c.failed():
 		return results.Check{Status: results.Known, Words: "the lock failed only in the simulation"}
 	case c.Answer != OneHolder:

@@ -14,6 +14,7 @@ import (
 // run is one scenario of a cell with one guard.
 type run struct {
 	scenario *scenario.Scenario
+	attempt  *attempt // nil under traffic
 	guard    string
 	tokens   bool // the guard needs tokens
 	asked    int  // the number of tries that were asked for
@@ -63,7 +64,7 @@ func (t *Table) Read(done []*results.Assessment) {
 		for _, r := range c.runs {
 			tries := slices.DeleteFunc(slices.Clone(done), func(a *results.Assessment) bool { return a.First() != r.key() })
 			for _, a := range tries[len(r.tries):] {
-				x := c.examine(a)
+				x := c.examine(r.attempt, a)
 				r.tries = append(r.tries, x)
 				c.lock.Fenced = c.lock.Fenced || x.tokens && c.lock.external()
 			}
@@ -90,7 +91,7 @@ func (t *Table) Next(done []*results.Assessment) (keys []results.Key, repeats bo
 			case !c.needs(r):
 			case r.asked == 0:
 				first = append(first, r)
-			case t.World != scenario.Simulation && r.again():
+			case t.World != scenario.Simulation && !c.isSpare(r) && r.again():
 				again = append(again, r)
 			}
 		}
@@ -115,13 +116,19 @@ func (t *Table) Takes(k results.Key) time.Duration {
 	const start = time.Second
 	for c := range t.cells() {
 		s := c.lock.settings
+		i := slices.IndexFunc(c.attempts, func(a *attempt) bool { return a.scenario.Name == k.Scenario })
+		if i >= 0 {
+			s = c.attempts[i].settings
+		}
 		switch {
 		case c.traffic != nil && k.Scenario == c.traffic.Name && c.lasting:
 			return start + s.lasts() + s.TTL/4 + 3*s.cycle()
 		case c.traffic != nil && k.Scenario == c.traffic.Name:
 			return start + c.lock.Setup.RestartDelay + time.Duration(s.rounds())*s.cycle()
-		case k.Scenario != c.worst.Name:
-		case k.Guard != workload.None && !c.keptAway:
+		case i < 0:
+		case c.attempts[i].scenario.Lock.Watchdog:
+			return start + s.lasts() + s.TTL
+		case k.Guard != workload.None && !c.attempts[i].keptAway:
 			return start + s.DownAfter + 2*s.cycle()
 		default:
 			return start + s.TTL + 2*s.cycle()
@@ -130,12 +137,14 @@ func (t *Table) Takes(k results.Key) time.Duration {
 	return 0
 }
 
-// Unasked estimates the time of all runs with guards, before it is known where the locks fail.
+// Unasked estimates the time of the runs of later rounds: the guards where the lock will fail, and elsewhere the further ways.
 func (t *Table) Unasked() (sum time.Duration) {
 	for c := range t.cells() {
 		for _, r := range c.runs {
-			if r.guard != workload.None && (c.keptAway || c.lock.Variant == plain) {
-				sum += t.Takes(r.key()) * 2 / 3
+			isLater := r.attempt != nil && r != c.runs[0]
+			mayFail := c.Simulated.failed() || c.attempts[0].keptAway
+			if isLater && mayFail == (r.guard != workload.None) && (r.attempt == c.attempts[0] || !mayFail) {
+				sum += t.Takes(r.key())
 			}
 		}
 	}

@@ -33,7 +33,7 @@ func stalled(t *testing.T, row, lock string, tries int) (*Table, []*results.Asse
 			for at := time.Duration(0); at < 20*time.Second; at += 500 * time.Millisecond {
 				h.Events = append(h.Events, history.Event{Kind: history.Stall, T: at, Value: int64(400 * time.Millisecond)})
 			}
-			*x = try{Assessment: x.Assessment, answer: OneHolder}
+			*x = try{Assessment: x.Assessment, of: x.of, answer: OneHolder}
 			c.judge(x, h)
 		}
 	})
@@ -117,7 +117,7 @@ func TestBareMajorityIsAnotherRow(t *testing.T) {
 	x := planned(t, Defaults(), scenario.Local, "clock-jump", "redlock").Rows[0].Cells[0]
 	a := *cut.runs[0].tries[0].Assessment
 	a.Scenario = x.worst.Name
-	if got := x.examine(&a); cut.Answer != TwoHolders || !got.busy {
+	if got := x.examine(x.attempts[0], &a); cut.Answer != TwoHolders || !got.busy {
 		t.Errorf("%s; %+v", cut.Answer, got)
 	}
 }
@@ -166,7 +166,7 @@ func TestGuardWithoutWorkIsNotPraised(t *testing.T) {
 	failed, held := table.Rows[0].Cells[0], table.Rows[0].Cells[1]
 	fence, a := failed.runs[1], *held.runs[0].tries[0].Assessment
 	a.Key = fence.key()
-	fence.tries = []*try{failed.examine(&a)}
+	fence.tries = []*try{failed.examine(fence.attempt, &a)}
 	failed.fill()
 	if got := table.data(failed.lock, table.Guards[1]).Text; got != "unclear" || !fence.again() {
 		t.Errorf("%s; another try: %v", got, fence.again())

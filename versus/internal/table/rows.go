@@ -6,7 +6,6 @@ import (
 
 	"lockchaos/cluster"
 	"lockchaos/faults"
-	"lockchaos/history"
 	"lockchaos/locks"
 	"lockchaos/scenario"
 )
@@ -15,7 +14,7 @@ import (
 type Row struct {
 	ID    string `json:"id"`
 	Title string `json:"title"`
-	// How describes the worst moment.
+	// How describes the fault.
 	How string `json:"how"`
 	// Timed is set if the row also runs under steady traffic, which measures the outage.
 	Timed bool    `json:"measures_outage,omitempty"`
@@ -24,40 +23,48 @@ type Row struct {
 	noun string // the row as a part of a sentence
 	// variantOf is the row with only the main fault of this one, if this one has two.
 	variantOf string
-	write     func(*draft) // adds the faults to a scenario, or says why they do not apply
+	// hasMoment is set if the row says itself when its fault comes, and hasRace if a race would add nothing.
+	hasMoment, hasRace bool
+	write              func(*draft) // adds the faults to a scenario, or says why they do not apply
 }
 
 // rows returns the rows of the table. They name roles, so each is written once for all locks.
 func rows() []*Row {
 	return []*Row{
-		{ID: "no-fault", Title: "no fault", noun: "plain contention", Timed: true, How: "Nothing fails.", write: func(*draft) {}},
+		{ID: "no-fault", Title: "no fault", noun: "plain contention", Timed: true, hasMoment: true, How: "Nothing fails.", write: func(*draft) {}},
 		{ID: "dies", Title: "a server dies and stays down", noun: "a dead server", Timed: true, write: dies,
 			How: "A server that has the lock is killed. Its replicas, if any, are up to date."},
 		{ID: "dies-unreplicated", Title: "it dies before it replicates", noun: "a failover", variantOf: "dies", write: diesUnreplicated,
-			How: "The master gets an acquire, and is killed before a replica has it."},
+			How: "The master is killed while one replica or all lag behind. Any replica may become the master."},
+		{ID: "restarts", Title: "a server restarts", noun: "a restart", write: restarts,
+			How: "A server that has the lock is killed, and comes back with its disk."},
 		{ID: "restarts-empty", Title: "a server restarts empty", noun: "an empty restart", Timed: true, write: restartsEmpty,
 			How: "A server that has the lock comes back without its disk, like a replaced container."},
 		{ID: "loses-power", Title: "a server loses power", noun: "a power loss", Timed: true, write: losesPower,
 			How: "A server loses the writes that it has not synced, and restarts."},
+		{ID: "evicts", Title: "a server's memory is full", noun: "an eviction", write: evicts,
+			How: "Other data fills a server that has the lock, and its policy allkeys-lru evicts the lock."},
 		{ID: "hangs", Title: "a server hangs", noun: "a hung server", Timed: true, write: hangs,
 			How: "A server that has the lock stops. Its connections stay open."},
 		{ID: "slow", Title: "a server is slow", noun: "a slow server", Timed: true, write: isSlow,
 			How: "Each answer of a server comes a tenth of the TTL late, but at most 100 ms."},
 		{ID: "clock-jump", Title: "a server's clock jumps", noun: "a clock jump", Timed: true, write: clockJumps,
 			How: "The clock of a server that has the lock jumps forward by one TTL."},
+		{ID: "reset", Title: "a connection breaks", noun: "a broken connection", write: connectionsBreak,
+			How: "The holder's connections to all lock servers are reset, as by a proxy that restarts. New connections work."},
 		{ID: "cut-off", Title: "the holder is cut off", noun: "a holder that is cut off", Timed: true, write: holderCutOff,
 			How: "The holder renews its lease during long work, and loses all lock servers. It checks its lease before it writes."},
 		{ID: "split", Title: "the network splits", noun: "a partition", Timed: true, write: splits,
 			How: "One client keeps the master or a majority. The other clients reach only the other servers."},
-		{ID: "paused-early", Title: "holder pauses, then checks", noun: "a pause before the check", variantOf: "paused", write: pausedBeforeCheck,
+		{ID: "paused-early", Title: "holder pauses, then checks", noun: "a pause before the check", variantOf: "paused", hasMoment: true, hasRace: true, write: pausedBeforeCheck,
 			How: "The holder stops for longer than the TTL. Then it checks its lease before it writes."},
-		{ID: "paused", Title: "holder checks, then pauses", noun: "a paused holder", Timed: true, write: pausedAfterCheck,
+		{ID: "paused", Title: "holder checks, then pauses", noun: "a paused holder", Timed: true, hasMoment: true, hasRace: true, write: pausedAfterCheck,
 			How: "The holder checks its lease, stops for longer than the TTL, and then writes."},
-		{ID: "late-write", Title: "a write arrives late", noun: "a late write", write: lateWrite,
+		{ID: "late-write", Title: "a write arrives late", noun: "a late write", hasMoment: true, hasRace: true, write: lateWrite,
 			How: "The holder checks its lease and writes. Its network fails: its lock connections break, and the write arrives after the TTL."},
-		{ID: "minority-restart", Title: "minority cut + empty restart", noun: "an empty restart after a minority cut", variantOf: "restarts-empty", write: afterMinorityCut(restartsEmpty),
+		{ID: "minority-restart", Title: "minority cut + empty restart", noun: "an empty restart after a minority cut", variantOf: "restarts-empty", hasRace: true, write: afterMinorityCut(restartsEmpty),
 			How: "A minority of the servers is unreachable during the acquire. Then a server that has the lock restarts empty."},
-		{ID: "minority-clock", Title: "minority cut + clock jump", noun: "a clock jump after a minority cut", variantOf: "clock-jump", write: afterMinorityCut(clockJumps),
+		{ID: "minority-clock", Title: "minority cut + clock jump", noun: "a clock jump after a minority cut", variantOf: "clock-jump", hasRace: true, write: afterMinorityCut(clockJumps),
 			How: "A minority of the servers is unreachable during the acquire. Then the clock of a server that has the lock jumps."},
 	}
 }
@@ -85,8 +92,26 @@ func diesUnreplicated(d *draft) {
 		d.skip = noPeerLinks
 	}
 	dies(d)
-	d.lasting(on("cut-replication", scenario.RoleReplicas), d.acquiring, d.unlessReplaced(w1Released))
+	lag := on("cut-replication", scenario.RoleReplicas)
+	if d.lock.system.Sentinels > 0 {
+		lag.Nodes = d.pickLagging()
+	}
+	d.lasting(lag, d.acquiring, d.unlessReplaced(w1Released))
 	d.mayRefuseAfter(0)
+}
+
+// pickLagging returns the replicas that lag, and chooses the next master. Sentinels look at the priority of a
+// replica before they look at its data.
+func (d *draft) pickLagging() []string {
+	replicas := d.DataNodes()[1:]
+	i := d.way.pick("", "one replica lags", "one replica lags, and its replica-priority makes it the master")
+	if i == 0 {
+		return replicas
+	}
+	if i == 2 {
+		d.Nodes.Prefer = replicas[0]
+	}
+	return replicas[:1]
 }
 
 func restartsEmpty(d *draft) {
@@ -104,10 +129,12 @@ func restarts(d *draft) {
 }
 
 // losesPower has no delayed restart of its own, so a second fault stops the server again before a rival asks.
-// Timed faults cannot follow each other that closely. There, the server loses all data that it may lose.
+// Timed faults cannot follow each other that closely, and a race cannot wait for the next sync. There, the server
+// loses all data that it may lose.
 func losesPower(d *draft) {
 	delayed := d.lock.Setup.RestartDelay > 0
-	if delayed && d.lead > 0 && d.Nodes.Persistence != cluster.PersistAlways {
+	isHurried := delayed && d.lead > 0 || d.racer != ""
+	if isHurried && d.Nodes.Persistence != cluster.PersistAlways {
 		restartsEmpty(d)
 		return
 	}
@@ -119,11 +146,30 @@ func losesPower(d *draft) {
 	}
 }
 
+func evicts(d *draft) {
+	switch {
+	case d.lock.system.Service != "":
+		d.skip = &Skip{"no eviction", "this server does not drop data to make room", true}
+	case d.lock.Setup.NoEviction:
+		d.skip = &Skip{"noeviction", "with maxmemory-policy noeviction, Redis refuses writes instead", true}
+	}
+	f := on("evict", scenario.RoleHolder)
+	f.For = locks.Duration(d.settings.margin())
+	d.add(f, d.holding)
+}
+
+func connectionsBreak(d *draft) {
+	f := on("reset", scenario.RoleAll)
+	f.Hosts, f.Optional = w1, d.lead > 0 // before its acquire, w1 may have no connection
+	d.add(f, d.holding)
+}
+
 func hangs(d *draft) {
-	if d.lock.system.Sharded && d.stepped {
+	if d.lock.system.Sharded && d.stepped && d.lead == 0 {
 		masterWakes(d)
 		return
 	}
+	d.pickLength()
 	d.lasting(on("pause-node", scenario.RoleHolder), d.stopping, d.unlessReplaced(w1Releases))
 }
 
@@ -144,7 +190,7 @@ func holderCutOff(d *draft) {
 	f := on("partition", scenario.RoleAll)
 	f.Hosts = w1
 	d.lasting(f, d.holding, w1Releases)
-	d.Lock.Watchdog, d.hold = true, d.settings.lasts()
+	d.Lock.Watchdog, d.hold = true, max(d.hold, d.settings.lasts())
 }
 
 var noPeerLinks = &Skip{"no peer links", "chaos cannot cut the links between the members of this service", false}
@@ -167,17 +213,16 @@ func splits(d *draft) {
 	}
 }
 
-// masterIsolated cuts off the master together with w1, which asks after the failover. With min-replicas-to-write,
-// that master refuses writes by then. The worst moment is then just after the cut.
+// masterIsolated cuts off the master together with w1 or with its rivals.
 func masterIsolated(d *draft) {
-	const justAfter = 300 * time.Millisecond
-	from, asks := d.unhurried, d.settings.DownAfter+failoverTime
-	if d.stepped && d.Nodes.MinReplicas > 0 {
-		from, asks = faults.At(d.prelude), justAfter
-		d.wait(before("w1", history.Acquire, 1), d.prelude+justAfter)
+	with := w1
+	if d.way.also("the rivals stay with the old master") {
+		with = d.HostNames()[1:]
 	}
-	d.lasting(faults.Spec{Kind: "failover", How: "isolate", Hosts: w1}, from, w1Released)
-	d.mayRefuseAfter(asks)
+	d.lasting(faults.Spec{Kind: "failover", How: "isolate", Hosts: with}, d.unhurried, w1Released)
+	if d.lead == 0 { // w1 asks after the failover
+		d.mayRefuseAfter(d.settings.DownAfter + failoverTime)
+	}
 }
 
 func pausedBeforeCheck(d *draft) {

@@ -51,6 +51,26 @@ func simulate(t *testing.T, s Settings, rows string, locks ...string) *Table {
 	return table
 }
 
+// searched is like simulate, but searches the cells first.
+func searched(t *testing.T, s Settings, rows string, locks ...string) *Table {
+	t.Helper()
+	table := planned(t, s, scenario.Simulation, rows, locks...)
+	var samples []Sample
+	for c := range table.cells() {
+		found, err := table.search(func(f func()) { vtime.Bubble(t, f) }, c.row, c.lock)
+		if err != nil {
+			t.Fatal(err)
+		}
+		found.Cell = c.worst.Name
+		samples = append(samples, found)
+	}
+	if err := table.Count(samples); err != nil {
+		t.Fatal(err)
+	}
+	drive(t, table, func([]*results.Assessment) {})
+	return table
+}
+
 func TestCellsFollowTheSettings(t *testing.T) {
 	long := func(s *Settings) { s.TTL = 10 * time.Second }
 	for _, c := range []struct {
@@ -71,7 +91,6 @@ func TestCellsFollowTheSettings(t *testing.T) {
 		{"dies-unreplicated", "sentinel:wait=1:wait_checked=false", "YES", "", nil},
 		{"split", "sentinel", "YES", noOutage, func(s *Settings) { s.DownAfter = 20 * time.Second }},
 		{"split", "sentinel:min_replicas=1:down_after=5s", "no", "", nil},
-		{"split", "sentinel:min_replicas=1:down_after=5s", "YES", "", long}, // a lock from within the lag outlasts the failover
 		{"split", "sentinel:hardened", "no", "", long},
 		{"minority-restart", "redlock:hardened:restart_delay=1s", "YES", "", nil},
 		{"paused", "redlock", "YES", "18.", func(s *Settings) { s.TTL, s.Work, s.Hosts = 20*time.Second, 2*time.Second, 5 }},

@@ -25,6 +25,8 @@ type Setup struct {
 	RestartDelay time.Duration `json:"restart_delay,omitempty"`
 	MinReplicas  int           `json:"min_replicas,omitempty"`
 	DownAfter    time.Duration `json:"down_after,omitempty"`
+	// NoEviction stands for maxmemory-policy noeviction.
+	NoEviction bool `json:"no_eviction,omitempty"`
 }
 
 var setupNames = []string{hardened, "persistence", "restart_delay", "min_replicas", "down_after"}
@@ -186,6 +188,7 @@ const (
 // WAIT or not, as its own options say.
 func (l *Lock) harden(chosen []string, options map[string]any) {
 	s, delay := &l.Setup, l.settings.TTL
+	s.NoEviction = true
 	switch {
 	case l.system.Sentinels > 0:
 		if !names(chosen, "min_replicas") {
@@ -196,8 +199,11 @@ func (l *Lock) harden(chosen []string, options map[string]any) {
 		}
 		if !l.external() { // an acquire that waits out the longer failover would take a lock whose lease is over
 			own := maps.Clone(options)
-			maps.Copy(options, map[string]any{"wait": 1, "acquire_timeout": (l.settings.TTL / 3).Round(time.Millisecond).String(), "context_timeout": true})
+			maps.Copy(options, map[string]any{"wait": 1, "wait_on_extend": true, "acquire_timeout": (l.settings.TTL / 3).Round(time.Millisecond).String(), "context_timeout": true})
 			maps.Copy(options, own)
+			if own["wait"] == 0.0 {
+				delete(options, "wait_on_extend")
+			}
 		}
 		delay = max(delay, s.DownAfter+failoverTime) // a master that returns before it is replaced empties its replicas
 	case l.system.Nodes == 1 && !names(chosen, "persistence"):
@@ -218,8 +224,14 @@ func (l *Lock) safeguards() []string {
 	if wait, ok := l.Options["wait"]; ok {
 		all = append(all, fmt.Sprintf("WAIT %v", wait))
 	}
+	if l.Options["wait_on_extend"] == true {
+		all[len(all)-1] += " also after renewals"
+	}
 	if s.MinReplicas > 0 {
 		all = append(all, fmt.Sprintf("min-replicas-to-write %d", s.MinReplicas), fmt.Sprintf("down-after %s", s.DownAfter))
+	}
+	if s.NoEviction {
+		all = append(all, "noeviction")
 	}
 	if s.RestartDelay > 0 {
 		all = append(all, fmt.Sprintf("a restart waits %s", s.RestartDelay))

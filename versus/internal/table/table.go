@@ -72,32 +72,54 @@ func New(s Settings, world string, texts []string) (*Table, error) {
 }
 
 func (t *Table) plan(r *Row, l *Lock) (c *Cell, err error) {
-	d := t.worst(r, l)
-	c = &Cell{Lock: l.Name, Skip: d.skip, row: r, lock: l, mayRefuse: d.patience > 0, keptAway: d.hold == 0}
+	usual := t.worst(r, l, &way{})
+	c = &Cell{Lock: l.Name, Skip: usual.skip, row: r, lock: l}
 	if c.Skip != nil {
 		c.Answer = NotApplicable
 		return c, nil
 	}
-	c.onAllNodes = l.system.Quorum() > 1 && !slices.ContainsFunc(d.Faults, func(f faults.Spec) bool { return f.Kind == "partition" || c.keptAway })
-	if c.worst, err = d.finish(); err != nil {
+	if r.Timed {
+		d := t.traffic(r, l)
+		c.lasting = slices.ContainsFunc(d.Faults, func(f faults.Spec) bool { return f.For > 0 })
+		if c.traffic, err = d.finish(); err != nil {
+			return nil, err
+		}
+	}
+	if err := t.stage(c, usual); err != nil {
 		return nil, err
 	}
 	if !c.worst.RunsOn(t.World) {
 		return nil, fmt.Errorf("the lock %s cannot run with --on %s: use --on local", l.Name, t.World)
 	}
-	for _, g := range t.Guards {
-		if slices.Contains(c.worst.Guards, g.Name) {
-			c.runs = append(c.runs, &run{scenario: c.worst, guard: g.Name, tokens: g.Tokens})
-		}
-	}
-	if !r.Timed {
+	if c.worst.RunsOn(scenario.Simulation) {
 		return c, nil
 	}
-	d = t.traffic(r, l)
-	c.lasting = slices.ContainsFunc(d.Faults, func(f faults.Spec) bool { return f.For > 0 })
-	c.traffic, err = d.finish()
-	c.runs = append(c.runs, &run{scenario: c.traffic, guard: workload.None})
-	return c, err
+	return c, t.stage(c, t.realWays(r, l)...)
+}
+
+// stage plans the runs of a cell, for each of the drafts.
+func (t *Table) stage(c *Cell, drafts ...*draft) error {
+	c.attempts, c.runs = nil, nil
+	for i, d := range drafts {
+		if i > 0 {
+			d.Name += fmt.Sprintf("-%d", i+1)
+		}
+		a, err := attemptOf(d)
+		if err != nil {
+			return err
+		}
+		c.attempts = append(c.attempts, a)
+		for _, g := range t.Guards {
+			if slices.Contains(a.scenario.Guards, g.Name) {
+				c.runs = append(c.runs, &run{scenario: a.scenario, attempt: a, guard: g.Name, tokens: g.Tokens})
+			}
+		}
+	}
+	c.worst = c.attempts[0].scenario
+	if c.traffic != nil {
+		c.runs = append(c.runs, &run{scenario: c.traffic, guard: workload.None})
+	}
+	return nil
 }
 
 // UnmarshalJSON reads a saved table, which can then be written in each format.
@@ -109,11 +131,16 @@ func (t *Table) UnmarshalJSON(text []byte) error {
 	if len(t.Locks) == 0 || len(t.Guards) == 0 || slices.Contains(t.Locks, nil) || slices.Contains(t.Rows, nil) {
 		return errors.New("expected a comparison with locks, guards and rows")
 	}
+	known := slices.Concat(rows(), clusterRows())
 	for _, r := range t.Rows {
 		if len(r.Cells) != len(t.Locks) || slices.Contains(r.Cells, nil) {
 			return fmt.Errorf("the row %q needs one cell for each of %d locks", r.ID, len(t.Locks))
 		}
 		r.noun = r.Title
+		if i := slices.IndexFunc(known, func(k *Row) bool { return k.ID == r.ID }); i >= 0 {
+			r.noun, r.variantOf = known[i].noun, known[i].variantOf
+			r.hasMoment, r.hasRace = known[i].hasMoment, known[i].hasRace
+		}
 		for i, c := range r.Cells {
 			c.row, c.lock = r, t.Locks[i]
 		}
@@ -158,7 +185,9 @@ func (t *Table) cells() iter.Seq[*Cell] {
 func (t *Table) Scenarios() []*scenario.Scenario {
 	var all []*scenario.Scenario
 	for c := range t.cells() {
-		all = append(all, c.worst)
+		for _, a := range c.attempts {
+			all = append(all, a.scenario)
+		}
 		if c.traffic != nil {
 			all = append(all, c.traffic)
 		}

@@ -18,7 +18,10 @@ const (
 	shownGaps = 3
 )
 
-// Terminal writes the conclusion and the four tables. Locks that do not fit beside the others follow in further
+// shownSentences is the number of sentences of the conclusion that the terminal shows. Its tables say the rest.
+const shownSentences = 2
+
+// Terminal writes the advice and the main tables. Locks that do not fit beside the others follow in further
 // blocks. columns is the width of the terminal, or 0.
 func (t *Table) Terminal(w io.Writer, columns int) error {
 	var b strings.Builder
@@ -27,13 +30,13 @@ func (t *Table) Terminal(w io.Writer, columns int) error {
 			b.WriteString(report.Wrapped(prefix+text+"\n", width))
 		}
 	}
-	paragraph("", t.Conclusion...)
+	paragraph("", t.Conclusion[:min(len(t.Conclusion), shownSentences)]...)
 	b.WriteByte('\n')
 	paragraph("", t.Heading())
 	writeBlocks(&b, t.terminalLines(), max(width, columns))
 	b.WriteByte('\n')
 	paragraph("", t.Columns()...)
-	paragraph("", strings.TrimSuffix("no: not seen in these runs; n/a: cannot happen; "+t.Busy(), "; "))
+	paragraph("", strings.Join(t.legend(), "; "))
 	untried := func(c *Cell) bool { return c.Skip != nil && !c.Skip.Impossible }
 	if slices.ContainsFunc(t.Rows, func(r *Row) bool { return slices.ContainsFunc(r.Cells, untried) }) {
 		paragraph("", "untried: it can happen, but this test cannot cause it; "+rightIfTried+": right under the other faults")
@@ -49,44 +52,115 @@ func (t *Table) Terminal(w io.Writer, columns int) error {
 	return err
 }
 
-// terminalLines returns the texts of all tables. The names of the locks also separate the tables.
-func (t *Table) terminalLines() [][]string {
-	var all [][]string
-	for _, g := range t.answers() {
-		heads, variants := []string{""}, []string{g.Question}
-		for _, l := range t.Locks {
-			heads, variants = append(heads, clean.Text(cmp.Or(l.Head, l.Name))), append(variants, clean.Text(l.Variant))
+// legend explains the words in the cells.
+func (t *Table) legend() []string {
+	all := []string{strings.TrimSuffix("no: not in any way that was tried; n/a: cannot happen; "+t.Busy(), "; ")}
+	for c := range t.cells() {
+		text := ""
+		switch e := holders(c); {
+		case e.Text == onlySimulated:
+			text = "(sim): only in the simulation; the saved run held"
+		case c.Answer.failed() && c.Search.Only != nil:
+			text = "(" + c.Search.Only.Short + "): only " + c.Search.Only.Words
 		}
-		all = append(all, heads, variants)
-		for _, line := range g.Lines {
-			texts := []string{"  " + line.Title}
-			for _, e := range line.Entries {
-				texts = append(texts, e.Text)
-			}
-			all = append(all, texts)
+		if text != "" && !slices.Contains(all, text) {
+			all = append(all, text)
 		}
 	}
 	return all
 }
 
-// writeBlocks aligns the texts. Each block repeats the first text of each line.
+// terminalLines returns the texts of all tables. The names of the locks also separate the tables. A line with one
+// text is a sentence.
+func (t *Table) terminalLines() [][]string {
+	var all [][]string
+	for _, g := range t.answers() {
+		if g.Question == smallestQuestion {
+			all = append(all, t.linesByLock(g)...)
+			continue
+		}
+		differing, folded := fold(g.Lines, len(t.Locks))
+		if differing == nil {
+			all = append(all, []string{g.Question})
+		} else {
+			all = append(all, t.headLines(g.Question)...)
+		}
+		all = slices.Concat(all, differing, folded)
+	}
+	return all
+}
+
+func (t *Table) headLines(question string) [][]string {
+	heads, variants := []string{""}, []string{question}
+	for _, l := range t.Locks {
+		heads = append(heads, clean.Text(cmp.Or(l.Head, l.Name)))
+		variants = append(variants, clean.Text(l.Variant))
+	}
+	return [][]string{heads, variants}
+}
+
+// linesByLock turns a table of one line, because its cells are too long for columns.
+func (t *Table) linesByLock(g Grid) [][]string {
+	all := [][]string{{g.Question + " The fewest faults at once, without a paused holder"}}
+	who, what := clauses(t.Locks, func(l *Lock) string {
+		e := g.Lines[0].Entries[slices.Index(t.Locks, l)]
+		return strings.TrimSuffix(e.Text+": "+e.Detail, ": ")
+	})
+	for i := range who {
+		all = append(all, []string{"  " + clean.Text(who[i]+", "+what[i])})
+	}
+	return all
+}
+
+// fold returns the lines in which the columns differ. The others become one sentence for each answer.
+func fold(lines []Line, locks int) (differing, folded [][]string) {
+	var answers []string
+	titles := map[string][]string{}
+	for _, line := range lines {
+		texts := []string{"  " + line.Title}
+		for _, e := range line.Entries {
+			texts = append(texts, e.Text)
+		}
+		answer := texts[1]
+		if locks == 1 || len(slices.Compact(slices.Clone(texts[1:]))) > 1 {
+			differing = append(differing, texts)
+			continue
+		}
+		if titles[answer] == nil {
+			answers = append(answers, answer)
+		}
+		titles[answer] = append(titles[answer], line.Title)
+	}
+	for _, answer := range answers {
+		folded = append(folded, []string{"  " + answer + " for all: " + strings.Join(titles[answer], "; ")})
+	}
+	return differing, folded
+}
+
+// writeBlocks aligns the texts. Each block repeats the first text of each line. Only the first has the sentences.
 func writeBlocks(b *strings.Builder, lines [][]string, room int) {
 	const gap = 2
-	widths := make([]int, len(lines[0]))
+	widths := make([]int, len(slices.MaxFunc(lines, func(a, b []string) int { return len(a) - len(b) })))
 	for _, line := range lines {
-		for i, text := range line {
-			widths[i] = max(widths[i], utf8.RuneCountInString(text))
+		for i := 0; i < len(line) && len(line) > 1; i++ {
+			widths[i] = max(widths[i], utf8.RuneCountInString(line[i]))
 		}
 	}
-	for first, end := 1, 0; first < len(widths); first = end {
-		used := widths[0] + gap + widths[first]
-		for end = first + 1; end < len(widths) && used+gap+widths[end] <= room; end++ {
+	for first, end := 1, 1; first == 1 || first < len(widths); first = max(end, 2) {
+		used := widths[0]
+		for end = first; end < len(widths) && (end == first || used+gap+widths[end] <= room); end++ {
 			used += gap + widths[end]
 		}
 		if first > 1 {
 			b.WriteByte('\n')
 		}
 		for _, line := range lines {
+			if len(line) == 1 {
+				if first == 1 {
+					b.WriteString(report.Wrapped(line[0]+"\n", width))
+				}
+				continue
+			}
 			text := fmt.Sprintf("%-*s", widths[0]+gap, line[0])
 			for i := first; i < end; i++ {
 				text += fmt.Sprintf("%-*s", widths[i]+gap, line[i])

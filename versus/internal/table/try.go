@@ -10,6 +10,7 @@ import (
 
 	"lockchaos/checker"
 	"lockchaos/history"
+	"lockchaos/locks"
 	"lockchaos/report/page"
 	"lockchaos/results"
 	"lockchaos/workloads/workload"
@@ -18,6 +19,7 @@ import (
 // try is what the table takes from one try of a run.
 type try struct {
 	*results.Assessment
+	of *attempt
 	// doubt says why the try proves nothing. busy is set if the machine is the reason.
 	doubt string
 	busy  bool
@@ -37,9 +39,9 @@ func (x *try) page() string { return path.Join(filepath.ToSlash(x.Path()), page.
 
 const tooBusy = "the machine was too busy"
 
-// examine reads a try of one of the runs of a cell.
-func (c *Cell) examine(a *results.Assessment) *try {
-	x := &try{Assessment: a, answer: OneHolder, doubt: a.Error}
+// examine reads a try of one of the runs of a cell. of is nil for a run under traffic.
+func (c *Cell) examine(of *attempt, a *results.Assessment) *try {
+	x := &try{Assessment: a, of: of, answer: OneHolder, doubt: a.Error}
 	if a.Error != "" {
 		return x
 	}
@@ -53,7 +55,7 @@ func (c *Cell) examine(a *results.Assessment) *try {
 }
 
 func (c *Cell) judge(x *try, h *history.History) {
-	x.note(x.Verdict)
+	x.note(x.Verdict, h)
 	if c.lock.Caveats == nil {
 		c.lock.Caveats = x.Verdict.Caveats
 	}
@@ -69,7 +71,7 @@ func (c *Cell) judge(x *try, h *history.History) {
 		x.doubt = x.Verdict.Reasons[0]
 	case x.Doubted():
 		x.doubt = x.Trust.Doubts[0]
-	case x.Scenario != c.worst.Name:
+	case x.of == nil:
 		c.judgeTraffic(x, h)
 	default:
 		c.judgeWorst(x, h)
@@ -77,9 +79,9 @@ func (c *Cell) judge(x *try, h *history.History) {
 }
 
 // note takes the findings that the machine cannot have caused.
-func (x *try) note(v *checker.Verdict) {
+func (x *try) note(v *checker.Verdict, h *history.History) {
 	for _, f := range v.Findings {
-		if f.Excused {
+		if f.Excused || onlyOnServers(f, h) {
 			continue
 		}
 		x.fell = x.fell || f.ID == checker.TokenRegression
@@ -90,6 +92,31 @@ func (x *try) note(v *checker.Verdict) {
 			x.answer, x.story = answer, f.Words
 		}
 	}
+}
+
+// onlyOnServers reports whether a double grant had only one client that relied on the lock. A master that is cut off
+// may extend a lease whose holder gets no confirmation, and so stops at its earlier deadline. The history has the
+// deadlines only of a built-in lock: a library may renew by itself.
+func onlyOnServers(f checker.Finding, h *history.History) bool {
+	isOnePair := f.ID == checker.DoubleGrant && len(f.Grants) > 0 && f.More == 0
+	if !isOnePair || h.Header.System == locks.External || h.Header.Discipline != history.ChecksLease {
+		return false
+	}
+	var deadline time.Duration
+	unconfirmed := false
+	for _, e := range h.Events {
+		isLease := e.Kind == history.Return && e.Grant == f.Grants[0] && (e.Do == history.Acquire || e.Do == history.Extend)
+		switch {
+		case !isLease:
+		case e.Result != history.OK:
+			unconfirmed = true
+		case e.Validity == 0: // it lasts as long as a session
+			return false
+		default:
+			deadline = e.T + e.Validity
+		}
+	}
+	return unconfirmed && deadline < f.At
 }
 
 func (c *Cell) judgeTraffic(x *try, h *history.History) {
@@ -104,27 +131,27 @@ func (c *Cell) judgeTraffic(x *try, h *history.History) {
 // TTL left. A longer stall can hide a failure, or make the holder late, although the checker accepts it.
 func (c *Cell) judgeWorst(x *try, h *history.History) {
 	m := momentOf(h)
-	if !m.contended && !(m.refused && c.mayRefuse) {
+	if !m.contended && !(m.refused && x.of.mayRefuse) {
 		x.doubt = "no rival asked for the lock while w1 had it"
 		return
 	}
 	grantedTwice := slices.ContainsFunc(x.Verdict.Findings, func(f checker.Finding) bool { return f.ID == checker.DoubleGrant })
-	if x.answer.failed() && c.onAllNodes && m.nodes < c.lock.system.Nodes && m.nodes > 0 {
+	if x.answer.failed() && x.of.onAllNodes && m.nodes < c.lock.system.Nodes && m.nodes > 0 {
 		x.doubt, x.busy = tooBusy+": w1 got the lock on too few nodes for this row", true
 		return
 	}
-	s := c.lock.settings
+	s := x.of.settings
 	stalled := stallsOf(h).worst(m.from, m.to+s.TTL/10) > s.TTL-s.hold()
 	switch {
 	case x.answer.failed():
-		if stalled && !grantedTwice && !c.keptAway {
+		if stalled && !grantedTwice && !x.of.keptAway {
 			x.doubt, x.busy = tooBusy+" for the end of the lease", true
 		}
 	case x.Guard != workload.None: // the lock alone has failed, so this run should have given the guard work
 		x.close = x.Verdict.Counts.Refused == 0
 	default:
-		savedBySlowFailover := c.mayRefuse && !m.refused
-		x.close = stalled && len(c.worst.Faults) > 0 || savedBySlowFailover || m.toldInTime
+		savedBySlowFailover := x.of.mayRefuse && !m.refused
+		x.close = stalled && len(x.of.scenario.Faults) > 0 || savedBySlowFailover || m.toldInTime
 	}
 }
 

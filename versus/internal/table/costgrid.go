@@ -1,0 +1,136 @@
+package table
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"strconv"
+
+	"lockchaos/runner"
+	"lockchaos/scenario"
+)
+
+// figure is one number of a loop.
+type figure struct {
+	of   func(runner.Loop) float64
+	unit string
+}
+
+var (
+	// A range in microseconds is narrow enough for a column of the terminal.
+	nearMedian = figure{func(x runner.Loop) float64 { return x.Median.Seconds() * 1e6 }, "µs"}
+	median     = figure{func(x runner.Loop) float64 { return x.Median.Seconds() * 1000 }, " ms"}
+	p99        = figure{func(x runner.Loop) float64 { return x.P99.Seconds() * 1000 }, " ms"}
+	rate       = figure{func(x runner.Loop) float64 { return x.Rate }, ""}
+)
+
+// in returns the figure of a loop with the digits on which all turns agree, but at most two. If they agree on none,
+// it returns their range.
+func (f figure) in(turns [][]runner.Loop, loop int) string {
+	var values []float64
+	for _, turn := range turns {
+		values = append(values, f.of(turn[loop]))
+	}
+	least, most := slices.Min(values), slices.Max(values)
+	for _, digits := range []int{2, 1} {
+		if text := rounded(least, digits); text == rounded(most, digits) {
+			return text + f.unit
+		}
+	}
+	return rounded(least, 1) + "–" + rounded(most, 1) + f.unit
+}
+
+func rounded(value float64, digits int) string {
+	near, _ := strconv.ParseFloat(strconv.FormatFloat(value, 'e', digits-1, 64), 64) // each float has this form
+	if near <= 0 {
+		return "0"
+	}
+	decimals := max(0, digits-1-int(math.Floor(math.Log10(near))))
+	return strconv.FormatFloat(near, 'f', decimals, 64)
+}
+
+// shown returns the turns of a cost. Earlier releases measured once, and have only the loops.
+func (c Cost) shown(withToken bool) [][]runner.Loop {
+	all, only := c.Turns, c.Loops
+	if withToken {
+		all, only = c.TokenTurns, c.TokenLoops
+	}
+	if only == nil {
+		return nil
+	}
+	if all == nil {
+		return [][]runner.Loop{only}
+	}
+	return all
+}
+
+func (t *Table) costGrid() Grid {
+	g := Grid{Question: "What does it cost?", About: "A Sentinel shares a machine with a Redis."}
+	g.Lines = []Line{t.line("machines", "", func(l *Lock) Entry {
+		if l.Machines == 0 { // earlier releases did not count them
+			return Entry{Text: "not known"}
+		}
+		return Entry{Text: fmt.Sprint(l.Machines)}
+	})}
+	if t.World == scenario.Simulation {
+		return g
+	}
+	g.About += " A plain loop acquires and releases, without faults. Times are medians. The locks take turns, and a figure has only the digits on which its turns agree. " +
+		"All servers share one machine here. The round trip is added between clients and servers, and between a Redis and its replicas."
+	line := func(title string, withToken bool, loop int, f figure) {
+		g.Lines = append(g.Lines, t.costLine(title, withToken, loop, func(turns [][]runner.Loop) Entry { return Entry{Text: f.in(turns, loop)} }))
+	}
+	line("an acquire on one machine", false, 0, nearMedian)
+	line("an acquire, 2 ms round trip", false, 2, median)
+	if t.addsToken() {
+		line("the same with our token", true, 2, median)
+	}
+	line(fmt.Sprintf("grants a second, %d clients", contenders), false, 1, rate)
+	return g
+}
+
+func (t *Table) addsToken() bool {
+	return slices.ContainsFunc(t.Locks, func(l *Lock) bool { return l.AddedToken })
+}
+
+func (t *Table) costLine(title string, withToken bool, loop int, entry func([][]runner.Loop) Entry) Line {
+	return t.line(title, "", func(l *Lock) Entry {
+		measured := l.Cost.shown(withToken)
+		lacksLoop := func(turn []runner.Loop) bool { return loop >= len(turn) }
+		switch {
+		case withToken && !l.AddedToken:
+			return Entry{Text: "n/a"}
+		case len(measured) > 0 && !slices.ContainsFunc(measured, lacksLoop):
+			return entry(measured)
+		case l.Cost.Busy:
+			return Entry{Text: busy}
+		case l.Cost.Error != "":
+			return Entry{Text: "unclear"}
+		}
+		return Entry{Text: "not run"}
+	})
+}
+
+func (t *Table) loopsGrid() Grid {
+	g := Grid{Question: "The cost in detail", About: "Each cell has the median of a granted acquire, its 99th percentile, and the grants in a second."}
+	if t.World == scenario.Simulation {
+		return g
+	}
+	for i, x := range loops {
+		who, where := "one client", "one machine"
+		if x.Hosts > 1 {
+			who = fmt.Sprintf("%d clients", x.Hosts)
+		}
+		if x.Latency > 0 {
+			where = fmt.Sprintf("%d ms round trip", 2*x.Latency.Milliseconds())
+		}
+		entry := func(turns [][]runner.Loop) Entry {
+			return Entry{Text: median.in(turns, i), Detail: fmt.Sprintf("p99 %s, %s/s", p99.in(turns, i), rate.in(turns, i))}
+		}
+		g.Lines = append(g.Lines, t.costLine(who+", "+where, false, i, entry))
+		if t.addsToken() {
+			g.Lines = append(g.Lines, t.costLine("the same with our token", true, i, entry))
+		}
+	}
+	return g
+}

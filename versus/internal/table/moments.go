@@ -1,0 +1,97 @@
+package table
+
+import (
+	"slices"
+	"time"
+
+	"lockchaos/cluster"
+	"lockchaos/faults"
+	"lockchaos/history"
+	"lockchaos/scenario"
+)
+
+// This file has the choices that all rows share: the race, the holder and the moment.
+
+// Words of ways.
+const (
+	longWork   = "the holder renews its lease during long work"
+	justBefore = "just before "
+	theAcquire = "the acquire"
+	aRenewal   = "a renewal"
+)
+
+// margin is how far a moment lies from a command. Real servers can repeat that.
+func (s Settings) margin() time.Duration { return min(100*time.Millisecond, s.TTL/15) }
+
+// pickRace lets another client ask just before w1. Its requests reach only a minority in time, so w1 gets a bare
+// majority without any fault.
+func (d *draft) pickRace() {
+	if d.lock.system.Quorum() == 1 || d.Hosts == scenario.MaxHosts || !d.way.also(inARace.Words) {
+		return
+	}
+	if d.condition == nil {
+		d.condition = inARace
+	}
+	d.racer = scenario.HostName(d.Hosts)
+	d.Hosts++
+	asks := before(d.racer, history.Acquire, 1)
+	start := d.prelude + d.settings.margin()
+	d.wait(asks, start)
+	d.wait(before("w1", history.Acquire, 1), start+d.settings.TTL/60) // the racer has not given up yet
+	late := on("hold", scenario.RoleMajority)
+	late.Hosts, late.Direction = []string{d.racer}, string(cluster.Requests)
+	late.Until, late.Optional = faults.On(after("w1", history.Read, 1)), true
+	d.add(late, faults.On(asks))
+}
+
+// pickHolder chooses between one lease and long work with renewals. The long work outlasts the fault, a delayed
+// restart, and the lease that the servers may have then.
+func (d *draft) pickHolder() {
+	if !d.way.also(longWork) {
+		return
+	}
+	d.Lock.Watchdog = true
+	d.hold = d.settings.lasts() + d.lock.Setup.RestartDelay + d.settings.TTL
+}
+
+// pickMoment moves the faults to a command of the holder. A row with two faults starts its first at acquiring, and
+// its second at holding. So both come before the command, or the command comes between them, or both come after it.
+func (d *draft) pickMoment() {
+	commands, times := []string{theAcquire, "the write"}, []time.Duration{0, d.hold}
+	if d.Lock.Watchdog { // each later renewal is like the first
+		commands, times = []string{theAcquire, aRenewal}, []time.Duration{0, d.settings.TTL / 3}
+	}
+	margin := d.settings.margin()
+	options, offsets := []string{""}, []time.Duration{0}
+	for i, command := range commands {
+		options = append(options, justBefore+command, "around "+command, "just after "+command)
+		offsets = append(offsets, times[i]-3*margin, times[i]-margin, times[i]+margin)
+	}
+	if !d.Lock.Watchdog { // the hold ends with the write
+		options = slices.Delete(options, len(options)-2, len(options))
+	}
+	i := d.way.pick(options...)
+	if i == 0 {
+		return
+	}
+	acquires := d.prelude + 4*margin
+	at := acquires + offsets[i] + d.way.shift
+	d.wait(before("w1", history.Acquire, 1), acquires)
+	d.lead = 2 * margin
+	d.acquiring, d.holding = faults.At(at), faults.At(at+d.lead)
+	d.stopping, d.unhurried = d.holding, d.holding
+	if at < acquires {
+		d.mayRefuseAfter(acquires)
+	}
+}
+
+// pickLength lets a fault of a master end early. If it returns in the middle of its failover, there can be two masters.
+func (d *draft) pickLength() {
+	if d.lock.system.Sentinels == 0 || !d.stepped {
+		return
+	}
+	options := []string{"", "the fault ends as the failover begins", "the fault ends as the failover ends"}
+	if i := d.way.pick(options...); i > 0 {
+		d.length = d.settings.DownAfter + time.Duration(i)*600*time.Millisecond
+	}
+}

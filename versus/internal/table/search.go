@@ -1,0 +1,119 @@
+package table
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"iter"
+	"slices"
+
+	"lockchaos/checker"
+	"lockchaos/faults"
+	"lockchaos/history"
+	"lockchaos/runner"
+	"lockchaos/scenario"
+	"lockchaos/workloads/workload"
+)
+
+// This file searches a cell for a way that breaks its lock.
+
+// Search says how far a cell was searched.
+type Search struct {
+	// Simulated and Real count the ways whose run had an answer. A search ends at its first failure.
+	Simulated int `json:"simulated_ways"`
+	Real      int `json:"real_ways"`
+	// Way describes the run that broke the lock. It is empty for the usual way.
+	Way string `json:"way,omitempty"`
+	// Only is set if no way without this condition broke the lock.
+	Only *Condition `json:"only,omitempty"`
+}
+
+// attempt is a way that runs in the world of the comparison.
+type attempt struct {
+	scenario  *scenario.Scenario
+	settings  Settings
+	words     string
+	condition *Condition
+
+	mayRefuse  bool // a safeguard or a fault may keep w1 from the lock
+	keptAway   bool // a fault, not the end of its lease, decides when w1 writes
+	onAllNodes bool // the way assumes that all independent nodes have the lock
+}
+
+func attemptOf(d *draft) (a *attempt, err error) {
+	a = &attempt{settings: d.settings, words: d.way.String(), condition: d.condition, mayRefuse: d.patience > 0, keptAway: d.hold == 0}
+	cutsNodes := slices.ContainsFunc(d.Faults, func(f faults.Spec) bool { return f.Kind == "partition" })
+	a.onAllNodes = d.lock.system.Quorum() > 1 && !cutsNodes && !a.keptAway && !a.mayRefuse && d.racer == ""
+	a.scenario, err = d.finish()
+	return a, err
+}
+
+// ways returns the drafts of all ways of a cell. Those with a condition come last.
+func (t *Table) ways(r *Row, l *Lock) iter.Seq[*draft] {
+	return func(yield func(*draft) bool) {
+		for w := new(way); w != nil && yield(t.worst(r, l, w)); {
+			w = w.next()
+		}
+	}
+}
+
+// realWays returns the ways for a lock without a simulation. Each takes seconds, so it has only a few: the usual
+// one, the two in which a fault most often meets a command, and each other target or race.
+func (t *Table) realWays(r *Row, l *Lock) (all []*draft) {
+	wanted := [][]string{{}, {justBefore + theAcquire}, {longWork, justBefore + aRenewal}}
+	for d := range t.ways(r, l) {
+		isWanted := slices.ContainsFunc(wanted, func(words []string) bool { return slices.Equal(words, d.way.words) })
+		isOtherTarget := len(d.way.words) == 1 && d.lead == 0 && !d.Lock.Watchdog
+		if d.lock == l && (isWanted || isOtherTarget) {
+			all = append(all, d)
+		}
+	}
+	return all
+}
+
+// search simulates the ways of a cell until one breaks the lock.
+func (t *Table) search(bubble func(func()), r *Row, l *Lock) (Sample, error) {
+	found := Sample{Answer: Unclear}
+	for d := range t.ways(r, l) {
+		answer, err := d.simulate(bubble)
+		if err != nil {
+			return found, fmt.Errorf("simulate %s (%s): %w", d.Name, d.way, err)
+		}
+		if answer == Unclear {
+			continue
+		}
+		found.Ways++
+		found.Answer = answer
+		if answer.failed() {
+			found.Picks = d.way.picks
+			break
+		}
+	}
+	return found, nil
+}
+
+func (d *draft) simulate(bubble func(func())) (Answer, error) {
+	s, err := d.finish()
+	if err != nil {
+		return "", err
+	}
+	return sample(bubble, s, runner.DefaultSeed)
+}
+
+func sample(bubble func(func()), s *scenario.Scenario, seed int64) (answer Answer, err error) {
+	r := runner.Run{Name: s.Name, World: scenario.Simulation, Scenario: s, Guard: workload.None, Seed: seed, Keep: &history.History{}}
+	bubble(func() { err = r.Thin().Do(context.Background(), runner.Simulated, io.Discard) })
+	if err != nil {
+		return "", err
+	}
+	v, err := checker.Judge(r.Keep)
+	if err != nil {
+		return "", err
+	}
+	one := try{answer: OneHolder}
+	if len(v.Reasons) > 0 {
+		one.answer = Unclear
+	}
+	one.note(v, r.Keep)
+	return one.answer, nil
+}

@@ -1,0 +1,163 @@
+package table
+
+import (
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"lockchaos/cluster/sim/vtime"
+	"lockchaos/results"
+	"lockchaos/scenario"
+)
+
+func TestSearchFindsWhatOneMomentMisses(t *testing.T) {
+	const waitsOnce = "sentinel:hardened:wait_on_extend=false"
+	for _, c := range []struct {
+		row, lock string
+		ttl       time.Duration
+		want, way string
+	}{
+		{"split", waitsOnce, 3 * time.Second, "YES", longWork},
+		{"split", waitsOnce, 10 * time.Second, "YES", longWork},
+		{"split", "sentinel:hardened", 3 * time.Second, "no", ""},
+		{"split", "sentinel:min_replicas=1:down_after=5s", 10 * time.Second, "YES", "the acquire"}, // a lock from within the lag outlasts the failover
+		{"dies-unreplicated", "sentinel:hardened", 10 * time.Second, "YES", "replica-priority"},
+		{"dies-unreplicated", "sentinel:hardened", 3 * time.Second, "YES (30s)", "replica-priority"}, // this lease ends before the failover
+		{"hangs", "sentinel:hardened", 3 * time.Second, "YES", "the fault ends as the failover"},
+		{"clock-jump", "redlock:hardened", 3 * time.Second, "YES (race)", "bare majority"},
+		{"loses-power", "redlock", 3 * time.Second, "YES (race)", "bare majority"},
+		{"restarts-empty", "redlock:hardened", 3 * time.Second, "no", ""},
+		{"restarts-empty", "single:restart_delay=3s", 3 * time.Second, "YES (30s)", "TTL of 30s"},
+	} {
+		s := Defaults()
+		s.TTL, s.Workload = c.ttl, "payment"
+		table := searched(t, s, c.row, c.lock)
+		cell := table.Rows[0].Cells[0]
+		if got := holders(cell).Text; got != c.want || !strings.Contains(cell.Search.Way, c.way) || table.Gaps() != nil {
+			t.Errorf("%s, %s, %s: %s, %+v; gaps: %q", c.row, c.lock, c.ttl, got, cell.Search, table.Gaps())
+		}
+		if damage := cell.Data["none"].Damage; (damage > 0) != (c.want != "no") {
+			t.Errorf("%s, %s, %s: %d orders were charged twice", c.row, c.lock, c.ttl, damage)
+		}
+	}
+}
+
+// No fault of a row breaks a column whose cell says "no", also between the moments of the search.
+func TestNoHoldsAtRandomMoments(t *testing.T) {
+	bubble := func(f func()) { vtime.Bubble(t, f) }
+	table, err := New(Defaults(), scenario.Simulation, DefaultLocks())
+	if err != nil {
+		t.Fatal(err)
+	}
+	draw := rand.New(rand.NewPCG(1, 2))
+	answered := 0
+	for c := range table.cells() {
+		for range 4 {
+			w := &way{picks: draw.Perm(60)[:8], shift: time.Duration(draw.Int64N(int64(table.Settings.TTL)))}
+			d := table.worst(c.row, c.lock, w)
+			answer, err := d.simulate(bubble)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if answer != Unclear {
+				answered++
+			}
+			if !answer.failed() {
+				continue
+			}
+			if found, err := table.search(bubble, c.row, c.lock); err != nil || !found.Answer.failed() {
+				t.Errorf("%s, %s: the search has %s (%v), but this breaks it %s later: %s", c.Lock, c.row.ID, found.Answer, err, w.shift, w)
+			}
+			break
+		}
+	}
+	if answered < 200 {
+		t.Errorf("only %d runs had an answer", answered)
+	}
+}
+
+func TestWaysAreAllDifferent(t *testing.T) {
+	table := planned(t, Defaults(), scenario.Simulation, "split", "sentinel")
+	var all []string
+	for d := range table.ways(table.Rows[0], table.Locks[0]) {
+		all = append(all, d.way.String())
+	}
+	const proportions, moments, sides = 3, 5 + 7, 2
+	if all[0] != "" || len(slices.Compact(slices.Sorted(slices.Values(all)))) != proportions*moments*sides {
+		t.Errorf("%d ways: %q", len(all), all)
+	}
+}
+
+func TestLockWithoutSimulationGetsSeveralWays(t *testing.T) {
+	table := planned(t, Defaults(), scenario.Local, "hangs", "./host")
+	var ways []string
+	for _, a := range table.Rows[0].Cells[0].attempts {
+		ways = append(ways, a.words)
+	}
+	if want := []string{"", "just before the acquire", longWork + "; just before a renewal"}; !slices.Equal(ways, want) {
+		t.Errorf("%q", ways)
+	}
+}
+
+// The guards must run in the way that broke the lock, and a further way without an answer leaves no gap.
+func TestFurtherWayDecides(t *testing.T) {
+	table := planned(t, Defaults(), scenario.Simulation, "split", "sentinel:hardened:wait_on_extend=false")
+	c := table.Rows[0].Cells[0]
+	if err := table.stage(c, table.realWays(c.row, c.lock)...); err != nil {
+		t.Fatal(err)
+	}
+	drive(t, table, func([]*results.Assessment) {})
+	if c.Answer != TwoHolders || !strings.Contains(c.Search.Way, longWork) || c.Search.Real < 3 || table.Gaps() != nil {
+		t.Errorf("%s, %+v; gaps: %q", c.Answer, c.Search, table.Gaps())
+	}
+	for guard, d := range c.Data {
+		if !strings.HasPrefix(d.Page, runOf(runOf(runOf(c.Page)))) {
+			t.Errorf("%s ran in another way: %s", guard, d.Page)
+		}
+	}
+	if len(c.Data) != len(table.Guards) {
+		t.Errorf("only %d guards ran", len(c.Data))
+	}
+}
+
+func TestSmallestSets(t *testing.T) {
+	table := searched(t, Defaults(), "no-fault clock-jump slow paused", "single:hardened", "redlock:hardened")
+	for i, want := range []string{"1: a clock jump", "2: a minority cut + a clock jump; in a race, only a clock jump"} {
+		l := table.Locks[i]
+		var err error
+		if l.Smallest, err = table.searchSets(func(f func()) { vtime.Bubble(t, f) }, l); err != nil {
+			t.Fatal(err)
+		}
+		if e := table.smallest(l); e.Text+": "+e.Detail != want {
+			t.Errorf("%s: %+v", l.Name, e)
+		}
+	}
+}
+
+// Without a minority cut, three of five servers must lose the lock.
+func TestSetsOfThree(t *testing.T) {
+	table := planned(t, Defaults(), scenario.Simulation, "clock-jump", "redlock")
+	jump := table.Rows[0]
+	for n, want := range map[int]bool{2: false, 3: true} {
+		breaks, err := table.breaks(func(f func()) { vtime.Bubble(t, f) }, table.Locks[0], slices.Repeat([]*Row{jump}, n))
+		if err != nil || breaks != want {
+			t.Errorf("%d clock jumps: %t, %v", n, breaks, err)
+		}
+	}
+}
+
+func TestAdviceNamesTheGuardOfTheWorkload(t *testing.T) {
+	s := Defaults()
+	s.Workload = "payment"
+	table := searched(t, s, "dies clock-jump paused", "single:hardened", "redlock:hardened")
+	want := []string{
+		"Protect the data with a unique key for the order: each lock here lets two clients work at once after a paused holder.",
+		"Take redlock (5 independent Redis, with safeguards): none failed less; with protected data, " +
+			"single (one Redis, with safeguards) is enough if work can wait for a dead server.",
+	}
+	if !slices.Equal(table.Conclusion[:2], want) {
+		t.Errorf("%q", table.Conclusion)
+	}
+}
