@@ -55,6 +55,10 @@ func cause(r *facts.Run, g1, g2 *facts.Grant, both int64) (cause string, lost *f
 	}
 	if last.t == nil {
 		last = lastLoss(r, g2, g1, r.Last())
+		// After a split, a node takes the data of the new master. That is no reason why there were two masters.
+		if last.cause == CauseStateLoss && guessCause(r, g1, g2) == CauseSplit {
+			last = loss{}
+		}
 	}
 	if last.t != nil {
 		return last.cause, last.t
