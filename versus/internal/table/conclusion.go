@@ -25,6 +25,17 @@ func (t *Table) nouns(fits func(*Row) bool) []string {
 	return all
 }
 
+// weaknesses names the rows in which a lock has failed and that fit, each with the condition of its failure.
+func (t *Table) weaknesses(l *Lock, fits func(*Row) bool) []string {
+	all := t.nouns(func(r *Row) bool { return t.cell(r, l).failed() && t.cell(r, l).Search.Only == nil && fits(r) })
+	for _, r := range t.Rows {
+		if only := t.cell(r, l).Search.Only; only != nil && fits(r) {
+			all = append(all, fmt.Sprintf("%s (%s)", r.noun, only.Words))
+		}
+	}
+	return all
+}
+
 func breaksAll(r *Row) bool {
 	return !slices.ContainsFunc(r.Cells, func(c *Cell) bool { return !c.failed() || c.Search.Only != nil })
 }
@@ -108,7 +119,7 @@ func clauses(all []*Lock, text func(*Lock) string) (who, what []string) {
 func (t *Table) ownWeaknesses() string {
 	unclear := func(c *Cell) bool { return c.Answer == Unclear }
 	who, what := clauses(t.candidates(), func(l *Lock) string {
-		nouns := t.nouns(func(r *Row) bool { return t.cell(r, l).failed() && !breaksAll(r) })
+		nouns := t.weaknesses(l, func(r *Row) bool { return !breaksAll(r) })
 		open, text := t.count(l, (*Cell).open), list(nouns, "or")
 		switch {
 		case nouns == nil && (t.count(l, (*Cell).held) == 0 || t.count(l, unclear) > 0):
@@ -146,7 +157,7 @@ func (t *Table) withoutSafeguards() string {
 		if twin == nil {
 			return ""
 		}
-		return list(t.nouns(func(r *Row) bool { return t.cell(r, l).failed() && t.cell(r, twin).safe() }), "or")
+		return list(t.weaknesses(l, func(r *Row) bool { return t.cell(r, twin).safe() }), "or")
 	})
 	if len(who) > 0 {
 		return failedOn("Without safeguards, ", "also failed ", who, what)

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"lockchaos/cluster"
 	"lockchaos/report/clean"
 	"lockchaos/scenario"
 )
@@ -206,8 +207,8 @@ func (t *Table) reach() []string {
 // Versions returns the software and the machine.
 func (t *Table) Versions() string {
 	m := t.Machine
-	all := []string{"server " + m.Redis}
-	if m.Postgres != "" {
+	all := append([]string{"server " + m.Redis}, slices.Sorted(maps.Values(m.Services))...)
+	if m.Postgres != "" && m.Services[cluster.KindPostgres] == "" {
 		all = append(all, "PostgreSQL "+m.Postgres)
 	}
 	for _, module := range slices.Sorted(maps.Keys(m.Modules)) {

@@ -38,6 +38,9 @@ func TestSearchFindsWhatOneMomentMisses(t *testing.T) {
 		if got := holders(cell).Text; got != c.want || !strings.Contains(cell.Search.Way, c.way) || table.Gaps() != nil {
 			t.Errorf("%s, %s, %s: %s, %+v; gaps: %q", c.row, c.lock, c.ttl, got, cell.Search, table.Gaps())
 		}
+		if c.row == "split" && c.want == "YES" && !strings.Contains(cell.Story, "there were two masters") {
+			t.Errorf("%s, %s: %s", c.lock, c.ttl, cell.Story)
+		}
 		if damage := cell.Data["none"].Damage; (damage > 0) != (c.want != "no") {
 			t.Errorf("%s, %s, %s: %d orders were charged twice", c.row, c.lock, c.ttl, damage)
 		}
@@ -157,7 +160,8 @@ func TestAdviceNamesTheGuardOfTheWorkload(t *testing.T) {
 		"Take redlock (5 independent Redis, with safeguards): none failed less; with protected data, " +
 			"single (one Redis, with safeguards) is enough if work can wait for a dead server.",
 	}
-	if !slices.Equal(table.Conclusion[:2], want) {
+	const conditional = "hardened redlock on a clock jump (if two clients ask at once"
+	if !slices.Equal(table.Conclusion[:2], want) || !strings.Contains(table.Conclusion[3], conditional) {
 		t.Errorf("%q", table.Conclusion)
 	}
 }
