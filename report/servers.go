@@ -1,6 +1,7 @@
 package report
 
 import (
+	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -10,11 +11,12 @@ import (
 // describes a plain server.
 var serverVersion = regexp.MustCompile(`\b([A-Za-z]+) (?:server v=|v?)(\d+\.\d+\.\d+)`)
 
-// serversOf returns the name and version of each Redis or Valkey of a run.
+// serversOf returns the name and version of each server of a run.
 func serversOf(t *RunSummary) (all []string) {
 	if t.Manifest == nil || t.World == "sim" {
 		return nil
 	}
+	all = slices.Sorted(maps.Values(t.Manifest.Machine.Services))
 	for _, m := range serverVersion.FindAllStringSubmatch(t.Manifest.Machine.Redis, -1) {
 		all = appendNew(all, strings.ToUpper(m[1][:1])+m[1][1:]+" "+m[2])
 	}

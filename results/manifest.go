@@ -74,7 +74,9 @@ type Machine struct {
 	// Clock is the method for setting clocks. It is absent if no fault of the run changes a clock.
 	Clock string `json:"clock,omitempty"`
 	// Postgres is the version of PostgreSQL. It is absent if no run of the batch used it.
-	Postgres string            `json:"postgres,omitempty"`
+	Postgres string `json:"postgres,omitempty"`
+	// Services has the name and version of each lock service besides Redis, by its kind. A run has only its own.
+	Services map[string]string `json:"services,omitempty"`
 	Modules  map[string]string `json:"modules"`
 }
 

@@ -344,6 +344,10 @@ func (b Batch) manifest(batch string, p plannedRun) (*results.Manifest, error) {
 		return nil, fmt.Errorf("options of %s: %w", p.key, err)
 	}
 	machine := b.Machine
+	machine.Services = nil
+	if kind := p.scenario.Lock.Topology().Service; b.Machine.Services[kind] != "" {
+		machine.Services = map[string]string{kind: b.Machine.Services[kind]}
+	}
 	if len(p.scenario.Clocks()) == 0 {
 		machine.Clock = ""
 	}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -66,6 +67,22 @@ func Missing(kind string) string {
 		}
 	}
 	return ""
+}
+
+var versionNumber = regexp.MustCompile(`[ v-](\d+\.\d+(\.\d+)?)`)
+
+// Title returns the name of a kind of server, and its version if its program tells it.
+func Title(ctx context.Context, kind string) string {
+	for _, s := range services(nil) {
+		if s.Kind != kind {
+			continue
+		}
+		if number := versionNumber.FindStringSubmatch(version(ctx, programOf(s))); number != nil {
+			return s.Name + " " + number[1]
+		}
+		return s.Name
+	}
+	return kind
 }
 
 // programOf returns the path of a service's program, or "" if it is missing.

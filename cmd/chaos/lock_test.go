@@ -27,7 +27,7 @@ func TestOtherLock(t *testing.T) {
 		expect(t, results.ExitExpected, "my-lock/baseline", "1 of 1 run on local as with a correct lock")
 
 	command(t, "run", "single/shared-client", "--lock", "etcd", "--results", root).
-		expect(t, results.ExitUnexpected, "etcd/shared-client", "double-grant was found, and the library is to blame")
+		expect(t, results.ExitUnexpected, "etcd/shared-client", ", etcd 3.", "double-grant was found, and the library is to blame")
 
 	patient := filepath.Join(root, "patient.yaml") // the lease is long, because many Java programs make the machine slow
 	write(t, patient, `lock: {system: single, ttl: 10s}

@@ -45,7 +45,19 @@ func (f runFlags) prepareLocal(ctx context.Context, machine *local.Machine, batc
 	if err != nil {
 		return "", nil, harness(err)
 	}
+	batch.Machine.Services = servicesOf(ctx, batch.Scenarios)
 	return without + libraries + clocks + peers, func() error { return nil }, nil
+}
+
+// servicesOf names the lock services of the scenarios, except Redis.
+func servicesOf(ctx context.Context, all []*scenario.Scenario) map[string]string {
+	titles := map[string]string{}
+	for _, s := range all {
+		if kind := s.Lock.Topology().Service; kind != "" && titles[kind] == "" {
+			titles[kind] = local.Title(ctx, kind)
+		}
+	}
+	return titles
 }
 
 // prepareRemote prepares a batch for servers on other machines, with or without agents.

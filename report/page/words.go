@@ -40,7 +40,12 @@ func facts(t *report.RunSummary) []fact {
 	for _, name := range slices.Sorted(maps.Keys(m.LockOptions)) {
 		set = append(set, fmt.Sprintf("%s: %v", name, m.LockOptions[name]))
 	}
-	all = append(all, fact{"lock options", strings.Join(set, ", ")}, fact{"redis", m.Machine.Redis})
+	all = append(all, fact{"lock options", strings.Join(set, ", ")})
+	redis := "redis"
+	for _, title := range m.Machine.Services {
+		all, redis = append(all, fact{"lock server", title}), "redis, as the resource"
+	}
+	all = append(all, fact{redis, m.Machine.Redis})
 	var modules []string
 	for _, name := range slices.Sorted(maps.Keys(m.Machine.Modules)) {
 		modules = append(modules, name+" "+m.Machine.Modules[name])
