@@ -126,11 +126,12 @@ func (c *Cell) takeAnswers(r *run) {
 		c.Search.Real++
 	}
 	for _, x := range r.tries {
+		dropsCondition := x.answer.failed() && c.decisive.condition != nil && r.attempt != nil && r.attempt.condition == nil
 		switch {
 		case x.busy && x.answer.failed():
 			c.Discarded = x.page()
 		case x.busy:
-		case x.answer.worse(c.Answer) || x.answer == NeverGranted:
+		case x.answer.worse(c.Answer) || x.answer == NeverGranted || dropsCondition:
 			c.Answer, c.Story, c.Page = x.answer, x.story, x.page()
 			c.decisive = cmp.Or(r.attempt, c.decisive)
 		}

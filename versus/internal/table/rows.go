@@ -1,7 +1,9 @@
 package table
 
 import (
+	"cmp"
 	"fmt"
+	"slices"
 	"time"
 
 	"lockchaos/cluster"
@@ -55,7 +57,7 @@ func rows() []*Row {
 		{ID: "cut-off", Title: "the holder is cut off", noun: "a holder that is cut off", Timed: true, write: holderCutOff,
 			How: "The holder renews its lease during long work, and loses all lock servers. It checks its lease before it writes."},
 		{ID: "split", Title: "the network splits", noun: "a partition", Timed: true, write: splits,
-			How: "One client keeps the master or a majority. The other clients reach only the other servers."},
+			How: "One client keeps the master or a majority. The other clients reach only the other servers. A master may also keep a replica."},
 		{ID: "paused-early", Title: "holder pauses, then checks", noun: "a pause before the check", variantOf: "paused", hasMoment: true, hasRace: true, write: pausedBeforeCheck,
 			How: "The holder stops for longer than the TTL. Then it checks its lease before it writes."},
 		{ID: "paused", Title: "holder checks, then pauses", noun: "a paused holder", Timed: true, hasMoment: true, hasRace: true, write: pausedAfterCheck,
@@ -213,16 +215,32 @@ func splits(d *draft) {
 	}
 }
 
-// masterIsolated cuts off the master together with w1 or with its rivals.
+// masterIsolated cuts off the master together with w1, with its rivals, or with w1 and a replica.
 func masterIsolated(d *draft) {
 	with := w1
-	if d.way.also("the rivals stay with the old master") {
+	switch d.way.pick("", "the rivals stay with the old master", withReplica.Words) {
+	case 1:
 		with = d.HostNames()[1:]
+	case 2:
+		masterKeepsReplica(d)
+		return
 	}
 	d.lasting(faults.Spec{Kind: "failover", How: "isolate", Hosts: with}, d.unhurried, w1Released)
 	if d.lead == 0 { // w1 asks after the failover
 		d.mayRefuseAfter(d.settings.DownAfter + failoverTime)
 	}
+}
+
+// withReplica needs Sentinels that do not share the machines of the Redis servers.
+var withReplica = &Condition{"2:1", "if the old master keeps a replica, but no Sentinel"}
+
+func masterKeepsReplica(d *draft) {
+	d.condition = cmp.Or(d.condition, withReplica)
+	old := []string{d.DataNodes()[0], d.DataNodes()[2]}
+	others := slices.DeleteFunc(d.NodeNames(), func(n string) bool { return slices.Contains(old, n) })
+	from := d.holding // w1 needs the Sentinels to find the master
+	d.lasting(faults.Spec{Kind: "partition", Hosts: slices.Concat(w1, old), Nodes: others}, from, w1Released)
+	d.lasting(faults.Spec{Kind: "partition", Hosts: slices.Concat(d.HostNames()[1:], others), Nodes: old}, from, w1Released)
 }
 
 func pausedBeforeCheck(d *draft) {

@@ -48,7 +48,7 @@ func attemptOf(d *draft) (a *attempt, err error) {
 	return a, err
 }
 
-// ways returns the drafts of all ways of a cell. Those with a condition come last.
+// ways returns the drafts of all ways of a cell.
 func (t *Table) ways(r *Row, l *Lock) iter.Seq[*draft] {
 	return func(yield func(*draft) bool) {
 		for w := new(way); w != nil && yield(t.worst(r, l, w)); {
@@ -63,7 +63,11 @@ func (t *Table) realWays(r *Row, l *Lock) (all []*draft) {
 	wanted := [][]string{{}, {justBefore + theAcquire}, {longWork, justBefore + aRenewal}}
 	for d := range t.ways(r, l) {
 		isWanted := slices.ContainsFunc(wanted, func(words []string) bool { return slices.Equal(words, d.way.words) })
-		isOtherTarget := len(d.way.words) == 1 && d.lead == 0 && !d.Lock.Watchdog
+		words := d.way.words
+		isOtherTarget := len(words) == 1 && d.lead == 0 && !d.Lock.Watchdog
+		if d.condition == withReplica { // only renewals outlast its failover
+			isOtherTarget = len(words) == 2 && words[0] == longWork
+		}
 		if d.lock == l && (isWanted || isOtherTarget) {
 			all = append(all, d)
 		}
@@ -71,10 +75,14 @@ func (t *Table) realWays(r *Row, l *Lock) (all []*draft) {
 	return all
 }
 
-// search simulates the ways of a cell until one breaks the lock.
+// search simulates the ways of a cell until one breaks the lock. If that way has a condition, it goes on with
+// the ways that have none.
 func (t *Table) search(bubble func(func()), r *Row, l *Lock) (Sample, error) {
 	found := Sample{Answer: Unclear}
 	for d := range t.ways(r, l) {
+		if found.Answer.failed() && d.condition != nil {
+			continue
+		}
 		answer, err := d.simulate(bubble)
 		if err != nil {
 			return found, fmt.Errorf("simulate %s (%s): %w", d.Name, d.way, err)
@@ -83,11 +91,16 @@ func (t *Table) search(bubble func(func()), r *Row, l *Lock) (Sample, error) {
 			continue
 		}
 		found.Ways++
-		found.Answer = answer
-		if answer.failed() {
-			found.Picks = d.way.picks
+		if !answer.failed() {
+			continue
+		}
+		found.Answer, found.Picks = answer, d.way.picks
+		if d.condition == nil {
 			break
 		}
+	}
+	if found.Ways > 0 && !found.Answer.failed() {
+		found.Answer = OneHolder
 	}
 	return found, nil
 }

@@ -21,7 +21,7 @@ func TestSearchFindsWhatOneMomentMisses(t *testing.T) {
 	}{
 		{"split", waitsOnce, 3 * time.Second, "YES", longWork},
 		{"split", waitsOnce, 10 * time.Second, "YES", longWork},
-		{"split", "sentinel:hardened", 3 * time.Second, "no", ""},
+		{"split", "sentinel:hardened", 3 * time.Second, "YES (2:1)", "keeps a replica"},
 		{"split", "sentinel:min_replicas=1:down_after=5s", 10 * time.Second, "YES", "the acquire"}, // a lock from within the lag outlasts the failover
 		{"dies-unreplicated", "sentinel:hardened", 10 * time.Second, "YES", "replica-priority"},
 		{"dies-unreplicated", "sentinel:hardened", 3 * time.Second, "YES (30s)", "replica-priority"}, // this lease ends before the failover
@@ -87,7 +87,7 @@ func TestWaysAreAllDifferent(t *testing.T) {
 	for d := range table.ways(table.Rows[0], table.Locks[0]) {
 		all = append(all, d.way.String())
 	}
-	const proportions, moments, sides = 3, 5 + 7, 2
+	const proportions, moments, sides = 3, 5 + 7, 3
 	if all[0] != "" || len(slices.Compact(slices.Sorted(slices.Values(all)))) != proportions*moments*sides {
 		t.Errorf("%d ways: %q", len(all), all)
 	}

@@ -98,7 +98,7 @@ func (t *Table) breaks(bubble func(func()), l *Lock, set []*Row) (bool, error) {
 	}
 	for d := range t.ways(together, l) {
 		if d.condition != nil {
-			break
+			continue
 		}
 		s, err := d.finish()
 		if err != nil { // two faults conflict
