@@ -254,7 +254,7 @@ func lostValue(at string, was, now any) string {
 
 func TestReleasedHostsRun(t *testing.T) {
 	eachRelease(t, func(r released) {
-		const file = "examples/hosts/my-lock.yaml" // a busy machine does not lengthen the lease of an external host
+		const file = "examples/hosts/my-lock.yaml"                                          // a busy machine does not lengthen the lease of an external host
 		ttl := "ttl: " + min(stalltest.Lease(2*time.Second), faults.DefaultMost/2).String() // the pause must outlast it
 		write(r.T, filepath.Join(r.dir, file), strings.NewReplacer("ttl: 300ms", ttl, "ttl: 1s", ttl).Replace(r.files()[file]))
 		r.chaos(0, "as expected", "run", file, "--guard", "fence")
