@@ -176,7 +176,7 @@ func (c *Cell) needs(r *run) bool {
 // isSpare reports whether a run belongs to a further way. It runs once, and counts only if it has an answer.
 func (c *Cell) isSpare(r *run) bool { return r.attempt != nil && r.attempt != c.decisive }
 
-// failed reports whether the lock failed in any run: at the worst moment, or in the simulation.
+// failed reports whether the lock failed in any run: in the world of the comparison, or in the simulation.
 func (c *Cell) failed() bool {
 	return c.Answer.failed() || c.Simulated.failed() || c.Rate != nil && c.Rate.N > 0
 }

@@ -34,12 +34,12 @@ type draft struct {
 	writing   faults.Trigger // w1 has checked its lease for the last time, and is about to write
 	holding   faults.Trigger // w1 has the lock, and no rival has asked yet
 	stopping  faults.Trigger // like holding; under traffic, the work of w1 is over, so that it hides no outage
-	rivalRead faults.Trigger // w2 has the lock and has read; only at the worst moment
+	rivalRead faults.Trigger // w2 has the lock and has read; only in a way of the search
 	unhurried faults.Trigger // a long proof costs w1 no time of its lease
 
 	stepped   bool          // a lasting fault ends at a step of w1, if the row names one
 	lead      time.Duration // the time from acquiring to holding, if these are times
-	hold      time.Duration // how long w1 keeps the lock at the worst moment, unless a rival writes earlier
+	hold      time.Duration // how long w1 keeps the lock in a way of the search, unless a rival writes earlier
 	prelude   time.Duration // how long a third host works before w1 begins
 	patience  time.Duration // how long w2 waits for the grant of w1, if the lock may rightly refuse it; otherwise 0
 	length    time.Duration // how long a lasting fault lasts
@@ -211,7 +211,7 @@ func (d *draft) add(f faults.Spec, from faults.Trigger) {
 	d.Faults = append(d.Faults, f)
 }
 
-// lasting adds a fault that stays. At the worst moment it may end at until, when all is decided.
+// lasting adds a fault that stays. In a way of the search, it may end at until, when all is decided.
 func (d *draft) lasting(f faults.Spec, from, until faults.Trigger) {
 	f.For = locks.Duration(d.length)
 	if d.stepped {

@@ -64,7 +64,7 @@ func (s Settings) check() error {
 	return nil
 }
 
-// hold is how long the holder keeps the lock at the worst moment: almost all of its lease.
+// hold is how long a holder without renewals keeps the lock: almost all of its lease.
 func (s Settings) hold() time.Duration { return s.TTL * 9 / 10 }
 
 // lasts is the duration of a fault. It outlasts both a lease and a failover.
