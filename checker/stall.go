@@ -2,6 +2,7 @@ package checker
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -79,8 +80,12 @@ func unexplainedFailover(r *facts.Run) *history.Event {
 	for _, e := range r.Masters {
 		struck := 0
 		for _, f := range r.Faults {
-			if (f.Does(promoting...) || r.SplitsCluster(f)) && f.Start != nil && f.Start.Seq < e.Seq {
+			switch {
+			case f.Start == nil || f.Start.Seq > e.Seq:
+			case f.Does(promoting...) || r.SplitsCluster(f):
 				struck += max(len(f.Targets), 1)
+			case f.Does(history.CutsLinks) && slices.ContainsFunc(f.Targets, leavesSentinel):
+				struck++
 			}
 		}
 		told[e.Text]++
@@ -90,6 +95,9 @@ func unexplainedFailover(r *facts.Run) *history.Event {
 	}
 	return nil
 }
+
+// leavesSentinel reports whether a link begins at a Sentinel. Only their names begin with s.
+func leavesSentinel(link string) bool { return strings.HasPrefix(link, "s") }
 
 // countsWhenLate reports whether a finding counts even if the machine was busy. A correct lock service
 // and library never cause such a finding, however slow the machine is.
