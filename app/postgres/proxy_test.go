@@ -17,6 +17,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -151,6 +152,30 @@ func connect(tb testing.TB, addr string) *pgx.Conn {
 		tb.Fatal(err)
 	}
 	tb.Cleanup(func() { _ = conn.Close(context.Background()) }) // the test may have broken it
+	return conn
+}
+
+// connectOnce returns a client that opens no second connection, like one whose process has died. When a
+// connection breaks, pgx sends a cancel request on a new one, and that would race with the last statement.
+func connectOnce(tb testing.TB, addr string) *pgx.Conn {
+	tb.Helper()
+	config, err := pgx.ParseConfig(cluster.PostgresURL(addr, password))
+	if err != nil {
+		tb.Fatal(err)
+	}
+	var connected atomic.Bool
+	dial := config.DialFunc
+	config.DialFunc = func(ctx context.Context, network, addr string) (net.Conn, error) {
+		if connected.Load() {
+			return nil, net.ErrClosed
+		}
+		return dial(ctx, network, addr)
+	}
+	conn, err := pgx.ConnectConfig(tb.Context(), config)
+	if err != nil {
+		tb.Fatal(err)
+	}
+	connected.Store(true)
 	return conn
 }
 
@@ -421,7 +446,7 @@ func TestHold(t *testing.T) {
 			<-release
 		}
 	}
-	conn := connect(t, p.Addr())
+	conn := connectOnce(t, p.Addr())
 	var b pgx.Batch
 	b.Queue("SELECT pg_advisory_lock(1)")
 	b.Queue("DELETE FROM t WHERE id = 2")
