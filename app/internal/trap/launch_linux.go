@@ -6,13 +6,13 @@ import (
 	"encoding/binary"
 	"fmt"
 	"os"
-	"runtime"
 	"strconv"
 	"strings"
 	"syscall"
-	"unsafe"
 
 	"golang.org/x/sys/unix"
+
+	"lockchaos/internal/seccomp"
 )
 
 // This program starts itself in two roles, which a variable chooses.
@@ -38,7 +38,7 @@ func init() {
 	}
 	_ = os.Unsetenv(launcherVariable) // the name is valid
 	if attach(tracer) {
-		install(filter())
+		install()
 	}
 	fmt.Fprintf(os.Stderr, "cannot start %s: %v\n", command, syscall.Exec(command, os.Args, os.Environ()))
 	os.Exit(127)
@@ -55,34 +55,10 @@ func attach(tracer string) (traced bool) {
 }
 
 // install does nothing if the kernel refuses the filter.
-func install(code []unix.SockFilter) {
-	program := &unix.SockFprog{Len: uint16(len(code)), Filter: &code[0]}
-	try := func() syscall.Errno {
-		_, _, errno := unix.RawSyscall(unix.SYS_SECCOMP, unix.SECCOMP_SET_MODE_FILTER, 0, uintptr(unsafe.Pointer(program)))
-		return errno
-	}
-	if errno := try(); errno == unix.EACCES { // all users but root must give up setuid
-		_ = unix.Prctl(unix.PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0)
-		_ = try()
-	}
-}
-
-// filter returns the BPF program that stops the calls of the rules.
-func filter() []unix.SockFilter {
-	const numberAt, archAt, argumentsAt = 0, 4, 16 // in struct seccomp_data
-	arch := map[string]uint32{"amd64": unix.AUDIT_ARCH_X86_64, "arm64": unix.AUDIT_ARCH_AARCH64}[runtime.GOARCH]
-	load := func(at uint32) unix.SockFilter {
-		return unix.SockFilter{Code: unix.BPF_LD | unix.BPF_W | unix.BPF_ABS, K: at}
-	}
-	unless := func(test uint16, value uint32, skip uint8) unix.SockFilter {
-		return unix.SockFilter{Code: unix.BPF_JMP | test, K: value, Jf: skip}
-	}
-	allow := unix.SockFilter{Code: unix.BPF_RET, K: unix.SECCOMP_RET_ALLOW}
-	code := []unix.SockFilter{load(archAt), {Code: unix.BPF_JMP | unix.BPF_JEQ, K: arch, Jt: 1}, allow}
+func install() {
+	var selected []seccomp.Rule
 	for _, r := range rules() {
-		code = append(code, load(numberAt), unless(unix.BPF_JEQ, r.number, 3),
-			load(argumentsAt+8*r.argument), unless(r.test, r.value, 1),
-			unix.SockFilter{Code: unix.BPF_RET, K: unix.SECCOMP_RET_TRACE})
+		selected = append(selected, seccomp.Rule{Number: r.number, Argument: r.argument, Test: r.test, Value: r.value})
 	}
-	return append(code, allow)
+	_ = seccomp.Install(selected, seccomp.AllowForeign)
 }
