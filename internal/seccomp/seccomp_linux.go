@@ -30,8 +30,8 @@ const (
 	StopForeign  Foreign = unix.SECCOMP_RET_TRACE | ForeignMessage
 )
 
-// ForeignMessage is the event message of a stop for StopForeign.
-const ForeignMessage = 1
+// ForeignMessage is the event message of a stop for StopForeign. The kernel's own are 1 and 2.
+const ForeignMessage = 3
 
 // Install sets the filter for this thread, its programs and its descendants. The thread must have a
 // tracer, or each selected call fails.

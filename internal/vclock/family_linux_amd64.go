@@ -1,0 +1,160 @@
+package vclock
+
+import (
+	"encoding/binary"
+	"fmt"
+	"os"
+	"strings"
+	"time"
+	"unsafe"
+
+	"golang.org/x/sys/unix"
+)
+
+// family is a command with its descendants.
+type family struct {
+	wall    time.Duration // its wall clock at the monotonic time 0
+	stirred bool          // a thread may have woken since all were seen asleep
+}
+
+// process is a traced process. Its methods have no effect if it was killed.
+type process struct {
+	*family
+	pid     int
+	memory  int           // the open file /proc/PID/mem
+	timeAt  uint64        // the address of its clocks; 0 while it is a launcher
+	started time.Duration // when it began its program
+	rested  time.Duration // its processor time when it last slept
+}
+
+type thread struct {
+	*process
+	id            int
+	stat, syscall int // its open files in /proc
+
+	wait        *wait // the timed wait that it is in, or nil
+	interrupted *wait // the last one that a signal has ended
+	turns       turns
+	followed    bool // it stops at each call, see tracer.follow
+}
+
+func (tr *tracer) addProcess(pid int, f *family) *process {
+	p := &process{family: f, pid: pid, started: tr.now}
+	p.memory = tr.open(fmt.Sprintf("/proc/%d/mem", pid), unix.O_RDWR)
+	tr.processes[pid] = p
+	return p
+}
+
+func (tr *tracer) addThread(p *process, id int) *thread {
+	t := &thread{process: p, id: id}
+	t.stat = tr.open(fmt.Sprintf("/proc/%d/task/%d/stat", p.pid, id), unix.O_RDONLY)
+	t.syscall = tr.open(fmt.Sprintf("/proc/%d/task/%d/syscall", p.pid, id), unix.O_RDONLY)
+	if t.stat >= 0 && t.syscall < 0 {
+		tr.fail("this kernel has no /proc/PID/syscall")
+	}
+	tr.threads[id] = t
+	return t
+}
+
+func (tr *tracer) open(path string, mode int) int {
+	fd, err := unix.Open(path, mode, 0)
+	if killed := err == unix.ENOENT || err == unix.ESRCH; err != nil && !killed {
+		tr.fail("the tracer cannot open %s: %v", path, err)
+	}
+	return fd
+}
+
+// remove forgets a thread. The kernel reports the end of a first thread after those of all others.
+func (tr *tracer) remove(id int) {
+	if t := tr.threads[id]; t != nil {
+		_, _ = unix.Close(t.stat), unix.Close(t.syscall)
+		tr.stir(t.family)
+	}
+	if p := tr.processes[id]; p != nil {
+		_ = unix.Close(p.memory)
+	}
+	delete(tr.threads, id)
+	delete(tr.processes, id)
+	delete(tr.unclaimed, id)
+	tr.restless = nil
+}
+
+// claimChild adds the thread or the process that a thread has just made.
+func (tr *tracer) claimChild(parent *thread) {
+	message, err := unix.PtraceGetEventMsg(parent.id)
+	id, p := int(message), parent.process
+	if err != nil || unix.Kill(id, 0) != nil { // one of the two was killed
+		return
+	}
+	if isThread := unix.Tgkill(p.pid, id, 0) == nil; !isThread {
+		p = tr.addProcess(id, parent.family)
+		p.timeAt = parent.timeAt
+		p.show(tr.now)
+	}
+	tr.addThread(p, id)
+	if tr.unclaimed[id] {
+		delete(tr.unclaimed, id)
+		ptrace(unix.PTRACE_CONT, id, 0)
+	}
+}
+
+// execed replaces a process that has begun a new program, and returns its only thread.
+func (tr *tracer) execed(old *process) *thread {
+	for id, t := range tr.threads {
+		if t.process == old {
+			tr.remove(id)
+		}
+	}
+	p := tr.addProcess(old.pid, old.family)
+	if err := p.replaceClocks(); err != nil {
+		tr.fail("the clocks of %s cannot be replaced: %v", p.name(), err)
+	}
+	p.show(tr.now)
+	return tr.addThread(p, p.pid)
+}
+
+func (p *process) launching() bool { return p.timeAt == 0 }
+
+func (p *process) name() string {
+	name, _ := os.ReadFile(fmt.Sprintf("/proc/%d/comm", p.pid))
+	return strings.TrimSpace(string(name))
+}
+
+// read returns size bytes of memory. Those that cannot be read are zero.
+func (p *process) read(at uint64, size int) []byte {
+	b := make([]byte, size)
+	_, _ = unix.Pread(p.memory, b, int64(at))
+	return b
+}
+
+func (p *process) write(at uint64, b []byte) error {
+	_, err := unix.Pwrite(p.memory, b, int64(at))
+	return err
+}
+
+// readPair returns two words, such as a struct timespec.
+func (p *process) readPair(at uint64) (first, second int64) {
+	b := p.read(at, 16)
+	return int64(binary.NativeEndian.Uint64(b)), int64(binary.NativeEndian.Uint64(b[8:]))
+}
+
+func (p *process) writePair(at uint64, first, second int64) {
+	b := binary.NativeEndian.AppendUint64(make([]byte, 0, 16), uint64(first))
+	_ = p.write(at, binary.NativeEndian.AppendUint64(b, uint64(second)))
+}
+
+// call is the registers of a thread in a system call.
+type call unix.PtraceRegs
+
+func (c *call) argument(n int) *uint64 {
+	return [...]*uint64{&c.Rdi, &c.Rsi, &c.Rdx, &c.R10, &c.R8, &c.R9}[n]
+}
+
+func (t *thread) registers() (c call, alive bool) {
+	_, _, errno := unix.RawSyscall6(unix.SYS_PTRACE, unix.PTRACE_GETREGS, uintptr(t.id), 0, uintptr(unsafe.Pointer(&c)), 0, 0)
+	return c, errno == 0
+}
+
+func (t *thread) setRegisters(c call) {
+	_, _, _ = unix.RawSyscall6(unix.SYS_PTRACE, unix.PTRACE_SETREGS, uintptr(t.id), 0, uintptr(unsafe.Pointer(&c)), 0, 0)
+}

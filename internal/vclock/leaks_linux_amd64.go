@@ -1,0 +1,185 @@
+package vclock
+
+import (
+	"bytes"
+	"encoding/binary"
+	"fmt"
+	"math"
+	"net/netip"
+	"os"
+	"path/filepath"
+
+	"golang.org/x/sys/unix"
+
+	"lockchaos/internal/seccomp"
+)
+
+// A leak is a way by which real time can reach a program. This file detects them.
+
+// unknownCall is a system call that reads real time or waits for it.
+type unknownCall struct {
+	name    string
+	timeout int // the argument that points to its timeout; 0 if each call counts
+}
+
+var unknownCalls = map[uint64]unknownCall{
+	unix.SYS_GETTIMEOFDAY:    {name: "gettimeofday"},
+	unix.SYS_TIME:            {name: "time"},
+	unix.SYS_ADJTIMEX:        {name: "adjtimex"},
+	unix.SYS_CLOCK_ADJTIME:   {name: "clock_adjtime"},
+	unix.SYS_TIMER_SETTIME:   {name: "timer_settime"},
+	unix.SYS_TIMERFD_SETTIME: {name: "timerfd_settime"},
+	unix.SYS_IO_URING_ENTER:  {name: "io_uring_enter"},
+	unix.SYS_IO_GETEVENTS:    {name: "io_getevents"},
+	unix.SYS_IO_PGETEVENTS:   {name: "io_pgetevents"},
+	unix.SYS_RT_SIGTIMEDWAIT: {"sigtimedwait", 2},
+	unix.SYS_SEMTIMEDOP:      {"semtimedop", 3},
+	unix.SYS_MQ_TIMEDSEND:    {"mq_timedsend", 4},
+	unix.SYS_MQ_TIMEDRECEIVE: {"mq_timedreceive", 4},
+	unix.SYS_RECVMMSG:        {"recvmmsg", 4},
+	unix.SYS_FUTEX_WAITV:     {"futex_waitv", 3},
+	unix.SYS_FUTEX_WAIT:      {"futex_wait", 4},
+}
+
+var socketTimeouts = map[uint32]string{
+	unix.SO_RCVTIMEO_OLD: "SO_RCVTIMEO", unix.SO_RCVTIMEO_NEW: "SO_RCVTIMEO", unix.SO_SNDTIMEO_OLD: "SO_SNDTIMEO", unix.SO_SNDTIMEO_NEW: "SO_SNDTIMEO",
+}
+
+func leakRules() []seccomp.Rule {
+	rules := []seccomp.Rule{
+		seccomp.Always(unix.SYS_CLOCK_GETTIME), seccomp.Always(unix.SYS_SETITIMER), seccomp.Always(unix.SYS_CONNECT), seccomp.Always(unix.SYS_CLONE3),
+		{Number: unix.SYS_CLONE, Test: unix.BPF_JSET, Value: unix.CLONE_UNTRACED},
+		{Number: unix.SYS_ALARM, Test: unix.BPF_JSET, Value: math.MaxUint32},
+	}
+	for option := range socketTimeouts {
+		rules = append(rules, seccomp.Rule{Number: unix.SYS_SETSOCKOPT, Argument: 2, Test: unix.BPF_JEQ, Value: option})
+	}
+	for number, c := range unknownCalls {
+		if c.timeout == 0 {
+			rules = append(rules, seccomp.Always(uint32(number)))
+		} else {
+			rules = append(rules, withPointer(uint32(number), c.timeout)...)
+		}
+	}
+	return rules
+}
+
+// leak says how a call lets real time in, or returns "".
+func (tr *tracer) leak(t *thread, c *call) string {
+	if message, _ := unix.PtraceGetEventMsg(t.id); message == seccomp.ForeignMessage {
+		return "makes 32-bit system calls"
+	}
+	if c.Orig_rax == unix.SYS_CONNECT {
+		if peer := tr.stranger(t, c); peer != "" {
+			return "connects to " + peer + ", which is not on the virtual clock"
+		}
+	}
+	if t.escapes(c) {
+		return "starts a child that cannot be traced"
+	}
+	if name := t.unknownTimer(c); name != "" {
+		return "uses " + name + ", which the virtual clock does not cover"
+	}
+	return ""
+}
+
+func (t *thread) escapes(c *call) bool {
+	switch c.Orig_rax {
+	case unix.SYS_CLONE:
+		return c.Rdi&unix.CLONE_UNTRACED != 0
+	case unix.SYS_CLONE3:
+		flags, _ := t.readPair(c.Rdi)
+		return flags&unix.CLONE_UNTRACED != 0
+	}
+	return false
+}
+
+// unknownTimer names the real clock or timer that a call uses, or returns "".
+func (t *thread) unknownTimer(c *call) string {
+	isSet := func(at uint64) bool {
+		seconds, fraction := t.readPair(at)
+		return seconds != 0 || fraction != 0
+	}
+	const firstExpiryAt = 16 // in struct itimerval
+	clock, operation := int32(c.Rdi), c.Rsi&futexOperation
+	inheritsPriority := operation == futexLockPI || operation == futexLockPI2 || operation == futexWaitRequeuePI
+	countsProcessorTime := clock < 0 || clock == unix.CLOCK_PROCESS_CPUTIME_ID || clock == unix.CLOCK_THREAD_CPUTIME_ID
+	switch number := c.Orig_rax; {
+	case number == unix.SYS_CLOCK_GETTIME && !countsProcessorTime:
+		return "the system call clock_gettime"
+	case number == unix.SYS_CLOCK_NANOSLEEP && clock != unix.CLOCK_REALTIME && clock != unix.CLOCK_MONOTONIC && clock != unix.CLOCK_BOOTTIME:
+		return fmt.Sprint("a sleep on the clock ", clock)
+	case number == unix.SYS_FUTEX && inheritsPriority && c.R10 != 0:
+		return "a timed futex with priority inheritance"
+	case number == unix.SYS_ALARM, number == unix.SYS_SETITIMER && c.Rdi == unix.ITIMER_REAL && isSet(c.Rsi+firstExpiryAt):
+		return "an alarm"
+	case number == unix.SYS_SETSOCKOPT && c.Rsi == unix.SOL_SOCKET && isSet(c.R10):
+		return "the socket option " + socketTimeouts[uint32(c.Rdx)]
+	case unknownCalls[number].name != "":
+		return "the system call " + unknownCalls[number].name
+	}
+	return ""
+}
+
+// stranger returns the address to which a call connects, or "" if the caller of the clock serves it. A
+// program could hand its work to such a peer, as docker does.
+func (tr *tracer) stranger(t *thread, c *call) string {
+	b := t.read(c.Rsi, unix.SizeofSockaddrUnix)
+	var ip netip.Addr
+	switch binary.NativeEndian.Uint16(b) {
+	case unix.AF_INET:
+		ip = netip.AddrFrom4([4]byte(b[4:]))
+	case unix.AF_INET6:
+		ip = netip.AddrFrom16([16]byte(b[8:])).Unmap()
+	case unix.AF_UNIX:
+		return t.existingSocket(b[2:])
+	default:
+		return ""
+	}
+	port := binary.BigEndian.Uint16(b[2:])
+	if port == 0 || ip.IsLoopback() && tr.ports[int(port)] { // the C library tries port 0 to sort addresses
+		return ""
+	}
+	return netip.AddrPortFrom(ip, port).String()
+}
+
+// existingSocket returns "" if a path does not exist. The C library always tries the socket of nscd.
+func (t *thread) existingSocket(address []byte) string {
+	name, _, _ := bytes.Cut(address, []byte{0})
+	if len(name) == 0 {
+		return "an abstract socket"
+	}
+	from := "cwd"
+	if filepath.IsAbs(string(name)) {
+		from = "root"
+	}
+	if _, err := os.Stat(fmt.Sprintf("/proc/%d/%s/%s", t.id, from, name)); os.IsNotExist(err) {
+		return ""
+	}
+	return string(name)
+}
+
+// goTicks is the end of cputicks in the runtime of Go, which times contention for its profiles.
+const goTicks = "\x0f\x01\xf9\x48\xc1\xe2\x20\x48\x01\xd0\x48\x89\x44\x24\x08\xc3"
+
+// answerCounter handles a fault that the instruction rdtsc or rdtscp has caused, and reports whether it was
+// one. Loaders and runtimes read the time stamp counter as they start. A later read may serve as a clock.
+func (tr *tracer) answerCounter(t *thread) bool {
+	c, _ := t.registers()
+	code := string(t.read(c.Rip, len(goTicks)))
+	switch {
+	case code[:2] == "\x0f\x31":
+		c.Rip += 2
+	case code[:3] == "\x0f\x01\xf9":
+		c.Rip += 3
+		c.Rcx = 0
+	default:
+		return false
+	}
+	if tr.now != t.started && code != goTicks {
+		tr.fail("%s reads the time stamp counter, which the virtual clock does not cover", t.name())
+	}
+	c.Rax, c.Rdx = uint64(tr.now)&math.MaxUint32, uint64(tr.now)>>32
+	t.setRegisters(c)
+	return true
+}

@@ -1,0 +1,44 @@
+package vclock
+
+import (
+	"cmp"
+	"fmt"
+	"os"
+	"os/exec"
+	"strings"
+	"time"
+)
+
+const probeSleep = time.Minute
+
+// Probe runs a small program on a new clock. The error says why this machine cannot have one.
+func Probe() error {
+	c, err := New()
+	if err != nil {
+		return err
+	}
+	defer c.Close()
+	var output strings.Builder
+	cmd := exec.Command(self)
+	cmd.Env = append(os.Environ(), probeVariable+"=1")
+	cmd.Stdout, cmd.Stderr = &output, &output
+	if err := c.Start(cmd, 0); err != nil {
+		return err
+	}
+	began := c.Now()
+	end := began.Add(2 * probeSleep)
+	for err = c.Settle(); err == nil && c.Now().Before(end); {
+		err = c.Advance(end)
+	}
+	_, _ = cmd.Process.Kill(), cmd.Wait() // its output tells whether it has worked
+	if err == nil && output.String() != fmt.Sprint(began.Add(probeSleep).Unix()) {
+		return fmt.Errorf("a test program failed on the virtual clock: %s", cmp.Or(strings.TrimSpace(output.String()), "it did not wake"))
+	}
+	return err
+}
+
+// sleepAndTell is the program of the probe.
+func sleepAndTell() {
+	time.Sleep(probeSleep)
+	fmt.Print(time.Now().Unix())
+}

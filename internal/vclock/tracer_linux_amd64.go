@@ -1,0 +1,134 @@
+package vclock
+
+import (
+	"encoding/binary"
+	"encoding/gob"
+	"fmt"
+	"os"
+	"time"
+
+	"golang.org/x/sys/unix"
+)
+
+// tracer is the state of the tracer process. Only its main thread works.
+type tracer struct {
+	now       time.Duration // the monotonic time
+	threads   map[int]*thread
+	processes map[int]*process
+	unclaimed map[int]bool // new threads that have stopped before their parent has reported them
+	ports     map[int]bool // see Clock.Serves
+	waits     int          // counts the timed waits, to order those with one deadline
+	restless  *thread      // it was awake at the last look
+	woken     *thread      // its timer was the last to end
+	effect    bool         // a family was stirred since the last run
+	asked     bool         // a request or the end of the input can be read
+	trouble   string
+}
+
+// The bounds of the real time between two looks at threads that are awake.
+const shortestPause, longestPause = 30 * time.Microsecond, time.Millisecond
+
+// trace answers requests until the standard input ends. It also serves the threads between two requests,
+// because the caller talks to the programs then.
+func trace() {
+	tr := &tracer{now: uptime, threads: map[int]*thread{}, processes: map[int]*process{}, unclaimed: map[int]bool{}, ports: map[int]bool{}}
+	if err := listen(); err != nil {
+		tr.fail("the tracer cannot wait for requests: %v", err)
+	}
+	for replies := gob.NewEncoder(os.Stdout); ; {
+		_ = replies.Encode(reply{tr.now, tr.trouble}) // if the caller is gone, the input ends too
+		for !tr.asked {
+			tr.serve(10 * longestPause)
+		}
+		tr.asked = false
+		var r request
+		switch err := binary.Read(os.Stdin, binary.NativeEndian, &r); {
+		case err != nil:
+			return
+		case r.Pid != 0:
+			tr.seize(int(r.Pid), r.Wall)
+		case r.Port != 0:
+			tr.ports[int(r.Port)] = true
+		default:
+			tr.run(r)
+		}
+	}
+}
+
+// fail keeps the first reason why the clock is wrong.
+func (tr *tracer) fail(format string, args ...any) {
+	if tr.trouble == "" {
+		tr.trouble = fmt.Sprintf(format, args...)
+	}
+}
+
+func (tr *tracer) seize(pid int, wall time.Duration) {
+	const options = unix.PTRACE_O_TRACESECCOMP | unix.PTRACE_O_EXITKILL | unix.PTRACE_O_TRACESYSGOOD | unix.PTRACE_O_TRACEEXEC |
+		unix.PTRACE_O_TRACECLONE | unix.PTRACE_O_TRACEFORK | unix.PTRACE_O_TRACEVFORK
+	if errno := ptrace(unix.PTRACE_SEIZE, pid, options); errno != 0 {
+		tr.fail("this machine forbids ptrace: %v", errno)
+		return
+	}
+	tr.addThread(tr.addProcess(pid, &family{wall: wall, stirred: true}), pid)
+}
+
+// run lets the threads work, and moves the clock as long as they have no effect.
+func (tr *tracer) run(r request) {
+	for _, p := range tr.processes {
+		if r.Stirred {
+			tr.stir(p.family)
+		}
+	}
+	defer func() { tr.effect = false }()
+	for tr.settle(r.SpinLimit) && !tr.effect && tr.now < r.Until {
+		tr.now = r.Until
+		if t := tr.earliest(); t != nil {
+			tr.now = min(t.wait.deadline, r.Until)
+		}
+		for _, p := range tr.processes {
+			p.show(tr.now)
+		}
+	}
+}
+
+func (tr *tracer) stir(f *family) { f.stirred, tr.effect = true, true }
+
+// settle waits until all threads sleep and none is due, and reports whether that has happened. It wakes one
+// thread at a time, so that the order repeats.
+func (tr *tracer) settle(spinLimit time.Duration) bool {
+	for pause := shortestPause; tr.trouble == "" && !tr.asked; { // only the end of the input can come now
+		if !tr.asleep() {
+			if tr.serve(pause) {
+				pause = shortestPause
+			} else {
+				pause = min(pause*3/2, longestPause)
+			}
+			tr.checkSpin(spinLimit)
+			continue
+		}
+		t := tr.earliest()
+		if t == nil || t.wait.deadline > tr.now {
+			return true
+		}
+		t.wake()
+		tr.woken = t
+		tr.serve(longestPause)
+	}
+	return false
+}
+
+// earliest returns the thread whose timed wait ends first, or nil.
+func (tr *tracer) earliest() (first *thread) {
+	for _, t := range tr.threads {
+		if t.wait != nil && (first == nil || t.wait.endsBefore(first.wait)) {
+			first = t
+		}
+	}
+	return first
+}
+
+// ptrace sends a request. For a thread that is already traced, it fails only if the thread was killed.
+func ptrace(request uintptr, id int, data uintptr) unix.Errno {
+	_, _, errno := unix.RawSyscall6(unix.SYS_PTRACE, request, uintptr(id), 0, data, 0, 0)
+	return errno
+}

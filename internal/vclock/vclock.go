@@ -1,0 +1,175 @@
+// Package vclock runs unchanged programs on a virtual clock. The clock stands still while any of their
+// threads computes. When all sleep, the caller lets it jump to the next timer.
+//
+// It works on Linux with amd64, without privileges. Each clock has a tracer process:
+//
+//   - A seccomp filter stops a thread at each timed wait. The tracer removes the timeout, and interrupts
+//     the call at its virtual deadline.
+//   - Programs read the time from two words that the tracer writes into their copy of the vDSO.
+//   - The filter also stops the calls through which real time could reach a program. The clock then
+//     fails for good, and the caller must discard what the programs have done.
+//
+// The kernel kills the programs and all their descendants when the tracer ends, and the tracer ends with
+// the caller.
+package vclock
+
+import (
+	"cmp"
+	"encoding/binary"
+	"encoding/gob"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+	"sync"
+	"syscall"
+	"time"
+)
+
+// This program starts itself in three roles, which a variable chooses.
+//
+// The tracer needs a process of its own, because package exec would take a stop of a child for its end.
+// Only a process itself can install a filter, so each command starts as a launcher.
+const (
+	self             = "/proc/self/exe"
+	tracerVariable   = "LOCKCHAOS_CLOCK_TRACER"
+	launcherVariable = "LOCKCHAOS_CLOCK_LAUNCHER" // the pid of the tracer, a space, and the path of the command
+	probeVariable    = "LOCKCHAOS_CLOCK_PROBE"
+)
+
+const (
+	// uptime is the monotonic time of a new clock. Some programs take a time near 0 for "never".
+	uptime = 1000 * time.Second
+	// spinLimit is the processor time that a process may use without a sleep. A JVM needs seconds to start.
+	spinLimit = 8 * time.Second
+)
+
+// request is a message to the tracer. It has a fixed size, so that it takes one write.
+type request struct {
+	// Pid, if set, is a launcher to trace. Wall is its wall clock at the monotonic time 0.
+	Pid  int64
+	Wall time.Duration
+	// Port, if set, is the argument of Clock.Serves.
+	Port int64
+	// Any other request lets the threads run, at most until a monotonic time.
+	Until, SpinLimit time.Duration
+	Stirred          bool // the caller may have woken any program
+}
+
+type reply struct {
+	Now     time.Duration // the monotonic time
+	Trouble string
+}
+
+// Clock is the time of some programs. Its methods are safe for concurrent use. After an error of the
+// clock, all later calls return that error.
+type Clock struct {
+	tracer    *exec.Cmd
+	wall      time.Duration // since 1970, at the monotonic time 0
+	spinLimit time.Duration
+
+	mu       sync.Mutex
+	requests io.Writer
+	replies  *gob.Decoder
+	now      time.Duration // the monotonic time
+	err      error
+}
+
+// New returns a clock that stands at the last whole second of real time. The caller must close it.
+func New() (*Clock, error) {
+	if !supported {
+		return nil, errors.New("the virtual clock needs Linux on amd64")
+	}
+	c := &Clock{tracer: exec.Command(self), wall: time.Duration(time.Now().Unix())*time.Second - uptime, spinLimit: spinLimit}
+	c.tracer.Env = append(os.Environ(), tracerVariable+"=1")
+	c.tracer.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} // so Ctrl-C does not end the tracer
+	requests, errIn := c.tracer.StdinPipe()
+	replies, errOut := c.tracer.StdoutPipe()
+	if err := cmp.Or(errIn, errOut, c.tracer.Start()); err != nil {
+		return nil, fmt.Errorf("cannot start the tracer: %w", err)
+	}
+	c.requests, c.replies = requests, gob.NewDecoder(replies)
+	if err := c.receive(); err != nil { // the tracer says that it listens
+		c.Close()
+		return nil, err
+	}
+	return c, nil
+}
+
+// Close kills the programs and their descendants. It may be called twice, and it ends a call that waits.
+func (c *Clock) Close() {
+	_ = c.tracer.Process.Kill() // it may have ended
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	_ = c.tracer.Wait()
+}
+
+// Now returns the wall clock of a program without an offset. It waits for a call that is under way, so it
+// is never behind a program.
+func (c *Clock) Now() time.Time {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return time.Unix(0, int64(c.wall+c.now))
+}
+
+// Start is like cmd.Start, for a command without ExtraFiles. The wall clock of the program and of its
+// descendants is ahead by offset. If the program cannot be executed, it ends with the exit code 127.
+// The programs of two commands must talk to each other only through the caller.
+func (c *Clock) Start(cmd *exec.Cmd, offset time.Duration) error {
+	ready, isReady, errReady := os.Pipe()
+	awaitTracer, traced, errTraced := os.Pipe()
+	defer func() { _, _ = ready.Close(), traced.Close() }() // a launcher goes on when traced is closed
+	path := cmd.Path
+	cmd.Env = append(cmd.Environ(), fmt.Sprintf("%s=%d %s", launcherVariable, c.tracer.Process.Pid, path))
+	cmd.Path, cmd.ExtraFiles = self, []*os.File{isReady, awaitTracer}
+	err := cmp.Or(errReady, errTraced)
+	if err == nil {
+		err = cmd.Start()
+	}
+	cmd.Path = path
+	_, _ = isReady.Close(), awaitTracer.Close()
+	if err != nil {
+		return err
+	}
+	_, _ = io.Copy(io.Discard, ready) // if the launcher has died instead, the tracer fails
+	if err = c.call(request{Pid: int64(cmd.Process.Pid), Wall: c.wall + offset}); err != nil {
+		_, _ = cmd.Process.Kill(), cmd.Wait()
+	}
+	return err
+}
+
+// Serves lets the programs connect to a port of the loopback address, at which the caller answers before
+// it lets time pass. Any other connection fails the clock, because its peer may live in real time.
+func (c *Clock) Serves(port int) error { return c.call(request{Port: int64(port)}) }
+
+// Settle waits until all threads sleep. It takes no virtual time.
+func (c *Clock) Settle() error { return c.call(request{Stirred: true, SpinLimit: c.spinLimit}) }
+
+// Advance jumps from timer to timer, until one may have had an effect or the time is limit. All threads
+// sleep again then. If the caller may have woken a program since its last call, it must call Settle first.
+func (c *Clock) Advance(limit time.Time) error {
+	return c.call(request{Until: time.Duration(limit.UnixNano()) - c.wall, SpinLimit: c.spinLimit})
+}
+
+func (c *Clock) call(r request) error {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.err == nil {
+		_ = binary.Write(c.requests, binary.NativeEndian, r) // receive reports a tracer that has ended
+		c.err = c.receive()
+	}
+	return c.err
+}
+
+func (c *Clock) receive() error {
+	var r reply
+	if err := c.replies.Decode(&r); err != nil {
+		return fmt.Errorf("the tracer has ended: %w", err)
+	}
+	if r.Trouble != "" {
+		return errors.New(r.Trouble)
+	}
+	c.now = r.Now
+	return nil
+}

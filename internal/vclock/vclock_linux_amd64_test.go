@@ -1,0 +1,327 @@
+package vclock
+
+import (
+	"bufio"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"runtime"
+	"strconv"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/redis/go-redis/v9"
+
+	"lockchaos/internal/stalltest"
+)
+
+// TestMain also has the programs in Go that the tests start.
+func TestMain(m *testing.M) {
+	switch os.Args[len(os.Args)-1] {
+	case "waits":
+		began := time.Now()
+		runtime.SetBlockProfileRate(1) // the profile reads the time stamp counter
+		<-time.After(10 * time.Second)
+		runtime.GC()
+		r, _, _ := os.Pipe()
+		_ = r.SetReadDeadline(time.Now().Add(30 * time.Second))
+		_, _ = r.Read(make([]byte, 1))
+		fmt.Println(int(time.Since(began).Seconds()), time.Now().Unix()-began.Unix())
+	case "controls":
+		control()
+	default:
+		m.Run()
+	}
+}
+
+// python runs a script that can make any system call.
+func python(script string) []string {
+	return []string{"python3", "-c", `import ctypes, os, select, signal, socket, struct, subprocess, threading, time
+libc = ctypes.CDLL(None)
+def words(*values): return (ctypes.c_long * len(values))(*values)
+def call(*args): return libc.syscall(*(ctypes.c_long(a) if isinstance(a, int) else a for a in args))
+` + script}
+}
+
+func newClock(t *testing.T) *Clock {
+	t.Helper()
+	c, err := New()
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(c.Close)
+	return c
+}
+
+// start returns a function that reads the output so far.
+func start(t *testing.T, c *Clock, offset time.Duration, command ...string) (output func() string) {
+	t.Helper()
+	file, err := os.Create(filepath.Join(t.TempDir(), "output"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer file.Close()
+	cmd := exec.Command(command[0], command[1:]...)
+	cmd.Stdout, cmd.Stderr = file, file
+	if err := c.Start(cmd, offset); err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _, _ = cmd.Process.Kill(), cmd.Wait() })
+	return func() string {
+		text, _ := os.ReadFile(file.Name())
+		return strings.TrimSpace(string(text))
+	}
+}
+
+func pass(c *Clock, d time.Duration) error {
+	end := c.Now().Add(d)
+	err := c.Settle()
+	for err == nil && c.Now().Before(end) {
+		err = c.Advance(end)
+	}
+	return err
+}
+
+func mustPass(t *testing.T, c *Clock, d time.Duration) {
+	t.Helper()
+	if err := pass(c, d); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func TestProbe(t *testing.T) {
+	t.Parallel()
+	if err := Probe(); err != nil {
+		t.Error(err)
+	}
+}
+
+// Each program waits for 40 s, and prints the seconds that have passed on its two clocks.
+func TestRuntimes(t *testing.T) {
+	for name, command := range map[string][]string{
+		"Go":   {os.Args[0], "waits"},
+		"Java": {"java", "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData", "testdata/Waits.java"},
+		"Node": {"node", "-e", `const [m, w] = [performance.now(), Date.now()];
+			setTimeout(() => console.log([performance.now() - m, Date.now() - w].map((ms) => Math.round(ms / 1000)).join(' ')), 40000)`},
+		"Python": python(`import asyncio
+m, w = time.monotonic(), time.time()
+time.sleep(10); threading.Event().wait(10); asyncio.run(asyncio.sleep(10)); subprocess.run(["sleep", "10"])
+print(round(time.monotonic() - m), round(time.time() - w))`),
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			c := newClock(t)
+			output := start(t, c, 0, command...)
+			mustPass(t, c, 39*time.Second)
+			early := output()
+			mustPass(t, c, 2*time.Second)
+			if early != "" || output() != "40 40" {
+				t.Errorf("after 39 s: %q, after 41 s: %q", early, output())
+			}
+		})
+	}
+}
+
+func TestRedis(t *testing.T) {
+	t.Parallel()
+	c, ctx, socket := newClock(t), t.Context(), filepath.Join(t.TempDir(), "redis")
+	start(t, c, 0, "redis-server", "--port", "0", "--unixsocket", socket, "--save", "")
+	mustPass(t, c, 0)
+	client := redis.NewClient(&redis.Options{Network: "unix", Addr: socket, ReadTimeout: stalltest.Patience})
+	defer client.Close()
+	client.Set(ctx, "lock", "w1", 30*time.Second)
+	mustPass(t, c, 29999*time.Millisecond)
+	if left, now := client.PTTL(ctx, "lock").Val(), client.Time(ctx).Val(); left != time.Millisecond || !now.Equal(c.Now()) {
+		t.Errorf("%s are left at %s, and the clock shows %s", left, now, c.Now())
+	}
+	mustPass(t, c, time.Second)
+	if keys, err := client.DBSize(ctx).Result(); keys != 0 || err != nil { // only a timer of Redis can have removed it
+		t.Errorf("%d keys, %v", keys, err)
+	}
+}
+
+// Each script prints its result, and then the seconds that it took.
+func TestWaits(t *testing.T) {
+	const child = "if os.fork() == 0: time.sleep(2); os._exit(0)\n" // its end sends SIGCHLD
+	const handler = "signal.signal(signal.SIGCHLD, lambda *_: 0)\n"
+	for name, test := range map[string]struct{ script, want string }{
+		"computing takes no time":  {`print(sum(range(3_000_000)) > 0)`, "True 0.0"},
+		"short sleeps take none":   {`print(libc.usleep(500))`, "0 0.0"},
+		"a poll for the time ends": {"while time.monotonic() < began + 0.01: select.select([], [], [], 0)", "0.01"},
+		"nanosleep":                {`print(call(35, words(5, 0), 0))`, "0 5.0"},
+		"until a wall time":        {`print(call(230, 0, 1, words(int(time.time()) + 5, 0), 0))`, "0 5.0"},
+		"select empties its sets":  {"r, w = os.pipe(); left = words(5, 0); s = words(1 << r)\nprint(call(23, r + 1, s, 0, 0, left), s[0], left[0])", "0 0 0 5.0"},
+		"input ends a wait":        {"r, w = os.pipe(); threading.Timer(2, os.write, (w, b'x')).start()\nprint(select.select([r], [], [], 5)[0] == [r])", "True 2.0"},
+		"an ignored signal":        {child + `print(call(7, 0, 0, 5000))`, "0 5.0"},
+		"a handled signal":         {child + handler + "rest = words(0, 0)\nprint(call(35, words(5, 0), rest), rest[0])", "-1 3 2.0"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			c := newClock(t)
+			output := start(t, c, 0, python("began = time.monotonic()\n"+test.script+"\nprint(round(time.monotonic() - began, 2))")...)
+			mustPass(t, c, time.Minute)
+			if got := strings.ReplaceAll(output(), "\n", " "); got != test.want {
+				t.Errorf("got %q, want %q", got, test.want)
+			}
+		})
+	}
+}
+
+// Advance returns at the instant at which a program writes or ends, and skips the timers before it.
+func TestAdvanceStopsAtAnEffect(t *testing.T) {
+	for _, effect := range []string{`os.write(1, b"x")`, `os._exit(0)`, `woken.release(); time.sleep(50)`} {
+		t.Run(effect, func(t *testing.T) {
+			t.Parallel()
+			c := newClock(t)
+			start(t, c, 0, python(`woken = threading.Lock(); woken.acquire(); threading.Thread(target=woken.acquire).start()
+for _ in range(5): time.sleep(1)
+`+effect)...)
+			began := c.Now()
+			err := errors.Join(c.Settle(), c.Advance(began.Add(time.Minute)))
+			if took := c.Now().Sub(began); err != nil || took != 5*time.Second {
+				t.Errorf("it returned after %s: %v", took, err)
+			}
+		})
+	}
+}
+
+// A parent that reaps its child looks asleep in /proc/PID/stat. No time may pass then.
+func TestReapingTakesNoTime(t *testing.T) {
+	t.Parallel()
+	c := newClock(t)
+	output := start(t, c, 0, "sh", "-c", `for i in $(seq 500); do (:); done; echo done`)
+	mustPass(t, c, 0)
+	if output() != "done" {
+		t.Errorf("all threads seemed to sleep, with the output %q", output())
+	}
+}
+
+func TestOffsets(t *testing.T) {
+	t.Parallel()
+	c := newClock(t)
+	began, outputs := c.Now(), map[time.Duration]func() string{}
+	for _, offset := range []time.Duration{-24 * time.Hour, 0, 15 * time.Second} {
+		outputs[offset] = start(t, c, offset, python(`call(230, 0, 1, words(libc.time(None) + 5, 0), 0); subprocess.run(["date", "+%s"])`)...)
+	}
+	mustPass(t, c, 5*time.Second)
+	for offset, output := range outputs {
+		if want := fmt.Sprint(began.Add(offset + 5*time.Second).Unix()); output() != want {
+			t.Errorf("with the offset %s: got %q, want %s", offset, output(), want)
+		}
+	}
+}
+
+func TestTrouble(t *testing.T) {
+	const rdtsc = `import mmap; code = mmap.mmap(-1, 3, prot=7); code.write(b"\x0f\x31\xc3"); time.sleep(1)
+ctypes.CFUNCTYPE(None)(ctypes.addressof(ctypes.c_char.from_buffer(code)))()`
+	outside, err := net.Listen("unix", filepath.Join(t.TempDir(), "daemon"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { outside.Close() })
+	for want, command := range map[string][]string{
+		"SO_RCVTIMEO":              python(`socket.socket().setsockopt(socket.SOL_SOCKET, socket.SO_RCVTIMEO, struct.pack("ll", 1, 0))`),
+		"timerfd_settime":          python(`libc.timerfd_settime(libc.timerfd_create(1, 0), 0, words(0, 0, 1, 0), None)`),
+		"timer_settime":            python("timer = words(0); call(222, 1, 0, timer); call(223, timer[0], 0, words(0, 0, 100, 0), 0)"),
+		"sigtimedwait":             python(`signal.sigtimedwait([signal.SIGUSR1], 1)`),
+		"uses an alarm":            python(`signal.alarm(100)`),
+		"an alarm":                 python(`signal.setitimer(signal.ITIMER_REAL, 100)`),
+		"clock_gettime":            python(`call(228, 1, words(0, 0))`),
+		"priority inheritance":     python(`call(202, words(0), 6, 0, words(1, 0))`),
+		"32-bit":                   python(`call(0x40000000 + 39)`),
+		"stopped by SIGSTOP":       python(`os.kill(os.getpid(), signal.SIGSTOP)`),
+		"a child that cannot be":   python(`call(56, 0x800000 | signal.SIGCHLD, 0, 0, 0, 0)`),
+		"cannot be traced":         python(`call(435, words(0x800000, 0, 0, 0, signal.SIGCHLD, 0, 0, 0), 64)`),
+		"daemon, which is not on":  python(fmt.Sprintf(`socket.socket(socket.AF_UNIX).connect(%q)`, outside.Addr())),
+		"reads the time stamp":     python(rdtsc),
+		"wait for the clock in a ": python("time.sleep(1); end = time.time() + 1\nwhile time.time() < end: pass"),
+	} {
+		t.Run(want, func(t *testing.T) {
+			t.Parallel()
+			c := newClock(t)
+			output := start(t, c, 0, command...)
+			_ = c.Settle() // pass repeats the error
+			c.spinLimit = 300 * time.Millisecond
+			if err := pass(c, time.Minute); err == nil || !strings.Contains(err.Error(), want) {
+				t.Errorf("error %v, output %q", err, output())
+			}
+		})
+	}
+}
+
+func TestServedPort(t *testing.T) {
+	t.Parallel()
+	l, err := net.ListenTCP("tcp4", &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer l.Close()
+	port := l.Addr().(*net.TCPAddr).Port
+	for _, served := range []bool{true, false} {
+		c := newClock(t)
+		if served {
+			_ = c.Serves(port) // Settle repeats the error
+		}
+		start(t, c, 0, python(fmt.Sprintf(`socket.socket().connect(("127.0.0.1", %d))`, port))...)
+		if err := c.Settle(); served != (err == nil) {
+			t.Errorf("served %t: %v", served, err)
+		}
+	}
+}
+
+// daemon leaves its session and its parent, and prints its pid after an hour.
+var daemon = python(`if os.fork() or os.setsid() or os.fork(): os._exit(0)
+time.sleep(3600); print(os.getpid(), flush=True); signal.pause()`)
+
+// control runs a daemon on a clock until the standard input ends. It prints the pid of the tracer.
+func control() {
+	c, err := New()
+	if err != nil {
+		panic(err)
+	}
+	cmd := exec.Command(daemon[0], daemon[1:]...)
+	cmd.Stdout = os.Stdout
+	fmt.Println(c.tracer.Process.Pid)
+	if err := c.Start(cmd, 0); err != nil {
+		panic(err)
+	}
+	if err := pass(c, time.Hour); err != nil {
+		panic(err)
+	}
+	_, _ = io.Copy(io.Discard, os.Stdin)
+	c.Close()
+}
+
+func TestKilledCallerLeavesNothing(t *testing.T) {
+	t.Parallel()
+	ctx, cancel := context.WithTimeout(t.Context(), stalltest.Patience)
+	defer cancel()
+	caller := exec.CommandContext(ctx, os.Args[0], "controls")
+	_, _ = caller.StdinPipe()
+	out, _ := caller.StdoutPipe()
+	if err := caller.Start(); err != nil {
+		t.Fatal(err)
+	}
+	var pids []int
+	for lines := bufio.NewScanner(out); len(pids) < 2 && lines.Scan(); {
+		pid, _ := strconv.Atoi(lines.Text())
+		pids = append(pids, pid)
+	}
+	if len(pids) < 2 || !runs(pids[0]) || !runs(pids[1]) {
+		t.Fatalf("the tracer and the daemon do not run: %v", pids)
+	}
+	_, _ = caller.Process.Signal(syscall.SIGKILL), caller.Wait()
+	stalltest.Until(t, "the tracer and the daemon have ended", func() bool { return !runs(pids[0]) && !runs(pids[1]) })
+}
+
+func runs(pid int) bool {
+	stat, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
+	return err == nil && !strings.Contains(string(stat), ") Z ")
+}
