@@ -24,10 +24,13 @@ const CodeRunaway = "runaway"
 
 // NewMemory returns a recorder that only stores the history in h, and needs no Close. It is for searches,
 // which save few of their histories.
-func NewMemory(h *History, header Header) *Recorder {
+func NewMemory(h *History, header Header) *Recorder { return NewMemoryOn(time.Now, h, header) }
+
+// NewMemoryOn is like NewMemory, with the times of another clock.
+func NewMemoryOn(now func() time.Time, h *History, header Header) *Recorder {
 	header.Format, header.Version = Format, Version
 	h.Header = header
-	return &Recorder{header: header, keep: h, start: time.Now()}
+	return &Recorder{header: header, keep: h, now: now, start: now()}
 }
 
 // Bytes returns the history as a recorder writes it.

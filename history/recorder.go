@@ -48,6 +48,7 @@ type Recorder struct {
 	Threads []string
 	ended   bool
 	header  Header
+	now     func() time.Time
 	start   time.Time
 	seq     int64
 	size    int64 // the size of all events, in bytes
@@ -63,7 +64,7 @@ type Recorder struct {
 func NewRecorder(w io.Writer, h Header) (*Recorder, error) {
 	h.Format, h.Version = Format, Version
 	r := &Recorder{
-		w: bufio.NewWriterSize(w, 64<<10), header: h, start: time.Now(),
+		w: bufio.NewWriterSize(w, 64<<10), header: h, now: time.Now, start: time.Now(),
 		failed: make(chan struct{}), stop: make(chan struct{}), done: make(chan struct{}),
 	}
 	if err := r.line(h); err != nil {
@@ -96,7 +97,7 @@ func (r *Recorder) Put(e *Event) {
 		return
 	}
 	r.seq++
-	e.Seq, e.T = r.seq, time.Since(r.start)
+	e.Seq, e.T = r.seq, r.now().Sub(r.start)
 	if e.Kind == Record && len(r.Threads) > 0 {
 		r.anyThread(e)
 	}
@@ -137,7 +138,7 @@ func (r *Recorder) anyThread(e *Event) {
 func (r *Recorder) Last() (seq int64, now time.Duration) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return r.seq, time.Since(r.start)
+	return r.seq, r.now().Sub(r.start)
 }
 
 // NextOp returns a new operation number.

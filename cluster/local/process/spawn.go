@@ -26,14 +26,16 @@ var ErrEnded = errors.New("the process has ended")
 // its thread. Close ends that goroutine, and with it every child that still runs.
 type Spawner struct {
 	jobs   chan spawnJob
-	once   sync.Once
+	once   *sync.Once
 	closed chan struct{}
 	note   func(p *Process) error // adds a child to the journal
+	start  func(*exec.Cmd) error
 }
 
 type spawnJob struct {
 	cmd   *exec.Cmd
 	what  string
+	start func(*exec.Cmd) error
 	reply chan spawned
 }
 
@@ -44,9 +46,16 @@ type spawned struct {
 
 // NewSpawner returns a Spawner. It calls note for each new child.
 func NewSpawner(note func(*Process) error) *Spawner {
-	s := &Spawner{jobs: make(chan spawnJob), closed: make(chan struct{}), note: note}
+	s := &Spawner{jobs: make(chan spawnJob), once: new(sync.Once), closed: make(chan struct{}), note: note, start: (*exec.Cmd).Start}
 	go s.run()
 	return s
+}
+
+// With returns a Spawner that calls start in place of Cmd.Start. The two share their thread, so Close ends both.
+func (s *Spawner) With(start func(*exec.Cmd) error) *Spawner {
+	other := *s
+	other.start = start
+	return &other
 }
 
 func (s *Spawner) run() {
@@ -68,7 +77,7 @@ func (s *Spawner) fork(j spawnJob) (*Process, error) {
 		attr.Credential = given.Credential
 	}
 	j.cmd.SysProcAttr = attr
-	if err := j.cmd.Start(); err != nil {
+	if err := j.start(j.cmd); err != nil {
 		return nil, fmt.Errorf("cannot start %s (%s): %w", j.what, j.cmd.Path, err)
 	}
 	p := &Process{What: j.what, Pid: j.cmd.Process.Pid, Cmd: j.cmd, Done: make(chan struct{})}
@@ -88,7 +97,7 @@ func (s *Spawner) fork(j spawnJob) (*Process, error) {
 
 // Spawn starts a child as the leader of its own process group.
 func (s *Spawner) Spawn(what string, cmd *exec.Cmd) (*Process, error) {
-	j := spawnJob{cmd: cmd, what: what, reply: make(chan spawned, 1)}
+	j := spawnJob{cmd: cmd, what: what, start: s.start, reply: make(chan spawned, 1)}
 	select {
 	case s.jobs <- j:
 		r := <-j.reply

@@ -1,0 +1,38 @@
+package local
+
+import (
+	"context"
+	"maps"
+	"os/exec"
+	"time"
+
+	"lockchaos/cluster"
+	"lockchaos/cluster/local/redisserver/observer"
+	"lockchaos/cluster/local/service"
+	"lockchaos/internal/vclock"
+)
+
+// UpOnClock is like Up, for independent Redis nodes on a virtual clock. The hosts of LaunchPiped get that
+// clock too. Links and faults stay in real time, so the caller must pass all messages itself. It must also
+// close the cluster before the machine.
+func (m *Machine) UpOnClock(ctx context.Context, spec cluster.Spec, clock *vclock.Clock) (*Cluster, error) {
+	redis := m.services[cluster.KindRedis]
+	redis.Observe = func(t service.Target) service.Observer { return observer.New(t, clock.Now) }
+	services := maps.Clone(m.services)
+	services[cluster.KindRedis] = redis
+	const noOffset time.Duration = 0
+	view := &Machine{
+		Command: m.Command, NewHost: m.NewHost, work: m.work, toxi: m.toxi, limits: m.limits, services: services,
+		spawn:    m.spawn.With(func(cmd *exec.Cmd) error { return clock.Start(cmd, noOffset) }),
+		clusters: map[*Cluster]bool{}, serial: m.skipSerial(),
+	}
+	return view.Up(ctx, spec)
+}
+
+// skipSerial leaves the next number of a cluster unused, and returns the one before it.
+func (m *Machine) skipSerial() int {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.serial++
+	return m.serial - 1
+}
