@@ -103,9 +103,20 @@ func (h *Host) set(name string, value any) {
 	h.Settings[name] = value
 }
 
+// Lease returns the lease that the library takes by default, or 0 if its caller must name one.
+func (h *Host) Lease() time.Duration {
+	if h.library.recipe.form(h.form).Leased {
+		return 0
+	}
+	return h.library.recipe.Lease
+}
+
+func (r recipe) form(name string) form {
+	return r.Forms[slices.IndexFunc(r.Forms, func(f form) bool { return f.Name == name })]
+}
+
 func (r recipe) layouts(formName string) []string {
-	f := r.Forms[slices.IndexFunc(r.Forms, func(f form) bool { return f.Name == formName })]
-	switch {
+	switch f := r.form(formName); {
 	case f.Nodes != nil:
 		return f.Nodes
 	case r.Nodes != nil:

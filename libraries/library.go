@@ -10,6 +10,7 @@ import (
 	"path"
 	"slices"
 	"sync"
+	"time"
 
 	"github.com/goccy/go-yaml"
 )
@@ -37,8 +38,9 @@ type recipe struct {
 	Like    string // a fork has the recipe of this library
 	Host    string // the main file
 	Needs   []needs
-	Nodes   []string // the layouts of a form that names none; the first is the default
-	Forms   []form   // the first is the default
+	Nodes   []string      // the layouts of a form that names none; the first is the default
+	Forms   []form        // the first is the default
+	Lease   time.Duration // the default of the library; 0 if it has none
 	Options map[string]optionType
 
 	folder string
@@ -54,6 +56,7 @@ type needs struct {
 type form struct {
 	Name, About string
 	Nodes       []string
+	Leased      bool // the caller names the lease, so the default of the library does not apply
 }
 
 // All returns the libraries, sorted by name.

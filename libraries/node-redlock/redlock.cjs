@@ -12,6 +12,7 @@ const { serve, Unsupported, ENDLESS } = require('./hostkit.cjs');
 const library = require(Object.keys(require('./package.json').dependencies).find((name) => name.endsWith('redlock')) ?? 'redlock');
 const Redlock = library.Redlock ?? library.default ?? library;
 const form = process.argv[2] ?? 'acquire';
+const USUAL_JITTER = 100;
 const can = { wait: true, ttl: form !== 'using', clients: true, threads: true, names: true, endless: true, release_twice: true, poll_ms: 0, scaled: '' };
 
 /** One use of the lock. It has its own Redlock, because version 4 knows no settings for a single call. */
@@ -104,16 +105,18 @@ class Use {
 serve(async (/** @type {Init} */ init) => {
   if (form === 'using' && !Redlock.prototype.using) throw new Unsupported('this version has no method using');
   const options = init.options ?? {};
-  const retryDelay = options.retryDelay ?? Math.min(200, Math.round(init.ttl_ms / 10));
-  can.poll_ms = retryDelay;
-  can.scaled = options.retryDelay || retryDelay === 200 ? 'retryJitter 0' : `retryDelay ${retryDelay} ms (usually 200), retryJitter 0`;
+  const own = Boolean(options.own_timeouts);
+  const retryDelay = options.retryDelay ?? (own ? 200 : Math.min(200, Math.round(init.ttl_ms / 10)));
+  const jitter = own ? {} : { retryJitter: 0 };
+  can.poll_ms = own ? retryDelay + USUAL_JITTER : retryDelay;
+  if (!own) can.scaled = options.retryDelay || retryDelay === 200 ? 'retryJitter 0' : `retryDelay ${retryDelay} ms (usually 200), retryJitter 0`;
   const clients = init.nodes.map((node) => new Redis(`redis://${node}`, { password: init.password, commandTimeout: options.commandTimeout }));
   for (const client of clients) client.on('error', (error) => console.error(String(error)));
   return (/** @type {string} */ name, /** @type {Ask} */ ask) => {
     const ttl = Math.round(ask.ttl_ms);
-    const automaticExtensionThreshold = Math.min(options.automaticExtensionThreshold ?? 500, Math.round(ttl / 2));
+    const automaticExtensionThreshold = Math.min(options.automaticExtensionThreshold ?? 500, own ? Infinity : Math.round(ttl / 2));
     const retryCount = ask.wait_ms >= ENDLESS ? -1 : Math.ceil(ask.wait_ms / retryDelay);
-    const use = new Use(clients, { retryCount, retryDelay, retryJitter: 0, automaticExtensionThreshold });
+    const use = new Use(clients, { retryCount, retryDelay, ...jitter, automaticExtensionThreshold });
     return form === 'using' ? use.using(name, ttl) : use.acquire(name, ttl);
   };
 }, can);

@@ -1,11 +1,12 @@
 """python-redis-lock as a host of lockchaos. The argument is the form: renew or extend."""
 from __future__ import annotations
 
+import io
 import math
 import sys
 import threading
 import time
-from typing import Any, Callable, Optional
+from typing import Any, Callable, Optional, cast
 
 import redis
 import redis_lock
@@ -16,14 +17,17 @@ from redis.retry import Retry
 RENEWS = sys.argv[1:] != ["extend"]
 POLL_MS = 100
 RETRY_MS = 100
+# serve needs the abilities before it reads init, which is the first line.
+SCALES = b'"own_timeouts"' not in cast(io.BufferedReader, sys.stdin.buffer).peek()
 
 
 def open_client(init: dict[str, Any]) -> Callable[..., Optional[Grant]]:
     host, port = init["nodes"][0].rsplit(":", 1)
     timeout = init.get("options", {}).get("socket_timeout")
     client = redis.StrictRedis(host, int(port), password=init.get("password"), **({"socket_timeout": timeout / 1000} if timeout else {}))
-    retry = client.get_retry()  # by default, its pauses grow to a whole lease
-    client.set_retry(Retry(ConstantBackoff(RETRY_MS / 1000), retry.get_retries()))
+    if SCALES:
+        retry = client.get_retry()  # by default, its pauses grow to a whole lease
+        client.set_retry(Retry(ConstantBackoff(RETRY_MS / 1000), retry.get_retries()))
     expire = math.ceil(init["ttl_ms"] / 1000)
     plain_set, tried = client.set, threading.local()
 
@@ -58,4 +62,4 @@ def take(lock: Any, expire: int, end: float) -> bool:
 
 
 serve(open_client, redis_lock.NotAcquired, wait=True, poll_ms=POLL_MS, silent_loss=RENEWS, clients=True, key="lock:{lock}",
-      threads=True, names=True, endless=True, release_twice=True, scaled=f"back-off of redis-py {RETRY_MS} ms (usually up to 1000)")
+      threads=True, names=True, endless=True, release_twice=True, scaled=f"back-off of redis-py {RETRY_MS} ms (usually up to 1000)" if SCALES else "")

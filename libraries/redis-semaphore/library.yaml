@@ -6,6 +6,7 @@ version: 5.8.0
 host: semaphore.cjs
 needs:
   - packages: [ioredis@5.8.2]
+lease: 10s
 forms:
   - {name: mutex, about: Mutex}
   - {name: semaphore, about: Semaphore with two permits}

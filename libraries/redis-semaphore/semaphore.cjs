@@ -30,9 +30,9 @@ function newLock(clients, name, settings) {
 
 serve(async (/** @type {Init} */ init) => {
   if (form === 'redlock' && !library.RedlockMutex) throw new Unsupported('this version has no class RedlockMutex');
-  const { commandTimeout, ...settings } = init.options ?? {};
-  const retryInterval = settings.retryInterval ?? 50;
-  Object.assign(can, { poll_ms: retryInterval, scaled: settings.retryInterval ? '' : `retryInterval ${retryInterval} ms (usually 10)` });
+  const { commandTimeout, own_timeouts: own, ...settings } = init.options ?? {};
+  const retryInterval = settings.retryInterval ?? (own ? 10 : 50);
+  Object.assign(can, { poll_ms: retryInterval, scaled: settings.retryInterval || own ? '' : `retryInterval ${retryInterval} ms (usually 10)` });
   const clients = init.nodes.map((node) => new Redis(`redis://${node}`, { password: init.password, commandTimeout }));
   for (const client of clients) client.on('error', (error) => console.error(String(error)));
   return async (/** @type {string} */ name, /** @type {Ask} */ ask) => {

@@ -156,6 +156,9 @@ public final class RedissonHost {
 		return (int) value;
 	}
 
+	/** With the option own_timeouts, the library keeps each time that the user has not set. */
+	private boolean keepsDefault(String name) { return init.options().containsKey("own_timeouts") && !init.options().containsKey(name); }
+
 	@SuppressWarnings({"deprecation", "removal"}) // old versions have only the deprecated setters
 	private Config config(String node) throws Exception {
 		Config config = new Config().setCodec(StringCodec.INSTANCE).setLockWatchdogTimeout(init.ttlMs()).setThreads(1).setNettyThreads(2);
@@ -166,8 +169,8 @@ public final class RedissonHost {
 		} else {
 			servers = config.useSingleServer().setAddress("redis://" + node).setConnectionMinimumIdleSize(2);
 		}
-		Hostkit.call(servers, "setTimeout", time("timeout", 3000, 0.4)); // the retry of a lost renewal must come within the lease
-		Hostkit.call(servers, "setRetryInterval", time("retryInterval", 1500, 0.05));
+		if (!keepsDefault("timeout")) Hostkit.call(servers, "setTimeout", time("timeout", 3000, 0.4)); // the retry of a lost renewal must come within the lease
+		if (!keepsDefault("retryInterval")) Hostkit.call(servers, "setRetryInterval", time("retryInterval", 1500, 0.05));
 		Hostkit.call(servers, "setRetryAttempts", (int) init.option("retryAttempts", (Integer) Hostkit.call(servers, "getRetryAttempts")));
 		Hostkit.call(servers, "setConnectTimeout", (int) init.option("connectTimeout", (Integer) Hostkit.call(servers, "getConnectTimeout")));
 		if (!init.password().isEmpty()) Hostkit.call(servers, "setPassword", init.password());
@@ -176,6 +179,7 @@ public final class RedissonHost {
 
 	/** Sets a time that old versions lack. It fails there only if the user asks for it. */
 	private void setTime(Config config, String name, long usual, double share) throws Exception {
+		if (keepsDefault(name)) return;
 		String setter = "set" + Character.toUpperCase(name.charAt(0)) + name.substring(1);
 		if (init.options().containsKey(name) || Hostkit.method(config, setter, 1) != null) Hostkit.call(config, setter, (long) time(name, usual, share));
 	}

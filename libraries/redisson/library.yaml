@@ -7,16 +7,17 @@ host: RedissonHost.java
 needs:
   - packages: [org.slf4j:slf4j-simple@2.0.17, org.slf4j:slf4j-api@2.0.17]
 nodes: ["1", sentinel, cluster]
+lease: 30s
 forms:
   - {name: watchdog, about: getLock; a watchdog renews the lease}
-  - {name: lease, about: getLock with a fixed lease}
+  - {name: lease, about: getLock with a fixed lease, leased: true}
   - {name: fair, about: getFairLock}
   - {name: read-write, about: getReadWriteLock}
   - {name: fenced, about: getFencedLock and its token}
-  - {name: semaphore, about: getPermitExpirableSemaphore with two permits}
+  - {name: semaphore, about: getPermitExpirableSemaphore with two permits, leased: true}
   - {name: spin, about: getSpinLock}
-  - {name: multi, about: a MultiLock of two locks with a fixed lease}
-  - {name: redlock, about: RedissonRedLock, nodes: ["3", "5"]}
+  - {name: multi, about: a MultiLock of two locks with a fixed lease, leased: true}
+  - {name: redlock, about: RedissonRedLock, leased: true, nodes: ["3", "5"]}
 options:
   timeout: duration
   connectTimeout: duration

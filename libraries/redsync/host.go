@@ -4,9 +4,10 @@
 package main
 
 import (
-	"cmp"
 	"context"
 	"errors"
+	"regexp"
+	"runtime/debug"
 	"strings"
 	"time"
 
@@ -27,14 +28,28 @@ func open(init Init) (Acquire, error) {
 	for _, addr := range init.Nodes {
 		pools = append(pools, newPool(addr, init.Password, option("read_timeout")))
 	}
-	pause := cmp.Or(option("retry_delay"), 100*time.Millisecond)
-	can["poll_ms"] = pause.Milliseconds()
-	if option("retry_delay") == 0 {
+	pause, random := option("retry_delay"), false
+	switch {
+	case pause != 0:
+	case init.Options["own_timeouts"] == nil:
+		pause = 100 * time.Millisecond
 		can["scaled"] = "retry delay 100 ms (usually 50 to 250)"
+	case before43():
+		pause = 500 * time.Millisecond // the default of these versions
+	default:
+		pause, random = 150*time.Millisecond, true // the mean of the default
+	}
+	can["poll_ms"] = pause.Milliseconds()
+	if random {
+		can["poll_ms"] = 250
 	}
 	locks := redsync.New(pools...)
 	return func(name string, ask Ask) (*Grant, error) {
-		mutex := locks.NewMutex(name, redsync.WithExpiry(ask.TTL), redsync.WithTries(1+int(ask.Wait/pause)), redsync.WithRetryDelay(pause))
+		settings := []redsync.Option{redsync.WithExpiry(ask.TTL), redsync.WithTries(1 + int(ask.Wait/pause))}
+		if !random {
+			settings = append(settings, redsync.WithRetryDelay(pause))
+		}
+		mutex := locks.NewMutex(name, settings...)
 		if err := lock(ask.Context, mutex); err != nil {
 			return nil, answer(false, err)
 		}
@@ -47,6 +62,12 @@ func open(init Init) (Acquire, error) {
 		}
 		return grant, nil
 	}, nil
+}
+
+// before43 reports whether the version of redsync is older than 4.3.
+func before43() bool {
+	info, _ := debug.ReadBuildInfo()
+	return regexp.MustCompile(`/redsync/v4\sv4\.[012]\.`).MatchString(info.String())
 }
 
 // lock passes the context on, if this version takes one.

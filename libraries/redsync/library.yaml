@@ -8,6 +8,7 @@ needs:
   - {since: 4.8.0, files: [goredis9.go]}
   - {files: [goredis8.go]}
 nodes: ["1", "3", "5"]
+lease: 8s
 forms:
   - {name: mutex, about: Mutex}
 options:

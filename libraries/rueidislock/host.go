@@ -19,7 +19,7 @@ func main() { Serve(can, open) }
 
 func open(init Init) (Acquire, error) {
 	tryNextAfter, _ := init.Options["try_next_after"].(float64)
-	if tryNextAfter == 0 && init.Stepped { // one step of a search can take longer than the default
+	if tryNextAfter == 0 && init.Stepped && init.Options["own_timeouts"] == nil { // one step of a search can take longer than the default
 		tryNextAfter = 0.4 * init.TTLMS
 		can["scaled"] = fmt.Sprintf("TryNextAfter %.0f ms (usually 20)", tryNextAfter)
 	}

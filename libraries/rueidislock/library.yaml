@@ -4,6 +4,7 @@ ecosystem: Go
 packages: [github.com/redis/rueidis]
 version: 1.0.80
 host: host.go
+lease: 5s
 forms:
   - {name: context, about: a loss cancels the context of the holder}
 options:
