@@ -30,7 +30,8 @@ type Options struct {
 	Nodes    int
 	Replica  bool // the only node has a replica, which lags or takes over
 	Hosts    int
-	TTL      time.Duration  // 0 for one second, or more if the machine is busy
+	Clock    string         // of real servers: virtual or real; empty for real
+	TTL      time.Duration  // 0 for one second, or more if the machine is busy; on the virtual clock, a library has its own
 	Settings map[string]any // options of the lock system, or settings of the host
 
 	Depth     int           // the most deviations in one schedule; 0 for no limit
@@ -48,6 +49,8 @@ type Options struct {
 	Progress func(line func() string)
 	Place
 }
+
+const realClock = "real"
 
 // Place says where schedules run.
 type Place struct {
@@ -71,6 +74,12 @@ func Search(ctx context.Context, o Options) (*Result, error) {
 	if err != nil {
 		return nil, &process.SettingError{Err: err}
 	}
+	var noClock string
+	if err := servers.CheckClock(plan.Subject); err != nil {
+		noClock = err.Error()
+		o.Clock, o.World = realClock, plan.Subject.World
+		plan, _ = o.plan() // the other options have passed
+	}
 	if o.Progress != nil {
 		plan.Progress = (&progress{Options: o, began: time.Now()}).show
 	}
@@ -79,14 +88,14 @@ func Search(ctx context.Context, o Options) (*Result, error) {
 		return nil, err
 	}
 	defer end()
-	if pool, ok := plan.Runner.(*servers.Pool); ok && o.Jobs == 0 {
-		pool.Memory = servers.FreeMemory()
+	if pool, ok := plan.Runner.(serverPool); ok && o.Jobs == 0 {
+		pool.LimitMemory()
 	}
 	found, err := plan.Run(ctx)
 	if err != nil && len(found.Cases) == 0 || errors.Is(err, search.ErrOnly) {
 		return nil, blameHost(err)
 	}
-	found.Machine = machine
+	found.Machine, found.NoClock = machine, noClock
 	if err != nil {
 		found.Stopped = err.Error()
 	}
@@ -99,13 +108,17 @@ func Search(ctx context.Context, o Options) (*Result, error) {
 }
 
 func (o Options) plan() (search.Search, error) {
-	subject, err := search.NewSubject(o.Lock, stepping.Subject{World: o.World, Nodes: o.Nodes, Replica: o.Replica, Hosts: o.Hosts, TTL: o.TTL, Options: o.Settings})
+	given := stepping.Subject{World: o.World, Nodes: o.Nodes, Replica: o.Replica, Hosts: o.Hosts, TTL: o.TTL, Options: o.Settings}
+	if o.Clock != realClock {
+		given.Clock = o.Clock
+	}
+	subject, err := search.NewSubject(o.Lock, given)
 	if err != nil {
 		return search.Search{}, err
 	}
 	plan := search.Search{Subject: subject, Depth: o.Depth, For: o.For, Spare: o.Spare, KeepGoing: o.KeepGoing, Shard: o.Shard, Jobs: o.jobs(subject)}
 	plan.Callers, plan.Only = true, o.Only
-	plan.MayStretch = o.TTL == 0 && subject.World != scenario.Simulation
+	plan.MayStretch = o.TTL == 0 && subject.InRealTime()
 	if o.Accept == "" {
 		return plan, nil
 	}
@@ -164,9 +177,23 @@ func (p Place) open(ctx context.Context, plan *search.Search) (m results.Machine
 	if err != nil {
 		return m, nil, errors.Join(err, closeMachine())
 	}
-	pool := servers.NewPool(ctx, machine, plan.Subject)
+	pool := newPool(ctx, machine, plan.Subject)
 	plan.Runner = pool
 	return results.ThisMachine(version), func() { pool.Close(); _ = closeMachine() }, nil
+}
+
+// serverPool runs schedules on real servers.
+type serverPool interface {
+	search.Runner
+	LimitMemory()
+	Close()
+}
+
+func newPool(ctx context.Context, m *local.Machine, s stepping.Subject) serverPool {
+	if s.InRealTime() {
+		return servers.NewPool(ctx, m, s)
+	}
+	return servers.NewVirtualPool(ctx, m, s)
 }
 
 // blameHost marks the error of a host or a selection as one that the user must correct.

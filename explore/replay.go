@@ -12,10 +12,8 @@ import (
 	"lockchaos/cluster/local/process"
 	"lockchaos/explore/internal/cause"
 	"lockchaos/explore/internal/search"
-	"lockchaos/explore/internal/servers"
 	"lockchaos/history"
 	"lockchaos/results"
-	"lockchaos/scenario"
 )
 
 // Replayed is a saved schedule that has run again.
@@ -29,6 +27,8 @@ type Replayed struct {
 	Doubt string
 	// Diverged is set if the lock no longer sends the commands of the saved schedule.
 	Diverged bool
+	// RealTime says why a schedule that was saved on the virtual clock ran in real time.
+	RealTime string
 	// Near counts the schedules that Recheck has tried around the saved one. If one of them shows the saved
 	// bug, the fields above describe it.
 	Near int
@@ -61,7 +61,7 @@ func replay(ctx context.Context, run *results.Saved, o Options, maySearch bool) 
 		return nil, &process.SettingError{Err: err}
 	}
 	plan := search.Search{Subject: subject, Jobs: o.jobs(subject)}
-	plan.MayStretch = subject.World != scenario.Simulation && len(subject.Options) == 0 // a timeout among the options would not grow with the lease
+	plan.MayStretch = subject.InRealTime() && len(subject.Options) == 0 // a timeout among the options would not grow with the lease
 	_, end, err := o.open(ctx, &plan)
 	if err != nil {
 		return nil, err
@@ -71,7 +71,7 @@ func replay(ctx context.Context, run *results.Saved, o Options, maySearch bool) 
 	if err != nil {
 		return nil, blameHost(err)
 	}
-	r := &Replayed{Doubt: outcome.Doubt, Diverged: outcome.Diverged}
+	r := &Replayed{Doubt: outcome.Doubt, Diverged: outcome.Diverged, RealTime: outcome.RealTime}
 	if r.Diverged {
 		r.Doubt = cmp.Or(r.Doubt, "the lock no longer sends the commands of this schedule: run chaos explore again")
 	}
@@ -82,8 +82,8 @@ func replay(ctx context.Context, run *results.Saved, o Options, maySearch bool) 
 	if !maySearch || saved.Finding == "" || stillFails || o.Lock == "" && !r.Diverged {
 		return r, nil
 	}
-	if pool, ok := plan.Runner.(*servers.Pool); ok {
-		pool.Memory = servers.FreeMemory()
+	if pool, ok := plan.Runner.(serverPool); ok {
+		pool.LimitMemory()
 	}
 	if o.Progress != nil {
 		plan.Progress = (&progress{Options: o, began: time.Now()}).show

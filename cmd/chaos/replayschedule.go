@@ -63,6 +63,9 @@ func (r *replay) schedule(ctx context.Context, run *results.Saved) error {
 }
 
 func (r *replay) showSchedule(now *explore.Replayed) {
+	if now.RealTime != "" {
+		fmt.Fprintf(r.out, "The schedule ran in real time: %s.\n", now.RealTime)
+	}
 	if now.Diverged && now.Near > 0 {
 		fmt.Fprintf(r.out, "The lock no longer sends the commands of the saved schedule, so chaos searched near it: %d schedules.\n", now.Near)
 	}

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"lockchaos/explore/internal/stepping"
 	"lockchaos/results"
 	"lockchaos/scenario"
 )
@@ -65,6 +66,12 @@ func (r *Report) scope() string {
 	} else {
 		scope += "real servers"
 	}
+	if r.Subject.Clock == stepping.VirtualClock {
+		scope += fmt.Sprintf(", a lease of %s on the virtual clock", r.Subject.TTL)
+	}
+	if r.RealTime > 0 {
+		scope += " but " + plural(r.RealTime, "schedule") + " in real time"
+	}
 	if r.Shard != nil {
 		scope += ", only shard " + r.Shard.String()
 	}
@@ -103,6 +110,9 @@ func (r *Report) Notes() []string {
 	note(r.Reordered > 0, "In "+plural(r.Reordered, "schedule")+", the hosts got the lock in another order than planned. Their deviations still happened, so they count.")
 	note(sum.Unclear > 0, "The first unclear schedule: "+r.Doubt+".")
 	note(r.Stretched > 0, plural(r.Stretched, "schedule")+" ran with a longer lease, because the steps were too slow for the usual one.")
+	note(r.NoClock != "", "The search ran in real time: "+r.NoClock+".")
+	note(r.RealTime > 0, plural(r.RealTime, "schedule")+" ran in real time, because the virtual clock failed: "+r.Trouble+".")
+	note(r.Subject.Options[ownTimeouts] != nil, "The library kept its own timeouts. If it pauses for random times, another search may find other causes.")
 	note(r.Unrepeated > 0, plural(r.Unrepeated, "finding")+" did not repeat in new processes.")
 	for _, caveat := range r.Caveats {
 		notes = append(notes, "Note: "+caveat+".")

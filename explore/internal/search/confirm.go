@@ -115,7 +115,7 @@ func (s *search) record(ctx context.Context, job Job, o *Outcome, example bool) 
 			}
 			o = traced
 		}
-		s.report.Cases = append(s.report.Cases, Case{Schedule: job.Schedule, Unclear: unclear, Lease: o.Lease, History: o.History})
+		s.report.Cases = append(s.report.Cases, Case{Schedule: job.Schedule, Unclear: unclear, Lease: o.Lease, RealTime: o.RealTime != "", History: o.History})
 	}
 	return o, nil
 }
@@ -262,7 +262,7 @@ func skipsRepeat(ctx context.Context, n int) bool {
 
 func (s *search) caseOf(job Job, c cause.Cause, o *Outcome) Case {
 	return Case{
-		Schedule: job.Schedule, Phase: job.Phase, Warm: job.Warm, Lease: o.Lease, History: o.History,
+		Schedule: job.Schedule, Phase: job.Phase, Warm: job.Warm, Lease: o.Lease, RealTime: o.RealTime != "", History: o.History,
 		Finding: c.Finding, Cause: c.Name, Harm: c.Harm, At: c.At, Accepted: slices.Contains(s.Accept, c.Name),
 	}
 }

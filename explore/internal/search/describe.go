@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"lockchaos/explore/internal/stepping"
 	"lockchaos/report/page"
 	"lockchaos/results"
 	"lockchaos/scenario"
@@ -57,8 +58,13 @@ func (r *Report) Heading() *results.Result {
 	if s.Replica {
 		words = append(words, "a replica")
 	}
+	if s.Clock == stepping.VirtualClock {
+		words = append(words, "virtual clock")
+	}
 	for _, name := range slices.Sorted(maps.Keys(s.Options)) {
-		words = append(words, fmt.Sprintf("%s=%v", name, s.Options[name]))
+		if name != ownTimeouts {
+			words = append(words, fmt.Sprintf("%s=%v", name, s.Options[name]))
+		}
 	}
 	if r.Only != nil {
 		words = append(words, "only "+strings.Join(slices.Sorted(slices.Values(r.Only)), " "))

@@ -95,6 +95,9 @@ func (r *Report) saveRun(batch string, c Case, place int, repeat func(string) st
 	}
 	subject := r.Subject
 	subject.TTL = cmp.Or(c.Lease, subject.TTL)
+	if c.RealTime {
+		subject.Clock = ""
+	}
 	m.Options, err = json.Marshal(options{subject, c.Schedule, c.Phase, c.Warm})
 	err = errors.Join(err, results.Save(dir, results.ManifestFile, m), results.SaveBytes(dir, results.HistoryFile, c.History))
 	if err := cmp.Or(err, history.Pack(filepath.Join(dir, results.HistoryFile))); err != nil {

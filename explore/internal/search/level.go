@@ -166,6 +166,10 @@ func (s *search) count(l *level, f finished) {
 	if f.Lease != 0 && f.conclusive() {
 		s.report.Stretched++
 	}
+	if f.RealTime != "" {
+		s.report.RealTime++
+		s.report.Trouble = cmp.Or(s.report.Trouble, f.RealTime)
+	}
 	if len(ds) == 0 && f.job.Situation == stepping.Contention && s.root == nil {
 		s.planSituations(l, f)
 	}

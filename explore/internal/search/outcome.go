@@ -53,6 +53,7 @@ type Outcome struct {
 	Hosts      int                  `json:"hosts"`
 	Phase      time.Duration        `json:"phase,omitempty"`
 	Lease      time.Duration        `json:"-"`                 // see Job
+	RealTime   string               `json:"-"`                 // why the schedule did not run on the virtual clock
 	Caveats    []string             `json:"caveats,omitempty"` // see checker.Verdict
 	History    []byte               `json:"history,omitempty"` // only with a trace
 }

@@ -45,6 +45,11 @@ type Report struct {
 	Reordered int `json:"reordered,omitempty"`
 	// Stretched counts schedules that ran with a longer lease, because their steps were too slow for the usual one.
 	Stretched int `json:"stretched,omitempty"`
+	// NoClock says why the search ran in real time, although the virtual clock was asked for.
+	NoClock string `json:"no_clock,omitempty"`
+	// RealTime counts schedules that failed on the virtual clock, and ran in real time. Trouble is the first reason.
+	RealTime int    `json:"real_time,omitempty"`
+	Trouble  string `json:"trouble,omitempty"`
 	// Caveats are those of checker.Verdict.
 	Caveats []string `json:"caveats,omitempty"`
 	// Missing says why merged shards are not a whole search.
@@ -73,6 +78,7 @@ type Case struct {
 	Distant  bool              `json:"distant,omitempty"` // cause.Cause.Distant was set in all its schedules
 	Known    *results.KnownBug `json:"known,omitempty"`
 	Unclear  bool              `json:"unclear,omitempty"`
+	RealTime bool              `json:"real_time,omitempty"` // see Report
 	History  []byte            `json:"-"`
 }
 

@@ -11,12 +11,17 @@ import (
 
 	"lockchaos/cluster"
 	"lockchaos/explore/internal/stepping"
+	"lockchaos/libraries"
 	"lockchaos/locks"
 	"lockchaos/scenario"
 )
 
 // DefaultTTL is short, because real searches wait for leases to end. Many clients know only whole seconds.
 const DefaultTTL = time.Second
+
+// On the virtual clock, a library by name gets the option ownTimeouts, and its host scales nothing. It gets
+// usualLease if it has no default lease.
+const ownTimeouts, usualLease = "own_timeouts", 10 * time.Second
 
 // defaultTries lets redsync retry within one acquire, as it does by default. More tries only repeat the
 // same commands.
@@ -38,6 +43,11 @@ func NewSubject(lock string, s stepping.Subject) (stepping.Subject, error) {
 		s.Options = l.Settings
 	}
 	s.Name, s.System, s.Command, s.Key = l.Name(), l.System, l.Command, l.Key
+	if library, _ := libraries.OfCommand(l.Command); library != nil && s.Clock == stepping.VirtualClock { // ParseLock has checked it
+		s.Options = map[string]any{ownTimeouts: true}
+		maps.Copy(s.Options, l.Settings)
+		s.TTL = cmp.Or(s.TTL, library.Lease(), usualLease)
+	}
 	s.TTL, s.Hosts = cmp.Or(s.TTL, DefaultTTL), cmp.Or(s.Hosts, 2)
 	if l.System == locks.External {
 		nodes, err := strconv.Atoi(string(l.Layout))
@@ -52,7 +62,7 @@ func NewSubject(lock string, s stepping.Subject) (stepping.Subject, error) {
 		return s, check(s)
 	}
 	system, _ := locks.Find(l.System) // ParseLock has found it
-	if s.Replica {
+	if s.Replica || s.Clock != "" {
 		s.World = cmp.Or(s.World, scenario.Local)
 	}
 	s.World, s.Nodes = cmp.Or(s.World, scenario.Simulation), cmp.Or(s.Nodes, system.Nodes)
@@ -72,6 +82,10 @@ func check(s stepping.Subject) error {
 	switch {
 	case s.World != scenario.Local && s.World != scenario.Simulation:
 		return fmt.Errorf("--on %q: expected local or sim", s.World)
+	case s.Clock != "" && s.Clock != stepping.VirtualClock:
+		return fmt.Errorf("--clock %q: expected virtual or real", s.Clock)
+	case s.Clock != "" && s.World != scenario.Local:
+		return errors.New("--clock virtual needs real servers: the simulation has its own clock")
 	case s.Nodes < 1 || s.Nodes > stepping.MaxNodes:
 		return fmt.Errorf("--nodes %d: expected 1 to %d", s.Nodes, stepping.MaxNodes)
 	case s.Replica && (s.Nodes != 1 || s.World != scenario.Local):

@@ -63,8 +63,8 @@ func NewPool(ctx context.Context, m *local.Machine, s stepping.Subject) *Pool {
 	return p
 }
 
-// FreeMemory returns the usual value of Pool.Memory.
-func FreeMemory() uint64 { return min(cmp.Or(freeMemory()/2, maxMemory), maxMemory) }
+// LimitMemory gives Memory its usual value.
+func (p *Pool) LimitMemory() { p.Memory = min(cmp.Or(freeMemory()/2, maxMemory), maxMemory) }
 
 // Run runs a schedule. One with a trace gets new processes.
 func (p *Pool) Run(ctx context.Context, job search.Job) (*search.Outcome, error) {

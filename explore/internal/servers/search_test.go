@@ -44,7 +44,7 @@ func openWith(tb testing.TB, lock string, settings stepping.Subject) search.Sear
 		tb.Fatal(err)
 	}
 	pool := NewPool(tb.Context(), machine, subject)
-	pool.Memory = FreeMemory()
+	pool.LimitMemory()
 	tb.Cleanup(func() { pool.Close(); machine.Close() })
 	return search.Search{Subject: subject, Runner: logged{pool, tb}, Jobs: Jobs, Depth: 1, Callers: !testing.Short()}
 }

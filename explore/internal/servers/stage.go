@@ -1,4 +1,4 @@
-// Package servers steps any host through schedules in real time, on real Redis servers.
+// Package servers steps any host through schedules on real Redis servers, in real time or on a virtual clock.
 //
 // One goroutine polls all pipes and sockets of a stage. So when the threads of a host sleep and nothing is
 // readable, no message is on its way.
@@ -55,6 +55,20 @@ type source struct {
 }
 
 func newStage(ctx context.Context, m *local.Machine, s stepping.Subject, idle func(bool)) (*stage, error) {
+	c, err := m.Up(ctx, specOf(s))
+	if err != nil {
+		return nil, fmt.Errorf("start the servers: %w", err)
+	}
+	stage := stageOn(ctx, s, c)
+	stage.idle = idle
+	return stage, nil
+}
+
+func stageOn(ctx context.Context, s stepping.Subject, c *local.Cluster) *stage {
+	return &stage{ctx: ctx, subject: s, cluster: c, buf: make([]byte, 64<<10)}
+}
+
+func specOf(s stepping.Subject) cluster.Spec {
 	spec := cluster.Spec{Name: s.Name, Lock: stepping.LockName, LockKey: s.Key, TTL: s.TTL}
 	for _, name := range stepping.NodeNames[:s.Nodes] {
 		spec.Nodes = append(spec.Nodes, cluster.NodeSpec{Name: name})
@@ -62,11 +76,7 @@ func newStage(ctx context.Context, m *local.Machine, s stepping.Subject, idle fu
 	if s.Replica {
 		spec.Nodes = append(spec.Nodes, cluster.NodeSpec{Name: stepping.NodeNames[1], Role: cluster.RoleReplica})
 	}
-	c, err := m.Up(ctx, spec)
-	if err != nil {
-		return nil, fmt.Errorf("start the servers: %w", err)
-	}
-	return &stage{ctx: ctx, subject: s, cluster: c, idle: idle, buf: make([]byte, 64<<10)}, nil
+	return spec
 }
 
 func (s *stage) watch(file syscall.Conn, owner *client, read func()) *source {
@@ -78,6 +88,8 @@ func (s *stage) watch(file syscall.Conn, owner *client, read func()) *source {
 	s.err, s.sources = errors.Join(s.err, err), append(s.sources, src)
 	return src
 }
+
+func (s *stage) Now() time.Time { return time.Now() }
 
 func (s *stage) Wait(d time.Duration) ([]stepping.Input, error) {
 	s.inputs = s.inputs[:0]

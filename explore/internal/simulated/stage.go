@@ -156,6 +156,8 @@ func (s *stage) Wait(d time.Duration) ([]stepping.Input, error) {
 	return s.spare, nil
 }
 
+func (s *stage) Now() time.Time { return time.Now() }
+
 // Pace takes a millisecond, so that each extend moves the end of the lease.
 func (s *stage) Pace() {
 	time.Sleep(time.Millisecond)

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"hash/crc32"
 	"slices"
 	"time"
 
@@ -72,7 +73,7 @@ type Result struct {
 	Situations []string
 	Can        history.Abilities
 	Hosts      int
-	// Phase is the fraction of the second at which real time stood when the schedule began. A lock that
+	// Phase is the fraction of the second at which the clock stood when the schedule began. A lock that
 	// counts in whole seconds behaves alike only at the same phase.
 	Phase time.Duration
 	// Diverged is set if the hosts never came to the point of a deviation.
@@ -105,7 +106,7 @@ func (l *Lane) Run(ctx context.Context, job Job) (*Result, error) {
 	}
 	p.awaitPhase()
 	p.History = &history.History{Events: make([]history.Event, 0, 64+16*l.subject.Nodes)}
-	p.rec = history.NewMemory(p.History, history.Header{
+	p.rec = history.NewMemoryOn(l.stage.Now, p.History, history.Header{
 		Scenario: l.subject.Name + "/" + job.Situation, World: l.subject.World, Stepped: true, System: l.subject.System,
 		TTL: l.subject.TTL, Quorum: l.subject.Quorum(), Workload: "counter", Guard: "none", Discipline: history.ChecksLease,
 	})
@@ -140,15 +141,27 @@ func (p *play) awaitPhase() {
 	if p.subject.World == "sim" {
 		return
 	}
-	start := time.Now()
-	if p.job.Phase > 0 {
-		start = start.Add((p.job.Phase%time.Second + time.Second - time.Duration(start.Nanosecond())) % time.Second)
+	start, phase := p.stage.Now(), p.job.Phase
+	if phase == 0 && p.subject.Clock == VirtualClock {
+		phase = p.job.drawPhase()
 	}
-	for p.err == nil && time.Now().Before(start) {
-		p.listen(time.Until(start))
+	if phase > 0 {
+		start = start.Add((phase%time.Second + time.Second - time.Duration(start.Nanosecond())) % time.Second)
+	}
+	for p.err == nil && p.stage.Now().Before(start) {
+		p.listen(p.until(start))
 	}
 	p.Phase = time.Duration(start.Nanosecond())
 }
+
+// drawPhase returns a phase that depends only on the schedule. Real time gives a search all phases by chance.
+func (s Schedule) drawPhase() time.Duration {
+	return time.Duration(1+crc32.ChecksumIEEE(fmt.Append(nil, s))%999) * time.Millisecond
+}
+
+func (l *Lane) since(t time.Time) time.Duration { return l.stage.Now().Sub(t) }
+
+func (l *Lane) until(t time.Time) time.Duration { return t.Sub(l.stage.Now()) }
 
 // cast starts the hosts that the situation needs, and gives them their programs. It returns the nodes
 // that the first host could not reach meanwhile.
@@ -263,11 +276,11 @@ func (p *play) boot(h *actor) (err error) {
 	}
 	p.running[h.client], h.booting, h.bootErr = true, true, nil
 	p.stage.Ask(h.index, host.Request{ID: initID, Op: host.OpInit, Init: &init})
-	for began := time.Now(); h.booting && p.err == nil; p.listen(p.tick) {
-		if !p.firstCut.IsZero() && time.Since(p.firstCut) > 2*p.tick { // the client waits for its nodes
+	for began := p.stage.Now(); h.booting && p.err == nil; p.listen(p.tick) {
+		if !p.firstCut.IsZero() && p.since(p.firstCut) > 2*p.tick { // the client waits for its nodes
 			p.cuts = nil
 		}
-		if time.Since(began) > bootLimit {
+		if p.since(began) > bootLimit {
 			h.booting, h.bootErr = false, errSilent
 		}
 	}

@@ -66,7 +66,7 @@ const maxTotalStall = 15 * time.Second
 
 // run plays the programs, and reports whether all hosts came to their end.
 func (p *play) run() bool {
-	p.measured, p.waited = time.Now(), 0
+	p.measured, p.waited = p.stage.Now(), 0
 	for p.listen(0); p.err == nil; p.listen(0) {
 		if p.Runaway { // the host has taken the time of the last step, so that is no stall
 			p.Untested = "a call sent commands without waiting for replies"
@@ -92,9 +92,9 @@ func (p *play) run() bool {
 			continue
 		}
 		if p.tickEnd.IsZero() {
-			p.tickEnd = time.Now().Add(p.tick)
+			p.tickEnd = p.stage.Now().Add(p.tick)
 		}
-		if left := time.Until(p.tickEnd); left <= 0 {
+		if left := p.until(p.tickEnd); left <= 0 {
 			p.nextTick()
 			if p.barren > p.ticksToFail()+2 {
 				break
@@ -219,7 +219,7 @@ func (p *play) poll(h *actor) {
 	if p.stepped != h {
 		p.polls = 0
 	}
-	p.polled, p.waitedThen = time.Now(), p.waited
+	p.polled, p.waitedThen = p.stage.Now(), p.waited
 	p.step(h)
 	p.polls++
 	starves := func(o *actor) bool { return o != h && o.asleep && p.ready(o) }
@@ -232,10 +232,10 @@ func (p *play) poll(h *actor) {
 // retry, so it keeps its turn for a while, unless it clearly waits for somebody else.
 func (p *play) awaitSilent(h *actor) {
 	if h.patience.IsZero() {
-		h.patience = time.Now().Add(p.tick / 2)
+		h.patience = p.stage.Now().Add(p.tick / 2)
 	}
 	blocked := slices.ContainsFunc(p.conns, func(c *connection) bool { return c.host == h.client && !c.gone && (c.blocked || c.late != nil) })
-	if left := time.Until(h.patience); left > 0 && !blocked && h.op.Wait == 0 {
+	if left := p.until(h.patience); left > 0 && !blocked && h.op.Wait == 0 {
 		p.listen(left)
 		return
 	}
@@ -283,17 +283,17 @@ func (p *play) nextTick() {
 // have ended in an earlier tick than planned.
 func (p *play) measure() {
 	limits := tolerance.Of(tolerance.Run{TTL: p.subject.TTL})
-	poll := time.Since(p.polled)
+	poll := p.since(p.polled)
 	if poll < limits.Delay && !p.tickEnd.IsZero() { // a waiter may poll without a pause, but delays nothing
 		p.waited = p.waitedThen + poll
 	}
 	p.polled = time.Time{}
-	took := time.Since(p.measured) - p.waited
-	if took < limits.LeastStall || p.subject.World == "sim" {
+	took := p.since(p.measured) - p.waited
+	if took < limits.LeastStall || !p.subject.InRealTime() {
 		return
 	}
 	p.rec.Add(history.Event{Kind: history.Stall, Value: int64(took)})
-	p.measured, p.waited = time.Now(), 0
+	p.measured, p.waited = p.stage.Now(), 0
 	if !slices.ContainsFunc(p.hosts, func(h *actor) bool { return h.grant != 0 }) { // many short holds may follow each other in one tick
 		p.stalled = 0
 	}

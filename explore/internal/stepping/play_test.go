@@ -15,6 +15,8 @@ type stallingStage struct {
 	waits int
 }
 
+func (*stallingStage) Now() time.Time { return time.Now() }
+
 func (s *stallingStage) Wait(time.Duration) ([]Input, error) {
 	s.waits++
 	s.play.measured = s.play.measured.Add(-time.Second)

@@ -2,7 +2,6 @@ package stepping
 
 import (
 	"cmp"
-	"time"
 
 	"lockchaos/history"
 )
@@ -66,9 +65,9 @@ func (p *play) takeOver() {
 		p.reset(c)
 	}
 	p.forgetScripts(0)
-	began := time.Now()
+	began := p.stage.Now()
 	p.err, p.tookOver = cmp.Or(p.err, stage.TakeOver()), true
-	p.waited += time.Since(began) // the fault explains this time
+	p.waited += p.since(began) // the fault explains this time
 	p.rec.Add(history.Event{Kind: history.Master, Node: NodeNames[1], Text: "the search"})
 	p.heal(f)
 }

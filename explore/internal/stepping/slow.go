@@ -41,8 +41,8 @@ func (h *actor) isSlow() bool { return h.slow != nil || h.peer != nil && h.peer.
 // untilDue shortens a wait, so that it ends when the next slow reply is due.
 func (p *play) untilDue(d time.Duration) time.Duration {
 	for _, c := range p.conns {
-		if len(c.replies) > 0 && time.Now().Before(c.due) {
-			d = min(d, time.Until(c.due))
+		if len(c.replies) > 0 && p.stage.Now().Before(c.due) {
+			d = min(d, p.until(c.due))
 		}
 	}
 	return d

@@ -30,7 +30,14 @@ type Subject struct {
 	Replica bool           `json:"replica,omitempty"` // the only node has one
 	Hosts   int            `json:"hosts"`             // the least number of hosts that contend
 	TTL     time.Duration  `json:"ttl"`
+	Clock   string         `json:"clock,omitempty"` // of real servers: VirtualClock, or empty for real time
 }
+
+// VirtualClock is the value of Subject.Clock for a clock that stands still while a host or a server computes.
+const VirtualClock = "virtual"
+
+// InRealTime reports whether the load of the machine can change a schedule.
+func (s Subject) InRealTime() bool { return s.World != "sim" && s.Clock != VirtualClock }
 
 // Quorum returns the number of nodes that must vote for a grant.
 func (s Subject) Quorum() int { return s.Nodes/2 + 1 }
@@ -46,6 +53,8 @@ func (s Subject) Servers() int {
 // Stage is a transport: hosts and nodes between which nothing moves by itself. Both count from 0. One
 // goroutine uses a stage.
 type Stage interface {
+	// Now returns the time of the hosts and nodes.
+	Now() time.Time
 	// Launch starts a host, and returns the addresses and the password for its init.
 	Launch(host int) (nodes []string, password string, err error)
 	// Kill ends a host. None of its input arrives afterwards.

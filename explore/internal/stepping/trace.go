@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"strconv"
 	"strings"
-	"time"
 
 	"lockchaos/history"
 )
@@ -31,10 +30,10 @@ func (p *play) trace(c *connection, m *command, reply string) {
 // ownDelay returns a remark if a command has waited for its turn for long, and no deviation says so. A
 // library with a short timeout may react to that.
 func (p *play) ownDelay(m *command) string {
-	if !p.job.Trace || m.wasHeld || m.faults != p.faults || time.Since(m.came) < p.subject.TTL/50 {
+	if !p.job.Trace || m.wasHeld || m.faults != p.faults || p.since(m.came) < p.subject.TTL/50 {
 		return ""
 	}
-	return fmt.Sprintf(" (chaos held it for %d ms)", time.Since(m.came).Milliseconds())
+	return fmt.Sprintf(" (chaos held it for %d ms)", p.since(m.came).Milliseconds())
 }
 
 func (p *play) noteCommand(c *connection, m *command, reply string) {

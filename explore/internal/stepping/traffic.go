@@ -46,9 +46,9 @@ func (p *play) listen(d time.Duration) {
 	}
 	for range maxRounds {
 		d = p.untilDue(d)
-		began := time.Now()
+		began := p.stage.Now()
 		inputs, err := p.stage.Wait(d)
-		p.waited += min(d, time.Since(began))
+		p.waited += min(d, p.since(began))
 		p.err = cmp.Or(p.err, context.Cause(p.ctx), err)
 		if p.err != nil {
 			return
@@ -89,7 +89,7 @@ func (p *play) receive(in *Input) {
 			p.rec.Add(p.note(c, h, h.opID(), "(gets a message)", replyText(in.Push)))
 		}
 	default:
-		m := &command{words: in.Command, name: strings.ToUpper(in.Command[0]), by: h, came: time.Now(), faults: p.faults, op: h.opID(), woken: h.woken}
+		m := &command{words: in.Command, name: strings.ToUpper(in.Command[0]), by: h, came: p.stage.Now(), faults: p.faults, op: h.opID(), woken: h.woken}
 		if p.rec != nil {
 			m.sent, _ = p.rec.Last()
 			m.ours = in.Node < p.subject.Nodes && p.concerns(h, m)
@@ -206,7 +206,7 @@ func (p *play) execute(c *connection, remark string) {
 	reply, err := c.Run(m.words)
 	p.err = cmp.Or(p.err, err)
 	if m.ours && m.by.isSlow() && len(c.replies) == 0 {
-		c.due = time.Now().Add(p.latency())
+		c.due = p.stage.Now().Add(p.latency())
 	}
 	c.replies, c.blocked = append(c.replies, reply...), reply == nil
 	c.multi = m.name == "MULTI" || c.multi && m.name != "EXEC" && m.name != "DISCARD"
@@ -227,7 +227,7 @@ func (p *play) execute(c *connection, remark string) {
 }
 
 func (p *play) flush(c *connection) bool {
-	if len(c.replies) == 0 || !c.due.IsZero() && time.Now().Before(c.due) {
+	if len(c.replies) == 0 || !c.due.IsZero() && p.stage.Now().Before(c.due) {
 		return false
 	}
 	if !c.gone {

@@ -49,7 +49,7 @@ const (
 // turnAway handles a command for an unreachable node.
 func (p *play) turnAway(h *actor, c *connection) {
 	if p.firstCut.IsZero() {
-		p.firstCut = time.Now()
+		p.firstCut = p.stage.Now()
 	}
 	c.ignored = p.job.Silent
 	if c.ignored {

@@ -1,0 +1,26 @@
+package main
+
+import (
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+func TestExploreOnTheVirtualClock(t *testing.T) {
+	t.Parallel()
+	u := user{t: t, dir: t.TempDir()}
+	u.chaos("explore", "--lock", "single-bare-del", "--clock", "virtual", "--ttl", "20s", "--only", "contention,overrun").expect(t, 1, "cause: foreign-release-in-release")
+	file := filepath.Join(u.dir, "schedule.zip")
+	u.chaos("report", "latest", "-o", file).expect(t, 0)
+	if text := unzipped(t, file); !strings.Contains(text, `"clock": "virtual"`) || !strings.Contains(text, "20s on the virtual clock") {
+		t.Errorf("the failure file lacks its clock:\n%s", text)
+	}
+	u.chaos("replay", file).expect(t, 0, "the same as in the saved run: foreign-release-in-release")
+	u.chaos("replay", file, "--lock", "single").expect(t, 0, "The bug is gone on single")
+}
+
+func TestExploreWithoutTheVirtualClock(t *testing.T) {
+	t.Parallel()
+	command(t, "explore", "--lock", "single", "--clock", "virtual", "--replica", "--for", "1ns", "--results", t.TempDir()).
+		expect(t, 2, "The search ran in real time: the virtual clock cannot run a replica.")
+}

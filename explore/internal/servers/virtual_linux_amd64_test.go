@@ -1,0 +1,170 @@
+package servers
+
+import (
+	"bytes"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"lockchaos/cluster/local"
+	"lockchaos/explore/internal/search"
+	"lockchaos/explore/internal/stepping"
+	"lockchaos/history"
+	"lockchaos/internal/concurrent"
+	"lockchaos/results"
+	"lockchaos/scenario"
+)
+
+const myLock, habits = "python3 ../../../examples/hosts/my_lock.py", "python3 testdata/habits.py "
+
+var contention = stepping.Schedule{Situation: stepping.Contention}
+
+func openVirtual(t *testing.T, lock string, ttl time.Duration) search.Search {
+	subject, err := search.NewSubject(lock, stepping.Subject{Clock: stepping.VirtualClock, TTL: ttl})
+	if err != nil {
+		t.Fatal(err)
+	}
+	machine, err := local.Open(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	pool := NewVirtualPool(t.Context(), machine, subject)
+	t.Cleanup(func() { pool.Close(); machine.Close() })
+	return search.Search{Subject: subject, Runner: pool, Jobs: Jobs, Depth: 1}
+}
+
+// runVirtual runs a schedule once, which must be enough on the virtual clock.
+func runVirtual(t *testing.T, s search.Search, job stepping.Job) *search.Outcome {
+	t.Helper()
+	o, err := s.Runner.Run(t.Context(), search.Job{Job: job})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if o.RealTime != "" || o.Doubt != "" || o.Diverged {
+		t.Fatalf("%s: real time %q, doubt %q, diverged %t", job.Describe(), o.RealTime, o.Doubt, o.Diverged)
+	}
+	return o
+}
+
+func traced(t *testing.T, s search.Search, schedule stepping.Schedule) []history.Event {
+	t.Helper()
+	o := runVirtual(t, s, stepping.Job{Schedule: schedule, Trace: true})
+	h, err := history.ReadAll(bytes.NewReader(o.History), "the history")
+	if err != nil || o.Faults != nil {
+		t.Fatal(o.Faults, err)
+	}
+	return h.Events
+}
+
+func causesOf(o *search.Outcome) (names []string) {
+	for _, c := range o.Faults {
+		names = append(names, c.Name)
+	}
+	return names
+}
+
+// Both clocks offer the same deviations, and find the same causes after one of each kind in the release.
+func TestClocksAgree(t *testing.T) {
+	const release = 2
+	for lock, faulty := range map[string]bool{myLock: false, python + "mistakes.py LookThenDelete": true, "single-bare-del": true} {
+		t.Run(lock[strings.LastIndex(lock, "/")+1:], func(t *testing.T) {
+			t.Parallel()
+			virtual, real := openVirtual(t, lock, 0), openWith(t, lock, stepping.Subject{World: scenario.Local})
+			real.MayStretch = true
+			root := runVirtual(t, virtual, stepping.Job{Schedule: contention})
+			last := map[stepping.Kind]stepping.Schedule{}
+			for _, d := range root.Next {
+				if d.Host == 0 && d.Act == release {
+					last[d.Kind] = contention.With(d)
+				}
+			}
+			type pair struct {
+				schedule stepping.Schedule
+				virtual  *search.Outcome
+			}
+			pairs := []pair{{contention, root}}
+			for _, schedule := range last {
+				pairs = append(pairs, pair{schedule, runVirtual(t, virtual, stepping.Job{Schedule: schedule})})
+			}
+			err := concurrent.Each(pairs, func(p pair) error {
+				o, err := real.Conclude(t.Context(), search.Job{Job: stepping.Job{Schedule: p.schedule}})
+				if err != nil {
+					return err
+				}
+				sameOffers := p.virtual != root || slices.Equal(o.Next, root.Next)
+				if !sameOffers || !slices.Equal(causesOf(o), causesOf(p.virtual)) {
+					return fmt.Errorf("%s:\nreal    %+v\nvirtual %+v", p.schedule.Describe(), o, p.virtual)
+				}
+				return nil
+			})
+			found := slices.ContainsFunc(pairs, func(p pair) bool { return p.virtual.Faults != nil })
+			if err != nil || found != faulty || len(last) < 10 {
+				t.Errorf("%d kinds, found a bug: %t, %v", len(last), found, err)
+			}
+		})
+	}
+}
+
+// The lease of a dead holder ends after one virtual minute, and new processes repeat each time.
+func TestHistoryHasVirtualTimes(t *testing.T) {
+	t.Parallel()
+	s, deadHolder := openVirtual(t, myLock, time.Minute), stepping.Schedule{Situation: "dead-holder"}
+	events := traced(t, s, deadHolder)
+	timeOf := func(how string) time.Duration {
+		return events[slices.IndexFunc(events, func(e history.Event) bool { return e.Kind == history.Record && e.Change.How == how })].T
+	}
+	const cycle = 100 * time.Millisecond // of the timer in which Redis removes keys
+	if lasted := timeOf(history.ChangeExpire) - timeOf(history.ChangeSet); lasted <= time.Minute || lasted > time.Minute+cycle {
+		t.Errorf("the lease lasted for %s", lasted)
+	}
+	if again := traced(t, s, deadHolder); !slices.EqualFunc(events, again, func(a, b history.Event) bool { return a.Kind == b.Kind && a.T == b.T }) {
+		t.Errorf("two runs differ:\n%v\n%v", events, again)
+	}
+}
+
+func TestTimersOfTCPDelayNothing(t *testing.T) {
+	t.Parallel()
+	events := traced(t, openVirtual(t, habits+"Nagle", 0), contention)
+	if took := events[len(events)-1].T; took > 30*time.Millisecond { // each step takes a virtual millisecond
+		t.Errorf("the schedule took %s", took)
+	}
+}
+
+func TestEndlessSenderRunsInRealTime(t *testing.T) {
+	s := openVirtual(t, python+"runaway.py", 5*time.Second)
+	offers := runVirtual(t, s, stepping.Job{Schedule: contention}).Next
+	refusal := offers[slices.IndexFunc(offers, func(d stepping.Deviation) bool { return d.Kind == stepping.OutOfMemory })]
+	o, err := s.Runner.Run(t.Context(), search.Job{Job: stepping.Job{Schedule: contention.With(refusal)}})
+	if err != nil || !strings.Contains(o.RealTime, "without a pause") {
+		t.Errorf("%+v, %v", o, err)
+	}
+}
+
+func TestTroubleMeansRealTime(t *testing.T) {
+	for habit, inRealTime := range map[string]int{"AlarmAfterError": 1, "AlarmAtStart": 2} {
+		t.Run(habit, func(t *testing.T) {
+			t.Parallel()
+			s := openVirtual(t, habits+habit, 5*time.Second) // long enough for a busy machine, and no schedule waits for it
+			s.Only = []string{stepping.Contention, "lost-reply"}
+			s.Allow = func(d stepping.Deviation) bool { return d.Host == 0 && d.Act == 2 }
+			r, err := s.Run(t.Context())
+			if err != nil {
+				t.Fatal(err)
+			}
+			answer := fmt.Sprint(r.Answer(), r.Notes())
+			if r.ExitCode() != results.ExitExpected || r.RealTime != inRealTime || !strings.Contains(answer, "uses an alarm") {
+				t.Error(answer)
+			}
+			batch, runs, err := r.Save(t.TempDir(), func(string) string { return "" })
+			if err != nil {
+				t.Fatal(batch, err)
+			}
+			saved, _ := results.OpenRun(runs[0].Dir)
+			if subject, _, err := search.ScheduleOf(saved); err != nil || subject.InRealTime() != (habit == "AlarmAtStart") {
+				t.Errorf("the default schedule was saved with the clock %q: %v", subject.Clock, err)
+			}
+		})
+	}
+}

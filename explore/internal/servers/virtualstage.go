@@ -1,0 +1,129 @@
+package servers
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"time"
+
+	"golang.org/x/sys/unix"
+
+	"lockchaos/cluster/local"
+	"lockchaos/explore/internal/stepping"
+	"lockchaos/internal/vclock"
+)
+
+// virtualStage is a stage whose hosts and servers share a virtual clock. Time passes only in Wait and Pace.
+type virtualStage struct {
+	*stage
+	clock   *vclock.Clock
+	release func() bool // stops the context from closing the clock
+}
+
+func newVirtualStage(ctx context.Context, m *local.Machine, subject stepping.Subject) (*virtualStage, error) {
+	clock, err := vclock.New()
+	if err != nil {
+		return nil, err
+	}
+	c, err := m.UpOnClock(ctx, specOf(subject), clock)
+	if err != nil {
+		trouble := clock.Settle()
+		clock.Close()
+		return nil, cmp.Or(trouble, fmt.Errorf("start the servers: %w", err))
+	}
+	s := &virtualStage{stage: stageOn(ctx, subject, c), clock: clock, release: context.AfterFunc(ctx, clock.Close)}
+	s.keepObservers()
+	return s, nil
+}
+
+// keepObservers stops the servers from dropping a replica that never answers. An observer would connect again
+// in real time, and record its changes too late.
+func (s *virtualStage) keepObservers() {
+	const week = 7 * 24 * 60 * 60
+	for _, name := range stepping.NodeNames[:s.subject.Nodes] {
+		_, err := s.cluster.Command(s.ctx, name, "CONFIG", "SET", "repl-timeout", week)
+		s.err = cmp.Or(s.err, err)
+	}
+}
+
+func (s *virtualStage) Now() time.Time { return s.clock.Now() }
+
+func (s *virtualStage) Launch(index int) (nodes []string, password string, err error) {
+	s.Pace() // hosts that take their random seed from the clock must get different ones
+	nodes, password, err = s.stage.Launch(index)
+	if err != nil {
+		return nil, "", err
+	}
+	all := s.hosts[index].listeners
+	for _, l := range all[len(all)-len(nodes):] {
+		err = cmp.Or(err, s.clock.Serves(l.Addr().(*net.TCPAddr).Port))
+	}
+	return nodes, password, err
+}
+
+// maxBurst limits the reads and the inputs of one Wait. A host that sends in a loop sleeps whenever its socket
+// is full, so the clock does not see it spin.
+const maxBurst = 10_000
+
+func (s *virtualStage) Wait(d time.Duration) ([]stepping.Input, error) {
+	s.inputs = s.inputs[:0]
+	end := s.Now().Add(d)
+	reads := 0
+	for s.record(s.clock.Settle()); s.err == nil; {
+		switch {
+		case max(reads, len(s.inputs)) > maxBurst:
+			s.err = errors.New("a host sends without a pause, so time cannot pass")
+		case s.poll(0):
+			reads++
+			s.acknowledge()
+			s.record(s.clock.Settle())
+		case len(s.inputs) > 0 || !s.Now().Before(end):
+			return s.inputs, nil
+		default:
+			s.record(s.clock.Advance(end))
+		}
+	}
+	return nil, s.err
+}
+
+// Pace takes a millisecond. So each extend moves the end of the lease, and time passes for a host that asks
+// again without a pause.
+func (s *virtualStage) Pace() {
+	end := s.Now().Add(time.Millisecond)
+	for s.record(s.clock.Settle()); s.err == nil && s.Now().Before(end); {
+		s.record(s.clock.Advance(end))
+	}
+}
+
+// record takes the result of the clock, and adds the changes of this instant to the history.
+func (s *virtualStage) record(err error) {
+	s.err = cmp.Or(s.err, err)
+	s.cluster.Drain()
+}
+
+// acknowledge sends the delayed acknowledgements of TCP, whose timers run in real time. A host without
+// TCP_NODELAY holds its next bytes back until then.
+func (s *virtualStage) acknowledge() {
+	const quickAck = 12 // TCP_QUICKACK, which package unix has only on Linux
+	for _, c := range s.conns {
+		if !c.fromClient.closed {
+			_ = unix.SetsockoptInt(int(c.fromClient.fd), unix.IPPROTO_TCP, quickAck, 1) // readClient reports a client that has left
+		}
+	}
+}
+
+func (s *virtualStage) Restart(nodes []int) error {
+	err := s.stage.Restart(nodes)
+	if err == nil {
+		s.keepObservers()
+	}
+	return err
+}
+
+func (s *virtualStage) Close() {
+	s.release()
+	s.stage.Close()
+	s.clock.Close()
+}
