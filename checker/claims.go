@@ -101,7 +101,7 @@ func overclaims(r *facts.Run, o *facts.Op, said, end, late time.Duration) bool {
 // itself may answer an extend without a command, when a part of the lease is already over. In a stepped
 // history, each success claims at least that the lease still runs.
 func assumedLease(r *facts.Run, g *facts.Grant, o *facts.Op) time.Duration {
-	if o.Ret.Validity == 0 && o.Call.Do == history.Extend {
+	if o.Ret.Validity == 0 && o.Call.Do == history.Extend && !g.Session() { // a session can end at any time
 		said := min(r.TTL(g), r.Tolerance.ShortLease) - o.Took()
 		if r.History.Header.Stepped {
 			return max(said, 0)

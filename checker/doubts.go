@@ -107,6 +107,8 @@ func (d *detector) doubtMachine() {
 		by := "Sentinels"
 		if e.Text == history.ByCluster {
 			by = e.Text
+		} else if e.Text == e.Node {
+			by = "failover manager"
 		}
 		d.doubt(disturbed|uncertain, e, "the %s made %s the master at %s, and no fault explains that", by, e.Node, ms(e.T))
 	}

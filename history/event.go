@@ -21,7 +21,7 @@ const (
 	Ledger   Kind = "ledger"   // one entry of the resource's ledger, in order of effect
 	Final    Kind = "final"    // the value of the resource after the run
 	Stall    Kind = "stall"    // the harness, Host or Node was stalled for Value nanoseconds
-	Master   Kind = "master"   // the Sentinel named in Text made Node the master
+	Master   Kind = "master"   // the Sentinel or standby named in Text made Node the master
 	Shortage Kind = "shortage" // the machine or the simulation lacked something, see Text: the run proves nothing
 	Announce Kind = "announce" // the abilities of the lock, see Can; it comes before the first call
 	Note     Kind = "note"     // a message for people; the checker ignores it

@@ -148,7 +148,13 @@ func (r *Run) belief(g *Grant) []Interval {
 	if last := g.lastUse(); learned != nil && last != nil && last.Call.Seq > learned.Seq {
 		learned = last.Ret
 	}
-	return r.lease(g, r.confirmations(g, r.ReliesFor), r.endWithLease(g, r.endAtPause(g, r.latestEnd(g, learned))))
+	confirmed := r.confirmations(g, r.ReliesFor)
+	for _, o := range g.Checks {
+		if o.Result() == history.OK && g.Session() { // the client has no deadline, so its host relies on the answer
+			confirmed = append(confirmed, confirmation{o, r.ReliesFor(o)})
+		}
+	}
+	return r.lease(g, confirmed, r.endWithLease(g, r.endAtPause(g, r.latestEnd(g, learned))))
 }
 
 // endWithLease ends a belief when the lease that the client had reported runs out. There are two

@@ -7,11 +7,13 @@ import (
 	"lockchaos/history"
 )
 
-// SplitsCluster reports whether a fault cut links between the nodes of a Redis Cluster, and a new
-// master followed it.
+// SplitsCluster reports whether a fault cut links between nodes that choose their master without Sentinels, and
+// a new master followed it. A standby names itself in the Master event.
 func (r *Run) SplitsCluster(f *Fault) bool {
-	return f.Start != nil && f.Does(history.CutsLinks) &&
-		slices.ContainsFunc(r.Masters, func(e *history.Event) bool { return e.Text == history.ByCluster && e.Seq > f.Start.Seq }) &&
+	follows := func(e *history.Event) bool {
+		return (e.Text == history.ByCluster || e.Text == e.Node) && e.Seq > f.Start.Seq
+	}
+	return f.Start != nil && f.Does(history.CutsLinks) && slices.ContainsFunc(r.Masters, follows) &&
 		slices.ContainsFunc(f.Targets, func(link string) bool {
 			from, _, _ := strings.Cut(link, ">")
 			return r.lockNodes[from]
