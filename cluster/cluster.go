@@ -86,7 +86,7 @@ func PostgresURL(addr, password string) string {
 // NodeSpec is one node.
 type NodeSpec struct {
 	Name string
-	// Kind is the kind of server. The fields below are only for Redis.
+	// Kind is the kind of server. Most fields below are only for Redis.
 	Kind        string
 	Role        string
 	Persistence string // "" means PersistNone
@@ -103,9 +103,13 @@ type NodeSpec struct {
 	Prefer bool
 	// Databases is the number of databases. 0 means 1.
 	Databases int
-	// DownAfter is how long the master must be silent before a Sentinel replaces it. 0 means
-	// DefaultDownAfter.
+	// DownAfter is how long the master must be silent before a Sentinel or a standby replaces it. 0 means
+	// DefaultDownAfter. For etcd it is the election timeout, and 0 means 200 ms.
 	DownAfter time.Duration
+	// Linked gives a member of etcd a link to each other member.
+	Linked bool
+	// KeepAlive makes a cut silent for the kernel of the node, too, so that its TCP keepalives fail.
+	KeepAlive bool
 }
 
 // DefaultDownAfter is the default of NodeSpec.DownAfter, and its lowest value.

@@ -27,6 +27,12 @@ type StorageControl interface {
 	CutPower(ctx context.Context, name string) (proof string, err error)
 }
 
+// Replacing is a cluster whose nodes can lose their whole disk.
+type Replacing interface {
+	// EmptyNode removes the files of a crashed node. StartNode then adds it to its cluster again.
+	EmptyNode(ctx context.Context, name string) (proof string, err error)
+}
+
 // MemoryControl limits the memory of nodes.
 type MemoryControl interface {
 	// EvictKeys limits the memory of a node, and fills it until the node has evicted all keys that

@@ -51,6 +51,8 @@ type Spec struct {
 	How string `yaml:"how,omitempty"`
 	// How long restart-node keeps a server down.
 	Down locks.Duration `yaml:"down,omitempty"`
+	// With restart-node: a member of etcd comes back without its disk. For Redis, set nodes.persistence to none.
+	Empty bool `yaml:"empty,omitempty"`
 	// With the fault toxic: latency, bandwidth, slicer, slow_close, timeout, limit_data or reset_peer.
 	Type string `yaml:"type,omitempty"`
 	// With the fault toxic: upstream for requests, or downstream for replies (the default).

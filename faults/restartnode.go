@@ -2,18 +2,23 @@ package faults
 
 import (
 	"context"
+	"errors"
 	"fmt"
 
+	"lockchaos/cluster"
 	"lockchaos/history"
 )
 
 var restartNode = Kind{
 	Name: "restart-node", Noun: "a restarted server", About: "kills a lock server with SIGKILL and starts it again, at once or after the time down",
 	Effects: []string{history.EndsNode, history.LosesState},
-	Nodes:   true, Keys: []string{"down"}, check: checkDown,
+	Nodes:   true, Keys: []string{"down", "empty"}, check: checkDown,
 	Changes: "process",
 	holds:   restartChanges,
 	make: func(c Controls, s Spec, _ string) Fault {
+		if s.Empty {
+			c = losingDisks{c}
+		}
 		if s.Down > 0 { // the schedule starts it again later, while the run goes on
 			return &crashedNode{c, s.Nodes}
 		}
@@ -26,6 +31,22 @@ func checkDown(s Spec) error {
 		return &KeyError{"down", fmt.Sprintf("%s, expected above 0, at most %s", s.Down, s.Most)}
 	}
 	return nil
+}
+
+// losingDisks removes the files of each node that it crashes.
+type losingDisks struct{ Controls }
+
+func (c losingDisks) CrashNode(ctx context.Context, name string) (string, error) {
+	disks, ok := c.Controls.(cluster.Replacing)
+	if !ok {
+		return "", errors.New("this world cannot remove the disk of a server")
+	}
+	down, err := c.Controls.CrashNode(ctx, name)
+	if err != nil || down == "" {
+		return "", err
+	}
+	empty, err := disks.EmptyNode(ctx, name)
+	return down + ", " + empty, err
 }
 
 type restartedNode struct {

@@ -193,7 +193,7 @@ func (s *Server) start(ctx context.Context, init *Init) error {
 	if err != nil {
 		return badRequest("%v", err)
 	}
-	n := system.Nodes + system.Replicas
+	n := system.Nodes + system.With(opts).Replicas
 	if opts.Token == locks.TokenExternal {
 		n++
 	}

@@ -95,6 +95,10 @@ type System struct {
 	// Durable means that the service is not Redis, and that its locks survive a restart of its
 	// nodes.
 	Durable bool
+	// Elects means that n1 leads the members at the start, and that faults can cut the links between them.
+	Elects bool
+	// Faults names the faults of disks and clocks that work on a service other than Redis.
+	Faults []string
 	// Nodes is the number of lock nodes.
 	Nodes int
 	// OnThree means that the system also works on three nodes in place of five.
@@ -127,6 +131,14 @@ func (s System) Quorum() int {
 		return 1
 	}
 	return s.Nodes/2 + 1
+}
+
+// With returns the system with the replicas that its options add.
+func (s System) With(o Options) System {
+	if o.Standby {
+		s.Replicas = 1
+	}
+	return s
 }
 
 // External is the system name of the user's own host program.

@@ -2,6 +2,7 @@ package locks
 
 import (
 	"bytes"
+	"context"
 	"encoding/json"
 	"fmt"
 	"reflect"
@@ -51,6 +52,14 @@ type Options struct {
 	ReadTimeout Duration `json:"read_timeout,omitempty" yaml:"read_timeout,omitempty"`
 	// The number of retries of go-redis after a network error (3). -1 means none.
 	MaxRetries int `json:"max_retries,omitempty" yaml:"max_retries,omitempty"`
+
+	// etcd and PostgreSQL: the time limit of each request (none). A request without an answer ends the session.
+	RequestTimeout Duration `json:"request_timeout,omitempty" yaml:"request_timeout,omitempty"`
+	// etcd and PostgreSQL: keepalives end a connection that is silent for this long (none). The client of etcd
+	// sends them, at most each 10 s. With PostgreSQL, the server sends them.
+	KeepAlive Duration `json:"keepalive,omitempty" yaml:"keepalive,omitempty"`
+	// PostgreSQL: adds the standby n2. It is promoted when it has not reached n1 for nodes.down_after.
+	Standby bool `json:"standby,omitempty" yaml:"standby,omitempty"`
 }
 
 // maxTimeout is the maximum of timeout_factor.
@@ -58,6 +67,9 @@ const maxTimeout = 100
 
 // DefaultReadTimeout is the default of go-redis.
 const DefaultReadTimeout = Duration(5 * time.Second)
+
+// MinKeepAlive is one second of silence, and one second for the probe.
+const MinKeepAlive = Duration(2 * time.Second)
 
 var clientOptions = []string{"acquire_timeout", "context_timeout", "read_timeout", "max_retries"}
 
@@ -110,10 +122,22 @@ func (o Options) Check(s System) error {
 		return fmt.Errorf("wait_on_extend needs the option wait")
 	case o.ReadTimeout < 0:
 		return fmt.Errorf("read_timeout is %s, expected 0 or more", o.ReadTimeout)
+	case o.RequestTimeout < 0:
+		return fmt.Errorf("request_timeout is %s, expected 0 or more", o.RequestTimeout)
+	case o.KeepAlive != 0 && (o.KeepAlive < MinKeepAlive || o.KeepAlive%Duration(time.Second) != 0):
+		return fmt.Errorf("keepalive is %s, expected whole seconds, at least %s", o.KeepAlive, MinKeepAlive)
 	case o.MaxRetries < -1:
 		return fmt.Errorf("max_retries is %d, expected 1 or more, or -1 for none", o.MaxRetries)
 	}
 	return nil
+}
+
+// ForRequest returns a context that ends after RequestTimeout, if that is set.
+func (o Options) ForRequest(ctx context.Context) (context.Context, context.CancelFunc) {
+	if o.RequestTimeout == 0 {
+		return ctx, func() {}
+	}
+	return context.WithTimeout(ctx, o.RequestTimeout.D())
 }
 
 // Map returns the options as they are sent to a host.
@@ -135,6 +159,7 @@ var defaults = map[string]any{
 	"fail_fast": false, "set_nx_on_extend": false, "acquire_timeout": "none",
 	"wait": 0, "wait_timeout": "100ms", "wait_checked": false, "wait_on_extend": false, "clock_ahead": "0s",
 	"context_timeout": false, "read_timeout": DefaultReadTimeout.String(), "max_retries": 3,
+	"request_timeout": "none", "keepalive": "none", "standby": false,
 }
 
 // Effective returns every option of the system, with the value in effect.

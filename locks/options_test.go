@@ -95,6 +95,7 @@ var full = locks.Options{
 	Tries: 2, RetryDelay: locks.Duration(1500 * time.Microsecond), DriftFactor: ptr(0), TimeoutFactor: ptr(0.25), FailFast: true,
 	SetNXOnExtend: true, Token: locks.TokenQuorum, ClockAhead: 1, Wait: 2, WaitTimeout: locks.Duration(time.Second), WaitChecked: true, WaitOnExtend: true,
 	AcquireTimeout: locks.Duration(time.Second), ContextTimeout: true, ReadTimeout: locks.Duration(time.Second), MaxRetries: -1,
+	RequestTimeout: locks.Duration(time.Second), KeepAlive: locks.MinKeepAlive, Standby: true,
 }
 
 // fullRedsync has every option of redsync set.
@@ -102,6 +103,7 @@ var fullRedsync = func() locks.Options {
 	o := full
 	o.ClockAhead, o.Wait, o.WaitTimeout, o.WaitChecked = 0, 0, 0, false
 	o.WaitOnExtend = false
+	o.RequestTimeout, o.KeepAlive, o.Standby = 0, 0, false
 	return o
 }()
 
@@ -109,7 +111,7 @@ func TestOptionsSetAndMap(t *testing.T) {
 	if v := reflect.ValueOf(full); len(full.Set()) != v.NumField() {
 		t.Errorf("%v are set, the type has %d", full.Set(), v.NumField())
 	}
-	if got := strings.Join(full.Set(), " "); got != "tries retry_delay drift_factor timeout_factor fail_fast set_nx_on_extend token clock_ahead wait wait_timeout wait_checked wait_on_extend acquire_timeout context_timeout read_timeout max_retries" {
+	if got := strings.Join(full.Set(), " "); got != "tries retry_delay drift_factor timeout_factor fail_fast set_nx_on_extend token clock_ahead wait wait_timeout wait_checked wait_on_extend acquire_timeout context_timeout read_timeout max_retries request_timeout keepalive standby" {
 		t.Errorf("set: %s", got)
 	}
 	if got := (locks.Options{}).Set(); len(got) != 0 {

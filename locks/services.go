@@ -1,6 +1,9 @@
 package locks
 
-import "fmt"
+import (
+	"fmt"
+	"runtime"
+)
 
 // constructors maps the name of a system to the constructor of its client, if that needs a large
 // library. Separate packages add them, so that a program without them stays small.
@@ -22,10 +25,17 @@ func client(system string) func(Config) (Locker, error) {
 // services returns the systems that do not keep their locks in Redis. Their clients are in the
 // subdirectories of this package.
 func services() []System {
+	faults := []string{"power-loss"}
+	if runtime.GOOS == "linux" && runtime.GOARCH == "amd64" {
+		faults = append(faults, "clock-jump")
+	}
+	options := []string{"request_timeout", "keepalive"}
+	withStandby := append([]string{"standby"}, options...)
 	return []System{
 		{
 			Name: "etcd", About: "concurrency.Mutex of the etcd client, over three members; the token is a revision",
 			Service: "etcd", Durable: true, Nodes: 3, Mints: true, Careless: true, New: client("etcd"),
+			Elects: true, Faults: faults, Options: options,
 		},
 		{
 			Name: "nats", About: "a key in a JetStream bucket of NATS, over three members; the token is a revision",
@@ -37,15 +47,15 @@ func services() []System {
 		},
 		{
 			Name: "postgres", About: "an advisory lock of a PostgreSQL session; it has no timeout",
-			Service: "postgres", Nodes: 1, Careless: true, New: client("postgres"),
+			Service: "postgres", Nodes: 1, Careless: true, Faults: faults, Options: withStandby, New: client("postgres"),
 		},
 		{
 			Name: "postgres-transaction", About: "an advisory lock of a PostgreSQL transaction; it has no timeout",
-			Service: "postgres", Nodes: 1, Careless: true, New: client("postgres-transaction"),
+			Service: "postgres", Nodes: 1, Careless: true, Faults: faults, Options: withStandby, New: client("postgres-transaction"),
 		},
 		{
 			Name: "postgres-pool", About: "an advisory lock of a PostgreSQL session, taken and released through a pool of connections: a common mistake",
-			Service: "postgres", Nodes: 1, Careless: true, New: client("postgres-pool"),
+			Service: "postgres", Nodes: 1, Careless: true, Faults: faults, Options: withStandby, New: client("postgres-pool"),
 		},
 	}
 }

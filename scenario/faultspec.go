@@ -29,7 +29,9 @@ func (s *Scenario) validateFault(path string, f faults.Spec) *problem {
 		must(!kind.Sharded || s.system().Sharded, path+".fault", "%s needs a Redis Cluster, but the lock system %s uses none", f.Kind, s.Lock.System),
 		must(!kind.UndoneBySentinels || !s.system().Sharded, path+".fault", "a Redis Cluster does not allow %s: use failover", f.Kind),
 		must(!kind.Failovers || s.failsOver(), path+".fault", "%s needs replicas and Sentinels, but the lock system %s has none", f.Kind, s.Lock.System),
+		must(!kind.Failovers || s.system().Service == "", path+".fault", "%s works only on Redis: use crash-node or partition", f.Kind),
 		validateKeys(path, f, kind),
+		must(!f.Empty || s.system().Elects && !slices.Contains(f.Nodes, cluster.Resource), path+".empty", "only for the members of etcd: Redis restarts empty with persistence none"),
 		oneOf(path+".direction", f.Direction, directions),
 		s.validateTimes(path, f, kind),
 		s.validateRoles(path, f, kind),
@@ -117,7 +119,7 @@ func (s *Scenario) validateTrigger(path string, t faults.Trigger) *problem {
 func (s *Scenario) validateTargets(path string, f faults.Spec, kind faults.Kind) *problem {
 	for i, h := range f.Hosts {
 		at := fmt.Sprintf("%s.hosts[%d]", path, i)
-		if kind.Link() && s.failsOver() && slices.Contains(s.NodeNames(), h) { // a link can also begin at a node
+		if kind.Link() && s.hasPeerLinks() && slices.Contains(s.NodeNames(), h) { // a link can also begin at a node
 			if p := s.validateLinkEnds(path, h, f.Nodes); p != nil {
 				return p
 			}
@@ -175,8 +177,9 @@ func (s *Scenario) validateOtherServers(path string, f faults.Spec, kind faults.
 	}
 	for _, n := range nodes {
 		server := s.system().Service
+		works := kind.AnyServer() || slices.Contains(s.system().Faults, f.Kind)
 		if n == cluster.Resource {
-			server = ""
+			server, works = "", kind.AnyServer()
 			if s.Resource == ResourcePostgres {
 				server = "PostgreSQL"
 			}
@@ -186,7 +189,7 @@ func (s *Scenario) validateOtherServers(path string, f faults.Spec, kind faults.
 		}
 		if p := first(
 			must(len(f.Commands) == 0, path+".commands", "only Redis commands can be matched, but %s is %s: remove commands", n, server),
-			must(kind.AnyServer(), path+".nodes", "%s works only on Redis, but %s is %s", f.Kind, n, server),
+			must(works, path+".nodes", "%s works only on Redis, but %s is %s", f.Kind, n, server),
 		); p != nil {
 			return p
 		}

@@ -3,12 +3,15 @@ package scenario
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/goccy/go-yaml/ast"
 
 	"lockchaos/cluster"
+	"lockchaos/faults"
 	"lockchaos/locks"
 	"lockchaos/scenario/located"
 )
@@ -65,11 +68,20 @@ func (s *Scenario) system() locks.System {
 		name = string(s.Lock.Layout)
 	}
 	sys, _ := locks.Find(name) // the system exists, because the scenario was validated
-	return sys
+	return sys.With(s.Lock.Options)
 }
 
 // failsOver reports whether the lock has replicas that can become the master.
 func (s *Scenario) failsOver() bool { return s.system().Replicas > 0 }
+
+// hasPeerLinks reports whether faults can act on the links between the lock nodes.
+func (s *Scenario) hasPeerLinks() bool { return s.failsOver() || s.system().Elects }
+
+// usesPeerLinks reports whether a fault acts on a link that begins at a node.
+func (s *Scenario) usesPeerLinks() bool {
+	isNode := func(name string) bool { return slices.Contains(s.NodeNames(), name) }
+	return slices.ContainsFunc(s.Faults, func(f faults.Spec) bool { return slices.ContainsFunc(f.Hosts, isNode) })
+}
 
 // DataNodes are the lock nodes that keep locks: n1, n2, …, the replicas last.
 func (s *Scenario) DataNodes() []string {
@@ -112,6 +124,11 @@ func (s *Scenario) NodeSpecs() []cluster.NodeSpec {
 		if sys.Sharded {
 			spec.Role, spec.DownAfter = cmp.Or(spec.Role, cluster.RoleShard), s.Nodes.DownAfter.D()
 		}
+		if sys.Service != "" {
+			spec.DownAfter = s.Nodes.DownAfter.D()
+			spec.Linked = sys.Elects && s.usesPeerLinks()
+			spec.KeepAlive = sys.Service == cluster.KindPostgres && s.Lock.KeepAlive > 0
+		}
 		specs = append(specs, spec)
 	}
 	return specs
@@ -142,6 +159,9 @@ func nameRange(list []string) string {
 	return list[0] + " to " + list[len(list)-1]
 }
 
+// longestElection is the limit of etcd for its election timeout.
+const longestElection = 50 * time.Second
+
 // validateNodes checks the settings of the nodes. The lock must already be valid.
 func (s *Scenario) validateNodes() *problem {
 	sys := s.system()
@@ -154,8 +174,10 @@ func (s *Scenario) validateNodes() *problem {
 		must(s.failsOver() || s.Nodes.Prefer == "", "nodes.prefer", "only for a lock with replicas"),
 		must(!sys.Sharded || s.Nodes.MinReplicas <= 1, "nodes.min_replicas", "%d, but each master has only one replica", s.Nodes.MinReplicas),
 		must(!sys.Sharded || s.Nodes.Prefer == "", "nodes.prefer", "only for Sentinels: each master has only one replica"),
+		must(sys.Service == "" || s.Nodes.Prefer == "", "nodes.prefer", "only for Sentinels"),
 		s.validatePrefer(replicas),
-		must(s.failsOver() || s.Nodes.DownAfter == 0, "nodes.down_after", "only for a lock with replicas"),
+		must(s.hasPeerLinks() || s.Nodes.DownAfter == 0, "nodes.down_after", "only for a lock with replicas"),
+		must(!sys.Elects || s.Nodes.DownAfter.D() <= longestElection, "nodes.down_after", "%s, but etcd accepts at most %s", s.Nodes.DownAfter, longestElection),
 		must(s.Nodes.DownAfter == 0 || s.Nodes.DownAfter.D() >= cluster.DefaultDownAfter, "nodes.down_after",
 			"%s, expected at least %s", s.Nodes.DownAfter, cluster.DefaultDownAfter),
 	)

@@ -119,12 +119,13 @@ type Nodes struct {
 	// These are the settings of the append-only file.
 	Persistence string `yaml:"persistence,omitempty"`
 	// How many replicas must have contacted the master within the last second. With fewer, the
-	// master refuses writes.
+	// master refuses writes. With PostgreSQL, 1 makes the standby synchronous.
 	MinReplicas int `yaml:"min_replicas,omitempty"`
 	// The replica that Sentinels prefer as the new master.
 	Prefer string `yaml:"prefer,omitempty"`
 	// How long the master must be silent before the Sentinels replace it: their
-	// down-after-milliseconds (1s; the default of Redis is 30s).
+	// down-after-milliseconds (1s; the default of Redis is 30s). With PostgreSQL, the standby waits this long
+	// (1s). With etcd, this is the election timeout (200ms; the default of etcd is 1s).
 	DownAfter locks.Duration `yaml:"down_after,omitempty"`
 }
 

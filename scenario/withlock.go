@@ -15,6 +15,7 @@ import (
 	"lockchaos/checker"
 	"lockchaos/cluster"
 	"lockchaos/examples/hosts"
+	"lockchaos/faults"
 	"lockchaos/internal/nearest"
 	"lockchaos/locks"
 	"lockchaos/workloads"
@@ -141,6 +142,9 @@ func (s *Scenario) WithLock(text string) (*Scenario, error) {
 	factor, otherService := 1, sys.Service != ""
 	if sys.Durable && s.losesData() {
 		return nil, fmt.Errorf("%s tests a server that forgets its locks, but %s keeps them on disk", s.Name, l.name())
+	}
+	if i := slices.IndexFunc(s.Faults, func(f faults.Spec) bool { return slices.Contains(sys.Faults, f.Kind) }); i >= 0 {
+		return nil, fmt.Errorf("%s expects what %s does to Redis: chaos versus --locks %s tries this fault", s.Name, s.Faults[i].Kind, l.name())
 	}
 	if l.System == locks.External || otherService {
 		factor = int((minExternalTTL + s.Lock.TTL - 1) / s.Lock.TTL)

@@ -127,7 +127,7 @@ func Files(specs []cluster.Spec, atATime int) error {
 	for _, s := range specs {
 		parties := len(s.Hosts) + len(s.Nodes)
 		links := len(s.Hosts) * len(s.Nodes)
-		if peers := len(s.Nodes) - 1; failsOver(s) { // all nodes but the resource
+		if peers := len(s.Nodes) - 1; failsOver(s) || s.Nodes[0].Linked { // all nodes but the resource
 			links += peers * (peers - 1)
 		}
 		most = max(most, filesEach*(parties+links)*5/4)

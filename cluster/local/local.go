@@ -100,7 +100,7 @@ func (c *Cluster) up(ctx context.Context) error {
 	}
 	c.group = service.Group{
 		Dir: c.dir, Logs: c.logs, Mark: c.machine.work.Dir, Spawn: c.machine.spawn,
-		Login: c.login, Clients: &c.clients, Clocks: c.machine.clocks, Prefix: c.spec.KeyPrefix, LockKey: c.lockKey(),
+		Login: c.login, Clients: &c.clients, Clocks: c.machine.clocks, Prefix: c.spec.KeyPrefix, LockKey: c.lockKey(), Via: c.LinkAddr,
 	}
 	if err := c.addNodes(); err != nil {
 		return err
@@ -115,6 +115,9 @@ func (c *Cluster) up(ctx context.Context) error {
 		return err
 	}
 	c.admitPeers()
+	if assemble := c.serviceOf(c.group.Nodes[0]).Assemble; assemble != nil {
+		return assemble(ctx, &c.group)
+	}
 	if failsOver(c.spec) && !c.outside.Partial {
 		c.failovers, err = c.serviceOf(slices.Concat(c.group.WithRole(cluster.RolePrimary), c.group.WithRole(cluster.RoleShard))[0]).Join(ctx, &c.group)
 	}
@@ -122,7 +125,7 @@ func (c *Cluster) up(ctx context.Context) error {
 }
 
 func (c *Cluster) upLinks(ctx context.Context) error {
-	pairs := c.peerPairs()
+	pairs := append(c.peerPairs(), c.memberPairs()...)
 	for _, h := range c.spec.Hosts {
 		for _, n := range c.spec.Nodes {
 			pairs = append(pairs, pair{h.Name, n.Name})
@@ -136,8 +139,13 @@ func (c *Cluster) upLinks(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		s := c.serviceOf(c.group.Find(p.node))
-		l, err := links.New(ctx, c.machine.toxi, name, p.host, title, addr, links.Protocol{Name: s.Name, Commands: s.Commands, Admit: s.Admit, Probe: s.Probe.With(c.login)})
+		far := c.group.Find(p.node)
+		if peer, ok := far.Server.(service.Peer); ok && c.group.Find(p.host) != nil {
+			addr = peer.PeerAddr()
+		}
+		s := c.serviceOf(far)
+		protocol := links.Protocol{Name: s.Name, Commands: s.Commands, Admit: s.Admit, Probe: s.Probe.With(c.login), KeepAlive: far.KeepAlive}
+		l, err := links.New(ctx, c.machine.toxi, name, p.host, title, addr, protocol)
 		if err != nil {
 			return err
 		}

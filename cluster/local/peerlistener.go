@@ -173,6 +173,18 @@ func (c *Cluster) peerPairs() []pair {
 	return pairs
 }
 
+// memberPairs returns the links between members. These dial their links directly, and need no peerListener.
+func (c *Cluster) memberPairs() (pairs []pair) {
+	for _, near := range c.group.Nodes {
+		for _, far := range c.group.Nodes {
+			if near.Linked && far.Linked && near != far {
+				pairs = append(pairs, pair{near.Name, far.Name})
+			}
+		}
+	}
+	return pairs
+}
+
 // admitPeers begins to pass the connections of peers to their links.
 func (c *Cluster) admitPeers() {
 	for _, p := range c.peerPairs() {

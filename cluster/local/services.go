@@ -103,6 +103,11 @@ func (c *Cluster) CutPower(ctx context.Context, name string) (string, error) {
 	return control(c, name, func(s service.Disk) (string, error) { return s.CutPower(ctx) })
 }
 
+// EmptyNode implements cluster.Replacing.
+func (c *Cluster) EmptyNode(_ context.Context, name string) (string, error) {
+	return control(c, name, service.Replaceable.Empty)
+}
+
 func (c *Cluster) JumpClock(ctx context.Context, name string, by time.Duration) (string, error) {
 	return c.SettingClock(name, 0, func() (string, error) {
 		return control(c, name, func(s service.Clock) (string, error) { return s.JumpClock(ctx, by) })

@@ -24,8 +24,30 @@ type locker struct {
 }
 
 func open(c locks.Config) (locks.Locker, error) {
-	client, err := clientv3.New(clientv3.Config{Endpoints: c.Nodes, DialTimeout: 5 * time.Second})
+	keepAlive := c.Options.KeepAlive.D()
+	client, err := clientv3.New(clientv3.Config{
+		Endpoints: c.Nodes, DialTimeout: 5 * time.Second, DialKeepAliveTime: keepAlive / 2, DialKeepAliveTimeout: keepAlive / 2,
+	})
 	return &locker{Config: c, client: client}, err
+}
+
+// request calls f with the time limit of one request.
+func (l *locker) request(ctx context.Context, f func(context.Context) error) error {
+	ctx, cancel := l.Options.ForRequest(ctx)
+	defer cancel()
+	return f(ctx)
+}
+
+// change sends a request that writes or deletes the key of a session. If the program gives up on it, the key
+// may stay for as long as the session, so change ends the session.
+func (l *locker) change(ctx context.Context, s *concurrency.Session, f func(context.Context) error) error {
+	err := l.request(ctx, f)
+	isUnknown := err != nil && !errors.Is(err, concurrency.ErrLocked) && !errors.Is(err, concurrency.ErrLockReleased)
+	if isUnknown && l.Options.RequestTimeout > 0 {
+		s.Orphan()
+		go s.Close() // if this fails too, the lease expires
+	}
+	return err
 }
 
 // liveSession returns the etcd session that all threads share. It opens a new one if the last has ended.
@@ -35,7 +57,16 @@ func (l *locker) liveSession() (*concurrency.Session, error) {
 	if l.session != nil && !ended(l.session) {
 		return l.session, nil
 	}
-	s, err := concurrency.NewSession(l.client, concurrency.WithTTL(int((l.TTL+time.Second-1)/time.Second)))
+	seconds := int((l.TTL + time.Second - 1) / time.Second)
+	var lease *clientv3.LeaseGrantResponse
+	err := l.request(l.client.Ctx(), func(ctx context.Context) (err error) { // NewSession would ask without a time limit
+		lease, err = l.client.Grant(ctx, int64(seconds))
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	s, err := concurrency.NewSession(l.client, concurrency.WithTTL(seconds), concurrency.WithLease(lease.ID))
 	l.session = s
 	return s, err
 }
@@ -47,14 +78,17 @@ func (l *locker) Acquire(ctx context.Context) (*locks.Grant, error) {
 		return nil, failed(err, locks.ErrUnavailable)
 	}
 	m := concurrency.NewMutex(s, l.Name)
-	if err := m.TryLock(ctx); err != nil {
+	if err := l.change(ctx, s, m.TryLock); err != nil {
 		return nil, failed(err, locks.ErrRefused)
 	}
 	extend := func(ctx context.Context) (time.Time, error) {
-		_, err := l.client.KeepAliveOnce(ctx, s.Lease())
+		err := l.request(ctx, func(ctx context.Context) error {
+			_, err := l.client.KeepAliveOnce(ctx, s.Lease())
+			return err
+		})
 		return time.Time{}, failed(err, locks.ErrLost)
 	}
-	release := func(ctx context.Context) error { return failed(m.Unlock(ctx), locks.ErrLost) }
+	release := func(ctx context.Context) error { return failed(l.change(ctx, s, m.Unlock), locks.ErrLost) }
 	g := locks.NewGrant(time.Time{}, extend, release)
 	g.Owner, g.Token, g.Lost = m.Key(), m.Header().Revision, s.Done()
 	return g, nil

@@ -3,9 +3,11 @@
 package postgres
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"sync"
 	"time"
 
@@ -43,9 +45,30 @@ func (l *locker) conn(ctx context.Context) (*pgx.Conn, error) {
 	if c := l.open[l.next]; c != nil && !c.IsClosed() {
 		return c, nil
 	}
-	c, err := pgx.Connect(ctx, fmt.Sprintf("postgres://postgres:%s@%s/template1?sslmode=disable", l.Password, l.Nodes[0]))
+	c, err := l.connect(ctx)
 	l.open[l.next] = c
 	return c, err
+}
+
+// connect opens a connection to the first server that accepts writes.
+func (l *locker) connect(ctx context.Context) (*pgx.Conn, error) {
+	url := fmt.Sprintf("postgres://postgres:%s@%s/template1?sslmode=disable", l.Password, strings.Join(l.Nodes, ","))
+	if len(l.Nodes) > 1 {
+		url += "&target_session_attrs=read-write"
+	}
+	if seconds := int(l.Options.KeepAlive.D().Seconds()); seconds > 0 {
+		// tcp_user_timeout also covers a reply that was never acknowledged.
+		url += fmt.Sprintf("&tcp_keepalives_idle=1&tcp_keepalives_interval=1&tcp_keepalives_count=%d&tcp_user_timeout=%d", seconds-1, 1000*seconds)
+	}
+	config, err := pgx.ParseConfig(url)
+	if err != nil {
+		return nil, err
+	}
+	config.ConnectTimeout = l.Options.RequestTimeout.D() // for each server
+	if len(l.Nodes) > 1 {                                // without a limit, a silent primary would hide its successor
+		config.ConnectTimeout = cmp.Or(config.ConnectTimeout, 2*time.Second)
+	}
+	return pgx.ConnectConfig(ctx, config)
 }
 
 // query runs a query about the lock. It returns whether the lock was taken or released, and the id
@@ -63,6 +86,8 @@ func (l *locker) Acquire(ctx context.Context) (*locks.Grant, error) {
 	if err != nil {
 		return nil, unavailable(err)
 	}
+	ctx, cancel := l.Options.ForRequest(ctx)
+	defer cancel()
 	take := "pg_try_advisory_lock"
 	if l.transaction {
 		take = "pg_try_advisory_xact_lock"
@@ -83,6 +108,8 @@ func (l *locker) Acquire(ctx context.Context) (*locks.Grant, error) {
 	extend := func(ctx context.Context) (time.Time, error) { // there is no lease: the lock lasts as long as its connection
 		l.mu.Lock()
 		defer l.mu.Unlock()
+		ctx, cancel := l.Options.ForRequest(ctx)
+		defer cancel()
 		if err := c.Ping(ctx); err != nil {
 			return time.Time{}, &locks.Error{Kind: locks.ErrLost, Cause: err}
 		}
@@ -96,6 +123,8 @@ func (l *locker) Acquire(ctx context.Context) (*locks.Grant, error) {
 func (l *locker) release(ctx context.Context, c *pgx.Conn) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+	ctx, cancel := l.Options.ForRequest(ctx)
+	defer cancel()
 	if l.transaction {
 		if _, err := c.Exec(ctx, "COMMIT"); err != nil {
 			return unavailable(err)

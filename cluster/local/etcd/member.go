@@ -16,7 +16,7 @@ import (
 var Service = service.Service{
 	Kind: "etcd", Name: "etcd",
 	For: "run published, --lock etcd", Install: "apt-get install etcd-server",
-	New: New, Admit: service.OwnUser, Probe: probe,
+	New: New, Admit: service.OwnUser, Probe: probe, Assemble: assemble,
 	Observe: func(t service.Target) service.Observer { return &Observer{Target: t} },
 }
 

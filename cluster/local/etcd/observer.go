@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"sync"
 	"time"
 
@@ -76,7 +77,7 @@ func (o *Observer) Open(ctx context.Context) error {
 		changes := c.Watch(watch, "\x00", clientv3.WithFromKey(), clientv3.WithRev(o.revision+1))
 		o.done.Go(func() {
 			for r := range changes {
-				o.handle(r.Events)
+				o.handle(c, r.Events)
 			}
 		})
 	}
@@ -94,20 +95,20 @@ func (o *Observer) Close() {
 }
 
 // handle records the changes that no member has reported before.
-func (o *Observer) handle(events []*clientv3.Event) {
+func (o *Observer) handle(from *clientv3.Client, events []*clientv3.Event) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	last := o.revision
 	for _, e := range events {
 		if e.Kv.ModRevision > last { // one revision can have several changes
 			o.revision = e.Kv.ModRevision
-			o.apply(e)
+			o.apply(from, e)
 		}
 	}
 	o.progress.Broadcast()
 }
 
-func (o *Observer) apply(e *clientv3.Event) {
+func (o *Observer) apply(from *clientv3.Client, e *clientv3.Event) {
 	key := string(e.Kv.Key)
 	if o.Lease {
 		if key == leases+o.Key {
@@ -133,7 +134,7 @@ func (o *Observer) apply(e *clientv3.Event) {
 		}
 		o.waiting = append(o.waiting[:i:i], o.waiting[i+1:]...)
 		if i == 0 {
-			o.record(o.causeOfEnd(w.lease), key, "")
+			o.record(o.causeOfEnd(from, w.lease), key, "")
 			if len(o.waiting) > 0 {
 				o.record(history.ChangeSet, o.waiting[0].key, "")
 			}
@@ -142,15 +143,16 @@ func (o *Observer) apply(e *clientv3.Event) {
 	}
 }
 
-// causeOfEnd returns how a key was removed: with its expired lease, or by a client.
-func (o *Observer) causeOfEnd(lease clientv3.LeaseID) string {
+// causeOfEnd returns how a key was removed: with its expired lease, or by a client. It first asks the member that
+// has reported the removal, because another may be cut off from the leader.
+func (o *Observer) causeOfEnd(reporter *clientv3.Client, lease clientv3.LeaseID) string {
 	ctx, cancel := context.WithTimeout(context.Background(), drainLimit)
 	defer cancel()
-	for i, m := range o.Members {
-		if m.Down() {
+	for _, c := range append([]*clientv3.Client{reporter}, o.clients...) {
+		if o.Members[slices.Index(o.clients, c)].Down() {
 			continue
 		}
-		r, err := o.clients[i].TimeToLive(ctx, lease)
+		r, err := c.TimeToLive(ctx, lease)
 		if err != nil { // another member may answer
 			continue
 		}

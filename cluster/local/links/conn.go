@@ -68,6 +68,13 @@ func (c *conn) reset() {
 
 // end is called after the last byte of a direction was written.
 func (c *conn) end(d direction) {
+	if rs := c.link.rules.Load(); c.link.isSilent(rs) { // the end of a connection cannot cross this cut either
+		go func() {
+			<-rs.changed
+			c.end(d)
+		}()
+		return
+	}
 	if d == requests {
 		// Close would send a reset if a reply is unread, and the server might then ignore the bytes
 		// that were held until now.

@@ -73,6 +73,9 @@ func (l *Link) setRules(rules []rule) {
 func (l *Link) swap(rules []rule) {
 	old := l.rules.Swap(newRuleSet(rules))
 	close(old.changed)
+	for c := range l.conns {
+		c.followCut()
+	}
 }
 
 // awaitWrites waits for writes that began under the old rules. It waits for 50 ms at most, because

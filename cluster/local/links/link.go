@@ -252,6 +252,7 @@ func (l *Link) remember(c *conn) bool {
 		return false
 	}
 	l.conns[c] = true
+	c.followCut()
 	return true
 }
 

@@ -16,6 +16,8 @@ type Protocol struct {
 	Probe func(ctx context.Context, from, addr string) error
 	// Admit refuses a client by returning an error. It may be nil.
 	Admit func(client net.Conn) error
+	// KeepAlive means that the server relies on TCP keepalives, which the link must not answer during a cut.
+	KeepAlive bool
 }
 
 // Probe checks that the node answers through the link.

@@ -186,8 +186,7 @@ func (n *Node) Processes() ([]int, error) {
 	if n.Port == nil || n.Proc == nil {
 		return nil, nil
 	}
-	pids, err := process.ChildrenOf(n.Proc.Pid)
-	return append(pids, n.Proc.Pid), err
+	return n.Family()
 }
 
 // Pause stops the postmaster and its children.
@@ -207,5 +206,9 @@ func (n *Node) Crash(ctx context.Context) (string, error) {
 
 // Restart starts a server that has ended, on its old port and with its data.
 func (n *Node) Restart(ctx context.Context) (string, error) {
-	return n.control(func() (string, error) { return n.restart(ctx) })
+	proof, err := n.control(func() (string, error) { return n.restart(ctx) })
+	if err != nil {
+		return "", err
+	}
+	return proof, n.wall.Restore(ctx, n)
 }

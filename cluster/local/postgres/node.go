@@ -15,6 +15,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"lockchaos/cluster"
+	"lockchaos/cluster/local/internal/wallclock"
 	"lockchaos/cluster/local/process"
 	"lockchaos/cluster/local/service"
 	"lockchaos/cluster/local/wire"
@@ -27,6 +28,8 @@ type Node struct {
 	Log      string
 	login    wire.Login
 	template *Template
+	standby  bool
+	wall     wallclock.Clock
 
 	mu   sync.Mutex // allows only one control call at a time
 	Port *process.Port
@@ -46,8 +49,10 @@ func Service(from *Template) service.Service {
 			return filepath.Join(dir, "postgres")
 		},
 		New: func(g *service.Group, node string) (service.Server, error) {
-			return &Node{name: node, Dir: g.DirOf(node), Log: g.LogOf(node), login: g.Login, template: from}, nil
+			standby := g.Find(node).Role == cluster.RoleReplica
+			return &Node{name: node, Dir: g.DirOf(node), Log: g.LogOf(node), login: g.Login, template: from, standby: standby}, nil
 		},
+		Join: join, PerNode: true,
 		Probe:   func(ctx context.Context, _ wire.Login, from, addr string) error { return AskForTLS(ctx, from, addr) },
 		Observe: func(t service.Target) service.Observer { return &observer{Target: t} },
 	}
@@ -76,6 +81,10 @@ func (n *Node) Open(ctx context.Context) error {
 	if err == nil {
 		err = t.Copy(n.Dir)
 	}
+	if err == nil && n.standby {
+		signal := filepath.Join(n.Dir, "standby.signal")
+		err = errors.Join(os.WriteFile(signal, nil, 0o600), chown(signal, t.User))
+	}
 	if err != nil {
 		return fmt.Errorf("node %s: %w", n.name, err)
 	}
@@ -89,7 +98,7 @@ func (n *Node) Open(ctx context.Context) error {
 		n.Port.Free()
 		n.Port = nil
 	}
-	if err == nil {
+	if err == nil && !n.standby {
 		err = n.changePassword(ctx)
 	}
 	return err

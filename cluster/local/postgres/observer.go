@@ -7,7 +7,6 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"lockchaos/cluster"
 	"lockchaos/cluster/local/polling"
 	"lockchaos/cluster/local/service"
 	"lockchaos/history"
@@ -46,7 +45,7 @@ func (o *observer) Close() {
 func (o *observer) look(ctx context.Context) error {
 	before, _ := o.Rec.Last()
 	if o.conn == nil || o.conn.IsClosed() {
-		conn, err := pgx.Connect(ctx, cluster.PostgresURL(o.Addr, string(o.Login)))
+		conn, err := connect(ctx, o.Addr, o.Login)
 		if err != nil {
 			return err
 		}

@@ -44,6 +44,7 @@ var pgSettings = []string{
 	// it. Other shared memory would survive a kill.
 	"-c", "dynamic_shared_memory_type=mmap",
 	"-c", "unix_socket_directories=", "-c", "autovacuum=off", "-c", "max_connections=200",
+	"-c", "wal_retrieve_retry_interval=50ms", // a standby follows its primary soon after the start
 }
 
 // shrink removes unneeded databases from the template, so that copies are fast. It runs while the
@@ -54,7 +55,7 @@ DROP DATABASE postgres;
 `
 
 // pgAccess requires a password from every client.
-const pgAccess = "host all all 127.0.0.1/32 scram-sha-256\n"
+const pgAccess = "host all all 127.0.0.1/32 scram-sha-256\nhost replication all 127.0.0.1/32 scram-sha-256\n"
 
 // NewTemplate returns a template in a work directory. Get creates the template.
 func NewTemplate(work string, spawn *process.Spawner) *Template {

@@ -61,24 +61,28 @@ func (d *Door) open(ctx context.Context, s *process.Server) error {
 		cancel()
 		_ = l.Close()
 	}(s.Proc)
-	go func() {
-		for {
-			if client, err := l.Accept(); err == nil {
-				go d.forward(alive, client)
-			} else if errors.Is(err, net.ErrClosed) || concurrent.Sleep(alive, process.Tick) != nil {
-				return
-			}
-		}
-	}()
+	go Forward(alive, l, d.enter)
 	return nil
 }
 
-func (d *Door) forward(ctx context.Context, client net.Conn) {
+// Forward joins each connection of our own user with one that enter opens. It returns when the listener is
+// closed. The connections end with ctx.
+func Forward(ctx context.Context, l net.Listener, enter func(context.Context) (net.Conn, error)) {
+	for {
+		if client, err := l.Accept(); err == nil {
+			go forward(ctx, client, enter)
+		} else if errors.Is(err, net.ErrClosed) || concurrent.Sleep(ctx, process.Tick) != nil {
+			return
+		}
+	}
+}
+
+func forward(ctx context.Context, client net.Conn, enter func(context.Context) (net.Conn, error)) {
 	defer client.Close()
-	if OwnUser(client) != nil {
+	if _, isSocket := client.(*net.UnixConn); !isSocket && OwnUser(client) != nil { // its directory protects a socket
 		return
 	}
-	if server, err := d.enter(ctx); err == nil {
+	if server, err := enter(ctx); err == nil {
 		outside.Splice(ctx, client, server)
 	}
 }

@@ -28,6 +28,8 @@ type Group struct {
 	LockKey string        // the key of the lock
 	Nodes   []*Node
 	Members []*process.Member // the servers that Member has returned
+	// Via returns the address of the link from one node to another. It works from Join and Assemble on.
+	Via func(from, to string) (string, error)
 }
 
 // Node is a node of the run.

@@ -38,6 +38,8 @@ type Service struct {
 	Commands bool
 	// Join waits until nodes with roles have found each other. It is nil for a service without roles.
 	Join func(context.Context, *Group) (Failovers, error)
+	// Assemble makes one cluster of members that have started, with the first as their leader. It may be nil.
+	Assemble func(context.Context, *Group) error
 	// Observe returns an observer that is not open yet.
 	Observe func(Target) Observer
 	// PerNode means that nodes can disagree about the lock, so each node gets an observer. Otherwise
@@ -74,6 +76,16 @@ type Server interface {
 type Disk interface {
 	Sync(ctx context.Context) (proof string, err error)
 	CutPower(ctx context.Context) (proof string, err error)
+}
+
+// Replaceable is a Server that can lose its whole disk: see cluster.Replacing.
+type Replaceable interface {
+	Empty() (proof string, err error)
+}
+
+// Peer is a Server whose peers connect to another port than its clients.
+type Peer interface {
+	PeerAddr() string
 }
 
 // Clock is a Server with a clock of its own: see cluster.ClockControl.

@@ -1,0 +1,20 @@
+package links
+
+// A link drops bytes, but its own kernel still acknowledges them, and answers keepalives. This file hides the
+// kernel from a server that relies on keepalives.
+
+// isSilent reports whether such a server must hear nothing at all.
+func (l *Link) isSilent(rs *ruleSet) bool {
+	return l.protocol.KeepAlive && rs.cut[requests] && rs.cut[replies]
+}
+
+// followCut begins or ends the silence, as the current rules say. The mu of the link must be held.
+func (c *conn) followCut() {
+	if !c.link.protocol.KeepAlive {
+		return
+	}
+	silent := c.link.isSilent(c.link.rules.Load())
+	if raw, err := c.server.SyscallConn(); err == nil {
+		_ = raw.Control(func(fd uintptr) { dropPackets(int(fd), silent) }) // the connection may be closed already
+	}
+}
