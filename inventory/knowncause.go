@@ -34,11 +34,25 @@ func knownCause(command []string, cause string, nodes int) *results.KnownBug {
 		if !mayHave || ruledOut || !slices.Contains(b.Causes, cause) {
 			continue
 		}
-		known := &results.KnownBug{Name: b.Library.Name + "/" + b.Name(), Summary: b.Summary, Kind: b.Kind, Condition: b.Condition}
-		if len(b.References) > 0 {
-			known.Address = b.References[0].URL
-		}
-		return known
+		return entryOf(b)
 	}
 	return nil
+}
+
+// KnownFinding returns the bug of the record that shows as a kind of finding on a built-in lock, or nil.
+func KnownFinding(lock, finding string) *results.KnownBug {
+	for _, b := range bugs.All() {
+		if b.Lock == lock && b.Finding == finding {
+			return entryOf(b)
+		}
+	}
+	return nil
+}
+
+func entryOf(b *bugs.Bug) *results.KnownBug {
+	known := &results.KnownBug{Name: b.Library.Name + "/" + b.Name(), Summary: b.Summary, Kind: b.Kind, Condition: b.Condition}
+	if len(b.References) > 0 {
+		known.Address = b.References[0].URL
+	}
+	return known
 }

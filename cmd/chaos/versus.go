@@ -49,10 +49,10 @@ func (f *versusFlags) command() *cobra.Command {
 			"and the TTL in the simulation, and shows each failure on real servers. It prints an advice and five tables.\n" +
 			"It also writes a page for a design review.\n\n" +
 			"A lock can carry settings, each after a colon, and can stand twice:\n" +
-			"  hardened             the safeguards that Redis documents for these servers\n" +
+			"  hardened             the safeguards that Redis or PostgreSQL documents\n" +
 			"  persistence=always   as --persistence\n" +
 			"  restart_delay=10s    how long a crashed server stays down\n" +
-			"  min_replicas=1       min-replicas-to-write\n" +
+			"  min_replicas=1       min-replicas-to-write, or a synchronous standby\n" +
 			"  down_after=5s        as --down-after\n" +
 			"  wait=1, kind=fair    any option of the lock or the library\n\n" +
 			"Exit codes:\n" +
@@ -86,7 +86,7 @@ func (f *versusFlags) command() *cobra.Command {
 	flags.IntVar(&s.Hosts, "hosts", s.Hosts, "the number of hosts that want the lock")
 	flags.StringVar(&s.Workload, "workload", s.Workload, "the work under the lock: "+strings.Join(workloads.Names(), ", "))
 	flags.StringVar(&s.Persistence, "persistence", s.Persistence, "how often Redis syncs its append-only file: none, everysec or always")
-	flags.DurationVar(&s.DownAfter, "down-after", s.DownAfter, "how long the master must be silent before the Sentinels replace it")
+	flags.DurationVar(&s.DownAfter, "down-after", s.DownAfter, "how long a master, primary or leader must be silent before it is replaced")
 	flags.IntVar(&s.Seeds, "seeds", s.Seeds, "the number of simulated runs for each cell with the fault at a random moment")
 	flags.StringVar(&f.on, "on", scenario.Local, worldHelp)
 	f.remote.add(flags)

@@ -115,7 +115,14 @@ func (t *Table) holdersGrid() Grid {
 	return g
 }
 
-const onlySimulated = "YES (sim)"
+const (
+	onlySimulated = "YES (sim)"
+	byKnownBug    = "YES (bug)"
+)
+
+func (c *Cell) knownWords() string {
+	return fmt.Sprintf("a known bug of the client, %s: %s", c.Known.Name, c.Known.Summary)
+}
 
 func (t *Table) waysGrid() Grid {
 	g := Grid{Question: "How many ways were tried?", About: "A way is a holder, a moment, a target and a TTL. Only ways whose run had an answer count, and a search ends at its first failure."}
@@ -140,6 +147,8 @@ func holders(c *Cell) Entry {
 		e.Text, e.Detail, e.Tone = "other bug", c.Story, bad
 	case c.Answer.failed() && c.Search.Only != nil:
 		e.Text, e.Detail, e.Tone = "YES ("+c.Search.Only.Short+")", "only "+c.Search.Way, bad
+	case c.Known != nil:
+		e.Text, e.Detail, e.Tone = byKnownBug, strings.TrimSuffix(c.knownWords()+"; "+c.Search.Way, "; "), bad
 	case c.Answer.failed():
 		e.Text, e.Detail, e.Tone = "YES", c.Search.Way, bad
 	case c.failed():

@@ -6,6 +6,7 @@ import (
 
 	"lockchaos/checker"
 	"lockchaos/report/stats"
+	"lockchaos/results"
 	"lockchaos/scenario"
 	"lockchaos/workloads/workload"
 )
@@ -55,6 +56,8 @@ type Cell struct {
 	// Story says how the lock failed. Page is the timeline of that run, relative to the batch.
 	Story string `json:"story,omitempty"`
 	Page  string `json:"page,omitempty"`
+	// Known is the known bug of the library that explains the failure.
+	Known *results.KnownBug `json:"known_bug,omitempty"`
 	// Data has an entry for each guard whose run proves something. The guards run only where the lock alone failed.
 	Data map[string]Data `json:"data,omitempty"`
 	// TokensFell is set if a later holder got a token that was not higher.
@@ -95,7 +98,7 @@ const notRun = "it was not run"
 func (c *Cell) fill() {
 	c.Answer, c.Story, c.Page, c.Discarded, c.Doubts = OneHolder, "", "", "", nil
 	c.Data, c.TokensFell, c.Traffic, c.Busy = map[string]Data{}, false, nil, false
-	c.decisive, c.Search.Real = c.attempts[0], 0
+	c.decisive, c.Search.Real, c.Known = c.attempts[0], 0, nil
 	for _, r := range c.runs {
 		if r.guard == workload.None {
 			c.takeAnswers(r)
@@ -133,6 +136,7 @@ func (c *Cell) takeAnswers(r *run) {
 		case x.busy:
 		case x.answer.worse(c.Answer) || x.answer == NeverGranted || dropsCondition:
 			c.Answer, c.Story, c.Page = x.answer, x.story, x.page()
+			c.Known = x.known
 			c.decisive = cmp.Or(r.attempt, c.decisive)
 		}
 		c.TokensFell = c.TokensFell || x.fell && !x.busy

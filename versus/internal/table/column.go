@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"lockchaos/cluster"
 	"lockchaos/locks"
 	"lockchaos/scenario"
 )
@@ -100,6 +101,7 @@ func newLock(text string, s Settings) (*Lock, error) {
 		return nil, err
 	}
 	lock.TTL = locks.Duration(s.TTL)
+	lock.Standby = lock.Topology().Service == cluster.KindPostgres && !slices.Contains(chosen, "standby=false")
 	sys := lock.Topology()
 	if sys.Service != "" && s.TTL%time.Second != 0 {
 		return nil, fmt.Errorf("%s needs a --ttl in whole seconds, not %s", lock.Name(), s.TTL)
@@ -160,6 +162,8 @@ func (l *Lock) Label() string {
 
 func topology(sys locks.System) string {
 	switch {
+	case sys.Service != "" && sys.Replicas > 0:
+		return "a primary and a standby"
 	case sys.Service != "" && sys.Nodes == 1:
 		return "one " + sys.Service
 	case sys.Service != "":

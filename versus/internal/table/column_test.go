@@ -16,7 +16,9 @@ func TestColumns(t *testing.T) {
 		"sentinel:wait=2":                        "sentinel-wait-2 | sentinel (wait=2) | 3 | WAIT 2",
 		"sentinel:hardened:wait=0":               "sentinel-hardened-wait-0 | sentinel (hardened:wait=0) | 3 | min-replicas-to-write 1, down-after 3s, noeviction, a restart waits 6s",
 		"redlock:hardened":                       "redlock-hardened | hardened redlock | 5 | noeviction, a restart waits 3s",
-		"etcd":                                   "etcd | etcd | 3 | ",
+		"etcd":                                   "etcd | etcd | 3 | keepalives give up after 20s, request timeout 1s",
+		"postgres":                               "postgres | postgres | 2 | ",
+		"postgres:hardened":                      "postgres-hardened | hardened postgres | 2 | synchronous standby, keepalives give up after 3s, request timeout 1s",
 		"nodes=5 python3 my.py a:b:hardened":     "my-a-b-hardened | hardened my-a-b | 5 | noeviction, a restart waits 3s",
 		"redisson@4.8.0:nodes=sentinel:hardened": "redisson-4-8-0-watchdog-hardened | Redisson 4.8.0 (nodes=sentinel:hardened) | 3 | min-replicas-to-write 1, down-after 3s, noeviction, a restart waits 6s",
 	} {
@@ -48,7 +50,8 @@ func TestBadColumns(t *testing.T) {
 		"sentinel:wait=1:wait=2":     "wait is given twice",
 		"sentinel:min_replicas=3":    "min_replicas=3: expected 0 to 2",
 		"sentinel:down_after=10ms":   "down_after=10ms: expected a time from 1s",
-		"etcd:hardened":              "this lock has no settings",
+		"postgres:keepalive=1s":      "keepalive is 1s, expected whole seconds, at least 2s",
+		"nats:hardened":              "this lock has no settings",
 		"cluster:hardened":           `unknown setting "hardened"`,
 		"redisson@4.8.0:colour=blue": "colour",
 	} {

@@ -163,7 +163,7 @@ func (t *Table) withoutSafeguards() string {
 		return failedOn("Without safeguards, ", "also failed ", who, what)
 	}
 	if bare := t.unguarded(); bare != nil {
-		return fmt.Sprintf("The servers of %s ran without the safeguards that Redis documents: add :%s to a lock to try them.", list(bare, "and"), hardened)
+		return fmt.Sprintf("The servers of %s ran without their documented safeguards: add :%s to a lock to try them.", list(bare, "and"), hardened)
 	}
 	return ""
 }

@@ -55,7 +55,7 @@ func (t *Table) Columns() []string {
 		if l.AddedToken && !slices.Contains(added, l.Head) {
 			added = append(added, l.Head)
 		}
-		if l.elects() {
+		if l.elects() && l.Setup.DownAfter == 0 { // otherwise the first member leads
 			led = append(led, l.Label())
 		}
 		if len(l.Command) > 0 && t.World != scenario.Simulation {
@@ -176,7 +176,13 @@ func (t *Table) shortcuts() []string {
 		t.about(func(l *Lock) bool { return hasSentinels(l) && l.Setup.DownAfter < usualDownAfter },
 			fmt.Sprintf("down-after is shorter than its default of %s. The outage of a failover grows with it: set --down-after.", usualDownAfter)),
 		t.about(hasSentinels, "the Sentinels poll faster than by default, their failover-timeout is 2s instead of 3m, and their first election succeeds."),
-		t.about((*Lock).elects, "the servers' timeouts are set for short runs. The client has its default timeouts, so it may wait for a hung member."),
+		t.about(func(l *Lock) bool { return l.elects() && !l.system.Elects },
+			"the servers' timeouts are set for short runs. The client has its default timeouts, so it may wait for a hung member."),
+		t.about(func(l *Lock) bool { return l.system.Elects },
+			"the election timeout is down-after; the default of etcd is 1s. A fault hits the leader, and in a further way a follower. The client knows all members, and ends its session if a request gets no answer."),
+		t.about(func(l *Lock) bool { return l.system.Elects },
+			"the cost with several clients is that of TryLock. Each try writes a key, and loses against any older key, also that of another loser. Lock waits in a queue instead."),
+		t.about((*Lock).hasStandby, "PostgreSQL has no failover of its own. Here the standby is promoted when it has not reached the primary for down-after. The old primary becomes read-only when it is back."),
 		t.about((*Lock).elects, "no round trip is added between the members, so an acquire on a real network costs one more."),
 		t.about(func(l *Lock) bool { return l.Setup.Persistence == "always" }, "the cost of appendfsync always is that of the disk under TMPDIR. Yours may be much slower."),
 	)
@@ -198,7 +204,9 @@ func (t *Table) reach() []string {
 			"WAIT is no consensus: the lock is lost if Sentinel promotes a replica that did not answer it. See the scenario sentinel/wait-one."),
 		t.about(func(l *Lock) bool { return l.lock.Wait > 0 && !l.lock.WaitOnExtend }, "only the acquire waits for a replica, not a renewal: add wait_on_extend=true."),
 		t.about(func(l *Lock) bool { return l.hardened && l.lock.AcquireTimeout > 0 }, "an acquire has a timeout. If it waited for the failover, it would take a lock whose lease is over."),
-		t.about(func(l *Lock) bool { return l.Setup.MinReplicas > 0 },
+		t.about((*Lock).hasStandby, "advisory locks are only in the memory of the primary, so each failover loses them. A synchronous standby does not change that."),
+		t.about((*Lock).isPostgres, "the lock lasts as long as its connection. During long work, the holder tests this connection three times in each TTL."),
+		t.about(func(l *Lock) bool { return l.Setup.MinReplicas > 0 && !l.hasStandby() },
 			"a master that is cut off accepts writes for up to 3 s more. Without WAIT, a lock from that time can outlast the failover."),
 		t.about(func(l *Lock) bool { return l.Setup.RestartDelay > 0 }, "Redis has no setting for the delayed restart. Whatever starts the server must wait, with a correct clock."),
 	)

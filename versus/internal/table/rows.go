@@ -35,9 +35,9 @@ func rows() []*Row {
 	return []*Row{
 		{ID: "no-fault", Title: "no fault", noun: "plain contention", Timed: true, hasMoment: true, How: "Nothing fails.", write: func(*draft) {}},
 		{ID: "dies", Title: "a server dies and stays down", noun: "a dead server", Timed: true, write: dies,
-			How: "A server that has the lock is killed. Its replicas, if any, are up to date."},
+			How: "A server that has the lock is killed. Its replicas or followers, if any, are up to date."},
 		{ID: "dies-unreplicated", Title: "it dies before it replicates", noun: "a failover", variantOf: "dies", write: diesUnreplicated,
-			How: "The master is killed while one replica or all lag behind. Any replica may become the master."},
+			How: "The master or leader is killed while one replica or all lag behind. Any replica may become the master."},
 		{ID: "restarts", Title: "a server restarts", noun: "a restart", write: restarts,
 			How: "A server that has the lock is killed, and comes back with its disk."},
 		{ID: "restarts-empty", Title: "a server restarts empty", noun: "an empty restart", Timed: true, write: restartsEmpty,
@@ -77,28 +77,33 @@ var w1 = []string{scenario.HostName(0)}
 func on(kind, role string) faults.Spec { return faults.Spec{Kind: kind, Nodes: []string{role}} }
 
 func dies(d *draft) {
-	d.lasting(on("crash-node", scenario.RoleHolder), d.stopping, d.unlessReplaced(w1Released))
+	d.lasting(on("crash-node", d.pickServer()), d.stopping, d.unlessReplaced(w1Released))
 }
 
 // unlessReplaced returns the step at which a server comes back. A master stays away for the whole
 // fault instead: if it came back in the middle of its failover, chance would decide the cell.
 func (d *draft) unlessReplaced(step faults.Trigger) faults.Trigger {
-	if d.lock.system.Sentinels > 0 {
+	if d.lock.system.Sentinels > 0 || d.lock.hasStandby() {
 		return afterItsTime
 	}
 	return step
 }
 
 func diesUnreplicated(d *draft) {
-	if d.lock.system.Replicas == 0 && d.lock.system.Service != "" && d.lock.Servers > 1 {
-		d.skip = noPeerLinks
-	}
-	dies(d)
+	until := d.unlessReplaced(w1Released)
+	d.lasting(on("crash-node", scenario.RoleHolder), d.stopping, until)
 	lag := on("cut-replication", scenario.RoleReplicas)
-	if d.lock.system.Sentinels > 0 {
+	switch {
+	case d.lock.hasMembers():
+		d.membersLag(until)
+	case d.lock.elects():
+		d.skip = noPeerLinks
+	case d.lock.system.Sentinels > 0:
 		lag.Nodes = d.pickLagging()
+		fallthrough
+	default:
+		d.lasting(lag, d.acquiring, until)
 	}
-	d.lasting(lag, d.acquiring, d.unlessReplaced(w1Released))
 	d.mayRefuseAfter(0)
 }
 
@@ -117,15 +122,18 @@ func (d *draft) pickLagging() []string {
 }
 
 func restartsEmpty(d *draft) {
-	if d.lock.system.Durable {
-		d.skip = &Skip{"keeps its disk", "chaos cannot restart this server without its disk", false}
-	}
 	d.Nodes.Persistence = cluster.PersistNone
 	restarts(d)
+	switch f := &d.Faults[len(d.Faults)-1]; {
+	case d.lock.system.Elects: // it can join only after an election, and the rivals must not wait for that
+		f.Empty, f.Down = true, locks.Duration(d.settings.margin())
+	case d.lock.system.Durable:
+		d.skip = &Skip{"keeps its disk", "chaos cannot restart this server without its disk", false}
+	}
 }
 
 func restarts(d *draft) {
-	f := on("restart-node", scenario.RoleHolder)
+	f := on("restart-node", d.pickServer())
 	f.Down = locks.Duration(d.lock.Setup.RestartDelay)
 	d.add(f, d.holding)
 }
@@ -140,7 +148,11 @@ func losesPower(d *draft) {
 		restartsEmpty(d)
 		return
 	}
-	d.aroundAcquire(on("power-loss", scenario.RoleHolder))
+	servers := scenario.RoleHolder
+	if d.lock.system.Elects && d.way.also("all members lose power") {
+		servers = scenario.RoleAll
+	}
+	d.aroundAcquire(on("power-loss", servers))
 	if delayed && d.lead == 0 {
 		first := d.DataNodes()[:1] // where the power loss strikes, because the lock is free then
 		restarts(d)
@@ -171,6 +183,10 @@ func hangs(d *draft) {
 		masterWakes(d)
 		return
 	}
+	if d.lock.hasMembers() {
+		memberHangs(d)
+		return
+	}
 	d.pickLength()
 	d.lasting(on("pause-node", scenario.RoleHolder), d.stopping, d.unlessReplaced(w1Releases))
 }
@@ -183,12 +199,15 @@ func isSlow(d *draft) {
 }
 
 func clockJumps(d *draft) {
-	f := on("clock-jump", scenario.RoleHolder)
+	f := on("clock-jump", d.pickServer())
 	f.By = d.Lock.TTL
 	d.add(f, d.holding)
 }
 
 func holderCutOff(d *draft) {
+	if d.lock.system.Elects && d.way.also("a round trip of the holder takes "+roundTrip.String()) {
+		d.answerLate()
+	}
 	f := on("partition", scenario.RoleAll)
 	f.Hosts = w1
 	d.lasting(f, d.holding, w1Releases)
@@ -201,9 +220,11 @@ func splits(d *draft) {
 	switch sys := d.lock.system; {
 	case sys.Sharded:
 		masterInMinority(d)
+	case d.lock.hasMembers():
+		memberIsolated(d)
 	case sys.Replicas > 0:
 		masterIsolated(d)
-	case sys.Service != "" && sys.Nodes > 1:
+	case d.lock.elects():
 		d.skip = noPeerLinks
 	default:
 		rivals, holder := on("partition", scenario.RoleMajority), on("partition", scenario.RoleMinority)
@@ -237,10 +258,8 @@ var withReplica = &Condition{"2:1", "if the old master keeps a replica, but no S
 func masterKeepsReplica(d *draft) {
 	d.condition = cmp.Or(d.condition, withReplica)
 	old := []string{d.DataNodes()[0], d.DataNodes()[2]}
-	others := slices.DeleteFunc(d.NodeNames(), func(n string) bool { return slices.Contains(old, n) })
 	from := d.holding // w1 needs the Sentinels to find the master
-	d.lasting(faults.Spec{Kind: "partition", Hosts: slices.Concat(w1, old), Nodes: others}, from, w1Released)
-	d.lasting(faults.Spec{Kind: "partition", Hosts: slices.Concat(d.HostNames()[1:], others), Nodes: old}, from, w1Released)
+	d.cutBetween(w1, old, d.HostNames()[1:], d.without(old...), from, w1Released)
 }
 
 func pausedBeforeCheck(d *draft) {
@@ -297,8 +316,9 @@ func (d *draft) skipOf(f faults.Spec) *Skip {
 			return &Skip{"no " + role, fmt.Sprintf("this lock has no %s", role), true}
 		}
 	}
-	if kind.Nodes && !kind.AnyServer() && d.lock.system.Service != "" {
-		return &Skip{"Redis only", fmt.Sprintf("chaos has the fault %s only for Redis", f.Kind), false}
+	sys := d.lock.system
+	if works := sys.Service == "" || kind.AnyServer() || slices.Contains(sys.Faults, f.Kind); kind.Nodes && !works {
+		return &Skip{"Redis only", fmt.Sprintf("chaos does not have the fault %s for this server", f.Kind), false}
 	}
 	return nil
 }

@@ -61,10 +61,13 @@ func (l *Lock) configure(chosen []string) error {
 	if l.system.Service == "" {
 		l.Setup.Persistence = l.settings.Persistence
 	}
-	if l.system.Replicas > 0 {
+	if l.system.Replicas > 0 || l.system.Elects {
 		l.Setup.DownAfter = l.settings.DownAfter
 	}
 	options := map[string]any{}
+	if l.lock.Standby {
+		options["standby"] = true
+	}
 	for i, setting := range chosen {
 		name, value, _ := strings.Cut(setting, "=")
 		if names(chosen[:i], name) {
@@ -77,12 +80,17 @@ func (l *Lock) configure(chosen []string) error {
 	if l.hardened {
 		l.harden(chosen, options)
 	}
+	for name, value := range l.advised() {
+		if !names(chosen, name) {
+			options[name] = value
+		}
+	}
 	if l.Setup.Persistence != "" {
 		l.settings.Persistence = l.Setup.Persistence
 	}
 	l.settings.DownAfter = max(l.Setup.DownAfter, cluster.DefaultDownAfter)
-	if l.elects() {
-		l.settings.DownAfter = lostRequest
+	if l.system.Service != "" && l.system.Nodes > 1 {
+		l.settings.DownAfter = max(lostRequest, 2*l.Setup.DownAfter) // an election begins after up to two timeouts
 	}
 	var err error
 	if l.lock.Options, err = locks.FromMap(options); err != nil {
@@ -104,7 +112,10 @@ func (l *Lock) settingNames() []string {
 		all = append(all, "persistence", "restart_delay")
 	}
 	if l.system.Replicas > 0 {
-		all = append(all, "min_replicas", "down_after")
+		all = append(all, "min_replicas")
+	}
+	if l.system.Replicas > 0 || l.system.Elects {
+		all = append(all, "down_after")
 	}
 	if !l.external() {
 		all = append(all, slices.Sorted(maps.Keys(locks.Options{}.Effective(l.system)))...)
@@ -168,14 +179,7 @@ func timeFrom(text string, least time.Duration) (time.Duration, error) {
 	return d, nil
 }
 
-// elects reports whether the servers are another service that elects a leader. Only Redis has a Setup.
-func (l *Lock) elects() bool { return l.Machines > 1 && l.Setup == Setup{} }
-
-// lostRequest is how long such a service may need to give up a request that an election has lost. A fault must
-// outlast it, or the outage would seem to last until the repair.
-const lostRequest = 8 * time.Second
-
-func (l *Lock) canHarden() bool { return l.system.Service == "" && !l.system.Sharded }
+func (l *Lock) canHarden() bool { return l.system.Service == "" && !l.system.Sharded || l.isPostgres() }
 
 const (
 	// aboveLag outlasts min-replicas-max-lag of 1 s, which Redis compares in whole seconds, once a second.
@@ -184,10 +188,16 @@ const (
 	failoverTime = 3 * time.Second
 )
 
-// harden adds the safeguards of the Redis documentation that the column has not set itself. A library sends
+// harden adds the documented safeguards that the column has not set itself. A library sends
 // WAIT or not, as its own options say.
 func (l *Lock) harden(chosen []string, options map[string]any) {
 	s, delay := &l.Setup, l.settings.TTL
+	if l.isPostgres() { // its other safeguards are options of the client: see advised
+		if !names(chosen, "min_replicas") {
+			s.MinReplicas = l.system.Replicas
+		}
+		return
+	}
 	s.NoEviction = true
 	switch {
 	case l.system.Sentinels > 0:
@@ -218,6 +228,9 @@ func (l *Lock) harden(chosen []string, options map[string]any) {
 func (l *Lock) safeguards() []string {
 	var all []string
 	s := l.Setup
+	if s.Persistence == "" {
+		return l.sessionSafeguards()
+	}
 	if s.Persistence == cluster.PersistAlways {
 		all = append(all, "appendfsync always")
 	}

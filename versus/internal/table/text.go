@@ -60,6 +60,8 @@ func (t *Table) legend() []string {
 		switch e := holders(c); {
 		case e.Text == onlySimulated:
 			text = "(sim): only in the simulation; the saved run held"
+		case e.Text == byKnownBug:
+			text = "(bug): " + clean.Line(c.knownWords(), 2*width)
 		case c.Answer.failed() && c.Search.Only != nil:
 			text = "(" + c.Search.Only.Short + "): only " + c.Search.Only.Words
 		}

@@ -10,6 +10,7 @@ import (
 
 	"lockchaos/checker"
 	"lockchaos/history"
+	"lockchaos/inventory"
 	"lockchaos/locks"
 	"lockchaos/report/page"
 	"lockchaos/results"
@@ -30,6 +31,7 @@ type try struct {
 
 	answer       Answer
 	story        string
+	known        *results.KnownBug // see Cell.Known
 	damage       int
 	tokens, fell bool
 	traffic      *Traffic
@@ -144,6 +146,7 @@ func (c *Cell) judgeWorst(x *try, h *history.History) {
 	stalled := stallsOf(h).worst(m.from, m.to+s.TTL/10) > s.TTL-s.hold()
 	switch {
 	case x.answer.failed():
+		x.known = c.knownBug(x)
 		if stalled && !grantedTwice && !x.of.keptAway {
 			x.doubt, x.busy = tooBusy+" for the end of the lease", true
 		}
@@ -153,6 +156,16 @@ func (c *Cell) judgeWorst(x *try, h *history.History) {
 		savedBySlowFailover := x.of.mayRefuse && !m.refused
 		x.close = stalled && len(x.of.scenario.Faults) > 0 || savedBySlowFailover || m.toldInTime
 	}
+}
+
+// knownBug returns the bug of the library that misled a holder. Each holder here checks its lease, so unless a
+// fault keeps it away, it can be stale only if its library tells it too late.
+func (c *Cell) knownBug(x *try) *results.KnownBug {
+	isStale := slices.ContainsFunc(x.Verdict.Findings, func(f checker.Finding) bool { return f.ID == checker.StaleHolder })
+	if !isStale || x.of.keptAway {
+		return nil
+	}
+	return inventory.KnownFinding(c.lock.lock.System, checker.StaleHolder)
 }
 
 // moment describes the first hold of w1.
