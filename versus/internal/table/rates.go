@@ -73,11 +73,11 @@ func (t *Table) simulateCell(bubble func(func()), c *Cell) ([]Sample, error) {
 	}
 	all := []Sample{found}
 	for seed := int64(1); seed <= int64(t.Settings.Seeds); seed++ {
-		answer, err := sample(bubble, retimed(random, t.random(c.row, c.lock, seed)), seed)
+		run, err := sample(bubble, retimed(random, t.random(c.row, c.lock, seed)), seed)
 		if err != nil {
 			return nil, fmt.Errorf("simulate %s with the seed %d: %w", c.worst.Name, seed, err)
 		}
-		all = append(all, Sample{Cell: c.worst.Name, Seed: seed, Answer: answer})
+		all = append(all, Sample{Cell: c.worst.Name, Seed: seed, Answer: run.answer})
 	}
 	return all, nil
 }

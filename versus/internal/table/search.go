@@ -83,18 +83,18 @@ func (t *Table) search(bubble func(func()), r *Row, l *Lock) (Sample, error) {
 		if found.Answer.failed() && d.condition != nil {
 			continue
 		}
-		answer, err := d.simulate(bubble)
+		run, err := d.simulate(bubble)
 		if err != nil {
 			return found, fmt.Errorf("simulate %s (%s): %w", d.Name, d.way, err)
 		}
-		if answer == Unclear {
+		if run.answer == Unclear {
 			continue
 		}
 		found.Ways++
-		if !answer.failed() {
+		if !run.answer.failed() {
 			continue
 		}
-		found.Answer, found.Picks = answer, d.way.picks
+		found.Answer, found.Picks = run.answer, d.way.picks
 		if d.condition == nil {
 			break
 		}
@@ -105,28 +105,34 @@ func (t *Table) search(bubble func(func()), r *Row, l *Lock) (Sample, error) {
 	return found, nil
 }
 
-func (d *draft) simulate(bubble func(func())) (Answer, error) {
+// outcome is what the table takes from a simulated run that it does not save.
+type outcome struct {
+	answer      Answer
+	hasConflict bool // one fault kept another from starting
+}
+
+func (d *draft) simulate(bubble func(func())) (outcome, error) {
 	s, err := d.finish()
 	if err != nil {
-		return "", err
+		return outcome{}, err
 	}
 	return sample(bubble, s, runner.DefaultSeed)
 }
 
-func sample(bubble func(func()), s *scenario.Scenario, seed int64) (answer Answer, err error) {
+func sample(bubble func(func()), s *scenario.Scenario, seed int64) (o outcome, err error) {
 	r := runner.Run{Name: s.Name, World: scenario.Simulation, Scenario: s, Guard: workload.None, Seed: seed, Keep: &history.History{}}
 	bubble(func() { err = r.Thin().Do(context.Background(), runner.Simulated, io.Discard) })
 	if err != nil {
-		return "", err
+		return o, err
 	}
 	v, err := checker.Judge(r.Keep)
 	if err != nil {
-		return "", err
+		return o, err
 	}
 	one := try{answer: OneHolder}
 	if len(v.Reasons) > 0 {
 		one.answer = Unclear
 	}
 	one.note(v, r.Keep)
-	return one.answer, nil
+	return outcome{one.answer, hasConflict(r.Keep)}, nil
 }

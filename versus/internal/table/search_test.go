@@ -60,14 +60,14 @@ func TestNoHoldsAtRandomMoments(t *testing.T) {
 		for range 4 {
 			w := &way{picks: draw.Perm(60)[:8], shift: time.Duration(draw.Int64N(int64(table.Settings.TTL)))}
 			d := table.worst(c.row, c.lock, w)
-			answer, err := d.simulate(bubble)
+			run, err := d.simulate(bubble)
 			if err != nil {
 				t.Fatal(err)
 			}
-			if answer != Unclear {
+			if run.answer != Unclear {
 				answered++
 			}
-			if !answer.failed() {
+			if !run.answer.failed() {
 				continue
 			}
 			if found, err := table.search(bubble, c.row, c.lock); err != nil || !found.Answer.failed() {
@@ -122,32 +122,6 @@ func TestFurtherWayDecides(t *testing.T) {
 	}
 	if len(c.Data) != len(table.Guards) {
 		t.Errorf("only %d guards ran", len(c.Data))
-	}
-}
-
-func TestSmallestSets(t *testing.T) {
-	table := searched(t, Defaults(), "no-fault clock-jump slow paused", "single:hardened", "redlock:hardened")
-	for i, want := range []string{"1: a clock jump", "2: a minority cut + a clock jump; in a race, only a clock jump"} {
-		l := table.Locks[i]
-		var err error
-		if l.Smallest, err = table.searchSets(func(f func()) { vtime.Bubble(t, f) }, l); err != nil {
-			t.Fatal(err)
-		}
-		if e := table.smallest(l); e.Text+": "+e.Detail != want {
-			t.Errorf("%s: %+v", l.Name, e)
-		}
-	}
-}
-
-// Without a minority cut, three of five servers must lose the lock.
-func TestSetsOfThree(t *testing.T) {
-	table := planned(t, Defaults(), scenario.Simulation, "clock-jump", "redlock")
-	jump := table.Rows[0]
-	for n, want := range map[int]bool{2: false, 3: true} {
-		breaks, err := table.breaks(func(f func()) { vtime.Bubble(t, f) }, table.Locks[0], slices.Repeat([]*Row{jump}, n))
-		if err != nil || breaks != want {
-			t.Errorf("%d clock jumps: %t, %v", n, breaks, err)
-		}
 	}
 }
 

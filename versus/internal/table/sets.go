@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"lockchaos/history"
 	"lockchaos/scenario"
 )
 
@@ -19,7 +20,22 @@ type Smallest struct {
 	Sets [][]string `json:"sets"`
 	// Searched is the size of the largest sets that were tried.
 	Searched int `json:"searched"`
+	// Unclear has the sets for which no run has an answer. Each of them may break the lock.
+	Unclear [][]string `json:"unclear_sets,omitempty"`
+	// Conflicting has the sets whose faults cannot act at once, such as two crashes of one server.
+	Conflicting [][]string `json:"conflicting_sets,omitempty"`
 }
+
+// setResult is what the runs of a set show. The highest result of its runs counts.
+type setResult int
+
+const (
+	setConflicts setResult = iota
+	setUnclear
+	setHolds
+	setMayBreak // the lock broke, but a conflict had kept a fault or a safeguard from the run
+	setBreaks
+)
 
 // minorityCut is a part of sets. It has no row of its own.
 var minorityCut = &Row{noun: "a minority cut", write: afterMinorityCut(func(*draft) {})}
@@ -44,12 +60,17 @@ func (t *Table) searchSets(bubble func(func()), l *Lock) (*Smallest, error) {
 	for found.Sets == nil && found.Searched < largestSet {
 		found.Searched++
 		for set := range setsOf(parts, found.Searched) {
-			breaks, err := t.breaks(bubble, l, set)
-			if err != nil || breaks && len(set) == 1 {
+			result, err := t.trySet(bubble, l, set)
+			if err != nil || result == setBreaks && len(set) == 1 {
 				return nil, err
 			}
-			if breaks {
+			switch result {
+			case setBreaks:
 				found.Sets = append(found.Sets, nounsOf(set))
+			case setUnclear, setMayBreak:
+				found.Unclear = append(found.Unclear, nounsOf(set))
+			case setConflicts:
+				found.Conflicting = append(found.Conflicting, nounsOf(set))
 			}
 		}
 	}
@@ -80,8 +101,8 @@ func nounsOf(set []*Row) (nouns []string) {
 	return nouns
 }
 
-// breaks tries a set with both holders, and with each of its faults before or during the hold.
-func (t *Table) breaks(bubble func(func()), l *Lock, set []*Row) (bool, error) {
+// trySet tries a set with both holders, and with each of its faults before or during the hold.
+func (t *Table) trySet(bubble func(func()), l *Lock, set []*Row) (setResult, error) {
 	together := &Row{ID: "set", Title: strings.Join(nounsOf(set), " and "), hasMoment: true, hasRace: true}
 	together.write = func(d *draft) {
 		during := d.holding
@@ -96,75 +117,51 @@ func (t *Table) breaks(bubble func(func()), l *Lock, set []*Row) (bool, error) {
 			r.write(d)
 		}
 	}
+	result := setConflicts
 	for d := range t.ways(together, l) {
 		if d.condition != nil {
 			continue
 		}
-		s, err := d.finish()
-		if err != nil { // two faults conflict
-			continue
-		}
-		answer, err := sample(bubble, s, 1)
+		run, err := d.simulate(bubble)
 		if err != nil {
-			return false, fmt.Errorf("simulate %s: %w", s.About, err)
+			return 0, fmt.Errorf("simulate %s on %s: %w", d.About, l.Name, err)
 		}
-		if answer.failed() {
-			return true, nil
+		result = max(result, run.ofSet())
+		if result == setBreaks {
+			break
 		}
 	}
-	return false, nil
+	return result, nil
 }
 
-// smallest puts the smallest sets of a lock into words.
-func (t *Table) smallest(l *Lock) Entry {
-	single := func(only func(*Condition) bool) []string {
-		return t.nouns(func(r *Row) bool {
-			c := t.cell(r, l)
-			return r.isSingle() && c.failed() && only(c.Search.Only)
-		})
-	}
-	alone := single(func(c *Condition) bool { return c == nil })
-	inRace := single(func(c *Condition) bool { return c != nil && *c == *inARace })
-	e := Entry{Tone: bad}
+func (o outcome) ofSet() setResult {
 	switch {
-	case alone != nil:
-		return Entry{Text: "1", Detail: list(alone, "or"), Tone: bad}
-	case l.Smallest == nil && t.count(l, (*Cell).open) > 0:
-		return Entry{Text: "unclear", Detail: "no single fault broke it, but some have no answer", Tone: costly}
-	case l.Smallest == nil:
-		e = Entry{Text: "2 or more", Detail: "no single fault broke it, and sets were not searched"}
-	case l.Smallest.Sets == nil:
-		e = Entry{Text: fmt.Sprintf("more than %d", l.Smallest.Searched), Tone: good}
-	default:
-		e.Text, e.Detail = fmt.Sprint(l.Smallest.Searched), setWords(l.Smallest.Sets)
+	case o.answer.failed() && o.hasConflict:
+		return setMayBreak
+	case o.answer.failed():
+		return setBreaks
+	case o.hasConflict:
+		return setConflicts
+	case o.answer == Unclear:
+		return setUnclear
 	}
-	if inRace != nil {
-		e.Detail = strings.TrimPrefix(e.Detail+"; in a race, only "+list(inRace, "or"), "; ")
-	}
-	return e
+	return setHolds
 }
 
-// setWords joins the sets that differ only in their last fault.
-func setWords(sets [][]string) string {
-	var starts []string
-	lasts := map[string][]string{}
-	for _, set := range sets {
-		start := strings.Join(set[:len(set)-1], " + ")
-		if lasts[start] == nil {
-			starts = append(starts, start)
+// hasConflict reports whether a fault was refused before its start, at a target that another fault had hit.
+func hasConflict(h *history.History) bool {
+	var started, hit []string
+	wasHit := func(target string) bool { return slices.Contains(hit, target) }
+	for i := range h.Events {
+		f := h.Events[i].Fault
+		switch {
+		case f == nil:
+		case f.Step == history.FaultStart:
+			started = append(started, f.ID)
+			hit = append(hit, f.Targets...)
+		case f.Step == history.FaultError && !slices.Contains(started, f.ID) && slices.ContainsFunc(f.Targets, wasHit):
+			return true
 		}
-		lasts[start] = append(lasts[start], set[len(set)-1])
 	}
-	for i, start := range starts {
-		starts[i] = start + " + " + list(lasts[start], "or")
-	}
-	return strings.Join(starts, "; ")
-}
-
-const smallestQuestion = "How little does it take?"
-
-func (t *Table) smallestGrid() Grid {
-	about := fmt.Sprintf("The fewest faults that break the lock at once, although no holder is paused. The simulation tries all sets of up to %d faults, "+
-		"the smallest first. A race is no fault: two clients ask at the same moment.", largestSet)
-	return Grid{Question: smallestQuestion, About: about, Lines: []Line{t.line("faults at once", "", t.smallest)}}
+	return false
 }
