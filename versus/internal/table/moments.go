@@ -12,12 +12,13 @@ import (
 
 // This file has the choices that all rows share: the race, the holder and the moment.
 
-// Words of ways.
+const longWork = "the holder renews its lease during long work"
+
+// Options of pickMoment. The next command is the first renewal, or else the write.
 const (
-	longWork   = "the holder renews its lease during long work"
-	justBefore = "just before "
-	theAcquire = "the acquire"
-	aRenewal   = "a renewal"
+	usualMoment       = 0
+	justBeforeAcquire = 1
+	justBeforeNext    = 4
 )
 
 // margin is how far a moment lies from a command. Real servers can repeat that.
@@ -47,7 +48,8 @@ func (d *draft) pickRace() {
 // pickHolder chooses between one lease and long work with renewals. The long work outlasts the fault, a delayed
 // restart, and the lease that the servers may have then.
 func (d *draft) pickHolder() {
-	if !d.way.also(longWork) {
+	d.way.renews = d.way.also(longWork)
+	if !d.way.renews {
 		return
 	}
 	d.Lock.Watchdog = true
@@ -57,25 +59,25 @@ func (d *draft) pickHolder() {
 // pickMoment moves the faults to a command of the holder. A row with two faults starts its first at acquiring, and
 // its second at holding. So both come before the command, or the command comes between them, or both come after it.
 func (d *draft) pickMoment() {
-	commands, times := []string{theAcquire, "the write"}, []time.Duration{0, d.hold}
+	commands, times := []string{"the acquire", "the write"}, []time.Duration{0, d.hold}
 	if d.Lock.Watchdog { // each later renewal is like the first
-		commands, times = []string{theAcquire, aRenewal}, []time.Duration{0, d.settings.TTL / 3}
+		commands, times = []string{"the acquire", "a renewal"}, []time.Duration{0, d.settings.TTL / 3}
 	}
 	margin := d.settings.margin()
 	options, offsets := []string{""}, []time.Duration{0}
 	for i, command := range commands {
-		options = append(options, justBefore+command, "around "+command, "just after "+command)
+		options = append(options, "just before "+command, "around "+command, "just after "+command)
 		offsets = append(offsets, times[i]-3*margin, times[i]-margin, times[i]+margin)
 	}
 	if !d.Lock.Watchdog { // the hold ends with the write
 		options = slices.Delete(options, len(options)-2, len(options))
 	}
-	i := d.way.pick(options...)
-	if i == 0 {
+	d.way.moment = d.way.pick(options...)
+	if d.way.moment == usualMoment {
 		return
 	}
 	acquires := d.prelude + 4*margin
-	at := acquires + offsets[i] + d.way.shift
+	at := acquires + offsets[d.way.moment] + d.way.shift
 	d.wait(before("w1", history.Acquire, 1), acquires)
 	d.lead = 2 * margin
 	d.acquiring, d.holding = faults.At(at), faults.At(at+d.lead)

@@ -57,22 +57,40 @@ func (t *Table) ways(r *Row, l *Lock) iter.Seq[*draft] {
 	}
 }
 
-// realWays returns the ways for a lock without a simulation. Each takes seconds, so it has only a few: the usual
-// one, the two in which a fault most often meets a command, and each other target or race.
+// realWays returns the ways for a lock without a simulation. Each takes seconds, so it has only a few.
 func (t *Table) realWays(r *Row, l *Lock) (all []*draft) {
-	wanted := [][]string{{}, {justBefore + theAcquire}, {longWork, justBefore + aRenewal}}
 	for d := range t.ways(r, l) {
-		isWanted := slices.ContainsFunc(wanted, func(words []string) bool { return slices.Equal(words, d.way.words) })
-		words := d.way.words
-		isOtherTarget := len(words) == 1 && d.lead == 0 && !d.Lock.Watchdog
-		if d.condition == withReplica { // only renewals outlast its failover
-			isOtherTarget = len(words) == 2 && words[0] == longWork
-		}
-		if d.lock == l && (isWanted || isOtherTarget) {
+		if d.isWorthRealRun(l) {
 			all = append(all, d)
 		}
 	}
 	return all
+}
+
+// isWorthRealRun accepts the usual way, the two in which a fault most often meets a command, and each other target
+// or race. Of the ways with other times, it accepts those in which the user's lease would hide a lost lock.
+func (d *draft) isWorthRealRun(column *Lock) bool {
+	w := d.way
+	switch {
+	case d.lock != column:
+		return d.uncoversLag(column) && !w.renews && w.moment == usualMoment
+	case w.moment == justBeforeAcquire:
+		return !w.renews && w.changes() == 1
+	case w.moment == justBeforeNext:
+		return w.renews && w.changes() == 2
+	case w.moment != usualMoment:
+		return false
+	case d.condition == withReplica: // only renewals outlast its failover
+		return w.renews && w.changes() == 2
+	}
+	return !w.renews && w.changes() <= 1
+}
+
+// uncoversLag reports whether a replica lags, and the lease outlasts its promotion although the user's may not.
+func (d *draft) uncoversLag(column *Lock) bool {
+	lags := slices.ContainsFunc(d.Faults, func(f faults.Spec) bool { return f.Kind == "cut-replication" })
+	mayEndFirst := column.settings.TTL < column.settings.DownAfter+failoverTime
+	return lags && mayEndFirst && column.system.Sentinels > 0 && d.settings.TTL == longTTL
 }
 
 // search simulates the ways of a cell until one breaks the lock. If that way has a condition, it goes on with

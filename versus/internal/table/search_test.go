@@ -104,6 +104,38 @@ func TestLockWithoutSimulationGetsSeveralWays(t *testing.T) {
 	}
 }
 
+// A row may word its options as it likes, also the usual one.
+func TestEachTargetOfARowRunsOnRealServers(t *testing.T) {
+	table := planned(t, Defaults(), scenario.Local, "hangs", "./host")
+	r := table.Rows[0]
+	r.write = func(d *draft) {
+		d.way.pick("the leader", "a follower", "")
+		d.way.pick("", "twice")
+		holderCutOff(d)
+	}
+	var got []string
+	for _, d := range table.realWays(r, table.Locks[0]) {
+		got = append(got, d.way.String())
+	}
+	want := []string{"the leader", "the leader; twice", "a follower", "", "just before the acquire; the leader", longWork + "; just before a renewal; the leader"}
+	if !slices.Equal(got, want) {
+		t.Errorf("%q", got)
+	}
+}
+
+// A lease of 3 s ends before the failover, and so hides that the new master lacks the lock.
+func TestRealWaysOutlastAFailover(t *testing.T) {
+	table := planned(t, Defaults(), scenario.Simulation, "dies-unreplicated", "sentinel:hardened")
+	c := table.Rows[0].Cells[0]
+	if err := table.stage(c, table.realWays(c.row, c.lock)...); err != nil {
+		t.Fatal(err)
+	}
+	drive(t, table, func([]*results.Assessment) {})
+	if got := holders(c).Text; got != "YES (30s)" || table.Gaps() != nil {
+		t.Errorf("%s, %+v; gaps: %q", got, c.Search, table.Gaps())
+	}
+}
+
 // The guards must run in the way that broke the lock, and a further way without an answer leaves no gap.
 func TestFurtherWayDecides(t *testing.T) {
 	table := planned(t, Defaults(), scenario.Simulation, "split", "sentinel:hardened:wait_on_extend=false")

@@ -16,6 +16,9 @@ type way struct {
 
 	sizes []int    // the number of options at each choice so far
 	words []string // the options that were taken, without the empty ones
+
+	renews bool // the holder does long work
+	moment int  // the option of pickMoment
 }
 
 // pick returns the index of an option. Each option has the words that describe it, or "".
@@ -33,6 +36,16 @@ func (w *way) pick(options ...string) int {
 
 // also reports whether the way has something that the usual way lacks.
 func (w *way) also(words string) bool { return w.pick("", words) == 1 }
+
+// changes counts the choices at which a written way differs from the usual one.
+func (w *way) changes() (n int) {
+	for at, size := range w.sizes {
+		if at < len(w.picks) && w.picks[at]%size > 0 {
+			n++
+		}
+	}
+	return n
+}
 
 // next returns the way after one that was written, or nil. The last choice changes first.
 func (w *way) next() *way {
