@@ -115,12 +115,9 @@ func (r Run) do(ctx context.Context, w World, out io.Writer) error {
 		return err
 	}
 	defer done()
-	rec, err := history.NewRecorder(out, r.header())
+	rec, err := r.recorder(out)
 	if err != nil {
 		return err
-	}
-	if r.Keep != nil {
-		rec.Keep(r.Keep)
 	}
 	rec.Threads = r.Scenario.HostNames()[:r.Scenario.Threads]
 	live := &activeRun{Run: r, cluster: c, rec: rec, resource: resource}
@@ -132,13 +129,26 @@ func (r Run) do(ctx context.Context, w World, out io.Writer) error {
 	return errors.Join(err, rec.Close())
 }
 
+// recorder encodes no events of a simulated run if nobody reads them.
+func (r Run) recorder(out io.Writer) (*history.Recorder, error) {
+	if r.World == scenario.Simulation && r.Keep != nil && out == io.Discard {
+		return history.NewMemory(r.Keep, r.header()), nil
+	}
+	rec, err := history.NewRecorder(out, r.header())
+	if err == nil && r.Keep != nil {
+		rec.Keep(r.Keep)
+	}
+	return rec, err
+}
+
 // Spec returns the specification of the cluster that the run needs.
 func (r Run) Spec() cluster.Spec {
 	s := cluster.Spec{Name: r.Name, Seed: r.Seed, Thin: r.thin, Logs: r.Logs, Lock: r.lockName(), LockKey: cmp.Or(r.key, r.Scenario.Lock.Key), TTL: r.Scenario.Lock.TTL.D()}
 	s.Nodes = append(r.Scenario.NodeSpecs(), r.resourceNode())
+	clocks, controlled := r.Scenario.Clocks(), r.Scenario.ControlledNodes()
 	for i := range s.Nodes {
-		s.Nodes[i].Clock = slices.Contains(r.Scenario.Clocks(), s.Nodes[i].Name)
-		s.Nodes[i].OwnServer = slices.Contains(r.Scenario.ControlledNodes(), s.Nodes[i].Name)
+		s.Nodes[i].Clock = slices.Contains(clocks, s.Nodes[i].Name)
+		s.Nodes[i].OwnServer = slices.Contains(controlled, s.Nodes[i].Name)
 	}
 	for _, h := range r.Scenario.HostNames() {
 		s.Hosts = append(s.Hosts, cluster.HostSpec{Name: h, Command: r.Scenario.Lock.Command, Dir: r.Dir})

@@ -74,8 +74,22 @@ func (c *Cluster) adopt(client *redis.Client, h hook) *redis.Client {
 	client.AddHook(h)
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.clients = append(c.clients, client)
+	c.clients = append(c.clients, adopted{client, h})
 	return client
+}
+
+type adopted struct {
+	client *redis.Client
+	hook   hook
+}
+
+// close waits for the end of a search for the master, see hook.searching.
+func (a adopted) close() {
+	if a.hook.searching != nil {
+		a.hook.searching <- struct{}{}
+		defer func() { <-a.hook.searching }()
+	}
+	_ = a.client.Close() // fails only if the lock has closed the client
 }
 
 // Client returns a client of a node over the link of a host. It does not retry, and it waits until

@@ -127,7 +127,7 @@ func (l *link) enter(m *message, way cluster.Direction) bool {
 // request sends a message to its node.
 func (l *link) request(m *message) {
 	if l.enter(m, cluster.Requests) {
-		l.carry(m, l.travel(l.requests), (*message).arrive)
+		l.carry(m, l.travel(l.requests), cluster.Requests)
 	}
 }
 
@@ -140,20 +140,7 @@ func (l *link) respond(m *message) {
 	if m.pushed {
 		d = l.afterPushes(d)
 	}
-	l.carry(m, d, func(m *message) { m.finish(nil) })
-}
-
-// carry delivers a message after its travel time. If the link is reset meanwhile, the message is
-// lost.
-func (l *link) carry(m *message, d time.Duration, deliver func(*message)) {
-	epoch := l.epoch
-	l.c.after(d, func() {
-		if l.epoch == epoch {
-			deliver(m)
-		} else {
-			m.finish(errReset)
-		}
-	})
+	l.carry(m, d, cluster.Replies)
 }
 
 // afterPushes extends the travel time of a push, so that it arrives after earlier pushes.

@@ -37,8 +37,9 @@ type Cluster struct {
 	recording atomic.Pointer[recording] // nil if nothing is recorded
 
 	mu          sync.Mutex
-	group       *group          // nil without replicas and Sentinels
-	clients     []*redis.Client // clients that Close must close
+	group       *group    // nil without replicas and Sentinels
+	clients     []adopted // clients that Close must close
+	idle        []*trip   // trips that have ended
 	unsupported error
 	servers     map[string]*server
 	hosts       map[string]*process
@@ -173,9 +174,9 @@ func (c *Cluster) Close() error {
 			p.end()
 		}
 		c.mu.Unlock()
-		time.Sleep(time.Second) // a search for the master must end first, see hook.searching
+		time.Sleep(time.Millisecond) // the commands under way fail first
 		for _, client := range c.clients {
-			_ = client.Close() // fails only if the lock has closed the client
+			client.close()
 		}
 		time.Sleep(time.Minute)
 	})
@@ -184,8 +185,8 @@ func (c *Cluster) Close() error {
 
 // after calls f after a delay, with mu held, unless the cluster is closed. The caller ensures that no
 // other event happens at that instant.
-func (c *Cluster) after(d time.Duration, f func()) {
-	time.AfterFunc(d, func() {
+func (c *Cluster) after(d time.Duration, f func()) *time.Timer {
+	return time.AfterFunc(d, func() {
 		c.mu.Lock()
 		defer c.mu.Unlock()
 		if !c.harness.ended {
