@@ -230,8 +230,8 @@ func (d *draft) aroundAcquire(f faults.Spec) {
 	d.add(f, d.acquiring)
 }
 
-// finish returns the scenario as a file would give it. It expects no result, only a proved one.
-func (d *draft) finish() (*scenario.Scenario, error) {
+// expect sets what depends on all faults. The scenario expects no result, only a proved one.
+func (d *draft) expect() {
 	d.Workload.Discipline = history.ChecksLease
 	if d.trusting {
 		d.Workload.Discipline = history.Trusting
@@ -246,6 +246,17 @@ func (d *draft) finish() (*scenario.Scenario, error) {
 	if d.grantless {
 		d.Order, d.Expect[workload.None] = nil, scenario.Expect{Outcome: string(checker.Inconclusive)}
 	}
+}
+
+// finishUnsaved is like finish, but the scenario has no source. To write and parse one would take a tenth of a search.
+func (d *draft) finishUnsaved() (*scenario.Scenario, error) {
+	d.expect()
+	return &d.Scenario, d.Complete()
+}
+
+// finish returns the scenario as a file would give it.
+func (d *draft) finish() (*scenario.Scenario, error) {
+	d.expect()
 	source, err := yaml.Marshal(&d.Scenario)
 	if err != nil {
 		return nil, fmt.Errorf("write the scenario %s: %w", d.Name, err)

@@ -67,29 +67,15 @@ func (t *Table) simulateCell(bubble func(func()), c *Cell) ([]Sample, error) {
 		return nil, err
 	}
 	found.Cell = c.worst.Name
-	random, err := t.random(c.row, c.lock, 1).finish()
-	if err != nil {
-		return nil, err
-	}
 	all := []Sample{found}
 	for seed := int64(1); seed <= int64(t.Settings.Seeds); seed++ {
-		run, err := sample(bubble, retimed(random, t.random(c.row, c.lock, seed)), seed)
+		run, err := t.random(c.row, c.lock, seed).simulate(bubble, seed)
 		if err != nil {
 			return nil, fmt.Errorf("simulate %s with the seed %d: %w", c.worst.Name, seed, err)
 		}
 		all = append(all, Sample{Cell: c.worst.Name, Seed: seed, Answer: run.answer})
 	}
 	return all, nil
-}
-
-// retimed returns a scenario with the moments of another seed. To parse each one would take a third of the time.
-func retimed(s *scenario.Scenario, d *draft) *scenario.Scenario {
-	with := *s
-	with.Faults = slices.Clone(s.Faults)
-	for i, f := range d.Faults {
-		with.Faults[i].From, with.Faults[i].For = f.From, f.For
-	}
-	return &with
 }
 
 // Count adds the samples of all parts to the cells. A run that proves nothing is in no rate. A cell whose search

@@ -6,6 +6,7 @@ import (
 	"io"
 	"iter"
 	"slices"
+	"sync"
 
 	"lockchaos/checker"
 	"lockchaos/faults"
@@ -101,7 +102,7 @@ func (t *Table) search(bubble func(func()), r *Row, l *Lock) (Sample, error) {
 		if found.Answer.failed() && d.condition != nil {
 			continue
 		}
-		run, err := d.simulate(bubble)
+		run, err := d.simulate(bubble, runner.DefaultSeed)
 		if err != nil {
 			return found, fmt.Errorf("simulate %s (%s): %w", d.Name, d.way, err)
 		}
@@ -129,21 +130,23 @@ type outcome struct {
 	hasConflict bool // one fault kept another from starting
 }
 
-func (d *draft) simulate(bubble func(func())) (outcome, error) {
-	s, err := d.finish()
-	if err != nil {
-		return outcome{}, err
-	}
-	return sample(bubble, s, runner.DefaultSeed)
-}
+// histories lends each run the room for its events.
+var histories = sync.Pool{New: func() any { return new(history.History) }}
 
-func sample(bubble func(func()), s *scenario.Scenario, seed int64) (o outcome, err error) {
-	r := runner.Run{Name: s.Name, World: scenario.Simulation, Scenario: s, Guard: workload.None, Seed: seed, Keep: &history.History{}}
+func (d *draft) simulate(bubble func(func()), seed int64) (o outcome, err error) {
+	s, err := d.finishUnsaved()
+	if err != nil {
+		return o, err
+	}
+	h := histories.Get().(*history.History)
+	defer histories.Put(h)
+	*h = history.History{Events: h.Events[:0]}
+	r := runner.Run{Name: s.Name, World: scenario.Simulation, Scenario: s, Guard: workload.None, Seed: seed, Keep: h}
 	bubble(func() { err = r.Thin().Do(context.Background(), runner.Simulated, io.Discard) })
 	if err != nil {
 		return o, err
 	}
-	v, err := checker.Judge(r.Keep)
+	v, err := checker.Judge(h)
 	if err != nil {
 		return o, err
 	}
@@ -151,6 +154,6 @@ func sample(bubble func(func()), s *scenario.Scenario, seed int64) (o outcome, e
 	if len(v.Reasons) > 0 {
 		one.answer = Unclear
 	}
-	one.note(v, r.Keep)
-	return outcome{one.answer, hasConflict(r.Keep)}, nil
+	one.note(v, h)
+	return outcome{one.answer, hasConflict(h)}, nil
 }

@@ -2,6 +2,7 @@ package table
 
 import (
 	"math/rand/v2"
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -60,7 +61,7 @@ func TestNoHoldsAtRandomMoments(t *testing.T) {
 		for range 4 {
 			w := &way{picks: draw.Perm(60)[:8], shift: time.Duration(draw.Int64N(int64(table.Settings.TTL)))}
 			d := table.worst(c.row, c.lock, w)
-			run, err := d.simulate(bubble)
+			run, err := d.simulate(bubble, 1)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -78,6 +79,27 @@ func TestNoHoldsAtRandomMoments(t *testing.T) {
 	}
 	if answered < 200 {
 		t.Errorf("only %d runs had an answer", answered)
+	}
+}
+
+// A way that the search has found runs again from a file, so both forms must be the same.
+func TestUnsavedScenarioEqualsItsFile(t *testing.T) {
+	table, err := New(Defaults(), scenario.Simulation, DefaultLocks())
+	if err != nil {
+		t.Fatal(err)
+	}
+	draw := rand.New(rand.NewPCG(1, 2))
+	for c := range table.cells() {
+		for _, d := range []*draft{table.worst(c.row, c.lock, &way{picks: draw.Perm(60)[:8]}), table.random(c.row, c.lock, draw.Int64())} {
+			saved, err := d.finish()
+			if err != nil {
+				t.Fatal(err)
+			}
+			saved.Source = nil
+			if unsaved, err := d.finishUnsaved(); err != nil || !reflect.DeepEqual(unsaved, saved) {
+				t.Fatalf("%v\n%+v\nfrom its file:\n%+v", err, unsaved, saved)
+			}
+		}
 	}
 }
 

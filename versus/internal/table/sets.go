@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"lockchaos/history"
+	"lockchaos/runner"
 	"lockchaos/scenario"
 )
 
@@ -122,7 +123,7 @@ func (t *Table) trySet(bubble func(func()), l *Lock, set []*Row) (setResult, err
 		if d.condition != nil {
 			continue
 		}
-		run, err := d.simulate(bubble)
+		run, err := d.simulate(bubble, runner.DefaultSeed)
 		if err != nil {
 			return 0, fmt.Errorf("simulate %s on %s: %w", d.About, l.Name, err)
 		}
