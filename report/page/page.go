@@ -214,7 +214,7 @@ func (v *view) Run(t *report.RunSummary, id string) *runView {
 	r.Rest = t.Rest[:min(len(t.Rest), maxRest)]
 	r.More = len(t.Rest) - len(r.Rest)
 	r.Story = []piece{{Words: t.Story}}
-	if tl := t.Timeline(); tl != nil {
+	if tl := t.Picture(); tl != nil {
 		r.Moments, r.Margin = tl.Moments, margin(tl)
 		r.Story = number(t, tl)
 		if len(tl.Hosts) > 0 {
