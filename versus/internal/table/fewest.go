@@ -19,12 +19,13 @@ type Fewest struct {
 	Steps      []string `json:"steps,omitempty"`
 }
 
-// fewest searches a built-in lock on independent nodes, without settings. It returns nil for any other lock, and if the
-// search proves nothing.
+// hasSchedules reports whether a lock is built in, on independent nodes, and without settings.
+func (l *Lock) hasSchedules() bool {
+	return !l.external() && l.system.Service == "" && l.system.Replicas == 0 && !l.changed
+}
+
+// fewest searches the schedules of a lock that has them. It returns nil if the search proves nothing.
 func (l *Lock) fewest(bubble func(func())) (*Fewest, error) {
-	if l.external() || l.system.Service != "" || l.system.Replicas > 0 || l.changed {
-		return nil, nil
-	}
 	var options map[string]any
 	if l.system.Redsync {
 		options = map[string]any{"tries": 1} // as in the table

@@ -1,13 +1,12 @@
 package table
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
-	"slices"
 
 	"lockchaos/report/stats"
 	"lockchaos/results"
-	"lockchaos/scenario"
 )
 
 // Sample is the result of one piece of the simulation. The seed 0 stands for the search of a cell.
@@ -26,39 +25,14 @@ type Sample struct {
 // Simulate does one part of the searches and random moments of all locks that the simulation has.
 func (t *Table) Simulate(bubble func(func()), part results.Shard) ([]Sample, error) {
 	var all []Sample
-	for i, l := range t.Locks {
-		if i%part.Of != part.Index {
-			continue
-		}
-		s, err := t.searchColumn(bubble, l)
+	for _, p := range share(t.pieces(bubble), part) {
+		samples, err := p.do()
 		if err != nil {
 			return nil, err
 		}
-		all = append(all, s)
-	}
-	for i, r := range t.Rows {
-		for k, c := range r.Cells {
-			isOurs := (i+k)%part.Of == part.Index // the hardened columns take longest, so each part gets some of them
-			if !isOurs || c.Skip != nil || !c.worst.RunsOn(scenario.Simulation) {
-				continue
-			}
-			samples, err := t.simulateCell(bubble, c)
-			if err != nil {
-				return nil, err
-			}
-			all = append(all, samples...)
-		}
+		all = append(all, samples...)
 	}
 	return all, nil
-}
-
-func (t *Table) searchColumn(bubble func(func()), l *Lock) (s Sample, err error) {
-	s.Cell = l.Name
-	if s.Fewest, err = l.fewest(bubble); err != nil {
-		return s, err
-	}
-	s.Sets, err = t.searchSets(bubble, l)
-	return s, err
 }
 
 func (t *Table) simulateCell(bubble func(func()), c *Cell) ([]Sample, error) {
@@ -82,8 +56,10 @@ func (t *Table) simulateCell(bubble func(func()), c *Cell) ([]Sample, error) {
 // has broken the lock then runs that way, so call Count before Scenarios and Next.
 func (t *Table) Count(samples []Sample) (err error) {
 	for _, l := range t.Locks {
-		if i := slices.IndexFunc(samples, func(s Sample) bool { return s.Cell == l.Name }); i >= 0 {
-			l.Fewest, l.Smallest = samples[i].Fewest, samples[i].Sets
+		for _, s := range samples {
+			if s.Cell == l.Name {
+				l.Fewest, l.Smallest = cmp.Or(s.Fewest, l.Fewest), cmp.Or(s.Sets, l.Smallest)
+			}
 		}
 	}
 	for c := range t.cells() {

@@ -8,7 +8,6 @@ import (
 
 	"lockchaos/history"
 	"lockchaos/runner"
-	"lockchaos/scenario"
 )
 
 // This file searches the smallest sets of faults that break a lock, although its holder is never paused.
@@ -44,8 +43,7 @@ var minorityCut = &Row{noun: "a minority cut", write: afterMinorityCut(func(*dra
 // isSingle reports whether a row has one fault of the servers or their network.
 func (r *Row) isSingle() bool { return !r.hasMoment && !r.hasRace }
 
-// searchSets returns the smallest sets of several faults. It returns nil for a lock without a simulation, and if one
-// fault is enough: the cells have those.
+// searchSets returns the smallest sets of several faults. It returns nil if one fault is enough: the cells have those.
 func (t *Table) searchSets(bubble func(func()), l *Lock) (*Smallest, error) {
 	var parts []*Row
 	for _, r := range slices.Concat([]*Row{minorityCut}, t.Rows) {
@@ -54,7 +52,7 @@ func (t *Table) searchSets(bubble func(func()), l *Lock) (*Smallest, error) {
 		}
 		parts = append(parts, r)
 	}
-	if len(parts) == 0 || !t.Rows[0].Cells[slices.Index(t.Locks, l)].worst.RunsOn(scenario.Simulation) {
+	if len(parts) == 0 {
 		return nil, nil
 	}
 	found := &Smallest{}
