@@ -159,11 +159,14 @@ lease-test: build
 
 # versus-test calls "chaos versus" on real servers, QUIET times as the machine is, and BURSTS times with 30 busy
 # processes for 4 s in each 11 s. Each call must succeed with the same safety cells, and takes minutes.
+# Before that, it simulates WAYS random ways for each cell: none may break a lock whose cell says "no".
 ## chaos versus on real servers, also under bursts of load
 QUIET := 5
 BURSTS := 5
+WAYS := 200
 .PHONY: versus-test
 versus-test: deps
+	$(STATIC) test ./versus/internal/table -count=1 -timeout 0 -v -run '^TestNoHoldsAtRandomMoments$$' -args -random-ways $(WAYS)
 	$(STATIC) test ./cmd/chaos -count=1 -timeout 0 -v -run '^TestVersusCallsAgree$$' -args -versus-quiet $(QUIET) -versus-bursts $(BURSTS)
 
 # servers-test installs other versions of the servers with micromamba, and runs tests and a suite on

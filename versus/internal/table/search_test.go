@@ -1,6 +1,7 @@
 package table
 
 import (
+	"flag"
 	"math/rand/v2"
 	"reflect"
 	"slices"
@@ -48,6 +49,8 @@ func TestSearchFindsWhatOneMomentMisses(t *testing.T) {
 	}
 }
 
+var randomWays = flag.Int("random-ways", 4, "the number of random ways for each cell in TestNoHoldsAtRandomMoments")
+
 // No fault of a row breaks a column whose cell says "no", also between the moments of the search.
 func TestNoHoldsAtRandomMoments(t *testing.T) {
 	bubble := func(f func()) { vtime.Bubble(t, f) }
@@ -58,7 +61,7 @@ func TestNoHoldsAtRandomMoments(t *testing.T) {
 	draw := rand.New(rand.NewPCG(1, 2))
 	answered := 0
 	for c := range table.cells() {
-		for range 4 {
+		for range *randomWays {
 			w := &way{picks: draw.Perm(60)[:8], shift: time.Duration(draw.Int64N(int64(table.Settings.TTL)))}
 			d := table.worst(c.row, c.lock, w)
 			run, err := d.simulate(bubble, 1)
@@ -80,6 +83,7 @@ func TestNoHoldsAtRandomMoments(t *testing.T) {
 	if answered < 200 {
 		t.Errorf("only %d runs had an answer", answered)
 	}
+	t.Logf("%d runs had an answer", answered)
 }
 
 // A way that the search has found runs again from a file, so both forms must be the same.
