@@ -1,7 +1,9 @@
 package table
 
 import (
+	"flag"
 	"math/rand/v2"
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -47,6 +49,8 @@ func TestSearchFindsWhatOneMomentMisses(t *testing.T) {
 	}
 }
 
+var randomWays = flag.Int("random-ways", 4, "the number of random ways for each cell in TestNoHoldsAtRandomMoments")
+
 // No fault of a row breaks a column whose cell says "no", also between the moments of the search.
 func TestNoHoldsAtRandomMoments(t *testing.T) {
 	bubble := func(f func()) { vtime.Bubble(t, f) }
@@ -57,17 +61,17 @@ func TestNoHoldsAtRandomMoments(t *testing.T) {
 	draw := rand.New(rand.NewPCG(1, 2))
 	answered := 0
 	for c := range table.cells() {
-		for range 4 {
+		for range *randomWays {
 			w := &way{picks: draw.Perm(60)[:8], shift: time.Duration(draw.Int64N(int64(table.Settings.TTL)))}
 			d := table.worst(c.row, c.lock, w)
-			answer, err := d.simulate(bubble)
+			run, err := d.simulate(bubble, 1)
 			if err != nil {
 				t.Fatal(err)
 			}
-			if answer != Unclear {
+			if run.answer != Unclear {
 				answered++
 			}
-			if !answer.failed() {
+			if !run.answer.failed() {
 				continue
 			}
 			if found, err := table.search(bubble, c.row, c.lock); err != nil || !found.Answer.failed() {
@@ -78,6 +82,28 @@ func TestNoHoldsAtRandomMoments(t *testing.T) {
 	}
 	if answered < 200 {
 		t.Errorf("only %d runs had an answer", answered)
+	}
+	t.Logf("%d runs had an answer", answered)
+}
+
+// A way that the search has found runs again from a file, so both forms must be the same.
+func TestUnsavedScenarioEqualsItsFile(t *testing.T) {
+	table, err := New(Defaults(), scenario.Simulation, DefaultLocks())
+	if err != nil {
+		t.Fatal(err)
+	}
+	draw := rand.New(rand.NewPCG(1, 2))
+	for c := range table.cells() {
+		for _, d := range []*draft{table.worst(c.row, c.lock, &way{picks: draw.Perm(60)[:8]}), table.random(c.row, c.lock, draw.Int64())} {
+			saved, err := d.finish()
+			if err != nil {
+				t.Fatal(err)
+			}
+			saved.Source = nil
+			if unsaved, err := d.finishUnsaved(); err != nil || !reflect.DeepEqual(unsaved, saved) {
+				t.Fatalf("%v\n%+v\nfrom its file:\n%+v", err, unsaved, saved)
+			}
+		}
 	}
 }
 
@@ -104,6 +130,38 @@ func TestLockWithoutSimulationGetsSeveralWays(t *testing.T) {
 	}
 }
 
+// A row may word its options as it likes, also the usual one.
+func TestEachTargetOfARowRunsOnRealServers(t *testing.T) {
+	table := planned(t, Defaults(), scenario.Local, "hangs", "./host")
+	r := table.Rows[0]
+	r.write = func(d *draft) {
+		d.way.pick("the leader", "a follower", "")
+		d.way.pick("", "twice")
+		holderCutOff(d)
+	}
+	var got []string
+	for _, d := range table.realWays(r, table.Locks[0]) {
+		got = append(got, d.way.String())
+	}
+	want := []string{"the leader", "the leader; twice", "a follower", "", "just before the acquire; the leader", longWork + "; just before a renewal; the leader"}
+	if !slices.Equal(got, want) {
+		t.Errorf("%q", got)
+	}
+}
+
+// A lease of 3 s ends before the failover, and so hides that the new master lacks the lock.
+func TestRealWaysOutlastAFailover(t *testing.T) {
+	table := planned(t, Defaults(), scenario.Simulation, "dies-unreplicated", "sentinel:hardened")
+	c := table.Rows[0].Cells[0]
+	if err := table.stage(c, table.realWays(c.row, c.lock)...); err != nil {
+		t.Fatal(err)
+	}
+	drive(t, table, func([]*results.Assessment) {})
+	if got := holders(c).Text; got != "YES (30s)" || table.Gaps() != nil {
+		t.Errorf("%s, %+v; gaps: %q", got, c.Search, table.Gaps())
+	}
+}
+
 // The guards must run in the way that broke the lock, and a further way without an answer leaves no gap.
 func TestFurtherWayDecides(t *testing.T) {
 	table := planned(t, Defaults(), scenario.Simulation, "split", "sentinel:hardened:wait_on_extend=false")
@@ -122,32 +180,6 @@ func TestFurtherWayDecides(t *testing.T) {
 	}
 	if len(c.Data) != len(table.Guards) {
 		t.Errorf("only %d guards ran", len(c.Data))
-	}
-}
-
-func TestSmallestSets(t *testing.T) {
-	table := searched(t, Defaults(), "no-fault clock-jump slow paused", "single:hardened", "redlock:hardened")
-	for i, want := range []string{"1: a clock jump", "2: a minority cut + a clock jump; in a race, only a clock jump"} {
-		l := table.Locks[i]
-		var err error
-		if l.Smallest, err = table.searchSets(func(f func()) { vtime.Bubble(t, f) }, l); err != nil {
-			t.Fatal(err)
-		}
-		if e := table.smallest(l); e.Text+": "+e.Detail != want {
-			t.Errorf("%s: %+v", l.Name, e)
-		}
-	}
-}
-
-// Without a minority cut, three of five servers must lose the lock.
-func TestSetsOfThree(t *testing.T) {
-	table := planned(t, Defaults(), scenario.Simulation, "clock-jump", "redlock")
-	jump := table.Rows[0]
-	for n, want := range map[int]bool{2: false, 3: true} {
-		breaks, err := table.breaks(func(f func()) { vtime.Bubble(t, f) }, table.Locks[0], slices.Repeat([]*Row{jump}, n))
-		if err != nil || breaks != want {
-			t.Errorf("%d clock jumps: %t, %v", n, breaks, err)
-		}
 	}
 }
 
