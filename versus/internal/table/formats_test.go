@@ -25,12 +25,12 @@ func written(t *testing.T, write func(io.Writer) error) string {
 	return b.String()
 }
 
-// mixed has each kind of cell. etcd was not run, as after an interrupt.
+// mixed has each kind of cell. nats was not run, as after an interrupt.
 func mixed(t *testing.T) *Table {
-	table := planned(t, Defaults(), scenario.Local, "dies restarts-empty paused", "single", "single:hardened", "redlock", "etcd")
-	etcd := table.Locks[3]
+	table := planned(t, Defaults(), scenario.Local, "dies restarts-empty paused", "single", "single:hardened", "redlock", "nats")
+	nats := table.Locks[3]
 	for c := range table.cells() {
-		if c.lock == etcd {
+		if c.lock == nats {
 			for _, r := range c.runs {
 				r.asked = 1
 			}
@@ -43,7 +43,7 @@ func mixed(t *testing.T) *Table {
 	table.Locks[0].Cost = Cost{Loops: loop(time.Millisecond)}
 	table.Locks[1].Cost = Cost{Busy: true}
 	table.Locks[2].Cost = Cost{Loops: loop(2 * time.Millisecond), TokenLoops: loop(5 * time.Millisecond)}
-	etcd.Cost = Cost{Error: "dial tcp: <script>"}
+	nats.Cost = Cost{Error: "dial tcp: <script>"}
 	drive(t, table, func([]*results.Assessment) {})
 	return table
 }
