@@ -77,12 +77,10 @@ func (d *draft) cutBetween(hosts, nodes, otherHosts, otherNodes []string, from, 
 	d.lasting(faults.Spec{Kind: "partition", Hosts: slices.Concat(otherHosts, otherNodes), Nodes: nodes}, from, until)
 }
 
-// outlastFault makes the work of w1 as long as the fault. A session has no lease that would end this work. The
-// client of etcd renews its session by itself, and a holder on PostgreSQL tests its connection.
+// outlastFault makes the work of w1 as long as the fault, if its client renews its session by itself.
 func (d *draft) outlastFault() {
-	if d.stepped {
+	if d.stepped && d.lock.system.Elects {
 		d.hold = max(d.hold, d.settings.lasts())
-		d.Lock.Watchdog = d.Lock.Watchdog || d.lock.isPostgres()
 	}
 }
 
