@@ -105,13 +105,8 @@ func (n *Node) stopSyncs(ctx context.Context) {
 	if addr, err := n.Addr(); err == nil && n.persist == cluster.PersistEverySec && !n.halted() {
 		ctx, cancel := context.WithTimeout(ctx, askLimit)
 		defer cancel()
-		_ = n.setSyncs(ctx, addr, "no") // a server that does not answer is killed all the same
+		_, _ = n.group.Login.Ask(ctx, addr, "CONFIG", "SET", "appendfsync", "no") // a server that does not answer is killed all the same
 	}
-}
-
-func (n *Node) setSyncs(ctx context.Context, addr, policy string) error {
-	_, err := n.group.Login.Ask(ctx, addr, "CONFIG", "SET", "appendfsync", policy)
-	return err
 }
 
 // CutPower kills the server, and removes the unsynced end of its append-only file. The file may
