@@ -167,7 +167,7 @@ WAYS := 200
 .PHONY: versus-test
 versus-test: deps
 	$(STATIC) test ./versus/internal/table -count=1 -timeout 0 -v -run '^TestNoHoldsAtRandomMoments$$' -args -random-ways $(WAYS)
-	$(STATIC) test ./cmd/chaos -count=1 -timeout 0 -v -run '^TestVersusCallsAgree$$' -args -versus-quiet $(QUIET) -versus-bursts $(BURSTS)
+	$(STATIC) test ./cmd/chaos -count=1 -timeout 0 -v -run '^TestVersus(CallsAgree|OfAReview)$$' -args -versus-quiet $(QUIET) -versus-bursts $(BURSTS)
 
 # servers-test installs other versions of the servers with micromamba, and runs tests and a suite on
 # each, for example: make servers-test SUITE=default SERVERS=valkey-server=9.1

@@ -5,6 +5,7 @@ import (
 	"flag"
 	"os/exec"
 	"runtime"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -60,11 +61,43 @@ func TestVersusCallsAgree(t *testing.T) {
 	}
 }
 
+// The locks without a simulation have an answer in each row, and the same one in each call.
+func TestVersusOfAReview(t *testing.T) {
+	if *versusQuiet == 0 {
+		t.Skip("takes minutes: make versus-test")
+	}
+	lostWithServer := []string{"a server dies and stays down", "it dies before it replicates", "a server restarts", "a server restarts empty",
+		"a server loses power", "a server hangs", "a connection breaks", "the network splits", "a write arrives late"}
+	broken := map[string]map[string][]string{
+		"etcd": {
+			"YES":       {"holder checks, then pauses", "a write arrives late"},
+			"YES (bug)": {"a server hangs", "the holder is cut off", "the network splits"},
+		},
+		"postgres":          {"YES": lostWithServer},
+		"postgres-hardened": {"YES": lostWithServer},
+	}
+	for at, text := range versusCells(t, "local", "--workload", "payment", "--locks", "etcd,postgres,postgres:hardened") {
+		if at.question != "Can two clients have the lock?" {
+			continue
+		}
+		want := []string{"no", "n/a"}
+		for answer, rows := range broken[at.lock] {
+			if slices.Contains(rows, at.line) {
+				want = []string{answer}
+			}
+		}
+		if !slices.Contains(want, text) {
+			t.Errorf("%v: %s, expected %q", at, text, want)
+		}
+	}
+}
+
 type shownCell struct{ question, line, lock string }
 
-func versusCells(t *testing.T, world string) map[shownCell]string {
+func versusCells(t *testing.T, world string, flags ...string) map[shownCell]string {
 	root := t.TempDir()
-	c := within(t, time.Hour, "versus", "--on", world, "--results", root)
+	c := within(t, time.Hour, append([]string{"versus", "--on", world, "--results", root}, flags...)...)
+	admitPostgres(t, c.tmp)
 	c.expect(t, results.ExitExpected)
 	t.Log("\n" + c.out.String())
 	var saved struct {

@@ -65,7 +65,7 @@ func (c Cost) shown(withToken bool) [][]runner.Loop {
 }
 
 func (t *Table) costGrid() Grid {
-	g := Grid{Question: "What does it cost?", About: "A Sentinel shares a machine with a Redis."}
+	g := Grid{Question: "What does it cost?", About: "The machines and the time that each lock needs. A Sentinel counts as no machine of its own."}
 	g.Lines = []Line{t.line("machines", "", func(l *Lock) Entry {
 		if l.Machines == 0 { // earlier releases did not count them
 			return Entry{Text: "not known"}
