@@ -53,7 +53,7 @@ func (f *versusFlags) command() *cobra.Command {
 			"  persistence=always   as --persistence\n" +
 			"  restart_delay=10s    how long a crashed server stays down\n" +
 			"  min_replicas=1       min-replicas-to-write, or a synchronous standby\n" +
-			"  down_after=5s        as --down-after\n" +
+			"  down_after=5s        as --down-after; for etcd, the election timeout\n" +
 			"  wait=1, kind=fair    any option of the lock or the library\n\n" +
 			"Exit codes:\n" +
 			"  0    each tried cell has a proved answer, even two holders; a busy machine may leave out times\n" +
@@ -86,7 +86,7 @@ func (f *versusFlags) command() *cobra.Command {
 	flags.IntVar(&s.Hosts, "hosts", s.Hosts, "the number of hosts that want the lock")
 	flags.StringVar(&s.Workload, "workload", s.Workload, "the work under the lock: "+strings.Join(workloads.Names(), ", "))
 	flags.StringVar(&s.Persistence, "persistence", s.Persistence, "how often Redis syncs its append-only file: none, everysec or always")
-	flags.DurationVar(&s.DownAfter, "down-after", s.DownAfter, "how long a master, primary or leader must be silent before it is replaced")
+	flags.DurationVar(&s.DownAfter, "down-after", s.DownAfter, "how long a master or primary must be silent before it is replaced")
 	flags.IntVar(&s.Seeds, "seeds", s.Seeds, "the number of simulated runs for each cell with the fault at a random moment")
 	flags.StringVar(&f.on, "on", scenario.Local, worldHelp)
 	f.remote.add(flags)

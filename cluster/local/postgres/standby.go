@@ -28,8 +28,8 @@ type manager struct {
 	heard    func(by, master string)
 }
 
-// probeInterval is the time between two probes of the primary.
-const probeInterval = 50 * time.Millisecond
+// probeInterval is the time between two probes of the primary. Each costs it a new process.
+const probeInterval = 125 * time.Millisecond
 
 // join lets the standby follow the primary. Both began as copies of one template, so it needs no base backup.
 func join(ctx context.Context, g *service.Group) (service.Failovers, error) {

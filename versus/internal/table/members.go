@@ -26,6 +26,9 @@ func (l *Lock) isPostgres() bool { return l.system.Service == cluster.KindPostgr
 // outlast it, or the outage would seem to last until the repair.
 const lostRequest = 8 * time.Second
 
+// electionTimeout is the default of etcd. The longer down-after of a Sentinel would also lengthen its leases.
+const electionTimeout = time.Second
+
 // requestTimeout leaves time for another try within a lease. etcdctl waits 5 s.
 func (s Settings) requestTimeout() string {
 	return min(5*time.Second, s.TTL/3).Round(time.Millisecond).String()

@@ -25,7 +25,7 @@ func (t *Table) Heading() string {
 	if slices.ContainsFunc(t.Locks, func(l *Lock) bool { return l.Setup.Persistence == s.Persistence }) {
 		text += ", persistence " + s.Persistence
 	}
-	if slices.ContainsFunc(t.Locks, func(l *Lock) bool { return l.Setup.DownAfter == s.DownAfter }) {
+	if slices.ContainsFunc(t.Locks, func(l *Lock) bool { return l.Setup.DownAfter == s.DownAfter && !l.elects() }) {
 		text += ", down-after " + s.DownAfter.String()
 	}
 	return text
@@ -179,7 +179,7 @@ func (t *Table) shortcuts() []string {
 		t.about(func(l *Lock) bool { return l.elects() && !l.system.Elects },
 			"the servers' timeouts are set for short runs. The client has its default timeouts, so it may wait for a hung member."),
 		t.about(func(l *Lock) bool { return l.system.Elects },
-			"the election timeout is down-after; the default of etcd is 1s. A fault hits the leader, and in a further way a follower. The client knows all members, and ends its session if a request gets no answer."),
+			"the election timeout is its default of 1s, unless the column sets down_after. A fault hits the leader, and in a further way a follower. The client knows all members, and ends its session if a request gets no answer."),
 		t.about(func(l *Lock) bool { return l.system.Elects },
 			"the cost with several clients is that of TryLock. Each try writes a key, and loses against any older key, also that of another loser. Lock waits in a queue instead."),
 		t.about((*Lock).hasStandby, "PostgreSQL has no failover of its own. Here the standby is promoted when it has not reached the primary for down-after. The old primary becomes read-only when it is back."),

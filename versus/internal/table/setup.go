@@ -61,8 +61,11 @@ func (l *Lock) configure(chosen []string) error {
 	if l.system.Service == "" {
 		l.Setup.Persistence = l.settings.Persistence
 	}
-	if l.system.Replicas > 0 || l.system.Elects {
+	if l.system.Replicas > 0 {
 		l.Setup.DownAfter = l.settings.DownAfter
+	}
+	if l.system.Elects {
+		l.Setup.DownAfter = electionTimeout
 	}
 	options := map[string]any{}
 	if l.lock.Standby {
