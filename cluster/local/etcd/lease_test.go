@@ -56,7 +56,7 @@ func TestLease(t *testing.T) {
 					kv.Value = fmt.Appendf(nil, version, f[0], strings.Trim(f[1], "-"), f[2], f[3])
 				}
 				other := &mvccpb.KeyValue{Key: []byte("/registry/leases/default/L2"), Value: fmt.Appendf(nil, version, "w2", "x", "00", "00"), ModRevision: int64(2*i + 2)}
-				o.handle([]*clientv3.Event{e, {Type: mvccpb.PUT, Kv: other}})
+				o.handle(nil, []*clientv3.Event{e, {Type: mvccpb.PUT, Kv: other}})
 			}
 			if err := rec.Close(); err != nil {
 				t.Fatal(err)
