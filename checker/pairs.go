@@ -105,10 +105,14 @@ func lastPromise(g *facts.Grant, p int64) facts.Interval {
 // removedByClient returns the event by which the client of g removed its lock before a position,
 // although its host had not released it. It returns nil if there is none.
 func removedByClient(g *facts.Grant, p int64) *history.Event {
-	if e := lastPromise(g, p).Until; e != nil && e.Kind == history.Record {
-		return e
+	e := lastPromise(g, p).Until
+	if e == nil || e.Kind != history.Record {
+		return nil
 	}
-	return nil
+	if len(g.Releases) > 0 && g.Releases[0].Call.Seq < e.Seq { // an observer that polls cannot tell it from the release
+		return nil
+	}
+	return e
 }
 
 // removedInCall reports whether the client of g removed the lock in a call other than the release. At any

@@ -115,6 +115,9 @@ type NodeSpec struct {
 // DefaultDownAfter is the default of NodeSpec.DownAfter, and its lowest value.
 const DefaultDownAfter = time.Second
 
+// LongestElection is the highest NodeSpec.DownAfter that etcd accepts.
+const LongestElection = 50 * time.Second
+
 // ExtraDownAfter returns how much longer than by default a Sentinel waits for a silent master.
 func (n NodeSpec) ExtraDownAfter() time.Duration { return max(0, n.DownAfter-DefaultDownAfter) }
 

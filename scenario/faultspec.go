@@ -31,12 +31,13 @@ func (s *Scenario) validateFault(path string, f faults.Spec) *problem {
 		must(!kind.Failovers || s.failsOver(), path+".fault", "%s needs replicas and Sentinels, but the lock system %s has none", f.Kind, s.Lock.System),
 		must(!kind.Failovers || s.system().Service == "", path+".fault", "%s works only on Redis: use crash-node or partition", f.Kind),
 		validateKeys(path, f, kind),
-		must(!f.Empty || s.system().Elects && !slices.Contains(f.Nodes, cluster.Resource), path+".empty", "only for the members of etcd: Redis restarts empty with persistence none"),
+		must(!f.Empty || s.system().Elects && !slices.Contains(f.Nodes, cluster.Resource), path+".empty", "only for the members of etcd: Redis restarts empty with persistence none, and each restart of PostgreSQL loses its advisory locks"),
 		oneOf(path+".direction", f.Direction, directions),
 		s.validateTimes(path, f, kind),
 		s.validateRoles(path, f, kind),
 		s.validateTargets(path, f, kind),
 		s.validateOtherServers(path, f, kind),
+		s.validateStandbyLink(path, f),
 		s.validateServers(path, f, kind),
 	)
 }
@@ -159,6 +160,14 @@ func (s *Scenario) validateLinkEnds(path, from string, nodes []string) *problem 
 		}
 	}
 	return nil
+}
+
+// validateStandbyLink refuses a fault on the link from a primary to its standby alone, because nothing uses it.
+func (s *Scenario) validateStandbyLink(path string, f faults.Spec) *problem {
+	primary, standby := NodeName(0), NodeName(1)
+	leavesStandby := func(other faults.Spec) bool { return other.Kind == f.Kind && slices.Contains(other.Hosts, standby) }
+	isUnused := s.Lock.Standby && slices.Contains(f.Hosts, primary) && !slices.ContainsFunc(s.Faults, leavesStandby)
+	return must(!isUnused, path+".hosts", "%s opens no connection to its standby: use hosts: [%s] and nodes: [%s]", primary, standby, primary)
 }
 
 func hasDuplicates(list []string) bool {

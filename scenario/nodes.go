@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	"github.com/goccy/go-yaml/ast"
 
@@ -159,9 +158,6 @@ func nameRange(list []string) string {
 	return list[0] + " to " + list[len(list)-1]
 }
 
-// longestElection is the limit of etcd for its election timeout.
-const longestElection = 50 * time.Second
-
 // validateNodes checks the settings of the nodes. The lock must already be valid.
 func (s *Scenario) validateNodes() *problem {
 	sys := s.system()
@@ -177,7 +173,7 @@ func (s *Scenario) validateNodes() *problem {
 		must(sys.Service == "" || s.Nodes.Prefer == "", "nodes.prefer", "only for Sentinels"),
 		s.validatePrefer(replicas),
 		must(s.hasPeerLinks() || s.Nodes.DownAfter == 0, "nodes.down_after", "only for a lock with replicas"),
-		must(!sys.Elects || s.Nodes.DownAfter.D() <= longestElection, "nodes.down_after", "%s, but etcd accepts at most %s", s.Nodes.DownAfter, longestElection),
+		must(!sys.Elects || s.Nodes.DownAfter.D() <= cluster.LongestElection, "nodes.down_after", "%s, but etcd accepts at most %s", s.Nodes.DownAfter, cluster.LongestElection),
 		must(s.Nodes.DownAfter == 0 || s.Nodes.DownAfter.D() >= cluster.DefaultDownAfter, "nodes.down_after",
 			"%s, expected at least %s", s.Nodes.DownAfter, cluster.DefaultDownAfter),
 	)

@@ -48,7 +48,7 @@ func (c *Comparison) Run(ctx context.Context, batch runner.Batch, args []string,
 			return false, err
 		}
 	}
-	fmt.Fprintln(progress, "searching each cell in the simulation")
+	fmt.Fprintln(progress, "searching the cells that have a simulation, which can take a minute")
 	unfinished := c.search(ctx, &batch, args)
 	if t.World == scenario.Simulation {
 		c.Dir, c.Runs, err = batch.RunRounds(ctx, func(done []*results.Assessment) runner.Round {

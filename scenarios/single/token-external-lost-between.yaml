@@ -18,7 +18,7 @@ faults:
     until: after w2 wrote
   - fault: restart-node
     nodes: [n1]
-    from: at 500ms
+    from: before w2 acquires
 needs: {during: {grants: 1}, after: {grants: 1}}
 expect:
   none: {outcome: violated, findings: [double-grant/state-loss, stale-write, lost-update]}

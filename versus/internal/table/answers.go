@@ -109,10 +109,25 @@ func (c *Cell) doubted() bool {
 func (t *Table) holdersGrid() Grid {
 	g := Grid{Question: "Can two clients have the lock?", About: "Each cell is a search: the fault strikes around each command of a holder with short and with long work, at each target, and with a lease that is shorter and longer than a failover. Every holder checks its lease before it writes. The check passes if the library does not report a loss. " +
 		"YES means that a client still worked as the holder, or that its write took effect, after another client had got the lock."}
+	g.About += t.withoutSimulation("only a few of these ways, on real servers. The table of ways counts them")
 	for _, r := range t.Rows {
 		g.Lines = append(g.Lines, t.rowLine(r, r.How, holders))
 	}
 	return g
+}
+
+// withoutSimulation returns a sentence on what the locks without a simulation got, or "".
+func (t *Table) withoutSimulation(got string) string {
+	var labels []string
+	for _, l := range t.Locks {
+		if t.searched() && t.count(l, func(c *Cell) bool { return c.Search.Simulated > 0 }) == 0 {
+			labels = append(labels, l.Label())
+		}
+	}
+	if labels == nil {
+		return ""
+	}
+	return fmt.Sprintf(" There is no simulation of %s. Such a lock gets %s.", list(labels, "or"), got)
 }
 
 const (

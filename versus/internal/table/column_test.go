@@ -50,6 +50,7 @@ func TestBadColumns(t *testing.T) {
 		"sentinel:wait=1:wait=2":     "wait is given twice",
 		"sentinel:min_replicas=3":    "min_replicas=3: expected 0 to 2",
 		"sentinel:down_after=10ms":   "down_after=10ms: expected a time from 1s",
+		"etcd:down_after=2m":         "expected a time from 1s to 50s",
 		"postgres:keepalive=1s":      "keepalive is 1s, expected whole seconds, at least 2s",
 		"nats:hardened":              "this lock has no settings",
 		"cluster:hardened":           `unknown setting "hardened"`,

@@ -4,6 +4,7 @@ import (
 	"runtime"
 	"strings"
 	"testing"
+	"time"
 
 	"lockchaos/checker"
 	"lockchaos/results"
@@ -50,6 +51,16 @@ func TestFaultsOfMembers(t *testing.T) {
 		if !strings.Contains(strings.Join(all, "\n"), c.want) {
 			t.Errorf("%s, %s: no scenario has %q:\n%s", c.row, c.lock, c.want, strings.Join(all, "\n"))
 		}
+	}
+}
+
+// A delayed restart must begin with the power loss, however long the holder works before its rival asks.
+func TestPowerLossKeepsTheServerDown(t *testing.T) {
+	s := Defaults()
+	s.Workload, s.TTL, s.Work = "nightly", 10*time.Second, 2*time.Second
+	table := simulate(t, s, "loses-power", "sentinel:hardened")
+	if got := holders(table.Rows[0].Cells[0]); got.Text != "no" {
+		t.Errorf("%+v", got)
 	}
 }
 

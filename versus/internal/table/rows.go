@@ -138,25 +138,19 @@ func restarts(d *draft) {
 	d.add(f, d.holding)
 }
 
-// losesPower has no delayed restart of its own, so a second fault stops the server again before a rival asks.
-// Timed faults cannot follow each other that closely, and a race cannot wait for the next sync. There, the server
-// loses all data that it may lose.
+// losesPower is a restart where the fault power-loss does not fit: that cannot keep a server down, and a race cannot
+// wait for the next sync. The server then loses all data that it may lose.
 func losesPower(d *draft) {
-	delayed := d.lock.Setup.RestartDelay > 0
-	isHurried := delayed && d.lead > 0 || d.racer != ""
-	if isHurried && d.Nodes.Persistence != cluster.PersistAlways {
-		restartsEmpty(d)
-		return
-	}
-	servers := scenario.RoleHolder
-	if d.lock.system.Elects && d.way.also("all members lose power") {
-		servers = scenario.RoleAll
-	}
-	d.aroundAcquire(on("power-loss", servers))
-	if delayed && d.lead == 0 {
-		first := d.DataNodes()[:1] // where the power loss strikes, because the lock is free then
+	staysDown, syncsAll := d.lock.Setup.RestartDelay > 0, d.Nodes.Persistence == cluster.PersistAlways
+	switch {
+	case staysDown && syncsAll:
 		restarts(d)
-		d.Faults[len(d.Faults)-1].Nodes = first
+	case (staysDown || d.racer != "") && !syncsAll:
+		restartsEmpty(d)
+	case d.lock.system.Elects && d.way.also("all members lose power"):
+		d.aroundAcquire(on("power-loss", scenario.RoleAll))
+	default:
+		d.aroundAcquire(on("power-loss", scenario.RoleHolder))
 	}
 }
 

@@ -64,18 +64,13 @@ func TestSetWithoutClearRunIsNamed(t *testing.T) {
 }
 
 func TestConflictingFaults(t *testing.T) {
-	for _, c := range []struct {
-		lock, rows string
-		want       setResult
-	}{
-		{"single:hardened", "dies hangs", setConflicts},        // a dead server cannot hang
-		{"sentinel:hardened", "loses-power slow", setMayBreak}, // the lock breaks only in a run that refuses the delayed restart
-	} {
-		table := planned(t, Defaults(), scenario.Simulation, c.rows, c.lock)
-		got, err := table.trySet(func(f func()) { vtime.Bubble(t, f) }, table.Locks[0], table.Rows)
-		if err != nil || got != c.want {
-			t.Errorf("%+v: %d, %v", c, got, err)
-		}
+	table := planned(t, Defaults(), scenario.Simulation, "dies hangs", "single:hardened")
+	got, err := table.trySet(func(f func()) { vtime.Bubble(t, f) }, table.Locks[0], table.Rows)
+	if err != nil || got != setConflicts {
+		t.Errorf("a dead server cannot hang: %d, %v", got, err)
+	}
+	if got := (outcome{answer: TwoHolders, hasConflict: true}).ofSet(); got != setMayBreak {
+		t.Errorf("a failure in a run that lacks one of its faults: %d", got)
 	}
 }
 

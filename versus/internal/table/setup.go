@@ -147,9 +147,13 @@ func (l *Lock) set(name, value string, options map[string]any) (err error) {
 			return fmt.Errorf("%q%s", value, nearest.Instead(value, persistences))
 		}
 	case "restart_delay":
-		l.Setup.RestartDelay, err = timeFrom(value, 0)
+		l.Setup.RestartDelay, err = timeBetween(value, 0, maxTime)
 	case "down_after":
-		l.Setup.DownAfter, err = timeFrom(value, cluster.DefaultDownAfter)
+		most := maxTime
+		if l.system.Elects {
+			most = cluster.LongestElection
+		}
+		l.Setup.DownAfter, err = timeBetween(value, cluster.DefaultDownAfter, most)
 	case "min_replicas":
 		most := l.system.Replicas / l.system.Nodes
 		l.Setup.MinReplicas, err = strconv.Atoi(value)
@@ -174,10 +178,10 @@ func setOption(options map[string]any, name, text string) error {
 	return nil
 }
 
-func timeFrom(text string, least time.Duration) (time.Duration, error) {
+func timeBetween(text string, least, most time.Duration) (time.Duration, error) {
 	d, err := time.ParseDuration(text)
-	if err != nil || d < least || d > maxTime {
-		return 0, fmt.Errorf("expected a time from %s to %s", least, maxTime)
+	if err != nil || d < least || d > most {
+		return 0, fmt.Errorf("expected a time from %s to %s", least, most)
 	}
 	return d, nil
 }

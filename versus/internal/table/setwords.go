@@ -88,5 +88,6 @@ const smallestQuestion = "How little does it take?"
 func (t *Table) smallestGrid() Grid {
 	about := fmt.Sprintf("The fewest faults that break the lock at once, although no holder is paused. The simulation tries all sets of up to %d faults, "+
 		"the smallest first. A race is no fault: two clients ask at the same moment.", largestSet)
+	about += t.withoutSimulation("only the single faults of the table above")
 	return Grid{Question: smallestQuestion, About: about, Lines: []Line{t.line("faults at once", "", t.smallest)}}
 }

@@ -1,0 +1,29 @@
+package scenario
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+)
+
+func TestFaultsOfOtherServices(t *testing.T) {
+	const text = "lock: {ttl: 3s, %s}\nhosts: 2\nworkload: {rounds: 1}\nguards: [none]\nexpect: {none: {outcome: any}}\nfaults: [{from: at 1s, %s}]\n"
+	const standby = "system: postgres, standby: true"
+	for _, c := range []struct{ lock, fault, refusal string }{
+		{standby, "fault: partition, hosts: [n2], nodes: [n1], for: 1s", ""},
+		{standby, "fault: partition, hosts: [n1, n2], nodes: [n1, n2], for: 1s", ""},
+		{standby, "fault: partition, hosts: [n1], nodes: [n2], for: 1s", "n1 opens no connection to its standby"},
+		{standby, "fault: failover, how: kill, for: 1s", "failover works only on Redis"},
+		{standby, "fault: restart-node, nodes: [n1], empty: true", "only for the members of etcd"},
+		{"system: etcd", "fault: restart-node, nodes: [n1], empty: true", ""},
+		{"system: etcd", "fault: partition, hosts: [n1], nodes: [n2], for: 1s", ""},
+		{"system: etcd", "fault: clock-rate, nodes: [n1], rate: 2, for: 1s", "clock-rate works only on Redis"},
+		{"system: nats", "fault: power-loss, nodes: [n1], for: 100ms", "power-loss works only on Redis"},
+		{"system: etcd, standby: true", "fault: crash-node, nodes: [n1], for: 1s", "has no option standby"},
+	} {
+		_, err := Parse(fmt.Appendf(nil, text, c.lock, c.fault), "s.yaml")
+		if (err == nil) != (c.refusal == "") || err != nil && !strings.Contains(err.Error(), c.refusal) {
+			t.Errorf("%s, %s: %v, expected %q", c.lock, c.fault, err, c.refusal)
+		}
+	}
+}
