@@ -42,7 +42,7 @@ LONG := ^Test(WorldsAgree|DisturbedTries|Determinism|Odd.*|Shr.*|Overlaps|Grants
 test: deps-test
 	$(MAKE) --no-print-directory -j2 --output-sync=target test-long test-commands
 	$(MAKE) --no-print-directory -j2 --output-sync=target test-shipped test-rest
-	$(GO) test -race $(AT_ONCE) -skip '$(LONG)' $(RACY)
+	CGO_ENABLED=1 $(GO) test -race $(AT_ONCE) -skip '$(LONG)' $(RACY)
 	@scripts/not-run.sh
 
 test-long:
@@ -78,7 +78,7 @@ BENCHES = $$(git grep -l '^func Benchmark' -- '*_test.go' | xargs -n1 dirname | 
 
 ## the race detector on all packages
 race: deps-test
-	$(GO) test -race -timeout 30m ./...
+	CGO_ENABLED=1 $(GO) test -race -timeout 30m ./...
 
 # lint checks the files that were added after the release 4139411, the exported Go names, and go.mod.
 .PHONY: lint
