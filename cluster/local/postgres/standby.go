@@ -66,10 +66,8 @@ func (m *manager) follow(ctx context.Context, synchronous bool) error {
 }
 
 func (m *manager) watch(ctx context.Context) {
-	for !m.replace(ctx) {
-		if ctx.Err() != nil {
-			return
-		}
+	if !m.replace(ctx) {
+		return
 	}
 	m.mu.Lock()
 	m.promoted = true
@@ -77,9 +75,6 @@ func (m *manager) watch(ctx context.Context) {
 	m.mu.Unlock()
 	if heard != nil {
 		heard(m.standby.name, m.standby.name)
-	}
-	if m.primary.hasEnded() { // it must not accept a client when it starts again
-		_ = m.primary.configure(readOnly) // fence tries again
 	}
 	_ = process.PollEvery(ctx, probeInterval, func() (bool, error) { return m.reachesPrimary(ctx) && m.fence(ctx) == nil, nil })
 }
@@ -93,9 +88,14 @@ func (m *manager) replace(ctx context.Context) bool {
 		}
 		return time.Since(answered) >= m.downAfter, nil
 	})
-	var promoted bool
-	const promote = "SELECT CASE WHEN pg_is_in_recovery() THEN pg_promote() ELSE true END"
-	return err == nil && m.standby.query(ctx, promote, &promoted) == nil && promoted
+	if err != nil {
+		return false
+	}
+	// A dead primary must be read-only before a client can use its successor, because it may start at any time.
+	if m.primary.hasEnded() && m.primary.configure(readOnly) != nil {
+		return false
+	}
+	return m.standby.await(ctx, "SELECT CASE WHEN pg_is_in_recovery() THEN pg_promote() ELSE true END") == nil
 }
 
 func (m *manager) reachesPrimary(ctx context.Context) bool {
