@@ -191,6 +191,8 @@ func guessCause(r *facts.Run, g1, g2 *facts.Grant) string {
 		return CauseSplit
 	case slices.ContainsFunc(r.Faults, func(f *facts.Fault) bool { return r.SplitsCluster(f) && f.Acted(r, from, g2.Returned()) }):
 		return CauseSplit
+	case g1.Session() && r.FailedOverBefore(g1): // a standby takes over only once, so no failover has lost this lock
+		return CauseSplit
 	case slices.ContainsFunc(r.Faults, func(f *facts.Fault) bool { return f.Acted(r, 0, g2.Returned()) }):
 		return CauseStateLoss
 	}

@@ -250,7 +250,13 @@ func (r *Run) Fleeting(g *Grant) bool {
 		return f.Does(history.BreaksConnections, history.EndsNode) && f.Acted(r, g.Called(), g.Returned())
 	}
 	polled := func(t *Tenure) bool { return t.Session() && t.Set.Change.Offset == 0 }
-	return len(g.Tenures) == 0 && slices.ContainsFunc(r.Faults, ends) && slices.ContainsFunc(r.Tenures, polled)
+	mayEnd := slices.ContainsFunc(r.Faults, ends) || r.FailedOverBefore(g) // the sessions of an old primary are ended
+	return len(g.Tenures) == 0 && mayEnd && slices.ContainsFunc(r.Tenures, polled)
+}
+
+// FailedOverBefore reports whether there was a new master when the acquire of g returned.
+func (r *Run) FailedOverBefore(g *Grant) bool {
+	return len(r.Masters) > 0 && Pos(r.Masters[0]) < g.Returned()
 }
 
 // claimsForeignLock reports whether g claims the lock of another host: only that host has taken the

@@ -24,7 +24,7 @@ order: [w2 acquires after w1 read or after 9m, w1 writes after w2 read or after 
 faults: [{from: before w2 acquires, until: after w1 released, most: 9m, %[2]s}]
 needs: {after: {grants: 0}}
 needs_each: {after: {grants: 0}}
-expect: {none: {outcome: violated, findings: [%[3]s], may: [stale-write, lost-update]}}
+expect: {none: {outcome: violated, findings: [%[3]s], may: [stale-holder, stale-write, lost-update]}}
 `
 	for name, c := range map[string]struct{ fault, finding string }{
 		"crash": {"fault: crash-node, nodes: [n1]", "double-grant/state-loss"},
