@@ -34,7 +34,6 @@ func (t *Table) Terminal(w io.Writer, columns int) error {
 	b.WriteByte('\n')
 	paragraph("", t.Heading())
 	writeBlocks(&b, t.terminalLines(), max(width, columns))
-	b.WriteByte('\n')
 	paragraph("", t.Columns()...)
 	paragraph("", strings.Join(t.legend(), "; "))
 	untried := func(c *Cell) bool { return c.Skip != nil && !c.Skip.Impossible }
