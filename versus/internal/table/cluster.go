@@ -63,8 +63,7 @@ const splitReadTimeout = 100 * time.Millisecond
 // moment: it waits for the new master, and by then the old one refuses writes.
 func masterInMinority(d *draft) {
 	master, others := d.DataNodes()[:1], d.DataNodes()[1:]
-	d.lasting(faults.Spec{Kind: "partition", Hosts: slices.Concat(w1, master), Nodes: others}, d.unhurried, w1Released)
-	d.lasting(faults.Spec{Kind: "partition", Hosts: slices.Concat(d.HostNames()[1:], others), Nodes: master}, d.unhurried, w1Released)
+	d.cutBetween(w1, master, d.HostNames()[1:], others, d.unhurried, w1Released)
 	if d.stepped && d.Lock.System != locks.External {
 		d.Lock.ReadTimeout = locks.Duration(splitReadTimeout)
 	}
