@@ -18,8 +18,8 @@ import (
 	"lockchaos/cluster/local/service"
 )
 
-// server is one member. etcd takes the host and port of a unix:// URL for a file in its working directory. It
-// has no port for elections, so that number is free to name the socket for clients.
+// server is one member. etcd takes the host and port of a unix:// URL for a file in its working directory.
+// The socket for clients is named after Member.Election, a port that etcd does not need.
 type server struct {
 	*service.Door
 	group   *service.Group

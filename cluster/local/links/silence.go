@@ -8,7 +8,7 @@ func (l *Link) isSilent(rs *ruleSet) bool {
 	return l.protocol.KeepAlive && rs.cut[requests] && rs.cut[replies]
 }
 
-// followCut begins or ends the silence, as the current rules say. The mu of the link must be held.
+// followCut drops the server's packets while the link is cut in both directions. Link.mu must be held.
 func (c *conn) followCut() {
 	if !c.link.protocol.KeepAlive {
 		return

@@ -14,8 +14,8 @@ import (
 	"lockchaos/cluster/local/service"
 )
 
-// manager does the work of a failover manager, since PostgreSQL has none. It promotes the standby when that
-// cannot reach the primary. It makes the old primary read-only as soon as it can reach it again.
+// manager fails over, because PostgreSQL does not do so by itself. It promotes the standby if the primary is
+// silent for downAfter. The old primary becomes read-only when it answers again.
 type manager struct {
 	primary, standby *Node
 	link             string // the address at which the standby reaches the primary

@@ -22,8 +22,8 @@ func (l *Lock) hasMembers() bool { return l.system.Elects || l.hasStandby() }
 
 func (l *Lock) isPostgres() bool { return l.system.Service == cluster.KindPostgres }
 
-// lostRequest is how long such a service may need to give up a request that an election has lost. A fault must
-// outlast it, or the outage would seem to last until the repair.
+// lostRequest is how long a client may wait for a request that was lost in an election. A fault must last
+// longer. Otherwise the table would wrongly say "till fixed".
 const lostRequest = 8 * time.Second
 
 // electionTimeout is the default of etcd. The longer down-after of a Sentinel would also lengthen its leases.

@@ -138,8 +138,8 @@ func restarts(d *draft) {
 	d.add(f, d.holding)
 }
 
-// losesPower is a restart where the fault power-loss does not fit: that cannot keep a server down, and a race cannot
-// wait for the next sync. The server then loses all data that it may lose.
+// losesPower uses a restart in two cases: the fault power-loss cannot keep a server down, and it is too slow for a
+// race. The restart loses all data, unless the server syncs each write.
 func losesPower(d *draft) {
 	staysDown, syncsAll := d.lock.Setup.RestartDelay > 0, d.Nodes.Persistence == cluster.PersistAlways
 	switch {
