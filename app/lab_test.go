@@ -355,6 +355,10 @@ func (a application) countInRedis(ctx context.Context, data *redis.Client) error
 	}
 }
 
+// committing keeps the next holder from reading between an early release and its COMMIT. Otherwise a slow
+// COMMIT would lose an update in a run without faults.
+var committing sync.RWMutex
+
 // count adds one to the counter.
 func (a application) count(ctx context.Context, db *pgx.Conn, unlock func()) (bool, error) {
 	var token int
@@ -373,7 +377,10 @@ func (a application) count(ctx context.Context, db *pgx.Conn, unlock func()) (bo
 	if a.does("row-lock") {
 		read += " for update"
 	}
-	if err := tx.QueryRow(ctx, read, 7).Scan(&n); err != nil {
+	committing.RLock()
+	err = tx.QueryRow(ctx, read, 7).Scan(&n)
+	committing.RUnlock()
+	if err != nil {
 		return false, err
 	}
 	change, args := "update counter set n = $1 where id = $2", []any{n + 1, 7}
@@ -395,6 +402,8 @@ func (a application) count(ctx context.Context, db *pgx.Conn, unlock func()) (bo
 		}
 	}
 	if a.does("early") {
+		committing.Lock()
+		defer committing.Unlock()
 		unlock()
 	}
 	err = tx.Commit(ctx)
