@@ -42,7 +42,7 @@ LONG := ^Test(WorldsAgree|DisturbedTries|Determinism|Odd.*|Shr.*|Overlaps|Grants
 test: deps-test
 	$(MAKE) --no-print-directory -j2 --output-sync=target test-long test-commands
 	$(MAKE) --no-print-directory -j2 --output-sync=target test-shipped test-rest
-	$(GO) test -race $(AT_ONCE) -skip '$(LONG)' $(RACY)
+	CGO_ENABLED=1 $(GO) test -race $(AT_ONCE) -skip '$(LONG)' $(RACY)
 	@scripts/not-run.sh
 
 test-long:
@@ -78,7 +78,7 @@ BENCHES = $$(git grep -l '^func Benchmark' -- '*_test.go' | xargs -n1 dirname | 
 
 ## the race detector on all packages
 race: deps-test
-	$(GO) test -race -timeout 30m ./...
+	CGO_ENABLED=1 $(GO) test -race -timeout 30m ./...
 
 # lint checks the files that were added after the release 4139411, the exported Go names, and go.mod.
 .PHONY: lint
@@ -159,12 +159,15 @@ lease-test: build
 
 # versus-test calls "chaos versus" on real servers, QUIET times as the machine is, and BURSTS times with 30 busy
 # processes for 4 s in each 11 s. Each call must succeed with the same safety cells, and takes minutes.
+# Before that, it simulates WAYS random ways for each cell: none may break a lock whose cell says "no".
 ## chaos versus on real servers, also under bursts of load
 QUIET := 5
 BURSTS := 5
+WAYS := 200
 .PHONY: versus-test
 versus-test: deps
-	$(STATIC) test ./cmd/chaos -count=1 -timeout 0 -v -run '^TestVersusCallsAgree$$' -args -versus-quiet $(QUIET) -versus-bursts $(BURSTS)
+	$(STATIC) test ./versus/internal/table -count=1 -timeout 0 -v -run '^TestNoHoldsAtRandomMoments$$' -args -random-ways $(WAYS)
+	$(STATIC) test ./cmd/chaos -count=1 -timeout 0 -v -run '^TestVersus(CallsAgree|OfAReview)$$' -args -versus-quiet $(QUIET) -versus-bursts $(BURSTS)
 
 # servers-test installs other versions of the servers with micromamba, and runs tests and a suite on
 # each, for example: make servers-test SUITE=default SERVERS=valkey-server=9.1

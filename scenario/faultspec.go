@@ -29,12 +29,15 @@ func (s *Scenario) validateFault(path string, f faults.Spec) *problem {
 		must(!kind.Sharded || s.system().Sharded, path+".fault", "%s needs a Redis Cluster, but the lock system %s uses none", f.Kind, s.Lock.System),
 		must(!kind.UndoneBySentinels || !s.system().Sharded, path+".fault", "a Redis Cluster does not allow %s: use failover", f.Kind),
 		must(!kind.Failovers || s.failsOver(), path+".fault", "%s needs replicas and Sentinels, but the lock system %s has none", f.Kind, s.Lock.System),
+		must(!kind.Failovers || s.system().Service == "", path+".fault", "%s works only on Redis: use crash-node or partition", f.Kind),
 		validateKeys(path, f, kind),
+		must(!f.Empty || s.system().Elects && !slices.Contains(f.Nodes, cluster.Resource), path+".empty", "only for the members of etcd: Redis restarts empty with persistence none, and each restart of PostgreSQL loses its advisory locks"),
 		oneOf(path+".direction", f.Direction, directions),
 		s.validateTimes(path, f, kind),
 		s.validateRoles(path, f, kind),
 		s.validateTargets(path, f, kind),
 		s.validateOtherServers(path, f, kind),
+		s.validateStandbyLink(path, f),
 		s.validateServers(path, f, kind),
 	)
 }
@@ -117,7 +120,7 @@ func (s *Scenario) validateTrigger(path string, t faults.Trigger) *problem {
 func (s *Scenario) validateTargets(path string, f faults.Spec, kind faults.Kind) *problem {
 	for i, h := range f.Hosts {
 		at := fmt.Sprintf("%s.hosts[%d]", path, i)
-		if kind.Link() && s.failsOver() && slices.Contains(s.NodeNames(), h) { // a link can also begin at a node
+		if kind.Link() && s.hasPeerLinks() && slices.Contains(s.NodeNames(), h) { // a link can also begin at a node
 			if p := s.validateLinkEnds(path, h, f.Nodes); p != nil {
 				return p
 			}
@@ -159,6 +162,14 @@ func (s *Scenario) validateLinkEnds(path, from string, nodes []string) *problem 
 	return nil
 }
 
+// validateStandbyLink refuses a fault on the link from a primary to its standby alone, because nothing uses it.
+func (s *Scenario) validateStandbyLink(path string, f faults.Spec) *problem {
+	primary, standby := NodeName(0), NodeName(1)
+	leavesStandby := func(other faults.Spec) bool { return other.Kind == f.Kind && slices.Contains(other.Hosts, standby) }
+	isUnused := s.Lock.Standby && slices.Contains(f.Hosts, primary) && !slices.ContainsFunc(s.Faults, leavesStandby)
+	return must(!isUnused, path+".hosts", "%s opens no connection to its standby: use hosts: [%s] and nodes: [%s]", primary, standby, primary)
+}
+
 func hasDuplicates(list []string) bool {
 	sorted := slices.Sorted(slices.Values(list))
 	return len(slices.Compact(sorted)) != len(list)
@@ -175,8 +186,9 @@ func (s *Scenario) validateOtherServers(path string, f faults.Spec, kind faults.
 	}
 	for _, n := range nodes {
 		server := s.system().Service
+		works := kind.AnyServer() || slices.Contains(s.system().Faults, f.Kind)
 		if n == cluster.Resource {
-			server = ""
+			server, works = "", kind.AnyServer()
 			if s.Resource == ResourcePostgres {
 				server = "PostgreSQL"
 			}
@@ -186,7 +198,7 @@ func (s *Scenario) validateOtherServers(path string, f faults.Spec, kind faults.
 		}
 		if p := first(
 			must(len(f.Commands) == 0, path+".commands", "only Redis commands can be matched, but %s is %s: remove commands", n, server),
-			must(kind.AnyServer(), path+".nodes", "%s works only on Redis, but %s is %s", f.Kind, n, server),
+			must(works, path+".nodes", "%s works only on Redis, but %s is %s", f.Kind, n, server),
 		); p != nil {
 			return p
 		}

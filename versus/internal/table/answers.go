@@ -109,13 +109,35 @@ func (c *Cell) doubted() bool {
 func (t *Table) holdersGrid() Grid {
 	g := Grid{Question: "Can two clients have the lock?", About: "Each cell is a search: the fault strikes around each command of a holder with short and with long work, at each target, and with a lease that is shorter and longer than a failover. Every holder checks its lease before it writes. The check passes if the library does not report a loss. " +
 		"YES means that a client still worked as the holder, or that its write took effect, after another client had got the lock."}
+	g.About += t.withoutSimulation("only a few of these ways, on real servers. The table of ways counts them")
 	for _, r := range t.Rows {
 		g.Lines = append(g.Lines, t.rowLine(r, r.How, holders))
 	}
 	return g
 }
 
-const onlySimulated = "YES (sim)"
+// withoutSimulation returns a sentence on what the locks without a simulation got, or "".
+func (t *Table) withoutSimulation(got string) string {
+	var labels []string
+	for _, l := range t.Locks {
+		if t.searched() && t.count(l, func(c *Cell) bool { return c.Search.Simulated > 0 }) == 0 {
+			labels = append(labels, l.Label())
+		}
+	}
+	if labels == nil {
+		return ""
+	}
+	return fmt.Sprintf(" There is no simulation of %s. Such a lock gets %s.", list(labels, "or"), got)
+}
+
+const (
+	onlySimulated = "YES (sim)"
+	byKnownBug    = "YES (bug)"
+)
+
+func (c *Cell) knownWords() string {
+	return fmt.Sprintf("a known bug of the client, %s: %s", c.Known.Name, c.Known.Summary)
+}
 
 func (t *Table) waysGrid() Grid {
 	g := Grid{Question: "How many ways were tried?", About: "A way is a holder, a moment, a target and a TTL. Only ways whose run had an answer count, and a search ends at its first failure."}
@@ -140,6 +162,8 @@ func holders(c *Cell) Entry {
 		e.Text, e.Detail, e.Tone = "other bug", c.Story, bad
 	case c.Answer.failed() && c.Search.Only != nil:
 		e.Text, e.Detail, e.Tone = "YES ("+c.Search.Only.Short+")", "only "+c.Search.Way, bad
+	case c.Known != nil:
+		e.Text, e.Detail, e.Tone = byKnownBug, strings.TrimSuffix(c.knownWords()+"; "+c.Search.Way, "; "), bad
 	case c.Answer.failed():
 		e.Text, e.Detail, e.Tone = "YES", c.Search.Way, bad
 	case c.failed():

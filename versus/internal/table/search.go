@@ -6,6 +6,7 @@ import (
 	"io"
 	"iter"
 	"slices"
+	"sync"
 
 	"lockchaos/checker"
 	"lockchaos/faults"
@@ -57,22 +58,40 @@ func (t *Table) ways(r *Row, l *Lock) iter.Seq[*draft] {
 	}
 }
 
-// realWays returns the ways for a lock without a simulation. Each takes seconds, so it has only a few: the usual
-// one, the two in which a fault most often meets a command, and each other target or race.
+// realWays returns the ways for a lock without a simulation. Each takes seconds, so it has only a few.
 func (t *Table) realWays(r *Row, l *Lock) (all []*draft) {
-	wanted := [][]string{{}, {justBefore + theAcquire}, {longWork, justBefore + aRenewal}}
 	for d := range t.ways(r, l) {
-		isWanted := slices.ContainsFunc(wanted, func(words []string) bool { return slices.Equal(words, d.way.words) })
-		words := d.way.words
-		isOtherTarget := len(words) == 1 && d.lead == 0 && !d.Lock.Watchdog
-		if d.condition == withReplica { // only renewals outlast its failover
-			isOtherTarget = len(words) == 2 && words[0] == longWork
-		}
-		if d.lock == l && (isWanted || isOtherTarget) {
+		if d.isWorthRealRun(l) {
 			all = append(all, d)
 		}
 	}
 	return all
+}
+
+// isWorthRealRun accepts the usual way, the two in which a fault most often meets a command, and each other target
+// or race. Of the ways with other times, it accepts those in which the user's lease would hide a lost lock.
+func (d *draft) isWorthRealRun(column *Lock) bool {
+	w := d.way
+	switch {
+	case d.lock != column:
+		return d.uncoversLag(column) && !w.renews && w.moment == usualMoment
+	case w.moment == justBeforeAcquire:
+		return !w.renews && w.changes() == 1
+	case w.moment == justBeforeNext:
+		return w.renews && w.changes() == 2
+	case w.moment != usualMoment:
+		return false
+	case d.condition == withReplica: // only renewals outlast its failover
+		return w.renews && w.changes() == 2
+	}
+	return !w.renews && w.changes() <= 1
+}
+
+// uncoversLag reports whether a replica lags, and the lease outlasts its promotion although the user's may not.
+func (d *draft) uncoversLag(column *Lock) bool {
+	lags := slices.ContainsFunc(d.Faults, func(f faults.Spec) bool { return f.Kind == "cut-replication" })
+	mayEndFirst := column.settings.TTL < column.settings.DownAfter+failoverTime
+	return lags && mayEndFirst && column.system.Sentinels > 0 && d.settings.TTL == longTTL
 }
 
 // search simulates the ways of a cell until one breaks the lock. If that way has a condition, it goes on with
@@ -83,18 +102,18 @@ func (t *Table) search(bubble func(func()), r *Row, l *Lock) (Sample, error) {
 		if found.Answer.failed() && d.condition != nil {
 			continue
 		}
-		answer, err := d.simulate(bubble)
+		run, err := d.simulate(bubble, runner.DefaultSeed)
 		if err != nil {
 			return found, fmt.Errorf("simulate %s (%s): %w", d.Name, d.way, err)
 		}
-		if answer == Unclear {
+		if run.answer == Unclear {
 			continue
 		}
 		found.Ways++
-		if !answer.failed() {
+		if !run.answer.failed() {
 			continue
 		}
-		found.Answer, found.Picks = answer, d.way.picks
+		found.Answer, found.Picks = run.answer, d.way.picks
 		if d.condition == nil {
 			break
 		}
@@ -105,28 +124,36 @@ func (t *Table) search(bubble func(func()), r *Row, l *Lock) (Sample, error) {
 	return found, nil
 }
 
-func (d *draft) simulate(bubble func(func())) (Answer, error) {
-	s, err := d.finish()
-	if err != nil {
-		return "", err
-	}
-	return sample(bubble, s, runner.DefaultSeed)
+// outcome is what the table takes from a simulated run that it does not save.
+type outcome struct {
+	answer      Answer
+	hasConflict bool // one fault kept another from starting
 }
 
-func sample(bubble func(func()), s *scenario.Scenario, seed int64) (answer Answer, err error) {
-	r := runner.Run{Name: s.Name, World: scenario.Simulation, Scenario: s, Guard: workload.None, Seed: seed, Keep: &history.History{}}
+// histories lends each run the room for its events.
+var histories = sync.Pool{New: func() any { return new(history.History) }}
+
+func (d *draft) simulate(bubble func(func()), seed int64) (o outcome, err error) {
+	s, err := d.finishUnsaved()
+	if err != nil {
+		return o, err
+	}
+	h := histories.Get().(*history.History)
+	defer histories.Put(h)
+	*h = history.History{Events: h.Events[:0]}
+	r := runner.Run{Name: s.Name, World: scenario.Simulation, Scenario: s, Guard: workload.None, Seed: seed, Keep: h}
 	bubble(func() { err = r.Thin().Do(context.Background(), runner.Simulated, io.Discard) })
 	if err != nil {
-		return "", err
+		return o, err
 	}
-	v, err := checker.Judge(r.Keep)
+	v, err := checker.Judge(h)
 	if err != nil {
-		return "", err
+		return o, err
 	}
 	one := try{answer: OneHolder}
 	if len(v.Reasons) > 0 {
 		one.answer = Unclear
 	}
-	one.note(v, r.Keep)
-	return one.answer, nil
+	one.note(v, h)
+	return outcome{one.answer, hasConflict(h)}, nil
 }

@@ -34,7 +34,6 @@ func (t *Table) Terminal(w io.Writer, columns int) error {
 	b.WriteByte('\n')
 	paragraph("", t.Heading())
 	writeBlocks(&b, t.terminalLines(), max(width, columns))
-	b.WriteByte('\n')
 	paragraph("", t.Columns()...)
 	paragraph("", strings.Join(t.legend(), "; "))
 	untried := func(c *Cell) bool { return c.Skip != nil && !c.Skip.Impossible }
@@ -60,6 +59,8 @@ func (t *Table) legend() []string {
 		switch e := holders(c); {
 		case e.Text == onlySimulated:
 			text = "(sim): only in the simulation; the saved run held"
+		case e.Text == byKnownBug:
+			text = "(bug): " + clean.Line(c.knownWords(), 2*width)
 		case c.Answer.failed() && c.Search.Only != nil:
 			text = "(" + c.Search.Only.Short + "): only " + c.Search.Only.Words
 		}
