@@ -30,15 +30,15 @@ type Options struct {
 	Nodes    int
 	Replica  bool // the only node has a replica, which lags or takes over
 	Hosts    int
-	Clock    string         // of real servers: virtual or real; empty for real
-	TTL      time.Duration  // 0 for one second, or more if the machine is busy; on the virtual clock, a library has its own
+	Clock    string         // of real servers: virtual or real; empty for virtual, where that works
+	TTL      time.Duration  // 0 for one second; on the virtual clock, a library by name has its own
 	Settings map[string]any // options of the lock system, or settings of the host
 
 	Depth     int           // the most deviations in one schedule; 0 for no limit
 	For       time.Duration // ends the search, even without a verdict; 0 for no limit
 	Spare     time.Duration // ends the search if it has a verdict, and does not count the wait for generated callers; 0 for no limit
 	KeepGoing bool          // after a bug, also try schedules with more deviations
-	Jobs      int           // schedules at a time; 0 for as many as processors and memory allow
+	Jobs      int           // schedules at a time; 0 for as many as suit the processors
 	Shard     *results.Shard
 	Only      []string // names of situations and deviations; nil for all
 	Accept    string   // a file with the causes that do not fail the search
@@ -49,8 +49,6 @@ type Options struct {
 	Progress func(line func() string)
 	Place
 }
-
-const realClock = "real"
 
 // Place says where schedules run.
 type Place struct {
@@ -74,28 +72,23 @@ func Search(ctx context.Context, o Options) (*Result, error) {
 	if err != nil {
 		return nil, &process.SettingError{Err: err}
 	}
-	var noClock string
-	if err := servers.CheckClock(plan.Subject); err != nil {
-		noClock = err.Error()
-		o.Clock, o.World = realClock, plan.Subject.World
-		plan, _ = o.plan() // the other options have passed
-	}
-	if o.Progress != nil {
-		plan.Progress = (&progress{Options: o, began: time.Now()}).show
-	}
-	machine, end, err := o.open(ctx, &plan)
+	site, err := o.open(ctx, plan.Subject)
 	if err != nil {
 		return nil, err
 	}
-	defer end()
-	if pool, ok := plan.Runner.(serverPool); ok && o.Jobs == 0 {
-		pool.LimitMemory()
+	defer site.close()
+	noClock, err := o.start(ctx, site, &plan)
+	if err != nil {
+		return nil, err
+	}
+	if o.Progress != nil {
+		plan.Progress = (&progress{Options: o, began: time.Now()}).show
 	}
 	found, err := plan.Run(ctx)
 	if err != nil && len(found.Cases) == 0 || errors.Is(err, search.ErrOnly) {
 		return nil, blameHost(err)
 	}
-	found.Machine, found.NoClock = machine, noClock
+	found.Machine, found.NoClock = site.about, noClock
 	if err != nil {
 		found.Stopped = err.Error()
 	}
@@ -107,18 +100,35 @@ func Search(ctx context.Context, o Options) (*Result, error) {
 	return &Result{*found}, blameHost(err)
 }
 
-func (o Options) plan() (search.Search, error) {
-	given := stepping.Subject{World: o.World, Nodes: o.Nodes, Replica: o.Replica, Hosts: o.Hosts, TTL: o.TTL, Options: o.Settings}
-	if o.Clock != realClock {
-		given.Clock = o.Clock
+// start gives a plan its runner. If the virtual clock fails, it plans anew for real time. noClock says why a
+// search on real servers runs in real time.
+func (o Options) start(ctx context.Context, site *site, plan *search.Search) (noClock string, err error) {
+	if err := site.equip(ctx, plan, o.Jobs); err != nil || site.pool == nil {
+		return "", err
 	}
+	if plan.Subject.InRealTime() {
+		return "--clock real asks for that", nil
+	}
+	trouble := site.pool.CheckClock(ctx)
+	if trouble == nil || ctx.Err() != nil {
+		return "", nil
+	}
+	o.Clock = search.RealClock
+	*plan, err = o.plan()
+	if err != nil {
+		return "", err
+	}
+	return trouble.Error(), site.equip(ctx, plan, o.Jobs)
+}
+
+func (o Options) plan() (search.Search, error) {
+	given := stepping.Subject{World: o.World, Nodes: o.Nodes, Replica: o.Replica, Hosts: o.Hosts, TTL: o.TTL, Options: o.Settings, Clock: o.Clock}
 	subject, err := search.NewSubject(o.Lock, given)
 	if err != nil {
 		return search.Search{}, err
 	}
 	plan := search.Search{Subject: subject, Depth: o.Depth, For: o.For, Spare: o.Spare, KeepGoing: o.KeepGoing, Shard: o.Shard, Jobs: o.jobs(subject)}
 	plan.Callers, plan.Only = true, o.Only
-	plan.MayStretch = o.TTL == 0 && subject.InRealTime()
 	if o.Accept == "" {
 		return plan, nil
 	}
@@ -147,53 +157,6 @@ func (o Options) jobs(s stepping.Subject) int {
 		return 1
 	}
 	return cmp.Or(o.Jobs, runtime.GOMAXPROCS(0))
-}
-
-// open gives a plan its runner. The caller must call end.
-func (p Place) open(ctx context.Context, plan *search.Search) (m results.Machine, end func(), err error) {
-	if p.CheckHost != nil {
-		if err := p.CheckHost(plan.Subject.Command); err != nil {
-			return m, nil, &process.SettingError{Err: err}
-		}
-	}
-	if plan.Subject.World == scenario.Simulation && p.Bubble != nil {
-		plan.Runner = simulated.Runner{Subject: plan.Subject, Bubble: p.Bubble}
-		return results.ThisMachine("simulated"), func() {}, nil
-	}
-	if plan.Subject.World == scenario.Simulation {
-		workers, err := simulated.StartWorkers(ctx, plan.Subject, plan.Jobs, p.Worker...)
-		plan.Runner = workers
-		return results.ThisMachine("simulated"), workers.Close, err
-	}
-	machine, closeMachine := p.Machine, func() error { return nil }
-	if machine == nil {
-		machine, err = local.Open(ctx)
-		if err != nil {
-			return m, nil, err
-		}
-		closeMachine = machine.Close
-	}
-	version, err := machine.Version(ctx)
-	if err != nil {
-		return m, nil, errors.Join(err, closeMachine())
-	}
-	pool := newPool(ctx, machine, plan.Subject)
-	plan.Runner = pool
-	return results.ThisMachine(version), func() { pool.Close(); _ = closeMachine() }, nil
-}
-
-// serverPool runs schedules on real servers.
-type serverPool interface {
-	search.Runner
-	LimitMemory()
-	Close()
-}
-
-func newPool(ctx context.Context, m *local.Machine, s stepping.Subject) serverPool {
-	if s.InRealTime() {
-		return servers.NewPool(ctx, m, s)
-	}
-	return servers.NewVirtualPool(ctx, m, s)
 }
 
 // blameHost marks the error of a host or a selection as one that the user must correct.

@@ -12,6 +12,7 @@ import (
 	"lockchaos/cluster/local/process"
 	"lockchaos/explore/internal/cause"
 	"lockchaos/explore/internal/search"
+	"lockchaos/explore/internal/stepping"
 	"lockchaos/history"
 	"lockchaos/results"
 )
@@ -61,13 +62,12 @@ func replay(ctx context.Context, run *results.Saved, o Options, maySearch bool) 
 		return nil, &process.SettingError{Err: err}
 	}
 	plan := search.Search{Subject: subject, Jobs: o.jobs(subject)}
-	plan.MayStretch = subject.InRealTime() && len(subject.Options) == 0 // a timeout among the options would not grow with the lease
-	_, end, err := o.open(ctx, &plan)
+	site, err := o.open(ctx, subject)
 	if err != nil {
 		return nil, err
 	}
-	defer end()
-	outcome, err := plan.Conclude(ctx, job)
+	defer site.close()
+	outcome, err := site.repeat(ctx, &plan, job)
 	if err != nil {
 		return nil, blameHost(err)
 	}
@@ -82,9 +82,6 @@ func replay(ctx context.Context, run *results.Saved, o Options, maySearch bool) 
 	if !maySearch || saved.Finding == "" || stillFails || o.Lock == "" && !r.Diverged {
 		return r, nil
 	}
-	if pool, ok := plan.Runner.(serverPool); ok {
-		pool.LimitMemory()
-	}
 	if o.Progress != nil {
 		plan.Progress = (&progress{Options: o, began: time.Now()}).show
 	}
@@ -93,6 +90,19 @@ func replay(ctx context.Context, run *results.Saved, o Options, maySearch bool) 
 		return nil, blameHost(err)
 	}
 	return r, r.addNear(near, saved, job.Depth())
+}
+
+// repeat runs a saved job on its own clock. If the machine is too busy for real time, it takes the virtual clock.
+func (s *site) repeat(ctx context.Context, plan *search.Search, job search.Job) (*search.Outcome, error) {
+	if err := s.equip(ctx, plan, 0); err != nil {
+		return nil, err
+	}
+	outcome, err := plan.Conclude(ctx, job)
+	if err != nil || !outcome.Busy || !plan.Subject.InRealTime() {
+		return outcome, err
+	}
+	plan.Subject.Clock = stepping.VirtualClock
+	return s.repeat(ctx, plan, job)
 }
 
 // savedBug is the bug for which a run was saved.

@@ -3,8 +3,6 @@ package local
 import (
 	"context"
 	"maps"
-	"os/exec"
-	"time"
 
 	"lockchaos/cluster"
 	"lockchaos/cluster/local/redisserver/observer"
@@ -20,10 +18,9 @@ func (m *Machine) UpOnClock(ctx context.Context, spec cluster.Spec, clock *vcloc
 	redis.Observe = func(t service.Target) service.Observer { return observer.New(t, clock.Now) }
 	services := maps.Clone(m.services)
 	services[cluster.KindRedis] = redis
-	const noOffset time.Duration = 0
 	view := &Machine{
 		Command: m.Command, NewHost: m.NewHost, work: m.work, toxi: m.toxi, limits: m.limits, services: services,
-		spawn:    m.spawn.With(func(cmd *exec.Cmd) error { return clock.Start(cmd, noOffset) }),
+		spawn:    m.spawn.With(clock.Start),
 		clusters: map[*Cluster]bool{}, serial: m.skipSerial(),
 	}
 	return view.Up(ctx, spec)

@@ -331,16 +331,16 @@ public class Hostkit {
 	/** Sends an event when the library notices that a lock is lost. */
 	private static void watch(String id, Held h) {
 		Thread t = new Thread(() -> {
-			while (!h.lost()) sleep();
+			while (!h.lost()) sleep(Math.max(5, h.ask.ttlMs() / 200));
 			if (!h.over) say("{\"event\":\"lost\",\"grant\":" + id + "}");
 		});
 		t.setDaemon(true);
 		t.start();
 	}
 
-	private static void sleep() {
+	private static void sleep(long ms) {
 		try {
-			Thread.sleep(5);
+			Thread.sleep(ms);
 		} catch (InterruptedException e) {
 			Thread.currentThread().interrupt();
 		}

@@ -17,6 +17,7 @@
 // way at once. With endless: true, a wait_ms of ENDLESS stands for no limit. With cancel: true, signal in
 // the second argument may abort an acquire.
 'use strict';
+const crypto = require('crypto');
 const readline = require('readline');
 
 const ENDLESS = 3600000;
@@ -24,6 +25,16 @@ const ENDLESS = 3600000;
 class No extends Error {} // another host holds the lock, or this grant has lost it
 class TooLate extends Error {} // the lock was granted, but its lease was already over
 class Unsupported extends Error {}
+
+/**
+ * Returns a replacement for Math.random.
+ * @param {string} seed
+ * @returns {() => number}
+ */
+function seeded(seed) {
+  let draws = 0;
+  return () => crypto.createHash('sha256').update(`${seed} ${draws++}`).digest().readUIntBE(0, 6) / 2 ** 48;
+}
 
 /**
  * Starts the client of one host, and returns the function that answers its requests.
@@ -42,6 +53,7 @@ function client(open, refusals, can) {
   const ops = {
     async init(r) {
       init = r.init;
+      if (init.options?.own_timeouts) Math.random = seeded(`${init.seed} ${init.host}`); // so a schedule repeats
       acquire = await open(init);
       return { can };
     },
@@ -97,7 +109,7 @@ function client(open, refusals, can) {
   function watch(id, g) {
     if (g.over) return;
     if (g.lost()) say({ event: 'lost', grant: id });
-    else setTimeout(watch, 5, id, g);
+    else setTimeout(watch, Math.max(5, g.asked.ttl_ms / 200), id, g);
   }
   function code(e, op) {
     if (e instanceof No || refusals.some((r) => e instanceof r)) return op === 'acquire' ? 'refused' : 'lost';

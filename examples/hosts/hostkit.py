@@ -9,7 +9,7 @@ key="app:{lock}" tells the key of the lock. clients=True lets one process call o
 With threads=True, two threads call acquire at the same time. With endless=True, a wait_ms of ENDLESS stands
 for no limit. With cancel=True, acquire also gets on_cancel: pass it the function that interrupts the call.
 """
-import collections, concurrent.futures, json, queue, sys, threading, time
+import collections, concurrent.futures, json, queue, random, sys, threading, time
 from collections.abc import Callable
 
 ENDLESS = 3_600_000
@@ -33,6 +33,7 @@ class Host:
 
     def init(self, r):
         self.ttl, self.careful = r["init"]["ttl_ms"] / 1000, r["init"]["discipline"] == "checks-lease"
+        if r["init"].get("options", {}).get("own_timeouts"): random.seed(f'{r["init"]["seed"]} {r["init"]["host"]}')  # so a schedule repeats
         self.try_acquire = self.open(r["init"])
         if self.can: return {"can": self.can}
 
@@ -89,7 +90,7 @@ class Host:
     def left(self, grant): return {} if grant.lost else {"validity_ms": max(0, (grant.end - time.monotonic()) * 1000)}
 
     def watch(self, id, grant):
-        while not grant.over and not grant.lost(): time.sleep(.005)
+        while not grant.over and not grant.lost(): time.sleep(max(.005, grant.ttl / 200))
         if not grant.over: self.say({"event": "lost", "grant": id})
 
     def say(self, message):
@@ -112,14 +113,19 @@ def client(open: "Callable[..., object]", refusals: "tuple[type, ...]", can: "di
 
     threads = collections.defaultdict(lambda: concurrent.futures.ThreadPoolExecutor(1))
     def ask():  # runs one request at a time, or one for each thread, while the main thread answers each check
-        while True:
-            r = requests.get()
+        for r in iter(requests.get, None):
             if "thread" not in r: answer(r)
             elif can.get("threads"): threads[r["thread"]].submit(answer, r)
             else: threads[r["thread"]].submit(answer, r).result()  # a reentrant lock belongs to a thread
+        for thread in threads.values(): thread.shutdown(wait=False)
+
+    def take(r: "dict[str, object]") -> None:
+        if r["op"] in ("check", "cancel", "close"): answer(r)
+        else: requests.put(r)
+        if r["op"] == "close": requests.put(None)
 
     threading.Thread(target=ask, daemon=True).start()
-    return lambda r: answer(r) if r["op"] in ("check", "cancel", "close") else requests.put(r)
+    return take
 
 def serve(open, *refusals, **can):
     """refusals are exceptions of the library that mean No. can has the abilities of the lock."""

@@ -35,7 +35,9 @@ type thread struct {
 	wait        *wait // the timed wait that it is in, or nil
 	interrupted *wait // the last one that a signal has ended
 	turns       turns
-	followed    bool // it stops at each call, see tracer.follow
+	charged     time.Duration // when its timers so far would have ended, if they were one gap apart
+	followed    bool          // it stops at each call, see tracer.follow
+	deaf        bool          // it last slept in a call that no input can end
 }
 
 func (tr *tracer) addProcess(pid int, f *family) *process {

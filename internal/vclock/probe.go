@@ -22,12 +22,12 @@ func Probe() error {
 	cmd := exec.Command(self)
 	cmd.Env = append(os.Environ(), probeVariable+"=1")
 	cmd.Stdout, cmd.Stderr = &output, &output
-	if err := c.Start(cmd, 0); err != nil {
+	if err := c.Start(cmd); err != nil {
 		return err
 	}
 	began := c.Now()
 	end := began.Add(2 * probeSleep)
-	for err = c.Settle(); err == nil && c.Now().Before(end); {
+	for err == nil && c.Now().Before(end) {
 		err = c.Advance(end)
 	}
 	_, _ = cmd.Process.Kill(), cmd.Wait() // its output tells whether it has worked

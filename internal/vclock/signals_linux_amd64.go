@@ -18,7 +18,7 @@ const signalSetSize = 8
 func listen() error {
 	var byDefault [4]uint64 // a struct sigaction; Go's handler would run at each stop
 	_, _, _ = unix.RawSyscall6(unix.SYS_RT_SIGACTION, uintptr(unix.SIGCHLD), uintptr(unsafe.Pointer(&byDefault)), 0, signalSetSize, 0, 0)
-	_ = unix.Prctl(unix.PR_SET_TIMERSLACK, 1000, 0, 0, 0) // in nanoseconds; the default is longer than shortestPause
+	_ = unix.Prctl(unix.PR_SET_TIMERSLACK, 1000, 0, 0, 0) // in nanoseconds; the default would double shortestPause
 	mask(unix.SIG_BLOCK, requestSignal)
 	const toThread = 0
 	owner := [2]int32{toThread, int32(unix.Gettid())}

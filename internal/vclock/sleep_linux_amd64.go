@@ -8,6 +8,22 @@ import (
 	"golang.org/x/sys/unix"
 )
 
+// findWoken stirs each family that the caller may have woken. Input first wakes a thread that waits for a file.
+// That thread is still awake, or its process has used a processor.
+func (tr *tracer) findWoken() {
+	for _, t := range tr.threads {
+		if !t.stirred && !t.deaf && !tr.sleeps(t) {
+			tr.restless = t
+			tr.stir(t.family)
+		}
+	}
+	for _, p := range tr.processes {
+		if !p.stirred && p.used() != p.rested {
+			tr.stir(p.family)
+		}
+	}
+}
+
 // asleep reports whether all threads slept at one instant. A scan alone is not enough: a thread can wake
 // another that the scan has passed. So no thread may have used a processor meanwhile.
 func (tr *tracer) asleep() bool {
@@ -31,7 +47,7 @@ func (tr *tracer) asleep() bool {
 			return false
 		}
 	}
-	if id, status := nextStop(); id != 0 { // a parent learns of the end of its child only after the tracer
+	if id, status := nextStop(); id != 0 { // the thread waits for the tracer, or its parent does
 		tr.handle(id, status)
 		return false
 	}
@@ -42,27 +58,36 @@ func (tr *tracer) asleep() bool {
 	return true
 }
 
-// sleeps is false for a thread that waits for the disk or for the tracer.
+// sleeps is false for a thread that waits for the disk. For one that waits for the tracer, it may be true.
+//
+// The file stat is not enough: a thread has the state S before it checks whether it must sleep, and it can be
+// preempted there. The file syscall waits until the thread has left the run queue, or says that it runs.
 func (tr *tracer) sleeps(t *thread) bool {
 	if t.launching() {
 		return false
 	}
-	var buffer [64]byte // the state follows the id, and a name of at most 15 bytes in parentheses
-	stat, errno := readStart(t.stat, buffer[:])
-	if errno != 0 {
-		return errno == unix.ESRCH || errno == unix.EBADF // the thread is gone
-	}
-	if state := stat[bytes.LastIndexByte(stat, ')')+2]; state != 'S' {
-		return state == 'Z'
-	}
-	// A thread has the state S before it checks whether it must sleep, and it can be preempted there. This
-	// file waits until the thread has left the run queue, or says that it runs.
+	var buffer [64]byte
 	call, errno := readStart(t.syscall, buffer[:])
 	if errno == unix.EPERM || errno == unix.EACCES {
 		tr.fail("the tracer cannot see whether %s sleeps: %v", t.name(), errno)
 	}
-	return errno == 0 && !bytes.HasPrefix(call, []byte("running"))
+	if errno != 0 || bytes.HasPrefix(call, []byte("running")) {
+		return isGone(errno)
+	}
+	const futex, pause = "202 ", "34 "
+	t.deaf = bytes.HasPrefix(call, []byte(futex)) || bytes.HasPrefix(call, []byte(pause))
+	if t.deaf { // most threads end here
+		return true
+	}
+	stat, errno := readStart(t.stat, buffer[:])
+	if errno != 0 {
+		return isGone(errno)
+	}
+	state := stat[bytes.LastIndexByte(stat, ')')+2] // it follows the id, and a name of at most 15 bytes
+	return state == 'S' || state == 'Z'
 }
+
+func isGone(errno unix.Errno) bool { return errno == unix.ESRCH || errno == unix.EBADF }
 
 func readStart(fd int, buffer []byte) ([]byte, unix.Errno) {
 	n, _, errno := unix.RawSyscall6(unix.SYS_PREAD64, uintptr(fd), uintptr(unsafe.Pointer(&buffer[0])), uintptr(len(buffer)), 0, 0, 0)

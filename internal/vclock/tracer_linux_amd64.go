@@ -13,6 +13,7 @@ import (
 // tracer is the state of the tracer process. Only its main thread works.
 type tracer struct {
 	now       time.Duration // the monotonic time
+	gap       time.Duration // see Clock.Thin
 	threads   map[int]*thread
 	processes map[int]*process
 	unclaimed map[int]bool // new threads that have stopped before their parent has reported them
@@ -26,7 +27,7 @@ type tracer struct {
 }
 
 // The bounds of the real time between two looks at threads that are awake.
-const shortestPause, longestPause = 30 * time.Microsecond, time.Millisecond
+const shortestPause, longestPause = 60 * time.Microsecond, 2 * time.Millisecond
 
 // trace answers requests until the standard input ends. It also serves the threads between two requests,
 // because the caller talks to the programs then.
@@ -45,6 +46,8 @@ func trace() {
 		switch err := binary.Read(os.Stdin, binary.NativeEndian, &r); {
 		case err != nil:
 			return
+		case tr.processes[int(r.Pid)] != nil:
+			tr.setWall(tr.processes[int(r.Pid)].family, r.Wall)
 		case r.Pid != 0:
 			tr.seize(int(r.Pid), r.Wall)
 		case r.Port != 0:
@@ -72,22 +75,37 @@ func (tr *tracer) seize(pid int, wall time.Duration) {
 	tr.addThread(tr.addProcess(pid, &family{wall: wall, stirred: true}), pid)
 }
 
-// run lets the threads work, and moves the clock as long as they have no effect.
-func (tr *tracer) run(r request) {
-	for _, p := range tr.processes {
-		if r.Stirred {
-			tr.stir(p.family)
+// setWall makes the wall clock of a family jump. As in the kernel, a wait until a wall time follows it.
+func (tr *tracer) setWall(f *family, wall time.Duration) {
+	for _, t := range tr.threads {
+		if t.family == f && t.wait != nil && t.wait.onWall {
+			t.wait.deadline -= wall - f.wall
 		}
 	}
-	defer func() { tr.effect = false }()
+	f.wall = wall
+	tr.showAll()
+}
+
+func (tr *tracer) showAll() {
+	for _, p := range tr.processes {
+		p.show(tr.now)
+	}
+}
+
+// run lets the threads work, and moves the clock as long as they have no effect.
+func (tr *tracer) run(r request) {
+	tr.gap = r.Gap
+	tr.findWoken()
 	for tr.settle(r.SpinLimit) && !tr.effect && tr.now < r.Until {
 		tr.now = r.Until
 		if t := tr.earliest(); t != nil {
-			tr.now = min(t.wait.deadline, r.Until)
+			tr.now = min(tr.due(t), r.Until)
 		}
-		for _, p := range tr.processes {
-			p.show(tr.now)
-		}
+		tr.showAll()
+	}
+	tr.effect = false
+	for _, p := range tr.processes {
+		p.rested = p.used()
 	}
 }
 
@@ -101,30 +119,21 @@ func (tr *tracer) settle(spinLimit time.Duration) bool {
 			if tr.serve(pause) {
 				pause = shortestPause
 			} else {
-				pause = min(pause*3/2, longestPause)
+				pause = min(2*pause, longestPause)
 			}
 			tr.checkSpin(spinLimit)
 			continue
 		}
 		t := tr.earliest()
-		if t == nil || t.wait.deadline > tr.now {
+		if t == nil || tr.due(t) > tr.now {
 			return true
 		}
+		tr.charge(t)
 		t.wake()
 		tr.woken = t
 		tr.serve(longestPause)
 	}
 	return false
-}
-
-// earliest returns the thread whose timed wait ends first, or nil.
-func (tr *tracer) earliest() (first *thread) {
-	for _, t := range tr.threads {
-		if t.wait != nil && (first == nil || t.wait.endsBefore(first.wait)) {
-			first = t
-		}
-	}
-	return first
 }
 
 // ptrace sends a request. For a thread that is already traced, it fails only if the thread was killed.

@@ -47,14 +47,14 @@ const (
 
 // request is a message to the tracer. It has a fixed size, so that it takes one write.
 type request struct {
-	// Pid, if set, is a launcher to trace. Wall is its wall clock at the monotonic time 0.
+	// Pid, if set, is a new launcher or a command. Wall is its wall clock at the monotonic time 0.
 	Pid  int64
 	Wall time.Duration
 	// Port, if set, is the argument of Clock.Serves.
 	Port int64
 	// Any other request lets the threads run, at most until a monotonic time.
 	Until, SpinLimit time.Duration
-	Stirred          bool // the caller may have woken any program
+	Gap              time.Duration // see Clock.Thin
 }
 
 type reply struct {
@@ -73,6 +73,7 @@ type Clock struct {
 	requests io.Writer
 	replies  *gob.Decoder
 	now      time.Duration // the monotonic time
+	gap      time.Duration
 	err      error
 }
 
@@ -113,10 +114,9 @@ func (c *Clock) Now() time.Time {
 	return time.Unix(0, int64(c.wall+c.now))
 }
 
-// Start is like cmd.Start, for a command without ExtraFiles. The wall clock of the program and of its
-// descendants is ahead by offset. If the program cannot be executed, it ends with the exit code 127.
-// The programs of two commands must talk to each other only through the caller.
-func (c *Clock) Start(cmd *exec.Cmd, offset time.Duration) error {
+// Start is like cmd.Start, for a command without ExtraFiles. If the program cannot be executed, it ends with
+// the exit code 127. The programs of two commands must talk to each other only through the caller.
+func (c *Clock) Start(cmd *exec.Cmd) error {
 	ready, isReady, errReady := os.Pipe()
 	awaitTracer, traced, errTraced := os.Pipe()
 	defer func() { _, _ = ready.Close(), traced.Close() }() // a launcher goes on when traced is closed
@@ -133,10 +133,23 @@ func (c *Clock) Start(cmd *exec.Cmd, offset time.Duration) error {
 		return err
 	}
 	_, _ = io.Copy(io.Discard, ready) // if the launcher has died instead, the tracer fails
-	if err = c.call(request{Pid: int64(cmd.Process.Pid), Wall: c.wall + offset}); err != nil {
+	if err = c.Skew(cmd.Process.Pid, 0); err != nil {
 		_, _ = cmd.Process.Kill(), cmd.Wait()
 	}
 	return err
+}
+
+// Skew sets the wall clock of a command and its descendants, so that it is ahead of Now by an offset.
+func (c *Clock) Skew(pid int, ahead time.Duration) error {
+	return c.call(request{Pid: int64(pid), Wall: c.wall + ahead})
+}
+
+// Thin saves the processor time of fast timers. After a short burst, the timers of each thread end at least
+// gap apart, so each is late by at most gap. A loop that counts its sleeps gets slower. With 0, all are exact.
+func (c *Clock) Thin(gap time.Duration) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.gap = gap
 }
 
 // Serves lets the programs connect to a port of the loopback address, at which the caller answers before
@@ -144,17 +157,18 @@ func (c *Clock) Start(cmd *exec.Cmd, offset time.Duration) error {
 func (c *Clock) Serves(port int) error { return c.call(request{Port: int64(port)}) }
 
 // Settle waits until all threads sleep. It takes no virtual time.
-func (c *Clock) Settle() error { return c.call(request{Stirred: true, SpinLimit: c.spinLimit}) }
+func (c *Clock) Settle() error { return c.call(request{}) }
 
-// Advance jumps from timer to timer, until one may have had an effect or the time is limit. All threads
-// sleep again then. If the caller may have woken a program since its last call, it must call Settle first.
+// Advance jumps from timer to timer, until a program may have had an effect or the time is limit. All threads
+// sleep again then.
 func (c *Clock) Advance(limit time.Time) error {
-	return c.call(request{Until: time.Duration(limit.UnixNano()) - c.wall, SpinLimit: c.spinLimit})
+	return c.call(request{Until: time.Duration(limit.UnixNano()) - c.wall})
 }
 
 func (c *Clock) call(r request) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	r.SpinLimit, r.Gap = c.spinLimit, c.gap
 	if c.err == nil {
 		_ = binary.Write(c.requests, binary.NativeEndian, r) // receive reports a tracer that has ended
 		c.err = c.receive()

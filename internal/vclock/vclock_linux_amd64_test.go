@@ -70,7 +70,10 @@ func start(t *testing.T, c *Clock, offset time.Duration, command ...string) (out
 	defer file.Close()
 	cmd := exec.Command(command[0], command[1:]...)
 	cmd.Stdout, cmd.Stderr = file, file
-	if err := c.Start(cmd, offset); err != nil {
+	if err := c.Start(cmd); err != nil {
+		t.Fatal(err)
+	}
+	if err := c.Skew(cmd.Process.Pid, offset); err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _, _ = cmd.Process.Kill(), cmd.Wait() })
@@ -218,6 +221,74 @@ func TestOffsets(t *testing.T) {
 	}
 }
 
+// A wait until a wall time ends when the clock jumps over it. A wait for a duration does not.
+func TestJump(t *testing.T) {
+	t.Parallel()
+	c := newClock(t)
+	var output strings.Builder
+	command := python(`m = time.monotonic(); t = threading.Timer(20, lambda: print(round(time.monotonic() - m))); t.start()
+call(230, 0, 1, words(libc.time(None) + 100, 0), 0); print(round(time.monotonic() - m))`)
+	cmd := exec.Command(command[0], command[1:]...)
+	cmd.Stdout = &output
+	if err := c.Start(cmd); err != nil {
+		t.Fatal(err)
+	}
+	err := errors.Join(pass(c, 5*time.Second), c.Skew(cmd.Process.Pid, time.Hour), pass(c, 200*time.Second))
+	_, _ = cmd.Process.Kill(), cmd.Wait()
+	if err != nil || output.String() != "5\n20\n" {
+		t.Errorf("%q, %v", output.String(), err)
+	}
+}
+
+func TestThin(t *testing.T) {
+	for script, want := range map[string]string{
+		"for _ in range(burst): time.sleep(.01)":                  "0.08",
+		"for _ in range(100): time.sleep(.01)":                    "91.0",
+		"for _ in range(100): libc.usleep(10)":                    "0.0",
+		"for _ in range(20): time.sleep(2)":                       "40.0",
+		"while time.monotonic() < began + 50.5: time.sleep(.001)": "51.0",
+	} {
+		t.Run(script, func(t *testing.T) {
+			t.Parallel()
+			c := newClock(t)
+			c.Thin(time.Second)
+			output := start(t, c, 0, python(fmt.Sprintf("burst, began = %d, time.monotonic()\n%s\nprint(round(time.monotonic() - began, 2 if time.monotonic() < began + 1 else 0))", burst, script))...)
+			mustPass(t, c, 200*time.Second)
+			if output() != want {
+				t.Errorf("it took %s s, want %s", output(), want)
+			}
+		})
+	}
+}
+
+// The caller wakes a thread, which wakes a second one and sleeps again.
+func TestInputIsServedBeforeTimePasses(t *testing.T) {
+	t.Parallel()
+	c := newClock(t)
+	var output strings.Builder
+	command := python(`import queue; lines = queue.Queue(); began = time.monotonic()
+threading.Thread(target=lambda: [lines.put(line) for line in open(0)], daemon=True).start()
+print(all(int(lines.get()) == round(time.monotonic() - began) for _ in range(200)), flush=True)`)
+	cmd := exec.Command(command[0], command[1:]...)
+	cmd.Stdout = &output
+	input, _ := cmd.StdinPipe()
+	if err := c.Start(cmd); err != nil {
+		t.Fatal(err)
+	}
+	for second := range 200 {
+		fmt.Fprintln(input, second)
+		for end := c.Now().Add(time.Second); c.Now().Before(end); {
+			if err := c.Advance(end); err != nil {
+				t.Fatal(err)
+			}
+		}
+	}
+	_, _ = cmd.Process.Kill(), cmd.Wait()
+	if output.String() != "True\n" {
+		t.Errorf("output %q", output.String())
+	}
+}
+
 func TestTrouble(t *testing.T) {
 	const rdtsc = `import mmap; code = mmap.mmap(-1, 3, prot=7); code.write(b"\x0f\x31\xc3"); time.sleep(1)
 ctypes.CFUNCTYPE(None)(ctypes.addressof(ctypes.c_char.from_buffer(code)))()`
@@ -289,7 +360,7 @@ func control() {
 	cmd := exec.Command(daemon[0], daemon[1:]...)
 	cmd.Stdout = os.Stdout
 	fmt.Println(c.tracer.Process.Pid)
-	if err := c.Start(cmd, 0); err != nil {
+	if err := c.Start(cmd); err != nil {
 		panic(err)
 	}
 	if err := pass(c, time.Hour); err != nil {

@@ -66,11 +66,9 @@ type wait struct {
 	deadline time.Duration
 	order    int
 	absolute bool
+	onWall   bool // it waits until a time of the wall clock
+	instant  bool // it takes no virtual time
 	over     bool // the tracer has interrupted it
-}
-
-func (w *wait) endsBefore(other *wait) bool {
-	return w.deadline < other.deadline || w.deadline == other.deadline && w.order < other.order
 }
 
 // turns counts the waits of a thread that took no time, at one instant.
@@ -139,9 +137,9 @@ func (t *thread) newWait(c call, now time.Duration) *wait {
 	}
 	w := &wait{timedCall: kind, entry: c}
 	absolute, onWall := c.hasDeadline()
-	w.absolute = absolute
+	w.absolute, w.onWall = absolute, absolute && onWall
 	switch {
-	case absolute && onWall:
+	case w.onWall:
 		w.deadline = timeout - t.wall
 	case absolute:
 		w.deadline = timeout
@@ -155,6 +153,7 @@ func (t *thread) newWait(c call, now time.Duration) *wait {
 	} else if timeout == 0 {
 		return nil
 	}
+	w.instant = w.deadline <= now
 	return w
 }
 

@@ -237,7 +237,7 @@ func (k *kit) take(r kitRequest, began time.Time, reply map[string]any) error {
 // watch sends an event when the library notices that a lock is lost.
 func (k *kit) watch(id int64, g *kitGrant) {
 	for !g.lost() {
-		time.Sleep(5 * time.Millisecond)
+		time.Sleep(max(5*time.Millisecond, g.ask.TTL/200))
 	}
 	if !g.over.Load() {
 		k.say(map[string]any{"event": "lost", "grant": id})

@@ -90,6 +90,12 @@ func Of(h *history.History, v *checker.Verdict, counts func(checker.Finding) boo
 			continue
 		}
 		c := describe(h, f, hit)
+		if hit.Kind.Skews() {
+			if c.Harm == WrongAnswer { // a lock may play safe if its clock jumps
+				continue
+			}
+			c = c.ofSkew()
+		}
 		if !slices.ContainsFunc(all, c.follows) {
 			all = append(all, c)
 		}
@@ -106,6 +112,15 @@ func (c Cause) follows(earlier Cause) bool {
 }
 
 const withoutRival = 1000
+
+// ClockSkew is the one name for all harm that a wrong wall clock of a host does.
+const ClockSkew = "clock-skew"
+
+func (c Cause) ofSkew() Cause {
+	c.Name, c.Distant = ClockSkew, false
+	c.Length += c.Harm.Rank() * withoutRival // the worst harm tells it best
+	return c
+}
 
 func describe(h *history.History, f *checker.Finding, hit stepping.Hit) Cause {
 	r := rules[f.ID]

@@ -72,6 +72,9 @@ func (r *Report) scope() string {
 	if r.RealTime > 0 {
 		scope += " but " + plural(r.RealTime, "schedule") + " in real time"
 	}
+	if r.Subject.Options[stepping.OwnTimeouts] != nil {
+		scope += ", no timeout scaled"
+	}
 	if r.Shard != nil {
 		scope += ", only shard " + r.Shard.String()
 	}
@@ -98,6 +101,7 @@ func (r *Report) Notes() []string {
 			notes = append(notes, words)
 		}
 	}
+	notes = append(notes, r.skewNotes()...)
 	notes = append(notes, r.acceptedNotes()...)
 	notes = append(notes, r.Callers.notes()...)
 	note(r.Missing != "", r.Missing)
@@ -110,9 +114,8 @@ func (r *Report) Notes() []string {
 	note(r.Reordered > 0, "In "+plural(r.Reordered, "schedule")+", the hosts got the lock in another order than planned. Their deviations still happened, so they count.")
 	note(sum.Unclear > 0, "The first unclear schedule: "+r.Doubt+".")
 	note(r.Stretched > 0, plural(r.Stretched, "schedule")+" ran with a longer lease, because the steps were too slow for the usual one.")
-	note(r.NoClock != "", "The search ran in real time: "+r.NoClock+".")
+	note(r.NoClock != "", "The search ran in real time, and tried no wrong clocks: "+r.NoClock+".")
 	note(r.RealTime > 0, plural(r.RealTime, "schedule")+" ran in real time, because the virtual clock failed: "+r.Trouble+".")
-	note(r.Subject.Options[ownTimeouts] != nil, "The library kept its own timeouts. If it pauses for random times, another search may find other causes.")
 	note(r.Unrepeated > 0, plural(r.Unrepeated, "finding")+" did not repeat in new processes.")
 	for _, caveat := range r.Caveats {
 		notes = append(notes, "Note: "+caveat+".")

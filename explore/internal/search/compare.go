@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"lockchaos/explore/internal/cause"
 	"lockchaos/results"
 )
 
@@ -78,8 +79,8 @@ func (r *Report) gap(other *Report) string {
 		return fmt.Sprintf("it began with %s, not %d", plural(r.Subject.Hosts, "host"), other.Subject.Hosts)
 	case r.Subject.Replica != other.Subject.Replica:
 		return "only one of the searches had a replica"
-	case r.Subject.Clock != other.Subject.Clock:
-		return "only one of the searches ran on the virtual clock"
+	case r.Subject.Clock != other.Subject.Clock && other.has(Case{Cause: cause.ClockSkew}):
+		return "it tried no wrong clocks"
 	}
 	return ""
 }

@@ -1,11 +1,11 @@
 package search
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"math/bits"
 	"slices"
+	"time"
 
 	"lockchaos/explore/internal/cause"
 	"lockchaos/explore/internal/stepping"
@@ -14,8 +14,8 @@ import (
 
 const maxAttempts, sampleAttempts = 5, 2
 
-// maxStretch is the greatest factor by which a busy machine makes the lease of a schedule longer.
-const maxStretch = 4
+// busyAttempts is how often a schedule may run while the machine is too busy.
+const busyAttempts = 8
 
 // attempts is how often a schedule may run until it is conclusive. In the simulation, only a diverged one
 // runs again, because the lock may pause for a random time.
@@ -29,10 +29,6 @@ func (s Search) attempts() int {
 // Conclude runs one job, and repeats it a few times while it diverges or is unclear. A job with a trace
 // repeats a known run, so it must keep the order of its grants.
 func (s Search) Conclude(ctx context.Context, job Job) (o *Outcome, err error) {
-	busyAttempts := 8
-	if job.canWait && !job.Trace {
-		busyAttempts = 2
-	}
 	exact, most := job.Trace, maxAttempts
 	if job.Generated() && !exact && s.Subject.World != scenario.Simulation { // a verdict does not need it, and its long runs would hold up the end of the search
 		most = sampleAttempts
@@ -47,12 +43,8 @@ func (s Search) Conclude(ctx context.Context, job Job) (o *Outcome, err error) {
 			return o, err
 		case o.Busy:
 			busy++
-			if s.MayStretch && busy >= 2 {
-				job.Lease = min(2*cmp.Or(o.Lease, s.Subject.TTL), maxStretch*s.Subject.TTL)
-			}
 		default:
 			failed++
-			job.Phase, job.Lease = cmp.Or(job.Phase, job.parent), o.Lease
 		}
 	}
 	return o, nil
@@ -60,9 +52,6 @@ func (s Search) Conclude(ctx context.Context, job Job) (o *Outcome, err error) {
 
 // run runs a job once.
 func (s Search) run(ctx context.Context, job Job) (*Outcome, error) {
-	if s.MayStretch {
-		job.LongestLease = maxStretch * s.Subject.TTL
-	}
 	o, err := s.Runner.Run(ctx, job)
 	if err == nil && job.inherited != nil {
 		o.keep(func(c cause.Cause) bool { return !slices.Contains(job.inherited, c.Stem()) })
@@ -78,26 +67,36 @@ func (s *search) try(ctx context.Context, job Job) (*Outcome, error) {
 		return nil, errEnough
 	}
 	o, err := s.Conclude(ctx, job)
+	if err == nil && s.needsExactTimers(o) {
+		job.Exact = true
+		o, err = s.Conclude(ctx, job)
+	}
 	if err != nil {
 		return o, err
 	}
-	runsAgain, nothingToShow := o.Busy && job.canWait, o.Faults == nil && o.Doubt == "" && !example
-	if runsAgain || nothingToShow {
+	if nothingToShow := o.Faults == nil && o.Doubt == "" && !example; nothingToShow {
 		return o, nil
 	}
 	return s.record(ctx, job, o, example)
+}
+
+// needsExactTimers reports whether the cheap timers of the virtual clock may be the reason of a doubt or a new cause.
+func (s *search) needsExactTimers(o *Outcome) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	wasCheap := s.Subject.Clock == stepping.VirtualClock && o.RealTime == "" && o.History == nil
+	return wasCheap && (o.Doubt != "" || s.unconfirmed(o) != nil)
 }
 
 // record adds a schedule to the report if it is the example, the first unclear one, or a confirmed fault.
 func (s *search) record(ctx context.Context, job Job, o *Outcome, example bool) (_ *Outcome, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	job.Trace, job.Lease = true, o.Lease
+	job.Trace = true
 	if o.Reordered != nil {
 		job.Deviations = o.Reordered
 	}
 	if o.Faults != nil && o.conclusive() {
-		job.Phase = o.Phase
 		o, err = s.confirm(ctx, job, o)
 		if err != nil || o.Faults != nil {
 			return o, err
@@ -115,7 +114,7 @@ func (s *search) record(ctx context.Context, job Job, o *Outcome, example bool) 
 			}
 			o = traced
 		}
-		s.report.Cases = append(s.report.Cases, Case{Schedule: job.Schedule, Unclear: unclear, Lease: o.Lease, RealTime: o.RealTime != "", History: o.History})
+		s.report.Cases = append(s.report.Cases, Case{Schedule: job.Schedule, Unclear: unclear, RealTime: o.RealTime != "", History: o.History})
 	}
 	return o, nil
 }
@@ -132,7 +131,7 @@ func (s *search) hasFault() bool {
 // maxUnrepeated is how many unconfirmed sightings of one cause are ignored. Further ones make the search unclear.
 const maxUnrepeated = 3
 
-// confirm repeats the first schedule of each cause in new processes. A cause counts if it shows there twice.
+// confirm repeats the first schedule of each cause in new processes. A cause counts if it shows there.
 // If it never does, an earlier schedule or the machine has caused it. The caller holds s.mu.
 func (s *search) confirm(ctx context.Context, job Job, first *Outcome) (o *Outcome, err error) {
 	open := s.awaitTurn(first)
@@ -152,7 +151,7 @@ func (s *search) confirm(ctx context.Context, job Job, first *Outcome) (o *Outco
 	defer s.confirmed.Broadcast()
 	defer delete(s.confirming, name)
 	sometimes := false
-	for _, warm := range []bool{false, true}[:s.repetitions()] {
+	for _, warm := range []bool{false, true}[:min(2, s.attempts())] {
 		job.Warm = warm
 		var unsteady bool
 		s.mu.Unlock()
@@ -200,7 +199,12 @@ func (s *search) awaitTurn(o *Outcome) []cause.Cause {
 }
 
 // repetitions is how often new processes must show a cause.
-func (s Search) repetitions() int { return min(2, s.attempts()) }
+func (s Search) repetitions() int {
+	if s.Subject.InRealTime() {
+		return 2
+	}
+	return 1
+}
 
 // repeat runs a job in new processes, and keeps the causes that each run has. unsteady is set if there were others.
 func (s *search) repeat(job Job) (o *Outcome, unsteady bool, err error) {
@@ -261,8 +265,12 @@ func skipsRepeat(ctx context.Context, n int) bool {
 }
 
 func (s *search) caseOf(job Job, c cause.Cause, o *Outcome) Case {
+	var phase time.Duration
+	if s.Subject.World != scenario.Simulation {
+		phase = job.UsualPhase()
+	}
 	return Case{
-		Schedule: job.Schedule, Phase: job.Phase, Warm: job.Warm, Lease: o.Lease, RealTime: o.RealTime != "", History: o.History,
+		Schedule: job.Schedule, Phase: phase, Warm: job.Warm, RealTime: o.RealTime != "", History: o.History,
 		Finding: c.Finding, Cause: c.Name, Harm: c.Harm, At: c.At, Accepted: slices.Contains(s.Accept, c.Name),
 	}
 }

@@ -58,11 +58,8 @@ func (r *Report) Heading() *results.Result {
 	if s.Replica {
 		words = append(words, "a replica")
 	}
-	if s.Clock == stepping.VirtualClock {
-		words = append(words, "virtual clock")
-	}
 	for _, name := range slices.Sorted(maps.Keys(s.Options)) {
-		if name != ownTimeouts {
+		if name != stepping.OwnTimeouts {
 			words = append(words, fmt.Sprintf("%s=%v", name, s.Options[name]))
 		}
 	}

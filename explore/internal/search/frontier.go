@@ -3,7 +3,6 @@ package search
 import (
 	"math/rand/v2"
 	"slices"
-	"time"
 
 	"lockchaos/explore/internal/stepping"
 )
@@ -12,11 +11,10 @@ import (
 type branch struct {
 	from      stepping.Schedule
 	next      []stepping.Deviation
-	phase     time.Duration
 	inherited []string // see Job
 }
 
-func (b branch) rest() branch { return branch{b.from, b.next[1:], b.phase, b.inherited} }
+func (b branch) rest() branch { return branch{b.from, b.next[1:], b.inherited} }
 
 // place orders branches by their last deviation: first the plain situation, then early hosts and acts.
 func (b branch) place() []int {
@@ -58,7 +56,7 @@ func newQueues(branches []branch) (q queues) {
 		for rank, next := range parts[i] {
 			if len(next) > 0 {
 				mix(next)
-				q[rank] = append(q[rank], branch{b.from, next, b.phase, b.inherited})
+				q[rank] = append(q[rank], branch{b.from, next, b.inherited})
 			}
 		}
 	}
@@ -114,7 +112,7 @@ func (f *frontier) pop() (job Job, ok bool) {
 			return job, false
 		}
 	}
-	job.Schedule, job.parent, job.inherited = b.from.With(b.next[0]), b.phase, b.inherited
+	job.Schedule, job.inherited = b.from.With(b.next[0]), b.inherited
 	return job, true
 }
 

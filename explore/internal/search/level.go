@@ -25,7 +25,6 @@ type level struct {
 	below         []branch
 	deeper        int // schedules of the next level
 	cutShort      bool
-	busy          []finished // they run again when the rest is done, a few at a time
 }
 
 type finished struct {
@@ -53,7 +52,7 @@ func (s *search) level(ctx context.Context, depth int, others ...*level) {
 func (s *search) runLevels(ctx context.Context, levels []*level) {
 	done, since := make(chan finished), time.Now()
 	for running := 0; ; running-- {
-		for running < max(s.Jobs, 1) && s.startJob(ctx, levels, running, done) {
+		for running < max(s.Jobs, 1) && s.startJob(ctx, levels, done) {
 			running++
 		}
 		if running == 0 {
@@ -66,9 +65,6 @@ func (s *search) runLevels(ctx context.Context, levels []*level) {
 		s.showProgress(levels)
 	}
 	for _, l := range levels {
-		for _, f := range l.busy {
-			s.count(l, f)
-		}
 		l.NotRun = 0
 		if l.cutShort {
 			l.estimate()
@@ -78,10 +74,9 @@ func (s *search) runLevels(ctx context.Context, levels []*level) {
 }
 
 // startJob starts a job of the level that has the fewest under way. It reports whether any level had one.
-func (s *search) startJob(ctx context.Context, levels []*level, running int, done chan<- finished) bool {
-	idle := running == 0 || s.MayStretch && running < fewJobs
+func (s *search) startJob(ctx context.Context, levels []*level, done chan<- finished) bool {
 	for _, l := range slices.SortedStableFunc(slices.Values(levels), func(a, b *level) int { return a.running - b.running }) {
-		job, ok := l.nextJob(ctx, idle)
+		job, ok := l.nextJob(ctx)
 		if !ok {
 			continue
 		}
@@ -100,13 +95,10 @@ func (s *search) startJob(ctx context.Context, levels []*level, running int, don
 func (s *search) endJob(f finished) {
 	l := f.level
 	l.running--
-	switch {
-	case f.err != nil:
+	if f.err != nil {
 		l.cutShort = true
 		s.stop(f.err)
-	case f.Busy && f.job.canWait:
-		l.busy = append(l.busy, f)
-	default:
+	} else {
 		s.count(l, f)
 	}
 	if l.depth > 0 && l.deeper > l.room { // the next level will not use them
@@ -131,21 +123,12 @@ func (s *search) showProgress(levels []*level) {
 	s.Progress(depth, sum, s.found)
 }
 
-// fewJobs is how many busy schedules run again at a time, if they may have a longer lease.
-const fewJobs = 8
-
-// nextJob returns the job to start now. A busy one runs again only if the search is idle.
-func (l *level) nextJob(ctx context.Context, idle bool) (Job, bool) {
+// nextJob returns the job to start now.
+func (l *level) nextJob(ctx context.Context) (Job, bool) {
 	if l.cutShort {
 		return Job{}, false
 	}
 	job, ok := l.pop()
-	job.canWait = true
-	onlyBusyLeft := !ok && idle && len(l.busy) > 0
-	if onlyBusyLeft && ctx.Err() == nil {
-		job, ok, l.busy = l.busy[0].job, true, l.busy[1:]
-		job.canWait = false
-	}
 	l.cutShort = ok && ctx.Err() != nil
 	return job, ok && !l.cutShort
 }
@@ -162,9 +145,6 @@ func (s *search) count(l *level, f finished) {
 	s.report.Hosts = max(s.report.Hosts, f.Hosts)
 	if s.report.Caveats == nil {
 		s.report.Caveats = f.Caveats
-	}
-	if f.Lease != 0 && f.conclusive() {
-		s.report.Stretched++
 	}
 	if f.RealTime != "" {
 		s.report.RealTime++
@@ -251,14 +231,14 @@ func (s *search) planSituations(l *level, f finished) {
 
 // branchOut plans the schedules that follow from f. inner is set if f has fewer deviations than its level.
 func (s *search) branchOut(l *level, f finished, inner bool) {
-	now := branch{from: f.job.Schedule, phase: f.Phase, inherited: slices.Clip(f.job.inherited)}
+	now := branch{from: f.job.Schedule, inherited: slices.Clip(f.job.inherited)}
 	for _, c := range f.Faults {
 		now.inherited = append(now.inherited, c.Stem())
 	}
 	later := now
 	for _, d := range f.Next {
 		switch {
-		case !s.allows(f.job, d):
+		case d.Kind.Skews() && f.Faults != nil, !s.allows(f.job, d): // a wrong clock would take the blame for these faults
 			f.Deeper -= d.Cost()
 		case inner || d.Cost() == 0:
 			now.next = append(now.next, d)

@@ -61,26 +61,6 @@ func TestLimitsOfTime(t *testing.T) {
 	}
 }
 
-func TestLongerLeaseOnBusyMachine(t *testing.T) {
-	lock := tree(func(j Job, o *Outcome) {
-		o.Lease, o.Busy = j.Lease, at(j, 5) && j.Lease < 4*time.Second
-		if o.Busy {
-			o.Doubt = "busy"
-		} else if at(j, 5) {
-			o.Faults = showing("no-grant")
-		}
-	})
-	plan := Search{Subject: stepping.Subject{TTL: time.Second}, Runner: lock, Depth: 1}
-	if r, _ := plan.Run(t.Context()); r.ExitCode() != 2 {
-		t.Errorf("with the user's lease: %s", r.Answer())
-	}
-	plan.MayStretch = true
-	r, _ := plan.Run(t.Context())
-	if faults := r.Faults(); len(faults) != 1 || faults[0].Lease != 4*time.Second || r.Stretched != 1 {
-		t.Errorf("%+v: %s", faults, r.Notes())
-	}
-}
-
 // The callers wait most of their time, so they do not wait for the end of the level, too.
 func TestCallersRunBesideTheVerdict(t *testing.T) {
 	for limit, wantBeside := range map[time.Duration]bool{0: true, time.Hour: false} {

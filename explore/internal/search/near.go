@@ -23,7 +23,11 @@ func (plan Search) Near(ctx context.Context, saved stepping.Schedule) (*Report, 
 // Replace returns a subject with another lock on the same nodes. lock is a text for scenario.ParseLock. A host
 // keeps the settings and the key of the old host, unless the text has its own.
 func Replace(old stepping.Subject, lock string) (stepping.Subject, error) {
-	s, err := NewSubject(lock, stepping.Subject{Nodes: old.Nodes, Replica: old.Replica, Hosts: old.Hosts, TTL: old.TTL, Clock: old.Clock})
+	given := stepping.Subject{Nodes: old.Nodes, Replica: old.Replica, Hosts: old.Hosts, TTL: old.TTL, Clock: old.Clock}
+	if old.InRealTime() {
+		given.Clock = RealClock
+	}
+	s, err := NewSubject(lock, given)
 	switch {
 	case err != nil || s.System != old.System:
 		return s, err

@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"time"
 
 	"lockchaos/checker"
 	"lockchaos/explore/internal/cause"
@@ -28,14 +27,10 @@ type Job struct {
 	Leaf bool `json:"leaf,omitempty"`
 	// Warm lets new processes run the default schedule first, so that their connections are open.
 	Warm bool `json:"-"`
-	// Lease, if set, replaces the TTL of the subject, which is too short for this machine.
-	Lease time.Duration `json:"-"`
-	// LongestLease is the longest lease that the runner may choose on a busy machine. With 0, it keeps the lease.
-	LongestLease time.Duration `json:"-"`
+	// Exact asks the virtual clock for exact timers, which cost more. A job with a trace always has them.
+	Exact bool `json:"-"`
 
-	canWait   bool          // if the machine is too busy, the schedule runs again at the end of its level
-	parent    time.Duration // the phase of the run that has offered the last deviation
-	inherited []string      // the stems of the accepted causes that show without the last deviation, too
+	inherited []string // the stems of the accepted causes that show without the last deviation, too
 }
 
 // Outcome is a judged schedule.
@@ -51,8 +46,6 @@ type Outcome struct {
 	Situations []string             `json:"situations,omitempty"` // only without deviations
 	Can        *history.Abilities   `json:"can,omitempty"`        // the same
 	Hosts      int                  `json:"hosts"`
-	Phase      time.Duration        `json:"phase,omitempty"`
-	Lease      time.Duration        `json:"-"`                 // see Job
 	RealTime   string               `json:"-"`                 // why the schedule did not run on the virtual clock
 	Caveats    []string             `json:"caveats,omitempty"` // see checker.Verdict
 	History    []byte               `json:"history,omitempty"` // only with a trace
@@ -64,8 +57,8 @@ func Judge(job Job, r *stepping.Result) (*Outcome, error) {
 	if err != nil {
 		return nil, fmt.Errorf("schedule %v: %w", job.Schedule, err)
 	}
-	o := &Outcome{Doubt: cmp.Or(r.Doubt, v.Disturbed), Busy: r.Busy || v.Disturbed != "", Diverged: r.Diverged, Reordered: r.Reordered, Hosts: r.Hosts, Phase: r.Phase}
-	o.Lease, o.Caveats, o.Crashed = job.Lease, v.Caveats, r.Crashed
+	o := &Outcome{Doubt: cmp.Or(r.Doubt, v.Disturbed), Busy: r.Busy || v.Disturbed != "", Diverged: r.Diverged, Reordered: r.Reordered, Hosts: r.Hosts}
+	o.Caveats, o.Crashed = v.Caveats, r.Crashed
 	counts := func(f checker.Finding) bool {
 		isWanted := f.ID == job.Goal || job.Goal == "" && f.LibraryFault()
 		return isWanted && (!r.Runaway || cause.IsRunaway(r.History, &f))

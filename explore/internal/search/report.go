@@ -43,9 +43,9 @@ type Report struct {
 	Unrepeated int `json:"unrepeated,omitempty"`
 	// Reordered counts schedules whose deviations happened only after another order of the grants.
 	Reordered int `json:"reordered,omitempty"`
-	// Stretched counts schedules that ran with a longer lease, because their steps were too slow for the usual one.
+	// Stretched counts schedules that d22906e1 ran with a longer lease, because the machine was busy.
 	Stretched int `json:"stretched,omitempty"`
-	// NoClock says why the search ran in real time, although the virtual clock was asked for.
+	// NoClock says why a search on real servers ran in real time.
 	NoClock string `json:"no_clock,omitempty"`
 	// RealTime counts schedules that failed on the virtual clock, and ran in real time. Trouble is the first reason.
 	RealTime int    `json:"real_time,omitempty"`
@@ -64,9 +64,9 @@ type Report struct {
 // default schedule.
 type Case struct {
 	stepping.Schedule
-	Phase   time.Duration `json:"phase,omitempty"` // see stepping.Result
+	Phase   time.Duration `json:"phase,omitempty"` // see stepping.Job
 	Warm    bool          `json:"warm,omitempty"`  // see Job
-	Lease   time.Duration `json:"lease,omitempty"` // see Job
+	Lease   time.Duration `json:"lease,omitempty"` // see Report.Stretched
 	Finding string        `json:"finding,omitempty"`
 	// Cause is absent in files of 37bea4d4. Count is the number of schedules that showed it.
 	Cause    string            `json:"cause,omitempty"`

@@ -25,8 +25,6 @@ type Search struct {
 	Goal    string // see Job
 	// First ends the search at the first fault. KeepGoing also searches the levels below a fault.
 	First, KeepGoing bool
-	// MayStretch lets a schedule run with a longer lease if the machine is too busy.
-	MayStretch bool
 	// Allow, if set, selects the deviations.
 	Allow func(stepping.Deviation) bool
 	// Callers adds the generated callers to the situations.
@@ -71,6 +69,7 @@ type search struct {
 	shortest   map[string]example // by cause
 	unrepeated map[string]int     // the same
 	aliases    map[string]string  // see adopt
+	skewed     []example          // all that show cause.ClockSkew
 }
 
 // Run searches. After an error or an interrupt, the report has what was done until then.

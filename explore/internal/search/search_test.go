@@ -1,14 +1,12 @@
 package search
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
-	"time"
 
 	"lockchaos/explore/internal/cause"
 	"lockchaos/explore/internal/stepping"
@@ -143,8 +141,8 @@ func TestAnswers(t *testing.T) {
 			}
 		}, 1, "1 showed"},
 		"once when new": {func(j Job, o *Outcome) { fault(at(j, 5) && runs.Add(1) <= 2, o) }, 2, "only in some of its runs"},
-		"busy beside others": {func(j Job, o *Outcome) {
-			o.Busy = at(j, 5) && j.canWait
+		"busy for a while": {func(j Job, o *Outcome) {
+			o.Busy = at(j, 5) && runs.Add(1) < busyAttempts
 			if o.Busy {
 				o.Doubt = "busy"
 			}
@@ -159,14 +157,7 @@ func TestAnswers(t *testing.T) {
 		"diverges":           {func(j Job, o *Outcome) { o.Diverged = at(j, 5) }, 2, "15 of 16 schedules with 1 deviation, and in 54 with 2"},
 		"names who diverges": {func(j Job, o *Outcome) { o.Diverged = at(j, 5) }, 2, "The first: other, switch of w1"},
 		"diverges at depth":  {func(j Job, o *Outcome) { o.Diverged = at(j, 2, 5) }, 0, "55 of 56 with 2"},
-		"fault at one phase": {func(j Job, o *Outcome) {
-			o.Phase = cmp.Or(j.Phase, time.Duration(runs.Add(1)))
-			fault(at(j, 5) && (!j.Trace || j.Phase > 0), o)
-		}, 1, "1 showed"},
-		"repeats at one phase": {func(j Job, o *Outcome) {
-			o.Phase, o.Diverged = 7, at(j, 5) && j.Phase != 7
-		}, 0, "0 diverged"},
-		"unclear": {func(_ Job, o *Outcome) { o.Doubt = "no key" }, 2, "The first unclear schedule: no key"},
+		"unclear":            {func(_ Job, o *Outcome) { o.Doubt = "no key" }, 2, "The first unclear schedule: no key"},
 		"interrupted": {func(Job, *Outcome) {
 			if runs.Add(1) == 6 {
 				interrupt()

@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"lockchaos/explore/internal/cause"
 	"lockchaos/explore/internal/stepping"
 	"lockchaos/scenario"
 )
@@ -31,6 +32,9 @@ func (s *search) consider(job Job, o *Outcome) {
 	for _, c := range o.Faults {
 		best, known := s.shortest[c.Name]
 		candidate := example{job, c.Length}
+		if c.Name == cause.ClockSkew {
+			s.skewed = append(s.skewed, candidate)
+		}
 		if !known || candidate.compare(best) < 0 {
 			s.shortest[c.Name] = candidate
 		}
@@ -51,6 +55,9 @@ func (s *search) shorten() {
 		}
 		s.spawn(&wg, func() {
 			job := s.shrink(best.job, c.Cause, room)
+			if c.Cause == cause.ClockSkew {
+				job = s.leastSkew()
+			}
 			if fmt.Sprint(job.Schedule) == fmt.Sprint(c.Schedule) {
 				return
 			}
@@ -146,7 +153,8 @@ func (s *search) stillShows(ctx context.Context, job Job, name string) *Job {
 		return nil
 	}
 	probe := job
-	probe.Trace, probe.AnyOrder, probe.Warm, probe.Phase = false, true, false, 0
+	probe.Trace, probe.AnyOrder, probe.Warm = false, true, false
+	probe.Exact = job.Skews() // its result is a figure of the answer
 	o, err := s.run(ctx, probe)
 	if err != nil || !o.conclusive() {
 		return nil
@@ -154,7 +162,6 @@ func (s *search) stillShows(ctx context.Context, job Job, name string) *Job {
 	if _, shown := o.shows(name); !shown {
 		return nil
 	}
-	job.Phase = o.Phase
 	if o.Reordered != nil {
 		job.Deviations = o.Reordered
 	}

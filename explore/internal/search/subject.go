@@ -16,12 +16,14 @@ import (
 	"lockchaos/scenario"
 )
 
-// DefaultTTL is short, because real searches wait for leases to end. Many clients know only whole seconds.
+// DefaultTTL is short, because a search in real time waits for leases to end. Many clients know only whole seconds.
 const DefaultTTL = time.Second
 
-// On the virtual clock, a library by name gets the option ownTimeouts, and its host scales nothing. It gets
-// usualLease if it has no default lease.
-const ownTimeouts, usualLease = "own_timeouts", 10 * time.Second
+// usualLease is the lease of a library by name that has no default. It needs the virtual clock.
+const usualLease = 10 * time.Second
+
+// RealClock asks NewSubject for real time. Otherwise real servers get the virtual clock.
+const RealClock = "real"
 
 // defaultTries lets redsync retry within one acquire, as it does by default. More tries only repeat the
 // same commands.
@@ -43,8 +45,9 @@ func NewSubject(lock string, s stepping.Subject) (stepping.Subject, error) {
 		s.Options = l.Settings
 	}
 	s.Name, s.System, s.Command, s.Key = l.Name(), l.System, l.Command, l.Key
+	s.World, s.Clock = worldAndClock(s)
 	if library, _ := libraries.OfCommand(l.Command); library != nil && s.Clock == stepping.VirtualClock { // ParseLock has checked it
-		s.Options = map[string]any{ownTimeouts: true}
+		s.Options = map[string]any{stepping.OwnTimeouts: true}
 		maps.Copy(s.Options, l.Settings)
 		s.TTL = cmp.Or(s.TTL, library.Lease(), usualLease)
 	}
@@ -58,20 +61,31 @@ func NewSubject(lock string, s stepping.Subject) (stepping.Subject, error) {
 		if s.Nodes|1 != nodes && (nodes > 1 || l.Command[0] == cluster.Self) {
 			return s, fmt.Errorf("--nodes %d: %s uses %s", s.Nodes, lock, plural(nodes, "node"))
 		}
-		s.World = cmp.Or(s.World, scenario.Local)
 		return s, check(s)
 	}
 	system, _ := locks.Find(l.System) // ParseLock has found it
-	if s.Replica || s.Clock != "" {
-		s.World = cmp.Or(s.World, scenario.Local)
-	}
-	s.World, s.Nodes = cmp.Or(s.World, scenario.Simulation), cmp.Or(s.Nodes, system.Nodes)
+	s.Nodes = cmp.Or(s.Nodes, system.Nodes)
 	if slices.Contains(system.Options, "tries") {
 		options := map[string]any{"tries": defaultTries, "retry_delay": "50ms"} // a random delay would not repeat
 		maps.Copy(options, s.Options)
 		s.Options = options
 	}
 	return s, check(s)
+}
+
+// worldAndClock chooses the simulation, unless the subject needs real servers.
+func worldAndClock(s stepping.Subject) (world, clock string) {
+	world = cmp.Or(s.World, scenario.Simulation)
+	if s.System == locks.External || s.Replica || s.Clock != "" {
+		world = cmp.Or(s.World, scenario.Local)
+	}
+	switch {
+	case s.Clock == RealClock:
+		return world, ""
+	case world == scenario.Local:
+		return world, cmp.Or(s.Clock, stepping.VirtualClock)
+	}
+	return world, s.Clock
 }
 
 func notRedis(lock string) error {
@@ -92,8 +106,8 @@ func check(s stepping.Subject) error {
 		return errors.New("--replica needs one node on real servers")
 	case s.Hosts < 2 || s.Hosts > stepping.MaxHosts:
 		return fmt.Errorf("--hosts %d: expected 2 to %d", s.Hosts, stepping.MaxHosts)
-	case s.TTL < 500*time.Millisecond || s.TTL > time.Minute || s.TTL%time.Millisecond != 0:
-		return fmt.Errorf("--ttl %s: expected whole milliseconds from 500ms to 1m", s.TTL)
+	case s.TTL < 500*time.Millisecond || s.TTL > 10*time.Minute || s.TTL%time.Millisecond != 0:
+		return fmt.Errorf("--ttl %s: expected whole milliseconds from 500ms to 10m", s.TTL)
 	case s.Name != scenario.Word(s.Name):
 		return fmt.Errorf("name %q: expected small letters, digits and -", s.Name)
 	case s.System == locks.External && s.World == scenario.Simulation:

@@ -15,7 +15,8 @@ func TestLeaseAndTimeoutsOnEachClock(t *testing.T) {
 		given stepping.Subject
 		want  string
 	}{
-		{"redisson@4.8.0", stepping.Subject{}, "1s map[]"},
+		{"redisson@4.8.0", stepping.Subject{Clock: RealClock}, "1s map[]"},
+		{"redisson@4.8.0", stepping.Subject{}, "30s map[own_timeouts:true]"},
 		{"redisson@4.8.0", stepping.Subject{Clock: virtual}, "30s map[own_timeouts:true]"},
 		{"redisson@4.8.0:kind=lease", stepping.Subject{Clock: virtual}, "10s map[own_timeouts:true]"},
 		{"redis-py@8.2.1", stepping.Subject{Clock: virtual}, "10s map[own_timeouts:true]"},

@@ -167,11 +167,3 @@ func (s *stage) send(h *client, r host.Request) {
 	s.err, h.stirred = errors.Join(s.err, err), true
 	_, _ = h.In.Write(line) // the end of its output reports a host that has ended
 }
-
-// memory returns the bytes that the hosts use.
-func (s *stage) memory() (bytes uint64) {
-	for _, p := range s.processes {
-		bytes += p.threads.memory()
-	}
-	return bytes
-}

@@ -13,7 +13,9 @@ import (
 func TestClientsShareAProcess(t *testing.T) {
 	t.Parallel()
 	s := open(t, python+"prefixed.py tells", 1)
-	pool := s.Runner.(logged).Pool
+	pool := NewPool(t.Context(), s.Runner.(logged).machine, s.Subject, 1)
+	defer pool.Close()
+	s.Runner = pool
 	run := func(job stepping.Job) *search.Outcome {
 		o, err := s.Conclude(t.Context(), search.Job{Job: job})
 		if err != nil || o.Doubt != "" || o.Diverged || o.Faults != nil {
@@ -30,7 +32,9 @@ func TestClientsShareAProcess(t *testing.T) {
 		next = run(stepping.Job{Schedule: schedule}).Next
 	}
 	run(stepping.Job{Schedule: root})
-	stage := pool.free[0].stage
+	l := <-pool.kept
+	pool.kept <- l
+	stage := l.stage
 	if len(stage.processes) != 1 || stage.launches < 4 || stage.hosts[1] == nil {
 		t.Errorf("%d processes after %d starts and ends of clients", len(stage.processes), stage.launches)
 	}

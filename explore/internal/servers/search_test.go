@@ -17,6 +17,7 @@ import (
 	"lockchaos/explore/internal/simulated"
 	"lockchaos/explore/internal/stepping"
 	"lockchaos/host"
+	"lockchaos/internal/stalltest"
 	"lockchaos/scenario"
 )
 
@@ -43,8 +44,7 @@ func openWith(tb testing.TB, lock string, settings stepping.Subject) search.Sear
 	if err != nil {
 		tb.Fatal(err)
 	}
-	pool := NewPool(tb.Context(), machine, subject)
-	pool.LimitMemory()
+	pool := NewPool(tb.Context(), machine, subject, 0)
 	tb.Cleanup(func() { pool.Close(); machine.Close() })
 	return search.Search{Subject: subject, Runner: logged{pool, tb}, Jobs: Jobs, Depth: 1, Callers: !testing.Short()}
 }
@@ -64,6 +64,14 @@ func (l logged) Run(ctx context.Context, job search.Job) (*search.Outcome, error
 	return o, err
 }
 
+func withoutSkew(all []stepping.Deviation) []stepping.Deviation {
+	return slices.DeleteFunc(slices.Clone(all), func(d stepping.Deviation) bool { return d.Kind.Skews() })
+}
+
+func inRealTime() stepping.Subject {
+	return stepping.Subject{Clock: search.RealClock, TTL: stalltest.Lease(time.Second)}
+}
+
 // Both transports derive the same schedules, also after a deviation of each kind.
 func TestSameAsSimulation(t *testing.T) {
 	t.Parallel()
@@ -76,13 +84,10 @@ func TestSameAsSimulation(t *testing.T) {
 			t.Fatal(err)
 		}
 		got, err := s.Conclude(t.Context(), job)
-		for try := 1; err == nil && got.Busy && try < 3; try++ {
-			t.Logf("%v is repeated, because the machine disturbed it: %s", schedule, got.Doubt)
-			got, err = s.Conclude(t.Context(), job)
-		}
 		if err != nil {
 			t.Fatal(err)
 		}
+		got.Next = withoutSkew(got.Next)
 		same := !got.Diverged && slices.EqualFunc(got.Faults, want.Faults, func(a, b cause.Cause) bool { return a.Name == b.Name }) && slices.Equal(got.Next, want.Next)
 		if !same {
 			t.Errorf("%v:\nservers    %+v\nsimulation %+v", schedule, got, want)
@@ -117,8 +122,10 @@ func TestReplicaTakesOver(t *testing.T) {
 	for code, lock := range []string{"replica.py fixed", "replica.py"} {
 		t.Run(lock, func(t *testing.T) {
 			t.Parallel()
-			s := openWith(t, python+lock, stepping.Subject{Replica: true})
-			s.Only, s.MayStretch = []string{stepping.Contention, "lag", "takeover"}, true
+			settings := inRealTime()
+			settings.Replica = true
+			s := openWith(t, python+lock, settings)
+			s.Only = []string{stepping.Contention, "lag", "takeover"}
 			s.Allow = func(d stepping.Deviation) bool { return d.Host == 0 && d.Act == 0 }
 			expect(t, s, code)
 		})
@@ -131,7 +138,7 @@ func TestDowngrade(t *testing.T) {
 		t.Run(lock, func(t *testing.T) {
 			t.Parallel()
 			s := open(t, python+lock, 1)
-			s.Only, s.Callers, s.MayStretch = []string{"callers"}, true, true
+			s.Only, s.Callers = []string{"callers"}, true
 			s.Allow = func(stepping.Deviation) bool { return false }
 			expect(t, s, code)
 		})
@@ -142,7 +149,6 @@ func TestDowngrade(t *testing.T) {
 func TestCommandOnClosedConnection(t *testing.T) {
 	t.Parallel()
 	s := open(t, python+"quits.py", 1)
-	s.MayStretch = true
 	o, err := s.Conclude(t.Context(), search.Job{Job: stepping.Job{Schedule: stepping.Schedule{Situation: stepping.Contention}}})
 	if err != nil || o.Doubt != "" || o.Faults != nil {
 		t.Errorf("%+v, %v", o, err)
@@ -173,7 +179,7 @@ func TestCallThatWaitsForNoReply(t *testing.T) {
 	for lock, want := range map[string][]string{"runaway.py": {"wedge-in-busy-loop-after-failed-acquire"}, "runaway.py fixed": nil} {
 		t.Run(lock, func(t *testing.T) {
 			s := open(t, python+lock, 1)
-			s.Only, s.MayStretch = []string{stepping.Contention, "out-of-memory"}, true
+			s.Only = []string{stepping.Contention, "out-of-memory"}
 			s.Allow = func(d stepping.Deviation) bool { return d.Host == 0 && d.Act == 0 }
 			r, err := s.Run(t.Context())
 			if err != nil {
@@ -193,7 +199,6 @@ func TestCallThatWaitsForNoReply(t *testing.T) {
 // w3 has reserved the lock of the dead w1. If only the polls of w2 passed, the lock would stay free.
 func TestWaitersTakeTurns(t *testing.T) {
 	s := open(t, python+"eager.py", 1)
-	s.MayStretch = true
 	schedule := stepping.Schedule{Situation: stepping.CallerPrefix + "1", Calls: "acquire die; work acquire+wait release; acquire+wait release"}
 	o, err := s.Conclude(t.Context(), search.Job{Job: stepping.Job{Schedule: schedule}})
 	if err != nil {

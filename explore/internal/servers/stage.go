@@ -27,8 +27,6 @@ type stage struct {
 	ctx     context.Context
 	subject stepping.Subject
 	cluster *local.Cluster
-	// idle is told when a schedule begins and ends to wait for time to pass.
-	idle func(bool)
 
 	can            history.Abilities // of the last host that has answered init
 	shares         bool              // one process carries all hosts
@@ -42,8 +40,7 @@ type stage struct {
 	buf            []byte
 	err            error
 	schedules      int
-	lags, tookOver bool   // see Lag and TakeOver
-	name           string // of the recorded lock; empty between schedules
+	lags, tookOver bool // see Lag and TakeOver
 }
 
 // source is a file that is polled.
@@ -54,14 +51,12 @@ type source struct {
 	closed bool
 }
 
-func newStage(ctx context.Context, m *local.Machine, s stepping.Subject, idle func(bool)) (*stage, error) {
+func newStage(ctx context.Context, m *local.Machine, s stepping.Subject) (*stage, error) {
 	c, err := m.Up(ctx, specOf(s))
 	if err != nil {
 		return nil, fmt.Errorf("start the servers: %w", err)
 	}
-	stage := stageOn(ctx, s, c)
-	stage.idle = idle
-	return stage, nil
+	return stageOn(ctx, s, c), nil
 }
 
 func stageOn(ctx context.Context, s stepping.Subject, c *local.Cluster) *stage {
@@ -95,13 +90,7 @@ func (s *stage) Wait(d time.Duration) ([]stepping.Input, error) {
 	s.inputs = s.inputs[:0]
 	end := time.Now().Add(d)
 	for s.settle(); len(s.inputs) == 0 && s.err == nil && time.Now().Before(end) && s.ctx.Err() == nil; s.settle() {
-		if s.name != "" {
-			s.idle(true)
-		}
 		s.poll(min(time.Until(end), time.Second))
-		if s.name != "" {
-			s.idle(false)
-		}
 	}
 	return s.inputs, s.err
 }
@@ -178,14 +167,10 @@ func (s *stage) Record(rec *history.Recorder) (string, error) {
 		s.cluster.SetLockKey(s.can.Key)
 	}
 	prefix := fmt.Sprintf("schedule-%d-", s.schedules)
-	s.name = prefix + stepping.LockName
-	return s.name, s.cluster.RecordPrefixed(s.ctx, rec, prefix)
+	return prefix + stepping.LockName, s.cluster.RecordPrefixed(s.ctx, rec, prefix)
 }
 
-func (s *stage) EndRecord() {
-	s.cluster.EndRecord()
-	s.name = ""
-}
+func (s *stage) EndRecord() { s.cluster.EndRecord() }
 
 func (s *stage) Close() {
 	for len(s.processes) > 0 {

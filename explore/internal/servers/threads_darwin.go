@@ -16,8 +16,3 @@ func (*threads) asleep() bool {
 func yield() {}
 
 func (*threads) close() {}
-
-// memory returns a guess of the resident bytes of a host.
-func (*threads) memory() uint64 { return 100 << 20 }
-
-func freeMemory() uint64 { return 0 }

@@ -7,7 +7,6 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/prometheus/procfs"
 	"golang.org/x/sys/unix"
 )
 
@@ -130,38 +129,6 @@ func (p *tasks) list(buf []byte) {
 			}
 		}
 	}
-}
-
-// memory returns the resident bytes of all processes. It leaves out mapped files, which all hosts share.
-func (t *threads) memory() (sum uint64) {
-	for _, p := range t.family {
-		process, err := procfs.NewProc(p.pid)
-		if err != nil { // it has ended
-			continue
-		}
-		if status, err := process.NewStatus(); err == nil {
-			sum += status.VmRSS - status.RssFile
-		}
-	}
-	return sum
-}
-
-// freeMemory returns the bytes that new processes can use, or 0 if that is unknown.
-func freeMemory() uint64 {
-	fs, err := procfs.NewDefaultFS()
-	if err != nil {
-		return 0
-	}
-	info, err := fs.Meminfo()
-	if err != nil || info.MemAvailableBytes == nil {
-		return 0
-	}
-	free := *info.MemAvailableBytes
-	text, _ := os.ReadFile("/sys/fs/cgroup/memory.max") // the limit of a container
-	if limit, err := strconv.ParseUint(strings.TrimSpace(string(text)), 10, 64); err == nil {
-		free = min(free, limit)
-	}
-	return free
 }
 
 // yield lets a host finish its last instructions. time.Sleep would take a millisecond.

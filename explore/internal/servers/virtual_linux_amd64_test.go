@@ -8,13 +8,11 @@ import (
 	"testing"
 	"time"
 
-	"lockchaos/cluster/local"
 	"lockchaos/explore/internal/search"
 	"lockchaos/explore/internal/stepping"
 	"lockchaos/history"
 	"lockchaos/internal/concurrent"
 	"lockchaos/results"
-	"lockchaos/scenario"
 )
 
 const myLock, habits = "python3 ../../../examples/hosts/my_lock.py", "python3 testdata/habits.py "
@@ -22,17 +20,9 @@ const myLock, habits = "python3 ../../../examples/hosts/my_lock.py", "python3 te
 var contention = stepping.Schedule{Situation: stepping.Contention}
 
 func openVirtual(t *testing.T, lock string, ttl time.Duration) search.Search {
-	subject, err := search.NewSubject(lock, stepping.Subject{Clock: stepping.VirtualClock, TTL: ttl})
-	if err != nil {
-		t.Fatal(err)
-	}
-	machine, err := local.Open(t.Context())
-	if err != nil {
-		t.Fatal(err)
-	}
-	pool := NewVirtualPool(t.Context(), machine, subject)
-	t.Cleanup(func() { pool.Close(); machine.Close() })
-	return search.Search{Subject: subject, Runner: pool, Jobs: Jobs, Depth: 1}
+	s := openWith(t, lock, stepping.Subject{Clock: stepping.VirtualClock, TTL: ttl})
+	s.Callers = false
+	return s
 }
 
 // runVirtual runs a schedule once, which must be enough on the virtual clock.
@@ -71,12 +61,11 @@ func TestClocksAgree(t *testing.T) {
 	for lock, faulty := range map[string]bool{myLock: false, python + "mistakes.py LookThenDelete": true, "single-bare-del": true} {
 		t.Run(lock[strings.LastIndex(lock, "/")+1:], func(t *testing.T) {
 			t.Parallel()
-			virtual, real := openVirtual(t, lock, 0), openWith(t, lock, stepping.Subject{World: scenario.Local})
-			real.MayStretch = true
+			virtual, real := openVirtual(t, lock, 0), openWith(t, lock, inRealTime())
 			root := runVirtual(t, virtual, stepping.Job{Schedule: contention})
 			last := map[stepping.Kind]stepping.Schedule{}
 			for _, d := range root.Next {
-				if d.Host == 0 && d.Act == release {
+				if d.Host == 0 && d.Act == release && !d.Kind.Skews() {
 					last[d.Kind] = contention.With(d)
 				}
 			}
@@ -93,7 +82,7 @@ func TestClocksAgree(t *testing.T) {
 				if err != nil {
 					return err
 				}
-				sameOffers := p.virtual != root || slices.Equal(o.Next, root.Next)
+				sameOffers := p.virtual != root || slices.Equal(o.Next, withoutSkew(root.Next))
 				if !sameOffers || !slices.Equal(causesOf(o), causesOf(p.virtual)) {
 					return fmt.Errorf("%s:\nreal    %+v\nvirtual %+v", p.schedule.Describe(), o, p.virtual)
 				}
@@ -132,13 +121,18 @@ func TestTimersOfTCPDelayNothing(t *testing.T) {
 	}
 }
 
-func TestEndlessSenderRunsInRealTime(t *testing.T) {
-	s := openVirtual(t, python+"runaway.py", 5*time.Second)
-	offers := runVirtual(t, s, stepping.Job{Schedule: contention}).Next
-	refusal := offers[slices.IndexFunc(offers, func(d stepping.Deviation) bool { return d.Kind == stepping.OutOfMemory })]
-	o, err := s.Runner.Run(t.Context(), search.Job{Job: stepping.Job{Schedule: contention.With(refusal)}})
-	if err != nil || !strings.Contains(o.RealTime, "without a pause") {
-		t.Errorf("%+v, %v", o, err)
+// The semaphore takes its deadlines from the hosts. With the argument fixed, it takes them from the server.
+func TestSkew(t *testing.T) {
+	for lock, says := range map[string]string{"skew.py": "that broke it was 10s, with a lease of 10s", "skew.py fixed": "No bug of the lock in 14 schedules"} {
+		t.Run(lock, func(t *testing.T) {
+			t.Parallel()
+			s := openVirtual(t, python+lock, 10*time.Second)
+			s.Only = []string{stepping.Contention, string(stepping.ClockAhead), string(stepping.ClockBehind)}
+			r, err := s.Run(t.Context())
+			if answer := fmt.Sprint(r.Answer(), r.Notes()); err != nil || len(r.Faults()) > 1 || !strings.Contains(answer, says) {
+				t.Error(answer, err)
+			}
+		})
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"sync"
 	"time"
 
 	"golang.org/x/sys/unix"
@@ -20,9 +21,21 @@ type virtualStage struct {
 	*stage
 	clock   *vclock.Clock
 	release func() bool // stops the context from closing the clock
+	exact   bool        // see setExact
+	flooded bool        // see maxBurst
 }
 
+var _ stepping.Skewed = (*virtualStage)(nil)
+
+var probe = sync.OnceValue(vclock.Probe)
+
 func newVirtualStage(ctx context.Context, m *local.Machine, subject stepping.Subject) (*virtualStage, error) {
+	if subject.Replica {
+		return nil, errors.New("the virtual clock cannot run a replica")
+	}
+	if err := probe(); err != nil {
+		return nil, err
+	}
 	clock, err := vclock.New()
 	if err != nil {
 		return nil, err
@@ -34,18 +47,44 @@ func newVirtualStage(ctx context.Context, m *local.Machine, subject stepping.Sub
 		return nil, cmp.Or(trouble, fmt.Errorf("start the servers: %w", err))
 	}
 	s := &virtualStage{stage: stageOn(ctx, subject, c), clock: clock, release: context.AfterFunc(ctx, clock.Close)}
-	s.keepObservers()
+	s.configure()
 	return s, nil
 }
 
-// keepObservers stops the servers from dropping a replica that never answers. An observer would connect again
-// in real time, and record its changes too late.
-func (s *virtualStage) keepObservers() {
+// setExact chooses between exact timers and cheap ones. Cheap timers of a thread end only timersInLease
+// times in each lease, and the servers look less often for keys that have expired.
+func (s *virtualStage) setExact(exact bool) {
+	if s.exact != exact {
+		s.exact = exact
+		s.configure()
+	}
+}
+
+func (s *virtualStage) configure() {
+	const usualHz, cyclesInLease, timersInLease = 10, 10, 50
+	hz, gap := usualHz, time.Duration(0)
+	if ttl := s.subject.TTL; !s.exact {
+		hz = min(max(int(cyclesInLease*time.Second/ttl), 1), usualHz)
+		gap = ttl / timersInLease
+	}
+	s.clock.Thin(gap)
+	// A server would drop an observer, which never answers. It would connect again in real time, which is too late.
 	const week = 7 * 24 * 60 * 60
 	for _, name := range stepping.NodeNames[:s.subject.Nodes] {
-		_, err := s.cluster.Command(s.ctx, name, "CONFIG", "SET", "repl-timeout", week)
-		s.err = cmp.Or(s.err, err)
+		_, errTimeout := s.cluster.Command(s.ctx, name, "CONFIG", "SET", "repl-timeout", week)
+		_, errHz := s.cluster.Command(s.ctx, name, "CONFIG", "SET", "hz", hz)
+		s.err = cmp.Or(s.err, errTimeout, errHz)
 	}
+}
+
+func (s *virtualStage) Skew(host int, ahead time.Duration) error {
+	if s.shares {
+		return errors.New("the hosts share one process, and so one wall clock")
+	}
+	if s.hosts[host] == nil { // its process has ended
+		return nil
+	}
+	return s.clock.Skew(s.hosts[host].Pid, ahead)
 }
 
 func (s *virtualStage) Now() time.Time { return s.clock.Now() }
@@ -64,21 +103,24 @@ func (s *virtualStage) Launch(index int) (nodes []string, password string, err e
 }
 
 // maxBurst limits the reads and the inputs of one Wait. A host that sends in a loop sleeps whenever its socket
-// is full, so the clock does not see it spin.
+// is full, so the clock does not see it spin. The first such burst ends a schedule if it repeats one command.
 const maxBurst = 10_000
 
 func (s *virtualStage) Wait(d time.Duration) ([]stepping.Input, error) {
 	s.inputs = s.inputs[:0]
 	end := s.Now().Add(d)
 	reads := 0
-	for s.record(s.clock.Settle()); s.err == nil; {
-		switch {
-		case max(reads, len(s.inputs)) > maxBurst:
+	for s.awaitHosts(); s.err == nil; {
+		switch burst := max(reads, len(s.inputs)) > maxBurst; {
+		case burst && s.flooded:
 			s.err = errors.New("a host sends without a pause, so time cannot pass")
+		case burst:
+			s.flooded = true
+			return s.inputs, nil
 		case s.poll(0):
 			reads++
 			s.acknowledge()
-			s.record(s.clock.Settle())
+			s.awaitHosts()
 		case len(s.inputs) > 0 || !s.Now().Before(end):
 			return s.inputs, nil
 		default:
@@ -88,11 +130,23 @@ func (s *virtualStage) Wait(d time.Duration) ([]stepping.Input, error) {
 	return nil, s.err
 }
 
+// awaitHosts waits until the hosts have reacted to all that they got.
+func (s *virtualStage) awaitHosts() {
+	stirred := false
+	for _, p := range s.processes {
+		stirred = stirred || p.stirred
+		p.stirred = false
+	}
+	if stirred {
+		s.record(s.clock.Settle())
+	}
+}
+
 // Pace takes a millisecond. So each extend moves the end of the lease, and time passes for a host that asks
 // again without a pause.
 func (s *virtualStage) Pace() {
 	end := s.Now().Add(time.Millisecond)
-	for s.record(s.clock.Settle()); s.err == nil && s.Now().Before(end); {
+	for s.err == nil && s.Now().Before(end) {
 		s.record(s.clock.Advance(end))
 	}
 }
@@ -117,7 +171,7 @@ func (s *virtualStage) acknowledge() {
 func (s *virtualStage) Restart(nodes []int) error {
 	err := s.stage.Restart(nodes)
 	if err == nil {
-		s.keepObservers()
+		s.configure()
 	}
 	return err
 }

@@ -37,6 +37,7 @@ type actor struct {
 	expiredAt int  // at this tick, a hold or an overrun stops waiting for the end of the lease
 	checkDue  bool // it must say whether it still holds the lock
 	dead      bool
+	skewed    bool // its wall clock is wrong
 	shaken    bool // a renewal in the background or a release has failed, or may have
 	wasReset  bool // its pool may have a broken connection
 	resets    int  // connections that unreachable nodes have reset in this tick
@@ -78,12 +79,12 @@ const waitLeases = 4
 // begin starts the next act of a host.
 func (p *play) begin(h *actor) {
 	if p.keepsPermit(h) {
-		h.program = slices.Insert(h.program, h.at, work, fixed(extend))
+		h.program = slices.Insert(h.program, h.at, work, extend)
 	}
 	a := h.program[h.at]
 	switch {
 	case a == work:
-		h.at, h.busyUntil = h.at+1, p.ticks+1
+		h.at, h.busyUntil = h.at+1, p.tick.count+1
 		p.yield(h)
 	case a == die:
 		p.die(h)
@@ -93,10 +94,10 @@ func (p *play) begin(h *actor) {
 		}
 	case a.do == history.Leave && h.entered == 0, h.lost && (a.do == history.Extend || a.do == history.Reenter):
 		h.at++
-	case h.overrun != nil && p.leaseLasts(h):
-		h.busyUntil = p.ticks + 1
+	case h.overrun != nil && p.leaseLasts(h, p.tick.count):
+		h.busyUntil = p.tick.count + 1
 	case h.overrun != nil:
-		p.heal(h.overrun)
+		p.log.heal(h.overrun)
 		h.overrun = nil
 		p.call(h, a)
 	case h.grant == 0 || !p.deviateAtRest(h, "holds"):
@@ -106,7 +107,7 @@ func (p *play) begin(h *actor) {
 
 // call sends an operation to a host.
 func (p *play) call(h *actor, a act) {
-	e := history.Event{Kind: history.Call, Do: a.do, Host: h.name, Lock: LockName, Op: p.rec.NextOp(), Grant: h.grant}
+	e := history.Event{Kind: history.Call, Do: a.do, Host: h.name, Lock: LockName, Op: p.log.NextOp(), Grant: h.grant}
 	if a.read || a.downgrades {
 		e.Mode = history.ModeRead
 	}
@@ -119,14 +120,14 @@ func (p *play) call(h *actor, a act) {
 	for _, o := range p.hosts {
 		o.woken = o.woken || a.do == history.Release && o.op != nil && o.op.Wait > 0
 	}
-	p.rec.Put(&e)
-	p.ask(h, &e, p.name)
+	p.log.Put(&e)
+	p.ask(h, &e, p.log.name)
 }
 
 func (p *play) waitOf(a act) time.Duration {
 	switch {
 	case a.hurry:
-		return p.tick / 2
+		return p.tick.length / 2
 	case a.timed:
 		return p.subject.TTL
 	case a.endless:
@@ -162,7 +163,7 @@ func (p *play) hear(in *Input) {
 		} else if in.Reply.Can != nil {
 			p.can = *in.Reply.Can
 		}
-	case errors.Is(in.Ended, host.ErrProtocol), in.Ended != nil && p.rec == nil:
+	case errors.Is(in.Ended, host.ErrProtocol), in.Ended != nil && !p.log.begun():
 		p.err = fmt.Errorf("%w: %w", ErrHost, in.Ended)
 	default:
 		for _, t := range h.threads() {
@@ -190,7 +191,7 @@ func (p *play) hearAs(h *actor, in *Input) {
 // be the reason.
 func (p *play) ended(h *actor, why error) {
 	if !h.dead {
-		p.rec.Add(history.Event{Kind: history.Exit, Host: h.name, Text: why.Error()})
+		p.log.Add(history.Event{Kind: history.Exit, Host: h.name, Text: why.Error()})
 		p.Untested, p.Crashed = why.Error(), true
 		if p.Reuse {
 			p.Doubt = why.Error()
@@ -205,7 +206,7 @@ func (p *play) reportedLoss(h *actor, e *host.Event) {
 	current := e.Grant == 0 || e.Grant == h.grant+p.requests
 	if h.grant != 0 && !h.dead && current {
 		h.lost = true
-		p.rec.Add(history.Event{Kind: history.Lost, Host: h.name, Lock: LockName, Grant: h.grant, Text: e.Text})
+		p.log.Add(history.Event{Kind: history.Lost, Host: h.name, Lock: LockName, Grant: h.grant, Text: e.Text})
 	}
 }
 
@@ -239,11 +240,11 @@ func (p *play) returned(h *actor, r *host.Reply) {
 	if h.dead || p.free {
 		return
 	}
-	p.rec.Put(&e)
+	p.log.Put(&e)
 	if e.Do == history.Check {
 		return
 	}
-	p.healHits(h)
+	p.log.healHits(h)
 	if h.program[h.at].joinsCrowd() {
 		p.answerInCrowd(r.OK)
 	}
@@ -251,15 +252,15 @@ func (p *play) returned(h *actor, r *host.Reply) {
 		p.renewInCrowd(h)
 	}
 	if e.Wait > 0 {
-		p.barren = 0
-		p.endExpiry(h, r.OK)
+		p.tick.barren = 0
+		p.endExpiry(h, r.OK, p.tick.count)
 	}
 	if e.Do == history.Acquire && !r.OK {
 		p.excuseSlow(h, e.Result)
 		// The first error may come from a broken connection in the client's pool. A host that was held may
 		// have left something behind that its next try meets.
 		h.hasty = (e.Result != history.Refused || h.wasHeld) && !h.hasty && !h.cancelled
-		h.tries, h.triedAt = h.tries+1, p.progress
+		h.tries, h.triedAt = h.tries+1, p.tick.progress
 		if !h.hasty {
 			p.yield(h)
 		}
@@ -271,25 +272,25 @@ func (p *play) returned(h *actor, r *host.Reply) {
 // finishAct moves a host on to its next act. e is the return of the current one.
 func (p *play) finishAct(h *actor, e *history.Event, ok bool) {
 	if e.Do == history.Acquire || e.Do == history.Release {
-		p.state = p.state*31 + uint32(h.index) + 1
+		p.route.passLock(h.index)
 	}
 	if e.Do == history.Release {
-		p.speedUp(h)
+		p.log.speedUp(h)
 	}
 	h.shaken = h.shaken || e.Do == history.Release && !ok
 	if h.shaken && h.program[h.at].last && e.Validity == 0 { // the lock renews itself, and must show that it still does
-		h.shaken, h.program = false, slices.Insert(h.program, h.at+1, work, fixed(extend), work)
+		h.shaken, h.program = false, slices.Insert(h.program, h.at+1, work, extend, work)
 	}
 	h.at, h.tries, h.hasty, h.checkDue = h.at+1, 0, false, true
 	exclusive := p.can.Permits <= 1 && !p.can.Read
 	if e.Do == history.Release && ok && exclusive { // no lease runs that a stall could end
-		p.stalled = 0
+		p.stalls.inLease = 0
 	}
 	if e.Do == history.Acquire && !observed(p.can) {
 		p.checkAll() // no record shows who holds such a lock, so the other holders must say it now
 	}
 	p.changes++
-	p.advance()
+	p.tick.advance()
 	if !h.program[h.at-1].brief {
 		p.yield(h)
 	}

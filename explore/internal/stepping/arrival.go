@@ -12,9 +12,13 @@ func (p *play) arrive() bool {
 		}
 		l.offered = p.changes
 		d := p.arrival(l)
-		if p.done == len(p.job.Deviations) {
-			p.Next = append(p.Next, d)
-		} else if p.arrivesNext(l) && p.reaches(d.Point, p.job.Deviations[p.done]) {
+		if p.route.ended() {
+			p.route.next = append(p.route.next, d)
+		}
+		if !p.route.arrivesNext(l) {
+			continue
+		}
+		if _, reached := p.route.reach(d.Point); reached {
 			p.take(d)
 			p.land(l, true)
 			return true
@@ -24,13 +28,7 @@ func (p *play) arrive() bool {
 }
 
 func (p *play) arrival(l *lateness) Deviation {
-	return Deviation{Point: Point{Host: l.host, At: "late", Nth: p.changes, State: p.state}, Kind: Arrival, Of: l.index}
-}
-
-// arrivesNext reports whether the next deviation is the arrival of a request.
-func (p *play) arrivesNext(l *lateness) bool {
-	rest := p.job.Deviations[p.done:]
-	return len(rest) > 0 && rest[0].Kind == Arrival && rest[0].Of == l.index
+	return Deviation{Point: Point{Host: l.host, At: "late", Nth: p.changes, State: p.route.state}, Kind: Arrival, Of: l.index}
 }
 
 // arriveAtLast takes a planned arrival whose point can no longer come, because fewer acts have ended than
@@ -41,11 +39,11 @@ func (p *play) arriveAtLast(l *lateness) bool {
 	}
 	abandoned := pending(true)
 	due := abandoned && p.over() || !abandoned && pending(false)
-	if !p.job.AnyOrder || !p.arrivesNext(l) || !due {
+	if !p.route.AnyOrder || !p.route.arrivesNext(l) || !due {
 		return false
 	}
 	d := p.arrival(l)
-	p.reorder(d.Point)
+	p.route.reorder(d.Point)
 	p.take(d)
 	return true
 }

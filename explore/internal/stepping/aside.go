@@ -12,27 +12,27 @@ import (
 var asideWords = map[history.Do]string{takeOther: "acquire of another lock", releaseOther: "release of the other lock", releaseAgain: "second release"}
 
 // otherName returns the name of the second lock of a host.
-func (p *play) otherName(h *actor) string {
-	return strings.TrimSuffix(p.name, LockName) + "other-" + h.name
+func (j *journal) otherName(h *actor) string {
+	return strings.TrimSuffix(j.name, LockName) + "other-" + h.name
 }
 
 // callAside sends a call that must leave the lock alone. It reports false if there is nothing to release.
 func (p *play) callAside(h *actor, do history.Do) bool {
-	e, name := history.Event{Do: history.Release, Op: p.rec.NextOp()}, p.otherName(h)
+	e, name := history.Event{Do: history.Release, Op: p.log.NextOp()}, p.log.otherName(h)
 	switch do {
 	case takeOther:
 		e.Do = history.Acquire
 	case releaseOther:
 		e.Grant, h.other = h.other, 0
 	case releaseAgain:
-		e.Grant, name = h.released, p.name
+		e.Grant, name = h.released, p.log.name
 	}
 	if e.Do == history.Release && e.Grant == 0 {
 		return false
 	}
 	h.aside = do
 	if do == releaseAgain {
-		p.rec.Add(history.Event{Kind: history.Note, Code: history.CodeAnswer, Host: h.name, Do: "second-release", Text: "calls the release again"})
+		p.log.Add(history.Event{Kind: history.Note, Code: history.CodeAnswer, Host: h.name, Do: "second-release", Text: "calls the release again"})
 	}
 	p.ask(h, &e, name)
 	return true
@@ -50,9 +50,9 @@ func (p *play) returnedAside(h *actor, r *host.Reply) {
 	if h.dead || p.free {
 		return
 	}
-	p.rec.Add(history.Event{Kind: history.Note, Code: history.CodeAnswer, Host: h.name, Text: words + ": " + result})
+	p.log.Add(history.Event{Kind: history.Note, Code: history.CodeAnswer, Host: h.name, Text: words + ": " + result})
 	h.at++
-	p.advance()
+	p.tick.advance()
 	p.yield(h)
 }
 
@@ -61,7 +61,7 @@ func (p *play) cancel(h *actor) {
 	if h.op == nil {
 		return
 	}
-	h.hit = append(h.hit, p.fault(Cancel, h, []string{h.name}, "the program cancels the acquire of "+h.name, history.DelaysMessages))
+	h.hit = append(h.hit, p.log.fault(Cancel, h, []string{h.name}, "the program cancels the acquire of "+h.name, history.DelaysMessages))
 	h.cancelled, h.asleep = true, false
-	p.stage.Ask(h.client, host.Request{ID: p.rec.NextOp() + p.requests, Op: host.OpCancel, Grant: h.op.Op + p.requests})
+	p.stage.Ask(h.client, host.Request{ID: p.log.NextOp() + p.requests, Op: host.OpCancel, Grant: h.op.Op + p.requests})
 }

@@ -10,7 +10,7 @@ import (
 	"lockchaos/history"
 )
 
-// callers are the programs of a generated situation. A schedule carries them as text, so that it replays
+// callers are the programs of a situation. A generated schedule carries them as text, so that it replays
 // whatever a later generator draws:
 //
 //	acquire+wait reenter!lost-reply leave release; work acquire release; thread acquire release
@@ -44,7 +44,7 @@ type setting struct {
 func (a *act) settings() []setting {
 	return []setting{
 		{"read", &a.read}, {"wait", &a.wait}, {"hurry", &a.hurry}, {"timed", &a.timed}, {"endless", &a.endless}, {"short", &a.short}, {"brief", &a.brief},
-		{"downgrade", &a.downgrades},
+		{"downgrade", &a.downgrades}, {"patient", &a.patient}, {"hit", &a.hit}, {"renewals", &a.renewals},
 	}
 }
 
@@ -100,17 +100,27 @@ func parseCallers(text string) (c callers, err error) {
 		if len(words) > 0 && words[0] == threadWord && c.programs != nil {
 			c.threaded, words = true, words[1:]
 		}
-		words = slices.DeleteFunc(words, func(word string) bool { return word == idleWord })
-		program := make([]act, len(words))
-		for i, word := range words {
-			program[i], err = parseAct(word)
-			if err != nil {
-				return c, err
-			}
+		program, err := parseProgram(words)
+		if err != nil {
+			return c, err
 		}
 		c.programs = append(c.programs, program)
 	}
 	return c, nil
+}
+
+func parseProgram(words []string) (program []act, err error) {
+	for _, word := range words {
+		if word == idleWord {
+			continue
+		}
+		a, err := parseAct(word)
+		if err != nil {
+			return nil, err
+		}
+		program = append(program, a)
+	}
+	return program, nil
 }
 
 func parseAct(word string) (act, error) {
@@ -126,9 +136,6 @@ func parseAct(word string) (act, error) {
 	}
 	if kind != "" && !slices.Contains(Kinds, a.only) {
 		return a, fmt.Errorf("%q names an unknown deviation", word)
-	}
-	if a != work && a != die {
-		a.fixed, a.calm = kind == "", kind == ""
 	}
 	return a, nil
 }

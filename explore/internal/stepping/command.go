@@ -1,12 +1,9 @@
 package stepping
 
 import (
-	"crypto/sha1"
 	"encoding/hex"
-	"regexp"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 	"unicode/utf8"
 
@@ -97,37 +94,4 @@ func replyText(reply []byte) string {
 		parts = append(parts, replyText(e))
 	}
 	return "[" + strings.Join(parts, " ") + "]"
-}
-
-// script is a Lua script. Its shape lists the commands that it calls.
-type script struct{ text, sha, shape string }
-
-var (
-	scriptCall = regexp.MustCompile(`(?i)(?:redis|server)\.p?call\s*\(\s*["'](\w+)`)
-
-	scriptsMu sync.Mutex
-	scripts   = map[string]*script{} // by text
-)
-
-// maxScripts limits the cache, because a lock may write its owner into the text of a script.
-const maxScripts = 1000
-
-func scriptOf(text string) *script {
-	scriptsMu.Lock()
-	defer scriptsMu.Unlock()
-	if s := scripts[text]; s != nil {
-		return s
-	}
-	if len(scripts) >= maxScripts {
-		clear(scripts)
-	}
-	var calls []string
-	for _, match := range scriptCall.FindAllStringSubmatch(text, -1) {
-		if name := strings.ToUpper(match[1]); !slices.Contains(calls, name) {
-			calls = append(calls, name)
-		}
-	}
-	sum := sha1.Sum([]byte(text))
-	scripts[text] = &script{text, hex.EncodeToString(sum[:]), "EVAL{" + strings.Join(calls, " ") + "}"}
-	return scripts[text]
 }

@@ -38,7 +38,7 @@ func (p *play) answerInCrowd(granted bool) {
 	case granted:
 		p.crowd.keepUntil = 0
 	case holders > 0 && holders < p.can.Permits && !p.crowd.starved:
-		p.crowd.starved, p.crowd.keepUntil = true, p.ticks+starveTicks
+		p.crowd.starved, p.crowd.keepUntil = true, p.tick.count+starveTicks
 	}
 }
 
@@ -46,12 +46,12 @@ func (p *play) answerInCrowd(granted bool) {
 // this permit, and the search would miss that another permit is lost.
 func (p *play) keepsPermit(h *actor) bool {
 	a := h.program[h.at]
-	return a.crowded && !a.joinsCrowd() && !h.lost && p.ticks < p.crowd.keepUntil
+	return a.crowded && !a.joinsCrowd() && !h.lost && p.tick.count < p.crowd.keepUntil
 }
 
 // renewInCrowd lets a holder that cannot extend its lease take a new permit, before a rival has its turn.
 func (p *play) renewInCrowd(h *actor) {
-	if h.program[h.at+1].crowded && p.ticks < p.crowd.keepUntil {
-		h.program = slices.Insert(h.program, h.at+1, act{do: history.Release, fixed: true, brief: true}, keep)
+	if h.program[h.at+1].crowded && p.tick.count < p.crowd.keepUntil {
+		h.program = slices.Insert(h.program, h.at+1, act{do: history.Release, brief: true}, acquire)
 	}
 }

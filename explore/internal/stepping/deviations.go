@@ -2,9 +2,7 @@ package stepping
 
 import (
 	"cmp"
-	"maps"
 	"slices"
-	"strconv"
 	"time"
 
 	"lockchaos/history"
@@ -44,17 +42,19 @@ func (p *play) deviate(h *actor, group []*connection, d Deviation, index int) {
 	case Unreachable:
 		p.disconnect(h, d.Nodes)
 	case NoScript:
-		p.heal(p.fault(d.Kind, h, d.Nodes.names(""), "the scripts are flushed on "+d.Nodes.String()))
+		p.log.heal(p.log.fault(d.Kind, h, d.Nodes.names(""), "the scripts are flushed on "+d.Nodes.String()))
 		for node := range p.subject.Nodes {
 			p.operate(node, "SCRIPT", "FLUSH")
-			p.forgetScripts(node)
+			p.scripts[node].forget()
 		}
 	case Overrun:
-		h.overrun = p.fault(d.Kind, h, []string{h.name}, h.name+" works for longer than a lease", history.StopsHost)
-		h.busyUntil, h.expiredAt = p.ticks+leaseTicks, p.ticks+longLeaseTicks
+		h.overrun = p.log.fault(d.Kind, h, []string{h.name}, h.name+" works for longer than a lease", history.StopsHost)
+		h.busyUntil, h.expiredAt = p.tick.count+leaseTicks, p.tick.count+longLeaseTicks
 		p.yield(h)
 	case Death:
 		p.die(h)
+	case ClockAhead, ClockBehind:
+		p.skew(h, d)
 	case Cancel:
 		p.cancel(h)
 	case Lag, Takeover:
@@ -91,10 +91,10 @@ func (p *play) strike(h *actor, hit []*connection, nodes NodeSet, kind Kind, ind
 		what += " to " + nodes.String()
 	}
 	holdFor := func(ticks int, words string) {
-		h.hold, h.asleep = &hold{due: p.ticks + ticks, fault: p.fault(kind, h, p.all.names(h.name+">"), words, history.DelaysMessages)}, false
+		h.hold, h.asleep = &hold{due: p.tick.count + ticks, fault: p.log.fault(kind, h, p.all.names(h.name+">"), words, history.DelaysMessages)}, false
 		h.expiredAt = 0
 		if ticks == leaseTicks {
-			h.expiredAt = p.ticks + longLeaseTicks
+			h.expiredAt = p.tick.count + longLeaseTicks
 		}
 		p.yield(h)
 	}
@@ -114,7 +114,7 @@ func (p *play) strike(h *actor, hit []*connection, nodes NodeSet, kind Kind, ind
 		}
 		h.hold.onlyReply = !slices.ContainsFunc(p.conns, func(c *connection) bool { return c.host == h.client && len(c.queue) > 0 })
 	case LostReply:
-		h.hit = append(h.hit, p.fault(kind, h, links, "the connection breaks after "+what, history.BreaksConnections))
+		h.hit = append(h.hit, p.log.fault(kind, h, links, "the connection breaks after "+what, history.BreaksConnections))
 		for _, c := range hit {
 			p.execute(c, " (the reply is lost)")
 			p.reset(c)
@@ -122,29 +122,29 @@ func (p *play) strike(h *actor, hit []*connection, nodes NodeSet, kind Kind, ind
 	case LostRequest, LateRequest:
 		p.delay(h, hit, links, what, kind, index)
 	case ReadOnly, OutOfMemory:
-		h.hit = append(h.hit, p.fault(kind, h, nodes.names(""), what+" gets an error reply", history.RefusesWrites))
+		h.hit = append(h.hit, p.log.fault(kind, h, nodes.names(""), what+" gets an error reply", history.RefusesWrites))
 		for _, c := range hit {
 			p.refuse(c, refusals[kind])
 		}
 	}
 	if h.op == nil {
-		p.healHits(h)
+		p.log.healHits(h)
 	}
 }
 
 func (p *play) delay(h *actor, hit []*connection, links []string, what string, kind Kind, index int) {
 	if n := len(p.lates); n == 0 || p.lates[n-1].index != index {
-		p.lates = append(p.lates, &lateness{index: index, host: h.index, due: p.ticks + 1, writes: hit[0].queue[0].writes(), offered: p.changes})
+		p.lates = append(p.lates, &lateness{index: index, host: h.index, due: p.tick.count + 1, writes: hit[0].queue[0].writes(), offered: p.changes})
 	}
 	l := p.lates[len(p.lates)-1]
 	switch {
 	case kind == LateRequest:
 		l.overtaken = hit[0].queue[0].op == 0
-		l.faults = append(l.faults, p.fault(kind, h, links, what+" is delayed", history.DelaysMessages))
-	case p.arrives(l):
-		l.faults = append(l.faults, p.fault(LateRequest, h, links, what+" is delayed, and its connection breaks", history.DelaysMessages, history.BreaksConnections))
+		l.faults = append(l.faults, p.log.fault(kind, h, links, what+" is delayed", history.DelaysMessages))
+	case p.route.arrives(l):
+		l.faults = append(l.faults, p.log.fault(LateRequest, h, links, what+" is delayed, and its connection breaks", history.DelaysMessages, history.BreaksConnections))
 	default:
-		h.hit = append(h.hit, p.fault(kind, h, links, what+" is lost, and its connection breaks", history.BreaksConnections))
+		h.hit = append(h.hit, p.log.fault(kind, h, links, what+" is lost, and its connection breaks", history.BreaksConnections))
 	}
 	for _, c := range hit {
 		c.late = l
@@ -152,11 +152,6 @@ func (p *play) delay(h *actor, hit []*connection, links []string, what string, k
 			p.reset(c)
 		}
 	}
-}
-
-// arrives reports whether the schedule has an Arrival for a request.
-func (p *play) arrives(l *lateness) bool {
-	return slices.ContainsFunc(p.job.Deviations[p.done:], func(d Deviation) bool { return d.Kind == Arrival && d.Of == l.index })
 }
 
 // land lets a late request reach its nodes. Unless abandoned is set, it leaves out those for which the
@@ -171,8 +166,8 @@ func (p *play) land(l *lateness, abandoned bool) {
 			p.execute(c, " (arrives late)")
 		}
 	}
-	if !p.arrives(l) {
-		p.heal(l.faults...)
+	if !p.route.arrives(l) {
+		p.log.heal(l.faults...)
 		l.faults = nil
 	}
 }
@@ -186,17 +181,17 @@ func (p *play) refuse(c *connection, text string) {
 		p.err, c.multi, c.multiOurs, text = cmp.Or(p.err, err), false, false, "EXECABORT Transaction discarded because of: "+text
 	}
 	c.replies = append(c.replies, "-"+text+"\r\n"...)
-	if p.job.Trace {
+	if p.route.Trace {
 		p.trace(c, m, text)
 	}
 }
 
 func (p *play) die(h *actor) {
-	p.fault(Death, h, []string{h.name}, h.name+" dies", history.EndsHost)
+	p.log.fault(Death, h, []string{h.name}, h.name+" dies", history.EndsHost)
 	for _, t := range h.threads() {
-		p.rec.Add(history.Event{Kind: history.Exit, Host: t.name})
-		p.healHits(t)
-		p.speedUp(t)
+		p.log.Add(history.Event{Kind: history.Exit, Host: t.name})
+		p.log.healHits(t)
+		p.log.speedUp(t)
 		t.dead = true
 	}
 	waits := h.op != nil && h.op.Wait > 0
@@ -208,11 +203,11 @@ func (p *play) die(h *actor) {
 			p.reset(c)
 		}
 	}
-	p.advance()
+	p.tick.advance()
 }
 
 func (p *play) restart(h *actor, nodes NodeSet) {
-	f := p.fault(Restart, h, nodes.names(""), "restart without data: "+nodes.String(), history.EndsNode, history.LosesState)
+	f := p.log.fault(Restart, h, nodes.names(""), "restart without data: "+nodes.String(), history.EndsNode, history.LosesState)
 	for _, c := range p.conns {
 		if nodes.has(c.node) {
 			c.late = nil
@@ -223,47 +218,42 @@ func (p *play) restart(h *actor, nodes NodeSet) {
 	for node := range p.subject.Nodes {
 		if nodes.has(node) {
 			indexes = append(indexes, node)
-			p.forgetScripts(node)
+			p.scripts[node].forget()
 		}
 	}
 	p.err = cmp.Or(p.err, p.stage.Restart(indexes))
-	p.heal(f)
+	p.log.heal(f)
 	p.yield(h)
 }
 
-func (p *play) forgetScripts(node int) {
-	p.forgotten[node] = slices.AppendSeq(p.forgotten[node], maps.Values(p.loaded[node]))
-	clear(p.loaded[node])
-}
-
 func (p *play) lift(h *actor) {
-	if p.leaseLasts(h) {
-		h.hold.due = p.ticks + 1
+	if p.leaseLasts(h, p.tick.count) {
+		h.hold.due = p.tick.count + 1
 		return
 	}
 	if h.hold.onlyReply {
 		h.hold.fault.How = history.OnlyReply
 	}
-	p.heal(h.hold.fault)
+	p.log.heal(h.hold.fault)
 	for _, t := range h.threads() {
 		t.hold, t.patience, t.wasHeld = nil, time.Time{}, t.op != nil
 	}
-	p.advance()
+	p.tick.advance()
 }
 
 // endFaults ends the cuts and delays that are due.
 func (p *play) endFaults() {
-	p.cuts = slices.DeleteFunc(p.cuts, func(x *cut) bool {
+	p.cuts.active = slices.DeleteFunc(p.cuts.active, func(x *cut) bool {
 		needed := slices.ContainsFunc(p.hosts, func(h *actor) bool { return !h.finished() && !h.program[h.at].last })
-		if x.due > p.ticks && needed {
+		if x.due > p.tick.count && needed {
 			return false
 		}
-		p.heal(x.fault)
-		p.advance()
+		p.log.heal(x.fault)
+		p.tick.advance()
 		return true
 	})
 	for _, l := range p.lates {
-		if l.due <= p.ticks && !l.overtaken || p.over() {
+		if l.due <= p.tick.count && !l.overtaken || p.over() {
 			p.land(l, false)
 		}
 	}
@@ -273,10 +263,10 @@ func (p *play) endFaults() {
 // renewal can then meet the next grant of its host.
 func (p *play) landOvertaken() (landed bool) {
 	for _, l := range p.lates {
-		if l.overtaken && l.due <= p.ticks {
+		if l.overtaken && l.due <= p.tick.count {
 			l.overtaken, landed = false, true
 			p.land(l, false)
-			p.advance()
+			p.tick.advance()
 		}
 	}
 	return landed
@@ -284,42 +274,9 @@ func (p *play) landOvertaken() (landed bool) {
 
 // unsettled reports whether a deviation or a waiter needs time to pass.
 func (p *play) unsettled() bool {
-	return len(p.cuts) > 0 || p.lag != nil || slices.ContainsFunc(p.hosts, func(h *actor) bool {
-		return h.hold != nil && h.hold.due > p.ticks || h.overrun != nil && h.busyUntil > p.ticks || h.asleep && !h.finished() && !h.program[h.at].patient
+	return len(p.cuts.active) > 0 || p.standby.lag != nil || slices.ContainsFunc(p.hosts, func(h *actor) bool {
+		return h.hold != nil && h.hold.due > p.tick.count || h.overrun != nil && h.busyUntil > p.tick.count || h.asleep && !h.finished() && !h.program[h.at].patient
 	}) || slices.ContainsFunc(p.conns, func(c *connection) bool {
-		return c.late != nil && !c.gone && !p.actors[c.host].dead && (!c.late.overtaken || c.late.due > p.ticks)
+		return c.late != nil && !c.gone && !p.actors[c.host].dead && (!c.late.overtaken || c.late.due > p.tick.count)
 	})
-}
-
-// fault records the start of a deviation. It needs no further proof, because no message moves without us.
-// If h is not nil, the fault hits its operation.
-func (p *play) fault(kind Kind, h *actor, targets []string, words string, effects ...string) *history.FaultStep {
-	p.faults++
-	if kind != Overrun {
-		targets = p.withPeers(targets)
-	}
-	f := &history.FaultStep{ID: "f" + strconv.Itoa(p.faults), Name: string(kind), Targets: targets}
-	if h != nil && kind != Restart {
-		f.Op = h.opID()
-	}
-	start, proved := *f, *f
-	start.Step, start.Effects, proved.Step, proved.Proof = history.FaultStart, effects, history.FaultProved, words
-	p.rec.Add(history.Event{Kind: history.Fault, Fault: &start})
-	p.rec.Add(history.Event{Kind: history.Fault, Fault: &proved})
-	return f
-}
-
-func (p *play) heal(faults ...*history.FaultStep) {
-	for _, f := range faults {
-		for _, name := range []string{history.FaultHeal, history.FaultHealed} {
-			step := *f
-			step.Step = name
-			p.rec.Add(history.Event{Kind: history.Fault, Fault: &step})
-		}
-	}
-}
-
-func (p *play) healHits(h *actor) {
-	p.heal(h.hit...)
-	h.hit = nil
 }

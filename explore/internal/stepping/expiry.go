@@ -12,25 +12,25 @@ const (
 
 // leaseLasts reports whether a host that waits for the end of its lease must wait another tick, because
 // that lease still keeps a rival out.
-func (p *play) leaseLasts(h *actor) bool {
+func (c *cast) leaseLasts(h *actor, ticks int) bool {
 	rival := func(o *actor) bool { return o != h && !o.finished() }
-	return p.ticks < h.expiredAt &&
-		slices.ContainsFunc(p.hosts, func(o *actor) bool { return rival(o) && o.tries > 0 }) &&
-		!slices.ContainsFunc(p.hosts, func(o *actor) bool { return rival(o) && o.grant != 0 })
+	return ticks < h.expiredAt &&
+		slices.ContainsFunc(c.hosts, func(o *actor) bool { return rival(o) && o.tries > 0 }) &&
+		!slices.ContainsFunc(c.hosts, func(o *actor) bool { return rival(o) && o.grant != 0 })
 }
 
 // endExpiry lets hosts go on that were held for the end of a lease. A waiter has taken the lock in the
 // middle of the tick, and would have released it by its end.
-func (p *play) endExpiry(waiter *actor, granted bool) {
-	for _, h := range p.hosts {
+func (c *cast) endExpiry(waiter *actor, granted bool, ticks int) {
+	for _, h := range c.hosts {
 		if !granted || h == waiter {
 			continue
 		}
-		if h.hold != nil && h.hold.due == p.ticks+1 && h.hold.fault.Name != string(LateReply) {
-			h.hold.due = p.ticks
+		if h.hold != nil && h.hold.due == ticks+1 && h.hold.fault.Name != string(LateReply) {
+			h.hold.due = ticks
 		}
-		if h.overrun != nil && h.busyUntil == p.ticks+1 {
-			h.busyUntil = p.ticks
+		if h.overrun != nil && h.busyUntil == ticks+1 {
+			h.busyUntil = ticks
 		}
 	}
 }

@@ -9,7 +9,7 @@ import (
 // checkHealth looks at the first schedule of a search, in which nothing is in the way of the hosts. A
 // search says nothing about an operation that does not work there.
 func (p *play) checkHealth() {
-	first := p.job.Situation == Contention && len(p.job.Deviations) == 0
+	first := p.route.Situation == Contention && len(p.route.Deviations) == 0
 	if p.steps == 0 {
 		p.Doubt = "the host sent no command for the lock: " + p.whySilent()
 		if first && !p.Busy && p.err == nil {

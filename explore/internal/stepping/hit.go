@@ -30,8 +30,8 @@ type hit struct {
 // hitOf describes a deviation that happens now.
 func (p *play) hitOf(d Deviation) hit {
 	x := hit{Hit: Hit{Kind: d.Kind}, Deviation: d}
-	if p.rec != nil {
-		_, x.At = p.rec.Last()
+	if p.log.begun() {
+		_, x.At = p.log.Last()
 	}
 	switch h := p.host(d.Host); {
 	case d.Kind == Arrival:
@@ -45,18 +45,10 @@ func (p *play) hitOf(d Deviation) hit {
 	return x
 }
 
-// host returns a host by its number, also while the first one starts.
-func (p *play) host(index int) *actor {
-	if index < len(p.hosts) {
-		return p.hosts[index]
-	}
-	return &p.actors[0]
-}
-
 // noteRepeat sets Hit.Repeated if the library sends a command again after a deviation has hit it.
-func (p *play) noteRepeat(c *connection, m *command) {
-	for i := range p.hits {
-		x := &p.hits[i]
+func (r *route) noteRepeat(c *connection, m *command) {
+	for i := range r.hits {
+		x := &r.hits[i]
 		sameCommand := x.Deviation.At == m.shape() || x.Deviation.At == latePoll
 		same := x.op == m.op && sameCommand && x.Deviation.Nodes.has(c.node)
 		x.Repeated = x.Repeated || same && m.op != 0 && !m.seen
@@ -64,13 +56,13 @@ func (p *play) noteRepeat(c *connection, m *command) {
 }
 
 // lastHit returns the last deviation. The arrival of a request stands for the deviation that delayed it.
-func (p *play) lastHit() Hit {
-	if len(p.hits) == 0 {
+func (r *route) lastHit() Hit {
+	if len(r.hits) == 0 {
 		return Hit{}
 	}
-	last := p.hits[len(p.hits)-1]
-	if last.Kind == Arrival && last.Deviation.Of < len(p.hits) {
-		last = p.hits[last.Deviation.Of]
+	last := r.hits[len(r.hits)-1]
+	if last.Kind == Arrival && last.Deviation.Of < len(r.hits) {
+		last = r.hits[last.Deviation.Of]
 	}
 	return last.Hit
 }

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"hash/crc32"
 	"slices"
 	"time"
 
@@ -26,25 +25,21 @@ type Lane struct {
 	// Reuse keeps the processes for the next schedule. A host that dies is then only cut off.
 	Reuse bool
 
-	subject   Subject
-	stage     Stage
-	can       history.Abilities
-	version1  bool // the host speaks protocol 1
-	named     bool // a command has contained the name of the lock; some libraries send only a digest
-	running   [MaxHosts]bool
-	conns     []*connection                // by host, node and age
-	loaded    [MaxNodes]map[string]*script // the scripts that each node has, by SHA1
-	forgotten [MaxNodes][]*script          // scripts that a deviation has removed
-	requests  int64                        // IDs of requests that earlier schedules have used
+	subject  Subject
+	stage    Stage
+	all      NodeSet
+	can      history.Abilities
+	version1 bool // the host speaks protocol 1
+	named    bool // a command has contained the name of the lock; some libraries send only a digest
+	running  [MaxHosts]bool
+	conns    []*connection // by host, node and age
+	scripts  [MaxNodes]nodeScripts
+	requests int64 // IDs of requests that earlier schedules have used
 }
 
 // NewLane returns a lane. The caller closes the stage.
 func NewLane(s Subject, stage Stage) *Lane {
-	l := &Lane{subject: s, stage: stage}
-	for node := range s.Servers() {
-		l.loaded[node] = map[string]*script{}
-	}
-	return l
+	return &Lane{subject: s, stage: stage, all: 1<<s.Nodes - 1}
 }
 
 // Job is a schedule to run.
@@ -52,7 +47,7 @@ type Job struct {
 	Schedule
 	// Trace adds each command to the history.
 	Trace bool `json:"trace,omitempty"`
-	// Phase, if set, is the Result.Phase of a run to repeat.
+	// Phase, if set, replaces the usual phase of the schedule.
 	Phase time.Duration `json:"phase,omitempty"`
 	// AnyOrder lets a deviation happen at its point even if the hosts got the lock in another order.
 	AnyOrder bool `json:"any_order,omitempty"`
@@ -73,9 +68,6 @@ type Result struct {
 	Situations []string
 	Can        history.Abilities
 	Hosts      int
-	// Phase is the fraction of the second at which the clock stood when the schedule began. A lock that
-	// counts in whole seconds behaves alike only at the same phase.
-	Phase time.Duration
 	// Diverged is set if the hosts never came to the point of a deviation.
 	Diverged bool
 	// Reordered has the deviations as they happened, if that was only possible with Job.AnyOrder.
@@ -99,41 +91,44 @@ type Result struct {
 
 // Run runs one schedule. After an error, the lane cannot be used again.
 func (l *Lane) Run(ctx context.Context, job Job) (*Result, error) {
-	p := &play{Lane: l, ctx: ctx, job: job, all: 1<<l.subject.Nodes - 1, tick: l.subject.TTL * 3 / 5}
-	atStart, err := p.cast()
+	p := &play{Lane: l, ctx: ctx, route: route{Job: job}, tick: newTicker(l.subject.TTL)}
+	atStart, err := p.assemble()
 	if err != nil {
 		return nil, err
 	}
 	p.awaitPhase()
 	p.History = &history.History{Events: make([]history.Event, 0, 64+16*l.subject.Nodes)}
-	p.rec = history.NewMemoryOn(l.stage.Now, p.History, history.Header{
+	p.log = journal{history: p.History, first: &p.actors[0]}
+	p.log.Recorder = history.NewMemoryOn(l.stage.Now, p.History, history.Header{
 		Scenario: l.subject.Name + "/" + job.Situation, World: l.subject.World, Stepped: true, System: l.subject.System,
 		TTL: l.subject.TTL, Quorum: l.subject.Quorum(), Workload: "counter", Guard: "none", Discipline: history.ChecksLease,
 	})
 	if can := l.can; can != (history.Abilities{}) {
-		p.rec.Add(history.Event{Kind: history.Announce, Host: HostNames[0], Can: &can})
+		p.log.Add(history.Event{Kind: history.Announce, Host: HostNames[0], Can: &can})
 	}
 	if thread := p.actors[0].peer; thread != nil {
-		p.rec.Add(history.Event{Kind: history.Note, Code: history.CodeAnswer, Text: "w1 and " + thread.name + " are threads of one client"})
+		p.log.Add(history.Event{Kind: history.Note, Code: history.CodeAnswer, Text: "w1 and " + thread.name + " are threads of one client"})
 	}
-	p.name, err = l.stage.Record(p.rec)
+	p.log.name, err = l.stage.Record(p.log.Recorder)
 	if err != nil {
 		return nil, err
 	}
 	if atStart != 0 {
-		p.heal(p.fault(Unreachable, p.hosts[0], atStart.names("w1>"), "w1 could not reach "+atStart.String()+" while it started", history.CutsLinks))
+		p.log.heal(p.log.fault(Unreachable, p.hosts[0], atStart.names("w1>"), "w1 could not reach "+atStart.String()+" while it started", history.CutsLinks))
 	}
-	p.Clean = p.run() && atStart == 0 && !p.tookOver && p.lag == nil
-	p.rec.Add(history.Event{Kind: history.End})
-	p.Diverged, p.Hosts = p.done < len(job.Deviations), len(p.hosts)
-	p.Hit = p.lastHit()
+	p.skewAtStart()
+	p.Clean = p.run() && atStart == 0 && !p.standby.disturbed()
+	p.log.Add(history.Event{Kind: history.End})
+	p.Next, p.Reordered, p.Diverged = p.route.next, p.route.reordered, !p.route.ended()
+	p.Hosts = len(p.hosts)
+	p.Hit = p.route.lastHit()
 	p.checkHealth()
 	if l.Reuse && p.Clean {
 		p.tidy()
 	}
 	l.stage.EndRecord()
-	l.requests += p.rec.NextOp()
-	p.attribute()
+	l.requests += p.log.NextOp()
+	p.log.attribute()
 	return &p.Result, p.err
 }
 
@@ -141,49 +136,38 @@ func (p *play) awaitPhase() {
 	if p.subject.World == "sim" {
 		return
 	}
-	start, phase := p.stage.Now(), p.job.Phase
-	if phase == 0 && p.subject.Clock == VirtualClock {
-		phase = p.job.drawPhase()
-	}
-	if phase > 0 {
-		start = start.Add((phase%time.Second + time.Second - time.Duration(start.Nanosecond())) % time.Second)
-	}
+	now, phase := p.stage.Now(), cmp.Or(p.route.Phase, p.route.UsualPhase())
+	start := now.Add((phase%time.Second + time.Second - time.Duration(now.Nanosecond())) % time.Second)
 	for p.err == nil && p.stage.Now().Before(start) {
 		p.listen(p.until(start))
 	}
-	p.Phase = time.Duration(start.Nanosecond())
-}
-
-// drawPhase returns a phase that depends only on the schedule. Real time gives a search all phases by chance.
-func (s Schedule) drawPhase() time.Duration {
-	return time.Duration(1+crc32.ChecksumIEEE(fmt.Append(nil, s))%999) * time.Millisecond
 }
 
 func (l *Lane) since(t time.Time) time.Duration { return l.stage.Now().Sub(t) }
 
 func (l *Lane) until(t time.Time) time.Duration { return t.Sub(l.stage.Now()) }
 
-// cast starts the hosts that the situation needs, and gives them their programs. It returns the nodes
+// assemble starts the hosts that the situation needs, and gives them their programs. It returns the nodes
 // that the first host could not reach meanwhile.
-func (p *play) cast() (unreachable NodeSet, err error) {
+func (p *play) assemble() (unreachable NodeSet, err error) {
 	for i := range p.actors {
 		p.actors[i].index, p.actors[i].client, p.actors[i].name = i, i, HostNames[i]
 	}
-	if p.job.NewClients {
+	if p.route.NewClients {
 		for i := range p.actors {
 			p.kill(&p.actors[i])
 			p.actors[i].wasReset = false
 		}
 	}
 	first := &p.actors[0]
-	if p.job.Situation == Contention && p.subject.System == locks.External { // the built-in host makes its lock only after init
+	if p.route.Situation == Contention && p.subject.System == locks.External { // the built-in host makes its lock only after init
 		unreachable = p.choose(first, starts, func(offer offer) { offer(Unreachable, p.subsets(p.all)...) }).Nodes
 	}
 	if unreachable != 0 {
 		p.kill(first)
-		p.cuts = []*cut{{first, unreachable, 0, nil}}
+		p.cuts.active = []*cut{{first, unreachable, 0, nil}}
 		_ = p.boot(first) // a host may refuse to start without its nodes: it is then started again
-		p.cuts = nil
+		p.cuts.active = nil
 	}
 	if err := p.start(first); err != nil {
 		return 0, err
@@ -216,19 +200,19 @@ func (p *play) programs() (callers, error) {
 		p.Situations = append(p.Situations, s.name)
 	}
 	p.Can = p.can
-	if p.job.Generated() {
-		c, err := parseCallers(p.job.Calls)
+	if p.route.Generated() {
+		c, err := parseCallers(p.route.Calls)
 		err = cmp.Or(err, c.check(p.can))
 		if err != nil {
-			return c, fmt.Errorf("%w with the calls %q: %w", ErrHost, p.job.Calls, err)
+			return c, fmt.Errorf("%w with the calls %q: %w", ErrHost, p.route.Calls, err)
 		}
 		return c, nil
 	}
-	i := slices.Index(p.Situations, p.job.Situation)
+	i := slices.Index(p.Situations, p.route.Situation)
 	if i < 0 {
-		return callers{}, fmt.Errorf("%w: it does not announce the abilities for the situation %q", ErrHost, p.job.Situation)
+		return callers{}, fmt.Errorf("%w: it does not announce the abilities for the situation %q", ErrHost, p.route.Situation)
 	}
-	return callers{programs: all[i].programs}, nil
+	return all[i].callers, nil
 }
 
 // start makes sure that a host runs, with the version of the protocol that it accepts.
@@ -264,6 +248,9 @@ func (p *play) boot(h *actor) (err error) {
 		Version: host.ProtocolVersion, Host: h.name, System: s.System, TTLMS: float64(s.TTL.Milliseconds()),
 		Discipline: history.ChecksLease, Stepped: true, Seed: 1, Options: s.Options,
 	}
+	if s.Options[OwnTimeouts] != nil { // the kits seed the random pauses of the library with it
+		init.Seed = p.route.UsualPhase().Milliseconds()
+	}
 	init.Nodes, init.Password, err = p.stage.Launch(h.index)
 	if err != nil {
 		return err
@@ -276,9 +263,9 @@ func (p *play) boot(h *actor) (err error) {
 	}
 	p.running[h.client], h.booting, h.bootErr = true, true, nil
 	p.stage.Ask(h.index, host.Request{ID: initID, Op: host.OpInit, Init: &init})
-	for began := p.stage.Now(); h.booting && p.err == nil; p.listen(p.tick) {
-		if !p.firstCut.IsZero() && p.since(p.firstCut) > 2*p.tick { // the client waits for its nodes
-			p.cuts = nil
+	for began := p.stage.Now(); h.booting && p.err == nil; p.listen(p.tick.length) {
+		if !p.cuts.met.IsZero() && p.since(p.cuts.met) > 2*p.tick.length { // the client waits for its nodes
+			p.cuts.active = nil
 		}
 		if p.since(began) > bootLimit {
 			h.booting, h.bootErr = false, errSilent
@@ -306,18 +293,17 @@ func (p *play) kill(h *actor) {
 // tidy prepares the next schedule. Hosts that played dead release their locks, and the nodes get their
 // scripts back.
 func (p *play) tidy() {
-	p.free, p.cuts = true, nil
+	p.free, p.cuts.active = true, nil
+	p.setClocksRight()
 	for _, c := range p.conns {
 		if c.late != nil {
 			p.drop(c)
 		}
 	}
-	for node, scripts := range p.forgotten {
-		for _, s := range scripts {
+	for node := range p.scripts {
+		for _, s := range p.scripts[node].restore() {
 			p.operate(node, "SCRIPT", "LOAD", s.text)
-			p.loaded[node][s.sha] = s
 		}
-		p.forgotten[node] = nil
 	}
 	for _, h := range p.hosts {
 		if !h.dead || !p.running[h.client] {

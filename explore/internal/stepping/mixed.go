@@ -42,7 +42,7 @@ func (c *caller) oneIn(n int) bool { return c.IntN(n) == 0 }
 
 // hold returns the acts from an acquire to its release.
 func (c *caller) hold() []act {
-	first := keep
+	first := acquire
 	first.read, first.brief = c.can.Read && c.oneIn(2), c.oneIn(4)
 	first.wait, first.hurry, first.short = c.can.Wait && !c.oneIn(4), c.oneIn(3), c.can.TTL && c.oneIn(4)
 	acts, depth := []act{first}, 0
@@ -51,16 +51,16 @@ func (c *caller) hold() []act {
 		case first.short: // a lock may renew a short lease to its default length
 		case c.ticks > 0 && c.oneIn(3):
 			if slices.Contains(acts, work) { // to overrun a lease is a deviation
-				acts = append(acts, fixed(extend))
+				acts = append(acts, extend)
 			}
 			acts, c.ticks = append(acts, work), c.ticks-1
 		case c.can.Reentry && c.oneIn(2):
-			acts, depth = append(acts, fixed(reenter)), depth+1
+			acts, depth = append(acts, reenter), depth+1
 		case depth > 0 && c.oneIn(2):
-			acts, depth = append(acts, fixed(leave)), depth-1
+			acts, depth = append(acts, leave), depth-1
 		default:
-			acts = append(acts, fixed(extend))
+			acts = append(acts, extend)
 		}
 	}
-	return slices.Concat(acts, slices.Repeat([]act{fixed(leave)}, depth), []act{fixed(release)})
+	return slices.Concat(acts, slices.Repeat([]act{leave}, depth), []act{release})
 }

@@ -10,70 +10,37 @@ import (
 	"lockchaos/internal/tolerance"
 )
 
-// play is a schedule that is under way. By default, the hosts take turns with one operation each.
+// play is a schedule that is under way. It moves the hosts and their messages. Each of its parts owns one kind of state.
 type play struct {
 	*Lane
 	Result
-	ctx  context.Context
-	job  Job
-	rec  *history.Recorder // nil while the hosts start
-	name string            // of the lock, for the hosts
-	all  NodeSet
-	err  error
-	free bool // the schedule is over, and all commands pass
+	ctx context.Context
+	err error
 
-	epilogue []act
+	cast                // the hosts, and whose turn it is
+	route   route       // the deviations
+	tick    ticker      // planned time
+	stalls  stallMeter  // lost time
+	log     journal     // the history
+	cuts    cuts        // unreachable nodes
+	lates   []*lateness // delayed requests
+	crowd   crowd       // the end of a schedule for a semaphore
+	standby standby     // the replica
 
-	actors  [MaxHosts]actor
-	hosts   []*actor // those with a program
-	turn    int
-	stepped *actor // the host of the last step
-	polls   int    // steps that this host has taken in a row while it was asleep
-
-	progress int    // grows when a refused host has a reason to try again
-	changes  int    // finished acts
-	state    uint32 // see Point
-	steps    int    // commands that needed a decision
-	done     int    // deviations that have happened
-	points   []Point
-	hits     []hit     // for each deviation
-	marks    []NodeSet // the nodes of each deviation
-	faults   int
-	cuts     []*cut
-	lates    []*lateness
-	effects  []effect
-	crowd    crowd
-	lag      *lag
-	tookOver bool
-
-	tick     time.Duration
-	ticks    int
-	barren   int       // ticks since the last act or fault
-	tickEnd  time.Time // zero while hosts can go on
-	firstCut time.Time // when a host first met an unreachable node
-
-	// Real time that the machine has taken for the steps themselves.
-	measured        time.Time
-	waited, stalled time.Duration
-	totalStall      time.Duration // the sum of all stalls of the schedule
-	polled          time.Time     // when the last step began, if it only filled the wait for a tick
-	waitedThen      time.Duration // waited at that time
+	free  bool // the schedule is over, and all commands pass
+	steps int  // commands that needed a decision
 }
-
-// maxTotalStall is the time that a schedule may lose on a busy machine. Below this limit, the schedule
-// runs to its end even without a verdict, so that the next schedule can use the same processes.
-const maxTotalStall = 15 * time.Second
 
 // run plays the programs, and reports whether all hosts came to their end.
 func (p *play) run() bool {
-	p.measured, p.waited = p.stage.Now(), 0
+	p.stalls.restart(p.stage.Now())
 	for p.listen(0); p.err == nil; p.listen(0) {
 		if p.Runaway { // the host has taken the time of the last step, so that is no stall
 			p.Untested = "a call sent commands without waiting for replies"
 			return false
 		}
 		p.measure()
-		if p.Busy && p.totalStall > maxTotalStall {
+		if p.Busy && p.stalls.total > maxTotalStall {
 			return false
 		}
 		p.endFaults()
@@ -91,12 +58,9 @@ func (p *play) run() bool {
 		if p.landOvertaken() {
 			continue
 		}
-		if p.tickEnd.IsZero() {
-			p.tickEnd = p.stage.Now().Add(p.tick)
-		}
-		if left := p.until(p.tickEnd); left <= 0 {
+		if left := p.tick.left(p.stage.Now()); left <= 0 {
 			p.nextTick()
-			if p.barren > p.ticksToFail()+2 {
+			if p.tick.barren > p.ticksToFail()+2 {
 				break
 			}
 		} else if h := p.next(true); h != nil {
@@ -106,11 +70,11 @@ func (p *play) run() bool {
 		}
 	}
 	for _, h := range p.hosts {
-		p.healHits(h)
+		p.log.healHits(h)
 		if !h.finished() {
-			p.rec.Add(history.Event{Kind: history.Fault, Fault: &history.FaultStep{
+			p.log.Add(history.Event{Kind: history.Fault, Fault: &history.FaultStep{
 				ID: history.Deadline, Name: history.Deadline, Step: history.FaultError,
-				Proof: fmt.Sprintf("%s did not finish its %s within %s", h.name, h.program[h.at].do, time.Duration(p.barren)*p.tick),
+				Proof: fmt.Sprintf("%s did not finish its %s within %s", h.name, h.program[h.at].do, time.Duration(p.tick.barren)*p.tick.length),
 			}})
 			return false
 		}
@@ -121,11 +85,7 @@ func (p *play) run() bool {
 // ticksToFail is how long hosts must try in vain until the checker calls a lock unavailable.
 func (p *play) ticksToFail() int {
 	limits := tolerance.Of(tolerance.Run{TTL: p.subject.TTL})
-	return 2 + int(max(limits.Lockout, limits.Reconnect+time.Second)/p.tick)
-}
-
-func (p *play) over() bool {
-	return !slices.ContainsFunc(p.hosts, func(h *actor) bool { return !h.finished() || h.hold != nil })
+	return 2 + int(max(limits.Lockout, limits.Reconnect+time.Second)/p.tick.length)
 }
 
 // next returns the host that goes on now, or nil. Checks and renewals do not wait for their turn.
@@ -143,13 +103,6 @@ func (p *play) next(asleep bool) *actor {
 		}
 	}
 	return nil
-}
-
-// checkAll lets each holder say whether it still has the lock.
-func (p *play) checkAll() {
-	for _, h := range p.hosts {
-		h.checkDue = true
-	}
 }
 
 func (h *actor) mustCheck() bool {
@@ -172,15 +125,15 @@ func (p *play) ready(h *actor) bool {
 	case h.dead:
 		return false
 	case h.hold != nil:
-		return h.hold.due <= p.ticks
+		return h.hold.due <= p.tick.count
 	case h.held() != nil:
 		return false
 	case h.op != nil:
 		return !h.asleep || p.head(h) != nil
-	case h.finished() || h.busyUntil > p.ticks || p.waitsForOthers(h.program[h.at]):
+	case h.finished() || h.busyUntil > p.tick.count || p.waitsForOthers(h.program[h.at]):
 		return false
 	}
-	return h.tries == 0 || h.hasty || h.triedAt != p.progress
+	return h.tries == 0 || h.hasty || h.triedAt != p.tick.progress
 }
 
 func (p *play) waitsForOthers(a act) bool {
@@ -219,7 +172,7 @@ func (p *play) poll(h *actor) {
 	if p.stepped != h {
 		p.polls = 0
 	}
-	p.polled, p.waitedThen = p.stage.Now(), p.waited
+	p.stalls.beginPoll(p.stage.Now())
 	p.step(h)
 	p.polls++
 	starves := func(o *actor) bool { return o != h && o.asleep && p.ready(o) }
@@ -232,7 +185,7 @@ func (p *play) poll(h *actor) {
 // retry, so it keeps its turn for a while, unless it clearly waits for somebody else.
 func (p *play) awaitSilent(h *actor) {
 	if h.patience.IsZero() {
-		h.patience = p.stage.Now().Add(p.tick / 2)
+		h.patience = p.stage.Now().Add(p.tick.length / 2)
 	}
 	blocked := slices.ContainsFunc(p.conns, func(c *connection) bool { return c.host == h.client && !c.gone && (c.blocked || c.late != nil) })
 	if left := p.until(h.patience); left > 0 && !blocked && h.op.Wait == 0 {
@@ -252,54 +205,8 @@ func (p *play) sleep(h *actor) {
 	}
 }
 
-func (p *play) yield(h *actor) {
-	if p.turn == h.index {
-		p.turn++
-	}
-}
-
-// advance notes that something has changed, so that refused hosts try again and the tick starts anew.
-func (p *play) advance() { p.progress, p.barren, p.tickEnd = p.progress+1, 0, time.Time{} }
-
-// nextTick ends a tick. Without hold.goesFirst, the rivals go first, so that a late host meets the next holder.
 func (p *play) nextTick() {
-	p.ticks, p.progress, p.barren, p.tickEnd, p.stalled = p.ticks+1, p.progress+1, p.barren+1, time.Time{}, 0
-	for _, h := range p.hosts {
-		h.resets = 0
-	}
-	p.checkAll()
-	p.turn = 1 + slices.IndexFunc(p.hosts, func(h *actor) bool { return h.hold != nil || h.overrun != nil })
-	if p.turn == 0 {
-		p.turn = 1 + slices.IndexFunc(p.hosts, func(h *actor) bool { return h.grant != 0 && !h.dead })
-	}
-	for _, h := range p.hosts {
-		if h.hold != nil && h.hold.goesFirst {
-			p.turn = h.index
-		}
-	}
-}
-
-// measure records the real time that the steps have taken as a stall. Beyond half a tick, a lease may
-// have ended in an earlier tick than planned.
-func (p *play) measure() {
-	limits := tolerance.Of(tolerance.Run{TTL: p.subject.TTL})
-	poll := p.since(p.polled)
-	if poll < limits.Delay && !p.tickEnd.IsZero() { // a waiter may poll without a pause, but delays nothing
-		p.waited = p.waitedThen + poll
-	}
-	p.polled = time.Time{}
-	took := p.since(p.measured) - p.waited
-	if took < limits.LeastStall || !p.subject.InRealTime() {
-		return
-	}
-	p.rec.Add(history.Event{Kind: history.Stall, Value: int64(took)})
-	p.measured, p.waited = p.stage.Now(), 0
-	if !slices.ContainsFunc(p.hosts, func(h *actor) bool { return h.grant != 0 }) { // many short holds may follow each other in one tick
-		p.stalled = 0
-	}
-	p.stalled += took
-	p.totalStall += took
-	if p.stalled > p.tick/2 {
-		p.Busy, p.Doubt = true, fmt.Sprintf("the machine was too busy for a lease of %s: try a longer one with --ttl", p.subject.TTL)
-	}
+	p.tick.finish()
+	p.stalls.inLease = 0
+	p.beginTick()
 }

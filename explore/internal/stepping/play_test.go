@@ -19,15 +19,15 @@ func (*stallingStage) Now() time.Time { return time.Now() }
 
 func (s *stallingStage) Wait(time.Duration) ([]Input, error) {
 	s.waits++
-	s.play.measured = s.play.measured.Add(-time.Second)
+	s.play.stalls.since = s.play.stalls.since.Add(-time.Second)
 	return nil, nil
 }
 
 // A schedule that stalls for long gets no verdict. It must end early, so that the search can go on.
 func TestLongStallsEndASchedule(t *testing.T) {
 	stage := &stallingStage{}
-	p := &play{Lane: &Lane{stage: stage, subject: Subject{TTL: time.Second, Nodes: 1}}, ctx: t.Context(), tick: 600 * time.Millisecond}
-	p.rec = history.NewMemory(&history.History{}, history.Header{})
+	p := &play{Lane: &Lane{stage: stage, subject: Subject{TTL: time.Second, Nodes: 1}}, ctx: t.Context(), tick: newTicker(time.Second)}
+	p.log.Recorder = history.NewMemory(&history.History{}, history.Header{})
 	waiter := &p.actors[0]
 	waiter.program, waiter.op, waiter.asleep = []act{{do: history.Acquire}}, &history.Event{Do: history.Acquire}, true
 	p.hosts = []*actor{waiter}

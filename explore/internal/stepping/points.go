@@ -52,7 +52,7 @@ func (h *actor) repeats(c *connection) int {
 }
 
 func (h *actor) mayDeviate() bool {
-	if h.finished() || h.program[h.at].fixed {
+	if h.finished() || h.program[h.at].fixed() {
 		return false
 	}
 	if h.program[h.at].hurry {
@@ -71,91 +71,56 @@ func (p *play) choose(h *actor, at string, list func(offer)) Deviation {
 // chooseAt returns the planned deviation for a point, or one without a kind. After the last planned
 // deviation, it collects those that list offers.
 func (p *play) chooseAt(at Point, list func(offer)) Deviation {
-	p.points = append(p.points, at)
-	for _, earlier := range p.points[:len(p.points)-1] {
-		if earlier == p.points[len(p.points)-1] {
-			at.Nth++
-		}
-	}
-	at.State = p.state
-	if p.done == len(p.job.Deviations) {
-		only := p.onlyKind(at)
+	at = p.route.visit(at)
+	if p.route.ended() {
 		list(func(k Kind, sets ...NodeSet) {
-			for _, nodes := range sets {
-				if p.offers(k, only) {
-					p.Next = append(p.Next, Deviation{Point: at, Kind: k, Nodes: nodes})
-				}
+			if p.offers(k, at) {
+				p.route.offer(at, k, sets)
 			}
 		})
-	} else if d := p.job.Deviations[p.done]; p.reaches(at, d) {
-		d.Nodes &= p.all // the schedule may come from a file
-		p.take(d)
-		return d
+		return Deviation{}
 	}
-	return Deviation{}
+	d, reached := p.route.reach(at)
+	if !reached {
+		return Deviation{}
+	}
+	d.Nodes &= p.all // the schedule may come from a file
+	p.take(d)
+	return d
 }
 
-// offers reports whether a kind of deviation is planned at a point that allows only one, or any.
-func (p *play) offers(k, only Kind) bool {
-	if p.tookOver || p.lag != nil { // faults name the first master
-		return false
+// offers reports whether a kind of deviation may follow the schedule at a point.
+func (p *play) offers(k Kind, at Point) bool {
+	var only Kind
+	if p.route.Generated() {
+		only = p.hosts[at.Host].program[at.Act].only
 	}
-	if only == Restart && p.subject.Replica {
+	switch {
+	case p.standby.disturbed(), p.route.Skews(): // faults name the first master, and a skew stands alone
+		return false
+	case only == Restart && p.subject.Replica:
 		return k == Takeover || k == Lag
+	case k.Skews():
+		return !p.route.Generated()
 	}
 	return k == only || only == "" && k != Slow && k != Cancel
 }
 
-// onlyKind returns the one deviation that a generated caller allows at a point, or "".
-func (p *play) onlyKind(at Point) Kind {
-	if !p.job.Generated() {
-		return ""
-	}
-	return p.hosts[at.Host].program[at.Act].only
-}
-
-// reaches reports whether the planned deviation d must happen at the current point. With Job.AnyOrder, it
-// ignores the order of the earlier grants, because random pauses and timeouts can change that order.
-func (p *play) reaches(at Point, d Deviation) bool {
-	if d.Point == at {
-		return true
-	}
-	d.State = at.State
-	if d.Kind == Arrival { // two acts can end at once
-		d.Nth = max(d.Nth, at.Nth)
-	}
-	if d.Point != at || !p.job.AnyOrder {
-		return false
-	}
-	p.reorder(at)
-	return true
-}
-
-// reorder notes that the next deviation happens at another point than planned.
-func (p *play) reorder(at Point) {
-	if p.Reordered == nil {
-		p.Reordered = slices.Clone(p.job.Deviations)
-	}
-	p.Reordered[p.done].Point = at
-}
-
 // take notes that a deviation happens. Every host must get the lock once more after it.
 func (p *play) take(d Deviation) {
-	p.done, p.marks = p.done+1, append(p.marks, d.Nodes)
-	p.hits = append(p.hits, p.hitOf(d))
-	p.advance()
+	p.route.hits = append(p.route.hits, p.hitOf(d))
+	p.tick.advance()
 	p.crowd = crowd{}
-	for _, h := range p.hosts {
-		if h.at > len(h.program)-len(p.epilogue) {
-			h.program = append(h.program, p.epilogue...)
-		}
-	}
+	p.renewEpilogues()
 }
 
 // subsets returns the sets of nodes that a deviation can hit: one node, the largest minority, the
 // smallest majority, and all.
 func (p *play) subsets(of NodeSet, marks ...NodeSet) []NodeSet {
-	return slices.DeleteFunc(of.subsets(append(marks, p.marks...)), func(s NodeSet) bool { return s != of && s.Len() > p.subject.Quorum() })
+	for _, x := range p.route.hits {
+		marks = append(marks, x.Deviation.Nodes)
+	}
+	return slices.DeleteFunc(of.subsets(marks), func(s NodeSet) bool { return s != of && s.Len() > p.subject.Quorum() })
 }
 
 // pending is the rest of a deviation on several nodes, for a host that asks them one after another.
@@ -175,7 +140,7 @@ func (p *play) command(h *actor, first *connection) {
 	p.steps++
 	opens := h.op != nil && h.lastShape == ""
 	h.lastShape = m.shape()
-	p.noteRepeat(first, m)
+	p.route.noteRepeat(first, m)
 	group, asked := p.gather(h, m)
 	var unasked NodeSet
 	for node := range p.subject.Nodes {
@@ -200,14 +165,14 @@ func (p *play) command(h *actor, first *connection) {
 		d = p.choose(h, latePoll, func(offer offer) { offer(ExpireRequest, asked) })
 	}
 	h.shaken = h.shaken || m.op == 0 && d.Kind != ""
-	p.deviate(h, group, d, p.done-1)
+	p.deviate(h, group, d, p.route.done()-1)
 	if d.At == latePoll && h.hold != nil {
 		h.hold.goesFirst = true
 	}
 	d.Nodes &= unasked
 	hitsNodesAtOnce := slices.Contains([]Kind{Restart, Unreachable, NoScript}, d.Kind)
 	if d.Nodes != 0 && !hitsNodesAtOnce {
-		h.pending = append(h.pending, pending{d, p.done - 1, m.op})
+		h.pending = append(h.pending, pending{d, p.route.done() - 1, m.op})
 	}
 }
 
@@ -222,7 +187,7 @@ func (h *actor) polls(m *command, repeats int) bool {
 // hasPoint reports whether a deviation may hit a command.
 func (h *actor) hasPoint(m *command, repeats int) bool {
 	if m.op == 0 {
-		return repeats < maxRepeats && !h.program[h.gotAt].calm
+		return repeats < maxRepeats && !h.program[h.gotAt].calm()
 	}
 	return h.mayDeviate() && (repeats == 0 || repeats < maxRepeats && !h.program[h.at].hurry)
 }
@@ -296,11 +261,6 @@ func (p *play) offerAtCommand(offer offer, h *actor, m *command, asked, unasked 
 	}
 }
 
-// survives reports whether another client lives. One must remain to show the state of the lock.
-func (p *play) survives(h *actor) bool {
-	return slices.ContainsFunc(p.hosts, func(o *actor) bool { return !o.dead && o.client != h.client })
-}
-
 // deviateAtRest is the point of a holder between two operations, or of a sleeping waiter. It reports
 // whether a deviation happened.
 func (p *play) deviateAtRest(h *actor, state string) bool {
@@ -310,6 +270,7 @@ func (p *play) deviateAtRest(h *actor, state string) bool {
 	d := p.choose(h, state, func(offer offer) {
 		if h.op == nil {
 			offer(Overrun, 0)
+			p.offerSkew(offer)
 		} else {
 			offer(Unreachable, p.all)
 			offer(Cancel, 0)
@@ -319,6 +280,6 @@ func (p *play) deviateAtRest(h *actor, state string) bool {
 		}
 		p.offerLoss(offer, p.subsets(p.all))
 	})
-	p.deviate(h, nil, d, p.done-1)
+	p.deviate(h, nil, d, p.route.done()-1)
 	return d.Kind != ""
 }

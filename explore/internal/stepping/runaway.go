@@ -28,6 +28,6 @@ func (p *play) noteUnawaited(h *actor, node int, m *command) {
 	p.Runaway = h.unawaited >= maxUnawaited
 	if p.Runaway {
 		text := fmt.Sprintf("sent %s %d times without waiting for a reply", m.label(), maxUnawaited)
-		p.rec.Add(history.Event{Kind: history.Note, Code: history.CodeRunaway, Host: h.name, Op: m.op, Text: text})
+		p.log.Add(history.Event{Kind: history.Note, Code: history.CodeRunaway, Host: h.name, Op: m.op, Text: text})
 	}
 }

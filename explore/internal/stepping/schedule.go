@@ -2,9 +2,11 @@ package stepping
 
 import (
 	"fmt"
+	"hash/crc32"
 	"math/bits"
 	"slices"
 	"strings"
+	"time"
 )
 
 // Schedule is a situation, and the deviations from its default order.
@@ -21,6 +23,12 @@ func (s Schedule) Generated() bool { return s.Calls != "" }
 // With returns the schedule with one more deviation.
 func (s Schedule) With(d Deviation) Schedule {
 	return Schedule{s.Situation, s.Calls, append(slices.Clip(s.Deviations), d)}
+}
+
+// UsualPhase returns the fraction of a second at which a schedule begins on real servers. A lock that counts in
+// whole seconds behaves alike only at the same phase, so each situation has its own.
+func (s Schedule) UsualPhase() time.Duration {
+	return time.Duration(1+crc32.ChecksumIEEE([]byte(s.Situation))%999) * time.Millisecond
 }
 
 // Describe names the situation and the deviations for a reader.
@@ -53,6 +61,8 @@ type Deviation struct {
 	Nodes NodeSet `json:"nodes,omitempty"`
 	// Of is the index of the deviation whose request arrives (Arrival).
 	Of int `json:"of,omitempty"`
+	// By, if set, is the size of a skew.
+	By time.Duration `json:"by,omitempty"`
 }
 
 // Cost is 0 for the arrival of a late request, whose delay has been counted, and otherwise 1.
@@ -104,12 +114,14 @@ const (
 	Cancel        Kind = "cancel"
 	Lag           Kind = "lag"
 	Takeover      Kind = "takeover"
+	ClockAhead    Kind = "clock-ahead"
+	ClockBehind   Kind = "clock-behind"
 )
 
 // Kinds lists all kinds of deviation.
 var Kinds = []Kind{
 	Switch, LostRequest, LostReply, LateRequest, LateReply, Arrival, NoScript, ReadOnly, OutOfMemory,
-	ExpireRequest, ExpireReply, Overrun, Death, Unreachable, Restart, Slow, Cancel, Lag, Takeover,
+	ExpireRequest, ExpireReply, Overrun, Death, Unreachable, Restart, Slow, Cancel, Lag, Takeover, ClockAhead, ClockBehind,
 }
 
 // NodeSet has one bit for each node.

@@ -1,7 +1,7 @@
 package stepping
 
 import (
-	"slices"
+	"strings"
 
 	"lockchaos/history"
 )
@@ -18,42 +18,44 @@ func silences(can history.Abilities) (all []situation) {
 	if observed(can) {
 		return nil
 	}
-	permits, share := max(can.Permits, 1), calm(act{do: history.Acquire, read: can.Read})
-	idle := func(ticks int, then ...act) []act { return append(slices.Repeat([]act{work}, ticks), then...) }
-	add := func(name string, ticks int, programs ...[]act) { // rivals come after the ticks
-		rivals := slices.Repeat([][]act{idle(ticks, keep, fixed(release))}, max(1, permits+2-len(programs)))
-		all = append(all, situation{name, slices.Concat(programs, rivals)})
-	}
-	add("all-dead", idleTicks, slices.Repeat([][]act{{keep, die}}, min(permits, 2))...)
-	add("late-release", leaseTicks+1, []act{keep, work, work, fixed(release), die})
-	renewals := slices.Repeat([]act{fixed(extend)}, 4)
-	if can.Reentry {
-		renewals = append(renewals, fixed(reenter), fixed(reenter), fixed(reenter))
-	}
-	add("dead-renewer", leaseTicks, slices.Concat([]act{keep}, renewals, []act{die}))
+	permits, share := max(can.Permits, 1), "acquire"
 	if can.Read {
-		add("dead-reader", leaseTicks, slices.Concat([]act{share}, renewals, []act{die}), slices.Repeat([]act{share, fixed(release)}, 2))
+		share += "+read"
+	}
+	add := func(name string, ticks int, parts ...string) { // rivals come after the ticks
+		s := written(name, parts...)
+		rivals := written("", times(max(1, permits+2-len(s.programs)), strings.Repeat("work ", ticks)+"acquire release"))
+		s.programs = append(s.programs, rivals.programs...)
+		all = append(all, s)
+	}
+	add("all-dead", idleTicks, times(min(permits, 2), "acquire die"))
+	add("late-release", leaseTicks+1, "acquire work work release die")
+	renewals := strings.Repeat(" extend", 4)
+	if can.Reentry {
+		renewals += strings.Repeat(" reenter", 3)
+	}
+	add("dead-renewer", leaseTicks, "acquire"+renewals+" die")
+	if can.Read {
+		add("dead-reader", leaseTicks, share+renewals+" die", strings.Repeat(share+" release ", 2))
 	}
 	if permits == 1 && !can.Read {
 		return all
 	}
 
 	// A visitor comes between two operations of a holder. If there is room, an older holder has died before.
-	var holders [][]act
+	holders := "work " + share + " work extend release"
 	if can.Read || permits > 2 {
-		holders = append(holders, []act{share, die})
+		holders = share + " die; " + holders
 	}
-	holders = append(holders, idle(1, share, work, fixed(extend), fixed(release)))
-	visitor := share
-	visitor.short = can.TTL
-	visit := func(name string, acts ...act) {
-		add("visitor-"+name, leaseTicks, append(slices.Clone(holders), slices.Concat(idle(1, visitor), acts, []act{die}))...)
+	visitor := "work " + share
+	if can.TTL {
+		visitor += "+short"
 	}
-	visit("releases", fixed(release))
-	visit("extends", fixed(extend))
+	add("visitor-releases", leaseTicks, holders, visitor+" release die")
+	add("visitor-extends", leaseTicks, holders, visitor+" extend die")
 	if can.Reentry {
-		visit("reenters", fixed(reenter))
-		visit("leaves", fixed(reenter), fixed(leave))
+		add("visitor-reenters", leaseTicks, holders, visitor+" reenter die")
+		add("visitor-leaves", leaseTicks, holders, visitor+" reenter leave die")
 	}
 	return all
 }

@@ -14,12 +14,12 @@ func (p *play) latency() time.Duration { return p.subject.TTL / 10 }
 // slowDown delays each reply to the client of a host, until the host has released its lock.
 func (p *play) slowDown(h *actor) {
 	words := fmt.Sprintf("from now on, each reply to %s takes %s", h.name, p.latency())
-	h.slow = p.fault(Slow, nil, p.all.names(h.name+">"), words, history.DelaysMessages, history.AddsLatency)
+	h.slow = p.log.fault(Slow, nil, p.all.names(h.name+">"), words, history.DelaysMessages, history.AddsLatency)
 }
 
-func (p *play) speedUp(h *actor) {
+func (j *journal) speedUp(h *actor) {
 	if h.slow != nil {
-		p.heal(h.slow)
+		j.heal(h.slow)
 		h.slow = nil
 	}
 }
@@ -32,7 +32,7 @@ func (p *play) excuseSlow(h *actor, result history.Result) {
 		return
 	}
 	for _, thread := range h.threads() {
-		p.speedUp(thread)
+		p.log.speedUp(thread)
 	}
 }
 

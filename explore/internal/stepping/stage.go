@@ -36,6 +36,9 @@ type Subject struct {
 // VirtualClock is the value of Subject.Clock for a clock that stands still while a host or a server computes.
 const VirtualClock = "virtual"
 
+// OwnTimeouts is the option that tells the host of a library to scale none of its timeouts.
+const OwnTimeouts = "own_timeouts"
+
 // InRealTime reports whether the load of the machine can change a schedule.
 func (s Subject) InRealTime() bool { return s.World != "sim" && s.Clock != VirtualClock }
 

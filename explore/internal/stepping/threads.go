@@ -11,8 +11,8 @@ import (
 // one hits both, and no server can tell who has sent a command.
 
 // pair makes a thread of the first host.
-func (p *play) pair(index int) *actor {
-	first := &p.actors[0]
+func (c *cast) pair(index int) *actor {
+	first := &c.actors[0]
 	first.peer = &actor{index: index, client: first.client, name: HostNames[index], peer: first}
 	return first.peer
 }
@@ -35,14 +35,14 @@ func (h *actor) held() *hold {
 
 // sender guesses which thread of a client has sent a command. The guess decides only whose turn the command
 // takes, and how a trace shows it.
-func (p *play) sender(h *actor) *actor {
+func (c *cast) sender(h *actor) *actor {
 	if h.peer == nil {
 		return h
 	}
 	rank := func(t *actor) int {
 		calls := t.op != nil && t.op.Do != history.Check
 		switch {
-		case calls && !t.asleep && t == p.stepped:
+		case calls && !t.asleep && t == c.stepped:
 			return 4
 		case calls && !t.asleep:
 			return 3
@@ -60,16 +60,16 @@ func (p *play) sender(h *actor) *actor {
 }
 
 // withPeers adds the other thread for each target that is a thread, or one of its links.
-func (p *play) withPeers(targets []string) []string {
-	if p.actors[0].peer == nil {
+func (h *actor) withPeers(targets []string) []string {
+	if h.peer == nil {
 		return targets
 	}
 	all := slices.Clone(targets)
-	for _, h := range p.actors[0].threads() {
+	for _, t := range h.threads() {
 		for _, target := range targets {
 			near, _, _ := strings.Cut(target, ">")
-			if near == h.name && !slices.Contains(all, h.peer.name+target[len(near):]) {
-				all = append(all, h.peer.name+target[len(near):])
+			if near == t.name && !slices.Contains(all, t.peer.name+target[len(near):]) {
+				all = append(all, t.peer.name+target[len(near):])
 			}
 		}
 	}

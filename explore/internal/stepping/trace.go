@@ -17,7 +17,7 @@ func (p *play) trace(c *connection, m *command, reply string) {
 	}
 	queued := c.queued
 	c.queued = nil
-	firstUse := m.name == "EVALSHA" && m.script == nil && p.forgotten[c.node] == nil
+	firstUse := m.name == "EVALSHA" && m.script == nil && p.scripts[c.node].forgotten == nil
 	if !m.ours && m.name != "WAIT" || firstUse {
 		return
 	}
@@ -30,7 +30,7 @@ func (p *play) trace(c *connection, m *command, reply string) {
 // ownDelay returns a remark if a command has waited for its turn for long, and no deviation says so. A
 // library with a short timeout may react to that.
 func (p *play) ownDelay(m *command) string {
-	if !p.job.Trace || m.wasHeld || m.faults != p.faults || p.since(m.came) < p.subject.TTL/50 {
+	if !p.route.Trace || m.wasHeld || m.faults != p.log.faults || p.since(m.came) < p.subject.TTL/50 {
 		return ""
 	}
 	return fmt.Sprintf(" (chaos held it for %d ms)", p.since(m.came).Milliseconds())
@@ -42,14 +42,14 @@ func (p *play) noteCommand(c *connection, m *command, reply string) {
 		e.Script = strings.ToValidUTF8(m.script.text, "?")
 		e.Value, _ = strconv.ParseInt(m.words[2], 10, 64) // the node refuses any other word
 	}
-	p.rec.Add(e)
+	p.log.Add(e)
 }
 
 // note returns the event for a command and its reply.
 func (p *play) note(c *connection, h *actor, op int64, command, reply string) history.Event {
-	plain := strings.NewReplacer(p.name, LockName, strings.TrimSuffix(p.name, LockName)+"other-", "other-")
+	plain := strings.NewReplacer(p.log.name, LockName, strings.TrimSuffix(p.log.name, LockName)+"other-", "other-")
 	return history.Event{
-		Kind: history.Note, Code: history.CodeCommand, Host: h.name, Node: p.serverAt(c.node), Op: op,
+		Kind: history.Note, Code: history.CodeCommand, Host: h.name, Node: p.standby.serverAt(c.node), Op: op,
 		Text: strings.ToValidUTF8(plain.Replace(command+history.Arrow+reply), "?"),
 	}
 }

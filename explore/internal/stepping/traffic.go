@@ -27,14 +27,6 @@ type connection struct {
 	closed     bool
 }
 
-// effect is a range of events that one command has caused at a node.
-type effect struct {
-	after, upTo, sent int64
-	host              int
-	again             *actor // the thread whose second release sent the command, or nil
-	server            string
-}
-
 // maxRounds limits the exchanges in one call of listen, because a host may send commands for ever.
 const maxRounds = 50
 
@@ -48,7 +40,7 @@ func (p *play) listen(d time.Duration) {
 		d = p.untilDue(d)
 		began := p.stage.Now()
 		inputs, err := p.stage.Wait(d)
-		p.waited += min(d, p.since(began))
+		p.stalls.waited += min(d, p.since(began))
 		p.err = cmp.Or(p.err, context.Cause(p.ctx), err)
 		if p.err != nil {
 			return
@@ -85,13 +77,13 @@ func (p *play) receive(in *Input) {
 		c.gone = true
 	case in.Push != nil:
 		c.replies, c.blocked, h.asleep = append(c.replies, in.Push...), false, false
-		if p.job.Trace && p.rec != nil {
-			p.rec.Add(p.note(c, h, h.opID(), "(gets a message)", replyText(in.Push)))
+		if p.route.Trace && p.log.begun() {
+			p.log.Add(p.note(c, h, h.opID(), "(gets a message)", replyText(in.Push)))
 		}
 	default:
-		m := &command{words: in.Command, name: strings.ToUpper(in.Command[0]), by: h, came: p.stage.Now(), faults: p.faults, op: h.opID(), woken: h.woken}
-		if p.rec != nil {
-			m.sent, _ = p.rec.Last()
+		m := &command{words: in.Command, name: strings.ToUpper(in.Command[0]), by: h, came: p.stage.Now(), faults: p.log.faults, op: h.opID(), woken: h.woken}
+		if p.log.begun() {
+			m.sent, _ = p.log.Last()
 			m.ours = in.Node < p.subject.Nodes && p.concerns(h, m)
 		}
 		if h.held() != nil {
@@ -106,7 +98,7 @@ func (p *play) receive(in *Input) {
 // concerns reports whether a command belongs to the lock. One without the name of the lock, such as that
 // for a counter of tokens, does so inside an operation. While a host waits, it may be a heartbeat.
 func (p *play) concerns(h *actor, m *command) bool {
-	if slices.ContainsFunc(m.words[1:], func(w string) bool { return strings.Contains(w, p.name) }) {
+	if slices.ContainsFunc(m.words[1:], func(w string) bool { return strings.Contains(w, p.log.name) }) {
 		p.named = true
 		return true
 	}
@@ -126,9 +118,9 @@ func (p *play) forward() (moved bool) {
 		if c.closed || h.dead || h.held() != nil {
 			continue
 		}
-		moved, c.ignored = p.flush(c) || moved, c.ignored && p.isCut(c)
+		moved, c.ignored = p.flush(c) || moved, c.ignored && p.cuts.has(c)
 		for c.ready() && p.err == nil {
-			if p.isCut(c) {
+			if p.cuts.has(c) {
 				p.turnAway(c.queue[0].by, c)
 			} else if p.needsDecision(c) {
 				break
@@ -156,7 +148,7 @@ func (c *connection) carries(h *actor) bool {
 func (p *play) needsDecision(c *connection) bool {
 	m := c.queue[0]
 	h := m.by
-	if !p.findScript(m, c.node) {
+	if !p.scripts[c.node].find(m) {
 		return false
 	}
 	if m.name == "EXEC" {
@@ -165,24 +157,6 @@ func (p *play) needsDecision(c *connection) bool {
 		return false
 	}
 	return m.ours && !p.free && h.program != nil && (m.op != 0 || m.seen || h.repeats(c) < maxRepeats)
-}
-
-// findScript sets the script of a command. It returns false if the command needs one that the node lacks.
-func (p *play) findScript(m *command, node int) bool {
-	switch {
-	case m.name == "SCRIPT":
-		if len(m.words) == 3 && strings.EqualFold(m.words[1], "LOAD") {
-			m.script = scriptOf(m.words[2])
-		}
-		m.ours = false
-	case len(m.words) < 3:
-	case strings.HasPrefix(m.name, "EVALSHA"):
-		m.script = p.loaded[node][strings.ToLower(m.words[1])]
-		return m.script != nil
-	case strings.HasPrefix(m.name, "EVAL") && m.script == nil:
-		m.script = scriptOf(m.words[1])
-	}
-	return true
 }
 
 // deliver runs the first command of a connection, and passes the reply on.
@@ -195,12 +169,12 @@ func (p *play) deliver(c *connection) {
 func (p *play) execute(c *connection, remark string) {
 	m := c.queue[0]
 	c.queue = c.queue[1:]
-	e := effect{sent: m.sent, host: c.host, server: p.serverAt(c.node)}
+	e := effect{sent: m.sent, host: &p.actors[c.host], server: p.standby.serverAt(c.node)}
 	if m.by.aside == releaseAgain && m.op == m.by.opID() {
 		e.again = m.by
 	}
-	if p.rec != nil {
-		e.after, _ = p.rec.Last()
+	if p.log.begun() {
+		e.after, _ = p.log.Last()
 	}
 	waited := p.ownDelay(m)
 	reply, err := c.Run(m.words)
@@ -212,16 +186,16 @@ func (p *play) execute(c *connection, remark string) {
 	c.multi = m.name == "MULTI" || c.multi && m.name != "EXEC" && m.name != "DISCARD"
 	c.multiOurs = c.multi && (c.multiOurs || m.ours)
 	if m.script != nil {
-		p.loaded[c.node][m.script.sha] = m.script
+		p.scripts[c.node].add(m.script)
 	}
-	if p.rec == nil {
+	if !p.log.begun() {
 		return
 	}
-	e.upTo, _ = p.rec.Last()
+	e.upTo, _ = p.log.Last()
 	if e.upTo > e.after {
-		p.effects = append(p.effects, e)
+		p.log.effects = append(p.log.effects, e)
 	}
-	if p.job.Trace {
+	if p.route.Trace {
 		p.trace(c, m, replyText(reply)+cmp.Or(remark, waited))
 	}
 }
@@ -262,37 +236,4 @@ func (p *play) operate(node int, words ...string) {
 	defer c.Close()
 	_, err := c.Run(words)
 	p.err = cmp.Or(p.err, err)
-}
-
-// attribute names the host of each change. Only one command runs at a time, so nothing is guessed.
-func (p *play) attribute() {
-	for i := range p.History.Events {
-		if e := &p.History.Events[i]; e.Kind == history.Note && e.Code == history.CodeOtherKey {
-			e.Text = strings.ReplaceAll(e.Text, p.name, LockName)
-		}
-	}
-	for _, e := range p.effects {
-		for i := e.after; i < e.upTo; i++ {
-			x := &p.History.Events[i]
-			if x.Kind != history.Record || x.Node != e.server {
-				continue
-			}
-			if how := x.Change.How; how == history.ChangeSet || how == history.ChangeExtend || how == history.ChangeDelete {
-				p.actors[e.host].claim(x, e)
-			}
-		}
-	}
-}
-
-// claim names the client of a host as the cause of a change. Of two threads, it names one only if that has
-// removed a lock in a second release: a thread that holds nothing has no other reason to do so.
-func (h *actor) claim(x *history.Event, e effect) {
-	x.Host, x.Change.Sent, x.Change.After = h.name, e.sent, 0
-	switch {
-	case h.peer == nil:
-	case e.again != nil && x.Change.How == history.ChangeDelete:
-		x.Host = e.again.name
-	default:
-		x.Host, x.Change.Sent, x.Change.Maybe = "", 0, []string{h.name, h.peer.name}
-	}
 }

@@ -15,27 +15,33 @@ type cut struct {
 	fault *history.FaultStep
 }
 
+// cuts are those that last now.
+type cuts struct {
+	active []*cut
+	met    time.Time // when a host first met an unreachable node
+}
+
+func (x *cuts) has(c *connection) bool {
+	return slices.ContainsFunc(x.active, func(x *cut) bool { return x.nodes.has(c.node) && (x.host == nil || x.host.client == c.host) })
+}
+
 // disconnect makes nodes unreachable. Nobody reaches a minority, because the lock must work without it.
 // A majority is cut off only from h, so that its rivals can go on.
 func (p *play) disconnect(h *actor, nodes NodeSet) {
-	x, who, links := &cut{h, nodes, p.ticks + leaseTicks, nil}, h.name+" cannot", nodes.names(h.name+">")
+	x, who, links := &cut{h, nodes, p.tick.count + leaseTicks, nil}, h.name+" cannot", nodes.names(h.name+">")
 	if nodes.Len() <= p.subject.Nodes-p.subject.Quorum() {
-		x.host, x.due, who, links = nil, p.ticks+p.ticksToFail(), "no host can", nil
+		x.host, x.due, who, links = nil, p.tick.count+p.ticksToFail(), "no host can", nil
 		for _, o := range p.hosts {
 			links = append(links, nodes.names(o.name+">")...)
 		}
 	}
-	x.fault = p.fault(Unreachable, nil, links, who+" reach "+nodes.String(), history.CutsLinks, history.BreaksConnections)
-	p.cuts = append(p.cuts, x)
+	x.fault = p.log.fault(Unreachable, nil, links, who+" reach "+nodes.String(), history.CutsLinks, history.BreaksConnections)
+	p.cuts.active = append(p.cuts.active, x)
 	for _, c := range p.conns {
-		if p.isCut(c) {
+		if p.cuts.has(c) {
 			p.reset(c)
 		}
 	}
-}
-
-func (p *play) isCut(c *connection) bool {
-	return slices.ContainsFunc(p.cuts, func(x *cut) bool { return x.nodes.has(c.node) && (x.host == nil || x.host.client == c.host) })
 }
 
 const (
@@ -48,10 +54,10 @@ const (
 
 // turnAway handles a command for an unreachable node.
 func (p *play) turnAway(h *actor, c *connection) {
-	if p.firstCut.IsZero() {
-		p.firstCut = p.stage.Now()
+	if p.cuts.met.IsZero() {
+		p.cuts.met = p.stage.Now()
 	}
-	c.ignored = p.job.Silent
+	c.ignored = p.route.Silent
 	if c.ignored {
 		return
 	}

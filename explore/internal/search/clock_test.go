@@ -1,0 +1,62 @@
+package search
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"lockchaos/explore/internal/cause"
+	"lockchaos/explore/internal/stepping"
+)
+
+var onClock = stepping.Subject{Clock: stepping.VirtualClock, TTL: 10 * time.Second}
+
+// A lock that counts its sleeps fails in each schedule with cheap timers.
+func TestCheapTimersAccuseNobody(t *testing.T) {
+	lock := tree(func(j Job, o *Outcome) {
+		if !j.Exact && !j.Trace {
+			o.History, o.Faults = nil, showing("overstay")
+		}
+	})
+	r, err := Search{Subject: onClock, Runner: lock, Depth: 1}.Run(t.Context())
+	if err != nil || r.ExitCode() != 0 || r.Unrepeated != 0 {
+		t.Error(r.Answer(), r.Notes(), err)
+	}
+}
+
+func TestLeastSkewOfAllSchedules(t *testing.T) {
+	breaksAt := map[int]time.Duration{0: 15 * time.Second, 3: 3500 * time.Millisecond, 6: 9 * time.Second}
+	lock := tree(func(j Job, o *Outcome) {
+		for i := range o.Next {
+			o.Next[i].Kind = stepping.ClockAhead
+		}
+		if !j.Skews() {
+			return
+		}
+		if d := j.Deviations[0]; breaksAt[d.Nth] != 0 && d.Skew(onClock.TTL) >= breaksAt[d.Nth] {
+			o.Faults = showing(cause.ClockSkew)
+		}
+	})
+	r, err := Search{Subject: onClock, Runner: lock, Depth: 1}.Run(t.Context())
+	if notes := fmt.Sprint(r.Notes()); err != nil || len(r.Faults()) != 1 || !strings.Contains(notes, "that broke it was 4s, with a lease of 10s") {
+		t.Error(r.Answer(), notes, err)
+	}
+}
+
+// A cause that shows without a wrong clock must not come back under the name of the skew.
+func TestNoSkewAfterAnAcceptedCause(t *testing.T) {
+	lock := tree(func(j Job, o *Outcome) {
+		for i := range o.Next {
+			o.Next[i].Kind = stepping.ClockBehind
+		}
+		o.Faults = showing("orphan")
+		if j.Skews() {
+			o.Faults = showing(cause.ClockSkew)
+		}
+	})
+	r, err := Search{Subject: onClock, Runner: lock, Depth: 1, Accept: []string{"orphan"}}.Run(t.Context())
+	if err != nil || r.ExitCode() != 0 {
+		t.Error(r.Answer(), err)
+	}
+}

@@ -1,0 +1,76 @@
+package explore
+
+import (
+	"context"
+
+	"lockchaos/cluster/local"
+	"lockchaos/cluster/local/process"
+	"lockchaos/explore/internal/search"
+	"lockchaos/explore/internal/servers"
+	"lockchaos/explore/internal/simulated"
+	"lockchaos/explore/internal/stepping"
+	"lockchaos/results"
+	"lockchaos/scenario"
+)
+
+// site is a Place in use. It has one runner at a time.
+type site struct {
+	Place
+	about      results.Machine
+	ownMachine bool
+	pool       *servers.Pool // the runner, on real servers
+	endRunner  func()
+}
+
+// open prepares the world of a subject. The caller must close the site.
+func (p Place) open(ctx context.Context, s stepping.Subject) (*site, error) {
+	if p.CheckHost != nil {
+		if err := p.CheckHost(s.Command); err != nil {
+			return nil, &process.SettingError{Err: err}
+		}
+	}
+	here := &site{Place: p, about: results.ThisMachine("simulated"), endRunner: func() {}}
+	if s.World == scenario.Simulation {
+		return here, nil
+	}
+	if p.Machine == nil {
+		machine, err := local.Open(ctx)
+		if err != nil {
+			return nil, err
+		}
+		here.Machine, here.ownMachine = machine, true
+	}
+	version, err := here.Machine.Version(ctx)
+	if err != nil {
+		here.close()
+		return nil, err
+	}
+	here.about = results.ThisMachine(version)
+	return here, nil
+}
+
+// equip ends the last runner, and gives a plan a new one. lanes is Options.Jobs.
+func (s *site) equip(ctx context.Context, plan *search.Search, lanes int) error {
+	s.endRunner()
+	switch {
+	case plan.Subject.World != scenario.Simulation:
+		s.pool = servers.NewPool(ctx, s.Machine, plan.Subject, lanes)
+		plan.Runner, s.endRunner = s.pool, s.pool.Close
+	case s.Bubble != nil:
+		plan.Runner = simulated.Runner{Subject: plan.Subject, Bubble: s.Bubble}
+	default:
+		workers, err := simulated.StartWorkers(ctx, plan.Subject, plan.Jobs, s.Worker...)
+		if err != nil {
+			return err
+		}
+		plan.Runner, s.endRunner = workers, workers.Close
+	}
+	return nil
+}
+
+func (s *site) close() {
+	s.endRunner()
+	if s.ownMachine {
+		_ = s.Machine.Close() // the result does not depend on it
+	}
+}
