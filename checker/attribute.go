@@ -29,6 +29,7 @@ func (j *judge) attribute(found map[string][]*incident) {
 	j.excuse()
 	link(j.findings, j.r.Form)
 	assignBlame(j.findings)
+	j.blameHostClocks()
 	j.markLimits()
 }
 

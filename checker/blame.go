@@ -11,6 +11,7 @@ const (
 	BlameResource = "resource"
 	BlameGuard    = "guard"
 	BlameNetwork  = "network"
+	BlameClock    = "clock of a host"
 	BlameHarness  = "harness"
 	BlameUnknown  = "unknown" // a suspicion: a correct lock can look the same
 )

@@ -241,7 +241,7 @@ The [guard](how.md#words) decides which findings break a run. A finding that it 
 
 Reports also call a run with a wedge broken, although it is not violated.
 
-**A bug of the library** is a finding with the blame "library" or "holder or library" that a busy machine cannot have caused. An overlap after the end of a lease is none: it happens to every lock with a lease.
+**A bug of the library** is a finding with the blame "library" or "holder or library" that a busy machine cannot have caused. An overlap after the end of a lease is none: it happens to every lock with a lease. Once a fault has made the clock of a host wrong, the blame "clock of a host" replaces that of a library or a holder.
 `
 
 const workloadsHead = `

@@ -132,6 +132,8 @@ type HostSpec struct {
 	Command []string
 	// Dir is the working directory of Command.
 	Dir string
+	// Clock is set if faults will change the host's clock.
+	Clock bool
 }
 
 // Cluster is a running cluster. Close stops everything that the cluster started.
@@ -198,6 +200,14 @@ type ClockControl interface {
 	// SetClockRate changes the speed of a clock without a jump. Rate 1 is the right speed, 2 is
 	// twice as fast. It returns when it has measured the new rate.
 	SetClockRate(ctx context.Context, node string, rate float64) (proof string, err error)
+}
+
+// HostClocks sets the clocks of hosts with HostSpec.Clock.
+type HostClocks interface {
+	// JumpHostClock adds a duration to the wall clock. The monotonic clock stays.
+	JumpHostClock(ctx context.Context, host string, by time.Duration) (proof string, err error)
+	// SetHostClockRate changes the speed of both clocks. With 0, they stand still.
+	SetHostClockRate(ctx context.Context, host string, rate float64) (proof string, err error)
 }
 
 // Failovers is a cluster with replicas and Sentinels. Its Commander also supports SENTINEL FAILOVER

@@ -10,12 +10,12 @@ import (
 )
 
 var clockJump = Kind{
-	Name: "clock-jump", Noun: "a clock jump", About: "sets the clock of a lock server forward, or back if by is negative",
+	Name: "clock-jump", Noun: "a clock jump", About: "sets the wall clock of a lock server or a client forward, or back if by is negative",
 	Effects: []string{history.ShiftsClock},
 	Nodes:   true, Clock: true, Data: true, Keys: []string{"by"},
 	check: checkJump, draw: drawJump,
 	needs: append([]property{clockTime}, queryNeeds...),
-	make:  func(c Controls, s Spec, _ string) Fault { return &jumpedClock{c, s.Nodes, s.By.D()} },
+	make:  func(c Controls, s Spec, _ string) Fault { return &jumpedClock{c, s.Nodes, s.Hosts, s.By.D()} },
 }
 
 // Limits of a clock jump. A smaller jump cannot be measured, because a query of the clock takes
@@ -43,11 +43,14 @@ func drawJump(d *drawer, s *Spec) {
 }
 
 type jumpedClock struct {
-	c     Controls
-	nodes []string
-	by    time.Duration
+	c            Controls
+	nodes, hosts []string
+	by           time.Duration
 }
 
 func (f *jumpedClock) Start(ctx context.Context) (string, error) {
+	if len(f.hosts) > 0 {
+		return each(f.hosts, func(h string) (string, error) { return jumpHostClock(ctx, f.c, h, f.by) })
+	}
 	return each(f.nodes, func(n string) (string, error) { return f.c.JumpClock(ctx, n, f.by) })
 }

@@ -9,7 +9,7 @@ import (
 )
 
 var clockRate = Kind{
-	Name: "clock-rate", Noun: "a clock at the wrong speed", About: "makes the clock of a lock server run too fast or too slow; the end restores the right rate",
+	Name: "clock-rate", Noun: "a clock at the wrong speed", About: "makes the clock of a lock server or a client run too fast or too slow; the end restores the right rate",
 	Effects: []string{history.ShiftsClock},
 	Nodes:   true, Clock: true, Data: true, Heals: true, Keys: []string{"rate"},
 	check: checkRate,
@@ -18,7 +18,7 @@ var clockRate = Kind{
 	draw:    func(d *drawer, s *Spec) { s.Rate = []float64{0.9, 0.95, 0.98, 1.02, 1.05, 1.1}[d.rng.IntN(6)] },
 	Changes: "clock",
 	holds:   []property{clockSpeed}, needs: queryNeeds,
-	make: func(c Controls, s Spec, _ string) Fault { return &offClock{c, s.Nodes, s.Rate, s.owner} },
+	make: func(c Controls, s Spec, _ string) Fault { return &offClock{c, s.Nodes, s.Hosts, s.Rate, s.owner} },
 }
 
 // Limits of a clock's rate. A deviation must be measurable within about a second.
@@ -40,19 +40,28 @@ func checkRate(s Spec) error {
 }
 
 type offClock struct {
-	c           Controls
-	nodes       []string
-	rate        float64
-	effectOwner *effectOwner
+	c            Controls
+	nodes, hosts []string
+	rate         float64
+	effectOwner  *effectOwner
 }
 
 func (f *offClock) Start(ctx context.Context) (string, error) {
+	if len(f.hosts) > 0 {
+		return each(f.hosts, func(h string) (string, error) { return setHostClockRate(ctx, f.c, h, f.rate) })
+	}
 	return each(f.nodes, func(n string) (string, error) { return f.c.SetClockRate(ctx, n, f.rate) })
 }
 
 // Heal corrects the clock even if the server is stopped or down. Such a server cannot confirm the
 // correction.
 func (f *offClock) Heal(ctx context.Context) (string, error) {
+	if len(f.hosts) > 0 {
+		return each(f.hosts, func(h string) (string, error) {
+			proof, err := setHostClockRate(ctx, f.c, h, 1)
+			return f.effectOwner.unlessKilled(h, proof, err)
+		})
+	}
 	return each(f.nodes, func(n string) (string, error) {
 		return f.effectOwner.healNode(n, func() (string, error) { return f.c.SetClockRate(ctx, n, 1) })
 	})

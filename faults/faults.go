@@ -24,7 +24,8 @@ type Spec struct {
 	// One of the kinds of fault below.
 	Kind string `yaml:"fault"`
 	// The hosts that the fault affects. Faults of links (partition, hold, delay, reset) take hosts and
-	// nodes. Without this list, they affect all hosts. pause-host and kill-host need this list. The
+	// nodes. Without this list, they affect all hosts. pause-host and kill-host need this list.
+	// clock-jump and clock-rate take either hosts or nodes. The
 	// fault failover takes this list only if the key "how" is isolate. The list then names the hosts that
 	// can still reach the old master (default: no host).
 	Hosts []string `yaml:"hosts,omitempty"`
@@ -47,6 +48,8 @@ type Spec struct {
 	By locks.Duration `yaml:"by,omitempty"`
 	// How fast clock-rate makes a clock run: 1 is the normal speed, 2 is twice as fast.
 	Rate float64 `yaml:"rate,omitempty"`
+	// With pause-host: the clock of the host stops too, as in a suspended VM. Its check of the lease then passes.
+	Suspend bool `yaml:"suspend,omitempty"`
 	// The way to cause a failover: kill, command or isolate.
 	How string `yaml:"how,omitempty"`
 	// How long restart-node keeps a server down.

@@ -1,6 +1,7 @@
 package faults
 
 import (
+	"cmp"
 	"context"
 
 	"lockchaos/history"
@@ -9,27 +10,36 @@ import (
 var pauseHost = Kind{
 	Name: "pause-host", Noun: "a paused host", About: "stops a lock client with SIGSTOP; the client does not notice",
 	Effects: []string{history.StopsHost},
-	Hosts:   true, Heals: true,
+	Hosts:   true, Heals: true, Keys: []string{"suspend"},
 	holds: []property{process},
-	make:  func(c Controls, s Spec, _ string) Fault { return &pausedHost{c, s.Hosts, s.owner} },
+	make:  func(c Controls, s Spec, _ string) Fault { return &pausedHost{c, s.Hosts, s.Suspend, s.owner} },
 }
 
 type pausedHost struct {
 	c           Controls
 	hosts       []string
+	suspend     bool
 	effectOwner *effectOwner
 }
 
 func (f *pausedHost) Start(ctx context.Context) (string, error) {
-	return each(f.hosts, func(h string) (string, error) { return f.c.PauseHost(ctx, h) })
+	return each(f.hosts, func(h string) (string, error) {
+		proof, err := f.c.PauseHost(ctx, h)
+		if err != nil || !f.suspend {
+			return proof, err
+		}
+		stopped, err := setHostClockRate(ctx, f.c, h, 0)
+		return proof + ", and " + stopped, err
+	})
 }
 
 func (f *pausedHost) Heal(ctx context.Context) (string, error) {
 	return each(f.hosts, func(h string) (string, error) {
-		proof, err := f.c.ResumeHost(ctx, h)
-		if by := f.effectOwner.otherFault(hostKilled, h); err != nil && by != noFault { // the pause has ended, because another fault has killed the process
-			return "it was killed meanwhile by " + by, nil
+		var errClock error
+		if f.suspend {
+			_, errClock = setHostClockRate(ctx, f.c, h, 1)
 		}
-		return proof, err
+		proof, err := f.c.ResumeHost(ctx, h)
+		return f.effectOwner.unlessKilled(h, proof, cmp.Or(err, errClock))
 	})
 }

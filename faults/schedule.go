@@ -87,7 +87,7 @@ func NewSchedule(log Log, c Controls, specs []Spec, orders []Order) (*Schedule, 
 	}
 	all := newActiveEffects()
 	for i, spec := range specs {
-		kind, ok := Find(spec.Kind)
+		kind, ok := Of(spec)
 		if !ok {
 			return nil, fmt.Errorf("unknown fault %q", spec.Kind)
 		}

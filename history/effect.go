@@ -9,9 +9,10 @@ const (
 	EndsNode          = "ends-node"
 	SlowsNode         = "slows-node"
 	RefusesWrites     = "refuses-writes"
-	LosesState        = "loses-state"  // a server may forget keys
-	ShiftsClock       = "shifts-clock" // the clock of a server is wrong
-	CutsLinks         = "cuts-links"   // no message arrives
+	LosesState        = "loses-state"       // a server may forget keys
+	ShiftsClock       = "shifts-clock"      // the clock of a server is wrong
+	ShiftsHostClock   = "shifts-host-clock" // the clock of a host is wrong
+	CutsLinks         = "cuts-links"        // no message arrives
 	DelaysMessages    = "delays-messages"
 	AddsLatency       = "adds-latency" // with DelaysMessages: each delay is so short that a lock must bear it
 	BreaksConnections = "breaks-connections"

@@ -31,6 +31,11 @@ type Server struct {
 	DialMaster func(s SentinelInit, password string, o locks.Options) *redis.Client
 	// Cold makes init open no connections.
 	Cold bool
+	// ClockError, if set, returns by how much the clock of the host is ahead of the true time. The host counts its
+	// leases on that clock. It may be set before init.
+	ClockError func() time.Duration
+	// WallError is the same for its wall clock.
+	WallError func() time.Duration
 
 	dial Dialer
 	emit func(Event) // may be called by several goroutines at once
@@ -263,6 +268,7 @@ func (s *Server) locker(name string) (locks.Locker, error) {
 	l, err := s.system.New(locks.Config{
 		Clients: clients, Cluster: s.cluster, Nodes: s.init.Nodes, Password: s.init.Password, Tokens: tokens, Name: name, Host: s.init.Host, Options: s.opts, RandomValues: s.Draw,
 		TTL: time.Duration(s.init.TTLMS * float64(time.Millisecond)), Careful: s.init.Discipline == history.ChecksLease, Stepped: s.init.Stepped,
+		WallError: s.WallError,
 	})
 	if err == nil {
 		s.locks[name] = l
@@ -276,19 +282,20 @@ func (s *Server) acquire(ctx context.Context, r Request) (Reply, error) {
 		return Reply{}, err
 	}
 	ctx, done := s.cancellable(ctx, r.ID)
+	off := s.clockError()
 	g, err := s.try(ctx, l, r)
 	done()
 	if err != nil {
 		return Reply{}, err
 	}
-	h := &grantState{grant: g, until: g.Until, released: make(chan struct{})}
+	h := &grantState{grant: g, until: shifted(g.Until, off), released: make(chan struct{})}
 	s.mu.Lock()
 	s.grants[r.ID] = h
 	s.mu.Unlock()
 	if g.Lost != nil {
 		go s.watch(r.ID, h)
 	}
-	return Reply{Owner: g.Owner, Token: g.Token, ValidityMS: remainingMS(g.Until), Exact: g.Lost != nil}, nil
+	return Reply{Owner: g.Owner, Token: g.Token, ValidityMS: s.remainingMS(shifted(g.Until, off)), Exact: g.Lost != nil}, nil
 }
 
 // watch sends an event when the library reports that a grant is lost.
@@ -313,17 +320,17 @@ func (s *Server) try(ctx context.Context, l locks.Locker, r Request) (*locks.Gra
 	}
 	g, err := acquireAsAsked(ctx, l, r)
 	// After a wait, the end of the lease may be only a lower bound.
-	if err == nil && r.WaitMS == 0 && s.init.Discipline == history.ChecksLease && !s.init.Stepped && expired(g.Until) {
+	if err == nil && r.WaitMS == 0 && s.init.Discipline == history.ChecksLease && !s.init.Stepped && expired(g.Until, time.Now()) {
 		err = &locks.Error{Kind: locks.ErrTooLate}
 	}
 	return g, err
 }
 
 // expired reports whether a lease has ended. A lease without a known end never expires.
-func expired(until time.Time) bool { return !until.IsZero() && !time.Now().Before(until) }
+func expired(until, now time.Time) bool { return !until.IsZero() && !now.Before(until) }
 
-func remainingMS(until time.Time) float64 {
-	return max(0, float64(time.Until(until))/float64(time.Millisecond))
+func (s *Server) remainingMS(until time.Time) float64 {
+	return max(0, float64(until.Sub(s.now()))/float64(time.Millisecond))
 }
 
 func (s *Server) find(id int64) (*grantState, error) {
@@ -341,6 +348,7 @@ func (s *Server) extend(ctx context.Context, r Request) (Reply, error) {
 	if err != nil {
 		return Reply{}, err
 	}
+	off := s.clockError()
 	until, err := h.grant.Extend(ctx)
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -348,8 +356,8 @@ func (s *Server) extend(ctx context.Context, r Request) (Reply, error) {
 		h.lost = h.lost || errors.Is(err, locks.ErrLost)
 		return Reply{}, err
 	}
-	h.until = until
-	return Reply{ValidityMS: remainingMS(until)}, nil
+	h.until = shifted(until, off)
+	return Reply{ValidityMS: s.remainingMS(h.until)}, nil
 }
 
 // check uses only what the host knows. It does not query the nodes.
@@ -360,11 +368,11 @@ func (s *Server) check(r Request) (Reply, error) {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	late := s.init.Discipline == history.ChecksLease && expired(h.until)
+	late := s.init.Discipline == history.ChecksLease && expired(h.until, s.now())
 	if h.lost || late {
 		return Reply{}, &Error{Code: CodeLost, Definite: true, Text: "the lease has ended"}
 	}
-	return Reply{ValidityMS: remainingMS(h.until)}, nil
+	return Reply{ValidityMS: s.remainingMS(h.until)}, nil
 }
 
 func (s *Server) release(ctx context.Context, r Request) error {

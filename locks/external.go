@@ -39,6 +39,9 @@ func newSingleSeparateToken(c Config) (Locker, error) {
 // clock mints a token from the host's clock, which can differ from the clocks of other hosts.
 func (l *tokenLocker) clock(context.Context, string) (int64, error) {
 	now := time.Now()
+	if l.WallError != nil {
+		now = now.Add(l.WallError())
+	}
 	if l.Host == "w1" {
 		now = now.Add(l.Options.ClockAhead.D())
 	}

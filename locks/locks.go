@@ -64,17 +64,18 @@ type Locker interface {
 
 // Config holds everything that a lock system needs.
 type Config struct {
-	Clients  []*redis.Client      // one for each node; only one with Sentinels; none if the service is not Redis
-	Cluster  *redis.ClusterClient // set in a Redis Cluster; Clients then has its first masters
-	Nodes    []string             // the addresses of the nodes
-	Password string               // the password of the nodes
-	Tokens   *redis.Client        // the service that mints tokens, or nil
-	Name     string               // the key of the lock
-	Host     string               // the host that uses the lock
-	Careful  bool                 // the host treats the lock as lost when it cannot know whether it still holds it
-	Stepped  bool                 // the lock runs in a search
-	TTL      time.Duration
-	Options  Options
+	Clients   []*redis.Client      // one for each node; only one with Sentinels; none if the service is not Redis
+	Cluster   *redis.ClusterClient // set in a Redis Cluster; Clients then has its first masters
+	Nodes     []string             // the addresses of the nodes
+	Password  string               // the password of the nodes
+	Tokens    *redis.Client        // the service that mints tokens, or nil
+	Name      string               // the key of the lock
+	Host      string               // the host that uses the lock
+	Careful   bool                 // the host treats the lock as lost when it cannot know whether it still holds it
+	Stepped   bool                 // the lock runs in a search
+	WallError func() time.Duration // by how much the wall clock of a simulated host is ahead; may be nil
+	TTL       time.Duration
+	Options   Options
 	RandomValues
 }
 

@@ -151,9 +151,16 @@ func (r Run) Spec() cluster.Spec {
 		s.Nodes[i].OwnServer = slices.Contains(controlled, s.Nodes[i].Name)
 	}
 	for _, h := range r.Scenario.HostNames() {
-		s.Hosts = append(s.Hosts, cluster.HostSpec{Name: h, Command: r.Scenario.Lock.Command, Dir: r.Dir})
+		s.Hosts = append(s.Hosts, cluster.HostSpec{Name: h, Command: r.Scenario.Lock.Command, Dir: r.Dir, Clock: r.setsClockOf(h)})
 	}
 	return s
+}
+
+func (r Run) setsClockOf(host string) bool {
+	return slices.ContainsFunc(r.Scenario.Faults, func(f faults.Spec) bool {
+		kind, _ := faults.Of(f)
+		return slices.Contains(kind.Effects, history.ShiftsHostClock) && slices.Contains(f.Hosts, host)
+	})
 }
 
 // lockName returns the name of the only lock of a run.

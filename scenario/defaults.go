@@ -63,7 +63,7 @@ func (s *Scenario) needsDefault(w presentKeys) {
 }
 
 func heals(f faults.Spec) bool {
-	kind, ok := faults.Find(f.Kind)
+	kind, ok := faults.Of(f)
 	return ok && (kind.Heals || f.Down > 0) && !f.Optional
 }
 

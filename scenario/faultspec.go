@@ -7,6 +7,7 @@ import (
 
 	"lockchaos/cluster"
 	"lockchaos/faults"
+	"lockchaos/history"
 	"lockchaos/workloads"
 	"lockchaos/workloads/workload"
 )
@@ -21,7 +22,7 @@ func (s *Scenario) validateFaults() *problem {
 }
 
 func (s *Scenario) validateFault(path string, f faults.Spec) *problem {
-	kind, ok := faults.Find(f.Kind)
+	kind, ok := faults.Of(f)
 	if !ok {
 		return oneOf(path+".fault", f.Kind, kindNames())
 	}
@@ -73,7 +74,9 @@ func validateKeys(path string, f faults.Spec, kind faults.Kind) *problem {
 	takes := func(yes, given bool, key string) *problem {
 		return must(yes || !given, path+"."+key, "%s does not accept the key %s", f.Kind, key)
 	}
+	isClock := slices.Contains(kind.Effects, history.ShiftsClock) || slices.Contains(kind.Effects, history.ShiftsHostClock) && !f.Suspend
 	if p := first(
+		must(!isClock || len(f.Hosts) > 0 != (len(f.Nodes) > 0), path, "%s needs either nodes or hosts", f.Kind),
 		takes(kind.Hosts, len(f.Hosts) > 0, "hosts"),
 		takes(kind.Nodes, len(f.Nodes) > 0, "nodes"),
 		must(kind.Link() || kind.NoHostsByDefault || !kind.Hosts || len(f.Hosts) > 0, path, "%s needs hosts", f.Kind),
@@ -218,6 +221,6 @@ func (s *Scenario) realFault() string {
 
 // mayReplicate reports whether a node or role can be a replica of the lock's master.
 func (s *Scenario) mayReplicate(node string, kind faults.Kind) bool {
-	moves := slices.ContainsFunc(s.Faults, func(f faults.Spec) bool { k, _ := faults.Find(f.Kind); return k.Sharded })
+	moves := slices.ContainsFunc(s.Faults, func(f faults.Spec) bool { k, _ := faults.Of(f); return k.Sharded })
 	return !s.system().Sharded || moves || node == NodeName(0) || slices.Equal(s.NodesIn(node, kind), s.NodesIn(RoleReplicas, kind))
 }

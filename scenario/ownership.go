@@ -32,7 +32,7 @@ func (s *Scenario) CheckOwnership(borrowed func(node string) string) error {
 
 func (s *Scenario) refusedFault(borrowed func(string) string) *problem {
 	for i, f := range s.Faults {
-		kind, _ := faults.Find(f.Kind) // the kind exists, because the scenario was validated
+		kind, _ := faults.Of(f) // the kind exists, because the scenario was validated
 		nodes := s.possibleNodes(f)
 		if kind.Failovers { // the fault chooses its nodes by itself
 			nodes = s.NodeNames()

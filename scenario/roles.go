@@ -72,7 +72,7 @@ func (s *Scenario) placed(f faults.Spec) []string {
 	if !slices.ContainsFunc(f.Nodes, isRole) {
 		return f.Nodes
 	}
-	kind, _ := faults.Find(f.Kind)
+	kind, _ := faults.Of(f)
 	var nodes []string
 	for _, role := range f.Nodes {
 		for _, n := range s.NodesIn(role, kind) {
@@ -123,7 +123,7 @@ func (s *Scenario) moveFrom(old *Scenario) error {
 				old.Name, was.Nodes, was.Sentinels, s.Lock.Name(), now.Nodes, now.Sentinels, f.Nodes[at], RoleMinority)
 		}
 		nodes := s.DataNodes()
-		if kind, _ := faults.Find(f.Kind); s.failsOver() && !kind.Link() {
+		if kind, _ := faults.Of(f); s.failsOver() && !kind.Link() {
 			nodes = []string{RoleHolder}
 		}
 		s.Faults[i].Nodes = slices.Concat(f.Nodes[:at], nodes, f.Nodes[at+1:])

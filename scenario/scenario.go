@@ -276,7 +276,7 @@ func (s *Scenario) Proofs() int {
 func (s *Scenario) Clocks() []string {
 	var nodes []string
 	for _, f := range s.Faults {
-		if k, ok := faults.Find(f.Kind); ok && k.Clock {
+		if k, ok := faults.Of(f); ok && k.Clock {
 			nodes = append(nodes, s.possibleNodes(f)...)
 		}
 	}

@@ -25,7 +25,9 @@ type Search struct {
 	Replica bool `yaml:"replica"`
 	// Hosts that contend from the start (2).
 	Hosts *int `yaml:"hosts"`
-	// The length of a lease (1s).
+	// virtual or real. The default is virtual on real servers, where that works.
+	Clock string `yaml:"clock"`
+	// The length of a lease. The default is that of a library by name, or else 1s.
 	TTL *locks.Duration `yaml:"ttl"`
 	// The most deviations in one schedule. Set it, so that each night tries the same schedules.
 	Depth *int `yaml:"depth"`

@@ -41,6 +41,9 @@ type hostProc struct {
 
 	hasChildren bool // it may have child processes, listed in family
 	family      processList
+
+	clock   *hostClock // see spawnOnClock
+	noClock error
 }
 
 // StartHost starts a host and sends it init. A host that has ended may be started again.
@@ -167,13 +170,19 @@ func (c *Cluster) spawnHost(
 	cmd := exec.Command(command[0], command[1:]...)
 	cmd.Dir, cmd.Env = spec.Dir, process.Environment(c.machine.work.Dir)
 	cmd.Stdin, cmd.Stdout, cmd.Stderr = inRead, outWrite, log
-	p, err := c.machine.spawn.Spawn("host "+spec.Name, cmd)
+	h := &hostProc{name: spec.Name, log: log.Name(), from: from, done: make(chan struct{}), hasChildren: len(spec.Command) > 0}
+	var p *process.Process
+	if spec.Clock {
+		p, err = c.spawnOnClock(h, cmd)
+	} else {
+		p, err = c.machine.spawn.Spawn("host "+spec.Name, cmd)
+	}
 	_, _ = inRead.Close(), outWrite.Close() // the child has its own copies
 	if err != nil {
 		_, _ = inWrite.Close(), outRead.Close()
 		return nil, err
 	}
-	h := &hostProc{name: spec.Name, proc: p, log: log.Name(), from: from, done: make(chan struct{}), hasChildren: len(spec.Command) > 0}
+	h.proc = p
 	h.Host = connect(inWrite, outRead)
 	go h.enforce(c.machine.limits)
 	go func() {

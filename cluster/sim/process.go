@@ -24,6 +24,7 @@ type process struct {
 	name   string
 	server *host.Server
 	timers *draws.Stream
+	clock  hostClock
 	ctx    context.Context // ends with the process
 	cancel context.CancelFunc
 
@@ -74,11 +75,11 @@ func (p *process) Do(ctx context.Context, r host.Request) (host.Reply, error) {
 			return
 		}
 		reply := p.server.Handle(p.ctx, r)
-		answered := time.Now()
+		answered := p.clock.now()
 		if p.pass(order, r.ID) == nil {
 			// The process may have been stopped after the reply. The lease continued to run during that
 			// time, so less of it is left.
-			reply.ValidityMS = max(0, reply.ValidityMS-float64(time.Since(answered))/float64(time.Millisecond))
+			reply.ValidityMS = max(0, reply.ValidityMS-float64(p.clock.now().Sub(answered))/float64(time.Millisecond))
 			replies <- reply
 		}
 	}()

@@ -107,6 +107,7 @@ func (c *Cluster) StartHost(ctx context.Context, name string, init host.Init, ev
 	}
 	p.server = host.NewServer(dial, p.forwardEvents(events))
 	p.server.Draw = c.random(name)
+	p.server.ClockError, p.server.WallError = p.clock.error, p.clock.wallError
 	init.Version, init.Host, init.Nodes = host.ProtocolVersion, name, c.lockNodes()
 	if c.group != nil {
 		p.server.DialMaster = func(s host.SentinelInit, _ string, o locks.Options) *redis.Client {

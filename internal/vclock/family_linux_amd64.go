@@ -36,7 +36,7 @@ type thread struct {
 	interrupted *wait // the last one that a signal has ended
 	turns       turns
 	charged     time.Duration // when its timers so far would have ended, if they were one gap apart
-	followed    bool          // it stops at each call, see tracer.follow
+	followed    bool          // it stops at each call, see tracer.watch
 	deaf        bool          // it last slept in a call that no input can end
 }
 

@@ -69,7 +69,7 @@ func (tr *tracer) leak(t *thread, c *call) string {
 	if message, _ := unix.PtraceGetEventMsg(t.id); message == seccomp.ForeignMessage {
 		return "makes 32-bit system calls"
 	}
-	if c.Orig_rax == unix.SYS_CONNECT {
+	if c.Orig_rax == unix.SYS_CONNECT && !tr.follows() {
 		if peer := tr.stranger(t, c); peer != "" {
 			return "connects to " + peer + ", which is not on the virtual clock"
 		}
@@ -176,7 +176,7 @@ func (tr *tracer) answerCounter(t *thread) bool {
 	default:
 		return false
 	}
-	if tr.now != t.started && code != goTicks {
+	if tr.now > t.started+tr.startTime() && code != goTicks {
 		tr.fail("%s reads the time stamp counter, which the virtual clock does not cover", t.name())
 	}
 	c.Rax, c.Rdx = uint64(tr.now)&math.MaxUint32, uint64(tr.now)>>32

@@ -6,13 +6,18 @@ import (
 	"os"
 	"os/exec"
 	"strings"
+	"sync"
 	"time"
 )
 
 const probeSleep = time.Minute
 
-// Probe runs a small program on a new clock. The error says why this machine cannot have one.
-func Probe() error {
+// Probe runs a small program on a new clock, once. The error says why this machine cannot have one.
+func Probe() error { return probed() }
+
+var probed = sync.OnceValue(probe)
+
+func probe() error {
 	c, err := New()
 	if err != nil {
 		return err

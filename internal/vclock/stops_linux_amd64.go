@@ -17,14 +17,17 @@ func (tr *tracer) handle(id int, status unix.WaitStatus) {
 	quiet := false // the thread has woken no other since its last stop
 	switch event, signal := int(status>>16), status.StopSignal(); {
 	case event == unix.PTRACE_EVENT_SECCOMP:
-		quiet = t.wait != nil // follow has seen this call
+		quiet = t.wait != nil // watch has seen this call
 		tr.enterCall(t)
 	case signal == unix.SIGTRAP|0x80:
-		quiet = tr.follow(t)
+		quiet = tr.watch(t)
 	case event == unix.PTRACE_EVENT_EXEC:
 		t = tr.execed(t.process)
 	case event == unix.PTRACE_EVENT_CLONE, event == unix.PTRACE_EVENT_FORK, event == unix.PTRACE_EVENT_VFORK:
 		tr.claimChild(t)
+	case event == unix.PTRACE_EVENT_STOP && signal != unix.SIGTRAP && tr.follows():
+		ptrace(unix.PTRACE_LISTEN, id, 0) // it stays stopped until SIGCONT
+		return
 	case event == unix.PTRACE_EVENT_STOP && signal != unix.SIGTRAP:
 		tr.fail("%s was stopped by %s", t.name(), unix.SignalName(signal))
 	case event == 0 && signal == unix.SIGSEGV && tr.answerCounter(t):
@@ -42,9 +45,9 @@ func (tr *tracer) handle(id int, status unix.WaitStatus) {
 	}
 }
 
-// follow handles the entry or the exit of a call, and reports whether the thread has woken nobody. Most
+// watch handles the entry or the exit of a call, and reports whether the thread has woken nobody. Most
 // timers find nothing to do, and their thread waits again at once. To see that saves a scan of all threads.
-func (tr *tracer) follow(t *thread) (quiet bool) {
+func (tr *tracer) watch(t *thread) (quiet bool) {
 	if w := t.wait; w != nil {
 		t.leaveWait(tr.now)
 		t.followed = w.over

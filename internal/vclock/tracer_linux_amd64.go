@@ -1,6 +1,7 @@
 package vclock
 
 import (
+	"cmp"
 	"encoding/binary"
 	"encoding/gob"
 	"fmt"
@@ -14,6 +15,7 @@ import (
 type tracer struct {
 	now       time.Duration // the monotonic time
 	gap       time.Duration // see Clock.Thin
+	pace      pace
 	threads   map[int]*thread
 	processes map[int]*process
 	unclaimed map[int]bool // new threads that have stopped before their parent has reported them
@@ -36,26 +38,38 @@ func trace() {
 	if err := listen(); err != nil {
 		tr.fail("the tracer cannot wait for requests: %v", err)
 	}
+	var reading *Reading
 	for replies := gob.NewEncoder(os.Stdout); ; {
-		_ = replies.Encode(reply{tr.now, tr.trouble}) // if the caller is gone, the input ends too
-		for !tr.asked {
-			tr.serve(10 * longestPause)
-		}
-		tr.asked = false
+		_ = replies.Encode(reply{tr.now, reading, tr.trouble}) // if the caller is gone, the input ends too
+		tr.await()
 		var r request
-		switch err := binary.Read(os.Stdin, binary.NativeEndian, &r); {
-		case err != nil:
+		if binary.Read(os.Stdin, binary.NativeEndian, &r) != nil {
 			return
-		case tr.processes[int(r.Pid)] != nil:
-			tr.setWall(tr.processes[int(r.Pid)].family, r.Wall)
-		case r.Pid != 0:
-			tr.seize(int(r.Pid), r.Wall)
-		case r.Port != 0:
-			tr.ports[int(r.Port)] = true
-		default:
-			tr.run(r)
 		}
+		reading = tr.answer(r)
 	}
+}
+
+func (tr *tracer) answer(r request) *Reading {
+	p := tr.processes[int(r.Pid)]
+	switch {
+	case r.Do == doAdvance:
+		tr.run(r)
+	case r.Do == doStart:
+		tr.seize(int(r.Pid), r.Wall)
+	case r.Do == doServe:
+		tr.ports[int(r.Port)] = true
+	case r.Do == doFollow:
+		tr.pace = pace{rate: r.Rate, last: cmp.Or(tr.pace.last, time.Now())}
+	case p == nil:
+		tr.fail("the process %d has ended", r.Pid)
+	case r.Do == doSkew:
+		tr.setWall(p.family, r.Wall)
+	case r.Do == doRead:
+		monotonic, wall := p.readPair(p.timeAt)
+		return &Reading{Wall: time.Unix(0, wall), Monotonic: time.Duration(monotonic), At: tr.pace.last}
+	}
+	return nil
 }
 
 // fail keeps the first reason why the clock is wrong.

@@ -1,5 +1,6 @@
 // Package vclock runs unchanged programs on a virtual clock. The clock stands still while any of their
-// threads computes. When all sleep, the caller lets it jump to the next timer.
+// threads computes. When all sleep, the caller lets it jump to the next timer. A clock can also follow real
+// time, at any rate.
 //
 // It works on Linux with amd64, without privileges. Each clock has a tracer process:
 //
@@ -47,19 +48,37 @@ const (
 
 // request is a message to the tracer. It has a fixed size, so that it takes one write.
 type request struct {
-	// Pid, if set, is a new launcher or a command. Wall is its wall clock at the monotonic time 0.
+	Do   action
 	Pid  int64
-	Wall time.Duration
-	// Port, if set, is the argument of Clock.Serves.
 	Port int64
-	// Any other request lets the threads run, at most until a monotonic time.
-	Until, SpinLimit time.Duration
-	Gap              time.Duration // see Clock.Thin
+	// Wall is a wall clock at the monotonic time 0, and Until is a monotonic time.
+	Wall, Until    time.Duration
+	SpinLimit, Gap time.Duration
+	Rate           float64
 }
+
+// action names the method of Clock that has sent a request.
+type action int64
+
+const (
+	doAdvance action = iota
+	doStart
+	doSkew
+	doServe
+	doFollow
+	doRead
+)
 
 type reply struct {
 	Now     time.Duration // the monotonic time
+	Reading *Reading
 	Trouble string
+}
+
+// Reading is what the clocks of a program showed at a moment of real time.
+type Reading struct {
+	Wall, At  time.Time
+	Monotonic time.Duration
 }
 
 // Clock is the time of some programs. Its methods are safe for concurrent use. After an error of the
@@ -74,6 +93,7 @@ type Clock struct {
 	replies  *gob.Decoder
 	now      time.Duration // the monotonic time
 	gap      time.Duration
+	follows  bool
 	err      error
 }
 
@@ -91,7 +111,7 @@ func New() (*Clock, error) {
 		return nil, fmt.Errorf("cannot start the tracer: %w", err)
 	}
 	c.requests, c.replies = requests, gob.NewDecoder(replies)
-	if err := c.receive(); err != nil { // the tracer says that it listens
+	if _, err := c.receive(); err != nil { // the tracer says that it listens
 		c.Close()
 		return nil, err
 	}
@@ -133,7 +153,7 @@ func (c *Clock) Start(cmd *exec.Cmd) error {
 		return err
 	}
 	_, _ = io.Copy(io.Discard, ready) // if the launcher has died instead, the tracer fails
-	if err = c.Skew(cmd.Process.Pid, 0); err != nil {
+	if err = c.call(request{Do: doStart, Pid: int64(cmd.Process.Pid), Wall: c.wall}); err != nil {
 		_, _ = cmd.Process.Kill(), cmd.Wait()
 	}
 	return err
@@ -141,7 +161,30 @@ func (c *Clock) Start(cmd *exec.Cmd) error {
 
 // Skew sets the wall clock of a command and its descendants, so that it is ahead of Now by an offset.
 func (c *Clock) Skew(pid int, ahead time.Duration) error {
-	return c.call(request{Pid: int64(pid), Wall: c.wall + ahead})
+	return c.call(request{Do: doSkew, Pid: int64(pid), Wall: c.wall + ahead})
+}
+
+// Follow lets the clock move by itself, at a multiple of real time, in steps of about a millisecond. The programs may
+// then connect to anybody, and can be stopped by a signal. Do not call Settle or Advance afterwards.
+//
+// A first call before Start also sets the wall clock to the real one.
+func (c *Clock) Follow(rate float64) error {
+	c.mu.Lock()
+	if !c.follows {
+		c.wall = time.Duration(time.Now().UnixNano()) - c.now
+		c.follows = true
+	}
+	c.mu.Unlock()
+	return c.call(request{Do: doFollow, Rate: rate})
+}
+
+// Read returns the clocks that a command has in its memory.
+func (c *Clock) Read(pid int) (Reading, error) {
+	r, err := c.ask(request{Do: doRead, Pid: int64(pid)})
+	if err != nil {
+		return Reading{}, err
+	}
+	return *r.Reading, nil
 }
 
 // Thin saves the processor time of fast timers. After a short burst, the timers of each thread end at least
@@ -154,7 +197,7 @@ func (c *Clock) Thin(gap time.Duration) {
 
 // Serves lets the programs connect to a port of the loopback address, at which the caller answers before
 // it lets time pass. Any other connection fails the clock, because its peer may live in real time.
-func (c *Clock) Serves(port int) error { return c.call(request{Port: int64(port)}) }
+func (c *Clock) Serves(port int) error { return c.call(request{Do: doServe, Port: int64(port)}) }
 
 // Settle waits until all threads sleep. It takes no virtual time.
 func (c *Clock) Settle() error { return c.call(request{}) }
@@ -166,24 +209,28 @@ func (c *Clock) Advance(limit time.Time) error {
 }
 
 func (c *Clock) call(r request) error {
+	_, err := c.ask(r)
+	return err
+}
+
+func (c *Clock) ask(r request) (answer reply, err error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	r.SpinLimit, r.Gap = c.spinLimit, c.gap
 	if c.err == nil {
 		_ = binary.Write(c.requests, binary.NativeEndian, r) // receive reports a tracer that has ended
-		c.err = c.receive()
+		answer, c.err = c.receive()
 	}
-	return c.err
+	return answer, c.err
 }
 
-func (c *Clock) receive() error {
-	var r reply
+func (c *Clock) receive() (r reply, err error) {
 	if err := c.replies.Decode(&r); err != nil {
-		return fmt.Errorf("the tracer has ended: %w", err)
+		return r, fmt.Errorf("the tracer has ended: %w", err)
 	}
 	if r.Trouble != "" {
-		return errors.New(r.Trouble)
+		return r, errors.New(r.Trouble)
 	}
 	c.now = r.Now
-	return nil
+	return r, nil
 }

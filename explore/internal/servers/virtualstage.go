@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"net"
-	"sync"
 	"time"
 
 	"golang.org/x/sys/unix"
@@ -27,13 +26,11 @@ type virtualStage struct {
 
 var _ stepping.Skewed = (*virtualStage)(nil)
 
-var probe = sync.OnceValue(vclock.Probe)
-
 func newVirtualStage(ctx context.Context, m *local.Machine, subject stepping.Subject) (*virtualStage, error) {
 	if subject.Replica {
 		return nil, errors.New("the virtual clock cannot run a replica")
 	}
-	if err := probe(); err != nil {
+	if err := vclock.Probe(); err != nil {
 		return nil, err
 	}
 	clock, err := vclock.New()

@@ -52,6 +52,8 @@ func rows() []*Row {
 			How: "Each answer of a server comes a tenth of the TTL late, but at most 100 ms."},
 		{ID: "clock-jump", Title: "a server's clock jumps", noun: "a clock jump", Timed: true, write: clockJumps,
 			How: "The clock of a server that has the lock jumps forward by one TTL."},
+		{ID: "host-clock", Title: "a client's clock jumps", noun: "a client's clock jump", hasMoment: true, hasRace: true, write: hostClockJumps,
+			How: "The wall clock of a rival jumps forward by two TTLs, or that of the holder jumps back, while the holder works."},
 		{ID: "reset", Title: "a connection breaks", noun: "a broken connection", write: connectionsBreak,
 			How: "The holder's connections to all lock servers are reset, as by a proxy that restarts. New connections work."},
 		{ID: "cut-off", Title: "the holder is cut off", noun: "a holder that is cut off", Timed: true, write: holderCutOff,
@@ -62,6 +64,8 @@ func rows() []*Row {
 			How: "The holder stops for longer than the TTL. Then it checks its lease before it writes."},
 		{ID: "paused", Title: "holder checks, then pauses", noun: "a paused holder", Timed: true, hasMoment: true, hasRace: true, write: pausedAfterCheck,
 			How: "The holder checks its lease, stops for longer than the TTL, and then writes."},
+		{ID: "suspended", Title: "the holder is suspended", noun: "a suspended holder", variantOf: "paused", hasMoment: true, hasRace: true, write: suspended,
+			How: "The holder stops for longer than the TTL, and so does its clock, as in a suspended VM. Then it checks its lease before it writes."},
 		{ID: "late-write", Title: "a write arrives late", noun: "a late write", hasMoment: true, hasRace: true, write: lateWrite,
 			How: "The holder checks its lease and writes. Its network fails: its lock connections break, and the write arrives after the TTL."},
 		{ID: "minority-restart", Title: "minority cut + empty restart", noun: "an empty restart after a minority cut", variantOf: "restarts-empty", hasRace: true, write: afterMinorityCut(restartsEmpty),
@@ -261,6 +265,19 @@ func pausedBeforeCheck(d *draft) {
 	d.hold = 0
 }
 
+func suspended(d *draft) {
+	pausedBeforeCheck(d)
+	d.Faults[len(d.Faults)-1].Suspend = true
+}
+
+func hostClockJumps(d *draft) {
+	f := faults.Spec{Kind: "clock-jump", Hosts: d.HostNames()[1:2], By: 2 * d.Lock.TTL}
+	if d.way.also("the clock of the holder jumps back") {
+		f.Hosts, f.By = w1, -f.By
+	}
+	d.add(f, d.holding)
+}
+
 // pausedAfterCheck needs no check, because it has passed. Without one, the checker sees that the holder relies
 // on the lock, also if its library knows the end of the lease.
 func pausedAfterCheck(d *draft) {
@@ -304,7 +321,7 @@ type Skip struct {
 
 // skipOf returns why a fault does not apply to the lock of a draft, or nil.
 func (d *draft) skipOf(f faults.Spec) *Skip {
-	kind, _ := faults.Find(f.Kind)
+	kind, _ := faults.Of(f)
 	for _, role := range f.Nodes {
 		if len(d.NodesIn(role, kind)) == 0 {
 			return &Skip{"no " + role, fmt.Sprintf("this lock has no %s", role), true}

@@ -1,0 +1,111 @@
+package local
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"math"
+	"os/exec"
+	"sync"
+	"time"
+
+	"lockchaos/cluster"
+	"lockchaos/cluster/local/process"
+	"lockchaos/internal/concurrent"
+	"lockchaos/internal/vclock"
+)
+
+var _ cluster.HostClocks = (*Cluster)(nil)
+
+// hostClock is the clock of one host, which follows real time until a fault changes it.
+type hostClock struct {
+	*vclock.Clock
+	jumping sync.Mutex
+	ahead   time.Duration // the sum of its jumps
+}
+
+// spawnOnClock starts a host that has cluster.HostSpec.Clock. If this machine cannot give it a clock, the host
+// starts without one, and its fault reports the reason.
+func (c *Cluster) spawnOnClock(h *hostProc, cmd *exec.Cmd) (*process.Process, error) {
+	spawn := c.machine.spawn
+	if h.noClock = vclock.Probe(); h.noClock == nil {
+		clock, err := vclock.New()
+		if err != nil {
+			return nil, err
+		}
+		h.clock = &hostClock{Clock: clock}
+		if err := clock.Follow(1); err != nil {
+			clock.Close()
+			return nil, err
+		}
+		spawn = spawn.With(clock.Start)
+	}
+	p, err := spawn.Spawn("host "+h.name, cmd)
+	if h.clock != nil {
+		go func() {
+			if err == nil {
+				<-p.Done
+			}
+			h.clock.Close()
+		}()
+	}
+	return p, err
+}
+
+func (c *Cluster) clockOf(name string) (*hostProc, error) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	h := c.hosts[name]
+	switch {
+	case h == nil:
+		return nil, fmt.Errorf("host %q was not started; %s", name, c.members())
+	case h.clock == nil:
+		return nil, cmp.Or(h.noClock, fmt.Errorf("host %s was started without a clock of its own", name))
+	}
+	return h, nil
+}
+
+// JumpHostClock implements cluster.HostClocks.
+func (c *Cluster) JumpHostClock(_ context.Context, name string, by time.Duration) (string, error) {
+	h, err := c.clockOf(name)
+	if err != nil {
+		return "", err
+	}
+	h.clock.jumping.Lock()
+	defer h.clock.jumping.Unlock()
+	before, errBefore := h.clock.Read(h.proc.Pid)
+	h.clock.ahead += by
+	errSkew := h.clock.Skew(h.proc.Pid, h.clock.ahead)
+	after, errAfter := h.clock.Read(h.proc.Pid)
+	if err := cmp.Or(errBefore, errSkew, errAfter); err != nil {
+		return "", err
+	}
+	jump := after.Wall.Sub(before.Wall) - (after.Monotonic - before.Monotonic)
+	if jump != by {
+		return "", fmt.Errorf("its wall clock jumped by %s, expected %s", jump, by)
+	}
+	return fmt.Sprintf("the wall clock in its memory jumped by %s against its monotonic clock", jump), nil
+}
+
+// rateWindow is how long the clock of a host is observed to measure its rate.
+const rateWindow = 10 * time.Millisecond
+
+// SetHostClockRate implements cluster.HostClocks.
+func (c *Cluster) SetHostClockRate(ctx context.Context, name string, rate float64) (string, error) {
+	h, err := c.clockOf(name)
+	if err != nil {
+		return "", err
+	}
+	errFollow := h.clock.Follow(rate)
+	before, errBefore := h.clock.Read(h.proc.Pid)
+	errSleep := concurrent.Sleep(ctx, rateWindow)
+	after, errAfter := h.clock.Read(h.proc.Pid)
+	if err := cmp.Or(errFollow, errBefore, errSleep, errAfter); err != nil {
+		return "", err
+	}
+	passed, real := after.Monotonic-before.Monotonic, after.At.Sub(before.At)
+	if math.Abs(float64(passed)-rate*float64(real)) > float64(real)*max(rate, 1)/1000 {
+		return "", fmt.Errorf("its clock advanced by %s in %s, expected a rate of %g", passed, real, rate)
+	}
+	return fmt.Sprintf("the clock in its memory advanced by %s in %s", passed.Round(time.Microsecond), real.Round(time.Microsecond)), nil
+}

@@ -1,0 +1,49 @@
+package faults
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"lockchaos/cluster"
+	"lockchaos/history"
+)
+
+// Of returns the kind of a fault. A clock fault acts either on nodes or on hosts, so its kind depends on the spec.
+func Of(s Spec) (Kind, bool) {
+	k, known := Find(s.Kind)
+	switch {
+	case k.Clock && len(s.Hosts) > 0:
+		k.Hosts, k.Nodes, k.Clock, k.Data = true, false, false, false
+		k.Effects, k.Changes = []string{history.ShiftsHostClock}, ""
+	case s.Suspend:
+		k.Effects = append(slices.Clone(k.Effects), history.ShiftsHostClock)
+		k.holds = append(slices.Clone(k.holds), clockSpeed)
+	}
+	return k, known
+}
+
+var errNoHostClocks = errors.New("this world cannot set the clock of a host")
+
+func jumpHostClock(ctx context.Context, c Controls, host string, by time.Duration) (string, error) {
+	if clocks, ok := c.(cluster.HostClocks); ok {
+		return clocks.JumpHostClock(ctx, host, by)
+	}
+	return "", errNoHostClocks
+}
+
+func setHostClockRate(ctx context.Context, c Controls, host string, rate float64) (string, error) {
+	if clocks, ok := c.(cluster.HostClocks); ok {
+		return clocks.SetHostClockRate(ctx, host, rate)
+	}
+	return "", errNoHostClocks
+}
+
+// unlessKilled ignores the error at the end of a fault, if another fault has killed the host.
+func (a *effectOwner) unlessKilled(host, proof string, err error) (string, error) {
+	if by := a.otherFault(hostKilled, host); err != nil && by != noFault {
+		return "it was killed meanwhile by " + by, nil
+	}
+	return proof, err
+}

@@ -1,0 +1,18 @@
+id: x_lockchaos-redis-semaphore-equal-clocks
+modified: 2026-12-29T00:00:00Z
+summary: a client whose clock is ahead takes a held permit
+details: >-
+  Each client stamps its permit with its own wall clock, and removes the permits that look too old by that clock.
+affected:
+  - package: {ecosystem: npm, name: redis-semaphore}
+    versions: [5.8.0]
+database_specific:
+  kind: limit
+  documented: The README asks for a `lockTimeout` above the difference between the clocks of the clients.
+  condition: the clocks of two clients differ by more than the rest of a lease
+  evidence: replay
+  causes: [clock-skew]
+  finding: double-grant
+  search: true
+  form: semaphore
+  workaround: Keep the clocks much closer than `lockTimeout` minus `refreshInterval`.

@@ -1,0 +1,19 @@
+id: x_lockchaos-redisson-semaphore-clock
+modified: 2026-12-29T00:00:00Z
+summary: a client whose clock is ahead takes a held permit
+details: >-
+  `RPermitExpirableSemaphore` takes the end of each permit from the wall clock of its holder. Each acquire
+  removes the permits that have ended by the clock of its own client.
+affected:
+  - package: {ecosystem: Maven, name: "org.redisson:redisson"}
+    versions: [4.8.0]
+database_specific:
+  kind: bug
+  condition: the clocks of two clients differ by more than the rest of a lease
+  evidence: replay
+  causes: [clock-skew]
+  finding: double-grant
+  search: true
+  form: semaphore
+  workaround: Choose a lease that exceeds the work by more than the clocks can differ.
+  change: Take the time from the server, with `TIME` in the scripts.
