@@ -129,7 +129,7 @@ func TestVersionsAndBugs(t *testing.T) {
 }
 
 func TestBugsOfOtherForms(t *testing.T) {
-	r := newRelease("Redisson", "semaphore", "Maven", "org.redisson:redisson", manifests.Version{Text: "3.43.0", Precision: manifests.Exact})
+	r := newRelease("Redisson", "a form without entries", "Maven", "org.redisson:redisson", manifests.Version{Text: "3.43.0", Precision: manifests.Exact})
 	if got := r.bugCount(); !strings.HasSuffix(got, " known bugs in other forms") {
 		t.Error(got)
 	}

@@ -27,29 +27,26 @@ type hostClock struct {
 // spawnOnClock starts a host that has cluster.HostSpec.Clock. If this machine cannot give it a clock, the host
 // starts without one, and its fault reports the reason.
 func (c *Cluster) spawnOnClock(h *hostProc, cmd *exec.Cmd) (*process.Process, error) {
-	spawn := c.machine.spawn
-	if h.noClock = vclock.Probe(); h.noClock == nil {
-		clock, err := vclock.New()
-		if err != nil {
-			return nil, err
-		}
-		h.clock = &hostClock{Clock: clock}
-		if err := clock.Follow(1); err != nil {
-			clock.Close()
-			return nil, err
-		}
-		spawn = spawn.With(clock.Start)
+	h.noClock = vclock.Probe()
+	if h.noClock != nil {
+		return c.machine.spawn.Spawn("host "+h.name, cmd)
 	}
-	p, err := spawn.Spawn("host "+h.name, cmd)
-	if h.clock != nil {
-		go func() {
-			if err == nil {
-				<-p.Done
-			}
-			h.clock.Close()
-		}()
+	clock, err := vclock.New()
+	if err != nil {
+		return nil, err
 	}
-	return p, err
+	_ = clock.Follow(1) // Start repeats the error
+	p, err := c.machine.spawn.With(clock.Start).Spawn("host "+h.name, cmd)
+	if err != nil {
+		clock.Close()
+		return nil, err
+	}
+	h.clock = &hostClock{Clock: clock}
+	go func() {
+		<-p.Done
+		clock.Close()
+	}()
+	return p, nil
 }
 
 func (c *Cluster) clockOf(name string) (*hostProc, error) {

@@ -93,7 +93,7 @@ func (f *exploreFlags) command() *cobra.Command {
 	flags.BoolVar(&f.KeepGoing, "keep-going", false, "after a bug, also try schedules with more deviations")
 	flags.StringSliceVar(&f.Only, "only", nil, "try only these situations and deviations, such as contention,lost-reply; callers selects the generated ones")
 	flags.StringVar(&f.Accept, "accept", "", "a file with one cause in each line; these causes do not fail the search")
-	flags.IntVar(&f.Jobs, "jobs", 0, "schedules at a time (default: one per processor, or four in real time)")
+	flags.IntVar(&f.Jobs, "jobs", 0, "schedules at a time (default: as many as suit the processors)")
 	flags.StringVar(&f.shard, "shard", "", "search only one part, such as 0/4 for the first of four; chaos merge joins the parts")
 	flags.StringVar(&f.format, "format", "terminal", "also write the report to the standard output as: "+strings.Join(formats()[1:], ", "))
 	flags.StringVar(&f.results, "results", results.DefaultRoot, "directory for saved runs")

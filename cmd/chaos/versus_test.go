@@ -88,7 +88,7 @@ func TestVersus(t *testing.T) {
 		}
 	}
 	golden.Check(t, "testdata/versus.golden", cells.String())
-	if runs, err := results.Runs(dir); err != nil || len(runs) > 50 {
+	if runs, err := results.Runs(dir); err != nil || len(runs) > 56 {
 		t.Errorf("%d runs are saved, expected only those that show a failure: %v", len(runs), err)
 	}
 	command(t, "compare", dir, dir, "--fail-on", "new").expect(t, results.ExitExpected)

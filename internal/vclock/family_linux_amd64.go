@@ -35,9 +35,9 @@ type thread struct {
 	wait        *wait // the timed wait that it is in, or nil
 	interrupted *wait // the last one that a signal has ended
 	turns       turns
-	charged     time.Duration // when its timers so far would have ended, if they were one gap apart
-	followed    bool          // it stops at each call, see tracer.watch
-	deaf        bool          // it last slept in a call that no input can end
+	strain      strain
+	followed    bool // it stops at each call, see tracer.watch
+	deaf        bool // it last slept in a call that no input can end
 }
 
 func (tr *tracer) addProcess(pid int, f *family) *process {

@@ -8,19 +8,27 @@ import (
 // burst is how many timers of a thread may end in quick succession, see Clock.Thin.
 const burst = 8
 
+// strain says how fast the timers of a thread have come. Each adds one to its level, and each gap takes one away.
+type strain struct {
+	level float64
+	at    time.Duration // of the last timer
+}
+
 // due returns when the tracer ends the timed wait of a thread.
 func (tr *tracer) due(t *thread) time.Duration {
-	if t.wait.instant || tr.gap == 0 {
+	if t.wait.instant || t.strain.level < burst {
 		return t.wait.deadline
 	}
-	return max(t.wait.deadline, t.charged-burst*tr.gap)
+	return max(t.wait.deadline, t.strain.at+tr.gap)
 }
 
 // charge counts a timer that ends now.
 func (tr *tracer) charge(t *thread) {
-	if !t.wait.instant {
-		t.charged = max(t.charged, tr.now) + tr.gap
+	if t.wait.instant || tr.gap == 0 {
+		return
 	}
+	rested := float64(tr.now-t.strain.at) / float64(tr.gap)
+	t.strain = strain{level: min(max(t.strain.level-rested, 0)+1, burst), at: tr.now}
 }
 
 // earliest returns the thread whose timed wait ends first, or nil.

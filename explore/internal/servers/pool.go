@@ -21,7 +21,7 @@ const mostLanes = 16
 
 // A lane is replaced after maxUses schedules, because hosts and servers keep something of each lock. It is also
 // replaced after maxLaunches starts and ends of clients, because a closed client may leave a thread behind.
-const maxUses, maxLaunches = 500, 400
+const maxUses, maxLaunches = 500, 1200
 
 // Pool is a search.Runner that keeps hosts and servers for later schedules. On the virtual clock, a schedule that
 // the clock cannot run is repeated in real time, with the same lease and settings.
@@ -51,7 +51,7 @@ func NewPool(ctx context.Context, m *local.Machine, s stepping.Subject, lanes in
 	p := &Pool{ctx: ctx, machine: m, subject: s}
 	usual := 4 * runtime.GOMAXPROCS(0) // in real time, a schedule mostly waits
 	if !s.InRealTime() {
-		usual = runtime.GOMAXPROCS(0)
+		usual = (3*runtime.GOMAXPROCS(0) + 1) / 2 // a tracer sleeps a little longer than its programs work
 		s.Clock = ""
 		p.realTime = NewPool(ctx, m, s, lanes)
 	}
@@ -104,18 +104,8 @@ func (p *Pool) Run(ctx context.Context, job search.Job) (*search.Outcome, error)
 
 // play runs a schedule in the kind of lane that it needs.
 func (p *Pool) play(ctx context.Context, job search.Job) (*stepping.Result, error) {
-	needsNew := job.Trace || job.DisturbsStart()
 	switch {
-	case !p.subject.InRealTime():
-	case needsNew:
-		p.alone.Lock()
-		defer p.alone.Unlock()
-	default:
-		p.alone.RLock()
-		defer p.alone.RUnlock()
-	}
-	switch {
-	case needsNew:
+	case job.Trace || job.DisturbsStart():
 		return p.playIn(ctx, p.fresh, job)
 	case job.Skews() && p.shares.Load():
 		return p.playIn(ctx, p.apart, job)
@@ -127,6 +117,15 @@ func (p *Pool) play(ctx context.Context, job search.Job) (*stepping.Result, erro
 func (p *Pool) playIn(ctx context.Context, free chan *lane, job search.Job) (result *stepping.Result, err error) {
 	l := <-free
 	defer func() { free <- l }()
+	switch {
+	case !p.subject.InRealTime():
+	case free == p.fresh:
+		p.alone.Lock()
+		defer p.alone.Unlock()
+	default:
+		p.alone.RLock()
+		defer p.alone.RUnlock()
+	}
 	if err := context.Cause(ctx); err != nil {
 		return nil, err
 	}

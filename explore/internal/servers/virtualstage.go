@@ -24,7 +24,10 @@ type virtualStage struct {
 	flooded bool        // see maxBurst
 }
 
-var _ stepping.Skewed = (*virtualStage)(nil)
+var (
+	_ stepping.Skewed  = (*virtualStage)(nil)
+	_ stepping.Thrifty = (*virtualStage)(nil)
+)
 
 func newVirtualStage(ctx context.Context, m *local.Machine, subject stepping.Subject) (*virtualStage, error) {
 	if subject.Replica {
@@ -48,8 +51,22 @@ func newVirtualStage(ctx context.Context, m *local.Machine, subject stepping.Sub
 	return s, nil
 }
 
-// setExact chooses between exact timers and cheap ones. Cheap timers of a thread end only timersInLease
-// times in each lease, and the servers look less often for keys that have expired.
+// With cheap timers, those of a thread end at most timersInLease times in each lease. A waiter that only polls,
+// and a server that looks for expired keys, do so pollsInLease times.
+const timersInLease, pollsInLease = 30, 10
+
+func (s *virtualStage) OnlyPolls(only bool) {
+	switch {
+	case s.exact:
+		s.clock.Thin(0)
+	case only:
+		s.clock.Thin(s.subject.TTL / pollsInLease)
+	default:
+		s.clock.Thin(s.subject.TTL / timersInLease)
+	}
+}
+
+// setExact chooses between exact timers and cheap ones.
 func (s *virtualStage) setExact(exact bool) {
 	if s.exact != exact {
 		s.exact = exact
@@ -58,13 +75,12 @@ func (s *virtualStage) setExact(exact bool) {
 }
 
 func (s *virtualStage) configure() {
-	const usualHz, cyclesInLease, timersInLease = 10, 10, 50
-	hz, gap := usualHz, time.Duration(0)
-	if ttl := s.subject.TTL; !s.exact {
-		hz = min(max(int(cyclesInLease*time.Second/ttl), 1), usualHz)
-		gap = ttl / timersInLease
+	const usualHz = 10
+	hz := usualHz
+	if !s.exact {
+		hz = min(max(int(pollsInLease*time.Second/s.subject.TTL), 1), usualHz)
 	}
-	s.clock.Thin(gap)
+	s.OnlyPolls(false)
 	// A server would drop an observer, which never answers. It would connect again in real time, which is too late.
 	const week = 7 * 24 * 60 * 60
 	for _, name := range stepping.NodeNames[:s.subject.Nodes] {

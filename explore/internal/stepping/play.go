@@ -66,7 +66,7 @@ func (p *play) run() bool {
 		} else if h := p.next(true); h != nil {
 			p.poll(h)
 		} else {
-			p.listen(left)
+			p.rest(left)
 		}
 	}
 	for _, h := range p.hosts {
@@ -80,6 +80,18 @@ func (p *play) run() bool {
 		}
 	}
 	return true
+}
+
+// rest lets time pass while no host can go on.
+func (p *play) rest(d time.Duration) {
+	stage, thrifty := p.stage.(Thrifty)
+	waitsLong := func(h *actor) bool { return h.op != nil && h.op.Wait > p.subject.TTL && h.asleep && h.held() == nil }
+	hasOtherCall := func(h *actor) bool { return h.op != nil && !h.dead && !waitsLong(h) }
+	onlyPolls := p.can.PollMS > 0 && slices.ContainsFunc(p.hosts, waitsLong) && !slices.ContainsFunc(p.hosts, hasOtherCall)
+	if thrifty {
+		stage.OnlyPolls(onlyPolls)
+	}
+	p.listen(d)
 }
 
 // ticksToFail is how long hosts must try in vain until the checker calls a lock unavailable.
@@ -143,6 +155,9 @@ func (p *play) waitsForOthers(a act) bool {
 // step lets a host do one thing.
 func (p *play) step(h *actor) {
 	p.stepped = h
+	if stage, thrifty := p.stage.(Thrifty); thrifty && !h.asleep {
+		stage.OnlyPolls(false)
+	}
 	switch c := p.head(h); {
 	case h.mustCheck():
 		h.checkDue = false

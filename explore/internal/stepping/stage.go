@@ -80,6 +80,12 @@ type Stage interface {
 	Close()
 }
 
+// Thrifty is a Stage on which each timer costs processor time.
+type Thrifty interface {
+	// OnlyPolls says whether all calls under way are long waits that poll. Their polls may then come less often.
+	OnlyPolls(only bool)
+}
+
 // Conn is a connection from a host to a node, cut in the middle.
 type Conn interface {
 	// Run executes a command at the node, and records its changes. It returns nil if the command blocks:

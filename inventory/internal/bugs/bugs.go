@@ -73,8 +73,10 @@ type Own struct {
 	Event   map[string]string // fields of an event that the history must also have, if the finding has other causes, too
 	Rate    string            // how often the command has shown it, if we counted
 
-	Causes []string // the names under which a default search shows the bug
+	Causes []string // the names under which a search shows the bug
 	Nodes  int      // the number of nodes that explore needs for that, if not the usual one
+	// SearchFlags are further flags that explore needs for that. A default search then misses the bug.
+	SearchFlags []string `yaml:"search_flags"`
 
 	Workaround string
 	Change     string // what the library could do

@@ -25,7 +25,7 @@ func (b *Bug) Command(lock string) (args []string) {
 	case b.Scenario != "":
 		args = []string{"run", b.beside(b.Scenario)}
 	case b.Search:
-		args = []string{"explore"}
+		args = append([]string{"explore"}, b.SearchFlags...)
 		if b.Nodes > 0 {
 			args = append(args, "--nodes", strconv.Itoa(b.Nodes))
 		}

@@ -64,7 +64,7 @@ func checkForm(expected []*Bug, exitCode int, seen sightings) error {
 }
 
 func TestCheckForm(t *testing.T) {
-	expected := expectedBugs(find(t, "redis-py/late-grant").Library, "with")
+	expected := []*Bug{find(t, "redis-py/late-grant"), find(t, "redis-py/repeated-acquire")}
 	both := sightings{"false-lease-in-late-extend": 1, "orphan-in-acquire-after-retry": 2}
 	for _, c := range []struct {
 		expected []*Bug

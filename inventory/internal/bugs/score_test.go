@@ -52,7 +52,7 @@ func scored() []*Bug {
 }
 
 // searchFinds reports whether a default search finds the bug today.
-func (b *Bug) searchFinds() bool { return len(b.Causes) > 0 }
+func (b *Bug) searchFinds() bool { return len(b.Causes) > 0 && b.SearchFlags == nil }
 
 func often(found, searches int) bool { return found*10 >= searches*9 }
 

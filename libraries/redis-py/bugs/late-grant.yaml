@@ -15,6 +15,7 @@ database_specific:
   causes: [false-lease-in-late-acquire, false-lease-in-late-extend]
   scenario: single/late-answer
   search: true
+  search_flags: [--ttl, 1s]
   finding: false-lease
   rate: 20 of 20 runs
   change: >-

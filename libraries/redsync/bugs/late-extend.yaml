@@ -12,8 +12,10 @@ references:
   - {type: FIX, url: "https://github.com/go-redsync/redsync/commit/acd8018"}
 database_specific:
   kind: bug
+  condition: the client's timeout is longer than the lease
   evidence: replay
   causes: [false-lease-in-late-extend]
   finding: false-lease
   search: true
+  search_flags: [--ttl, 1s]
   passes: [redsync@4.6.0]

@@ -15,6 +15,7 @@ database_specific:
   evidence: replay
   causes: [false-lease-in-hold-after-slow-link]
   search: true
+  search_flags: [--option, try_next_after=2s]
   passes: [rueidislock@1.0.70]
   scenario: ./slow-renewals.scenario.yaml
   finding: stale-holder

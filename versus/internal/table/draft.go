@@ -23,6 +23,7 @@ import (
 type draft struct {
 	scenario.Scenario
 	settings Settings
+	world    string
 	lock     *Lock
 	way      *way
 	// condition is what this way needs besides the faults of the row, or nil.
@@ -52,7 +53,7 @@ type draft struct {
 
 func (t *Table) draft(l *Lock, name, about string) *draft {
 	s := l.settings
-	d := &draft{settings: s, lock: l, way: &way{}, hold: s.hold(), length: s.lasts()}
+	d := &draft{settings: s, world: t.World, lock: l, way: &way{}, hold: s.hold(), length: s.lasts()}
 	d.Name, d.About, d.Lock, d.Hosts = l.Name+"/versus-"+name, about, l.lock, s.Hosts
 	d.Workload = scenario.Workload{Kind: workloads.Default().Name, Rounds: 1, Work: scenario.Times{locks.Duration(s.Work)}}
 	d.retryEach(s.retry())

@@ -8,6 +8,7 @@ import (
 
 	"lockchaos/cluster"
 	"lockchaos/faults"
+	"lockchaos/internal/vclock"
 	"lockchaos/locks"
 	"lockchaos/scenario"
 )
@@ -268,6 +269,16 @@ func pausedBeforeCheck(d *draft) {
 func suspended(d *draft) {
 	pausedBeforeCheck(d)
 	d.Faults[len(d.Faults)-1].Suspend = true
+	d.needsHostClock()
+}
+
+func (d *draft) needsHostClock() {
+	if d.world == scenario.Simulation {
+		return
+	}
+	if err := vclock.Probe(); err != nil {
+		d.skip = &Skip{"no client clock", "chaos cannot give a client its own clock here: " + err.Error(), false}
+	}
 }
 
 func hostClockJumps(d *draft) {
@@ -276,6 +287,7 @@ func hostClockJumps(d *draft) {
 		f.Hosts, f.By = w1, -f.By
 	}
 	d.add(f, d.holding)
+	d.needsHostClock()
 }
 
 // pausedAfterCheck needs no check, because it has passed. Without one, the checker sees that the holder relies
