@@ -3,6 +3,8 @@ package local
 import (
 	"context"
 	"maps"
+	"os/exec"
+	"time"
 
 	"lockchaos/cluster"
 	"lockchaos/cluster/local/redisserver/observer"
@@ -18,12 +20,33 @@ func (m *Machine) UpOnClock(ctx context.Context, spec cluster.Spec, clock *vcloc
 	redis.Observe = func(t service.Target) service.Observer { return observer.New(t, clock.Now) }
 	services := maps.Clone(m.services)
 	services[cluster.KindRedis] = redis
+	ctx, fail := context.WithCancelCause(ctx)
+	defer fail(nil)
+	start := func(cmd *exec.Cmd) error {
+		err := clock.Start(cmd)
+		if isFirstStart := err == nil && ctx.Err() == nil; isFirstStart {
+			if trouble := pass(clock, startTime); trouble != nil {
+				fail(trouble)
+			}
+		}
+		return err
+	}
 	view := &Machine{
 		Command: m.Command, NewHost: m.NewHost, work: m.work, toxi: m.toxi, limits: m.limits, services: services,
-		spawn:    m.spawn.With(clock.Start),
+		spawn:    m.spawn.With(start),
 		clusters: map[*Cluster]bool{}, serial: m.skipSerial(),
 	}
 	return view.Up(ctx, spec)
+}
+
+// startTime is the virtual time that a new server gets. Valkey 9.1 sleeps before it listens.
+const startTime = time.Second
+
+func pass(clock *vclock.Clock, d time.Duration) (err error) {
+	for end := clock.Now().Add(d); err == nil && clock.Now().Before(end); {
+		err = clock.Advance(end)
+	}
+	return err
 }
 
 // skipSerial leaves the next number of a cluster unused, and returns the one before it.

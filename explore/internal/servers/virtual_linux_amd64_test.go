@@ -3,6 +3,8 @@ package servers
 import (
 	"bytes"
 	"fmt"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -111,6 +113,15 @@ func TestHistoryHasVirtualTimes(t *testing.T) {
 	if again := traced(t, s, deadHolder); !slices.EqualFunc(events, again, func(a, b history.Event) bool { return a.Kind == b.Kind && a.T == b.T }) {
 		t.Errorf("two runs differ:\n%v\n%v", events, again)
 	}
+}
+
+func TestServerThatSleepsAtItsStart(t *testing.T) {
+	server := filepath.Join(t.TempDir(), "redis-server")
+	if err := os.WriteFile(server, []byte("#!/bin/sh\nsleep 0.1\nexec redis-server \"$@\"\n"), 0o700); err != nil {
+		t.Fatal(err)
+	}
+	t.Setenv("LOCKCHAOS_REDIS_SERVER", server)
+	runVirtual(t, openVirtual(t, myLock, 0), stepping.Job{Schedule: contention})
 }
 
 func TestTimersOfTCPDelayNothing(t *testing.T) {
