@@ -13,6 +13,8 @@ database_specific:
   kind: bug
   condition: the server's clock is ahead by more than `KeyValidity`
   evidence: replay
+  causes: [clock-skew]
+  search: true
   scenario: single/clock-jump
   finding: no-grant
   rate: 20 of 20 runs

@@ -1,0 +1,17 @@
+id: x_lockchaos-shedlock-equal-clocks
+modified: 2026-12-29T00:00:00Z
+summary: a holder whose clock jumps back does not free its lock
+details: >-
+  `unlock` keeps the key until `lockAtLeastFor` is over by the wall clock of its client. After a jump back,
+  that time lies ahead again.
+affected:
+  - package: {ecosystem: Maven, name: "net.javacrumbs.shedlock:shedlock-provider-redis-spring"}
+    versions: [7.10.1]
+database_specific:
+  kind: limit
+  documented: The README assumes that the clocks of all nodes are synchronized.
+  condition: the clock of a holder is set back
+  evidence: replay
+  causes: [clock-skew]
+  finding: orphan
+  search: true
