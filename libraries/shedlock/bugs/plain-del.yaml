@@ -23,7 +23,7 @@ database_specific:
   condition: >-
     `safeUpdate` is off, as by default
   evidence: replay
-  causes: [foreign-release-in-release, foreign-release-in-extend, double-grant-overwrite, double-grant-stale-message, silent-reacquire, false-lease-in-release, false-lease-in-background]
+  causes: [foreign-release-in-release, foreign-release-in-extend, foreign-release-in-second-release, double-grant-overwrite, double-grant-stale-message, silent-reacquire, false-lease-in-release, false-lease-in-background]
   form: default
   scenario: single/overrun
   flags: [--guard, none]
