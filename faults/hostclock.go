@@ -15,8 +15,13 @@ func Of(s Spec) (Kind, bool) {
 	k, known := Find(s.Kind)
 	switch {
 	case k.Clock && len(s.Hosts) > 0:
-		k.Hosts, k.Nodes, k.Clock, k.Data = true, false, false, false
-		k.Effects, k.Changes = []string{history.ShiftsHostClock}, ""
+		k.Hosts = true
+		k.Effects = []string{history.ShiftsHostClock}
+		// The other fields describe what the fault needs of a node.
+		k.Nodes = false
+		k.Clock = false
+		k.Data = false
+		k.Changes = ""
 	case s.Suspend:
 		k.Effects = append(slices.Clone(k.Effects), history.ShiftsHostClock)
 		k.holds = append(slices.Clone(k.holds), clockSpeed)

@@ -25,7 +25,7 @@ func (m *Machine) UpOnClock(ctx context.Context, spec cluster.Spec, clock *vcloc
 	start := func(cmd *exec.Cmd) error {
 		err := clock.Start(cmd)
 		if isFirstStart := err == nil && ctx.Err() == nil; isFirstStart {
-			if trouble := pass(clock, startTime); trouble != nil {
+			if trouble := clock.Pass(startTime); trouble != nil {
 				fail(trouble)
 			}
 		}
@@ -41,13 +41,6 @@ func (m *Machine) UpOnClock(ctx context.Context, spec cluster.Spec, clock *vcloc
 
 // startTime is the virtual time that a new server gets. Valkey 9.1 sleeps before it listens.
 const startTime = time.Second
-
-func pass(clock *vclock.Clock, d time.Duration) (err error) {
-	for end := clock.Now().Add(d); err == nil && clock.Now().Before(end); {
-		err = clock.Advance(end)
-	}
-	return err
-}
 
 // skipSerial leaves the next number of a cluster unused, and returns the one before it.
 func (m *Machine) skipSerial() int {

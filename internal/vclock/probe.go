@@ -31,10 +31,7 @@ func probe() error {
 		return err
 	}
 	began := c.Now()
-	end := began.Add(2 * probeSleep)
-	for err == nil && c.Now().Before(end) {
-		err = c.Advance(end)
-	}
+	err = c.Pass(2 * probeSleep)
 	_, _ = cmd.Process.Kill(), cmd.Wait() // its output tells whether it has worked
 	if err == nil && output.String() != fmt.Sprint(began.Add(probeSleep).Unix()) {
 		return fmt.Errorf("a test program failed on the virtual clock: %s", cmp.Or(strings.TrimSpace(output.String()), "it did not wake"))

@@ -8,8 +8,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// findWoken stirs each family that the caller may have woken. Input first wakes a thread that waits for a file.
-// That thread is still awake, or its process has used a processor.
+// findWoken stirs each family that the caller may have woken. Input can wake only a thread that waits for a file.
+// So input has arrived if such a thread is awake, or if its process has used a processor.
 func (tr *tracer) findWoken() {
 	for _, t := range tr.threads {
 		if !t.stirred && !t.deaf && !tr.sleeps(t) {

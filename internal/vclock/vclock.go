@@ -208,6 +208,16 @@ func (c *Clock) Advance(limit time.Time) error {
 	return c.call(request{Until: time.Duration(limit.UnixNano()) - c.wall})
 }
 
+// Pass lets a time pass, whatever the programs do meanwhile.
+func (c *Clock) Pass(d time.Duration) error {
+	end := c.Now().Add(d)
+	for {
+		if err := c.Advance(end); err != nil || !c.Now().Before(end) {
+			return err
+		}
+	}
+}
+
 func (c *Clock) call(r request) error {
 	_, err := c.ask(r)
 	return err

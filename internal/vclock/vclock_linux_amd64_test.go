@@ -83,18 +83,9 @@ func start(t *testing.T, c *Clock, offset time.Duration, command ...string) (out
 	}
 }
 
-func pass(c *Clock, d time.Duration) error {
-	end := c.Now().Add(d)
-	err := c.Settle()
-	for err == nil && c.Now().Before(end) {
-		err = c.Advance(end)
-	}
-	return err
-}
-
 func mustPass(t *testing.T, c *Clock, d time.Duration) {
 	t.Helper()
-	if err := pass(c, d); err != nil {
+	if err := c.Pass(d); err != nil {
 		t.Fatal(err)
 	}
 }
@@ -233,7 +224,7 @@ call(230, 0, 1, words(libc.time(None) + 100, 0), 0); print(round(time.monotonic(
 	if err := c.Start(cmd); err != nil {
 		t.Fatal(err)
 	}
-	err := errors.Join(pass(c, 5*time.Second), c.Skew(cmd.Process.Pid, time.Hour), pass(c, 200*time.Second))
+	err := errors.Join(c.Pass(5*time.Second), c.Skew(cmd.Process.Pid, time.Hour), c.Pass(200*time.Second))
 	_, _ = cmd.Process.Kill(), cmd.Wait()
 	if err != nil || output.String() != "5\n20\n" {
 		t.Errorf("%q, %v", output.String(), err)
@@ -318,9 +309,9 @@ ctypes.CFUNCTYPE(None)(ctypes.addressof(ctypes.c_char.from_buffer(code)))()`
 			t.Parallel()
 			c := newClock(t)
 			output := start(t, c, 0, command...)
-			_ = c.Settle() // pass repeats the error
+			_ = c.Settle() // Pass repeats the error
 			c.spinLimit = 300 * time.Millisecond
-			if err := pass(c, time.Minute); err == nil || !strings.Contains(err.Error(), want) {
+			if err := c.Pass(time.Minute); err == nil || !strings.Contains(err.Error(), want) {
 				t.Errorf("error %v, output %q", err, output())
 			}
 		})
@@ -363,7 +354,7 @@ func control() {
 	if err := c.Start(cmd); err != nil {
 		panic(err)
 	}
-	if err := pass(c, time.Hour); err != nil {
+	if err := c.Pass(time.Hour); err != nil {
 		panic(err)
 	}
 	_, _ = io.Copy(io.Discard, os.Stdin)

@@ -71,7 +71,7 @@ type wait struct {
 	over     bool // the tracer has interrupted it
 }
 
-// turns counts the waits of a thread that took no time, at one instant.
+// turns counts how often a thread has waited without any virtual time passing.
 type turns struct {
 	at    time.Duration
 	count int
@@ -188,7 +188,7 @@ func (t *thread) wake() {
 
 // leaveWait gives a thread its registers back, with the result that its own call would have had.
 func (t *thread) leaveWait(now time.Duration) {
-	// The kernel turns these results into EINTR, or starts the call again. For the last, it uses restart_syscall.
+	// An interrupted call has one of these results inside the kernel. After restartBlock, it goes on in restart_syscall.
 	const firstRestart, restartBlock = -512, -516
 	w := t.wait
 	t.wait = nil

@@ -39,7 +39,8 @@ func (j *journal) fault(kind Kind, h *actor, targets []string, words string, eff
 		f.Op = h.opID()
 	}
 	start, proved := *f, *f
-	start.Step, start.Effects, proved.Step, proved.Proof = history.FaultStart, effects, history.FaultProved, words
+	start.Step, start.Effects = history.FaultStart, effects
+	proved.Step, proved.Proof = history.FaultProved, words
 	j.Add(history.Event{Kind: history.Fault, Fault: &start})
 	j.Add(history.Event{Kind: history.Fault, Fault: &proved})
 	return f

@@ -12,7 +12,7 @@ import (
 // runs to its end even without a verdict, so that the next schedule can use the same processes.
 const maxTotalStall = 15 * time.Second
 
-// stallMeter measures the real time that the machine takes for the steps themselves.
+// stallMeter measures the real time that a schedule loses outside its planned waits.
 type stallMeter struct {
 	since      time.Time
 	waited     time.Duration // on purpose, since then

@@ -30,7 +30,9 @@ func (x *cuts) has(c *connection) bool {
 func (p *play) disconnect(h *actor, nodes NodeSet) {
 	x, who, links := &cut{h, nodes, p.tick.count + leaseTicks, nil}, h.name+" cannot", nodes.names(h.name+">")
 	if nodes.Len() <= p.subject.Nodes-p.subject.Quorum() {
-		x.host, x.due, who, links = nil, p.tick.count+p.ticksToFail(), "no host can", nil
+		x.host = nil
+		x.due = p.tick.count + p.ticksToFail()
+		who, links = "no host can", nil
 		for _, o := range p.hosts {
 			links = append(links, nodes.names(o.name+">")...)
 		}
