@@ -39,6 +39,10 @@ func TestVersusCallsAgree(t *testing.T) {
 		cells := versusCells(t, "local")
 		stop()
 		load.Wait()
+		held := map[string]bool{}
+		for at, text := range cells {
+			held[at.lock] = held[at.lock] || text == "YES (sim)"
+		}
 		for at, text := range cells {
 			switch {
 			case text == "too busy":
@@ -46,6 +50,7 @@ func TestVersusCallsAgree(t *testing.T) {
 			case at.question == "What does it cost?":
 			case text == "YES (sim)" && strings.HasPrefix(simulated[at], "YES"): // a real failover does not always meet the moment
 				t.Logf("call %d: %v: real servers held", call+1, at)
+			case text == "right so far" && simulated[at] == "right" && held[at.lock]:
 			case at.question != outage:
 				if text != simulated[at] {
 					t.Errorf("call %d: %v: %s, but the simulation has %s", call+1, at, text, simulated[at])
@@ -99,6 +104,9 @@ func versusCells(t *testing.T, world string, flags ...string) map[shownCell]stri
 	c := within(t, time.Hour, append([]string{"versus", "--on", world, "--results", root}, flags...)...)
 	admitPostgres(t, c.tmp)
 	c.expect(t, results.ExitExpected)
+	if lines := strings.Count(c.out.String(), "\n"); lines > 60 {
+		t.Errorf("the answer has %d lines", lines)
+	}
 	t.Log("\n" + c.out.String())
 	var saved struct {
 		Locks  []struct{ Name string }

@@ -136,3 +136,18 @@ func TestCaveatsOfAHostAreShown(t *testing.T) {
 		t.Errorf("expected the caveat once in:\n%s", text)
 	}
 }
+
+// A race that real servers do not repeat must not add lines or columns to the terminal.
+func TestWeakerAnswerIsFolded(t *testing.T) {
+	line := func(texts ...string) Line {
+		l := Line{Title: "a fence"}
+		for _, text := range texts {
+			l.Entries = append(l.Entries, Entry{Text: text})
+		}
+		return l
+	}
+	differing, folded := fold([]Line{line(dataRight, rightIfTried, dataRight), line(dataWrong, rightIfTried, dataRight)}, 3)
+	if len(differing) != 1 || len(folded) != 1 || folded[0][0] != "  right so far for all: a fence" {
+		t.Errorf("rows %q, and sentences %q", differing, folded)
+	}
+}

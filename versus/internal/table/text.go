@@ -118,13 +118,13 @@ func fold(lines []Line, locks int) (differing, folded [][]string) {
 	var answers []string
 	titles := map[string][]string{}
 	for _, line := range lines {
-		texts := []string{"  " + line.Title}
+		var texts []string
 		for _, e := range line.Entries {
 			texts = append(texts, e.Text)
 		}
-		answer := texts[1]
-		if locks == 1 || len(slices.Compact(slices.Clone(texts[1:]))) > 1 {
-			differing = append(differing, texts)
+		answer, shared := sharedAnswer(texts)
+		if locks == 1 || !shared {
+			differing = append(differing, append([]string{"  " + line.Title}, texts...))
 			continue
 		}
 		if titles[answer] == nil {
@@ -136,6 +136,15 @@ func fold(lines []Line, locks int) (differing, folded [][]string) {
 		folded = append(folded, []string{"  " + answer + " for all: " + strings.Join(titles[answer], "; ")})
 	}
 	return differing, folded
+}
+
+// sharedAnswer returns the text that is true of all columns, if there is one.
+func sharedAnswer(texts []string) (string, bool) {
+	distinct := slices.Compact(slices.Sorted(slices.Values(texts)))
+	if slices.Equal(distinct, []string{dataRight, rightIfTried}) {
+		return rightIfTried, true
+	}
+	return texts[0], len(distinct) == 1
 }
 
 // writeBlocks aligns the texts. Each block repeats the first text of each line. Only the first has the sentences.
