@@ -75,7 +75,7 @@ func TestVersusOfAReview(t *testing.T) {
 		"a server loses power", "a server hangs", "a connection breaks", "the network splits", "a write arrives late"}
 	broken := map[string]map[string][]string{
 		"etcd": {
-			"YES":       {"holder checks, then pauses", "a write arrives late"},
+			"YES":       {"holder checks, then pauses", "the holder is suspended", "a write arrives late"},
 			"YES (bug)": {"a server hangs", "the holder is cut off", "the network splits"},
 		},
 		"postgres":          {"YES": lostWithServer},
