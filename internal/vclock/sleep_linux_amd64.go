@@ -74,9 +74,9 @@ func (tr *tracer) sleeps(t *thread) bool {
 	if errno != 0 || bytes.HasPrefix(call, []byte("running")) {
 		return isGone(errno)
 	}
-	const futex, pause = "202 ", "34 "
-	t.deaf = bytes.HasPrefix(call, []byte(futex)) || bytes.HasPrefix(call, []byte(pause))
-	if t.deaf { // most threads end here
+	number := callNumber(call)
+	t.deaf = number == unix.SYS_FUTEX || number == unix.SYS_PAUSE
+	if _, waits := timedCalls[number]; waits || t.deaf { // these calls wait for no disk
 		return true
 	}
 	stat, errno := readStart(t.stat, buffer[:])
@@ -85,6 +85,14 @@ func (tr *tracer) sleeps(t *thread) bool {
 	}
 	state := stat[bytes.LastIndexByte(stat, ')')+2] // it follows the id, and a name of at most 15 bytes
 	return state == 'S' || state == 'Z'
+}
+
+// callNumber reads the start of the file syscall. Outside a call, the result is that of no wait.
+func callNumber(text []byte) (number uint64) {
+	for i := 0; i < len(text) && text[i] >= '0' && text[i] <= '9'; i++ {
+		number = 10*number + uint64(text[i]-'0')
+	}
+	return number
 }
 
 func isGone(errno unix.Errno) bool { return errno == unix.ESRCH || errno == unix.EBADF }

@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"lockchaos/internal/affinity"
 )
 
 // tracer is the state of the tracer process. Only its main thread works.
@@ -16,6 +18,9 @@ type tracer struct {
 	now       time.Duration // the monotonic time
 	gap       time.Duration // see Clock.Thin
 	pace      pace
+	core      affinity.Core
+	crowdedAt time.Time // when another program last took the core during a yield
+	yields    bool      // see mayYield
 	threads   map[int]*thread
 	processes map[int]*process
 	unclaimed map[int]bool // new threads that have stopped before their parent has reported them
@@ -28,13 +33,10 @@ type tracer struct {
 	trouble   string
 }
 
-// The bounds of the real time between two looks at threads that are awake.
-const shortestPause, longestPause = 60 * time.Microsecond, 2 * time.Millisecond
-
 // trace answers requests until the standard input ends. It also serves the threads between two requests,
 // because the caller talks to the programs then.
 func trace() {
-	tr := &tracer{now: uptime, threads: map[int]*thread{}, processes: map[int]*process{}, unclaimed: map[int]bool{}, ports: map[int]bool{}}
+	tr := &tracer{now: uptime, core: affinity.Any, threads: map[int]*thread{}, processes: map[int]*process{}, unclaimed: map[int]bool{}, ports: map[int]bool{}}
 	if err := listen(); err != nil {
 		tr.fail("the tracer cannot wait for requests: %v", err)
 	}
@@ -61,6 +63,8 @@ func (tr *tracer) answer(r request) *Reading {
 		tr.ports[int(r.Port)] = true
 	case r.Do == doFollow:
 		tr.pace = pace{rate: r.Rate, last: cmp.Or(tr.pace.last, time.Now())}
+	case r.Do == doPin:
+		tr.pin(affinity.Core(r.Core))
 	case p == nil:
 		tr.fail("the process %d has ended", r.Pid)
 	case r.Do == doSkew:
@@ -87,6 +91,7 @@ func (tr *tracer) seize(pid int, wall time.Duration) {
 		return
 	}
 	tr.addThread(tr.addProcess(pid, &family{wall: wall, stirred: true}), pid)
+	tr.seat(pid)
 }
 
 // setWall makes the wall clock of a family jump. As in the kernel, a wait until a wall time follows it.
@@ -128,13 +133,9 @@ func (tr *tracer) stir(f *family) { f.stirred, tr.effect = true, true }
 // settle waits until all threads sleep and none is due, and reports whether that has happened. It wakes one
 // thread at a time, so that the order repeats.
 func (tr *tracer) settle(spinLimit time.Duration) bool {
-	for pause := shortestPause; tr.trouble == "" && !tr.asked; { // only the end of the input can come now
+	for pause := time.Duration(0); tr.trouble == "" && !tr.asked; { // only the end of the input can come now
 		if !tr.asleep() {
-			if tr.serve(pause) {
-				pause = shortestPause
-			} else {
-				pause = min(2*pause, longestPause)
-			}
+			pause = tr.letWork(pause)
 			tr.checkSpin(spinLimit)
 			continue
 		}
@@ -146,6 +147,7 @@ func (tr *tracer) settle(spinLimit time.Duration) bool {
 		t.wake()
 		tr.woken = t
 		tr.serve(longestPause)
+		pause = 0
 	}
 	return false
 }

@@ -26,6 +26,8 @@ import (
 	"sync"
 	"syscall"
 	"time"
+
+	"lockchaos/internal/affinity"
 )
 
 // This program starts itself in three roles, which a variable chooses.
@@ -51,6 +53,7 @@ type request struct {
 	Do   action
 	Pid  int64
 	Port int64
+	Core int64
 	// Wall is a wall clock at the monotonic time 0, and Until is a monotonic time.
 	Wall, Until    time.Duration
 	SpinLimit, Gap time.Duration
@@ -67,6 +70,7 @@ const (
 	doServe
 	doFollow
 	doRead
+	doPin
 )
 
 type reply struct {
@@ -91,6 +95,7 @@ type Clock struct {
 	mu       sync.Mutex
 	requests io.Writer
 	replies  *gob.Decoder
+	replyFD  uintptr
 	now      time.Duration // the monotonic time
 	gap      time.Duration
 	follows  bool
@@ -111,6 +116,7 @@ func New() (*Clock, error) {
 		return nil, fmt.Errorf("cannot start the tracer: %w", err)
 	}
 	c.requests, c.replies = requests, gob.NewDecoder(replies)
+	c.replyFD = replies.(*os.File).Fd()
 	if _, err := c.receive(); err != nil { // the tracer says that it listens
 		c.Close()
 		return nil, err
@@ -195,6 +201,10 @@ func (c *Clock) Thin(gap time.Duration) {
 	c.gap = gap
 }
 
+// Pin moves the tracer and all programs to one core. They mostly take turns, so that is faster. A program that
+// starts later sees only this core.
+func (c *Clock) Pin(core affinity.Core) error { return c.call(request{Do: doPin, Core: int64(core)}) }
+
 // Serves lets the programs connect to a port of the loopback address, at which the caller answers before
 // it lets time pass. Any other connection fails the clock, because its peer may live in real time.
 func (c *Clock) Serves(port int) error { return c.call(request{Do: doServe, Port: int64(port)}) }
@@ -235,6 +245,7 @@ func (c *Clock) ask(r request) (answer reply, err error) {
 }
 
 func (c *Clock) receive() (r reply, err error) {
+	affinity.Await(c.replyFD)
 	if err := c.replies.Decode(&r); err != nil {
 		return r, fmt.Errorf("the tracer has ended: %w", err)
 	}

@@ -14,6 +14,7 @@ import (
 	"lockchaos/cluster"
 	"lockchaos/cluster/local"
 	"lockchaos/explore/internal/stepping"
+	"lockchaos/internal/affinity"
 	"lockchaos/internal/peer"
 	"lockchaos/internal/resp"
 )
@@ -31,6 +32,7 @@ type conn struct {
 
 	client, server         *net.TCPConn
 	fromClient, fromServer *source
+	serverFD               uintptr
 	requests               resp.Stream
 }
 
@@ -168,6 +170,7 @@ func (c *conn) dial() error {
 		return err
 	}
 	c.server = server.(*net.TCPConn)
+	c.serverFD = c.stage.descriptor(c.server)
 	if c.host != nil {
 		c.fromServer = c.stage.watch(c.server, c.host, c.readServer)
 	}
@@ -183,6 +186,9 @@ func (c *conn) receive() (all []byte, err error) {
 	defer c.server.SetReadDeadline(time.Time{})
 	for messages := new(resp.Stream); err == nil && (all == nil || messages.Rest() > 0 && !messages.Lost()); {
 		var n int
+		if c.stage.pinned {
+			affinity.Await(c.serverFD)
+		}
 		n, err = c.server.Read(c.stage.buf)
 		all = append(all, c.stage.buf[:n]...)
 		messages.Each(c.stage.buf[:n], resp.Reply)

@@ -11,6 +11,7 @@ import (
 	"lockchaos/cluster/local"
 	"lockchaos/explore/internal/search"
 	"lockchaos/explore/internal/stepping"
+	"lockchaos/internal/affinity"
 )
 
 // Jobs is the most schedules under way, unless the user names a number. Most of them wait for a lane.
@@ -30,15 +31,29 @@ type Pool struct {
 	machine *local.Machine
 	subject stepping.Subject
 
-	// Each channel has the lanes that are free. nil stands for one that has not started.
-	kept  chan *lane
-	fresh chan *lane // its lanes serve one schedule
-	apart chan *lane // each host has its own process, and so its own wall clock
+	places chan *place // those that are free
+	// apart has the one lane in which each host has its own process, and so its own wall clock. It is nil until it starts.
+	apart chan *lane
 
 	shares   atomic.Bool  // one process can carry all hosts
 	alone    sync.RWMutex // in real time, new processes are too slow to run beside other schedules
 	realTime *Pool        // nil if this pool runs in real time
 }
+
+// place runs one schedule at a time.
+type place struct {
+	core affinity.Core
+	kept *lane // nil until it starts
+}
+
+// laneKind says which processes a schedule needs.
+type laneKind int
+
+const (
+	keptLane laneKind = iota
+	apartLane
+	freshLane // it serves one schedule
+)
 
 type lane struct {
 	*stepping.Lane
@@ -48,34 +63,25 @@ type lane struct {
 
 // NewPool returns a pool without processes. With 0 lanes, it chooses their number. Close it before the machine.
 func NewPool(ctx context.Context, m *local.Machine, s stepping.Subject, lanes int) *Pool {
-	p := &Pool{ctx: ctx, machine: m, subject: s}
-	usual := 4 * runtime.GOMAXPROCS(0) // in real time, a schedule mostly waits
+	p := &Pool{ctx: ctx, machine: m, subject: s, apart: make(chan *lane, 1)}
+	p.apart <- nil
+	cores, usual := []affinity.Core{affinity.Any}, 4*runtime.GOMAXPROCS(0) // in real time, a schedule mostly waits
 	if !s.InRealTime() {
-		usual = (3*runtime.GOMAXPROCS(0) + 1) / 2 // a tracer sleeps a little longer than its programs work
+		cores, usual = affinity.Cores(), runtime.GOMAXPROCS(0)
 		s.Clock = ""
 		p.realTime = NewPool(ctx, m, s, lanes)
 	}
-	if lanes == 0 {
-		lanes = min(usual, mostLanes)
+	p.places = make(chan *place, cmp.Or(lanes, min(usual, mostLanes)))
+	for i := range cap(p.places) {
+		p.places <- &place{core: cores[i%len(cores)]}
 	}
-	p.kept = places(lanes)
-	p.fresh = places(lanes)
-	p.apart = places(1)
 	return p
-}
-
-func places(n int) chan *lane {
-	free := make(chan *lane, n)
-	for range n {
-		free <- nil
-	}
-	return free
 }
 
 // CheckClock says why the virtual clock cannot even run the default schedule.
 func (p *Pool) CheckClock(ctx context.Context) error {
 	job := search.Job{Job: stepping.Job{Schedule: stepping.Schedule{Situation: stepping.Contention}}}
-	_, err := p.playIn(ctx, p.apart, job)
+	_, err := p.playIn(ctx, apartLane, job)
 	return err
 }
 
@@ -106,20 +112,25 @@ func (p *Pool) Run(ctx context.Context, job search.Job) (*search.Outcome, error)
 func (p *Pool) play(ctx context.Context, job search.Job) (*stepping.Result, error) {
 	switch {
 	case job.Trace || job.DisturbsStart():
-		return p.playIn(ctx, p.fresh, job)
+		return p.playIn(ctx, freshLane, job)
 	case job.Skews() && p.shares.Load():
-		return p.playIn(ctx, p.apart, job)
+		return p.playIn(ctx, apartLane, job)
 	}
-	return p.playIn(ctx, p.kept, job)
+	return p.playIn(ctx, keptLane, job)
 }
 
-// playIn waits for one of the free lanes, and runs a schedule in it.
-func (p *Pool) playIn(ctx context.Context, free chan *lane, job search.Job) (result *stepping.Result, err error) {
-	l := <-free
-	defer func() { free <- l }()
+// playIn waits for a free place, and runs a schedule there.
+func (p *Pool) playIn(ctx context.Context, kind laneKind, job search.Job) (*stepping.Result, error) {
+	var other *lane
+	if kind == apartLane {
+		other = <-p.apart
+		defer func() { p.apart <- other }()
+	}
+	at := <-p.places
+	defer func() { p.places <- at }()
 	switch {
 	case !p.subject.InRealTime():
-	case free == p.fresh:
+	case kind == freshLane:
 		p.alone.Lock()
 		defer p.alone.Unlock()
 	default:
@@ -129,13 +140,28 @@ func (p *Pool) playIn(ctx context.Context, free chan *lane, job search.Job) (res
 	if err := context.Cause(ctx); err != nil {
 		return nil, err
 	}
+	defer at.core.Enter()()
+	if kind == keptLane {
+		return p.playOn(ctx, &at.kept, kind, at.core, job)
+	}
+	return p.playOn(ctx, &other, kind, at.core, job)
+}
+
+// playOn runs a schedule in the lane of a slot. It starts the lane if there is none, and ends one that is used up.
+func (p *Pool) playOn(ctx context.Context, slot **lane, kind laneKind, core affinity.Core, job search.Job) (result *stepping.Result, err error) {
+	l := *slot
+	defer func() { *slot = l }()
 	if l == nil {
-		l, err = p.newLane()
+		l, err = p.newLane(core)
 		if err != nil {
+			l = nil
 			return nil, err
 		}
-		l.Reuse = free != p.fresh
-		l.stage.shares = free == p.kept && p.shares.Load()
+		l.Reuse = kind != freshLane
+		l.stage.shares = kind == keptLane && p.shares.Load()
+	}
+	if l.virtual != nil {
+		l.virtual.moveTo(core)
 	}
 	result, err = l.play(ctx, job)
 	if l.stage.can.Clients {
@@ -149,12 +175,12 @@ func (p *Pool) playIn(ctx context.Context, free chan *lane, job search.Job) (res
 	return result, err
 }
 
-func (p *Pool) newLane() (*lane, error) {
+func (p *Pool) newLane(core affinity.Core) (*lane, error) {
 	if p.subject.InRealTime() {
 		s, err := newStage(p.ctx, p.machine, p.subject)
 		return &lane{Lane: stepping.NewLane(p.subject, s), stage: s}, err
 	}
-	s, err := newVirtualStage(p.ctx, p.machine, p.subject)
+	s, err := newVirtualStage(p.ctx, p.machine, p.subject, core)
 	if err != nil {
 		return nil, err
 	}
@@ -193,12 +219,16 @@ func (l *lane) close() {
 // Close ends all processes. No schedule may be running.
 func (p *Pool) Close() {
 	var wg sync.WaitGroup
-	for _, free := range []chan *lane{p.kept, p.apart} {
-		for len(free) > 0 {
-			if l := <-free; l != nil {
-				wg.Go(l.close)
-			}
+	end := func(l *lane) {
+		if l != nil {
+			wg.Go(l.close)
 		}
+	}
+	for len(p.places) > 0 {
+		end((<-p.places).kept)
+	}
+	for len(p.apart) > 0 {
+		end(<-p.apart)
 	}
 	if p.realTime != nil {
 		p.realTime.Close()

@@ -30,6 +30,7 @@ type stage struct {
 
 	can            history.Abilities // of the last host that has answered init
 	shares         bool              // one process carries all hosts
+	pinned         bool              // it runs on one core with its hosts and servers
 	hosts          [stepping.MaxHosts]*client
 	processes      []*process
 	launches       int64
@@ -75,13 +76,18 @@ func specOf(s stepping.Subject) cluster.Spec {
 }
 
 func (s *stage) watch(file syscall.Conn, owner *client, read func()) *source {
-	src := &source{owner: owner, read: read}
+	src := &source{fd: int32(s.descriptor(file)), owner: owner, read: read}
+	s.sources = append(s.sources, src)
+	return src
+}
+
+func (s *stage) descriptor(file syscall.Conn) (fd uintptr) {
 	raw, err := file.SyscallConn()
 	if err == nil {
-		err = raw.Control(func(fd uintptr) { src.fd = int32(fd) })
+		err = raw.Control(func(open uintptr) { fd = open })
 	}
-	s.err, s.sources = errors.Join(s.err, err), append(s.sources, src)
-	return src
+	s.err = errors.Join(s.err, err)
+	return fd
 }
 
 func (s *stage) Now() time.Time { return time.Now() }

@@ -12,6 +12,7 @@ import (
 
 	"lockchaos/cluster/local"
 	"lockchaos/explore/internal/stepping"
+	"lockchaos/internal/affinity"
 	"lockchaos/internal/vclock"
 )
 
@@ -19,6 +20,7 @@ import (
 type virtualStage struct {
 	*stage
 	clock   *vclock.Clock
+	core    affinity.Core
 	release func() bool // stops the context from closing the clock
 	exact   bool        // see setExact
 	flooded bool        // see maxBurst
@@ -29,7 +31,7 @@ var (
 	_ stepping.Thrifty = (*virtualStage)(nil)
 )
 
-func newVirtualStage(ctx context.Context, m *local.Machine, subject stepping.Subject) (*virtualStage, error) {
+func newVirtualStage(ctx context.Context, m *local.Machine, subject stepping.Subject, core affinity.Core) (*virtualStage, error) {
 	if subject.Replica {
 		return nil, errors.New("the virtual clock cannot run a replica")
 	}
@@ -40,6 +42,7 @@ func newVirtualStage(ctx context.Context, m *local.Machine, subject stepping.Sub
 	if err != nil {
 		return nil, err
 	}
+	_ = clock.Pin(core) // each later call returns its error
 	c, err := m.UpOnClock(ctx, specOf(subject), clock)
 	if err != nil {
 		trouble := clock.Settle()
@@ -47,8 +50,16 @@ func newVirtualStage(ctx context.Context, m *local.Machine, subject stepping.Sub
 		return nil, cmp.Or(trouble, fmt.Errorf("start the servers: %w", err))
 	}
 	s := &virtualStage{stage: stageOn(ctx, subject, c), clock: clock, release: context.AfterFunc(ctx, clock.Close)}
+	s.core, s.pinned = core, true
 	s.configure()
 	return s, nil
+}
+
+func (s *virtualStage) moveTo(core affinity.Core) {
+	if s.core != core {
+		s.core = core
+		s.record(s.clock.Pin(core))
+	}
 }
 
 // With cheap timers, those of a thread end at most timersInLease times in each lease. A waiter that only polls,
