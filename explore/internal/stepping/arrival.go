@@ -12,7 +12,8 @@ func (p *play) arrive() bool {
 		}
 		l.offered = p.changes
 		d := p.arrival(l)
-		if p.route.ended() {
+		if state := p.stateFor(l); p.route.ended() && !slices.Contains(l.met, state) {
+			l.met = append(l.met, state)
 			p.route.next = append(p.route.next, d)
 		}
 		if !p.route.arrivesNext(l) {
@@ -25,6 +26,46 @@ func (p *play) arrive() bool {
 		}
 	}
 	return false
+}
+
+// lockState is what a late request can meet. Hosts other than its sender are alike.
+type lockState struct {
+	sender, peer holding
+	others       holding
+	senderIsNext bool // the lock is free, and the sender tries next
+}
+
+// holding describes some hosts.
+type holding struct{ writers, readers, entries, waiters int }
+
+func (s *holding) add(h *actor) {
+	switch {
+	case h.grant != 0 && h.program[h.gotAt].read:
+		s.readers++
+	case h.grant != 0:
+		s.writers++
+	case h.op != nil && h.op.Wait > 0:
+		s.waiters = 1
+	}
+	s.entries += h.entered
+}
+
+// stateFor returns the state that a request would meet now. It arrives only once in each, because all hosts
+// take the lock again afterwards.
+func (p *play) stateFor(l *lateness) (s lockState) {
+	sender := p.hosts[l.host]
+	for _, h := range p.hosts {
+		switch h {
+		case sender:
+			s.sender.add(h)
+		case sender.peer:
+			s.peer.add(h)
+		default:
+			s.others.add(h)
+		}
+	}
+	s.senderIsNext = !p.anyHolds() && p.turn%len(p.hosts) == l.host
+	return s
 }
 
 func (p *play) arrival(l *lateness) Deviation {

@@ -25,6 +25,7 @@ type lateness struct {
 	writes           bool
 	overtaken        bool // it is sent in the background, so the hosts go first in the due tick
 	offered          int  // play.changes at the last point for its arrival
+	met              []lockState
 	faults           []*history.FaultStep
 }
 
