@@ -151,3 +151,16 @@ func TestWeakerAnswerIsFolded(t *testing.T) {
 		t.Errorf("rows %q, and sentences %q", differing, folded)
 	}
 }
+
+// Races and busy measurements add lines to the legend. The safeguards then make room.
+func TestSafeguardsMakeRoom(t *testing.T) {
+	table := planned(t, Defaults(), scenario.Local, "dies", "single:hardened", "sentinel:hardened", "redlock:hardened")
+	drive(t, table, func([]*results.Assessment) {})
+	lines := strings.Count(table.fitted(0, 1000), "\n")
+	for room, listed := range map[int]bool{lines: true, lines - 1: false, 5: true} {
+		text := table.fitted(0, room)
+		if strings.Contains(text, "appendfsync always") != listed || strings.Contains(text, "safeguards: see the page") == listed {
+			t.Errorf("in %d of %d lines:\n%s", room, lines, text)
+		}
+	}
+}

@@ -32,7 +32,9 @@ func (t *Table) Heading() string {
 }
 
 // Columns says what a reader must know to compare the columns.
-func (t *Table) Columns() []string {
+func (t *Table) Columns() []string { return t.columns(true) }
+
+func (t *Table) columns(withSafeguards bool) []string {
 	var servers []string
 	for _, l := range t.Locks {
 		if text := cmp.Or(l.Head, l.Name) + ": " + l.Topology; !slices.Contains(servers, text) {
@@ -44,6 +46,9 @@ func (t *Table) Columns() []string {
 	}
 	all := []string{strings.Join(servers, "; ")}
 	who, what := clauses(t.Locks, func(l *Lock) string { return strings.Join(l.safeguards(), ", ") })
+	if !withSafeguards && who != nil {
+		who, what = []string{"safeguards"}, []string{"see the page"}
+	}
 	for i := range who {
 		all = append(all, who[i]+": "+what[i])
 	}

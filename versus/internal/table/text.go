@@ -15,6 +15,7 @@ import (
 
 const (
 	width     = 100
+	height    = 59 // one more line names the page
 	shownGaps = 3
 )
 
@@ -24,6 +25,21 @@ const shownSentences = 2
 // Terminal writes the advice and the main tables. Locks that do not fit beside the others follow in further
 // blocks. columns is the width of the terminal, or 0.
 func (t *Table) Terminal(w io.Writer, columns int) error {
+	_, err := io.WriteString(w, t.fitted(columns, height))
+	return err
+}
+
+// fitted leaves the safeguards to the page, if the text then has at most so many lines.
+func (t *Table) fitted(columns, lines int) string {
+	fits := func(text string) bool { return strings.Count(text, "\n") <= lines }
+	whole := t.text(columns, t.Columns())
+	if short := t.text(columns, t.columns(false)); !fits(whole) && fits(short) {
+		return short
+	}
+	return whole
+}
+
+func (t *Table) text(columns int, notes []string) string {
 	var b strings.Builder
 	paragraph := func(prefix string, texts ...string) {
 		for _, text := range texts {
@@ -34,7 +50,7 @@ func (t *Table) Terminal(w io.Writer, columns int) error {
 	b.WriteByte('\n')
 	paragraph("", t.Heading())
 	writeBlocks(&b, t.terminalLines(), max(width, columns))
-	paragraph("", t.Columns()...)
+	paragraph("", notes...)
 	paragraph("", strings.Join(t.legend(), "; "))
 	untried := func(c *Cell) bool { return c.Skip != nil && !c.Skip.Impossible }
 	if slices.ContainsFunc(t.Rows, func(r *Row) bool { return slices.ContainsFunc(r.Cells, untried) }) {
@@ -47,8 +63,7 @@ func (t *Table) Terminal(w io.Writer, columns int) error {
 	if len(gaps) > shownGaps {
 		fmt.Fprintf(&b, "NOT PROVED: %d more, see the page\n", len(gaps)-shownGaps)
 	}
-	_, err := io.WriteString(w, b.String())
-	return err
+	return b.String()
 }
 
 // legend explains the words in the cells.
