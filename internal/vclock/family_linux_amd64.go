@@ -25,6 +25,7 @@ type process struct {
 	timeAt  uint64        // the address of its clocks; 0 while it is a launcher
 	started time.Duration // when it began its program
 	rested  time.Duration // its processor time when it last slept
+	alarm   alarm
 }
 
 type thread struct {
@@ -108,6 +109,7 @@ func (tr *tracer) execed(old *process) *thread {
 		}
 	}
 	p := tr.addProcess(old.pid, old.family)
+	p.alarm = old.alarm
 	if err := p.replaceClocks(); err != nil {
 		tr.fail("the clocks of %s cannot be replaced: %v", p.name(), err)
 	}

@@ -19,6 +19,7 @@ func (tr *tracer) keepPace() {
 	tr.now += time.Duration(float64(now.Sub(tr.pace.last)) * tr.pace.rate)
 	tr.pace.last = now
 	tr.showAll()
+	tr.ring()
 	for _, t := range tr.threads {
 		if t.wait != nil && !t.wait.over && t.wait.deadline <= tr.now {
 			t.wake()

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"slices"
 	"strconv"
 	"strings"
 	"syscall"
@@ -43,7 +44,7 @@ func launch(tracer, path string) error {
 		return fmt.Errorf("the tracer %s has not attached", tracer) // the caller of Start has died
 	}
 	_ = os.Unsetenv(launcherVariable) // the name is valid
-	if err := seccomp.Install(append(waitRules(), leakRules()...), seccomp.StopForeign); err != nil {
+	if err := seccomp.Install(slices.Concat(waitRules(), alarmRules(), leakRules()), seccomp.StopForeign); err != nil {
 		return fmt.Errorf("seccomp: %w", err)
 	}
 	if err := unix.Prctl(unix.PR_SET_TSC, unix.PR_TSC_SIGSEGV, 0, 0, 0); err != nil {

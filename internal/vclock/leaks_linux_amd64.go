@@ -47,9 +47,8 @@ var socketTimeouts = map[uint32]string{
 
 func leakRules() []seccomp.Rule {
 	rules := []seccomp.Rule{
-		seccomp.Always(unix.SYS_CLOCK_GETTIME), seccomp.Always(unix.SYS_SETITIMER), seccomp.Always(unix.SYS_CONNECT), seccomp.Always(unix.SYS_CLONE3),
+		seccomp.Always(unix.SYS_CLOCK_GETTIME), seccomp.Always(unix.SYS_CONNECT), seccomp.Always(unix.SYS_CLONE3),
 		{Number: unix.SYS_CLONE, Test: unix.BPF_JSET, Value: unix.CLONE_UNTRACED},
-		{Number: unix.SYS_ALARM, Test: unix.BPF_JSET, Value: math.MaxUint32},
 	}
 	for option := range socketTimeouts {
 		rules = append(rules, seccomp.Rule{Number: unix.SYS_SETSOCKOPT, Argument: 2, Test: unix.BPF_JEQ, Value: option})
@@ -100,7 +99,6 @@ func (t *thread) unknownTimer(c *call) string {
 		seconds, fraction := t.readPair(at)
 		return seconds != 0 || fraction != 0
 	}
-	const firstExpiryAt = 16 // in struct itimerval
 	clock, operation := int32(c.Rdi), c.Rsi&futexOperation
 	inheritsPriority := operation == futexLockPI || operation == futexLockPI2 || operation == futexWaitRequeuePI
 	countsProcessorTime := clock < 0 || clock == unix.CLOCK_PROCESS_CPUTIME_ID || clock == unix.CLOCK_THREAD_CPUTIME_ID
@@ -111,8 +109,6 @@ func (t *thread) unknownTimer(c *call) string {
 		return fmt.Sprint("a sleep on the clock ", clock)
 	case number == unix.SYS_FUTEX && inheritsPriority && c.R10 != 0:
 		return "a timed futex with priority inheritance"
-	case number == unix.SYS_ALARM, number == unix.SYS_SETITIMER && c.Rdi == unix.ITIMER_REAL && isSet(c.Rsi+firstExpiryAt):
-		return "an alarm"
 	case number == unix.SYS_SETSOCKOPT && c.Rsi == unix.SOL_SOCKET && isSet(c.R10):
 		return "the socket option " + socketTimeouts[uint32(c.Rdx)]
 	case unknownCalls[number].name != "":

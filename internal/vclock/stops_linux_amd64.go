@@ -69,7 +69,7 @@ func (tr *tracer) watch(t *thread) (quiet bool) {
 // enterCall handles a call that may wait or leak.
 func (tr *tracer) enterCall(t *thread) {
 	c, alive := t.registers()
-	if !alive || t.launching() {
+	if !alive || t.launching() || t.answerAlarm(c, tr.now) {
 		return
 	}
 	if leak := tr.leak(t, &c); leak != "" {

@@ -63,6 +63,8 @@ func (tr *tracer) answer(r request) *Reading {
 		tr.ports[int(r.Port)] = true
 	case r.Do == doFollow:
 		tr.pace = pace{rate: r.Rate, last: cmp.Or(tr.pace.last, time.Now())}
+	case r.Do == doStand:
+		tr.pace = pace{}
 	case r.Do == doPin:
 		tr.pin(affinity.Core(r.Core))
 	case p == nil:
@@ -120,6 +122,9 @@ func (tr *tracer) run(r request) {
 		if t := tr.earliest(); t != nil {
 			tr.now = min(tr.due(t), r.Until)
 		}
+		if p := tr.nextAlarm(); p != nil {
+			tr.now = min(tr.now, p.alarm.deadline)
+		}
 		tr.showAll()
 	}
 	tr.effect = false
@@ -137,6 +142,9 @@ func (tr *tracer) settle(spinLimit time.Duration) bool {
 		if !tr.asleep() {
 			pause = tr.letWork(pause)
 			tr.checkSpin(spinLimit)
+			continue
+		}
+		if tr.ring() {
 			continue
 		}
 		t := tr.earliest()

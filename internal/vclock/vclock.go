@@ -71,6 +71,7 @@ const (
 	doFollow
 	doRead
 	doPin
+	doStand
 )
 
 type reply struct {
@@ -102,12 +103,15 @@ type Clock struct {
 	err      error
 }
 
-// New returns a clock that stands at the last whole second of real time. The caller must close it.
+// epoch is the wall time of each new clock. So a program that takes its random seed from the time repeats its runs.
+var epoch = time.Date(2030, time.January, 7, 12, 0, 0, 0, time.UTC)
+
+// New returns a clock that stands still. The caller must close it.
 func New() (*Clock, error) {
 	if !supported {
 		return nil, errors.New("the virtual clock needs Linux on amd64")
 	}
-	c := &Clock{tracer: exec.Command(self), wall: time.Duration(time.Now().Unix())*time.Second - uptime, spinLimit: spinLimit}
+	c := &Clock{tracer: exec.Command(self), wall: time.Duration(epoch.UnixNano()) - uptime, spinLimit: spinLimit}
 	c.tracer.Env = append(os.Environ(), tracerVariable+"=1")
 	c.tracer.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} // so Ctrl-C does not end the tracer
 	requests, errIn := c.tracer.StdinPipe()
@@ -182,6 +186,17 @@ func (c *Clock) Follow(rate float64) error {
 	}
 	c.mu.Unlock()
 	return c.call(request{Do: doFollow, Rate: rate})
+}
+
+// Unattended calls f while the clock follows real time, and the programs may connect to anybody. It suits the start
+// of servers that talk to each other. Now is wrong meanwhile.
+func (c *Clock) Unattended(f func() error) error {
+	const rate = 4
+	if err := c.call(request{Do: doFollow, Rate: rate}); err != nil {
+		return err
+	}
+	err := f()
+	return cmp.Or(c.call(request{Do: doStand}), err)
 }
 
 // Read returns the clocks that a command has in its memory.

@@ -153,6 +153,8 @@ func TestWaits(t *testing.T) {
 		"until a wall time":        {`print(call(230, 0, 1, words(int(time.time()) + 5, 0), 0))`, "0 5.0"},
 		"select empties its sets":  {"r, w = os.pipe(); left = words(5, 0); s = words(1 << r)\nprint(call(23, r + 1, s, 0, 0, left), s[0], left[0])", "0 0 0 5.0"},
 		"input ends a wait":        {"r, w = os.pipe(); threading.Timer(2, os.write, (w, b'x')).start()\nprint(select.select([r], [], [], 5)[0] == [r])", "True 2.0"},
+		"an alarm ends a wait":     {"signal.signal(signal.SIGALRM, lambda *_: 0); signal.alarm(3)\nprint(call(35, words(5, 0), 0))", "-1 3.0"},
+		"an alarm is turned off":   {"signal.setitimer(0, 3); time.sleep(1)\nprint(round(signal.setitimer(0, 0)[0]), call(35, words(5, 0), 0))", "2 0 6.0"},
 		"an ignored signal":        {child + `print(call(7, 0, 0, 5000))`, "0 5.0"},
 		"a handled signal":         {child + handler + "rest = words(0, 0)\nprint(call(35, words(5, 0), rest), rest[0])", "-1 3 2.0"},
 	} {
@@ -293,8 +295,6 @@ ctypes.CFUNCTYPE(None)(ctypes.addressof(ctypes.c_char.from_buffer(code)))()`
 		"timerfd_settime":          python(`libc.timerfd_settime(libc.timerfd_create(1, 0), 0, words(0, 0, 1, 0), None)`),
 		"timer_settime":            python("timer = words(0); call(222, 1, 0, timer); call(223, timer[0], 0, words(0, 0, 100, 0), 0)"),
 		"sigtimedwait":             python(`signal.sigtimedwait([signal.SIGUSR1], 1)`),
-		"uses an alarm":            python(`signal.alarm(100)`),
-		"an alarm":                 python(`signal.setitimer(signal.ITIMER_REAL, 100)`),
 		"clock_gettime":            python(`call(228, 1, words(0, 0))`),
 		"priority inheritance":     python(`call(202, words(0), 6, 0, words(1, 0))`),
 		"32-bit":                   python(`call(0x40000000 + 39)`),

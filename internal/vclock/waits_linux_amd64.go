@@ -157,9 +157,10 @@ func (t *thread) newWait(c call, now time.Duration) *wait {
 	return w
 }
 
+const mostSeconds = 4e9 // more than a century, and no sum overflows
+
 // timeoutOf reads the timeout of a call. It is not valid if the kernel would wait for ever, or reject it.
 func (t *thread) timeoutOf(c *call, kind timedCall) (timeout time.Duration, valid bool) {
-	const mostSeconds = 4e9 // more than a century, and no sum overflows
 	argument := *c.argument(kind.timeout)
 	if kind.unit == time.Millisecond {
 		return time.Duration(int32(argument)) * time.Millisecond, int32(argument) >= 0

@@ -1,24 +1,29 @@
 """The correct lock of my_lock.py, with a habit that matters on the virtual clock. The argument names it."""
-import os, signal, sys
+import os, socket, struct, sys
 
 sys.path.insert(0, os.path.join(os.path.dirname(__file__), "../../../../examples/hosts"))
 from hostkit import serve
 from my_lock import Lock, Redis
 
 
-class AlarmAfterError(Redis):
+def set_kernel_timer():
+    with socket.socket() as spare:
+        spare.setsockopt(socket.SOL_SOCKET, socket.SO_RCVTIMEO, struct.pack("ll", 1, 0))
+
+
+class TimerAfterError(Redis):
     def eval(self, *words):
         try:
             return super().eval(*words)
         except OSError:
-            signal.alarm(3600)
+            set_kernel_timer()
             raise
 
 
-class AlarmAtStart(Redis):
+class TimerAtStart(Redis):
     def __init__(self, *settings):
         super().__init__(*settings)
-        signal.alarm(3600)
+        set_kernel_timer()
 
 
 class Nagle(Redis):
