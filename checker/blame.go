@@ -91,6 +91,7 @@ var blames = map[string]map[circumstance]string{
 	SleepingWaiter: {plain: BlameLibrary, permitsLost: BlameService, electing: BlameUnknown},
 	Crash:          {plain: BlameClient},
 	FalseLoss:      {plain: BlameLibrary},
+	HiddenLoss:     {plain: BlameLibrary},
 	Overstay:       {plain: BlameLibrary},
 	Unavailable:    {plain: BlameService},
 	NoConclusion:   {plain: BlameHarness},

@@ -37,6 +37,7 @@ var rules = []rule{
 	{"sleeping waiters", (*detector).sleepingWaiters},
 	{"lapses", (*detector).lapses},
 	{"false losses", (*detector).falseLosses},
+	{"hidden losses", (*detector).hiddenLosses},
 	{"overstays", (*detector).overstays},
 	{"crashes", (*detector).crashes},
 	{"unseen sharing", (*detector).unseenSharing},

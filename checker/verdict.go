@@ -39,6 +39,7 @@ const (
 	Lockout         = "lockout"
 	SleepingWaiter  = "sleeping-waiter"
 	FalseLoss       = "false-loss"
+	HiddenLoss      = "hidden-loss"
 	Overstay        = "overstay"
 	Crash           = "crash"
 	Unavailable     = "unavailable"

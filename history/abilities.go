@@ -43,6 +43,14 @@ type Abilities struct {
 	Cancel bool `json:"cancel,omitempty"`
 	// ReleaseTwice means that a program may release a grant again, which must do no harm.
 	ReleaseTwice bool `json:"release_twice,omitempty"`
+	// CancelAny means that an extend or a release can also be cancelled, even before it begins.
+	CancelAny bool `json:"cancel_any,omitempty"`
+	// Ends means that a program may end without a release. Its lease must then end, too.
+	Ends bool `json:"ends,omitempty"`
+	// TellsLoss means that the release of a lock that was lost reports this.
+	TellsLoss bool `json:"tells_loss,omitempty"`
+	// Replica means that the host can use a master with a replica. A search then tries a failover.
+	Replica bool `json:"replica,omitempty"`
 
 	// Key is the key of the lock, in which {lock} stands for its name. It is empty if the name is the key.
 	Key string `json:"key,omitempty"`

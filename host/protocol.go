@@ -25,7 +25,8 @@ const (
 	OpRelease = "release"
 	OpReenter = "reenter" // take the lock again as its holder
 	OpLeave   = "leave"   // undo one OpReenter, and keep the lock
-	OpCancel  = "cancel"  // interrupt the acquire whose ID is Grant
+	OpCancel  = "cancel"  // interrupt the call whose ID is Grant
+	OpEnd     = "end"     // reply, then let the program end without a release
 	OpClose   = "close"   // reply, then exit
 )
 
@@ -48,6 +49,8 @@ type Request struct {
 	Mode   string  `json:"mode,omitempty"`
 	WaitMS float64 `json:"wait_ms,omitempty"`
 	TTLMS  float64 `json:"ttl_ms,omitempty"`
+	// Cancelled says that the call is interrupted before it begins. It needs the ability cancel_any.
+	Cancelled bool `json:"cancelled,omitempty"`
 	// Init is set only for OpInit.
 	Init *Init `json:"init,omitempty"`
 	// OnReply may be nil. It is called with the reply before the next line of the host is read. It
