@@ -132,6 +132,8 @@ type HostSpec struct {
 	Command []string
 	// Dir is the working directory of Command.
 	Dir string
+	// Env has further variables for Command, as NAME=VALUE.
+	Env []string
 	// Clock is set if faults will change the host's clock.
 	Clock bool
 }

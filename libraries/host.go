@@ -111,6 +111,9 @@ func (h *Host) Lease() time.Duration {
 	return h.library.recipe.Lease
 }
 
+// EndsWithSession reports whether the lock lasts as long as its connection, and has no lease.
+func (h *Host) EndsWithSession() bool { return h.library.recipe.form(h.form).Session }
+
 func (r recipe) form(name string) form {
 	return r.Forms[slices.IndexFunc(r.Forms, func(f form) bool { return f.Name == name })]
 }
@@ -174,7 +177,11 @@ func (h *Host) String() string {
 func (h *Host) release() string { return h.library.Title + " " + h.version }
 
 func (h *Host) needs() needs {
-	for _, n := range h.library.recipe.Needs {
+	all := h.library.recipe.Needs
+	if own := h.library.recipe.form(h.form).Needs; own != nil {
+		all = own
+	}
+	for _, n := range all {
 		if slices.Compare(numbers(h.version), numbers(cmp.Or(n.Since, "0"))) >= 0 {
 			return n
 		}

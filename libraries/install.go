@@ -2,6 +2,7 @@ package libraries
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/json"
@@ -17,13 +18,15 @@ import (
 	"syscall"
 	"time"
 
+	"lockchaos/cluster"
 	"lockchaos/examples/hosts"
 	"lockchaos/libraries/internal/toolchain"
 )
 
 // project returns the host as a project of its language.
 func (h *Host) project() (toolchain.Toolchain, toolchain.Project) {
-	p := toolchain.Project{Main: h.library.recipe.Host, Form: h.form, Packages: []toolchain.Package{{Name: h.library.Packages[0], Version: h.version}}}
+	main := cmp.Or(h.library.recipe.form(h.form).Host, h.library.recipe.Host)
+	p := toolchain.Project{Main: main, Form: h.form, Packages: []toolchain.Package{{Name: h.library.PackageOf(h.form), Version: h.version}}}
 	for _, text := range h.needs().Packages {
 		at := strings.LastIndex(text, "@")
 		p.Packages = append(p.Packages, toolchain.Package{Name: text[:at], Version: text[at+1:]})
@@ -54,6 +57,9 @@ func (h *Host) Kit() (hosts.Kit, error) {
 	k.Name, k.Example = h.library.Name, dir+"/"+p.Main
 	k.Build, k.Command = tools.ByHand(p, dir)
 	k.Command += " " + h.form
+	if h.Nodes == cluster.KindPostgres {
+		k.Nodes = h.Nodes
+	}
 	return k, err
 }
 

@@ -3,6 +3,7 @@
 package libraries
 
 import (
+	"cmp"
 	"embed"
 	"fmt"
 	"io/fs"
@@ -57,6 +58,10 @@ type form struct {
 	Name, About string
 	Nodes       []string
 	Leased      bool // the caller names the lease, so the default of the library does not apply
+	Session     bool // the lock has no lease, and ends with its session
+	// A form on another server has its own package, main file and needs.
+	Package, Host string
+	Needs         []needs
 }
 
 // All returns the libraries, sorted by name.
@@ -81,6 +86,14 @@ func (l Library) Forms() (names []string) {
 		names = append(names, f.Name)
 	}
 	return names
+}
+
+// PackageOf returns the package that has the lock of a form.
+func (l Library) PackageOf(form string) string {
+	if !slices.Contains(l.Forms(), form) {
+		return l.Packages[0]
+	}
+	return cmp.Or(l.recipe.form(form).Package, l.Packages[0])
 }
 
 // Options returns the names of the options beside kind and nodes.

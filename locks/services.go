@@ -25,10 +25,7 @@ func client(system string) func(Config) (Locker, error) {
 // services returns the systems that do not keep their locks in Redis. Their clients are in the
 // subdirectories of this package.
 func services() []System {
-	faults := []string{"power-loss"}
-	if runtime.GOOS == "linux" && runtime.GOARCH == "amd64" {
-		faults = append(faults, "clock-jump")
-	}
+	faults := serverFaults()
 	options := []string{"request_timeout", "keepalive"}
 	withStandby := append([]string{"standby"}, options...)
 	return []System{
@@ -60,10 +57,21 @@ func services() []System {
 	}
 }
 
+// serverFaults returns the faults that etcd and PostgreSQL have beyond those of any server.
+func serverFaults() []string {
+	if runtime.GOOS == "linux" && runtime.GOARCH == "amd64" {
+		return []string{"power-loss", "clock-jump"}
+	}
+	return []string{"power-loss"}
+}
+
 // ExternalServices returns the services other than Redis that the user's own host program can use.
 func ExternalServices() []System {
+	faults := serverFaults()
 	return []System{
 		{Service: "zookeeper", Durable: true, Nodes: 3},
 		{Service: "kube-apiserver", Durable: true, Nodes: 1},
+		{Service: "etcd", Durable: true, Nodes: 3, Elects: true, Faults: faults},
+		{Service: "postgres", Durable: true, Nodes: 1, Faults: faults, Options: []string{"standby"}},
 	}
 }

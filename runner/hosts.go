@@ -37,6 +37,7 @@ func (l *activeRun) startHosts(ctx context.Context) error {
 	errs := make([]error, l.Scenario.Hosts)
 	var wg sync.WaitGroup
 	threads := max(1, l.Scenario.Threads)
+	inSQL := l.Scenario.Lock.Layout == cluster.KindPostgres
 	for i, name := range l.Scenario.HostNames() {
 		s := &session{
 			name: name, lock: l.lockName(), key: cluster.Key(l.cluster, l.lockName()), rec: l.rec, schedule: l.schedule, resource: l.resource,
@@ -59,11 +60,15 @@ func (l *activeRun) startHosts(ctx context.Context) error {
 			var err error
 			init := l.init()
 			init.OnAnnounce = func(can history.Abilities) { s.can = can }
+			defer func() { s.can.SeveralKeys = s.can.SeveralKeys || inSQL }() // we know no schema
 			s.host, err = l.cluster.StartHost(ctx, name, init, func(e host.Event) { l.heard(s, e) })
 			if err != nil {
 				errs[i] = l.hostError(err, true)
 			}
 		}()
+		if i == 0 && inSQL { // it may create a table, and two hosts at once would conflict
+			wg.Wait()
+		}
 	}
 	wg.Wait()
 	if i := slices.IndexFunc(errs, func(err error) bool { return errors.Is(err, ErrCommand) }); i >= 0 {

@@ -8,6 +8,7 @@ import (
 	"lockchaos/cluster"
 	"lockchaos/faults"
 	"lockchaos/history"
+	"lockchaos/locks"
 )
 
 // This file adapts scenarios to a lock without a lease, which lasts exactly as long as its connection.
@@ -16,7 +17,7 @@ import (
 // adaptToConnection changes a scenario that was written for a lease. It returns the result that the
 // weakness of the lock causes, or nil if the scenario meets none.
 func (s *Scenario) adaptToConnection() *Expect {
-	if s.system().Service != cluster.KindPostgres || len(s.Faults) != 1 || slices.Contains(s.Faults[0].Nodes, cluster.Resource) {
+	if !s.Lock.endsWithSession() || len(s.Faults) != 1 || slices.Contains(s.Faults[0].Nodes, cluster.Resource) {
 		return nil
 	}
 	f := s.Faults[0]
@@ -45,4 +46,12 @@ func (s *Scenario) expectKnown(known *Expect) {
 	for guard, correct := range s.Expect {
 		s.Expect[guard] = known.insteadOf(correct)
 	}
+}
+
+// endsWithSession reports whether a lock is known to have no lease. For a user's host, we assume one.
+func (l Lock) endsWithSession() bool {
+	if l.System == locks.External {
+		return l.hasSessionForm()
+	}
+	return l.Topology().Service == cluster.KindPostgres
 }

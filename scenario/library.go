@@ -112,3 +112,8 @@ func (l Lock) Title() string {
 	}
 	return ""
 }
+
+func (l Lock) hasSessionForm() bool {
+	h, _ := libraries.OfCommand(l.Command)
+	return h != nil && h.EndsWithSession()
+}

@@ -17,3 +17,5 @@ func (l *Lock) expandLibrary() *problem { return nil }
 
 // Title returns "".
 func (l Lock) Title() string { return "" }
+
+func (l Lock) hasSessionForm() bool { return false }

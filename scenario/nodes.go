@@ -57,7 +57,7 @@ func (s *Scenario) system() locks.System {
 	if name == locks.External {
 		for _, sys := range locks.ExternalServices() {
 			if sys.Service == string(s.Lock.Layout) {
-				return sys
+				return sys.With(s.Lock.Options)
 			}
 		}
 		if s.Lock.Layout != LayoutSentinel && s.Lock.Layout != LayoutCluster {

@@ -8,12 +8,15 @@ import (
 	"lockchaos/locks"
 )
 
-// Search is a call of chaos explore in a suite. Each key but name stands for the flag of that name.
+// Search is a call of chaos explore in a suite. Each key but name and version_from stands for the flag of that name.
 type Search struct {
 	// The name of its folder and its line in the trend. The default is the lock without its version.
 	Name string `yaml:"name"`
 	// A lock system, a library as NAME@VERSION, or the command of a host.
 	Lock string `yaml:"lock"`
+	// A folder of your repository, relative to the suite. The library of lock gets the version that its manifests and
+	// lock files name.
+	VersionFrom string `yaml:"version_from"`
 	// Options of the lock, such as {kind: fair}.
 	Options map[string]any `yaml:"options"`
 	// local or sim. The default is sim for a built-in lock system, and otherwise local. The flag --on of run does
@@ -37,7 +40,7 @@ type Search struct {
 	KeepGoing bool `yaml:"keep_going"`
 	// Try only these situations and deviations.
 	Only []string `yaml:"only"`
-	// A file with the causes that do not fail the search, relative to the suite.
+	// A file with the bugs or causes that do not fail the search, relative to the suite.
 	Accept string `yaml:"accept"`
 }
 

@@ -152,7 +152,7 @@ func (s *Scenario) validateLock() *problem {
 			must(l.Key == "" || strings.Contains(l.Key, "{lock}"), "lock.key", "%q, expected {lock} in it, which stands for the name of the lock", l.Key),
 			must(len(l.Command) > 0, "lock.command", "none given, expected the command that starts the external host"),
 			oneOf("lock.nodes", string(l.Layout), layouts()),
-			must(len(l.Set()) == 0, "lock", "%s is only for built-in lock systems: put the options of an external host under settings", strings.Join(l.Set(), ", ")),
+			must(len(l.Set()) == 0 || l.Layout == cluster.KindPostgres && slices.Equal(l.Set(), []string{"standby"}), "lock", "%s is only for built-in lock systems: put the options of an external host under settings", strings.Join(l.Set(), ", ")),
 		)
 	}
 	sys, err := locks.Find(l.System)

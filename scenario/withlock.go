@@ -92,6 +92,9 @@ func OnNodes(text, nodes string) (string, error) {
 	if l.System != locks.External || l.Command[0] == cluster.Self {
 		return "", fmt.Errorf("%s has its own nodes: only the command of a host can choose them", l.name())
 	}
+	if strings.EqualFold(nodes, "mysql") || strings.EqualFold(nodes, "mariadb") {
+		return "", fmt.Errorf("chaos cannot test locks in %s: its only SQL server is postgres", nodes)
+	}
 	if p := oneOf("nodes", nodes, layouts()); p != nil {
 		return "", errors.New(p.message)
 	}

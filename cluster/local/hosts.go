@@ -168,7 +168,7 @@ func (c *Cluster) spawnHost(
 		return nil, errors.Join(err, inRead.Close(), inWrite.Close(), outRead.Close(), outWrite.Close())
 	}
 	cmd := exec.Command(command[0], command[1:]...)
-	cmd.Dir, cmd.Env = spec.Dir, process.Environment(c.machine.work.Dir)
+	cmd.Dir, cmd.Env = spec.Dir, append(process.Environment(c.machine.work.Dir), spec.Env...)
 	cmd.Stdin, cmd.Stdout, cmd.Stderr = inRead, outWrite, log
 	h := &hostProc{name: spec.Name, log: log.Name(), from: from, done: make(chan struct{}), hasChildren: len(spec.Command) > 0}
 	var p *process.Process

@@ -1,7 +1,9 @@
 package local
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"maps"
 	"os/exec"
 	"time"
@@ -12,7 +14,7 @@ import (
 	"lockchaos/internal/vclock"
 )
 
-// UpOnClock is like Up, for independent Redis nodes on a virtual clock. The hosts of LaunchPiped get that
+// UpOnClock is like Up, for servers on a virtual clock. The hosts of LaunchPiped get that
 // clock too. Links and faults stay in real time, so the caller must pass all messages itself. It must also
 // close the cluster before the machine.
 func (m *Machine) UpOnClock(ctx context.Context, spec cluster.Spec, clock *vclock.Clock) (*Cluster, error) {
@@ -22,9 +24,10 @@ func (m *Machine) UpOnClock(ctx context.Context, spec cluster.Spec, clock *vcloc
 	services[cluster.KindRedis] = redis
 	ctx, fail := context.WithCancelCause(ctx)
 	defer fail(nil)
+	startsAtOnce := !failsOver(spec) && spec.Nodes[0].Kind == cluster.KindRedis
 	start := func(cmd *exec.Cmd) error {
 		err := clock.Start(cmd)
-		if isFirstStart := err == nil && ctx.Err() == nil; isFirstStart {
+		if isFirstStart := err == nil && ctx.Err() == nil && startsAtOnce; isFirstStart {
 			if trouble := clock.Pass(startTime); trouble != nil {
 				fail(trouble)
 			}
@@ -36,7 +39,23 @@ func (m *Machine) UpOnClock(ctx context.Context, spec cluster.Spec, clock *vcloc
 		spawn:    m.spawn.With(start),
 		clusters: map[*Cluster]bool{}, serial: m.skipSerial(),
 	}
-	return view.Up(ctx, spec)
+	if startsAtOnce {
+		return view.Up(ctx, spec)
+	}
+	var c *Cluster
+	err := clock.Unattended(func() (err error) {
+		c, err = view.Up(ctx, spec)
+		return err
+	})
+	if c != nil {
+		for _, peer := range c.peerListeners {
+			err = cmp.Or(err, clock.Serves(int(peer.addr().Port())))
+		}
+	}
+	if err != nil && c != nil {
+		return nil, errors.Join(err, c.Close())
+	}
+	return c, err
 }
 
 // startTime is the virtual time that a new server gets. Valkey 9.1 sleeps before it listens.

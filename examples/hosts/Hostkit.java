@@ -23,6 +23,9 @@ public class Hostkit {
 		/** Returns the address of the replica of the only node, or "". */
 		public String replica() { return field(line, "replica"); }
 
+		/** Returns the address of PostgreSQL for its JDBC driver. With a standby, it leads to the primary. */
+		public String jdbcUrl() { return "jdbc:postgresql://" + nodes + "/template1?user=postgres&sslmode=disable&targetServerType=primary&password=" + password; }
+
 		public boolean cluster() { return line.contains("\"cluster\":{"); }
 
 		/** Maps the addresses that Sentinels or the nodes of a cluster return to those that this host must use. */
@@ -94,7 +97,8 @@ public class Hostkit {
 	/**
 	 * Runs the host of a lock with abilities, such as Map.of("wait", true, "key", "app:{lock}"). open may add
 	 * to the map. With "clients", one process calls open for several hosts. With "threads", two threads call
-	 * one client at the same time. With "cancel", the thread of an acquire may be interrupted.
+	 * one client at the same time. With "cancel", the thread of an acquire may be interrupted, and with
+	 * "cancel_any" that of an extend or a release.
 	 */
 	public static void serve(Map<String, ?> can, OpenAsked open) {
 		Map<String, Client> clients = new HashMap<>();
@@ -120,7 +124,7 @@ public class Hostkit {
 		final ExecutorService requests = Executors.newSingleThreadExecutor();
 		final Map<String, ExecutorService> threads = new ConcurrentHashMap<>();
 		final Map<String, Held> held = new ConcurrentHashMap<>();
-		final Map<String, Thread> acquiring = new HashMap<>();
+		final Map<String, Thread> calling = new HashMap<>();
 		volatile Init init;
 		volatile AcquireAsked library;
 
@@ -151,7 +155,7 @@ public class Hostkit {
 				case "acquire" -> {
 					h = new Held();
 					Ask ask = new Ask(number(line, "wait_ms", 0), field(line, "mode").equals("read"), number(line, "ttl_ms", init.ttlMs));
-					h.grant = in(thread, () -> acquireInterruptibly(id, field(line, "lock"), ask));
+					h.grant = in(thread, () -> interruptibly(line, () -> library.acquire(field(line, "lock"), ask)));
 					if (h.grant == null) {
 						code = "refused";
 						break;
@@ -164,7 +168,8 @@ public class Hostkit {
 					if (h.grant.lost() != null && !Boolean.TRUE.equals(can.get("silent_loss"))) watch(id, h);
 				}
 				case "extend" -> {
-					if (h.over || !in(thread, h.grant::extend)) code = "lost";
+					Grant grant = h.grant;
+					if (h.over || !in(thread, () -> interruptibly(line, grant::extend))) code = "lost";
 					else h.end = began + h.ask.ttlMs * 1_000_000;
 					reply = h.left();
 				}
@@ -187,7 +192,8 @@ public class Hostkit {
 				case "release" -> {
 					boolean known = h.lost();
 					h.over = true;
-					if (!in(thread, h.grant::release) || known) code = "lost";
+					Grant grant = h.grant;
+					if (!in(thread, () -> interruptibly(line, grant::release)) || known) code = "lost";
 				}
 				}
 			} catch (UnsupportedOperationException e) {
@@ -210,23 +216,25 @@ public class Hostkit {
 			if (op.equals("close")) System.exit(0);
 		}
 
-		Grant acquireInterruptibly(String id, String name, Ask ask) throws Exception {
-			synchronized (acquiring) {
-				acquiring.put(id, Thread.currentThread());
+		<T> T interruptibly(String line, Callable<T> call) throws Exception {
+			String id = field(line, "id");
+			synchronized (calling) {
+				calling.put(id, Thread.currentThread());
 			}
+			if (field(line, "cancelled").equals("true")) Thread.currentThread().interrupt();
 			try {
-				return library.acquire(name, ask);
+				return call.call();
 			} finally {
-				synchronized (acquiring) {
-					acquiring.remove(id);
+				synchronized (calling) {
+					calling.remove(id);
 					Thread.interrupted(); // the next call of this thread is not meant
 				}
 			}
 		}
 
 		void cancel(String line) {
-			synchronized (acquiring) {
-				Optional.ofNullable(acquiring.get(field(line, "grant"))).ifPresent(Thread::interrupt);
+			synchronized (calling) {
+				Optional.ofNullable(calling.get(field(line, "grant"))).ifPresent(Thread::interrupt);
 			}
 			say("{\"id\":" + field(line, "id") + ",\"ok\":true}");
 		}

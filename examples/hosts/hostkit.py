@@ -8,6 +8,8 @@ arguments wait_ms, mode and ttl_ms when they apply. A re-entry calls acquire aga
 key="app:{lock}" tells the key of the lock. clients=True lets one process call open for several hosts.
 With threads=True, two threads call acquire at the same time. With endless=True, a wait_ms of ENDLESS stands
 for no limit. With cancel=True, acquire also gets on_cancel: pass it the function that interrupts the call.
+With cancel_any=True, release and extend pass that function to on_cancel of this module. With ends=True, the
+main thread may return while a lock is held.
 """
 import collections, concurrent.futures, json, queue, random, sys, threading, time
 from collections.abc import Callable
@@ -23,6 +25,12 @@ class Grant:
     def __init__(self, release, extend=None, lost=None, owner="", token=0, since=None):
         self.release, self.extend, self.lost, self.owner, self.token, self.over = release, extend, lost, owner, token, False
         self.since, self.inner = since, []
+
+current = threading.local()  # the call of each thread
+
+def on_cancel(stop: "Callable[[], object]") -> None:
+    """Names the function that interrupts the present call. It runs at once if the call is cancelled already."""
+    current.on_cancel(stop)
 
 class No(Exception): """Another host holds the lock, or this grant has lost it."""
 class TooLate(Exception): """The lock was granted, but its lease was already over."""
@@ -40,9 +48,8 @@ class Host:
     def acquire(self, r):
         began = time.monotonic()  # the lease begins before the command is sent
         asked = {name: r[name] for name in ("wait_ms", "mode", "ttl_ms") if name in r}
-        hook = {"on_cancel": lambda stop: self.cancels.update({r["id"]: stop})} if (self.can or {}).get("cancel") else {}
-        try: grant = self.try_acquire(r["lock"], **asked, **hook)
-        finally: self.cancels.pop(r["id"], None)
+        hook = {"on_cancel": current.on_cancel} if (self.can or {}).get("cancel") else {}
+        grant = self.try_acquire(r["lock"], **asked, **hook)
         if not grant: raise No("another host holds the lock")
         asked.pop("wait_ms", None)
         grant.asked, grant.ttl = asked, r["ttl_ms"] / 1000 if "ttl_ms" in r else self.ttl
@@ -84,6 +91,8 @@ class Host:
         known, grant.over = grant.over or grant.lost and grant.lost(), True
         if grant.release() is False or known: raise No("the lock was lost")
 
+    def end(self, r: "dict[str, object]") -> None: ended.append(self)
+
     def close(self, r):
         for grant in list(self.grants.values()): grant.over = True
 
@@ -96,11 +105,14 @@ class Host:
     def say(self, message):
         with self.output: print(json.dumps(message), flush=True)
 
+ended: "list[Host]" = []  # as a global variable, it keeps their locks
+
 def client(open: "Callable[..., object]", refusals: "tuple[type, ...]", can: "dict[str, object]") -> "Callable[..., None]":
     """Starts the client of one host, and returns the function that takes its requests."""
     host, requests = Host(open, can), queue.Queue()
 
     def answer(r):
+        current.on_cancel = lambda stop: stop() if r.pop("cancelled", False) else host.cancels.update({r["id"]: stop})
         try: reply = {"ok": True, **(getattr(host, r["op"])(r) or {})}
         except Exception as e:
             code = "unavailable"  # the server may have run the command or not
@@ -109,18 +121,21 @@ def client(open: "Callable[..., object]", refusals: "tuple[type, ...]", can: "di
             if isinstance(e, NotImplementedError): code = "unsupported"
             if code == "lost": host.grants[r["grant"]].over = True
             reply = {"ok": False, "error": {"code": code, "definite": code in ("refused", "lost", "unsupported"), "text": repr(e)}}
+        host.cancels.pop(r["id"], None)
         host.say({"id": r["id"], **reply})
 
     threads = collections.defaultdict(lambda: concurrent.futures.ThreadPoolExecutor(1))
+    if can.get("ends"): threads[""].submit(int)  # a thread takes its kind from the one that starts it
     def ask():  # runs one request at a time, or one for each thread, while the main thread answers each check
         for r in iter(requests.get, None):
-            if "thread" not in r: answer(r)
+            if "thread" not in r and can.get("ends"): threads[""].submit(answer, r).result()  # no daemon, like a main thread
+            elif "thread" not in r: answer(r)
             elif can.get("threads"): threads[r["thread"]].submit(answer, r)
             else: threads[r["thread"]].submit(answer, r).result()  # a reentrant lock belongs to a thread
         for thread in threads.values(): thread.shutdown(wait=False)
 
     def take(r: "dict[str, object]") -> None:
-        if r["op"] in ("check", "cancel", "close"): answer(r)
+        if r["op"] in ("check", "cancel", "end", "close"): answer(r)
         else: requests.put(r)
         if r["op"] == "close": requests.put(None)
 
@@ -133,6 +148,7 @@ def serve(open, *refusals, **can):
     for line in sys.stdin:
         r = json.loads(line)
         clients[r.get("client")](r)
+        if r["op"] == "end": break
         if r["op"] == "close":
             if "client" not in r: break
             del clients[r["client"]]

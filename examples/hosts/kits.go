@@ -3,6 +3,7 @@
 package hosts
 
 import (
+	"bytes"
 	"embed"
 	"errors"
 	"fmt"
@@ -15,7 +16,7 @@ import (
 	"lockchaos/internal/input"
 )
 
-//go:embed hostkit.cjs hostkit.php hostkit.py Hostkit.java my_lock.py my_lock.php MyLock.java gohost starter
+//go:embed hostkit.cjs hostkit.php hostkit.py Hostkit.java my_lock.py my_lock.php MyLock.java gohost starter postgres
 var kitFiles embed.FS
 
 // Kit is a working example that needs nothing but its language.
@@ -24,6 +25,7 @@ type Kit struct {
 	Example string // the file that the user changes
 	Build   string // a line for the shell; may be ""
 	Command string // starts the host; "" for a scenario
+	Nodes   string // for --nodes; "" for Redis
 	// files maps the name that the user gets to the embedded file.
 	files map[string]string
 	own   map[string][]byte // replaces the example
@@ -52,7 +54,7 @@ func (k Kit) Contents() (map[string][]byte, error) {
 		if err != nil {
 			return nil, err
 		}
-		all[name] = content
+		all[name] = bytes.TrimPrefix(content, []byte("//go:build ignore\n\n")) // our own module must not compile it
 	}
 	return all, nil
 }
@@ -74,6 +76,22 @@ func Kits() []Kit {
 		{Name: "go", Example: "lockhost/my_lock.go", Build: "go build -o lockhost/host lockhost/*.go", Command: "lockhost/host",
 			files: map[string]string{"lockhost/my_lock.go": "gohost/my_lock.go", "lockhost/hostkit.go": "gohost/hostkit.go"}},
 		{Name: "scenario", Example: "my-scenario.yaml", files: map[string]string{"my-scenario.yaml": "starter/my-scenario.yaml"}},
+	}
+}
+
+// PostgresKits lists the kits whose lock is a row in PostgreSQL. Each needs a driver, which its Build fetches.
+func PostgresKits() []Kit {
+	const driver = "org.postgresql:postgresql:42.7.11"
+	return []Kit{
+		{Name: "python", Nodes: "postgres", Example: "my_lock.py", Command: "venv/bin/python my_lock.py",
+			Build: "python3 -m venv venv && venv/bin/pip install -q psycopg2-binary",
+			files: map[string]string{"my_lock.py": "postgres/my_lock.py", "hostkit.py": "hostkit.py"}},
+		{Name: "java", Nodes: "postgres", Example: "MyLock.java", Command: "java -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -cp build:lib/* MyLock",
+			Build: "mvn -B -q org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy -Dartifact=" + driver + " -DoutputDirectory=lib && javac -d build Hostkit.java MyLock.java",
+			files: map[string]string{"MyLock.java": "postgres/MyLock.java", "Hostkit.java": "Hostkit.java"}},
+		{Name: "go", Nodes: "postgres", Example: "lockhost/my_lock.go", Command: "lockhost/host",
+			Build: "(cd lockhost && go mod init lockhost && go mod tidy && go build -o host)",
+			files: map[string]string{"lockhost/my_lock.go": "postgres/my_lock.go", "lockhost/hostkit.go": "gohost/hostkit.go"}},
 	}
 }
 

@@ -62,4 +62,5 @@ def take(lock: Any, expire: int, end: float) -> bool:
 
 
 serve(open_client, redis_lock.NotAcquired, wait=True, poll_ms=POLL_MS, silent_loss=RENEWS, clients=True, key="lock:{lock}",
-      threads=True, names=True, endless=True, release_twice=True, scaled=f"back-off of redis-py {RETRY_MS} ms (usually up to 1000)" if SCALES else "")
+      threads=True, names=True, endless=True, release_twice=True, ends=RENEWS, tells_loss=True,
+      scaled=f"back-off of redis-py {RETRY_MS} ms (usually up to 1000)" if SCALES else "")

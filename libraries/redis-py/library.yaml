@@ -10,3 +10,4 @@ forms:
   - {name: asyncio, about: redis.asyncio}
 options:
   socket_timeout: duration
+  retries: count

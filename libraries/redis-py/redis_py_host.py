@@ -1,6 +1,7 @@
 """The Lock of redis-py as a host of lockchaos. The argument is the form: acquire, with or asyncio."""
 from __future__ import annotations
 
+import concurrent.futures
 import contextlib
 import contextvars
 import importlib
@@ -10,7 +11,7 @@ import time
 from typing import Any, Callable, Optional
 
 import redis
-from hostkit import ENDLESS, Grant, serve
+from hostkit import ENDLESS, Grant, on_cancel, serve
 
 FORM = sys.argv[1] if len(sys.argv) > 1 else "acquire"
 POLL_MS = 100  # the default of sleep
@@ -23,6 +24,9 @@ def connect(module: Any, init: dict[str, Any]) -> Any:
     host, port = init["nodes"][0].rsplit(":", 1)
     timeout = init.get("options", {}).get("socket_timeout")
     client = module.StrictRedis(host=host, port=int(port), password=init.get("password"), **({"socket_timeout": timeout / 1000} if timeout else {}))
+    if "retries" in init.get("options", {}):
+        retry, backoff = (importlib.import_module(name) for name in (module.__name__ + ".retry", "redis.backoff"))
+        client.set_retry(retry.Retry(backoff.NoBackoff(), init["options"]["retries"]))
     execute = client.execute_command
 
     def timed(*words: Any, **options: Any) -> Any:
@@ -66,25 +70,36 @@ def open_asyncio(init: dict[str, Any]) -> Acquire:
     loop = asyncio.new_event_loop()
     threading.Thread(target=loop.run_forever, daemon=True).start()
 
-    def run(call: Callable[[], Any], on_cancel: Callable[..., None] = lambda stop: None) -> Any:
+    def run(call: Callable[[], Any]) -> Any:
+        begun = threading.Event()
+        stop: concurrent.futures.Future[None] = concurrent.futures.Future()
+
         async def in_loop() -> Any:
-            return await call()
+            task = asyncio.ensure_future(call())
+            stop.add_done_callback(lambda _: task.cancel() if not begun.is_set() else loop.call_soon_threadsafe(task.cancel))
+            begun.set()
+            return await task
 
-        future = asyncio.run_coroutine_threadsafe(in_loop(), loop)
-        on_cancel(future.cancel)
-        return future.result()
+        on_cancel(lambda: stop.set_result(None))
+        return asyncio.run_coroutine_threadsafe(in_loop(), loop).result()
 
-    def acquire(name: str, on_cancel: Callable[..., None], wait_ms: float = 0, ttl_ms: float = init["ttl_ms"]) -> Optional[Grant]:
+    def release(lock: Any) -> Any:
+        try:
+            return run(lock.release)
+        except concurrent.futures.CancelledError:  # a program tries again as it cleans up
+            return run(lock.release)
+
+    def acquire(name: str, wait_ms: float = 0, ttl_ms: float = init["ttl_ms"], **_: Any) -> Optional[Grant]:
         lock = new_lock(client, name, wait_ms, ttl_ms)
 
         async def take() -> Optional[float]:
             return asked_at.get() if await lock.acquire(blocking=wait_ms > 0) else None
 
-        since = run(take, on_cancel)
-        return None if since is None else Grant(lambda: run(lock.release), lambda: run(lock.reacquire), since=since)
+        since = run(take)
+        return None if since is None else Grant(lambda: release(lock), lambda: run(lock.reacquire), since=since)
 
     return acquire
 
 
 serve(open_asyncio if FORM == "asyncio" else open_blocking, redis.exceptions.LockError, wait=True, poll_ms=POLL_MS, ttl=True, clients=True,
-      threads=True, names=True, endless=True, release_twice=True, cancel=FORM == "asyncio")
+      threads=True, names=True, endless=True, release_twice=True, tells_loss=True, cancel=FORM == "asyncio", cancel_any=FORM == "asyncio")

@@ -14,7 +14,7 @@ import (
 const pause = 100 * time.Millisecond
 
 func main() {
-	Serve(map[string]any{"wait": true, "poll_ms": pause.Milliseconds(), "ttl": true}, open)
+	Serve(map[string]any{"wait": true, "poll_ms": pause.Milliseconds(), "ttl": true, "tells_loss": true}, open)
 }
 
 // retry is a RetryStrategy that knows a time before the last try.

@@ -1,10 +1,12 @@
 // The locks of Redisson as a host of lockchaos. The argument is the form, such as watchdog or fair.
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.TimeUnit.SECONDS;
 
 import java.lang.reflect.Proxy;
 import java.util.*;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.TimeUnit;
 import org.redisson.Redisson;
 import org.redisson.RedissonMultiLock;
 import org.redisson.api.*;
@@ -15,7 +17,7 @@ import org.redisson.config.*;
 public final class RedissonHost {
 	private static final int PERMITS = 2;
 	private static final Map<String, Object> can = new ConcurrentSkipListMap<>(
-			Map.of("wait", true, "clients", true, "threads", true, "names", true, "endless", true, "cancel", true, "release_twice", true));
+			Map.of("wait", true, "clients", true, "threads", true, "names", true, "endless", true, "cancel", true, "cancel_any", true, "release_twice", true));
 
 	private final String form;
 	private final Hostkit.Init init;
@@ -27,6 +29,8 @@ public final class RedissonHost {
 		can.put("reentry", !form.equals("semaphore"));
 		can.put("ttl", hasLease(form));
 		can.put("silent_loss", !hasLease(form));
+		can.put("tells_loss", !form.equals("redlock"));
+		can.put("replica", !Set.of("semaphore", "multi", "redlock").contains(form) && waitsForReplicas());
 		switch (form) {
 		case "fair" -> can.put("several_keys", true);
 		case "read-write" -> can.putAll(Map.of("read", true, "read_in_write", true, "downgrade", true));
@@ -42,6 +46,15 @@ public final class RedissonHost {
 
 	/** Without a lease from the caller, the watchdog renews the lock. */
 	private static boolean hasLease(String form) { return Set.of("lease", "semaphore", "multi", "redlock").contains(form); }
+
+	/** The locks send WAIT since 3.12.5. */
+	private static boolean waitsForReplicas() {
+		String jar = Redisson.class.getProtectionDomain().getCodeSource().getLocation().getPath();
+		return !jar.matches(".*redisson-(2\\..*|3\\.(\\d|1[01])\\..*|3\\.12\\.[0-4]\\.jar)");
+	}
+
+	/** Programs give their times in seconds where they can. */
+	private static TimeUnit unitOf(long... millis) { return Arrays.stream(millis).allMatch(ms -> ms % 1000 == 0) ? SECONDS : MILLISECONDS; }
 
 	private RedissonHost(String form, Hostkit.Init init) throws Exception {
 		this.form = form;
@@ -111,15 +124,17 @@ public final class RedissonHost {
 	private Long tryLock(RLock lock, Hostkit.Ask ask) throws Exception {
 		if (ask.endless()) return lockAtLast(lock, ask);
 		boolean waits = ask.waitMs() > 0;
+		TimeUnit unit = unitOf(ask.waitMs(), ask.ttlMs());
+		long wait = unit.convert(ask.waitMs(), MILLISECONDS);
 		if (form.equals("fenced")) {
-			return (Long) (waits ? Hostkit.call(lock, "tryLockAndGetToken", ask.waitMs(), MILLISECONDS) : Hostkit.call(lock, "tryLockAndGetToken"));
+			return (Long) (waits ? Hostkit.call(lock, "tryLockAndGetToken", wait, unit) : Hostkit.call(lock, "tryLockAndGetToken"));
 		}
 		boolean got;
 		if (hasLease(form)) {
 			long once = lock instanceof RedissonMultiLock ? -1 : 0; // a multi lock derives a first lease from any other wait
-			got = lock.tryLock(waits ? ask.waitMs() : once, ask.ttlMs(), MILLISECONDS);
+			got = lock.tryLock(waits ? wait : once, unit.convert(ask.ttlMs(), MILLISECONDS), unit);
 		} else {
-			got = waits ? lock.tryLock(ask.waitMs(), MILLISECONDS) : lock.tryLock();
+			got = waits ? lock.tryLock(wait, unit) : lock.tryLock();
 		}
 		return got ? 0L : null;
 	}
@@ -127,7 +142,8 @@ public final class RedissonHost {
 	private Long lockAtLast(RLock lock, Hostkit.Ask ask) throws Exception {
 		if (form.equals("fenced")) return (Long) Hostkit.call(lock, "lockAndGetToken");
 		if (hasLease(form)) {
-			lock.lockInterruptibly(ask.ttlMs(), MILLISECONDS);
+			TimeUnit unit = unitOf(ask.ttlMs());
+			lock.lockInterruptibly(unit.convert(ask.ttlMs(), MILLISECONDS), unit);
 		} else {
 			lock.lockInterruptibly();
 		}
@@ -138,12 +154,14 @@ public final class RedissonHost {
 		RPermitExpirableSemaphore semaphore = clients.get(0).getPermitExpirableSemaphore(name);
 		if (!semaphores.contains(name)) semaphore.trySetPermits(PERMITS); // as each program does at its start
 		semaphores.add(name);
-		String permit = ask.endless() ? semaphore.acquire(ask.ttlMs(), MILLISECONDS) : semaphore.tryAcquire(ask.waitMs(), ask.ttlMs(), MILLISECONDS);
+		TimeUnit unit = unitOf(ask.waitMs(), ask.ttlMs());
+		long lease = unit.convert(ask.ttlMs(), MILLISECONDS);
+		String permit = ask.endless() ? semaphore.acquire(lease, unit) : semaphore.tryAcquire(unit.convert(ask.waitMs(), MILLISECONDS), lease, unit);
 		if (permit == null) semaphores.remove(name); // a server that has lost its data needs the number again
 		return permit == null ? null : new Hostkit.Grant() {
 			public boolean release() { return semaphore.tryRelease(permit); }
 
-			public boolean extend() { return semaphore.updateLeaseTime(permit, ask.ttlMs(), MILLISECONDS); }
+			public boolean extend() { return semaphore.updateLeaseTime(permit, lease, unit); }
 
 			public String owner() { return permit; }
 		};
@@ -191,7 +209,7 @@ public final class RedissonHost {
 		BaseMasterSlaveServersConfig<?> servers;
 		if (!init.replica().isEmpty()) {
 			servers = config.useMasterSlaveServers().setMasterAddress("redis://" + init.nodes()).addSlaveAddress("redis://" + init.replica());
-			can.put("synced", !"false".equals(checkReplicas));
+			can.put("synced", waitsForReplicas() && !"false".equals(checkReplicas));
 		} else if (init.cluster()) {
 			ClusterServersConfig cluster = config.useClusterServers().addNodeAddress(uris(init.nodes()));
 			servers = cluster.setScanInterval(time("scanInterval", cluster.getScanInterval(), 0.25));

@@ -16,29 +16,10 @@ public final class ShedLockHost {
 			LockProvider provider = builder.build();
 			return (name, ask) -> {
 				Duration lease = Duration.ofMillis(ask.ttlMs());
-				return provider.lock(new LockConfiguration(ClockProvider.now(), name, lease, Duration.ZERO)).map(lock -> new Held(lock, lease)).orElse(null);
+				Duration atLeast = Duration.ofMillis(Math.min(init.option("lockAtLeastFor", 0), ask.ttlMs()));
+				return provider.lock(new LockConfiguration(ClockProvider.now(), name, lease, atLeast)).map(lock -> new ShedLockGrant(lock, lease)).orElse(null);
 			};
 		});
-	}
-
-	private static final class Held implements Hostkit.Grant {
-		private final Duration lease;
-		private SimpleLock lock; // each extend replaces it; null after a refused one
-
-		Held(SimpleLock lock, Duration lease) {
-			this.lock = lock;
-			this.lease = lease;
-		}
-
-		public boolean extend() {
-			lock = lock.extend(lease, Duration.ZERO).orElse(null);
-			return lock != null;
-		}
-
-		public boolean release() {
-			if (lock != null) lock.unlock(); // does not tell whether the lock was lost
-			return lock != null;
-		}
 	}
 
 	private static RedisConnectionFactory connect(Hostkit.Init init) {

@@ -1,5 +1,5 @@
 title: ShedLock
-about: the Redis provider of ShedLock for Spring, over Lettuce
+about: the Redis and JDBC providers of ShedLock for Spring
 ecosystem: Maven
 packages:
   - net.javacrumbs.shedlock:shedlock-provider-redis-spring
@@ -8,9 +8,27 @@ packages:
 version: 7.10.1
 host: ShedLockHost.java
 needs:
-  - packages: [io.lettuce:lettuce-core@7.9.0.RELEASE, org.slf4j:slf4j-simple@2.0.17, org.slf4j:slf4j-api@2.0.17]
+  - files: [ShedLockGrant.java]
+    packages: [io.lettuce:lettuce-core@7.9.0.RELEASE, org.slf4j:slf4j-simple@2.0.17, org.slf4j:slf4j-api@2.0.17]
 forms:
   - {name: default, about: the provider without settings}
   - {name: safe-update, about: with safeUpdate}
+  - name: jdbc
+    about: JdbcTemplateLockProvider without settings
+    nodes: [postgres]
+    package: net.javacrumbs.shedlock:shedlock-provider-jdbc-template
+    host: ShedLockJdbcHost.java
+    needs:
+      - files: [ShedLockGrant.java]
+        packages: [org.postgresql:postgresql@42.7.11, com.zaxxer:HikariCP@6.3.3, org.slf4j:slf4j-simple@2.0.17, org.slf4j:slf4j-api@2.0.17]
+  - name: jdbc-db-time
+    about: with usingDbTime
+    nodes: [postgres]
+    package: net.javacrumbs.shedlock:shedlock-provider-jdbc-template
+    host: ShedLockJdbcHost.java
+    needs:
+      - files: [ShedLockGrant.java]
+        packages: [org.postgresql:postgresql@42.7.11, com.zaxxer:HikariCP@6.3.3, org.slf4j:slf4j-simple@2.0.17, org.slf4j:slf4j-api@2.0.17]
 options:
   commandTimeout: duration
+  lockAtLeastFor: duration

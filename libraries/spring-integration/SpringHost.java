@@ -1,4 +1,4 @@
-// RedisLockRegistry of Spring Integration as a host of lockchaos. The argument is the form: spin or pub-sub.
+// RedisLockRegistry of Spring Integration as a host of lockchaos. The argument is the form: spin, pub-sub or renew.
 import java.time.Duration;
 import java.util.*;
 import java.util.concurrent.*;
@@ -6,20 +6,26 @@ import java.util.concurrent.locks.Lock;
 import org.springframework.data.redis.connection.*;
 import org.springframework.data.redis.connection.lettuce.*;
 import org.springframework.integration.redis.util.RedisLockRegistry;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 
 public final class SpringHost {
 	private final RedisLockRegistry registry;
 	private final long ttlMs;
 	private final boolean ownLeases; // since 7.0, each call can name its lease
+	private boolean renews;
 
 	public static void main(String[] args) {
 		boolean subscribes = List.of(args).contains("pub-sub");
 		Map<String, Object> can = new ConcurrentSkipListMap<>(Map.of("wait", true, "reentry", true, "clients", true, "key", "locks:{lock}"));
 		for (String ability : List.of("threads", "names", "endless", "cancel", "release_twice")) can.put(ability, true);
+		can.put("cancel_any", true);
+		boolean renews = List.of(args).contains("renew");
+		can.put("silent_loss", renews);
 		if (!subscribes) can.put("poll_ms", 100);
 		Hostkit.serve(can, init -> {
 			SpringHost host = new SpringHost(init, subscribes);
-			can.put("ttl", host.ownLeases);
+			if (renews) host.startRenewals(init);
+			can.put("ttl", host.ownLeases && !renews);
 			return host::take;
 		});
 	}
@@ -43,6 +49,14 @@ public final class SpringHost {
 		}
 	}
 
+	private void startRenewals(Hostkit.Init init) throws Exception {
+		ThreadPoolTaskScheduler scheduler = new ThreadPoolTaskScheduler();
+		scheduler.initialize();
+		init.toClose().add(scheduler::shutdown);
+		Hostkit.call(registry, "setRenewalTaskScheduler", scheduler);
+		renews = true;
+	}
+
 	private Hostkit.Grant take(String name, Hostkit.Ask ask) throws Exception {
 		Lock lock = registry.obtain(name);
 		Duration lease = Duration.ofMillis(ask.ttlMs());
@@ -61,7 +75,10 @@ public final class SpringHost {
 				}
 			}
 
+			public Boolean lost() { return renews ? false : null; } // the renewals tell nobody of a loss
+
 			public boolean extend() throws Exception {
+				if (renews) throw new UnsupportedOperationException();
 				try {
 					Hostkit.call(registry, "renewLock", ownLeases ? new Object[] {name, lease} : new Object[] {name});
 					return true;

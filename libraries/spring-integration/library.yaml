@@ -1,5 +1,5 @@
 title: Spring Integration
-about: RedisLockRegistry of Spring Integration, over Lettuce
+about: RedisLockRegistry and JdbcLockRegistry of Spring Integration
 ecosystem: Maven
 packages: [org.springframework.integration:spring-integration-redis]
 version: 7.2.0
@@ -10,5 +10,14 @@ lease: 60s
 forms:
   - {name: spin, about: a waiter polls}
   - {name: pub-sub, about: a waiter subscribes}
+  - {name: renew, about: a scheduler renews the lease}
+  - name: jdbc
+    about: JdbcLockRegistry
+    nodes: [postgres]
+    leased: true
+    package: org.springframework.integration:spring-integration-jdbc
+    host: SpringJdbcHost.java
+    needs:
+      - packages: [org.postgresql:postgresql@42.7.11, com.zaxxer:HikariCP@6.3.3, org.slf4j:slf4j-simple@2.0.17, org.slf4j:slf4j-api@2.0.17]
 options:
   commandTimeout: duration

@@ -28,6 +28,7 @@ type Node struct {
 	Log      string
 	login    wire.Login
 	template *Template
+	spawn    *process.Spawner
 	standby  bool
 	wall     wallclock.Clock
 
@@ -50,7 +51,7 @@ func Service(from *Template) service.Service {
 		},
 		New: func(g *service.Group, node string) (service.Server, error) {
 			standby := g.Find(node).Role == cluster.RoleReplica
-			return &Node{name: node, Dir: g.DirOf(node), Log: g.LogOf(node), login: g.Login, template: from, standby: standby}, nil
+			return &Node{name: node, Dir: g.DirOf(node), Log: g.LogOf(node), login: g.Login, template: from, spawn: g.Spawn, standby: standby}, nil
 		},
 		Join: join, PerNode: true,
 		Probe:   func(ctx context.Context, _ wire.Login, from, addr string) error { return AskForTLS(ctx, from, addr) },
@@ -142,7 +143,7 @@ func (n *Node) startOnce(ctx context.Context) error {
 	args := append([]string{"-D", n.Dir, "-c", "listen_addresses=127.0.0.1", "-c", "port=" + strconv.Itoa(n.Port.Number)}, pgSettings...)
 	cmd := n.template.Command("postgres", args...)
 	cmd.Stdout, cmd.Stderr = out, out
-	p, err := n.template.spawn.Spawn("postgres "+n.name, cmd)
+	p, err := n.spawn.Spawn("postgres "+n.name, cmd)
 	if err != nil {
 		return err
 	}

@@ -7,6 +7,8 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"hash/crc32"
+	"math/rand"
 	"os"
 	"sync"
 	"sync/atomic"
@@ -21,6 +23,7 @@ type Init struct {
 	Password   string
 	TTLMS      float64 `json:"ttl_ms"`
 	Discipline string
+	Seed       int64
 	Stepped    bool // chaos explore passes the commands on one at a time
 	Options    map[string]any
 }
@@ -152,6 +155,11 @@ func (k *kit) do(r kitRequest, g *kitGrant, reply map[string]any) (err error) {
 	switch r.Op {
 	case "init":
 		k.init = r.Init
+		if r.Init.Options["own_timeouts"] != nil { // so the random pauses of a schedule repeat
+			_ = os.Setenv("GODEBUG", os.Getenv("GODEBUG")+",randseednop=0")
+			//lint:ignore SA1019 libraries use the global source
+			rand.Seed(r.Init.Seed + int64(crc32.ChecksumIEEE([]byte(r.Init.Host))))
+		}
 		if k.acquire, err = k.open(r.Init); k.can != nil {
 			reply["can"] = k.can
 		}

@@ -10,10 +10,12 @@ database_specific:
   kind: bug
   condition: the client's timeout is longer than the lease
   evidence: replay
-  causes: [false-lease-in-late-acquire, false-lease-in-late-extend]
+  shows: [success-comes-too-late]
+  search_flags: [--ttl, 1s]
   scenario: single/late-answer
   search: true
   finding: false-lease
   rate: 20 of 20 runs
   change: >-
     If the TTL has passed when the answer comes, delete the key and return an error. redsync does this.
+  workaround: Keep the client's read timeout below the lease.

@@ -11,7 +11,7 @@ database_specific:
   kind: bug
   condition: the program renews with a second `Acquire`
   evidence: replay
-  causes: [silent-reacquire]
+  shows: [renewal-retakes-lock]
   scenario: single/late-extend
   search: true
   finding: silent-reacquire
@@ -31,3 +31,4 @@ database_specific:
     fmt.Println(second.Release()) // true <nil>
     fmt.Println(first.Acquire())  // true <nil>, but the lock was lost
     ```
+  workaround: Compare the time with the lease before each renewal.

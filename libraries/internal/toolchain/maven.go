@@ -38,6 +38,11 @@ var (
 	copyJars = []string{"org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy-dependencies", "-DoutputDirectory=lib"}
 	// smallJVM makes a JVM start fast, and keeps its own messages from standard output.
 	smallJVM = []string{"-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-XX:CompileThresholdScaling=4", "-XX:-UsePerfData", "-Xms16m", "-Xmx256m", "-Xshare:auto", "-Xlog:disable"}
+	// calmJVM makes the timers of the JVM itself rare, because each costs processor time on the virtual clock.
+	calmJVM = []string{
+		"-XX:+IgnoreUnrecognizedVMOptions", "-XX:+UnlockDiagnosticVMOptions", "-XX:GuaranteedSafepointInterval=60000", "-XX:AsyncDeflationInterval=60000",
+		"-XX:ServiceThreadCleanupInterval=60000", "-XX:-UseDynamicNumberOfCompilerThreads",
+	}
 )
 
 func mainClass(p Project) string { return strings.TrimSuffix(p.Main, ".java") }
@@ -68,7 +73,8 @@ func installMaven(ctx context.Context, f Folder, p Project) ([]string, error) {
 	}
 	jars, _ := fs.Glob(os.DirFS(f.Path), "lib/*.jar") // the pattern is well formed
 	path := strings.Join(append([]string{"host.jar"}, jars...), ":")
-	if _, err := f.run(ctx, "javac", "--release", javaRelease, "-nowarn", "-proc:none", "-d", "classes", "-cp", path, p.Main, "Hostkit.java"); err != nil {
+	sources, _ := fs.Glob(os.DirFS(f.Path), "*.java")
+	if _, err := f.run(ctx, append([]string{"javac", "--release", javaRelease, "-nowarn", "-proc:none", "-d", "classes", "-cp", path}, sources...)...); err != nil {
 		if strings.Contains(outputOf(err), "class file has wrong version") {
 			return nil, withRemedy(err, "This version needs a newer JDK. Put one first in PATH.")
 		}
@@ -78,7 +84,7 @@ func installMaven(ctx context.Context, f Folder, p Project) ([]string, error) {
 		return nil, err
 	}
 	java := func(flags ...string) []string {
-		return slices.Concat([]string{"java"}, smallJVM, flags, []string{"-cp", path, mainClass(p)})
+		return slices.Concat([]string{"java"}, smallJVM, calmJVM, flags, []string{"-cp", path, mainClass(p)})
 	}
 	if err := f.tryHost(ctx, java(), p); err != nil {
 		return nil, withRemedy(err, "The host does not start with this Java. Put the bin folder of a newer JDK first in PATH.")

@@ -15,6 +15,6 @@ database_specific:
   condition: >-
     `retryCount` is -1
   evidence: program
-  causes: [lockout]
+  shows: [wait-ends-early]
   passes: [node-redlock@5.0.0-beta.2]
   form: acquire

@@ -15,7 +15,7 @@ references:
 database_specific:
   kind: bug
   evidence: replay
-  causes: [false-loss]
+  shows: [grant-looks-expired]
   finding: false-loss
   search: true
   passes: [sesamecare-redlock@1.4.0]

@@ -14,9 +14,10 @@ database_specific:
   kind: bug
   condition: the client's timeout is longer than the lease
   evidence: replay
-  causes: [false-lease-in-late-acquire, false-lease-in-late-extend]
+  shows: [success-comes-too-late]
   search: true
   finding: false-lease
-  workaround: Compare `lock.expiration` with the time before you start.
   change: >-
     If the lease has passed when the reply comes, report a failure.
+  workaround: Give ioredis a `commandTimeout` below the lease.
+  option: commandTimeout=half-lease

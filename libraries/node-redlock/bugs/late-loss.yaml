@@ -12,9 +12,10 @@ database_specific:
   kind: bug
   condition: ioredis has no `commandTimeout` below `automaticExtensionThreshold`
   evidence: replay
-  causes: [false-lease-in-hold-after-late-renewal]
+  shows: [loss-goes-unnoticed]
   form: using
   search: true
   finding: false-lease
   workaround: Give ioredis a `commandTimeout` below `automaticExtensionThreshold`.
   change: Abort the signal with a timer at the end of the lease.
+  option: commandTimeout=400ms

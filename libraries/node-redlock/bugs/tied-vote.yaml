@@ -16,7 +16,7 @@ database_specific:
   condition: the number of nodes is even
   needs: even-nodes
   evidence: replay
-  causes: [wedge-in-endless-call]
+  shows: [call-never-returns]
   nodes: 2
   finding: wedge
   search: true

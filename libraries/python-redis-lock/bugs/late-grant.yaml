@@ -10,8 +10,11 @@ database_specific:
   kind: bug
   condition: the client's timeout is longer than the lease
   evidence: replay
-  causes: [false-lease-in-late-acquire, false-lease-in-late-extend]
+  shows: [success-comes-too-late]
+  search_flags: [--ttl, 1s]
   search: true
   finding: false-lease
   change: >-
     If the lease has passed when the reply comes, report a failure.
+  workaround: Keep `socket_timeout` below the lease.
+  option: socket_timeout=half-lease

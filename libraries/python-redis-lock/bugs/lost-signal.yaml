@@ -15,6 +15,6 @@ references:
 database_specific:
   kind: bug
   evidence: program
-  causes: [sleeping-waiter, sleeping-waiter-after-repeated-acquire]
+  shows: [wait-misses-wake-up]
   passes: [python-redis-lock@3.4.0]
   form: renew

@@ -16,5 +16,6 @@ database_specific:
   condition: >-
     `auto_renewal` is on
   evidence: program
+  shows: [renewal-outlives-program]
   passes: [python-redis-lock@4.0.1]
   form: renew

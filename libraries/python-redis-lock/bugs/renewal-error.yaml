@@ -12,7 +12,7 @@ database_specific:
   condition: >-
     `auto_renewal` is on
   evidence: replay
-  causes: [false-lease-in-hold-after-failed-renewal]
+  shows: [renewal-stops-after-error]
   search: true
   form: renew
   with: one Redis, redis-py 8.2.1
@@ -20,3 +20,5 @@ database_specific:
   finding: stale-holder
   change: >-
     Catch the errors of Redis in `_lock_renewer`, and try again after a short pause while the lease lasts.
+  workaround: Turn `auto_renewal` off, and call `extend` yourself.
+  option: kind=extend

@@ -11,7 +11,7 @@ database_specific:
   condition: the client retries, as `Redis(host=…)` does since redis-py 6.0.0
   needs: retries
   evidence: replay
-  causes: [orphan-in-acquire-after-retry]
+  shows: [acquire-runs-twice]
   search: true
   with: one Redis, redis-py 8.2.1
   scenario: ./repeated-acquire.scenario.yaml
@@ -20,3 +20,4 @@ database_specific:
   change: >-
     After a refused `SET`, compare the value with the id of the lock. If they agree, the acquire has
     succeeded.
+  workaround: Create the client with `from_url`, or turn its retries off. The acquire then raises an error.

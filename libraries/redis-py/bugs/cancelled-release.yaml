@@ -14,5 +14,6 @@ references:
 database_specific:
   kind: bug
   evidence: program
+  shows: [release-leaves-lock]
   passes: [redis-py@7.2.0]
   form: asyncio

@@ -12,7 +12,7 @@ database_specific:
   kind: bug
   condition: the client's timeout is longer than the lease
   evidence: replay
-  causes: [false-lease-in-late-acquire, false-lease-in-late-extend]
+  shows: [success-comes-too-late]
   scenario: single/late-answer
   search: true
   search_flags: [--ttl, 1s]
@@ -38,3 +38,5 @@ database_specific:
     lock = r.lock("late", timeout=1)
     print(lock.acquire(), lock.owned())  # True False
     ```
+  workaround: Keep `socket_timeout` below the lease.
+  option: socket_timeout=half-lease

@@ -14,7 +14,7 @@ database_specific:
   condition: the client retries, as `Redis(host=…)` does since redis-py 6.0.0
   needs: retries
   evidence: replay
-  causes: [orphan-in-acquire-after-retry]
+  shows: [acquire-runs-twice]
   search: true
   passes: [redis-py@5.2.1]
   scenario: ./repeated-acquire.scenario.yaml
@@ -26,3 +26,5 @@ database_specific:
   change: >-
     Take the lock with a script that also succeeds if the key already has this token, or look at the value
     after a refusal.
+  workaround: Create the client with `from_url`, or turn its retries off. The acquire then raises an error.
+  option: retries=0

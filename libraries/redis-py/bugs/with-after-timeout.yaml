@@ -15,7 +15,7 @@ database_specific:
   kind: bug
   condition: the lock has a `blocking_timeout`
   evidence: replay
-  causes: [no-grant]
+  shows: [acquire-claims-too-much]
   search: true
   passes: [redis-py@3.0.0]
   form: with

@@ -11,7 +11,7 @@ database_specific:
   documented: The README asks for a `lockTimeout` above the difference between the clocks of the clients.
   condition: the clocks of two clients differ by more than the rest of a lease
   evidence: replay
-  causes: [clock-skew]
+  shows: [lock-trusts-clock]
   finding: double-grant
   search: true
   form: semaphore

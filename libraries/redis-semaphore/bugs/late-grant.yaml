@@ -10,8 +10,10 @@ database_specific:
   kind: bug
   condition: the client's timeout is longer than the lease
   evidence: replay
-  causes: [false-lease-in-late-acquire, double-grant-after-failed-acquire, double-grant-after-late-acquire, double-grant-after-repeated-acquire]
+  shows: [success-comes-too-late]
   search: true
   finding: false-lease
   change: >-
     If the lease has passed when the reply comes, report a failure.
+  workaround: Give ioredis a `commandTimeout` below `lockTimeout`.
+  option: commandTimeout=half-lease

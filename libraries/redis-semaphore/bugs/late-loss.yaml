@@ -10,7 +10,7 @@ database_specific:
   kind: bug
   condition: ioredis has no short `commandTimeout`
   evidence: replay
-  causes: [false-lease-in-hold-after-late-renewal, double-grant-after-late-renewal]
+  shows: [loss-goes-unnoticed]
   also: [semaphore, redlock]
   form: mutex
   search: true

@@ -15,7 +15,7 @@ references:
 database_specific:
   kind: bug
   evidence: replay
-  causes: [silent-reacquire]
+  shows: [renewal-retakes-lock]
   search: true
   passes: [redis-semaphore@5.3.1]
   form: mutex

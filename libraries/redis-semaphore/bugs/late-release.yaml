@@ -9,7 +9,7 @@ affected:
 database_specific:
   kind: bug
   evidence: replay
-  causes: [double-grant-stale-message]
+  shows: [acquire-hits-next-hold]
   form: redlock
   search: true
   finding: double-grant

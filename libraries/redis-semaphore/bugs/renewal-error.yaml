@@ -11,7 +11,7 @@ affected:
 database_specific:
   kind: bug
   evidence: replay
-  causes: [crash-after-failed-renewal]
+  shows: [process-crashes]
   also: [semaphore]
   search: true
   form: mutex

@@ -11,7 +11,7 @@ database_specific:
   condition: >-
     `autoResendUnfulfilledCommands` of ioredis is on, as by default
   evidence: replay
-  causes: [orphan-in-acquire-after-retry]
+  shows: [acquire-runs-twice]
   form: mutex
   search: true
   finding: orphan

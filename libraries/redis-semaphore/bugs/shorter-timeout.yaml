@@ -13,7 +13,7 @@ database_specific:
   kind: bug
   condition: clients of one key differ in `lockTimeout`
   evidence: replay
-  causes: [double-grant, double-grant-after-cancel]
+  shows: [acquire-ignores-holder]
   finding: double-grant
   search: true
   form: semaphore

@@ -10,7 +10,7 @@ database_specific:
   kind: bug
   condition: ioredis has no short `commandTimeout`
   evidence: replay
-  causes: [false-lease-in-hold-after-late-acquire, sleeping-waiter-after-repeated-acquire]
+  shows: [wait-misses-wake-up]
   form: redlock
   search: true
   finding: false-lease

@@ -13,6 +13,6 @@ references:
 database_specific:
   kind: bug
   evidence: program
-  causes: [lockout]
+  shows: [wait-ends-early]
   passes: [redislock@0.7.2]
   form: obtain

@@ -15,7 +15,7 @@ references:
 database_specific:
   kind: bug
   evidence: replay
-  causes: [lockout-in-dead-reader]
+  shows: [dead-reader-blocks-others]
   search: true
   passes: [redisson@4.6.1]
   form: read-write

@@ -14,7 +14,7 @@ references:
 database_specific:
   kind: bug
   evidence: replay
-  causes: [lockout-after-death, lockout-in-dead-holder, sleeping-waiter-after-death, sleeping-waiter-after-late-acquire]
+  shows: [dead-waiter-blocks-others]
   form: fair
   search: true
   finding: lockout

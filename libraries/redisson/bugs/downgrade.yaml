@@ -15,8 +15,6 @@ database_specific:
   kind: bug
   condition: a writer takes the read lock, and then releases the write lock
   evidence: program
+  shows: [renewal-stops-after-downgrade]
   passes: [redisson@3.17.1]
   form: read-write
-  notes: >-
-    A search reaches this bug, but gives it the cause `double-grant`. Version 3.17.1 also has that cause,
-    because it renews with the id of another thread.

@@ -14,5 +14,6 @@ references:
 database_specific:
   kind: bug
   evidence: program
+  shows: [release-hides-loss]
   passes: [redisson@3.44.0]
   form: read-write

@@ -14,6 +14,6 @@ references:
 database_specific:
   kind: bug
   evidence: program
-  causes: [wedge]
+  shows: [acquire-fails-while-free]
   passes: [redisson@3.32.0, redisson@3.36.0]
   form: fair

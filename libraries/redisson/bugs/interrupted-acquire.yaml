@@ -14,7 +14,7 @@ references:
 database_specific:
   kind: bug
   evidence: replay
-  causes: [wedge-after-cancel]
+  shows: [acquire-outlives-cancel]
   finding: wedge
   search: true
   passes: [redisson@3.16.3]

@@ -14,10 +14,12 @@ references:
 database_specific:
   kind: bug
   evidence: replay
-  causes: [wedge-after-cancel, sleeping-waiter-after-cancel]
+  shows: [acquire-outlives-cancel]
   also: [fair, read-write]
   form: watchdog
   search: true
   finding: wedge
   notes: Since 3.20.1, a second future wraps the acquire, and does not pass a cancellation on.
   change: If the future of an acquire was cancelled, start no renewal when its reply comes, and send an unlock.
+  workaround: Give the lock a fixed lease, or do not interrupt a thread that asks for it.
+  option: kind=lease

@@ -11,7 +11,7 @@ affected:
 database_specific:
   kind: bug
   evidence: replay
-  causes: [orphan-in-release-after-late-acquire, orphan-in-release-after-failed-acquire, orphan-in-acquire-after-delay, sleeping-waiter-after-late-acquire]
+  shows: [acquire-outlives-error]
   also: [lease, read-write, spin]
   search: true
   form: watchdog
@@ -22,3 +22,4 @@ database_specific:
   change: >-
     Give each acquire an id, as the unlock has one, and let the script ignore an id that it has seen. After
     a timeout, send an unlock for that id.
+  workaround: The lock is free again one lease after its last use, so a shorter lease limits the outage.

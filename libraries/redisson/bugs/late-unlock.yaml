@@ -9,7 +9,7 @@ affected:
 database_specific:
   kind: bug
   evidence: replay
-  causes: [double-grant-stale-message, false-lease-in-hold-after-failed-release, double-grant-after-failed-release, double-grant-foreign-release]
+  shows: [release-hits-next-hold]
   also: [lease, fair, read-write, fenced, spin, multi, redlock]
   form: watchdog
   search: true

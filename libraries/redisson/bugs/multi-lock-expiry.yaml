@@ -17,7 +17,7 @@ database_specific:
   condition: >-
     `tryLock` has a lease time and no time to wait
   evidence: replay
-  causes: [double-grant]
+  shows: [acquire-removes-lock]
   search: true
   passes: [redisson@3.11.1]
   form: multi

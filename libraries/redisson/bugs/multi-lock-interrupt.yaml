@@ -10,7 +10,7 @@ affected:
 database_specific:
   kind: bug
   evidence: replay
-  causes: [wedge-in-busy-loop-after-cancel]
+  shows: [call-floods-server]
   also: [redlock]
   form: multi
   search: true

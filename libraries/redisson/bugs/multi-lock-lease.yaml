@@ -11,7 +11,7 @@ database_specific:
   kind: bug
   condition: the call has a lease time
   evidence: replay
-  causes: [long-lease, foreign-extend-in-acquire, foreign-extend-in-reenter, foreign-extend-in-background, foreign-release-in-acquire, false-lease-in-late-acquire, orphan-after-repeated-acquire, wedge-after-death, lockout-after-death, sleeping-waiter, sleeping-waiter-after-death, sleeping-waiter-after-cancel, sleeping-waiter-after-repeated-acquire, sleeping-waiter-after-failed-acquire, sleeping-waiter-after-failed-renewal]
+  shows: [pexpire-ignores-owner, acquire-sets-long-lease]
   also: [redlock]
   form: multi
   search: true

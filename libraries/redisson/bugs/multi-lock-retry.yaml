@@ -9,7 +9,7 @@ affected:
 database_specific:
   kind: bug
   evidence: replay
-  causes: [orphan-in-release-after-repeated-acquire, orphan-in-release-after-error, orphan-in-release-after-retry, orphan-in-release-after-failed-acquire, orphan-in-release-after-failed-reenter]
+  shows: [acquire-runs-twice]
   also: [redlock]
   form: multi
   search: true

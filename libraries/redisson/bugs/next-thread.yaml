@@ -16,7 +16,7 @@ database_specific:
   kind: bug
   condition: a thread enters the lock again
   evidence: replay
-  causes: [false-lease-in-hold]
+  shows: [renewal-has-no-effect]
   search: true
   passes: [redisson@3.46.0]
   form: watchdog

@@ -13,7 +13,7 @@ references:
 database_specific:
   kind: bug
   evidence: replay
-  causes: [false-lease-in-hold-after-failed-renewal]
+  shows: [renewal-stops-after-error]
   search: true
   passes: [redisson@3.44.0]
   also: [fair, read-write, fenced, spin]

@@ -13,7 +13,7 @@ references:
 database_specific:
   kind: bug
   evidence: replay
-  causes: [orphan-in-release-after-repeated-acquire]
+  shows: [acquire-runs-twice]
   search: true
   passes: [redisson@3.37.0]
   also: [lease, fair, read-write, fenced, spin]

@@ -14,7 +14,7 @@ references:
 database_specific:
   kind: bug
   evidence: program
-  causes: [stale-holder-in-leave-after-retry]
+  shows: [release-runs-twice]
   passes: [redisson@3.27.2]
   also: [lease, fair, read-write, fenced, spin]
   form: watchdog

@@ -14,8 +14,8 @@ references:
 database_specific:
   kind: bug
   evidence: program
+  shows: [acquire-drops-grant]
   passes: [redisson@3.17.1]
   form: spin
   notes: >-
     To see it, let the lease of the holder end after 400 ms, and wait with `tryLock(395, MILLISECONDS)`.
-    A search reaches this bug, but gives it the cause of a repeated acquire, which 3.17.1 also has.

@@ -15,6 +15,7 @@ database_specific:
   kind: bug
   condition: the server has replicas
   evidence: replay
+  shows: [acquire-ignores-replica]
   passes: [redisson@3.16.8]
   form: watchdog
   with: a master, two replicas and Sentinel

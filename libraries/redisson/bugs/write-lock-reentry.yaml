@@ -15,7 +15,7 @@ database_specific:
   kind: bug
   condition: a writer enters the lock again
   evidence: replay
-  causes: [lockout-in-dead-holder]
+  shows: [dead-holder-blocks-others]
   search: true
   form: read-write
   scenario: ./write-lock-reentry.scenario.yaml

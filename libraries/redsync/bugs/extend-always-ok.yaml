@@ -14,7 +14,7 @@ references:
 database_specific:
   kind: bug
   evidence: replay
-  causes: [false-lease-in-extend-after-delay, false-lease-in-extend-after-overrun, false-lease-in-extend-after-restart, false-lease-in-extend-after-failed-acquire, false-lease-in-extend-after-slow-link]
+  shows: [extend-claims-too-much]
   passes: [redsync@4.0.4]
   form: mutex
   scenario: ./extend-always-ok.scenario.yaml

@@ -14,7 +14,7 @@ references:
 database_specific:
   kind: bug
   evidence: program
-  causes: [false-lease-in-extend, false-lease-in-extend-after-error, false-lease-in-extend-after-failed-acquire, false-lease-in-extend-after-failed-release]
+  shows: [extend-removes-lock]
   nodes: 3
   passes: [redsync@4.12.1]
   form: mutex

@@ -14,7 +14,7 @@ database_specific:
   kind: bug
   condition: the client's timeout is longer than the lease
   evidence: replay
-  causes: [false-lease-in-late-extend]
+  shows: [success-comes-too-late]
   finding: false-lease
   search: true
   search_flags: [--ttl, 1s]

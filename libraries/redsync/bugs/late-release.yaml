@@ -12,7 +12,7 @@ affected:
 database_specific:
   kind: bug
   evidence: replay
-  causes: [double-grant-stale-message]
+  shows: [acquire-hits-next-hold]
   with: one or five Redis 7.0.15, go-redis 9.23.0
   scenario: redlock/stale-message
   search: true

@@ -14,7 +14,7 @@ references:
 database_specific:
   kind: bug
   evidence: replay
-  causes: [orphan-in-acquire-after-delay]
+  shows: [acquire-outlives-error]
   search: true
   passes: [redsync@4.7.1]
   scenario: ./no-clean-up.scenario.yaml

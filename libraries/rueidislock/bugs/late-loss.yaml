@@ -10,7 +10,7 @@ affected:
 database_specific:
   kind: bug
   evidence: replay
-  causes: [false-lease-in-hold-after-late-renewal]
+  shows: [loss-goes-unnoticed]
   scenario: ./late-loss.scenario.yaml
   search: true
   finding: false-lease

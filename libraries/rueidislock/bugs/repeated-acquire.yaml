@@ -14,7 +14,7 @@ references:
 database_specific:
   kind: bug
   evidence: replay
-  causes: [orphan-in-acquire-after-retry]
+  shows: [acquire-runs-twice]
   passes: [rueidislock@1.0.69]
   scenario: ./repeated-acquire.scenario.yaml
   search: true

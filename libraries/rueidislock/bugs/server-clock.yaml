@@ -13,7 +13,7 @@ database_specific:
   kind: bug
   condition: the server's clock is ahead by more than `KeyValidity`
   evidence: replay
-  causes: [clock-skew]
+  shows: [lock-trusts-clock]
   search: true
   scenario: single/clock-jump
   finding: no-grant
@@ -21,3 +21,4 @@ database_specific:
   change: >-
     Send the duration (`PX`, `PEXPIRE`), so that the server calculates the time. `FallbackSETPX` does this
     only for the first command.
+  workaround: Keep the clocks much closer than `KeyValidity`.

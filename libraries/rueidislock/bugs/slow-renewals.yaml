@@ -13,9 +13,8 @@ references:
 database_specific:
   kind: bug
   evidence: replay
-  causes: [false-lease-in-hold-after-slow-link]
+  shows: [renewal-falls-behind]
   search: true
-  search_flags: [--option, try_next_after=2s]
   passes: [rueidislock@1.0.70]
   scenario: ./slow-renewals.scenario.yaml
   finding: stale-holder

@@ -10,7 +10,7 @@ database_specific:
   kind: bug
   condition: client-side caching is on, as by default
   evidence: replay
-  causes: [sleeping-waiter-after-late-acquire, sleeping-waiter-after-failed-acquire]
+  shows: [wait-misses-wake-up]
   search: true
   scenario: ./slow-waiter.scenario.yaml
   finding: sleeping-waiter

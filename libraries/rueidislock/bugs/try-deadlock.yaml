@@ -14,7 +14,7 @@ references:
 database_specific:
   kind: bug
   evidence: program
-  causes: [wedge-in-endless-call]
+  shows: [call-never-returns]
   passes: [rueidislock@1.0.12]
   form: context
   notes: >-

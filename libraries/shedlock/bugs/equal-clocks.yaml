@@ -12,6 +12,7 @@ database_specific:
   documented: The README assumes that the clocks of all nodes are synchronized.
   condition: the clock of a holder is set back
   evidence: replay
-  causes: [clock-skew]
+  shows: [lock-trusts-clock]
   finding: orphan
   search: true
+  workaround: Let the clocks of the hosts slew, and never jump.

@@ -11,9 +11,10 @@ database_specific:
   kind: bug
   condition: the client's timeout is longer than the lease
   evidence: replay
-  causes: [false-lease-in-late-acquire, false-lease-in-late-extend]
+  shows: [success-comes-too-late]
   search: true
   finding: false-lease
   workaround: Keep `commandTimeout` below `lockAtMostFor`.
   change: >-
     If the lease has passed when the reply comes, report a failure.
+  option: commandTimeout=half-lease

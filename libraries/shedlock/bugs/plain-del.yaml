@@ -23,7 +23,7 @@ database_specific:
   condition: >-
     `safeUpdate` is off, as by default
   evidence: replay
-  causes: [foreign-release-in-release, foreign-release-in-extend, foreign-release-in-second-release, double-grant-overwrite, double-grant-stale-message, silent-reacquire, false-lease-in-release, false-lease-in-background]
+  shows: [del-ignores-owner, set-ignores-owner]
   form: default
   scenario: single/overrun
   flags: [--guard, none]
@@ -32,3 +32,4 @@ database_specific:
   notes: With `kind=safe-update`, the same scenario has no foreign-release.
   change: >-
     Make `safeUpdate` the default, so that the unlock and the extend compare the value first.
+  option: kind=safe-update

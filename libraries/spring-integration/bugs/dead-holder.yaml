@@ -11,9 +11,11 @@ affected:
 database_specific:
   kind: bug
   evidence: replay
-  causes: [sleeping-waiter, sleeping-waiter-after-death, sleeping-waiter-after-cancel, sleeping-waiter-after-failed-release, sleeping-waiter-after-late-extend, sleeping-waiter-after-late-release, sleeping-waiter-after-overrun, sleeping-waiter-after-restart]
+  shows: [wait-misses-wake-up]
   form: pub-sub
   search: true
   finding: sleeping-waiter
   change: >-
     Wait at most for the rest of the lease, and then try again.
+  workaround: Use `SPIN_LOCK`, which is the default.
+  option: kind=spin

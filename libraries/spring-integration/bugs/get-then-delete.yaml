@@ -15,7 +15,7 @@ references:
 database_specific:
   kind: bug
   evidence: replay
-  causes: [foreign-release-in-release]
+  shows: [release-checks-too-early]
   passes: [spring-integration@6.1.3]
   form: spin
   scenario: single/late-delete

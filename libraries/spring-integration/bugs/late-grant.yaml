@@ -11,9 +11,11 @@ database_specific:
   kind: bug
   condition: the client's timeout is longer than the lease
   evidence: replay
-  causes: [false-lease-in-late-acquire, false-lease-in-late-extend]
+  shows: [success-comes-too-late]
+  search_flags: [--ttl, 10s]
   search: true
   finding: false-lease
   workaround: Keep `commandTimeout` below the lease.
   change: >-
     If the lease has passed when the reply comes, report a failure.
+  option: commandTimeout=half-lease

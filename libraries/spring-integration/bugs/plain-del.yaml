@@ -14,7 +14,7 @@ references:
 database_specific:
   kind: bug
   evidence: replay
-  causes: [foreign-release-in-release]
+  shows: [unlink-ignores-owner]
   form: spin
   scenario: single/overrun
   flags: [--guard, none]

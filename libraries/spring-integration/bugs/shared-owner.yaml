@@ -12,7 +12,7 @@ references:
 database_specific:
   kind: bug
   evidence: replay
-  causes: [double-grant-stale-message]
+  shows: [release-hits-next-hold]
   finding: double-grant
   search: true
   change: >-

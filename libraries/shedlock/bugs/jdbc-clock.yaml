@@ -1,0 +1,21 @@
+id: x_lockchaos-shedlock-jdbc-clock
+modified: 2026-12-29T00:00:00Z
+summary: a client whose clock is ahead takes a held lock in SQL
+details: It compares `lock_until` with its own time.
+affected:
+  - package: {ecosystem: Maven, name: "net.javacrumbs.shedlock:shedlock-provider-jdbc-template"}
+    versions: [7.10.1]
+    ranges:
+      - {type: ECOSYSTEM, events: [{introduced: "0"}]}
+database_specific:
+  kind: limit
+  documented: The README assumes synchronized clocks, and recommends `usingDbTime()`.
+  condition: >-
+    `usingDbTime()` is off
+  evidence: replay
+  shows: [lock-trusts-clock]
+  form: jdbc
+  search: true
+  finding: double-grant
+  workaround: Call `usingDbTime()`.
+  option: kind=jdbc-db-time
