@@ -41,8 +41,8 @@ type Options struct {
 	Jobs      int           // schedules at a time; 0 for as many as suit the processors
 	Shard     *results.Shard
 	Only      []string // names of situations and deviations; nil for all
-	Accept    string   // a file with the causes that do not fail the search
-	// Known, if set, looks up a cause in the record of known bugs. command is that of the host.
+	Accept    string   // a file with the bugs and causes that do not fail the search
+	// Known, if set, looks up a bug or a cause in the record of known bugs. command is that of the host.
 	Known func(command []string, cause string) *results.KnownBug
 
 	// Progress is called after each schedule. line describes the state of the search.
@@ -92,10 +92,9 @@ func Search(ctx context.Context, o Options) (*Result, error) {
 	if err != nil {
 		found.Stopped = err.Error()
 	}
-	for i, c := range found.Cases {
-		if o.Known != nil && c.Cause != "" {
-			found.Cases[i].Known = o.Known(plan.Subject.Command, c.Cause)
-		}
+	o.lookUp(found)
+	if err == nil && o.For == 0 {
+		o.tryRemedies(ctx, site, found)
 	}
 	return &Result{*found}, blameHost(err)
 }

@@ -10,6 +10,7 @@ import (
 
 	"lockchaos/checker"
 	"lockchaos/cluster/local/process"
+	"lockchaos/explore/internal/bug"
 	"lockchaos/explore/internal/cause"
 	"lockchaos/explore/internal/search"
 	"lockchaos/explore/internal/stepping"
@@ -24,6 +25,8 @@ type Replayed struct {
 	Bug *checker.Finding
 	// Cause is the name of that bug. For a run that was saved without a cause, it is the kind of the finding.
 	Cause string
+	// Name is that of its first wrong step.
+	Name string
 	// Doubt says why this run cannot be compared with the saved one.
 	Doubt string
 	// Diverged is set if the lock no longer sends the commands of the saved schedule.
@@ -78,7 +81,7 @@ func replay(ctx context.Context, run *results.Saved, o Options, maySearch bool) 
 	if err := r.show(outcome.History, saved, outcome.Faults); err != nil {
 		return nil, err
 	}
-	stillFails := r.Doubt == "" && r.Bug != nil && r.Bug.Kind() == saved.Finding
+	stillFails := r.Doubt == "" && r.Bug != nil && saved.resembles(r)
 	if !maySearch || saved.Finding == "" || stillFails || o.Lock == "" && !r.Diverged {
 		return r, nil
 	}
@@ -109,7 +112,21 @@ func (s *site) repeat(ctx context.Context, plan *search.Search, job search.Job) 
 type savedBug struct{ *results.Search }
 
 func (b savedBug) is(c cause.Cause) bool {
-	return b.Cause == nil && c.Finding == b.Finding || b.Cause != nil && c.Name == b.Cause.Name
+	switch {
+	case b.Cause == nil:
+		return c.Finding == b.Finding
+	case b.Cause.Bug == "":
+		return c.Name == b.Cause.Name
+	}
+	return c.Bug.Name == b.Cause.Bug
+}
+
+// resembles reports whether a replay shows the saved bug. Older files know no wrong step, so the finding must do.
+func (b savedBug) resembles(r *Replayed) bool {
+	if b.Cause != nil && b.Cause.Bug != "" {
+		return r.Name == b.Cause.Bug
+	}
+	return r.Bug.Kind() == b.Finding
 }
 
 // show sets the history, and the cause that is most like the saved one.
@@ -122,12 +139,15 @@ func (r *Replayed) show(text []byte, saved savedBug, causes []cause.Cause) (err 
 	if err != nil || causes == nil {
 		return err
 	}
-	i := slices.IndexFunc(causes, saved.is)
+	i := slices.IndexFunc(causes, func(c cause.Cause) bool { return saved.is(c) && saved.Cause != nil && c.Name == saved.Cause.Name })
+	if i < 0 {
+		i = slices.IndexFunc(causes, saved.is)
+	}
 	if i < 0 {
 		i = slices.IndexFunc(causes, func(c cause.Cause) bool { return c.Finding == saved.Finding })
 	}
 	found := causes[max(0, i)]
-	r.Bug, r.Cause = nil, found.Name
+	r.Bug, r.Cause, r.Name = nil, found.Name, found.Bug.Name
 	if saved.Cause == nil {
 		r.Cause = found.Finding
 	}
@@ -147,16 +167,19 @@ func (r *Replayed) addNear(near *search.Report, saved savedBug, depth int) error
 	}
 	r.Doubt = ""
 	for _, c := range near.Faults() {
-		found := cause.Cause{Name: c.Cause, Finding: c.Finding, At: c.At}
+		found := cause.Cause{Name: c.Cause, Finding: c.Finding, At: c.At, Bug: bug.Guess{Name: c.Bug}}
 		if saved.is(found) {
 			return r.show(c.History, saved, []cause.Cause{found})
 		}
-		r.Others = append(r.Others, c.Cause)
+		if !slices.Contains(r.Others, c.Bug) {
+			r.Others = append(r.Others, c.Bug)
+		}
 	}
 	switch {
 	case near.Complete(depth) && depth < len(near.Levels) && near.Levels[depth].Ran > 0:
 		if r.Diverged { // this run is no evidence
-			r.History, r.Bug, r.Cause = nil, nil, ""
+			r.History, r.Bug = nil, nil
+			r.Cause, r.Name = "", ""
 		}
 	case r.Others != nil:
 		r.Doubt = "the search near the saved schedule met " + r.Others[0] + ", which may hide the saved bug: run chaos explore"

@@ -10,13 +10,13 @@ import (
 
 func TestDivergedIsGoneOnlyAfterAWholeSearch(t *testing.T) {
 	saved := savedBug{&results.Search{Finding: "orphan", Cause: &results.Cause{Name: "orphan-in-release"}}}
-	one, other := results.Level{Ran: 1}, []search.Case{{Finding: "orphan", Cause: "orphan-in-acquire"}}
+	one, other := results.Level{Ran: 1}, []search.Case{{Finding: "orphan", Cause: "orphan-in-acquire", Bug: "acquire-runs-twice"}}
 	for doubt, near := range map[string]*search.Report{
-		"":                         {Levels: []results.Level{one, {Ran: 5}}},
-		"is incomplete":            {Levels: []results.Level{one, {Ran: 4, Diverged: 1}}},
-		"incomplete: too busy":     {Levels: []results.Level{one, {Ran: 4, Unclear: 1}}, Doubt: "too busy"},
-		"has no command at which":  {Levels: []results.Level{one}, Exhausted: true},
-		"orphan-in-acquire, which": {Levels: []results.Level{{Ran: 1, Faulty: 1}}, Exhausted: true, Cases: other},
+		"":                          {Levels: []results.Level{one, {Ran: 5}}},
+		"is incomplete":             {Levels: []results.Level{one, {Ran: 4, Diverged: 1}}},
+		"incomplete: too busy":      {Levels: []results.Level{one, {Ran: 4, Unclear: 1}}, Doubt: "too busy"},
+		"has no command at which":   {Levels: []results.Level{one}, Exhausted: true},
+		"acquire-runs-twice, which": {Levels: []results.Level{{Ran: 1, Faulty: 1}}, Exhausted: true, Cases: other},
 	} {
 		r := &Replayed{Diverged: true, Doubt: "diverged"}
 		err := r.addNear(near, saved, 1)

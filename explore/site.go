@@ -40,7 +40,11 @@ func (p Place) open(ctx context.Context, s stepping.Subject) (*site, error) {
 		}
 		here.Machine, here.ownMachine = machine, true
 	}
-	version, err := here.Machine.Version(ctx)
+	versionOf := here.Machine.Version
+	if s.Server == stepping.Postgres {
+		versionOf = here.Machine.PostgresVersion
+	}
+	version, err := versionOf(ctx)
 	if err != nil {
 		here.close()
 		return nil, err

@@ -39,6 +39,8 @@ var formRules = []formRule{
 	{"redis-py", "asyncio", inUsage(`(?m)^\s*async\s+with\b|\bawait\b.*\.acquire\(`)},
 	{"redis-py", "with", inUsage(`(?m)^\s*with\b`)},
 	{"redis-py", "acquire", inUsage(`\.acquire\(`)},
+	{"django-pglock", "transaction", inUsage(`\bxact\s*=\s*True`)},
+	{"django-pglock", "session", inUsage(`\.advisory\(`)},
 	{"python-redis-lock", "renew", inUsage(`\bauto_renewal\s*=\s*True`)},
 }
 

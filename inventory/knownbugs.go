@@ -18,6 +18,7 @@ type release struct {
 	title     string
 	form      string // "" if the code does not show it
 	lock      string // the name for --lock, if chaos can install the library
+	inSQL     bool   // we have tested it only on PostgreSQL
 	recorded  bool   // the record covers the package
 	known     []knownBug
 	possible  []knownBug // they depend on the set-up or the form, or were not checked in this version
@@ -27,7 +28,8 @@ type release struct {
 
 type knownBug struct {
 	*bugs.Bug
-	reach bugs.Reach
+	reach  bugs.Reach
+	remedy string
 }
 
 // newRelease looks up a version in the record. usual is the package to assume if no manifest names one.
@@ -36,8 +38,13 @@ func newRelease(library, form, ecosystem, usual string, version manifests.Versio
 	r := &release{Version: version, title: library, form: form}
 	r.Package = cmp.Or(r.Package, usual)
 	for _, l := range catalogue.All() {
-		if l.Ecosystem != ecosystem || l.Packages[0] != r.Package {
+		inPackage := func(form string) bool { return l.PackageOf(form) == r.Package }
+		if l.Ecosystem != ecosystem || !inPackage("") && !slices.ContainsFunc(l.Forms(), inPackage) {
 			continue
+		}
+		if !inPackage("") && (form == "" || !inPackage(form)) {
+			form = l.Forms()[slices.IndexFunc(l.Forms(), inPackage)]
+			r.form, r.inSQL = form, true
 		}
 		r.title, r.recorded = l.Title, true
 		if l.Version != "" {
@@ -46,7 +53,7 @@ func newRelease(library, form, ecosystem, usual string, version manifests.Versio
 	}
 	for _, b := range bugs.Of(ecosystem, r.Package) {
 		r.recorded = true
-		found := knownBug{b, bugs.Unchecked}
+		found := knownBug{b, bugs.Unchecked, b.Remedy(r.Text)}
 		if r.exact() {
 			found.reach = b.In(ecosystem, r.Package, r.Text)
 		}
@@ -137,6 +144,9 @@ func (r *release) sentence() string {
 	if len(r.listed()) > 0 && r.elsewhere > 0 {
 		text += fmt.Sprintf("; other forms have %d", r.elsewhere)
 	}
+	if r.inSQL {
+		text += " on PostgreSQL (chaos cannot test MySQL)"
+	}
 	if r.lock != "" {
 		text += fmt.Sprintf("; %s: %s explore --lock %s@%s%s", verb, program.Name(), r.lock, r.Text, option)
 	}
@@ -187,7 +197,7 @@ func (b knownBug) line() string {
 	if fixed := b.Fixed(); fixed != nil {
 		details = append(details, "fixed in "+prose(fixed))
 	}
-	return b.Summary + " (" + strings.Join(details, "; ") + ")"
+	return b.Summary + " (" + strings.Join(details, "; ") + "). " + strings.TrimSuffix(b.remedy, ".")
 }
 
 // prose joins one or more items as "a, b and c".

@@ -9,7 +9,7 @@ import (
 	"lockchaos/results"
 )
 
-// KnownCause returns the bug of the record that a search shows under the name of a cause, or nil. command is
+// KnownCause returns the bug of the record that a search shows under the name of a bug or a cause, or nil. command is
 // that of the host, which names library, version and form. The search has the usual number of nodes.
 func KnownCause(command []string, cause string) *results.KnownBug {
 	return knownCause(command, cause, 0)
@@ -28,13 +28,16 @@ func knownCause(command []string, cause string, nodes int) *results.KnownBug {
 	name, version, _ := strings.Cut(command[2], "@")
 	all := catalogue.All()
 	library := all[slices.IndexFunc(all, func(l catalogue.Library) bool { return l.Name == name })]
-	for _, b := range bugs.Of(library.Ecosystem, library.Packages[0]) {
-		mayHave := b.In(library.Ecosystem, library.Packages[0], version) != bugs.Absent && b.InForm(command[3])
+	pkg := library.PackageOf(command[3])
+	for _, b := range bugs.Of(library.Ecosystem, pkg) {
+		mayHave := b.In(library.Ecosystem, pkg, version) != bugs.Absent && b.InForm(command[3])
 		ruledOut := b.Needs == bugs.EvenNodes && (nodes == 0 || nodes%2 == 1)
-		if !mayHave || ruledOut || !slices.Contains(b.Causes, cause) {
+		if !mayHave || ruledOut || !b.HasName(cause) {
 			continue
 		}
-		return entryOf(b)
+		known := entryOf(b)
+		known.Remedy, known.Option = b.Remedy(version), b.Option
+		return known
 	}
 	return nil
 }

@@ -120,6 +120,7 @@ var libraries = []library{
 	{name: "Consul", in: "python", marks: "consul", byHand: true, take: `\.kv\.put\(`, args: `\bacquire\s*=`, returnsResult: true},
 	{name: "Redlock", in: "python", marks: "redlock Redlock", take: `\b(?i:dlm|\w*redlock\w*|\w*lock_manager)\.lock\(|\bRedlock\(\s*key=`},
 	{name: "tooz", in: "python", marks: "tooz coordination", take: `\b(?i:\w*coord\w*)\.get_lock\(`},
+	{name: "django-pglock", in: "python", marks: "pglock", take: `\bpglock\.advisory\(`},
 	{name: "advisory lock", in: "python", marks: "func.pg_", take: `\bfunc\.pg_(?:try_)?advisory_(?:xact_)?lock(?:_shared)?\(`},
 	{name: "lock in a cache", in: "python", marks: "cache.add(", byHand: true, returnsResult: true,
 		take: `\bcache\.add\(`, del: `\bcache\.delete\(\s*{key}\s*\)`},

@@ -43,6 +43,7 @@ var ttlRules = map[string][]ttlRule{
 	"ZooKeeper":           {{fallback: sessionTTL}},
 	"Consul":              {{fallback: sessionTTL}},
 	"advisory lock":       {{call: `xact`, fallback: "transaction"}, {fallback: sessionTTL}},
+	"django-pglock":       {{call: `xact\s*=\s*True`, fallback: "transaction"}, {fallback: sessionTTL}},
 	"with_advisory_lock":  {{fallback: sessionTTL}},
 	"Laravel": {
 		{call: `Cache::`, position: 2, unit: time.Second},

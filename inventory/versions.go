@@ -25,13 +25,14 @@ var packageNames = map[string]map[string]string{
 	"java": {
 		"Redisson": "org.redisson:redisson", "ZooKeeper": "org.apache.curator:curator-recipes",
 		"ShedLock": "net.javacrumbs.shedlock:shedlock-provider-redis-spring net.javacrumbs.shedlock:shedlock-provider-redis-jedis4 " +
-			"net.javacrumbs.shedlock:shedlock-provider-redis-lettuce net.javacrumbs.shedlock:shedlock",
-		"Spring LockRegistry": "org.springframework.integration:spring-integration-redis org.springframework.integration:spring-integration",
-		"etcd":                "io.etcd:jetcd-core", "Hazelcast": "com.hazelcast:hazelcast", "lock4j": "com.baomidou:lock4j",
+			"net.javacrumbs.shedlock:shedlock-provider-redis-lettuce net.javacrumbs.shedlock:shedlock-provider-jdbc-template net.javacrumbs.shedlock:shedlock",
+		"Spring LockRegistry": "org.springframework.integration:spring-integration-redis org.springframework.integration:spring-integration-jdbc " +
+			"org.springframework.integration:spring-integration",
+		"etcd": "io.etcd:jetcd-core", "Hazelcast": "com.hazelcast:hazelcast", "lock4j": "com.baomidou:lock4j",
 	},
 	"python": {
 		"redis-py": "redis", "valkey-py": "valkey", "python-redis-lock": "python-redis-lock", "ZooKeeper": "kazoo",
-		"etcd": "etcd3", "Redlock": "redlock-py redlock aioredlock pottery", "tooz": "tooz",
+		"etcd": "etcd3", "Redlock": "redlock-py redlock aioredlock pottery", "tooz": "tooz", "django-pglock": "django-pglock",
 	},
 	"javascript": {"node-redlock": "redlock @sesamecare-oss/redlock", "redis-semaphore": "redis-semaphore", "etcd": "etcd3", "Consul": "consul"},
 	"php":        {"symfony/lock": "symfony/lock", "Laravel": "laravel/framework illuminate/cache"},
@@ -44,6 +45,9 @@ var packageNames = map[string]map[string]string{
 // importedPackages returns the packages of a library. If the file imports one of them, it returns only that one.
 func importedPackages(language, library, text string) []string {
 	all := strings.Fields(packageNames[language][library])
+	if language == "java" && strings.Contains(text, "org.springframework.integration.jdbc.lock") && library == "Spring LockRegistry" {
+		return []string{"org.springframework.integration:spring-integration-jdbc"}
+	}
 	if language != "javascript" && language != "go" {
 		return all
 	}

@@ -31,7 +31,7 @@ const (
 // is not a terminal.
 func Brief(w io.Writer, d *Digest, width int) error {
 	if d.Search() != nil {
-		_, err := io.WriteString(w, searchText(d, width))
+		_, err := io.WriteString(w, briefSearch(d, width))
 		return err
 	}
 	all, text, table, wide := firstScreen(d.Answers()), "", "", briefWidth

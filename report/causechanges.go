@@ -1,6 +1,8 @@
 package report
 
 import (
+	"cmp"
+	"slices"
 	"strings"
 
 	"lockchaos/report/clean"
@@ -29,21 +31,35 @@ func (x *Comparison) causesHeadline() string {
 	if x.Gap != "" {
 		parts = append(parts, "INCOMPLETE: search "+clean.Line(x.Gap, maxWords)+".")
 	}
+	came := len(oneForEachBug(c.New()))
 	switch {
-	case len(c.New()) > 0 && c.GapA == "":
-		parts = append(parts, "NEWLY BROKEN: B has "+count(len(c.New()), "cause")+" that A lacks.")
-	case len(c.New()) > 0:
-		parts = append(parts, "B has "+count(len(c.New()), "cause")+" that A did not show.")
+	case came > 0 && c.GapA == "":
+		parts = append(parts, "NEWLY BROKEN: B has "+count(came, "bug")+" that A lacks.")
+	case came > 0:
+		parts = append(parts, "B has "+count(came, "bug")+" that A did not show.")
 	case parts == nil:
-		parts = append(parts, "B has no new cause.")
+		parts = append(parts, "B has no new bug.")
 	}
 	if len(c.Went) > 0 && c.GapB == "" {
-		parts = append(parts, count(len(c.Went), "cause")+" went.")
+		parts = append(parts, count(len(oneForEachBug(c.Went)), "bug")+" went.")
 	}
 	return strings.Join(parts, " ")
 }
 
-// CauseLines has a line for each cause of two searches, or for each check that has changed.
+// oneForEachBug returns the first cause of each bug under the name of that bug, with the count of all.
+func oneForEachBug(causes []results.Cause) (all []results.Cause) {
+	for _, c := range causes {
+		c.Name = cmp.Or(c.Bug, c.Name)
+		if i := slices.IndexFunc(all, func(o results.Cause) bool { return o.Name == c.Name }); i >= 0 {
+			all[i].Count += c.Count
+		} else {
+			all = append(all, c)
+		}
+	}
+	return all
+}
+
+// CauseLines has a line for each bug of two searches, or for each check that has changed.
 func (x *Comparison) CauseLines() (lines []string) {
 	c := x.Causes
 	if c == nil {
@@ -53,7 +69,7 @@ func (x *Comparison) CauseLines() (lines []string) {
 		if gap != "" {
 			change = unsure
 		}
-		for _, one := range causes {
+		for _, one := range oneForEachBug(causes) {
 			line := change + ": " + causeWords(one)
 			if one.Accepted {
 				line += "; accepted"

@@ -71,8 +71,13 @@ func JUnit(w io.Writer, d *Digest) error {
 
 // addRuns adds a suite for each scenario. prefix is the beginning of their names.
 func (all *junitSuites) addRuns(prefix string, d *Digest) {
-	for _, t := range d.Runs {
-		all.add(prefix+clean.Line(t.Scenario, maxWords), newJunitCase(t), t.Took.Seconds())
+	for _, t := range d.byBug() {
+		suite, c := t.Scenario, newJunitCase(t)
+		if b := t.bug(); b != nil { // its name stays when its causes change
+			suite = t.Manifest.Lock
+			c.Class, c.Name = clean.Line(t.World+"."+suite, maxWords), clean.Line(b.Name, maxWords)
+		}
+		all.add(prefix+clean.Line(suite, maxWords), c, t.Took.Seconds())
 	}
 }
 
@@ -122,8 +127,12 @@ func newJunitCase(t *RunSummary) junitCase {
 		out = append(out, clean.Line(fmt.Sprintf(format, args...), maxWords))
 	}
 	if broken := t.Broken(); broken != "" { // the main finding of such a run may be one that every lock has
+		out = append(out, bugLines(t.bug())...)
 		say("%s", broken)
 		out = append(out, t.CauseLines()...)
+		if b := t.bug(); b != nil {
+			say("all causes: %s", strings.Join(b.Causes, ", "))
+		}
 	} else {
 		say("outcome: %s", t.Outcome())
 		if t.Blame != "" {

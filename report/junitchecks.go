@@ -22,7 +22,7 @@ func (o Overview) JUnit(w io.Writer) error {
 			}
 			all.addRuns(prefix, d)
 		} else {
-			for _, c := range p.Checks {
+			for _, c := range p.ByBug() {
 				all.add(title, checkCase(title, p, c), 0)
 			}
 		}

@@ -52,7 +52,7 @@ func Notable(r *results.Result) (all []results.Check) {
 }
 
 func withStatus(r *results.Result, s results.Status) (all []results.Check) {
-	for _, c := range r.Checks {
+	for _, c := range r.ByBug() {
 		if c.Status == s {
 			all = append(all, c)
 		}

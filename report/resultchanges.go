@@ -43,8 +43,8 @@ func failureOf(r *results.Result, c results.Check) Failure {
 // CompareCauses returns the comparison of two searches. b is the second one.
 func CompareCauses(causes *results.SearchChanges, b *results.Result) *Comparison {
 	x := &Comparison{A: causes.A, B: causes.B, Causes: causes}
-	for _, c := range b.Checks {
-		if slices.ContainsFunc(causes.New(), func(came results.Cause) bool { return came.Name == c.Name }) && causes.GapA == "" {
+	for _, c := range b.ByBug() {
+		if slices.ContainsFunc(causes.New(), func(came results.Cause) bool { return cmp.Or(came.Bug, came.Name) == c.Name }) && causes.GapA == "" {
 			x.Failures = append(x.Failures, failureOf(b, c))
 		}
 	}

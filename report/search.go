@@ -77,6 +77,9 @@ func (t *RunSummary) CauseLines() (lines []string) {
 		return nil
 	}
 	lines = append(lines, "cause: "+causeWords(c))
+	if c.Bug != "" {
+		lines = append(lines, clean.Line("bug: "+c.Bug, maxWords))
+	}
 	if k := c.Known; k != nil {
 		lines = append(lines, clean.Line(fmt.Sprintf("known: %s, %s. %s", k.Label(), k.Summary, k.Address), maxWords))
 	}
@@ -107,7 +110,63 @@ func (t *RunSummary) Steps() []sequence.Step {
 	if err != nil {
 		return nil
 	}
-	return sequence.Of(h, t.found())
+	return sequence.Marked(h, t.found(), t.wrongStep(h))
+}
+
+// wrongStep returns the event of the command that broke the contract, or 0.
+func (t *RunSummary) wrongStep(h *history.History) int64 {
+	if step := t.cause().Step; step > 0 && step <= int64(len(h.Events)) { // the manifest may come from a stranger
+		return step
+	}
+	return 0
+}
+
+// bug returns the bug that a run of a search shows, or nil.
+func (t *RunSummary) bug() *results.Bug {
+	if t.cause().Bug == "" {
+		return nil
+	}
+	all := t.Manifest.Search.Bugs
+	if i := slices.IndexFunc(all, func(b results.Bug) bool { return b.Name == t.cause().Bug }); i >= 0 {
+		return &all[i]
+	}
+	return nil
+}
+
+// byBug returns the runs, with one for all causes of a bug.
+func (d *Digest) byBug() []*RunSummary {
+	return slices.DeleteFunc(slices.Clone(d.Runs), func(t *RunSummary) bool {
+		b := t.bug()
+		return b != nil && d.RunOf(*b) != nil && d.RunOf(*b) != t
+	})
+}
+
+// bugLines say what a bug is, what it takes, and what to do.
+func bugLines(b *results.Bug) []string {
+	if b == nil {
+		return nil
+	}
+	lines := []string{b.Name + ": " + b.Harm + ". " + b.Summary, "It takes: " + b.Takes + ".", "To do: " + b.Remedy}
+	for i := range lines {
+		lines[i] = clean.Line(lines[i], maxWords)
+	}
+	return lines
+}
+
+// Causes writes the answer of a search with the whole trace of each cause.
+func Causes(w io.Writer, d *Digest, width int) error {
+	a := newSearchAnswer(d, width)
+	_, err := io.WriteString(w, clean.Text(a.wrap(d.SearchHeadline())+a.entries(0)+"\n")+searchText(d, width))
+	return err
+}
+
+// briefSearch returns the first screen of a search. Only a whole one has all its bugs to show.
+func briefSearch(d *Digest, width int) string {
+	isMissing := func(b results.Bug) bool { return d.RunOf(b) == nil }
+	if s := d.Search(); s.Title == "" || slices.ContainsFunc(s.Bugs, isMissing) {
+		return searchText(d, width)
+	}
+	return newSearchAnswer(d, width).text()
 }
 
 // searchText shows the steps of each bug, and says how far the search went.
@@ -141,7 +200,10 @@ func searchText(d *Digest, width int) string {
 func searchMarkdown(w io.Writer, d *Digest, steps bool) error {
 	const most = 8 // a comment has at most ten lines
 	text := md(d.Search().Answer) + " " + md(strings.Join(d.SearchNotes(), " ")) + "\n"
-	runs := d.Runs
+	if headline := d.SearchHeadline(); headline != "" {
+		text = "**" + md(headline) + "** " + text
+	}
+	runs := d.byBug()
 	if !steps {
 		runs = runs[:min(len(runs), most)]
 	}
@@ -149,8 +211,10 @@ func searchMarkdown(w io.Writer, d *Digest, steps bool) error {
 		switch broken := t.Broken(); {
 		case broken == "":
 		case steps:
-			block := clean.Text(strings.Join(append(t.CauseLines(), ""), "\n") + sequence.Text(t.Steps()) + "repeat: " + t.Repeat)
+			block := clean.Text(strings.Join(slices.Concat(bugLines(t.bug()), t.CauseLines(), []string{""}), "\n") + sequence.Text(t.Steps()) + "repeat: " + t.Repeat)
 			text += "\n" + md(broken) + "\n\n    " + strings.ReplaceAll(block, "\n", "\n    ") + "\n"
+		case t.bug() != nil:
+			text += "- " + md(strings.Join(bugLines(t.bug()), " ")) + "\n"
 		default:
 			text += "- " + md(strings.TrimSpace(broken+" "+causeWords(t.cause()))) + "\n"
 		}

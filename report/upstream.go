@@ -40,6 +40,7 @@ var expectations = map[string]string{
 	checker.SleepingWaiter:  "A waiter gets the lock soon after it is free.",
 	checker.Crash:           "An error of a connection or a server does not end the process.",
 	checker.FalseLoss:       "A lock that the servers have just granted counts as valid.",
+	checker.HiddenLoss:      "The release of a lock that was lost tells its caller so.",
 	checker.Overstay:        "An acquire waits no longer than its timeout.",
 	checker.Unavailable:     "Clients get the lock as often as the scenario demands.",
 }
@@ -85,8 +86,16 @@ func writeUpstream(w io.Writer, t *RunSummary, h *history.History) error {
 	if len(u.found.Events) > 0 {
 		u.end = min(u.end, slices.Max(u.found.Events))
 	}
-	fmt.Fprintf(u, "## %s: %s\n", md(u.title()), md(cmp.Or(t.cause().Name, u.found.Kind())))
-	u.section("What the caller did", u.callers())
+	if b := t.bug(); b != nil {
+		fmt.Fprintf(u, "## %s: %s\n\nThe harm: %s. It takes: %s.\n", md(u.title()), md(strings.TrimSuffix(b.Summary, ".")), md(b.Harm), md(b.Takes))
+	} else {
+		fmt.Fprintf(u, "## %s: %s\n", md(u.title()), md(cmp.Or(t.cause().Name, u.found.Kind())))
+	}
+	if h.Header.Stepped {
+		u.section("The calls, in order", u.callsInOrder())
+	} else {
+		u.section("What the caller did", u.callers())
+	}
 	u.section("What was expected", cmp.Or(expectations[u.found.ID], dataExpectation)+"\n")
 	u.section("What happened", u.story())
 	u.section("Versions", u.versions())
@@ -111,19 +120,52 @@ func indented(text string) string {
 	return "    " + strings.ReplaceAll(clean.Text(strings.TrimRight(text, "\n")), "\n", "\n    ") + "\n"
 }
 
+// callsInOrder lists the last calls and faults before the harm. It leaves out tries that were only refused, unless
+// they are the harm.
+func (u *upstream) callsInOrder() string {
+	const most = 20
+	var lines []string
+	for _, e := range u.h.Events[:u.end] {
+		switch {
+		case e.Kind == history.Fault && e.Fault.Step == history.FaultProved:
+			lines = append(lines, "*injected: "+md(e.Fault.Proof)+"*")
+		case e.Kind == history.Call && e.Do != history.Check && !u.isIdle(e):
+			lines = append(lines, fmt.Sprintf("at %s, client %s: %s", sequence.Time(e.T), md(e.Host), md(u.callWords(e))))
+		case e.Kind == history.Note && e.Code == history.CodeAnswer:
+			lines = append(lines, md(strings.TrimSpace(e.Host+" "+e.Text)))
+		}
+	}
+	text := ""
+	for _, line := range lines[max(0, len(lines)-most):] {
+		text += "1. " + line + "\n"
+	}
+	return text
+}
+
+// isIdle reports whether a call had no part in the failure.
+func (u *upstream) isIdle(call history.Event) bool {
+	for _, e := range u.h.Events[call.Seq:] {
+		switch {
+		case e.Fault != nil && e.Fault.Op == call.Op:
+			return false
+		case e.Kind == history.Return && e.Op == call.Op:
+			return e.Code == history.CodeUnsupported || e.Result == history.Refused && !slices.Contains(u.found.Events, e.Seq)
+		}
+	}
+	return false
+}
+
 // callers lists the last calls of each host, and the faults.
 func (u *upstream) callers() string {
 	const mostCalls, mostFaults = 12, 8
 	calls, faults := map[string][]string{}, []string(nil)
 	for _, e := range u.h.Events[:u.end] {
-		involved := u.h.Header.Stepped || len(u.found.Grants) == 0 || slices.Contains(u.found.Grants, cmp.Or(e.Grant, e.Op))
+		involved := len(u.found.Grants) == 0 || slices.Contains(u.found.Grants, cmp.Or(e.Grant, e.Op))
 		switch {
 		case e.Kind == history.Fault && e.Fault.Step == history.FaultProved:
 			faults = append(faults, "- chaos: "+md(u.faultWords(e))+"\n")
 		case e.Kind == history.Call && e.Do != history.Check && involved:
 			calls[e.Host] = append(calls[e.Host], u.callWords(e))
-		case e.Kind == history.Note && e.Code == history.CodeAnswer && e.Host != "":
-			calls[e.Host] = append(calls[e.Host], e.Text)
 		}
 	}
 	text := ""
@@ -139,9 +181,6 @@ func (u *upstream) callers() string {
 
 // faultWords describes a fault. The proof of a scenario's fault is a measurement, which tells a reader little.
 func (u *upstream) faultWords(e history.Event) string {
-	if u.h.Header.Stepped {
-		return e.Fault.Proof
-	}
 	return fmt.Sprintf("%s of %s, at %s", e.Fault.Name, strings.Join(e.Fault.Targets, ", "), e.T.Round(time.Millisecond))
 }
 
@@ -174,8 +213,12 @@ func (u *upstream) story() string {
 		}
 		return text + "\nA scenario records the changes of the lock. Only `chaos explore` records its commands.\n"
 	}
-	return md(u.Broken()) + "\n\n" + indented(strings.Join(append(u.CauseLines(), ""), "\n")+sequence.Text(sequence.Of(u.h, u.found))) +
-		"\nA line with `=` is a call or an answer of the lock, and a line with `!` is an injected fault.\n\n" + md(u.Manifest.Search.Answer) + "\n"
+	text := md(u.found.Words) + ".\n\n" + indented(sequence.Text(u.BriefSteps(2*longestTrace))) +
+		"\nw1 and w2 are clients. A line with `=` is an answer of the library, one with `→` a command with its result, and one with `!` an injected fault.\n"
+	if k := u.cause().Known; k != nil && k.Address != "" {
+		text += "\nSee also " + md(k.Address) + "\n"
+	}
+	return text
 }
 
 // decidingEvents lists the events on which the finding of a scenario rests.

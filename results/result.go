@@ -78,6 +78,20 @@ type Check struct {
 	Words  string `json:"words,omitempty"`
 	// Run is the folder of a saved run that shows it, within the folder of the result.
 	Run string `json:"run,omitempty"`
+	// Bug is set for a cause of a search. For a reader, all checks of one bug count as one.
+	Bug string `json:"bug,omitempty"`
+}
+
+// ByBug returns the checks, with one for all causes of a bug.
+func (r *Result) ByBug() (all []Check) {
+	for _, c := range r.Checks {
+		if c.Bug != "" && slices.ContainsFunc(all, func(earlier Check) bool { return earlier.Bug == c.Bug }) {
+			continue
+		}
+		c.Name = cmp.Or(c.Bug, c.Name)
+		all = append(all, c)
+	}
+	return all
 }
 
 // Status is the outcome of a Check or a Result.
@@ -105,7 +119,7 @@ func (r *Result) Status() Status {
 
 // Count returns the number of checks with a status.
 func (r *Result) Count(s Status) (n int) {
-	for _, c := range r.Checks {
+	for _, c := range r.ByBug() {
 		if c.Status == s {
 			n++
 		}

@@ -25,11 +25,37 @@ type Search struct {
 	Finding    string `json:"finding,omitempty"`
 	// Cause is absent if Finding is, and in the runs of 37bea4d4.
 	Cause *Cause `json:"cause,omitempty"`
+	// Title names the lock with its settings. Bugs has all bugs of the search, the worst first. Runs of d22906e1
+	// have neither.
+	Title string `json:"title,omitempty"`
+	Bugs  []Bug  `json:"bugs,omitempty"`
 }
 
-// Cause describes the schedules of a search that show one bug.
+// Bug is the first wrong step of some failed schedules.
+type Bug struct {
+	Name    string `json:"name"`
+	Summary string `json:"summary"`
+	// Harm is the worst of Harms. Takes is the least that has led to it, with its size.
+	Harm   string `json:"harm"`
+	Takes  string `json:"takes"`
+	Remedy string `json:"remedy"`
+	// Count is the number of its schedules. The lists describe all of them.
+	Count    int      `json:"count"`
+	Causes   []string `json:"causes"`
+	Triggers []string `json:"triggers,omitempty"`
+	Harms    []string `json:"harms"`
+	// Run is the scenario of the saved run that shows it best.
+	Run      string    `json:"run"`
+	Accepted bool      `json:"accepted,omitempty"`
+	Known    *KnownBug `json:"known,omitempty"`
+}
+
+// Cause describes the schedules of a search that show one symptom of a bug.
 type Cause struct {
 	Name string `json:"name"`
+	// Bug is the name of that bug. Step is the event of its wrong step in this run, if that is a command.
+	Bug  string `json:"bug,omitempty"`
+	Step int64  `json:"step,omitempty"`
 	// Harm says in words how bad it is. Place is its position in the answer, from 0.
 	Harm  string `json:"harm"`
 	Place int    `json:"place"`
@@ -53,12 +79,18 @@ type KnownBug struct {
 	Kind string `json:"kind,omitempty"`
 	// Condition completes "only if", for an entry that depends on the user's set-up.
 	Condition string `json:"condition,omitempty"`
+	// Remedy says what a user of this version can do. Option is a value of --option that may help.
+	Remedy string `json:"remedy,omitempty"`
+	Option string `json:"option,omitempty"`
 }
+
+// IsLimit reports whether the library documents the behaviour. k may be nil.
+func (k *KnownBug) IsLimit() bool { return k != nil && k.Kind == "limit" }
 
 // Label returns the name of the entry, and says whether it is a documented limit or has a condition.
 func (k *KnownBug) Label() string {
 	var remarks []string
-	if k.Kind == "limit" {
+	if k.IsLimit() {
 		remarks = append(remarks, "a documented limit")
 	}
 	if k.Condition != "" {

@@ -117,7 +117,7 @@ func commaList(words []string) string {
 // callOf returns the arguments that repeat a command, without the flags for its output.
 func callOf(kind results.Kind, flags *pflag.FlagSet) []string {
 	decidesWork := func(name string) bool {
-		return !slices.Contains([]string{"results", intoFlag, "shard", "format"}, name)
+		return !slices.Contains([]string{"results", intoFlag, "shard", "format", "verbose"}, name)
 	}
 	return append([]string{string(kind)}, givenFlags(flags, decidesWork)...)
 }

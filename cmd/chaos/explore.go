@@ -8,6 +8,7 @@ import (
 	"io"
 	"os"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -21,6 +22,7 @@ import (
 	"lockchaos/report"
 	"lockchaos/report/clean"
 	"lockchaos/results"
+	"lockchaos/scenario"
 )
 
 // ownPlace runs the schedules of a search in workers of this program, or on new servers.
@@ -48,10 +50,11 @@ const spareTime = 30 * time.Second
 
 type exploreFlags struct {
 	explore.Options
-	shard, results, format string
-	options                []string
-	into                   string
-	heading                *results.Result
+	shard, results, format, nodes string
+	options                       []string
+	into                          string
+	verbose                       bool
+	heading                       *results.Result
 }
 
 func exploreCommand() *cobra.Command { return new(exploreFlags).command() }
@@ -59,9 +62,9 @@ func exploreCommand() *cobra.Command { return new(exploreFlags).command() }
 func (f *exploreFlags) command() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "explore --lock LOCK",
-		Short: "Find bugs in a Redis lock by trying every schedule of its own commands",
-		Long: "Passes the commands of an unchanged lock to Redis one at a time, and tries every deviation at\n" +
-			"each of them: another host goes first, a message is lost or late, the lease ends, a host dies,\n" +
+		Short: "Find bugs in a lock on Redis or PostgreSQL by trying every schedule of its own commands",
+		Long: "Passes the commands of an unchanged lock to its server one at a time, and tries faults at those of\n" +
+			"selected calls: another host goes first, a message is lost or late, the lease ends, a host dies,\n" +
 			"a node restarts. Schedules with fewer deviations come first. The manual has more: " + manualPage("test-a-lock") + ".\n\n" +
 			"Exit codes: 0 no bug but accepted ones, and all schedules with 1 deviation ran; 1 a bug; 2 incomplete.",
 		Example: "  chaos explore --lock LIBRARY@VERSION --option kind=FORM\n  chaos explore --lock \"python3 my_lock.py\"\n  chaos explore --lock \"node redlock.js\" --nodes 3 --depth 1\n  chaos explore --lock redlock --option tries=1 --for 10m",
@@ -82,7 +85,7 @@ func (f *exploreFlags) command() *cobra.Command {
 	flags := cmd.Flags()
 	flags.StringVar(&f.Lock, "lock", "", "a lock system, a library as NAME@VERSION, or the command of a host, such as \"python3 my_lock.py\"")
 	flags.StringVar(&f.World, "on", "", "local (real servers) or sim (default: sim for a built-in lock system, otherwise local)")
-	flags.IntVar(&f.Nodes, "nodes", 0, "independent Redis nodes: 1 to 5 (default: those of the lock system, or 1)")
+	flags.StringVar(&f.nodes, "nodes", "", "independent Redis nodes: 1 to 5, or postgres (default: those of the lock, or 1)")
 	flags.BoolVar(&f.Replica, "replica", false, "give the only node a replica, which lags or takes over")
 	flags.IntVar(&f.Hosts, "hosts", 2, "hosts that contend from the start; some schedules have more")
 	flags.StringVar(&f.Clock, "clock", "", "the clock of real servers and hosts: virtual or real (default: virtual, where that works)")
@@ -92,11 +95,12 @@ func (f *exploreFlags) command() *cobra.Command {
 	flags.IntVar(&f.Depth, "depth", 0, "the most deviations in one schedule (default: as many as the time allows)")
 	flags.BoolVar(&f.KeepGoing, "keep-going", false, "after a bug, also try schedules with more deviations")
 	flags.StringSliceVar(&f.Only, "only", nil, "try only these situations and deviations, such as contention,lost-reply; callers selects the generated ones")
-	flags.StringVar(&f.Accept, "accept", "", "a file with one cause in each line; these causes do not fail the search")
+	flags.StringVar(&f.Accept, "accept", "", "a file with one bug or cause in each line; these do not fail the search")
 	flags.IntVar(&f.Jobs, "jobs", 0, "schedules at a time (default: as many as suit the processors)")
 	flags.StringVar(&f.shard, "shard", "", "search only one part, such as 0/4 for the first of four; chaos merge joins the parts")
 	flags.StringVar(&f.format, "format", "terminal", "also write the report to the standard output as: "+strings.Join(formats()[1:], ", "))
 	flags.StringVar(&f.results, "results", results.DefaultRoot, "directory for saved runs")
+	flags.BoolVarP(&f.verbose, "verbose", "v", false, "show all commands of each cause")
 	addInto(flags, &f.into)
 	return cmd
 }
@@ -104,7 +108,7 @@ func (f *exploreFlags) command() *cobra.Command {
 // read checks the flags, and completes the plan of the search.
 func (f *exploreFlags) read(cmd *cobra.Command) (err error) {
 	given := cmd.Flags().Changed
-	for _, name := range []string{"nodes", "hosts", "ttl", "for", "depth", "jobs"} {
+	for _, name := range []string{"hosts", "ttl", "for", "depth", "jobs"} {
 		if value := cmd.Flag(name).Value.String(); given(name) && strings.ContainsAny(value[:1], "-0") {
 			return fmt.Errorf("--%s %s: expected more than 0", name, value)
 		}
@@ -124,7 +128,7 @@ func (f *exploreFlags) read(cmd *cobra.Command) (err error) {
 		f.Spare = spareTime
 	}
 	f.Settings, err = readOptions(f.options)
-	if err != nil {
+	if err := cmp.Or(err, f.readNodes()); err != nil {
 		return err
 	}
 	run := runFlags{shard: f.shard}
@@ -140,13 +144,35 @@ func (f *exploreFlags) read(cmd *cobra.Command) (err error) {
 	return err
 }
 
+// readNodes takes a number of Redis nodes. Another kind of server becomes a part of the lock.
+func (f *exploreFlags) readNodes() (err error) {
+	if f.nodes == "" {
+		return nil
+	}
+	if f.Nodes, err = strconv.Atoi(f.nodes); err == nil && f.Nodes < 1 {
+		return fmt.Errorf("--nodes %s: expected more than 0", f.nodes)
+	}
+	if err == nil {
+		return nil
+	}
+	text, isLibrary := scenario.WithOptions(f.Lock, f.Settings)
+	if isLibrary {
+		f.Settings = nil
+	}
+	if f.Lock, err = scenario.OnNodes(text, f.nodes); err != nil {
+		return fmt.Errorf("--nodes: %w", err)
+	}
+	return nil
+}
+
 func (f *exploreFlags) explore(ctx context.Context, stdout io.Writer) error {
 	out := stdout
 	if f.format != "terminal" { // the report is the only text on standard output
 		out = clean.NewScreen(os.Stderr)
 	}
-	width, live := terminal(out)
-	progress := report.NewStatus(out, live, width)
+	stderr := clean.NewScreen(os.Stderr)
+	width, live := terminal(stderr)
+	progress := report.NewStatus(stderr, live, width)
 	f.Progress, f.Place, f.Known = progress.Show, ownPlace(ctx), inventory.KnownCauseOn(f.Nodes)
 	found, err := explore.Search(ctx, f.Options)
 	progress.Clear()
@@ -156,7 +182,7 @@ func (f *exploreFlags) explore(ctx context.Context, stdout io.Writer) error {
 	if found == nil {
 		return harness(err)
 	}
-	shown := showSearch(out, stdout, found, f.heading.Dir, f.format)
+	shown := showSearch(out, stdout, found, f.heading.Dir, f.format, f.verbose)
 	if err != nil {
 		return harness(err)
 	}
@@ -166,7 +192,7 @@ func (f *exploreFlags) explore(ctx context.Context, stdout io.Writer) error {
 func replayCommandOf(dir string) string { return program.Name() + " replay " + program.Quote(dir) }
 
 // showSearch saves a search in a batch, and prints its answer. Another format than terminal goes to stdout.
-func showSearch(out, stdout io.Writer, found *explore.Result, batch, format string) error {
+func showSearch(out, stdout io.Writer, found *explore.Result, batch, format string, verbose bool) error {
 	runs, err := found.SaveIn(batch, replayCommandOf)
 	if err != nil {
 		return harness(err)
@@ -174,7 +200,7 @@ func showSearch(out, stdout io.Writer, found *explore.Result, batch, format stri
 	if len(runs) == 0 {
 		return &exit{results.ExitInconclusive, errors.New(found.Answer() + " " + strings.Join(found.Notes(), " "))}
 	}
-	d, err := renderAll(out, batch, runs, false)
+	d, err := renderAll(out, batch, runs, verbose)
 	if format != "terminal" {
 		err = errors.Join(err, render(stdout, renderingOf(format), d, ""))
 	}

@@ -24,17 +24,21 @@ func initCommand() *cobra.Command {
 	for _, l := range libraries.Installable() {
 		names = append(names, l.Name)
 	}
-	return &cobra.Command{
+	var nodes string
+	cmd := &cobra.Command{
 		Use:   use,
 		Short: "Write a working example of a lock under test, or of a scenario",
 		Long: "init writes a kit and a working example into the current folder, and prints the next command.\n" +
 			"The example needs nothing but its language. init overwrites no file.\n" +
 			"For a library of chaos list, it writes our host and its build file into the folder lockhost.",
-		Example:   "  chaos init python\n  chaos init LIBRARY\n  chaos init scenario",
+		Example:   "  chaos init python\n  chaos init python --nodes postgres\n  chaos init LIBRARY\n  chaos init scenario",
 		Args:      needsArgs("one of "+strings.Join(names, ", "), 1),
 		ValidArgs: names,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			kit, err := findKit(args[0], names)
+			if nodes != "" {
+				kit, err = findKitOn(args[0], nodes)
+			}
 			if err != nil {
 				return usage(err)
 			}
@@ -49,6 +53,16 @@ func initCommand() *cobra.Command {
 			return err
 		},
 	}
+	cmd.Flags().StringVar(&nodes, "nodes", "", "postgres, for a lock in PostgreSQL instead of Redis; its example also needs a driver")
+	return cmd
+}
+
+func findKitOn(language, nodes string) (hosts.Kit, error) {
+	kits := hosts.PostgresKits()
+	if i := slices.IndexFunc(kits, func(k hosts.Kit) bool { return k.Name == language && k.Nodes == nodes }); i >= 0 {
+		return kits[i], nil
+	}
+	return hosts.Kit{}, fmt.Errorf("init %s --nodes %s: expected python, java or go with --nodes postgres", language, nodes)
 }
 
 // findKit returns an example or the host of a library. names has all that the user may ask for.
@@ -78,6 +92,9 @@ func afterInit(k hosts.Kit) string {
 		return fmt.Sprintf("%s works as it is. Then change its lock and its faults.\nnext: %s run %[1]s\n", k.Example, program.Name())
 	}
 	next := fmt.Sprintf("%s explore --lock %q", program.Name(), k.Command)
+	if k.Nodes != "" {
+		next += " --nodes " + k.Nodes
+	}
 	if k.Build != "" {
 		next = k.Build + " && " + next
 	}

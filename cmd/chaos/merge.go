@@ -135,7 +135,7 @@ func (f mergeFlags) search(ctx context.Context, shards []*results.Result, out io
 	if err := begin(r, f.results, ""); err != nil {
 		return err
 	}
-	return end(ctx, r, showSearch(out, nil, whole, r.Dir, "terminal"))
+	return end(ctx, r, showSearch(out, nil, whole, r.Dir, "terminal", false))
 }
 
 func dirsOf(all []*results.Result) (dirs []string) {

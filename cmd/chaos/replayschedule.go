@@ -39,6 +39,9 @@ func (r *replay) schedule(ctx context.Context, run *results.Saved) error {
 	if saved.Cause != nil {
 		was = saved.Cause.Name
 	}
+	if saved.Cause != nil && saved.Cause.Bug != "" && r.lock != "" { // a fix is about the wrong step
+		was, is = saved.Cause.Bug, cmp.Or(now.Name, "no bug")
+	}
 	r.showSchedule(now)
 	switch {
 	case now.Doubt != "":
@@ -71,6 +74,7 @@ func (r *replay) showSchedule(now *explore.Replayed) {
 	}
 	if now.Bug != nil {
 		fmt.Fprintf(r.out, "BROKEN (%s): %s.\ncause: %s\n", now.Bug.Kind(), now.Bug.Words, now.Cause)
+		fmt.Fprintf(r.out, "bug: %s\n", now.Name)
 	}
 	if now.History != nil {
 		fmt.Fprint(r.out, report.Sequence(now.History, now.Bug))

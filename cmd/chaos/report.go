@@ -216,9 +216,12 @@ func renderAll(out io.Writer, batch string, done []*results.Assessment, verbose 
 	for _, r := range savedForms() {
 		errs = errors.Join(errs, render(nil, r, d, filepath.Join(batch, r.file)))
 	}
-	if verbose {
+	switch {
+	case verbose && d.Search() != nil:
+		errs = errors.Join(errs, report.Causes(out, d, columns(out)))
+	case verbose:
 		errs = errors.Join(errs, report.Terminal(out, done, batch, columns(out)))
-	} else {
+	default:
 		errs = errors.Join(errs, report.Brief(out, d, columns(out)))
 	}
 	offerFile(out, done)

@@ -84,7 +84,7 @@ func furtherScenarios(l scenario.Lock) (names []string) {
 	return names
 }
 
-const nodesHelp = "the servers for the library or host of --lock: 1 (default), 3 or 5 independent Redis nodes, sentinel or cluster"
+const nodesHelp = "the servers for the library or host of --lock: 1 (default), 3 or 5 independent Redis nodes, sentinel, cluster, postgres, etcd or zookeeper"
 
 // applyNodes makes --nodes a part of --lock, so that manifests and repeat commands have it.
 func (f *runFlags) applyNodes() (err error) {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"lockchaos/inventory"
 	"lockchaos/results"
 	"lockchaos/scenario"
 )
@@ -42,6 +43,13 @@ func partsOf(suite *scenario.Suite, world string, remote []string) (parts []part
 	for i, s := range suite.Searches {
 		if s.Accept != "" {
 			s.Accept = suite.Beside(s.Accept)
+		}
+		if s.VersionFrom != "" {
+			s.Lock, err = inventory.WithVersion(s.Lock, suite.Beside(s.VersionFrom))
+			s.VersionFrom = ""
+		}
+		if err != nil {
+			return nil, suite.ErrorAt(fmt.Sprintf("searches[%d].version_from", i), err.Error())
 		}
 		heading, wrong := planSearch(flagsOfKeys(s))
 		if err := add(fmt.Sprintf("searches[%d]", i), cmp.Or(s.Name, searchName(s)), heading, wrong); err != nil {

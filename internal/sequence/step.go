@@ -2,6 +2,8 @@
 // keep this path. report/internal/sequence makes the steps.
 package sequence
 
+import "time"
+
 // Step is a command of Host at Nodes, an answer of Host (no Nodes), or something that happens to all (no
 // Host).
 type Step struct {
@@ -12,4 +14,7 @@ type Step struct {
 	Here         bool // the finding happens at this step
 
 	First, Last int64 // its events
+
+	Passed    time.Duration // for a step without a host
+	LeaseEnds bool
 }

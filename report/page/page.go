@@ -31,7 +31,7 @@ var tmpl = template.Must(template.New("page.tmpl").Funcs(template.FuncMap{
 	"plain": plain, "time": drawing.Time, "css": func() template.CSS { return template.CSS(CSS()) }, "word": word,
 	"program": program.Name, "problems": report.Problems, "short": short, "sentence": sentence,
 	"verdict": report.Verdict, "unranked": report.NoRanking, "said": said, "fault": fault, "trial": trial, "world": report.WorldWords,
-	"status": report.StatusWord, "answer": report.AnswerWords, "tone": Tone,
+	"status": report.StatusWord, "answer": report.AnswerWords, "tone": Tone, "join": func(list []string) string { return strings.Join(list, ", ") },
 	"sequence": func(steps []sequence.Step) template.HTML { return template.HTML(drawing.Sequence(steps)) },
 }).ParseFS(files, "page.tmpl", "search.tmpl", "batch.tmpl", "compare.tmpl", "overview.tmpl"))
 

@@ -7,12 +7,13 @@ import (
 	"strings"
 
 	"lockchaos/checker"
+	"lockchaos/explore/internal/bug"
 	"lockchaos/internal/input"
 	"lockchaos/internal/nearest"
 	"lockchaos/scenario"
 )
 
-// ReadAccepted reads a file with the name of one cause in each line. # begins a comment.
+// ReadAccepted reads a file with the name of one bug or cause in each line. # begins a comment.
 func ReadAccepted(path string) ([]string, error) {
 	text, err := input.Source.ReadFile(path)
 	if err != nil {
@@ -29,8 +30,9 @@ func parseAccepted(path string, text []byte) (names []string, err error) {
 			continue
 		}
 		begins := func(id string) bool { return name == id || strings.HasPrefix(name, id+"-") }
-		if name != scenario.Word(name) || !slices.ContainsFunc(checker.IDs(), begins) {
-			return nil, fmt.Errorf("%s:%d: %.80q is no cause%s", path, i+1, strings.TrimSpace(line), advice(name))
+		known := bug.IsName(name) || name == ClockSkew || slices.ContainsFunc(checker.IDs(), begins)
+		if name != scenario.Word(name) || !known {
+			return nil, fmt.Errorf("%s:%d: %.80q is no cause and no bug%s", path, i+1, strings.TrimSpace(line), advice(name))
 		}
 		if !slices.Contains(names, name) {
 			names = append(names, name)
@@ -42,5 +44,5 @@ func parseAccepted(path string, text []byte) (names []string, err error) {
 // advice ends the error about a name that begins with no finding.
 func advice(name string) string {
 	finding, _, _ := strings.Cut(Stem(name), "-in-")
-	return cmp.Or(nearest.Hint(finding, checker.IDs()), `: expected one name in a line, as explore prints it behind "cause:", and # before a comment`)
+	return cmp.Or(nearest.Hint(name, bug.Alike(name)), nearest.Hint(finding, checker.IDs()), ": expected one name in a line, as explore prints it, and # before a comment")
 }

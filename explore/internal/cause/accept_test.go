@@ -24,6 +24,12 @@ func TestAccepted(t *testing.T) {
 			t.Errorf("%q: %v", line, err)
 		}
 	}
+	if got, err := parseAccepted("causes", []byte("release-hits-next-hold\nclock-skew")); err != nil || len(got) != 2 {
+		t.Errorf("%q, %v", got, err)
+	}
+	if _, err := parseAccepted("causes", []byte("release-hits-next-hodl")); !strings.Contains(fmt.Sprint(err), "did you mean release-hits-next-hold?") {
+		t.Error(err)
+	}
 	if _, err := parseAccepted("causes", []byte("false-laese-in-hold")); !strings.Contains(fmt.Sprint(err), "did you mean false-lease?") {
 		t.Error(err)
 	}

@@ -1,4 +1,4 @@
-// Package cause names why a schedule failed, so that all schedules of one bug fall together.
+// Package cause names how a schedule failed. Package bug puts several causes below one wrong step.
 //
 // A name has the kind of the finding, the operation in which the library went wrong, and what it had met
 // before: orphan-in-release-after-repeated-acquire. It has nothing that a version changes without a change
@@ -12,12 +12,13 @@ import (
 	"time"
 
 	"lockchaos/checker"
+	"lockchaos/explore/internal/bug"
 	"lockchaos/explore/internal/stepping"
 	"lockchaos/history"
 	"lockchaos/scenario"
 )
 
-// Cause is one bug, as far as a schedule can tell.
+// Cause is a symptom with its trigger.
 type Cause struct {
 	Name    string        `json:"name"`
 	Finding string        `json:"finding"` // its kind
@@ -27,6 +28,20 @@ type Cause struct {
 	// Distant is set if the deviation in the name was over before the failed hold began. It may only have
 	// changed the order of the hosts.
 	Distant bool `json:"distant,omitempty"`
+
+	// Guesses are the bugs that may explain it. Bug is the one that has stood the test.
+	Guesses []bug.Guess `json:"guesses,omitempty"`
+	Bug     bug.Guess   `json:"bug,omitzero"`
+	Trigger bug.Trigger `json:"trigger,omitzero"`
+}
+
+// Explain adds to each cause its trigger, and the bugs that may explain it.
+func Explain(all []Cause, r *stepping.Result, v *checker.Verdict) {
+	for i := range all {
+		c := &all[i]
+		f := &v.Findings[slices.IndexFunc(v.Findings, func(f checker.Finding) bool { return f.Kind() == c.Finding && f.At == c.At })]
+		c.Guesses, c.Trigger = bug.Guesses(r, f), bug.TriggerOf(r, f)
+	}
 }
 
 // Stem returns the name without what the library had met before.
@@ -77,6 +92,7 @@ var rules = map[string]rule{
 	checker.SleepingWaiter:  {harm: NoHolder},
 	checker.Crash:           {harm: NoHolder},
 	checker.FalseLoss:       {harm: WrongAnswer, anyOccasion: true},
+	checker.HiddenLoss:      {harm: WrongAnswer, anyOccasion: true},
 	checker.Overstay:        {harm: WrongAnswer, anyOccasion: true},
 }
 
@@ -107,7 +123,7 @@ func Of(h *history.History, v *checker.Verdict, counts func(checker.Finding) boo
 // long or left behind blocks the lock in several ways, and a holder that has lost its lock goes on, or is refused.
 func (c Cause) follows(earlier Cause) bool {
 	blocks := earlier.Finding == checker.LongLease || earlier.Finding == checker.Orphan || earlier.Finding == checker.Wedge
-	misled := (c.Finding == checker.StaleHolder || c.Finding == checker.RefusedHolder) && earlier.Harm == TwoHolders
+	misled := slices.Contains([]string{checker.StaleHolder, checker.RefusedHolder, checker.HiddenLoss}, c.Finding) && earlier.Harm == TwoHolders
 	return c.Name == earlier.Name || misled || blocks && c.Harm == NoHolder && c.Finding != checker.Crash
 }
 
@@ -136,7 +152,9 @@ func describe(h *history.History, f *checker.Finding, hit stepping.Hit) Cause {
 		c.Name += "-in-" + culprit
 	}
 	if strings.HasPrefix(culprit, late) {
-		c.Harm = WrongAnswer // the caller can see the time that has passed
+		if !rivalHolds(h, &h.Events[slices.Max(f.Events)-1]) {
+			c.Harm = WrongAnswer // the caller can see the time that has passed
+		}
 		return c
 	}
 	removed := f.ID == checker.FalseLease && change(h, f) != ""
@@ -146,6 +164,21 @@ func describe(h *history.History, f *checker.Finding, hit stepping.Hit) Cause {
 		c.Name, c.Distant = c.Name+"-after-"+met, isDistant(h, f, hit)
 	}
 	return c
+}
+
+// rivalHolds reports whether another host has had a successful acquire, and no release, at an answer.
+func rivalHolds(h *history.History, answer *history.Event) bool {
+	holds := map[string]bool{}
+	for _, e := range h.Events[:answer.Seq] {
+		switch {
+		case e.Host == answer.Host:
+		case e.Kind == history.Return && e.Do == history.Acquire && e.Result == history.OK:
+			holds[e.Host] = true
+		case e.Kind == history.Call && e.Do == history.Release, e.Kind == history.Exit:
+			delete(holds, e.Host)
+		}
+	}
+	return len(holds) > 0
 }
 
 // isDistant reports whether the first acquire of a finding began after the deviation, and while no fault
@@ -183,7 +216,8 @@ func occasion(hit stepping.Hit, culprit string) string {
 	switch hit.Kind {
 	case "", stepping.Switch:
 		return ""
-	case stepping.Death, stepping.Overrun, stepping.Restart, stepping.Cancel, stepping.Lag, stepping.Takeover:
+	case stepping.Death, stepping.Overrun, stepping.Restart, stepping.Cancel, stepping.Lag, stepping.Takeover,
+		stepping.SessionEnd, stepping.Pooler, stepping.TimeZone:
 		return string(hit.Kind)
 	case stepping.Slow:
 		return "slow-link"

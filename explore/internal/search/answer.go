@@ -45,7 +45,7 @@ func (r *Report) Answer() string {
 	}
 	switch r.ExitCode() {
 	case results.ExitUnexpected:
-		return fmt.Sprintf("Ran %s: %s showed a bug of the lock, with %s (%s).", strings.Join(parts, ", and "), number(faulty), plural(len(r.Faults()), "cause"), scope)
+		return fmt.Sprintf("Ran %s: %s showed a bug of the lock (%s).", strings.Join(parts, ", and "), number(faulty), scope)
 	case results.ExitInconclusive:
 		return fmt.Sprintf("NO VERDICT: the search is incomplete. It found no %s in %s (%s).", bug, strings.Join(parts, ", and in "), scope)
 	}
@@ -54,6 +54,9 @@ func (r *Report) Answer() string {
 
 func (r *Report) scope() string {
 	nodes := plural(r.Subject.Nodes, "node")
+	if r.Subject.Server != "" {
+		nodes = "PostgreSQL"
+	}
 	if r.Subject.Replica {
 		nodes += " with a replica"
 	}
@@ -101,7 +104,6 @@ func (r *Report) Notes() []string {
 			notes = append(notes, words)
 		}
 	}
-	notes = append(notes, r.skewNotes()...)
 	notes = append(notes, r.acceptedNotes()...)
 	notes = append(notes, r.Callers.notes()...)
 	note(r.Missing != "", r.Missing)
@@ -127,7 +129,7 @@ func (r *Report) Notes() []string {
 func (r *Report) acceptedNotes() (notes []string) {
 	var shown, gone []string
 	for _, name := range r.Accept {
-		if r.has(Case{Cause: name}) {
+		if r.hasName(name) {
 			shown = append(shown, name)
 		} else {
 			gone = append(gone, name)

@@ -31,7 +31,7 @@ func TestCauses(t *testing.T) {
 		causes string
 		says   string
 	}{
-		"one kind has two causes": {three, nil, 1, "false-lease-in-extend×1 false-lease-in-hold×2 orphan×1", "4 showed a bug of the lock, with 3 causes"},
+		"one kind has two causes": {three, nil, 1, "false-lease-in-extend×1 false-lease-in-hold×2 orphan×1", "4 showed a bug of the lock"},
 		"a new one comes first":   {three, []string{"false-lease-in-extend", "false-lease-in-hold"}, 1, "orphan×1 false-lease-in-extend×1 false-lease-in-hold×2", "still there: false-lease-in-extend, false"},
 		"all are accepted":        {map[int]string{1: "orphan"}, []string{"orphan", "crash"}, 0, "orphan×1", "not seen in this search: crash."},
 		"an accepted one hides nothing": {

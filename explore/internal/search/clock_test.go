@@ -1,8 +1,6 @@
 package search
 
 import (
-	"fmt"
-	"strings"
 	"testing"
 	"time"
 
@@ -39,8 +37,8 @@ func TestLeastSkewOfAllSchedules(t *testing.T) {
 		}
 	})
 	r, err := Search{Subject: onClock, Runner: lock, Depth: 1}.Run(t.Context())
-	if notes := fmt.Sprint(r.Notes()); err != nil || len(r.Faults()) != 1 || !strings.Contains(notes, "that broke it was 4s, with a lease of 10s") {
-		t.Error(r.Answer(), notes, err)
+	if err != nil || len(r.Faults()) != 1 || r.Faults()[0].Deviations[0].By != 4*time.Second {
+		t.Error(r.Answer(), r.Faults(), err)
 	}
 }
 

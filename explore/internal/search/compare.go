@@ -33,14 +33,14 @@ func (r *Report) checkFormat() error {
 func Compare(a, b *Report) *results.SearchChanges {
 	x := &results.SearchChanges{A: a.Answer(), B: b.Answer(), GapA: a.gap(b), GapB: b.gap(a)}
 	for _, c := range b.Faults() {
-		if a.hasLike(c) {
+		if a.hasLike(c, b) {
 			x.Stayed = append(x.Stayed, *b.describe(c, 0))
 		} else {
 			x.Came = append(x.Came, *b.describe(c, 0))
 		}
 	}
 	for _, c := range a.Faults() {
-		if !b.hasLike(c) {
+		if !b.hasLike(c, a) {
 			x.Went = append(x.Went, *a.describe(c, 0))
 		}
 	}
@@ -50,11 +50,25 @@ func Compare(a, b *Report) *results.SearchChanges {
 	return x
 }
 
-// hasLike reports whether a search has the cause of c. A search of 37bea4d4 knows only the kinds of findings.
-func (r *Report) hasLike(c Case) bool {
-	return slices.ContainsFunc(r.Faults(), func(o Case) bool {
-		return o.name() == c.name() || (o.Cause == "" || c.Cause == "") && o.Finding == c.Finding
-	})
+// hasLike reports whether a search has the bug of c. A search of d22906e1 knows only causes, and one of 37bea4d4 only
+// the kinds of findings. own is the search of c.
+func (r *Report) hasLike(c Case, own *Report) bool {
+	for _, o := range r.Faults() {
+		shared := func(sibling Case) bool { return sibling.Bug == c.Bug && sibling.Cause == o.Cause }
+		switch {
+		case o.Bug != "" && c.Bug != "":
+			if o.Bug == c.Bug {
+				return true
+			}
+		case o.Cause == "" || c.Cause == "":
+			if o.Finding == c.Finding {
+				return true
+			}
+		case o.Cause == c.Cause, c.Bug != "" && slices.ContainsFunc(own.Cases, shared):
+			return true
+		}
+	}
+	return false
 }
 
 // gap says why a search may lack a cause that it would have shown if it had tried as much as the other one.
@@ -73,13 +87,15 @@ func (r *Report) gap(other *Report) string {
 		return "it tried only " + strings.Join(r.Only, ", ")
 	case r.Subject.TTL != other.Subject.TTL:
 		return fmt.Sprintf("its lease was %v, not %v", r.Subject.TTL, other.Subject.TTL)
+	case r.Subject.Server != other.Subject.Server:
+		return "only one of the searches ran on PostgreSQL"
 	case r.Subject.Nodes != other.Subject.Nodes:
 		return fmt.Sprintf("it had %s, not %d", plural(r.Subject.Nodes, "node"), other.Subject.Nodes)
 	case r.Subject.Hosts < other.Subject.Hosts:
 		return fmt.Sprintf("it began with %s, not %d", plural(r.Subject.Hosts, "host"), other.Subject.Hosts)
 	case r.Subject.Replica != other.Subject.Replica:
 		return "only one of the searches had a replica"
-	case r.Subject.Clock != other.Subject.Clock && other.has(Case{Cause: cause.ClockSkew}):
+	case r.Subject.Clock != other.Subject.Clock && other.hasName(cause.ClockSkew):
 		return "it tried no wrong clocks"
 	}
 	return ""

@@ -39,7 +39,7 @@ func (s Search) Conclude(ctx context.Context, job Job) (o *Outcome, err error) {
 		job.Trace = exact || failed >= 3 && !job.NewClients || o != nil && o.Crashed // a used process may be the reason
 		o, err = s.run(ctx, job)
 		switch {
-		case err != nil || o.conclusive():
+		case err != nil || o.conclusive() || o.Unseen:
 			return o, err
 		case o.Busy:
 			busy++
@@ -53,8 +53,11 @@ func (s Search) Conclude(ctx context.Context, job Job) (o *Outcome, err error) {
 // run runs a job once.
 func (s Search) run(ctx context.Context, job Job) (*Outcome, error) {
 	o, err := s.Runner.Run(ctx, job)
+	if err == nil && o.conclusive() {
+		err = s.identify(ctx, job, o)
+	}
 	if err == nil && job.inherited != nil {
-		o.keep(func(c cause.Cause) bool { return !slices.Contains(job.inherited, c.Stem()) })
+		o.keep(func(c cause.Cause) bool { return !slices.Contains(job.inherited, pair{c.Stem(), c.Bug.Name}) })
 	}
 	return o, err
 }
@@ -68,8 +71,11 @@ func (s *search) try(ctx context.Context, job Job) (*Outcome, error) {
 	}
 	o, err := s.Conclude(ctx, job)
 	if err == nil && s.needsExactTimers(o) {
-		job.Exact = true
-		o, err = s.Conclude(ctx, job)
+		exact := job
+		exact.Exact = true
+		exact.Used = o.conclusive() && o.Reordered == nil
+		exact.Trace = exact.Used
+		o, err = s.Conclude(ctx, exact)
 	}
 	if err != nil {
 		return o, err
@@ -139,17 +145,22 @@ func (s *search) confirm(ctx context.Context, job Job, first *Outcome) (o *Outco
 		s.consider(job, first)
 		return first, nil
 	}
-	name := open[0].Name
-	s.unrepeated[name]++
-	n := s.unrepeated[name]
+	if s.onlyNewCauses(first, open) {
+		s.adopt(job, first, open)
+		s.consider(job, first)
+		return first, nil
+	}
+	name, which := open[0].Name, pairOf(open[0])
+	s.unrepeated[which]++
+	n := s.unrepeated[which]
 	often := &Outcome{Doubt: "several schedules showed " + name + ", but new processes did not repeat it"}
 	if skipsRepeat(ctx, n) {
 		s.report.Unrepeated++
 		return often, nil
 	}
-	s.confirming[name] = true
+	s.confirming[which] = true
 	defer s.confirmed.Broadcast()
-	defer delete(s.confirming, name)
+	defer delete(s.confirming, which)
 	sometimes := false
 	for _, warm := range []bool{false, true}[:min(2, s.attempts())] {
 		job.Warm = warm
@@ -180,6 +191,13 @@ func (s *search) confirm(ctx context.Context, job Job, first *Outcome) (o *Outco
 	return o, nil
 }
 
+// onlyNewCauses reports whether new processes have already shown the bug of each open cause. On the virtual clock, a
+// trace with exact timers is then enough.
+func (s *search) onlyNewCauses(o *Outcome, open []cause.Cause) bool {
+	isNewBug := func(c cause.Cause) bool { return c.Bug.Name == "" || !s.report.hasName(c.Bug.Name) }
+	return s.Subject.Clock == stepping.VirtualClock && o.RealTime == "" && o.History != nil && !slices.ContainsFunc(open, isNewBug)
+}
+
 // maxConfirming is how many causes new processes repeat at a time. They take memory beyond the limit of the pool.
 const maxConfirming = 3
 
@@ -191,11 +209,20 @@ func (s *search) awaitTurn(o *Outcome) []cause.Cause {
 	}
 	for {
 		open := s.unconfirmed(o)
-		if open == nil || !s.confirming[open[0].Name] && len(s.confirming) < room {
+		if open == nil || !s.isConfirming(open[0]) && len(s.confirming) < room {
 			return open
 		}
 		s.confirmed.Wait()
 	}
+}
+
+func (s *search) isConfirming(c cause.Cause) bool {
+	for other := range s.confirming {
+		if other == pairOf(c) || other.bug != "" && other.bug == c.Bug.Name {
+			return true
+		}
+	}
+	return false
 }
 
 // repetitions is how often new processes must show a cause.
@@ -216,7 +243,7 @@ func (s *search) repeat(job Job) (o *Outcome, unsteady bool, err error) {
 		}
 		if last != nil {
 			shown := max(len(o.Faults), len(last.Faults))
-			o.keep(func(c cause.Cause) bool { _, again := last.shows(c.Name); return again })
+			o.keep(func(c cause.Cause) bool { _, again := last.shows(pairOf(c)); return again })
 			unsteady = len(o.Faults) < shown
 		}
 		if o.Faults == nil {
@@ -233,7 +260,7 @@ func (s *search) unconfirmed(o *Outcome) (open []cause.Cause) {
 	for i := range o.Faults {
 		c := &o.Faults[i]
 		s.rename(c)
-		if !s.report.has(Case{Cause: c.Name}) {
+		if !s.report.hasPair(pairOf(*c)) {
 			open = append(open, *c)
 		}
 	}
@@ -244,12 +271,12 @@ func (s *search) unconfirmed(o *Outcome) (open []cause.Cause) {
 // way, for example on an open connection. The name from new processes then stands for both.
 func (s *search) adopt(job Job, o *Outcome, open []cause.Cause) {
 	for _, c := range o.Faults {
-		if !s.report.has(Case{Cause: c.Name}) {
+		if !s.report.hasPair(pairOf(c)) {
 			s.report.Cases = append(s.report.Cases, s.caseOf(job, c, o))
 		}
 		for _, earlier := range open {
 			if earlier.Finding == c.Finding {
-				s.aliases[earlier.Name] = c.Name
+				s.aliases[pairOf(earlier)] = pairOf(c)
 			}
 		}
 	}
@@ -271,6 +298,7 @@ func (s *search) caseOf(job Job, c cause.Cause, o *Outcome) Case {
 	}
 	return Case{
 		Schedule: job.Schedule, Phase: phase, Warm: job.Warm, RealTime: o.RealTime != "", History: o.History,
-		Finding: c.Finding, Cause: c.Name, Harm: c.Harm, At: c.At, Accepted: slices.Contains(s.Accept, c.Name),
+		Finding: c.Finding, Cause: c.Name, Harm: c.Harm, At: c.At, Accepted: s.accepts(c),
+		Bug: c.Bug.Name, Step: c.Bug.Note, Trigger: c.Trigger,
 	}
 }

@@ -25,7 +25,7 @@ func (r *Report) Describe() *results.Result {
 		d.Page = page.File
 	}
 	for _, c := range r.Faults() {
-		check := results.Check{Name: c.name(), Status: results.Failed, Words: string(c.Harm), Run: filepath.ToSlash(r.key(c).Path())}
+		check := results.Check{Name: c.name(), Bug: c.Bug, Status: results.Failed, Words: string(c.Harm), Run: filepath.ToSlash(r.key(c).Path())}
 		if c.Accepted {
 			check.Status = results.Known
 		}

@@ -55,6 +55,7 @@ func (r *Report) SaveIn(batch string, repeat func(dir string) string) (runs []*r
 		r.Cases = slices.DeleteFunc(r.Cases, func(c Case) bool { return c.Unclear })
 	}
 	r.Cases = append(r.Faults(), slices.DeleteFunc(r.Cases, func(c Case) bool { return c.Finding != "" })...)
+	r.Grouped = r.Bugs()
 	for i, c := range r.Cases {
 		a, err := r.saveRun(batch, c, i, repeat)
 		if err != nil {
@@ -84,7 +85,7 @@ func (r *Report) saveRun(batch string, c Case, place int, repeat func(string) st
 		Expect: scenario.Expect{Outcome: scenario.AnyOutcome, OtherLock: true},
 		Search: &results.Search{
 			Answer: r.Answer(), Notes: r.Notes(), Levels: r.Levels, Callers: r.Callers.Level, Deviations: c.Depth(), Finding: c.Finding,
-			Cause: r.describe(c, place),
+			Cause: r.describe(c, place), Title: r.Title(), Bugs: r.Grouped,
 		},
 	}
 	if c.Accepted {
@@ -118,7 +119,7 @@ func (r *Report) describe(c Case, place int) *results.Cause {
 		}
 	}
 	return &results.Cause{
-		Name: c.name(), Harm: string(c.Harm), Count: c.Count, Place: place, At: c.At, Accepted: c.Accepted, Known: c.Known,
+		Name: cmp.Or(c.Cause, c.name()), Bug: c.Bug, Step: c.Step, Harm: string(c.Harm), Count: c.Count, Place: place, At: c.At, Accepted: c.Accepted, Known: c.Known,
 		Only: strings.Join(only, ","), Calls: c.Calls,
 	}
 }

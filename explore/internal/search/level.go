@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"lockchaos/explore/internal/bug"
 	"lockchaos/explore/internal/cause"
 	"lockchaos/explore/internal/stepping"
 	"lockchaos/results"
@@ -150,22 +151,25 @@ func (s *search) count(l *level, f finished) {
 		s.report.RealTime++
 		s.report.Trouble = cmp.Or(s.report.Trouble, f.RealTime)
 	}
-	if len(ds) == 0 && f.job.Situation == stepping.Contention && s.root == nil {
+	switch isFirst := len(ds) == 0 && f.job.Situation == stepping.Contention && s.root == nil; {
+	case isFirst && f.Unseen:
+		s.stop(errEnough)
+	case isFirst:
 		s.planSituations(l, f)
 	}
 	isNew := !inner || l.generated
 	if isNew && (len(ds) == 0 || ds[len(ds)-1].Cost() > 0) {
 		l.done++
 	}
-	accepted := !slices.ContainsFunc(f.Faults, func(c cause.Cause) bool { return !slices.Contains(s.Accept, c.Name) })
-	s.tally(l, f, isNew, accepted)
+	accepted := !slices.ContainsFunc(f.Faults, func(c cause.Cause) bool { return !s.accepts(c) })
+	s.enter(l, f, isNew, accepted)
 	if f.conclusive() && accepted && s.only.hasSituation(f.job.Situation) {
 		s.branchOut(l, f, inner)
 	}
 }
 
-// tally counts the outcome of a schedule. It is not new if an earlier level has counted it.
-func (s *search) tally(l *level, f finished, isNew, accepted bool) {
+// enter counts the outcome of a schedule. It is not new if an earlier level has counted it.
+func (s *search) enter(l *level, f finished, isNew, accepted bool) {
 	doubt, diverged := &s.report.Doubt, &s.report.FirstDiverged
 	if l.generated {
 		doubt, diverged = &s.report.Callers.Doubt, new(string)
@@ -195,16 +199,17 @@ func (s *search) tally(l *level, f finished, isNew, accepted bool) {
 
 // sight counts a schedule for its cause.
 func (s *search) sight(c cause.Cause) {
-	name := c.Name
-	s.counts[name]++
+	t := s.tallies[pairOf(c)]
+	if t == nil {
+		t = &tally{seen: time.Since(s.report.Started)}
+		s.tallies[pairOf(c)] = t
+	}
+	t.count++
+	t.triggers = union(t.triggers, []string{c.Trigger.Kind})
 	if c.Distant {
-		s.distant[name]++
+		t.distant++
 	}
-	if s.counts[name] > 1 {
-		return
-	}
-	s.seen[name] = time.Since(s.report.Started)
-	if !slices.Contains(s.Accept, name) {
+	if name := cmp.Or(c.Bug.Name, c.Name); !s.accepts(c) && !slices.Contains(s.found, name) {
 		s.found = append(s.found, name)
 	}
 }
@@ -233,12 +238,12 @@ func (s *search) planSituations(l *level, f finished) {
 func (s *search) branchOut(l *level, f finished, inner bool) {
 	now := branch{from: f.job.Schedule, inherited: slices.Clip(f.job.inherited)}
 	for _, c := range f.Faults {
-		now.inherited = append(now.inherited, c.Stem())
+		now.inherited = append(now.inherited, pair{c.Stem(), c.Bug.Name})
 	}
 	later := now
 	for _, d := range f.Next {
 		switch {
-		case d.Kind.Skews() && f.Faults != nil, !s.allows(f.job, d): // a wrong clock would take the blame for these faults
+		case bug.TestsDesign(d.Kind) && f.Faults != nil, !s.allows(f.job, d): // it would take the blame for these faults
 			f.Deeper -= d.Cost()
 		case inner || d.Cost() == 0:
 			now.next = append(now.next, d)

@@ -9,8 +9,10 @@ import (
 	"path/filepath"
 	"reflect"
 	"slices"
+	"strings"
 	"time"
 
+	"lockchaos/explore/internal/stepping"
 	"lockchaos/history"
 	"lockchaos/results"
 )
@@ -83,7 +85,7 @@ func Merge(shards []*Shard, mixedCommits bool) (*Report, error) {
 		}
 		cases, depths = append(cases, s.Cases...), max(depths, len(s.Levels))
 	}
-	slices.SortStableFunc(cases, func(a, b Case) int { return a.Depth() - b.Depth() })
+	slices.SortStableFunc(cases, func(a, b Case) int { return cmp.Or(a.Harm.Rank()-b.Harm.Rank(), a.Depth()-b.Depth()) })
 	for _, c := range cases {
 		if !r.has(c) {
 			c.Count = 0
@@ -96,6 +98,7 @@ func Merge(shards []*Shard, mixedCommits bool) (*Report, error) {
 		r.join(parts[index], absent)
 	}
 	r.foldDistant()
+	r.nameTwins()
 	for depth := 1; depth < depths; depth++ {
 		l := &r.Levels[depth]
 		l.NotRun += absent[depth] * max(1, l.Total()/max(1, first.Shard.Of-absent[depth]))
@@ -147,9 +150,10 @@ func (r *Report) join(s *Shard, absent []int) {
 	r.Callers.add(s.Callers)
 	r.Stopped = cmp.Or(r.Stopped, s.Stopped)
 	for _, c := range s.Cases {
-		whole := &r.Cases[slices.IndexFunc(r.Cases, func(o Case) bool { return o.name() == c.name() })]
+		whole := &r.Cases[slices.IndexFunc(r.Cases, c.isLike)]
+		whole.Triggers = union(whole.Triggers, c.Triggers)
 		whole.Distant = whole.Distant && c.Distant
-		if c.Depth() == 0 && !c.Generated() { // each shard has counted these
+		if c.Depth() == 0 && !strings.HasPrefix(c.Situation, stepping.CallerPrefix) { // each shard has counted these
 			whole.Count = max(whole.Count, c.Count)
 		} else {
 			whole.Count += c.Count

@@ -6,8 +6,10 @@ import (
 	"maps"
 	"slices"
 
+	"lockchaos/explore/internal/cause"
 	"lockchaos/explore/internal/stepping"
 	"lockchaos/locks"
+	"lockchaos/scenario"
 )
 
 // Near searches around a saved schedule: it tries the same calls with the same kinds of deviation, at every command.
@@ -20,12 +22,33 @@ func (plan Search) Near(ctx context.Context, saved stepping.Schedule) (*Report, 
 	return plan.Run(ctx)
 }
 
+// Shows reports whether a changed lock still has a bug in a schedule. If the lock sends other commands there, it
+// searches near the schedule. known is false if the runs prove nothing.
+func (plan Search) Shows(ctx context.Context, saved stepping.Schedule, bug string) (shows, known bool) {
+	o, err := plan.Conclude(ctx, Job{Job: stepping.Job{Schedule: saved}, Exact: true})
+	if err != nil {
+		return false, false
+	}
+	if !o.Diverged {
+		return slices.ContainsFunc(o.Faults, func(c cause.Cause) bool { return c.Bug.Name == bug }), o.conclusive()
+	}
+	near, err := plan.Near(ctx, saved)
+	shows = near.hasName(bug)
+	return shows, err == nil && (shows || near.Complete(saved.Depth()))
+}
+
 // Replace returns a subject with another lock on the same nodes. lock is a text for scenario.ParseLock. A host
 // keeps the settings and the key of the old host, unless the text has its own.
 func Replace(old stepping.Subject, lock string) (stepping.Subject, error) {
 	given := stepping.Subject{Nodes: old.Nodes, Replica: old.Replica, Hosts: old.Hosts, TTL: old.TTL, Clock: old.Clock}
 	if old.InRealTime() {
 		given.Clock = RealClock
+	}
+	if old.Server != "" {
+		given.Nodes = 0
+		if with, err := scenario.OnNodes(lock, old.Server); err == nil { // otherwise the lock has its own nodes
+			lock = with
+		}
 	}
 	s, err := NewSubject(lock, given)
 	switch {

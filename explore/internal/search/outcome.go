@@ -30,7 +30,10 @@ type Job struct {
 	// Exact asks the virtual clock for exact timers, which cost more. A job with a trace always has them.
 	Exact bool `json:"-"`
 
-	inherited []string // the stems of the accepted causes that show without the last deviation, too
+	// Used lets a job with a trace run in processes that earlier schedules have used.
+	Used bool `json:"-"`
+
+	inherited []pair // the stems of the accepted causes that show without the last deviation, too
 }
 
 // Outcome is a judged schedule.
@@ -39,6 +42,7 @@ type Outcome struct {
 	Doubt      string               `json:"doubt,omitempty"`   // why the schedule proves nothing
 	Busy       bool                 `json:"busy,omitempty"`    // the reason is the load of the machine
 	Crashed    bool                 `json:"crashed,omitempty"` // see stepping.Result
+	Unseen     bool                 `json:"unseen,omitempty"`  // the same
 	Diverged   bool                 `json:"diverged,omitempty"`
 	Reordered  []stepping.Deviation `json:"reordered,omitempty"` // see stepping.Result
 	Next       []stepping.Deviation `json:"next,omitempty"`
@@ -66,6 +70,10 @@ func Judge(job Job, r *stepping.Result) (*Outcome, error) {
 	o.Faults = cause.Of(r.History, v, counts, r.Hit)
 	if o.Faults == nil {
 		o.Doubt = cmp.Or(o.Doubt, r.Untested, cmp.Or(v.Reasons...))
+		o.Unseen = r.Unseen && o.Doubt != ""
+	}
+	if job.Goal == "" {
+		cause.Explain(o.Faults, r, v)
 	}
 	for _, d := range r.Next {
 		o.Deeper += d.Cost()
@@ -84,9 +92,9 @@ func Judge(job Job, r *stepping.Result) (*Outcome, error) {
 
 func (o *Outcome) conclusive() bool { return o.Doubt == "" && !o.Diverged }
 
-// shows returns the cause with this name.
-func (o *Outcome) shows(name string) (cause.Cause, bool) {
-	i := slices.IndexFunc(o.Faults, func(c cause.Cause) bool { return c.Name == name })
+// shows returns a cause, if the schedule has it.
+func (o *Outcome) shows(p pair) (cause.Cause, bool) {
+	i := slices.IndexFunc(o.Faults, func(c cause.Cause) bool { return pairOf(c) == p })
 	if i < 0 {
 		return cause.Cause{}, false
 	}

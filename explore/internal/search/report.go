@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"lockchaos/checker"
+	"lockchaos/explore/internal/bug"
 	"lockchaos/explore/internal/cause"
 	"lockchaos/explore/internal/stepping"
 	"lockchaos/results"
@@ -35,6 +36,8 @@ type Report struct {
 	// Exhausted is set if no schedule is left below the last level.
 	Exhausted bool   `json:"exhausted,omitempty"`
 	Cases     []Case `json:"cases"`
+	// Grouped is the result of Bugs, for other programs.
+	Grouped []results.Bug `json:"bugs,omitempty"`
 	// Doubt is the reason of the first unclear schedule.
 	Doubt string `json:"doubt,omitempty"`
 	// FirstDiverged names the situation and the deviations of the first schedule that did not repeat.
@@ -69,7 +72,19 @@ type Case struct {
 	Lease   time.Duration `json:"lease,omitempty"` // see Report.Stretched
 	Finding string        `json:"finding,omitempty"`
 	// Cause is absent in files of 37bea4d4. Count is the number of schedules that showed it.
-	Cause    string            `json:"cause,omitempty"`
+	Cause string `json:"cause,omitempty"`
+	// Bug is absent in files of d22906e1. Step is the event of its wrong step, if that is a command.
+	Bug  string `json:"bug,omitempty"`
+	Step int64  `json:"step,omitempty"`
+	// Twin names its folder, if a worse bug has the same cause.
+	Twin string `json:"twin,omitempty"`
+	// Trigger is that of this schedule. Triggers has the kinds in all schedules of the cause.
+	Trigger  bug.Trigger `json:"trigger,omitzero"`
+	Triggers []string    `json:"triggers,omitempty"`
+	// Trial says what the option of a known remedy has done to the schedules of the bug.
+	Trial string `json:"trial,omitempty"`
+	// Shrunk is set for the case that tells its bug best.
+	Shrunk   bool              `json:"shrunk,omitempty"`
 	Count    int               `json:"count,omitempty"`
 	Harm     cause.Harm        `json:"harm,omitempty"`
 	At       time.Duration     `json:"at,omitempty"`   // of the finding
@@ -87,11 +102,16 @@ func (c Case) name() string {
 	if c.Unclear {
 		return "unclear"
 	}
-	return cmp.Or(c.Cause, scenario.Word(c.Finding), "default")
+	return cmp.Or(c.Twin, c.Cause, scenario.Word(c.Finding), "default")
 }
 
 func (r *Report) has(like Case) bool {
-	return slices.ContainsFunc(r.Cases, func(c Case) bool { return c.name() == like.name() })
+	return slices.ContainsFunc(r.Cases, like.isLike)
+}
+
+func (c Case) isLike(o Case) bool {
+	c.Twin, o.Twin = "", ""
+	return c.name() == o.name() && c.Bug == o.Bug
 }
 
 // Faults returns the cases that show a fault. Accepted ones come last, and otherwise the worst come first.
@@ -102,10 +122,15 @@ func (r *Report) Faults() []Case {
 	}
 	faults := slices.DeleteFunc(slices.Clone(r.Cases), func(c Case) bool { return c.Finding == "" })
 	slices.SortFunc(faults, func(a, b Case) int {
-		return cmp.Or(lastIf(a.Accepted, b.Accepted), a.Harm.Rank()-b.Harm.Rank(), a.Depth()-b.Depth(), rank(a)-rank(b), strings.Compare(a.name(), b.name()))
+		return cmp.Or(
+			lastIf(a.Accepted, b.Accepted), lastIf(a.isLimit(), b.isLimit()), a.Harm.Rank()-b.Harm.Rank(), lastIf(!a.Shrunk, !b.Shrunk), a.Trigger.Rarity-b.Trigger.Rarity,
+			a.Depth()-b.Depth(), rank(a)-rank(b), strings.Compare(a.Cause, b.Cause), strings.Compare(a.Bug, b.Bug),
+		)
 	})
 	return faults
 }
+
+func (c Case) isLimit() bool { return c.Known.IsLimit() }
 
 // lastIf orders false before true.
 func lastIf(a, b bool) int {

@@ -31,13 +31,15 @@ type Search struct {
 	Callers bool
 	// Only, if set, selects situations and deviations by name.
 	Only []string
-	// Accept names the causes that do not fail the search.
+	// Accept names the bugs and causes that do not fail the search.
 	Accept []string
 	// Progress, if set, is called after each schedule with the state of its level. The depth of the
-	// generated callers is CallersDepth. found has the causes that fail the search, in the order of their first sight.
+	// generated callers is CallersDepth. found has the bugs that fail the search, in the order of their first sight.
 	Progress func(depth int, l results.Level, found []string)
 
 	root *stepping.Schedule // replaces the situations, see Near
+
+	tested *sync.Map // the answers of identify; nil outside Run
 
 	keep int // replaces maxKept in tests
 }
@@ -53,23 +55,28 @@ type search struct {
 
 	can     history.Abilities
 	only    selection
-	counts  map[string]int           // schedules by cause
-	distant map[string]int           // those of them in which the cause was distant
-	seen    map[string]time.Duration // when each cause first counted
-	found   []string                 // see Progress
+	tallies map[pair]*tally
+	found   []string // see Progress
 	kept    queues
 	planned int // schedules of the next level, without the arrivals of late requests
 	// waited is the time that the generated callers have taken, see callersShare.
 	waited time.Duration
 
-	mu         sync.Mutex      // guards the four maps, and the cases and Unrepeated of the report
-	confirmed  sync.Cond       // tells that a cause has left confirming
-	confirming map[string]bool // the causes that new processes are repeating now
+	mu         sync.Mutex    // guards the four maps, and the cases and Unrepeated of the report
+	confirmed  sync.Cond     // tells that a cause has left confirming
+	confirming map[pair]bool // the causes that new processes are repeating now
 	report     *Report
-	shortest   map[string]example // by cause
-	unrepeated map[string]int     // the same
-	aliases    map[string]string  // see adopt
-	skewed     []example          // all that show cause.ClockSkew
+	shortest   map[pair]example
+	unrepeated map[pair]int
+	aliases    map[pair]pair // see adopt
+	skewed     []example     // all that show cause.ClockSkew
+}
+
+// tally counts the schedules of a cause.
+type tally struct {
+	count, distant int
+	seen           time.Duration // when it first counted
+	triggers       []string
 }
 
 // Run searches. After an error or an interrupt, the report has what was done until then.
@@ -79,9 +86,10 @@ func (plan Search) Run(ctx context.Context) (*Report, error) {
 		ctx, cancel = context.WithTimeoutCause(ctx, plan.For, errEnough)
 		defer cancel()
 	}
+	plan.tested = new(sync.Map)
 	s := &search{
-		Search: plan, whole: ctx, planned: 1, counts: map[string]int{}, distant: map[string]int{}, seen: map[string]time.Duration{},
-		shortest: map[string]example{}, unrepeated: map[string]int{}, aliases: map[string]string{}, confirming: map[string]bool{},
+		Search: plan, whole: ctx, planned: 1, tallies: map[pair]*tally{},
+		shortest: map[pair]example{}, unrepeated: map[pair]int{}, aliases: map[pair]pair{}, confirming: map[pair]bool{},
 	}
 	s.confirmed.L = &s.mu
 	s.report = &Report{Subject: s.Subject, Depth: s.Depth, Shard: s.Shard, Only: s.Only, Accept: s.Accept, Started: time.Now(), limited: s.For > 0}
@@ -116,10 +124,13 @@ func (s *search) hasEnough() bool {
 func (s *search) finish() {
 	for i := range s.report.Cases {
 		c := &s.report.Cases[i]
-		c.Count, c.Seen = s.counts[c.Cause], s.seen[c.Cause].Seconds()
-		c.Distant = s.distant[c.Cause] > 0 && s.distant[c.Cause] == c.Count
+		if t := s.tallies[c.pair()]; t != nil {
+			c.Count, c.Seen, c.Triggers = t.count, t.seen.Seconds(), t.triggers
+			c.Distant = t.distant == t.count
+		}
 	}
 	s.report.foldDistant()
+	s.report.nameTwins()
 	if s.only.kinds != nil && !s.only.met && s.report.ExitCode() != results.ExitUnexpected {
 		s.report.Missing = "No selected situation has a selected deviation. Some need --replica, or an ability."
 	}

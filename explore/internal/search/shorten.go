@@ -15,64 +15,93 @@ import (
 
 // example is a schedule that shows a cause.
 type example struct {
-	job    Job
-	length int
+	job   Job
+	shows cause.Cause
 }
 
-// compare orders the shorter example first. The order of the runs does not matter.
+// compare orders the example first that tells more: it has the worse harm, needs less, and is shorter. The order
+// of the runs does not matter.
 func (a example) compare(b example) int {
 	return cmp.Or(
-		a.job.Depth()-b.job.Depth(), lastIf(a.job.Generated(), b.job.Generated()), len(a.job.Deviations)-len(b.job.Deviations),
-		a.length-b.length, cmp.Compare(fmt.Sprint(a.job.Schedule), fmt.Sprint(b.job.Schedule)),
+		a.shows.Harm.Rank()-b.shows.Harm.Rank(), a.job.Depth()-b.job.Depth(), a.shows.Trigger.Rarity-b.shows.Trigger.Rarity,
+		lastIf(a.job.Generated(), b.job.Generated()), len(a.job.Deviations)-len(b.job.Deviations),
+		a.shows.Length-b.shows.Length, cmp.Compare(fmt.Sprint(a.job.Schedule), fmt.Sprint(b.job.Schedule)),
 	)
 }
 
-// consider remembers the shortest example of each cause.
+// consider remembers the best example of each cause.
 func (s *search) consider(job Job, o *Outcome) {
 	for _, c := range o.Faults {
-		best, known := s.shortest[c.Name]
-		candidate := example{job, c.Length}
+		best, known := s.shortest[pairOf(c)]
+		candidate := example{job, c}
 		if c.Name == cause.ClockSkew {
 			s.skewed = append(s.skewed, candidate)
 		}
 		if !known || candidate.compare(best) < 0 {
-			s.shortest[c.Name] = candidate
+			s.shortest[pairOf(c)] = candidate
 		}
 	}
 }
 
-// shorten replaces each confirmed case by the shortest example, if new processes show the cause there too.
+// tellsBugBest reports whether no other cause of the same bug has a better example. One that fails the search
+// goes before an accepted one.
+func (s *search) tellsBugBest(e example) bool {
+	for p, other := range s.shortest {
+		order := cmp.Or(lastIf(s.accepts(other.shows), s.accepts(e.shows)), other.compare(e), cmp.Compare(p.cause, e.shows.Name))
+		if p.bug != "" && p.bug == e.shows.Bug.Name && order < 0 {
+			return false
+		}
+	}
+	return true
+}
+
+// shorten shrinks the best example of each bug. It replaces the confirmed case if new processes show the cause there
+// too. In the simulation, the other causes also get their best examples.
 func (s *search) shorten() {
 	if s.First || s.root != nil {
 		return
 	}
 	var wg sync.WaitGroup
 	room := make(chan struct{}, max(s.Jobs, 1))
-	for i, c := range s.report.Cases {
-		best, known := s.shortest[c.Cause]
-		if !known {
-			continue
+	for i := range s.report.Cases {
+		c := &s.report.Cases[i]
+		best, known := s.shortest[c.pair()]
+		switch {
+		case !known:
+		case s.tellsBugBest(best):
+			s.spawn(&wg, func() {
+				_ = s.replace(c, s.smallest(best, room)) || s.replace(c, best.job)
+				c.Shrunk = true
+			})
+		case s.Subject.World == scenario.Simulation:
+			s.spawn(&wg, func() { s.replace(c, best.job) })
 		}
-		s.spawn(&wg, func() {
-			job := s.shrink(best.job, c.Cause, room)
-			if c.Cause == cause.ClockSkew {
-				job = s.leastSkew()
-			}
-			if fmt.Sprint(job.Schedule) == fmt.Sprint(c.Schedule) {
-				return
-			}
-			job.Warm = c.Warm
-			o, err := s.Conclude(s.whole, job)
-			if err != nil || !o.conclusive() {
-				return
-			}
-			found, shown := o.shows(c.Cause)
-			if shown {
-				s.report.Cases[i] = s.caseOf(job, found, o)
-			}
-		})
 	}
 	wg.Wait()
+}
+
+func (s *search) smallest(e example, room chan struct{}) Job {
+	if e.shows.Name == cause.ClockSkew {
+		return s.leastSkew()
+	}
+	return s.shrink(e, room)
+}
+
+// replace reports whether a case has the schedule of a job afterwards.
+func (s *search) replace(c *Case, job Job) bool {
+	if fmt.Sprint(job.Schedule) == fmt.Sprint(c.Schedule) {
+		return true
+	}
+	job.Warm = c.Warm
+	o, err := s.Conclude(s.whole, job)
+	if err != nil || !o.conclusive() {
+		return false
+	}
+	found, shown := o.shows(c.pair())
+	if shown {
+		*c = s.caseOf(job, found, o)
+	}
+	return shown
 }
 
 // spawn runs f beside the caller, unless the search may run only one schedule at a time.
@@ -84,16 +113,18 @@ func (s *search) spawn(wg *sync.WaitGroup, f func()) {
 	wg.Go(f)
 }
 
-// The work of shrinking one caller. A schedule on real servers takes seconds, so many run side by side.
+// The work of shrinking one schedule. A schedule on real servers takes seconds, so many run side by side.
 const (
-	shrinkRuns, simulatedShrinkRuns = 100, 2000
-	shrinkWave                      = 24
+	shrinkRuns, simulatedShrinkRuns = 60, 2000
+	shrinkWave                      = 16
 	shrinkTime                      = 2 * time.Minute // on real servers, where a host that spins makes each run slow
 )
 
-// shrink removes calls from a generated caller for as long as the cause shows. It tries a wave of edits one by
+// shrink removes calls and deviations for as long as the cause shows. It tries a wave of edits one by
 // one, and then those together that did no harm. room limits the schedules at a time.
-func (s *search) shrink(job Job, name string, room chan struct{}) Job {
+func (s *search) shrink(e example, room chan struct{}) Job {
+	job, smallest := e.job, e.job
+	job.Schedule = job.Spelled(s.can, s.Subject.Hosts)
 	ctx, cancel := context.WithTimeout(s.whole, shrinkTime)
 	defer cancel()
 	runs := shrinkRuns
@@ -102,7 +133,7 @@ func (s *search) shrink(job Job, name string, room chan struct{}) Job {
 	}
 	try := func(sets [][]stepping.Edit) []*Job {
 		runs -= len(sets)
-		return s.tryEdits(ctx, job, name, sets, room)
+		return s.tryEdits(ctx, job, e.shows, sets, room)
 	}
 	for from := 0; job.Generated() && runs > 0 && ctx.Err() == nil; {
 		edits := job.Edits(s.can)
@@ -112,9 +143,9 @@ func (s *search) shrink(job Job, name string, room chan struct{}) Job {
 		edits = edits[from:min(len(edits), from+shrinkWave)]
 		alone := try(slices.Collect(slices.Chunk(edits, 1)))
 		var harmless []stepping.Edit
-		for i, e := range edits {
-			if _, legal := job.Edited(s.can, append(slices.Clip(harmless), e)...); legal && alone[i] != nil {
-				harmless = append(harmless, e)
+		for i, edit := range edits {
+			if _, legal := job.Edited(s.can, append(slices.Clip(harmless), edit)...); legal && alone[i] != nil {
+				harmless = append(harmless, edit)
 			}
 		}
 		var together [][]stepping.Edit
@@ -125,13 +156,14 @@ func (s *search) shrink(job Job, name string, room chan struct{}) Job {
 		best := cmp.Or(slices.Concat(try(together), alone)...)
 		if best != nil {
 			job, from = *best, 0
+			smallest = job
 		}
 	}
-	return job
+	return smallest
 }
 
 // tryEdits runs a job once for each set of edits. A result is nil if the edited job does not show the cause.
-func (s *search) tryEdits(ctx context.Context, job Job, name string, sets [][]stepping.Edit, room chan struct{}) []*Job {
+func (s *search) tryEdits(ctx context.Context, job Job, wanted cause.Cause, sets [][]stepping.Edit, room chan struct{}) []*Job {
 	found := make([]*Job, len(sets))
 	var wg sync.WaitGroup
 	for i, edits := range sets {
@@ -140,7 +172,7 @@ func (s *search) tryEdits(ctx context.Context, job Job, name string, sets [][]st
 		s.spawn(&wg, func() {
 			room <- struct{}{}
 			defer func() { <-room }()
-			found[i] = s.stillShows(ctx, next, name)
+			found[i] = s.stillShows(ctx, next, wanted)
 		})
 	}
 	wg.Wait()
@@ -148,7 +180,7 @@ func (s *search) tryEdits(ctx context.Context, job Job, name string, sets [][]st
 }
 
 // stillShows runs a changed job. It returns the job that repeats this run, or nil if the cause is gone.
-func (s *search) stillShows(ctx context.Context, job Job, name string) *Job {
+func (s *search) stillShows(ctx context.Context, job Job, wanted cause.Cause) *Job {
 	if ctx.Err() != nil {
 		return nil
 	}
@@ -159,7 +191,7 @@ func (s *search) stillShows(ctx context.Context, job Job, name string) *Job {
 	if err != nil || !o.conclusive() {
 		return nil
 	}
-	if _, shown := o.shows(name); !shown {
+	if c, shown := o.shows(pairOf(wanted)); !shown || c.Harm != wanted.Harm || c.Trigger.Rarity > wanted.Trigger.Rarity {
 		return nil
 	}
 	if o.Reordered != nil {

@@ -1,11 +1,9 @@
 package search
 
 import (
-	"fmt"
 	"slices"
 	"time"
 
-	"lockchaos/explore/internal/cause"
 	"lockchaos/explore/internal/stepping"
 )
 
@@ -24,7 +22,7 @@ func (s *search) leastSkew() Job {
 			job := e.job
 			job.Deviations = slices.Clone(job.Deviations)
 			job.Deviations[0].By = time.Duration(n) * step
-			if shown := s.stillShows(s.whole, job, cause.ClockSkew); shown != nil {
+			if shown := s.stillShows(s.whole, job, e.shows); shown != nil {
 				best, least = *shown, n
 			} else {
 				harmless = n
@@ -32,15 +30,4 @@ func (s *search) leastSkew() Job {
 		}
 	}
 	return best
-}
-
-// skewNotes names the smallest skew that has broken the lock.
-func (r *Report) skewNotes() (notes []string) {
-	for _, c := range r.Faults() {
-		if c.Cause == cause.ClockSkew && c.Skews() {
-			by := c.Deviations[0].Skew(r.Subject.TTL)
-			notes = append(notes, fmt.Sprintf("The lock needs equal wall clocks on its hosts. The smallest skew that broke it was %s, with a lease of %s.", by, r.Subject.TTL))
-		}
-	}
-	return notes
 }

@@ -52,6 +52,10 @@ func NewSubject(lock string, s stepping.Subject) (stepping.Subject, error) {
 		s.TTL = cmp.Or(s.TTL, library.Lease(), usualLease)
 	}
 	s.TTL, s.Hosts = cmp.Or(s.TTL, DefaultTTL), cmp.Or(s.Hosts, 2)
+	if l.System == locks.External && l.Layout == stepping.Postgres {
+		s.Server, s.Nodes = stepping.Postgres, cmp.Or(s.Nodes, 1)
+		return s, check(s)
+	}
 	if l.System == locks.External {
 		nodes, err := strconv.Atoi(string(l.Layout))
 		if err != nil {
@@ -89,7 +93,7 @@ func worldAndClock(s stepping.Subject) (world, clock string) {
 }
 
 func notRedis(lock string) error {
-	return fmt.Errorf("%s cannot be explored: the search needs independent Redis nodes. Use chaos run --lock", lock)
+	return fmt.Errorf("%s cannot be explored: the search needs independent Redis nodes, or a host on PostgreSQL. Use chaos run --lock", lock)
 }
 
 func check(s stepping.Subject) error {
@@ -102,6 +106,8 @@ func check(s stepping.Subject) error {
 		return errors.New("--clock virtual needs real servers: the simulation has its own clock")
 	case s.Nodes < 1 || s.Nodes > stepping.MaxNodes:
 		return fmt.Errorf("--nodes %d: expected 1 to %d", s.Nodes, stepping.MaxNodes)
+	case s.Server != "" && (s.Server != stepping.Postgres || s.Nodes != 1 || s.Replica):
+		return fmt.Errorf("server %q: expected one PostgreSQL, without --replica", s.Server)
 	case s.Replica && (s.Nodes != 1 || s.World != scenario.Local):
 		return errors.New("--replica needs one node on real servers")
 	case s.Hosts < 2 || s.Hosts > stepping.MaxHosts:

@@ -25,7 +25,8 @@ const answerLimit = 30 * time.Second
 // conn is a stepping.Conn of two sockets. The one to the server is opened by the first command.
 type conn struct {
 	stage   *stage
-	host    *client // nil for our own connections
+	host    *client       // nil for our own connections
+	outer   stepping.Conn // itself, or the sqlConn that it is a part of
 	node    int
 	login   bool // we log in, because the client does not
 	greeted bool
@@ -44,12 +45,17 @@ func (s *stage) accept(l *net.TCPListener, h *client, node int) {
 	}
 	if err == nil {
 		c := &conn{stage: s, host: h, node: node, client: client}
-		c.fromClient, s.conns, h.stirred = s.watch(client, h, c.readClient), append(s.conns, c), true
+		c.outer = c
+		read := c.readClient
+		if s.subject.Server == stepping.Postgres {
+			read = newSQLConn(c).readClient
+		}
+		c.fromClient, s.conns, h.stirred = s.watch(client, h, read), append(s.conns, c), true
 	}
 }
 
 func (c *conn) post(in stepping.Input) {
-	in.Node, in.Conn = c.node, c
+	in.Node, in.Conn = c.node, c.outer
 	c.stage.post(c.host, in)
 }
 
@@ -114,7 +120,7 @@ func (c *conn) Run(command []string) (reply []byte, err error) {
 	err = errors.Join(err, s.nextTurn(c.node), s.awaitReplica())
 	var patience time.Duration
 	if s.subject.Replica && !s.lags && strings.EqualFold(command[0], "WAIT") {
-		patience = ackLimit
+		patience = s.ackLimit()
 	}
 	if err == nil && mayBlock && c.answered(patience) {
 		reply, err = c.receive()

@@ -55,7 +55,14 @@ func (s *stage) Launch(index int) (nodes []string, password string, err error) {
 }
 
 func (s *stage) spawn(name string) error {
-	piped, err := s.cluster.LaunchPiped(cluster.HostSpec{Name: name, Command: s.subject.Command})
+	spec := cluster.HostSpec{Name: name, Command: s.subject.Command}
+	switch {
+	case s.west:
+		spec.Env, s.west = []string{"TZ=Etc/GMT+2"}, false
+	case s.subject.Server == stepping.Postgres:
+		spec.Env = []string{"TZ=UTC"}
+	}
+	piped, err := s.cluster.LaunchPiped(spec)
 	if err != nil {
 		return err
 	}

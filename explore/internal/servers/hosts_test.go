@@ -32,9 +32,9 @@ func TestClientsShareAProcess(t *testing.T) {
 		next = run(stepping.Job{Schedule: schedule}).Next
 	}
 	run(stepping.Job{Schedule: root})
-	l := <-pool.kept
-	pool.kept <- l
-	stage := l.stage
+	at := <-pool.places
+	pool.places <- at
+	stage := at.kept.stage
 	if len(stage.processes) != 1 || stage.launches < 4 || stage.hosts[1] == nil {
 		t.Errorf("%d processes after %d starts and ends of clients", len(stage.processes), stage.launches)
 	}

@@ -15,7 +15,7 @@ import (
 )
 
 // Jobs is the most schedules under way, unless the user names a number. Most of them wait for a lane.
-const Jobs = 96
+const Jobs = 48
 
 // mostLanes limits the memory of hosts and servers on a large machine.
 const mostLanes = 16
@@ -35,9 +35,10 @@ type Pool struct {
 	// apart has the one lane in which each host has its own process, and so its own wall clock. It is nil until it starts.
 	apart chan *lane
 
-	shares   atomic.Bool  // one process can carry all hosts
-	alone    sync.RWMutex // in real time, new processes are too slow to run beside other schedules
-	realTime *Pool        // nil if this pool runs in real time
+	shares     atomic.Bool  // one process can carry all hosts
+	alone      sync.RWMutex // in real time, new processes are too slow to run beside other schedules
+	realTime   *Pool        // nil if this pool runs in real time
+	replicated *Pool        // for the situation that needs a replica; nil if the subject has one, or several nodes
 }
 
 // place runs one schedule at a time.
@@ -65,6 +66,11 @@ type lane struct {
 func NewPool(ctx context.Context, m *local.Machine, s stepping.Subject, lanes int) *Pool {
 	p := &Pool{ctx: ctx, machine: m, subject: s, apart: make(chan *lane, 1)}
 	p.apart <- nil
+	if !s.Replica && s.Nodes == 1 && s.Server == "" {
+		withReplica := s
+		withReplica.Replica = true
+		p.replicated = NewPool(ctx, m, withReplica, 1)
+	}
 	cores, usual := []affinity.Core{affinity.Any}, 4*runtime.GOMAXPROCS(0) // in real time, a schedule mostly waits
 	if !s.InRealTime() {
 		cores, usual = affinity.Cores(), runtime.GOMAXPROCS(0)
@@ -87,6 +93,9 @@ func (p *Pool) CheckClock(ctx context.Context) error {
 
 // Run runs a schedule. One with a trace gets new processes.
 func (p *Pool) Run(ctx context.Context, job search.Job) (*search.Outcome, error) {
+	if job.Situation == stepping.Failover && p.replicated != nil {
+		return p.replicated.Run(ctx, job)
+	}
 	result, err := p.play(ctx, job)
 	if errors.Is(err, stepping.ErrFlood) {
 		job.Silent = true
@@ -111,7 +120,7 @@ func (p *Pool) Run(ctx context.Context, job search.Job) (*search.Outcome, error)
 // play runs a schedule in the kind of lane that it needs.
 func (p *Pool) play(ctx context.Context, job search.Job) (*stepping.Result, error) {
 	switch {
-	case job.Trace || job.DisturbsStart():
+	case job.Trace && !job.Used, job.DisturbsStart(), job.EndsProgram():
 		return p.playIn(ctx, freshLane, job)
 	case job.Skews() && p.shares.Load():
 		return p.playIn(ctx, apartLane, job)
@@ -230,8 +239,10 @@ func (p *Pool) Close() {
 	for len(p.apart) > 0 {
 		end(<-p.apart)
 	}
-	if p.realTime != nil {
-		p.realTime.Close()
+	for _, other := range []*Pool{p.realTime, p.replicated} {
+		if other != nil {
+			other.Close()
+		}
 	}
 	wg.Wait()
 }

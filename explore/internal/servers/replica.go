@@ -16,8 +16,14 @@ import (
 
 const lagRule = "lag"
 
-// ackLimit is how long WAIT may take without counting as blocked, if the replica does not lag.
-const ackLimit = 100 * time.Millisecond
+// ackLimit returns how long WAIT may take without counting as blocked, if the replica does not lag. A virtual clock
+// stands still meanwhile.
+func (s *stage) ackLimit() time.Duration {
+	if s.passTime != nil {
+		return 3 * time.Second
+	}
+	return 100 * time.Millisecond
+}
 
 var _ stepping.Replicated = (*stage)(nil)
 
@@ -53,7 +59,9 @@ func (s *stage) TakeOver() error {
 	if err := s.cluster.Follow(s.ctx, master, replica); err != nil {
 		return err
 	}
+	s.resyncs = true
 	err := s.awaitReplica()
+	s.resyncs = false
 	s.cluster.Settle(replica)
 	return err
 }
@@ -66,12 +74,15 @@ func (s *stage) awaitReplica() error {
 	ctx, cancel := context.WithTimeout(s.ctx, answerLimit)
 	defer cancel()
 	written, _, err := s.offset(ctx, 0, "master_repl_offset")
-	for err == nil {
+	for tries := 1; err == nil; tries++ {
 		got, linked, failed := s.offset(ctx, 1, "slave_repl_offset")
 		if failed == nil && linked && got >= written {
 			return nil
 		}
 		err = cmp.Or(failed, concurrent.Sleep(ctx, 200*time.Microsecond))
+		if err == nil && s.passTime != nil && s.resyncs && tries%5 == 0 { // a server sends its first copy from a timer
+			err = s.passTime(100 * time.Millisecond)
+		}
 	}
 	return fmt.Errorf("wait for the replica: %w", err)
 }

@@ -1,10 +1,11 @@
-// Package servers steps any host through schedules on real Redis servers, in real time or on a virtual clock.
+// Package servers steps any host through schedules on real servers, in real time or on a virtual clock.
 //
 // One goroutine polls all pipes and sockets of a stage. So when the threads of a host sleep and nothing is
 // readable, no message is on its way.
 package servers
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -40,8 +41,14 @@ type stage struct {
 	inputs         []stepping.Input
 	buf            []byte
 	err            error
+	closing        bool
+	west           bool       // see West
+	operator       *session   // of PostgreSQL; nil before its first use
+	pooled         []*session // see sqlConn.Pool
 	schedules      int
-	lags, tookOver bool // see Lag and TakeOver
+	lags, tookOver bool                      // see Lag and TakeOver
+	resyncs        bool                      // the replica waits for its first copy
+	passTime       func(time.Duration) error // nil in real time
 }
 
 // source is a file that is polled.
@@ -67,7 +74,7 @@ func stageOn(ctx context.Context, s stepping.Subject, c *local.Cluster) *stage {
 func specOf(s stepping.Subject) cluster.Spec {
 	spec := cluster.Spec{Name: s.Name, Lock: stepping.LockName, LockKey: s.Key, TTL: s.TTL}
 	for _, name := range stepping.NodeNames[:s.Nodes] {
-		spec.Nodes = append(spec.Nodes, cluster.NodeSpec{Name: name})
+		spec.Nodes = append(spec.Nodes, cluster.NodeSpec{Name: name, Kind: s.Server})
 	}
 	if s.Replica {
 		spec.Nodes = append(spec.Nodes, cluster.NodeSpec{Name: stepping.NodeNames[1], Role: cluster.RoleReplica})
@@ -173,18 +180,29 @@ func (s *stage) Record(rec *history.Recorder) (string, error) {
 		s.cluster.SetLockKey(s.can.Key)
 	}
 	prefix := fmt.Sprintf("schedule-%d-", s.schedules)
+	if s.subject.Server == stepping.Postgres {
+		return prefix + stepping.LockName, s.cleanDatabase()
+	}
 	return prefix + stepping.LockName, s.cluster.RecordPrefixed(s.ctx, rec, prefix)
 }
 
 func (s *stage) EndRecord() { s.cluster.EndRecord() }
 
+func (s *stage) West() { s.west = true }
+
 func (s *stage) Close() {
+	s.closing = true
+	for _, x := range append(s.pooled, s.operator) {
+		if x != nil {
+			x.end()
+		}
+	}
 	for len(s.processes) > 0 {
 		s.end(s.processes[0])
 	}
 	for _, c := range slices.Concat(s.conns, s.controls[:]) {
 		if c != nil {
-			c.Close()
+			cmp.Or[stepping.Conn](c.outer, c).Close()
 		}
 	}
 	_ = s.cluster.Close() // the machine ends what remains

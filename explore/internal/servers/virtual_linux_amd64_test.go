@@ -134,13 +134,13 @@ func TestTimersOfTCPDelayNothing(t *testing.T) {
 
 // The semaphore takes its deadlines from the hosts. With the argument fixed, it takes them from the server.
 func TestSkew(t *testing.T) {
-	for lock, says := range map[string]string{"skew.py": "that broke it was 10s, with a lease of 10s", "skew.py fixed": "No bug of the lock in 14 schedules"} {
+	for lock, says := range map[string]string{"skew.py": "the clock of a client is 10 s ", "skew.py fixed": "No bug of the lock in 14 schedules"} {
 		t.Run(lock, func(t *testing.T) {
 			t.Parallel()
 			s := openVirtual(t, python+lock, 10*time.Second)
 			s.Only = []string{stepping.Contention, string(stepping.ClockAhead), string(stepping.ClockBehind)}
 			r, err := s.Run(t.Context())
-			if answer := fmt.Sprint(r.Answer(), r.Notes()); err != nil || len(r.Faults()) > 1 || !strings.Contains(answer, says) {
+			if answer := fmt.Sprint(r.Answer(), r.Notes(), r.Bugs()); err != nil || len(r.Faults()) > 1 || !strings.Contains(answer, says) {
 				t.Error(answer, err)
 			}
 		})
@@ -148,7 +148,7 @@ func TestSkew(t *testing.T) {
 }
 
 func TestTroubleMeansRealTime(t *testing.T) {
-	for habit, inRealTime := range map[string]int{"AlarmAfterError": 1, "AlarmAtStart": 2} {
+	for habit, inRealTime := range map[string]int{"TimerAfterError": 1, "TimerAtStart": 2} {
 		t.Run(habit, func(t *testing.T) {
 			t.Parallel()
 			s := openVirtual(t, habits+habit, 5*time.Second) // long enough for a busy machine, and no schedule waits for it
@@ -159,7 +159,7 @@ func TestTroubleMeansRealTime(t *testing.T) {
 				t.Fatal(err)
 			}
 			answer := fmt.Sprint(r.Answer(), r.Notes())
-			if r.ExitCode() != results.ExitExpected || r.RealTime != inRealTime || !strings.Contains(answer, "uses an alarm") {
+			if r.ExitCode() != results.ExitExpected || r.RealTime != inRealTime || !strings.Contains(answer, "SO_RCVTIMEO") {
 				t.Error(answer)
 			}
 			batch, runs, err := r.Save(t.TempDir(), func(string) string { return "" })
@@ -167,7 +167,7 @@ func TestTroubleMeansRealTime(t *testing.T) {
 				t.Fatal(batch, err)
 			}
 			saved, _ := results.OpenRun(runs[0].Dir)
-			if subject, _, err := search.ScheduleOf(saved); err != nil || subject.InRealTime() != (habit == "AlarmAtStart") {
+			if subject, _, err := search.ScheduleOf(saved); err != nil || subject.InRealTime() != (habit == "TimerAtStart") {
 				t.Errorf("the default schedule was saved with the clock %q: %v", subject.Clock, err)
 			}
 		})

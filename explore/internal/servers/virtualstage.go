@@ -32,9 +32,6 @@ var (
 )
 
 func newVirtualStage(ctx context.Context, m *local.Machine, subject stepping.Subject, core affinity.Core) (*virtualStage, error) {
-	if subject.Replica {
-		return nil, errors.New("the virtual clock cannot run a replica")
-	}
 	if err := vclock.Probe(); err != nil {
 		return nil, err
 	}
@@ -50,7 +47,7 @@ func newVirtualStage(ctx context.Context, m *local.Machine, subject stepping.Sub
 		return nil, cmp.Or(trouble, fmt.Errorf("start the servers: %w", err))
 	}
 	s := &virtualStage{stage: stageOn(ctx, subject, c), clock: clock, release: context.AfterFunc(ctx, clock.Close)}
-	s.core, s.pinned = core, true
+	s.core, s.pinned, s.passTime = core, true, clock.Pass
 	s.configure()
 	return s, nil
 }
@@ -92,9 +89,12 @@ func (s *virtualStage) configure() {
 		hz = min(max(int(pollsInLease*time.Second/s.subject.TTL), 1), usualHz)
 	}
 	s.OnlyPolls(false)
+	if s.subject.Server == stepping.Postgres {
+		return
+	}
 	// A server would drop an observer, which never answers. It would connect again in real time, which is too late.
 	const week = 7 * 24 * 60 * 60
-	for _, name := range stepping.NodeNames[:s.subject.Nodes] {
+	for _, name := range stepping.NodeNames[:s.subject.Servers()] {
 		_, errTimeout := s.cluster.Command(s.ctx, name, "CONFIG", "SET", "repl-timeout", week)
 		_, errHz := s.cluster.Command(s.ctx, name, "CONFIG", "SET", "hz", hz)
 		s.err = cmp.Or(s.err, errTimeout, errHz)
@@ -200,8 +200,19 @@ func (s *virtualStage) Restart(nodes []int) error {
 	return err
 }
 
+func (s *virtualStage) TakeOver() error {
+	err := s.stage.TakeOver()
+	if err == nil {
+		s.configure()
+	}
+	return err
+}
+
 func (s *virtualStage) Close() {
 	s.release()
+	if s.subject.Server == stepping.Postgres { // the cluster would pause it first, which the tracer does not allow
+		s.clock.Close()
+	}
 	s.stage.Close()
 	s.clock.Close()
 }

@@ -45,7 +45,7 @@ func TestFaultyLocks(t *testing.T) {
 		r := searchOf(t, c[0], search.Search{Depth: 1})
 		var causes []string
 		for _, f := range r.Faults() {
-			causes = append(causes, f.Cause)
+			causes = append(causes, f.Cause+" of "+f.Bug)
 		}
 		faults := slices.DeleteFunc(r.Faults(), func(f search.Case) bool { return f.Finding != c[1] })
 		if len(faults) == 0 {

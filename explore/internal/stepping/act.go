@@ -32,6 +32,7 @@ var (
 	release = act{do: history.Release}
 	work    = act{do: "work"} // lasts one tick
 	die     = act{do: "die"}
+	end     = act{do: "end"} // the program ends in an orderly way, but without a release
 )
 
 // fixed reports whether no deviation hits the act.

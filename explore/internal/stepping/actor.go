@@ -33,14 +33,16 @@ type actor struct {
 	triedAt  int        // play.progress at the last of them
 	hasty    bool       // the last acquire failed, and is repeated at once
 
-	busyUntil int  // the tick at which its work ends
-	expiredAt int  // at this tick, a hold or an overrun stops waiting for the end of the lease
-	checkDue  bool // it must say whether it still holds the lock
-	dead      bool
-	skewed    bool // its wall clock is wrong
-	shaken    bool // a renewal in the background or a release has failed, or may have
-	wasReset  bool // its pool may have a broken connection
-	resets    int  // connections that unreachable nodes have reset in this tick
+	busyUntil   int  // the tick at which its work ends
+	expiredAt   int  // at this tick, a hold or an overrun stops waiting for the end of the lease
+	checkDue    bool // it must say whether it still holds the lock
+	dead        bool
+	lingers     bool // its program has ended, but its process may go on
+	interrupted bool // its next call is cancelled
+	skewed      bool // its wall clock is wrong
+	shaken      bool // a renewal in the background or a release has failed, or may have
+	wasReset    bool // its pool may have a broken connection
+	resets      int  // connections that unreachable nodes have reset in this tick
 	course
 
 	hold    *hold                // set while its messages are held back
@@ -88,6 +90,8 @@ func (p *play) begin(h *actor) {
 		p.yield(h)
 	case a == die:
 		p.die(h)
+	case a == end:
+		p.end(h)
 	case asideWords[a.do] != "":
 		if !p.callAside(h, a.do) {
 			h.at++
@@ -143,6 +147,9 @@ func (p *play) ask(h *actor, call *history.Event, name string) {
 	if h.peer != nil {
 		r.Thread = h.name
 	}
+	if call.Do != history.Check {
+		r.Cancelled, h.interrupted = h.interrupted, false
+	}
 	r.ID += p.requests
 	if r.Grant != 0 {
 		r.Grant += p.requests
@@ -163,6 +170,7 @@ func (p *play) hear(in *Input) {
 		} else if in.Reply.Can != nil {
 			p.can = *in.Reply.Can
 		}
+		p.can.SeveralKeys = p.can.SeveralKeys || p.subject.Server == Postgres // we know no schema
 	case errors.Is(in.Ended, host.ErrProtocol), in.Ended != nil && !p.log.begun():
 		p.err = fmt.Errorf("%w: %w", ErrHost, in.Ended)
 	default:

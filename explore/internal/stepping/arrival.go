@@ -12,7 +12,7 @@ func (p *play) arrive() bool {
 		}
 		l.offered = p.changes
 		d := p.arrival(l)
-		if state := p.stateFor(l); p.route.ended() && !slices.Contains(l.met, state) {
+		if state := p.stateFor(l); p.route.ended() && !slices.Contains(l.met, state) && p.route.Situation != aftermath {
 			l.met = append(l.met, state)
 			p.route.next = append(p.route.next, d)
 		}

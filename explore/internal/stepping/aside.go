@@ -2,6 +2,7 @@ package stepping
 
 import (
 	"cmp"
+	"fmt"
 	"strings"
 
 	"lockchaos/history"
@@ -32,7 +33,7 @@ func (p *play) callAside(h *actor, do history.Do) bool {
 	}
 	h.aside = do
 	if do == releaseAgain {
-		p.log.Add(history.Event{Kind: history.Note, Code: history.CodeAnswer, Host: h.name, Do: "second-release", Text: "calls the release again"})
+		p.log.Add(history.Event{Kind: history.Note, Code: history.CodeAnswer, Host: h.name, Do: SecondRelease, Text: "calls the release again"})
 	}
 	p.ask(h, &e, name)
 	return true
@@ -56,12 +57,16 @@ func (p *play) returnedAside(h *actor, r *host.Reply) {
 	p.yield(h)
 }
 
-// cancel interrupts the acquire of a host. Commands that the host has already sent still reach the server.
+// cancel interrupts the call of a host. Commands that the host has already sent still reach the server. Between
+// two calls, it interrupts the next one before that begins.
 func (p *play) cancel(h *actor) {
 	if h.op == nil {
+		h.interrupted = true
+		p.log.heal(p.log.fault(Cancel, nil, []string{h.name}, "the program of "+h.name+" is interrupted before its next call"))
 		return
 	}
-	h.hit = append(h.hit, p.log.fault(Cancel, h, []string{h.name}, "the program cancels the acquire of "+h.name, history.DelaysMessages))
+	words := fmt.Sprintf("the program cancels the %s of %s", h.op.Do, h.name)
+	h.hit = append(h.hit, p.log.fault(Cancel, h, []string{h.name}, words, history.DelaysMessages))
 	h.cancelled, h.asleep = true, false
 	p.stage.Ask(h.client, host.Request{ID: p.log.NextOp() + p.requests, Op: host.OpCancel, Grant: h.op.Op + p.requests})
 }

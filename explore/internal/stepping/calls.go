@@ -156,7 +156,7 @@ func (c callers) check(can history.Abilities) error {
 		mayDie := !last && !(c.threaded && i == 0)
 		var s callerState
 		for _, a := range program {
-			if !s.allows(a, can) || a == die && !mayDie {
+			if !s.allows(a, can) || (a == die || a == end) && !mayDie {
 				return fmt.Errorf("%s cannot call %s there", HostNames[i], a)
 			}
 			s.apply(a)
@@ -197,7 +197,7 @@ func (s callerState) allows(a act, can history.Abilities) bool {
 		history.Extend: s.holds && !s.short, history.Leave: s.depth > 0, history.Release: s.holds && s.depth == 0,
 		takeOther: can.Names && !s.other, releaseOther: s.other, releaseAgain: can.ReleaseTwice && s.released && !s.holds,
 	}
-	return a == work || a == die || plain && !a.read && legal[a.do]
+	return a == work || a == die || a == end && can.Ends || plain && !a.read && legal[a.do]
 }
 
 func (s *callerState) apply(a act) {
@@ -214,7 +214,7 @@ func (s *callerState) apply(a act) {
 		s.holds, s.released, s.readsInside = false, true, false
 	case takeOther, releaseOther:
 		s.other = a.do == takeOther
-	case die.do:
+	case die.do, end.do:
 		s.dead = true
 	}
 }

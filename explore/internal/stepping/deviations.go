@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"lockchaos/history"
+	"lockchaos/host"
 )
 
 // hold keeps all messages of a host back until a tick.
@@ -27,11 +28,6 @@ type lateness struct {
 	offered          int  // play.changes at the last point for its arrival
 	met              []lockState
 	faults           []*history.FaultStep
-}
-
-var refusals = map[Kind]string{
-	ReadOnly:    "READONLY You can't write against a read only replica.",
-	OutOfMemory: "OOM command not allowed when used memory > 'maxmemory'.",
 }
 
 // deviate carries out a deviation, or the default if d has no kind. group has the connections on which
@@ -58,6 +54,10 @@ func (p *play) deviate(h *actor, group []*connection, d Deviation, index int) {
 		p.skew(h, d)
 	case Cancel:
 		p.cancel(h)
+	case SessionEnd:
+		p.endSessions(h)
+	case Pooler:
+		p.pool(h)
 	case Lag, Takeover:
 		if d.Nodes == 0 { // it hits no command, so the replica has everything
 			p.takeOver()
@@ -87,7 +87,7 @@ func (p *play) deviate(h *actor, group []*connection, d Deviation, index int) {
 // strike carries out a deviation of one command on its way to some nodes.
 func (p *play) strike(h *actor, hit []*connection, nodes NodeSet, kind Kind, index int) {
 	links, m := nodes.names(h.name+">"), hit[0].queue[0]
-	what := m.label() + " of " + h.name
+	what := m.title() + " of " + h.name
 	if nodes != p.all {
 		what += " to " + nodes.String()
 	}
@@ -109,9 +109,9 @@ func (p *play) strike(h *actor, hit []*connection, nodes NodeSet, kind Kind, ind
 			p.execute(c, "")
 		}
 		if kind == LateReply {
-			holdFor(1, "the reply is delayed for 0.6 leases")
+			holdFor(1, "the reply to "+what+" is delayed for 0.6 leases")
 		} else {
-			holdFor(leaseTicks, "the reply is delayed for longer than a lease")
+			holdFor(leaseTicks, "the reply to "+what+" is delayed for longer than a lease")
 		}
 		h.hold.onlyReply = !slices.ContainsFunc(p.conns, func(c *connection) bool { return c.host == h.client && len(c.queue) > 0 })
 	case LostReply:
@@ -122,10 +122,10 @@ func (p *play) strike(h *actor, hit []*connection, nodes NodeSet, kind Kind, ind
 		}
 	case LostRequest, LateRequest:
 		p.delay(h, hit, links, what, kind, index)
-	case ReadOnly, OutOfMemory:
+	case ReadOnly, OutOfMemory, SerializationFailure:
 		h.hit = append(h.hit, p.log.fault(kind, h, nodes.names(""), what+" gets an error reply", history.RefusesWrites))
 		for _, c := range hit {
-			p.refuse(c, refusals[kind])
+			p.refuse(c, kind)
 		}
 	}
 	if h.op == nil {
@@ -135,7 +135,7 @@ func (p *play) strike(h *actor, hit []*connection, nodes NodeSet, kind Kind, ind
 
 func (p *play) delay(h *actor, hit []*connection, links []string, what string, kind Kind, index int) {
 	if n := len(p.lates); n == 0 || p.lates[n-1].index != index {
-		p.lates = append(p.lates, &lateness{index: index, host: h.index, due: p.tick.count + 1, writes: hit[0].queue[0].writes(), offered: p.changes})
+		p.lates = append(p.lates, &lateness{index: index, host: h.index, due: p.tick.count + 1, writes: hit[0].mayArrive(), offered: p.changes})
 	}
 	l := p.lates[len(p.lates)-1]
 	switch {
@@ -174,16 +174,14 @@ func (p *play) land(l *lateness, abandoned bool) {
 }
 
 // refuse answers the first command of a connection with an error, in place of the node.
-func (p *play) refuse(c *connection, text string) {
+func (p *play) refuse(c *connection, kind Kind) {
 	m := c.queue[0]
 	c.queue = c.queue[1:]
-	if c.multi {
-		_, err := c.Run([]string{"DISCARD"})
-		p.err, c.multi, c.multiOurs, text = cmp.Or(p.err, err), false, false, "EXECABORT Transaction discarded because of: "+text
-	}
-	c.replies = append(c.replies, "-"+text+"\r\n"...)
+	reply, err := p.dialect.refuse(c, m, kind)
+	p.err = cmp.Or(p.err, err)
+	c.replies = append(c.replies, reply...)
 	if p.route.Trace {
-		p.trace(c, m, text)
+		p.trace(c, m, p.replyText(reply))
 	}
 }
 
@@ -196,7 +194,7 @@ func (p *play) die(h *actor) {
 		t.dead = true
 	}
 	waits := h.op != nil && h.op.Wait > 0
-	if !p.Reuse || waits || h.peer != nil { // the node must see the end of a subscriber
+	if !p.Reuse || waits || h.peer != nil || p.subject.Server == Postgres { // the node must see the end of a subscriber or a session
 		p.kill(h)
 	}
 	for _, c := range p.conns {
@@ -204,6 +202,15 @@ func (p *play) die(h *actor) {
 			p.reset(c)
 		}
 	}
+	p.tick.advance()
+}
+
+// end lets the main thread of a host return. Threads that stay behind may still send commands.
+func (p *play) end(h *actor) {
+	p.log.fault(Death, h, []string{h.name}, "the program of "+h.name+" ends without a release", history.EndsHost)
+	p.log.Add(history.Event{Kind: history.Exit, Host: h.name})
+	h.dead, h.lingers = true, true
+	p.stage.Ask(h.client, host.Request{ID: p.log.NextOp() + p.requests, Op: host.OpEnd})
 	p.tick.advance()
 }
 

@@ -2,6 +2,7 @@ package stepping
 
 import (
 	"fmt"
+	"slices"
 
 	"lockchaos/history"
 )
@@ -17,6 +18,9 @@ func (p *play) checkHealth() {
 		}
 		return
 	}
+	granted := slices.ContainsFunc(p.History.Events, func(e history.Event) bool { return e.Do == history.Acquire && e.Result == history.OK })
+	recorded := slices.ContainsFunc(p.History.Events, func(e history.Event) bool { return e.Change != nil && e.Change.How == history.ChangeSet })
+	p.Unseen = first && observed(p.can) && granted && !recorded
 	for i := 0; first && i < len(p.History.Events); i++ {
 		e := &p.History.Events[i]
 		extendFailed := e.Kind == history.Return && e.Do == history.Extend && e.Result != history.OK

@@ -16,6 +16,12 @@ type Hit struct {
 	Repeated bool
 	// At is its time in the history.
 	At time.Duration
+	// Op is the operation of the host, or 0.
+	Op int64
+	// Arrives is set if a request arrives although its connection has broken.
+	Arrives bool
+	// Skew is the size of a wrong clock.
+	Skew time.Duration
 }
 
 // Renewal is the value of Hit.During for a background command of a client that has the lock.
@@ -24,7 +30,6 @@ const Renewal history.Do = "renewal"
 type hit struct {
 	Hit
 	Deviation Deviation
-	op        int64
 }
 
 // hitOf describes a deviation that happens now.
@@ -40,7 +45,10 @@ func (p *play) hitOf(d Deviation) hit {
 			x.During = Renewal
 		}
 	case h.op != nil:
-		x.During, x.op = h.op.Do, h.op.Op
+		x.During, x.Op = h.op.Do, h.op.Op
+	}
+	if d.Kind.Skews() {
+		x.Skew = d.Skew(p.subject.TTL)
 	}
 	return x
 }
@@ -50,9 +58,20 @@ func (r *route) noteRepeat(c *connection, m *command) {
 	for i := range r.hits {
 		x := &r.hits[i]
 		sameCommand := x.Deviation.At == m.shape() || x.Deviation.At == latePoll
-		same := x.op == m.op && sameCommand && x.Deviation.Nodes.has(c.node)
+		same := x.Op == m.op && sameCommand && x.Deviation.Nodes.has(c.node)
 		x.Repeated = x.Repeated || same && m.op != 0 && !m.seen
 	}
+}
+
+// allHits returns the deviations that count.
+func (r *route) allHits() (all []Hit) {
+	for i, x := range r.hits {
+		x.Arrives = slices.ContainsFunc(r.hits, func(o hit) bool { return o.Kind == Arrival && o.Deviation.Of == i })
+		if x.Kind != Arrival {
+			all = append(all, x.Hit)
+		}
+	}
+	return all
 }
 
 // lastHit returns the last deviation. The arrival of a request stands for the deviation that delayed it.

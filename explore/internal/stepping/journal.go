@@ -3,6 +3,7 @@ package stepping
 import (
 	"strconv"
 	"strings"
+	"time"
 
 	"lockchaos/history"
 )
@@ -13,6 +14,7 @@ type journal struct {
 	history           *history.History
 	name              string // of the lock, for the hosts
 	first             *actor // the only host that can have a second thread
+	began             time.Time
 	faults            int
 	effects           []effect
 }

@@ -26,6 +26,7 @@ type Lane struct {
 	Reuse bool
 
 	subject  Subject
+	dialect  dialect
 	stage    Stage
 	all      NodeSet
 	can      history.Abilities
@@ -39,7 +40,7 @@ type Lane struct {
 
 // NewLane returns a lane. The caller closes the stage.
 func NewLane(s Subject, stage Stage) *Lane {
-	return &Lane{subject: s, stage: stage, all: 1<<s.Nodes - 1}
+	return &Lane{subject: s, dialect: s.dialect(), stage: stage, all: 1<<s.Nodes - 1}
 }
 
 // Job is a schedule to run.
@@ -51,6 +52,8 @@ type Job struct {
 	Phase time.Duration `json:"phase,omitempty"`
 	// AnyOrder lets a deviation happen at its point even if the hosts got the lock in another order.
 	AnyOrder bool `json:"any_order,omitempty"`
+	// Mute, if set, names a step that has no effect on the lock.
+	Mute *StepID `json:"mute,omitempty"`
 	// NewClients replaces the clients that earlier schedules have used. A client may send some commands only
 	// once, for example to subscribe.
 	NewClients bool `json:"-"`
@@ -68,6 +71,7 @@ type Result struct {
 	Situations []string
 	Can        history.Abilities
 	Hosts      int
+	Threaded   bool // two hosts share a client
 	// Diverged is set if the hosts never came to the point of a deviation.
 	Diverged bool
 	// Reordered has the deviations as they happened, if that was only possible with Job.AnyOrder.
@@ -78,11 +82,17 @@ type Result struct {
 	Untested string
 	// Hit describes the last deviation that happened.
 	Hit Hit
+	// Hits describes all deviations that happened.
+	Hits []Hit
+	// Steps are the commands of the lock, in the order in which they were sent.
+	Steps []*Step
 	// Crashed is set if the process of a host has ended by itself.
 	Crashed bool
 	// Runaway is set if the schedule was ended because a call sent commands without waiting for replies.
 	// The loop has delayed all hosts, so no other finding counts.
 	Runaway bool
+	// Unseen is set if the hosts got the lock in the first schedule, but no server ever had its key.
+	Unseen bool
 	// Busy is set if the reason is the load of the machine.
 	Busy bool
 	// Clean is set if the lane can run another schedule.
@@ -98,7 +108,7 @@ func (l *Lane) Run(ctx context.Context, job Job) (*Result, error) {
 	}
 	p.awaitPhase()
 	p.History = &history.History{Events: make([]history.Event, 0, 64+16*l.subject.Nodes)}
-	p.log = journal{history: p.History, first: &p.actors[0]}
+	p.log = journal{history: p.History, first: &p.actors[0], began: l.stage.Now()}
 	p.log.Recorder = history.NewMemoryOn(l.stage.Now, p.History, history.Header{
 		Scenario: l.subject.Name + "/" + job.Situation, World: l.subject.World, Stepped: true, System: l.subject.System,
 		TTL: l.subject.TTL, Quorum: l.subject.Quorum(), Workload: "counter", Guard: "none", Discipline: history.ChecksLease,
@@ -116,12 +126,17 @@ func (l *Lane) Run(ctx context.Context, job Job) (*Result, error) {
 	if atStart != 0 {
 		p.log.heal(p.log.fault(Unreachable, p.hosts[0], atStart.names("w1>"), "w1 could not reach "+atStart.String()+" while it started", history.CutsLinks))
 	}
+	if p.route.DisturbsStart() && p.route.Deviations[0].Kind == TimeZone {
+		p.log.heal(p.log.fault(TimeZone, nil, HostNames[:1], "w1 runs in a time zone two hours west of the others"))
+	}
 	p.skewAtStart()
-	p.Clean = p.run() && atStart == 0 && !p.standby.disturbed()
+	p.Clean = p.run() && !p.route.DisturbsStart() && !p.standby.disturbed()
 	p.log.Add(history.Event{Kind: history.End})
 	p.Next, p.Reordered, p.Diverged = p.route.next, p.route.reordered, !p.route.ended()
 	p.Hosts = len(p.hosts)
+	p.Threaded = p.actors[0].peer != nil
 	p.Hit = p.route.lastHit()
+	p.Hits = p.route.allHits()
 	p.checkHealth()
 	if l.Reuse && p.Clean {
 		p.tidy()
@@ -161,7 +176,14 @@ func (p *play) assemble() (unreachable NodeSet, err error) {
 	}
 	first := &p.actors[0]
 	if p.route.Situation == Contention && p.subject.System == locks.External { // the built-in host makes its lock only after init
-		unreachable = p.choose(first, starts, func(offer offer) { offer(Unreachable, p.subsets(p.all)...) }).Nodes
+		d := p.choose(first, starts, func(offer offer) {
+			offer(Unreachable, p.subsets(p.all)...)
+			offer(TimeZone, 0)
+		})
+		unreachable = d.Nodes
+		if stage, zoned := p.stage.(Zoned); zoned && d.Kind == TimeZone {
+			stage.West()
+		}
 	}
 	if unreachable != 0 {
 		p.kill(first)
@@ -307,6 +329,10 @@ func (p *play) tidy() {
 	}
 	for _, h := range p.hosts {
 		if !h.dead || !p.running[h.client] {
+			continue
+		}
+		if h.lingers {
+			p.kill(h)
 			continue
 		}
 		h.dead = false

@@ -92,16 +92,22 @@ func (p *play) chooseAt(at Point, list func(offer)) Deviation {
 // offers reports whether a kind of deviation may follow the schedule at a point.
 func (p *play) offers(k Kind, at Point) bool {
 	var only Kind
-	if p.route.Generated() {
+	if at.At != starts {
 		only = p.hosts[at.Host].program[at.Act].only
 	}
 	switch {
+	case !p.allows(k):
+		return false
 	case p.standby.disturbed(), p.route.Skews(): // faults name the first master, and a skew stands alone
+		return false
+	case p.route.Situation == aftermath && len(p.route.Deviations) > 0:
 		return false
 	case only == Restart && p.subject.Replica:
 		return k == Takeover || k == Lag
+	case only == Restart && !p.allows(Restart), only == OutOfMemory && !p.allows(OutOfMemory):
+		return k == map[Kind]Kind{Restart: SessionEnd, OutOfMemory: SerializationFailure}[only]
 	case k.Skews():
-		return !p.route.Generated()
+		return !p.route.Generated() && only == "" && p.route.Situation != aftermath
 	}
 	return k == only || only == "" && k != Slow && k != Cancel
 }
@@ -225,11 +231,12 @@ func (p *play) offerAtCommand(offer offer, h *actor, m *command, asked, unasked 
 	if p.survives(h) {
 		offer(Death, asked)
 	}
-	if h.op != nil && h.op.Do == history.Acquire && h.tries == 0 {
+	firstTry := h.op != nil && h.op.Do == history.Acquire && h.tries == 0
+	if firstTry || h.op != nil && h.op.Do != history.Acquire && p.can.CancelAny {
 		offer(Cancel, asked)
-		if opens {
-			offer(Slow, asked)
-		}
+	}
+	if firstTry && opens {
+		offer(Slow, asked)
 	}
 	if unasked != 0 && asked|unasked != p.all { // the first and the last node of a round stand for those between
 		return
@@ -239,8 +246,14 @@ func (p *play) offerAtCommand(offer offer, h *actor, m *command, asked, unasked 
 	if m.writes() { // for a read, these change nothing at the node
 		offer(LostReply, hit...)
 		offer(LateRequest, hit...)
-		offer(ReadOnly, hit...)
-		offer(OutOfMemory, asked|unasked)
+		refuse := func(k Kind, sets ...NodeSet) {
+			if p.dialect.mayRefuse(m, k) {
+				offer(k, sets...)
+			}
+		}
+		refuse(ReadOnly, hit...)
+		refuse(OutOfMemory, asked|unasked)
+		refuse(SerializationFailure, asked)
 	}
 	if h.op == nil || h.op.Do != history.Release {
 		offer(ExpireReply, asked)
@@ -270,6 +283,11 @@ func (p *play) deviateAtRest(h *actor, state string) bool {
 	d := p.choose(h, state, func(offer offer) {
 		if h.op == nil {
 			offer(Overrun, 0)
+			offer(Pooler, 0)
+			offer(Slow, 0)
+			if p.can.CancelAny {
+				offer(Cancel, 0)
+			}
 			p.offerSkew(offer)
 		} else {
 			offer(Unreachable, p.all)

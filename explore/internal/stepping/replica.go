@@ -96,5 +96,6 @@ func (p *play) offerLoss(offer offer, sets []NodeSet) {
 		offer(Takeover, 0)
 	} else {
 		offer(Restart, sets...)
+		offer(SessionEnd, 0)
 	}
 }

@@ -27,7 +27,7 @@ func (p *play) noteUnawaited(h *actor, node int, m *command) {
 	}
 	p.Runaway = h.unawaited >= maxUnawaited
 	if p.Runaway {
-		text := fmt.Sprintf("sent %s %d times without waiting for a reply", m.label(), maxUnawaited)
+		text := fmt.Sprintf("sent %s %d times without waiting for a reply", m.title(), maxUnawaited)
 		p.log.Add(history.Event{Kind: history.Note, Code: history.CodeRunaway, Host: h.name, Op: m.op, Text: text})
 	}
 }

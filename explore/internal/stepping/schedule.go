@@ -51,6 +51,9 @@ func (s Schedule) Depth() (n int) {
 // DisturbsStart reports whether a deviation hits a host while it starts.
 func (s Schedule) DisturbsStart() bool { return len(s.Deviations) > 0 && s.Deviations[0].At == starts }
 
+// EndsProgram reports whether a host ends by itself, and so needs a process of its own.
+func (s Schedule) EndsProgram() bool { return s.Situation == programEnds }
+
 // starts is the point of a host that has not answered init yet.
 const starts = "starts"
 
@@ -75,7 +78,7 @@ func (d Deviation) Cost() int {
 
 // HitsRecoveryFrom reports whether d is in the same operation as earlier, and earlier made a command fail.
 func (d Deviation) HitsRecoveryFrom(earlier Deviation) bool {
-	failures := []Kind{LostRequest, LostReply, LateRequest, NoScript, ReadOnly, OutOfMemory, Unreachable, Restart}
+	failures := []Kind{LostRequest, LostReply, LateRequest, NoScript, ReadOnly, OutOfMemory, Unreachable, Restart, SerializationFailure, SessionEnd}
 	return d.Host == earlier.Host && d.Act == earlier.Act && d.Try == earlier.Try && slices.Contains(failures, earlier.Kind)
 }
 
@@ -93,7 +96,7 @@ type Point struct {
 // Kind is a kind of deviation.
 type Kind string
 
-// The kinds of deviation. docs/test-a-lock.md describes them.
+// The kinds of deviation. docs/search.md describes them.
 const (
 	Switch        Kind = "switch"
 	LostRequest   Kind = "lost-request"
@@ -116,12 +119,18 @@ const (
 	Takeover      Kind = "takeover"
 	ClockAhead    Kind = "clock-ahead"
 	ClockBehind   Kind = "clock-behind"
+
+	SerializationFailure Kind = "serialization-failure"
+	SessionEnd           Kind = "session-end"
+	Pooler               Kind = "pooler"
+	TimeZone             Kind = "time-zone"
 )
 
 // Kinds lists all kinds of deviation.
 var Kinds = []Kind{
 	Switch, LostRequest, LostReply, LateRequest, LateReply, Arrival, NoScript, ReadOnly, OutOfMemory,
 	ExpireRequest, ExpireReply, Overrun, Death, Unreachable, Restart, Slow, Cancel, Lag, Takeover, ClockAhead, ClockBehind,
+	SerializationFailure, SessionEnd, Pooler, TimeZone,
 }
 
 // NodeSet has one bit for each node.

@@ -1,13 +1,15 @@
 package stepping
 
 import (
+	"fmt"
 	"slices"
 
 	"lockchaos/history"
 )
 
-// Edit is one way to make a generated schedule smaller.
+// Edit is one way to make a schedule smaller.
 type Edit struct {
+	without  int // the place of a deviation that goes, from 1
 	host     int
 	gone     []int // the positions of calls that go
 	plain    []int // those of calls that lose their settings
@@ -15,16 +17,31 @@ type Edit struct {
 	unthread bool // the last host gets its own client
 }
 
-// Edits returns the legal edits of a generated schedule, the largest first.
+// Spelled returns the schedule with the calls of its situation, which Edits needs. hosts is Subject.Hosts.
+func (s Schedule) Spelled(can history.Abilities, hosts int) Schedule {
+	for _, x := range situations(can, hosts) {
+		if x.name == s.Situation && !s.Generated() {
+			s.Calls = x.String()
+		}
+	}
+	return s
+}
+
+// Edits returns the legal edits of a schedule with calls, the largest first.
 func (s Schedule) Edits(can history.Abilities) (all []Edit) {
 	c, _ := parseCallers(s.Calls) // the schedule has run
+	for i, d := range s.Deviations {
+		if d.Kind != Arrival && s.Depth() > 1 {
+			all = append(all, Edit{without: i + 1})
+		}
+	}
 	for host, program := range c.programs {
 		all = append(all, Edit{host: host, hostGoes: true, gone: span(0, len(program))})
 		for _, gone := range removals(program) {
 			all = append(all, Edit{host: host, gone: gone})
 		}
 		for i, a := range program {
-			if a.plain().String() != a.String() {
+			if a.plain() != a {
 				all = append(all, Edit{host: host, plain: []int{i}})
 			}
 		}
@@ -35,19 +52,43 @@ func (s Schedule) Edits(can history.Abilities) (all []Edit) {
 	seen := map[string]bool{}
 	all = slices.DeleteFunc(all, func(e Edit) bool {
 		edited, legal := s.Edited(can, e)
-		known := seen[edited.Calls]
-		seen[edited.Calls] = true
+		text := fmt.Sprint(edited)
+		known := seen[text]
+		seen[text] = true
 		return known || !legal
 	})
 	slices.SortStableFunc(all, func(a, b Edit) int { return len(b.gone) - len(a.gone) })
 	return all
 }
 
-func (a act) plain() act { return act{do: a.do, read: a.read, only: a.only} }
+func (a act) plain() act {
+	return act{do: a.do, read: a.read, only: a.only, hit: a.hit, renewals: a.renewals}
+}
+
+// without returns the schedule without the deviations that edits remove, and without their arrivals.
+func (s Schedule) without(edits []Edit) Schedule {
+	var rest []Deviation
+	places := map[int]int{}
+	for i, d := range s.Deviations {
+		of, stays := places[d.Of]
+		goes := slices.ContainsFunc(edits, func(e Edit) bool { return e.without == i+1 })
+		if goes || d.Kind == Arrival && !stays {
+			continue
+		}
+		if d.Kind == Arrival {
+			d.Of = of
+		}
+		places[i] = len(rest)
+		rest = append(rest, d)
+	}
+	s.Deviations = rest
+	return s
+}
 
 // Edited returns the schedule after some edits. It keeps its deviations, but may reach them in another order of
 // the grants. legal is false if the calls break the grammar, or if one that a deviation hits is gone.
 func (s Schedule) Edited(can history.Abilities, edits ...Edit) (_ Schedule, legal bool) {
+	s = s.without(edits)
 	old, _ := parseCallers(s.Calls) // the schedule has run
 	c := callers{threaded: old.threaded && !slices.ContainsFunc(edits, func(e Edit) bool { return e.unthread })}
 	deviations, placed := slices.Clone(s.Deviations), 0
@@ -65,11 +106,14 @@ func (s Schedule) Edited(can history.Abilities, edits ...Edit) (_ Schedule, lega
 			if slices.Contains(all.plain, i) {
 				a = a.plain()
 			}
-			only := a.only
-			a.only = ""
+			wanted := a
+			a.only, a.hit, a.renewals = "", false, false
 			for k, d := range s.Deviations {
 				if d.Host == host && d.Act == i && d.Kind != Arrival {
-					a.only, deviations[k].Host, deviations[k].Act, placed = only, len(c.programs), len(rest), placed+1
+					a = wanted
+					deviations[k].Host = len(c.programs)
+					deviations[k].Act = len(rest)
+					placed++
 				}
 			}
 			rest = append(rest, a)

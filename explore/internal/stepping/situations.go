@@ -28,7 +28,7 @@ func situations(can history.Abilities, hosts int) []situation {
 	}
 	all, ok := knownSituations.Load(key{can, hosts})
 	if !ok {
-		all, _ = knownSituations.LoadOrStore(key{can, hosts}, slices.Concat(contests(can, hosts), silences(can), mixed(can)))
+		all, _ = knownSituations.LoadOrStore(key{can, hosts}, slices.Concat(contests(can, hosts), silences(can), usages(can), mixed(can)))
 	}
 	return all.([]situation)
 }
@@ -37,6 +37,8 @@ func situations(can history.Abilities, hosts int) []situation {
 func written(name string, parts ...string) situation {
 	s := situation{name: name}
 	for text := range strings.SplitSeq(strings.Join(parts, ";"), ";") {
+		text, isThread := strings.CutPrefix(text, threadWord)
+		s.threaded = s.threaded || isThread
 		program, err := parseProgram(strings.Fields(text))
 		if err != nil {
 			panic(err)

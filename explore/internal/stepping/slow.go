@@ -8,12 +8,12 @@ import (
 	"lockchaos/history"
 )
 
-// latency is the delay of each reply on a slow link. A holder must keep its lock despite it.
-func (p *play) latency() time.Duration { return p.subject.TTL / 10 }
+// Latency returns the delay of each reply on a slow link. A holder must keep its lock despite it.
+func Latency(ttl time.Duration) time.Duration { return min(ttl/10, time.Second) }
 
 // slowDown delays each reply to the client of a host, until the host has released its lock.
 func (p *play) slowDown(h *actor) {
-	words := fmt.Sprintf("from now on, each reply to %s takes %s", h.name, p.latency())
+	words := fmt.Sprintf("from now on, each reply to %s takes %s", h.name, Latency(p.subject.TTL))
 	h.slow = p.log.fault(Slow, nil, p.all.names(h.name+">"), words, history.DelaysMessages, history.AddsLatency)
 }
 

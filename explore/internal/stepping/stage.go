@@ -26,6 +26,7 @@ type Subject struct {
 	Command []string       `json:"command,omitempty"` // of an external host
 	Key     string         `json:"key,omitempty"`     // see cluster.Spec.LockKey
 	Options map[string]any `json:"options,omitempty"`
+	Server  string         `json:"server,omitempty"` // Postgres, or empty for Redis
 	Nodes   int            `json:"nodes"`
 	Replica bool           `json:"replica,omitempty"` // the only node has one
 	Hosts   int            `json:"hosts"`             // the least number of hosts that contend
@@ -78,6 +79,12 @@ type Stage interface {
 	// EndRecord ends the record.
 	EndRecord()
 	Close()
+}
+
+// Zoned is a Stage that can start a host in another time zone.
+type Zoned interface {
+	// West lets the host that starts next live two hours west of the others.
+	West()
 }
 
 // Thrifty is a Stage on which each timer costs processor time.

@@ -27,6 +27,16 @@ func (p *play) trace(c *connection, m *command, reply string) {
 	p.noteCommand(c, m, reply)
 }
 
+func (p *play) replyText(reply []byte) string {
+	switch {
+	case reply == nil:
+		return "(waits)"
+	case len(reply) == 0:
+		return "(the node has closed the connection)"
+	}
+	return p.dialect.replyText(reply)
+}
+
 // ownDelay returns a remark if a command has waited for its turn for long, and no deviation says so. A
 // library with a short timeout may react to that.
 func (p *play) ownDelay(m *command) string {
@@ -37,12 +47,21 @@ func (p *play) ownDelay(m *command) string {
 }
 
 func (p *play) noteCommand(c *connection, m *command, reply string) {
-	e := p.note(c, m.by, m.op, m.String(), reply)
+	e := p.note(c, m.by, m.op, p.dialect.line(m), reply)
+	if p.subject.Server == Postgres {
+		e.Script = m.shape()
+	}
 	if m.script != nil && len(m.words) > 2 {
 		e.Script = strings.ToValidUTF8(m.script.text, "?")
 		e.Value, _ = strconv.ParseInt(m.words[2], 10, 64) // the node refuses any other word
 	}
+	if m.step != nil {
+		e.Do = m.step.Call
+	}
 	p.log.Add(e)
+	if m.step != nil {
+		m.step.Note, _ = p.log.Last()
+	}
 }
 
 // note returns the event for a command and its reply.

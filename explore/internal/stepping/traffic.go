@@ -6,8 +6,6 @@ import (
 	"slices"
 	"strings"
 	"time"
-
-	"lockchaos/history"
 )
 
 // connection is a Conn with the messages that wait on it.
@@ -23,6 +21,7 @@ type connection struct {
 	multi      bool       // a transaction is open
 	queued     []*command // the commands of that transaction, for the trace
 	multiOurs  bool       // the transaction names the lock
+	unanswered []*Step    // their replies wait
 	gone       bool       // the host no longer uses the connection
 	closed     bool
 }
@@ -78,13 +77,14 @@ func (p *play) receive(in *Input) {
 	case in.Push != nil:
 		c.replies, c.blocked, h.asleep = append(c.replies, in.Push...), false, false
 		if p.route.Trace && p.log.begun() {
-			p.log.Add(p.note(c, h, h.opID(), "(gets a message)", replyText(in.Push)))
+			p.log.Add(p.note(c, h, h.opID(), "(gets a message)", p.replyText(in.Push)))
 		}
 	default:
-		m := &command{words: in.Command, name: strings.ToUpper(in.Command[0]), by: h, came: p.stage.Now(), faults: p.log.faults, op: h.opID(), woken: h.woken}
+		m := &command{dialect: p.dialect, words: in.Command, name: strings.ToUpper(in.Command[0]), by: h, came: p.stage.Now(), faults: p.log.faults, op: h.opID(), woken: h.woken}
 		if p.log.begun() {
 			m.sent, _ = p.log.Last()
-			m.ours = in.Node < p.subject.Nodes && p.concerns(h, m)
+			m.ours = in.Node < p.subject.Nodes && p.dialect.concerns(p, h, m)
+			p.enter(m, in.Node)
 		}
 		if h.held() != nil {
 			h.held().onlyReply = false
@@ -95,18 +95,6 @@ func (p *play) receive(in *Input) {
 	}
 }
 
-// concerns reports whether a command belongs to the lock. One without the name of the lock, such as that
-// for a counter of tokens, does so inside an operation. While a host waits, it may be a heartbeat.
-func (p *play) concerns(h *actor, m *command) bool {
-	if slices.ContainsFunc(m.words[1:], func(w string) bool { return strings.Contains(w, p.log.name) }) {
-		p.named = true
-		return true
-	}
-	inOperation := h.op != nil && h.op.Do != history.Check && h.aside == ""
-	hasWaited := h.asleep || h.slept || h.wasHeld || h.held() != nil
-	return m.usesData() && (!p.named || inOperation && !hasWaited)
-}
-
 // forward passes on the messages that need no decision, and reports whether there were any.
 func (p *play) forward() (moved bool) {
 	for _, c := range p.conns {
@@ -115,7 +103,8 @@ func (p *play) forward() (moved bool) {
 		if c.gone && nothingToDeliver {
 			p.drop(c)
 		}
-		if c.closed || h.dead || h.held() != nil {
+		p.endAbandoned(c)
+		if c.closed || h.dead && !h.lingers || h.held() != nil {
 			continue
 		}
 		moved, c.ignored = p.flush(c) || moved, c.ignored && p.cuts.has(c)
@@ -156,7 +145,7 @@ func (p *play) needsDecision(c *connection) bool {
 	} else if c.multi {
 		return false
 	}
-	return m.ours && !p.free && h.program != nil && (m.op != 0 || m.seen || h.repeats(c) < maxRepeats)
+	return m.ours && !p.free && !h.lingers && h.program != nil && (m.op != 0 || m.seen || h.repeats(c) < maxRepeats)
 }
 
 // deliver runs the first command of a connection, and passes the reply on.
@@ -177,10 +166,10 @@ func (p *play) execute(c *connection, remark string) {
 		e.after, _ = p.log.Last()
 	}
 	waited := p.ownDelay(m)
-	reply, err := c.Run(m.words)
+	reply, err := p.runStep(c, m)
 	p.err = cmp.Or(p.err, err)
 	if m.ours && m.by.isSlow() && len(c.replies) == 0 {
-		c.due = p.stage.Now().Add(p.latency())
+		c.due = p.stage.Now().Add(Latency(p.subject.TTL))
 	}
 	c.replies, c.blocked = append(c.replies, reply...), reply == nil
 	c.multi = m.name == "MULTI" || c.multi && m.name != "EXEC" && m.name != "DISCARD"
@@ -196,7 +185,7 @@ func (p *play) execute(c *connection, remark string) {
 		p.log.effects = append(p.log.effects, e)
 	}
 	if p.route.Trace {
-		p.trace(c, m, replyText(reply)+cmp.Or(remark, waited))
+		p.trace(c, m, p.replyText(reply)+cmp.Or(remark, waited))
 	}
 }
 
@@ -206,6 +195,7 @@ func (p *play) flush(c *connection) bool {
 	}
 	if !c.gone {
 		c.Reply(c.replies)
+		p.noteReplies(c)
 	}
 	c.replies = c.replies[:0]
 	return true
@@ -214,12 +204,14 @@ func (p *play) flush(c *connection) bool {
 // reset breaks a connection. A late request is still on its way.
 func (p *play) reset(c *connection) {
 	p.actors[c.host].wasReset = true
+	p.leaveSession(c)
 	if c.late == nil {
 		p.drop(c)
 		return
 	}
 	c.Break()
 	c.gone = true
+	p.endAbandoned(c)
 }
 
 // drop ends a connection with all its messages.

@@ -73,12 +73,13 @@ type Own struct {
 	Event   map[string]string // fields of an event that the history must also have, if the finding has other causes, too
 	Rate    string            // how often the command has shown it, if we counted
 
-	Causes []string // the names under which a search shows the bug
-	Nodes  int      // the number of nodes that explore needs for that, if not the usual one
+	Shows []string // the name that a search gives to its wrong step; few entries have two
+	Nodes int      // the number of nodes that explore needs for that, if not the usual one
 	// SearchFlags are further flags that explore needs for that. A default search then misses the bug.
 	SearchFlags []string `yaml:"search_flags"`
 
 	Workaround string
+	Option     string // a value of --option that stands for the workaround; half-lease is half of the TTL
 	Change     string // what the library could do
 	Notes      string // Markdown that is too long for the page
 }

@@ -56,16 +56,16 @@ func checkForm(expected []*Bug, exitCode int, seen sightings) error {
 		errs = append(errs, fmt.Errorf("exit code %d, want %d; the search showed %q", exitCode, want, slices.Sorted(maps.Keys(seen))))
 	}
 	for _, b := range expected {
-		if seen.first(b.Causes) == 0 {
-			errs = append(errs, fmt.Errorf("the search missed %s: it showed none of %s", fullName(b), b.Causes))
+		if seen.first(b.Shows) == 0 {
+			errs = append(errs, fmt.Errorf("the search missed %s: it showed none of %s", fullName(b), b.Shows))
 		}
 	}
 	return errors.Join(errs...)
 }
 
 func TestCheckForm(t *testing.T) {
-	expected := []*Bug{find(t, "redis-py/late-grant"), find(t, "redis-py/repeated-acquire")}
-	both := sightings{"false-lease-in-late-extend": 1, "orphan-in-acquire-after-retry": 2}
+	expected := []*Bug{find(t, "node-redlock/late-grant"), find(t, "redis-py/repeated-acquire")}
+	both := sightings{"success-comes-too-late": 1, "acquire-runs-twice": 2}
 	for _, c := range []struct {
 		expected []*Bug
 		exitCode int
@@ -76,7 +76,7 @@ func TestCheckForm(t *testing.T) {
 		{nil, 0, nil, "<nil>"},
 		{expected, 0, nil, "exit code 0, want 1"},
 		{expected, 2, both, "exit code 2, want 1"},
-		{expected, 1, sightings{"false-lease-in-late-extend": 1}, "missed redis-py/repeated-acquire"},
+		{expected, 1, sightings{"success-comes-too-late": 1}, "missed redis-py/repeated-acquire"},
 		{nil, 1, both, "exit code 1, want 0"},
 	} {
 		if got := fmt.Sprint(checkForm(c.expected, c.exitCode, c.seen)); !strings.Contains(got, c.want) {

@@ -28,7 +28,7 @@ No lock with a timeout is safe if its holder is paused, a clock jumps, or a serv
 * An entry is a **bug**, or a **documented limit** if the library describes the behaviour itself. **Only if** names what must be true of your set-up. These judgements are model-labelled, from the source and the documentation of each library.
 * **Seen** and **not seen** name versions that we ran. **Inferred** versions come from the source and the history of the library. If they have no beginning, we did not find one.
 * **Unconfirmed** means that we saw a bug in a trial, but have no scenario or schedule that shows it.
-* † marks a bug that [~explore~](test-a-lock.md#try-every-schedule) finds without a scenario. The example locks ~my_lock~ in all five languages pass the same search.
+* † marks a bug that [~explore~](search.md) finds without a scenario. The example locks ~my_lock~ in all five languages pass the same search.
 
 Each title links to the file of the bug, which can have a short program and a proposed change. The runs use one Redis, unless the library names other servers.
 `
@@ -105,7 +105,7 @@ func kindFacts(b *Bug) []string {
 		facts = append(facts, "**Only if** "+b.Condition+".")
 	}
 	if len(b.Also) > 0 {
-		facts = append(facts, "Forms: "+list(append([]string{b.Form}, b.Also...))+".")
+		facts = append(facts, "Kinds: "+list(append([]string{b.Form}, b.Also...))+".")
 	}
 	return facts
 }

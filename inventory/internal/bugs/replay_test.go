@@ -77,9 +77,12 @@ func repeat(t *testing.T, b *Bug, lock string) repetition {
 		return repeatSchedule(t, b, lock)
 	}
 	dir := t.TempDir()
-	// A whole search is slow, so stop it when it shows b.Finding. The name of a cause starts with its finding.
-	enough := slices.DeleteFunc(slices.Clone(b.Causes), func(cause string) bool { return !strings.HasPrefix(cause, b.Finding) })
-	r := repetition{output: executeUntil(t, append(b.Command(lock), "--results", dir), enough)}
+	r := repetition{output: executeUntil(t, append(b.Command(lock), "--results", dir), b.Shows)} // a whole search is slow
+	if b.Search && b.Scenario == "" {
+		r.judged = len(savedSearches(dir, b.Shows)) > 0
+		r.shown = r.judged && savedSearches(dir, b.Shows)[0].first(b.Shows) > 0
+		return r
+	}
 	runs, _ := results.Runs(dir) // without runs, nothing is shown or judged
 	for _, run := range runs {
 		var a results.Assessment

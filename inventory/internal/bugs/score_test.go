@@ -41,9 +41,36 @@ func TestScore(t *testing.T) {
 		})
 	}
 	t.Logf("\n%s\n\nfound %d of %d", strings.Join(rows, "\n"), len(medians), len(rows))
+	if entries, bugs := entriesPerBug(root); bugs > 0 {
+		t.Logf("whole searches have %d entries for %d bugs: %.2f for each", entries, bugs, float64(entries)/float64(bugs))
+	}
 	if len(medians) > 0 {
 		t.Logf("median time to the first sight: %.0f s", median(medians))
 	}
+}
+
+// entriesPerBug counts the entries of the answers in root, and the bugs of the record that they stand for. An entry
+// that the record does not know counts as a second name of another.
+func entriesPerBug(root string) (entries, bugs int) {
+	files, _ := filepath.Glob(filepath.Join(root, "*", "*", results.SearchFile)) // the pattern is valid
+	for _, file := range files {
+		var search struct {
+			Stopped string
+			Bugs    []results.Bug
+		}
+		if results.Load(filepath.Dir(file), results.SearchFile, &search) != nil || search.Stopped != "" {
+			continue
+		}
+		known := map[string]bool{}
+		for _, b := range search.Bugs {
+			if b.Known != nil {
+				known[b.Known.Name] = true
+			}
+		}
+		entries += len(search.Bugs)
+		bugs += len(known)
+	}
+	return entries, bugs
 }
 
 // scored returns the bugs of which we can search a buggy and a fixed version.
@@ -52,20 +79,20 @@ func scored() []*Bug {
 }
 
 // searchFinds reports whether a default search finds the bug today.
-func (b *Bug) searchFinds() bool { return len(b.Causes) > 0 && b.SearchFlags == nil }
+func (b *Bug) searchFinds() bool { return len(b.Shows) > 0 && b.SearchFlags == nil }
 
 func often(found, searches int) bool { return found*10 >= searches*9 }
 
 // checkFloor returns an error if the searches have lost a bug.
 func checkFloor(b *Bug, found, searches int) error {
 	if b.searchFinds() && !often(found, searches) {
-		return fmt.Errorf("%d of %d searches found %s, but the record says that a search shows %s", found, searches, fullName(b), b.Causes)
+		return fmt.Errorf("%d of %d searches found %s, but the record says that a search shows %s", found, searches, fullName(b), b.Shows)
 	}
 	return nil
 }
 
 func TestFloor(t *testing.T) {
-	found, missed := find(t, "redisson/fair-waiter"), find(t, "redisson/downgrade")
+	found, missed := find(t, "redisson/fair-waiter"), find(t, "spring-integration/colliding-names")
 	for _, c := range []struct {
 		bug             *Bug
 		found, searches int
@@ -95,7 +122,7 @@ func (b *Bug) repaired() bool {
 	return b.Fixed() != nil || !strings.HasPrefix(b.Passes[0], b.Library.Name+"@")
 }
 
-// sightings has the seconds until each cause of a search showed.
+// sightings has the seconds until each bug of a search showed.
 type sightings map[string]float64
 
 // first returns the seconds until one of the causes showed, or 0.
@@ -112,16 +139,16 @@ func (s sightings) first(causes []string) (first float64) {
 func score(t *testing.T, root string, b *Bug) (words string, seconds []float64) {
 	var buggy sightings
 	for i := range *times {
-		buggy = searchOf(t, root, b, b.Seen(), i, b.Causes)
-		if seen := buggy.first(b.Causes); seen > 0 {
+		buggy = searchOf(t, root, b, b.Seen(), i, b.Shows)
+		if seen := buggy.first(b.Shows); seen > 0 {
 			seconds = append(seconds, seen)
 		}
 	}
 	if seconds == nil {
 		return "missed; the search showed " + cmp.Or(strings.Join(slices.Sorted(maps.Keys(buggy)), ", "), "nothing"), nil
 	}
-	if searchOf(t, root, b, b.Passes[0], 0, nil).first(b.Causes) > 0 {
-		t.Errorf("%s also shows one of %s", b.Passes[0], b.Causes)
+	if searchOf(t, root, b, b.Passes[0], 0, nil).first(b.Shows) > 0 {
+		t.Errorf("%s also shows one of %s", b.Passes[0], b.Shows)
 		return "the fixed version is accused", nil
 	}
 	return fmt.Sprintf("found in %d of %d, after %.0f s", len(seconds), *times, median(seconds)), seconds
@@ -150,8 +177,8 @@ func savedSearches(dir string, enough []string) (all []sightings) {
 		var search struct {
 			Stopped string
 			Cases   []struct {
-				Cause string
-				Seen  float64
+				Bug  string
+				Seen float64
 			}
 		}
 		if !batch.IsDir() || results.Load(filepath.Join(dir, batch.Name()), results.SearchFile, &search) != nil {
@@ -159,7 +186,7 @@ func savedSearches(dir string, enough []string) (all []sightings) {
 		}
 		seen := sightings{}
 		for _, c := range search.Cases {
-			seen[c.Cause] = c.Seen
+			seen[c.Bug] = min(cmp.Or(seen[c.Bug], c.Seen), c.Seen)
 		}
 		delete(seen, "") // the default schedule, or an unclear one
 		if search.Stopped == "" || seen.first(enough) > 0 {

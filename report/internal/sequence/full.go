@@ -23,11 +23,13 @@ func InFull(h *history.History, f *checker.Finding) (commands string, scripts []
 			continue
 		}
 		text := e.Text
+		if e.Script != "" && !slices.Contains(scripts, e.Script) {
+			scripts = append(scripts, e.Script)
+		}
 		if _, arguments, ok := strings.Cut(text, "}"); ok && e.Script != "" {
-			if !slices.Contains(scripts, e.Script) {
-				scripts = append(scripts, e.Script)
-			}
 			text = fmt.Sprintf("EVAL <script %d> %d%s", slices.Index(scripts, e.Script)+1, e.Value, arguments)
+		} else if e.Script != "" { // a statement of SQL
+			text = fmt.Sprintf("<script %d> %s", slices.Index(scripts, e.Script)+1, text)
 		}
 		fmt.Fprintf(&b, "%7.1f ms  %s → %s: %s\n", float64(e.T)/float64(time.Millisecond), e.Host, e.Node, text)
 	}

@@ -20,19 +20,27 @@ import (
 type Step = promised.Step
 
 // Of returns the steps of a history up to the end of a finding, or all steps if f is nil.
-func Of(h *history.History, f *checker.Finding) []Step {
+func Of(h *history.History, f *checker.Finding) []Step { return Marked(h, f, 0) }
+
+// Marked is like Of. If wrong is not 0, the mark is at the command with this event.
+func Marked(h *history.History, f *checker.Finding, wrong int64) []Step {
+	return shortened(every(h, f, wrong))
+}
+
+func every(h *history.History, f *checker.Finding, wrong int64) []Step {
 	var steps []Step
-	owners, leases := ownerNames(h), map[string]time.Duration{}
+	words, leases := newReader(h), map[string]time.Duration{}
 	from, before := int64(0), time.Duration(0)
 	var idle map[int64]bool
 	if f != nil && checker.Safety(f.ID) {
 		idle = idleTries(h)
 	}
 	for _, e := range h.Events {
-		if idle[e.Op] || e.Kind == history.Record && e.Change.How == history.ChangeExpire {
+		words.see(&e)
+		if idle[e.Op] && e.Seq != wrong || e.Kind == history.Record && e.Change.How == history.ChangeExpire {
 			continue
 		}
-		s, shown := stepOf(&e, f, owners)
+		s, shown := stepOf(&e, f, words)
 		if shown || e.Kind == history.Record {
 			steps, before = appendTime(steps, leases, e.T, e.T-before, h.Header.TTL), e.T
 		}
@@ -51,7 +59,13 @@ func Of(h *history.History, f *checker.Finding) []Step {
 	if f != nil && len(f.Events) > 0 {
 		steps = mark(steps, h, f)
 	}
-	return shortened(steps)
+	isWrong := func(s Step) bool { return s.Nodes != nil && s.First <= wrong && wrong <= s.Last }
+	if slices.ContainsFunc(steps, isWrong) {
+		for i := range steps {
+			steps[i].Here = isWrong(steps[i])
+		}
+	}
+	return steps
 }
 
 // idleTries finds the acquires that were refused after a single command, and that no fault or change
@@ -89,27 +103,27 @@ func continues(s, next Step) bool {
 
 // appendTime adds a step if a lease has ended by now, or if much time has passed.
 func appendTime(steps []Step, leases map[string]time.Duration, now, passed, ttl time.Duration) []Step {
-	var words []string
-	if passed > ttl/5 {
-		words = append(words, fmt.Sprintf("%.1f s pass", passed.Seconds()))
+	if passed <= ttl/5 {
+		passed = 0
 	}
+	leaseEnds := false
 	for node, until := range leases {
 		if until != 0 && until <= now {
 			delete(leases, node)
-			words = append(words, "the lease ends")
+			leaseEnds = true
 		}
 	}
-	if words == nil {
+	if passed == 0 && !leaseEnds {
 		return steps
 	}
-	return append(steps, Step{Words: strings.Join(slices.Compact(words), ", ")})
+	return append(steps, timeStep(passed, leaseEnds))
 }
 
-func stepOf(e *history.Event, f *checker.Finding, owners *strings.Replacer) (s Step, shown bool) {
+func stepOf(e *history.Event, f *checker.Finding, commands *reader) (s Step, shown bool) {
 	matters := e.Do != history.Check || f != nil && slices.Contains(f.Events, e.Seq)
 	switch {
 	case e.Kind == history.Note && e.Code == history.CodeCommand:
-		return commandStep(e, owners), true
+		return commands.command(e), true
 	case e.Kind == history.Fault && e.Fault.Step == history.FaultProved:
 		return Step{Words: brief(e.Fault.Proof, 120), Deviation: true}, true
 	case e.Kind == history.Note && (e.Code == history.CodeAnswer || e.Code == history.CodeRunaway):
@@ -136,15 +150,6 @@ func waitWords(wait time.Duration) string {
 	}
 	return "up to " + wait.String()
 }
-
-func commandStep(e *history.Event, owners *strings.Replacer) Step {
-	command, reply, _ := strings.Cut(owners.Replace(e.Text), history.Arrow)
-	remark := remarks.FindString(reply)
-	return Step{Host: e.Host, Nodes: []string{e.Node}, Words: fitted(command), Reply: brief(strings.TrimSuffix(reply, remark), 40) + remark}
-}
-
-// remarks matches what the search says about a command, behind its reply.
-var remarks = regexp.MustCompile(` \((the reply is lost|arrives late|chaos held it for \d+ ms)\)$`)
 
 // randomValue matches hashes, and owner values that never got the lock.
 var randomValue = regexp.MustCompile(`\w*[0-9a-f][0-9a-f-]{15,}|^[\w+/-]{20,}=+$`)

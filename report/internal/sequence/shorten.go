@@ -5,6 +5,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 	"unicode/utf8"
 
 	"lockchaos/history"
@@ -14,7 +15,7 @@ import (
 // fitted shortens a command to fit a line. It cuts the middle of its longest words, because a lease is a
 // short word, and keys differ at their ends. A command with many words may stay longer.
 func fitted(command string) string {
-	const room, shortest, mostWords = 60, 13, 24
+	const room, shortest, mostWords = 48, 13, 24
 	words := strings.Fields(command)
 	if len(words) > mostWords {
 		words = slices.Concat(words[:mostWords/2], []string{"…"}, words[len(words)-mostWords/2:])
@@ -52,7 +53,7 @@ func shortened(steps []Step) (short []Step) {
 	seen, gap := map[string]int{}, []Step(nil)
 	closeGap := func() {
 		if len(gap) >= leastGap {
-			gap = []Step{{Words: gapWords(gap)}}
+			gap = []Step{{Words: gapWords(gap, "steps like those above")}}
 		}
 		short, gap = append(short, gap...), nil
 	}
@@ -72,17 +73,15 @@ func shortened(steps []Step) (short []Step) {
 	return short
 }
 
-func gapWords(gap []Step) string {
-	words, sum := fmt.Sprintf("… %d steps like those above", len(gap)), 0.0
+func gapWords(gap []Step, what string) string {
+	var passed time.Duration
 	for _, s := range gap {
-		var seconds float64
-		_, _ = fmt.Sscanf(s.Words, "%f s pass", &seconds) // any other step takes no time
-		sum += seconds
+		passed += s.Passed
 	}
-	if sum > 0 {
-		words += fmt.Sprintf(", in %.1f s", sum)
+	if passed == 0 {
+		return fmt.Sprintf("… %d %s", len(gap), what)
 	}
-	return words
+	return fmt.Sprintf("… %d %s, in %.1f s", len(gap), what, passed.Seconds())
 }
 
 // longNumbers matches times and counts of values, which differ in each round of a loop.

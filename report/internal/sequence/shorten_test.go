@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 )
 
 func TestFittedKeepsLeasesAndEndsOfKeys(t *testing.T) {
@@ -14,7 +15,7 @@ func TestFittedKeepsLeasesAndEndsOfKeys(t *testing.T) {
 }
 
 func TestShortenedKeepsWhatHappensOnce(t *testing.T) {
-	poll := slices.Repeat([]Step{{Host: "w2", Words: "SET lock", Reply: "nil"}, {Words: "0.5 s pass"}}, 10)
+	poll := slices.Repeat([]Step{{Host: "w2", Words: "SET lock", Reply: "nil"}, timeStep(500*time.Millisecond, false)}, 10)
 	text := Text(shortened(slices.Concat(poll, []Step{{Host: "w1", Words: "DEL lock"}}, poll)))
 	if !strings.Contains(text, "DEL lock") || !strings.Contains(text, "… 12 steps like those above, in 3.0 s") || strings.Count(text, "\n") > 17 {
 		t.Error(text)

@@ -1,0 +1,201 @@
+package bug
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"lockchaos/checker"
+	"lockchaos/explore/internal/stepping"
+	"lockchaos/history"
+)
+
+// This file names the bugs without a wrong command: a step is missing, or an answer is wrong.
+
+// byFinding has the findings that tell their bug by themselves.
+var byFinding = map[string]string{
+	checker.NoGrant:         nameOf("acquire", claimsTooMuch),
+	checker.ForeignRelease:  nameOf("release", ignoresOwner),
+	checker.ForeignExtend:   nameOf("extend", ignoresOwner),
+	checker.SilentReacquire: nameOf("renewal", retakesLock),
+	checker.TokenRegression: nameOf("token", goesBack),
+	checker.SharedOwner:     nameOf("owner", isShared),
+	checker.LongLease:       nameOf("acquire", setsLongLease),
+	checker.RefusedHolder:   nameOf("reenter", refusesHolder),
+	checker.SleepingWaiter:  nameOf("wait", missesWakeUp),
+	checker.FalseLoss:       nameOf("grant", looksExpired),
+	checker.HiddenLoss:      nameOf("release", hidesLoss),
+	checker.Overstay:        nameOf("wait", endsLate),
+	checker.Crash:           nameOf("process", crashes),
+}
+
+func (x *failure) missingStep() string {
+	switch {
+	case x.is(checker.Orphan, checker.Wedge, checker.Lockout), x.is(checker.SleepingWaiter) && !x.sleptThrough() && x.dead() != "":
+		return x.whyBlocked()
+	case byFinding[x.ID] != "":
+		return byFinding[x.ID]
+	case slices.ContainsFunc(x.Hits, func(h stepping.Hit) bool { return h.Kind == stepping.Takeover }):
+		return nameOf("acquire", ignoresReplica)
+	}
+	if grant := x.unrenewed(); grant != nil {
+		return x.whyExpired(grant)
+	}
+	if x.is(checker.FalseLease) {
+		return x.whyClaimed()
+	}
+	return nameOf("acquire", ignoresHolder)
+}
+
+func (x *failure) hangs() bool {
+	onlyCall := len(x.Events) == 1 && x.events[x.Events[0]-1].Kind == history.Call
+	return x.is(checker.Wedge) && (onlyCall || x.Runaway)
+}
+
+func (x *failure) gaveUpEarly() bool { return x.is(checker.Lockout) && x.Count == 1 && x.Lasted == 0 }
+
+func (x *failure) whyBlocked() string {
+	switch {
+	case x.Runaway:
+		return nameOf("call", floodsServer)
+	case x.hangs():
+		return nameOf("call", neverReturns)
+	case x.gaveUpEarly():
+		return nameOf("wait", endsEarly)
+	case x.dead() != "":
+		return x.dead()
+	}
+	if e := x.cites(func(e *history.Event) bool { return e.T == x.At && e.Do != "" }); e != nil && !x.is(checker.Lockout) {
+		return nameOf(string(e.Do), leavesLock)
+	}
+	return nameOf("acquire", failsWhileFree)
+}
+
+// dead names the bug if a host has died while it had or wanted the lock, or returns "".
+func (x *failure) dead() string {
+	exit := x.last(func(e *history.Event) bool { return e.Kind == history.Exit })
+	if exit == nil {
+		return ""
+	}
+	if slices.ContainsFunc(x.Steps, func(s *stepping.Step) bool { return s.Host == exit.Host && s.SentAt > exit.T }) {
+		return nameOf("renewal", outlivesProgram)
+	}
+	call := x.last(func(e *history.Event) bool {
+		return e.Host == exit.Host && e.Kind == history.Call && (e.Do == history.Acquire || e.Do == history.Release)
+	})
+	switch {
+	case call == nil || call.Do == history.Release && x.returns[call.Op] != nil:
+		return ""
+	case call.Wait > 0 && x.returns[call.Op] == nil:
+		return nameOf("dead-waiter", blocksOthers)
+	case call.Mode == history.ModeRead:
+		return nameOf("dead-reader", blocksOthers)
+	}
+	return nameOf("dead-holder", blocksOthers)
+}
+
+// unrenewed returns the grant of the finding that has relied on the library's renewals for a whole lease, or nil.
+func (x *failure) unrenewed() *history.Event {
+	for _, op := range x.Grants {
+		grant := x.returns[op]
+		if grant != nil && grant.Validity == 0 && !x.cameLate(grant) && x.At-x.calls[op].T >= x.leaseOf(grant)*9/10 && grant.T < x.At {
+			return grant
+		}
+	}
+	return nil
+}
+
+func (x *failure) leaseOf(grant *history.Event) time.Duration {
+	return cmp.Or(x.calls[grant.Op].TTL, x.ttl)
+}
+
+// cameLate reports whether most of a lease has passed between the last write of a call and its answer.
+func (x *failure) cameLate(answer *history.Event) bool {
+	wrote := func(s *stepping.Step) bool {
+		return s.Op == answer.Op && s.Ran && s.Writes && answer.T-s.RanAt > x.ttl/2
+	}
+	var last *stepping.Step
+	for _, s := range x.ran {
+		if made, _ := x.change(s); s.Op == answer.Op && (made != nil || last == nil) {
+			last = s
+		}
+	}
+	waitedForOthers := x.calls[answer.Op].Wait > 0 && last != nil && last.Replied != 0 && x.events[last.Replied-1].T-last.RanAt < x.ttl/2
+	return last != nil && wrote(last) && !waitedForOthers
+}
+
+// whyClaimed names a wrong answer of an acquire or an extend.
+func (x *failure) whyClaimed() string {
+	answer := x.last(func(e *history.Event) bool {
+		return e.Kind == history.Return && e.Result == history.OK && slices.Contains(x.Grants, e.Grant) && (e.Do == history.Acquire || e.Do == history.Extend)
+	})
+	switch {
+	case answer == nil:
+		return nameOf("acquire", claimsTooMuch)
+	case x.cameLate(answer) || answer.Validity == 0 && answer.T-x.calls[answer.Op].T > x.ttl/2:
+		return nameOf("success", comesTooLate)
+	}
+	return nameOf(string(answer.Do), claimsTooMuch)
+}
+
+// whyExpired names what has become of the renewals of a grant.
+func (x *failure) whyExpired(grant *history.Event) string {
+	var last *stepping.Step
+	for _, s := range x.Steps {
+		if s.Client == x.client(grant.Host) && s.Call == stepping.Renewal && s.Writes && s.Sent >= grant.Seq && s.SentAt <= x.At {
+			last = s
+		}
+	}
+	leave := x.last(func(e *history.Event) bool {
+		return e.Kind == history.Call && e.Do == history.Leave && e.Grant == grant.Op
+	})
+	switch fault := x.faultOn(grant.Host); {
+	case fault == stepping.Slow:
+		return nameOf("renewal", fallsBehind)
+	case fault != "":
+		return nameOf("loss", goesUnnoticed)
+	case last != nil && (!last.Ran || last.Replied == 0 || x.events[last.Replied-1].T-last.SentAt > x.ttl/10), x.hitRenewal(grant, last):
+		return nameOf("renewal", stopsAfterError)
+	case leave != nil && leave.Mode == history.ModeRead:
+		return nameOf("renewal", stopsAfterDowngrade)
+	case last != nil && x.wasIdle(last):
+		return nameOf("renewal", hasNoEffect)
+	case leave != nil && (last == nil || leave.Seq > last.Sent):
+		return nameOf("renewal", stopsAfterLeave)
+	case last == nil:
+		return nameOf("renewal", neverStarts)
+	}
+	return nameOf("renewal", stopsEarly)
+}
+
+// hitRenewal reports whether a deviation has met the client after its last renewal. It may have kept the next one back.
+func (x *failure) hitRenewal(grant *history.Event, last *stepping.Step) bool {
+	return slices.ContainsFunc(x.Hits, func(h stepping.Hit) bool {
+		return h.During == stepping.Renewal && h.At >= grant.T && (last == nil || h.At >= last.SentAt)
+	})
+}
+
+// wasIdle reports whether a renewal has not extended the lock. Without the server's log, the time must tell.
+func (x *failure) wasIdle(renewal *stepping.Step) bool {
+	made, _ := x.change(renewal)
+	return made == nil && (x.is(checker.FalseLease, checker.StaleHolder) || x.At-renewal.RanAt < x.ttl)
+}
+
+// faultOn returns the deviation that delays the messages of a host at the time of the finding, or "".
+func (x *failure) faultOn(host string) stepping.Kind {
+	open := map[string]stepping.Kind{}
+	for _, e := range x.events {
+		switch {
+		case e.Kind != history.Fault || e.T >= x.At:
+		case e.Fault.Step == history.FaultHealed:
+			delete(open, e.Fault.ID)
+		case e.Fault.Step == history.FaultStart && slices.Contains(e.Fault.Targets, host+">"+stepping.NodeNames[0]):
+			open[e.Fault.ID] = stepping.Kind(e.Fault.Name)
+		}
+	}
+	var first stepping.Kind
+	for _, kind := range open {
+		first = max(first, kind)
+	}
+	return first
+}

@@ -1,0 +1,172 @@
+package bug
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"lockchaos/checker"
+	"lockchaos/explore/internal/stepping"
+	"lockchaos/history"
+)
+
+// Trigger is what a schedule took to show a bug.
+type Trigger struct {
+	// Kind is the same for all schedules with like deviations. Words also has the sizes, and the calls that matter.
+	Kind  string `json:"kind"`
+	Words string `json:"words"`
+	// Rarity is 0 for nothing, and grows with how unusual the trigger is in production.
+	Rarity int `json:"rarity,omitempty"`
+}
+
+// triggers has the deviations, the most common first. % stands for the call, and # for a time.
+var triggers = []struct {
+	kind         stepping.Kind
+	short, words string
+}{
+	{stepping.Switch, "a race", "another client acts in the middle of one %"},
+	{stepping.Cancel, "a cancelled call", "one % is interrupted or cancelled"},
+	{stepping.Death, "a dead client", "a client dies"},
+	{stepping.NoScript, "flushed scripts", "the server forgets its scripts"},
+	{stepping.LostReply, "a broken connection", "the connection breaks before the reply to one %"},
+	{stepping.LateRequest, "a delay", "one % is delayed for #"},
+	{stepping.LateReply, "a delay", "the reply to one % is delayed for #"},
+	{stepping.LostRequest, "a broken connection", "the connection breaks during one %"},
+	{stepping.OutOfMemory, "an error reply", "one % gets the error OOM"},
+	{stepping.ReadOnly, "an error reply", "one % gets the error READONLY"},
+	{stepping.SerializationFailure, "an error reply", "one % gets a serialization failure"},
+	{stepping.SessionEnd, "an ended session", "the server ends a session"},
+	{stepping.Pooler, "a pooler", "a pooler, such as PgBouncer, works by transactions"},
+	{stepping.TimeZone, "another time zone", "two clients are in different time zones"},
+	{stepping.Slow, "a slow network", "each reply takes #"},
+	{stepping.Overrun, "work beyond the lease", "a holder works for longer than its lease of #"},
+	{stepping.Unreachable, "an unreachable server", "a client cannot reach the server for #"},
+	{stepping.ExpireRequest, "a delay beyond the lease", "one % is delayed for longer than the lease of #"},
+	{stepping.ExpireReply, "a delay beyond the lease", "the reply to one % is delayed for longer than the lease of #"},
+	{stepping.Lag, "a replica that lags", "the replica lags"},
+	{stepping.Takeover, "a failover", "a replica that lags takes over"},
+	{stepping.Restart, "a restart", "the server restarts without its data"},
+	{stepping.ClockAhead, "a wrong clock", "the clock of a client is # ahead"},
+	{stepping.ClockBehind, "a wrong clock", "the clock of a client is # behind"},
+}
+
+// TriggerOf describes what has led to a finding.
+func TriggerOf(r *stepping.Result, f *checker.Finding) (t Trigger) {
+	x := newFailure(r, f)
+	var kinds, parts []string
+	for _, h := range x.hits() {
+		for i, known := range triggers {
+			if known.kind == h.Kind {
+				t.Rarity += 1 + i
+				kinds = append(kinds, known.short)
+				parts = append(parts, x.describe(h, known.words))
+			}
+		}
+	}
+	t.Kind = cmp.Or(strings.Join(kinds, " and "), "no fault")
+	t.Words = cmp.Or(strings.Join(parts, ", and "), "nothing")
+	if habits := x.habits(); habits != nil {
+		t.Words += ", if " + strings.Join(habits, " and ")
+	}
+	return t
+}
+
+// hits returns the deviations before the harm, and the like things that the programs have planned.
+func (x *failure) hits() (all []stepping.Hit) {
+	for _, h := range x.Hits {
+		if h.At <= x.events[x.end-1].T {
+			all = append(all, h)
+		}
+	}
+	has := func(kind stepping.Kind) bool {
+		return slices.ContainsFunc(all, func(h stepping.Hit) bool { return h.Kind == kind })
+	}
+	died := x.last(func(e *history.Event) bool { return e.Kind == history.Exit }) != nil
+	if died && x.harmsLiveness() && !has(stepping.Death) && !x.is(checker.LongLease) {
+		all = append(all, stepping.Hit{Kind: stepping.Death})
+	}
+	if all == nil && x.overran() {
+		all = append(all, stepping.Hit{Kind: stepping.Overrun})
+	}
+	return all
+}
+
+// overran reports whether a program has released a lock after the end of its lease.
+func (x *failure) overran() bool {
+	var ends = map[int64]time.Duration{}
+	for _, e := range x.events[:x.end] {
+		if e.Kind == history.Return && e.Validity > 0 {
+			ends[e.Grant] = e.T + e.Validity
+		}
+		if end, leased := ends[e.Grant]; e.Kind == history.Call && e.Do == history.Release && leased && e.T > end {
+			return true
+		}
+	}
+	return false
+}
+
+func (x *failure) describe(h stepping.Hit, words string) string {
+	size := rounded(x.ttl)
+	switch h.Kind {
+	case stepping.LateRequest, stepping.LateReply:
+		size = x.delayOf(h)
+	case stepping.Slow:
+		size = rounded(stepping.Latency(x.ttl))
+	case stepping.ClockAhead, stepping.ClockBehind:
+		size = rounded(h.Skew)
+	}
+	if h.Kind == stepping.LostRequest && h.Arrives {
+		words += ", but its command still arrives later"
+	}
+	return strings.NewReplacer("%", cmp.Or(subjectWords[string(h.During)], string(h.During), "call"), "#", size).Replace(words)
+}
+
+// delayOf returns how late a message must be. If the client has given up or tried again before it came, its
+// timeout is enough.
+func (x *failure) delayOf(h stepping.Hit) string {
+	planned := x.ttl * 3 / 5
+	gaveUp := planned
+	if end := x.returns[h.Op]; end != nil {
+		gaveUp = min(gaveUp, end.T-h.At)
+	}
+	for _, s := range x.Steps {
+		if s.Op == h.Op && h.Op != 0 && s.SentAt > h.At {
+			gaveUp = min(gaveUp, s.SentAt-h.At)
+		}
+	}
+	if gaveUp < planned*19/20 {
+		return "over " + rounded(gaveUp)
+	}
+	return rounded(planned)
+}
+
+// rounded writes a time with two digits that count.
+func rounded(d time.Duration) string {
+	unit := time.Millisecond
+	for d > 100*unit {
+		unit *= 10
+	}
+	if d = d.Round(unit); d < time.Second {
+		return fmt.Sprintf("%d ms", d.Milliseconds())
+	}
+	return fmt.Sprintf("%g s", d.Seconds())
+}
+
+// habits names the less usual calls that the programs have made until the harm.
+func (x *failure) habits() (all []string) {
+	note := func(words string, match func(*history.Event) bool) {
+		if x.last(match) != nil {
+			all = append(all, words)
+		}
+	}
+	note("two threads share a client", func(e *history.Event) bool {
+		return e.Host != "" && e.Host != stepping.HostNames[0] && e.Kind == history.Call && x.Threaded && x.client(e.Host) == 0
+	})
+	note("a holder locks again", func(e *history.Event) bool { return e.Do == history.Reenter })
+	note("a writer goes on as a reader", func(e *history.Event) bool { return e.Do == history.Leave && e.Mode == history.ModeRead })
+	note("a program releases twice", func(e *history.Event) bool { return e.Do == stepping.SecondRelease })
+	note("leases differ", func(e *history.Event) bool { return e.TTL != 0 })
+	return all
+}

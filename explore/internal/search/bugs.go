@@ -1,0 +1,104 @@
+package search
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"lockchaos/explore/internal/bug"
+	"lockchaos/explore/internal/cause"
+	"lockchaos/explore/internal/stepping"
+	"lockchaos/results"
+	"lockchaos/scenario"
+)
+
+// groups returns the faults of each bug, the worst bug first. The first case of a group tells it best. A search
+// of d22906e1 has no bugs.
+func (r *Report) groups() (all [][]Case) {
+	for _, c := range r.Faults() {
+		switch i := slices.IndexFunc(all, func(group []Case) bool { return group[0].Bug == c.Bug }); {
+		case c.Bug == "":
+		case i < 0:
+			all = append(all, []Case{c})
+		default:
+			all[i] = append(all[i], c)
+		}
+	}
+	return all
+}
+
+// Bugs groups the causes by their first wrong step.
+func (r *Report) Bugs() (all []results.Bug) {
+	for _, group := range r.groups() {
+		first := group[0]
+		b := results.Bug{
+			Name: first.Bug, Summary: bug.Summary(first.Bug), Harm: string(first.Harm), Takes: first.Trigger.Words, Remedy: r.remedy(first),
+			Accepted: first.Accepted, Known: first.Known, Run: r.key(first).Scenario,
+		}
+		for _, c := range group {
+			b.Count += c.Count
+			b.Causes = append(b.Causes, c.Cause)
+			b.Triggers = union(b.Triggers, c.Triggers)
+			b.Harms = union(b.Harms, []string{string(c.Harm)})
+		}
+		all = append(all, b)
+	}
+	return all
+}
+
+func union(a, b []string) []string {
+	return slices.Compact(slices.Sorted(slices.Values(slices.Concat(a, b))))
+}
+
+// remedy says what the user can do. The code of a library by name is not theirs to change.
+func (r *Report) remedy(c Case) string {
+	switch {
+	case c.Known != nil && c.Known.Remedy != "":
+		return strings.TrimSpace(c.Known.Remedy + " " + c.Trial)
+	case (scenario.Lock{Command: r.Subject.Command}).Title() == "":
+		return bug.Change(c.Bug)
+	case c.Harm == cause.TwoHolders:
+		return "We know no fix. Protect the data with a fence or a version check, and report the bug."
+	}
+	return "We know no fix. Try the newest version, and report the bug."
+}
+
+// Title names the lock with the settings on which its bugs depend.
+func (r *Report) Title() string {
+	s := r.Subject
+	words := []string{cmp.Or(scenario.Lock{Command: s.Command}.Title(), s.Name), "lease " + s.TTL.String()}
+	if s.Nodes > 1 {
+		words = append(words, plural(s.Nodes, "node"))
+	}
+	if s.Replica {
+		words = append(words, "a replica")
+	}
+	timeouts := "default timeouts"
+	for _, name := range slices.Sorted(maps.Keys(s.Options)) {
+		if name != stepping.OwnTimeouts {
+			words = append(words, fmt.Sprintf("%s=%v", name, s.Options[name]))
+			timeouts = "otherwise defaults"
+		}
+	}
+	if s.Options[stepping.OwnTimeouts] != nil {
+		words = append(words, timeouts)
+	}
+	return strings.Join(words, ", ")
+}
+
+// nameTwins gives a folder of its own to each further bug with the same cause.
+func (r *Report) nameTwins() {
+	taken := map[string]bool{}
+	for _, c := range r.Faults() {
+		twin := ""
+		if taken[c.Cause] && c.Bug != "" {
+			twin = c.Cause + "-of-" + c.Bug
+		}
+		taken[c.Cause] = true
+		if i := r.find(c.pair()); c.Cause != "" {
+			r.Cases[i].Twin = twin
+		}
+	}
+}

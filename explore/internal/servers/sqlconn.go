@@ -1,0 +1,271 @@
+package servers
+
+import (
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/jackc/pgx/v5/pgproto3"
+
+	"lockchaos/app/postgres"
+	"lockchaos/explore/internal/stepping"
+	"lockchaos/internal/peer"
+)
+
+// sqlConn is a stepping.Session. The stage logs in for the client, so it can give it any session, as a pooler does.
+type sqlConn struct {
+	*conn
+	session    *session // nil before the login, and after Pool
+	parameters map[string]string
+	prepared   map[string][]byte // the messages that have prepared its named statements
+
+	reader     postgres.Reader
+	started    bool   // the client has sent its startup message
+	unread     []byte // less than a message
+	batch      []byte // whole messages, whose replies the client does not await yet
+	statements []postgres.Statement
+}
+
+var _ stepping.Session = (*sqlConn)(nil)
+
+// startup is the kind of the command that logs in.
+const startup = "startup"
+
+func newSQLConn(c *conn) *sqlConn {
+	s := &sqlConn{conn: c, prepared: map[string][]byte{}}
+	c.outer = s
+	return s
+}
+
+func (c *sqlConn) readClient() {
+	n, err := c.client.Read(c.stage.buf)
+	c.host.stirred = true
+	c.unread = append(c.unread, c.stage.buf[:n]...)
+	for size := 1; err == nil && size > 0; c.unread = c.unread[size:] {
+		if c.started {
+			size, err = c.readMessage()
+		} else {
+			size, err = c.readStartup()
+		}
+	}
+	if err != nil {
+		c.Break()
+		c.post(stepping.Input{Closed: true})
+	}
+}
+
+// readStartup returns the size of the packet that it has read, or 0.
+func (c *sqlConn) readStartup() (int, error) {
+	const head, protocol3, cancelRequest = 8, 3, 80877102
+	if len(c.unread) < head || len(c.unread) < int(binary.BigEndian.Uint32(c.unread)) {
+		return 0, nil
+	}
+	size, code := max(int(binary.BigEndian.Uint32(c.unread)), head), binary.BigEndian.Uint32(c.unread[4:])
+	if err := peer.Check(c.client); err != nil {
+		return 0, err
+	}
+	switch {
+	case code == cancelRequest && size >= head+4:
+		_, _ = c.stage.askSQL(fmt.Sprintf("SELECT pg_cancel_backend(%d)", binary.BigEndian.Uint32(c.unread[head:]))) // the session may be over
+		return 0, errors.New("a cancel has no reply")
+	case code>>16 != protocol3: // it asks for encryption
+		c.Reply([]byte("N"))
+		return size, nil
+	}
+	var m pgproto3.StartupMessage
+	if err := m.Decode(c.unread[4:size]); err != nil {
+		return 0, err
+	}
+	c.started, c.parameters = true, m.Parameters
+	c.post(stepping.Input{Command: []string{startup, startup, ""}})
+	return size, nil
+}
+
+func (c *sqlConn) readMessage() (int, error) {
+	size, err := postgres.MessageSize(c.unread)
+	if size == 0 {
+		return 0, err
+	}
+	message := c.unread[:size]
+	if message[0] == 'X' {
+		return 0, errors.New("the client has left")
+	}
+	statements, _ := c.reader.Read(message) // the server refuses what we cannot read
+	c.statements = append(c.statements, statements...)
+	c.batch = append(c.batch, message...)
+	if awaitsReply := strings.IndexByte("QSHF", message[0]) >= 0; awaitsReply {
+		main := mainStatement(c.statements)
+		c.post(stepping.Input{Command: []string{string(main.Kind), main.Text, string(c.batch)}})
+		c.batch, c.statements = nil, nil
+	}
+	return size, nil
+}
+
+func mainStatement(all []postgres.Statement) postgres.Statement {
+	for _, kind := range []postgres.Kind{postgres.Write, postgres.Lock, postgres.Commit, postgres.Rollback, postgres.Read} {
+		if i := slices.IndexFunc(all, func(s postgres.Statement) bool { return s.Kind == kind }); i >= 0 {
+			return all[i]
+		}
+	}
+	return postgres.Statement{Kind: postgres.Other, Text: string(postgres.Other)}
+}
+
+func (c *sqlConn) Run(command []string) ([]byte, error) {
+	if err := c.attach(command[stepping.SQLKind] != startup); err != nil {
+		return c.closeWith(err), nil
+	}
+	if command[stepping.SQLKind] == startup {
+		return c.session.greeting, nil
+	}
+	messages := []byte(command[stepping.SQLMessages])
+	c.notePrepared(messages)
+	reply, err := c.session.exchange(messages)
+	if isClosed(err) {
+		return c.closeWith(err), nil
+	}
+	c.host.stirred = true // another session may go on now, and the stage must wait for that
+	return reply, err
+}
+
+// closeWith ends a connection whose session has failed.
+func (c *sqlConn) closeWith(err error) []byte {
+	c.sendFatal("08006", err.Error())
+	c.Break()
+	c.post(stepping.Input{Closed: true})
+	return []byte{}
+}
+
+func (c *sqlConn) sendFatal(state, text string) {
+	message, _ := (&pgproto3.ErrorResponse{Severity: "FATAL", SeverityUnlocalized: "FATAL", Code: state, Message: text}).Encode(nil) // it is short
+	c.Reply(message)
+}
+
+// attach gives the connection a session. A new transaction takes one that the pooler has from another host.
+func (c *sqlConn) attach(mayShare bool) (err error) {
+	s := c.stage
+	i := slices.IndexFunc(s.pooled, func(x *session) bool { return x.user.host != c.host })
+	switch {
+	case i >= 0 && mayShare && (c.session == nil || c.session.idle()):
+		c.End()
+		c.session = s.pooled[i]
+		s.pooled = slices.Delete(s.pooled, i, i+1)
+	case c.session != nil:
+		return nil
+	default:
+		c.session, err = s.logIn(c.parameters)
+	}
+	if err != nil {
+		return err
+	}
+	c.session.serve(c)
+	return c.prepareAgain()
+}
+
+func (c *sqlConn) notePrepared(messages []byte) {
+	stepping.EachMessage(messages, func(kind byte, body []byte) {
+		var m pgproto3.Parse
+		if kind == 'P' && m.Decode(body) == nil && m.Name != "" {
+			c.prepared[m.Name], _ = m.Encode(nil) // it was a message before
+		}
+	})
+}
+
+// prepareAgain gives a session the named statements of the client, as PgBouncer does.
+func (c *sqlConn) prepareAgain() error {
+	if len(c.prepared) == 0 && !c.session.shared {
+		return nil
+	}
+	_, err := c.session.query("DEALLOCATE ALL")
+	for _, message := range c.prepared {
+		if err == nil {
+			_, err = c.session.exchange(append(slices.Clip(message), 'S', 0, 0, 0, 4))
+		}
+	}
+	return err
+}
+
+func (c *sqlConn) Pool() {
+	if c.session != nil && c.session.idle() {
+		c.session.shared = true
+		c.stage.pooled = append(c.stage.pooled, c.session)
+		c.session = nil
+	}
+}
+
+func (c *sqlConn) Keeps() bool {
+	if c.session == nil || !c.session.idle() {
+		return c.session != nil
+	}
+	held, _ := c.stage.askSQL(fmt.Sprintf("SELECT count(*) > 0 FROM pg_locks WHERE locktype = 'advisory' AND pid = %d", c.session.pid)) // the stage keeps the error
+	return held == "t"
+}
+
+func (c *sqlConn) Terminate() {
+	c.sendFatal("57P01", "terminating connection due to administrator command")
+}
+
+func (c *sqlConn) Refuse(command []string, state string) ([]byte, error) {
+	if err := c.attach(true); err != nil {
+		return nil, err
+	}
+	sql := fmt.Sprintf("DO $$ BEGIN RAISE 'the server refuses this transaction' USING ERRCODE = '%s'; END $$", state)
+	switch {
+	case command[stepping.SQLKind] == string(postgres.Commit):
+		sql = "ROLLBACK; " + sql
+	case begins(command):
+		sql = "BEGIN; " + sql
+	}
+	return c.session.query(sql)
+}
+
+// begins reports whether a command opens a transaction, and leaves it open.
+func begins(command []string) (open bool) {
+	var reader postgres.Reader
+	for messages := []byte(command[stepping.SQLMessages]); len(messages) > 0; {
+		size, _ := postgres.MessageSize(messages) // they are whole
+		statements, _ := reader.Read(messages[:size])
+		for _, s := range statements {
+			open = s.Kind == postgres.Begin || open && s.Kind != postgres.Commit && s.Kind != postgres.Rollback
+		}
+		messages = messages[size:]
+	}
+	return open
+}
+
+// Mute runs a command in a transaction that it then rolls back.
+func (c *sqlConn) Mute(command []string) ([]byte, error) {
+	if err := c.attach(true); err != nil {
+		return nil, err
+	}
+	before, after := "BEGIN; SAVEPOINT muted", "ROLLBACK TO muted"
+	switch {
+	case command[stepping.SQLKind] == string(postgres.Commit):
+		before, after = "ROLLBACK; BEGIN", ""
+	case c.session.idle() && !begins(command):
+		after = "ROLLBACK"
+	}
+	if _, err := c.session.query(before); err != nil {
+		return nil, err
+	}
+	reply, err := c.Run(command)
+	if len(reply) == 0 || after == "" {
+		return reply, err
+	}
+	_, err = c.session.query(after)
+	reply[len(reply)-1] = c.session.status // it ends with ReadyForQuery
+	return reply, err
+}
+
+func (c *sqlConn) End() {
+	if c.session != nil {
+		c.session.end()
+		c.session = nil
+	}
+}
+
+func (c *sqlConn) Close() {
+	c.End()
+	c.conn.Close()
+}

@@ -1,0 +1,230 @@
+package servers
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"net"
+	"slices"
+	"time"
+
+	"github.com/jackc/pgx/v5/pgconn"
+	"github.com/jackc/pgx/v5/pgproto3"
+	"golang.org/x/sys/unix"
+
+	"lockchaos/cluster"
+	"lockchaos/explore/internal/stepping"
+)
+
+// session is a connection of the stage to PostgreSQL.
+type session struct {
+	stage    *stage
+	socket   *net.TCPConn
+	fd       int32
+	pid      uint32
+	greeting []byte // what a client gets after its login
+
+	user    *sqlConn // nil for that of the stage
+	source  *source
+	shared  bool   // the pooler has had it
+	status  byte   // of the last ReadyForQuery
+	waiting bool   // a statement has no reply yet
+	whole   []byte // messages that have not been passed on
+	partial []byte
+}
+
+// logIn opens a session with the settings of a client. User and database are always ours.
+func (s *stage) logIn(parameters map[string]string) (*session, error) {
+	addr, err := s.cluster.NodeAddr(stepping.NodeNames[0])
+	if err != nil {
+		return nil, err
+	}
+	config, err := pgconn.ParseConfig(cluster.PostgresURL(addr, s.cluster.Password()))
+	if err != nil {
+		return nil, err
+	}
+	maps.Copy(config.RuntimeParams, parameters)
+	delete(config.RuntimeParams, "user")
+	delete(config.RuntimeParams, "database")
+	config.ConnectTimeout = answerLimit
+	conn, err := pgconn.ConnectConfig(s.ctx, config)
+	if err != nil {
+		return nil, err
+	}
+	open, err := conn.Hijack()
+	if err != nil {
+		return nil, errors.Join(err, conn.Close(s.ctx))
+	}
+	x := &session{stage: s, socket: open.Conn.(*net.TCPConn), pid: open.PID, status: 'I'}
+	x.fd = int32(s.descriptor(x.socket))
+	messages := []pgproto3.BackendMessage{&pgproto3.AuthenticationOk{}}
+	for _, name := range slices.Sorted(maps.Keys(open.ParameterStatuses)) {
+		messages = append(messages, &pgproto3.ParameterStatus{Name: name, Value: open.ParameterStatuses[name]})
+	}
+	messages = append(messages, &pgproto3.BackendKeyData{ProcessID: open.PID, SecretKey: make([]byte, 4)}, &pgproto3.ReadyForQuery{TxStatus: x.status})
+	for _, m := range messages {
+		x.greeting, _ = m.Encode(x.greeting) // all are short
+	}
+	return x, nil
+}
+
+func (x *session) idle() bool { return x.status == 'I' && !x.waiting }
+
+// serve passes all that the server says by itself to a client.
+func (x *session) serve(c *sqlConn) {
+	x.user = c
+	if x.source == nil {
+		x.source = x.stage.watch(x.socket, nil, x.push)
+	}
+}
+
+func (x *session) push() {
+	err := x.read()
+	x.source.closed = err != nil
+	if x.waiting && err == nil {
+		return
+	}
+	if said := x.take(); x.user.session == x && len(said) > 0 {
+		x.user.post(stepping.Input{Push: said})
+	}
+	if x.user.session == x && err != nil {
+		x.user.post(stepping.Input{Closed: true})
+	}
+}
+
+func (x *session) read() error {
+	n, err := x.socket.Read(x.stage.buf)
+	all := append(x.partial, x.stage.buf[:n]...)
+	x.partial = stepping.EachMessage(all, func(kind byte, body []byte) {
+		if kind == 'Z' {
+			x.status, x.waiting = body[0], false
+		}
+	})
+	x.whole = append(x.whole, all[:len(all)-len(x.partial)]...)
+	return err
+}
+
+func (x *session) take() []byte {
+	said := x.whole
+	x.whole = nil
+	return said
+}
+
+// exchange sends messages, and returns their reply. It returns nil if the statement waits for a lock or sleeps.
+// Messages that end with Flush have no last reply, so the rest comes later.
+func (x *session) exchange(messages []byte) ([]byte, error) {
+	var last byte
+	stepping.EachMessage(messages, func(kind byte, _ []byte) { last = kind })
+	x.waiting = last != 'H'
+	_, err := x.socket.Write(messages)
+	for began := time.Now(); err == nil && (x.waiting || x.whole == nil); {
+		switch {
+		case x.readable(3 * time.Millisecond):
+			err = x.read()
+		case x.user != nil && (last == 'H' || x.isBlocked()):
+			return nil, nil
+		case time.Since(began) > answerLimit:
+			err = fmt.Errorf("PostgreSQL did not answer within %s", answerLimit)
+		}
+	}
+	return x.take(), err
+}
+
+func (x *session) readable(within time.Duration) bool {
+	n, _ := unix.Poll([]unix.PollFd{{Fd: x.fd, Events: unix.POLLIN}}, int(within.Milliseconds())) // after an error, the caller asks again
+	return n > 0
+}
+
+func (x *session) isBlocked() bool {
+	waits, _ := x.stage.askSQL(fmt.Sprintf("SELECT wait_event_type IN ('Lock', 'Timeout') FROM pg_stat_activity WHERE pid = %d", x.pid)) // the stage keeps the error
+	return waits == "t"
+}
+
+func (x *session) query(sql string) ([]byte, error) {
+	message, err := (&pgproto3.Query{String: sql}).Encode(nil)
+	if err != nil {
+		return nil, err
+	}
+	return x.exchange(message)
+}
+
+// end returns when the server has freed the locks of the session. It keeps its socket open until then.
+func (x *session) end() {
+	if x.source != nil {
+		x.source.closed = true
+	}
+	if x.waiting && x.user != nil && !x.stage.closing {
+		_, _ = x.stage.askSQL(fmt.Sprintf("SELECT pg_terminate_backend(%d)", x.pid)) // the stage keeps the error
+	}
+	if !x.stage.closing {
+		_ = x.socket.CloseWrite() // the server may have closed it
+		_ = x.socket.SetReadDeadline(time.Now().Add(answerLimit))
+		_, _ = io.Copy(io.Discard, x.socket)
+	}
+	abort(x.socket, nil)
+}
+
+// askSQL runs a statement as an operator, and returns its first value. The stage also keeps the error.
+func (s *stage) askSQL(sql string) (value string, err error) {
+	defer func() { s.err = cmp.Or(s.err, err) }()
+	if s.operator == nil {
+		s.operator, err = s.logIn(nil)
+		if err != nil {
+			return "", err
+		}
+	}
+	reply, err := s.operator.query(sql)
+	stepping.EachMessage(reply, func(kind byte, body []byte) {
+		var row pgproto3.DataRow
+		var refusal pgproto3.ErrorResponse
+		if kind == 'D' && row.Decode(body) == nil && len(row.Values) > 0 {
+			value = string(row.Values[0])
+		}
+		if kind == 'E' && refusal.Decode(body) == nil {
+			err = fmt.Errorf("PostgreSQL: %s", refusal.Message)
+		}
+	})
+	return value, err
+}
+
+// restoreTables gives each table the rows that it had before the first schedule, when the hosts had just started.
+const restoreTables = `DO $$
+DECLARE t record; first boolean := to_regnamespace('lockchaos') IS NULL;
+BEGIN
+	IF first THEN CREATE SCHEMA lockchaos; END IF;
+	SET LOCAL session_replication_role = replica;
+	FOR t IN SELECT oid::regclass AS name, format('lockchaos.t%s', oid) AS copy FROM pg_class
+		WHERE relkind = 'r' AND relpersistence <> 't' AND relnamespace::regnamespace::text NOT IN ('pg_catalog', 'information_schema', 'lockchaos')
+	LOOP
+		IF first THEN
+			EXECUTE format('CREATE TABLE %s AS SELECT * FROM %s', t.copy, t.name);
+		ELSE
+			EXECUTE format('DELETE FROM %s', t.name);
+			IF to_regclass(t.copy) IS NOT NULL THEN EXECUTE format('INSERT INTO %s OVERRIDING SYSTEM VALUE SELECT * FROM %s', t.name, t.copy); END IF;
+		END IF;
+	END LOOP;
+END $$`
+
+// cleanDatabase frees all that earlier schedules have left.
+func (s *stage) cleanDatabase() error {
+	for _, x := range s.pooled {
+		x.end()
+	}
+	s.pooled = nil
+	for _, c := range slices.Clone(s.conns) {
+		switch user := c.outer.(*sqlConn); {
+		case user.session == nil || s.schedules == 1:
+		case user.session.idle():
+			if _, err := user.session.query("SELECT pg_advisory_unlock_all()"); err != nil {
+				user.closeWith(err)
+			}
+		default:
+			user.End()
+			user.closeWith(errors.New("the transaction has outlasted its schedule"))
+		}
+	}
+	_, err := s.askSQL(restoreTables)
+	return err
+}

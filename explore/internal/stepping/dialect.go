@@ -1,0 +1,41 @@
+package stepping
+
+import "slices"
+
+// dialect is all that a schedule must know of the protocol of its server.
+type dialect interface {
+	// shape is the same for all commands that a lock sends from one place in its code. title names a command in a
+	// sentence, and line in a trace.
+	shape(*command) string
+	title(*command) string
+	line(*command) string
+	// identity is equal for two copies of a command. name is "" if only its call tells what it does.
+	identity(*command) (name, text string)
+	writes(*command) bool
+	// concerns reports whether a command belongs to the lock.
+	concerns(*play, *actor, *command) bool
+	// replyText puts a reply into words.
+	replyText(reply []byte) string
+	failed(reply []byte) bool
+
+	// mayRefuse reports whether a real server could answer a command that writes with the error of a deviation.
+	mayRefuse(*command, Kind) bool
+	// refuse returns the error of a deviation in place of the reply to a command.
+	refuse(*connection, *command, Kind) ([]byte, error)
+	// mute runs a command without an effect on the lock with this name.
+	mute(c *connection, m *command, lock string) ([]byte, error)
+	// lacks returns the deviations that cannot happen to such a server.
+	lacks() []Kind
+}
+
+// Postgres is the value of Subject.Server for PostgreSQL.
+const Postgres = "postgres"
+
+func (s Subject) dialect() dialect {
+	if s.Server == Postgres {
+		return sql{}
+	}
+	return redis{}
+}
+
+func (l *Lane) allows(k Kind) bool { return !slices.Contains(l.dialect.lacks(), k) }

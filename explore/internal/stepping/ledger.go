@@ -1,0 +1,111 @@
+package stepping
+
+import (
+	"slices"
+	"time"
+
+	"lockchaos/history"
+)
+
+// Step is a command of the lock, as a client has sent it to one node. Its numbers are those of events.
+type Step struct {
+	ID     StepID
+	Host   string
+	Client int // threads share it
+	Node   string
+	Op     int64      // 0 in the background
+	Call   history.Do // of Op; Renewal, or "" in the background of a client without a grant
+	Name   string     // of the command; "" for a script or a transaction
+	Text   string     // equal for two copies of one command
+	Writes bool
+
+	Sent          int64 // the last event before the client sent it
+	After, UpTo   int64 // its changes at the node
+	Replied       int64 // the last event before the client got the reply; 0 if it never did
+	Note          int64 // shows it in a trace
+	SentAt, RanAt time.Duration
+	Ran           bool // the node has run it without an error
+}
+
+// StepID names a step in each run of a schedule, on all nodes. See Point for its fields.
+type StepID struct {
+	Host  int    `json:"host"`
+	Act   int    `json:"act"`
+	Try   int    `json:"try"`
+	Shape string `json:"shape"`
+	Nth   int    `json:"nth"`
+}
+
+// SecondRelease is the value of Step.Call for the release of a grant that was released before.
+const SecondRelease history.Do = "second-release"
+
+// enter adds a command to the ledger as soon as its client has sent it.
+func (p *play) enter(m *command, node int) {
+	h := m.by
+	otherLock := h.aside == takeOther || h.aside == releaseOther
+	if p.free || otherLock || !m.ours && m.name != "EXEC" {
+		return
+	}
+	s := &Step{ID: StepID{Host: h.index, Act: h.at, Try: h.tries}, Host: h.name, Client: h.client, Node: p.standby.serverAt(node), Writes: m.writes()}
+	s.Sent, _ = p.log.Last()
+	s.SentAt = p.elapsed()
+	s.Name, s.Text = p.dialect.identity(m)
+	switch {
+	case h.aside == releaseAgain:
+		s.Op, s.Call = m.op, SecondRelease
+	case h.op != nil && h.op.Do != history.Check:
+		s.Op, s.Call = m.op, h.op.Do
+	case s.Writes && slices.ContainsFunc(h.threads(), func(t *actor) bool { return t.grant != 0 }):
+		s.Call = Renewal
+	}
+	if s.Op == 0 {
+		s.ID.Act, s.ID.Try = h.gotAt, background
+	}
+	m.step = s
+	p.Steps = append(p.Steps, s)
+}
+
+func (p *play) elapsed() time.Duration { return p.since(p.log.began) }
+
+// runStep lets a node run a command. If the job mutes it, it has no effect on the lock.
+func (p *play) runStep(c *connection, m *command) ([]byte, error) {
+	s := m.step
+	if s == nil || p.free {
+		return c.Run(m.words)
+	}
+	s.ID.Shape = m.shape()
+	for _, earlier := range p.Steps {
+		if earlier != s && earlier.Node == s.Node && earlier.ID.sameCommand(s.ID) {
+			s.ID.Nth++
+		}
+	}
+	s.After, _ = p.log.Last()
+	reply, err := p.runUnlessMuted(c, m)
+	s.UpTo, _ = p.log.Last()
+	s.RanAt = p.elapsed()
+	s.Ran = err == nil && !p.dialect.failed(reply)
+	c.unanswered = append(c.unanswered, s)
+	return reply, err
+}
+
+func (id StepID) sameCommand(o StepID) bool {
+	id.Nth = o.Nth
+	return id == o
+}
+
+func (p *play) runUnlessMuted(c *connection, m *command) ([]byte, error) {
+	if p.route.Mute == nil || *p.route.Mute != m.step.ID {
+		return c.Run(m.words)
+	}
+	return p.dialect.mute(c, m, p.log.name)
+}
+
+// noteReplies records that a client gets the replies that have waited on a connection.
+func (p *play) noteReplies(c *connection) {
+	for _, s := range c.unanswered {
+		if p.log.begun() && !p.free {
+			s.Replied, _ = p.log.Last()
+		}
+	}
+	c.unanswered = nil
+}

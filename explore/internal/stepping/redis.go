@@ -1,0 +1,144 @@
+package stepping
+
+import (
+	"cmp"
+	"encoding/hex"
+	"slices"
+	"strings"
+	"unicode/utf8"
+
+	"lockchaos/history"
+	"lockchaos/internal/rediscmd"
+	"lockchaos/internal/resp"
+)
+
+// redis is the dialect of Redis. A script or a transaction is one step.
+type redis struct{}
+
+func (redis) lacks() []Kind { return []Kind{SerializationFailure, SessionEnd, Pooler, TimeZone} }
+
+func (redis) shape(m *command) string {
+	if m.script != nil {
+		return m.script.shape
+	}
+	return m.name
+}
+
+func (redis) title(m *command) string {
+	if m.script == nil || m.step == nil {
+		return m.label()
+	}
+	return "the " + string(cmp.Or(m.step.Call, "background")) + " script"
+}
+
+// label is a shape that fits into a line.
+func (m *command) label() string {
+	if calls := strings.Fields(m.shape()); len(calls) > 3 {
+		return calls[0] + " " + calls[1] + " … " + calls[len(calls)-1]
+	}
+	return m.shape()
+}
+
+func (redis) line(m *command) string {
+	if m.script != nil && len(m.words) > 2 {
+		return m.label() + " " + printable(m.words[3:])
+	}
+	return strings.TrimSpace(m.name + " " + printable(m.words[1:]))
+}
+
+func (redis) identity(m *command) (name, text string) {
+	switch {
+	case m.runsScript(): // the text of a script and its hash are alike
+		return "", strings.Join(m.words[2:], " ")
+	case m.name == "EXEC":
+		return "", m.name
+	}
+	return m.name, strings.Join(m.words, " ")
+}
+
+func (m *command) runsScript() bool {
+	return len(m.words) > 2 && (strings.HasPrefix(m.name, "EVAL") || strings.HasPrefix(m.name, "FCALL"))
+}
+
+func (redis) writes(m *command) bool {
+	return m.name == "EXEC" || rediscmd.Named(m.name).Action != rediscmd.Read && !strings.HasSuffix(m.name, "SUBSCRIBE") && m.name != "WATCH"
+}
+
+// housekeeping lists the commands with arguments that touch no key and no channel.
+var housekeeping = strings.Fields("ACL AUTH CLIENT CLUSTER COMMAND CONFIG ECHO FUNCTION HELLO INFO PING SCRIPT SELECT SENTINEL WAIT")
+
+// A command without the name of the lock, such as that for a counter of tokens, belongs to it inside an operation.
+// While a host waits, it may be a heartbeat.
+func (redis) concerns(p *play, h *actor, m *command) bool {
+	if slices.ContainsFunc(m.words[1:], func(w string) bool { return strings.Contains(w, p.log.name) }) {
+		p.named = true
+		return true
+	}
+	usesData := len(m.words) > 1 && rediscmd.Named(m.name).Action != rediscmd.Unknown && !slices.Contains(housekeeping, m.name)
+	inOperation := h.op != nil && h.op.Do != history.Check && h.aside == ""
+	hasWaited := h.asleep || h.slept || h.wasHeld || h.held() != nil
+	return usesData && (!p.named || inOperation && !hasWaited)
+}
+
+var redisRefusals = map[Kind]string{
+	ReadOnly:    "READONLY You can't write against a read only replica.",
+	OutOfMemory: "OOM command not allowed when used memory > 'maxmemory'.",
+}
+
+func (redis) mayRefuse(*command, Kind) bool { return true }
+
+func (redis) refuse(c *connection, _ *command, kind Kind) (reply []byte, err error) {
+	text := redisRefusals[kind]
+	if c.multi {
+		_, err = c.Run([]string{"DISCARD"})
+		c.multi, c.multiOurs = false, false
+		text = "EXECABORT Transaction discarded because of: " + text
+	}
+	return []byte("-" + text + "\r\n"), err
+}
+
+// A muted command runs on other keys.
+func (redis) mute(c *connection, m *command, lock string) ([]byte, error) {
+	if m.name == "EXEC" {
+		_, err := c.Run([]string{"DISCARD"})
+		return []byte("*-1\r\n"), err
+	}
+	words, first := slices.Clone(m.words), 1
+	if m.runsScript() {
+		first = 3
+	}
+	for i := first; i < len(words); i++ {
+		words[i] = strings.ReplaceAll(words[i], lock, strings.TrimSuffix(lock, LockName)+"void")
+	}
+	return c.Run(words)
+}
+
+func (redis) failed(reply []byte) bool { return len(reply) > 0 && reply[0] == '-' }
+
+func (d redis) replyText(reply []byte) string {
+	if n, _ := resp.Reply(reply); n > 0 {
+		reply = reply[:n]
+	}
+	if slices.Contains([]string{"$-1\r\n", "*-1\r\n", "_\r\n"}, string(reply)) {
+		return "nil"
+	}
+	if !strings.ContainsRune("*~>%", rune(reply[0])) {
+		return printable([]string{resp.Text(reply)})
+	}
+	var parts []string
+	for _, e := range resp.Elements(reply) {
+		parts = append(parts, d.replyText(e))
+	}
+	return "[" + strings.Join(parts, " ") + "]"
+}
+
+// printable joins words, with those that are not text in hexadecimal.
+func printable(words []string) string {
+	words = slices.Clone(words)
+	for i, w := range words {
+		if !utf8.ValidString(w) {
+			words[i] = hex.EncodeToString([]byte(w))
+		}
+	}
+	return strings.Join(words, " ")
+}

@@ -1,0 +1,64 @@
+package explore
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"lockchaos/explore/internal/search"
+	"lockchaos/scenario"
+)
+
+// lookUp marks the bugs that the record has.
+func (o Options) lookUp(found *search.Report) {
+	for i := range found.Cases {
+		c := &found.Cases[i]
+		if o.Known != nil && c.Bug != "" {
+			c.Known = o.Known(found.Subject.Command, c.Bug)
+		}
+	}
+}
+
+// halfLease is a value in the option of a remedy.
+const halfLease = "half-lease"
+
+// tryRemedies runs the schedules of each known bug with the option that should help, and notes the result.
+func (o Options) tryRemedies(ctx context.Context, site *site, found *search.Report) {
+	for i := range found.Cases {
+		c := &found.Cases[i]
+		if !c.Shrunk || c.Accepted || c.Known == nil || c.Known.Option == "" {
+			continue
+		}
+		option := strings.ReplaceAll(c.Known.Option, halfLease, (found.Subject.TTL / 2).String())
+		if result := o.trial(ctx, site, found, c.Bug, option); result != "" {
+			c.Trial = fmt.Sprintf("We ran its schedules with --option %s: %s.", option, result)
+		}
+	}
+}
+
+// trial returns what an option does to the schedules of a bug, or "" if they cannot tell.
+func (o Options) trial(ctx context.Context, site *site, found *search.Report, bug, option string) string {
+	name, value, _ := strings.Cut(option, "=")
+	text, _ := scenario.WithOptions(o.Lock, o.Settings)
+	parts := slices.DeleteFunc(strings.Split(text, ":"), func(part string) bool { return strings.HasPrefix(part, name+"=") })
+	o.Lock = strings.Join(parts, ":")
+	o.Settings = map[string]any{name: value}
+	o.TTL, o.Accept = found.Subject.TTL, ""
+	plan, err := o.plan()
+	if err != nil || plan.Subject.Clock != found.Subject.Clock || site.equip(ctx, &plan, o.Jobs) != nil {
+		return ""
+	}
+	for _, c := range found.Cases {
+		if c.Bug != bug {
+			continue
+		}
+		switch shows, known := plan.Shows(ctx, c.Schedule, bug); {
+		case !known:
+			return ""
+		case shows:
+			return "the bug stays"
+		}
+	}
+	return "the bug is gone"
+}

@@ -1,0 +1,162 @@
+package sequence
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"lockchaos/checker"
+	"lockchaos/history"
+)
+
+// Brief returns the calls and faults that lead to a finding, in at most most steps. It has only the commands that
+// matter, and ends at the harm. wrong is the event of the wrong step, or 0.
+func Brief(h *history.History, f *checker.Finding, wrong int64, most int) []Step {
+	s := story{h: h, f: f, wrong: wrong}
+	steps := s.untilHarm(every(h, f, wrong))
+	kept := keep(steps, s.matters)
+	if len(kept) >= most {
+		kept = keep(kept, s.cannotGo)
+	}
+	if blocks(f) && f.Lasted > 0 {
+		kept = append(kept, Step{Words: "nobody gets the lock for " + Time(f.Lasted), Here: !slices.ContainsFunc(kept, isHere)})
+	}
+	return within(kept, most)
+}
+
+// keep returns the wanted steps, and joins the times between them.
+func keep(steps []Step, wanted func([]Step, int) bool) (kept []Step) {
+	for i, step := range steps {
+		switch n := len(kept) - 1; {
+		case !wanted(steps, i):
+		case isTime(step) && n >= 0 && isTime(kept[n]) && !kept[n].LeaseEnds:
+			kept[n] = timeStep(kept[n].Passed+step.Passed, step.LeaseEnds)
+		default:
+			kept = append(kept, step)
+		}
+	}
+	return kept
+}
+
+func isTime(s Step) bool { return s.Passed > 0 || s.LeaseEnds }
+
+// cannotGo is false for the start of a wait, and for a renewal that a later one follows before any fault.
+func (s story) cannotGo(steps []Step, i int) bool {
+	isRenewal := func(step Step) bool {
+		e := s.event(step)
+		return e.Do == history.Extend && e.Result == history.OK || step.Nodes != nil && e.Op == 0
+	}
+	next := slices.IndexFunc(steps[i+1:], func(step Step) bool { return step.Deviation || step.LeaseEnds || isRenewal(step) })
+	repeated := isRenewal(steps[i]) && next >= 0 && !steps[i+1+next].LeaseEnds && (i == 0 || !steps[i-1].Deviation)
+	return steps[i].Here || i == len(steps)-1 || !repeated && s.event(steps[i]).Kind != history.Call
+}
+
+type story struct {
+	h     *history.History
+	f     *checker.Finding
+	wrong int64
+}
+
+func isHere(s Step) bool { return s.Here }
+
+// blocks reports whether the harm of a finding is a time of failed acquires.
+func blocks(f *checker.Finding) bool {
+	return f.Count > 0 && slices.Contains([]string{checker.Orphan, checker.Wedge, checker.Lockout}, f.ID)
+}
+
+// untilHarm ends a time of failed acquires with the first of them.
+func (s story) untilHarm(steps []Step) []Step {
+	first := slices.IndexFunc(steps, func(step Step) bool {
+		e := s.event(step)
+		return e.Kind == history.Return && e.Do == history.Acquire && e.Result != history.OK && e.T >= s.f.At && e.Seq > max(s.wrong, s.f.Events[0])
+	})
+	if !blocks(s.f) || first < 0 {
+		return steps
+	}
+	return steps[:first+1]
+}
+
+// event returns the event that a step shows. For a time that passes, it is empty.
+func (s story) event(step Step) history.Event {
+	if step.Last == 0 {
+		return history.Event{}
+	}
+	return s.h.Events[step.Last-1]
+}
+
+func (s story) matters(steps []Step, i int) bool {
+	step, e := steps[i], s.event(steps[i])
+	cited := slices.ContainsFunc(s.f.Events, func(seq int64) bool { return step.First <= seq && seq <= step.Last })
+	switch {
+	case step.Here, cited, i == len(steps)-1:
+		return true
+	case step.Nodes != nil:
+		afterFault := i > 0 && steps[i-1].Deviation && s.isHit(e)
+		return afterFault || remarks.MatchString(step.Reply) || e.Op == 0 && e.Do != "" || s.inWrongCall(e) || s.explainsAnswer(steps, i)
+	case e.Kind == history.Return && e.Result == history.Refused:
+		return s.isHit(e) || s.inWrongCall(e)
+	}
+	return true
+}
+
+// explainsAnswer reports whether a command is the last of a call that the finding cites. It stands in for the changes
+// of the lock, if the history has none.
+func (s story) explainsAnswer(steps []Step, i int) bool {
+	next := s.event(steps[i+1])
+	isAnswer := next.Kind == history.Return && next.Op == s.event(steps[i]).Op && slices.Contains(s.f.Events, next.Seq)
+	return isAnswer && !slices.ContainsFunc(s.h.Events, func(e history.Event) bool { return e.Kind == history.Record })
+}
+
+// isHit reports whether a fault has met the call of an event, or the background.
+func (s story) isHit(e history.Event) bool {
+	return slices.ContainsFunc(s.h.Events, func(o history.Event) bool { return o.Fault != nil && o.Fault.Op == e.Op })
+}
+
+func (s story) inWrongCall(e history.Event) bool {
+	if s.wrong == 0 || e.Op == 0 {
+		return false
+	}
+	wrong := s.h.Events[s.wrong-1]
+	return e.Op == wrong.Op && (!strings.Contains(wrong.Text, "}") || e.Script == wrong.Script || e.Kind == history.Return)
+}
+
+// within drops steps until they fit: first those that are far from a fault, the wrong step and the end.
+func within(steps []Step, most int) (short []Step) {
+	if len(steps) <= most {
+		return steps
+	}
+	distance := make([]int, len(steps))
+	for i := range steps {
+		distance[i] = len(steps) - 1 - i
+		for k, s := range steps {
+			if s.Deviation || s.Here || s.LeaseEnds {
+				distance[i] = min(distance[i], max(i-k, k-i))
+			}
+		}
+	}
+	for reach := most; reach >= 0 && (short == nil || len(short) > most); reach-- {
+		short = nil
+		for from := 0; from < len(steps); {
+			n := slices.IndexFunc(distance[from:], func(d int) bool { return d <= reach })
+			if n > 1 {
+				short = append(short, Step{Words: gapWords(steps[from:from+n], "more steps")})
+				from += n
+			}
+			short = append(short, steps[from])
+			from++
+		}
+	}
+	return short[max(0, len(short)-most):]
+}
+
+func timeStep(passed time.Duration, leaseEnds bool) Step {
+	words := fmt.Sprintf("%.1f s pass", passed.Seconds())
+	switch {
+	case passed == 0:
+		words = "the lease ends"
+	case leaseEnds:
+		words += ", the lease ends"
+	}
+	return Step{Words: words, Passed: passed, LeaseEnds: leaseEnds}
+}

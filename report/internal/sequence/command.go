@@ -1,0 +1,82 @@
+package sequence
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"strings"
+	"time"
+
+	"lockchaos/history"
+)
+
+// reader follows a history, and puts its commands into words.
+type reader struct {
+	owners  *strings.Replacer
+	calls   map[int64]history.Do
+	holders map[string]string // the host that has taken the lock at each node; "" for a thread
+	effect  string            // of the command whose note comes next
+}
+
+func newReader(h *history.History) *reader {
+	return &reader{owners: ownerNames(h), calls: map[int64]history.Do{}, holders: map[string]string{}}
+}
+
+// see notes a call, or a change that a command has made.
+func (r *reader) see(e *history.Event) {
+	if e.Kind == history.Call {
+		r.calls[e.Op] = e.Do
+	}
+	if e.Kind != history.Record {
+		return
+	}
+	holder, lock := r.holders[e.Node], "the lock"
+	if holder != "" && e.Host != "" && holder != e.Host {
+		lock += " of " + holder
+	}
+	lease := "without an end"
+	if e.Change.Until != 0 {
+		lease = "for " + Time(e.Change.Until-e.T)
+	}
+	switch how := e.Change.How; {
+	case how == history.ChangeSet:
+		r.effect = "takes " + lock + " " + lease
+		r.holders[e.Node] = e.Host
+	case how == history.ChangeExtend && strings.HasPrefix(r.effect, "takes"): // one script can set the key and then its expiry
+		r.effect = "takes " + lock + " " + lease
+	case how == history.ChangeExtend:
+		r.effect = "keeps " + lock + " " + lease
+	case how == history.ChangeDelete:
+		r.effect = "removes " + lock
+		delete(r.holders, e.Node)
+	default:
+		delete(r.holders, e.Node)
+	}
+}
+
+// command returns the step of a note. A script appears with its job, and its reply with its meaning.
+func (r *reader) command(e *history.Event) Step {
+	command, reply, _ := strings.Cut(r.owners.Replace(e.Text), history.Arrow)
+	remark := remarks.FindString(reply)
+	reply = brief(strings.TrimSuffix(reply, remark), 40)
+	effect := r.effect
+	r.effect = ""
+	if _, arguments, labelled := strings.Cut(command, "}"); labelled && e.Script != "" {
+		command = string(cmp.Or(e.Do, r.calls[e.Op], "background")) + " script" + arguments
+		reply = cmp.Or(effect, "returns "+reply)
+	} else if effect != "" {
+		reply += ": " + effect
+	}
+	return Step{Host: e.Host, Nodes: []string{e.Node}, Words: fitted(command), Reply: reply + remark}
+}
+
+// remarks matches what the search says about a command, behind its reply.
+var remarks = regexp.MustCompile(` \((the reply is lost|arrives late|chaos held it for \d+ ms)\)$`)
+
+// Time writes a time for a reader.
+func Time(d time.Duration) string {
+	if d < 995*time.Millisecond {
+		return fmt.Sprintf("%d ms", d.Round(10*time.Millisecond).Milliseconds())
+	}
+	return strings.TrimSuffix(fmt.Sprintf("%.1f", d.Seconds()), ".0") + " s"
+}
