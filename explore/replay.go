@@ -184,7 +184,7 @@ func (r *Replayed) addNear(near *search.Report, saved savedBug, depth int) error
 	case r.Others != nil:
 		r.Doubt = "the search near the saved schedule met " + r.Others[0] + ", which may hide the saved bug: run chaos explore"
 	case near.Complete(depth):
-		r.Doubt = "the lock has no command at which the saved deviations can happen: run chaos explore"
+		r.Doubt = "the lock has no command at which the saved faults can happen: run chaos explore"
 	default:
 		r.Doubt = "the search near the saved schedule is incomplete: " + cmp.Or(near.Doubt, "the lock did not repeat its steps")
 	}

@@ -62,7 +62,7 @@ func (v *Inventory) gapSummary() string {
 	return fmt.Sprintf(" Callers of %s may be missing.", count(n, "lock"))
 }
 
-const bugsLegend = "We ran the versions marked seen. Inferred comes from the history of the library. A possible bug needs its condition or form, or was not checked."
+const bugsLegend = "We ran the versions marked seen. Inferred comes from the history of the library. A possible bug needs its condition or kind, or was not checked."
 
 func (v *Inventory) bugsText(w io.Writer) {
 	releases := v.buggyReleases()

@@ -130,7 +130,7 @@ func TestVersionsAndBugs(t *testing.T) {
 
 func TestBugsOfOtherForms(t *testing.T) {
 	r := newRelease("Redisson", "a form without entries", "Maven", "org.redisson:redisson", manifests.Version{Text: "3.43.0", Precision: manifests.Exact})
-	if got := r.bugCount(); !strings.HasSuffix(got, " known bugs in other forms") {
+	if got := r.bugCount(); !strings.HasSuffix(got, " known bugs in other kinds") {
 		t.Error(got)
 	}
 }

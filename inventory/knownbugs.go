@@ -23,7 +23,7 @@ type release struct {
 	known     []knownBug
 	possible  []knownBug // they depend on the set-up or the form, or were not checked in this version
 	limits    []knownBug // the library documents them
-	elsewhere int        // the number of known bugs that were seen in other forms
+	elsewhere int        // the number of known bugs that were seen in other kinds
 }
 
 type knownBug struct {
@@ -142,7 +142,7 @@ func (r *release) sentence() string {
 		verb = "repeat"
 	}
 	if len(r.listed()) > 0 && r.elsewhere > 0 {
-		text += fmt.Sprintf("; other forms have %d", r.elsewhere)
+		text += fmt.Sprintf("; other kinds have %d", r.elsewhere)
 	}
 	if r.inSQL {
 		text += " on PostgreSQL (chaos cannot test MySQL)"

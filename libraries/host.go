@@ -78,7 +78,7 @@ func (h *Host) apply(options map[string]any) error {
 	layouts := r.layouts(h.form)
 	h.Nodes = given("nodes", layouts[0])
 	if !slices.Contains(layouts, h.Nodes) {
-		return fmt.Errorf("nodes %q: the form %s runs on %s", h.Nodes, h.form, strings.Join(layouts, " or "))
+		return fmt.Errorf("nodes %q: the kind %s runs on %s", h.Nodes, h.form, strings.Join(layouts, " or "))
 	}
 	names := append([]string{"kind", "nodes"}, h.library.Options()...)
 	for _, name := range slices.Sorted(maps.Keys(options)) {

@@ -24,7 +24,7 @@ func TestChoose(t *testing.T) {
 		{"redlock@5.0.0-beta.2", nil, "did you mean node-redlock"},
 		{"kazoo@2.8.0", nil, "cannot be installed by version"},
 		{"redisson", options{"kind": "fairy"}, "did you mean fair"},
-		{"redisson", options{"nodes": 3}, "the form watchdog runs on 1 or sentinel or cluster"},
+		{"redisson", options{"nodes": 3}, "the kind watchdog runs on 1 or sentinel or cluster"},
 		{"redisson", options{"timeout": 500}, `option timeout: "500": expected a duration`},
 		{"redisson", options{"retryAttempts": -1}, "expected a number"},
 		{"redisson", options{"timout": "1s"}, "did you mean timeout"},

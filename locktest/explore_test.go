@@ -50,7 +50,7 @@ func (l getThenDel) Release(ctx context.Context) error {
 func TestExploreWrongLock(t *testing.T) {
 	expectBroken(t, func(c *redis.Client, key string, ttl time.Duration) locktest.Lock {
 		return getThenDel{redlock([]*redis.Client{c}, key, ttl).(mutex), c}
-	}, "BROKEN with 1 deviation (foreign-release)", "DEL lock → 1 ← here", "repeat: go test", "report.html")
+	}, "1. release-checks-too-early: two holders", "DEL lock → 1: removes the lock of w2", "repeat: go test", "report.html")
 }
 
 // mintsFirst takes its token before the lock, so a slow host gets the lock with an old token.
@@ -73,7 +73,7 @@ func (l *mintsFirst) Token() int64 { return l.token }
 func TestExploreTokens(t *testing.T) {
 	expectBroken(t, func(c *redis.Client, key string, ttl time.Duration) locktest.Lock {
 		return &mintsFirst{Lock: redlock([]*redis.Client{c}, key, ttl), c: c, key: key}
-	}, "(token-regression")
+	}, "token-goes-back")
 }
 
 // expectBroken explores a lock in a child process, whose test must fail with these words.

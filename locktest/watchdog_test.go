@@ -77,5 +77,5 @@ func TestWatchdog(t *testing.T) {
 }
 
 func TestLazyWatchdog(t *testing.T) {
-	expectBroken(t, openGuarded(true), "BROKEN with 0 deviations (false-lease)")
+	expectBroken(t, openGuarded(true), "1. renewal-", "It takes: nothing")
 }

@@ -99,6 +99,6 @@ func TestInstallFromGit(t *testing.T) {
 			printf %s "$LOCK_TEST" >lock_test.go
 			go mod edit -replace lockchaos=`+gitURL+"@"+commit+`
 			go mod tidy
-			! go test`, "testing with go-redis 9.", "BROKEN with 1 deviation")
+			! go test`, "testing with go-redis 9.", "It takes: ")
 	})
 }

@@ -67,7 +67,7 @@ func (t *RunSummary) Broken() string {
 	if t.cause().Accepted {
 		mark = "ACCEPTED"
 	}
-	return fmt.Sprintf("%s with %s (%s): %s.", mark, count(t.Manifest.Search.Deviations, "deviation"), f.Kind(), clean.Line(f.Words, maxWords))
+	return fmt.Sprintf("%s with %s (%s): %s.", mark, count(t.Manifest.Search.Deviations, "fault"), f.Kind(), clean.Line(f.Words, maxWords))
 }
 
 // CauseLines names the cause of a run of a search, and says what is known about it.

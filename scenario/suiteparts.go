@@ -94,7 +94,7 @@ func (s *Suite) validateParts() (ps []*problem) {
 		ps = append(ps, first(
 			must(x.Lock != "", path, "no lock given, expected a key such as lock: redis-py@8.2.1"),
 			named(path, x.Name),
-			must(x.Only == nil || len(x.Only) > 0, path+".only", "an empty list, expected situations or deviations"),
+			must(x.Only == nil || len(x.Only) > 0, path+".only", "an empty list, expected test programs or faults"),
 		))
 	}
 	for i, x := range s.Comparisons {

@@ -65,9 +65,9 @@ func (f *exploreFlags) command() *cobra.Command {
 		Short: "Find bugs in a lock on Redis or PostgreSQL by trying every schedule of its own commands",
 		Long: "Passes the commands of an unchanged lock to its server one at a time, and tries faults at those of\n" +
 			"selected calls: another host goes first, a message is lost or late, the lease ends, a host dies,\n" +
-			"a node restarts. Schedules with fewer deviations come first. The manual has more: " + manualPage("test-a-lock") + ".\n\n" +
-			"Exit codes: 0 no bug but accepted ones, and all schedules with 1 deviation ran; 1 a bug; 2 incomplete.",
-		Example: "  chaos explore --lock LIBRARY@VERSION --option kind=FORM\n  chaos explore --lock \"python3 my_lock.py\"\n  chaos explore --lock \"node redlock.js\" --nodes 3 --depth 1\n  chaos explore --lock redlock --option tries=1 --for 10m",
+			"a node restarts. Schedules with fewer faults come first. The manual has more: " + manualPage("test-a-lock") + ".\n\n" +
+			"Exit codes: 0 no bug but accepted ones, and all schedules with 1 fault ran; 1 a bug; 2 incomplete.",
+		Example: "  chaos explore --lock LIBRARY@VERSION --option kind=KIND\n  chaos explore --lock \"python3 my_lock.py\"\n  chaos explore --lock \"node redlock.js\" --nodes 3 --depth 1\n  chaos explore --lock redlock --option tries=1 --for 10m",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if worker.Inside() {
@@ -92,9 +92,9 @@ func (f *exploreFlags) command() *cobra.Command {
 	flags.DurationVar(&f.TTL, "ttl", 0, "length of a lease (default: that of a library by name, or 10s if it has none; 1s for any other lock, and in real time)")
 	flags.StringArrayVar(&f.options, "option", nil, "an option of the lock, such as tries=1 or kind=fair; may be repeated")
 	flags.DurationVar(&f.For, "for", 0, "time limit (default: until the verdict; a quick search then goes deeper until "+spareTime.String()+" have passed)")
-	flags.IntVar(&f.Depth, "depth", 0, "the most deviations in one schedule (default: as many as the time allows)")
-	flags.BoolVar(&f.KeepGoing, "keep-going", false, "after a bug, also try schedules with more deviations")
-	flags.StringSliceVar(&f.Only, "only", nil, "try only these situations and deviations, such as contention,lost-reply; callers selects the generated ones")
+	flags.IntVar(&f.Depth, "depth", 0, "the most faults in one schedule (default: as many as the time allows)")
+	flags.BoolVar(&f.KeepGoing, "keep-going", false, "after a bug, also try schedules with more faults")
+	flags.StringSliceVar(&f.Only, "only", nil, "try only these test programs and faults, such as contention,lost-reply; callers selects the generated ones")
 	flags.StringVar(&f.Accept, "accept", "", "a file with one bug or cause in each line; these do not fail the search")
 	flags.IntVar(&f.Jobs, "jobs", 0, "schedules at a time (default: as many as suit the processors)")
 	flags.StringVar(&f.shard, "shard", "", "search only one part, such as 0/4 for the first of four; chaos merge joins the parts")

@@ -13,12 +13,13 @@ func TestExploreFindsAndReplays(t *testing.T) {
 	t.Parallel()
 	root := t.TempDir()
 	latest := filepath.Join(root, "latest")
-	command(t, "explore", "--lock", "single-bare-del", "--only", "overrun", "--results", root).expect(t, 1, "BROKEN with 1 deviation (foreign-release)", "← here", "repeat: ./chaos replay "+root)
+	const bug = "release-ignores-owner: two holders."
+	command(t, "explore", "--lock", "single-bare-del", "--only", "overrun", "--results", root).expect(t, 1, "lease 1s: 1 bug.", bug, "It takes: a holder works for longer", "To do: Compare the owner", "← here", "repeat: ./chaos replay "+root)
 	command(t, "replay", latest).expect(t, 0, "← here", "the same as in the saved run: foreign-release")
-	command(t, "check", latest).expect(t, 1, "BROKEN with 1 deviation")
-	command(t, "report", latest, "--format", "junit").expect(t, 0, ">BROKEN with 1 deviation (foreign-release)")
+	command(t, "check", latest).expect(t, 1, bug)
+	command(t, "report", latest, "--format", "junit").expect(t, 0, ">"+bug)
 	command(t, "shrink", latest).expect(t, 64, "schedule of chaos explore")
-	for format, says := range map[string]string{"html": "pic sequence", "junit": `failures="1"`, "markdown": "← here", "comment": "- BROKEN"} {
+	for format, says := range map[string]string{"html": "pic sequence", "junit": `failures="1"`, "markdown": "← here", "comment": "- " + bug} {
 		command(t, "report", latest, "--format", format).expect(t, 0, says)
 	}
 }
@@ -31,14 +32,14 @@ func TestExploreAcceptsAndCompares(t *testing.T) {
 		return command(t, append([]string{"explore", "--lock", lock, "--only", "contention,overrun,lost-request", "--results", in(into)}, more...)...)
 	}
 	search("single", "good").expect(t, 0, "No bug of the lock")
-	search("single-bare-del", "bad").expect(t, 1, "cause: foreign-release-in-release (two holders), in ", "cause: double-grant-stale-message")
-	command(t, "compare", in("good"), in("bad"), "--fail-on", "new").expect(t, 1, "NEWLY BROKEN: B has 2 causes", "came: foreign-release-in-release")
-	command(t, "compare", in("bad"), in("good"), "--fail-on", "new").expect(t, 0, "B has no new cause. 2 causes went.")
-	for format, says := range map[string]string{"json": `"name": "foreign-release-in-release"`, "markdown": "- came: foreign", "html": "<li>came: foreign"} {
+	search("single-bare-del", "bad", "-v").expect(t, 1, ": 1 bug.", "cause: foreign-release-in-release (two holders), in ", "cause: double-grant-stale-message")
+	command(t, "compare", in("good"), in("bad"), "--fail-on", "new").expect(t, 1, "NEWLY BROKEN: B has 1 bug", "came: release-ignores-owner")
+	command(t, "compare", in("bad"), in("good"), "--fail-on", "new").expect(t, 0, "B has no new bug. 1 bug went.")
+	for format, says := range map[string]string{"json": `"name": "foreign-release-in-release"`, "markdown": "- came: release", "html": "<li>came: release"} {
 		command(t, "compare", in("good"), in("bad"), "--format", format).expect(t, 0, says)
 	}
 	search("single-bare-del", "cut", "--for", "1ns").expect(t, 2)
-	command(t, "compare", in("bad"), in("cut"), "--fail-on", "new").expect(t, 2, "INCOMPLETE: search B", "only in A: foreign-release-in-release")
+	command(t, "compare", in("bad"), in("cut"), "--fail-on", "new").expect(t, 2, "INCOMPLETE: search B", "only in A: release-ignores-owner")
 
 	accept := func(text string) string {
 		if err := os.WriteFile(in("causes.txt"), []byte(text), 0o644); err != nil {
@@ -46,9 +47,11 @@ func TestExploreAcceptsAndCompares(t *testing.T) {
 		}
 		return "--accept=" + in("causes.txt")
 	}
-	search("single-bare-del", "one", accept("foreign-release-in-release\n")).expect(t, 1, "cause: double-grant-stale-message", "Accepted, and still there: foreign-release-in-release.")
+	search("single-bare-del", "one", accept("foreign-release-in-release\n")).expect(t, 1, ": 1 bug.", "double-grant-stale-message/none", "Accepted, and still there: foreign-release-in-release.")
 	search("single-bare-del", "both", accept("foreign-release-in-release\ndouble-grant-stale-message # the same DEL\n")).expect(t, 0, "No new bug", "Accepted, and still there")
-	command(t, "report", in("both"), "--format", "junit").expect(t, 0, `failures="0"`, "ACCEPTED with 1 deviation")
+	command(t, "report", in("both"), "--format", "junit").expect(t, 0, `failures="0"`, "ACCEPTED with 1 fault")
+	search("single-bare-del", "bug", accept("release-ignores-owner\n")).expect(t, 0, "no new bug, 1 accepted.")
+	search("single-bare-del", "other", accept("release-hits-next-hold\n")).expect(t, 1, "1. release-ignores-owner")
 	search("single-bare-del", "wrong", accept("crash\nall of them\n")).expect(t, 64, `causes.txt:2: "all of them" is no cause`)
 }
 

@@ -9,7 +9,7 @@ import (
 func TestExploreOnTheVirtualClock(t *testing.T) {
 	t.Parallel()
 	u := user{t: t, dir: t.TempDir()}
-	u.chaos("explore", "--lock", "single-bare-del", "--on", "local", "--ttl", "20s", "--only", "contention,overrun").expect(t, 1, "cause: foreign-release-in-release")
+	u.chaos("explore", "--lock", "single-bare-del", "--on", "local", "--ttl", "20s", "--only", "contention,overrun").expect(t, 1, "longer than its lease of 20 s")
 	file := filepath.Join(u.dir, "schedule.zip")
 	u.chaos("report", "latest", "-o", file).expect(t, 0)
 	if text := unzipped(t, file); !strings.Contains(text, `"clock": "virtual"`) || !strings.Contains(text, "20s on the virtual clock") {
@@ -21,7 +21,5 @@ func TestExploreOnTheVirtualClock(t *testing.T) {
 
 func TestExploreWithoutTheVirtualClock(t *testing.T) {
 	t.Parallel()
-	command(t, "explore", "--lock", "single", "--replica", "--for", "1ns", "--results", t.TempDir()).
-		expect(t, 2, "The search ran in real time, and tried no wrong clocks: the virtual clock cannot run a replica.")
 	command(t, "explore", "--lock", "single", "--clock", "real", "--for", "1ns", "--results", t.TempDir()).expect(t, 2, "no wrong clocks: --clock real asks for that.")
 }

@@ -47,13 +47,13 @@ func TestFailureFileOfTheSimulation(t *testing.T) {
 	}
 	receiver.chaos("replay", "schedule.zip").expect(t, 0, "the same as in the saved run: foreign-release-in-release")
 	receiver.chaos("report", "schedule.zip", "--format", "json").expect(t, 0, `"exit_code": 1`)
-	receiver.chaos("check", "schedule.zip").expect(t, 1, "BROKEN with 1 deviation")
+	receiver.chaos("check", "schedule.zip").expect(t, 1, "1. release-ignores-owner: two holders.")
 	receiver.chaos("run", "run.zip").expect(t, 64, "run.zip is a failure file")
-	for _, file := range []string{"run.zip", "schedule.zip"} {
-		receiver.chaos("replay", file, "--lock", "single-bare-del").expect(t, 1, "STILL THERE on single-bare-del: foreign-release")
+	for file, bug := range map[string]string{"run.zip": "foreign-release", "schedule.zip": "release-ignores-owner"} {
+		receiver.chaos("replay", file, "--lock", "single-bare-del").expect(t, 1, "STILL THERE on single-bare-del: "+bug)
 		receiver.chaos("replay", file, "--lock", "single").expect(t, 0, "The bug is gone on single")
 		receiver.chaos("report", file, "--format", "markdown").expect(t, 0,
-			"### What the caller did", "client w1: acquire → ok", "A client removes or shortens only its own lock.", "### Versions", "chaos replay "+file)
+			"### What happened", "client w1: acquire → ok", "A client removes or shortens only its own lock.", "### Versions", "chaos replay "+file)
 	}
 }
 
@@ -108,7 +108,7 @@ func TestFailureFileOfAnOwnHost(t *testing.T) {
 	receiver.chaos("replay", "bug.zip", "--lock", variant("other.py", careless, otherCommand)).expect(t, 1, searched, "STILL THERE")
 	receiver.chaos("replay", "bug.zip", "--lock", variant("fixed.py", careful, otherCommand)).expect(t, 0, searched, "The bug is gone")
 	const keeps = `return 1`
-	receiver.chaos("replay", "bug.zip", "--lock", variant("keeps.py", keeps, "")).expect(t, 2, "met orphan", "may hide the saved bug")
+	receiver.chaos("replay", "bug.zip", "--lock", variant("keeps.py", keeps, "")).expect(t, 2, "met release-leaves-lock", "may hide the saved bug")
 }
 
 // Patterns cannot know each secret, so a file that the host imports travels only on request.

@@ -140,7 +140,7 @@ var samples = []sample{
 	}, results.Failed, "own", true},
 	{results.KindExplore, results.SearchFile, func(t *testing.T, bad bool) string {
 		return madeBy(t, choose(bad, 0, 1), "explore", "--lock", choose(bad, "single", "single-bare-del"), "--only", "overrun")
-	}, results.Failed, "foreign-release-in-release", true},
+	}, results.Failed, "release-ignores-owner", true},
 	{results.KindVersus, versus.File, func(t *testing.T, bad bool) string {
 		return madeBy(t, 0, "versus", "--on", "sim", "--locks", "single", "--seeds", "0", "--persistence", choose(bad, "always", "everysec"))
 	}, results.Passed, "single: one holder, loses-power", true},

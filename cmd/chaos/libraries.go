@@ -19,7 +19,7 @@ func libraryRows() (rows [][]string) {
 	for _, l := range libraries.Installable() {
 		about := l.About
 		if forms := l.Forms(); len(forms) > 1 {
-			about += "; forms: " + strings.Join(forms, ", ")
+			about += "; kinds: " + strings.Join(forms, ", ")
 		}
 		if options := l.Options(); len(options) > 0 {
 			about += "; options: " + strings.Join(options, ", ")

@@ -95,7 +95,7 @@ func TestFiveNights(t *testing.T) {
 		}
 		changes := reads(t, night.compare, compareCommand(), newest, newest, "--fail-on", "new")
 		if i == 4 { // the interrupted night is no baseline
-			contains(t, "the comparison of the last night", changes, "went: foreign-release-in-release")
+			contains(t, "the comparison of the last night", changes, "went: release-ignores-owner")
 		}
 		marks = append(marks, string(night.status))
 	}
@@ -129,7 +129,7 @@ func TestNightInShards(t *testing.T) {
 	shard(suite, "1/2").expect(t, 0, "suite nightly, shard 1/2. 2 of 2 parts passed.")
 	contains(t, "merge", reads(t, 2, mergeCommand(), shards, "--results", t.TempDir()), "0 of 3 parts passed.", "no shard has a result of it")
 	shard(suite, "0/2").expect(t, 0, "3 of 3 parts passed.")
-	contains(t, "merge", reads(t, 0, mergeCommand(), shards, "--results", root), "passed: suite nightly. 3 of 3 parts passed.", "2 of 2 runs", "No new bug of the lock in 5 schedules")
+	contains(t, "merge", reads(t, 0, mergeCommand(), shards, "--results", root), "passed: suite nightly. 3 of 3 parts passed.", "2 of 2 runs", "No new bug of the lock in 7 schedules")
 
 	night := filepath.Base(only(t, root))
 	contains(t, "the list", served(t, root, "/"), `href="/runs/`+night+`/versus.locks/versus.html"`)
@@ -185,7 +185,7 @@ func TestWrongPartsOfSuites(t *testing.T) {
 	}
 	root, file := t.TempDir(), suiteFile(t, search("only: [overun]"))
 	contains(t, "--lock", reads(t, 64, runCommand(), file, "--lock", "redlock", "--results", root), "cannot run with --lock")
-	command(t, "run", file, "--on", "sim", "--results", root).expect(t, 64, file+`:5: searches[0].only: "overun" is no situation`, "INCOMPLETE: suite nightly")
+	command(t, "run", file, "--on", "sim", "--results", root).expect(t, 64, file+`:5: searches[0].only: "overun" is no test program`, "INCOMPLETE: suite nightly")
 }
 
 // A library keeps its place in the trend after an upgrade.

@@ -56,7 +56,7 @@ func (r *replay) schedule(ctx context.Context, run *results.Saved) error {
 		if now.Others != nil {
 			fmt.Fprintf(r.out, "Other bugs show near the saved schedule: %s.\n", strings.Join(now.Others, ", "))
 		}
-		return r.gone(was, fmt.Sprintf("%d schedules with the saved calls and deviations, at each command", now.Near))
+		return r.gone(was, fmt.Sprintf("%d schedules with the saved calls and faults, at each command", now.Near))
 	case was != is:
 		fmt.Fprintf(r.out, "the saved run showed %s, this one shows %s\n", was, is)
 		return &exit{code: results.ExitUnexpected}

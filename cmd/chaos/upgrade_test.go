@@ -273,8 +273,8 @@ func TestReleasedSearchesOpen(t *testing.T) {
 		opensAs[explore.Result](r, "*/*/"+results.SearchFile)
 		r.chaos(0, "No bug of the lock in all", "merge", "search-shards")
 		for _, batch := range r.glob("*searches/*") {
-			r.chaos(0, "BROKEN with 1 deviation", "report", batch)
-			r.chaos(results.ExitUnexpected, "BROKEN with 1 deviation", "check", batch)
+			r.chaos(0, "BROKEN with 1 fault", "report", batch)
+			r.chaos(results.ExitUnexpected, "BROKEN with 1 fault", "check", batch)
 		}
 	})
 }

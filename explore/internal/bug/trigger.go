@@ -60,6 +60,9 @@ func TriggerOf(r *stepping.Result, f *checker.Finding) (t Trigger) {
 		for i, known := range triggers {
 			if known.kind == h.Kind {
 				t.Rarity += 1 + i
+				if h.Kind == stepping.LostRequest && h.Arrives {
+					t.Rarity += len(triggers) / 2
+				}
 				kinds = append(kinds, known.short)
 				parts = append(parts, x.describe(h, known.words))
 			}

@@ -31,13 +31,13 @@ func (r *Report) Answer() string {
 			part = number(l.Ran)
 		}
 		if parts == nil {
-			parts = append(parts, part+" "+noun(l.Total(), "schedule")+" with "+plural(depth, "deviation"))
+			parts = append(parts, part+" "+noun(l.Total(), "schedule")+" with "+plural(depth, "fault"))
 		} else {
 			parts = append(parts, fmt.Sprintf("%s with %d", part, depth))
 		}
 	}
 	if c := r.Callers; c.Total() > 0 {
-		parts = append(parts, fmt.Sprintf("%s of %s", plural(c.Ran, "schedule"), plural(c.Programs, "generated caller")))
+		parts = append(parts, fmt.Sprintf("%s of %s", plural(c.Ran, "schedule"), plural(c.Programs, "generated program")))
 	}
 	scope, bug := r.scope(), "bug"
 	if len(r.Faults()) > 0 {
@@ -107,13 +107,13 @@ func (r *Report) Notes() []string {
 	notes = append(notes, r.acceptedNotes()...)
 	notes = append(notes, r.Callers.notes()...)
 	note(r.Missing != "", r.Missing)
-	advice := "A verdict needs all schedules with 1 deviation: let the search run to its end"
+	advice := "A verdict needs all schedules with 1 fault: let the search run to its end"
 	if r.limited {
 		advice += ", without --for"
 	}
 	note(sum.NotRun > 0 && r.Missing == "" && r.ExitCode() == results.ExitInconclusive, advice+".")
 	note(sum.Diverged > 0, "A schedule diverges if the lock does not repeat its earlier steps, for example because of random pauses, or timers that end together. The first: "+r.FirstDiverged+".")
-	note(r.Reordered > 0, "In "+plural(r.Reordered, "schedule")+", the hosts got the lock in another order than planned. Their deviations still happened, so they count.")
+	note(r.Reordered > 0, "In "+plural(r.Reordered, "schedule")+", the hosts got the lock in another order than planned. Their faults still happened, so they count.")
 	note(sum.Unclear > 0, "The first unclear schedule: "+r.Doubt+".")
 	note(r.Stretched > 0, plural(r.Stretched, "schedule")+" ran with a longer lease, because the steps were too slow for the usual one.")
 	note(r.NoClock != "", "The search ran in real time, and tried no wrong clocks: "+r.NoClock+".")
@@ -154,9 +154,9 @@ func add(to *results.Level, l results.Level) {
 // ProgressLine describes a level that is under way. found has the causes that fail the search so far.
 // left is the estimated time until its end, or 0.
 func ProgressLine(depth int, l results.Level, found []string, left time.Duration) string {
-	part := plural(depth, "deviation")
+	part := plural(depth, "fault")
 	if depth == CallersDepth {
-		part = "generated callers"
+		part = "generated programs"
 	}
 	line := fmt.Sprintf("%s: %s of about %s schedules", part, number(l.Total()-l.NotRun), number(roundUp(l.Total())))
 	if left >= time.Second {

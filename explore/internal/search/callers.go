@@ -31,10 +31,10 @@ func (c *Callers) add(o Callers) {
 
 func (c Callers) notes() (notes []string) {
 	if c.Cut {
-		notes = append(notes, "The search ended before the fixed set of generated callers had run.")
+		notes = append(notes, "The search ended before the fixed set of generated programs had run.")
 	}
 	if n := c.Diverged + c.Unclear; n > 0 {
-		notes = append(notes, fmt.Sprintf("%s of generated callers had no verdict: %s.", plural(n, "schedule"), cmp.Or(c.Doubt, "the lock did not repeat its steps")))
+		notes = append(notes, fmt.Sprintf("%s of generated programs had no verdict: %s.", plural(n, "schedule"), cmp.Or(c.Doubt, "the lock did not repeat its steps")))
 	}
 	return notes
 }

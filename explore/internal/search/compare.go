@@ -45,7 +45,7 @@ func Compare(a, b *Report) *results.SearchChanges {
 		}
 	}
 	if len(x.Came) > 0 && a.Levels[0].Faulty > a.Levels[0].Accepted {
-		x.Note = "A failed in some situations without any deviation, so it tried no deviations there. A cause that came may have been hidden."
+		x.Note = "A failed in some test programs without any fault, so it tried no faults there. A cause that came may have been hidden."
 	}
 	return x
 }
@@ -78,7 +78,7 @@ func (r *Report) gap(other *Report) string {
 	case r.cutShort() != "":
 		return r.cutShort()
 	case r.Callers.Cut:
-		return "it ended before its generated callers had run"
+		return "it ended before its generated programs had run"
 	case sum.Ran < sum.Total():
 		return plural(sum.Total()-sum.Ran, "schedule") + " had no verdict"
 	case r.Shard != nil && r.Shard.Of > 1:

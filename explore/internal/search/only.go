@@ -40,7 +40,7 @@ func newSelection(names, situations []string) (s selection, err error) {
 		case name == string(stepping.Arrival):
 			return s, fmt.Errorf("%w %s: a request arrives after %s or %s, so select one of these", ErrOnly, name, stepping.LostRequest, stepping.LateRequest)
 		case !slices.Contains(allowed, name):
-			return s, fmt.Errorf("%w %q is no situation of this lock and no deviation%s", ErrOnly, name, nearest.Instead(name, allowed))
+			return s, fmt.Errorf("%w %q is no test program of this lock and no fault%s", ErrOnly, name, nearest.Instead(name, allowed))
 		case slices.Contains(stepping.Kinds, stepping.Kind(name)):
 			s.kinds = append(s.kinds, stepping.Kind(name))
 		default:

@@ -132,7 +132,7 @@ func (s *search) finish() {
 	s.report.foldDistant()
 	s.report.nameTwins()
 	if s.only.kinds != nil && !s.only.met && s.report.ExitCode() != results.ExitUnexpected {
-		s.report.Missing = "No selected situation has a selected deviation. Some need --replica, or an ability."
+		s.report.Missing = "No selected test program has a selected fault. Some need --replica, or an ability."
 	}
 }
 

@@ -120,8 +120,8 @@ func TestAnswers(t *testing.T) {
 		code int
 		says string
 	}{
-		"correct":           {nil, 0, "all 16 schedules with 1 deviation, and in all 56 with 2"},
-		"shallow fault":     {func(j Job, o *Outcome) { fault(at(j, 5), o) }, 1, "all 16 schedules with 1 deviation: 1 showed"},
+		"correct":           {nil, 0, "all 16 schedules with 1 fault, and in all 56 with 2"},
+		"shallow fault":     {func(j Job, o *Outcome) { fault(at(j, 5), o) }, 1, "all 16 schedules with 1 fault: 1 showed"},
 		"deep fault":        {func(j Job, o *Outcome) { fault(at(j, 2, 5), o) }, 1, "all 56 with 2: 1 showed"},
 		"only when reused":  {func(j Job, o *Outcome) { fault(at(j, 5) && !j.Trace, o) }, 0, "1 finding did not repeat"},
 		"only when warm":    {func(j Job, o *Outcome) { fault(at(j, 5) && (!j.Trace || j.Warm), o) }, 1, "1 showed"},
@@ -146,7 +146,7 @@ func TestAnswers(t *testing.T) {
 			if o.Busy {
 				o.Doubt = "busy"
 			}
-		}, 0, "all 16 schedules with 1 deviation, and in all 56 with 2"},
+		}, 0, "all 16 schedules with 1 fault, and in all 56 with 2"},
 		"always busy": {func(j Job, o *Outcome) {
 			o.Busy = at(j, 5)
 			if o.Busy {
@@ -154,7 +154,7 @@ func TestAnswers(t *testing.T) {
 			}
 		}, 2, "1 unclear"},
 		"diverges once":      {func(j Job, o *Outcome) { o.Diverged = at(j, 5) && runs.Add(1) == 1 }, 0, "0 diverged"},
-		"diverges":           {func(j Job, o *Outcome) { o.Diverged = at(j, 5) }, 2, "15 of 16 schedules with 1 deviation, and in 54 with 2"},
+		"diverges":           {func(j Job, o *Outcome) { o.Diverged = at(j, 5) }, 2, "15 of 16 schedules with 1 fault, and in 54 with 2"},
 		"names who diverges": {func(j Job, o *Outcome) { o.Diverged = at(j, 5) }, 2, "The first: other, switch of w1"},
 		"diverges at depth":  {func(j Job, o *Outcome) { o.Diverged = at(j, 2, 5) }, 0, "55 of 56 with 2"},
 		"unclear":            {func(_ Job, o *Outcome) { o.Doubt = "no key" }, 2, "The first unclear schedule: no key"},

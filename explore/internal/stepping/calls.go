@@ -135,7 +135,7 @@ func parseAct(word string) (act, error) {
 		*a.settings()[i].on = true
 	}
 	if kind != "" && !slices.Contains(Kinds, a.only) {
-		return a, fmt.Errorf("%q names an unknown deviation", word)
+		return a, fmt.Errorf("%q names an unknown fault", word)
 	}
 	return a, nil
 }

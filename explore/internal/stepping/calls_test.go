@@ -67,7 +67,7 @@ func TestIllegalCalls(t *testing.T) {
 		"acquire+hurry release; idle":                                        "cannot call acquire+hurry",
 		"acquire release":                                                    "too few hosts",
 		"acquire+fast release; idle":                                         `unknown setting "fast"`,
-		"acquire!flood release; idle":                                        "unknown deviation",
+		"acquire!flood release; idle":                                        "unknown fault",
 		"idle; thread idle; idle":                                            "only the last is a thread",
 		"fly; idle":                                                          "cannot call fly",
 		strings.Repeat("idle;", MaxHosts) + "die":                            "at most 12 hosts",

@@ -1,0 +1,58 @@
+package main
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"lockchaos/results"
+)
+
+// onPostgres calls chaos with the example lock for PostgreSQL, after some replacements in its text.
+func onPostgres(t *testing.T, changes []string, args ...string) *chaos {
+	dir := t.TempDir()
+	installed(t, "chaos", dir, "init", "python", "--nodes", "postgres").expect(t, results.ExitExpected, `my_lock.py" --nodes postgres`)
+	file := filepath.Join(dir, "my_lock.py")
+	text, err := os.ReadFile(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	write(t, file, strings.NewReplacer(changes...).Replace(string(text)))
+	c := command(t, append(args, "--lock", "/usr/bin/python3 "+file, "--nodes", "postgres", "--results", t.TempDir())...)
+	admitPostgres(t, c.tmp)
+	return c
+}
+
+func TestExplorePostgres(t *testing.T) {
+	t.Parallel()
+	advisory := []string{
+		"lease(ACQUIRE)", `lease("SELECT WHERE pg_try_advisory_lock(hashtext(%(name)s))")`,
+		"changes_row(RELEASE, values), lambda: lease(EXTEND))", `changes_row("SELECT WHERE pg_advisory_unlock(hashtext(%(name)s))", values))`,
+	}
+	for name, c := range map[string]struct {
+		changes []string
+		only    string
+		code    int
+		says    []string
+	}{
+		"a row":           {nil, "overstayer,contention,lost-reply,session-end,pooler,time-zone", 0, []string{": no bug found.", "PostgreSQL"}},
+		"a blind release": {[]string{` AND owner = %(owner)s"` + "\n", "\"\n"}, "overstayer", 1, []string{": 1 bug.", "release-ignores-owner: two holders", "DELETE locks WHERE name", "1 row"}},
+		"a session":       {advisory, "contention,pooler", 1, []string{": 1 bug.", "lock-trusts-session: two holders", "PgBouncer"}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			onPostgres(t, c.changes, "explore", "--only", c.only, "--depth", "1").expect(t, c.code, c.says...)
+		})
+	}
+}
+
+func TestRunOwnLockOnPostgres(t *testing.T) {
+	t.Parallel()
+	onPostgres(t, nil, "run", "single/overrun", "--guard", "none").expect(t, results.ExitExpected, "2 of 2 runs on local as with a correct lock")
+}
+
+func TestExploreRefusesMySQL(t *testing.T) {
+	t.Parallel()
+	command(t, "explore", "--lock", "sh -c true", "--nodes", "mysql", "--results", t.TempDir()).expect(t, results.ExitUsage, "cannot test locks in mysql")
+}

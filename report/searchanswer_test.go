@@ -1,0 +1,45 @@
+package report
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"lockchaos/checker"
+	"lockchaos/results"
+)
+
+func answerOf(bugs ...results.Bug) string {
+	search := &results.Search{Title: "a lock, lease 1s", Answer: strings.Repeat("It ran. ", 30), Bugs: bugs}
+	for range 12 {
+		search.Notes = append(search.Notes, strings.Repeat("A note. ", 15))
+	}
+	run := &RunSummary{Saved: &results.Saved{Assessment: &results.Assessment{}, Manifest: &results.Manifest{Search: search}}}
+	run.Scenario, run.Verdict = "run", &checker.Verdict{}
+	return newSearchAnswer(&Digest{Runs: []*RunSummary{run}}, 0).text()
+}
+
+func TestAnswerFitsOneScreen(t *testing.T) {
+	var bugs []results.Bug
+	for n := range 24 {
+		text := answerOf(bugs...)
+		trace := min(n, 1) * (shortestTrace + 4) // these bugs have no run to show
+		if lines := strings.Count(text, "\n"); lines+trace > answerLines {
+			t.Fatalf("%d bugs take %d lines:\n%s", n, lines, text)
+		}
+		if n > 0 && !strings.Contains(text, "1. bug-0: two holders.") || n > 1 && !strings.Contains(text, fmt.Sprintf(": %d bugs.\n", n)) {
+			t.Fatalf("%d bugs:\n%s", n, text)
+		}
+		long := strings.Repeat("word ", 25)
+		bugs = append(bugs, results.Bug{Name: fmt.Sprint("bug-", n), Harm: "two holders", Summary: long, Takes: long, Remedy: long})
+	}
+}
+
+func TestLimitsAndAcceptedBugsStandApart(t *testing.T) {
+	text := answerOf(results.Bug{Name: "by-design", Known: &results.KnownBug{Kind: "limit"}}, results.Bug{Name: "old", Accepted: true}, results.Bug{Name: "new"})
+	for _, want := range []string{": 1 bug, 1 documented limit, 1 accepted.", "1. new:", "2. A documented limit, by-design:"} {
+		if !strings.Contains(text, want) {
+			t.Errorf("no %q in:\n%s", want, text)
+		}
+	}
+}
