@@ -19,6 +19,7 @@ import (
 	"lockchaos/explore/internal/servers"
 	"lockchaos/explore/internal/simulated"
 	"lockchaos/explore/internal/stepping"
+	"lockchaos/libraries"
 	"lockchaos/results"
 	"lockchaos/scenario"
 )
@@ -85,6 +86,9 @@ func Search(ctx context.Context, o Options) (*Result, error) {
 		plan.Progress = (&progress{Options: o, began: time.Now()}).show
 	}
 	found, err := plan.Run(ctx)
+	if library, _ := libraries.OfCommand(plan.Subject.Command); library != nil && errors.Is(err, stepping.ErrHost) {
+		err = library.Explain(err)
+	}
 	if err != nil && len(found.Cases) == 0 || errors.Is(err, search.ErrOnly) {
 		return nil, blameHost(err)
 	}

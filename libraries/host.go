@@ -176,6 +176,15 @@ func (h *Host) String() string {
 
 func (h *Host) release() string { return h.library.Title + " " + h.version }
 
+// Explain adds to the error of a host that its version may be too old for it.
+func (h *Host) Explain(err error) error {
+	oldest := cmp.Or(h.library.Oldest, h.library.Version)
+	if slices.Compare(numbers(h.version), numbers(oldest)) >= 0 {
+		return err
+	}
+	return fmt.Errorf("%w\nThe oldest version that our host is known to fit is %s", err, oldest)
+}
+
 func (h *Host) needs() needs {
 	all := h.library.recipe.Needs
 	if own := h.library.recipe.form(h.form).Needs; own != nil {

@@ -1,7 +1,9 @@
 package libraries
 
 import (
+	"errors"
 	"fmt"
+	"io"
 	"slices"
 	"strings"
 	"testing"
@@ -87,4 +89,16 @@ func filesOf(t *testing.T, text string) []string {
 		t.Fatal(err)
 	}
 	return names
+}
+
+func TestOldVersionIsExplained(t *testing.T) {
+	for version, explained := range map[string]bool{"3.8.0": true, "3.11.0": false, "9.0.0": false} {
+		h, err := Choose("redisson@"+version, nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if err := h.Explain(io.EOF); !errors.Is(err, io.EOF) || strings.Contains(err.Error(), "known to fit is 3.11.0") != explained {
+			t.Errorf("%s: %v", version, err)
+		}
+	}
 }

@@ -149,9 +149,11 @@ func (h *Host) install(ctx context.Context, runtime string, log io.Writer) (dir 
 	defer lock.Close()
 	if installed(dir) == nil { // another process may have done it meanwhile
 		fmt.Fprintf(log, "installing %s with %s into %s\n", h.release(), tools.Name, dir)
-		err = build(ctx, dir, sources, tools, p, log)
+		if err := build(ctx, dir, sources, tools, p, log); err != nil {
+			return "", nil, h.Explain(err)
+		}
 	}
-	return dir, installed(dir), err
+	return dir, installed(dir), nil
 }
 
 // build fills dir anew. The command is written last, so half an installation never counts.

@@ -30,6 +30,8 @@ type Library struct {
 	Packages []string
 	// Version is the newest one that we tested. It is empty if the library cannot be installed by version.
 	Version string
+	// Oldest is the oldest version that we tested, if that is another one.
+	Oldest string
 
 	recipe recipe
 }

@@ -3,6 +3,7 @@ about: the npm package redlock, over ioredis
 ecosystem: npm
 packages: [redlock]
 version: 5.0.0-beta.2
+oldest: 4.2.0
 host: redlock.cjs
 needs:
   - packages: [ioredis@5.8.2]

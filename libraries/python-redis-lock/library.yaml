@@ -3,6 +3,7 @@ about: the package python-redis-lock, over redis-py
 ecosystem: PyPI
 packages: [python-redis-lock]
 version: 4.0.1
+oldest: 3.3.1
 host: redis_lock_host.py
 needs:
   - packages: [redis@8.2.1]

@@ -3,6 +3,7 @@ about: redis.lock.Lock of redis-py
 ecosystem: PyPI
 packages: [redis]
 version: 8.2.1
+oldest: 2.10.6
 host: redis_py_host.py
 forms:
   - {name: acquire, about: acquire and release}

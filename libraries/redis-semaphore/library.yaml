@@ -3,6 +3,7 @@ about: the npm package redis-semaphore, over ioredis
 ecosystem: npm
 packages: [redis-semaphore]
 version: 5.8.0
+oldest: 5.3.0
 host: semaphore.cjs
 needs:
   - packages: [ioredis@5.8.2]

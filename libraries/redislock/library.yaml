@@ -3,6 +3,7 @@ about: bsm/redislock, over go-redis
 ecosystem: Go
 packages: [github.com/bsm/redislock]
 version: 0.9.4
+oldest: 0.7.1
 host: host.go
 needs:
   - {since: 0.9.0, files: [goredis9.go]}

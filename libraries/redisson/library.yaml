@@ -3,6 +3,7 @@ about: the locks of Redisson, for Java
 ecosystem: Maven
 packages: [org.redisson:redisson]
 version: 4.8.0
+oldest: 3.11.0
 host: RedissonHost.java
 needs:
   - packages: [org.slf4j:slf4j-simple@2.0.17, org.slf4j:slf4j-api@2.0.17]

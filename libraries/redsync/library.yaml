@@ -3,6 +3,7 @@ about: go-redsync/redsync, over go-redis
 ecosystem: Go
 packages: [github.com/go-redsync/redsync/v4]
 version: 4.18.1
+oldest: 4.0.3
 host: host.go
 needs:
   - {since: 4.8.0, files: [goredis9.go]}

@@ -3,6 +3,7 @@ about: rueidislock of rueidis
 ecosystem: Go
 packages: [github.com/redis/rueidis]
 version: 1.0.80
+oldest: 1.0.11
 host: host.go
 lease: 5s
 forms:

@@ -6,6 +6,7 @@ packages:
   - net.javacrumbs.shedlock:shedlock-core
   - net.javacrumbs.shedlock:shedlock-spring
 version: 7.10.1
+oldest: 6.10.0
 host: ShedLockHost.java
 needs:
   - files: [ShedLockGrant.java]

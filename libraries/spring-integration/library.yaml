@@ -3,6 +3,7 @@ about: RedisLockRegistry and JdbcLockRegistry of Spring Integration
 ecosystem: Maven
 packages: [org.springframework.integration:spring-integration-redis]
 version: 7.2.0
+oldest: 5.1.1.RELEASE
 host: SpringHost.java
 needs:
   - packages: [io.lettuce:lettuce-core@7.9.0.RELEASE, org.slf4j:slf4j-simple@2.0.17, org.slf4j:slf4j-api@2.0.17]
