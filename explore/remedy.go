@@ -7,6 +7,8 @@ import (
 	"strings"
 
 	"lockchaos/explore/internal/search"
+	"lockchaos/internal/gate"
+	"lockchaos/libraries"
 	"lockchaos/scenario"
 )
 
@@ -46,7 +48,12 @@ func (o Options) trial(ctx context.Context, site *site, found *search.Report, bu
 	o.Settings = map[string]any{name: value}
 	o.TTL, o.Accept = found.Subject.TTL, ""
 	plan, err := o.plan()
-	if err != nil || plan.Subject.Clock != found.Subject.Clock || site.equip(ctx, &plan, o.Jobs) != nil {
+	library, _ := libraries.OfCommand(plan.Subject.Command)
+	if err != nil || library == nil || plan.Subject.Clock != found.Subject.Clock {
+		return ""
+	}
+	gate.Admit(plan.Subject.Command) // another kind has another command, and our own hosts need no consent
+	if site.equip(ctx, &plan, o.Jobs) != nil {
 		return ""
 	}
 	for _, c := range found.Cases {

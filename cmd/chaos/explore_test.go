@@ -18,6 +18,7 @@ func TestExploreFindsAndReplays(t *testing.T) {
 	command(t, "replay", latest).expect(t, 0, "← here", "the same as in the saved run: foreign-release")
 	command(t, "check", latest).expect(t, 1, bug)
 	command(t, "report", latest, "--format", "junit").expect(t, 0, ">"+bug)
+	command(t, "report", latest, "-v").expect(t, 0, bug, "cause: foreign-release-in-release")
 	command(t, "shrink", latest).expect(t, 64, "schedule of chaos explore")
 	for format, says := range map[string]string{"html": "pic sequence", "junit": `failures="1"`, "markdown": "← here", "comment": "- " + bug} {
 		command(t, "report", latest, "--format", format).expect(t, 0, says)

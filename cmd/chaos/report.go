@@ -97,6 +97,7 @@ func formatOf(cmd *cobra.Command, format, file string) (string, error) {
 func reportCommand() *cobra.Command {
 	var format, file string
 	var include []string
+	var verbose bool
 	names := formats()
 	cmd := &cobra.Command{
 		Use:     "report run-or-batch-directory ...",
@@ -129,14 +130,26 @@ func reportCommand() *cobra.Command {
 			if err != nil {
 				return usage(err)
 			}
-			return showResult(cmd.OutOrStdout(), r, renderingOf(format), file)
+			form := renderingOf(format)
+			if verbose && format == "terminal" {
+				form.write = writeCauses
+			}
+			return showResult(cmd.OutOrStdout(), r, form, file)
 		},
 	}
 	cmd.Flags().StringVar(&format, "format", "terminal", strings.Join(names, ", ")+"; the name of the output file can imply it")
 	cmd.Flags().StringVarP(&file, "output", "o", "", "file to write to (default: standard output); FILE.zip saves one failure, which replays on any machine")
 	cmd.Flags().StringArrayVar(&include, "include", nil, "with FILE.zip: a further file or folder that your host needs; may be repeated")
+	cmd.Flags().BoolVarP(&verbose, "verbose", "v", false, "for a search: show all commands of each cause")
 	cmd.Flags().Bool("trend", false, "write an HTML page of all suites, searches and comparisons in a results directory over time")
 	return cmd
+}
+
+func writeCauses(w io.Writer, d *report.Digest, _ string) error {
+	if d.Search() == nil {
+		return report.Brief(w, d, columns(w))
+	}
+	return report.Causes(w, d, columns(w))
 }
 
 // writeTrend writes the trend of the suites in a results directory.

@@ -16,7 +16,7 @@ public final class ShedLockJdbcHost {
 		Hostkit.serve(Map.of("ttl", true, "clients", true, "names", true), init -> {
 			HikariDataSource pool = new HikariDataSource();
 			init.toClose().add(pool);
-			pool.setJdbcUrl(init.jdbcUrl());
+			pool.setJdbcUrl(init.jdbcUrl() + "&socketTimeout=" + (long) Math.ceil(init.option("commandTimeout", 0) / 1000.0));
 			pool.setMinimumIdle(0); // each connection costs a process
 			JdbcTemplate database = new JdbcTemplate(pool);
 			database.execute(TABLE);

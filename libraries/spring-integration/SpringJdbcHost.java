@@ -26,7 +26,7 @@ public final class SpringJdbcHost {
 	private static JdbcLockRegistry open(Hostkit.Init init) throws Exception {
 		HikariDataSource pool = new HikariDataSource();
 		init.toClose().add(pool);
-		pool.setJdbcUrl(init.jdbcUrl());
+		pool.setJdbcUrl(init.jdbcUrl() + "&socketTimeout=" + (long) Math.ceil(init.option("commandTimeout", 0) / 1000.0));
 		pool.setMinimumIdle(0); // each connection costs a process
 		new JdbcTemplate(pool).execute(TABLE);
 		DefaultLockRepository repository = new DefaultLockRepository(pool);

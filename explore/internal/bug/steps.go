@@ -194,6 +194,8 @@ func (x *failure) unseenChange(s *stepping.Step) string {
 		return nameOf(job(s), runsTwice)
 	case s.Call == stepping.SecondRelease, s.Call == history.Leave && x.duringHold(s):
 		return nameOf(job(s), removesLock)
+	case x.duringHold(s) && x.Can.Permits <= 1 && x.client(x.returns[x.Grants[0]].Host) != s.Client:
+		return nameOf(subject(s), ignoresOwner)
 	case x.duringHold(s) && (x.Can.Read || x.returns[s.Op] != nil && x.returns[s.Op].Result == history.Gone):
 		if x.client(x.returns[x.Grants[0]].Host) == s.Client && !x.Can.Read {
 			return nameOf(job(s), hitsNextHold)

@@ -121,9 +121,23 @@ func (x *failure) describe(h stepping.Hit, words string) string {
 		size = rounded(h.Skew)
 	}
 	if h.Kind == stepping.LostRequest && h.Arrives {
-		words += ", but its command still arrives later"
+		words += ", but its command still arrives " + x.arrivalOf(h)
 	}
 	return strings.NewReplacer("%", cmp.Or(subjectWords[string(h.During)], string(h.During), "call"), "#", size).Replace(words)
+}
+
+// arrivalOf says when the command of a broken connection has reached its node.
+func (x *failure) arrivalOf(h stepping.Hit) string {
+	var late time.Duration
+	for _, s := range x.Steps {
+		if s.Op == h.Op && s.Ran && s.SentAt <= h.At {
+			late = max(late, s.RanAt-h.At)
+		}
+	}
+	if late < x.ttl/10 {
+		return "after later commands"
+	}
+	return rounded(late) + " later"
 }
 
 // delayOf returns how late a message must be. If the client has given up or tried again before it came, its

@@ -100,10 +100,17 @@ func (s story) matters(steps []Step, i int) bool {
 	return true
 }
 
-// explainsAnswer reports whether a command is the last of a call that the finding cites. It stands in for the changes
-// of the lock, if the history has none.
+// explainsAnswer reports whether a command is the last of a call that the finding cites, apart from a COMMIT. It stands
+// in for the changes of the lock, if the history has none.
 func (s story) explainsAnswer(steps []Step, i int) bool {
+	isCommit := func(step Step) bool { return step.Words == "COMMIT" }
+	if isCommit(steps[i]) {
+		return false
+	}
 	next := s.event(steps[i+1])
+	if isCommit(steps[i+1]) && i+2 < len(steps) {
+		next = s.event(steps[i+2])
+	}
 	isAnswer := next.Kind == history.Return && next.Op == s.event(steps[i]).Op && slices.Contains(s.f.Events, next.Seq)
 	return isAnswer && !slices.ContainsFunc(s.h.Events, func(e history.Event) bool { return e.Kind == history.Record })
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 	"time"
 
@@ -39,6 +40,8 @@ func (r *reader) see(e *history.Event) {
 		lease = "for " + Time(e.Change.Until-e.T)
 	}
 	switch how := e.Change.How; {
+	case how == history.ChangeSet && holder != "" && holder == e.Host && e.Change.Until == 0 && r.effect == "":
+		r.effect = "changes its lock"
 	case how == history.ChangeSet:
 		r.effect = "takes " + lock + " " + lease
 		r.holders[e.Node] = e.Host
@@ -62,12 +65,21 @@ func (r *reader) command(e *history.Event) Step {
 	effect := r.effect
 	r.effect = ""
 	if _, arguments, labelled := strings.Cut(command, "}"); labelled && e.Script != "" {
-		command = string(cmp.Or(e.Do, r.calls[e.Op], "background")) + " script" + arguments
+		command = string(cmp.Or(e.Do, r.calls[e.Op], "background")) + " script " + withFirstKey(arguments, int(e.Value))
 		reply = cmp.Or(effect, "returns "+reply)
 	} else if effect != "" {
 		reply += ": " + effect
 	}
 	return Step{Host: e.Host, Nodes: []string{e.Node}, Words: fitted(command), Reply: reply + remark}
+}
+
+// withFirstKey leaves the further keys out of the arguments of a script. They are the same in each call.
+func withFirstKey(arguments string, keys int) string {
+	words := strings.Fields(arguments)
+	if 1 < keys && keys <= len(words) {
+		words = slices.Delete(words, 1, keys)
+	}
+	return strings.Join(words, " ")
 }
 
 // remarks matches what the search says about a command, behind its reply.
