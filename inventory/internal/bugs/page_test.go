@@ -3,6 +3,7 @@ package bugs
 import (
 	"cmp"
 	"fmt"
+	"os"
 	"path"
 	"slices"
 	"strings"
@@ -144,5 +145,19 @@ func TestBugsPage(t *testing.T) {
 	golden.Check(t, path.Join(repository, "docs/bugs.md"), text)
 	if n := len(strings.Fields(text)); n > 400+70*len(All()) {
 		t.Errorf("the page has %d words: move details of bugs to their notes", n)
+	}
+}
+
+func TestReadmeCountsTheBugs(t *testing.T) {
+	bugs, libraries := 0, map[string]bool{}
+	for _, b := range All() {
+		if !b.IsLimit() {
+			bugs++
+			libraries[b.Library.Name] = true
+		}
+	}
+	want := fmt.Sprintf("has %d bugs in %d libraries", bugs, len(libraries))
+	if text, err := os.ReadFile(path.Join(repository, "README.md")); !strings.Contains(string(text), want) {
+		t.Errorf("README.md does not say %q: %v", want, err)
 	}
 }
