@@ -30,15 +30,22 @@ func TestExplorePostgres(t *testing.T) {
 		"lease(ACQUIRE)", `lease("SELECT WHERE pg_try_advisory_lock(hashtext(%(name)s))")`,
 		"changes_row(RELEASE, values), lambda: lease(EXTEND))", `changes_row("SELECT WHERE pg_advisory_unlock(hashtext(%(name)s))", values))`,
 	}
+	racy := []string{
+		" WHERE locks.until <= clock_timestamp()", "",
+		"if not lease(ACQUIRE)", `if database.changes_row("SELECT FROM locks WHERE name = %(name)s AND until > clock_timestamp()", values) or not lease(ACQUIRE)`,
+	}
 	for name, c := range map[string]struct {
 		changes []string
 		only    string
 		code    int
 		says    []string
 	}{
-		"a row":           {nil, "overstayer,contention,lost-reply,session-end,pooler,time-zone", 0, []string{": no bug found.", "PostgreSQL"}},
-		"a blind release": {[]string{` AND owner = %(owner)s"` + "\n", "\"\n"}, "overstayer", 1, []string{": 1 bug.", "release-ignores-owner: two holders", "DELETE locks WHERE name", "1 row"}},
-		"a session":       {advisory, "contention,pooler", 1, []string{": 1 bug.", "lock-trusts-session: two holders", "PgBouncer"}},
+		"a row":               {nil, "overstayer,contention,lost-reply,session-end,pooler,time-zone", 0, []string{": no bug found.", "PostgreSQL"}},
+		"a blind release":     {[]string{` AND owner = %(owner)s"` + "\n", "\"\n"}, "overstayer", 1, []string{": 1 bug.", "release-ignores-owner: two holders", "DELETE locks WHERE name", "1 row"}},
+		"a session":           {advisory, "contention,pooler", 1, []string{": 1 bug.", "lock-trusts-session: two holders", "PgBouncer"}},
+		"a session that ends": {advisory, "contention,session-end", 0, []string{"no bug found", "this lock ends with its session"}},
+		"no table":            {[]string{"database.changes_row(TABLE)", "pass"}, "contention", 64, []string{"its acquire fails without any fault", `relation "locks" does not exist`}},
+		"a racy acquire":      {racy, "contention,expire-before-request,switch", 1, []string{": 1 bug.", "acquire-ignores-holder", "SELECT locks WHERE name, until"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -50,6 +57,13 @@ func TestExplorePostgres(t *testing.T) {
 func TestRunOwnLockOnPostgres(t *testing.T) {
 	t.Parallel()
 	onPostgres(t, nil, "run", "single/overrun", "--guard", "none").expect(t, results.ExitExpected, "2 of 2 runs on local as with a correct lock")
+}
+
+func TestExploreMissesTheFlagForPostgres(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	installed(t, "chaos", dir, "init", "python", "--nodes", "postgres").expect(t, results.ExitExpected)
+	installed(t, "chaos", dir, "explore", "--lock", "/usr/bin/python3 my_lock.py").expect(t, results.ExitUsage, "add --nodes postgres")
 }
 
 func TestExploreRefusesMySQL(t *testing.T) {

@@ -33,11 +33,11 @@ def open_database(init: dict[str, Any]) -> Callable[..., Optional[Grant]]:
                 block.enter_context(transaction.atomic(using=alias))
             timeout = None if wait_ms >= ENDLESS else wait_ms / 1000
             lock = pglock.advisory(name, using=alias, timeout=timeout, **({"xact": True} if IN_TRANSACTION else {}))
-            if not lock.acquire():
-                return None
-            if not IN_TRANSACTION:
-                block.callback(lock.release)
-            return Grant(block.pop_all().close, lost=lambda: False)  # nothing tells a holder of the end of its session
+            if lock.acquire():
+                if not IN_TRANSACTION:
+                    block.callback(lock.release)
+                return Grant(block.pop_all().close, lost=lambda: False)  # nothing tells a holder of the end of its session
+        return None
 
     return acquire
 

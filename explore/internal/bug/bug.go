@@ -80,7 +80,7 @@ var wordsFor = map[wrong]words{
 
 	claimsTooMuch:  {"The % reports a lease that the server has not given.", "Check the reply, and count the lease from before the command."},
 	comesTooLate:   {"A call reports success after its lease has ended.", "Compare the time with the lease after each reply."},
-	ignoresHolder:  {"An % succeeds although the lock is taken.", "Check the holders and take the lock in one step."},
+	ignoresHolder:  {"An % succeeds although the lock is taken.", "Check the holders and take the lock in one step, and let it last until the release."},
 	ignoresReplica: {"An % succeeds although no replica has the lock.", "Check how many replicas WAIT reports."},
 	refusesHolder:  {"The % refuses the holder of the lock.", "Keep the count of entries with the owner."},
 	failsWhileFree: {"An % fails again and again, although the lock is free.", "Let no state of the client or the server outlast a failure."},

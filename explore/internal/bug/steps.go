@@ -186,7 +186,7 @@ func sentBlindly(first, again *stepping.Step) bool {
 func (x *failure) unseenChange(s *stepping.Step) string {
 	undoes := job(s) == string(history.Release) || s.Call == stepping.SecondRelease
 	switch {
-	case !undoes || !x.is(checker.DoubleGrant, checker.EarlyLoss, checker.RefusedHolder) || x.unrenewed() != nil:
+	case !undoes || s.Idle || !x.is(checker.DoubleGrant, checker.EarlyLoss, checker.RefusedHolder) || x.unrenewed() != nil:
 		return ""
 	case x.isLate(s) && x.holdBegan(s) > s.Sent:
 		return nameOf(job(s), hitsNextHold)

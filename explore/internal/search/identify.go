@@ -49,7 +49,9 @@ func (s Search) firstThatHolds(ctx context.Context, job Job, c cause.Cause) (int
 			return 0, err
 		}
 		stays := func(again cause.Cause) bool {
-			sameBug := slices.ContainsFunc(again.Guesses, func(g bug.Guess) bool { return g.Name == guess.Name })
+			sameBug := slices.ContainsFunc(again.Guesses, func(g bug.Guess) bool { // in another call
+				return g.Name == guess.Name && (g.Mute == nil || g.Mute.Host != guess.Mute.Host || g.Mute.Act != guess.Mute.Act)
+			})
 			return again.Finding == c.Finding && again.At <= c.At+s.Subject.TTL/2 && !sameBug
 		}
 		if !slices.ContainsFunc(o.Faults, stays) {

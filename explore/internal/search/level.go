@@ -144,9 +144,7 @@ func (l *level) estimate() {
 func (s *search) count(l *level, f finished) {
 	ds, inner := f.job.Deviations, f.job.Depth() < l.depth
 	s.report.Hosts = max(s.report.Hosts, f.Hosts)
-	if s.report.Caveats == nil {
-		s.report.Caveats = f.Caveats
-	}
+	s.report.Caveats = union(s.report.Caveats, f.Caveats)
 	if f.RealTime != "" {
 		s.report.RealTime++
 		s.report.Trouble = cmp.Or(s.report.Trouble, f.RealTime)

@@ -160,7 +160,8 @@ func (r *Report) join(s *Shard, absent []int) {
 		}
 	}
 	r.Took, r.Hosts, r.Unrepeated = r.Took+s.Took, max(r.Hosts, s.Hosts), r.Unrepeated+s.Unrepeated
-	r.Reordered, r.Stretched, r.Caveats = r.Reordered+s.Reordered, r.Stretched+s.Stretched, s.Caveats
+	r.Reordered, r.Stretched = r.Reordered+s.Reordered, r.Stretched+s.Stretched
+	r.Caveats = union(r.Caveats, s.Caveats)
 	r.RealTime += s.RealTime
 	r.Trouble, r.NoClock = cmp.Or(r.Trouble, s.Trouble), cmp.Or(r.NoClock, s.NoClock)
 	r.Doubt, r.FirstDiverged, r.Exhausted = cmp.Or(r.Doubt, s.Doubt), cmp.Or(r.FirstDiverged, s.FirstDiverged), r.Exhausted && s.Exhausted

@@ -63,6 +63,9 @@ func Judge(job Job, r *stepping.Result) (*Outcome, error) {
 	}
 	o := &Outcome{Doubt: cmp.Or(r.Doubt, v.Disturbed), Busy: r.Busy || v.Disturbed != "", Diverged: r.Diverged, Reordered: r.Reordered, Hosts: r.Hosts}
 	o.Caveats, o.Crashed = v.Caveats, r.Crashed
+	if r.SessionLost {
+		o.Caveats = append(o.Caveats, "by design, this lock ends with its session: if the connection breaks, a rival gets it while its holder works on")
+	}
 	counts := func(f checker.Finding) bool {
 		isWanted := f.ID == job.Goal || job.Goal == "" && f.LibraryFault()
 		return isWanted && (!r.Runaway || cause.IsRunaway(r.History, &f))

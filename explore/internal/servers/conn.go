@@ -1,6 +1,7 @@
 package servers
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -62,6 +63,9 @@ func (c *conn) post(in stepping.Input) {
 func (c *conn) readClient() {
 	n, err := c.client.Read(c.stage.buf)
 	c.host.stirred = true
+	if !c.greeted && n > 0 && c.stage.buf[0] == 0 { // PostgreSQL's first packet begins with its length
+		c.stage.err = cmp.Or(c.stage.err, fmt.Errorf("%w: it seems to speak to PostgreSQL, but its server is Redis: add --nodes postgres", stepping.ErrHost))
+	}
 	c.requests.Each(c.stage.buf[:n], func(b []byte) (int, error) {
 		words, length, err := resp.Command(b, nil)
 		if length == 0 || len(words) == 0 {

@@ -245,6 +245,9 @@ func (h *actor) endCall(r *host.Reply) history.Event {
 // returned records the reply to an operation, and moves the host on in its program.
 func (p *play) returned(h *actor, r *host.Reply) {
 	e := h.endCall(r)
+	if e.Do == history.Acquire && r.OK && !p.free {
+		p.eachSession(h, func(c *connection, s Session) { c.hasLock = s.Keeps() })
+	}
 	if h.dead || p.free {
 		return
 	}

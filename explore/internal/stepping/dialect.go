@@ -16,7 +16,11 @@ type dialect interface {
 	concerns(*play, *actor, *command) bool
 	// replyText puts a reply into words.
 	replyText(reply []byte) string
+	// pushWords stands in a trace for the command of a reply that comes later.
+	pushWords() string
 	failed(reply []byte) bool
+	// mayHaveChanged is false if a command or its reply shows that it has changed nothing.
+	mayHaveChanged(m *command, reply []byte) bool
 
 	// mayRefuse reports whether a real server could answer a command that writes with the error of a deviation.
 	mayRefuse(*command, Kind) bool

@@ -19,6 +19,9 @@ func (p *play) checkHealth() {
 		return
 	}
 	granted := slices.ContainsFunc(p.History.Events, func(e history.Event) bool { return e.Do == history.Acquire && e.Result == history.OK })
+	if text := p.firstError(); first && !granted && text != "" && !p.Busy && p.err == nil {
+		p.err = fmt.Errorf("%w: its acquire fails without any fault: %s", ErrHost, text)
+	}
 	recorded := slices.ContainsFunc(p.History.Events, func(e history.Event) bool { return e.Change != nil && e.Change.How == history.ChangeSet })
 	p.Unseen = first && observed(p.can) && granted && !recorded
 	for i := 0; first && i < len(p.History.Events); i++ {
@@ -43,4 +46,13 @@ func (p *play) whySilent() string {
 		}
 	}
 	return why
+}
+
+// firstError returns the error of the first acquire, or "" if it had none. A refusal is no error.
+func (p *play) firstError() string {
+	i := slices.IndexFunc(p.History.Events, func(e history.Event) bool { return e.Kind == history.Return && e.Do == history.Acquire })
+	if i < 0 || p.History.Events[i].Result == history.Refused {
+		return ""
+	}
+	return p.History.Events[i].Text
 }

@@ -93,6 +93,8 @@ type Result struct {
 	Runaway bool
 	// Unseen is set if the hosts got the lock in the first schedule, but no server ever had its key.
 	Unseen bool
+	// SessionLost is set if a holder has lost a lock that belongs to its session.
+	SessionLost bool
 	// Busy is set if the reason is the load of the machine.
 	Busy bool
 	// Clean is set if the lane can run another schedule.

@@ -85,6 +85,10 @@ var redisRefusals = map[Kind]string{
 	OutOfMemory: "OOM command not allowed when used memory > 'maxmemory'.",
 }
 
+func (redis) pushWords() string { return "(gets a message)" }
+
+func (d redis) mayHaveChanged(m *command, _ []byte) bool { return d.writes(m) }
+
 func (redis) mayRefuse(*command, Kind) bool { return true }
 
 func (redis) refuse(c *connection, _ *command, kind Kind) (reply []byte, err error) {

@@ -71,6 +71,8 @@ func (d sql) line(m *command) string {
 
 func (sql) identity(m *command) (name, text string) { return "", m.words[SQLMessages] }
 
+func (sql) pushWords() string { return "(its statement goes on)" }
+
 func (sql) writes(m *command) bool { return m.name != "READ" }
 
 // We know no schema, and the name of the lock may be hashed. So the time of a statement tells.
@@ -135,7 +137,8 @@ func (p *play) leaveSession(c *connection) {
 	s, isSession := c.Conn.(Session)
 	h := &p.actors[c.host]
 	holds := slices.ContainsFunc(h.threads(), func(t *actor) bool { return t.grant != 0 && !t.dead && (t.op == nil || t.op.Do != history.Release) })
-	if isSession && holds && p.log.begun() && !p.free && !c.closed && s.Keeps() {
+	if isSession && c.hasLock && holds && p.log.begun() && !p.free && !c.closed && s.Keeps() {
+		p.SessionLost = true
 		p.log.heal(p.log.fault(SessionEnd, nil, NodeNames[:1], "the server frees the locks of the session of "+h.name, history.LosesState))
 	}
 }

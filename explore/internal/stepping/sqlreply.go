@@ -28,6 +28,10 @@ func (sql) failed(reply []byte) (failed bool) {
 	return failed
 }
 
+func (d sql) mayHaveChanged(m *command, reply []byte) bool {
+	return m.name == "LOCK" || m.name == "WRITE" && d.replyText(reply) != rowWords("UPDATE 0")
+}
+
 // The text of a reply is an error, a truth value, or the number of rows.
 func (sql) replyText(reply []byte) string {
 	var failure, value, done string

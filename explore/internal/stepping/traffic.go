@@ -22,6 +22,7 @@ type connection struct {
 	queued     []*command // the commands of that transaction, for the trace
 	multiOurs  bool       // the transaction names the lock
 	unanswered []*Step    // their replies wait
+	hasLock    bool       // its session has kept a transaction or an advisory lock since a grant
 	gone       bool       // the host no longer uses the connection
 	closed     bool
 }
@@ -77,7 +78,7 @@ func (p *play) receive(in *Input) {
 	case in.Push != nil:
 		c.replies, c.blocked, h.asleep = append(c.replies, in.Push...), false, false
 		if p.route.Trace && p.log.begun() {
-			p.log.Add(p.note(c, h, h.opID(), "(gets a message)", p.replyText(in.Push)))
+			p.log.Add(p.note(c, h, h.opID(), p.dialect.pushWords(), p.replyText(in.Push)))
 		}
 	default:
 		m := &command{dialect: p.dialect, words: in.Command, name: strings.ToUpper(in.Command[0]), by: h, came: p.stage.Now(), faults: p.log.faults, op: h.opID(), woken: h.woken}

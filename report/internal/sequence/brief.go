@@ -41,7 +41,7 @@ func keep(steps []Step, wanted func([]Step, int) bool) (kept []Step) {
 
 func isTime(s Step) bool { return s.Passed > 0 || s.LeaseEnds }
 
-// cannotGo is false for the start of a wait, and for a renewal that a later one follows before any fault.
+// cannotGo is false for the start of a wait, a COMMIT, and a renewal that a later one follows before any fault.
 func (s story) cannotGo(steps []Step, i int) bool {
 	isRenewal := func(step Step) bool {
 		e := s.event(step)
@@ -49,7 +49,8 @@ func (s story) cannotGo(steps []Step, i int) bool {
 	}
 	next := slices.IndexFunc(steps[i+1:], func(step Step) bool { return step.Deviation || step.LeaseEnds || isRenewal(step) })
 	repeated := isRenewal(steps[i]) && next >= 0 && !steps[i+1+next].LeaseEnds && (i == 0 || !steps[i-1].Deviation)
-	return steps[i].Here || i == len(steps)-1 || !repeated && s.event(steps[i]).Kind != history.Call
+	isDetail := repeated || s.event(steps[i]).Kind == history.Call || steps[i].Words == "COMMIT"
+	return steps[i].Here || i == len(steps)-1 || !isDetail
 }
 
 type story struct {
@@ -93,26 +94,18 @@ func (s story) matters(steps []Step, i int) bool {
 		return true
 	case step.Nodes != nil:
 		afterFault := i > 0 && steps[i-1].Deviation && s.isHit(e)
-		return afterFault || remarks.MatchString(step.Reply) || e.Op == 0 && e.Do != "" || s.inWrongCall(e) || s.explainsAnswer(steps, i)
+		return afterFault || remarks.MatchString(step.Reply) || e.Op == 0 && e.Do != "" || s.inWrongCall(e) || s.explainsAnswer(e)
 	case e.Kind == history.Return && e.Result == history.Refused:
 		return s.isHit(e) || s.inWrongCall(e)
 	}
 	return true
 }
 
-// explainsAnswer reports whether a command is the last of a call that the finding cites, apart from a COMMIT. It stands
-// in for the changes of the lock, if the history has none.
-func (s story) explainsAnswer(steps []Step, i int) bool {
-	isCommit := func(step Step) bool { return step.Words == "COMMIT" }
-	if isCommit(steps[i]) {
-		return false
-	}
-	next := s.event(steps[i+1])
-	if isCommit(steps[i+1]) && i+2 < len(steps) {
-		next = s.event(steps[i+2])
-	}
-	isAnswer := next.Kind == history.Return && next.Op == s.event(steps[i]).Op && slices.Contains(s.f.Events, next.Seq)
-	return isAnswer && !slices.ContainsFunc(s.h.Events, func(e history.Event) bool { return e.Kind == history.Record })
+// explainsAnswer reports whether a command belongs to a call that the finding cites. Such commands stand in for the
+// changes of the lock, if the history has none.
+func (s story) explainsAnswer(command history.Event) bool {
+	inCall := func(seq int64) bool { return command.Op != 0 && s.h.Events[seq-1].Op == command.Op }
+	return slices.ContainsFunc(s.f.Events, inCall) && !slices.ContainsFunc(s.h.Events, func(e history.Event) bool { return e.Kind == history.Record })
 }
 
 // isHit reports whether a fault has met the call of an event, or the background.
