@@ -147,7 +147,7 @@ func TestWeakerAnswerIsFolded(t *testing.T) {
 		return l
 	}
 	differing, folded := fold([]Line{line(dataRight, rightIfTried, dataRight), line(dataWrong, rightIfTried, dataRight)}, 3)
-	if len(differing) != 1 || len(folded) != 1 || folded[0][0] != "  right so far for all: a fence" {
+	if len(differing) != 1 || differing[0][2] != "ok so far" || len(folded) != 1 || folded[0][0] != "  right so far for all: a fence" {
 		t.Errorf("rows %q, and sentences %q", differing, folded)
 	}
 }

@@ -54,7 +54,7 @@ func (t *Table) text(columns int, notes []string) string {
 	paragraph("", strings.Join(t.legend(), "; "))
 	untried := func(c *Cell) bool { return c.Skip != nil && !c.Skip.Impossible }
 	if slices.ContainsFunc(t.Rows, func(r *Row) bool { return slices.ContainsFunc(r.Cells, untried) }) {
-		paragraph("", "untried: it can happen, but this test cannot cause it; "+rightIfTried+": right under the other faults")
+		paragraph("", "untried: it can happen, but this test cannot cause it; so far: right under the other faults")
 	}
 	gaps := t.Gaps()
 	for _, g := range gaps[:min(len(gaps), shownGaps)] {
@@ -128,6 +128,9 @@ func (t *Table) linesByLock(g Grid) [][]string {
 	return all
 }
 
+// narrowRight stands for rightIfTried in a column, which must stay as narrow as its other cells.
+const narrowRight = "ok so far"
+
 // fold returns the lines in which the columns differ. The others become one sentence for each answer.
 func fold(lines []Line, locks int) (differing, folded [][]string) {
 	var answers []string
@@ -139,6 +142,9 @@ func fold(lines []Line, locks int) (differing, folded [][]string) {
 		}
 		answer, shared := sharedAnswer(texts)
 		if locks == 1 || !shared {
+			for i := range texts {
+				texts[i] = strings.Replace(texts[i], rightIfTried, narrowRight, 1)
+			}
 			differing = append(differing, append([]string{"  " + line.Title}, texts...))
 			continue
 		}
