@@ -1,0 +1,18 @@
+id: x_lockchaos-spring-integration-jdbc-clock
+modified: 2026-12-29T00:00:00Z
+summary: a client with a wrong clock takes a held lock in SQL
+details: >-
+  `DefaultLockRepository` writes and compares the time of its client, in UTC.
+affected:
+  - package: {ecosystem: Maven, name: "org.springframework.integration:spring-integration-jdbc"}
+    versions: [7.2.0]
+database_specific:
+  kind: bug
+  condition: two clocks differ by more than the unused part of the lease
+  evidence: replay
+  shows: [lock-trusts-clock]
+  form: jdbc
+  search: true
+  finding: double-grant
+  workaround: Keep the clocks synchronized, and the lease much longer than the work.
+  change: Take the time from the database.
