@@ -32,13 +32,13 @@ type Search struct {
 	Clock string `yaml:"clock"`
 	// The length of a lease. The default is that of a library by name, or else 1s.
 	TTL *locks.Duration `yaml:"ttl"`
-	// The most deviations in one schedule. Set it, so that each night tries the same schedules.
+	// The most faults in one schedule. Set it, so that each night tries the same schedules.
 	Depth *int `yaml:"depth"`
 	// A time limit. A search that reaches it before its verdict is incomplete.
 	For *locks.Duration `yaml:"for"`
-	// After a bug, also try schedules with more deviations.
+	// After a bug, also try schedules with more faults.
 	KeepGoing bool `yaml:"keep_going"`
-	// Try only these situations and deviations.
+	// Try only these test programs and faults.
 	Only []string `yaml:"only"`
 	// A file with the bugs or causes that do not fail the search, relative to the suite.
 	Accept string `yaml:"accept"`

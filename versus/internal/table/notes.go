@@ -37,7 +37,11 @@ func (t *Table) Columns() []string { return t.columns(true) }
 func (t *Table) columns(withSafeguards bool) []string {
 	var servers []string
 	for _, l := range t.Locks {
-		if text := cmp.Or(l.Head, l.Name) + ": " + l.Topology; !slices.Contains(servers, text) {
+		name := cmp.Or(l.Head, l.Name)
+		if slices.ContainsFunc(t.Locks, func(o *Lock) bool { return o.Head != "" && o.Head == l.Head && o.Topology != l.Topology }) {
+			name = l.Label()
+		}
+		if text := name + ": " + l.Topology; !slices.Contains(servers, text) {
 			servers = append(servers, text)
 		}
 	}
