@@ -43,7 +43,8 @@ func TestClockOfAHost(t *testing.T) {
 			t.Run(host+"/"+name, func(t *testing.T) {
 				t.Parallel()
 				file := filepath.Join(t.TempDir(), "clock.yaml")
-				write(t, file, fmt.Sprintf(lateCheck, world[1], stalltest.Lease(time.Second), c.fault, c.expect))
+				lease := min(stalltest.Lease(time.Second), 7*time.Second) // an order waits for at most 10 s
+				write(t, file, fmt.Sprintf(lateCheck, world[1], lease, c.fault, c.expect))
 				command(t, "run", file, "--on", world[0], "--results", t.TempDir()).expect(t, 0, c.says)
 			})
 		}

@@ -248,6 +248,6 @@ func (x *failure) sleptThrough() bool {
 	}
 	waiter := x.events[x.Events[0]-1].Op
 	return !slices.ContainsFunc(x.Steps, func(s *stepping.Step) bool {
-		return s.Op == waiter && s.Writes && s.SentAt > x.At+x.ttl/10 && s.SentAt < x.At+x.Lasted-x.ttl/10
+		return s.Op == waiter && s.Writes && !s.Blocked && s.SentAt > x.At+x.ttl/10 && s.SentAt < x.At+x.Lasted-x.ttl/10
 	})
 }

@@ -25,6 +25,7 @@ type Step struct {
 	Note          int64 // shows it in a trace
 	SentAt, RanAt time.Duration
 	Ran           bool // the node has run it without an error
+	Blocked       bool // its reply had to wait for another client
 	Idle          bool // it has certainly changed nothing by itself
 }
 
@@ -85,6 +86,7 @@ func (p *play) runStep(c *connection, m *command) ([]byte, error) {
 	s.UpTo, _ = p.log.Last()
 	s.RanAt = p.elapsed()
 	s.Ran = err == nil && !p.dialect.failed(reply)
+	s.Blocked = reply == nil
 	s.Idle = !p.dialect.mayHaveChanged(m, reply)
 	c.unanswered = append(c.unanswered, s)
 	return reply, err
