@@ -87,11 +87,12 @@ func (s *search) try(ctx context.Context, job Job) (*Outcome, error) {
 }
 
 // needsExactTimers reports whether the cheap timers of the virtual clock may be the reason of a doubt or a new cause.
+// They can also turn the refusal of a waiter into an error, which would hide that it came too early.
 func (s *search) needsExactTimers(o *Outcome) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	wasCheap := s.Subject.Clock == stepping.VirtualClock && o.RealTime == "" && o.History == nil
-	return wasCheap && (o.Doubt != "" || s.unconfirmed(o) != nil)
+	return wasCheap && (o.Doubt != "" || o.Erred || s.unconfirmed(o) != nil)
 }
 
 // record adds a schedule to the report if it is the example, the first unclear one, or a confirmed fault.

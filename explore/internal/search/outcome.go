@@ -43,6 +43,7 @@ type Outcome struct {
 	Busy       bool                 `json:"busy,omitempty"`    // the reason is the load of the machine
 	Crashed    bool                 `json:"crashed,omitempty"` // see stepping.Result
 	Unseen     bool                 `json:"unseen,omitempty"`  // the same
+	Erred      bool                 `json:"-"`                 // an acquire has ended with an error, although there was no fault
 	Diverged   bool                 `json:"diverged,omitempty"`
 	Reordered  []stepping.Deviation `json:"reordered,omitempty"` // see stepping.Result
 	Next       []stepping.Deviation `json:"next,omitempty"`
@@ -63,6 +64,9 @@ func Judge(job Job, r *stepping.Result) (*Outcome, error) {
 	}
 	o := &Outcome{Doubt: cmp.Or(r.Doubt, v.Disturbed), Busy: r.Busy || v.Disturbed != "", Diverged: r.Diverged, Reordered: r.Reordered, Hosts: r.Hosts}
 	o.Caveats, o.Crashed = v.Caveats, r.Crashed
+	o.Erred = len(r.Hits) == 0 && slices.ContainsFunc(r.History.Events, func(e history.Event) bool {
+		return e.Kind == history.Return && e.Do == history.Acquire && e.Result != history.OK && e.Result != history.Refused
+	})
 	if r.SessionLost {
 		o.Caveats = append(o.Caveats, "by design, this lock ends with its session: if the connection breaks, a rival gets it while its holder works on")
 	}
