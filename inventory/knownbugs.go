@@ -119,7 +119,7 @@ func (r *release) counts() (all []string) {
 		}
 	}
 	if all == nil && r.elsewhere > 0 {
-		return []string{count(r.elsewhere, "known bug") + " in other forms"}
+		return []string{count(r.elsewhere, "known bug") + " in other kinds"}
 	}
 	return all
 }

@@ -16,7 +16,7 @@ import (
 
 func hostCommand() *cobra.Command {
 	return &cobra.Command{
-		Use:    "host [library [form]]",
+		Use:    "host [library [kind]]",
 		Short:  "Run a lock client that speaks the host protocol on standard input and output",
 		Args:   cobra.MaximumNArgs(2),
 		Hidden: true, // only the harness starts this command

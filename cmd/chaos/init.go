@@ -20,7 +20,7 @@ func initCommand() *cobra.Command {
 	for _, k := range kits {
 		names = append(names, k.Name)
 	}
-	use := "init " + strings.Join(names, "|") + "|LIBRARY[@VERSION][:kind=FORM]"
+	use := "init " + strings.Join(names, "|") + "|LIBRARY[@VERSION][:kind=KIND]"
 	for _, l := range libraries.Installable() {
 		names = append(names, l.Name)
 	}

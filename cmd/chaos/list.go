@@ -35,7 +35,7 @@ func listCommand() *cobra.Command {
 				systems = append(systems, []string{h.Name, h.About + "; only with --lock"})
 			}
 			section("LOCK SYSTEMS", append(systems, []string{locks.External, "your own program in any language: " + program.Name() + " init writes an example"}))
-			section("\nLIBRARIES: --lock NAME@VERSION --option kind=FORM", libraryRows())
+			section("\nLIBRARIES: --lock NAME@VERSION --option kind=KIND", libraryRows())
 			for _, l := range workloads.All() {
 				loads = append(loads, []string{l.Name, l.About})
 			}

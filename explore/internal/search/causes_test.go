@@ -103,7 +103,7 @@ func TestOnly(t *testing.T) {
 		"other":             {1, "Ran 8 schedules with 1 fault"},
 		"contention,switch": {0, "No bug of the lock in 8 schedules with 1 fault (up to 0 hosts, 0 nodes, real servers, only contention, switch)"},
 		"lost-reply":        {2, "No selected test program has a selected fault"},
-		"lost-repy":         {2, `--only "lost-repy" is no test program of this lock and no deviation, did you mean lost-reply?`},
+		"lost-repy":         {2, `--only "lost-repy" is no test program of this lock and no fault, did you mean lost-reply?`},
 	} {
 		r, err := Search{Runner: bugs(map[int]string{1: "orphan"}), Depth: 1, Only: strings.Split(only, ",")}.Run(t.Context())
 		if text := fmt.Sprint(r.Answer(), r.Notes(), err); r.ExitCode() != c.code || !strings.Contains(text, c.says) {
