@@ -71,7 +71,7 @@ quick:
 
 # names updates the tables of docs/ and the golden files that list workloads, locks or faults.
 names:
-	$(STATIC) test ./faults ./scenario ./report ./checker ./advise ./inventory/internal/bugs -update \
+	$(STATIC) test ./faults ./scenario ./report ./checker ./advise ./libraries/bugs -update \
 		-run '^Test(Docs|BugsPage|BadScenarios|BadSuites|FindingsPage|FaultsPage.*|KindsThatExcludeEachOther|Proofs|Schema.*)$$'
 
 BENCHES = $$(git grep -l '^func Benchmark' -- '*_test.go' | xargs -n1 dirname | sort -u | sed 's|^|./|')
@@ -209,7 +209,7 @@ explore-test: deps
 .PHONY: record-test
 record-test: export PATH := $(shell $(GO) env GOPATH)/bin:$(PATH)
 record-test: deps-test build
-	$(STATIC) test ./inventory/internal/bugs -count=1 -timeout 0 -v -run '^TestRecord$$/$(BUG)' -args -chaos "$(CURDIR)/chaos"
+	$(STATIC) test ./libraries/bugs -count=1 -timeout 0 -v -run '^TestRecord$$/$(BUG)' -args -chaos "$(CURDIR)/chaos"
 
 # bugs searches the buggy and the fixed version of each fixed bug with default flags, and prints how many
 # it found. This takes hours. BUG chooses some as above. SEARCHES=DIR keeps the searches, and uses those that are there.
@@ -219,14 +219,14 @@ record-test: deps-test build
 .PHONY: bugs
 bugs: TIMES := 1
 bugs: deps-test build
-	$(STATIC) test ./inventory/internal/bugs -count=1 -timeout 0 -v -run '^TestScore$$/$(BUG)' -args -chaos "$(CURDIR)/chaos" -searches "$(abspath $(SEARCHES))" -times $(TIMES)
+	$(STATIC) test ./libraries/bugs -count=1 -timeout 0 -v -run '^TestScore$$/$(BUG)' -args -chaos "$(CURDIR)/chaos" -searches "$(abspath $(SEARCHES))" -times $(TIMES)
 
 # libraries-test installs the newest tested version of each library, and checks that the search of each form
 # shows the bugs that the record expects. This takes about three hours. FORM=redis-py or FORM=redis-py/with chooses some.
 ## chaos explore for each form of each library
 .PHONY: libraries-test
 libraries-test: deps-test build
-	$(STATIC) test ./inventory/internal/bugs -count=1 -timeout 0 -v -run '^TestEveryForm$$/$(FORM)' -args -chaos "$(CURDIR)/chaos"
+	$(STATIC) test ./libraries/bugs -count=1 -timeout 0 -v -run '^TestEveryForm$$/$(FORM)' -args -chaos "$(CURDIR)/chaos"
 
 # soak-test interrupts the full suite TIMES times, and tries each false claim of a client as often.
 ## many rounds of interrupts and of false claims

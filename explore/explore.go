@@ -1,4 +1,4 @@
-// Package explore finds bugs in a Redis lock by trying every schedule of its own commands, those with
+// Package explore finds bugs in a lock on Redis or PostgreSQL by trying every schedule of its own commands, those with
 // the fewest deviations first.
 package explore
 
@@ -7,7 +7,6 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"io"
 	"runtime"
 	"time"
@@ -19,6 +18,7 @@ import (
 	"lockchaos/explore/internal/servers"
 	"lockchaos/explore/internal/simulated"
 	"lockchaos/explore/internal/stepping"
+	"lockchaos/internal/input"
 	"lockchaos/libraries"
 	"lockchaos/results"
 	"lockchaos/scenario"
@@ -29,7 +29,8 @@ type Options struct {
 	Lock     string // a lock system, a library as NAME@VERSION, or the command of a host
 	World    string // local or sim
 	Nodes    int
-	Replica  bool // the only node has a replica, which lags or takes over
+	Server   string // postgres, in place of Redis nodes
+	Replica  bool   // the only node has a replica, which lags or takes over
 	Hosts    int
 	Clock    string         // of real servers: virtual or real; empty for virtual, where that works
 	TTL      time.Duration  // 0 for one second; on the virtual clock, a library by name has its own
@@ -89,7 +90,7 @@ func Search(ctx context.Context, o Options) (*Result, error) {
 	if library, _ := libraries.OfCommand(plan.Subject.Command); library != nil && errors.Is(err, stepping.ErrHost) {
 		err = library.Explain(err)
 	}
-	if err != nil && len(found.Cases) == 0 || errors.Is(err, search.ErrOnly) {
+	if err != nil && len(found.Cases) == 0 || isWrongFlag(err) {
 		return nil, blameHost(err)
 	}
 	found.Machine, found.NoClock = site.about, noClock
@@ -125,7 +126,7 @@ func (o Options) start(ctx context.Context, site *site, plan *search.Search) (no
 }
 
 func (o Options) plan() (search.Search, error) {
-	given := stepping.Subject{World: o.World, Nodes: o.Nodes, Replica: o.Replica, Hosts: o.Hosts, TTL: o.TTL, Options: o.Settings, Clock: o.Clock}
+	given := stepping.Subject{World: o.World, Nodes: o.Nodes, Server: o.Server, Replica: o.Replica, Hosts: o.Hosts, TTL: o.TTL, Options: o.Settings, Clock: o.Clock}
 	subject, err := search.NewSubject(o.Lock, given)
 	if err != nil {
 		return search.Search{}, err
@@ -136,10 +137,7 @@ func (o Options) plan() (search.Search, error) {
 		return plan, nil
 	}
 	plan.Accept, err = cause.ReadAccepted(o.Accept)
-	if err != nil {
-		return plan, fmt.Errorf("--accept: %w", err)
-	}
-	return plan, nil
+	return plan, input.BadFlag("accept", err)
 }
 
 // Heading checks the options without starting anything, and returns the kind and the subject of their result.
@@ -164,10 +162,15 @@ func (o Options) jobs(s stepping.Subject) int {
 
 // blameHost marks the error of a host or a selection as one that the user must correct.
 func blameHost(err error) error {
-	if errors.Is(err, stepping.ErrHost) || errors.Is(err, search.ErrOnly) {
+	if errors.Is(err, stepping.ErrHost) || isWrongFlag(err) {
 		return &process.SettingError{Err: err}
 	}
 	return err
+}
+
+func isWrongFlag(err error) bool {
+	_, is := errors.AsType[*input.FlagError](err)
+	return is
 }
 
 // Serve is the loop of a worker: see Place.

@@ -3,7 +3,6 @@ package explore
 import (
 	"context"
 	"fmt"
-	"slices"
 	"strings"
 
 	"lockchaos/explore/internal/search"
@@ -42,10 +41,12 @@ func (o Options) tryRemedies(ctx context.Context, site *site, found *search.Repo
 // trial returns what an option does to the schedules of a bug, or "" if they cannot tell.
 func (o Options) trial(ctx context.Context, site *site, found *search.Report, bug, option string) string {
 	name, value, _ := strings.Cut(option, "=")
-	text, _ := scenario.WithOptions(o.Lock, o.Settings)
-	parts := slices.DeleteFunc(strings.Split(text, ":"), func(part string) bool { return strings.HasPrefix(part, name+"=") })
-	o.Lock = strings.Join(parts, ":")
-	o.Settings = map[string]any{name: value}
+	lock, _ := scenario.Choose(o.Lock, o.Settings, "") // the search has checked it
+	lock, err := lock.Set(name, value)
+	if err != nil {
+		return ""
+	}
+	o.Lock, o.Settings = lock.Text, nil
 	o.TTL, o.Accept = found.Subject.TTL, ""
 	plan, err := o.plan()
 	library, _ := libraries.OfCommand(plan.Subject.Command)

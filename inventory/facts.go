@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"lockchaos/inventory/internal/bugs"
+	"lockchaos/libraries/bugs"
 )
 
 // facts returns the cells with the version, the TTL and the known bugs of a lock.

@@ -11,9 +11,9 @@ import (
 	"testing"
 	"testing/fstest"
 
-	"lockchaos/inventory/internal/bugs"
 	"lockchaos/inventory/internal/manifests"
 	catalogue "lockchaos/libraries"
+	"lockchaos/libraries/bugs"
 )
 
 func TestTTLsAndHints(t *testing.T) {

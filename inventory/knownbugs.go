@@ -7,9 +7,9 @@ import (
 	"strings"
 
 	"lockchaos/internal/program"
-	"lockchaos/inventory/internal/bugs"
 	"lockchaos/inventory/internal/manifests"
 	catalogue "lockchaos/libraries"
+	"lockchaos/libraries/bugs"
 )
 
 // release is the version of a library in one module and one form, with what the record says about it.

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strings"
 
-	"lockchaos/inventory/internal/bugs"
 	catalogue "lockchaos/libraries"
+	"lockchaos/libraries/bugs"
 	"lockchaos/results"
 )
 

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"lockchaos/inventory/internal/bugs"
+	"lockchaos/libraries/bugs"
 )
 
 // unmetNeeds returns the conditions of known bugs that the code of a lock rules out. origin is the call of

@@ -54,6 +54,8 @@ type Result struct {
 	// Complete is set if all planned work was done. Otherwise Gap says why not.
 	Complete bool   `json:"complete"`
 	Gap      string `json:"gap,omitempty"`
+	// WrongFlag names the flag whose value has ended the call, if Gap is about one.
+	WrongFlag string `json:"wrong_flag,omitempty"`
 	// ExitCode is 0 only if the result is complete, and proves something.
 	ExitCode int `json:"exit_code"`
 	// Page is the path of the saved page within the folder. It is empty if the result has no data.

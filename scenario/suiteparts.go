@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"path/filepath"
 	"regexp"
+	"strconv"
 
 	"lockchaos/locks"
 )
@@ -22,8 +23,9 @@ type Search struct {
 	// local or sim. The default is sim for a built-in lock system, and otherwise local. The flag --on of run does
 	// not change it.
 	On string `yaml:"on"`
-	// Independent Redis nodes: 1 to 5.
-	Nodes *int `yaml:"nodes"`
+	// Independent Redis nodes: 1 to 5, or postgres.
+	Layout Layout `yaml:"nodes"`
+	Nodes  *int   `yaml:"-"` // Layout as a number, or nil
 	// The only node has a replica, which lags or takes over.
 	Replica bool `yaml:"replica"`
 	// Hosts that contend from the start (2).
@@ -84,17 +86,29 @@ func (s *Suite) ErrorAt(path, message string) error { return s.at(&problem{path,
 
 var partName = regexp.MustCompile(`^[a-z0-9][a-z0-9-]{0,79}$`)
 
-// validateParts checks what is no flag. The commands check the rest.
+func positive[T int | locks.Duration](path string, value *T) *problem {
+	if value == nil || *value > 0 {
+		return nil
+	}
+	return &problem{path, fmt.Sprintf("%v: expected more than 0", *value)}
+}
+
+// validateParts checks what explore and versus cannot tell from a missing key.
 func (s *Suite) validateParts() (ps []*problem) {
 	named := func(path, name string) *problem {
 		return must(name == "" || partName.MatchString(name), path+".name", "%q, expected at most 80 small letters, digits and -", name)
 	}
 	for i, x := range s.Searches {
 		path := fmt.Sprintf("searches[%d]", i)
+		if n, err := strconv.Atoi(string(x.Layout)); err == nil {
+			s.Searches[i].Nodes = &n
+		}
 		ps = append(ps, first(
 			must(x.Lock != "", path, "no lock given, expected a key such as lock: redis-py@8.2.1"),
 			named(path, x.Name),
 			must(x.Only == nil || len(x.Only) > 0, path+".only", "an empty list, expected test programs or faults"),
+			positive(path+".nodes", s.Searches[i].Nodes), positive(path+".hosts", x.Hosts), positive(path+".depth", x.Depth),
+			positive(path+".ttl", x.TTL), positive(path+".for", x.For),
 		))
 	}
 	for i, x := range s.Comparisons {

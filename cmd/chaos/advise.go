@@ -18,6 +18,8 @@ import (
 	"lockchaos/advise"
 	"lockchaos/cluster"
 	"lockchaos/cluster/local"
+	"lockchaos/cmd/chaos/internal/exit"
+	"lockchaos/cmd/chaos/internal/show"
 	"lockchaos/internal/program"
 	"lockchaos/locks"
 	"lockchaos/results"
@@ -46,11 +48,11 @@ func adviseCommand() *cobra.Command {
 		Args:    cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := f.check(); err != nil {
-				return usage(err)
+				return exit.Usage(err)
 			}
 			advice, cases, err := f.find(cmd.Context(), args, cmd.OutOrStdout())
 			if err != nil {
-				return usage(err)
+				return exit.Usage(err)
 			}
 			if advice != "" {
 				fmt.Fprintln(cmd.OutOrStdout(), advice)
@@ -111,7 +113,7 @@ func (f adviseFlags) find(ctx context.Context, args []string, out io.Writer) (st
 	if term.IsTerminal(int(os.Stdin.Fd())) {
 		p.In = bufio.NewScanner(os.Stdin)
 		// A signal does not interrupt the wait for the user's answer, so exit the program.
-		defer context.AfterFunc(ctx, func() { os.Exit(finish(context.Cause(ctx))) })()
+		defer context.AfterFunc(ctx, func() { os.Exit(exit.Finish(context.Cause(ctx))) })()
 	}
 	advice, cases, err := p.Lead(given)
 	if errors.Is(err, advise.ErrNobody) {
@@ -143,7 +145,7 @@ func (f adviseFlags) advise(ctx context.Context, cases []advise.Case, out io.Wri
 	}
 	dir, name := filepath.Split(f.file)
 	var pictures []advise.Picture
-	err := save(nil, f.file, func(w io.Writer) (err error) {
+	err := show.Save(nil, f.file, func(w io.Writer) (err error) {
 		pictures, err = a.Markdown(w, strings.TrimSuffix(name, ".md"))
 		return err
 	})
@@ -151,7 +153,7 @@ func (f adviseFlags) advise(ctx context.Context, cases []advise.Case, out io.Wri
 	for _, p := range pictures {
 		file := filepath.Join(dir, p.Name)
 		saved += ", " + file
-		err = errors.Join(err, save(nil, file, func(w io.Writer) error {
+		err = errors.Join(err, show.Save(nil, file, func(w io.Writer) error {
 			_, err := io.WriteString(w, p.SVG)
 			return err
 		}))
@@ -188,11 +190,11 @@ func (f adviseFlags) scenarioOf(c advise.Case) (*scenario.Scenario, error) {
 func (f adviseFlags) measure(ctx context.Context, c advise.Case) (*advise.Answer, error) {
 	s, err := f.scenarioOf(c)
 	if err != nil {
-		return nil, usage(err)
+		return nil, exit.Usage(err)
 	}
 	dir, err := os.MkdirTemp("", "lockchaos-advise-*")
 	if err != nil {
-		return nil, harness(err)
+		return nil, exit.Harness(err)
 	}
 	args := []string{"run", c.Scenario, "--on", f.on, "--guard", strings.Join(c.Guards(), ","), "--trials", fmt.Sprint(f.trials)}
 	repeat := program.Name() + " " + strings.Join(args, " ")
@@ -204,11 +206,11 @@ func (f adviseFlags) measure(ctx context.Context, c advise.Case) (*advise.Answer
 	}
 	var out bytes.Buffer
 	err = supervise(ctx, append(args, "--results", dir), &out)
-	var e *exit
-	if errors.As(err, &e) && !slices.Contains([]int{results.ExitUnexpected, results.ExitInconclusive, results.ExitAvailability}, e.code) {
+	var e *exit.Error
+	if errors.As(err, &e) && !slices.Contains([]int{results.ExitUnexpected, results.ExitInconclusive, results.ExitAvailability}, e.Code) {
 		return nil, errors.Join(err, os.RemoveAll(dir))
 	}
-	runs, rerr := digest([]string{dir})
+	runs, rerr := show.Digest([]string{dir})
 	if rerr != nil {
 		return nil, errors.Join(rerr, os.RemoveAll(dir))
 	}
@@ -222,7 +224,7 @@ func (f adviseFlags) measure(ctx context.Context, c advise.Case) (*advise.Answer
 	if a.Proven {
 		return a, os.RemoveAll(dir)
 	}
-	return a, &exit{results.ExitUnexpected, fmt.Errorf("the runs do not show what the guide says: %s has the evidence", dir)}
+	return a, exit.With(results.ExitUnexpected, fmt.Errorf("the runs do not show what the guide says: %s has the evidence", dir))
 }
 
 // hasCosts reports whether runner.Run.Price can use the lock: a built-in client of fixed Redis nodes.
@@ -235,7 +237,7 @@ func hasCosts(l scenario.Lock) bool {
 func measureCosts(ctx context.Context, a *advise.Answer, s *scenario.Scenario) error {
 	machine, err := local.Open(ctx)
 	if err != nil {
-		return harness(err)
+		return exit.Harness(err)
 	}
 	defer machine.Close()
 	s.Hosts = advise.Rivals
@@ -243,7 +245,7 @@ func measureCosts(ctx context.Context, a *advise.Answer, s *scenario.Scenario) e
 		run := runner.Run{Name: "cost", World: scenario.Local, Scenario: s, Guard: guard, Logs: machine.Dir()}
 		free := a.Question == "atomic" && guard != workload.None
 		if a.Rows[i].Cost, err = run.Price(ctx, runner.WorldOf(machine.Up), advise.Jobs, free); err != nil {
-			return harness(err)
+			return exit.Harness(err)
 		}
 	}
 	return nil

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"lockchaos/advise"
+	"lockchaos/cmd/chaos/internal/exit"
 	"lockchaos/results"
 	"lockchaos/scenario"
 )
@@ -102,7 +103,7 @@ func TestAdviseUnproven(t *testing.T) {
 	wrong := advise.Cases[0] // an atomic check of the balance does not help against a repeated request
 	wrong.Scenario, wrong.Guard, wrong.Finding = "single/gift-card-retry", "atomic", "redeemed-twice"
 	a, err := adviseFlags{on: scenario.Simulation, trials: 2}.measure(t.Context(), wrong)
-	if a == nil || a.Proven || finish(err) != results.ExitUnexpected {
+	if a == nil || a.Proven || exit.Finish(err) != results.ExitUnexpected {
 		t.Fatalf("%+v, %v", a, err)
 	}
 	var text, page strings.Builder

@@ -15,6 +15,8 @@ import (
 
 	"lockchaos/app"
 	"lockchaos/cluster/local"
+	"lockchaos/cmd/chaos/internal/call"
+	"lockchaos/cmd/chaos/internal/exit"
 	"lockchaos/internal/nearest"
 	"lockchaos/report/page"
 	"lockchaos/results"
@@ -54,7 +56,7 @@ func appCommand() *cobra.Command {
 				o.series.Show = cmd.ErrOrStderr()
 			}
 			if err := o.check(cmd.Flags()); err != nil {
-				return usage(err)
+				return exit.Usage(err)
 			}
 			return o.run(cmd.Context(), cmd.OutOrStdout())
 		},
@@ -117,8 +119,8 @@ func (o *appOptions) check(flags *pflag.FlagSet) (err error) {
 // --i-own-these-servers.
 func consent(servers app.Servers, what string) error {
 	if far := servers.Remote(); len(far) > 0 && !servers.Owned {
-		return usage(fmt.Errorf("these servers are not on this machine, and others may use them: %s. chaos would %s\nTo allow this, add --%s",
-			strings.Join(far, ", "), what, ownFlag))
+		return exit.Usage(fmt.Errorf("these servers are not on this machine, and others may use them: %s. chaos would %s\nTo allow this, add --%s",
+			strings.Join(far, ", "), what, call.OwnFlag))
 	}
 	return nil
 }
@@ -132,7 +134,7 @@ func addServers(flags *pflag.FlagSet, servers *app.Servers) {
 	flags.StringArrayVar(&servers.Names.Locks, "lock", nil, "a `pattern` for keys that are locks, such as 'user:*'")
 	flags.StringArrayVar(&servers.Names.Ignore, "ignore", nil, "a `pattern` for keys that are no locks; app --twice also leaves such keys, tables and columns out of the comparison")
 	flags.BoolVar(&servers.AnyUser, "any-user", false, "let other users of this machine use the proxies, even where chaos logs in for them")
-	flags.BoolVar(&servers.Owned, ownFlag, false, "allow the use of servers that are not on this machine")
+	flags.BoolVar(&servers.Owned, call.OwnFlag, false, "allow the use of servers that are not on this machine")
 }
 
 func faultNames() []string {
@@ -167,22 +169,22 @@ func (o *appOptions) run(ctx context.Context, out io.Writer) error {
 		return err
 	}
 	r := app.Heading(o.series.Args, o.twice)
-	if err := begin(r, o.root, ""); err != nil {
+	if err := call.Begin(r, o.root, ""); err != nil {
 		return err
 	}
-	return endWithReports(ctx, r, o.experiment(ctx, r.Dir, out))
+	return call.EndWithReports(ctx, r, o.experiment(ctx, r.Dir, out))
 }
 
 // experiment runs the command, and saves the result in dir.
 func (o *appOptions) experiment(ctx context.Context, dir string, out io.Writer) error {
 	m, err := local.Open(ctx)
 	if err != nil {
-		return harness(err)
+		return exit.Harness(err)
 	}
 	defer m.Close()
 	lab, err := app.Open(ctx, m, o.servers)
 	if err != nil {
-		return harness(err)
+		return exit.Harness(err)
 	}
 	defer lab.Close()
 	if lab.PostgresError != nil {
@@ -195,7 +197,7 @@ func (o *appOptions) experiment(ctx context.Context, dir string, out io.Writer) 
 			err = o.save(out, dir, c)
 		}
 		if err != nil {
-			return harness(err)
+			return exit.Harness(err)
 		}
 		return concludeApp(out, c.Conclusion(), c.Verdict == app.Damage, c.Verdict == app.NoAnswer)
 	}
@@ -204,7 +206,7 @@ func (o *appOptions) experiment(ctx context.Context, dir string, out io.Writer) 
 		err = errors.Join(err, o.save(out, dir, rep))
 	}
 	if err != nil {
-		return harness(err)
+		return exit.Harness(err)
 	}
 	return concludeApp(out, rep.Conclusion(), rep.Broken(), o.requireAnswer && !rep.Answered())
 }
@@ -231,9 +233,9 @@ func concludeApp(out io.Writer, conclusion string, damage, open bool) error {
 	fmt.Fprintln(out, conclusion)
 	switch {
 	case damage:
-		return &exit{results.ExitUnexpected, nil}
+		return exit.Quietly(results.ExitUnexpected)
 	case open:
-		return &exit{results.ExitInconclusive, nil}
+		return exit.Quietly(results.ExitInconclusive)
 	}
 	return nil
 }

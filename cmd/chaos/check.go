@@ -13,6 +13,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"lockchaos/checker"
+	"lockchaos/cmd/chaos/internal/exit"
+	"lockchaos/cmd/chaos/internal/show"
 	"lockchaos/history"
 	"lockchaos/report"
 	"lockchaos/results"
@@ -37,11 +39,11 @@ func checkCommand() *cobra.Command {
 				}
 			}
 			if err := results.SaveTrustByBatch(all); err != nil {
-				errs = errors.Join(errs, harness(err))
+				errs = errors.Join(errs, exit.Harness(err))
 			}
 			if len(all) > 0 {
-				if err := show(cmd.OutOrStdout(), all, verbose); err != nil {
-					return harness(err)
+				if err := showVerdict(cmd.OutOrStdout(), all, verbose); err != nil {
+					return exit.Harness(err)
 				}
 			}
 			if kept := slices.DeleteFunc(slices.Clone(all), func(a *results.Assessment) bool { return !a.Kept }); len(kept) > 0 {
@@ -57,10 +59,10 @@ func checkCommand() *cobra.Command {
 	return cmd
 }
 
-// show prints the results of the judged runs.
-func show(out io.Writer, all []*results.Assessment, verbose bool) error {
+// showVerdict prints the results of the judged runs.
+func showVerdict(out io.Writer, all []*results.Assessment, verbose bool) error {
 	if verbose {
-		return report.Terminal(out, all, "", columns(out))
+		return report.Terminal(out, all, "", show.Columns(out))
 	}
 	runs := make([]*results.Saved, len(all))
 	for i, a := range all {
@@ -71,21 +73,21 @@ func show(out io.Writer, all []*results.Assessment, verbose bool) error {
 		s.Assessment = a
 		runs[i] = s
 	}
-	return report.Brief(out, report.NewDigest(runs), columns(out))
+	return report.Brief(out, report.NewDigest(runs), show.Columns(out))
 }
 
 // check judges all runs at or below a path, or a single history file.
 func check(ctx context.Context, path string) ([]*results.Assessment, error) {
 	info, err := os.Stat(path)
 	if err != nil {
-		return nil, usage(err)
+		return nil, exit.Usage(err)
 	}
 	switch m := info.Mode(); {
 	case m.IsDir():
 	case !m.IsRegular():
-		return nil, usage(fmt.Errorf("%s: expected a run directory or a history file", path))
+		return nil, exit.Usage(fmt.Errorf("%s: expected a run directory or a history file", path))
 	case filepath.Ext(path) == ".json":
-		return nil, usage(fmt.Errorf("%s is not a history: name the directory of the run", path))
+		return nil, exit.Usage(fmt.Errorf("%s is not a history: name the directory of the run", path))
 	case !hasManifest(path):
 		return judgeFile(ctx, path)
 	default:
@@ -93,7 +95,7 @@ func check(ctx context.Context, path string) ([]*results.Assessment, error) {
 	}
 	dirs, err := results.Runs(path)
 	if err != nil {
-		return nil, usage(err)
+		return nil, exit.Usage(err)
 	}
 	var all []*results.Assessment
 	var errs error
@@ -106,7 +108,7 @@ func check(ctx context.Context, path string) ([]*results.Assessment, error) {
 			all = append(all, a)
 		}
 		if ctx.Err() == nil || !errors.Is(err, context.Cause(ctx)) {
-			errs = errors.Join(errs, readError(err))
+			errs = errors.Join(errs, exit.OfReading(err))
 		}
 	}
 	return all, errors.Join(errs, context.Cause(ctx))
@@ -118,33 +120,19 @@ func hasManifest(path string) bool {
 	return err == nil && strings.TrimSuffix(filepath.Base(path), history.Packed) == results.HistoryFile
 }
 
-// readError returns err as an error of the user if a file is damaged, otherwise as an error of the
-// harness.
-func readError(err error) error {
-	var line *history.LineError
-	var file *results.FileError
-	switch {
-	case errors.As(err, &line), errors.As(err, &file):
-		return usage(err)
-	case err != nil:
-		return harness(err)
-	}
-	return nil
-}
-
 // judgeFile judges a history without a manifest. No verdict is documented for such a run, so safe and
 // violated are both as expected. An inconclusive run is not as expected.
 func judgeFile(ctx context.Context, path string) ([]*results.Assessment, error) {
 	h, err := history.Open(path)
 	if err != nil {
-		return nil, usage(err)
+		return nil, exit.Usage(err)
 	}
 	if ctx.Err() != nil {
 		return nil, context.Cause(ctx)
 	}
 	v, err := results.JudgeHistory(h)
 	if err != nil {
-		return nil, harness(fmt.Errorf("%s: %w", path, err))
+		return nil, exit.Harness(fmt.Errorf("%s: %w", path, err))
 	}
 	a := &results.Assessment{
 		Key:   results.Key{Scenario: h.Header.Scenario, Guard: h.Header.Guard, Trial: 1},

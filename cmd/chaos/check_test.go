@@ -10,6 +10,8 @@ import (
 	"syscall"
 	"testing"
 
+	"lockchaos/cmd/chaos/internal/exit"
+	"lockchaos/cmd/chaos/internal/replay"
 	"lockchaos/history"
 	"lockchaos/internal/stalltest"
 	"lockchaos/results"
@@ -33,7 +35,7 @@ func simulated(t *testing.T) string {
 // version of chaos also leaves an uncompressed history.
 func unpack(t *testing.T, dir string) {
 	t.Helper()
-	b, err := historyText(dir)
+	b, err := replay.HistoryText(dir)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -151,13 +153,13 @@ func TestCheckCancelled(t *testing.T) {
 		t.Fatal(err)
 	}
 	ctx, cancel := context.WithCancelCause(t.Context())
-	cancel(errInterrupted)
+	cancel(exit.ErrInterrupted)
 	for _, path := range []string{bare, run} {
-		if as, err := check(ctx, path); !errors.Is(err, errInterrupted) || len(as) > 0 {
+		if as, err := check(ctx, path); !errors.Is(err, exit.ErrInterrupted) || len(as) > 0 {
 			t.Errorf("%s: %v, %v", path, as, err)
 		}
 	}
-	if a, err := results.JudgeContext(ctx, run); !errors.Is(err, errInterrupted) || a != nil {
+	if a, err := results.JudgeContext(ctx, run); !errors.Is(err, exit.ErrInterrupted) || a != nil {
 		t.Errorf("%v, %v", a, err)
 	}
 }
@@ -172,7 +174,7 @@ func TestCheckBareHistory(t *testing.T) {
 		t.Fatal(err)
 	}
 	packed := results.HistoryPath(dirs[0])
-	b, err := historyText(dirs[0])
+	b, err := replay.HistoryText(dirs[0])
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"lockchaos/cmd/chaos/internal/exit"
 	"lockchaos/results"
 	"lockchaos/results/kinds"
 )
@@ -35,15 +36,15 @@ func cleanCommand() *cobra.Command {
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if keep < 1 {
-				return usage(fmt.Errorf("--keep %d: expected 1 or more", keep))
+				return exit.Usage(fmt.Errorf("--keep %d: expected 1 or more", keep))
 			}
 			old, kept, err := kinds.Surplus(root, keep)
 			if absent := errors.Is(err, fs.ErrNotExist); err != nil && (!absent || cmd.Flags().Changed("results")) {
-				return usage(err)
+				return exit.Usage(err)
 			}
 			for _, dir := range old {
 				if err := os.RemoveAll(dir); err != nil {
-					return harness(err)
+					return exit.Harness(err)
 				}
 			}
 			fmt.Fprintf(cmd.OutOrStdout(), "%s: %d removed%s, %d kept\n", root, len(old), rangeOf(old), kept)

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"lockchaos/cmd/chaos/internal/hostcmd"
 	"lockchaos/results"
 )
 
@@ -186,7 +187,7 @@ func TestSavedCallToOtherMachinesAsks(t *testing.T) {
 }
 
 func TestTextOfAShellIsNoScript(t *testing.T) {
-	if err := checkHostCommand([]string{"sh", "-c", "cd locks; exec python3 my_lock.py"}); err != nil {
+	if err := hostcmd.Check([]string{"sh", "-c", "cd locks; exec python3 my_lock.py"}); err != nil {
 		t.Error(err)
 	}
 }

@@ -2,10 +2,12 @@ package main
 
 import (
 	"context"
-	"slices"
-	"strings"
 
-	"lockchaos/cluster"
+	"github.com/spf13/cobra"
+
+	"lockchaos/cmd/chaos/internal/call"
+	"lockchaos/cmd/chaos/internal/hostcmd"
+	"lockchaos/cmd/chaos/internal/night"
 	"lockchaos/internal/gate"
 	"lockchaos/results"
 	"lockchaos/scenario"
@@ -13,46 +15,31 @@ import (
 
 // admitParts admits the hosts of all parts of a night, because a part cannot ask. A part refuses each host that
 // this function has missed, and reports a wrong call itself.
-func admitParts(ctx context.Context, parts []part) error {
+func admitParts(ctx context.Context, parts []night.Part) error {
 	for _, p := range parts {
-		if err := p.from.admitCall(ctx, p.Kind, p.Call); err != nil {
+		if err := admitCall(ctx, p.From, p.Kind, p.Call); err != nil {
 			return err
 		}
 	}
 	return gate.HandOn()
 }
 
-func (o origin) admitCall(ctx context.Context, kind results.Kind, call []string) error {
-	if !o.typedServers {
-		if err := o.admit(ctx, remoteCall(call)); err != nil {
+func admitCall(ctx context.Context, o hostcmd.Origin, kind results.Kind, args []string) error {
+	if !o.TypedServers {
+		if err := o.Admit(ctx, call.Remote(args)); err != nil {
 			return err
 		}
 	}
 	if kind == results.KindRun {
-		what, world := scenariosOfCall(call[1:])
-		return o.admitScenarios(ctx, what, world)
+		what, world := scenariosOfCall(args[1:])
+		return o.AdmitScenarios(ctx, what.withCanary(), world)
 	}
-	for _, command := range hostsOfCall(kind, call[1:]) {
-		if err := o.admit(ctx, command); err != nil {
+	for _, command := range hostsOfCall(kind, args[1:]) {
+		if err := o.Admit(ctx, command); err != nil {
 			return err
 		}
 	}
 	return nil
-}
-
-// remoteCall returns a call of this program as a command if it names other machines, and otherwise nil. Such a
-// call needs consent, because it sends the user's token to them.
-func remoteCall(call []string) []string {
-	if !slices.ContainsFunc(call, namesServers) {
-		return nil
-	}
-	return append([]string{cluster.Self}, call...)
-}
-
-func namesServers(arg string) bool {
-	flag, _, _ := strings.Cut(arg, "=")
-	name, isFlag := strings.CutPrefix(flag, "--")
-	return isFlag && slices.Contains(remoteFlagNames, name)
 }
 
 // scenariosOfCall returns the scenarios that chaos run selects as a part of a night.
@@ -87,4 +74,11 @@ func hostsOfCall(kind results.Kind, args []string) (commands [][]string) {
 		})
 	}
 	return commands
+}
+
+func parseFlags(cmd *cobra.Command, args []string) error {
+	if err := cmd.ParseFlags(args); err != nil {
+		return err
+	}
+	return rejectEmpty(cmd.Flags())
 }

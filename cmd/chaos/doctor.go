@@ -8,6 +8,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"lockchaos/cluster/local"
+	"lockchaos/cmd/chaos/internal/exit"
+	"lockchaos/cmd/chaos/internal/show"
 	"lockchaos/examples/hosts"
 	"lockchaos/report"
 )
@@ -35,9 +37,9 @@ func doctorCommand() *cobra.Command {
 				add(h.Name, "run published, --lock "+h.Name, h.Installed(), h.Get)
 			}
 			out := cmd.OutOrStdout()
-			fmt.Fprint(out, report.Columns(rows, columns(out)))
+			fmt.Fprint(out, report.Columns(rows, show.Columns(out)))
 			if missing {
-				return harness(errors.New("this machine cannot run real servers yet: install the missing programs, or use --on sim"))
+				return exit.Harness(errors.New("this machine cannot run real servers yet: install the missing programs, or use --on sim"))
 			}
 			return nil
 		},

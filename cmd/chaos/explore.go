@@ -14,36 +14,18 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"lockchaos/cmd/chaos/internal/call"
+	"lockchaos/cmd/chaos/internal/exit"
+	"lockchaos/cmd/chaos/internal/hostcmd"
+	"lockchaos/cmd/chaos/internal/show"
 	"lockchaos/explore"
 	"lockchaos/internal/nearest"
-	"lockchaos/internal/program"
 	"lockchaos/internal/worker"
 	"lockchaos/inventory"
 	"lockchaos/report"
 	"lockchaos/report/clean"
 	"lockchaos/results"
-	"lockchaos/scenario"
 )
-
-// ownPlace runs the schedules of a search in workers of this program, or on new servers.
-func ownPlace(ctx context.Context) explore.Place {
-	return explore.Place{Worker: []string{"explore"}, CheckHost: func(command []string) error { return prepareTypedHost(ctx, command) }}
-}
-
-// prepareTypedHost checks, admits and installs a host that the user has named.
-func prepareTypedHost(ctx context.Context, command []string) error {
-	if err := checkTypedHost(ctx, command); err != nil {
-		return err
-	}
-	return install(ctx, command)
-}
-
-func checkTypedHost(ctx context.Context, command []string) error {
-	if err := checkHostCommand(command); err != nil {
-		return err
-	}
-	return origin{}.admit(ctx, command)
-}
 
 // spareTime is how long a search without limits goes deeper than its verdict needs.
 const spareTime = 30 * time.Second
@@ -71,15 +53,17 @@ func (f *exploreFlags) command() *cobra.Command {
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if worker.Inside() {
-				simulateUntil(cmd.Context(), nil, func(bubble func(func())) int { return finish(harness(explore.Serve(bubble, os.Stdin, os.Stdout))) })
+				simulateUntil(cmd.Context(), nil, func(bubble func(func())) int {
+					return exit.Finish(exit.Harness(explore.Serve(bubble, os.Stdin, os.Stdout)))
+				})
 			}
 			if err := f.read(cmd); err != nil {
-				return usage(err)
+				return exit.Usage(err)
 			}
-			if err := begin(f.heading, f.results, f.into); err != nil {
+			if err := call.Begin(f.heading, f.results, f.into); err != nil {
 				return err
 			}
-			return end(cmd.Context(), f.heading, f.explore(cmd.Context(), cmd.OutOrStdout()))
+			return call.End(cmd.Context(), f.heading, f.explore(cmd.Context(), cmd.OutOrStdout()))
 		},
 	}
 	flags := cmd.Flags()
@@ -98,17 +82,46 @@ func (f *exploreFlags) command() *cobra.Command {
 	flags.StringVar(&f.Accept, "accept", "", "a file with one bug or cause in each line; these do not fail the search")
 	flags.IntVar(&f.Jobs, "jobs", 0, "schedules at a time (default: as many as suit the processors)")
 	flags.StringVar(&f.shard, "shard", "", "search only one part, such as 0/4 for the first of four; chaos merge joins the parts")
-	flags.StringVar(&f.format, "format", "terminal", "also write the report to the standard output as: "+strings.Join(formats()[1:], ", "))
+	flags.StringVar(&f.format, "format", "terminal", "also write the report to the standard output as: "+strings.Join(show.Formats()[1:], ", "))
 	flags.StringVar(&f.results, "results", results.DefaultRoot, "directory for saved runs")
 	flags.BoolVarP(&f.verbose, "verbose", "v", false, "show all commands of each cause")
-	addInto(flags, &f.into)
+	call.AddInto(flags, &f.into)
 	return cmd
 }
 
 // read checks the flags, and completes the plan of the search.
 func (f *exploreFlags) read(cmd *cobra.Command) (err error) {
 	given := cmd.Flags().Changed
-	for _, name := range []string{"hosts", "ttl", "for", "depth", "jobs"} {
+	if err := f.check(cmd); err != nil {
+		return err
+	}
+	switch unlimited := !given("depth") && !given("for"); {
+	case unlimited && given("only"):
+		f.Depth = 1
+	case unlimited:
+		f.Spare = spareTime
+	}
+	if f.Nodes, err = strconv.Atoi(f.nodes); err != nil {
+		f.Server = f.nodes
+	}
+	if f.Settings, err = call.ReadOptions(f.options); err != nil {
+		return err
+	}
+	run := runFlags{shard: f.shard}
+	if err := cmp.Or(run.readShard(given), call.CheckRoot(f.results)); err != nil {
+		return err
+	}
+	f.Shard = run.part
+	if f.heading, err = f.Heading(); err != nil {
+		return err
+	}
+	f.heading.Call = call.Of(results.KindExplore, cmd.Flags())
+	return nil
+}
+
+func (f *exploreFlags) check(cmd *cobra.Command) error {
+	given := cmd.Flags().Changed
+	for _, name := range []string{"hosts", "ttl", "for", "depth", "jobs", "nodes"} {
 		if value := cmd.Flag(name).Value.String(); given(name) && strings.ContainsAny(value[:1], "-0") {
 			return fmt.Errorf("--%s %s: expected more than 0", name, value)
 		}
@@ -118,49 +131,8 @@ func (f *exploreFlags) read(cmd *cobra.Command) (err error) {
 		return errors.New("explore needs a lock, such as --lock \"python3 my_lock.py\" or --lock redlock")
 	case f.Jobs > maxJobs:
 		return fmt.Errorf("--jobs %d: expected 1 to %d", f.Jobs, maxJobs)
-	case !slices.Contains(formats(), f.format):
-		return fmt.Errorf("--format %q%s", f.format, nearest.Instead(f.format, formats()))
-	case given("only") && len(f.Only) == 0, given("accept") && f.Accept == "":
-		return errors.New("--only and --accept need a value")
-	case given("only") && !given("depth") && !given("for"):
-		f.Depth = 1
-	case !given("depth") && !given("for"):
-		f.Spare = spareTime
-	}
-	f.Settings, err = readOptions(f.options)
-	if err := cmp.Or(err, f.readNodes()); err != nil {
-		return err
-	}
-	run := runFlags{shard: f.shard}
-	err = run.readShard(given)
-	f.Shard = run.part
-	if err := cmp.Or(err, newRoot(f.results)); err != nil {
-		return err
-	}
-	f.heading, err = f.Heading()
-	if err == nil {
-		f.heading.Call = callOf(results.KindExplore, cmd.Flags())
-	}
-	return err
-}
-
-// readNodes takes a number of Redis nodes. Another kind of server becomes a part of the lock.
-func (f *exploreFlags) readNodes() (err error) {
-	if f.nodes == "" {
-		return nil
-	}
-	if f.Nodes, err = strconv.Atoi(f.nodes); err == nil && f.Nodes < 1 {
-		return fmt.Errorf("--nodes %s: expected more than 0", f.nodes)
-	}
-	if err == nil {
-		return nil
-	}
-	text, isLibrary := scenario.WithOptions(f.Lock, f.Settings)
-	if isLibrary {
-		f.Settings = nil
-	}
-	if f.Lock, err = scenario.OnNodes(text, f.nodes); err != nil {
-		return fmt.Errorf("--nodes: %w", err)
+	case !slices.Contains(show.Formats(), f.format):
+		return fmt.Errorf("--format %q%s", f.format, nearest.Instead(f.format, show.Formats()))
 	}
 	return nil
 }
@@ -171,41 +143,20 @@ func (f *exploreFlags) explore(ctx context.Context, stdout io.Writer) error {
 		out = clean.NewScreen(os.Stderr)
 	}
 	stderr := clean.NewScreen(os.Stderr)
-	width, live := terminal(stderr)
+	width, live := show.Terminal(stderr)
 	progress := report.NewStatus(stderr, live, width)
-	f.Progress, f.Place, f.Known = progress.Show, ownPlace(ctx), inventory.KnownCauseOn(f.Nodes)
+	f.Progress, f.Place, f.Known = progress.Show, hostcmd.Place(ctx), inventory.KnownCauseOn(f.Nodes)
 	found, err := explore.Search(ctx, f.Options)
 	progress.Clear()
 	if found == nil && ctx.Err() != nil {
-		return harness(context.Cause(ctx))
+		return exit.Harness(context.Cause(ctx))
 	}
 	if found == nil {
-		return harness(err)
+		return exit.Harness(err)
 	}
-	shown := showSearch(out, stdout, found, f.heading.Dir, f.format, f.verbose)
+	shown := show.Search(out, stdout, found, f.heading.Dir, f.format, f.verbose)
 	if err != nil {
-		return harness(err)
+		return exit.Harness(err)
 	}
 	return shown
-}
-
-func replayCommandOf(dir string) string { return program.Name() + " replay " + program.Quote(dir) }
-
-// showSearch saves a search in a batch, and prints its answer. Another format than terminal goes to stdout.
-func showSearch(out, stdout io.Writer, found *explore.Result, batch, format string, verbose bool) error {
-	runs, err := found.SaveIn(batch, replayCommandOf)
-	if err != nil {
-		return harness(err)
-	}
-	if len(runs) == 0 {
-		return &exit{results.ExitInconclusive, errors.New(found.Answer() + " " + strings.Join(found.Notes(), " "))}
-	}
-	d, err := renderAll(out, batch, runs, verbose)
-	if format != "terminal" {
-		err = errors.Join(err, render(stdout, renderingOf(format), d, ""))
-	}
-	if err != nil {
-		return harness(err)
-	}
-	return &exit{code: found.Describe().ExitCode}
 }

@@ -9,6 +9,10 @@ import (
 	"path/filepath"
 	"slices"
 
+	"lockchaos/cmd/chaos/internal/call"
+	"lockchaos/cmd/chaos/internal/exit"
+	"lockchaos/cmd/chaos/internal/hostcmd"
+	"lockchaos/cmd/chaos/internal/night"
 	"lockchaos/internal/program"
 	"lockchaos/results"
 	"lockchaos/results/kinds"
@@ -33,57 +37,52 @@ func (f runFlags) lastResult() (*results.Result, error) {
 // night of the trend.
 func (f runFlags) repeatParts(ctx context.Context, last *results.Result, out io.Writer) error {
 	if err := f.check(); err != nil {
-		return usage(err)
+		return exit.Usage(err)
 	}
 	if last.Kind == results.KindSweep {
-		return usage(fmt.Errorf("--failed: the latest results (%s) are a sweep. %s report %[1]s shows the command that repeats each finding", last.Dir, program.Name()))
+		return exit.Usage(fmt.Errorf("--failed: the latest results (%s) are a sweep. %s report %[1]s shows the command that repeats each finding", last.Dir, program.Name()))
 	}
 	if last.Status() == results.Passed {
 		fmt.Fprintln(out, allAsExpected)
 		return nil
 	}
-	var parts []part
+	var parts []night.Part
 	for _, was := range last.Leaves() {
 		if was.Status() == results.Passed {
 			continue
 		}
 		p, err := f.again(was)
 		if err != nil {
-			return usage(fmt.Errorf("--failed: the latest results (%s) %w", last.Dir, err))
+			return exit.Usage(fmt.Errorf("--failed: the latest results (%s) %w", last.Dir, err))
 		}
 		parts = append(parts, p)
 	}
 	if parts == nil {
-		return usage(errIncomplete(last))
+		return exit.Usage(errIncomplete(last))
 	}
-	n := &night{Result: &results.Result{Kind: results.KindRun}}
-	n.deal(parts)
-	return f.runNight(ctx, n, out)
+	return f.runNight(ctx, night.New(&results.Result{Kind: results.KindRun}, nil, parts), out)
 }
-
-// isRepeat reports whether repeatParts has made a result.
-func isRepeat(r *results.Result) bool { return r.Parts != nil && r.Subject == "" }
 
 const allAsExpected = "the latest results are all as expected"
 
 // again plans the repetition of one result. The error continues a sentence about the latest results.
-func (f runFlags) again(was *results.Result) (part, error) {
+func (f runFlags) again(was *results.Result) (night.Part, error) {
 	p := &results.Result{Kind: was.Kind, Name: was.Name, Subject: was.Subject, World: was.World, Call: was.Call}
-	from := origin{saved: was.Dir, yes: f.yes}
+	from := hostcmd.Origin{Saved: was.Dir, Yes: f.yes}
 	repeatable := []results.Kind{results.KindRun, results.KindExplore, results.KindVersus}
 	switch {
 	case was.Kind == results.KindApp:
-		return part{}, errors.New("are those of chaos app, which runs your command with all its effects: call it again yourself")
+		return night.Part{}, errors.New("are those of chaos app, which runs your command with all its effects: call it again yourself")
 	case !slices.Contains(repeatable, was.Kind) || len(was.Call) == 0 || was.Call[0] != string(was.Kind):
-		return part{}, fmt.Errorf("do not say which call made them: call it again yourself. %s report %s shows what failed", program.Name(), was.Dir)
+		return night.Part{}, fmt.Errorf("do not say which call made them: call it again yourself. %s report %s shows what failed", program.Name(), was.Dir)
 	case was.Kind == results.KindRun && was.Complete && was.Status() == results.Failed:
-		p.Call = append([]string{"run", "--failed", "--results=" + was.Dir}, f.given(append([]string{"on", "jobs", "verbose"}, remoteFlagNames...)...)...)
-		from.typedServers = true
+		p.Call = append([]string{"run", "--failed", "--results=" + was.Dir}, f.given(append([]string{"on", "jobs", "verbose"}, call.RemoteFlags...)...)...)
+		from.TypedServers = true
 	}
 	if p.Name == "" {
 		p.Name = "again"
 	}
-	return part{Result: p, from: from}, nil
+	return night.Part{Result: p, From: from}, nil
 }
 
 func errIncomplete(last *results.Result) error {

@@ -9,6 +9,7 @@ import (
 
 	"lockchaos/cluster"
 	"lockchaos/cluster/local/process"
+	"lockchaos/cmd/chaos/internal/exit"
 	"lockchaos/examples/hosts"
 	"lockchaos/host"
 	"lockchaos/libraries"
@@ -23,21 +24,21 @@ func hostCommand() *cobra.Command {
 		RunE: func(cmd *cobra.Command, args []string) error {
 			library, err := libraries.OfCommand(append([]string{cluster.Self, "host"}, args...))
 			if err != nil {
-				return usage(err)
+				return exit.Usage(err)
 			}
 			if library != nil {
-				return harness(library.Start(cmd.Context()))
+				return exit.Harness(library.Start(cmd.Context()))
 			}
 			if len(args) > 0 {
 				h, ok := hosts.Find(args[0])
 				if !ok {
-					return usage(fmt.Errorf("unknown host %q", args[0]))
+					return exit.Usage(fmt.Errorf("unknown host %q", args[0]))
 				}
-				return harness(h.Start(os.Getenv(process.MarkName)))
+				return exit.Harness(h.Start(os.Getenv(process.MarkName)))
 			}
 			slog.SetDefault(slog.New(slog.NewTextHandler(os.Stderr, nil)))
 			if err := host.Main(cmd.Context()); err != nil {
-				return harness(err)
+				return exit.Harness(err)
 			}
 			return nil
 		},

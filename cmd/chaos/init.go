@@ -2,12 +2,12 @@ package main
 
 import (
 	"fmt"
-	"path/filepath"
 	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 
+	"lockchaos/cmd/chaos/internal/exit"
 	"lockchaos/examples/hosts"
 	"lockchaos/internal/nearest"
 	"lockchaos/internal/program"
@@ -40,14 +40,14 @@ func initCommand() *cobra.Command {
 				kit, err = findKitOn(args[0], nodes)
 			}
 			if err != nil {
-				return usage(err)
+				return exit.Usage(err)
 			}
 			written, err := kit.Write(".")
 			for _, name := range written {
 				fmt.Fprintln(cmd.OutOrStdout(), "wrote", name)
 			}
 			if err != nil {
-				return usage(err)
+				return exit.Usage(err)
 			}
 			_, err = fmt.Fprint(cmd.OutOrStdout(), afterInit(kit))
 			return err
@@ -102,17 +102,4 @@ func afterInit(k hosts.Kit) string {
 		return fmt.Sprintf("%s calls the library directly. Try it, and then let it call your wrapper.\nnext: %s\n", k.Example, next)
 	}
 	return fmt.Sprintf("%s has a correct lock. Try it, and then replace it by yours.\nnext: %s\n", k.Example, next)
-}
-
-// kitFor returns the kit in the language of a script, or else that for Python.
-func kitFor(script string) string {
-	switch filepath.Ext(script) {
-	case ".js", ".cjs", ".mjs", ".ts":
-		return "node"
-	case ".php":
-		return "php"
-	case ".jar":
-		return "java"
-	}
-	return "python"
 }

@@ -12,6 +12,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"lockchaos/cmd/chaos/internal/exit"
+	"lockchaos/cmd/chaos/internal/show"
 	"lockchaos/internal/input"
 	"lockchaos/inventory"
 	"lockchaos/results"
@@ -59,12 +61,12 @@ func inventoryCommand() *cobra.Command {
 func (f inventoryFlags) search(ctx context.Context, dir string, out io.Writer) error {
 	write, ok := inventoryFormats[f.format]
 	if !ok {
-		return usage(fmt.Errorf("--format %q: expected terminal, markdown, csv or sarif", f.format))
+		return exit.Usage(fmt.Errorf("--format %q: expected terminal, markdown, csv or sarif", f.format))
 	}
 	if info, err := os.Stat(dir); err != nil {
-		return usage(err)
+		return exit.Usage(err)
 	} else if !info.IsDir() {
-		return usage(fmt.Errorf("%s: expected a folder", dir))
+		return exit.Usage(fmt.Errorf("%s: expected a folder", dir))
 	}
 	if f.register != "" {
 		err := results.Regular(f.register)
@@ -72,11 +74,11 @@ func (f inventoryFlags) search(ctx context.Context, dir string, out io.Writer) e
 			_, err = os.Stat(filepath.Dir(f.register))
 		}
 		if err != nil {
-			return usage(fmt.Errorf("--register: %w", err))
+			return exit.Usage(fmt.Errorf("--register: %w", err))
 		}
 		register, _ := filepath.Abs(f.register)
 		if output, _ := filepath.Abs(f.file); f.file != "" && output == register {
-			return usage(fmt.Errorf("--output %s would overwrite the register: choose another file", f.file))
+			return exit.Usage(fmt.Errorf("--output %s would overwrite the register: choose another file", f.file))
 		}
 	}
 	v := &inventory.Inventory{Tests: f.tests, Folder: folderInRepository(dir)}
@@ -84,27 +86,27 @@ func (f inventoryFlags) search(ctx context.Context, dir string, out io.Writer) e
 	if f.register != "" {
 		var err error
 		if before, err = f.readRegister(); err != nil {
-			return usage(err)
+			return exit.Usage(err)
 		}
 		if v.Wrappers, err = inventory.Wrappers(before, f.register); err != nil {
-			return usage(err)
+			return exit.Usage(err)
 		}
 	}
 	if err := v.Search(ctx, os.DirFS(dir)); err != nil {
-		return harness(err)
+		return exit.Harness(err)
 	}
 	if f.register != "" {
 		var err error
 		if after, err = v.Compare(before, f.register); err != nil {
-			return usage(err)
+			return exit.Usage(err)
 		}
 	}
-	if err := save(out, f.file, func(w io.Writer) error { return write(v, w) }); err != nil {
+	if err := show.Save(out, f.file, func(w io.Writer) error { return write(v, w) }); err != nil {
 		return err
 	}
 	if f.check {
 		if _, changed := v.Risky(); changed > 0 {
-			return &exit{results.ExitUnexpected, nil}
+			return exit.Quietly(results.ExitUnexpected)
 		}
 		return nil
 	}
@@ -112,7 +114,7 @@ func (f inventoryFlags) search(ctx context.Context, dir string, out io.Writer) e
 		return nil
 	}
 	if err := results.SaveBytes(filepath.Dir(f.register), filepath.Base(f.register), after); err != nil {
-		return harness(err)
+		return exit.Harness(err)
 	}
 	return nil
 }

@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"lockchaos/cmd/chaos/internal/exit"
 	"lockchaos/results"
 )
 
@@ -37,7 +38,7 @@ func TestInventoryBadInput(t *testing.T) {
 		cmd.SetOut(io.Discard)
 		cmd.SetErr(io.Discard)
 		err := cmd.ExecuteContext(t.Context())
-		if e, ok := err.(*exit); !ok || e.code != results.ExitUsage {
+		if e, ok := err.(*exit.Error); !ok || e.Code != results.ExitUsage {
 			t.Errorf("%s: %v", name, err)
 		}
 	}

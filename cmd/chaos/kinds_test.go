@@ -17,6 +17,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"lockchaos/app"
+	"lockchaos/cmd/chaos/internal/call"
+	"lockchaos/cmd/chaos/internal/exit"
+	"lockchaos/cmd/chaos/internal/pair"
+	"lockchaos/cmd/chaos/internal/show"
 	"lockchaos/results"
 	"lockchaos/results/kinds"
 	"lockchaos/serve"
@@ -31,7 +35,7 @@ func reads(t *testing.T, code int, cmd *cobra.Command, args ...string) string {
 	cmd.SetOut(&out)
 	cmd.SilenceErrors, cmd.SilenceUsage = true, true
 	err := cmd.ExecuteContext(t.Context())
-	if got := exitCodeOf(err); got != code && code != anyCode {
+	if got := exit.Code(err); got != code && code != anyCode {
 		t.Errorf("%s %q: exit code %d, expected %d: %v\n%s", cmd.Name(), args, got, code, err, &out)
 	}
 	if err != nil {
@@ -158,10 +162,10 @@ func releasedApp(t *testing.T, bad bool) string {
 		c.Verdict, c.Stops = app.NoDamage, nil
 	}
 	r := app.Heading(c.Command, true)
-	if err := begin(r, t.TempDir(), ""); err != nil {
+	if err := call.Begin(r, t.TempDir(), ""); err != nil {
 		t.Fatal(err)
 	}
-	if err := endWithReports(t.Context(), r, c.Save(r.Dir)); err != nil {
+	if err := call.EndWithReports(t.Context(), r, c.Save(r.Dir)); err != nil {
 		t.Fatal(err)
 	}
 	return r.Dir
@@ -221,8 +225,8 @@ func TestEachReaderKnowsEachKind(t *testing.T) {
 		t.Errorf("the trend has %q, expected two marks for each kind", marks)
 	}
 	for _, s := range samples {
-		reads(t, 0, compareCommand(), good[s.kind], filepath.Join(mixed, latest), "--fail-on", "new")
-		reads(t, 0, compareCommand(), filepath.Join(mixed, latest), good[s.kind], "--fail-on", "new")
+		reads(t, 0, compareCommand(), good[s.kind], filepath.Join(mixed, call.Latest), "--fail-on", "new")
+		reads(t, 0, compareCommand(), filepath.Join(mixed, call.Latest), good[s.kind], "--fail-on", "new")
 	}
 	contains(t, "compare", reads(t, 64, compareCommand(), good[results.KindExplore], good[results.KindVersus]), "compare two of one kind")
 }
@@ -231,8 +235,8 @@ func TestEachReaderKnowsEachKind(t *testing.T) {
 func (s sample) isRead(t *testing.T, dir string, want results.Status, gap string) {
 	t.Helper()
 	root, name := filepath.Split(dir)
-	newest := filepath.Join(root, latest)
-	for _, format := range formats() {
+	newest := filepath.Join(root, call.Latest)
+	for _, format := range show.Formats() {
 		text := reported(t, newest, "--format", format)
 		contains(t, format, text, gap)
 		if len(text) < 40 {
@@ -270,7 +274,7 @@ func (s sample) isCompared(t *testing.T, good, bad string) {
 		text := reads(t, 1, compareCommand(), good, bad, "--fail-on", "new", "--format", format.name)
 		contains(t, "compare as "+format.name, text, s.failure, choose(format.name == "json", "NEWLY BROKEN", "new_failures"))
 	}
-	x, err := compare(good, bad)
+	x, err := pair.Compare(good, bad)
 	if err != nil || len(x.Failures) != 1 || (x.Failures[0].Dir != "") != s.replayable {
 		t.Fatalf("%v: %+v", err, x)
 	}

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"lockchaos/cmd/chaos/internal/call"
 	"lockchaos/results"
 )
 
@@ -33,15 +34,15 @@ expect:
 	command(t, "run", file, "single/baseline", "--on", "sim", "--seed", "7", "--results", root).
 		expect(t, results.ExitUnexpected, "6 of 7 runs on sim as documented", "NOT AS EXPECTED: odd guard none")
 	command(t, "run", "--failed", "--results", root).expect(t, results.ExitUnexpected, "0 of 1 run on sim as expected", "--seed 7")
-	command(t, "check", filepath.Join(root, latest)).expect(t, results.ExitUnexpected, "1 run on sim")
+	command(t, "check", filepath.Join(root, call.Latest)).expect(t, results.ExitUnexpected, "1 run on sim")
 	command(t, "run", "single/baseline", "--on", "sim", "--results", root).expect(t, results.ExitExpected)
 	command(t, "run", "--failed", "--results", root).expect(t, results.ExitExpected, "the latest results are all as expected")
 	command(t, "run", "--failed", "single/baseline").expect(t, results.ExitUsage, "--failed accepts no scenarios")
-	command(t, "check", filepath.Join(t.TempDir(), latest)).expect(t, results.ExitUsage, "has no results")
-	command(t, "merge", filepath.Join(root, latest)+"/").expect(t, results.ExitUsage, "this directory has no shard")
-	command(t, "run", "--results", latest).expect(t, results.ExitUsage, "latest stands for the newest results")
+	command(t, "check", filepath.Join(t.TempDir(), call.Latest)).expect(t, results.ExitUsage, "has no results")
+	command(t, "merge", filepath.Join(root, call.Latest)+"/").expect(t, results.ExitUsage, "this directory has no shard")
+	command(t, "run", "--results", call.Latest).expect(t, results.ExitUsage, "latest stands for the newest results")
 	page := filepath.Join(root, "x.html")
-	command(t, "report", filepath.Join(root, latest), "-o", page).expect(t, results.ExitExpected)
+	command(t, "report", filepath.Join(root, call.Latest), "-o", page).expect(t, results.ExitExpected)
 	if b, err := os.ReadFile(page); err != nil || !strings.HasPrefix(string(b), "<!doctype html>") {
 		t.Errorf("%s is no page: %v", page, err)
 	}

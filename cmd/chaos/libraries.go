@@ -1,17 +1,13 @@
 package main
 
 import (
-	"context"
 	"errors"
-	"fmt"
-	"os"
-	"slices"
 	"strings"
 
+	"lockchaos/cmd/chaos/internal/call"
+	"lockchaos/internal/input"
 	"lockchaos/libraries"
-	"lockchaos/report/clean"
 	"lockchaos/scenario"
-	"lockchaos/scenario/located"
 )
 
 // libraryRows describes the libraries for chaos list.
@@ -29,64 +25,34 @@ func libraryRows() (rows [][]string) {
 	return rows
 }
 
-// install installs the library that the command of a host needs, if it needs one.
-func install(ctx context.Context, command []string) error {
-	library, err := libraries.OfCommand(command)
-	if library == nil {
-		return err
-	}
-	return library.Install(ctx, clean.NewScreen(os.Stderr))
-}
-
-// installAll installs the libraries of the scenarios before the first run, whose time is limited.
-func installAll(ctx context.Context, all []*scenario.Scenario) error {
-	var done [][]string
-	for _, s := range all {
-		if slices.ContainsFunc(done, func(command []string) bool { return slices.Equal(command, s.Lock.Command) }) {
-			continue
-		}
-		done = append(done, s.Lock.Command)
-		err := install(ctx, s.Lock.Command)
-		if err != nil && ctx.Err() != nil {
-			return harness(context.Cause(ctx))
-		}
-		if err != nil {
-			return usage(err)
-		}
-	}
-	return nil
-}
-
-// readOptions reads the values of --option.
-func readOptions(texts []string) (map[string]any, error) {
-	options := map[string]any{}
-	for _, option := range texts {
-		var value any
-		name, text, _ := strings.Cut(option, "=")
-		if err := located.Parse([]byte(text), "--option", &value, nil, func() error { return nil }); err != nil || value == nil {
-			return nil, fmt.Errorf("--option %q: expected NAME=VALUE, such as tries=1", option)
-		}
-		options[name] = value
-	}
-	return options, nil
-}
-
 const optionHelp = "an option of the library of --lock, such as kind=fair; may be repeated"
 
-// withOptions makes --option a part of --lock, so that manifests and repeat commands have it.
-func withOptions(lock string, texts []string) (string, error) {
-	options, err := readOptions(texts)
-	if len(options) == 0 {
-		return lock, err
+// chooseLock reads --lock, --option and --nodes. Without --lock, it returns the zero value.
+func chooseLock(lock string, texts []string, nodes string) (c scenario.Choice, err error) {
+	options, err := call.ReadOptions(texts)
+	if err == nil && lock != "" {
+		c, err = scenario.Choose(lock, options, nodes)
+		if _, named := errors.AsType[*input.FlagError](err); !named {
+			err = input.BadFlag("lock", err)
+		}
 	}
-	text, isLibrary := scenario.WithOptions(lock, options)
-	if !isLibrary {
-		return lock, errors.New("--option needs --lock with a library of chaos list. For another lock, write its options into a scenario")
+	switch {
+	case err != nil:
+		return c, err
+	case len(options) > 0 && !c.IsLibrary:
+		return c, errors.New("--option needs --lock with a library of chaos list. For another lock, write its options into a scenario")
+	case nodes != "" && lock == "":
+		return c, errors.New("--nodes needs --lock with a library or the command of a host")
 	}
-	return text, nil
+	return c, nil
 }
 
-func (f *runFlags) applyOptions() (err error) {
-	f.lock, err = withOptions(f.lock, f.options)
+// readLock makes --option and --nodes a part of --lock, so that manifests and repeat commands have them.
+func (f *runFlags) readLock() error {
+	if f.options == nil && f.nodes == "" { // versus takes settings that ParseLock does not know
+		return nil
+	}
+	c, err := chooseLock(f.lock, f.options, f.nodes)
+	f.lock = c.Text
 	return err
 }

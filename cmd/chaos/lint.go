@@ -12,6 +12,9 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"lockchaos/cmd/chaos/internal/exit"
+	"lockchaos/cmd/chaos/internal/hostcmd"
+	"lockchaos/cmd/chaos/internal/night"
 	"lockchaos/scenario"
 )
 
@@ -53,7 +56,7 @@ func lintCommand() *cobra.Command {
 						}
 					}
 					fmt.Fprintf(cmd.OutOrStdout(), "%s: correct; guards %s; runs on %s\n", file, strings.Join(s.Guards, ", "), strings.Join(worlds, ", "))
-					if err := checkHostCommand(s.Lock.Command); err != nil { // no error, because the command may exist on another machine
+					if err := hostcmd.Check(s.Lock.Command); err != nil { // no error, because the command may exist on another machine
 						fmt.Fprintf(cmd.OutOrStdout(), "  BUT it cannot run from this directory: %v\n", err)
 					}
 					laws := s.Laws()
@@ -63,7 +66,7 @@ func lintCommand() *cobra.Command {
 				}
 			}
 			if errs != nil {
-				return usage(errs)
+				return exit.Usage(errs)
 			}
 			return nil
 		},
@@ -71,7 +74,7 @@ func lintCommand() *cobra.Command {
 }
 
 func lintParts(out io.Writer, file string, what *selection) error {
-	parts, err := partsOf(what.parted, scenario.Local, nil)
+	parts, err := night.Plan(what.parted, scenario.Local, nil)
 	if err != nil {
 		return err
 	}

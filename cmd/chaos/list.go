@@ -6,6 +6,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"lockchaos/cmd/chaos/internal/exit"
+	"lockchaos/cmd/chaos/internal/show"
 	"lockchaos/examples/hosts"
 	"lockchaos/faults"
 	"lockchaos/internal/program"
@@ -25,7 +27,7 @@ func listCommand() *cobra.Command {
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			out := cmd.OutOrStdout()
 			section := func(title string, rows [][]string) {
-				fmt.Fprintf(out, "%s\n%s", title, report.Columns(rows, columns(out)))
+				fmt.Fprintf(out, "%s\n%s", title, report.Columns(rows, show.Columns(out)))
 			}
 			var systems, loads, kinds, sets, single [][]string
 			for _, s := range locks.Systems() {
@@ -53,19 +55,19 @@ func listCommand() *cobra.Command {
 			section("\nFAULTS", kinds)
 			names, err := scenario.SuiteNames(suites.Files)
 			if err != nil {
-				return harness(err)
+				return exit.Harness(err)
 			}
 			for _, name := range names {
 				s, err := scenario.FindSuite(name, suites.Files)
 				if err != nil {
-					return harness(err)
+					return exit.Harness(err)
 				}
 				sets = append(sets, []string{s.Name, s.About})
 			}
 			section("\nSUITES", sets)
 			all, err := scenario.NewCatalogue(scenarios.Files).Find("*/*")
 			if err != nil {
-				return harness(err)
+				return exit.Harness(err)
 			}
 			for _, s := range all {
 				single = append(single, []string{s.Name, s.About})

@@ -7,7 +7,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io/fs"
 	"os"
 	"os/signal"
 	"slices"
@@ -19,8 +18,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"lockchaos/cluster/local/process"
-	"lockchaos/cluster/remote"
+	"lockchaos/cmd/chaos/internal/exit"
 	"lockchaos/internal/gate"
 	"lockchaos/internal/nearest"
 	"lockchaos/internal/program"
@@ -37,95 +35,13 @@ func main() {
 	os.Exit(run(os.Args[1:]))
 }
 
-// exit is an error with an exit code. If err is nil, no message is printed.
-type exit struct {
-	code int
-	err  error
-}
-
-func (e *exit) Error() string {
-	if e.err == nil {
-		return ""
-	}
-	return e.err.Error()
-}
-
-func (e *exit) Unwrap() error { return e.err }
-
-// usage marks an error as caused by the user.
-func usage(err error) error { return &exit{results.ExitUsage, err} }
-
-// harness marks an error as caused by this program or the machine. An error in the user's settings
-// remains an error of the user.
-func harness(err error) error {
-	var setting *process.SettingError
-	if errors.As(err, &setting) || errors.Is(err, remote.ErrToken) {
-		return usage(err)
-	}
-	return &exit{results.ExitHarness, err}
-}
-
-// errInterrupted is the cause of a context that a signal cancelled.
-var errInterrupted = errors.New("interrupted")
-
 func run(args []string) int {
 	ctx, stop := interruptible()
 	defer stop()
 	gate.Close()
 	cmd := root()
 	cmd.SetArgs(args)
-	return finish(withSignal(ctx, cmd.ExecuteContext(ctx)))
-}
-
-// withSignal adds the signal to an error of the harness that the signal may have caused. For
-// example, the signal may have killed a server during a query.
-func withSignal(ctx context.Context, err error) error {
-	var e *exit
-	if errors.Is(err, errInterrupted) {
-		return err
-	}
-	if cause := context.Cause(ctx); errors.Is(cause, errInterrupted) && errors.As(err, &e) && e.code == results.ExitHarness {
-		return fmt.Errorf("%w: %w", cause, err)
-	}
-	return err
-}
-
-// finish prints the error and returns the exit code.
-func finish(err error) int {
-	if err != nil && !readerGone(err) && err.Error() != "" {
-		printError(err)
-	}
-	return exitCodeOf(err)
-}
-
-func exitCodeOf(err error) int {
-	if err == nil {
-		return results.ExitExpected
-	}
-	if readerGone(err) {
-		return exitPipe
-	}
-	code := results.ExitUsage // cobra reports only wrong usage
-	var e *exit
-	if errors.As(err, &e) {
-		code = e.code
-	}
-	if errors.Is(err, errInterrupted) {
-		code = results.ExitInterrupted
-	}
-	return code
-}
-
-func printError(err error) { fmt.Fprintln(clean.NewScreen(os.Stderr), "chaos:", err) }
-
-// exitPipe is the exit code that a shell reports after SIGPIPE: 128 plus the number of the signal.
-const exitPipe = 128 + int(syscall.SIGPIPE)
-
-// readerGone reports whether the reader of our output has ended, as in chaos run | head. This is
-// not a failure, and nobody would read a message.
-func readerGone(err error) bool {
-	var p *fs.PathError
-	return errors.As(err, &p) && p.Path == os.Stdout.Name() && errors.Is(p, syscall.EPIPE)
+	return exit.Finish(exit.WithSignal(ctx, cmd.ExecuteContext(ctx)))
 }
 
 // sameSignal is the time within which repeated signals count as one. The command timeout sends
@@ -143,7 +59,7 @@ func interruptible() (context.Context, func()) {
 	signal.Notify(signals, os.Interrupt, syscall.SIGTERM, syscall.SIGHUP)
 	go func() {
 		<-signals
-		cancel(errInterrupted)
+		cancel(exit.ErrInterrupted)
 		time.Sleep(sameSignal)
 		signal.Reset(os.Interrupt, syscall.SIGTERM, syscall.SIGHUP)
 	}()
@@ -160,7 +76,7 @@ func exitAfter(ctx context.Context, onSignal func(error) error) {
 	go func() {
 		<-ctx.Done()
 		time.Sleep(grace)
-		os.Exit(finish(onSignal(context.Cause(ctx))))
+		os.Exit(exit.Finish(onSignal(context.Cause(ctx))))
 	}()
 }
 
@@ -263,7 +179,7 @@ func rejectEmpty(flags *pflag.FlagSet) error {
 	var err error
 	flags.Visit(func(f *pflag.Flag) {
 		if err == nil && blank(f.Value) {
-			err = usage(fmt.Errorf("--%s is empty: %s", f.Name, f.Usage))
+			err = exit.Usage(fmt.Errorf("--%s is empty: %s", f.Name, f.Usage))
 		}
 	})
 	return err

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"lockchaos/cmd/chaos/internal/show"
 	"lockchaos/internal/stalltest"
 	"lockchaos/report"
 	"lockchaos/results"
@@ -38,7 +39,7 @@ func sharded(t *testing.T, n int, args ...string) (root string) {
 // reportText returns the report of a batch without the parts that differ between calls.
 func reportText(t *testing.T, dir string) string {
 	t.Helper()
-	d, err := digest([]string{dir})
+	d, err := show.Digest([]string{dir})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -104,9 +105,9 @@ func TestMergeSuite(t *testing.T) {
 	if y.Suite != "quick" || y.ExitCode != x.ExitCode || !y.Canary.Found || len(y.Controls) != len(x.Controls) || y.Shard != nil || y.Merged.Of != 3 {
 		t.Errorf("%+v", y)
 	}
-	for _, r := range savedForms() {
-		if b, err := os.ReadFile(filepath.Join(joined, r.file)); err != nil || !strings.Contains(string(b), "single") {
-			t.Errorf("%s: %v", r.file, err)
+	for _, r := range show.SavedForms() {
+		if b, err := os.ReadFile(filepath.Join(joined, r.File)); err != nil || !strings.Contains(string(b), "single") {
+			t.Errorf("%s: %v", r.File, err)
 		}
 	}
 
@@ -146,9 +147,9 @@ func TestMergeMissing(t *testing.T) {
 	command(t, "merge", root, "--results", out).expect(t, results.ExitInconclusive, "MISSING results of 2 of 3 shards",
 		"shard 1/3 is missing: ", says, "runs missing: redlock/baseline guard atomic", "The results so far")
 	joined := only(t, out)
-	for _, r := range savedForms() {
-		if b, err := os.ReadFile(filepath.Join(joined, r.file)); err != nil || !strings.Contains(string(b), "2 of 3 shards missing or incomplete") {
-			t.Errorf("%s does not say what is missing, %v", r.file, err)
+	for _, r := range show.SavedForms() {
+		if b, err := os.ReadFile(filepath.Join(joined, r.File)); err != nil || !strings.Contains(string(b), "2 of 3 shards missing or incomplete") {
+			t.Errorf("%s does not say what is missing, %v", r.File, err)
 		}
 	}
 	if s := summaryOf(t, out); s.ExitCode != results.ExitInconclusive || len(s.Merged.Missing) != 2 {

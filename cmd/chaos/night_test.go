@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 
+	"lockchaos/cmd/chaos/internal/call"
+	"lockchaos/cmd/chaos/internal/night"
 	"lockchaos/internal/stalltest"
 	"lockchaos/results"
 	"lockchaos/results/kinds"
@@ -65,7 +67,7 @@ func savedReport(t *testing.T, root, file string) string {
 func TestFiveNights(t *testing.T) {
 	t.Parallel()
 	root := t.TempDir()
-	newest := filepath.Join(root, latest)
+	newest := filepath.Join(root, call.Latest)
 	var marks []string
 	for i, night := range []struct {
 		lock          string
@@ -110,7 +112,7 @@ func TestKilledNightIsIncomplete(t *testing.T) {
 	t.Parallel()
 	root := t.TempDir()
 	signalledNight(t, root, os.Kill)
-	for _, junit := range []string{savedReport(t, root, "report.junit.xml"), reported(t, filepath.Join(root, latest), "--format", "junit")} {
+	for _, junit := range []string{savedReport(t, root, "report.junit.xml"), reported(t, filepath.Join(root, call.Latest), "--format", "junit")} {
 		if got := junitStatus(t, junit); got != results.Unanswered {
 			t.Errorf("JUnit is %s:\n%s", got, junit)
 		}
@@ -197,7 +199,7 @@ func TestLibraryKeepsItsSubject(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		parts, err := partsOf(what.parted, "local", nil)
+		parts, err := night.Plan(what.parted, "local", nil)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -11,6 +11,7 @@ import (
 
 	"lockchaos/cluster/local"
 	"lockchaos/cluster/remote"
+	"lockchaos/cmd/chaos/internal/exit"
 	"lockchaos/internal/secret"
 	"lockchaos/results"
 )
@@ -35,11 +36,11 @@ func nodeCommand() *cobra.Command {
 			ctx := cmd.Context()
 			token, err := secret.Read(tokenFile)
 			if err != nil {
-				return usage(err)
+				return exit.Usage(err)
 			}
 			if check != "" {
 				if err := remote.CheckAddress(check); err != nil {
-					return usage(fmt.Errorf("--check %w", err))
+					return exit.Usage(fmt.Errorf("--check %w", err))
 				}
 				ctx, cancel := context.WithTimeoutCause(ctx, checkLimit, fmt.Errorf("no answer within %s", checkLimit))
 				defer cancel()
@@ -48,23 +49,23 @@ func nodeCommand() *cobra.Command {
 					err = context.Cause(ctx)
 				}
 				if err != nil {
-					return harness(fmt.Errorf("agent at %s: %w", check, err))
+					return exit.Harness(fmt.Errorf("agent at %s: %w", check, err))
 				}
 				fmt.Fprintln(cmd.OutOrStdout(), h)
 				return nil
 			}
 			if err := token.MayListen(listen); err != nil {
-				return usage(fmt.Errorf("--listen %w", err))
+				return exit.Usage(fmt.Errorf("--listen %w", err))
 			}
 			slog.SetDefault(slog.New(slog.NewTextHandler(os.Stderr, nil)))
 			machine, err := local.Open(ctx)
 			if err != nil {
-				return harness(err)
+				return exit.Harness(err)
 			}
 			defer machine.Close()
 			said := func(addr string) { fmt.Fprintln(cmd.OutOrStdout(), "listening on", addr) }
 			if err := remote.NewAgent(ctx, machine, token, results.Commit).Serve(ctx, listen, said); err != nil {
-				return harness(err)
+				return exit.Harness(err)
 			}
 			return nil
 		},

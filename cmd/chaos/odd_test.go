@@ -10,6 +10,7 @@ import (
 	"slices"
 	"testing"
 
+	"lockchaos/cmd/chaos/internal/show"
 	"lockchaos/report"
 	"lockchaos/report/clean"
 	"lockchaos/results"
@@ -104,13 +105,13 @@ func renderOdd(dir string) (err error) {
 	if err != nil {
 		return err
 	}
-	for _, r := range renderings() {
+	for _, r := range show.Renderings() {
 		var b bytes.Buffer
-		if err := r.write(clean.NewScreen(&b), report.NewDigest([]*results.Saved{saved}), ""); err != nil {
-			return fmt.Errorf("%s: %w", r.format, err)
+		if err := r.Write(clean.NewScreen(&b), report.NewDigest([]*results.Saved{saved}), ""); err != nil {
+			return fmt.Errorf("%s: %w", r.Format, err)
 		}
 		if i := bytes.IndexByte(b.Bytes(), '\x1b'); i >= 0 {
-			return fmt.Errorf("%s: an escape in %q", r.format, b.Bytes()[max(0, i-50):i+10])
+			return fmt.Errorf("%s: an escape in %q", r.Format, b.Bytes()[max(0, i-50):i+10])
 		}
 	}
 	return nil

@@ -10,6 +10,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"lockchaos/cmd/chaos/internal/exit"
+	"lockchaos/cmd/chaos/internal/show"
 	"lockchaos/odds"
 	"lockchaos/odds/law"
 	"lockchaos/report"
@@ -20,7 +22,7 @@ var oddsFormats = map[string]func(*odds.Answer, io.Writer) error{
 	"terminal": func(a *odds.Answer, out io.Writer) error {
 		var text strings.Builder
 		err := a.Text(&text)
-		fmt.Fprint(out, report.Wrapped(text.String(), columns(out)))
+		fmt.Fprint(out, report.Wrapped(text.String(), show.Columns(out)))
 		return err
 	},
 	"markdown": (*odds.Answer).Markdown, "json": (*odds.Answer).JSON,
@@ -83,27 +85,27 @@ func oddsCommand() *cobra.Command {
 func (f oddsFlags) answer(ctx context.Context, out io.Writer) error {
 	q, err := f.Question()
 	if err != nil {
-		return usage(fmt.Errorf("--%w", err))
+		return exit.Usage(fmt.Errorf("--%w", err))
 	}
 	write, ok := oddsFormats[f.format]
 	if !ok {
-		return usage(fmt.Errorf("--format %q: expected terminal, markdown or json", f.format))
+		return exit.Usage(fmt.Errorf("--format %q: expected terminal, markdown or json", f.format))
 	}
 	if ext := filepath.Ext(f.plot); f.plot != "" && ext != ".svg" && ext != ".html" {
-		return usage(fmt.Errorf("--plot %q: expected a file name that ends in .svg or .html", f.plot))
+		return exit.Usage(fmt.Errorf("--plot %q: expected a file name that ends in .svg or .html", f.plot))
 	}
 	exitAfter(ctx, nothingToSave)
 	began := time.Now()
 	s := q.Study(func(o odds.Odds) {
 		if time.Since(began) > time.Second {
-			printError(fmt.Errorf("so far %.3g double runs in a million jobs, ±%.0f %%", o.Double.Value*1e6, 100*(o.Double.High/o.Double.Value-1)))
+			exit.Print(fmt.Errorf("so far %.3g double runs in a million jobs, ±%.0f %%", o.Double.Value*1e6, 100*(o.Double.High/o.Double.Value-1)))
 		}
 	})
 	if err := write(s.Answer(), out); err != nil {
-		return harness(err)
+		return exit.Harness(err)
 	}
 	if f.plot == "" {
 		return nil
 	}
-	return save(nil, f.plot, func(w io.Writer) error { return s.Plot(w, filepath.Ext(f.plot) == ".html") })
+	return show.Save(nil, f.plot, func(w io.Writer) error { return s.Plot(w, filepath.Ext(f.plot) == ".html") })
 }

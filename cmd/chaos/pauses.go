@@ -11,6 +11,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"lockchaos/cmd/chaos/internal/exit"
+	"lockchaos/cmd/chaos/internal/show"
 	"lockchaos/internal/program"
 	"lockchaos/odds/law"
 	"lockchaos/odds/pauses"
@@ -44,10 +46,10 @@ func pausesCommand() *cobra.Command {
 
 func (f pausesFlags) measure(ctx context.Context, out io.Writer) error {
 	if f.length < time.Second {
-		return usage(fmt.Errorf("--for %s: expected 1s or more", f.length))
+		return exit.Usage(fmt.Errorf("--for %s: expected 1s or more", f.length))
 	}
 	if f.over < time.Millisecond {
-		return usage(fmt.Errorf("--over %s: expected 1ms or more", f.over))
+		return exit.Usage(fmt.Errorf("--over %s: expected 1ms or more", f.over))
 	}
 	before, _ := pauses.Throttled(os.DirFS("/"))
 	began := time.Now()
@@ -56,7 +58,7 @@ func (f pausesFlags) measure(ctx context.Context, out io.Writer) error {
 	all := pauses.Measure(timed, f.over)
 	took := time.Since(began)
 	after, limited := pauses.Throttled(os.DirFS("/"))
-	err := save(nil, f.file, func(w io.Writer) error {
+	err := show.Save(nil, f.file, func(w io.Writer) error {
 		_, err := fmt.Fprintf(w, "# pauses of %s or more in %s\n", f.over, law.Text(took))
 		for _, d := range all {
 			_, werr := fmt.Fprintln(w, d)

@@ -11,6 +11,8 @@ import (
 	"lockchaos/cluster"
 	"lockchaos/cluster/local"
 	"lockchaos/cluster/remote"
+	"lockchaos/cmd/chaos/internal/call"
+	"lockchaos/cmd/chaos/internal/exit"
 	"lockchaos/internal/secret"
 	"lockchaos/runner"
 	"lockchaos/scenario"
@@ -27,11 +29,9 @@ type remoteFlags struct {
 func (f *remoteFlags) add(flags *pflag.FlagSet) {
 	flags.StringVar(&f.cluster, "cluster", "", "for --on remote: the file that lists the nodes")
 	flags.StringArrayVar(&f.nodes, "node", nil, "for --on remote, in place of --cluster: a node such as lock1=lock@10.0.0.5:7400; repeat the flag for more nodes")
-	flags.BoolVar(&f.own, ownFlag, false, "for --on remote: allow runs to use the plain servers of the cluster file; without the flag, chaos says what it would do there")
+	flags.BoolVar(&f.own, call.OwnFlag, false, "for --on remote: allow runs to use the plain servers of the cluster file; without the flag, chaos says what it would do there")
 	addTokenFile(flags, &f.tokenFile)
 }
-
-const ownFlag = "i-own-these-servers"
 
 func addTokenFile(flags *pflag.FlagSet, file *string) {
 	flags.StringVar(file, "token-file", "", "file with the token (default: the environment variable "+secret.Variable+")")
@@ -46,7 +46,7 @@ func (f remoteFlags) given() bool {
 func (f remoteFlags) check(world string) error {
 	switch {
 	case world != scenario.Remote && f.given():
-		return fmt.Errorf("--cluster, --node, --token-file and --%s need --on %s", ownFlag, scenario.Remote)
+		return fmt.Errorf("--cluster, --node, --token-file and --%s need --on %s", call.OwnFlag, scenario.Remote)
 	case world != scenario.Remote:
 		return nil
 	case f.cluster == "" && len(f.nodes) == 0:
@@ -67,7 +67,7 @@ func (f remoteFlags) words() string {
 		words = append(words, "--node "+runner.Quote(n))
 	}
 	if f.own {
-		words = append(words, "--"+ownFlag)
+		words = append(words, "--"+call.OwnFlag)
 	}
 	return strings.Join(words, " ")
 }
@@ -76,7 +76,7 @@ func (f remoteFlags) words() string {
 func (f remoteFlags) open(ctx context.Context, m *local.Machine) (*remote.Fleet, error) {
 	token, err := secret.Read(f.tokenFile)
 	if err != nil {
-		return nil, usage(err)
+		return nil, exit.Usage(err)
 	}
 	var members *remote.Members
 	if f.cluster != "" {
@@ -85,18 +85,18 @@ func (f remoteFlags) open(ctx context.Context, m *local.Machine) (*remote.Fleet,
 		members, err = remote.ParseMembers(f.nodes)
 	}
 	if err != nil {
-		return nil, usage(err)
+		return nil, exit.Usage(err)
 	}
 	if err := f.consent(members.Plain()); err != nil {
-		return nil, usage(err)
+		return nil, exit.Usage(err)
 	}
 	fleet, err := remote.Open(ctx, m, members, token)
 	var unfit *remote.UnfitError
 	if errors.As(err, &unfit) {
-		return nil, usage(err)
+		return nil, exit.Usage(err)
 	}
 	if err != nil {
-		return nil, harness(err)
+		return nil, exit.Harness(err)
 	}
 	return fleet, nil
 }
@@ -106,7 +106,7 @@ func (f remoteFlags) open(ctx context.Context, m *local.Machine) (*remote.Fleet,
 func (f remoteFlags) consent(plain []string) error {
 	switch {
 	case f.own && len(plain) == 0:
-		return fmt.Errorf("--%s has no effect: there are no plain servers, all nodes have agents", ownFlag)
+		return fmt.Errorf("--%s has no effect: there are no plain servers, all nodes have agents", call.OwnFlag)
 	case f.own || len(plain) == 0:
 		return nil
 	}
@@ -117,7 +117,7 @@ func (f remoteFlags) consent(plain []string) error {
   - search all keys with SCAN, 1000 at a time, at its end and for a clock-jump;
   - send commands as fast as its hosts can, and hold, cut and reset its own connections.
 It would change no other key, and send no FLUSHALL, FLUSHDB, SCRIPT FLUSH, CONFIG, DEBUG or REPLICAOF.
-To allow this, add --%s`, strings.Join(plain, ", "), ownFlag)
+To allow this, add --%s`, strings.Join(plain, ", "), call.OwnFlag)
 }
 
 // remoteWorld reserves separate nodes of a fleet for each run.

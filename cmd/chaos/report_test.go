@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"lockchaos/cmd/chaos/internal/show"
 	"lockchaos/results"
 )
 
@@ -31,10 +32,10 @@ func TestRunWritesReports(t *testing.T) {
 	if want := "report: " + filepath.Join(dir, "report.html") + "\n"; !strings.Contains(said, want) {
 		t.Errorf("it does not say %q:\n%s", want, said)
 	}
-	for _, r := range savedForms() {
-		b, err := os.ReadFile(filepath.Join(dir, r.file))
+	for _, r := range show.SavedForms() {
+		b, err := os.ReadFile(filepath.Join(dir, r.File))
 		if err != nil || !strings.Contains(string(b), "single") {
-			t.Errorf("%s: %v, %d bytes", r.file, err, len(b))
+			t.Errorf("%s: %v, %d bytes", r.File, err, len(b))
 		}
 	}
 	runs, err := results.Runs(dir)
@@ -78,12 +79,12 @@ func TestReportJudgesNothing(t *testing.T) {
 			}
 		}
 	}
-	for _, r := range renderings() {
+	for _, r := range show.Renderings() {
 		says := []string{"pause-after-acquire", "lost-update"}
-		if r.format == "comment" {
+		if r.Format == "comment" {
 			says = []string{"Broken: lost-update after a paused host"}
 		}
-		command(t, "report", dir, "--format", r.format).expect(t, results.ExitExpected, says...)
+		command(t, "report", dir, "--format", r.Format).expect(t, results.ExitExpected, says...)
 	}
 	file := filepath.Join(t.TempDir(), "x.html")
 	command(t, "report", runs[0], runs[1], "--format", "html", "-o", file).expect(t, results.ExitExpected)

@@ -14,9 +14,12 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
-	"golang.org/x/term"
 
 	"lockchaos/cluster/local"
+	"lockchaos/cmd/chaos/internal/call"
+	"lockchaos/cmd/chaos/internal/exit"
+	"lockchaos/cmd/chaos/internal/hostcmd"
+	"lockchaos/cmd/chaos/internal/show"
 	"lockchaos/internal/nearest"
 	"lockchaos/internal/program"
 	"lockchaos/internal/worker"
@@ -30,6 +33,8 @@ import (
 
 // maxJobs is the maximum number of concurrent runs. Each run starts its own processes.
 const maxJobs = 1000
+
+const yesHelp = "run the host that saved results or a failure file name, without a question"
 
 const worldHelp = "where to run: local (real servers on this machine), sim (a simulation, needs no servers) or remote (servers on other machines)"
 
@@ -72,7 +77,7 @@ func (f *runFlags) command() *cobra.Command {
 			"  chaos run 'redlock/*' --guard none\n  chaos run my-scenario.yaml --results /tmp/runs",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := f.read(cmd, args); err != nil {
-				return usage(err)
+				return exit.Usage(err)
 			}
 			out := cmd.OutOrStdout()
 			if f.format != "terminal" { // the report is the only text on standard output
@@ -94,9 +99,9 @@ func (f *runFlags) command() *cobra.Command {
 	cmd.Flags().StringVar(&f.shard, "shard", "", "run only one part, such as 0/4 for the first of four; chaos merge joins the parts")
 	cmd.Flags().BoolVar(&f.failed, "failed", false, "repeat the unexpected runs of the latest results, and their searches and comparisons that did not pass")
 	cmd.Flags().BoolVar(&f.yes, "yes", false, yesHelp)
-	cmd.Flags().StringVar(&f.format, "format", "terminal", "also write the report to the standard output as: "+strings.Join(formats()[1:], ", "))
+	cmd.Flags().StringVar(&f.format, "format", "terminal", "also write the report to the standard output as: "+strings.Join(show.Formats()[1:], ", "))
 	cmd.Flags().StringVar(&f.results, "results", results.DefaultRoot, "directory for saved runs")
-	addInto(cmd.Flags(), &f.into)
+	call.AddInto(cmd.Flags(), &f.into)
 	cmd.Flags().BoolVarP(&f.verbose, "verbose", "v", false, "print each run, the whole matrix and what happened in each broken run")
 	return cmd
 }
@@ -112,55 +117,55 @@ func (f *runFlags) read(cmd *cobra.Command, args []string) error {
 	}
 	f.flags, f.worldGiven = cmd.Flags(), given("on")
 	f.trialsGiven, f.jobsGiven = given("trials"), given("jobs")
-	return cmp.Or(f.applyOptions(), f.applyNodes(), f.readShard(given))
+	return cmp.Or(f.readLock(), f.readShard(given))
 }
 
 func (f runFlags) run(ctx context.Context, args []string, out io.Writer) error {
 	var last *results.Result
-	from := origin{yes: f.yes}
+	from := hostcmd.Origin{Yes: f.yes}
 	if f.failed {
 		var err error
 		last, err = f.lastResult()
 		if err != nil {
-			return usage(err)
+			return exit.Usage(err)
 		}
 		if last.Kind != results.KindRun || last.Parts != nil {
 			return f.repeatParts(ctx, last, out)
 		}
-		from.saved = last.Dir
+		from.Saved = last.Dir
 	}
 	what, err := f.find(args, last)
 	if err != nil {
-		return usage(err)
+		return exit.Usage(err)
 	}
 	if f.failed && len(what.scenarios) == 0 {
 		fmt.Fprintln(out, allAsExpected)
 		return nil
 	}
 	if err := f.checkSeed(what.trials); err != nil {
-		return usage(err)
+		return exit.Usage(err)
 	}
 	list := what.scenarios
 	for _, s := range list {
-		if err := checkHostCommand(s.Lock.Command); err != nil && s.RunsOn(f.on) {
-			return usage(err)
+		if err := hostcmd.Check(s.Lock.Command); err != nil && s.RunsOn(f.on) {
+			return exit.Usage(err)
 		}
 	}
-	if err := from.admitScenarios(ctx, what, f.on); err != nil {
-		return usage(err)
+	if err := from.AdmitScenarios(ctx, what.withCanary(), f.on); err != nil {
+		return exit.Usage(err)
 	}
 	if c := what.canary; c != nil && !c.RunsOn(f.on) {
-		return usage(fmt.Errorf("suite %s cannot run with --on %[3]s, because its canary %[2]s cannot", what.suite, c.Name, f.on))
+		return exit.Usage(fmt.Errorf("suite %s cannot run with --on %[3]s, because its canary %[2]s cannot", what.suite, c.Name, f.on))
 	}
 	for _, s := range list { // if a scenario cannot run in this world, a pattern skips it, but its name is an error
 		if named := slices.Contains(args, cmp.Or(s.OriginalName, s.Name)) || slices.Contains(args, s.File); named && !s.RunsOn(f.on) {
-			return usage(fmt.Errorf("%s cannot run with --on %s: use --on %s%s", s.Name, f.on, otherWorld(f.on), redisHint(s)))
+			return exit.Usage(fmt.Errorf("%s cannot run with --on %s: use --on %s%s", s.Name, f.on, otherWorld(f.on), redisHint(s)))
 		}
 	}
 	if what.parted != nil && f.into == "" {
 		n, err := f.planNight(args[0], what)
 		if err != nil {
-			return usage(err)
+			return exit.Usage(err)
 		}
 		return f.runNight(ctx, n, out)
 	}
@@ -174,9 +179,9 @@ func (f runFlags) run(ctx context.Context, args []string, out io.Writer) error {
 		seeds, err := seedRange(f.seeds)
 		switch {
 		case err != nil:
-			return usage(err)
+			return exit.Usage(err)
 		case f.on != scenario.Simulation:
-			return usage(errors.New("--seeds needs --on sim"))
+			return exit.Usage(errors.New("--seeds needs --on sim"))
 		case f.part != nil && worker.Inside():
 			f.sweepPart(list, seeds, out)
 		}
@@ -191,11 +196,11 @@ func (f runFlags) run(ctx context.Context, args []string, out io.Writer) error {
 	}
 	return f.inWorld(ctx, batch, args, out, func(batch runner.Batch) error {
 		r := headingOfRuns(batch)
-		if err := begin(r, f.results, f.into); err != nil {
+		if err := call.Begin(r, f.results, f.into); err != nil {
 			return err
 		}
 		batch.Dir = r.Dir
-		return end(ctx, r, f.runBatch(ctx, batch, out))
+		return call.End(ctx, r, f.runBatch(ctx, batch, out))
 	})
 }
 
@@ -215,18 +220,18 @@ func (f runFlags) inWorld(ctx context.Context, batch runner.Batch, args []string
 			batch.World, batch.Around, batch.Jobs = runner.Simulated, bubble, 1
 			batch.Machine = results.ThisMachine("simulated")
 			batch.Machine.Clock = "simulated"
-			return finish(run(batch))
+			return exit.Finish(run(batch))
 		})
 	}
-	if err := installAll(ctx, batch.Scenarios); err != nil {
+	if err := hostcmd.InstallAll(ctx, batch.Scenarios); err != nil {
 		return err
 	}
 	if err := local.Files(batch.Clusters()); err != nil {
-		return harness(err)
+		return exit.Harness(err)
 	}
 	machine, err := local.Open(ctx)
 	if err != nil {
-		return harness(err)
+		return exit.Harness(err)
 	}
 	defer machine.Close()
 	prepare := f.prepareLocal
@@ -242,25 +247,12 @@ func (f runFlags) inWorld(ctx context.Context, batch runner.Batch, args []string
 	}
 	err = run(batch)
 	fmt.Fprint(out, without)
-	return joinShutdown(err, end())
-}
-
-// joinShutdown adds the error of the shutdown to the result of a batch. If both
-// failed, it prints the error of the shutdown.
-func joinShutdown(err, left error) error {
-	if left != nil && err != nil {
-		printError(left)
-		return err
-	}
-	if left != nil {
-		return harness(left)
-	}
-	return err
+	return exit.JoinShutdown(err, end())
 }
 
 // runBatch runs a batch and prints its results.
 func (f runFlags) runBatch(ctx context.Context, batch runner.Batch, out io.Writer) error {
-	width, live := terminal(out)
+	width, live := show.Terminal(out)
 	batch.Progress = report.NewProgress(out, live, width, f.verbose)
 	if batch.Shard != nil {
 		fmt.Fprintf(out, "shard %s\n", batch.Shard)
@@ -270,27 +262,27 @@ func (f runFlags) runBatch(ctx context.Context, batch runner.Batch, out io.Write
 		if f.lock != "" && len(f.guards) > 0 {
 			err = fmt.Errorf("%w. --lock leaves out guards that need a fencing token: to test them, name your host in the file that %s init scenario writes", err, program.Name())
 		}
-		return usage(err)
+		return exit.Usage(err)
 	}
 	if errors.Is(err, runner.ErrCommand) {
-		return usage(err)
+		return exit.Usage(err)
 	}
 	if err == nil && len(done) == 0 {
 		fmt.Fprintf(out, "this shard has no runs\nresults: %s\n", dir)
 	}
 	if len(done) > 0 {
 		fmt.Fprintln(out)
-		d, unwritten := renderAll(out, dir, done, f.verbose)
+		d, unwritten := show.Batch(out, dir, done, f.verbose)
 		err = errors.Join(err, unwritten)
 		if f.report != nil {
-			err = errors.Join(err, render(f.report, renderingOf(f.format), d, ""))
+			err = errors.Join(err, show.Render(f.report, show.RenderingOf(f.format), d, ""))
 		}
 		if left := batch.LeftOut(); len(left) > 0 {
-			fmt.Fprint(out, report.Wrapped(fmt.Sprintf("\nLeft out because they do not support --on %s: %s\n", batch.WorldName, strings.Join(left, ", ")), columns(out)))
+			fmt.Fprint(out, report.Wrapped(fmt.Sprintf("\nLeft out because they do not support --on %s: %s\n", batch.WorldName, strings.Join(left, ", ")), show.Columns(out)))
 		}
 	}
 	if err != nil {
-		return harness(err)
+		return exit.Harness(err)
 	}
 	return outcome(done)
 }
@@ -304,7 +296,7 @@ func outcome(as []*results.Assessment) error {
 	if code == results.ExitExpected {
 		return nil
 	}
-	return &exit{code: code}
+	return exit.Quietly(code)
 }
 
 func (f runFlags) check() error {
@@ -314,11 +306,11 @@ func (f runFlags) check() error {
 	if err := f.remote.check(f.on); err != nil {
 		return err
 	}
-	if err := newRoot(f.results); err != nil {
+	if err := call.CheckRoot(f.results); err != nil {
 		return err
 	}
-	if !slices.Contains(formats(), f.format) {
-		return fmt.Errorf("--format %q%s", f.format, nearest.Instead(f.format, formats()))
+	if !slices.Contains(show.Formats(), f.format) {
+		return fmt.Errorf("--format %q%s", f.format, nearest.Instead(f.format, show.Formats()))
 	}
 	if f.trials < 1 || f.trials > scenario.MaxTrials {
 		return fmt.Errorf("--trials %d: expected 1 to %d", f.trials, scenario.MaxTrials)
@@ -410,30 +402,4 @@ func otherWorld(world string) string {
 // guardsOf returns the selected guards of a scenario in this world.
 func (f runFlags) guardsOf(s *scenario.Scenario) []string {
 	return runner.Batch{WorldName: f.on, Guards: f.guards}.GuardsOf(s)
-}
-
-// columns returns the width of a terminal, or 0 for any other output.
-func columns(out io.Writer) int {
-	width, live := terminal(out)
-	if !live {
-		return 0
-	}
-	return width
-}
-
-// terminal returns the width of the output. live is set if the output is a terminal.
-func terminal(out io.Writer) (width int, live bool) {
-	const unknown = 120
-	if s, ok := out.(*clean.Screen); ok {
-		out = s.To
-	}
-	f, ok := out.(*os.File)
-	if !ok || !term.IsTerminal(int(f.Fd())) {
-		return unknown, false
-	}
-	width, _, err := term.GetSize(int(f.Fd()))
-	if err != nil || width < 40 {
-		return unknown, true
-	}
-	return width, true
 }

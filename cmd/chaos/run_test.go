@@ -10,6 +10,7 @@ import (
 	"syscall"
 	"testing"
 
+	"lockchaos/cmd/chaos/internal/replay"
 	"lockchaos/internal/stalltest"
 	"lockchaos/results"
 )
@@ -299,7 +300,7 @@ func histories(t *testing.T, root string) string {
 	}
 	var all strings.Builder
 	for _, dir := range dirs {
-		b, err := historyText(dir)
+		b, err := replay.HistoryText(dir)
 		if errors.Is(err, os.ErrNotExist) { // the run has not begun, or its history is being compressed
 			continue
 		}

@@ -7,11 +7,13 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"path/filepath"
 	"strconv"
 	"strings"
 	"time"
 
+	"lockchaos/cmd/chaos/internal/call"
+	"lockchaos/cmd/chaos/internal/exit"
+	"lockchaos/cmd/chaos/internal/show"
 	"lockchaos/internal/worker"
 	"lockchaos/report"
 	"lockchaos/results"
@@ -48,7 +50,7 @@ func (f runFlags) sweepPart(list []*scenario.Scenario, seeds results.SeedRange, 
 			for _, s := range list {
 				for _, g := range f.guardsOf(s) {
 					if err := errors.Join(enc.Encode(runner.RunSeed(bubble, runner.Simulated, s, g, seed)), w.Flush()); err != nil {
-						return finish(harness(err)) // the parent process no longer reads the output
+						return exit.Finish(exit.Harness(err)) // the parent process no longer reads the output
 					}
 				}
 			}
@@ -62,27 +64,27 @@ func (f runFlags) sweepPart(list []*scenario.Scenario, seeds results.SeedRange, 
 func (f runFlags) sweep(ctx context.Context, args []string, found *selection, seeds results.SeedRange, out io.Writer) error {
 	sweep := runner.NewSweep(found.scenarios, f.guardsOf, seeds, f.part)
 	if len(sweep.Tallies) == 0 {
-		return usage(runner.ErrNothing)
+		return exit.Usage(runner.ErrNothing)
 	}
 	sweep.Suite, sweep.Machine = found.suite, results.ThisMachine("simulated")
 	if !f.save {
 		return f.runSweep(ctx, args, sweep, "", out)
 	}
 	r := sweep.Describe()
-	if err := begin(r, f.results, ""); err != nil {
+	if err := call.Begin(r, f.results, ""); err != nil {
 		return err
 	}
 	if f.part != nil {
 		if err := sweep.Plan(found.scenarios).Save(r.Dir); err != nil {
-			return end(ctx, r, harness(err))
+			return call.End(ctx, r, exit.Harness(err))
 		}
 	}
-	return end(ctx, r, f.runSweep(ctx, args, sweep, r.Dir, out))
+	return call.End(ctx, r, f.runSweep(ctx, args, sweep, r.Dir, out))
 }
 
 // runSweep runs a sweep, and saves it if dir is not "".
 func (f runFlags) runSweep(ctx context.Context, args []string, sweep *runner.Sweep, dir string, out io.Writer) error {
-	width, live := terminal(out)
+	width, live := show.Terminal(out)
 	if f.part != nil {
 		fmt.Fprintf(out, "shard %s of seeds %s: ", f.part, sweep.Seeds)
 	}
@@ -97,37 +99,16 @@ func (f runFlags) runSweep(ctx context.Context, args []string, sweep *runner.Swe
 	if err != nil && ctx.Err() == nil {
 		sweep.ExitCode = results.Worse(sweep.ExitCode, results.ExitHarness)
 	}
-	if serr := saveSweep(sweep, dir, out); serr != nil {
+	if serr := show.SaveSweep(sweep, dir, out); serr != nil {
 		err = errors.Join(err, serr)
 	}
 	switch {
 	case ctx.Err() != nil:
-		return harness(context.Cause(ctx))
+		return exit.Harness(context.Cause(ctx))
 	case err != nil:
-		return harness(err)
+		return exit.Harness(err)
 	}
-	return sweepOutcome(sweep, why)
-}
-
-// saveSweep prints the result of a sweep, and saves it if dir is not "".
-func saveSweep(s *runner.Sweep, dir string, out io.Writer) error {
-	err := report.Sweep(out, s)
-	if dir == "" {
-		return err
-	}
-	if err = errors.Join(err, s.Save(dir)); err == nil {
-		_, err = fmt.Fprintf(out, "results: %s\n", filepath.Join(dir, results.SweepFile))
-	}
-	return err
-}
-
-// sweepOutcome returns an error with the exit code of a sweep, or nil. why lists the unexpected
-// results.
-func sweepOutcome(s *runner.Sweep, why []error) error {
-	if s.ExitCode == results.ExitExpected {
-		return nil
-	}
-	return &exit{code: s.ExitCode, err: errors.Join(why...)}
+	return show.SweepOutcome(sweep, why)
 }
 
 // runChildren runs the sweep in f.jobs child processes. The value of most is the maximum number of

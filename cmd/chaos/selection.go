@@ -3,18 +3,14 @@ package main
 import (
 	"errors"
 	"fmt"
-	"io/fs"
-	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
-	"strings"
 
 	"github.com/spf13/cobra"
 
-	"lockchaos/cluster"
+	"lockchaos/cmd/chaos/internal/call"
+	"lockchaos/cmd/chaos/internal/exit"
 	"lockchaos/internal/nearest"
-	"lockchaos/internal/program"
 	"lockchaos/results"
 	"lockchaos/scenario"
 	"lockchaos/scenarios"
@@ -29,6 +25,13 @@ type selection struct {
 	trials    map[string]int
 	canary    *scenario.Scenario
 	parted    *scenario.Suite // the suite, if it also has searches or comparisons
+}
+
+func (s *selection) withCanary() []*scenario.Scenario {
+	if s.canary == nil {
+		return s.scenarios
+	}
+	return append(slices.Clone(s.scenarios), s.canary)
 }
 
 // findWithLock selects scenarios and replaces their lock. It leaves out scenarios that do not
@@ -85,52 +88,6 @@ func furtherScenarios(l scenario.Lock) (names []string) {
 }
 
 const nodesHelp = "the servers for the library or host of --lock: 1 (default), 3 or 5 independent Redis nodes, sentinel, cluster, postgres, etcd or zookeeper"
-
-// applyNodes makes --nodes a part of --lock, so that manifests and repeat commands have it.
-func (f *runFlags) applyNodes() (err error) {
-	if f.nodes == "" {
-		return nil
-	}
-	if f.lock == "" {
-		return errors.New("--nodes needs --lock with a library or the command of a host")
-	}
-	if f.lock, err = scenario.OnNodes(f.lock, f.nodes); err != nil {
-		return fmt.Errorf("--nodes: %w", err)
-	}
-	return nil
-}
-
-// scripts lists the endings of files that need an interpreter.
-var scripts = []string{".py", ".js", ".cjs", ".mjs", ".ts", ".php", ".rb", ".sh", ".jar"}
-
-// checkHostCommand checks that the program of a host exists, and also the script that it runs.
-func checkHostCommand(command []string) error {
-	err := findHostCommand(command)
-	if missing, ok := errors.AsType[*fs.PathError](err); ok && missing.Path != command[0] {
-		return fmt.Errorf("%w. To begin with a working example, run %s init %s", err, program.Name(), kitFor(missing.Path))
-	}
-	return err
-}
-
-// findHostCommand is checkHostCommand without advice.
-func findHostCommand(command []string) error {
-	if len(command) == 0 || command[0] == cluster.Self {
-		return nil
-	}
-	if _, err := exec.LookPath(command[0]); err != nil {
-		return fmt.Errorf("the command of the lock: %w", err)
-	}
-	for i, word := range command[1:] {
-		isProgramText := i > 0 && command[i] == "-c" // as in sh -c
-		if isProgramText || strings.HasPrefix(word, "-") || !slices.Contains(scripts, filepath.Ext(word)) {
-			continue
-		}
-		if _, err := os.Stat(word); err != nil {
-			return fmt.Errorf("the command of the lock: %w", err)
-		}
-	}
-	return nil
-}
 
 // find returns the scenarios that the arguments select. Without arguments, it returns the default
 // suite of the world.
@@ -194,9 +151,6 @@ func findScenarios(catalogue scenario.Catalogue, args []string) ([]*scenario.Sce
 	return list, nil
 }
 
-// latest is the argument for the newest results. DIR/latest means the newest results in DIR.
-const latest = "latest"
-
 // withLatest makes a command accept latest as an argument.
 func withLatest(cmd *cobra.Command) *cobra.Command {
 	run := cmd.RunE
@@ -206,44 +160,13 @@ func withLatest(cmd *cobra.Command) *cobra.Command {
 			if filepath.Base(arg) == results.HistoryFile { // a script may name the history without .gz
 				args[i] = results.HistoryPath(filepath.Dir(arg))
 			}
-			dir, err := resolveLatest(args[i], results.Latest)
+			dir, err := call.ResolveLatest(args[i], results.Latest)
 			if err != nil {
-				return usage(err)
+				return exit.Usage(err)
 			}
 			args[i] = dir
 		}
 		return run(cmd, args)
 	}
 	return cmd
-}
-
-// resolveLatest returns the path that an argument stands for. newest chooses the result for latest.
-func resolveLatest(arg string, newest func(root string) (string, error)) (string, error) {
-	if _, err := os.Stat(arg); !errors.Is(err, os.ErrNotExist) {
-		return arg, nil
-	}
-	arg = filepath.Clean(arg)
-	if filepath.Base(arg) != latest {
-		return "", fmt.Errorf("%s does not exist; %s stands for the newest results", arg, latest)
-	}
-	root := results.DefaultRoot
-	if arg != latest {
-		root = filepath.Dir(arg)
-	}
-	dir, err := newest(root)
-	if errors.Is(err, os.ErrNotExist) {
-		err = fmt.Errorf("there is no directory %s; chaos run writes results into %s", root, results.DefaultRoot)
-	}
-	if err != nil {
-		return "", fmt.Errorf("%s: %w", arg, err)
-	}
-	return dir, nil
-}
-
-// newRoot returns an error if the directory for new results has the name "latest".
-func newRoot(dir string) error {
-	if filepath.Base(dir) == latest {
-		return fmt.Errorf("--results %s: %s stands for the newest results, so choose another name", dir, latest)
-	}
-	return nil
 }

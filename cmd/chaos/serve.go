@@ -15,6 +15,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"lockchaos/cluster/sim/vtime"
+	"lockchaos/cmd/chaos/internal/exit"
 	"lockchaos/cmd/chaos/internal/failure"
 	"lockchaos/internal/secret"
 	"lockchaos/results"
@@ -59,14 +60,14 @@ func serveCommand() *cobra.Command {
 
 func (f serveFlags) serve(ctx context.Context, out io.Writer) error {
 	if err := serve.CheckAddr(f.addr, f.public); err != nil {
-		return usage(fmt.Errorf("--addr %q: %w", f.addr, err))
+		return exit.Usage(fmt.Errorf("--addr %q: %w", f.addr, err))
 	}
 	token, err := secret.Read(f.token)
 	if err != nil {
-		return usage(err)
+		return exit.Usage(err)
 	}
 	if err := token.MayListen(f.addr); err != nil {
-		return usage(fmt.Errorf("--addr %w", err))
+		return exit.Usage(fmt.Errorf("--addr %w", err))
 	}
 	shown := f.results
 	if failure.Is(f.results) {
@@ -78,14 +79,14 @@ func (f serveFlags) serve(ctx context.Context, out io.Writer) error {
 		f.results = opened.Root
 	}
 	if info, err := os.Stat(f.results); err == nil && !info.IsDir() {
-		return usage(fmt.Errorf("--results %q is not a directory", f.results))
+		return exit.Usage(fmt.Errorf("--results %q is not a directory", f.results))
 	}
 	l, err := new(net.ListenConfig).Listen(ctx, "tcp", f.addr)
 	if err != nil {
-		return usage(fmt.Errorf("--addr: %w", err))
+		return exit.Usage(fmt.Errorf("--addr: %w", err))
 	}
 	if err := serve.CheckAddr(l.Addr().String(), f.public); err != nil { // f.addr may be a host name, so also check the address that it resolved to
-		return errors.Join(usage(fmt.Errorf("--addr %q: %w", f.addr, err)), l.Close())
+		return errors.Join(exit.Usage(fmt.Errorf("--addr %q: %w", f.addr, err)), l.Close())
 	}
 	worker := play.NewWorker(playerCommand, playLimit)
 	defer worker.Close()
@@ -97,13 +98,13 @@ func (f serveFlags) serve(ctx context.Context, out io.Writer) error {
 		MaxHeaderBytes: 16 << 10,
 	}
 	if _, err := fmt.Fprintf(out, "http://%s/ shows %s; Ctrl-C ends it\n", l.Addr(), shown); err != nil {
-		return harness(errors.Join(err, l.Close()))
+		return exit.Harness(errors.Join(err, l.Close()))
 	}
 	ended := make(chan error, 1)
 	go func() { ended <- s.Serve(l) }()
 	select {
 	case err := <-ended:
-		return harness(fmt.Errorf("serve: %w", err))
+		return exit.Harness(fmt.Errorf("serve: %w", err))
 	case <-ctx.Done():
 	}
 	last, cancel := context.WithTimeout(context.Background(), closeLimit)
@@ -137,7 +138,7 @@ func playCommand() *cobra.Command {
 		Run: func(cmd *cobra.Command, _ []string) {
 			exitAfter(cmd.Context(), nothingToSave)
 			vtime.Main(func(bubble func(func())) int {
-				return finish(harness(play.Loop(os.Stdin, os.Stdout, func() { os.Exit(results.ExitExpected) }, bubble)))
+				return exit.Finish(exit.Harness(play.Loop(os.Stdin, os.Stdout, func() { os.Exit(results.ExitExpected) }, bubble)))
 			})
 		},
 	}

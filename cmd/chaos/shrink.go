@@ -12,6 +12,10 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"lockchaos/cmd/chaos/internal/exit"
+	"lockchaos/cmd/chaos/internal/hostcmd"
+	"lockchaos/cmd/chaos/internal/replay"
+	"lockchaos/cmd/chaos/internal/show"
 	"lockchaos/internal/program"
 	"lockchaos/report"
 	"lockchaos/report/clean"
@@ -19,9 +23,6 @@ import (
 	"lockchaos/runner"
 	"lockchaos/scenario"
 )
-
-// shrunkFile is the name of the smaller scenario in the run directory.
-const shrunkFile = "shrunk.yaml"
 
 func shrinkCommand() *cobra.Command {
 	var kind string
@@ -31,38 +32,38 @@ func shrinkCommand() *cobra.Command {
 		Short: "Remove the faults and steps of a simulated run that its finding does not need",
 		Long: "Removes faults, orders, targets, hosts and time from a saved run of the simulation while the\n" +
 			"finding stays the same. The result is a scenario that expects this finding. It is saved in the\n" +
-			"directory of the run as " + shrunkFile + ".\n\n" +
+			"directory of the run as " + hostcmd.ShrunkFile + ".\n\n" +
 			"A smaller run does not count if it has a safety finding of a kind or a cause that the saved run\n" +
 			"did not have. Ctrl-C saves the smallest run so far and ends with exit code 130.",
 		Args: needsArgs("the directory of one simulated run", 1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			saved, err := open(args[0])
+			saved, err := replay.Open(args[0])
 			if err != nil {
-				return usage(err)
+				return exit.Usage(err)
 			}
-			if saved.manifest.World != scenario.Simulation {
-				return usage(fmt.Errorf("%s is a run on %s: only simulated runs can be shrunk, because only they repeat exactly", args[0], saved.manifest.World))
+			if saved.Manifest.World != scenario.Simulation {
+				return exit.Usage(fmt.Errorf("%s is a run on %s: only simulated runs can be shrunk, because only they repeat exactly", args[0], saved.Manifest.World))
 			}
 			if budget < 1 {
-				return usage(fmt.Errorf("--runs %d: expected 1 or more", budget))
+				return exit.Usage(fmt.Errorf("--runs %d: expected 1 or more", budget))
 			}
 			if seeds < 1 {
-				return usage(fmt.Errorf("--seeds %d: expected 1 or more", seeds))
+				return exit.Usage(fmt.Errorf("--seeds %d: expected 1 or more", seeds))
 			}
 			if kind == "" {
-				kind, err = saved.finding()
+				kind, err = saved.Finding()
 			} else if err = scenario.CheckFinding(kind); err != nil {
 				err = fmt.Errorf("--finding: %w", err)
 			}
 			if err != nil {
-				return usage(err)
+				return exit.Usage(err)
 			}
-			k := &runner.Shrinker{World: runner.Simulated, Guard: saved.manifest.Guard,
-				Seed: saved.manifest.Seed, Seeds: seeds, Kind: kind, Budget: budget}
+			k := &runner.Shrinker{World: runner.Simulated, Guard: saved.Manifest.Guard,
+				Seed: saved.Manifest.Seed, Seeds: seeds, Kind: kind, Budget: budget}
 			s := &shrinking{saved: saved, k: k, out: cmd.OutOrStdout()}
 			simulateUntil(cmd.Context(), s.end, func(bubble func(func())) int {
 				k.Bubble = bubble
-				return finish(s.do(cmd.Context()))
+				return exit.Finish(s.do(cmd.Context()))
 			})
 			return nil
 		},
@@ -73,24 +74,10 @@ func shrinkCommand() *cobra.Command {
 	return cmd
 }
 
-// finding returns the kind of the main finding of a saved run.
-func (s *savedRun) finding() (string, error) {
-	var a results.Assessment
-	if err := results.Load(s.dir, results.VerdictFile, &a); err != nil {
-		return "", err
-	}
-	if a.Verdict != nil {
-		if i := a.Verdict.MainFinding(); i >= 0 {
-			return a.Verdict.Findings[i].Kind(), nil
-		}
-	}
-	return "", fmt.Errorf("%s has no finding that can be kept: name one with --finding", s.dir)
-}
-
 // shrinking is one call of shrink. Usually it ends when the search ends. If the search does not react
 // to a signal in time, for example during a long run, exitAfter ends the call.
 type shrinking struct {
-	saved    *savedRun
+	saved    *replay.Saved
 	k        *runner.Shrinker
 	out      io.Writer
 	progress atomic.Pointer[report.Shrinking]
@@ -100,11 +87,11 @@ type shrinking struct {
 
 // do runs the search, then saves and prints the result.
 func (s *shrinking) do(ctx context.Context) error {
-	_, live := terminal(s.out)
-	progress := report.NewShrinking(s.out, live, s.k.Kind, s.saved.scenario)
+	_, live := show.Terminal(s.out)
+	progress := report.NewShrinking(s.out, live, s.k.Kind, s.saved.Scenario)
 	s.progress.Store(progress)
 	s.k.Tried = progress.Tried
-	return s.end(s.k.Shrink(ctx, s.saved.scenario))
+	return s.end(s.k.Shrink(ctx, s.saved.Scenario))
 }
 
 // end saves and prints the result, but only once. err says why the search ended early.
@@ -118,10 +105,10 @@ func (s *shrinking) printResult(f runner.Shrunk, err error) error {
 		p.Clear()
 	}
 	switch {
-	case errors.Is(err, errInterrupted):
+	case errors.Is(err, exit.ErrInterrupted):
 		err = fmt.Errorf("%w after %d runs", err, f.Runs)
 	case err != nil:
-		return usage(err)
+		return exit.Usage(err)
 	}
 	if f.Scenario == nil {
 		fmt.Fprintf(s.out, "%s: nothing was removed (runs tried: %d)\n", s.k.Kind, f.Runs)
@@ -134,10 +121,10 @@ func (s *shrinking) printResult(f runner.Shrunk, err error) error {
 func (s *shrinking) save(f runner.Shrunk, cut bool) error {
 	small, err := f.File()
 	if err != nil {
-		return harness(err)
+		return exit.Harness(err)
 	}
-	if err := results.SaveBytes(s.saved.dir, shrunkFile, small.Source); err != nil {
-		return harness(err)
+	if err := results.SaveBytes(s.saved.Dir, hostcmd.ShrunkFile, small.Source); err != nil {
+		return exit.Harness(err)
 	}
 	switch {
 	case cut:
@@ -145,8 +132,8 @@ func (s *shrinking) save(f runner.Shrunk, cut bool) error {
 	case f.Runs >= s.k.Budget:
 		fmt.Fprintf(s.out, "stopped at the limit of %d runs: --runs allows more\n", s.k.Budget)
 	}
-	path := filepath.Join(s.saved.dir, shrunkFile)
-	was := s.saved.scenario
+	path := filepath.Join(s.saved.Dir, hostcmd.ShrunkFile)
+	was := s.saved.Scenario
 	fmt.Fprintf(s.out, "%s: %d of %d faults and %d of %d hosts are left after %d runs\n\n%s\nrepeat: %s run %s --on sim --seed %d\n",
 		s.k.Kind, len(small.Faults), len(was.Faults), small.Hosts, was.Hosts, f.Runs,
 		strings.TrimRight(clean.Text(string(small.Source)), "\n"), program.Name(), runner.Quote(path), f.Seed)

@@ -10,6 +10,9 @@ import (
 	"testing"
 
 	"lockchaos/cluster/sim/vtime"
+	"lockchaos/cmd/chaos/internal/exit"
+	"lockchaos/cmd/chaos/internal/hostcmd"
+	"lockchaos/cmd/chaos/internal/replay"
 	"lockchaos/results"
 	"lockchaos/runner"
 )
@@ -67,7 +70,7 @@ func TestShrinkInterrupted(t *testing.T) {
 func TestShrinkInterruptedLate(t *testing.T) {
 	t.Parallel()
 	dir := savedRunOf(t, "single/overrun", "none")
-	saved, err := open(dir)
+	saved, err := replay.Open(dir)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -75,20 +78,20 @@ func TestShrinkInterruptedLate(t *testing.T) {
 		Seed: 1, Seeds: 1, Kind: "lost-update", Budget: 8}
 	var out bytes.Buffer
 	nothing := &shrinking{saved: saved, k: k, out: &out}
-	if err := nothing.end(errInterrupted); finish(err) != results.ExitInterrupted || !strings.Contains(out.String(), "nothing was removed (runs tried: 0)") {
+	if err := nothing.end(exit.ErrInterrupted); exit.Finish(err) != results.ExitInterrupted || !strings.Contains(out.String(), "nothing was removed (runs tried: 0)") {
 		t.Errorf("before the first run: %v: %s", err, out.String())
 	}
-	if _, err := os.Stat(filepath.Join(dir, shrunkFile)); err == nil {
+	if _, err := os.Stat(filepath.Join(dir, hostcmd.ShrunkFile)); err == nil {
 		t.Error("it has saved a schedule that it does not have")
 	}
 	out.Reset()
 	s := &shrinking{saved: saved, k: k, out: &out}
-	if err := k.Shrink(t.Context(), saved.scenario); err != nil {
+	if err := k.Shrink(t.Context(), saved.Scenario); err != nil {
 		t.Fatal(err)
 	}
-	late, ended := s.end(errInterrupted), s.end(nil)
-	if finish(late) != results.ExitInterrupted || ended != late || strings.Count(out.String(), "interrupted after 8 runs") != 1 {
+	late, ended := s.end(exit.ErrInterrupted), s.end(nil)
+	if exit.Finish(late) != results.ExitInterrupted || ended != late || strings.Count(out.String(), "interrupted after 8 runs") != 1 {
 		t.Errorf("it ends with %v and %v: %s", late, ended, out.String())
 	}
-	command(t, "run", filepath.Join(dir, shrunkFile), "--on", "sim", "--results", t.TempDir()).expect(t, results.ExitExpected, "lost-update")
+	command(t, "run", filepath.Join(dir, hostcmd.ShrunkFile), "--on", "sim", "--results", t.TempDir()).expect(t, results.ExitExpected, "lost-update")
 }

@@ -9,6 +9,7 @@ import (
 	"syscall"
 	"testing"
 
+	"lockchaos/cmd/chaos/internal/exit"
 	"lockchaos/internal/stalltest"
 	"lockchaos/results"
 )
@@ -121,9 +122,9 @@ func TestInterruptedBeforeRuns(t *testing.T) {
 // or earlier failure is unchanged.
 func TestWithSignal(t *testing.T) {
 	t.Parallel()
-	killed := harness(errors.New("signal: killed"))
+	killed := exit.Harness(errors.New("signal: killed"))
 	interrupted, cancel := context.WithCancelCause(t.Context())
-	cancel(errInterrupted)
+	cancel(exit.ErrInterrupted)
 	for name, c := range map[string]struct {
 		ctx  context.Context
 		err  error
@@ -131,11 +132,11 @@ func TestWithSignal(t *testing.T) {
 	}{
 		"killed by it":        {interrupted, killed, results.ExitInterrupted},
 		"of the machine":      {t.Context(), killed, results.ExitHarness},
-		"judged before":       {interrupted, &exit{code: results.ExitUnexpected}, results.ExitUnexpected},
-		"a wrong call":        {interrupted, usage(errors.New("--on mars")), results.ExitUsage},
+		"judged before":       {interrupted, exit.Quietly(results.ExitUnexpected), results.ExitUnexpected},
+		"a wrong call":        {interrupted, exit.Usage(errors.New("--on mars")), results.ExitUsage},
 		"all as it should be": {interrupted, nil, results.ExitExpected},
 	} {
-		if code := finish(withSignal(c.ctx, c.err)); code != c.code {
+		if code := exit.Finish(exit.WithSignal(c.ctx, c.err)); code != c.code {
 			t.Errorf("%s: exit code %d, expected %d", name, code, c.code)
 		}
 	}
@@ -170,8 +171,8 @@ func TestReaderGone(t *testing.T) {
 		t.Fatal(err)
 	}
 	written.Close()
-	if code := c.wait(t); code != exitPipe || c.errOut.Len() > 0 {
-		t.Errorf("exit code %d (%s), expected %d and no message: %s", code, c.cmd.ProcessState, exitPipe, c.errOut.String())
+	if code := c.wait(t); code != exit.Pipe || c.errOut.Len() > 0 {
+		t.Errorf("exit code %d (%s), expected %d and no message: %s", code, c.cmd.ProcessState, exit.Pipe, c.errOut.String())
 	}
 	if n := len(results.NotReplaced(summaryOf(t, root).Runs)); n != 5 {
 		t.Errorf("%d runs in the summary, expected 5", n)

@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"lockchaos/cmd/chaos/internal/hostcmd"
 	"lockchaos/internal/stalltest"
 	"lockchaos/results"
 )
@@ -144,7 +145,7 @@ func TestShrink(t *testing.T) {
 	command(t, "shrink", dirs[0], "--finding", "wedge").expect(t, results.ExitUsage, "does not have this finding: wedge")
 	command(t, "shrink", dirs[0], "--finding", "theft").expect(t, results.ExitUsage, `--finding: "theft", expected one of no-grant, `)
 	command(t, "shrink", dirs[0], "--finding", "stale-write", "--runs", "1").expect(t, results.ExitExpected, "nothing was removed (runs tried: 1)")
-	if b, err := os.ReadFile(filepath.Join(dirs[0], shrunkFile)); err != nil || !strings.Contains(string(b), "shrunk for stale-write") {
+	if b, err := os.ReadFile(filepath.Join(dirs[0], hostcmd.ShrunkFile)); err != nil || !strings.Contains(string(b), "shrunk for stale-write") {
 		t.Errorf("the earlier result is gone: %v, %s", err, b)
 	}
 }

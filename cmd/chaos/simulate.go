@@ -6,6 +6,7 @@ import (
 	"os"
 
 	"lockchaos/cluster/sim/vtime"
+	"lockchaos/cmd/chaos/internal/exit"
 	"lockchaos/internal/worker"
 )
 
@@ -23,13 +24,13 @@ func nothingToSave(err error) error { return err }
 // onSignal returns. If onSignal is nil, simulateUntil waits until f ends.
 func simulateUntil(ctx context.Context, onSignal func(error) error, f func(bubble func(func())) (exitCode int)) {
 	if !worker.Inside() {
-		os.Exit(finish(supervise(ctx, os.Args[1:], os.Stdout)))
+		os.Exit(exit.Finish(supervise(ctx, os.Args[1:], os.Stdout)))
 	}
 	if onSignal != nil {
 		exitAfter(ctx, onSignal)
 	}
 	if err := worker.ReportCrashes(); err != nil {
-		os.Exit(finish(harness(err)))
+		os.Exit(exit.Finish(exit.Harness(err)))
 	}
 	vtime.Main(f)
 }
@@ -39,9 +40,9 @@ func supervise(ctx context.Context, args []string, out io.Writer) error {
 	code, err := worker.Run(ctx, args, out)
 	switch {
 	case err != nil:
-		return harness(err)
+		return exit.Harness(err)
 	case code != 0:
-		return &exit{code: code} // the child has printed the reason
+		return exit.Quietly(code) // the child has printed the reason
 	}
 	return nil
 }

@@ -12,8 +12,12 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
-	"github.com/spf13/pflag"
 
+	"lockchaos/cmd/chaos/internal/call"
+	"lockchaos/cmd/chaos/internal/exit"
+	"lockchaos/cmd/chaos/internal/failure"
+	"lockchaos/cmd/chaos/internal/hostcmd"
+	"lockchaos/cmd/chaos/internal/show"
 	"lockchaos/internal/nearest"
 	"lockchaos/internal/program"
 	"lockchaos/report"
@@ -67,12 +71,12 @@ func (f *versusFlags) command() *cobra.Command {
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			f.flags, f.jobsGiven = cmd.Flags(), cmd.Flags().Changed("jobs")
-			c, err := f.plan(func(command []string) error { return checkTypedHost(cmd.Context(), command) })
+			c, err := f.plan(func(command []string) error { return hostcmd.CheckTyped(cmd.Context(), command) })
 			if err != nil {
-				return usage(err)
+				return exit.Usage(err)
 			}
 			if f.sample != "" {
-				simulate(cmd.Context(), func(bubble func(func())) int { return finish(f.samplePart(c, bubble)) })
+				simulate(cmd.Context(), func(bubble func(func())) int { return exit.Finish(f.samplePart(c, bubble)) })
 			}
 			return f.compare(cmd.Context(), c, cmd.OutOrStdout())
 		},
@@ -95,7 +99,7 @@ func (f *versusFlags) command() *cobra.Command {
 	flags.StringVar(&f.results, "results", results.DefaultRoot, "directory for saved runs")
 	flags.BoolVarP(&f.verbose, "verbose", "v", false, "print each run")
 	flags.BoolVar(&s.KeepRuns, "keep-runs", false, "with --on sim: save every run, not only those that show a failure")
-	addInto(flags, &f.into)
+	call.AddInto(flags, &f.into)
 	flags.StringVar(&f.sample, "sample", "", "")
 	flags.Lookup("sample").Hidden = true
 	return cmd
@@ -103,7 +107,7 @@ func (f *versusFlags) command() *cobra.Command {
 
 // plan checks the flags. checkHost may refuse the command of a host.
 func (f *versusFlags) plan(checkHost func(command []string) error) (*versus.Comparison, error) {
-	if err := errors.Join(f.check(), f.applyNodes()); err != nil {
+	if err := errors.Join(f.check(), f.readLock()); err != nil {
 		return nil, err
 	}
 	if !slices.Contains(versusFormats, f.output) {
@@ -115,7 +119,7 @@ func (f *versusFlags) plan(checkHost func(command []string) error) (*versus.Comp
 	}
 	o.World, o.Command, o.CheckHost = f.on, program.Name(), checkHost
 	for _, word := range os.Args[1:] {
-		if !strings.HasPrefix(word, "--"+intoFlag+"=") {
+		if !strings.HasPrefix(word, "--"+call.IntoFlag+"=") {
 			o.Command += " " + runner.Quote(word)
 		}
 	}
@@ -126,68 +130,63 @@ func (f versusFlags) compare(ctx context.Context, c *versus.Comparison, out io.W
 	for _, text := range f.options.Locks {
 		name, _, _ := strings.Cut(text, ":")
 		if get := installHint(name); get != "" {
-			return harness(fmt.Errorf("%s is missing: %s", name, get))
+			return exit.Harness(fmt.Errorf("%s is missing: %s", name, get))
 		}
 	}
 	standard, err := find([]string{suites.Lock}, f.on)
 	if err != nil {
-		return harness(err)
+		return exit.Harness(err)
 	}
 	log.SetOutput(io.Discard) // the libraries whose cost this process measures report each connection
 	progress := clean.NewScreen(os.Stderr)
-	width, live := terminal(progress)
+	width, live := show.Terminal(progress)
 	batch := c.Batch()
 	if !f.jobsGiven {
 		f.jobs = batch.Jobs
 	}
 	batch.Jobs, batch.Root, batch.Canary, batch.Progress = f.jobs, f.results, standard.canary, report.NewProgress(progress, live, width, f.verbose)
 	return f.inWorld(ctx, batch, nil, progress, func(batch runner.Batch) error {
-		r := headingOfVersus(c, f.flags)
-		if err := begin(r, f.results, f.into); err != nil {
+		r := call.HeadingOfVersus(c, call.Of(results.KindVersus, f.flags))
+		if err := call.Begin(r, f.results, f.into); err != nil {
 			return err
 		}
 		batch.Dir = r.Dir
-		return endWithReports(ctx, r, f.show(ctx, c, batch, progress, out))
+		return call.EndWithReports(ctx, r, f.show(ctx, c, batch, progress, out))
 	})
-}
-
-func headingOfVersus(c *versus.Comparison, flags *pflag.FlagSet) *results.Result {
-	planned := c.Describe()
-	return &results.Result{Kind: planned.Kind, Subject: planned.Subject, World: planned.World, Call: callOf(planned.Kind, flags)}
 }
 
 // show runs a comparison, and prints its table.
 func (f versusFlags) show(ctx context.Context, c *versus.Comparison, batch runner.Batch, progress, out io.Writer) error {
 	done, err := c.Run(ctx, batch, append(slices.Clone(os.Args[1:]), "--sample"), progress)
 	if len(c.Runs) > 0 {
-		_, unwritten := renderAll(io.Discard, c.Dir, c.Runs, false)
+		_, unwritten := show.Batch(io.Discard, c.Dir, c.Runs, false)
 		err = errors.Join(err, unwritten)
 	}
 	if !done {
-		return harness(err)
+		return exit.Harness(err)
 	}
-	err = errors.Join(err, c.Write(out, f.output, columns(out)))
+	err = errors.Join(err, c.Write(out, f.output, show.Columns(out)))
 	if f.output == "terminal" { // other formats allow no further line
 		progress = out
 	}
 	fmt.Fprintln(progress, "page:", filepath.Join(c.Dir, versus.Page))
-	offerFile(clean.NewScreen(os.Stderr), c.Runs) // the table has no room for it
+	failure.Offer(clean.NewScreen(os.Stderr), c.Runs) // the table has no room for it
 	switch {
 	case ctx.Err() != nil:
 		return context.Cause(ctx)
 	case err != nil:
-		return harness(err)
+		return exit.Harness(err)
 	}
-	return &exit{code: c.ExitCode()}
+	return exit.Quietly(c.ExitCode())
 }
 
 func (f versusFlags) samplePart(c *versus.Comparison, bubble func(func())) error {
 	part, err := results.ParseShard(f.sample)
 	if err != nil {
-		return usage(err)
+		return exit.Usage(err)
 	}
 	if err := c.Sample(bubble, part, os.Stdout); err != nil {
-		return harness(err)
+		return exit.Harness(err)
 	}
 	return nil
 }

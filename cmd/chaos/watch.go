@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"lockchaos/app"
+	"lockchaos/cmd/chaos/internal/exit"
 )
 
 func watchCommand() *cobra.Command {
@@ -50,13 +51,13 @@ func watchCommand() *cobra.Command {
 func watch(ctx context.Context, out io.Writer, servers app.Servers, metrics string, window time.Duration) error {
 	w, err := app.OpenWatcher(ctx, servers, window)
 	if err != nil {
-		return harness(err)
+		return exit.Harness(err)
 	}
 	defer w.Close()
 	if metrics != "" {
 		l, err := net.Listen("tcp", metrics)
 		if err != nil {
-			return usage(fmt.Errorf("--metrics: %w", err))
+			return exit.Usage(fmt.Errorf("--metrics: %w", err))
 		}
 		all := prometheus.NewRegistry()
 		all.MustRegister(w)

@@ -13,6 +13,7 @@ import (
 	"lockchaos/cluster/local/postgres"
 	"lockchaos/cluster/local/redisserver"
 	"lockchaos/cluster/remote"
+	"lockchaos/cmd/chaos/internal/exit"
 	"lockchaos/examples/hosts"
 	"lockchaos/faults"
 	"lockchaos/locks"
@@ -26,24 +27,24 @@ import (
 func (f runFlags) prepareLocal(ctx context.Context, machine *local.Machine, batch *runner.Batch, args []string) (without string, end func() error, err error) {
 	version, err := machine.Version(ctx)
 	if err != nil {
-		return "", nil, harness(err)
+		return "", nil, exit.Harness(err)
 	}
 	batch.World, batch.Machine = runner.WorldOf(machine.Up), results.ThisMachine(version)
 	batch.Machine.Clock = machine.Clocks()
 	if without, err = withPostgres(ctx, machine, batch, args); err != nil {
-		return "", nil, harness(err)
+		return "", nil, exit.Harness(err)
 	}
 	libraries, err := withLibraries(batch, args)
 	if err != nil {
-		return "", nil, harness(err)
+		return "", nil, exit.Harness(err)
 	}
 	clocks, err := withClocks(batch, args)
 	if err != nil {
-		return "", nil, harness(err)
+		return "", nil, exit.Harness(err)
 	}
 	peers, err := withPeers(batch, args)
 	if err != nil {
-		return "", nil, harness(err)
+		return "", nil, exit.Harness(err)
 	}
 	batch.Machine.Services = servicesOf(ctx, batch.Scenarios)
 	return without + libraries + clocks + peers, func() error { return nil }, nil
@@ -72,11 +73,11 @@ func (f runFlags) prepareRemote(ctx context.Context, machine *local.Machine, bat
 	if slices.ContainsFunc(batch.Scenarios, func(s *scenario.Scenario) bool { return s.Resource == scenario.ResourcePostgres }) {
 		batch.Machine.Postgres = fleet.Summary(func(h remote.Health) string { return h.Postgres })
 		if err := fleet.PreparePostgres(ctx); err != nil {
-			return "", nil, harness(errors.Join(err, fleet.Close()))
+			return "", nil, exit.Harness(errors.Join(err, fleet.Close()))
 		}
 	}
 	if without, err = withFleet(fleet, batch, args); err != nil {
-		return "", nil, usage(errors.Join(err, fleet.Close()))
+		return "", nil, exit.Usage(errors.Join(err, fleet.Close()))
 	}
 	for _, w := range fleet.Warnings() {
 		without += "\nNote: " + w + "\n"

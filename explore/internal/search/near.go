@@ -44,13 +44,14 @@ func Replace(old stepping.Subject, lock string) (stepping.Subject, error) {
 	if old.InRealTime() {
 		given.Clock = RealClock
 	}
+	l, err := scenario.Choose(lock, nil, "")
+	if err != nil {
+		return given, err
+	}
 	if old.Server != "" {
 		given.Nodes = 0
-		if with, err := scenario.OnNodes(lock, old.Server); err == nil { // otherwise the lock has its own nodes
-			lock = with
-		}
 	}
-	s, err := NewSubject(lock, given)
+	s, err := NewSubject(l.PreferNodes(old.Server).Text, given)
 	switch {
 	case err != nil || s.System != old.System:
 		return s, err

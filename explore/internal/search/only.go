@@ -1,18 +1,15 @@
 package search
 
 import (
-	"errors"
 	"fmt"
 	"slices"
 	"strconv"
 	"strings"
 
 	"lockchaos/explore/internal/stepping"
+	"lockchaos/internal/input"
 	"lockchaos/internal/nearest"
 )
-
-// ErrOnly is wrapped by the error for a name in Search.Only that selects nothing.
-var ErrOnly = errors.New("--only")
 
 // allCallers selects the generated callers.
 const allCallers = "callers"
@@ -38,9 +35,9 @@ func newSelection(names, situations []string) (s selection, err error) {
 		case number > 0 && name == fmt.Sprint(stepping.CallerPrefix, number):
 			s.situations, s.numbers = append(s.situations, name), append(s.numbers, number)
 		case name == string(stepping.Arrival):
-			return s, fmt.Errorf("%w %s: a request arrives after %s or %s, so select one of these", ErrOnly, name, stepping.LostRequest, stepping.LateRequest)
+			return s, input.BadValue("only", "%s: a request arrives after %s or %s, so select one of these", name, stepping.LostRequest, stepping.LateRequest)
 		case !slices.Contains(allowed, name):
-			return s, fmt.Errorf("%w %q is no test program of this lock and no fault%s", ErrOnly, name, nearest.Instead(name, allowed))
+			return s, input.BadValue("only", "%q is no test program of this lock and no fault%s", name, nearest.Instead(name, allowed))
 		case slices.Contains(stepping.Kinds, stepping.Kind(name)):
 			s.kinds = append(s.kinds, stepping.Kind(name))
 		default:

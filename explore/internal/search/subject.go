@@ -11,6 +11,7 @@ import (
 
 	"lockchaos/cluster"
 	"lockchaos/explore/internal/stepping"
+	"lockchaos/internal/input"
 	"lockchaos/libraries"
 	"lockchaos/locks"
 	"lockchaos/scenario"
@@ -31,50 +32,57 @@ const defaultTries = 3
 
 // NewSubject completes and checks the settings for a lock, which is a text for scenario.ParseLock.
 func NewSubject(lock string, s stepping.Subject) (stepping.Subject, error) {
-	options := map[string]any{}
-	maps.Copy(options, s.Options)
-	if s.Nodes > 0 {
-		options["nodes"] = s.Nodes | 1 // a library that takes 3 or 5 nodes also takes one less
+	l, err := scenario.Choose(lock, s.Options, s.Server)
+	if err == nil && l.IsLibrary && s.Nodes > 0 && s.Server == "" {
+		l, err = scenario.Choose(l.Text, nil, strconv.Itoa(s.Nodes|1)) // a library that takes 3 or 5 nodes also takes one less
 	}
-	text, isLibrary := scenario.WithOptions(lock, options)
-	l, err := scenario.ParseLock(text)
 	if err != nil {
 		return s, err
 	}
-	if isLibrary {
+	return subjectOf(l, s)
+}
+
+func subjectOf(l scenario.Choice, s stepping.Subject) (stepping.Subject, error) {
+	s.Name, s.System = l.Name(), l.System
+	s.Command, s.Key = l.Command, l.Key
+	s.World, s.Clock = worldAndClock(s)
+	if l.IsLibrary {
 		s.Options = l.Settings
 	}
-	s.Name, s.System, s.Command, s.Key = l.Name(), l.System, l.Command, l.Key
-	s.World, s.Clock = worldAndClock(s)
 	if library, _ := libraries.OfCommand(l.Command); library != nil && s.Clock == stepping.VirtualClock { // ParseLock has checked it
 		s.Options = map[string]any{stepping.OwnTimeouts: true}
 		maps.Copy(s.Options, l.Settings)
 		s.TTL = cmp.Or(s.TTL, library.Lease(), usualLease)
 	}
 	s.TTL, s.Hosts = cmp.Or(s.TTL, DefaultTTL), cmp.Or(s.Hosts, 2)
-	if l.System == locks.External && l.Layout == stepping.Postgres {
+	if l.System != locks.External {
+		s = withDefaultsOfSystem(s)
+		return s, check(s)
+	}
+	if l.Layout == stepping.Postgres {
 		s.Server, s.Nodes = stepping.Postgres, cmp.Or(s.Nodes, 1)
 		return s, check(s)
 	}
-	if l.System == locks.External {
-		nodes, err := strconv.Atoi(string(l.Layout))
-		if err != nil {
-			return s, notRedis(text)
-		}
-		s.Nodes = cmp.Or(s.Nodes, nodes)
-		if s.Nodes|1 != nodes && (nodes > 1 || l.Command[0] == cluster.Self) {
-			return s, fmt.Errorf("--nodes %d: %s uses %s", s.Nodes, lock, plural(nodes, "node"))
-		}
-		return s, check(s)
+	nodes, err := strconv.Atoi(string(l.Layout))
+	if err != nil {
+		return s, notRedis(l.Text)
 	}
-	system, _ := locks.Find(l.System) // ParseLock has found it
+	s.Nodes = cmp.Or(s.Nodes, nodes)
+	if s.Nodes|1 != nodes && (nodes > 1 || l.Command[0] == cluster.Self) {
+		return s, input.BadValue("nodes", "%d: %s uses %s", s.Nodes, l.Text, plural(nodes, "node"))
+	}
+	return s, check(s)
+}
+
+func withDefaultsOfSystem(s stepping.Subject) stepping.Subject {
+	system, _ := locks.Find(s.System) // ParseLock has found it
 	s.Nodes = cmp.Or(s.Nodes, system.Nodes)
 	if slices.Contains(system.Options, "tries") {
 		options := map[string]any{"tries": defaultTries, "retry_delay": "50ms"} // a random delay would not repeat
 		maps.Copy(options, s.Options)
 		s.Options = options
 	}
-	return s, check(s)
+	return s
 }
 
 // worldAndClock chooses the simulation, unless the subject needs real servers.
@@ -97,31 +105,46 @@ func notRedis(lock string) error {
 }
 
 func check(s stepping.Subject) error {
+	if err := cmp.Or(checkWorld(s), checkServers(s)); err != nil {
+		return err
+	}
 	switch {
-	case s.World != scenario.Local && s.World != scenario.Simulation:
-		return fmt.Errorf("--on %q: expected local or sim", s.World)
-	case s.Clock != "" && s.Clock != stepping.VirtualClock:
-		return fmt.Errorf("--clock %q: expected virtual or real", s.Clock)
-	case s.Clock != "" && s.World != scenario.Local:
-		return errors.New("--clock virtual needs real servers: the simulation has its own clock")
-	case s.Nodes < 1 || s.Nodes > stepping.MaxNodes:
-		return fmt.Errorf("--nodes %d: expected 1 to %d", s.Nodes, stepping.MaxNodes)
-	case s.Server != "" && (s.Server != stepping.Postgres || s.Nodes != 1 || s.Replica):
-		return fmt.Errorf("server %q: expected one PostgreSQL, without --replica", s.Server)
-	case s.Replica && (s.Nodes != 1 || s.World != scenario.Local):
-		return errors.New("--replica needs one node on real servers")
 	case s.Hosts < 2 || s.Hosts > stepping.MaxHosts:
-		return fmt.Errorf("--hosts %d: expected 2 to %d", s.Hosts, stepping.MaxHosts)
+		return input.BadValue("hosts", "%d: expected 2 to %d", s.Hosts, stepping.MaxHosts)
 	case s.TTL < 500*time.Millisecond || s.TTL > 10*time.Minute || s.TTL%time.Millisecond != 0:
-		return fmt.Errorf("--ttl %s: expected whole milliseconds from 500ms to 10m", s.TTL)
+		return input.BadValue("ttl", "%s: expected whole milliseconds from 500ms to 10m", s.TTL)
 	case s.Name != scenario.Word(s.Name):
 		return fmt.Errorf("name %q: expected small letters, digits and -", s.Name)
-	case s.System == locks.External && s.World == scenario.Simulation:
-		return errors.New("a program cannot run in the simulation: use --on local, or locktest.Explore for a Go lock")
 	case s.System == locks.External:
 		return nil
 	}
 	return checkBuiltIn(s)
+}
+
+func checkWorld(s stepping.Subject) error {
+	switch {
+	case s.World != scenario.Local && s.World != scenario.Simulation:
+		return input.BadValue("on", "%q: expected local or sim", s.World)
+	case s.Clock != "" && s.Clock != stepping.VirtualClock:
+		return input.BadValue("clock", "%q: expected virtual or real", s.Clock)
+	case s.Clock != "" && s.World != scenario.Local:
+		return input.BadValue("clock", "virtual needs real servers: the simulation has its own clock")
+	case s.System == locks.External && s.World == scenario.Simulation:
+		return errors.New("a program cannot run in the simulation: use --on local, or locktest.Explore for a Go lock")
+	}
+	return nil
+}
+
+func checkServers(s stepping.Subject) error {
+	switch {
+	case s.Nodes < 1 || s.Nodes > stepping.MaxNodes:
+		return input.BadValue("nodes", "%d: expected 1 to %d", s.Nodes, stepping.MaxNodes)
+	case s.Server != "" && (s.Server != stepping.Postgres || s.Nodes != 1 || s.Replica):
+		return fmt.Errorf("server %q: expected one PostgreSQL, without --replica", s.Server)
+	case s.Replica && (s.Nodes != 1 || s.World != scenario.Local):
+		return input.BadValue("replica", "needs one node on real servers")
+	}
+	return nil
 }
 
 func checkBuiltIn(s stepping.Subject) error {
@@ -131,13 +154,13 @@ func checkBuiltIn(s stepping.Subject) error {
 	}
 	options, err := locks.FromMap(s.Options)
 	if err := cmp.Or(err, options.Check(system)); err != nil {
-		return fmt.Errorf("--option: %w", err)
+		return input.BadFlag("option", err)
 	}
 	if system.Service != "" || system.Replicas > 0 || options.Token == locks.TokenExternal {
 		return notRedis(s.System)
 	}
 	if s.Nodes != system.Nodes && !(system.OnThree && s.Nodes == 3) {
-		return fmt.Errorf("--nodes %d: %s uses %s", s.Nodes, s.System, plural(system.Nodes, "node"))
+		return input.BadValue("nodes", "%d: %s uses %s", s.Nodes, s.System, plural(system.Nodes, "node"))
 	}
 	return nil
 }

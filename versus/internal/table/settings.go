@@ -3,11 +3,11 @@
 package table
 
 import (
-	"fmt"
 	"slices"
 	"time"
 
 	"lockchaos/cluster"
+	"lockchaos/internal/input"
 	"lockchaos/internal/nearest"
 	"lockchaos/scenario"
 	"lockchaos/workloads"
@@ -45,21 +45,21 @@ var persistences = []string{cluster.PersistNone, cluster.PersistEverySec, cluste
 func (s Settings) check() error {
 	switch {
 	case s.TTL < minTTL || s.TTL > maxTime || s.TTL%time.Millisecond != 0:
-		return fmt.Errorf("--ttl %s: expected whole milliseconds from %s to %s", s.TTL, minTTL, maxTime)
+		return input.BadValue("ttl", "%s: expected whole milliseconds from %s to %s", s.TTL, minTTL, maxTime)
 	case s.Work <= 0:
-		return fmt.Errorf("--work %s: expected a time above 0", s.Work)
+		return input.BadValue("work", "%s: expected a time above 0", s.Work)
 	case s.Work >= s.hold():
-		return fmt.Errorf("--work %s: expected less than %s, 90 %% of --ttl. Work that outlasts its lease breaks every lock without a fault: chaos odds says how often", s.Work, s.hold())
+		return input.BadValue("work", "%s: expected less than %s, 90 %% of --ttl. Work that outlasts its lease breaks every lock without a fault: chaos odds says how often", s.Work, s.hold())
 	case s.Hosts < 2 || s.Hosts > scenario.MaxHosts:
-		return fmt.Errorf("--hosts %d: expected 2 to %d", s.Hosts, scenario.MaxHosts)
+		return input.BadValue("hosts", "%d: expected 2 to %d", s.Hosts, scenario.MaxHosts)
 	case !slices.Contains(workloads.Names(), s.Workload):
-		return fmt.Errorf("--workload %q%s", s.Workload, nearest.Instead(s.Workload, workloads.Names()))
+		return input.BadValue("workload", "%q%s", s.Workload, nearest.Instead(s.Workload, workloads.Names()))
 	case !slices.Contains(persistences, s.Persistence):
-		return fmt.Errorf("--persistence %q%s", s.Persistence, nearest.Instead(s.Persistence, persistences))
+		return input.BadValue("persistence", "%q%s", s.Persistence, nearest.Instead(s.Persistence, persistences))
 	case s.DownAfter < cluster.DefaultDownAfter || s.DownAfter > maxTime:
-		return fmt.Errorf("--down-after %s: expected %s to %s", s.DownAfter, cluster.DefaultDownAfter, maxTime)
+		return input.BadValue("down-after", "%s: expected %s to %s", s.DownAfter, cluster.DefaultDownAfter, maxTime)
 	case s.Seeds < 0 || s.Seeds > maxSeeds:
-		return fmt.Errorf("--seeds %d: expected 0 to %d", s.Seeds, maxSeeds)
+		return input.BadValue("seeds", "%d: expected 0 to %d", s.Seeds, maxSeeds)
 	}
 	return nil
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"lockchaos/faults"
+	"lockchaos/internal/input"
 	"lockchaos/results"
 	"lockchaos/scenario"
 	"lockchaos/workloads"
@@ -52,7 +53,7 @@ func New(s Settings, world string, texts []string) (*Table, error) {
 		return nil, err
 	}
 	if w.Race.Rounds > 0 && s.Hosts < 3 {
-		return nil, fmt.Errorf("--hosts %d: the workload %s needs at least 3", s.Hosts, w.Name)
+		return nil, input.BadValue("hosts", "%d: the workload %s needs at least 3", s.Hosts, w.Name)
 	}
 	t := &Table{Version: 1, World: world, Started: time.Now(), Settings: s, Guards: guardsOf(w), Rows: rows(), workload: w}
 	if t.Locks, err = newLocks(texts, s); err != nil {

@@ -1,4 +1,4 @@
-package main
+package replay
 
 import (
 	"bytes"
@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"lockchaos/checker"
+	"lockchaos/cmd/chaos/internal/exit"
 	"lockchaos/history"
 	"lockchaos/internal/input"
 	"lockchaos/report/clean"
@@ -20,15 +21,15 @@ import (
 	"lockchaos/scenario"
 )
 
-// savedRun is a run directory that was read from disk.
-type savedRun struct {
-	dir      string
-	manifest results.Manifest
-	scenario *scenario.Scenario
+// Saved is a run directory that was read from disk.
+type Saved struct {
+	Dir      string
+	Manifest results.Manifest
+	Scenario *scenario.Scenario
 }
 
-// open reads a run directory. dir may also be a parent directory with only one run.
-func open(dir string) (*savedRun, error) {
+// Open reads a run directory. dir may also be a parent directory with only one run.
+func Open(dir string) (*Saved, error) {
 	if runs, err := results.Runs(dir); err == nil {
 		if len(runs) > 1 {
 			return nil, fmt.Errorf("%s holds %d runs, name one of them:\n%s", dir, len(runs), strings.Join(runs, "\n"))
@@ -42,29 +43,29 @@ func open(dir string) (*savedRun, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &savedRun{dir: dir, manifest: *m, scenario: sc}, nil
+	return &Saved{Dir: dir, Manifest: *m, Scenario: sc}, nil
 }
 
 // run runs the scenario once, writes its history to w, and prints its outcome.
-func (s *savedRun) run(out, w io.Writer, do func(runner.Run, io.Writer) error) (*checker.Verdict, error) {
-	m := s.manifest
+func (s *Saved) run(out, w io.Writer, do func(runner.Run, io.Writer) error) (*checker.Verdict, error) {
+	m := s.Manifest
 	logs, err := os.MkdirTemp("", "lockchaos-replay-*")
 	if err != nil {
-		return nil, harness(err)
+		return nil, exit.Harness(err)
 	}
 	defer os.RemoveAll(logs)
 	h := &history.History{}
 	dir, err := os.Getwd()
 	if err != nil {
-		return nil, harness(err)
+		return nil, exit.Harness(err)
 	}
-	r := runner.Run{Name: m.Key.String(), World: m.World, Scenario: s.scenario, Stretch: m.Stretch, Guard: m.Guard, Seed: m.Seed, Dir: dir, Logs: logs, Keep: h}
+	r := runner.Run{Name: m.Key.String(), World: m.World, Scenario: s.Scenario, Stretch: m.Stretch, Guard: m.Guard, Seed: m.Seed, Dir: dir, Logs: logs, Keep: h}
 	if err := do(r, w); err != nil {
-		return nil, harness(err)
+		return nil, exit.Harness(err)
 	}
 	v, err := checker.Judge(h)
 	if err != nil {
-		return nil, harness(err)
+		return nil, exit.Harness(err)
 	}
 	fmt.Fprintf(out, "%s on %s, seed %d: %s\n", m.Key, m.World, m.Seed, v.Outcome)
 	story := v.Story()
@@ -78,11 +79,11 @@ func (s *savedRun) run(out, w io.Writer, do func(runner.Run, io.Writer) error) (
 }
 
 // repeat runs the saved run again, and compares the results.
-func (s *savedRun) repeat(out io.Writer, do func(runner.Run, io.Writer) error) error {
-	m := s.manifest
-	was, err := historyText(s.dir)
+func (s *Saved) repeat(out io.Writer, do func(runner.Run, io.Writer) error) error {
+	m := s.Manifest
+	was, err := HistoryText(s.Dir)
 	if err != nil {
-		return usage(err)
+		return exit.Usage(err)
 	}
 	var now bytes.Buffer
 	v, err := s.run(out, &now, do)
@@ -92,15 +93,15 @@ func (s *savedRun) repeat(out io.Writer, do func(runner.Run, io.Writer) error) e
 	switch {
 	case m.World != scenario.Simulation:
 		return s.compareVerdicts(out, v, " (histories on real servers always differ)")
-	case results.IsVersion1(s.dir):
+	case results.IsVersion1(s.Dir):
 		fmt.Fprintln(out, "the simulation has changed since this run was saved (history version 1), so the bytes are not compared")
 		return s.compareVerdicts(out, v, "")
 	}
 	return s.compareBytes(out, was, now.Bytes())
 }
 
-// historyText returns the text of the history of a run.
-func historyText(dir string) ([]byte, error) {
+// HistoryText returns the text of the history of a run.
+func HistoryText(dir string) ([]byte, error) {
 	path := results.HistoryPath(dir)
 	if err := results.Regular(path); err != nil {
 		return nil, err
@@ -114,7 +115,7 @@ func historyText(dir string) ([]byte, error) {
 }
 
 // compareBytes reports whether two histories are identical.
-func (s *savedRun) compareBytes(out io.Writer, was, now []byte) error {
+func (s *Saved) compareBytes(out io.Writer, was, now []byte) error {
 	line, x, y := firstDifference(was, now)
 	if line == 0 {
 		fmt.Fprintf(out, "the history is identical: %d lines, %d bytes\n", bytes.Count(now, []byte("\n")), len(now))
@@ -122,10 +123,10 @@ func (s *savedRun) compareBytes(out io.Writer, was, now []byte) error {
 	}
 	fmt.Fprintf(out, "the history differs from line %d on:\n  saved: %s\n  now:   %s\n", line, x, y)
 	reason := "the saved files were changed, or another version of chaos or of a library made them, or the simulation has a bug"
-	if unlike := s.manifest.Machine.VersionChanges(results.ThisMachine("")); len(unlike) > 0 {
+	if unlike := s.Manifest.Machine.VersionChanges(results.ThisMachine("")); len(unlike) > 0 {
 		reason += " (it was saved with " + strings.Join(unlike, "; ") + ")"
 	}
-	return harness(errors.New("not identical: " + reason))
+	return exit.Harness(errors.New("not identical: " + reason))
 }
 
 // firstDifference returns the number of the first line that differs, and both versions of the line.
@@ -163,28 +164,42 @@ func quoteLine(lines [][]byte, i int) string {
 }
 
 // compareVerdicts compares only the verdicts. why is appended to the message for equal outcomes.
-func (s *savedRun) compareVerdicts(out io.Writer, now *checker.Verdict, why string) error {
+func (s *Saved) compareVerdicts(out io.Writer, now *checker.Verdict, why string) error {
 	saved, err := s.verdict()
 	if err != nil {
 		return err
 	}
 	if saved.Outcome != now.Outcome {
 		fmt.Fprintf(out, "the saved run was %s\n", saved.Outcome)
-		return &exit{code: results.ExitUnexpected}
+		return exit.Quietly(results.ExitUnexpected)
 	}
-	bugs, sameRules := saved.LibraryFaults(), !results.IsVersion1(s.dir)
+	bugs, sameRules := saved.LibraryFaults(), !results.IsVersion1(s.Dir)
 	if sameRules && len(bugs) > 0 && len(now.LibraryFaults()) == 0 {
 		fmt.Fprintf(out, "the saved run showed a bug of the library (%s), this one shows none\n", bugs[0].Kind())
-		return &exit{code: results.ExitUnexpected}
+		return exit.Quietly(results.ExitUnexpected)
 	}
 	fmt.Fprintln(out, "the outcome is the same as in the saved run"+why)
 	return nil
 }
 
-func (s *savedRun) verdict() (*checker.Verdict, error) {
+func (s *Saved) verdict() (*checker.Verdict, error) {
 	var a results.Assessment
-	if err := results.Load(s.dir, results.VerdictFile, &a); err != nil || a.Verdict == nil {
-		return nil, usage(fmt.Errorf("%s has no verdict to compare with: %w", s.dir, err))
+	if err := results.Load(s.Dir, results.VerdictFile, &a); err != nil || a.Verdict == nil {
+		return nil, exit.Usage(fmt.Errorf("%s has no verdict to compare with: %w", s.Dir, err))
 	}
 	return a.Verdict, nil
+}
+
+// Finding returns the kind of the main finding of a saved run.
+func (s *Saved) Finding() (string, error) {
+	var a results.Assessment
+	if err := results.Load(s.Dir, results.VerdictFile, &a); err != nil {
+		return "", err
+	}
+	if a.Verdict != nil {
+		if i := a.Verdict.MainFinding(); i >= 0 {
+			return a.Verdict.Findings[i].Kind(), nil
+		}
+	}
+	return "", fmt.Errorf("%s has no finding that can be kept: name one with --finding", s.Dir)
 }

@@ -1,4 +1,4 @@
-package main
+package replay
 
 import (
 	"cmp"
@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"lockchaos/checker"
+	"lockchaos/cmd/chaos/internal/exit"
 	"lockchaos/cmd/chaos/internal/failure"
 	"lockchaos/internal/program"
 	"lockchaos/libraries"
@@ -19,16 +20,14 @@ import (
 	"lockchaos/scenario"
 )
 
-// This file has replay --lock, which asks whether another lock has the saved bug.
-
-func (r *replay) stillThere(bug string) error {
-	fmt.Fprintf(r.out, "STILL THERE on %s: %s\n", r.lock, bug)
-	return &exit{code: results.ExitUnexpected}
+func (r *Replay) stillThere(bug string) error {
+	fmt.Fprintf(r.Out, "STILL THERE on %s: %s\n", r.Lock, bug)
+	return exit.Quietly(results.ExitUnexpected)
 }
 
-func (r *replay) replaced(bug, other string) error {
-	fmt.Fprintf(r.out, "ANOTHER BUG on %s: %s is gone, but the same run now shows %s\n", r.lock, bug, other)
-	return &exit{code: results.ExitUnexpected}
+func (r *Replay) replaced(bug, other string) error {
+	fmt.Fprintf(r.Out, "ANOTHER BUG on %s: %s is gone, but the same run now shows %s\n", r.Lock, bug, other)
+	return exit.Quietly(results.ExitUnexpected)
 }
 
 // isNew reports whether a finding is a bug of the library that the saved verdict lacks. That may be nil.
@@ -36,65 +35,58 @@ func isNew(f *checker.Finding, saved *checker.Verdict) bool {
 	return f != nil && f.LibraryFault() && (saved == nil || !repeats(saved, f))
 }
 
-func (r *replay) gone(bug, tried string) error {
-	_, err := fmt.Fprintf(r.out, "The bug is gone on %s: no %s in %s.\n", r.lock, bug, tried)
+func (r *Replay) gone(bug, tried string) error {
+	_, err := fmt.Fprintf(r.Out, "The bug is gone on %s: no %s in %s.\n", r.Lock, bug, tried)
 	return err
 }
 
-// nameLibrary prints the library of the saved run. If --lock has no form, it gets the saved one.
-func (r *replay) nameLibrary(m *results.Manifest) {
+// NameLibrary prints the library of the saved run. If --lock has no kind, it gets the saved one.
+func (r *Replay) NameLibrary(m *results.Manifest) {
 	command := failure.Command(m)
 	library, _ := libraries.OfCommand(command)
 	if library == nil {
 		return
 	}
-	fmt.Fprintf(r.out, "The saved run had %s.\n", library)
-	if r.lock == "" {
-		return
-	}
-	with, _ := scenario.WithOptions(r.lock, map[string]any{"kind": command[len(command)-1]})
-	_, err := scenario.ParseLock(with) // it fails if the lock names a form, or lacks this one
-	if err == nil {
-		r.lock = with
+	fmt.Fprintf(r.Out, "The saved run had %s.\n", library)
+	if lock, err := scenario.Choose(r.Lock, nil, ""); err == nil {
+		r.Lock = lock.PreferKind(command[len(command)-1]).Text
 	}
 }
 
-// replaceLock gives the saved scenario another lock on the same nodes.
-func (s *savedRun) replaceLock(text string) error {
-	old := s.scenario.Lock
-	if with, err := scenario.OnNodes(text, string(old.Layout)); err == nil { // otherwise the lock has its own nodes
-		text = with
-	}
-	l, err := scenario.ParseLock(text)
+// ReplaceLock gives the saved scenario another lock on the same nodes.
+func (s *Saved) ReplaceLock(text string) error {
+	old := s.Scenario.Lock
+	l, err := scenario.Choose(text, nil, "")
 	if name, _, hasSettings := strings.Cut(text, ":"); err != nil && hasSettings && name == old.System {
 		return fmt.Errorf("--lock %s: these settings change the faults, too. Compare both with %s versus --locks %s,%[1]s", text, program.Name(), name)
 	}
 	if err != nil {
 		return err
 	}
-	next := *s.scenario
+	l = l.PreferNodes(string(old.Layout))
+	next := *s.Scenario
 	switch {
 	case l.System != old.System:
-		with, err := s.scenario.WithLock(text)
+		with, err := s.Scenario.WithLock(l.Text)
 		if err != nil {
 			return err
 		}
 		next = *with
 	case l.System != locks.External:
 	case l.Layout != cmp.Or(old.Layout, "1"):
-		return fmt.Errorf("%s does not run on the nodes of the saved run (%s)", text, cmp.Or(old.Layout, "1"))
+		return fmt.Errorf("%s does not run on the nodes of the saved run (%s)", l.Text, cmp.Or(old.Layout, "1"))
 	default:
 		next.Lock.Command, next.Lock.Key, next.Lock.Settings = l.Command, cmp.Or(l.Key, old.Key), map[string]any{}
 		maps.Copy(next.Lock.Settings, old.Settings)
 		maps.Copy(next.Lock.Settings, l.Settings)
 	}
-	if !slices.Contains(next.Guards, s.manifest.Guard) {
-		return fmt.Errorf("the saved run has the guard %s, which needs fencing tokens. Write a scenario with your lock", s.manifest.Guard)
+	if !slices.Contains(next.Guards, s.Manifest.Guard) {
+		return fmt.Errorf("the saved run has the guard %s, which needs fencing tokens. Write a scenario with your lock", s.Manifest.Guard)
 	}
-	if !next.RunsOn(s.manifest.World) {
-		s.manifest.World = scenario.Local
+	if !next.RunsOn(s.Manifest.World) {
+		s.Manifest.World = scenario.Local
 	}
-	s.scenario = &next
+	s.Scenario = &next
 	return nil
 }
 
@@ -102,22 +94,22 @@ func (s *savedRun) replaceLock(text string) error {
 const realTries = 3
 
 // recheck runs the saved scenario, whose lock is replaced, and looks for its finding.
-func (r *replay) recheck(s *savedRun, do func(runner.Run, io.Writer) error) error {
+func (r *Replay) recheck(s *Saved, do func(runner.Run, io.Writer) error) error {
 	saved, err := s.verdict()
 	if err != nil {
 		return err
 	}
 	bug := saved.Failure()
 	if bug == nil {
-		return usage(errors.New("the saved run has no finding, so it cannot check another lock: use chaos run --lock"))
+		return exit.Usage(errors.New("the saved run has no finding, so it cannot check another lock: use chaos run --lock"))
 	}
 	needed, tried := realTries, fmt.Sprintf("%d runs of the saved scenario", realTries)
-	if s.manifest.World == scenario.Simulation {
+	if s.Manifest.World == scenario.Simulation {
 		needed, tried = 1, "the saved scenario with the saved seed"
 	}
 	doubt := ""
 	for left := 2 * realTries; left > 0 && needed > 0; left-- {
-		v, err := s.run(r.out, io.Discard, do)
+		v, err := s.run(r.Out, io.Discard, do)
 		switch {
 		case err != nil:
 			return err
@@ -134,10 +126,10 @@ func (r *replay) recheck(s *savedRun, do func(runner.Run, io.Writer) error) erro
 		}
 	}
 	if needed > 0 {
-		return &exit{results.ExitInconclusive, errors.New("no verdict: " + doubt)}
+		return exit.With(results.ExitInconclusive, errors.New("no verdict: "+doubt))
 	}
 	if bug.LibraryFault() {
-		fmt.Fprintf(r.out, "A scenario tries only one timing. To try each command, run %s explore --lock %s\n", program.Name(), program.Quote(r.lock))
+		fmt.Fprintf(r.Out, "A scenario tries only one timing. To try each command, run %s explore --lock %s\n", program.Name(), program.Quote(r.Lock))
 	}
 	return r.gone(bug.Kind(), tried)
 }

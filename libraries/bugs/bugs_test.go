@@ -9,7 +9,7 @@ import (
 	"testing/fstest"
 )
 
-const repository = "../../.."
+const repository = "../.."
 
 const sample = `id: x_lockchaos-redisson-sample
 modified: 2026-12-26T00:00:00Z

@@ -1,4 +1,4 @@
-package main
+package show
 
 import (
 	"encoding/json"
@@ -7,6 +7,7 @@ import (
 	"io"
 	"path/filepath"
 
+	"lockchaos/cmd/chaos/internal/exit"
 	"lockchaos/report"
 	"lockchaos/report/page"
 	"lockchaos/results"
@@ -37,43 +38,30 @@ func reportOf(r *results.Result, form rendering) (write writer, own bool, err er
 	o := report.Overview{Result: r, Runs: map[*results.Result]*report.Digest{}}
 	if form.listsRuns {
 		for _, p := range o.Leaves() {
-			o.Runs[p], _ = runsOf(p) // without runs, the checks stand for the part
+			o.Runs[p], _ = RunsOf(p) // without runs, the checks stand for the part
 		}
 	}
 	return func(w io.Writer, base string) error { return form.overview(w, o, base) }, false, nil
 }
 
-// runsOf reads the saved runs of a result.
-func runsOf(r *results.Result) (*report.Digest, error) {
-	paths := r.RunDirs
-	if paths == nil {
-		paths = []string{r.Dir}
-	}
-	d, err := digest(paths)
-	if err == nil {
-		d.PartOf(r)
-	}
-	return d, err
-}
-
 func reportOfRuns(r *results.Result, form rendering) (writer, error) {
-	d, err := runsOf(r)
+	d, err := RunsOf(r)
 	if err != nil {
 		return nil, err
 	}
-	return func(w io.Writer, base string) error { return form.write(w, d, base) }, nil
+	return func(w io.Writer, base string) error { return form.Write(w, d, base) }, nil
 }
 
 func reportOfSweep(r *results.Result, form rendering) (writer, error) {
-	if form.format != "terminal" && form.format != "json" {
+	if form.Format != "terminal" && form.Format != "json" {
 		return nil, nil
 	}
 	s, err := runner.OpenSweep(r.Dir)
 	if err != nil {
-		return nil, readError(err)
+		return nil, exit.OfReading(err)
 	}
 	return func(w io.Writer, _ string) error {
-		if form.format == "terminal" {
+		if form.Format == "terminal" {
 			return report.Sweep(w, s)
 		}
 		e := json.NewEncoder(w)
@@ -83,42 +71,42 @@ func reportOfSweep(r *results.Result, form rendering) (writer, error) {
 }
 
 func reportOfVersus(r *results.Result, form rendering) (writer, error) {
-	if form.format != "terminal" && form.format != "markdown" || !r.Complete { // only the overview knows all gaps
+	if form.Format != "terminal" && form.Format != "markdown" || !r.Complete { // only the overview knows all gaps
 		return nil, nil
 	}
 	var c versus.Comparison
 	if err := results.Load(r.Dir, versus.File, &c); err != nil {
-		return nil, readError(err)
+		return nil, exit.OfReading(err)
 	}
-	return func(w io.Writer, _ string) error { return c.Write(w, form.format, columns(w)) }, nil
+	return func(w io.Writer, _ string) error { return c.Write(w, form.Format, Columns(w)) }, nil
 }
 
-// showResult writes the report of a result to a file, or to out if file is "". If the result has no data at all, it
+// Result writes the report of a result to a file, or to out if file is "". If the result has no data at all, it
 // ends with exit code 2.
-func showResult(out io.Writer, r *results.Result, form rendering, file string) error {
+func Result(out io.Writer, r *results.Result, form rendering, file string) error {
 	write, own, err := reportOf(r, form)
 	if err != nil {
 		return err
 	}
 	empty := !own && r.Page == ""
-	if !empty || form.format != "terminal" || file != "" {
-		err = save(out, file, func(w io.Writer) error { return write(w, baseOf(file)) })
+	if !empty || form.Format != "terminal" || file != "" {
+		err = Save(out, file, func(w io.Writer) error { return write(w, baseOf(file)) })
 	}
 	if err == nil && empty {
-		return &exit{results.ExitInconclusive, fmt.Errorf("%s: %s", r.Dir, r.Gap)}
+		return exit.With(results.ExitInconclusive, fmt.Errorf("%s: %s", r.Dir, r.Gap))
 	}
 	return err
 }
 
-// saveReports writes the reports of a result into its folder. It leaves the page of a kind that has its own.
-func saveReports(r *results.Result) (errs error) {
-	for _, form := range savedForms() {
-		if form.file == page.File && r.Parts == nil {
+// SaveReports writes the reports of a result into its folder. It leaves the page of a kind that has its own.
+func SaveReports(r *results.Result) (errs error) {
+	for _, form := range SavedForms() {
+		if form.File == page.File && r.Parts == nil {
 			continue
 		}
 		write, _, err := reportOf(r, form)
 		if err == nil {
-			err = save(nil, filepath.Join(r.Dir, form.file), func(w io.Writer) error { return write(w, r.Dir) })
+			err = Save(nil, filepath.Join(r.Dir, form.File), func(w io.Writer) error { return write(w, r.Dir) })
 		}
 		errs = errors.Join(errs, err)
 	}

@@ -1,4 +1,4 @@
-package main
+package merge
 
 import (
 	"cmp"
@@ -10,24 +10,28 @@ import (
 	"slices"
 	"strings"
 
+	"lockchaos/cmd/chaos/internal/call"
+	"lockchaos/cmd/chaos/internal/exit"
+	"lockchaos/cmd/chaos/internal/night"
+	"lockchaos/cmd/chaos/internal/show"
 	"lockchaos/explore"
 	"lockchaos/results"
 	"lockchaos/results/kinds"
 )
 
 // night merges the shards of a suite with parts, one part after the other.
-func (f mergeFlags) night(ctx context.Context, shards []*results.Result, out io.Writer) error {
+func (f Options) night(ctx context.Context, shards []*results.Result, out io.Writer) error {
 	first := slices.MinFunc(shards, func(a, b *results.Result) int { return a.Started.Compare(b.Started) })
 	for _, s := range shards {
 		if planOf(s) != planOf(first) {
-			return usage(fmt.Errorf("%s has %s, but %s has %s: these shards are not from the same call", s.Dir, planOf(s), first.Dir, planOf(first)))
+			return exit.Usage(fmt.Errorf("%s has %s, but %s has %s: these shards are not from the same call", s.Dir, planOf(s), first.Dir, planOf(first)))
 		}
 	}
 	whole := &results.Result{Kind: results.KindRun, Subject: first.Subject, World: first.World, Started: first.Started}
 	for _, p := range allParts(first) {
 		whole.Parts = append(whole.Parts, &results.Result{Kind: p.Kind, Name: p.Name, Subject: p.Subject, World: p.World, Call: p.Call})
 	}
-	if err := beginParts(whole, f.results); err != nil {
+	if err := night.Begin(whole, f.Root); err != nil {
 		return err
 	}
 	for _, p := range whole.Parts {
@@ -35,10 +39,10 @@ func (f mergeFlags) night(ctx context.Context, shards []*results.Result, out io.
 			return errors.Join(err, os.RemoveAll(whole.Dir))
 		}
 	}
-	if err := cmp.Or(end(ctx, whole, nil), showParts(out, whole)); err != nil {
-		return harness(err)
+	if err := cmp.Or(call.End(ctx, whole, nil), night.Show(out, whole)); err != nil {
+		return exit.Harness(err)
 	}
-	return &exit{code: whole.ExitCode}
+	return exit.Quietly(whole.ExitCode)
 }
 
 // allParts returns the parts of all shards, in an order that is the same for each shard.
@@ -77,12 +81,12 @@ func piecesOf(p *results.Result, shards []*results.Result) (pieces []*results.Re
 var errNoPiece = errors.New("no shard has a result of it")
 
 // part merges the pieces of one part into its folder.
-func (f mergeFlags) part(p *results.Result, pieces []*results.Result) error {
+func (f Options) part(p *results.Result, pieces []*results.Result) error {
 	join := map[results.Kind]func(*results.Result, []*results.Result) error{
 		results.KindRun: f.joinRuns, results.KindExplore: f.joinSearch, results.KindVersus: copyBest,
 	}[p.Kind]
 	if join == nil {
-		return usage(fmt.Errorf("%s cannot be a part of a suite", p.Title()))
+		return exit.Usage(fmt.Errorf("%s cannot be a part of a suite", p.Title()))
 	}
 	err := join(p, pieces)
 	if errors.Is(err, errNoPiece) {
@@ -94,7 +98,7 @@ func (f mergeFlags) part(p *results.Result, pieces []*results.Result) error {
 	return nil
 }
 
-func (f mergeFlags) joinRuns(p *results.Result, pieces []*results.Result) error {
+func (f Options) joinRuns(p *results.Result, pieces []*results.Result) error {
 	var dirs []string
 	for _, piece := range pieces {
 		if _, err := results.OpenPlan(piece.Dir); !errors.Is(err, os.ErrNotExist) {
@@ -108,7 +112,7 @@ func (f mergeFlags) joinRuns(p *results.Result, pieces []*results.Result) error 
 	if err != nil {
 		return err
 	}
-	set, err := results.Together(found, f.mixedCommits, results.RunsState)
+	set, err := results.Together(found, f.MixedCommits, results.RunsState)
 	if err != nil {
 		return err
 	}
@@ -119,12 +123,12 @@ func (f mergeFlags) joinRuns(p *results.Result, pieces []*results.Result) error 
 	return endMerged(p, sum.Runs)
 }
 
-func (f mergeFlags) joinSearch(p *results.Result, pieces []*results.Result) error {
-	whole, err := explore.Merge(dirsOf(pieces), f.mixedCommits)
+func (f Options) joinSearch(p *results.Result, pieces []*results.Result) error {
+	whole, err := explore.Merge(dirsOf(pieces), f.MixedCommits)
 	if err != nil || whole == nil {
 		return cmp.Or(err, errNoPiece)
 	}
-	runs, err := whole.SaveIn(p.Dir, replayCommandOf)
+	runs, err := whole.SaveIn(p.Dir, show.ReplayCommandOf)
 	if err != nil {
 		return err
 	}
@@ -133,7 +137,7 @@ func (f mergeFlags) joinSearch(p *results.Result, pieces []*results.Result) erro
 
 func endMerged(p *results.Result, runs []*results.Assessment) (err error) {
 	if len(runs) > 0 {
-		_, err = renderAll(io.Discard, p.Dir, runs, false)
+		_, err = show.Batch(io.Discard, p.Dir, runs, false)
 	}
 	_, unsaved := kinds.End(p, results.ExitExpected, "")
 	return errors.Join(err, unsaved)

@@ -1,4 +1,4 @@
-package main
+package hostcmd
 
 import (
 	"bufio"
@@ -20,25 +20,23 @@ import (
 	"lockchaos/scenario"
 )
 
-const yesHelp = "run the host that saved results or a failure file name, without a question"
+// Origin says where the command of a host comes from. The zero value stands for the user's keyboard.
+type Origin struct {
+	Saved string // the path of the saved input
+	Files string // lists the files that come with the command
+	Yes   bool
 
-// origin says where the command of a host comes from. The zero value stands for the user's keyboard.
-type origin struct {
-	saved string // the path of the saved input
-	files string // lists the files that come with the command
-	yes   bool
-
-	typedServers bool // the flags for other machines are the user's, although the call repeats saved results
+	TypedServers bool // the flags for other machines are the user's, although the call repeats saved results
 }
 
-// admit lets a command through the gate if it is ours, or if the user has typed it or agrees to it. The
+// Admit lets a command through the gate if it is ours, or if the user has typed it or agrees to it. The
 // command will run in the working folder.
-func (o origin) admit(ctx context.Context, command []string) error {
+func (o Origin) Admit(ctx context.Context, command []string) error {
 	switch {
 	case failure.IsOurs(command):
 	case gate.Inherited():
 		return gate.Check(command)
-	case o.saved == "", gate.Check(command) == nil, gate.Remembers(command, o.saved):
+	case o.Saved == "", gate.Check(command) == nil, gate.Remembers(command, o.Saved):
 	default:
 		if err := o.ask(ctx, command); err != nil {
 			return err
@@ -48,25 +46,25 @@ func (o origin) admit(ctx context.Context, command []string) error {
 	return nil
 }
 
-// admitScenarios admits the hosts of the scenarios that run in a world.
-func (o origin) admitScenarios(ctx context.Context, what *selection, world string) error {
-	for _, s := range append(slices.Clone(what.scenarios), what.canary) {
-		if s == nil || !s.RunsOn(world) {
+// AdmitScenarios admits the hosts of the scenarios that run in a world.
+func (o Origin) AdmitScenarios(ctx context.Context, all []*scenario.Scenario, world string) error {
+	for _, s := range all {
+		if !s.RunsOn(world) {
 			continue
 		}
 		from := o
-		if o.saved == "" && isSavedScenario(s) && !namesCommand(s.ReplacementLock, s.Lock.Command) {
-			from.saved = s.File
+		if o.Saved == "" && isSavedScenario(s) && !NamesCommand(s.ReplacementLock, s.Lock.Command) {
+			from.Saved = s.File
 		}
-		if err := from.admit(ctx, s.Lock.Command); err != nil {
+		if err := from.Admit(ctx, s.Lock.Command); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// namesCommand reports whether a value of --lock stands for this command.
-func namesCommand(lock string, command []string) bool {
+// NamesCommand reports whether a value of --lock stands for this command.
+func NamesCommand(lock string, command []string) bool {
 	l, err := scenario.ParseLock(lock)
 	return err == nil && slices.Equal(l.Command, command)
 }
@@ -77,12 +75,12 @@ func isSavedScenario(s *scenario.Scenario) bool {
 	return slices.ContainsFunc([]string{s.File, target}, func(file string) bool {
 		folder, name := filepath.Split(file)
 		_, err := os.Stat(filepath.Join(folder, results.ManifestFile))
-		return err == nil && (name == results.ScenarioFile || name == shrunkFile)
+		return err == nil && (name == results.ScenarioFile || name == ShrunkFile)
 	})
 }
 
 // ask shows a command, and returns an error unless the user agrees to it.
-func (o origin) ask(ctx context.Context, command []string) error {
+func (o Origin) ask(ctx context.Context, command []string) error {
 	folder, err := os.Getwd()
 	if err != nil {
 		return err
@@ -92,19 +90,19 @@ func (o origin) ask(ctx context.Context, command []string) error {
 		words[i] = wholeLine(program.Quote(word))
 	}
 	screen := clean.NewScreen(os.Stderr)
-	fmt.Fprintf(screen, "%s names a command, which would run with your rights:\n  %s\n", wholeLine(o.saved), strings.Join(words, " "))
-	if o.files != "" {
-		fmt.Fprintf(screen, "It brings these files:\n%s", o.files)
+	fmt.Fprintf(screen, "%s names a command, which would run with your rights:\n  %s\n", wholeLine(o.Saved), strings.Join(words, " "))
+	if o.Files != "" {
+		fmt.Fprintf(screen, "It brings these files:\n%s", o.Files)
 	} else {
 		fmt.Fprintf(screen, "Its folder would be %s\n", wholeLine(folder))
 	}
-	if o.yes {
+	if o.Yes {
 		return nil
 	}
 	if !term.IsTerminal(int(os.Stdin.Fd())) {
 		return errors.New("nothing ran. Read the command and its files, and add --yes if you trust them")
 	}
-	if o.files != "" {
+	if o.Files != "" {
 		fmt.Fprintf(screen, "You can read them in %s. ", wholeLine(folder))
 	}
 	fmt.Fprint(screen, "Run this command? [y/N] ")
@@ -130,3 +128,6 @@ func awaitYes(ctx context.Context) error {
 	}
 	return errors.New("nothing ran")
 }
+
+// ShrunkFile is the name of the smaller scenario in the run directory.
+const ShrunkFile = "shrunk.yaml"

@@ -1,0 +1,86 @@
+// Package call records in its folder that a command has begun, and how it has ended.
+package call
+
+import (
+	"context"
+	"errors"
+	"os"
+	"path/filepath"
+	"time"
+
+	"lockchaos/cmd/chaos/internal/exit"
+	"lockchaos/cmd/chaos/internal/show"
+	"lockchaos/internal/gate"
+	"lockchaos/internal/input"
+	"lockchaos/report/clean"
+	"lockchaos/results"
+	"lockchaos/results/kinds"
+	"lockchaos/versus"
+)
+
+// Begin gives a result its folder, and records there that the call has begun. The folder is into, or else a new
+// one below root. The caller must call end.
+func Begin(r *results.Result, root, into string) (err error) {
+	if r.Started.IsZero() {
+		r.Started = time.Now()
+	}
+	if into == "" {
+		r.Dir, err = results.NewBatch(root, r.Started)
+	} else {
+		planned := kinds.Open(into)
+		r.Dir, r.Name, r.Call = into, planned.Name, planned.Call
+	}
+	if err == nil {
+		err = kinds.Begin(r)
+	}
+	if err != nil {
+		return exit.Harness(err)
+	}
+	return nil
+}
+
+// End records how a call has ended, and makes r its result. outcome is the error of the command, which end returns.
+func End(ctx context.Context, r *results.Result, outcome error) error {
+	code, gap := exit.Code(exit.WithSignal(ctx, outcome)), ""
+	switch code {
+	case exit.Pipe: // only the output was lost
+		code = results.ExitExpected
+	case results.ExitUsage, results.ExitHarness, results.ExitInterrupted:
+		if outcome.Error() != "" {
+			gap = clean.Line(outcome.Error(), 500)
+		}
+	}
+	if flag, ok := errors.AsType[*input.FlagError](outcome); ok {
+		r.WrongFlag = flag.Name
+	}
+	files, _ := os.ReadDir(r.Dir) // End reports a folder that is gone
+	wrongCall := code == results.ExitUsage && r.Name == "" && len(files) == 1
+	if wrongCall { // it must not become the latest result
+		return errors.Join(outcome, os.RemoveAll(r.Dir))
+	}
+	gate.Admit(Remote(r.Call)) // it has run, so --failed may repeat it
+	gate.Remember(filepath.Dir(r.Dir))
+	ended, err := kinds.End(r, code, gap)
+	*r = *ended
+	return exit.JoinSaving(outcome, err)
+}
+
+// EndWithReports is like end, and then saves the reports that need the whole result.
+func EndWithReports(ctx context.Context, r *results.Result, outcome error) error {
+	err := End(ctx, r, outcome)
+	if r.Page == "" {
+		return err
+	}
+	return exit.JoinSaving(err, show.SaveReports(r))
+}
+
+func SameFolder(a, b string) bool {
+	a, errA := filepath.Abs(a)
+	b, errB := filepath.Abs(b)
+	return errA == nil && errB == nil && a == b
+}
+
+func HeadingOfVersus(c *versus.Comparison, call []string) *results.Result {
+	planned := c.Describe()
+	return &results.Result{Kind: planned.Kind, Subject: planned.Subject, World: planned.World, Call: call}
+}

@@ -1,0 +1,131 @@
+// Package night runs a suite that has searches or comparisons.
+package night
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"lockchaos/cmd/chaos/internal/call"
+	"lockchaos/cmd/chaos/internal/exit"
+	"lockchaos/cmd/chaos/internal/show"
+	"lockchaos/internal/input"
+	"lockchaos/internal/worker"
+	"lockchaos/report/clean"
+	"lockchaos/report/page"
+	"lockchaos/results"
+	"lockchaos/results/kinds"
+	"lockchaos/scenario"
+)
+
+// Night is a call of chaos run with several parts: scenarios, searches and comparisons. Each part runs as a child
+// process, one after the other, so that no part disturbs or ends another.
+type Night struct {
+	*results.Result
+	Here  []Part          // the parts of this shard
+	suite *scenario.Suite // nil for --failed
+}
+
+// New takes the parts of this shard. Scenarios and searches split themselves. A comparison goes to one shard.
+func New(heading *results.Result, suite *scenario.Suite, all []Part) *Night {
+	n := &Night{Result: heading, Here: all, suite: suite}
+	if n.Shard != nil {
+		n.Here = results.ItemsOf(*n.Shard, all, func(p Part) bool { return p.Kind != results.KindVersus })
+	}
+	n.Parts = []*results.Result{}
+	for _, p := range all {
+		if slices.Contains(n.Here, p) {
+			n.Parts = append(n.Parts, p.Result)
+		} else {
+			n.Elsewhere = append(n.Elsewhere, p.Result)
+		}
+	}
+	return n
+}
+
+// Run runs all parts, even after one has failed. It saves their common answer below root, and prints it.
+func (n *Night) Run(ctx context.Context, root string, out io.Writer) error {
+	if err := Begin(n.Result, root); err != nil {
+		return err
+	}
+	var wrong error
+	for _, p := range n.Here {
+		wrong = errors.Join(wrong, n.runPart(ctx, p, out))
+	}
+	err := call.End(ctx, n.Result, context.Cause(ctx))
+	if err == nil && n.ExitCode != results.ExitExpected {
+		err = exit.With(n.ExitCode, wrong)
+	}
+	return exit.JoinSaving(err, Show(out, n.Result))
+}
+
+// Begin creates the folders of a result and its parts. It also saves the reports, which say "incomplete" if
+// the call is killed.
+func Begin(r *results.Result, root string) error {
+	if err := call.Begin(r, root, ""); err != nil {
+		return err
+	}
+	r.LiesIn(r.Dir)
+	for _, p := range r.Parts {
+		if err := errors.Join(os.Mkdir(p.Dir, 0o755), kinds.Begin(p)); err != nil {
+			return exit.Harness(err)
+		}
+	}
+	return show.SaveReports(kinds.Open(r.Dir))
+}
+
+// Show saves the reports of a result with parts, and prints its answer.
+func Show(out io.Writer, r *results.Result) error {
+	if err := errors.Join(show.SaveReports(r), show.Result(out, r, show.RenderingOf("terminal"), "")); err != nil {
+		return err
+	}
+	_, err := fmt.Fprintf(out, "report: %s\n", filepath.Join(r.Dir, page.File))
+	return err
+}
+
+// runPart runs one part, and makes sure that its folder says how it has ended. The error names the line of a wrong value.
+func (n *Night) runPart(ctx context.Context, p Part, out io.Writer) error {
+	code, gap := results.ExitInterrupted, "interrupted before it began"
+	if ctx.Err() == nil {
+		code, gap = n.call(ctx, p, out)
+	}
+	r := kinds.Open(p.Dir)
+	if !kinds.Ended(r) {
+		if _, err := kinds.End(r, code, gap); err != nil {
+			return err
+		}
+	} else if r.ExitCode == results.ExitUsage && p.at != "" {
+		return errorOfPart(n.suite, p.at, r.WrongFlag, input.WithoutFlag(r.WrongFlag, r.Gap))
+	}
+	return nil
+}
+
+// call runs the command of a part. It returns the exit code and the gap for a command that has not recorded its own.
+func (n *Night) call(ctx context.Context, p Part, out io.Writer) (code int, gap string) {
+	args := slices.Clone(p.Call)
+	if n.Shard != nil && p.Kind != results.KindVersus {
+		args = append(args, "--shard="+n.Shard.String())
+	}
+	fmt.Fprintf(out, "== %s: %s\n", p.Title(), call.Line(args))
+	defer fmt.Fprintln(out)
+	screen := out
+	if s, ok := out.(*clean.Screen); ok { // the child shows live progress only if it writes to the terminal itself
+		screen = s.To
+	}
+	code, err := worker.Call(ctx, append(args, "--"+call.IntoFlag+"="+p.Dir), screen)
+	switch {
+	case ctx.Err() != nil:
+		return results.ExitInterrupted, context.Cause(ctx).Error()
+	case err != nil:
+		return results.ExitHarness, err.Error()
+	}
+	gap = fmt.Sprintf("chaos %s ended with exit code %d and no result: see its output", p.Kind, code)
+	if code != results.ExitUsage {
+		code = results.ExitHarness
+	}
+	return code, gap
+}

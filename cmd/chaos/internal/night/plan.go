@@ -1,0 +1,161 @@
+package night
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"lockchaos/cmd/chaos/internal/call"
+	"lockchaos/cmd/chaos/internal/hostcmd"
+	"lockchaos/explore"
+	"lockchaos/internal/input"
+	"lockchaos/inventory"
+	"lockchaos/results"
+	"lockchaos/scenario"
+	"lockchaos/versus"
+)
+
+// Part is a planned part of a suite. at is the path of its entry in the file, such as searches[0].
+type Part struct {
+	*results.Result
+	at   string
+	From hostcmd.Origin // of its call
+}
+
+// Plan plans the searches and comparisons of a suite. world is the value of --on, and remote has its flags.
+func Plan(suite *scenario.Suite, world string, remote []string) (parts []Part, err error) {
+	add := func(at string, heading *results.Result, wrong error) error {
+		if flag, ok := errors.AsType[*input.FlagError](wrong); ok {
+			return errorOfPart(suite, at, flag.Name, flag.Problem.Error())
+		}
+		if wrong != nil {
+			return errorOfPart(suite, at, "", wrong.Error())
+		}
+		if slices.ContainsFunc(parts, func(p Part) bool { return p.Folder() == heading.Folder() }) {
+			return suite.ErrorAt(at+".name", fmt.Sprintf("two entries have the name %s: give each its own name", heading.Name))
+		}
+		parts = append(parts, Part{Result: heading, at: at})
+		return nil
+	}
+	for i, s := range suite.Searches {
+		heading, wrong := planSearch(suite, s)
+		if err := add(fmt.Sprintf("searches[%d]", i), heading, wrong); err != nil {
+			return nil, err
+		}
+	}
+	for i, c := range suite.Comparisons {
+		heading, wrong := planVersus(c, cmp.Or(c.On, world), remote)
+		if err := add(fmt.Sprintf("comparisons[%d]", i), heading, wrong); err != nil {
+			return nil, err
+		}
+	}
+	return parts, nil
+}
+
+// errorOfPart points to the key of a flag. An error without a flag is about the lock.
+func errorOfPart(suite *scenario.Suite, at, flag, message string) error {
+	key := strings.ReplaceAll(flag, "-", "_")
+	switch {
+	case flag == "option":
+		key = "options"
+	case flag == "" && strings.HasPrefix(at, "comparisons"):
+		key = "locks"
+	case flag == "":
+		key = "lock"
+	}
+	return suite.ErrorAt(at+"."+key, message)
+}
+
+func planSearch(suite *scenario.Suite, s scenario.Search) (heading *results.Result, err error) {
+	o := explore.Options{Lock: s.Lock, Settings: s.Options, World: s.On, Replica: s.Replica, Clock: s.Clock, Only: s.Only}
+	if s.Accept != "" {
+		o.Accept = suite.Beside(s.Accept)
+	}
+	if s.VersionFrom != "" {
+		o.Lock, err = inventory.WithVersion(s.Lock, suite.Beside(s.VersionFrom))
+	}
+	if err != nil {
+		return nil, input.BadFlag("version-from", err)
+	}
+	if s.Nodes == nil {
+		o.Server = string(s.Layout)
+	}
+	args := arguments{"explore"}
+	args.text("accept", o.Accept)
+	args.text("clock", o.Clock)
+	setFlag(&args, "depth", s.Depth, &o.Depth)
+	setFlag(&args, "for", (*time.Duration)(s.For), &o.For)
+	setFlag(&args, "hosts", s.Hosts, &o.Hosts)
+	args.toggle("keep-going", s.KeepGoing)
+	args.text("lock", o.Lock)
+	args.text("nodes", o.Server)
+	setFlag(&args, "nodes", s.Nodes, &o.Nodes)
+	args.text("on", o.World)
+	args.text("only", call.CommaList(o.Only))
+	for _, name := range slices.Sorted(maps.Keys(s.Options)) {
+		args.text("option", call.OptionText(name, s.Options[name]))
+	}
+	args.toggle("replica", o.Replica)
+	setFlag(&args, "ttl", (*time.Duration)(s.TTL), &o.TTL)
+	if heading, err = o.Heading(); err != nil {
+		return nil, err
+	}
+	lock, _ := scenario.Choose(o.Lock, o.Settings, "")   // Heading has checked it
+	heading.Name = cmp.Or(s.Name, lock.Family(), "lock") // it has no version, so it stays after an upgrade
+	heading.Call = args
+	return heading, nil
+}
+
+func planVersus(c scenario.Comparison, world string, remote []string) (*results.Result, error) {
+	o := versus.Defaults()
+	o.Locks, o.World = c.Locks, world
+	o.Workload, o.Persistence = cmp.Or(c.Workload, o.Workload), cmp.Or(c.Persistence, o.Persistence)
+	o.CheckHost = hostcmd.Check
+	args := arguments{"versus"}
+	setFlag(&args, "down-after", (*time.Duration)(c.DownAfter), &o.DownAfter)
+	setFlag(&args, "hosts", c.Hosts, &o.Hosts)
+	args.text("locks", call.CommaList(c.Locks))
+	args.text("on", world)
+	args.text("persistence", c.Persistence)
+	setFlag(&args, "seeds", c.Seeds, &o.Seeds)
+	setFlag(&args, "ttl", (*time.Duration)(c.TTL), &o.TTL)
+	setFlag(&args, "work", (*time.Duration)(c.Work), &o.Work)
+	args.text("workload", c.Workload)
+	if world == scenario.Remote {
+		args = append(args, remote...)
+	}
+	plan, err := versus.Plan(o)
+	if err != nil {
+		return nil, err
+	}
+	heading := call.HeadingOfVersus(plan, args)
+	heading.Name = cmp.Or(c.Name, "locks")
+	return heading, nil
+}
+
+// arguments repeat a part as a command. They have a flag for each key that the suite has set.
+type arguments []string
+
+func (a *arguments) text(flag, value string) {
+	if value != "" {
+		*a = append(*a, "--"+flag+"="+value)
+	}
+}
+
+func (a *arguments) toggle(flag string, on bool) {
+	if on {
+		a.text(flag, "true")
+	}
+}
+
+// setFlag gives the value of a key to its option and to its flag, unless it is nil.
+func setFlag[T any](a *arguments, flag string, key, option *T) {
+	if key != nil {
+		*option = *key
+		a.text(flag, fmt.Sprint(*key))
+	}
+}

@@ -1,0 +1,66 @@
+// Package replay repeats a saved run, and decides whether its bug is gone on another lock.
+package replay
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+
+	"lockchaos/cmd/chaos/internal/failure"
+	"lockchaos/cmd/chaos/internal/hostcmd"
+	"lockchaos/internal/program"
+	"lockchaos/runner"
+)
+
+// Replay is one call of chaos replay.
+type Replay struct {
+	Lock        string // replaces the saved lock, unless it is empty
+	Yes         bool
+	Out         io.Writer
+	Source      string          // the saved run or the file
+	File        *failure.Opened // nil unless the run comes from a failure file
+	RanStranger bool            // the host of that file was started
+}
+
+// Again runs a saved scenario with do, and says what has changed.
+func (r *Replay) Again(saved *Saved, do func(runner.Run, io.Writer) error) error {
+	if r.Lock != "" {
+		return r.recheck(saved, do)
+	}
+	return saved.repeat(r.Out, do)
+}
+
+// Prepare gets the host of a replay ready, and changes into the folder that has its files. It sees the command
+// that will really run. ranIn is the folder in which the saved host ran.
+func (r *Replay) Prepare(ctx context.Context, command []string, ranIn string) error {
+	if hostcmd.NamesCommand(r.Lock, command) || failure.IsOurs(command) {
+		return hostcmd.PrepareTyped(ctx, command)
+	}
+	saved, err := filepath.Abs(r.Source) // the working folder changes
+	if err != nil {
+		return err
+	}
+	from := hostcmd.Origin{Saved: saved, Yes: r.Yes}
+	switch {
+	case r.File != nil:
+		if err := r.File.UnpackHost(ctx); err != nil {
+			return err
+		}
+		ranIn, from.Files = r.File.Host, failure.List(r.File.HostFiles)
+	case hostcmd.Check(command) == nil && failure.NamesFiles(command, "."), !failure.NamesFiles(command, ranIn):
+		ranIn = "."
+	}
+	if err := os.Chdir(ranIn); err != nil {
+		return err
+	}
+	if err := hostcmd.Find(command); err != nil {
+		return fmt.Errorf("%w. Name the host with --lock, or ask for the failure as one file: %s report RUN -o FILE%s", err, program.Name(), failure.Extension)
+	}
+	if err := from.Admit(ctx, command); err != nil {
+		return err
+	}
+	r.RanStranger = r.File != nil
+	return hostcmd.Install(ctx, command)
+}
