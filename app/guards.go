@@ -32,10 +32,40 @@ type tally struct {
 
 // findGuards finds the writes that the holders of each kind of lock send.
 func (k *Knowledge) findGuards(trials []*Trial) {
-	type link struct {
-		kind *Kind
-		text string
+	tallies := k.tallyWrites(trials)
+	most := map[string]int{}
+	for l, c := range tallies {
+		most[l.text] = max(most[l.text], c.under)
 	}
+	for l, c := range tallies {
+		g := Guard{Lock: l.kind.Pattern, Text: l.text, Value: -1, Under: c.under, Of: c.under + c.outside, always: c.under == k.texts[l.text]}
+		byChance := !c.sole && float64(g.Under) < minShare*float64(most[l.text]) // another thread held this lock
+		if byChance || float64(g.Under) < minShare*float64(g.Of) {
+			continue
+		}
+		for i, n := range c.hints {
+			if float64(n) >= minShare*float64(c.under) {
+				g.Value = max(g.Value, i)
+			}
+		}
+		k.Guards[g.Text], l.kind.Guards = append(k.Guards[g.Text], g), append(l.kind.Guards, g)
+		l.kind.Use.Writes += c.accepted
+		l.kind.Use.Early += c.early
+	}
+	for _, kind := range k.Locks {
+		slices.SortFunc(kind.Guards, func(a, b Guard) int {
+			return cmp.Or(cmp.Compare(b.Under, a.Under), cmp.Compare(a.Text, b.Text))
+		})
+	}
+}
+
+// link pairs a kind of lock with the text of a write.
+type link struct {
+	kind *Kind
+	text string
+}
+
+func (k *Knowledge) tallyWrites(trials []*Trial) map[link]*tally {
 	tallies := map[link]*tally{}
 	of := func(kind *Kind, w *Write) *tally {
 		l := link{kind, w.Text}
@@ -62,30 +92,7 @@ func (k *Knowledge) findGuards(trials []*Trial) {
 			}
 		})
 	}
-	most := map[string]int{}
-	for l, c := range tallies {
-		most[l.text] = max(most[l.text], c.under)
-	}
-	for l, c := range tallies {
-		g := Guard{Lock: l.kind.Pattern, Text: l.text, Value: -1, Under: c.under, Of: c.under + c.outside, always: c.under == k.texts[l.text]}
-		byChance := !c.sole && float64(g.Under) < minShare*float64(most[l.text]) // another thread held this lock
-		if byChance || float64(g.Under) < minShare*float64(g.Of) {
-			continue
-		}
-		for i, n := range c.hints {
-			if float64(n) >= minShare*float64(c.under) {
-				g.Value = max(g.Value, i)
-			}
-		}
-		k.Guards[g.Text], l.kind.Guards = append(k.Guards[g.Text], g), append(l.kind.Guards, g)
-		l.kind.Use.Writes += c.accepted
-		l.kind.Use.Early += c.early
-	}
-	for _, kind := range k.Locks {
-		slices.SortFunc(kind.Guards, func(a, b Guard) int {
-			return cmp.Or(cmp.Compare(b.Under, a.Under), cmp.Compare(a.Text, b.Text))
-		})
-	}
+	return tallies
 }
 
 func (c *tally) add(w *Write, h *Hold) {

@@ -73,15 +73,14 @@ func (n *listener) infer(c *command, key lockKey, probed *witness.Look, found wi
 	defer n.mu.Unlock()
 	l, h := n.lock(key.name), n.met(c, key)
 	before = believed(h, c)
-	owns, alone := before.Held && c.names(h.Owner), len(l.pending) == 1 && !l.settled.After(c.sent)
+	owns := before.Held && c.names(h.Owner)
+	alone := len(l.pending) == 1 && !l.settled.After(c.sent)
 	stays := before.Held && slices.Contains(found.Marks, h.Owner)
-	wasFree := probed == nil && n.tries(c) || probed != nil && !slices.Contains(probed.Marks, found.Value)
-	onlySuspect := !n.tries(c) && !slices.ContainsFunc(l.pending, func(o *command) bool { return o != c && !n.tries(o) })
-	mayRemove := owns || before.Held && (onlySuspect || n.blindForms[c.form()])
+	mayRemove := owns || before.Held && n.mayRemoveBlindly(c, l)
 	switch {
 	case mayRemove && (!found.Held || n.rivalHas(c, key, h, found)):
-		if usual := n.releaseReplies[c.form()]; h.over(time.Now()) && usual != "" && usual != string(reply) {
-			before = witness.Look{} // the lease ended while the release was on its way
+		if n.releasedTooLate(c, h, reply) {
+			before = witness.Look{}
 		}
 		return before, witness.Look{}, true
 	case stays && owns && n.tries(c) && h.keepsExpiry(c, found): // a re-entry is no refusal
@@ -91,7 +90,7 @@ func (n *listener) infer(c *command, key lockKey, probed *witness.Look, found wi
 			before.Left, before.Ends = found.Left, found.Ends
 		}
 		return before, found, true
-	case !owns && found.Held && wasFree && c.tells(found.Value, reply):
+	case !owns && n.hasTaken(c, probed, found, reply):
 		found.Left = c.requestedLease(found.Left)
 		return witness.Look{}, found, true
 	case owns, before.Held && alone && !n.tries(c):
@@ -104,6 +103,27 @@ func (n *listener) infer(c *command, key lockKey, probed *witness.Look, found wi
 		l.refuse(c, n.requestedOwner(c))
 	}
 	return before, found, false
+}
+
+// mayRemoveBlindly reports whether a script that does not name the owner may have removed a lock.
+func (n *listener) mayRemoveBlindly(c *command, l *lock) bool {
+	otherSuspect := slices.ContainsFunc(l.pending, func(o *command) bool { return o != c && !n.tries(o) })
+	return !n.tries(c) && !otherSuspect || n.blindForms[c.form()]
+}
+
+// releasedTooLate reports whether the lease ended while its release was on the way.
+func (n *listener) releasedTooLate(c *command, h *Hold, reply []byte) bool {
+	usual := n.releaseReplies[c.form()]
+	return h.over(time.Now()) && usual != "" && usual != string(reply)
+}
+
+// hasTaken reports whether a script has taken the lock that was found after it.
+func (n *listener) hasTaken(c *command, probed *witness.Look, found witness.Look, reply []byte) bool {
+	wasFree := n.tries(c)
+	if probed != nil {
+		wasFree = !slices.Contains(probed.Marks, found.Value)
+	}
+	return found.Held && wasFree && c.tells(found.Value, reply)
 }
 
 // met returns the hold that a command has met on the server, or nil. The reply to the next owner may

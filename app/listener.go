@@ -110,13 +110,7 @@ func (n *listener) forget(from time.Time) {
 	for key, l := range n.locks {
 		for _, h := range slices.Clone(l.open) {
 			// A key that is older than the window makes room, unless its kind is known as a lock.
-			idle := crowded && h.replied.Before(from) && h.extended == 0 && !n.proven[keyPattern(key)] && !n.names.named(key)
-			for len(h.servers) > 0 && (idle || h.over(now.Add(-2*expiryDoubt))) {
-				n.leave(h, h.servers[0].node, Expired, now)
-			}
-			if idle {
-				h.To = h.From
-			}
+			n.expire(h, now, crowded && h.replied.Before(from) && !n.isKnownLock(key, h))
 		}
 		l.refused = slices.DeleteFunc(l.refused, func(at time.Time) bool { return at.Before(from) })
 		before := len(l.former)
@@ -138,5 +132,19 @@ func (n *listener) forget(from time.Time) {
 	})
 	if len(n.parts)+len(n.acquires)+len(n.releaseForms)+len(n.dataScripts) > maxReplies { // the application writes values into its scripts
 		n.habits, n.parts = newHabits(), map[string]bool{}
+	}
+}
+
+func (n *listener) isKnownLock(key string, h *Hold) bool {
+	return h.extended != 0 || n.proven[keyPattern(key)] || n.names.named(key)
+}
+
+// expire ends a hold whose lease is over. It ends an idle one in any case, and gives it no length.
+func (n *listener) expire(h *Hold, now time.Time, idle bool) {
+	for len(h.servers) > 0 && (idle || h.over(now.Add(-2*expiryDoubt))) {
+		n.leave(h, h.servers[0].node, Expired, now)
+	}
+	if idle {
+		h.To = h.From
 	}
 }

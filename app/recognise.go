@@ -34,31 +34,9 @@ const longestBlindLease = time.Hour
 
 // evidence returns the holds that show keys to be locks. If there are none, it returns the reason.
 func (k *Kind) evidence(job bool) (holds []*Hold, doubt Doubt) {
-	share := func(is func(*Hold) bool) (n int) {
-		for _, h := range k.Holds {
-			if is(h) {
-				n++
-			}
-		}
-		return n
-	}
-	deleted := share(func(h *Hold) bool { return h.End == Deleted })
-	// A client of a lock may read the value once before its release, and once after a refusal.
-	cache := k.read > k.Refused+deleted || 2*share(func(h *Hold) bool { return h.afterMiss || isDocument(h.Owner) }) > len(k.Holds)
-	permanent := share(func(h *Hold) bool { return h.End == Unended && !h.To.IsZero() && h.Lease == 0 }) > 0
-	kept := share(func(h *Hold) bool { return h.End == Unended && !h.To.IsZero() }) > 0 // a mark is deleted only if its work fails
-	handedOver := share(func(h *Hold) bool { return h.Wait > 0 }) > 0
+	t := k.traits(job)
 	for _, h := range k.Holds {
-		token := len(h.Owner) >= tokenLength && !k.sameValue
-		switch {
-		case k.shared, permanent:
-		case h.End == Released && h.shortened.IsZero(), h.Late, h.renewed:
-			holds = append(holds, h)
-		case h.extended > 1 && token && !h.afterMiss && (k.Refused > 0 || k.read <= h.extended && !isDocument(h.Owner)):
-			holds = append(holds, h)
-		case cache, h.scripted && k.Refused == 0 && !witness.HasID(h.Owner): // the script may set the key whether or not it exists
-		case h.End == Deleted && 2*deleted >= len(k.Holds) && (handedOver && !(job && kept) || !kept && (job || h.Lease <= longestBlindLease) && (h.Lease > 0 || h.ownDelete && k.Refused == 0)),
-			token && (!h.shortened.IsZero() || h.End == Expired && handedOver):
+		if !k.shared && !t.permanent && t.showsLock(h) {
 			holds = append(holds, h)
 		}
 	}
@@ -66,10 +44,66 @@ func (k *Kind) evidence(job bool) (holds []*Hold, doubt Doubt) {
 	switch {
 	case k.shared:
 		doubt.Reason = "its value changes while it exists"
-	case cache:
+	case t.cache:
 		doubt.Reason = "it is used like a cache"
 	}
 	return holds, doubt
+}
+
+// traits are what all holds of a kind say together.
+type traits struct {
+	*Kind
+	job, cache, permanent, mostlyDeleted, handedOver bool
+	kept                                             bool // a mark is deleted only if its work fails
+}
+
+func (k *Kind) traits(job bool) traits {
+	t := traits{Kind: k, job: job}
+	deleted, documents := 0, 0
+	for _, h := range k.Holds {
+		if h.End == Deleted {
+			deleted++
+		}
+		if h.afterMiss || isDocument(h.Owner) {
+			documents++
+		}
+		kept := h.End == Unended && !h.To.IsZero()
+		t.kept = t.kept || kept
+		t.permanent = t.permanent || kept && h.Lease == 0
+		t.handedOver = t.handedOver || h.Wait > 0
+	}
+	// A client of a lock may read the value once before its release, and once after a refusal.
+	t.cache = k.read > k.Refused+deleted || 2*documents > len(k.Holds)
+	t.mostlyDeleted = 2*deleted >= len(k.Holds)
+	return t
+}
+
+func (t traits) showsLock(h *Hold) bool {
+	token := len(h.Owner) >= tokenLength && !t.sameValue
+	mayOverwrite := h.scripted && t.Refused == 0 && !witness.HasID(h.Owner) // the script may set the key whether or not it exists
+	switch {
+	case h.End == Released && h.shortened.IsZero(), h.Late, h.renewed, token && t.keptAlive(h):
+		return true
+	case t.cache, mayOverwrite:
+		return false
+	case h.End == Deleted:
+		return t.deletedLikeLock(h) || token && !h.shortened.IsZero()
+	}
+	return token && (!h.shortened.IsZero() || h.End == Expired && t.handedOver)
+}
+
+// keptAlive tells the renewals of a lock from the sliding expiry of a session.
+func (t traits) keptAlive(h *Hold) bool {
+	unread := t.read <= h.extended && !isDocument(h.Owner)
+	return h.extended > 1 && !h.afterMiss && (t.Refused > 0 || unread)
+}
+
+// deletedLikeLock judges a hold that ended with a plain DEL.
+func (t traits) deletedLikeLock(h *Hold) bool {
+	contended := t.handedOver && !(t.job && t.kept)
+	short := t.job || h.Lease <= longestBlindLease
+	ends := h.Lease > 0 || h.ownDelete && t.Refused == 0
+	return t.mostlyDeleted && (contended || !t.kept && short && ends)
 }
 
 // isDocument reports whether a value is JSON with a structure.

@@ -89,6 +89,13 @@ func (r *round) gaps() (list []string) {
 			list = append(list, d.either())
 		}
 	}
+	r.addTemporaryKeys(&list)
+	return list
+}
+
+// addTemporaryKeys names the keys that may be locks, because they exist only while the command works.
+func (r *round) addTemporaryKeys(list *[]string) {
+	t := r.trial
 	secondWorked := r.Second == verdict.Blocked || slices.ContainsFunc(t.Writes, func(w *Write) bool { return !w.Accepted.IsZero() && w.phase == verdict.Second })
 	for _, w := range t.Writes {
 		if w.key == "" || w.Accepted.IsZero() || rediscmd.Named(strings.Fields(w.Text)[0]).Action == rediscmd.Delete {
@@ -96,8 +103,7 @@ func (r *round) gaps() (list []string) {
 		}
 		temporary := r.Round.Start[w.tables[0]] == nil && r.End.State[w.tables[0]] == nil && t.locks[w.key] == nil && !r.lockParts[w.key]
 		if temporary && (!secondWorked && w.phase == verdict.First || len(r.known.Locks)+len(r.known.doubts) == 0) {
-			verdict.AddOnce(&list, Doubt{Pattern: keyPattern(w.key), Reason: "it exists only while the command works"}.either())
+			verdict.AddOnce(list, Doubt{Pattern: keyPattern(w.key), Reason: "it exists only while the command works"}.either())
 		}
 	}
-	return list
 }

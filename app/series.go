@@ -172,21 +172,9 @@ func (q *inquiry) confirm(ctx context.Context, failed *Result, answers []Answer)
 	starved := func(a Answer) bool {
 		return a.Verdict == NoAnswer && a.Fault.overlaps() && q.known.Locks[a.Lock].Refused > 0
 	}
-	repeated := slices.Clone(answers)
-	for i, a := range answers {
-		if a.accuses() || starved(a) {
-			again, err := q.repeat(ctx, failed.Fault, *failed.known.only(a.Lock))
-			if err != nil {
-				return err
-			}
-			repeated[i] = again[0]
-		}
-	}
-	if len(answers) > 1 && !slices.ContainsFunc(repeated, Answer.accuses) {
-		var err error
-		if repeated, err = q.repeat(ctx, failed.Fault, *failed.known); err != nil {
-			return err
-		}
+	repeated, err := q.repeatEach(ctx, failed, answers, func(a Answer) bool { return a.accuses() || starved(a) })
+	if err != nil {
+		return err
 	}
 	explained := slices.ContainsFunc(repeated, Answer.accuses)
 	for i, a := range repeated {
@@ -201,6 +189,25 @@ func (q *inquiry) confirm(ctx context.Context, failed *Result, answers []Answer)
 		answers[i] = a
 	}
 	return nil
+}
+
+// repeatEach repeats a fault on each suspect lock alone. If none of them fails, it repeats it on all together.
+func (q *inquiry) repeatEach(ctx context.Context, failed *Result, answers []Answer, suspect func(Answer) bool) ([]Answer, error) {
+	repeated := slices.Clone(answers)
+	for i, a := range answers {
+		if !suspect(a) {
+			continue
+		}
+		again, err := q.repeat(ctx, failed.Fault, *failed.known.only(a.Lock))
+		if err != nil {
+			return nil, err
+		}
+		repeated[i] = again[0]
+	}
+	if len(answers) > 1 && !slices.ContainsFunc(repeated, Answer.accuses) {
+		return q.repeat(ctx, failed.Fault, *failed.known)
+	}
+	return repeated, nil
 }
 
 // repeat tries to get a failure again. The release of a lost lock now reports success, so an error

@@ -30,18 +30,11 @@ var localPort = regexp.MustCompile(`(?:localhost|127\.\d+\.\d+\.\d+|\[::1\]):\d+
 // serve starts the server of the application, and waits until it listens. It returns the command that
 // sends the request to this server.
 func (lab *Lab) serve(ctx context.Context, request Command, line string) (*child, Command, error) {
-	if strings.Contains(line, portMark) {
-		port, err := process.ReservePort(0)
-		if err != nil {
-			return nil, request, err
-		}
-		port.Free()
-		fill := strings.NewReplacer(portMark, strconv.Itoa(port.Number)).Replace
-		line, request.Args = fill(line), slices.Clone(request.Args)
-		for i, arg := range request.Args {
-			request.Args[i] = fill(arg)
-		}
+	line, args, err := withFreePort(line, request.Args)
+	if err != nil {
+		return nil, request, err
 	}
+	request.Args = args
 	addr := localPort.FindString(strings.Join(request.Args, " "))
 	if addr == "" && runtime.GOOS != "linux" {
 		return nil, request, settingError("--serve: the command must contain the address of the server, such as localhost:8000")
@@ -78,6 +71,24 @@ func (lab *Lab) serve(ctx context.Context, request Command, line string) (*child
 	}
 	return nil, request, settingError("the command of --serve did not listen on %s (%s). It must stay in the foreground. For a queue worker, %s\n%s",
 		cmp.Or(addr, "any port"), server.Exit(), callTheTask, lastLines(server.output()))
+}
+
+// withFreePort fills in the port of a server and of its request, if they leave it open.
+func withFreePort(line string, args []string) (string, []string, error) {
+	if !strings.Contains(line, portMark) {
+		return line, args, nil
+	}
+	port, err := process.ReservePort(0)
+	if err != nil {
+		return "", nil, err
+	}
+	port.Free()
+	fill := strings.NewReplacer(portMark, strconv.Itoa(port.Number)).Replace
+	args = slices.Clone(args)
+	for i, arg := range args {
+		args[i] = fill(arg)
+	}
+	return fill(line), args, nil
 }
 
 const callTheTask = "leave out --serve, and call the task directly, as in: chaos app --twice -- python3 -c 'import tasks; print(tasks.bill(7))'"

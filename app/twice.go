@@ -87,7 +87,8 @@ func (lab *Lab) Twice(ctx context.Context, t Twice, out io.Writer) (*Comparison,
 		return nil, err
 	}
 	report := compare(c.record)
-	report.Command, report.Locks, report.Advisory, report.Doubts = t.Args, c.known.List(), c.known.advisory, c.known.doubts
+	report.Command, report.Locks = t.Args, c.known.List()
+	report.Advisory, report.Doubts = c.known.advisory, c.known.doubts
 	report.Observed = slices.DeleteFunc(lab.observed(), func(name string) bool { return slices.Contains(c.record.Opaque, name) || names.ignored(name) })
 	if t.Check != "" {
 		report.Observed = append(report.Observed, "your check")
@@ -132,8 +133,13 @@ func (c *contest) survey(ctx context.Context, start *snapshot) error {
 	c.concealed = new(*c.known)
 	c.concealed.conceal = true
 	c.slowest, c.Stop = trials[0].slowest, cmp.Or(c.Stop, time.Minute+2*c.patience)
+	return c.recordReach(trials[0])
+}
+
+// recordReach notes the parts of the command that the comparison cannot see.
+func (c *contest) recordReach(first *Trial) error {
 	record := c.record
-	for _, w := range trials[0].Writes {
+	for _, w := range first.Writes {
 		_, acquires := c.known.acquires[w.script]
 		if acquires && !c.lockParts[w.key] && !w.Accepted.IsZero() && c.known.kindOf(w.key) == nil {
 			c.lockParts[w.key], record.Counters = true, 1

@@ -52,15 +52,8 @@ func Recheck(ctx context.Context, run *results.Saved, o Options) (*Replayed, err
 }
 
 func replay(ctx context.Context, run *results.Saved, o Options, maySearch bool) (*Replayed, error) {
-	subject, job, err := search.ScheduleOf(run)
 	saved := savedBug{run.Manifest.Search}
-	switch {
-	case err != nil || o.Lock == "":
-	case saved.Finding == "":
-		err = errors.New("the saved schedule shows no bug, so it cannot check another lock: run chaos explore")
-	default:
-		subject, err = search.Replace(subject, o.Lock)
-	}
+	subject, job, err := scheduleOn(run, o.Lock)
 	if err != nil {
 		return nil, &process.SettingError{Err: err}
 	}
@@ -93,6 +86,19 @@ func replay(ctx context.Context, run *results.Saved, o Options, maySearch bool) 
 		return nil, blameHost(err)
 	}
 	return r, r.addNear(near, saved, job.Depth())
+}
+
+// scheduleOn returns a saved schedule on another lock, or on its own for "".
+func scheduleOn(run *results.Saved, lock string) (stepping.Subject, search.Job, error) {
+	subject, job, err := search.ScheduleOf(run)
+	switch {
+	case err != nil || lock == "":
+	case run.Manifest.Search.Finding == "":
+		err = errors.New("the saved schedule shows no bug, so it cannot check another lock: run chaos explore")
+	default:
+		subject, err = search.Replace(subject, lock)
+	}
+	return subject, job, err
 }
 
 // repeat runs a saved job on its own clock. If the machine is too busy for real time, it takes the virtual clock.

@@ -105,7 +105,9 @@ func (p *pattern) inspect(s *source, file string, at, end int) *Lock {
 	if p.library.take == "" {
 		l.Code = oneLine(work.ReplaceAllString(s.text[start:after], "$1 …)"))
 	}
-	l.opening, l.scope, l.variable, l.inField, l.wrappers = end, x.in.from, x.lock, x.field, x.wrappers(l, start, after)
+	l.wrappers = x.wrappers(l, start, after)
+	l.opening, l.scope = end, x.in.from
+	l.variable, l.inField = x.lock, x.field
 	l.hints, l.ttl = x.hints(start, after), x.timeToLive(start, after, splitAfterContext(args))
 	l.usage = x.usage(from, after)
 	if len(l.wrappers) == 0 {

@@ -63,7 +63,8 @@ func (x *Comparison) json() jsonComparison {
 		return &jsonSide{c.Mark, c.Rate, c.Unclear, c.Disturbed, c.Anyway, !c.Unexpected, append([]string{}, c.kinds()...)}
 	}
 	r := jsonComparison{Format: CompareFormat, Version: CompareVersion, A: x.A, B: x.B, Compared: x.Compared, Few: x.Few, Cells: []jsonChange{}, Causes: x.Causes}
-	r.Gap, r.Failures, r.Changes, r.Title = x.Gap, x.Failures, x.lines, x.Title
+	r.Title, r.Gap = x.Title, x.Gap
+	r.Failures, r.Changes = x.Failures, x.lines
 	for _, p := range x.Parts {
 		r.Parts = append(r.Parts, p.json())
 	}

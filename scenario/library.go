@@ -101,7 +101,8 @@ func (l *Lock) expandLibrary() *problem {
 	if err != nil {
 		return &problem{"lock.system", err.Error()}
 	}
-	l.System, l.Command, l.Layout, l.Settings = library.System, library.Command, library.Layout, library.Settings
+	l.System, l.Command = library.System, library.Command
+	l.Layout, l.Settings = library.Layout, library.Settings
 	return nil
 }
 

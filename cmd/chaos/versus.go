@@ -144,7 +144,9 @@ func (f versusFlags) compare(ctx context.Context, c *versus.Comparison, out io.W
 	if !f.jobsGiven {
 		f.jobs = batch.Jobs
 	}
-	batch.Jobs, batch.Root, batch.Canary, batch.Progress = f.jobs, f.results, standard.canary, report.NewProgress(progress, live, width, f.verbose)
+	batch.Jobs, batch.Root = f.jobs, f.results
+	batch.Canary = standard.canary
+	batch.Progress = report.NewProgress(progress, live, width, f.verbose)
 	return f.inWorld(ctx, batch, nil, progress, func(batch runner.Batch) error {
 		r := call.HeadingOfVersus(c, call.Of(results.KindVersus, f.flags))
 		if err := call.Begin(r, f.results, f.into); err != nil {

@@ -143,19 +143,12 @@ func (b *Bug) Name() string { return strings.TrimSuffix(path.Base(b.File), ".yam
 
 func (b *Bug) check() error {
 	id := "x_lockchaos-" + b.Library.Name + "-" + b.Name()
-	hasProof := b.Scenario != "" || b.Schedule != "" || b.Search
 	incomplete := b.Modified.IsZero() || b.Summary == "" || b.Details == "" || len(b.Affected) == 0 || len(b.Affected[0].Versions) == 0
 	switch {
 	case b.ID != id:
 		return fmt.Errorf("id %q: expected %s", b.ID, id)
 	case incomplete:
 		return errors.New("a bug needs the keys modified, summary, details and affected, with a version that we ran")
-	case !slices.Contains([]Evidence{Replay, Program, Unconfirmed}, b.Evidence):
-		return fmt.Errorf("evidence %q: expected replay, program or unconfirmed", b.Evidence)
-	case b.Evidence == Replay && (!hasProof || b.Finding == ""):
-		return errors.New("the evidence replay needs a finding, and one of scenario, schedule and search")
-	case b.Evidence != Replay && hasProof:
-		return fmt.Errorf("evidence %s: a bug with a scenario, a schedule or a search has the evidence replay", b.Evidence)
 	case slices.ContainsFunc(b.Also, func(form string) bool { return b.Form == "" || !slices.Contains(b.Library.Forms(), form) }):
 		return fmt.Errorf("also %q: expected a form, and further ones of %s", b.Also, strings.Join(b.Library.Forms(), ", "))
 	case b.Form != "" && !slices.Contains(b.Library.Forms(), b.Form):
@@ -166,7 +159,20 @@ func (b *Bug) check() error {
 			return err
 		}
 	}
-	return errors.Join(b.checkKind(), b.checkPasses())
+	return errors.Join(b.checkEvidence(), b.checkKind(), b.checkPasses())
+}
+
+func (b *Bug) checkEvidence() error {
+	hasProof := b.Scenario != "" || b.Schedule != "" || b.Search
+	switch {
+	case !slices.Contains([]Evidence{Replay, Program, Unconfirmed}, b.Evidence):
+		return fmt.Errorf("evidence %q: expected replay, program or unconfirmed", b.Evidence)
+	case b.Evidence == Replay && (!hasProof || b.Finding == ""):
+		return errors.New("the evidence replay needs a finding, and one of scenario, schedule and search")
+	case b.Evidence != Replay && hasProof:
+		return fmt.Errorf("evidence %s: a bug with a scenario, a schedule or a search has the evidence replay", b.Evidence)
+	}
+	return nil
 }
 
 func (b *Bug) checkKind() error {

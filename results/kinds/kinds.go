@@ -132,7 +132,8 @@ func readPart(fsys fs.FS, dir string, planned *results.Result) *results.Result {
 		r.Lacks(unreadable(results.ResultFile, err))
 		return settled(r)
 	}
-	call.Kind, call.Name, call.Parts, call.Elsewhere = planned.Kind, planned.Name, nil, nil
+	call.Kind, call.Name = planned.Kind, planned.Name
+	call.Parts, call.Elsewhere = nil, nil
 	return withData(fsys, dir, *call)
 }
 

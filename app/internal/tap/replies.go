@@ -55,7 +55,8 @@ func (c *conn) stopReading() {
 		r.ready.Write(r.head.kept)
 	}
 	abandon(r.queued...)
-	r.lost, r.hold, r.head, r.queued = true, false, head{}, nil
+	r.lost, r.hold = true, false
+	r.head, r.queued = head{}, nil
 	c.giveUp()
 }
 

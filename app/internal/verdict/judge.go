@@ -220,6 +220,11 @@ func (j *judge) reach() {
 	if j.Planned > len(j.Attempts) && !j.Damaged {
 		j.doubt("Only %d of %d stops were tried. Add --stops %[2]d.", len(j.Attempts), j.Planned)
 	}
+	j.evidence(checked)
+}
+
+// evidence names all that keeps the compared data from showing damage. checked is set with --check.
+func (j *judge) evidence(checked bool) {
 	for _, p := range j.two.Opaque(j.serial.Start, j.serial.End.State) {
 		if p.Table == CheckTable {
 			j.doubt("The output of --check differs between serial runs. Add --reset for its data, or %s.", flag(state.Difference{Place: p}.ColumnName()))

@@ -140,12 +140,7 @@ func (x *failure) whyClaimed() string {
 
 // whyExpired names what has become of the renewals of a grant.
 func (x *failure) whyExpired(grant *history.Event) string {
-	var last *stepping.Step
-	for _, s := range x.Steps {
-		if s.Client == x.client(grant.Host) && s.Call == stepping.Renewal && s.Writes && s.Sent >= grant.Seq && s.SentAt <= x.At {
-			last = s
-		}
-	}
+	last := x.lastRenewal(grant)
 	leave := x.last(func(e *history.Event) bool {
 		return e.Kind == history.Call && e.Do == history.Leave && e.Grant == grant.Op
 	})
@@ -154,7 +149,7 @@ func (x *failure) whyExpired(grant *history.Event) string {
 		return nameOf("renewal", fallsBehind)
 	case fault != "":
 		return nameOf("loss", goesUnnoticed)
-	case last != nil && (!last.Ran || last.Replied == 0 || x.events[last.Replied-1].T-last.SentAt > x.ttl/10), x.hitRenewal(grant, last):
+	case last != nil && x.failedOrSlow(last), x.hitRenewal(grant, last):
 		return nameOf("renewal", stopsAfterError)
 	case leave != nil && leave.Mode == history.ModeRead:
 		return nameOf("renewal", stopsAfterDowngrade)
@@ -166,6 +161,21 @@ func (x *failure) whyExpired(grant *history.Event) string {
 		return nameOf("renewal", neverStarts)
 	}
 	return nameOf("renewal", stopsEarly)
+}
+
+// lastRenewal returns the last renewal of a grant before the failure, or nil.
+func (x *failure) lastRenewal(grant *history.Event) (last *stepping.Step) {
+	for _, s := range x.Steps {
+		renews := s.Client == x.client(grant.Host) && s.Call == stepping.Renewal && s.Writes
+		if renews && s.Sent >= grant.Seq && s.SentAt <= x.At {
+			last = s
+		}
+	}
+	return last
+}
+
+func (x *failure) failedOrSlow(s *stepping.Step) bool {
+	return !s.Ran || s.Replied == 0 || x.events[s.Replied-1].T-s.SentAt > x.ttl/10
 }
 
 // hitRenewal reports whether a deviation has met the client after its last renewal. It may have kept the next one back.

@@ -92,9 +92,19 @@ func (x *failure) wrongChange(s *stepping.Step) string {
 		return x.onOwnLock(s)
 	case x.is(checker.SilentReacquire) && slices.Contains(x.Events, made.Seq) && job(s) != string(history.Acquire):
 		return nameOf("renewal", retakesLock)
-	case !removes && x.harmsLiveness() && made.Change.Until-made.T > x.ttl*unitFactor:
+	case !removes && x.harmsLiveness():
+		return x.wrongLease(s, made)
+	}
+	return ""
+}
+
+// wrongLease judges the lease that a step has set.
+func (x *failure) wrongLease(s *stepping.Step, made *history.Event) string {
+	lease, endless := made.Change.Until-made.T, made.Change.Until == 0
+	switch {
+	case lease > x.ttl*unitFactor:
 		return nameOf(job(s), mixesUnits)
-	case !removes && x.harmsLiveness() && (made.Change.Until == 0 && x.is(checker.Wedge, checker.LongLease) || made.Change.Until-made.T > x.ttl*3/2):
+	case endless && x.is(checker.Wedge, checker.LongLease), lease > x.ttl*3/2:
 		return nameOf(job(s), setsLongLease)
 	}
 	return ""
@@ -194,13 +204,21 @@ func (x *failure) unseenChange(s *stepping.Step) string {
 		return nameOf(job(s), runsTwice)
 	case s.Call == stepping.SecondRelease, s.Call == history.Leave && x.duringHold(s):
 		return nameOf(job(s), removesLock)
-	case x.duringHold(s) && x.Can.Permits <= 1 && x.client(x.returns[x.Grants[0]].Host) != s.Client:
+	case x.duringHold(s):
+		return x.unseenDuringHold(s)
+	}
+	return ""
+}
+
+// unseenDuringHold judges a release that arrived during the hold that has failed.
+func (x *failure) unseenDuringHold(s *stepping.Step) string {
+	ownHold := x.client(x.returns[x.Grants[0]].Host) == s.Client
+	foundGone := x.returns[s.Op] != nil && x.returns[s.Op].Result == history.Gone
+	switch {
+	case x.Can.Read, !ownHold && (x.Can.Permits <= 1 || foundGone):
 		return nameOf(subject(s), ignoresOwner)
-	case x.duringHold(s) && (x.Can.Read || x.returns[s.Op] != nil && x.returns[s.Op].Result == history.Gone):
-		if x.client(x.returns[x.Grants[0]].Host) == s.Client && !x.Can.Read {
-			return nameOf(job(s), hitsNextHold)
-		}
-		return nameOf(subject(s), ignoresOwner)
+	case foundGone:
+		return nameOf(job(s), hitsNextHold)
 	}
 	return ""
 }

@@ -21,15 +21,7 @@ func (r *Report) Answer() string {
 		if uneventfulStart {
 			continue
 		}
-		part := "all " + number(l.Ran)
-		switch {
-		case l.NotRun > 0:
-			part = number(l.Ran) + " of about " + number(roundUp(l.Total()))
-		case l.Ran < l.Total():
-			part = number(l.Ran) + " of " + number(l.Total())
-		case !r.Complete(depth) || r.Shard != nil && r.Shard.Of > 1 || r.Only != nil:
-			part = number(l.Ran)
-		}
+		part := r.share(depth)
 		if parts == nil {
 			parts = append(parts, part+" "+noun(l.Total(), "schedule")+" with "+plural(depth, "fault"))
 		} else {
@@ -50,6 +42,20 @@ func (r *Report) Answer() string {
 		return fmt.Sprintf("NO VERDICT: the search is incomplete. It found no %s in %s (%s).", bug, strings.Join(parts, ", and in "), scope)
 	}
 	return fmt.Sprintf("No %s of the lock in %s (%s).", bug, strings.Join(parts, ", and in "), scope)
+}
+
+// share says how many schedules of a level have run.
+func (r *Report) share(depth int) string {
+	switch l := r.Levels[depth]; {
+	case l.NotRun > 0:
+		return number(l.Ran) + " of about " + number(roundUp(l.Total()))
+	case l.Ran < l.Total():
+		return number(l.Ran) + " of " + number(l.Total())
+	case !r.Complete(depth), r.Shard != nil && r.Shard.Of > 1, r.Only != nil:
+		return number(l.Ran)
+	default:
+		return "all " + number(l.Ran)
+	}
 }
 
 func (r *Report) scope() string {

@@ -69,7 +69,8 @@ func (r *Report) SaveIn(batch string, repeat func(dir string) string) (runs []*r
 		results.Incomplete(runs, r.Stopped)
 	}
 	sum := results.Summarise("", r.Subject.World, nil, runs)
-	sum.Shard, sum.ExitCode, r.Format, r.Version = r.Shard, r.ExitCode(), format, version
+	sum.Shard, sum.ExitCode = r.Shard, r.ExitCode()
+	r.Format, r.Version = format, version
 	return runs, errors.Join(results.SaveTrust(runs), results.Save(batch, results.SearchFile, r), results.Save(batch, results.SummaryFile, sum))
 }
 

@@ -41,7 +41,8 @@ func (s Search) identify(ctx context.Context, job Job, o *Outcome) error {
 // firstThatHolds returns the place of the first guess without whose step the finding goes, or comes only later.
 func (s Search) firstThatHolds(ctx context.Context, job Job, c cause.Cause) (int, error) {
 	last := len(c.Guesses) - 1
-	job.Trace, job.Warm, job.AnyOrder, job.Leaf = false, false, true, true
+	job.Trace, job.Warm = false, false
+	job.AnyOrder, job.Leaf = true, true
 	for i, guess := range c.Guesses[:last] {
 		job.Mute = guess.Mute
 		o, err := s.Runner.Run(ctx, job)

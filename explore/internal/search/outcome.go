@@ -64,9 +64,7 @@ func Judge(job Job, r *stepping.Result) (*Outcome, error) {
 	}
 	o := &Outcome{Doubt: cmp.Or(r.Doubt, v.Disturbed), Busy: r.Busy || v.Disturbed != "", Diverged: r.Diverged, Reordered: r.Reordered, Hosts: r.Hosts}
 	o.Caveats, o.Crashed = v.Caveats, r.Crashed
-	o.Erred = len(r.Hits) == 0 && slices.ContainsFunc(r.History.Events, func(e history.Event) bool {
-		return e.Kind == history.Return && e.Do == history.Acquire && e.Result != history.OK && e.Result != history.Refused
-	})
+	o.Erred = len(r.Hits) == 0 && slices.ContainsFunc(r.History.Events, isAcquireError)
 	if r.SessionLost {
 		o.Caveats = append(o.Caveats, "by design, this lock ends with its session: if the connection breaks, a rival gets it while its holder works on")
 	}
@@ -95,6 +93,10 @@ func Judge(job Job, r *stepping.Result) (*Outcome, error) {
 		o.History = r.History.Bytes()
 	}
 	return o, nil
+}
+
+func isAcquireError(e history.Event) bool {
+	return e.Kind == history.Return && e.Do == history.Acquire && e.Result != history.OK && e.Result != history.Refused
 }
 
 func (o *Outcome) conclusive() bool { return o.Doubt == "" && !o.Diverged }

@@ -90,7 +90,8 @@ func (s *stage) clientOptions(p *process, node int, settings locks.Options) *red
 	o := host.Options("127.0.0.1:0", "", settings) // a name would cause a DNS query
 	o.Protocol, o.DisableIdentity, o.PipelinePoolSize = 2, true, -1
 	o.PoolSize = 64 // no command may wait for the pool, whose timers all bubbles share
-	o.ReadBufferSize, o.WriteBufferSize, o.MinRetryBackoff, o.MaxRetryBackoff = 256, 256, backoff, backoff
+	o.ReadBufferSize, o.WriteBufferSize = 256, 256
+	o.MinRetryBackoff, o.MaxRetryBackoff = backoff, backoff
 	o.Dialer = func(context.Context, string, string) (net.Conn, error) { return s.connect(p, node), nil }
 	return o
 }

@@ -96,7 +96,7 @@ func (p *play) begin(h *actor) {
 		if !p.callAside(h, a.do) {
 			h.at++
 		}
-	case a.do == history.Leave && h.entered == 0, h.lost && (a.do == history.Extend || a.do == history.Reenter):
+	case h.skips(a):
 		h.at++
 	case h.overrun != nil && p.leaseLasts(h, p.tick.count):
 		h.busyUntil = p.tick.count + 1
@@ -107,6 +107,11 @@ func (p *play) begin(h *actor) {
 	case h.grant == 0 || !p.deviateAtRest(h, "holds"):
 		p.call(h, a)
 	}
+}
+
+// skips reports whether an act has lost its sense after an earlier failure.
+func (h *actor) skips(a act) bool {
+	return a.do == history.Leave && h.entered == 0 || h.lost && (a.do == history.Extend || a.do == history.Reenter)
 }
 
 // call sends an operation to a host.
@@ -228,7 +233,8 @@ func (h *actor) endCall(r *host.Reply) history.Event {
 		e.Result, e.Code, e.Text = host.ResultOf(e.Do, r.Error), r.Error.Code, r.Error.Text
 		h.lost = h.lost || e.Result == history.Gone
 	case e.Do == history.Acquire:
-		e.Owner, e.Token, e.Grant, e.Exact = r.Owner, r.Token, e.Op, r.Exact
+		e.Owner, e.Token = r.Owner, r.Token
+		e.Grant, e.Exact = e.Op, r.Exact
 		h.grant, h.gotAt, h.lost = e.Op, h.at, false
 	}
 	switch {
@@ -267,36 +273,45 @@ func (p *play) returned(h *actor, r *host.Reply) {
 		p.endExpiry(h, r.OK, p.tick.count)
 	}
 	if e.Do == history.Acquire && !r.OK {
-		p.excuseSlow(h, e.Result)
-		// The first error may come from a broken connection in the client's pool. A host that was held may
-		// have left something behind that its next try meets.
-		h.hasty = (e.Result != history.Refused || h.wasHeld) && !h.hasty && !h.cancelled
-		h.tries, h.triedAt = h.tries+1, p.tick.progress
-		if !h.hasty {
-			p.yield(h)
-		}
+		p.tryAgain(h, e.Result)
 		return
 	}
 	p.finishAct(h, &e, r.OK)
 }
 
+// tryAgain lets a host repeat an acquire that has failed.
+func (p *play) tryAgain(h *actor, result history.Result) {
+	p.excuseSlow(h, result)
+	// The first error may come from a broken connection in the client's pool. A host that was held may
+	// have left something behind that its next try meets.
+	h.hasty = (result != history.Refused || h.wasHeld) && !h.hasty && !h.cancelled
+	h.tries++
+	h.triedAt = p.tick.progress
+	if !h.hasty {
+		p.yield(h)
+	}
+}
+
 // finishAct moves a host on to its next act. e is the return of the current one.
 func (p *play) finishAct(h *actor, e *history.Event, ok bool) {
-	if e.Do == history.Acquire || e.Do == history.Release {
+	switch e.Do {
+	case history.Acquire:
 		p.route.passLock(h.index)
-	}
-	if e.Do == history.Release {
+	case history.Release:
+		p.route.passLock(h.index)
 		p.log.speedUp(h)
+		h.shaken = h.shaken || !ok
+		if exclusive := p.can.Permits <= 1 && !p.can.Read; ok && exclusive { // no lease runs that a stall could end
+			p.stalls.inLease = 0
+		}
 	}
-	h.shaken = h.shaken || e.Do == history.Release && !ok
 	if h.shaken && h.program[h.at].last && e.Validity == 0 { // the lock renews itself, and must show that it still does
-		h.shaken, h.program = false, slices.Insert(h.program, h.at+1, work, extend, work)
+		h.shaken = false
+		h.program = slices.Insert(h.program, h.at+1, work, extend, work)
 	}
-	h.at, h.tries, h.hasty, h.checkDue = h.at+1, 0, false, true
-	exclusive := p.can.Permits <= 1 && !p.can.Read
-	if e.Do == history.Release && ok && exclusive { // no lease runs that a stall could end
-		p.stalls.inLease = 0
-	}
+	h.at++
+	h.tries, h.hasty = 0, false
+	h.checkDue = true
 	if e.Do == history.Acquire && !observed(p.can) {
 		p.checkAll() // no record shows who holds such a lock, so the other holders must say it now
 	}

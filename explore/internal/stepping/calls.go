@@ -154,16 +154,23 @@ func (c callers) check(can history.Abilities) error {
 	for i, program := range c.programs {
 		last := i == len(c.programs)-1
 		mayDie := !last && !(c.threaded && i == 0)
-		var s callerState
-		for _, a := range program {
-			if !s.allows(a, can) || (a == die || a == end) && !mayDie {
-				return fmt.Errorf("%s cannot call %s there", HostNames[i], a)
-			}
-			s.apply(a)
+		if err := checkProgram(program, can, mayDie); err != nil {
+			return fmt.Errorf("%s %w", HostNames[i], err)
 		}
-		if !s.dead && (s.holds || s.other) {
-			return fmt.Errorf("%s ends without a release", HostNames[i])
+	}
+	return nil
+}
+
+func checkProgram(program []act, can history.Abilities, mayDie bool) error {
+	var s callerState
+	for _, a := range program {
+		if !s.allows(a, can) || (a == die || a == end) && !mayDie {
+			return fmt.Errorf("cannot call %s there", a)
 		}
+		s.apply(a)
+	}
+	if !s.dead && (s.holds || s.other) {
+		return errors.New("ends without a release")
 	}
 	return nil
 }
@@ -178,26 +185,56 @@ type callerState struct {
 
 // allows is the grammar of legal calls.
 func (s callerState) allows(a act, can history.Abilities) bool {
-	if s.dead {
-		return false
-	}
 	downgradeIsLegal := can.Downgrade && s.mayDowngrade && a.do == history.Leave
-	if a.downgrades && !downgradeIsLegal {
+	switch {
+	case s.dead, a.downgrades && !downgradeIsLegal:
+		return false
+	case a == work, a == die:
+		return true
+	case a == end:
+		return can.Ends
+	case a.do == history.Acquire:
+		return !s.holds && supportsAcquire(can, a)
+	case cmp.Or(a.wait, a.hurry, a.timed, a.endless, a.short): // only an acquire has these
+		return false
+	case a.do == history.Reenter:
+		return s.allowsReentry(a, can)
+	}
+	return !a.read && s.allowsCall(a.do, can)
+}
+
+func supportsAcquire(can history.Abilities, a act) bool {
+	limitsWait := a.hurry || a.timed || a.endless
+	switch {
+	case a.wait && !can.Wait, !a.wait && limitsWait, a.endless && !can.Endless:
+		return false
+	case a.read && !can.Read, a.short && !can.TTL, a.only == Cancel && !can.Cancel:
 		return false
 	}
-	plain := !a.wait && !a.hurry && !a.timed && !a.endless && !a.short
-	switch a.do {
-	case history.Acquire:
-		waitIsLegal := a.wait && can.Wait && (!a.endless || can.Endless) || !cmp.Or(a.wait, a.hurry, a.timed, a.endless)
-		return !s.holds && waitIsLegal && (!a.read || can.Read) && (!a.short || can.TTL) && (a.only != Cancel || can.Cancel)
-	case history.Reenter:
-		return plain && s.holds && !s.short && !s.readsInside && can.Reentry && (!a.read || can.ReadInWrite && !s.reads)
+	return true
+}
+
+func (s callerState) allowsReentry(a act, can history.Abilities) bool {
+	mayRead := can.ReadInWrite && !s.reads
+	return can.Reentry && s.holds && !s.short && !s.readsInside && (!a.read || mayRead)
+}
+
+func (s callerState) allowsCall(do history.Do, can history.Abilities) bool {
+	switch do {
+	case history.Extend:
+		return s.holds && !s.short
+	case history.Leave:
+		return s.depth > 0
+	case history.Release:
+		return s.holds && s.depth == 0
+	case takeOther:
+		return can.Names && !s.other
+	case releaseOther:
+		return s.other
+	case releaseAgain:
+		return can.ReleaseTwice && s.released && !s.holds
 	}
-	legal := map[history.Do]bool{
-		history.Extend: s.holds && !s.short, history.Leave: s.depth > 0, history.Release: s.holds && s.depth == 0,
-		takeOther: can.Names && !s.other, releaseOther: s.other, releaseAgain: can.ReleaseTwice && s.released && !s.holds,
-	}
-	return a == work || a == die || a == end && can.Ends || plain && !a.read && legal[a.do]
+	return false
 }
 
 func (s *callerState) apply(a act) {

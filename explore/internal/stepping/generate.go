@@ -163,14 +163,8 @@ func (g *generator) hold(ticks int) []act {
 			body = append(body, extend)
 		}
 	}
-	for depth := 0; depth < 2 && !first.short && g.uses(reenters) && (depth == 0 || g.oneIn(2)); depth++ {
-		body = g.around(body, reenter, leave)
-	}
-	if g.uses(readsInWrite) && !first.read && !first.short && !slices.Contains(body, reenter) {
-		body = g.around(body, readInside, leave)
-	}
-	if g.uses(downgrades) && !first.short && !slices.Contains(body, reenter) {
-		body = slices.Concat([]act{readInside, downgrade}, body)
+	if !first.short {
+		body = g.nest(body, first.read)
 	}
 	acts := slices.Concat([]act{first}, body, []act{release})
 	if g.uses(holdsOther) {
@@ -182,6 +176,20 @@ func (g *generator) hold(ticks int) []act {
 	return acts
 }
 
+// nest adds re-entries or a downgrade to the body of a hold.
+func (g *generator) nest(body []act, reads bool) []act {
+	for depth := 0; depth < 2 && g.uses(reenters) && (depth == 0 || g.oneIn(2)); depth++ {
+		body = g.around(body, reenter, leave)
+	}
+	if g.uses(readsInWrite) && !reads && !slices.Contains(body, reenter) {
+		body = g.around(body, readInside, leave)
+	}
+	if g.uses(downgrades) && !slices.Contains(body, reenter) {
+		body = slices.Concat([]act{readInside, downgrade}, body)
+	}
+	return body
+}
+
 func (g *generator) acquire(ticks int) act {
 	a := act{do: history.Acquire, read: g.uses(reads), brief: g.oneIn(4), short: ticks <= 1 && g.uses(asksShort)}
 	if g.uses(cancels) {
@@ -191,7 +199,9 @@ func (g *generator) acquire(ticks int) act {
 	}
 	if g.uses(waits) {
 		limit := g.IntN(4)
-		a.wait, a.hurry, a.timed, a.endless = true, limit == 0, limit == 1, limit == 2 && g.can.Endless
+		a.wait = true
+		a.hurry, a.timed = limit == 0, limit == 1
+		a.endless = limit == 2 && g.can.Endless
 	}
 	return a
 }

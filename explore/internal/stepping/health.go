@@ -10,26 +10,38 @@ import (
 // checkHealth looks at the first schedule of a search, in which nothing is in the way of the hosts. A
 // search says nothing about an operation that does not work there.
 func (p *play) checkHealth() {
-	first := p.route.Situation == Contention && len(p.route.Deviations) == 0
 	if p.steps == 0 {
 		p.Doubt = "the host sent no command for the lock: " + p.whySilent()
-		if first && !p.Busy && p.err == nil {
-			p.err = fmt.Errorf("%w: %s", ErrHost, p.Doubt)
-		}
+	}
+	if p.route.Situation != Contention || len(p.route.Deviations) > 0 {
 		return
 	}
-	granted := slices.ContainsFunc(p.History.Events, func(e history.Event) bool { return e.Do == history.Acquire && e.Result == history.OK })
-	if text := p.firstError(); first && !granted && text != "" && !p.Busy && p.err == nil {
-		p.err = fmt.Errorf("%w: its acquire fails without any fault: %s", ErrHost, text)
+	if p.steps == 0 {
+		p.blameHost(p.Doubt)
+		return
 	}
-	recorded := slices.ContainsFunc(p.History.Events, func(e history.Event) bool { return e.Change != nil && e.Change.How == history.ChangeSet })
-	p.Unseen = first && observed(p.can) && granted && !recorded
-	for i := 0; first && i < len(p.History.Events); i++ {
-		e := &p.History.Events[i]
-		extendFailed := e.Kind == history.Return && e.Do == history.Extend && e.Result != history.OK
-		if extendFailed && e.Code != history.CodeUnsupported {
+	granted, recorded := false, false
+	for _, e := range p.History.Events {
+		granted = granted || e.Do == history.Acquire && e.Result == history.OK
+		recorded = recorded || e.Change != nil && e.Change.How == history.ChangeSet
+		if extendFailed(&e) {
 			p.Untested = fmt.Sprintf("the extend of %s failed without any fault, so renewals are not tested: %s", e.Host, e.Text)
 		}
+	}
+	if text := p.firstError(); !granted && text != "" {
+		p.blameHost("its acquire fails without any fault: " + text)
+	}
+	p.Unseen = observed(p.can) && granted && !recorded
+}
+
+func extendFailed(e *history.Event) bool {
+	return e.Kind == history.Return && e.Do == history.Extend && e.Result != history.OK && e.Code != history.CodeUnsupported
+}
+
+// blameHost ends the search, unless the machine may be the reason.
+func (p *play) blameHost(why string) {
+	if !p.Busy && p.err == nil {
+		p.err = fmt.Errorf("%w: %s", ErrHost, why)
 	}
 }
 

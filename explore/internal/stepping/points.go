@@ -155,12 +155,10 @@ func (p *play) command(h *actor, first *connection) {
 			unasked |= 1 << node
 		}
 	}
-	for i := range h.pending {
-		if x := &h.pending[i]; x.op == m.op && x.At == m.shape() && x.Nodes&asked != 0 {
-			p.deviate(h, group, x.Deviation, x.index)
-			x.Nodes &^= asked
-			return
-		}
+	if x := h.pendingFor(m, asked); x != nil {
+		p.deviate(h, group, x.Deviation, x.index)
+		x.Nodes &^= asked
+		return
 	}
 	var d Deviation
 	if h.hasPoint(m, repeats) {
@@ -180,6 +178,16 @@ func (p *play) command(h *actor, first *connection) {
 	if d.Nodes != 0 && !hitsNodesAtOnce {
 		h.pending = append(h.pending, pending{d, p.route.done() - 1, m.op})
 	}
+}
+
+// pendingFor returns the deviation that began at another node and waits for this command, or nil.
+func (h *actor) pendingFor(m *command, asked NodeSet) *pending {
+	for i := range h.pending {
+		if x := &h.pending[i]; x.op == m.op && x.At == m.shape() && x.Nodes&asked != 0 {
+			return x
+		}
+	}
+	return nil
 }
 
 // polls reports whether a host repeats a command of its operation because it waits for another host.
@@ -225,19 +233,12 @@ func (p *play) gather(h *actor, m *command) (group []*connection, asked NodeSet)
 // to those in unasked. opens is set for the first command of an operation.
 func (p *play) offerAtCommand(offer offer, h *actor, m *command, asked, unasked NodeSet, opens bool) {
 	hit := slices.DeleteFunc(p.subsets(asked|unasked, asked), func(s NodeSet) bool { return s&asked == 0 })
-	if slices.ContainsFunc(p.hosts, func(o *actor) bool { return o != h && !o.finished() }) {
-		offer(Switch, p.subsets(asked)...)
+	refuse := func(k Kind, sets ...NodeSet) {
+		if p.dialect.mayRefuse(m, k) {
+			offer(k, sets...)
+		}
 	}
-	if p.survives(h) {
-		offer(Death, asked)
-	}
-	firstTry := h.op != nil && h.op.Do == history.Acquire && h.tries == 0
-	if firstTry || h.op != nil && h.op.Do != history.Acquire && p.can.CancelAny {
-		offer(Cancel, asked)
-	}
-	if firstTry && opens {
-		offer(Slow, asked)
-	}
+	p.offerAtHost(offer, h, asked, opens)
 	if unasked != 0 && asked|unasked != p.all { // the first and the last node of a round stand for those between
 		return
 	}
@@ -246,11 +247,6 @@ func (p *play) offerAtCommand(offer offer, h *actor, m *command, asked, unasked 
 	if m.writes() { // for a read, these change nothing at the node
 		offer(LostReply, hit...)
 		offer(LateRequest, hit...)
-		refuse := func(k Kind, sets ...NodeSet) {
-			if p.dialect.mayRefuse(m, k) {
-				offer(k, sets...)
-			}
-		}
 		refuse(ReadOnly, hit...)
 		refuse(OutOfMemory, asked|unasked)
 		refuse(SerializationFailure, asked)
@@ -271,6 +267,23 @@ func (p *play) offerAtCommand(offer offer, h *actor, m *command, asked, unasked 
 		offer(Takeover, asked)
 	case !opens: // the point "holds" covers a restart between two operations
 		p.offerLoss(offer, p.subsets(p.all, asked|unasked))
+	}
+}
+
+// offerAtHost lists the deviations that hit the host of a command, and not the command itself.
+func (p *play) offerAtHost(offer offer, h *actor, asked NodeSet, opens bool) {
+	if slices.ContainsFunc(p.hosts, func(o *actor) bool { return o != h && !o.finished() }) {
+		offer(Switch, p.subsets(asked)...)
+	}
+	if p.survives(h) {
+		offer(Death, asked)
+	}
+	firstTry := h.op != nil && h.op.Do == history.Acquire && h.tries == 0
+	if firstTry || h.op != nil && h.op.Do != history.Acquire && p.can.CancelAny {
+		offer(Cancel, asked)
+	}
+	if firstTry && opens {
+		offer(Slow, asked)
 	}
 }
 

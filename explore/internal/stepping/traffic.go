@@ -108,19 +108,27 @@ func (p *play) forward() (moved bool) {
 		if c.closed || h.dead && !h.lingers || h.held() != nil {
 			continue
 		}
-		moved, c.ignored = p.flush(c) || moved, c.ignored && p.cuts.has(c)
-		for c.ready() && p.err == nil {
-			if p.cuts.has(c) {
-				p.turnAway(c.queue[0].by, c)
-			} else if p.needsDecision(c) {
-				break
-			} else {
-				p.deliver(c)
-			}
-			moved = true
-		}
+		moved = p.passOn(c) || moved
 	}
 	p.conns = slices.DeleteFunc(p.conns, func(c *connection) bool { return c.closed })
+	return moved
+}
+
+// passOn is forward for one open connection.
+func (p *play) passOn(c *connection) (moved bool) {
+	moved = p.flush(c)
+	c.ignored = c.ignored && p.cuts.has(c)
+	for c.ready() && p.err == nil {
+		switch {
+		case p.cuts.has(c):
+			p.turnAway(c.queue[0].by, c)
+		case p.needsDecision(c):
+			return moved
+		default:
+			p.deliver(c)
+		}
+		moved = true
+	}
 	return moved
 }
 
@@ -220,7 +228,9 @@ func (p *play) drop(c *connection) {
 	if !c.closed {
 		c.Close()
 	}
-	c.queue, c.late, c.blocked, c.gone, c.closed = nil, nil, false, true, true
+	c.queue, c.late = nil, nil
+	c.blocked = false
+	c.gone, c.closed = true, true
 }
 
 // operate sends a command to a node, as an operator would.

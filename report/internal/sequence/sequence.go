@@ -59,13 +59,19 @@ func every(h *history.History, f *checker.Finding, wrong int64) []Step {
 	if f != nil && len(f.Events) > 0 {
 		steps = mark(steps, h, f)
 	}
-	isWrong := func(s Step) bool { return s.Nodes != nil && s.First <= wrong && wrong <= s.Last }
-	if slices.ContainsFunc(steps, isWrong) {
-		for i := range steps {
-			steps[i].Here = isWrong(steps[i])
-		}
-	}
+	pointAt(steps, wrong)
 	return steps
+}
+
+// pointAt moves the mark to the command of the wrong step, if the steps have it.
+func pointAt(steps []Step, wrong int64) {
+	isWrong := func(s Step) bool { return s.Nodes != nil && s.First <= wrong && wrong <= s.Last }
+	if !slices.ContainsFunc(steps, isWrong) {
+		return
+	}
+	for i := range steps {
+		steps[i].Here = isWrong(steps[i])
+	}
 }
 
 // idleTries finds the acquires that were refused after a single command, and that no fault or change

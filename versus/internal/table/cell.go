@@ -96,8 +96,10 @@ const notRun = "it was not run"
 
 // fill derives the cell from the tries of its runs. Only the runs with the lock alone answer for the lock.
 func (c *Cell) fill() {
-	c.Answer, c.Story, c.Page, c.Discarded, c.Doubts = OneHolder, "", "", "", nil
-	c.Data, c.TokensFell, c.Traffic, c.Busy = map[string]Data{}, false, nil, false
+	c.Answer, c.Doubts = OneHolder, nil
+	c.Story, c.Page, c.Discarded = "", "", ""
+	c.Data, c.Traffic = map[string]Data{}, nil
+	c.TokensFell, c.Busy = false, false
 	c.decisive, c.Search.Real, c.Known = c.attempts[0], 0, nil
 	for _, r := range c.runs {
 		if r.guard == workload.None {

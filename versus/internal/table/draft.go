@@ -54,7 +54,8 @@ type draft struct {
 func (t *Table) draft(l *Lock, name, about string) *draft {
 	s := l.settings
 	d := &draft{settings: s, world: t.World, lock: l, way: &way{}, hold: s.hold(), length: s.lasts()}
-	d.Name, d.About, d.Lock, d.Hosts = l.Name+"/versus-"+name, about, l.lock, s.Hosts
+	d.Name, d.About = l.Name+"/versus-"+name, about
+	d.Lock, d.Hosts = l.lock, s.Hosts
 	d.Workload = scenario.Workload{Kind: workloads.Default().Name, Rounds: 1, Work: scenario.Times{locks.Duration(s.Work)}}
 	d.retryEach(s.retry())
 	d.Guards, d.Control = []string{workload.None}, scenario.NoControl
@@ -95,7 +96,9 @@ func (t *Table) worst(r *Row, column *Lock, w *way) *draft {
 			d.Guards = append(d.Guards, g.Name)
 		}
 	}
-	d.acquiring, d.read, d.holding, d.stepped = faults.On(before("w1", history.Acquire, 1)), faults.On(after("w1", history.Read, 1)), w2Asks, true
+	d.acquiring = faults.On(before("w1", history.Acquire, 1))
+	d.read = faults.On(after("w1", history.Read, 1))
+	d.holding, d.stepped = w2Asks, true
 	d.rivalRead = faults.On(after("w2", history.Read, 1))
 	if race.Writes > 0 {
 		d.read, d.rivalRead = faults.On(after("w1", history.Write, race.Writes)), faults.On(after("w2", history.Write, race.Writes))
@@ -116,6 +119,12 @@ func (t *Table) worst(r *Row, column *Lock, w *way) *draft {
 	r.write(d)
 	d.About = strings.TrimSuffix(r.Title+": "+w.String(), ": ")
 	d.Deadline += locks.Duration(d.hold)
+	d.orderHosts(s, race)
+	return d
+}
+
+// orderHosts makes w1 and w2 meet in the race of the workload, and keeps the other hosts out of it.
+func (d *draft) orderHosts(s Settings, race workload.Race) {
 	d.order(w2Asks.Point, d.read.Point, cmp.Or(d.patience, d.Deadline.D()))
 	if wait := d.hold - time.Duration(1+race.Writes)*s.Work; wait > 0 {
 		d.order(before("w1", history.Check, 2+race.Writes), d.rivalRead.Point, wait)
@@ -135,7 +144,6 @@ func (t *Table) worst(r *Row, column *Lock, w *way) *draft {
 		}
 		d.order(before(h, history.Acquire, try), w1Released.Point, d.Deadline.D())
 	}
-	return d
 }
 
 // traffic measures the outage. The hosts do the user's work, because a long hold would hide a
@@ -164,7 +172,8 @@ func (t *Table) random(r *Row, l *Lock, seed int64) *draft {
 	at := t.Settings.cycle() + within(t.Settings.cycle())
 	d.lead = within(500 * time.Millisecond)
 	d.acquiring, d.holding = faults.At(at), faults.At(at+d.lead)
-	d.read, d.writing, d.stopping, d.unhurried = d.holding, d.holding, d.holding, d.holding
+	d.read, d.writing = d.holding, d.holding
+	d.stopping, d.unhurried = d.holding, d.holding
 	r.write(d)
 	if len(d.Faults) == 0 {
 		d.Workload.Rounds = t.Settings.rounds()

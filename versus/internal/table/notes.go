@@ -35,6 +35,18 @@ func (t *Table) Heading() string {
 func (t *Table) Columns() []string { return t.columns(true) }
 
 func (t *Table) columns(withSafeguards bool) []string {
+	all := []string{t.serversLegend()}
+	who, what := clauses(t.Locks, func(l *Lock) string { return strings.Join(l.safeguards(), ", ") })
+	if !withSafeguards && who != nil {
+		who, what = []string{"safeguards"}, []string{"see the page"}
+	}
+	for i := range who {
+		all = append(all, who[i]+": "+what[i])
+	}
+	return append(all, t.caveats()...)
+}
+
+func (t *Table) serversLegend() string {
 	var servers []string
 	for _, l := range t.Locks {
 		name := cmp.Or(l.Head, l.Name)
@@ -48,14 +60,11 @@ func (t *Table) columns(withSafeguards bool) []string {
 	if slices.ContainsFunc(t.Locks, func(l *Lock) bool { return l.Variant == plain && l.safeguards() == nil }) {
 		servers = append(servers, plain+": no safeguard")
 	}
-	all := []string{strings.Join(servers, "; ")}
-	who, what := clauses(t.Locks, func(l *Lock) string { return strings.Join(l.safeguards(), ", ") })
-	if !withSafeguards && who != nil {
-		who, what = []string{"safeguards"}, []string{"see the page"}
-	}
-	for i := range who {
-		all = append(all, who[i]+": "+what[i])
-	}
+	return strings.Join(servers, "; ")
+}
+
+// caveats says what makes a column less like the others.
+func (t *Table) caveats() (all []string) {
 	var added, piped, led []string
 	for _, l := range t.Locks {
 		for _, caveat := range l.Caveats {

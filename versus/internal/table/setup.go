@@ -58,15 +58,7 @@ func names(chosen []string, name string) bool {
 
 // configure applies the settings of a column. Each of them wins over hardened.
 func (l *Lock) configure(chosen []string) error {
-	if l.system.Service == "" {
-		l.Setup.Persistence = l.settings.Persistence
-	}
-	if l.system.Replicas > 0 {
-		l.Setup.DownAfter = l.settings.DownAfter
-	}
-	if l.system.Elects {
-		l.Setup.DownAfter = electionTimeout
-	}
+	l.defaultSetup()
 	options := map[string]any{}
 	if l.lock.Standby {
 		options["standby"] = true
@@ -88,13 +80,7 @@ func (l *Lock) configure(chosen []string) error {
 			options[name] = value
 		}
 	}
-	if l.Setup.Persistence != "" {
-		l.settings.Persistence = l.Setup.Persistence
-	}
-	l.settings.DownAfter = max(l.Setup.DownAfter, cluster.DefaultDownAfter)
-	if l.system.Service != "" && l.system.Nodes > 1 {
-		l.settings.DownAfter = max(lostRequest, 2*l.Setup.DownAfter) // an election begins after up to two timeouts
-	}
+	l.followSetup()
 	var err error
 	if l.lock.Options, err = locks.FromMap(options); err != nil {
 		return err
@@ -103,6 +89,29 @@ func (l *Lock) configure(chosen []string) error {
 		l.lock.WaitChecked = true
 	}
 	return l.lock.Check(l.system)
+}
+
+func (l *Lock) defaultSetup() {
+	if l.system.Service == "" {
+		l.Setup.Persistence = l.settings.Persistence
+	}
+	if l.system.Replicas > 0 {
+		l.Setup.DownAfter = l.settings.DownAfter
+	}
+	if l.system.Elects {
+		l.Setup.DownAfter = electionTimeout
+	}
+}
+
+// followSetup gives the scenarios of the column the times and the persistence of its servers.
+func (l *Lock) followSetup() {
+	if l.Setup.Persistence != "" {
+		l.settings.Persistence = l.Setup.Persistence
+	}
+	l.settings.DownAfter = max(l.Setup.DownAfter, cluster.DefaultDownAfter)
+	if l.system.Service != "" && l.system.Nodes > 1 {
+		l.settings.DownAfter = max(lostRequest, 2*l.Setup.DownAfter) // an election begins after up to two timeouts
+	}
 }
 
 // settingNames returns the settings that the column accepts.

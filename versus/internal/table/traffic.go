@@ -62,6 +62,12 @@ func trafficOf(h *history.History, l *Lock, lasting bool) *Traffic {
 	}
 	t.End, t.FaultEnd = t.End-start, max(0, t.FaultEnd-start)
 	failedOver := moved < start+t.FaultEnd
+	t.findOutage(s, first, start, lasting, failedOver)
+	return t
+}
+
+// findOutage finds the longest gap after the grant with the index first. start is the time of the fault.
+func (t *Traffic) findOutage(s Settings, first int, start time.Duration, lasting, failedOver bool) {
 	for i := first; i < len(t.Grants); i++ {
 		from, to := t.Grants[i], t.End // the hosts may have tried in vain until the end
 		if i+1 < len(t.Grants) {
@@ -86,7 +92,6 @@ func trafficOf(h *history.History, l *Lock, lasting bool) *Traffic {
 	if !t.onlyAfter(s) {
 		t.During = 0
 	}
-	return t
 }
 
 // onlyAfter reports whether the longest outage began with the repair. A request that the fault had held back can

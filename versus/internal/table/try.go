@@ -181,7 +181,7 @@ func momentOf(h *history.History) moment {
 	var m moment
 	var nodes []string
 	var first *history.Event // the first acquire of w1
-	holds, endless, failed, asked := false, false, false, false
+	var holds, endless, failed, asked bool
 	for _, e := range h.Events {
 		own, asks := e.Host == w1[0], e.Kind == history.Call && e.Do == history.Acquire
 		m.to = e.T
