@@ -31,13 +31,13 @@ No lock with a timeout is safe if its holder is paused, a clock jumps, or a serv
 * **Unconfirmed** means that we saw a bug in a trial, but have no scenario or schedule that shows it.
 * † marks a bug that [~explore~](search.md) finds without a scenario. The example locks ~my_lock~ in all five languages pass the same search.
 
-Each title links to the file of the bug, which can have a short program and a proposed change. The runs use one Redis, unless the library names other servers.
+Each title links to the file of the bug. It says why the bug happens, and can name the servers of our runs, how often it showed, and a proposed change.
 `
 
 const pageFoot = `
 ## Limits
 
-* A library or a version without an entry can still have bugs. The record has only what we tested.
+* A library or a version without an entry can still have bugs. This list has only what we tested.
 * A command can miss its moment on a very busy machine. Then repeat it. With 95 % confidence, 20 of 20 runs means 86 % to 100 %, 19 means 75 % to 100 %, and 18 means 68 % to 99 %.
 * Without an API server of Kubernetes, ~chaos run published~ leaves out client-go, and says so. ~scripts/kube-apiserver.sh~ builds one in 10 minutes on two processors.
 
@@ -56,14 +56,12 @@ func page(all []*Bug) string {
 		if i == 0 || all[i-1].Library.Name != b.Library.Name {
 			fmt.Fprintf(&w, "\n## %s\n", b.Library.Title)
 		}
-		repeated := i > 0 && all[i-1].Library.Name == b.Library.Name && all[i-1].With == b.With
-		w.WriteString(entry(b, repeated))
+		w.WriteString(entry(b))
 	}
 	return w.String() + backticks.Replace(pageFoot)
 }
 
-// entry describes one bug. sameServers says that the entry above has named the servers.
-func entry(b *Bug, sameServers bool) string {
+func entry(b *Bug) string {
 	title := strings.ToUpper(b.Summary[:1]) + b.Summary[1:]
 	if first, _, _ := strings.Cut(b.Summary, " "); strings.HasSuffix(first, ")") { // the name of a function
 		title = b.Summary
@@ -72,20 +70,17 @@ func entry(b *Bug, sameServers bool) string {
 	if b.Search || b.searchFinds() {
 		mark = " †"
 	}
-	text := fmt.Sprintf("\n### [%s](../%s)%s\n\n%s\n\n", title, b.File, mark, strings.TrimSpace(b.Details+" "+b.Workaround))
+	text := fmt.Sprintf("\n### [%s](../%s)%s\n\n", title, b.File, mark)
 	facts := slices.Concat(kindFacts(b), versionFacts(b))
-	if b.With != "" && !sameServers {
-		facts = append(facts, "Servers: "+b.With+".")
-	}
-	if b.Rate != "" {
-		facts = append(facts, "Shown in "+b.Rate+".")
+	if b.Workaround != "" {
+		facts = append(facts, b.Workaround)
 	}
 	for _, r := range b.References {
 		facts = append(facts, fmt.Sprintf("[%s](%s).", map[string]string{"FIX": "Fix", "REPORT": "Report", "INTRODUCED": "Origin", "WEB": "More"}[r.Type], r.URL))
 	}
 	text += strings.Join(facts, " ") + "\n"
 	if command := b.Command(b.Seen()); command != nil {
-		text += "\n```\n./chaos " + strings.Join(command, " ") + "\n```\n"
+		text += "\n`./chaos " + strings.Join(command, " ") + "`\n"
 	}
 	return text
 }
