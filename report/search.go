@@ -93,7 +93,7 @@ func causeWords(c results.Cause) string {
 	if c.Harm == "" {
 		return clean.Line(c.Name, maxWords)
 	}
-	return clean.Line(fmt.Sprintf("%s (%s), in %s", c.Name, c.Harm, count(c.Count, "schedule")), maxWords)
+	return clean.Line(fmt.Sprintf("%s (%s), seen %s", c.Name, c.Harm, count(c.Count, "time")), maxWords)
 }
 
 // Sequence lists the commands of a history, as the report of a search does. found may be nil.

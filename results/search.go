@@ -39,7 +39,7 @@ type Bug struct {
 	Harm   string `json:"harm"`
 	Takes  string `json:"takes"`
 	Remedy string `json:"remedy"`
-	// Count is the number of its schedules. The lists describe all of them.
+	// Count adds up the schedules of its causes. One schedule can have several. The lists describe all of them.
 	Count    int      `json:"count"`
 	Causes   []string `json:"causes"`
 	Triggers []string `json:"triggers,omitempty"`

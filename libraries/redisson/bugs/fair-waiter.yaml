@@ -14,6 +14,6 @@ references:
 database_specific:
   kind: bug
   evidence: program
-  shows: [acquire-fails-while-free]
+  shows: [wait-misses-wake-up]
   passes: [redisson@3.32.0, redisson@3.36.0]
   form: fair
