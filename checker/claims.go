@@ -41,7 +41,7 @@ func reusedLease(r *facts.Run, g *facts.Grant) *facts.Tenure {
 }
 
 // false-lease: A client assumed a longer lease than the servers had given. For example, its extend failed, or it
-// counts the lease from the reply instead of the request. In a stepped history, an extend that succeeds after its
+// counts the lease from the reply instead of the request. In `explore`, an extend that succeeds after its
 // new lease counts, too. Only the first case of each grant is reported.
 //
 // With the discipline checks-lease, a check that succeeds after the end of the lease also counts. A host that was
@@ -98,8 +98,8 @@ func overclaims(r *facts.Run, o *facts.Op, said, end, late time.Duration) bool {
 
 // assumedLease returns the remaining lease that a client assumed when it answered. For an extend
 // without a validity, it returns only Tolerances.ShortLease: a client that renews its lease by
-// itself may answer an extend without a command, when a part of the lease is already over. In a stepped
-// history, each success claims at least that the lease still runs.
+// itself may answer an extend without a command, when a part of the lease is already over. In
+// `explore`, each success claims at least that the lease still runs.
 func assumedLease(r *facts.Run, g *facts.Grant, o *facts.Op) time.Duration {
 	if o.Ret.Validity == 0 && o.Call.Do == history.Extend && !g.Session() { // a session can end at any time
 		said := min(r.TTL(g), r.Tolerance.ShortLease) - o.Took()

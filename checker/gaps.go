@@ -23,7 +23,7 @@ type abandoned struct {
 }
 
 // orphan: A server kept the lock for a host that no longer used it, and refused other hosts until the lease ended.
-// For example, the release removed nothing. In a stepped history, the library is also to blame if an acquire gives up
+// For example, the release removed nothing. In `explore`, the library is also to blame if an acquire gives up
 // after a late reply, and does not try to release.
 //
 // There is no finding if a release shortens the lease on purpose, or removes the lock within Tolerances.Delay

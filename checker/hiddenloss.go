@@ -8,7 +8,7 @@ import (
 	"lockchaos/history"
 )
 
-// hidden-loss: In a stepped history, a release reported success although the lock was lost before the call. It counts
+// hidden-loss: In `explore`, a release reported success although the lock was lost before the call. It counts
 // only for a library that announces `tells_loss`.
 func (d *detector) hiddenLosses(l *facts.Lock) {
 	if !d.r.History.Header.Stepped || !d.r.Can.TellsLoss {

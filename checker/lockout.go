@@ -13,7 +13,7 @@ import (
 // lockout: The lock was free and no fault was active, but every acquire failed for [several TTLs](#tolerances).
 // Later, a host got the lock again.
 //
-// In a stepped history, an unreachable minority of the nodes is no excuse, and the lock is free for a reader while
+// In `explore`, an unreachable minority of the nodes is no excuse, and the lock is free for a reader while
 // only readers want it. A lockout that never ends is a wedge.
 func (d *detector) lockouts(l *facts.Lock) {
 	least := min(d.r.Tolerance.Wedge, d.r.Tolerance.Unreleased)

@@ -22,7 +22,7 @@ func disturbedBefore(r *facts.Run, host string, e *history.Event, bearable ...st
 	})
 }
 
-// false-loss: In a stepped history, a library took a [fresh](#tolerances) grant for expired, although the servers
+// false-loss: In `explore`, a library took a [fresh](#tolerances) grant for expired, although the servers
 // had just given it. For example, it counts the lease from the first try of a long wait.
 func (d *detector) falseLosses(l *facts.Lock) {
 	if !d.r.History.Header.Stepped {
@@ -46,7 +46,7 @@ func (d *detector) falseLosses(l *facts.Lock) {
 	}
 }
 
-// false-lease: In a stepped history, it also counts if a library that renews by itself lets the lease run out
+// false-lease: In `explore`, it also counts if a library that renews by itself lets the lease run out
 // without need. A lasting delay of a tenth of the TTL is no excuse. After any other fault, a library may stop its
 // renewals if it reports the loss in time.
 func (d *detector) lapses(l *facts.Lock) {
@@ -109,7 +109,7 @@ func stalledBetween(r *facts.Run, from, to time.Duration) (sum time.Duration) {
 	return sum
 }
 
-// crash: In a stepped history, a fault ended the process of a host, for example through an error that the library
+// crash: In `explore`, a fault ended the process of a host, for example through an error that the library
 // throws in the background.
 func (d *detector) crashes(l *facts.Lock) {
 	if !d.r.History.Header.Stepped {

@@ -256,8 +256,8 @@ Each is *damage*, unless it is marked as a cost. The blame is as for lost-update
 const tolerancesHead = `
 ## Tolerances
 
-In a *stepped* history, the commands ran one at a time, so some limits differ. "Poll" is the pause that a waiter has announced. [tolerance.go](../internal/tolerance/tolerance.go) gives the reasons.
+In explore, the commands run one at a time, so some limits differ. "Poll" is the pause that a waiter has announced. [tolerance.go](../internal/tolerance/tolerance.go) gives the reasons.
 
-| difference or delay | limit | stepped |
+| difference or delay | limit | in explore |
 | --- | --- | --- |
 `

@@ -13,7 +13,7 @@ import (
 // This file finds calls that take much less or much more time than they should. Only a stepped history
 // shows that nothing was in their way.
 
-// lockout: In a stepped history, a waiter that gives up before half of its waiting time also counts.
+// lockout: In `explore`, a waiter that gives up before half of its waiting time also counts.
 func (d *detector) hastyWaiters(l *facts.Lock) {
 	if !d.r.History.Header.Stepped {
 		return
@@ -34,7 +34,7 @@ func (d *detector) hastyWaiters(l *facts.Lock) {
 	}
 }
 
-// overstay: In a stepped history, an acquire waited [much longer](#tolerances) than it was asked to, although
+// overstay: In `explore`, an acquire waited [much longer](#tolerances) than it was asked to, although
 // no fault delayed it.
 func (d *detector) overstays(l *facts.Lock) {
 	if !d.r.History.Header.Stepped {
@@ -57,7 +57,7 @@ func (d *detector) overstays(l *facts.Lock) {
 	}
 }
 
-// wedge: In a stepped history, a call that never returns also counts.
+// wedge: In `explore`, a call that never returns also counts.
 func (d *detector) hangs(l *facts.Lock) {
 	end := givenUp(d.r)
 	if !d.r.History.Header.Stepped || end == d.r.Last() {

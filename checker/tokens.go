@@ -11,7 +11,7 @@ import (
 // token-regression: An acquire got a fencing token that is not greater than an earlier one. A [fence](fencing.md)
 // can then accept an old holder or refuse the new one. Findings that follow from it have the same blame.
 //
-// If the two acquires ran at the same time, only an equal token is a finding, except in a stepped history. If a
+// If the two acquires ran at the same time, only an equal token is a finding, except in `explore`. If a
 // fence then refuses the holder because of a lower token, the finding is refused-holder.
 func (d *detector) tokens(l *facts.Lock) {
 	var minted []*facts.Grant // in the order of their returns

@@ -8,7 +8,7 @@ import (
 	"lockchaos/history"
 )
 
-// orphan: In a stepped history, a lock that stays on one healthy node of a Redlock also counts.
+// orphan: In `explore`, a lock that stays on one healthy node of a Redlock also counts.
 //
 // Other hosts may still get a quorum, but no longer if one more node fails.
 func (d *detector) keptVotes(l *facts.Lock) {
