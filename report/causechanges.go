@@ -70,7 +70,7 @@ func (x *Comparison) CauseLines() (lines []string) {
 			change = unsure
 		}
 		for _, one := range oneForEachBug(causes) {
-			line := change + ": " + causeWords(one)
+			line := change + ": " + nameAndHarm(one, "seen "+count(one.Count, "time"))
 			if one.Accepted {
 				line += "; accepted"
 			}

@@ -89,11 +89,13 @@ func (t *RunSummary) CauseLines() (lines []string) {
 	return lines
 }
 
-func causeWords(c results.Cause) string {
+func causeWords(c results.Cause) string { return nameAndHarm(c, "in "+count(c.Count, "schedule")) }
+
+func nameAndHarm(c results.Cause, howOften string) string {
 	if c.Harm == "" {
 		return clean.Line(c.Name, maxWords)
 	}
-	return clean.Line(fmt.Sprintf("%s (%s), seen %s", c.Name, c.Harm, count(c.Count, "time")), maxWords)
+	return clean.Line(fmt.Sprintf("%s (%s), %s", c.Name, c.Harm, howOften), maxWords)
 }
 
 // Sequence lists the commands of a history, as the report of a search does. found may be nil.
