@@ -165,6 +165,8 @@ func TestWrongPartsOfSuites(t *testing.T) {
 		search("depth: 1.5"):                   `5: 1.5, expected a whole number`,
 		search("for: soon"):                    `5: "soon" is not a duration`,
 		search("nodes: 3"):                     `5: searches[0].nodes: 3: single uses 1 node`,
+		search("nodes: postgres"):              `5: searches[0].nodes: single has its own nodes`,
+		search("nodes: 0"):                     `5: searches[0].nodes: 0: expected more than 0`,
 		search("on: remote"):                   `5: searches[0].on: "remote": expected local or sim`,
 		search("options: {colour: red}"):       `5: searches[0].options: `,
 		search("accept: absent.txt"):           `5: searches[0].accept: open `,
@@ -207,6 +209,33 @@ func TestLibraryKeepsItsSubject(t *testing.T) {
 	}
 	if seen[0] != seen[1] || !strings.HasPrefix(seen[0], "search redsync-mutex") {
 		t.Errorf("%q", seen)
+	}
+}
+
+// The call of a part has each key of its entry.
+func TestKeysOfPartsBecomeFlags(t *testing.T) {
+	t.Parallel()
+	what, err := find([]string{suiteFile(t, `searches:
+  - {lock: python3 a.py, nodes: postgres, clock: real, on: local, hosts: 3, ttl: 2s, depth: 2, for: 1m, keep_going: true, only: [overrun, death], options: {a: "1"}}
+  - {lock: single, nodes: 1, replica: true}
+comparisons:
+  - {locks: [single, redlock], on: sim, ttl: 4s, work: 1s, hosts: 4, workload: payment, persistence: none, down_after: 2s, seeds: 0}
+`)}, "local")
+	if err != nil {
+		t.Fatal(err)
+	}
+	parts, err := night.Plan(what.parted, "local", nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for i, want := range []string{
+		`explore --clock=real --depth=2 --for=1m0s --hosts=3 --keep-going=true --lock=python3 a.py --nodes=postgres --on=local --only=overrun,death --option=a="1" --ttl=2s`,
+		"explore --lock=single --nodes=1 --replica=true",
+		"versus --down-after=2s --hosts=4 --locks=single,redlock --on=sim --persistence=none --seeds=0 --ttl=4s --work=1s --workload=payment",
+	} {
+		if got := strings.Join(parts[i].Call, " "); got != want {
+			t.Errorf("part %d: %s", i+1, got)
+		}
 	}
 }
 
