@@ -142,7 +142,7 @@ func (t *Tenure) Until(e *history.Event) time.Duration {
 	if cleanup := replaced && e.Change.Until-e.T > t.run.History.Header.TTL+t.run.Tolerance.Expiry; e.Change.Until != 0 && !cleanup {
 		return e.Change.Until
 	}
-	if e.Change.Session && t.End != nil && t.End.Change.How == history.ChangeExpire {
+	if e.Change.Session && t.End != nil && t.End.Change.How == history.ChangeExpire && !t.endedByRelease() {
 		return t.End.T
 	}
 	if t.End != nil && Gone(t.End) && !ByNobody(t.End) && !By(t.End, t.Host) {
@@ -151,6 +151,15 @@ func (t *Tenure) Until(e *history.Event) time.Duration {
 		}
 	}
 	return cmp.Or(e.Change.Until, Forever)
+}
+
+// endedByRelease reports whether the tenure ended after its holder had begun a release that did not fail. A release
+// may close its session, and a server reports that as an expiry.
+func (t *Tenure) endedByRelease() bool {
+	return slices.ContainsFunc(t.Grants, func(g *Grant) bool {
+		began := len(g.Releases) > 0 && g.Releases[0].Call.Seq < t.End.Seq
+		return began && (g.Released() || g.Releases[0].Ret == nil)
+	})
 }
 
 // LeaseElsewhere reports whether the client keeps its lease in another key: the lock itself has no

@@ -161,12 +161,13 @@ func TestWrongPartsOfSuites(t *testing.T) {
 	search := func(key string) string { return "searches:\n  - lock: single\n    " + key + "\n" }
 	comparison := func(key string) string { return "comparisons:\n  - locks: [single]\n    " + key + "\n" }
 	for keys, says := range map[string]string{
-		search("depth: 0"):                     `5: searches[0].depth: 0: expected more than 0`,
-		search("depth: 1.5"):                   `5: 1.5, expected a whole number`,
-		search("for: soon"):                    `5: "soon" is not a duration`,
-		search("nodes: 3"):                     `5: searches[0].nodes: 3: single uses 1 node`,
-		search("nodes: postgres"):              `5: searches[0].nodes: single has its own nodes`,
-		search("nodes: 0"):                     `5: searches[0].nodes: 0: expected more than 0`,
+		search("depth: 0"):        `5: searches[0].depth: 0: expected more than 0`,
+		search("depth: 1.5"):      `5: 1.5, expected a whole number`,
+		search("for: soon"):       `5: "soon" is not a duration`,
+		search("nodes: 3"):        `5: searches[0].nodes: 3: single uses 1 node`,
+		search("nodes: postgres"): `5: searches[0].nodes: single has its own nodes`,
+		search("nodes: 0"):        `5: searches[0].nodes: 0: expected more than 0`,
+		"searches:\n  - lock: python3 a.py\n    nodes: etcd\n": `5: searches[0].nodes: etcd: expected 1 to 5, or postgres`,
 		search("on: remote"):                   `5: searches[0].on: "remote": expected local or sim`,
 		search("options: {colour: red}"):       `5: searches[0].options: `,
 		search("accept: absent.txt"):           `5: searches[0].accept: open `,

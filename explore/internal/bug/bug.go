@@ -53,6 +53,7 @@ const (
 	outlivesProgram     wrong = "outlives-program"
 
 	missesWakeUp wrong = "misses-wake-up"
+	missesExpiry wrong = "misses-expiry"
 	endsEarly    wrong = "ends-early"
 	endsLate     wrong = "ends-late"
 	neverReturns wrong = "never-returns"
@@ -102,7 +103,8 @@ var wordsFor = map[wrong]words{
 	goesUnnoticed:       {"While a renewal has no reply, the lease ends and nothing tells the holder.", "Report the loss at the end of the lease, with or without a reply."},
 	outlivesProgram:     {"The renewals keep a program alive that has ended.", "Renew in a thread that ends with the program."},
 
-	missesWakeUp: {"A waiter sleeps on although the lock is free.", "Let a waiter try again when the lease ends."},
+	missesWakeUp: {"A waiter sleeps on although the lock is free.", "Keep the signal of a release until a waiter has it, or let waiters ask again."},
+	missesExpiry: {"A waiter sleeps on after a lease has ended without a release.", "Let a waiter try again when the lease ends."},
 	endsEarly:    {"A waiter gives up long before its time is over.", "Wait as long as the caller has asked."},
 	endsLate:     {"A waiter waits much longer than it was asked to.", "End the wait by the clock."},
 	neverReturns: {"A call never returns.", "Give each wait for a reply a limit."},

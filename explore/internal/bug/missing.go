@@ -33,6 +33,8 @@ func (x *failure) missingStep() string {
 	switch {
 	case x.is(checker.Orphan, checker.Wedge, checker.Lockout), x.is(checker.SleepingWaiter) && !x.sleptThrough() && x.dead() != "":
 		return x.whyBlocked()
+	case x.is(checker.SleepingWaiter) && x.freedByExpiry():
+		return nameOf("wait", missesExpiry)
 	case byFinding[x.ID] != "":
 		return byFinding[x.ID]
 	case slices.ContainsFunc(x.Hits, func(h stepping.Hit) bool { return h.Kind == stepping.Takeover }):
@@ -45,6 +47,19 @@ func (x *failure) missingStep() string {
 		return x.whyClaimed()
 	}
 	return nameOf("acquire", ignoresHolder)
+}
+
+// freedByExpiry reports whether the lock became free during a wait, and its last holder had not released it.
+func (x *failure) freedByExpiry() bool {
+	succeeded := func(e *history.Event) bool { return e.Kind == history.Return && e.Result == history.OK }
+	grant := x.last(func(e *history.Event) bool { return succeeded(e) && e.Do == history.Acquire && e.T <= x.At })
+	if grant == nil || x.events[x.Events[0]-1].T >= x.At {
+		return false
+	}
+	released := slices.ContainsFunc(x.events, func(e history.Event) bool {
+		return e.Kind == history.Call && e.Do == history.Release && e.Grant == grant.Op && e.T <= x.At && x.returns[e.Op] != nil && succeeded(x.returns[e.Op])
+	})
+	return !released
 }
 
 func (x *failure) hangs() bool {

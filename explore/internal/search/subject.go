@@ -64,6 +64,9 @@ func subjectOf(l scenario.Choice, s stepping.Subject) (stepping.Subject, error) 
 		return s, check(s)
 	}
 	nodes, err := strconv.Atoi(string(l.Layout))
+	if err != nil && s.Server != "" {
+		return s, input.BadValue("nodes", "%s: expected 1 to %d, or postgres. For other servers, use chaos run --lock", s.Server, stepping.MaxNodes)
+	}
 	if err != nil {
 		return s, notRedis(l.Text)
 	}

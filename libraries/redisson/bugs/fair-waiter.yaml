@@ -14,6 +14,6 @@ references:
 database_specific:
   kind: bug
   evidence: program
-  shows: [wait-misses-wake-up]
+  shows: [wait-misses-expiry]
   passes: [redisson@3.32.0, redisson@3.36.0]
   form: fair

@@ -11,7 +11,7 @@ affected:
 database_specific:
   kind: bug
   evidence: replay
-  shows: [wait-misses-wake-up]
+  shows: [wait-misses-expiry]
   form: pub-sub
   search: true
   finding: sleeping-waiter

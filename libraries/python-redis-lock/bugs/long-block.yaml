@@ -1,0 +1,19 @@
+id: x_lockchaos-python-redis-lock-long-block
+modified: 2026-12-30T00:00:00Z
+summary: a waiter sleeps through an expiry, and past its timeout
+details: >-
+  A waiter blocks in `BLPOP` for its timeout, or for one lease. If the client gives up earlier, it repeats
+  `BLPOP` by itself, so the lock never tries `SET` again. The acquire ends with an error after the last retry.
+affected:
+  - package: {ecosystem: PyPI, name: python-redis-lock}
+    versions: [4.0.1, 3.4.0, 3.3.1]
+database_specific:
+  kind: bug
+  condition: the client retries, and its `socket_timeout` is shorter than the wait, as with the 5 s of redis-py 8.2.1
+  evidence: replay
+  shows: [wait-misses-expiry, wait-ends-late]
+  search: true
+  with: one Redis, redis-py 8.2.1
+  finding: sleeping-waiter
+  change: Block for less than the client's `socket_timeout`, and then try `SET` again.
+  workaround: Give the client a `socket_timeout` above the lease.
