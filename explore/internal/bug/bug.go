@@ -52,14 +52,14 @@ const (
 	goesUnnoticed       wrong = "goes-unnoticed"
 	outlivesProgram     wrong = "outlives-program"
 
-	missesWakeUp wrong = "misses-wake-up"
-	missesExpiry wrong = "misses-expiry"
-	endsEarly    wrong = "ends-early"
-	endsLate     wrong = "ends-late"
-	neverReturns wrong = "never-returns"
-	floodsServer wrong = "floods-server"
-	blocksOthers wrong = "blocks-others"
-	crashes      wrong = "crashes"
+	missesWakeUp   wrong = "misses-wake-up"
+	reliesOnSignal wrong = "relies-on-signal"
+	endsEarly      wrong = "ends-early"
+	endsLate       wrong = "ends-late"
+	neverReturns   wrong = "never-returns"
+	floodsServer   wrong = "floods-server"
+	blocksOthers   wrong = "blocks-others"
+	crashes        wrong = "crashes"
 )
 
 // words describe a wrong step, and say how the code of a lock avoids it. % stands for the subject.
@@ -103,14 +103,14 @@ var wordsFor = map[wrong]words{
 	goesUnnoticed:       {"While a renewal has no reply, the lease ends and nothing tells the holder.", "Report the loss at the end of the lease, with or without a reply."},
 	outlivesProgram:     {"The renewals keep a program alive that has ended.", "Renew in a thread that ends with the program."},
 
-	missesWakeUp: {"A waiter sleeps on although the lock is free.", "Keep the signal of a release until a waiter has it, or let waiters ask again."},
-	missesExpiry: {"A waiter sleeps on after a lease has ended without a release.", "Let a waiter try again when the lease ends."},
-	endsEarly:    {"A waiter gives up long before its time is over.", "Wait as long as the caller has asked."},
-	endsLate:     {"A waiter waits much longer than it was asked to.", "End the wait by the clock."},
-	neverReturns: {"A call never returns.", "Give each wait for a reply a limit."},
-	floodsServer: {"A call sends commands in a loop, and never returns.", "End the retries after a cancel, and pause between them."},
-	blocksOthers: {"A % blocks the lock for longer than its lease.", "Give each entry its own lease, which only its owner renews."},
-	crashes:      {"An error in the background ends the process.", "Catch the errors of background work."},
+	missesWakeUp:   {"A waiter misses a release, and sleeps on although the lock is free.", "Keep the signal of a release until a waiter has it."},
+	reliesOnSignal: {"A waiter sleeps on after an expiry or a fault, although the lock is free.", "Let a waiter try again by itself, at the latest when the lease ends."},
+	endsEarly:      {"A waiter gives up long before its time is over.", "Wait as long as the caller has asked."},
+	endsLate:       {"A waiter waits much longer than it was asked to.", "End the wait by the clock."},
+	neverReturns:   {"A call never returns.", "Give each wait for a reply a limit."},
+	floodsServer:   {"A call sends commands in a loop, and never returns.", "End the retries after a cancel, and pause between them."},
+	blocksOthers:   {"A % blocks the lock for longer than its lease.", "Give each entry its own lease, which only its owner renews."},
+	crashes:        {"An error in the background ends the process.", "Catch the errors of background work."},
 }
 
 func nameOf(subject string, w wrong) string { return subject + "-" + string(w) }

@@ -33,8 +33,8 @@ func (x *failure) missingStep() string {
 	switch {
 	case x.is(checker.Orphan, checker.Wedge, checker.Lockout), x.is(checker.SleepingWaiter) && !x.sleptThrough() && x.dead() != "":
 		return x.whyBlocked()
-	case x.is(checker.SleepingWaiter) && x.freedByExpiry():
-		return nameOf("wait", missesExpiry)
+	case x.is(checker.SleepingWaiter) && (x.freedByExpiry() || slices.ContainsFunc(x.Hits, isFault)): // no signal need come then
+		return nameOf("wait", reliesOnSignal)
 	case byFinding[x.ID] != "":
 		return byFinding[x.ID]
 	case slices.ContainsFunc(x.Hits, func(h stepping.Hit) bool { return h.Kind == stepping.Takeover }):
@@ -48,6 +48,8 @@ func (x *failure) missingStep() string {
 	}
 	return nameOf("acquire", ignoresHolder)
 }
+
+func isFault(h stepping.Hit) bool { return h.Kind != stepping.Switch }
 
 // freedByExpiry reports whether the lock became free during a wait, and its last holder had not released it.
 func (x *failure) freedByExpiry() bool {

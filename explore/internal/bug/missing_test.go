@@ -20,7 +20,7 @@ warmup
 20-21 w1 release ok
 320-321 w2 release ok
 
-== wait-misses-expiry
+== wait-relies-on-signal
 want safe: sleeping-waiter
 0 can {"wait":true}
 warmup
@@ -35,6 +35,10 @@ warmup
 		}
 		if got := Guesses(&stepping.Result{History: c.H}, &v.Findings[0]); got[0].Name != c.Name {
 			t.Errorf("%s is called %s", c.Name, got[0].Name)
+		}
+		disturbed := &stepping.Result{History: c.H, Hits: []stepping.Hit{{Kind: stepping.LostReply}}}
+		if got := Guesses(disturbed, &v.Findings[0]); got[0].Name != "wait-relies-on-signal" {
+			t.Errorf("after a fault, %s is called %s", c.Name, got[0].Name)
 		}
 	}
 }

@@ -11,7 +11,7 @@ database_specific:
   kind: bug
   condition: the client retries, and its `socket_timeout` is shorter than the wait, as with the 5 s of redis-py 8.2.1
   evidence: replay
-  shows: [wait-misses-expiry, wait-ends-late]
+  shows: [wait-relies-on-signal, wait-ends-late]
   search: true
   with: one Redis, redis-py 8.2.1
   finding: sleeping-waiter

@@ -14,6 +14,6 @@ references:
 database_specific:
   kind: bug
   evidence: program
-  shows: [wait-misses-expiry]
+  shows: [wait-relies-on-signal]
   passes: [redisson@3.32.0, redisson@3.36.0]
   form: fair

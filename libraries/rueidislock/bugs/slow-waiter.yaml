@@ -10,7 +10,7 @@ database_specific:
   kind: bug
   condition: client-side caching is on, as by default
   evidence: replay
-  shows: [wait-misses-wake-up]
+  shows: [wait-relies-on-signal]
   search: true
   scenario: ./slow-waiter.scenario.yaml
   finding: sleeping-waiter

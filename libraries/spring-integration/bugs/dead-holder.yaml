@@ -11,7 +11,7 @@ affected:
 database_specific:
   kind: bug
   evidence: replay
-  shows: [wait-misses-expiry]
+  shows: [wait-relies-on-signal]
   form: pub-sub
   search: true
   finding: sleeping-waiter
