@@ -1,5 +1,5 @@
-// Package explore finds bugs in a lock on Redis or PostgreSQL by trying every schedule of its own commands, those with
-// the fewest deviations first.
+// Package explore finds bugs in a lock on Redis or PostgreSQL. It tries every schedule of the lock's own commands,
+// and begins with the schedules that have the fewest faults.
 package explore
 
 import (

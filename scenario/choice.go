@@ -7,10 +7,10 @@ import (
 	"lockchaos/internal/input"
 )
 
-// Choice is a lock as a user names it, with its version, kind, options and nodes.
+// Choice is the parsed value of --lock, together with --option and --nodes.
 type Choice struct {
 	Lock
-	// Text says all this for ParseLock. Manifests and repeat commands have it.
+	// Text names the same lock for ParseLock. Manifests and repeat commands store it.
 	Text      string
 	IsLibrary bool
 }

@@ -33,7 +33,7 @@ func (x *failure) missingStep() string {
 	switch {
 	case x.is(checker.Orphan, checker.Wedge, checker.Lockout), x.is(checker.SleepingWaiter) && !x.sleptThrough() && x.dead() != "":
 		return x.whyBlocked()
-	case x.is(checker.SleepingWaiter) && (x.freedByExpiry() || slices.ContainsFunc(x.Hits, isFault)): // no signal need come then
+	case x.is(checker.SleepingWaiter) && (x.freedByExpiry() || slices.ContainsFunc(x.Hits, isFault)): // an expiry sends no signal, and a fault can lose one
 		return nameOf("wait", reliesOnSignal)
 	case byFinding[x.ID] != "":
 		return byFinding[x.ID]

@@ -19,7 +19,7 @@ import (
 )
 
 // Begin gives a result its folder, and records there that the call has begun. The folder is into, or else a new
-// one below root. The caller must call end.
+// one below root. The caller must call End.
 func Begin(r *results.Result, root, into string) (err error) {
 	if r.Started.IsZero() {
 		r.Started = time.Now()
@@ -39,7 +39,7 @@ func Begin(r *results.Result, root, into string) (err error) {
 	return nil
 }
 
-// End records how a call has ended, and makes r its result. outcome is the error of the command, which end returns.
+// End records how a call has ended, and makes r its result. outcome is the error of the command, which End returns.
 func End(ctx context.Context, r *results.Result, outcome error) error {
 	code, gap := exit.Code(exit.WithSignal(ctx, outcome)), ""
 	switch code {
@@ -65,7 +65,7 @@ func End(ctx context.Context, r *results.Result, outcome error) error {
 	return exit.JoinSaving(outcome, err)
 }
 
-// EndWithReports is like end, and then saves the reports that need the whole result.
+// EndWithReports is like End, and then saves the reports that need the whole result.
 func EndWithReports(ctx context.Context, r *results.Result, outcome error) error {
 	err := End(ctx, r, outcome)
 	if r.Page == "" {

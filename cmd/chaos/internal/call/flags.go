@@ -44,7 +44,7 @@ func Given(flags *pflag.FlagSet, fits func(name string) bool) (args []string) {
 	return args
 }
 
-// Of returns the arguments that repeat a command, without the flags for its output.
+// Of returns a command's name and flags, so that a later call can repeat it. It leaves out the flags for output.
 func Of(kind results.Kind, flags *pflag.FlagSet) []string {
 	decidesWork := func(name string) bool {
 		return !slices.Contains([]string{"results", IntoFlag, "shard", "format", "verbose"}, name)
@@ -73,13 +73,13 @@ func ReadOptions(texts []string) (map[string]any, error) {
 	return options, nil
 }
 
-// OptionText returns the value of --option that readOptions reads as this name and value.
+// OptionText returns the value of --option that ReadOptions reads as this name and value.
 func OptionText(name string, value any) string {
 	plain := fmt.Sprintf("%s=%v", name, value)
 	if read, err := ReadOptions([]string{plain}); err == nil && reflect.DeepEqual(read[name], value) {
 		return plain
 	}
-	quoted, _ := json.Marshal(value) // readOptions refuses an empty value
+	quoted, _ := json.Marshal(value) // ReadOptions refuses an empty value
 	return name + "=" + string(quoted)
 }
 

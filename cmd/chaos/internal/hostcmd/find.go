@@ -33,7 +33,7 @@ func Check(command []string) error {
 	return err
 }
 
-// Find is checkHostCommand without advice.
+// Find checks that the program of a host and its script exist. Unlike Check, it adds no advice.
 func Find(command []string) error {
 	if len(command) == 0 || command[0] == cluster.Self {
 		return nil

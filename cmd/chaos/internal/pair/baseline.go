@@ -49,5 +49,5 @@ func baseline(root, other string) (string, error) {
 	return "", fmt.Errorf("%s has no result to compare with %s (%s)", root, other, b.Title())
 }
 
-// isRepeat reports whether repeatParts has made a result.
+// isRepeat reports whether a result comes from chaos run --failed on a suite with parts.
 func isRepeat(r *results.Result) bool { return r.Parts != nil && r.Subject == "" }

@@ -140,8 +140,8 @@ func SaveSweep(s *runner.Sweep, dir string, out io.Writer) error {
 	return err
 }
 
-// SweepOutcome returns an error with the exit code of a sweep, or nil. why lists the unexpected
-// results.
+// SweepOutcome returns an error with the exit code of a sweep, or nil. The parameter why lists the
+// unexpected results.
 func SweepOutcome(s *runner.Sweep, why []error) error {
 	if s.ExitCode == results.ExitExpected {
 		return nil
