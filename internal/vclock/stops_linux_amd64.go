@@ -38,6 +38,7 @@ func (tr *tracer) handle(id int, status unix.WaitStatus) {
 		tr.stir(t.family)
 	}
 	t.deaf = false
+	tr.restless = t
 	if t.wait != nil || t.followed {
 		ptrace(unix.PTRACE_SYSCALL, id, uintptr(deliver)) // it stops at the next entry or exit of a call
 	} else {

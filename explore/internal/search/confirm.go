@@ -5,6 +5,7 @@ import (
 	"errors"
 	"math/bits"
 	"slices"
+	"sync"
 	"time"
 
 	"lockchaos/explore/internal/cause"
@@ -29,11 +30,12 @@ func (s Search) attempts() int {
 // Conclude runs one job, and repeats it a few times while it diverges or is unclear. A job with a trace
 // repeats a known run, so it must keep the order of its grants.
 func (s Search) Conclude(ctx context.Context, job Job) (o *Outcome, err error) {
-	exact, most := job.Trace, maxAttempts
+	exact, most, mostUnclear := job.Trace, maxAttempts, s.attempts()
 	if job.Generated() && !exact && s.Subject.World != scenario.Simulation { // a verdict does not need it, and its long runs would hold up the end of the search
 		most = sampleAttempts
+		mostUnclear = s.repetitions()
 	}
-	for failed, busy := 0, 0; failed < most && (failed < s.attempts() || o.Diverged) && busy < busyAttempts; {
+	for failed, busy := 0, 0; failed < most && (failed < mostUnclear || o.Diverged) && busy < busyAttempts; {
 		job.AnyOrder = !exact && failed >= most/2
 		job.NewClients = failed%2 == 1 && o.Diverged
 		job.Trace = exact || failed >= 3 && !job.NewClients || o != nil && o.Crashed // a used process may be the reason
@@ -70,6 +72,9 @@ func (s *search) try(ctx context.Context, job Job) (*Outcome, error) {
 		return nil, errEnough
 	}
 	o, err := s.Conclude(ctx, job)
+	if err == nil {
+		defer s.lockNewCause(o)()
+	}
 	if err == nil && s.needsExactTimers(o) {
 		exact := job
 		exact.Exact = true
@@ -84,6 +89,20 @@ func (s *search) try(ctx context.Context, job Job) (*Outcome, error) {
 		return o, nil
 	}
 	return s.record(ctx, job, o, example)
+}
+
+// lockNewCause lets one schedule at a time check a new cause with exact timers. Most others then need no such run.
+func (s *search) lockNewCause(o *Outcome) (unlock func()) {
+	s.mu.Lock()
+	open := s.unconfirmed(o)
+	s.mu.Unlock()
+	if open == nil || s.Subject.Clock != stepping.VirtualClock {
+		return func() {}
+	}
+	stored, _ := s.checking.LoadOrStore(pairOf(open[0]), new(sync.Mutex))
+	turn := stored.(*sync.Mutex)
+	turn.Lock()
+	return turn.Unlock
 }
 
 // needsExactTimers reports whether the cheap timers of the virtual clock may be the reason of a doubt or a new cause.

@@ -35,7 +35,7 @@ type Pool struct {
 	// apart has the one lane in which each host has its own process, and so its own wall clock. It is nil until it starts.
 	apart chan *lane
 
-	shares     atomic.Bool  // one process can carry all hosts
+	shares     *atomic.Bool // one process can carry all hosts
 	alone      sync.RWMutex // in real time, new processes are too slow to run beside other schedules
 	realTime   *Pool        // nil if this pool runs in real time
 	replicated *Pool        // for the situation that needs a replica; nil if the subject has one, or several nodes
@@ -64,12 +64,13 @@ type lane struct {
 
 // NewPool returns a pool without processes. With 0 lanes, it chooses their number. Close it before the machine.
 func NewPool(ctx context.Context, m *local.Machine, s stepping.Subject, lanes int) *Pool {
-	p := &Pool{ctx: ctx, machine: m, subject: s, apart: make(chan *lane, 1)}
+	p := &Pool{ctx: ctx, machine: m, subject: s, apart: make(chan *lane, 1), shares: new(atomic.Bool)}
 	p.apart <- nil
 	if !s.Replica && s.Nodes == 1 && s.Server == "" {
 		withReplica := s
 		withReplica.Replica = true
 		p.replicated = NewPool(ctx, m, withReplica, 1)
+		p.replicated.shares = p.shares
 	}
 	cores, usual := []affinity.Core{affinity.Any}, 4*runtime.GOMAXPROCS(0) // in real time, a schedule mostly waits
 	if !s.InRealTime() {

@@ -173,3 +173,22 @@ func TestTroubleMeansRealTime(t *testing.T) {
 		})
 	}
 }
+
+// A new process is slow, above all a JVM. Hosts that only never get the lock need none.
+func TestStuckLockKeepsItsProcess(t *testing.T) {
+	t.Parallel()
+	s := openVirtual(t, "python3 testdata/endless.py", 0)
+	pool := NewPool(t.Context(), s.Runner.(logged).machine, s.Subject, 1)
+	defer pool.Close()
+	s.Runner = pool
+	runVirtual(t, s, stepping.Job{Schedule: contention, Trace: true})
+	if o := runVirtual(t, s, stepping.Job{Schedule: stepping.Schedule{Situation: "dead-holder"}}); o.Faults == nil {
+		t.Fatal("the lock of the dead holder has ended")
+	}
+	runVirtual(t, s, stepping.Job{Schedule: contention})
+	at := <-pool.places
+	pool.places <- at
+	if n := at.kept.stage.schedules; n != 2 {
+		t.Errorf("the processes have run %d schedules", n)
+	}
+}

@@ -132,7 +132,8 @@ func (l *Lane) Run(ctx context.Context, job Job) (*Result, error) {
 		p.log.heal(p.log.fault(TimeZone, nil, HostNames[:1], "w1 runs in a time zone two hours west of the others"))
 	}
 	p.skewAtStart()
-	p.Clean = p.run() && !p.route.DisturbsStart() && !p.standby.disturbed()
+	finished := p.run()
+	p.Clean = (finished || p.onlyLockedOut()) && !p.route.DisturbsStart() && !p.standby.disturbed()
 	p.log.Add(history.Event{Kind: history.End})
 	p.Next, p.Reordered, p.Diverged = p.route.next, p.route.reordered, !p.route.ended()
 	p.Hosts = len(p.hosts)
@@ -147,6 +148,13 @@ func (l *Lane) Run(ctx context.Context, job Job) (*Result, error) {
 	l.requests += p.log.NextOp()
 	p.log.attribute()
 	return &p.Result, p.err
+}
+
+// onlyLockedOut reports whether the hosts have not finished only because they do not get the lock. If the next schedule
+// gets new clients, their process can stay.
+func (p *play) onlyLockedOut() bool {
+	hangs := func(h *actor) bool { return h.op != nil && h.op.Wait == 0 }
+	return p.route.NewClients && p.can.Clients && p.err == nil && !p.Runaway && !p.Crashed && !p.Busy && !slices.ContainsFunc(p.hosts, hangs)
 }
 
 func (p *play) awaitPhase() {
@@ -330,6 +338,9 @@ func (p *play) tidy() {
 		}
 	}
 	for _, h := range p.hosts {
+		if !h.finished() {
+			p.kill(h)
+		}
 		if !h.dead || !p.running[h.client] {
 			continue
 		}
