@@ -3,6 +3,7 @@ package explore
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 
 	"lockchaos/explore/internal/search"
@@ -17,8 +18,24 @@ func (o Options) lookUp(found *search.Report) {
 		c := &found.Cases[i]
 		if o.Known != nil && c.Bug != "" {
 			c.Known = o.Known(found.Subject.Command, c.Bug)
+			c.Newer = o.versionWithout(found.Subject.Command, c.Bug)
 		}
 	}
+}
+
+// versionWithout returns the newest version that we ran, if it is newer and the record has no such bug for it.
+func (o Options) versionWithout(command []string, bug string) string {
+	library, _ := libraries.OfCommand(command) // the search has checked it
+	if library == nil || library.Newer() == "" {
+		return ""
+	}
+	newest := slices.Clone(command)
+	name, _, _ := strings.Cut(command[2], "@")
+	newest[2] = name + "@" + library.Newer()
+	if o.Known(newest, bug) != nil {
+		return ""
+	}
+	return library.Newer()
 }
 
 // halfLease is a value in the option of a remedy.

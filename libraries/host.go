@@ -176,6 +176,14 @@ func (h *Host) String() string {
 
 func (h *Host) release() string { return h.library.Title + " " + h.version }
 
+// Newer returns the newest version of the library that we ran, or "" if the host has that or a later one.
+func (h *Host) Newer() string {
+	if slices.Compare(numbers(h.version), numbers(h.library.Version)) >= 0 {
+		return ""
+	}
+	return h.library.Version
+}
+
 // Explain adds to the error of a host that its version may be too old for it.
 func (h *Host) Explain(err error) error {
 	oldest := cmp.Or(h.library.Oldest, h.library.Version)

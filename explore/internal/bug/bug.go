@@ -51,6 +51,7 @@ const (
 	fallsBehind         wrong = "falls-behind"
 	goesUnnoticed       wrong = "goes-unnoticed"
 	outlivesProgram     wrong = "outlives-program"
+	outlivesRelease     wrong = "outlives-release"
 
 	missesWakeUp   wrong = "misses-wake-up"
 	reliesOnSignal wrong = "relies-on-signal"
@@ -101,6 +102,7 @@ var wordsFor = map[wrong]words{
 	hasNoEffect:         {"The renewals do not extend the lease of the holder.", "Renew for the current owner, and check the reply."},
 	fallsBehind:         {"Slow renewals add up until the lease ends.", "Plan each renewal from the end of the lease."},
 	goesUnnoticed:       {"While a renewal has no reply, the lease ends and nothing tells the holder.", "Report the loss at the end of the lease, with or without a reply."},
+	outlivesRelease:     {"The library goes on renewing a hold after its release.", "End the renewals of a hold with its last release, also if that fails."},
 	outlivesProgram:     {"The renewals keep a program alive that has ended.", "Renew in a thread that ends with the program."},
 
 	missesWakeUp:   {"A waiter misses a release, and sleeps on although the lock is free.", "Keep the signal of a release until a waiter has it."},

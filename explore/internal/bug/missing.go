@@ -1,9 +1,7 @@
 package bug
 
 import (
-	"cmp"
 	"slices"
-	"time"
 
 	"lockchaos/checker"
 	"lockchaos/explore/internal/stepping"
@@ -46,7 +44,19 @@ func (x *failure) missingStep() string {
 	if x.is(checker.FalseLease) {
 		return x.whyClaimed()
 	}
+	if slices.ContainsFunc(x.Grants, x.changedNothing) {
+		return nameOf("acquire", claimsTooMuch)
+	}
 	return nameOf("acquire", ignoresHolder)
+}
+
+// changedNothing reports whether the servers' log shows that a call has left the lock as it was.
+func (x *failure) changedNothing(op int64) bool {
+	changed := func(s *stepping.Step) bool {
+		made, _ := x.change(s)
+		return s.Op == op && made != nil
+	}
+	return x.isLogged() && !slices.ContainsFunc(x.ran, changed)
 }
 
 func isFault(h stepping.Hit) bool { return h.Kind != stepping.Switch }
@@ -82,6 +92,9 @@ func (x *failure) whyBlocked() string {
 	case x.dead() != "":
 		return x.dead()
 	}
+	if x.is(checker.Wedge) && x.renewsReleased(x.At, anyClient) {
+		return nameOf("renewal", outlivesRelease)
+	}
 	if e := x.cites(func(e *history.Event) bool { return e.T == x.At && e.Do != "" }); e != nil && !x.is(checker.Lockout) {
 		return nameOf(string(e.Do), leavesLock)
 	}
@@ -111,21 +124,6 @@ func (x *failure) dead() string {
 	return nameOf("dead-holder", blocksOthers)
 }
 
-// unrenewed returns the grant of the finding that has relied on the library's renewals for a whole lease, or nil.
-func (x *failure) unrenewed() *history.Event {
-	for _, op := range x.Grants {
-		grant := x.returns[op]
-		if grant != nil && grant.Validity == 0 && !x.cameLate(grant) && x.At-x.calls[op].T >= x.leaseOf(grant)*9/10 && grant.T < x.At {
-			return grant
-		}
-	}
-	return nil
-}
-
-func (x *failure) leaseOf(grant *history.Event) time.Duration {
-	return cmp.Or(x.calls[grant.Op].TTL, x.ttl)
-}
-
 // cameLate reports whether most of a lease has passed between the last write of a call and its answer.
 func (x *failure) cameLate(answer *history.Event) bool {
 	wrote := func(s *stepping.Step) bool {
@@ -153,76 +151,4 @@ func (x *failure) whyClaimed() string {
 		return nameOf("success", comesTooLate)
 	}
 	return nameOf(string(answer.Do), claimsTooMuch)
-}
-
-// whyExpired names what has become of the renewals of a grant.
-func (x *failure) whyExpired(grant *history.Event) string {
-	last := x.lastRenewal(grant)
-	leave := x.last(func(e *history.Event) bool {
-		return e.Kind == history.Call && e.Do == history.Leave && e.Grant == grant.Op
-	})
-	switch fault := x.faultOn(grant.Host); {
-	case fault == stepping.Slow:
-		return nameOf("renewal", fallsBehind)
-	case fault != "":
-		return nameOf("loss", goesUnnoticed)
-	case last != nil && x.failedOrSlow(last), x.hitRenewal(grant, last):
-		return nameOf("renewal", stopsAfterError)
-	case leave != nil && leave.Mode == history.ModeRead:
-		return nameOf("renewal", stopsAfterDowngrade)
-	case last != nil && x.wasIdle(last):
-		return nameOf("renewal", hasNoEffect)
-	case leave != nil && (last == nil || leave.Seq > last.Sent):
-		return nameOf("renewal", stopsAfterLeave)
-	case last == nil:
-		return nameOf("renewal", neverStarts)
-	}
-	return nameOf("renewal", stopsEarly)
-}
-
-// lastRenewal returns the last renewal of a grant before the failure, or nil.
-func (x *failure) lastRenewal(grant *history.Event) (last *stepping.Step) {
-	for _, s := range x.Steps {
-		renews := s.Client == x.client(grant.Host) && s.Call == stepping.Renewal && s.Writes
-		if renews && s.Sent >= grant.Seq && s.SentAt <= x.At {
-			last = s
-		}
-	}
-	return last
-}
-
-func (x *failure) failedOrSlow(s *stepping.Step) bool {
-	return !s.Ran || s.Replied == 0 || x.events[s.Replied-1].T-s.SentAt > x.ttl/10
-}
-
-// hitRenewal reports whether a deviation has met the client after its last renewal. It may have kept the next one back.
-func (x *failure) hitRenewal(grant *history.Event, last *stepping.Step) bool {
-	return slices.ContainsFunc(x.Hits, func(h stepping.Hit) bool {
-		return h.During == stepping.Renewal && h.At >= grant.T && (last == nil || h.At >= last.SentAt)
-	})
-}
-
-// wasIdle reports whether a renewal has not extended the lock. Without the server's log, the time must tell.
-func (x *failure) wasIdle(renewal *stepping.Step) bool {
-	made, _ := x.change(renewal)
-	return made == nil && (x.is(checker.FalseLease, checker.StaleHolder) || x.At-renewal.RanAt < x.ttl)
-}
-
-// faultOn returns the deviation that delays the messages of a host at the time of the finding, or "".
-func (x *failure) faultOn(host string) stepping.Kind {
-	open := map[string]stepping.Kind{}
-	for _, e := range x.events {
-		switch {
-		case e.Kind != history.Fault || e.T >= x.At:
-		case e.Fault.Step == history.FaultHealed:
-			delete(open, e.Fault.ID)
-		case e.Fault.Step == history.FaultStart && slices.Contains(e.Fault.Targets, host+">"+stepping.NodeNames[0]):
-			open[e.Fault.ID] = stepping.Kind(e.Fault.Name)
-		}
-	}
-	var first stepping.Kind
-	for _, kind := range open {
-		first = max(first, kind)
-	}
-	return first
 }

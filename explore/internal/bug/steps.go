@@ -20,11 +20,14 @@ func (x *failure) wrongStep(s *stepping.Step) string {
 	if x.is(checker.Crash, checker.FalseLoss, checker.Overstay, checker.HiddenLoss, checker.TokenRegression, checker.SharedOwner) {
 		return ""
 	}
-	if x.Can.Permits > 1 || x.Can.Read || x.Can.SeveralKeys {
+	if !x.isLogged() {
 		return cmp.Or(x.unseenChange(s), x.leftover(s))
 	}
 	return cmp.Or(x.wrongChange(s), x.leftover(s))
 }
+
+// isLogged reports whether the servers' log shows who has the lock.
+func (x *failure) isLogged() bool { return x.Can.Permits <= 1 && !x.Can.Read && !x.Can.SeveralKeys }
 
 // job returns the call of a step. A re-entry sends the commands of an acquire, and its end those of a release.
 func job(s *stepping.Step) string {
@@ -88,7 +91,7 @@ func (x *failure) wrongChange(s *stepping.Step) string {
 		return x.onNextHold(s, made.Owner)
 	case removes && s.Call == stepping.SecondRelease && s.Name != "":
 		return x.blind(s)
-	case removes && x.isReliedOn(s):
+	case removes && x.isReliedOn(s) && !x.precedesGrants(s):
 		return x.onOwnLock(s)
 	case x.is(checker.SilentReacquire) && slices.Contains(x.Events, made.Seq) && job(s) != string(history.Acquire):
 		return nameOf("renewal", retakesLock)
@@ -113,7 +116,8 @@ func (x *failure) wrongLease(s *stepping.Step, made *history.Event) string {
 // blind names a step that has changed a lock of somebody else.
 func (x *failure) blind(s *stepping.Step) string {
 	isCheck := func(o *stepping.Step) bool {
-		return o.Op == s.Op && o.Op != 0 && o.Sent <= s.Sent && !o.Writes && o.Name != "WATCH"
+		reads := !o.Writes && o.Name != "WATCH" && !strings.HasSuffix(o.Name, "SUBSCRIBE")
+		return o.Op == s.Op && o.Op != 0 && o.Sent <= s.Sent && reads
 	}
 	if slices.ContainsFunc(x.Steps, isCheck) {
 		return nameOf(job(s), checksTooEarly)
@@ -132,7 +136,7 @@ func (x *failure) onNextHold(s *stepping.Step, owner string) string {
 
 func (x *failure) onOwnLock(s *stepping.Step) string {
 	switch {
-	case x.isCopy(s):
+	case x.isCopy(s), x.changesTwice(s):
 		return nameOf(job(s), runsTwice)
 	case x.isLate(s):
 		return nameOf(job(s), hitsNextHold)
@@ -167,6 +171,12 @@ func (x *failure) isReliedOn(s *stepping.Step) bool {
 	})
 }
 
+// precedesGrants reports whether a step ran before the calls of all grants of the finding. It cannot have removed them.
+func (x *failure) precedesGrants(s *stepping.Step) bool {
+	calledBefore := func(op int64) bool { return x.calls[op] == nil || x.calls[op].Seq <= s.After }
+	return len(x.Grants) > 0 && !slices.ContainsFunc(x.Grants, calledBefore)
+}
+
 // endsHold reports whether the call of a step tells its caller that a grant is over.
 func (x *failure) endsHold(s *stepping.Step, grant int64) bool {
 	end := x.returns[s.Op]
@@ -177,18 +187,6 @@ func (x *failure) endsHold(s *stepping.Step, grant int64) bool {
 func (x *failure) isLate(s *stepping.Step) bool {
 	end := x.returns[s.Op]
 	return end != nil && end.Seq <= s.After
-}
-
-// isCopy reports whether a call has sent a command again without the reply to it, and both have run.
-func (x *failure) isCopy(s *stepping.Step) bool {
-	return s.Op != 0 && slices.ContainsFunc(x.ran, func(o *stepping.Step) bool {
-		same := o != s && o.Op == s.Op && o.Node == s.Node && o.Text == s.Text
-		return same && (sentBlindly(o, s) || sentBlindly(s, o))
-	})
-}
-
-func sentBlindly(first, again *stepping.Step) bool {
-	return first.SentAt <= again.SentAt && first.Sent <= again.Sent && (first.Replied == 0 || first.Replied > again.Sent)
 }
 
 // unseenChange judges a step of a lock whose holders the server's log does not show. Only the test can tell whether
@@ -247,7 +245,7 @@ func (x *failure) leftover(s *stepping.Step) string {
 		return ""
 	case cancelled && end.Result != history.OK:
 		return nameOf(job(s), outlivesCancel)
-	case unanswered && x.isCopy(s):
+	case unanswered && x.isCopy(s), end.Result == history.OK && x.changesTwice(s):
 		return nameOf(job(s), runsTwice)
 	case end.Result == history.OK:
 		return ""
@@ -266,6 +264,6 @@ func (x *failure) sleptThrough() bool {
 	}
 	waiter := x.events[x.Events[0]-1].Op
 	return !slices.ContainsFunc(x.Steps, func(s *stepping.Step) bool {
-		return s.Op == waiter && s.Writes && !s.Blocked && s.SentAt > x.At+x.ttl/10 && s.SentAt < x.At+x.Lasted-x.ttl/10
+		return s.Op == waiter && s.Writes && !s.Blocked && !x.isRenewal(s) && s.SentAt > x.At+x.ttl/10 && s.SentAt < x.At+x.Lasted-x.ttl/10
 	})
 }

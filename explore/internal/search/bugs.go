@@ -59,10 +59,12 @@ func (r *Report) remedy(c Case) string {
 		return strings.TrimSpace(c.Known.Remedy + " " + c.Trial)
 	case (scenario.Lock{Command: r.Subject.Command}).Title() == "":
 		return bug.Change(c.Bug)
+	case c.Newer != "":
+		return "Search " + c.Newer + ", in which we know no such bug. If it shows there too, report it."
 	case c.Harm == cause.TwoHolders:
 		return "We know no fix. Protect the data with a fence or a version check, and report the bug."
 	}
-	return "We know no fix. Try the newest version, and report the bug."
+	return "We know no fix. Report the bug."
 }
 
 // Title names the lock with the settings on which its bugs depend.

@@ -1,9 +1,12 @@
 package search
 
 import (
+	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
+	"lockchaos/explore/internal/bug"
 	"lockchaos/explore/internal/cause"
 	"lockchaos/explore/internal/stepping"
 )
@@ -56,5 +59,51 @@ func TestNoSkewAfterAnAcceptedCause(t *testing.T) {
 	r, err := Search{Subject: onClock, Runner: lock, Depth: 1, Accept: []string{"orphan"}}.Run(t.Context())
 	if err != nil || r.ExitCode() != 0 {
 		t.Error(r.Answer(), err)
+	}
+}
+
+// Many schedules under way show one cause, but a run with exact timers is slow.
+func TestOneExactRunForEachCause(t *testing.T) {
+	var exact, cheap atomic.Int32
+	allUnderWay := make(chan struct{})
+	lock := tree(func(j Job, o *Outcome) {
+		if len(j.Deviations) == 0 {
+			return
+		}
+		o.Faults = showing("orphan")
+		switch {
+		case j.Exact:
+			exact.Add(1)
+			time.Sleep(50 * time.Millisecond) // the others come meanwhile
+		case j.Trace:
+		case cheap.Add(1) == 8:
+			o.History = nil
+			close(allUnderWay)
+		default:
+			o.History = nil
+			<-allUnderWay
+		}
+	})
+	r, err := Search{Subject: onClock, Runner: lock, Depth: 1, Jobs: 16}.Run(t.Context())
+	if err != nil || r.ExitCode() != 1 || exact.Load() != 1 {
+		t.Error(r.Answer(), exact.Load(), err)
+	}
+}
+
+// In one schedule, a second bug keeps the failure when the suspected step has no effect.
+func TestRefutedGuessIsTestedAgain(t *testing.T) {
+	lock := tree(func(j Job, o *Outcome) {
+		if len(j.Deviations) == 0 || j.Mute != nil && j.Deviations[0].Nth != 0 {
+			return
+		}
+		o.Faults = showing("orphan")
+		o.Faults[0].Guesses = []bug.Guess{{Name: "acquire-runs-twice", Mute: &stepping.StepID{}}, {Name: "release-leaves-lock"}}
+	})
+	s := Search{Runner: lock, held: new(sync.Map)}
+	for nth, want := range []string{"release-leaves-lock", "acquire-runs-twice"} {
+		o, err := s.run(t.Context(), Job{Job: stepping.Job{Schedule: stepping.Schedule{}.With(stepping.Deviation{Point: stepping.Point{Nth: nth}})}})
+		if err != nil || o.Faults[0].Bug.Name != want {
+			t.Errorf("got %+v, %v, want %s", o, err, want)
+		}
 	}
 }

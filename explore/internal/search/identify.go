@@ -8,7 +8,8 @@ import (
 	"lockchaos/explore/internal/cause"
 )
 
-// identify sets the bug of each cause. A search tests the same guesses for a cause only once.
+// identify sets the bug of each cause. If the first guess has held, a search does not test the same guesses for that
+// cause again. A refuted guess is no answer for other schedules, because a second bug may have kept the failure.
 func (s Search) identify(ctx context.Context, job Job, o *Outcome) error {
 	for i := range o.Faults {
 		c := &o.Faults[i]
@@ -19,23 +20,27 @@ func (s Search) identify(ctx context.Context, job Job, o *Outcome) error {
 		for _, g := range c.Guesses {
 			question += " " + g.Name
 		}
-		var right any
-		if s.tested != nil {
-			right, _ = s.tested.Load(question)
+		if s.hasHeld(question) {
+			c.Bug = c.Guesses[0]
+			continue
 		}
-		if right == nil {
-			n, err := s.firstThatHolds(ctx, job, *c)
-			if err != nil {
-				return err
-			}
-			right = n
+		right, err := s.firstThatHolds(ctx, job, *c)
+		if err != nil {
+			return err
 		}
-		if s.tested != nil {
-			right, _ = s.tested.LoadOrStore(question, right)
+		if right == 0 && s.held != nil {
+			s.held.Store(question, true)
 		}
-		c.Bug = c.Guesses[right.(int)]
+		c.Bug = c.Guesses[right]
 	}
 	return nil
+}
+
+func (s Search) hasHeld(question string) (has bool) {
+	if s.held != nil {
+		_, has = s.held.Load(question)
+	}
+	return has
 }
 
 // firstThatHolds returns the place of the first guess without whose step the finding goes, or comes only later.

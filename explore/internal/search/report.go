@@ -83,6 +83,8 @@ type Case struct {
 	Triggers []string    `json:"triggers,omitempty"`
 	// Trial says what the option of a known remedy has done to the schedules of the bug.
 	Trial string `json:"trial,omitempty"`
+	// Newer is a later version of the library in which we know no such bug.
+	Newer string `json:"newer,omitempty"`
 	// Shrunk is set for the case that tells its bug best.
 	Shrunk   bool              `json:"shrunk,omitempty"`
 	Count    int               `json:"count,omitempty"`

@@ -39,7 +39,7 @@ type Search struct {
 
 	root *stepping.Schedule // replaces the situations, see Near
 
-	tested *sync.Map // the answers of identify; nil outside Run
+	held *sync.Map // see identify; nil outside Run
 
 	keep int // replaces maxKept in tests
 }
@@ -61,6 +61,8 @@ type search struct {
 	planned int // schedules of the next level, without the arrivals of late requests
 	// waited is the time that the generated callers have taken, see callersShare.
 	waited time.Duration
+
+	checking sync.Map // a mutex for each pair, see lockNewCause
 
 	mu         sync.Mutex    // guards the four maps, and the cases and Unrepeated of the report
 	confirmed  sync.Cond     // tells that a cause has left confirming
@@ -86,7 +88,7 @@ func (plan Search) Run(ctx context.Context) (*Report, error) {
 		ctx, cancel = context.WithTimeoutCause(ctx, plan.For, errEnough)
 		defer cancel()
 	}
-	plan.tested = new(sync.Map)
+	plan.held = new(sync.Map)
 	s := &search{
 		Search: plan, whole: ctx, planned: 1, tallies: map[pair]*tally{},
 		shortest: map[pair]example{}, unrepeated: map[pair]int{}, aliases: map[pair]pair{}, confirming: map[pair]bool{},

@@ -1,9 +1,9 @@
 id: x_lockchaos-redisson-fair-waiter
 modified: 2026-12-29T00:00:00Z
-summary: a waiter of a fair lock sleeps on after the holder has died
+summary: a waiter of a fair lock sleeps on although the lock is free
 details: >-
-  The holder renews its lease while another client waits, and then dies. The waiter has computed a wrong
-  time for its next try.
+  The holder renews its lease while another client waits. The waiter gets a negative time for its next try,
+  and sleeps until its wait ends.
 affected:
   - package: {ecosystem: Maven, name: "org.redisson:redisson"}
     versions: [3.27.2]
@@ -14,6 +14,6 @@ references:
 database_specific:
   kind: bug
   evidence: program
-  shows: [wait-relies-on-signal]
+  shows: [wait-misses-wake-up]
   passes: [redisson@3.32.0, redisson@3.36.0]
   form: fair

@@ -6,9 +6,9 @@ details: >-
   watchdog renews the key.
 affected:
   - package: {ecosystem: Maven, name: "org.redisson:redisson"}
-    versions: [3.16.2]
+    versions: [3.16.2, 3.17.1]
     ranges:
-      - {type: ECOSYSTEM, events: [{introduced: "0"}, {fixed: 3.16.3}]}
+      - {type: ECOSYSTEM, events: [{introduced: "0"}, {fixed: 3.16.3}, {introduced: 3.17.1}, {fixed: 3.17.2}]}
 references:
   - {type: FIX, url: "https://github.com/redisson/redisson/commit/6153d0557"}
 database_specific:
@@ -19,3 +19,4 @@ database_specific:
   search: true
   passes: [redisson@3.16.3]
   form: watchdog
+  notes: In 3.17.1, the renewals of `redisson/released-thread` keep the key once the thread has locked again.

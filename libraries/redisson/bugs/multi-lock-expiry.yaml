@@ -17,7 +17,7 @@ database_specific:
   condition: >-
     `tryLock` has a lease time and no time to wait
   evidence: replay
-  shows: [acquire-removes-lock]
+  shows: [acquire-claims-too-much]
   search: true
   passes: [redisson@3.11.1]
   form: multi

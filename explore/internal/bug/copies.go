@@ -1,0 +1,41 @@
+package bug
+
+import (
+	"slices"
+
+	"lockchaos/explore/internal/stepping"
+)
+
+// This file finds commands that a client has sent twice in one call.
+
+// isCopy reports whether a call has sent a command again without the reply to it, and both have run.
+func (x *failure) isCopy(s *stepping.Step) bool {
+	return slices.ContainsFunc(x.ran, func(o *stepping.Step) bool {
+		return areTwins(s, o) && (sentBlindly(o, s) || sentBlindly(s, o))
+	})
+}
+
+// changesTwice reports whether a command has changed the lock, its reply was late, and its copy has changed the
+// lock again. The client may have given up the first reply, although it got it.
+func (x *failure) changesTwice(s *stepping.Step) bool {
+	return slices.ContainsFunc(x.ran, func(o *stepping.Step) bool {
+		if !areTwins(s, o) {
+			return false
+		}
+		first, again := s, o
+		if o.RanAt < s.RanAt {
+			first, again = o, s
+		}
+		once, _ := x.change(first)
+		twice, before := x.change(again)
+		return once != nil && twice != nil && before == once && x.failedOrSlow(first)
+	})
+}
+
+func areTwins(a, b *stepping.Step) bool {
+	return a != b && a.Op != 0 && a.Op == b.Op && a.Node == b.Node && a.Text == b.Text
+}
+
+func sentBlindly(first, again *stepping.Step) bool {
+	return first.SentAt <= again.SentAt && first.Sent <= again.Sent && (first.Replied == 0 || first.Replied > again.Sent)
+}

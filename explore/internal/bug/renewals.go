@@ -1,0 +1,137 @@
+package bug
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"lockchaos/checker"
+	"lockchaos/explore/internal/stepping"
+	"lockchaos/history"
+)
+
+// This file names the bugs of a library that renews its leases by itself.
+
+// unrenewed returns the grant of the finding that has relied on the library's renewals for a whole lease, or nil.
+func (x *failure) unrenewed() *history.Event {
+	for _, op := range x.Grants {
+		grant := x.returns[op]
+		if grant != nil && grant.Validity == 0 && !x.cameLate(grant) && x.At-x.calls[op].T >= x.leaseOf(grant)*9/10 && grant.T < x.At {
+			return grant
+		}
+	}
+	return nil
+}
+
+func (x *failure) leaseOf(grant *history.Event) time.Duration {
+	return cmp.Or(x.calls[grant.Op].TTL, x.ttl)
+}
+
+// whyExpired names what has become of the renewals of a grant.
+func (x *failure) whyExpired(grant *history.Event) string {
+	last := x.lastRenewal(grant)
+	leave := x.last(func(e *history.Event) bool {
+		return e.Kind == history.Call && e.Do == history.Leave && e.Grant == grant.Op
+	})
+	switch fault := x.faultOn(grant.Host); {
+	case fault == stepping.Slow:
+		return nameOf("renewal", fallsBehind)
+	case fault != "":
+		return nameOf("loss", goesUnnoticed)
+	case last != nil && x.failedOrSlow(last), x.hitRenewal(grant, last):
+		return nameOf("renewal", stopsAfterError)
+	case leave != nil && leave.Mode == history.ModeRead:
+		return nameOf("renewal", stopsAfterDowngrade)
+	case x.renewsReleased(grant.T, x.client(grant.Host)):
+		return nameOf("renewal", outlivesRelease)
+	case last != nil && x.wasIdle(last):
+		return nameOf("renewal", hasNoEffect)
+	case leave != nil && (last == nil || leave.Seq > last.Sent):
+		return nameOf("renewal", stopsAfterLeave)
+	case last == nil:
+		return nameOf("renewal", neverStarts)
+	}
+	return nameOf("renewal", stopsEarly)
+}
+
+// lastRenewal returns the last renewal of a grant before the failure, or nil.
+func (x *failure) lastRenewal(grant *history.Event) (last *stepping.Step) {
+	for _, s := range x.Steps {
+		renews := s.Client == x.client(grant.Host) && s.Call == stepping.Renewal && s.Writes
+		if renews && s.Sent >= grant.Seq && s.SentAt <= x.At {
+			last = s
+		}
+	}
+	return last
+}
+
+func (x *failure) failedOrSlow(s *stepping.Step) bool {
+	return !s.Ran || s.Replied == 0 || x.events[s.Replied-1].T-s.SentAt > x.ttl/10
+}
+
+// hitRenewal reports whether a deviation has met the client after its last renewal. It may have kept the next one back.
+func (x *failure) hitRenewal(grant *history.Event, last *stepping.Step) bool {
+	return slices.ContainsFunc(x.Hits, func(h stepping.Hit) bool {
+		return h.During == stepping.Renewal && h.At >= grant.T && (last == nil || h.At >= last.SentAt)
+	})
+}
+
+// wasIdle reports whether a renewal has not extended the lock. Without the server's log, the time must tell.
+func (x *failure) wasIdle(renewal *stepping.Step) bool {
+	made, _ := x.change(renewal)
+	return made == nil && (x.is(checker.FalseLease, checker.StaleHolder) || x.At-renewal.RanAt < x.ttl)
+}
+
+// faultOn returns the deviation that delays the messages of a host at the time of the finding, or "".
+func (x *failure) faultOn(host string) stepping.Kind {
+	open := map[string]stepping.Kind{}
+	for _, e := range x.events {
+		switch {
+		case e.Kind != history.Fault || e.T >= x.At:
+		case e.Fault.Step == history.FaultHealed:
+			delete(open, e.Fault.ID)
+		case e.Fault.Step == history.FaultStart && slices.Contains(e.Fault.Targets, host+">"+stepping.NodeNames[0]):
+			open[e.Fault.ID] = stepping.Kind(e.Fault.Name)
+		}
+	}
+	var first stepping.Kind
+	for _, kind := range open {
+		first = max(first, kind)
+	}
+	return first
+}
+
+const anyClient = -1
+
+// renewsReleased reports whether a client has renewed a released hold since a time. The renewal names an owner that has
+// no hold any more.
+func (x *failure) renewsReleased(since time.Duration, client int) bool {
+	return slices.ContainsFunc(x.Steps, func(s *stepping.Step) bool {
+		if s.SentAt <= since || client != anyClient && s.Client != client || !x.isRenewal(s) {
+			return false
+		}
+		held := map[int64]bool{}
+		for _, e := range x.events[:s.Sent] {
+			switch {
+			case isGrant(&e) && e.Owner != "" && strings.Contains(s.Text+" ", e.Owner+" "):
+				held[e.Op] = true
+			case e.Kind == history.Return && e.Do == history.Release && held[e.Grant]:
+				held[e.Grant] = e.T >= s.SentAt // the renewal may have been under way
+			}
+		}
+		return len(held) > 0 && !slices.Contains(slices.Collect(maps.Values(held)), true)
+	})
+}
+
+// isRenewal reports whether a step writes in the background, and is no retry of an acquire or a release. It may seem to
+// belong to a call that is under way.
+func (x *failure) isRenewal(s *stepping.Step) bool {
+	inBackground := func(o *stepping.Step) bool { return o.Op == 0 && o.ID.Shape == s.ID.Shape }
+	opensCall := func(o *stepping.Step) bool {
+		call := x.calls[o.Op]
+		return call != nil && call.Do != history.Extend && o.Sent == call.Seq && o.ID.Shape == s.ID.Shape
+	}
+	return s.Writes && s.Ran && slices.ContainsFunc(x.Steps, inBackground) && !slices.ContainsFunc(x.Steps, opensCall)
+}

@@ -1,0 +1,107 @@
+package bug
+
+import (
+	"testing"
+	"time"
+
+	"lockchaos/checker"
+	"lockchaos/checker/notation"
+	"lockchaos/explore/internal/stepping"
+	"lockchaos/history"
+)
+
+// judged is a history with its first finding. A test adds the commands.
+type judged struct {
+	stepping.Result
+	finding *checker.Finding
+}
+
+func judge(t *testing.T, text string) *judged {
+	c := notation.Parse(t, "== a case\nwant safe:\nstepped=yes ttl=1000 discipline=checks-lease\n"+text)[0]
+	v, err := checker.Judge(c.H)
+	if err != nil || len(v.Findings) == 0 {
+		t.Fatalf("%+v, %v", v, err)
+	}
+	return &judged{stepping.Result{History: c.H}, &v.Findings[0]}
+}
+
+// seqAt returns the last event until a millisecond.
+func (j *judged) seqAt(ms float64) (seq int64) {
+	for _, e := range j.History.Events {
+		if e.T <= time.Duration(ms*1e6) {
+			seq = e.Seq
+		}
+	}
+	return seq
+}
+
+// step adds a script. It belongs to the call that was the last event when it was sent, or else to the background.
+func (j *judged) step(host, text string, sent, ran, replied float64) *stepping.Step {
+	s := &stepping.Step{Host: host, Node: "n1", Text: text, Writes: true, Ran: true, Call: stepping.Renewal}
+	s.ID.Shape = text[:5]
+	s.Sent, s.Replied = j.seqAt(sent), j.seqAt(replied)
+	s.After, s.UpTo = j.seqAt(ran-0.1), j.seqAt(ran)
+	s.SentAt, s.RanAt = time.Duration(sent*1e6), time.Duration(ran*1e6)
+	if e := j.History.Events[s.Sent-1]; e.Kind == history.Call {
+		s.Op, s.Call = e.Op, e.Do
+	}
+	j.Steps = append(j.Steps, s)
+	return s
+}
+
+func (j *judged) want(t *testing.T, name string) {
+	t.Helper()
+	if got := Guesses(&j.Result, j.finding); got[0].Name != name {
+		t.Errorf("%s is called %s, want %s", j.finding.ID, got[0].Name, name)
+	}
+}
+
+func TestRenewalOfAReleasedHold(t *testing.T) {
+	for text, name := range map[string]string{"renew first": "renewal-outlives-release", "renew second": "renewal-has-no-effect"} {
+		j := judge(t, `
+10-12 w1 acquire ok owner=first
+11 record n1 set w1 until=1011 owner=first
+20-22 w1 release ok
+21 record n1 delete w1 owner=first
+30-32 w1 acquire ok owner=second
+31 record n1 set w1 until=1031 owner=second
+300 record n2 found
+1031 record n1 expire owner=second
+1200-1201 w1 check ok
+`)
+		j.step("w1", text, 300, 300.5, 301)
+		j.want(t, name)
+	}
+}
+
+// The client gets the first reply only after it has sent its copy, and before the call returns.
+func TestCopyAfterALateReply(t *testing.T) {
+	j := judge(t, `
+0 can {"reentry":true}
+10-405 w1 acquire ok
+401 record n1 set w1 until=1401
+402 record n1 extend w1 until=1402
+410-412 w1 release ok
+420-421 w2 acquire refused
+1402 record n1 expire owner=w1
+1501 record n1 set w2 until=2501
+1500-1502 w2 acquire ok
+`)
+	j.step("w1", "take lock", 10, 401, 401)
+	j.step("w1", "take lock", 310, 402, 402)
+	j.want(t, "acquire-runs-twice")
+}
+
+func TestGrantThatNoServerHasGiven(t *testing.T) {
+	j := judge(t, `
+0 record n1 found
+10-12 w1 acquire ok validity=900
+20-22 w2 acquire ok validity=900
+30-31 w1 release ok
+40-41 w2 release ok
+`)
+	j.finding = &checker.Finding{ID: checker.DoubleGrant, At: 22 * time.Millisecond, Grants: []int64{1, 2}}
+	j.step("w1", "take lock", 10, 11, 11)
+	j.step("w2", "take lock", 20, 21, 21)
+	j.want(t, "acquire-claims-too-much")
+}

@@ -1,0 +1,21 @@
+id: x_lockchaos-redisson-unsynced-acquire
+modified: 2026-12-30T00:00:00Z
+summary: an acquire that no replica has confirmed leaves its key
+details: >-
+  The acquire throws if WAIT reports too few replicas, but does not unlock. The next acquire of its thread
+  counts as a re-entry, so the unlock leaves the key.
+affected:
+  - package: {ecosystem: Maven, name: "org.redisson:redisson"}
+    versions: [3.17.1]
+    ranges:
+      - {type: ECOSYSTEM, events: [{introduced: 3.16.7}, {fixed: 3.20.0}]}
+references:
+  - {type: FIX, url: "https://github.com/redisson/redisson/commit/ec2e41ab3"}
+database_specific:
+  kind: bug
+  condition: the server has replicas
+  evidence: replay
+  shows: [acquire-drops-grant]
+  search: true
+  form: watchdog
+  finding: orphan
