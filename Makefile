@@ -221,6 +221,13 @@ bugs: TIMES := 1
 bugs: deps-test build
 	$(STATIC) test ./libraries/bugs -count=1 -timeout 0 -v -run '^TestScore$$/$(BUG)' -args -chaos "$(CURDIR)/chaos" -searches "$(abspath $(SEARCHES))" -times $(TIMES)
 
+# clock-test searches a library of each ecosystem ten times, five of them under load, and compares the counts. This takes
+# an hour. With EARLIER=PROGRAM, it also compares the times of six searches with another release, which takes hours.
+## repeated searches on the virtual clock (needs Maven, npm and pip)
+.PHONY: clock-test
+clock-test: deps-test build
+	$(STATIC) test ./libraries/bugs -count=1 -timeout 0 -v -run '^TestSearchRepeats$$' -bench Search -benchtime 1x -args -chaos "$(CURDIR)/chaos" -earlier "$(EARLIER)"
+
 # libraries-test installs the newest tested version of each library, and checks that the search of each form
 # shows the bugs that the record expects. This takes about three hours. FORM=redis-py or FORM=redis-py/with chooses some.
 ## chaos explore for each form of each library

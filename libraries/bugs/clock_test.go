@@ -1,0 +1,113 @@
+package bugs
+
+import (
+	"flag"
+	"fmt"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"lockchaos/internal/subprocess"
+	"lockchaos/results"
+)
+
+var earlier = flag.String("earlier", "", "the program of an earlier release, for BenchmarkSearch")
+
+// Ten searches of a library have the same causes and counts. Every second one runs beside four busy processes.
+func TestSearchRepeats(t *testing.T) {
+	if *chaos == "" {
+		t.Skip("make clock-test runs this test")
+	}
+	for _, lock := range []string{"redis-py@8.2.1", "node-redlock@5.0.0-beta.2", "redislock@0.7.2", "shedlock@7.10.1"} {
+		t.Run(lock, func(t *testing.T) {
+			var first string
+			for n := range 10 {
+				t.Run(fmt.Sprint(n+1), func(t *testing.T) {
+					keepBusy(t, n%2*4)
+					got := countsOf(t, lock)
+					t.Log(got)
+					if first == "" {
+						first = got
+					}
+					if got != first {
+						t.Errorf("the first search had %s", first)
+					}
+				})
+			}
+		})
+	}
+}
+
+func keepBusy(t *testing.T, processes int) {
+	for range processes {
+		cmd := exec.CommandContext(t.Context(), "sh", "-c", "while :; do :; done")
+		cmd.SysProcAttr = subprocess.Attributes()
+		if err := cmd.Start(); err != nil {
+			t.Fatal(err)
+		}
+		t.Cleanup(func() { _ = cmd.Wait() }) // the context has killed it
+	}
+}
+
+// countsOf runs a default search, and returns its schedules and the count of each cause.
+func countsOf(t *testing.T, lock string) string {
+	dir := t.TempDir()
+	out := execute(t, []string{"explore", "--lock", lock, "--results", dir})
+	files, _ := filepath.Glob(filepath.Join(dir, "2*", results.SearchFile)) // the pattern is valid
+	var search struct {
+		Stopped string
+		Levels  []results.Level
+		Callers results.Level
+		Cases   []struct {
+			Bug, Cause string
+			Count      int
+		}
+	}
+	if len(files) != 1 || results.Load(filepath.Dir(files[0]), results.SearchFile, &search) != nil || search.Stopped != "" {
+		t.Fatalf("the search did not come to its end:\n%s", out)
+	}
+	var causes []string
+	for _, c := range search.Cases {
+		if c.Cause != "" {
+			causes = append(causes, fmt.Sprintf("%s/%s %d", c.Bug, c.Cause, c.Count))
+		}
+	}
+	slices.Sort(causes)
+	return fmt.Sprintf("%+v %+v: %s", search.Levels[:2], search.Callers, strings.Join(causes, ", "))
+}
+
+// BenchmarkSearch reports the time of a default search, as a part of the time of an earlier release.
+func BenchmarkSearch(b *testing.B) {
+	if *earlier == "" {
+		b.Skip("part of make clock-test, with EARLIER=PROGRAM")
+	}
+	for _, lock := range []string{
+		"redis-py@8.2.1", "node-redlock@5.0.0-beta.2", "redisson@4.8.0",
+		"redisson@4.8.0 --option kind=read-write", "redisson@4.8.0 --option kind=multi", "redisson@4.8.0 --option kind=redlock",
+	} {
+		b.Run(strings.Replace(lock, " --option kind=", ",", 1), func(b *testing.B) {
+			before, now := timeSearch(b, *earlier, lock), timeSearch(b, *chaos, lock)
+			b.ReportMetric(0, "ns/op")
+			b.ReportMetric(now, "s")
+			b.ReportMetric(now/before, "of-earlier")
+		})
+	}
+}
+
+// timeSearch returns the seconds of a search, without those of the installation.
+func timeSearch(b *testing.B, program, lock string) float64 {
+	search := func(flags ...string) {
+		cmd := exec.CommandContext(b.Context(), program, slices.Concat([]string{"explore", "--results", b.TempDir(), "--lock"}, strings.Fields(lock), flags)...)
+		cmd.SysProcAttr = subprocess.Attributes()
+		if out, err := cmd.CombinedOutput(); err != nil && !slices.Contains([]int{results.ExitUnexpected, results.ExitInconclusive}, cmd.ProcessState.ExitCode()) {
+			b.Fatalf("%s: %v\n%s", program, err, out)
+		}
+	}
+	search("--for", "1s")
+	start := time.Now()
+	search()
+	return time.Since(start).Seconds()
+}
