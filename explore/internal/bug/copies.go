@@ -26,9 +26,12 @@ func (x *failure) changesTwice(s *stepping.Step) bool {
 		if o.RanAt < s.RanAt {
 			first, again = o, s
 		}
+		if !x.failedOrSlow(first) {
+			return false
+		}
 		once, _ := x.change(first)
 		twice, before := x.change(again)
-		return once != nil && twice != nil && before == once && x.failedOrSlow(first)
+		return once != nil && twice != nil && before == once
 	})
 }
 

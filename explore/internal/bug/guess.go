@@ -55,6 +55,7 @@ type failure struct {
 	end            int64            // the last event of the evidence
 	ran            []*stepping.Step // the commands that could write until then, in the order of their runs
 	calls, returns map[int64]*history.Event
+	renewalShapes  map[string]bool
 }
 
 func newFailure(r *stepping.Result, f *checker.Finding) *failure {
@@ -77,6 +78,7 @@ func newFailure(r *stepping.Result, f *checker.Finding) *failure {
 		}
 	}
 	slices.SortStableFunc(x.ran, func(a, b *stepping.Step) int { return int(a.RanAt - b.RanAt) })
+	x.findRenewals()
 	return x
 }
 

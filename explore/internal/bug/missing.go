@@ -53,8 +53,11 @@ func (x *failure) missingStep() string {
 // changedNothing reports whether the servers' log shows that a call has left the lock as it was.
 func (x *failure) changedNothing(op int64) bool {
 	changed := func(s *stepping.Step) bool {
+		if s.Op != op {
+			return false
+		}
 		made, _ := x.change(s)
-		return s.Op == op && made != nil
+		return made != nil
 	}
 	return x.isLogged() && !slices.ContainsFunc(x.ran, changed)
 }

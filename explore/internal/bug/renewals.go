@@ -125,13 +125,20 @@ func (x *failure) renewsReleased(since time.Duration, client int) bool {
 	})
 }
 
-// isRenewal reports whether a step writes in the background, and is no retry of an acquire or a release. It may seem to
-// belong to a call that is under way.
-func (x *failure) isRenewal(s *stepping.Step) bool {
-	inBackground := func(o *stepping.Step) bool { return o.Op == 0 && o.ID.Shape == s.ID.Shape }
-	opensCall := func(o *stepping.Step) bool {
-		call := x.calls[o.Op]
-		return call != nil && call.Do != history.Extend && o.Sent == call.Seq && o.ID.Shape == s.ID.Shape
+// isRenewal reports whether a step renews a lease. It may seem to belong to a call that is under way.
+func (x *failure) isRenewal(s *stepping.Step) bool { return s.Ran && x.renewalShapes[s.ID.Shape] }
+
+// findRenewals notes the commands that write in the background, and are no retries of an acquire or a release.
+func (x *failure) findRenewals() {
+	x.renewalShapes = map[string]bool{}
+	for _, s := range x.Steps {
+		if s.Op == 0 && s.Writes {
+			x.renewalShapes[s.ID.Shape] = true
+		}
 	}
-	return s.Writes && s.Ran && slices.ContainsFunc(x.Steps, inBackground) && !slices.ContainsFunc(x.Steps, opensCall)
+	for _, s := range x.Steps {
+		if call := x.calls[s.Op]; call != nil && call.Do != history.Extend && s.Sent == call.Seq {
+			delete(x.renewalShapes, s.ID.Shape)
+		}
+	}
 }

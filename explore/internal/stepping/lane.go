@@ -103,7 +103,7 @@ type Result struct {
 
 // Run runs one schedule. After an error, the lane cannot be used again.
 func (l *Lane) Run(ctx context.Context, job Job) (*Result, error) {
-	p := &play{Lane: l, ctx: ctx, route: route{Job: job}, tick: newTicker(l.subject.TTL)}
+	p := &play{Lane: l, ctx: ctx, route: route{Job: job}, tick: newTicker(l.subject.TTL), ran: map[sameCommand]int{}}
 	atStart, err := p.assemble()
 	if err != nil {
 		return nil, err

@@ -76,11 +76,9 @@ func (p *play) runStep(c *connection, m *command) ([]byte, error) {
 		return c.Run(m.words)
 	}
 	s.ID.Shape = m.shape()
-	for _, earlier := range p.Steps {
-		if earlier != s && earlier.Node == s.Node && earlier.ID.sameCommand(s.ID) {
-			s.ID.Nth++
-		}
-	}
+	same := sameCommand{s.Node, s.ID}
+	s.ID.Nth = p.ran[same]
+	p.ran[same]++
 	s.After, _ = p.log.Last()
 	reply, err := p.runUnlessMuted(c, m)
 	s.UpTo, _ = p.log.Last()
@@ -92,9 +90,10 @@ func (p *play) runStep(c *connection, m *command) ([]byte, error) {
 	return reply, err
 }
 
-func (id StepID) sameCommand(o StepID) bool {
-	id.Nth = o.Nth
-	return id == o
+// sameCommand stands for the steps that differ only in StepID.Nth.
+type sameCommand struct {
+	node string
+	id   StepID
 }
 
 func (p *play) runUnlessMuted(c *connection, m *command) ([]byte, error) {

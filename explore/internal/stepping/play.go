@@ -29,6 +29,8 @@ type play struct {
 
 	free  bool // the schedule is over, and all commands pass
 	steps int  // commands that needed a decision
+
+	ran map[sameCommand]int
 }
 
 // run plays the programs, and reports whether all hosts came to their end.
