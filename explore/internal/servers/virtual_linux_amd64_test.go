@@ -192,3 +192,12 @@ func TestStuckLockKeepsItsProcess(t *testing.T) {
 		t.Errorf("the processes have run %d schedules", n)
 	}
 }
+
+// A holder that has lost its lease works on without a call. That is no hang.
+func TestLongWorkAfterALoss(t *testing.T) {
+	t.Parallel()
+	s := openVirtual(t, "python3 testdata/fixed_lease.py", 0)
+	if o := runVirtual(t, s, stepping.Job{Schedule: stepping.Schedule{Situation: "long-hold"}}); o.Faults != nil {
+		t.Error(causesOf(o))
+	}
+}

@@ -62,7 +62,7 @@ func (p *play) run() bool {
 		}
 		if left := p.tick.left(p.stage.Now()); left <= 0 {
 			p.nextTick()
-			if p.tick.barren > p.ticksToFail()+2 {
+			if p.isStuck() {
 				break
 			}
 		} else if h := p.next(true); h != nil {
@@ -94,6 +94,19 @@ func (p *play) rest(d time.Duration) {
 		stage.OnlyPolls(onlyPolls)
 	}
 	p.listen(d)
+}
+
+// isStuck reports whether the hosts have tried in vain for long enough. A host that still works restarts that time.
+func (p *play) isStuck() bool {
+	if p.tick.barren <= p.ticksToFail()+2 {
+		return false
+	}
+	works := func(h *actor) bool { return !h.finished() && h.busyUntil == p.tick.count && h.at > 0 && h.program[h.at-1] == work }
+	if slices.ContainsFunc(p.hosts, works) {
+		p.tick.barren = 0
+		return false
+	}
+	return true
 }
 
 // ticksToFail is how long hosts must try in vain until the checker calls a lock unavailable.
