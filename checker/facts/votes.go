@@ -52,6 +52,10 @@ func (r *Run) attachTenures() {
 				}
 			}
 		}
+		guessed := func(t *Tenure) bool { return t.Host == "" && t.Owner != owner && t.from() < g.Called() } // another thread may have set it
+		if own := slices.DeleteFunc(slices.Clone(g.Tenures), guessed); len(own) >= r.Quorum() && !r.FailsOver() {
+			g.Tenures = own
+		}
 		if len(g.Tenures) == 0 {
 			g.Tenures = r.reentered(g)
 		}
