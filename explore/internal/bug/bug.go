@@ -23,6 +23,7 @@ const (
 	runsTwice      wrong = "runs-twice"
 	outlivesError  wrong = "outlives-error"
 	outlivesCancel wrong = "outlives-cancel"
+	outlivesLag    wrong = "outlives-lag"
 	dropsGrant     wrong = "drops-grant"
 	setsLongLease  wrong = "sets-long-lease"
 	mixesUnits     wrong = "mixes-units"
@@ -75,6 +76,7 @@ var wordsFor = map[wrong]words{
 	runsTwice:      {"The client sends the % again if it gets no reply, and both copies run.", "Let the second copy recognise the first, or do not repeat it."},
 	outlivesError:  {"An % fails, but its command takes the lock, and nothing undoes that.", "Send a release after each acquire that may have run."},
 	outlivesCancel: {"A cancelled % still takes the lock, and nothing undoes that.", "Release the lock if its grant comes after the cancel."},
+	outlivesLag:    {"An % fails because no replica has the lock, but leaves it on the master.", "Send a release if WAIT reports too few replicas."},
 	dropsGrant:     {"The % gets the lock from the server, but reports a failure.", "Return the lock, or release it."},
 	setsLongLease:  {"The % sets a lease that is much longer than asked for.", "Set the end of the lease to one TTL from now."},
 	mixesUnits:     {"The % sets a lease that is hundreds of times too long.", "Convert the unit of the lease only once."},

@@ -84,6 +84,10 @@ func newFailure(r *stepping.Result, f *checker.Finding) *failure {
 
 func (x *failure) is(ids ...string) bool { return slices.Contains(ids, x.ID) }
 
+func (x *failure) hitBy(kind stepping.Kind) bool {
+	return slices.ContainsFunc(x.Hits, func(h stepping.Hit) bool { return h.Kind == kind })
+}
+
 // client returns the client of a host. Threads share one.
 func (x *failure) client(host string) int {
 	for _, s := range x.Steps {

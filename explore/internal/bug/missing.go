@@ -35,7 +35,7 @@ func (x *failure) missingStep() string {
 		return nameOf("wait", reliesOnSignal)
 	case byFinding[x.ID] != "":
 		return byFinding[x.ID]
-	case slices.ContainsFunc(x.Hits, func(h stepping.Hit) bool { return h.Kind == stepping.Takeover }):
+	case x.hitBy(stepping.Takeover):
 		return nameOf("acquire", ignoresReplica)
 	}
 	if grant := x.unrenewed(); grant != nil {

@@ -253,6 +253,10 @@ func (x *failure) leftover(s *stepping.Step) string {
 		return nameOf(job(s), outlivesError)
 	case x.isCopy(s):
 		return ""
+	case x.hitBy(stepping.Lag):
+		return nameOf(job(s), outlivesLag)
+	case x.failedOrSlow(s) && end.Result != history.Refused: // the client had given up before the reply came
+		return nameOf(job(s), outlivesError)
 	}
 	return nameOf(job(s), dropsGrant)
 }

@@ -105,3 +105,30 @@ func TestGrantThatNoServerHasGiven(t *testing.T) {
 	j.step("w2", "take lock", 20, 21, 21)
 	j.want(t, "acquire-claims-too-much")
 }
+
+// Three bugs leave the key of an acquire that has its reply, and each has another fix.
+func TestAcquireThatLeavesItsKey(t *testing.T) {
+	for _, c := range []struct {
+		result  string
+		replied float64
+		hits    []stepping.Hit
+		name    string
+	}{
+		{"refused", 12, nil, "acquire-drops-grant"},
+		{"unknown", 12, []stepping.Hit{{Kind: stepping.Lag}}, "acquire-outlives-lag"},
+		{"unknown", 300, nil, "acquire-outlives-error"},
+	} {
+		j := judge(t, `
+10-400 w1 acquire `+c.result+`
+11 record n1 set w1 until=1011
+300 record n2 found
+420-421 w2 acquire refused
+1011 record n1 expire owner=w1
+1501 record n1 set w2 until=2501
+1500-1502 w2 acquire ok
+`)
+		j.Hits = c.hits
+		j.step("w1", "take lock", 10, 11, c.replied)
+		j.want(t, c.name)
+	}
+}

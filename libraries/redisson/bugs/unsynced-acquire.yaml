@@ -15,7 +15,8 @@ database_specific:
   kind: bug
   condition: the server has replicas
   evidence: replay
-  shows: [acquire-drops-grant]
+  shows: [acquire-outlives-lag]
   search: true
+  also: [spin]
   form: watchdog
   finding: orphan
