@@ -6,7 +6,7 @@ details: >-
   renews for the wrong thread.
 affected:
   - package: {ecosystem: Maven, name: "org.redisson:redisson"}
-    versions: [3.45.1]
+    versions: [3.45.1, 3.37.0]
     ranges:
       - {type: ECOSYSTEM, events: [{introduced: 3.37.0}, {fixed: 3.46.0}]}
 references:
@@ -16,7 +16,7 @@ database_specific:
   kind: bug
   condition: a thread enters the lock again
   evidence: replay
-  shows: [renewal-has-no-effect]
+  shows: [renewal-has-no-effect, renewal-outlives-release]
   search: true
   passes: [redisson@3.46.0]
   form: watchdog
