@@ -132,3 +132,26 @@ func TestAcquireThatLeavesItsKey(t *testing.T) {
 		j.want(t, c.name)
 	}
 }
+
+// The retry of w1 keeps its turn, so the acquire of w2 waits until it times out.
+func TestTriggerNamesTheWaitForATurn(t *testing.T) {
+	j := judge(t, `
+1-3 w1 acquire ok
+2 record n1 set w1 until=1002
+5-400 w1 release ok
+6 record n1 delete w1
+10-310 w2 acquire unknown
+401 record n1 set w2 until=1401
+420-421 w1 acquire refused
+1401 record n1 expire owner=w2
+1501 record n1 set w1 until=2501
+1500-1502 w1 acquire ok
+`)
+	release := j.step("w1", "drop lock", 5, 6, 0)
+	j.step("w2", "take lock", 10, 401, 401).Client = 1
+	j.Hits = []stepping.Hit{{Kind: stepping.LostReply, During: history.Release, Op: release.Op}}
+	want := "the connection breaks before the reply to one release, and one acquire is delayed for over 300 ms"
+	if got := TriggerOf(&j.Result, j.finding).Words; got != want {
+		t.Error(got)
+	}
+}

@@ -90,10 +90,29 @@ func (x *failure) hits() (all []stepping.Hit) {
 	if died && x.harmsLiveness() && !has(stepping.Death) && !x.is(checker.LongLease) {
 		all = append(all, stepping.Hit{Kind: stepping.Death})
 	}
+	if s := x.timedOutInTurn(); s != nil {
+		all = append(all, stepping.Hit{Kind: stepping.LateRequest, During: s.Call, Op: s.Op, At: s.SentAt})
+	}
 	if all == nil && x.overran() {
 		all = append(all, stepping.Hit{Kind: stepping.Overrun})
 	}
 	return all
+}
+
+// timedOutInTurn returns a command whose call has failed while it waited for the turn of another host, or nil. No
+// deviation names that delay, but production would need it.
+func (x *failure) timedOutInTurn() *stepping.Step {
+	for _, s := range x.ran {
+		end := x.returns[s.Op]
+		if end == nil || end.Result != history.Unknown || s.RanAt-s.SentAt < x.ttl/20 {
+			continue
+		}
+		hitsClient := func(h stepping.Hit) bool { return x.calls[h.Op] == nil || x.client(x.calls[h.Op].Host) == s.Client }
+		if len(x.Hits) > 0 && !slices.ContainsFunc(x.Hits, hitsClient) {
+			return s
+		}
+	}
+	return nil
 }
 
 // overran reports whether a program has released a lock after the end of its lease.

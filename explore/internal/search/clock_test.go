@@ -107,3 +107,18 @@ func TestRefutedGuessIsTestedAgain(t *testing.T) {
 		}
 	}
 }
+
+// A waiter with random pauses wins with another poll, so the step without effect was a harmless one.
+func TestSameWrongStepInAnotherPoll(t *testing.T) {
+	lock := tree(func(j Job, o *Outcome) {
+		wins := &stepping.StepID{Nth: 230}
+		if j.Mute != nil {
+			wins.Nth++
+		}
+		o.Faults = showing("wedge")
+		o.Faults[0].Guesses = []bug.Guess{{Name: "acquire-drops-grant", Mute: wins}, {Name: "dead-holder-blocks-others"}}
+	})
+	if o, err := (Search{Runner: lock}).run(t.Context(), Job{}); err != nil || o.Faults[0].Bug.Name != "acquire-drops-grant" {
+		t.Errorf("got %+v, %v", o, err)
+	}
+}

@@ -55,8 +55,8 @@ func (s Search) firstThatHolds(ctx context.Context, job Job, c cause.Cause) (int
 			return 0, err
 		}
 		stays := func(again cause.Cause) bool {
-			sameBug := slices.ContainsFunc(again.Guesses, func(g bug.Guess) bool { // in another call
-				return g.Name == guess.Name && (g.Mute == nil || g.Mute.Host != guess.Mute.Host || g.Mute.Act != guess.Mute.Act)
+			sameBug := slices.ContainsFunc(again.Guesses, func(g bug.Guess) bool { // in another call, try or poll
+				return g.Name == guess.Name && (g.Mute == nil || *g.Mute != *guess.Mute)
 			})
 			return again.Finding == c.Finding && again.At <= c.At+s.Subject.TTL/2 && !sameBug
 		}
