@@ -37,7 +37,6 @@ func silences(can history.Abilities) (all []situation) {
 	add("dead-renewer", leaseTicks, "acquire"+renewals+" die")
 	if can.Read {
 		add("dead-reader", leaseTicks, share+renewals+" die", strings.Repeat(share+" release ", 2))
-		add("dead-beside-reader", 4, share+" die", share+long(3))
 	}
 	if permits == 1 && !can.Read {
 		return all
