@@ -114,8 +114,9 @@ func (r *Run) hitBefore(g *Grant, t *Tenure) (ops []*Op) {
 		}
 		during := r.ReturnPos(o) > Pos(t.Set)
 		sentIt := o.Ret != nil && o.Call.Seq <= t.Set.Change.Sent && t.Set.Change.Sent < o.Ret.Seq // as a cancelled call may
-		maySendIt := r.History.Header.Stepped && slices.Contains(t.Set.Change.Maybe, g.Host) // no server can tell two threads apart
-		hit := func(f *Fault) bool { return f.Op == o.ID && (during || sentIt || maySendIt || f.Until(r) > Pos(t.Set)) }
+		// No server can tell two threads apart.
+		maybeSent := r.History.Header.Stepped && slices.Contains(t.Set.Change.Maybe, g.Host)
+		hit := func(f *Fault) bool { return f.Op == o.ID && (during || sentIt || maybeSent || f.Until(r) > Pos(t.Set)) }
 		if during && o.Result() == history.Unknown || slices.ContainsFunc(r.Faults, hit) {
 			ops = append(ops, o)
 		}

@@ -30,7 +30,7 @@ type play struct {
 	free  bool // the schedule is over, and all commands pass
 	steps int  // commands that needed a decision
 
-	ran map[sameCommand]int
+	ran map[sameCommand]int // for StepID.Nth
 }
 
 // run plays the programs, and reports whether all hosts came to their end.
@@ -101,7 +101,9 @@ func (p *play) isStuck() bool {
 	if p.tick.barren <= p.ticksToFail()+2 {
 		return false
 	}
-	works := func(h *actor) bool { return !h.finished() && h.busyUntil == p.tick.count && h.at > 0 && h.program[h.at-1] == work }
+	works := func(h *actor) bool {
+		return !h.finished() && h.busyUntil == p.tick.count && h.at > 0 && h.program[h.at-1] == work
+	}
 	if slices.ContainsFunc(p.hosts, works) {
 		p.tick.barren = 0
 		return false
