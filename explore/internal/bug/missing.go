@@ -59,7 +59,7 @@ func (x *failure) changedNothing(op int64) bool {
 		made, _ := x.change(s)
 		return made != nil
 	}
-	return x.isLogged() && !slices.ContainsFunc(x.ran, changed)
+	return stepping.Observed(x.Can) && !slices.ContainsFunc(x.ran, changed)
 }
 
 func isFault(h stepping.Hit) bool { return h.Kind != stepping.Switch }

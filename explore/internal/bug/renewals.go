@@ -29,7 +29,7 @@ func (x *failure) leaseOf(grant *history.Event) time.Duration {
 	return cmp.Or(x.calls[grant.Op].TTL, x.ttl)
 }
 
-// whyExpired names what has become of the renewals of a grant.
+// whyExpired names the bug that let a self-renewing lease expire.
 func (x *failure) whyExpired(grant *history.Event) string {
 	last := x.lastRenewal(grant)
 	leave := x.last(func(e *history.Event) bool {
@@ -105,8 +105,7 @@ func (x *failure) faultOn(host string) stepping.Kind {
 
 const anyClient = -1
 
-// renewsReleased reports whether a client has renewed a released hold since a time. The renewal names an owner that has
-// no hold any more.
+// renewsReleased reports whether a client sent a renewal after since, for an owner that had already released the lock.
 func (x *failure) renewsReleased(since time.Duration, client int) bool {
 	return slices.ContainsFunc(x.Steps, func(s *stepping.Step) bool {
 		if s.SentAt <= since || client != anyClient && s.Client != client || !x.isRenewal(s) {

@@ -20,14 +20,11 @@ func (x *failure) wrongStep(s *stepping.Step) string {
 	if x.is(checker.Crash, checker.FalseLoss, checker.Overstay, checker.HiddenLoss, checker.TokenRegression, checker.SharedOwner) {
 		return ""
 	}
-	if !x.isLogged() {
+	if !stepping.Observed(x.Can) {
 		return cmp.Or(x.unseenChange(s), x.leftover(s))
 	}
 	return cmp.Or(x.wrongChange(s), x.leftover(s))
 }
-
-// isLogged reports whether the servers' log shows who has the lock.
-func (x *failure) isLogged() bool { return x.Can.Permits <= 1 && !x.Can.Read && !x.Can.SeveralKeys }
 
 // job returns the call of a step. A re-entry sends the commands of an acquire, and its end those of a release.
 func job(s *stepping.Step) string {
@@ -171,7 +168,8 @@ func (x *failure) isReliedOn(s *stepping.Step) bool {
 	})
 }
 
-// precedesGrants reports whether a step ran before the calls of all grants of the finding. It cannot have removed them.
+// precedesGrants reports whether a step ran before any holder of the finding asked for the lock. Such a step cannot
+// have removed their locks.
 func (x *failure) precedesGrants(s *stepping.Step) bool {
 	calledBefore := func(op int64) bool { return x.calls[op] == nil || x.calls[op].Seq <= s.After }
 	return len(x.Grants) > 0 && !slices.ContainsFunc(x.Grants, calledBefore)

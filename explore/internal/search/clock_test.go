@@ -108,7 +108,7 @@ func TestRefutedGuessIsTestedAgain(t *testing.T) {
 	}
 }
 
-// A waiter with random pauses wins with another poll, so the step without effect was a harmless one.
+// With random pauses, another poll gets the lock in each run. The guess must hold although the muted poll was harmless.
 func TestSameWrongStepInAnotherPoll(t *testing.T) {
 	lock := tree(func(j Job, o *Outcome) {
 		wins := &stepping.StepID{Nth: 230}

@@ -174,7 +174,7 @@ func TestTroubleMeansRealTime(t *testing.T) {
 	}
 }
 
-// A new process is slow, above all a JVM. Hosts that only never get the lock need none.
+// A JVM starts slowly, so a stuck lock must not cost a new process.
 func TestStuckLockKeepsItsProcess(t *testing.T) {
 	t.Parallel()
 	s := openVirtual(t, "python3 testdata/endless.py", 0)

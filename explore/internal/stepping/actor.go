@@ -312,7 +312,7 @@ func (p *play) finishAct(h *actor, e *history.Event, ok bool) {
 	h.at++
 	h.tries, h.hasty = 0, false
 	h.checkDue = true
-	if e.Do == history.Acquire && !observed(p.can) {
+	if e.Do == history.Acquire && !Observed(p.can) {
 		p.checkAll() // no record shows who holds such a lock, so the other holders must say it now
 	}
 	p.changes++

@@ -31,7 +31,7 @@ func (p *play) checkHealth() {
 	if text := p.firstError(); !granted && text != "" {
 		p.blameHost("its acquire fails without any fault: " + text)
 	}
-	p.Unseen = observed(p.can) && granted && !recorded
+	p.Unseen = Observed(p.can) && granted && !recorded
 }
 
 func extendFailed(e *history.Event) bool {

@@ -150,8 +150,8 @@ func (l *Lane) Run(ctx context.Context, job Job) (*Result, error) {
 	return &p.Result, p.err
 }
 
-// onlyLockedOut reports whether the hosts have not finished only because they do not get the lock. If the next schedule
-// gets new clients, their process can stay.
+// onlyLockedOut reports whether the process of unfinished hosts can run the next schedule. It can if the hosts only
+// wait for the lock, and the next schedule gets new clients.
 func (p *play) onlyLockedOut() bool {
 	hangs := func(h *actor) bool { return h.op != nil && h.op.Wait == 0 }
 	return p.route.NewClients && p.can.Clients && p.err == nil && !p.Runaway && !p.Crashed && !p.Busy && !slices.ContainsFunc(p.hosts, hangs)

@@ -6,8 +6,8 @@ import (
 	"lockchaos/history"
 )
 
-// observed reports whether the record of the servers shows the holder of a lock, and the end of its lease.
-func observed(can history.Abilities) bool { return can.Permits <= 1 && !can.Read && !can.SeveralKeys }
+// Observed reports whether the record of the servers shows the holder of a lock, and the end of its lease.
+func Observed(can history.Abilities) bool { return can.Permits <= 1 && !can.Read && !can.SeveralKeys }
 
 // idleTicks lets keys expire that live for up to three leases.
 const idleTicks = 6
@@ -15,7 +15,7 @@ const idleTicks = 6
 // silences returns situations in which nobody uses the lock for a while. They reveal a key with a wrong
 // expiry, which the next operation of any host would correct. These situations get no deviations.
 func silences(can history.Abilities) (all []situation) {
-	if observed(can) {
+	if Observed(can) {
 		return nil
 	}
 	permits, share := max(can.Permits, 1), "acquire"

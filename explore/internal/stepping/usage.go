@@ -45,7 +45,7 @@ func usages(can history.Abilities) (all []situation) {
 	add(permits == 1, "long-hold", "acquire"+long(manyTimes/2), rival)
 	add(permits == 1, "slow-holder", "acquire extend!slow"+long(slowTicks), rival)
 
-	add(!observed(can) && permits == 1, "overstayer", "acquire work work release", "work work acquire work release", "work work "+rival)
+	add(!Observed(can) && permits == 1, "overstayer", "acquire work work release", "work work acquire work release", "work work "+rival)
 	add(can.Endless, "endless-wait", "acquire"+long(1), "acquire+wait+endless die", "work work work "+rival)
 	add(can.Wait, "last-try", "acquire die", "acquire+wait+timed release", "work work "+rival) // the lease and the wait end together
 	add(can.Downgrade, "downgrade", "acquire reenter+read leave+downgrade"+long(2), rival)
