@@ -15,6 +15,12 @@ func (x *failure) isCopy(s *stepping.Step) bool {
 	})
 }
 
+// ranBefore reports whether a step is the later one of two such copies.
+func (x *failure) ranBefore(s *stepping.Step) bool {
+	earlier := x.ran[:slices.Index(x.ran, s)]
+	return x.isCopy(s) && slices.ContainsFunc(earlier, func(o *stepping.Step) bool { return areTwins(s, o) })
+}
+
 // changesTwice reports whether a command has changed the lock, its reply was late, and its copy has changed the
 // lock again. The client may have given up the first reply, although it got it.
 func (x *failure) changesTwice(s *stepping.Step) bool {

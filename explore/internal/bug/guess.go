@@ -30,13 +30,13 @@ func TestsDesign(k stepping.Kind) bool { return assumptions[k] != "" }
 // mostTests limits the guesses with a step, because each costs a run.
 const mostTests = 3
 
-// Guesses returns the bugs that may explain a finding, the earliest step first. Only the last needs no test.
+// Guesses returns the bugs that may explain a finding, the likeliest first. Only the last needs no test.
 func Guesses(r *stepping.Result, f *checker.Finding) (all []Guess) {
 	if w := assumptions[r.Hit.Kind]; w != "" {
 		return []Guess{{Name: nameOf("lock", w)}}
 	}
 	x := newFailure(r, f)
-	for _, s := range x.ran {
+	for _, s := range x.suspects() {
 		name := x.wrongStep(s)
 		isNew := !slices.ContainsFunc(all, func(g Guess) bool { return g.Name == name })
 		if name != "" && isNew && len(all) < mostTests {
@@ -44,6 +44,23 @@ func Guesses(r *stepping.Result, f *checker.Finding) (all []Guess) {
 		}
 	}
 	return append(all, Guess{Name: x.missingStep()})
+}
+
+// suspects returns the steps in the order of their tests. Without the server's log, any release is a suspect, and the
+// failure also goes if a correct one has no effect. So the steps that came late or ran again go first there.
+func (x *failure) suspects() []*stepping.Step {
+	if stepping.Observed(x.Can) {
+		return x.ran
+	}
+	var odd, usual []*stepping.Step
+	for _, s := range x.ran {
+		if x.isLate(s) || x.ranBefore(s) {
+			odd = append(odd, s)
+		} else {
+			usual = append(usual, s)
+		}
+	}
+	return append(odd, usual...)
 }
 
 // failure is a finding with the schedule that shows it.

@@ -10,6 +10,7 @@ import (
 	"lockchaos/checker"
 	"lockchaos/explore/internal/stepping"
 	"lockchaos/history"
+	"lockchaos/internal/rediscmd"
 )
 
 // This file names the bugs of a library that renews its leases by itself.
@@ -18,11 +19,22 @@ import (
 func (x *failure) unrenewed() *history.Event {
 	for _, op := range x.Grants {
 		grant := x.returns[op]
-		if grant != nil && grant.Validity == 0 && !x.cameLate(grant) && x.At-x.calls[op].T >= x.leaseOf(grant)*9/10 && grant.T < x.At {
+		if grant != nil && grant.Validity == 0 && !x.cameLate(grant) && x.At-x.leaseBegan(grant) >= x.leaseOf(grant)*9/10 && grant.T < x.At {
 			return grant
 		}
 	}
 	return nil
+}
+
+// leaseBegan returns the time of the last write of an acquire. Its wait is no part of the lease.
+func (x *failure) leaseBegan(grant *history.Event) time.Duration {
+	began := x.calls[grant.Op].T
+	for _, s := range x.ran {
+		if s.Op == grant.Op && s.After < grant.Seq {
+			began = s.RanAt
+		}
+	}
+	return began
 }
 
 func (x *failure) leaseOf(grant *history.Event) time.Duration {
@@ -35,7 +47,7 @@ func (x *failure) whyExpired(grant *history.Event) string {
 	leave := x.last(func(e *history.Event) bool {
 		return e.Kind == history.Call && e.Do == history.Leave && e.Grant == grant.Op
 	})
-	switch fault := x.faultOn(grant.Host); {
+	switch fault := x.faultOn(grant.Host, x.leaseEnded(grant)); {
 	case fault == stepping.Slow:
 		return nameOf("renewal", fallsBehind)
 	case fault != "":
@@ -59,13 +71,16 @@ func (x *failure) whyExpired(grant *history.Event) string {
 // lastRenewal returns the last renewal of a grant before the failure, or nil.
 func (x *failure) lastRenewal(grant *history.Event) (last *stepping.Step) {
 	for _, s := range x.Steps {
-		renews := s.Client == x.client(grant.Host) && s.Call == stepping.Renewal && s.Writes
+		renews := s.Client == x.client(grant.Host) && s.Call == stepping.Renewal && s.Writes && !tidiesUp(s)
 		if renews && s.Sent >= grant.Seq && s.SentAt <= x.At {
 			last = s
 		}
 	}
 	return last
 }
+
+// tidiesUp reports whether a step removes a key, as some libraries do in the background after a release.
+func tidiesUp(s *stepping.Step) bool { return rediscmd.Named(s.Name).Action == rediscmd.Delete }
 
 func (x *failure) failedOrSlow(s *stepping.Step) bool {
 	return !s.Ran || s.Replied == 0 || x.events[s.Replied-1].T-s.SentAt > x.ttl/10
@@ -84,12 +99,22 @@ func (x *failure) wasIdle(renewal *stepping.Step) bool {
 	return made == nil && (x.is(checker.FalseLease, checker.StaleHolder) || x.At-renewal.RanAt < x.ttl)
 }
 
-// faultOn returns the deviation that delays the messages of a host at the time of the finding, or "".
-func (x *failure) faultOn(host string) stepping.Kind {
+// leaseEnded returns when a server let a grant expire. Without its log, that is the time of the finding.
+func (x *failure) leaseEnded(grant *history.Event) time.Duration {
+	for _, e := range x.events[grant.Seq:max(grant.Seq, x.end)] {
+		if e.Kind == history.Record && e.Change.How == history.ChangeExpire && stepping.Observed(x.Can) {
+			return min(e.T, x.At)
+		}
+	}
+	return x.At
+}
+
+// faultOn returns the deviation that delays the messages of a host at a time, or "".
+func (x *failure) faultOn(host string, at time.Duration) stepping.Kind {
 	open := map[string]stepping.Kind{}
 	for _, e := range x.events {
 		switch {
-		case e.Kind != history.Fault || e.T >= x.At:
+		case e.Kind != history.Fault || e.T >= at:
 		case e.Fault.Step == history.FaultHealed:
 			delete(open, e.Fault.ID)
 		case e.Fault.Step == history.FaultStart && slices.Contains(e.Fault.Targets, host+">"+stepping.NodeNames[0]):
@@ -114,7 +139,7 @@ func (x *failure) renewsReleased(since time.Duration, client int) bool {
 		held := map[int64]bool{}
 		for _, e := range x.events[:s.Sent] {
 			switch {
-			case isGrant(&e) && e.Owner != "" && strings.Contains(s.Text+" ", e.Owner+" "):
+			case isGrant(&e) && e.Owner != "" && namesOwner(s, e.Owner):
 				held[e.Op] = true
 			case e.Kind == history.Return && e.Do == history.Release && held[e.Grant]:
 				held[e.Grant] = e.T >= s.SentAt // the renewal may have been under way
@@ -122,6 +147,11 @@ func (x *failure) renewsReleased(since time.Duration, client int) bool {
 		}
 		return len(held) > 0 && !slices.Contains(slices.Collect(maps.Values(held)), true)
 	})
+}
+
+// namesOwner reports whether a step has an owner value, perhaps with a suffix such as ":write".
+func namesOwner(s *stepping.Step, owner string) bool {
+	return strings.Contains(s.Text+" ", owner+" ") || strings.Contains(s.Text, owner+":")
 }
 
 // isRenewal reports whether a step renews a lease. It may seem to belong to a call that is under way.

@@ -196,7 +196,7 @@ func (x *failure) unseenChange(s *stepping.Step) string {
 		return ""
 	case x.isLate(s) && x.holdBegan(s) > s.Sent:
 		return nameOf(job(s), hitsNextHold)
-	case x.isCopy(s) && (x.Can.Permits > 1 || !x.precedesGrants(s)): // a permit that was returned twice can harm later holds
+	case x.ranBefore(s) && (x.Can.Permits > 1 || !x.precedesGrants(s)): // a permit that was returned twice can harm later holds
 		return nameOf(job(s), runsTwice)
 	case s.Call == stepping.SecondRelease, s.Call == history.Leave && x.duringHold(s):
 		return nameOf(job(s), removesLock)

@@ -16,5 +16,6 @@ database_specific:
   evidence: replay
   shows: [wait-relies-on-signal]
   search: true
+  also: [read-write]
   form: watchdog
   finding: sleeping-waiter

@@ -18,6 +18,6 @@ database_specific:
   finding: wedge
   search: true
   passes: [redisson@3.16.3]
-  also: [spin]
+  also: [read-write, spin]
   form: watchdog
   notes: In 3.17.1, the renewals of `redisson/released-thread` keep the key once the thread has locked again.

@@ -18,5 +18,6 @@ database_specific:
   evidence: replay
   shows: [renewal-stops-early]
   search: true
+  also: [fair]
   form: watchdog
   finding: false-lease

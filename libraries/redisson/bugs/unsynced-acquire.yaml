@@ -18,7 +18,7 @@ database_specific:
   evidence: replay
   shows: [acquire-outlives-lag]
   search: true
-  also: [spin]
+  also: [read-write, spin]
   form: watchdog
   finding: orphan
   notes: The first fix compares the text of the error, and 3.25.0 changed that text.
