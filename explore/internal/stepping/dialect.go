@@ -16,8 +16,8 @@ type dialect interface {
 	concerns(*play, *actor, *command) bool
 	// replyText puts a reply into words.
 	replyText(reply []byte) string
-	// pushWords stands in a trace for the command of a reply that comes later.
-	pushWords() string
+	// pushWords stands in a trace for the command of a message that comes later. awaited is set for a reply.
+	pushWords(awaited bool) string
 	failed(reply []byte) bool
 	// mayHaveChanged is false if a command or its reply shows that it has changed nothing.
 	mayHaveChanged(m *command, reply []byte) bool

@@ -85,7 +85,12 @@ var redisRefusals = map[Kind]string{
 	OutOfMemory: "OOM command not allowed when used memory > 'maxmemory'.",
 }
 
-func (redis) pushWords() string { return "(gets a message)" }
+func (redis) pushWords(awaited bool) string {
+	if awaited {
+		return "(gets its reply)"
+	}
+	return "(gets a message)"
+}
 
 func (d redis) mayHaveChanged(m *command, _ []byte) bool { return d.writes(m) }
 

@@ -71,7 +71,7 @@ func (d sql) line(m *command) string {
 
 func (sql) identity(m *command) (name, text string) { return "", m.words[SQLMessages] }
 
-func (sql) pushWords() string { return "(its statement goes on)" }
+func (sql) pushWords(bool) string { return "(its statement goes on)" }
 
 func (sql) writes(m *command) bool { return m.name != "READ" }
 

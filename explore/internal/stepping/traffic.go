@@ -76,10 +76,11 @@ func (p *play) receive(in *Input) {
 	case in.Closed:
 		c.gone = true
 	case in.Push != nil:
-		c.replies, c.blocked, h.asleep = append(c.replies, in.Push...), false, false
 		if p.route.Trace && p.log.begun() {
-			p.log.Add(p.note(c, h, h.opID(), p.dialect.pushWords(), p.replyText(in.Push)))
+			p.log.Add(p.note(c, h, h.opID(), p.dialect.pushWords(c.blocked), p.replyText(in.Push)))
 		}
+		c.replies = append(c.replies, in.Push...)
+		c.blocked, h.asleep = false, false
 	default:
 		m := &command{dialect: p.dialect, words: in.Command, name: strings.ToUpper(in.Command[0]), by: h, came: p.stage.Now(), faults: p.log.faults, op: h.opID(), woken: h.woken}
 		if p.log.begun() {

@@ -14,13 +14,45 @@ import (
 // reader follows a history, and puts its commands into words.
 type reader struct {
 	owners  *strings.Replacer
+	jobs    map[scriptJob]bool
 	calls   map[int64]history.Do
 	holders map[string]string // the host that has taken the lock at each node; "" for a thread
 	effect  string            // of the command whose note comes next
+	shared  bool              // several hosts may hold the lock
 }
 
 func newReader(h *history.History) *reader {
-	return &reader{owners: ownerNames(h), calls: map[int64]history.Do{}, holders: map[string]string{}}
+	return &reader{owners: ownerNames(h), jobs: jobsOfScripts(h), calls: map[int64]history.Do{}, holders: map[string]string{}}
+}
+
+// scriptJob is a script with a call that it begins, or with the background in which it runs.
+type scriptJob struct {
+	script string
+	job    history.Do
+}
+
+func jobsOfScripts(h *history.History) map[scriptJob]bool {
+	jobs, begun := map[scriptJob]bool{}, map[int64]bool{}
+	for _, e := range h.Events {
+		if e.Code == history.CodeCommand && (e.Op == 0 || !begun[e.Op]) {
+			jobs[scriptJob{e.Script, e.Do}] = true
+			begun[e.Op] = true
+		}
+	}
+	return jobs
+}
+
+// jobOf names a script by the call that has sent it. But an acquire may clean up with the script of the release, and a
+// renewal may meet an open call.
+func (r *reader) jobOf(e *history.Event) history.Do {
+	if e.Op != 0 && !r.jobs[scriptJob{e.Script, e.Do}] {
+		for _, job := range []history.Do{history.Release, "renewal"} {
+			if r.jobs[scriptJob{e.Script, job}] {
+				return job
+			}
+		}
+	}
+	return cmp.Or(e.Do, r.calls[e.Op], "background")
 }
 
 // see notes a call, or a change that a command has made.
@@ -28,11 +60,30 @@ func (r *reader) see(e *history.Event) {
 	if e.Kind == history.Call {
 		r.calls[e.Op] = e.Do
 	}
+	if e.Can != nil {
+		r.shared = e.Can.Read || e.Can.Permits > 1
+	}
 	if e.Kind != history.Record {
 		return
 	}
+	if byCommand := e.Host != "" || e.Change.Maybe != nil; byCommand { // a replica also catches up between two commands
+		r.effect = r.effectOf(e)
+	}
+	switch e.Change.How {
+	case history.ChangeSet:
+		r.holders[e.Node] = e.Host
+	case history.ChangeExtend:
+	default:
+		delete(r.holders, e.Node)
+	}
+}
+
+// effectOf puts a change into words, together with the earlier ones of its command.
+func (r *reader) effectOf(e *history.Event) string {
 	holder, lock := r.holders[e.Node], "the lock"
-	if holder != "" && e.Host != "" && holder != e.Host {
+	if r.shared {
+		lock = "a hold"
+	} else if holder != "" && e.Host != "" && holder != e.Host {
 		lock += " of " + holder
 	}
 	lease := "without an end"
@@ -41,20 +92,15 @@ func (r *reader) see(e *history.Event) {
 	}
 	switch how := e.Change.How; {
 	case how == history.ChangeSet && holder != "" && holder == e.Host && e.Change.Until == 0 && r.effect == "":
-		r.effect = "changes its lock"
-	case how == history.ChangeSet:
-		r.effect = "takes " + lock + " " + lease
-		r.holders[e.Node] = e.Host
-	case how == history.ChangeExtend && strings.HasPrefix(r.effect, "takes"): // one script can set the key and then its expiry
-		r.effect = "takes " + lock + " " + lease
+		return "changes its lock"
+	case how == history.ChangeSet, how == history.ChangeExtend && strings.HasPrefix(r.effect, "takes"): // one script can set the key and then its expiry
+		return "takes " + lock + " " + lease
 	case how == history.ChangeExtend:
-		r.effect = "keeps " + lock + " " + lease
+		return "keeps " + lock + " " + lease
 	case how == history.ChangeDelete:
-		r.effect = "removes " + lock
-		delete(r.holders, e.Node)
-	default:
-		delete(r.holders, e.Node)
+		return "removes " + lock
 	}
+	return r.effect
 }
 
 // command returns the step of a note. A script appears with its job, and its reply with its meaning.
@@ -65,7 +111,7 @@ func (r *reader) command(e *history.Event) Step {
 	effect := r.effect
 	r.effect = ""
 	if _, arguments, labelled := strings.Cut(command, "}"); labelled && e.Script != "" {
-		command = string(cmp.Or(e.Do, r.calls[e.Op], "background")) + " script " + withFirstKey(arguments, int(e.Value))
+		command = string(r.jobOf(e)) + " script " + withFirstKey(arguments, int(e.Value))
 		reply = cmp.Or(effect, "returns "+reply)
 	} else if effect != "" {
 		reply += ": " + effect
