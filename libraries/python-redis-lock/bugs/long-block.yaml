@@ -16,4 +16,6 @@ database_specific:
   with: one Redis, redis-py 8.2.1
   finding: sleeping-waiter
   change: Block for less than the client's `socket_timeout`, and then try `SET` again.
-  workaround: Give the client a `socket_timeout` above the lease.
+  workaround: >-
+    Call `acquire` in a loop, with a `timeout` below `socket_timeout`. Do not raise `socket_timeout` above the
+    lease, or a late reply leads to two holders.
