@@ -152,6 +152,16 @@ func (t optionType) read(text string) (any, error) {
 	return text == "true", nil
 }
 
+// Spell writes a value of Settings as --option takes it. h may be nil.
+func (h *Host) Spell(name string, value any) string {
+	text := fmt.Sprint(value)
+	if h == nil || h.library.recipe.Options[name] != "duration" {
+		return text
+	}
+	ms, _ := strconv.ParseFloat(text, 64) // a saved file has the number as a float
+	return (time.Duration(ms) * time.Millisecond).String()
+}
+
 // Command returns the command of the host. Its first word stands for this program.
 func (h *Host) Command() []string {
 	return []string{cluster.Self, "host", h.library.Name + "@" + h.version, h.form}

@@ -214,6 +214,9 @@ func searchMarkdown(w io.Writer, d *Digest, steps bool) error {
 		case broken == "":
 		case steps:
 			block := clean.Text(strings.Join(slices.Concat(bugLines(t.bug()), t.CauseLines(), []string{""}), "\n") + sequence.Text(t.Steps()) + "repeat: " + t.Repeat)
+			if b := t.bug(); b != nil {
+				text += "\n## " + md(b.Name) + "\n"
+			}
 			text += "\n" + md(broken) + "\n\n    " + strings.ReplaceAll(block, "\n", "\n    ") + "\n"
 		case t.bug() != nil:
 			text += "- " + md(strings.Join(bugLines(t.bug()), " ")) + "\n"

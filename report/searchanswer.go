@@ -92,13 +92,14 @@ func (a searchAnswer) text() string {
 func (a searchAnswer) wrap(text string) string { return hanging(a.width, "", 2, text) }
 
 // entries lists the bugs and the limits. Each cut shortens one entry, from the last on. An entry that has had three
-// is only counted.
+// is only named.
 func (a searchAnswer) entries(cuts int) (text string) {
-	all, counted := slices.Concat(a.bugs, a.limits), 0
+	all := slices.Concat(a.bugs, a.limits)
+	var named []string
 	for i, b := range all {
 		level := (cuts + i) / len(all)
 		if level >= 3 && i > 0 {
-			counted++
+			named = append(named, b.Name)
 			continue
 		}
 		if level == 0 || i == 0 {
@@ -106,8 +107,9 @@ func (a searchAnswer) entries(cuts int) (text string) {
 		}
 		text += a.entry(i, b, level)
 	}
-	if counted > 0 {
-		text += fmt.Sprintf("… and %d more: see the page.\n", counted)
+	if named != nil {
+		const mostChars = 400
+		text += a.wrap(clean.Line(fmt.Sprintf("… and %d more on the page: %s.", len(named), strings.Join(named, ", ")), mostChars))
 	}
 	return text
 }
@@ -132,6 +134,9 @@ func (a searchAnswer) entry(i int, b results.Bug, cuts int) string {
 func knownAs(b results.Bug) string {
 	if b.Known == nil {
 		return ""
+	}
+	if b.Known.Condition != "" {
+		return " Known as " + b.Known.Name + ": only if " + b.Known.Condition + "."
 	}
 	return " Known as " + b.Known.Name + "."
 }

@@ -30,6 +30,9 @@ func TestAnswerFitsOneScreen(t *testing.T) {
 		if n > 0 && !strings.Contains(text, "1. bug-0: two holders.") || n > 1 && !strings.Contains(text, fmt.Sprintf(": %d bugs.\n", n)) {
 			t.Fatalf("%d bugs:\n%s", n, text)
 		}
+		if n > 0 && !strings.Contains(text, bugs[n-1].Name) {
+			t.Fatalf("the last of %d bugs has no name:\n%s", n, text)
+		}
 		long := strings.Repeat("word ", 25)
 		bugs = append(bugs, results.Bug{Name: fmt.Sprint("bug-", n), Harm: "two holders", Summary: long, Takes: long, Remedy: long})
 	}

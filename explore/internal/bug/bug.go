@@ -149,8 +149,8 @@ func Alike(text string) (names []string) {
 
 var subjectWords = map[string]string{
 	"acquire": "acquire", "extend": "extend", "release": "release", "renewal": "renewal", "grant": "grant", "token": "token", "owner": "owner",
-	"second-release": "second release", "reenter": "re-entry", "dead-holder": "dead holder", "dead-reader": "dead reader", "dead-waiter": "dead waiter",
-	"background": "background work",
+	"second-release": "second release", "reenter": "re-entry", "leave": "release of a re-entry", "background": "background work",
+	"dead-holder": "dead holder", "dead-reader": "dead reader", "dead-waiter": "dead waiter",
 }
 
 // Summary says in one sentence what goes wrong.

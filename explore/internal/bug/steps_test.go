@@ -155,3 +155,78 @@ func TestTriggerNamesTheWaitForATurn(t *testing.T) {
 		t.Error(got)
 	}
 }
+
+// No log shows the readers, so each release is a suspect. The one that came late is the likeliest.
+func TestLateReleaseIsTestedFirst(t *testing.T) {
+	j := judge(t, `
+0 can {"read":true}
+10-12 w1 acquire ok mode=read
+20-60 w1 release ok
+70-72 w2 acquire ok mode=read
+80-82 w1 acquire ok mode=read
+90-92 w2 release ok
+110-112 w3 acquire ok
+120-121 w1 check ok
+`)
+	j.Can.Read = true
+	late, retry := j.step("w1", "drop lock", 20, 100, -1), j.step("w1", "drop lock", 50, 51, 51)
+	j.step("w2", "drop other", 90, 91, 91).Client = 1
+	if retry.Op != late.Op {
+		t.Fatal("the two copies belong to different calls")
+	}
+	j.want(t, "release-hits-next-hold")
+}
+
+// The wait of w1 has lasted for longer than a lease, but its hold has not.
+func TestWaitIsNoPartOfALease(t *testing.T) {
+	j := judge(t, `
+0 can {"several_keys":true,"reentry":true,"wait":true}
+10-2000 w1 acquire ok wait=4000
+2010-2012 w1 reenter ok
+2020-2060 w1 leave ok
+2070-2072 w2 acquire ok
+2080-2081 w1 check ok
+`)
+	j.Can.SeveralKeys = true
+	j.step("w1", "take lock", 1990, 1991, 1991)
+	j.step("w1", "drop lock", 2020, 2021, -1)
+	j.step("w1", "drop lock", 2050, 2051, 2051)
+	j.want(t, "release-runs-twice")
+}
+
+// The renewal has no reply when the lease ends. It comes just before the holder is asked.
+func TestLossDuringAFaultThatHasEnded(t *testing.T) {
+	j := judge(t, `
+10-12 w1 acquire ok
+11 record n1 set w1 until=1011
+500 fault f1 delay start w1>n1
+500 fault f1 delay proved w1>n1
+1011 record n1 expire owner=w1
+1100 fault f1 delay heal w1>n1
+1100 fault f1 delay healed w1>n1
+1200-1201 w1 check ok
+`)
+	j.step("w1", "renew lock", 500, 1100, 1100)
+	j.want(t, "loss-goes-unnoticed")
+}
+
+// The lease of the dead w1 has ended long before the acquire of w2 leaves its key.
+func TestTriggerLeavesOutAnEarlierDeath(t *testing.T) {
+	j := judge(t, `
+1-3 w1 acquire ok
+2 record n1 set w1 until=1002
+10 exit w1
+1002 record n1 expire owner=w1
+1200-1400 w2 acquire unknown
+1201 record n1 set w2 until=2201
+1420-1421 w3 acquire refused
+2201 record n1 expire owner=w2
+2501 record n1 set w3 until=3501
+2500-2502 w3 acquire ok
+`)
+	take := j.step("w2", "take lock", 1200, 1201, -1)
+	j.Hits = []stepping.Hit{{Kind: stepping.LostReply, During: history.Acquire, Op: take.Op, At: take.SentAt}}
+	if got := TriggerOf(&j.Result, j.finding).Kind; got != "a broken connection" {
+		t.Errorf("it takes %s", got)
+	}
+}

@@ -21,6 +21,9 @@ type Trigger struct {
 	Rarity int `json:"rarity,omitempty"`
 }
 
+// Nothing is the value of Trigger.Words for a bug that needs no fault and no unusual call.
+const Nothing = "nothing"
+
 // triggers has the deviations, the most common first. % stands for the call, and # for a time.
 var triggers = []struct {
 	kind         stepping.Kind
@@ -69,7 +72,7 @@ func TriggerOf(r *stepping.Result, f *checker.Finding) (t Trigger) {
 		}
 	}
 	t.Kind = cmp.Or(strings.Join(kinds, " and "), "no fault")
-	t.Words = cmp.Or(strings.Join(parts, ", and "), "nothing")
+	t.Words = cmp.Or(strings.Join(parts, ", and "), Nothing)
 	if habits := x.habits(); habits != nil {
 		t.Words += ", if " + strings.Join(habits, " and ")
 	}
@@ -86,8 +89,7 @@ func (x *failure) hits() (all []stepping.Hit) {
 	has := func(kind stepping.Kind) bool {
 		return slices.ContainsFunc(all, func(h stepping.Hit) bool { return h.Kind == kind })
 	}
-	died := x.last(func(e *history.Event) bool { return e.Kind == history.Exit }) != nil
-	if died && x.harmsLiveness() && !has(stepping.Death) && !x.is(checker.LongLease) {
+	if !has(stepping.Death) && x.needsDeath() {
 		all = append(all, stepping.Hit{Kind: stepping.Death})
 	}
 	if s := x.timedOutInTurn(); s != nil {
@@ -97,6 +99,15 @@ func (x *failure) hits() (all []stepping.Hit) {
 		all = append(all, stepping.Hit{Kind: stepping.Overrun})
 	}
 	return all
+}
+
+// needsDeath reports whether the lock is blocked because a program has died, and not by an acquire of a live host.
+func (x *failure) needsDeath() bool {
+	exit := x.last(func(e *history.Event) bool { return e.Kind == history.Exit })
+	if exit == nil || !x.harmsLiveness() || x.is(checker.LongLease) {
+		return false
+	}
+	return !slices.ContainsFunc(x.ran, func(s *stepping.Step) bool { return s.SentAt > exit.T && x.leftover(s) != "" })
 }
 
 // timedOutInTurn returns a command whose call has failed while it waited for the turn of another host, or nil. No
@@ -159,13 +170,16 @@ func (x *failure) arrivalOf(h stepping.Hit) string {
 	return rounded(late) + " later"
 }
 
-// delayOf returns how late a message must be. If the client has given up or tried again before it came, its
+// delayOf returns how late a message must be. If the client has given up, tried again or crashed before it came, its
 // timeout is enough.
 func (x *failure) delayOf(h stepping.Hit) string {
 	planned := x.ttl * 3 / 5
 	gaveUp := planned
 	if end := x.returns[h.Op]; end != nil {
 		gaveUp = min(gaveUp, end.T-h.At)
+	}
+	if x.is(checker.Crash) {
+		gaveUp = min(gaveUp, x.At-h.At)
 	}
 	for _, s := range x.Steps {
 		if s.Op == h.Op && h.Op != 0 && s.SentAt > h.At {

@@ -43,6 +43,9 @@ func parseAccepted(path string, text []byte) (names []string, err error) {
 
 // advice ends the error about a name that begins with no finding.
 func advice(name string) string {
+	if strings.Contains(name, "/") {
+		return ": for a known bug, write the name that begins its entry in the answer, such as acquire-runs-twice"
+	}
 	finding, _, _ := strings.Cut(Stem(name), "-in-")
 	return cmp.Or(nearest.Hint(name, bug.Alike(name)), nearest.Hint(finding, checker.IDs()), ": expected one name in a line, as explore prints it, and # before a comment")
 }

@@ -28,7 +28,7 @@ func (r *Report) Answer() string {
 			parts = append(parts, fmt.Sprintf("%s with %d", part, depth))
 		}
 	}
-	if c := r.Callers; c.Total() > 0 {
+	if c := r.Callers; c.Ran > 0 {
 		parts = append(parts, fmt.Sprintf("%s of %s", plural(c.Ran, "schedule"), plural(c.Programs, "generated program")))
 	}
 	scope, bug := r.scope(), "bug"

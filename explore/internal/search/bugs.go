@@ -2,7 +2,6 @@ package search
 
 import (
 	"cmp"
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -10,6 +9,7 @@ import (
 	"lockchaos/explore/internal/bug"
 	"lockchaos/explore/internal/cause"
 	"lockchaos/explore/internal/stepping"
+	"lockchaos/libraries"
 	"lockchaos/results"
 	"lockchaos/scenario"
 )
@@ -34,7 +34,7 @@ func (r *Report) Bugs() (all []results.Bug) {
 	for _, group := range r.groups() {
 		first := group[0]
 		b := results.Bug{
-			Name: first.Bug, Summary: bug.Summary(first.Bug), Harm: string(first.Harm), Takes: first.Trigger.Words, Remedy: r.remedy(first),
+			Name: first.Bug, Summary: bug.Summary(first.Bug), Harm: string(first.Harm), Takes: r.takes(first), Remedy: r.remedy(first),
 			Accepted: first.Accepted, Known: first.Known, Run: r.key(first).Scenario,
 		}
 		for _, c := range group {
@@ -52,6 +52,14 @@ func union(a, b []string) []string {
 	return slices.Compact(slices.Sorted(slices.Values(slices.Concat(a, b))))
 }
 
+// takes says what leads to a bug. A search that was cut short has not removed the needless calls and faults.
+func (r *Report) takes(c Case) string {
+	if r.cutShort() == "" || c.Trigger.Words == bug.Nothing {
+		return c.Trigger.Words
+	}
+	return c.Trigger.Words + " (a whole search may show that less is enough)"
+}
+
 // remedy says what the user can do. The code of a library by name is not theirs to change.
 func (r *Report) remedy(c Case) string {
 	switch {
@@ -60,7 +68,7 @@ func (r *Report) remedy(c Case) string {
 	case (scenario.Lock{Command: r.Subject.Command}).Title() == "":
 		return bug.Change(c.Bug)
 	case c.Newer != "":
-		return "Search " + c.Newer + ", in which we know no such bug. If it shows there too, report it."
+		return "Search " + c.Newer + ", which may have a fix. If the bug shows there too, report it."
 	case c.Harm == cause.TwoHolders:
 		return "We know no fix. Protect the data with a fence or a version check, and report the bug."
 	}
@@ -77,10 +85,11 @@ func (r *Report) Title() string {
 	if s.Replica {
 		words = append(words, "a replica")
 	}
+	library, _ := libraries.OfCommand(s.Command) // the search has checked it
 	timeouts := "default timeouts"
 	for _, name := range slices.Sorted(maps.Keys(s.Options)) {
 		if name != stepping.OwnTimeouts {
-			words = append(words, fmt.Sprintf("%s=%v", name, s.Options[name]))
+			words = append(words, name+"="+library.Spell(name, s.Options[name]))
 			timeouts = "otherwise defaults"
 		}
 	}

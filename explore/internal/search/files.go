@@ -65,8 +65,8 @@ func (r *Report) SaveIn(batch string, repeat func(dir string) string) (runs []*r
 	}
 	if r.ExitCode() == results.ExitInconclusive {
 		results.Incomplete(runs, r.Answer())
-	} else if r.Stopped != "" {
-		results.Incomplete(runs, r.Stopped)
+	} else if gap := cmp.Or(r.Stopped, r.cutShort()); gap != "" {
+		results.Incomplete(runs, gap)
 	}
 	sum := results.Summarise("", r.Subject.World, nil, runs)
 	sum.Shard, sum.ExitCode = r.Shard, r.ExitCode()

@@ -27,6 +27,9 @@ var scripts = []string{".py", ".js", ".cjs", ".mjs", ".ts", ".php", ".rb", ".sh"
 // Check checks that the program of a host exists, and also the script that it runs.
 func Check(command []string) error {
 	err := Find(command)
+	if err != nil && strings.Contains(command[0], "==") {
+		return fmt.Errorf("%w. For a library, write %s", err, strings.Replace(command[0], "==", "@", 1))
+	}
 	if missing, ok := errors.AsType[*fs.PathError](err); ok && missing.Path != command[0] {
 		return fmt.Errorf("%w. To begin with a working example, run %s init %s", err, program.Name(), kitFor(missing.Path))
 	}
