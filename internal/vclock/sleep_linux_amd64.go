@@ -115,8 +115,14 @@ func (p *process) used() time.Duration {
 
 // checkSpin fails the clock if a thread that is awake may be waiting for it in a loop. It counts processor
 // time, so a busy machine does not matter.
-func (tr *tracer) checkSpin(limit time.Duration) {
-	if t := tr.restless; t != nil && t.used()-t.rested > limit {
-		tr.fail("%s computes for %s without a sleep, so it may wait for the clock in a loop", t.name(), limit)
+func (tr *tracer) checkSpin(r request) {
+	t := tr.restless
+	if t == nil {
+		return
 	}
+	awake := t.used() - t.rested
+	if awake > r.SpinLimit {
+		tr.fail("%s computes for %s without a sleep, so it may wait for the clock in a loop", t.name(), r.SpinLimit)
+	}
+	tr.busy = r.Patience > 0 && awake > r.Patience
 }

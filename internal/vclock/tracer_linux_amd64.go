@@ -30,6 +30,7 @@ type tracer struct {
 	woken     *thread      // its timer was the last to end
 	effect    bool         // a family was stirred since the last run
 	asked     bool         // a request or the end of the input can be read
+	busy      bool         // the last request has ended before all threads slept
 	trouble   string
 }
 
@@ -42,7 +43,7 @@ func trace() {
 	}
 	var reading *Reading
 	for replies := gob.NewEncoder(os.Stdout); ; {
-		_ = replies.Encode(reply{tr.now, reading, tr.trouble}) // if the caller is gone, the input ends too
+		_ = replies.Encode(reply{tr.now, reading, tr.trouble, tr.busy}) // if the caller is gone, the input ends too
 		tr.await()
 		var r request
 		if binary.Read(os.Stdin, binary.NativeEndian, &r) != nil {
@@ -54,6 +55,7 @@ func trace() {
 
 func (tr *tracer) answer(r request) *Reading {
 	p := tr.processes[int(r.Pid)]
+	tr.busy = false
 	switch {
 	case r.Do == doAdvance:
 		tr.run(r)
@@ -117,7 +119,7 @@ func (tr *tracer) showAll() {
 func (tr *tracer) run(r request) {
 	tr.gap = r.Gap
 	tr.findWoken()
-	for tr.settle(r.SpinLimit) && !tr.effect && tr.now < r.Until {
+	for tr.settle(r) && !tr.effect && tr.now < r.Until {
 		tr.now = r.Until
 		if t := tr.earliest(); t != nil {
 			tr.now = min(tr.due(t), r.Until)
@@ -126,6 +128,9 @@ func (tr *tracer) run(r request) {
 			tr.now = min(tr.now, p.alarm.deadline)
 		}
 		tr.showAll()
+	}
+	if tr.busy {
+		return
 	}
 	tr.effect = false
 	for _, p := range tr.processes {
@@ -137,11 +142,11 @@ func (tr *tracer) stir(f *family) { f.stirred, tr.effect = true, true }
 
 // settle waits until all threads sleep and none is due, and reports whether that has happened. It wakes one
 // thread at a time, so that the order repeats.
-func (tr *tracer) settle(spinLimit time.Duration) bool {
-	for pause := time.Duration(0); tr.trouble == "" && !tr.asked; { // only the end of the input can come now
+func (tr *tracer) settle(r request) bool {
+	for pause := time.Duration(0); tr.trouble == "" && !tr.asked && !tr.busy; { // only the end of the input can come now
 		if !tr.asleep() {
 			pause = tr.letWork(pause)
-			tr.checkSpin(spinLimit)
+			tr.checkSpin(r)
 			continue
 		}
 		if tr.ring() {

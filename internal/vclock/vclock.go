@@ -57,6 +57,7 @@ type request struct {
 	// Wall is a wall clock at the monotonic time 0, and Until is a monotonic time.
 	Wall, Until    time.Duration
 	SpinLimit, Gap time.Duration
+	Patience       time.Duration
 	Rate           float64
 }
 
@@ -78,6 +79,7 @@ type reply struct {
 	Now     time.Duration // the monotonic time
 	Reading *Reading
 	Trouble string
+	Busy    bool // see ErrBusy
 }
 
 // Reading is what the clocks of a program showed at a moment of real time.
@@ -99,6 +101,7 @@ type Clock struct {
 	replyFD  uintptr
 	now      time.Duration // the monotonic time
 	gap      time.Duration
+	patience time.Duration
 	follows  bool
 	err      error
 }
@@ -216,6 +219,17 @@ func (c *Clock) Thin(gap time.Duration) {
 	c.gap = gap
 }
 
+// ErrBusy says that a program still computes. It is no failure: the time has not moved, and the caller may ask again.
+var ErrBusy = errors.New("a program computes without a sleep")
+
+// SetPatience lets Settle and Advance return ErrBusy once a program has used this much processor time without a
+// sleep. With 0, they wait for it.
+func (c *Clock) SetPatience(d time.Duration) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.patience = d
+}
+
 // Pin moves the tracer and all programs to one core. They mostly take turns, so that is faster. A program that
 // starts later sees only this core.
 func (c *Clock) Pin(core affinity.Core) error { return c.call(request{Do: doPin, Core: int64(core)}) }
@@ -251,10 +265,13 @@ func (c *Clock) call(r request) error {
 func (c *Clock) ask(r request) (answer reply, err error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	r.SpinLimit, r.Gap = c.spinLimit, c.gap
+	r.SpinLimit, r.Gap, r.Patience = c.spinLimit, c.gap, c.patience
 	if c.err == nil {
 		_ = binary.Write(c.requests, binary.NativeEndian, r) // receive reports a tracer that has ended
 		answer, c.err = c.receive()
+	}
+	if c.err == nil && answer.Busy {
+		return answer, ErrBusy
 	}
 	return answer, c.err
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"runtime"
 	"sync"
 	"sync/atomic"
@@ -36,6 +37,7 @@ type Pool struct {
 	apart chan *lane
 
 	shares     *atomic.Bool // one process can carry all hosts
+	impatient  atomic.Bool  // the clock has failed before, see virtualStage
 	alone      sync.RWMutex // in real time, new processes are too slow to run beside other schedules
 	realTime   *Pool        // nil if this pool runs in real time
 	replicated *Pool        // for the situation that needs a replica; nil if the subject has one, or several nodes
@@ -97,9 +99,14 @@ func (p *Pool) Run(ctx context.Context, job search.Job) (*search.Outcome, error)
 	if job.Situation == stepping.Failover && p.replicated != nil {
 		return p.replicated.Run(ctx, job)
 	}
+	wasPatient := p.realTime != nil && !p.impatient.Load()
 	result, err := p.play(ctx, job)
 	if errors.Is(err, stepping.ErrFlood) {
 		job.Silent = true
+		result, err = p.play(ctx, job)
+	}
+	if err != nil && wasPatient {
+		p.impatient.Store(true)
 		result, err = p.play(ctx, job)
 	}
 	switch {
@@ -172,8 +179,12 @@ func (p *Pool) playOn(ctx context.Context, slot **lane, kind laneKind, core affi
 	}
 	if l.virtual != nil {
 		l.virtual.moveTo(core)
+		l.virtual.impatient = p.impatient.Load()
 	}
 	result, err = l.play(ctx, job)
+	if err == nil && l.virtual != nil && l.virtual.hurried && !result.Runaway {
+		err = fmt.Errorf("a host computes for %s without a sleep", patience)
+	}
 	if l.stage.can.Clients {
 		p.shares.Store(true)
 	}

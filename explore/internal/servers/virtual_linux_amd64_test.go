@@ -201,3 +201,15 @@ func TestLongWorkAfterALoss(t *testing.T) {
 		t.Error(causesOf(o))
 	}
 }
+
+// The host never sleeps again, but its commands show why.
+func TestLoopThatQueuesCommandsNeedsNoRealTime(t *testing.T) {
+	s := openVirtual(t, python+"runaway.py queues", 0)
+	root := stepping.Schedule{Situation: stepping.Contention}
+	next := runVirtual(t, s, stepping.Job{Schedule: root}).Next
+	refusal := next[slices.IndexFunc(next, func(d stepping.Deviation) bool { return d.Kind == stepping.OutOfMemory })]
+	o := runVirtual(t, s, stepping.Job{Schedule: root.With(refusal)})
+	if len(o.Faults) != 1 || o.Faults[0].Guesses[0].Name != "call-floods-server" {
+		t.Errorf("got %+v", o.Faults)
+	}
+}

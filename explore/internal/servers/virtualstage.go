@@ -12,6 +12,7 @@ import (
 
 	"lockchaos/cluster/local"
 	"lockchaos/explore/internal/stepping"
+	"lockchaos/history"
 	"lockchaos/internal/affinity"
 	"lockchaos/internal/vclock"
 )
@@ -24,6 +25,8 @@ type virtualStage struct {
 	release func() bool // stops the context from closing the clock
 	exact   bool        // see setExact
 	flooded bool        // see maxBurst
+	// impatient lets a schedule go on while a host computes, see patience. hurried is set once that has happened.
+	impatient, hurried bool
 }
 
 var (
@@ -170,13 +173,34 @@ func (s *virtualStage) awaitHosts() {
 // again without a pause.
 func (s *virtualStage) Pace() {
 	end := s.Now().Add(time.Millisecond)
-	for s.err == nil && s.Now().Before(end) {
+	for s.err == nil && !s.hurried && s.Now().Before(end) {
 		s.record(s.clock.Advance(end))
 	}
 }
 
+// patience is how long an impatient stage waits for a host that computes. A call that queues commands in a loop never
+// sleeps, and only its commands can show that loop. Nothing else in such a schedule counts.
+const patience = time.Second
+
+func (s *virtualStage) Record(rec *history.Recorder) (string, error) {
+	if s.impatient {
+		s.clock.SetPatience(patience)
+	}
+	return s.stage.Record(rec)
+}
+
+func (s *virtualStage) EndRecord() {
+	s.clock.SetPatience(0) // a host may need longer for its start
+	s.stage.EndRecord()
+}
+
 // record takes the result of the clock, and adds the changes of this instant to the history.
 func (s *virtualStage) record(err error) {
+	if errors.Is(err, vclock.ErrBusy) {
+		s.hurried = true
+		time.Sleep(time.Millisecond) // the host shares this core
+		return
+	}
 	s.err = cmp.Or(s.err, err)
 	s.cluster.Drain()
 }
