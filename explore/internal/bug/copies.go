@@ -21,8 +21,8 @@ func (x *failure) ranBefore(s *stepping.Step) bool {
 	return x.isCopy(s) && slices.ContainsFunc(earlier, func(o *stepping.Step) bool { return areTwins(s, o) })
 }
 
-// changesTwice reports whether a command has changed the lock, its reply was late, and its copy has changed the
-// lock again. The client may have given up the first reply, although it got it.
+// changesTwice reports whether a command and its copy have both changed the lock, and one of them was late. The client
+// may have given up that reply, although it got it.
 func (x *failure) changesTwice(s *stepping.Step) bool {
 	return slices.ContainsFunc(x.ran, func(o *stepping.Step) bool {
 		if !areTwins(s, o) {
@@ -32,7 +32,7 @@ func (x *failure) changesTwice(s *stepping.Step) bool {
 		if o.RanAt < s.RanAt {
 			first, again = o, s
 		}
-		if !x.failedOrSlow(first) {
+		if !x.failedOrSlow(first) && !x.failedOrSlow(again) {
 			return false
 		}
 		once, _ := x.change(first)

@@ -113,6 +113,10 @@ func (x *failure) dead() string {
 	if slices.ContainsFunc(x.Steps, func(s *stepping.Step) bool { return s.Host == exit.Host && s.SentAt > exit.T }) {
 		return nameOf("renewal", outlivesProgram)
 	}
+	tookOver := x.last(func(e *history.Event) bool { return isGrant(e) && e.Seq > exit.Seq && e.T <= x.At }) != nil
+	if tookOver && stepping.Observed(x.Can) {
+		return ""
+	}
 	call := x.last(func(e *history.Event) bool {
 		return e.Host == exit.Host && e.Kind == history.Call && (e.Do == history.Acquire || e.Do == history.Release)
 	})

@@ -43,7 +43,11 @@ func (x *failure) leaseOf(grant *history.Event) time.Duration {
 
 // whyExpired names the bug that let a self-renewing lease expire.
 func (x *failure) whyExpired(grant *history.Event) string {
-	last := x.lastRenewal(grant)
+	renewals := x.renewalsOf(grant)
+	var last *stepping.Step
+	if len(renewals) > 0 {
+		last = renewals[len(renewals)-1]
+	}
 	leave := x.last(func(e *history.Event) bool {
 		return e.Kind == history.Call && e.Do == history.Leave && e.Grant == grant.Op
 	})
@@ -52,6 +56,8 @@ func (x *failure) whyExpired(grant *history.Event) string {
 		return nameOf("renewal", fallsBehind)
 	case fault != "":
 		return nameOf("loss", goesUnnoticed)
+	case keepFailing(renewals):
+		return nameOf("renewal", hasNoEffect)
 	case last != nil && x.failedOrSlow(last), x.hitRenewal(grant, last):
 		return nameOf("renewal", stopsAfterError)
 	case leave != nil && leave.Mode == history.ModeRead:
@@ -68,15 +74,22 @@ func (x *failure) whyExpired(grant *history.Event) string {
 	return nameOf("renewal", stopsEarly)
 }
 
-// lastRenewal returns the last renewal of a grant before the failure, or nil.
-func (x *failure) lastRenewal(grant *history.Event) (last *stepping.Step) {
+// renewalsOf returns the renewals of a grant before the failure.
+func (x *failure) renewalsOf(grant *history.Event) (all []*stepping.Step) {
 	for _, s := range x.Steps {
 		renews := s.Client == x.client(grant.Host) && s.Call == stepping.Renewal && s.Writes && !tidiesUp(s)
 		if renews && s.Sent >= grant.Seq && s.SentAt <= x.At {
-			last = s
+			all = append(all, s)
 		}
 	}
-	return last
+	return all
+}
+
+// keepFailing reports whether the server itself has answered the last two renewals with an error.
+func keepFailing(renewals []*stepping.Step) bool {
+	isRejected := func(s *stepping.Step) bool { return !s.Ran && s.RanAt != 0 }
+	n := len(renewals)
+	return n >= 2 && isRejected(renewals[n-1]) && isRejected(renewals[n-2])
 }
 
 // tidiesUp reports whether a step removes a key, as some libraries do in the background after a release.

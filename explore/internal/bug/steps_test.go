@@ -92,6 +92,29 @@ func TestCopyAfterALateReply(t *testing.T) {
 	j.want(t, "acquire-runs-twice")
 }
 
+// The copy overtakes the first command. The death of w3 is long over.
+func TestCopyBeforeALateRequest(t *testing.T) {
+	j := judge(t, `
+0 can {"reentry":true}
+1-3 w3 acquire ok
+2 record n1 set w3 until=1002
+5 exit w3
+1002 record n1 expire owner=w3
+1010-1605 w1 acquire ok
+1311 record n1 set w1 until=2311
+1601 record n1 extend w1 until=2601
+1610-1612 w1 release ok
+1620-1621 w2 acquire refused
+2601 record n1 expire owner=w1
+2701 record n1 set w2 until=3701
+2700-2702 w2 acquire ok
+`)
+	j.want(t, "release-leaves-lock")
+	j.step("w1", "take lock", 1010, 1601, 1601)
+	j.step("w1", "take lock", 1310, 1311, 1311)
+	j.want(t, "acquire-runs-twice")
+}
+
 func TestGrantThatNoServerHasGiven(t *testing.T) {
 	j := judge(t, `
 0 record n1 found
@@ -228,5 +251,24 @@ func TestTriggerLeavesOutAnEarlierDeath(t *testing.T) {
 	j.Hits = []stepping.Hit{{Kind: stepping.LostReply, During: history.Acquire, Op: take.Op, At: take.SentAt}}
 	if got := TriggerOf(&j.Result, j.finding).Kind; got != "a broken connection" {
 		t.Errorf("it takes %s", got)
+	}
+}
+
+// A script with a mistake fails each time, but the renewals do not stop.
+func TestRenewalsThatTheServerRejects(t *testing.T) {
+	for tries, name := range map[int]string{1: "renewal-stops-after-error", 2: "renewal-has-no-effect"} {
+		j := judge(t, `
+10-12 w1 acquire ok
+11 record n1 set w1 until=1011
+300 record n2 found
+1011 record n1 expire owner=w1
+1200-1201 w1 check ok
+`)
+		for n := range tries {
+			at := float64(300 + 300*n)
+			j.step("w1", "renew lock", at, at+1, at+1).Ran = false
+		}
+		j.step("w1", "DEL latch", 700, 701, 701).Name = "DEL"
+		j.want(t, name)
 	}
 }
