@@ -223,7 +223,7 @@ func (c *Clock) Thin(gap time.Duration) {
 var ErrBusy = errors.New("a program computes without a sleep")
 
 // SetPatience lets Settle and Advance return ErrBusy once a program has used this much processor time without a
-// sleep. With 0, they wait for it.
+// sleep. After three times as much, the clock fails. With 0, they wait for the program.
 func (c *Clock) SetPatience(d time.Duration) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -266,6 +266,9 @@ func (c *Clock) ask(r request) (answer reply, err error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	r.SpinLimit, r.Gap, r.Patience = c.spinLimit, c.gap, c.patience
+	if c.patience > 0 {
+		r.SpinLimit = 3 * c.patience
+	}
 	if c.err == nil {
 		_ = binary.Write(c.requests, binary.NativeEndian, r) // receive reports a tracer that has ended
 		answer, c.err = c.receive()

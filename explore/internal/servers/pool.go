@@ -99,15 +99,17 @@ func (p *Pool) Run(ctx context.Context, job search.Job) (*search.Outcome, error)
 	if job.Situation == stepping.Failover && p.replicated != nil {
 		return p.replicated.Run(ctx, job)
 	}
-	wasPatient := p.realTime != nil && !p.impatient.Load()
-	result, err := p.play(ctx, job)
+	kind := p.kindFor(job)
+	// A closed client can leave a thread that spins. In a process of its own, that thread ends with it.
+	deservesRetry := p.realTime != nil && (!p.impatient.Load() || kind == keptLane && p.shares.Load())
+	result, err := p.playIn(ctx, kind, job)
 	if errors.Is(err, stepping.ErrFlood) {
 		job.Silent = true
-		result, err = p.play(ctx, job)
+		result, err = p.playIn(ctx, kind, job)
 	}
-	if err != nil && wasPatient {
+	if err != nil && deservesRetry {
 		p.impatient.Store(true)
-		result, err = p.play(ctx, job)
+		result, err = p.playIn(ctx, freshLane, job)
 	}
 	switch {
 	case err == nil:
@@ -125,15 +127,14 @@ func (p *Pool) Run(ctx context.Context, job search.Job) (*search.Outcome, error)
 	return o, err
 }
 
-// play runs a schedule in the kind of lane that it needs.
-func (p *Pool) play(ctx context.Context, job search.Job) (*stepping.Result, error) {
+func (p *Pool) kindFor(job search.Job) laneKind {
 	switch {
 	case job.Trace && !job.Used, job.DisturbsStart(), job.EndsProgram():
-		return p.playIn(ctx, freshLane, job)
+		return freshLane
 	case job.Skews() && p.shares.Load():
-		return p.playIn(ctx, apartLane, job)
+		return apartLane
 	}
-	return p.playIn(ctx, keptLane, job)
+	return keptLane
 }
 
 // playIn waits for a free place, and runs a schedule there.
