@@ -16,7 +16,7 @@ database_specific:
   evidence: program
   shows: [release-runs-twice]
   passes: [redisson@3.27.2]
-  also: [lease, fair, read-write, fenced, spin]
+  also: [lease, fair, read-write, fenced, spin, multi]
   form: watchdog
   notes: >-
     To see it, pause the server for 5 s just before the unlock. The fix also changed the other forms,
