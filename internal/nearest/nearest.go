@@ -3,6 +3,9 @@ package nearest
 
 import "strings"
 
+// longestName limits the texts that get a hint, because the time of a comparison grows with the square of their length.
+const longestName = 200
+
 // Instead returns the end of an error about an invalid value. It suggests the value that the user
 // probably meant, or else lists all allowed values.
 func Instead(typed string, allowed []string) string {
@@ -15,6 +18,9 @@ func Instead(typed string, allowed []string) string {
 // Hint returns the end of an error, with the name that the user probably meant. It returns "" if no
 // name is similar.
 func Hint(typed string, names []string) string {
+	if len(typed) > longestName {
+		return ""
+	}
 	if best, edits := Name(typed, names); best != "" && edits <= 2 && 2*edits < len(typed) {
 		return ", did you mean " + best + "?"
 	}

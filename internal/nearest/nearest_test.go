@@ -1,6 +1,16 @@
 package nearest
 
-import "testing"
+import (
+	"strings"
+	"testing"
+)
+
+func TestLongTextGetsNoHint(t *testing.T) {
+	long := strings.Repeat("x", longestName)
+	if hint := Hint(long+"a", []string{long + "b"}); hint != "" {
+		t.Errorf("got %.40q", hint)
+	}
+}
 
 func TestName(t *testing.T) {
 	names := []string{"quick", "single/baseline", "single/payment", "redlock/payment"}

@@ -36,6 +36,7 @@ func TestAccepted(t *testing.T) {
 }
 
 func FuzzAccepted(f *testing.F) {
+	f.Add([]byte(strings.Repeat("x", 20_000) + "-after-error"))
 	f.Add([]byte("orphan # known\r\ncrash-after-failed-renewal"))
 	f.Fuzz(func(t *testing.T, text []byte) {
 		names, err := parseAccepted("causes", text)
