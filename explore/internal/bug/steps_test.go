@@ -158,12 +158,18 @@ func TestAcquireThatLeavesItsKey(t *testing.T) {
 
 // The retry of w1 keeps its turn, so the acquire of w2 waits until it times out.
 func TestTriggerNamesTheWaitForATurn(t *testing.T) {
+	for _, result := range []string{"unknown", "refused"} {
+		t.Run(result, func(t *testing.T) { checkWaitForATurn(t, result) })
+	}
+}
+
+func checkWaitForATurn(t *testing.T, result string) {
 	j := judge(t, `
 1-3 w1 acquire ok
 2 record n1 set w1 until=1002
 5-400 w1 release ok
 6 record n1 delete w1
-10-310 w2 acquire unknown
+10-310 w2 acquire `+result+`
 401 record n1 set w2 until=1401
 420-421 w1 acquire refused
 1401 record n1 expire owner=w2

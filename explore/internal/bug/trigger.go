@@ -115,7 +115,8 @@ func (x *failure) needsDeath() bool {
 func (x *failure) timedOutInTurn() *stepping.Step {
 	for _, s := range x.ran {
 		end := x.returns[s.Op]
-		if end == nil || end.Result != history.Unknown || s.RanAt-s.SentAt < x.ttl/20 {
+		gaveUp := end != nil && (end.Result == history.Unknown || end.Result == history.Refused && x.isLate(s))
+		if !gaveUp || s.RanAt-s.SentAt < x.ttl/20 {
 			continue
 		}
 		hitsClient := func(h stepping.Hit) bool { return x.calls[h.Op] == nil || x.client(x.calls[h.Op].Host) == s.Client }
