@@ -135,6 +135,8 @@ func (x *failure) cites(match func(*history.Event) bool) *history.Event {
 	return nil
 }
 
+func isExit(e *history.Event) bool { return e.Kind == history.Exit }
+
 func isGrant(e *history.Event) bool {
 	return e.Kind == history.Return && e.Do == history.Acquire && e.Result == history.OK
 }

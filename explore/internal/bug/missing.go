@@ -106,7 +106,7 @@ func (x *failure) whyBlocked() string {
 
 // dead names the bug if a host has died while it had or wanted the lock, or returns "".
 func (x *failure) dead() string {
-	exit := x.last(func(e *history.Event) bool { return e.Kind == history.Exit })
+	exit := x.last(isExit)
 	if exit == nil {
 		return ""
 	}

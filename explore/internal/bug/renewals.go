@@ -114,8 +114,11 @@ func (x *failure) wasIdle(renewal *stepping.Step) bool {
 
 // leaseEnded returns when a server let a grant expire. Without its log, that is the time of the finding.
 func (x *failure) leaseEnded(grant *history.Event) time.Duration {
+	if !stepping.Observed(x.Can) {
+		return x.At
+	}
 	for _, e := range x.events[grant.Seq:max(grant.Seq, x.end)] {
-		if e.Kind == history.Record && e.Change.How == history.ChangeExpire && stepping.Observed(x.Can) {
+		if e.Kind == history.Record && e.Change.How == history.ChangeExpire {
 			return min(e.T, x.At)
 		}
 	}

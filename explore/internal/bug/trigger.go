@@ -103,7 +103,7 @@ func (x *failure) hits() (all []stepping.Hit) {
 
 // needsDeath reports whether the lock is blocked because a program has died, and not by an acquire of a live host.
 func (x *failure) needsDeath() bool {
-	exit := x.last(func(e *history.Event) bool { return e.Kind == history.Exit })
+	exit := x.last(isExit)
 	if exit == nil || !x.harmsLiveness() || x.is(checker.LongLease) {
 		return false
 	}

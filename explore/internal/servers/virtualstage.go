@@ -178,8 +178,9 @@ func (s *virtualStage) Pace() {
 	}
 }
 
-// patience is how long an impatient stage waits for a host that computes. A call that queues commands in a loop never
-// sleeps, and only its commands can show that loop. Nothing else in such a schedule counts.
+// patience is the processor time after which an impatient stage reads the commands of a host that is still awake.
+// A call that floods its server never sleeps, so the stage would not see the flood otherwise. The schedule then
+// counts only if it shows that flood.
 const patience = time.Second
 
 func (s *virtualStage) Record(rec *history.Recorder) (string, error) {
