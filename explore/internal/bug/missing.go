@@ -44,10 +44,19 @@ func (x *failure) missingStep() string {
 	if x.is(checker.FalseLease) {
 		return x.whyClaimed()
 	}
+	if slices.ContainsFunc(x.Grants, x.outlastsLease) {
+		return nameOf("success", comesTooLate)
+	}
 	if slices.ContainsFunc(x.Grants, x.changedNothing) {
 		return nameOf("acquire", claimsTooMuch)
 	}
 	return nameOf("acquire", ignoresHolder)
+}
+
+// outlastsLease reports whether an acquire without a wait took longer than its lease, and did not check the clock.
+func (x *failure) outlastsLease(op int64) bool {
+	call, grant := x.calls[op], x.returns[op]
+	return grant != nil && call.Wait == 0 && grant.Validity == 0 && grant.T-call.T >= x.leaseOf(grant)
 }
 
 // changedNothing reports whether the servers' log shows that a call has left the lock as it was.

@@ -28,7 +28,7 @@ func (x *failure) unrenewed() *history.Event {
 
 // leaseBegan returns the time of the last write of an acquire. Its wait is no part of the lease.
 func (x *failure) leaseBegan(grant *history.Event) time.Duration {
-	began := x.calls[grant.Op].T
+	began := grant.T
 	for _, s := range x.ran {
 		if s.Op == grant.Op && s.After < grant.Seq {
 			began = s.RanAt

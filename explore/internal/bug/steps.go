@@ -81,8 +81,9 @@ func (x *failure) wrongChange(s *stepping.Step) string {
 		return ""
 	}
 	setter, removes := x.setter(s), made.Change.How == history.ChangeDelete
+	plainRemoval := removes && s.Name != "" && s.Op != 0
 	switch {
-	case setter != nil && setter.Client != s.Client:
+	case setter != nil && (setter.Client != s.Client || plainRemoval && setter.Host != s.Host):
 		return x.blind(s)
 	case setter != nil && removes && (x.holdBegan(s) > s.Sent || setter.SentAt > s.SentAt):
 		return x.onNextHold(s, made.Owner)

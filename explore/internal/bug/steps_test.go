@@ -278,3 +278,34 @@ func TestRenewalsThatTheServerRejects(t *testing.T) {
 		j.want(t, name)
 	}
 }
+
+// A plain command removes the lock of another thread just as it removes that of another client.
+func TestPlainCommandOnTheLockOfAnotherThread(t *testing.T) {
+	j := judge(t, `
+10-12 w2 acquire ok owner=first
+11 record n1 set w2 until=1011 owner=first
+1011 record n1 expire owner=first
+1100-1102 w1 acquire ok owner=second validity=990
+1101 record n1 set w1 until=2101 owner=second
+1200-1202 w2 release ok
+1201 record n1 delete w2 owner=second
+1500-1501 w1 check ok validity=590
+`)
+	j.step("w1", "SET lock second", 1100, 1101, 1101)
+	j.step("w2", "DEL lock", 1200, 1201, 1201).Name = "DEL"
+	j.want(t, "del-ignores-owner")
+}
+
+// The command of w3 seems to belong to the other thread of its client, so the call has no step.
+func TestSlowAcquireOfASemaphore(t *testing.T) {
+	j := judge(t, `
+0 can {"permits":2}
+10-1400 w3 acquire ok
+1401-1402 w1 acquire ok
+1403-1404 w2 acquire ok
+1405-1406 w1 check ok
+1407-1408 w2 check ok
+1409-1410 w3 check ok
+`)
+	j.want(t, "success-comes-too-late")
+}
