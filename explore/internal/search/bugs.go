@@ -57,7 +57,7 @@ func (r *Report) takes(c Case) string {
 	if r.cutShort() == "" || c.Trigger.Words == bug.Nothing {
 		return c.Trigger.Words
 	}
-	return c.Trigger.Words + " (a whole search may show that less is enough)"
+	return c.Trigger.Words + " (a whole search may find a simpler way)"
 }
 
 // remedy says what the user can do. The code of a library by name is not theirs to change.

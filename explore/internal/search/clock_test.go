@@ -122,3 +122,17 @@ func TestSameWrongStepInAnotherPoll(t *testing.T) {
 		t.Errorf("got %+v, %v", o, err)
 	}
 }
+
+// Each try costs seconds until the clock fails, and real time can never give a host a wrong clock.
+func TestSkewInRealTimeIsNotRepeated(t *testing.T) {
+	runs := 0
+	lock := tree(func(_ Job, o *Outcome) {
+		runs++
+		o.RealTime, o.Doubt = "a host spins", "no wrong clock"
+	})
+	skewed := stepping.Schedule{Deviations: []stepping.Deviation{{Kind: stepping.ClockAhead}}}
+	o, err := Search{Subject: onClock, Runner: lock}.Conclude(t.Context(), Job{Job: stepping.Job{Schedule: skewed}})
+	if err != nil || o.conclusive() || runs != 1 {
+		t.Errorf("%d runs: %+v, %v", runs, o, err)
+	}
+}

@@ -43,6 +43,8 @@ func (s Search) Conclude(ctx context.Context, job Job) (o *Outcome, err error) {
 		switch {
 		case err != nil || o.conclusive() || o.Unseen:
 			return o, err
+		case o.RealTime != "" && job.Skews(): // real time has no wrong clocks
+			return o, nil
 		case o.Busy:
 			busy++
 		default:

@@ -134,7 +134,7 @@ func (s *search) finish() {
 	s.report.foldDistant()
 	s.report.nameTwins()
 	if s.only.kinds != nil && !s.only.met && s.report.ExitCode() != results.ExitUnexpected {
-		s.report.Missing = "No selected test program has a selected fault. Some need --replica, or an ability."
+		s.report.Missing = "No selected test program has a selected fault. Some need --replica, an ability, or the virtual clock."
 	}
 }
 
