@@ -45,7 +45,7 @@ func (t *Table) lockAdvice() string {
 	byMachines := func(a, b *Lock) int { return cmp.Compare(a.Machines, b.Machines) }
 	safest := slices.MinFunc(candidates, func(a, b *Lock) int { return cmp.Or(byWeight(a, b), byMachines(a, b)) })
 	smallest := slices.MinFunc(candidates, func(a, b *Lock) int { return cmp.Or(byMachines(a, b), byWeight(a, b)) })
-	text := "Take " + safest.inWords() + ": none failed less"
+	text := "Take " + safest.inWords() + ": no other lock failed less often"
 	if len(compared) < len(t.Rows) {
 		text += fmt.Sprintf(" under the %d of %d faults that were tried on all", len(compared), len(t.Rows))
 	}
