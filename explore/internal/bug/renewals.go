@@ -70,6 +70,8 @@ func (x *failure) whyExpired(grant *history.Event) string {
 		return nameOf("renewal", stopsAfterLeave)
 	case last == nil:
 		return nameOf("renewal", neverStarts)
+	case !stepping.Observed(x.Can) && x.At-last.RanAt < x.leaseOf(grant)*9/10: // this lease has not expired
+		return nameOf("acquire", ignoresHolder)
 	}
 	return nameOf("renewal", stopsEarly)
 }

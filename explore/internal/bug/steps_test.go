@@ -309,3 +309,21 @@ func TestSlowAcquireOfASemaphore(t *testing.T) {
 `)
 	j.want(t, "success-comes-too-late")
 }
+
+// w3 works for longer than its lease, but its renewals come on time.
+func TestRenewalsThatKeepPace(t *testing.T) {
+	j := judge(t, `
+0 can {"permits":2}
+10-12 w3 acquire ok
+11 record n1 set w3 until=1011
+800-801 w1 acquire ok
+1100 record n1 extend w3 until=2100
+1403-1404 w2 acquire ok
+1405-1406 w1 check ok
+1407-1408 w2 check ok
+1409-1410 w3 check ok
+`)
+	j.Can.Permits = 2
+	j.step("w3", "renew lock", 1099, 1100, 1100)
+	j.want(t, "acquire-ignores-holder")
+}
