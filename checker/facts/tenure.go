@@ -145,12 +145,32 @@ func (t *Tenure) Until(e *history.Event) time.Duration {
 	if e.Change.Session && t.End != nil && t.End.Change.How == history.ChangeExpire && !t.endedByRelease() {
 		return t.End.T
 	}
-	if t.End != nil && Gone(t.End) && !ByNobody(t.End) && !By(t.End, t.Host) {
+	if t.End != nil && Gone(t.End) && !ByNobody(t.End) && !By(t.End, t.Host) && !t.releasedByThread() {
 		if named := t.deadline(e); named-Rounding <= t.End.T {
-			return min(named, t.End.T)
+			return min(max(named, t.deadlineAfterWait(e)), t.End.T)
 		}
 	}
 	return cmp.Or(e.Change.Until, Forever)
+}
+
+// deadlineAfterWait returns the latest end of a lease that a waiting acquire has set with an event, or 0. Its client
+// may have counted from any try, and the kit counts from the first.
+func (t *Tenure) deadlineAfterWait(e *history.Event) time.Duration {
+	for _, g := range t.Grants {
+		if g.Call().Wait > 0 && g.Ret().Validity == 0 && e.Seq < g.Ret().Seq {
+			return e.T + t.run.TTL(g)
+		}
+	}
+	return 0
+}
+
+// releasedByThread reports whether a client with several threads deleted the lock while its holder was releasing it.
+func (t *Tenure) releasedByThread() bool {
+	isDelete := t.Host == "" && t.End.Change.How == history.ChangeDelete
+	return isDelete && slices.ContainsFunc(t.Grants, func(g *Grant) bool {
+		during := func(o *Op) bool { return o.Call.Seq < t.End.Seq && Pos(t.End) < t.run.ReturnPos(o) }
+		return By(t.End, g.Host) && slices.ContainsFunc(g.Releases, during)
+	})
 }
 
 // endedByRelease reports whether the tenure ended after its holder had begun a release that did not fail. A release
