@@ -9,7 +9,9 @@ RELEASE = 'return redis.call("GET", KEYS[1]) == ARGV[1] and redis.call("DEL", KE
 
 class Lock:
     def __init__(self, init, redis=None):
-        self.redis, self.ttl = redis or Redis(init["nodes"][0], init.get("password")), int(init["ttl_ms"])
+        self.ttl = int(init["ttl_ms"])
+        timeout = max(1, self.ttl / 1000)  # a client that gives up within the lease must also release the lock
+        self.redis = redis or Redis(init["nodes"][0], init.get("password"), timeout)
 
     def acquire(self, name):
         owner, end = secrets.token_hex(16), time.monotonic() + self.ttl / 1000
@@ -24,7 +26,9 @@ class Lock:
 
 class Redis:
     """A small client without dependencies. Use a real one for your lock."""
-    def __init__(self, address, password): self.address, self.password, self.connection = address, password, None
+    def __init__(self, address, password, timeout: float = 1):
+        self.address, self.password, self.timeout, self.connection = address, password, timeout, None
+
     def master(self): return self.address
 
     def eval(self, script, key, *words):
@@ -37,7 +41,7 @@ class Redis:
 
     def connect(self, address):
         host, port = address.rsplit(":", 1)
-        self.connection = socket.create_connection((host, port), timeout=1)
+        self.connection = socket.create_connection((host, port), timeout=self.timeout)
         if self.password: self.ask("AUTH", self.password)
         return self.connection
 
