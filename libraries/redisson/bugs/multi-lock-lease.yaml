@@ -11,7 +11,7 @@ database_specific:
   kind: bug
   condition: the call has a lease time
   evidence: replay
-  shows: [pexpire-ignores-owner, acquire-sets-long-lease]
+  shows: [pexpire-ignores-owner, acquire-ignores-owner, acquire-sets-long-lease, success-comes-too-late]
   also: [redlock]
   form: multi
   search: true
