@@ -1,0 +1,49 @@
+package main
+
+import (
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+)
+
+// transcript matches a block with one call whose output is the same on each machine.
+var transcript = regexp.MustCompile("(?m)^\\$ \\./chaos (odds .*|run .*--on sim.*)\n([^`]*)^```")
+
+// The manual shows only lines that the call prints, and in their order.
+func TestTranscripts(t *testing.T) {
+	t.Parallel()
+	pages, _ := filepath.Glob("../../docs/*.md") // the pattern is valid
+	found := 0
+	for _, page := range pages {
+		text, err := os.ReadFile(page)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, m := range transcript.FindAllStringSubmatch(strings.ReplaceAll(string(text), "\\\n", ""), -1) {
+			found++
+			t.Run(filepath.Base(page), func(t *testing.T) { checkTranscript(t, m[1], m[2]) })
+		}
+	}
+	if found == 0 {
+		t.Error("the manual has no such block")
+	}
+}
+
+func checkTranscript(t *testing.T, call, shown string) {
+	c := command(t, strings.Fields(call)...)
+	c.cmd.Dir = t.TempDir()
+	c.run(t)
+	rest := c.out.String()
+	for line := range strings.Lines(shown) {
+		if line == "…\n" {
+			continue
+		}
+		_, after, printed := strings.Cut(rest, line)
+		if !printed {
+			t.Fatalf("chaos %s does not print %q there:\n%s%s", call, line, &c.out, &c.errOut)
+		}
+		rest = after
+	}
+}
