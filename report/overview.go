@@ -32,7 +32,11 @@ func AnswerWords(r *results.Result) string {
 	if r.Complete || strings.Contains(r.Answer, r.Gap) {
 		return clean.Line(r.Answer, maxWords)
 	}
-	return clean.Line(r.Answer, maxWords) + " Incomplete: " + clean.Line(strings.TrimSuffix(r.Gap, "."), maxWords) + "."
+	gap := clean.Line(strings.TrimSuffix(r.Gap, "."), maxWords)
+	if !strings.HasSuffix(gap, "?") {
+		gap += "."
+	}
+	return clean.Line(r.Answer, maxWords) + " Incomplete: " + gap
 }
 
 // Heading names the result, with its shard.
