@@ -1,6 +1,7 @@
 package bug
 
 import (
+	"maps"
 	"slices"
 
 	"lockchaos/checker"
@@ -107,10 +108,23 @@ func (x *failure) whyBlocked() string {
 	if x.is(checker.Wedge) && x.renewsReleased(x.At, anyClient) {
 		return nameOf("renewal", outlivesRelease)
 	}
-	if e := x.cites(func(e *history.Event) bool { return e.T == x.At && e.Do != "" }); e != nil && !x.is(checker.Lockout) {
-		return nameOf(string(e.Do), leavesLock)
+	e := x.cites(func(e *history.Event) bool { return e.T == x.At && e.Do != "" })
+	if e == nil || x.is(checker.Lockout) || x.is(checker.Wedge) && x.staysFree() {
+		return nameOf("acquire", failsWhileFree)
 	}
-	return nameOf("acquire", failsWhileFree)
+	return nameOf(string(e.Do), leavesLock)
+}
+
+// staysFree reports whether the servers' log shows that no node had the lock from the start of the finding on.
+func (x *failure) staysFree() bool {
+	taken := map[string]bool{}
+	for _, e := range x.events[:x.end] {
+		if e.Kind == history.Record {
+			ends := e.Change.How == history.ChangeDelete || e.Change.How == history.ChangeExpire
+			taken[e.Node] = e.Owner != "" && !ends || e.T > x.At
+		}
+	}
+	return stepping.Observed(x.Can) && len(taken) > 0 && !slices.Contains(slices.Collect(maps.Values(taken)), true)
 }
 
 // dead names the bug if a host has died while it had or wanted the lock, or returns "".

@@ -102,7 +102,12 @@ func (x *failure) wrongChange(s *stepping.Step) string {
 // wrongLease judges the lease that a step has set.
 func (x *failure) wrongLease(s *stepping.Step, made *history.Event) string {
 	lease, endless := made.Change.Until-made.T, made.Change.Until == 0
+	removedBefore := func(e history.Event) bool {
+		return e.Kind == history.Record && e.Node == s.Node && e.Change.How == history.ChangeDelete && e.T <= x.At
+	}
 	switch {
+	case x.is(checker.Wedge, checker.Lockout) && slices.ContainsFunc(x.events[made.Seq:], removedBefore):
+		return ""
 	case lease > x.ttl*unitFactor:
 		return nameOf(job(s), mixesUnits)
 	case endless && x.is(checker.Wedge, checker.LongLease), lease > x.ttl*3/2:

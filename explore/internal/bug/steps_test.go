@@ -327,3 +327,20 @@ func TestRenewalsThatKeepPace(t *testing.T) {
 	j.step("w3", "renew lock", 1099, 1100, 1100)
 	j.want(t, "acquire-ignores-holder")
 }
+
+// The first lease of w1 is long, but w1 has released the lock. w2 fails for a reason of its own.
+func TestLongLeaseThatWasRemoved(t *testing.T) {
+	j := judge(t, `
+10-13 w1 acquire ok
+11 record n1 set w1 until=300011
+12 record n1 extend w1 until=1012
+20-22 w1 release ok
+21 record n1 delete w1
+100-101 w2 acquire unavailable
+3000-3001 w2 acquire unavailable
+6000-6001 w2 acquire unavailable
+9000-9001 w2 acquire unavailable
+`)
+	j.step("w1", "take lock", 10, 11, 11)
+	j.want(t, "acquire-fails-while-free")
+}

@@ -11,6 +11,7 @@ database_specific:
   kind: bug
   condition: a long-running worker uses phpredis
   evidence: replay
+  shows: [acquire-fails-while-free]
   search: true
   lock: symfony
   flags: [--depth, "1"]
