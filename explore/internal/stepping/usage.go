@@ -47,6 +47,8 @@ func usages(can history.Abilities) (all []situation) {
 
 	add(!Observed(can) && permits == 1, "overstayer", "acquire work work release", "work work acquire work release", "work work "+rival)
 	add(can.Endless, "endless-wait", "acquire"+long(1), "acquire+wait+endless die", "work work work "+rival)
+	mayQueue := can.Endless && !Observed(can) // a call without a limit cannot tell a queue when to give up its place
+	add(mayQueue, "dead-waiter", "acquire work release", "acquire+wait+endless!death release", "work work "+rival)
 	add(can.Wait, "last-try", "acquire die", "acquire+wait+timed release", "work work "+rival) // the lease and the wait end together
 	add(can.Downgrade, "downgrade", "acquire reenter+read leave+downgrade"+long(2), rival)
 	add(can.CancelAny, "cancelled-calls", "acquire extend!cancel release!cancel acquire"+long(1), rival)

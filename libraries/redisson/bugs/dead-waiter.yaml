@@ -18,4 +18,7 @@ database_specific:
   form: fair
   search: true
   finding: lockout
+  notes: >-
+    Without a lease, `tryLock` counts its wait as milliseconds, whatever the unit. So a waiter that gives its
+    time in seconds keeps its place only briefly.
   change: Give each place a short lease, which its waiter renews.
