@@ -145,7 +145,7 @@ func (t *Tenure) Until(e *history.Event) time.Duration {
 	if e.Change.Session && t.End != nil && t.End.Change.How == history.ChangeExpire && !t.endedByRelease() {
 		return t.End.T
 	}
-	if t.End != nil && Gone(t.End) && !ByNobody(t.End) && !By(t.End, t.Host) && !t.releasedByThread() {
+	if t.endedByRival() {
 		if named := t.deadline(e); named-Rounding <= t.End.T {
 			return min(max(named, t.deadlineAfterWait(e)), t.End.T)
 		}
@@ -153,8 +153,13 @@ func (t *Tenure) Until(e *history.Event) time.Duration {
 	return cmp.Or(e.Change.Until, Forever)
 }
 
-// deadlineAfterWait returns the latest end of a lease that a waiting acquire has set with an event, or 0. Its client
-// may have counted from any try, and the kit counts from the first.
+// endedByRival reports whether another host removed or overwrote the lock.
+func (t *Tenure) endedByRival() bool {
+	return t.End != nil && Gone(t.End) && !ByNobody(t.End) && !By(t.End, t.Host) && !t.releasedByThread()
+}
+
+// deadlineAfterWait returns one TTL after e, if a waiting acquire made that change and reported no lease. Otherwise
+// it returns 0. The lease of such an acquire begins with its last try, and not with its call.
 func (t *Tenure) deadlineAfterWait(e *history.Event) time.Duration {
 	for _, g := range t.Grants {
 		if g.Call().Wait > 0 && g.Ret().Validity == 0 && e.Seq < g.Ret().Seq {

@@ -8,10 +8,10 @@ import (
 	"testing"
 )
 
-// transcript matches a block with one call whose output is the same on each machine.
+// transcript matches an example of odds or of a simulated run: the call, and its output. These need no server.
 var transcript = regexp.MustCompile("(?m)^\\$ \\./chaos (odds .*|run .*--on sim.*)\n([^`]*)^```")
 
-// The manual shows only lines that the call prints, and in their order.
+// Each example of the manual still prints the lines that stand below it, in that order.
 func TestTranscripts(t *testing.T) {
 	t.Parallel()
 	pages, _ := filepath.Glob("../../docs/*.md") // the pattern is valid

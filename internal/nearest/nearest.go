@@ -3,7 +3,7 @@ package nearest
 
 import "strings"
 
-// longestName limits the texts that get a hint, because the time of a comparison grows with the square of their length.
+// A text with more than longestName bytes gets no hint. To compare it with each name could take seconds.
 const longestName = 200
 
 // Instead returns the end of an error about an invalid value. It suggests the value that the user

@@ -1,7 +1,6 @@
 package bug
 
 import (
-	"maps"
 	"slices"
 
 	"lockchaos/checker"
@@ -54,7 +53,8 @@ func (x *failure) missingStep() string {
 	return nameOf("acquire", ignoresHolder)
 }
 
-// outlastsLease reports whether an acquire without a wait took longer than its lease, and did not check the clock.
+// outlastsLease reports whether an acquire succeeded although it took a whole lease. One that waits may take that
+// long, and so may one that reports how much of its lease is left.
 func (x *failure) outlastsLease(op int64) bool {
 	call, grant := x.calls[op], x.returns[op]
 	return grant != nil && call.Wait == 0 && grant.Validity == 0 && grant.T-call.T >= x.leaseOf(grant)
@@ -115,16 +115,21 @@ func (x *failure) whyBlocked() string {
 	return nameOf(string(e.Do), leavesLock)
 }
 
-// staysFree reports whether the servers' log shows that no node had the lock from the start of the finding on.
+// staysFree reports whether the lock was free on all nodes during the whole finding. It is false without the servers' log.
 func (x *failure) staysFree() bool {
-	taken := map[string]bool{}
+	lastChange := map[string]history.Event{} // by node
 	for _, e := range x.events[:x.end] {
 		if e.Kind == history.Record {
-			ends := e.Change.How == history.ChangeDelete || e.Change.How == history.ChangeExpire
-			taken[e.Node] = e.Owner != "" && !ends || e.T > x.At
+			lastChange[e.Node] = e
 		}
 	}
-	return stepping.Observed(x.Can) && len(taken) > 0 && !slices.Contains(slices.Collect(maps.Values(taken)), true)
+	for _, e := range lastChange {
+		isFree := e.Owner == "" || e.Change.How == history.ChangeDelete || e.Change.How == history.ChangeExpire
+		if !isFree || e.T > x.At {
+			return false
+		}
+	}
+	return stepping.Observed(x.Can) && len(lastChange) > 0
 }
 
 // dead names the bug if a host has died while it had or wanted the lock, or returns "".

@@ -19,11 +19,16 @@ import (
 func (x *failure) unrenewed() *history.Event {
 	for _, op := range x.Grants {
 		grant := x.returns[op]
-		if grant != nil && grant.Validity == 0 && !x.cameLate(grant) && x.At-x.leaseBegan(grant) >= x.leaseOf(grant)*9/10 && grant.T < x.At {
+		if grant != nil && grant.Validity == 0 && !x.cameLate(grant) && x.leaseIsOver(grant, x.leaseBegan(grant)) && grant.T < x.At {
 			return grant
 		}
 	}
 	return nil
+}
+
+// leaseIsOver reports whether a lease that began at a time has almost run out at the finding.
+func (x *failure) leaseIsOver(grant *history.Event, began time.Duration) bool {
+	return x.At-began >= x.leaseOf(grant)*9/10
 }
 
 // leaseBegan returns the time of the last write of an acquire. Its wait is no part of the lease.
@@ -70,7 +75,7 @@ func (x *failure) whyExpired(grant *history.Event) string {
 		return nameOf("renewal", stopsAfterLeave)
 	case last == nil:
 		return nameOf("renewal", neverStarts)
-	case !stepping.Observed(x.Can) && x.At-last.RanAt < x.leaseOf(grant)*9/10: // this lease has not expired
+	case !stepping.Observed(x.Can) && !x.leaseIsOver(grant, last.RanAt):
 		return nameOf("acquire", ignoresHolder)
 	}
 	return nameOf("renewal", stopsEarly)

@@ -296,7 +296,7 @@ func TestPlainCommandOnTheLockOfAnotherThread(t *testing.T) {
 	j.want(t, "del-ignores-owner")
 }
 
-// The command of w3 seems to belong to the other thread of its client, so the call has no step.
+// The acquire of w3 takes longer than its lease. It has no known command, as can happen if two threads share a client.
 func TestSlowAcquireOfASemaphore(t *testing.T) {
 	j := judge(t, `
 0 can {"permits":2}

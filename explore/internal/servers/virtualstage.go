@@ -178,9 +178,8 @@ func (s *virtualStage) Pace() {
 	}
 }
 
-// patience is the processor time after which an impatient stage reads the commands of a host that is still awake.
-// A call that floods its server never sleeps, so the stage would not see the flood otherwise. The schedule then
-// counts only if it shows that flood.
+// The stage reads commands when all hosts sleep, but a host that floods its server never sleeps. So an impatient
+// stage also reads them once a host has computed for the time patience. That schedule counts only if it shows a flood.
 const patience = time.Second
 
 func (s *virtualStage) Record(rec *history.Recorder) (string, error) {
