@@ -106,18 +106,18 @@ func (c *Comparison) write(out io.Writer) {
 	if len(c.Varying) > 0 {
 		fmt.Fprintln(out, "not compared, because serial runs differ:", clean.Line(strings.Join(c.Varying, ", "), 500))
 	}
-	for _, text := range slices.Concat(c.Notes, c.Open[min(1, len(c.Open)):]) {
+	for _, text := range c.Notes {
 		fmt.Fprintln(out, "note:", text)
 	}
 }
 
-// Conclusion returns the verdict in one line, with its reach or with the next thing to do.
+// Conclusion returns the verdict in one line, with its reach or with all that an answer needs.
 func (c *Comparison) Conclusion() string {
 	switch c.Verdict {
 	case Damage:
 		return "Damage: two overlapping copies give an outcome that no serial order gives. Make the effect conditional, atomic or idempotent."
 	case NoAnswer:
-		return "No answer: nothing was proved. " + c.Open[0]
+		return "No answer: nothing was proved. " + c.reasons()
 	}
 	reached := slices.DeleteFunc(slices.Clone(c.Stops), func(s Stop) bool { return s.Result == verdict.NotReached })
 	limits := ""
@@ -133,6 +133,8 @@ func (c *Comparison) Conclusion() string {
 	}
 	return fmt.Sprintf("No damage at %s.%s Compared: %s.%s Other services and files were not observed: they need --through or --check.", count(len(reached), "stop", "stops"), limits, strings.Join(c.Observed, ", "), reads)
 }
+
+func (c *Comparison) reasons() string { return strings.Join(c.Open, " ") }
 
 //go:embed comparison.tmpl
 var comparisonText string

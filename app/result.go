@@ -83,7 +83,7 @@ func (c *Comparison) describe() (*results.Result, error) {
 	case Damage:
 		check.Status, check.Words = results.Failed, c.firstDamage()
 	case NoAnswer:
-		check.Status, check.Words = results.Unanswered, c.Open[0]
+		check.Status, check.Words = results.Unanswered, c.reasons()
 	}
 	d.Checks = []results.Check{check}
 	return concluded(d, c.Conclusion(), c.Verdict == Damage, c.Verdict != NoAnswer), nil

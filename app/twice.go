@@ -159,10 +159,13 @@ func (c *contest) recordReach(first *Trial) error {
 	if c.messages == 0 {
 		verdict.AddOnce(&record.Gaps, "The command sent nothing through chaos. Give it the addresses with --env, --listen or --through.")
 	}
-	if len(record.Opaque) > 0 && c.Reset == "" {
-		return needsReset(record.Opaque)
+	switch {
+	case len(record.Opaque) == 0 || c.Reset != "":
+		return nil
+	case c.Check == "":
+		return fmt.Errorf("%w\nchaos cannot read their data, so also add --check with a command that prints or checks it", needsReset(record.Opaque))
 	}
-	return nil
+	return needsReset(record.Opaque)
 }
 
 // observeSerial plays the first serial round. It also shows the effects that pass no proxy.

@@ -104,7 +104,7 @@ var twiceCases = []struct {
 	{"redis afterwards latch long", NoDamage, ""},
 	{"redis unsafe latch long", Damage, "overlapped: 1"},
 	{"file consumed long", NoAnswer, "may change the file"},
-	{"file socket long", NoAnswer, "Let it use TCP"},
+	{"file socket long", NoAnswer, "Add --check for its effects"},
 	{"redis consumer long", Damage, "group g unread one after the other: 2 overlapped: 1"},
 	{"postgres token-claimed long", NoDamage, "is a fencing token"},
 	{"postgres owned long", Damage, "plans id=2 code"},

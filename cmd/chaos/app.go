@@ -166,13 +166,22 @@ func (o *appOptions) run(ctx context.Context, out io.Writer) error {
   - delete and replace the locks that the command has taken
   - create keys such as lock:card:7~~owner, and delete them at the end of each run
   - hold back writes of the command while a rival works`); err != nil {
-		return err
+		return exit.Usage(o.withResetAdvice(err))
 	}
 	r := app.Heading(o.series.Args, o.twice)
 	if err := call.Begin(r, o.root, ""); err != nil {
 		return err
 	}
 	return call.EndWithReports(ctx, r, o.experiment(ctx, r.Dir, out))
+}
+
+// withResetAdvice adds --reset to an error if the next call would ask for it.
+func (o *appOptions) withResetAdvice(err error) error {
+	ownsData := len(o.servers.Redis) > 0 || o.servers.Postgres != ""
+	if !o.twice || !ownsData || o.series.Reset != "" {
+		return err
+	}
+	return fmt.Errorf("%w\nchaos never resets your own servers, so also add --reset COMMAND. If they keep no data of the command, use --reset true", err)
 }
 
 // experiment runs the command, and saves the result in dir.

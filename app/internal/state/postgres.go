@@ -3,7 +3,9 @@ package state
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -56,16 +58,21 @@ func (s State) ReadPostgres(ctx context.Context, conn *pgx.Conn, prefix string, 
 			t.MaybeIDs = append(t.MaybeIDs, c.Name)
 		}
 	}
-	for name, t := range tables {
+	var unread []error
+	for _, name := range slices.Sorted(maps.Keys(tables)) {
 		if skip(prefix + name) {
 			continue
 		}
-		if err := t.read(ctx, conn, name); err != nil {
-			return fmt.Errorf("table %s: %w. To leave it out, add --ignore '%s'", name, err, prefix+name)
+		switch err := tables[name].read(ctx, conn, name); {
+		case err == nil:
+			s[prefix+name] = tables[name]
+		case ctx.Err() != nil || conn.IsClosed():
+			return fmt.Errorf("table %s: %w", name, err)
+		default:
+			unread = append(unread, fmt.Errorf("table %s: %w. To leave it out, add --ignore '%s'", name, err, prefix+name))
 		}
-		s[prefix+name] = t
 	}
-	return nil
+	return errors.Join(unread...)
 }
 
 // read reads the rows. The server has quoted the name.

@@ -3,6 +3,8 @@ package verdict
 import (
 	"cmp"
 	"fmt"
+	"path"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -159,11 +161,19 @@ func (j *judge) attempt(a *Attempt) (Stop, Need) {
 		})
 	}
 	if !slices.ContainsFunc(a.Rounds[1:], repeats) {
-		j.doubt("A difference %s did not repeat. Add %s if it is harmless.", short(s.At), flag(cmp.Or(shown[0].column, answers)))
+		j.doubt("A difference %s did not repeat. Add %s if it is harmless.", short(s.At), flag(columns(shown)...))
 		return s, Repeat
 	}
 	s.Result, s.Differences, s.Outputs = Damage, shown, []string{r.Copies[0].Tail, r.Copies[1].Tail}
 	return s, Nothing
+}
+
+// columns returns the names that leave some differences out.
+func columns(differences []Difference) (names []string) {
+	for _, d := range differences {
+		AddOnce(&names, cmp.Or(d.column, answers))
+	}
+	return names
 }
 
 func (j *judge) doubtAll(found []finding) {
@@ -206,7 +216,7 @@ func (j *judge) reach() {
 	}
 	for _, addr := range j.Addresses {
 		if strings.HasPrefix(addr, "/") {
-			uncovered("The command reaches the socket %s without chaos. Let it use TCP, or add %s.", short(addr), flag(addr))
+			uncovered("The command reaches the socket %s without chaos. %s", short(addr), socketAdvice(addr))
 		} else {
 			uncovered("The command reaches %s without chaos. Add --through NAME=%[1]s, or %s.", addr, flag(addr))
 		}
@@ -221,6 +231,18 @@ func (j *judge) reach() {
 		j.doubt("Only %d of %d stops were tried. Add --stops %[2]d.", len(j.Attempts), j.Planned)
 	}
 	j.evidence(checked)
+}
+
+// databaseSocket matches the usual file names of the sockets of databases.
+var databaseSocket = regexp.MustCompile(`^(\.s\.PGSQL\.\d+|(redis|valkey|mysql|mariadb).*\.sock)$`)
+
+// socketAdvice advises TCP only for a database. Any other socket may belong to a container engine, and
+// its TCP port would give root access to each client.
+func socketAdvice(socket string) string {
+	if databaseSocket.MatchString(path.Base(socket)) {
+		return "Let it use TCP, or add " + flag(socket) + "."
+	}
+	return "Add --check for its effects, or " + flag(socket) + "."
 }
 
 // evidence names all that keeps the compared data from showing damage. checked is set with --check.
