@@ -52,7 +52,8 @@ var Simulated = WorldOf(func(_ context.Context, spec cluster.Spec) (*sim.Cluster
 // Reserver is a world with a limited number of nodes. A run first waits for its nodes. This wait
 // does not count for the time limits of the run.
 type Reserver interface {
-	// Reserve returns a world that keeps the nodes of a spec until free is called.
+	// Reserve returns a world that keeps the nodes of a spec until free is called. ctx ends
+	// only the wait: free nodes are reserved even if it has ended.
 	Reserve(ctx context.Context, spec cluster.Spec) (own World, free func(), err error)
 }
 

@@ -42,12 +42,15 @@ func (c *Comparison) Run(ctx context.Context, batch runner.Batch, args []string,
 	t := c.table
 	t.Machine = batch.Machine
 	gate := load.NewGate()
+	gate.Helped = t.World == scenario.Remote
+	began := time.Now()
 	if t.World != scenario.Simulation {
 		fmt.Fprintln(progress, "measuring the cost of each lock")
 		if err := c.measure(ctx, batch, gate); err != nil {
 			return false, err
 		}
 	}
+	turn := time.Since(began)
 	fmt.Fprintln(progress, "searching the cells that have a simulation, which can take a minute")
 	unfinished := c.search(ctx, &batch, args)
 	if t.World == scenario.Simulation {
@@ -56,7 +59,7 @@ func (c *Comparison) Run(ctx context.Context, batch runner.Batch, args []string,
 			return runner.Round{Keys: keys}
 		})
 	} else {
-		err = c.runOnServers(ctx, batch, gate, progress)
+		err = c.runOnServers(ctx, batch, gate, turn, progress)
 	}
 	if len(c.Runs) == 0 || errors.Is(err, runner.ErrCommand) {
 		return false, err
@@ -84,9 +87,12 @@ func (c *Comparison) measure(ctx context.Context, batch runner.Batch, gate *load
 	return nil
 }
 
-func (c *Comparison) runOnServers(ctx context.Context, batch runner.Batch, gate *load.Gate, progress io.Writer) (err error) {
+// runOnServers makes all runs, and then measures the cost again. turn is the time of one such measurement.
+func (c *Comparison) runOnServers(ctx context.Context, batch runner.Batch, gate *load.Gate, turn time.Duration, progress io.Writer) (err error) {
 	t := c.table
 	left := newEstimate(batch.Progress, t)
+	left.room = roomOf(batch)
+	left.after = (laterTurns - 1) * turn
 	batch.Progress = left
 	fewest := min(batch.Jobs, 2*runtime.NumCPU()) // this many runs go on however busy the machine is
 	admit := func(ctx context.Context) { gate.Admit(ctx, func() bool { return left.underWay() >= fewest }) }
@@ -102,6 +108,9 @@ func (c *Comparison) runOnServers(ctx context.Context, batch runner.Batch, gate 
 		left.begin(round)
 		return round
 	})
+	if err == nil {
+		fmt.Fprintln(progress, "measuring the cost again")
+	}
 	for i := 0; i < laterTurns && err == nil; i++ {
 		err = c.measure(ctx, batch, gate)
 	}

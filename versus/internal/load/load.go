@@ -16,6 +16,10 @@ import (
 
 // Gate waits for a calm machine. Its waits are limited, so a machine that is never calm costs little time.
 type Gate struct {
+	// Helped is set if other programs work for a measurement, as agents and their servers do. Their time cannot be
+	// told from a disturbance, so the machine must be calm only before and after the measurement.
+	Helped bool
+
 	crowd func() float64 // the threads that want to run, for each processor
 	share func() float64 // the part of the processors that this process can get
 	// others returns the time that other programs have worked so far, for each processor.
@@ -75,7 +79,8 @@ func (g *Gate) Undisturbed(ctx context.Context, measure func()) bool {
 	start, before := time.Now(), g.others()
 	measure()
 	used, took := g.others()-before, time.Since(start)
-	return float64(used) <= mostOthers*float64(took) && free()
+	alone := float64(used) <= mostOthers*float64(took)
+	return (alone || g.Helped) && free()
 }
 
 // kernel has the counters of /proc/stat. They are 0 if the system does not tell.

@@ -75,8 +75,12 @@ func (t *Table) costGrid() Grid {
 	if t.World == scenario.Simulation {
 		return g
 	}
+	where := "All servers share one machine here."
+	if t.World == scenario.Remote {
+		where = "Each time includes the way to the remote nodes, and through their agents."
+	}
 	g.About += " A plain loop acquires and releases, without faults. Times are medians. The locks take turns, and a figure has only the digits on which its turns agree. " +
-		"All servers share one machine here. The round trip is added between clients and servers, and between a Redis and its replicas."
+		where + " The round trip is added between clients and servers, and between a Redis and its replicas."
 	line := func(title string, withToken bool, loop int, f figure) {
 		g.Lines = append(g.Lines, t.costLine(title, withToken, loop, func(turns [][]runner.Loop) Entry { return Entry{Text: f.in(turns, loop)} }))
 	}
