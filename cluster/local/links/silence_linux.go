@@ -2,12 +2,12 @@ package links
 
 import "golang.org/x/sys/unix"
 
-// dropPackets makes the kernel discard each packet for a socket before TCP sees it, or ends this.
+// dropPackets makes the kernel discard each packet for an IPv4 socket before TCP sees it, or ends this. It demands more
+// remaining hops than a packet starts with. A socket filter would do the same, but newer kernels allow one only to root.
 func dropPackets(fd int, drop bool) {
-	if !drop {
-		_ = unix.SetsockoptInt(fd, unix.SOL_SOCKET, unix.SO_DETACH_FILTER, 0) // the socket may have no filter
-		return
+	hops := 0
+	if drop {
+		hops = 255
 	}
-	keepNothing := unix.SockFilter{Code: unix.BPF_RET | unix.BPF_K}
-	_ = unix.SetsockoptSockFprog(fd, unix.SOL_SOCKET, unix.SO_ATTACH_FILTER, &unix.SockFprog{Len: 1, Filter: &keepNothing})
+	_ = unix.SetsockoptInt(fd, unix.IPPROTO_IP, unix.IP_MINTTL, hops) // each user may set this, and both values are valid
 }

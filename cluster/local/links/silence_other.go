@@ -2,5 +2,5 @@
 
 package links
 
-// dropPackets needs the socket filters of Linux. Elsewhere, keepalives cross a cut.
+// dropPackets needs a socket option of Linux. Elsewhere, keepalives cross a cut.
 func dropPackets(int, bool) {}
