@@ -4,9 +4,12 @@ import (
 	"debug/elf"
 	"fmt"
 	"os"
+	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
+	"sync"
 
 	"lockchaos/cluster/local/process"
 )
@@ -29,6 +32,9 @@ type Method struct {
 	// libc is the C library. It must follow Lib in LD_PRELOAD. Otherwise Lib calls itself for ever
 	// in a server with its own allocator.
 	libc string
+	// absent lists the functions that Lib would look for in vain, if Lib can be told to leave them out. It then starts
+	// without an allocation, and needs no libc behind it. Redis 8 on Debian 13 crashes with libc in that place.
+	absent string
 }
 
 // String returns the text that a manifest shows.
@@ -59,7 +65,29 @@ func FindMethod() (Method, error) {
 
 // FindFaketime looks for a libfaketime for the processor of this machine. Libraries for other
 // processors may be installed, too.
-func FindFaketime() Method { return findFaketime("/") }
+func FindFaketime() Method { return installed() }
+
+var installed = sync.OnceValue(func() Method {
+	m := findFaketime("/")
+	if m.Lib != "" {
+		m.absent = absentFunctions(m.Lib)
+	}
+	return m
+})
+
+var notFound = regexp.MustCompile(`Cannot find symbol: (\S+)`)
+
+// absentFunctions asks libfaketime which functions the C library lacks. An older libfaketime gives no answer.
+func absentFunctions(lib string) string {
+	cmd := exec.Command("/bin/sh", "-c", ":")
+	cmd.Env = []string{"LD_PRELOAD=" + lib, "FAKETIME_DEBUG_DLSYM=1", "FAKETIME_DISABLE_SHM=1"}
+	out, _ := cmd.CombinedOutput() // Probe reports a library that does not work
+	var names []string
+	for _, found := range notFound.FindAllSubmatch(out, -1) {
+		names = append(names, string(found[1]))
+	}
+	return strings.Join(names, ",")
+}
 
 func findFaketime(root string) Method {
 	ours, err := machineOf("/proc/self/exe")
@@ -74,7 +102,7 @@ func findFaketime(root string) Method {
 			continue
 		}
 		if _, err := os.Stat(libc); err == nil {
-			return Method{lib, libc}
+			return Method{Lib: lib, libc: libc}
 		}
 	}
 	return Method{}
@@ -93,8 +121,12 @@ func machineOf(path string) (elf.Machine, error) {
 // libfaketime.
 func (m Method) environment(env []string, file string) []string {
 	env = slices.DeleteFunc(slices.Clone(env), func(v string) bool { return strings.HasPrefix(v, "FAKETIME") })
+	if m.absent == "" {
+		env = append(env, "LD_PRELOAD="+m.Lib+" "+m.libc)
+	} else {
+		env = append(env, "LD_PRELOAD="+m.Lib, "FAKETIME_IGNORE_SYMBOLS="+m.absent, "FAKETIME_DISABLE_SHM=1")
+	}
 	return append(env,
-		"LD_PRELOAD="+m.Lib+" "+m.libc,
 		"FAKETIME_TIMESTAMP_FILE="+file,
 		"FAKETIME_NO_CACHE=1", // libfaketime must read the file at each query of the clock
 		"FAKETIME_DONT_FAKE_MONOTONIC=1",

@@ -23,7 +23,7 @@ func TestFindFaketime(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		if got := findFaketime(root); got != (Method{lib, libc}) {
+		if got := findFaketime(root); got != (Method{Lib: lib, libc: libc}) {
 			t.Errorf("%s: %+v", dir, got)
 		}
 	}
