@@ -154,7 +154,7 @@ func (c *Clock) Start(cmd *exec.Cmd) error {
 	awaitTracer, traced, errTraced := os.Pipe()
 	defer func() { _, _ = ready.Close(), traced.Close() }() // a launcher goes on when traced is closed
 	path := cmd.Path
-	cmd.Env = append(cmd.Environ(), fmt.Sprintf("%s=%d %s", launcherVariable, c.tracer.Process.Pid, path))
+	cmd.Env = append(withJavaOptions(cmd.Environ()), fmt.Sprintf("%s=%d %s", launcherVariable, c.tracer.Process.Pid, path))
 	cmd.Path, cmd.ExtraFiles = self, []*os.File{isReady, awaitTracer}
 	err := cmp.Or(errReady, errTraced)
 	if err == nil {

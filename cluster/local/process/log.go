@@ -16,6 +16,9 @@ const maxQuoted = 200
 
 var namesError = regexp.MustCompile(`[Ee]rror|[Ee]xception`)
 
+// javaNotice is the first line of each JVM on the virtual clock.
+var javaNotice = regexp.MustCompile(`(?m)^Picked up JAVA_TOOL_OPTIONS: .*`)
+
 // Reason returns the line of a log that says why a process ended. It reads the log from an offset
 // on, and returns the last line that names an error, or else the last line that is not blank. A
 // long line is shortened. The text is safe to print on a terminal.
@@ -35,7 +38,7 @@ func Reason(path string, from int64) string {
 	if err != nil {
 		return ""
 	}
-	lines := strings.Split(strings.TrimSpace(string(b)), "\n")
+	lines := strings.Split(strings.TrimSpace(javaNotice.ReplaceAllString(string(b), "")), "\n")
 	line := strings.TrimSpace(lines[len(lines)-1])
 	for _, l := range slices.Backward(lines) {
 		l = strings.TrimSpace(l)
