@@ -15,6 +15,7 @@ import (
 
 	"lockchaos/cluster"
 	"lockchaos/cluster/local/clock"
+	"lockchaos/cluster/local/links"
 	"lockchaos/cluster/local/redisserver"
 	"lockchaos/cluster/local/service"
 )
@@ -43,6 +44,9 @@ func Inventory(ctx context.Context) []Part {
 			p.Name, p.Needed, at = "redis-server", true, 0
 		}
 		parts = slices.Insert(parts, at, p)
+	}
+	if addressable(links.ProbeSource) != nil {
+		parts = append(parts, Part{Name: "loopback addresses", For: "all runs on real servers", Get: addAddresses, Needed: true})
 	}
 	return parts
 }

@@ -105,13 +105,15 @@ func openIn(base string) (*Machine, error) {
 	return m, nil
 }
 
+// addAddresses is the command that gives macOS all loopback addresses that we use.
+const addAddresses = "for a in 0.2 1.1 1.2 1.3 1.4 1.5 1.6 1.7; do sudo ifconfig lo0 alias 127.0.$a; done"
+
 // addressable checks that programs can dial from an address of 127.0.0.0/8. macOS has only
-// 127.0.0.1 by default. The error contains the command that adds all addresses that we use.
+// 127.0.0.1 by default.
 func addressable(a netip.Addr) error {
 	l, err := net.ListenTCP("tcp4", net.TCPAddrFromAddrPort(netip.AddrPortFrom(a, 0)))
 	if errors.Is(err, syscall.EADDRNOTAVAIL) {
-		return &process.SettingError{Err: fmt.Errorf("this machine does not have the address %s: run: "+
-			"for a in 0.2 1.1 1.2 1.3 1.4 1.5 1.6 1.7; do sudo ifconfig lo0 alias 127.0.$a; done", a)}
+		return &process.SettingError{Err: fmt.Errorf("this machine does not have the address %s: run: %s", a, addAddresses)}
 	}
 	if err != nil {
 		return err
