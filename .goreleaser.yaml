@@ -52,7 +52,7 @@ nfpms:
 dockers:
   - dockerfile: compose/Dockerfile
     image_templates: ["lockchaos:{{ .Version }}"]
-    extra_files: [go.mod, go.sum, scripts/deps.sh]
+    extra_files: [go.mod, go.sum, scripts/deps.sh, scripts/apt-install.sh]
     # A variable without a value comes from the environment, or else from the Dockerfile.
     build_flag_templates:
       - --build-arg=PROGRAM=chaos

@@ -19,11 +19,11 @@ RUN cd /src && if [ -n "$PROGRAM" ]; then cp "$PROGRAM" /chaos; exit; fi && \
 LABEL lockchaos.commit=${COMMIT}
 
 FROM ${BASE_IMAGE}
-COPY scripts/deps.sh /tmp/deps.sh
+COPY scripts/deps.sh scripts/apt-install.sh /tmp/
 # PostgreSQL does not run as root or as a user without a name.
 ARG UID=1000
 ARG GID=1000
-RUN sh /tmp/deps.sh servers && rm -rf /tmp/deps.sh /var/lib/apt/lists/* /var/cache/apt/* || exit; \
+RUN sh /tmp/deps.sh servers && rm -rf /tmp/deps.sh /tmp/apt-install.sh /var/lib/apt/lists/* /var/cache/apt/* || exit; \
     getent group "$GID" >/dev/null || groupadd --gid "$GID" chaos; \
     getent passwd "$UID" >/dev/null || useradd --uid "$UID" --gid "$GID" --no-log-init --home-dir /lockchaos --no-create-home chaos; \
     install -d -o "$UID" -g "$GID" /lockchaos

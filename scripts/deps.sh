@@ -1,8 +1,9 @@
 #!/bin/sh
-# Installs missing programs. It needs root or sudo only if something is missing.
-#   deps.sh           for runs on real servers: redis-server, libfaketime (clock
-#                     faults), postgresql (resource: postgres), python3 (examples)
-#   deps.sh test      also for tests: chromium (web pages), curl (examples/ci/),
+# Installs missing programs, and enables no service. It needs root or sudo only if something is missing.
+#   deps.sh           for make chaos and make test: redis-server, libfaketime (clock
+#                     faults), postgresql (resource: postgres), python3 (examples).
+#                     If it cannot install them, it names the command and succeeds
+#   deps.sh test      also for make test-all: chromium (web pages), curl (examples/ci/),
 #                     etcd, NATS, ZooKeeper, Node, PHP, Java and lock libraries (examples/hosts),
 #                     Maven, npm and pip (libraries/)
 #   deps.sh lint      also for make lint: the checkers of shell, Python, JavaScript, PHP and Java
@@ -10,26 +11,40 @@
 #   deps.sh containers
 #                     also for make container-test: Docker, Compose and debootstrap
 #   deps.sh release   also for make release-test: Docker, debootstrap and rpm
+#   deps.sh fresh     also for make fresh-test: debootstrap
 #   deps.sh servers   only the servers, for compose/Dockerfile
 set -eu
 
+has() { command -v "$1" >/dev/null 2>&1; }
+
 # need adds a package to the list if its program is missing.
-need() { command -v "$1" >/dev/null 2>&1 || missing="$missing $2"; }
+need() { has "$1" || missing="$missing $2"; }
+
+# exists succeeds if one of the files exists.
+exists() {
+	for file; do
+		[ ! -e "$file" ] || return 0
+	done
+	return 1
+}
 
 for=${1:-}
 missing=
-need redis-server redis-server
+[ -n "${LOCKCHAOS_REDIS_SERVER:-}" ] || has valkey-server || need redis-server redis-server
 if [ "$for" = servers ]; then
 	need redis-sentinel redis-sentinel
 else
 	need python3 python3
 fi
-ls /usr/lib/*/faketime/libfaketimeMT.so.1 >/dev/null 2>&1 || missing="$missing libfaketime"
-# On Debian, the programs of PostgreSQL are not in PATH.
-ls /usr/lib/postgresql/*/bin/initdb >/dev/null 2>&1 || command -v initdb >/dev/null 2>&1 ||
-	missing="$missing postgresql"
+if [ "$(uname -s)" = Linux ]; then # chaos uses these two only on Linux
+	exists /usr/lib/*/faketime/libfaketimeMT.so.1 /usr/lib64/faketime/libfaketimeMT.so.1 || missing="$missing libfaketime"
+	# On Debian, the programs of PostgreSQL are not in PATH.
+	[ -n "${LOCKCHAOS_POSTGRES_BIN:-}" ] || exists /usr/lib/postgresql/*/bin/initdb || need initdb postgresql
+fi
 if [ "$for" = containers ] || [ "$for" = release ]; then
 	need docker docker.io
+fi
+if [ "$for" = containers ] || [ "$for" = release ] || [ "$for" = fresh ]; then
 	[ -x /usr/sbin/debootstrap ] || missing="$missing debootstrap"
 fi
 if [ "$for" = lint ]; then
@@ -54,6 +69,8 @@ if [ "$for" = test ]; then
 	command -v chromium >/dev/null 2>&1 || command -v chromium-browser >/dev/null 2>&1 ||
 		command -v google-chrome >/dev/null 2>&1 || missing="$missing chromium"
 	need curl curl
+	need cc gcc # for the race detector
+	[ -e /usr/include/stdlib.h ] || missing="$missing libc6-dev"
 	need mariadb mariadb-client-core
 	[ -x /usr/sbin/mariadbd ] || missing="$missing mariadb-server-core"
 	[ -d /usr/lib/python3/dist-packages/sqlalchemy ] || missing="$missing python3-sqlalchemy"
@@ -72,38 +89,33 @@ if [ "$for" = test ]; then
 fi
 [ -z "$missing" ] && exit 0
 
-if ! command -v apt-get >/dev/null 2>&1; then
-	echo "missing:$missing; install them with this system's package manager" >&2
-	exit 1
+# without ends the script after it has said what is missing, and what to do.
+without() {
+	echo "not installed:$missing ($1)" >&2
+	echo "  $2" >&2
+	[ -z "$for" ] || exit 1
+	case $missing in *redis-server*) echo "  Without Redis, make chaos uses the simulation." >&2 ;; esac
+	echo "  Going on with what this machine has." >&2
+	exit 0
+}
+
+# canSudo lets sudo ask for its password only in a terminal.
+canSudo() { has sudo && { sudo -n true 2>/dev/null || { [ -t 0 ] && sudo -v; }; }; }
+
+if ! has apt-get; then
+	case $(uname -s) in
+	Darwin) how="brew install$(echo "$missing" | sed 's/redis-server/redis/')" ;;
+	*) how="use this system's package manager; the names above are those of Debian" ;;
+	esac
+	without "there is no apt-get" "To install them: $how"
 fi
+install=$(cd "$(dirname "$0")" && pwd)/apt-install.sh
+byHand="As root, this runs apt-get install and enables no service: $install$missing"
 sudo=
 if [ "$(id -u)" -ne 0 ]; then
-	command -v sudo >/dev/null 2>&1 || {
-		echo "missing:$missing; run as root: apt-get install$missing" >&2
-		exit 1
-	}
+	canSudo || without "that needs root or sudo" "$byHand"
 	sudo=sudo
 fi
 echo "installing:$missing"
-# Debian's package creates and starts a database cluster, unless this file forbids it.
-# The project creates its own clusters.
-conf=/etc/postgresql-common/createcluster.conf
-case $missing in
-*postgresql*)
-	if [ -e "$conf" ]; then
-		echo "$conf exists already and is not changed"
-	else
-		echo "writing $conf, so that the package creates no database cluster"
-		$sudo mkdir -p "${conf%/*}"
-		echo "create_main_cluster = false" | $sudo tee "$conf" >/dev/null
-	fi
-	;;
-esac
-export DEBIAN_FRONTEND=noninteractive
-$sudo apt-get update -q
-case $missing in
-# In newer Debian versions, docker-cli has the command docker.
-*docker.io*) ! apt-cache show docker-cli >/dev/null 2>&1 || missing="$missing docker-cli" ;;
-esac
 # shellcheck disable=SC2086 # a list of words
-$sudo apt-get install -q -y --no-install-recommends $missing
+$sudo "$install" $missing || without "apt-get has failed" "$byHand"

@@ -1,0 +1,47 @@
+#!/bin/sh
+# Usage, as root: apt-install.sh PACKAGE...
+#
+# Runs apt-get install without a question. It enables and starts no service, and restarts none.
+#
+# The scripts of a Debian package enable and start its service through five programs. This file stands in for
+# them, first in the PATH of dpkg. So no setting of the machine changes, even if the installation is killed.
+set -eu
+
+system=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
+
+# replacing runs the real program of this name, with one word of its arguments replaced.
+replacing() {
+	old=$1 new=$2
+	shift 2
+	for word; do
+		shift
+		[ "$word" != "$old" ] || word=$new
+		set -- "$@" "$word"
+	done
+	PATH=${PATH#*:}
+	exec "${0##*/}" "$@"
+}
+
+case ${0##*/} in
+# These two record the service as disabled. Without a record, the next upgrade would enable it.
+deb-systemd-helper) replacing enable update-state "$@" ;;
+update-rc.d) replacing defaults defaults-disabled "$@" ;;
+deb-systemd-invoke | invoke-rc.d | pg_createcluster) exit 0 ;;
+esac
+
+standins=$(mktemp -d)
+trap 'rm -r "$standins"' EXIT
+trap 'exit 130' HUP INT TERM
+for name in deb-systemd-helper update-rc.d deb-systemd-invoke invoke-rc.d pg_createcluster; do
+	ln -s "$(cd "$(dirname "$0")" && pwd)/${0##*/}" "$standins/$name"
+done
+
+export DEBIAN_FRONTEND=noninteractive APT_LISTCHANGES_FRONTEND=none NEEDRESTART_SUSPEND=1
+exec </dev/null
+apt-get update -q || echo "apt-get update failed: trying the lists of packages that this machine has" >&2
+case " $* " in
+# In newer Debian versions, docker-cli has the command docker.
+*" docker.io "*) ! apt-cache show docker-cli >/dev/null 2>&1 || set -- "$@" docker-cli ;;
+esac
+apt-get install -q -y --no-install-recommends --no-remove --no-upgrade \
+	-o DPkg::Path="$standins:$system" -o DPkg::Lock::Timeout=300 -o DPkg::Options::=--force-confold "$@"
