@@ -1,12 +1,13 @@
-# On Debian with Go, "make chaos" compares the locks on real servers, and
-# "make test" runs the tests, and names those that it leaves out. Both install the missing packages.
+# On Debian with Go, "make chaos" compares the locks on real servers, and "make test" runs the main tests.
+# Both install the missing packages. "make test-all" adds the other tests of CI.
 #
-# A comment with ## marks a target whose tests "make test" leaves out. scripts/not-run.sh prints it.
+# A comment with ## marks a target whose tests CI leaves out. scripts/not-run.sh prints it.
+# "make chaos" and "make test" must do without GNU tools, and work with make 3.81, which macOS has.
 
 GO ?= go
 # -trimpath keeps the path of this clone out of the packages, so all clones on a machine share the
-# build cache.
-export GOFLAGS := $(GOFLAGS) -trimpath
+# build cache. The compiler is faster without data for debuggers.
+export GOFLAGS := $(GOFLAGS) -trimpath -gcflags=all=-dwarf=false
 # Put the real Python first in PATH. Tests start it often, and a shim, such as that of pyenv, is
 # slower than Python itself.
 ifeq ($(MAKELEVEL),0)
@@ -15,59 +16,70 @@ export PATH := $(if $(PYTHON),$(PYTHON):)$(PATH)
 endif
 # Without cgo, the program is one static file that runs on every machine and in every container.
 # Most tests use the same setting, so that each package is compiled only once.
-STATIC := CGO_ENABLED=0 $(GO)
+# With rare garbage collections, the compiler and the tests need a fifth less time.
+STATIC := env CGO_ENABLED=0 GOGC=400 $(GO)
+RACE := env CGO_ENABLED=1 GOGC=400 $(GO)
 COMMIT := $(shell git rev-parse --short HEAD 2>/dev/null)
-LDFLAGS := -X lockchaos/results.Commit=$(COMMIT)
+LDFLAGS := -w -X lockchaos/results.Commit=$(COMMIT)
 
-.PHONY: build chaos test test-long test-commands test-shipped test-rest quick names race check bench once deps deps-test release release-test lease-test servers-test valkey-test
+.PHONY: build chaos test test-all test-rest test-noted test-long test-race test-manifests quick names race check bench once deps deps-test release release-test lease-test servers-test valkey-test
 
 build:
-	$(STATIC) build -ldflags '$(LDFLAGS)' -o chaos ./cmd/chaos
+	@scripts/heartbeat.sh "building; the first time takes minutes" $(STATIC) build -ldflags '$(LDFLAGS)' -o chaos ./cmd/chaos
 
 # chaos installs missing packages and compares one Redis, Sentinel and Redlock.
 chaos: deps build
-	./chaos versus
+	@scripts/on-this-machine.sh versus
 
-# Tests mostly wait for real servers, so several tests run at the same time.
-# On a busy machine, a package can take longer than the default limit of 10 minutes.
-AT_ONCE := -parallel $(shell expr 3 \* $$(nproc)) -timeout 40m
+# Tests mostly wait for real servers, so several run at the same time. On a busy machine, a package can take
+# longer than the default limit of 10 minutes. The test cache notices neither a new server nor a change of the
+# program, so -count=1 disables it. make lint runs vet.
+CORES := $(shell nproc 2>/dev/null || getconf _NPROCESSORS_ONLN)
+AT_ONCE := -count=1 -vet=off -p $(shell expr 2 \* $(CORES)) -parallel $(shell expr 3 \* $(CORES)) -timeout 40m
 
-# Packages with many goroutines are tested with the race detector.
+# All targets but test and quick run their tests whole. See internal/testtier.
+export LOCKCHAOS_TEST_ALL := 1
+LEFT_OUT := $(CURDIR)/.left-out
+
+# test installs missing packages, runs the main tests, and names those that it leaves out.
+test: deps
+	@: >"$(LEFT_OUT)"
+	@LOCKCHAOS_TEST_ALL= LOCKCHAOS_TEST_LEFT_OUT="$(LEFT_OUT)" \
+		scripts/heartbeat.sh "testing; the first time also compiles for minutes" $(STATIC) test $(AT_ONCE) ./...
+	@scripts/not-run.sh "$(LEFT_OUT)"
+
+# test-all runs all tests of CI. It needs no Docker engine.
+test-all: test
+	@$(MAKE) --no-print-directory test-rest
+
+# test-rest runs what the last "make test" has left out.
+test-rest: export LOCKCHAOS_TEST_PROGRAM := $(CURDIR)/chaos
+test-rest: deps-test build
+	@scripts/heartbeat.sh "running the rest of the tests" $(MAKE) --no-print-directory -j2 test-noted test-long test-race test-manifests once
+	@scripts/not-run.sh
+
+# Packages with many goroutines are tested whole with the race detector.
 RACY := ./runner ./history ./faults ./host ./workloads ./cluster/local/... ./cluster/record ./cluster/remote ./cluster/witness ./serve/play
 # These long tests of the runner run without the race detector. Shorter tests run the same code
 # with it.
 LONG := ^Test(WorldsAgree|DisturbedTries|Determinism|Odd.*|Shr.*|Overlaps|GrantsAreRecorded)$$
 
-# test installs missing packages and runs the tests. It needs no Docker engine.
-test: deps-test
-	$(MAKE) --no-print-directory -j2 --output-sync=target test-long test-commands
-	$(MAKE) --no-print-directory -j2 --output-sync=target test-shipped test-rest
-	CGO_ENABLED=1 $(GO) test -race $(AT_ONCE) -skip '$(LONG)' $(RACY)
-	@scripts/not-run.sh
+test-noted:
+	@scripts/test-noted.sh "$(LEFT_OUT)" "$$($(GO) list -f '{{.Dir}}' $(RACY))" $(STATIC) test $(AT_ONCE)
 
 test-long:
-	$(STATIC) test $(AT_ONCE) -run '$(LONG)' ./runner
+	$(STATIC) test $(AT_ONCE) -run '$(LONG)' $(RACY)
 
-test-commands:
-	$(STATIC) test $(AT_ONCE) ./cmd/chaos
+test-race:
+	$(RACE) test -race $(AT_ONCE) -skip '$(LONG)' $(RACY)
 
-# These tests build the program, and the test cache does not notice its changes.
-SHIPPED := ./compose ./release
-test-shipped:
-	$(STATIC) test -count=1 -p 1 -timeout 30m $(SHIPPED)
-
-# test-rest tests the other packages and the Kubernetes manifests, and runs each benchmark once and
-# each fuzz target briefly. The manifests are a separate module, because their tests need many
-# packages. These tests also run the program, and the test cache does not notice its changes. So
-# -count=1 disables the cache.
-test-rest:
-	$(STATIC) test $(AT_ONCE) $$($(GO) list ./... | grep -vxFe lockchaos/cmd/chaos -e "$$($(GO) list $(RACY) $(SHIPPED))")
-	cd kubernetes && $(STATIC) test -count=1 -vet=off ./...
-	$(MAKE) --no-print-directory once
+# The manifests of Kubernetes are a separate module, because their tests need many packages.
+test-manifests:
+	cd kubernetes && $(STATIC) test $(AT_ONCE) ./...
 
 # quick runs the tests that are fast and need no real servers.
 quick:
-	$(STATIC) test $$($(GO) list ./... | grep -vE '/(runner|chaos|compose|local|odds|release|remote|serve|app|apps|hosts|locks|locktest|postgres|record|resource|witness)$$')
+	LOCKCHAOS_TEST_ALL= $(STATIC) test $$($(GO) list ./... | grep -vE '/(runner|chaos|compose|local|odds|release|remote|serve|app|apps|hosts|locks|locktest|postgres|record|resource|witness)$$')
 
 # names updates the tables of docs/ and the golden files that list workloads, locks or faults.
 names:
@@ -78,22 +90,22 @@ BENCHES = $$(git grep -l '^func Benchmark' -- '*_test.go' | xargs -n1 dirname | 
 
 ## the race detector on all packages
 race: deps-test
-	CGO_ENABLED=1 $(GO) test -race -timeout 30m ./...
+	$(RACE) test -race -timeout 30m ./...
 
-# lint checks the files that were added after the release 4139411, the exported Go names, and go.mod.
+# lint checks the files that were added after the release 4139411, the exported Go names, the build for macOS, and go.mod.
 .PHONY: lint
 lint:
 	@scripts/deps.sh lint
 	scripts/lint.sh
 
-# check must pass before a commit.
+# check runs the linters on older files too, and then all tests of CI.
 check:
 	@bad=$$(gofmt -l $$(git ls-files '*.go')); if [ -n "$$bad" ]; then echo "not gofmt-ed: $$bad"; exit 1; fi
 	$(GO) vet ./...
 	$(GO) tool staticcheck ./...
 	staticcheck=$$($(GO) tool -n staticcheck) && for module in kubernetes examples/hosts/go; do \
 		(cd $$module && $(GO) vet ./... && "$$staticcheck" ./...) || exit; done
-	$(MAKE) test
+	$(MAKE) test-all
 
 # bench measures the times in docs/figures.md.
 ## the benchmarks at their full size
@@ -111,7 +123,7 @@ once:
 	for package in $$packages; do \
 		run() { (cd $$package && "$$dir/$${package##*/}.test" -test.run '^$$' "$$@") || exit; }; \
 		run -test.short -test.bench . -test.benchtime 1x >/dev/null; \
-		for target in $$(cat $$package/*_test.go | grep -oP '^func \KFuzz\w+'); do \
+		for target in $$(cat $$package/*_test.go | sed -n 's/^func \(Fuzz[A-Za-z0-9_]*\).*/\1/p'); do \
 			echo "$$package $$target"; run -test.fuzz "^$$target\$$" -test.fuzztime $(FUZZTIME) -test.fuzzcachedir "$$dir"; \
 		done; \
 	done
@@ -145,6 +157,15 @@ release-test:
 .PHONY: install-test
 install-test: deps-test
 	$(STATIC) test ./release -count=1 -v -timeout 0 -run '^TestInstallFromGit$$' -args -install
+
+# fresh-test runs make chaos and make test in a minimal Debian of each of SUITES, with and without sudo. This takes
+# half an hour for each.
+## the two commands of the README on a fresh Debian (needs root)
+SUITES := bookworm trixie
+.PHONY: fresh-test
+fresh-test:
+	@scripts/deps.sh fresh
+	scripts/fresh-test.sh $(SUITES)
 
 # lease-test tests Leases on a real API server of Kubernetes. If this server is missing, lease-test
 # builds it, which takes 10 minutes or more.

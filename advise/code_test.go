@@ -13,6 +13,7 @@ import (
 
 	"lockchaos/history"
 	"lockchaos/internal/redistest"
+	"lockchaos/internal/testtier"
 	"lockchaos/scenario"
 	"lockchaos/scenarios"
 	"lockchaos/workloads"
@@ -43,6 +44,7 @@ func printed(t *testing.T, name, language string) string {
 
 // The printed code works on real servers: with empty tables, concurrent clients and a stale holder.
 func TestPrintedCode(t *testing.T) {
+	testtier.Needs(t, testtier.Postgres)
 	t.Parallel()
 	db, r := startPostgres(t), redistest.Start(t)
 	tests := map[string]func(*testing.T, server){

@@ -12,6 +12,7 @@ import (
 	"lockchaos/cluster"
 	"lockchaos/cluster/local"
 	"lockchaos/internal/redistest"
+	"lockchaos/internal/testtier"
 )
 
 // clients is the number of connections in a race, and races the number of races in a test.
@@ -24,6 +25,7 @@ type client func(format string, args ...any) string
 type server [clients]client
 
 func startPostgres(t *testing.T) (s server) {
+	testtier.Needs(t, testtier.Redis)
 	m, err := local.Open(t.Context())
 	must(t, err)
 	t.Cleanup(func() { must(t, m.Close()) })

@@ -8,6 +8,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"lockchaos/internal/redistest"
+	"lockchaos/internal/testtier"
 )
 
 func variables(lab *Lab, more ...string) map[string]string {
@@ -20,6 +21,7 @@ func variables(lab *Lab, more ...string) map[string]string {
 }
 
 func TestPrivateLogin(t *testing.T) {
+	testtier.Rest(t, testtier.Languages)
 	t.Parallel()
 	lab := openLab(t, Servers{})
 	const script = `

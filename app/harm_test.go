@@ -5,17 +5,20 @@ import (
 	"io"
 	"math/rand/v2"
 	"net"
-	"os"
-	"runtime"
 	"strings"
 	"testing"
 	"time"
 
 	"lockchaos/internal/redistest"
+	"lockchaos/internal/testtier"
 )
 
 func openLab(t testing.TB, s Servers) *Lab {
 	t.Helper()
+	testtier.Needs(t, testtier.Redis)
+	if s.Postgres == "" {
+		testtier.Needs(t, testtier.Postgres)
+	}
 	m, err := machine()
 	if err != nil {
 		t.Fatal(err)
@@ -153,9 +156,7 @@ func TestOwnServerIsNotReset(t *testing.T) {
 
 func TestStrangerAtProxy(t *testing.T) {
 	t.Parallel()
-	if os.Geteuid() != 0 || runtime.GOOS != "linux" {
-		t.Skip("only root on Linux can connect as another user")
-	}
+	testtier.Needs(t, testtier.Root)
 	for anyUser, want := range map[bool]string{false: "--any-user", true: "+PONG"} {
 		conn, err := redistest.DialAsStranger(openLab(t, Servers{AnyUser: anyUser}).redis[0].addr)
 		if err != nil {

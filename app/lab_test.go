@@ -24,6 +24,7 @@ import (
 	"lockchaos/cluster/local"
 	"lockchaos/internal/concurrent"
 	"lockchaos/internal/stalltest"
+	"lockchaos/internal/testtier"
 )
 
 // The test binary is also the application under test.
@@ -415,6 +416,8 @@ func (a application) count(ctx context.Context, db *pgx.Conn, unlock func()) (bo
 
 // If a test fails, only the lock that the data needs is blamed.
 func TestSeveralLocks(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
+	testtier.Needs(t, testtier.Redis)
 	m, err := machine()
 	if err != nil {
 		t.Fatal(err)
@@ -438,6 +441,7 @@ func TestSeveralLocks(t *testing.T) {
 // A command that exceeds its time limit can clean up before it is killed, as a Docker client does.
 // Each server can listen at its own address, which the command gets in its environment.
 func TestSlowCommand(t *testing.T) {
+	testtier.Needs(t, testtier.Redis, testtier.Postgres)
 	m, err := machine()
 	if err != nil {
 		t.Fatal(err)
@@ -459,6 +463,7 @@ func TestSlowCommand(t *testing.T) {
 
 // With sslmode=prefer, which is also the default for PGHOST, the server may be without TLS.
 func TestPreferTLS(t *testing.T) {
+	testtier.Needs(t, testtier.Redis, testtier.Postgres)
 	m, err := machine()
 	if err != nil {
 		t.Fatal(err)
@@ -485,6 +490,8 @@ func TestPreferTLS(t *testing.T) {
 }
 
 func TestVerdicts(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
+	testtier.Needs(t, testtier.Redis)
 	m, err := machine()
 	if err != nil {
 		t.Fatal(err)

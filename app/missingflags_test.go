@@ -12,6 +12,7 @@ import (
 
 	"lockchaos/app/internal/state"
 	"lockchaos/app/internal/verdict"
+	"lockchaos/internal/testtier"
 )
 
 var ignoreFlag = regexp.MustCompile(`--ignore '?([^' ` + "`" + `]+)`)
@@ -73,6 +74,7 @@ func TestUnreadableServiceNamesBothFlags(t *testing.T) {
 }
 
 func TestAllLargeTablesAreNamed(t *testing.T) {
+	testtier.Needs(t, testtier.Redis, testtier.Postgres)
 	t.Parallel()
 	err := openLab(t, Servers{}).database.in(t.Context(), "app", func(conn *pgx.Conn) error {
 		for _, name := range []string{"audit", "events"} {

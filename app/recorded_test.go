@@ -16,6 +16,7 @@ import (
 
 	"lockchaos/app/internal/state"
 	"lockchaos/app/internal/verdict"
+	"lockchaos/internal/testtier"
 )
 
 var recording = flag.Bool("record", false, "save the rounds of TestTwice and TestAcceptance in testdata/rounds")
@@ -181,6 +182,7 @@ func hide(c *verdict.Case, r *rand.Rand) string {
 
 // If less is seen, damage may become no answer, but never no damage.
 func TestHiding(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	for _, c := range twiceCases {
 		for seed := range uint64(40) {
 			if c.want != Damage {

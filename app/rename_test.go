@@ -13,6 +13,8 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/redis/go-redis/v9"
+
+	"lockchaos/internal/testtier"
 )
 
 // renaming has pairs such as balance=version. A job gets it in the variable RENAME, and applies it to all
@@ -80,6 +82,7 @@ func temptingNames(seed uint64) renaming {
 // No name of a key, table, column or field changes a verdict. The job itself uses the names, so the test
 // also covers the proxies and the recorder.
 func TestRenaming(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	t.Parallel()
 	runRenamed(t, "vendor unsafe", "cents=idempotent", Damage)
 	runRenamed(t, "vendor unsafe", "cents=idempotency_key", Damage)

@@ -24,6 +24,7 @@ import (
 	"lockchaos/cluster/local/outside"
 	"lockchaos/internal/redistest"
 	"lockchaos/internal/resp"
+	"lockchaos/internal/testtier"
 )
 
 // redisLab returns a lab for an application that uses only Redis.
@@ -130,6 +131,7 @@ func TestRedlock(t *testing.T) {
 // A private server needs no password, even after a RESET. It listens at the address that the
 // application expects.
 func TestPrivateServers(t *testing.T) {
+	testtier.Needs(t, testtier.Redis)
 	m, err := local.Open(t.Context())
 	if err != nil {
 		t.Fatal(err)

@@ -17,6 +17,7 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"lockchaos/internal/redistest"
+	"lockchaos/internal/testtier"
 )
 
 // moreCommands adds modes of a connection, and scripts on each type of key, to randomCommands.
@@ -72,6 +73,7 @@ var clientID = regexp.MustCompile(`id\r\n:\d+`)
 
 // Through watch, a client gets the replies that it would get directly, and leaves the same data.
 func TestWatchIsTransparent(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	t.Parallel()
 	const narrow = "ACL SETUSER narrow on >pw ~key:* &* +@connection +command +set +del +get +eval +@pubsub"
 	for name, c := range map[string]struct{ enter, leave, login, user string }{
@@ -166,6 +168,7 @@ func TestKeysOfUnknownSizeAreNotRead(t *testing.T) {
 				}
 			}
 			w := openWatcher(t, "redis://watcher:pw@"+server.Addr, Names{}, time.Hour)
+			server.ConfigResetStat(t.Context()) // on a newer server, watch first tries its scripts on a key that does not exist
 			for _, key := range []string{"list", "set", "zset", "hash"} {
 				talk(t, w.redis[0].addr, `EVAL "return redis.call('exists', KEYS[1])" 1 `+key)
 			}

@@ -17,6 +17,7 @@ import (
 	"lockchaos/app/internal/verdict"
 	"lockchaos/cluster/local/process"
 	"lockchaos/internal/stalltest"
+	"lockchaos/internal/testtier"
 )
 
 // twiceCases are jobs with their true verdicts. Each also has its recorded rounds: see recorded_test.go.
@@ -129,6 +130,7 @@ var twiceCases = []struct {
 }
 
 func TestTwice(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	t.Parallel()
 	t.Run("renamed", renameAll)
 	for _, c := range twiceCases {
@@ -265,6 +267,7 @@ func reservedPort(t *testing.T) string {
 }
 
 func startMariaDB(t *testing.T) string {
+	testtier.Needs(t, testtier.Redis)
 	m, err := machine()
 	if err != nil {
 		t.Fatal(err)

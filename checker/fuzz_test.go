@@ -12,6 +12,7 @@ import (
 	"lockchaos/checker/facts"
 	"lockchaos/checker/oracle"
 	"lockchaos/history"
+	"lockchaos/internal/testtier"
 )
 
 // FuzzJudge checks that every readable history is judged or rejected with an error, and that
@@ -31,7 +32,7 @@ func FuzzJudge(f *testing.F) {
 
 // TestSoup judges events that make no sense together.
 func TestSoup(t *testing.T) {
-	for i := range 20_000 {
+	for i := range testtier.Size(t, 2_000, 20_000) {
 		mustJudge(t, soup(rand.New(rand.NewPCG(3, uint64(i)))))
 	}
 }

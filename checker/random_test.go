@@ -12,6 +12,7 @@ import (
 	"lockchaos/checker/facts"
 	"lockchaos/checker/oracle"
 	"lockchaos/history"
+	"lockchaos/internal/testtier"
 )
 
 const (
@@ -23,12 +24,13 @@ const (
 // on the whole history, with Porcupine on the smallest chunks, and with a simple slow oracle.
 // All four and the findings must agree.
 func TestRandom(t *testing.T) {
+	histories := testtier.Size(t, randomHistories/20, randomHistories)
 	shards := max(runtime.GOMAXPROCS(0), 2)
 	sums := make([]tally, shards)
 	var wg sync.WaitGroup
 	for s := range shards {
 		wg.Go(func() {
-			for i := s; i < randomHistories && !t.Failed(); i += shards {
+			for i := s; i < histories && !t.Failed(); i += shards {
 				h := randomHistory(rand.New(rand.NewPCG(1, uint64(i))))
 				if err := sums[s].compare(h, 1+i%3); err != nil {
 					t.Errorf("history %d: %v", i, err)
@@ -44,7 +46,7 @@ func TestRandom(t *testing.T) {
 		}
 	}
 	for p, name := range properties() {
-		share := float64(sum[p]) / randomHistories
+		share := float64(sum[p]) / float64(histories)
 		t.Logf("%s: %.0f %% illegal", name, 100*share)
 		if share < 0.2 || share > 0.8 {
 			t.Errorf("%s: %.2f of the histories are illegal: the test does not try both kinds", name, share)

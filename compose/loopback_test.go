@@ -17,6 +17,7 @@ import (
 	"github.com/compose-spec/compose-go/v2/types"
 
 	"lockchaos/internal/subprocess"
+	"lockchaos/internal/testtier"
 )
 
 // loopback runs the services of compose.yaml as processes. Each service has a folder with its volumes.
@@ -28,14 +29,14 @@ type loopback struct {
 
 // The commands, volumes and cluster file of the stack work together. This needs no Docker engine.
 func TestStackOnLoopback(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	const token = "a-token-for-the-stack-on-loopback"
 	// The agents of a Sentinel group cannot share a machine.
 	scenarios := slices.DeleteFunc(slices.Clone(stackScenarios), func(name string) bool { return strings.Contains(name, "sentinel") })
 	saved := &project{results: t.TempDir(), uid: os.Getuid()}
 	stack := load(t, []string{"compose.yaml", "testdata/test.yaml"},
 		"CHAOS_RESULTS="+saved.results, "CHAOS_RUN="+strings.Join(scenarios, " ")+" --guard none")
-	l := loopback{t, filepath.Join(t.TempDir(), "chaos"), map[string]string{"token": t.TempDir()}}
-	l.run(exec.Command("go", "build", "-ldflags=-s -w", "-o", l.program, "../cmd/chaos"))
+	l := loopback{t, testtier.Program(t, ".."), map[string]string{"token": t.TempDir()}}
 	l.write(filepath.Join(l.sources["token"], "token"), token)
 
 	runner := stack.Services["chaos"]

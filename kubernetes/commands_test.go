@@ -58,11 +58,12 @@ func flagsIn(line []string) []string {
 
 // TestCommands checks the commands and flags in the manifests against the help of the program.
 func TestCommands(t *testing.T) {
-	chaos := filepath.Join(t.TempDir(), "chaos")
-	cmd := exec.Command("go", "build", "-o", chaos, "./cmd/chaos")
-	cmd.Dir = ".."
-	if out, err := cmd.CombinedOutput(); err != nil {
-		t.Fatalf("%v\n%s", err, out)
+	chaos := os.Getenv("LOCKCHAOS_TEST_PROGRAM") // make test-all has built it
+	if chaos == "" {
+		chaos = filepath.Join(t.TempDir(), "chaos")
+		if out, err := exec.Command("go", "build", "-C", "..", "-o", chaos, "./cmd/chaos").CombinedOutput(); err != nil {
+			t.Fatalf("%v\n%s", err, out)
+		}
 	}
 	help := map[string]string{}
 	all := usedFlags(t)

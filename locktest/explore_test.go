@@ -14,6 +14,7 @@ import (
 	"github.com/go-redsync/redsync/v4/redis/goredis/v9"
 	"github.com/redis/go-redis/v9"
 
+	"lockchaos/internal/testtier"
 	"lockchaos/locktest"
 )
 
@@ -25,7 +26,10 @@ func redlock(clients []*redis.Client, key string, ttl time.Duration) locktest.Lo
 	return mutex{redsync.New(pools...).NewMutex(key, redsync.WithExpiry(ttl))}
 }
 
-func TestExploreRedlock(t *testing.T) { locktest.ExploreNodes(t, locktest.Redis(3), redlock) }
+func TestExploreRedlock(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
+	locktest.ExploreNodes(t, locktest.Redis(3), redlock)
+}
 
 func TestRunRedlock(t *testing.T) {
 	if os.Getenv("LOCKCHAOS_EXPLORE_CALLS") == "" {

@@ -22,6 +22,7 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"lockchaos/internal/redistest"
+	"lockchaos/internal/testtier"
 	"lockchaos/locktest"
 )
 
@@ -40,6 +41,7 @@ func (m mutex) Extend(ctx context.Context) error {
 }
 
 func TestRedsync(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	locktest.Run(t, locktest.Redis(1), func(c *redis.Client, key string, ttl time.Duration) locktest.Lock {
 		return newMutex(goredis.NewPool(c), key, ttl)
 	})
@@ -60,6 +62,7 @@ func (o *obtained) Release(ctx context.Context) error { return o.lock.Release(ct
 
 // A wrong lock fails. The test starts its own binary again to test such a lock.
 func TestWrongLock(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	if os.Getenv(wrong) != "" {
 		locktest.Run(t, locktest.Redis(1), func(c *redis.Client, key string, ttl time.Duration) locktest.Lock {
 			return &obtained{c: redislock.New(c), key: key, ttl: ttl}
@@ -89,6 +92,8 @@ func TestWrongLock(t *testing.T) {
 
 // With a flag, the same test uses real servers.
 func TestServers(t *testing.T) {
+	testtier.Needs(t, testtier.Redis)
+	t.Setenv("LOCKCHAOS_TEST_ALL", "1") // one scenario of the slow test
 	out, err := exec.CommandContext(t.Context(), os.Args[0], "-locktest.servers", "-test.v", "-test.run", "^TestRedsync$/^overrun$").CombinedOutput()
 	if err != nil || !strings.Contains(string(out), "--- PASS: TestRedsync/overrun") {
 		t.Errorf("%v:\n%s", err, out)
@@ -163,6 +168,7 @@ func newMutex(pool redsyncredis.Pool, key string, ttl time.Duration) mutex {
 
 // The lock acquires and extends with another client library, and releases with WATCH and MULTI.
 func TestOtherClientAndTransaction(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	locktest.Run(t, locktest.Redis(1), func(c *redis.Client, key string, ttl time.Duration) locktest.Lock {
 		pool := &redigo.Pool{Dial: func() (redigo.Conn, error) {
 			o := c.Options()
@@ -181,6 +187,7 @@ func (l counted) Release(ctx context.Context) error {
 
 // A lock gets no verdict if the simulation lacks one of its commands. It passes on real servers.
 func TestUnsupportedCommand(t *testing.T) {
+	testtier.Needs(t, testtier.Redis)
 	if os.Getenv(wrong) != "" {
 		locktest.Run(t, locktest.Redis(1), func(c *redis.Client, key string, ttl time.Duration) locktest.Lock {
 			return counted{newMutex(goredis.NewPool(c), key, ttl), c}

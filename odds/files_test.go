@@ -10,10 +10,12 @@ import (
 	"testing"
 	"time"
 
+	"lockchaos/internal/testtier"
 	"lockchaos/odds/law"
 )
 
 func TestMeasurementsCount(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	t.Parallel()
 	outlier, log := "30s\n", ""
 	for i := range 99 {
@@ -67,6 +69,7 @@ func TestPausesAsWork(t *testing.T) {
 
 // The interval also holds the truth if the sample has few times above the TTL of 10 s, or none.
 func TestCoverageOfHardLaws(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	t.Parallel()
 	humps := func(share float64) func(*rand.Rand) float64 {
 		return func(r *rand.Rand) float64 {

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"lockchaos/internal/testtier"
 	"lockchaos/odds/law"
 )
 
@@ -96,6 +97,7 @@ func parse(t testing.TB, text string) law.Law {
 
 // The samples and the plain simulation of the same model agree.
 func TestPlain(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	const work, pauses = "p50=40ms,p99=2s", "p50=80ms,p99=4s"
 	for name, c := range map[string]struct {
 		work, pause   string

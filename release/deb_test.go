@@ -9,6 +9,8 @@ import (
 	"testing"
 
 	"github.com/goccy/go-yaml"
+
+	"lockchaos/internal/testtier"
 )
 
 const debVersion = "0.0.1"
@@ -16,6 +18,7 @@ const debVersion = "0.0.1"
 // The deb of .goreleaser.yaml can be installed here, and its program and examples work. This needs no
 // Docker engine.
 func TestDeb(t *testing.T) {
+	testtier.Rest(t, testtier.Packages)
 	deb, root := buildDeb(t), t.TempDir()
 	checkDebContents(t, deb)
 	plan := output(t, "apt-get", "install", "--simulate", "--no-install-recommends", deb)

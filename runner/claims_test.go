@@ -13,6 +13,7 @@ import (
 	"lockchaos/checker"
 	"lockchaos/cluster/local"
 	"lockchaos/history"
+	"lockchaos/internal/testtier"
 	"lockchaos/scenario"
 )
 
@@ -84,7 +85,9 @@ expect:
 // The checker compares the claims of clients with the records of real servers. LOCKCHAOS_TRIALS=50
 // runs each case 50 times.
 func TestClaims(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	t.Parallel()
+	testtier.Needs(t, testtier.Redis)
 	m, err := local.Open(t.Context())
 	if err != nil {
 		t.Fatal(err)

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"lockchaos/cluster/local"
+	"lockchaos/internal/testtier"
 	"lockchaos/scenario"
 	"lockchaos/scenarios"
 )
@@ -11,6 +12,7 @@ import (
 // Without a lock, both hosts read the order and at least one of them charges it. So each host needs
 // 1.5 to 2 requests for a job.
 func TestPrice(t *testing.T) {
+	testtier.Needs(t, testtier.Redis)
 	m, err := local.Open(t.Context())
 	if err != nil {
 		t.Fatal(err)

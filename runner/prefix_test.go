@@ -11,6 +11,7 @@ import (
 	"lockchaos/cluster"
 	"lockchaos/cluster/local"
 	"lockchaos/history"
+	"lockchaos/internal/testtier"
 	"lockchaos/scenario"
 )
 
@@ -57,6 +58,7 @@ func (c *prefixedCluster) Close() error {
 // has the name of the lock without the prefix.
 func TestKeyPrefix(t *testing.T) {
 	t.Parallel()
+	testtier.Needs(t, testtier.Redis)
 	m, err := local.Open(t.Context())
 	if err != nil {
 		t.Fatal(err)

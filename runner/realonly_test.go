@@ -9,6 +9,7 @@ import (
 	"lockchaos/checker"
 	"lockchaos/cluster/local"
 	"lockchaos/history"
+	"lockchaos/internal/testtier"
 	"lockchaos/locks"
 	"lockchaos/results"
 	"lockchaos/scenario"
@@ -18,6 +19,7 @@ import (
 // Runs that the simulation cannot repeat: a Redis Cluster, and toxics.
 func TestOnlyOnRealServers(t *testing.T) {
 	t.Parallel()
+	testtier.Needs(t, testtier.Redis)
 	m, err := local.Open(t.Context())
 	if err != nil {
 		t.Fatal(err)

@@ -17,11 +17,13 @@ import (
 	"lockchaos/cluster/sim/vtime"
 	"lockchaos/history"
 	"lockchaos/internal/stalltest"
+	"lockchaos/internal/testtier"
 )
 
 // A simulated and a real server record the same changes for the same commands.
 func TestRecordsAgree(t *testing.T) {
 	t.Parallel()
+	testtier.Needs(t, testtier.Redis)
 	m, err := local.Open(t.Context())
 	if err != nil {
 		t.Fatal(err)

@@ -6,6 +6,7 @@ import (
 	"lockchaos/checker"
 	"lockchaos/cluster/local"
 	"lockchaos/history"
+	"lockchaos/internal/testtier"
 	"lockchaos/scenario"
 )
 
@@ -29,6 +30,7 @@ func TestResourceRemembers(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	testtier.Needs(t, testtier.Redis)
 	m, err := local.Open(t.Context())
 	if err != nil {
 		t.Fatal(err)

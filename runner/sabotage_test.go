@@ -17,6 +17,7 @@ import (
 	"lockchaos/cluster/local"
 	"lockchaos/cluster/sim/vtime"
 	"lockchaos/faults"
+	"lockchaos/internal/testtier"
 	"lockchaos/locks"
 	"lockchaos/results"
 	"lockchaos/scenario"
@@ -289,6 +290,7 @@ func (s sabotage) found(t *testing.T, a *results.Assessment, onServers bool) {
 // itself. The tests of cluster/local cover the other faults.
 func TestSabotagedFaultsOnServers(t *testing.T) {
 	t.Parallel()
+	testtier.Needs(t, testtier.Redis)
 	m, err := local.Open(t.Context())
 	if err != nil {
 		t.Fatal(err)

@@ -17,6 +17,7 @@ import (
 	"lockchaos/cluster/local"
 	"lockchaos/cluster/sim/vtime"
 	"lockchaos/history"
+	"lockchaos/internal/testtier"
 	"lockchaos/scenario"
 	"lockchaos/scenarios"
 )
@@ -52,6 +53,7 @@ func simulate(t *testing.T, s *scenario.Scenario, guard string, seed int64) (*hi
 // The records of the servers confirm each grant, with every lock system of the catalogue. So the
 // timeline of a run shows which host held the lock at each node.
 func TestGrantsAreRecorded(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	for _, s := range catalogue(t, scenario.Simulation) {
 		h, _ := simulate(t, s, s.Guards[0], 1)
 		v, tl, err := timeline.Examine(h)
@@ -74,7 +76,11 @@ func TestDeterminism(t *testing.T) {
 	defer stop()
 	before := runtime.GOMAXPROCS(0)
 	defer runtime.GOMAXPROCS(before)
+	step := testtier.Size(t, 10, 1)
 	for i, s := range catalogue(t, scenario.Simulation) {
+		if i%step != 0 {
+			continue
+		}
 		seed, guard := int64(i+1), s.Guards[i%len(s.Guards)]
 		runtime.GOMAXPROCS(1)
 		_, want := simulate(t, s, guard, seed)
@@ -153,6 +159,8 @@ func TestSlotsOfTheDead(t *testing.T) {
 // the same kinds of deciding findings. Findings that a scenario lists under "may" can differ. Each
 // scenario runs with its first guard. To save time, each other guard runs only once for each workload.
 func TestWorldsAgree(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
+	testtier.Needs(t, testtier.Redis)
 	m, err := local.Open(t.Context())
 	if err != nil {
 		t.Fatal(err)

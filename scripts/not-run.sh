@@ -1,12 +1,16 @@
 #!/bin/sh
-# Prints one line for each group of tests that "make test" leaves out, with the command that runs it.
-# The groups are the targets of the Makefile that follow a comment with ##.
+# Usage: not-run.sh [LIST]
+#
+# Prints one line for each group of tests that did not run, with the command that runs it. LIST has the notes of
+# "make test". Without it, the groups are those outside CI: the targets of the Makefile that follow a comment with ##.
 set -eu
-cd "$(dirname "$0")/.."
 
+if [ $# -eq 1 ]; then
+	sort -u "$1" | cut -f 3 | sort | uniq -c | sort -rn | sed 's/^ *\([0-9]*\) \(.*\): \(.*\)/not run: tests that \2 (\1): \3/'
+	echo "not run: the race detector, fuzzing, and the manifests of Kubernetes: make test-all"
+	exit
+fi
 awk -F: '
 	/^## / { group = substr($0, 4) }
 	/^[a-z-]+:/ && group { print "not run: " group ": make " $1; group = "" }
-' Makefile
-[ "$(id -u)" -eq 0 ] || echo "not run: access by another user (needs root): sudo make test"
-grep -qs ' lo$' /proc/net/if_inet6 || echo "not run: connections over IPv6 (needs the address ::1): go test ./internal/peer"
+' "$(dirname "$0")/../Makefile"

@@ -28,6 +28,7 @@ import (
 	"lockchaos/cluster"
 	"lockchaos/cluster/local"
 	"lockchaos/internal/stalltest"
+	"lockchaos/internal/testtier"
 )
 
 // The tests share one server, because it takes a second to start.
@@ -65,6 +66,7 @@ func TestMain(m *testing.M) {
 // server returns the address of the server.
 func server(tb testing.TB) string {
 	tb.Helper()
+	testtier.Needs(tb, testtier.Postgres)
 	if err := start(); err != nil {
 		tb.Fatal(err)
 	}
@@ -615,6 +617,10 @@ with c, c.cursor() as q:
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
+			if name == "psycopg2" {
+				testtier.Rest(t, testtier.Languages)
+			}
+			testtier.Needs(t, testtier.Postgres)
 			if err := exec.Command(c.probe[0], c.probe[1:]...).Run(); err != nil {
 				t.Fatalf("%s is not installed: run make deps-test: %v", name, err)
 			}

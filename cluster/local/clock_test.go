@@ -14,11 +14,13 @@ import (
 	"lockchaos/cluster/local/clock"
 	"lockchaos/cluster/local/process"
 	"lockchaos/cluster/local/redisserver"
+	"lockchaos/internal/testtier"
 )
 
 // clocked returns a cluster with one node, whose clock can be set by libfaketime.
 func clocked(t *testing.T, persistence string) *Cluster {
 	t.Helper()
+	testtier.Needs(t, testtier.Redis, testtier.Faketime)
 	m := open(t)
 	if m.clocks.Lib == "" {
 		t.Fatalf("%s was not found: apt-get install libfaketime", clock.FaketimePattern)
@@ -296,6 +298,7 @@ func TestClockOfOtherNodes(t *testing.T) {
 // The dynamic loader ignores a library that it cannot load. So the start of a node must check that
 // libfaketime changes the clock.
 func TestLibraryThatDoesNothing(t *testing.T) {
+	testtier.Needs(t, testtier.Redis)
 	t.Parallel()
 	m := open(t)
 	m.clocks.Lib = "/no/libfaketime.so"

@@ -15,6 +15,7 @@ import (
 	"lockchaos/cluster/local/process"
 	"lockchaos/host"
 	"lockchaos/internal/stalltest"
+	"lockchaos/internal/testtier"
 )
 
 func specWith(hosts ...cluster.HostSpec) cluster.Spec {
@@ -127,8 +128,9 @@ func TestReason(t *testing.T) {
 		"old\n" + strings.Repeat("x", 9999) + "\nlast\n": "last",
 		"old\n" + strings.Repeat("y", 9999):              strings.Repeat("y", 200) + "…",
 		"old\nnode:internal/x:1\n  throw err;\n\nError: Cannot find module 'redis'\n    at new NodeError (node:internal/errors:405:5) {\n  code: 'X'\n}\n\nNode.js v20": "Error: Cannot find module 'redis'",
-		"old\nan error, tried again\nValueError: no port\n":                                                         "ValueError: no port",
-		"old\nException in thread \"main\" java.lang.IllegalStateException: no port\n\tat Main.main(Main.java:3)\n": `Exception in thread "main" java.lang.IllegalStateException: no port`,
+		"old\nPicked up JAVA_TOOL_OPTIONS: -XX:+ExitOnOutOfMemoryError\n":                                                                                               "",
+		"old\nan error, tried again\nValueError: no port\n":                                                                                                             "ValueError: no port",
+		"old\nException in thread \"main\" java.lang.IllegalStateException: no port\n\tat Main.main(Main.java:3)\n":                                                     `Exception in thread "main" java.lang.IllegalStateException: no port`,
 	} {
 		if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
 			t.Fatal(err)
@@ -145,6 +147,7 @@ func TestReason(t *testing.T) {
 // TestClose stops or kills hosts and nodes before it closes the cluster. Closing must still be fast
 // and leave nothing.
 func TestClose(t *testing.T) {
+	testtier.Needs(t, testtier.Redis)
 	before := runtime.NumGoroutine()
 	m, err := openIn(t.TempDir())
 	if err != nil {

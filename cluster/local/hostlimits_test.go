@@ -9,6 +9,7 @@ import (
 	"lockchaos/cluster"
 	"lockchaos/host"
 	"lockchaos/internal/stalltest"
+	"lockchaos/internal/testtier"
 )
 
 func init() {
@@ -30,6 +31,7 @@ func init() {
 // A host that exceeds the limit of its log or its memory is ended. The error names the limit, and
 // the log is shortened.
 func TestHostLimits(t *testing.T) {
+	testtier.Needs(t, testtier.Redis)
 	t.Parallel()
 	m := open(t)
 	m.limits = hostLimits{log: 1 << 20, memory: 200 << 20}

@@ -17,6 +17,7 @@ import (
 	"lockchaos/cluster/local/process"
 	"lockchaos/cluster/local/redisserver"
 	"lockchaos/internal/stalltest"
+	"lockchaos/internal/testtier"
 )
 
 func gone(pid int) bool {
@@ -49,6 +50,7 @@ func startHarness(t *testing.T, base string) (*exec.Cmd, map[string]int) {
 // TestKilledHarness checks that the kernel ends the children of a killed harness, even a stopped
 // child. A sweep kills the process that the kernel has missed.
 func TestKilledHarness(t *testing.T) {
+	testtier.Needs(t, testtier.Redis)
 	t.Parallel()
 	base := t.TempDir()
 	cmd, pids := startHarness(t, base)
@@ -308,6 +310,7 @@ func TestNoRedis(t *testing.T) {
 }
 
 func TestVersion(t *testing.T) {
+	testtier.Needs(t, testtier.Redis)
 	t.Parallel()
 	v, err := open(t).Version(context.Background())
 	if err != nil || !strings.Contains(v, "v=") {

@@ -10,6 +10,7 @@ import (
 
 	"lockchaos/cluster"
 	"lockchaos/internal/stalltest"
+	"lockchaos/internal/testtier"
 )
 
 // TestMain runs the tests, or another part of this binary: see parts_test.go.
@@ -52,6 +53,7 @@ func open(tb testing.TB) *Machine {
 
 func up(tb testing.TB, spec cluster.Spec) *Cluster {
 	tb.Helper()
+	testtier.Needs(tb, testtier.Redis)
 	m := open(tb)
 	m.Command = []string{os.Args[0]}
 	c, err := m.Up(deadline(tb), spec)

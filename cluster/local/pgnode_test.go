@@ -25,6 +25,7 @@ import (
 	"lockchaos/cluster/local/postgres"
 	"lockchaos/cluster/local/process"
 	"lockchaos/internal/stalltest"
+	"lockchaos/internal/testtier"
 )
 
 var pgSpec = cluster.Spec{
@@ -50,6 +51,7 @@ var postgresOpened *Machine
 // directories.
 func openPublic(tb testing.TB) *Machine {
 	tb.Helper()
+	testtier.Needs(tb, testtier.Redis, testtier.Postgres)
 	m, err := openIn(publicDir(tb))
 	if err != nil {
 		tb.Fatal(err)
@@ -64,6 +66,7 @@ func openPublic(tb testing.TB) *Machine {
 
 func publicDir(tb testing.TB) string {
 	tb.Helper()
+	testtier.Needs(tb, testtier.Redis, testtier.Postgres)
 	dir := tb.TempDir()
 	if err := os.Chmod(filepath.Dir(dir), 0o755); err != nil {
 		tb.Fatal(err)
@@ -142,6 +145,7 @@ func segmentExists(id int) bool {
 
 // A node has our settings, a pause stops all its backends, and it works again after a crash.
 func TestPostgresNode(t *testing.T) {
+	testtier.Needs(t, testtier.Redis, testtier.Postgres)
 	t.Parallel()
 	c := upPostgres(t)
 	ctx := deadline(t)
@@ -217,6 +221,7 @@ func crashAndStart(t *testing.T, c *Cluster, direct, linked string) {
 
 // Closing a cluster removes its server, whatever the server's state is.
 func TestPostgresClose(t *testing.T) {
+	testtier.Needs(t, testtier.Redis, testtier.Postgres)
 	t.Parallel()
 	for _, state := range []string{"running", "stopped", "crashed"} {
 		ctx := deadline(t)
@@ -320,6 +325,7 @@ func init() { parts["postgres"] = playPostgres }
 // When a harness is killed, its server ends, too. The next harness kills the processes that were
 // stopped at that time.
 func TestPostgresOfKilledHarness(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	t.Parallel()
 	for _, stopped := range []string{"", "yes"} {
 		base := publicDir(t)
@@ -428,6 +434,7 @@ func TestPostgresAsOtherUser(t *testing.T) {
 }
 
 func TestNoPostgres(t *testing.T) {
+	testtier.Needs(t, testtier.Redis)
 	t.Setenv(postgres.Variable, t.TempDir())
 	m := open(t)
 	_, err := m.Up(context.Background(), pgSpec)
@@ -447,6 +454,7 @@ func TestNoPostgres(t *testing.T) {
 }
 
 func TestPostgresVersion(t *testing.T) {
+	testtier.Needs(t, testtier.Redis, testtier.Postgres)
 	t.Parallel()
 	v, err := open(t).PostgresVersion(context.Background())
 	if err != nil || !strings.HasPrefix(v, "postgres (PostgreSQL) ") {
@@ -462,6 +470,7 @@ func TestPostgresVersion(t *testing.T) {
 // If the server's user cannot enter a directory, the error names the directory. If the test does
 // not run as root, the server runs as the test's user, who can enter all directories.
 func TestPostgresShutOut(t *testing.T) {
+	testtier.Needs(t, testtier.Redis, testtier.Postgres)
 	t.Parallel()
 	m := open(t) // only the user of the test can enter its directory
 	_, err := m.Up(deadline(t), pgSpec)
@@ -478,6 +487,7 @@ func TestPostgresShutOut(t *testing.T) {
 
 // The link to a PostgreSQL server holds, drops, delays and resets like a link to Redis.
 func TestPostgresLink(t *testing.T) {
+	testtier.Needs(t, testtier.Redis, testtier.Postgres)
 	t.Parallel()
 	c := upPostgres(t)
 	ctx := deadline(t)

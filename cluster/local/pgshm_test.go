@@ -12,6 +12,7 @@ import (
 
 	"lockchaos/cluster/local/postgres"
 	"lockchaos/internal/stalltest"
+	"lockchaos/internal/testtier"
 )
 
 // awaitShared waits until a server in a work directory, usually of initdb, has this many pieces of
@@ -44,6 +45,7 @@ func existing(names []string) (there []string) {
 
 // A cancelled initdb leaves no shared memory, and the next one succeeds.
 func TestPostgresTemplateBrokenOff(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	t.Parallel()
 	m := openPublic(t)
 	for _, pieces := range []int{1, 2, 2} {
@@ -114,6 +116,7 @@ func TestPostgresTemplateOfKilledHarness(t *testing.T) {
 
 // A sweep also removes shared memory that its dead harness has not listed.
 func TestSweepFindsPosixShared(t *testing.T) {
+	testtier.Needs(t, testtier.Redis, testtier.Postgres)
 	t.Parallel()
 	m, err := postgresMachine()
 	if err != nil {

@@ -16,6 +16,7 @@ import (
 	"lockchaos/cluster/local/clock"
 	"lockchaos/history"
 	"lockchaos/internal/stalltest"
+	"lockchaos/internal/testtier"
 )
 
 // recording is a cluster with a recorded lock L.
@@ -137,6 +138,7 @@ func (r *recording) expect(want ...string) {
 }
 
 func TestRecord(t *testing.T) {
+	testtier.Needs(t, testtier.Redis)
 	t.Parallel()
 	r := recorded(t, cluster.Spec{Nodes: []cluster.NodeSpec{{Name: "n1"}}, Hosts: []cluster.HostSpec{{Name: "w1"}, {Name: "w2"}}})
 	r.expect("n1 found")
@@ -157,6 +159,7 @@ func TestRecord(t *testing.T) {
 
 // Each change is in the history before its host gets the reply. The change names the host.
 func TestRecordComesBeforeTheReply(t *testing.T) {
+	testtier.Needs(t, testtier.Redis)
 	t.Parallel()
 	const hosts, rounds = 6, 200
 	spec := cluster.Spec{Nodes: []cluster.NodeSpec{{Name: "n1"}}}
@@ -209,6 +212,7 @@ func TestRecordComesBeforeTheReply(t *testing.T) {
 
 // After each fault, the changes of a server are recorded again.
 func TestRecordOverFaults(t *testing.T) {
+	testtier.Needs(t, testtier.Redis)
 	t.Parallel()
 	ctx := deadline(t)
 	r := recorded(t, cluster.Spec{
@@ -254,6 +258,7 @@ func TestRecordOverFaults(t *testing.T) {
 // A request that a link held changes the lock when it arrives. The record also shows when it was
 // sent.
 func TestRecordOfLateRequest(t *testing.T) {
+	testtier.Needs(t, testtier.Redis)
 	t.Parallel()
 	ctx := deadline(t)
 	r := recorded(t, cluster.Spec{Nodes: []cluster.NodeSpec{{Name: "n1"}}, Hosts: []cluster.HostSpec{{Name: "w1"}, {Name: "w2"}}})
@@ -326,6 +331,7 @@ func TestObserverIsNotCounted(t *testing.T) {
 
 // The record shows the end of a lease in real time, even if the server's clock was set.
 func TestRecordOfClocks(t *testing.T) {
+	testtier.Needs(t, testtier.Redis)
 	t.Parallel()
 	for _, way := range []string{clock.ByFaketime, clock.ByShift} {
 		t.Run(way, func(t *testing.T) {
@@ -355,6 +361,7 @@ func TestRecordOfClocks(t *testing.T) {
 
 // A failover disconnects the observers. Still, the records of both masters have no gap.
 func TestRecordOverFailovers(t *testing.T) {
+	testtier.Needs(t, testtier.Redis)
 	t.Parallel()
 	ctx, cancel := context.WithTimeout(t.Context(), stalltest.Patience)
 	defer cancel()

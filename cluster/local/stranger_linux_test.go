@@ -14,6 +14,7 @@ import (
 	"lockchaos/cluster"
 	"lockchaos/cluster/local/service"
 	"lockchaos/internal/redistest"
+	"lockchaos/internal/testtier"
 )
 
 // requests has, for each service without a login by its clients, a request and a part of its reply.
@@ -47,6 +48,7 @@ func TestEachServiceRefusesStrangers(t *testing.T) {
 }
 
 func checkDoor(t *testing.T, s service.Service) {
+	testtier.Rest(t, testtier.Services)
 	exchange, ok := requests[s.Kind]
 	if !ok {
 		t.Fatal("add a request for this service")

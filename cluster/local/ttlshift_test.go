@@ -8,6 +8,7 @@ import (
 
 	"lockchaos/cluster"
 	"lockchaos/cluster/local/clock"
+	"lockchaos/internal/testtier"
 )
 
 // shifted returns a cluster that shifts TTLs instead of using libfaketime.
@@ -33,6 +34,7 @@ func checkTTL(t *testing.T, c *Cluster, key string, want time.Duration, begin ti
 }
 
 func TestShiftedTTLs(t *testing.T) {
+	testtier.Needs(t, testtier.Redis)
 	t.Parallel()
 	c := shifted(t)
 	ctx := deadline(t)
@@ -65,6 +67,7 @@ func TestShiftedTTLs(t *testing.T) {
 
 // Special characters in a prefix have no effect, and keys without the prefix do not change.
 func TestShiftedTTLsOfAPrefix(t *testing.T) {
+	testtier.Needs(t, testtier.Redis)
 	t.Parallel()
 	const prefix = `a[b]*?^\:{1}:`
 	m := open(t)
@@ -91,6 +94,7 @@ func TestShiftedTTLsOfAPrefix(t *testing.T) {
 }
 
 func TestShiftedTTLsHaveNoRate(t *testing.T) {
+	testtier.Needs(t, testtier.Redis)
 	t.Parallel()
 	c := shifted(t)
 	_, err := c.SetClockRate(deadline(t), "n1", 1.1)
@@ -100,6 +104,7 @@ func TestShiftedTTLsHaveNoRate(t *testing.T) {
 }
 
 func TestClockMethod(t *testing.T) {
+	testtier.Needs(t, testtier.Redis, testtier.Faketime)
 	for value, want := range map[string]string{
 		"": "libfaketime /usr/lib/", "libfaketime": "libfaketime /usr/lib/", "ttl-shift": "ttl-shift",
 		"sundial": `LOCKCHAOS_CLOCKS is "sundial", expected libfaketime or ttl-shift, or unset`,

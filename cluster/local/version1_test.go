@@ -1,20 +1,18 @@
 package local
 
 import (
-	"os"
 	"os/exec"
 	"strings"
 	"syscall"
 	"testing"
 
 	"lockchaos/cluster"
+	"lockchaos/internal/testtier"
 )
 
 func TestLinksLogInOnlyForOurUser(t *testing.T) {
 	t.Parallel()
-	if os.Geteuid() != 0 {
-		t.Skip("only root can start a process of another user")
-	}
+	testtier.Needs(t, testtier.Root)
 	c := up(t, cluster.Spec{Nodes: []cluster.NodeSpec{{Name: "n1"}}, Hosts: []cluster.HostSpec{{Name: "w1"}}})
 	link := c.links[pair{"w1", "n1"}]
 	link.LogIn(c.Password())

@@ -22,6 +22,7 @@ import (
 
 	"lockchaos/cluster"
 	"lockchaos/internal/stalltest"
+	"lockchaos/internal/testtier"
 	natslock "lockchaos/locks/nats"
 )
 
@@ -31,6 +32,7 @@ func threeNodes(kind string) []cluster.NodeSpec {
 
 // The client with the oldest key has the lock. Changes are recorded even while a member is down.
 func TestRecordEtcd(t *testing.T) {
+	testtier.Rest(t, testtier.Services)
 	r := recorded(t, cluster.Spec{Nodes: threeNodes("etcd"), Hosts: []cluster.HostSpec{{Name: "w1"}, {Name: "w2"}}})
 	ctx := deadline(t)
 	var ends []string
@@ -92,6 +94,7 @@ func TestRecordEtcd(t *testing.T) {
 
 // A lock in NATS has an owner and a lease. Changes are recorded even while a member is down.
 func TestRecordNATS(t *testing.T) {
+	testtier.Rest(t, testtier.Services)
 	ttl := stalltest.Lease(2 * time.Second)
 	r := recorded(t, cluster.Spec{Nodes: threeNodes("nats-server"), Hosts: []cluster.HostSpec{{Name: "w1"}, {Name: "w2"}}, TTL: ttl})
 	ctx := deadline(t)
@@ -159,6 +162,7 @@ func TestRecordNATS(t *testing.T) {
 // The client with the oldest child of a ZooKeeper node has the lock. The child's data can name the
 // host. Changes are recorded even while a member is down.
 func TestRecordZooKeeper(t *testing.T) {
+	testtier.Rest(t, testtier.Services)
 	r := recorded(t, cluster.Spec{Nodes: threeNodes("zookeeper"), Hosts: []cluster.HostSpec{{Name: "w1"}, {Name: "w2"}}})
 	ctx := deadline(t)
 	connect := func(node string, session time.Duration) *zk.Conn {
@@ -268,6 +272,7 @@ func TestRecordLease(t *testing.T) {
 
 // An advisory lock ends when it is released, when its session ends, and when its server ends.
 func TestRecordAdvisoryLock(t *testing.T) {
+	testtier.Needs(t, testtier.Redis, testtier.Postgres)
 	m, err := postgresMachine()
 	if err != nil {
 		t.Fatal(err)

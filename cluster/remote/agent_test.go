@@ -15,6 +15,7 @@ import (
 	"lockchaos/cluster/local"
 	"lockchaos/internal/secret"
 	"lockchaos/internal/stalltest"
+	"lockchaos/internal/testtier"
 )
 
 func deadline(t *testing.T) context.Context {
@@ -26,6 +27,7 @@ func deadline(t *testing.T) context.Context {
 
 func machine(t *testing.T) *local.Machine {
 	t.Helper()
+	testtier.Needs(t, testtier.Redis)
 	m, err := local.Open(deadline(t))
 	if err != nil {
 		t.Fatal(err)
@@ -153,6 +155,7 @@ func TestPeers(t *testing.T) {
 // A control acts on the node and returns its proof. Its errors keep their kind, such as
 // cluster.ErrIdle.
 func TestControls(t *testing.T) {
+	testtier.Needs(t, testtier.Redis, testtier.Faketime)
 	t.Parallel()
 	addr, _ := agent(t)
 	c := up(t, fleet(t, Member{Name: "l", Agent: addr, Roles: []string{RoleLock}}), cluster.Spec{Name: "controls", Nodes: []cluster.NodeSpec{{Name: "n1", Clock: true}}})

@@ -8,12 +8,14 @@ import (
 	"strings"
 	"testing"
 
+	"lockchaos/internal/testtier"
 	"lockchaos/results"
 	"lockchaos/scenario"
 )
 
 // Correct locks use their abilities on a real server, and are judged by the right rules.
 func TestAbilities(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	t.Parallel()
 	for _, x := range []struct {
 		lock, uses string
@@ -47,6 +49,7 @@ expect: {none: {outcome: safe}}
 
 // run --lock uses the abilities that a host announces, and needs none.
 func TestAnnouncedAbilitiesAreUsed(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	t.Parallel()
 	const locks = "../../examples/hosts/testdata/locks/"
 	root := t.TempDir()

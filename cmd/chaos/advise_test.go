@@ -9,12 +9,14 @@ import (
 
 	"lockchaos/advise"
 	"lockchaos/cmd/chaos/internal/exit"
+	"lockchaos/internal/testtier"
 	"lockchaos/results"
 	"lockchaos/scenario"
 )
 
 // The runs confirm the advice for each case, and the output has about ten lines besides the code.
 func TestAdvise(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	t.Parallel()
 	guide, err := os.ReadFile("../../docs/choose.md")
 	if err != nil {
@@ -65,6 +67,7 @@ func TestAdvisePage(t *testing.T) {
 }
 
 func TestAdviseQuestions(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	t.Parallel()
 	for args, want := range map[string]struct {
 		code int

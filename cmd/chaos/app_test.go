@@ -8,11 +8,13 @@ import (
 
 	"lockchaos/internal/redistest"
 	"lockchaos/internal/stalltest"
+	"lockchaos/internal/testtier"
 	"lockchaos/results"
 )
 
 // A wrong call is an error of the user, and the message says what is wrong.
 func TestAppRefuses(t *testing.T) {
+	testtier.Needs(t, testtier.Redis)
 	t.Parallel()
 	for _, test := range []struct{ args, says string }{
 		{"", "needs a command"},

@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"lockchaos/cmd/chaos/internal/hostcmd"
+	"lockchaos/internal/testtier"
 	"lockchaos/results"
 )
 
@@ -32,11 +33,11 @@ workload: {kind: counter, rounds: 1}
 guards: [none]
 expect: {none: {outcome: violated}}
 `)
-	write(t, filepath.Join(s.dir, "night.yaml"), "suite: night\nscenarios: [own.yaml]\nsearches: [{lock: single, only: [contention]}]\n")
+	write(t, filepath.Join(s.dir, "night.yaml"), "suite: night\nscenarios: [own.yaml]\nsearches: [{lock: single, depth: 1, only: [contention]}]\n")
 	s.chaos("run", "own.yaml", "--results", "run").run(t)
 	s.chaos("run", "night.yaml", "--results", "night").run(t)
-	s.chaos("explore", "--lock", "python3 my_lock.py", "--only", "contention,lost-reply", "--results", "search").run(t)
-	s.chaos("explore", "--lock", "redsync-single", "--only", "contention,lost-reply", "--results", "built-in").run(t)
+	s.chaos("explore", "--lock", "python3 my_lock.py", "--only", "contention,lost-reply", "--depth", "1", "--results", "search").run(t)
+	s.chaos("explore", "--lock", "redsync-single", "--only", "contention,lost-reply", "--depth", "1", "--results", "built-in").run(t)
 	for _, kind := range []string{"run", "search"} {
 		s.chaos("report", s.run(kind), "-o", kind+".zip").expect(t, 0)
 		z, err := zip.OpenReader(filepath.Join(s.dir, kind+".zip"))
@@ -119,6 +120,7 @@ func (s stranger) starts(args ...string) (*chaos, bool) {
 }
 
 func TestNoReaderRunsASavedCommand(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	t.Parallel()
 	s := newStranger(t)
 	asks := map[string][]string{ // the call that runs the command with --yes
@@ -161,6 +163,7 @@ func TestNoReaderRunsASavedCommand(t *testing.T) {
 
 // The user has typed the command of their own results. A copy of them could be anybody's.
 func TestOwnResultsNeedNoConsent(t *testing.T) {
+	testtier.Needs(t, testtier.Redis, testtier.Python)
 	t.Parallel()
 	u := user{t: t, dir: t.TempDir()}
 	u.chaos("init", "python").expect(t, 0)

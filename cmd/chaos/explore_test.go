@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"lockchaos/internal/testtier"
 	"lockchaos/results"
 )
 
@@ -57,6 +58,7 @@ func TestExploreAcceptsAndCompares(t *testing.T) {
 }
 
 func TestExploreShards(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	t.Parallel()
 	root, merged := t.TempDir(), t.TempDir()
 	shard := func(lock, part string) *chaos {
@@ -79,6 +81,7 @@ func TestExploreShards(t *testing.T) {
 }
 
 func TestExploreWrongCalls(t *testing.T) {
+	testtier.Needs(t, testtier.Redis)
 	t.Parallel()
 	command(t, "explore", "--lock", "redlock", "--option", "tries=1", "--for", "1ns", "--results", t.TempDir()).expect(t, 2, "NO VERDICT", "without --for")
 	for says, args := range map[string][]string{

@@ -4,9 +4,12 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"lockchaos/internal/testtier"
 )
 
 func TestExploreOnTheVirtualClock(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	t.Parallel()
 	u := user{t: t, dir: t.TempDir()}
 	u.chaos("explore", "--lock", "single-bare-del", "--on", "local", "--ttl", "20s", "--only", "contention,overrun").expect(t, 1, "longer than its lease of 20 s")
@@ -20,6 +23,7 @@ func TestExploreOnTheVirtualClock(t *testing.T) {
 }
 
 func TestExploreWithoutTheVirtualClock(t *testing.T) {
+	testtier.Needs(t, testtier.Redis)
 	t.Parallel()
 	command(t, "explore", "--lock", "single", "--clock", "real", "--for", "1ns", "--results", t.TempDir()).expect(t, 2, "no wrong clocks: --clock real asks for that.")
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"lockchaos/internal/testtier"
 	"lockchaos/results"
 )
 
@@ -25,6 +26,7 @@ func onPostgres(t *testing.T, changes []string, args ...string) *chaos {
 }
 
 func TestExplorePostgres(t *testing.T) {
+	testtier.Rest(t, testtier.Languages)
 	t.Parallel()
 	advisory := []string{
 		"lease(ACQUIRE)", `lease("SELECT WHERE pg_try_advisory_lock(hashtext(%(name)s))")`,
@@ -55,11 +57,13 @@ func TestExplorePostgres(t *testing.T) {
 }
 
 func TestRunOwnLockOnPostgres(t *testing.T) {
+	testtier.Rest(t, testtier.Languages)
 	t.Parallel()
 	onPostgres(t, nil, "run", "single/overrun", "--guard", "none").expect(t, results.ExitExpected, "2 of 2 runs on local as with a correct lock")
 }
 
 func TestExploreMissesTheFlagForPostgres(t *testing.T) {
+	testtier.Rest(t, testtier.Languages)
 	t.Parallel()
 	dir := t.TempDir()
 	installed(t, "chaos", dir, "init", "python", "--nodes", "postgres").expect(t, results.ExitExpected)

@@ -18,6 +18,7 @@ import (
 	"testing"
 
 	"lockchaos/host"
+	"lockchaos/internal/testtier"
 )
 
 // python is the common code of the faulty hosts in the table below. Its function take acquires the
@@ -107,6 +108,7 @@ var badHosts = []struct {
 }
 
 func TestExternalHosts(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	t.Parallel()
 	for _, bad := range badHosts {
 		t.Run(bad.name, func(t *testing.T) {

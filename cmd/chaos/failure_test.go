@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"lockchaos/internal/testtier"
 	"lockchaos/results"
 )
 
@@ -58,6 +59,7 @@ func TestFailureFileOfTheSimulation(t *testing.T) {
 }
 
 func TestFailureFileOfAnOwnHost(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	t.Parallel()
 	sender, receiver := user{t: t, dir: t.TempDir()}, user{t: t, dir: t.TempDir(), env: []string{"DB_PASSWORD=swordfish-7"}}
 	sender.chaos("init", "python").expect(t, 0)
@@ -113,6 +115,8 @@ func TestFailureFileOfAnOwnHost(t *testing.T) {
 
 // Patterns cannot know each secret, so a file that the host imports travels only on request.
 func TestFailureFileLeavesSettingsOut(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
+	testtier.Needs(t, testtier.Redis, testtier.Python)
 	t.Parallel()
 	u := user{t: t, dir: t.TempDir()}
 	u.chaos("init", "python").expect(t, 0)
@@ -128,6 +132,7 @@ func TestFailureFileLeavesSettingsOut(t *testing.T) {
 }
 
 func TestReplayFindsTheFolderOfItsHost(t *testing.T) {
+	testtier.Needs(t, testtier.Redis, testtier.Python)
 	t.Parallel()
 	sender, other := user{t: t, dir: t.TempDir()}, user{t: t, dir: t.TempDir()}
 	sender.chaos("init", "python").expect(t, 0)

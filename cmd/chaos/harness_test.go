@@ -13,6 +13,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"lockchaos/history"
+	"lockchaos/internal/testtier"
 	"lockchaos/results"
 	"lockchaos/scenario"
 )
@@ -59,6 +60,7 @@ func limited(pid, resource int, soft uint64) (undo func() error, err error) {
 
 // Random faults of the harness itself never lead to a wrong verdict.
 func TestHarnessUnderFaults(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	t.Parallel()
 	const seed = 1
 	root := t.TempDir()
@@ -141,6 +143,7 @@ func TestHarnessUnderFaults(t *testing.T) {
 
 // If no write succeeds from some point on, chaos says why it ends, and the earlier verdicts stay.
 func TestWritesFailUntilTheEnd(t *testing.T) {
+	testtier.Needs(t, testtier.Redis)
 	t.Parallel()
 	root := t.TempDir()
 	c := command(t, "run", "redlock/baseline", "--guard", "none", "--trials", "100", "--jobs", "1", "--results", root)
@@ -217,6 +220,7 @@ func summaries(t *testing.T, root string) []*results.Assessment {
 // If the hard limit of open files is too low, chaos ends before its first run. If only the soft limit
 // is too low, chaos raises it.
 func TestFewFiles(t *testing.T) {
+	testtier.Needs(t, testtier.Redis)
 	t.Parallel()
 	for limit, c := range map[string]struct {
 		code int

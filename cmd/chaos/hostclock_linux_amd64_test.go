@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"lockchaos/internal/stalltest"
+	"lockchaos/internal/testtier"
 )
 
 // w1 checks its lease only after w2 has written. A right clock then stops it.
@@ -41,6 +42,9 @@ func TestClockOfAHost(t *testing.T) {
 			"set back":  {"fault: clock-jump, by: -1h", safe, "as expected"},
 		} {
 			t.Run(host+"/"+name, func(t *testing.T) {
+				if world[0] != "sim" {
+					testtier.Rest(t, testtier.Languages)
+				}
 				t.Parallel()
 				file := filepath.Join(t.TempDir(), "clock.yaml")
 				lease := min(stalltest.Lease(time.Second), 7*time.Second) // an order waits for at most 10 s
@@ -53,6 +57,8 @@ func TestClockOfAHost(t *testing.T) {
 
 // The rival finds the permits expired by its own clock.
 func TestRivalWhoseClockIsAhead(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
+	testtier.Needs(t, testtier.Redis, testtier.Python)
 	const scenario = `lock: {system: external, nodes: 1, ttl: 1m, command: [python3, ../../examples/hosts/testdata/locks/skew.py%s]}
 hosts: 3
 workload: {kind: counter, rounds: 1, work: 5ms, rest: 5ms}

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"lockchaos/examples/hosts"
+	"lockchaos/internal/testtier"
 	"lockchaos/results"
 )
 
@@ -63,6 +64,7 @@ func TestInitOverwritesNothing(t *testing.T) {
 
 // No hint names the program or the files of a checkout, also if a child process writes it.
 func TestHintsOutsideTheCheckout(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	t.Parallel()
 	const name, quoted = "/my tools/lc", "'/my tools/lc' "
 	dir := t.TempDir()

@@ -11,6 +11,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -21,6 +22,7 @@ import (
 	"lockchaos/cmd/chaos/internal/exit"
 	"lockchaos/cmd/chaos/internal/pair"
 	"lockchaos/cmd/chaos/internal/show"
+	"lockchaos/internal/testtier"
 	"lockchaos/results"
 	"lockchaos/results/kinds"
 	"lockchaos/serve"
@@ -183,6 +185,7 @@ func copyResult(t *testing.T, from, root string, day int) string {
 
 // Each reader gives each kind its true status, also if the call was killed or its data is damaged.
 func TestEachReaderKnowsEachKind(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	t.Parallel()
 	good, mixed := map[results.Kind]string{}, t.TempDir()
 	for _, s := range samples {
@@ -303,12 +306,13 @@ func TestReleasedResultsHaveTheShape(t *testing.T) {
 		want := map[string]results.Kind{
 			"sim": results.KindRun, "local": results.KindRun, "shards": results.KindRun, "host-runs": results.KindRun, "sweeps": results.KindSweep,
 			"searches": results.KindExplore, "search-shards": results.KindExplore, "host-searches": results.KindExplore,
+			"clock": results.KindExplore, "postgres": results.KindExplore,
 			"nights": results.KindRun, "versus": results.KindVersus, "app": results.KindApp, "app-twice": results.KindApp,
 		}
 		for _, dir := range r.glob("*/2026*") {
 			folder := filepath.Base(filepath.Dir(dir))
 			status := results.Passed
-			if strings.HasSuffix(folder, "searches") || strings.HasPrefix(folder, "app") || folder == "nights" {
+			if strings.HasSuffix(folder, "searches") || strings.HasPrefix(folder, "app") || slices.Contains([]string{"nights", "clock", "postgres"}, folder) {
 				status = results.Failed
 			}
 			if got := kinds.Open(dir); got.Kind != want[folder] || !got.Complete || got.Status() != status {

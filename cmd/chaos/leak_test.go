@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"lockchaos/internal/stalltest"
+	"lockchaos/internal/testtier"
 	"lockchaos/results"
 )
 
@@ -25,6 +26,7 @@ const leakRounds = "LOCKCHAOS_LEAK_ROUNDS"
 // If Ctrl-C or SIGKILL ends a suite at any time, no process and no listening port remains. The next
 // start removes leftover files. The test checks only processes with the mark of its own calls.
 func TestLeaks(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	// The signal comes at any time between the start of the suite and some time after its end.
 	rounds, latest := 6, 2500*time.Millisecond
 	file := suite(t, "scenarios: [single/kill-holder, redlock/minority-down, single/pause-after-acquire]")

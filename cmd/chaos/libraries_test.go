@@ -11,6 +11,7 @@ import (
 	"github.com/goccy/go-yaml"
 
 	"lockchaos/internal/stalltest"
+	"lockchaos/internal/testtier"
 	"lockchaos/results"
 	"lockchaos/scenario"
 	"lockchaos/scenarios"
@@ -71,6 +72,7 @@ func suited(t *testing.T, name string) (file string) {
 // Each package manager installs a released library, which then shows a bug that it really has. The
 // replay works without that package manager.
 func TestReleasedLibraries(t *testing.T) {
+	testtier.Rest(t, testtier.Languages)
 	for _, c := range []struct{ tool, lock, scenario, title, finding string }{
 		{"Maven", "shedlock", suited(t, "single/overrun"), "ShedLock 7.10.1, default", "foreign-release"},
 		{"npm", "node-redlock", "single/late-answer", "node-redlock 5.0.0-beta.2, acquire", "false-lease"},
@@ -92,6 +94,7 @@ func TestReleasedLibraries(t *testing.T) {
 
 // The name of a scenario says nothing about its library, so each answer must.
 func TestAnswersNameTheLibrary(t *testing.T) {
+	testtier.Rest(t, testtier.Languages)
 	t.Parallel()
 	u, file := newUser(t), filepath.Join(t.TempDir(), "mine.yaml")
 	text := `about: mine
@@ -114,6 +117,7 @@ expect: {none: {outcome: safe}}
 }
 
 func TestLibraryThatCannotRun(t *testing.T) {
+	testtier.Rest(t, testtier.Languages)
 	t.Parallel()
 	u := newUser(t)
 	refuses := u.withTools(`echo 'npm error notarget No matching version found for redlock@9.9.9 at https://me:secret@registry.example'; exit 1`, "npm")
@@ -138,7 +142,7 @@ func TestLibraryThatCannotRun(t *testing.T) {
 // The record no longer has this entry, but the files of users still name it and its cause.
 func TestRemovedBugStaysValid(t *testing.T) {
 	const name, cause = "redisson/multi-lock-unlock", "orphan-in-release-after-repeated-leave"
-	eachReleaseExcept(t, beforeNights, func(r released) {
+	eachReleaseExcept(t, append([]string{"210ee345"}, beforeNights...), func(r released) { // 210ee345 lacked the entry already
 		write := func(file, text string) {
 			if err := os.WriteFile(filepath.Join(r.dir, file), []byte(text), 0o644); err != nil {
 				r.Fatal(err)
@@ -164,6 +168,7 @@ func TestRemovedBugStaysValid(t *testing.T) {
 }
 
 func TestHostTellsItsKey(t *testing.T) {
+	testtier.Needs(t, testtier.Redis, testtier.Python)
 	t.Parallel()
 	const lock = "python3 ../../examples/hosts/testdata/locks/prefixed.py"
 	root := t.TempDir()

@@ -7,11 +7,13 @@ import (
 	"time"
 
 	"lockchaos/internal/stalltest"
+	"lockchaos/internal/testtier"
 	"lockchaos/results"
 )
 
 // w1 holds the lock until w2 has read, so each result depends on no timing.
 func TestStandbyLosesTheLock(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	t.Parallel()
 	const scenario = `lock: {ttl: %[1]s, request_timeout: %[1]s, system: postgres, standby: true}
 nodes: {down_after: %[1]s}

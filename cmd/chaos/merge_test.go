@@ -10,6 +10,7 @@ import (
 
 	"lockchaos/cmd/chaos/internal/show"
 	"lockchaos/internal/stalltest"
+	"lockchaos/internal/testtier"
 	"lockchaos/report"
 	"lockchaos/results"
 	"lockchaos/runner"
@@ -75,6 +76,7 @@ func byKey(t *testing.T, dir string) map[string]string {
 
 // A suite that was merged from three shards has the same report as a suite in one call.
 func TestMergeSuite(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	t.Parallel()
 	whole := t.TempDir()
 	command(t, "run", "quick", "--on", "sim", "--results", whole).expect(t, results.ExitExpected)
@@ -132,6 +134,7 @@ func TestMergeSuite(t *testing.T) {
 // If a shard is missing or was interrupted, the suite proves nothing. Its report says so in every
 // format.
 func TestMergeMissing(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	t.Parallel()
 	root, out := sharded(t, 3, "run", "quick", "--on", "sim"), t.TempDir()
 	if err := os.RemoveAll(filepath.Join(root, "pod-1")); err != nil {
@@ -172,6 +175,7 @@ func TestMergeEmptyShard(t *testing.T) {
 
 // The merged shards of a sweep are the same as the whole sweep.
 func TestMergeSweep(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	t.Parallel()
 	sweep := []string{"run", "--on", "sim", "redlock/hammer-retries", "--seeds", "43-49"}
 	whole, out := t.TempDir(), t.TempDir()
@@ -294,6 +298,7 @@ func TestMergeWrongCalls(t *testing.T) {
 }
 
 func TestShardWrongCalls(t *testing.T) {
+	testtier.Needs(t, testtier.Redis)
 	for _, s := range []string{"1", "4/4", "-1/4", "1/0", "x/4", "$(JOB_COMPLETION_INDEX)/4"} {
 		t.Run(s, func(t *testing.T) {
 			t.Parallel()

@@ -11,6 +11,7 @@ import (
 	"lockchaos/cmd/chaos/internal/call"
 	"lockchaos/cmd/chaos/internal/night"
 	"lockchaos/internal/stalltest"
+	"lockchaos/internal/testtier"
 	"lockchaos/results"
 	"lockchaos/results/kinds"
 )
@@ -65,6 +66,7 @@ func savedReport(t *testing.T, root, file string) string {
 }
 
 func TestFiveNights(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	t.Parallel()
 	root := t.TempDir()
 	newest := filepath.Join(root, call.Latest)
@@ -122,6 +124,7 @@ func TestKilledNightIsIncomplete(t *testing.T) {
 
 // The shards of a night give the answer of a single call. A missing shard leaves the night incomplete.
 func TestNightInShards(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	t.Parallel()
 	suite := suiteFile(t, searchOf("single-bare-del, accept: known.txt")+oneComparison)
 	shards, root := t.TempDir(), t.TempDir()

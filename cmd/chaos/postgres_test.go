@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"lockchaos/internal/testtier"
 	"lockchaos/results"
 )
 
@@ -21,6 +22,7 @@ func admitPostgres(t *testing.T, tmp string) {
 // Without PostgreSQL, a named scenario is an error that says how to install it. Scenarios
 // from a pattern are left out with a message.
 func TestNoPostgres(t *testing.T) {
+	testtier.Needs(t, testtier.Redis)
 	t.Parallel()
 	const get = "apt-get install postgresql"
 	for name, c := range map[string]struct {
@@ -46,6 +48,7 @@ func TestNoPostgres(t *testing.T) {
 // Scenarios from a pattern are also left out if PostgreSQL cannot run. This happens only if the test
 // runs as root: the server then runs as another user, who has no access to the test's directory.
 func TestPostgresShutOut(t *testing.T) {
+	testtier.Needs(t, testtier.Redis, testtier.Postgres)
 	t.Parallel()
 	says := []string{"4 of 4 runs on local"}
 	if os.Getuid() == 0 {
@@ -63,6 +66,7 @@ func TestPostgresInSimulation(t *testing.T) {
 
 // A fence in SQL refuses the stale holder. The manifest names the PostgreSQL server and its version.
 func TestPostgresRun(t *testing.T) {
+	testtier.Needs(t, testtier.Redis, testtier.Postgres)
 	t.Parallel()
 	root := t.TempDir()
 	cmd := command(t, "run", "single/postgres-pause-after-acquire", "--guard", "fence", "--results", root)
@@ -84,6 +88,7 @@ func TestPostgresRun(t *testing.T) {
 // An advisory lock belongs to a connection, so two threads that share one connection both get the lock.
 // The run must show this double grant, and not fail with the error "conn busy" of pgx.
 func TestSharedConnection(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	t.Parallel()
 	for _, lock := range []string{"postgres", "postgres-transaction"} {
 		cmd := command(t, "run", "single/shared-client", "--lock", lock, "--results", t.TempDir())

@@ -7,12 +7,14 @@ import (
 	"strings"
 	"testing"
 
+	"lockchaos/internal/testtier"
 	"lockchaos/results"
 	"lockchaos/scenario"
 )
 
 // The scenario in docs/scenarios.md works unchanged.
 func TestReadmeScenario(t *testing.T) {
+	testtier.Needs(t, testtier.Redis)
 	t.Parallel()
 	b, err := os.ReadFile("../../docs/scenarios.md")
 	if err != nil {

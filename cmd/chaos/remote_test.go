@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"lockchaos/internal/stalltest"
+	"lockchaos/internal/testtier"
 	"lockchaos/results"
 )
 
@@ -47,6 +48,7 @@ func agents(t *testing.T, token string, roles ...string) ([]*chaos, []string) {
 
 // Runs on nodes behind agents have the same results as on local servers.
 func TestRemote(t *testing.T) {
+	testtier.Needs(t, testtier.Redis)
 	t.Parallel()
 	token, root := tokenFile(t), t.TempDir()
 	nodes, flags := agents(t, token, "lock", "lock", "lock", "lock", "lock", "resource")
@@ -97,6 +99,7 @@ func tokenIn(t *testing.T, root string) []string {
 
 // However a runner or an agent ends, no server remains. The next runner can use the agents.
 func TestRemoteEnds(t *testing.T) {
+	testtier.Needs(t, testtier.Redis)
 	t.Parallel()
 	token := tokenFile(t)
 	nodes, flags := agents(t, token, "lock", "lock", "lock", "lock", "lock", "resource")
@@ -141,6 +144,7 @@ func TestRemoteEnds(t *testing.T) {
 
 // If an agent dies during a run, the run has no verdict.
 func TestRemoteAgentDies(t *testing.T) {
+	testtier.Needs(t, testtier.Redis)
 	t.Parallel()
 	token, root := tokenFile(t), t.TempDir()
 	nodes, flags := agents(t, token, "lock", "resource")
@@ -164,6 +168,7 @@ func TestRemoteAgentDies(t *testing.T) {
 }
 
 func TestWrongRemoteCalls(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	t.Parallel()
 	token, short, wrong := tokenFile(t), filepath.Join(t.TempDir(), "short"), filepath.Join(t.TempDir(), "wrong")
 	write(t, short, "secret")

@@ -12,10 +12,12 @@ import (
 
 	"lockchaos/cmd/chaos/internal/replay"
 	"lockchaos/internal/stalltest"
+	"lockchaos/internal/testtier"
 	"lockchaos/results"
 )
 
 func TestWrongCalls(t *testing.T) {
+	testtier.Needs(t, testtier.Redis)
 	file := filepath.Join(t.TempDir(), "bad.yaml")
 	write(t, file, "name: bad\nlock: {system: single, ttl: 300ms}\nhosts: 3\nworkload: {kind: counter, rounds: 1}\nguards: [none]\n"+
 		"faults:\n  - fault: pause-host\n    hosts: [w9]\n    from: after w1 acquired\n    for: 1s\nexpect:\n  none: {outcome: safe}\n")
@@ -90,6 +92,7 @@ func TestNoRedis(t *testing.T) {
 
 // A wrong value in an environment variable is a usage error.
 func TestWrongSettings(t *testing.T) {
+	testtier.Needs(t, testtier.Redis)
 	t.Parallel()
 	for setting, says := range map[string]string{
 		"TMPDIR=/no/such":                    "there is no /no/such",
@@ -104,6 +107,7 @@ func TestWrongSettings(t *testing.T) {
 }
 
 func TestResultsNotADirectory(t *testing.T) {
+	testtier.Needs(t, testtier.Redis)
 	t.Parallel()
 	file := filepath.Join(t.TempDir(), "file")
 	write(t, file, "")
@@ -112,6 +116,7 @@ func TestResultsNotADirectory(t *testing.T) {
 
 // This is the main use case of the program: a stale holder, with and without a fence.
 func TestStaleHolder(t *testing.T) {
+	testtier.Needs(t, testtier.Redis)
 	t.Parallel()
 	root := t.TempDir()
 	command(t, "run", "single/pause-after-acquire", "--guard", "none,fence", "--results", root).
@@ -165,6 +170,7 @@ func verdicts(t *testing.T, root string) string {
 
 // An unexpected verdict leads to exit code 1.
 func TestUnexpected(t *testing.T) {
+	testtier.Needs(t, testtier.Redis)
 	t.Parallel()
 	file := filepath.Join(t.TempDir(), "naive.yaml")
 	write(t, file, `lock: {system: single, ttl: 300ms}
@@ -182,6 +188,7 @@ expect:
 
 // A run whose fault never begins proves nothing.
 func TestInconclusive(t *testing.T) {
+	testtier.Needs(t, testtier.Redis)
 	t.Parallel()
 	file := filepath.Join(t.TempDir(), "never.yaml")
 	write(t, file, `lock: {system: single, ttl: 300ms}
@@ -200,6 +207,7 @@ expect:
 
 // Fewer acquires than the scenario demands lead to exit code 3.
 func TestAvailability(t *testing.T) {
+	testtier.Needs(t, testtier.Redis)
 	t.Parallel()
 	file := filepath.Join(t.TempDir(), "down.yaml")
 	write(t, file, `lock: {system: single, ttl: 300ms}
@@ -217,6 +225,7 @@ expect:
 }
 
 func TestBrokenHistory(t *testing.T) {
+	testtier.Needs(t, testtier.Redis)
 	t.Parallel()
 	root := t.TempDir()
 	command(t, "run", "single/baseline", "--guard", "none", "--results", root).expect(t, results.ExitExpected)
@@ -249,14 +258,12 @@ func TestBrokenHistory(t *testing.T) {
 
 // The full disk is a small tmpfs in a mount namespace of its own.
 func TestFullDisk(t *testing.T) {
+	testtier.Needs(t, testtier.Redis, testtier.Namespaces)
 	t.Parallel()
 	dir := t.TempDir()
 	c := command(t)
-	c.cmd.Path, c.cmd.Args = "/bin/sh", []string{"sh", "-c",
+	c.cmd.Path, c.cmd.Args = "/usr/bin/env", []string{"env", "unshare", "--map-root-user", "--mount", "sh", "-c",
 		`mount -t tmpfs -o size=200k tmpfs "$1" && exec "$2" run single/baseline --results "$1"`, "sh", dir, os.Args[0]}
-	c.cmd.SysProcAttr = &syscall.SysProcAttr{Cloneflags: syscall.CLONE_NEWNS | syscall.CLONE_NEWUSER,
-		UidMappings: []syscall.SysProcIDMap{{HostID: os.Getuid(), Size: 1}},
-		GidMappings: []syscall.SysProcIDMap{{HostID: os.Getgid(), Size: 1}}}
 	c.expect(t, results.ExitHarness, "no space left on device")
 }
 
@@ -313,6 +320,7 @@ func histories(t *testing.T, root string) string {
 }
 
 func TestInterrupted(t *testing.T) {
+	testtier.Needs(t, testtier.Redis)
 	t.Parallel()
 	for name, signal := range map[string]os.Signal{"INT": os.Interrupt, "TERM": syscall.SIGTERM, "HUP": syscall.SIGHUP} {
 		t.Run(name, func(t *testing.T) {
@@ -338,6 +346,7 @@ func TestInterrupted(t *testing.T) {
 // After SIGKILL no child is left, the history is complete up to its last flush, and the next
 // start removes leftover files.
 func TestKilled(t *testing.T) {
+	testtier.Needs(t, testtier.Redis)
 	t.Parallel()
 	root := t.TempDir()
 	c := startEndless(t, root)
@@ -359,6 +368,7 @@ func TestKilled(t *testing.T) {
 }
 
 func TestListAndDoctor(t *testing.T) {
+	testtier.Needs(t, testtier.Redis)
 	t.Parallel()
 	command(t, "list").expect(t, results.ExitExpected, "redlock", "pause-host", "fence-read", "single/pause-after-acquire")
 	command(t, "doctor").expect(t, results.ExitExpected, "redis-server", "libfaketime", "clock faults on real servers")

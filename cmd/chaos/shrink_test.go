@@ -13,6 +13,7 @@ import (
 	"lockchaos/cmd/chaos/internal/exit"
 	"lockchaos/cmd/chaos/internal/hostcmd"
 	"lockchaos/cmd/chaos/internal/replay"
+	"lockchaos/internal/testtier"
 	"lockchaos/results"
 	"lockchaos/runner"
 )
@@ -33,6 +34,7 @@ func savedRunOf(t *testing.T, scenario, guard string, flags ...string) string {
 // An interrupted search saves the smallest schedule so far. The printed command runs it, and the
 // output says that a smaller schedule may exist.
 func TestShrinkInterrupted(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	t.Parallel()
 	for _, signal := range []syscall.Signal{syscall.SIGINT, syscall.SIGTERM} {
 		dir := savedRunOf(t, "redlock/hammer", "none", "--seed", "50")

@@ -11,11 +11,13 @@ import (
 
 	"lockchaos/cmd/chaos/internal/exit"
 	"lockchaos/internal/stalltest"
+	"lockchaos/internal/testtier"
 	"lockchaos/results"
 )
 
 // After an interrupt only finished runs are reported.
 func TestInterruptedBatch(t *testing.T) {
+	testtier.Needs(t, testtier.Redis)
 	t.Parallel()
 	root, file := t.TempDir(), filepath.Join(t.TempDir(), "endless.yaml")
 	write(t, file, endlessScenario)
@@ -69,6 +71,7 @@ func TestInterruptedBatch(t *testing.T) {
 
 // If a batch was interrupted during its first run, its report says so and shows no result.
 func TestInterruptedFirstRun(t *testing.T) {
+	testtier.Needs(t, testtier.Redis)
 	t.Parallel()
 	root := t.TempDir()
 	c := startEndless(t, root)
@@ -86,6 +89,7 @@ func TestInterruptedFirstRun(t *testing.T) {
 // After an interrupt before the first run, for example while initdb runs, chaos says that no run was
 // done.
 func TestInterruptedBeforeRuns(t *testing.T) {
+	testtier.Needs(t, testtier.Redis)
 	t.Parallel()
 	bin := t.TempDir()
 	for dir := bin; strings.HasPrefix(dir, os.TempDir()+"/"); dir = filepath.Dir(dir) { // if the test runs as root, initdb runs as another user
@@ -158,6 +162,7 @@ func summaryOf(t *testing.T, root string) *results.Summary {
 // If the reader of the output ends, as in chaos run | head -1, the runs continue. Everything is
 // cleaned up, and no error is printed.
 func TestReaderGone(t *testing.T) {
+	testtier.Needs(t, testtier.Redis)
 	t.Parallel()
 	root := t.TempDir()
 	c := command(t, "run", "single/baseline", "--results", root)
@@ -184,6 +189,7 @@ func TestReaderGone(t *testing.T) {
 
 // Log messages of the Redis client about a server that is down do not reach the terminal.
 func TestQuietClient(t *testing.T) {
+	testtier.Needs(t, testtier.Redis)
 	t.Parallel()
 	file := filepath.Join(t.TempDir(), "down.yaml")
 	write(t, file, `lock: {system: single, ttl: 2s}

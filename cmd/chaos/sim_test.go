@@ -13,11 +13,13 @@ import (
 
 	"lockchaos/cmd/chaos/internal/hostcmd"
 	"lockchaos/internal/stalltest"
+	"lockchaos/internal/testtier"
 	"lockchaos/results"
 )
 
 // The catalogue runs in the simulation without any other program.
 func TestSimulationNeedsNothing(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	t.Parallel()
 	c := command(t, "run", "--on", "sim", "--results", t.TempDir())
 	c.cmd.Env = append(c.cmd.Env, "PATH="+t.TempDir())
@@ -62,6 +64,7 @@ func TestWrongSimulations(t *testing.T) {
 // A single run with a seed has the same result as this seed in a sweep. A replay of the run has an
 // identical history. If the saved history was changed, replay reports the difference.
 func TestSweepAndReplay(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	t.Parallel()
 	sweep := command(t, "run", "--on", "sim", "redlock/hammer-retries", "--seeds", "42-47")
 	sweep.expect(t, results.ExitExpected, "6 seeds", "double-grant/stale-message in 1 seed, first in seed 44", "times real time")
@@ -97,6 +100,7 @@ func TestSweepAndReplay(t *testing.T) {
 }
 
 func TestReplayOnServers(t *testing.T) {
+	testtier.Needs(t, testtier.Redis)
 	t.Parallel()
 	root := t.TempDir()
 	command(t, "run", "single/overrun", "--guard", "none", "--results", root).expect(t, results.ExitExpected)
@@ -123,6 +127,7 @@ var (
 )
 
 func TestShrink(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	t.Parallel()
 	root := t.TempDir()
 	command(t, "run", "--on", "sim", "redlock/hammer", "--seed", "50", "--results", root).expect(t, results.ExitExpected, "lost-update")

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"lockchaos/checker"
+	"lockchaos/internal/testtier"
 	"lockchaos/results"
 )
 
@@ -50,6 +51,7 @@ func suite(t *testing.T, lines ...string) string {
 }
 
 func TestWrongSuites(t *testing.T) {
+	testtier.Needs(t, testtier.Redis)
 	bad := suite(t, "scenarios:", "  - single/baseline", "  - {scenario: single/nonsense}")
 	sim := suite(t, "canary: redlock/hammer", "scenarios: [single/baseline]")
 	for name, c := range map[string]struct {
@@ -84,6 +86,8 @@ func TestSuiteTrials(t *testing.T) {
 
 // If the canary is safe, the suite proves nothing, even if every run is as expected.
 func TestSafeCanary(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
+	testtier.Needs(t, testtier.Redis)
 	t.Parallel()
 	for _, world := range []string{"sim", "local"} {
 		root := t.TempDir()
@@ -142,6 +146,7 @@ func TestViolatedControl(t *testing.T) {
 // If no host uses the lock during a fault, the run proves nothing, even if hosts used it during
 // another fault.
 func TestUnmetFault(t *testing.T) {
+	testtier.Needs(t, testtier.Redis)
 	t.Parallel()
 	file := filepath.Join(t.TempDir(), "idle.yaml")
 	write(t, file, `lock: {system: single, ttl: 300ms}

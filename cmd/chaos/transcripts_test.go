@@ -6,6 +6,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"lockchaos/internal/testtier"
 )
 
 // transcript matches an example of odds or of a simulated run: the call, and its output. These need no server.
@@ -13,6 +15,7 @@ var transcript = regexp.MustCompile("(?m)^\\$ \\./chaos (odds .*|run .*--on sim.
 
 // Each example of the manual still prints the lines that stand below it, in that order.
 func TestTranscripts(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	t.Parallel()
 	pages, _ := filepath.Glob("../../docs/*.md") // the pattern is valid
 	found := 0

@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -17,18 +18,22 @@ import (
 	"lockchaos/explore"
 	"lockchaos/faults"
 	"lockchaos/internal/stalltest"
+	"lockchaos/internal/testtier"
 	"lockchaos/results"
 	"lockchaos/scenario"
 	"lockchaos/versus"
 )
 
-const firstRelease = "3f55fc8"
+const firstRelease, lastRelease = "3f55fc8", "210ee345"
 
 // earlyReleases saved no searches, no versus, no results of app, and no hosts with abilities.
 var earlyReleases = []string{firstRelease, "4139411"}
 
 // beforeNights saved no failure files, no result.json and no nights, and read no accept file.
 var beforeNights = append([]string{"37bea4d4"}, earlyReleases...)
+
+// beforeBugs gave no names to bugs, and had no virtual clock and no locks in PostgreSQL.
+var beforeBugs = append([]string{"d22906e1"}, beforeNights...)
 
 // released is the unpacked archive of a release.
 type released struct {
@@ -40,7 +45,7 @@ func eachRelease(t *testing.T, test func(released)) { eachReleaseExcept(t, nil, 
 
 func eachReleaseExcept(t *testing.T, commits []string, test func(released)) {
 	t.Parallel()
-	for _, archive := range (released{T: t, dir: "testdata/released"}).glob("*.tar.gz") {
+	for _, archive := range (released{T: t, dir: "testdata/released"}).glob(testtier.Size(t, lastRelease, "*") + ".tar.gz") {
 		commit := strings.TrimSuffix(filepath.Base(archive), ".tar.gz")
 		if slices.Contains(commits, commit) {
 			continue
@@ -82,11 +87,23 @@ func (r released) files() map[string]string {
 	return all
 }
 
+// helps has the help of each command, so that all releases share one call.
+var helps sync.Map
+
+func (r released) help(command string) string {
+	text, known := helps.Load(command)
+	if !known {
+		text = string(r.chaos(0, "chaos "+command, command, "--help"))
+		helps.Store(command, text)
+	}
+	return text.(string)
+}
+
 func TestReleasedCommandsAndNames(t *testing.T) {
 	eachRelease(t, func(r released) {
 		for line := range strings.Lines(r.files()["commands.txt"]) {
 			words := strings.Fields(line)
-			help := string(r.chaos(0, "chaos "+words[0], words[0], "--help"))
+			help := r.help(words[0])
 			for _, flag := range words[1:] {
 				if !strings.Contains(help, " "+flag+" ") && !strings.Contains(help, " "+flag+",") {
 					r.Errorf("%s has lost %s", words[0], flag)
@@ -94,11 +111,17 @@ func TestReleasedCommandsAndNames(t *testing.T) {
 			}
 		}
 		files := append(r.glob("scenarios/*/*.yaml"), r.glob("suites/*.yaml")...)
+		var scenarioNames []string // one search finds them all, but a suite must stand alone
 		for _, file := range files {
-			_, name, _ := strings.Cut(strings.TrimPrefix(file, r.dir+"/"), "/")
-			if _, err := find([]string{strings.TrimSuffix(name, ".yaml")}, scenario.Local); err != nil {
+			folder, name, _ := strings.Cut(strings.TrimSuffix(strings.TrimPrefix(file, r.dir+"/"), ".yaml"), "/")
+			if folder == "scenarios" {
+				scenarioNames = append(scenarioNames, name)
+			} else if _, err := find([]string{name}, scenario.Local); err != nil {
 				r.Error(err)
 			}
+		}
+		if _, err := find(scenarioNames, scenario.Local); err != nil {
+			r.Error(err)
 		}
 		for _, file := range r.glob("*-cluster.yaml") {
 			if _, err := remote.ReadMembers(file); err != nil {
@@ -115,6 +138,7 @@ func TestReleasedCommandsAndNames(t *testing.T) {
 }
 
 func TestReleasedScenariosHold(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	corrected := []string{"single-mint-after/pause-between", "single-mint-before/overrun", "single/token-external-lost-between"} // see docs/install.md
 	eachRelease(t, func(r released) {
 		args := []string{"run", "--on", "sim"}
@@ -253,6 +277,7 @@ func lostValue(at string, was, now any) string {
 }
 
 func TestReleasedHostsRun(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	eachRelease(t, func(r released) {
 		const file = "examples/hosts/my-lock.yaml"                                          // a busy machine does not lengthen the lease of an external host
 		ttl := "ttl: " + min(stalltest.Lease(2*time.Second), faults.DefaultMost/2).String() // the pause must outlast it
@@ -262,6 +287,7 @@ func TestReleasedHostsRun(t *testing.T) {
 }
 
 func TestReleasedHostsKeepAbilities(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	eachReleaseExcept(t, earlyReleases, func(r released) {
 		r.chaos(0, "as expected", append([]string{"run"}, r.glob("abilities/*.yaml")...)...)
 		r.chaos(0, "as expected", "check", "host-runs")
@@ -272,14 +298,16 @@ func TestReleasedSearchesOpen(t *testing.T) {
 	eachReleaseExcept(t, earlyReleases, func(r released) {
 		opensAs[explore.Result](r, "*/*/"+results.SearchFile)
 		r.chaos(0, "No bug of the lock in all", "merge", "search-shards")
+		says := choose(slices.Contains(beforeBugs, r.commit), ": 1 bug.", "BROKEN with 1 fault")
 		for _, batch := range r.glob("*searches/*") {
-			r.chaos(0, "BROKEN with 1 fault", "report", batch)
-			r.chaos(results.ExitUnexpected, "BROKEN with 1 fault", "check", batch)
+			r.chaos(0, says, "report", batch)
+			r.chaos(results.ExitUnexpected, says, "check", batch)
 		}
 	})
 }
 
 func TestReleasedSchedulesReplay(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	eachReleaseExcept(t, earlyReleases, func(r released) {
 		for _, dir := range r.glob("*searches/*/*/none/t1") {
 			r.chaos(0, "the outcome is the same as in the saved run", "replay", dir, "--yes")
@@ -308,6 +336,7 @@ func TestReleasedAppResultsOpen(t *testing.T) {
 }
 
 func TestReleasedFailureFilesOpen(t *testing.T) {
+	testtier.Needs(t, testtier.Redis, testtier.Python)
 	eachReleaseExcept(t, beforeNights, func(r released) {
 		r.chaos(0, "the history is identical", "replay", "failures/scenario.zip")
 		r.chaos(0, "the same as in the saved run: foreign-release-in-release", "replay", "failures/schedule.zip")
@@ -321,6 +350,7 @@ func TestReleasedFailureFilesOpen(t *testing.T) {
 }
 
 func TestReleasedNightsOpen(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	eachReleaseExcept(t, beforeNights, func(r released) {
 		opensAs[results.Result](r, "*/*/"+results.ResultFile)
 		opensAs[results.Result](r, "nights/*/*/"+results.ResultFile)
@@ -338,5 +368,31 @@ func TestReleasedAcceptFileAccepts(t *testing.T) {
 		search := []string{"explore", "--lock", "single-bare-del", "--only", "overrun"}
 		r.chaos(results.ExitUnexpected, "foreign-release-in-release", search...)
 		r.chaos(0, "Accepted, and still there", append(search, "--accept", "accepted-causes.txt")...)
+	})
+}
+
+func TestReleasedNamesOfBugsAccept(t *testing.T) {
+	eachReleaseExcept(t, beforeBugs, func(r released) {
+		r.chaos(0, "1. release-ignores-owner", "report", "postgres")
+		r.chaos(0, "Accepted, and still there", "explore", "--lock", "single-bare-del", "--only", "overrun", "--accept", "accepted-bugs.txt")
+	})
+}
+
+func TestReleasedSchedulesOnTheClockReplay(t *testing.T) {
+	testtier.Needs(t, testtier.Redis, testtier.VirtualClock)
+	eachReleaseExcept(t, beforeBugs, func(r released) {
+		r.chaos(results.ExitUnexpected, "1. release-ignores-owner", "check", "clock")
+		r.chaos(0, "the same as in the saved run: foreign-release-in-release", "replay", r.glob("clock/*/*/none/t1")[0])
+	})
+}
+
+func TestReleasedSchedulesOnPostgresReplay(t *testing.T) {
+	testtier.Rest(t, testtier.Languages) // the host needs psycopg2
+	eachReleaseExcept(t, beforeBugs, func(r released) {
+		r.chaos(results.ExitUnexpected, "1. release-ignores-owner", "check", "postgres")
+		c := command(r.T, "replay", r.glob("postgres/*/*/none/t1")[0], "--yes")
+		c.cmd.Dir = r.dir
+		admitPostgres(r.T, c.tmp)
+		c.expect(r.T, 0, "the same as in the saved run: double-grant")
 	})
 }

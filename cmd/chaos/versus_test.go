@@ -10,11 +10,13 @@ import (
 	"unicode/utf8"
 
 	"lockchaos/internal/golden"
+	"lockchaos/internal/testtier"
 	"lockchaos/results"
 )
 
 // TestVersusCallsAgree compares real servers with these cells.
 func TestVersus(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	t.Parallel()
 	root := t.TempDir()
 	c := within(t, 30*time.Minute, "versus", "--on", "sim", "--seeds", "1", "--results", root)

@@ -3,11 +3,13 @@ package main
 import (
 	"testing"
 
+	"lockchaos/internal/testtier"
 	"lockchaos/results"
 )
 
 // Shifted TTLs change neither the rate of a clock nor the time that the resource reads.
 func TestScenariosThatNeedARealClock(t *testing.T) {
+	testtier.Needs(t, testtier.Redis)
 	t.Parallel()
 	for _, name := range []string{"redlock/clock-rate-ten-percent", "redlock/streams-clock"} {
 		c := command(t, "run", name, "--results", t.TempDir())

@@ -12,6 +12,7 @@ import (
 	"lockchaos/cluster/local"
 	"lockchaos/internal/redistest"
 	"lockchaos/internal/stalltest"
+	"lockchaos/internal/testtier"
 )
 
 // scripts/deps.sh installs packages for Debian's Python. Another python3 may be first in PATH.
@@ -24,6 +25,7 @@ var commands = map[string][]string{
 }
 
 func TestApps(t *testing.T) {
+	testtier.Needs(t, testtier.Postgres)
 	redisHost, redisPort, err := net.SplitHostPort(redistest.Start(t).Addr)
 	if err != nil {
 		t.Fatal(err)
@@ -41,6 +43,9 @@ func TestApps(t *testing.T) {
 	for name, command := range commands {
 		for _, variant := range []string{"Unfenced", "Fenced"} {
 			t.Run(name+variant, func(t *testing.T) {
+				if command[0] == python {
+					testtier.Rest(t, testtier.Languages)
+				}
 				t.Parallel()
 				cmd := exec.CommandContext(t.Context(), command[0], append(command[1:], variant)...)
 				cmd.Env = env
@@ -55,6 +60,7 @@ func TestApps(t *testing.T) {
 // startPostgres starts a server for the test.
 func startPostgres(t *testing.T) (addr, password string) {
 	t.Helper()
+	testtier.Needs(t, testtier.Redis)
 	m, err := local.Open(t.Context())
 	if err != nil {
 		t.Fatal(err)

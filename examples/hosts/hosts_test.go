@@ -12,6 +12,7 @@ import (
 
 	"lockchaos/host"
 	"lockchaos/internal/redistest"
+	"lockchaos/internal/testtier"
 )
 
 // commands has a host in each language, with a lock on one Redis.
@@ -22,6 +23,7 @@ var commands = map[string][]string{
 }
 
 func TestHosts(t *testing.T) {
+	testtier.Rest(t, testtier.Languages)
 	for _, k := range Kits() {
 		if k.Command != "" {
 			commands["init "+k.Name] = written(t, k)

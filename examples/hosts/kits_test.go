@@ -8,14 +8,12 @@ import (
 
 	"lockchaos/history"
 	"lockchaos/host"
+	"lockchaos/internal/testtier"
 )
 
 // Each kit announces abilities, passes the settings of an acquire on, nests re-entries, and downgrades.
 func TestKitsWithAbilities(t *testing.T) {
 	build := t.TempDir()
-	if out, err := exec.Command("javac", "-d", build, "Hostkit.java", "testdata/kits/Echo.java").CombinedOutput(); err != nil {
-		t.Errorf("%v: %s", err, out)
-	}
 	for _, file := range []string{"gohost/hostkit.go", "testdata/kits/echo.go"} { // go build wants one folder
 		if out, err := exec.Command("cp", file, build).CombinedOutput(); err != nil {
 			t.Fatalf("%v: %s", err, out)
@@ -29,7 +27,18 @@ func TestKitsWithAbilities(t *testing.T) {
 		{"python3", "testdata/kits/echo.py"}, {"node", "testdata/kits/echo.js"}, {"php", "testdata/kits/echo.php"}, {"java", "-cp", build, "Echo"},
 	} {
 		t.Run(command[0], func(t *testing.T) {
+			switch command[0] {
+			case "python3":
+				testtier.Needs(t, testtier.Python)
+			case "node", "php", "java":
+				testtier.Rest(t, testtier.Languages)
+			}
 			t.Parallel()
+			if command[0] == "java" {
+				if out, err := exec.Command("javac", "-d", build, "Hostkit.java", "testdata/kits/Echo.java").CombinedOutput(); err != nil {
+					t.Fatalf("%v: %s", err, out)
+				}
+			}
 			client, id := startKit(t, command), int64(0)
 			do := func(r host.Request) host.Reply {
 				t.Helper()
@@ -74,6 +83,7 @@ func TestKitsWithAbilities(t *testing.T) {
 }
 
 func TestJavaKitClosesAClientAfterItsCalls(t *testing.T) {
+	testtier.Rest(t, testtier.Languages)
 	build := t.TempDir()
 	out, err := exec.Command("javac", "-d", build, "Hostkit.java", "testdata/kits/Stubborn.java").CombinedOutput()
 	if err != nil {

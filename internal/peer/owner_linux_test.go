@@ -9,13 +9,15 @@ import (
 	"os/exec"
 	"syscall"
 	"testing"
+
+	"lockchaos/internal/testtier"
 )
 
 func listen(t *testing.T, addr string) net.Listener {
-	l, err := net.Listen("tcp", addr)
-	if err != nil && addr[0] == '[' {
-		t.Skip("the machine has no IPv6: ", err)
+	if addr[0] == '[' {
+		testtier.Needs(t, testtier.IPv6)
 	}
+	l, err := net.Listen("tcp", addr)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -64,11 +66,12 @@ func TestOwnUser(t *testing.T) {
 }
 
 func TestOtherUser(t *testing.T) {
+	testtier.Needs(t, testtier.Root)
 	l := listen(t, "127.0.0.1:0")
 	cmd := exec.Command("bash", "-c", fmt.Sprintf("read </dev/tcp/127.0.0.1/%d", l.Addr().(*net.TCPAddr).Port))
 	cmd.SysProcAttr = &syscall.SysProcAttr{Credential: &syscall.Credential{Uid: uint32(os.Geteuid() + 1)}}
 	if err := cmd.Start(); err != nil {
-		t.Skip("only root can start a process of another user: ", err)
+		t.Fatal(err)
 	}
 	c := accept(t, l)
 	if err := Check(c); !errors.Is(err, ErrStranger) {

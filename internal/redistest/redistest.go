@@ -22,6 +22,7 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"lockchaos/internal/subprocess"
+	"lockchaos/internal/testtier"
 )
 
 // Server is a redis-server for one test. It ends with the test or with the test process.
@@ -63,6 +64,7 @@ func StartSentinel(t testing.TB) *Server {
 
 func start(t testing.TB, ready string, args []string) *Server {
 	t.Helper()
+	testtier.Needs(t, testtier.Redis)
 	var err error
 	for range 5 { // another process may take the port first
 		var s *Server

@@ -20,6 +20,7 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"lockchaos/internal/stalltest"
+	"lockchaos/internal/testtier"
 )
 
 // TestMain also has the programs in Go that the tests start.
@@ -79,7 +80,7 @@ func start(t *testing.T, c *Clock, offset time.Duration, command ...string) (out
 	t.Cleanup(func() { _, _ = cmd.Process.Kill(), cmd.Wait() })
 	return func() string {
 		text, _ := os.ReadFile(file.Name())
-		return strings.TrimSpace(string(text))
+		return strings.TrimSpace(strings.TrimPrefix(string(text), "Picked up "+javaVariable+": "+javaOptions))
 	}
 }
 
@@ -110,6 +111,12 @@ time.sleep(10); threading.Event().wait(10); asyncio.run(asyncio.sleep(10)); subp
 print(round(time.monotonic() - m), round(time.time() - w))`),
 	} {
 		t.Run(name, func(t *testing.T) {
+			if name == "Java" || name == "Node" {
+				testtier.Rest(t, testtier.Languages)
+			}
+			if name == "Python" {
+				testtier.Needs(t, testtier.Python)
+			}
 			t.Parallel()
 			c := newClock(t)
 			output := start(t, c, 0, command...)
@@ -124,6 +131,7 @@ print(round(time.monotonic() - m), round(time.time() - w))`),
 }
 
 func TestRedis(t *testing.T) {
+	testtier.Needs(t, testtier.Redis)
 	t.Parallel()
 	c, ctx, socket := newClock(t), t.Context(), filepath.Join(t.TempDir(), "redis")
 	start(t, c, 0, "redis-server", "--port", "0", "--unixsocket", socket, "--save", "")
@@ -143,6 +151,7 @@ func TestRedis(t *testing.T) {
 
 // Each script prints its result, and then the seconds that it took.
 func TestWaits(t *testing.T) {
+	testtier.Needs(t, testtier.Python)
 	const child = "if os.fork() == 0: time.sleep(2); os._exit(0)\n" // its end sends SIGCHLD
 	const handler = "signal.signal(signal.SIGCHLD, lambda *_: 0)\n"
 	for name, test := range map[string]struct{ script, want string }{
@@ -172,6 +181,7 @@ func TestWaits(t *testing.T) {
 
 // Advance returns at the instant at which a program writes or ends, and skips the timers before it.
 func TestAdvanceStopsAtAnEffect(t *testing.T) {
+	testtier.Needs(t, testtier.Python)
 	for _, effect := range []string{`os.write(1, b"x")`, `os._exit(0)`, `woken.release(); time.sleep(50)`} {
 		t.Run(effect, func(t *testing.T) {
 			t.Parallel()
@@ -200,6 +210,7 @@ func TestReapingTakesNoTime(t *testing.T) {
 }
 
 func TestOffsets(t *testing.T) {
+	testtier.Needs(t, testtier.Python)
 	t.Parallel()
 	c := newClock(t)
 	began, outputs := c.Now(), map[time.Duration]func() string{}
@@ -216,6 +227,7 @@ func TestOffsets(t *testing.T) {
 
 // A wait until a wall time ends when the clock jumps over it. A wait for a duration does not.
 func TestJump(t *testing.T) {
+	testtier.Needs(t, testtier.Python)
 	t.Parallel()
 	c := newClock(t)
 	var output strings.Builder
@@ -234,6 +246,7 @@ call(230, 0, 1, words(libc.time(None) + 100, 0), 0); print(round(time.monotonic(
 }
 
 func TestThin(t *testing.T) {
+	testtier.Needs(t, testtier.Python)
 	for script, want := range map[string]string{
 		"for _ in range(burst): time.sleep(.01)":                  "0.08",
 		"for _ in range(100): time.sleep(.01)":                    "91.0",
@@ -256,6 +269,7 @@ func TestThin(t *testing.T) {
 
 // The caller wakes a thread, which wakes a second one and sleeps again.
 func TestInputIsServedBeforeTimePasses(t *testing.T) {
+	testtier.Needs(t, testtier.Python)
 	t.Parallel()
 	c := newClock(t)
 	var output strings.Builder
@@ -283,6 +297,7 @@ print(all(int(lines.get()) == round(time.monotonic() - began) for _ in range(200
 }
 
 func TestTrouble(t *testing.T) {
+	testtier.Needs(t, testtier.Python)
 	const rdtsc = `import mmap; code = mmap.mmap(-1, 3, prot=7); code.write(b"\x0f\x31\xc3"); time.sleep(1)
 ctypes.CFUNCTYPE(None)(ctypes.addressof(ctypes.c_char.from_buffer(code)))()`
 	outside, err := net.Listen("unix", filepath.Join(t.TempDir(), "daemon"))
@@ -319,6 +334,7 @@ ctypes.CFUNCTYPE(None)(ctypes.addressof(ctypes.c_char.from_buffer(code)))()`
 }
 
 func TestServedPort(t *testing.T) {
+	testtier.Needs(t, testtier.Python)
 	t.Parallel()
 	l, err := net.ListenTCP("tcp4", &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)})
 	if err != nil {
@@ -362,6 +378,7 @@ func control() {
 }
 
 func TestKilledCallerLeavesNothing(t *testing.T) {
+	testtier.Needs(t, testtier.Python)
 	t.Parallel()
 	ctx, cancel := context.WithTimeout(t.Context(), stalltest.Patience)
 	defer cancel()

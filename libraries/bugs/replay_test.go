@@ -34,7 +34,7 @@ func TestRecord(t *testing.T) {
 		}
 		t.Run(b.Library.Name+"/"+b.Name(), func(t *testing.T) {
 			if lacksKubernetes(b) {
-				t.Skip("it needs an API server of Kubernetes and its host: make lease-test builds both")
+				t.Skip("make record-test runs this after make lease-test, which builds an API server of Kubernetes and its host")
 			}
 			r := repeat(t, b, b.Seen())
 			for n := 1; n < tries && !r.shown; n++ {

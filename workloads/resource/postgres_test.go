@@ -18,6 +18,7 @@ import (
 	"lockchaos/history"
 	"lockchaos/internal/golden"
 	"lockchaos/internal/redistest"
+	"lockchaos/internal/testtier"
 	"lockchaos/workloads/counter"
 	"lockchaos/workloads/resource"
 	"lockchaos/workloads/resource/postgres"
@@ -49,6 +50,7 @@ const host = "w1"
 
 func startPostgres(t *testing.T) *database {
 	t.Helper()
+	testtier.Needs(t, testtier.Postgres)
 	m, err := machine()
 	if err != nil {
 		t.Fatal(err)

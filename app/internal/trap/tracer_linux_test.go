@@ -16,6 +16,7 @@ import (
 
 	"lockchaos/cluster/local/process"
 	"lockchaos/internal/stalltest"
+	"lockchaos/internal/testtier"
 )
 
 // python returns a trapped command in a new directory.
@@ -35,6 +36,7 @@ func python(t *testing.T, script string, hook func(Call)) *exec.Cmd {
 }
 
 func TestChanges(t *testing.T) {
+	testtier.Needs(t, testtier.Python)
 	cases := [][2]string{
 		{`os.mkdir("d")`, "d"},
 		{`os.mkdir("d")`, ""},
@@ -91,6 +93,7 @@ func TestChanges(t *testing.T) {
 }
 
 func TestSignalsInterruptNoCall(t *testing.T) {
+	testtier.Needs(t, testtier.Python)
 	cmd := python(t, `
 signals = []
 signal.signal(signal.SIGALRM, lambda *_: signals.append(1))
@@ -107,6 +110,7 @@ os.kill(os.getpid(), signal.SIGTERM)`, func(Call) {})
 
 // One thread waits for the hook, while the other answers. A pause stops both.
 func TestDelayAndPause(t *testing.T) {
+	testtier.Needs(t, testtier.Python)
 	reached, release := make(chan struct{}), make(chan struct{})
 	cmd := python(t, `
 threading.Thread(target=os.mkdir, args=["late"]).start()

@@ -4,12 +4,12 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+
+	"lockchaos/internal/testtier"
 )
 
 func TestMethodFor(t *testing.T) {
-	if FindFaketime().Lib == "" {
-		t.Skip("libfaketime is missing: make deps installs it")
-	}
+	testtier.Needs(t, testtier.Redis, testtier.Faketime)
 	for script, works := range map[string]bool{
 		`exec redis-server "$@"`: true,
 		// This server shows the faked time of its start, but follows a change only much later.

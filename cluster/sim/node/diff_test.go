@@ -55,7 +55,7 @@ func TestDifferential(t *testing.T) {
 	total := 0
 	for i := range uint64(*diffSessions) {
 		seed := *diffSeed + i
-		steps := newGenerator(seed).session(sessionLength)
+		steps := srv.session(seed)
 		total += len(steps)
 		for _, s := range steps {
 			used[commandName(s.args)]++
@@ -152,7 +152,7 @@ func compareBatch(srv *server, n *Node, steps []step) *mismatch {
 		if isDBSize(s) {
 			srv.reply()
 		}
-		if r := srv.reply(); found == nil && !alike(s.args, sim[i], r) {
+		if r := srv.reply(); found == nil && !srv.alike(s.args, sim[i], r) {
 			found = &mismatch{i, s, sim[i], r}
 		}
 	}

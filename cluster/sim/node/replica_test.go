@@ -95,7 +95,7 @@ func TestDifferentialReplica(t *testing.T) {
 		replica := New(Options{Name: "replica"})
 		replica.SetReplica(true)
 		n := New(Options{Name: "master", OnWrite: func(args []string) { replica.Apply([][]string{args}) }})
-		writes, reads := newGenerator(1+seed).session(sessionLength), newGenerator(1001+seed).session(sessionLength)
+		writes, reads := master.session(1+seed), srv.session(1001+seed)
 		// Leave out WAIT, because the simulated master does not know its replicas, and REPLICAOF,
 		// because the real servers must keep their roles.
 		grouped := func(s step) bool { return slices.Contains([]string{"wait", "replicaof"}, commandName(s.args)) }
@@ -116,7 +116,7 @@ func TestDifferentialReplica(t *testing.T) {
 					continue // the number of hidden keys is random, and the node supports only parts of INFO
 				}
 				sim, real := replica.Do(anys(s.args)...), srv.do(s.args...)
-				if !alike(s.args, sim, real) {
+				if !srv.alike(s.args, sim, real) {
 					t.Fatalf("seed %d: to %s the simulated replica replies\n  %#v\nand the real one\n  %#v", seed, s, sim, real)
 				}
 				if e, is := sim.(resp.Error); is && strings.HasPrefix(string(e), "READONLY ") {
@@ -134,14 +134,14 @@ func TestDifferentialReplica(t *testing.T) {
 	n := New(Options{})
 	n.SetFewReplicas(true)
 	starved := 0
-	for _, s := range newGenerator(1).session(sessionLength) {
+	for _, s := range master.session(1) {
 		if commandName(s.args) == "wait" {
 			continue
 		}
 		sim, real := n.Do(anys(s.args)...), master.do(s.args...)
 		if e, is := sim.(resp.Error); is && strings.HasPrefix(string(e), "NOREPLICAS ") {
 			starved++
-			if !alike(s.args, sim, real) {
+			if !srv.alike(s.args, sim, real) {
 				t.Fatalf("to %s the node without enough replicas replies\n  %#v\nand the real one\n  %#v", s, sim, real)
 			}
 		}

@@ -6,6 +6,7 @@ import (
 	"io"
 	"net"
 	"strconv"
+	"strings"
 	"testing"
 
 	"lockchaos/cluster/sim/node/resp"
@@ -18,12 +19,17 @@ type server struct {
 	conn net.Conn
 	r    *bufio.Reader
 	w    *bufio.Writer
+	// newer means that the server is not the Redis 7.0 that the node follows.
+	newer bool
 }
 
 // startServer starts a redis-server on a free port and ends it with the test.
 func startServer(t *testing.T, args ...string) *server {
 	t.Helper()
-	return dial(t, redistest.Start(t, args...).Addr)
+	real := redistest.Start(t, args...)
+	s := dial(t, real.Addr)
+	s.newer = !strings.Contains(real.Info(t.Context(), "server").Val(), "redis_version:7.0.")
+	return s
 }
 
 func dial(t *testing.T, addr string) *server {
@@ -32,7 +38,7 @@ func dial(t *testing.T, addr string) *server {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { conn.Close() })
-	return &server{t, conn, bufio.NewReader(conn), bufio.NewWriter(conn)}
+	return &server{t: t, conn: conn, r: bufio.NewReader(conn), w: bufio.NewWriter(conn)}
 }
 
 func (s *server) send(args []string) {

@@ -18,6 +18,7 @@ import (
 	"lockchaos/explore/internal/stepping"
 	"lockchaos/host"
 	"lockchaos/internal/stalltest"
+	"lockchaos/internal/testtier"
 	"lockchaos/scenario"
 )
 
@@ -39,6 +40,10 @@ func openWith(tb testing.TB, lock string, settings stepping.Subject) search.Sear
 	subject, err := search.NewSubject(lock, settings)
 	if err != nil {
 		tb.Fatal(err)
+	}
+	testtier.Needs(tb, testtier.Redis)
+	if strings.Contains(lock, "python3") {
+		testtier.Needs(tb, testtier.Python)
 	}
 	machine, err := local.Open(tb.Context())
 	if err != nil {
@@ -107,6 +112,7 @@ func TestSameAsSimulation(t *testing.T) {
 }
 
 func TestBlockedWaiter(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	for code, lock := range []string{"wakeup.py fixed", "wakeup.py"} {
 		t.Run(lock, func(t *testing.T) {
 			t.Parallel()
@@ -119,6 +125,7 @@ func TestBlockedWaiter(t *testing.T) {
 }
 
 func TestReplicaTakesOver(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	for code, lock := range []string{"replica.py fixed", "replica.py"} {
 		t.Run(lock, func(t *testing.T) {
 			t.Parallel()
@@ -134,6 +141,7 @@ func TestReplicaTakesOver(t *testing.T) {
 
 // The search finds a downgrade that drops the read lock, and passes a correct one.
 func TestDowngrade(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	for code, lock := range []string{"downgrade.py fixed", "downgrade.py"} {
 		t.Run(lock, func(t *testing.T) {
 			t.Parallel()
@@ -157,6 +165,7 @@ func TestCommandOnClosedConnection(t *testing.T) {
 
 // node-redis 4.5 opens two connections for each one that is reset during its login.
 func TestFloodOfConnections(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	t.Parallel()
 	s := open(t, "env NODE_PATH=/usr/share/nodejs node ../../../examples/hosts/my_lock.js", 1)
 	run := func(schedule stepping.Schedule) *search.Outcome {
@@ -176,6 +185,7 @@ func TestFloodOfConnections(t *testing.T) {
 
 // A host that spins takes a processor, but the machine is not to blame.
 func TestCallThatWaitsForNoReply(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	for lock, want := range map[string][]string{"runaway.py": {"wedge-in-busy-loop-after-failed-acquire"}, "runaway.py fixed": nil} {
 		t.Run(lock, func(t *testing.T) {
 			s := open(t, python+lock, 1)

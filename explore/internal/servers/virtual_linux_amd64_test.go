@@ -14,6 +14,7 @@ import (
 	"lockchaos/explore/internal/stepping"
 	"lockchaos/history"
 	"lockchaos/internal/concurrent"
+	"lockchaos/internal/testtier"
 	"lockchaos/results"
 )
 
@@ -59,6 +60,7 @@ func causesOf(o *search.Outcome) (names []string) {
 
 // Both clocks offer the same deviations, and find the same causes after one of each kind in the release.
 func TestClocksAgree(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	const release = 2
 	for lock, faulty := range map[string]bool{myLock: false, python + "mistakes.py LookThenDelete": true, "single-bare-del": true} {
 		t.Run(lock[strings.LastIndex(lock, "/")+1:], func(t *testing.T) {
@@ -116,6 +118,7 @@ func TestHistoryHasVirtualTimes(t *testing.T) {
 }
 
 func TestServerThatSleepsAtItsStart(t *testing.T) {
+	testtier.Needs(t, testtier.Redis, testtier.Python)
 	server := filepath.Join(t.TempDir(), "redis-server")
 	if err := os.WriteFile(server, []byte("#!/bin/sh\nsleep 0.1\nexec redis-server \"$@\"\n"), 0o700); err != nil {
 		t.Fatal(err)
@@ -134,6 +137,7 @@ func TestTimersOfTCPDelayNothing(t *testing.T) {
 
 // The semaphore takes its deadlines from the hosts. With the argument fixed, it takes them from the server.
 func TestSkew(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	for lock, says := range map[string]string{"skew.py": "the clock of a client is 10 s ", "skew.py fixed": "No bug of the lock in 14 schedules"} {
 		t.Run(lock, func(t *testing.T) {
 			t.Parallel()
@@ -204,6 +208,7 @@ func TestLongWorkAfterALoss(t *testing.T) {
 
 // The host never sleeps again, but its commands show why.
 func TestLoopThatQueuesCommandsNeedsNoRealTime(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	s := openVirtual(t, python+"runaway.py queues", 0)
 	root := stepping.Schedule{Situation: stepping.Contention}
 	next := runVirtual(t, s, stepping.Job{Schedule: root}).Next

@@ -12,6 +12,7 @@ import (
 	"lockchaos/explore/internal/stepping"
 	"lockchaos/history"
 	"lockchaos/internal/golden"
+	"lockchaos/internal/testtier"
 	"lockchaos/report"
 )
 
@@ -40,6 +41,7 @@ var faultyLocks = [][2]string{
 }
 
 func TestFaultyLocks(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	var text bytes.Buffer
 	for _, c := range faultyLocks {
 		r := searchOf(t, c[0], search.Search{Depth: 1})
@@ -70,6 +72,7 @@ func TestCorrectLocks(t *testing.T) {
 }
 
 func TestTwoHolders(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	for _, c := range []struct {
 		lock           string
 		maxNodes, want int

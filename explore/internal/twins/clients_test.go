@@ -11,11 +11,13 @@ import (
 
 	"lockchaos/checker"
 	"lockchaos/history"
+	"lockchaos/internal/testtier"
 	"lockchaos/locks"
 )
 
 // These mistakes are in the client, not in a script. Each needs its own kind of schedule or rule.
 func TestMistakesOfClientsAreFound(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	type can = history.Abilities
 	for _, c := range []struct {
 		handmade
@@ -53,6 +55,7 @@ func TestMistakesOfClientsAreFound(t *testing.T) {
 }
 
 func TestRaceOfReaderAndWriterIsFound(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	d := named("readers")
 	d.can = history.Abilities{Read: true}
 	for _, d.look = range []string{"read", "write"} {

@@ -9,11 +9,13 @@ import (
 
 	"lockchaos/checker"
 	"lockchaos/history"
+	"lockchaos/internal/testtier"
 	"lockchaos/locks"
 )
 
 // A wrong count does no harm while the hosts take turns. It shows only when they all want the lock.
 func TestWrongCountsAreFound(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	const (
 		reclaim = clock + `local all = call('HGETALL', key)
 for i = 1, #all, 2 do

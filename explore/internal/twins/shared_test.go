@@ -6,6 +6,7 @@ import (
 
 	"lockchaos/checker"
 	"lockchaos/history"
+	"lockchaos/internal/testtier"
 )
 
 // sortedSemaphore keeps the deadline of each holder in a sorted set, which ends with the last of them.
@@ -73,6 +74,7 @@ func TestExtendThatHidesAnErrorIsFound(t *testing.T) {
 }
 
 func TestSharedLocksPass(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	for _, d := range []design{sortedSemaphore, counterSemaphore, timedReaders} {
 		t.Run(d.name, func(t *testing.T) { expectFault(t, d.system(), "") })
 	}

@@ -13,6 +13,7 @@ import (
 	"lockchaos/explore/internal/simulated"
 	"lockchaos/explore/internal/stepping"
 	"lockchaos/history"
+	"lockchaos/internal/testtier"
 	"lockchaos/locks"
 	"lockchaos/report"
 )
@@ -25,6 +26,7 @@ var callers = flag.Int("callers", 1, "the number of sets of generated callers fo
 const deepest = 5
 
 func TestCorrectLocksAreNeverAccused(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	all := map[string]stepping.Subject{
 		"single":         {Hosts: 3},
 		"redsync-single": {Options: map[string]any{"tries": 1}},

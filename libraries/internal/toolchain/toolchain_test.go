@@ -9,6 +9,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"lockchaos/internal/testtier"
 )
 
 func write(t *testing.T, path, text string) {
@@ -48,6 +50,7 @@ func closedMirror(t *testing.T) string {
 }
 
 func TestMavenKeepsTheStatusOfAMirror(t *testing.T) {
+	testtier.Rest(t, testtier.Languages)
 	home := t.TempDir()
 	write(t, filepath.Join(home, ".m2/settings.xml"),
 		"<settings><mirrors><mirror><id>firm</id><mirrorOf>*</mirrorOf><url>"+closedMirror(t)+"</url></mirror></mirrors></settings>")
@@ -59,6 +62,7 @@ func TestMavenKeepsTheStatusOfAMirror(t *testing.T) {
 }
 
 func TestNPMUsesTheSettingsOfTheProject(t *testing.T) {
+	testtier.Rest(t, testtier.Languages)
 	project := t.TempDir()
 	write(t, filepath.Join(project, "package.json"), "{}")
 	write(t, filepath.Join(project, ".npmrc"), "@acme:registry="+closedMirror(t))

@@ -5,10 +5,12 @@ import (
 	"strings"
 	"testing"
 
+	"lockchaos/internal/testtier"
 	"lockchaos/scenario"
 )
 
 func TestColumns(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	for text, want := range map[string]string{
 		"single":                                 "single | single | 1 | ",
 		"single:hardened":                        "single-hardened | hardened single | 1 | appendfsync always, noeviction, a restart waits 3s",

@@ -5,11 +5,13 @@ import (
 	"time"
 
 	"lockchaos/cluster/local"
+	"lockchaos/internal/testtier"
 	"lockchaos/runner"
 	"lockchaos/scenario"
 )
 
 func TestCostOnRealServers(t *testing.T) {
+	testtier.Needs(t, testtier.Redis)
 	machine, err := local.Open(t.Context())
 	if err != nil {
 		t.Fatal(err)
@@ -41,6 +43,7 @@ func TestCostOnRealServers(t *testing.T) {
 }
 
 func TestWaitCostsARoundTrip(t *testing.T) {
+	testtier.Needs(t, testtier.Redis)
 	machine, err := local.Open(t.Context())
 	if err != nil {
 		t.Fatal(err)

@@ -7,11 +7,13 @@ import (
 	"time"
 
 	"lockchaos/checker"
+	"lockchaos/internal/testtier"
 	"lockchaos/results"
 	"lockchaos/scenario"
 )
 
 func TestNoRowOfAReviewIsUntried(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	table, err := New(Defaults(), scenario.Local, []string{"etcd", "postgres", "postgres:hardened", "postgres-transaction", "postgres:standby=false"})
 	if err != nil {
 		t.Fatal(err)
@@ -28,6 +30,7 @@ func TestNoRowOfAReviewIsUntried(t *testing.T) {
 
 // Each text is a part of a scenario that the cell runs on real servers.
 func TestFaultsOfMembers(t *testing.T) {
+	testtier.Rest(t, testtier.Services)
 	for _, c := range []struct{ row, lock, want string }{
 		{"dies", "etcd", "crash-node nodes: - n2"},
 		{"restarts-empty", "etcd", "empty: true"},

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"lockchaos/history"
+	"lockchaos/internal/testtier"
 	"lockchaos/report/stats"
 	"lockchaos/results"
 	"lockchaos/scenario"
@@ -136,6 +137,7 @@ func TestOwnLockGetsFencesIfItHasTokens(t *testing.T) {
 }
 
 func TestNoClaimWithoutProof(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	for name, spoil := range map[string]func(*Cell){
 		"":                             func(*Cell) {},
 		"a missing run":                func(c *Cell) { c.runs[0].tries = nil },

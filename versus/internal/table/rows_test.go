@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"lockchaos/cluster/sim/vtime"
+	"lockchaos/internal/testtier"
 	"lockchaos/results"
 	"lockchaos/runner"
 	"lockchaos/scenario"
@@ -136,6 +137,7 @@ func TestAllLocksGetTheSameHolder(t *testing.T) {
 
 // If two holders did no damage, the table would praise guards that were never needed.
 func TestEachWorkloadShowsDamage(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	for _, name := range workloads.Names() {
 		for _, row := range []string{"paused", "late-write", "clock-jump"} {
 			s := Defaults()

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"lockchaos/cluster/sim/vtime"
+	"lockchaos/internal/testtier"
 	"lockchaos/results"
 	"lockchaos/scenario"
 )
@@ -184,6 +185,7 @@ func TestFurtherWayDecides(t *testing.T) {
 }
 
 func TestAdviceNamesTheGuardOfTheWorkload(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	s := Defaults()
 	s.Workload = "payment"
 	table := searched(t, s, "dies clock-jump paused", "single:hardened", "redlock:hardened")

@@ -6,10 +6,12 @@ import (
 
 	"lockchaos/cluster/sim/vtime"
 	"lockchaos/faults"
+	"lockchaos/internal/testtier"
 	"lockchaos/scenario"
 )
 
 func TestSmallestSets(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	table := searched(t, Defaults(), "no-fault clock-jump slow paused", "single:hardened", "redlock:hardened")
 	for i, want := range []string{"1: a clock jump", "2: a minority cut + a clock jump; in a race, only a clock jump"} {
 		l := table.Locks[i]

@@ -6,6 +6,8 @@ import (
 	"os/exec"
 	"testing"
 	"time"
+
+	"lockchaos/internal/testtier"
 )
 
 // clocks prints the seconds of each clock, once at its start and once for each line of its input.
@@ -24,6 +26,7 @@ while True:
 
 // Each way to read the wall clock shows the offset, and the monotonic clock does not.
 func TestShift(t *testing.T) {
+	testtier.Needs(t, testtier.Python)
 	cmd := exec.CommandContext(t.Context(), "python3", "-c", clocks)
 	in, _ := cmd.StdinPipe()
 	out, _ := cmd.StdoutPipe()

@@ -1,0 +1,24 @@
+name: ci
+on:
+  push: {branches: [main]}
+  pull_request:
+permissions: {contents: read}
+jobs:
+  ci:
+    runs-on: ubuntu-latest
+    timeout-minutes: 90
+    # The tests use Debian's packages of lock libraries and servers. --init reaps the processes that they kill.
+    container: {image: "golang:1.26-bookworm", options: --init --cap-add SYS_PTRACE --shm-size 1g}
+    steps:
+      - uses: actions/checkout@v6
+        with: {fetch-depth: 0, persist-credentials: false} # lint compares with the releases
+      - uses: actions/cache@v5
+        with:
+          path: |
+            /go/pkg/mod
+            ~/.cache
+            ~/.m2/repository
+          key: ci-${{ hashFiles('**/go.sum') }}-${{ github.sha }}
+          restore-keys: ci-${{ hashFiles('**/go.sum') }}-
+      - run: git config --global --add safe.directory "$PWD"
+      - run: .ci/run

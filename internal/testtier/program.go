@@ -1,0 +1,22 @@
+package testtier
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"testing"
+)
+
+// Program returns the path of the program chaos, whose sources are in root. "make test-all" builds it once for all
+// packages. Without that, Program builds it for this test.
+func Program(tb testing.TB, root string) string {
+	tb.Helper()
+	if path := os.Getenv("LOCKCHAOS_TEST_PROGRAM"); path != "" {
+		return path
+	}
+	path := filepath.Join(tb.TempDir(), "chaos")
+	if out, err := exec.Command("go", "build", "-C", root, "-ldflags=-s -w", "-o", path, "./cmd/chaos").CombinedOutput(); err != nil {
+		tb.Fatalf("%v: %s", err, out)
+	}
+	return path
+}

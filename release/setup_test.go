@@ -1,0 +1,104 @@
+package release
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+// machine is a PATH with a few real tools, and with scripts in place of others. "make fresh-test" tries a real one.
+func machine(t *testing.T, scripts map[string]string) string {
+	t.Helper()
+	dir := t.TempDir()
+	for _, name := range []string{"dirname", "ln", "mktemp", "rm", "sed"} {
+		real, err := exec.LookPath(name)
+		if err == nil {
+			err = os.Symlink(real, filepath.Join(dir, name))
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	for name, script := range scripts {
+		if err := os.WriteFile(filepath.Join(dir, name), []byte("#!/bin/sh\n"+script+"\n"), 0o755); err != nil {
+			t.Fatal(err)
+		}
+	}
+	return dir
+}
+
+// runOn runs a script of the project in the folder of a machine.
+func runOn(t *testing.T, dir, script string, args ...string) (string, error) {
+	t.Helper()
+	path, err := filepath.Abs(filepath.Join("../scripts", script))
+	if err != nil {
+		t.Fatal(err)
+	}
+	cmd := exec.Command(path, args...)
+	cmd.Dir, cmd.Env = dir, []string{"PATH=" + dir}
+	out, err := cmd.CombinedOutput()
+	return string(out), err
+}
+
+func TestSetUp(t *testing.T) {
+	const (
+		linux, user = "echo Linux", "echo 1000"
+		aptGet      = `echo "$DEBIAN_FRONTEND: apt-get $*"`
+		sudo        = `[ "$1" = -n ] || { unset DEBIAN_FRONTEND; "$@"; }`
+		byHand      = "apt-install.sh redis-server python3"
+	)
+	type scripts = map[string]string
+	for name, c := range map[string]struct {
+		scripts   scripts
+		says, not string
+	}{
+		"with sudo":           {scripts{"uname": linux, "id": user, "apt-get": aptGet, "sudo": sudo}, "noninteractive: apt-get install", "not installed"},
+		"without sudo":        {scripts{"uname": linux, "id": user, "apt-get": aptGet}, byHand, "apt-get update"},
+		"sudo that refuses":   {scripts{"uname": linux, "id": user, "apt-get": aptGet, "sudo": "exit 1"}, byHand, "apt-get update"},
+		"without a network":   {scripts{"uname": linux, "id": "echo 0", "apt-get": "exit 100"}, "apt-get has failed", "sudo"},
+		"another Linux":       {scripts{"uname": linux}, "make chaos uses the simulation", "apt-install.sh"},
+		"macOS":               {scripts{"uname": "echo Darwin"}, "brew install redis python3\n", "libfaketime"},
+		"macOS with a Valkey": {scripts{"uname": "echo Darwin", "valkey-server": ""}, "brew install python3\n", "simulation"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			out, err := runOn(t, machine(t, c.scripts), "deps.sh")
+			if err != nil || !strings.Contains(out, c.says) || strings.Contains(out, c.not) {
+				t.Errorf("%v; expected %q without %q:\n%s", err, c.says, c.not, out)
+			}
+		})
+	}
+	if out, err := runOn(t, machine(t, scripts{"uname": linux}), "deps.sh", "test"); err == nil {
+		t.Errorf("make test-all goes on without its programs:\n%s", out)
+	}
+}
+
+// This apt-get does what the scripts of a package do, in the PATH that it was given for dpkg.
+func TestInstallationEnablesNoService(t *testing.T) {
+	const echo = `echo "${0##*/} $*"`
+	dir := machine(t, map[string]string{
+		"deb-systemd-helper": echo, "update-rc.d": echo, "deb-systemd-invoke": echo, "invoke-rc.d": echo, "pg_createcluster": echo,
+		"apt-get": `[ "$1" = install ] || exit 0
+			for word; do case $word in DPkg::Path=*) first=${word#*=}; PATH=${first%%:*}:$PATH ;; esac; done
+			deb-systemd-helper --quiet was-enabled a.service; deb-systemd-helper enable a.service; update-rc.d a defaults
+			deb-systemd-invoke start a.service; invoke-rc.d a start; pg_createcluster 15 main`,
+	})
+	const want = "deb-systemd-helper --quiet was-enabled a.service\ndeb-systemd-helper update-state a.service\nupdate-rc.d a defaults-disabled\n"
+	if out, err := runOn(t, dir, "apt-install.sh", "a"); err != nil || out != want {
+		t.Errorf("%v:\n%s", err, out)
+	}
+}
+
+func TestSimulationStandsInForRedis(t *testing.T) {
+	const chaos = `[ "$1" = doctor ] || echo "ran $*"; `
+	out, err := runOn(t, machine(t, map[string]string{"chaos": chaos + `[ "$1" != doctor ]`}), "on-this-machine.sh", "versus")
+	first, _, _ := strings.Cut(out, "\n")
+	if err != nil || !strings.Contains(first, "simulation") || !strings.HasSuffix(out, "ran versus --on sim\n") {
+		t.Errorf("without Redis: %v:\n%s", err, out)
+	}
+	out, err = runOn(t, machine(t, map[string]string{"chaos": chaos}), "on-this-machine.sh", "versus")
+	if err != nil || out != "./chaos versus\nran versus\n" {
+		t.Errorf("with Redis: %v:\n%s", err, out)
+	}
+}
