@@ -73,6 +73,7 @@ func searched(t *testing.T, s Settings, rows string, locks ...string) *Table {
 }
 
 func TestCellsFollowTheSettings(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	long := func(s *Settings) { s.TTL = 10 * time.Second }
 	for _, c := range []struct {
 		row, lock, holders, outage string

@@ -16,6 +16,7 @@ import (
 )
 
 func TestSearchFindsWhatOneMomentMisses(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	const waitsOnce = "sentinel:hardened:wait_on_extend=false"
 	for _, c := range []struct {
 		row, lock string
@@ -54,6 +55,7 @@ var randomWays = flag.Int("random-ways", 4, "the number of random ways for each 
 
 // No fault of a row breaks a column whose cell says "no", also between the moments of the search.
 func TestNoHoldsAtRandomMoments(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	bubble := func(f func()) { vtime.Bubble(t, f) }
 	table, err := New(Defaults(), scenario.Simulation, DefaultLocks())
 	if err != nil {
