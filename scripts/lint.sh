@@ -6,7 +6,7 @@ cd "$(dirname "$0")/.."
 baseline=41394114
 releases=("$baseline" 37bea4d4 d22906e1 210ee345)
 apidiff=golang.org/x/exp/cmd/apidiff@v0.0.0-20261121134650-e1094eeca1b5
-export CGO_ENABLED=0
+export CGO_ENABLED=0 GOGC=400
 
 for release in "${releases[@]}"; do
 	git cat-file -e "$release^{commit}" 2>/dev/null || {

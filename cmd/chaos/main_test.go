@@ -8,11 +8,13 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"testing"
 	"time"
 
 	"lockchaos/internal/stalltest"
+	"lockchaos/internal/testtier"
 )
 
 // asChaos makes the test binary act as the program itself and as its hosts.
@@ -84,6 +86,7 @@ func (c *chaos) wait(t *testing.T) int {
 // them by the mark in their environment.
 func (c *chaos) children(t *testing.T) []string {
 	t.Helper()
+	testtier.Needs(t, testtier.Linux)
 	dirs, err := filepath.Glob("/proc/[0-9]*")
 	if err != nil {
 		t.Fatal(err)
@@ -104,6 +107,9 @@ func (c *chaos) children(t *testing.T) []string {
 // kills them, which takes a moment.
 func (c *chaos) waitForChildren(t *testing.T) {
 	t.Helper()
+	if runtime.GOOS != "linux" { // children reads /proc
+		return
+	}
 	if left := stalltest.Eventually(func() bool { return len(c.children(t)) == 0 }); !left {
 		t.Errorf("processes are left over:\n%s", strings.Join(c.children(t), "\n"))
 	}
