@@ -312,9 +312,16 @@ func TestRecordAdvisoryLock(t *testing.T) {
 	want("n1 delete PID maybe by w1")
 	do(c, "SELECT pg_advisory_lock(1)")
 	want("n1 set PID")
+	// The observer must not look between the end of the lock and the end of its session, so its query waits meanwhile.
+	blocker, onlooker := direct(t, r.Cluster, "n1"), direct(t, r.Cluster, "n1")
+	do(blocker, "BEGIN; LOCK TABLE pg_locks")
 	if err := c.Close(ctx); err != nil {
 		t.Fatal(err)
 	}
+	stalltest.Until(t, "the session has ended", func() bool {
+		return valueOf(t, onlooker, "EXISTS (SELECT FROM pg_stat_activity WHERE pid = "+process+")") == "false"
+	})
+	do(blocker, "COMMIT")
 	want("n1 expire PID")
 	do(connect(), "SELECT pg_advisory_lock(1)")
 	want("n1 set PID")
