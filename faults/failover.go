@@ -156,15 +156,7 @@ func (f *failedOver) sentinel() string {
 // hosts that stay with it.
 func (f *failedOver) pairsToCut() [][2]string {
 	with := append([]string{f.oldMaster}, f.spec.Hosts...)
-	var ways [][2]string
-	for _, from := range append(slices.Clone(f.spec.members.hosts), f.spec.members.nodes...) {
-		for _, to := range f.spec.members.nodes {
-			if slices.Contains(with, from) != slices.Contains(with, to) {
-				ways = append(ways, [2]string{from, to})
-			}
-		}
-	}
-	return ways
+	return crossing(with, slices.Concat(f.spec.members.hosts, f.spec.members.nodes), f.spec.members.nodes)
 }
 
 func (f *failedOver) Heal(ctx context.Context) (string, error) {

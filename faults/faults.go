@@ -27,7 +27,8 @@ type Spec struct {
 	// nodes. Without this list, they affect all hosts. pause-host and kill-host need this list.
 	// clock-jump and clock-rate take either hosts or nodes. The
 	// fault failover takes this list only if the key "how" is isolate. The list then names the hosts that
-	// can still reach the old master (default: no host).
+	// can still reach the old master (default: no host). The role holder is the host that has reached a trigger
+	// such as "before holder writes".
 	Hosts []string `yaml:"hosts,omitempty"`
 	// The nodes that the fault affects. Without this list, faults of links affect all lock nodes.
 	// Faults of servers, such as pause-node, need this list. failover always affects the master.
@@ -50,7 +51,8 @@ type Spec struct {
 	Rate float64 `yaml:"rate,omitempty"`
 	// With pause-host: the clock of the host stops too, as in a suspended VM. Its check of the lease then passes.
 	Suspend bool `yaml:"suspend,omitempty"`
-	// The way to cause a failover: kill, command or isolate.
+	// The way to cause a failover: kill, command or isolate. With the fault partition, split puts the listed hosts
+	// and nodes on one side of the cut, and all others on the other side.
 	How string `yaml:"how,omitempty"`
 	// How long restart-node keeps a server down.
 	Down locks.Duration `yaml:"down,omitempty"`
@@ -87,8 +89,8 @@ type Spec struct {
 // DefaultMost is the longest duration of a fault if the scenario sets none.
 const DefaultMost = 10 * time.Second
 
-// members are the hosts and the lock nodes of a run.
-type members struct{ hosts, nodes []string }
+// members are the hosts and the lock nodes of a run. peers are the nodes that have links to the others.
+type members struct{ hosts, nodes, peers []string }
 
 // Controls are the actions that a fault can use on hosts, nodes and links.
 type Controls interface {

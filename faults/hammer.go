@@ -116,7 +116,11 @@ func (d *drawer) spec(k Kind, at, long time.Duration) (Spec, bool) {
 		d.drawKeys(k, &s)
 		return s, s.Hosts != nil
 	default:
-		s.Nodes = d.drawTarget(d.nodes, at, at+long)
+		nodes := d.nodes
+		if k.Data { // a Sentinel stores no keys, and only its name begins with s
+			nodes = slices.DeleteFunc(slices.Clone(nodes), func(n string) bool { return n[0] == 's' })
+		}
+		s.Nodes = d.drawTarget(nodes, at, at+long)
 		d.drawKeys(k, &s)
 		return s, s.Nodes != nil
 	}

@@ -1,34 +1,93 @@
 package faults
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"lockchaos/cluster"
 )
 
-// Holder stands in the nodes of a Spec for a server that has the lock when the fault starts.
+// Holder stands in the nodes of a Spec for a server that has the lock when the fault starts. In a trigger
+// it stands for any host, and in the hosts of a Spec for the host that has reached this trigger.
 const Holder = "holder"
 
 // LockIn names the key of the lock and the nodes that can keep it. Call it before Run if a fault
 // has the target Holder.
 func (s *Schedule) LockIn(key string, nodes []string) { s.lockKey, s.lockNodes = key, nodes }
 
+// claim gives a host that has reached a point the faults that wait there for a holder, and returns them.
+//
+// Such faults take turns in the order of their times: each waits until the earlier ones have ended. So an outage
+// delays them, but never piles them up. Faults with the same trigger share one turn and one holder.
+func (s *Schedule) claim(p Point) (claimed []*scheduledFault) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for len(s.turns) > 0 && isClosed(s.turns[0].ended) {
+		s.turns = s.turns[1:]
+	}
+	if len(s.turns) == 0 || s.turns[0].claimed {
+		return nil
+	}
+	next := s.turns[0].spec.From
+	if next.Point.Do != p.Do || next.Point.Before != p.Before || time.Since(s.began) < next.At {
+		return nil
+	}
+	s.turns[0].holders++
+	if s.turns[0].holders < next.Point.Nth {
+		return nil
+	}
+	for _, f := range s.turns {
+		if f.spec.From.At == next.At && f.spec.From.Point == next.Point {
+			f.claimed, f.spec.Hosts = true, withHolder(f.spec.Hosts, p.Host)
+			claimed = append(claimed, f)
+		}
+	}
+	return claimed
+}
+
+// inTurns returns the faults that wait for a holder, in the order of their times.
+func inTurns(all []*scheduledFault) []*scheduledFault {
+	turns := slices.DeleteFunc(slices.Clone(all), func(f *scheduledFault) bool { return f.spec.From.Point.Host != Holder })
+	slices.SortStableFunc(turns, func(a, b *scheduledFault) int { return cmp.Compare(a.spec.From.At, b.spec.From.At) })
+	return turns
+}
+
+func isClosed(c <-chan struct{}) bool {
+	select {
+	case <-c:
+		return true
+	default:
+		return false
+	}
+}
+
+// withHolder replaces Holder among the targets by a name, which then comes first.
+func withHolder(targets []string, name string) []string {
+	if !slices.Contains(targets, Holder) {
+		return targets
+	}
+	return append([]string{name}, slices.DeleteFunc(slices.Clone(targets), func(t string) bool { return t == Holder || t == name })...)
+}
+
 // aim replaces the target Holder of a fault by a node, and creates the fault.
 func (s *Schedule) aim(f *scheduledFault) error {
 	if f.fault != nil {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(s.ctx, actionLimit)
-	defer cancel()
-	node, err := s.holder(ctx, f)
-	if err != nil {
-		return fmt.Errorf("find the server that has the lock: %w", err)
-	}
 	spec := f.spec
-	spec.Nodes = append([]string{node}, slices.DeleteFunc(slices.Clone(spec.Nodes), func(n string) bool { return n == Holder || n == node })...)
+	if slices.Contains(spec.Nodes, Holder) {
+		ctx, cancel := context.WithTimeout(s.ctx, actionLimit)
+		defer cancel()
+		node, err := s.holder(ctx, f)
+		if err != nil {
+			return fmt.Errorf("find the server that has the lock: %w", err)
+		}
+		spec.Nodes = withHolder(spec.Nodes, node)
+	}
 	fault := f.kind.make(s.controls, spec, f.id)
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -3,6 +3,7 @@ package faults
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"lockchaos/cluster"
 	"lockchaos/history"
@@ -11,10 +12,57 @@ import (
 var partition = Kind{
 	Name: "partition", Noun: "a network cut", About: "drops everything that is sent over the links",
 	Effects: []string{history.CutsLinks},
-	Hosts:   true, Nodes: true, Heals: true, Keys: []string{"direction"}, draw: drawDirection,
+	Hosts:   true, Nodes: true, Heals: true, Keys: []string{"direction", "how"}, draw: drawDirection,
+	check: checkSplit,
 	make: func(c Controls, s Spec, id string) Fault {
-		return &partitioned{newLinks(c, s, id), cluster.Direction(s.Direction)}
+		if s.How != howSplit {
+			return &partitioned{newLinks(c, s, id), cluster.Direction(s.Direction)}
+		}
+		across := crossing(slices.Concat(s.Hosts, s.Nodes), slices.Concat(s.members.hosts, s.members.peers), s.members.nodes)
+		l := newPairLinks(c, s, id, across)
+		l.optional = s.Optional
+		return split{&partitioned{l, cluster.Both}}
 	},
+}
+
+// howSplit cuts the network in two. The hosts and nodes of the Spec are one side.
+const howSplit = "split"
+
+func checkSplit(s Spec) error {
+	switch {
+	case s.How == "":
+	case s.How != howSplit:
+		return &KeyError{"how", fmt.Sprintf("%q, expected %s", s.How, howSplit)}
+	case len(s.Hosts) == 0 || len(s.Nodes) == 0:
+		return &KeyError{"how", "a split needs the hosts and the nodes of one side"}
+	case s.Direction != "" && s.Direction != string(cluster.Both):
+		return &KeyError{"direction", "a split cuts both directions: remove direction"}
+	}
+	return nil
+}
+
+// crossing returns the links from sources to nodes that have only one end in side.
+func crossing(side, sources, nodes []string) (pairs [][2]string) {
+	for _, from := range sources {
+		for _, to := range nodes {
+			if slices.Contains(side, from) != slices.Contains(side, to) {
+				pairs = append(pairs, [2]string{from, to})
+			}
+		}
+	}
+	return pairs
+}
+
+// split is a partition whose targets are the links between its two sides.
+type split struct{ *partitioned }
+
+func (f split) Targets() []string { return f.names }
+
+func (f split) Start(ctx context.Context) (string, error) {
+	if len(f.names) == 0 {
+		return "", fmt.Errorf("%w: all hosts and nodes are on one side", errIdle)
+	}
+	return f.partitioned.Start(ctx)
 }
 
 type partitioned struct {

@@ -41,9 +41,10 @@ type Schedule struct {
 	pace func(host string, part int64) // orders goroutines that wake at the same instant; see cluster.Pacer
 
 	mu      sync.Mutex
-	counts  map[Point]int // how often each point was reached; Nth is 0 in the keys
-	passed  map[Point]int // for orders: like counts, but increased after the faults at that point have acted
-	changed chan struct{} // closed and replaced when passed changes
+	counts  map[Point]int     // how often each point was reached; Nth is 0 in the keys
+	passed  map[Point]int     // for orders: like counts, but increased after the faults at that point have acted
+	changed chan struct{}     // closed and replaced when passed changes
+	turns   []*scheduledFault // the faults that wait for a holder and have not ended; see claim
 	began   time.Time
 	timers  sync.WaitGroup
 	stop    context.CancelFunc
@@ -61,6 +62,10 @@ type scheduledFault struct {
 	// the simulation time stands still while a goroutine waits for a mutex.
 	acting chan struct{}
 	state  state
+
+	// For a fault that waits for a holder: how many have reached its point, and whether one has got it.
+	holders int
+	claimed bool
 
 	// begun is set when the start has finished. The fault cannot end before that. untilCount is how
 	// often the Until point had been reached by then.
@@ -101,19 +106,23 @@ func NewSchedule(log Log, c Controls, specs []Spec, orders []Order) (*Schedule, 
 			started: make(chan struct{}), ended: make(chan struct{}),
 		})
 		s.faults[i].part = int64(i)
-		if !slices.Contains(spec.Nodes, Holder) { // otherwise aim creates the fault when it starts
+		if !slices.Contains(spec.Nodes, Holder) && !slices.Contains(spec.Hosts, Holder) { // otherwise aim creates the fault when it starts
 			s.faults[i].fault = kind.make(c, spec, id)
 		}
 	}
+	s.turns = inTurns(s.faults)
 	return s, nil
 }
 
 // Fill sets the default targets of link faults: all hosts and all lock nodes. It also stores the
 // hosts and nodes of the run in each Spec.
-func Fill(specs []Spec, hosts, nodes []string) []Spec {
+func Fill(specs []Spec, hosts, nodes []string) []Spec { return FillPeers(specs, hosts, nil, nodes) }
+
+// FillPeers is like Fill for a run in which the nodes in peers have links to the other nodes.
+func FillPeers(specs []Spec, hosts, peers, nodes []string) []Spec {
 	filled := make([]Spec, len(specs))
 	for i, s := range specs {
-		s.members = members{hosts, nodes}
+		s.members = members{hosts: hosts, nodes: nodes, peers: peers}
 		if k, ok := Find(s.Kind); ok && k.Link() {
 			if len(s.Hosts) == 0 {
 				s.Hosts = hosts
@@ -207,6 +216,9 @@ func (s *Schedule) Reach(ctx context.Context, host string, do history.Do, before
 			return err
 		}
 	}
+	for _, f := range s.claim(p) {
+		s.start(f)
+	}
 	for _, f := range s.faults {
 		if hits(&f.spec.From, p, n) {
 			s.start(f)
@@ -236,18 +248,9 @@ func (s *Schedule) Reach(ctx context.Context, host string, do history.Do, before
 // runner does them on behalf of the host. Other steps are sent to the host, and wait there.
 func (s *Schedule) awaitResume(ctx context.Context, host string) error {
 	for i, f := range s.faults {
-		if !slices.Contains(f.kind.Effects, history.StopsHost) || !slices.Contains(f.spec.Hosts, host) {
+		stops := slices.Contains(f.kind.Effects, history.StopsHost) && isClosed(f.started) && !isClosed(f.ended)
+		if !stops || !slices.Contains(f.spec.Hosts, host) { // the hosts are final only after the start
 			continue
-		}
-		select {
-		case <-f.started:
-		default:
-			continue
-		}
-		select {
-		case <-f.ended:
-			continue
-		default:
 		}
 		select {
 		case <-f.ended:

@@ -354,7 +354,7 @@ func TestFill(t *testing.T) {
 		{Spec{Kind: "pause-host"}, Spec{Kind: "pause-host"}},
 		{Spec{Kind: "crash-node"}, Spec{Kind: "crash-node"}},
 	} {
-		c.want.members = members{hosts, nodes}
+		c.want.members = members{hosts: hosts, nodes: nodes}
 		if got := Fill([]Spec{c.spec}, hosts, nodes); !reflect.DeepEqual(got, []Spec{c.want}) {
 			t.Errorf("Fill(%+v) = %+v, want %+v", c.spec, got, c.want)
 		}

@@ -26,6 +26,7 @@ type Point struct {
 }
 
 // Trigger is a time since the start of the run, or a point. The zero value means "no trigger".
+// A point of the host Holder counts only from the time At on.
 type Trigger struct {
 	At    time.Duration
 	Timed bool
@@ -39,12 +40,25 @@ func (t Trigger) IsZero() bool { return t.text == "" }
 func (t Trigger) String() string { return t.text }
 
 // Later returns the trigger with its time multiplied by n.
-func (t Trigger) Later(n int) Trigger {
-	if t.Timed {
-		return At(t.At * time.Duration(n))
+func (t Trigger) Later(n int) Trigger { return t.StartingAt(t.At * time.Duration(n)) }
+
+// StartingAt returns the trigger with another time. The step of a named host has no time, and stays as it is.
+func (t Trigger) StartingAt(at time.Duration) Trigger {
+	switch {
+	case t.Timed:
+		return At(at)
+	case t.Point.Host != Holder:
+		return t
 	}
-	return t
+	next := On(t.Point)
+	if at > 0 {
+		next.At, next.text = at, At(at).text+then+next.text
+	}
+	return next
 }
+
+// then separates the time of a trigger from the step of a holder.
+const then = " then "
 
 // MarshalText writes the trigger as it was read.
 func (t Trigger) MarshalText() ([]byte, error) { return []byte(t.text), nil }
@@ -103,12 +117,15 @@ const TriggerHelp = `expected "at 200ms", "after w1 acquired" or "before w2 writ
 
 var (
 	timedForm = regexp.MustCompile(`^at (\S+)$`)
-	pointForm = regexp.MustCompile(`^(after|before) (w\d+) ([a-z]+)(?: (\d+))?$`)
+	pointForm = regexp.MustCompile(`^(after|before) (w\d+|holder) ([a-z]+)(?: (\d+))?$`)
 )
 
 // UnmarshalText reads a trigger.
 func (t *Trigger) UnmarshalText(b []byte) error {
 	s := strings.Join(strings.Fields(string(b)), " ")
+	if at, step, ok := strings.Cut(s, then); ok {
+		return t.readTimedStep(at, step)
+	}
 	if m := timedForm.FindStringSubmatch(s); m != nil {
 		d, err := time.ParseDuration(m[1])
 		if err != nil || d < 0 {
@@ -133,6 +150,19 @@ func (t *Trigger) UnmarshalText(b []byte) error {
 		}
 	}
 	*t = Trigger{Point: p, text: s}
+	return nil
+}
+
+// readTimedStep reads the two halves of "at 2s then before holder writes".
+func (t *Trigger) readTimedStep(at, step string) error {
+	var first, second Trigger
+	if err := cmp.Or(first.UnmarshalText([]byte(at)), second.UnmarshalText([]byte(step))); err != nil {
+		return err
+	}
+	if !first.Timed || second.Point.Host != Holder || second.At != 0 {
+		return fmt.Errorf(`trigger %q: expected a time and a step of the holder, as in "at 2s then before holder writes"`, at+then+step)
+	}
+	*t = second.StartingAt(first.At)
 	return nil
 }
 

@@ -189,8 +189,8 @@ func (l *activeRun) failure() error {
 	killed := map[string]bool{}
 	for _, f := range l.Scenario.Faults {
 		if k, _ := faults.Find(f.Kind); slices.Contains(k.Effects, history.EndsHost) {
-			for _, h := range f.Hosts {
-				killed[h] = true
+			for _, h := range l.Scenario.HostNames() {
+				killed[h] = killed[h] || mayHit(f, h)
 			}
 		}
 	}

@@ -160,8 +160,13 @@ func (r Run) Spec() cluster.Spec {
 func (r Run) setsClockOf(host string) bool {
 	return slices.ContainsFunc(r.Scenario.Faults, func(f faults.Spec) bool {
 		kind, _ := faults.Of(f)
-		return slices.Contains(kind.Effects, history.ShiftsHostClock) && slices.Contains(f.Hosts, host)
+		return slices.Contains(kind.Effects, history.ShiftsHostClock) && mayHit(f, host)
 	})
+}
+
+// mayHit reports whether a fault names a host, or a role that the host can have.
+func mayHit(f faults.Spec, host string) bool {
+	return slices.Contains(f.Hosts, host) || slices.Contains(f.Hosts, faults.Holder)
 }
 
 // lockName returns the name of the only lock of a run.
@@ -194,7 +199,11 @@ type activeRun struct {
 }
 
 func (l *activeRun) run(ctx context.Context) error {
-	specs := faults.Fill(l.Scenario.PlacedFaults(), l.Scenario.HostNames(), l.Scenario.NodeNames())
+	var peers []string
+	if sys := l.Scenario.Lock.Topology(); sys.Replicas > 0 || sys.Elects {
+		peers = l.Scenario.NodeNames()
+	}
+	specs := faults.FillPeers(l.Scenario.PlacedFaults(), l.Scenario.HostNames(), peers, l.Scenario.NodeNames())
 	schedule, err := faults.NewSchedule(l.rec, l.cluster, specs, l.Scenario.Order)
 	if err != nil {
 		return err
@@ -328,8 +337,9 @@ func (l *activeRun) endIfStuck(end func()) *atomic.Bool {
 func (l *activeRun) anotherRound() func(done int) bool {
 	rounds := l.Scenario.Workload.Rounds
 	wasOver := len(l.Scenario.Faults) == 0
+	end := time.Now().Add(l.Scenario.Workload.For.D())
 	return func(done int) bool {
-		if !l.schedule.Done() {
+		if !l.schedule.Done() || time.Now().Before(end) {
 			return true
 		}
 		if !wasOver {

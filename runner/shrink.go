@@ -80,6 +80,7 @@ func (k *Shrinker) Shrink(ctx context.Context, s *scenario.Scenario) error {
 	k.allowInconclusive, k.firstKinds = k.last.Outcome == checker.Inconclusive, safety(k.last)
 	k.foundAt = k.last.Findings[slices.IndexFunc(k.last.Findings, k.wanted)].at
 	k.best = first
+	k.withoutTimeLimit()
 	k.oneFault()
 	k.smallest()
 	k.rounder()

@@ -30,7 +30,7 @@ func (k *Shrinker) smallest() {
 
 // weigh returns the sizes that shrinking reduces.
 func weigh(s *scenario.Scenario) [6]int64 {
-	w := [6]int64{int64(len(s.Faults)), int64(len(s.Order)), 0, int64(s.Hosts), 0, int64(s.Workload.Rounds)}
+	w := [6]int64{int64(len(s.Faults)), int64(len(s.Order)), 0, int64(s.Hosts), int64(s.Workload.For), int64(s.Workload.Rounds)}
 	for _, f := range s.Faults {
 		w[2] += int64(len(f.Hosts) + len(f.Nodes))
 		w[4] += int64(f.For + f.Latency + f.Jitter)
@@ -52,13 +52,24 @@ const maxAlone = 8
 // step by step. The search also gets stuck less often at a schedule that no single step can reduce.
 func (k *Shrinker) oneFault() {
 	near := slices.DeleteFunc(slices.Clone(k.best.Faults), func(f faults.Spec) bool {
-		return !f.From.Timed || f.From.At > k.foundAt
+		return !hasTime(f.From) || f.From.At > k.foundAt
 	})
 	slices.SortStableFunc(near, func(a, b faults.Spec) int { return cmp.Compare(b.From.At, a.From.At) })
 	for _, f := range near[:min(len(near), maxAlone)] {
 		if len(k.best.Faults) > 2 && k.tryKeep(k.withFaults([]faults.Spec{f})) {
 			return
 		}
+	}
+}
+
+// hasTime reports whether a trigger is a time, or waits for a holder from a time on.
+func hasTime(t faults.Trigger) bool { return t.Timed || t.Point.Host == faults.Holder }
+
+// withoutTimeLimit lets the hosts end after the faults, which also makes each later try short.
+func (k *Shrinker) withoutTimeLimit() {
+	if s := *k.best; s.Workload.For > 0 {
+		s.Workload.For = 0
+		k.tryKeep(s)
 	}
 }
 
@@ -192,7 +203,7 @@ func half(d locks.Duration) locks.Duration {
 func (k *Shrinker) earlier() {
 	first := time.Duration(-1)
 	for _, f := range k.best.Faults {
-		if f.From.Timed && (first < 0 || f.From.At < first) {
+		if hasTime(f.From) && (first < 0 || f.From.At < first) {
 			first = f.From.At
 		}
 	}
@@ -200,9 +211,7 @@ func (k *Shrinker) earlier() {
 		by := (first / 2).Truncate(time.Millisecond)
 		list := slices.Clone(k.best.Faults)
 		for i := range list {
-			if list[i].From.Timed {
-				list[i].From = faults.At(list[i].From.At - by)
-			}
+			list[i].From = list[i].From.StartingAt(list[i].From.At - by)
 		}
 		k.tryKeep(k.withFaults(list))
 	}
@@ -235,11 +244,7 @@ func (k *Shrinker) rounded(list []faults.Spec) bool {
 	return (apart(list) || !apart(k.best.Faults)) && k.tryKeep(k.withFaults(list))
 }
 
-func roundStart(f *faults.Spec) {
-	if f.From.Timed {
-		f.From = faults.At(toMilliseconds(f.From.At))
-	}
-}
+func roundStart(f *faults.Spec) { f.From = f.From.StartingAt(toMilliseconds(f.From.At)) }
 
 func roundLengths(f *faults.Spec) {
 	for _, d := range []*locks.Duration{&f.For, &f.Latency, &f.Jitter, &f.By, &f.Down, &f.Most} {

@@ -99,14 +99,26 @@ func (s *Scenario) validateTimes(path string, f faults.Spec, kind faults.Kind) *
 	ends := !f.Until.IsZero() || f.For != 0
 	return first(
 		must(!f.From.IsZero(), path, "%s needs a from: %s", f.Kind, faults.TriggerHelp),
-		s.validateTrigger(path+".from", f.From),
+		s.validateStart(path+".from", f.From),
 		s.validateTrigger(path+".until", f.Until),
 		must(kind.Heals || !ends, path, "%s has no end: remove until and for", f.Kind),
 		must(!kind.Heals || ends, path, "%s needs an end: add until or for", f.Kind),
 		must(f.For >= 0, path+".for", "%s, expected above 0", f.For),
 		must(f.Most > 0, path+".most", "%s, expected above 0", f.Most),
 		must(f.For <= f.Most, path+".for", "%s, expected at most %s: set most to allow a longer fault", f.For, f.Most),
-		must(!f.Until.Timed || !f.From.Timed || f.Until.At > f.From.At, path+".until", "the end %q is not after the start %q", f.Until, f.From),
+		must(!f.Until.Timed || !f.From.Timed && f.From.At == 0 || f.Until.At > f.From.At, path+".until", "the end %q is not after the start %q", f.Until, f.From),
+	)
+}
+
+// validateStart checks the start of a fault. Only a start can wait for a holder.
+func (s *Scenario) validateStart(path string, t faults.Trigger) *problem {
+	if t.Point.Host != RoleHolder {
+		return s.validateTrigger(path, t)
+	}
+	return first(
+		must(t.Point.Do != history.Acquire || !t.Point.Before, path, `%q never happens: a host is a holder only "after holder acquired"`, t),
+		must(t.At < s.Deadline.D(), path, "%q is not before the deadline of %s", t, s.Deadline),
+		s.validateReachable(path, t),
 	)
 }
 
@@ -129,7 +141,11 @@ func (s *Scenario) validateTargets(path string, f faults.Spec, kind faults.Kind)
 			}
 			continue
 		}
-		if p := s.hostExists(at, h); p != nil {
+		p := s.hostExists(at, h)
+		if h == RoleHolder {
+			p = must(f.From.Point.Host == RoleHolder, at, `the host %s needs a from such as "before holder writes"`, h)
+		}
+		if p != nil {
 			return p
 		}
 	}

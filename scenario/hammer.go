@@ -37,7 +37,7 @@ func (s *Scenario) validateHammer() *problem {
 		if p := must(!k.Data || !s.system().Sharded, path, "a hammer cannot draw %s for a Redis Cluster, because only one master has the lock", kind); p != nil {
 			return p
 		}
-		if p := must(!k.Data || !s.failsOver(), path, "a hammer cannot draw %s for a Sentinel group, because it might hit a Sentinel", kind); p != nil {
+		if p := must(!k.Data || k.Clock || !s.failsOver(), path, "a hammer cannot draw %s for a Sentinel group: write it under faults", kind); p != nil {
 			return p
 		}
 		if p := must(!k.Failovers, path, "a hammer cannot draw %s, because its target depends on who is the master", kind); p != nil {

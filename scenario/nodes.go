@@ -79,7 +79,11 @@ func (s *Scenario) hasPeerLinks() bool { return s.failsOver() || s.system().Elec
 // usesPeerLinks reports whether a fault acts on a link that begins at a node.
 func (s *Scenario) usesPeerLinks() bool {
 	isNode := func(name string) bool { return slices.Contains(s.NodeNames(), name) }
-	return slices.ContainsFunc(s.Faults, func(f faults.Spec) bool { return slices.ContainsFunc(f.Hosts, isNode) })
+	return slices.ContainsFunc(s.Faults, func(f faults.Spec) bool {
+		kind, _ := faults.Of(f)
+		isSplit := kind.Link() && f.How != ""
+		return isSplit || slices.ContainsFunc(f.Hosts, isNode)
+	})
 }
 
 // DataNodes are the lock nodes that keep locks: n1, n2, …, the replicas last.

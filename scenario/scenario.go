@@ -139,6 +139,8 @@ type Workload struct {
 	// The minimum number of times that each host takes the lock. If there are faults, the hosts
 	// continue until all faults are over, and then do one more round.
 	Rounds int `yaml:"rounds"`
+	// The hosts continue at least until this time since the start of the run.
+	For locks.Duration `yaml:"for,omitempty"`
 	// The number of writes in one round, all after one read (1).
 	Writes int `yaml:"writes,omitempty"`
 	// The time before each write.

@@ -186,6 +186,7 @@ func (s *Scenario) validateWorkload() *problem {
 		oneOf("workload.kind", w.Kind, workloads.Names()),
 		oneOf("workload.discipline", w.Discipline, disciplines),
 		must(w.Rounds >= 1 && w.Rounds <= MaxRounds && w.Rounds*s.Hosts <= MaxRounds, "workload.rounds", "%d for each of %d hosts, expected 1 to %d in all", w.Rounds, s.Hosts, MaxRounds),
+		must(w.For == 0 || w.For > 0 && w.For < s.Deadline, "workload.for", "%s, expected above 0 and below the deadline %s", w.For, s.Deadline),
 		must(w.Writes >= 1 && w.Writes <= MaxWrites, "workload.writes", "%d, expected 1 to %d", w.Writes, MaxWrites),
 		w.Work.atLeast(0, "workload.work", "0 or more"),
 		w.Rest.atLeast(0, "workload.rest", "0 or more"),
