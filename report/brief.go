@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"maps"
+	"path"
 	"slices"
 	"strings"
 	"text/tabwriter"
@@ -15,6 +16,7 @@ import (
 	"lockchaos/locks"
 	"lockchaos/report/clean"
 	"lockchaos/results"
+	"lockchaos/runner"
 	"lockchaos/workloads"
 	"lockchaos/workloads/workload"
 )
@@ -44,7 +46,7 @@ func Brief(w io.Writer, d *Digest, width int) error {
 			text = hanging(wide, "", 2, a.headline()) + "\n" + text
 		}
 	} else {
-		text, table = answerTable(all, wide)+d.failovers(wide), d.guardTable(all, wide)
+		text, table = answerTable(all, wide)+d.failovers(wide)+d.longestOutage(wide), d.guardTable(all, wide)
 	}
 	text = missingNotice(d.Missing, wide) + text
 	odd := complaints(shortened(d.Assessments()), len(d.Questions) == 1)
@@ -187,7 +189,11 @@ func (d *Digest) replaced() bool {
 // selfTest reports whether the runs cover several scenarios with locks of the catalogue. The
 // results of these locks are known, so the runs also test this program.
 func (d *Digest) selfTest() bool {
-	return len(d.Questions) > 1 && !slices.ContainsFunc(d.Runs, func(t *RunSummary) bool { return t.Lock != "" || t.System == locks.External })
+	isUsers := func(t *RunSummary) bool {
+		fromFile := path.Ext(runner.ScenarioOfCommand(t.Repeat)) != "" // the name of a scenario has no dot
+		return t.Lock != "" || t.System == locks.External || fromFile
+	}
+	return len(d.Questions) > 1 && !slices.ContainsFunc(d.Runs, isUsers)
 }
 
 // SelfTest says whether chaos found what its scenarios document. This says nothing about a lock of
@@ -373,7 +379,7 @@ func (q *Question) outcomes(width int) string {
 	}
 	var worst *RunSummary
 	for _, c := range q.Cells {
-		b.WriteString(hanging(width, pad(clean.Line(guardLabel(c.Guard), maxName), left), left, clean.Line(c.happened(), maxWords)))
+		b.WriteString(hanging(width, pad(clean.Line(guardLabel(c.Guard), maxName), left), left, clean.Line(c.happened()+c.Shown.outageSentence(), maxWords)))
 		if worst == nil || c.Shown.urgency() < worst.urgency() {
 			worst = c.Shown
 		}

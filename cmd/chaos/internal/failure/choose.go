@@ -16,9 +16,21 @@ import (
 // Offer says how to save the first of the worst runs as one file.
 func Offer(out io.Writer, runs []*results.Assessment) {
 	if failed := worstRuns(runs); len(failed) > 0 {
+		slices.SortStableFunc(failed, func(a, b *results.Assessment) int { return harm(b.Verdict) - harm(a.Verdict) })
 		name := FileWord(filepath.Base(failed[0].Scenario)) + Extension
 		fmt.Fprintf(out, "a failure as one file: %s report %s -o %s\n", program.Name(), program.Quote(failed[0].Dir), name)
 	}
+}
+
+// harm ranks a failure: wrong data is worse than a broken run, and that is worse than a bug in a safe run.
+func harm(v *checker.Verdict) int {
+	switch {
+	case v.Resource == checker.Violated:
+		return 2
+	case v.Outcome == checker.Violated:
+		return 1
+	}
+	return 0
 }
 
 // worstRuns returns the unexpected failures, or all failures if each is expected.

@@ -1,0 +1,89 @@
+package facts
+
+import (
+	"slices"
+	"time"
+
+	"lockchaos/history"
+)
+
+// LongestOutage returns the longest time in which hosts kept asking for a lock, and nobody got it or worked with it.
+// by is the fault that acted in this time and began closest to its start, or nil.
+func (r *Run) LongestOutage() (from, to time.Duration, by *Fault) {
+	for _, l := range r.Locks {
+		tries := slices.DeleteFunc(slices.Clone(l.Acquires), func(o *Op) bool { return o.Ret == nil })
+		var holder *Grant
+		for i := 0; i <= len(l.Grants); i++ {
+			end := r.End()
+			if i < len(l.Grants) {
+				end = AtEvent(l.Grants[i].Ret())
+			}
+			if holder == nil || end.T-holder.Got() > to-from {
+				if a, b := r.longestAsking(tries, r.lastWork(holder, end.Pos), end.T); b-a > to-from {
+					from, to = a, b
+				}
+			}
+			for len(tries) > 0 && Pos(tries[0].Ret) <= end.Pos {
+				tries = tries[1:]
+			}
+			if i < len(l.Grants) {
+				holder = l.Grants[i]
+			}
+		}
+	}
+	return from, to, r.faultNear(from, to)
+}
+
+// lastWork returns the time of the last step of a holder before a position, or of its pause. It is 0 for nil.
+func (r *Run) lastWork(g *Grant, p int64) time.Duration {
+	if g == nil {
+		return 0
+	}
+	last := g.Ret()
+	for _, o := range slices.Concat(g.Reads, g.writes, g.Checks, g.Extends, g.Releases) {
+		if Pos(o.Call) < p && o.Call.Seq > last.Seq {
+			last = o.Call
+		}
+	}
+	for _, f := range r.Faults {
+		if f.Stops(g.Host) && f.Start != nil && f.Start.Seq > g.Ret().Seq && f.Start.Seq < last.Seq {
+			last = f.Start
+		}
+	}
+	return last.T
+}
+
+// longestAsking returns the longest part of a period in which hosts asked for the lock. A lease without any
+// acquire ends such a part. tries are in the order of their calls.
+func (r *Run) longestAsking(tries []*Op, start, end time.Duration) (from, to time.Duration) {
+	var first, last time.Duration
+	asking := false
+	for _, o := range tries {
+		if o.Call.T >= end {
+			break
+		}
+		if o.Ret.T <= start {
+			continue
+		}
+		if !asking || o.Call.T-last > r.History.Header.TTL {
+			asking, first = true, max(o.Call.T, start)
+		}
+		last = max(last, min(o.Ret.T, end))
+		if last-first > to-from {
+			from, to = first, last
+		}
+	}
+	return from, to
+}
+
+func (r *Run) faultNear(from, to time.Duration) (near *Fault) {
+	for _, f := range r.Faults {
+		if f.Start == nil || f.Name == history.Deadline || f.Start.T > to || r.TimeOf(f.Until(r))+r.Tolerance.Delay < from {
+			continue
+		}
+		if near == nil || (f.Start.T-from).Abs() < (near.Start.T-from).Abs() {
+			near = f
+		}
+	}
+	return near
+}
