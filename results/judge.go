@@ -52,8 +52,8 @@ type Assessment struct {
 	Kept bool `json:"-"`
 }
 
-// Judge judges a new run like JudgeContext. But it saves Porcupine's page only if the run is not as
-// expected, because readers rarely open the page of an expected run.
+// Judge judges a new run like JudgeContext. But it saves Porcupine's page only if the run is broken or not
+// as expected, because readers rarely open the page of another run.
 func Judge(dir string) (*Assessment, error) { return judge(context.Background(), dir, false) }
 
 // JudgeContext judges the saved history of a run directory, and saves the verdict and Porcupine's
@@ -89,7 +89,7 @@ func judge(ctx context.Context, dir string, draw bool) (*Assessment, error) {
 	}
 	a.Differences, a.Known = m.Expect.Compare(a.Verdict), m.knownFaults(a.Verdict)
 	a.AsExpected = len(a.Differences) == 0 && a.Error == ""
-	if h != nil && (draw || !a.AsExpected) {
+	if h != nil && (draw || !a.AsExpected || a.Verdict.Outcome == checker.Violated) {
 		if err := savePage(dir, h, a.Verdict.Oracles); err != nil {
 			return a, err
 		}

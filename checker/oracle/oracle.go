@@ -3,9 +3,11 @@
 package oracle
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"iter"
+	"slices"
 	"time"
 
 	"github.com/anishathalye/porcupine"
@@ -21,6 +23,10 @@ const (
 	PropertyTokens   = "tokens"           // tokens of one lock increase
 	PropertyResource = "resource"         // the writes follow the rules of the workload, one after another
 )
+
+// PropertyWork says that one host at a time works as a holder, see facts.Run.Working. Only ConsultOn and Visualise
+// know it.
+const PropertyWork = "work"
 
 // The answers of an oracle.
 const (
@@ -73,13 +79,27 @@ func Consult(r *facts.Run, o Limits) ([]Report, error) {
 	c := &consultation{r: r, o: o, deadline: time.Now().Add(o.PorcupineLimit)}
 	var reports []Report
 	for _, property := range []string{PropertyMutex, PropertyBeliefs, PropertyTokens, PropertyResource} {
-		rep := c.judge(property)
-		if rep.Porcupine != AnswerUnknown && rep.Porcupine != rep.Sweep {
-			return nil, &DisagreementError{rep}
+		rep, err := c.agree(property)
+		if err != nil {
+			return nil, err
 		}
 		reports = append(reports, rep)
 	}
 	return reports, nil
+}
+
+// ConsultOn is like Consult for one property.
+func ConsultOn(r *facts.Run, property string, o Limits) (Report, error) {
+	o = o.withDefaults()
+	return (&consultation{r: r, o: o, deadline: time.Now().Add(o.PorcupineLimit)}).agree(property)
+}
+
+func (c *consultation) agree(property string) (Report, error) {
+	rep := c.judge(property)
+	if rep.Porcupine != AnswerUnknown && rep.Porcupine != rep.Sweep {
+		return rep, &DisagreementError{rep}
+	}
+	return rep, nil
 }
 
 // judge checks one property of every lock with both oracles.
@@ -112,6 +132,8 @@ func (c *consultation) sweep(property string, l *facts.Lock) bool {
 		return c.r.Admits(l.Promises).Legal()
 	case PropertyBeliefs:
 		return c.r.Admits(l.Beliefs).Legal()
+	case PropertyWork:
+		return c.r.Admits(c.r.Working(l)).Legal()
 	case PropertyTokens:
 		return ordered(tokens(l))
 	case PropertyResource:
@@ -126,6 +148,8 @@ func (c *consultation) chunks(property string, l *facts.Lock) iter.Seq[chunk] {
 		return holderChunks(c.r.Admits(l.Promises), c.o.ChunkOps)
 	case PropertyBeliefs:
 		return holderChunks(c.r.Admits(l.Beliefs), c.o.ChunkOps)
+	case PropertyWork:
+		return holderChunks(c.r.Admits(c.r.Working(l)), c.o.ChunkOps)
 	case PropertyTokens:
 		return stepChunks(tokens(l), c.o.ChunkOps, c.r.Last())
 	case PropertyResource:
@@ -159,27 +183,50 @@ func (c *consultation) check(ch chunk) string {
 	return AnswerUnknown
 }
 
-// Visualise writes a page that shows the first chunk of h that violates a property according
-// to Porcupine. It returns false and writes nothing if there is no such chunk.
+// aroundViolation is the size of the chunks of a picture. With more, the violation would lie beyond the first screen.
+const aroundViolation = 2
+
+// Visualise writes a page that shows the operations of h around the first violation of a property according
+// to Porcupine. It returns false and writes nothing if there is no violation.
 func Visualise(h *history.History, property string, o Limits, w io.Writer) (bool, error) {
 	r, err := facts.New(h)
 	if err != nil {
 		return false, err
 	}
+	o.ChunkOps = cmp.Or(o.ChunkOps, aroundViolation)
 	o = o.withDefaults()
 	c := &consultation{r: r, o: o, deadline: time.Now().Add(o.PorcupineLimit)}
 	for _, l := range r.Locks {
+		var before chunk
 		for ch := range c.chunks(property, l) {
 			if c.check(ch) != AnswerIllegal {
+				before = ch
 				continue
 			}
-			if len(ch.ops) > o.MaxChunkOps {
-				ch.ops = ch.ops[:o.MaxChunkOps&^1]
-			}
+			ch = c.around(before, ch)
 			return true, draw(describe(ch.model, r), rowPerHost(ch.ops, r), time.Until(c.deadline), w)
 		}
 	}
 	return false, nil
+}
+
+// around returns the operations to draw for an illegal chunk. before is the legal chunk before it, if there is one.
+func (c *consultation) around(before, ch chunk) chunk {
+	if !ch.partDecides { // the chunk has writes, and the violation may be the first of them
+		if len(before.ops) > 0 {
+			ch.model, ch.ops = before.model, slices.Concat(before.ops, ch.ops)
+		}
+		return ch
+	}
+	all := ch.ops[:min(len(ch.ops), c.o.MaxChunkOps&^1)]
+	for n := 2; n < len(all); n *= 2 { // a holder has two operations
+		if ch.ops = all[:n]; c.check(ch) == AnswerIllegal {
+			all = all[:min(n+aroundViolation, len(all))]
+			break
+		}
+	}
+	ch.ops = all
+	return ch
 }
 
 func draw(m porcupine.Model, ops []porcupine.Operation, limit time.Duration, w io.Writer) error {

@@ -181,13 +181,15 @@ type runView struct {
 	Latency  template.HTML
 	Moments  []timeline.Moment
 	Margin   string
-	Rest     []checker.Finding
-	More     int // findings that are not shown
-	Problems []string
-	Links    []linked
-	Facts    []fact
-	Trust    []string
-	Limits   []string
+	// Porcupine says what Porcupine has found, and PorcupineLink leads to its picture.
+	Porcupine, PorcupineLink string
+	Rest                     []checker.Finding
+	More                     int // findings that are not shown
+	Problems                 []string
+	Links                    []linked
+	Facts                    []fact
+	Trust                    []string
+	Limits                   []string
 }
 
 // piece is a part of a story: text, or the number of a moment in the picture.
@@ -221,6 +223,10 @@ func (v *view) Run(t *report.RunSummary, id string) *runView {
 			r.Timeline = template.HTML(drawing.Timeline(tl, id))
 			r.Latency = template.HTML(drawing.Latency(tl))
 		}
+	}
+	r.Porcupine = porcupine(t.Verdict)
+	if len(t.Pages) > 0 {
+		r.PorcupineLink = v.link(t, t.Pages[0])
 	}
 	for _, name := range t.Pages {
 		property := strings.TrimSuffix(strings.TrimPrefix(name, "porcupine-"), ".html")

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"lockchaos/checker"
+	"lockchaos/checker/oracle"
 	"lockchaos/checker/timeline"
 	"lockchaos/history"
 	"lockchaos/report"
@@ -89,6 +90,29 @@ func fault(blame string) string {
 		others = ", and perhaps others"
 	}
 	return fmt.Sprintf("The %s %s at fault%s.", strings.Join(known, " and the "), verb, others)
+}
+
+// porcupine says in plain words which properties Porcupine has found violated, or returns "".
+func porcupine(v *checker.Verdict) string {
+	if v == nil {
+		return ""
+	}
+	var found []string
+	for _, o := range v.Oracles {
+		words := map[string]string{
+			oracle.PropertyMutex:    "the servers gave the lock to a host while another still had it",
+			oracle.PropertyBeliefs:  "two hosts thought that they had the lock at once",
+			oracle.PropertyTokens:   "a fencing token did not rise",
+			oracle.PropertyResource: "the writes are not linearizable: no order of them keeps the data right",
+		}[o.Property]
+		if o.Porcupine == oracle.AnswerIllegal && words != "" {
+			found = append(found, words)
+		}
+	}
+	if found == nil {
+		return ""
+	}
+	return "The checker Porcupine found that " + strings.Join(found, ", and that ") + "."
 }
 
 // trust lists the assumptions and the checks behind a verdict.

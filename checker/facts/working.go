@@ -1,0 +1,20 @@
+package facts
+
+// Working returns the intervals in which the hosts worked as holders of a lock, sorted by start. Each lasts from
+// a grant until its last operation reached the resource, even if the guard refused it. Unlike a belief, it does not
+// end with the lease: a host that checks its lease and then pauses still writes. Both bounds are inner bounds.
+func (r *Run) Working(l *Lock) []Interval {
+	ends := map[*Grant]int64{}
+	for _, e := range r.Effects(l) {
+		ends[e.Grant] = max(ends[e.Grant], e.After)
+	}
+	var all []Interval
+	for _, g := range l.Grants {
+		if end := ends[g]; end > g.Returned() {
+			all = append(all, Interval{
+				Call: g.Called(), Start: g.Returned(), End: end, StartT: g.Got(), EndT: r.TimeOf(end), Grant: g.Index, Shared: g.Reader(),
+			})
+		}
+	}
+	return all
+}
