@@ -60,7 +60,8 @@ func newMember(g *service.Group, node string) (service.Server, error) {
 	}), nil
 }
 
-// probe checks that a member sends its greeting.
+// probe checks that a member greets and answers a PING. The greeting alone crosses a link only once, so it would
+// not prove a delay.
 func probe(ctx context.Context, _ wire.Login, from, addr string) error {
 	c, err := wire.DialFrom(ctx, from, addr)
 	if err != nil {
@@ -68,9 +69,16 @@ func probe(ctx context.Context, _ wire.Login, from, addr string) error {
 	}
 	defer c.Close()
 	defer context.AfterFunc(ctx, func() { c.Close() })()
-	line, err := bufio.NewReader(c).ReadString('\n')
+	lines := bufio.NewReader(c)
+	line, err := lines.ReadString('\n')
 	if err == nil && !strings.HasPrefix(line, "INFO ") {
 		err = fmt.Errorf("unexpected greeting %q", line)
+	}
+	if err == nil {
+		_, err = c.Write([]byte("PING\r\n"))
+	}
+	for err == nil && !strings.HasPrefix(line, "PONG") { // a change of the cluster sends a further INFO
+		line, err = lines.ReadString('\n')
 	}
 	return err
 }
