@@ -27,9 +27,9 @@ LDFLAGS := -w -X lockchaos/results.Commit=$(COMMIT)
 build:
 	@scripts/heartbeat.sh "building; the first time takes minutes" $(STATIC) build -ldflags '$(LDFLAGS)' -o chaos ./cmd/chaos
 
-# chaos installs missing packages and compares one Redis, Sentinel and Redlock.
+# chaos installs missing packages, and hammers and compares one Redis, Sentinel and Redlock.
 chaos: deps build
-	@scripts/on-this-machine.sh versus
+	@scripts/on-this-machine.sh hammer versus
 
 # Tests mostly wait for real servers, so several run at the same time. On a busy machine, a package can take
 # longer than the default limit of 10 minutes. The test cache notices neither a new server nor a change of the
@@ -189,6 +189,16 @@ WAYS := 200
 versus-test: deps
 	$(STATIC) test ./versus/internal/table -count=1 -timeout 0 -v -run '^TestNoHoldsAtRandomMoments$$' -args -random-ways $(WAYS)
 	$(STATIC) test ./cmd/chaos -count=1 -timeout 0 -v -run '^TestVersus(CallsAgree|OfAReview)$$' -args -versus-quiet $(QUIET) -versus-bursts $(BURSTS)
+
+# hammer-test hammers real servers with SEEDS seeds, each fourth beside four busy processes. It then compares the memory
+# of a call of LONGEST with that of a tenth of it, runs on agents, and measures the figures. This takes an hour.
+## chaos hammer on real servers, also under load and for long
+SEEDS := 20
+LONGEST := 30m
+.PHONY: hammer-test
+hammer-test: deps-test build
+	$(STATIC) test ./versus/hammer -count=1 -timeout 0 -v -run '^TestServers' -bench Call -benchtime 1x -args -seeds $(SEEDS) -long $(LONGEST) -chaos "$(CURDIR)/chaos"
+	$(STATIC) test ./compose -count=1 -v -run '^TestHammerOnLoopback$$' -args -hammer
 
 # servers-test installs other versions of the servers with micromamba, and runs tests and a suite on
 # each, for example: make servers-test SUITE=default SERVERS=valkey-server=9.1

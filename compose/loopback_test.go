@@ -39,15 +39,7 @@ func TestStackOnLoopback(t *testing.T) {
 	l := loopback{t, testtier.Program(t, ".."), map[string]string{"token": t.TempDir()}}
 	l.write(filepath.Join(l.sources["token"], "token"), token)
 
-	runner := stack.Services["chaos"]
-	var addresses []string
-	for name := range runner.DependsOn {
-		agent := stack.Services[name]
-		port, addr := l.start(agent)
-		addresses = append(addresses, `"`+name+":"+port+`"`, `"`+addr+`"`)
-		l.checkHealth(agent, port, addr)
-	}
-	l.moveAgents("cluster.yaml", addresses)
+	runner := l.startAgents(stack)
 	said := l.run(l.command(runner, runner.Command))
 	saved.checkResults(t, scenarios)
 	saved.checkSecret(t, token, said)
@@ -78,6 +70,20 @@ func (l loopback) run(cmd *exec.Cmd) []byte {
 		l.Fatalf("%s: %v\n%s", cmd, err, tail(out, 60))
 	}
 	return out
+}
+
+// startAgents starts the services on which the runner depends, and returns the runner.
+func (l loopback) startAgents(stack *types.Project) types.ServiceConfig {
+	runner := stack.Services["chaos"]
+	var addresses []string
+	for name := range runner.DependsOn {
+		agent := stack.Services[name]
+		port, addr := l.start(agent)
+		addresses = append(addresses, `"`+name+":"+port+`"`, `"`+addr+`"`)
+		l.checkHealth(agent, port, addr)
+	}
+	l.moveAgents("cluster.yaml", addresses)
+	return runner
 }
 
 // moveAgents gives the services a copy of the cluster file, with the addresses on loopback.

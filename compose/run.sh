@@ -5,6 +5,7 @@
 # the last lines of each container follow.
 #   compose/run.sh quick
 #   compose/run.sh 'redlock/*' --guard none
+#   compose/run.sh hammer --for 1m     (the arguments of chaos hammer)
 #   compose/run.sh versus --ttl 10s    (the arguments of chaos versus)
 set -euo pipefail
 
@@ -31,8 +32,8 @@ compose+=(-f "$here/compose.yaml")
 if [ "$(id -u)" != 0 ]; then
 	export CHAOS_UID="${CHAOS_UID:-$(id -u)}" CHAOS_GID="${CHAOS_GID:-$(id -g)}"
 fi
-if [ "${1:-}" = versus ]; then
-	export CHAOS_COMMAND=versus
+if [ "${1:-}" = hammer ] || [ "${1:-}" = versus ]; then
+	export CHAOS_COMMAND=$1
 	set -- --on remote "${@:2}" # without any argument, CHAOS_RUN would be the default suite
 fi
 [ $# -eq 0 ] || export CHAOS_RUN="${*@Q}" # Compose splits it as a shell does

@@ -2,6 +2,7 @@ package faults
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"sync"
@@ -178,6 +179,8 @@ func (s *Schedule) runTimers(f *scheduledFault) {
 	}
 	if s.sleep(limit, f.ended) && s.paceFault(f) {
 		s.heal(f, missed)
+	} else if f.kind.Link() && errors.Is(s.ctx.Err(), context.Canceled) {
+		s.heal(f, false) // a write on such a link ignores its context, and the run waits for it before Close
 	}
 }
 

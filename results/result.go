@@ -30,6 +30,7 @@ const (
 	KindExplore Kind = "explore"
 	KindVersus  Kind = "versus"
 	KindApp     Kind = "app"
+	KindHammer  Kind = "hammer"
 )
 
 // Result is the shape that all kinds of results have. Package kinds reads it from a folder.

@@ -50,6 +50,9 @@ type Batch struct {
 	Dir      string // if set, the runs are saved here, and not in a new directory below Root
 	Machine  results.Machine
 	Progress Progress
+	// EndEarly, when it is closed, ends the work of the hosts on real servers. Unlike after the end of the context,
+	// each run then reads its resource, so its history is complete.
+	EndEarly <-chan struct{}
 
 	gauge     *gauge                  // nil in the simulation
 	stop      context.CancelCauseFunc // ends the batch
@@ -316,6 +319,7 @@ func (b Batch) record(ctx context.Context, dir string, p plannedRun) (err error)
 	}
 	defer os.Remove(r.Logs) // this removes the directory only if it is empty
 	if b.Around == nil {
+		r.endEarly = b.EndEarly
 		return r.Do(ctx, b.World, f)
 	}
 	b.Around(func() { err = r.Do(context.Background(), b.World, untilDone{ctx, f}) })

@@ -85,6 +85,8 @@ type Run struct {
 	thin  bool   // see cluster.Spec
 	key   string // see withToldKey
 	draft *draft // nil if the history is written at once
+
+	endEarly <-chan struct{} // see Batch.EndEarly
 }
 
 // Time limits that a scenario does not set.
@@ -248,6 +250,8 @@ func (l *activeRun) work(ctx context.Context) error {
 	go func() {
 		select {
 		case <-l.rec.Failed():
+			cancel()
+		case <-l.endEarly:
 			cancel()
 		case <-ctx.Done():
 		}

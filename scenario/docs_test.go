@@ -27,6 +27,7 @@ func TestDocs(t *testing.T) {
 	d.structure("scenario.Scenario", "The file", "")
 	d.structure("scenario.Search", "`searches` of a suite", "")
 	d.structure("scenario.Comparison", "`comparisons` of a suite", "")
+	d.structure("scenario.HammerCall", "`hammers` of a suite", "")
 	d.systems()
 	d.guards()
 	golden.Check(t, "../docs/scenario-keys.md", d.String())
@@ -36,7 +37,7 @@ const docsHead = `# Reference: scenario keys
 
 <!-- Made from the Go types by "go test ./scenario -run TestDocs -update". -->
 
-Look up the keys, lock systems, workloads and guards of a [scenario](scenarios.md), and the keys of the searches and comparisons of a [suite](results.md#one-nightly-job). A value in brackets is the default: (10ms). "Times" is one time or a list. An unknown key is an error, and so is a 0 without a meaning. [Faults](faults.md) has each kind of fault with its own keys, and [findings](findings.md) has the names that a scenario can expect.
+Look up the keys, lock systems, workloads and guards of a [scenario](scenarios.md), and the keys of the searches, comparisons and hammers of a [suite](results.md#one-nightly-job). A value in brackets is the default: (10ms). "Times" is one time or a list. An unknown key is an error, and so is a 0 without a meaning. [Faults](faults.md) has each kind of fault with its own keys, and [findings](findings.md) has the names that a scenario can expect.
 `
 
 // reference writes docs/scenario-keys.md from the types and their comments.

@@ -28,9 +28,10 @@ type Suite struct {
 	// About is one line for chaos list.
 	About     string  `yaml:"about"`
 	Scenarios []Entry `yaml:"scenarios"`
-	// Searches are calls of chaos explore, and Comparisons are calls of chaos versus.
+	// Searches are calls of chaos explore, Comparisons of chaos versus, and Hammers of chaos hammer.
 	Searches    []Search     `yaml:"searches,omitempty"`
 	Comparisons []Comparison `yaml:"comparisons,omitempty"`
+	Hammers     []HammerCall `yaml:"hammers,omitempty"`
 	// Locks replace the locks of the scenarios, one after the other, see ParseLock.
 	Locks []string `yaml:"locks,omitempty"`
 	// Known lists known bugs of these locks, with the expected results without a guard. A key is a

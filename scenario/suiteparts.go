@@ -70,8 +70,36 @@ type Comparison struct {
 	Seeds *int `yaml:"seeds"`
 }
 
+// HammerCall is a call of chaos hammer in a suite. Each key but name stands for the flag of that name.
+type HammerCall struct {
+	// The name of its folder and its line in the trend (locks).
+	Name string `yaml:"name"`
+	// The locks, each with its settings (single, sentinel and redlock).
+	Locks []string `yaml:"locks"`
+	// local or sim. The default is the flag --on of run.
+	On string `yaml:"on"`
+	// How long the workers work (30s).
+	For *locks.Duration `yaml:"for"`
+	// Workers that want the lock (5).
+	Workers *int `yaml:"workers"`
+	// The length of a lease (1s).
+	TTL *locks.Duration `yaml:"ttl"`
+	// How long a worker works under the lock: a time, or a range such as 0s-2s (10ms).
+	Work string `yaml:"work"`
+	// The seed of the faults. The default is the flag --seed of run.
+	Seed *int64 `yaml:"seed"`
+	// The kinds of fault, such as [pause, crash].
+	Faults []string `yaml:"faults"`
+	// The time from the start of one fault to the next.
+	Every *locks.Duration `yaml:"every"`
+	// The guards of each lock, such as [none, version].
+	Guard []string `yaml:"guard"`
+	// The work under the lock (counter).
+	Workload string `yaml:"workload"`
+}
+
 // HasParts reports whether the suite has more than scenarios.
-func (s *Suite) HasParts() bool { return len(s.Searches)+len(s.Comparisons) > 0 }
+func (s *Suite) HasParts() bool { return len(s.Searches)+len(s.Comparisons)+len(s.Hammers) > 0 }
 
 // Beside returns the path of a file that the suite names.
 func (s *Suite) Beside(file string) string {
@@ -93,7 +121,7 @@ func positive[T int | locks.Duration](path string, value *T) *problem {
 	return &problem{path, fmt.Sprintf("%v: expected more than 0", *value)}
 }
 
-// validateParts checks what explore and versus cannot tell from a missing key.
+// validateParts checks what the commands cannot tell from a missing key.
 func (s *Suite) validateParts() (ps []*problem) {
 	named := func(path, name string) *problem {
 		return must(name == "" || partName.MatchString(name), path+".name", "%q, expected at most 80 small letters, digits and -", name)
@@ -117,6 +145,17 @@ func (s *Suite) validateParts() (ps []*problem) {
 			must(len(x.Locks) > 0, path, "no locks given, expected a key such as locks: [single, redlock]"),
 			named(path, x.Name),
 			must(x.On == "" || x.On == Local || x.On == Simulation, path+".on", "%q, expected local or sim", x.On),
+		))
+	}
+	for i, x := range s.Hammers {
+		path := fmt.Sprintf("hammers[%d]", i)
+		filled := func(key string, list []string) *problem {
+			return must(list == nil || len(list) > 0, path+"."+key, "an empty list, expected names, or no such key")
+		}
+		ps = append(ps, first(
+			named(path, x.Name), filled("locks", x.Locks), filled("faults", x.Faults), filled("guard", x.Guard),
+			must(x.On == "" || x.On == Local || x.On == Simulation, path+".on", "%q, expected local or sim", x.On),
+			positive(path+".for", x.For), positive(path+".ttl", x.TTL),
 		))
 	}
 	return ps

@@ -19,6 +19,7 @@ import (
 	"lockchaos/report/page"
 	"lockchaos/results"
 	"lockchaos/versus"
+	"lockchaos/versus/hammer"
 )
 
 // Limits for one page: the number of runs, and the size of each file of a run.
@@ -32,7 +33,7 @@ var errTooMany = errors.New("this directory has too many runs for one page: choo
 // textFiles lists the files of a run that are served unchanged as text.
 var textFiles = []string{results.HistoryFile, packed, results.VerdictFile, results.ManifestFile, results.ScenarioFile,
 	results.SummaryFile, results.SweepFile, results.ShardFile, results.TimelineFile,
-	results.ResultFile, results.SearchFile, versus.File, "versus.md"}
+	results.ResultFile, results.SearchFile, versus.File, "versus.md", hammer.File}
 
 // packed is the name of a compressed history. The browser decompresses it.
 const packed = results.HistoryFile + history.Packed
@@ -95,7 +96,8 @@ func lstatAll(root *os.Root, p string) (fs.FileInfo, error) {
 func (s *server) file(w http.ResponseWriter, r *http.Request, root *os.Root, p string, info fs.FileInfo) {
 	name := path.Base(p)
 	drawn := picture.MatchString(name)
-	if !drawn && name != versus.Page && !slices.Contains(textFiles, name) {
+	isPage := name == versus.Page || name == hammer.Page
+	if !drawn && !isPage && !slices.Contains(textFiles, name) {
 		showError(w, http.StatusNotFound, errNoFile)
 		return
 	}
@@ -110,7 +112,7 @@ func (s *server) file(w http.ResponseWriter, r *http.Request, root *os.Root, p s
 		kind = "text/html; charset=utf-8"
 		w.Header().Set("Content-Security-Policy", policyPicture)
 	}
-	if name == versus.Page {
+	if isPage {
 		kind = "text/html; charset=utf-8"
 		w.Header().Set("Content-Security-Policy", policySaved)
 	}

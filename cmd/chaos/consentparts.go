@@ -58,7 +58,7 @@ func scenariosOfCall(args []string) (what *selection, world string) {
 	return what, f.on
 }
 
-// hostsOfCall returns the commands of the hosts in a call of explore or versus.
+// hostsOfCall returns the commands of the hosts in a call of explore, versus or hammer.
 func hostsOfCall(kind results.Kind, args []string) (commands [][]string) {
 	if kind == results.KindExplore {
 		var f exploreFlags
@@ -66,12 +66,21 @@ func hostsOfCall(kind results.Kind, args []string) (commands [][]string) {
 		l, _ := scenario.ParseLock(f.Lock)
 		return [][]string{l.Command}
 	}
+	collect := func(command []string) error {
+		commands = append(commands, command)
+		return nil
+	}
+	if kind == results.KindHammer {
+		f := newHammerFlags()
+		cmd := f.command()
+		if f.flags = cmd.Flags(); parseFlags(cmd, args) == nil {
+			_, _ = f.plan(collect)
+		}
+		return commands
+	}
 	f := newVersusFlags()
 	if parseFlags(f.command(), args) == nil {
-		_, _ = f.plan(func(command []string) error {
-			commands = append(commands, command)
-			return nil
-		})
+		_, _ = f.plan(collect)
 	}
 	return commands
 }

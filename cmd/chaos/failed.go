@@ -69,7 +69,7 @@ const allAsExpected = "the latest results are all as expected"
 func (f runFlags) again(was *results.Result) (night.Part, error) {
 	p := &results.Result{Kind: was.Kind, Name: was.Name, Subject: was.Subject, World: was.World, Call: was.Call}
 	from := hostcmd.Origin{Saved: was.Dir, Yes: f.yes}
-	repeatable := []results.Kind{results.KindRun, results.KindExplore, results.KindVersus}
+	repeatable := []results.Kind{results.KindRun, results.KindExplore, results.KindVersus, results.KindHammer}
 	switch {
 	case was.Kind == results.KindApp:
 		return night.Part{}, errors.New("are those of chaos app, which runs your command with all its effects: call it again yourself")

@@ -9,6 +9,7 @@ import (
 	"net/http/httptest"
 	"os"
 	"os/exec"
+	"path"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -27,6 +28,7 @@ import (
 	"lockchaos/results/kinds"
 	"lockchaos/serve"
 	"lockchaos/versus"
+	"lockchaos/versus/hammer"
 )
 
 // reads calls a command that only reads results, in this process.
@@ -150,6 +152,7 @@ var samples = []sample{
 	{results.KindVersus, versus.File, func(t *testing.T, bad bool) string {
 		return madeBy(t, 0, "versus", "--on", "sim", "--locks", "single", "--seeds", "0", "--persistence", choose(bad, "always", "everysec"))
 	}, results.Passed, "single: one holder, loses-power", true},
+	{results.KindHammer, hammer.File, hammerWithAWeakFence, results.Failed, "single, guard fence", true},
 	{results.KindApp, app.File, releasedApp, results.Failed, "two overlapping copies", false},
 }
 
@@ -222,9 +225,9 @@ func TestEachReaderKnowsEachKind(t *testing.T) {
 	for day := range nights * len(samples) {
 		copyResult(t, good[samples[day%len(samples)].kind], mixed, day+1)
 	}
-	contains(t, "clean", reads(t, 0, cleanCommand(), "--keep", "2", "--results", mixed), "4 removed (20260101-030000-1 to 20260104-030000-1), 8 kept")
-	contains(t, "the report of all", reported(t, mixed), "scenarios.", "search single,", "comparison single.", "application ")
-	if marks := trendOf(reported(t, mixed, "--trend")); len(marks) != 8 {
+	contains(t, "clean", reads(t, 0, cleanCommand(), "--keep", "2", "--results", mixed), "5 removed (20260101-030000-1 to 20260105-030000-1), 10 kept")
+	contains(t, "the report of all", reported(t, mixed), "scenarios.", "search single,", "comparison single.", "hammer single.", "application ")
+	if marks := trendOf(reported(t, mixed, "--trend")); len(marks) != 2*len(samples) {
 		t.Errorf("the trend has %q, expected two marks for each kind", marks)
 	}
 	for _, s := range samples {
@@ -263,7 +266,7 @@ func (s sample) isRead(t *testing.T, dir string, want results.Status, gap string
 	if link == nil {
 		t.Fatalf("the list has no link to %s", name)
 	}
-	if page := served(t, root, link[1]); gap != "" && link[1] != "/runs/"+name+"/"+versus.Page {
+	if page := served(t, root, link[1]); gap != "" && !slices.Contains([]string{versus.Page, hammer.Page}, path.Base(link[1])) {
 		contains(t, link[1], page, gap)
 	} else if s.kind == results.KindVersus {
 		contains(t, link[1], page, "Can two clients have the lock?")

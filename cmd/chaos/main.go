@@ -35,7 +35,21 @@ func main() {
 	os.Exit(run(os.Args[1:]))
 }
 
+// firstSteps is the answer to a call without arguments.
+const firstSteps = `chaos tests distributed locks under faults. Start with one of these:
+
+  %[1]s hammer                    count the updates that a counter loses under each lock
+  %[1]s versus                    compare one Redis, Sentinel and Redlock for a design review
+  %[1]s explore --lock redis-py   search a lock library for bugs
+
+%[1]s --help lists all commands.
+`
+
 func run(args []string) int {
+	if len(args) == 0 {
+		_, err := fmt.Printf(firstSteps, program.Name())
+		return exit.Finish(err)
+	}
 	ctx, stop := interruptible()
 	defer stop()
 	gate.Close()
@@ -163,7 +177,7 @@ func root() *cobra.Command {
 		}
 		cmd.AddCommand(commands...)
 	}
-	group("Choose a lock", versusCommand(), adviseCommand(), oddsCommand(), pausesCommand())
+	group("Choose a lock", hammerCommand(), versusCommand(), adviseCommand(), oddsCommand(), pausesCommand())
 	group("Test a lock", initCommand(), exploreCommand(), refusingFailureFiles(runCommand()), listCommand(), lintCommand(), withLatest(replayCommand()), refusingFailureFiles(withLatest(shrinkCommand())))
 	group("Test an application", appCommand(), watchCommand(), inventoryCommand())
 	group("Read results", withLatest(reportCommand()), withFailureFiles(compareCommand()), withFailureFiles(withLatest(checkCommand())),

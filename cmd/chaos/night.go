@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"strings"
 
 	"lockchaos/cmd/chaos/internal/call"
 	"lockchaos/cmd/chaos/internal/exit"
@@ -24,7 +25,7 @@ func (f runFlags) given(names ...string) []string {
 // planNight plans the parts of the suite in a file.
 func (f runFlags) planNight(file string, what *selection) (*night.Night, error) {
 	if f.lock != "" || f.seeds != "" {
-		return nil, fmt.Errorf("%s has searches or comparisons, so it cannot run with --lock or --seeds", file)
+		return nil, fmt.Errorf("%s has searches, comparisons or hammers, so it cannot run with --lock or --seeds", file)
 	}
 	parts, err := night.Plan(what.parted, f.on, f.given(call.RemoteFlags...))
 	if err != nil {
@@ -32,6 +33,10 @@ func (f runFlags) planNight(file string, what *selection) (*night.Night, error) 
 	}
 	for _, p := range parts {
 		p.Call = append(p.Call, f.given("jobs")...)
+		hasSeed := slices.ContainsFunc(p.Call, func(arg string) bool { return strings.HasPrefix(arg, "--seed=") })
+		if p.Kind == results.KindHammer && !hasSeed {
+			p.Call = append(p.Call, f.given("seed")...)
+		}
 	}
 	if len(what.scenarios) > 0 {
 		args := slices.Concat([]string{"run", file}, f.given("on", "trials", "jobs", "guard", "seed", "verbose"), f.given(call.RemoteFlags...))

@@ -24,7 +24,7 @@ type selection struct {
 	suite     string
 	trials    map[string]int
 	canary    *scenario.Scenario
-	parted    *scenario.Suite // the suite, if it also has searches or comparisons
+	parted    *scenario.Suite // the suite, if it also has searches, comparisons or hammers
 }
 
 func (s *selection) withCanary() []*scenario.Scenario {

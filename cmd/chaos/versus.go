@@ -127,11 +127,8 @@ func (f *versusFlags) plan(checkHost func(command []string) error) (*versus.Comp
 }
 
 func (f versusFlags) compare(ctx context.Context, c *versus.Comparison, out io.Writer) error {
-	for _, text := range f.options.Locks {
-		name, _, _ := strings.Cut(text, ":")
-		if get := installHint(name); get != "" {
-			return exit.Harness(fmt.Errorf("%s is missing: %s", name, get))
-		}
+	if err := missingPrograms(f.options.Locks); err != nil {
+		return err
 	}
 	standard, err := find([]string{suites.Lock}, f.on)
 	if err != nil {
@@ -148,13 +145,24 @@ func (f versusFlags) compare(ctx context.Context, c *versus.Comparison, out io.W
 	batch.Canary = standard.canary
 	batch.Progress = report.NewProgress(progress, live, width, f.verbose)
 	return f.inWorld(ctx, batch, nil, progress, func(batch runner.Batch) error {
-		r := call.HeadingOfVersus(c, call.Of(results.KindVersus, f.flags))
+		r := call.Heading(c.Describe(), call.Of(results.KindVersus, f.flags))
 		if err := call.Begin(r, f.results, f.into); err != nil {
 			return err
 		}
 		batch.Dir = r.Dir
 		return call.EndWithReports(ctx, r, f.show(ctx, c, batch, progress, out))
 	})
+}
+
+// missingPrograms returns an error if one of the values of --locks needs a program that is not installed.
+func missingPrograms(locks []string) error {
+	for _, text := range locks {
+		name, _, _ := strings.Cut(text, ":")
+		if get := installHint(name); get != "" {
+			return exit.Harness(fmt.Errorf("%s is missing: %s", name, get))
+		}
+	}
+	return nil
 }
 
 // show runs a comparison, and prints its table.

@@ -61,6 +61,9 @@ func servicesOf(ctx context.Context, all []*scenario.Scenario) map[string]string
 	return titles
 }
 
+// notePrefix begins a warning about the servers.
+const notePrefix = "Note: "
+
 // prepareRemote prepares a batch for servers on other machines, with or without agents.
 func (f runFlags) prepareRemote(ctx context.Context, machine *local.Machine, batch *runner.Batch, args []string) (without string, end func() error, err error) {
 	fleet, err := f.remote.open(ctx, machine)
@@ -80,7 +83,7 @@ func (f runFlags) prepareRemote(ctx context.Context, machine *local.Machine, bat
 		return "", nil, exit.Usage(errors.Join(err, fleet.Close()))
 	}
 	for _, w := range fleet.Warnings() {
-		without += "\nNote: " + w + "\n"
+		without += "\n" + notePrefix + w + "\n"
 	}
 	return without, fleet.Close, nil
 }

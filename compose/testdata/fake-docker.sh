@@ -31,7 +31,7 @@ case "$call $*" in
 'compose logs '*) echo 'lock1 | reserved' ;;
 'logs --follow 4711')
 	[ -z "$ENDLESS" ] || mkfifo "$TMPDIR/stop"
-	eval "echo runner: $CHAOS_RUN"
+	eval "echo runner: $CHAOS_COMMAND $CHAOS_RUN"
 	[ -z "$ENDLESS" ] || cat "$TMPDIR/stop"
 	;;
 'stop 4711') echo 'runner: saved' >"$TMPDIR/stop" ;;

@@ -19,6 +19,7 @@ import (
 	"lockchaos/report/page"
 	"lockchaos/results"
 	"lockchaos/versus"
+	"lockchaos/versus/hammer"
 )
 
 // reader reads one kind from the file that has its data.
@@ -33,6 +34,7 @@ type reader struct {
 var readers = []reader{
 	{results.KindExplore, results.SearchFile, described[explore.Result]},
 	{results.KindVersus, versus.File, described[versus.Comparison]},
+	{results.KindHammer, hammer.File, described[hammer.Call]},
 	{results.KindSweep, results.SweepFile, readSweep},
 	{results.KindRun, results.SummaryFile, readSummary},
 	{results.KindApp, app.File, app.Describe},

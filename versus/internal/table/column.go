@@ -177,3 +177,18 @@ func topology(sys locks.System) string {
 	}
 	return fmt.Sprintf("%d independent Redis", sys.Nodes)
 }
+
+// Columns reads the texts of --locks for another experiment than the table, with the default servers.
+func Columns(texts []string, ttl time.Duration) ([]*Lock, error) {
+	s := Defaults()
+	s.TTL = ttl
+	return newLocks(texts, s)
+}
+
+// Scenario returns a scenario that has only the lock and the servers of the column.
+func (l *Lock) Scenario() scenario.Scenario {
+	return scenario.Scenario{
+		Lock:  l.lock,
+		Nodes: scenario.Nodes{Persistence: l.Setup.Persistence, MinReplicas: l.Setup.MinReplicas, DownAfter: locks.Duration(l.Setup.DownAfter)},
+	}
+}

@@ -53,15 +53,14 @@ type draft struct {
 
 func (t *Table) draft(l *Lock, name, about string) *draft {
 	s := l.settings
-	d := &draft{settings: s, world: t.World, lock: l, way: &way{}, hold: s.hold(), length: s.lasts()}
+	d := &draft{Scenario: l.Scenario(), settings: s, world: t.World, lock: l, way: &way{}, hold: s.hold(), length: s.lasts()}
 	d.Name, d.About = l.Name+"/versus-"+name, about
-	d.Lock, d.Hosts = l.lock, s.Hosts
+	d.Hosts = s.Hosts
 	d.Workload = scenario.Workload{Kind: workloads.Default().Name, Rounds: 1, Work: scenario.Times{locks.Duration(s.Work)}}
 	d.retryEach(s.retry())
 	d.Guards, d.Control = []string{workload.None}, scenario.NoControl
 	d.Needs.After.Grants = 1
 	d.Deadline = locks.Duration(scenario.DefaultDeadline + 3*s.lasts() + 6*s.cycle() + l.Setup.RestartDelay)
-	d.Nodes = scenario.Nodes{Persistence: l.Setup.Persistence, MinReplicas: l.Setup.MinReplicas, DownAfter: locks.Duration(l.Setup.DownAfter)}
 	return d
 }
 

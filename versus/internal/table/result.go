@@ -20,7 +20,7 @@ func (t *Table) Describe() *results.Result {
 	}
 	var names []string
 	for _, l := range t.Locks {
-		names = append(names, t.lastingLabel(l))
+		names = append(names, l.LastingLabel(t.Locks))
 		r.Checks = append(r.Checks, t.checks(l)...)
 	}
 	r.Subject = strings.Join(names, ", ")
@@ -31,8 +31,8 @@ func (t *Table) Describe() *results.Result {
 	return r
 }
 
-// lastingLabel names a column without the version of its library, unless only that tells two columns apart.
-func (t *Table) lastingLabel(l *Lock) string {
+// LastingLabel names a column without the version of its library, unless only that tells it from another of all.
+func (l *Lock) LastingLabel(all []*Lock) string {
 	label := func(l *Lock) string {
 		bare := *l
 		if lock := (scenario.Lock{Command: l.Command}); lock.Title() != "" {
@@ -40,14 +40,14 @@ func (t *Table) lastingLabel(l *Lock) string {
 		}
 		return bare.Label()
 	}
-	if slices.ContainsFunc(t.Locks, func(other *Lock) bool { return other != l && label(other) == label(l) }) {
+	if slices.ContainsFunc(all, func(other *Lock) bool { return other != l && label(other) == label(l) }) {
 		return l.Label()
 	}
 	return label(l)
 }
 
 func (t *Table) checks(l *Lock) (all []results.Check) {
-	label := t.lastingLabel(l)
+	label := l.LastingLabel(t.Locks)
 	for _, r := range t.Rows {
 		if c := t.cell(r, l); c.Skip == nil {
 			check := c.check()

@@ -15,7 +15,6 @@ import (
 	"lockchaos/report/clean"
 	"lockchaos/results"
 	"lockchaos/results/kinds"
-	"lockchaos/versus"
 )
 
 // Begin gives a result its folder, and records there that the call has begun. The folder is into, or else a new
@@ -80,7 +79,7 @@ func SameFolder(a, b string) bool {
 	return errA == nil && errB == nil && a == b
 }
 
-func HeadingOfVersus(c *versus.Comparison, call []string) *results.Result {
-	planned := c.Describe()
+// Heading returns what is known of a planned result before its call begins.
+func Heading(planned *results.Result, call []string) *results.Result {
 	return &results.Result{Kind: planned.Kind, Subject: planned.Subject, World: planned.World, Call: call}
 }

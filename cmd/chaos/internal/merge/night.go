@@ -47,14 +47,14 @@ func (f Options) night(ctx context.Context, shards []*results.Result, out io.Wri
 
 // allParts returns the parts of all shards, in an order that is the same for each shard.
 func allParts(shard *results.Result) []*results.Result {
-	comparison := func(p *results.Result) string {
-		if p.Kind == results.KindVersus {
-			return p.Name
+	unsplit := func(p *results.Result) string {
+		if night.Splits(p) {
+			return ""
 		}
-		return ""
+		return p.Folder()
 	}
 	all := slices.Concat(shard.Parts, shard.Elsewhere)
-	slices.SortStableFunc(all, func(a, b *results.Result) int { return strings.Compare(comparison(a), comparison(b)) })
+	slices.SortStableFunc(all, func(a, b *results.Result) int { return strings.Compare(unsplit(a), unsplit(b)) })
 	return all
 }
 
@@ -83,7 +83,7 @@ var errNoPiece = errors.New("no shard has a result of it")
 // part merges the pieces of one part into its folder.
 func (f Options) part(p *results.Result, pieces []*results.Result) error {
 	join := map[results.Kind]func(*results.Result, []*results.Result) error{
-		results.KindRun: f.joinRuns, results.KindExplore: f.joinSearch, results.KindVersus: copyBest,
+		results.KindRun: f.joinRuns, results.KindExplore: f.joinSearch, results.KindVersus: copyBest, results.KindHammer: copyBest,
 	}[p.Kind]
 	if join == nil {
 		return exit.Usage(fmt.Errorf("%s cannot be a part of a suite", p.Title()))

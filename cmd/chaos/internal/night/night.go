@@ -1,4 +1,4 @@
-// Package night runs a suite that has searches or comparisons.
+// Package night runs a suite that has searches, comparisons or hammers.
 package night
 
 import (
@@ -22,7 +22,7 @@ import (
 	"lockchaos/scenario"
 )
 
-// Night is a call of chaos run with several parts: scenarios, searches and comparisons. Each part runs as a child
+// Night is a call of chaos run with several parts: scenarios, searches, comparisons and hammers. Each runs as a child
 // process, one after the other, so that no part disturbs or ends another.
 type Night struct {
 	*results.Result
@@ -30,11 +30,16 @@ type Night struct {
 	suite *scenario.Suite // nil for --failed
 }
 
-// New takes the parts of this shard. Scenarios and searches split themselves. A comparison goes to one shard.
+// Splits reports whether each shard does a piece of a part. Any other part goes whole to one shard.
+func Splits(p *results.Result) bool {
+	return p.Kind != results.KindVersus && p.Kind != results.KindHammer
+}
+
+// New takes the parts of this shard.
 func New(heading *results.Result, suite *scenario.Suite, all []Part) *Night {
 	n := &Night{Result: heading, Here: all, suite: suite}
 	if n.Shard != nil {
-		n.Here = results.ItemsOf(*n.Shard, all, func(p Part) bool { return p.Kind != results.KindVersus })
+		n.Here = results.ItemsOf(*n.Shard, all, func(p Part) bool { return Splits(p.Result) })
 	}
 	n.Parts = []*results.Result{}
 	for _, p := range all {
@@ -107,7 +112,7 @@ func (n *Night) runPart(ctx context.Context, p Part, out io.Writer) error {
 // call runs the command of a part. It returns the exit code and the gap for a command that has not recorded its own.
 func (n *Night) call(ctx context.Context, p Part, out io.Writer) (code int, gap string) {
 	args := slices.Clone(p.Call)
-	if n.Shard != nil && p.Kind != results.KindVersus {
+	if n.Shard != nil && Splits(p.Result) {
 		args = append(args, "--shard="+n.Shard.String())
 	}
 	fmt.Fprintf(out, "== %s: %s\n", p.Title(), call.Line(args))

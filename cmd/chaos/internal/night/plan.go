@@ -17,6 +17,7 @@ import (
 	"lockchaos/results"
 	"lockchaos/scenario"
 	"lockchaos/versus"
+	"lockchaos/versus/hammer"
 )
 
 // Part is a planned part of a suite. at is the path of its entry in the file, such as searches[0].
@@ -26,7 +27,7 @@ type Part struct {
 	From hostcmd.Origin // of its call
 }
 
-// Plan plans the searches and comparisons of a suite. world is the value of --on, and remote has its flags.
+// Plan plans the searches, comparisons and hammers of a suite. world is the value of --on, and remote has its flags.
 func Plan(suite *scenario.Suite, world string, remote []string) (parts []Part, err error) {
 	add := func(at string, heading *results.Result, wrong error) error {
 		if flag, ok := errors.AsType[*input.FlagError](wrong); ok {
@@ -53,6 +54,12 @@ func Plan(suite *scenario.Suite, world string, remote []string) (parts []Part, e
 			return nil, err
 		}
 	}
+	for i, h := range suite.Hammers {
+		heading, wrong := planHammer(h, cmp.Or(h.On, world), remote)
+		if err := add(fmt.Sprintf("hammers[%d]", i), heading, wrong); err != nil {
+			return nil, err
+		}
+	}
 	return parts, nil
 }
 
@@ -62,7 +69,7 @@ func errorOfPart(suite *scenario.Suite, at, flag, message string) error {
 	switch {
 	case flag == "option":
 		key = "options"
-	case flag == "" && strings.HasPrefix(at, "comparisons"):
+	case flag == "" && !strings.HasPrefix(at, "searches"):
 		key = "locks"
 	case flag == "":
 		key = "lock"
@@ -132,8 +139,42 @@ func planVersus(c scenario.Comparison, world string, remote []string) (*results.
 	if err != nil {
 		return nil, err
 	}
-	heading := call.HeadingOfVersus(plan, args)
+	heading := call.Heading(plan.Describe(), args)
 	heading.Name = cmp.Or(c.Name, "locks")
+	return heading, nil
+}
+
+func planHammer(h scenario.HammerCall, world string, remote []string) (*results.Result, error) {
+	o := hammer.Defaults()
+	o.World, o.Guards, o.CheckHost = world, h.Guard, hostcmd.Check
+	o.Workload, o.Work = cmp.Or(h.Workload, o.Workload), cmp.Or(h.Work, o.Work)
+	if h.Locks != nil {
+		o.Locks = h.Locks
+	}
+	if h.Faults != nil {
+		o.Faults = h.Faults
+	}
+	args := arguments{"hammer"}
+	setFlag(&args, "every", (*time.Duration)(h.Every), &o.Every)
+	args.text("faults", call.CommaList(h.Faults))
+	setFlag(&args, "for", (*time.Duration)(h.For), &o.For)
+	args.text("guard", call.CommaList(h.Guard))
+	args.text("locks", call.CommaList(h.Locks))
+	args.text("on", world)
+	setFlag(&args, "seed", h.Seed, &o.Seed)
+	setFlag(&args, "ttl", (*time.Duration)(h.TTL), &o.TTL)
+	args.text("work", h.Work)
+	setFlag(&args, "workers", h.Workers, &o.Workers)
+	args.text("workload", h.Workload)
+	if world == scenario.Remote {
+		args = append(args, remote...)
+	}
+	plan, err := hammer.Plan(o)
+	if err != nil {
+		return nil, err
+	}
+	heading := call.Heading(plan.Describe(), args)
+	heading.Name = cmp.Or(h.Name, "locks")
 	return heading, nil
 }
 

@@ -6,13 +6,16 @@ import (
 	"fmt"
 	"io"
 	"path/filepath"
+	"slices"
 
 	"lockchaos/cmd/chaos/internal/exit"
 	"lockchaos/report"
 	"lockchaos/report/page"
 	"lockchaos/results"
+	"lockchaos/results/kinds"
 	"lockchaos/runner"
 	"lockchaos/versus"
+	"lockchaos/versus/hammer"
 )
 
 // writer writes a report. base is the directory of its file, or "" for standard output.
@@ -25,6 +28,7 @@ var ownReports = map[results.Kind]func(*results.Result, rendering) (writer, erro
 	results.KindExplore: reportOfRuns,
 	results.KindSweep:   reportOfSweep,
 	results.KindVersus:  reportOfVersus,
+	results.KindHammer:  reportOfHammer,
 }
 
 // reportOf returns the report of a result of any kind. An incomplete result may lack files, and then gets its overview.
@@ -79,6 +83,34 @@ func reportOfVersus(r *results.Result, form rendering) (writer, error) {
 		return nil, exit.OfReading(err)
 	}
 	return func(w io.Writer, _ string) error { return c.Write(w, form.Format, Columns(w)) }, nil
+}
+
+func reportOfHammer(r *results.Result, form rendering) (writer, error) {
+	if !slices.Contains([]string{"terminal", "markdown", "html"}, form.Format) || !kinds.Ended(r) { // only the overview knows of a kill
+		return nil, nil
+	}
+	var c hammer.Call
+	if err := results.Load(r.Dir, hammer.File, &c); err != nil {
+		return nil, exit.OfReading(err)
+	}
+	return func(w io.Writer, base string) error {
+		dir := r.Dir
+		if form.Format == "html" {
+			dir = seenFrom(base, r.Dir)
+		}
+		return c.Write(w, form.Format, dir, Columns(w))
+	}, nil
+}
+
+// seenFrom returns the relative path from base to a folder, or "" if base is "".
+func seenFrom(base, dir string) string {
+	from, errFrom := filepath.Abs(base)
+	to, errTo := filepath.Abs(dir)
+	if base == "" || errFrom != nil || errTo != nil {
+		return ""
+	}
+	path, _ := filepath.Rel(from, to) // two absolute paths always have one
+	return path
 }
 
 // Result writes the report of a result to a file, or to out if file is "". If the result has no data at all, it

@@ -1,0 +1,116 @@
+package main
+
+import (
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"lockchaos/cmd/chaos/internal/night"
+	"lockchaos/internal/stalltest"
+	"lockchaos/internal/testtier"
+	"lockchaos/results"
+	"lockchaos/results/kinds"
+)
+
+// Ctrl-C ends the workers while a write is held up. The counts of the round so far still come from the resource.
+func TestHammerCountsUntilCtrlC(t *testing.T) {
+	testtier.Needs(t, testtier.Redis)
+	t.Parallel()
+	root := t.TempDir()
+	c := command(t, "hammer", "--locks", "single", "--guard", "fence-read", "--workers", "3", "--faults", "pause,late-write", "--for", "1h", "--results", root)
+	if err := c.cmd.Start(); err != nil {
+		t.Fatal(err)
+	}
+	stalltest.Until(t, "a write is held up", func() bool {
+		files, _ := filepath.Glob(filepath.Join(root, "*/*/*/t1", results.HistoryFile))
+		if len(files) == 0 {
+			return false
+		}
+		text, _ := os.ReadFile(files[0])
+		return strings.Contains(string(text), `"name":"partition","step":"proved"`)
+	})
+	if err := c.cmd.Process.Signal(os.Interrupt); err != nil {
+		t.Fatal(err)
+	}
+	code, row := c.wait(t), regexp.MustCompile(`fenced +([1-9]\d*) +(\d+) +0 .* linearizable`).FindStringSubmatch(c.out.String())
+	if code != results.ExitInterrupted || row == nil || row[1] != row[2] {
+		t.Errorf("exit code %d:\n%s%s", code, &c.out, &c.errOut)
+	}
+	contains(t, "the answer", c.out.String(), "on real servers", "The lock got ", " pause", "These are the counts so far: interrupted.")
+	if r := kinds.Open(only(t, root)); r.Kind != results.KindHammer || r.Complete {
+		t.Errorf("%+v", r)
+	}
+}
+
+// hammerWithAWeakFence has a fence that checks only writes. With a pause and long work, it loses an update.
+func hammerWithAWeakFence(t *testing.T, paused bool) string {
+	return madeBy(t, choose(paused, 0, 1), "hammer", "--on", "sim", "--locks", "single", "--guard", "fence",
+		"--faults", choose(paused, "none", "pause"), "--for", "10s", "--work", "800ms-1500ms", "--seed", "13")
+}
+
+func TestARoundOfAHammerReplaysAndShrinks(t *testing.T) {
+	t.Parallel()
+	dir, file := hammerWithAWeakFence(t, true), filepath.Join(t.TempDir(), "failure.zip")
+	reads(t, 0, reportCommand(), dir, "-o", file)
+	command(t, "replay", file).expect(t, 0, "the history is identical")
+	command(t, "shrink", filepath.Join(dir, "single.hammer/fence/t1"), "--runs", "30").expect(t, 0, "1 of 2 faults", "before holder writes")
+}
+
+// Another seed decides by chance whether a counter without a guard loses updates.
+func TestChanceDoesNotFailAComparisonOfHammers(t *testing.T) {
+	t.Parallel()
+	var dirs []string
+	for _, faults := range []string{"none", "pause"} {
+		dirs = append(dirs, madeBy(t, 0, "hammer", "--on", "sim", "--locks", "single", "--guard", "none", "--for", "5s", "--faults", faults))
+	}
+	if a, b := kinds.Open(dirs[0]).Answer, kinds.Open(dirs[1]).Answer; !strings.Contains(a, " 0 of") || strings.Contains(b, " 0 of") {
+		t.Fatalf("only the second call must lose updates: %s %s", a, b)
+	}
+	contains(t, "compare", reads(t, 0, compareCommand(), dirs[0], dirs[1], "--fail-on", "new"), "Nothing is newly broken")
+}
+
+func TestASuiteListsHammers(t *testing.T) {
+	t.Parallel()
+	const entry = "{name: all, locks: [single], on: sim, for: 5s, workers: 2, ttl: 600ms, work: 5ms-9ms, seed: 3, faults: [pause], every: 2s, guard: [version], workload: counter}"
+	file, root := suiteFile(t, "hammers:\n  - "+entry+"\n  - {locks: [single], for: 1s, faults: [none]}\n"), t.TempDir()
+	what, err := find([]string{file}, "sim")
+	if err != nil {
+		t.Fatal(err)
+	}
+	parts, err := night.Plan(what.parted, "sim", nil)
+	const want = "hammer --every=2s --faults=pause --for=5s --guard=version --locks=single --on=sim --seed=3 --ttl=600ms --work=5ms-9ms --workers=2 --workload=counter"
+	if err != nil || strings.Join(parts[0].Call, " ") != want {
+		t.Fatal(parts[0].Call, err)
+	}
+	for _, shard := range []string{"0/2", "1/2"} {
+		command(t, "run", file, "--on", "sim", "--seed", "8", "--shard", shard, "--results", root).
+			expect(t, 0, choose(shard == "1/2", "Lease 0.6 s, seed 3.", "Lease 1 s, seed 8."))
+	}
+	command(t, "merge", root, "--results", t.TempDir()).expect(t, 0, "hammer all", "hammer locks", "parts passed")
+
+	for key, says := range map[string]string{
+		"workers: 1":      "5: hammers[0].workers: 1: expected 2 to 50",
+		"for: 0s":         "5: hammers[0].for: 0s: expected more than 0",
+		"faults: [paus]":  `5: hammers[0].faults: "paus"`,
+		"guard: []":       "5: hammers[0].guard: an empty list",
+		"locks: [singel]": `5: hammers[0].locks: unknown lock system "singel"`,
+	} {
+		file := suiteFile(t, "hammers:\n  - name: wrong\n    "+key+"\n")
+		contains(t, key, reads(t, 64, lintCommand(), file), file+":"+says)
+	}
+}
+
+func TestHammerRefusesAZeroTime(t *testing.T) {
+	contains(t, "--ttl", reads(t, 64, hammerCommand(), "--ttl", "0s"), "--ttl 0s: expected more than 0")
+}
+
+func TestABareCallNamesThreeCommands(t *testing.T) {
+	t.Parallel()
+	c := command(t)
+	c.expect(t, 0, "chaos hammer", "chaos versus", "chaos explore", "chaos --help")
+	if strings.Count(c.out.String(), "\n") > 10 {
+		t.Errorf("a bare call prints too much:\n%s", &c.out)
+	}
+}

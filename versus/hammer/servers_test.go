@@ -1,0 +1,163 @@
+package hammer
+
+import (
+	"context"
+	"flag"
+	"fmt"
+	"io/fs"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/redis/go-redis/v9/logging"
+
+	"lockchaos/cluster"
+	"lockchaos/cluster/local"
+	"lockchaos/host"
+	"lockchaos/internal/subprocess"
+	"lockchaos/results"
+	"lockchaos/runner"
+)
+
+// These tests take long, and make hammer-test sets their flags.
+var (
+	seeds     = flag.Int("seeds", 0, "the number of seeds on real servers; each fourth runs beside four busy processes")
+	firstSeed = flag.Int64("first-seed", 1, "the first of these seeds")
+	program   = flag.String("chaos", "", "the program, for the tests and benchmarks that call it")
+	long      = flag.Duration("long", 30*time.Minute, "the length of the long call")
+)
+
+// TestMain lets the test binary also run as the built-in host, and as a busy process.
+func TestMain(m *testing.M) {
+	if len(os.Args) == 2 && os.Args[1] == "host" {
+		if err := host.Main(context.Background()); err != nil {
+			os.Exit(1)
+		}
+		return
+	}
+	for len(os.Args) == 2 && os.Args[1] == "busy" {
+	}
+	logging.Disable() // go-redis reports each server that a fault has stopped
+	os.Exit(m.Run())
+}
+
+type realReadAtEnd struct {
+	*local.Cluster
+	read func()
+}
+
+func (c realReadAtEnd) Close() error {
+	c.read()
+	return c.Cluster.Close()
+}
+
+func onServers(t *testing.T, o Options) (*Call, *plainReads) {
+	machine, err := local.Open(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer machine.Close()
+	plain := new(plainReads)
+	c, _ := call(t, o, func(b *runner.Batch) {
+		b.World = runner.WorldOf(func(ctx context.Context, spec cluster.Spec) (realReadAtEnd, error) {
+			c, err := machine.Up(ctx, spec)
+			return realReadAtEnd{c, func() { plain.read(spec.Name, c.Direct(cluster.Resource)) }}, err
+		})
+	})
+	t.Log("\n" + said(t, c))
+	return c, plain
+}
+
+func TestServersLoseOnlyUnfencedUpdates(t *testing.T) {
+	if *seeds == 0 {
+		t.Skip("make hammer-test runs this")
+	}
+	for i := range *seeds {
+		o := Defaults()
+		o.Seed = *firstSeed + int64(i)
+		t.Run(fmt.Sprint(o.Seed), func(t *testing.T) {
+			if i%4 == 3 {
+				keepBusy(t, 4)
+			}
+			c, plain := onServers(t, o)
+			plain.check(t, c)
+		})
+	}
+}
+
+// keepBusy starts processes that each use a processor until the test ends.
+func keepBusy(t *testing.T, n int) {
+	for range n {
+		cmd := exec.CommandContext(t.Context(), os.Args[0], "busy")
+		cmd.SysProcAttr = subprocess.Attributes()
+		if err := cmd.Start(); err != nil {
+			t.Fatal(err)
+		}
+		t.Cleanup(func() { _ = cmd.Wait() }) // the end of the test has killed it
+	}
+}
+
+func TestServersLoseNothingWithoutFaults(t *testing.T) {
+	if *seeds == 0 {
+		t.Skip("make hammer-test runs this")
+	}
+	o := Defaults()
+	o.Faults = []string{noFaults}
+	c, _ := onServers(t, o)
+	expect(t, c, results.ExitExpected, "No fault took effect.", "One worker at a time had the lock, and the data stayed right.")
+}
+
+// measured calls the program. It returns the most memory of one of its processes, and the size of its folder, in MB.
+func measured(t testing.TB, args ...string) (memory, disk int64) {
+	dir := t.TempDir()
+	cmd := exec.CommandContext(t.Context(), *program, append([]string{"hammer", "--results", dir}, args...)...)
+	cmd.SysProcAttr = subprocess.Attributes()
+	out, err := cmd.CombinedOutput()
+	if err != nil {
+		t.Fatalf("%s: %v\n%s", cmd, err, out)
+	}
+	err = filepath.Walk(dir, func(_ string, info fs.FileInfo, err error) error {
+		if err == nil {
+			disk += info.Size()
+		}
+		return err
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	memory, disk = int64(cmd.ProcessState.SysUsage().(*syscall.Rusage).Maxrss)>>10, disk>>20
+	t.Logf("%s: %d MB of memory, %d MB of disk\n%s", args, memory, disk, out)
+	return memory, disk
+}
+
+func TestServersNeedNoMoreMemoryForALongCall(t *testing.T) {
+	if *program == "" {
+		t.Skip("make hammer-test runs this")
+	}
+	short, _ := measured(t, "--for", (*long / 10).String())
+	memory, disk := measured(t, "--for", long.String())
+	if memory > short*5/4 || disk >= 100 { // the garbage collector decides the peak within a quarter
+		t.Errorf("the long call needs %d MB of memory and %d MB of disk, and the short one %d MB of memory", memory, disk, short)
+	}
+}
+
+// BenchmarkCall measures the calls of docs/figures.md.
+func BenchmarkCall(b *testing.B) {
+	if *program == "" {
+		b.Skip("make hammer-test runs this")
+	}
+	for name, args := range map[string][]string{
+		"default": nil,
+		"sim":     {"--on", "sim"},
+		"etcd":    {"--locks", "etcd", "--ttl", "2s", "--work", "0s-2s", "--faults", "server-pause", "--every", "5s", "--for", "2m"},
+	} {
+		b.Run(name, func(b *testing.B) {
+			for b.Loop() {
+				measured(b, args...)
+			}
+		})
+	}
+}
