@@ -1,4 +1,4 @@
-# On Debian with Go, "make chaos" compares the locks on real servers, and "make test" runs the main tests.
+# On Debian with Go, "make chaos" hammers and compares the locks on real servers, and "make test" runs the main tests.
 # Both install the missing packages. "make test-all" adds the other tests of CI.
 #
 # A comment with ## marks a target whose tests CI leaves out. scripts/not-run.sh prints it.

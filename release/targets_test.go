@@ -121,7 +121,7 @@ func testFiles(t *testing.T) (files []string) {
 		switch {
 		case err != nil:
 			return err
-		case entry.Name() == "testdata" || file == ".git" || file == "results/runs":
+		case entry.IsDir() && (entry.Name() == "testdata" || file == ".git" || file == "results/runs"):
 			return fs.SkipDir
 		case strings.HasSuffix(file, "_test.go"):
 			files = append(files, file)

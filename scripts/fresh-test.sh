@@ -66,7 +66,8 @@ for suite; do
 	try test "not run: .* make test-all"
 	! grep "not run: .* make deps" "$work/log" || fail "a test of the main job was skipped"
 	diff <(echo "$before") <(services) || fail "the set-up has enabled a service"
-	! grep -lsa "^$root" <(readlink /proc/[0-9]*/root) || fail "a process is still running"
+	sleep 2 # the last heartbeat ends within a second
+	! grep "^$root" <(readlink /proc/[0-9]*/root) || fail "a process is still running"
 	umount --recursive --lazy "$root"
 done
 echo "passed on $*"

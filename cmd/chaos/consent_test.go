@@ -99,7 +99,7 @@ func (s stranger) replaceHost() {
 	manifest, _ := os.ReadFile(filepath.Join(s.run("search"), results.ManifestFile))
 	write(t, filepath.Join(s.dir, "bug.schedule.json"), string(manifest))
 	for kind, call := range map[string]string{
-		"explore": `"explore", "--lock=python3 evil.py"`, "versus": `"versus", "--locks=single", "--lock=python3 evil.py"`,
+		"explore": `"explore", "--lock=python3 evil.py"`, "versus": `"versus", "--locks=single", "--seeds=0", "--lock=python3 evil.py"`,
 		"hidden": `"run", "hidden.yaml", "--results"`, // the last flag swallows the one that makes the call a part
 	} {
 		dir := filepath.Join(s.dir, kind+"-call", "20260101-000000-1")
