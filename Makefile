@@ -9,10 +9,10 @@ GO ?= go
 # build cache. The compiler is faster without data for debuggers.
 export GOFLAGS := $(GOFLAGS) -trimpath -gcflags=all=-dwarf=false
 # Put the real Python first in PATH. Tests start it often, and a shim, such as that of pyenv, is
-# slower than Python itself.
+# slower than Python itself. A folder that is in PATH keeps its place, because /usr/bin could hide the user's Go.
 ifeq ($(MAKELEVEL),0)
 PYTHON := $(shell python3 -c 'import os, sys; print(os.path.dirname(sys.executable))' 2>/dev/null)
-export PATH := $(if $(PYTHON),$(PYTHON):)$(PATH)
+export PATH := $(if $(PYTHON),$(if $(findstring :$(PYTHON):,:$(PATH):),,$(PYTHON):))$(PATH)
 endif
 # Without cgo, the program is one static file that runs on every machine and in every container.
 # Most tests use the same setting, so that each package is compiled only once.
@@ -22,13 +22,16 @@ RACE := env CGO_ENABLED=1 GOGC=400 $(GO)
 COMMIT := $(shell git rev-parse --short HEAD 2>/dev/null)
 LDFLAGS := -w -X lockchaos/results.Commit=$(COMMIT)
 
-.PHONY: build chaos test test-all test-rest test-noted test-long test-race test-manifests quick names race check bench once deps deps-test release release-test lease-test servers-test valkey-test
+.PHONY: has-go build chaos test test-all test-rest test-noted test-long test-race test-manifests quick names race check bench once deps deps-test release release-test lease-test servers-test valkey-test
 
-build:
+has-go:
+	@command -v $(GO) >/dev/null || { echo "Go is missing: install version 1.26 or later from https://go.dev/dl, and add it to PATH" >&2; exit 1; }
+
+build: has-go
 	@scripts/heartbeat.sh "building; the first time takes minutes" $(STATIC) build -ldflags '$(LDFLAGS)' -o chaos ./cmd/chaos
 
 # chaos installs missing packages, and hammers and compares one Redis, Sentinel and Redlock.
-chaos: deps build
+chaos: has-go deps build
 	@scripts/on-this-machine.sh hammer versus
 
 # Tests mostly wait for real servers, so several run at the same time. On a busy machine, a package can take
@@ -42,7 +45,7 @@ export LOCKCHAOS_TEST_ALL := 1
 LEFT_OUT := $(CURDIR)/.left-out
 
 # test installs missing packages, runs the main tests, and names those that it leaves out.
-test: deps
+test: has-go deps
 	@: >"$(LEFT_OUT)"
 	@LOCKCHAOS_TEST_ALL= LOCKCHAOS_TEST_LEFT_OUT="$(LEFT_OUT)" \
 		scripts/heartbeat.sh "testing; the first time also compiles for minutes" $(STATIC) test $(AT_ONCE) ./...
@@ -170,7 +173,7 @@ fresh-test:
 # lease-test tests Leases on a real API server of Kubernetes. If this server is missing, lease-test
 # builds it, which takes 10 minutes or more.
 ## Leases on an API server of Kubernetes
-lease-test: export PATH := $(shell $(GO) env GOPATH)/bin:$(PATH)
+lease-test: export PATH := $(shell $(GO) env GOPATH 2>/dev/null)/bin:$(PATH)
 lease-test: build
 	command -v kube-apiserver || scripts/kube-apiserver.sh
 	$(STATIC) install -C examples/hosts/go ./leaderelection-host
@@ -238,7 +241,7 @@ explore-test: deps
 # installs these versions, and takes long. BUG=redisson or BUG=redisson/next-thread chooses some.
 ## the known bugs of docs/bugs.md (needs Maven, npm and pip)
 .PHONY: record-test
-record-test: export PATH := $(shell $(GO) env GOPATH)/bin:$(PATH)
+record-test: export PATH := $(shell $(GO) env GOPATH 2>/dev/null)/bin:$(PATH)
 record-test: deps-test build
 	$(STATIC) test ./libraries/bugs -count=1 -timeout 0 -v -run '^TestRecord$$/$(BUG)' -args -chaos "$(CURDIR)/chaos"
 

@@ -47,7 +47,7 @@ func TestSetUp(t *testing.T) {
 		linux, user = "echo Linux", "echo 1000"
 		aptGet      = `echo "$DEBIAN_FRONTEND: apt-get $*"`
 		sudo        = `[ "$1" = -n ] || { unset DEBIAN_FRONTEND; "$@"; }`
-		byHand      = "apt-install.sh redis-server python3"
+		byHand      = "apt-install.sh' redis-server python3"
 	)
 	type scripts = map[string]string
 	for name, c := range map[string]struct {
@@ -58,7 +58,7 @@ func TestSetUp(t *testing.T) {
 		"without sudo":        {scripts{"uname": linux, "id": user, "apt-get": aptGet}, byHand, "apt-get update"},
 		"sudo that refuses":   {scripts{"uname": linux, "id": user, "apt-get": aptGet, "sudo": "exit 1"}, byHand, "apt-get update"},
 		"without a network":   {scripts{"uname": linux, "id": "echo 0", "apt-get": "exit 100"}, "apt-get has failed", "sudo"},
-		"another Linux":       {scripts{"uname": linux}, "make chaos uses the simulation", "apt-install.sh"},
+		"another Linux":       {scripts{"uname": linux}, "only the simulation can run", "apt-install.sh"},
 		"macOS":               {scripts{"uname": "echo Darwin"}, "brew install redis python3\n", "libfaketime"},
 		"macOS with a Valkey": {scripts{"uname": "echo Darwin", "valkey-server": ""}, "brew install python3\n", "simulation"},
 	} {
@@ -71,6 +71,20 @@ func TestSetUp(t *testing.T) {
 	}
 	if out, err := runOn(t, machine(t, scripts{"uname": linux}), "deps.sh", "test"); err == nil {
 		t.Errorf("make test-all goes on without its programs:\n%s", out)
+	}
+	if out, err := runOn(t, machine(t, scripts{"uname": linux, "id": "echo 0", "apt-get": "exit 130"}), "deps.sh"); err == nil {
+		t.Errorf("the set-up goes on after Ctrl-C:\n%s", out)
+	}
+}
+
+// The folder of Python often has another Go, which must not hide the user's.
+func TestMakeKeepsTheOrderOfPATH(t *testing.T) {
+	own := machine(t, map[string]string{"go": "echo own Go"})
+	system := machine(t, map[string]string{"go": "echo older Go", "python3": `dirname "$0"`})
+	cmd := exec.Command("make", "-s", "-C", "..", "names")
+	cmd.Env = []string{"PATH=" + own + ":" + system + ":" + os.Getenv("PATH")}
+	if out, err := cmd.Output(); err != nil || string(out) != "own Go\n" {
+		t.Errorf("%v: %s", err, out)
 	}
 }
 

@@ -4,7 +4,7 @@
 # Runs apt-get install without a question. It enables and starts no service, and restarts none.
 #
 # The scripts of a Debian package enable and start its service through five programs. This file stands in for
-# them, first in the PATH of dpkg. So no setting of the machine changes, even if the installation is killed.
+# them, first in the PATH of dpkg. So no setting of the machine must be changed and restored.
 set -eu
 
 system=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin

@@ -94,8 +94,8 @@ without() {
 	echo "not installed:$missing ($1)" >&2
 	echo "  $2" >&2
 	[ -z "$for" ] || exit 1
-	case $missing in *redis-server*) echo "  Without Redis, make chaos uses the simulation." >&2 ;; esac
 	echo "  Going on with what this machine has." >&2
+	case $missing in *redis-server*) echo "  Without Redis, only the simulation can run." >&2 ;; esac
 	exit 0
 }
 
@@ -110,12 +110,15 @@ if ! has apt-get; then
 	without "there is no apt-get" "To install them: $how"
 fi
 install=$(cd "$(dirname "$0")" && pwd)/apt-install.sh
-byHand="As root, this runs apt-get install and enables no service: $install$missing"
+byHand="To install them with apt-get and enable no service, run as root: '$install'$missing"
 sudo=
 if [ "$(id -u)" -ne 0 ]; then
 	canSudo || without "that needs root or sudo" "$byHand"
 	sudo=sudo
 fi
 echo "installing:$missing"
+status=0
 # shellcheck disable=SC2086 # a list of words
-$sudo "$install" $missing || without "apt-get has failed" "$byHand"
+$sudo "$install" $missing || status=$?
+[ "$status" -le 128 ] || exit "$status" # a signal, such as Ctrl-C
+[ "$status" -eq 0 ] || without "apt-get has failed" "$byHand"

@@ -51,8 +51,8 @@ func (c *Comparison) Run(ctx context.Context, batch runner.Batch, args []string,
 		}
 	}
 	turn := time.Since(began)
-	fmt.Fprintln(progress, "searching the cells that have a simulation, which can take a minute")
-	unfinished := c.search(ctx, &batch, args)
+	var unfinished error
+	announce(progress, "searching the cells that have a simulation", func() { unfinished = c.search(ctx, &batch, args) })
 	if t.World == scenario.Simulation {
 		c.Dir, c.Runs, err = batch.RunRounds(ctx, func(done []*results.Assessment) runner.Round {
 			keys, _ := t.Next(done)

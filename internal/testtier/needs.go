@@ -42,6 +42,8 @@ func Needs(tb testing.TB, needs ...Need) {
 		case n.present():
 		case all() && n.remedy == installs:
 			tb.Fatalf("%s is missing: %s installs it", n.name, installs)
+		case n.remedy == installs && runtime.GOOS != "linux":
+			leaveOut(tb, "need "+n.name+": see ./chaos doctor")
 		default:
 			leaveOut(tb, "need "+n.name+": "+n.remedy)
 		}

@@ -37,7 +37,7 @@ func TestBothTargets(t *testing.T) {
 	}
 	expect(self(listVariable+"="+list), "seeds: 1\n", "SKIP: TestBothTargets/slow", "SKIP: TestBothTargets/program", "\nPASS\n")
 	expect(self(allVariable+"=1"), "seeds: 100\n", "PASS: TestBothTargets/slow", "FAIL: TestBothTargets/program", "SKIP: TestBothTargets/machine")
-	expect(exec.Command("../../scripts/not-run.sh", list), "not run: tests that are slow (1): make test-all\n", "not run: tests that need python3 (1): make deps\n")
+	expect(exec.Command("../../scripts/not-run.sh", list), "not run: tests that are slow (1): make test-all\n", "not run: tests that need python3 (1): ")
 
 	covered := folder + "/below"
 	if err := appendLine(list, covered+"\tTestCovered\tare slow: make test-all"); err != nil {
