@@ -32,7 +32,7 @@ expect:
   fence: {outcome: safe}
 `)
 	command(t, "run", file, "single/baseline", "--on", "sim", "--seed", "7", "--results", root).
-		expect(t, results.ExitUnexpected, "6 of 7 runs on sim as documented", "NOT AS EXPECTED: odd guard none")
+		expect(t, results.ExitUnexpected, "6 of 7 runs on sim as expected", "NOT AS EXPECTED: odd guard none")
 	command(t, "run", "--failed", "--results", root).expect(t, results.ExitUnexpected, "0 of 1 run on sim as expected", "--seed 7")
 	command(t, "check", filepath.Join(root, call.Latest)).expect(t, results.ExitUnexpected, "1 run on sim")
 	command(t, "run", "single/baseline", "--on", "sim", "--results", root).expect(t, results.ExitExpected)
