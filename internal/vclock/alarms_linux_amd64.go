@@ -1,12 +1,9 @@
 package vclock
 
 import (
-	"math"
 	"time"
 
 	"golang.org/x/sys/unix"
-
-	"lockchaos/internal/seccomp"
 )
 
 // alarm is the timer of a process that sends SIGALRM. The tracer keeps it in place of the kernel. PostgreSQL
@@ -16,13 +13,9 @@ type alarm struct {
 	interval time.Duration
 }
 
-func alarmRules() []seccomp.Rule {
-	return []seccomp.Rule{seccomp.Always(unix.SYS_SETITIMER), seccomp.Always(unix.SYS_GETITIMER), seccomp.Always(unix.SYS_ALARM)}
-}
-
-// answerAlarm carries out a call that sets or reads the alarm, and reports whether it was one.
-func (t *thread) answerAlarm(c call, now time.Duration) bool {
-	old, result := t.alarm, uint64(0)
+// answerAlarm carries out a call that sets or reads the alarm. Timers of processor time stay with the kernel.
+func (t *thread) answerAlarm(c call, now time.Duration) (result int64, answered bool) {
+	old := t.alarm
 	var left time.Duration
 	if old.deadline != 0 {
 		left = max(old.deadline-now, time.Microsecond)
@@ -30,19 +23,16 @@ func (t *thread) answerAlarm(c call, now time.Duration) bool {
 	switch {
 	case c.Orig_rax == unix.SYS_ALARM:
 		t.setAlarm(now, time.Duration(uint32(c.Rdi))*time.Second, 0)
-		result = uint64((left + time.Second - 1) / time.Second)
+		result = int64((left + time.Second - 1) / time.Second)
 	case c.Orig_rax == unix.SYS_SETITIMER && int32(c.Rdi) == unix.ITIMER_REAL:
 		t.setAlarm(now, t.readTimeval(c.Rsi+timevalSize), t.readTimeval(c.Rsi))
 		t.writeTimer(c.Rdx, left, old.interval)
 	case c.Orig_rax == unix.SYS_GETITIMER && int32(c.Rdi) == unix.ITIMER_REAL:
 		t.writeTimer(c.Rsi, left, old.interval)
 	default:
-		return false
+		return 0, false
 	}
-	c.Orig_rax = math.MaxUint64 // the kernel skips the call
-	c.Rax = result
-	t.setRegisters(c)
-	return true
+	return result, true
 }
 
 const timevalSize = 16

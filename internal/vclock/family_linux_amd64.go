@@ -9,6 +9,8 @@ import (
 	"unsafe"
 
 	"golang.org/x/sys/unix"
+
+	"lockchaos/internal/tracee"
 )
 
 // family is a command with its descendants.
@@ -20,12 +22,12 @@ type family struct {
 // process is a traced process. Its methods have no effect if it was killed.
 type process struct {
 	*family
-	pid     int
-	memory  int           // the open file /proc/PID/mem
-	timeAt  uint64        // the address of its clocks; 0 while it is a launcher
-	started time.Duration // when it began its program
-	rested  time.Duration // its processor time when it last slept
-	alarm   alarm
+	pid    int
+	user   tracee.User
+	memory int           // the open file /proc/PID/mem
+	timeAt uint64        // the address of its clocks; 0 while it is a launcher
+	rested time.Duration // its processor time when it last slept
+	alarm  alarm
 }
 
 type thread struct {
@@ -42,7 +44,8 @@ type thread struct {
 }
 
 func (tr *tracer) addProcess(pid int, f *family) *process {
-	p := &process{family: f, pid: pid, started: tr.now}
+	p := &process{family: f, pid: pid, user: tracee.UserFor(pid)}
+	tr.actAs(p.user)
 	p.memory = tr.open(fmt.Sprintf("/proc/%d/mem", pid), unix.O_RDWR)
 	tr.processes[pid] = p
 	return p
@@ -50,6 +53,7 @@ func (tr *tracer) addProcess(pid int, f *family) *process {
 
 func (tr *tracer) addThread(p *process, id int) *thread {
 	t := &thread{process: p, id: id}
+	tr.actAs(p.user)
 	t.stat = tr.open(fmt.Sprintf("/proc/%d/task/%d/stat", p.pid, id), unix.O_RDONLY)
 	t.syscall = tr.open(fmt.Sprintf("/proc/%d/task/%d/syscall", p.pid, id), unix.O_RDONLY)
 	if t.stat >= 0 && t.syscall < 0 {
@@ -110,9 +114,11 @@ func (tr *tracer) execed(old *process) *thread {
 	}
 	p := tr.addProcess(old.pid, old.family)
 	p.alarm = old.alarm
-	if err := p.replaceClocks(); err != nil {
+	timeAt, err := tr.vdso.Patch(p.pid, clocks)
+	if err != nil {
 		tr.fail("the clocks of %s cannot be replaced: %v", p.name(), err)
 	}
+	p.timeAt = uint64(timeAt)
 	p.show(tr.now)
 	return tr.addThread(p, p.pid)
 }

@@ -39,11 +39,3 @@ func (tr *tracer) await() {
 	}
 	tr.asked = false
 }
-
-// startTime returns how long a program may take for its start. Only a clock that follows moves meanwhile.
-func (tr *tracer) startTime() time.Duration {
-	if tr.follows() {
-		return spinLimit
-	}
-	return 0
-}

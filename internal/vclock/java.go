@@ -8,8 +8,8 @@ import (
 // Each JVM reads javaVariable, also one that a script or a build tool starts.
 const javaVariable = "JAVA_TOOL_OPTIONS"
 
-// javaOptions keep HotSpot from the time stamp counter, which would fail the clock. By default, HotSpot reads it on
-// Intel's processors.
+// javaOptions keep HotSpot from the time stamp counter, because each read stops a thread. By default, HotSpot reads
+// it on Intel's processors.
 const javaOptions = "-XX:+UnlockExperimentalVMOptions -XX:-UseFastUnorderedTimeStamps"
 
 // withJavaOptions returns an environment that has javaOptions after the user's own.

@@ -20,7 +20,8 @@ const supported = true
 func init() {
 	switch {
 	case os.Getenv(tracerVariable) != "":
-		trace()
+		rate, _ := strconv.ParseUint(os.Getenv(tracerVariable), 10, 64) // New has written it
+		trace(rate)
 		os.Exit(0)
 	case os.Getenv(launcherVariable) != "":
 		tracer, path, _ := strings.Cut(os.Getenv(launcherVariable), " ")
@@ -44,7 +45,7 @@ func launch(tracer, path string) error {
 		return fmt.Errorf("the tracer %s has not attached", tracer) // the caller of Start has died
 	}
 	_ = os.Unsetenv(launcherVariable) // the name is valid
-	if err := seccomp.Install(slices.Concat(waitRules(), alarmRules(), leakRules()), seccomp.StopForeign); err != nil {
+	if err := seccomp.Install(slices.Concat(waitRules(), answerRules(), leakRules()), seccomp.StopForeign); err != nil {
 		return fmt.Errorf("seccomp: %w", err)
 	}
 	if err := unix.Prctl(unix.PR_SET_TSC, unix.PR_TSC_SIGSEGV, 0, 0, 0); err != nil {

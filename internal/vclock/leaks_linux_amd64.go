@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"encoding/binary"
 	"fmt"
-	"math"
 	"net/netip"
 	"os"
 	"path/filepath"
@@ -23,8 +22,6 @@ type unknownCall struct {
 }
 
 var unknownCalls = map[uint64]unknownCall{
-	unix.SYS_GETTIMEOFDAY:    {name: "gettimeofday"},
-	unix.SYS_TIME:            {name: "time"},
 	unix.SYS_ADJTIMEX:        {name: "adjtimex"},
 	unix.SYS_CLOCK_ADJTIME:   {name: "clock_adjtime"},
 	unix.SYS_TIMER_SETTIME:   {name: "timer_settime"},
@@ -32,13 +29,9 @@ var unknownCalls = map[uint64]unknownCall{
 	unix.SYS_IO_URING_ENTER:  {name: "io_uring_enter"},
 	unix.SYS_IO_GETEVENTS:    {name: "io_getevents"},
 	unix.SYS_IO_PGETEVENTS:   {name: "io_pgetevents"},
-	unix.SYS_RT_SIGTIMEDWAIT: {"sigtimedwait", 2},
-	unix.SYS_SEMTIMEDOP:      {"semtimedop", 3},
 	unix.SYS_MQ_TIMEDSEND:    {"mq_timedsend", 4},
 	unix.SYS_MQ_TIMEDRECEIVE: {"mq_timedreceive", 4},
 	unix.SYS_RECVMMSG:        {"recvmmsg", 4},
-	unix.SYS_FUTEX_WAITV:     {"futex_waitv", 3},
-	unix.SYS_FUTEX_WAIT:      {"futex_wait", 4},
 }
 
 var socketTimeouts = map[uint32]string{
@@ -47,7 +40,7 @@ var socketTimeouts = map[uint32]string{
 
 func leakRules() []seccomp.Rule {
 	rules := []seccomp.Rule{
-		seccomp.Always(unix.SYS_CLOCK_GETTIME), seccomp.Always(unix.SYS_CONNECT), seccomp.Always(unix.SYS_CLONE3),
+		seccomp.Always(unix.SYS_CONNECT), seccomp.Always(unix.SYS_CLONE3),
 		{Number: unix.SYS_CLONE, Test: unix.BPF_JSET, Value: unix.CLONE_UNTRACED},
 	}
 	for option := range socketTimeouts {
@@ -101,10 +94,7 @@ func (t *thread) unknownTimer(c *call) string {
 	}
 	clock, operation := int32(c.Rdi), c.Rsi&futexOperation
 	inheritsPriority := operation == futexLockPI || operation == futexLockPI2 || operation == futexWaitRequeuePI
-	countsProcessorTime := clock < 0 || clock == unix.CLOCK_PROCESS_CPUTIME_ID || clock == unix.CLOCK_THREAD_CPUTIME_ID
 	switch number := c.Orig_rax; {
-	case number == unix.SYS_CLOCK_GETTIME && !countsProcessorTime:
-		return "the system call clock_gettime"
 	case number == unix.SYS_CLOCK_NANOSLEEP && clock != unix.CLOCK_REALTIME && clock != unix.CLOCK_MONOTONIC && clock != unix.CLOCK_BOOTTIME:
 		return fmt.Sprint("a sleep on the clock ", clock)
 	case number == unix.SYS_FUTEX && inheritsPriority && c.R10 != 0:
@@ -128,6 +118,7 @@ func (tr *tracer) stranger(t *thread, c *call) string {
 	case unix.AF_INET6:
 		ip = netip.AddrFrom16([16]byte(b[8:])).Unmap()
 	case unix.AF_UNIX:
+		tr.actAs(t.user)
 		return t.existingSocket(b[2:])
 	default:
 		return ""
@@ -153,29 +144,4 @@ func (t *thread) existingSocket(address []byte) string {
 		return ""
 	}
 	return string(name)
-}
-
-// goTicks is the end of cputicks in the runtime of Go, which times contention for its profiles.
-const goTicks = "\x0f\x01\xf9\x48\xc1\xe2\x20\x48\x01\xd0\x48\x89\x44\x24\x08\xc3"
-
-// answerCounter handles a fault that the instruction rdtsc or rdtscp has caused, and reports whether it was
-// one. Loaders and runtimes read the time stamp counter as they start. A later read may serve as a clock.
-func (tr *tracer) answerCounter(t *thread) bool {
-	c, _ := t.registers()
-	code := string(t.read(c.Rip, len(goTicks)))
-	switch {
-	case code[:2] == "\x0f\x31":
-		c.Rip += 2
-	case code[:3] == "\x0f\x01\xf9":
-		c.Rip += 3
-		c.Rcx = 0
-	default:
-		return false
-	}
-	if tr.now > t.started+tr.startTime() && code != goTicks {
-		tr.fail("%s reads the time stamp counter, which the virtual clock does not cover", t.name())
-	}
-	c.Rax, c.Rdx = uint64(tr.now)&math.MaxUint32, uint64(tr.now)>>32
-	t.setRegisters(c)
-	return true
 }

@@ -3,3 +3,5 @@
 package vclock
 
 const supported = false
+
+func counterRate() uint64 { return 0 }

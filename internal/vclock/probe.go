@@ -15,6 +15,14 @@ const probeSleep = time.Minute
 // Probe runs a small program on a new clock, once. The error says why this machine cannot have one.
 func Probe() error { return probed() }
 
+// Remedy says what a user can do if Probe fails.
+func Remedy() string {
+	if !supported {
+		return "run chaos on Linux with amd64, for example in your CI"
+	}
+	return "allow ptrace and seccomp: use Docker's default profile, kernel.yama.ptrace_scope 0 or 1, and no debugger or emulator"
+}
+
 var probed = sync.OnceValue(probe)
 
 func probe() error {

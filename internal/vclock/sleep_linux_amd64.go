@@ -8,7 +8,7 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// findWoken stirs each family that the caller may have woken. Input can wake only a thread that waits for a file.
+// findWoken stirs each family that the caller may have woken. Input can wake only a thread that waits for a descriptor.
 // So input has arrived if such a thread is awake, or if its process has used a processor.
 func (tr *tracer) findWoken() {
 	for _, t := range tr.threads {
@@ -58,7 +58,7 @@ func (tr *tracer) asleep() bool {
 	return true
 }
 
-// sleeps is false for a thread that waits for the disk. For one that waits for the tracer, it may be true.
+// sleeps is false for a thread that waits for a file. For one that waits for the tracer, it may be true.
 //
 // The file stat is not enough: a thread has the state S before it checks whether it must sleep, and it can be
 // preempted there. The file syscall waits until the thread has left the run queue, or says that it runs.
@@ -66,6 +66,7 @@ func (tr *tracer) sleeps(t *thread) bool {
 	if t.launching() {
 		return false
 	}
+	tr.actAs(t.user)
 	var buffer [64]byte
 	call, errno := readStart(t.syscall, buffer[:])
 	if errno == unix.EPERM || errno == unix.EACCES {
@@ -74,9 +75,9 @@ func (tr *tracer) sleeps(t *thread) bool {
 	if errno != 0 || bytes.HasPrefix(call, []byte("running")) {
 		return isGone(errno)
 	}
-	number := callNumber(call)
+	number, first := parseCall(call)
 	t.deaf = number == unix.SYS_FUTEX || number == unix.SYS_PAUSE
-	if _, waits := timedCalls[number]; waits || t.deaf { // these calls wait for no disk
+	if _, waits := timedCalls[number]; waits || t.deaf { // these calls wait for no file
 		return true
 	}
 	stat, errno := readStart(t.stat, buffer[:])
@@ -84,15 +85,7 @@ func (tr *tracer) sleeps(t *thread) bool {
 		return isGone(errno)
 	}
 	state := stat[bytes.LastIndexByte(stat, ')')+2] // it follows the id, and a name of at most 15 bytes
-	return state == 'S' || state == 'Z'
-}
-
-// callNumber reads the start of the file syscall. Outside a call, the result is that of no wait.
-func callNumber(text []byte) (number uint64) {
-	for i := 0; i < len(text) && text[i] >= '0' && text[i] <= '9'; i++ {
-		number = 10*number + uint64(text[i]-'0')
-	}
-	return number
+	return state == 'Z' || state == 'S' && tr.waitsForProgram(t, number, first)
 }
 
 func isGone(errno unix.Errno) bool { return errno == unix.ESRCH || errno == unix.EBADF }
@@ -120,9 +113,27 @@ func (tr *tracer) checkSpin(r request) {
 	if t == nil {
 		return
 	}
-	awake := t.used() - t.rested
+	used := t.used()
+	tr.checkStall(t, used, r.StallLimit)
+	awake := used - t.rested
 	if awake > r.SpinLimit {
 		tr.fail("%s computes for %s without a sleep, so it may wait for the clock in a loop", t.name(), r.SpinLimit)
 	}
 	tr.busy = r.Patience > 0 && awake > r.Patience
+}
+
+// progress is the processor time of the process that was last seen awake, and the real time since which it has that.
+type progress struct {
+	used  time.Duration
+	since time.Time
+}
+
+// checkStall fails the clock if a thread neither sleeps nor computes. Its file may depend on a program that waits for the clock.
+func (tr *tracer) checkStall(t *thread, used, limit time.Duration) {
+	if tr.progress.since.IsZero() || tr.progress.used != used {
+		tr.progress = progress{used, time.Now()}
+	}
+	if time.Since(tr.progress.since) > limit {
+		tr.fail("%s has waited for a file for %s, and no time can pass meanwhile", t.name(), limit)
+	}
 }

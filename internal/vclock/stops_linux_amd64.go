@@ -31,6 +31,7 @@ func (tr *tracer) handle(id int, status unix.WaitStatus) {
 	case event == unix.PTRACE_EVENT_STOP && signal != unix.SIGTRAP:
 		tr.fail("%s was stopped by %s", t.name(), unix.SignalName(signal))
 	case event == 0 && signal == unix.SIGSEGV && tr.answerCounter(t):
+		quiet = t.followed // it has made no call
 	case event == 0:
 		deliver = signal
 	}
@@ -70,12 +71,15 @@ func (tr *tracer) watch(t *thread) (quiet bool) {
 // enterCall handles a call that may wait or leak.
 func (tr *tracer) enterCall(t *thread) {
 	c, alive := t.registers()
-	if !alive || t.launching() || t.answerAlarm(c, tr.now) {
+	if !alive || t.launching() {
 		return
 	}
 	if leak := tr.leak(t, &c); leak != "" {
 		tr.fail("%s %s", t.name(), leak)
-	} else if t.wait == nil {
+		return
+	}
+	answered := t.answerCall(c, tr.now)
+	if !answered && t.wait == nil {
 		tr.waits++
 		t.enterWait(c, tr.now, tr.waits)
 	}

@@ -11,6 +11,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"lockchaos/internal/affinity"
+	"lockchaos/internal/tracee"
 )
 
 // tracer is the state of the tracer process. Only its main thread works.
@@ -31,16 +32,26 @@ type tracer struct {
 	effect    bool         // a family was stirred since the last run
 	asked     bool         // a request or the end of the input can be read
 	busy      bool         // the last request has ended before all threads slept
+	progress  progress
 	trouble   string
+
+	counterRate uint64
+	vdso        tracee.VDSO
+	user        tracee.User // see actAs
 }
 
 // trace answers requests until the standard input ends. It also serves the threads between two requests,
 // because the caller talks to the programs then.
-func trace() {
+func trace(counterRate uint64) {
 	tr := &tracer{now: uptime, core: affinity.Any, threads: map[int]*thread{}, processes: map[int]*process{}, unclaimed: map[int]bool{}, ports: map[int]bool{}}
 	if err := listen(); err != nil {
 		tr.fail("the tracer cannot wait for requests: %v", err)
 	}
+	vdso, err := tracee.ReadVDSO()
+	if err != nil {
+		tr.fail("the tracer cannot read the vDSO: %v", err)
+	}
+	tr.vdso, tr.counterRate = vdso, counterRate
 	var reading *Reading
 	for replies := gob.NewEncoder(os.Stdout); ; {
 		_ = replies.Encode(reply{tr.now, reading, tr.trouble, tr.busy}) // if the caller is gone, the input ends too
@@ -90,12 +101,21 @@ func (tr *tracer) fail(format string, args ...any) {
 func (tr *tracer) seize(pid int, wall time.Duration) {
 	const options = unix.PTRACE_O_TRACESECCOMP | unix.PTRACE_O_EXITKILL | unix.PTRACE_O_TRACESYSGOOD | unix.PTRACE_O_TRACEEXEC |
 		unix.PTRACE_O_TRACECLONE | unix.PTRACE_O_TRACEFORK | unix.PTRACE_O_TRACEVFORK
-	if errno := ptrace(unix.PTRACE_SEIZE, pid, options); errno != 0 {
-		tr.fail("this machine forbids ptrace: %v", errno)
+	tr.actAs(tracee.UserFor(pid))
+	if err := tr.user.Seize(pid, options); err != nil {
+		tr.fail("this machine forbids ptrace: %v", err)
 		return
 	}
 	tr.addThread(tr.addProcess(pid, &family{wall: wall, stirred: true}), pid)
 	tr.seat(pid)
+}
+
+// actAs must come before the tracer opens a file of a process in /proc, or reads its file syscall.
+func (tr *tracer) actAs(user tracee.User) {
+	if tr.user != user {
+		tr.user = user
+		user.Assume()
+	}
 }
 
 // setWall makes the wall clock of a family jump. As in the kernel, a wait until a wall time follows it.
@@ -118,6 +138,7 @@ func (tr *tracer) showAll() {
 // run lets the threads work, and moves the clock as long as they have no effect.
 func (tr *tracer) run(r request) {
 	tr.gap = r.Gap
+	tr.progress = progress{}
 	tr.findWoken()
 	for tr.settle(r) && !tr.effect && tr.now < r.Until {
 		tr.now = r.Until

@@ -6,7 +6,8 @@
 //
 //   - A seccomp filter stops a thread at each timed wait. The tracer removes the timeout, and interrupts
 //     the call at its virtual deadline.
-//   - Programs read the time from two words that the tracer writes into their copy of the vDSO.
+//   - Programs read the time from two words that the tracer writes into their copy of the vDSO. The tracer
+//     itself answers a system call for the time, and a read of the time stamp counter.
 //   - The filter also stops the calls through which real time could reach a program. The clock then
 //     fails for good, and the caller must discard what the programs have done.
 //
@@ -36,7 +37,7 @@ import (
 // Only a process itself can install a filter, so each command starts as a launcher.
 const (
 	self             = "/proc/self/exe"
-	tracerVariable   = "LOCKCHAOS_CLOCK_TRACER"
+	tracerVariable   = "LOCKCHAOS_CLOCK_TRACER"   // the rate of the time stamp counter
 	launcherVariable = "LOCKCHAOS_CLOCK_LAUNCHER" // the pid of the tracer, a space, and the path of the command
 	probeVariable    = "LOCKCHAOS_CLOCK_PROBE"
 )
@@ -46,6 +47,8 @@ const (
 	uptime = 1000 * time.Second
 	// spinLimit is the processor time that a process may use without a sleep. A JVM needs seconds to start.
 	spinLimit = 8 * time.Second
+	// stallLimit is the real time for which a thread may wait for a file.
+	stallLimit = 30 * time.Second
 )
 
 // request is a message to the tracer. It has a fixed size, so that it takes one write.
@@ -57,6 +60,7 @@ type request struct {
 	// Wall is a wall clock at the monotonic time 0, and Until is a monotonic time.
 	Wall, Until    time.Duration
 	SpinLimit, Gap time.Duration
+	StallLimit     time.Duration
 	Patience       time.Duration
 	Rate           float64
 }
@@ -91,9 +95,10 @@ type Reading struct {
 // Clock is the time of some programs. Its methods are safe for concurrent use. After an error of the
 // clock, all later calls return that error.
 type Clock struct {
-	tracer    *exec.Cmd
-	wall      time.Duration // since 1970, at the monotonic time 0
-	spinLimit time.Duration
+	tracer     *exec.Cmd
+	wall       time.Duration // since 1970, at the monotonic time 0
+	spinLimit  time.Duration
+	stallLimit time.Duration
 
 	mu       sync.Mutex
 	requests io.Writer
@@ -114,8 +119,8 @@ func New() (*Clock, error) {
 	if !supported {
 		return nil, errors.New("the virtual clock needs Linux on amd64")
 	}
-	c := &Clock{tracer: exec.Command(self), wall: time.Duration(epoch.UnixNano()) - uptime, spinLimit: spinLimit}
-	c.tracer.Env = append(os.Environ(), tracerVariable+"=1")
+	c := &Clock{tracer: exec.Command(self), wall: time.Duration(epoch.UnixNano()) - uptime, spinLimit: spinLimit, stallLimit: stallLimit}
+	c.tracer.Env = append(os.Environ(), fmt.Sprintf("%s=%d", tracerVariable, counterRate()))
 	c.tracer.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} // so Ctrl-C does not end the tracer
 	requests, errIn := c.tracer.StdinPipe()
 	replies, errOut := c.tracer.StdoutPipe()
@@ -266,6 +271,7 @@ func (c *Clock) ask(r request) (answer reply, err error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	r.SpinLimit, r.Gap, r.Patience = c.spinLimit, c.gap, c.patience
+	r.StallLimit = c.stallLimit
 	if c.patience > 0 {
 		r.SpinLimit = 3 * c.patience
 	}

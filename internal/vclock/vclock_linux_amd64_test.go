@@ -153,19 +153,29 @@ func TestRedis(t *testing.T) {
 func TestWaits(t *testing.T) {
 	testtier.Needs(t, testtier.Python)
 	const child = "if os.fork() == 0: time.sleep(2); os._exit(0)\n" // its end sends SIGCHLD
+	const counter = `import mmap; code = mmap.mmap(-1, 16, prot=7); code.write(b"\x0f\x31\x48\xc1\xe2\x20\x48\x09\xd0\xc3")
+ticks = ctypes.CFUNCTYPE(ctypes.c_long)(ctypes.addressof(ctypes.c_char.from_buffer(code)))
+`
 	const handler = "signal.signal(signal.SIGCHLD, lambda *_: 0)\n"
 	for name, test := range map[string]struct{ script, want string }{
-		"computing takes no time":  {`print(sum(range(3_000_000)) > 0)`, "True 0.0"},
-		"short sleeps take none":   {`print(libc.usleep(500))`, "0 0.0"},
-		"a poll for the time ends": {"while time.monotonic() < began + 0.01: select.select([], [], [], 0)", "0.01"},
-		"nanosleep":                {`print(call(35, words(5, 0), 0))`, "0 5.0"},
-		"until a wall time":        {`print(call(230, 0, 1, words(int(time.time()) + 5, 0), 0))`, "0 5.0"},
-		"select empties its sets":  {"r, w = os.pipe(); left = words(5, 0); s = words(1 << r)\nprint(call(23, r + 1, s, 0, 0, left), s[0], left[0])", "0 0 0 5.0"},
-		"input ends a wait":        {"r, w = os.pipe(); threading.Timer(2, os.write, (w, b'x')).start()\nprint(select.select([r], [], [], 5)[0] == [r])", "True 2.0"},
-		"an alarm ends a wait":     {"signal.signal(signal.SIGALRM, lambda *_: 0); signal.alarm(3)\nprint(call(35, words(5, 0), 0))", "-1 3.0"},
-		"an alarm is turned off":   {"signal.setitimer(0, 3); time.sleep(1)\nprint(round(signal.setitimer(0, 0)[0]), call(35, words(5, 0), 0))", "2 0 6.0"},
-		"an ignored signal":        {child + `print(call(7, 0, 0, 5000))`, "0 5.0"},
-		"a handled signal":         {child + handler + "rest = words(0, 0)\nprint(call(35, words(5, 0), rest), rest[0])", "-1 3 2.0"},
+		"computing takes no time":     {`print(sum(range(3_000_000)) > 0)`, "True 0.0"},
+		"short sleeps take none":      {`print(libc.usleep(500))`, "0 0.0"},
+		"a poll for the time ends":    {"while time.monotonic() < began + 0.01: select.select([], [], [], 0)", "0.01"},
+		"nanosleep":                   {`print(call(35, words(5, 0), 0))`, "0 5.0"},
+		"until a wall time":           {`print(call(230, 0, 1, words(int(time.time()) + 5, 0), 0))`, "0 5.0"},
+		"select empties its sets":     {"r, w = os.pipe(); left = words(5, 0); s = words(1 << r)\nprint(call(23, r + 1, s, 0, 0, left), s[0], left[0])", "0 0 0 5.0"},
+		"input ends a wait":           {"r, w = os.pipe(); threading.Timer(2, os.write, (w, b'x')).start()\nprint(select.select([r], [], [], 5)[0] == [r])", "True 2.0"},
+		"an alarm ends a wait":        {"signal.signal(signal.SIGALRM, lambda *_: 0); signal.alarm(3)\nprint(call(35, words(5, 0), 0))", "-1 3.0"},
+		"an alarm is turned off":      {"signal.setitimer(0, 3); time.sleep(1)\nprint(round(signal.setitimer(0, 0)[0]), call(35, words(5, 0), 0))", "2 0 6.0"},
+		"sigtimedwait":                {`print(signal.sigtimedwait([signal.SIGUSR1], 5))`, "None 5.0"},
+		"semtimedop":                  {"s = libc.semget(0, 1, 0o600)\nprint(call(220, s, struct.pack('Hhh', 0, -1, 0), 1, words(5, 0)), libc.semctl(s, 0, 0))", "-1 0 5.0"},
+		"system calls for the time":   {"time.sleep(5); m, w = words(0, 0), words(0, 0); call(228, 1, m); call(96, w, 0)\nprint(m[0] - began, w[0] == call(201, 0) == time.time())", "5.0 True 5.0"},
+		"no io_uring":                 {`print(ctypes.CDLL(None, use_errno=True).syscall(425, 8, words(*[0] * 15)), ctypes.get_errno())`, "-1 38 0.0"},
+		"the time stamp counter":      {counter + "first = ticks(); time.sleep(5)\nprint((ticks() - first) // 5_000_000)", fmt.Sprint(counterRate(), " 5.0")},
+		"a read of a socket":          {"a, b = socket.socketpair(); threading.Timer(2, b.send, (b'x',)).start(); os.read(a.fileno(), 1)", "2.0"},
+		"a file that a sleeper locks": {"a = open('/proc/self/fd/1'); b = open(a.name); libc.flock(a.fileno(), 2); threading.Timer(2, a.close).start(); libc.flock(b.fileno(), 2)", "2.0"},
+		"an ignored signal":           {child + `print(call(7, 0, 0, 5000))`, "0 5.0"},
+		"a handled signal":            {child + handler + "rest = words(0, 0)\nprint(call(35, words(5, 0), rest), rest[0])", "-1 3 2.0"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -298,8 +308,6 @@ print(all(int(lines.get()) == round(time.monotonic() - began) for _ in range(200
 
 func TestTrouble(t *testing.T) {
 	testtier.Needs(t, testtier.Python)
-	const rdtsc = `import mmap; code = mmap.mmap(-1, 3, prot=7); code.write(b"\x0f\x31\xc3"); time.sleep(1)
-ctypes.CFUNCTYPE(None)(ctypes.addressof(ctypes.c_char.from_buffer(code)))()`
 	outside, err := net.Listen("unix", filepath.Join(t.TempDir(), "daemon"))
 	if err != nil {
 		t.Fatal(err)
@@ -309,15 +317,12 @@ ctypes.CFUNCTYPE(None)(ctypes.addressof(ctypes.c_char.from_buffer(code)))()`
 		"SO_RCVTIMEO":              python(`socket.socket().setsockopt(socket.SOL_SOCKET, socket.SO_RCVTIMEO, struct.pack("ll", 1, 0))`),
 		"timerfd_settime":          python(`libc.timerfd_settime(libc.timerfd_create(1, 0), 0, words(0, 0, 1, 0), None)`),
 		"timer_settime":            python("timer = words(0); call(222, 1, 0, timer); call(223, timer[0], 0, words(0, 0, 100, 0), 0)"),
-		"sigtimedwait":             python(`signal.sigtimedwait([signal.SIGUSR1], 1)`),
-		"clock_gettime":            python(`call(228, 1, words(0, 0))`),
 		"priority inheritance":     python(`call(202, words(0), 6, 0, words(1, 0))`),
 		"32-bit":                   python(`call(0x40000000 + 39)`),
 		"stopped by SIGSTOP":       python(`os.kill(os.getpid(), signal.SIGSTOP)`),
 		"a child that cannot be":   python(`call(56, 0x800000 | signal.SIGCHLD, 0, 0, 0, 0)`),
 		"cannot be traced":         python(`call(435, words(0x800000, 0, 0, 0, signal.SIGCHLD, 0, 0, 0), 64)`),
 		"daemon, which is not on":  python(fmt.Sprintf(`socket.socket(socket.AF_UNIX).connect(%q)`, outside.Addr())),
-		"reads the time stamp":     python(rdtsc),
 		"wait for the clock in a ": python("time.sleep(1); end = time.time() + 1\nwhile time.time() < end: pass"),
 	} {
 		t.Run(want, func(t *testing.T) {
@@ -330,6 +335,47 @@ ctypes.CFUNCTYPE(None)(ctypes.addressof(ctypes.c_char.from_buffer(code)))()`
 				t.Errorf("error %v, output %q", err, output())
 			}
 		})
+	}
+}
+
+// A thread that waits for a file can have the state of a sleeper, as on FUSE. Here, the test withholds the file.
+func TestWaitForAFileHoldsTheClock(t *testing.T) {
+	testtier.Needs(t, testtier.Python)
+	for name, script := range map[string]string{"open": `os.mkfifo(path + "-pipe"); open(path + "-pipe")`, "lock": `libc.flock(os.open(path, 0), 2)`} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			file, err := os.Create(filepath.Join(t.TempDir(), "log"))
+			if err != nil || syscall.Flock(int(file.Fd()), syscall.LOCK_EX) != nil {
+				t.Fatal("cannot lock a file:", err)
+			}
+			defer file.Close()
+			c := newClock(t)
+			start(t, c, 0, python(fmt.Sprintf("path = %q; time.sleep(1); %s", file.Name(), script))...)
+			mustPass(t, c, 0)
+			c.stallLimit = 300 * time.Millisecond
+			if err := c.Pass(time.Minute); err == nil || !strings.Contains(err.Error(), "has waited for a file") {
+				t.Errorf("the time ran on: %v", err)
+			}
+		})
+	}
+}
+
+func TestOnlyChannelsLetAReaderSleep(t *testing.T) {
+	pipe, other, errPipe := os.Pipe()
+	file, errFile := os.Open(os.Args[0])
+	if err := errors.Join(errPipe, errFile); err != nil {
+		t.Fatal(err)
+	}
+	defer func() { _, _, _ = pipe.Close(), other.Close(), file.Close() }()
+	for line, want := range map[string]bool{
+		fmt.Sprintf("0 %#x 0x7f00 0x1", pipe.Fd()): true,
+		fmt.Sprintf("0 %#x 0x7f00 0x1", file.Fd()): false,
+		fmt.Sprintf("-1 %#x 0x7f00", pipe.Fd()):    false, // a page fault
+	} {
+		number, first := parseCall([]byte(line))
+		if got := new(tracer).waitsForProgram(&thread{id: os.Getpid()}, number, first); got != want {
+			t.Errorf("%s: sleeps %t", line, got)
+		}
 	}
 }
 

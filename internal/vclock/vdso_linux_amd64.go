@@ -1,14 +1,9 @@
 package vclock
 
 import (
-	"bytes"
-	"debug/elf"
-	"encoding/binary"
-	"errors"
-	"fmt"
-	"os"
-	"strings"
 	"time"
+
+	"lockchaos/internal/tracee"
 )
 
 // clockCode follows two words of nanoseconds: the monotonic clock, and the wall clock.
@@ -32,53 +27,9 @@ const clockCode = "" +
 
 const wordsSize = 16
 
-// clockEntries has the offset of each function in clockCode.
-var clockEntries = map[string]uint64{"__vdso_clock_gettime": 0, "__vdso_gettimeofday": 0x42, "__vdso_time": 0x6c}
-
-// replaceClocks leads the clock functions of the vDSO to clockCode. The code takes the place of the section
-// headers, which no loader reads. The kernel gives the process its own copy of each page that we write.
-func (p *process) replaceClocks() error {
-	base, size, err := p.findVDSO()
-	if err != nil {
-		return err
-	}
-	image := p.read(base, size)
-	file, err := elf.NewFile(bytes.NewReader(image))
-	if err != nil {
-		return err
-	}
-	symbols, err := file.DynamicSymbols()
-	if err != nil || file.Class != elf.ELFCLASS64 {
-		return errors.New("it is no 64-bit program")
-	}
-	const sectionHeadersAt, jump, jumpSize = 0x28, 0xe9, 5
-	timeAt := base + binary.NativeEndian.Uint64(image[sectionHeadersAt:])
-	err = p.write(timeAt+wordsSize, []byte(clockCode))
-	for _, s := range symbols {
-		if entry, isClock := clockEntries[s.Name]; isClock && err == nil {
-			distance := timeAt + wordsSize + entry - (base + s.Value + jumpSize)
-			err = p.write(base+s.Value, binary.NativeEndian.AppendUint32([]byte{jump}, uint32(distance)))
-		}
-	}
-	if err == nil {
-		p.timeAt = timeAt
-	}
-	return err
-}
-
-func (p *process) findVDSO() (base uint64, size int, err error) {
-	maps, err := os.ReadFile(fmt.Sprintf("/proc/%d/maps", p.pid))
-	if err != nil {
-		return 0, 0, err
-	}
-	for line := range strings.Lines(string(maps)) {
-		if strings.HasSuffix(line, " [vdso]\n") {
-			var end uint64
-			_, err := fmt.Sscanf(line, "%x-%x", &base, &end)
-			return base, int(end - base), err
-		}
-	}
-	return 0, 0, errors.New("it has no vDSO")
+var clocks = tracee.Clocks{
+	Code:         append(make([]byte, wordsSize), clockCode...),
+	ClockGettime: wordsSize, Gettimeofday: wordsSize + 0x42, Time: wordsSize + 0x6c,
 }
 
 // show sets the clocks of the process.

@@ -14,13 +14,16 @@ type timedCall struct {
 	timeout int // the argument that has it
 	// unit is a millisecond if that argument is a number. Otherwise it points to seconds and a count of units.
 	unit   time.Duration
-	sleeps bool // it waits for nothing else, and its next argument takes the rest of an interrupted sleep
-	counts bool // it writes the time that is left into its timeout
-	sets   bool // it has the three sets of select(2)
+	sleeps bool       // it waits for nothing else, and its next argument takes the rest of an interrupted sleep
+	counts bool       // it writes the time that is left into its timeout
+	sets   bool       // it has the three sets of select(2)
+	expiry unix.Errno // its error when the time is over
 }
 
 var timedCalls = map[uint64]timedCall{
-	unix.SYS_FUTEX:           {timeout: 3, unit: time.Nanosecond},
+	unix.SYS_FUTEX:           {timeout: 3, unit: time.Nanosecond, expiry: unix.ETIMEDOUT},
+	unix.SYS_RT_SIGTIMEDWAIT: {timeout: 2, unit: time.Nanosecond, expiry: unix.EAGAIN},
+	unix.SYS_SEMTIMEDOP:      {timeout: 3, unit: time.Nanosecond, expiry: unix.EAGAIN},
 	unix.SYS_NANOSLEEP:       {timeout: 0, unit: time.Nanosecond, sleeps: true},
 	unix.SYS_CLOCK_NANOSLEEP: {timeout: 2, unit: time.Nanosecond, sleeps: true},
 	unix.SYS_EPOLL_WAIT:      {timeout: 3, unit: time.Millisecond},
@@ -165,6 +168,9 @@ func (t *thread) timeoutOf(c *call, kind timedCall) (timeout time.Duration, vali
 	if kind.unit == time.Millisecond {
 		return time.Duration(int32(argument)) * time.Millisecond, int32(argument) >= 0
 	}
+	if argument == 0 {
+		return 0, false
+	}
 	seconds, units := t.readPair(argument)
 	tooManyUnits := kind.unit == time.Nanosecond && units >= int64(time.Second) // select carries microseconds over
 	return time.Duration(min(seconds, mostSeconds))*time.Second + time.Duration(units)*kind.unit, seconds >= 0 && units >= 0 && !tooManyUnits
@@ -219,15 +225,12 @@ func (t *thread) leaveWait(now time.Duration) {
 
 // timeOut returns the result of a call whose time is over, and empties its sets of files.
 func (t *thread) timeOut(w *wait) int64 {
-	if w.entry.Orig_rax == unix.SYS_FUTEX {
-		return -int64(unix.ETIMEDOUT)
-	}
 	for _, set := range []uint64{w.entry.Rsi, w.entry.Rdx, w.entry.R10} {
 		if w.sets && set != 0 {
 			_ = t.write(set, make([]byte, (uint32(w.entry.Rdi)+7)/8))
 		}
 	}
-	return 0
+	return -int64(w.expiry)
 }
 
 func (t *thread) writeDuration(at uint64, d, unit time.Duration) {

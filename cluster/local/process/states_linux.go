@@ -92,8 +92,15 @@ func BootID() string {
 	return strings.TrimSpace(string(b))
 }
 
-// awaitEnd waits until a child has ended, without reaping it.
+// awaitEnd waits until a child has ended, without reaping it. The kernel also reports a stop while package wallclock
+// traces the child.
 func awaitEnd(pid int) {
-	for errors.Is(unix.Waitid(unix.P_PID, pid, nil, unix.WEXITED|unix.WNOWAIT, nil), unix.EINTR) {
+	const trapped = 4 // CLD_TRAPPED
+	for {
+		var info unix.Siginfo
+		err := unix.Waitid(unix.P_PID, pid, &info, unix.WEXITED|unix.WNOWAIT, nil)
+		if info.Code != trapped && !errors.Is(err, unix.EINTR) {
+			return
+		}
 	}
 }

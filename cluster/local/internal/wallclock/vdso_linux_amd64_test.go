@@ -3,11 +3,16 @@ package wallclock
 import (
 	"bufio"
 	"fmt"
+	"os"
 	"os/exec"
+	"strings"
+	"syscall"
 	"testing"
 	"time"
 
+	"lockchaos/cluster/local/process"
 	"lockchaos/internal/testtier"
+	"lockchaos/internal/tracee"
 )
 
 // clocks prints the seconds of each clock, once at its start and once for each line of its input.
@@ -59,5 +64,33 @@ func TestShift(t *testing.T) {
 		if passed := time.Duration(monotonic-first) * time.Second; passed < 0 || passed > 24*time.Hour {
 			t.Errorf("ahead by %s: the monotonic clock has moved by %s", ahead, passed)
 		}
+	}
+}
+
+// The write acts like a kernel with PROC_MEM_FORCE_PTRACE. The server must survive its tracer, and stay paused.
+func TestKernelThatDemandsATracer(t *testing.T) {
+	spawner := process.NewSpawner(func(*process.Process) error { return nil })
+	defer spawner.Close()
+	server, err := spawner.Spawn("server", exec.Command("sleep", "1000"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer server.End()
+	tracedBy := func(id int) bool {
+		status, _ := os.ReadFile(fmt.Sprintf("/proc/%d/status", server.Pid))
+		return strings.Contains(string(status), fmt.Sprintf("TracerPid:\t%d\n", id))
+	}
+	_, errPause := server.Pause(t.Context())
+	errWrite := tracee.WithAccess(server.Pid, func() error {
+		if !tracedBy(syscall.Gettid()) {
+			return syscall.EIO
+		}
+		time.Sleep(50 * time.Millisecond) // the parent sees the stop meanwhile
+		return nil
+	})
+	_, errStopped := server.AwaitStopped(t.Context())
+	_, errResume := server.Resume(t.Context())
+	if errPause != nil || errWrite != nil || errStopped != nil || errResume != nil || !tracedBy(0) {
+		t.Error(errPause, errWrite, errStopped, errResume, tracedBy(0))
 	}
 }

@@ -3,6 +3,7 @@
 package wallclock
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -56,7 +57,7 @@ func (c *Clock) set(ctx context.Context, s Server) error {
 	}
 	pids, err := s.Family()
 	for _, pid := range pids {
-		err = errors.Join(err, shift(pid, c.ahead))
+		err = cmp.Or(err, shift(pid, c.ahead)) // the others would repeat the reason
 	}
 	_, stillStopped := s.Resume(context.WithoutCancel(ctx))
 	return errors.Join(err, stillStopped)
