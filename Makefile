@@ -262,6 +262,15 @@ bugs: deps-test build
 clock-test: deps-test build
 	$(STATIC) test ./libraries/bugs -count=1 -timeout 0 -v -run '^TestSearchRepeats$$' -bench Search -benchtime 1x -args -chaos "$(CURDIR)/chaos" -earlier "$(EARLIER)"
 
+# runtimes-test runs a short search with each of eleven runtimes and servers from conda-forge, and fails if a schedule
+# leaves the virtual clock. RUNTIME=nodejs or RUNTIME=openjdk-25 chooses some. RUNTIMES=DIR keeps them for the next
+# call. For root, the user postgres must be able to enter that folder.
+## the virtual clock with other versions of Node, Java, Python and the servers (needs micromamba)
+.PHONY: runtimes-test
+runtimes-test: deps
+	dir=$$(mktemp -d) && trap 'rm -rf "$$dir"' EXIT && chmod 755 "$$dir" && \
+	$(STATIC) test ./cmd/chaos -count=1 -timeout 0 -v -run '^TestRuntimesKeepTheClock$$/$(RUNTIME)' -args -runtimes "$(or $(abspath $(RUNTIMES)),$$dir)"
+
 # libraries-test installs the newest tested version of each library, and checks that the search of each form
 # shows the bugs that the record expects. This takes about three hours. FORM=redis-py or FORM=redis-py/with chooses some.
 ## chaos explore for each form of each library
