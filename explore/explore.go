@@ -33,7 +33,7 @@ type Options struct {
 	Replica  bool   // the only node has a replica, which lags or takes over
 	Hosts    int
 	Clock    string         // of real servers: virtual or real; empty for virtual, where that works
-	TTL      time.Duration  // 0 for one second; on the virtual clock, a library by name has its own
+	TTL      time.Duration  // 0 for one second; a library by name has its own
 	Settings map[string]any // options of the lock system, or settings of the host
 
 	Depth     int           // the most deviations in one schedule; 0 for no limit
@@ -93,36 +93,18 @@ func Search(ctx context.Context, o Options) (*Result, error) {
 	if err != nil && len(found.Cases) == 0 || isWrongFlag(err) {
 		return nil, blameHost(err)
 	}
-	found.Machine, found.NoClock = site.about, noClock
+	found.Machine = site.about
+	if noClock != "" {
+		found.LacksClock(noClock, o.Clock == stepping.VirtualClock)
+	}
 	if err != nil {
 		found.Stopped = err.Error()
 	}
 	o.lookUp(found)
-	if err == nil && o.For == 0 {
+	if err == nil && o.For == 0 && plan.Scout == nil { // with the real lease in real time, a trial takes too long
 		o.tryRemedies(ctx, site, found)
 	}
 	return &Result{*found}, blameHost(err)
-}
-
-// start gives a plan its runner. If the virtual clock fails, it plans anew for real time. noClock says why a
-// search on real servers runs in real time.
-func (o Options) start(ctx context.Context, site *site, plan *search.Search) (noClock string, err error) {
-	if err := site.equip(ctx, plan, o.Jobs); err != nil || site.pool == nil {
-		return "", err
-	}
-	if plan.Subject.InRealTime() {
-		return "--clock real asks for that", nil
-	}
-	trouble := site.pool.CheckClock(ctx)
-	if trouble == nil || ctx.Err() != nil {
-		return "", nil
-	}
-	o.Clock = search.RealClock
-	*plan, err = o.plan()
-	if err != nil {
-		return "", err
-	}
-	return trouble.Error(), site.equip(ctx, plan, o.Jobs)
 }
 
 func (o Options) plan() (search.Search, error) {

@@ -57,6 +57,14 @@ func (p Place) open(ctx context.Context, s stepping.Subject) (*site, error) {
 func (s *site) equip(ctx context.Context, plan *search.Search, lanes int) error {
 	s.endRunner()
 	switch {
+	case plan.Scout != nil:
+		short, long := servers.NewPool(ctx, s.Machine, plan.Scout.Subject, lanes), servers.NewPool(ctx, s.Machine, plan.Subject, lanes)
+		plan.Scout.Runner, plan.Runner = short, long
+		s.pool = long
+		s.endRunner = func() {
+			short.Close()
+			long.Close()
+		}
 	case plan.Subject.World != scenario.Simulation:
 		s.pool = servers.NewPool(ctx, s.Machine, plan.Subject, lanes)
 		plan.Runner, s.endRunner = s.pool, s.pool.Close

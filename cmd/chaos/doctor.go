@@ -11,6 +11,7 @@ import (
 	"lockchaos/cmd/chaos/internal/exit"
 	"lockchaos/cmd/chaos/internal/show"
 	"lockchaos/examples/hosts"
+	"lockchaos/internal/vclock"
 	"lockchaos/report"
 )
 
@@ -33,6 +34,7 @@ func doctorCommand() *cobra.Command {
 				add(p.Name, strings.TrimSuffix(p.For+"; "+p.Found, "; "), p.Found != "", p.Get)
 				missing = missing || p.Needed && p.Found == ""
 			}
+			rows = append(rows, clockRows(vclock.Probe())...)
 			for _, h := range hosts.All() {
 				add(h.Name, "run published, --lock "+h.Name, h.Installed(), h.Get)
 			}
@@ -44,4 +46,13 @@ func doctorCommand() *cobra.Command {
 			return nil
 		},
 	}
+}
+
+// clockRows says whether the virtual clock works. chaos can run without it, so it changes no exit code.
+func clockRows(trouble error) [][]string {
+	const name, purpose = "virtual clock", "explore without waiting for leases; wrong clocks of clients"
+	if trouble == nil {
+		return [][]string{{name, "works", purpose}}
+	}
+	return [][]string{{name, "fails", purpose}, {"", "reason:", trouble.Error()}, {"", "to do:", vclock.Remedy()}}
 }

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -26,4 +27,42 @@ func TestExploreWithoutTheVirtualClock(t *testing.T) {
 	testtier.Needs(t, testtier.Redis)
 	t.Parallel()
 	command(t, "explore", "--lock", "single", "--clock", "real", "--for", "1ns", "--results", t.TempDir()).expect(t, 2, "no wrong clocks: --clock real asks for that.")
+}
+
+// behind lets another program start the call.
+func (c *chaos) behind(wrapper ...string) *chaos {
+	c.cmd.Path, c.cmd.Err = exec.LookPath(wrapper[0])
+	c.cmd.Args = append(wrapper, c.cmd.Args...)
+	return c
+}
+
+func TestMachineThatForbidsPtrace(t *testing.T) {
+	testtier.Needs(t, testtier.Redis, testtier.Python)
+	t.Parallel()
+	forbid := []string{"python3", "testdata/no_ptrace.py"}
+	command(t, "doctor").behind(forbid...).expect(t, 0, "forbids ptrace", "allow ptrace and seccomp")
+	command(t, "explore", "--lock", "single", "--clock", "virtual", "--ttl", "1m", "--only", "contention,no-script", "--results", t.TempDir()).
+		behind(forbid...).expect(t, 2, "wrong clocks not tried: NO VERDICT.", "--clock virtual demands")
+}
+
+// Root in a container lacks these capabilities, and PostgreSQL runs as another user.
+func TestClocksOfPostgresInAContainer(t *testing.T) {
+	testtier.Rest(t, testtier.Languages)
+	testtier.Needs(t, testtier.Root, testtier.Postgres)
+	t.Parallel()
+	container := []string{"setpriv", "--bounding-set", "-sys_ptrace,-sys_admin,-sys_nice"}
+	onPostgres(t, nil, "explore", "--only", "contention,clock-ahead").behind(container...).expect(t, 0, "no bug found")
+
+	file := filepath.Join(t.TempDir(), "jump.yaml")
+	write(t, file, `name: jump
+lock: {system: postgres, ttl: 20s}
+hosts: 2
+workload: {kind: counter, rounds: 1}
+guards: [none]
+faults: [{fault: clock-jump, nodes: [n1], by: 1h, from: before w1 acquires}]
+expect: {none: {outcome: safe}}
+`)
+	run := command(t, "run", file, "--results", t.TempDir()).behind(container...)
+	admitPostgres(t, run.tmp)
+	run.expect(t, 0)
 }

@@ -5,6 +5,7 @@ scenarios:
   # - my-lock.yaml      # a file next to this one
 searches:
   - lock: redsync@4.18.1            # the version that you ship; chaos list shows the other libraries
+    clock: virtual                  # fails the job on a machine that cannot try wrong clocks
     depth: 1
     only: [contention, waiter]      # without this key, it tries all situations and takes minutes
     accept: accepted-causes.txt

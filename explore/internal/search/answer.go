@@ -81,7 +81,10 @@ func (r *Report) scope() string {
 	if r.RealTime > 0 {
 		scope += " but " + plural(r.RealTime, "schedule") + " in real time"
 	}
-	if r.Subject.Options[stepping.OwnTimeouts] != nil {
+	if r.NoClock != "" {
+		scope += ", wrong clocks not tried"
+	}
+	if r.Subject.Options[stepping.OwnTimeouts] != nil && r.ShortLease == 0 {
 		scope += ", no timeout scaled"
 	}
 	if r.Shard != nil {
@@ -123,7 +126,9 @@ func (r *Report) Notes() []string {
 	note(sum.Unclear > 0, "The first unclear schedule: "+r.Doubt+".")
 	note(r.Stretched > 0, plural(r.Stretched, "schedule")+" ran with a longer lease, because the steps were too slow for the usual one.")
 	note(r.NoClock != "", "The search ran in real time, and tried no wrong clocks: "+r.NoClock+".")
+	note(r.ShortLease > 0, r.scoutNote())
 	note(r.RealTime > 0, plural(r.RealTime, "schedule")+" ran in real time, because the virtual clock failed: "+r.Trouble+".")
+	notes = append(notes, r.repeatNotes(ran)...)
 	note(r.Unrepeated > 0, plural(r.Unrepeated, "finding")+" did not repeat in new processes.")
 	for _, caveat := range r.Caveats {
 		notes = append(notes, "Note: "+caveat+".")

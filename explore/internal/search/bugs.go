@@ -78,7 +78,7 @@ func (r *Report) remedy(c Case) string {
 // Title names the lock with the settings on which its bugs depend.
 func (r *Report) Title() string {
 	s := r.Subject
-	words := []string{cmp.Or(scenario.Lock{Command: s.Command}.Title(), s.Name), "lease " + s.TTL.String()}
+	words := []string{cmp.Or(scenario.Lock{Command: s.Command}.Title(), s.Name), r.leaseWords()}
 	if s.Nodes > 1 {
 		words = append(words, plural(s.Nodes, "node"))
 	}
@@ -93,7 +93,7 @@ func (r *Report) Title() string {
 			timeouts = "otherwise defaults"
 		}
 	}
-	if s.Options[stepping.OwnTimeouts] != nil {
+	if s.Options[stepping.OwnTimeouts] != nil && r.ShortLease == 0 {
 		words = append(words, timeouts)
 	}
 	return strings.Join(words, ", ")

@@ -87,6 +87,8 @@ func (r *Report) gap(other *Report) string {
 		return "it tried only " + strings.Join(r.Only, ", ")
 	case r.Subject.TTL != other.Subject.TTL:
 		return fmt.Sprintf("its lease was %v, not %v", r.Subject.TTL, other.Subject.TTL)
+	case r.ShortLease > 0 && other.ShortLease == 0:
+		return fmt.Sprintf("it searched with a lease of %v, not %v", r.ShortLease, other.Subject.TTL)
 	case r.Subject.Server != other.Subject.Server:
 		return "only one of the searches ran on PostgreSQL"
 	case r.Subject.Nodes != other.Subject.Nodes:

@@ -36,7 +36,8 @@ func (s Search) Conclude(ctx context.Context, job Job) (o *Outcome, err error) {
 		mostUnclear = s.repetitions()
 	}
 	for failed, busy := 0, 0; failed < most && (failed < mostUnclear || o.Diverged) && busy < busyAttempts; {
-		job.AnyOrder = !exact && failed >= most/2
+		s.repeats.addAfter(o)
+		job.AnyOrder = job.Scouted || !exact && failed >= most/2
 		job.NewClients = failed%2 == 1 && o.Diverged
 		job.Trace = exact || failed >= 3 && !job.NewClients || o != nil && o.Crashed // a used process may be the reason
 		o, err = s.run(ctx, job)
@@ -73,7 +74,8 @@ func (s *search) try(ctx context.Context, job Job) (*Outcome, error) {
 	if s.First && s.hasFault() { // this also waits while a fault is confirmed
 		return nil, errEnough
 	}
-	o, err := s.Conclude(ctx, job)
+	o, recorded, err := s.firstLook(ctx, job)
+	defer recorded()
 	if err == nil {
 		defer s.lockNewCause(o)()
 	}
@@ -214,10 +216,11 @@ func (s *search) confirm(ctx context.Context, job Job, first *Outcome) (o *Outco
 }
 
 // onlyNewCauses reports whether new processes have already shown the bug of each open cause. On the virtual clock, a
-// trace with exact timers is then enough.
+// trace with exact timers is then enough. So is one with the real lease after a scout.
 func (s *search) onlyNewCauses(o *Outcome, open []cause.Cause) bool {
 	isNewBug := func(c cause.Cause) bool { return c.Bug.Name == "" || !s.report.hasName(c.Bug.Name) }
-	return s.Subject.Clock == stepping.VirtualClock && o.RealTime == "" && o.History != nil && !slices.ContainsFunc(open, isNewBug)
+	steady := s.Subject.Clock == stepping.VirtualClock && o.RealTime == "" || s.Scout != nil
+	return steady && o.History != nil && !slices.ContainsFunc(open, isNewBug)
 }
 
 // maxConfirming is how many causes new processes repeat at a time. They take memory beyond the limit of the pool.
@@ -249,7 +252,7 @@ func (s *search) isConfirming(c cause.Cause) bool {
 
 // repetitions is how often new processes must show a cause.
 func (s Search) repetitions() int {
-	if s.Subject.InRealTime() {
+	if s.Subject.InRealTime() && s.Scout == nil { // after a scout, it has already shown twice
 		return 2
 	}
 	return 1

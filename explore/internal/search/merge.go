@@ -163,6 +163,12 @@ func (r *Report) join(s *Shard, absent []int) {
 	r.Reordered, r.Stretched = r.Reordered+s.Reordered, r.Stretched+s.Stretched
 	r.Caveats = union(r.Caveats, s.Caveats)
 	r.RealTime += s.RealTime
+	r.Refuted += s.Refuted
+	r.ShortLease = s.ShortLease
+	r.Repeats = addRepeats(r.Repeats, s.Repeats...)
+	if s.NoClock != "" { // see LacksClock
+		r.Missing = cmp.Or(r.Missing, s.Missing)
+	}
 	r.Trouble, r.NoClock = cmp.Or(r.Trouble, s.Trouble), cmp.Or(r.NoClock, s.NoClock)
 	r.Doubt, r.FirstDiverged, r.Exhausted = cmp.Or(r.Doubt, s.Doubt), cmp.Or(r.FirstDiverged, s.FirstDiverged), r.Exhausted && s.Exhausted
 }

@@ -32,6 +32,8 @@ type Job struct {
 
 	// Used lets a job with a trace run in processes that earlier schedules have used.
 	Used bool `json:"-"`
+	// Scouted says that the job was planned with another lease, so the hosts may get the lock in another order.
+	Scouted bool `json:"-"`
 
 	inherited []pair // the stems of the accepted causes that show without the last deviation, too
 }
@@ -52,6 +54,7 @@ type Outcome struct {
 	Can        *history.Abilities   `json:"can,omitempty"`        // the same
 	Hosts      int                  `json:"hosts"`
 	RealTime   string               `json:"-"`                 // why the schedule did not run on the virtual clock
+	Repeats    []string             `json:"-"`                 // the reason of each run that the Runner has dropped, see Repeat
 	Caveats    []string             `json:"caveats,omitempty"` // see checker.Verdict
 	History    []byte               `json:"history,omitempty"` // only with a trace
 }

@@ -50,6 +50,11 @@ type Report struct {
 	Stretched int `json:"stretched,omitempty"`
 	// NoClock says why a search on real servers ran in real time.
 	NoClock string `json:"no_clock,omitempty"`
+	// ShortLease is that of the Scout. Refuted counts the schedules whose findings did not show with the real lease.
+	ShortLease time.Duration `json:"short_lease,omitempty"`
+	Refuted    int           `json:"refuted,omitempty"`
+	// Repeats has the most frequent reason first.
+	Repeats []Repeat `json:"repeats,omitempty"`
 	// RealTime counts schedules that failed on the virtual clock, and ran in real time. Trouble is the first reason.
 	RealTime int    `json:"real_time,omitempty"`
 	Trouble  string `json:"trouble,omitempty"`

@@ -17,6 +17,7 @@ import (
 type Search struct {
 	Subject stepping.Subject
 	Runner  Runner
+	Scout   *Scout        // nil if Runner runs all schedules
 	Jobs    int           // schedules at a time
 	Depth   int           // the most deviations; 0 for no limit
 	For     time.Duration // ends all work; 0 for no limit
@@ -41,6 +42,8 @@ type Search struct {
 
 	held *sync.Map // see identify; nil outside Run
 
+	repeats *repeatCounter // nil outside Run
+
 	keep int // replaces maxKept in tests
 }
 
@@ -63,6 +66,7 @@ type search struct {
 	waited time.Duration
 
 	checking sync.Map // a mutex for each pair, see lockNewCause
+	sighted  sync.Map // a channel for each pair, see awaitFirstSight
 
 	mu         sync.Mutex    // guards the four maps, and the cases and Unrepeated of the report
 	confirmed  sync.Cond     // tells that a cause has left confirming
@@ -95,6 +99,10 @@ func (plan Search) Run(ctx context.Context) (*Report, error) {
 	}
 	s.confirmed.L = &s.mu
 	s.report = &Report{Subject: s.Subject, Depth: s.Depth, Shard: s.Shard, Only: s.Only, Accept: s.Accept, Started: time.Now(), limited: s.For > 0}
+	if s.Scout != nil {
+		s.report.ShortLease = s.Scout.Subject.TTL
+	}
+	s.countRepeats()
 	ctx, s.stop = context.WithCancelCause(ctx)
 	defer s.stop(nil)
 	for depth := 0; depth == 0 || s.goesOn(ctx, depth); depth++ {

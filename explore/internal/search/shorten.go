@@ -187,7 +187,7 @@ func (s *search) stillShows(ctx context.Context, job Job, wanted cause.Cause) *J
 	probe := job
 	probe.Trace, probe.AnyOrder, probe.Warm = false, true, false
 	probe.Exact = job.Skews() // its result is a figure of the answer
-	o, err := s.run(ctx, probe)
+	o, err := s.scouting().run(ctx, probe)
 	if err != nil || !o.conclusive() {
 		return nil
 	}

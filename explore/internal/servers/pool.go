@@ -8,6 +8,7 @@ import (
 	"runtime"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"lockchaos/cluster/local"
 	"lockchaos/explore/internal/search"
@@ -24,6 +25,9 @@ const mostLanes = 16
 // A lane is replaced after maxUses schedules, because hosts and servers keep something of each lock. It is also
 // replaced after maxLaunches starts and ends of clients, because a closed client may leave a thread behind.
 const maxUses, maxLaunches = 500, 1200
+
+// roomyLease is so long that new processes need not run alone in real time.
+const roomyLease = 5 * time.Second
 
 // Pool is a search.Runner that keeps hosts and servers for later schedules. On the virtual clock, a schedule that
 // the clock cannot run is repeated in real time, with the same lease and settings.
@@ -102,27 +106,39 @@ func (p *Pool) Run(ctx context.Context, job search.Job) (*search.Outcome, error)
 	kind := p.kindFor(job)
 	// A closed client can leave a thread that spins. In a process of its own, that thread ends with it.
 	deservesRetry := p.realTime != nil && (!p.impatient.Load() || kind == keptLane && p.shares.Load())
+	var repeats []string
 	result, err := p.playIn(ctx, kind, job)
 	if errors.Is(err, stepping.ErrFlood) {
+		repeats = append(repeats, "after this error: "+err.Error())
 		job.Silent = true
 		result, err = p.playIn(ctx, kind, job)
 	}
 	if err != nil && deservesRetry {
+		repeats = append(repeats, "in new processes, after this error: "+err.Error())
 		p.impatient.Store(true)
 		result, err = p.playIn(ctx, freshLane, job)
 	}
+	var o *search.Outcome
 	switch {
 	case err == nil:
-		return search.Judge(job, result)
+		o, err = search.Judge(job, result)
 	case ctx.Err() != nil:
-		return nil, context.Cause(ctx)
-	case p.realTime == nil:
+		err = context.Cause(ctx)
+	case p.realTime != nil: // the clock may be the reason of any error, even of a silent host
+		repeats = append(repeats, "in real time, after this error: "+err.Error())
+		o, err = p.runInRealTime(ctx, job, err)
+	}
+	if err != nil {
 		return nil, err
 	}
-	trouble := err.Error() // the clock may be the reason of any error, even of a silent host
+	o.Repeats = append(repeats, o.Repeats...)
+	return o, nil
+}
+
+func (p *Pool) runInRealTime(ctx context.Context, job search.Job, trouble error) (*search.Outcome, error) {
 	o, err := p.realTime.Run(ctx, job)
 	if err == nil {
-		o.RealTime = trouble
+		o.RealTime = trouble.Error()
 	}
 	return o, err
 }
@@ -147,7 +163,7 @@ func (p *Pool) playIn(ctx context.Context, kind laneKind, job search.Job) (*step
 	at := <-p.places
 	defer func() { p.places <- at }()
 	switch {
-	case !p.subject.InRealTime():
+	case !p.subject.InRealTime(), p.subject.TTL >= roomyLease:
 	case kind == freshLane:
 		p.alone.Lock()
 		defer p.alone.Unlock()

@@ -166,6 +166,9 @@ func TestTroubleMeansRealTime(t *testing.T) {
 			if r.ExitCode() != results.ExitExpected || r.RealTime != inRealTime || !strings.Contains(answer, "SO_RCVTIMEO") {
 				t.Error(answer)
 			}
+			if !strings.Contains(answer, "in new processes, after this error: ") {
+				t.Error("the answer hides a repeat:", answer)
+			}
 			batch, runs, err := r.Save(t.TempDir(), func(string) string { return "" })
 			if err != nil {
 				t.Fatal(batch, err)
