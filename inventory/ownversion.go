@@ -3,6 +3,7 @@ package inventory
 import (
 	"fmt"
 	"os"
+	"path"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -12,7 +13,7 @@ import (
 )
 
 // WithVersion adds to the name of a library the version that the code in a folder uses. Options may follow the
-// name, as in redisson:kind=fair. The folder may also be named by one of its files.
+// name, as in redisson:kind=fair. A file in place of the folder overrides the others beside it.
 func WithVersion(lock, folder string) (string, error) {
 	name, _, _ := strings.Cut(lock, ":")
 	all := catalogue.Installable()
@@ -28,11 +29,20 @@ func WithVersion(lock, folder string) (string, error) {
 	_, kind, _ := strings.Cut(lock, ":kind=")
 	kind, _, _ = strings.Cut(kind, ":")
 	l.Packages = append([]string{l.PackageOf(kind)}, l.Packages[1:]...)
-	v := manifests.New(os.DirFS(root)).Version(inside+"/code", l.Ecosystem, l.Packages)
+	tree := manifests.New(os.DirFS(root))
+	info, err := os.Stat(folder)
+	isFile := err == nil && !info.IsDir()
+	if isFile {
+		tree.Prefer(path.Join(inside, info.Name()), l.Ecosystem)
+	}
+	v := tree.Version(inside+"/code", l.Ecosystem, l.Packages)
 	switch v.Precision {
 	case manifests.Exact:
 		return name + "@" + v.Text + lock[len(name):], nil
 	case manifests.NotFound:
+		if isFile {
+			return "", fmt.Errorf("%s does not name the package %s: name the manifest that does, or its folder", folder, l.Packages[0])
+		}
 		return "", fmt.Errorf("no manifest in %s or above it names the package %s: name the folder of the module that uses it", folder, l.Packages[0])
 	}
 	return "", fmt.Errorf("the version of %s in %s is not exact (%s): pin it, or commit a lock file", l.Packages[0], folder, v.Text)

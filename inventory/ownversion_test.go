@@ -28,3 +28,25 @@ func TestWithVersion(t *testing.T) {
 		}
 	}
 }
+
+func TestVersionFromANamedFile(t *testing.T) {
+	dir := t.TempDir()
+	files := map[string][2]string{
+		"requirements.txt": {"redis==8.2.1\n", "redis-py@8.2.1"},
+		"live.txt":         {"redis==5.2.1\n", "redis-py@5.2.1"},
+		"worker.in":        {"-r live.txt\n", "redis-py@5.2.1"},
+		"tools.txt":        {"ruff==0.9.0\n", "tools.txt does not name the package redis"},
+		"pyproject.toml":   {"[project]\ndependencies = ['redis==6.0.0']\n", "redis-py@6.0.0"},
+	}
+	for name, c := range files {
+		if err := os.WriteFile(filepath.Join(dir, name), []byte(c[0]), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	for name, c := range files {
+		lock, err := WithVersion("redis-py", filepath.Join(dir, name))
+		if got := lock + fmt.Sprint(err); !strings.Contains(got, c[1]) {
+			t.Errorf("%s: got %q, want %q", name, got, c[1])
+		}
+	}
+}

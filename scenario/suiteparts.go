@@ -15,8 +15,8 @@ type Search struct {
 	Name string `yaml:"name"`
 	// A lock system, a library as NAME@VERSION, or the command of a host.
 	Lock string `yaml:"lock"`
-	// A folder of your repository, relative to the suite. The library of lock gets the version that its manifests and
-	// lock files name.
+	// A folder or a manifest of your repository, relative to the suite. The library of lock gets the version that
+	// it names.
 	VersionFrom string `yaml:"version_from"`
 	// Options of the lock, such as {kind: fair}.
 	Options map[string]any `yaml:"options"`
