@@ -59,6 +59,7 @@ type Own struct {
 	Passes   []string // NAME@VERSION of each library that we ran without seeing the bug
 	Form     string   // the value of the option kind
 	Also     []string // further forms that have the bug
+	Server   string   // the server that has the behaviour, if the package is only its client
 	With     string   // the servers and clients of our runs, unless it is one Redis
 
 	// A bug with the evidence Replay has at least one of these three. The record replays the first that it has.

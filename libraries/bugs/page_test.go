@@ -26,7 +26,9 @@ make record-test          # runs each command below, also on the fixed version
 
 No lock with a timeout is safe if its holder is paused, a clock jumps, or a server loses its data: see [fencing](fencing.md). This page lists only bugs and limits that other libraries avoid.
 
-* An entry is a **bug**, or a **documented limit** if the library describes the behaviour itself. **Only if** names what must be true of your set-up. These judgements are model-labelled, from the source and the documentation of each library.
+The list has COUNTS.
+
+* A bug is **known upstream** if the library has a fix or a report, and else **found here**. A library describes a **documented limit** itself. **Only if** names what must be true of your set-up. These judgements are model-labelled, from the source and the documentation of each library.
 * **Seen** and **not seen** name versions that we ran. **Inferred** versions come from the source and the history of the library. If they have no beginning, we did not find one.
 * **Unconfirmed** means that we saw a bug in a trial, but have no scenario or schedule that shows it.
 * † marks a bug that [~explore~](search.md) finds without a scenario. The example locks ~my_lock~ in all five languages pass the same search.
@@ -47,7 +49,7 @@ To add a library or a bug, see [architecture](architecture.md#add-a-known-bug).
 func page(all []*Bug) string {
 	var w strings.Builder
 	backticks := strings.NewReplacer("~", "`")
-	w.WriteString(backticks.Replace(pageHead))
+	w.WriteString(strings.Replace(backticks.Replace(pageHead), "COUNTS", counts(all), 1))
 	all = slices.Clone(all)
 	slices.SortStableFunc(all, func(a, b *Bug) int {
 		return cmp.Compare(strings.ToLower(a.Library.Title), strings.ToLower(b.Library.Title))
@@ -92,8 +94,41 @@ func list(items []string) string {
 	return items[0]
 }
 
+func isUpstream(b *Bug) bool {
+	for _, r := range b.References {
+		if r.Type == "FIX" || r.Type == "REPORT" {
+			return true
+		}
+	}
+	return b.Fixed() != nil
+}
+
+// counts tells our own finds apart from those of others.
+func counts(all []*Bug) string {
+	var upstream, ours, lateGrants, limits int
+	for _, b := range all {
+		switch {
+		case b.IsLimit():
+			limits++
+		case isUpstream(b):
+			upstream++
+		default:
+			ours++
+			if strings.HasSuffix(b.Name(), "late-grant") {
+				lateGrants++
+			}
+		}
+	}
+	const words = "%d bugs that we repeated from upstream fixes and reports, %d that we found and no maintainer has confirmed, and %d documented limits. " +
+		"Of our %[2]d, %[4]d are one behaviour: a grant that comes after its lease"
+	return fmt.Sprintf(words, upstream, ours, limits, lateGrants)
+}
+
 func kindFacts(b *Bug) []string {
-	facts := []string{"**Bug.**"}
+	facts := []string{"**Bug, found here.**"}
+	if isUpstream(b) {
+		facts = []string{"**Bug, known upstream.**"}
+	}
 	if b.IsLimit() {
 		facts = []string{"**Documented limit.**", b.Documented}
 	}
@@ -108,7 +143,7 @@ func kindFacts(b *Bug) []string {
 
 func versionFacts(b *Bug) (facts []string) {
 	facts = append(facts, map[Evidence]string{Replay: "Seen", Program: "Seen with a small program", Unconfirmed: "**Unconfirmed.** Seen"}[b.Evidence]+
-		" in "+list(b.Affected[0].Versions))
+		" in "+cmp.Or(b.Server, list(b.Affected[0].Versions)))
 	if len(b.Passes) > 0 {
 		facts[0] += ", not in " + strings.ReplaceAll(list(b.Passes), b.Library.Name+"@", "")
 	}
@@ -144,14 +179,7 @@ func TestBugsPage(t *testing.T) {
 }
 
 func TestReadmeCountsTheBugs(t *testing.T) {
-	bugs, libraries := 0, map[string]bool{}
-	for _, b := range All() {
-		if !b.IsLimit() {
-			bugs++
-			libraries[b.Library.Name] = true
-		}
-	}
-	want := fmt.Sprintf("has %d bugs in %d libraries", bugs, len(libraries))
+	want := counts(All())
 	if text, err := os.ReadFile(path.Join(repository, "README.md")); !strings.Contains(string(text), want) {
 		t.Errorf("README.md does not say %q: %v", want, err)
 	}

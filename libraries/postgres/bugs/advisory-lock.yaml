@@ -14,7 +14,8 @@ database_specific:
     The manual of PostgreSQL says that the lock belongs to the session, and that a session always gets its
     own lock again.
   evidence: replay
-  with: one PostgreSQL 15; the version is that of pgx
+  server: PostgreSQL 15
+  with: one PostgreSQL 15, and pgx as its client
   scenario: single/shared-client
   lock: postgres
   finding: double-grant

@@ -8,8 +8,9 @@ affected:
     ranges:
       - {type: ECOSYSTEM, events: [{introduced: "0"}]}
 database_specific:
-  kind: bug
-  condition: the JVMs have different time zones, and `usingDbTime()` is off
+  kind: limit
+  documented: The Javadoc of `forceUtcTimeZone()` warns that the zone of the JVM can get lost.
+  condition: the JVMs have different time zones, and neither `usingDbTime()` nor `forceUtcTimeZone()` is on
   evidence: replay
   shows: [lock-trusts-time-zone]
   form: jdbc
