@@ -271,7 +271,7 @@ func (c *Client) event(b []byte) error {
 }
 
 var codes = map[string]bool{
-	CodeRefused: true, CodeLost: true, CodeUnavailable: true, CodeTooLate: true,
+	CodeRefused: true, CodeLost: true, CodeUnavailable: true, CodeTooLate: true, CodeAmbiguous: true,
 	CodeUnsupported: true, CodeBadRequest: true, CodeInternal: true,
 }
 

@@ -8,7 +8,7 @@
 //
 // release() and extend() return false if the lock was lost before. If the library renews the lock by
 // itself, leave out extend. lost() then returns whether the library has noticed a loss. owner and token
-// are optional. All functions can be async.
+// are optional. All functions can be async. An answer such as 0, -1 or null counts as an error.
 //
 // serve(open, {wait: true, permits: 2, ...}) announces what else the lock can do. acquire gets
 // {wait_ms, mode, ttl_ms} as its second argument. A re-entry calls acquire again. After a wait, set since
@@ -25,6 +25,19 @@ const ENDLESS = 3600000;
 class No extends Error {} // another host holds the lock, or this grant has lost it
 class TooLate extends Error {} // the lock was granted, but its lease was already over
 class Unsupported extends Error {}
+class Ambiguous extends Error {} // an answer of the lock may mean yes or no
+
+/**
+ * @param {unknown} answer
+ * @param {string} call
+ * @returns {boolean}
+ */
+function isNo(answer, call) {
+  if (answer === undefined || typeof answer === 'boolean') return answer === false;
+  const negative = typeof answer === 'number' && answer < 0;
+  if (!answer || negative) throw new Ambiguous(`${call} returned ${answer}: return true, or false if the lock was lost`);
+  return false;
+}
 
 /**
  * Returns a replacement for Math.random.
@@ -77,7 +90,7 @@ function client(open, refusals, can) {
     async extend(r) {
       const g = grants.get(r.grant), end = now() + g.asked.ttl_ms;
       if (!g.extend) throw new Unsupported('the host cannot extend this lock');
-      if (g.over || (await g.extend()) === false) throw new No('the lock was lost');
+      if (g.over || isNo(await g.extend(), 'extend')) throw new No('the lock was lost');
       g.end = end;
       return left(g);
     },
@@ -89,7 +102,7 @@ function client(open, refusals, can) {
     async leave(r) {
       const g = grants.get(r.grant), inner = g.inner.pop(), leaving = r.mode ? { ...g } : inner;
       if (r.mode) Object.assign(g, inner); // a downgrade
-      if ((await leaving.release()) === false) throw new No('the lock was lost');
+      if (isNo(await leaving.release(), 'release')) throw new No('the lock was lost');
     },
     async check(r) { // does not query the servers
       const g = grants.get(r.grant);
@@ -100,7 +113,7 @@ function client(open, refusals, can) {
     async release(r) {
       const g = grants.get(r.grant), known = lost(g);
       g.over = true;
-      if ((await g.release()) === false || known) throw new No('the lock was lost');
+      if (isNo(await g.release(), 'release') || known) throw new No('the lock was lost');
     },
     async close() {
       for (const g of grants.values()) g.over = true;
@@ -114,6 +127,7 @@ function client(open, refusals, can) {
   function code(e, op) {
     if (e instanceof No || refusals.some((r) => e instanceof r)) return op === 'acquire' ? 'refused' : 'lost';
     if (e instanceof TooLate) return 'too-late';
+    if (e instanceof Ambiguous) return 'ambiguous';
     return e instanceof Unsupported ? 'unsupported' : 'unavailable'; // the server may have run the command or not
   }
   return async (r) => {

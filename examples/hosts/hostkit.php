@@ -8,7 +8,7 @@
 //   ['release' => fn, 'extend' => fn, 'lost' => fn, 'owner' => '...', 'token' => 1]
 //
 // release and extend return false if the lock was lost before. If the library notices a loss by itself,
-// lost returns whether it has noticed one. Only release is required.
+// lost returns whether it has noticed one. Only release is required. An answer such as 0 counts as an error.
 //
 // serve($open, ['wait' => true, 'permits' => 2, ...]) announces what else the lock can do. acquire gets an
 // array with wait_ms, mode and ttl_ms as its second argument. A re-entry calls acquire again. After a
@@ -17,6 +17,15 @@
 class No extends Exception {} // another host holds the lock, or this grant has lost it
 class TooLate extends Exception {} // the lock was granted, but its lease was already over
 class Unsupported extends Exception {}
+class Ambiguous extends Exception {} // an answer of the lock may mean yes or no
+
+function hostkit_is_no(mixed $answer, string $call): bool
+{
+    if ($answer === null || is_bool($answer)) return $answer === false;
+    $negative = is_numeric($answer) && $answer < 0;
+    if (!$answer || $negative) throw new Ambiguous("$call returned " . json_encode($answer) . ': return true, or false if the lock was lost');
+    return false;
+}
 
 // $more has the names of the library's exceptions that mean No, and an array with the abilities of the lock.
 function serve(callable $open, string|array ...$more): void
@@ -38,7 +47,7 @@ function serve(callable $open, string|array ...$more): void
                 return $can ? ['can' => $can] : [];
             case 'acquire':
                 $asked = ['wait_ms' => 0, 'mode' => $r['mode'] ?? '', 'ttl_ms' => $r['ttl_ms'] ?? $init['ttl_ms']];
-                $given = $acquire($r['lock'], ['wait_ms' => $r['wait_ms'] ?? 0] + $asked) ?? throw new No('another host holds the lock');
+                $given = $acquire($r['lock'], ['wait_ms' => $r['wait_ms'] ?? 0] + $asked) ?: throw new No('another host holds the lock');
                 $grants[$r['id']] = $g = (object) ($given + ['extend' => null, 'lost' => null, 'owner' => '', 'token' => 0]);
                 $g->end = (isset($g->since) ? $g->since / 1e6 : $began) + $asked['ttl_ms'];
                 $g->asked = $asked;
@@ -47,12 +56,12 @@ function serve(callable $open, string|array ...$more): void
                 return ['owner' => $g->owner, 'token' => $g->token] + $left($g);
             case 'extend':
                 if (!$g->extend) throw new Unsupported('the host cannot extend this lock');
-                if ($g->over || ($g->extend)() === false) throw new No('the lock was lost');
+                if ($g->over || hostkit_is_no(($g->extend)(), 'extend')) throw new No('the lock was lost');
                 $g->end = $began + $g->asked['ttl_ms'];
                 return $left($g);
             case 'reenter':
                 $inner = $g->over ? null : $acquire($r['lock'], ['mode' => $r['mode'] ?? $g->asked['mode']] + $g->asked);
-                $g->inner[] = $inner ?? throw new No('the holder cannot enter again');
+                $g->inner[] = $inner ?: throw new No('the holder cannot enter again');
                 return [];
             case 'leave':
                 $inner = array_pop($g->inner) + ['extend' => null, 'lost' => null];
@@ -60,7 +69,7 @@ function serve(callable $open, string|array ...$more): void
                 if (isset($r['mode'])) { // a downgrade
                     [$release, $g->release, $g->extend, $g->lost] = [$g->release, $release, $inner['extend'], $inner['lost']];
                 }
-                if ($release() === false) throw new No('the lock was lost');
+                if (hostkit_is_no($release(), 'release')) throw new No('the lock was lost');
                 return [];
             case 'check': // does not query the servers
                 $late = $init['discipline'] === 'checks-lease' && $g->end <= $now();
@@ -69,7 +78,7 @@ function serve(callable $open, string|array ...$more): void
             case 'release':
                 $known = $g->over;
                 $g->over = true;
-                if (($g->release)() === false || $known) throw new No('the lock was lost');
+                if (hostkit_is_no(($g->release)(), 'release') || $known) throw new No('the lock was lost');
         }
         return [];
     };
@@ -81,6 +90,7 @@ function serve(callable $open, string|array ...$more): void
             $code = 'unavailable'; // the server may have run the command or not
             if ($no($e)) $code = $r['op'] === 'acquire' ? 'refused' : 'lost';
             if ($e instanceof TooLate) $code = 'too-late';
+            if ($e instanceof Ambiguous) $code = 'ambiguous';
             if ($e instanceof Unsupported) $code = 'unsupported';
             if ($code === 'lost') $grants[$r['grant']]->over = true;
             $definite = in_array($code, ['refused', 'lost', 'unsupported']);

@@ -19,6 +19,7 @@ ENDLESS = 3_600_000
 class Grant:
     """A lock that is held. release() and extend() return False if it was lost before.
 
+    None counts as success. An answer such as 0 or -1 may mean either, so it counts as an error.
     If the library renews the lock by itself, pass lost instead of extend. lost() returns whether the
     library has noticed a loss. After a wait, since is the time.monotonic() before the last try.
     """
@@ -34,6 +35,13 @@ def on_cancel(stop: "Callable[[], object]") -> None:
 
 class No(Exception): """Another host holds the lock, or this grant has lost it."""
 class TooLate(Exception): """The lock was granted, but its lease was already over."""
+class Ambiguous(Exception): """An answer of the lock may mean yes or no."""
+
+def is_no(answer: object, call: str) -> bool:
+    if answer is None or isinstance(answer, bool): return answer is False
+    negative = isinstance(answer, (int, float)) and answer < 0
+    if not answer or negative or hasattr(answer, "__await__"): raise Ambiguous(f"{call} returned {answer!r}: return True, or False if the lock was lost")
+    return False
 
 class Host:
     output = threading.Lock()
@@ -62,7 +70,7 @@ class Host:
     def extend(self, r):
         grant, began = self.grants[r["grant"]], time.monotonic()
         if not grant.extend: raise NotImplementedError("the host cannot extend this lock")
-        if grant.over or grant.extend() is False: raise No("the lock was lost")
+        if grant.over or is_no(grant.extend(), "extend"): raise No("the lock was lost")
         grant.end = began + grant.ttl
         return self.left(grant)
 
@@ -78,7 +86,7 @@ class Host:
         release = inner.release
         if "mode" in r:  # a downgrade
             release, grant.release, grant.extend, grant.lost = grant.release, inner.release, inner.extend, inner.lost
-        if release() is False: raise No("the lock was lost")
+        if is_no(release(), "release"): raise No("the lock was lost")
 
     def check(self, r):  # does not query the servers
         grant = self.grants[r["grant"]]
@@ -89,7 +97,7 @@ class Host:
     def release(self, r):
         grant = self.grants[r["grant"]]
         known, grant.over = grant.over or grant.lost and grant.lost(), True
-        if grant.release() is False or known: raise No("the lock was lost")
+        if is_no(grant.release(), "release") or known: raise No("the lock was lost")
 
     def end(self, r: "dict[str, object]") -> None: ended.append(self)
 
@@ -118,6 +126,7 @@ def client(open: "Callable[..., object]", refusals: "tuple[type, ...]", can: "di
             code = "unavailable"  # the server may have run the command or not
             if isinstance(e, (No, *refusals)): code = "refused" if r["op"] == "acquire" else "lost"
             if isinstance(e, TooLate): code = "too-late"
+            if isinstance(e, Ambiguous): code = "ambiguous"
             if isinstance(e, NotImplementedError): code = "unsupported"
             if code == "lost": host.grants[r["grant"]].over = True
             reply = {"ok": False, "error": {"code": code, "definite": code in ("refused", "lost", "unsupported"), "text": repr(e)}}

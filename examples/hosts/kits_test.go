@@ -121,3 +121,39 @@ func startKit(t *testing.T, command []string) *host.Client {
 	t.Cleanup(func() { _ = cmd.Wait() }) // the end of the context has killed it
 	return host.NewClient("w1", in, out, nil)
 }
+
+// The types of Java and Go allow no such answer.
+func TestKitsRefuseAmbiguousAnswers(t *testing.T) {
+	codes := map[string]string{"true": "", "1": "", "false": host.CodeLost, "0": host.CodeAmbiguous, "-1": host.CodeAmbiguous, `""`: host.CodeAmbiguous}
+	for program, file := range map[string]string{"python3": "answer.py", "node": "answer.js", "php": "answer.php"} {
+		t.Run(program, func(t *testing.T) {
+			if program == "python3" {
+				testtier.Needs(t, testtier.Python)
+			} else {
+				testtier.Rest(t, testtier.Languages)
+			}
+			client, id := startKit(t, []string{program, "testdata/kits/" + file}), int64(0)
+			do := func(r host.Request) (code string) {
+				id++
+				r.ID = id
+				reply, err := client.Do(t.Context(), r)
+				if err != nil {
+					t.Fatal(err)
+				}
+				if reply.OK {
+					return ""
+				}
+				return reply.Error.Code
+			}
+			do(host.Request{Op: host.OpInit, Init: &host.Init{TTLMS: 900_000}})
+			for answer, want := range codes {
+				for _, op := range []string{host.OpExtend, host.OpRelease} {
+					do(host.Request{Op: host.OpAcquire, Lock: answer})
+					if got := do(host.Request{Op: op, Grant: id}); got != want {
+						t.Errorf("%s that returns %s: code %q, want %q", op, answer, got, want)
+					}
+				}
+			}
+		})
+	}
+}

@@ -7,7 +7,7 @@ serve(fn(array $init): callable => function (string $name, array $asked) use ($e
     if ($entries[''] + $entries['read'] === 2) return null;
     $entries[$asked['mode']] += 1;
     return [
-        'release' => fn(): int => $entries[$asked['mode']] -= 1, 'extend' => fn(): bool => $asked['mode'] === 'read' && $entries[''] === 0,
+        'release' => fn(): bool => ($entries[$asked['mode']] -= 1) >= 0, 'extend' => fn(): bool => $asked['mode'] === 'read' && $entries[''] === 0,
         'owner' => "$asked[wait_ms] $asked[mode] $asked[ttl_ms]", 'since' => hrtime(true) + 100e9,
     ];
 }, RangeException::class, ['wait' => true, 'permits' => 2]);
