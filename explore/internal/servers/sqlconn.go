@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -19,6 +20,7 @@ type sqlConn struct {
 	*conn
 	session    *session // nil before the login, and after Pool
 	parameters map[string]string
+	settings   map[string]string // of its last session
 	prepared   map[string][]byte // the messages that have prepared its named statements
 
 	reader     postgres.Reader
@@ -26,6 +28,8 @@ type sqlConn struct {
 	unread     []byte // less than a message
 	batch      []byte // whole messages, whose replies the client does not await yet
 	statements []postgres.Statement
+	// syncCommits is set while a write of a pipeline waits for the Sync that commits it.
+	syncCommits bool
 }
 
 var _ stepping.Session = (*sqlConn)(nil)
@@ -92,24 +96,40 @@ func (c *sqlConn) readMessage() (int, error) {
 	if message[0] == 'X' {
 		return 0, errors.New("the client has left")
 	}
+	if message[0] == 'H' && c.batch == nil { // the server has nothing to flush
+		return size, nil
+	}
 	statements, _ := c.reader.Read(message) // the server refuses what we cannot read
-	c.statements = append(c.statements, statements...)
+	for _, s := range statements {
+		s.Kind = c.stage.kindOf(s)
+		c.statements = append(c.statements, s)
+	}
 	c.batch = append(c.batch, message...)
 	if awaitsReply := strings.IndexByte("QSHF", message[0]) >= 0; awaitsReply {
-		main := mainStatement(c.statements)
-		c.post(stepping.Input{Command: []string{string(main.Kind), main.Text, string(c.batch)}})
-		c.batch, c.statements = nil, nil
+		c.postBatch(message[0])
 	}
 	return size, nil
 }
 
-func mainStatement(all []postgres.Statement) postgres.Statement {
-	for _, kind := range []postgres.Kind{postgres.Write, postgres.Lock, postgres.Commit, postgres.Rollback, postgres.Read} {
-		if i := slices.IndexFunc(all, func(s postgres.Statement) bool { return s.Kind == kind }); i >= 0 {
-			return all[i]
-		}
+// postBatch makes a step of the messages so far. last is the kind of the last one.
+func (c *sqlConn) postBatch(last byte) {
+	switch {
+	case last == 'F':
+		c.statements = append(c.statements, postgres.Statement{Kind: postgres.Write, Text: "CALL"})
+	case last == 'S' && c.syncCommits:
+		c.statements = append(c.statements, postgres.Statement{Kind: postgres.Commit, Text: stepping.SQLSync})
 	}
-	return postgres.Statement{Kind: postgres.Other, Text: string(postgres.Other)}
+	main := mainStatement(c.statements)
+	command := []string{string(main.Kind), main.Text, string(c.batch)}
+	inBlock := c.session != nil && c.session.status != 'I'
+	c.syncCommits = last == 'H' && (c.syncCommits || main.Kind == postgres.Write) && !inBlock && !begins(command)
+	c.post(stepping.Input{Command: command})
+	c.batch, c.statements = nil, nil
+}
+
+// flushes reports whether a command is part of a pipeline, so that its reply has no ReadyForQuery.
+func flushes(command []string) bool {
+	return strings.HasSuffix(command[stepping.SQLMessages], "H\x00\x00\x00\x04")
 }
 
 func (c *sqlConn) Run(command []string) ([]byte, error) {
@@ -160,7 +180,30 @@ func (c *sqlConn) attach(mayShare bool) (err error) {
 		return err
 	}
 	c.session.serve(c)
-	return c.prepareAgain()
+	return errors.Join(c.restoreSettings(), c.prepareAgain())
+}
+
+// pooledSettings are those that PgBouncer keeps for each client.
+var pooledSettings = []string{"client_encoding", "DateStyle", "TimeZone", "standard_conforming_strings", "application_name"}
+
+func (c *sqlConn) restoreSettings() error {
+	for _, name := range pooledSettings {
+		value, known := c.settings[name]
+		if !known || value == c.session.settings[name] {
+			continue
+		}
+		_, err := c.session.query(fmt.Sprintf("SELECT set_config('%s', convert_from(decode('%x', 'hex'), 'UTF8'), false)", name, value))
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// detach leaves the session, and remembers its settings.
+func (c *sqlConn) detach() {
+	c.settings = maps.Clone(c.session.settings)
+	c.session = nil
 }
 
 func (c *sqlConn) notePrepared(messages []byte) {
@@ -190,7 +233,7 @@ func (c *sqlConn) Pool() {
 	if c.session != nil && c.session.idle() {
 		c.session.shared = true
 		c.stage.pooled = append(c.stage.pooled, c.session)
-		c.session = nil
+		c.detach()
 	}
 }
 
@@ -210,8 +253,13 @@ func (c *sqlConn) Refuse(command []string, state string) ([]byte, error) {
 	if err := c.attach(true); err != nil {
 		return nil, err
 	}
+	if c.session.skips { // the pipeline has failed already
+		return c.Run(command)
+	}
 	sql := fmt.Sprintf("DO $$ BEGIN RAISE 'the server refuses this transaction' USING ERRCODE = '%s'; END $$", state)
 	switch {
+	case flushes(command):
+		return c.session.failPipeline(sql)
 	case command[stepping.SQLKind] == string(postgres.Commit):
 		sql = "ROLLBACK; " + sql
 	case begins(command):
@@ -241,6 +289,8 @@ func (c *sqlConn) Mute(command []string) ([]byte, error) {
 	}
 	before, after := "BEGIN; SAVEPOINT muted", "ROLLBACK TO muted"
 	switch {
+	case command[stepping.SQLText] == stepping.SQLSync:
+		before, after = "ROLLBACK", ""
 	case command[stepping.SQLKind] == string(postgres.Commit):
 		before, after = "ROLLBACK; BEGIN", ""
 	case c.session.idle() && !begins(command):
@@ -254,14 +304,16 @@ func (c *sqlConn) Mute(command []string) ([]byte, error) {
 		return reply, err
 	}
 	_, err = c.session.query(after)
-	reply[len(reply)-1] = c.session.status // it ends with ReadyForQuery
+	if !flushes(command) {
+		reply[len(reply)-1] = c.session.status // it ends with ReadyForQuery
+	}
 	return reply, err
 }
 
 func (c *sqlConn) End() {
 	if c.session != nil {
 		c.session.end()
-		c.session = nil
+		c.detach()
 	}
 }
 

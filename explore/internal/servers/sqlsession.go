@@ -1,6 +1,7 @@
 package servers
 
 import (
+	"bytes"
 	"cmp"
 	"errors"
 	"fmt"
@@ -8,6 +9,7 @@ import (
 	"maps"
 	"net"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/jackc/pgx/v5/pgconn"
@@ -33,6 +35,13 @@ type session struct {
 	waiting bool   // a statement has no reply yet
 	whole   []byte // messages that have not been passed on
 	partial []byte
+
+	settings map[string]string // as the server has reported them
+
+	// These describe a pipeline, from its first Flush until its Sync.
+	inPipeline bool
+	owed       int  // replies that the server has not sent yet
+	skips      bool // after an error, the server ignores all messages
 }
 
 // logIn opens a session with the settings of a client. User and database are always ours.
@@ -57,7 +66,7 @@ func (s *stage) logIn(parameters map[string]string) (*session, error) {
 	if err != nil {
 		return nil, errors.Join(err, conn.Close(s.ctx))
 	}
-	x := &session{stage: s, socket: open.Conn.(*net.TCPConn), pid: open.PID, status: 'I'}
+	x := &session{stage: s, socket: open.Conn.(*net.TCPConn), pid: open.PID, status: 'I', settings: open.ParameterStatuses}
 	x.fd = int32(s.descriptor(x.socket))
 	messages := []pgproto3.BackendMessage{&pgproto3.AuthenticationOk{}}
 	for _, name := range slices.Sorted(maps.Keys(open.ParameterStatuses)) {
@@ -70,7 +79,7 @@ func (s *stage) logIn(parameters map[string]string) (*session, error) {
 	return x, nil
 }
 
-func (x *session) idle() bool { return x.status == 'I' && !x.waiting }
+func (x *session) idle() bool { return x.status == 'I' && !x.waiting && !x.inPipeline }
 
 // serve passes all that the server says by itself to a client.
 func (x *session) serve(c *sqlConn) {
@@ -97,13 +106,53 @@ func (x *session) push() {
 func (x *session) read() error {
 	n, err := x.socket.Read(x.stage.buf)
 	all := append(x.partial, x.stage.buf[:n]...)
-	x.partial = stepping.EachMessage(all, func(kind byte, body []byte) {
-		if kind == 'Z' {
-			x.status, x.waiting = body[0], false
-		}
-	})
+	x.partial = stepping.EachMessage(all, x.follow)
 	x.whole = append(x.whole, all[:len(all)-len(x.partial)]...)
 	return err
+}
+
+// follow applies a message of the server to the state of the session.
+func (x *session) follow(kind byte, body []byte) {
+	var setting pgproto3.ParameterStatus
+	switch {
+	case kind == 'Z':
+		x.status = body[0]
+		x.waiting, x.skips = false, false
+	case kind == 'S' && setting.Decode(body) == nil:
+		x.settings[setting.Name] = setting.Value
+	case !x.inPipeline:
+	case kind == 'E':
+		x.waiting, x.skips = false, true
+	case strings.IndexByte(lastReplies, kind) >= 0:
+		x.owed--
+		x.waiting = x.owed > 0
+	}
+}
+
+// The reply to Parse, Bind, Close, Describe or Execute ends with one of lastReplies.
+const pipelineRequests, lastReplies = "PBCDE", "123TnCIs"
+
+// expect notes which replies the server owes for some messages.
+func (x *session) expect(messages []byte) {
+	x.owed = 0
+	stepping.EachMessage(messages, func(kind byte, _ []byte) {
+		x.inPipeline = kind == 'H'
+		if strings.IndexByte(pipelineRequests, kind) >= 0 && !x.skips {
+			x.owed++
+		}
+	})
+	x.waiting = !x.inPipeline || x.owed > 0
+}
+
+// failPipeline runs a statement that fails, and returns only its error.
+func (x *session) failPipeline(sql string) ([]byte, error) {
+	var messages []byte
+	for _, m := range []pgproto3.FrontendMessage{&pgproto3.Parse{Query: sql}, &pgproto3.Bind{}, &pgproto3.Execute{}, &pgproto3.Flush{}} {
+		messages, _ = m.Encode(messages) // all are short
+	}
+	reply, err := x.exchange(messages)
+	const parsedAndBound = "1\x00\x00\x00\x042\x00\x00\x00\x04"
+	return bytes.TrimPrefix(reply, []byte(parsedAndBound)), err
 }
 
 func (x *session) take() []byte {
@@ -113,23 +162,20 @@ func (x *session) take() []byte {
 }
 
 // exchange sends messages, and returns their reply. It returns nil if the statement waits for a lock or sleeps.
-// Messages that end with Flush have no last reply, so the rest comes later.
 func (x *session) exchange(messages []byte) ([]byte, error) {
-	var last byte
-	stepping.EachMessage(messages, func(kind byte, _ []byte) { last = kind })
-	x.waiting = last != 'H'
+	x.expect(messages)
 	_, err := x.socket.Write(messages)
-	for began := time.Now(); err == nil && (x.waiting || x.whole == nil); {
+	for began := time.Now(); err == nil && x.waiting; {
 		switch {
 		case x.readable(3 * time.Millisecond):
 			err = x.read()
-		case x.user != nil && (last == 'H' || x.isBlocked()):
+		case x.user != nil && x.isBlocked():
 			return nil, nil
 		case time.Since(began) > answerLimit:
 			err = fmt.Errorf("PostgreSQL did not answer within %s", answerLimit)
 		}
 	}
-	return x.take(), err
+	return append([]byte{}, x.take()...), err
 }
 
 func (x *session) readable(within time.Duration) bool {
@@ -191,7 +237,7 @@ func (s *stage) askSQL(sql string) (value string, err error) {
 
 // restoreTables gives each table the rows that it had before the first schedule, when the hosts had just started.
 const restoreTables = `DO $$
-DECLARE t record; first boolean := to_regnamespace('lockchaos') IS NULL;
+DECLARE t record; stored text; first boolean := to_regnamespace('lockchaos') IS NULL;
 BEGIN
 	IF first THEN CREATE SCHEMA lockchaos; END IF;
 	SET LOCAL session_replication_role = replica;
@@ -199,10 +245,12 @@ BEGIN
 		WHERE relkind = 'r' AND relpersistence <> 't' AND relnamespace::regnamespace::text NOT IN ('pg_catalog', 'information_schema', 'lockchaos')
 	LOOP
 		IF first THEN
-			EXECUTE format('CREATE TABLE %s AS SELECT * FROM %s', t.copy, t.name);
+			EXECUTE format('CREATE TABLE %s AS SELECT * FROM ONLY %s', t.copy, t.name);
 		ELSE
-			EXECUTE format('DELETE FROM %s', t.name);
-			IF to_regclass(t.copy) IS NOT NULL THEN EXECUTE format('INSERT INTO %s OVERRIDING SYSTEM VALUE SELECT * FROM %s', t.name, t.copy); END IF;
+			EXECUTE format('DELETE FROM ONLY %s', t.name);
+			SELECT string_agg(quote_ident(attname), ', ') INTO stored FROM pg_attribute own JOIN pg_attribute saved USING (attname)
+				WHERE own.attrelid = t.name AND saved.attrelid = to_regclass(t.copy) AND own.attnum > 0 AND own.attgenerated = '';
+			IF stored IS NOT NULL THEN EXECUTE format('INSERT INTO %s (%s) OVERRIDING SYSTEM VALUE SELECT %2$s FROM %s', t.name, stored, t.copy); END IF;
 		END IF;
 	END LOOP;
 END $$`

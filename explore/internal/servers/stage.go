@@ -46,6 +46,7 @@ type stage struct {
 	operator       *session   // of PostgreSQL; nil before its first use
 	pooled         []*session // see sqlConn.Pool
 	schedules      int
+	functions      map[string]string         // see kindOfFunction
 	lags, tookOver bool                      // see Lag and TakeOver
 	resyncs        bool                      // the replica waits for its first copy
 	passTime       func(time.Duration) error // nil in real time
@@ -68,7 +69,7 @@ func newStage(ctx context.Context, m *local.Machine, s stepping.Subject) (*stage
 }
 
 func stageOn(ctx context.Context, s stepping.Subject, c *local.Cluster) *stage {
-	return &stage{ctx: ctx, subject: s, cluster: c, buf: make([]byte, 64<<10)}
+	return &stage{ctx: ctx, subject: s, cluster: c, buf: make([]byte, 64<<10), functions: map[string]string{}}
 }
 
 func specOf(s stepping.Subject) cluster.Spec {

@@ -74,7 +74,7 @@ func (redis) concerns(p *play, h *actor, m *command) bool {
 		p.named = true
 		return true
 	}
-	usesData := len(m.words) > 1 && rediscmd.Named(m.name).Action != rediscmd.Unknown && !slices.Contains(housekeeping, m.name)
+	usesData := len(m.words) > 1 && !slices.Contains(housekeeping, m.name)
 	inOperation := h.op != nil && h.op.Do != history.Check && h.aside == ""
 	hasWaited := h.asleep || h.slept || h.wasHeld || h.held() != nil
 	return usesData && (!p.named || inOperation && !hasWaited)

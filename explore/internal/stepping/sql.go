@@ -22,6 +22,9 @@ const (
 	SQLWords
 )
 
+// SQLSync is the text of the Sync that commits a pipeline.
+const SQLSync = "SYNC"
+
 // Session is a Conn to PostgreSQL.
 type Session interface {
 	// Keeps reports whether the session has an open transaction or an advisory lock.
@@ -48,14 +51,25 @@ func (sql) title(m *command) string {
 
 var (
 	sqlTarget    = regexp.MustCompile(`(?i)\bpg_\w*advisory\w+|\b(?:UPDATE|INTO|FROM|TABLE) ([\w."]+)`)
+	sqlCall      = regexp.MustCompile(`"([^"'\\]+)" ?\(|([\pL_][\pL\d_$]*) ?\(`)
 	sqlCondition = regexp.MustCompile(`(?i)\b(?:WHERE|AND|OR) \(*(?:\w+\.)?"?(\w+)"? ?(?:[=<>]|IS\b)`)
 )
+
+// SQLCalls returns the names in a statement that may be functions. None has a quote or a backslash.
+func SQLCalls(text string) (names []string) {
+	for _, call := range sqlCall.FindAllStringSubmatch(text, -1) {
+		names = append(names, call[1]+call[2])
+	}
+	return names
+}
 
 // A line has the verb of a statement, its table or its function, and the columns that it compares.
 func (d sql) line(m *command) string {
 	text, words := m.words[SQLText], []string{d.title(m)}
 	if target := sqlTarget.FindStringSubmatch(text); target != nil {
 		words = append(words, cmp.Or(target[1], target[0]))
+	} else if calls := SQLCalls(text); calls != nil {
+		words = append(words, calls[0])
 	}
 	var columns []string
 	for _, condition := range sqlCondition.FindAllStringSubmatch(text, -1) {
@@ -88,9 +102,9 @@ func (sql) concerns(_ *play, h *actor, m *command) bool {
 
 var sqlStates = map[Kind]string{ReadOnly: "25006", SerializationFailure: "40001"}
 
-// An advisory lock changes no row, so it also works in a read-only session.
+// An advisory lock changes no row, so it also works in a read-only session. A pipeline gets its errors at its statements.
 func (sql) mayRefuse(m *command, k Kind) bool {
-	return m.name == "WRITE" || m.name == "COMMIT" && k == SerializationFailure
+	return m.name == "WRITE" || m.name == "COMMIT" && k == SerializationFailure && m.words[SQLText] != SQLSync
 }
 
 func (sql) refuse(c *connection, m *command, kind Kind) ([]byte, error) {

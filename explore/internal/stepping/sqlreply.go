@@ -3,6 +3,7 @@ package stepping
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/jackc/pgx/v5/pgconn"
@@ -29,10 +30,12 @@ func (sql) failed(reply []byte) (failed bool) {
 }
 
 func (d sql) mayHaveChanged(m *command, reply []byte) bool {
-	return m.name == "LOCK" || m.name == "WRITE" && d.replyText(reply) != rowWords("UPDATE 0")
+	countsChanges := slices.Contains([]string{"INSERT", "UPDATE", "DELETE", "MERGE", "EXECUTE"}, d.title(m))
+	changedNoRow := countsChanges && d.replyText(reply) == rowWords("UPDATE 0")
+	return m.name == "LOCK" || m.name == "WRITE" && !changedNoRow
 }
 
-// The text of a reply is an error, a truth value, or the number of rows.
+// The text of a reply is an error, a truth value, NULL, or the number of rows.
 func (sql) replyText(reply []byte) string {
 	var failure, value, done string
 	EachMessage(reply, func(kind byte, body []byte) {
@@ -46,6 +49,9 @@ func (sql) replyText(reply []byte) string {
 			if row.Decode(body) == nil && len(row.Values) > 0 {
 				value = map[string]string{"t": "true", "\x01": "true", "f": "false", "\x00": "false"}[string(row.Values[0])]
 			}
+			if len(row.Values) == 1 && row.Values[0] == nil {
+				value = "NULL"
+			}
 		case 'C':
 			done = rowWords(strings.TrimRight(string(body), "\x00"))
 		}
@@ -55,7 +61,7 @@ func (sql) replyText(reply []byte) string {
 
 func rowWords(tag string) string {
 	switch rows := pgconn.NewCommandTag(tag).RowsAffected(); {
-	case !strings.Contains(tag, " "):
+	case !strings.ContainsAny(tag, "0123456789"):
 		return tag
 	case rows == 1:
 		return "1 row"
