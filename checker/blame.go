@@ -92,6 +92,7 @@ var blames = map[string]map[circumstance]string{
 	Crash:          {plain: BlameClient},
 	FalseLoss:      {plain: BlameLibrary},
 	HiddenLoss:     {plain: BlameLibrary},
+	NeedlessError:  {plain: BlameClient},
 	Overstay:       {plain: BlameLibrary},
 	Unavailable:    {plain: BlameService},
 	NoConclusion:   {plain: BlameHarness},

@@ -39,6 +39,7 @@ var rules = []rule{
 	{"false losses", (*detector).falseLosses},
 	{"hidden losses", (*detector).hiddenLosses},
 	{"overstays", (*detector).overstays},
+	{"needless errors", (*detector).needlessErrors},
 	{"crashes", (*detector).crashes},
 	{"unseen sharing", (*detector).unseenSharing},
 }

@@ -20,7 +20,7 @@ func basis(r *facts.Run) string {
 	case r.Can.Read:
 		return claims + "readers share the lock"
 	case r.Can.SeveralKeys:
-		return claims + "the lock is in several keys, or in SQL"
+		return claims + "no single key of Redis tells the holder"
 	}
 	return ""
 }

@@ -38,6 +38,7 @@ const (
 	Wedge           = "wedge"
 	Lockout         = "lockout"
 	SleepingWaiter  = "sleeping-waiter"
+	NeedlessError   = "needless-error"
 	FalseLoss       = "false-loss"
 	HiddenLoss      = "hidden-loss"
 	Overstay        = "overstay"
@@ -200,7 +201,7 @@ var mainOrder = []string{
 }
 
 // weaknesses lists the findings that do not decide the outcome, by priority.
-var weaknesses = []string{Wedge, Lockout, SleepingWaiter, Crash, Orphan, FalseLoss, Overstay, RefusedHolder, EarlyLoss, SharedOwner, LongLease, Unavailable, NoConclusion}
+var weaknesses = []string{Wedge, Lockout, SleepingWaiter, Crash, Orphan, FalseLoss, Overstay, NeedlessError, RefusedHolder, EarlyLoss, SharedOwner, LongLease, Unavailable, NoConclusion}
 
 // Story describes what decided a run: the first cause and the damage that followed. It is
 // empty if nothing decided the run.

@@ -20,6 +20,7 @@ import (
 	"lockchaos/explore/internal/stepping"
 	"lockchaos/internal/input"
 	"lockchaos/libraries"
+	"lockchaos/locks"
 	"lockchaos/results"
 	"lockchaos/scenario"
 )
@@ -83,6 +84,10 @@ func Search(ctx context.Context, o Options) (*Result, error) {
 	if err != nil {
 		return nil, err
 	}
+	baseline, err := o.understand(ctx, site, &plan)
+	if err != nil {
+		return nil, blameHost(err)
+	}
 	if o.Progress != nil {
 		plan.Progress = (&progress{Options: o, began: time.Now()}).show
 	}
@@ -100,11 +105,21 @@ func Search(ctx context.Context, o Options) (*Result, error) {
 	if err != nil {
 		found.Stopped = err.Error()
 	}
+	found.Baseline = baseline
 	o.lookUp(found)
 	if err == nil && o.For == 0 && plan.Scout == nil { // with the real lease in real time, a trial takes too long
 		o.tryRemedies(ctx, site, found)
 	}
 	return &Result{*found}, blameHost(err)
+}
+
+// understand fits a plan to a host of the user. We know the keys and the leases of our own hosts.
+func (o Options) understand(ctx context.Context, site *site, plan *search.Search) (notes []string, err error) {
+	library, _ := libraries.OfCommand(plan.Subject.Command) // the plan has checked it
+	if library != nil || plan.Subject.System != locks.External {
+		return nil, nil
+	}
+	return plan.Understand(ctx, func() error { return site.equip(ctx, plan, o.Jobs) })
 }
 
 func (o Options) plan() (search.Search, error) {

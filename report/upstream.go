@@ -39,6 +39,7 @@ var expectations = map[string]string{
 	checker.Lockout:         "While the lock is free and nothing fails, an acquire gets it.",
 	checker.SleepingWaiter:  "A waiter gets the lock soon after it is free.",
 	checker.Crash:           "An error of a connection or a server does not end the process.",
+	checker.NeedlessError:   "A call succeeds if the servers are healthy and no other client is in its way.",
 	checker.FalseLoss:       "A lock that the servers have just granted counts as valid.",
 	checker.HiddenLoss:      "The release of a lock that was lost tells its caller so.",
 	checker.Overstay:        "An acquire waits no longer than its timeout.",

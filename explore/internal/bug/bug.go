@@ -61,6 +61,7 @@ const (
 	neverReturns   wrong = "never-returns"
 	floodsServer   wrong = "floods-server"
 	blocksOthers   wrong = "blocks-others"
+	raises         wrong = "raises"
 	crashes        wrong = "crashes"
 )
 
@@ -114,6 +115,7 @@ var wordsFor = map[wrong]words{
 	neverReturns:   {"A call never returns.", "Give each wait for a reply a limit."},
 	floodsServer:   {"A call sends commands in a loop, and never returns.", "End the retries after a cancel, and pause between them."},
 	blocksOthers:   {"A % blocks the lock for longer than its lease.", "Give each entry its own lease, which only its owner renews."},
+	raises:         {"The % ends with an error, although nothing is in its way.", "Remove the cause of the error in the trace."},
 	crashes:        {"An error in the background ends the process.", "Catch the errors of background work."},
 }
 

@@ -33,6 +33,8 @@ func (x *failure) missingStep() string {
 		return x.whyBlocked()
 	case x.is(checker.SleepingWaiter) && (x.freedByExpiry() || slices.ContainsFunc(x.Hits, isFault)): // an expiry sends no signal, and a fault can lose one
 		return nameOf("wait", reliesOnSignal)
+	case x.is(checker.NeedlessError):
+		return nameOf(string(x.events[x.Events[0]-1].Do), raises)
 	case byFinding[x.ID] != "":
 		return byFinding[x.ID]
 	case x.hitBy(stepping.Takeover):

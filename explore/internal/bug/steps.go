@@ -17,7 +17,7 @@ const unitFactor = 200
 
 // wrongStep returns the name of the bug if a command has broken the contract, or "".
 func (x *failure) wrongStep(s *stepping.Step) string {
-	if x.is(checker.Crash, checker.FalseLoss, checker.Overstay, checker.HiddenLoss, checker.TokenRegression, checker.SharedOwner) {
+	if x.is(checker.Crash, checker.NeedlessError, checker.FalseLoss, checker.Overstay, checker.HiddenLoss, checker.TokenRegression, checker.SharedOwner) {
 		return ""
 	}
 	if !stepping.Observed(x.Can) {

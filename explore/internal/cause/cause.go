@@ -93,6 +93,7 @@ var rules = map[string]rule{
 	checker.Crash:           {harm: NoHolder},
 	checker.FalseLoss:       {harm: WrongAnswer, anyOccasion: true},
 	checker.HiddenLoss:      {harm: WrongAnswer, anyOccasion: true},
+	checker.NeedlessError:   {harm: WrongAnswer, culprit: failing, anyOccasion: true},
 	checker.Overstay:        {harm: WrongAnswer, anyOccasion: true},
 }
 
@@ -255,6 +256,10 @@ func claim(h *history.History, f *checker.Finding) string {
 		return late + string(e.Do)
 	}
 	return string(e.Do)
+}
+
+func failing(h *history.History, f *checker.Finding) string {
+	return string(h.Events[f.Events[0]-1].Do)
 }
 
 // endlessCall is the culprit for a call that never returns. It names no operation, because one such bug

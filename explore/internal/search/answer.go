@@ -113,6 +113,7 @@ func (r *Report) Notes() []string {
 			notes = append(notes, words)
 		}
 	}
+	notes = append(notes, r.Baseline...)
 	notes = append(notes, r.acceptedNotes()...)
 	notes = append(notes, r.Callers.notes()...)
 	note(r.Missing != "", r.Missing)

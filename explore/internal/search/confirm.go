@@ -58,6 +58,10 @@ func (s Search) Conclude(ctx context.Context, job Job) (o *Outcome, err error) {
 // run runs a job once.
 func (s Search) run(ctx context.Context, job Job) (*Outcome, error) {
 	o, err := s.Runner.Run(ctx, job)
+	if err == nil && o.needsNewClients {
+		job.NewClients = true
+		o, err = s.Runner.Run(ctx, job)
+	}
 	if err == nil && o.conclusive() {
 		err = s.identify(ctx, job, o)
 	}

@@ -73,7 +73,7 @@ func (s *Shard) read() error {
 // the copy that came further. The error is a *results.FileError.
 func Merge(shards []*Shard, mixedCommits bool) (*Report, error) {
 	first := shards[0]
-	r := &Report{Subject: first.Subject, Depth: first.Depth, Only: first.Only, Accept: first.Accept, Machine: first.Machine, Started: time.Now(), Exhausted: true}
+	r := &Report{Subject: first.Subject, Depth: first.Depth, Only: first.Only, Accept: first.Accept, Baseline: first.Baseline, Machine: first.Machine, Started: time.Now(), Exhausted: true}
 	parts, depths := map[int]*Shard{}, 0
 	var cases []Case
 	for _, s := range shards {

@@ -40,7 +40,7 @@ func (plan Search) Shows(ctx context.Context, saved stepping.Schedule, bug strin
 // Replace returns a subject with another lock on the same nodes. lock is a text for scenario.ParseLock. A host
 // keeps the settings and the key of the old host, unless the text has its own.
 func Replace(old stepping.Subject, lock string) (stepping.Subject, error) {
-	given := stepping.Subject{Nodes: old.Nodes, Replica: old.Replica, Hosts: old.Hosts, TTL: old.TTL, Clock: old.Clock}
+	given := stepping.Subject{Nodes: old.Nodes, Replica: old.Replica, Hosts: old.Hosts, TTL: old.TTL, Clock: old.Clock, ByGrants: old.ByGrants}
 	if old.InRealTime() {
 		given.Clock = RealClock
 	}

@@ -57,6 +57,10 @@ type Outcome struct {
 	Repeats    []string             `json:"-"`                 // the reason of each run that the Runner has dropped, see Repeat
 	Caveats    []string             `json:"caveats,omitempty"` // see checker.Verdict
 	History    []byte               `json:"history,omitempty"` // only with a trace
+
+	Baseline stepping.Baseline `json:"-"`
+	// needsNewClients is set if a call has failed without a fault, and an earlier schedule may be the reason.
+	needsNewClients bool
 }
 
 // Judge lets the checker judge a schedule.
@@ -71,7 +75,12 @@ func Judge(job Job, r *stepping.Result) (*Outcome, error) {
 	if r.SessionLost {
 		o.Caveats = append(o.Caveats, "by design, this lock ends with its session: if the connection breaks, a rival gets it while its holder works on")
 	}
+	o.Baseline = r.Baseline
+	o.needsNewClients = r.UsedClients && len(job.Deviations) == 0 && slices.ContainsFunc(v.Findings, isNeedlessError)
 	counts := func(f checker.Finding) bool {
+		if isNeedlessError(f) && (r.UsedClients || len(job.Deviations) > 0) {
+			return false
+		}
 		isWanted := f.ID == job.Goal || job.Goal == "" && f.LibraryFault()
 		return isWanted && (!r.Runaway || cause.IsRunaway(r.History, &f))
 	}
@@ -97,6 +106,8 @@ func Judge(job Job, r *stepping.Result) (*Outcome, error) {
 	}
 	return o, nil
 }
+
+func isNeedlessError(f checker.Finding) bool { return f.ID == checker.NeedlessError }
 
 func isAcquireError(e history.Event) bool {
 	return e.Kind == history.Return && e.Do == history.Acquire && e.Result != history.OK && e.Result != history.Refused

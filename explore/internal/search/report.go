@@ -58,6 +58,8 @@ type Report struct {
 	// RealTime counts schedules that failed on the virtual clock, and ran in real time. Trouble is the first reason.
 	RealTime int    `json:"real_time,omitempty"`
 	Trouble  string `json:"trouble,omitempty"`
+	// Baseline has the notes of Search.Understand.
+	Baseline []string `json:"baseline,omitempty"`
 	// Caveats are those of checker.Verdict.
 	Caveats []string `json:"caveats,omitempty"`
 	// Missing says why merged shards are not a whole search.

@@ -20,6 +20,8 @@ import (
 // DefaultTTL is short, because a search in real time waits for leases to end. Many clients know only whole seconds.
 const DefaultTTL = time.Second
 
+const minTTL, maxTTL = 500 * time.Millisecond, 10 * time.Minute
+
 // usualLease is the lease of a library by name that has no default. It needs the virtual clock.
 const usualLease = 10 * time.Second
 
@@ -114,7 +116,7 @@ func check(s stepping.Subject) error {
 	switch {
 	case s.Hosts < 2 || s.Hosts > stepping.MaxHosts:
 		return input.BadValue("hosts", "%d: expected 2 to %d", s.Hosts, stepping.MaxHosts)
-	case s.TTL < 500*time.Millisecond || s.TTL > 10*time.Minute || s.TTL%time.Millisecond != 0:
+	case s.TTL < minTTL || s.TTL > maxTTL || s.TTL%time.Millisecond != 0:
 		return input.BadValue("ttl", "%s: expected whole milliseconds from 500ms to 10m", s.TTL)
 	case s.Name != scenario.Word(s.Name):
 		return fmt.Errorf("name %q: expected small letters, digits and -", s.Name)

@@ -88,6 +88,8 @@ func (p *play) begin(h *actor) {
 	case a == work:
 		h.at, h.busyUntil = h.at+1, p.tick.count+1
 		p.yield(h)
+	case a == pause:
+		p.awaitRival(h)
 	case a == die:
 		p.die(h)
 	case a == end:
@@ -175,7 +177,7 @@ func (p *play) hear(in *Input) {
 		} else if in.Reply.Can != nil {
 			p.can = *in.Reply.Can
 		}
-		p.can.SeveralKeys = p.can.SeveralKeys || p.subject.Server == Postgres // we know no schema
+		p.can.SeveralKeys = p.can.SeveralKeys || p.subject.ByGrants || p.subject.Server == Postgres // we know no schema
 	case errors.Is(in.Ended, host.ErrProtocol), in.Ended != nil && !p.log.begun():
 		p.err = fmt.Errorf("%w: %w", ErrHost, in.Ended)
 	default:
@@ -252,7 +254,10 @@ func (h *actor) endCall(r *host.Reply) history.Event {
 func (p *play) returned(h *actor, r *host.Reply) {
 	e := h.endCall(r)
 	if e.Do == history.Acquire && r.OK && !p.free {
-		p.eachSession(h, func(c *connection, s Session) { c.hasLock = s.Keeps() })
+		p.eachSession(h, func(c *connection, s Session) {
+			c.hasLock = s.Keeps()
+			p.inSession = p.inSession || c.hasLock
+		})
 	}
 	if h.dead || p.free {
 		return
@@ -281,6 +286,9 @@ func (p *play) returned(h *actor, r *host.Reply) {
 
 // tryAgain lets a host repeat an acquire that has failed.
 func (p *play) tryAgain(h *actor, result history.Result) {
+	if p.route.RivalAfter > 0 { // only its first try counts
+		h.at = len(h.program)
+	}
 	p.excuseSlow(h, result)
 	// The first error may come from a broken connection in the client's pool. A host that was held may
 	// have left something behind that its next try meets.

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"lockchaos/history"
+	"lockchaos/host"
 )
 
 // checkHealth looks at the first schedule of a search, in which nothing is in the way of the hosts. A
@@ -24,6 +25,9 @@ func (p *play) checkHealth() {
 	for _, e := range p.History.Events {
 		granted = granted || e.Do == history.Acquire && e.Result == history.OK
 		recorded = recorded || e.Change != nil && e.Change.How == history.ChangeSet
+		if e.Code == host.CodeAmbiguous {
+			p.blameHost(e.Text)
+		}
 		if extendFailed(&e) {
 			p.Untested = fmt.Sprintf("the extend of %s failed without any fault, so renewals are not tested: %s", e.Host, e.Text)
 		}

@@ -60,6 +60,8 @@ type Job struct {
 	// Silent lets an unreachable node ignore new connections. By default it resets them, so that the lock
 	// sees an error at once.
 	Silent bool `json:"-"`
+	// RivalAfter, if set, replaces the situation: the holder dies at once, and a rival tries once after this time.
+	RivalAfter time.Duration `json:"-"`
 }
 
 // Result is a finished schedule.
@@ -93,6 +95,10 @@ type Result struct {
 	Runaway bool
 	// Unseen is set if the hosts got the lock in the first schedule, but no server ever had its key.
 	Unseen bool
+	// Baseline is empty after a deviation.
+	Baseline Baseline
+	// UsedClients is set if a client has run an earlier schedule, which may have broken its connections.
+	UsedClients bool
 	// SessionLost is set if a holder has lost a lock that belongs to its session.
 	SessionLost bool
 	// Busy is set if the reason is the load of the machine.
@@ -147,6 +153,7 @@ func (l *Lane) Run(ctx context.Context, job Job) (*Result, error) {
 	l.stage.EndRecord()
 	l.requests += p.log.NextOp()
 	p.log.attribute()
+	p.Baseline = p.baseline()
 	return &p.Result, p.err
 }
 
@@ -184,6 +191,7 @@ func (p *play) assemble() (unreachable NodeSet, err error) {
 			p.actors[i].wasReset = false
 		}
 	}
+	p.UsedClients = slices.Contains(p.running[:], true)
 	first := &p.actors[0]
 	if p.route.Situation == Contention && p.subject.System == locks.External { // the built-in host makes its lock only after init
 		d := p.choose(first, starts, func(offer offer) {
@@ -208,7 +216,9 @@ func (p *play) assemble() (unreachable NodeSet, err error) {
 	if err != nil {
 		return 0, err
 	}
-	p.epilogue = epilogue(p.can, c.has(act.isDowngrade))
+	if p.route.RivalAfter == 0 {
+		p.epilogue = epilogue(p.can, c.has(act.isDowngrade))
+	}
 	for n, program := range c.programs {
 		h := &p.actors[n]
 		if c.threaded && n == len(c.programs)-1 {
@@ -232,6 +242,9 @@ func (p *play) programs() (callers, error) {
 		p.Situations = append(p.Situations, s.name)
 	}
 	p.Can = p.can
+	if p.route.RivalAfter > 0 {
+		return lastRival(p.can), nil
+	}
 	if p.route.Generated() {
 		c, err := parseCallers(p.route.Calls)
 		err = cmp.Or(err, c.check(p.can))

@@ -27,6 +27,8 @@ type play struct {
 	crowd   crowd       // the end of a schedule for a semaphore
 	standby standby     // the replica
 
+	inSession bool // a session of PostgreSQL has kept a grant
+
 	free  bool // the schedule is over, and all commands pass
 	steps int  // commands that needed a decision
 

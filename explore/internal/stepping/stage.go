@@ -32,6 +32,8 @@ type Subject struct {
 	Hosts   int            `json:"hosts"`             // the least number of hosts that contend
 	TTL     time.Duration  `json:"ttl"`
 	Clock   string         `json:"clock,omitempty"` // of real servers: VirtualClock, or empty for real time
+	// ByGrants is set if the key of the lock does not tell its holder, although the host does not announce that.
+	ByGrants bool `json:"by_grants,omitempty"`
 }
 
 // VirtualClock is the value of Subject.Clock for a clock that stands still while a host or a server computes.

@@ -1,0 +1,188 @@
+package search
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"lockchaos/explore/internal/stepping"
+	"lockchaos/internal/tolerance"
+)
+
+// Understand runs a lock without faults, and fits the subject to its key and its lease. equip must give the plan a
+// runner for its present subject. The notes say what was unusual.
+func (plan *Search) Understand(ctx context.Context, equip func() error) (notes []string, err error) {
+	o, err := plan.Runner.Run(ctx, Job{Job: stepping.Job{Schedule: stepping.Schedule{Situation: stepping.Contention}}})
+	if err != nil {
+		return nil, err
+	}
+	fitted := plan.Subject
+	if why := o.Baseline.Unreadable; why != "" && !o.Busy {
+		fitted.ByGrants = true
+		notes = append(notes, keyNote(why, o.Unseen))
+	}
+	first, err := plan.measureLease(ctx, o.Baseline.Expiry)
+	if err != nil {
+		return nil, err
+	}
+	if first.known && !first.isAsAsked() {
+		second, err := plan.askAgain(ctx, first, equip)
+		if err != nil {
+			return nil, err
+		}
+		var more []string
+		fitted.TTL, more, err = chooseLease(first, second, fitted.InRealTime())
+		if err != nil {
+			return nil, err
+		}
+		notes = append(notes, more...)
+	}
+	if fitted.TTL == plan.Subject.TTL && !fitted.ByGrants {
+		return notes, nil
+	}
+	plan.Subject = fitted
+	return notes, equip()
+}
+
+func keyNote(why string, unseen bool) string {
+	note := "The key of the lock does not tell its holder: " + why + ". So the search judged from the grants."
+	if unseen {
+		note += ` If the key has another name, announce it, as in key="app:{lock}".`
+	}
+	return note
+}
+
+// lease is the time for which the lock of a dead holder has lasted.
+type lease struct {
+	asked, lasted time.Duration
+	known         bool
+}
+
+func (l lease) isAsAsked() bool {
+	return l.asked-stepping.RivalLatency <= l.lasted && l.lasted <= longestFor(l.asked)
+}
+
+func longestFor(asked time.Duration) time.Duration {
+	return tolerance.Of(tolerance.Run{TTL: asked}).LongLease
+}
+
+func (l lease) String() string {
+	if l.lasted == 0 {
+		return fmt.Sprintf("under %s when we asked for %s", grain(0), l.asked)
+	}
+	return fmt.Sprintf("%s when we asked for %s", l.lasted, l.asked)
+}
+
+// askAgain measures a second lease. It asks for the first if that was longer, because a lock may have a minimum.
+func (plan *Search) askAgain(ctx context.Context, first lease, equip func() error) (lease, error) {
+	plan.Subject.TTL = 10 * first.asked
+	if first.asked < first.lasted && first.lasted <= maxTTL {
+		plan.Subject.TTL = first.lasted
+	}
+	if err := equip(); err != nil {
+		return lease{}, err
+	}
+	b, err := plan.sendRival(ctx, time.Millisecond)
+	if errors.Is(err, stepping.ErrHost) { // it need not accept a lease that its user has not chosen
+		return lease{}, nil
+	}
+	if err != nil {
+		return lease{}, err
+	}
+	return plan.measureLease(ctx, b.Expiry)
+}
+
+// chooseLease returns the lease for the search. A lease that follows by a wrong factor is left for the search to show.
+func chooseLease(first, second lease, inRealTime bool) (time.Duration, []string, error) {
+	facts := fmt.Sprintf("lock of a dead holder lasted %s, and %s.", first, second)
+	const remedy = "Pass ttl_ms of init to the lock"
+	switch {
+	case !second.known || second.lasted == 0:
+		return first.asked, nil, nil
+	case first.lasted != second.lasted:
+		return first.asked, []string{"The " + facts}, nil
+	case first.lasted < minTTL || first.lasted > maxTTL:
+		return 0, nil, fmt.Errorf("%w: the %s A search needs a lease from 500ms to 10m. %s", stepping.ErrHost, facts, remedy)
+	case inRealTime && first.lasted > max(first.asked, usualLease):
+		return 0, nil, fmt.Errorf("%w: the %s In real time, such a search can take hours. %s, or confirm with --ttl %s", stepping.ErrHost, facts, remedy, first.lasted)
+	}
+	return first.lasted, []string{"The " + facts + " So the search used that lease."}, nil
+}
+
+func (plan *Search) sendRival(ctx context.Context, after time.Duration) (stepping.Baseline, error) {
+	o, err := plan.Runner.Run(ctx, Job{Job: stepping.Job{Schedule: stepping.Schedule{Situation: "lease"}, RivalAfter: after}})
+	if err != nil {
+		return stepping.Baseline{}, err
+	}
+	return o.Baseline, nil
+}
+
+// measureLease lets rivals try, unless the expiry of the key is short enough. A longer expiry may only clean up
+// after a lease that is kept elsewhere.
+func (plan *Search) measureLease(ctx context.Context, expiry time.Duration) (l lease, err error) {
+	l = lease{asked: plan.Subject.TTL, lasted: expiry.Round(time.Millisecond), known: expiry > 0}
+	if expiry > minTTL {
+		l.lasted = expiry.Round(grain(expiry))
+	}
+	if l.known && expiry <= longestFor(l.asked) || !l.known && plan.Subject.InRealTime() {
+		return l, nil
+	}
+	unsure := false
+	lasts := func(d time.Duration) bool {
+		if unsure {
+			return false
+		}
+		b, failure := plan.sendRival(ctx, max(d/2, d-stepping.RivalLatency))
+		err = cmp.Or(err, failure)
+		unsure = b.Rival == stepping.RivalUnsure
+		return b.Rival == stepping.RivalKeptOut
+	}
+	switch {
+	case plan.Subject.InRealTime():
+		l.known = lasts(2 * l.asked)
+	case l.known && lasts(2*l.asked) && lasts(min(l.lasted, maxTTL)):
+	default:
+		l.lasted = longestRound(l.asked, lasts)
+		l.known = !unsure && l.lasted <= maxTTL
+	}
+	return l, err
+}
+
+// grain is the precision with which a lease is measured.
+func grain(d time.Duration) time.Duration {
+	switch {
+	case d < 100*time.Millisecond:
+		return 10 * time.Millisecond
+	case d < 10*time.Second:
+		return 100 * time.Millisecond
+	}
+	return time.Second
+}
+
+// longestRound returns the longest round time that a lease lasts, or one above maxTTL. A right guess takes two tries.
+func longestRound(guess time.Duration, lasts func(time.Duration) bool) time.Duration {
+	low, high := time.Duration(0), guess
+	for lasts(high) {
+		low, high = high, min(8*high, maxTTL+time.Second)
+		if low > maxTTL {
+			return low
+		}
+		if low == guess {
+			high = low + grain(low)
+		}
+	}
+	for {
+		middle := (low + high) / 2
+		middle = max(middle.Truncate(grain(middle)), low.Truncate(grain(low))+grain(low))
+		switch {
+		case middle >= high:
+			return low
+		case lasts(middle):
+			low = middle
+		default:
+			high = middle
+		}
+	}
+}

@@ -1,0 +1,133 @@
+package stepping
+
+import (
+	"slices"
+	"time"
+
+	"lockchaos/history"
+)
+
+// Baseline is what a schedule without deviations shows about the design of a lock.
+type Baseline struct {
+	// Unreadable says why the key of the lock does not tell its holder. It is empty if the key does.
+	Unreadable string
+	// Expiry is the time to live of the key at the first grant, or 0 if the record has none.
+	Expiry time.Duration
+	// Rival is the result of Job.RivalAfter.
+	Rival Rival
+}
+
+// Rival says how the rival of a dead holder has found the lock.
+type Rival int
+
+const (
+	RivalUnsure Rival = iota // a call has failed, or the lock has no lease
+	RivalKeptOut
+	RivalGotIn
+)
+
+// RivalLatency is the most time that a rival needs for a free lock.
+const RivalLatency = 20 * time.Millisecond
+
+// longestRealPause limits Job.RivalAfter in real time, in leases.
+const longestRealPause = 2
+
+// pause lasts until Job.RivalAfter.
+var pause = act{do: "pause"}
+
+// lastRival returns the programs for Job.RivalAfter.
+func lastRival(can history.Abilities) callers {
+	c := written("", times(max(can.Permits, 1), "acquire+brief die")).callers
+	c.programs = append(c.programs, []act{pause, acquire, release})
+	return c
+}
+
+// awaitRival lets the time of Job.RivalAfter pass. It ends the program of the rival if its try could tell nothing.
+func (p *play) awaitRival(rival *actor) {
+	tooLong := p.subject.InRealTime() && p.route.RivalAfter > longestRealPause*p.subject.TTL
+	holders := p.hosts[:rival.index]
+	if tooLong || p.inSession || slices.ContainsFunc(holders, func(h *actor) bool { return !h.dead }) {
+		rival.at = len(rival.program)
+		return
+	}
+	for _, h := range holders {
+		p.kill(h) // its timers would cost processor time
+	}
+	for p.err == nil && p.elapsed() < p.route.RivalAfter {
+		p.listen(p.route.RivalAfter - p.elapsed())
+	}
+	rival.at++
+}
+
+func (p *play) baseline() Baseline {
+	var b Baseline
+	if p.route.RivalAfter > 0 {
+		b.Rival = firstTry(p.History.Events, p.hosts[len(p.hosts)-1].name)
+	}
+	if Observed(p.can) && len(p.route.Deviations) == 0 {
+		b.Unreadable = whyUnreadable(p.History.Events)
+		b.Expiry = firstExpiry(p.History.Events)
+	}
+	return b
+}
+
+// firstTry counts a slow grant as a refusal, because the lock has then tried again by itself.
+func firstTry(events []history.Event, host string) Rival {
+	var called time.Duration
+	for _, e := range events {
+		switch {
+		case e.Host != host || e.Do != history.Acquire:
+		case e.Kind == history.Call:
+			called = e.T
+		case e.Kind != history.Return:
+		case e.Result == history.OK && e.T-called <= RivalLatency:
+			return RivalGotIn
+		case e.Result == history.OK, e.Result == history.Refused:
+			return RivalKeptOut
+		}
+	}
+	return RivalUnsure
+}
+
+func firstExpiry(events []history.Event) (expiry time.Duration) {
+	for _, e := range events {
+		switch {
+		case e.Kind == history.Record && e.Change.Until > 0:
+			expiry = e.Change.Until - e.T
+		case e.Kind == history.Return:
+			return expiry
+		}
+	}
+	return 0
+}
+
+// whyUnreadable compares the key with the grants. If the clients took turns and lost no lock, then a key that says
+// otherwise shows our misreading, and no bug.
+func whyUnreadable(events []history.Event) (why string) {
+	var holder string
+	var wasSet bool             // since the last grant
+	exists := map[string]bool{} // by node
+	for _, e := range events {
+		isGrant := e.Kind == history.Return && e.Do == history.Acquire && e.Result == history.OK
+		switch {
+		case isGrant && holder != "", e.Result == history.Gone:
+			return ""
+		case isGrant:
+			if !wasSet {
+				why = "a grant did not show in it"
+			}
+			holder, wasSet = e.Host, false
+		case e.Kind == history.Return && e.Do == history.Release:
+			holder, wasSet = "", false
+		case e.Kind != history.Record:
+		case e.Change.How == history.ChangeSet:
+			if exists[e.Node] && holder == "" && !wasSet {
+				why = "it stays after a release"
+			}
+			exists[e.Node], wasSet = true, true
+		case e.Change.How == history.ChangeDelete, e.Change.How == history.ChangeExpire:
+			exists[e.Node] = false
+		}
+	}
+	return why
+}
