@@ -1,0 +1,99 @@
+package explore
+
+import (
+	"flag"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"lockchaos/internal/testtier"
+	"lockchaos/results"
+)
+
+var (
+	lockCount = flag.Int("locks", 0, "the number of generated locks")
+	lockSeed  = flag.Uint64("seed", 1, "their seed")
+	lockOnly  = flag.String("only", "", "narrows their searches, as chaos explore --only does")
+)
+
+// searchGenerated fails unless a search tells the truth about a lock: no bug, or its one mistake.
+func searchGenerated(t *testing.T, g generated, only string) *Result {
+	t.Helper()
+	testtier.Needs(t, testtier.Redis, testtier.Python, testtier.VirtualClock)
+	o := Options{Lock: "python3 -S testdata/generated/lock.py " + g.String(), Depth: 1, Jobs: 1}
+	if only != "" {
+		o.Only = strings.Split(only, ",")
+	}
+	if g.has("server=postgres") {
+		testtier.Needs(t, testtier.Postgres)
+		o.Server = "postgres"
+	}
+	t.Log(g)
+	r, err := Search(t.Context(), o)
+	if err != nil {
+		t.Fatal(err)
+	}
+	bugs := r.report.Bugs()
+	for _, b := range bugs {
+		t.Logf("%s: %s. %s It takes: %s.", b.Name, b.Harm, b.Summary, b.Takes)
+		if !slices.Contains(strings.Fields(g.bugs), b.Name) {
+			t.Errorf("false entry %s, with the causes %s", b.Name, b.Causes)
+		}
+	}
+	switch {
+	case r.ExitCode() == results.ExitInconclusive:
+		t.Errorf("no verdict: %s", r.Notes())
+	case g.name != "" && len(bugs) != 1:
+		t.Errorf("%d entries for one mistake", len(bugs))
+	}
+	return r
+}
+
+func TestGeneratedLocks(t *testing.T) {
+	if *lockCount == 0 {
+		t.Skip("make generated-test runs this")
+	}
+	for n := range *lockCount {
+		t.Run(fmt.Sprint(n), func(t *testing.T) {
+			t.Parallel()
+			searchGenerated(t, generate(*lockSeed, n), *lockOnly)
+		})
+	}
+}
+
+func TestGeneratedSample(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
+	for _, n := range []int{0, 2, 5, 27} {
+		t.Run(fmt.Sprint(n), func(t *testing.T) { searchGenerated(t, generate(1, n), "contention,long-work,overrun") })
+	}
+}
+
+// Each of these designs needs something that the run without faults or a dialect must understand.
+func TestUnusualDesigns(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
+	const (
+		redis    = "server=redis store=string take=eval renew=eval release=eval renewer=caller lease=asked "
+		postgres = "server=postgres store=row take=statement renew=statement release=statement renewer=caller lease=asked "
+	)
+	for name, c := range map[string]struct {
+		choices, mistake, only string
+		lease                  time.Duration
+	}{
+		"a key that stays, with a fixed lease": {redis + "store=marker lease=fixed", "", "contention,overrun", 4 * time.Second},
+		"a generated column, and the same":     {postgres + "store=computed lease=fixed", "", "contention,overrun", 4 * time.Second},
+		"pipelines in a time zone":             {postgres + "store=local-time take=pipeline renew=pipeline", "", "contention,pooler,read-only", time.Second},
+		"a renewal in a function":              {postgres + "renew=function renewer=watchdog", "dying-watchdog", "long-work,read-only", time.Second},
+	} {
+		t.Run(name, func(t *testing.T) {
+			g := generated{choices: strings.Fields(c.choices)}
+			if i := slices.IndexFunc(mistakes, func(m mistake) bool { return m.name == c.mistake }); i >= 0 {
+				g.mistake = mistakes[i]
+			}
+			if got := searchGenerated(t, g, c.only).report.Subject.TTL; got != c.lease {
+				t.Errorf("searched with a lease of %s, want %s", got, c.lease)
+			}
+		})
+	}
+}

@@ -1,0 +1,94 @@
+package explore
+
+import (
+	"maps"
+	"math/rand/v2"
+	"slices"
+	"strings"
+)
+
+// parts are the choices for a lock of testdata/generated. Each combination is correct.
+var parts = map[string]map[string]string{
+	"redis": {
+		"store": "string prefixed marker hash list two-keys",
+		"take":  "set-nx eval evalsha watch", "renew": "eval evalsha watch", "release": "eval evalsha watch",
+		"renewer": "nobody caller watchdog", "lease": "asked asked asked fixed",
+	},
+	"postgres": {
+		"store": "row kept-row local-time computed",
+		"take":  sqlWays, "renew": sqlWays, "release": sqlWays,
+		"renewer": "nobody caller watchdog", "lease": "asked asked asked fixed",
+	},
+}
+
+const sqlWays = "statement function transaction pipeline"
+
+// mistake is one wrong step.
+type mistake struct {
+	name  string
+	needs string // choices of which the lock must have one
+	bugs  string // the names that are true of it
+}
+
+var mistakes = []mistake{
+	{"blind-take", "", "acquire-ignores-holder acquire-ignores-owner set-ignores-owner"},
+	{"blind-renew", "renewer=caller", "extend-ignores-owner"},
+	{"blind-release", "", "release-ignores-owner"},
+	{"racy-take", "", "acquire-ignores-holder acquire-checks-too-early set-checks-too-early"},
+	{"racy-renew", "renewer=caller", "extend-checks-too-early"},
+	{"racy-release", "", "release-checks-too-early"},
+	{"reused-owner", "release=eval release=evalsha release=statement release=function", "release-hits-next-hold"},
+	{"late-take", "renewer=nobody renewer=caller", "success-comes-too-late"},
+	{"short-lease", "lease=asked", "acquire-claims-too-much"},
+	{"long-lease", "lease=asked", "acquire-sets-long-lease"},
+	{"ignored-refusal", "renewer=caller", "extend-claims-too-much"},
+	{"dying-watchdog", "renewer=watchdog", "renewal-stops-after-error"},
+	{"idle-release", "", "release-leaves-lock"},
+	{"raising-release", "", "release-raises"},
+	{"client-clock", "server=postgres", "lock-trusts-clock"},
+}
+
+// generated is a lock whose truth is known.
+type generated struct {
+	choices []string
+	mistake
+}
+
+func (g generated) has(choices string) bool {
+	return slices.ContainsFunc(strings.Fields(choices), func(c string) bool { return slices.Contains(g.choices, c) })
+}
+
+func (g generated) String() string {
+	text := strings.Join(g.choices, " ")
+	if g.name != "" {
+		text += " mistake=" + g.name
+	}
+	return text
+}
+
+func (g generated) isPossible() bool {
+	takeFitsStore := !g.has("take=set-nx") || g.has("store=string store=prefixed")
+	return takeFitsStore && (g.needs == "" || g.has(g.needs))
+}
+
+// generate returns the nth lock of a seed. Those with an even number are correct, and the others take turns with the mistakes.
+func generate(seed uint64, n int) generated {
+	random := rand.New(rand.NewPCG(seed, uint64(n)))
+	pick := func(choices string) string {
+		all := strings.Fields(choices)
+		return all[random.IntN(len(all))]
+	}
+	for {
+		server := pick("redis postgres")
+		g := generated{choices: []string{"server=" + server}}
+		for _, part := range slices.Sorted(maps.Keys(parts[server])) {
+			g.choices = append(g.choices, part+"="+pick(parts[server][part]))
+		}
+		if n%2 == 1 {
+			g.mistake = mistakes[n/2%len(mistakes)]
+		}
+		if g.isPossible() {
+			return g
+		}
+	}
+}

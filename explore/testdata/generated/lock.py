@@ -1,0 +1,99 @@
+"""A lock that is made from parts. Each argument is PART=CHOICE, and generated_test.go has the choices."""
+import os
+import sys
+import threading
+import time
+from typing import Any, Callable, Optional
+
+sys.path.append(os.path.join(os.path.dirname(__file__), "../../../examples/hosts"))
+from hostkit import Grant, TooLate, serve
+
+PARTS = dict(argument.split("=") for argument in sys.argv[1:])
+MISTAKE = PARTS.get("mistake")
+FIXED_LEASE_MS = 4000
+
+if PARTS["server"] == "redis":
+    from on_redis import Store
+else:
+    from on_postgres import Store
+
+
+class Client:
+    def __init__(self, init: dict[str, Any]) -> None:
+        self.store = Store(init, PARTS)
+        self.mutex = threading.Lock()
+        self.identity = os.urandom(8).hex()
+        self.ttl_ms = FIXED_LEASE_MS if PARTS["lease"] == "fixed" else int(init["ttl_ms"])
+        self.sent_ms = {"short-lease": self.ttl_ms // 10, "long-lease": self.ttl_ms * 10}.get(MISTAKE, self.ttl_ms)
+
+    def change(self, step: str, name: str, owner: str) -> bool:
+        """Takes a free lock, or renews or releases that of the owner."""
+        with self.mutex:
+            racy = MISTAKE == f"racy-{step}"
+            if racy and not self.store.allows(step, name, owner):
+                return False
+            checked = not racy and MISTAKE != f"blind-{step}"
+            return self.store.change(step, name, owner, self.sent_ms, checked)
+
+    def acquire(self, name: str) -> Optional[Grant]:
+        hold = Hold(self, name)
+        if not hold.lease("take"):
+            return None
+        if PARTS["renewer"] == "watchdog":
+            threading.Thread(target=hold.keep, daemon=True).start()
+            return Grant(hold.release, lost=hold.lost)
+        return Grant(hold.release, hold.extend if PARTS["renewer"] == "caller" else None)
+
+
+class Hold:
+    def __init__(self, client: Client, name: str) -> None:
+        self.client, self.name = client, name
+        self.owner = client.identity if MISTAKE == "reused-owner" else os.urandom(8).hex()
+        self.end = 0.0
+        self.over = threading.Event()
+
+    def lease(self, step: str) -> bool:
+        end = time.monotonic() + self.client.ttl_ms / 1000
+        if not self.client.change(step, self.name, self.owner):
+            return False
+        if time.monotonic() >= end and MISTAKE != f"late-{step}":
+            raise TooLate
+        self.end = end
+        return True
+
+    def extend(self) -> bool:
+        return self.lease("renew") or MISTAKE == "ignored-refusal"
+
+    def keep(self) -> None:
+        while not self.over.wait(self.client.ttl_ms / 4000) and not self.lost():
+            try:
+                if not self.lease("renew"):
+                    self.over.set()
+            except TooLate:
+                self.over.set()
+            except OSError:
+                if MISTAKE == "dying-watchdog":
+                    self.end = float("inf")
+                    return
+
+    def lost(self) -> bool:
+        if time.monotonic() >= self.end:
+            self.over.set()
+        return self.over.is_set()
+
+    def release(self) -> bool:
+        self.over.set()
+        if MISTAKE == "idle-release":
+            self.client.change("release", self.name, "nobody")
+            return True
+        released = self.client.change("release", self.name, self.owner)
+        if MISTAKE == "raising-release":
+            raise KeyError("no such hold")
+        return released
+
+
+def open_lock(init: dict[str, Any]) -> Callable[[str], Optional[Grant]]:
+    return Client(init).acquire
+
+
+serve(open_lock)
