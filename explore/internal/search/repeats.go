@@ -19,7 +19,7 @@ type Repeat struct {
 }
 
 // details are the parts of a reason that differ between runs, such as a port, a pid or the lines of a log.
-var details = regexp.MustCompile(`[0-9]+|(?s:\n.*)`)
+var details = regexp.MustCompile(`[0-9.]+|(?s:\n.*)`)
 
 // addRepeats adds each count to that of its reason. The most frequent reason comes first.
 func addRepeats(all []Repeat, more ...Repeat) []Repeat {

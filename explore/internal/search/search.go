@@ -78,13 +78,6 @@ type search struct {
 	skewed     []example     // all that show cause.ClockSkew
 }
 
-// tally counts the schedules of a cause.
-type tally struct {
-	count, distant int
-	seen           time.Duration // when it first counted
-	triggers       []string
-}
-
 // Run searches. After an error or an interrupt, the report has what was done until then.
 func (plan Search) Run(ctx context.Context) (*Report, error) {
 	if plan.For > 0 {
@@ -132,6 +125,7 @@ func (s *search) hasEnough() bool {
 
 // finish adds to the report what is known only at the end.
 func (s *search) finish() {
+	s.moveDistant()
 	for i := range s.report.Cases {
 		c := &s.report.Cases[i]
 		if t := s.tallies[c.pair()]; t != nil {
