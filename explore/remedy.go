@@ -5,7 +5,9 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
+	"lockchaos/explore/internal/cause"
 	"lockchaos/explore/internal/search"
 	"lockchaos/internal/gate"
 	"lockchaos/libraries"
@@ -55,7 +57,7 @@ func (o Options) tryRemedies(ctx context.Context, site *site, found *search.Repo
 	}
 }
 
-// trial returns what an option does to the schedules of a bug, or "" if they cannot tell.
+// trial returns what an option does to the harm of a bug, or "" if its schedules cannot tell.
 func (o Options) trial(ctx context.Context, site *site, found *search.Report, bug, option string) string {
 	name, value, _ := strings.Cut(option, "=")
 	lock, _ := scenario.Choose(o.Lock, o.Settings, "") // the search has checked it
@@ -74,16 +76,28 @@ func (o Options) trial(ctx context.Context, site *site, found *search.Report, bu
 	if site.equip(ctx, &plan, o.Jobs) != nil {
 		return ""
 	}
-	for _, c := range found.Cases {
+	result := "the harm is gone"
+	for _, c := range found.Faults() {
 		if c.Bug != bug {
 			continue
 		}
-		switch shows, known := plan.Shows(ctx, c.Schedule, bug); {
+		switch left, known := plan.Remains(ctx, c); {
+		case left != nil:
+			return stillWords(*left)
 		case !known:
-			return ""
-		case shows:
-			return "the bug stays"
+			result = ""
 		}
 	}
-	return "the bug is gone"
+	return result
+}
+
+// stillWords names the harm that a remedy has left.
+func stillWords(c cause.Cause) string {
+	switch {
+	case c.Harm == cause.NoHolder && c.Lasted > 0:
+		return fmt.Sprintf("the lock still stays blocked, for %s", c.Lasted.Round(100*time.Millisecond))
+	case c.Harm == cause.NotShown:
+		return "the bug stays"
+	}
+	return fmt.Sprintf("harm remains (%s)", c.Harm)
 }

@@ -124,7 +124,7 @@ func (b savedBug) is(c cause.Cause) bool {
 	case b.Cause.Bug == "":
 		return c.Name == b.Cause.Name
 	}
-	return c.Bug.Name == b.Cause.Bug
+	return c.Bug.AnswersTo(b.Cause.Bug)
 }
 
 // resembles reports whether a replay shows the saved bug. Older files know no wrong step, so the finding must do.
@@ -156,6 +156,8 @@ func (r *Replayed) show(text []byte, saved savedBug, causes []cause.Cause) (err 
 	r.Bug, r.Cause, r.Name = nil, found.Name, found.Bug.Name
 	if saved.Cause == nil {
 		r.Cause = found.Finding
+	} else if found.Bug.AnswersTo(saved.Cause.Bug) {
+		r.Name = saved.Cause.Bug
 	}
 	for _, f := range v.LibraryFaults() {
 		if r.Bug == nil && f.Kind() == found.Finding && f.At == found.At {
@@ -173,7 +175,7 @@ func (r *Replayed) addNear(near *search.Report, saved savedBug, depth int) error
 	}
 	r.Doubt = ""
 	for _, c := range near.Faults() {
-		found := cause.Cause{Name: c.Cause, Finding: c.Finding, At: c.At, Bug: bug.Guess{Name: c.Bug}}
+		found := cause.Cause{Name: c.Cause, Finding: c.Finding, At: c.At, Bug: bug.Breach{Identity: c.Identity()}}
 		if saved.is(found) {
 			return r.show(c.History, saved, []cause.Cause{found})
 		}

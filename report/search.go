@@ -112,7 +112,18 @@ func (t *RunSummary) Steps() []sequence.Step {
 	if err != nil {
 		return nil
 	}
-	return sequence.Marked(h, t.found(), t.wrongStep(h))
+	return sequence.Marked(h, t.foundWithHarm(h), t.wrongStep(h))
+}
+
+// foundWithHarm is like found. Its evidence also has the event that shows the harm.
+func (t *RunSummary) foundWithHarm(h *history.History) *checker.Finding {
+	f, harm := t.found(), t.cause().HarmEvent
+	if f == nil || harm <= 0 || harm > int64(len(h.Events)) {
+		return f
+	}
+	longer := *f
+	longer.Events = append(slices.Clip(f.Events), harm)
+	return &longer
 }
 
 // wrongStep returns the event of the command that broke the contract, or 0.

@@ -172,7 +172,7 @@ func (a searchAnswer) reach() string {
 func (t *RunSummary) BriefSteps(most int) []sequence.Step {
 	h, err := t.History()
 	if f := t.found(); err == nil && f != nil && len(f.Events) > 0 {
-		return sequence.Brief(h, f, t.wrongStep(h), most)
+		return sequence.Brief(h, t.foundWithHarm(h), t.wrongStep(h), most)
 	}
 	return nil
 }

@@ -33,7 +33,9 @@ type Search struct {
 
 // Bug is the first wrong step of some failed schedules.
 type Bug struct {
-	Name    string `json:"name"`
+	Name string `json:"name"`
+	// Rule is the number of the broken rule in docs/search.md. It is absent if the search could not tell, and in older results.
+	Rule    int    `json:"rule,omitempty"`
 	Summary string `json:"summary"`
 	// Harm is the worst of Harms. Takes is the least that has led to it, with its size.
 	Harm   string `json:"harm"`
@@ -56,6 +58,8 @@ type Cause struct {
 	// Bug is the name of that bug. Step is the event of its wrong step in this run, if that is a command.
 	Bug  string `json:"bug,omitempty"`
 	Step int64  `json:"step,omitempty"`
+	// HarmEvent shows the harm, if that comes after the finding.
+	HarmEvent int64 `json:"harm_event,omitempty"`
 	// Harm says in words how bad it is. Place is its position in the answer, from 0.
 	Harm  string `json:"harm"`
 	Place int    `json:"place"`

@@ -1,168 +1,144 @@
-// Package bug names the first step of a failed schedule that broke the contract of a lock.
+// Package bug says which rule of a lock a failed schedule has broken, and by which facts.
 //
-// A name has a subject and what was wrong with it: release-hits-next-hold. The subject is a call of the library,
-// or a plain command, such as del. Users commit these names, so do not change them.
+// Read builds the holds and the effects of all commands. Each of eight rules then reports its breaches, and sees no
+// other rule's result. The table in names.go ranks and names them.
 package bug
 
 import (
 	"cmp"
-	"maps"
+	"fmt"
 	"slices"
-	"strings"
+
+	"lockchaos/explore/internal/stepping"
 )
 
-// wrong is the end of a name.
-type wrong string
+// Rule is the number of a rule, from 1. It is 0 if we could not tell.
+type Rule int
 
-const (
-	ignoresOwner   wrong = "ignores-owner"
-	checksTooEarly wrong = "checks-too-early"
-	hitsNextHold   wrong = "hits-next-hold"
-	removesLock    wrong = "removes-lock"
-	retakesLock    wrong = "retakes-lock"
-	runsTwice      wrong = "runs-twice"
-	outlivesError  wrong = "outlives-error"
-	outlivesCancel wrong = "outlives-cancel"
-	outlivesLag    wrong = "outlives-lag"
-	dropsGrant     wrong = "drops-grant"
-	setsLongLease  wrong = "sets-long-lease"
-	mixesUnits     wrong = "mixes-units"
-	leavesLock     wrong = "leaves-lock"
-
-	claimsTooMuch  wrong = "claims-too-much"
-	comesTooLate   wrong = "comes-too-late"
-	ignoresHolder  wrong = "ignores-holder"
-	ignoresReplica wrong = "ignores-replica"
-	refusesHolder  wrong = "refuses-holder"
-	failsWhileFree wrong = "fails-while-free"
-	looksExpired   wrong = "looks-expired"
-	hidesLoss      wrong = "hides-loss"
-	goesBack       wrong = "goes-back"
-	isShared       wrong = "is-shared"
-	trustsClock    wrong = "trusts-clock"
-	trustsZone     wrong = "trusts-time-zone"
-	trustsSession  wrong = "trusts-session"
-
-	neverStarts         wrong = "never-starts"
-	stopsEarly          wrong = "stops-early"
-	stopsAfterError     wrong = "stops-after-error"
-	stopsAfterLeave     wrong = "stops-after-leave"
-	stopsAfterDowngrade wrong = "stops-after-downgrade"
-	hasNoEffect         wrong = "has-no-effect"
-	fallsBehind         wrong = "falls-behind"
-	goesUnnoticed       wrong = "goes-unnoticed"
-	outlivesProgram     wrong = "outlives-program"
-	outlivesRelease     wrong = "outlives-release"
-
-	missesWakeUp   wrong = "misses-wake-up"
-	reliesOnSignal wrong = "relies-on-signal"
-	endsEarly      wrong = "ends-early"
-	endsLate       wrong = "ends-late"
-	neverReturns   wrong = "never-returns"
-	floodsServer   wrong = "floods-server"
-	blocksOthers   wrong = "blocks-others"
-	raises         wrong = "raises"
-	crashes        wrong = "crashes"
-)
-
-// words describe a wrong step, and say how the code of a lock avoids it. % stands for the subject.
-type words struct{ what, change string }
-
-var wordsFor = map[wrong]words{
-	ignoresOwner:   {"The % does not look at the owner, so it changes the lock of the next holder.", "Compare the owner and change the lock in one step."},
-	checksTooEarly: {"The % checks the owner with one command, and changes the lock with another.", "Compare the owner and change the lock in one step."},
-	hitsNextHold:   {"A late command of the % removes a later hold of the same client.", "Give each hold its own owner value."},
-	removesLock:    {"The % removes a lock on which its holder still relies.", "Remove the lock only in its last release."},
-	retakesLock:    {"The % takes a lost lock again, so its holder never learns of the loss.", "Let a renewal fail if the lock is gone."},
-	runsTwice:      {"The client sends the % again if it gets no reply, and both copies run.", "Let the second copy recognise the first, or do not repeat it."},
-	outlivesError:  {"An % fails, but its command takes the lock, and nothing undoes that.", "Send a release after each acquire that may have run."},
-	outlivesCancel: {"A cancelled % still takes the lock, and nothing undoes that.", "Release the lock if its grant comes after the cancel."},
-	outlivesLag:    {"An % fails because no replica has the lock, but leaves it on the master.", "Send a release if WAIT reports too few replicas."},
-	dropsGrant:     {"The % gets the lock from the server, but reports a failure.", "Return the lock, or release it."},
-	setsLongLease:  {"The % sets a lease that is much longer than asked for.", "Set the end of the lease to one TTL from now."},
-	mixesUnits:     {"The % sets a lease that is hundreds of times too long.", "Convert the unit of the lease only once."},
-	leavesLock:     {"The % returns, but the lock stays.", "Keep the owner value until the release has succeeded."},
-
-	claimsTooMuch:  {"The % reports a lease that the server has not given.", "Check the reply, and count the lease from before the command."},
-	comesTooLate:   {"A call reports success after its lease has ended.", "Compare the time with the lease after each reply."},
-	ignoresHolder:  {"An % succeeds although the lock is taken.", "Check the holders and take the lock in one step, and let it last until the release."},
-	ignoresReplica: {"An % succeeds although no replica has the lock.", "Check how many replicas WAIT reports."},
-	refusesHolder:  {"The % refuses the holder of the lock.", "Keep the count of entries with the owner."},
-	failsWhileFree: {"An % fails again and again, although the lock is free.", "Let no state of the client or the server outlast a failure."},
-	looksExpired:   {"A fresh % counts as expired.", "Count the lease from the last try."},
-	hidesLoss:      {"The % of a lock that was lost reports success.", "Report a loss if the release finds no lock."},
-	goesBack:       {"A fencing % is not greater than an earlier one.", "Count the tokens at the server, in the step that takes the lock."},
-	isShared:       {"Two holders have the same % value.", "Give each hold a random owner value."},
-	trustsClock:    {"The lock depends on the wall clock of its client.", "Take all times from the server."},
-	trustsZone:     {"The lock depends on the time zone of its client.", "Take all times from the server, or store them with their zone."},
-	trustsSession:  {"The lock belongs to a session, which a pooler gives to other clients.", "Lock within a transaction, or connect without the pooler."},
-
-	neverStarts:         {"The library never renews the lease of a hold, and nothing tells the holder.", "Start the renewals for each hold."},
-	stopsEarly:          {"The renewals end while the holder works on.", "Renew until the last release."},
-	stopsAfterError:     {"One failed renewal ends all renewals, and nothing tells the holder.", "Try again until the lease ends, and then report the loss."},
-	stopsAfterLeave:     {"The release of a re-entry ends the renewals.", "Renew until the last release."},
-	stopsAfterDowngrade: {"The renewals end when a writer goes on as a reader.", "Renew until the last release."},
-	hasNoEffect:         {"The renewals do not extend the lease of the holder.", "Renew for the current owner, and check the reply."},
-	fallsBehind:         {"Slow renewals add up until the lease ends.", "Plan each renewal from the end of the lease."},
-	goesUnnoticed:       {"While a renewal has no reply, the lease ends and nothing tells the holder.", "Report the loss at the end of the lease, with or without a reply."},
-	outlivesRelease:     {"The library goes on renewing a hold after its release.", "End the renewals of a hold with its last release, also if that fails."},
-	outlivesProgram:     {"The renewals keep a program alive that has ended.", "Renew in a thread that ends with the program."},
-
-	missesWakeUp:   {"A waiter misses a release, and sleeps on although the lock is free.", "Keep the signal of a release until a waiter has it."},
-	reliesOnSignal: {"A waiter sleeps on after an expiry or a fault, although the lock is free.", "Let a waiter try again by itself, at the latest when the lease ends."},
-	endsEarly:      {"A waiter gives up long before its time is over.", "Wait as long as the caller has asked."},
-	endsLate:       {"A waiter waits much longer than it was asked to.", "End the wait by the clock."},
-	neverReturns:   {"A call never returns.", "Give each wait for a reply a limit."},
-	floodsServer:   {"A call sends commands in a loop, and never returns.", "End the retries after a cancel, and pause between them."},
-	blocksOthers:   {"A % blocks the lock for longer than its lease.", "Give each entry its own lease, which only its owner renews."},
-	raises:         {"The % ends with an error, although nothing is in its way.", "Remove the cause of the error in the trace."},
-	crashes:        {"An error in the background ends the process.", "Catch the errors of background work."},
+var rules = []struct {
+	words    string
+	breaches func(*Failure) []breach
+}{
+	{"a command changes only its own hold", changesOnlyItsHold},
+	{"a command takes effect once", takesEffectOnce},
+	{"nothing outlives its hold", nothingOutlivesItsHold},
+	{"the lease is the one that was asked for", leaseIsAsAsked},
+	{"answers are true, and tokens rise", answersAreTrue},
+	{"a live hold is renewed, or its holder is told", renewedOrTold},
+	{"a free lock is granted", freeLockIsGranted},
+	{"each call ends in time, without a crash or a flood", callsEndInTime},
 }
 
-func nameOf(subject string, w wrong) string { return subject + "-" + string(w) }
+// Broken says that the rule is broken. It returns "" for a number that is no rule.
+func (r Rule) Broken() string {
+	if r < 1 || int(r) > len(rules) {
+		return ""
+	}
+	return fmt.Sprintf("This breaks rule %d: %s.", r, rules[r-1].words)
+}
 
-// split returns the parts of a name. The second is empty for any other text.
-func split(name string) (subject string, w wrong) {
-	for w := range wordsFor {
-		if subject, ends := strings.CutSuffix(name, "-"+string(w)); ends && subject != "" {
-			return subject, w
+// Test is the result of a run in which the step of a breach has no effect.
+type Test string
+
+// The results of a test.
+const (
+	Confirmed Test = "confirmed" // the failure went
+	Refuted   Test = "refuted"   // it stayed
+	Unclear   Test = "unclear"   // we could not tell which step causes it
+)
+
+// Breach is a broken rule that may explain a finding.
+type Breach struct {
+	Identity
+	Rule Rule `json:"rule,omitempty"`
+	// Facts says in sentences what the trace shows.
+	Facts string `json:"facts,omitempty"`
+	// Note is the event that shows the wrong step in a trace, or 0.
+	Note int64 `json:"note,omitempty"`
+	// Mute names the step to test. It is nil if the breach is the failure itself, such as a wrong answer.
+	Mute *stepping.StepID `json:"mute,omitempty"`
+	// Test is empty for a breach that needs none.
+	Test Test `json:"test,omitempty"`
+}
+
+// breach is what a rule reports.
+type breach struct {
+	fact  fact
+	call  string
+	words string
+	step  *command // shows the fact; it may be nil
+
+	suspect bool   // only a test can tell whether the step has caused the failure
+	vague   bool   // the trace shows the broken rule, but not the step
+	was     string // see Identity
+}
+
+// suspected returns the breach of a command that should not have had its effect.
+func suspected(c *command, f fact, format string, values ...any) breach {
+	return breach{fact: f, call: c.job(), step: c, suspect: true, words: c.String() + " " + fmt.Sprintf(format, values...)}
+}
+
+// mostTests limits the suspects, because each costs a run.
+const mostTests = 3
+
+// Breaches returns the suspects in the order of their tests. The last breach needs no test, and counts if all are refuted.
+func (x *Failure) Breaches() (all []Breach) {
+	if f := assumptions[x.Hit.Kind]; f != "" {
+		return []Breach{x.named(x.asFound(f))}
+	}
+	var found []breach
+	for _, rule := range rules {
+		found = append(found, rule.breaches(x)...)
+	}
+	found = append(found, breach{fact: hasUnknownStep, call: x.ID, words: x.finding(), vague: true})
+	slices.SortStableFunc(found, func(a, b breach) int {
+		return cmp.Or(cmp.Compare(x.turn(a), x.turn(b)), a.fact.rank()-b.fact.rank())
+	})
+	for i, b := range found {
+		next := x.named(b)
+		if !b.suspect {
+			return append(all, next)
+		}
+		sameStep := i > 0 && found[i-1].step == b.step
+		sameName := slices.ContainsFunc(all, func(o Breach) bool { return o.Name == next.Name })
+		if !sameStep && !sameName && len(all) < mostTests {
+			all = append(all, next)
 		}
 	}
-	return "", ""
+	return all
 }
 
-// IsName reports whether a text can be the name of a bug.
-func IsName(name string) bool {
-	_, w := split(name)
-	return w != ""
-}
-
-// Alike returns the names that differ from a text only after its first word.
-func Alike(text string) (names []string) {
-	subject, _, hasMore := strings.Cut(text, "-")
-	if !hasMore {
-		return nil
+// turn orders the suspects as they ran, before all other breaches. Without the server's log, a failure also goes if a
+// correct release has no effect. So the steps that came late or ran again go first there.
+func (x *Failure) turn(b breach) int {
+	switch {
+	case !b.suspect:
+		return 2 * len(x.ran)
+	case !x.observed && (b.step.isLate() || x.ranBefore(b.step)):
+		return b.step.place
 	}
-	for _, w := range slices.Sorted(maps.Keys(wordsFor)) {
-		names = append(names, nameOf(subject, w))
+	return len(x.ran) + b.step.place
+}
+
+func (x *Failure) named(b breach) Breach {
+	named := Breach{Identity: x.identify(b), Rule: b.fact.row().rule, Facts: sentence(b.words)}
+	if b.step != nil {
+		named.Note = b.step.Note
 	}
-	return names
+	if b.suspect {
+		named.Mute = &b.step.ID
+	}
+	if b.vague {
+		named.Test = Unclear
+	}
+	return named
 }
 
-var subjectWords = map[string]string{
-	"acquire": "acquire", "extend": "extend", "release": "release", "renewal": "renewal", "grant": "grant", "token": "token", "owner": "owner",
-	"second-release": "second release", "reenter": "re-entry", "leave": "release of a re-entry", "background": "background work",
-	"dead-holder": "dead holder", "dead-reader": "dead reader", "dead-waiter": "dead waiter",
+// assumptions has the deviations that break only a lock whose design relies on something. The same schedule has passed
+// without them.
+var assumptions = map[stepping.Kind]fact{
+	stepping.ClockAhead: trustsClock, stepping.ClockBehind: trustsClock, stepping.TimeZone: trustsZone, stepping.Pooler: trustsSession,
 }
 
-// Summary says in one sentence what goes wrong.
-func Summary(name string) string {
-	subject, w := split(name)
-	return strings.Replace(wordsFor[w].what, "%", cmp.Or(subjectWords[subject], "command "+strings.ToUpper(subject)), 1)
-}
-
-// Change says how the code of a lock avoids the bug.
-func Change(name string) string {
-	_, w := split(name)
-	return wordsFor[w].change
-}
+// TestsDesign reports whether all harm after a deviation counts as one bug.
+func TestsDesign(k stepping.Kind) bool { return assumptions[k] != "" }

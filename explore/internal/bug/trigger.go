@@ -55,9 +55,8 @@ var triggers = []struct {
 	{stepping.ClockBehind, "a wrong clock", "the clock of a client is # behind"},
 }
 
-// TriggerOf describes what has led to a finding.
-func TriggerOf(r *stepping.Result, f *checker.Finding) (t Trigger) {
-	x := newFailure(r, f)
+// Trigger describes what has led to the failure.
+func (x *Failure) Trigger() (t Trigger) {
 	var kinds, parts []string
 	for _, h := range x.hits() {
 		for i, known := range triggers {
@@ -80,7 +79,7 @@ func TriggerOf(r *stepping.Result, f *checker.Finding) (t Trigger) {
 }
 
 // hits returns the deviations before the harm, and the like things that the programs have planned.
-func (x *failure) hits() (all []stepping.Hit) {
+func (x *Failure) hits() (all []stepping.Hit) {
 	for _, h := range x.Hits {
 		if h.At <= x.events[x.end-1].T {
 			all = append(all, h)
@@ -102,20 +101,22 @@ func (x *failure) hits() (all []stepping.Hit) {
 }
 
 // needsDeath reports whether the lock is blocked because a program has died, and not by an acquire of a live host.
-func (x *failure) needsDeath() bool {
+func (x *Failure) needsDeath() bool {
 	exit := x.last(isExit)
-	if exit == nil || !x.harmsLiveness() || x.is(checker.LongLease) {
+	if exit == nil || !x.isBlockage() && !x.is(checker.LongLease) {
 		return false
 	}
-	return !slices.ContainsFunc(x.ran, func(s *stepping.Step) bool { return s.SentAt > exit.T && x.leftover(s) != "" })
+	return !slices.ContainsFunc(x.ran, func(c *command) bool {
+		return c.SentAt > exit.T && x.mayBlock(c) && (!c.endsAs(history.OK) || x.isRepeated(c))
+	})
 }
 
 // timedOutInTurn returns a command whose call has failed while it waited for the turn of another host, or nil. No
 // deviation names that delay, but production would need it.
-func (x *failure) timedOutInTurn() *stepping.Step {
+func (x *Failure) timedOutInTurn() *command {
 	for _, s := range x.ran {
 		end := x.returns[s.Op]
-		gaveUp := end != nil && (end.Result == history.Unknown || end.Result == history.Refused && x.isLate(s))
+		gaveUp := end != nil && (end.Result == history.Unknown || end.Result == history.Refused && s.isLate())
 		if !gaveUp || s.RanAt-s.SentAt < x.ttl/20 {
 			continue
 		}
@@ -128,7 +129,7 @@ func (x *failure) timedOutInTurn() *stepping.Step {
 }
 
 // overran reports whether a program has released a lock after the end of its lease.
-func (x *failure) overran() bool {
+func (x *Failure) overran() bool {
 	var ends = map[int64]time.Duration{}
 	for _, e := range x.events[:x.end] {
 		if e.Kind == history.Return && e.Validity > 0 {
@@ -141,7 +142,7 @@ func (x *failure) overran() bool {
 	return false
 }
 
-func (x *failure) describe(h stepping.Hit, words string) string {
+func (x *Failure) describe(h stepping.Hit, words string) string {
 	size := rounded(x.ttl)
 	switch h.Kind {
 	case stepping.LateRequest, stepping.LateReply:
@@ -158,7 +159,7 @@ func (x *failure) describe(h stepping.Hit, words string) string {
 }
 
 // arrivalOf says when the command of a broken connection has reached its node.
-func (x *failure) arrivalOf(h stepping.Hit) string {
+func (x *Failure) arrivalOf(h stepping.Hit) string {
 	var late time.Duration
 	for _, s := range x.Steps {
 		if s.Op == h.Op && s.Ran && s.SentAt <= h.At {
@@ -173,7 +174,7 @@ func (x *failure) arrivalOf(h stepping.Hit) string {
 
 // delayOf returns how late a message must be. If the client has given up, tried again or crashed before it came, its
 // timeout is enough.
-func (x *failure) delayOf(h stepping.Hit) string {
+func (x *Failure) delayOf(h stepping.Hit) string {
 	planned := x.ttl * 3 / 5
 	gaveUp := planned
 	if end := x.returns[h.Op]; end != nil {
@@ -206,7 +207,7 @@ func rounded(d time.Duration) string {
 }
 
 // habits names the less usual calls that the programs have made until the harm.
-func (x *failure) habits() (all []string) {
+func (x *Failure) habits() (all []string) {
 	note := func(words string, match func(*history.Event) bool) {
 		if x.last(match) != nil {
 			all = append(all, words)

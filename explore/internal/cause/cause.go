@@ -29,18 +29,30 @@ type Cause struct {
 	// changed the order of the hosts.
 	Distant bool `json:"distant,omitempty"`
 
-	// Guesses are the bugs that may explain it. Bug is the one that has stood the test.
-	Guesses []bug.Guess `json:"guesses,omitempty"`
-	Bug     bug.Guess   `json:"bug,omitzero"`
-	Trigger bug.Trigger `json:"trigger,omitzero"`
+	// Risk is the harm to which such a finding can lead. Explain sets it, and leaves in Harm what has happened.
+	// HarmEvent shows that, unless the finding does. Lasted is the duration of the finding.
+	Risk      Harm          `json:"risk,omitempty"`
+	HarmEvent int64         `json:"harm_event,omitempty"`
+	Lasted    time.Duration `json:"lasted,omitempty"`
+
+	// Breaches are the broken rules that may explain it. Bug is the one that the tests have left.
+	Breaches []bug.Breach `json:"breaches,omitempty"`
+	Bug      bug.Breach   `json:"bug,omitzero"`
+	Trigger  bug.Trigger  `json:"trigger,omitzero"`
 }
 
-// Explain adds to each cause its trigger, and the bugs that may explain it.
+// Explain adds to each cause its trigger, the broken rules, and the harm that the schedule shows.
 func Explain(all []Cause, r *stepping.Result, v *checker.Verdict) {
+	if all == nil {
+		return
+	}
+	trace := bug.Read(r)
 	for i := range all {
 		c := &all[i]
-		f := &v.Findings[slices.IndexFunc(v.Findings, func(f checker.Finding) bool { return f.Kind() == c.Finding && f.At == c.At })]
-		c.Guesses, c.Trigger = bug.Guesses(r, f), bug.TriggerOf(r, f)
+		x := trace.Failure(&v.Findings[slices.IndexFunc(v.Findings, func(f checker.Finding) bool { return f.Kind() == c.Finding && f.At == c.At })])
+		c.Breaches, c.Trigger = x.Breaches(), x.Trigger()
+		c.Risk = c.Harm
+		c.Harm, c.HarmEvent = shownHarm(x, c.Risk)
 	}
 }
 
@@ -52,19 +64,6 @@ func Stem(name string) string {
 	stem, _, _ := strings.Cut(name, "-after-")
 	return stem
 }
-
-// Harm says how bad a cause is.
-type Harm string
-
-// The harms.
-const (
-	TwoHolders  Harm = "two holders"
-	NoHolder    Harm = "nobody gets the lock"
-	WrongAnswer Harm = "a wrong answer"
-)
-
-// Rank is lowest for the worst harm.
-func (h Harm) Rank() int { return slices.Index([]Harm{TwoHolders, NoHolder, WrongAnswer}, h) }
 
 // rule says how the findings of one ID are told apart.
 type rule struct {
@@ -124,8 +123,9 @@ func Of(h *history.History, v *checker.Verdict, counts func(checker.Finding) boo
 // long or left behind blocks the lock in several ways, and a holder that has lost its lock goes on, or is refused.
 func (c Cause) follows(earlier Cause) bool {
 	blocks := earlier.Finding == checker.LongLease || earlier.Finding == checker.Orphan || earlier.Finding == checker.Wedge
+	meanwhile := earlier.Finding == checker.Lockout && c.At < earlier.At+earlier.Lasted && earlier.At < c.At+c.Lasted
 	misled := slices.Contains([]string{checker.StaleHolder, checker.RefusedHolder, checker.HiddenLoss}, c.Finding) && earlier.Harm == TwoHolders
-	return c.Name == earlier.Name || misled || blocks && c.Harm == NoHolder && c.Finding != checker.Crash
+	return c.Name == earlier.Name || misled || (blocks || meanwhile) && c.Harm == NoHolder && c.Finding != checker.Crash
 }
 
 const withoutRival = 1000
@@ -141,7 +141,7 @@ func (c Cause) ofSkew() Cause {
 
 func describe(h *history.History, f *checker.Finding, hit stepping.Hit) Cause {
 	r := rules[f.ID]
-	c := Cause{Name: scenario.Word(f.Kind()), Finding: f.Kind(), Harm: cmp.Or(r.harm, TwoHolders), At: f.At, Length: lengthUntil(h, f.At)}
+	c := Cause{Name: scenario.Word(f.Kind()), Finding: f.Kind(), Harm: cmp.Or(r.harm, TwoHolders), At: f.At, Lasted: f.Lasted, Length: lengthUntil(h, f.At)}
 	if f.ID == checker.EarlyLoss && f.Cause != "" { // only the rival is missing, so another schedule tells it better
 		c.Name, c.Length = scenario.Word(checker.DoubleGrant+"/"+f.Cause), c.Length+withoutRival
 	}

@@ -38,6 +38,9 @@ func (plan *Search) Understand(ctx context.Context, equip func() error) (notes [
 			return nil, err
 		}
 		notes = append(notes, more...)
+		if second.known && !second.isAsAsked() && second.lasted != first.lasted {
+			fitted.WrongLease = max(first.lasted, stepping.TinyLease)
+		}
 	}
 	if fitted.TTL == plan.Subject.TTL && !fitted.ByGrants {
 		return notes, nil

@@ -34,7 +34,7 @@ func (r *Report) Bugs() (all []results.Bug) {
 	for _, group := range r.groups() {
 		first := group[0]
 		b := results.Bug{
-			Name: first.Bug, Summary: bug.Summary(first.Bug), Harm: string(first.Harm), Takes: r.takes(first), Remedy: r.remedy(first),
+			Name: first.Bug, Rule: int(first.Rule), Summary: first.summary(), Harm: string(first.Harm), Takes: r.takes(first), Remedy: r.remedy(first),
 			Accepted: first.Accepted, Known: first.Known, Run: r.key(first).Scenario,
 		}
 		for _, c := range group {
@@ -46,6 +46,20 @@ func (r *Report) Bugs() (all []results.Bug) {
 		all = append(all, b)
 	}
 	return all
+}
+
+// summary has the facts of a case and its rule, and says what the search could not show.
+func (c Case) summary() string {
+	sentences := []string{cmp.Or(c.Facts, "It shows as "+c.Cause+"."), c.Rule.Broken()}
+	note := func(when bool, words string) {
+		if when {
+			sentences = append(sentences, words)
+		}
+	}
+	note(c.Test == bug.Unclear, "We could not tell which step causes the harm.")
+	note(c.Harm == cause.NotShown, "Only the key shows this, and we may misread it.")
+	note(c.Unrepeated, "This schedule was not repeated in new processes.")
+	return strings.Join(slices.DeleteFunc(sentences, func(s string) bool { return s == "" }), " ")
 }
 
 func union(a, b []string) []string {
@@ -66,10 +80,10 @@ func (r *Report) remedy(c Case) string {
 	case c.Known != nil && c.Known.Remedy != "":
 		return strings.TrimSpace(c.Known.Remedy + " " + c.Trial)
 	case (scenario.Lock{Command: r.Subject.Command}).Title() == "":
-		return bug.Change(c.Bug)
+		return c.Identity().Goal()
 	case c.Newer != "":
 		return "Search " + c.Newer + ", which may have a fix. If the bug shows there too, report it."
-	case c.Harm == cause.TwoHolders:
+	case c.Harm == cause.TwoHolders, c.Harm == cause.LostHold:
 		return "We know no fix. Protect the data with a fence or a version check, and report the bug."
 	}
 	return "We know no fix. Report the bug."

@@ -1,12 +1,10 @@
 package search
 
 import (
-	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
 
-	"lockchaos/explore/internal/bug"
 	"lockchaos/explore/internal/cause"
 	"lockchaos/explore/internal/stepping"
 )
@@ -87,39 +85,6 @@ func TestOneExactRunForEachCause(t *testing.T) {
 	r, err := Search{Subject: onClock, Runner: lock, Depth: 1, Jobs: 16}.Run(t.Context())
 	if err != nil || r.ExitCode() != 1 || exact.Load() != 1 {
 		t.Error(r.Answer(), exact.Load(), err)
-	}
-}
-
-// In one schedule, a second bug keeps the failure when the suspected step has no effect.
-func TestRefutedGuessIsTestedAgain(t *testing.T) {
-	lock := tree(func(j Job, o *Outcome) {
-		if len(j.Deviations) == 0 || j.Mute != nil && j.Deviations[0].Nth != 0 {
-			return
-		}
-		o.Faults = showing("orphan")
-		o.Faults[0].Guesses = []bug.Guess{{Name: "acquire-runs-twice", Mute: &stepping.StepID{}}, {Name: "release-leaves-lock"}}
-	})
-	s := Search{Runner: lock, held: new(sync.Map)}
-	for nth, want := range []string{"release-leaves-lock", "acquire-runs-twice"} {
-		o, err := s.run(t.Context(), Job{Job: stepping.Job{Schedule: stepping.Schedule{}.With(stepping.Deviation{Point: stepping.Point{Nth: nth}})}})
-		if err != nil || o.Faults[0].Bug.Name != want {
-			t.Errorf("got %+v, %v, want %s", o, err, want)
-		}
-	}
-}
-
-// With random pauses, another poll gets the lock in each run. The guess must hold although the muted poll was harmless.
-func TestSameWrongStepInAnotherPoll(t *testing.T) {
-	lock := tree(func(j Job, o *Outcome) {
-		wins := &stepping.StepID{Nth: 230}
-		if j.Mute != nil {
-			wins.Nth++
-		}
-		o.Faults = showing("wedge")
-		o.Faults[0].Guesses = []bug.Guess{{Name: "acquire-drops-grant", Mute: wins}, {Name: "dead-holder-blocks-others"}}
-	})
-	if o, err := (Search{Runner: lock}).run(t.Context(), Job{}); err != nil || o.Faults[0].Bug.Name != "acquire-drops-grant" {
-		t.Errorf("got %+v, %v", o, err)
 	}
 }
 

@@ -66,7 +66,7 @@ func (s Search) run(ctx context.Context, job Job) (*Outcome, error) {
 		err = s.identify(ctx, job, o)
 	}
 	if err == nil && job.inherited != nil {
-		o.keep(func(c cause.Cause) bool { return !slices.Contains(job.inherited, pair{c.Stem(), c.Bug.Name}) })
+		o.keep(func(c cause.Cause) bool { return !job.inherits(c) })
 	}
 	return o, err
 }
@@ -174,7 +174,9 @@ func (s *search) confirm(ctx context.Context, job Job, first *Outcome) (o *Outco
 		return first, nil
 	}
 	if s.onlyNewCauses(first, open) {
-		s.adopt(job, first, open)
+		used := job
+		used.Used = true
+		s.adopt(used, first, open)
 		s.consider(job, first)
 		return first, nil
 	}
@@ -222,7 +224,7 @@ func (s *search) confirm(ctx context.Context, job Job, first *Outcome) (o *Outco
 // onlyNewCauses reports whether new processes have already shown the bug of each open cause. On the virtual clock, a
 // trace with exact timers is then enough. So is one with the real lease after a scout.
 func (s *search) onlyNewCauses(o *Outcome, open []cause.Cause) bool {
-	isNewBug := func(c cause.Cause) bool { return c.Bug.Name == "" || !s.report.hasName(c.Bug.Name) }
+	isNewBug := func(c cause.Cause) bool { return !s.report.hasBug(c.Bug.Identity) }
 	steady := s.Subject.Clock == stepping.VirtualClock && o.RealTime == "" || s.Scout != nil
 	return steady && o.History != nil && !slices.ContainsFunc(open, isNewBug)
 }
@@ -247,7 +249,7 @@ func (s *search) awaitTurn(o *Outcome) []cause.Cause {
 
 func (s *search) isConfirming(c cause.Cause) bool {
 	for other := range s.confirming {
-		if other == pairOf(c) || other.bug != "" && other.bug == c.Bug.Name {
+		if other == pairOf(c) || other.bug != "" && other.bug == pairOf(c).bug {
 			return true
 		}
 	}
@@ -328,6 +330,7 @@ func (s *search) caseOf(job Job, c cause.Cause, o *Outcome) Case {
 	return Case{
 		Schedule: job.Schedule, Phase: phase, Warm: job.Warm, RealTime: o.RealTime != "", History: o.History,
 		Finding: c.Finding, Cause: c.Name, Harm: c.Harm, At: c.At, Accepted: s.accepts(c),
-		Bug: c.Bug.Name, Step: c.Bug.Note, Trigger: c.Trigger,
+		Bug: c.Bug.Name, Key: c.Bug.Key, Was: c.Bug.Was, Rule: c.Bug.Rule, Facts: c.Bug.Facts, Test: c.Bug.Test,
+		Step: c.Bug.Note, HarmEvent: c.HarmEvent, Trigger: c.Trigger, Unrepeated: job.Used,
 	}
 }

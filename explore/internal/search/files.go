@@ -120,8 +120,8 @@ func (r *Report) describe(c Case, place int) *results.Cause {
 		}
 	}
 	return &results.Cause{
-		Name: cmp.Or(c.Cause, c.name()), Bug: c.Bug, Step: c.Step, Harm: string(c.Harm), Count: c.Count, Place: place, At: c.At, Accepted: c.Accepted, Known: c.Known,
-		Only: strings.Join(only, ","), Calls: c.Calls,
+		Name: cmp.Or(c.Cause, c.name()), Bug: c.Bug, Step: c.Step, HarmEvent: c.HarmEvent, Harm: string(c.Harm), Count: c.Count, Place: place, At: c.At,
+		Accepted: c.Accepted, Known: c.Known, Only: strings.Join(only, ","), Calls: c.Calls,
 	}
 }
 

@@ -11,7 +11,7 @@ import (
 type branch struct {
 	from      stepping.Schedule
 	next      []stepping.Deviation
-	inherited []pair // see Job
+	inherited []heritage // see Job
 }
 
 func (b branch) rest() branch { return branch{b.from, b.next[1:], b.inherited} }

@@ -1,37 +1,38 @@
 package search
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
 	"lockchaos/explore/internal/bug"
 	"lockchaos/explore/internal/cause"
+	"lockchaos/explore/internal/stepping"
 )
 
-// identify sets the bug of each cause. If the first guess has held, a search does not test the same guesses for that
-// cause again. A refuted guess is no answer for other schedules, because a second bug may have kept the failure.
-func (s Search) identify(ctx context.Context, job Job, o *Outcome) error {
+// identify sets the bug of each cause. If a test has confirmed the first suspect, a search repeats it for the same cause
+// only in the runs that it may save. No other result carries over, because a second bug may have kept the failure.
+func (s Search) identify(ctx context.Context, job Job, o *Outcome) (err error) {
 	for i := range o.Faults {
 		c := &o.Faults[i]
-		if c.Guesses == nil {
+		if c.Breaches == nil {
 			continue
 		}
 		question := c.Name
-		for _, g := range c.Guesses {
-			question += " " + g.Name
+		for _, b := range c.Breaches {
+			question += " " + b.Name
 		}
-		if s.hasHeld(question) {
-			c.Bug = c.Guesses[0]
+		if s.hasHeld(question) && !job.Trace {
+			c.Bug = c.Breaches[0]
 			continue
 		}
-		right, err := s.firstThatHolds(ctx, job, *c)
+		c.Bug, err = s.firstUnrefuted(ctx, job, *c)
 		if err != nil {
 			return err
 		}
-		if right == 0 && s.held != nil {
+		if c.Bug.Test == bug.Confirmed && c.Bug.Mute == c.Breaches[0].Mute && s.held != nil {
 			s.held.Store(question, true)
 		}
-		c.Bug = c.Guesses[right]
 	}
 	return nil
 }
@@ -43,36 +44,56 @@ func (s Search) hasHeld(question string) (has bool) {
 	return has
 }
 
-// firstThatHolds returns the place of the first guess without whose step the finding goes, or comes only later.
-func (s Search) firstThatHolds(ctx context.Context, job Job, c cause.Cause) (int, error) {
-	last := len(c.Guesses) - 1
-	job.Trace, job.Warm = false, false
-	job.AnyOrder, job.Leaf = true, true
-	for i, guess := range c.Guesses[:last] {
-		job.Mute = guess.Mute
-		o, err := s.Runner.Run(ctx, job)
-		if err != nil {
-			return 0, err
-		}
-		stays := func(again cause.Cause) bool {
-			sameBug := slices.ContainsFunc(again.Guesses, func(g bug.Guess) bool { // in another call, try or poll
-				return g.Name == guess.Name && (g.Mute == nil || *g.Mute != *guess.Mute)
-			})
-			return again.Finding == c.Finding && again.At <= c.At+s.Subject.TTL/2 && !sameBug
-		}
-		if !slices.ContainsFunc(o.Faults, stays) {
-			return i, nil
+// firstUnrefuted tests the suspects of a cause in their order.
+func (s Search) firstUnrefuted(ctx context.Context, job Job, c cause.Cause) (_ bug.Breach, err error) {
+	last := len(c.Breaches) - 1
+	for _, suspect := range c.Breaches[:last] {
+		suspect.Test, err = s.test(ctx, job, c, suspect)
+		if err != nil || suspect.Test != bug.Refuted {
+			return suspect, err
 		}
 	}
-	return last, nil
+	return c.Breaches[last], nil
+}
+
+// test runs a schedule in which the step of a suspect has no effect. That confirms the suspect if the finding goes, or
+// comes only later. A run that missed the step or a fault, or that has no verdict, proves nothing.
+func (s Search) test(ctx context.Context, job Job, c cause.Cause, suspect bug.Breach) (bug.Test, error) {
+	job.Trace, job.Warm = false, false
+	job.AnyOrder, job.Leaf = true, true
+	job.Mute = suspect.Mute
+	o, err := s.Runner.Run(ctx, job)
+	if err != nil || o.MissedMute {
+		return bug.Unclear, err
+	}
+	result := bug.Confirmed
+	if !o.conclusive() {
+		result = bug.Unclear
+	}
+	takesItsPlace := func(b bug.Breach) bool { return b.Name == suspect.Name && (b.Mute == nil || *b.Mute != *suspect.Mute) }
+	for _, again := range o.Faults {
+		switch {
+		case again.Finding != c.Finding || again.At > c.At+s.Subject.TTL/2:
+		case slices.ContainsFunc(again.Breaches, takesItsPlace): // in another call, try or poll
+			result = bug.Unclear
+		case o.Doubt == "":
+			return bug.Refuted, nil
+		}
+	}
+	return result, nil
 }
 
 // pair is a cause below one bug. Two bugs can have the same cause.
 type pair struct{ cause, bug string }
 
-func pairOf(c cause.Cause) pair { return pair{c.Name, c.Bug.Name} }
+func pairOf(c cause.Cause) pair { return pair{c.Name, cmp.Or(c.Bug.Key, c.Bug.Name)} }
 
-func (c Case) pair() pair { return pair{c.Cause, c.Bug} }
+func (c Case) pair() pair { return pair{c.Cause, cmp.Or(c.Key, c.Bug)} }
+
+func (p pair) stem() pair { return pair{cause.Stem(p.cause), p.bug} }
+
+// Identity returns the names of the bug of a case.
+func (c Case) Identity() bug.Identity { return bug.Identity{Name: c.Bug, Key: c.Key, Was: c.Was} }
 
 func (r *Report) find(p pair) int {
 	return slices.IndexFunc(r.Cases, func(c Case) bool { return c.Finding != "" && c.pair() == p })
@@ -82,9 +103,26 @@ func (r *Report) hasPair(p pair) bool { return r.find(p) >= 0 }
 
 // hasName reports whether a case has a cause or a bug with this name.
 func (r *Report) hasName(name string) bool {
-	return slices.ContainsFunc(r.Cases, func(c Case) bool { return c.Cause == name || c.Bug == name })
+	return slices.ContainsFunc(r.Cases, func(c Case) bool { return c.Cause == name || c.Identity().AnswersTo(name) })
 }
 
 func (s Search) accepts(c cause.Cause) bool {
-	return slices.Contains(s.Accept, c.Name) || slices.Contains(s.Accept, c.Bug.Name)
+	return slices.Contains(s.Accept, c.Name) || slices.ContainsFunc(s.Accept, c.Bug.AnswersTo)
+}
+
+func (r *Report) hasBug(id bug.Identity) bool {
+	return slices.ContainsFunc(r.Cases, func(c Case) bool { return c.Identity().Is(id) })
+}
+
+// heritage is an accepted cause that a schedule also shows without its last deviation.
+type heritage struct {
+	stem pair
+	risk cause.Harm
+}
+
+// inherits reports whether a cause is not new in a job. A deviation that tests the design gives its own name to each
+// failure, so only another kind of harm is new there.
+func (j Job) inherits(c cause.Cause) bool {
+	testsDesign := slices.ContainsFunc(j.Deviations, func(d stepping.Deviation) bool { return bug.TestsDesign(d.Kind) })
+	return slices.ContainsFunc(j.inherited, func(h heritage) bool { return h.stem == pairOf(c).stem() || testsDesign && h.risk == c.Risk })
 }

@@ -8,7 +8,6 @@ import (
 	"slices"
 	"time"
 
-	"lockchaos/explore/internal/bug"
 	"lockchaos/explore/internal/cause"
 	"lockchaos/explore/internal/stepping"
 	"lockchaos/results"
@@ -236,12 +235,12 @@ func (s *search) planSituations(l *level, f finished) {
 func (s *search) branchOut(l *level, f finished, inner bool) {
 	now := branch{from: f.job.Schedule, inherited: slices.Clip(f.job.inherited)}
 	for _, c := range f.Faults {
-		now.inherited = append(now.inherited, pair{c.Stem(), c.Bug.Name})
+		now.inherited = append(now.inherited, heritage{pairOf(c).stem(), c.Risk})
 	}
 	later := now
 	for _, d := range f.Next {
 		switch {
-		case bug.TestsDesign(d.Kind) && f.Faults != nil, !s.allows(f.job, d): // it would take the blame for these faults
+		case !s.allows(f.job, d):
 			f.Deeper -= d.Cost()
 		case inner || d.Cost() == 0:
 			now.next = append(now.next, d)

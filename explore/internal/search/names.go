@@ -2,6 +2,7 @@ package search
 
 import (
 	"cmp"
+	"slices"
 
 	"lockchaos/explore/internal/cause"
 )
@@ -13,11 +14,12 @@ import (
 // rename changes the name of a cause if the report already has that cause under another name. The caller holds s.mu.
 func (s *search) rename(c *cause.Cause) {
 	switch {
-	case c.Distant && s.report.hasPair(pair{c.Stem(), c.Bug.Name}):
+	case c.Distant && s.report.hasPair(pairOf(*c).stem()):
 		c.Name, c.Distant = c.Stem(), false
 	case !s.report.hasPair(pairOf(*c)):
-		alias := cmp.Or(s.aliases[pairOf(*c)], pairOf(*c))
-		c.Name, c.Bug.Name = alias.cause, alias.bug
+		if i := s.report.find(s.aliases[pairOf(*c)]); i >= 0 {
+			c.Name, c.Bug.Identity = s.report.Cases[i].Cause, s.report.Cases[i].Identity()
+		}
 	}
 }
 
@@ -41,4 +43,37 @@ func (r *Report) foldDistant() {
 	r.Cases = rest
 }
 
-func (c Case) stem() pair { return pair{cause.Stem(c.Cause), c.Bug} }
+func (c Case) stem() pair { return c.pair().stem() }
+
+// settleNames gives each bug one name of its own, and lets each accepted name stand for one bug. A name can fit
+// several, as del-ignores-owner fits an acquire and a release.
+func (r *Report) settleNames() {
+	found := r.Faults()
+	for i := range r.Cases {
+		c := &r.Cases[i]
+		if c.Key == "" {
+			continue
+		}
+		isHeir := func(name string) bool { return heirOf(name, found) == c.Key }
+		c.Accepted = slices.Contains(r.Accept, c.Cause) || slices.ContainsFunc(r.Accept, isHeir)
+		for _, o := range found {
+			if o.Key == c.Key {
+				c.Bug = min(c.Bug, o.Bug)
+			}
+		}
+		if !isHeir(c.Bug) {
+			c.Bug = c.Key
+		}
+	}
+}
+
+// heirOf returns the key of the bug for which a name stands, or "".
+func heirOf(name string, found []Case) string {
+	fitting := slices.DeleteFunc(slices.Clone(found), func(c Case) bool { return !c.Identity().AnswersTo(name) })
+	if len(fitting) == 0 {
+		return ""
+	}
+	return slices.MinFunc(fitting, func(a, b Case) int {
+		return cmp.Or(lastIf(a.Bug != name, b.Bug != name), lastIf(!a.Identity().Owns(name), !b.Identity().Owns(name)), cmp.Compare(a.Key, b.Key))
+	}).Key
+}

@@ -6,7 +6,6 @@ import (
 	"maps"
 	"slices"
 
-	"lockchaos/explore/internal/cause"
 	"lockchaos/explore/internal/stepping"
 	"lockchaos/locks"
 	"lockchaos/scenario"
@@ -22,25 +21,11 @@ func (plan Search) Near(ctx context.Context, saved stepping.Schedule) (*Report, 
 	return plan.Run(ctx)
 }
 
-// Shows reports whether a changed lock still has a bug in a schedule. If the lock sends other commands there, it
-// searches near the schedule. known is false if the runs prove nothing.
-func (plan Search) Shows(ctx context.Context, saved stepping.Schedule, bug string) (shows, known bool) {
-	o, err := plan.Conclude(ctx, Job{Job: stepping.Job{Schedule: saved}, Exact: true})
-	if err != nil {
-		return false, false
-	}
-	if !o.Diverged {
-		return slices.ContainsFunc(o.Faults, func(c cause.Cause) bool { return c.Bug.Name == bug }), o.conclusive()
-	}
-	near, err := plan.Near(ctx, saved)
-	shows = near.hasName(bug)
-	return shows, err == nil && (shows || near.Complete(saved.Depth()))
-}
-
 // Replace returns a subject with another lock on the same nodes. lock is a text for scenario.ParseLock. A host
 // keeps the settings and the key of the old host, unless the text has its own.
 func Replace(old stepping.Subject, lock string) (stepping.Subject, error) {
 	given := stepping.Subject{Nodes: old.Nodes, Replica: old.Replica, Hosts: old.Hosts, TTL: old.TTL, Clock: old.Clock, ByGrants: old.ByGrants}
+	given.WrongLease = old.WrongLease // the same failure must get the same name
 	if old.InRealTime() {
 		given.Clock = RealClock
 	}

@@ -23,6 +23,8 @@ type Job struct {
 	// Goal is the ID of the finding to look for, whoever is to blame. If it is empty, every fault of the
 	// library counts.
 	Goal string `json:"goal,omitempty"`
+	// AnyBlame also counts the harm for which the checker does not blame the library.
+	AnyBlame bool `json:"any_blame,omitempty"`
 	// Leaf leaves out the deviations that would lead to the next level.
 	Leaf bool `json:"leaf,omitempty"`
 	// Warm lets new processes run the default schedule first, so that their connections are open.
@@ -35,17 +37,18 @@ type Job struct {
 	// Scouted says that the job was planned with another lease, so the hosts may get the lock in another order.
 	Scouted bool `json:"-"`
 
-	inherited []pair // the stems of the accepted causes that show without the last deviation, too
+	inherited []heritage
 }
 
 // Outcome is a judged schedule.
 type Outcome struct {
 	Faults     []cause.Cause        `json:"faults,omitempty"`
-	Doubt      string               `json:"doubt,omitempty"`   // why the schedule proves nothing
-	Busy       bool                 `json:"busy,omitempty"`    // the reason is the load of the machine
-	Crashed    bool                 `json:"crashed,omitempty"` // see stepping.Result
-	Unseen     bool                 `json:"unseen,omitempty"`  // the same
-	Erred      bool                 `json:"-"`                 // an acquire has ended with an error, although there was no fault
+	Doubt      string               `json:"doubt,omitempty"`       // why the schedule proves nothing
+	Busy       bool                 `json:"busy,omitempty"`        // the reason is the load of the machine
+	Crashed    bool                 `json:"crashed,omitempty"`     // see stepping.Result
+	Unseen     bool                 `json:"unseen,omitempty"`      // the same
+	MissedMute bool                 `json:"missed_mute,omitempty"` // the hosts never sent the step that was to have no effect
+	Erred      bool                 `json:"-"`                     // an acquire has ended with an error, although there was no fault
 	Diverged   bool                 `json:"diverged,omitempty"`
 	Reordered  []stepping.Deviation `json:"reordered,omitempty"` // see stepping.Result
 	Next       []stepping.Deviation `json:"next,omitempty"`
@@ -71,6 +74,7 @@ func Judge(job Job, r *stepping.Result) (*Outcome, error) {
 	}
 	o := &Outcome{Doubt: cmp.Or(r.Doubt, v.Disturbed), Busy: r.Busy || v.Disturbed != "", Diverged: r.Diverged, Reordered: r.Reordered, Hosts: r.Hosts}
 	o.Caveats, o.Crashed = v.Caveats, r.Crashed
+	o.MissedMute = job.Mute != nil && !slices.ContainsFunc(r.Steps, func(s *stepping.Step) bool { return s.ID == *job.Mute })
 	o.Erred = len(r.Hits) == 0 && slices.ContainsFunc(r.History.Events, isAcquireError)
 	if r.SessionLost {
 		o.Caveats = append(o.Caveats, "by design, this lock ends with its session: if the connection breaks, a rival gets it while its holder works on")
@@ -81,7 +85,7 @@ func Judge(job Job, r *stepping.Result) (*Outcome, error) {
 		if isNeedlessError(f) && (r.UsedClients || len(job.Deviations) > 0) {
 			return false
 		}
-		isWanted := f.ID == job.Goal || job.Goal == "" && f.LibraryFault()
+		isWanted := f.ID == job.Goal || job.Goal == "" && f.LibraryFault() || job.AnyBlame && isHarm(f)
 		return isWanted && (!r.Runaway || cause.IsRunaway(r.History, &f))
 	}
 	o.Faults = cause.Of(r.History, v, counts, r.Hit)
@@ -111,6 +115,11 @@ func isNeedlessError(f checker.Finding) bool { return f.ID == checker.NeedlessEr
 
 func isAcquireError(e history.Event) bool {
 	return e.Kind == history.Return && e.Do == history.Acquire && e.Result != history.OK && e.Result != history.Refused
+}
+
+// isHarm leaves out the lease of a dead holder, for which each lock must wait.
+func isHarm(f checker.Finding) bool {
+	return f.ID == checker.DoubleGrant || f.ID == checker.StaleHolder || f.ID == checker.Orphan && f.Blame != checker.BlameHolder
 }
 
 func (o *Outcome) conclusive() bool { return o.Doubt == "" && !o.Diverged }

@@ -83,6 +83,15 @@ type Case struct {
 	// Bug is absent in files of d22906e1. Step is the event of its wrong step, if that is a command.
 	Bug  string `json:"bug,omitempty"`
 	Step int64  `json:"step,omitempty"`
+	// These are absent in files of 210ee345. See bug.Breach and cause.Cause.
+	Key       string   `json:"key,omitempty"`
+	Was       string   `json:"was,omitempty"`
+	Rule      bug.Rule `json:"rule,omitempty"`
+	Facts     string   `json:"facts,omitempty"`
+	Test      bug.Test `json:"test,omitempty"`
+	HarmEvent int64    `json:"harm_event,omitempty"`
+	// Unrepeated is set if new processes have shown its bug only in another schedule.
+	Unrepeated bool `json:"unrepeated,omitempty"`
 	// Twin names its folder, if a worse bug has the same cause.
 	Twin string `json:"twin,omitempty"`
 	// Trigger is that of this schedule. Triggers has the kinds in all schedules of the cause.
@@ -120,10 +129,11 @@ func (r *Report) has(like Case) bool {
 
 func (c Case) isLike(o Case) bool {
 	c.Twin, o.Twin = "", ""
-	return c.name() == o.name() && c.Bug == o.Bug
+	return c.name() == o.name() && c.pair().bug == o.pair().bug
 }
 
-// Faults returns the cases that show a fault. Accepted ones come last, and otherwise the worst come first.
+// Faults returns the cases that show a fault. The lock's own bugs come first, by their harm. Then come those that most
+// locks share, documented limits, and accepted ones.
 func (r *Report) Faults() []Case {
 	rank := func(c Case) int {
 		id, _, _ := strings.Cut(c.Finding, "/")
@@ -132,7 +142,8 @@ func (r *Report) Faults() []Case {
 	faults := slices.DeleteFunc(slices.Clone(r.Cases), func(c Case) bool { return c.Finding == "" })
 	slices.SortFunc(faults, func(a, b Case) int {
 		return cmp.Or(
-			lastIf(a.Accepted, b.Accepted), lastIf(a.isLimit(), b.isLimit()), a.Harm.Rank()-b.Harm.Rank(), lastIf(!a.Shrunk, !b.Shrunk), a.Trigger.Rarity-b.Trigger.Rarity,
+			lastIf(a.Accepted, b.Accepted), lastIf(a.isLimit(), b.isLimit()), lastIf(a.Identity().IsCommon(), b.Identity().IsCommon()),
+			a.Harm.Rank()-b.Harm.Rank(), lastIf(a.Unrepeated, b.Unrepeated), lastIf(!a.Shrunk, !b.Shrunk), a.Trigger.Rarity-b.Trigger.Rarity,
 			a.Depth()-b.Depth(), rank(a)-rank(b), strings.Compare(a.Cause, b.Cause), strings.Compare(a.Bug, b.Bug),
 		)
 	})

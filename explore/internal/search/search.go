@@ -68,11 +68,12 @@ type search struct {
 	checking sync.Map // a mutex for each pair, see lockNewCause
 	sighted  sync.Map // a channel for each pair, see awaitFirstSight
 
-	mu         sync.Mutex    // guards the four maps, and the cases and Unrepeated of the report
+	mu         sync.Mutex    // guards the maps, and the cases and Unrepeated of the report
 	confirmed  sync.Cond     // tells that a cause has left confirming
 	confirming map[pair]bool // the causes that new processes are repeating now
 	report     *Report
 	shortest   map[pair]example
+	simplest   map[string]example // by bug, see inviteRivals
 	unrepeated map[pair]int
 	aliases    map[pair]pair // see adopt
 	skewed     []example     // all that show cause.ClockSkew
@@ -87,7 +88,7 @@ func (plan Search) Run(ctx context.Context) (*Report, error) {
 	}
 	plan.held = new(sync.Map)
 	s := &search{
-		Search: plan, whole: ctx, planned: 1, tallies: map[pair]*tally{},
+		Search: plan, whole: ctx, planned: 1, tallies: map[pair]*tally{}, simplest: map[string]example{},
 		shortest: map[pair]example{}, unrepeated: map[pair]int{}, aliases: map[pair]pair{}, confirming: map[pair]bool{},
 	}
 	s.confirmed.L = &s.mu
@@ -134,6 +135,7 @@ func (s *search) finish() {
 		}
 	}
 	s.report.foldDistant()
+	s.report.settleNames()
 	s.report.nameTwins()
 	if s.only.kinds != nil && !s.only.met && s.report.ExitCode() != results.ExitUnexpected {
 		s.report.Missing = "No selected test program has a selected fault. Some need --replica, an ability, or the virtual clock."

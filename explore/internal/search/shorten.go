@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"lockchaos/explore/internal/bug"
 	"lockchaos/explore/internal/cause"
 	"lockchaos/explore/internal/stepping"
 	"lockchaos/scenario"
@@ -23,9 +24,17 @@ type example struct {
 // of the runs does not matter.
 func (a example) compare(b example) int {
 	return cmp.Or(
-		a.shows.Harm.Rank()-b.shows.Harm.Rank(), a.job.Depth()-b.job.Depth(), a.shows.Trigger.Rarity-b.shows.Trigger.Rarity,
+		a.shows.Harm.Rank()-b.shows.Harm.Rank(), a.compareNeeds(b),
 		lastIf(a.job.Generated(), b.job.Generated()), len(a.job.Deviations)-len(b.job.Deviations),
 		a.shows.Length-b.shows.Length, cmp.Compare(fmt.Sprint(a.job.Schedule), fmt.Sprint(b.job.Schedule)),
+	)
+}
+
+// compareNeeds orders the example first that tells its wrong step, and takes fewer and more common faults.
+func (a example) compareNeeds(b example) int {
+	return cmp.Or(
+		lastIf(a.shows.Bug.Test == bug.Unclear, b.shows.Bug.Test == bug.Unclear),
+		a.job.Depth()-b.job.Depth(), a.shows.Trigger.Rarity-b.shows.Trigger.Rarity,
 	)
 }
 
@@ -34,6 +43,7 @@ func (s *search) consider(job Job, o *Outcome) {
 	for _, c := range o.Faults {
 		best, known := s.shortest[pairOf(c)]
 		candidate := example{job, c}
+		s.considerForRival(candidate)
 		if c.Name == cause.ClockSkew {
 			s.skewed = append(s.skewed, candidate)
 		}
@@ -48,7 +58,7 @@ func (s *search) consider(job Job, o *Outcome) {
 func (s *search) tellsBugBest(e example) bool {
 	for p, other := range s.shortest {
 		order := cmp.Or(lastIf(s.accepts(other.shows), s.accepts(e.shows)), other.compare(e), cmp.Compare(p.cause, e.shows.Name))
-		if p.bug != "" && p.bug == e.shows.Bug.Name && order < 0 {
+		if p.bug != "" && p.bug == pairOf(e.shows).bug && order < 0 {
 			return false
 		}
 	}
@@ -61,6 +71,7 @@ func (s *search) shorten() {
 	if s.First || s.root != nil {
 		return
 	}
+	s.inviteRivals()
 	var wg sync.WaitGroup
 	room := make(chan struct{}, max(s.Jobs, 1))
 	for i := range s.report.Cases {
@@ -89,7 +100,7 @@ func (s *search) smallest(e example, room chan struct{}) Job {
 
 // replace reports whether a case has the schedule of a job afterwards.
 func (s *search) replace(c *Case, job Job) bool {
-	if fmt.Sprint(job.Schedule) == fmt.Sprint(c.Schedule) {
+	if fmt.Sprint(job.Schedule) == fmt.Sprint(c.Schedule) && !c.Unrepeated {
 		return true
 	}
 	job.Warm = c.Warm
@@ -181,21 +192,32 @@ func (s *search) tryEdits(ctx context.Context, job Job, wanted cause.Cause, sets
 
 // stillShows runs a changed job. It returns the job that repeats this run, or nil if the cause is gone.
 func (s *search) stillShows(ctx context.Context, job Job, wanted cause.Cause) *Job {
-	if ctx.Err() != nil {
+	job, o := s.probe(ctx, job)
+	if o == nil {
 		return nil
+	}
+	c, shown := o.shows(pairOf(wanted))
+	isVaguer := c.Bug.Test == bug.Unclear && wanted.Bug.Test != bug.Unclear
+	if !shown || isVaguer || c.Harm != wanted.Harm || c.Trigger.Rarity > wanted.Trigger.Rarity {
+		return nil
+	}
+	return &job
+}
+
+// probe runs a changed job, and returns the job that repeats this run. The outcome is nil if it proves nothing.
+func (s *search) probe(ctx context.Context, job Job) (Job, *Outcome) {
+	if ctx.Err() != nil {
+		return job, nil
 	}
 	probe := job
 	probe.Trace, probe.AnyOrder, probe.Warm = false, true, false
 	probe.Exact = job.Skews() // its result is a figure of the answer
 	o, err := s.scouting().run(ctx, probe)
 	if err != nil || !o.conclusive() {
-		return nil
-	}
-	if c, shown := o.shows(pairOf(wanted)); !shown || c.Harm != wanted.Harm || c.Trigger.Rarity > wanted.Trigger.Rarity {
-		return nil
+		return job, nil
 	}
 	if o.Reordered != nil {
 		job.Deviations = o.Reordered
 	}
-	return &job
+	return job, o
 }

@@ -262,6 +262,7 @@ func (p *play) returned(h *actor, r *host.Reply) {
 	if h.dead || p.free {
 		return
 	}
+	p.traceMisses(h)
 	p.log.Put(&e)
 	if e.Do == history.Check {
 		return

@@ -131,3 +131,6 @@ func whyUnreadable(events []history.Event) (why string) {
 	}
 	return why
 }
+
+// TinyLease is the value of Subject.WrongLease for a lease that is too short to measure.
+const TinyLease = time.Nanosecond

@@ -73,7 +73,8 @@ type Result struct {
 	Situations []string
 	Can        history.Abilities
 	Hosts      int
-	Threaded   bool // two hosts share a client
+	Threaded   bool          // two hosts share a client
+	WrongLease time.Duration // see Subject
 	// Diverged is set if the hosts never came to the point of a deviation.
 	Diverged bool
 	// Reordered has the deviations as they happened, if that was only possible with Job.AnyOrder.
@@ -143,6 +144,7 @@ func (l *Lane) Run(ctx context.Context, job Job) (*Result, error) {
 	p.log.Add(history.Event{Kind: history.End})
 	p.Next, p.Reordered, p.Diverged = p.route.next, p.route.reordered, !p.route.ended()
 	p.Hosts = len(p.hosts)
+	p.WrongLease = l.subject.WrongLease
 	p.Threaded = p.actors[0].peer != nil
 	p.Hit = p.route.lastHit()
 	p.Hits = p.route.allHits()

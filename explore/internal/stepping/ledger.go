@@ -16,6 +16,7 @@ type Step struct {
 	Op     int64      // 0 in the background
 	Call   history.Do // of Op; Renewal, or "" in the background of a client without a grant
 	Name   string     // of the command; "" for a script or a transaction
+	Title  string     // names it in a sentence
 	Text   string     // equal for two copies of one command
 	Writes bool
 
@@ -43,6 +44,7 @@ const SecondRelease history.Do = "second-release"
 
 // enter adds a command to the ledger as soon as its client has sent it.
 func (p *play) enter(m *command, node int) {
+	p.dropAnsweredMiss(m)
 	h := m.by
 	otherLock := h.aside == takeOther || h.aside == releaseOther
 	if p.free || otherLock || !m.ours && m.name != "EXEC" {
@@ -52,6 +54,7 @@ func (p *play) enter(m *command, node int) {
 	s.Sent, _ = p.log.Last()
 	s.SentAt = p.elapsed()
 	s.Name, s.Text = p.dialect.identity(m)
+	s.Title = m.title()
 	switch {
 	case h.aside == releaseAgain:
 		s.Op, s.Call = m.op, SecondRelease

@@ -32,7 +32,8 @@ type play struct {
 	free  bool // the schedule is over, and all commands pass
 	steps int  // commands that needed a decision
 
-	ran map[sameCommand]int // for StepID.Nth
+	ran    map[sameCommand]int // for StepID.Nth
+	misses []miss              // for the trace
 }
 
 // run plays the programs, and reports whether all hosts came to their end.

@@ -34,6 +34,8 @@ type Subject struct {
 	Clock   string         `json:"clock,omitempty"` // of real servers: VirtualClock, or empty for real time
 	// ByGrants is set if the key of the lock does not tell its holder, although the host does not announce that.
 	ByGrants bool `json:"by_grants,omitempty"`
+	// WrongLease is how long the lock of a dead holder has lasted, if that follows TTL by a wrong factor.
+	WrongLease time.Duration `json:"wrong_lease,omitempty"`
 }
 
 // VirtualClock is the value of Subject.Clock for a clock that stands still while a host or a server computes.

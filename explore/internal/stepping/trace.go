@@ -1,7 +1,9 @@
 package stepping
 
 import (
+	"crypto/sha1"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -17,14 +19,45 @@ func (p *play) trace(c *connection, m *command, reply string) {
 	}
 	queued := c.queued
 	c.queued = nil
-	firstUse := m.name == "EVALSHA" && m.script == nil && p.scripts[c.node].forgotten == nil
-	if !m.ours && m.name != "WAIT" || firstUse {
+	if !m.ours && m.name != "WAIT" {
+		return
+	}
+	if m.name == "EVALSHA" && m.script == nil && p.scripts[c.node].forgotten == nil {
+		p.misses = append(p.misses, miss{c, m, reply})
 		return
 	}
 	for _, q := range queued {
 		p.noteCommand(c, q, "queued")
 	}
 	p.noteCommand(c, m, reply)
+}
+
+// miss is the call of a script that its node never had. A trace leaves it out if the client then sends the script,
+// because most clients load their scripts in this way.
+type miss struct {
+	conn    *connection
+	command *command
+	reply   string
+}
+
+// dropAnsweredMiss forgets the misses of the script whose text a command has.
+func (p *play) dropAnsweredMiss(m *command) {
+	p.misses = slices.DeleteFunc(p.misses, func(x miss) bool {
+		isScript := func(word string) bool {
+			return strings.EqualFold(fmt.Sprintf("%x", sha1.Sum([]byte(word))), x.command.words[1])
+		}
+		return x.command.by.client == m.by.client && slices.ContainsFunc(m.words, isScript)
+	})
+}
+
+// traceMisses adds the errors that a host has left unanswered until the end of a call.
+func (p *play) traceMisses(h *actor) {
+	for _, x := range p.misses {
+		if x.command.by == h {
+			p.noteCommand(x.conn, x.command, x.reply)
+		}
+	}
+	p.misses = slices.DeleteFunc(p.misses, func(x miss) bool { return x.command.by == h })
 }
 
 func (p *play) replyText(reply []byte) string {

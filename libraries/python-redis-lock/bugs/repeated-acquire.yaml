@@ -20,4 +20,4 @@ database_specific:
   change: >-
     After a refused `SET`, compare the value with the id of the lock. If they agree, the acquire has
     succeeded.
-  workaround: Create the client with `from_url`, or turn its retries off. The acquire then raises an error.
+  workaround: A shorter lease limits the outage. Without retries, the acquire at least raises an error.

@@ -26,5 +26,5 @@ database_specific:
   change: >-
     Take the lock with a script that also succeeds if the key already has this token, or look at the value
     after a refusal.
-  workaround: Create the client with `from_url`, or turn its retries off. The acquire then raises an error.
+  workaround: A shorter lease limits the outage. Without retries, the acquire at least raises an error.
   option: retries=0

@@ -13,6 +13,18 @@ class ExpiryApart(Lock):
         return self.redis.call("SETNX", self.key, self.owner) and self.redis.call("PEXPIRE", self.key, self.ttl)
 
 
+class SecondsAsMilliseconds(Lock):
+    def take(self) -> object:
+        return self.redis.call("SET", self.key, self.owner, "NX", "PX", self.ttl // 1000)
+
+
+class UnloadedScript(Lock):
+    def release(self) -> bool:
+        with contextlib.suppress(OSError):
+            self.redis.call("EVALSHA", "0" * 40, 1, self.key, self.owner)
+        return True
+
+
 class LookThenSet(Lock):
     def take(self):
         return self.redis.call("EXISTS", self.key) == 0 and self.redis.call("PSETEX", self.key, self.ttl, self.owner)

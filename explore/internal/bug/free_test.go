@@ -33,11 +33,11 @@ warmup
 		if err != nil || len(v.Findings) != 1 {
 			t.Fatalf("%s: %+v, %v", c.Name, v, err)
 		}
-		if got := Guesses(&stepping.Result{History: c.H}, &v.Findings[0]); got[0].Name != c.Name {
+		if got := Read(&stepping.Result{History: c.H}).Failure(&v.Findings[0]).Breaches(); got[0].Name != c.Name {
 			t.Errorf("%s is called %s", c.Name, got[0].Name)
 		}
 		disturbed := &stepping.Result{History: c.H, Hits: []stepping.Hit{{Kind: stepping.LostReply}}}
-		if got := Guesses(disturbed, &v.Findings[0]); got[0].Name != "wait-relies-on-signal" {
+		if got := Read(disturbed).Failure(&v.Findings[0]).Breaches(); got[0].Name != "wait-relies-on-signal" {
 			t.Errorf("after a fault, %s is called %s", c.Name, got[0].Name)
 		}
 	}

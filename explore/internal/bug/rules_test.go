@@ -51,7 +51,7 @@ func (j *judged) step(host, text string, sent, ran, replied float64) *stepping.S
 
 func (j *judged) want(t *testing.T, name string) {
 	t.Helper()
-	if got := Guesses(&j.Result, j.finding); got[0].Name != name {
+	if got := Read(&j.Result).Failure(j.finding).Breaches(); got[0].Name != name {
 		t.Errorf("%s is called %s, want %s", j.finding.ID, got[0].Name, name)
 	}
 }
@@ -180,7 +180,7 @@ func checkWaitForATurn(t *testing.T, result string) {
 	j.step("w2", "take lock", 10, 401, 401).Client = 1
 	j.Hits = []stepping.Hit{{Kind: stepping.LostReply, During: history.Release, Op: release.Op}}
 	want := "the connection breaks before the reply to one release, and one acquire is delayed for over 300 ms"
-	if got := TriggerOf(&j.Result, j.finding).Words; got != want {
+	if got := Read(&j.Result).Failure(j.finding).Trigger().Words; got != want {
 		t.Error(got)
 	}
 }
@@ -255,7 +255,7 @@ func TestTriggerLeavesOutAnEarlierDeath(t *testing.T) {
 `)
 	take := j.step("w2", "take lock", 1200, 1201, -1)
 	j.Hits = []stepping.Hit{{Kind: stepping.LostReply, During: history.Acquire, Op: take.Op, At: take.SentAt}}
-	if got := TriggerOf(&j.Result, j.finding).Kind; got != "a broken connection" {
+	if got := Read(&j.Result).Failure(j.finding).Trigger().Kind; got != "a broken connection" {
 		t.Errorf("it takes %s", got)
 	}
 }
@@ -343,4 +343,50 @@ func TestLongLeaseThatWasRemoved(t *testing.T) {
 `)
 	j.step("w1", "take lock", 10, 11, 11)
 	j.want(t, "acquire-fails-while-free")
+}
+
+// One thread renews all holds, and has ended at an error in the first.
+func TestRenewalsThatStoppedInAnEarlierHold(t *testing.T) {
+	for replied, name := range map[float64]string{-1: "renewal-stops-after-error", 301: "renewal-never-starts"} {
+		j := judge(t, `
+10-12 w1 acquire ok
+11 record n1 set w1 until=1011
+400-402 w1 release ok
+401 record n1 delete w1
+430-432 w1 acquire ok
+431 record n1 set w1 until=1431
+1431 record n1 expire owner=w1
+1600-1601 w1 check ok
+`)
+		j.step("w1", "renew lock", 300, 300.5, replied)
+		j.want(t, name)
+	}
+}
+
+func TestFindingWithoutARuleGetsNoGuess(t *testing.T) {
+	x := Read(&stepping.Result{History: &history.History{}}).Failure(&checker.Finding{ID: checker.LostUpdate, Words: "an update was lost"})
+	if b := x.Breaches()[0]; b.Rule != 0 || b.Test != Unclear || !IsName(b.Name) || b.Facts != "An update was lost." {
+		t.Errorf("%+v", b)
+	}
+}
+
+// w1 removes the lock of w2. Only a grant before the release of w2 makes two holders.
+func TestSecondHolderIsShown(t *testing.T) {
+	for release, shown := range map[string]bool{"1250-1251": false, "1400-1401": true} {
+		j := judge(t, `
+10-12 w1 acquire ok validity=990
+11 record n1 set w1 until=1011
+1011 record n1 expire owner=w1
+1100-1102 w2 acquire ok validity=990
+1101 record n1 set w2 until=2101
+1200-1202 w1 release ok
+1201 record n1 delete w1 owner=w2
+1300-1302 w3 acquire ok validity=990
+1301 record n1 set w3 until=2301
+`+release+` w2 release lost
+`)
+		if x := Read(&j.Result).Failure(j.finding); x.ID != checker.ForeignRelease || (x.SecondHolder() != 0) != shown || x.Loss() == 0 {
+			t.Errorf("%s with a release at %s: second holder at %d, loss at %d", x.ID, release, x.SecondHolder(), x.Loss())
+		}
+	}
 }

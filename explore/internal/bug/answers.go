@@ -1,0 +1,97 @@
+package bug
+
+import (
+	"fmt"
+
+	"lockchaos/checker"
+	"lockchaos/explore/internal/stepping"
+	"lockchaos/history"
+)
+
+// wrongAnswers has the findings that are a wrong answer by themselves.
+var wrongAnswers = map[string]fact{
+	checker.TokenRegression: goesBack, checker.RefusedHolder: refusesHolder, checker.FalseLoss: looksExpired, checker.HiddenLoss: hidesLoss,
+}
+
+// Rule 5: answers are true, and tokens rise.
+func answersAreTrue(x *Failure) (all []breach) {
+	if f := wrongAnswers[x.ID]; f != "" {
+		return []breach{x.asFound(f)}
+	}
+	if !x.isUnprotected() && !x.is(checker.NoGrant) {
+		return nil
+	}
+	if x.isUnprotected() && x.hitBy(stepping.Takeover) {
+		all = append(all, breach{fact: ignoresReplica, words: "a replica that lagged took over. " + sentence(x.finding())})
+	}
+	for _, h := range x.parties {
+		switch promise := h.promise(x.end); {
+		case x.is(checker.NoGrant):
+			all = append(all, x.emptyPromise(h.grant))
+		case x.is(checker.FalseLease) && (x.cameLate(promise) || promise.Validity == 0 && x.took(promise) > x.ttl/2):
+			all = append(all, x.lateSuccess(h, promise))
+		case x.is(checker.FalseLease):
+			all = append(all, x.emptyPromise(promise))
+		case h.isOpenEnded() && h.call.Wait == 0 && x.took(h.grant) >= h.asked:
+			all = append(all, x.lateSuccess(h, h.grant))
+		case x.changedNothing(h.grant.Op) && (x.observed || x.mainCommand(h.grant.Op) != nil):
+			all = append(all, x.emptyPromise(h.grant))
+		case promise.Validity > 0 && x.changedNothing(promise.Op):
+			all = append(all, x.emptyPromise(promise))
+		}
+	}
+	return append(all, x.brokenPromise())
+}
+
+// cameLate reports whether most of a lease has passed between the last write of a call and its answer.
+func (x *Failure) cameLate(answer *history.Event) bool {
+	var last *command
+	for _, c := range x.ran {
+		if c.Op == answer.Op && (c.made != nil || last == nil) {
+			last = c
+		}
+	}
+	if last == nil {
+		return false
+	}
+	waitedForOthers := last.call.Wait > 0 && last.Replied != 0 && x.events[last.Replied-1].T-last.RanAt < x.ttl/2
+	return answer.T-last.RanAt > x.ttl/2 && !waitedForOthers
+}
+
+func (x *Failure) lateSuccess(h *hold, answer *history.Event) breach {
+	words := fmt.Sprintf("%s reported success after %s, with a lease of %s", callWords(answer.Do, h.host), rounded(x.took(answer)), rounded(h.asked))
+	if answer.Validity > 0 {
+		words += ". It claimed that " + rounded(answer.Validity) + " were left"
+	}
+	return breach{fact: comesTooLate, words: words}
+}
+
+// emptyPromise returns the breach of a success that the servers do not back.
+func (x *Failure) emptyPromise(answer *history.Event) breach {
+	b := breach{fact: claimsTooMuch, call: string(answer.Do), step: x.mainCommand(answer.Op), words: x.tellCall(answer) + ". " + sentence(x.finding())}
+	if !x.is(checker.NoGrant, checker.FalseLease) {
+		b.was = ignoresHolder.row().name
+	}
+	return b
+}
+
+// brokenPromise returns the breach of a hold that did not keep a rival out. The trace shows the step only if the rival
+// came between a read and a write of an acquire.
+func (x *Failure) brokenPromise() breach {
+	for _, h := range x.parties {
+		write := x.mainCommand(h.grant.Op)
+		if write == nil {
+			continue
+		}
+		read := x.readBefore(write)
+		between := lastOf(x.parties, func(rival *hold) bool {
+			c := x.mainCommand(rival.grant.Op)
+			return read != nil && c != nil && read.RanAt <= c.RanAt && c.place < write.place
+		})
+		if between != nil {
+			words := fmt.Sprintf("%s took the lock between %s and %s, and both calls reported success", between.host, read.title(), write)
+			return breach{fact: ignoresHolder, step: write, words: words}
+		}
+	}
+	return breach{fact: ignoresHolder, words: x.finding(), vague: true}
+}

@@ -1,0 +1,62 @@
+package bug
+
+import (
+	"slices"
+
+	"lockchaos/checker"
+	"lockchaos/history"
+)
+
+// Rule 7: a free lock is granted.
+func freeLockIsGranted(x *Failure) []breach {
+	switch {
+	case !x.isBlockage():
+		return nil
+	case !x.is(checker.SleepingWaiter):
+		return []breach{{fact: failsWhileFree, words: x.finding(), vague: !x.staysFree()}}
+	case x.freedByExpiry():
+		return []breach{{fact: reliesOnSignal, words: x.finding() + ". The last hold had ended without a successful release"}}
+	case x.hasFault():
+		return []breach{x.asFound(reliesOnSignal)}
+	}
+	return []breach{x.asFound(missesWakeUp)}
+}
+
+// freedByExpiry reports whether the lock became free during a wait, and its last holder had not released it.
+func (x *Failure) freedByExpiry() bool {
+	h := lastOf(x.holds, func(h *hold) bool { return h.grant.T <= x.At })
+	if h == nil || x.events[x.Events[0]-1].T >= x.At {
+		return false
+	}
+	released := h.release != nil && h.release.T <= x.At && x.returns[h.release.Op] != nil && isSuccess(x.returns[h.release.Op])
+	return !released
+}
+
+// sleptThrough reports whether a waiter has not asked again after one lease. A leftover lock is then only a trigger.
+func (x *Failure) sleptThrough() bool {
+	if !x.is(checker.SleepingWaiter) {
+		return false
+	}
+	waiter := x.events[x.Events[0]-1].Op
+	return !slices.ContainsFunc(x.commands, func(c *command) bool {
+		asks := c.Op == waiter && c.Writes && !c.Blocked && !c.renews
+		return asks && c.SentAt > x.At+x.ttl/10 && c.SentAt < x.At+x.Lasted-x.ttl/10
+	})
+}
+
+// staysFree reports whether the lock was free on all nodes during the whole finding. It is false without the servers' log.
+func (x *Failure) staysFree() bool {
+	lastChange := map[string]history.Event{} // by node
+	for _, e := range x.events[:x.end] {
+		if e.Kind == history.Record {
+			lastChange[e.Node] = e
+		}
+	}
+	for _, e := range lastChange {
+		isFree := e.Owner == "" || e.Change.How == history.ChangeDelete || e.Change.How == history.ChangeExpire
+		if !isFree || e.T > x.At {
+			return false
+		}
+	}
+	return x.observed && len(lastChange) > 0
+}

@@ -1,0 +1,152 @@
+package bug
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"lockchaos/checker"
+	"lockchaos/explore/internal/stepping"
+	"lockchaos/history"
+)
+
+// Rule 3: nothing outlives its hold. A failed acquire, a dead client and a release leave no lock and no renewals.
+func nothingOutlivesItsHold(x *Failure) (all []breach) {
+	for _, c := range x.ran {
+		if x.mayBlock(c) && !c.endsAs(history.OK) {
+			all = append(all, x.leftByAcquire(c)...)
+		}
+	}
+	if x.isBlockage() && !x.sleptThrough() {
+		all = slices.Concat(all, x.leftByDeath(), x.leftByCall())
+	}
+	if c := x.renewalAfterRelease(); c != nil {
+		all = append(all, breach{fact: outlivesRelease, step: c, words: "the client of " + c.Host + " sent a renewal for an owner that had released the lock"})
+	}
+	return all
+}
+
+// mayBlock reports whether a command of an acquire that has returned may have taken the lock that keeps others out.
+func (x *Failure) mayBlock(c *command) bool {
+	return c.acquires() && c.answer != nil && (c.made != nil || c.isUnanswered()) && x.isBlockage() && !x.sleptThrough()
+}
+
+func (x *Failure) leftByAcquire(c *command) []breach {
+	left := func(f fact, circumstance string) []breach {
+		effect := "ran"
+		if c.setsLease() {
+			effect = "took the lock"
+		}
+		return []breach{suspected(c, f, "%s, but the call %s%s", effect, outcome(c.answer), circumstance)}
+	}
+	switch {
+	case slices.ContainsFunc(x.Hits, func(h stepping.Hit) bool { return h.Kind == stepping.Cancel && h.Op == c.Op }):
+		return left(outlivesCancel, " after it was cancelled")
+	case c.isUnanswered():
+		return left(outlivesError, " without the reply")
+	case x.isCopy(c):
+		return nil
+	case x.hitBy(stepping.Lag):
+		return left(outlivesLag, " while the replica lagged")
+	case x.failedOrSlow(c) && !c.endsAs(history.Refused):
+		return left(outlivesError, " after a late reply")
+	}
+	return left(dropsGrant, "")
+}
+
+// leftByDeath reports a host that has died while it had or wanted the lock.
+func (x *Failure) leftByDeath() []breach {
+	exit := x.last(isExit)
+	if exit == nil {
+		return nil
+	}
+	if i := slices.IndexFunc(x.commands, func(c *command) bool { return c.Host == exit.Host && c.SentAt > exit.T }); i >= 0 {
+		return []breach{{fact: outlivesProgram, step: x.commands[i], words: "the program of " + exit.Host + " ended, but its process went on sending commands for the lock"}}
+	}
+	tookOver := x.last(func(e *history.Event) bool { return isGrant(e) && e.Seq > exit.Seq && e.T <= x.At }) != nil
+	call := x.last(func(e *history.Event) bool {
+		return e.Host == exit.Host && e.Kind == history.Call && (e.Do == history.Acquire || e.Do == history.Release)
+	})
+	if tookOver && x.observed || call == nil || call.Do == history.Release && x.returns[call.Op] != nil {
+		return nil
+	}
+	role, moment := "dead-holder", "after"
+	switch {
+	case call.Wait > 0 && x.returns[call.Op] == nil:
+		role = "dead-waiter"
+	case call.Mode == history.ModeRead:
+		role = "dead-reader"
+	}
+	if x.returns[call.Op] == nil {
+		moment = "during"
+	}
+	words := fmt.Sprintf("%s died %s its %s. Others were still kept out %s later, with a lease of %s",
+		exit.Host, moment, call.Do, rounded(x.events[x.end-1].T-exit.T), rounded(x.ttl))
+	return []breach{{fact: blocksOthers, call: role, words: words}}
+}
+
+// leftByCall reports the call after which the lock has stayed.
+func (x *Failure) leftByCall() []breach {
+	left := breach{fact: leavesLock}
+	e := x.cites(func(e *history.Event) bool { return e.T == x.At && e.Do != "" })
+	switch release := x.idleRelease(); {
+	case release != nil:
+		e, left.was = release, failsWhileFree.row().name
+		if x.is(checker.Wedge) {
+			left.was = nameOf(string(history.Acquire), leavesLock)
+		}
+	case e == nil, !x.is(checker.Orphan, checker.Wedge), x.is(checker.Wedge) && x.staysFree():
+		return nil
+	case x.returns[e.Op] == nil, e.Kind == history.Call && e.Do == history.Acquire: // it is only the first victim
+		return []breach{{fact: leavesLock, call: string(e.Do), words: x.finding(), vague: true}}
+	}
+	left.call, left.step = string(e.Do), x.mainCommand(e.Op)
+	left.words = x.tellCall(x.returns[e.Op]) + ". The lock stayed"
+	return []breach{left}
+}
+
+// idleRelease returns the release before a blockage, if no log shows the lock, but its replies show that it changed nothing.
+func (x *Failure) idleRelease() *history.Event {
+	h := lastOf(x.holds, func(h *hold) bool { return h.grant.T <= x.At })
+	if x.observed || h == nil || h.release == nil || x.returns[h.release.Op] == nil {
+		return nil
+	}
+	wasHit := slices.ContainsFunc(x.Hits, func(hit stepping.Hit) bool { return hit.Op == h.release.Op })
+	if wasHit || !h.isLive(h.release.Seq-1, h.release.T) || !x.changedNothing(h.release.Op) {
+		return nil
+	}
+	return h.release
+}
+
+// renewalAfterRelease returns a renewal for a released hold that has kept the lock taken, or that came in place of
+// the renewal for a live hold.
+func (x *Failure) renewalAfterRelease() *command {
+	starved := x.unrenewed()
+	for _, c := range x.commands {
+		blocks := x.is(checker.Wedge) && c.SentAt > x.At
+		replaces := starved != nil && c.Client == starved.client && c.SentAt > starved.grant.T
+		if c.renews && (blocks || replaces) && x.namesOnlyReleased(c) {
+			return c
+		}
+	}
+	return nil
+}
+
+func (t *Trace) namesOnlyReleased(c *command) (names bool) {
+	for _, h := range t.holds {
+		if !happened(h.grant, c.Sent) || !c.namesOwner(h.grant.Owner) {
+			continue
+		}
+		released := h.release != nil && t.returns[h.release.Op] != nil && t.returns[h.release.Op].T < c.SentAt
+		if !released {
+			return false
+		}
+		names = true
+	}
+	return names
+}
+
+// namesOwner reports whether a command has an owner value, perhaps with a suffix such as ":write".
+func (c *command) namesOwner(owner string) bool {
+	return owner != "" && (strings.Contains(c.Text+" ", owner+" ") || strings.Contains(c.Text, owner+":"))
+}

@@ -1,0 +1,134 @@
+package bug
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"lockchaos/checker"
+	"lockchaos/explore/internal/stepping"
+	"lockchaos/history"
+	"lockchaos/internal/rediscmd"
+)
+
+// Rule 6: a live hold is renewed, or its holder is told. The facts are what became of its last renewal.
+func renewedOrTold(x *Failure) (all []breach) {
+	h := x.unrenewed()
+	if h == nil {
+		return nil
+	}
+	last := x.lastRenewal(h, nil)
+	inHold := last != nil && last.Sent >= h.grant.Seq
+	note := func(f fact, step *command, words string) {
+		all = append(all, breach{fact: f, step: step, words: fmt.Sprintf("%s still relied on the lock when its lease had ended. %s", h.host, words)})
+	}
+	switch fault := x.faultOn(h.host, x.leaseEnded(h)); {
+	case fault == stepping.Slow:
+		note(fallsBehind, nil, "Each reply took "+rounded(stepping.Latency(x.ttl)))
+	case fault != "":
+		note(goesUnnoticed, nil, "A fault held up its messages at that time")
+	case inHold && x.keepsFailing(h, last):
+		note(hasNoEffect, last, "The server rejected its renewals: the last "+x.fate(last))
+	case inHold && x.failedOrSlow(last), last != nil && last.Replied == 0:
+		note(stopsAfterError, last, "The last renewal of its client "+x.mishap(last)+", and none followed in time")
+	case x.hitRenewal(h, last):
+		note(stopsAfterError, nil, "A fault met the background work of its client, and no renewal followed in time")
+	case !inHold:
+		note(neverStarts, nil, "Its client had sent no renewal for this hold")
+	case x.wasIdle(last):
+		note(hasNoEffect, last, "Its last renewal "+x.fate(last)+", and did not keep the lock")
+	case x.observed || x.leaseIsOver(h, last.RanAt):
+		note(stopsEarly, last, "Its last renewal ran "+rounded(last.RanAt-h.grant.T)+" after the grant")
+	}
+	leave := x.last(func(e *history.Event) bool {
+		return e.Kind == history.Call && e.Do == history.Leave && e.Grant == h.grant.Op
+	})
+	switch {
+	case leave == nil, inHold && x.keepsFailing(h, last):
+	case leave.Mode == history.ModeRead:
+		note(stopsAfterDowngrade, nil, "It had released its write lock, and gone on as a reader")
+	case !inHold || leave.Seq > last.Sent:
+		note(stopsAfterLeave, nil, "No renewal followed the release of its re-entry")
+	}
+	return all
+}
+
+// unrenewed returns the hold of the finding that has relied on the library's renewals for a whole lease, or nil.
+func (x *Failure) unrenewed() *hold {
+	for _, h := range x.parties {
+		began := h.grant.T
+		if c := lastOf(x.ran, func(c *command) bool { return c.Op == h.grant.Op && !c.isLate() }); c != nil {
+			began = c.RanAt // a wait is no part of the lease
+		}
+		if x.isUnprotected() && h.isOpenEnded() && !x.cameLate(h.grant) && x.leaseIsOver(h, began) && h.grant.T < x.At {
+			return h
+		}
+	}
+	return nil
+}
+
+// leaseIsOver reports whether a lease that began at a time has almost run out at the finding.
+func (x *Failure) leaseIsOver(h *hold, began time.Duration) bool { return x.At-began >= h.asked*9/10 }
+
+// lastRenewal returns the last renewal but except that the client of a hold has sent before the failure, or nil. It may
+// belong to an earlier hold, because one thread may renew them all.
+func (x *Failure) lastRenewal(h *hold, except *command) *command {
+	return lastOf(x.commands, func(c *command) bool {
+		tidiesUp := rediscmd.Named(c.Name).Action == rediscmd.Delete // as some libraries do after a release
+		return c != except && c.Client == h.client && c.Call == stepping.Renewal && c.Writes && !tidiesUp && c.SentAt <= x.At
+	})
+}
+
+// keepsFailing reports whether the server itself has answered the last two renewals with an error.
+func (x *Failure) keepsFailing(h *hold, last *command) bool {
+	before := x.lastRenewal(h, last)
+	return last.isRejected() && before != nil && before.isRejected()
+}
+
+func (x *Failure) mishap(c *command) string {
+	if c.Ran && c.Replied != 0 {
+		return "took " + rounded(x.events[c.Replied-1].T-c.SentAt)
+	}
+	return x.fate(c)
+}
+
+// hitRenewal reports whether a deviation has met the client after its last renewal. It may have kept the next one back.
+func (x *Failure) hitRenewal(h *hold, last *command) bool {
+	return slices.ContainsFunc(x.Hits, func(hit stepping.Hit) bool {
+		return hit.During == stepping.Renewal && hit.At >= h.grant.T && (last == nil || hit.At >= last.SentAt)
+	})
+}
+
+// wasIdle reports whether a renewal has not extended the lock. Without the server's log, the time must tell.
+func (x *Failure) wasIdle(renewal *command) bool {
+	return renewal.made == nil && (x.is(checker.FalseLease, checker.StaleHolder) || x.At-renewal.RanAt < x.ttl)
+}
+
+// leaseEnded returns when a server let a hold expire. Without its log, that is the time of the finding.
+func (x *Failure) leaseEnded(h *hold) time.Duration {
+	for _, e := range x.events[h.grant.Seq:max(h.grant.Seq, x.end)] {
+		if x.observed && e.Kind == history.Record && e.Change.How == history.ChangeExpire {
+			return min(e.T, x.At)
+		}
+	}
+	return x.At
+}
+
+// faultOn returns the deviation that delays the messages of a host at a time, or "".
+func (x *Failure) faultOn(host string, at time.Duration) stepping.Kind {
+	open := map[string]stepping.Kind{}
+	for _, e := range x.events {
+		switch {
+		case e.Kind != history.Fault || e.T >= at:
+		case e.Fault.Step == history.FaultHealed:
+			delete(open, e.Fault.ID)
+		case e.Fault.Step == history.FaultStart && slices.Contains(e.Fault.Targets, host+">"+stepping.NodeNames[0]):
+			open[e.Fault.ID] = stepping.Kind(e.Fault.Name)
+		}
+	}
+	var first stepping.Kind
+	for _, kind := range open {
+		first = max(first, kind)
+	}
+	return first
+}

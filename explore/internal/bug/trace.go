@@ -1,0 +1,89 @@
+package bug
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"lockchaos/explore/internal/stepping"
+	"lockchaos/history"
+)
+
+// Trace has the calls, the holds and the commands of a schedule, as the rules read them.
+type Trace struct {
+	*stepping.Result
+	events   []history.Event
+	ttl      time.Duration
+	observed bool // the servers' log shows the holder and its lease
+
+	calls, returns map[int64]*history.Event
+	holds          []*hold    // in the order of their grants
+	commands       []*command // as they were sent
+	writes         []*command // those that could write and have run, in that order
+}
+
+// Read builds the trace of a schedule.
+func Read(r *stepping.Result) *Trace {
+	t := &Trace{
+		Result: r, events: r.History.Events, ttl: r.History.Header.TTL, observed: stepping.Observed(r.Can),
+		calls: map[int64]*history.Event{}, returns: map[int64]*history.Event{},
+	}
+	for i := range t.events {
+		e := &t.events[i]
+		switch e.Kind {
+		case history.Call:
+			t.calls[e.Op] = e
+		case history.Return:
+			t.returns[e.Op] = e
+		}
+		t.followHolds(e)
+	}
+	for _, s := range r.Steps {
+		c := &command{Step: s, call: t.calls[s.Op], answer: t.returns[s.Op]}
+		t.commands = append(t.commands, c)
+		if s.Ran && s.Writes {
+			t.writes = append(t.writes, c)
+		}
+	}
+	slices.SortStableFunc(t.writes, func(a, b *command) int { return cmp.Compare(a.RanAt, b.RanAt) })
+	t.findEffects()
+	t.findRenewals()
+	return t
+}
+
+// client returns the client of a host. Threads share one.
+func (t *Trace) client(host string) int {
+	for _, s := range t.Steps {
+		if s.Host == host {
+			return s.Client
+		}
+	}
+	return 0 // a thread without a command belongs to the first host
+}
+
+func (t *Trace) hitBy(kind stepping.Kind) bool {
+	return slices.ContainsFunc(t.Hits, func(h stepping.Hit) bool { return h.Kind == kind })
+}
+
+// hasFault reports whether more than the order of the hosts has changed.
+func (t *Trace) hasFault() bool {
+	return slices.ContainsFunc(t.Hits, func(h stepping.Hit) bool { return h.Kind != stepping.Switch })
+}
+
+// lastOf returns the last element that matches, or nil.
+func lastOf[T any](all []*T, match func(*T) bool) *T {
+	for _, one := range slices.Backward(all) {
+		if match(one) {
+			return one
+		}
+	}
+	return nil
+}
+
+func isExit(e *history.Event) bool { return e.Kind == history.Exit }
+
+func isSuccess(e *history.Event) bool { return e.Kind == history.Return && e.Result == history.OK }
+
+func isGrant(e *history.Event) bool { return isSuccess(e) && e.Do == history.Acquire }
+
+func (t *Trace) took(answer *history.Event) time.Duration { return answer.T - t.calls[answer.Op].T }

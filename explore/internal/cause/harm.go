@@ -1,0 +1,56 @@
+package cause
+
+import (
+	"slices"
+
+	"lockchaos/checker"
+	"lockchaos/explore/internal/bug"
+)
+
+// Harm says how bad a cause is.
+type Harm string
+
+// The harms.
+const (
+	TwoHolders  Harm = "two holders"
+	LostHold    Harm = "a holder loses the lock"
+	OldToken    Harm = "a later holder has no greater token"
+	NoHolder    Harm = "nobody gets the lock"
+	Stops       Harm = "a client stops working"
+	WrongAnswer Harm = "a wrong answer"
+	NotShown    Harm = "no harm shown"
+)
+
+// Rank is lowest for the worst harm.
+func (h Harm) Rank() int {
+	return slices.Index([]Harm{TwoHolders, LostHold, OldToken, NoHolder, Stops, WrongAnswer, NotShown}, h)
+}
+
+// shownHarm returns the harm that has happened in a schedule. event shows it, and is 0 if the finding itself does.
+func shownHarm(x *bug.Failure, risk Harm) (_ Harm, event int64) {
+	switch {
+	case x.ID == checker.DoubleGrant, x.ID == checker.StaleHolder:
+		return TwoHolders, 0
+	case x.ID == checker.Crash, x.Hangs():
+		return Stops, 0
+	case x.ID == checker.TokenRegression:
+		return OldToken, 0
+	case x.GaveUpEarly():
+		return WrongAnswer, 0
+	case x.ID == checker.LongLease && x.LateRefusal() != 0:
+		return NoHolder, x.LateRefusal()
+	case x.ID == checker.LongLease, x.ID == checker.SharedOwner:
+		return NotShown, 0
+	case risk != TwoHolders && x.ID != checker.ForeignExtend:
+		return risk, 0
+	case x.SecondHolder() != 0:
+		return TwoHolders, x.SecondHolder()
+	case x.ID == checker.EarlyLoss, x.ID == checker.SilentReacquire:
+		return LostHold, 0
+	case x.ID != checker.ForeignRelease:
+		return WrongAnswer, 0
+	case x.Loss() != 0:
+		return LostHold, x.Loss()
+	}
+	return NotShown, 0
+}
