@@ -18,20 +18,22 @@ import (
 // noCall is the number of the call of a thread that is in none.
 const noCall = math.MaxUint64
 
-// parseCall reads the number and the first argument from the start of the file syscall.
-func parseCall(text []byte) (number uint64, first uint32) {
+// parseCall reads the number and two arguments from the start of the file syscall.
+func parseCall(text []byte) (number uint64, arguments [2]uint64) {
 	word, rest, _ := bytes.Cut(text, []byte(" 0x"))
 	number, err := strconv.ParseUint(string(word), 10, 64)
 	if err != nil {
-		return noCall, 0
+		return noCall, arguments
 	}
-	word, _, _ = bytes.Cut(rest, []byte(" "))
-	argument, _ := strconv.ParseUint(string(word), 16, 64) // the kernel prints one for each call
-	return number, uint32(argument)
+	for i := range arguments {
+		word, rest, _ = bytes.Cut(rest, []byte(" 0x"))
+		arguments[i], _ = strconv.ParseUint(string(word), 16, 64) // the kernel prints six for each call
+	}
+	return number, arguments
 }
 
 // waitsForProgram reports whether only a program or the caller can end a blocked call without a timeout.
-func (tr *tracer) waitsForProgram(t *thread, number uint64, first uint32) bool {
+func (tr *tracer) waitsForProgram(t *thread, number uint64, arguments [2]uint64) bool {
 	switch number {
 	case unix.SYS_WAIT4, unix.SYS_WAITID, unix.SYS_RT_SIGSUSPEND, unix.SYS_RESTART_SYSCALL,
 		unix.SYS_ACCEPT, unix.SYS_ACCEPT4, unix.SYS_CONNECT,
@@ -39,7 +41,11 @@ func (tr *tracer) waitsForProgram(t *thread, number uint64, first uint32) bool {
 		unix.SYS_SEMOP, unix.SYS_MSGRCV, unix.SYS_MSGSND, unix.SYS_MQ_TIMEDRECEIVE, unix.SYS_MQ_TIMEDSEND:
 		return true
 	case unix.SYS_READ, unix.SYS_READV, unix.SYS_PREADV2, unix.SYS_WRITE, unix.SYS_WRITEV, unix.SYS_PWRITEV2, unix.SYS_SPLICE, unix.SYS_TEE:
-		return t.isChannel(first)
+		return t.isChannel(uint32(arguments[0]))
+	case unix.SYS_OPEN:
+		return t.namesPipe(unix.AT_FDCWD, arguments[0])
+	case unix.SYS_OPENAT:
+		return t.namesPipe(int32(arguments[0]), arguments[1])
 	case unix.SYS_FLOCK, unix.SYS_FCNTL:
 		return tr.holdsFileLockFor(t.pid)
 	}
@@ -56,10 +62,28 @@ func (t *thread) isChannel(fd uint32) bool {
 	if start[0] != '/' { // it is on no file system
 		return true
 	}
+	kind := kindOfFile(path)
+	return kind == unix.S_IFIFO || kind == unix.S_IFCHR
+}
+
+// namesPipe reports whether the path at an address is a named pipe. A runtime may wait there for a debugger for ever.
+func (t *thread) namesPipe(folder int32, pathAt uint64) bool {
+	path, _, _ := strings.Cut(string(t.read(pathAt, unix.PathMax)), "\x00")
+	from := fmt.Sprint("fd/", folder)
+	switch {
+	case strings.HasPrefix(path, "/"):
+		from = "root"
+	case folder == unix.AT_FDCWD:
+		from = "cwd"
+	}
+	return kindOfFile(fmt.Sprintf("/proc/%d/%s/%s", t.id, from, path)) == unix.S_IFIFO
+}
+
+// kindOfFile returns the type in the mode of a file, or 0 if that is unknown.
+func kindOfFile(path string) uint16 {
 	var file unix.Statx_t
-	err := unix.Statx(unix.AT_FDCWD, path, unix.AT_STATX_DONT_SYNC, unix.STATX_TYPE, &file)
-	kind := file.Mode & unix.S_IFMT
-	return err == nil && (kind == unix.S_IFIFO || kind == unix.S_IFCHR)
+	_ = unix.Statx(unix.AT_FDCWD, path, unix.AT_STATX_DONT_SYNC, unix.STATX_TYPE, &file)
+	return file.Mode & unix.S_IFMT
 }
 
 // holdsFileLockFor reports whether a program of this clock has the lock of a file for which a process waits.

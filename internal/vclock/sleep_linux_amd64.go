@@ -75,7 +75,7 @@ func (tr *tracer) sleeps(t *thread) bool {
 	if errno != 0 || bytes.HasPrefix(call, []byte("running")) {
 		return isGone(errno)
 	}
-	number, first := parseCall(call)
+	number, arguments := parseCall(call)
 	t.deaf = number == unix.SYS_FUTEX || number == unix.SYS_PAUSE
 	if _, waits := timedCalls[number]; waits || t.deaf { // these calls wait for no file
 		return true
@@ -85,7 +85,7 @@ func (tr *tracer) sleeps(t *thread) bool {
 		return isGone(errno)
 	}
 	state := stat[bytes.LastIndexByte(stat, ')')+2] // it follows the id, and a name of at most 15 bytes
-	return state == 'Z' || state == 'S' && tr.waitsForProgram(t, number, first)
+	return state == 'Z' || state == 'S' && tr.waitsForProgram(t, number, arguments)
 }
 
 func isGone(errno unix.Errno) bool { return errno == unix.ESRCH || errno == unix.EBADF }

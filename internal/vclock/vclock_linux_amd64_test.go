@@ -174,6 +174,7 @@ ticks = ctypes.CFUNCTYPE(ctypes.c_long)(ctypes.addressof(ctypes.c_char.from_buff
 		"the time stamp counter":      {counter + "first = ticks(); time.sleep(5)\nprint((ticks() - first) // 5_000_000)", fmt.Sprint(counterRate(), " 5.0")},
 		"a read of a socket":          {"a, b = socket.socketpair(); threading.Timer(2, b.send, (b'x',)).start(); os.read(a.fileno(), 1)", "2.0"},
 		"a file that a sleeper locks": {"a = open('/proc/self/fd/1'); b = open(a.name); libc.flock(a.fileno(), 2); threading.Timer(2, a.close).start(); libc.flock(b.fileno(), 2)", "2.0"},
+		"a named pipe":                {"p = os.readlink('/proc/self/fd/1') + '-pipe'; os.mkfifo(p); threading.Timer(2, os.open, (p, 1)).start(); open(p).close()", "2.0"},
 		"an ignored signal":           {child + `print(call(7, 0, 0, 5000))`, "0 5.0"},
 		"a handled signal":            {child + handler + "rest = words(0, 0)\nprint(call(35, words(5, 0), rest), rest[0])", "-1 3 2.0"},
 	} {
@@ -341,22 +342,18 @@ func TestTrouble(t *testing.T) {
 // A thread that waits for a file can have the state of a sleeper, as on FUSE. Here, the test withholds the file.
 func TestWaitForAFileHoldsTheClock(t *testing.T) {
 	testtier.Needs(t, testtier.Python)
-	for name, script := range map[string]string{"open": `os.mkfifo(path + "-pipe"); open(path + "-pipe")`, "lock": `libc.flock(os.open(path, 0), 2)`} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			file, err := os.Create(filepath.Join(t.TempDir(), "log"))
-			if err != nil || syscall.Flock(int(file.Fd()), syscall.LOCK_EX) != nil {
-				t.Fatal("cannot lock a file:", err)
-			}
-			defer file.Close()
-			c := newClock(t)
-			start(t, c, 0, python(fmt.Sprintf("path = %q; time.sleep(1); %s", file.Name(), script))...)
-			mustPass(t, c, 0)
-			c.stallLimit = 300 * time.Millisecond
-			if err := c.Pass(time.Minute); err == nil || !strings.Contains(err.Error(), "has waited for a file") {
-				t.Errorf("the time ran on: %v", err)
-			}
-		})
+	t.Parallel()
+	file, err := os.Create(filepath.Join(t.TempDir(), "log"))
+	if err != nil || syscall.Flock(int(file.Fd()), syscall.LOCK_EX) != nil {
+		t.Fatal("cannot lock a file:", err)
+	}
+	defer file.Close()
+	c := newClock(t)
+	start(t, c, 0, python(fmt.Sprintf("time.sleep(1); libc.flock(os.open(%q, 0), 2)", file.Name()))...)
+	mustPass(t, c, 0)
+	c.stallLimit = 300 * time.Millisecond
+	if err := c.Pass(time.Minute); err == nil || !strings.Contains(err.Error(), "has waited for a file") {
+		t.Errorf("the time ran on: %v", err)
 	}
 }
 
@@ -371,9 +368,10 @@ func TestOnlyChannelsLetAReaderSleep(t *testing.T) {
 		fmt.Sprintf("0 %#x 0x7f00 0x1", pipe.Fd()): true,
 		fmt.Sprintf("0 %#x 0x7f00 0x1", file.Fd()): false,
 		fmt.Sprintf("-1 %#x 0x7f00", pipe.Fd()):    false, // a page fault
+		"74 0x3 0x0 0x0":                           false, // fsync
 	} {
-		number, first := parseCall([]byte(line))
-		if got := new(tracer).waitsForProgram(&thread{id: os.Getpid()}, number, first); got != want {
+		number, arguments := parseCall([]byte(line))
+		if got := new(tracer).waitsForProgram(&thread{id: os.Getpid()}, number, arguments); got != want {
 			t.Errorf("%s: sleeps %t", line, got)
 		}
 	}
