@@ -3,6 +3,7 @@ package search
 import (
 	"context"
 	"slices"
+	"strings"
 
 	"lockchaos/explore/internal/cause"
 	"lockchaos/explore/internal/stepping"
@@ -17,7 +18,7 @@ func (plan Search) Remains(ctx context.Context, saved Case) (left *cause.Cause, 
 	}
 	found, known := o.Faults, o.conclusive()
 	if o.Diverged {
-		found, known = plan.atOtherCommands(ctx, stepping.Schedule{Situation: saved.Situation, Calls: saved.Calls}, saved.Deviations)
+		found, known = plan.nearby(ctx, saved.Schedule)
 	} else if !known {
 		return nil, false
 	}
@@ -29,6 +30,17 @@ func (plan Search) Remains(ctx context.Context, saved Case) (left *cause.Cause, 
 		return nil, known
 	}
 	return &found[i], true
+}
+
+// nearby runs the faults of a schedule on a lock with other commands. Shrinking may have removed the only call in which
+// they can now happen, so the whole situation is the second choice.
+func (plan Search) nearby(ctx context.Context, saved stepping.Schedule) (found []cause.Cause, known bool) {
+	found, known = plan.atOtherCommands(ctx, stepping.Schedule{Situation: saved.Situation, Calls: saved.Calls}, saved.Deviations)
+	wasShrunk := saved.Generated() && !strings.HasPrefix(saved.Situation, stepping.CallerPrefix)
+	if known || found != nil || !wasShrunk {
+		return found, known
+	}
+	return plan.atOtherCommands(ctx, stepping.Schedule{Situation: saved.Situation}, saved.Deviations)
 }
 
 func trialOf(s stepping.Schedule) Job {
