@@ -261,6 +261,13 @@ bugs: TIMES := 1
 bugs: deps-test build
 	$(STATIC) test ./libraries/bugs -count=1 -timeout 0 -v -run '^TestScore$$/$(BUG)' -args -chaos "$(CURDIR)/chaos" -searches "$(abspath $(SEARCHES))" -times $(TIMES)
 
+# bugs-short replays the failures in explore/testdata/failures, and checks that a default search still plans them.
+# BUG chooses some as above. With ONLY=contention,lost-reply, it first saves a new failure of BUG from such a search.
+## the saved failures of known bugs (needs Maven, npm and pip)
+.PHONY: bugs-short
+bugs-short: deps-test build
+	$(STATIC) test ./explore -count=1 -timeout 0 -v -run '^TestSavedFailures$$/$(BUG)' -args -chaos "$(CURDIR)/chaos" -record "$(if $(BUG),$(ONLY))"
+
 # clock-test searches a library of each ecosystem ten times, five of them under load, and compares the counts. This takes
 # an hour. With EARLIER=PROGRAM, it also compares the times of six searches with another release, which takes hours.
 ## repeated searches on the virtual clock (needs Maven, npm and pip)

@@ -29,7 +29,7 @@ func TestEveryForm(t *testing.T) {
 				if len(searches) != 1 {
 					t.Fatalf("the search did not come to its end: %v", err)
 				}
-				if err := checkForm(expectedBugs(l, form), cmd.ProcessState.ExitCode(), searches[0]); err != nil {
+				if err := checkForm(expectedBugs(l, form), listedBugs(l, form), cmd.ProcessState.ExitCode(), searches[0]); err != nil {
 					t.Error(err)
 				}
 			})
@@ -45,8 +45,14 @@ func expectedBugs(l libraries.Library, form string) []*Bug {
 	})
 }
 
-// checkForm returns an error if a search has missed an expected bug, or accuses a form that has none.
-func checkForm(expected []*Bug, exitCode int, seen sightings) error {
+// listedBugs returns the entries of the record that a form may have on the newest version.
+func listedBugs(l libraries.Library, form string) []*Bug {
+	pkg := l.PackageOf(form)
+	return slices.DeleteFunc(Of(l.Ecosystem, pkg), func(b *Bug) bool { return b.In(l.Ecosystem, pkg, l.Version) == Absent || !b.InForm(form) })
+}
+
+// checkForm returns an error if a search has missed an expected bug, or shows one that is not listed.
+func checkForm(expected, listed []*Bug, exitCode int, seen sightings) error {
 	want := results.ExitExpected
 	if len(expected) > 0 {
 		want = results.ExitUnexpected
@@ -58,6 +64,11 @@ func checkForm(expected []*Bug, exitCode int, seen sightings) error {
 	for _, b := range expected {
 		if seen.first(b.Shows) == 0 {
 			errs = append(errs, fmt.Errorf("the search missed %s: it showed none of %s", fullName(b), b.Shows))
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(seen)) {
+		if !slices.ContainsFunc(listed, func(b *Bug) bool { return slices.Contains(b.Shows, name) }) {
+			errs = append(errs, fmt.Errorf("the search showed %s, which the record does not list", name))
 		}
 	}
 	return errors.Join(errs...)
@@ -77,9 +88,10 @@ func TestCheckForm(t *testing.T) {
 		{expected, 0, nil, "exit code 0, want 1"},
 		{expected, 2, both, "exit code 2, want 1"},
 		{expected, 1, sightings{"success-comes-too-late": 1}, "missed redis-py/repeated-acquire"},
+		{expected[:1], 1, both, "showed acquire-runs-twice, which the record does not list"},
 		{nil, 1, both, "exit code 1, want 0"},
 	} {
-		if got := fmt.Sprint(checkForm(c.expected, c.exitCode, c.seen)); !strings.Contains(got, c.want) {
+		if got := fmt.Sprint(checkForm(c.expected, c.expected, c.exitCode, c.seen)); !strings.Contains(got, c.want) {
 			t.Errorf("exit code %d with %v: got %s, want %s", c.exitCode, c.seen, got, c.want)
 		}
 	}

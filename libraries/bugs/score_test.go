@@ -114,6 +114,18 @@ func TestFloorIsPublished(t *testing.T) {
 	}
 }
 
+func TestSavedFailuresArePublished(t *testing.T) {
+	saved := slices.DeleteFunc(scored(), func(b *Bug) bool {
+		_, err := os.Stat(filepath.Join(repository, "explore/testdata/failures", fullName(b)+".json"))
+		return err != nil
+	})
+	want := fmt.Sprintf("replays a saved failure for %d of them", len(saved))
+	figures, err := os.ReadFile(filepath.Join(repository, "docs/figures.md"))
+	if err != nil || !strings.Contains(string(figures), want) {
+		t.Errorf("docs/figures.md does not say %q: %v", want, err)
+	}
+}
+
 func median(values []float64) float64 { return slices.Sorted(slices.Values(values))[len(values)/2] }
 
 // repaired reports whether a later version or a fork has fixed the bug. Passes alone does not tell,
