@@ -217,7 +217,7 @@ func TestLoopThatQueuesCommandsNeedsNoRealTime(t *testing.T) {
 	next := runVirtual(t, s, stepping.Job{Schedule: root}).Next
 	refusal := next[slices.IndexFunc(next, func(d stepping.Deviation) bool { return d.Kind == stepping.OutOfMemory })]
 	o := runVirtual(t, s, stepping.Job{Schedule: root.With(refusal)})
-	if len(o.Faults) != 1 || o.Faults[0].Guesses[0].Name != "call-floods-server" {
+	if len(o.Faults) != 1 || o.Faults[0].Breaches[0].Name != "call-floods-server" {
 		t.Errorf("got %+v", o.Faults)
 	}
 }
