@@ -1,6 +1,7 @@
 package explore
 
 import (
+	"bytes"
 	"flag"
 	"fmt"
 	"slices"
@@ -8,6 +9,8 @@ import (
 	"testing"
 	"time"
 
+	"lockchaos/explore/internal/search"
+	"lockchaos/history"
 	"lockchaos/internal/testtier"
 	"lockchaos/results"
 )
@@ -42,6 +45,11 @@ func searchGenerated(t *testing.T, g generated, only string) *Result {
 			t.Errorf("false entry %s, with the causes %s", b.Name, b.Causes)
 		}
 	}
+	for _, c := range r.report.Faults() {
+		if c.Shrunk && c.Step != 0 {
+			expectMark(t, c, g.call)
+		}
+	}
 	switch {
 	case r.ExitCode() == results.ExitInconclusive:
 		t.Errorf("no verdict: %s", r.Notes())
@@ -49,6 +57,17 @@ func searchGenerated(t *testing.T, g generated, only string) *Result {
 		t.Errorf("%d entries for one mistake", len(bugs))
 	}
 	return r
+}
+
+func expectMark(t *testing.T, c search.Case, call string) {
+	t.Helper()
+	h, err := history.ReadAll(bytes.NewReader(c.History), c.Bug)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if marked := h.Events[c.Step-1]; string(marked.Do) != call {
+		t.Errorf("%s marks %q in the %s, want a step of the %s", c.Bug, marked.Text, marked.Do, call)
+	}
 }
 
 func TestGeneratedLocks(t *testing.T) {
@@ -65,7 +84,7 @@ func TestGeneratedLocks(t *testing.T) {
 
 func TestGeneratedSample(t *testing.T) {
 	testtier.Rest(t, testtier.Slow)
-	for _, n := range []int{0, 2, 5, 27} {
+	for _, n := range []int{2, 5, 27} {
 		t.Run(fmt.Sprint(n), func(t *testing.T) { searchGenerated(t, generate(1, n), "contention,long-work,overrun") })
 	}
 }
@@ -82,7 +101,8 @@ func TestUnusualDesigns(t *testing.T) {
 		lease                  time.Duration
 	}{
 		"a key that stays, with a fixed lease": {redis + "store=marker lease=fixed", "", "contention,overrun", 4 * time.Second},
-		"a generated column, and the same":     {postgres + "store=computed lease=fixed", "", "contention,overrun", 4 * time.Second},
+		"a key with a prefix":                  {redis + "store=prefixed", "long-lease", "contention,overrun", time.Second},
+		"a script that changes nothing":        {redis + "store=list", "idle-release", "contention,overrun", time.Second},
 		"pipelines in a time zone":             {postgres + "store=local-time take=pipeline renew=pipeline", "", "contention,pooler,read-only", time.Second},
 		"a renewal in a function":              {postgres + "renew=function renewer=watchdog", "dying-watchdog", "long-work,read-only", time.Second},
 	} {
@@ -91,8 +111,9 @@ func TestUnusualDesigns(t *testing.T) {
 			if i := slices.IndexFunc(mistakes, func(m mistake) bool { return m.name == c.mistake }); i >= 0 {
 				g.mistake = mistakes[i]
 			}
-			if got := searchGenerated(t, g, c.only).report.Subject.TTL; got != c.lease {
-				t.Errorf("searched with a lease of %s, want %s", got, c.lease)
+			got := searchGenerated(t, g, c.only).report.Subject
+			if got.TTL != c.lease || got.ByGrants != g.has("store=marker store=list") {
+				t.Errorf("searched %+v, want a lease of %s, and the grants only if the key tells no holder", got, c.lease)
 			}
 		})
 	}

@@ -27,25 +27,26 @@ const sqlWays = "statement function transaction pipeline"
 type mistake struct {
 	name  string
 	needs string // choices of which the lock must have one
+	call  string // has the wrong step
 	bugs  string // the names that are true of it
 }
 
 var mistakes = []mistake{
-	{"blind-take", "", "acquire-ignores-holder acquire-ignores-owner set-ignores-owner"},
-	{"blind-renew", "renewer=caller", "extend-ignores-owner"},
-	{"blind-release", "", "release-ignores-owner"},
-	{"racy-take", "", "acquire-ignores-holder acquire-checks-too-early set-checks-too-early"},
-	{"racy-renew", "renewer=caller", "extend-checks-too-early"},
-	{"racy-release", "", "release-checks-too-early"},
-	{"reused-owner", "release=eval release=evalsha release=statement release=function", "release-hits-next-hold"},
-	{"late-take", "renewer=nobody renewer=caller", "success-comes-too-late"},
-	{"short-lease", "lease=asked", "acquire-claims-too-much"},
-	{"long-lease", "lease=asked", "acquire-sets-long-lease"},
-	{"ignored-refusal", "renewer=caller", "extend-claims-too-much"},
-	{"dying-watchdog", "renewer=watchdog", "renewal-stops-after-error"},
-	{"idle-release", "", "release-leaves-lock"},
-	{"raising-release", "", "release-raises"},
-	{"client-clock", "server=postgres", "lock-trusts-clock"},
+	{"blind-take", "", "acquire", "acquire-ignores-holder acquire-ignores-owner set-ignores-owner"},
+	{"blind-renew", "renewer=caller", "extend", "extend-ignores-owner"},
+	{"blind-release", "", "release", "release-ignores-owner"},
+	{"racy-take", "", "acquire", "acquire-ignores-holder acquire-checks-too-early set-checks-too-early"},
+	{"racy-renew", "renewer=caller", "extend", "extend-checks-too-early"},
+	{"racy-release", "", "release", "release-checks-too-early"},
+	{"reused-owner", "release=eval release=evalsha release=statement release=function", "release", "release-hits-next-hold"},
+	{"late-take", "renewer=nobody renewer=caller", "acquire", "success-comes-too-late"},
+	{"short-lease", "lease=asked", "acquire", "acquire-claims-too-much"},
+	{"long-lease", "lease=asked", "acquire", "acquire-sets-long-lease"},
+	{"ignored-refusal", "renewer=caller", "extend", "extend-claims-too-much"},
+	{"dying-watchdog", "renewer=watchdog", "renewal", "renewal-stops-after-error"},
+	{"idle-release", "", "release", "release-leaves-lock"},
+	{"raising-release", "", "release", "release-raises"},
+	{"client-clock", "server=postgres", "acquire", "lock-trusts-clock"},
 }
 
 // generated is a lock whose truth is known.

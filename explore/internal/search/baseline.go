@@ -18,6 +18,14 @@ func (plan *Search) Understand(ctx context.Context, equip func() error) (notes [
 	if err != nil {
 		return nil, err
 	}
+	if key := o.Baseline.OtherKey; key != "" && plan.Subject.Key == "" {
+		plan.Subject.Key = key
+		if err := equip(); err != nil {
+			return nil, err
+		}
+		notes, err = plan.Understand(ctx, equip)
+		return append([]string{fmt.Sprintf("The lock wrote only the key %q, so the search observed that.", key)}, notes...), err
+	}
 	fitted := plan.Subject
 	if why := o.Baseline.Unreadable; why != "" && !o.Busy {
 		fitted.ByGrants = true

@@ -140,11 +140,13 @@ func isClosed(err error) bool {
 
 // nextTurn waits for a round trip to a server. The server writes all replies, messages and changes of one
 // turn of its loop before it reads again, so those of the last answered command have arrived then.
-func (s *stage) nextTurn(node int) error {
+func (s *stage) nextTurn(node int) error { return s.control(node).exchange("PING") }
+
+func (s *stage) control(node int) *conn {
 	if s.controls[node] == nil {
 		s.controls[node] = &conn{stage: s, node: node, login: true}
 	}
-	return s.controls[node].exchange("PING")
+	return s.controls[node]
 }
 
 func (c *conn) answered(within time.Duration) bool {

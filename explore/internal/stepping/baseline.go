@@ -2,6 +2,7 @@ package stepping
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"lockchaos/history"
@@ -11,6 +12,8 @@ import (
 type Baseline struct {
 	// Unreadable says why the key of the lock does not tell its holder. It is empty if the key does.
 	Unreadable string
+	// OtherKey is the only key that the hosts wrote in place of the expected one, in the form of Subject.Key.
+	OtherKey string
 	// Expiry is the time to live of the key at the first grant, or 0 if the record has none.
 	Expiry time.Duration
 	// Rival is the result of Job.RivalAfter.
@@ -68,7 +71,23 @@ func (p *play) baseline() Baseline {
 		b.Unreadable = whyUnreadable(p.History.Events)
 		b.Expiry = firstExpiry(p.History.Events)
 	}
+	if p.Unseen {
+		b.OtherKey = onlyOtherKey(p.History.Events, p.log.name)
+	}
 	return b
+}
+
+func onlyOtherKey(events []history.Event, lock string) string {
+	var keys []string
+	for _, e := range events {
+		if e.Code == history.CodeOtherKey && !slices.Contains(keys, e.Text) {
+			keys = append(keys, e.Text)
+		}
+	}
+	if len(keys) != 1 || strings.Count(keys[0], lock) != 1 {
+		return ""
+	}
+	return strings.Replace(keys[0], lock, "{lock}", 1)
 }
 
 // firstTry counts a slow grant as a refusal, because the lock has then tried again by itself.

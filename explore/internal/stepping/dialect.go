@@ -21,6 +21,8 @@ type dialect interface {
 	failed(reply []byte) bool
 	// mayHaveChanged is false if a command or its reply shows that it has changed nothing.
 	mayHaveChanged(m *command, reply []byte) bool
+	// hidesEffect reports whether neither the record nor the reply will show what a command has changed.
+	hidesEffect(Subject, *command) bool
 
 	// mayRefuse reports whether a real server could answer a command that writes with the error of a deviation.
 	mayRefuse(*command, Kind) bool
@@ -40,6 +42,15 @@ func (s Subject) dialect() dialect {
 		return sql{}
 	}
 	return redis{}
+}
+
+// dataVersion asks the server only for a command that hides its effect. Otherwise it returns "".
+func (l *Lane) dataVersion(c *connection, m *command) string {
+	server, canTell := c.Conn.(Versioned)
+	if !canTell || c.multi && m.name != "EXEC" || !l.dialect.hidesEffect(l.subject, m) {
+		return ""
+	}
+	return server.DataVersion()
 }
 
 func (l *Lane) allows(k Kind) bool { return !slices.Contains(l.dialect.lacks(), k) }

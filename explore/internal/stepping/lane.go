@@ -154,8 +154,8 @@ func (l *Lane) Run(ctx context.Context, job Job) (*Result, error) {
 	}
 	l.stage.EndRecord()
 	l.requests += p.log.NextOp()
-	p.log.attribute()
 	p.Baseline = p.baseline()
+	p.log.attribute()
 	return &p.Result, p.err
 }
 

@@ -83,12 +83,14 @@ func (p *play) runStep(c *connection, m *command) ([]byte, error) {
 	s.ID.Nth = p.ran[same]
 	p.ran[same]++
 	s.After, _ = p.log.Last()
+	version := p.dataVersion(c, m)
 	reply, err := p.runUnlessMuted(c, m)
 	s.UpTo, _ = p.log.Last()
 	s.RanAt = p.elapsed()
 	s.Ran = err == nil && !p.dialect.failed(reply)
 	s.Blocked = reply == nil
-	s.Idle = !p.dialect.mayHaveChanged(m, reply)
+	sameData := version != "" && !s.Blocked && version == p.dataVersion(c, m)
+	s.Idle = sameData || !p.dialect.mayHaveChanged(m, reply)
 	c.unanswered = append(c.unanswered, s)
 	return reply, err
 }

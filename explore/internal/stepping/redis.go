@@ -94,6 +94,8 @@ func (redis) pushWords(awaited bool) string {
 
 func (d redis) mayHaveChanged(m *command, _ []byte) bool { return d.writes(m) }
 
+func (d redis) hidesEffect(s Subject, m *command) bool { return s.ByGrants && d.writes(m) }
+
 func (redis) mayRefuse(*command, Kind) bool { return true }
 
 func (redis) refuse(c *connection, _ *command, kind Kind) (reply []byte, err error) {

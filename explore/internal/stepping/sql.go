@@ -23,7 +23,7 @@ const (
 )
 
 // SQLSync is the text of the Sync that commits a pipeline.
-const SQLSync = "SYNC"
+const SQLSync = "COMMIT of a pipeline"
 
 // Session is a Conn to PostgreSQL.
 type Session interface {

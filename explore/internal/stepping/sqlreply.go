@@ -29,9 +29,14 @@ func (sql) failed(reply []byte) (failed bool) {
 	return failed
 }
 
+func (d sql) hidesEffect(_ Subject, m *command) bool { return m.name == "WRITE" && !d.countsChanges(m) }
+
+func (d sql) countsChanges(m *command) bool {
+	return slices.Contains([]string{"INSERT", "UPDATE", "DELETE", "MERGE"}, d.title(m))
+}
+
 func (d sql) mayHaveChanged(m *command, reply []byte) bool {
-	countsChanges := slices.Contains([]string{"INSERT", "UPDATE", "DELETE", "MERGE", "EXECUTE"}, d.title(m))
-	changedNoRow := countsChanges && d.replyText(reply) == rowWords("UPDATE 0")
+	changedNoRow := d.countsChanges(m) && d.replyText(reply) == rowWords("UPDATE 0")
 	return m.name == "LOCK" || m.name == "WRITE" && !changedNoRow
 }
 

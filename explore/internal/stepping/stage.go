@@ -111,6 +111,12 @@ type Conn interface {
 	Close()
 }
 
+// Versioned is a Conn that can tell whether a command has changed any data.
+type Versioned interface {
+	// DataVersion returns a text that each write changes, or "" if the server cannot tell.
+	DataVersion() string
+}
+
 // Input is something that a host or a node has sent.
 type Input struct {
 	Host  int
