@@ -45,7 +45,10 @@ func searchGenerated(t *testing.T, g generated, only string) *Result {
 			t.Errorf("false entry %s, with the causes %s", b.Name, b.Causes)
 		}
 	}
-	for _, c := range r.report.Faults() {
+	for _, c := range r.report.Cases {
+		if r.report.Subject.ByGrants && bytes.Contains(c.History, []byte(`"how":"set"`)) {
+			t.Errorf("the trace of %s interprets a key that tells no holder", c.Situation)
+		}
 		if c.Shrunk && c.Step != 0 {
 			expectMark(t, c, g.call)
 		}
@@ -103,6 +106,7 @@ func TestUnusualDesigns(t *testing.T) {
 		"a key that stays, with a fixed lease": {redis + "store=marker lease=fixed", "", "contention,overrun", 4 * time.Second},
 		"a key with a prefix":                  {redis + "store=prefixed", "long-lease", "contention,overrun", time.Second},
 		"a script that changes nothing":        {redis + "store=list", "idle-release", "contention,overrun", time.Second},
+		"errors without a record":              {redis + "store=marker", "no-reconnect", "contention,lost-reply", time.Second},
 		"pipelines in a time zone":             {postgres + "store=local-time take=pipeline renew=pipeline", "", "contention,pooler,read-only", time.Second},
 		"a renewal in a function":              {postgres + "renew=function renewer=watchdog", "dying-watchdog", "long-work,read-only", time.Second},
 	} {

@@ -47,6 +47,7 @@ var mistakes = []mistake{
 	{"idle-release", "", "release", "release-leaves-lock"},
 	{"raising-release", "", "release", "release-raises"},
 	{"client-clock", "server=postgres", "acquire", "lock-trusts-clock"},
+	{"no-reconnect", "", "acquire", "acquire-fails-while-free"},
 }
 
 // generated is a lock whose truth is known.

@@ -12,6 +12,12 @@ func freeLockIsGranted(x *Failure) []breach {
 	switch {
 	case !x.isBlockage():
 		return nil
+	case x.lastingError() != nil:
+		b := breach{fact: failsWhileFree, words: x.finding() + ". Each try ended with an error, the last with " + x.lastingError().Text}
+		if x.is(checker.Wedge) && !x.staysFree() {
+			b.was = nameOf(string(history.Acquire), leavesLock)
+		}
+		return []breach{b}
 	case !x.is(checker.SleepingWaiter):
 		return []breach{{fact: failsWhileFree, words: x.finding(), vague: !x.staysFree()}}
 	case x.freedByExpiry():
@@ -20,6 +26,23 @@ func freeLockIsGranted(x *Failure) []breach {
 		return []breach{x.asFound(reliesOnSignal)}
 	}
 	return []breach{x.asFound(missesWakeUp)}
+}
+
+// lastingError returns the last acquire of a blockage in which all ended with an error, or nil. No lock has refused them.
+func (x *Failure) lastingError() (last *history.Event) {
+	if !x.is(checker.Wedge, checker.Lockout) {
+		return nil
+	}
+	for i := range x.events[:x.end] {
+		switch e := &x.events[i]; {
+		case e.Kind != history.Return || e.Do != history.Acquire || x.calls[e.Op].T < x.At:
+		case e.Result == history.Refused || e.Result == history.OK:
+			return nil
+		default:
+			last = e
+		}
+	}
+	return last
 }
 
 // freedByExpiry reports whether the lock became free during a wait, and its last holder had not released it.

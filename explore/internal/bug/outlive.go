@@ -95,7 +95,7 @@ func (x *Failure) leftByCall() []breach {
 		if x.is(checker.Wedge) {
 			left.was = nameOf(string(history.Acquire), leavesLock)
 		}
-	case e == nil, !x.is(checker.Orphan, checker.Wedge), x.is(checker.Wedge) && x.staysFree():
+	case e == nil, !x.is(checker.Orphan, checker.Wedge), x.is(checker.Wedge) && x.staysFree(), x.lastingError() != nil:
 		return nil
 	case x.returns[e.Op] == nil, e.Kind == history.Call && e.Do == history.Acquire: // it is only the first victim
 		return []breach{{fact: leavesLock, call: string(e.Do), words: x.finding(), vague: true}}

@@ -24,6 +24,9 @@ func (plan *Search) Understand(ctx context.Context, equip func() error) (notes [
 			return nil, err
 		}
 		notes, err = plan.Understand(ctx, equip)
+		if plan.Subject.ByGrants {
+			return notes, err
+		}
 		return append([]string{fmt.Sprintf("The lock wrote only the key %q, so the search observed that.", key)}, notes...), err
 	}
 	fitted := plan.Subject

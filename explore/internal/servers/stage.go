@@ -74,6 +74,9 @@ func stageOn(ctx context.Context, s stepping.Subject, c *local.Cluster) *stage {
 
 func specOf(s stepping.Subject) cluster.Spec {
 	spec := cluster.Spec{Name: s.Name, Lock: stepping.LockName, LockKey: s.Key, TTL: s.TTL}
+	if s.ByGrants { // a record of its key would put our misreading into the traces
+		spec.LockKey = "lockchaos-unobserved:{lock}"
+	}
 	for _, name := range stepping.NodeNames[:s.Nodes] {
 		spec.Nodes = append(spec.Nodes, cluster.NodeSpec{Name: name, Kind: s.Server})
 	}
@@ -177,7 +180,7 @@ func (s *stage) Restart(nodes []int) error {
 
 func (s *stage) Record(rec *history.Recorder) (string, error) {
 	s.schedules++
-	if s.subject.Key == "" {
+	if s.subject.Key == "" && !s.subject.ByGrants {
 		s.cluster.SetLockKey(s.can.Key)
 	}
 	prefix := fmt.Sprintf("schedule-%d-", s.schedules)

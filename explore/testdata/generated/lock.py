@@ -22,18 +22,25 @@ class Client:
     def __init__(self, init: dict[str, Any]) -> None:
         self.store = Store(init, PARTS)
         self.mutex = threading.Lock()
+        self.broken = False
         self.identity = os.urandom(8).hex()
         self.ttl_ms = FIXED_LEASE_MS if PARTS["lease"] == "fixed" else int(init["ttl_ms"])
         self.sent_ms = {"short-lease": self.ttl_ms // 10, "long-lease": self.ttl_ms * 10}.get(MISTAKE, self.ttl_ms)
 
     def change(self, step: str, name: str, owner: str) -> bool:
         """Takes a free lock, or renews or releases that of the owner."""
+        racy = MISTAKE == f"racy-{step}"
+        checked = not racy and MISTAKE != f"blind-{step}"
         with self.mutex:
-            racy = MISTAKE == f"racy-{step}"
-            if racy and not self.store.allows(step, name, owner):
-                return False
-            checked = not racy and MISTAKE != f"blind-{step}"
-            return self.store.change(step, name, owner, self.sent_ms, checked)
+            if self.broken:
+                raise ConnectionError("the connection is closed")
+            try:
+                if racy and not self.store.allows(step, name, owner):
+                    return False
+                return self.store.change(step, name, owner, self.sent_ms, checked)
+            except ConnectionError:
+                self.broken = MISTAKE == "no-reconnect" and step == "take"
+                raise
 
     def acquire(self, name: str) -> Optional[Grant]:
         hold = Hold(self, name)
