@@ -38,7 +38,8 @@ func changesOnlyItsHold(x *Failure) (all []breach) {
 	case checker.ForeignExtend:
 		all = append(all, breach{fact: ignoresOwner, call: string(history.Extend), words: x.finding(), vague: true})
 	case checker.SilentReacquire:
-		all = append(all, x.asFound(retakesLock))
+		retake := lastOf(x.ran, func(c *command) bool { return c.made != nil && c.made.Change.How == history.ChangeSet && !c.acquires() })
+		all = append(all, breach{fact: retakesLock, step: retake, words: x.finding()})
 	case checker.SharedOwner:
 		all = append(all, x.asFound(isShared))
 	}
