@@ -60,7 +60,8 @@ func (x *Failure) leftByDeath() []breach {
 	if exit == nil {
 		return nil
 	}
-	if i := slices.IndexFunc(x.commands, func(c *command) bool { return c.Host == exit.Host && c.SentAt > exit.T }); i >= 0 {
+	// A dead host in a kept process is only cut off. It still sends commands, but they never run.
+	if i := slices.IndexFunc(x.commands, func(c *command) bool { return c.Host == exit.Host && c.SentAt > exit.T && c.Ran }); i >= 0 {
 		return []breach{{fact: outlivesProgram, step: x.commands[i], words: "the program of " + exit.Host + " ended, but its process went on sending commands for the lock"}}
 	}
 	tookOver := x.last(func(e *history.Event) bool { return isGrant(e) && e.Seq > exit.Seq && e.T <= x.At }) != nil
