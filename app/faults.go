@@ -5,7 +5,6 @@ import (
 	"slices"
 	"time"
 
-	"lockchaos/cluster/witness"
 	"lockchaos/internal/rediscmd"
 )
 
@@ -29,10 +28,6 @@ var Faults = []Fault{NoLock, Expire, LostAnswer, Steal, SlowAcquire, LostRelease
 const (
 	// maxHits is the maximum number of times that a fault hits each kind of lock.
 	maxHits = 3
-	// rival is the owner that an experiment writes into a stolen lock. The lock expires after
-	// rivalLease.
-	rival      = "lockchaos-rival"
-	rivalLease = 300 * time.Millisecond
 	// longestLease is the longest lease for which SlowAcquire delays a reply.
 	longestLease = 5 * time.Second
 	// outage is how long Redis is down.
@@ -114,21 +109,7 @@ func (e *experiment) beforeLock(c *command, u *use) (send bool) {
 		h.dropped = append(h.dropped, c.front.node)
 		return false
 	case e.Fault == Steal && e.replace(h, c.front, rival):
-		u.stolen = func(before, after witness.Look) { e.recordStolen(c, u.key, h, before, after) }
-		if e.releases(c) {
-			h.triedAfterLoss = c.sent
-		}
-		look := ownedBy(rival)
-		look.Left = rivalLease
-		thief := e.enter(c, u.key, look, time.Now())
-		thief.ghost = true
-		if thief.field != "" { // older servers have no TTL for a field
-			time.AfterFunc(rivalLease, func() {
-				e.mu.Lock()
-				defer e.mu.Unlock()
-				e.takeAway(thief)
-			})
-		}
+		u.theft = e.steal(c, u.key, h)
 	}
 	return true
 }
@@ -159,23 +140,6 @@ func (e *experiment) victim(c *command, key lockKey) *Hold {
 		return nil
 	}
 	return h
-}
-
-// recordStolen records the effect of a command on a lock that the experiment had just given to a
-// rival.
-func (e *experiment) recordStolen(c *command, key lockKey, loser *Hold, before, after witness.Look) {
-	if !slices.Contains(before.Marks, rival) || slices.Contains(after.Marks, rival) {
-		return
-	}
-	e.mu.Lock()
-	defer e.mu.Unlock()
-	if thief := e.holder(key, c.front.node); thief != nil && thief.Owner == rival {
-		e.leave(thief, c.front.node, Replaced, time.Now())
-	}
-	if !loser.destroyed {
-		loser.destroyed = true // count a Redlock once, not once for each server
-		e.Destroyed[e.known.pattern(key.name)]++
-	}
 }
 
 // acquired is called when an owner has got a lock on a server. It may delay the reply or drop it.

@@ -54,18 +54,24 @@ const changeLimit = 5 * time.Second
 // replace takes a lock from its owner on one server, and gives it to heir unless that is empty. It
 // reports whether the owner still had the lock. mu is held.
 func (o *observer) replace(h *Hold, f *redisFront, heir string) (done bool) {
+	done = o.handOver(h, f, heir, rivalWait)
+	if done {
+		o.leave(h, f.node, Taken, time.Now())
+		o.notify()
+	}
+	return done
+}
+
+// handOver changes the key as replace does, but records nothing. mu is held.
+func (o *observer) handOver(h *Hold, f *redisFront, heir string, lease time.Duration) (done bool) {
 	ctx, cancel := context.WithTimeout(context.Background(), changeLimit)
 	defer cancel()
 	err := f.in(ctx, h.db, func(c redis.Cmdable) (err error) {
-		done, err = c.Eval(ctx, replaceScript, []string{h.copy}, h.Owner, h.field, heir, rivalLease.Milliseconds()).Bool()
+		done, err = c.Eval(ctx, replaceScript, []string{h.copy}, h.Owner, h.field, heir, lease.Milliseconds()).Bool()
 		return err
 	})
 	if err != nil {
 		o.err = fmt.Errorf("cannot remove the lock %s from Redis at %s: %w", shorten(h.Key), f.url.Host, err)
-	}
-	if done {
-		o.leave(h, f.node, Taken, time.Now())
-		o.notify()
 	}
 	return done
 }

@@ -29,8 +29,8 @@ type use struct {
 	lock  bool
 	write *Write
 	look  int // the index of the look at the key; -1 if the reply shows the effect
-	// stolen is set if an experiment has just given the lock to a rival. It is called instead of observe.
-	stolen func(before, after witness.Look)
+	// theft is set if an experiment has just given the lock to a rival. It records the command instead of observe.
+	theft *theft
 }
 
 // decide returns what the proxy must do with a command.
@@ -167,6 +167,9 @@ func (r *redisConn) done(c *command, uses []use, befores, afters look.Keys, repl
 		if u.look >= 0 {
 			first, second = befores.List[u.look], afters.List[u.look]
 		}
+		if u.theft != nil {
+			defer u.theft.end()
+		}
 		changed := first.Differs(second)
 		if u.write != nil {
 			writes = true
@@ -187,8 +190,8 @@ func (r *redisConn) done(c *command, uses []use, befores, afters look.Keys, repl
 		} else if !whole {
 			continue
 		}
-		if u.stolen != nil {
-			u.stolen(before, after)
+		if u.theft != nil {
+			u.theft.record(before, after)
 		} else if h := r.observe(c, u.key, before, after); h != nil {
 			if err := r.user.acquired(h, r.disconnected); err != nil {
 				return nil, err
