@@ -34,6 +34,8 @@ type Lock struct {
 	AddedToken bool `json:"added_token,omitempty"`
 	// Caveats has notes on the library for the reader, such as its scaled timeouts. They come from checker.Verdict.
 	Caveats []string `json:"caveats,omitempty"`
+	// Changes has the lines to change, for a column with the settings of the user.
+	Changes []string `json:"lines_to_change,omitempty"`
 
 	Cost   Cost    `json:"cost"`
 	Fewest *Fewest `json:"fewest_deviations,omitempty"`
