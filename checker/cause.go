@@ -1,6 +1,7 @@
 package checker
 
 import (
+	"cmp"
 	"slices"
 
 	"lockchaos/checker/facts"
@@ -60,10 +61,13 @@ func cause(r *facts.Run, g1, g2 *facts.Grant, both int64) (cause string, lost *f
 			last = loss{}
 		}
 	}
-	if last.t != nil {
-		return last.cause, last.t
+	switch {
+	case last.t == nil:
+		return guessCause(r, g1, g2), nil
+	case onBystander(r, g1, g2, last):
+		return cmp.Or(guessCause(r, g1, g2), last.cause), nil
 	}
-	return guessCause(r, g1, g2), nil
+	return last.cause, last.t
 }
 
 // lastLoss returns the last loss of g1, up to a position, on a server that also gave g2 the lock.
@@ -187,6 +191,8 @@ func guessCause(r *facts.Run, g1, g2 *facts.Grant) string {
 	switch {
 	case !r.FailsOver():
 		return ""
+	case masterWasDead(r, g1, g2):
+		return CauseStateLoss
 	case struck(history.IsolatesMaster), struck(history.CutsLinks) && struck(history.ReplacesMaster), g1.KnownAfter(g2.Returned()):
 		return CauseSplit
 	case slices.ContainsFunc(r.Faults, func(f *facts.Fault) bool { return r.SplitsCluster(f) && f.Acted(r, from, g2.Returned()) }):
@@ -212,7 +218,8 @@ var explaining = map[string][]string{
 // both faults.
 func culprits(r *facts.Run, cause, node string, from, to int64) []*facts.Fault {
 	last := r.LastOf(explaining[cause], from, to, node)
-	if cause == CauseSplit && last == nil { // Sentinels replace a master that they cannot reach
+	byFailover := cause == CauseSplit || cause == CauseStateLoss && node == "" && r.FailsOver()
+	if byFailover && last == nil { // Sentinels replace a master that they cannot reach
 		last = r.LastOf([]string{history.DelaysMessages, history.StopsNode, history.EndsNode}, from, to, "")
 		if last != nil && last.Hits(r.IsHost) {
 			last = nil

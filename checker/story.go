@@ -63,6 +63,9 @@ func (j *judge) tellCause(g1, g2 *facts.Grant, cause string, lost *facts.Tenure)
 	}
 	switch cause {
 	case CauseStateLoss:
+		if first, second, differ := mastersOf(j.r, g1, g2); differ && node == "" {
+			return fmt.Sprintf(": the master changed from %s to %s, which did not have the lock of %s%s", first, second, loser, by)
+		}
 		if node == "" {
 			return ": the new master did not have the lock of " + loser + by
 		}

@@ -38,6 +38,8 @@ type Timeline struct {
 	// Clocks lists the intervals in which the clock of a node was wrong.
 	Clocks []Clock `json:"clocks,omitempty"`
 	Exits  []Exit  `json:"exits,omitempty"`
+	// Masters says which node was the master, if the servers have replicas.
+	Masters []Master `json:"masters,omitempty"`
 	// Moments lists the deciding moments in order of time. The story uses the same numbers.
 	Moments []Moment `json:"moments"`
 
@@ -169,6 +171,8 @@ func timeline(r *facts.Run, v *checker.Verdict) *Timeline {
 	fill(r, t)
 	t.Nodes, t.Keys = keys(r, t)
 	t.Clocks = clocks(r, t)
+	t.Masters = masters(r, t)
+	t.Moments = withPromotions(t)
 	return t
 }
 

@@ -47,6 +47,16 @@ func (p *picture) node(l *lane) {
 	}
 }
 
+// master draws a bar below the lane while the node is the master.
+func (p *picture) master(l *lane) {
+	for _, m := range p.t.Masters {
+		if m.Node == l.name {
+			words := m.Node + " is the master"
+			p.bars([]timeline.Interval{m.Interval}, l.y+l.h+2, masterTall, "master", words, words, "on")
+		}
+	}
+}
+
 // clock draws the error of the node's clock.
 func (p *picture) clock(l *lane) {
 	last := gutter

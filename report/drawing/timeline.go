@@ -22,6 +22,8 @@ const (
 	between   = 6.0
 	axisTall  = 40.0
 	faultRow  = 17.0
+
+	masterTall = 13.0 // below the lane of a node
 )
 
 // The maximum numbers of lanes, and of rows for fault labels.
@@ -77,6 +79,7 @@ func draw(t *timeline.Timeline, id string) *picture {
 			p.host(l)
 		case nodeLane:
 			p.node(l)
+			p.master(l)
 			p.clock(l)
 		case storeLane:
 			p.store(l)
@@ -103,6 +106,9 @@ func (p *picture) layout() {
 	for _, n := range first(p.t.Nodes, maxNodes, p.hasMoment) {
 		y -= strip - 4 // less space, because nodes have few moments
 		add(n, nodeLane, nodeTall)
+		if slices.ContainsFunc(p.t.Masters, func(m timeline.Master) bool { return m.Node == n }) {
+			y += masterTall + strip/2
+		}
 	}
 	add(timeline.LaneResource, storeLane, storeTall)
 	p.bottom = y
@@ -153,7 +159,7 @@ func (p *picture) laneBackgrounds() {
 		switch l.kind {
 		case hostLane:
 			p.text(gutter-50, l.y+19, class, name)
-			p.text(gutter-12, l.y+14, "mute end", "belief")
+			p.text(gutter-12, l.y+14, "mute end", "thinks")
 			p.text(gutter-12, l.y+30, "mute end", "lease")
 			if len(p.t.LockOps) > 0 {
 				p.text(gutter-12, l.y+47, "mute end", "asks")
