@@ -55,19 +55,25 @@ func CompareCauses(causes *results.SearchChanges, b *results.Result) *Comparison
 func CompareChecks(a, b *results.Result) *Comparison {
 	a = cmp.Or(a, &results.Result{Answer: "not run", Complete: true})
 	x := &Comparison{A: AnswerWords(a), B: AnswerWords(b), byChecks: true}
-	was := map[string]results.Status{}
+	was := map[string]results.Check{}
 	for _, c := range a.Checks {
-		was[c.Name] = c.Status
+		was[c.Name] = c
 	}
 	fails := func(s results.Status) bool { return s == results.Failed || s == results.Known }
 	for _, c := range b.Checks {
-		before := was[c.Name]
+		old := was[c.Name]
+		before := old.Status
 		paired := (before == results.Passed || fails(before)) && c.Status != results.Unanswered
 		if paired {
 			x.Compared++
 		}
+		mayBeCorrected := fails(c.Status) && before == results.Passed && old.Method < c.Method
 		change := ""
 		switch {
+		case mayBeCorrected && old.Tested == c.Tested:
+			change = "found by the wider search of B's release"
+		case mayBeCorrected:
+			change, x.Gap = "only in B", "A (an earlier release searched less, and with another version or other settings: repeat A)"
 		case fails(c.Status) && before == results.Passed, c.Status == results.Failed && !paired && a.Complete:
 			change, x.Failures = "came", append(x.Failures, failureOf(b, c))
 		case c.Status == results.Failed && !paired:

@@ -83,6 +83,10 @@ type Check struct {
 	Run string `json:"run,omitempty"`
 	// Bug is set for a cause of a search. For a reader, all checks of one bug count as one.
 	Bug string `json:"bug,omitempty"`
+	// Method is higher in a release that searches more widely for this failure. Tested describes the lock and its
+	// settings. Together they tell a corrected answer from a new failure.
+	Method int    `json:"-"`
+	Tested string `json:"-"`
 }
 
 // ByBug returns the checks, with one for all causes of a bug.

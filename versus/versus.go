@@ -82,13 +82,16 @@ func (c *Comparison) Sample(bubble func(func()), part results.Shard, out io.Writ
 // endings has the ending of the saved page for each format.
 var endings = map[string]string{"terminal": ".txt", "html": ".html", "markdown": ".md", "json": ".json"}
 
-// Write writes the result in the format terminal, html, markdown or json. columns is the width of a
-// terminal, or 0.
+// Write writes the result in the format terminal, verbose, html, markdown or json. verbose is terminal with all
+// tables, and html draws the runs in Dir. columns is the width of a terminal, or 0.
 func (c *Comparison) Write(w io.Writer, format string, columns int) error {
 	switch format {
 	case "terminal":
 		return c.table.Terminal(w, columns)
+	case "verbose":
+		return c.table.Verbose(w, columns)
 	case "html":
+		c.table.Dir = c.Dir
 		return c.table.HTML(w)
 	case "markdown":
 		return c.table.Markdown(w)

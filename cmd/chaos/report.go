@@ -74,7 +74,7 @@ func reportCommand() *cobra.Command {
 			}
 			form := show.RenderingOf(format)
 			if verbose && format == "terminal" {
-				form.Write = show.Causes
+				form.Write, form.Verbose = show.Causes, true
 			}
 			return show.Result(cmd.OutOrStdout(), r, form, file)
 		},
@@ -82,7 +82,7 @@ func reportCommand() *cobra.Command {
 	cmd.Flags().StringVar(&format, "format", "terminal", strings.Join(names, ", ")+"; the name of the output file can imply it")
 	cmd.Flags().StringVarP(&file, "output", "o", "", "file to write to (default: standard output); FILE.zip saves one failure, which replays on any machine")
 	cmd.Flags().StringArrayVar(&include, "include", nil, "with FILE.zip: a further file or folder that your host needs; may be repeated")
-	cmd.Flags().BoolVarP(&verbose, "verbose", "v", false, "for a search: show all commands of each cause")
+	cmd.Flags().BoolVarP(&verbose, "verbose", "v", false, "for a search: show all commands of each cause; for versus: show all tables")
 	cmd.Flags().Bool("trend", false, "write an HTML page of all suites, searches and comparisons in a results directory over time")
 	return cmd
 }

@@ -50,8 +50,8 @@ func (f *versusFlags) command() *cobra.Command {
 		Use:   "versus",
 		Short: "Compare one Redis, Sentinel and Redlock under the same faults",
 		Long: "versus runs the same workload under the same faults on each lock. It searches the moment, the holder, the target\n" +
-			"and the TTL in the simulation, and shows each failure on real servers. It prints an advice and five tables.\n" +
-			"It also writes a page for a design review.\n\n" +
+			"and the TTL in the simulation, and shows each failure on real servers. It prints an advice and the table of failures.\n" +
+			"It also writes a page for a design review, as one file.\n\n" +
 			"A lock can carry settings, each after a colon, and can stand twice:\n" +
 			"  hardened             the safeguards that Redis or PostgreSQL documents\n" +
 			"  persistence=always   as --persistence\n" +
@@ -97,7 +97,7 @@ func (f *versusFlags) command() *cobra.Command {
 	flags.IntVar(&f.jobs, "jobs", 0, "number of concurrent runs on real servers (default: six per processor, three with a cluster or a library; more with a long --ttl)")
 	flags.StringVar(&f.output, "format", "terminal", "the format of the standard output: terminal, html, markdown or json; all are saved")
 	flags.StringVar(&f.results, "results", results.DefaultRoot, "directory for saved runs")
-	flags.BoolVarP(&f.verbose, "verbose", "v", false, "print each run")
+	flags.BoolVarP(&f.verbose, "verbose", "v", false, "print all tables and settings, and each run; chaos report -v prints these tables later")
 	flags.BoolVar(&s.KeepRuns, "keep-runs", false, "with --on sim: save every run, not only those that show a failure")
 	call.AddInto(flags, &f.into)
 	flags.StringVar(&f.sample, "sample", "", "")
@@ -175,7 +175,7 @@ func (f versusFlags) show(ctx context.Context, c *versus.Comparison, batch runne
 	if !done {
 		return exit.Harness(err)
 	}
-	err = errors.Join(err, c.Write(out, f.output, show.Columns(out)))
+	err = errors.Join(err, c.Write(out, show.VersusFormat(f.output, f.verbose), show.Columns(out)))
 	if f.output == "terminal" { // other formats allow no further line
 		progress = out
 	}

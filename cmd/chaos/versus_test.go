@@ -21,13 +21,13 @@ func TestVersus(t *testing.T) {
 	root := t.TempDir()
 	c := within(t, 30*time.Minute, "versus", "--on", "sim", "--seeds", "1", "--results", root)
 	c.expect(t, results.ExitExpected, "versus.html")
-	if !strings.HasPrefix(c.out.String(), "Protect the data with a version number") {
+	if !strings.HasPrefix(c.out.String(), "1. If a double run damages data, no lock is enough") {
 		t.Errorf("the standard output does not begin with the conclusion:\n%s", c.out.String())
 	}
 	lines := strings.Split(strings.TrimSpace(c.out.String()), "\n")
 	for i, line := range lines[:len(lines)-1] {
-		if len(lines) > 60 || utf8.RuneCountInString(line) > 100 {
-			t.Fatalf("line %d of %d does not fit into 60 lines of 100 columns: %s", i+1, len(lines), line)
+		if len(lines) > 30 || utf8.RuneCountInString(line) > 100 {
+			t.Fatalf("line %d of %d does not fit into 30 lines of 100 columns: %s", i+1, len(lines), line)
 		}
 	}
 	dir, err := results.Latest(root)
@@ -90,8 +90,8 @@ func TestVersus(t *testing.T) {
 		}
 	}
 	golden.Check(t, "testdata/versus.golden", cells.String())
-	if runs, err := results.Runs(dir); err != nil || len(runs) > 56 {
-		t.Errorf("%d runs are saved, expected only those that show a failure: %v", len(runs), err)
+	if runs, err := results.Runs(dir); err != nil || len(runs) > 90 {
+		t.Errorf("%d runs are saved, expected only those that the page shows: %v", len(runs), err)
 	}
 	command(t, "compare", dir, dir, "--fail-on", "new").expect(t, results.ExitExpected)
 	command(t, "run", filepath.Join(dir, "redlock.versus-minority-clock/none/t1", results.ScenarioFile), "--on", "sim", "--guard", "none", "--results", t.TempDir()).

@@ -85,7 +85,7 @@ func TestVersusOfAReview(t *testing.T) {
 		if at.question != "Can two clients have the lock?" {
 			continue
 		}
-		want := []string{"no", "n/a"}
+		want := []string{"no", "n/a", "prevented"}
 		for answer, rows := range broken[at.lock] {
 			if slices.Contains(rows, at.line) {
 				want = []string{answer}
@@ -104,7 +104,7 @@ func versusCells(t *testing.T, world string, flags ...string) map[shownCell]stri
 	c := within(t, time.Hour, append([]string{"versus", "--on", world, "--results", root}, flags...)...)
 	admitPostgres(t, c.tmp)
 	c.expect(t, results.ExitExpected)
-	if lines := strings.Count(c.out.String(), "\n"); lines > 60 {
+	if lines := strings.Count(c.out.String(), "\n"); flags == nil && lines > 30 {
 		t.Errorf("the answer has %d lines", lines)
 	}
 	t.Log("\n" + c.out.String())

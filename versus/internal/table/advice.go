@@ -4,99 +4,217 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 )
 
-// This file has the first two sentences: how to protect the data, and which lock to take.
+// This file has the three steps of the advice. It ranks no lock by its failures: the table does not know how often
+// each fault happens. It reads only saved fields, so the result of an earlier release gets the same advice.
 
-// guardAdvice prefers a guard that needs no token, because most locks have none, and a lost counter breaks a fence.
-func (t *Table) guardAdvice() string {
-	weakness := t.nouns(breaksAll)
-	if weakness == nil {
-		return ""
+// advice says how to protect the data, which lock to take, and what more machines buy. It is empty if no lock has
+// failed, as after an early interrupt.
+func (t *Table) advice() []string {
+	if !slices.ContainsFunc(t.Locks, t.hasFailed) {
+		return nil
 	}
-	why := fmt.Sprintf("each lock here lets two clients work at once after %s.", list(weakness, "or"))
+	return sentences(t.dangerAdvice()+" "+t.guardAdvice(), t.lockAdvice(), t.machinesAdvice())
+}
+
+// sentences leaves out the empty ones.
+func sentences(all ...string) []string {
+	return slices.DeleteFunc(all, func(s string) bool { return s == "" })
+}
+
+func (t *Table) hasFailed(l *Lock) bool { return t.count(l, (*Cell).failed) > 0 }
+
+func (t *Table) dangerAdvice() string {
+	const start = "If a double run damages data, "
+	failed := where(t.Locks, t.hasFailed)
+	if len(failed) < len(t.Locks) {
+		return start + "do not rely on a lock: " + list(t.names(failed), "and") + " failed here."
+	}
+	i := slices.IndexFunc(t.plainestFirst(), breaksAll)
+	if i < 0 {
+		return start + "no lock is enough: each one here failed."
+	}
+	return start + "no lock is enough: " + t.plainestFirst()[i].noun + " broke each one here."
+}
+
+// plainestFirst returns the rows in the order in which they serve as examples. A pause needs no word on servers.
+func (t *Table) plainestFirst() []*Row {
+	isPause := func(r *Row) bool { return r.ID == "paused" }
+	return append(where(t.Rows, isPause), slices.DeleteFunc(slices.Clone(t.Rows), isPause)...)
+}
+
+// advisedGuard prefers a guard that needs no token, because most locks have none, and a lost counter makes a fence
+// refuse rightful holders.
+func (t *Table) advisedGuard() (Guard, bool) {
 	for _, needsTokens := range []bool{false, true} {
-		for _, g := range t.Guards[1:] {
-			if g.Tokens == needsTokens && t.keepsRight(g) {
-				return fmt.Sprintf("Protect the data with %s: %s", cmp.Or(g.noun, g.Words), why)
+		for _, g := range t.guardsByStrength()[1:] {
+			has := t.results(g)
+			if g.Tokens == needsTokens && has(dataRight, rightIfTried) && !has(dataWrong) {
+				return g, true
 			}
 		}
 	}
-	return "Do not rely on the lock alone: " + why
+	return Guard{}, false
 }
 
-// lockAdvice names the lock that the fewest faults break, and the one with the fewest machines. It counts only the
-// rows that have an answer for each candidate.
-func (t *Table) lockAdvice() string {
-	candidates := t.candidates()
-	compared := slices.DeleteFunc(slices.Clone(t.Rows), func(r *Row) bool {
-		return slices.ContainsFunc(candidates, func(l *Lock) bool { return t.cell(r, l).open() })
+func (t *Table) guardAdvice() string {
+	g, found := t.advisedGuard()
+	if !found {
+		return "These runs proved no guard for the data."
+	}
+	text := "Guard the data with " + t.nounOf(g) + ": it stayed right"
+	if !t.keepsRight(g) {
+		return text + " in the runs that were decided."
+	}
+	return text + " in each run."
+}
+
+// usable returns the columns that can be advised. Each has kept two clients apart, also without a fault, and can use
+// the advised guard.
+func (t *Table) usable() []*Lock {
+	g, _ := t.advisedGuard()
+	isDefect := func(c *Cell) bool { return c.Answer == NeverGranted || c.row.ID == "no-fault" && c.failed() }
+	return where(t.Locks, func(l *Lock) bool {
+		return t.count(l, (*Cell).held) > 0 && t.count(l, isDefect) == 0 && (l.Fenced || !g.Tokens)
 	})
-	if len(candidates) < 2 || len(compared) == 0 {
+}
+
+// size is the number of machines. Early releases counted only servers.
+func (l *Lock) size() int { return cmp.Or(l.Machines, l.Servers) }
+
+// simplest returns the usable columns with the fewest machines.
+func (t *Table) simplest() []*Lock {
+	usable := t.usable()
+	return where(usable, func(l *Lock) bool {
+		return !slices.ContainsFunc(usable, func(o *Lock) bool { return o.size() < l.size() })
+	})
+}
+
+func (t *Table) lockAdvice() string {
+	var options []string
+	for _, f := range t.families(t.simplest()) {
+		options = append(options, fmt.Sprintf("%s (%s)", f.name, f.columns[0].Topology))
+	}
+	if options == nil {
 		return ""
 	}
-	weight := func(l *Lock) (sum int) {
-		for _, r := range compared {
-			sum += t.cell(r, l).weight()
-		}
-		return sum
+	start, lock := "If", "the simplest lock"
+	if _, found := t.advisedGuard(); found {
+		start = "With that guard, or if"
 	}
-	byWeight := func(a, b *Lock) int { return cmp.Compare(weight(a), weight(b)) }
-	byMachines := func(a, b *Lock) int { return cmp.Compare(a.Machines, b.Machines) }
-	safest := slices.MinFunc(candidates, func(a, b *Lock) int { return cmp.Or(byWeight(a, b), byMachines(a, b)) })
-	smallest := slices.MinFunc(candidates, func(a, b *Lock) int { return cmp.Or(byMachines(a, b), byWeight(a, b)) })
-	text := "Take " + safest.inWords() + ": no other lock failed less often"
-	if len(compared) < len(t.Rows) {
-		text += fmt.Sprintf(" under the %d of %d faults that were tried on all", len(compared), len(t.Rows))
+	if len(t.usable()) < len(t.Locks) {
+		lock += " that worked here"
 	}
-	if other := t.outlasting(candidates, safest); other != nil {
-		return text + "; take " + other.inWords() + " if work must go on when a server dies."
-	}
-	if smallest.Machines < safest.Machines && t.guardAdvice() != "" {
-		return text + "; with protected data, " + smallest.inWords() + " is enough" + t.ifItMayWait(smallest) + "."
-	}
-	return text + "."
+	return fmt.Sprintf("%s a double run only wastes work, take %s: %s.", start, lock, list(options, "or"))
 }
 
-// weight is how much a cell speaks against its lock. A failure that needs a condition or a second fault counts less.
-func (c *Cell) weight() int {
+func (t *Table) machinesAdvice() string {
+	simplest := t.simplest()
+	larger := where(t.usable(), func(l *Lock) bool { return !slices.Contains(simplest, l) })
+	outages := t.afterDeadServer(slices.Concat(simplest, larger))
 	switch {
-	case !c.failed():
-		return 0
-	case c.Search.Only != nil || c.row.hasRace && !c.row.hasMoment:
-		return 1
+	case larger == nil && outages == "":
+		return ""
+	case larger == nil:
+		return "If a server dies, " + outages + "."
+	case outages == "":
+		return t.safetyBought(simplest, larger)
 	}
-	return 3
+	return strings.TrimSpace("What more machines buy: if a server dies, " + outages + ". " + t.safetyBought(simplest, larger))
 }
 
-func (t *Table) waitsForRepair(l *Lock) bool {
+// afterDeadServer gives the outage of each column that has a figure for it.
+func (t *Table) afterDeadServer(columns []*Lock) string {
 	dies := t.row("dies")
-	return dies != nil && t.outage(t.cell(dies, l)).Text == tillFixed
+	if dies == nil {
+		return ""
+	}
+	measured := where(columns, func(l *Lock) bool {
+		c := t.cell(dies, l)
+		return c.Traffic != nil && t.outage(c).Text != busy
+	})
+	var parts []string
+	for _, f := range t.families(measured) {
+		var states []string
+		for _, l := range f.columns {
+			states = append(states, outageWords(t.outage(t.cell(dies, l)).Text))
+		}
+		state := strings.Join(slices.Compact(states), " or ")
+		parts = append(parts, f.name+" "+strings.ReplaceAll(state, " s or is out for", " or"))
+	}
+	return list(parts, "and")
 }
 
-func (t *Table) ifItMayWait(l *Lock) string {
-	if t.waitsForRepair(l) {
-		return " if work can wait for a dead server"
+func outageWords(cell string) string {
+	switch cell {
+	case noOutage:
+		return "has no outage"
+	case tillFixed:
+		return "is out " + tillFixed
+	}
+	return "is out for " + cell
+}
+
+// safetyBought names the faults that broke all the simplest columns, but not a larger one.
+func (t *Table) safetyBought(simplest, larger []*Lock) string {
+	breaks := func(r *Row, columns []*Lock) bool {
+		return !slices.ContainsFunc(columns, func(l *Lock) bool { return !t.cell(r, l).failed() })
+	}
+	who, what := clauses(larger, func(l *Lock) string {
+		return list(t.nouns(func(r *Row) bool { return breaks(r, simplest) && t.cell(r, l).safe() }), "and")
+	})
+	var parts []string
+	for i := range who {
+		parts = append(parts, who[i]+" withstood "+what[i])
+	}
+	if parts != nil {
+		return "Unlike " + list(t.names(simplest), "and") + ", " + strings.Join(parts, "; ") + "."
+	}
+	for _, l := range simplest {
+		sparesLarger := func(c *Cell) bool { return c.failed() && !breaks(c.row, larger) }
+		if t.hasFailed(l) && t.count(l, sparesLarger) == 0 {
+			return "Each fault that broke " + l.Label() + " broke all."
+		}
 	}
 	return ""
 }
 
-// outlasting returns the candidate with the fewest failures that outlasts a dead server, if the chosen one does not.
-func (t *Table) outlasting(candidates []*Lock, chosen *Lock) *Lock {
-	if !t.waitsForRepair(chosen) {
-		return nil
-	}
-	others := slices.DeleteFunc(slices.Clone(candidates), func(l *Lock) bool { return t.waitsForRepair(l) || t.cell(t.row("dies"), l).Traffic == nil })
-	if len(others) == 0 {
-		return nil
-	}
-	return slices.MinFunc(others, func(a, b *Lock) int { return cmp.Compare(t.count(a, (*Cell).failed), t.count(b, (*Cell).failed)) })
+// family is a lock in a sentence: all its columns under one name, or one of them.
+type family struct {
+	name    string
+	columns []*Lock
 }
 
-// inWords names a column for a reader who has not seen the legend.
-func (l *Lock) inWords() string {
-	if l.Variant == hardened {
-		return fmt.Sprintf("%s (%s, with safeguards)", l.Head, l.Topology)
+// families joins the columns of a lock, if it has no others and they have the same servers.
+func (t *Table) families(columns []*Lock) (all []family) {
+	for _, l := range columns {
+		kin := where(t.Locks, func(o *Lock) bool { return l.Head != "" && o.Head == l.Head })
+		differs := func(o *Lock) bool { return !slices.Contains(columns, o) || o.Topology != l.Topology }
+		switch {
+		case len(kin) < 2 || slices.ContainsFunc(kin, differs):
+			all = append(all, family{l.Label(), []*Lock{l}})
+		case kin[0] == l:
+			all = append(all, family{l.Head, kin})
+		}
 	}
-	return fmt.Sprintf("%s (%s)", l.Label(), l.Topology)
+	return all
+}
+
+func (t *Table) names(columns []*Lock) (all []string) {
+	for _, f := range t.families(columns) {
+		all = append(all, f.name)
+	}
+	return all
+}
+
+// where returns the items that fit, or nil.
+func where[T any](all []T, fits func(T) bool) (some []T) {
+	for _, x := range all {
+		if fits(x) {
+			some = append(some, x)
+		}
+	}
+	return some
 }

@@ -33,6 +33,8 @@ type Entry struct {
 	Detail string `json:"detail,omitempty"`
 	Story  string `json:"-"`
 	Page   string `json:"page,omitempty"`
+	// Note is the condition of the answer. Readers get it as a footnote, in place of the brackets in Text.
+	Note string `json:"note,omitempty"`
 	// Tone is the class of the entry on a page.
 	Tone string `json:"-"`
 }
@@ -41,6 +43,14 @@ const (
 	bad    = "violated"
 	good   = "safe"
 	costly = "costly"
+)
+
+const (
+	notSeen    = "no"
+	prevented  = "prevented"
+	impossible = "n/a"
+	untried    = "untried"
+	undecided  = "undecided"
 )
 
 // answers returns the main tables.
@@ -85,20 +95,26 @@ func (t *Table) rowLine(r *Row, about string, entry func(*Cell) Entry) Line {
 		switch c := t.cell(r, l); {
 		case c.Skip == nil:
 			return entry(c)
+		case c.Skip.bySetting():
+			return Entry{Text: prevented, Detail: c.Skip.Short, Story: c.Skip.Why, Tone: good}
 		case c.Skip.Impossible:
-			return Entry{Text: "n/a", Detail: c.Skip.Short, Story: c.Skip.Why}
+			return Entry{Text: impossible, Detail: c.Skip.Short, Story: c.Skip.Why}
 		default:
-			return Entry{Text: "untried", Story: c.Skip.Why}
+			return Entry{Text: untried, Story: c.Skip.Why}
 		}
 	})
 }
+
+// bySetting reports whether a setting prevents the fault. Other impossible faults need a part that the lock lacks,
+// and each release has saved their reason as "no PART".
+func (s *Skip) bySetting() bool { return s.Impossible && !strings.HasPrefix(s.Short, "no ") }
 
 // missing is the entry of a cell that lacks a result.
 func (c *Cell) missing() Entry {
 	if !c.doubted() {
 		return Entry{Text: "not run"}
 	}
-	return Entry{Text: "unclear", Page: c.Page, Tone: costly}
+	return Entry{Text: undecided, Page: c.Page, Tone: costly}
 }
 
 // doubted reports whether a run of the cell ended, and proves nothing.
@@ -109,7 +125,7 @@ func (c *Cell) doubted() bool {
 func (t *Table) holdersGrid() Grid {
 	g := Grid{Question: "Can two clients have the lock?", About: "Each cell is a search: the fault strikes around each command of a holder with short and with long work, at each target, and with a lease that is shorter and longer than a failover. Every holder checks its lease before it writes. The check passes if the library does not report a loss. " +
 		"YES means that a client still worked as the holder, or that its write took effect, after another client had got the lock."}
-	g.About += t.withoutSimulation("only a few of these ways, on real servers. The table of ways counts them")
+	g.About += t.withoutSimulation("only a few of these tries, on real servers. The table of tries counts them")
 	for _, r := range t.Rows {
 		g.Lines = append(g.Lines, t.rowLine(r, r.How, holders))
 	}
@@ -140,7 +156,7 @@ func (c *Cell) knownWords() string {
 }
 
 func (t *Table) waysGrid() Grid {
-	g := Grid{Question: "How many ways were tried?", About: "A way is a holder, a moment, a target and a TTL. Only ways whose run had an answer count, and a search ends at its first failure."}
+	g := Grid{Question: "How many tries were made?", About: "A try is one choice of holder, moment, target and times. Only decided tries count, and a search ends at its first failure."}
 	if !t.searched() {
 		return g
 	}
@@ -155,19 +171,24 @@ func (t *Table) waysGrid() Grid {
 	return g
 }
 
+// seen says where the failure was seen. The search does not show that it needs this condition.
+func (c *Condition) seen() string { return "seen " + c.Words }
+
 func holders(c *Cell) Entry {
-	e := Entry{Text: "no", Story: c.Story, Page: c.Page, Tone: good}
+	e := Entry{Text: notSeen, Story: c.Story, Page: c.Page, Tone: good}
 	switch {
 	case c.Answer == Broken:
 		e.Text, e.Detail, e.Tone = "other bug", c.Story, bad
 	case c.Answer.failed() && c.Search.Only != nil:
-		e.Text, e.Detail, e.Tone = "YES ("+c.Search.Only.Short+")", "only "+c.Search.Way, bad
+		e.Text, e.Detail, e.Tone = "YES ("+c.Search.Only.Short+")", c.Search.Way, bad
+		e.Note = c.Search.Only.seen()
 	case c.Known != nil:
-		e.Text, e.Detail, e.Tone = byKnownBug, strings.TrimSuffix(c.knownWords()+"; "+c.Search.Way, "; "), bad
+		e.Text, e.Detail, e.Tone = byKnownBug, c.Search.Way, bad
+		e.Note = c.knownWords()
 	case c.Answer.failed():
 		e.Text, e.Detail, e.Tone = "YES", c.Search.Way, bad
 	case c.failed():
-		e = Entry{Text: onlySimulated, Detail: strings.TrimSuffix("only in the simulation; "+c.Search.Way, "; "), Page: c.Page, Tone: bad}
+		e = Entry{Text: onlySimulated, Detail: c.Search.Way, Note: "seen in the simulation, not in the saved run", Page: c.Page, Tone: bad}
 	case c.Answer == NeverGranted:
 		e.Text, e.Tone = "none gets it", costly
 	case c.Answer != OneHolder:
@@ -264,18 +285,43 @@ func (t *Table) data(l *Lock, g Guard) Entry {
 	case gap != nil:
 		return gap.missing()
 	case alone && t.count(l, (*Cell).failed) > 0:
-		return Entry{Text: "unclear", Story: "the lock failed, but these runs showed no damage", Tone: costly}
+		return Entry{Text: undecided, Story: "the lock failed, but these runs showed no damage", Tone: costly}
 	case !alone && !needed:
 		return Entry{Text: "not needed"}
 	case !alone && !tested:
-		return Entry{Text: "unclear", Story: "no run with this guard broke the lock", Tone: costly}
+		return Entry{Text: undecided, Story: "no run with this guard broke the lock", Tone: costly}
 	}
+	return t.rightData(l, g)
+}
+
+// rightData shows a run in which the guard had work. It prefers one in which the guard refused a rightful holder.
+func (t *Table) rightData(l *Lock, g Guard) Entry {
 	e := Entry{Text: dataRight, Tone: good}
+	switch runs, refusing := t.guardedRuns(g, l); {
+	case refusing != nil:
+		e.Detail = fmt.Sprintf("refused a rightful holder in %d of %d runs", len(refusing), len(runs))
+		e.Page, e.Tone = refusing[0].Page, costly
+	case runs != nil:
+		e.Detail, e.Page = fmt.Sprintf("in %d of %[1]d runs", len(runs)), runs[0].Page
+	}
 	untested := func(c *Cell) bool { return c.open() || c.failed() && !c.Answer.failed() }
 	if t.count(l, untested) > 0 {
 		e.Text = rightIfTried
 	}
 	return e
+}
+
+// guardedRuns returns the runs with a guard in which a lock failed, and those of them that refused a rightful holder.
+func (t *Table) guardedRuns(g Guard, columns ...*Lock) (runs, refusing []Data) {
+	for _, r := range t.plainestFirst() {
+		for _, l := range columns {
+			c := t.cell(r, l)
+			if d, ran := c.Data[g.Name]; ran && !d.Idle && c.failed() {
+				runs = append(runs, d)
+			}
+		}
+	}
+	return runs, where(runs, func(d Data) bool { return d.RefusedHolder })
 }
 
 func (t *Table) tokenGrid() Grid {

@@ -90,6 +90,8 @@ type Data struct {
 	Page   string `json:"page"`
 	// Idle is set if the lock held in this run, so that the guard had nothing to prevent.
 	Idle bool `json:"idle,omitempty"`
+	// RefusedHolder is set if a fence refused a client that had the lock.
+	RefusedHolder bool `json:"refused_holder,omitempty"`
 }
 
 const notRun = "it was not run"
@@ -163,7 +165,7 @@ func (c *Cell) take(r *run) bool {
 	case r.scenario == c.traffic:
 		c.Traffic = x.traffic
 	case x.answer != NeverGranted:
-		c.Data[r.guard] = Data{x.damage, x.page(), x.close && r.guard != workload.None}
+		c.Data[r.guard] = Data{x.damage, x.page(), x.close && r.guard != workload.None, x.refused}
 	}
 	return x.doubt == ""
 }

@@ -8,9 +8,13 @@ import (
 
 // Conclude derives the tables and the sentences from the cells. It claims nothing from a cell without an answer.
 func (t *Table) Conclude() {
-	all := []string{t.guardAdvice(), t.lockAdvice(), t.protection(), t.ownWeaknesses(), t.withoutSafeguards(), t.afterDeadServer()}
-	t.Conclusion = slices.DeleteFunc(all, func(s string) bool { return s == "" })
+	t.Conclusion = append(t.advice(), t.findings()...)
 	t.Tables, t.Notes = append(t.firstGrids(), t.laterGrids()...), t.notes()
+}
+
+// findings puts the tables of failures and of guards into sentences.
+func (t *Table) findings() []string {
+	return sentences(t.protection(), t.ownWeaknesses(), t.withoutSafeguards())
 }
 
 // nouns names the rows that fit. A row with two faults is left out if its main fault alone fits, too.
@@ -30,7 +34,7 @@ func (t *Table) weaknesses(l *Lock, fits func(*Row) bool) []string {
 	all := t.nouns(func(r *Row) bool { return t.cell(r, l).failed() && t.cell(r, l).Search.Only == nil && fits(r) })
 	for _, r := range t.Rows {
 		if only := t.cell(r, l).Search.Only; only != nil && fits(r) {
-			all = append(all, fmt.Sprintf("%s (%s)", r.noun, only.Words))
+			all = append(all, fmt.Sprintf("%s (%s)", r.noun, only.seen()))
 		}
 	}
 	return all
@@ -51,7 +55,7 @@ func (t *Table) results(g Guard) (has func(texts ...string) bool) {
 // keepsRight reports whether a guard kept the data right on each lock that can use it.
 func (t *Table) keepsRight(g Guard) bool {
 	has := t.results(g)
-	return has(dataRight, rightIfTried) && !has(dataWrong, "unclear", "not run")
+	return has(dataRight, rightIfTried) && !has(dataWrong, undecided, "not run")
 }
 
 // protection says which guards kept the data right. It names a guard only if it has a result on each lock that
@@ -76,11 +80,19 @@ func (t *Table) protection() string {
 	case right == nil:
 		return fmt.Sprintf("The data went wrong with %s.", list(wrong, "and with"))
 	}
-	text := fmt.Sprintf("The data stayed right with %s, but not with %s", list(right, "or"), list(wrong, "or"))
-	if slices.ContainsFunc(slices.Collect(t.cells()), func(c *Cell) bool { return c.TokensFell }) {
-		text += "; where a server lost its token counter, a fence also refuses rightful holders"
+	return strings.TrimSpace(fmt.Sprintf("The data stayed right with %s, but not with %s. %s", list(right, "or"), list(wrong, "or"), t.refusals()))
+}
+
+// refusals says how often a guard kept the data right at the cost of a client that had the lock.
+func (t *Table) refusals() string {
+	var all []string
+	for _, g := range t.guardsByStrength() {
+		runs, refusing := t.guardedRuns(g, t.Locks...)
+		if refusing != nil && t.results(g)(dataRight, rightIfTried) {
+			all = append(all, fmt.Sprintf("In %d of %d runs, %s also refused a rightful holder, whose token had not risen.", len(refusing), len(runs), g.Words))
+		}
 	}
-	return text + "."
+	return strings.Join(all, " ")
 }
 
 // hardenedTwin returns the hardened column of a plain one, or nil.
@@ -159,54 +171,10 @@ func (t *Table) withoutSafeguards() string {
 		}
 		return list(t.weaknesses(l, func(r *Row) bool { return t.cell(r, twin).safe() }), "or")
 	})
-	if len(who) > 0 {
-		return failedOn("Without safeguards, ", "also failed ", who, what)
-	}
-	if bare := t.unguarded(); bare != nil {
-		return fmt.Sprintf("The servers of %s ran without their documented safeguards: add :%s to a lock to try them.", list(bare, "and"), hardened)
-	}
-	return ""
-}
-
-// unguarded names the candidates that could have safeguards, and have none.
-func (t *Table) unguarded() (labels []string) {
-	for _, l := range t.candidates() {
-		if l.canHarden() && l.safeguards() == nil {
-			labels = append(labels, l.Label())
-		}
-	}
-	return labels
-}
-
-// afterDeadServer says what the machines of each candidate buy.
-func (t *Table) afterDeadServer() string {
-	var parts []string
-	dies := t.row("dies")
-	if dies == nil {
+	if len(who) == 0 {
 		return ""
 	}
-	for _, l := range t.candidates() {
-		c := t.cell(dies, l)
-		if c.Traffic == nil {
-			continue
-		}
-		state := "was out for " + t.outage(c).Text
-		switch t.outage(c).Text {
-		case noOutage:
-			state = "kept running"
-		case tillFixed:
-			state = "was out until the repair"
-		}
-		machines := fmt.Sprintf("%d machines", l.Machines)
-		if l.Machines == 1 {
-			machines = "1 machine"
-		}
-		parts = append(parts, fmt.Sprintf("%s (%s) %s", l.Label(), machines, state))
-	}
-	if parts == nil {
-		return ""
-	}
-	return "After a server died, " + list(parts, "and") + "."
+	return failedOn("Without safeguards, ", "also failed ", who, what)
 }
 
 // list joins words: "a, b and c".

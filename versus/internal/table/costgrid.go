@@ -64,6 +64,8 @@ func (c Cost) shown(withToken bool) [][]runner.Loop {
 	return all
 }
 
+const distantAcquire = "an acquire, 2 ms round trip"
+
 func (t *Table) costGrid() Grid {
 	g := Grid{Question: "What does it cost?", About: "The machines and the time that each lock needs. A Sentinel counts as no machine of its own."}
 	g.Lines = []Line{t.line("machines", "", func(l *Lock) Entry {
@@ -85,9 +87,9 @@ func (t *Table) costGrid() Grid {
 		g.Lines = append(g.Lines, t.costLine(title, withToken, loop, func(turns [][]runner.Loop) Entry { return Entry{Text: f.in(turns, loop)} }))
 	}
 	line("an acquire on one machine", false, 0, nearMedian)
-	line("an acquire, 2 ms round trip", false, 2, median)
+	line(distantAcquire, false, 2, median)
 	if t.addsToken() {
-		line("the same with our token", true, 2, median)
+		line("the same with a fencing token", true, 2, median)
 	}
 	line(fmt.Sprintf("grants a second, %d clients", contenders), false, 1, rate)
 	return g
@@ -103,13 +105,13 @@ func (t *Table) costLine(title string, withToken bool, loop int, entry func([][]
 		lacksLoop := func(turn []runner.Loop) bool { return loop >= len(turn) }
 		switch {
 		case withToken && !l.AddedToken:
-			return Entry{Text: "n/a"}
+			return Entry{Text: impossible}
 		case len(measured) > 0 && !slices.ContainsFunc(measured, lacksLoop):
 			return entry(measured)
 		case l.Cost.Busy:
 			return Entry{Text: busy}
 		case l.Cost.Error != "":
-			return Entry{Text: "unclear"}
+			return Entry{Text: undecided}
 		}
 		return Entry{Text: "not run"}
 	})
@@ -133,7 +135,7 @@ func (t *Table) loopsGrid() Grid {
 		}
 		g.Lines = append(g.Lines, t.costLine(who+", "+where, false, i, entry))
 		if t.addsToken() {
-			g.Lines = append(g.Lines, t.costLine("the same with our token", true, i, entry))
+			g.Lines = append(g.Lines, t.costLine("the same with a fencing token", true, i, entry))
 		}
 	}
 	return g

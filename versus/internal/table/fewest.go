@@ -48,12 +48,12 @@ func (l *Lock) fewest(bubble func(func())) (*Fewest, error) {
 }
 
 func (t *Table) fewestGrid() Grid {
-	g := Grid{Question: "How few deviations of single commands does it take?", About: "A simulated search tries schedules of commands, with the fewest deviations first, until two clients have the lock. " +
-		"No holder is paused, and one deviation hits at most a minority of several nodes. Clocks, failovers and safeguards are not searched."}
+	g := Grid{Question: "How few faults of single commands does it take?", About: "A simulated search tries schedules of commands, with the fewest faults first, until two clients have the lock. " +
+		"No holder is paused, and one fault hits at most a minority of several nodes. Clocks, failovers and safeguards are not searched."}
 	if !slices.ContainsFunc(t.Locks, func(l *Lock) bool { return l.Fewest != nil }) {
 		return g
 	}
-	g.Lines = []Line{t.line("fewest deviations", "", func(l *Lock) Entry {
+	g.Lines = []Line{t.line("fewest faults", "", func(l *Lock) Entry {
 		switch {
 		case l.Fewest == nil:
 			return Entry{Text: "not searched"}

@@ -25,6 +25,11 @@ func written(t *testing.T, write func(io.Writer) error) string {
 	return b.String()
 }
 
+func verbose(t *testing.T, table *Table) string {
+	t.Helper()
+	return written(t, func(w io.Writer) error { return table.Verbose(w, 0) })
+}
+
 // mixed has each kind of cell. nats was not run, as after an interrupt.
 func mixed(t *testing.T) *Table {
 	table := planned(t, Defaults(), scenario.Local, "dies restarts-empty paused", "single", "single:hardened", "redlock", "nats")
@@ -61,7 +66,7 @@ func TestFormatsAgree(t *testing.T) {
 		t.Error("a page shows a raw error")
 	}
 	plainPage := html.UnescapeString(regexp.MustCompile(`<[^>]*>`).ReplaceAllString(page, ""))
-	for format, rest := range map[string]string{"terminal": text, "page": plainPage, "markdown": strings.ReplaceAll(markdown, `\`, "")} {
+	for format, rest := range map[string]string{"terminal": verbose(t, table), "page": plainPage, "markdown": strings.ReplaceAll(markdown, `\`, "")} {
 		rest = strings.Join(strings.Fields(rest), " ")
 		next := func(words string) {
 			var found bool
@@ -69,22 +74,18 @@ func TestFormatsAgree(t *testing.T) {
 				t.Fatalf("the %s lacks %q at its place", format, words)
 			}
 		}
-		sentences := saved.Conclusion
-		if format == "terminal" {
-			sentences = sentences[:shownSentences]
-		}
-		for _, sentence := range sentences {
+		for _, sentence := range saved.Conclusion[:3] {
 			next(sentence)
 		}
 		for _, g := range slices.Concat(saved.Tables[:1], saved.Tables[4:], saved.Tables[1:4]) {
 			next(g.Question)
 			for _, line := range g.Lines {
-				if format == "terminal" { // it folds lines, and has a golden file
+				if format == "terminal" && g.Question == smallestQuestion { // it has a line for each lock
 					break
 				}
 				next(line.Title)
 				for _, e := range line.Entries {
-					next(e.Text)
+					next(strings.TrimPrefix(e.Text, "right "))
 				}
 			}
 		}
@@ -137,30 +138,33 @@ func TestCaveatsOfAHostAreShown(t *testing.T) {
 	}
 }
 
-// A race that real servers do not repeat must not add lines or columns to the terminal.
-func TestWeakerAnswerIsFolded(t *testing.T) {
-	line := func(texts ...string) Line {
-		l := Line{Title: "a fence"}
-		for _, text := range texts {
-			l.Entries = append(l.Entries, Entry{Text: text})
-		}
-		return l
+func TestConditionsAreFootnotes(t *testing.T) {
+	table := filled(planned(t, Defaults(), scenario.Simulation, "hangs split", "single", "sentinel"), func(c *Cell) bool { return c.Lock == "sentinel" })
+	for _, r := range table.Rows {
+		r.Cells[1].Search.Only = &Condition{Short: "8s", Words: "with a TTL of 8s"}
 	}
-	differing, folded := fold([]Line{line(dataRight, rightIfTried, dataRight), line(dataWrong, rightIfTried, dataRight)}, 3)
-	if len(differing) != 1 || differing[0][2] != "ok so far" || len(folded) != 1 || folded[0][0] != "  right so far for all: a fence" {
-		t.Errorf("rows %q, and sentences %q", differing, folded)
+	text := terminal(t, table)
+	if strings.Count(text, "YES [1]") != 2 || strings.Count(text, "[1] seen with a TTL of 8s") != 1 {
+		t.Error(text)
+	}
+	if all := verbose(t, table) + written(t, table.HTML) + written(t, table.Markdown); strings.Contains(all, "only with") || strings.Contains(all, "(8s)") {
+		t.Error(all)
 	}
 }
 
-// Races and busy measurements add lines to the legend. The safeguards then make room.
-func TestSafeguardsMakeRoom(t *testing.T) {
-	table := planned(t, Defaults(), scenario.Local, "dies", "single:hardened", "sentinel:hardened", "redlock:hardened")
-	drive(t, table, func([]*results.Assessment) {})
-	lines := strings.Count(table.fitted(0, 1000), "\n")
-	for room, listed := range map[int]bool{lines: true, lines - 1: false, 5: true} {
-		text := table.fitted(0, room)
-		if strings.Contains(text, "appendfsync always") != listed || strings.Contains(text, "safeguards: see the page") == listed {
-			t.Errorf("in %d of %d lines:\n%s", room, lines, text)
+func TestAnswerNamesSettingsAndEndsWithChanges(t *testing.T) {
+	table := filled(planned(t, Defaults(), scenario.Simulation, "dies paused", "single:persistence=always", "redlock"), isPaused)
+	const change = "set maxmemory-policy noeviction"
+	table.Locks[0].Changes = []string{change}
+	text := terminal(t, table)
+	for words, shown := range map[string]bool{"appendfsync": true, "Not stock: redlock": true, "tries=1": true, "fail_fast": false} {
+		if strings.Contains(text, words) != shown || !strings.HasSuffix(text, change+"\n") {
+			t.Errorf("expected %q: %v, and the change at the end:\n%s", words, shown, text)
+		}
+	}
+	for _, long := range []string{verbose(t, table), written(t, table.HTML), written(t, table.Markdown)} {
+		if !strings.Contains(long, "fast=true") || !strings.Contains(long, change) {
+			t.Error(long)
 		}
 	}
 }

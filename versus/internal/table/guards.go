@@ -3,6 +3,8 @@ package table
 import (
 	"slices"
 
+	"lockchaos/checker"
+	"lockchaos/workloads"
 	"lockchaos/workloads/workload"
 )
 
@@ -13,11 +15,13 @@ type Guard struct {
 	About string `json:"about"`
 	// Tokens is set if the guard needs fencing tokens.
 	Tokens bool `json:"needs_tokens,omitempty"`
-
-	noun string // names a guard without tokens in the advice
 }
 
-const textbookWords = "the textbook fence on writes"
+const (
+	textbookWords = "a fence on writes only"
+	// releasedTextbookWords names the same guard in the files of earlier releases.
+	releasedTextbookWords = "the textbook fence on writes"
+)
 
 // guardsOf returns those guards that the workload has. The lock alone is the first.
 func guardsOf(w workload.Workload) []Guard {
@@ -31,7 +35,7 @@ func guardsOf(w workload.Workload) []Guard {
 		if words == "" {
 			words, about = "the "+f.Name+" check", f.About
 		}
-		all = append(all, Guard{f.Name, words, about, f.Relies == workload.Tokens, f.Noun})
+		all = append(all, Guard{f.Name, words, about, f.Relies == workload.Tokens})
 	}
 	add("the lock alone", "the resource accepts every write", func(f workload.Form) bool { return f.Name == workload.None })
 	add("a fence on reads and writes",
@@ -48,8 +52,23 @@ func guardsOf(w workload.Workload) []Guard {
 // last, so that the other guards keep their positions.
 func (t *Table) guardsByStrength() []Guard {
 	n := len(t.Guards) - 1
-	if t.Guards[n].Words != textbookWords {
+	last := t.Guards[n]
+	if n == 0 || last.Words != textbookWords && last.Words != releasedTextbookWords {
 		return t.Guards
 	}
-	return slices.Concat(t.Guards[:1], t.Guards[n:], t.Guards[1:n])
+	last.Words = textbookWords
+	return slices.Concat(t.Guards[:1], []Guard{last}, t.Guards[1:n])
 }
+
+// nounOf names a guard as its workload does, such as "a unique key for the order".
+func (t *Table) nounOf(g Guard) string {
+	w, _ := workloads.Find(t.Settings.Workload) // an unknown workload has no forms
+	for _, f := range w.Forms {
+		if f.Name == g.Name && f.Noun != "" {
+			return f.Noun
+		}
+	}
+	return g.Words
+}
+
+func refusesHolder(f checker.Finding) bool { return f.ID == checker.RefusedHolder }

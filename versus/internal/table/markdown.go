@@ -13,18 +13,22 @@ import (
 func (t *Table) Markdown(w io.Writer) error {
 	m := &markdown{table: t}
 	fmt.Fprintf(m, "# %s\n\n", escape(t.Title()))
-	m.items("", t.Conclusion...)
+	for i, step := range t.advice() {
+		fmt.Fprintf(m, "%d. %s\n", i+1, escape(step))
+	}
+	m.WriteByte('\n')
+	m.items("", t.warnings()...)
 	for _, g := range t.Gaps() {
 		m.items("**Not proved:** ", g.Words)
 	}
 	fmt.Fprintf(m, "\n%s\n\n", escape(t.Heading()))
 	m.items("", t.Columns()...)
-	if t.Busy() != "" {
-		m.items("", t.Busy())
-	}
+	m.items("", t.legend()...)
 	for _, g := range append(t.answers(), t.Details()...) {
-		m.grid(g)
+		m.grid(footnoted(g))
 	}
+	m.WriteString("\n## The tables in words\n\n")
+	m.items("", t.findings()...)
 	if debate := t.Debate(); debate != nil {
 		m.WriteString("\n## The debate about Redlock\n\n| who | says | where to look |\n| --- | --- | --- |\n")
 		for _, o := range debate {
@@ -32,9 +36,14 @@ func (t *Table) Markdown(w io.Writer) error {
 		}
 	}
 	m.WriteString("\n## Settings and limits\n\n")
+	m.items("", t.SettingsTaken()...)
 	m.items("", t.Notes...)
 	m.items("Versions: ", t.Versions())
 	m.items("Command: ", t.Command)
+	if lines := t.LinesToChange(); lines != nil {
+		m.WriteString("\n## The lines to change\n\n")
+		m.items("", lines...)
+	}
 	_, err := io.WriteString(w, m.String())
 	return err
 }
@@ -54,7 +63,7 @@ func (m *markdown) items(prefix string, texts ...string) {
 
 func (m *markdown) row(texts ...string) { fmt.Fprintf(m, "| %s |\n", strings.Join(texts, " | ")) }
 
-func (m *markdown) grid(g Grid) {
+func (m *markdown) grid(g digest) {
 	fmt.Fprintf(m, "\n## %s\n\n%s\n\n", g.Question, escape(g.About))
 	heads, rule := []string{""}, []string{"---"}
 	for _, l := range m.table.Locks {
@@ -78,5 +87,9 @@ func (m *markdown) grid(g Grid) {
 			texts = append(texts, text)
 		}
 		m.row(texts...)
+	}
+	if g.Footnotes != nil {
+		m.WriteByte('\n')
+		m.items("", g.Footnotes...)
 	}
 }

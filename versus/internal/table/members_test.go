@@ -82,9 +82,9 @@ func TestKnownBug(t *testing.T) {
 		x.known = cell.knownBug(x)
 		cell.runs[0].tries = []*try{x}
 		cell.fill()
-		named := strings.Contains(strings.Join(table.legend(), "; "), "etcd/late-done")
+		named := strings.Contains(strings.Join(folded(table.holdersGrid()).Footnotes, "; "), "etcd/late-done")
 		if got := holders(cell).Text; got != c.want || named != (got == byKnownBug) {
-			t.Errorf("%v: %q, and the legend is %q", c, got, table.legend())
+			t.Errorf("%v: %q, and the legend is %q", c, got, folded(table.holdersGrid()).Footnotes)
 		}
 	}
 }

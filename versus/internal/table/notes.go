@@ -32,18 +32,16 @@ func (t *Table) Heading() string {
 }
 
 // Columns says what a reader must know to compare the columns.
-func (t *Table) Columns() []string { return t.columns(true) }
+func (t *Table) Columns() []string { return append(t.setups(), t.caveats()...) }
 
-func (t *Table) columns(withSafeguards bool) []string {
+// setups names the servers and the safeguards of the columns.
+func (t *Table) setups() []string {
 	all := []string{t.serversLegend()}
 	who, what := clauses(t.Locks, func(l *Lock) string { return strings.Join(l.safeguards(), ", ") })
-	if !withSafeguards && who != nil {
-		who, what = []string{"safeguards"}, []string{"see the page"}
-	}
 	for i := range who {
 		all = append(all, who[i]+": "+what[i])
 	}
-	return append(all, t.caveats()...)
+	return all
 }
 
 func (t *Table) serversLegend() string {
@@ -63,13 +61,51 @@ func (t *Table) serversLegend() string {
 	return strings.Join(servers, "; ")
 }
 
-// caveats says what makes a column less like the others.
-func (t *Table) caveats() (all []string) {
-	var added, piped, led []string
+// warnings returns the limits that even the short answer must name.
+func (t *Table) warnings() (all []string) {
+	if t.Method < method {
+		all = append(all, "An earlier release made this table, and missed some failures. Repeat it before you rely on a \"no\"")
+	}
 	for _, l := range t.Locks {
 		for _, caveat := range l.Caveats {
 			all = append(all, l.Label()+": "+clean.Line(caveat, 3*width))
 		}
+	}
+	return all
+}
+
+// ownSettings lists the settings of the columns that the user has set up. For the others, it says that they are not
+// the defaults, with the examples that change most cells. rest says where all of them are.
+func (t *Table) ownSettings(rest string) (all []string) {
+	var ours []*Lock
+	var unusual string
+	for _, l := range t.Locks {
+		taken := (&Table{Locks: []*Lock{l}}).SettingsTaken()
+		if isOwn := !slices.Contains([]string{"", plain, hardened}, l.Variant); isOwn {
+			all = append(all, taken...)
+		} else if taken != nil {
+			ours = append(ours, l)
+			unusual += strings.Join(taken, " ")
+		}
+	}
+	if ours == nil {
+		return all
+	}
+	text := "Not stock: " + list(t.names(ours), "and")
+	if len(ours) == len(t.Locks) {
+		text = "No column has stock settings"
+	}
+	examples := where([]string{"appendonly yes", "allkeys-lru", "tries=1"}, func(s string) bool { return strings.Contains(unusual, s) })
+	if examples != nil {
+		text += ". We set " + strings.Join(examples, ", ") + " and more"
+	}
+	return append(all, text+": see "+rest+".")
+}
+
+// caveats says what makes a column less like the others.
+func (t *Table) caveats() (all []string) {
+	var added, piped, led []string
+	for _, l := range t.Locks {
 		if l.AddedToken && !slices.Contains(added, l.Head) {
 			added = append(added, l.Head)
 		}
@@ -197,7 +233,7 @@ func (t *Table) shortcuts() []string {
 		t.about(func(l *Lock) bool { return l.elects() && !l.system.Elects },
 			"the servers' timeouts are set for short runs. The client has its default timeouts, so it may wait for a hung member."),
 		t.about(func(l *Lock) bool { return l.system.Elects },
-			"the election timeout is its default of 1s, unless the column sets down_after. A fault hits the leader, and in a further way a follower. The client knows all members, and ends its session if a request gets no answer."),
+			"the election timeout is its default of 1s, unless the column sets down_after. A fault hits the leader, and in a further try a follower. The client knows all members, and ends its session if a request gets no answer."),
 		t.about(func(l *Lock) bool { return l.system.Elects },
 			"the cost with several clients is that of TryLock. Each try writes a key, and loses against any older key, also that of another loser. Lock waits in a queue instead."),
 		t.about((*Lock).hasStandby, "PostgreSQL has no failover of its own. Here the standby is promoted when it has not reached the primary for down-after. The old primary becomes read-only when it is back."),
@@ -211,11 +247,13 @@ func (t *Table) reach() []string {
 	s := t.Settings
 	return slices.Concat(
 		[]string{
-			fmt.Sprintf("\"No\" holds for the ways that were tried, and is no proof. A holder without renewals keeps the lock for up to %s, 90 %% of its lease.", s.hold()),
+			fmt.Sprintf("\"No\" holds for the tries that were made, and is no proof. A holder without renewals keeps the lock for up to %s, 90 %% of its lease.", s.hold()),
 			fmt.Sprintf("Outages use %s of work on a counter. A lasting fault is repaired after a lease and a failover would be over. A delayed request can then still take the lock for a client that has given up. In a split network, grants on either side count.", s.Work),
 		},
+		t.about(func(l *Lock) bool { return l.canHarden() && l.safeguards() == nil && t.hardenedTwin(l) == nil },
+			"the servers ran without their documented safeguards. Add :"+hardened+" to a lock to try them."),
 		t.about(func(l *Lock) bool { return l.system.Quorum() > 1 },
-			"a race needs no fault. If two clients ask at once, the winner may have only a bare majority, and one server that loses the lock is then enough."),
+			"a race needs no fault. If two clients ask at once, the winner may have just enough servers, such as three of five, and one server that loses the lock is then enough."),
 		t.about(func(l *Lock) bool { return l.lock.FailFast }, "redsync runs with fail_fast and context_timeout under faults. With its defaults, one hung node stalls every call."),
 		t.about(hasSentinels, "a master that wakes in the middle of its failover may still have a replica, which confirms a lock that its successor lacks."),
 		t.about(func(l *Lock) bool { return l.lock.Wait > 0 },

@@ -6,18 +6,25 @@ import (
 	"html/template"
 	"io"
 	"slices"
+	"strings"
 
+	"lockchaos/report/drawing"
 	"lockchaos/report/page"
 )
 
 //go:embed page.tmpl
 var pageSource string
 
-// HTML writes the page. Its links are relative to the directory of the batch.
+// HTML writes the page. It is one file: the runs that it links to are in it.
 func (t *Table) HTML(w io.Writer) error {
+	e := t.evidence()
 	tmpl, err := template.New(Suite).Funcs(template.FuncMap{
 		"css":   func() template.CSS { return template.CSS(page.CSS()) },
 		"locks": func() []*Lock { return t.Locks }, "answers": t.answers, "charts": t.charts,
+		"advice": t.advice, "findings": t.findings, "warnings": t.warnings, "legend": t.legend, "setups": t.setups, "caveats": t.caveats,
+		"failures": t.holdersGrid, "guardLines": t.guardLines, "refusals": t.refusals, "prices": t.prices, "folded": folded, "footnoted": footnoted,
+		"example": e.example, "link": e.link, "runs": func() []shownRun { return e.Runs },
+		"ownSettings": t.ownSettings, "join": strings.Join, "time": drawing.Time,
 	}).Parse(pageSource)
 	if err != nil {
 		return err

@@ -11,12 +11,16 @@ import (
 	"lockchaos/scenario"
 )
 
+// method rises with each release whose search finds failures that the last one missed. Up to 210ee345 it was 0.
+const method = 1
+
 // Describe returns the comparison in the shape of all results. It has a check for each cell, and for each guard
 // on each lock. A lock that fails is Known: a comparison expects nothing.
 func (t *Table) Describe() *results.Result {
+	advice := t.advice()
 	r := &results.Result{
 		Kind: results.KindVersus, World: t.World, Started: t.Started, Complete: true, Page: Suite + ".html",
-		Answer: strings.Join(t.Conclusion[:min(len(t.Conclusion), 2)], " "),
+		Answer: strings.Join(advice[:min(len(advice), 2)], " "),
 	}
 	var names []string
 	for _, l := range t.Locks {
@@ -66,6 +70,11 @@ func (t *Table) checks(l *Lock) (all []results.Check) {
 		}
 		all = append(all, check)
 	}
+	tested := t.Settings
+	tested.Seeds = 0
+	for i := range all {
+		all[i].Method, all[i].Tested = t.Method, fmt.Sprint(l.Label(), tested)
+	}
 	return all
 }
 
@@ -74,7 +83,7 @@ func (c *Cell) check() results.Check {
 	case c.Answer.failed(), c.Answer == NeverGranted:
 		what := strings.ReplaceAll(string(c.Answer), "-", " ")
 		if c.Search.Only != nil {
-			what += ", only " + c.Search.Only.Words
+			what += ", " + c.Search.Only.seen()
 		}
 		return results.Check{Status: results.Known, Words: what + ": " + c.Story, Run: runOf(c.Page)}
 	case c.failed():
@@ -91,11 +100,14 @@ func runOf(page string) string {
 	return strings.TrimSuffix(dir, "/")
 }
 
-// Trim removes the links to all runs but the evidence of a check. It returns the folders of these runs.
+// Trim removes the links to all runs but the evidence of a check or of the page. It returns the folders of these runs.
 func (t *Table) Trim() map[string]bool {
 	kept := map[string]bool{}
 	for _, c := range t.Describe().Checks {
 		kept[c.Run] = true
+	}
+	for _, page := range t.shownPages() {
+		kept[runOf(page)] = true
 	}
 	unlink := func(page string) string {
 		if kept[runOf(page)] {

@@ -170,7 +170,7 @@ func TestGuardWithoutWorkIsNotPraised(t *testing.T) {
 	a.Key = fence.key()
 	fence.tries = []*try{failed.examine(fence.attempt, &a)}
 	failed.fill()
-	if got := table.data(failed.lock, table.Guards[1]).Text; got != "unclear" || !fence.again() {
+	if got := table.data(failed.lock, table.Guards[1]).Text; got != undecided || !fence.again() {
 		t.Errorf("%s; another try: %v", got, fence.again())
 	}
 }

@@ -185,19 +185,3 @@ func TestFurtherWayDecides(t *testing.T) {
 		t.Errorf("only %d guards ran", len(c.Data))
 	}
 }
-
-func TestAdviceNamesTheGuardOfTheWorkload(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
-	s := Defaults()
-	s.Workload = "payment"
-	table := searched(t, s, "dies clock-jump paused", "single:hardened", "redlock:hardened")
-	want := []string{
-		"Protect the data with a unique key for the order: each lock here lets two clients work at once after a paused holder.",
-		"Take redlock (5 independent Redis, with safeguards): no other lock failed less often; with protected data, " +
-			"single (one Redis, with safeguards) is enough if work can wait for a dead server.",
-	}
-	const conditional = "hardened redlock on a clock jump (if two clients ask at once"
-	if !slices.Equal(table.Conclusion[:2], want) || !strings.Contains(table.Conclusion[3], conditional) {
-		t.Errorf("%q", table.Conclusion)
-	}
-}

@@ -13,7 +13,7 @@ import (
 func TestSmallestSets(t *testing.T) {
 	testtier.Rest(t, testtier.Slow)
 	table := searched(t, Defaults(), "no-fault clock-jump slow paused", "single:hardened", "redlock:hardened")
-	for i, want := range []string{"1: a clock jump", "2: a minority cut + a clock jump; in a race, only a clock jump"} {
+	for i, want := range []string{"1: a clock jump", "2: a minority cut + a clock jump; if two clients ask at once, 1: a clock jump"} {
 		l := table.Locks[i]
 		var err error
 		if l.Smallest, err = table.searchSets(func(f func()) { vtime.Bubble(t, f) }, l); err != nil {
@@ -55,12 +55,12 @@ func TestSetWithoutClearRunIsNamed(t *testing.T) {
 	if l.Smallest, err = table.searchSets(func(f func()) { vtime.Bubble(t, f) }, l); err != nil {
 		t.Fatal(err)
 	}
-	const want = "unclear: no set of up to 3 faults broke it; 2 sets had no clear run"
+	const want = "undecided: no set of up to 3 faults broke it; 2 sets were not decided"
 	if e := table.smallest(l); e.Text+": "+e.Detail != want || e.Tone == good {
 		t.Errorf("%+v of %+v", e, l.Smallest)
 	}
 	l.Smallest = &Smallest{Sets: [][]string{{"a", "b"}}, Searched: 2, Unclear: [][]string{{"c"}}}
-	if e := table.smallest(l); e.Text+": "+e.Detail != "at most 2: a + b; 1 set had no clear run" {
+	if e := table.smallest(l); e.Text+": "+e.Detail != "at most 2: a + b; 1 set was not decided" {
 		t.Errorf("%+v", e)
 	}
 }
@@ -77,7 +77,7 @@ func TestConflictingFaults(t *testing.T) {
 }
 
 func TestSmallestNamesConditions(t *testing.T) {
-	const conditional = "a failover (with a TTL of 30s and down-after 5s) or a partition (if the old master keeps a replica, but no Sentinel)"
+	const conditional = "a failover (seen with a TTL of 30s and down-after 5s) or a partition (seen if the old master keeps a replica, but no Sentinel)"
 	for rows, want := range map[string]string{
 		"dies-unreplicated split clock-jump": "1: a clock jump; under a condition, " + conditional,
 		"dies-unreplicated split":            "2 or more: no single fault broke it, and sets were not searched; under a condition, " + conditional,

@@ -16,7 +16,7 @@ func (t *Table) smallest(l *Lock) Entry {
 			return r.isSingle() && c.failed() && only(c.Search.Only)
 		})
 	}
-	isRace := func(c *Condition) bool { return c != nil && *c == *inARace }
+	isRace := func(c *Condition) bool { return c != nil && c.Short == inARace.Short }
 	alone := single(func(c *Condition) bool { return c == nil })
 	var e Entry
 	switch {
@@ -25,17 +25,17 @@ func (t *Table) smallest(l *Lock) Entry {
 	case l.Smallest != nil:
 		e = l.Smallest.entry()
 	case t.count(l, (*Cell).open) > 0:
-		e = Entry{Text: "unclear", Detail: "no single fault broke it, but some have no answer", Tone: costly}
+		e = Entry{Text: undecided, Detail: "no single fault broke it, but some have no answer", Tone: costly}
 	default:
 		e = Entry{Text: "2 or more", Detail: "no single fault broke it, and sets were not searched"}
 	}
 	if inRace := single(isRace); inRace != nil {
-		e.Detail += "; in a race, only " + list(inRace, "or")
+		e.Detail += "; if two clients ask at once, 1: " + list(inRace, "or")
 	}
 	var conditional []string
 	for _, r := range t.Rows {
 		if only := t.cell(r, l).Search.Only; r.isSingle() && only != nil && !isRace(only) {
-			conditional = append(conditional, fmt.Sprintf("%s (%s)", r.noun, only.Words))
+			conditional = append(conditional, fmt.Sprintf("%s (%s)", r.noun, only.seen()))
 		}
 	}
 	if conditional != nil {
@@ -52,16 +52,16 @@ func (s *Smallest) entry() Entry {
 	case s.Sets == nil && s.Unclear == nil:
 		return Entry{Text: fmt.Sprintf("more than %d", s.Searched), Tone: good}
 	case s.Sets == nil:
-		e = Entry{Text: "unclear", Detail: fmt.Sprintf("no set of up to %d faults broke it", s.Searched), Tone: costly}
+		e = Entry{Text: undecided, Detail: fmt.Sprintf("no set of up to %d faults broke it", s.Searched), Tone: costly}
 	case slices.ContainsFunc(s.Unclear, func(set []string) bool { return len(set) < s.Searched }):
 		e = Entry{Text: fmt.Sprintf("at most %d", s.Searched), Detail: setWords(s.Sets), Tone: bad}
 	default:
 		e = Entry{Text: fmt.Sprint(s.Searched), Detail: setWords(s.Sets), Tone: bad}
 	}
 	if n := len(s.Unclear); n == 1 {
-		e.Detail += "; 1 set had no clear run"
+		e.Detail += "; 1 set was not decided"
 	} else if n > 1 {
-		e.Detail += fmt.Sprintf("; %d sets had no clear run", n)
+		e.Detail += fmt.Sprintf("; %d sets were not decided", n)
 	}
 	return e
 }

@@ -39,6 +39,10 @@ type Table struct {
 	Unfinished string `json:"unfinished,omitempty"`
 	// Trimmed is set if only the runs that show a failure are saved.
 	Trimmed bool `json:"trimmed,omitempty"`
+	// Method is the value of method in the program that made the table.
+	Method int `json:"method,omitempty"`
+	// Dir is the folder of the saved runs, or "".
+	Dir string `json:"-"`
 
 	workload workload.Workload
 }
@@ -55,7 +59,7 @@ func New(s Settings, world string, texts []string) (*Table, error) {
 	if w.Race.Rounds > 0 && s.Hosts < 3 {
 		return nil, input.BadValue("hosts", "%d: the workload %s needs at least 3", s.Hosts, w.Name)
 	}
-	t := &Table{Version: 1, World: world, Started: time.Now(), Settings: s, Guards: guardsOf(w), Rows: rows(), workload: w}
+	t := &Table{Version: 1, Method: method, World: world, Started: time.Now(), Settings: s, Guards: guardsOf(w), Rows: rows(), workload: w}
 	if t.Locks, err = newLocks(texts, s); err != nil {
 		return nil, err
 	}

@@ -15,93 +15,119 @@ import (
 
 const (
 	width     = 100
-	height    = 59 // one more line names the page
+	height    = 29 // one more line names the page
 	shownGaps = 3
 )
 
-// shownSentences is the number of sentences of the conclusion that the terminal shows. Its tables say the rest.
-const shownSentences = 2
+// screen collects the text for a terminal.
+type screen struct {
+	strings.Builder
+	room int // the width for tables
+}
 
-// Terminal writes the advice and the main tables. Locks that do not fit beside the others follow in further
-// blocks. columns is the width of the terminal, or 0.
+func (s *screen) paragraphs(texts ...string) {
+	for _, text := range sentences(slices.Clone(texts)...) {
+		s.WriteString(report.Wrapped(clean.Text(text)+"\n", width))
+	}
+}
+
+// Terminal writes the advice, the table of failures, and a line each for outage and cost. Locks that do not fit
+// beside the others follow in further blocks. columns is the width of the terminal, or 0.
 func (t *Table) Terminal(w io.Writer, columns int) error {
-	_, err := io.WriteString(w, t.fitted(columns, height))
+	text := t.brief(columns, false)
+	if strings.Count(text, "\n") > height {
+		text = t.brief(columns, true)
+	}
+	_, err := io.WriteString(w, text)
 	return err
 }
 
-// fitted leaves the safeguards to the page, if the text then has at most so many lines.
-func (t *Table) fitted(columns, lines int) string {
-	fits := func(text string) bool { return strings.Count(text, "\n") <= lines }
-	whole := t.text(columns, t.Columns())
-	if short := t.text(columns, t.columns(false)); !fits(whole) && fits(short) {
-		return short
+// brief returns the short answer. A tight one has no empty line, and only counts the rows that broke no lock.
+func (t *Table) brief(columns int, tight bool) string {
+	s := &screen{room: max(width, columns)}
+	s.paragraphs(numbered(t.advice())...)
+	if !tight {
+		s.WriteByte('\n')
 	}
-	return whole
-}
-
-func (t *Table) text(columns int, notes []string) string {
-	var b strings.Builder
-	paragraph := func(prefix string, texts ...string) {
-		for _, text := range texts {
-			b.WriteString(report.Wrapped(prefix+text+"\n", width))
+	s.paragraphs(t.Heading())
+	failures := folded(t.holdersGrid())
+	for i, shared := range failures.Shared {
+		if tight && shared.Text == notSeen && len(shared.Titles) > 2 {
+			failures.Shared[i].Titles = []string{fmt.Sprintf("%d more rows, see -v", len(shared.Titles))}
 		}
 	}
-	paragraph("", t.Conclusion[:min(len(t.Conclusion), shownSentences)]...)
-	b.WriteByte('\n')
-	paragraph("", t.Heading())
-	writeBlocks(&b, t.terminalLines(), max(width, columns))
-	paragraph("", notes...)
-	paragraph("", strings.Join(t.legend(), "; "))
-	untried := func(c *Cell) bool { return c.Skip != nil && !c.Skip.Impossible }
-	if slices.ContainsFunc(t.Rows, func(r *Row) bool { return slices.ContainsFunc(r.Cells, untried) }) {
-		paragraph("", "untried: it can happen, but this test cannot cause it; so far: right under the other faults")
+	lines := append(t.headLines(failures.Question), failures.texts()...)
+	for _, line := range t.prices() {
+		lines = append(lines, line.texts(""))
 	}
+	writeBlocks(&s.Builder, lines, s.room)
+	s.paragraphs(strings.Join(append(failures.Footnotes, t.legend()...), "; "))
+	s.paragraphs(t.ownSettings("-v")...)
+	t.writeEnd(s, shownGaps)
+	return s.String()
+}
+
+// Verbose is like Terminal, but writes all main tables, and the settings of each column.
+func (t *Table) Verbose(w io.Writer, columns int) error {
+	s := &screen{room: max(width, columns)}
+	s.paragraphs(numbered(t.advice())...)
+	s.WriteByte('\n')
+	s.paragraphs(t.Heading())
+	for _, g := range t.answers() {
+		d := footnoted(g)
+		lines := append(t.headLines(g.Question), d.texts()...)
+		if g.Question == smallestQuestion {
+			lines = t.linesByLock(g)
+		}
+		writeBlocks(&s.Builder, lines, s.room)
+		s.paragraphs(d.Footnotes...)
+		s.WriteByte('\n')
+	}
+	s.paragraphs(t.protection(), strings.Join(t.legend(), "; "))
+	s.paragraphs(t.Columns()...)
+	s.paragraphs(t.SettingsTaken()...)
+	t.writeEnd(s, len(t.Gaps()))
+	_, err := io.WriteString(w, s.String())
+	return err
+}
+
+func (t *Table) writeEnd(s *screen, mostGaps int) {
+	s.paragraphs(t.warnings()...)
 	gaps := t.Gaps()
-	for _, g := range gaps[:min(len(gaps), shownGaps)] {
-		paragraph("NOT PROVED: ", strings.TrimSuffix(g.Words+": "+g.Reason, ": "))
+	for _, g := range gaps[:min(len(gaps), mostGaps)] {
+		s.paragraphs("NOT PROVED: " + strings.TrimSuffix(g.Words+": "+g.Reason, ": "))
 	}
-	if len(gaps) > shownGaps {
-		fmt.Fprintf(&b, "NOT PROVED: %d more, see the page\n", len(gaps)-shownGaps)
+	if len(gaps) > mostGaps {
+		fmt.Fprintf(s, "NOT PROVED: %d more, see the page\n", len(gaps)-mostGaps)
 	}
-	return b.String()
+	s.paragraphs(t.LinesToChange()...)
 }
 
-// legend explains the words in the cells.
-func (t *Table) legend() []string {
-	all := []string{strings.TrimSuffix("no: not in any way that was tried; n/a: cannot happen; "+t.Busy(), "; ")}
-	for c := range t.cells() {
-		text := ""
-		switch e := holders(c); {
-		case e.Text == onlySimulated:
-			text = "(sim): only in the simulation; the saved run held"
-		case e.Text == byKnownBug:
-			text = "(bug): " + clean.Line(c.knownWords(), 2*width)
-		case c.Answer.failed() && c.Search.Only != nil:
-			text = "(" + c.Search.Only.Short + "): only " + c.Search.Only.Words
-		}
-		if text != "" && !slices.Contains(all, text) {
-			all = append(all, text)
-		}
+func numbered(steps []string) (all []string) {
+	for i, step := range steps {
+		all = append(all, fmt.Sprintf("%d. %s", i+1, step))
 	}
 	return all
 }
 
-// terminalLines returns the texts of all tables. The names of the locks also separate the tables. A line with one
-// text is a sentence.
-func (t *Table) terminalLines() [][]string {
-	var all [][]string
-	for _, g := range t.answers() {
-		if g.Question == smallestQuestion {
-			all = append(all, t.linesByLock(g)...)
-			continue
-		}
-		differing, folded := fold(g.Lines, len(t.Locks))
-		if differing == nil {
-			all = append(all, []string{g.Question})
-		} else {
-			all = append(all, t.headLines(g.Question)...)
-		}
-		all = slices.Concat(all, differing, folded)
+// texts returns the lines for writeBlocks. A line with one text is a sentence.
+func (d digest) texts() (all [][]string) {
+	for _, line := range d.Lines {
+		all = append(all, line.texts("  "))
+	}
+	for _, s := range d.Shared {
+		all = append(all, []string{"  " + s.Text + " for all: " + clean.Text(strings.Join(s.Titles, "; "))})
+	}
+	return all
+}
+
+// narrowRight stands for rightIfTried in a column, which must stay as narrow as its other cells.
+const narrowRight = "ok so far"
+
+func (l Line) texts(indent string) []string {
+	all := []string{indent + clean.Text(l.Title)}
+	for _, e := range l.Entries {
+		all = append(all, strings.Replace(e.Text, rightIfTried, narrowRight, 1))
 	}
 	return all
 }
@@ -126,46 +152,6 @@ func (t *Table) linesByLock(g Grid) [][]string {
 		all = append(all, []string{"  " + clean.Text(who[i]+", "+what[i])})
 	}
 	return all
-}
-
-// narrowRight stands for rightIfTried in a column, which must stay as narrow as its other cells.
-const narrowRight = "ok so far"
-
-// fold returns the lines in which the columns differ. The others become one sentence for each answer.
-func fold(lines []Line, locks int) (differing, folded [][]string) {
-	var answers []string
-	titles := map[string][]string{}
-	for _, line := range lines {
-		var texts []string
-		for _, e := range line.Entries {
-			texts = append(texts, e.Text)
-		}
-		answer, shared := sharedAnswer(texts)
-		if locks == 1 || !shared {
-			for i := range texts {
-				texts[i] = strings.Replace(texts[i], rightIfTried, narrowRight, 1)
-			}
-			differing = append(differing, append([]string{"  " + line.Title}, texts...))
-			continue
-		}
-		if titles[answer] == nil {
-			answers = append(answers, answer)
-		}
-		titles[answer] = append(titles[answer], line.Title)
-	}
-	for _, answer := range answers {
-		folded = append(folded, []string{"  " + answer + " for all: " + strings.Join(titles[answer], "; ")})
-	}
-	return differing, folded
-}
-
-// sharedAnswer returns the text that is true of all columns, if there is one.
-func sharedAnswer(texts []string) (string, bool) {
-	distinct := slices.Compact(slices.Sorted(slices.Values(texts)))
-	if slices.Equal(distinct, []string{dataRight, rightIfTried}) {
-		return rightIfTried, true
-	}
-	return texts[0], len(distinct) == 1
 }
 
 // writeBlocks aligns the texts. Each block repeats the first text of each line. Only the first has the sentences.

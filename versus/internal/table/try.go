@@ -34,6 +34,7 @@ type try struct {
 	known        *results.KnownBug // see Cell.Known
 	damage       int
 	tokens, fell bool
+	refused      bool // see Data.RefusedHolder
 	traffic      *Traffic
 }
 
@@ -87,6 +88,7 @@ func (x *try) note(v *checker.Verdict, h *history.History) {
 			continue
 		}
 		x.fell = x.fell || f.ID == checker.TokenRegression
+		x.refused = x.refused || refusesHolder(f)
 		if checker.Damage(f.ID) {
 			x.damage += max(f.Count, 1)
 		}

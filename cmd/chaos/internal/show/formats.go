@@ -12,6 +12,7 @@ import (
 // rendering is one format of a report.
 type rendering struct {
 	Format, File string
+	Verbose      bool
 	// Write renders d. base is the directory of the file, or "" for standard output.
 	Write func(w io.Writer, d *report.Digest, base string) error
 	// overview renders a result of any kind. listsRuns is set if it needs the saved runs of the parts.

@@ -75,14 +75,23 @@ func reportOfSweep(r *results.Result, form rendering) (writer, error) {
 }
 
 func reportOfVersus(r *results.Result, form rendering) (writer, error) {
-	if form.Format != "terminal" && form.Format != "markdown" || !r.Complete { // only the overview knows all gaps
+	if !slices.Contains([]string{"terminal", "markdown", "html"}, form.Format) || !r.Complete { // only the overview knows all gaps
 		return nil, nil
 	}
-	var c versus.Comparison
+	c := versus.Comparison{Dir: r.Dir}
 	if err := results.Load(r.Dir, versus.File, &c); err != nil {
 		return nil, exit.OfReading(err)
 	}
-	return func(w io.Writer, _ string) error { return c.Write(w, form.Format, Columns(w)) }, nil
+	format := VersusFormat(form.Format, form.Verbose)
+	return func(w io.Writer, _ string) error { return c.Write(w, format, Columns(w)) }, nil
+}
+
+// VersusFormat returns the format of a comparison for the flags --format and -v.
+func VersusFormat(format string, verbose bool) string {
+	if verbose && format == "terminal" {
+		return "verbose"
+	}
+	return format
 }
 
 func reportOfHammer(r *results.Result, form rendering) (writer, error) {
