@@ -267,6 +267,8 @@ type Rule struct {
 	// its script calls only one command, and that command is listed. If Commands is empty, the rule
 	// applies to all data.
 	Commands []string
+	// Once limits a rule with Commands to the first command that matches.
+	Once bool
 }
 
 var scriptCall = regexp.MustCompile(`(?i)redis\.p?call\(\s*["'](\w+)`)

@@ -15,13 +15,14 @@ import (
 const (
 	howKill    = "kill"    // the master is killed
 	howCommand = "command" // an operator sends SENTINEL FAILOVER or CLUSTER FAILOVER
+	howDrain   = "drain"   // as howCommand, but the master takes no more writes, and stops when it is replaced
 	howIsolate = "isolate" // the master is cut off, alone or with some hosts
 )
 
 var failover = Kind{
 	Name: "failover", Noun: "a failover",
 	Effects: []string{history.ReplacesMaster},
-	About:   "makes a replica the master (how: kill, command or isolate); at the end the old master returns as a replica",
+	About:   "makes a replica the master (how: kill, command, drain or isolate); at the end the old master returns as a replica",
 	Hosts:   true, NoHostsByDefault: true, Heals: true, Failovers: true, Keys: []string{"how"},
 	check:   checkFailover,
 	Changes: "role",
@@ -29,7 +30,7 @@ var failover = Kind{
 }
 
 func checkFailover(s Spec) error {
-	ways := []string{howKill, howCommand, howIsolate}
+	ways := []string{howKill, howCommand, howDrain, howIsolate}
 	switch {
 	case !slices.Contains(ways, s.How):
 		return &KeyError{"how", fmt.Sprintf("%q%s", s.How, nearest.Instead(s.How, ways))}
@@ -61,7 +62,7 @@ func (f *failedOver) Start(ctx context.Context) (string, error) {
 	if err := f.spec.owner.reserve(f.holds(), nil, old); err != nil {
 		return "", err
 	}
-	if f.spec.How != howKill {
+	if !f.stopsMaster() {
 		defer f.spec.owner.release(process)
 	}
 	f.oldMaster = old
@@ -73,13 +74,30 @@ func (f *failedOver) Start(ctx context.Context) (string, error) {
 	if err != nil || proof == "" {
 		return "", err
 	}
+	if f.spec.How == howDrain {
+		end, err := f.kill(ctx)
+		if err != nil {
+			return "", err
+		}
+		proof += "; " + end
+	}
 	return how + "; " + proof, nil
+}
+
+func (f *failedOver) stopsMaster() bool { return f.spec.How == howKill || f.spec.How == howDrain }
+
+func (f *failedOver) kill(ctx context.Context) (string, error) {
+	proof, err := f.c.CrashNode(ctx, f.oldMaster)
+	if err == nil && proof == "" {
+		err = errNothing
+	}
+	return fmt.Sprintf("%s: %s", f.oldMaster, proof), err
 }
 
 // holds are the properties of the old master that the fault reserves. No other fault may stop it
 // until there is a new master, because this would cause a failover, too.
 func (f *failedOver) holds() []property {
-	if f.spec.How == howKill {
+	if f.stopsMaster() {
 		return append([]property{mastership}, restartChanges...)
 	}
 	return []property{mastership, process}
@@ -90,7 +108,7 @@ func (f *failedOver) holds() []property {
 const commandTimeout = 5 * time.Second
 
 func (f *failedOver) awaitNewMaster(ctx context.Context, g group) (string, error) {
-	for f.spec.How == howCommand {
+	for f.spec.How == howCommand || f.spec.How == howDrain {
 		once, cancel := context.WithTimeout(ctx, commandTimeout)
 		proof, err := g.AwaitFailover(once, f.oldMaster)
 		cancel()
@@ -116,11 +134,12 @@ func (f *failedOver) Targets() []string {
 func (f *failedOver) cause(ctx context.Context) (string, error) {
 	switch f.spec.How {
 	case howKill:
-		proof, err := f.c.CrashNode(ctx, f.oldMaster)
-		if err == nil && proof == "" {
-			err = errNothing
+		return f.kill(ctx)
+	case howDrain:
+		if _, err := f.c.Command(ctx, f.oldMaster, "CLIENT", "PAUSE", actionLimit.Milliseconds(), "WRITE"); err != nil {
+			return "", fmt.Errorf("pause the writes of %s: %w", f.oldMaster, err)
 		}
-		return fmt.Sprintf("%s: %s", f.oldMaster, proof), err
+		fallthrough
 	case howCommand:
 		sentinel := f.sentinel()
 		if shards, ok := f.c.(cluster.Shards); ok && sentinel == "" {
@@ -180,7 +199,7 @@ func (f *failedOver) Heal(ctx context.Context) (string, error) {
 // undo brings the old master back into the group.
 func (f *failedOver) undo(ctx context.Context) (string, error) {
 	switch {
-	case f.spec.How == howKill:
+	case f.stopsMaster():
 		up, err := f.c.StartNode(ctx, f.oldMaster)
 		if err == nil && up == "" {
 			err = errNothing

@@ -40,6 +40,8 @@ type Spec struct {
 	// held command on the same connection. A script that consists of one command counts as this
 	// command. This key needs direction: requests.
 	Commands []string `yaml:"commands,omitempty"`
+	// With the key commands: only the first such command on each link is held back.
+	Once bool `yaml:"once,omitempty"`
 	// With the fault delay: the time added to each direction of a link. With the fault slow: the time
 	// added to each command.
 	Latency locks.Duration `yaml:"latency,omitempty"`
@@ -51,7 +53,7 @@ type Spec struct {
 	Rate float64 `yaml:"rate,omitempty"`
 	// With pause-host: the clock of the host stops too, as in a suspended VM. Its check of the lease then passes.
 	Suspend bool `yaml:"suspend,omitempty"`
-	// The way to cause a failover: kill, command or isolate. With the fault partition, split puts the listed hosts
+	// The way to cause a failover: kill, command, drain or isolate. With the fault partition, split puts the listed hosts
 	// and nodes on one side of the cut, and all others on the other side.
 	How string `yaml:"how,omitempty"`
 	// How long restart-node keeps a server down.
@@ -219,7 +221,7 @@ func Kinds() []Kind {
 	return []Kind{
 		pauseHost, killHost, pauseNode, crashNode, restartNode, partition, hold, delay, reset,
 		clockJump, clockRate,
-		powerLoss, evict, flushScripts, readOnly, slow,
+		powerLoss, evict, flush, flushScripts, readOnly, slow,
 		failover, cutReplication, moveSlot,
 		toxicKind,
 	}

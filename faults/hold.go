@@ -12,10 +12,10 @@ import (
 var hold = Kind{
 	Name: "hold", Noun: "a late message", About: "holds back requests or replies until its end, all of them or only some commands",
 	Effects: []string{history.DelaysMessages},
-	Hosts:   true, Nodes: true, Heals: true, Keys: []string{"direction", "commands"},
+	Hosts:   true, Nodes: true, Heals: true, Keys: []string{"direction", "commands", "once"},
 	check: checkHold, draw: drawDirection,
 	make: func(c Controls, s Spec, id string) Fault {
-		r := cluster.Rule{Direction: cluster.Direction(s.Direction)}
+		r := cluster.Rule{Direction: cluster.Direction(s.Direction), Once: s.Once}
 		for _, name := range s.Commands {
 			r.Commands = append(r.Commands, strings.ToUpper(name))
 		}
@@ -26,6 +26,9 @@ var hold = Kind{
 func checkHold(s Spec) error {
 	if len(s.Commands) > 0 && s.Direction != string(cluster.Requests) {
 		return &KeyError{"commands", "commands can be matched only in requests: set direction: requests"}
+	}
+	if s.Once && len(s.Commands) == 0 {
+		return &KeyError{"once", "once holds back the first of some commands: name them under commands"}
 	}
 	for i, c := range s.Commands {
 		if c == "" || strings.ContainsAny(c, " \t") {

@@ -11,6 +11,7 @@ import (
 type server struct {
 	readOnly bool
 	scripts  int
+	keys     int64
 }
 
 func (w *world) SyncNode(_ context.Context, n string) (string, error) {
@@ -60,6 +61,14 @@ func (w *world) answer(n, command string) (any, error) {
 	case "SCRIPT LOAD " + probeScript:
 		s.scripts++
 		return "sha", nil
+	case "SET " + probeKey + " flush":
+		s.keys = 1
+	case "FLUSHALL SYNC":
+		if does {
+			s.keys = 0
+		}
+	case "EXISTS " + probeKey:
+		return s.keys, nil
 	case "INFO memory":
 		return fmt.Sprintf("# Memory\r\nnumber_of_cached_scripts:%d\r\n", s.scripts), nil
 	case "SCRIPT FLUSH SYNC":

@@ -79,6 +79,7 @@ var sabotages = []sabotage{
 	{kind: "slow", keys: "nodes: [n1], latency: 20ms", observed: "PING took 1ms at the median"},
 	{kind: "failover", keys: "how: kill", from: idleMoment, claim: "signal: killed"},
 	{kind: "failover", keys: "how: command", from: idleMoment},
+	{kind: "failover", keys: "how: drain", from: idleMoment},
 	{kind: "failover", keys: "how: isolate", from: idleMoment},
 	{kind: "failover", keys: "how: isolate", from: idleMoment, leaks: true},
 	{kind: "cut-replication", keys: "nodes: [n2, n3]", from: idleMoment},
@@ -195,7 +196,7 @@ func (c *sabotaged) SetClockRate(ctx context.Context, node string, rate float64)
 // Command accepts commands that change something, and does not run them. It answers queries.
 func (c *sabotaged) Command(ctx context.Context, node string, args ...any) (any, error) {
 	switch words := strings.TrimSpace(fmt.Sprintln(args...)); {
-	case strings.HasPrefix(words, "REPLICAOF"), strings.HasPrefix(words, "CONFIG SET"), words == "SCRIPT FLUSH SYNC", strings.HasPrefix(words, "SENTINEL FAILOVER"):
+	case strings.HasPrefix(words, "REPLICAOF"), strings.HasPrefix(words, "CONFIG SET"), strings.Contains(words, "FLUSH"), strings.HasPrefix(words, "SENTINEL FAILOVER"):
 		return "OK", nil
 	}
 	return c.Cluster.Command(ctx, node, args...)
@@ -296,7 +297,7 @@ func TestSabotagedFaultsOnServers(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { m.Close() })
-	own := []string{"partition", "hold", "delay", "reset", "flush-scripts", "read-only", "cut-replication"}
+	own := []string{"partition", "hold", "delay", "reset", "flush", "flush-scripts", "read-only", "cut-replication"}
 	t.Run("faults", func(t *testing.T) {
 		for _, s := range allSabotages(t) {
 			if !slices.Contains(own, s.kind) {

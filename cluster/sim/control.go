@@ -87,6 +87,7 @@ func (c *Cluster) kill(name string, end func(*server) (proof string, err error))
 			return "", errNodeDown
 		}
 		s.down, s.paused = true, false
+		s.draining = false
 		for _, m := range s.queue {
 			m.failSoon(io.EOF)
 		}

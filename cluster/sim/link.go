@@ -39,6 +39,7 @@ type link struct {
 type rule struct {
 	id string
 	cluster.Rule
+	first *message // the first message that has matched
 }
 
 type delay struct {
@@ -76,6 +77,12 @@ func (l *link) judge(m *message, way cluster.Direction) verdict {
 			continue
 		}
 		if len(r.Commands) > 0 && (way == cluster.Replies || !m.isOneOf(r.Commands)) {
+			continue
+		}
+		if r.first == nil {
+			r.first = m
+		}
+		if r.Once && r.first != m {
 			continue
 		}
 		if r.Drop {
@@ -158,7 +165,7 @@ func (l *link) Apply(_ context.Context, id string, r cluster.Rule) error {
 	if slices.ContainsFunc(l.rules, func(x rule) bool { return x.id == id }) {
 		return fmt.Errorf("rule %s is already active", id)
 	}
-	l.rules = append(l.rules, rule{id, r})
+	l.rules = append(l.rules, rule{id: id, Rule: r})
 	return nil
 }
 

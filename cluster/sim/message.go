@@ -7,6 +7,7 @@ import (
 
 	"lockchaos/cluster"
 	"lockchaos/cluster/sim/node"
+	"lockchaos/internal/rediscmd"
 )
 
 // message is one command on its way to a node, and its reply on the way back. The cluster's mutex
@@ -39,6 +40,12 @@ func newMessage(l *link, args ...string) *message {
 
 func (m *message) is(command string) bool {
 	return len(m.args[0]) == len(command) && strings.EqualFold(m.args[0], command)
+}
+
+// mayWrite reports whether a client has sent a command that CLIENT PAUSE WRITE delays.
+func (m *message) mayWrite() bool {
+	action := rediscmd.Parse(m.args).Action
+	return m.stream != nil && (action.Writes() || action == rediscmd.Script)
 }
 
 // isOneOf reports whether a rule for these commands applies to the request.
@@ -99,6 +106,7 @@ type server struct {
 	// These fields are guarded by the cluster's mutex.
 	down      bool
 	paused    bool
+	draining  bool // CLIENT PAUSE WRITE: the writes of clients wait until the process ends
 	queue     []*message
 	latency   time.Duration // the time for each command, if the server is slow
 	busyUntil time.Time     // when a slow server has run all its commands

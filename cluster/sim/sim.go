@@ -210,7 +210,7 @@ func (c *Cluster) execute(m *message) {
 	case s.down:
 		m.link.used = false
 		m.finish(errRefused)
-	case s.paused:
+	case s.paused, s.draining && m.mayWrite():
 		s.queue = append(s.queue, m)
 	case s.latency > 0:
 		c.enqueue(s, m)
@@ -234,6 +234,9 @@ func (c *Cluster) perform(s *server, m *message) (answered bool) {
 	defer c.recordChange(s, m)
 	switch m.reply = setupReply(m); {
 	case m.reply != nil:
+	case m.stream == nil && m.is("CLIENT") && m.args[1] == "PAUSE":
+		s.draining = true
+		m.reply = "OK"
 	case s.sentinel != nil && m.is("SENTINEL"):
 		m.reply = c.group.answerCommand(s.sentinel, m.args[1])
 	case s.replication != nil:

@@ -3,6 +3,9 @@ package links
 import (
 	"fmt"
 	"strings"
+	"sync/atomic"
+
+	"github.com/Shopify/toxiproxy/v2/stream"
 
 	"lockchaos/cluster"
 )
@@ -26,6 +29,13 @@ type rule struct {
 	drop  bool
 	on    [directions]bool
 	names map[string]bool // in upper case; nil means everything
+	// only gets the first command that matches. It is nil if the rule applies to each.
+	only *atomic.Pointer[stream.StreamChunk]
+}
+
+// takes reports whether the rule applies to a piece that matches it.
+func (r *rule) takes(p *piece) bool {
+	return r.only == nil || r.only.CompareAndSwap(nil, p.chunk) || r.only.Load() == p.chunk
 }
 
 func newRule(id string, r cluster.Rule) (rule, error) {
@@ -49,6 +59,9 @@ func newRule(id string, r cluster.Rule) (rule, error) {
 			out.names = map[string]bool{}
 		}
 		out.names[strings.ToUpper(c)] = true
+	}
+	if r.Once {
+		out.only = new(atomic.Pointer[stream.StreamChunk])
 	}
 	return out, nil
 }
@@ -106,6 +119,9 @@ func (rs *ruleSet) judge(d direction, p *piece) verdict {
 	for i := range rs.rules {
 		r := &rs.rules[i]
 		if !r.on[d] || r.names != nil && !(p.starts && (r.names[p.name] || r.names[p.onlyCall])) {
+			continue
+		}
+		if !r.takes(p) {
 			continue
 		}
 		if r.drop {

@@ -1,0 +1,42 @@
+package faults
+
+import (
+	"context"
+	"errors"
+
+	"lockchaos/history"
+)
+
+var flush = Kind{
+	Name: "flush", Noun: "a flushed cache", About: "removes all keys of a lock server with FLUSHALL",
+	Effects: []string{history.LosesState},
+	Nodes:   true, Data: true,
+	Changes: "keys",
+	needs:   queryNeeds,
+	make:    func(c Controls, s Spec, _ string) Fault { return &flushed{c, s.Nodes} },
+}
+
+type flushed struct {
+	c     Controls
+	nodes []string
+}
+
+// Start proves the flush with a key of its own, because a client may set the lock again at once.
+func (f *flushed) Start(ctx context.Context) (string, error) {
+	return each(f.nodes, func(n string) (string, error) {
+		if _, err := f.c.Command(ctx, n, "SET", probeKey, "flush"); err != nil {
+			return "", err
+		}
+		if _, err := f.c.Command(ctx, n, "FLUSHALL", "SYNC"); err != nil {
+			return "", err
+		}
+		left, err := f.c.Command(ctx, n, "EXISTS", probeKey)
+		if err != nil {
+			return "", err
+		}
+		if left != int64(0) {
+			return "", errors.New("a key that was set before is still there")
+		}
+		return "FLUSHALL removed a key that was set before", nil
+	})
+}
