@@ -183,15 +183,19 @@ lease-test: build
 
 # versus-test calls "chaos versus" on real servers, QUIET times as the machine is, and BURSTS times with 30 busy
 # processes for 4 s in each 11 s. Each call must succeed with the same safety cells, and takes minutes.
-# Before that, it simulates WAYS random ways for each cell: none may break a lock whose cell says "no".
 ## chaos versus on real servers, also under bursts of load
 QUIET := 5
 BURSTS := 5
-WAYS := 200
 .PHONY: versus-test
 versus-test: deps
-	$(STATIC) test ./versus/internal/table -count=1 -timeout 0 -v -run '^TestNoHoldsAtRandomMoments$$' -args -random-ways $(WAYS)
 	$(STATIC) test ./cmd/chaos -count=1 -timeout 0 -v -run '^TestVersus(CallsAgree|OfAReview)$$' -args -versus-quiet $(QUIET) -versus-bursts $(BURSTS)
+
+# adversary-test simulates RUNS runs with free faults: none may break a lock whose cell says "no". This takes a quarter of an hour.
+## free faults against each "no" of chaos versus
+RUNS := 50000
+.PHONY: adversary-test
+adversary-test:
+	$(STATIC) test ./versus/internal/table -count=1 -timeout 0 -v -run '^TestAdversary' -args -adversary-runs $(RUNS)
 
 # hammer-test hammers real servers with SEEDS seeds, each fourth beside four busy processes. It then compares the memory
 # of a call of LONGEST with that of a tenth of it, runs on agents, and measures the figures. This takes an hour.

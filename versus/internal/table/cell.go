@@ -80,6 +80,7 @@ type Cell struct {
 	runs           []*run
 	attempts       []*attempt // the first has the scenario worst
 	decisive       *attempt   // the attempt that broke the lock, or else the first
+	witness        *Cell      // a weak guard runs in that cell first, and here only if it held there; may be nil
 	lasting        bool       // under traffic, the fault lasts until it is repaired
 }
 
@@ -177,8 +178,16 @@ func (c *Cell) needs(r *run) bool {
 		return r.guard == workload.None && c.Answer == OneHolder
 	case r.guard == workload.None:
 		return true
+	case r.isWeak && c.witness != nil && c.witness.refutes(r.guard):
+		return false
 	}
 	return c.Answer.failed() && (!r.tokens || c.lock.Fenced)
+}
+
+// refutes reports whether the cell has shown wrong data behind a guard, or may still do so.
+func (c *Cell) refutes(guard string) bool {
+	d, ran := c.Data[guard]
+	return c.Answer.failed() && (!ran || d.Damage > 0)
 }
 
 // isSpare reports whether a run belongs to a further way. It runs once, and counts only if it has an answer.

@@ -42,6 +42,9 @@ type draft struct {
 	lead      time.Duration // the time from acquiring to holding, if these are times
 	hold      time.Duration // how long w1 keeps the lock in a way of the search, unless a rival writes earlier
 	prelude   time.Duration // how long a third host works before w1 begins
+	acquires  time.Duration // when w1 asks for the lock; 0 means at once
+	earlier   int           // the number of rounds of the third host before w1 gets the lock
+	overlaps  bool          // w1 asks while the third host still has the lock
 	patience  time.Duration // how long w2 waits for the grant of w1, if the lock may rightly refuse it; otherwise 0
 	length    time.Duration // how long a lasting fault lasts
 	racer     string        // the host that asks at the same moment as w1, or ""
@@ -53,7 +56,7 @@ type draft struct {
 
 func (t *Table) draft(l *Lock, name, about string) *draft {
 	s := l.settings
-	d := &draft{Scenario: l.Scenario(), settings: s, world: t.World, lock: l, way: &way{}, hold: s.hold(), length: s.lasts()}
+	d := &draft{Scenario: l.Scenario(), settings: s, world: t.World, lock: l, way: &way{narrow: true}, hold: s.hold(), length: s.lasts()}
 	d.Name, d.About = l.Name+"/versus-"+name, about
 	d.Hosts = s.Hosts
 	d.Workload = scenario.Workload{Kind: workloads.Default().Name, Rounds: 1, Work: scenario.Times{locks.Duration(s.Work)}}
@@ -104,6 +107,7 @@ func (t *Table) worst(r *Row, column *Lock, w *way) *draft {
 	}
 	d.unhurried, d.writing = d.acquiring, faults.On(before("w1", history.Write, 1+race.Writes))
 	d.stopping, d.prelude = d.holding, time.Duration(race.Rounds)*s.cycle()
+	d.earlier = race.Rounds
 	if l != column { // a longer lease needs no more tries
 		d.retryEach(s.TTL / 30)
 	}
@@ -112,18 +116,22 @@ func (t *Table) worst(r *Row, column *Lock, w *way) *draft {
 	}
 	d.pickHolder()
 	sameOrder := l != column && l.system.Replicas == 0 // without a failover, a longer lease reorders no commands
+	w.narrow = w.narrow || sameOrder || s.TTL < column.settings.TTL
 	if !r.hasMoment && d.racer == "" && !sameOrder {
 		d.pickMoment()
 	}
 	r.write(d)
 	d.About = strings.TrimSuffix(r.Title+": "+w.String(), ": ")
-	d.Deadline += locks.Duration(d.hold)
+	d.Deadline += locks.Duration(d.hold + d.length)
 	d.orderHosts(s, race)
 	return d
 }
 
 // orderHosts makes w1 and w2 meet in the race of the workload, and keeps the other hosts out of it.
 func (d *draft) orderHosts(s Settings, race workload.Race) {
+	if d.acquires > 0 {
+		d.wait(before("w1", history.Acquire, 1), d.acquires)
+	}
 	d.order(w2Asks.Point, d.read.Point, cmp.Or(d.patience, d.Deadline.D()))
 	if wait := d.hold - time.Duration(1+race.Writes)*s.Work; wait > 0 {
 		d.order(before("w1", history.Check, 2+race.Writes), d.rivalRead.Point, wait)
@@ -136,13 +144,23 @@ func (d *draft) orderHosts(s Settings, race workload.Race) {
 		try := 1
 		if h == d.racer {
 			try++
-		} else if i == 0 && race.Rounds > 0 {
-			try += race.Rounds
-			d.Workload.Rounds = race.Rounds
-			d.order(before("w1", history.Acquire, 1), after(h, history.Release, race.Rounds), d.Deadline.D())
+		} else if i == 0 && d.earlier > 0 {
+			try += d.earlier
+			d.follow(h)
 		}
 		d.order(before(h, history.Acquire, try), w1Released.Point, d.Deadline.D())
 	}
+}
+
+// follow lets w1 ask after the earlier rounds of a host, or during the last of them.
+func (d *draft) follow(host string) {
+	d.Workload.Rounds = d.earlier
+	step := history.Release
+	if d.overlaps {
+		step = history.Acquire
+		d.order(before(host, history.Release, d.earlier), after("w1", history.Read, 1), d.settings.margin()/2)
+	}
+	d.order(before("w1", history.Acquire, 1), after(host, step, d.earlier), d.Deadline.D())
 }
 
 // traffic measures the outage. The hosts do the user's work, because a long hold would hide a

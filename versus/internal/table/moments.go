@@ -38,7 +38,7 @@ func (d *draft) pickRace() {
 	asks := before(d.racer, history.Acquire, 1)
 	start := d.prelude + d.settings.margin()
 	d.wait(asks, start)
-	d.wait(before("w1", history.Acquire, 1), start+d.settings.TTL/60) // the racer has not given up yet
+	d.acquires = start + d.settings.TTL/60 // the racer has not given up yet
 	late := on("hold", scenario.RoleMajority)
 	late.Hosts, late.Direction = []string{d.racer}, string(cluster.Requests)
 	late.Until, late.Optional = faults.On(after("w1", history.Read, 1)), true
@@ -77,23 +77,12 @@ func (d *draft) pickMoment() {
 		return
 	}
 	acquires := d.prelude + 4*margin
-	at := acquires + offsets[d.way.moment] + d.way.shift
-	d.wait(before("w1", history.Acquire, 1), acquires)
+	at := acquires + offsets[d.way.moment]
+	d.acquires = acquires
 	d.lead = 2 * margin
 	d.acquiring, d.holding = faults.At(at), faults.At(at+d.lead)
 	d.stopping, d.unhurried = d.holding, d.holding
 	if at < acquires {
 		d.mayRefuseAfter(acquires)
-	}
-}
-
-// pickLength lets a fault of a master end early. If it returns in the middle of its failover, there can be two masters.
-func (d *draft) pickLength() {
-	if d.lock.system.Sentinels == 0 || !d.stepped {
-		return
-	}
-	options := []string{"", "the fault ends as the failover begins", "the fault ends as the failover ends"}
-	if i := d.way.pick(options...); i > 0 {
-		d.length = d.settings.DownAfter + time.Duration(i)*600*time.Millisecond
 	}
 }

@@ -70,7 +70,7 @@ func (t *Table) Count(samples []Sample) (err error) {
 			case s.Seed == 0:
 				c.Simulated, c.Search.Simulated = s.Answer, s.Ways
 				if s.Picks != nil {
-					err = errors.Join(err, t.stage(c, t.worst(c.row, c.lock, &way{picks: s.Picks})))
+					err = errors.Join(err, t.stage(c, t.confirming(c, s.Picks)...))
 				}
 			case s.Answer.failed():
 				failed, of = failed+1, of+1

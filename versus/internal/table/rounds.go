@@ -17,6 +17,7 @@ type run struct {
 	attempt  *attempt // nil under traffic
 	guard    string
 	tokens   bool // the guard needs tokens
+	isWeak   bool // the guard is known to let some late writes pass
 	asked    int  // the number of tries that were asked for
 	tries    []*try
 }
@@ -141,7 +142,7 @@ func (t *Table) Takes(k results.Key) time.Duration {
 func (t *Table) Unasked() (sum time.Duration) {
 	for c := range t.cells() {
 		for _, r := range c.runs {
-			isLater := r.attempt != nil && r != c.runs[0]
+			isLater := r.attempt != nil && r != c.runs[0] && (!r.isWeak || c.witness == nil)
 			mayFail := c.Simulated.failed() || c.attempts[0].keptAway
 			if isLater && mayFail == (r.guard != workload.None) && (r.attempt == c.attempts[0] || !mayFail) {
 				sum += t.Takes(r.key())

@@ -1,7 +1,6 @@
 package table
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -39,28 +38,34 @@ func rows() []*Row {
 			How: "A server that has the lock is killed. Its replicas or followers, if any, are up to date."},
 		{ID: "dies-unreplicated", Title: "it dies before it replicates", noun: "a failover", variantOf: "dies", write: diesUnreplicated,
 			How: "The master or leader is killed while one replica or all lag behind. Any replica may become the master."},
+		{ID: "planned-failover", Title: "a planned failover", noun: "a planned failover", write: plannedFailover,
+			How: "Nothing fails, but somebody sends SENTINEL FAILOVER. Common Helm charts do so whenever the pod of a master stops."},
 		{ID: "restarts", Title: "a server restarts", noun: "a restart", write: restarts,
-			How: "A server that has the lock is killed, and comes back with its disk."},
+			How: "A server that has the lock is killed, and comes back with its disk: at once, or later, such as during its failover."},
 		{ID: "restarts-empty", Title: "a server restarts empty", noun: "an empty restart", Timed: true, write: restartsEmpty,
 			How: "A server that has the lock comes back without its disk, like a replaced container."},
 		{ID: "loses-power", Title: "a server loses power", noun: "a power loss", Timed: true, write: losesPower,
 			How: "A server loses the writes that it has not synced, and restarts."},
 		{ID: "evicts", Title: "a server's memory is full", noun: "an eviction", write: evicts,
 			How: "Other data fills a server that has the lock, and its policy allkeys-lru evicts the lock."},
+		{ID: "flushed", Title: "somebody flushes the cache", noun: "a flushed cache", write: flushes,
+			How: "The lock shares its server with a cache, and somebody sends FLUSHALL to one server that has the lock."},
 		{ID: "hangs", Title: "a server hangs", noun: "a hung server", Timed: true, write: hangs,
 			How: "A server that has the lock stops. Its connections stay open."},
 		{ID: "slow", Title: "a server is slow", noun: "a slow server", Timed: true, write: isSlow,
-			How: "Each answer of a server comes a tenth of the TTL late, but at most 100 ms."},
+			How: "Each answer of a server comes a tenth of the TTL late, but at most 100 ms. A master is also overloaded, so that the Sentinels may replace it."},
 		{ID: "clock-jump", Title: "a server's clock jumps", noun: "a clock jump", Timed: true, write: clockJumps,
 			How: "The clock of a server that has the lock jumps forward by one TTL."},
 		{ID: "host-clock", Title: "a client's clock jumps", noun: "a client's clock jump", hasMoment: true, hasRace: true, write: hostClockJumps,
 			How: "The wall clock of a rival jumps forward by two TTLs, or that of the holder jumps back, while the holder works."},
 		{ID: "reset", Title: "a connection breaks", noun: "a broken connection", write: connectionsBreak,
 			How: "The holder's connections to all lock servers are reset, as by a proxy that restarts. New connections work."},
+		{ID: "late-command", Title: "a lock command arrives late", noun: "a late command of the lock", write: lateCommand,
+			How: "The network delays an acquire, a renewal or a release of one client, or the reply to it. The client may have given up on it by then."},
 		{ID: "cut-off", Title: "the holder is cut off", noun: "a holder that is cut off", Timed: true, write: holderCutOff,
 			How: "The holder renews its lease during long work, and loses all lock servers. It checks its lease before it writes."},
 		{ID: "split", Title: "the network splits", noun: "a partition", Timed: true, write: splits,
-			How: "One client keeps the master or a majority. The other clients reach only the other servers. A master may also keep a replica."},
+			How: "The network splits in two. Any of the clients, servers and Sentinels can be on either side."},
 		{ID: "paused-early", Title: "holder pauses, then checks", noun: "a pause before the check", variantOf: "paused", hasMoment: true, hasRace: true, write: pausedBeforeCheck,
 			How: "The holder stops for longer than the TTL. Then it checks its lease before it writes."},
 		{ID: "paused", Title: "holder checks, then pauses", noun: "a paused holder", Timed: true, hasMoment: true, hasRace: true, write: pausedAfterCheck,
@@ -140,6 +145,9 @@ func restartsEmpty(d *draft) {
 func restarts(d *draft) {
 	f := on("restart-node", d.pickServer())
 	f.Down = locks.Duration(d.lock.Setup.RestartDelay)
+	if d.pickLengthAbove(f.Down.D(), d.failoverSteps()) {
+		f.Down = locks.Duration(d.length)
+	}
 	d.add(f, d.holding)
 }
 
@@ -171,6 +179,31 @@ func evicts(d *draft) {
 	d.add(f, d.holding)
 }
 
+func flushes(d *draft) {
+	if d.lock.system.Service != "" {
+		d.skip = &Skip{"no cache", "this server is no cache, and has no FLUSHALL", true}
+	}
+	d.add(on("flush", scenario.RoleHolder), d.holding)
+}
+
+func plannedFailover(d *draft) {
+	f := faults.Spec{Kind: "failover", How: "command", For: locks.Duration(d.settings.margin())}
+	switch {
+	case d.lock.hasStandby(): // a switchover stops the primary, and then promotes the standby
+		dies(d)
+		return
+	case d.lock.elects():
+		d.skip = &Skip{"no handover", "chaos cannot ask this service to move its leader", false}
+	case d.lock.system.Replicas == 0:
+		d.skip = &Skip{"no replicas", "this lock has no replicas", true}
+	case d.lock.Setup.PauseWrites:
+		f.How = "drain"
+		f.For = max(f.For, locks.Duration(d.lock.Setup.RestartDelay))
+	}
+	d.pickHeadStart(0)
+	d.add(f, d.holding)
+}
+
 func connectionsBreak(d *draft) {
 	f := on("reset", scenario.RoleAll)
 	f.Hosts, f.Optional = w1, d.lead > 0 // before its acquire, w1 may have no connection
@@ -192,9 +225,24 @@ func hangs(d *draft) {
 
 // isSlow delays the links. The fault slow exists only for Redis, and steady traffic would overload it.
 func isSlow(d *draft) {
+	if d.lock.system.Sentinels > 0 && d.way.widen([]string{"each command keeps the master busy for " + overload.String()}) == 0 {
+		isOverloaded(d)
+		return
+	}
 	f := on("delay", scenario.RoleHolder)
 	f.Latency = locks.Duration(min(d.settings.TTL/20, 50*time.Millisecond).Round(time.Millisecond))
 	d.lasting(f, d.acquiring, w1Released)
+}
+
+const overload = time.Second
+
+// isOverloaded makes a master so slow that the Sentinels may replace it while it still serves clients.
+func isOverloaded(d *draft) {
+	f := on("slow", scenario.RoleHolder)
+	f.Latency = locks.Duration(overload)
+	d.patience = 0
+	d.pickHeadStart(d.settings.DownAfter - overload)
+	d.lasting(f, d.holding, w1Released)
 }
 
 func clockJumps(d *draft) {
@@ -209,56 +257,9 @@ func holderCutOff(d *draft) {
 	}
 	f := on("partition", scenario.RoleAll)
 	f.Hosts = w1
+	d.pickClientLength()
 	d.lasting(f, d.holding, w1Releases)
 	d.Lock.Watchdog, d.hold = true, max(d.hold, d.settings.lasts())
-}
-
-var noPeerLinks = &Skip{"no peer links", "chaos cannot cut the links between the members of this service", false}
-
-func splits(d *draft) {
-	switch sys := d.lock.system; {
-	case sys.Sharded:
-		masterInMinority(d)
-	case d.lock.hasMembers():
-		memberIsolated(d)
-	case sys.Replicas > 0:
-		masterIsolated(d)
-	case d.lock.elects():
-		d.skip = noPeerLinks
-	default:
-		rivals, holder := on("partition", scenario.RoleMajority), on("partition", scenario.RoleMinority)
-		rivals.Hosts, holder.Hosts = d.HostNames()[1:], w1
-		d.lasting(rivals, d.acquiring, w1Released)
-		if sys.Nodes > 2 {
-			d.lasting(holder, d.acquiring, w1Released)
-		}
-	}
-}
-
-// masterIsolated cuts off the master together with w1, with its rivals, or with w1 and a replica.
-func masterIsolated(d *draft) {
-	with := w1
-	switch d.way.pick("", "the rivals stay with the old master", withReplica.Words) {
-	case 1:
-		with = d.HostNames()[1:]
-	case 2:
-		masterKeepsReplica(d)
-		return
-	}
-	d.lasting(faults.Spec{Kind: "failover", How: "isolate", Hosts: with}, d.unhurried, w1Released)
-	if d.lead == 0 { // w1 asks after the failover
-		d.mayRefuseAfter(d.settings.DownAfter + failoverTime)
-	}
-}
-
-// withReplica needs Sentinels that do not share the machines of the Redis servers.
-var withReplica = &Condition{"2:1", "if the old master keeps a replica, but no Sentinel"}
-
-func masterKeepsReplica(d *draft) {
-	d.condition = cmp.Or(d.condition, withReplica)
-	old := []string{d.DataNodes()[0], d.DataNodes()[2]}
-	from := d.holding // w1 needs the Sentinels to find the master
-	d.cutBetween(w1, old, d.HostNames()[1:], d.without(old...), from, w1Released)
 }
 
 func pausedBeforeCheck(d *draft) {
@@ -311,11 +312,7 @@ func lateWrite(d *draft) {
 
 func afterMinorityCut(then func(*draft)) func(*draft) {
 	return func(d *draft) {
-		cut := on("partition", scenario.RoleMinority)
-		if d.lock.system.Sentinels > 0 { // go-redis may wait for a silent Sentinel for longer than the run takes
-			cut.Nodes = d.NodesIn(scenario.RoleMinority, faults.Kind{Data: true})
-		}
-		d.aroundAcquire(cut)
+		d.cutMinority()
 		then(d)
 		if q := d.Quorum(); q > 1 && d.stepped { // at worst, the nodes that know the last token answer too late
 			d.lasting(faults.Spec{Kind: "partition", Hosts: d.HostNames()[1:2], Nodes: d.DataNodes()[1:q]}, d.holding, w1Released)

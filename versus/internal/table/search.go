@@ -43,18 +43,29 @@ type attempt struct {
 
 func attemptOf(d *draft) (a *attempt, err error) {
 	a = &attempt{settings: d.settings, words: d.way.String(), condition: d.condition, mayRefuse: d.patience > 0, keptAway: d.hold == 0}
-	cutsNodes := slices.ContainsFunc(d.Faults, func(f faults.Spec) bool { return f.Kind == "partition" })
+	cutsNodes := slices.ContainsFunc(d.Faults, func(f faults.Spec) bool { return f.Kind == "partition" || f.Kind == "hold" })
 	a.onAllNodes = d.lock.system.Quorum() > 1 && !cutsNodes && !a.keptAway && !a.mayRefuse && d.racer == ""
 	a.scenario, err = d.finish()
 	return a, err
 }
 
-// ways returns the drafts of all ways of a cell.
+// ways returns the drafts of all ways of a cell. Those without a condition come first, and among them the narrow ones.
 func (t *Table) ways(r *Row, l *Lock) iter.Seq[*draft] {
 	return func(yield func(*draft) bool) {
-		for w := new(way); w != nil && yield(t.worst(r, l, w)); {
-			w = w.next()
+		var conditional []*draft
+		for _, wide := range []bool{false, true} {
+			for w := new(way); w != nil; w = w.next() {
+				w.narrow = !wide
+				switch d := t.worst(r, l, w); {
+				case w.wide != wide:
+				case d.condition != nil:
+					conditional = append(conditional, d)
+				case !yield(d):
+					return
+				}
+			}
 		}
+		slices.Values(conditional)(yield)
 	}
 }
 
@@ -73,6 +84,8 @@ func (t *Table) realWays(r *Row, l *Lock) (all []*draft) {
 func (d *draft) isWorthRealRun(column *Lock) bool {
 	w := d.way
 	switch {
+	case w.wide:
+		return w.inFailover && w.moment == justBeforeAcquire && w.changes() == 2
 	case d.lock != column:
 		return d.uncoversLag(column) && !w.renews && w.moment == usualMoment
 	case w.moment == justBeforeAcquire:
@@ -81,7 +94,7 @@ func (d *draft) isWorthRealRun(column *Lock) bool {
 		return w.renews && w.changes() == 2
 	case w.moment != usualMoment:
 		return false
-	case d.condition == withReplica: // only renewals outlast its failover
+	case slices.Contains(w.words, withReplica): // only renewals outlast its failover
 		return w.renews && w.changes() == 2
 	}
 	return !w.renews && w.changes() <= 1
@@ -91,17 +104,28 @@ func (d *draft) isWorthRealRun(column *Lock) bool {
 func (d *draft) uncoversLag(column *Lock) bool {
 	lags := slices.ContainsFunc(d.Faults, func(f faults.Spec) bool { return f.Kind == "cut-replication" })
 	mayEndFirst := column.settings.TTL < column.settings.DownAfter+failoverTime
-	return lags && mayEndFirst && column.system.Sentinels > 0 && d.settings.TTL == longTTL
+	return lags && mayEndFirst && column.system.Sentinels > 0 && d.settings.TTL > column.settings.TTL
 }
 
-// search simulates the ways of a cell until one breaks the lock. If that way has a condition, it goes on with
-// the ways that have none.
+// confirming returns the drafts that repeat a simulated failure. The failover of real servers takes another time, so
+// a way that must meet it comes with the other such times.
+func (t *Table) confirming(c *Cell, picks []int) []*draft {
+	found := t.worst(c.row, c.lock, &way{picks: picks})
+	all := []*draft{found}
+	last := len(picks) - 1
+	for i := 0; found.way.inFailover && i < found.way.sizes[last]; i++ {
+		other := t.worst(c.row, c.lock, &way{picks: append(slices.Clone(picks[:last]), i)})
+		if i != picks[last] && other.way.inFailover {
+			all = append(all, other)
+		}
+	}
+	return all
+}
+
+// search simulates the ways of a cell until one breaks the lock.
 func (t *Table) search(bubble func(func()), r *Row, l *Lock) (Sample, error) {
 	found := Sample{Answer: Unclear}
 	for d := range t.ways(r, l) {
-		if found.Answer.failed() && d.condition != nil {
-			continue
-		}
 		run, err := d.simulate(bubble, runner.DefaultSeed)
 		if err != nil {
 			return found, fmt.Errorf("simulate %s (%s): %w", d.Name, d.way, err)
@@ -110,16 +134,11 @@ func (t *Table) search(bubble func(func()), r *Row, l *Lock) (Sample, error) {
 			continue
 		}
 		found.Ways++
-		if !run.answer.failed() {
-			continue
-		}
-		found.Answer, found.Picks = run.answer, d.way.picks
-		if d.condition == nil {
+		found.Answer = run.answer
+		if run.answer.failed() {
+			found.Picks = d.way.picks
 			break
 		}
-	}
-	if found.Ways > 0 && !found.Answer.failed() {
-		found.Answer = OneHolder
 	}
 	return found, nil
 }

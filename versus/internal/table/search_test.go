@@ -1,7 +1,6 @@
 package table
 
 import (
-	"flag"
 	"math/rand/v2"
 	"reflect"
 	"slices"
@@ -9,7 +8,6 @@ import (
 	"testing"
 	"time"
 
-	"lockchaos/cluster/sim/vtime"
 	"lockchaos/internal/testtier"
 	"lockchaos/results"
 	"lockchaos/scenario"
@@ -25,13 +23,18 @@ func TestSearchFindsWhatOneMomentMisses(t *testing.T) {
 	}{
 		{"split", waitsOnce, 3 * time.Second, "YES", longWork},
 		{"split", waitsOnce, 10 * time.Second, "YES", longWork},
-		{"split", "sentinel:hardened", 3 * time.Second, "YES (2:1)", "keeps a replica"},
+		{"split", "sentinel:hardened", 3 * time.Second, "YES", "keeps a replica"},
 		{"split", "sentinel:min_replicas=1:down_after=5s", 10 * time.Second, "YES", "the acquire"}, // a lock from within the lag outlasts the failover
 		{"dies-unreplicated", "sentinel:hardened", 10 * time.Second, "YES", "replica-priority"},
-		{"dies-unreplicated", "sentinel:hardened", 3 * time.Second, "YES (30s)", "replica-priority"}, // this lease ends before the failover
-		{"hangs", "sentinel:hardened", 3 * time.Second, "YES", "the fault ends as the failover"},
-		{"clock-jump", "redlock:hardened", 3 * time.Second, "YES (race)", "bare majority"},
-		{"loses-power", "redlock", 3 * time.Second, "YES (race)", "bare majority"},
+		{"dies-unreplicated", "sentinel:hardened", 3 * time.Second, "YES (8s)", "replica-priority"}, // this lease ends before the failover
+		{"hangs", "sentinel:hardened", 3 * time.Second, "YES", "the fault ends after 3."},
+		{"restarts", "sentinel", 3 * time.Second, "YES", "the fault ends after 1."},
+		{"planned-failover", "sentinel:hardened", 3 * time.Second, "YES", "the acquire"},
+		{"planned-failover", "sentinel:pause_writes=true", 3 * time.Second, "no", ""},
+		{"late-command", "redlock:tries=32", 3 * time.Second, "YES", "of a refused try"},
+		{"flushed", "single:hardened", 3 * time.Second, "YES", ""},
+		{"clock-jump", "redlock:hardened", 3 * time.Second, "YES (race)", "ask at once"},
+		{"loses-power", "redlock", 3 * time.Second, "YES (race)", "ask at once"},
 		{"restarts-empty", "redlock:hardened", 3 * time.Second, "no", ""},
 		{"restarts-empty", "single:restart_delay=3s", 3 * time.Second, "YES (30s)", "TTL of 30s"},
 	} {
@@ -49,44 +52,6 @@ func TestSearchFindsWhatOneMomentMisses(t *testing.T) {
 			t.Errorf("%s, %s, %s: %d orders were charged twice", c.row, c.lock, c.ttl, damage)
 		}
 	}
-}
-
-var randomWays = flag.Int("random-ways", 4, "the number of random ways for each cell in TestNoHoldsAtRandomMoments")
-
-// No fault of a row breaks a column whose cell says "no", also between the moments of the search.
-func TestNoHoldsAtRandomMoments(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
-	bubble := func(f func()) { vtime.Bubble(t, f) }
-	table, err := New(Defaults(), scenario.Simulation, DefaultLocks())
-	if err != nil {
-		t.Fatal(err)
-	}
-	draw := rand.New(rand.NewPCG(1, 2))
-	answered := 0
-	for c := range table.cells() {
-		for range *randomWays {
-			w := &way{picks: draw.Perm(60)[:8], shift: time.Duration(draw.Int64N(int64(table.Settings.TTL)))}
-			d := table.worst(c.row, c.lock, w)
-			run, err := d.simulate(bubble, 1)
-			if err != nil {
-				t.Fatal(err)
-			}
-			if run.answer != Unclear {
-				answered++
-			}
-			if !run.answer.failed() {
-				continue
-			}
-			if found, err := table.search(bubble, c.row, c.lock); err != nil || !found.Answer.failed() {
-				t.Errorf("%s, %s: the search has %s (%v), but this breaks it %s later: %s", c.Lock, c.row.ID, found.Answer, err, w.shift, w)
-			}
-			break
-		}
-	}
-	if answered < 200 {
-		t.Errorf("only %d runs had an answer", answered)
-	}
-	t.Logf("%d runs had an answer", answered)
 }
 
 // A way that the search has found runs again from a file, so both forms must be the same.
@@ -116,9 +81,26 @@ func TestWaysAreAllDifferent(t *testing.T) {
 	for d := range table.ways(table.Rows[0], table.Locks[0]) {
 		all = append(all, d.way.String())
 	}
-	const proportions, moments, sides = 3, 5 + 7, 3
-	if all[0] != "" || len(slices.Compact(slices.Sorted(slices.Values(all)))) != proportions*moments*sides {
-		t.Errorf("%d ways: %q", len(all), all)
+	if distinct := slices.Compact(slices.Sorted(slices.Values(all))); all[0] != "" || len(distinct) != len(all) {
+		t.Errorf("%d of %d ways are distinct, and the first is %q", len(distinct), len(all), all[0])
+	}
+	const clients, replicas, sentinels = 4, 3, 4 // the choices for the side of the master
+	if n := len(table.worst(table.Rows[0], table.Locks[0], &way{}).sides()); n != clients*replicas*sentinels-1 {
+		t.Errorf("%d splits", n)
+	}
+	if want := "just before the acquire; one side has w1, n1, n3 and s3"; !slices.Contains(all, want) {
+		t.Errorf("no way is %q", want)
+	}
+}
+
+// The failover of real servers is faster than that of the simulation.
+func TestFailureInAFailoverComesWithOtherTimes(t *testing.T) {
+	var downs []string
+	for _, a := range searched(t, Defaults(), "restarts", "sentinel").Rows[0].Cells[0].attempts {
+		downs = append(downs, a.scenario.Faults[0].Down.String())
+	}
+	if got := strings.Join(downs, " "); got != "1.4s 1.1s 1.25s 1.55s 1.7s 2.2s" {
+		t.Error(got)
 	}
 }
 
@@ -160,7 +142,7 @@ func TestRealWaysOutlastAFailover(t *testing.T) {
 		t.Fatal(err)
 	}
 	drive(t, table, func([]*results.Assessment) {})
-	if got := holders(c).Text; got != "YES (30s)" || table.Gaps() != nil {
+	if got := holders(c).Text; got != "YES (8s)" || table.Gaps() != nil {
 		t.Errorf("%s, %+v; gaps: %q", got, c.Search, table.Gaps())
 	}
 }

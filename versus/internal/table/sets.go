@@ -105,6 +105,7 @@ func (t *Table) trySet(bubble func(func()), l *Lock, set []*Row) (setResult, err
 	together := &Row{ID: "set", Title: strings.Join(nounsOf(set), " and "), hasMoment: true, hasRace: true}
 	together.write = func(d *draft) {
 		during := d.holding
+		d.way.narrow = true
 		for i, r := range set {
 			d.holding = during
 			isLast := i == len(set)-1 // if all came before the acquire, they would meet no hold

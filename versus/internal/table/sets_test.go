@@ -77,7 +77,7 @@ func TestConflictingFaults(t *testing.T) {
 }
 
 func TestSmallestNamesConditions(t *testing.T) {
-	const conditional = "a failover (seen with a TTL of 30s and down-after 5s) or a partition (seen if the old master keeps a replica, but no Sentinel)"
+	const conditional = "a failover (seen with a TTL of 8s, which outlasts the failover) or a partition (seen with a TTL of 8s, which outlasts the failover)"
 	for rows, want := range map[string]string{
 		"dies-unreplicated split clock-jump": "1: a clock jump; under a condition, " + conditional,
 		"dies-unreplicated split":            "2 or more: no single fault broke it, and sets were not searched; under a condition, " + conditional,
@@ -86,7 +86,7 @@ func TestSmallestNamesConditions(t *testing.T) {
 		_, longLease := (&way{picks: []int{1}}).withTimes(table.Locks[0])
 		for c := range table.cells() {
 			c.Answer = TwoHolders
-			c.Search.Only = map[string]*Condition{"dies-unreplicated": longLease, "split": withReplica}[c.row.ID]
+			c.Search.Only = map[string]*Condition{"dies-unreplicated": longLease, "split": longLease}[c.row.ID]
 		}
 		if e := table.smallest(table.Locks[0]); e.Text+": "+e.Detail != want {
 			t.Errorf("%s: %+v", rows, e)

@@ -30,7 +30,7 @@ type Settings struct {
 func Defaults() Settings {
 	return Settings{
 		TTL: 3 * time.Second, Work: 50 * time.Millisecond, Hosts: 3, Workload: workloads.Default().Name,
-		Persistence: cluster.PersistEverySec, DownAfter: cluster.DefaultDownAfter, Seeds: 10,
+		Persistence: cluster.PersistEverySec, DownAfter: cluster.DefaultDownAfter, Seeds: 1,
 	}
 }
 

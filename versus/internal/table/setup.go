@@ -27,9 +27,11 @@ type Setup struct {
 	DownAfter    time.Duration `json:"down_after,omitempty"`
 	// NoEviction stands for maxmemory-policy noeviction.
 	NoEviction bool `json:"no_eviction,omitempty"`
+	// PauseWrites is set if the master takes no more writes before a planned failover.
+	PauseWrites bool `json:"pause_writes,omitempty"`
 }
 
-var setupNames = []string{hardened, "persistence", "restart_delay", "min_replicas", "down_after"}
+var setupNames = []string{hardened, "persistence", "restart_delay", "min_replicas", "down_after", "pause_writes"}
 
 // splitSettings returns the text for scenario.ParseLock, and the settings that it does not know: those of the
 // servers, and the options of a built-in lock.
@@ -129,6 +131,9 @@ func (l *Lock) settingNames() []string {
 	if l.system.Replicas > 0 || l.system.Elects {
 		all = append(all, "down_after")
 	}
+	if l.system.Sentinels > 0 {
+		all = append(all, "pause_writes")
+	}
 	if !l.external() {
 		all = append(all, slices.Sorted(maps.Keys(locks.Options{}.Effective(l.system)))...)
 	}
@@ -154,6 +159,11 @@ func (l *Lock) set(name, value string, options map[string]any) (err error) {
 		l.Setup.Persistence = value
 		if !slices.Contains(persistences, value) {
 			return fmt.Errorf("%q%s", value, nearest.Instead(value, persistences))
+		}
+	case "pause_writes":
+		l.Setup.PauseWrites, err = strconv.ParseBool(value)
+		if err != nil {
+			return errors.New("expected true or false")
 		}
 	case "restart_delay":
 		l.Setup.RestartDelay, err = timeBetween(value, 0, maxTime)
@@ -261,6 +271,9 @@ func (l *Lock) safeguards() []string {
 	}
 	if s.NoEviction {
 		all = append(all, "noeviction")
+	}
+	if s.PauseWrites {
+		all = append(all, "CLIENT PAUSE WRITE before a planned failover")
 	}
 	if s.RestartDelay > 0 {
 		all = append(all, fmt.Sprintf("a restart waits %s", s.RestartDelay))

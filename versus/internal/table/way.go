@@ -11,14 +11,17 @@ import (
 // that writes a scenario calls pick wherever it has a choice. The first option of each choice is the usual one.
 type way struct {
 	picks []int // the option at each choice; a missing one is 0
-	// shift moves a timed moment. Only tests set it, to look between the moments of the search.
-	shift time.Duration
+	// narrow leaves out the choices of widen.
+	narrow bool
 
 	sizes []int    // the number of options at each choice so far
 	words []string // the options that were taken, without the empty ones
 
 	renews bool // the holder does long work
 	moment int  // the option of pickMoment
+	wide   bool // the way has taken an option of widen
+	// inFailover is set if the last choice is a time that ends in the middle of a failover. Real servers may need another such time.
+	inFailover bool
 }
 
 // pick returns the index of an option. Each option has the words that describe it, or "".
@@ -31,6 +34,19 @@ func (w *way) pick(options ...string) int {
 	if options[i] != "" {
 		w.words = append(w.words, options[i])
 	}
+	return i
+}
+
+// widen is a pick with many options. It returns -1 for none of them. The search tries them last, and only at the
+// moments at which a fault most often meets a command.
+func (w *way) widen(options []string) int {
+	meetsCommand := w.moment == justBeforeAcquire && !w.renews || w.moment == justBeforeNext && w.renews
+	meetsHold := w.moment == usualMoment && !w.renews
+	if w.narrow || !meetsCommand && !meetsHold {
+		options = nil
+	}
+	i := w.pick(append([]string{""}, options...)...) - 1
+	w.wide = w.wide || i >= 0
 	return i
 }
 
@@ -74,7 +90,10 @@ func (l *Lock) proportions() []*Lock {
 		s := l.given
 		s.TTL = ttl
 		hasFailover := l.system.Replicas > 0
-		if hasFailover {
+		switch {
+		case ttl == longTTL && l.system.Sentinels > 0 && !l.external():
+			s.TTL = max(l.given.TTL, l.outlastingTTL())
+		case hasFailover:
 			s.DownAfter = productionDownAfter
 		}
 		isNew := s != l.given && (hasFailover || ttl > l.given.TTL)
@@ -87,13 +106,22 @@ func (l *Lock) proportions() []*Lock {
 	return all
 }
 
+// outlastingTTL returns a lease under which a holder still works after a failover, and after a delayed restart.
+func (l *Lock) outlastingTTL() time.Duration {
+	longest := max(l.Setup.DownAfter+failoverTime, l.Setup.RestartDelay)
+	return (longest*4/3 + time.Second - 1).Truncate(time.Second)
+}
+
 // withTimes picks the proportions. For others than the user's, it also returns the condition of the answer.
 func (w *way) withTimes(l *Lock) (*Lock, *Condition) {
 	options := []string{""}
 	for _, other := range l.variants[1:] {
 		words := fmt.Sprintf("with a TTL of %s", other.settings.TTL)
-		if other.Setup.DownAfter > 0 {
-			words += fmt.Sprintf(" and down-after %s", other.Setup.DownAfter)
+		switch downAfter := other.Setup.DownAfter; {
+		case downAfter != l.Setup.DownAfter:
+			words += fmt.Sprintf(" and down-after %s", downAfter)
+		case downAfter > 0 && other.settings.TTL > downAfter+failoverTime:
+			words += ", which outlasts the failover"
 		}
 		options = append(options, words)
 	}
@@ -104,10 +132,10 @@ func (w *way) withTimes(l *Lock) (*Lock, *Condition) {
 	return l.variants[i], &Condition{l.variants[i].settings.TTL.String(), options[i]}
 }
 
-// Condition is what a failure needs besides the fault of its row.
+// Condition says where a failure was seen, if no way with only the fault of its row has shown it.
 type Condition struct {
 	Short string `json:"short"`
 	Words string `json:"words"`
 }
 
-var inARace = &Condition{"race", "if two clients ask at once, and one wins a bare majority"}
+var inARace = &Condition{"race", "if two clients ask at once, and the winner gets just enough servers"}
