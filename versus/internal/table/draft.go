@@ -158,7 +158,6 @@ func (d *draft) follow(host string) {
 	step := history.Release
 	if d.overlaps {
 		step = history.Acquire
-		d.order(before(host, history.Release, d.earlier), after("w1", history.Read, 1), d.settings.margin()/2)
 	}
 	d.order(before("w1", history.Acquire, 1), after(host, step, d.earlier), d.Deadline.D())
 }

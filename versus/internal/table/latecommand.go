@@ -21,7 +21,7 @@ func lateCommand(d *draft) {
 	}
 	f.Optional = true // the holder may send nothing meanwhile
 	d.patience = 0    // it gets the lock after the fault, at the latest
-	d.pickClientLength()
+	d.pickLengthOf(d.aroundTimeouts())
 	d.lasting(f, d.holding, w1Released)
 }
 
@@ -32,8 +32,12 @@ var lockCommands = []string{"EVAL", "EVALSHA", "SET"}
 // part of the try that w1 has made in vain.
 func (d *draft) outliveItsCall(f faults.Spec) {
 	d.Hosts = max(d.Hosts, 3)
-	d.earlier = max(d.earlier, 1)
+	d.earlier++
 	d.overlaps = true
+	last := scenario.HostName(2)
+	// That client cannot read, and gives up. If it did its work, w1 and w2 might find none left.
+	noRead := faults.Spec{Kind: "partition", Hosts: []string{last}, Nodes: []string{cluster.Resource}, For: locks.Duration(d.settings.margin())}
+	d.add(noRead, faults.On(before(last, history.Read, d.earlier)))
 	options := []string{"the release of the last holder is late"}
 	if d.lock.system.Service == "" {
 		for _, command := range lockCommands {
@@ -43,7 +47,6 @@ func (d *draft) outliveItsCall(f faults.Spec) {
 	granted := faults.On(after("w1", history.Read, 1))
 	i := d.way.pick(options...)
 	if i == 0 {
-		last := scenario.HostName(2)
 		f.Hosts = []string{last}
 		d.lasting(f, faults.On(before(last, history.Release, d.earlier)), granted)
 		return

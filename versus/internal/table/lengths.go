@@ -42,46 +42,47 @@ func (l *Lock) timeouts() []time.Duration {
 	return all
 }
 
-// pickLength is for a fault of servers, and pickClientLength for one that cannot start a failover.
-func (d *draft) pickLength()       { d.pickLengthAbove(0, d.failoverSteps()) }
-func (d *draft) pickClientLength() { d.pickLengthAbove(0, nil) }
-
-// pickLengthAbove lets the fault end at a step of a failover, or just before or after a timeout. It reports whether it
-// has changed the length. It must be the last choice of a way.
-func (d *draft) pickLengthAbove(least time.Duration, inFailover []time.Duration) bool {
-	var around []time.Duration
+// aroundTimeouts returns lengths with which a fault ends just before or after a timeout.
+func (d *draft) aroundTimeouts() (all []time.Duration) {
 	margin := 2 * d.settings.margin() // the fault begins one margin before a command
-	for _, timeout := range slices.Compact(slices.Sorted(slices.Values(d.lock.timeouts()))) {
-		around = append(around, timeout-margin, timeout+margin)
+	for _, timeout := range d.lock.timeouts() {
+		all = append(all, max(timeout-margin, margin), timeout+margin)
 	}
-	around = slices.DeleteFunc(around, func(t time.Duration) bool { return slices.Contains(inFailover, t) })
-	lengths := slices.DeleteFunc(slices.Concat(inFailover, around), func(t time.Duration) bool { return t <= least })
+	return all
+}
+
+// lengths returns the lengths for a fault that can start a failover.
+func (d *draft) lengths() []time.Duration {
+	return slices.Concat(d.failoverSteps(), d.aroundTimeouts())
+}
+
+func (d *draft) pickLength() { d.pickLengthOf(d.lengths()) }
+
+// pickLengthOf reports whether the fault gets one of the lengths. It must be the last choice of a way.
+func (d *draft) pickLengthOf(lengths []time.Duration) bool {
+	lengths = slices.Compact(slices.Sorted(slices.Values(lengths)))
 	length := d.pickTime("the fault ends after %s", lengths)
 	if length == 0 {
 		return false
 	}
 	d.length = length
-	d.way.inFailover = slices.Contains(inFailover, length)
+	d.way.inFailover = slices.Contains(d.failoverSteps(), length)
 	if d.patience > 0 { // w1 may get the lock only at the end of the fault
 		d.patience += length
 	}
 	return true
 }
 
-// pickHeadStart lets w1 ask at each step of a failover that begins some time after the fault. It reports whether it
-// has moved the acquire. It must be the last choice of a way.
-func (d *draft) pickHeadStart(begins time.Duration) bool {
+// pickHeadStart lets w1 ask at each step of a failover that begins at once. It must be the last choice of a way.
+func (d *draft) pickHeadStart() {
+	d.patience = 0 // w1 gets the lock from the new master, at the latest
 	if d.way.moment != justBeforeAcquire {
-		return false
+		return
 	}
-	wait := d.pickTime("the acquire comes %s after the start of the fault", stepsFrom(begins))
-	if wait == 0 {
-		return false
-	}
+	steps := stepsFrom(0)
+	wait := cmp.Or(d.pickTime("the acquire comes %s after the start of the failover", steps[1:]), steps[0])
 	d.acquires = d.holding.At + wait
 	d.way.inFailover = true
-	d.patience = 0 // w1 gets the lock from the new master, at the latest
-	return true
 }
 
 // pickTime returns one of the times, or 0.

@@ -1,6 +1,7 @@
 package table
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -53,7 +54,7 @@ func rows() []*Row {
 		{ID: "hangs", Title: "a server hangs", noun: "a hung server", Timed: true, write: hangs,
 			How: "A server that has the lock stops. Its connections stay open."},
 		{ID: "slow", Title: "a server is slow", noun: "a slow server", Timed: true, write: isSlow,
-			How: "Each answer of a server comes a tenth of the TTL late, but at most 100 ms. A master is also overloaded, so that the Sentinels may replace it."},
+			How: "Each answer of a server comes a tenth of the TTL late, but at most 100 ms. A master also gets so slow that the Sentinels replace it."},
 		{ID: "clock-jump", Title: "a server's clock jumps", noun: "a clock jump", Timed: true, write: clockJumps,
 			How: "The clock of a server that has the lock jumps forward by one TTL."},
 		{ID: "host-clock", Title: "a client's clock jumps", noun: "a client's clock jump", hasMoment: true, hasRace: true, write: hostClockJumps,
@@ -145,7 +146,8 @@ func restartsEmpty(d *draft) {
 func restarts(d *draft) {
 	f := on("restart-node", d.pickServer())
 	f.Down = locks.Duration(d.lock.Setup.RestartDelay)
-	if d.pickLengthAbove(f.Down.D(), d.failoverSteps()) {
+	tooShort := func(t time.Duration) bool { return t <= d.lock.Setup.RestartDelay }
+	if d.pickLengthOf(slices.DeleteFunc(d.lengths(), tooShort)) {
 		f.Down = locks.Duration(d.length)
 	}
 	d.add(f, d.holding)
@@ -200,7 +202,7 @@ func plannedFailover(d *draft) {
 		f.How = "drain"
 		f.For = max(f.For, locks.Duration(d.lock.Setup.RestartDelay))
 	}
-	d.pickHeadStart(0)
+	d.pickHeadStart()
 	d.add(f, d.holding)
 }
 
@@ -225,7 +227,7 @@ func hangs(d *draft) {
 
 // isSlow delays the links. The fault slow exists only for Redis, and steady traffic would overload it.
 func isSlow(d *draft) {
-	if d.lock.system.Sentinels > 0 && d.way.widen([]string{"each command keeps the master busy for " + overload.String()}) == 0 {
+	if d.lock.system.Sentinels > 0 && d.pickLengthOf(d.failoverSteps()) {
 		isOverloaded(d)
 		return
 	}
@@ -234,15 +236,12 @@ func isSlow(d *draft) {
 	d.lasting(f, d.acquiring, w1Released)
 }
 
-const overload = time.Second
-
-// isOverloaded makes a master so slow that the Sentinels may replace it while it still serves clients.
+// isOverloaded lets a master answer so late that the Sentinels replace it, although it still runs each command.
 func isOverloaded(d *draft) {
-	f := on("slow", scenario.RoleHolder)
-	f.Latency = locks.Duration(overload)
-	d.patience = 0
-	d.pickHeadStart(d.settings.DownAfter - overload)
-	d.lasting(f, d.holding, w1Released)
+	d.condition = cmp.Or(d.condition, &Condition{"overload", "if the master's answers take longer than down-after"})
+	master := d.DataNodes()[:1]
+	askers := slices.Concat(d.HostNames(), d.without(master...))
+	d.lasting(faults.Spec{Kind: "hold", Hosts: askers, Nodes: master, Direction: string(cluster.Replies), Optional: true}, d.holding, afterItsTime)
 }
 
 func clockJumps(d *draft) {
@@ -257,7 +256,7 @@ func holderCutOff(d *draft) {
 	}
 	f := on("partition", scenario.RoleAll)
 	f.Hosts = w1
-	d.pickClientLength()
+	d.pickLengthOf(d.aroundTimeouts())
 	d.lasting(f, d.holding, w1Releases)
 	d.Lock.Watchdog, d.hold = true, max(d.hold, d.settings.lasts())
 }

@@ -112,7 +112,8 @@ func (d *draft) uncoversLag(column *Lock) bool {
 func (t *Table) confirming(c *Cell, picks []int) []*draft {
 	found := t.worst(c.row, c.lock, &way{picks: picks})
 	all := []*draft{found}
-	last := len(picks) - 1
+	last := len(found.way.sizes) - 1
+	picks = append(slices.Clone(picks), make([]int, last+1)...)
 	for i := 0; found.way.inFailover && i < found.way.sizes[last]; i++ {
 		other := t.worst(c.row, c.lock, &way{picks: append(slices.Clone(picks[:last]), i)})
 		if i != picks[last] && other.way.inFailover {

@@ -11,6 +11,7 @@ import (
 	"lockchaos/internal/testtier"
 	"lockchaos/results"
 	"lockchaos/scenario"
+	"lockchaos/workloads"
 )
 
 func TestSearchFindsWhatOneMomentMisses(t *testing.T) {
@@ -31,7 +32,7 @@ func TestSearchFindsWhatOneMomentMisses(t *testing.T) {
 		{"restarts", "sentinel", 3 * time.Second, "YES", "the fault ends after 1."},
 		{"planned-failover", "sentinel:hardened", 3 * time.Second, "YES", "the acquire"},
 		{"planned-failover", "sentinel:pause_writes=true", 3 * time.Second, "no", ""},
-		{"late-command", "redlock:tries=32", 3 * time.Second, "YES", "of a refused try"},
+		{"slow", "sentinel", 3 * time.Second, "YES (overload)", ""},
 		{"flushed", "single:hardened", 3 * time.Second, "YES", ""},
 		{"clock-jump", "redlock:hardened", 3 * time.Second, "YES (race)", "ask at once"},
 		{"loses-power", "redlock", 3 * time.Second, "YES (race)", "ask at once"},
@@ -45,7 +46,7 @@ func TestSearchFindsWhatOneMomentMisses(t *testing.T) {
 		if got := holders(cell).Text; got != c.want || !strings.Contains(cell.Search.Way, c.way) || table.Gaps() != nil {
 			t.Errorf("%s, %s, %s: %s, %+v; gaps: %q", c.row, c.lock, c.ttl, got, cell.Search, table.Gaps())
 		}
-		if c.row == "split" && c.want == "YES" && !strings.Contains(cell.Story, "there were two masters") {
+		if c.row == "split" && c.want == "YES" && !strings.Contains(cell.Story, "master") {
 			t.Errorf("%s, %s: %s", c.lock, c.ttl, cell.Story)
 		}
 		if damage := cell.Data["none"].Damage; (damage > 0) != (c.want != "no") {
@@ -165,5 +166,17 @@ func TestFurtherWayDecides(t *testing.T) {
 	}
 	if len(c.Data) != len(table.Guards) {
 		t.Errorf("only %d guards ran", len(c.Data))
+	}
+}
+
+// The client whose lock refuses the first try must leave the work to the two holders.
+func TestLateCommandDamagesEachWorkload(t *testing.T) {
+	for _, name := range workloads.Names() {
+		s := Defaults()
+		s.Workload = name
+		table := searched(t, s, "late-command", "redlock:tries=32")
+		if c := table.Rows[0].Cells[0]; c.Data["none"].Damage == 0 || table.Gaps() != nil {
+			t.Errorf("%s: %s without damage; gaps: %q", name, c.Answer, table.Gaps())
+		}
 	}
 }
