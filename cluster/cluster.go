@@ -62,6 +62,13 @@ const (
 	PersistAlways   = "always"   // append-only file, fsync before each reply
 )
 
+// The values of maxmemory-policy with which the memory of a node can be filled.
+const (
+	EvictAny      = "allkeys-lru"
+	EvictVolatile = "volatile-lru" // only keys with a TTL
+	EvictNone     = "noeviction"
+)
+
 // Role of a node.
 const (
 	RolePrimary  = ""         // a Redis that accepts writes: a single lock node, or the first master
@@ -95,9 +102,13 @@ type NodeSpec struct {
 	// OwnServer is set if the run must start the server itself, because faults change more than the
 	// run's keys.
 	OwnServer bool
-	// MinReplicas is the number of replicas that must have answered within the last second. A
+	// MinReplicas is the number of replicas that must have answered within MaxLag. A
 	// master with fewer such replicas refuses writes (min-replicas-to-write).
 	MinReplicas int
+	// MaxLag is min-replicas-max-lag, in seconds. 0 means 1.
+	MaxLag int `json:",omitempty"`
+	// Eviction is the policy while a fault fills the memory. "" means EvictAny.
+	Eviction string `json:",omitempty"`
 	// Prefer makes Sentinels promote this replica before the others, even if it has missed more
 	// writes (replica-priority).
 	Prefer bool
@@ -306,4 +317,14 @@ type Counts struct {
 	HeldBytes, DroppedBytes  int64 // bytes that were ever held or dropped
 	HeldCommands             int64 // requests that a rule matched and held, without logins
 	Connections              int64 // opened connections
+}
+
+// EvictionOf returns the policy of a node whose memory is full.
+func (s Spec) EvictionOf(node string) string {
+	for _, n := range s.Nodes {
+		if n.Name == node && n.Eviction != "" {
+			return n.Eviction
+		}
+	}
+	return EvictAny
 }

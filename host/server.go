@@ -15,6 +15,7 @@ import (
 
 	"lockchaos/history"
 	"lockchaos/internal/excerpt"
+	"lockchaos/internal/size"
 	"lockchaos/locks"
 )
 
@@ -202,7 +203,12 @@ func (s *Server) start(ctx context.Context, init *Init) error {
 	if opts.Token == locks.TokenExternal {
 		n++
 	}
-	if fewer := n - len(init.Nodes); fewer != 0 && !(system.OnThree && fewer == 2) {
+	switch more := len(init.Nodes) - n; {
+	case system.OnThree && system.Nodes+more >= size.FewestNodes:
+		system.Nodes += more
+	case system.Sentinels > 0 && system.Replicas+more > 0:
+		system.Replicas += more
+	case more != 0:
 		return badRequest("%d nodes, but %s needs %d", len(init.Nodes), system.Name, n)
 	}
 	s.mu.Lock()

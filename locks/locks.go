@@ -102,7 +102,7 @@ type System struct {
 	Faults []string
 	// Nodes is the number of lock nodes.
 	Nodes int
-	// OnThree means that the system also works on three nodes in place of five.
+	// OnThree means that the system also works on another number of nodes, from three on.
 	OnThree bool
 	// Replicas and Sentinels come in addition to the one node, which is the first master. With
 	// Sentinels, a lock gets one client, which follows the current master.

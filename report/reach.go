@@ -54,7 +54,7 @@ func (t *RunSummary) topology() string {
 }
 
 func layoutWords(layout string) string {
-	if words, ok := map[string]string{"1": "one node", "3": "three nodes", "5": "five nodes", string(scenario.LayoutSentinel): "Sentinel", string(scenario.LayoutCluster): "Redis Cluster"}[layout]; ok {
+	if words, ok := map[string]string{"1": "one node", "3": "three nodes", "4": "four nodes", "5": "five nodes", "6": "six nodes", "7": "seven nodes", string(scenario.LayoutSentinel): "Sentinel", string(scenario.LayoutCluster): "Redis Cluster"}[layout]; ok {
 		return words
 	}
 	return layout

@@ -3,6 +3,7 @@ package scenario
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -11,6 +12,7 @@ import (
 
 	"lockchaos/cluster"
 	"lockchaos/faults"
+	"lockchaos/internal/size"
 	"lockchaos/locks"
 	"lockchaos/scenario/located"
 )
@@ -67,7 +69,23 @@ func (s *Scenario) system() locks.System {
 		name = string(s.Lock.Layout)
 	}
 	sys, _ := locks.Find(name) // the system exists, because the scenario was validated
+	if sys.OnThree && s.Lock.Layout != "" {
+		sys.Nodes, _ = strconv.Atoi(string(s.Lock.Layout))
+	}
+	if sys.Sentinels > 0 {
+		sys.Replicas = cmp.Or(s.Lock.Replicas, sys.Replicas)
+	}
 	return sys.With(s.Lock.Options)
+}
+
+// validateSize checks the numbers of nodes and replicas that replace those of a lock system.
+func (s *Scenario) validateSize() *problem {
+	l, sys := s.Lock, s.system()
+	return first(
+		must(!sys.OnThree || sys.Nodes >= size.FewestNodes && sys.Nodes <= size.MostNodes, "lock.nodes", "%s, expected %d to %d", l.Layout, size.FewestNodes, size.MostNodes),
+		must(l.Replicas == 0 || sys.Sentinels > 0, "lock.replicas", "only for a lock with Sentinels"),
+		must(l.Replicas >= 0 && l.Replicas <= size.MostReplicas, "lock.replicas", "%d, expected 1 to %d", l.Replicas, size.MostReplicas),
+	)
 }
 
 // failsOver reports whether the lock has replicas that can become the master.
@@ -116,6 +134,7 @@ func (s *Scenario) NodeSpecs() []cluster.NodeSpec {
 	var specs []cluster.NodeSpec
 	for i, name := range s.NodeNames() {
 		spec := cluster.NodeSpec{Name: name, Kind: sys.Service, Persistence: s.Nodes.Persistence, MinReplicas: s.Nodes.MinReplicas}
+		spec.MaxLag, spec.Eviction = s.Nodes.MaxLag, s.Nodes.Eviction
 		switch {
 		case name == cluster.Tokens: // the token service must not lose its counter
 			spec.Persistence = cluster.PersistAlways
@@ -168,6 +187,10 @@ func (s *Scenario) validateNodes() *problem {
 	replicas := names(sys.Replicas, func(i int) string { return NodeName(sys.Nodes + i) })
 	return first(
 		oneOf("nodes.persistence", s.Nodes.Persistence, persistence),
+		oneOf("nodes.eviction", cmp.Or(s.Nodes.Eviction, cluster.EvictAny), []string{cluster.EvictAny, cluster.EvictVolatile, cluster.EvictNone}),
+		must(sys.Service == "" || s.Nodes.Eviction == "", "nodes.eviction", "only for Redis"),
+		must(s.Nodes.MaxLag == 0 || sys.Service == "" && s.Nodes.MinReplicas > 0, "nodes.max_lag", "only for Redis with min_replicas"),
+		must(s.Nodes.MaxLag >= 0 && s.Nodes.MaxLag <= math.MaxInt32, "nodes.max_lag", "%d, expected 1 to %d", s.Nodes.MaxLag, math.MaxInt32),
 		must(s.failsOver() || s.Nodes.MinReplicas == 0, "nodes.min_replicas", "only for a lock with replicas"),
 		must(s.Nodes.MinReplicas >= 0 && s.Nodes.MinReplicas <= sys.Replicas, "nodes.min_replicas",
 			"%d, expected 0 to %d", s.Nodes.MinReplicas, sys.Replicas),

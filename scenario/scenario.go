@@ -99,8 +99,10 @@ type Lock struct {
 	// The host program of the system external, with its arguments.
 	Command []string `yaml:"command,omitempty"`
 	// The nodes of the system external: 1, 3, 5, sentinel, cluster, zookeeper (three members) or kube-apiserver.
-	// With 5, a host has the lock if it has it on 3 of them.
+	// With 5, a host has the lock if it has it on 3 of them. redlock takes 3 to 7 (5).
 	Layout Layout `yaml:"nodes,omitempty"`
+	// The replicas of a master with Sentinels: 1 to 5 (2).
+	Replicas int `yaml:"replicas,omitempty"`
 	// The key in which an external host keeps the lock, if its library does not use the name of the
 	// lock: "laravel:{lock}". {lock} stands for the name.
 	Key string `yaml:"key,omitempty"`
@@ -118,9 +120,13 @@ type Nodes struct {
 	// How often servers write their data to disk: none (never, the default), everysec or always.
 	// These are the settings of the append-only file.
 	Persistence string `yaml:"persistence,omitempty"`
-	// How many replicas must have contacted the master within the last second. With fewer, the
+	// How many replicas must have contacted the master within max_lag. With fewer, the
 	// master refuses writes. With PostgreSQL, 1 makes the standby synchronous.
 	MinReplicas int `yaml:"min_replicas,omitempty"`
+	// The min-replicas-max-lag of Redis, in seconds (1).
+	MaxLag int `yaml:"max_lag,omitempty"`
+	// The maxmemory-policy during the fault evict: allkeys-lru (the default), volatile-lru or noeviction.
+	Eviction string `yaml:"eviction,omitempty"`
 	// The replica that Sentinels prefer as the new master.
 	Prefer string `yaml:"prefer,omitempty"`
 	// How long the master must be silent before the Sentinels replace it: their

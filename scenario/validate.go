@@ -152,6 +152,7 @@ func (s *Scenario) validateLock() *problem {
 			must(l.Key == "" || strings.Contains(l.Key, "{lock}"), "lock.key", "%q, expected {lock} in it, which stands for the name of the lock", l.Key),
 			must(len(l.Command) > 0, "lock.command", "none given, expected the command that starts the external host"),
 			oneOf("lock.nodes", string(l.Layout), layouts()),
+			s.validateSize(),
 			must(len(l.Set()) == 0 || l.Layout == cluster.KindPostgres && slices.Equal(l.Set(), []string{"standby"}), "lock", "%s is only for built-in lock systems: put the options of an external host under settings", strings.Join(l.Set(), ", ")),
 		)
 	}
@@ -159,12 +160,15 @@ func (s *Scenario) validateLock() *problem {
 	if err != nil {
 		return &problem{"lock.system", err.Error()}
 	}
-	if err := l.Check(sys); err != nil {
+	if p := s.validateSize(); p != nil {
+		return p
+	}
+	if err := l.Check(s.system()); err != nil {
 		return &problem{"lock", err.Error()}
 	}
 	return first(
 		must(len(l.Command) == 0, "lock.command", "only for the system external"),
-		must(l.Layout == "", "lock.nodes", "only for the system external, %s has %d", sys.Name, sys.Nodes+sys.Replicas),
+		must(l.Layout == "" || sys.OnThree, "lock.nodes", "only for the systems external and redlock, %s has %d", sys.Name, sys.Nodes+sys.Replicas),
 		must(len(l.Settings) == 0, "lock.settings", "only for the system external"),
 		must(l.Key == "", "lock.key", "only for the system external"),
 		must(!l.MayEnd, "lock.may_end", "only for the system external"),

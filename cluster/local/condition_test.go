@@ -249,3 +249,19 @@ func TestClockOfASilentNode(t *testing.T) {
 		})
 	}
 }
+
+func TestEvictKeysByPolicy(t *testing.T) {
+	t.Parallel()
+	for policy, left := range map[string]string{cluster.EvictVolatile: "7", cluster.EvictNone: "w17"} {
+		c, ctx := oneNode(t), deadline(t)
+		c.spec.Nodes[0].Eviction = policy
+		set(t, c, "n1", "token", "7")
+		if _, err := c.Command(ctx, "n1", "SET", "lock", "w1", "EX", "600"); err != nil {
+			t.Fatal(err)
+		}
+		proof, err := c.EvictKeys(ctx, "n1")
+		if got := get(t, c, "n1", "lock") + get(t, c, "n1", "token"); err != nil || got != left {
+			t.Errorf("%s: the values %q are left after %q, %v", policy, got, proof, err)
+		}
+	}
+}

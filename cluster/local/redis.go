@@ -102,8 +102,8 @@ func (c *Cluster) sentinelInit(name string) *host.SentinelInit {
 	return s
 }
 
-// EvictKeys limits the node's memory, and writes new keys until all old keys are evicted. The node
-// itself reports the evicted keys.
+// EvictKeys limits the node's memory, and writes new keys until its policy has evicted all old keys that
+// it may. The node itself reports the evicted keys.
 func (c *Cluster) EvictKeys(ctx context.Context, name string) (string, error) {
 	defer c.Settle(name)
 	client, err := c.direct(name)
@@ -115,16 +115,27 @@ func (c *Cluster) EvictKeys(ctx context.Context, name string) (string, error) {
 		return "", fmt.Errorf("node %s: %w", name, err)
 	}
 	keys = slices.DeleteFunc(keys, func(k string) bool { return strings.HasPrefix(k, c.SlotKey("lockchaos:")) })
+	policy := c.spec.EvictionOf(name)
+	if policy == cluster.EvictVolatile {
+		const noTTL = -1
+		keys = slices.DeleteFunc(keys, func(k string) bool { return client.PTTL(ctx, k).Val() == noTTL })
+	}
 	if len(keys) == 0 {
 		return "", fmt.Errorf("node %s: %w: it has no key", name, cluster.ErrIdle)
 	}
-	c.evicting(name, true)
+	c.evicting(name, policy != cluster.EvictNone)
 	e, err := redisserver.NewEviction(ctx, client, c.SlotKey(redisserver.FillerPrefix))
 	if err != nil {
 		return "", fmt.Errorf("node %s: %w", name, err)
 	}
 	defer e.Close()
+	if err := redisserver.Configure(ctx, client, []string{"maxmemory-policy", policy}); err != nil {
+		return "", fmt.Errorf("node %s: %w", name, err)
+	}
 	gone, err := e.Fill(ctx, keys)
+	if policy == cluster.EvictNone && err != nil && strings.HasPrefix(err.Error(), "OOM") {
+		return "its memory is full, and it refused a write: " + err.Error(), nil
+	}
 	if err != nil {
 		return "", fmt.Errorf("node %s: %w", name, err)
 	}

@@ -123,8 +123,8 @@ func (p *plainServers) warnings() []string {
 		if s.facts.keys > manyKeys {
 			list = append(list, fmt.Sprintf("%s has %d keys. clock-jump must search all of them, so it may take effect too late for a short lease", s, s.facts.keys))
 		}
-		if policy := s.facts.policy; policy != "" && policy != "noeviction" {
-			list = append(list, fmt.Sprintf("%s has the maxmemory-policy %s: it may evict locks and counters when its memory is full", s, policy))
+		if keys := s.facts.evictable(); keys != "" {
+			list = append(list, fmt.Sprintf("%s has the maxmemory-policy %s: it may evict %s when its memory is full", s, s.facts.policy, keys))
 		}
 	}
 	return list

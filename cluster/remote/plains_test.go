@@ -46,7 +46,7 @@ func opened(t *testing.T, entries map[string]Plain) *plainServers {
 // The survey works for a user who may not use INFO, and leaves nothing on the server.
 func TestSurvey(t *testing.T) {
 	t.Parallel()
-	s := redistest.Start(t, "--maxmemory-policy", "allkeys-lru")
+	s := redistest.Start(t, "--maxmemory", "1gb", "--maxmemory-policy", "allkeys-lru")
 	if err := s.Set(t.Context(), "other", 1, 0).Err(); err != nil {
 		t.Fatal(err)
 	}
@@ -217,5 +217,20 @@ func TestGone(t *testing.T) {
 	s.Kill()
 	if err := l.ping(deadline(t)); err == nil || !strings.Contains(err.Error(), "connection refused") {
 		t.Errorf("killed: %v", err)
+	}
+}
+
+func TestWarningFollowsThePolicy(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct{ limit, policy, says string }{
+		{"0", "allkeys-lru", ""},
+		{"1gb", "volatile-ttl", "may evict locks when"},
+		{"1gb", "allkeys-lfu", "may evict locks and counters when"},
+	} {
+		s := redistest.Start(t, "--maxmemory", c.limit, "--maxmemory-policy", c.policy)
+		got := strings.Join(opened(t, map[string]Plain{"lock1": {Server: s.Addr}}).warnings(), "")
+		if !strings.Contains(got, c.says) || c.says == "" && got != "" {
+			t.Errorf("%+v: %q", c, got)
+		}
 	}
 }

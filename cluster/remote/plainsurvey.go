@@ -23,12 +23,13 @@ func unfit(format string, args ...any) error { return &UnfitError{fmt.Sprintf(fo
 
 // facts are what a plain server reports about itself.
 type facts struct {
-	kind    string // such as redis or valkey
-	version string
-	role    string
-	mode    string
-	policy  string // the policy for a full memory (maxmemory-policy); empty if unknown
-	keys    int64  // the number of keys of all users
+	kind      string // such as redis or valkey
+	version   string
+	role      string
+	mode      string
+	policy    string // the policy for a full memory (maxmemory-policy); empty if unknown
+	unlimited bool   // it has reported maxmemory 0
+	keys      int64  // the number of keys of all users
 }
 
 // minRedis is the first version of Redis whose scripts may write after a call of TIME.
@@ -102,7 +103,20 @@ func (f *facts) set(key, value string) {
 		f.role = value
 	case "maxmemory_policy":
 		f.policy = value
+	case "maxmemory":
+		f.unlimited = value == "0"
 	}
+}
+
+// evictable names the keys that the server may evict, or returns "".
+func (f facts) evictable() string {
+	switch {
+	case f.unlimited || f.policy == "" || f.policy == "noeviction":
+		return ""
+	case strings.HasPrefix(f.policy, "volatile-"): // a counter has no TTL
+		return "locks"
+	}
+	return "locks and counters"
 }
 
 func refusedByACL(err error) bool { return strings.HasPrefix(err.Error(), "NOPERM") }

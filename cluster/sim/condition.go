@@ -65,14 +65,21 @@ func (c *Cluster) CutPower(_ context.Context, name string) (string, error) {
 	})
 }
 
-// EvictKeys removes all keys of a node, as if other clients had filled its memory. Keys that are
+// EvictKeys removes the keys that the policy of a node allows, as if other clients had filled its memory. Keys that are
 // written later stay.
 func (c *Cluster) EvictKeys(_ context.Context, name string) (string, error) {
 	return c.withNode(name, func(s *server) (string, error) {
 		if s.down || s.paused {
 			return "", errNodeDown
 		}
-		gone, err := s.node.Evict()
+		evict := s.node.Evict
+		switch c.spec.EvictionOf(name) {
+		case cluster.EvictNone:
+			return "its memory is full, and it evicted nothing", nil
+		case cluster.EvictVolatile:
+			evict = s.node.EvictVolatile
+		}
+		gone, err := evict()
 		c.recordChange(s, nil)
 		switch {
 		case err != nil:

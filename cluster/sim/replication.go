@@ -25,6 +25,7 @@ type replication struct {
 	s           *server
 	timers      *draws.Stream // for the timeouts of WAIT
 	minReplicas int           // number of replicas that a write needs
+	maxLag      time.Duration
 
 	master string     // the node that this replica follows; "" for a master
 	replID int        // replication ID, as in Redis: each new master begins another one
@@ -49,11 +50,13 @@ type waiter struct {
 }
 
 // maxLag is how long a master counts a replica for min-replicas-to-write after its last ACK. Redis
-// compares whole seconds, so its limit of 1 s allows almost 2 s.
-const maxLag = 2 * time.Second
+// compares whole seconds, so a limit of 1 s allows almost 2 s.
+func maxLag(spec cluster.NodeSpec) time.Duration {
+	return time.Duration(max(1, spec.MaxLag)+1) * time.Second
+}
 
 func newReplication(g *group, s *server, spec cluster.NodeSpec, timers *draws.Stream) *replication {
-	r := &replication{g: g, s: s, timers: timers, minReplicas: spec.MinReplicas, synced: true, acks: map[string]ack{}}
+	r := &replication{g: g, s: s, timers: timers, minReplicas: spec.MinReplicas, maxLag: maxLag(spec), synced: true, acks: map[string]ack{}}
 	s.node = node.New(node.Options{
 		Name: spec.Name, Seed: uint64(g.c.seed), Persistence: spec.Persistence,
 		OnWrite: func(args []string) { r.writes = append(r.writes, args) },
@@ -82,7 +85,7 @@ func (r *replication) do(m *message) (answered bool) {
 			r.answerWaits(nil)
 		}
 	default:
-		r.s.node.SetFewReplicas(r.master == "" && r.count(0, time.Now().Add(-maxLag)) < int64(r.minReplicas))
+		r.s.node.SetFewReplicas(r.master == "" && r.count(0, time.Now().Add(-r.maxLag)) < int64(r.minReplicas))
 		r.g.c.run(r.s, m)
 		if len(r.writes) > 0 {
 			r.replicate(r.writes)

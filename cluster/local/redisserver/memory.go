@@ -20,6 +20,7 @@ const (
 	fillerSize   = 64 << 10
 	headroom     = 16 * fillerSize // free memory below the limit when the limit is set
 	maxFillers   = 20_000
+	fillerTTL    = 24 * time.Hour // without one, a volatile policy could not evict them, and would refuse all writes
 )
 
 // Settings of a node while its memory is being filled, and after that.
@@ -67,7 +68,7 @@ func (e *Eviction) Fill(ctx context.Context, keys []string) ([]string, error) {
 	filler := strings.Repeat("x", fillerSize)
 	evicted := map[string]bool{}
 	for i := range maxFillers {
-		if err := e.client.Set(ctx, e.filler+strconv.Itoa(i), filler, 0).Err(); err != nil {
+		if err := e.client.Set(ctx, e.filler+strconv.Itoa(i), filler, fillerTTL).Err(); err != nil {
 			return nil, err
 		}
 		reported, err := e.newlyEvicted(ctx)

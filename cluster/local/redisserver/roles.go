@@ -114,7 +114,7 @@ func (n *Node) peerArgs() []string {
 		"--bind-source-addr", p.Source.String(),
 		"--replica-announce-ip", p.Announced.Addr().String(), "--replica-announce-port", strconv.Itoa(int(p.Announced.Port())),
 		"--replica-priority", priority,
-		"--min-replicas-to-write", strconv.Itoa(p.MinReplicas), "--min-replicas-max-lag", "1",
+		"--min-replicas-to-write", strconv.Itoa(p.MinReplicas), "--min-replicas-max-lag", strconv.Itoa(max(1, p.MaxLag)),
 		"--repl-ping-replica-period", "1", "--repl-diskless-sync", "yes", "--repl-diskless-sync-delay", "0",
 	}
 }

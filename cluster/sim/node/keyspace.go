@@ -190,7 +190,14 @@ func (n *Node) Sync() {
 }
 
 // Evict removes all keys, as a node that is short of memory does, and returns their names.
-func (n *Node) Evict() ([]string, error) {
+func (n *Node) Evict() ([]string, error) { return n.evict(func(*entry) bool { return true }) }
+
+// EvictVolatile is like Evict, but spares the keys without a TTL.
+func (n *Node) EvictVolatile() ([]string, error) {
+	return n.evict(func(e *entry) bool { return e.expire != 0 })
+}
+
+func (n *Node) evict(mayGo func(*entry) bool) ([]string, error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if !n.up {
@@ -199,8 +206,10 @@ func (n *Node) Evict() ([]string, error) {
 	n.tick()
 	n.sweep()
 	var keys []string
-	for key := range n.keys {
-		keys = append(keys, key)
+	for key, e := range n.keys {
+		if mayGo(e) {
+			keys = append(keys, key)
+		}
 	}
 	slices.Sort(keys) // in an order that does not depend on the map
 	if err := n.refusal(&command{write: true}); err != "" && len(keys) > 0 {

@@ -158,7 +158,7 @@ func (o *Observer) setMinReplicas(ctx context.Context, replicas int) error {
 }
 
 // restoreMinReplicas waits until the server no longer counts the observer as a replica, which takes
-// two seconds. Then it resets min-replicas-to-write, which was raised by one for the observer.
+// a second more than maxLag. Then it resets min-replicas-to-write, which was raised by one for the observer.
 func (o *Observer) restoreMinReplicas() {
 	ctx := context.Background()
 	for {
@@ -166,7 +166,7 @@ func (o *Observer) restoreMinReplicas() {
 		if err != nil { // the server is gone; its next start uses the right number
 			return
 		}
-		if !fresh.MatchString(info) {
+		if !o.countsAsReplica(info) {
 			_ = o.setMinReplicas(ctx, o.minReplicas) // the server may be gone
 			return
 		}
@@ -174,8 +174,17 @@ func (o *Observer) restoreMinReplicas() {
 	}
 }
 
-// fresh matches the observer's line in INFO if the server still counts the observer as a replica.
-var fresh = regexp.MustCompile(`ip=` + observerName + `,.*,lag=[01]\b`)
+// ownLag matches the observer's line in INFO.
+var ownLag = regexp.MustCompile(`ip=` + observerName + `,.*,lag=(\d+)`)
+
+func (o *Observer) countsAsReplica(info string) bool {
+	for _, match := range ownLag.FindAllStringSubmatch(info, -1) {
+		if lag, _ := strconv.Atoi(match[1]); lag <= o.maxLag {
+			return true
+		}
+	}
+	return false
+}
 
 // startBacklog makes a server create its replication backlog, from which the observer reads. A
 // server creates it when the first replica asks for a copy of the data. again means that an earlier

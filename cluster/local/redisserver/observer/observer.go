@@ -51,6 +51,7 @@ type Observer struct {
 	sharded   bool               // the server belongs to a Redis Cluster
 	// minReplicas is the setting min-replicas-to-write of the server.
 	minReplicas int
+	maxLag      int // min-replicas-max-lag
 
 	// reachable is locked while the server is being started. A host that connects to the server
 	// holds the read lock.
@@ -89,7 +90,7 @@ func New(t service.Target, now func() time.Time) *Observer {
 	n := t.Find(t.Node)
 	o := &Observer{
 		Target: record.Target{Rec: t.Rec, Node: t.Node, Lock: t.Lock, Key: t.Key, Scripts: t.Scripts, Clock: now},
-		client: t.Clients.Get(t.Addr), minReplicas: n.MinReplicas, sharded: t.Sharded(), buf: make([]byte, 16<<10),
+		client: t.Clients.Get(t.Addr), minReplicas: n.MinReplicas, maxLag: max(1, n.MaxLag), sharded: t.Sharded(), buf: make([]byte, 16<<10),
 		dial: func(ctx context.Context) (net.Conn, error) { return t.Login.Dial(ctx, "", t.Addr) },
 	}
 	if n.Forwarder != nil {
