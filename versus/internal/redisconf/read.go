@@ -1,0 +1,178 @@
+package redisconf
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"os"
+	"slices"
+	"strings"
+
+	"lockchaos/internal/input"
+)
+
+// unreadable refuses input of another form, and names the forms that work.
+func unreadable(why string) error {
+	return errors.New(why + ". Give a redis.conf or sentinel.conf, the saved output of CONFIG GET '*' or SENTINEL MASTERS, " +
+		"or single settings such as :appendonly=yes")
+}
+
+// maxSize is about ten times the redis.conf that comes with Redis.
+const maxSize = 1 << 20
+
+type file struct {
+	path  string
+	lines []line // without comments
+	// isOpen is set while the file is being read, and isIncluded after another file has included it.
+	isOpen, isIncluded bool
+}
+
+// line is a line of a file, or one string of a saved reply.
+type line struct {
+	number int
+	text   string
+}
+
+func (f *file) at(l line) string { return fmt.Sprintf("%s:%d", f.path, l.number) }
+
+func newFile(path string, content []byte) *file {
+	f := &file{path: path}
+	for i, text := range strings.Split(string(input.Text(content)), "\n") {
+		text = strings.TrimSpace(strings.TrimPrefix(text, "\ufeff")) // files that were joined have a mark each
+		if !strings.HasPrefix(text, "#") || f.awaitsValue() {
+			f.lines = append(f.lines, line{i + 1, text})
+		}
+	}
+	return f
+}
+
+// awaitsValue reports whether the last line is the bare name of a password, which may begin with a #.
+func (f *file) awaitsValue() bool {
+	if len(f.lines) == 0 {
+		return false
+	}
+	last := f.lines[len(f.lines)-1].text
+	return isName(last) && secret.MatchString(last)
+}
+
+func open(path string) (*file, error) {
+	info, err := os.Stat(path)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", path, errors.Unwrap(err))
+	}
+	if !info.Mode().IsRegular() { // each process of the simulation reads it again
+		return nil, fmt.Errorf("%s: expected a file, not a folder or a pipe", path)
+	}
+	f, err := os.Open(path)
+	if err != nil {
+		return nil, err
+	}
+	defer f.Close()
+	content, err := io.ReadAll(io.LimitReader(f, maxSize+1))
+	if err != nil {
+		return nil, err
+	}
+	if len(content) > maxSize {
+		return nil, fmt.Errorf("%s: %w", path, unreadable("the file has more than 1 MB"))
+	}
+	return newFile(path, content), nil
+}
+
+// Read returns the settings of each file that no other one includes. It opens no further file. If a Sentinel watches
+// masters with different settings, masterName must name one.
+func Read(paths []string, masterName string) ([]Config, error) {
+	var files []*file
+	for _, path := range paths {
+		f, err := open(path)
+		if err != nil {
+			return nil, err
+		}
+		files = append(files, f)
+	}
+	return readAll(files, masterName)
+}
+
+func readAll(files []*file, masterName string) (all []Config, err error) {
+	var readers []*reader
+	for _, f := range files {
+		r := &reader{files: files, server: Config{}}
+		if err := r.read(f); err != nil {
+			return nil, err
+		}
+		readers = append(readers, r)
+	}
+	if masterName != "" && !slices.ContainsFunc(readers, func(r *reader) bool { return r.masters != nil }) {
+		return nil, fmt.Errorf("master=%s: no file has the settings of a Sentinel", masterName)
+	}
+	for i, r := range readers {
+		if files[i].isIncluded {
+			continue
+		}
+		if !r.isRedis {
+			first := cmp.Or(append(files[i].filled(), line{number: 1})...)
+			return nil, fmt.Errorf("%s: %w", files[i].at(first), unreadable("the file has no setting of Redis"))
+		}
+		ofMaster, err := r.choose(masterName)
+		if err != nil {
+			return nil, err
+		}
+		maps.Copy(r.server, ofMaster)
+		all = append(all, r.server)
+	}
+	return all, nil
+}
+
+// reader collects the settings of one file, and of those that it includes.
+type reader struct {
+	files    []*file
+	server   Config
+	masters  []*master
+	includes int
+	isRedis  bool // it has seen a name that Redis has
+}
+
+// master has the settings of a Sentinel for one master.
+type master struct {
+	name, at string
+	Config
+}
+
+func (r *reader) read(f *file) error {
+	if f.isReply() {
+		return r.readReply(f)
+	}
+	return r.readConf(f)
+}
+
+func (r *reader) master(name, at string) *master {
+	for _, m := range r.masters {
+		if m.name == name {
+			return m
+		}
+	}
+	m := &master{name, at, Config{}}
+	r.masters = append(r.masters, m)
+	return m
+}
+
+// choose returns the settings of a master. Its errors point to lines, because a name may be that of a machine.
+func (r *reader) choose(name string) (Config, error) {
+	if r.masters == nil {
+		return nil, nil
+	}
+	first := r.masters[0]
+	for _, m := range r.masters {
+		switch {
+		case name != "" && m.name == name:
+			return m.Config, nil
+		case name == "" && !maps.Equal(m.Config, first.Config):
+			return nil, fmt.Errorf("%s: this master has other settings than that of %s. Choose one with :master=NAME", m.at, first.at)
+		}
+	}
+	if name != "" {
+		return nil, fmt.Errorf("%s: no master of this file has the name %s", first.at, name)
+	}
+	return first.Config, nil
+}

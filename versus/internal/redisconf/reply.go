@@ -1,0 +1,92 @@
+package redisconf
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// This file reads the replies to CONFIG GET and SENTINEL MASTERS, as redis-cli prints them.
+
+var (
+	// chatter matches what a terminal shows around a reply: a prompt with its command, and the warning about -a.
+	chatter = regexp.MustCompile(`(?i)^(\S+:\d+(\[\d+\])?>(\s|$)|\S*>\s*(config|sentinel)\s|(\S*[$#%>]\s.*)?(redis|valkey)-cli\s.*(config\s+get|sentinel\s+master)|warning: using a password)`)
+	quoted  = regexp.MustCompile(`"(?:[^"\\]|\\.)*"`)
+	// frame matches what stands between the strings: the numbers of a terminal, or the signs of --csv and --json.
+	frame = regexp.MustCompile(`^(\d+[)#]|=>|[\[\]{},:\s\p{Z}])*$`)
+	// nested matches JSON with more levels than a reply has, such as Helm values.
+	nested = regexp.MustCompile(`:\s*[\[{]`)
+)
+
+// filled returns the lines that are neither empty nor chatter.
+func (f *file) filled() []line {
+	return slices.DeleteFunc(slices.Clone(f.lines), func(l line) bool { return l.text == "" || chatter.MatchString(l.text) })
+}
+
+// isFramed reports whether a line has only strings in quotes, and their frame.
+func isFramed(l line) bool {
+	rest := quoted.ReplaceAllString(l.text, "")
+	return frame.MatchString(rest) && !nested.MatchString(rest)
+}
+
+// isReply tells a reply from a conf file, in which a name and its value share a line.
+func (f *file) isReply() bool {
+	lines, bare := f.filled(), 0
+	for _, l := range lines {
+		if isFramed(l) || len(strings.Fields(l.text)) == 1 {
+			bare++
+		}
+	}
+	return len(lines) > 0 && 2*bare >= len(lines) && (isName(lines[0].text) || isFramed(lines[0]))
+}
+
+// strings returns names and values in turn. Into a pipe, redis-cli prints each string as a line, also an empty one.
+func (f *file) strings() (all []line, err error) {
+	hasFrame := isFramed(f.filled()[0])
+	for _, l := range f.lines {
+		isValue := len(all)%2 == 1
+		switch {
+		case !hasFrame && isValue:
+			all = append(all, l)
+		case l.text == "" || chatter.MatchString(l.text):
+		case !hasFrame:
+			all = append(all, l)
+		case !isFramed(l):
+			return nil, fmt.Errorf("%s: %w", f.at(l), unreadable("this line is no part of a reply of Redis"))
+		default:
+			for _, text := range quoted.FindAllString(l.text, -1) {
+				all = append(all, line{l.number, unquote(text)})
+			}
+		}
+	}
+	return all, nil
+}
+
+func (r *reader) readReply(f *file) error {
+	all, err := f.strings()
+	if err != nil {
+		return err
+	}
+	var current *master
+	for pair := range slices.Chunk(all, 2) {
+		name := strings.ToLower(pair[0].text)
+		switch {
+		case !isName(name) || len(pair) == 1:
+			err = unreadable("expected the name of a setting, and then its value")
+		case name == "name":
+			current = r.master(pair[1].text, f.at(pair[0]))
+		case current != nil && find(name).ofMaster:
+			r.isRedis = true
+			err = current.Set(name, pair[1].text)
+		case isSettingOrFlag(pair[1].text) && !secret.MatchString(name):
+			err = unreadable("this setting has lost its value, which may be an empty line")
+		default:
+			err = r.set(name, pair[1].text)
+		}
+		if err != nil {
+			return fmt.Errorf("%s: %w", f.at(pair[0]), err)
+		}
+	}
+	return nil
+}
