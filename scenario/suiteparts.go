@@ -50,7 +50,7 @@ type Search struct {
 type Comparison struct {
 	// The name of its folder and its line in the trend (locks).
 	Name string `yaml:"name"`
-	// The columns, each with its settings, such as sentinel:hardened.
+	// The columns, each with its settings, such as sentinel:hardened. The file of config= is relative to the suite.
 	Locks []string `yaml:"locks"`
 	// local or sim. The default is the flag --on of run.
 	On string `yaml:"on"`

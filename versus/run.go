@@ -126,9 +126,11 @@ func (c *Comparison) search(ctx context.Context, batch *runner.Batch, args []str
 	}
 	var samples []table.Sample
 	err := worker.Collect(ctx, calls, func(part []table.Sample) { samples = append(samples, part...) })
+	planned := c.table.Scenarios()
 	err = errors.Join(err, c.table.Count(samples))
 	leftOut := func(s *scenario.Scenario) bool { // because this machine cannot run it
-		return !slices.ContainsFunc(batch.Scenarios, func(planned *scenario.Scenario) bool { return planned.Name == s.Name })
+		isSame := func(other *scenario.Scenario) bool { return other.Name == s.Name }
+		return slices.ContainsFunc(planned, isSame) && !slices.ContainsFunc(batch.Scenarios, isSame)
 	}
 	batch.Scenarios = slices.DeleteFunc(c.table.Scenarios(), leftOut)
 	return err

@@ -25,6 +25,8 @@ type Options struct {
 	Locks   []string // the columns: lock systems, libraries or commands of hosts, each with settings such as :hardened
 	World   string
 	Command string // the line that repeats the comparison, for its pages
+	// MaySimulate lets the simulation replace World if the Redis of a user would take too long there.
+	MaySimulate bool
 	// CheckHost may refuse the command of a host.
 	CheckHost func(command []string) error
 	// KeepRuns saves all runs of the simulation. Otherwise only those that show a failure stay.
@@ -60,6 +62,13 @@ func Plan(o Options) (*Comparison, error) {
 	t, err := table.New(s, o.World, o.Locks)
 	if err != nil {
 		return nil, err
+	}
+	if why := t.TooSlow(); why != "" && o.MaySimulate && o.World == scenario.Local {
+		t, err = table.New(s, scenario.Simulation, o.Locks)
+		if err != nil {
+			return nil, err
+		}
+		t.WhySimulated = why
 	}
 	for i := 0; o.CheckHost != nil && i < len(t.Locks); i++ {
 		if err := o.CheckHost(t.Locks[i].Command); err != nil {

@@ -55,10 +55,18 @@ func (f *versusFlags) command() *cobra.Command {
 			"A lock can carry settings, each after a colon, and can stand twice:\n" +
 			"  hardened             the safeguards that Redis or PostgreSQL documents\n" +
 			"  persistence=always   as --persistence\n" +
-			"  restart_delay=10s    how long a crashed server stays down\n" +
+			"  restart_delay=10s    how long a crashed server stays down; auto outlasts a lease and a failover\n" +
 			"  min_replicas=1       min-replicas-to-write, or a synchronous standby\n" +
 			"  down_after=5s        as --down-after; for etcd, the election timeout\n" +
+			"  pause_writes=true    the master stops its writes before a planned failover\n" +
+			"  nodes=3, replicas=1  the servers of redlock, the replicas of sentinel\n" +
 			"  wait=1, kind=fair    any option of the lock or the library\n\n" +
+			"These describe your own Redis. The rest then has its defaults, and the answer ends with the lines to change:\n" +
+			"  config=FILE          redis.conf, sentinel.conf, or the saved output of CONFIG GET '*' or SENTINEL MASTERS\n" +
+			"  master=NAME          one of several masters in such a file\n" +
+			"  maxmemory=2gb        a single setting, by its name in Redis\n" +
+			"  stock                the defaults of Redis, and also of the client\n" +
+			"If its down-after is above 5s, the runs are simulated, unless you pass --on.\n\n" +
 			"Exit codes:\n" +
 			"  0    each tried cell has a proved answer, even two holders; a busy machine may leave out times\n" +
 			"  2    some cell has no answer\n" +
@@ -67,14 +75,17 @@ func (f *versusFlags) command() *cobra.Command {
 			"  130  interrupted; the cells so far are printed\n" +
 			"  141  the reader of the output has ended",
 		Example: "  chaos versus\n  chaos versus --on sim\n  chaos versus --workload payment --ttl 10s --work 300ms\n" +
+			"  chaos versus --locks sentinel:config=redis.conf:config=sentinel.conf,sentinel:hardened\n" +
 			"  chaos versus --locks sentinel,sentinel:wait=1,redisson@4.8.0:nodes=sentinel,redlock:hardened,etcd\n  chaos versus --lock \"python3 my_redlock.py\" --nodes 5",
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			f.flags, f.jobsGiven = cmd.Flags(), cmd.Flags().Changed("jobs")
+			f.options.MaySimulate = !cmd.Flags().Changed("on")
 			c, err := f.plan(func(command []string) error { return hostcmd.CheckTyped(cmd.Context(), command) })
 			if err != nil {
 				return exit.Usage(err)
 			}
+			f.on = c.Describe().World
 			if f.sample != "" {
 				simulate(cmd.Context(), func(bubble func(func())) int { return exit.Finish(f.samplePart(c, bubble)) })
 			}

@@ -77,6 +77,9 @@ func (c *Call) addSubject(l *subject, o Options) error {
 		}
 	}
 	c.subjects = append(c.subjects, l)
+	if l.Theirs != nil {
+		c.result.RedisSettings = append(c.result.RedisSettings, l.SettingsTaken()...)
+	}
 	if err := c.setRows(l, l.Fenced || l.isExternal()); err != nil { // Run finds out whether an external lock has tokens
 		return err
 	}

@@ -73,6 +73,11 @@ type Cell struct {
 	Doubts []string `json:"doubts,omitempty"`
 	// Discarded is the page of a disturbed try in which the lock failed, although it held in a calm one.
 	Discarded string `json:"discarded_failure,omitempty"`
+	// Remedy is set if the Redis of a user has failed.
+	Remedy *Remedy `json:"remedy,omitempty"`
+
+	remedy *Remedy // before its proof
+	proof  *Cell   // the same row with the settings of the remedy, or nil
 
 	row            *Row
 	lock           *Lock

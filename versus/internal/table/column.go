@@ -34,8 +34,8 @@ type Lock struct {
 	AddedToken bool `json:"added_token,omitempty"`
 	// Caveats has notes on the library for the reader, such as its scaled timeouts. They come from checker.Verdict.
 	Caveats []string `json:"caveats,omitempty"`
-	// Changes has the lines to change, for a column with the settings of the user.
-	Changes []string `json:"lines_to_change,omitempty"`
+	// Theirs is set if the servers start from the defaults of Redis, and have the settings of the user.
+	Theirs *Theirs `json:"redis_settings,omitempty"`
 
 	Cost   Cost    `json:"cost"`
 	Fewest *Fewest `json:"fewest_deviations,omitempty"`
@@ -109,17 +109,18 @@ func newLock(text string, s Settings) (*Lock, error) {
 		return nil, fmt.Errorf("%s needs a --ttl in whole seconds, not %s", lock.Name(), s.TTL)
 	}
 	l := &Lock{
-		Head: lock.Name(), Topology: topology(sys), Servers: sys.Nodes + sys.Replicas + sys.Sentinels, Machines: sys.Nodes + sys.Replicas,
-		Command: lock.Command, text: text, given: s, lock: lock, system: sys, settings: s, changed: len(chosen) > 0,
+		Head: lock.Name(), Command: lock.Command, text: text, given: s, lock: lock, system: sys, settings: s, changed: len(chosen) > 0,
 	}
 	if err := l.configure(chosen); err != nil {
 		return nil, fmt.Errorf("the lock %s: %w", text, err)
 	}
-	l.Name = scenario.Word(strings.Join(append([]string{lock.Name()}, chosen...), "-"))
+	l.Topology, l.Machines = topology(l.system), l.system.Nodes+l.system.Replicas
+	l.Servers = l.Machines + l.system.Sentinels
+	l.Name = scenario.Word(strings.Join(append([]string{lock.Name()}, shown(chosen)...), "-"))
 	l.Name = l.Name[:min(len(l.Name), maxName)]
-	l.Variant = strings.Join(chosen, ":")
+	l.Variant = strings.Join(shown(chosen), ":")
 	if lock.Title() != "" {
-		l.nameLibrary(bare, chosen)
+		l.nameLibrary(bare, shown(chosen))
 	} else if l.Variant == "" && l.canHarden() {
 		l.Variant = plain
 	}
@@ -141,7 +142,7 @@ func (l *Lock) addOptions(chosen []string) {
 		o.Token = cmp.Or(o.Token, locks.TokenQuorum)
 		l.AddedToken = o.Token != locks.TokenNone
 	}
-	if l.system.Redsync && l.system.Nodes > 1 { // by default, redsync waits for its slowest node
+	if l.system.Redsync && l.system.Nodes > 1 && !names(chosen, stock) { // by default, redsync waits for its slowest node
 		o.FailFast = o.FailFast || !names(chosen, "fail_fast")
 		o.ContextTimeout = o.ContextTimeout || !names(chosen, "context_timeout")
 	}
@@ -190,7 +191,10 @@ func Columns(texts []string, ttl time.Duration) ([]*Lock, error) {
 // Scenario returns a scenario that has only the lock and the servers of the column.
 func (l *Lock) Scenario() scenario.Scenario {
 	return scenario.Scenario{
-		Lock:  l.lock,
-		Nodes: scenario.Nodes{Persistence: l.Setup.Persistence, MinReplicas: l.Setup.MinReplicas, DownAfter: locks.Duration(l.Setup.DownAfter)},
+		Lock: l.lock,
+		Nodes: scenario.Nodes{
+			Persistence: l.Setup.Persistence, Eviction: l.Setup.Eviction,
+			MinReplicas: l.Setup.MinReplicas, MaxLag: l.Setup.MaxLag, DownAfter: locks.Duration(l.Setup.DownAfter),
+		},
 	}
 }

@@ -153,9 +153,9 @@ func TestConditionsAreFootnotes(t *testing.T) {
 }
 
 func TestAnswerNamesSettingsAndEndsWithChanges(t *testing.T) {
-	table := filled(planned(t, Defaults(), scenario.Simulation, "dies paused", "single:persistence=always", "redlock"), isPaused)
-	const change = "set maxmemory-policy noeviction"
-	table.Locks[0].Changes = []string{change}
+	table := filled(planned(t, Defaults(), scenario.Simulation, "dies paused", "single:appendonly=yes", "redlock"), isPaused)
+	const change = "some line: for a paused holder."
+	table.row("paused").Cells[0].Remedy = &Remedy{Lines: []string{"some line"}, Answer: OneHolder}
 	text := terminal(t, table)
 	for words, shown := range map[string]bool{"appendfsync": true, "Not stock: redlock": true, "tries=1": true, "fail_fast": false} {
 		if strings.Contains(text, words) != shown || !strings.HasSuffix(text, change+"\n") {

@@ -28,7 +28,7 @@ func (d *draft) failoverSteps() []time.Duration {
 }
 
 // replicaLag is how long a master counts a silent replica for min-replicas-to-write.
-const replicaLag = 2 * time.Second
+func (s Setup) replicaLag() time.Duration { return time.Duration(max(1, s.MaxLag)+1) * time.Second }
 
 // timeouts returns the times after which the servers or the client of a column act otherwise, without the failover.
 func (l *Lock) timeouts() []time.Duration {
@@ -37,7 +37,7 @@ func (l *Lock) timeouts() []time.Duration {
 		all = append(all, l.lock.AcquireTimeout.D())
 	}
 	if l.Setup.MinReplicas > 0 {
-		all = append(all, replicaLag)
+		all = append(all, min(l.Setup.replicaLag(), l.settings.lasts()))
 	}
 	return all
 }

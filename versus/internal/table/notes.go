@@ -79,8 +79,11 @@ func (t *Table) warnings() (all []string) {
 func (t *Table) ownSettings(rest string) (all []string) {
 	var ours []*Lock
 	var unusual string
+	if t.WhySimulated != "" {
+		all = append(all, t.WhySimulated)
+	}
 	for _, l := range t.Locks {
-		taken := (&Table{Locks: []*Lock{l}}).SettingsTaken()
+		taken := l.SettingsTaken()
 		if isOwn := !slices.Contains([]string{"", plain, hardened}, l.Variant); isOwn {
 			all = append(all, taken...)
 		} else if taken != nil {
@@ -227,7 +230,7 @@ func (t *Table) shortcuts() []string {
 		all = append(all, fmt.Sprintf("The TTL of %s is shorter than in production (redsync's default is %s). An outage that waits for a lease grows with it: set --ttl.", ttl, usualTTL))
 	}
 	return slices.Concat(all,
-		t.about(func(l *Lock) bool { return hasSentinels(l) && l.Setup.DownAfter < usualDownAfter },
+		t.about(func(l *Lock) bool { return hasSentinels(l) && l.Theirs == nil && l.Setup.DownAfter < usualDownAfter },
 			fmt.Sprintf("down-after is shorter than its default of %s. The outage of a failover grows with it: set --down-after.", usualDownAfter)),
 		t.about(hasSentinels, "the Sentinels poll faster than by default, their failover-timeout is 2s instead of 3m, and their first election succeeds."),
 		t.about(func(l *Lock) bool { return l.elects() && !l.system.Elects },
@@ -263,7 +266,7 @@ func (t *Table) reach() []string {
 		t.about((*Lock).hasStandby, "advisory locks are only in the memory of the primary, so each failover loses them. A synchronous standby does not change that."),
 		t.about((*Lock).isPostgres, "the lock lasts as long as its connection. During long work, the holder tests this connection three times in each TTL."),
 		t.about(func(l *Lock) bool { return l.Setup.MinReplicas > 0 && !l.hasStandby() },
-			"a master that is cut off accepts writes for up to 3 s more. Without WAIT, a lock from that time can outlast the failover."),
+			"a master that is cut off accepts writes for min-replicas-max-lag, and up to 2 s more. Without WAIT, a lock from that time can outlast the failover."),
 		t.about(func(l *Lock) bool { return l.Setup.RestartDelay > 0 }, "Redis has no setting for the delayed restart. Whatever starts the server must wait, with a correct clock."),
 	)
 }

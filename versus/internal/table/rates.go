@@ -17,6 +17,8 @@ type Sample struct {
 	// Ways counts the ways of a search that had an answer. Picks is the way that broke the lock.
 	Ways  int
 	Picks []int
+	// Remedy is set if that way broke the Redis of a user.
+	Remedy *Remedy
 	// Fewest and Sets are the results for a whole column instead. Cell is then the name of its lock.
 	Fewest *Fewest
 	Sets   *Smallest
@@ -41,6 +43,10 @@ func (t *Table) simulateCell(bubble func(func()), c *Cell) ([]Sample, error) {
 		return nil, err
 	}
 	found.Cell = c.worst.Name
+	found.Remedy, err = t.searchRemedy(bubble, c, found)
+	if err != nil {
+		return nil, err
+	}
 	all := []Sample{found}
 	for seed := int64(1); seed <= int64(t.Settings.Seeds); seed++ {
 		run, err := t.random(c.row, c.lock, seed).simulate(bubble, seed)
@@ -68,6 +74,7 @@ func (t *Table) Count(samples []Sample) (err error) {
 			switch {
 			case s.Cell != c.worst.Name:
 			case s.Seed == 0:
+				err = errors.Join(err, t.takeRemedy(c, s))
 				c.Simulated, c.Search.Simulated = s.Answer, s.Ways
 				if s.Picks != nil {
 					err = errors.Join(err, t.stage(c, t.confirming(c, s.Picks)...))

@@ -116,6 +116,9 @@ func (t *Table) Trim() map[string]bool {
 		return ""
 	}
 	for c := range t.cells() {
+		if c.Remedy != nil {
+			kept[runOf(c.Remedy.Page)] = true
+		}
 		c.Page = unlink(c.Page)
 		for guard, d := range c.Data {
 			d.Page = unlink(d.Page)

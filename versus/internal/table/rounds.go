@@ -61,7 +61,7 @@ func (r *run) again() bool {
 
 // Read fills the cells from the tries so far.
 func (t *Table) Read(done []*results.Assessment) {
-	for c := range t.cells() {
+	for c := range t.cellsToRun() {
 		for _, r := range c.runs {
 			tries := slices.DeleteFunc(slices.Clone(done), func(a *results.Assessment) bool { return a.First() != r.key() })
 			for _, a := range tries[len(r.tries):] {
@@ -76,9 +76,10 @@ func (t *Table) Read(done []*results.Assessment) {
 			}
 		}
 	}
-	for c := range t.cells() {
+	for c := range t.cellsToRun() {
 		c.fill()
 	}
+	t.fillRemedies()
 }
 
 // Next returns the runs that the cells need after the tries so far. They come by rows, so that the heavy runs of one
@@ -86,7 +87,7 @@ func (t *Table) Read(done []*results.Assessment) {
 func (t *Table) Next(done []*results.Assessment) (keys []results.Key, repeats bool) {
 	t.Read(done)
 	var first, again []*run
-	for c := range t.cells() {
+	for c := range t.cellsToRun() {
 		for _, r := range c.runs {
 			switch {
 			case !c.needs(r):
@@ -115,7 +116,7 @@ func (t *Table) Next(done []*results.Assessment) (keys []results.Key, repeats bo
 // Takes estimates how long a run takes on real servers.
 func (t *Table) Takes(k results.Key) time.Duration {
 	const start = time.Second
-	for c := range t.cells() {
+	for c := range t.cellsToRun() {
 		s := c.lock.settings
 		i := slices.IndexFunc(c.attempts, func(a *attempt) bool { return a.scenario.Name == k.Scenario })
 		if i >= 0 {

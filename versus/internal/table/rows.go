@@ -48,7 +48,7 @@ func rows() []*Row {
 		{ID: "loses-power", Title: "a server loses power", noun: "a power loss", Timed: true, write: losesPower,
 			How: "A server loses the writes that it has not synced, and restarts."},
 		{ID: "evicts", Title: "a server's memory is full", noun: "an eviction", write: evicts,
-			How: "Other data fills a server that has the lock, and its policy allkeys-lru evicts the lock."},
+			How: "Other data fills a server that has the lock, and its maxmemory-policy may evict the lock."},
 		{ID: "flushed", Title: "somebody flushes the cache", noun: "a flushed cache", write: flushes,
 			How: "The lock shares its server with a cache, and somebody sends FLUSHALL to one server that has the lock."},
 		{ID: "hangs", Title: "a server hangs", noun: "a hung server", Timed: true, write: hangs,
@@ -173,7 +173,9 @@ func evicts(d *draft) {
 	switch {
 	case d.lock.system.Service != "":
 		d.skip = &Skip{"no eviction", "this server does not drop data to make room", true}
-	case d.lock.Setup.NoEviction:
+	case d.lock.hasNoLimit():
+		d.skip = &Skip{"maxmemory 0", "with maxmemory 0, Redis evicts nothing", true}
+	case d.lock.Setup.NoEviction && d.lock.Theirs == nil: // a run must prove that line for the user
 		d.skip = &Skip{"noeviction", "with maxmemory-policy noeviction, Redis refuses writes instead", true}
 	}
 	f := on("evict", scenario.RoleHolder)

@@ -14,6 +14,7 @@ import (
 	"lockchaos/internal/nearest"
 	"lockchaos/locks"
 	"lockchaos/scenario"
+	"lockchaos/versus/internal/redisconf"
 )
 
 // This file reads the settings of a column, and knows the safeguards that Redis documents.
@@ -24,8 +25,12 @@ type Setup struct {
 	// RestartDelay is how long a server stays down after a crash.
 	RestartDelay time.Duration `json:"restart_delay,omitempty"`
 	MinReplicas  int           `json:"min_replicas,omitempty"`
-	DownAfter    time.Duration `json:"down_after,omitempty"`
-	// NoEviction stands for maxmemory-policy noeviction.
+	// MaxLag is min-replicas-max-lag, in seconds. 0 means 1.
+	MaxLag int `json:"max_lag,omitempty"`
+	// Eviction is the policy of a user's Redis whose memory has a limit.
+	Eviction  string        `json:"eviction,omitempty"`
+	DownAfter time.Duration `json:"down_after,omitempty"`
+	// NoEviction stands for maxmemory-policy noeviction, or for a memory without a limit.
 	NoEviction bool `json:"no_eviction,omitempty"`
 	// PauseWrites is set if the master takes no more writes before a planned failover.
 	PauseWrites bool `json:"pause_writes,omitempty"`
@@ -39,7 +44,7 @@ func splitSettings(text string) (lock string, chosen []string) {
 	parts := strings.Split(text, ":")
 	rest := parts[:1:1]
 	for _, part := range parts[1:] {
-		if name, _, _ := strings.Cut(part, "="); slices.Contains(setupNames, name) {
+		if name, _, _ := strings.Cut(part, "="); slices.Contains(setupNames, name) || name == replicaCount || describesRedis(part) {
 			chosen = append(chosen, part)
 		} else {
 			rest = append(rest, part)
@@ -54,22 +59,56 @@ func splitSettings(text string) (lock string, chosen []string) {
 	return parts[0], parts[1:]
 }
 
+// names reports whether a setting was chosen, also under a name of Redis.
 func names(chosen []string, name string) bool {
-	return slices.ContainsFunc(chosen, func(s string) bool { return s == name || strings.HasPrefix(s, name+"=") })
+	return slices.ContainsFunc(chosen, func(s string) bool { return nameIn(s) == name || ownNames[nameIn(s)] == name })
+}
+
+// checkNames refuses a setting that the column lacks, or has twice.
+func (l *Lock) checkNames(chosen []string) error {
+	known := l.settingNames()
+	for i, setting := range chosen {
+		_, value, _ := strings.Cut(setting, "=")
+		name, earlier := nameIn(setting), chosen[:i]
+		isWord := name == hardened || name == stock
+		switch {
+		case len(known) == 0:
+			return fmt.Errorf("%s: this lock has no settings", setting)
+		case !slices.Contains(known, name):
+			return fmt.Errorf("unknown setting %q%s", name, nearest.Instead(name, known))
+		case isWord && value != "":
+			return fmt.Errorf("%s: expected no value", setting)
+		case !isWord && value == "" && name != redisconf.Save:
+			return fmt.Errorf("%s: expected NAME=VALUE", setting)
+		case name != configFile && names(earlier, name), valuesOf(earlier, ownNames[name]) != nil:
+			return fmt.Errorf("%s is given twice", name)
+		}
+	}
+	return nil
 }
 
 // configure applies the settings of a column. Each of them wins over hardened.
-func (l *Lock) configure(chosen []string) error {
+func (l *Lock) configure(chosen []string) (err error) {
+	if err := l.checkNames(chosen); err != nil {
+		return err
+	}
+	l.Theirs, err = readTheirs(chosen)
+	if err != nil {
+		return err
+	}
+	if err := l.resize(chosen); err != nil {
+		return err
+	}
 	l.defaultSetup()
 	options := map[string]any{}
 	if l.lock.Standby {
 		options["standby"] = true
 	}
-	for i, setting := range chosen {
+	if l.system.Redsync && names(chosen, stock) {
+		options["tries"] = redsyncTries
+	}
+	for _, setting := range slices.DeleteFunc(slices.Clone(chosen), describesRedis) {
 		name, value, _ := strings.Cut(setting, "=")
-		if names(chosen[:i], name) {
-			return fmt.Errorf("%s is given twice", name)
-		}
 		if err := l.set(name, value, options); err != nil {
 			return fmt.Errorf("%s: %w", setting, err)
 		}
@@ -82,8 +121,10 @@ func (l *Lock) configure(chosen []string) error {
 			options[name] = value
 		}
 	}
+	if err := l.completeSetup(chosen); err != nil {
+		return err
+	}
 	l.followSetup()
-	var err error
 	if l.lock.Options, err = locks.FromMap(options); err != nil {
 		return err
 	}
@@ -93,7 +134,29 @@ func (l *Lock) configure(chosen []string) error {
 	return l.lock.Check(l.system)
 }
 
+// completeSetup sets and checks what depends on several settings.
+func (l *Lock) completeSetup(chosen []string) error {
+	s := &l.Setup
+	if slices.Contains(chosen, "restart_delay="+autoDelay) {
+		s.RestartDelay = l.safeDelay()
+	}
+	if s.MinReplicas == 0 {
+		s.MaxLag = 0
+	}
+	if s.MinReplicas > l.replicasEach() {
+		return fmt.Errorf("%s is %d, but the master has only %d, so it would refuse each write. With Sentinels, add :replicas=N", redisconf.MinReplicas, s.MinReplicas, l.replicasEach())
+	}
+	if l.Theirs != nil {
+		l.account()
+	}
+	return nil
+}
+
 func (l *Lock) defaultSetup() {
+	if l.Theirs != nil {
+		l.Setup = l.theirSetup()
+		return
+	}
 	if l.system.Service == "" {
 		l.Setup.Persistence = l.settings.Persistence
 	}
@@ -123,7 +186,14 @@ func (l *Lock) settingNames() []string {
 		all = append(all, hardened)
 	}
 	if l.system.Service == "" {
-		all = append(all, "persistence", "restart_delay")
+		all = append(all, "persistence", "restart_delay", stock, configFile, masterName)
+		all = append(all, redisconf.Names()...)
+	}
+	if l.system.OnThree {
+		all = append(all, nodeCount)
+	}
+	if l.system.Sentinels > 0 {
+		all = append(all, replicaCount)
 	}
 	if l.system.Replicas > 0 {
 		all = append(all, "min_replicas")
@@ -141,18 +211,8 @@ func (l *Lock) settingNames() []string {
 }
 
 func (l *Lock) set(name, value string, options map[string]any) (err error) {
-	known := l.settingNames()
-	switch {
-	case len(known) == 0:
-		return errors.New("this lock has no settings")
-	case !slices.Contains(known, name):
-		return fmt.Errorf("unknown setting %q%s", name, nearest.Instead(name, known))
-	case name == hardened && value != "":
-		return errors.New("expected no value")
-	case name != hardened && value == "":
-		return errors.New("expected NAME=VALUE")
-	}
 	switch name {
+	case nodeCount, replicaCount: // see resize
 	case hardened:
 		l.hardened = true
 	case "persistence":
@@ -166,7 +226,9 @@ func (l *Lock) set(name, value string, options map[string]any) (err error) {
 			return errors.New("expected true or false")
 		}
 	case "restart_delay":
-		l.Setup.RestartDelay, err = timeBetween(value, 0, maxTime)
+		if value != autoDelay {
+			l.Setup.RestartDelay, err = timeBetween(value, 0, maxTime)
+		}
 	case "down_after":
 		most := maxTime
 		if l.system.Elects {
@@ -174,7 +236,7 @@ func (l *Lock) set(name, value string, options map[string]any) (err error) {
 		}
 		l.Setup.DownAfter, err = timeBetween(value, cluster.DefaultDownAfter, most)
 	case "min_replicas":
-		most := l.system.Replicas / l.system.Nodes
+		most := l.replicasEach()
 		l.Setup.MinReplicas, err = strconv.Atoi(value)
 		if err != nil || l.Setup.MinReplicas < 0 || l.Setup.MinReplicas > most {
 			return fmt.Errorf("expected 0 to %d", most)
@@ -214,21 +276,40 @@ const (
 	failoverTime = 3 * time.Second
 )
 
+// autoDelay is the value of restart_delay that follows the TTL, also in the ways of a search.
+const autoDelay = "auto"
+
+// safeDelay returns how long a server must stay down if it may have lost a lock.
+func (l *Lock) safeDelay() time.Duration {
+	if l.system.Replicas > 0 { // a master that returns before it is replaced empties its replicas
+		return max(l.settings.TTL, l.Setup.DownAfter+failoverTime)
+	}
+	return l.settings.TTL
+}
+
 // harden adds the documented safeguards that the column has not set itself. A library sends
 // WAIT or not, as its own options say.
 func (l *Lock) harden(chosen []string, options map[string]any) {
-	s, delay := &l.Setup, l.settings.TTL
+	s := &l.Setup
 	if l.isPostgres() { // its other safeguards are options of the client: see advised
 		if !names(chosen, "min_replicas") {
 			s.MinReplicas = l.system.Replicas
 		}
 		return
 	}
-	s.NoEviction = true
+	if !names(chosen, redisconf.Policy) {
+		s.NoEviction = true
+	}
+	if s.NoEviction && s.Eviction != "" {
+		s.Eviction = cluster.EvictNone
+	}
 	switch {
 	case l.system.Sentinels > 0:
 		if !names(chosen, "min_replicas") {
-			s.MinReplicas = 1
+			s.MinReplicas = max(s.MinReplicas, 1)
+		}
+		if !names(chosen, redisconf.MaxLag) {
+			s.MaxLag = 0
 		}
 		if !names(chosen, "down_after") {
 			s.DownAfter = max(s.DownAfter, aboveLag)
@@ -241,12 +322,11 @@ func (l *Lock) harden(chosen []string, options map[string]any) {
 				delete(options, "wait_on_extend")
 			}
 		}
-		delay = max(delay, s.DownAfter+failoverTime) // a master that returns before it is replaced empties its replicas
 	case l.system.Nodes == 1 && !names(chosen, "persistence"):
 		s.Persistence = cluster.PersistAlways
 	}
 	if !names(chosen, "restart_delay") {
-		s.RestartDelay = delay
+		s.RestartDelay = l.safeDelay()
 	}
 }
 
@@ -269,7 +349,7 @@ func (l *Lock) safeguards() []string {
 	if s.MinReplicas > 0 {
 		all = append(all, fmt.Sprintf("min-replicas-to-write %d", s.MinReplicas), fmt.Sprintf("down-after %s", s.DownAfter))
 	}
-	if s.NoEviction {
+	if s.NoEviction && !l.hasNoLimit() {
 		all = append(all, "noeviction")
 	}
 	if s.PauseWrites {

@@ -35,6 +35,8 @@ type Table struct {
 	Notes      []string `json:"notes"`
 	// Tables has the answers as the terminal and the pages show them.
 	Tables []Grid `json:"tables,omitempty"`
+	// WhySimulated is set if the simulation has replaced real servers, see TooSlow.
+	WhySimulated string `json:"why_simulated,omitempty"`
 	// Unfinished says why the simulation ended early.
 	Unfinished string `json:"unfinished,omitempty"`
 	// Trimmed is set if only the runs that show a failure are saved.
@@ -111,7 +113,7 @@ func (t *Table) plan(r *Row, l *Lock) (c *Cell, err error) {
 	if c.worst.RunsOn(scenario.Simulation) {
 		return c, nil
 	}
-	return c, t.stage(c, t.realWays(r, l)...)
+	return c, errors.Join(t.stage(c, t.realWays(r, l)...), t.planRemedy(c))
 }
 
 // stage plans the runs of a cell, for each of the drafts.
@@ -209,7 +211,7 @@ func (t *Table) Scenarios() []*scenario.Scenario {
 			all = append(all, c.traffic)
 		}
 	}
-	return all
+	return append(all, t.proofs()...)
 }
 
 // Heavy reports whether the runs of a lock keep the processors busy: the nodes of a cluster gossip all the time,

@@ -8,25 +8,35 @@ import (
 
 	"lockchaos/cluster"
 	"lockchaos/locks"
+	"lockchaos/versus/internal/redisconf"
 )
 
 // This file names the settings with which the columns ran. It reads only fields that versus.json has.
 
-// SettingsTaken names each setting that is no default of Redis or of the client, in a sentence for each column.
+// SettingsTaken names the settings of a user's Redis, and each other one that is no default of Redis or of the client.
 func (t *Table) SettingsTaken() (all []string) {
+	if t.WhySimulated != "" {
+		all = append(all, t.WhySimulated)
+	}
 	for _, l := range t.Locks {
-		if unusual := slices.Concat(l.unusualOnServers(), l.unusualInClient()); unusual != nil {
-			all = append(all, fmt.Sprintf("%s differs from the defaults: %s.", l.Label(), strings.Join(unusual, ", ")))
-		}
+		all = append(all, l.SettingsTaken()...)
 	}
 	return all
 }
 
-// LinesToChange says which settings prevent the failures of a user's own Redis, and which failures remain.
-func (t *Table) LinesToChange() (all []string) {
-	for _, l := range t.Locks {
-		all = append(all, l.Changes...)
+// SettingsTaken returns the sentences for one column.
+func (l *Lock) SettingsTaken() (all []string) {
+	say := func(format string, settings ...[]string) {
+		if text := strings.Join(slices.Concat(settings...), ", "); text != "" {
+			all = append(all, fmt.Sprintf(format, l.Label(), text))
+		}
 	}
+	if l.Theirs == nil {
+		say("%s differs from the defaults: %s.", l.unusualOnServers(), l.procedures(), l.unusualInClient())
+		return all
+	}
+	say("%s ran with: %s.", l.Theirs.Taken, l.procedures(), l.unusualInClient())
+	say("%s, read, not tried: %s.", l.Theirs.NotTried)
 	return all
 }
 
@@ -50,6 +60,18 @@ func (l *Lock) unusualOnServers() (all []string) {
 	if s.DownAfter > 0 {
 		all = append(all, "down-after "+s.DownAfter.String())
 	}
+	if hasSentinels := l.Machines > 0 && l.Servers > l.Machines; hasSentinels {
+		all = append(all, ofOurSentinels.Line(redisconf.FailoverTimeout))
+	}
+	return all
+}
+
+// procedures names the safeguards that are no settings of Redis.
+func (l *Lock) procedures() (all []string) {
+	s := l.Setup
+	if s.PauseWrites {
+		all = append(all, "writes pause before a planned failover")
+	}
 	if s.RestartDelay > 0 {
 		all = append(all, "a restart waits "+s.RestartDelay.String())
 	}
@@ -61,7 +83,7 @@ const redsyncTries = 32
 
 func (l *Lock) unusualInClient() (all []string) {
 	system, _ := locks.Find(l.Head) // a library has its options in its label
-	if system.Redsync && l.Options["tries"] == nil {
+	if (system.Redsync || l.AddedToken) && l.Options["tries"] == nil {
 		all = append(all, fmt.Sprintf("tries=1 (redsync has %d)", redsyncTries))
 	}
 	for _, name := range slices.Sorted(maps.Keys(l.Options)) {

@@ -49,18 +49,34 @@ func Plan(suite *scenario.Suite, world string, remote []string) (parts []Part, e
 		}
 	}
 	for i, c := range suite.Comparisons {
+		c.Locks = filesBeside(suite, c.Locks)
 		heading, wrong := planVersus(c, cmp.Or(c.On, world), remote)
 		if err := add(fmt.Sprintf("comparisons[%d]", i), heading, wrong); err != nil {
 			return nil, err
 		}
 	}
 	for i, h := range suite.Hammers {
+		h.Locks = filesBeside(suite, h.Locks)
 		heading, wrong := planHammer(h, cmp.Or(h.On, world), remote)
 		if err := add(fmt.Sprintf("hammers[%d]", i), heading, wrong); err != nil {
 			return nil, err
 		}
 	}
 	return parts, nil
+}
+
+// filesBeside returns the locks with the path of each config= relative to the suite.
+func filesBeside(suite *scenario.Suite, locks []string) (all []string) {
+	for _, text := range locks {
+		settings := strings.Split(text, ":")
+		for i, setting := range settings {
+			if path, isFile := strings.CutPrefix(setting, "config="); isFile && path != "" {
+				settings[i] = "config=" + suite.Beside(path)
+			}
+		}
+		all = append(all, strings.Join(settings, ":"))
+	}
+	return all
 }
 
 // errorOfPart points to the key of a flag. An error without a flag is about the lock.
@@ -121,7 +137,7 @@ func planVersus(c scenario.Comparison, world string, remote []string) (*results.
 	o := versus.Defaults()
 	o.Locks, o.World = c.Locks, world
 	o.Workload, o.Persistence = cmp.Or(c.Workload, o.Workload), cmp.Or(c.Persistence, o.Persistence)
-	o.CheckHost = hostcmd.Check
+	o.CheckHost, o.MaySimulate = hostcmd.Check, c.On == ""
 	args := arguments{"versus"}
 	setFlag(&args, "down-after", (*time.Duration)(c.DownAfter), &o.DownAfter)
 	setFlag(&args, "hosts", c.Hosts, &o.Hosts)
@@ -138,6 +154,9 @@ func planVersus(c scenario.Comparison, world string, remote []string) (*results.
 	plan, err := versus.Plan(o)
 	if err != nil {
 		return nil, err
+	}
+	if plan.Describe().World != world { // the call must choose the simulation itself, so that it says why
+		args = slices.DeleteFunc(args, func(arg string) bool { return arg == "--on="+world })
 	}
 	heading := call.Heading(plan.Describe(), args)
 	heading.Name = cmp.Or(c.Name, "locks")

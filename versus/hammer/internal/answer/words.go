@@ -181,6 +181,7 @@ func notes(r *tally.Result) (all []string) {
 	if r.SkippedLocks != nil {
 		all = append(all, "These servers cannot run "+list(r.SkippedLocks)+": name a lock with --locks to learn why.")
 	}
+	all = append(all, r.RedisSettings...)
 	var nouns []string
 	for i, skip := range r.Skipped {
 		nouns = append(nouns, tally.Noun(skip.Kind))

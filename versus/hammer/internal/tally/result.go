@@ -39,6 +39,8 @@ type Result struct {
 	Skipped []Skip `json:"skipped,omitempty"`
 	// SkippedLocks has the locks that the servers of the call could not run.
 	SkippedLocks []string `json:"skipped_locks,omitempty"`
+	// RedisSettings says which settings of a user's Redis the runs had.
+	RedisSettings []string `json:"redis_settings,omitempty"`
 	// Unfinished says why the call ended early.
 	Unfinished string `json:"unfinished,omitempty"`
 	// HasPicture is set if the folder has the file Picture.
