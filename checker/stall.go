@@ -84,7 +84,7 @@ func unexplainedFailover(r *facts.Run) *history.Event {
 			case f.Start == nil || f.Start.Seq > e.Seq:
 			case f.Does(promoting...) || r.SplitsCluster(f):
 				struck += max(len(f.Targets), 1)
-			case f.Does(history.CutsLinks) && slices.ContainsFunc(f.Targets, leavesSentinel):
+			case f.Does(history.CutsLinks, history.DelaysMessages) && slices.ContainsFunc(f.Targets, leavesSentinel):
 				struck++
 			}
 		}
