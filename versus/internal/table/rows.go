@@ -313,6 +313,14 @@ func lateWrite(d *draft) {
 
 func afterMinorityCut(then func(*draft)) func(*draft) {
 	return func(d *draft) {
+		// Some clients wait for each server. They get the lock only when the cut has ended.
+		if d.Quorum() > 1 && d.lead == 0 && d.way.also("the cut ends during the acquire") {
+			cut := on("partition", scenario.RoleMinority)
+			cut.For = d.Lock.TTL / 5
+			d.add(cut, d.acquiring)
+			then(d)
+			return
+		}
 		d.cutMinority()
 		then(d)
 		if q := d.Quorum(); q > 1 && d.stepped { // at worst, the nodes that know the last token answer too late

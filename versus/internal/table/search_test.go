@@ -33,6 +33,7 @@ func TestSearchFindsWhatOneMomentMisses(t *testing.T) {
 		{"planned-failover", "sentinel:hardened", 3 * time.Second, "YES", "the acquire"},
 		{"planned-failover", "sentinel:pause_writes=true", 3 * time.Second, "no", ""},
 		{"slow", "sentinel", 3 * time.Second, "YES (overload)", ""},
+		{"minority-clock", "redlock:stock", 3 * time.Second, "YES", "the cut ends"},
 		{"flushed", "single:hardened", 3 * time.Second, "YES", ""},
 		{"clock-jump", "redlock:hardened", 3 * time.Second, "YES (race)", "ask at once"},
 		{"loses-power", "redlock", 3 * time.Second, "YES (race)", "ask at once"},
