@@ -112,6 +112,9 @@ func (r Row) frequency() string {
 // unproven is the warning above runs that contradict the guide.
 const unproven = "NOT PROVEN: these runs do not show what the guide says. Do not rely on its advice."
 
+// whichLock has the second and third step of the advice of versus.
+const whichLock = "If you use a lock, take the simplest, such as one Redis. More machines shorten an outage, but a paused holder breaks Sentinel and Redlock too: see chaos versus."
+
 // Text writes the code, and about ten lines around it.
 func (a *Answer) Text(w io.Writer) error {
 	var b strings.Builder
@@ -139,6 +142,9 @@ func (a *Answer) Text(w io.Writer) error {
 	fmt.Fprintf(&b, "Repeat it: %s\n", a.Command)
 	if a.EnoughIf != "" {
 		fmt.Fprintf(&b, "  %s\n", a.assumption())
+	}
+	if a.Proven {
+		fmt.Fprintln(&b, whichLock)
 	}
 	fmt.Fprintf(&b, "For the design document (--format markdown writes a page with pictures):\n  %s\n", strings.Join(slices.Concat(a.Design[:], a.Notes), "\n  "))
 	if len(a.Also) > 0 {

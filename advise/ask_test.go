@@ -14,7 +14,7 @@ func TestLead(t *testing.T) {
 		"lock\nn":          {"nightly", `"lock" is not an answer, expected one of payment, streams`},
 		"other\nno":        {"cache", ""},
 		"o\nperhaps\n\nN":  {"cache", `"perhaps" is not an answer, expected one of yes, no`},
-		"other\nyes\nyes":  {"payment streams gift-card", ""},
+		"other\nyes\nyes":  {"payment streams gift-card counter", ""},
 		"o\ny\nno\nyes":    {"document", "Can the resource check a fencing token"},
 		"o\ny\nno\nno\nno": {"", ""},
 		"o\ny\nno\n":       {"an answer is missing", ""},

@@ -49,7 +49,7 @@ func TestPrintedCode(t *testing.T) {
 	db, r := startPostgres(t), redistest.Start(t)
 	tests := map[string]func(*testing.T, server){
 		"payment.sql": testPayment, "streams.sql": testStreams, "streams.lua": testRedisStreams, "gift-card.sql": testGiftCard,
-		"document.sql": testDocument, "nightly.sql": testNightly, "relay.sql": testRelay, "cache.lua": testCache,
+		"document.sql": testDocument, "nightly.sql": testNightly, "relay.sql": testRelay, "cache.lua": testCache, "counter.sql": testCounter,
 	}
 	entries, err := files.ReadDir("code")
 	must(t, err)
@@ -137,6 +137,15 @@ func testGiftCard(t *testing.T, s server) {
 	s.expect(t, "SELECT sum(cents) FROM purchases", fmt.Sprint(40*races))
 }
 
+func testCounter(t *testing.T, s server) {
+	s.expect(t, "SELECT save_counter(1, 0, 1)", "f") // no row
+	s.expect(t, fmt.Sprintf("INSERT INTO counters SELECT generate_series(1, %d)", races), "")
+	s.race(t, "SELECT save_counter(RACE, 0, 1)"+slowCommit, 1, "t", "f")
+	s.expect(t, "SELECT save_counter(1, 1, 2)", "t")
+	s.expect(t, "SELECT save_counter(1, 1, 9)", "f") // a stale holder
+	s.expect(t, "SELECT value FROM counters WHERE id = 1", "2")
+}
+
 func testDocument(t *testing.T, s server) {
 	// The lock has lost its counter, and gives one token to all owners.
 	s.race(t, "SELECT use_document(RACE, 34, 'oCLIENT', 1) IS NOT NULL"+slowCommit, 1, "t", "f")
@@ -221,6 +230,9 @@ var rules = map[string]rule{
 	"document.sql": {[]int64{0, 1}, func(c client, id int, a resource.Attempt) bool {
 		return c("SELECT use_document(%d, %d, '%s', %d, nullif('%d', '0')) IS NOT NULL", id, a.Token, a.Owner, a.Op, a.Asked) == "t"
 	}},
+	"counter.sql": {[]int64{1, 2, 3}, func(c client, id int, a resource.Attempt) bool {
+		return c("INSERT INTO counters VALUES (%d) ON CONFLICT DO NOTHING; SELECT save_counter(%[1]d, %d, %d)", id, a.Seen, a.Asked) == "t"
+	}},
 	"nightly.sql": {[]int64{1, 3, 5}, func(c client, id int, a resource.Attempt) bool {
 		return c("SELECT start_run('job%d', date '2026-12-19' + %d)", id, a.Asked) == "1"
 	}},
@@ -243,6 +255,7 @@ func testMeasuredRule(t *testing.T, s server, r *redistest.Server, c Case, rule 
 		for range 15 {
 			host := fmt.Sprint("w", rng.IntN(3))
 			a := resource.Attempt{Host: host, Owner: host, Op: rng.Int64N(5), Token: rng.Int64N(4), Asked: rule.asked[rng.IntN(len(rule.asked))], TTL: time.Hour}
+			a.Seen = rng.Int64N(4)
 			send := guard.Write
 			if a.Asked == 0 {
 				send = guard.Read

@@ -22,8 +22,8 @@ type Question struct {
 // Questions lists the questions in order.
 var Questions = []Question{
 	{"breaks", "Does anything break if two processes do the work at once?", no,
-		"A plain lock is enough. It prevents most double runs, and a rare one does no harm."},
-	{"atomic", "Can a database do the critical step atomically, such as an INSERT with a unique key?", yes,
+		"The simplest lock is enough, such as one Redis. It prevents most double runs, and a rare one does no harm."},
+	{"atomic", "Can a database do the critical step atomically, such as an INSERT with a unique key, or an UPDATE that checks a version number?", yes,
 		"Use that atomic step. You need no lock, so no failure of a lock can harm you."},
 	{"token", "Can the resource check a fencing token, a number that rises with each holder of the lock?", yes,
 		"Use a lock that gives tokens, and let the resource refuse old tokens."},
@@ -116,7 +116,9 @@ var Cases = []Case{
 		},
 		Limits: []string{
 			"The token must start above 0 and rise with each grant. If the lock loses its counter, the database refuses new holders until their tokens pass the stored one.",
-			"If each change is a single UPDATE, you need no lock: let the UPDATE compare a version number of the row.",
+		},
+		Notes: []string{
+			"If each change is a single UPDATE, prefer a version number, as in the case counter. It needs no token, which a lock can lose.",
 		},
 		Scenario: "single/pause-after-acquire", Guard: "fence-read", Finding: "lost-update", Harm: "an update was lost",
 		Writes: withValue("writes (value: %d)"),
@@ -177,6 +179,20 @@ var Cases = []Case{
 		},
 		Scenario: "single/pause-after-acquire", Guard: workload.None, Finding: "stale-holder", Harm: "two hosts worked at once",
 		Writes: withValue("stores its result (value: %d)"),
+	},
+	{
+		Name: "counter", Does: "read a value, change it and write it back", Question: "atomic", Form: "a version number that each write checks",
+		Language: "sql", Code: code("counter.sql"),
+		Design: [2]string{
+			"Each write names the version that its client has read, and the database refuses it if the row has changed since.",
+			"This needs no fencing token, so it works with any lock. The lock only makes refusals rare.",
+		},
+		Limits: []string{
+			"The database refuses the second of two writes, even if its client has the lock. That client must read again, and repeat its work.",
+			"If the answer to a write is lost, the client cannot tell its own change from that of another. Store a unique key with each change if it must not happen twice.",
+		},
+		Scenario: "single/pause-after-acquire", Guard: "version", Finding: "lost-update", Harm: "an update was lost",
+		Writes: withValue("writes (value: %d)"),
 	},
 }
 

@@ -32,6 +32,9 @@ func (a *Answer) Markdown(w io.Writer, base string) ([]Picture, error) {
 		fmt.Fprintf(&b, "**Is a lock enough?** No: %s in %s.\n\n**Decision:** %s.", a.Harm, a.Rows[0].frequency(), a.Form)
 	}
 	fmt.Fprintf(&b, " %s\n\n%s", strings.Join(a.Design[:], " "), a.markdownCode())
+	if a.Proven {
+		fmt.Fprintf(&b, "**Which lock?** %s\n\n", whichLock)
+	}
 	fmt.Fprintf(&b, "## Measured (%s)\n\nIn each run, the holder is paused for longer than its lease.\n\n| protected by | %s in |\n| --- | --- |\n", a.setting(), a.Harm)
 	for _, r := range a.Rows {
 		fmt.Fprintf(&b, "| %s | %s |\n", r.Form, r.frequency())
