@@ -105,7 +105,7 @@ func (t *Table) lockAdvice() string {
 		start = "With that guard, or if"
 	}
 	if len(t.usable()) < len(t.Locks) {
-		lock += " that worked here"
+		lock += " that these runs support"
 	}
 	return fmt.Sprintf("%s a double run only wastes work, take %s: %s.", start, lock, list(options, "or"))
 }
@@ -173,8 +173,8 @@ func (t *Table) safetyBought(simplest, larger []*Lock) string {
 		return "Unlike " + list(t.names(simplest), "and") + ", " + strings.Join(parts, "; ") + "."
 	}
 	for _, l := range simplest {
-		sparesLarger := func(c *Cell) bool { return c.failed() && !breaks(c.row, larger) }
-		if t.hasFailed(l) && t.count(l, sparesLarger) == 0 {
+		sparesOne := func(c *Cell) bool { return c.failed() && !breaks(c.row, t.Locks) }
+		if t.hasFailed(l) && t.count(l, sparesOne) == 0 {
 			return "Each fault that broke " + l.Label() + " broke all."
 		}
 	}
