@@ -218,8 +218,7 @@ var explaining = map[string][]string{
 // both faults.
 func culprits(r *facts.Run, cause, node string, from, to int64) []*facts.Fault {
 	last := r.LastOf(explaining[cause], from, to, node)
-	byFailover := cause == CauseSplit || cause == CauseStateLoss && node == "" && r.FailsOver()
-	if byFailover && last == nil { // Sentinels replace a master that they cannot reach
+	if cause == CauseSplit && last == nil { // Sentinels replace a master that they cannot reach
 		last = r.LastOf([]string{history.DelaysMessages, history.StopsNode, history.EndsNode}, from, to, "")
 		if last != nil && last.Hits(r.IsHost) {
 			last = nil

@@ -53,8 +53,14 @@ func (j *judge) tellCause(g1, g2 *facts.Grant, cause string, lost *facts.Tenure)
 	if lost != nil {
 		node, loser = lost.Node, lost.HostName()
 	}
+	first, second, differ := mastersOf(j.r, g1, g2)
+	changedMaster := differ && cause == CauseStateLoss && node == ""
+	faults := culprits(j.r, cause, node, faultsSince(g1, g2), g2.Returned())
+	if faults == nil && changedMaster { // the faults that lead to two masters are those that start a failover
+		faults = culprits(j.r, CauseSplit, "", faultsSince(g1, g2), g2.Returned())
+	}
 	by := ""
-	if faults := culprits(j.r, cause, node, faultsSince(g1, g2), g2.Returned()); len(faults) > 0 {
+	if len(faults) > 0 {
 		var strikes []string
 		for _, f := range faults {
 			strikes = append(strikes, j.strike(f))
@@ -63,7 +69,7 @@ func (j *judge) tellCause(g1, g2 *facts.Grant, cause string, lost *facts.Tenure)
 	}
 	switch cause {
 	case CauseStateLoss:
-		if first, second, differ := mastersOf(j.r, g1, g2); differ && node == "" {
+		if changedMaster {
 			return fmt.Sprintf(": the master changed from %s to %s, which did not have the lock of %s%s", first, second, loser, by)
 		}
 		if node == "" {
