@@ -159,6 +159,9 @@ func outageWords(cell string) string {
 
 // safetyBought names the faults that broke all the simplest columns, but not a larger one.
 func (t *Table) safetyBought(simplest, larger []*Lock) string {
+	if t.Method < method { // its "no" may be wrong
+		return ""
+	}
 	breaks := func(r *Row, columns []*Lock) bool {
 		return !slices.ContainsFunc(columns, func(l *Lock) bool { return !t.cell(r, l).failed() })
 	}
