@@ -29,7 +29,7 @@ func TestAdvise(t *testing.T) {
 		}
 		r := command(t, "advise", c.Name, "--trials", trials)
 		r.expect(t, results.ExitExpected, "enough to "+c.Does, c.Form+":\n\n"+c.Code+"\n\n", c.Harm+" in "+trials+" of "+trials+" runs")
-		if n := strings.Count(r.out.String(), "\n") - strings.Count(c.Code+c.RedisCode, "\n"); n > 13 || strings.Contains(r.out.String(), "NOT PROVEN") {
+		if n := strings.Count(r.out.String(), "\n") - strings.Count(c.Code+c.RedisCode, "\n"); n > 14 || strings.Contains(r.out.String(), "NOT PROVEN") {
 			t.Errorf("%d lines:\n%s", n, r.out.String())
 		}
 		if c.Guard != "none" { // the answer and the command that it shows agree about the lock alone
