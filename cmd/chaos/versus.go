@@ -109,7 +109,7 @@ func (f *versusFlags) command() *cobra.Command {
 	flags.StringVar(&f.output, "format", "terminal", "the format of the standard output: terminal, html, markdown or json; all are saved")
 	flags.StringVar(&f.results, "results", results.DefaultRoot, "directory for saved runs")
 	flags.BoolVarP(&f.verbose, "verbose", "v", false, "print all tables and settings, and each run; chaos report -v prints these tables later")
-	flags.BoolVar(&s.KeepRuns, "keep-runs", false, "with --on sim: save every run, not only those that show a failure")
+	flags.BoolVar(&s.KeepRuns, "keep-runs", false, "with --on sim: save every run, not only those that the page shows")
 	call.AddInto(flags, &f.into)
 	flags.StringVar(&f.sample, "sample", "", "")
 	flags.Lookup("sample").Hidden = true

@@ -123,7 +123,7 @@ func (c *Cell) doubted() bool {
 }
 
 func (t *Table) holdersGrid() Grid {
-	g := Grid{Question: "Can two clients have the lock?", About: "Each cell is a search: the fault strikes around each command of a holder with short and with long work, at each target, and with a lease that is shorter and longer than a failover. Every holder checks its lease before it writes. The check passes if the library does not report a loss. " +
+	g := Grid{Question: "Can two clients have the lock?", About: "Each cell is a search: the fault strikes around each command of a holder with short and with long work, at each target, for lengths around each timeout, and with a lease that is shorter and longer than a failover. Every holder checks its lease before it writes. The check passes if the library does not report a loss. " +
 		"YES means that a client still worked as the holder, or that its write took effect, after another client had got the lock."}
 	g.About += t.withoutSimulation("only a few of these tries, on real servers. The table of tries counts them")
 	for _, r := range t.Rows {
@@ -244,7 +244,7 @@ func (t *Table) outage(c *Cell) Entry {
 func seconds(d time.Duration) string { return fmt.Sprintf("%.1f s", d.Seconds()) }
 
 func (t *Table) dataGrid() Grid {
-	g := Grid{Question: "What keeps the data right?", About: "Each guard is a check at the resource. It runs under every fault that broke the lock above. " +
+	g := Grid{Question: "What keeps the data right?", About: "Each guard is a check at the resource. It runs under the faults that broke the lock above, and \"right\" needs all of them. " +
 		"WRONG means that at least one of these runs damaged the data. \"Right so far\" means that some faults were not tried on the lock."}
 	for _, guard := range t.guardsByStrength() {
 		g.Lines = append(g.Lines, t.line(guard.Words, guard.About, func(l *Lock) Entry { return t.data(l, guard) }))

@@ -168,3 +168,19 @@ func TestAnswerNamesSettingsAndEndsWithChanges(t *testing.T) {
 		}
 	}
 }
+
+func TestManyFailuresFitOneScreen(t *testing.T) {
+	table, err := New(Defaults(), scenario.Simulation, []string{"single", "sentinel"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	differing := table.Rows[1:15]
+	filled(table, func(c *Cell) bool { return isPaused(c) || c.Lock == "sentinel" && slices.Contains(differing, c.row) })
+	for i, r := range differing[:3] {
+		r.Cells[1].Search.Only = &Condition{Words: strings.Repeat("if so ", 10+i)}
+	}
+	text := terminal(t, table)
+	if strings.Count(text, "\n") > height || strings.Count(text, "YES") != len(differing)+1 || !strings.Contains(text, "[3] seen") {
+		t.Error(text)
+	}
+}

@@ -96,9 +96,9 @@ func (t *Table) ownSettings(rest string) (all []string) {
 	}
 	text := "Not stock: " + list(t.names(ours), "and")
 	if len(ours) == len(t.Locks) {
-		text = "No column has stock settings"
+		text = "No column is stock"
 	}
-	examples := where([]string{"appendonly yes", "allkeys-lru", "tries=1"}, func(s string) bool { return strings.Contains(unusual, s) })
+	examples := where([]string{"appendonly yes", "allkeys-lru", "down-after 1s", "tries=1"}, func(s string) bool { return strings.Contains(unusual, s) })
 	if examples != nil {
 		text += ". We set " + strings.Join(examples, ", ") + " and more"
 	}

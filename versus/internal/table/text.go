@@ -34,43 +34,69 @@ func (s *screen) paragraphs(texts ...string) {
 // Terminal writes the advice, the table of failures, and a line each for outage and cost. Locks that do not fit
 // beside the others follow in further blocks. columns is the width of the terminal, or 0.
 func (t *Table) Terminal(w io.Writer, columns int) error {
-	text := t.brief(columns, false)
+	text := t.roomy(columns)
 	if strings.Count(text, "\n") > height {
-		text = t.brief(columns, true)
+		text = t.tight(columns)
 	}
 	_, err := io.WriteString(w, text)
 	return err
 }
 
-// brief returns the short answer. A tight one has no empty line, and only counts the rows that broke no lock.
-func (t *Table) brief(columns int, tight bool) string {
+// begin returns a screen with the advice.
+func (t *Table) begin(columns int) *screen {
 	s := &screen{room: max(width, columns)}
-	s.paragraphs(numbered(t.advice())...)
-	if !tight {
-		s.WriteByte('\n')
+	for i, step := range t.advice() {
+		s.paragraphs(fmt.Sprintf("%d. %s", i+1, step))
 	}
+	return s
+}
+
+func (t *Table) roomy(columns int) string {
+	s := t.begin(columns)
+	s.WriteByte('\n')
 	s.paragraphs(t.Heading())
 	failures := folded(t.holdersGrid())
-	for i, shared := range failures.Shared {
-		if tight && shared.Text == notSeen && len(shared.Titles) > 2 {
-			failures.Shared[i].Titles = []string{fmt.Sprintf("%d more rows, see -v", len(shared.Titles))}
-		}
-	}
-	lines := append(t.headLines(failures.Question), failures.texts()...)
-	for _, line := range t.prices() {
-		lines = append(lines, line.texts(""))
-	}
-	writeBlocks(&s.Builder, lines, s.room)
+	writeBlocks(&s.Builder, t.briefLines(failures), s.room)
 	s.paragraphs(strings.Join(append(failures.Footnotes, t.legend()...), "; "))
 	s.paragraphs(t.ownSettings("-v")...)
 	t.writeEnd(s, shownGaps)
 	return s.String()
 }
 
+// tight has each failure and each condition of roomy. It shortens the heading, and only counts the rows that broke
+// no lock, which leaves room for the legend.
+func (t *Table) tight(columns int) string {
+	s := t.begin(columns)
+	g := t.holdersGrid()
+	g.Lines = slices.DeleteFunc(g.Lines, brokeNoLock)
+	failures := folded(g)
+	rest := fmt.Sprintf("%d more rows (%s)", len(t.Rows)-len(g.Lines), strings.Join(t.legend(), "; "))
+	failures.Shared = append(failures.Shared, sharedLines{Entry{Text: "no failure"}, []string{rest}})
+	lines := t.briefLines(failures)
+	place, _, _ := strings.Cut(t.Heading(), ":")
+	lines[0][0] = fmt.Sprintf("%s, TTL %s", place, t.Settings.TTL)
+	writeBlocks(&s.Builder, lines, s.room)
+	s.paragraphs(strings.Join(failures.Footnotes, "; "))
+	s.paragraphs(t.ownSettings("-v")...)
+	t.writeEnd(s, shownGaps)
+	return s.String()
+}
+
+func brokeNoLock(l Line) bool {
+	return !slices.ContainsFunc(l.Entries, func(e Entry) bool { return e.Text != notSeen && e.Text != prevented && e.Text != impossible })
+}
+
+func (t *Table) briefLines(failures digest) [][]string {
+	lines := append(t.headLines(failures.Question), failures.texts()...)
+	for _, line := range t.prices() {
+		lines = append(lines, line.texts(""))
+	}
+	return lines
+}
+
 // Verbose is like Terminal, but writes all main tables, and the settings of each column.
 func (t *Table) Verbose(w io.Writer, columns int) error {
-	s := &screen{room: max(width, columns)}
-	s.paragraphs(numbered(t.advice())...)
+	s := t.begin(columns)
 	s.WriteByte('\n')
 	s.paragraphs(t.Heading())
 	for _, g := range t.answers() {
@@ -101,13 +127,6 @@ func (t *Table) writeEnd(s *screen, mostGaps int) {
 		fmt.Fprintf(s, "NOT PROVED: %d more, see the page\n", len(gaps)-mostGaps)
 	}
 	s.paragraphs(t.LinesToChange()...)
-}
-
-func numbered(steps []string) (all []string) {
-	for i, step := range steps {
-		all = append(all, fmt.Sprintf("%d. %s", i+1, step))
-	}
-	return all
 }
 
 // texts returns the lines for writeBlocks. A line with one text is a sentence.
