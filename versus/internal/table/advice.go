@@ -50,8 +50,8 @@ func (t *Table) plainestFirst() []*Row {
 func (t *Table) advisedGuard() (Guard, bool) {
 	for _, needsTokens := range []bool{false, true} {
 		for _, g := range t.guardsByStrength()[1:] {
-			has := t.results(g)
-			if g.Tokens == needsTokens && has(dataRight, rightIfTried) && !has(dataWrong) {
+			runs, _ := t.guardedRuns(g, t.Locks...)
+			if g.Tokens == needsTokens && runs != nil && !t.results(g)(dataWrong) {
 				return g, true
 			}
 		}
@@ -157,7 +157,7 @@ func outageWords(cell string) string {
 	return "is out for " + cell
 }
 
-// safetyBought names the faults that broke all the simplest columns, but not a larger one.
+// safetyBought names the faults that broke all the simplest columns, but not a larger one, and then the reverse.
 func (t *Table) safetyBought(simplest, larger []*Lock) string {
 	if t.Method < method { // its "no" may be wrong
 		return ""
@@ -166,11 +166,18 @@ func (t *Table) safetyBought(simplest, larger []*Lock) string {
 		return !slices.ContainsFunc(columns, func(l *Lock) bool { return !t.cell(r, l).failed() })
 	}
 	who, what := clauses(larger, func(l *Lock) string {
-		return list(t.nouns(func(r *Row) bool { return breaks(r, simplest) && t.cell(r, l).safe() }), "and")
+		gains := t.nouns(func(r *Row) bool { return breaks(r, simplest) && t.cell(r, l).safe() })
+		losses := t.nouns(func(r *Row) bool {
+			return t.cell(r, l).failed() && !slices.ContainsFunc(simplest, func(s *Lock) bool { return !t.cell(r, s).safe() })
+		})
+		if gains == nil || losses == nil {
+			return list(gains, "or")
+		}
+		return list(gains, "or") + ", but did on " + list(losses, "and")
 	})
 	var parts []string
 	for i := range who {
-		parts = append(parts, who[i]+" withstood "+what[i])
+		parts = append(parts, who[i]+" did not fail on "+what[i])
 	}
 	if parts != nil {
 		return "Unlike " + list(t.names(simplest), "and") + ", " + strings.Join(parts, "; ") + "."

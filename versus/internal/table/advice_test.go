@@ -56,9 +56,13 @@ func TestAdviceFollowsTheTable(t *testing.T) {
 		change      func(*Table)
 		says, omits string
 	}{
-		"the guard of the workload":  {damage(), "no lock is enough: a paused holder broke each one here. Guard the data with a unique key for the order", "fence"},
-		"machines buy no safety":     {damage(), "single is out till fixed and redlock has no outage. Each fault that broke single broke all.", "withstood"},
-		"machines buy safety":        {answer("clock-jump", single, TwoHolders), "Unlike single, redlock withstood a clock jump.", "broke all"},
+		"the guard of the workload": {damage(), "no lock is enough: a paused holder broke each one here. Guard the data with a unique key for the order", "fence"},
+		"machines buy no safety":    {damage(), "single is out till fixed and redlock has no outage. Each fault that broke single broke all.", "did not fail on"},
+		"machines buy safety":       {answer("clock-jump", single, TwoHolders), "Unlike single, redlock did not fail on a clock jump.", "broke all"},
+		"machines also cost safety": {func(table *Table) {
+			answer("clock-jump", single, TwoHolders)(table)
+			answer("dies", redlock, TwoHolders)(table)
+		}, "did not fail on a clock jump, but did on a dead server.", "broke all"},
 		"failures choose no lock":    {answer("clock-jump", single, TwoHolders), "take the simplest lock: single (one Redis).", "less often"},
 		"it fails without a fault":   {answer("no-fault", single, TwoHolders), "that these runs support: redlock", "one Redis"},
 		"nobody gets the lock":       {answer("dies", single, NeverGranted), "that these runs support: redlock", "one Redis"},

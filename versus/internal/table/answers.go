@@ -189,6 +189,9 @@ func holders(c *Cell) Entry {
 		e.Text, e.Detail, e.Tone = "YES", c.Search.Way, bad
 	case c.failed():
 		e = Entry{Text: onlySimulated, Detail: c.Search.Way, Note: "seen in the simulation, not in the saved run", Page: c.Page, Tone: bad}
+		if c.Search.Only != nil {
+			e.Note = "seen in the simulation " + c.Search.Only.Words
+		}
 	case c.Answer == NeverGranted:
 		e.Text, e.Tone = "none gets it", costly
 	case c.Answer != OneHolder:

@@ -5,6 +5,7 @@ import (
 	"html/template"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"lockchaos/checker/timeline"
 	"lockchaos/report"
@@ -16,6 +17,8 @@ import (
 type evidence struct {
 	table *Table
 	Runs  []shownRun
+	// proofs has the runs behind the lines to change.
+	proofs []Entry
 }
 
 type shownRun struct {
@@ -50,6 +53,11 @@ func (t *Table) evidence() *evidence {
 		title := c.lock.Label() + ", " + c.row.Title
 		if slices.Contains(shown, c.Page) {
 			e.add(c.Page, title)
+		}
+		if r := c.Remedy; r != nil && r.Answer == OneHolder {
+			proof := Entry{Text: title + ", with " + strings.Join(r.Lines, " + "), Page: r.Page}
+			e.add(proof.Page, proof.Text)
+			e.proofs = append(e.proofs, proof)
 		}
 		for _, g := range t.guardsByStrength() {
 			if page := c.Data[g.Name].Page; slices.Contains(shown, page) {

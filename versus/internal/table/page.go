@@ -24,7 +24,7 @@ func (t *Table) HTML(w io.Writer) error {
 		"advice": t.advice, "findings": t.findings, "warnings": t.warnings, "legend": t.legend, "setups": t.setups, "caveats": t.caveats,
 		"failures": t.holdersGrid, "guardLines": t.guardLines, "refusals": t.refusals, "prices": t.prices, "folded": folded, "footnoted": footnoted,
 		"example": e.example, "link": e.link, "runs": func() []shownRun { return e.Runs },
-		"ownSettings": t.ownSettings, "join": strings.Join, "time": drawing.Time,
+		"ownSettings": t.ownSettings, "proofs": func() []Entry { return e.proofs }, "join": strings.Join, "time": drawing.Time,
 	}).Parse(pageSource)
 	if err != nil {
 		return err

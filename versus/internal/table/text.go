@@ -70,9 +70,8 @@ func (t *Table) tight(columns int) string {
 	g := t.holdersGrid()
 	g.Lines = slices.DeleteFunc(g.Lines, brokeNoLock)
 	failures := folded(g)
-	rest := fmt.Sprintf("%d more rows (%s)", len(t.Rows)-len(g.Lines), strings.Join(t.legend(), "; "))
-	failures.Shared = append(failures.Shared, sharedLines{Entry{Text: "no failure"}, []string{rest}})
-	lines := t.briefLines(failures)
+	rest := fmt.Sprintf("  no failure in %d more rows (%s)", len(t.Rows)-len(g.Lines), strings.Join(t.legend(), "; "))
+	lines := t.briefLines(failures, []string{rest})
 	place, _, _ := strings.Cut(t.Heading(), ":")
 	lines[0][0] = fmt.Sprintf("%s, TTL %s", place, t.Settings.TTL)
 	writeBlocks(&s.Builder, lines, s.room)
@@ -86,8 +85,8 @@ func brokeNoLock(l Line) bool {
 	return !slices.ContainsFunc(l.Entries, func(e Entry) bool { return e.Text != notSeen && e.Text != prevented && e.Text != impossible })
 }
 
-func (t *Table) briefLines(failures digest) [][]string {
-	lines := append(t.headLines(failures.Question), failures.texts()...)
+func (t *Table) briefLines(failures digest, rest ...[]string) [][]string {
+	lines := slices.Concat(t.headLines(failures.Question), failures.texts(), rest)
 	for _, line := range t.prices() {
 		lines = append(lines, line.texts(""))
 	}
