@@ -33,7 +33,7 @@ type Remedy struct {
 type change []string
 
 // changes lists the safeguards that a column lacks, the cheapest first. A later one may replace an earlier one.
-func (l *Lock) changes() (all []change) {
+func (l *Lock) changes(r *Row) (all []change) {
 	add := func(isMissing bool, settings ...string) {
 		if isMissing {
 			all = append(all, settings)
@@ -49,7 +49,10 @@ func (l *Lock) changes() (all []change) {
 	add(s.RestartDelay != l.safeDelay(), "restart_delay="+autoDelay)
 	add(hasSentinels && s.DownAfter < aboveLag, fmt.Sprintf("%s=%d", redisconf.DownAfter, aboveLag.Milliseconds()))
 	for n := 1; n <= l.replicasEach(); n++ {
-		add(s.MinReplicas < n || s.MinReplicas == n && s.MaxLag > 1, fmt.Sprintf("%s=%d", redisconf.MinReplicas, n), redisconf.MaxLag+"=1")
+		// If it needs all replicas, a new master refuses each write. That only hides a lost lock till the old one is back.
+		onlyHides := n == l.replicasEach() && r.ID != "split"
+		lacksMinimum := s.MinReplicas < n || s.MinReplicas == n && s.MaxLag > 1
+		add(lacksMinimum && !onlyHides, fmt.Sprintf("%s=%d", redisconf.MinReplicas, n), redisconf.MaxLag+"=1")
 		waitsAlways := l.lock.WaitOnExtend && l.lock.WaitChecked
 		lacksWait := l.lock.Wait < n || l.lock.Wait == n && !waitsAlways
 		add(hasSentinels && !l.external() && lacksWait, fmt.Sprintf("wait=%d", n), "wait_on_extend=true", "wait_checked=true")
@@ -132,7 +135,7 @@ func (t *Table) searchRemedy(bubble func(func()), c *Cell, broken Sample) (*Reme
 
 // neededChanges returns changes with which the ways pass, or else all changes and their failure.
 func (t *Table) neededChanges(bubble func(func()), c *Cell, ways [][]int) ([]change, Answer, error) {
-	needed := c.lock.changes()
+	needed := c.lock.changes(c.row)
 	answer, err := t.replay(bubble, c, needed, ways)
 	if err != nil || answer.failed() {
 		return needed, answer, err
@@ -174,7 +177,7 @@ func (t *Table) planRemedy(c *Cell) error {
 	if c.lock.Theirs == nil {
 		return nil
 	}
-	r, changed, err := c.lock.remedyOf(c.lock.changes())
+	r, changed, err := c.lock.remedyOf(c.lock.changes(c.row))
 	if err != nil {
 		return err
 	}

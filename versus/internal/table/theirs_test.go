@@ -2,12 +2,14 @@ package table
 
 import (
 	"encoding/json"
+	"errors"
 	"os"
 	"slices"
 	"strings"
 	"testing"
 
 	"lockchaos/cluster/sim/vtime"
+	"lockchaos/internal/testtier"
 	"lockchaos/results"
 	"lockchaos/scenario"
 )
@@ -94,6 +96,15 @@ func TestFilesReachTheServersWithoutTheirSecrets(t *testing.T) {
 	}
 }
 
+func TestLibraryMeetsALeaseThatOutlastsItsFailover(t *testing.T) {
+	table := planned(t, Defaults(), scenario.Local, "dies-unreplicated", "nodes=sentinel python3 my.py:stock")
+	c := table.Rows[0].Cells[0]
+	outlasts := func(a *attempt) bool { return a.settings.hold() > c.lock.Setup.DownAfter+failoverTime }
+	if !slices.ContainsFunc(c.attempts, outlasts) || !slices.ContainsFunc(c.proof.attempts, outlasts) || table.TooSlow() != "" {
+		t.Errorf("%d ways, and %d with changes; %s", len(c.attempts), len(c.proof.attempts), table.TooSlow())
+	}
+}
+
 func TestVolatilePolicySparesTheToken(t *testing.T) {
 	table := searched(t, Defaults(), "evicts", "single:maxmemory=1gb:maxmemory-policy=volatile-lru", "single:maxmemory=1gb:maxmemory-policy=allkeys-lfu", "single:maxmemory-policy=allkeys-lru")
 	cells := table.Rows[0].Cells
@@ -102,7 +113,23 @@ func TestVolatilePolicySparesTheToken(t *testing.T) {
 	}
 }
 
+func TestOutageIsNoRemedy(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
+	s := Defaults()
+	s.Seeds = 0
+	table := planned(t, s, scenario.Simulation, "dies-unreplicated", "sentinel:down-after-milliseconds=3000")
+	samples, err := table.simulateCell(func(f func()) { vtime.Bubble(t, f) }, table.Rows[0].Cells[0])
+	if err := errors.Join(err, table.Count(samples)); err != nil {
+		t.Fatal(err)
+	}
+	drive(t, table, func([]*results.Assessment) {})
+	if got := table.LinesToChange()[1]; !strings.Contains(got, "WAIT 2") || strings.Contains(got, "min-replicas-to-write 2") {
+		t.Error(got)
+	}
+}
+
 func TestLinesToChange(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	s := Defaults()
 	s.Seeds = 0
 	table := planned(t, s, scenario.Simulation, "restarts restarts-empty loses-power evicts paused", "single:maxmemory=2gb:maxmemory-policy=volatile-lru")
