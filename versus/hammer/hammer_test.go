@@ -354,3 +354,20 @@ func TestTheMeterCountsAHistoryWhileItGrows(t *testing.T) {
 		t.Errorf("the meter does not write over its five lines: %q", &screen)
 	}
 }
+
+// With the 50 ms of redsync's default, no try ends in time if each round trip is as slow as on a starved machine.
+func TestRedlockWorksOnASlowMachine(t *testing.T) {
+	for lock, want := range map[string]int{"redlock": results.ExitExpected, "redlock:timeout_factor=0.05": results.ExitInconclusive} {
+		c, _ := simulated(t, options(2*time.Second, noFaults, lock), func(c *sim.Cluster, spec cluster.Spec) runner.Cluster {
+			for _, worker := range spec.Hosts {
+				for _, node := range spec.Nodes {
+					if err := c.Link(worker.Name, node.Name).Delay(t.Context(), "slow", 30*time.Millisecond, 0); err != nil {
+						t.Error(err)
+					}
+				}
+			}
+			return c
+		})
+		expect(t, c, want)
+	}
+}

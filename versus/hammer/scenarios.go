@@ -71,6 +71,7 @@ func (c *Call) rounds(yield func(round) bool) {
 func (c *Call) scenario(l *table.Lock, name string, r round, guards []string) (*scenario.Scenario, error) {
 	set, s := c.result.Settings, l.Scenario()
 	s.Name, s.About = l.Name+"/"+name, "workers hammer the resource under one plan of faults"
+	allowSlowTries(&s.Lock)
 	s.Hosts, s.Guards, s.Control = set.Workers, guards, scenario.NoControl
 	s.Workload = scenario.Workload{
 		Kind: set.Workload, Discipline: history.ChecksLease, Rounds: 1, For: locks.Duration(r.length),
@@ -97,6 +98,17 @@ func (c *Call) scenario(l *table.Lock, name string, r round, guards []string) (*
 	}
 	parsed.File = ""
 	return parsed, nil
+}
+
+// shortestTry is the least time that redsync gets for one try. By default it gets a twentieth of the lease, which is
+// short here. On a busy machine, each timeout would close five connections, and opening them would fail the next try.
+const shortestTry = 250 * time.Millisecond
+
+func allowSlowTries(l *scenario.Lock) {
+	usesDefault := l.Topology().Redsync && l.System != locks.External && l.TimeoutFactor == nil
+	if usesDefault && l.TTL.D()/20 < shortestTry {
+		l.TimeoutFactor = new(shortestTry.Seconds() / l.TTL.D().Seconds())
+	}
 }
 
 // expected allows any outcome, except wrong data behind a guard.
