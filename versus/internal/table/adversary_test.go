@@ -22,6 +22,7 @@ import (
 var (
 	adversaryRuns  = flag.Int("adversary-runs", 300, "the number of runs of TestAdversaryBreaksNoNo")
 	adversarySeed  = flag.Int64("adversary-seed", 0, "its first seed")
+	adversaryRow   = flag.String("adversary-row", "", "the beginning of the names of its rows")
 	adversaryLocks = flag.String("adversary-locks", strings.Join(DefaultLocks(), ","), "its columns")
 )
 
@@ -173,7 +174,7 @@ func TestAdversaryBreaksNoNo(t *testing.T) {
 	var targets []target
 	for _, l := range table.Locks {
 		for _, a := range attacks() {
-			if a.draw(table, l, 0) != nil {
+			if strings.HasPrefix(a.row, *adversaryRow) && a.draw(table, l, 0) != nil {
 				targets = append(targets, target{a, l, l})
 			}
 		}

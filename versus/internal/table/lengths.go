@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"lockchaos/faults"
 	"lockchaos/locks"
 )
 
@@ -71,6 +72,21 @@ func (d *draft) pickLengthOf(lengths []time.Duration) bool {
 		d.patience += length
 	}
 	return true
+}
+
+// pickPhase moves a restart and the acquire through one second. Replicas try to reconnect once a second, and a master
+// that needs them gives no lock before that.
+func (d *draft) pickPhase() {
+	needsReplica := d.lock.Setup.MinReplicas > 0 || d.Lock.Wait > 0
+	returnsInFailover := d.lock.system.Sentinels > 0 && d.lock.Setup.RestartDelay < d.settings.DownAfter+failoverTime
+	if !needsReplica || !returnsInFailover || d.way.moment != justBeforeAcquire {
+		return
+	}
+	const step = 200 * time.Millisecond
+	later := d.pickTime("%s later in the second", []time.Duration{step, 2 * step, 3 * step, 4 * step})
+	d.holding = faults.At(d.holding.At + later)
+	d.acquires += later
+	d.mayRefuseAfter(d.acquires)
 }
 
 // pickHeadStart lets w1 ask at each step of a failover that begins at once. It must be the last choice of a way.

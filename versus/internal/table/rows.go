@@ -146,6 +146,7 @@ func restartsEmpty(d *draft) {
 func restarts(d *draft) {
 	f := on("restart-node", d.pickServer())
 	f.Down = locks.Duration(d.lock.Setup.RestartDelay)
+	d.pickPhase()
 	tooShort := func(t time.Duration) bool { return t <= d.lock.Setup.RestartDelay }
 	if d.pickLengthOf(slices.DeleteFunc(d.lengths(), tooShort)) {
 		f.Down = locks.Duration(d.length)

@@ -34,6 +34,7 @@ func TestSearchFindsWhatOneMomentMisses(t *testing.T) {
 		{"planned-failover", "sentinel:pause_writes=true", 3 * time.Second, "no", ""},
 		{"slow", "sentinel", 3 * time.Second, "YES (overload)", ""},
 		{"minority-clock", "redlock:stock", 3 * time.Second, "YES", "the cut ends"},
+		{"restarts", "sentinel:min_replicas=1", 3 * time.Second, "YES", "later in the second"},
 		{"flushed", "single:hardened", 3 * time.Second, "YES", ""},
 		{"clock-jump", "redlock:hardened", 3 * time.Second, "YES (race)", "ask at once"},
 		{"loses-power", "redlock", 3 * time.Second, "YES (race)", "ask at once"},
@@ -178,6 +179,19 @@ func TestLateCommandDamagesEachWorkload(t *testing.T) {
 		table := searched(t, s, "late-command", "redlock:tries=32")
 		if c := table.Rows[0].Cells[0]; c.Data["none"].Damage == 0 || table.Gaps() != nil {
 			t.Errorf("%s: %s without damage; gaps: %q", name, c.Answer, table.Gaps())
+		}
+	}
+}
+
+// A lease that ends before the failover would hide a lost lock.
+func TestLongLeaseOutlastsEachFailover(t *testing.T) {
+	for _, text := range []string{"sentinel:down_after=1m", "cluster:down_after=1m", "redisson@4.8.0:nodes=sentinel:down_after=1m"} {
+		columns, err := Columns([]string{text}, 3*time.Second)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if !slices.ContainsFunc(columns[0].variants, func(l *Lock) bool { return l.settings.hold() > time.Minute+failoverTime }) {
+			t.Errorf("%s: each lease ends first", text)
 		}
 	}
 }

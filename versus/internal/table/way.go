@@ -93,7 +93,7 @@ func (l *Lock) proportions() []*Lock {
 		switch {
 		case ttl == longTTL && l.system.Sentinels > 0 && !l.external():
 			s.TTL = max(l.given.TTL, l.outlastingTTL())
-		case ttl == longTTL && hasFailover && l.Theirs != nil:
+		case ttl == longTTL && hasFailover && (l.Theirs != nil || l.Setup.DownAfter > productionDownAfter):
 			s.TTL = max(ttl, l.outlastingTTL())
 		case hasFailover && l.Theirs != nil && l.given.TTL < l.Setup.DownAfter: // the user's lease is short already
 			continue
