@@ -72,10 +72,11 @@ func TestVersusOfAReview(t *testing.T) {
 		t.Skip("takes minutes: make versus-test")
 	}
 	lostWithServer := []string{"a server dies and stays down", "it dies before it replicates", "a server restarts", "a server restarts empty",
-		"a server loses power", "a server hangs", "a connection breaks", "the network splits", "a write arrives late"}
+		"a planned failover", "a server loses power", "a server hangs", "a connection breaks", "the network splits", "a write arrives late"}
 	broken := map[string]map[string][]string{
 		"etcd": {
 			"YES":       {"holder checks, then pauses", "the holder is suspended", "a write arrives late"},
+			"untried":   {"a planned failover"},
 			"YES (bug)": {"a server hangs", "the holder is cut off", "the network splits"},
 		},
 		"postgres":          {"YES": lostWithServer},

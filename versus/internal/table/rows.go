@@ -31,13 +31,15 @@ type Row struct {
 	write              func(*draft) // adds the faults to a scenario, or says why they do not apply
 }
 
+const unreplicatedTitle = "it dies before it replicates"
+
 // rows returns the rows of the table. They name roles, so each is written once for all locks.
 func rows() []*Row {
 	return []*Row{
 		{ID: "no-fault", Title: "no fault", noun: "plain contention", Timed: true, hasMoment: true, How: "Nothing fails.", write: func(*draft) {}},
 		{ID: "dies", Title: "a server dies and stays down", noun: "a dead server", Timed: true, write: dies,
 			How: "A server that has the lock is killed. Its replicas or followers, if any, are up to date."},
-		{ID: "dies-unreplicated", Title: "it dies before it replicates", noun: "a failover", variantOf: "dies", write: diesUnreplicated,
+		{ID: "dies-unreplicated", Title: unreplicatedTitle, noun: "a failover", variantOf: "dies", write: diesUnreplicated,
 			How: "The master or leader is killed while one replica or all lag behind. Any replica may become the master."},
 		{ID: "planned-failover", Title: "a planned failover", noun: "a planned failover", write: plannedFailover,
 			How: "Nothing fails, but somebody sends SENTINEL FAILOVER. Common Helm charts do so whenever the pod of a master stops."},

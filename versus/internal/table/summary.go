@@ -51,6 +51,9 @@ func folded(g Grid) digest {
 	lines := d.Lines
 	d.Lines = nil
 	for _, line := range lines {
+		if line.Title == unreplicatedTitle { // the line above it, which names its subject, may be folded away
+			line.Title = "a master dies, replicas lag"
+		}
 		first := line.Entries[0]
 		differs := slices.ContainsFunc(line.Entries, func(e Entry) bool { return e.Text != first.Text })
 		if differs || len(line.Entries) == 1 && first.Text != notSeen {
