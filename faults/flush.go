@@ -3,6 +3,8 @@ package faults
 import (
 	"context"
 	"errors"
+	"fmt"
+	"strings"
 
 	"lockchaos/history"
 )
@@ -24,13 +26,14 @@ type flushed struct {
 // Start proves the flush with a key of its own, because a client may set the lock again at once.
 func (f *flushed) Start(ctx context.Context) (string, error) {
 	return each(f.nodes, func(n string) (string, error) {
-		if _, err := f.c.Command(ctx, n, "SET", probeKey, "flush"); err != nil {
+		key, err := f.setProbe(ctx, n)
+		if err != nil {
 			return "", err
 		}
 		if _, err := f.c.Command(ctx, n, "FLUSHALL", "SYNC"); err != nil {
 			return "", err
 		}
-		left, err := f.c.Command(ctx, n, "EXISTS", probeKey)
+		left, err := f.c.Command(ctx, n, "EXISTS", key)
 		if err != nil {
 			return "", err
 		}
@@ -39,4 +42,18 @@ func (f *flushed) Start(ctx context.Context) (string, error) {
 		}
 		return "FLUSHALL removed a key that was set before", nil
 	})
+}
+
+// setProbe sets a key, and returns its name. A master of a Redis Cluster accepts only the names of its own slots.
+func (f *flushed) setProbe(ctx context.Context, node string) (key string, err error) {
+	const names = 100
+	key = probeKey
+	for i := range names {
+		_, err = f.c.Command(ctx, node, "SET", key, "flush")
+		if err == nil || !strings.Contains(err.Error(), "MOVED") {
+			break
+		}
+		key = fmt.Sprint(probeKey, i)
+	}
+	return key, err
 }

@@ -42,7 +42,7 @@ func rows() []*Row {
 		{ID: "dies-unreplicated", Title: unreplicatedTitle, noun: "a failover", variantOf: "dies", write: diesUnreplicated,
 			How: "The master or leader is killed while one replica or all lag behind. Any replica may become the master."},
 		{ID: "planned-failover", Title: "a planned failover", noun: "a planned failover", write: plannedFailover,
-			How: "Nothing fails, but somebody sends SENTINEL FAILOVER. Common Helm charts do so whenever the pod of a master stops."},
+			How: "Nothing fails, but somebody sends SENTINEL FAILOVER. Common Helm charts do so whenever the pod of a master stops. A cluster gets CLUSTER FAILOVER, and the primary of PostgreSQL is stopped."},
 		{ID: "restarts", Title: "a server restarts", noun: "a restart", write: restarts,
 			How: "A server that has the lock is killed, and comes back with its disk: at once, or later, such as during its failover."},
 		{ID: "restarts-empty", Title: "a server restarts empty", noun: "an empty restart", Timed: true, write: restartsEmpty,
