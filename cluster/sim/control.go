@@ -63,6 +63,9 @@ func (c *Cluster) ResumeNode(_ context.Context, name string) (string, error) {
 			return "", errNodeDown
 		}
 		s.paused = false
+		if r := s.replication; r != nil {
+			r.woke = r.countsLate
+		}
 		c.catchUp(s)
 		for _, do := range s.deferred {
 			do()

@@ -33,6 +33,7 @@
 //
 //   - Sentinels hold no elections. The first one that can reach a majority leads the failover.
 //   - A replica that has missed a write gets all keys again, in one message.
+//   - Without nodes.max_lag, a master that wakes from a pause knows at once that its replicas are silent.
 //   - A replica of a replica gets nothing until a Sentinel sends it to the master.
 //   - Commands between nodes are separate messages without a connection. So a later command can
 //     overtake an earlier one, and a lost command does not affect other commands.

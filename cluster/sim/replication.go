@@ -35,6 +35,9 @@ type replication struct {
 
 	acks    map[string]ack // the last ACK of each replica
 	waiters []*waiter
+	// woke is set from the end of a pause until the next heartbeat. Redis counts its good replicas only then, so it
+	// takes writes meanwhile. Only a scenario with max_lag has that (countsLate), so that saved runs without it still replay.
+	woke, countsLate bool
 }
 
 // ack is the offset up to which a replica has received all writes, and the time of its report.
@@ -57,6 +60,7 @@ func maxLag(spec cluster.NodeSpec) time.Duration {
 
 func newReplication(g *group, s *server, spec cluster.NodeSpec, timers *draws.Stream) *replication {
 	r := &replication{g: g, s: s, timers: timers, minReplicas: spec.MinReplicas, maxLag: maxLag(spec), synced: true, acks: map[string]ack{}}
+	r.countsLate = spec.MaxLag > 0
 	s.node = node.New(node.Options{
 		Name: spec.Name, Seed: uint64(g.c.seed), Persistence: spec.Persistence,
 		OnWrite: func(args []string) { r.writes = append(r.writes, args) },
@@ -85,7 +89,9 @@ func (r *replication) do(m *message) (answered bool) {
 			r.answerWaits(nil)
 		}
 	default:
-		r.s.node.SetFewReplicas(r.master == "" && r.count(0, time.Now().Add(-r.maxLag)) < int64(r.minReplicas))
+		if !r.woke {
+			r.s.node.SetFewReplicas(r.master == "" && r.count(0, time.Now().Add(-r.maxLag)) < int64(r.minReplicas))
+		}
 		r.g.c.run(r.s, m)
 		if len(r.writes) > 0 {
 			r.replicate(r.writes)
@@ -233,6 +239,7 @@ func (r *replication) follow(master string) {
 
 // begin starts the role of a node after a start or a change of role.
 func (r *replication) begin() {
+	r.woke = false
 	r.s.node.SetReplica(r.master != "")
 	if r.master != "" {
 		r.sync()
@@ -252,6 +259,7 @@ func (r *replication) linkUp() bool {
 // heartbeat runs once a second. A master asks each replica how much it has received. A replica
 // without a connection to its master asks for a copy of all keys.
 func (r *replication) heartbeat() {
+	r.woke = false
 	if r.master == "" {
 		r.replicate(nil)
 	} else if !r.linkUp() {

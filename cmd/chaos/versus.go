@@ -13,6 +13,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"lockchaos/checker"
 	"lockchaos/cmd/chaos/internal/call"
 	"lockchaos/cmd/chaos/internal/exit"
 	"lockchaos/cmd/chaos/internal/failure"
@@ -191,7 +192,8 @@ func (f versusFlags) show(ctx context.Context, c *versus.Comparison, batch runne
 		progress = out
 	}
 	fmt.Fprintln(progress, "page:", filepath.Join(c.Dir, versus.Page))
-	failure.Offer(clean.NewScreen(os.Stderr), c.Runs) // the table has no room for it
+	held := func(a *results.Assessment) bool { return a.Verdict == nil || a.Verdict.Outcome != checker.Violated }
+	failure.Offer(clean.NewScreen(os.Stderr), slices.DeleteFunc(slices.Clone(c.Runs), held)) // the table has no room for it
 	switch {
 	case ctx.Err() != nil:
 		return context.Cause(ctx)

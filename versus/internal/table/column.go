@@ -190,11 +190,15 @@ func Columns(texts []string, ttl time.Duration) ([]*Lock, error) {
 
 // Scenario returns a scenario that has only the lock and the servers of the column.
 func (l *Lock) Scenario() scenario.Scenario {
+	lag := l.Setup.MaxLag
+	if l.Setup.MinReplicas > 0 && l.system.Sentinels > 0 { // with this key, a simulated master wakes as a real one does
+		lag = max(lag, 1)
+	}
 	return scenario.Scenario{
 		Lock: l.lock,
 		Nodes: scenario.Nodes{
 			Persistence: l.Setup.Persistence, Eviction: l.Setup.Eviction,
-			MinReplicas: l.Setup.MinReplicas, MaxLag: l.Setup.MaxLag, DownAfter: locks.Duration(l.Setup.DownAfter),
+			MinReplicas: l.Setup.MinReplicas, MaxLag: lag, DownAfter: locks.Duration(l.Setup.DownAfter),
 		},
 	}
 }

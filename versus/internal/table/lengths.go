@@ -61,30 +61,47 @@ func (d *draft) pickLength() { d.pickLengthOf(d.lengths()) }
 
 // pickLengthOf reports whether the fault gets one of the lengths. It must be the last choice of a way.
 func (d *draft) pickLengthOf(lengths []time.Duration) bool {
-	lengths = slices.Compact(slices.Sorted(slices.Values(lengths)))
-	length := d.pickTime("the fault ends after %s", lengths)
+	var distinct []time.Duration // in their order: a further timeout must not move the others
+	for _, t := range lengths {
+		if !slices.Contains(distinct, t) {
+			distinct = append(distinct, t)
+		}
+	}
+	length := d.pickTime("the fault ends after %s", distinct)
 	if length == 0 {
 		return false
 	}
 	d.length = length
 	d.way.inFailover = slices.Contains(d.failoverSteps(), length)
+	// An acquire that waited for the whole fault would get a lease that is over.
+	waitsTooLong := d.settings.DownAfter > d.settings.TTL/2 && d.Lock.AcquireTimeout == 0
+	if d.way.inFailover && d.way.moment == justBeforeAcquire && waitsTooLong {
+		d.acquires = d.holding.At + d.settings.DownAfter - d.settings.margin()
+	}
 	if d.patience > 0 { // w1 may get the lock only at the end of the fault
 		d.patience += length
 	}
 	return true
 }
 
-// pickPhase moves a restart and the acquire through one second. Replicas try to reconnect once a second, and a master
-// that needs them gives no lock before that.
-func (d *draft) pickPhase() {
+// pickPhase moves a fault of the master and the acquire through one second. A master hears from its replicas once a
+// second, and one that needs them gives no lock before that. The fault lasts at least the given time.
+//
+// Each column makes this choice, so that the picks of a way mean the same after a change of its settings.
+func (d *draft) pickPhase(least time.Duration) {
+	const step = 200 * time.Millisecond
 	needsReplica := d.lock.Setup.MinReplicas > 0 || d.Lock.Wait > 0
-	returnsInFailover := d.lock.system.Sentinels > 0 && d.lock.Setup.RestartDelay < d.settings.DownAfter+failoverTime
-	if !needsReplica || !returnsInFailover || d.way.moment != justBeforeAcquire {
+	returnsInFailover := d.lock.system.Sentinels > 0 && least < d.settings.DownAfter+failoverTime
+	var phases []time.Duration
+	if needsReplica && returnsInFailover && d.way.moment == justBeforeAcquire {
+		phases = []time.Duration{step, 2 * step, 3 * step, 4 * step}
+	}
+	later := d.pickTime("%s later in the second", phases)
+	if later == 0 {
 		return
 	}
-	const step = 200 * time.Millisecond
-	later := d.pickTime("%s later in the second", []time.Duration{step, 2 * step, 3 * step, 4 * step})
 	d.holding = faults.At(d.holding.At + later)
+	d.stopping = d.holding
 	d.acquires += later
 	d.mayRefuseAfter(d.acquires)
 }

@@ -71,10 +71,15 @@ func merged(settings []string, more ...string) []string {
 	return all
 }
 
+// textWith returns the text of the column with further settings.
+func (l *Lock) textWith(settings ...string) string {
+	bare, chosen := splitSettings(l.text)
+	return bare + ":" + strings.Join(merged(chosen, settings...), ":")
+}
+
 // with returns the column with further settings.
 func (l *Lock) with(settings []string) (*Lock, error) {
-	bare, chosen := splitSettings(l.text)
-	other, err := newLock(bare+":"+strings.Join(merged(chosen, settings...), ":"), l.given)
+	other, err := newLock(l.textWith(settings...), l.given)
 	if err != nil {
 		return nil, err
 	}

@@ -148,7 +148,7 @@ func restartsEmpty(d *draft) {
 func restarts(d *draft) {
 	f := on("restart-node", d.pickServer())
 	f.Down = locks.Duration(d.lock.Setup.RestartDelay)
-	d.pickPhase()
+	d.pickPhase(d.lock.Setup.RestartDelay)
 	tooShort := func(t time.Duration) bool { return t <= d.lock.Setup.RestartDelay }
 	if d.pickLengthOf(slices.DeleteFunc(d.lengths(), tooShort)) {
 		f.Down = locks.Duration(d.length)
@@ -161,7 +161,7 @@ func restarts(d *draft) {
 func losesPower(d *draft) {
 	staysDown, syncsAll := d.lock.Setup.RestartDelay > 0, d.Nodes.Persistence == cluster.PersistAlways
 	switch {
-	case staysDown && syncsAll:
+	case syncsAll && (staysDown || d.lock.system.Sentinels > 0): // a master may return during its failover
 		restarts(d)
 	case (staysDown || d.racer != "") && !syncsAll:
 		restartsEmpty(d)
@@ -226,12 +226,14 @@ func hangs(d *draft) {
 		memberHangs(d)
 		return
 	}
+	d.pickPhase(0)
 	d.pickLength()
 	d.lasting(on("pause-node", scenario.RoleHolder), d.stopping, d.unlessReplaced(w1Releases))
 }
 
 // isSlow delays the links. The fault slow exists only for Redis, and steady traffic would overload it.
 func isSlow(d *draft) {
+	d.pickPhase(0)
 	if d.lock.system.Sentinels > 0 && d.pickLengthOf(d.failoverSteps()) {
 		isOverloaded(d)
 		return

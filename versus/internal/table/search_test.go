@@ -35,6 +35,9 @@ func TestSearchFindsWhatOneMomentMisses(t *testing.T) {
 		{"slow", "sentinel", 3 * time.Second, "YES (overload)", ""},
 		{"minority-clock", "redlock:stock", 3 * time.Second, "YES", "the cut ends"},
 		{"restarts", "sentinel:min_replicas=1", 3 * time.Second, "YES", "later in the second"},
+		{"loses-power", "sentinel:persistence=always", 3 * time.Second, "YES", "the fault ends after 1."},
+		{"hangs", "sentinel:min_replicas=1:down_after=5s", 3 * time.Second, "YES", "the fault ends after 5."},
+		{"restarts-empty", "single:stock:restart_delay=3s", 3 * time.Second, "no", ""},
 		{"flushed", "single:hardened", 3 * time.Second, "YES", ""},
 		{"clock-jump", "redlock:hardened", 3 * time.Second, "YES (race)", "ask at once"},
 		{"loses-power", "redlock", 3 * time.Second, "YES (race)", "ask at once"},
@@ -192,6 +195,16 @@ func TestLongLeaseOutlastsEachFailover(t *testing.T) {
 		}
 		if !slices.ContainsFunc(columns[0].variants, func(l *Lock) bool { return l.settings.hold() > time.Minute+failoverTime }) {
 			t.Errorf("%s: each lease ends first", text)
+		}
+	}
+}
+
+// The proof of a remedy must be the run that broke the lock.
+func TestPicksMeanTheSameWithSafeguards(t *testing.T) {
+	table := planned(t, Defaults(), scenario.Simulation, "hangs", "sentinel:down_after=5s", "sentinel:down_after=5s:min_replicas=1")
+	for d := range table.ways(table.Rows[0], table.Locks[0]) {
+		if other := table.worst(table.Rows[0], table.Locks[1], &way{picks: d.way.picks}); other.way.String() != d.way.String() {
+			t.Fatalf("%q became %q", d.way, other.way)
 		}
 	}
 }

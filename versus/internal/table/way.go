@@ -101,13 +101,21 @@ func (l *Lock) proportions() []*Lock {
 			s.DownAfter = productionDownAfter
 		}
 		isNew := s != l.given && (hasFailover || ttl > l.given.TTL)
-		other, err := newLock(l.text, s)
+		other, err := newLock(l.forOtherTimes(), s)
 		if isNew && err == nil && s.check() == nil { // the work may be too long for a short lease
 			other.Name = l.Name
 			all = append(all, other)
 		}
 	}
 	return all
+}
+
+// forOtherTimes returns the text of a column for another TTL. A user whose restart waits long enough would adjust it.
+func (l *Lock) forOtherTimes() string {
+	if l.Theirs == nil || l.Setup.RestartDelay < l.safeDelay() {
+		return l.text
+	}
+	return l.textWith("restart_delay=" + autoDelay)
 }
 
 // outlastingTTL returns a lease under which a holder still works after a failover, and after a delayed restart.
