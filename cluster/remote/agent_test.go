@@ -168,9 +168,10 @@ func TestControls(t *testing.T) {
 		{"pause", func() (string, error) { return c.PauseNode(ctx, "n1") }, "state T"},
 		{"resume", func() (string, error) { return c.ResumeNode(ctx, "n1") }, "process state"},
 		{"jump", func() (string, error) { return c.JumpClock(ctx, "n1", time.Minute) }, "TIME ahead by"},
-		{"rate", func() (string, error) { return c.SetClockRate(ctx, "n1", 2) }, "TIME advanced by"},
-		{"slow", func() (string, error) { return c.SlowNode(ctx, "n1", 20*time.Millisecond) }, ""},
+		{"slow", func() (string, error) { return c.SlowNode(ctx, "n1", 100*time.Millisecond) }, ""},
 		{"hurry", func() (string, error) { return c.RestoreSpeed(ctx, "n1") }, ""},
+		// A fast clock also shortens the sleeps that make a server slow, so it comes after them.
+		{"rate", func() (string, error) { return c.SetClockRate(ctx, "n1", 2) }, "TIME advanced by"},
 		{"sync", func() (string, error) { return c.SyncNode(ctx, "n1") }, "nothing is on disk"},
 		{"cut power", func() (string, error) { return c.CutPower(ctx, "n1") }, "nothing was on disk"},
 		{"start", func() (string, error) { return c.StartNode(ctx, "n1") }, "run id " + c.RunID("n1")[:8]},
