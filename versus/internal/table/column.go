@@ -114,8 +114,9 @@ func newLock(text string, s Settings) (*Lock, error) {
 	if err := l.configure(chosen); err != nil {
 		return nil, fmt.Errorf("the lock %s: %w", text, err)
 	}
-	l.Topology, l.Machines = topology(l.system), l.system.Nodes+l.system.Replicas
-	l.Servers = l.Machines + l.system.Sentinels
+	redis := l.system.Nodes + l.system.Replicas
+	l.Topology, l.Machines = topology(l.system), max(redis, l.system.Sentinels)
+	l.Servers = redis + l.system.Sentinels
 	l.Name = scenario.Word(strings.Join(append([]string{lock.Name()}, shown(chosen)...), "-"))
 	l.Name = l.Name[:min(len(l.Name), maxName)]
 	l.Variant = strings.Join(shown(chosen), ":")

@@ -63,3 +63,11 @@ func TestBadColumns(t *testing.T) {
 		}
 	}
 }
+
+// With two of three Sentinels on one machine, the loss of that machine would leave no majority.
+func TestEachSentinelNeedsAMachine(t *testing.T) {
+	l, err := newLock("sentinel:replicas=1", Defaults())
+	if err != nil || l.Machines != 3 {
+		t.Errorf("%+v, %v", l, err)
+	}
+}
