@@ -288,6 +288,14 @@ runtimes-test: deps
 	dir=$$(mktemp -d) && trap 'rm -rf "$$dir"' EXIT && chmod 755 "$$dir" && \
 	$(STATIC) test ./cmd/chaos -count=1 -timeout 0 -v -run '^TestRuntimesKeepTheClock$$/$(RUNTIME)' -args -runtimes "$(or $(abspath $(RUNTIMES)),$$dir)"
 
+# arm64-test boots an emulated Debian, and runs the tests of the clock and a short search there. KERNEL names the package of
+# another kernel. SYSTEM=DIR keeps the system for the next call.
+## the virtual clock on arm64 (needs Debian's QEMU)
+.PHONY: arm64-test
+arm64-test:
+	@scripts/deps.sh arm64
+	GO='$(GO)' scripts/arm64-test.sh
+
 # libraries-test installs the newest tested version of each library, and checks that the search of each form
 # shows the bugs that the record expects. This takes about three hours. FORM=redis-py or FORM=redis-py/with chooses some.
 ## chaos explore for each form of each library

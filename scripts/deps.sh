@@ -12,6 +12,7 @@
 #                     also for make container-test: Docker, Compose and debootstrap
 #   deps.sh release   also for make release-test: Docker, debootstrap and rpm
 #   deps.sh fresh     also for make fresh-test: debootstrap
+#   deps.sh arm64     also for make arm64-test: QEMU and cpio
 #   deps.sh servers   only the servers, for compose/Dockerfile
 set -eu
 
@@ -46,6 +47,10 @@ if [ "$for" = containers ] || [ "$for" = release ]; then
 fi
 if [ "$for" = containers ] || [ "$for" = release ] || [ "$for" = fresh ]; then
 	[ -x /usr/sbin/debootstrap ] || missing="$missing debootstrap"
+fi
+if [ "$for" = arm64 ]; then
+	need qemu-system-aarch64 qemu-system-arm
+	need cpio cpio
 fi
 if [ "$for" = lint ]; then
 	need shellcheck shellcheck

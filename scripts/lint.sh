@@ -130,6 +130,7 @@ for release in "${releases[@]}"; do
 done
 silent "new exported names" unlisted
 silent "vet for macOS" env GOOS=darwin GOARCH=arm64 go vet ./...
+silent "vet for arm64" env GOARCH=arm64 go vet ./internal/vclock ./internal/tracee
 added sh | silent shellcheck xargs -r shellcheck
 added py | silent pyflakes xargs -r pyflakes3
 added py | sed '\|/testdata/|d' | silent mypy xargs -r -n1 mypy --config-file scripts/mypy.ini --cache-dir "$work/mypy"

@@ -16,6 +16,7 @@ type Rule struct {
 	Test             uint16
 	Value            uint32
 	UpperHalf        bool // the test reads the upper half instead
+	Not              bool // it selects the calls that fail the test
 }
 
 // Always selects each call with this number.
@@ -70,7 +71,11 @@ func compile(rules []Rule, foreign Foreign) []unix.SockFilter {
 		if r.UpperHalf {
 			at += 4
 		}
-		code = append(code, load(numberAt), unless(unix.BPF_JEQ, r.Number, 3), load(at), unless(r.Test, r.Value, 1), end(unix.SECCOMP_RET_TRACE))
+		test := unless(r.Test, r.Value, 1)
+		if r.Not {
+			test.Jt, test.Jf = test.Jf, test.Jt
+		}
+		code = append(code, load(numberAt), unless(unix.BPF_JEQ, r.Number, 3), load(at), test, end(unix.SECCOMP_RET_TRACE))
 	}
 	return append(code, end(unix.SECCOMP_RET_ALLOW))
 }

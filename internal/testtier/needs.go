@@ -31,7 +31,9 @@ var (
 	IPv6         = Need{"IPv6", "add the address ::1", func() bool { return canListen("[::1]:0") }}
 	Namespaces   = Need{"user namespaces", "run outside a container", func() bool { return exec.Command("unshare", "--map-root-user", "--mount", "true").Run() == nil }}
 	Linux        = Need{"Linux", "use another machine", func() bool { return runtime.GOOS == "linux" }}
-	VirtualClock = Need{"the virtual clock", "use Linux on amd64", func() bool { return runtime.GOOS == "linux" && runtime.GOARCH == "amd64" }}
+	VirtualClock = Need{"the virtual clock", "use Linux on amd64 or arm64", func() bool {
+		return runtime.GOOS == "linux" && (runtime.GOARCH == "amd64" || runtime.GOARCH == "arm64")
+	}}
 )
 
 // Needs skips a test if the machine lacks something. In "make test-all", a missing program fails the test instead.

@@ -18,7 +18,7 @@ func Probe() error { return probed() }
 // Remedy says what a user can do if Probe fails.
 func Remedy() string {
 	if !supported {
-		return "run chaos on Linux with amd64, for example in your CI"
+		return "run chaos on Linux with amd64 or arm64, for example in a container"
 	}
 	return "allow ptrace and seccomp: use Docker's default profile, kernel.yama.ptrace_scope 0 or 1, and no debugger or emulator"
 }

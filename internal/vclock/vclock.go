@@ -2,7 +2,7 @@
 // threads computes. When all sleep, the caller lets it jump to the next timer. A clock can also follow real
 // time, at any rate.
 //
-// It works on Linux with amd64, without privileges. Each clock has a tracer process:
+// It works on Linux with amd64 or arm64, without privileges. Each clock has a tracer process:
 //
 //   - A seccomp filter stops a thread at each timed wait. The tracer removes the timeout, and interrupts
 //     the call at its virtual deadline.
@@ -117,7 +117,7 @@ var epoch = time.Date(2030, time.January, 7, 12, 0, 0, 0, time.UTC)
 // New returns a clock that stands still. The caller must close it.
 func New() (*Clock, error) {
 	if !supported {
-		return nil, errors.New("the virtual clock needs Linux on amd64")
+		return nil, errors.New("the virtual clock needs Linux on amd64 or arm64")
 	}
 	c := &Clock{tracer: exec.Command(self), wall: time.Duration(epoch.UnixNano()) - uptime, spinLimit: spinLimit, stallLimit: stallLimit}
 	c.tracer.Env = append(os.Environ(), fmt.Sprintf("%s=%d", tracerVariable, counterRate()))

@@ -1,3 +1,5 @@
+//go:build amd64 || arm64
+
 package vclock
 
 import (
@@ -6,7 +8,6 @@ import (
 	"os"
 	"strings"
 	"time"
-	"unsafe"
 
 	"golang.org/x/sys/unix"
 
@@ -28,6 +29,8 @@ type process struct {
 	timeAt uint64        // the address of its clocks; 0 while it is a launcher
 	rested time.Duration // its processor time when it last slept
 	alarm  alarm
+
+	inputIsChannel bool
 }
 
 type thread struct {
@@ -88,9 +91,8 @@ func (tr *tracer) remove(id int) {
 
 // claimChild adds the thread or the process that a thread has just made.
 func (tr *tracer) claimChild(parent *thread) {
-	message, err := unix.PtraceGetEventMsg(parent.id)
-	id, p := int(message), parent.process
-	if err != nil || unix.Kill(id, 0) != nil { // one of the two was killed
+	id, p := int(parent.message()), parent.process
+	if id == 0 || unix.Kill(id, 0) != nil { // one of the two was killed
 		return
 	}
 	if isThread := unix.Tgkill(p.pid, id, 0) == nil; !isThread {
@@ -115,6 +117,9 @@ func (tr *tracer) execed(old *process) *thread {
 	p := tr.addProcess(old.pid, old.family)
 	p.alarm = old.alarm
 	timeAt, err := tr.vdso.Patch(p.pid, clocks)
+	if err == nil {
+		err = p.markCounterReads()
+	}
 	if err != nil {
 		tr.fail("the clocks of %s cannot be replaced: %v", p.name(), err)
 	}
@@ -133,12 +138,12 @@ func (p *process) name() string {
 // read returns size bytes of memory. Those that cannot be read are zero.
 func (p *process) read(at uint64, size int) []byte {
 	b := make([]byte, size)
-	_, _ = unix.Pread(p.memory, b, int64(at))
+	_, _ = rawFile(p.memory).move(unix.SYS_PREAD64, b, at)
 	return b
 }
 
 func (p *process) write(at uint64, b []byte) error {
-	_, err := unix.Pwrite(p.memory, b, int64(at))
+	_, err := rawFile(p.memory).move(unix.SYS_PWRITE64, b, at)
 	return err
 }
 
@@ -153,18 +158,12 @@ func (p *process) writePair(at uint64, first, second int64) {
 	_ = p.write(at, binary.NativeEndian.AppendUint64(b, uint64(second)))
 }
 
-// call is the registers of a thread in a system call.
-type call unix.PtraceRegs
+// wordsSize is that of the two clocks in the vDSO.
+const wordsSize = 16
 
-func (c *call) argument(n int) *uint64 {
-	return [...]*uint64{&c.Rdi, &c.Rsi, &c.Rdx, &c.R10, &c.R8, &c.R9}[n]
-}
-
-func (t *thread) registers() (c call, alive bool) {
-	_, _, errno := unix.RawSyscall6(unix.SYS_PTRACE, unix.PTRACE_GETREGS, uintptr(t.id), 0, uintptr(unsafe.Pointer(&c)), 0, 0)
-	return c, errno == 0
-}
-
-func (t *thread) setRegisters(c call) {
-	_, _, _ = unix.RawSyscall6(unix.SYS_PTRACE, unix.PTRACE_SETREGS, uintptr(t.id), 0, uintptr(unsafe.Pointer(&c)), 0, 0)
+// show sets the clocks of the process.
+func (p *process) show(now time.Duration) {
+	if !p.launching() {
+		p.writePair(p.timeAt, int64(now), int64(now+p.wall))
+	}
 }

@@ -1,3 +1,5 @@
+//go:build amd64 || arm64
+
 package vclock
 
 import (
@@ -58,10 +60,10 @@ func leakRules() []seccomp.Rule {
 
 // leak says how a call lets real time in, or returns "".
 func (tr *tracer) leak(t *thread, c *call) string {
-	if message, _ := unix.PtraceGetEventMsg(t.id); message == seccomp.ForeignMessage {
+	if t.message() == seccomp.ForeignMessage {
 		return "makes 32-bit system calls"
 	}
-	if c.Orig_rax == unix.SYS_CONNECT && !tr.follows() {
+	if c.number == unix.SYS_CONNECT && !tr.follows() {
 		if peer := tr.stranger(t, c); peer != "" {
 			return "connects to " + peer + ", which is not on the virtual clock"
 		}
@@ -76,11 +78,11 @@ func (tr *tracer) leak(t *thread, c *call) string {
 }
 
 func (t *thread) escapes(c *call) bool {
-	switch c.Orig_rax {
+	switch c.number {
 	case unix.SYS_CLONE:
-		return c.Rdi&unix.CLONE_UNTRACED != 0
+		return c.arguments[0]&unix.CLONE_UNTRACED != 0
 	case unix.SYS_CLONE3:
-		flags, _ := t.readPair(c.Rdi)
+		flags, _ := t.readPair(c.arguments[0])
 		return flags&unix.CLONE_UNTRACED != 0
 	}
 	return false
@@ -92,15 +94,15 @@ func (t *thread) unknownTimer(c *call) string {
 		seconds, fraction := t.readPair(at)
 		return seconds != 0 || fraction != 0
 	}
-	clock, operation := int32(c.Rdi), c.Rsi&futexOperation
+	clock, operation := int32(c.arguments[0]), c.arguments[1]&futexOperation
 	inheritsPriority := operation == futexLockPI || operation == futexLockPI2 || operation == futexWaitRequeuePI
-	switch number := c.Orig_rax; {
+	switch number := c.number; {
 	case number == unix.SYS_CLOCK_NANOSLEEP && clock != unix.CLOCK_REALTIME && clock != unix.CLOCK_MONOTONIC && clock != unix.CLOCK_BOOTTIME:
 		return fmt.Sprint("a sleep on the clock ", clock)
-	case number == unix.SYS_FUTEX && inheritsPriority && c.R10 != 0:
+	case number == unix.SYS_FUTEX && inheritsPriority && c.arguments[3] != 0:
 		return "a timed futex with priority inheritance"
-	case number == unix.SYS_SETSOCKOPT && c.Rsi == unix.SOL_SOCKET && isSet(c.R10):
-		return "the socket option " + socketTimeouts[uint32(c.Rdx)]
+	case number == unix.SYS_SETSOCKOPT && c.arguments[1] == unix.SOL_SOCKET && isSet(c.arguments[3]):
+		return "the socket option " + socketTimeouts[uint32(c.arguments[2])]
 	case unknownCalls[number].name != "":
 		return "the system call " + unknownCalls[number].name
 	}
@@ -110,7 +112,7 @@ func (t *thread) unknownTimer(c *call) string {
 // stranger returns the address to which a call connects, or "" if the caller of the clock serves it. A
 // program could hand its work to such a peer, as docker does.
 func (tr *tracer) stranger(t *thread, c *call) string {
-	b := t.read(c.Rsi, unix.SizeofSockaddrUnix)
+	b := t.read(c.arguments[1], unix.SizeofSockaddrUnix)
 	var ip netip.Addr
 	switch binary.NativeEndian.Uint16(b) {
 	case unix.AF_INET:

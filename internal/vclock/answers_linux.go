@@ -1,8 +1,9 @@
+//go:build amd64 || arm64
+
 package vclock
 
 import (
 	"encoding/binary"
-	"math"
 	"time"
 
 	"golang.org/x/sys/unix"
@@ -14,9 +15,9 @@ import (
 var answers = map[uint64]func(t *thread, c call, now time.Duration) (result int64, answered bool){
 	unix.SYS_CLOCK_GETTIME: (*thread).answerClockGettime,
 	unix.SYS_GETTIMEOFDAY:  (*thread).answerGettimeofday,
-	unix.SYS_TIME:          (*thread).answerTime,
+	sysTime:                (*thread).answerTime,
 
-	unix.SYS_ALARM:     (*thread).answerAlarm,
+	sysAlarm:           (*thread).answerAlarm,
 	unix.SYS_SETITIMER: (*thread).answerAlarm,
 	unix.SYS_GETITIMER: (*thread).answerAlarm,
 
@@ -34,15 +35,14 @@ func answerRules() (rules []seccomp.Rule) {
 
 // answerCall reports whether the tracer has carried out a call.
 func (t *thread) answerCall(c call, now time.Duration) bool {
-	answer := answers[c.Orig_rax]
+	answer := answers[c.number]
 	if answer == nil {
 		return false
 	}
 	result, answered := answer(t, c, now)
 	if answered {
-		c.Orig_rax = math.MaxUint64 // the kernel skips the call
-		c.Rax = uint64(result)
-		t.setRegisters(c)
+		c.number = noCall // the kernel skips it
+		t.endCall(c, result)
 	}
 	return answered
 }
@@ -51,14 +51,14 @@ func (t *thread) answerCall(c call, now time.Duration) bool {
 func refuse(*thread, call, time.Duration) (int64, bool) { return -int64(unix.ENOSYS), true }
 
 func (t *thread) answerClockGettime(c call, now time.Duration) (int64, bool) {
-	switch int32(c.Rdi) {
+	switch int32(c.arguments[0]) {
 	case unix.CLOCK_REALTIME, unix.CLOCK_REALTIME_COARSE, unix.CLOCK_REALTIME_ALARM, unix.CLOCK_TAI:
 		now += t.wall
 	case unix.CLOCK_MONOTONIC, unix.CLOCK_MONOTONIC_COARSE, unix.CLOCK_MONOTONIC_RAW, unix.CLOCK_BOOTTIME, unix.CLOCK_BOOTTIME_ALARM:
 	default: // it counts processor time
 		return 0, false
 	}
-	t.writeDuration(c.Rsi, now, time.Nanosecond)
+	t.writeDuration(c.arguments[1], now, time.Nanosecond)
 	return 0, true
 }
 
@@ -66,13 +66,13 @@ func (t *thread) answerClockGettime(c call, now time.Duration) (int64, bool) {
 
 func (t *thread) answerGettimeofday(c call, now time.Duration) (int64, bool) {
 	const timezoneSize = 8
-	t.writeDuration(c.Rdi, now+t.wall, time.Microsecond)
-	_ = t.write(c.Rsi, make([]byte, timezoneSize))
+	t.writeDuration(c.arguments[0], now+t.wall, time.Microsecond)
+	_ = t.write(c.arguments[1], make([]byte, timezoneSize))
 	return 0, true
 }
 
 func (t *thread) answerTime(c call, now time.Duration) (int64, bool) {
 	seconds := int64((now + t.wall) / time.Second)
-	_ = t.write(c.Rdi, binary.NativeEndian.AppendUint64(nil, uint64(seconds)))
+	_ = t.write(c.arguments[0], binary.NativeEndian.AppendUint64(nil, uint64(seconds)))
 	return seconds, true
 }

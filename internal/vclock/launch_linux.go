@@ -1,3 +1,5 @@
+//go:build amd64 || arm64
+
 package vclock
 
 import (
@@ -48,7 +50,7 @@ func launch(tracer, path string) error {
 	if err := seccomp.Install(slices.Concat(waitRules(), answerRules(), leakRules()), seccomp.StopForeign); err != nil {
 		return fmt.Errorf("seccomp: %w", err)
 	}
-	if err := unix.Prctl(unix.PR_SET_TSC, unix.PR_TSC_SIGSEGV, 0, 0, 0); err != nil {
+	if err := trapCounter(); err != nil {
 		return fmt.Errorf("trap the time stamp counter: %w", err)
 	}
 	return syscall.Exec(path, os.Args, os.Environ())

@@ -1,3 +1,5 @@
+//go:build amd64 || arm64
+
 package vclock
 
 import "golang.org/x/sys/unix"
@@ -30,7 +32,7 @@ func (tr *tracer) handle(id int, status unix.WaitStatus) {
 		return
 	case event == unix.PTRACE_EVENT_STOP && signal != unix.SIGTRAP:
 		tr.fail("%s was stopped by %s", t.name(), unix.SignalName(signal))
-	case event == 0 && signal == unix.SIGSEGV && tr.answerCounter(t):
+	case event == 0 && (signal == unix.SIGSEGV || signal == unix.SIGILL) && tr.answerCounter(t):
 		quiet = t.followed // it has made no call
 	case event == 0:
 		deliver = signal
@@ -56,13 +58,13 @@ func (tr *tracer) watch(t *thread) (quiet bool) {
 		return w.over
 	}
 	c, _ := t.registers()
-	entering := int64(c.Rax) == -int64(unix.ENOSYS)
-	wakes := c.Orig_rax == unix.SYS_FUTEX && c.Rsi&futexOperation == futexWake
-	if wakes && (entering || c.Rax == 0) { // glibc does this after each wait for a condition
+	entering := c.isAtEntry()
+	wakes := c.number == unix.SYS_FUTEX && c.arguments[1]&futexOperation == futexWake
+	if wakes && (entering || c.result == 0) { // glibc does this after each wait for a condition
 		return true
 	}
 	t.followed = false
-	if _, timed := timedCalls[c.Orig_rax]; timed && entering {
+	if _, timed := timedCalls[c.number]; timed && entering {
 		tr.enterCall(t)
 	}
 	return t.wait != nil

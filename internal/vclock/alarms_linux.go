@@ -1,3 +1,5 @@
+//go:build amd64 || arm64
+
 package vclock
 
 import (
@@ -21,14 +23,14 @@ func (t *thread) answerAlarm(c call, now time.Duration) (result int64, answered 
 		left = max(old.deadline-now, time.Microsecond)
 	}
 	switch {
-	case c.Orig_rax == unix.SYS_ALARM:
-		t.setAlarm(now, time.Duration(uint32(c.Rdi))*time.Second, 0)
+	case c.number == sysAlarm:
+		t.setAlarm(now, time.Duration(uint32(c.arguments[0]))*time.Second, 0)
 		result = int64((left + time.Second - 1) / time.Second)
-	case c.Orig_rax == unix.SYS_SETITIMER && int32(c.Rdi) == unix.ITIMER_REAL:
-		t.setAlarm(now, t.readTimeval(c.Rsi+timevalSize), t.readTimeval(c.Rsi))
-		t.writeTimer(c.Rdx, left, old.interval)
-	case c.Orig_rax == unix.SYS_GETITIMER && int32(c.Rdi) == unix.ITIMER_REAL:
-		t.writeTimer(c.Rsi, left, old.interval)
+	case c.number == unix.SYS_SETITIMER && int32(c.arguments[0]) == unix.ITIMER_REAL:
+		t.setAlarm(now, t.readTimeval(c.arguments[1]+timevalSize), t.readTimeval(c.arguments[1]))
+		t.writeTimer(c.arguments[2], left, old.interval)
+	case c.number == unix.SYS_GETITIMER && int32(c.arguments[0]) == unix.ITIMER_REAL:
+		t.writeTimer(c.arguments[1], left, old.interval)
 	default:
 		return 0, false
 	}

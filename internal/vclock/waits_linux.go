@@ -1,3 +1,5 @@
+//go:build amd64 || arm64
+
 package vclock
 
 import (
@@ -26,12 +28,12 @@ var timedCalls = map[uint64]timedCall{
 	unix.SYS_SEMTIMEDOP:      {timeout: 3, unit: time.Nanosecond, expiry: unix.EAGAIN},
 	unix.SYS_NANOSLEEP:       {timeout: 0, unit: time.Nanosecond, sleeps: true},
 	unix.SYS_CLOCK_NANOSLEEP: {timeout: 2, unit: time.Nanosecond, sleeps: true},
-	unix.SYS_EPOLL_WAIT:      {timeout: 3, unit: time.Millisecond},
+	sysEpollWait:             {timeout: 3, unit: time.Millisecond},
 	unix.SYS_EPOLL_PWAIT:     {timeout: 3, unit: time.Millisecond},
 	unix.SYS_EPOLL_PWAIT2:    {timeout: 3, unit: time.Nanosecond},
-	unix.SYS_POLL:            {timeout: 2, unit: time.Millisecond},
+	sysPoll:                  {timeout: 2, unit: time.Millisecond},
 	unix.SYS_PPOLL:           {timeout: 2, unit: time.Nanosecond, counts: true},
-	unix.SYS_SELECT:          {timeout: 4, unit: time.Microsecond, counts: true, sets: true},
+	sysSelect:                {timeout: 4, unit: time.Microsecond, counts: true, sets: true},
 	unix.SYS_PSELECT6:        {timeout: 4, unit: time.Nanosecond, counts: true, sets: true},
 }
 
@@ -46,7 +48,8 @@ func waitRules() []seccomp.Rule {
 	rules := []seccomp.Rule{seccomp.Always(unix.SYS_RESTART_SYSCALL)}
 	for number, kind := range timedCalls {
 		if kind.unit == time.Millisecond {
-			rules = append(rules, seccomp.Always(uint32(number)))
+			const negative = 1 << 31 // such a wait has no end
+			rules = append(rules, seccomp.Rule{Number: uint32(number), Argument: uint32(kind.timeout), Test: unix.BPF_JSET, Value: negative, Not: true})
 		} else {
 			rules = append(rules, withPointer(uint32(number), kind.timeout)...)
 		}
@@ -103,25 +106,27 @@ func (t *thread) enterWait(c call, now time.Duration, order int) {
 	}
 	w.order = order
 	t.wait, t.interrupted = w, nil
-	endless := w.entry
+	endless := c
+	endless.number, endless.arguments = w.entry.number, w.entry.arguments
 	switch {
-	case w.sleeps:
-		endless.Orig_rax = unix.SYS_PAUSE
+	case w.sleeps: // it polls no file, so the first argument does not matter
+		endless.number = unix.SYS_PPOLL
+		clear(endless.arguments[1:])
 	case w.unit == time.Millisecond:
-		*endless.argument(w.timeout) = math.MaxUint64
+		endless.arguments[w.timeout] = math.MaxUint64
 	default:
-		*endless.argument(w.timeout) = 0
+		endless.arguments[w.timeout] = 0
 	}
-	t.setRegisters(endless)
+	t.replaceCall(endless)
 }
 
 // resumedWait returns the wait that the kernel continues after a signal without a handler, or nil.
 func (t *thread) resumedWait(c call) *wait {
 	w := t.interrupted
-	if w == nil || c.Orig_rax != unix.SYS_RESTART_SYSCALL {
+	if w == nil || c.number != unix.SYS_RESTART_SYSCALL {
 		return nil
 	}
-	if same := c.Rip == w.entry.Rip && c.Rsp == w.entry.Rsp && *c.argument(w.timeout) == *w.entry.argument(w.timeout); !same {
+	if same := c.next == w.entry.next && c.stack == w.entry.stack && c.arguments[w.timeout] == w.entry.arguments[w.timeout]; !same {
 		return nil
 	}
 	return w
@@ -129,9 +134,9 @@ func (t *thread) resumedWait(c call) *wait {
 
 // newWait returns nil for a call that has no deadline, or that returns at once.
 func (t *thread) newWait(c call, now time.Duration) *wait {
-	kind, timed := timedCalls[c.Orig_rax]
-	operation := c.Rsi & futexOperation
-	if !timed || c.Orig_rax == unix.SYS_FUTEX && operation != futexWait && operation != futexWaitBitset {
+	kind, timed := timedCalls[c.number]
+	operation := c.arguments[1] & futexOperation
+	if !timed || c.number == unix.SYS_FUTEX && operation != futexWait && operation != futexWaitBitset {
 		return nil
 	}
 	timeout, valid := t.timeoutOf(&c, kind)
@@ -164,7 +169,7 @@ const mostSeconds = 4e9 // more than a century, and no sum overflows
 
 // timeoutOf reads the timeout of a call. It is not valid if the kernel would wait for ever, or reject it.
 func (t *thread) timeoutOf(c *call, kind timedCall) (timeout time.Duration, valid bool) {
-	argument := *c.argument(kind.timeout)
+	argument := c.arguments[kind.timeout]
 	if kind.unit == time.Millisecond {
 		return time.Duration(int32(argument)) * time.Millisecond, int32(argument) >= 0
 	}
@@ -178,11 +183,11 @@ func (t *thread) timeoutOf(c *call, kind timedCall) (timeout time.Duration, vali
 
 // hasDeadline reports whether the timeout of a call is a point in time, and whether it is on the wall clock.
 func (c *call) hasDeadline() (absolute, onWall bool) {
-	switch c.Orig_rax {
+	switch c.number {
 	case unix.SYS_FUTEX:
-		return c.Rsi&futexOperation == futexWaitBitset, c.Rsi&futexWallClock != 0
+		return c.arguments[1]&futexOperation == futexWaitBitset, c.arguments[1]&futexWallClock != 0
 	case unix.SYS_CLOCK_NANOSLEEP:
-		return c.Rsi&unix.TIMER_ABSTIME != 0, int32(c.Rdi) == unix.CLOCK_REALTIME
+		return c.arguments[1]&unix.TIMER_ABSTIME != 0, int32(c.arguments[0]) == unix.CLOCK_REALTIME
 	}
 	return false, false
 }
@@ -203,31 +208,30 @@ func (t *thread) leaveWait(now time.Duration) {
 	if !alive {
 		return
 	}
-	c, result, left := w.entry, int64(exit.Rax), max(w.deadline-now, 0)
+	c, result, left := w.entry, exit.result, max(w.deadline-now, 0)
 	interrupted := result == -int64(unix.EINTR) || result <= firstRestart
 	switch {
 	case interrupted && w.over:
 		result = t.timeOut(w)
-		c.Orig_rax = math.MaxUint64 // no call, so no restart
+		c.number = noCall // so no restart
 	case interrupted:
 		result = restartBlock
 		t.interrupted = w
-		if rest := *c.argument(w.timeout + 1); w.sleeps && !w.absolute && rest != 0 {
+		if rest := c.arguments[w.timeout+1]; w.sleeps && !w.absolute && rest != 0 {
 			t.writeDuration(rest, left, w.unit)
 		}
 	}
 	if w.counts {
-		t.writeDuration(*c.argument(w.timeout), left, w.unit)
+		t.writeDuration(c.arguments[w.timeout], left, w.unit)
 	}
-	c.Rax = uint64(result)
-	t.setRegisters(c)
+	t.endCall(c, result)
 }
 
 // timeOut returns the result of a call whose time is over, and empties its sets of files.
 func (t *thread) timeOut(w *wait) int64 {
-	for _, set := range []uint64{w.entry.Rsi, w.entry.Rdx, w.entry.R10} {
+	for _, set := range w.entry.arguments[1:4] {
 		if w.sets && set != 0 {
-			_ = t.write(set, make([]byte, (uint32(w.entry.Rdi)+7)/8))
+			_ = t.write(set, make([]byte, (uint32(w.entry.arguments[0])+7)/8))
 		}
 	}
 	return -int64(w.expiry)

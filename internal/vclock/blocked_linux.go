@@ -1,3 +1,5 @@
+//go:build amd64 || arm64
+
 package vclock
 
 import (
@@ -42,7 +44,7 @@ func (tr *tracer) waitsForProgram(t *thread, number uint64, arguments [2]uint64)
 		return true
 	case unix.SYS_READ, unix.SYS_READV, unix.SYS_PREADV2, unix.SYS_WRITE, unix.SYS_WRITEV, unix.SYS_PWRITEV2, unix.SYS_SPLICE, unix.SYS_TEE:
 		return t.isChannel(uint32(arguments[0]))
-	case unix.SYS_OPEN:
+	case sysOpen:
 		return t.namesPipe(unix.AT_FDCWD, arguments[0])
 	case unix.SYS_OPENAT:
 		return t.namesPipe(int32(arguments[0]), arguments[1])
@@ -50,6 +52,15 @@ func (tr *tracer) waitsForProgram(t *thread, number uint64, arguments [2]uint64)
 		return tr.holdsFileLockFor(t.pid)
 	}
 	return false
+}
+
+// readsInput reports whether a call reads a standard input that is known as a channel. Each host has such a thread.
+func (t *thread) readsInput(number uint64, arguments [2]uint64) bool {
+	if number != unix.SYS_READ || arguments[0] != 0 {
+		return false
+	}
+	t.inputIsChannel = t.inputIsChannel || t.isChannel(0)
+	return t.inputIsChannel
 }
 
 // isChannel reports whether a descriptor is a pipe, a socket, a terminal or a source of events.

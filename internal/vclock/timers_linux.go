@@ -1,3 +1,5 @@
+//go:build amd64 || arm64
+
 package vclock
 
 import (
@@ -42,4 +44,11 @@ func (tr *tracer) earliest() (first *thread) {
 		}
 	}
 	return first
+}
+
+// ticks returns the time stamp counter, which follows the virtual time. It keeps its real rate, because a program may
+// ask the processor for that rate instead of measuring it.
+func (tr *tracer) ticks() uint64 {
+	seconds, nanos := uint64(tr.now/time.Second), uint64(tr.now%time.Second)
+	return seconds*tr.counterRate + nanos*tr.counterRate/uint64(time.Second)
 }

@@ -1,3 +1,5 @@
+//go:build amd64 || arm64
+
 package vclock
 
 import (
@@ -5,7 +7,6 @@ import (
 	"encoding/binary"
 	"encoding/gob"
 	"fmt"
-	"os"
 	"time"
 
 	"golang.org/x/sys/unix"
@@ -53,11 +54,11 @@ func trace(counterRate uint64) {
 	}
 	tr.vdso, tr.counterRate = vdso, counterRate
 	var reading *Reading
-	for replies := gob.NewEncoder(os.Stdout); ; {
+	for replies := gob.NewEncoder(rawFile(1)); ; {
 		_ = replies.Encode(reply{tr.now, reading, tr.trouble, tr.busy}) // if the caller is gone, the input ends too
 		tr.await()
 		var r request
-		if binary.Read(os.Stdin, binary.NativeEndian, &r) != nil {
+		if binary.Read(rawFile(0), binary.NativeEndian, &r) != nil {
 			return
 		}
 		reading = tr.answer(r)

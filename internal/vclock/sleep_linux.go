@@ -1,3 +1,5 @@
+//go:build amd64 || arm64
+
 package vclock
 
 import (
@@ -76,8 +78,8 @@ func (tr *tracer) sleeps(t *thread) bool {
 		return isGone(errno)
 	}
 	number, arguments := parseCall(call)
-	t.deaf = number == unix.SYS_FUTEX || number == unix.SYS_PAUSE
-	if _, waits := timedCalls[number]; waits || t.deaf { // these calls wait for no file
+	t.deaf = number == unix.SYS_FUTEX || number == sysPause || number == unix.SYS_PPOLL && arguments[1] == 0
+	if _, waits := timedCalls[number]; waits || t.deaf || t.readsInput(number, arguments) { // these calls wait for no file
 		return true
 	}
 	stat, errno := readStart(t.stat, buffer[:])

@@ -1,9 +1,12 @@
+//go:build amd64 || arm64
+
 package vclock
 
 import (
 	"bufio"
 	"context"
 	"errors"
+	"flag"
 	"fmt"
 	"io"
 	"net"
@@ -18,6 +21,7 @@ import (
 	"time"
 
 	"github.com/redis/go-redis/v9"
+	"golang.org/x/sys/unix"
 
 	"lockchaos/internal/stalltest"
 	"lockchaos/internal/testtier"
@@ -35,6 +39,10 @@ func TestMain(m *testing.M) {
 		_ = r.SetReadDeadline(time.Now().Add(30 * time.Second))
 		_, _ = r.Read(make([]byte, 1))
 		fmt.Println(int(time.Since(began).Seconds()), time.Now().Unix()-began.Unix())
+	case "counts":
+		first := realCounter()
+		time.Sleep(5 * time.Second)
+		fmt.Println(realCounter() - first)
 	case "controls":
 		control()
 	default:
@@ -46,10 +54,32 @@ func TestMain(m *testing.M) {
 func python(script string) []string {
 	return []string{"python3", "-c", `import ctypes, os, select, signal, socket, struct, subprocess, threading, time
 libc = ctypes.CDLL(None)
+amd64 = os.uname().machine == "x86_64"
 def words(*values): return (ctypes.c_long * len(values))(*values)
 def call(*args): return libc.syscall(*(ctypes.c_long(a) if isinstance(a, int) else a for a in args))
-` + script}
+` + callNumbers() + script}
 }
+
+func callNumbers() (lines string) {
+	for name, number := range map[string]int{
+		"NANOSLEEP":       unix.SYS_NANOSLEEP,
+		"CLOCK_NANOSLEEP": unix.SYS_CLOCK_NANOSLEEP,
+		"SEMTIMEDOP":      unix.SYS_SEMTIMEDOP,
+		"CLOCK_GETTIME":   unix.SYS_CLOCK_GETTIME,
+		"GETTIMEOFDAY":    unix.SYS_GETTIMEOFDAY,
+		"TIMER_CREATE":    unix.SYS_TIMER_CREATE,
+		"TIMER_SETTIME":   unix.SYS_TIMER_SETTIME,
+		"FUTEX":           unix.SYS_FUTEX,
+		"CLONE":           unix.SYS_CLONE,
+		"CLONE3":          unix.SYS_CLONE3,
+		"PSELECT6":        unix.SYS_PSELECT6,
+	} {
+		lines += fmt.Sprintln(name, "=", number)
+	}
+	return lines
+}
+
+var slowness = flag.Int("slowness", 1, "how much slower an emulator makes the processor")
 
 func newClock(t *testing.T) *Clock {
 	t.Helper()
@@ -58,6 +88,7 @@ func newClock(t *testing.T) *Clock {
 		t.Fatal(err)
 	}
 	t.Cleanup(c.Close)
+	c.spinLimit *= time.Duration(*slowness)
 	return c
 }
 
@@ -130,6 +161,17 @@ print(round(time.monotonic() - m), round(time.time() - w))`),
 	}
 }
 
+func TestCounterFollowsTheClock(t *testing.T) {
+	t.Parallel()
+	c := newClock(t)
+	output := start(t, c, 0, os.Args[0], "counts")
+	mustPass(t, c, time.Minute)
+	ticks, _ := strconv.ParseFloat(output(), 64)
+	if seconds := ticks / float64(counterRate()); seconds < 5 || seconds > 5.05 {
+		t.Errorf("%q ticks are %f s", output(), seconds)
+	}
+}
+
 func TestRedis(t *testing.T) {
 	testtier.Needs(t, testtier.Redis)
 	t.Parallel()
@@ -153,30 +195,26 @@ func TestRedis(t *testing.T) {
 func TestWaits(t *testing.T) {
 	testtier.Needs(t, testtier.Python)
 	const child = "if os.fork() == 0: time.sleep(2); os._exit(0)\n" // its end sends SIGCHLD
-	const counter = `import mmap; code = mmap.mmap(-1, 16, prot=7); code.write(b"\x0f\x31\x48\xc1\xe2\x20\x48\x09\xd0\xc3")
-ticks = ctypes.CFUNCTYPE(ctypes.c_long)(ctypes.addressof(ctypes.c_char.from_buffer(code)))
-`
 	const handler = "signal.signal(signal.SIGCHLD, lambda *_: 0)\n"
 	for name, test := range map[string]struct{ script, want string }{
 		"computing takes no time":     {`print(sum(range(3_000_000)) > 0)`, "True 0.0"},
 		"short sleeps take none":      {`print(libc.usleep(500))`, "0 0.0"},
 		"a poll for the time ends":    {"while time.monotonic() < began + 0.01: select.select([], [], [], 0)", "0.01"},
-		"nanosleep":                   {`print(call(35, words(5, 0), 0))`, "0 5.0"},
-		"until a wall time":           {`print(call(230, 0, 1, words(int(time.time()) + 5, 0), 0))`, "0 5.0"},
-		"select empties its sets":     {"r, w = os.pipe(); left = words(5, 0); s = words(1 << r)\nprint(call(23, r + 1, s, 0, 0, left), s[0], left[0])", "0 0 0 5.0"},
+		"nanosleep":                   {`print(call(NANOSLEEP, words(5, 0), 0))`, "0 5.0"},
+		"until a wall time":           {`print(call(CLOCK_NANOSLEEP, 0, 1, words(int(time.time()) + 5, 0), 0))`, "0 5.0"},
+		"select empties its sets":     {"r, w = os.pipe(); left = words(5, 0); s = words(1 << r)\nprint(call(23 if amd64 else PSELECT6, r + 1, s, 0, 0, left, 0), s[0], left[0])", "0 0 0 5.0"},
 		"input ends a wait":           {"r, w = os.pipe(); threading.Timer(2, os.write, (w, b'x')).start()\nprint(select.select([r], [], [], 5)[0] == [r])", "True 2.0"},
-		"an alarm ends a wait":        {"signal.signal(signal.SIGALRM, lambda *_: 0); signal.alarm(3)\nprint(call(35, words(5, 0), 0))", "-1 3.0"},
-		"an alarm is turned off":      {"signal.setitimer(0, 3); time.sleep(1)\nprint(round(signal.setitimer(0, 0)[0]), call(35, words(5, 0), 0))", "2 0 6.0"},
+		"an alarm ends a wait":        {"signal.signal(signal.SIGALRM, lambda *_: 0); signal.alarm(3)\nprint(call(NANOSLEEP, words(5, 0), 0))", "-1 3.0"},
+		"an alarm is turned off":      {"signal.setitimer(0, 3); time.sleep(1)\nprint(round(signal.setitimer(0, 0)[0]), call(NANOSLEEP, words(5, 0), 0))", "2 0 6.0"},
 		"sigtimedwait":                {`print(signal.sigtimedwait([signal.SIGUSR1], 5))`, "None 5.0"},
-		"semtimedop":                  {"s = libc.semget(0, 1, 0o600)\nprint(call(220, s, struct.pack('Hhh', 0, -1, 0), 1, words(5, 0)), libc.semctl(s, 0, 0))", "-1 0 5.0"},
-		"system calls for the time":   {"time.sleep(5); m, w = words(0, 0), words(0, 0); call(228, 1, m); call(96, w, 0)\nprint(m[0] - began, w[0] == call(201, 0) == time.time())", "5.0 True 5.0"},
+		"semtimedop":                  {"s = libc.semget(0, 1, 0o600)\nprint(call(SEMTIMEDOP, s, struct.pack('Hhh', 0, -1, 0), 1, words(5, 0)), libc.semctl(s, 0, 0))", "-1 0 5.0"},
+		"system calls for the time":   {"time.sleep(5); m, w = words(0, 0), words(0, 0); call(CLOCK_GETTIME, 1, m); call(GETTIMEOFDAY, w, 0)\nprint(m[0] - began, w[0] == (call(201, 0) if amd64 else libc.time(None)) == time.time())", "5.0 True 5.0"},
 		"no io_uring":                 {`print(ctypes.CDLL(None, use_errno=True).syscall(425, 8, words(*[0] * 15)), ctypes.get_errno())`, "-1 38 0.0"},
-		"the time stamp counter":      {counter + "first = ticks(); time.sleep(5)\nprint((ticks() - first) // 5_000_000)", fmt.Sprint(counterRate(), " 5.0")},
 		"a read of a socket":          {"a, b = socket.socketpair(); threading.Timer(2, b.send, (b'x',)).start(); os.read(a.fileno(), 1)", "2.0"},
 		"a file that a sleeper locks": {"a = open('/proc/self/fd/1'); b = open(a.name); libc.flock(a.fileno(), 2); threading.Timer(2, a.close).start(); libc.flock(b.fileno(), 2)", "2.0"},
 		"a named pipe":                {"p = os.readlink('/proc/self/fd/1') + '-pipe'; os.mkfifo(p); threading.Timer(2, os.open, (p, 1)).start(); open(p).close()", "2.0"},
-		"an ignored signal":           {child + `print(call(7, 0, 0, 5000))`, "0 5.0"},
-		"a handled signal":            {child + handler + "rest = words(0, 0)\nprint(call(35, words(5, 0), rest), rest[0])", "-1 3 2.0"},
+		"an ignored signal":           {child + `print(libc.poll(None, 0, 5000))`, "0 5.0"},
+		"a handled signal":            {child + handler + "rest = words(0, 0)\nprint(call(NANOSLEEP, words(5, 0), rest), rest[0])", "-1 3 2.0"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -226,7 +264,7 @@ func TestOffsets(t *testing.T) {
 	c := newClock(t)
 	began, outputs := c.Now(), map[time.Duration]func() string{}
 	for _, offset := range []time.Duration{-24 * time.Hour, 0, 15 * time.Second} {
-		outputs[offset] = start(t, c, offset, python(`call(230, 0, 1, words(libc.time(None) + 5, 0), 0); subprocess.run(["date", "+%s"])`)...)
+		outputs[offset] = start(t, c, offset, python(`call(CLOCK_NANOSLEEP, 0, 1, words(libc.time(None) + 5, 0), 0); subprocess.run(["date", "+%s"])`)...)
 	}
 	mustPass(t, c, 5*time.Second)
 	for offset, output := range outputs {
@@ -243,7 +281,7 @@ func TestJump(t *testing.T) {
 	c := newClock(t)
 	var output strings.Builder
 	command := python(`m = time.monotonic(); t = threading.Timer(20, lambda: print(round(time.monotonic() - m))); t.start()
-call(230, 0, 1, words(libc.time(None) + 100, 0), 0); print(round(time.monotonic() - m))`)
+call(CLOCK_NANOSLEEP, 0, 1, words(libc.time(None) + 100, 0), 0); print(round(time.monotonic() - m))`)
 	cmd := exec.Command(command[0], command[1:]...)
 	cmd.Stdout = &output
 	if err := c.Start(cmd); err != nil {
@@ -317,15 +355,18 @@ func TestTrouble(t *testing.T) {
 	for want, command := range map[string][]string{
 		"SO_RCVTIMEO":              python(`socket.socket().setsockopt(socket.SOL_SOCKET, socket.SO_RCVTIMEO, struct.pack("ll", 1, 0))`),
 		"timerfd_settime":          python(`libc.timerfd_settime(libc.timerfd_create(1, 0), 0, words(0, 0, 1, 0), None)`),
-		"timer_settime":            python("timer = words(0); call(222, 1, 0, timer); call(223, timer[0], 0, words(0, 0, 100, 0), 0)"),
-		"priority inheritance":     python(`call(202, words(0), 6, 0, words(1, 0))`),
+		"timer_settime":            python("timer = words(0); call(TIMER_CREATE, 1, 0, timer); call(TIMER_SETTIME, timer[0], 0, words(0, 0, 100, 0), 0)"),
+		"priority inheritance":     python(`call(FUTEX, words(0), 6, 0, words(1, 0))`),
 		"32-bit":                   python(`call(0x40000000 + 39)`),
 		"stopped by SIGSTOP":       python(`os.kill(os.getpid(), signal.SIGSTOP)`),
-		"a child that cannot be":   python(`call(56, 0x800000 | signal.SIGCHLD, 0, 0, 0, 0)`),
-		"cannot be traced":         python(`call(435, words(0x800000, 0, 0, 0, signal.SIGCHLD, 0, 0, 0), 64)`),
+		"a child that cannot be":   python(`call(CLONE, 0x800000 | signal.SIGCHLD, 0, 0, 0, 0)`),
+		"cannot be traced":         python(`call(CLONE3, words(0x800000, 0, 0, 0, signal.SIGCHLD, 0, 0, 0), 64)`),
 		"daemon, which is not on":  python(fmt.Sprintf(`socket.socket(socket.AF_UNIX).connect(%q)`, outside.Addr())),
 		"wait for the clock in a ": python("time.sleep(1); end = time.time() + 1\nwhile time.time() < end: pass"),
 	} {
+		if want == "32-bit" && runtime.GOARCH != "amd64" { // a 64-bit program has no such calls there
+			continue
+		}
 		t.Run(want, func(t *testing.T) {
 			t.Parallel()
 			c := newClock(t)
@@ -365,10 +406,10 @@ func TestOnlyChannelsLetAReaderSleep(t *testing.T) {
 	}
 	defer func() { _, _, _ = pipe.Close(), other.Close(), file.Close() }()
 	for line, want := range map[string]bool{
-		fmt.Sprintf("0 %#x 0x7f00 0x1", pipe.Fd()): true,
-		fmt.Sprintf("0 %#x 0x7f00 0x1", file.Fd()): false,
-		fmt.Sprintf("-1 %#x 0x7f00", pipe.Fd()):    false, // a page fault
-		"74 0x3 0x0 0x0":                           false, // fsync
+		fmt.Sprintf("%d %#x 0x7f00 0x1", unix.SYS_READ, pipe.Fd()): true,
+		fmt.Sprintf("%d %#x 0x7f00 0x1", unix.SYS_READ, file.Fd()): false,
+		fmt.Sprintf("-1 %#x 0x7f00", pipe.Fd()):                    false, // a page fault
+		fmt.Sprint(unix.SYS_FSYNC, " 0x3 0x0 0x0"):                 false,
 	} {
 		number, arguments := parseCall([]byte(line))
 		if got := new(tracer).waitsForProgram(&thread{id: os.Getpid()}, number, arguments); got != want {

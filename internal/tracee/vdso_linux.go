@@ -1,3 +1,5 @@
+//go:build amd64 || arm64
+
 package tracee
 
 import (
@@ -65,8 +67,6 @@ func findVDSO(pid int) (int64, error) {
 	return 0, fmt.Errorf("process %d has no vDSO: %w", pid, fs.ErrNotExist)
 }
 
-const jump, jumpSize = 0xe9, 5
-
 // Patch leads the clock functions of a stopped process to new code, and returns the address of that code. Some
 // kernels allow this only to the thread that traces the process. For any other, the error is EIO there.
 func (v VDSO) Patch(pid int, c Clocks) (codeAt int64, err error) {
@@ -90,7 +90,7 @@ func (v VDSO) Patch(pid int, c Clocks) (codeAt int64, err error) {
 	if _, err := memory.WriteAt(c.Code, codeAt); err != nil {
 		return 0, err
 	}
-	offsets := map[string]int{"__vdso_clock_gettime": c.ClockGettime, "__vdso_gettimeofday": c.Gettimeofday, "__vdso_time": c.Time}
+	offsets := map[string]int{symbolPrefix + "clock_gettime": c.ClockGettime, symbolPrefix + "gettimeofday": c.Gettimeofday, symbolPrefix + "time": c.Time}
 	next := nextInstructions(pid)
 	for _, symbol := range v.symbols {
 		offset, isClock := offsets[symbol.Name]
@@ -98,11 +98,11 @@ func (v VDSO) Patch(pid int, c Clocks) (codeAt int64, err error) {
 			continue
 		}
 		entry := base + int64(symbol.Value)
-		if slices.ContainsFunc(next, func(at int64) bool { return entry < at && at < entry+jumpSize }) {
+		code := jump(entry, codeAt+int64(offset))
+		if slices.ContainsFunc(next, func(at int64) bool { return entry < at && at < entry+int64(len(code)) }) {
 			return 0, fmt.Errorf("a thread has just entered %s", symbol.Name)
 		}
-		distance := codeAt + int64(offset) - (entry + jumpSize)
-		if _, err := memory.WriteAt(binary.LittleEndian.AppendUint32([]byte{jump}, uint32(distance)), entry); err != nil {
+		if _, err := memory.WriteAt(code, entry); err != nil {
 			return 0, err
 		}
 	}
