@@ -50,6 +50,8 @@ type Options struct {
 
 	// Progress is called after each schedule. line describes the state of the search.
 	Progress func(line func() string)
+	// Confirmed is called with each bug that fails the search, as soon as it counts. Its schedule is not yet the shortest.
+	Confirmed func(bug *Result)
 	Place
 }
 
@@ -90,6 +92,13 @@ func Search(ctx context.Context, o Options) (*Result, error) {
 	}
 	if o.Progress != nil {
 		plan.Progress = (&progress{Options: o, began: time.Now()}).show
+	}
+	if o.Confirmed != nil {
+		plan.Confirmed = func(early *search.Report) {
+			early.Machine = site.about
+			o.lookUp(early)
+			o.Confirmed(&Result{*early})
+		}
 	}
 	found, err := plan.Run(ctx)
 	if library, _ := libraries.OfCommand(plan.Subject.Command); library != nil && errors.Is(err, stepping.ErrHost) {

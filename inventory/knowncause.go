@@ -1,10 +1,8 @@
 package inventory
 
 import (
-	"slices"
 	"strings"
 
-	catalogue "lockchaos/libraries"
 	"lockchaos/libraries/bugs"
 	"lockchaos/results"
 )
@@ -21,20 +19,11 @@ func KnownCauseOn(nodes int) func(command []string, cause string) *results.Known
 }
 
 func knownCause(command []string, cause string, nodes int) *results.KnownBug {
-	host, _ := catalogue.OfCommand(command) // any other host has no record
-	if host == nil {
-		return nil
-	}
-	name, version, _ := strings.Cut(command[2], "@")
-	all := catalogue.All()
-	library := all[slices.IndexFunc(all, func(l catalogue.Library) bool { return l.Name == name })]
-	pkg := library.PackageOf(command[3])
-	for _, b := range bugs.Of(library.Ecosystem, pkg) {
-		mayHave := b.In(library.Ecosystem, pkg, version) != bugs.Absent && b.InForm(command[3])
-		ruledOut := b.Needs == bugs.EvenNodes && (nodes == 0 || nodes%2 == 1)
-		if !mayHave || ruledOut || !b.HasName(cause) {
+	for _, b := range bugs.OfHost(command, nodes, bugs.Unchecked) {
+		if !b.HasName(cause) {
 			continue
 		}
+		_, version, _ := strings.Cut(command[2], "@")
 		known := entryOf(b)
 		known.Remedy, known.Option = b.Remedy(version), b.Option
 		return known

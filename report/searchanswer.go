@@ -3,6 +3,7 @@ package report
 import (
 	"cmp"
 	"fmt"
+	"io"
 	"slices"
 	"strings"
 
@@ -105,7 +106,7 @@ func (a searchAnswer) entries(cuts int) (text string) {
 		if level == 0 || i == 0 {
 			text += "\n"
 		}
-		text += a.entry(i, b, level)
+		text += a.entry(fmt.Sprintf("%d. ", i+1), b, level)
 	}
 	if named != nil {
 		const mostChars = 400
@@ -114,8 +115,7 @@ func (a searchAnswer) entries(cuts int) (text string) {
 	return text
 }
 
-func (a searchAnswer) entry(i int, b results.Bug, cuts int) string {
-	head := fmt.Sprintf("%d. ", i+1)
+func (a searchAnswer) entry(head string, b results.Bug, cuts int) string {
 	name := b.Name
 	if b.Known.IsLimit() {
 		name = "A documented limit, " + name
@@ -149,6 +149,16 @@ func (a searchAnswer) trace(room int) string {
 	}
 	t := a.RunOf(all[0])
 	return "\nHow 1 happens (-v and the page show all):\n" + sequence.Text(t.BriefSteps(max(room, 3))) + "repeat: " + t.Repeat + "\n\n"
+}
+
+// Confirmed writes the bugs of a search that goes on, each with its short trace.
+func Confirmed(w io.Writer, d *Digest, width int) error {
+	a, text := newSearchAnswer(d, width), ""
+	for _, b := range d.Search().Bugs {
+		text += a.entry("Confirmed: ", b, 0) + sequence.Text(a.RunOf(b).BriefSteps(longestTrace)) + "\n"
+	}
+	_, err := io.WriteString(w, clean.Text(text))
+	return err
 }
 
 // reach says what was tried, with as many notes as fit.

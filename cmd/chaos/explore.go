@@ -25,6 +25,7 @@ import (
 	"lockchaos/report"
 	"lockchaos/report/clean"
 	"lockchaos/results"
+	"lockchaos/scenario"
 )
 
 // spareTime is how long a search without limits goes deeper than its verdict needs.
@@ -146,6 +147,7 @@ func (f *exploreFlags) explore(ctx context.Context, stdout io.Writer) error {
 	width, live := show.Terminal(stderr)
 	progress := report.NewStatus(stderr, live, width)
 	f.Progress, f.Place, f.Known = progress.Show, hostcmd.Place(ctx), inventory.KnownCauseOn(f.Nodes)
+	f.tellEarly(stderr, progress)
 	found, err := explore.Search(ctx, f.Options)
 	progress.Clear()
 	if found == nil && ctx.Err() != nil {
@@ -159,4 +161,22 @@ func (f *exploreFlags) explore(ctx context.Context, stdout io.Writer) error {
 		return exit.Harness(err)
 	}
 	return shown
+}
+
+// tellEarly prints bugs before the answer: the known ones before an installation, and the others when they are confirmed.
+func (f *exploreFlags) tellEarly(stderr io.Writer, progress *report.Status) {
+	if f.heading.World == scenario.Simulation { // its answer follows at once
+		return
+	}
+	checkHost := f.CheckHost
+	f.CheckHost = func(command []string) error {
+		show.KnownBugs(stderr, command, f.Nodes)
+		return checkHost(command)
+	}
+	f.Confirmed = func(bug *explore.Result) {
+		progress.Clear()
+		if err := show.ConfirmedBug(stderr, bug); err != nil {
+			fmt.Fprintln(stderr, "cannot show a bug before the answer:", err)
+		}
+	}
 }

@@ -3,6 +3,7 @@ package bugs
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"deps.dev/util/semver"
 
@@ -30,6 +31,23 @@ func Of(ecosystem, name string) (all []*Bug) {
 		}
 	}
 	return all
+}
+
+// OfHost returns the bugs with at least some reach in the library, version and form that the command of a host names.
+// 0 nodes stand for the usual number, which is odd.
+func OfHost(command []string, nodes int, least Reach) []*Bug {
+	host, _ := libraries.OfCommand(command) // any other host has no record
+	if host == nil {
+		return nil
+	}
+	name, version, _ := strings.Cut(command[2], "@")
+	all := libraries.All()
+	library := all[slices.IndexFunc(all, func(l libraries.Library) bool { return l.Name == name })]
+	pkg := library.PackageOf(command[3])
+	return slices.DeleteFunc(Of(library.Ecosystem, pkg), func(b *Bug) bool {
+		ruledOut := b.Needs == EvenNodes && (nodes == 0 || nodes%2 == 1)
+		return ruledOut || !b.InForm(command[3]) || b.In(library.Ecosystem, pkg, version) < least
+	})
 }
 
 func (b *Bug) affected(ecosystem, name string) *Affected {

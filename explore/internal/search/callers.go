@@ -8,6 +8,7 @@ import (
 
 	"lockchaos/explore/internal/stepping"
 	"lockchaos/results"
+	"lockchaos/scenario"
 )
 
 // CallersDepth stands for the generated callers where a number of deviations is expected.
@@ -41,8 +42,8 @@ func (c Callers) notes() (notes []string) {
 
 // levelWithCallers runs a level, and the generated callers if it is the last one that a verdict needs.
 //
-// In real time, the callers mostly wait for time to pass, so they run beside the level. With a time limit
-// they follow it, because the verdict comes first.
+// On real servers, the callers run beside the level, because each is new in its own way. With a time limit they
+// follow it, because the verdict comes first.
 func (s *search) levelWithCallers(ctx context.Context, depth int) {
 	if depth == verdictDepth && s.hasCallers() && s.canOverlap() {
 		set := s.fixedSet()
@@ -69,7 +70,7 @@ func callersShare(levels []*level, running int, took time.Duration) (share time.
 
 func (s *search) hasCallers() bool { return s.Callers && s.only.hasCallers() }
 
-func (s *search) canOverlap() bool { return s.For == 0 && s.Subject.InRealTime() }
+func (s *search) canOverlap() bool { return s.For == 0 && s.Subject.World != scenario.Simulation }
 
 // runCallers runs the fixed set of generated callers. If the search has a time limit and goes on, further
 // sets get half of the time that is left.

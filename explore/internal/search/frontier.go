@@ -12,9 +12,10 @@ type branch struct {
 	from      stepping.Schedule
 	next      []stepping.Deviation
 	inherited []heritage // see Job
+	scenes    []stepping.Scene
 }
 
-func (b branch) rest() branch { return branch{b.from, b.next[1:], b.inherited} }
+func (b branch) rest() branch { return branch{from: b.from, next: b.next[1:], inherited: b.inherited} }
 
 // place orders branches by their last deviation: first the plain situation, then early hosts and acts.
 func (b branch) place() []int {
@@ -56,7 +57,7 @@ func newQueues(branches []branch) (q queues) {
 		for rank, next := range parts[i] {
 			if len(next) > 0 {
 				mix(next)
-				q[rank] = append(q[rank], branch{b.from, next, b.inherited})
+				q[rank] = append(q[rank], branch{from: b.from, next: next, inherited: b.inherited})
 			}
 		}
 	}

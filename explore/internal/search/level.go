@@ -42,7 +42,10 @@ func (s *search) level(ctx context.Context, depth int, others ...*level) {
 	}
 	s.runLevels(ctx, append([]*level{l}, others...))
 	s.planned = l.deeper
-	if depth == 0 || l.deeper <= l.room {
+	switch {
+	case depth == 0:
+		s.kept = queues{anyOther: byNovelty(l.below)}
+	case l.deeper <= l.room:
 		s.kept = newQueues(l.below)
 	}
 	s.report.Levels = append(s.report.Levels, l.Level)
@@ -208,6 +211,20 @@ func (s *search) sight(c cause.Cause) {
 	}
 	if name := cmp.Or(c.Bug.Name, c.Name); !s.accepts(c) && !slices.Contains(s.found, name) {
 		s.found = append(s.found, name)
+		s.announce(c)
+	}
+}
+
+// announce passes the case of a cause to Search.Confirmed.
+func (s *search) announce(c cause.Cause) {
+	early := &Report{Subject: s.Subject, Started: s.report.Started, Levels: []results.Level{{NotRun: 1}}}
+	s.mu.Lock()
+	if i := s.report.find(pairOf(c)); i >= 0 {
+		early.Cases = []Case{s.report.Cases[i]}
+	}
+	s.mu.Unlock()
+	if s.Confirmed != nil && early.Cases != nil {
+		s.Confirmed(early)
 	}
 }
 
@@ -233,7 +250,7 @@ func (s *search) planSituations(l *level, f finished) {
 
 // branchOut plans the schedules that follow from f. inner is set if f has fewer deviations than its level.
 func (s *search) branchOut(l *level, f finished, inner bool) {
-	now := branch{from: f.job.Schedule, inherited: slices.Clip(f.job.inherited)}
+	now := branch{from: f.job.Schedule, inherited: slices.Clip(f.job.inherited), scenes: f.Scenes}
 	for _, c := range f.Faults {
 		now.inherited = append(now.inherited, heritage{pairOf(c).stem(), c.Risk})
 	}

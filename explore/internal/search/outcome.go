@@ -55,6 +55,7 @@ type Outcome struct {
 	Deeper     int                  `json:"deeper,omitempty"`     // number of deviations that lead to the next level
 	Situations []string             `json:"situations,omitempty"` // only without deviations
 	Can        *history.Abilities   `json:"can,omitempty"`        // the same
+	Scenes     []stepping.Scene     `json:"scenes,omitempty"`     // the same
 	Hosts      int                  `json:"hosts"`
 	RealTime   string               `json:"-"`                 // why the schedule did not run on the virtual clock
 	Repeats    []string             `json:"-"`                 // the reason of each run that the Runner has dropped, see Repeat
@@ -104,6 +105,7 @@ func Judge(job Job, r *stepping.Result) (*Outcome, error) {
 	}
 	if len(job.Deviations) == 0 {
 		o.Situations, o.Can = r.Situations, &r.Can
+		o.Scenes = r.Scenes
 	}
 	if job.Trace {
 		o.History = r.History.Bytes()

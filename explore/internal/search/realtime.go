@@ -81,6 +81,7 @@ func (s *search) withRealLease(job Job, short *Outcome) (*Outcome, error) {
 		return nil, err
 	}
 	o.Next, o.Deeper = short.Next, short.Deeper // the scout will run them
+	o.Scenes = short.Scenes
 	switch {
 	case o.Diverged:
 		o.Doubt = fmt.Sprintf("it showed %s with a lease of %s, but took other steps with the real lease", short.Faults[0].Name, s.Scout.Subject.TTL)

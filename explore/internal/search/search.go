@@ -37,6 +37,8 @@ type Search struct {
 	// Progress, if set, is called after each schedule with the state of its level. The depth of the
 	// generated callers is CallersDepth. found has the bugs that fail the search, in the order of their first sight.
 	Progress func(depth int, l results.Level, found []string)
+	// Confirmed, if set, gets each of these bugs at once, as a report with one case.
+	Confirmed func(*Report)
 
 	root *stepping.Schedule // replaces the situations, see Near
 

@@ -37,6 +37,8 @@ type Pool struct {
 	subject stepping.Subject
 
 	places chan *place // those that are free
+	// routine admits one first look for each place. So a run that confirms a finding need not queue behind all others.
+	routine chan struct{}
 	// apart has the one lane in which each host has its own process, and so its own wall clock. It is nil until it starts.
 	apart chan *lane
 
@@ -85,6 +87,7 @@ func NewPool(ctx context.Context, m *local.Machine, s stepping.Subject, lanes in
 		p.realTime = NewPool(ctx, m, s, lanes)
 	}
 	p.places = make(chan *place, cmp.Or(lanes, min(usual, mostLanes)))
+	p.routine = make(chan struct{}, cap(p.places))
 	for i := range cap(p.places) {
 		p.places <- &place{core: cores[i%len(cores)]}
 	}
@@ -159,6 +162,10 @@ func (p *Pool) playIn(ctx context.Context, kind laneKind, job search.Job) (*step
 	if kind == apartLane {
 		other = <-p.apart
 		defer func() { p.apart <- other }()
+	}
+	if isFirstLook := !job.Trace && !job.Exact && job.Mute == nil; isFirstLook && kind != apartLane {
+		p.routine <- struct{}{}
+		defer func() { <-p.routine }()
 	}
 	at := <-p.places
 	defer func() { p.places <- at }()

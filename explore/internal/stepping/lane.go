@@ -69,6 +69,8 @@ type Result struct {
 	History *history.History
 	// Next lists the deviations that can follow those of the schedule.
 	Next []Deviation
+	// Scenes is empty after a deviation.
+	Scenes []Scene
 	// Situations names all situations of this lock.
 	Situations []string
 	Can        history.Abilities

@@ -73,6 +73,7 @@ func (p *play) choose(h *actor, at string, list func(offer)) Deviation {
 func (p *play) chooseAt(at Point, list func(offer)) Deviation {
 	at = p.route.visit(at)
 	if p.route.ended() {
+		p.noteScene(at)
 		list(func(k Kind, sets ...NodeSet) {
 			if p.offers(k, at) {
 				p.route.offer(at, k, sets)
