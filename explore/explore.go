@@ -115,6 +115,9 @@ func Search(ctx context.Context, o Options) (*Result, error) {
 		found.Stopped = err.Error()
 	}
 	found.Baseline = baseline
+	if err == nil && isUsersHost(plan.Subject) {
+		plan.Locate(ctx, found)
+	}
 	o.lookUp(found)
 	if err == nil && o.For == 0 && plan.Scout == nil { // with the real lease in real time, a trial takes too long
 		o.tryRemedies(ctx, site, found)
@@ -124,11 +127,15 @@ func Search(ctx context.Context, o Options) (*Result, error) {
 
 // understand fits a plan to a host of the user. We know the keys and the leases of our own hosts.
 func (o Options) understand(ctx context.Context, site *site, plan *search.Search) (notes []string, err error) {
-	library, _ := libraries.OfCommand(plan.Subject.Command) // the plan has checked it
-	if library != nil || plan.Subject.System != locks.External {
+	if !isUsersHost(plan.Subject) {
 		return nil, nil
 	}
 	return plan.Understand(ctx, func() error { return site.equip(ctx, plan, o.Jobs) })
+}
+
+func isUsersHost(s stepping.Subject) bool {
+	library, _ := libraries.OfCommand(s.Command) // the plan has checked it
+	return library == nil && s.System == locks.External
 }
 
 func (o Options) plan() (search.Search, error) {

@@ -4,12 +4,15 @@ import (
 	"bytes"
 	"flag"
 	"fmt"
+	"os"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"lockchaos/explore/internal/search"
+	"lockchaos/explore/internal/stepping"
 	"lockchaos/history"
 	"lockchaos/internal/testtier"
 	"lockchaos/results"
@@ -44,6 +47,7 @@ func searchGenerated(t *testing.T, g generated, only string) *Result {
 		if !slices.Contains(strings.Fields(g.bugs), b.Name) {
 			t.Errorf("false entry %s, with the causes %s", b.Name, b.Causes)
 		}
+		expectSources(t, r.report.Faults(), b)
 	}
 	for _, c := range r.report.Cases {
 		if r.report.Subject.ByGrants && bytes.Contains(c.History, []byte(`"how":"set"`)) {
@@ -70,6 +74,34 @@ func expectMark(t *testing.T, c search.Case, call string) {
 	}
 	if marked := h.Events[c.Step-1]; string(marked.Do) != call {
 		t.Errorf("%s marks %q in the %s, want a step of the %s", c.Bug, marked.Text, marked.Do, call)
+	}
+}
+
+// expectSources checks the place of a bug, and that of each command in its trace, against the comments of the lock.
+func expectSources(t *testing.T, cases []search.Case, b results.Bug) {
+	t.Helper()
+	c := cases[slices.IndexFunc(cases, func(c search.Case) bool { return c.Bug == b.Name })]
+	h, err := history.ReadAll(bytes.NewReader(c.History), c.Bug)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if c.Step == 0 && b.File != "" || c.Step != 0 && h.Events[c.Step-1].Source != fmt.Sprintf("%s:%d, in %s", b.File, b.Line, b.Function) {
+		t.Errorf("%s has the place %s:%d, which is not that of its step %d", b.Name, b.File, b.Line, c.Step)
+	}
+	for _, e := range h.Events {
+		file, line, _ := stepping.SplitSource(e.Source)
+		if e.Code != history.CodeCommand || file == "" {
+			continue
+		}
+		text, err := os.ReadFile(file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		code := strings.Split(string(text), "\n")[line-1]
+		_, sends, _ := strings.Cut(code, " sends ")
+		if sends == "" || !regexp.MustCompile(sends).MatchString(e.Text+e.Script) {
+			t.Errorf("%q has the place %s: %s", e.Text, e.Source, code)
+		}
 	}
 }
 
@@ -105,6 +137,8 @@ func TestUnusualDesigns(t *testing.T) {
 	}{
 		"a key that stays, with a fixed lease": {redis + "store=marker lease=fixed", "", "contention,overrun", 4 * time.Second},
 		"a key with a prefix":                  {redis + "store=prefixed", "long-lease", "contention,overrun", time.Second},
+		"a hashed key, in a block that waits":  {redis + "name=hashed shape=waiting-block", "blind-release", "contention,overrun", time.Second},
+		"a waiter behind a fixed key":          {redis + "name=fixed shape=waiting-block", "idle-release", "contention,overrun", time.Second},
 		"a script that changes nothing":        {redis + "store=list", "idle-release", "contention,overrun", time.Second},
 		"errors without a record":              {redis + "store=marker", "no-reconnect", "contention,lost-reply", time.Second},
 		"pipelines in a time zone":             {postgres + "store=local-time take=pipeline renew=pipeline", "", "contention,pooler,read-only", time.Second},

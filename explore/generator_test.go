@@ -90,6 +90,7 @@ func generate(seed uint64, n int) generated {
 			g.mistake = mistakes[n/2%len(mistakes)]
 		}
 		if g.isPossible() {
+			g.choices = append(g.choices, "name="+pick("asked fixed hashed"), "shape="+pick("grant block waiting-block"))
 			return g
 		}
 	}

@@ -51,6 +51,9 @@ type Abilities struct {
 	TellsLoss bool `json:"tells_loss,omitempty"`
 	// Replica means that the host can use a master with a replica. A search then tries a failover.
 	Replica bool `json:"replica,omitempty"`
+	// Block means that the host runs its work inside the lock, and cannot see the tries or the renewals. A search
+	// then counts the lease of each grant that is not exact.
+	Block bool `json:"block,omitempty"`
 
 	// Key is the key of the lock, in which {lock} stands for its name. It is empty if the name is the key.
 	Key string `json:"key,omitempty"`
@@ -89,6 +92,8 @@ func (a Abilities) Validate() error {
 		return errors.New("it has read_in_write, which also needs read and reentry")
 	case a.Downgrade && !a.ReadInWrite:
 		return errors.New("it has downgrade, which also needs read_in_write")
+	case a.Block && (a.Wait || a.Reentry || a.Read || a.TTL || a.Names || a.Cancel || a.CancelAny || a.ReleaseTwice || a.Ends):
+		return errors.New("a block cannot have wait, reentry, read, ttl, names, cancel, cancel_any, release_twice or ends: remove it, or use serve. A block may wait without any ability")
 	case a.Endless && !a.Wait:
 		return errors.New("it has endless, which also needs wait")
 	}

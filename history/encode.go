@@ -37,6 +37,7 @@ func appendEvent(b []byte, e *Event) []byte {
 	b = text(b, "code", e.Code)
 	b = text(b, "text", e.Text)
 	b = text(b, "script", e.Script)
+	b = text(b, "source", e.Source)
 	if e.Fault != nil {
 		b = append(b, `,"fault":`...)
 		step, _ := json.Marshal(e.Fault) // cannot fail: it holds only strings and finite numbers

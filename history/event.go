@@ -106,6 +106,8 @@ type Event struct {
 	Text string `json:"text,omitempty"`
 	// Script is the Lua script that the command in a Note runs. Value is then its number of keys.
 	Script string `json:"script,omitempty"`
+	// Source is the place in the host's code that a Note comes from, as in "locks/redis.py:48, in release".
+	Source string `json:"source,omitempty"`
 
 	Fault *FaultStep `json:"fault,omitempty"`
 	// Change describes how Lock changed on Node (record). Owner is then the owner value after the

@@ -261,7 +261,7 @@ func (c *Client) event(b []byte) error {
 	if e.ofVersion1() {
 		return nil
 	}
-	if e.Event != EventLost {
+	if e.Event != EventLost && e.Event != EventRaised {
 		return fmt.Errorf("%w: unknown event in %s", ErrProtocol, excerpt.Of(b))
 	}
 	if c.events != nil {

@@ -84,6 +84,8 @@ type Init struct {
 	KeyPrefix string `json:"key_prefix,omitempty"`
 	// Stepped is set by chaos explore. The host then passes on a grant even if its lease is over.
 	Stepped bool `json:"stepped,omitempty"`
+	// Sources asks the host to name the sender of each command, and to send EventRaised.
+	Sources bool `json:"sources,omitempty"`
 	// Seed is the seed for the random values of the host. The same seed gives the same values.
 	Seed    int64          `json:"seed"`
 	Options map[string]any `json:"options,omitempty"`
@@ -155,6 +157,9 @@ func (e *Error) Error() string { return fmt.Sprintf("%s: %s", e.Code, e.Text) }
 // EventLost reports the loss of a grant that the host noticed by itself, not through a request.
 const EventLost = "lost"
 
+// EventRaised reports an exception that has ended a thread or a task. Its Text is the type of the exception.
+const EventRaised = "raised"
+
 // Event is a line of a host that is not a reply.
 type Event struct {
 	Event string `json:"event"`
@@ -162,6 +167,8 @@ type Event struct {
 	Grant int64  `json:"grant,omitempty"`
 	Lock  string `json:"lock,omitempty"`
 	Text  string `json:"text,omitempty"`
+	// Source is the place of EventRaised in the host's code.
+	Source string `json:"source,omitempty"`
 }
 
 // Host is a lock client as the harness sees it. Do may be called concurrently. It returns an error

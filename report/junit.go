@@ -37,6 +37,8 @@ type junitCase struct {
 	Class   string        `xml:"classname,attr"`
 	Name    string        `xml:"name,attr"`
 	Time    string        `xml:"time,attr"`
+	File    string        `xml:"file,attr,omitempty"`
+	Line    int           `xml:"line,attr,omitempty"`
 	Failure *junitTrouble `xml:"failure,omitempty"`
 	Error   *junitTrouble `xml:"error,omitempty"`
 	Skipped *junitTrouble `xml:"skipped,omitempty"`
@@ -76,6 +78,7 @@ func (all *junitSuites) addRuns(prefix string, d *Digest) {
 		if b := t.bug(); b != nil { // its name stays when its causes change
 			suite = t.Manifest.Lock
 			c.Class, c.Name = clean.Line(t.World+"."+suite, maxWords), clean.Line(b.Name, maxWords)
+			c.File, c.Line = clean.Line(b.File, maxWords), b.Line
 		}
 		all.add(prefix+clean.Line(suite, maxWords), c, t.Took.Seconds())
 	}

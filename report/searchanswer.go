@@ -123,12 +123,23 @@ func (a searchAnswer) entry(head string, b results.Bug, cuts int) string {
 	line := func(head, text string) string { return hanging(a.width, head, 3, clean.Line(text, maxWords)) }
 	switch cuts {
 	case 0:
-		return line(head, name+": "+b.Harm+". "+b.Summary+knownAs(b)) + line("   ", "It takes: "+b.Takes+".") + line("   ", "To do: "+b.Remedy)
+		return line(head, name+": "+b.Harm+". "+b.Summary+codeOf(b)+knownAs(b)) + line("   ", "It takes: "+b.Takes+".") + line("   ", "To do: "+b.Remedy)
 	case 1:
-		return line(head, name+": "+b.Harm+". "+b.Summary+" It takes: "+b.Takes+". "+b.Remedy)
+		return line(head, name+": "+b.Harm+". "+b.Summary+codeOf(b)+" It takes: "+b.Takes+". "+b.Remedy)
 	}
 	remedy, _, _ := strings.Cut(b.Remedy, ". ")
 	return line(head, name+": "+b.Harm+". It takes: "+b.Takes+". "+strings.TrimSuffix(remedy, ".")+".")
+}
+
+// codeOf names the place of a bug in the user's code, if that is known.
+func codeOf(b results.Bug) string {
+	switch {
+	case b.File == "":
+		return ""
+	case b.Function == "":
+		return fmt.Sprintf(" See %s:%d.", b.File, b.Line)
+	}
+	return fmt.Sprintf(" See %s:%d, in %s.", b.File, b.Line, b.Function)
 }
 
 func knownAs(b results.Bug) string {

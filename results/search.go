@@ -41,6 +41,11 @@ type Bug struct {
 	Harm   string `json:"harm"`
 	Takes  string `json:"takes"`
 	Remedy string `json:"remedy"`
+	// File, Line and Function name the wrong command in the user's code. The
+	// path is relative. They are absent if the place is unknown.
+	File     string `json:"file,omitempty"`
+	Line     int    `json:"line,omitempty"`
+	Function string `json:"function,omitempty"`
 	// Count adds up the schedules of its causes. One schedule can have several. The lists describe all of them.
 	Count    int      `json:"count"`
 	Causes   []string `json:"causes"`

@@ -144,6 +144,9 @@ func (l *activeRun) hostError(err error, starting bool) error {
 // heard records an event that a host process sent by itself. A process can run several hosts as
 // threads: first is the session of the first thread. An event without a grant concerns all threads.
 func (l *activeRun) heard(first *session, e host.Event) {
+	if e.Event == host.EventRaised { // only a search asks for it
+		return
+	}
 	list := []*session{first}
 	if first == l.sessions[0] {
 		list = l.sessions[:max(1, l.Scenario.Threads)]

@@ -29,12 +29,13 @@ func TestExplorePostgres(t *testing.T) {
 	testtier.Rest(t, testtier.Languages)
 	t.Parallel()
 	advisory := []string{
-		"lease(ACQUIRE)", `lease("SELECT WHERE pg_try_advisory_lock(hashtext(%(name)s))")`,
-		"changes_row(RELEASE, values), lambda: lease(EXTEND))", `changes_row("SELECT WHERE pg_advisory_unlock(hashtext(%(name)s))", values))`,
+		"changes_row(ACQUIRE", `changes_row("SELECT WHERE pg_try_advisory_lock(hashtext(%(name)s))"`,
+		"changes_row(RELEASE", `changes_row("SELECT WHERE pg_advisory_unlock(hashtext(%(name)s))"`,
+		", lease.extend", "",
 	}
 	racy := []string{
 		" WHERE locks.until <= clock_timestamp()", "",
-		"if not lease(ACQUIRE)", `if database.changes_row("SELECT FROM locks WHERE name = %(name)s AND until > clock_timestamp()", values) or not lease(ACQUIRE)`,
+		"if not lease.acquire()", `if database.changes_row("SELECT FROM locks WHERE name = %(name)s AND until > clock_timestamp()", lease.values) or not lease.acquire()`,
 	}
 	for name, c := range map[string]struct {
 		changes []string
@@ -43,7 +44,7 @@ func TestExplorePostgres(t *testing.T) {
 		says    []string
 	}{
 		"a row":               {nil, "overstayer,contention,lost-reply,session-end,pooler,time-zone", 0, []string{": no bug found.", "PostgreSQL"}},
-		"a blind release":     {[]string{` AND owner = %(owner)s"` + "\n", "\"\n"}, "overstayer", 1, []string{": 1 bug.", "release-ignores-owner: two holders", "DELETE locks WHERE name", "1 row"}},
+		"a blind release":     {[]string{` AND owner = %(owner)s"` + "\n", "\"\n"}, "overstayer", 1, []string{": 1 bug.", "release-ignores-owner: two holders", "DELETE locks WHERE name", "1 row", "← my_lock.py:", ", in release"}},
 		"a session":           {advisory, "contention,pooler", 1, []string{": 1 bug.", "lock-trusts-session: two holders", "PgBouncer"}},
 		"a session that ends": {advisory, "contention,session-end", 0, []string{"no bug found", "this lock ends with its session"}},
 		"no table":            {[]string{"database.changes_row(TABLE)", "pass"}, "contention", 64, []string{"its acquire fails without any fault", `relation "locks" does not exist`}},

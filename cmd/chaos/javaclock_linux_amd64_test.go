@@ -18,7 +18,7 @@ func TestJavaAvoidsTheTimeStampCounter(t *testing.T) {
 	t.Parallel()
 	build := t.TempDir()
 	write(t, filepath.Join(build, "manifest"), "Premain-Class: FlagAgent\n")
-	compile := exec.Command("sh", "-ec", `javac -d "$0" testdata/FlagAgent.java ../../examples/hosts/Hostkit.java ../../examples/hosts/MyLock.java
+	compile := exec.Command("sh", "-ec", `javac -d "$0" testdata/FlagAgent.java ../../examples/hosts/Hostkit*.java ../../examples/hosts/MyLock.java
 		jar cfm "$0/agent.jar" "$0/manifest" -C "$0" FlagAgent.class`, build)
 	if out, err := compile.CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)

@@ -23,6 +23,8 @@ public class Hostkit {
 		/** Returns the address of the replica of the only node, or "". */
 		public String replica() { return field(line, "replica"); }
 
+		public String redisUrl() { return "redis://" + ":" + password + "@" + nodes.split(",")[0]; }
+
 		/** Returns the address of PostgreSQL for its JDBC driver. With a standby, it leads to the primary. */
 		public String jdbcUrl() { return "jdbc:postgresql://" + nodes + "/template1?user=postgres&sslmode=disable&targetServerType=primary&password=" + password; }
 
@@ -70,6 +72,9 @@ public class Hostkit {
 
 		/** After a wait, returns the System.nanoTime() before the last try. */
 		default Long since() { return null; }
+
+		/** Takes the action that reports a loss at once. */
+		default void onAbandon(Runnable report) {}
 	}
 
 	private static class Held {
@@ -133,7 +138,9 @@ public class Hostkit {
 			this.open = open;
 		}
 
-		boolean runsAtOnce(String line) { return Boolean.TRUE.equals(can.get("threads")) && !field(line, "thread").isEmpty(); }
+		boolean runsAtOnce(String line) { return (Boolean.TRUE.equals(can.get("threads")) || isBlock()) && !field(line, "thread").isEmpty(); }
+
+		boolean isBlock() { return Boolean.TRUE.equals(can.get("block")); }
 
 		ExecutorService thread(String name) { return threads.computeIfAbsent(name, t -> Executors.newSingleThreadExecutor()); }
 
@@ -147,7 +154,7 @@ public class Hostkit {
 					init = new Init(field(line, "host"), field(line, "nodes"), field(line, "password"),
 							number(line, "ttl_ms", 0), field(line, "discipline").equals("checks-lease"), line, new CopyOnWriteArrayList<>());
 					library = open.open(init);
-					if (!init.nodes.isEmpty()) warmUp(field(line, "key_prefix") + "warm-up-" + init.host);
+					if (!init.nodes.isEmpty() && !isBlock()) warmUp(field(line, "key_prefix") + "warm-up-" + init.host); // a block may wait for ever
 					StringJoiner fields = new StringJoiner(",", ",\"can\":{", "}").setEmptyValue("");
 					can.forEach((name, value) -> fields.add(quoted(name) + ":" + (value instanceof String s ? quoted(s) : value)));
 					reply = fields.toString();
@@ -163,6 +170,8 @@ public class Hostkit {
 					h.ask = new Ask(0, ask.read, ask.ttlMs);
 					h.end = Objects.requireNonNullElse(h.grant.since(), began) + ask.ttlMs * 1_000_000;
 					held.put(id, h);
+					Held granted = h;
+					h.grant.onAbandon(() -> abandon(id, granted));
 					reply = ",\"owner\":" + quoted(h.grant.owner()) + ",\"token\":" + h.grant.token() + h.left();
 					if (h.grant.since() != null || h.grant.lost() != null) reply += ",\"exact\":true";
 					if (h.grant.lost() != null && !Boolean.TRUE.equals(can.get("silent_loss"))) watch(id, h);
@@ -186,7 +195,8 @@ public class Hostkit {
 					if (!in(thread, (downgrades ? outer : inner)::release)) code = "lost";
 				}
 				case "check" -> { // does not query the servers
-					if (h.lost() || init.checksLease && h.grant.lost() == null && h.end <= System.nanoTime()) code = "lost";
+					boolean searchCounts = isBlock() && field(init.line, "stepped").equals("true");
+					if (h.lost() || init.checksLease && !searchCounts && h.grant.lost() == null && h.end <= System.nanoTime()) code = "lost";
 					reply = h.left();
 				}
 				case "release" -> {
@@ -336,6 +346,11 @@ public class Hostkit {
 		throw new UnsupportedOperationException("this version has no method " + name);
 	}
 
+	private static void abandon(String id, Held h) {
+		if (!h.over) say("{\"event\":\"lost\",\"grant\":" + id + "}");
+		h.over = true;
+	}
+
 	/** Sends an event when the library notices that a lock is lost. */
 	private static void watch(String id, Held h) {
 		Thread t = new Thread(() -> {
@@ -354,9 +369,14 @@ public class Hostkit {
 		}
 	}
 
+	private static final PrintStream OUTPUT = System.out;
+
+	/** Sends all that the lock prints to standard error, because standard output belongs to chaos. */
+	public static void divertOutput() { System.setOut(System.err); }
+
 	private static synchronized void say(String message) {
-		System.out.println(message);
-		System.out.flush();
+		OUTPUT.println(message);
+		OUTPUT.flush();
 	}
 
 	private static final Pattern UNQUOTABLE = Pattern.compile("[\"\\\\\\p{Cntrl}]");

@@ -16,11 +16,42 @@
 // clients: true lets one process call open for several hosts. With threads: true, two calls can be under
 // way at once. With endless: true, a wait_ms of ENDLESS stands for no limit. With cancel: true, signal in
 // the second argument may abort an acquire.
+//
+// For withLock(name, work), see hostkit_block.cjs.
 'use strict';
 const crypto = require('crypto');
 const readline = require('readline');
 
 const ENDLESS = 3600000;
+
+const write = process.stdout.write.bind(process.stdout);
+
+/** Sends all that the lock prints to standard error, because standard output belongs to chaos. */
+function divertOutput() {
+  process.stdout.write = process.stderr.write.bind(process.stderr);
+}
+
+/** @typedef {{nodes: string[], password?: string, ttl_ms: number, sources?: boolean}} Init */
+
+/** @param {Init} init */
+function redisUrl(init) {
+  return 'redis://' + `:${init.password ?? ''}@${init.nodes[0]}`;
+}
+
+/** @param {Init} init */
+function postgresUrl(init) {
+  return 'postgresql://postgres' + `:${init.password}@${init.nodes[0]}/template1`;
+}
+
+/**
+ * Lets hostkit_source.cjs name the sender of each command, if chaos asks for that and the file is there.
+ * @param {Init} init
+ * @param {(message: object) => void} say
+ */
+function nameSources(init, say) {
+  const file = `${__dirname}/hostkit_source.cjs`;
+  if (init.sources && require('fs').existsSync(file)) require(file).install(init, say);
+}
 
 class No extends Error {} // another host holds the lock, or this grant has lost it
 class TooLate extends Error {} // the lock was granted, but its lease was already over
@@ -59,7 +90,7 @@ function seeded(seed) {
 function client(open, refusals, can) {
   const grants = new Map(), cancels = new Map();
   let init, acquire;
-  const say = (message) => process.stdout.write(JSON.stringify(message) + '\n');
+  const say = (message) => write(JSON.stringify(message) + '\n');
   const now = () => performance.now();
   const left = (g) => (g.lost ? {} : { validity_ms: Math.max(0, g.end - now()) });
   const lost = (g) => g.over || Boolean(g.lost && g.lost());
@@ -67,6 +98,7 @@ function client(open, refusals, can) {
     async init(r) {
       init = r.init;
       if (init.options?.own_timeouts) Math.random = seeded(`${init.seed} ${init.host}`); // so a schedule repeats
+      nameSources(init, say);
       acquire = await open(init);
       return { can };
     },
@@ -82,6 +114,7 @@ function client(open, refusals, can) {
       const g = { ...given, end: (given.since || began) + asked.ttl_ms, over: false, asked, inner: [] };
       grants.set(r.id, g);
       if (g.lost) watch(r.id, g);
+      if (can?.block) g.abandoned.then(() => abandon(r.id, g));
       return { owner: g.owner, token: g.token, ...left(g), exact: Boolean(g.since || g.lost) || undefined };
     },
     async cancel(r) {
@@ -106,7 +139,8 @@ function client(open, refusals, can) {
     },
     async check(r) { // does not query the servers
       const g = grants.get(r.grant);
-      const late = init.discipline === 'checks-lease' && !g.lost && g.end <= now();
+      const counts = init.discipline === 'checks-lease' && !(init.stepped && can?.block); // a search counts for a block
+      const late = counts && !g.lost && g.end <= now();
       if (lost(g) || late) throw new No('the lock was lost');
       return left(g);
     },
@@ -119,6 +153,10 @@ function client(open, refusals, can) {
       for (const g of grants.values()) g.over = true;
     },
   };
+  function abandon(id, g) {
+    if (!g.over) say({ event: 'lost', grant: id });
+    g.over = true;
+  }
   function watch(id, g) {
     if (g.over) return;
     if (g.lost()) say({ event: 'lost', grant: id });
@@ -153,4 +191,4 @@ function serve(open, ...more) {
   });
 }
 
-module.exports = { serve, No, TooLate, Unsupported, ENDLESS };
+module.exports = { serve, No, TooLate, Unsupported, ENDLESS, redisUrl, postgresUrl, divertOutput, nameSources };

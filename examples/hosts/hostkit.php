@@ -72,7 +72,8 @@ function serve(callable $open, string|array ...$more): void
                 if (hostkit_is_no($release(), 'release')) throw new No('the lock was lost');
                 return [];
             case 'check': // does not query the servers
-                $late = $init['discipline'] === 'checks-lease' && $g->end <= $now();
+                $searchCounts = isset($init['stepped'], $can['block']);
+                $late = $init['discipline'] === 'checks-lease' && !$searchCounts && $g->end <= $now();
                 if ($g->over || $late || $g->lost && ($g->lost)()) throw new No('the lock was lost');
                 return $left($g);
             case 'release':

@@ -16,7 +16,7 @@ import (
 	"lockchaos/internal/input"
 )
 
-//go:embed hostkit.cjs hostkit.php hostkit.py Hostkit.java my_lock.py my_lock.php MyLock.java gohost starter postgres
+//go:embed hostkit*.cjs hostkit*.php hostkit*.py Hostkit*.java my_lock.py my_lock.php MyLock.java gohost starter postgres
 var kitFiles embed.FS
 
 // Kit is a working example that needs nothing but its language.
@@ -35,7 +35,7 @@ type Kit struct {
 func (k Kit) With(dir string, files map[string][]byte) Kit {
 	with := Kit{Name: k.Name, files: map[string]string{}, own: map[string][]byte{}}
 	for name, source := range k.files {
-		if name != k.Example {
+		if slices.Contains(slices.Concat(pythonKit, nodeKit, phpKit, javaKit, goKit), source) {
 			with.files[filepath.Join(dir, filepath.Base(name))] = source
 		}
 	}
@@ -59,22 +59,40 @@ func (k Kit) Contents() (map[string][]byte, error) {
 	return all, nil
 }
 
+// The files that each host of a language gets.
+var (
+	pythonKit = []string{"hostkit.py", "hostkit_block.py", "hostkit_source.py"}
+	nodeKit   = []string{"hostkit.cjs", "hostkit_block.cjs", "hostkit_source.cjs"}
+	phpKit    = []string{"hostkit.php", "hostkit_block.php"}
+	javaKit   = []string{"Hostkit.java", "HostkitBlock.java"}
+	goKit     = []string{"gohost/hostkit.go", "gohost/hostkit_block.go"}
+)
+
+// filesIn returns the value of Kit.files for a kit and its example in one folder.
+func filesIn(dir string, kit []string, example ...string) map[string]string {
+	files := map[string]string{}
+	for _, source := range slices.Concat(kit, example) {
+		files[filepath.Join(dir, filepath.Base(source))] = source
+	}
+	return files
+}
+
 // Kits lists the kits of chaos init.
 func Kits() []Kit {
 	return []Kit{
 		{Name: "python", Example: "my_lock.py", Command: "python3 my_lock.py",
-			files: map[string]string{"my_lock.py": "my_lock.py", "hostkit.py": "hostkit.py"}},
+			files: filesIn("", pythonKit, "hostkit_redis.py", "my_lock.py")},
 		// The ending .cjs also works in a project of ES modules.
 		{Name: "node", Example: "my_lock.cjs", Command: "node my_lock.cjs",
-			files: map[string]string{"my_lock.cjs": "starter/my_lock.cjs", "hostkit.cjs": "hostkit.cjs"}},
+			files: filesIn("", nodeKit, "hostkit_redis.cjs", "starter/my_lock.cjs")},
 		{Name: "php", Example: "my_lock.php", Command: "php my_lock.php",
-			files: map[string]string{"my_lock.php": "my_lock.php", "hostkit.php": "hostkit.php"}},
-		{Name: "java", Example: "MyLock.java", Build: "javac -d build Hostkit.java MyLock.java",
+			files: filesIn("", phpKit, "hostkit_redis.php", "my_lock.php")},
+		{Name: "java", Example: "MyLock.java", Build: "javac -d build Hostkit*.java MyLock.java",
 			Command: "java -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -cp build MyLock",
-			files:   map[string]string{"MyLock.java": "MyLock.java", "Hostkit.java": "Hostkit.java"}},
+			files:   filesIn("", javaKit, "HostkitRedis.java", "MyLock.java")},
 		// A folder of its own keeps package main apart from the user's package.
 		{Name: "go", Example: "lockhost/my_lock.go", Build: "go build -o lockhost/host lockhost/*.go", Command: "lockhost/host",
-			files: map[string]string{"lockhost/my_lock.go": "gohost/my_lock.go", "lockhost/hostkit.go": "gohost/hostkit.go"}},
+			files: filesIn("lockhost", goKit, "gohost/hostkit_redis.go", "gohost/my_lock.go")},
 		{Name: "scenario", Example: "my-scenario.yaml", files: map[string]string{"my-scenario.yaml": "starter/my-scenario.yaml"}},
 	}
 }
@@ -85,13 +103,13 @@ func PostgresKits() []Kit {
 	return []Kit{
 		{Name: "python", Nodes: "postgres", Example: "my_lock.py", Command: "venv/bin/python my_lock.py",
 			Build: "python3 -m venv venv && venv/bin/pip install -q psycopg2-binary",
-			files: map[string]string{"my_lock.py": "postgres/my_lock.py", "hostkit.py": "hostkit.py"}},
+			files: filesIn("", pythonKit, "postgres/hostkit_postgres.py", "postgres/my_lock.py")},
 		{Name: "java", Nodes: "postgres", Example: "MyLock.java", Command: "java -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -cp build:lib/* MyLock",
-			Build: "mvn -B -q org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy -Dartifact=" + driver + " -DoutputDirectory=lib && javac -d build Hostkit.java MyLock.java",
-			files: map[string]string{"MyLock.java": "postgres/MyLock.java", "Hostkit.java": "Hostkit.java"}},
+			Build: "mvn -B -q org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy -Dartifact=" + driver + " -DoutputDirectory=lib && javac -d build Hostkit*.java MyLock.java",
+			files: filesIn("", javaKit, "postgres/HostkitPostgres.java", "postgres/MyLock.java")},
 		{Name: "go", Nodes: "postgres", Example: "lockhost/my_lock.go", Command: "lockhost/host",
 			Build: "(cd lockhost && go mod init lockhost && go mod tidy && go build -o host)",
-			files: map[string]string{"lockhost/my_lock.go": "postgres/my_lock.go", "lockhost/hostkit.go": "gohost/hostkit.go"}},
+			files: filesIn("lockhost", goKit, "postgres/my_lock.go")},
 	}
 }
 

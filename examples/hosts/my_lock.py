@@ -1,55 +1,68 @@
-"""A lock on one Redis, with a lease and a fencing token. To test your own, replace the class Lock."""
-import secrets, socket, time
-from hostkit import Grant, TooLate, serve
+"""A lock on one Redis, with a lease and a fencing token.
 
+To test your own, let the class Lock call it. For a with block or a decorator, see hostkit_block.py.
+"""
+from __future__ import annotations
+
+import secrets
+import time
+from typing import Any
+
+from hostkit import Grant, TooLate, serve
+from hostkit_redis import Redis
+
+# The token must be created together with the lock.
 ACQUIRE = """if not redis.call("SET", KEYS[1], ARGV[1], "NX", "PX", ARGV[2]) then return 0 end
-return redis.call("INCR", KEYS[1] .. ":token")"""  # the token must be created together with the lock
+return redis.call("INCR", KEYS[1] .. ":token")"""
 EXTEND = 'return redis.call("GET", KEYS[1]) == ARGV[1] and redis.call("PEXPIRE", KEYS[1], ARGV[2]) or 0'
 RELEASE = 'return redis.call("GET", KEYS[1]) == ARGV[1] and redis.call("DEL", KEYS[1]) or 0'
 
+
+class Lease:
+    """One owner's claim to a key. Its time counts from each request, because a reply may come late."""
+
+    def __init__(self, redis: Redis, key: str, ttl_ms: int) -> None:
+        self.redis = redis
+        self.key = key
+        self.ttl_ms = ttl_ms
+        self.owner = secrets.token_hex(16)
+
+    def acquire(self) -> int | None:
+        """Returns the fencing token, or None if the lock is busy."""
+        deadline = time.monotonic() + self.ttl_ms / 1000
+        token = self.redis.eval(ACQUIRE, self.key, self.owner, self.ttl_ms)
+        if token == 0:
+            return None
+        if time.monotonic() >= deadline:
+            raise TooLate
+        return token
+
+    def extend(self) -> bool:
+        """Returns False if the lock was lost."""
+        deadline = time.monotonic() + self.ttl_ms / 1000
+        extended = self.redis.eval(EXTEND, self.key, self.owner, self.ttl_ms) == 1
+        return extended and time.monotonic() < deadline
+
+    def release(self) -> bool:
+        """Returns False if the lock was lost."""
+        return self.redis.eval(RELEASE, self.key, self.owner) == 1
+
+
 class Lock:
-    def __init__(self, init, redis=None):
+    """Connects the lock to chaos."""
+
+    def __init__(self, init: dict[str, Any], redis: Redis | None = None) -> None:
         self.ttl = int(init["ttl_ms"])
         timeout = max(1, self.ttl / 1000)  # a client that gives up within the lease must also release the lock
         self.redis = redis or Redis(init["nodes"][0], init.get("password"), timeout)
 
-    def acquire(self, name):
-        owner, end = secrets.token_hex(16), time.monotonic() + self.ttl / 1000
-        ask = lambda script: self.redis.eval(script, name, owner, self.ttl)
-        token = ask(ACQUIRE)
-        if token == 0: return None
-        if time.monotonic() >= end: raise TooLate
-        def extend() -> bool:
-            end = time.monotonic() + self.ttl / 1000
-            return ask(EXTEND) == 1 and time.monotonic() < end  # the reply may come after the new lease
-        return Grant(lambda: ask(RELEASE) == 1, extend, owner=owner, token=token)
+    def acquire(self, name: str) -> Grant | None:
+        lease = Lease(self.redis, name, self.ttl)
+        token = lease.acquire()
+        if token is None:
+            return None
+        return Grant(lease.release, lease.extend, owner=lease.owner, token=token)
 
-class Redis:
-    """A small client without dependencies. Use a real one for your lock."""
-    def __init__(self, address, password, timeout: float = 1):
-        self.address, self.password, self.timeout, self.connection = address, password, timeout, None
 
-    def master(self): return self.address
-
-    def eval(self, script, key, *words):
-        try:
-            self.connection = self.connection or self.connect(self.master())
-            return int(self.ask("EVAL", script, 1, key, *words)[1:])
-        except (OSError, ValueError):
-            self.connection = None  # otherwise a late reply would be read as the next one
-            raise
-
-    def connect(self, address):
-        host, port = address.rsplit(":", 1)
-        self.connection = socket.create_connection((host, port), timeout=self.timeout)
-        if self.password: self.ask("AUTH", self.password)
-        return self.connection
-
-    def ask(self, *words):
-        words = [str(word).encode() for word in words]
-        self.connection.sendall(b"*%d\r\n" % len(words) + b"".join(b"$%d\r\n%s\r\n" % (len(w), w) for w in words))
-        answer = self.connection.makefile("rb").readline().decode()
-        if answer[:1] not in (":", "+"): raise ConnectionError(answer or "the node closed the connection")
-        return answer
-
-if __name__ == "__main__": serve(lambda init: Lock(init).acquire)
+if __name__ == "__main__":
+    serve(lambda init: Lock(init).acquire)

@@ -11,7 +11,8 @@ type Step struct {
 	Nodes        []string
 	Words, Reply string
 	Deviation    bool
-	Here         bool // the finding happens at this step
+	Here         bool   // the finding happens at this step
+	Source       string // see history.Event
 
 	First, Last int64 // its events
 

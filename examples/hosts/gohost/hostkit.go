@@ -9,7 +9,9 @@ import (
 	"errors"
 	"hash/crc32"
 	"math/rand"
+	"net/url"
 	"os"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -27,6 +29,18 @@ type Init struct {
 	Stepped    bool // chaos explore passes the commands on one at a time
 	Options    map[string]any
 }
+
+// PostgresURL returns the address of PostgreSQL. With a standby, it leads to the primary.
+func (i Init) PostgresURL() string {
+	address := url.URL{Scheme: "postgres", User: url.UserPassword("postgres", i.Password), Host: strings.Join(i.Nodes, ","), Path: "template1", RawQuery: "sslmode=disable"}
+	if len(i.Nodes) > 1 {
+		address.RawQuery += "&target_session_attrs=read-write"
+	}
+	return address.String()
+}
+
+// TTL returns the lease that the run asks for.
+func (i Init) TTL() time.Duration { return millis(i.TTLMS) }
 
 // Ask says how to take the lock. Wait and Read are set only for a lock that announces them.
 type Ask struct {
@@ -51,6 +65,8 @@ type Grant struct {
 	Owner string
 	Token int64
 	Since time.Time // after a wait: the time before the last try
+
+	abandoned *atomic.Bool // set once a block has failed during its work
 }
 
 // Any other error means that the server may have run the command or not.
@@ -95,7 +111,10 @@ type kitGrant struct {
 
 func (g *kitGrant) renewsItself() bool { return g.grant.Load().Lost != nil }
 
-func (g *kitGrant) lost() bool { return g.over.Load() || g.renewsItself() && g.grant.Load().Lost() }
+func (g *kitGrant) lost() bool {
+	given := g.grant.Load()
+	return g.over.Load() || given.Lost != nil && given.Lost() || given.abandoned != nil && given.abandoned.Load()
+}
 
 // renew notes that a lease began, and tells its rest.
 func (g *kitGrant) renew(began time.Time, reply map[string]any) {
@@ -122,7 +141,7 @@ type kit struct {
 }
 
 func (k *kit) answer(r kitRequest) {
-	atOnce := r.Op == "check" || r.Op == "cancel" || r.Op == "close" || r.Thread != "" && k.can["threads"] == true
+	atOnce := r.Op == "check" || r.Op == "cancel" || r.Op == "close" || r.Thread != "" && (k.can["threads"] == true || k.can["block"] == true)
 	if !atOnce {
 		k.library.Lock()
 		defer k.library.Unlock()
@@ -197,7 +216,8 @@ func (k *kit) do(r kitRequest, g *kitGrant, reply map[string]any) (err error) {
 		}
 		err, g.inner = leaving.Release(), g.inner[:len(g.inner)-1]
 	case "check": // does not query the servers
-		if g.lost() || k.init.Discipline == "checks-lease" && !g.renewsItself() && !began.Before(*g.end.Load()) {
+		searchCounts := k.init.Stepped && k.can["block"] == true
+		if g.lost() || k.init.Discipline == "checks-lease" && !searchCounts && !g.renewsItself() && !began.Before(*g.end.Load()) {
 			return ErrNo
 		}
 		g.tell(reply)
@@ -252,10 +272,13 @@ func (k *kit) watch(id int64, g *kitGrant) {
 	}
 }
 
+// kitOutput stays the same if os.Stdout is replaced.
+var kitOutput = os.Stdout
+
 func (k *kit) say(message map[string]any) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	_ = json.NewEncoder(os.Stdout).Encode(message) // if chaos has ended, so does the input
+	_ = json.NewEncoder(kitOutput).Encode(message) // if chaos has ended, so does the input
 }
 
 func millis(ms float64) time.Duration { return time.Duration(ms * float64(time.Millisecond)) }

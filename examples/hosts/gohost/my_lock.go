@@ -1,15 +1,9 @@
-// This program is a lock on one Redis, with a lease and a fencing token. To test your own, replace
-// the body of acquire.
+// This program is a lock on one Redis, with a lease and a fencing token. To test your own, let open
+// call it. For WithLock(ctx, name, work), see hostkit_block.go.
 package main
 
 import (
-	"bufio"
 	"crypto/rand"
-	"errors"
-	"fmt"
-	"net"
-	"strconv"
-	"strings"
 	"time"
 )
 
@@ -21,76 +15,62 @@ return redis.call("INCR", KEYS[1] .. ":token")`
 	releaseScript = `return redis.call("GET", KEYS[1]) == ARGV[1] and redis.call("DEL", KEYS[1]) or 0`
 )
 
-func main() {
-	Serve(nil, func(init Init) (Acquire, error) { return node(init).acquire, nil })
+// lease is one owner's claim to a key. Its time counts from each request, because a reply may come late.
+// Its methods return ErrNo if the lock is busy or lost.
+type lease struct {
+	redis      Redis
+	key, owner string
+	ttl        time.Duration
 }
 
-type node Init
-
-func (n node) acquire(name string, ask Ask) (*Grant, error) {
-	owner, end := rand.Text(), time.Now().Add(ask.TTL)
-	run := func(script string) (int64, error) {
-		return n.send("EVAL", script, "1", name, owner, fmt.Sprint(ask.TTL.Milliseconds()))
-	}
-	asOwner := func(script string) error {
-		done, err := run(script)
-		if err == nil && done == 0 {
-			return ErrNo
-		}
-		return err
-	}
-	token, err := run(acquireScript)
+func (l lease) acquire() (token int64, err error) {
+	asked := time.Now()
+	token, err = l.redis.Eval(acquireScript, l.key, l.owner, l.ttl.Milliseconds())
 	switch {
 	case err != nil:
-		return nil, err
+		return 0, err
 	case token == 0:
-		return nil, ErrNo
-	case !time.Now().Before(end):
-		return nil, ErrTooLate
+		return 0, ErrNo
+	case time.Since(asked) >= l.ttl:
+		return 0, ErrTooLate
 	}
-	return &Grant{
-		Owner: owner, Token: token,
-		Release: func() error { return asOwner(releaseScript) },
-		Extend: func() error {
-			end := time.Now().Add(ask.TTL)
-			err := asOwner(extendScript)
-			if err == nil && !time.Now().Before(end) { // the reply came after the new lease
-				return ErrNo
-			}
-			return err
-		},
+	return token, nil
+}
+
+func (l lease) extend() error {
+	asked := time.Now()
+	extended, err := l.redis.Eval(extendScript, l.key, l.owner, l.ttl.Milliseconds())
+	if err != nil {
+		return err
+	}
+	if extended == 0 || time.Since(asked) >= l.ttl {
+		return ErrNo
+	}
+	return nil
+}
+
+func (l lease) release() error {
+	removed, err := l.redis.Eval(releaseScript, l.key, l.owner)
+	if err != nil {
+		return err
+	}
+	if removed == 0 {
+		return ErrNo
+	}
+	return nil
+}
+
+// open connects the lock to chaos.
+func open(init Init) (Acquire, error) {
+	redis := NewRedis(init)
+	return func(name string, ask Ask) (*Grant, error) {
+		l := lease{redis: redis, key: name, owner: rand.Text(), ttl: ask.TTL}
+		token, err := l.acquire()
+		if err != nil {
+			return nil, err
+		}
+		return &Grant{Owner: l.owner, Token: token, Extend: l.extend, Release: l.release}, nil
 	}, nil
 }
 
-// send sends one command over a new connection, and returns its number. Use a real client for your lock.
-func (n node) send(command ...string) (int64, error) {
-	conn, err := net.DialTimeout("tcp", n.Nodes[0], time.Second)
-	if err != nil {
-		return 0, err
-	}
-	defer conn.Close()
-	if err := conn.SetDeadline(time.Now().Add(millis(n.TTLMS))); err != nil {
-		return 0, err
-	}
-	commands := [][]string{command}
-	if n.Password != "" {
-		commands = [][]string{{"AUTH", n.Password}, command}
-	}
-	replies, reply := bufio.NewReader(conn), ""
-	for _, words := range commands {
-		request := fmt.Sprintf("*%d\r\n", len(words))
-		for _, word := range words {
-			request += fmt.Sprintf("$%d\r\n%s\r\n", len(word), word)
-		}
-		if _, err := conn.Write([]byte(request)); err != nil {
-			return 0, err
-		}
-		if reply, err = replies.ReadString('\n'); err != nil {
-			return 0, err
-		}
-		if reply = strings.TrimSpace(reply); strings.HasPrefix(reply, "-") {
-			return 0, errors.New(reply)
-		}
-	}
-	return strconv.ParseInt(strings.TrimPrefix(reply, ":"), 10, 64)
-}
+func main() { Serve(nil, open) }

@@ -1,13 +1,12 @@
 //go:build ignore
 
-// This program is a lock in a row of PostgreSQL, with a lease. To test your own, replace the table and the statements.
+// This program is a lock in a row of PostgreSQL, with a lease. To test your own, let open call it.
+// For WithLock(ctx, name, work), see hostkit_block.go.
 package main
 
 import (
 	"crypto/rand"
 	"database/sql"
-	"fmt"
-	"strings"
 	"time"
 
 	_ "github.com/jackc/pgx/v5/stdlib"
@@ -22,39 +21,59 @@ ON CONFLICT (name) DO UPDATE SET owner = excluded.owner, until = excluded.until 
 	release = `DELETE FROM locks WHERE name = $1 AND owner = $2`
 )
 
-func main() { Serve(nil, open) }
+// lease is one owner's claim to a row. Its methods return ErrNo if the lock is busy or lost.
+type lease struct {
+	db          *sql.DB
+	name, owner string
+	ttl         time.Duration
+}
 
+func (l lease) acquire() error { return l.begin(acquire) }
+
+func (l lease) extend() error { return l.begin(extend) }
+
+func (l lease) release() error { return l.changeRow(release, l.name, l.owner) }
+
+// begin starts the time of the lease. It counts from the request, because the reply may come late.
+func (l lease) begin(statement string) error {
+	asked := time.Now()
+	if err := l.changeRow(statement, l.name, l.owner, l.ttl.Milliseconds()); err != nil {
+		return err
+	}
+	if time.Since(asked) >= l.ttl {
+		return ErrTooLate
+	}
+	return nil
+}
+
+func (l lease) changeRow(statement string, values ...any) error {
+	result, err := l.db.Exec(statement, values...)
+	if err != nil {
+		return err
+	}
+	rows, err := result.RowsAffected()
+	if err == nil && rows == 0 {
+		return ErrNo
+	}
+	return err
+}
+
+// open connects the lock to chaos.
 func open(init Init) (Acquire, error) {
-	url := fmt.Sprintf("postgres://postgres:%s@%s/template1?sslmode=disable&target_session_attrs=read-write", init.Password, strings.Join(init.Nodes, ","))
-	db, err := sql.Open("pgx", url)
+	db, err := sql.Open("pgx", init.PostgresURL())
 	if err != nil {
 		return nil, err
 	}
-	_, err = db.Exec(table)
+	if _, err := db.Exec(table); err != nil {
+		return nil, err
+	}
 	return func(name string, ask Ask) (*Grant, error) {
-		owner := rand.Text()
-		lease := func(statement string) error {
-			end := time.Now().Add(ask.TTL)
-			err := changeRow(db, statement, name, owner, ask.TTL.Milliseconds())
-			if err == nil && !time.Now().Before(end) { // the reply has come after the lease
-				return ErrTooLate
-			}
-			return err
-		}
-		if err := lease(acquire); err != nil {
+		l := lease{db: db, name: name, owner: rand.Text(), ttl: ask.TTL}
+		if err := l.acquire(); err != nil {
 			return nil, err
 		}
-		return &Grant{Extend: func() error { return lease(extend) }, Release: func() error { return changeRow(db, release, name, owner) }}, nil
-	}, err
+		return &Grant{Extend: l.extend, Release: l.release}, nil
+	}, nil
 }
 
-func changeRow(db *sql.DB, statement string, values ...any) error {
-	result, err := db.Exec(statement, values...)
-	if err != nil {
-		return err
-	}
-	if rows, err := result.RowsAffected(); rows == 1 || err != nil {
-		return err
-	}
-	return ErrNo
-}
+func main() { Serve(nil, open) }

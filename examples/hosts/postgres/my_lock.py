@@ -1,12 +1,15 @@
-"""A lock in a row of PostgreSQL, with a lease. To test your own, replace TABLE and the statements."""
+"""A lock in a row of PostgreSQL, with a lease.
+
+To test your own, let open_lock call it. For a with block or a decorator, see hostkit_block.py.
+"""
 from __future__ import annotations
 
 import secrets
 import time
-from typing import Any, Callable, Optional
+from typing import Any, Callable
 
-import psycopg2
 from hostkit import Grant, TooLate, serve
+from hostkit_postgres import Database
 
 TABLE = "CREATE TABLE IF NOT EXISTS locks (name text PRIMARY KEY, owner text NOT NULL, until timestamptz NOT NULL)"
 # All times come from the server, so the clocks and zones of the clients do not matter.
@@ -17,37 +20,43 @@ WHERE name = %(name)s AND owner = %(owner)s AND until > clock_timestamp()"""
 RELEASE = "DELETE FROM locks WHERE name = %(name)s AND owner = %(owner)s"
 
 
-class Database:
-    def __init__(self, init: dict[str, Any]) -> None:
-        self.url = f"postgres://postgres:{init['password']}@{','.join(init['nodes'])}/template1?sslmode=disable&target_session_attrs=read-write"
-        self.connection: Any = None
+class Lease:
+    """One owner's claim to a row. Its time counts from each request, because a reply may come late."""
 
-    def changes_row(self, statement: str, values: Optional[dict[str, Any]] = None) -> bool:
-        if self.connection is None or self.connection.closed:
-            self.connection = psycopg2.connect(self.url, connect_timeout=2)
-            self.connection.autocommit = True
-        with self.connection.cursor() as cursor:
-            cursor.execute(statement, values)
-            return bool(cursor.rowcount == 1)
+    def __init__(self, database: Database, name: str, ttl_ms: float) -> None:
+        self.database = database
+        self.seconds = ttl_ms / 1000
+        self.values = {"name": name, "owner": secrets.token_hex(16), "ttl": ttl_ms}
+
+    def acquire(self) -> bool:
+        """Returns False if the lock is busy."""
+        deadline = time.monotonic() + self.seconds
+        acquired = self.database.changes_row(ACQUIRE, self.values)
+        if acquired and time.monotonic() >= deadline:
+            raise TooLate
+        return acquired
+
+    def extend(self) -> bool:
+        """Returns False if the lock was lost."""
+        deadline = time.monotonic() + self.seconds
+        extended = self.database.changes_row(EXTEND, self.values)
+        return extended and time.monotonic() < deadline
+
+    def release(self) -> bool:
+        """Returns False if the lock was lost."""
+        return self.database.changes_row(RELEASE, self.values)
 
 
-def open_lock(init: dict[str, Any]) -> Callable[[str], Optional[Grant]]:
+def open_lock(init: dict[str, Any]) -> Callable[[str], Grant | None]:
+    """Connects the lock to chaos."""
     database = Database(init)
     database.changes_row(TABLE)
 
-    def acquire(name: str) -> Optional[Grant]:
-        values = {"name": name, "owner": secrets.token_hex(16), "ttl": init["ttl_ms"]}
-
-        def lease(statement: str) -> bool:
-            end = time.monotonic() + init["ttl_ms"] / 1000
-            got = database.changes_row(statement, values)
-            if got and time.monotonic() >= end:  # the reply has come after the lease
-                raise TooLate
-            return got
-
-        if not lease(ACQUIRE):
+    def acquire(name: str) -> Grant | None:
+        lease = Lease(database, name, init["ttl_ms"])
+        if not lease.acquire():
             return None
-        return Grant(lambda: database.changes_row(RELEASE, values), lambda: lease(EXTEND))
+        return Grant(lease.release, lease.extend)
 
     return acquire
 

@@ -5,34 +5,73 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"lockchaos/explore/internal/stepping"
 	"lockchaos/internal/tolerance"
 )
 
-// Understand runs a lock without faults, and fits the subject to its key and its lease. equip must give the plan a
-// runner for its present subject. The notes say what was unusual.
+// Understand runs a lock without faults, and fits the subject to its key, its waits and its lease. equip must give the
+// plan a runner for its present subject. The notes say what was unusual.
 func (plan *Search) Understand(ctx context.Context, equip func() error) (notes []string, err error) {
-	o, err := plan.Runner.Run(ctx, Job{Job: stepping.Job{Schedule: stepping.Schedule{Situation: stepping.Contention}}})
+	o, err := plan.runCalm(ctx, stepping.Contention)
+	if err == nil && o.Baseline.Waits && !o.Busy {
+		plan.Subject.Waits = true
+		notes = append(notes, "An acquire waits by itself, so the search let the other clients go on meanwhile.")
+		o, err = plan.contendAnew(ctx, equip)
+	}
+	if err == nil && o.Baseline.Unseen && plan.Subject.Key == "" {
+		o, err = plan.findKey(ctx, o, equip)
+		if key := plan.Subject.Key; key != "" {
+			notes = append(notes, fmt.Sprintf("Only the key %q follows the grants, so the search observed that.", key))
+		}
+	}
 	if err != nil {
 		return nil, err
 	}
-	if key := o.Baseline.OtherKey; key != "" && plan.Subject.Key == "" {
-		plan.Subject.Key = key
-		if err := equip(); err != nil {
-			return nil, err
-		}
-		notes, err = plan.Understand(ctx, equip)
-		if plan.Subject.ByGrants {
-			return notes, err
-		}
-		return append([]string{fmt.Sprintf("The lock wrote only the key %q, so the search observed that.", key)}, notes...), err
+	onLease, err := plan.fitLease(ctx, o, equip)
+	if err != nil || !slices.Contains(o.Situations, stepping.LongHold) {
+		return append(notes, onLease...), err
 	}
+	onHold, err := plan.fitHold(ctx, o.Can.Block, equip)
+	return slices.Concat(notes, onLease, onHold), err
+}
+
+func (plan *Search) runCalm(ctx context.Context, situation string) (*Outcome, error) {
+	return plan.Runner.Run(ctx, Job{Job: stepping.Job{Schedule: stepping.Schedule{Situation: situation}}})
+}
+
+// contendAnew runs the default schedule after a change of the subject.
+func (plan *Search) contendAnew(ctx context.Context, equip func() error) (*Outcome, error) {
+	if err := equip(); err != nil {
+		return nil, err
+	}
+	return plan.runCalm(ctx, stepping.Contention)
+}
+
+// fitHold looks for a lock that renews itself or has no lease, although its host reports a lease.
+func (plan *Search) fitHold(ctx context.Context, isBlock bool, equip func() error) ([]string, error) {
+	if !isBlock && plan.Subject.InRealTime() || plan.Subject.WrongLease != 0 {
+		return nil, nil
+	}
+	o, err := plan.runCalm(ctx, stepping.LongHold)
+	switch {
+	case err != nil || !o.Baseline.Outlasts:
+		return nil, err
+	case !isBlock:
+		return []string{"The lock outlasts its lease, but its grant has no lost. So the search judged only the first lease of each hold."}, nil
+	}
+	plan.Subject.Lasts = true
+	return []string{"The lock renews itself or has no lease, so its work relies on it to the end. If it can tell of a loss, pass that to work."}, equip()
+}
+
+// fitLease takes the outcome of the default schedule.
+func (plan *Search) fitLease(ctx context.Context, o *Outcome, equip func() error) (notes []string, err error) {
 	fitted := plan.Subject
 	if why := o.Baseline.Unreadable; why != "" && !o.Busy {
 		fitted.ByGrants = true
-		notes = append(notes, keyNote(why, o.Unseen))
+		notes = append(notes, keyNote(why, o.Unseen && !fitted.SameName))
 	}
 	first, err := plan.measureLease(ctx, o.Baseline.Expiry)
 	if err != nil {

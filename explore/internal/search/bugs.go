@@ -37,6 +37,7 @@ func (r *Report) Bugs() (all []results.Bug) {
 			Name: first.Bug, Rule: int(first.Rule), Summary: first.summary(), Harm: string(first.Harm), Takes: r.takes(first), Remedy: r.remedy(first),
 			Accepted: first.Accepted, Known: first.Known, Run: r.key(first).Scenario,
 		}
+		b.File, b.Line, b.Function = stepping.SplitSource(first.Source)
 		for _, c := range group {
 			b.Count += c.Count
 			b.Causes = append(b.Causes, c.Cause)

@@ -25,6 +25,8 @@ func (plan Search) Near(ctx context.Context, saved stepping.Schedule) (*Report, 
 // keeps the settings and the key of the old host, unless the text has its own.
 func Replace(old stepping.Subject, lock string) (stepping.Subject, error) {
 	given := stepping.Subject{Nodes: old.Nodes, Replica: old.Replica, Hosts: old.Hosts, TTL: old.TTL, Clock: old.Clock, ByGrants: old.ByGrants}
+	given.SameName, given.FixedKeys = old.SameName, old.FixedKeys
+	given.Waits, given.Lasts = old.Waits, old.Lasts
 	given.WrongLease = old.WrongLease // the same failure must get the same name
 	if old.InRealTime() {
 		given.Clock = RealClock

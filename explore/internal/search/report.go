@@ -90,6 +90,8 @@ type Case struct {
 	Facts     string   `json:"facts,omitempty"`
 	Test      bug.Test `json:"test,omitempty"`
 	HarmEvent int64    `json:"harm_event,omitempty"`
+	// Source is the place of the bug in the user's code, see history.Event.
+	Source string `json:"source,omitempty"`
 	// Unrepeated is set if new processes have shown its bug only in another schedule.
 	Unrepeated bool `json:"unrepeated,omitempty"`
 	// Twin names its folder, if a worse bug has the same cause.

@@ -36,6 +36,7 @@ type conn struct {
 	fromClient, fromServer *source
 	serverFD               uintptr
 	requests               resp.Stream
+	marks                  marks
 }
 
 func (s *stage) accept(l *net.TCPListener, h *client, node int) {
@@ -47,26 +48,40 @@ func (s *stage) accept(l *net.TCPListener, h *client, node int) {
 	if err == nil {
 		c := &conn{stage: s, host: h, node: node, client: client}
 		c.outer = c
-		read := c.readClient
+		take := c.take
 		if s.subject.Server == stepping.Postgres {
-			read = newSQLConn(c).readClient
+			take = newSQLConn(c).take
 		}
-		c.fromClient, s.conns, h.stirred = s.watch(client, h, read), append(s.conns, c), true
+		c.fromClient, s.conns, h.stirred = s.watch(client, h, func() { c.readClient(take) }), append(s.conns, c), true
 	}
 }
 
 func (c *conn) post(in stepping.Input) {
-	in.Node, in.Conn = c.node, c.outer
+	in.Node, in.Conn, in.Source = c.node, c.outer, c.marks.source
 	c.stage.post(c.host, in)
 }
 
-func (c *conn) readClient() {
+// readClient passes new bytes to take, which reports whether the connection can go on.
+func (c *conn) readClient(take func([]byte) bool) {
 	n, err := c.client.Read(c.stage.buf)
 	c.host.stirred = true
-	if !c.greeted && n > 0 && c.stage.buf[0] == 0 { // PostgreSQL's first packet begins with its length
+	var goesOn bool
+	if c.stage.marked {
+		goesOn = c.marks.strip(c.stage.buf[:n], take)
+	} else {
+		goesOn = take(c.stage.buf[:n])
+	}
+	if err != nil || !goesOn {
+		c.Break()
+		c.post(stepping.Input{Closed: true})
+	}
+}
+
+func (c *conn) take(sent []byte) bool {
+	if !c.greeted && len(sent) > 0 && sent[0] == 0 { // PostgreSQL's first packet begins with its length
 		c.stage.err = cmp.Or(c.stage.err, fmt.Errorf("%w: it seems to speak to PostgreSQL, but its server is Redis: add --nodes postgres", stepping.ErrHost))
 	}
-	c.requests.Each(c.stage.buf[:n], func(b []byte) (int, error) {
+	c.requests.Each(sent, func(b []byte) (int, error) {
 		words, length, err := resp.Command(b, nil)
 		if length == 0 || len(words) == 0 {
 			return length, err
@@ -85,10 +100,7 @@ func (c *conn) readClient() {
 		c.post(stepping.Input{Command: command})
 		return length, nil
 	})
-	if err != nil || c.requests.Lost() {
-		c.Break()
-		c.post(stepping.Input{Closed: true})
-	}
+	return !c.requests.Lost()
 }
 
 func (c *conn) readServer() {

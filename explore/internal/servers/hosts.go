@@ -150,6 +150,9 @@ func (s *stage) Ask(index int, r host.Request) {
 	if h == nil { // an input has reported its end
 		return
 	}
+	if r.Op == host.OpInit {
+		s.marked = r.Init.Sources
+	}
 	if r.Op == host.OpInit && s.shares {
 		r.ID = ownIDs + s.launches
 	}

@@ -43,10 +43,9 @@ func newSQLConn(c *conn) *sqlConn {
 	return s
 }
 
-func (c *sqlConn) readClient() {
-	n, err := c.client.Read(c.stage.buf)
-	c.host.stirred = true
-	c.unread = append(c.unread, c.stage.buf[:n]...)
+func (c *sqlConn) take(sent []byte) bool {
+	var err error
+	c.unread = append(c.unread, sent...)
 	for size := 1; err == nil && size > 0; c.unread = c.unread[size:] {
 		if c.started {
 			size, err = c.readMessage()
@@ -54,10 +53,7 @@ func (c *sqlConn) readClient() {
 			size, err = c.readStartup()
 		}
 	}
-	if err != nil {
-		c.Break()
-		c.post(stepping.Input{Closed: true})
-	}
+	return err == nil
 }
 
 // readStartup returns the size of the packet that it has read, or 0.

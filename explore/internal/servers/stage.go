@@ -46,6 +46,8 @@ type stage struct {
 	operator       *session   // of PostgreSQL; nil before its first use
 	pooled         []*session // see sqlConn.Pool
 	schedules      int
+	ownKeys        []string                  // see removeFixedKeys
+	marked         bool                      // the hosts name the sender of each command, see marks
 	functions      map[string]string         // see kindOfFunction
 	lags, tookOver bool                      // see Lag and TakeOver
 	resyncs        bool                      // the replica waits for its first copy
@@ -186,6 +188,9 @@ func (s *stage) Record(rec *history.Recorder) (string, error) {
 	prefix := fmt.Sprintf("schedule-%d-", s.schedules)
 	if s.subject.Server == stepping.Postgres {
 		return prefix + stepping.LockName, s.cleanDatabase()
+	}
+	if s.subject.SameName {
+		return sameName, errors.Join(s.removeFixedKeys(), s.cluster.RecordPrefixed(s.ctx, rec, ""))
 	}
 	return prefix + stepping.LockName, s.cluster.RecordPrefixed(s.ctx, rec, prefix)
 }

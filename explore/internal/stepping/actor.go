@@ -44,6 +44,7 @@ type actor struct {
 	wasReset    bool // its pool may have a broken connection
 	resets      int  // connections that unreachable nodes have reset in this tick
 	course
+	block block
 
 	hold    *hold                // set while its messages are held back
 	overrun *history.FaultStep   // set while it works past its lease
@@ -55,6 +56,9 @@ type actor struct {
 
 // course is what has happened to a host since its last call.
 type course struct {
+	waits     bool // the call is an acquire that may wait
+	sentAt    int  // the tick of its last command
+	try       try
 	asleep    bool // it waits for another host, so all others go first
 	slept     bool
 	wasHeld   bool
@@ -129,7 +133,7 @@ func (p *play) call(h *actor, a act) {
 		e.TTL = p.subject.TTL / 4
 	}
 	for _, o := range p.hosts {
-		o.woken = o.woken || a.do == history.Release && o.op != nil && o.op.Wait > 0
+		o.woken = o.woken || a.do == history.Release && o.isWaiter()
 	}
 	p.log.Put(&e)
 	p.ask(h, &e, p.log.name)
@@ -150,6 +154,7 @@ func (p *play) waitOf(a act) time.Duration {
 // ask sends the request for a call of the lock with this name.
 func (p *play) ask(h *actor, call *history.Event, name string) {
 	h.op, h.course = call, course{}
+	h.waits = call.Wait > 0 || p.subject.Waits && call.Do == history.Acquire && h.aside == ""
 	r := host.RequestFor(*call, name)
 	if h.peer != nil {
 		r.Thread = h.name
@@ -159,7 +164,7 @@ func (p *play) ask(h *actor, call *history.Event, name string) {
 	}
 	r.ID += p.requests
 	if r.Grant != 0 {
-		r.Grant += p.requests
+		r.Grant = p.requestOf(r.Grant)
 	}
 	p.stage.Ask(h.client, r)
 }
@@ -178,6 +183,9 @@ func (p *play) hear(in *Input) {
 			p.can = *in.Reply.Can
 		}
 		p.can.SeveralKeys = p.can.SeveralKeys || p.subject.ByGrants || p.subject.Server == Postgres // we know no schema
+		p.can.SilentLoss = p.can.SilentLoss || p.can.Block && p.subject.Lasts
+	case in.Event != nil && in.Event.Event == host.EventRaised:
+		p.noteRaised(h, in.Event)
 	case errors.Is(in.Ended, host.ErrProtocol), in.Ended != nil && !p.log.begun():
 		p.err = fmt.Errorf("%w: %w", ErrHost, in.Ended)
 	default:
@@ -194,11 +202,11 @@ func (p *play) hearAs(h *actor, in *Input) {
 		p.ended(h, in.Ended)
 	case in.Event != nil:
 		p.reportedLoss(h, in.Event)
-	case h.op == nil || in.Reply.ID != h.op.Op+p.requests:
+	case h.op == nil || in.Reply.ID != p.requestOf(h.op.Op):
 	case h.aside != "":
 		p.returnedAside(h, in.Reply)
 	default:
-		p.returned(h, in.Reply)
+		p.returned(h, p.withLease(h, in.Reply))
 	}
 }
 
@@ -218,7 +226,7 @@ func (p *play) ended(h *actor, why error) {
 
 // reportedLoss records that a host has lost its lock, unless the event is about an earlier grant.
 func (p *play) reportedLoss(h *actor, e *host.Event) {
-	current := e.Grant == 0 || e.Grant == h.grant+p.requests
+	current := e.Grant == 0 || e.Grant == p.requestOf(h.grant)
 	if h.grant != 0 && !h.dead && current {
 		h.lost = true
 		p.log.Add(history.Event{Kind: history.Lost, Host: h.name, Lock: LockName, Grant: h.grant, Text: e.Text})
@@ -274,7 +282,7 @@ func (p *play) returned(h *actor, r *host.Reply) {
 	if e.Do == history.Extend && e.Code == history.CodeUnsupported {
 		p.renewInCrowd(h)
 	}
-	if e.Wait > 0 {
+	if e.Wait > 0 || h.waits && r.OK {
 		p.tick.barren = 0
 		p.endExpiry(h, r.OK, p.tick.count)
 	}

@@ -44,7 +44,7 @@ func (s *holding) add(h *actor) {
 		s.readers++
 	case h.grant != 0:
 		s.writers++
-	case h.op != nil && h.op.Wait > 0:
+	case h.isWaiter():
 		s.waiters = 1
 	}
 	s.entries += h.entered

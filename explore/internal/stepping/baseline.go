@@ -2,7 +2,6 @@ package stepping
 
 import (
 	"slices"
-	"strings"
 	"time"
 
 	"lockchaos/history"
@@ -12,8 +11,14 @@ import (
 type Baseline struct {
 	// Unreadable says why the key of the lock does not tell its holder. It is empty if the key does.
 	Unreadable string
-	// OtherKey is the only key that the hosts wrote in place of the expected one, in the form of Subject.Key.
-	OtherKey string
+	// Unseen is as in Result.
+	Unseen bool
+	// OtherKeys are the keys that the hosts wrote in place of the expected one, in the form of Subject.Key.
+	OtherKeys []string
+	// Waits is set if an acquire has waited, although the host announces no wait.
+	Waits bool
+	// Outlasts is set in LongHold if the lock lasts beyond the lease that its grant reports, without an extend.
+	Outlasts bool
 	// Expiry is the time to live of the key at the first grant, or 0 if the record has none.
 	Expiry time.Duration
 	// Rival is the result of Job.RivalAfter.
@@ -63,39 +68,51 @@ func (p *play) awaitRival(rival *actor) {
 }
 
 func (p *play) baseline() Baseline {
-	var b Baseline
+	b := Baseline{Unseen: p.Unseen}
 	if p.route.RivalAfter > 0 {
-		b.Rival = firstTry(p.History.Events, p.hosts[len(p.hosts)-1].name)
+		b.Rival = firstTry(p.History.Events, p.hosts[len(p.hosts)-1])
 	}
 	if Observed(p.can) && len(p.route.Deviations) == 0 {
 		b.Unreadable = whyUnreadable(p.History.Events)
 		b.Expiry = firstExpiry(p.History.Events)
 	}
 	if p.Unseen {
-		b.OtherKey = onlyOtherKey(p.History.Events, p.log.name)
+		b.OtherKeys = p.otherKeys()
 	}
+	b.Waits = p.waited && !p.can.Wait
+	b.Outlasts = p.route.Situation == LongHold && p.outlastsLease()
 	return b
 }
 
-func onlyOtherKey(events []history.Event, lock string) string {
-	var keys []string
-	for _, e := range events {
-		if e.Code == history.CodeOtherKey && !slices.Contains(keys, e.Text) {
-			keys = append(keys, e.Text)
+// outlastsLease reports whether the first holder has renewed in the background, or kept its rival out to the end.
+func (p *play) outlastsLease() bool {
+	renews := func(s *Step) bool {
+		return s.Call == Renewal && s.Ran && !s.Idle && (s.UpTo > s.After || !Observed(p.can))
+	}
+	for _, e := range p.History.Events {
+		succeeds, isHolder := e.Kind == history.Return && e.Result == history.OK, e.Host == HostNames[0]
+		switch {
+		case isHolder && e.Do == history.Release:
+			return true
+		case !succeeds:
+		case isHolder && (e.Do == history.Extend || e.Do == history.Acquire && e.Validity == 0):
+			return false
+		case !isHolder:
+			return slices.ContainsFunc(p.Steps, renews)
 		}
 	}
-	if len(keys) != 1 || strings.Count(keys[0], lock) != 1 {
-		return ""
-	}
-	return strings.Replace(keys[0], lock, "{lock}", 1)
+	return false
 }
 
-// firstTry counts a slow grant as a refusal, because the lock has then tried again by itself.
-func firstTry(events []history.Event, host string) Rival {
+// firstTry counts a slow grant or a wait as a refusal, because the lock has then tried again by itself.
+func firstTry(events []history.Event, rival *actor) Rival {
+	if rival.isWaiter() {
+		return RivalKeptOut
+	}
 	var called time.Duration
 	for _, e := range events {
 		switch {
-		case e.Host != host || e.Do != history.Acquire:
+		case e.Host != rival.name || e.Do != history.Acquire:
 		case e.Kind == history.Call:
 			called = e.T
 		case e.Kind != history.Return:

@@ -10,6 +10,7 @@ type command struct {
 	words   []string
 	name    string  // the first word, in upper case
 	script  *script // the script that it loads or runs, if known
+	source  string  // see history.Event
 	by      *actor
 	came    time.Time
 	faults  int   // play.faults at that time

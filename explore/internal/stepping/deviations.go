@@ -193,8 +193,7 @@ func (p *play) die(h *actor) {
 		p.log.speedUp(t)
 		t.dead = true
 	}
-	waits := h.op != nil && h.op.Wait > 0
-	if !p.Reuse || waits || h.peer != nil || p.subject.Server == Postgres { // the node must see the end of a subscriber or a session
+	if !p.Reuse || h.isWaiter() || h.peer != nil || p.subject.Server == Postgres { // the node must see the end of a subscriber or a session
 		p.kill(h)
 	}
 	for _, c := range p.conns {

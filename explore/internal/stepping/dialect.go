@@ -29,7 +29,7 @@ type dialect interface {
 	// refuse returns the error of a deviation in place of the reply to a command.
 	refuse(*connection, *command, Kind) ([]byte, error)
 	// mute runs a command without an effect on the lock with this name.
-	mute(c *connection, m *command, lock string) ([]byte, error)
+	mute(c *connection, m *command, elsewhere func(word string) string) ([]byte, error)
 	// lacks returns the deviations that cannot happen to such a server.
 	lacks() []Kind
 }

@@ -15,7 +15,7 @@ const (
 func (c *cast) leaseLasts(h *actor, ticks int) bool {
 	rival := func(o *actor) bool { return o != h && !o.finished() }
 	return ticks < h.expiredAt &&
-		slices.ContainsFunc(c.hosts, func(o *actor) bool { return rival(o) && o.tries > 0 }) &&
+		slices.ContainsFunc(c.hosts, func(o *actor) bool { return rival(o) && (o.tries > 0 || o.waitsUnasked()) }) &&
 		!slices.ContainsFunc(c.hosts, func(o *actor) bool { return rival(o) && o.grant != 0 })
 }
 

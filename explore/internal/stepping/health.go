@@ -35,6 +35,7 @@ func (p *play) checkHealth() {
 	if text := p.firstError(); !granted && text != "" {
 		p.blameHost("its acquire fails without any fault: " + text)
 	}
+	p.checkRefusals()
 	p.Unseen = Observed(p.can) && granted && !recorded
 }
 

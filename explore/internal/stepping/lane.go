@@ -48,6 +48,8 @@ type Job struct {
 	Schedule
 	// Trace adds each command to the history.
 	Trace bool `json:"trace,omitempty"`
+	// Sources adds the sender of each command to the trace. It needs new processes.
+	Sources bool `json:"-"`
 	// Phase, if set, replaces the usual phase of the schedule.
 	Phase time.Duration `json:"phase,omitempty"`
 	// AnyOrder lets a deviation happen at its point even if the hosts got the lock in another order.
@@ -295,7 +297,7 @@ func (p *play) boot(h *actor) (err error) {
 	s := p.subject
 	init := host.Init{
 		Version: host.ProtocolVersion, Host: h.name, System: s.System, TTLMS: float64(s.TTL.Milliseconds()),
-		Discipline: history.ChecksLease, Stepped: true, Seed: 1, Options: s.Options,
+		Discipline: history.ChecksLease, Stepped: true, Sources: p.route.Sources, Seed: 1, Options: s.Options,
 	}
 	if s.Options[OwnTimeouts] != nil { // the kits seed the random pauses of the library with it
 		init.Seed = p.route.UsualPhase().Milliseconds()

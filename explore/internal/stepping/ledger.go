@@ -105,7 +105,7 @@ func (p *play) runUnlessMuted(c *connection, m *command) ([]byte, error) {
 	if p.route.Mute == nil || *p.route.Mute != m.step.ID {
 		return c.Run(m.words)
 	}
-	return p.dialect.mute(c, m, p.log.name)
+	return p.dialect.mute(c, m, p.elsewhere)
 }
 
 // noteReplies records that a client gets the replies that have waited on a connection.

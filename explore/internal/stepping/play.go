@@ -28,6 +28,9 @@ type play struct {
 	standby standby     // the replica
 
 	inSession bool // a session of PostgreSQL has kept a grant
+	waited    bool // an acquire has let the other hosts go first
+
+	firstTries map[int64]int64 // see requestOf
 
 	free  bool // the schedule is over, and all commands pass
 	steps int  // commands that needed a decision
@@ -101,7 +104,7 @@ func (p *play) rest(d time.Duration) {
 
 // isStuck reports whether the hosts have tried in vain for long enough. A host that still works restarts that time.
 func (p *play) isStuck() bool {
-	if p.tick.barren <= p.ticksToFail()+2 {
+	if p.tick.barren <= p.ticksToFail()+2 || slices.ContainsFunc(p.hosts, p.mayPollLater) {
 		return false
 	}
 	works := func(h *actor) bool {
@@ -223,7 +226,7 @@ func (p *play) awaitSilent(h *actor) {
 		h.patience = p.stage.Now().Add(p.tick.length / 2)
 	}
 	blocked := slices.ContainsFunc(p.conns, func(c *connection) bool { return c.host == h.client && !c.gone && (c.blocked || c.late != nil) })
-	if left := p.until(h.patience); left > 0 && !blocked && h.op.Wait == 0 {
+	if left := p.until(h.patience); left > 0 && !blocked && !h.waits {
 		p.listen(left)
 		return
 	}
@@ -234,7 +237,8 @@ func (p *play) awaitSilent(h *actor) {
 func (p *play) sleep(h *actor) {
 	h.asleep = true
 	p.yield(h)
-	if h.op.Wait > 0 && !h.slept {
+	p.waited = p.waited || h.op.Do == history.Acquire
+	if h.waits && !h.slept {
 		h.slept = true
 		p.deviateAtRest(h, "waits")
 	}

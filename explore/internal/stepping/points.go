@@ -196,7 +196,7 @@ func (h *actor) polls(m *command, repeats int) bool {
 	if h.op == nil || h.asleep || m.seen {
 		return false
 	}
-	return repeats >= maxRepeats || repeats > 0 && h.op.Wait > 0 && m.shape() == h.lastShape
+	return repeats >= maxRepeats || repeats > 0 && h.waits && m.shape() == h.lastShape
 }
 
 // hasPoint reports whether a deviation may hit a command.

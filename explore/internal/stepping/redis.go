@@ -70,7 +70,7 @@ var housekeeping = strings.Fields("ACL AUTH CLIENT CLUSTER COMMAND CONFIG ECHO F
 // A command without the name of the lock, such as that for a counter of tokens, belongs to it inside an operation.
 // While a host waits, it may be a heartbeat.
 func (redis) concerns(p *play, h *actor, m *command) bool {
-	if slices.ContainsFunc(m.words[1:], func(w string) bool { return strings.Contains(w, p.log.name) }) {
+	if slices.ContainsFunc(m.words[1:], p.namesLock) {
 		p.named = true
 		return true
 	}
@@ -109,7 +109,7 @@ func (redis) refuse(c *connection, _ *command, kind Kind) (reply []byte, err err
 }
 
 // A muted command runs on other keys.
-func (redis) mute(c *connection, m *command, lock string) ([]byte, error) {
+func (redis) mute(c *connection, m *command, elsewhere func(string) string) ([]byte, error) {
 	if m.name == "EXEC" {
 		_, err := c.Run([]string{"DISCARD"})
 		return []byte("*-1\r\n"), err
@@ -119,7 +119,7 @@ func (redis) mute(c *connection, m *command, lock string) ([]byte, error) {
 		first = 3
 	}
 	for i := first; i < len(words); i++ {
-		words[i] = strings.ReplaceAll(words[i], lock, strings.TrimSuffix(lock, LockName)+"void")
+		words[i] = elsewhere(words[i])
 	}
 	return c.Run(words)
 }

@@ -111,7 +111,7 @@ func (sql) refuse(c *connection, m *command, kind Kind) ([]byte, error) {
 	return c.Conn.(Session).Refuse(m.words, sqlStates[kind])
 }
 
-func (sql) mute(c *connection, m *command, _ string) ([]byte, error) {
+func (sql) mute(c *connection, m *command, _ func(string) string) ([]byte, error) {
 	return c.Conn.(Session).Mute(m.words)
 }
 

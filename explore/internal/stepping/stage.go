@@ -36,6 +36,13 @@ type Subject struct {
 	ByGrants bool `json:"by_grants,omitempty"`
 	// WrongLease is how long the lock of a dead holder has lasted, if that follows TTL by a wrong factor.
 	WrongLease time.Duration `json:"wrong_lease,omitempty"`
+	// SameName gives the lock one name in all schedules, because its keys are fixed or hashed. FixedKeys has them.
+	SameName  bool     `json:"same_name,omitempty"`
+	FixedKeys []string `json:"fixed_keys,omitempty"`
+	// Waits is set if each acquire waits for the lock, although we ask for one try.
+	Waits bool `json:"waits,omitempty"`
+	// Lasts is set for a block whose lock renews itself or has no lease, and whose work gets no signal of a loss.
+	Lasts bool `json:"lasts,omitempty"`
 }
 
 // VirtualClock is the value of Subject.Clock for a clock that stands still while a host or a server computes.
@@ -127,6 +134,7 @@ type Input struct {
 	Node    int
 	Conn    Conn
 	Command []string
+	Source  string // of Command, see history.Event
 	Push    []byte // from the node: a message of a subscription, or the reply to a blocked command
 	Closed  bool   // one end has closed the connection
 }

@@ -81,6 +81,7 @@ func (p *play) ownDelay(m *command) string {
 
 func (p *play) noteCommand(c *connection, m *command, reply string) {
 	e := p.note(c, m.by, m.op, p.dialect.line(m), reply)
+	e.Source = checkedSource(m.source)
 	if p.subject.Server == Postgres {
 		e.Script = m.shape()
 	}

@@ -84,8 +84,10 @@ func (p *play) receive(in *Input) {
 	default:
 		m := &command{dialect: p.dialect, words: in.Command, name: strings.ToUpper(in.Command[0]), by: h, came: p.stage.Now(), faults: p.log.faults, op: h.opID(), woken: h.woken}
 		if p.log.begun() {
-			m.sent, _ = p.log.Last()
 			m.ours = in.Node < p.subject.Nodes && p.dialect.concerns(p, h, m)
+			p.followTries(m, in.Node)
+			m.sent, _ = p.log.Last()
+			m.source = in.Source
 			p.enter(m, in.Node)
 		}
 		if h.held() != nil {

@@ -9,6 +9,9 @@ import (
 // Failover is the situation that needs a replica. The search gives it one.
 const Failover = "failover"
 
+// LongHold is the situation in which one host works for many leases, while a rival tries.
+const LongHold = "long-hold"
+
 // aftermath is the situation in which a client must do all its jobs after a deviation.
 const aftermath = "aftermath"
 
@@ -42,7 +45,7 @@ func usages(can history.Abilities) (all []situation) {
 	add(true, "many-extends", "acquire"+strings.Repeat(" extend", manyTimes)+" die", "work "+rival)
 	add(true, "many-holds", strings.Repeat(rival+" ", manyTimes)+"acquire"+long(1), strings.Repeat(rival+" ", manyTimes)+"work "+rival)
 	add(can.Reentry, "many-reentries", "acquire"+strings.Repeat(" reenter leave", manyTimes)+long(1), rival)
-	add(permits == 1, "long-hold", "acquire"+long(manyTimes/2), rival)
+	add(permits == 1, LongHold, "acquire"+long(manyTimes/2), rival)
 	add(permits == 1, "slow-holder", "acquire extend!slow"+long(slowTicks), rival)
 
 	add(!Observed(can) && permits == 1, "overstayer", "acquire work work release", "work work acquire work release", "work work "+rival)

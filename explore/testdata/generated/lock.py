@@ -1,4 +1,5 @@
 """A lock that is made from parts. Each argument is PART=CHOICE, and generated_test.go has the choices."""
+import hashlib
 import os
 import sys
 import threading
@@ -7,6 +8,7 @@ from typing import Any, Callable, Optional
 
 sys.path.append(os.path.join(os.path.dirname(__file__), "../../../examples/hosts"))
 from hostkit import Grant, TooLate, serve
+from hostkit_block import serve_block
 
 PARTS = dict(argument.split("=") for argument in sys.argv[1:])
 MISTAKE = PARTS.get("mistake")
@@ -43,13 +45,23 @@ class Client:
                 raise
 
     def acquire(self, name: str) -> Optional[Grant]:
-        hold = Hold(self, name)
+        keys = {"fixed": "nightly-report", "hashed": hashlib.sha1(name.encode()).hexdigest()}
+        hold = Hold(self, keys.get(PARTS.get("name"), name))
         if not hold.lease("take"):
             return None
         if PARTS["renewer"] == "watchdog":
             threading.Thread(target=hold.keep, daemon=True).start()
             return Grant(hold.release, lost=hold.lost)
         return Grant(hold.release, hold.extend if PARTS["renewer"] == "caller" else None)
+
+    def run(self, name: str, work: Callable[..., None]) -> None:
+        grant = self.acquire(name)
+        while not grant and PARTS["shape"] == "waiting-block":
+            time.sleep(self.ttl_ms / 7000)
+            grant = self.acquire(name)
+        if grant:
+            work(lost=grant.lost, extend=grant.extend)
+            grant.release()
 
 
 class Hold:
@@ -81,7 +93,7 @@ class Hold:
             except OSError:
                 if MISTAKE == "dying-watchdog":
                     self.end = float("inf")
-                    return
+                    raise
 
     def lost(self) -> bool:
         if time.monotonic() >= self.end:
@@ -103,4 +115,7 @@ def open_lock(init: dict[str, Any]) -> Callable[[str], Optional[Grant]]:
     return Client(init).acquire
 
 
-serve(open_lock)
+if PARTS.get("shape", "grant") == "grant":
+    serve(open_lock)
+else:
+    serve_block(lambda init: Client(init).run)

@@ -1,4 +1,4 @@
-"""The ways to keep a lock in PostgreSQL, and to send its statements."""
+"""The ways to keep a lock in PostgreSQL, and to send its statements. See on_redis.py for the comments "sends"."""
 import socket
 import struct
 import time
@@ -97,8 +97,8 @@ class Store:
     def allows(self, step: str, name: str, owner: str) -> bool:
         held = f"SELECT true FROM leases WHERE name = $1 AND until > {self.now}"
         if step == "take":
-            return not self.session.query(self.bind(held, name, owner))
-        return self.session.query(self.bind(held + " AND owner = $2", name, owner))
+            return not self.session.query(self.bind(held, name, owner))  # sends SELECT leases WHERE name, until →
+        return self.session.query(self.bind(held + " AND owner = $2", name, owner))  # sends SELECT leases WHERE name, until, owner
 
     def change(self, step: str, name: str, owner: str, ttl: int, checked: bool) -> bool:
         way, sql = self.parts[step], self.statement(step, checked)
@@ -106,10 +106,10 @@ class Store:
             sql = f"SELECT {self.function(step, checked)}($1, $2, $3, $4)"
         sql = self.bind(sql, name, owner, ttl)
         if way == "pipeline":
-            return self.session.pipeline(sql)
+            return self.session.pipeline(sql)  # sends INSERT|UPDATE|DELETE|COMMIT
         if way != "transaction":
-            return self.session.query(sql)
+            return self.session.query(sql)  # sends INSERT|UPDATE|DELETE|try_|do_
         self.session.query("BEGIN")
-        changed = self.session.query(sql)
-        self.session.query("COMMIT")
+        changed = self.session.query(sql)  # sends INSERT|UPDATE|DELETE
+        self.session.query("COMMIT")  # sends COMMIT
         return changed

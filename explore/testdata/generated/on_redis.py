@@ -1,4 +1,7 @@
-"""The ways to keep a lock in Redis, and to check and change it in one step."""
+"""The ways to keep a lock in Redis, and to check and change it in one step.
+
+Each line that sends a command names it in a comment. The test compares that with the place in a trace.
+"""
 import hashlib
 import os
 import sys
@@ -38,7 +41,15 @@ class Store:
 
     def send(self, commands: str, values: dict[str, Any]) -> Any:
         """Returns the last reply."""
-        return [self.node.call(*(values.get(word, word) for word in command.split())) for command in commands.split(";")][-1]
+        for command in commands.split(";"):
+            words = [values.get(word, word) for word in command.split()]
+            if words[0] in ("WATCH", "GET", "HGET", "LINDEX"):
+                reply = self.node.call(*words)  # sends WATCH|GET|LINDEX
+            elif words[0] == "EXEC":
+                reply = self.node.call(*words)  # sends EXEC
+            else:
+                reply = self.node.call(*words)  # sends SET|LPUSH|PEXPIRE|DEL|UNLINK
+        return reply
 
     def allows(self, step: str, name: str, owner: str) -> bool:
         holder = self.send(self.layout["read"], self.values(name, owner)) or "free"
@@ -70,8 +81,8 @@ class Store:
         text += lua(self.layout[step]) + " return 1"
         if self.parts[step] == "evalsha":
             try:
-                return self.node.call("EVALSHA", hashlib.sha1(text.encode()).hexdigest(), 2, *values.values()) == 1
+                return self.node.call("EVALSHA", hashlib.sha1(text.encode()).hexdigest(), 2, *values.values()) == 1  # sends local holder|EVALSHA
             except ErrorReply as error:
                 if not str(error).startswith("NOSCRIPT"):
                     raise
-        return self.node.call("EVAL", text, 2, *values.values()) == 1
+        return self.node.call("EVAL", text, 2, *values.values()) == 1  # sends local holder

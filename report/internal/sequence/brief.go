@@ -130,7 +130,7 @@ func within(steps []Step, most int) (short []Step) {
 	for i := range steps {
 		distance[i] = len(steps) - 1 - i
 		for k, s := range steps {
-			if s.Deviation || s.Here || s.LeaseEnds {
+			if s.Deviation || s.Here || s.LeaseEnds || s.Source != "" {
 				distance[i] = min(distance[i], max(i-k, k-i))
 			}
 		}

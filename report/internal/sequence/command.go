@@ -116,7 +116,7 @@ func (r *reader) command(e *history.Event) Step {
 	} else if effect != "" {
 		reply += ": " + effect
 	}
-	return Step{Host: e.Host, Nodes: []string{e.Node}, Words: fitted(command), Reply: reply + remark}
+	return Step{Host: e.Host, Nodes: []string{e.Node}, Words: fitted(command), Reply: reply + remark, Source: brief(e.Source, longestSource)}
 }
 
 // withFirstKey leaves the further keys out of the arguments of a script. They are the same in each call.

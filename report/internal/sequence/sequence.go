@@ -60,6 +60,11 @@ func every(h *history.History, f *checker.Finding, wrong int64) []Step {
 		steps = mark(steps, h, f)
 	}
 	pointAt(steps, wrong)
+	for i, s := range steps {
+		if isOtherCommand := s.Nodes != nil && (wrong < s.First || wrong > s.Last); isOtherCommand {
+			steps[i].Source = "" // it can have the mark only because the finding ends there
+		}
+	}
 	return steps
 }
 
@@ -133,7 +138,7 @@ func stepOf(e *history.Event, f *checker.Finding, commands *reader) (s Step, sho
 	case e.Kind == history.Fault && e.Fault.Step == history.FaultProved:
 		return Step{Words: brief(e.Fault.Proof, 120), Deviation: true}, true
 	case e.Kind == history.Note && (e.Code == history.CodeAnswer || e.Code == history.CodeRunaway):
-		return Step{Host: e.Host, Words: brief(e.Text, 56)}, true
+		return Step{Host: e.Host, Words: brief(e.Text, 56), Source: brief(e.Source, longestSource)}, true
 	case e.Kind == history.Exit && e.Text != "":
 		return Step{Host: e.Host, Words: "its process ends"}, true
 	case e.Kind == history.Call && e.Wait > 0:
@@ -247,12 +252,20 @@ func Text(steps []Step) string {
 		case s.Host != "":
 			line = fmt.Sprintf("  %-3s   = %s", s.Host, s.Words)
 		}
-		if s.Here {
-			line += "   ← here"
-		}
-		b.WriteString(clean.Text(line) + "\n")
+		b.WriteString(clean.Text(line+pointer(s)) + "\n")
 	}
 	return b.String()
+}
+
+const longestSource = 200
+
+// pointer marks the wrong step. It names the place of that step, and of each exception.
+func pointer(s Step) string {
+	isException := s.Nodes == nil && s.Source != ""
+	if !s.Here && !isException {
+		return ""
+	}
+	return "   ← " + cmp.Or(s.Source, "here")
 }
 
 // CallName names the call of an event, with its mode.

@@ -14,7 +14,7 @@ import (
 // This file decides which files travel without a flag, and names the others.
 
 var (
-	kitName = regexp.MustCompile(`^(?i:hostkit)(\$[\w$]+)?\.(py|js|cjs|php|go|java|class)$`)
+	kitName = regexp.MustCompile(`^(?i:hostkit(_?(block|election|postgres|redis|source))?)(\$[\w$]+)?\.(py|js|cjs|php|go|java|class)$`)
 	// isEntry matches the source of a file that uses the kit, or at which a program in Go starts.
 	isEntry = regexp.MustCompile(`(?i:hostkit)|(?m:^func main\()`)
 )
