@@ -45,7 +45,7 @@ expect: {none: {outcome: safe}}
 	}
 
 	python := filepath.Join(root, "prefixed.py") // a library that does not use the name of the lock as its key
-	for _, file := range []string{"hostkit.py", "redis_py.py"} {
+	for _, file := range []string{"hostkit.py", "hostkit_redis.py", "redis_py.py"} {
 		b, err := os.ReadFile("../../examples/hosts/" + file)
 		if err != nil {
 			t.Fatal(err)

@@ -31,6 +31,9 @@ func (plan *Search) Understand(ctx context.Context, equip func() error) (notes [
 		return nil, err
 	}
 	onLease, err := plan.fitLease(ctx, o, equip)
+	if poll := o.Baseline.Poll; poll > plan.Subject.TTL/4 {
+		notes = append(notes, fmt.Sprintf("A waiter pauses for %s, so it can miss the moment of a bug. Pass a --ttl of ten such pauses.", poll.Round(grain(poll))))
+	}
 	if err != nil || !slices.Contains(o.Situations, stepping.LongHold) {
 		return append(notes, onLease...), err
 	}

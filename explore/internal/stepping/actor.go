@@ -59,7 +59,8 @@ type course struct {
 	waits     bool // the call is an acquire that may wait
 	sentAt    int  // the tick of its last command
 	try       try
-	asleep    bool // it waits for another host, so all others go first
+	lookUntil time.Time // see letTry
+	asleep    bool      // it waits for another host, so all others go first
 	slept     bool
 	wasHeld   bool
 	cancelled bool

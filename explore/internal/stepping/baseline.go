@@ -17,6 +17,8 @@ type Baseline struct {
 	OtherKeys []string
 	// Waits is set if an acquire has waited, although the host announces no wait.
 	Waits bool
+	// Poll is the longest pause between two of its tries.
+	Poll time.Duration
 	// Outlasts is set in LongHold if the lock lasts beyond the lease that its grant reports, without an extend.
 	Outlasts bool
 	// Expiry is the time to live of the key at the first grant, or 0 if the record has none.
@@ -80,6 +82,7 @@ func (p *play) baseline() Baseline {
 		b.OtherKeys = p.otherKeys()
 	}
 	b.Waits = p.waited && !p.can.Wait
+	b.Poll = p.pollPause
 	b.Outlasts = p.route.Situation == LongHold && p.outlastsLease()
 	return b
 }

@@ -49,6 +49,40 @@ func (p *play) hasGivenUp(h *actor, r *host.Reply) bool {
 	return !r.OK && r.Error.Code == host.CodeUnavailable && h.hit == nil && !h.wasHeld && p.wasRefused(h.try)
 }
 
+// rivalBeforeRelease returns a host that should try before h releases, or nil. The end of a block seldom tells of
+// a loss, so only a rival can show that the lock was free.
+func (p *play) rivalBeforeRelease(h *actor) *actor {
+	if !p.can.Block && !p.subject.Waits || h.finished() || h.program[h.at].do != history.Release {
+		return nil
+	}
+	hasWaited := !h.lookUntil.IsZero() && p.until(h.lookUntil) <= 0
+	if h.lost || h.overrun != nil || h.program[h.gotAt].brief || hasWaited {
+		return nil
+	}
+	for _, o := range p.hosts {
+		if o.finished() || o.held() != nil || o.program[o.at].do != history.Acquire {
+			continue
+		}
+		hasNews := o.try.progress != p.tick.progress
+		if o.waitsUnasked() && hasNews && !p.isBlocked(o) || p.ready(o) {
+			return o
+		}
+	}
+	return nil
+}
+
+// letTry moves the rival of a holder on. The holder waits for at most half a tick.
+func (p *play) letTry(rival, holder *actor) {
+	if holder.lookUntil.IsZero() {
+		holder.lookUntil = p.stage.Now().Add(p.tick.length / 2)
+	}
+	if p.ready(rival) {
+		p.step(rival)
+	} else {
+		p.listen(p.until(holder.lookUntil))
+	}
+}
+
 // checkRefusals ends the search of a block that has only errors for a busy lock. They would hide who was kept out.
 func (p *play) checkRefusals() {
 	var isHeld bool

@@ -27,8 +27,9 @@ type play struct {
 	crowd   crowd       // the end of a schedule for a semaphore
 	standby standby     // the replica
 
-	inSession bool // a session of PostgreSQL has kept a grant
-	waited    bool // an acquire has let the other hosts go first
+	inSession bool          // a session of PostgreSQL has kept a grant
+	waited    bool          // an acquire has let the other hosts go first
+	pollPause time.Duration // the longest between two tries of such an acquire
 
 	firstTries map[int64]int64 // see requestOf
 
@@ -193,6 +194,8 @@ func (p *play) step(h *actor) {
 			p.stage.Pace()
 		}
 		p.command(c.queue[0].by, c)
+	case h.op == nil && p.rivalBeforeRelease(h) != nil:
+		p.letTry(p.rivalBeforeRelease(h), h)
 	case h.op == nil:
 		p.stage.Pace()
 		p.begin(h)
@@ -225,12 +228,16 @@ func (p *play) awaitSilent(h *actor) {
 	if h.patience.IsZero() {
 		h.patience = p.stage.Now().Add(p.tick.length / 2)
 	}
-	blocked := slices.ContainsFunc(p.conns, func(c *connection) bool { return c.host == h.client && !c.gone && (c.blocked || c.late != nil) })
-	if left := p.until(h.patience); left > 0 && !blocked && !h.waits {
+	if left := p.until(h.patience); left > 0 && !p.isBlocked(h) && !h.waits {
 		p.listen(left)
 		return
 	}
 	p.sleep(h)
+}
+
+// isBlocked reports whether a host waits for a reply that its node or a fault keeps back.
+func (p *play) isBlocked(h *actor) bool {
+	return slices.ContainsFunc(p.conns, func(c *connection) bool { return c.host == h.client && !c.gone && (c.blocked || c.late != nil) })
 }
 
 // sleep lets all other hosts go before a host that waits.

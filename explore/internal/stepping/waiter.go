@@ -27,9 +27,10 @@ func (p *play) mayPollLater(h *actor) bool {
 // try is one round of an acquire that polls. The history of a block has each as an acquire of its own, so the
 // checker sees who was kept out, and when a lease began.
 type try struct {
-	first *command
-	node  int
-	steps int // the length of the ledger before it
+	first    *command
+	node     int
+	steps    int // the length of the ledger before it
+	progress int // of the ticker then
 }
 
 // leastPoll is the shortest try. Commands that follow each other more closely belong together.
@@ -46,7 +47,10 @@ func (p *play) followTries(m *command, node int) {
 	if last.first != nil && !last.isRepeatedBy(m, node) {
 		return
 	}
-	h.try = try{m, node, len(p.Steps)}
+	h.try = try{m, node, len(p.Steps), p.tick.progress}
+	if last.first != nil {
+		p.pollPause = max(p.pollPause, m.came.Sub(last.first.came))
+	}
 	if last.first != nil && p.can.Block && h.peer == nil && p.wasRefused(last) {
 		p.splitAcquire(h)
 		m.op = h.op.Op
