@@ -289,7 +289,7 @@ runtimes-test: deps
 	$(STATIC) test ./cmd/chaos -count=1 -timeout 0 -v -run '^TestRuntimesKeepTheClock$$/$(RUNTIME)' -args -runtimes "$(or $(abspath $(RUNTIMES)),$$dir)"
 
 # arm64-test boots an emulated Debian, and runs the tests of the clock and a short search there. KERNEL names the package of
-# another kernel. SYSTEM=DIR keeps the system for the next call.
+# another kernel, and RUN chooses tests. SYSTEM=DIR keeps the system for the next call.
 ## the virtual clock on arm64 (needs Debian's QEMU)
 .PHONY: arm64-test
 arm64-test:

@@ -47,6 +47,7 @@ export GOARCH=arm64 CGO_ENABLED=0 GOGC=400
 "${GO:-go}" test -c -vet=off -o "$ours/test/" ./internal/vclock
 "${GO:-go}" build -ldflags=-s -o "$ours/test/" ./cmd/chaos
 cp -r internal/vclock/testdata "$ours/test"
+echo "${RUN:-.}" >"$ours/test/selection"
 install /dev/stdin "$ours/init" <<'END'
 #!/bin/sh
 export PATH=/usr/bin:/usr/lib/jvm/default-java/bin HOME=/tmp LOCKCHAOS_TEST_ALL=1
@@ -55,7 +56,7 @@ busybox mount -t devtmpfs dev /dev
 busybox ip link set lo up
 cd /test
 uname -rm
-./vclock.test -test.v -slowness 50 && echo "== the clock has passed"
+./vclock.test -test.v -test.run "$(cat selection)" -slowness 50 && echo "== the clock has passed"
 ./chaos explore --lock single-bare-del --on local --clock virtual --only contention,overrun
 busybox poweroff -f
 END
