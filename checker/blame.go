@@ -39,7 +39,7 @@ const (
 	leaseReused    circumstance = "the client used the lease of its last grant again, but a server had lost that lease too early"
 	clientCommand  circumstance = "a command of a client removed, replaced or shared the lock"
 	unsynced       circumstance = "the library announces that a replica has each grant, but reported one that its replica lacked"
-	rolledBack     circumstance = "in a search, a replica that lagged had taken over, so the server had forgotten a change"
+	rolledBack     circumstance = "explore let a lagging replica take over, and that replica lacked a change of the lock"
 	unobserved     circumstance = "the servers were not observed when one of the hosts got the lock"
 	noServerFault  circumstance = "the lock is judged from its claims, and no fault at a server explains the finding"
 	counterLost    circumstance = "a token is too low, and a server may have lost the counter"

@@ -178,7 +178,7 @@ func (d *reference) systems() {
 		}
 		fmt.Fprintf(d, "| `%s` | %d | %s | %s | %s |\n", s.Name, s.Nodes, mints, code(s.Options), s.About)
 	}
-	fmt.Fprintf(d, "| `%s` | 1, 3, 5, a Sentinel group, a Redis Cluster, ZooKeeper or Kubernetes | as the host says | `command`, `nodes`, `settings`, `may_end` | any program that speaks the [host protocol](host-protocol.md) |\n", locks.External)
+	fmt.Fprintf(d, "| `%s` | 1, 3, 5, a Sentinel group, a Redis Cluster, PostgreSQL, etcd, ZooKeeper or Kubernetes | as the host says | `command`, `nodes`, `settings`, `may_end` | any program that speaks the [host protocol](host-protocol.md) |\n", locks.External)
 }
 
 // guards explains each guard once, with the first workload that has it.

@@ -98,7 +98,7 @@ type Lock struct {
 	Watchdog bool `yaml:"watchdog,omitempty"`
 	// The host program of the system external, with its arguments.
 	Command []string `yaml:"command,omitempty"`
-	// The nodes of the system external: 1, 3, 5, sentinel, cluster, zookeeper (three members) or kube-apiserver.
+	// The nodes of the system external: 1, 3, 5, sentinel, cluster, postgres, kube-apiserver, or etcd or zookeeper with three members.
 	// With 5, a host has the lock if it has it on 3 of them. redlock takes 3 to 7 (5).
 	Layout Layout `yaml:"nodes,omitempty"`
 	// The replicas of a master with Sentinels: 1 to 5 (2).
