@@ -94,6 +94,9 @@ var blames = map[string]map[circumstance]string{
 	HiddenLoss:     {plain: BlameLibrary},
 	NeedlessError:  {plain: BlameClient},
 	Overstay:       {plain: BlameLibrary},
+	EndlessOverlap: {plain: BlameLibrary},
+	StoppedLeader:  {plain: BlameLibrary},
+	NoLeader:       {plain: BlameLibrary},
 	Unavailable:    {plain: BlameService},
 	NoConclusion:   {plain: BlameHarness},
 }

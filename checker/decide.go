@@ -12,8 +12,8 @@ import (
 func IDs() []string {
 	return slices.Concat([]string{
 		NoGrant, FalseLease, ForeignRelease, ForeignExtend, DoubleGrant, TokenRegression, SilentReacquire,
-		StaleHolder, StaleWrite, LostUpdate,
-	}, damages, costs, []string{SharedOwner, LongLease, EarlyLoss, RefusedHolder, Orphan, Wedge, Lockout, SleepingWaiter, Crash, FalseLoss, HiddenLoss, Overstay, NeedlessError, Unavailable, NoConclusion})
+		EndlessOverlap, StoppedLeader, StaleHolder, StaleWrite, LostUpdate,
+	}, damages, costs, []string{SharedOwner, LongLease, EarlyLoss, RefusedHolder, Orphan, Wedge, NoLeader, Lockout, SleepingWaiter, Crash, FalseLoss, HiddenLoss, Overstay, NeedlessError, Unavailable, NoConclusion})
 }
 
 // invariants returns the findings that workloads declare. If cost is set, it returns the findings that
@@ -42,7 +42,7 @@ func Cost(id string) bool { return slices.Contains(costs, id) }
 // the run itself, and never make a run violated.
 func Safety(id string) bool {
 	switch id {
-	case ForeignExtend, SharedOwner, LongLease, EarlyLoss, RefusedHolder, Orphan, Wedge, Lockout, SleepingWaiter, Crash, FalseLoss, HiddenLoss, Overstay, NeedlessError, Unavailable, NoConclusion:
+	case ForeignExtend, SharedOwner, LongLease, EarlyLoss, RefusedHolder, Orphan, Wedge, NoLeader, Lockout, SleepingWaiter, Crash, FalseLoss, HiddenLoss, Overstay, NeedlessError, Unavailable, NoConclusion:
 		return false
 	}
 	return !Cost(id)

@@ -34,6 +34,9 @@ func JudgeWith(h *history.History, o Options) (*Verdict, error) {
 func JudgeRun(r *facts.Run, o Options) (*Verdict, error) { return judgeBy(r, o, rules, runRules) }
 
 func judgeBy(r *facts.Run, o Options, rules []rule, runRules []runRule) (*Verdict, error) {
+	if r.Can.Election {
+		return judgeElection(r), nil
+	}
 	if o.MaxFindings <= 0 {
 		o.MaxFindings = 100
 	}

@@ -38,6 +38,7 @@ var rules = []rule{
 	{"lapses", (*detector).lapses},
 	{"false losses", (*detector).falseLosses},
 	{"hidden losses", (*detector).hiddenLosses},
+	{"endless overlaps", (*detector).endlessOverlaps},
 	{"overstays", (*detector).overstays},
 	{"needless errors", (*detector).needlessErrors},
 	{"crashes", (*detector).crashes},

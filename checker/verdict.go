@@ -43,6 +43,9 @@ const (
 	HiddenLoss      = "hidden-loss"
 	Overstay        = "overstay"
 	Crash           = "crash"
+	EndlessOverlap  = "endless-overlap"
+	StoppedLeader   = "stopped-leader"
+	NoLeader        = "no-leader"
 	Unavailable     = "unavailable"
 	NoConclusion    = "inconclusive"
 )
@@ -197,11 +200,11 @@ type Counts struct {
 // mainOrder lists the findings that can be the main one, by priority: damage first, then its causes.
 var mainOrder = []string{
 	LostUpdate, StaleWrite, DoubleGrant, TokenRegression, NoGrant, FalseLease, ForeignRelease,
-	ForeignExtend, SilentReacquire, StaleHolder,
+	ForeignExtend, SilentReacquire, EndlessOverlap, StoppedLeader, StaleHolder,
 }
 
 // weaknesses lists the findings that do not decide the outcome, by priority.
-var weaknesses = []string{Wedge, Lockout, SleepingWaiter, Crash, Orphan, FalseLoss, Overstay, NeedlessError, RefusedHolder, EarlyLoss, SharedOwner, LongLease, Unavailable, NoConclusion}
+var weaknesses = []string{Wedge, NoLeader, Lockout, SleepingWaiter, Crash, Orphan, FalseLoss, Overstay, NeedlessError, RefusedHolder, EarlyLoss, SharedOwner, LongLease, Unavailable, NoConclusion}
 
 // Story describes what decided a run: the first cause and the damage that followed. It is
 // empty if nothing decided the run.

@@ -127,10 +127,17 @@ func Search(ctx context.Context, o Options) (*Result, error) {
 
 // understand fits a plan to a host of the user. We know the keys and the leases of our own hosts.
 func (o Options) understand(ctx context.Context, site *site, plan *search.Search) (notes []string, err error) {
+	if library, _ := libraries.OfCommand(plan.Subject.Command); library != nil && library.IsElection() { // the plan has checked it
+		return o.understandElection(ctx, site, plan)
+	}
 	if !isUsersHost(plan.Subject) {
 		return nil, nil
 	}
-	return plan.Understand(ctx, func() error { return site.equip(ctx, plan, o.Jobs) })
+	notes, err = plan.Understand(ctx, func() error { return site.equip(ctx, plan, o.Jobs) })
+	if errors.Is(err, search.ErrElection) {
+		return o.understandElection(ctx, site, plan)
+	}
+	return notes, err
 }
 
 func isUsersHost(s stepping.Subject) bool {

@@ -10,6 +10,8 @@ import (
 // Abilities says what a lock can do beyond one try for one holder. A host announces them in its reply
 // to init.
 type Abilities struct {
+	// Election means that the host is no lock, but a candidate of a leader election.
+	Election bool `json:"election,omitempty"`
 	// Wait means that an acquire can wait until the lock is free.
 	Wait bool `json:"wait,omitempty"`
 	// PollMS is the longest pause between two tries of a waiter that polls.

@@ -261,7 +261,7 @@ func (c *Client) event(b []byte) error {
 	if e.ofVersion1() {
 		return nil
 	}
-	if e.Event != EventLost && e.Event != EventRaised {
+	if !events[e.Event] {
 		return fmt.Errorf("%w: unknown event in %s", ErrProtocol, excerpt.Of(b))
 	}
 	if c.events != nil {
@@ -269,6 +269,8 @@ func (c *Client) event(b []byte) error {
 	}
 	return nil
 }
+
+var events = map[string]bool{EventLost: true, EventRaised: true, EventElected: true, EventEnded: true}
 
 var codes = map[string]bool{
 	CodeRefused: true, CodeLost: true, CodeUnavailable: true, CodeTooLate: true, CodeAmbiguous: true,

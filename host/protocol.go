@@ -30,6 +30,15 @@ const (
 	OpClose   = "close"   // reply, then exit
 )
 
+// The operations and events of a host with the ability election. It also gets OpCheck, and may send EventLost.
+const (
+	OpCampaign = "campaign" // make a new candidate, reply, and then start it
+	OpResign   = "resign"   // stop the campaign whose ID is Grant
+
+	EventElected = "elected"
+	EventEnded   = "ended" // the campaign has ended by itself; Text has its error, if any
+)
+
 // Request is one line to a host.
 type Request struct {
 	// ID is unique among the requests to a host, and the reply has the same ID. Replies may come in

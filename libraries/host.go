@@ -114,6 +114,9 @@ func (h *Host) Lease() time.Duration {
 // EndsWithSession reports whether the lock lasts as long as its connection, and has no lease.
 func (h *Host) EndsWithSession() bool { return h.library.recipe.form(h.form).Session }
 
+// IsElection reports whether the host is a leader election.
+func (h *Host) IsElection() bool { return h.library.recipe.form(h.form).Election }
+
 func (r recipe) form(name string) form {
 	return r.Forms[slices.IndexFunc(r.Forms, func(f form) bool { return f.Name == name })]
 }

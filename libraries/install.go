@@ -46,6 +46,9 @@ func (h *Host) kit(dir string) (hosts.Kit, error) {
 		files[name] = bytes.TrimPrefix(content, []byte("//go:build ignore\n\n")) // our own module must not compile it
 	}
 	kits := hosts.Kits()
+	if h.IsElection() {
+		kits = hosts.ElectionKits()
+	}
 	return kits[slices.IndexFunc(kits, func(k hosts.Kit) bool { return k.Name == tools.Kit })].With(dir, files), nil
 }
 

@@ -61,6 +61,7 @@ type form struct {
 	Nodes       []string
 	Leased      bool // the caller names the lease, so the default of the library does not apply
 	Session     bool // the lock has no lease, and ends with its session
+	Election    bool // it is a leader election, and no lock
 	// A form on another server has its own package, main file and needs.
 	Package, Host string
 	Needs         []needs

@@ -154,6 +154,9 @@ func newJunitCase(t *RunSummary) junitCase {
 	}
 	if t.Manifest != nil && t.Manifest.Search != nil {
 		say("%s", t.Manifest.Search.Answer)
+		for _, line := range electionLines(t.Manifest.Search) {
+			say("%s", line)
+		}
 		out = append(out, sequence.Text(t.Steps()))
 	}
 	if t.Repeat != "" {

@@ -169,7 +169,7 @@ func bugLines(b *results.Bug) []string {
 // Causes writes the answer of a search with the whole trace of each cause.
 func Causes(w io.Writer, d *Digest, width int) error {
 	a := newSearchAnswer(d, width)
-	_, err := io.WriteString(w, clean.Text(a.wrap(d.SearchHeadline())+a.entries(0)+"\n")+searchText(d, width))
+	_, err := io.WriteString(w, clean.Text(a.head()+a.entries(0)+"\n")+searchText(d, width))
 	return err
 }
 
@@ -212,7 +212,7 @@ func searchText(d *Digest, width int) string {
 // searchMarkdown writes the answer of a search, and a line for each fault. steps adds their commands.
 func searchMarkdown(w io.Writer, d *Digest, steps bool) error {
 	const most = 8 // a comment has at most ten lines
-	text := md(d.Search().Answer) + " " + md(strings.Join(d.SearchNotes(), " ")) + "\n"
+	text := md(d.Search().Answer) + " " + md(strings.Join(append(d.ElectionLines(), d.SearchNotes()...), " ")) + "\n"
 	if headline := d.SearchHeadline(); headline != "" {
 		text = "**" + md(headline) + "** " + text
 	}

@@ -77,7 +77,7 @@ func (d *Digest) RunOf(b results.Bug) *RunSummary {
 // text says less about the later bugs until all fits.
 func (a searchAnswer) text() string {
 	n := len(a.bugs) + len(a.limits)
-	head, tail := a.wrap(a.SearchHeadline()), a.reach()
+	head, tail := a.head(), a.reach()
 	var entries string
 	room := 0
 	for cuts := 0; cuts <= 3*n; cuts++ {
@@ -88,6 +88,14 @@ func (a searchAnswer) text() string {
 		}
 	}
 	return clean.Text(head + entries + a.trace(min(room, longestTrace)) + tail)
+}
+
+func (a searchAnswer) head() string {
+	text := a.wrap(a.SearchHeadline())
+	for _, line := range a.ElectionLines() {
+		text += a.wrap(line)
+	}
+	return text
 }
 
 func (a searchAnswer) wrap(text string) string { return hanging(a.width, "", 2, text) }

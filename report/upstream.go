@@ -43,6 +43,9 @@ var expectations = map[string]string{
 	checker.FalseLoss:       "A lock that the servers have just granted counts as valid.",
 	checker.HiddenLoss:      "The release of a lock that was lost tells its caller so.",
 	checker.Overstay:        "An acquire waits no longer than its timeout.",
+	checker.EndlessOverlap:  "A leader or holder that has lost its lease or its session learns of that.",
+	checker.StoppedLeader:   "A candidate that has stopped does not lead.",
+	checker.NoLeader:        "After the faults, each candidate can still be elected.",
 	checker.Unavailable:     "Clients get the lock as often as the scenario demands.",
 }
 

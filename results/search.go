@@ -29,6 +29,8 @@ type Search struct {
 	// have neither.
 	Title string `json:"title,omitempty"`
 	Bugs  []Bug  `json:"bugs,omitempty"`
+	// Election is absent for a lock.
+	Election *Election `json:"election,omitempty"`
 }
 
 // Bug is the first wrong step of some failed schedules.

@@ -105,6 +105,9 @@ func (s *session) useAbilities(w scenario.Workload, can history.Abilities) {
 // announce records the abilities of the lock, if it has any. All processes must announce the same.
 func (l *activeRun) announce(threads int) error {
 	first := l.sessions[0]
+	if first.can.Election {
+		return fmt.Errorf("%w: the host is a leader election, and this command needs a lock: test it with chaos explore", ErrCommand)
+	}
 	for _, s := range l.sessions[threads:] {
 		if s.can != first.can {
 			return fmt.Errorf("%w: %s announced %+v, but %s announced %+v", ErrCommand, first.name, first.can, s.name, s.can)

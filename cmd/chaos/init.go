@@ -25,18 +25,21 @@ func initCommand() *cobra.Command {
 		names = append(names, l.Name)
 	}
 	var nodes string
+	var election bool
 	cmd := &cobra.Command{
 		Use:   use,
 		Short: "Write a working example of a lock under test, or of a scenario",
 		Long: "init writes a kit and a working example into the current folder, and prints the next command.\n" +
 			"The example needs nothing but its language. init overwrites no file.\n" +
 			"For a library of chaos list, it writes our host and its build file into the folder lockhost.",
-		Example:   "  chaos init python\n  chaos init python --nodes postgres\n  chaos init LIBRARY\n  chaos init scenario",
+		Example:   "  chaos init python\n  chaos init python --nodes postgres\n  chaos init python --election\n  chaos init LIBRARY\n  chaos init scenario",
 		Args:      needsArgs("one of "+strings.Join(names, ", "), 1),
 		ValidArgs: names,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			kit, err := findKit(args[0], names)
-			if nodes != "" {
+			if election {
+				kit, err = findElectionKit(args[0], nodes)
+			} else if nodes != "" {
 				kit, err = findKitOn(args[0], nodes)
 			}
 			if err != nil {
@@ -49,12 +52,25 @@ func initCommand() *cobra.Command {
 			if err != nil {
 				return exit.Usage(err)
 			}
-			_, err = fmt.Fprint(cmd.OutOrStdout(), afterInit(kit))
+			_, err = fmt.Fprint(cmd.OutOrStdout(), afterInit(kit, election))
 			return err
 		},
 	}
 	cmd.Flags().StringVar(&nodes, "nodes", "", "postgres, for a lock in PostgreSQL instead of Redis; its example also needs a driver")
+	cmd.Flags().BoolVar(&election, "election", false, "write a leader election instead of a lock, in python, node, java or go")
 	return cmd
+}
+
+func findElectionKit(language, nodes string) (hosts.Kit, error) {
+	kits := hosts.ElectionKits()
+	i := slices.IndexFunc(kits, func(k hosts.Kit) bool { return k.Name == language })
+	switch {
+	case i < 0:
+		return hosts.Kit{}, fmt.Errorf("init %s --election: expected python, node, java or go", language)
+	case nodes != "":
+		return hosts.Kit{}, fmt.Errorf("init --election --nodes %s: the example runs on Redis, and its kit also serves PostgreSQL: pass --nodes only to explore", nodes)
+	}
+	return kits[i], nil
 }
 
 func findKitOn(language, nodes string) (hosts.Kit, error) {
@@ -87,7 +103,7 @@ func findKit(text string, names []string) (hosts.Kit, error) {
 }
 
 // afterInit tells the user what to do with a kit.
-func afterInit(k hosts.Kit) string {
+func afterInit(k hosts.Kit, election bool) string {
 	if k.Command == "" {
 		return fmt.Sprintf("%s works as it is. Then change its lock and its faults.\nnext: %s run %[1]s\n", k.Example, program.Name())
 	}
@@ -101,5 +117,9 @@ func afterInit(k hosts.Kit) string {
 	if slices.ContainsFunc(libraries.Installable(), func(l libraries.Library) bool { return l.Name == k.Name }) {
 		return fmt.Sprintf("%s calls the library directly. Try it, and then let it call your wrapper.\nnext: %s\n", k.Example, next)
 	}
-	return fmt.Sprintf("%s has a correct lock. Try it, and then replace it by yours.\nnext: %s\n", k.Example, next)
+	what := "lock"
+	if election {
+		what = "election"
+	}
+	return fmt.Sprintf("%s has a correct %s. Try it, and then replace it by yours.\nnext: %s\n", k.Example, what, next)
 }

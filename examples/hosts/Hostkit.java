@@ -374,14 +374,14 @@ public class Hostkit {
 	/** Sends all that the lock prints to standard error, because standard output belongs to chaos. */
 	public static void divertOutput() { System.setOut(System.err); }
 
-	private static synchronized void say(String message) {
+	static synchronized void say(String message) {
 		OUTPUT.println(message);
 		OUTPUT.flush();
 	}
 
 	private static final Pattern UNQUOTABLE = Pattern.compile("[\"\\\\\\p{Cntrl}]");
 
-	private static String quoted(String text) { return "\"" + UNQUOTABLE.matcher(text).replaceAll("'") + "\""; }
+	static String quoted(String text) { return "\"" + UNQUOTABLE.matcher(text).replaceAll("'") + "\""; }
 
 	/** Returns the numbers, flags and texts of an object in a request. */
 	private static Map<String, String> object(String line, String name) {
@@ -392,13 +392,13 @@ public class Hostkit {
 		return all;
 	}
 
-	private static long number(String line, String name, long absent) {
+	static long number(String line, String name, long absent) {
 		String text = field(line, name);
 		return text.isEmpty() ? absent : (long) Double.parseDouble(text);
 	}
 
 	/** Returns a field of a request, or "". A list is returned with commas. This works because no value contains quotes. */
-	private static String field(String line, String name) {
+	static String field(String line, String name) {
 		int key = line.indexOf("\"" + name + "\":"), from = key + name.length() + 3, to = from;
 		if (key < 0) return "";
 		for (String ends = line.charAt(from) == '[' ? "]" : ",}"; ends.indexOf(line.charAt(to)) < 0;) to++;

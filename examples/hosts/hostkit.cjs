@@ -191,4 +191,4 @@ function serve(open, ...more) {
   });
 }
 
-module.exports = { serve, No, TooLate, Unsupported, ENDLESS, redisUrl, postgresUrl, divertOutput, nameSources };
+module.exports = { serve, No, TooLate, Unsupported, ENDLESS, redisUrl, postgresUrl, divertOutput, nameSources, seeded };

@@ -16,7 +16,7 @@ import (
 	"lockchaos/internal/input"
 )
 
-//go:embed hostkit*.cjs hostkit*.php hostkit*.py Hostkit*.java my_lock.py my_lock.php MyLock.java gohost starter postgres
+//go:embed hostkit*.cjs hostkit*.php hostkit*.py Hostkit*.java my_lock.py my_lock.php MyLock.java gohost starter postgres election
 var kitFiles embed.FS
 
 // Kit is a working example that needs nothing but its language.
@@ -35,7 +35,7 @@ type Kit struct {
 func (k Kit) With(dir string, files map[string][]byte) Kit {
 	with := Kit{Name: k.Name, files: map[string]string{}, own: map[string][]byte{}}
 	for name, source := range k.files {
-		if slices.Contains(slices.Concat(pythonKit, nodeKit, phpKit, javaKit, goKit), source) {
+		if slices.Contains(slices.Concat(pythonKit, nodeKit, phpKit, javaKit, goKit, electionKitFiles), source) {
 			with.files[filepath.Join(dir, filepath.Base(name))] = source
 		}
 	}

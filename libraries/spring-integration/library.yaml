@@ -20,5 +20,6 @@ forms:
     host: SpringJdbcHost.java
     needs:
       - packages: [org.postgresql:postgresql@42.7.11, com.zaxxer:HikariCP@6.3.3, org.slf4j:slf4j-simple@2.0.17, org.slf4j:slf4j-api@2.0.17]
+  - {name: leader, about: LockRegistryLeaderInitiator on a RedisLockRegistry, election: true, host: SpringLeaderHost.java}
 options:
   commandTimeout: duration

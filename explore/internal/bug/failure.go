@@ -54,7 +54,7 @@ func (x *Failure) isBlockage() bool {
 
 // mayFollowFromChange reports whether an earlier change of the lock can lead to such a finding.
 func (x *Failure) mayFollowFromChange() bool {
-	return !x.is(checker.Crash, checker.NeedlessError, checker.FalseLoss, checker.Overstay, checker.HiddenLoss,
+	return !x.is(checker.EndlessOverlap, checker.Crash, checker.NeedlessError, checker.FalseLoss, checker.Overstay, checker.HiddenLoss,
 		checker.TokenRegression, checker.SharedOwner, checker.LongLease)
 }
 

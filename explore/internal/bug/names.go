@@ -60,6 +60,17 @@ const (
 	goesBack      fact = "goes-back"
 	isShared      fact = "is-shared"
 
+	ignoresLeader  fact = "ignores-leader"
+	losesLease     fact = "loses-lease"
+	awaitsReply    fact = "awaits-reply"
+	ignoresErrors  fact = "ignores-errors"
+	ignoresLoss    fact = "ignores-loss"
+	outlivesStop   fact = "outlives-stop"
+	outlivesLeader fact = "outlives-leader"
+	givesUp        fact = "gives-up"
+	keepsFailing   fact = "keeps-failing"
+	neverEnds      fact = "never-ends"
+
 	hasUnknownStep fact = "has-unknown-step"
 )
 
@@ -126,6 +137,17 @@ var table = []row{
 	{5, hidesLoss, "release-hides-loss", "the release of a lost lock reports the loss"},
 	{5, goesBack, "token-goes-back", "each grant has a greater token than all grants before it"},
 	{1, isShared, "owner-is-shared", "the server can tell the holds of two clients apart"},
+
+	{5, ignoresLeader, "campaign-ignores-leader", "only one candidate can take the lease, and that each has an identity of its own"},
+	{6, losesLease, "leader-loses-lease", "the leader renews its lease in time, or steps down before it ends"},
+	{6, awaitsReply, "leader-awaits-reply", "each command has a timeout, or the leader steps down by its own clock"},
+	{6, ignoresErrors, "leader-ignores-errors", "a leader steps down if no renewal has succeeded for a lease"},
+	{6, ignoresLoss, "leader-ignores-loss", "a leader keeps checking that the lease or the session is its own, and steps down if not"},
+	{3, outlivesStop, "%-outlives-stop", "a stop ends the campaign and the role of leader, also during a try"},
+	{3, outlivesLeader, "lock-outlives-leader", "the lock becomes free when its leader has stopped, stepped down or died"},
+	{7, givesUp, "campaign-gives-up", "the campaign goes on after an error or a lost lease. If your program exits then, tell the kit with exits"},
+	{7, keepsFailing, "campaign-keeps-failing", "a candidate recovers from an error, with a new connection or script if need be"},
+	{8, neverEnds, "stop-never-ends", "a stop returns, whatever the campaign waits for"},
 
 	{0, hasUnknownStep, "%-has-unknown-step", "the saved schedule passes"},
 }

@@ -13,6 +13,9 @@ import (
 
 // Rule 6: a live hold is renewed, or its holder is told. The facts are what became of its last renewal.
 func renewedOrTold(x *Failure) (all []breach) {
+	if x.is(checker.EndlessOverlap) {
+		return []breach{{fact: ignoresLoss, words: "the server had ended a session. " + x.finding()}}
+	}
 	h := x.unrenewed()
 	if h == nil {
 		return nil

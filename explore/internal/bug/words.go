@@ -13,6 +13,7 @@ import (
 var subjectWords = map[string]string{
 	"acquire": "acquire", "extend": "extend", "release": "release", "renewal": "renewal",
 	"second-release": "second release", "reenter": "re-entry", "leave": "release of a re-entry", "background": "background work",
+	"campaign": "campaign", "stop": "stop",
 	"dead-holder": "dead holder", "dead-reader": "dead reader", "dead-waiter": "dead waiter",
 }
 

@@ -82,6 +82,7 @@ var rules = map[string]rule{
 	checker.TokenRegression: {harm: TwoHolders, anyOccasion: true},
 	checker.SilentReacquire: {harm: TwoHolders, anyOccasion: true},
 	checker.StaleHolder:     {harm: TwoHolders, culprit: change},
+	checker.EndlessOverlap:  {harm: TwoHolders, anyOccasion: true},
 	checker.SharedOwner:     {harm: WrongAnswer, anyOccasion: true},
 	checker.LongLease:       {harm: NoHolder, anyOccasion: true},
 	checker.RefusedHolder:   {harm: WrongAnswer},

@@ -19,17 +19,21 @@ const (
 	Stops       Harm = "a client stops working"
 	WrongAnswer Harm = "a wrong answer"
 	NotShown    Harm = "no harm shown"
+
+	TwoLeaders Harm = "two leaders"
+	Deposed    Harm = "a leader loses its lease"
+	NoLeader   Harm = "no leader"
 )
 
 // Rank is lowest for the worst harm.
 func (h Harm) Rank() int {
-	return slices.Index([]Harm{TwoHolders, LostHold, OldToken, NoHolder, Stops, WrongAnswer, NotShown}, h)
+	return slices.Index([]Harm{TwoHolders, TwoLeaders, LostHold, OldToken, NoHolder, NoLeader, Deposed, Stops, WrongAnswer, NotShown}, h)
 }
 
 // shownHarm returns the harm that has happened in a schedule. event shows it, and is 0 if the finding itself does.
 func shownHarm(x *bug.Failure, risk Harm) (_ Harm, event int64) {
 	switch {
-	case x.ID == checker.DoubleGrant, x.ID == checker.StaleHolder:
+	case x.ID == checker.DoubleGrant, x.ID == checker.StaleHolder, x.ID == checker.EndlessOverlap:
 		return TwoHolders, 0
 	case x.ID == checker.Crash, x.Hangs():
 		return Stops, 0

@@ -37,11 +37,18 @@ func (r *Report) Answer() string {
 	}
 	switch r.ExitCode() {
 	case results.ExitUnexpected:
-		return fmt.Sprintf("Ran %s: %s showed a bug of the lock (%s).", strings.Join(parts, ", and "), number(faulty), scope)
+		return fmt.Sprintf("Ran %s: %s showed a bug of the %s (%s).", strings.Join(parts, ", and "), number(faulty), r.tested(), scope)
 	case results.ExitInconclusive:
 		return fmt.Sprintf("NO VERDICT: the search is incomplete. It found no %s in %s (%s).", bug, strings.Join(parts, ", and in "), scope)
 	}
-	return fmt.Sprintf("No %s of the lock in %s (%s).", bug, strings.Join(parts, ", and in "), scope)
+	return fmt.Sprintf("No %s of the %s in %s (%s).", bug, r.tested(), strings.Join(parts, ", and in "), scope)
+}
+
+func (r *Report) tested() string {
+	if r.Subject.Round > 0 {
+		return "election"
+	}
+	return "lock"
 }
 
 // share says how many schedules of a level have run.
@@ -75,7 +82,11 @@ func (r *Report) scope() string {
 	} else {
 		scope += "real servers"
 	}
-	if r.Subject.Clock == stepping.VirtualClock {
+	switch {
+	case r.Subject.Clock != stepping.VirtualClock:
+	case r.Subject.Round > 0:
+		scope += " on the virtual clock"
+	default:
 		scope += fmt.Sprintf(", a lease of %s on the virtual clock", r.Subject.TTL)
 	}
 	if r.RealTime > 0 {

@@ -16,6 +16,9 @@ import (
 // plan a runner for its present subject. The notes say what was unusual.
 func (plan *Search) Understand(ctx context.Context, equip func() error) (notes []string, err error) {
 	o, err := plan.runCalm(ctx, stepping.Contention)
+	if err == nil && o.Can != nil && o.Can.Election {
+		return nil, ErrElection
+	}
 	if err == nil && o.Baseline.Waits && !o.Busy {
 		plan.Subject.Waits = true
 		notes = append(notes, "An acquire waits by itself, so the search let the other clients go on meanwhile.")

@@ -84,7 +84,7 @@ func (r *Report) remedy(c Case) string {
 		return c.Identity().Goal()
 	case c.Newer != "":
 		return "Search " + c.Newer + ", which may have a fix. If the bug shows there too, report it."
-	case c.Harm == cause.TwoHolders, c.Harm == cause.LostHold:
+	case c.Harm == cause.TwoHolders, c.Harm == cause.TwoLeaders, c.Harm == cause.LostHold:
 		return "We know no fix. Protect the data with a fence or a version check, and report the bug."
 	}
 	return "We know no fix. Report the bug."

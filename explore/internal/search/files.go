@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"path/filepath"
 	"slices"
-	"strings"
 	"time"
 
 	"lockchaos/checker"
@@ -86,7 +85,7 @@ func (r *Report) saveRun(batch string, c Case, place int, repeat func(string) st
 		Expect: scenario.Expect{Outcome: scenario.AnyOutcome, OtherLock: true},
 		Search: &results.Search{
 			Answer: r.Answer(), Notes: r.Notes(), Levels: r.Levels, Callers: r.Callers.Level, Deviations: c.Depth(), Finding: c.Finding,
-			Cause: r.describe(c, place), Title: r.Title(), Bugs: r.Grouped,
+			Cause: r.describe(c, place), Title: r.Title(), Bugs: r.Grouped, Election: r.Election,
 		},
 	}
 	if c.Accepted {
@@ -113,15 +112,9 @@ func (r *Report) describe(c Case, place int) *results.Cause {
 	if c.Finding == "" {
 		return nil
 	}
-	only := []string{c.Situation}
-	for _, d := range c.Deviations {
-		if d.Kind != stepping.Arrival && !slices.Contains(only, string(d.Kind)) {
-			only = append(only, string(d.Kind))
-		}
-	}
 	return &results.Cause{
 		Name: cmp.Or(c.Cause, c.name()), Bug: c.Bug, Step: c.Step, HarmEvent: c.HarmEvent, Harm: string(c.Harm), Count: c.Count, Place: place, At: c.At,
-		Accepted: c.Accepted, Known: c.Known, Only: strings.Join(only, ","), Calls: c.Calls,
+		Accepted: c.Accepted, Known: c.Known, Only: onlyFor(c.Schedule), Calls: c.Calls,
 	}
 }
 

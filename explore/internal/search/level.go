@@ -163,7 +163,7 @@ func (s *search) count(l *level, f finished) {
 	}
 	accepted := !slices.ContainsFunc(f.Faults, func(c cause.Cause) bool { return !s.accepts(c) })
 	s.enter(l, f, isNew, accepted)
-	if f.conclusive() && accepted && s.only.hasSituation(f.job.Situation) {
+	if f.conclusive() && (accepted || f.leavesElectionWorking()) && s.only.hasSituation(f.job.Situation) {
 		s.branchOut(l, f, inner)
 	}
 }
@@ -183,6 +183,7 @@ func (s *search) enter(l *level, f finished, isNew, accepted bool) {
 		*diverged = cmp.Or(*diverged, f.job.Describe())
 	case isNew:
 		l.Ran++
+		s.keepLongest(f)
 		s.report.Reordered += min(len(f.Reordered), 1)
 		l.Faulty += min(len(f.Faults), 1)
 		if accepted {

@@ -149,6 +149,7 @@ func (r *Report) join(s *Shard, absent []int) {
 		}
 	}
 	r.Callers.add(s.Callers)
+	r.Election = worseOf(r.Election, s.Election)
 	r.Stopped = cmp.Or(r.Stopped, s.Stopped)
 	for _, c := range s.Cases {
 		whole := &r.Cases[slices.IndexFunc(r.Cases, c.isLike)]

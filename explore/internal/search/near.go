@@ -28,6 +28,7 @@ func Replace(old stepping.Subject, lock string) (stepping.Subject, error) {
 	given.SameName, given.FixedKeys = old.SameName, old.FixedKeys
 	given.Waits, given.Lasts = old.Waits, old.Lasts
 	given.WrongLease = old.WrongLease // the same failure must get the same name
+	given.Round, given.Lease, given.OneCampaign = old.Round, old.Lease, old.OneCampaign
 	if old.InRealTime() {
 		given.Clock = RealClock
 	}

@@ -65,6 +65,10 @@ type Outcome struct {
 	Baseline stepping.Baseline `json:"-"`
 	// needsNewClients is set if a call has failed without a fault, and an earlier schedule may be the reason.
 	needsNewClients bool
+
+	isElection bool
+	habits     stepping.Habits
+	timings    [timedStates]timing
 }
 
 // Judge lets the checker judge a schedule.
@@ -82,20 +86,10 @@ func Judge(job Job, r *stepping.Result) (*Outcome, error) {
 	}
 	o.Baseline = r.Baseline
 	o.needsNewClients = r.UsedClients && len(job.Deviations) == 0 && slices.ContainsFunc(v.Findings, isNeedlessError)
-	counts := func(f checker.Finding) bool {
-		if isNeedlessError(f) && (r.UsedClients || len(job.Deviations) > 0) {
-			return false
-		}
-		isWanted := f.ID == job.Goal || job.Goal == "" && f.LibraryFault() || job.AnyBlame && isHarm(f)
-		return isWanted && (!r.Runaway || cause.IsRunaway(r.History, &f))
-	}
-	o.Faults = cause.Of(r.History, v, counts, r.Hit)
-	if o.Faults == nil {
-		o.Doubt = cmp.Or(o.Doubt, r.Untested, cmp.Or(v.Reasons...))
-		o.Unseen = r.Unseen && o.Doubt != ""
-	}
-	if job.Goal == "" {
-		cause.Explain(o.Faults, r, v)
+	if r.Can.Election {
+		o.judgeElection(job, r, v)
+	} else {
+		o.judgeLock(job, r, v)
 	}
 	for _, d := range r.Next {
 		o.Deeper += d.Cost()
@@ -111,6 +105,24 @@ func Judge(job Job, r *stepping.Result) (*Outcome, error) {
 		o.History = r.History.Bytes()
 	}
 	return o, nil
+}
+
+func (o *Outcome) judgeLock(job Job, r *stepping.Result, v *checker.Verdict) {
+	counts := func(f checker.Finding) bool {
+		if isNeedlessError(f) && (r.UsedClients || len(job.Deviations) > 0) {
+			return false
+		}
+		isWanted := f.ID == job.Goal || job.Goal == "" && f.LibraryFault() || job.AnyBlame && isHarm(f)
+		return isWanted && (!r.Runaway || cause.IsRunaway(r.History, &f))
+	}
+	o.Faults = cause.Of(r.History, v, counts, r.Hit)
+	if o.Faults == nil {
+		o.Doubt = cmp.Or(o.Doubt, r.Untested, cmp.Or(v.Reasons...))
+		o.Unseen = r.Unseen && o.Doubt != ""
+	}
+	if job.Goal == "" {
+		cause.Explain(o.Faults, r, v)
+	}
 }
 
 func isNeedlessError(f checker.Finding) bool { return f.ID == checker.NeedlessError }

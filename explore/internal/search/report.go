@@ -38,6 +38,8 @@ type Report struct {
 	Cases     []Case `json:"cases"`
 	// Grouped is the result of Bugs, for other programs.
 	Grouped []results.Bug `json:"bugs,omitempty"`
+	// Election is absent for a lock.
+	Election *results.Election `json:"election,omitempty"`
 	// Doubt is the reason of the first unclear schedule.
 	Doubt string `json:"doubt,omitempty"`
 	// FirstDiverged names the situation and the deviations of the first schedule that did not repeat.

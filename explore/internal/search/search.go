@@ -61,7 +61,8 @@ type search struct {
 	can     history.Abilities
 	only    selection
 	tallies map[pair]*tally
-	found   []string // see Progress
+	found   []string            // see Progress
+	longest [timedStates]timing // of an election
 	kept    queues
 	planned int // schedules of the next level, without the arrivals of late requests
 	// waited is the time that the generated callers have taken, see callersShare.
@@ -112,6 +113,7 @@ func (plan Search) Run(ctx context.Context) (*Report, error) {
 		}
 	}
 	s.shorten()
+	s.reportLongest(s.whole)
 	s.finish()
 	s.report.Took, s.report.Exhausted = time.Since(s.report.Started).Seconds(), s.planned == 0 && ctx.Err() == nil
 	if err := context.Cause(ctx); err != errEnough {

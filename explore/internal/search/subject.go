@@ -118,6 +118,8 @@ func check(s stepping.Subject) error {
 		return input.BadValue("hosts", "%d: expected 2 to %d", s.Hosts, stepping.MaxHosts)
 	case s.TTL < minTTL || s.TTL > maxTTL || s.TTL%time.Millisecond != 0:
 		return input.BadValue("ttl", "%s: expected whole milliseconds from 500ms to 10m", s.TTL)
+	case s.Round != 0 && (s.Round < minTTL || s.Round > maxRound):
+		return fmt.Errorf("round %s: expected %s to %s", s.Round, minTTL, maxRound)
 	case s.Name != scenario.Word(s.Name):
 		return fmt.Errorf("name %q: expected small letters, digits and -", s.Name)
 	case s.System == locks.External:

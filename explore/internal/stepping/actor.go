@@ -33,16 +33,18 @@ type actor struct {
 	triedAt  int        // play.progress at the last of them
 	hasty    bool       // the last acquire failed, and is repeated at once
 
-	busyUntil   int  // the tick at which its work ends
-	expiredAt   int  // at this tick, a hold or an overrun stops waiting for the end of the lease
-	checkDue    bool // it must say whether it still holds the lock
-	dead        bool
-	lingers     bool // its program has ended, but its process may go on
-	interrupted bool // its next call is cancelled
-	skewed      bool // its wall clock is wrong
-	shaken      bool // a renewal in the background or a release has failed, or may have
-	wasReset    bool // its pool may have a broken connection
-	resets      int  // connections that unreachable nodes have reset in this tick
+	busyUntil     int  // the tick at which its work ends
+	expiredAt     int  // at this tick, a hold or an overrun stops waiting for the end of the lease
+	checkDue      bool // it must say whether it still holds the lock
+	dead          bool
+	lingers       bool  // its program has ended, but its process may go on
+	interrupted   bool  // its next call is cancelled
+	skewed        bool  // its wall clock is wrong
+	shaken        bool  // a renewal in the background or a release has failed, or may have
+	wasReset      bool  // its pool may have a broken connection
+	resets        int   // connections that unreachable nodes have reset in this tick
+	watchesItself bool  // its library has promised to report the loss of its grant
+	sessionless   int64 // its grant whose session has ended
 	course
 	block block
 
@@ -87,6 +89,9 @@ const waitLeases = 4
 func (p *play) begin(h *actor) {
 	if p.keepsPermit(h) {
 		h.program = slices.Insert(h.program, h.at, work, extend)
+	}
+	if p.awaitsNews(h) {
+		h.program = slices.Insert(h.program, h.at, extend, work)
 	}
 	a := h.program[h.at]
 	switch {
@@ -189,6 +194,8 @@ func (p *play) hear(in *Input) {
 		p.noteRaised(h, in.Event)
 	case errors.Is(in.Ended, host.ErrProtocol), in.Ended != nil && !p.log.begun():
 		p.err = fmt.Errorf("%w: %w", ErrHost, in.Ended)
+	case p.ballot != nil && in.Host < len(p.hosts):
+		p.ballot.hearCandidate(p.ballot.candidates[in.Host], in)
 	default:
 		for _, t := range h.threads() {
 			p.hearAs(t, in)
@@ -228,7 +235,7 @@ func (p *play) ended(h *actor, why error) {
 // reportedLoss records that a host has lost its lock, unless the event is about an earlier grant.
 func (p *play) reportedLoss(h *actor, e *host.Event) {
 	current := e.Grant == 0 || e.Grant == p.requestOf(h.grant)
-	if h.grant != 0 && !h.dead && current {
+	if h.grant != 0 && !h.dead && current && e.Event == host.EventLost {
 		h.lost = true
 		p.log.Add(history.Event{Kind: history.Lost, Host: h.name, Lock: LockName, Grant: h.grant, Text: e.Text})
 	}
@@ -247,6 +254,7 @@ func (h *actor) endCall(r *host.Reply) history.Event {
 		e.Owner, e.Token = r.Owner, r.Token
 		e.Grant, e.Exact = e.Op, r.Exact
 		h.grant, h.gotAt, h.lost = e.Op, h.at, false
+		h.watchesItself = r.Exact && e.Validity == 0
 	}
 	switch {
 	case e.Do == history.Reenter && r.OK:

@@ -102,6 +102,8 @@ type Result struct {
 	Unseen bool
 	// Baseline is empty after a deviation.
 	Baseline Baseline
+	// Habits is the result of a Survey.
+	Habits Habits
 	// UsedClients is set if a client has run an earlier schedule, which may have broken its connections.
 	UsedClients bool
 	// SessionLost is set if a holder has lost a lock that belongs to its session.
@@ -119,6 +121,7 @@ func (l *Lane) Run(ctx context.Context, job Job) (*Result, error) {
 	if err != nil {
 		return nil, err
 	}
+	p.clearForElection()
 	p.awaitPhase()
 	p.History = &history.History{Events: make([]history.Event, 0, 64+16*l.subject.Nodes)}
 	p.log = journal{history: p.History, first: &p.actors[0], began: l.stage.Now()}
@@ -152,7 +155,9 @@ func (l *Lane) Run(ctx context.Context, job Job) (*Result, error) {
 	p.Threaded = p.actors[0].peer != nil
 	p.Hit = p.route.lastHit()
 	p.Hits = p.route.allHits()
-	p.checkHealth()
+	if p.ballot == nil {
+		p.checkHealth()
+	}
 	if l.Reuse && p.Clean {
 		p.tidy()
 	}
@@ -201,7 +206,9 @@ func (p *play) assemble() (unreachable NodeSet, err error) {
 	first := &p.actors[0]
 	if p.route.Situation == Contention && p.subject.System == locks.External { // the built-in host makes its lock only after init
 		d := p.choose(first, starts, func(offer offer) {
-			offer(Unreachable, p.subsets(p.all)...)
+			if p.subject.Round == 0 { // a candidate connects only for its campaign
+				offer(Unreachable, p.subsets(p.all)...)
+			}
 			offer(TimeZone, 0)
 		})
 		unreachable = d.Nodes
@@ -222,7 +229,7 @@ func (p *play) assemble() (unreachable NodeSet, err error) {
 	if err != nil {
 		return 0, err
 	}
-	if p.route.RivalAfter == 0 {
+	if p.route.RivalAfter == 0 && !p.can.Election {
 		p.epilogue = epilogue(p.can, c.has(act.isDowngrade))
 	}
 	for n, program := range c.programs {
@@ -248,6 +255,9 @@ func (p *play) programs() (callers, error) {
 		p.Situations = append(p.Situations, s.name)
 	}
 	p.Can = p.can
+	if p.can.Election || p.subject.Round > 0 {
+		return p.ballotPrograms()
+	}
 	if p.route.RivalAfter > 0 {
 		return lastRival(p.can), nil
 	}
@@ -345,6 +355,9 @@ func (p *play) kill(h *actor) {
 // scripts back.
 func (p *play) tidy() {
 	p.free, p.cuts.active = true, nil
+	if p.ballot != nil {
+		p.ballot.dismiss()
+	}
 	p.setClocksRight()
 	for _, c := range p.conns {
 		if c.late != nil {

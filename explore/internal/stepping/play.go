@@ -26,6 +26,7 @@ type play struct {
 	lates   []*lateness // delayed requests
 	crowd   crowd       // the end of a schedule for a semaphore
 	standby standby     // the replica
+	ballot  *ballot     // nil for a lock
 
 	inSession bool          // a session of PostgreSQL has kept a grant
 	waited    bool          // an acquire has let the other hosts go first
@@ -42,6 +43,9 @@ type play struct {
 
 // run plays the programs, and reports whether all hosts came to their end.
 func (p *play) run() bool {
+	if p.can.Election {
+		return p.runElection()
+	}
 	p.stalls.restart(p.stage.Now())
 	for p.listen(0); p.err == nil; p.listen(0) {
 		if p.Runaway { // the host has taken the time of the last step, so that is no stall

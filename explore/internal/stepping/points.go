@@ -101,6 +101,8 @@ func (p *play) offers(k Kind, at Point) bool {
 		return false
 	case p.standby.disturbed(), p.route.Skews(): // faults name the first master, and a skew stands alone
 		return false
+	case p.ballot != nil:
+		return true
 	case p.route.Situation == aftermath && len(p.route.Deviations) > 0:
 		return false
 	case only == Restart && p.subject.Replica:

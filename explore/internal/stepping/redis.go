@@ -77,7 +77,7 @@ func (redis) concerns(p *play, h *actor, m *command) bool {
 	usesData := len(m.words) > 1 && !slices.Contains(housekeeping, m.name)
 	inOperation := h.op != nil && h.op.Do != history.Check && h.aside == ""
 	hasWaited := h.asleep || h.slept || h.wasHeld || h.held() != nil
-	return usesData && (!p.named || inOperation && !hasWaited)
+	return usesData && (!p.named || p.can.Election || inOperation && !hasWaited)
 }
 
 var redisRefusals = map[Kind]string{

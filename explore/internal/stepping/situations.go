@@ -22,6 +22,9 @@ var knownSituations sync.Map
 
 // situations returns the situations for a lock. The caller must not change them.
 func situations(can history.Abilities, hosts int) []situation {
+	if can.Election {
+		return electionSituations()
+	}
 	type key struct {
 		can   history.Abilities
 		hosts int

@@ -90,14 +90,14 @@ func (sql) pushWords(bool) string { return "(its statement goes on)" }
 func (sql) writes(m *command) bool { return m.name != "READ" }
 
 // We know no schema, and the name of the lock may be hashed. So the time of a statement tells.
-func (sql) concerns(_ *play, h *actor, m *command) bool {
+func (sql) concerns(p *play, h *actor, m *command) bool {
 	if !slices.Contains([]string{"READ", "WRITE", "LOCK", "COMMIT", "ROLLBACK"}, m.name) {
 		return false
 	}
 	if h.op != nil && h.op.Do != history.Check {
 		return h.aside == "" || h.aside == releaseAgain
 	}
-	return m.writes() && slices.ContainsFunc(h.threads(), func(t *actor) bool { return t.grant != 0 })
+	return p.can.Election || m.writes() && slices.ContainsFunc(h.threads(), func(t *actor) bool { return t.grant != 0 })
 }
 
 var sqlStates = map[Kind]string{ReadOnly: "25006", SerializationFailure: "40001"}
@@ -153,6 +153,7 @@ func (p *play) leaveSession(c *connection) {
 	holds := slices.ContainsFunc(h.threads(), func(t *actor) bool { return t.grant != 0 && !t.dead && (t.op == nil || t.op.Do != history.Release) })
 	if isSession && c.hasLock && holds && p.log.begun() && !p.free && !c.closed && s.Keeps() {
 		p.SessionLost = true
+		h.sessionless = h.grant
 		p.log.heal(p.log.fault(SessionEnd, nil, NodeNames[:1], "the server frees the locks of the session of "+h.name, history.LosesState))
 	}
 }

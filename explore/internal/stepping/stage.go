@@ -43,6 +43,11 @@ type Subject struct {
 	Waits bool `json:"waits,omitempty"`
 	// Lasts is set for a block whose lock renews itself or has no lease, and whose work gets no signal of a loss.
 	Lasts bool `json:"lasts,omitempty"`
+
+	// Round is set only for an election. It and Lease are those of Habits. OneCampaign gives each campaign a new process.
+	Round       time.Duration `json:"round,omitempty"`
+	Lease       time.Duration `json:"lease,omitempty"`
+	OneCampaign bool          `json:"one_campaign,omitempty"`
 }
 
 // VirtualClock is the value of Subject.Clock for a clock that stands still while a host or a server computes.

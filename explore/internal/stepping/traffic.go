@@ -90,6 +90,9 @@ func (p *play) receive(in *Input) {
 			m.source = in.Source
 			p.enter(m, in.Node)
 		}
+		if p.ballot != nil {
+			p.ballot.noteSent(m)
+		}
 		if h.held() != nil {
 			h.held().onlyReply = false
 		}

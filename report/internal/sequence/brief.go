@@ -8,6 +8,7 @@ import (
 
 	"lockchaos/checker"
 	"lockchaos/history"
+	"lockchaos/internal/election"
 )
 
 // Brief returns the calls and faults that lead to a finding, in at most most steps. It has only the commands that
@@ -15,6 +16,9 @@ import (
 func Brief(h *history.History, f *checker.Finding, wrong int64, most int) []Step {
 	s := story{h: h, f: f, wrong: wrong}
 	steps := s.untilHarm(every(h, f, wrong))
+	if election.Is(h) {
+		return s.briefElection(steps, most)
+	}
 	kept := keep(steps, s.matters)
 	if len(kept) >= most {
 		kept = keep(kept, s.cannotGo)

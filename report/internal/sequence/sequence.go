@@ -12,6 +12,7 @@ import (
 
 	"lockchaos/checker"
 	"lockchaos/history"
+	"lockchaos/internal/election"
 	promised "lockchaos/internal/sequence"
 	"lockchaos/report/clean"
 )
@@ -139,6 +140,8 @@ func stepOf(e *history.Event, f *checker.Finding, commands *reader) (s Step, sho
 		return Step{Words: brief(e.Fault.Proof, 120), Deviation: true}, true
 	case e.Kind == history.Note && (e.Code == history.CodeAnswer || e.Code == history.CodeRunaway):
 		return Step{Host: e.Host, Words: brief(e.Text, 56), Source: brief(e.Source, longestSource)}, true
+	case election.IsShown(e):
+		return Step{Host: e.Host, Words: brief(e.Text, 72)}, true
 	case e.Kind == history.Exit && e.Text != "":
 		return Step{Host: e.Host, Words: "its process ends"}, true
 	case e.Kind == history.Call && e.Wait > 0:

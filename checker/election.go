@@ -1,0 +1,68 @@
+package checker
+
+import (
+	"fmt"
+	"slices"
+
+	"lockchaos/checker/facts"
+	"lockchaos/checker/oracle"
+	"lockchaos/history"
+	roles "lockchaos/internal/election"
+)
+
+// no-leader: In an [election](elections.md), nobody led until the bound, although all faults had ended and a candidate
+// was left.
+//
+// stopped-leader: In an election, a candidate still said that it led when its stop had returned and the bound had passed.
+var electionFindings = map[roles.Kind]string{
+	roles.EndlessOverlap: EndlessOverlap, roles.NeedlessOverlap: DoubleGrant, roles.Trespass: ForeignRelease,
+	roles.NoLeader: NoLeader, roles.StoppedLeader: StoppedLeader, roles.HangingStop: Wedge, roles.Crash: Crash,
+	roles.FailingStop: NeedlessError,
+}
+
+// judgeElection returns one finding for each breach, in their order. An election has no grants, so no other rule applies.
+func judgeElection(r *facts.Run) *Verdict {
+	v := &Verdict{Findings: []Finding{}, Oracles: []oracle.Report{}, Caveats: caveats(r), Basis: "judged from the roles that the candidates report"}
+	for _, b := range roles.Read(r.History).Breaches {
+		f := Finding{ID: electionFindings[b.Kind], Blame: BlameLibrary, At: b.From.T, Lasted: b.To.T - b.From.T, Events: seqs(b.From, b.To, b.Harm), Words: b.Words()}
+		if b.Kind == roles.Trespass && b.From.Text == history.ChangeExtend {
+			f.ID = ForeignExtend
+		}
+		v.Findings = append(v.Findings, f)
+	}
+	for _, e := range r.History.Events {
+		if e.Fault != nil && e.Fault.Step == history.FaultError {
+			v.Reasons = append(v.Reasons, e.Fault.Proof)
+		}
+	}
+	if !slices.ContainsFunc(r.History.Events, func(e history.Event) bool { return e.Kind == history.End }) {
+		v.Reasons = append(v.Reasons, "the history is incomplete")
+	}
+	v.decide(r.Form)
+	return v
+}
+
+// endless-overlap: In `explore`, a leader went on beside its successor until the [bound](elections.md#the-rules). The
+// same counts for the holder of a lock that has lost its session, if its library promises to report a loss.
+func (d *detector) endlessOverlaps(l *facts.Lock) {
+	if !d.r.History.Header.Stepped || d.r.Can.SilentLoss || d.r.Shared() {
+		return
+	}
+	for i, g := range l.Grants[:max(0, len(l.Grants)-1)] {
+		next := l.Grants[i+1]
+		watchesItself := g.Ret().Exact && g.Ret().Validity == 0
+		if !watchesItself || d.r.LastOf(facts.StateLoss, g.Called(), next.Returned(), "") == nil {
+			continue
+		}
+		for _, o := range g.Answers() {
+			lasted := o.Ret.T - next.Got()
+			if o.Call.Do != history.Check || lasted < roles.Bound(d.r.TTL(g)) {
+				continue
+			}
+			d.add(incident{ID: EndlessOverlap, At: next.Got(), Lasted: lasted, Grants: ids(g, next), Events: seqs(g.Ret(), next.Ret(), o.Ret)}, func(*judge) string {
+				return fmt.Sprintf("%s still thought that it had the lock %s after %s had got it", g.Host, roles.Seconds(lasted), next.Host)
+			})
+			return
+		}
+	}
+}

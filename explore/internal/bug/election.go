@@ -1,0 +1,164 @@
+package bug
+
+import (
+	"fmt"
+	"slices"
+
+	"lockchaos/explore/internal/stepping"
+	"lockchaos/history"
+	"lockchaos/internal/election"
+)
+
+// campaignFailure is a broken rule of an election, with the commands that explain it.
+type campaignFailure struct {
+	*Trace
+	election.Breach
+}
+
+// OfElection names the bug behind a breach. Each rests on a harm or on the server's log, so none needs a test.
+func (t *Trace) OfElection(found election.Breach) Breach {
+	x := campaignFailure{t, found}
+	b := x.explain()
+	if f := assumptions[t.Hit.Kind]; f != "" {
+		b = breach{fact: f, words: x.Words()}
+	}
+	step := b.step
+	b.step = nil // its command is no part of the name
+	named := (&Failure{Trace: t}).named(b)
+	if step != nil {
+		named.Note = step.Note
+	}
+	return named
+}
+
+func (x campaignFailure) explain() breach {
+	switch x.Kind {
+	case election.Trespass:
+		return x.trespass()
+	case election.NeedlessOverlap:
+		return x.needlessOverlap()
+	case election.EndlessOverlap:
+		return x.endlessOverlap()
+	case election.NoLeader:
+		return x.vacancy()
+	case election.StoppedLeader:
+		return x.stoppedLeader()
+	case election.FailingStop:
+		return breach{fact: raises, call: string(stepping.Stop), words: x.Words()}
+	case election.HangingStop:
+		return breach{fact: neverEnds, words: x.Words()}
+	}
+	return breach{fact: crashes, words: x.Words()}
+}
+
+// lastBy returns the last command that a host has sent before an event, or nil. A COMMIT tells nothing unless it fails.
+func (x campaignFailure) lastBy(host string, before *history.Event) *command {
+	return lastOf(x.commands, func(c *command) bool {
+		isRoutine := (c.Title == "COMMIT" || c.Title == "ROLLBACK") && !c.hasFailed()
+		return c.Host == host && c.Sent < before.Seq && !isRoutine
+	})
+}
+
+func (c *command) hasFailed() bool { return !c.Ran || c.Replied == 0 && !c.Blocked }
+
+// isRecent reports whether a command was sent in the second half of the breach. c may be nil.
+func (x campaignFailure) isRecent(c *command) bool {
+	return c != nil && c.SentAt > (x.From.T+x.To.T)/2 && c.Sent < x.To.Seq
+}
+
+func (x campaignFailure) trespass() breach {
+	c := x.commands[x.From.Value]
+	b := breach{fact: ignoresOwner, call: c.job(), step: c, words: c.title() + " of " + c.Host + " " + x.Effect()}
+	read := lastOf(x.commands[:x.From.Value], func(o *command) bool { return o.Host == c.Host })
+	if read == nil || read.Writes || read.Replied == 0 || read.Call != c.Call || read.RanAt > x.Other.Elected.T {
+		return b
+	}
+	b.fact = checksTooEarly
+	b.words += fmt.Sprintf(". %s had sent %s before, as a separate command", c.Host, read.title())
+	return b
+}
+
+func (x campaignFailure) needlessOverlap() breach {
+	wasKeptOut := slices.ContainsFunc(x.commands, func(c *command) bool {
+		return c.Host == x.Host.Name && c.SentAt > x.Other.Elected.T && c.SentAt < x.From.T-election.Instant
+	})
+	if wasKeptOut && !x.hitBy(stepping.Switch) {
+		return breach{fact: losesLease, words: x.Words() + ". " + x.tellLast(x.Other, x.From)}
+	}
+	return breach{fact: ignoresLeader, step: lastOf(x.writes, x.tookLease), words: x.Words()}
+}
+
+func (x campaignFailure) tookLease(c *command) bool {
+	return c.Host == x.Host.Name && c.After < x.From.Seq && c.setsLease()
+}
+
+// mishandled returns a command if the candidate has fallen silent after its error, or nil.
+func (x campaignFailure) mishandled(last *command) *command {
+	if last == nil || !last.hasFailed() || x.isRecent(last) {
+		return nil
+	}
+	return last
+}
+
+func (x campaignFailure) endlessOverlap() breach {
+	last := x.lastBy(x.Host.Name, x.To)
+	switch {
+	case x.Host.AwaitsLong:
+		return breach{fact: awaitsReply, words: x.Words() + ". It waited for a reply all that time"}
+	case x.Host.Hindered() && last != nil && last.Call == stepping.Renewal:
+		return breach{fact: ignoresErrors, words: x.Words() + ". It could not reach the server all that time" + tellEnd(x.Host)}
+	case last != nil && last.hasFailed(), x.Host.Ended != nil, x.fellSilent(last):
+		return breach{fact: ignoresErrors, step: x.mishandled(last), words: x.Words() + ". " + x.tellLast(x.Host, x.To) + tellEnd(x.Host)}
+	}
+	return breach{fact: ignoresLoss, words: x.Words() + ". " + x.tellLast(x.Host, x.To)}
+}
+
+// fellSilent reports whether a leader had renewed until a fault broke its connection, and never since.
+func (x campaignFailure) fellSilent(last *command) bool {
+	return last != nil && last.Call == stepping.Renewal && last.SentAt <= x.Hit.At
+}
+
+func (x campaignFailure) stoppedLeader() breach {
+	if c := x.writeAfterStop(); c != nil {
+		return breach{fact: outlivesStop, call: string(stepping.Campaign), words: x.Words() + ". It still sent " + c.title()}
+	}
+	if x.Host.Elected.Seq > x.Host.Stopping.Seq {
+		return breach{fact: outlivesStop, call: "leader", words: x.Words() + ". It was elected after the call of stop"}
+	}
+	return breach{fact: outlivesStop, call: "leader", words: x.Words()}
+}
+
+func (x campaignFailure) writeAfterStop() *command {
+	return lastOf(x.writes, func(c *command) bool { return c.Call == stepping.Stop && x.isRecent(c) && !c.Idle })
+}
+
+func (x campaignFailure) vacancy() breach {
+	last := x.lastBy(x.Host.Name, x.To)
+	b := breach{fact: outlivesLeader, words: x.Words() + ". " + x.tellLast(x.Host, x.To) + tellEnd(x.Host)}
+	wasRefused := func(c *command) bool { return x.isRecent(c) && c.Call == stepping.Campaign && !c.hasFailed() }
+	switch c := x.writeAfterStop(); {
+	case c != nil:
+		b.fact, b.call = outlivesStop, string(stepping.Campaign)
+		b.words = fmt.Sprintf("%s. %s had stopped, but still sent %s", x.Words(), c.Host, c.title())
+	case x.isRecent(last) && last.hasFailed():
+		b.fact = keepsFailing
+	case !x.Host.AwaitsLong && !slices.ContainsFunc(x.commands, wasRefused):
+		b.fact, b.step = givesUp, x.mishandled(last)
+	}
+	return b
+}
+
+func (x campaignFailure) tellLast(c election.Candidate, at *history.Event) string {
+	last := x.lastBy(c.Name, at)
+	if last == nil {
+		return c.Name + " had sent no command"
+	}
+	return fmt.Sprintf("The last command of %s came %s before: %s %s", c.Name, election.Seconds(at.T-last.SentAt), last.title(), x.fate(last))
+}
+
+func tellEnd(c election.Candidate) string {
+	if c.Ended == nil {
+		return ""
+	}
+	return fmt.Sprintf(". The host reported that %.160s", c.Ended.Text)
+}

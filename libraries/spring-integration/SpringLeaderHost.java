@@ -1,0 +1,50 @@
+// LockRegistryLeaderInitiator of Spring Integration, on a RedisLockRegistry, as a host of lockchaos.
+import java.io.IOException;
+import java.time.Duration;
+import org.springframework.data.redis.connection.RedisPassword;
+import org.springframework.data.redis.connection.RedisStandaloneConfiguration;
+import org.springframework.data.redis.connection.lettuce.LettuceClientConfiguration;
+import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
+import org.springframework.integration.leader.AbstractCandidate;
+import org.springframework.integration.leader.Context;
+import org.springframework.integration.redis.util.RedisLockRegistry;
+import org.springframework.integration.support.leader.LockRegistryLeaderInitiator;
+
+public final class SpringLeaderHost extends AbstractCandidate {
+	private final HostkitElection candidate;
+
+	private SpringLeaderHost(HostkitElection candidate) {
+		super(candidate.id(), candidate.name());
+		this.candidate = candidate;
+	}
+
+	@Override
+	public void onGranted(Context context) { candidate.elected(); }
+
+	@Override
+	public void onRevoked(Context context) { candidate.lost(); }
+
+	public static void main(String[] args) throws IOException {
+		HostkitElection.serve(candidate -> {
+			Hostkit.Init init = candidate.init();
+			RedisLockRegistry registry = new RedisLockRegistry(connect(init), "locks", init.ttlMs());
+			LockRegistryLeaderInitiator initiator = new LockRegistryLeaderInitiator(registry, new SpringLeaderHost(candidate));
+			init.toClose().add(registry::destroy);
+			init.toClose().add(initiator::destroy);
+			candidate.start(initiator::start);
+			candidate.stop(initiator::stop);
+		});
+	}
+
+	private static LettuceConnectionFactory connect(Hostkit.Init init) {
+		String[] node = init.nodes().split(":");
+		RedisStandaloneConfiguration server = new RedisStandaloneConfiguration(node[0], Integer.parseInt(node[1]));
+		server.setPassword(RedisPassword.of(init.password()));
+		Duration timeout = Duration.ofMillis(init.option("commandTimeout", 60_000));
+		LettuceConnectionFactory factory = new LettuceConnectionFactory(server, LettuceClientConfiguration.builder().commandTimeout(timeout).build());
+		factory.afterPropertiesSet();
+		init.toClose().add(factory::destroy);
+		factory.getConnection().close(); // opens the shared connection
+		return factory;
+	}
+}
