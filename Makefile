@@ -241,11 +241,12 @@ spring-test: build
 explore-test: deps
 	LOCKCHAOS_EXPLORE_CALLS=$(TIMES) $(STATIC) test -p 1 ./explore/internal/servers ./locktest -count=1 -timeout 0 -v -run '^Test(EveryLock|RunRedlock)$$'
 
-# generated-test searches LOCKS locks, of which every second has one mistake. LOCK=17 repeats one of them.
-## chaos explore on generated locks whose truth is known
+# generated-test searches LOCKS locks and as many elections, of which every second has one mistake.
+# OF=Elections LOCK=17 repeats one of them.
+## chaos explore on generated locks and elections whose truth is known
 .PHONY: generated-test
 generated-test: deps
-	$(STATIC) test ./explore -count=1 -timeout 0 -v -run '^TestGeneratedLocks$$/$(LOCK:%=^%$$)' -args -locks $(or $(LOCKS),200) -seed $(or $(SEED),1)
+	$(STATIC) test ./explore -count=1 -timeout 0 -v -run '^TestGenerated$(or $(OF),(Locks|Elections))$$/$(LOCK:%=^%$$)' -args -locks $(or $(LOCKS),200) -seed $(or $(SEED),1)
 
 # record-test repeats each known bug on a version that has it, and on the version that fixes it. It
 # installs these versions, and takes long. BUG=redisson or BUG=redisson/next-thread chooses some.

@@ -17,7 +17,7 @@ var electionParts = map[string]string{
 	"renewer": "campaign", "shape": "thread thread run run tick no-stop", "tells": "deadline flag events", "name": "asked fixed",
 }
 
-// These stand in mistake.needs, whose parts between commas must all hold.
+// Values for mistake.needs.
 const (
 	leased    = "server=redis store=row store=kept-row store=local-time store=computed"
 	loops     = "shape=thread shape=run shape=no-stop"
@@ -27,7 +27,7 @@ const (
 
 var electionMistakes = []mistake{
 	{"deaf", "store=advisory", "", "leader-ignores-loss"},
-	{"dying-follower", loops, "", "campaign-gives-up"},
+	{"dying-follower", loops, "campaign", "campaign-gives-up"},
 	{"blind-release", leased + "," + stops, "stop", "stop-ignores-owner"},
 	{"ignored-error", "server=redis," + clockless, "", "leader-ignores-errors"},
 	{"ignored-refusal", leased, "", "leader-ignores-loss"},
@@ -37,7 +37,7 @@ var electionMistakes = []mistake{
 	{"blind-renew", leased, "renewal", "renewal-ignores-owner leader-ignores-loss"},
 	{"no-renewal", leased, "", "leader-loses-lease"},
 	{"no-timeout", "store=row,renew=statement," + clockless, "", "leader-awaits-reply"},
-	{"one-term", loops, "", "campaign-gives-up"},
+	{"one-term", loops, "renewal", "campaign-gives-up"},
 	{"hasty-stop", "shape=thread,tells=flag tells=events,store=string,renew=eval", "", "leader-outlives-stop"},
 	{"kept-flag", "tells=flag," + stops, "", "leader-outlives-stop"},
 	{"kept-session", "store=advisory," + stops, "", "lock-outlives-leader"},

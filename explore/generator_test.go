@@ -26,7 +26,7 @@ const sqlWays = "statement function transaction pipeline"
 // mistake is one wrong step.
 type mistake struct {
 	name  string
-	needs string // choices of which the lock must have one
+	needs string // choices of which the lock must have one, for each part between commas
 	call  string // has the wrong step
 	bugs  string // the names that are true of it
 }
@@ -70,7 +70,8 @@ func (g generated) String() string {
 
 func (g generated) isPossible() bool {
 	takeFitsStore := !g.has("take=set-nx") || g.has("store=string store=prefixed")
-	return takeFitsStore && (g.needs == "" || g.has(g.needs))
+	lacks := func(choices string) bool { return choices != "" && !g.has(choices) }
+	return takeFitsStore && !slices.ContainsFunc(strings.Split(g.needs, ","), lacks)
 }
 
 // generate returns the nth lock of a seed. Those with an even number are correct, and the others take turns with the mistakes.

@@ -55,7 +55,7 @@ func (x campaignFailure) explain() breach {
 func (x campaignFailure) lastBy(host string, before *history.Event) *command {
 	return lastOf(x.commands, func(c *command) bool {
 		isRoutine := (c.Title == "COMMIT" || c.Title == "ROLLBACK") && !c.hasFailed()
-		return c.Host == host && c.Sent < before.Seq && !isRoutine
+		return c.Host == host && c.Sent < before.Seq && !isRoutine && !c.Asked
 	})
 }
 
@@ -69,7 +69,7 @@ func (x campaignFailure) isRecent(c *command) bool {
 func (x campaignFailure) trespass() breach {
 	c := x.commands[x.From.Value]
 	b := breach{fact: ignoresOwner, call: c.job(), step: c, words: c.title() + " of " + c.Host + " " + x.Effect()}
-	read := lastOf(x.commands[:x.From.Value], func(o *command) bool { return o.Host == c.Host })
+	read := lastOf(x.commands[:x.From.Value], func(o *command) bool { return o.Host == c.Host && !o.Asked })
 	if read == nil || read.Writes || read.Replied == 0 || read.Call != c.Call || read.RanAt > x.Other.Elected.T {
 		return b
 	}
@@ -80,7 +80,7 @@ func (x campaignFailure) trespass() breach {
 
 func (x campaignFailure) needlessOverlap() breach {
 	wasKeptOut := slices.ContainsFunc(x.commands, func(c *command) bool {
-		return c.Host == x.Host.Name && c.SentAt > x.Other.Elected.T && c.SentAt < x.From.T-election.Instant
+		return c.Host == x.Host.Name && !c.Asked && c.SentAt > x.Other.Elected.T && c.SentAt < x.From.T-election.Instant
 	})
 	if wasKeptOut && !x.hitBy(stepping.Switch) {
 		return breach{fact: losesLease, words: x.Words() + ". " + x.tellLast(x.Other, x.From)}
@@ -135,7 +135,9 @@ func (x campaignFailure) writeAfterStop() *command {
 func (x campaignFailure) vacancy() breach {
 	last := x.lastBy(x.Host.Name, x.To)
 	b := breach{fact: outlivesLeader, words: x.Words() + ". " + x.tellLast(x.Host, x.To) + tellEnd(x.Host)}
-	wasRefused := func(c *command) bool { return x.isRecent(c) && c.Call == stepping.Campaign && !c.hasFailed() }
+	wasRefused := func(c *command) bool {
+		return x.isRecent(c) && c.Call == stepping.Campaign && !c.hasFailed() && !c.Asked
+	}
 	switch c := x.writeAfterStop(); {
 	case c != nil:
 		b.fact, b.call = outlivesStop, string(stepping.Campaign)
@@ -144,8 +146,20 @@ func (x campaignFailure) vacancy() breach {
 		b.fact = keepsFailing
 	case !x.Host.AwaitsLong && !slices.ContainsFunc(x.commands, wasRefused):
 		b.fact, b.step = givesUp, x.mishandled(last)
+	case x.endsFree():
+		b.fact = keepsFailing
 	}
 	return b
+}
+
+// endsFree reports whether the server's log shows no lease at the end of the breach.
+func (x campaignFailure) endsFree() bool {
+	for _, e := range slices.Backward(x.events[:x.To.Seq]) {
+		if x.observed && e.Kind == history.Record {
+			return !keepsLock(&e, x.To.T)
+		}
+	}
+	return false
 }
 
 func (x campaignFailure) tellLast(c election.Candidate, at *history.Event) string {

@@ -146,7 +146,7 @@ var table = []row{
 	{3, outlivesStop, "%-outlives-stop", "a stop ends the campaign and the role of leader, also during a try"},
 	{3, outlivesLeader, "lock-outlives-leader", "the lock becomes free when its leader has stopped, stepped down or died"},
 	{7, givesUp, "campaign-gives-up", "the campaign goes on after an error or a lost lease. If your program exits then, tell the kit with exits"},
-	{7, keepsFailing, "campaign-keeps-failing", "a candidate recovers from an error, with a new connection or script if need be"},
+	{7, keepsFailing, "campaign-keeps-failing", "a candidate takes a free lease, also after an error, a broken connection or a lost script"},
 	{8, neverEnds, "stop-never-ends", "a stop returns, whatever the campaign waits for"},
 
 	{0, hasUnknownStep, "%-has-unknown-step", "the saved schedule passes"},

@@ -41,6 +41,9 @@ func (plan *Search) UnderstandElection(ctx context.Context, hasLease bool, equip
 		return nil, err
 	}
 	notes = append(notes, fmt.Sprintf("Two leaders, or none, counted as a bug after %s.", election.Seconds(election.Bound(s.Round))))
+	if habits.InSession {
+		notes = append(notes, "The leader relies on its session. Not tried: a pooler that shares sessions, and a session that ends without a word to its client.")
+	}
 	s.OneCampaign, err = plan.failsInUsedProcess(ctx)
 	if err != nil || !s.OneCampaign {
 		return notes, err

@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"lockchaos/checker"
 	"lockchaos/explore/internal/bug"
 	"lockchaos/explore/internal/cause"
 	"lockchaos/explore/internal/stepping"
@@ -94,6 +95,9 @@ func (s *search) shorten() {
 func (s *search) smallest(e example, room chan struct{}) Job {
 	if e.shows.Name == cause.ClockSkew {
 		return s.leastSkew()
+	}
+	if e.shows.Finding == checker.EndlessOverlap { // each try would last until the bound
+		return e.job
 	}
 	return s.shrink(e, room)
 }

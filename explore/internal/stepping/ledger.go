@@ -19,6 +19,7 @@ type Step struct {
 	Title  string     // names it in a sentence
 	Text   string     // equal for two copies of one command
 	Writes bool
+	Asked  bool // a candidate has sent it to tell us whether it leads
 
 	Sent          int64 // the last event before the client sent it
 	After, UpTo   int64 // its changes at the node

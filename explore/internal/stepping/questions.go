@@ -80,11 +80,13 @@ func (b *ballot) hearAnswer(c *candidate, r *host.Reply) {
 // noteSent handles a command as soon as a candidate has sent it.
 func (b *ballot) noteSent(m *command) {
 	c := b.candidates[m.by.index]
+	isQuestion := c.question != 0 && b.elapsed()-c.askedAt < election.Instant
 	if m.ours {
 		c.activeAt = b.elapsed()
-		c.asksServer = c.asksServer || c.question != 0 && c.activeAt-c.askedAt < election.Instant
+		c.asksServer = c.asksServer || isQuestion
 	}
 	if m.step != nil {
 		m.step.Call = c.job()
+		m.step.Asked = isQuestion && !m.step.Writes
 	}
 }

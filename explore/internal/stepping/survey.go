@@ -2,6 +2,8 @@ package stepping
 
 import (
 	"cmp"
+	"os"
+	"regexp"
 	"slices"
 	"time"
 
@@ -20,6 +22,8 @@ type Habits struct {
 	Round time.Duration
 	// Lease is the expiry of the key. It is 0 unless the key tells the leader.
 	Lease time.Duration
+	// InSession is set if the leader keeps a lock or a transaction in its session.
+	InSession bool
 	// OtherKeys is as in Baseline.
 	OtherKeys []string
 }
@@ -31,54 +35,83 @@ const (
 	surveyHaste    = 10
 )
 
-func (b *ballot) survey() {
-	start, takeover := surveyStart, surveyTakeover
+func (b *ballot) surveyLimit(limit time.Duration) time.Duration {
 	if b.subject.InRealTime() {
-		start, takeover = start/surveyHaste, takeover/surveyHaste
+		return limit / surveyHaste
 	}
+	return limit
+}
+
+func (b *ballot) survey() {
 	leader, follower := b.candidates[0], b.candidates[1]
 	b.join(leader)
-	b.within(start, func() bool { return leader.started && leader.Leads() || leader.dead })
+	b.within(b.surveyLimit(surveyStart), func() bool { return leader.started && leader.Leads() || leader.dead })
 	if !leader.started || !leader.Leads() || b.steps == 0 {
 		b.Habits.Trouble = b.whyNoLeader(leader)
 		return
 	}
 	b.join(follower)
-	b.within(start, func() bool { return len(b.pauses(leader)) > 2 && len(b.pauses(follower)) > 2 })
-	renewal := slices.Max(append(b.pauses(leader), 0))
+	b.within(b.surveyLimit(surveyStart), func() bool { return len(b.pauses(leader)) > 2 && len(b.pauses(follower)) > 2 })
+	renewal := cmp.Or(b.longestPause(leader), b.subject.TTL/2)
 	b.round = max(b.round, renewal)
 	b.awaitCommand(leader)
-	b.Habits.Lease = b.leaseOf(leader, follower)
+	b.Habits.Lease, b.Habits.OtherKeys = b.leaseOf(leader, follower), b.otherKeys()
+	b.eachSession(leader.actor, func(_ *connection, s Session) { b.Habits.InSession = b.Habits.InSession || s.Keeps() })
+	takeover := b.timeTakeover(leader, follower)
+	b.Habits.Round = max(takeover+b.longestPause(follower), renewal)
+	b.Habits.Trouble = b.troubleWith(follower)
+}
+
+// timeTakeover kills the leader, and returns how long its lease lasts. It drops the lease of a key that has no part in that.
+func (b *ballot) timeTakeover(leader, follower *candidate) time.Duration {
 	b.killCandidate(leader)
 	died, steps := b.elapsed(), b.steps
-	b.within(takeover, func() bool { return follower.Leads() || b.steps > steps+maxBallotSteps/5 })
-	lasted := cmp.Or(b.Habits.Lease, b.subject.TTL)
-	if follower.Leads() && follower.Elected.T >= died {
-		lasted = b.elapsed() - died
+	b.within(b.surveyLimit(surveyTakeover), func() bool { return follower.Leads() || b.steps > steps+maxBallotSteps/5 })
+	if !follower.Leads() || follower.Elected.T < died { // the search will show the reason
+		return cmp.Or(b.Habits.Lease, b.subject.TTL)
 	}
-	b.Habits.OtherKeys = b.otherKeys()
+	lasted := b.elapsed() - died
+	takesKey := func(e history.Event) bool { return e.T > died && e.Change != nil && e.Change.How == history.ChangeSet }
 	onlyCleansUp := lasted < b.Habits.Lease/2
-	tookKey := slices.ContainsFunc(b.History.Events, func(e history.Event) bool { return e.T > died && e.Change != nil && e.Change.How == history.ChangeSet })
-	if onlyCleansUp || follower.Leads() && follower.Elected.T >= died && !tookKey {
+	if onlyCleansUp || !slices.ContainsFunc(b.History.Events, takesKey) {
 		b.Habits.Lease = 0
 	}
-	b.Habits.Round = max(max(lasted, b.Habits.Lease)+slices.Max(append(b.pauses(follower), 0)), renewal)
-	b.Habits.Trouble = b.Untested
+	return max(lasted, b.Habits.Lease)
+}
+
+func (b *ballot) troubleWith(follower *candidate) string {
 	switch {
 	case b.Busy:
-		b.Habits.Trouble = b.Doubt
-	case !follower.started && b.Untested == "":
-		b.Habits.Trouble = b.whyNoLeader(follower)
+		return b.Doubt
+	case b.Untested != "":
+		return b.Untested
+	case !follower.started:
+		return b.whyNoLeader(follower)
 	case follower.dead:
-		b.Habits.Trouble = cmp.Or(b.Untested, "a follower exits without any fault, so it is no candidate: test it as a lock")
+		return "a follower exits without any fault, so it is no candidate: test it as a lock"
+	case b.state.LongestOverlap.Lasted > election.Instant && b.isNamedAfterMachine(follower):
+		return "two candidates lead, and both go by the name of this machine: give each the id that the kit names"
 	}
+	return ""
 }
+
+// isNamedAfterMachine finds an identity that differs in production, but not here.
+func (b *ballot) isNamedAfterMachine(c *candidate) bool {
+	machine, err := os.Hostname()
+	if err != nil {
+		return false
+	}
+	alone := regexp.MustCompile(`(^|[^\w:.-])` + regexp.QuoteMeta(machine) + `($|[^\w:.-])`)
+	return slices.ContainsFunc(b.Steps, func(s *Step) bool { return s.Host == c.name && alone.MatchString(s.Text) })
+}
+
+func (b *ballot) longestPause(c *candidate) time.Duration { return slices.Max(append(b.pauses(c), 0)) }
 
 // pauses returns the times between the tries of a candidate.
 func (b *ballot) pauses(c *candidate) (all []time.Duration) {
 	last := c.startedAt
 	for _, s := range b.Steps {
-		if s.Host != c.name {
+		if s.Host != c.name || s.Asked {
 			continue
 		}
 		if s.SentAt-last >= election.Instant/2 {

@@ -24,7 +24,7 @@ class AdvisoryStore:
         self.session = on_postgres.Session(init["nodes"][0], "")
 
     def change(self, step: str, name: str, owner: str, ttl: int, checked: bool) -> bool:
-        return self.session.query(self.STATEMENTS[step])
+        return self.session.query(self.STATEMENTS[step])  # sends SELECT
 
 
 def open_store(c: Candidate) -> Any:
