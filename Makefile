@@ -248,6 +248,11 @@ explore-test: deps
 generated-test: deps
 	$(STATIC) test ./explore -count=1 -timeout 0 -v -run '^TestGenerated$(or $(OF),(Locks|Elections))$$/$(LOCK:%=^%$$)' -args -locks $(or $(LOCKS),200) -seed $(or $(SEED),1)
 
+## the line of a wrong command, with the newest clients for Python and Node (needs pip and npm)
+.PHONY: clients-test
+clients-test: deps
+	$(STATIC) test ./explore -count=1 -timeout 0 -v -run '^TestSourcesOfNewestClients$$' -args -newest-clients
+
 # record-test repeats each known bug on a version that has it, and on the version that fixes it. It
 # installs these versions, and takes long. BUG=redisson or BUG=redisson/next-thread chooses some.
 ## the known bugs of docs/bugs.md (needs Maven, npm and pip)

@@ -85,12 +85,13 @@ function isInClient(frames) {
 
 /** The calls of a client that may still send a command. */
 class Calls {
-  /** @type {Map<Promise<unknown>, {place: string, settled?: boolean, socket?: net.Socket, read?: number}>} */
+  /** @type {Map<Promise<unknown>, {place: string, awaited?: boolean, settled?: boolean, socket?: net.Socket, read?: number}>} */
   open = new Map();
   /** The last write, until the running code ends. One command can take several. */
   burst = null;
 
-  begin(promise) {
+  begin(promise, parent) {
+    if (this.open.has(parent)) this.open.get(parent).awaited = true;
     const frames = stack();
     const place = placeIn(frames);
     if (!isInClient(frames) || place === undefined) return;
@@ -99,7 +100,12 @@ class Calls {
 
   settle(promise) {
     const call = this.open.get(promise);
-    if (call) call.settled = true;
+    if (!call) return;
+    call.settled = true;
+    if (!call.awaited || !call.socket) return;
+    for (const other of this.open.values()) {
+      other.settled ||= other.place === call.place && !other.awaited; // a client may drop a promise that never settles
+    }
   }
 
   /** A client may still send the command of a failed call, until a later one has gone through its queue. */
@@ -164,7 +170,7 @@ function markWrites(nodes, calls) {
  */
 function install(init, say) {
   const calls = new Calls();
-  promiseHooks.onInit((promise) => calls.begin(promise));
+  promiseHooks.onInit((promise, parent) => calls.begin(promise, parent));
   promiseHooks.onSettled((promise) => calls.settle(promise));
   markWrites(init.nodes, calls);
   process.on('uncaughtExceptionMonitor', (error) => {
