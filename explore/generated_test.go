@@ -91,6 +91,9 @@ func expectSources(t *testing.T, cases []search.Case, b results.Bug) {
 	if c.Step == 0 && b.File != "" || c.Step != 0 && h.Events[c.Step-1].Source != fmt.Sprintf("%s:%d, in %s", b.File, b.Line, b.Function) {
 		t.Errorf("%s has the place %s:%d, which is not that of its step %d", b.Name, b.File, b.Line, c.Step)
 	}
+	if b.Name == "renewal-stops-after-error" && !bytes.Contains(c.History, []byte(`ends a thread or task","source":"`)) {
+		t.Errorf("the trace of %s lacks the exception that ended the watchdog", b.Name)
+	}
 	for _, e := range h.Events {
 		file, line, _ := stepping.SplitSource(e.Source)
 		if e.Code != history.CodeCommand || file == "" {
@@ -142,6 +145,8 @@ func TestUnusualDesigns(t *testing.T) {
 		"a key with a prefix":                  {redis + "store=prefixed", "long-lease", "contention,overrun", time.Second},
 		"a hashed key, in a block that waits":  {redis + "name=hashed shape=waiting-block", "blind-release", "contention,overrun", time.Second},
 		"a waiter behind a fixed key":          {redis + "name=fixed shape=waiting-block", "idle-release", "contention,overrun", time.Second},
+		"a block that hides its renewals":      {redis + "renewer=watchdog shape=block signal=none", "dying-watchdog", "long-work,read-only", time.Second},
+		"a block that hides its loss":          {redis + "store=marker shape=block", "racy-release", "contention,expire-before-request", time.Second},
 		"a script that changes nothing":        {redis + "store=list", "idle-release", "contention,overrun", time.Second},
 		"errors without a record":              {redis + "store=marker", "no-reconnect", "contention,lost-reply", time.Second},
 		"pipelines in a time zone":             {postgres + "store=local-time take=pipeline renew=pipeline", "", "contention,pooler,read-only", time.Second},

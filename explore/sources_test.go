@@ -5,12 +5,14 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 
 	"lockchaos/internal/testtier"
 	"lockchaos/report"
+	"lockchaos/results"
 )
 
 var newestClients = flag.Bool("newest-clients", false, "install the clients of testdata/clients")
@@ -50,12 +52,16 @@ func markedLine(t *testing.T, file, client string) int {
 
 func expectInJUnit(t *testing.T, r *Result, texts ...string) {
 	t.Helper()
-	_, runs, err := r.Save(t.TempDir(), func(dir string) string { return dir })
+	batch, runs, err := r.Save(t.TempDir(), func(dir string) string { return dir })
+	if err != nil {
+		t.Fatal(err)
+	}
+	saved, err := results.OpenRun(filepath.Join(batch, runs[0].Path()))
 	if err != nil {
 		t.Fatal(err)
 	}
 	var out strings.Builder
-	if err := report.JUnit(&out, DIGEST); err != nil {
+	if err := report.JUnit(&out, report.NewDigest([]*results.Saved{saved})); err != nil {
 		t.Fatal(err)
 	}
 	for _, text := range texts {

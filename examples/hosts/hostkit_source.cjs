@@ -17,7 +17,7 @@ const { promiseHooks } = require('v8');
 const CLIENTS = `@?redis @node-redis @?ioredis @?iovalkey standard-as-callback redis-parser pg pg-pool pg-protocol pg-promise postgres
   knex tarn kysely sequelize typeorm drizzle-orm slonik @prisma @opentelemetry`.split(/\s+/);
 const CLIENT = new RegExp(`/(node_modules|nodejs)/(${CLIENTS.join('|')})/|/hostkit_(redis|postgres)\\.cjs$`);
-const KIT = /\/hostkit\w*\.c?js$/;
+const KIT = /\/(host|election)kit\w*\.c?js$/;
 
 /** @typedef {{file: string, line: number, name: string}} Frame */
 

@@ -58,7 +58,7 @@ def place_in(stack: Stack) -> str:
         is_client = os.path.basename(file) in KIT_CLIENTS or is_installed(frame) and package(frame) in CLIENTS
         if is_client or is_runtime(frame):
             continue
-        if os.path.basename(file).startswith("hostkit"):  # the kit has called the client directly
+        if os.path.basename(file).startswith(("hostkit", "electionkit")):  # the kit has called the client directly
             break
         return f"{relative(file)}:{line}" + (f", in {function}" if function.isidentifier() else "")
     return ""

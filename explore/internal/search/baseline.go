@@ -83,6 +83,9 @@ func (plan *Search) fitLease(ctx context.Context, o *Outcome, equip func() error
 	if err != nil {
 		return nil, err
 	}
+	if !first.known && first.lasted > maxTTL {
+		notes = append(notes, "The lock of a dead holder lasted over 10m, so the search took it for a lock without a lease.")
+	}
 	if first.known && !first.isAsAsked() {
 		second, err := plan.askAgain(ctx, first, equip)
 		if err != nil {

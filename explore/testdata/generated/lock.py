@@ -60,7 +60,7 @@ class Client:
             time.sleep(self.ttl_ms / 7000)
             grant = self.acquire(name)
         if grant:
-            work(lost=grant.lost, extend=grant.extend)
+            work(lost=None if PARTS.get("signal") == "none" else grant.lost, extend=grant.extend)
             grant.release()
 
 
