@@ -48,7 +48,7 @@ class Store:
             elif words[0] == "EXEC":
                 reply = self.node.call(*words)  # sends EXEC
             else:
-                reply = self.node.call(*words)  # sends SET|LPUSH|PEXPIRE|DEL|UNLINK
+                reply = self.node.call(*words)  # sends MULTI|SET|LPUSH|PEXPIRE|DEL|UNLINK
         return reply
 
     def allows(self, step: str, name: str, owner: str) -> bool:
