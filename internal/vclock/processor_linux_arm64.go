@@ -5,7 +5,6 @@ import (
 	"encoding/binary"
 	"fmt"
 	"os"
-	"unsafe"
 
 	"golang.org/x/sys/unix"
 
@@ -65,7 +64,7 @@ var clocks = tracee.Clocks{ClockGettime: wordsSize, Gettimeofday: wordsSize + 0x
 
 // Instructions that read the counter. Their low bits name the register for the result.
 const (
-	readRate, readCounter, readOrderedCounter = 0xd53be000, 0xd53be040, 0xd53be0c0
+	readCounter, readOrderedCounter = 0xd53be040, 0xd53be0c0
 
 	markedRead   = 0x00007c00 // an undefined instruction, see markCounterReads
 	registerBits = 31
@@ -76,26 +75,11 @@ func realCounter() uint64
 // counterRate returns the ticks in a second.
 func counterRate() uint64
 
-// kernelTrapsCounter is true from Linux 6.12 on.
-func kernelTrapsCounter() bool {
-	var mode int32
-	_, _, errno := unix.RawSyscall(unix.SYS_PRCTL, unix.PR_GET_TSC, uintptr(unsafe.Pointer(&mode)), 0)
-	return errno == 0
-}
+// trapCounter has nothing to do. Only new kernels have such a trap, and they remove it for each new program.
+func trapCounter() error { return nil }
 
-// trapCounter makes each read of the counter a fault, in this thread and its programs.
-func trapCounter() error {
-	if !kernelTrapsCounter() {
-		return nil
-	}
-	return unix.Prctl(unix.PR_SET_TSC, unix.PR_TSC_SIGSEGV, 0, 0, 0)
-}
-
-// markCounterReads does that for a new program on an older kernel. It does not reach shared libraries.
+// markCounterReads makes each read of the counter in a new program a fault. It does not reach shared libraries.
 func (p *process) markCounterReads() error {
-	if kernelTrapsCounter() {
-		return nil
-	}
 	code, at, err := p.code()
 	for i := 0; i+4 <= len(code) && err == nil; i += 4 {
 		word := binary.LittleEndian.Uint32(code[i:])
@@ -122,22 +106,18 @@ func (p *process) code() (code []byte, at uint64, err error) {
 			return p.read(at, int(text.Size)), at, nil
 		}
 	}
-	return nil, 0, fmt.Errorf("cannot find the code of process %d: use Linux 6.12 or later", p.pid)
+	return nil, 0, fmt.Errorf("cannot find the code of process %d", p.pid)
 }
 
 // answerCounter handles a fault that a read of the counter has caused, and reports whether it was one.
 func (tr *tracer) answerCounter(t *thread) bool {
 	c, _ := t.registers()
-	word, value := binary.LittleEndian.Uint32(t.read(c.next, 4)), tr.ticks()
-	switch word &^ registerBits {
-	case readCounter, readOrderedCounter, markedRead:
-	case readRate:
-		value = tr.counterRate
-	default:
+	word := binary.LittleEndian.Uint32(t.read(c.next, 4))
+	if word&^registerBits != markedRead {
 		return false
 	}
 	if register := int(word & registerBits); register < len(c.raw.Regs) { // the last one discards its value
-		c.raw.Regs[register] = value
+		c.raw.Regs[register] = tr.ticks()
 	}
 	c.raw.Pc += 4
 	t.setRegisters(c.raw)
