@@ -79,35 +79,43 @@ func countsOf(t *testing.T, lock string) string {
 	return fmt.Sprintf("%+v %+v: %s", search.Levels[:2], search.Callers, strings.Join(causes, ", "))
 }
 
-// BenchmarkSearch reports the time of a default search, as a part of the time of an earlier release.
+// BenchmarkSearch reports the time of a default search, and that until all its bugs have shown. Both are also given as a
+// part of the time of an earlier release.
 func BenchmarkSearch(b *testing.B) {
 	if *earlier == "" {
 		b.Skip("part of make clock-test, with EARLIER=PROGRAM")
 	}
 	for _, lock := range []string{
-		"redis-py@8.2.1", "node-redlock@5.0.0-beta.2", "redisson@4.8.0",
+		"redis-py@8.2.1", "node-redlock@5.0.0-beta.2", "redisson@4.8.0", "shedlock@7.10.1 --option kind=jdbc",
 		"redisson@4.8.0 --option kind=read-write", "redisson@4.8.0 --option kind=multi", "redisson@4.8.0 --option kind=redlock",
 	} {
 		b.Run(strings.Replace(lock, " --option kind=", ",", 1), func(b *testing.B) {
-			before, now := timeSearch(b, *earlier, lock), timeSearch(b, *chaos, lock)
+			before, shownBefore := timeSearch(b, *earlier, lock)
+			now, shown := timeSearch(b, *chaos, lock)
 			b.ReportMetric(0, "ns/op")
 			b.ReportMetric(now, "s")
 			b.ReportMetric(now/before, "of-earlier")
+			b.ReportMetric(shown, "s-until-shown")
+			b.ReportMetric(shown/shownBefore, "shown-of-earlier")
 		})
 	}
 }
 
-// timeSearch returns the seconds of a search, without those of the installation.
-func timeSearch(b *testing.B, program, lock string) float64 {
-	search := func(flags ...string) {
-		cmd := exec.CommandContext(b.Context(), program, slices.Concat([]string{"explore", "--results", b.TempDir(), "--lock"}, strings.Fields(lock), flags)...)
+// timeSearch returns the seconds of a search and those until its last bug, without those of the installation.
+func timeSearch(b *testing.B, program, lock string) (whole, shown float64) {
+	search := func(dir string, flags ...string) {
+		cmd := exec.CommandContext(b.Context(), program, slices.Concat([]string{"explore", "--results", dir, "--lock"}, strings.Fields(lock), flags)...)
 		cmd.SysProcAttr = subprocess.Attributes()
 		if out, err := cmd.CombinedOutput(); err != nil && !slices.Contains([]int{results.ExitUnexpected, results.ExitInconclusive}, cmd.ProcessState.ExitCode()) {
 			b.Fatalf("%s: %v\n%s", program, err, out)
 		}
 	}
-	search("--for", "1s")
-	start := time.Now()
-	search()
-	return time.Since(start).Seconds()
+	search(b.TempDir(), "--for", "1s")
+	dir, start := b.TempDir(), time.Now()
+	search(dir)
+	whole = time.Since(start).Seconds()
+	for _, seconds := range savedSearches(dir, nil)[0] {
+		shown = max(shown, seconds)
+	}
+	return whole, shown
 }
