@@ -13,7 +13,13 @@ func TestExploreOnTheVirtualClock(t *testing.T) {
 	testtier.Rest(t, testtier.Slow)
 	t.Parallel()
 	u := user{t: t, dir: t.TempDir()}
-	u.chaos("explore", "--lock", "single-bare-del", "--on", "local", "--ttl", "20s", "--only", "contention,overrun").expect(t, 1, "longer than its lease of 20 s")
+	search := u.chaos("explore", "--lock", "single-bare-del", "--on", "local", "--ttl", "20s", "--only", "contention,overrun")
+	search.expect(t, 1, "longer than its lease of 20 s")
+	for _, part := range []string{"Confirmed: release-ignores-owner", "To do:", "← here"} {
+		if strings.Count(search.errOut.String(), part) != 1 || !strings.HasPrefix(search.out.String(), "single-bare-del, lease 20s: 1 bug.") {
+			t.Errorf("want %q once on standard error, and the answer by itself:\n%s\n%s", part, &search.errOut, &search.out)
+		}
+	}
 	file := filepath.Join(u.dir, "schedule.zip")
 	u.chaos("report", "latest", "-o", file).expect(t, 0)
 	if text := unzipped(t, file); !strings.Contains(text, `"clock": "virtual"`) || !strings.Contains(text, "20s on the virtual clock") {
