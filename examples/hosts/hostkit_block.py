@@ -82,7 +82,9 @@ class Block:
             self.awaited_end().set_result(None)
 
     def awaited_end(self) -> Future[Any]:
-        return self.left if self.entered.done() else self.entered
+        if self.entered.done():
+            return self.left
+        return self.entered
 
     def abandon(self) -> None:
         """Reports a loss if the lock has ended the work before the release."""

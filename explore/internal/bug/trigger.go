@@ -81,7 +81,7 @@ func (x *Failure) Trigger() (t Trigger) {
 // hits returns the deviations before the harm, and the like things that the programs have planned.
 func (x *Failure) hits() (all []stepping.Hit) {
 	for _, h := range x.Hits {
-		if h.At <= x.events[x.end-1].T {
+		if h.At <= x.events[x.end-1].T || x.Hangs() { // the finding of a hang has only the start of the call
 			all = append(all, h)
 		}
 	}
