@@ -9,7 +9,9 @@ import (
 	"testing"
 	"time"
 
+	"lockchaos/examples/hosts"
 	"lockchaos/internal/testtier"
+	"lockchaos/results"
 )
 
 // electionParts replace and add to the parts of a lock. Each combination is correct.
@@ -83,8 +85,49 @@ func TestGeneratedElections(t *testing.T) {
 
 func TestElectionSample(t *testing.T) {
 	testtier.Rest(t, testtier.Slow)
-	for n, only := range map[int]string{1: "contention,session-end", 3: "contention,lost-request"} {
-		t.Run(fmt.Sprint(n), func(t *testing.T) { searchGenerated(t, generateElection(1, n), only) })
+	searchGenerated(t, generateElection(1, 5), "contention,expire-before-request") // a blind release that times out, and still arrives
+}
+
+// A lock in a session is judged like a leader if it promises to report a loss. The long lease saves its polls.
+func TestHolderMustNoticeItsLostSession(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
+	testtier.Needs(t, testtier.Postgres, testtier.Python, testtier.VirtualClock)
+	for design, want := range map[string]string{"deaf": "leader-ignores-loss", "slow": ""} {
+		o := Options{Lock: "python3 -S testdata/generated/session_lock.py " + design, Server: "postgres", TTL: 30 * time.Second, Depth: 1, Jobs: 1}
+		o.Only = []string{"contention", "session-end"}
+		r, err := Search(t.Context(), o)
+		if err != nil {
+			t.Fatal(err)
+		}
+		got := ""
+		for _, b := range r.report.Bugs() {
+			got += b.Name
+		}
+		if got != want || !r.report.Complete(1) {
+			t.Errorf("%s has the bugs %q, want %q: %s", design, got, want, r.Answer())
+		}
+	}
+}
+
+// The aim is a verdict within a minute on two cores.
+func BenchmarkElectionInPython(b *testing.B) {
+	if testing.Short() {
+		b.Skip("make bench runs this")
+	}
+	testtier.Needs(b, testtier.Redis, testtier.Python, testtier.VirtualClock)
+	dir, kit := b.TempDir(), hosts.ElectionKits()[0]
+	if _, err := kit.Write(dir); err != nil {
+		b.Fatal(err)
+	}
+	b.Chdir(dir)
+	for b.Loop() {
+		r, err := Search(b.Context(), Options{Lock: kit.Command, Depth: 1, Jobs: 2})
+		if err != nil {
+			b.Fatal(err)
+		}
+		if r.ExitCode() != results.ExitExpected {
+			b.Fatal(r.Answer())
+		}
 	}
 }
 

@@ -115,7 +115,7 @@ func (h *Host) Lease() time.Duration {
 func (h *Host) EndsWithSession() bool { return h.library.recipe.form(h.form).Session }
 
 // IsElection reports whether the host is a leader election.
-func (h *Host) IsElection() bool { return h.library.recipe.form(h.form).Election }
+func (h *Host) IsElection() bool { return h.library.IsElection(h.form) }
 
 func (r recipe) form(name string) form {
 	return r.Forms[slices.IndexFunc(r.Forms, func(f form) bool { return f.Name == name })]

@@ -99,6 +99,11 @@ func (l Library) PackageOf(form string) string {
 	return cmp.Or(l.recipe.form(form).Package, l.Packages[0])
 }
 
+// IsElection reports whether a form is a leader election, and no lock.
+func (l Library) IsElection(form string) bool {
+	return slices.Contains(l.Forms(), form) && l.recipe.form(form).Election
+}
+
 // Options returns the names of the options beside kind and nodes.
 func (l Library) Options() []string { return slices.Sorted(maps.Keys(l.recipe.Options)) }
 

@@ -17,10 +17,10 @@ import os
 import random
 import sys
 import threading
-from collections.abc import Callable, Coroutine, Iterator
+from collections.abc import Callable, Generator
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
-from typing import Any
+from typing import Any, Coroutine
 
 from hostkit import name_sources
 
@@ -47,17 +47,20 @@ class Election:
             raise TypeError("pass run or tick, not both")
 
 
-class Done(Coroutine):
+class Done(Coroutine[None, None, None]):
     """The result of a callback. Its caller may await it, or ignore it."""
 
-    def __await__(self) -> Iterator[None]:
-        return iter(())
+    def __await__(self) -> Generator[None, None, None]:
+        yield from ()
 
     def send(self, value: object) -> None:
         raise StopIteration
 
     def throw(self, error: Any, *_: object) -> None:
         raise error
+
+    def close(self) -> None:
+        pass
 
 
 class Candidate:
@@ -223,6 +226,7 @@ class Host:
         os._exit(0)  # a campaign may never end
 
     async def answer(self, request: dict[str, Any]) -> None:
+        reply: dict[str, object]
         try:
             reply = {"ok": True, **await self.handle(request)}
         except Refusal as refusal:

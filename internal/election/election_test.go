@@ -71,3 +71,10 @@ func TestLongestTimes(t *testing.T) {
 		t.Errorf("two leaders for %s and none for %s, want 4s and 11s", s.LongestOverlap.Lasted, s.LongestVacancy.Lasted)
 	}
 }
+
+func TestOverlapIsMeasuredBeyondItsBreach(t *testing.T) {
+	s := story("w2 leads, 1s, overdue, 4s, w1 follows, w2 dies, 1h, overdue")
+	if len(s.Breaches) != 1 || s.LongestOverlap.Lasted != 5*time.Second {
+		t.Errorf("%d breaches and an overlap of %s, want one and 5s", len(s.Breaches), s.LongestOverlap.Lasted)
+	}
+}

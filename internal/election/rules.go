@@ -42,7 +42,7 @@ func (s *State) Limits() (all []Limit) {
 	if s.overlap.From != nil && !s.overlap.Endless {
 		all = append(all, s.limitOfOverlap())
 	}
-	if s.All((*Candidate).Hindered) != nil {
+	if s.broken || s.All((*Candidate).Hindered) != nil {
 		return all
 	}
 	limit := func(kind Kind, c *Candidate, from *history.Event) {
@@ -73,7 +73,7 @@ func later(a, b *history.Event) *history.Event {
 func (s *State) limitOfOverlap() Limit {
 	leaders := s.Leaders()
 	sound := slices.DeleteFunc(slices.Clone(leaders), func(c *Candidate) bool { return c.Disturbed })
-	if len(sound) > 1 {
+	if len(sound) > 1 && !s.broken {
 		return Limit{Breach{Kind: NeedlessOverlap, Host: *sound[1], Other: *sound[0], From: sound[1].Elected}, sound[1].Elected.T + Instant}
 	}
 	stale, rightful := leaders[0], leaders[1]
@@ -104,16 +104,19 @@ func (s *State) checkBounds(e *history.Event) {
 	s.vacancy.Endless = b.Kind == NoLeader
 	followsTrespass := b.Kind == NeedlessOverlap && s.blameIntruder(&b.Other, b.From) || b.Kind == EndlessOverlap && s.addHarm(&b.Other, e)
 	if followsTrespass {
-		s.Broken = true
+		s.broken = true
 		return
 	}
 	s.add(b)
 }
 
 func (s *State) add(b Breach) {
+	if s.broken {
+		return
+	}
 	s.Breaches = append(s.Breaches, b)
 	mayRecover := b.Kind == Trespass || b.Kind == StoppedLeader || b.Kind == FailingStop || b.Kind == EndlessOverlap && b.Host.Hindered()
-	s.Broken = !mayRecover
+	s.broken = !mayRecover
 }
 
 // noteIntrusion counts a change of the key at once. Any other write may be harmless, such as that of a log.
@@ -141,7 +144,7 @@ func (s *State) blameIntruder(victim *Candidate, harm *history.Event) bool {
 
 func (s *State) addHarm(victim *Candidate, harm *history.Event) bool {
 	i := slices.IndexFunc(s.Breaches, func(b Breach) bool { return b.Kind == Trespass && b.Other.Name == victim.Name })
-	if i >= 0 {
+	if i >= 0 && !s.broken {
 		s.Breaches[i].Harm = harm
 	}
 	return i >= 0

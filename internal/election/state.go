@@ -44,9 +44,8 @@ type State struct {
 	LongestOverlap, LongestVacancy Span
 	// CalmSince is the last start or end of a fault, or 0.
 	CalmSince time.Duration
-	// Broken is set after a breach from which anything may follow. Later events are ignored.
-	Broken bool
 
+	broken           bool // anything may follow from the last breach
 	candidates       []*Candidate
 	overlap, vacancy Span     // the open ones
 	intrusions       []Breach // they count if they do harm
@@ -62,7 +61,7 @@ func Read(h *history.History) *State {
 
 // CatchUp reads the events that are new since the last call.
 func (s *State) CatchUp(h *history.History) {
-	for ; s.read < len(h.Events) && !s.Broken; s.read++ {
+	for ; s.read < len(h.Events) && !s.IsOver(); s.read++ {
 		e := &h.Events[s.read]
 		s.checkBounds(e)
 		s.apply(e)
@@ -72,6 +71,9 @@ func (s *State) CatchUp(h *history.History) {
 		s.vacancy.follow(e, leaders == 0 && slices.ContainsFunc(s.candidates, canLead), &s.LongestVacancy)
 	}
 }
+
+// IsOver reports whether later events tell nothing more. After a breach, only an open overlap is still measured.
+func (s *State) IsOver() bool { return s.broken && (s.overlap.From == nil || s.overlap.Endless) }
 
 func (open *Span) follow(e *history.Event, holds bool, longest *Span) {
 	if open.From != nil {

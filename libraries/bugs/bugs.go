@@ -207,5 +207,5 @@ func (b *Bug) checkPasses() error {
 
 // InForm reports whether a form of the lock may have the bug.
 func (b *Bug) InForm(form string) bool {
-	return b.Form == "" || b.Form == form || slices.Contains(b.Also, form)
+	return b.Form == "" && !b.Library.IsElection(form) || b.Form == form || slices.Contains(b.Also, form)
 }

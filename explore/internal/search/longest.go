@@ -89,7 +89,10 @@ func (s *search) reportLongest(ctx context.Context) {
 			continue
 		}
 		o, err := s.Runner.Run(ctx, Job{Job: stepping.Job{Schedule: t.schedule}, Exact: true, Leaf: true})
-		if err == nil && o.conclusive() && o.timings[i].Lasted > t.Lasted/2 { // a far shorter time comes from random pauses
+		if err != nil || !o.conclusive() {
+			continue
+		}
+		if t.Lasted-o.timings[i].Lasted <= max(t.Lasted/2, s.Subject.TTL/5) { // a far shorter time comes from random pauses
 			s.longest[i] = o.timings[i]
 		}
 	}

@@ -28,6 +28,7 @@ type candidate struct {
 	startedAt             time.Duration
 	activeAt              time.Duration // of its last command or call
 	hitAtStart            bool          // a fault has met its first try, and it has not led since
+	stopFailed            bool
 	lastError             string
 	questions
 }
@@ -144,10 +145,18 @@ func (b *ballot) hearResignation(c *candidate, r *host.Reply) {
 		b.exit(c, "has no stop, so its program exits")
 	default: // its program has seen that it may still lead
 		b.tell(c, election.StopFails, "its stop fails: "+r.Error.Text)
-		b.exit(c, "its program exits")
+		c.stopFailed = true
+		b.exitAfterFailedStop(c)
 	}
 	if !c.canBeAsked() { // the return of stop tells the program as much as an event
 		b.tell(c, election.Follows, "")
+	}
+}
+
+// exitAfterFailedStop waits for the end of a hold, because a command that has timed out is still on its way.
+func (b *ballot) exitAfterFailedStop(c *candidate) {
+	if c.stopFailed && c.hold == nil && !c.dead {
+		b.exit(c, "its program exits")
 	}
 }
 

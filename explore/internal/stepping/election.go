@@ -79,7 +79,7 @@ func (b *ballot) isOver() bool {
 	if hasOutlastedItsFault && len(b.state.Leaders()) > 1 {
 		return true
 	}
-	return b.err != nil || b.state.Broken || b.Untested != "" || b.Busy
+	return b.err != nil || b.state.IsOver() || b.Untested != "" || b.Busy
 }
 
 // pass lets the campaigns run for a time.
@@ -191,5 +191,5 @@ func (b *ballot) dismiss() {
 }
 
 func (b *ballot) isActive(c *candidate) bool {
-	return c.campaign != 0 && !c.dead && (!c.resigned || b.elapsed()-c.activeAt < b.round)
+	return c.campaign != 0 && !c.dead && (!c.resigned || c.stopFailed || b.elapsed()-c.activeAt < b.round)
 }

@@ -79,13 +79,10 @@ func (b *ballot) endHindrance() bool {
 	x.victim.hold = nil
 	b.listen(0)
 	x.victim.mayHaveChanged = true
-	switch x.kind {
-	case ExpireRequest, ExpireReply:
-		b.pass(election.Instant)
+	b.pass(election.Instant)
+	b.exitAfterFailedStop(x.victim)
+	if x.kind == ExpireRequest || x.kind == ExpireReply {
 		b.joinNext()
-	case Cancel:
-		b.pass(election.Instant)
-		b.ensureRival(x.victim)
 	}
 	return true
 }
