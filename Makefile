@@ -242,11 +242,11 @@ explore-test: deps
 	LOCKCHAOS_EXPLORE_CALLS=$(TIMES) $(STATIC) test -p 1 ./explore/internal/servers ./locktest -count=1 -timeout 0 -v -run '^Test(EveryLock|RunRedlock)$$'
 
 # generated-test searches LOCKS locks and as many elections, of which every second has one mistake.
-# OF=Elections LOCK=17 repeats one of them.
+# WITHOUT=Locks LOCK=17 repeats one election.
 ## chaos explore on generated locks and elections whose truth is known
 .PHONY: generated-test
 generated-test: deps
-	$(STATIC) test ./explore -count=1 -timeout 0 -v -run '^TestGenerated$(or $(OF),(Locks|Elections))$$/$(LOCK:%=^%$$)' -args -locks $(or $(LOCKS),200) -seed $(or $(SEED),1)
+	$(STATIC) test ./explore -count=1 -timeout 0 -v -run '^TestGenerated(Locks|Elections)$$/$(LOCK:%=^%$$)' -skip '^TestGenerated$(WITHOUT)$$' -args -locks $(or $(LOCKS),200) -seed $(or $(SEED),1)
 
 ## the line of a wrong command, with the newest clients for Python and Node (needs pip and npm)
 .PHONY: clients-test

@@ -233,7 +233,7 @@ func TestMalformed(t *testing.T) {
 func TestDecides(t *testing.T) {
 	want := map[string]string{
 		"none": "no-grant false-lease foreign-release double-grant token-regression " +
-			"silent-reacquire stale-holder stale-write lost-update",
+			"silent-reacquire endless-overlap stopped-leader stale-holder stale-write lost-update",
 		"fence":      "token-regression stale-write lost-update",
 		"fence-read": "token-regression stale-write lost-update",
 

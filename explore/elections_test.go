@@ -111,8 +111,9 @@ func TestHolderMustNoticeItsLostSession(t *testing.T) {
 
 // The aim is a verdict within a minute on two cores.
 func BenchmarkElectionInPython(b *testing.B) {
+	var only []string
 	if testing.Short() {
-		b.Skip("make bench runs this")
+		only = []string{"contention", "restart"}
 	}
 	testtier.Needs(b, testtier.Redis, testtier.Python, testtier.VirtualClock)
 	dir, kit := b.TempDir(), hosts.ElectionKits()[0]
@@ -121,7 +122,7 @@ func BenchmarkElectionInPython(b *testing.B) {
 	}
 	b.Chdir(dir)
 	for b.Loop() {
-		r, err := Search(b.Context(), Options{Lock: kit.Command, Depth: 1, Jobs: 2})
+		r, err := Search(b.Context(), Options{Lock: kit.Command, Depth: 1, Jobs: 2, Only: only})
 		if err != nil {
 			b.Fatal(err)
 		}
