@@ -146,6 +146,7 @@ func TestUnusualDesigns(t *testing.T) {
 		"a hashed key, in a block that waits":  {redis + "name=hashed shape=waiting-block", "blind-release", "contention,overrun", time.Second},
 		"a waiter behind a fixed key":          {redis + "name=fixed shape=waiting-block", "idle-release", "contention,overrun", time.Second},
 		"a block that hides its renewals":      {redis + "renewer=watchdog shape=block signal=none", "dying-watchdog", "long-work,read-only", time.Second},
+		"a block that promises renewals":       {redis + "renewer=watchdog shape=block signal=none", "idle-watchdog", "long-work,overrun", time.Second},
 		"a block that hides its loss":          {redis + "store=marker shape=block", "racy-release", "contention,expire-before-request", time.Second},
 		"a script that changes nothing":        {redis + "store=list", "idle-release", "contention,overrun", time.Second},
 		"errors without a record":              {redis + "store=marker", "no-reconnect", "contention,lost-reply", time.Second},

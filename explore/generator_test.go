@@ -48,6 +48,7 @@ var mistakes = []mistake{
 	{"raising-release", "", "release", "release-raises"},
 	{"client-clock", "server=postgres", "acquire", "lock-trusts-clock"},
 	{"no-reconnect", "", "acquire", "acquire-fails-while-free"},
+	{"idle-watchdog", "renewer=watchdog", "renewal", "renewal-never-starts"},
 }
 
 // generated is a lock whose truth is known.

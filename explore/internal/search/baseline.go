@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"lockchaos/explore/internal/stepping"
+	"lockchaos/history"
 	"lockchaos/internal/tolerance"
 )
 
@@ -40,8 +41,8 @@ func (plan *Search) Understand(ctx context.Context, equip func() error) (notes [
 	if err != nil || !slices.Contains(o.Situations, stepping.LongHold) {
 		return append(notes, onLease...), err
 	}
-	onHold, err := plan.fitHold(ctx, o.Can.Block, equip)
-	return slices.Concat(notes, onLease, onHold), err
+	onHold, err := plan.fitHold(ctx, *o.Can, equip)
+	return slices.Concat(onHold, notes, onLease), err
 }
 
 func (plan *Search) runCalm(ctx context.Context, situation string) (*Outcome, error) {
@@ -57,15 +58,23 @@ func (plan *Search) contendAnew(ctx context.Context, equip func() error) (*Outco
 }
 
 // fitHold looks for a lock that renews itself or has no lease, although its host reports a lease.
-func (plan *Search) fitHold(ctx context.Context, isBlock bool, equip func() error) ([]string, error) {
-	if !isBlock && plan.Subject.InRealTime() || plan.Subject.WrongLease != 0 {
+func (plan *Search) fitHold(ctx context.Context, can history.Abilities, equip func() error) ([]string, error) {
+	if can.Block && can.SilentLoss {
+		plan.Subject.Lasts = true
+		return nil, equip()
+	}
+	if !can.Block && plan.Subject.InRealTime() || plan.Subject.WrongLease != 0 {
 		return nil, nil
 	}
 	o, err := plan.runCalm(ctx, stepping.LongHold)
 	switch {
-	case err != nil || !o.Baseline.Outlasts:
+	case err != nil, o.Baseline.Hold == stepping.HoldAsReported:
 		return nil, err
-	case !isBlock:
+	case o.Baseline.Hold == stepping.HoldExpires && !can.Block:
+		return nil, nil
+	case o.Baseline.Hold == stepping.HoldExpires:
+		return []string{"The lock did not renew itself: a rival got it during long work. If it should renew, that is a bug: announce silent_loss to search it."}, nil
+	case !can.Block:
 		return []string{"The lock outlasts its lease, but its grant has no lost. So the search judged only the first lease of each hold."}, nil
 	}
 	plan.Subject.Lasts = true

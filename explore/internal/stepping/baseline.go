@@ -19,13 +19,22 @@ type Baseline struct {
 	Waits bool
 	// Poll is the longest pause between two of its tries.
 	Poll time.Duration
-	// Outlasts is set in LongHold if the lock lasts beyond the lease that its grant reports, without an extend.
-	Outlasts bool
+	// Hold is the result of LongHold.
+	Hold Hold
 	// Expiry is the time to live of the key at the first grant, or 0 if the record has none.
 	Expiry time.Duration
 	// Rival is the result of Job.RivalAfter.
 	Rival Rival
 }
+
+// Hold says what becomes of a lock during long work.
+type Hold int
+
+const (
+	HoldAsReported Hold = iota // the host extends it, or reports no end
+	HoldExpires
+	HoldOutlasts // it is renewed in the background, or keeps a rival out to the end
+)
 
 // Rival says how the rival of a dead holder has found the lock.
 type Rival int
@@ -83,12 +92,13 @@ func (p *play) baseline() Baseline {
 	}
 	b.Waits = p.waited && !p.can.Wait
 	b.Poll = p.pollPause
-	b.Outlasts = p.route.Situation == LongHold && p.outlastsLease()
+	if p.route.Situation == LongHold {
+		b.Hold = p.firstHold()
+	}
 	return b
 }
 
-// outlastsLease reports whether the first holder has renewed in the background, or kept its rival out to the end.
-func (p *play) outlastsLease() bool {
+func (p *play) firstHold() Hold {
 	renews := func(s *Step) bool {
 		return s.Call == Renewal && s.Ran && !s.Idle && (s.UpTo > s.After || !Observed(p.can))
 	}
@@ -96,15 +106,17 @@ func (p *play) outlastsLease() bool {
 		succeeds, isHolder := e.Kind == history.Return && e.Result == history.OK, e.Host == HostNames[0]
 		switch {
 		case isHolder && e.Do == history.Release:
-			return true
+			return HoldOutlasts
 		case !succeeds:
 		case isHolder && (e.Do == history.Extend || e.Do == history.Acquire && e.Validity == 0):
-			return false
+			return HoldAsReported
+		case !isHolder && slices.ContainsFunc(p.Steps, renews):
+			return HoldOutlasts
 		case !isHolder:
-			return slices.ContainsFunc(p.Steps, renews)
+			return HoldExpires
 		}
 	}
-	return false
+	return HoldAsReported
 }
 
 // firstTry counts a slow grant or a wait as a refusal, because the lock has then tried again by itself.

@@ -84,6 +84,9 @@ class Hold:
         return self.lease("renew") or MISTAKE == "ignored-refusal"
 
     def keep(self) -> None:
+        if MISTAKE == "idle-watchdog":
+            self.end = float("inf")
+            return
         while not self.over.wait(self.client.ttl_ms / 4000) and not self.lost():
             try:
                 if not self.lease("renew"):
@@ -118,4 +121,4 @@ def open_lock(init: dict[str, Any]) -> Callable[[str], Optional[Grant]]:
 if PARTS.get("shape", "grant") == "grant":
     serve(open_lock)
 else:
-    serve_block(lambda init: Client(init).run)
+    serve_block(lambda init: Client(init).run, silent_loss=MISTAKE == "idle-watchdog" and PARTS.get("signal") == "none")
