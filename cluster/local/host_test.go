@@ -129,6 +129,7 @@ func TestReason(t *testing.T) {
 		"old\n" + strings.Repeat("y", 9999):              strings.Repeat("y", 200) + "…",
 		"old\nnode:internal/x:1\n  throw err;\n\nError: Cannot find module 'redis'\n    at new NodeError (node:internal/errors:405:5) {\n  code: 'X'\n}\n\nNode.js v20": "Error: Cannot find module 'redis'",
 		"old\nPicked up JAVA_TOOL_OPTIONS: -XX:+ExitOnOutOfMemoryError\n":                                                                                               "",
+		"old\nError: read ECONNRESET\nEmitted 'error' event on Client instance at:\n    at emit (node:events:5)\n":                                                      "Error: read ECONNRESET",
 		"old\nan error, tried again\nValueError: no port\n":                                                                                                             "ValueError: no port",
 		"old\nException in thread \"main\" java.lang.IllegalStateException: no port\n\tat Main.main(Main.java:3)\n":                                                     `Exception in thread "main" java.lang.IllegalStateException: no port`,
 	} {

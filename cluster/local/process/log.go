@@ -42,7 +42,8 @@ func Reason(path string, from int64) string {
 	line := strings.TrimSpace(lines[len(lines)-1])
 	for _, l := range slices.Backward(lines) {
 		l = strings.TrimSpace(l)
-		if namesError.MatchString(l) && !strings.HasPrefix(l, "at ") { // a line that begins with "at" is part of a stack trace
+		inStackTrace := strings.HasPrefix(l, "at ") || strings.HasSuffix(l, " at:")
+		if namesError.MatchString(l) && !inStackTrace {
 			line = l
 			break
 		}

@@ -84,7 +84,7 @@ func (r *Report) scope() string {
 	}
 	switch {
 	case r.Subject.Clock != stepping.VirtualClock:
-	case r.Subject.Round > 0:
+	case r.Subject.Round > 0, r.Subject.NoLease:
 		scope += " on the virtual clock"
 	default:
 		scope += fmt.Sprintf(", a lease of %s on the virtual clock", r.Subject.TTL)

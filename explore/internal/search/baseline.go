@@ -38,6 +38,9 @@ func (plan *Search) Understand(ctx context.Context, equip func() error) (notes [
 	if poll := o.Baseline.Poll; poll > plan.Subject.TTL/4 {
 		notes = append(notes, fmt.Sprintf("A waiter pauses for %s, so it can miss the moment of a bug. Pass a --ttl of ten such pauses.", poll.Round(grain(poll))))
 	}
+	if o.Can != nil && o.Can.Block && !o.Can.Threads {
+		onLease = append(onLease, "Not tried: two threads or tasks of one client. If your program has them, announce threads.")
+	}
 	if err != nil || !slices.Contains(o.Situations, stepping.LongHold) {
 		return append(notes, onLease...), err
 	}
@@ -92,7 +95,9 @@ func (plan *Search) fitLease(ctx context.Context, o *Outcome, equip func() error
 	if err != nil {
 		return nil, err
 	}
+	fitted.NoLease = o.Baseline.InSession
 	if !first.known && first.lasted > maxTTL {
+		fitted.NoLease = true
 		notes = append(notes, "The lock of a dead holder lasted over 10m, so the search took it for a lock without a lease.")
 	}
 	if first.known && !first.isAsAsked() {
@@ -111,6 +116,7 @@ func (plan *Search) fitLease(ctx context.Context, o *Outcome, equip func() error
 		}
 	}
 	if fitted.TTL == plan.Subject.TTL && !fitted.ByGrants {
+		plan.Subject.NoLease = fitted.NoLease
 		return notes, nil
 	}
 	plan.Subject = fitted

@@ -59,5 +59,8 @@ func TestUnderstandTheLease(t *testing.T) {
 		if got := fmt.Sprint(plan.Subject.TTL, notes, err); !strings.Contains(got, c.want) {
 			t.Errorf("%s: got %s, want %s", name, got, c.want)
 		}
+		if title := (&Report{Subject: plan.Subject}).Title(); strings.Contains(title, "no lease") != (name == "no end") {
+			t.Errorf("%s: the title is %q", name, title)
+		}
 	}
 }

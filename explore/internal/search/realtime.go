@@ -109,6 +109,9 @@ func (r *Report) LacksClock(why string, demanded bool) {
 // leaseWords names the lease for the first line of the answer, with what real time has left out.
 func (r *Report) leaseWords() string {
 	words := "lease " + r.Subject.TTL.String()
+	if r.Subject.NoLease {
+		words = "no lease seen"
+	}
 	if r.Subject.Round > 0 {
 		words = r.electionWords()
 	}

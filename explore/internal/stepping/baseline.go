@@ -19,6 +19,8 @@ type Baseline struct {
 	Waits bool
 	// Poll is the longest pause between two of its tries.
 	Poll time.Duration
+	// InSession is set if a session of PostgreSQL has kept a grant.
+	InSession bool
 	// Hold is the result of LongHold.
 	Hold Hold
 	// Expiry is the time to live of the key at the first grant, or 0 if the record has none.
@@ -79,7 +81,7 @@ func (p *play) awaitRival(rival *actor) {
 }
 
 func (p *play) baseline() Baseline {
-	b := Baseline{Unseen: p.Unseen}
+	b := Baseline{Unseen: p.Unseen, InSession: p.inSession}
 	if p.route.RivalAfter > 0 {
 		b.Rival = firstTry(p.History.Events, p.hosts[len(p.hosts)-1])
 	}

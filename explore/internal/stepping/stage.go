@@ -43,6 +43,8 @@ type Subject struct {
 	Waits bool `json:"waits,omitempty"`
 	// Lasts is set for a block whose lock renews itself or has no lease, and whose work gets no signal of a loss.
 	Lasts bool `json:"lasts,omitempty"`
+	// NoLease is set if a session keeps the lock, or if that of a dead holder stays. TTL then only paces the schedules.
+	NoLease bool `json:"no_lease,omitempty"`
 
 	// Round is set only for an election. It and Lease are those of Habits. OneCampaign gives each campaign a new process.
 	Round       time.Duration `json:"round,omitempty"`
