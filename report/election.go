@@ -13,9 +13,13 @@ func electionLines(s *results.Search) []string {
 	if s.Election == nil {
 		return nil
 	}
+	colon := ": "
+	if s.Election.Partial {
+		colon = " so far: "
+	}
 	return []string{
-		"Longest time with two leaders: " + longestWords(s.Election.TwoLeaders),
-		"Longest time with no leader: " + longestWords(s.Election.NoLeader),
+		"Longest time with two leaders" + colon + longestWords(s.Election.TwoLeaders),
+		"Longest time with no leader" + colon + longestWords(s.Election.NoLeader),
 		"A paused leader can act after its successor, so effects need an epoch that their store checks.",
 	}
 }

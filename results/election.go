@@ -6,6 +6,8 @@ import "time"
 type Election struct {
 	TwoLeaders Longest `json:"two_leaders"`
 	NoLeader   Longest `json:"no_leader"`
+	// Partial is set if some of these schedules did not run, so the times may be longer.
+	Partial bool `json:"partial,omitempty"`
 }
 
 // Longest is the longest time that a state has lasted. It is empty if the state never occurred.

@@ -69,7 +69,7 @@ func (x campaignFailure) isRecent(c *command) bool {
 func (x campaignFailure) trespass() breach {
 	c := x.commands[x.From.Value]
 	b := breach{fact: ignoresOwner, call: c.job(), step: c, words: c.title() + " of " + c.Host + " " + x.Effect()}
-	read := lastOf(x.commands[:x.From.Value], func(o *command) bool { return o.Host == c.Host && !o.Asked })
+	read := lastOf(x.commands[:x.From.Value], func(o *command) bool { return o.Host == c.Host && !o.Asked && !o.isRejected() })
 	if read == nil || read.Writes || read.Replied == 0 || read.Call != c.Call || read.RanAt > x.Other.Elected.T {
 		return b
 	}
@@ -134,7 +134,7 @@ func (x campaignFailure) writeAfterStop() *command {
 
 func (x campaignFailure) vacancy() breach {
 	last := x.lastBy(x.Host.Name, x.To)
-	b := breach{fact: outlivesLeader, words: x.Words() + ". " + x.tellLast(x.Host, x.To) + tellEnd(x.Host)}
+	b := breach{words: x.Words() + ". " + x.tellLast(x.Host, x.To) + tellEnd(x.Host)}
 	wasRefused := func(c *command) bool {
 		return x.isRecent(c) && c.Call == stepping.Campaign && !c.hasFailed() && !c.Asked
 	}
@@ -148,6 +148,31 @@ func (x campaignFailure) vacancy() breach {
 		b.fact, b.step = givesUp, x.mishandled(last)
 	case x.endsFree():
 		b.fact = keepsFailing
+	default:
+		return x.keptLock()
+	}
+	return b
+}
+
+// keptLock names the command that keeps the candidates out, if the server's log shows it.
+func (x campaignFailure) keptLock() breach {
+	b := breach{fact: outlivesLeader, words: x.Words()}
+	b.step = lastOf(x.writes, func(c *command) bool { return c.After < x.To.Seq && c.setsLease() })
+	switch c := b.step; {
+	case c == nil:
+		b.words += ". It kept trying or waiting"
+		for _, e := range slices.Backward(x.events[:x.To.Seq]) {
+			if e.Code == election.Leads {
+				b.words += ". The last leader was " + e.Host + ". " + x.tellLast(election.Candidate{Name: e.Host}, x.To)
+				break
+			}
+		}
+	case c.made.Change.Until == 0:
+		b.words += fmt.Sprintf(". %s had left the key without an expiry", c.Host)
+	case x.isRecent(c):
+		b.words += fmt.Sprintf(". %s did not lead, but kept setting the lease with %s", c.Host, c.title())
+	default:
+		b.words += fmt.Sprintf(". The %s of %s had set the lease to %s, and nobody removed it", c.job(), c.Host, election.Seconds(c.lease()))
 	}
 	return b
 }
@@ -166,6 +191,9 @@ func (x campaignFailure) tellLast(c election.Candidate, at *history.Event) strin
 	last := x.lastBy(c.Name, at)
 	if last == nil {
 		return c.Name + " had sent no command"
+	}
+	if at == x.To && x.isRecent(last) {
+		return fmt.Sprintf("%s still sent commands: at last, %s %s", c.Name, last.title(), x.fate(last))
 	}
 	return fmt.Sprintf("The last command of %s came %s before: %s %s", c.Name, election.Seconds(at.T-last.SentAt), last.title(), x.fate(last))
 }

@@ -53,6 +53,7 @@ var triggers = []struct {
 	{stepping.Restart, "a restart", "the server restarts without its data"},
 	{stepping.ClockAhead, "a wrong clock", "the clock of a client is # ahead"},
 	{stepping.ClockBehind, "a wrong clock", "the clock of a client is # behind"},
+	{stepping.ClockJump, "a pause", "the lease ends between two renewals, as after a pause or a jump of the clocks"},
 }
 
 // Trigger describes what has led to the failure.

@@ -55,6 +55,7 @@ func (r *Report) SaveIn(batch string, repeat func(dir string) string) (runs []*r
 	}
 	r.Cases = append(r.Faults(), slices.DeleteFunc(r.Cases, func(c Case) bool { return c.Finding != "" })...)
 	r.Grouped = r.Bugs()
+	r.markPartialTimes()
 	for i, c := range r.Cases {
 		a, err := r.saveRun(batch, c, i, repeat)
 		if err != nil {

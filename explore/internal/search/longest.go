@@ -99,6 +99,13 @@ func (s *search) reportLongest(ctx context.Context) {
 	s.report.Election = &results.Election{TwoLeaders: s.longest[twoLeaders].Longest, NoLeader: s.longest[noLeader].Longest}
 }
 
+func (r *Report) markPartialTimes() {
+	if r.Election != nil {
+		isShard := r.Shard != nil && r.Shard.Of > 1
+		r.Election.Partial = !r.Complete(verdictDepth) || r.Only != nil || isShard
+	}
+}
+
 // worseOf joins the times of two shards. Each may be nil.
 func worseOf(a, b *results.Election) *results.Election {
 	if a == nil || b == nil {

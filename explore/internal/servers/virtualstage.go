@@ -31,6 +31,7 @@ type virtualStage struct {
 
 var (
 	_ stepping.Skewed  = (*virtualStage)(nil)
+	_ stepping.Jumping = (*virtualStage)(nil)
 	_ stepping.Thrifty = (*virtualStage)(nil)
 )
 
@@ -112,6 +113,14 @@ func (s *virtualStage) Skew(host int, ahead time.Duration) error {
 		return nil
 	}
 	return s.clock.Skew(s.hosts[host].Pid, ahead)
+}
+
+func (s *virtualStage) Jump(by time.Duration) error {
+	err := s.clock.Skew(int(s.operator.pid), by) // all processes of PostgreSQL share its clock
+	for _, p := range s.processes {
+		err = cmp.Or(err, s.clock.Skew(p.Pid, by))
+	}
+	return err
 }
 
 func (s *virtualStage) Now() time.Time { return s.clock.Now() }

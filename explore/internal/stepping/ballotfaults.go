@@ -100,6 +100,7 @@ func (b *ballot) atRest(c *candidate, role string) {
 	d := b.chooseFor(c, role, func(offer offer) {
 		offer(Unreachable, b.all)
 		b.offerSkew(offer)
+		b.offerJump(offer, c)
 		if c.Leads() || b.subject.Server == Postgres {
 			b.offerLoss(offer, []NodeSet{b.all})
 		}
@@ -111,7 +112,7 @@ func (b *ballot) atRest(c *candidate, role string) {
 
 // hitsIdleCandidate guards against a schedule from a file.
 func (k Kind) hitsIdleCandidate() bool {
-	return k.Skews() || slices.Contains([]Kind{Unreachable, Restart, SessionEnd, Takeover}, k)
+	return k.Skews() || slices.Contains([]Kind{Unreachable, Restart, SessionEnd, Takeover, ClockJump}, k)
 }
 
 func (b *ballot) chooseFor(c *candidate, at string, list func(offer)) Deviation {
@@ -136,6 +137,8 @@ func (b *ballot) deviateCandidate(c *candidate, x *connection, d Deviation) {
 		b.holdBack(c, x, d.Kind)
 	case Unreachable:
 		b.cutOff(c)
+	case ClockJump:
+		b.jumpClocks()
 	case Death:
 		b.killCandidate(c)
 	case Restart, SessionEnd:
@@ -145,7 +148,7 @@ func (b *ballot) deviateCandidate(c *candidate, x *connection, d Deviation) {
 		group := slices.DeleteFunc([]*connection{x}, func(x *connection) bool { return x == nil })
 		b.deviate(c.actor, group, d, b.route.done()-1)
 	}
-	if d.Kind != "" {
+	if d.Kind != "" && d.Kind != Cancel { // the try of a candidate that stops must find the lease still free
 		b.ensureRival(c)
 		for _, o := range b.candidates {
 			o.mayHaveChanged = true
@@ -161,7 +164,7 @@ func (b *ballot) noteDisturbed(victim *candidate, k Kind) {
 		return
 	}
 	victim.hitAtStart = victim.job() == Campaign && b.elapsed()-victim.startedAt < election.Instant
-	hitsServer := k == Restart || k == Takeover || k == NoScript
+	hitsServer := k == Restart || k == Takeover || k == NoScript || k == ClockJump
 	for _, c := range b.candidates {
 		if c == victim || c.Leads() || c.Runs() && hitsServer {
 			b.tell(c, election.Disturbed, "")

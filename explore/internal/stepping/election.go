@@ -22,6 +22,7 @@ type ballot struct {
 	sent       map[sameJob]int
 	routine    map[string]bool // the shapes with which a sound follower changes data, such as a heartbeat
 	hindrances []*hindrance
+	jumped     bool          // see Jumping
 	second     time.Duration // the one in which actor.resets counts
 }
 
@@ -56,7 +57,7 @@ func (p *play) runElection() bool {
 		ballots[slices.Index(p.Situations, p.route.Situation)].play(b)
 		b.handOverToEach()
 	}
-	return p.err == nil
+	return p.err == nil && !b.jumped
 }
 
 func (b *ballot) add(e history.Event) {

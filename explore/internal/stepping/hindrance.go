@@ -84,6 +84,7 @@ func (b *ballot) endHindrance() bool {
 	if x.kind == ExpireRequest || x.kind == ExpireReply {
 		b.joinNext()
 	}
+	b.ensureRival(x.victim)
 	return true
 }
 

@@ -15,7 +15,9 @@ import (
 // redis is the dialect of Redis. A script or a transaction is one step.
 type redis struct{}
 
-func (redis) lacks() []Kind { return []Kind{SerializationFailure, SessionEnd, Pooler, TimeZone} }
+func (redis) lacks() []Kind {
+	return []Kind{SerializationFailure, SessionEnd, Pooler, TimeZone, ClockJump}
+}
 
 func (redis) shape(m *command) string {
 	if m.script != nil {

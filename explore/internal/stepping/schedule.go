@@ -124,13 +124,14 @@ const (
 	SessionEnd           Kind = "session-end"
 	Pooler               Kind = "pooler"
 	TimeZone             Kind = "time-zone"
+	ClockJump            Kind = "clock-jump"
 )
 
 // Kinds lists all kinds of deviation.
 var Kinds = []Kind{
 	Switch, LostRequest, LostReply, LateRequest, LateReply, Arrival, NoScript, ReadOnly, OutOfMemory,
 	ExpireRequest, ExpireReply, Overrun, Death, Unreachable, Restart, Slow, Cancel, Lag, Takeover, ClockAhead, ClockBehind,
-	SerializationFailure, SessionEnd, Pooler, TimeZone,
+	SerializationFailure, SessionEnd, Pooler, TimeZone, ClockJump,
 }
 
 // NodeSet has one bit for each node.

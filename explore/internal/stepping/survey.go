@@ -122,14 +122,14 @@ func (b *ballot) pauses(c *candidate) (all []time.Duration) {
 	return all
 }
 
-// leaseOf returns the longest expiry that the leader has set. It is 0 if a follower also writes that key.
+// leaseOf returns the first expiry that the leader has set. It is 0 if a follower also writes that key.
 func (b *ballot) leaseOf(leader, follower *candidate) (lease time.Duration) {
 	for _, s := range b.Steps {
 		for _, e := range b.History.Events[s.After:s.UpTo] {
 			switch {
 			case e.Kind != history.Record || e.Change.How == history.ChangeExpire:
 			case s.Host == leader.name:
-				lease = max(lease, e.Change.Until-e.T)
+				lease = cmp.Or(lease, max(e.Change.Until-e.T, 0))
 			case !follower.Leads():
 				return 0
 			}

@@ -84,7 +84,7 @@ class Elector:
 
     def stop(self) -> None:
         self.stopping.set()
-        if MISTAKE != "hasty-stop":
+        if MISTAKE != "hasty-stop" or self.leading:
             self.thread.join()
         self.release()
 

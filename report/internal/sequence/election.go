@@ -2,6 +2,7 @@ package sequence
 
 import (
 	"slices"
+	"time"
 
 	"lockchaos/internal/election"
 )
@@ -9,18 +10,38 @@ import (
 // briefElection is Brief for an election. If room is short, the faults and the elections stay.
 func (s story) briefElection(steps []Step, most int) []Step {
 	kept := keep(steps, s.mattersInElection)
+	least := time.Second
 	for _, codes := range [][]string{{election.Leads, election.Follows, election.Stops, election.Ended, election.Awaits}, {election.Leads}} {
-		if len(kept) <= most {
+		if len(s.retimed(kept, least)) <= most {
 			break
 		}
+		least = 3 * s.h.Header.TTL
 		kept = keep(kept, func(steps []Step, i int) bool {
 			step := steps[i]
 			isMarked := step.Deviation || step.Here || step.Source != "" || i == len(steps)-1
-			isLater := slices.ContainsFunc(steps[:i], func(o Step) bool { return o.Deviation || s.event(o).Code == election.Stops })
-			return isMarked || isTime(step) && isLater || slices.Contains(codes, s.event(step).Code)
+			return isMarked || isTime(step) || slices.Contains(codes, s.event(step).Code)
 		})
 	}
-	return within(kept, most)
+	return within(s.retimed(kept, least), most)
+}
+
+// retimed takes the times between steps from their events, because the short ones between the dropped polls add up.
+func (s story) retimed(steps []Step, least time.Duration) (timed []Step) {
+	var before time.Duration
+	leaseEnds := false
+	for _, step := range steps {
+		if isTime(step) {
+			leaseEnds = leaseEnds || step.LeaseEnds
+			continue
+		}
+		now := s.event(step).T
+		if leaseEnds || now-before >= least {
+			timed = append(timed, timeStep(now-before, leaseEnds))
+		}
+		timed = append(timed, step)
+		before, leaseEnds = now, false
+	}
+	return timed
 }
 
 // mattersInElection leaves out the polls and renewals that change nothing: a command stays if it is the first of
