@@ -172,7 +172,7 @@ def client(open: "Callable[..., object]", refusals: "tuple[type, ...]", can: "di
     def answer(r):
         current.on_cancel = lambda stop: stop() if r.pop("cancelled", False) else host.cancels.update({r["id"]: stop})
         try: reply = {"ok": True, **(getattr(host, r["op"])(r) or {})}
-        except Exception as e:
+        except BaseException as e:  # each request needs an answer
             code = "unavailable"  # the server may have run the command or not
             if isinstance(e, (No, *refusals)): code = "refused" if r["op"] == "acquire" else "lost"
             if isinstance(e, TooLate): code = "too-late"

@@ -34,7 +34,7 @@ __all__ = ["postgres_url", "redis_url", "serve_block"]
 Run = Callable[[str, Callable[..., Any]], Any]
 
 
-def serve_block(open: Callable[[dict[str, Any]], Any], *refusals: type[Exception], **can: Any) -> None:
+def serve_block(open: Callable[[dict[str, Any]], Any], *refusals: type[BaseException], **can: Any) -> None:
     """Runs the host. refusals and can are as for serve."""
 
     def open_blocks(init: dict[str, Any]) -> Callable[[str], Grant | None]:
@@ -75,7 +75,7 @@ class Block:
             awaited(self.run(self.name, self.work))
             if self.grant and not self.entered.done():
                 raise Ambiguous("the work was called, but never ran: await it")
-        except Exception as error:
+        except BaseException as error:
             self.abandon()
             self.awaited_end().set_exception(error)
         else:
@@ -109,7 +109,7 @@ class Block:
         while answer := orders.get():
             try:
                 answer.set_result(extend())
-            except Exception as error:
+            except BaseException as error:
                 answer.set_exception(error)
 
     async def work_in_task(self, extend: Callable[[], Any]) -> None:
@@ -125,7 +125,9 @@ class Block:
                 try:
                     result = extend()
                     answer.set_result(await result if hasattr(result, "__await__") else result)
-                except Exception as error:
+                except asyncio.CancelledError:
+                    raise
+                except BaseException as error:
                     answer.set_exception(error)
         except asyncio.CancelledError:
             self.abandon()

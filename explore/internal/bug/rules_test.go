@@ -390,3 +390,19 @@ func TestSecondHolderIsShown(t *testing.T) {
 		}
 	}
 }
+
+func TestRivalThatProlongsADeadHoldTakesADeath(t *testing.T) {
+	j := judge(t, `
+10-12 w1 acquire ok
+11 record n1 set w1 until=1011
+20 exit w1
+600-602 w2 acquire refused
+601 record n1 extend w1 until=1601 by=w2
+`)
+	j.finding = &checker.Finding{ID: checker.Wedge, At: time.Second}
+	j.step("w1", "first try", 10, 11, 11.5)
+	j.step("w2", "other try", 600, 601, 601.5)
+	if got := Read(&j.Result).Failure(j.finding).Trigger().Words; got != "a client dies" {
+		t.Errorf("it takes %s", got)
+	}
+}

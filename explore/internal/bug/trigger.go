@@ -108,7 +108,8 @@ func (x *Failure) needsDeath() bool {
 		return false
 	}
 	return !slices.ContainsFunc(x.ran, func(c *command) bool {
-		return c.SentAt > exit.T && x.mayBlock(c) && (!c.endsAs(history.OK) || x.isRepeated(c))
+		prolongsDeadHold := c.met != nil && c.met.Host == exit.Host && c.made.Change.How == history.ChangeExtend
+		return c.SentAt > exit.T && !prolongsDeadHold && x.mayBlock(c) && (!c.endsAs(history.OK) || x.isRepeated(c))
 	})
 }
 

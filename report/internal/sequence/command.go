@@ -108,8 +108,10 @@ func (r *reader) command(e *history.Event) Step {
 	command, reply, _ := strings.Cut(r.owners.Replace(e.Text), history.Arrow)
 	remark := remarks.FindString(reply)
 	reply = brief(strings.TrimSuffix(reply, remark), 40)
-	effect := r.effect
-	r.effect = ""
+	effect := ""
+	if reply != "queued" { // the EXEC that follows has the effect
+		effect, r.effect = r.effect, ""
+	}
 	if _, arguments, labelled := strings.Cut(command, "}"); labelled && e.Script != "" {
 		command = string(r.jobOf(e)) + " script " + withFirstKey(arguments, int(e.Value))
 		reply = cmp.Or(effect, "returns "+reply)

@@ -5,10 +5,14 @@ from typing import Any
 from hostkit_block import serve_block
 
 
+class Busy(BaseException):
+    """Some locks derive their errors from the root."""
+
+
 async def run(name: str, work: Any) -> None:
     print("a lock may print")
     if name == "raises-busy":
-        raise BlockingIOError
+        raise Busy
     if name == "fails":
         raise OSError
     if name == "signals":
@@ -21,7 +25,7 @@ async def run(name: str, work: Any) -> None:
     elif name != "skips":
         await work()
     if name == "raises-lost":
-        raise BlockingIOError
+        raise Busy
 
 
-serve_block(lambda init: run, BlockingIOError)
+serve_block(lambda init: run, Busy)
