@@ -70,12 +70,25 @@ func (x campaignFailure) trespass() breach {
 	c := x.commands[x.From.Value]
 	b := breach{fact: ignoresOwner, call: c.job(), step: c, words: c.title() + " of " + c.Host + " " + x.Effect()}
 	read := lastOf(x.commands[:x.From.Value], func(o *command) bool { return o.Host == c.Host && !o.Asked && !o.isRejected() })
-	if read == nil || read.Writes || read.Replied == 0 || read.Call != c.Call || read.RanAt > x.Other.Elected.T {
+	if read == nil || read.Writes || read.Replied == 0 || read.Call != c.Call {
+		return b
+	}
+	if read.RanAt > x.Other.Elected.T { // the check has seen the successor
+		if x.sharesOwner(c) {
+			return breach{fact: isShared, words: b.words + ". Both had written the same value into the key"}
+		}
 		return b
 	}
 	b.fact = checksTooEarly
 	b.words += fmt.Sprintf(". %s had sent %s before, as a separate command", c.Host, read.title())
 	return b
+}
+
+// sharesOwner reports whether a command has met a lease with a value that its own host had used before.
+func (x campaignFailure) sharesOwner(c *command) bool {
+	return c.before != nil && slices.ContainsFunc(x.writes[:c.place], func(o *command) bool {
+		return o.Host == c.Host && o.setsLease() && o.made.Owner == c.before.Owner
+	})
 }
 
 func (x campaignFailure) needlessOverlap() breach {
