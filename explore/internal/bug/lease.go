@@ -99,9 +99,16 @@ func (x *Failure) keepsOthersOut(c *command) bool {
 	}
 	inForce := !slices.ContainsFunc(x.events[c.made.Seq:], ends)
 	if endless {
-		return inForce && x.Lasted > x.ttl
+		return inForce && x.Lasted > x.ttl && !x.wasTakenOver(c)
 	}
 	return inForce || x.is(checker.SleepingWaiter, checker.Orphan)
+}
+
+// wasTakenOver reports whether a rival has replaced the lock of a command in time. Its value may have the lease.
+func (x *Failure) wasTakenOver(c *command) bool {
+	return slices.ContainsFunc(x.writes, func(o *command) bool {
+		return o.met == c && o.Client != c.Client && o.acquires() && o.endsAs(history.OK) && o.RanAt-c.RanAt < 2*x.ttl
+	})
 }
 
 // tellNoLease says what became of the command after one that has set no expiry.

@@ -406,3 +406,18 @@ func TestRivalThatProlongsADeadHoldTakesADeath(t *testing.T) {
 		t.Errorf("it takes %s", got)
 	}
 }
+
+func TestKeyWithoutExpiryMayHaveItsLeaseInItsValue(t *testing.T) {
+	j := judge(t, `
+10-500 w1 acquire unknown
+11 record n1 set w1
+600-602 w2 acquire refused
+1200-1202 w2 acquire ok
+1201 record n1 set w2
+`)
+	j.finding = &checker.Finding{ID: checker.Orphan, At: 500 * time.Millisecond, Lasted: 1100 * time.Millisecond}
+	j.step("w1", "SETNX", 10, 11, 0)
+	j.want(t, "acquire-sets-long-lease")
+	j.step("w2", "GETSET", 1200, 1201, 1201.5).Client = 1
+	j.want(t, "acquire-outlives-error")
+}
