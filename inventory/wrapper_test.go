@@ -9,6 +9,8 @@ import (
 	"testing/fstest"
 
 	"golang.org/x/text/encoding/unicode"
+
+	"lockchaos/internal/testtier"
 )
 
 func codeBases(t testing.TB, names ...string) (all []string) {
@@ -23,6 +25,7 @@ func codeBases(t testing.TB, names ...string) (all []string) {
 }
 
 func TestWrappers(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	for _, part := range codeBases(t, "basics", "frameworks", "indirect", "layers", "lookalikes", "styles") {
 		for _, newline := range []string{"\n", "\r\n"} {
 			files, code := strings.Split(part, "\n--- "), fstest.MapFS{}

@@ -10,6 +10,7 @@ import (
 	"lockchaos/cluster"
 	"lockchaos/cluster/local/redisserver"
 	"lockchaos/internal/stalltest"
+	"lockchaos/internal/testtier"
 )
 
 func oneNode(t *testing.T) *Cluster {
@@ -127,6 +128,7 @@ func TestSlowNodeIsSlowLater(t *testing.T) {
 
 // AwaitFast returns an error if the server stays slow.
 func TestRestoreSpeedIsProved(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	t.Parallel()
 	c := oneNode(t)
 	ctx := deadline(t)

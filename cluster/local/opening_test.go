@@ -4,11 +4,13 @@ import (
 	"testing"
 
 	"lockchaos/cluster/local/process"
+	"lockchaos/internal/testtier"
 )
 
 // Two chaos processes may start at the same time. Then one removes old work directories while the
 // other makes its own.
 func TestSweepWhileOpening(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	t.Parallel()
 	base := t.TempDir()
 	stop, swept := make(chan struct{}), make(chan struct{})

@@ -163,6 +163,7 @@ func TestNoReaderRunsASavedCommand(t *testing.T) {
 
 // The user has typed the command of their own results. A copy of them could be anybody's.
 func TestOwnResultsNeedNoConsent(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	testtier.Needs(t, testtier.Redis, testtier.Python)
 	t.Parallel()
 	u := user{t: t, dir: t.TempDir()}

@@ -27,6 +27,7 @@ func TestExploreFindsAndReplays(t *testing.T) {
 }
 
 func TestExploreAcceptsAndCompares(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	t.Parallel()
 	dir := t.TempDir()
 	in := func(name string) string { return filepath.Join(dir, name) }
@@ -81,6 +82,7 @@ func TestExploreShards(t *testing.T) {
 }
 
 func TestExploreWrongCalls(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	testtier.Needs(t, testtier.Redis)
 	t.Parallel()
 	command(t, "explore", "--lock", "redlock", "--option", "tries=1", "--for", "1ns", "--results", t.TempDir()).expect(t, 2, "NO VERDICT", "without --for")

@@ -43,6 +43,7 @@ func (c *chaos) behind(wrapper ...string) *chaos {
 }
 
 func TestMachineThatForbidsPtrace(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	testtier.Needs(t, testtier.Redis, testtier.Python)
 	t.Parallel()
 	forbid := []string{"python3", "testdata/no_ptrace.py"}

@@ -33,6 +33,7 @@ func unzipped(t *testing.T, file string) string {
 }
 
 func TestFailureFileOfTheSimulation(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	t.Parallel()
 	sender, receiver := user{t: t, dir: t.TempDir()}, user{t: t, dir: t.TempDir()}
 	run, schedule := filepath.Join(receiver.dir, "run.zip"), filepath.Join(receiver.dir, "schedule.zip")
@@ -132,6 +133,7 @@ func TestFailureFileLeavesSettingsOut(t *testing.T) {
 }
 
 func TestReplayFindsTheFolderOfItsHost(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	testtier.Needs(t, testtier.Redis, testtier.Python)
 	t.Parallel()
 	sender, other := user{t: t, dir: t.TempDir()}, user{t: t, dir: t.TempDir()}

@@ -51,6 +51,7 @@ func hammerWithAWeakFence(t *testing.T, paused bool) string {
 }
 
 func TestARoundOfAHammerReplaysAndShrinks(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	t.Parallel()
 	dir, file := hammerWithAWeakFence(t, true), filepath.Join(t.TempDir(), "failure.zip")
 	reads(t, 0, reportCommand(), dir, "-o", file)
@@ -72,6 +73,7 @@ func TestChanceDoesNotFailAComparisonOfHammers(t *testing.T) {
 }
 
 func TestASuiteListsHammers(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	t.Parallel()
 	const entry = "{name: all, locks: [single], on: sim, for: 5s, workers: 2, ttl: 600ms, work: 5ms-9ms, seed: 3, faults: [pause], every: 2s, guard: [version], workload: counter}"
 	file, root := suiteFile(t, "hammers:\n  - "+entry+"\n  - {locks: [single], for: 1s, faults: [none]}\n"), t.TempDir()

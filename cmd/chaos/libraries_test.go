@@ -168,6 +168,7 @@ func TestRemovedBugStaysValid(t *testing.T) {
 }
 
 func TestHostTellsItsKey(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	testtier.Needs(t, testtier.Redis, testtier.Python)
 	t.Parallel()
 	const lock = "python3 ../../examples/hosts/testdata/locks/prefixed.py"

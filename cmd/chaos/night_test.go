@@ -147,6 +147,7 @@ func TestNightInShards(t *testing.T) {
 }
 
 func TestNightRepeatsItsFailures(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	t.Parallel()
 	suite, root := suiteFile(t, searchOf("single-bare-del")+"  - {lock: single, only: [overrun]}\n"), t.TempDir()
 	own := filepath.Join(filepath.Dir(suite), "own.yaml")

@@ -48,6 +48,7 @@ func agents(t *testing.T, token string, roles ...string) ([]*chaos, []string) {
 
 // Runs on nodes behind agents have the same results as on local servers.
 func TestRemote(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	testtier.Needs(t, testtier.Redis)
 	t.Parallel()
 	token, root := tokenFile(t), t.TempDir()
@@ -99,6 +100,7 @@ func tokenIn(t *testing.T, root string) []string {
 
 // However a runner or an agent ends, no server remains. The next runner can use the agents.
 func TestRemoteEnds(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	testtier.Needs(t, testtier.Redis)
 	t.Parallel()
 	token := tokenFile(t)

@@ -13,6 +13,7 @@ import (
 	"strings"
 	"testing"
 
+	"lockchaos/internal/testtier"
 	"lockchaos/results"
 	"lockchaos/serve/play"
 )
@@ -96,6 +97,7 @@ func TestServeEnds(t *testing.T) {
 
 // A scenario file from the playground can be run, and has the same result.
 func TestPlaygroundFiles(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	t.Parallel()
 	_, where := serving(t, "--results", t.TempDir())
 	for name, change := range map[string]func(*play.Choice){

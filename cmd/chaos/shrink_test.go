@@ -70,6 +70,7 @@ func TestShrinkInterrupted(t *testing.T) {
 // If the search reacts too late to a signal, the result is saved while the search still runs. It is
 // saved only once, although the search may still end by itself.
 func TestShrinkInterruptedLate(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	t.Parallel()
 	dir := savedRunOf(t, "single/overrun", "none")
 	saved, err := replay.Open(dir)

@@ -100,6 +100,7 @@ func TestSweepAndReplay(t *testing.T) {
 }
 
 func TestReplayOnServers(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	testtier.Needs(t, testtier.Redis)
 	t.Parallel()
 	root := t.TempDir()
@@ -158,6 +159,7 @@ func TestShrink(t *testing.T) {
 // The main finding of a safe run can also be shrunk, and the smaller schedule still produces it.
 // --finding double-grant matches a double grant with any cause, as in a scenario.
 func TestShrinkKinds(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	t.Parallel()
 	for name, c := range map[string]struct{ flags, kind string }{
 		"single-set-then-expire/crash-between": {"", "wedge"},
@@ -180,6 +182,7 @@ func TestShrinkKinds(t *testing.T) {
 
 // A finding that a scenario forbids makes a sweep unexpected, and the output says so.
 func TestSweepUnexpected(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	t.Parallel()
 	b, err := os.ReadFile("../../scenarios/redlock/hammer-retries.yaml")
 	if err != nil {

@@ -100,6 +100,7 @@ func (r released) help(command string) string {
 }
 
 func TestReleasedCommandsAndNames(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	eachRelease(t, func(r released) {
 		for line := range strings.Lines(r.files()["commands.txt"]) {
 			words := strings.Fields(line)
@@ -316,6 +317,7 @@ func TestReleasedSchedulesReplay(t *testing.T) {
 }
 
 func TestReleasedVersusOpens(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	eachReleaseExcept(t, earlyReleases, func(r released) {
 		opensAs[versus.Comparison](r, "versus/*/versus.json")
 		opensAs[results.Summary](r, "*/*/"+results.SummaryFile)
@@ -336,6 +338,7 @@ func TestReleasedAppResultsOpen(t *testing.T) {
 }
 
 func TestReleasedFailureFilesOpen(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	testtier.Needs(t, testtier.Redis, testtier.Python)
 	eachReleaseExcept(t, beforeNights, func(r released) {
 		r.chaos(0, "the history is identical", "replay", "failures/scenario.zip")
@@ -379,6 +382,7 @@ func TestReleasedNamesOfBugsAccept(t *testing.T) {
 }
 
 func TestReleasedSchedulesOnTheClockReplay(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	testtier.Needs(t, testtier.Redis, testtier.VirtualClock)
 	eachReleaseExcept(t, beforeBugs, func(r released) {
 		r.chaos(results.ExitUnexpected, "1. release-ignores-owner", "check", "clock")

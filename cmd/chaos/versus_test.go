@@ -99,6 +99,7 @@ func TestVersus(t *testing.T) {
 }
 
 func TestVersusRefuses(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	t.Parallel()
 	for args, says := range map[string]string{
 		"--work 3s":                "--work 3s: expected less than 2.7s",

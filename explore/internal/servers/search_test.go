@@ -208,6 +208,7 @@ func TestCallThatWaitsForNoReply(t *testing.T) {
 
 // w3 has reserved the lock of the dead w1. If only the polls of w2 passed, the lock would stay free.
 func TestWaitersTakeTurns(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	s := open(t, python+"eager.py", 1)
 	schedule := stepping.Schedule{Situation: stepping.CallerPrefix + "1", Calls: "acquire die; work acquire+wait release; acquire+wait release"}
 	o, err := s.Conclude(t.Context(), search.Job{Job: stepping.Job{Schedule: schedule}})

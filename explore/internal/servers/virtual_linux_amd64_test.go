@@ -102,6 +102,7 @@ func TestClocksAgree(t *testing.T) {
 
 // The lease of a dead holder ends after one virtual minute, and new processes repeat each time.
 func TestHistoryHasVirtualTimes(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	t.Parallel()
 	s, deadHolder := openVirtual(t, myLock, time.Minute), stepping.Schedule{Situation: "dead-holder"}
 	events := traced(t, s, deadHolder)
@@ -128,6 +129,7 @@ func TestServerThatSleepsAtItsStart(t *testing.T) {
 }
 
 func TestTimersOfTCPDelayNothing(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	t.Parallel()
 	events := traced(t, openVirtual(t, habits+"Nagle", 0), contention)
 	if took := events[len(events)-1].T; took > 30*time.Millisecond { // each step takes a virtual millisecond
@@ -152,6 +154,7 @@ func TestSkew(t *testing.T) {
 }
 
 func TestTroubleMeansRealTime(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	for habit, inRealTime := range map[string]int{"TimerAfterError": 1, "TimerAtStart": 2} {
 		t.Run(habit, func(t *testing.T) {
 			t.Parallel()
@@ -183,6 +186,7 @@ func TestTroubleMeansRealTime(t *testing.T) {
 
 // A JVM starts slowly, so a stuck lock must not cost a new process.
 func TestStuckLockKeepsItsProcess(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	t.Parallel()
 	s := openVirtual(t, "python3 testdata/endless.py", 0)
 	pool := NewPool(t.Context(), s.Runner.(logged).machine, s.Subject, 1)
@@ -202,6 +206,7 @@ func TestStuckLockKeepsItsProcess(t *testing.T) {
 
 // A holder that has lost its lease works on without a call. That is no hang.
 func TestLongWorkAfterALoss(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	t.Parallel()
 	s := openVirtual(t, "python3 testdata/fixed_lease.py", 0)
 	if o := runVirtual(t, s, stepping.Job{Schedule: stepping.Schedule{Situation: "long-hold"}}); o.Faults != nil {

@@ -6,10 +6,12 @@ import (
 
 	"lockchaos/checker"
 	"lockchaos/history"
+	"lockchaos/internal/testtier"
 )
 
 // These mistakes need no fault, only a caller that uses the lock in a certain order.
 func TestMistakesForSomeCallersAreFound(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	flag := named("reentrant")
 	flag.take = strings.Replace(flag.take, "call('HINCRBY', key, me, 1)", "call('HSET', key, me, 1 + call('EXISTS', key))", 1)
 

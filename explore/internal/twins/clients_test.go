@@ -65,6 +65,7 @@ func TestRaceOfReaderAndWriterIsFound(t *testing.T) {
 
 // A reader that leaves its inner hold must stay a reader.
 func TestReentryOfReaderIsFound(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	d := named("readers")
 	d.can = history.Abilities{Read: true, Reentry: true}
 	d.take = "local held = call('HGET', key, 'mode') if held and held .. mode ~= 'readread' then " + ifField + " end " +
@@ -92,6 +93,7 @@ func TestOwnerOfThreadIsNotAccused(t *testing.T) {
 }
 
 func TestDeadlineInWholeSecondsIsNotAccused(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	d := named("lease-in-value")
 	d.take = strings.Replace(d.take, ">= now", ">= now - now % 1000", 1)
 	expectFault(t, d.system(), "")

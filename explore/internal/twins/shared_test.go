@@ -67,6 +67,7 @@ func TestMistakesBeforeSilenceAreFound(t *testing.T) {
 }
 
 func TestExtendThatHidesAnErrorIsFound(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	for mode, d := range map[string]design{"write": sortedSemaphore, "read": timedReaders} {
 		d.hidesErrors = mode
 		t.Run(d.name, func(t *testing.T) { expectFault(t, d.system(), checker.DoubleGrant) })

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"lockchaos/internal/testtier"
 	"lockchaos/report"
 	"lockchaos/scenario"
 )
@@ -81,6 +82,7 @@ func TestAdviceFollowsTheTable(t *testing.T) {
 }
 
 func TestCorrectedCellIsNotNewlyBroken(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	made := func(method int, library, rows string, fails bool) *Table {
 		table := filled(planned(t, Defaults(), scenario.Local, rows, library), func(*Cell) bool { return fails })
 		table.Method = method

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"lockchaos/internal/golden"
+	"lockchaos/internal/testtier"
 	"lockchaos/results"
 	"lockchaos/runner"
 	"lockchaos/scenario"
@@ -54,6 +55,7 @@ func mixed(t *testing.T) *Table {
 }
 
 func TestFormatsAgree(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	table := mixed(t)
 	text := terminal(t, table)
 	golden.Check(t, "testdata/terminal.golden", text)
