@@ -28,7 +28,7 @@ func basis(r *facts.Run) string {
 // caveats returns the value of Verdict.Caveats.
 func caveats(r *facts.Run) (all []string) {
 	if r.Can.SilentLoss {
-		all = append(all, "by design, the library does not tell a holder that it has lost the lock")
+		all = append(all, "this client does not tell a holder that it has lost the lock")
 	}
 	if r.Can.Scaled != "" {
 		all = append(all, fmt.Sprintf("scaled to the lease of %s: %s", r.History.Header.TTL, r.Can.Scaled))

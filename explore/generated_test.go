@@ -29,6 +29,9 @@ func searchGenerated(t *testing.T, g generated, only string) *Result {
 	t.Helper()
 	testtier.Needs(t, testtier.Redis, testtier.Python, testtier.VirtualClock)
 	o := Options{Lock: "python3 -S testdata/generated/lock.py " + g.String(), Depth: 1, Jobs: 1}
+	if *lockCount > 0 { // two searches with one job each could take the same core
+		o.Jobs = 0
+	}
 	if g.has("renewer=campaign") {
 		o.Lock = strings.Replace(o.Lock, "lock.py", "election.py", 1)
 	}

@@ -22,7 +22,7 @@ from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 from typing import Any, Coroutine
 
-from hostkit import name_sources
+from hostkit import name_sources, postgres_url, redis_url
 
 START_SECONDS = 1  # a program calls stop only after start has returned, unless start blocks
 
@@ -75,8 +75,8 @@ class Candidate:
         self.host, port = self.nodes[0].rsplit(":", 1)
         self.port = int(port)
         self.password: str = init.get("password", "")
-        self.redis_url = f"redis://:{self.password}@{self.nodes[0]}"
-        self.postgres_url = f"postgresql://postgres:{self.password}@{self.nodes[0]}/template1"
+        self.redis_url = redis_url(init)
+        self.postgres_url = postgres_url({**init, "password": self.password})
         self.options: dict[str, Any] = init.get("options", {})
         self._tell = tell
 

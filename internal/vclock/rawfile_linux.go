@@ -29,3 +29,9 @@ func (f rawFile) Read(b []byte) (int, error) {
 }
 
 func (f rawFile) Write(b []byte) (int, error) { return f.move(unix.SYS_WRITE, b, 0) }
+
+// readStart returns the first bytes of the file.
+func (f rawFile) readStart(buffer []byte) ([]byte, error) {
+	n, err := f.move(unix.SYS_PREAD64, buffer, 0)
+	return buffer[:n], err
+}

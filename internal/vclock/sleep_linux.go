@@ -70,35 +70,27 @@ func (tr *tracer) sleeps(t *thread) bool {
 	}
 	tr.actAs(t.user)
 	var buffer [64]byte
-	call, errno := readStart(t.syscall, buffer[:])
-	if errno == unix.EPERM || errno == unix.EACCES {
-		tr.fail("the tracer cannot see whether %s sleeps: %v", t.name(), errno)
+	call, err := rawFile(t.syscall).readStart(buffer[:])
+	if err == unix.EPERM || err == unix.EACCES {
+		tr.fail("the tracer cannot see whether %s sleeps: %v", t.name(), err)
 	}
-	if errno != 0 || bytes.HasPrefix(call, []byte("running")) {
-		return isGone(errno)
+	if err != nil || bytes.HasPrefix(call, []byte("running")) {
+		return isGone(err)
 	}
 	number, arguments := parseCall(call)
 	t.deaf = number == unix.SYS_FUTEX || number == sysPause || number == unix.SYS_PPOLL && arguments[1] == 0
 	if _, waits := timedCalls[number]; waits || t.deaf || t.readsInput(number, arguments) { // these calls wait for no file
 		return true
 	}
-	stat, errno := readStart(t.stat, buffer[:])
-	if errno != 0 {
-		return isGone(errno)
+	stat, err := rawFile(t.stat).readStart(buffer[:])
+	if err != nil {
+		return isGone(err)
 	}
 	state := stat[bytes.LastIndexByte(stat, ')')+2] // it follows the id, and a name of at most 15 bytes
 	return state == 'Z' || state == 'S' && tr.waitsForProgram(t, number, arguments)
 }
 
-func isGone(errno unix.Errno) bool { return errno == unix.ESRCH || errno == unix.EBADF }
-
-func readStart(fd int, buffer []byte) ([]byte, unix.Errno) {
-	n, _, errno := unix.RawSyscall6(unix.SYS_PREAD64, uintptr(fd), uintptr(unsafe.Pointer(&buffer[0])), uintptr(len(buffer)), 0, 0, 0)
-	if errno != 0 {
-		return nil, errno
-	}
-	return buffer[:n], 0
-}
+func isGone(err error) bool { return err == unix.ESRCH || err == unix.EBADF }
 
 // used returns the processor time of all threads.
 func (p *process) used() time.Duration {

@@ -124,7 +124,7 @@ func (r *Report) Notes() []string {
 			notes = append(notes, words)
 		}
 	}
-	note(r.Subject.Round > 0 && len(r.Levels) > 0 && r.Levels[0].Faulty > r.Levels[0].Accepted, "A bug that needs no fault can hide others: fix it, and search again.")
+	note(len(r.Levels) > 0 && r.Levels[0].Faulty > r.Levels[0].Accepted, "A bug that needs no fault can hide others: fix it, and search again.")
 	notes = append(notes, r.Baseline...)
 	notes = append(notes, r.acceptedNotes()...)
 	notes = append(notes, r.Callers.notes()...)

@@ -57,7 +57,8 @@ func (c Case) summary() string {
 			sentences = append(sentences, words)
 		}
 	}
-	note(c.Test == bug.Unclear, "We could not tell which step causes the harm.")
+	note(c.Test == bug.Unclear && c.Step == 0, "We could not tell which step causes the harm.")
+	note(c.Test == bug.Unclear && c.Step != 0, "We could not tell whether this step alone causes the harm.")
 	note(c.Harm == cause.NotShown, "Only the key shows this, and we may misread it.")
 	note(c.Unrepeated, "This schedule was not repeated in new processes.")
 	return strings.Join(slices.DeleteFunc(sentences, func(s string) bool { return s == "" }), " ")

@@ -21,7 +21,7 @@ const (
 	timedStates
 )
 
-// timing is the longest time that one schedule has spent in a state.
+// timing is the longest time of one schedule with two leaders, or with none.
 type timing struct {
 	results.Longest
 	schedule stepping.Schedule

@@ -27,8 +27,8 @@ func (b branch) encounters(d stepping.Deviation) []encounter {
 	}
 }
 
-// byNovelty returns a branch for each deviation. Those come first whose fault, command, call and state of the lock were
-// not seen together. The order knows no bug, and does not depend on that of the branches.
+// byNovelty splits the branches into single deviations, and sorts them. It always picks the deviation whose encounters
+// it has picked least often. The result does not depend on the order of the branches.
 func byNovelty(branches []branch) []branch {
 	type candidate struct {
 		branch

@@ -94,7 +94,8 @@ func (b *ballot) await(done func() bool) {
 	}
 }
 
-// within reports whether done became true in time. It asks only while no command waits.
+// within runs the election until done is true, and reports whether that happened before the limit. It passes on all
+// waiting commands before each call of done.
 func (b *ballot) within(limit time.Duration, done func() bool) bool {
 	end := b.elapsed() + limit
 	for b.listen(0); !b.isOver(); {

@@ -33,7 +33,7 @@ type try struct {
 	progress int // of the ticker then
 }
 
-// leastPoll is the shortest try. Commands that follow each other more closely belong together.
+// leastPoll is the shortest time between two tries of a waiter. An earlier repeat belongs to the same try.
 const leastPoll = 5 * time.Millisecond
 
 // followTries begins a new try when an acquire sends its first command again.
