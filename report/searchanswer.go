@@ -136,7 +136,7 @@ func (a searchAnswer) entry(head string, b results.Bug, cuts int) string {
 		return line(head, name+": "+b.Harm+". "+b.Summary+codeOf(b)+" It takes: "+b.Takes+". "+b.Remedy)
 	}
 	remedy, _, _ := strings.Cut(b.Remedy, ". ")
-	return line(head, name+": "+b.Harm+". It takes: "+b.Takes+". "+strings.TrimSuffix(remedy, ".")+".")
+	return line(head, name+": "+b.Harm+"."+codeOf(b)+" It takes: "+b.Takes+". "+strings.TrimSuffix(remedy, ".")+".")
 }
 
 // codeOf names the place of a bug in the user's code, if that is known.

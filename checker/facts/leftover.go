@@ -89,10 +89,19 @@ func (r *Run) leftByRelease(g *Grant, t *Tenure) (x Leftover, ok bool) {
 	if o.Ret != nil && (removed || !r.slow(o)) {
 		x.From = AtEvent(o.Ret)
 	}
-	if x.Hindrance == Unhindered && r.outOfStep(g, t) {
+	if x.Hindrance == Unhindered && (r.outOfStep(g, t) || r.leftEarlier(g, t)) {
 		x.Hindrance = MessageHeld
 	}
 	return x, true
+}
+
+// leftEarlier reports whether t belongs to a grant before g, whose release a fault has hindered.
+func (r *Run) leftEarlier(g *Grant, t *Tenure) bool {
+	first := t.Grants[0]
+	if !r.History.Header.Stepped || r.Can.Reentry || first == g || len(first.Releases) == 0 {
+		return false
+	}
+	return r.Hindered(first.Releases[0], t) != Unhindered
 }
 
 // outOfStep reports whether a fault left the client of g unsure of what the server stores, so that its

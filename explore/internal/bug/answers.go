@@ -93,5 +93,18 @@ func (x *Failure) brokenPromise() breach {
 			return breach{fact: ignoresHolder, step: write, words: words}
 		}
 	}
-	return breach{fact: ignoresHolder, words: x.finding(), vague: true}
+	return breach{fact: ignoresHolder, words: x.finding() + x.assumedLease(), vague: true}
+}
+
+// assumedLease warns if the lease of the first holder may have ended. A block reports none, and no log shows it.
+func (x *Failure) assumedLease() string {
+	if x.observed || !x.Can.Block || len(x.parties) == 0 {
+		return ""
+	}
+	h := x.parties[0]
+	age := x.At - h.promise(x.end).T
+	if h.isOpenEnded() || age < x.ttl/10 {
+		return ""
+	}
+	return fmt.Sprintf(". The lease of %s was %s old. We assumed %s for each lease, so check whether this one was shorter", h.host, rounded(age), rounded(x.ttl))
 }

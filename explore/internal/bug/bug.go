@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"slices"
 
+	"lockchaos/checker"
 	"lockchaos/explore/internal/stepping"
 )
 
@@ -124,6 +125,9 @@ func (x *Failure) named(b breach) Breach {
 	named := Breach{Identity: x.identify(b), Rule: b.fact.row().rule, Facts: sentence(b.words)}
 	if b.step != nil {
 		named.Note = b.step.Note
+	}
+	if b.suspect && x.is(checker.Orphan) && x.History.Header.Quorum <= 1 {
+		named.Facts += " The lock then stayed unused for " + rounded(x.Lasted) + "."
 	}
 	if b.suspect {
 		named.Mute = &b.step.ID

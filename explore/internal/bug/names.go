@@ -116,7 +116,7 @@ var table = []row{
 	{5, ignoresReplica, "acquire-ignores-replica", "an acquire succeeds only after a replica has the lock"},
 	{6, fallsBehind, "renewal-falls-behind", "the renewals keep up with the lease on a slow network"},
 	{6, goesUnnoticed, "loss-goes-unnoticed", "the holder learns of the loss when its lease ends, with or without a reply"},
-	{6, stopsAfterError, "renewal-stops-after-error", "after a failed renewal, the renewals go on or the holder is told"},
+	{6, stopsAfterError, "renewal-stops-after-error", "after a failed renewal, the next comes before the lease ends, or the holder is told"},
 	{6, stopsAfterDowngrade, "renewal-stops-after-downgrade", "the renewals go on until the last release"},
 	{3, outlivesRelease, "renewal-outlives-release", "the renewals of a hold end with its last release"},
 	{6, hasNoEffect, "renewal-has-no-effect", "each renewal extends the lease, or the holder is told"},

@@ -17,6 +17,8 @@ func takesEffectOnce(x *Failure) (all []breach) {
 		case !x.observed && x.mayHaveEndedHold(c) && x.releasesAgain(c):
 			all = append(all, suspected(c, runsTwice, twice))
 		case !x.mayBlock(c):
+		case c.isUnanswered() && x.isCopy(c) && x.onlyOneTook(c):
+			all = append(all, suspected(c, runsTwice, "took the lock, but got no reply. The call sent the same command again, which changed nothing, and %s", outcome(c.answer)))
 		case c.isUnanswered() && x.isCopy(c), c.endsAs(history.OK) && x.changesTwice(c):
 			all = append(all, suspected(c, runsTwice, "%s. The call %s", twice, outcome(c.answer)))
 		}
@@ -25,6 +27,11 @@ func takesEffectOnce(x *Failure) (all []breach) {
 }
 
 func (x *Failure) isRepeated(c *command) bool { return x.isCopy(c) || x.changesTwice(c) }
+
+// onlyOneTook reports whether a command has taken the lock, and none of its copies has changed it.
+func (x *Failure) onlyOneTook(c *command) bool {
+	return c.setsLease() && !slices.ContainsFunc(x.ran, func(o *command) bool { return c.isTwin(o) && o.made != nil })
+}
 
 // releasesAgain reports whether a second copy can have hit a hold of the finding. A permit that was returned twice
 // can also harm later holds.

@@ -39,6 +39,7 @@ func Read(r *stepping.Result) *Trace {
 		t.followHolds(e)
 	}
 	for _, s := range r.Steps {
+		s = t.withTrueCall(s)
 		c := &command{Step: s, call: t.calls[s.Op], answer: t.returns[s.Op]}
 		t.commands = append(t.commands, c)
 		if s.Ran && s.Writes {
@@ -49,6 +50,20 @@ func Read(r *stepping.Result) *Trace {
 	t.findEffects()
 	t.findRenewals()
 	return t
+}
+
+// withTrueCall corrects a step that repeats an unanswered renewal during a release, as a client does after a reconnect.
+func (t *Trace) withTrueCall(s *stepping.Step) *stepping.Step {
+	if s.Call != history.Release || s.Name == "" { // two scripts can have the same arguments
+		return s
+	}
+	last := lastOf(t.commands, func(c *command) bool { return c.Client == s.Client && c.Node == s.Node && c.Text == s.Text })
+	if last == nil || last.Call != stepping.Renewal || last.Replied != 0 {
+		return s
+	}
+	again := *s
+	again.Op, again.Call = 0, stepping.Renewal
+	return &again
 }
 
 // client returns the client of a host. Threads share one.

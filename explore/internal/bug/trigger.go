@@ -95,8 +95,10 @@ func (x *Failure) hits() (all []stepping.Hit) {
 	if s := x.timedOutInTurn(); s != nil {
 		all = append(all, stepping.Hit{Kind: stepping.LateRequest, During: s.Call, Op: s.Op, At: s.SentAt})
 	}
-	if all == nil && x.overran() {
-		all = append(all, stepping.Hit{Kind: stepping.Overrun})
+	release := x.lateRelease()
+	beforeFaults := release != nil && (all == nil || release.T <= all[0].At && !x.isBlockage()) // a fault could delay the release
+	if beforeFaults && !has(stepping.Overrun) {
+		all = slices.Insert(all, 0, stepping.Hit{Kind: stepping.Overrun})
 	}
 	return all
 }
@@ -130,18 +132,18 @@ func (x *Failure) timedOutInTurn() *command {
 	return nil
 }
 
-// overran reports whether a program has released a lock after the end of its lease.
-func (x *Failure) overran() bool {
+// lateRelease returns the first release that a program has called after the end of its lease, or nil.
+func (x *Failure) lateRelease() *history.Event {
 	var ends = map[int64]time.Duration{}
 	for _, e := range x.events[:x.end] {
 		if e.Kind == history.Return && e.Validity > 0 {
 			ends[e.Grant] = e.T + e.Validity
 		}
 		if end, leased := ends[e.Grant]; e.Kind == history.Call && e.Do == history.Release && leased && e.T > end {
-			return true
+			return &e
 		}
 	}
-	return false
+	return nil
 }
 
 func (x *Failure) describe(h stepping.Hit, words string) string {
@@ -149,6 +151,8 @@ func (x *Failure) describe(h stepping.Hit, words string) string {
 	switch h.Kind {
 	case stepping.LateRequest, stepping.LateReply:
 		size = x.delayOf(h)
+	case stepping.Unreachable:
+		size = x.outageOf(h)
 	case stepping.Slow:
 		size = rounded(stepping.Latency(x.ttl))
 	case stepping.ClockAhead, stepping.ClockBehind:
@@ -158,6 +162,20 @@ func (x *Failure) describe(h stepping.Hit, words string) string {
 		words += ", but its command still arrives " + x.arrivalOf(h)
 	}
 	return strings.NewReplacer("%", cmp.Or(subjectWords[string(h.During)], string(h.During), "call"), "#", size).Replace(words)
+}
+
+// outageOf says how long a node was unreachable.
+func (x *Failure) outageOf(h stepping.Hit) string {
+	end := x.events[len(x.events)-1].T
+	for _, e := range x.events {
+		if e.Kind == history.Fault && e.Fault.Name == string(h.Kind) && e.Fault.Step == history.FaultHealed && e.T >= h.At {
+			end = min(end, e.T)
+		}
+	}
+	if end-h.At < x.ttl/100 {
+		return "a moment"
+	}
+	return rounded(end - h.At)
 }
 
 // arrivalOf says when the command of a broken connection has reached its node.

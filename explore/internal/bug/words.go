@@ -29,7 +29,12 @@ func (c *command) title() string {
 	return cmp.Or(c.Title, "a command")
 }
 
-func (c *command) String() string { return c.title() + " in " + callWords(c.Call, c.Host) }
+func (c *command) String() string {
+	if c.renews && c.call != nil && c.Call != history.Extend { // the call or a renewal may have sent it
+		return c.title() + " of " + c.Host
+	}
+	return c.title() + " in " + callWords(c.Call, c.Host)
+}
 
 // effect is the verb for what a command has done to a lock that existed.
 func (c *command) effect() string {
@@ -61,6 +66,9 @@ func (t *Trace) fate(c *command) string {
 
 // outcome says how a call has ended.
 func outcome(answer *history.Event) string {
+	if answer.Text == stepping.KeepsWaiting {
+		return "kept waiting"
+	}
 	words := map[history.Result]string{history.OK: "success", history.Refused: "a refusal", history.Gone: "a loss"}
 	return "reported " + cmp.Or(words[answer.Result], "an error")
 }

@@ -45,6 +45,8 @@ func shownHarm(x *bug.Failure, risk Harm) (_ Harm, event int64) {
 		return NoHolder, x.LateRefusal()
 	case x.ID == checker.LongLease, x.ID == checker.SharedOwner:
 		return NotShown, 0
+	case x.ID == checker.ForeignExtend && x.Can.SilentLoss: // its holder would also go on after a refused renewal
+		return NotShown, 0
 	case risk != TwoHolders && x.ID != checker.ForeignExtend:
 		return risk, 0
 	case x.SecondHolder() != 0:

@@ -160,7 +160,7 @@ func (s *stage) Ask(index int, r host.Request) {
 		if s.hosts[index] != h {
 			return
 		}
-		if r.Op == host.OpInit {
+		if r.Op == host.OpInit && s.passTime == nil { // the virtual clock watches the threads itself
 			h.threads.find(h.Pid)
 		}
 		if reply.Can != nil {

@@ -73,3 +73,18 @@ func (p *play) firstError() string {
 	}
 	return p.History.Events[i].Text
 }
+
+// mayStayOffline reports whether a client has lost a connection, and has not used the server for its last acquire.
+// Some locks grant without a server, so their success does not show that they have connected again.
+func (p *play) mayStayOffline(h *actor) bool {
+	if !h.wasReset || h.dead || p.ballot != nil {
+		return false
+	}
+	var acquire int64
+	for _, e := range p.History.Events {
+		if e.Kind == history.Call && e.Do == history.Acquire && e.Host == h.name {
+			acquire = e.Seq
+		}
+	}
+	return !slices.ContainsFunc(p.Steps, func(s *Step) bool { return s.Client == h.client && s.Ran && s.Sent >= acquire })
+}

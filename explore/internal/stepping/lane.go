@@ -370,7 +370,7 @@ func (p *play) tidy() {
 		}
 	}
 	for _, h := range p.hosts {
-		if !h.finished() {
+		if !h.finished() || p.mayStayOffline(h) {
 			p.kill(h)
 		}
 		if !h.dead || !p.running[h.client] {

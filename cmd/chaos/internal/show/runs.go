@@ -80,6 +80,9 @@ func Batch(out io.Writer, batch string, done []*results.Assessment, verbose bool
 	default:
 		errs = errors.Join(errs, report.Brief(out, d, Columns(out)))
 	}
+	if d.Search() != nil { // its first run shows the worst bug
+		done = done[:1]
+	}
 	failure.Offer(out, done)
 	if errs == nil {
 		_, errs = fmt.Fprintf(out, "report: %s\n", filepath.Join(batch, page.File))

@@ -1,0 +1,111 @@
+package bug
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"lockchaos/checker"
+	"lockchaos/explore/internal/stepping"
+	"lockchaos/history"
+)
+
+func (j *judged) says(t *testing.T, want string) {
+	t.Helper()
+	x := Read(&j.Result).Failure(j.finding)
+	if got := x.Breaches()[0].Facts + " It takes: " + x.Trigger().Words; !strings.Contains(got, want) {
+		t.Errorf("%q lacks %q", got, want)
+	}
+}
+
+// The lease of w1 ends, w2 gets the lock, and w1 then releases.
+const overrun = `
+10-12 w1 acquire ok validity=990
+11 record n1 set w1 until=1011
+500 record n2 found
+1011 record n1 expire owner=w1
+1100-1102 w2 acquire ok validity=990
+1101 record n1 set w2 until=2101
+1200-1202 w1 release ok
+`
+
+func TestTriggerNamesLongWorkBeforeAFault(t *testing.T) {
+	for at, want := range map[time.Duration]string{
+		1200 * time.Millisecond: "takes: a holder works for longer than its lease of 1 s, and the connection",
+		500 * time.Millisecond:  "takes: the connection",
+	} {
+		j := judge(t, overrun+"1201 record n1 delete w1 owner=w2\n")
+		j.Hits = []stepping.Hit{{Kind: stepping.LostReply, At: at}}
+		j.says(t, want)
+	}
+}
+
+func TestTriggerHasTheTrueLengthOfAnOutage(t *testing.T) {
+	j := judge(t, overrun+`
+100 fault f1 unreachable start w1>n1
+100 fault f1 unreachable proved w1>n1
+400 fault f1 unreachable heal w1>n1
+400 fault f1 unreachable healed w1>n1
+1201 record n1 delete w1 owner=w2
+`)
+	j.Hits = []stepping.Hit{{Kind: stepping.Unreachable, At: 100 * time.Millisecond}}
+	j.says(t, "cannot reach the server for 300 ms")
+}
+
+func TestRenewalThatIsSentAgainDuringTheRelease(t *testing.T) {
+	j := judge(t, overrun+"1201 record n1 extend w1 owner=w2 until=2201\n")
+	j.step("w1", "EXPIRE lock 1", 500, 500, -1).Ran = false
+	j.step("w2", "SET lock w2", 1100, 1101, 1101).Client = 1
+	j.step("w1", "EXPIRE lock 1", 1200, 1201, 1201).Name = "EXPIRE"
+	j.says(t, "in the renewal of w1")
+}
+
+func TestWaiterThatMeetsItsOwnLock(t *testing.T) {
+	j := judge(t, `
+10-400 w1 acquire refused
+11 record n1 set w1 until=1011
+420-421 w2 acquire refused
+1011 record n1 expire owner=w1
+1501 record n1 set w2 until=2501
+1500-1502 w2 acquire ok
+`)
+	j.History.Events[j.seqAt(400)-1].Text = stepping.KeepsWaiting
+	first, poll := j.step("w1", "take lock", 10, 11, -1), j.step("w1", "take lock", 200, 201, 201)
+	poll.Op, poll.Call = first.Op, history.Acquire
+	j.says(t, "which changed nothing, and kept waiting. The lock then stayed unused for 610 ms.")
+}
+
+func TestAssumedLeaseIsNamed(t *testing.T) {
+	j := judge(t, `
+0 can {"several_keys":true}
+10-12 w1 acquire ok validity=990
+610-612 w2 acquire ok validity=990
+700-701 w1 release ok
+`)
+	j.Can = history.Abilities{SeveralKeys: true, Block: true}
+	j.step("w1", "take lock", 10, 11, 11)
+	j.step("w2", "take lock", 610, 611, 611).Client = 1
+	j.says(t, "The lease of w1 was 600 ms old. We assumed 1 s")
+}
+
+// The lock grants without its server. So the key of the first hold seems to belong to the second.
+func TestReleaseThatAnOutageHinderedStaysExcused(t *testing.T) {
+	j := judge(t, `
+10-12 w1 acquire ok
+11 record n1 set w1 until=1011
+20-24 w1 release ok
+21 fault f1 partition start w1>n1
+21 fault f1 partition proved w1>n1
+25 fault f1 partition heal w1>n1
+25 fault f1 partition healed w1>n1
+30-31 w1 acquire ok
+40-41 w1 release ok
+420-421 w2 acquire refused
+1011 record n1 expire owner=w1
+1501 record n1 set w2 until=2501
+1500-1502 w2 acquire ok
+`)
+	if j.finding.ID != checker.Orphan || j.finding.LibraryFault() {
+		t.Errorf("%+v, want an orphan that is no fault of the lock", j.finding)
+	}
+}
