@@ -34,7 +34,7 @@ var electionMistakes = []mistake{
 	{"ignored-error", "server=redis," + clockless, "", "leader-ignores-errors"},
 	{"ignored-refusal", leased, "", "leader-ignores-loss"},
 	{"racy-release", leased + "," + stops, "stop", "stop-checks-too-early"},
-	{"racy-take", leased, "campaign", "campaign-checks-too-early campaign-ignores-leader"},
+	{"racy-take", leased, "campaign", "campaign-checks-too-early"},
 	{"blind-take", leased, "campaign", "campaign-ignores-leader"},
 	{"blind-renew", leased, "renewal", "renewal-ignores-owner leader-ignores-loss"},
 	{"no-renewal", leased, "", "leader-loses-lease"},

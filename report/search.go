@@ -126,10 +126,15 @@ func (t *RunSummary) foundWithHarm(h *history.History) *checker.Finding {
 	return &longer
 }
 
-// wrongStep returns the event of the command that broke the contract, or 0.
+// wrongStep returns the event of the command that broke the contract, or else that of a false answer, or 0.
 func (t *RunSummary) wrongStep(h *history.History) int64 {
 	if step := t.cause().Step; step > 0 && step <= int64(len(h.Events)) { // the manifest may come from a stranger
 		return step
+	}
+	f := t.found()
+	isFalseAnswer := f != nil && (f.ID == checker.NoGrant || f.ID == checker.FalseLease)
+	if isFalseAnswer && len(f.Events) > 0 {
+		return min(slices.Max(f.Events), int64(len(h.Events)))
 	}
 	return 0
 }

@@ -63,7 +63,7 @@ func (x *Failure) lateSuccess(h *hold, answer *history.Event) breach {
 	if answer.Validity > 0 {
 		words += ". It claimed that " + rounded(answer.Validity) + " were left"
 	}
-	return breach{fact: comesTooLate, words: words}
+	return breach{fact: comesTooLate, step: x.mainCommand(answer.Op), words: words}
 }
 
 // emptyPromise returns the breach of a success that the servers do not back.

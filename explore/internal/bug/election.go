@@ -34,7 +34,7 @@ func (t *Trace) OfElection(found election.Breach) Breach {
 func (x campaignFailure) explain() breach {
 	switch x.Kind {
 	case election.Trespass:
-		return x.trespass()
+		return x.trespass(x.commands[x.From.Value], x.Effect())
 	case election.NeedlessOverlap:
 		return x.needlessOverlap()
 	case election.EndlessOverlap:
@@ -48,7 +48,16 @@ func (x campaignFailure) explain() breach {
 	case election.HangingStop:
 		return breach{fact: neverEnds, words: x.Words()}
 	}
-	return breach{fact: crashes, words: x.Words()}
+	return x.crash()
+}
+
+// crash names a command only after an error reply. A broken connection can also end a process outside any call.
+func (x campaignFailure) crash() breach {
+	b := breach{fact: crashes, words: x.Words()}
+	if x.hitBy(stepping.ReadOnly) || x.hitBy(stepping.SerializationFailure) || x.hitBy(stepping.NoScript) {
+		b.step = x.mishandled(x.lastBy(x.Host.Name, x.To))
+	}
+	return b
 }
 
 // lastBy returns the last command that a host has sent before an event, or nil. A COMMIT tells nothing unless it fails.
@@ -66,10 +75,12 @@ func (x campaignFailure) isRecent(c *command) bool {
 	return c != nil && c.SentAt > (x.From.T+x.To.T)/2 && c.Sent < x.To.Seq
 }
 
-func (x campaignFailure) trespass() breach {
-	c := x.commands[x.From.Value]
-	b := breach{fact: ignoresOwner, call: c.job(), step: c, words: c.title() + " of " + c.Host + " " + x.Effect()}
-	read := lastOf(x.commands[:x.From.Value], func(o *command) bool { return o.Host == c.Host && !o.Asked && !o.isRejected() })
+func (x campaignFailure) trespass(c *command, effect string) breach {
+	b := breach{fact: ignoresOwner, call: c.job(), step: c, words: c.title() + " of " + c.Host + " " + effect}
+	read := lastOf(x.commands[:slices.Index(x.commands, c)], func(o *command) bool {
+		isCopy := o.Text == c.Text && o.Replied == 0
+		return o.Host == c.Host && !o.Asked && o.Ran && !isCopy
+	})
 	if read == nil || read.Writes || read.Replied == 0 || read.Call != c.Call {
 		return b
 	}
@@ -91,7 +102,26 @@ func (x campaignFailure) sharesOwner(c *command) bool {
 	})
 }
 
+// race returns the read and the write with which a host has won, if its rival has written between them.
+func (x campaignFailure) race(host, rival string) (read, write *command) {
+	write = lastOf(x.writes, func(c *command) bool { return c.Host == host && c.After < x.From.Seq && !c.Idle })
+	if write == nil {
+		return nil, nil
+	}
+	read = lastOf(x.commands[:slices.Index(x.commands, write)], func(c *command) bool { return c.Host == host && !c.Writes && !c.Asked })
+	inSameTry := read != nil && write.SentAt-read.RanAt < election.Instant
+	comesBetween := func(c *command) bool { return c.Host == rival && !c.Idle && c.RanAt >= read.RanAt }
+	if !inSameTry || !slices.ContainsFunc(x.writes[:write.place], comesBetween) {
+		return nil, nil
+	}
+	return read, write
+}
+
 func (x campaignFailure) needlessOverlap() breach {
+	if read, write := x.race(x.Host.Name, x.Other.Name); write != nil {
+		words := fmt.Sprintf("%s. %s had won between %s and %s", x.Words(), x.Other.Name, read.title(), write)
+		return breach{fact: checksTooEarly, call: string(stepping.Campaign), step: write, words: words}
+	}
 	wasKeptOut := slices.ContainsFunc(x.commands, func(c *command) bool {
 		return c.Host == x.Host.Name && !c.Asked && c.SentAt > x.Other.Elected.T && c.SentAt < x.From.T-election.Instant
 	})
@@ -115,7 +145,11 @@ func (x campaignFailure) mishandled(last *command) *command {
 
 func (x campaignFailure) endlessOverlap() breach {
 	last := x.lastBy(x.Host.Name, x.To)
-	switch {
+	switch c := x.renewalOfOthersLease(); {
+	case c != nil:
+		b := x.trespass(c, c.effect()+" the lease of the leader "+x.Other.Name)
+		b.words += ". " + x.Words()
+		return b
 	case x.Host.AwaitsLong:
 		return breach{fact: awaitsReply, words: x.Words() + ". It waited for a reply all that time"}
 	case x.Host.Hindered() && last != nil && last.Call == stepping.Renewal:
@@ -124,6 +158,17 @@ func (x campaignFailure) endlessOverlap() breach {
 		return breach{fact: ignoresErrors, step: x.mishandled(last), words: x.Words() + ". " + x.tellLast(x.Host, x.To) + tellEnd(x.Host)}
 	}
 	return breach{fact: ignoresLoss, words: x.Words() + ". " + x.tellLast(x.Host, x.To)}
+}
+
+// renewalOfOthersLease returns the first renewal with which one of two leaders has changed the lease of the other, or nil.
+func (x campaignFailure) renewalOfOthersLease() *command {
+	for _, c := range x.writes {
+		inOverlap := x.From.Seq <= c.After && c.After < x.To.Seq
+		if inOverlap && c.Host == x.Host.Name && c.Call == stepping.Renewal && c.met != nil && c.met.Host == x.Other.Name {
+			return c
+		}
+	}
+	return nil
 }
 
 // fellSilent reports whether a leader had renewed until a fault broke its connection, and never since.

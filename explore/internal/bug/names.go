@@ -85,11 +85,11 @@ type row struct {
 // table has causes before their consequences. Of several facts about one step or one failure, the first names the bug.
 var table = []row{
 	{1, ignoresOwner, "%-ignores-owner", "the % leaves the hold of any other owner as it is, however late it runs"},
-	{1, checksTooEarly, "%-checks-too-early", "no other client can take the lock between the read and the write of the %"},
+	{1, checksTooEarly, "%-checks-too-early", "no new hold can begin between the read and the write of the %"},
 	{1, hitsNextHold, "%-hits-next-hold", "a late command of the % cannot change a later hold of the same client"},
 	{1, removesLock, "%-removes-lock", "the lock stays until its holder has released it, or knows of the loss"},
 	{1, retakesLock, "renewal-retakes-lock", "a renewal fails once the hold has ended"},
-	{1, trustsSession, "lock-trusts-session", "no other client gets the session of a holder"},
+	{1, trustsSession, "lock-trusts-session", "no other client gets the session of a holder. If you use no such pooler, accept this bug"},
 
 	{8, floodsServer, "call-floods-server", "a call sends a bounded number of commands"},
 	{8, neverReturns, "call-never-returns", "each call returns, whatever the servers answer"},

@@ -65,8 +65,17 @@ func (x *Failure) trespass(c *command, victim string) breach {
 	if read := x.readBefore(c); read != nil {
 		b.fact = checksTooEarly
 		b.words += fmt.Sprintf(". The call had sent %s before, as a separate command", read.title())
+		if c.removes() && x.hasRead(read, c.made.Owner) {
+			b.words += ". The key had the same value at both"
+		}
 	}
 	return b
+}
+
+// hasRead reports whether the key had an owner value when a read ran.
+func (t *Trace) hasRead(read *command, owner string) bool {
+	_, seen := t.changeOf(read)
+	return keepsLock(seen, read.RanAt) && owner != "" && seen.Owner == owner
 }
 
 // readBefore returns the last read of a call before one of its commands, or nil.

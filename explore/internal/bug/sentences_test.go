@@ -109,3 +109,19 @@ func TestReleaseThatAnOutageHinderedStaysExcused(t *testing.T) {
 		t.Errorf("%+v, want an orphan that is no fault of the lock", j.finding)
 	}
 }
+
+func TestTriggerNamesATimeoutBeforeTheLease(t *testing.T) {
+	j := judge(t, `
+10-211 w1 acquire unknown
+11 record n1 set w1 until=1011
+420-421 w2 acquire refused
+1011 record n1 expire owner=w1
+1501 record n1 set w2 until=2501
+1500-1502 w2 acquire ok
+`)
+	take := j.step("w1", "take lock", 10, 11, -1)
+	j.Hits = []stepping.Hit{{Kind: stepping.ExpireReply, Op: take.Op, At: take.RanAt}}
+	j.says(t, "is delayed for over 200 ms")
+	j.step("w1", "drop lock", 212, 1200, 1200)
+	j.says(t, "is delayed for longer than the lease")
+}

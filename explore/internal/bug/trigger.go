@@ -151,6 +151,10 @@ func (x *Failure) describe(h stepping.Hit, words string) string {
 	switch h.Kind {
 	case stepping.LateRequest, stepping.LateReply:
 		size = x.delayOf(h)
+	case stepping.ExpireReply:
+		if timeout := x.timeoutAt(h); timeout > 0 {
+			words, size = "the reply to one % is delayed for over #", rounded(timeout)
+		}
 	case stepping.Unreachable:
 		size = x.outageOf(h)
 	case stepping.Slow:
@@ -162,6 +166,19 @@ func (x *Failure) describe(h stepping.Hit, words string) string {
 		words += ", but its command still arrives " + x.arrivalOf(h)
 	}
 	return strings.NewReplacer("%", cmp.Or(subjectWords[string(h.During)], string(h.During), "call"), "#", size).Replace(words)
+}
+
+// timeoutAt returns after which time a call has given up a reply, if the rest of the delay has held up nothing. Otherwise it returns 0.
+func (x *Failure) timeoutAt(h stepping.Hit) time.Duration {
+	end := x.returns[h.Op]
+	if end == nil || end.T-h.At >= x.ttl {
+		return 0
+	}
+	isHeldUp := func(c *command) bool { return c.Client == x.client(end.Host) && c.SentAt > h.At && c.SentAt < h.At+x.ttl }
+	if slices.ContainsFunc(x.commands, isHeldUp) {
+		return 0
+	}
+	return end.T - h.At
 }
 
 // outageOf says how long a node was unreachable.
@@ -232,6 +249,9 @@ func (x *Failure) habits() (all []string) {
 		if x.last(match) != nil {
 			all = append(all, words)
 		}
+	}
+	if len(x.Hits) == 0 && x.unrenewed() != nil {
+		all = append(all, "the work takes longer than one lease")
 	}
 	note("two threads share a client", func(e *history.Event) bool {
 		return e.Host != "" && e.Host != stepping.HostNames[0] && e.Kind == history.Call && x.Threaded && x.client(e.Host) == 0

@@ -81,7 +81,11 @@ func (plan *Search) fitHold(ctx context.Context, can history.Abilities, equip fu
 		return []string{"The lock outlasts its lease, but its grant has no lost. So the search judged only the first lease of each hold."}, nil
 	}
 	plan.Subject.Lasts = true
-	return []string{"The lock renews itself or has no lease, so its work relies on it to the end. If it can tell of a loss, pass that to work."}, equip()
+	design := "outlasts its lease"
+	if plan.Subject.NoLease {
+		design = "has no lease"
+	}
+	return []string{"The lock " + design + ", so its work relies on it to the end. If it can tell of a loss, pass that to work."}, equip()
 }
 
 // fitLease takes the outcome of the default schedule.

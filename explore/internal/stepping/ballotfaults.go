@@ -191,7 +191,7 @@ func (b *ballot) noteEffect(c *candidate, m *command) {
 	}
 	how, changed := b.changeBy(m)
 	switch {
-	case !changed || !slices.ContainsFunc(b.candidates, func(o *candidate) bool { return o != c && o.Leads() }):
+	case !changed || !slices.ContainsFunc(b.candidates, func(o *candidate) bool { return o != c && o.Leads() && !o.Disturbed }):
 	case c.Runs() && !c.Disturbed:
 		b.routine[m.shape()] = b.routine[m.shape()] || !c.Leads()
 	case !b.routine[m.shape()]:

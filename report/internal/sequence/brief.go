@@ -23,6 +23,9 @@ func Brief(h *history.History, f *checker.Finding, wrong int64, most int) []Step
 	if len(kept) >= most {
 		kept = keep(kept, s.cannotGo)
 	}
+	if core := keep(kept, s.isCore); len(kept) > most && len(core) <= most && !blocks(f) {
+		return core
+	}
 	if blocks(f) && f.Lasted > 0 {
 		kept = append(kept, Step{Words: "nobody gets the lock for " + Time(f.Lasted), Here: !slices.ContainsFunc(kept, isHere)})
 	}
@@ -55,6 +58,13 @@ func (s story) cannotGo(steps []Step, i int) bool {
 	repeated := isRenewal(steps[i]) && next >= 0 && !steps[i+1+next].LeaseEnds && (i == 0 || !steps[i-1].Deviation)
 	isDetail := repeated || s.event(steps[i]).Kind == history.Call || steps[i].Words == "COMMIT"
 	return steps[i].Here || i == len(steps)-1 || !isDetail
+}
+
+// isCore is false for a failed acquire, and for each command but the wrong one.
+func (s story) isCore(steps []Step, i int) bool {
+	step, e := steps[i], s.event(steps[i])
+	failedAcquire := e.Kind == history.Return && e.Do == history.Acquire && e.Result != history.OK
+	return step.Here || step.Source != "" || i == len(steps)-1 || step.Nodes == nil && !failedAcquire
 }
 
 type story struct {

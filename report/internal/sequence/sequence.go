@@ -69,9 +69,9 @@ func every(h *history.History, f *checker.Finding, wrong int64) []Step {
 	return steps
 }
 
-// pointAt moves the mark to the command of the wrong step, if the steps have it.
+// pointAt moves the mark to the wrong step, if the steps have it.
 func pointAt(steps []Step, wrong int64) {
-	isWrong := func(s Step) bool { return s.Nodes != nil && s.First <= wrong && wrong <= s.Last }
+	isWrong := func(s Step) bool { return wrong != 0 && s.First <= wrong && wrong <= s.Last }
 	if !slices.ContainsFunc(steps, isWrong) {
 		return
 	}
