@@ -88,6 +88,17 @@ func TestElectionSample(t *testing.T) {
 	searchGenerated(t, generateElection(1, 5), "contention,expire-before-request") // a blind release that times out, and still arrives
 }
 
+func TestOneEntryForAMistakeOfAnElection(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
+	const design = "server=redis store=string take=set-nx renew=eval release=eval renewer=campaign shape=thread tells=flag lease=asked name=asked first=in-start"
+	for name, only := range map[string]string{"hasty-stop": "dead-leader,cancel", "racy-take": "tie,switch"} {
+		t.Run(name, func(t *testing.T) {
+			m := electionMistakes[slices.IndexFunc(electionMistakes, func(m mistake) bool { return m.name == name })]
+			searchGenerated(t, generated{choices: strings.Fields(design), mistake: m}, only)
+		})
+	}
+}
+
 // A lock in a session is judged like a leader if it promises to report a loss. The long lease saves its polls.
 func TestHolderMustNoticeItsLostSession(t *testing.T) {
 	testtier.Rest(t, testtier.Slow)

@@ -132,7 +132,11 @@ func (b *ballot) deviateCandidate(c *candidate, x *connection, d Deviation) {
 	b.noteDisturbed(c, d.Kind)
 	switch d.Kind {
 	case "":
-		b.deliver(x)
+		m := x.queue[0]
+		b.execute(x, "")
+		if !b.stopsAsSuccessor(c, x, m) {
+			b.flush(x)
+		}
 	case Switch, Cancel, LateReply, ExpireRequest, ExpireReply:
 		b.holdBack(c, x, d.Kind)
 	case Unreachable:

@@ -41,6 +41,11 @@ func (b *ballot) holdBack(c *candidate, x *connection, kind Kind) {
 		words = "the network of " + c.name + " hangs before that reply"
 		b.execute(x, "")
 	}
+	b.hinder(c, kind, words, lasts)
+}
+
+// hinder holds up all messages of a candidate, and starts what is to happen meanwhile.
+func (b *ballot) hinder(c *candidate, kind Kind, words string, lasts time.Duration) {
 	c.hold = &hold{fault: b.log.fault(kind, nil, b.all.names(c.name+">"), words, history.DelaysMessages)}
 	b.hindrances = append(b.hindrances, &hindrance{c, kind, c.hold.fault, b.elapsed() + lasts})
 	switch kind {

@@ -82,6 +82,11 @@ class Elector:
                 return
             self.stopping.wait(self.ttl / 3)
 
+    def start(self) -> None:
+        if PARTS.get("first") == "in-start":
+            self.tick()
+        self.thread.start()
+
     def stop(self) -> None:
         self.stopping.set()
         if MISTAKE != "hasty-stop" or self.leading:
@@ -105,7 +110,7 @@ def make(c: Candidate) -> Election:
         return Election(run=e.run, stop=e.stopping.set, release=e.release, leads=leads)
     if PARTS["shape"] == "no-stop":
         return Election(run=e.run, leads=leads)
-    return Election(start=e.thread.start, stop=e.stop, leads=leads)
+    return Election(start=e.start, stop=e.stop, leads=leads)
 
 
 serve(make)
