@@ -19,11 +19,16 @@ var newestClients = flag.Bool("newest-clients", false, "install the clients of t
 
 const pythonLocks, nodeLocks = "testdata/clients/locks.py", "testdata/clients/locks.cjs"
 
+const pythonElection = "testdata/clients/election.py"
+
 // expectWrongLine searches the lock for a client, and compares the place of its bug with the comment in its file.
 func expectWrongLine(t *testing.T, program, file, client string) {
 	t.Run(client, func(t *testing.T) {
 		testtier.Needs(t, testtier.Redis, testtier.Postgres, testtier.VirtualClock)
 		o := Options{Lock: program + " " + file + " " + client, Depth: 1, Jobs: 1, Only: []string{"contention", "overrun"}}
+		if file == pythonElection {
+			o.Only = []string{"follower-stops", "restart"}
+		}
 		if client != "tiny" && !strings.Contains(client, "redis") {
 			o.Server = "postgres"
 		}
@@ -75,6 +80,7 @@ func expectInJUnit(t *testing.T, r *Result, texts ...string) {
 func TestSourcesOfDebiansClients(t *testing.T) {
 	testtier.Rest(t, testtier.Languages)
 	expectWrongLine(t, "/usr/bin/python3", pythonLocks, "redis_asyncio")
+	expectWrongLine(t, "/usr/bin/python3", pythonElection, "redis_election")
 	expectWrongLine(t, "env NODE_PATH=/usr/share/nodejs node", nodeLocks, "redis")
 }
 

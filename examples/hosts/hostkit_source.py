@@ -85,12 +85,17 @@ class Sources:
 
     def stack(self, frame: FrameType) -> Iterator[tuple[FrameType, int]]:
         """Goes on with the code that has started this task, for as long as that still waits in the same line."""
-        yield from traceback.walk_stack(frame)
+        starters = None
         with contextlib.suppress(RuntimeError, TypeError):  # no task runs
-            for starter, line in self.starters.get(asyncio.current_task(), []):
-                if starter.f_lineno != line:
-                    return
-                yield starter, line
+            starters = self.starters.get(asyncio.current_task())
+        for own, line in traceback.walk_stack(frame):
+            if starters and own.f_globals.get("__name__") == "asyncio.events":  # the frames beyond only run the loop
+                break
+            yield own, line
+        for starter, line in starters or []:
+            if starter.f_lineno != line:
+                return
+            yield starter, line
 
     def mark(self, descriptor: int, place: str) -> None:
         with contextlib.suppress(OSError), socket.socket(fileno=os.dup(descriptor)) as copy:
