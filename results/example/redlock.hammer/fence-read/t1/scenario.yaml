@@ -3,6 +3,7 @@ about: workers hammer the resource under one plan of faults
 lock:
   system: redlock
   ttl: 1s
+  timeout_factor: 0.25
   fail_fast: true
   token: quorum
   context_timeout: true
