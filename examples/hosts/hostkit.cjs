@@ -19,6 +19,7 @@
 //
 // For withLock(name, work), see hostkit_block.cjs.
 'use strict';
+const { AsyncLocalStorage } = require('async_hooks');
 const crypto = require('crypto');
 const readline = require('readline');
 
@@ -179,13 +180,50 @@ function client(open, refusals, can) {
   };
 }
 
+/** @type {AsyncLocalStorage<{timers: NodeJS.Timeout[], closed: boolean}> | undefined} */
+let runningClient;
+
+function trackTimers() {
+  const storage = new AsyncLocalStorage();
+  function apply(start, _, given) {
+    const timer = start(...given);
+    const owner = storage.getStore();
+    if (owner?.closed) clearTimeout(timer);
+    else owner?.timers.push(timer);
+    return timer;
+  }
+  globalThis.setTimeout = new Proxy(setTimeout, { apply });
+  globalThis.setInterval = new Proxy(setInterval, { apply });
+  return storage;
+}
+
+/**
+ * Ends the timers of a client when it closes. In a shared process, they would shift those of later clients.
+ * @param {(request: object) => Promise<void>} answer
+ * @returns {(request: object) => Promise<void>}
+ */
+function withOwnTimers(answer) {
+  runningClient ??= trackTimers();
+  const owner = { timers: [], closed: false };
+  return (request) => {
+    if (request.op === 'close') {
+      owner.closed = true;
+      owner.timers.splice(0).forEach((timer) => clearTimeout(timer));
+    }
+    return runningClient.run(owner, answer, request);
+  };
+}
+
 // more has the classes of the library's errors that mean No, and an object with the abilities of the lock.
 function serve(open, ...more) {
   const refusals = more.filter((x) => typeof x === 'function'), can = more.find((x) => typeof x === 'object');
   const clients = new Map();
   readline.createInterface({ input: process.stdin }).on('line', async (line) => {
     const r = JSON.parse(line);
-    if (r.op === 'init' || !clients.has(r.client)) clients.set(r.client, client(open, refusals, can));
+    if (r.op === 'init' || !clients.has(r.client)) {
+      const answer = client(open, refusals, can);
+      clients.set(r.client, r.client ? withOwnTimers(answer) : answer);
+    }
     await clients.get(r.client)(r);
     if (r.op === 'close' && !r.client) process.exit(0);
   });

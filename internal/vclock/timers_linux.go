@@ -33,6 +33,12 @@ func (tr *tracer) charge(t *thread) {
 	t.strain = strain{level: min(max(t.strain.level-rested, 0)+1, burst), at: tr.now}
 }
 
+func (tr *tracer) forgetTimers() {
+	for _, t := range tr.threads {
+		t.strain = strain{}
+	}
+}
+
 // earliest returns the thread whose timed wait ends first, or nil.
 func (tr *tracer) earliest() (first *thread) {
 	for _, t := range tr.threads {

@@ -79,6 +79,8 @@ func (tr *tracer) answer(r request) *Reading {
 		tr.pace = pace{rate: r.Rate, last: cmp.Or(tr.pace.last, time.Now())}
 	case r.Do == doStand:
 		tr.pace = pace{}
+	case r.Do == doForget:
+		tr.forgetTimers()
 	case r.Do == doPin:
 		tr.pin(affinity.Core(r.Core))
 	case p == nil:

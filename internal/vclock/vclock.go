@@ -77,6 +77,7 @@ const (
 	doRead
 	doPin
 	doStand
+	doForget
 )
 
 type reply struct {
@@ -223,6 +224,9 @@ func (c *Clock) Thin(gap time.Duration) {
 	defer c.mu.Unlock()
 	c.gap = gap
 }
+
+// ForgetTimers allows each thread a new burst, so earlier timers delay no later one. See Thin.
+func (c *Clock) ForgetTimers() error { return c.call(request{Do: doForget}) }
 
 // ErrBusy says that a program still computes. It is no failure: the time has not moved, and the caller may ask again.
 var ErrBusy = errors.New("a program computes without a sleep")

@@ -316,6 +316,22 @@ func TestThin(t *testing.T) {
 	}
 }
 
+func TestForgottenTimersDelayNoOther(t *testing.T) {
+	testtier.Needs(t, testtier.Python)
+	c := newClock(t)
+	c.Thin(time.Second)
+	script := fmt.Sprintf("began = time.monotonic()\nfor _ in range(%d): time.sleep(.01)\nprint(round(time.monotonic() - began, 2))", 2*burst)
+	output := start(t, c, 0, python(script)...)
+	mustPass(t, c, burst*10*time.Millisecond+5*time.Millisecond)
+	if err := c.ForgetTimers(); err != nil {
+		t.Fatal(err)
+	}
+	mustPass(t, c, time.Minute)
+	if output() != "0.16" {
+		t.Errorf("two bursts took %s s", output())
+	}
+}
+
 // The caller wakes a thread, which wakes a second one and sleeps again.
 func TestInputIsServedBeforeTimePasses(t *testing.T) {
 	testtier.Needs(t, testtier.Python)

@@ -21,7 +21,7 @@ func TestSearchRepeats(t *testing.T) {
 	if *chaos == "" {
 		t.Skip("make clock-test runs this test")
 	}
-	for _, lock := range []string{"redis-py@8.2.1", "node-redlock@5.0.0-beta.2", "redislock@0.7.2", "shedlock@7.10.1"} {
+	for _, lock := range []string{"redis-py@8.2.1", "node-redlock@5.0.0-beta.2", "redis-semaphore@5.8.0 --option kind=semaphore", "redislock@0.7.2", "shedlock@7.10.1"} {
 		t.Run(lock, func(t *testing.T) {
 			var first string
 			for n := range 10 {
@@ -55,7 +55,7 @@ func keepBusy(t *testing.T, processes int) {
 // countsOf runs a default search, and returns its schedules and the count of each cause.
 func countsOf(t *testing.T, lock string) string {
 	dir := t.TempDir()
-	out := execute(t, []string{"explore", "--lock", lock, "--results", dir})
+	out := execute(t, append([]string{"explore", "--results", dir, "--lock"}, strings.Fields(lock)...))
 	files, _ := filepath.Glob(filepath.Join(dir, "2*", results.SearchFile)) // the pattern is valid
 	var search struct {
 		Stopped string

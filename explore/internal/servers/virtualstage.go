@@ -195,11 +195,13 @@ func (s *virtualStage) Record(rec *history.Recorder) (string, error) {
 	if s.impatient {
 		s.clock.SetPatience(patience)
 	}
+	s.record(s.clock.ForgetTimers()) // the load of the machine decides which schedule ran before
 	return s.stage.Record(rec)
 }
 
 func (s *virtualStage) EndRecord() {
 	s.clock.SetPatience(0) // a host may need longer for its start
+	s.OnlyPolls(false)
 	s.stage.EndRecord()
 }
 

@@ -201,6 +201,9 @@ func (p *play) assemble() (unreachable NodeSet, err error) {
 			p.kill(&p.actors[i])
 			p.actors[i].wasReset = false
 		}
+		if !p.subject.InRealTime() { // the timers of the new clients then have the same phase in each run
+			p.awaitPhase()
+		}
 	}
 	p.UsedClients = slices.Contains(p.running[:], true)
 	first := &p.actors[0]
