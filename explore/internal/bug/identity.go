@@ -68,6 +68,17 @@ func (id Identity) IsCommon() bool {
 	return f == comesTooLate || f == trustsSession
 }
 
+// ReleasesAnyHold reports whether the bug is a release whose write has no condition on the owner.
+func (id Identity) ReleasesAnyHold() bool {
+	call, f := split(id.Key)
+	return call == string(history.Release) && (f == ignoresOwner || f == checksTooEarly)
+}
+
+// ReleasesNextHold reports whether the bug is a late release that ends a later hold of its own client.
+func (id Identity) ReleasesNextHold() bool {
+	return id.Key == nameOf(string(history.Release), hitsNextHold)
+}
+
 // Goal says what must become true.
 func (id Identity) Goal() string {
 	subject, f := split(cmp.Or(id.Key, keyOf(id.Name)))

@@ -130,7 +130,7 @@ func (x *Failure) writesDuringOtherHold(c *command) []breach {
 	if !x.mayHaveEndedHold(c) {
 		return nil
 	}
-	duringHold := len(x.parties) > 0 && x.parties[0].grant.Seq < c.After
+	duringHold := len(x.parties) > 0 && happened(x.parties[0].grant, c.After)
 	switch {
 	case c.isLate() && x.isOvertaken(c):
 		return []breach{suspected(c, hitsNextHold, "arrived after the next acquire of the same client")}

@@ -125,3 +125,19 @@ func TestTriggerNamesATimeoutBeforeTheLease(t *testing.T) {
 	j.step("w1", "drop lock", 212, 1200, 1200)
 	j.says(t, "is delayed for longer than the lease")
 }
+
+func TestReleaseThatArrivesRightAfterTheGrantOfARival(t *testing.T) {
+	j := judge(t, `
+0 can {"several_keys":true}
+10-12 w1 acquire ok validity=990
+20-22 w1 release unknown
+1100-1102 w2 acquire ok validity=990
+1110-1112 w1 acquire ok validity=990
+1200-1201 w2 release ok
+`)
+	j.Can.SeveralKeys = true
+	j.step("w1", "drop lock", 20, 1105, -1)
+	j.step("w2", "take lock", 1100, 1101, 1101).Client = 1
+	j.step("w1", "take lock", 1110, 1111, 1111)
+	j.want(t, "release-ignores-owner")
+}

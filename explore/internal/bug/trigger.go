@@ -174,7 +174,9 @@ func (x *Failure) timeoutAt(h stepping.Hit) time.Duration {
 	if end == nil || end.T-h.At >= x.ttl {
 		return 0
 	}
-	isHeldUp := func(c *command) bool { return c.Client == x.client(end.Host) && c.SentAt > h.At && c.SentAt < h.At+x.ttl }
+	isHeldUp := func(c *command) bool {
+		return c.Client == x.client(end.Host) && c.SentAt > h.At && c.SentAt < h.At+x.ttl
+	}
 	if slices.ContainsFunc(x.commands, isHeldUp) {
 		return 0
 	}

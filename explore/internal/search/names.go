@@ -43,6 +43,30 @@ func (r *Report) foldDistant() {
 	r.Cases = rest
 }
 
+// foldLateRelease counts a release that hits the next hold of its own client as part of one that hits any hold. Only
+// the log of a key can show that two holds have the same owner value, which would be a second bug.
+func (r *Report) foldLateRelease() {
+	found := r.Faults()
+	i := slices.IndexFunc(found, func(c Case) bool { return c.Identity().ReleasesAnyHold() })
+	if hasLog := !r.Subject.ByGrants && r.Subject.Server == ""; hasLog || i < 0 {
+		return
+	}
+	isLate := func(c Case) bool { return c.Identity().ReleasesNextHold() }
+	r.Cases = slices.DeleteFunc(r.Cases, isLate)
+	for _, c := range found {
+		if !isLate(c) {
+			continue
+		}
+		c.Bug, c.Key, c.Shrunk = found[i].Bug, found[i].Key, false
+		if same := r.find(c.pair()); same >= 0 {
+			r.Cases[same].Count += c.Count
+			r.Cases[same].Triggers = union(r.Cases[same].Triggers, c.Triggers)
+		} else {
+			r.Cases = append(r.Cases, c)
+		}
+	}
+}
+
 func (c Case) stem() pair { return c.pair().stem() }
 
 // settleNames gives each bug one name of its own, and lets each accepted name stand for one bug. A name can fit
