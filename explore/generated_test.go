@@ -146,6 +146,7 @@ func TestUnusualDesigns(t *testing.T) {
 	}{
 		"a key that stays, with a fixed lease": {redis + "store=marker lease=fixed", "", "contention,overrun", 4 * time.Second},
 		"a key with a prefix":                  {redis + "store=prefixed", "long-lease", "contention,overrun", time.Second},
+		"a long lease that no key shows":       {redis + "store=marker", "long-lease", "contention,lost-reply,expire-before-reply", time.Second},
 		"a hashed key, in a block that waits":  {redis + "name=hashed shape=waiting-block", "blind-release", "contention,overrun", time.Second},
 		"a waiter behind a fixed key":          {redis + "name=fixed shape=waiting-block", "idle-release", "contention,overrun", time.Second},
 		"a block that hides its renewals":      {redis + "renewer=watchdog shape=block signal=none", "dying-watchdog", "long-work,read-only", time.Second},

@@ -47,7 +47,7 @@ func (x *Failure) measuredLease() []breach {
 	h := lastOf(x.holds, func(h *hold) bool { return h.grant.T <= x.At })
 	hasEnded := func(h *hold) bool { return x.At-x.calls[h.promise(x.end).Op].T >= x.WrongLease }
 	switch {
-	case x.WrongLease == 0 || h == nil:
+	case x.WrongLease == 0:
 		return nil
 	case x.WrongLease > x.ttl && x.isBlockage() && x.idleRelease() == nil:
 		b.fact, b.was = setsLongLease, nameOf("dead-holder", blocksOthers)
@@ -61,7 +61,9 @@ func (x *Failure) measuredLease() []breach {
 	if x.WrongLease == stepping.TinyLease {
 		lasted = "hardly any time"
 	}
-	b.step = x.mainCommand(h.grant.Op)
+	if h != nil { // a failed acquire can leave the first lease
+		b.step = x.mainCommand(h.grant.Op)
+	}
 	b.words = fmt.Sprintf("we asked for %s, and the lock of a dead holder lasted %s. %s", rounded(x.ttl), lasted, sentence(x.finding()))
 	return []breach{b}
 }
