@@ -154,6 +154,7 @@ func TestUnusualDesigns(t *testing.T) {
 		"a block that hides its loss":          {redis + "store=marker shape=block", "racy-release", "contention,expire-before-request", time.Second},
 		"a script that changes nothing":        {redis + "store=list", "idle-release", "contention,overrun", time.Second},
 		"errors without a record":              {redis + "store=marker", "no-reconnect", "contention,lost-reply", time.Second},
+		"an extend that changes no row":        {postgres + "shape=block", "ignored-refusal", "contention,long-work,brief-rival,overrun", time.Second},
 		"pipelines in a time zone":             {postgres + "store=local-time take=pipeline renew=pipeline", "", "contention,pooler,read-only", time.Second},
 		"a renewal in a function":              {postgres + "renew=function renewer=watchdog", "dying-watchdog", "long-work,read-only", time.Second},
 	} {

@@ -18,6 +18,9 @@ func answersAreTrue(x *Failure) (all []breach) {
 	if f := wrongAnswers[x.ID]; f != "" {
 		return []breach{x.asFound(f)}
 	}
+	if answer := x.idleExtend(); answer != nil && x.is(checker.SilentReacquire) {
+		return []breach{{fact: claimsTooMuch, call: string(answer.Do), step: x.mainCommand(answer.Op), words: x.tellCall(answer), was: retakesLock.row().name}}
+	}
 	if !x.isUnprotected() && !x.is(checker.NoGrant) {
 		return nil
 	}
@@ -41,6 +44,21 @@ func answersAreTrue(x *Failure) (all []breach) {
 		}
 	}
 	return append(all, x.brokenPromise())
+}
+
+// idleExtend returns the success of an extend on which a holder of the finding relies, although its replies show
+// that it has changed nothing. It returns nil if there is none, or if the servers' log tells.
+func (x *Failure) idleExtend() *history.Event {
+	if x.observed || !x.is(checker.DoubleGrant, checker.SilentReacquire) {
+		return nil
+	}
+	for _, h := range x.parties {
+		answer := h.promise(x.end)
+		if answer.Do == history.Extend && answer.Validity > 0 && x.changedNothing(answer.Op) {
+			return answer
+		}
+	}
+	return nil
 }
 
 // cameLate reports whether most of a lease has passed between the last write of a call and its answer.
