@@ -75,7 +75,7 @@ func (x *Failure) trespass(c *command, victim string) breach {
 	return b
 }
 
-// hasRead reports whether the key had an owner value when a read ran.
+// hasRead reports whether a read has found this owner in the key.
 func (t *Trace) hasRead(read *command, owner string) bool {
 	_, seen := t.changeOf(read)
 	return keepsLock(seen, read.RanAt) && owner != "" && seen.Owner == owner

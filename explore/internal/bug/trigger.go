@@ -168,7 +168,8 @@ func (x *Failure) describe(h stepping.Hit, words string) string {
 	return strings.NewReplacer("%", cmp.Or(subjectWords[string(h.During)], string(h.During), "call"), "#", size).Replace(words)
 }
 
-// timeoutAt returns after which time a call has given up a reply, if the rest of the delay has held up nothing. Otherwise it returns 0.
+// timeoutAt returns the time after which a call has stopped waiting for its delayed reply. It returns 0 if the call
+// has waited for a lease, or if the delay has also held up later commands.
 func (x *Failure) timeoutAt(h stepping.Hit) time.Duration {
 	end := x.returns[h.Op]
 	if end == nil || end.T-h.At >= x.ttl {

@@ -30,9 +30,7 @@ func (r *Report) foldDistant() {
 	folds := func(c Case) bool { return c.Distant && c.stem() != c.pair() && r.hasPair(c.stem()) }
 	for _, c := range r.Cases {
 		if folds(c) {
-			whole := &r.Cases[r.find(c.stem())]
-			whole.Count += c.Count
-			whole.Triggers = union(whole.Triggers, c.Triggers)
+			r.Cases[r.find(c.stem())].absorb(c)
 		}
 	}
 	for _, c := range r.Cases {
@@ -43,8 +41,14 @@ func (r *Report) foldDistant() {
 	r.Cases = rest
 }
 
-// foldLateRelease counts a release that hits the next hold of its own client as part of one that hits any hold. Only
-// the log of a key can show that two holds have the same owner value, which would be a second bug.
+// absorb adds the schedules and the triggers of another case.
+func (c *Case) absorb(other Case) {
+	c.Count += other.Count
+	c.Triggers = union(c.Triggers, other.Triggers)
+}
+
+// foldLateRelease merges release-hits-next-hold into a release without an owner check, which explains it. If the
+// search observes the key, it can see a reused owner value, and keeps that as a bug of its own.
 func (r *Report) foldLateRelease() {
 	found := r.Faults()
 	i := slices.IndexFunc(found, func(c Case) bool { return c.Identity().ReleasesAnyHold() })
@@ -59,8 +63,7 @@ func (r *Report) foldLateRelease() {
 		}
 		c.Bug, c.Key, c.Shrunk = found[i].Bug, found[i].Key, false
 		if same := r.find(c.pair()); same >= 0 {
-			r.Cases[same].Count += c.Count
-			r.Cases[same].Triggers = union(r.Cases[same].Triggers, c.Triggers)
+			r.Cases[same].absorb(c)
 		} else {
 			r.Cases = append(r.Cases, c)
 		}

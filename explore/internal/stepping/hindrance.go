@@ -44,7 +44,7 @@ func (b *ballot) holdBack(c *candidate, x *connection, kind Kind) {
 	b.hinder(c, kind, words, lasts)
 }
 
-// hinder holds up all messages of a candidate, and starts what is to happen meanwhile.
+// hinder holds up all messages of a candidate. For Switch, a rival then joins. For Cancel, the candidate is stopped.
 func (b *ballot) hinder(c *candidate, kind Kind, words string, lasts time.Duration) {
 	c.hold = &hold{fault: b.log.fault(kind, nil, b.all.names(c.name+">"), words, history.DelaysMessages)}
 	b.hindrances = append(b.hindrances, &hindrance{c, kind, c.hold.fault, b.elapsed() + lasts})

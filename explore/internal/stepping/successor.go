@@ -3,8 +3,8 @@ package stepping
 // wins is the point after the command with which a follower takes a free lease.
 const wins = "wins"
 
-// stopsAsSuccessor offers a stop before the reply to that command, and reports whether the schedule has it. The first
-// try of a campaign does not cover this, because it often runs inside the start, for which a stop must wait.
+// stopsAsSuccessor may stop a follower that has won, but has no reply yet. It reports whether it did. A stop during
+// the first try is not enough: that try often runs inside start, and the kits call stop only after start.
 func (b *ballot) stopsAsSuccessor(c *candidate, x *connection, m *command) bool {
 	isFollowerInVacancy := c.job() == Campaign && len(b.state.Leaders()) == 0
 	point := sameJob{host: c.index, shape: wins}
