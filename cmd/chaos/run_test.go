@@ -198,6 +198,7 @@ guards: [none]
 deadline: 1s
 faults:
   - {fault: kill-host, hosts: [w1], from: after w1 acquired 100000}
+  - {fault: partition, hosts: [w1], from: after w1 released, until: after w1 acquired 100000} # so nobody has the lock at the deadline
 expect:
   none: {outcome: safe}
 `)
