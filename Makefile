@@ -38,7 +38,8 @@ chaos: has-go deps build
 # longer than the default limit of 10 minutes. The test cache notices neither a new server nor a change of the
 # program, so -count=1 disables it. make lint runs vet.
 CORES := $(shell nproc 2>/dev/null || getconf _NPROCESSORS_ONLN)
-AT_ONCE := -count=1 -vet=off -p $(shell expr 2 \* $(CORES)) -parallel $(shell expr 3 \* $(CORES)) -timeout 40m
+PACKAGES_AT_ONCE := $(shell expr 2 \* $(CORES))
+AT_ONCE := -count=1 -vet=off -p $(PACKAGES_AT_ONCE) -parallel $(shell expr 3 \* $(CORES)) -timeout 40m
 
 # All targets but test and quick run their tests whole. See internal/testtier.
 export LOCKCHAOS_TEST_ALL := 1
@@ -55,10 +56,10 @@ test: has-go deps
 test-all: test
 	@$(MAKE) --no-print-directory test-rest
 
-# test-rest runs what the last "make test" has left out.
+# test-rest runs what the last "make test" has left out. Two targets run at a time, and share the cores.
 test-rest: export LOCKCHAOS_TEST_PROGRAM := $(CURDIR)/chaos
 test-rest: deps-test build
-	@scripts/heartbeat.sh "running the rest of the tests" $(MAKE) --no-print-directory -j2 test-noted test-long test-race test-manifests once
+	@scripts/heartbeat.sh "running the rest of the tests" $(MAKE) --no-print-directory -j2 PACKAGES_AT_ONCE=$(CORES) test-noted test-long test-race test-manifests once
 	@scripts/not-run.sh
 
 # Packages with many goroutines are tested whole with the race detector.

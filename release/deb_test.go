@@ -15,6 +15,14 @@ import (
 
 const debVersion = "0.0.1"
 
+// patientScenario has a long lease, because chaos does not adapt that of an external host to a busy machine.
+const patientScenario = `lock: {system: single, ttl: 1m}
+hosts: 2
+workload: {kind: counter, rounds: 2}
+guards: [none]
+expect: {none: {outcome: safe}}
+`
+
 // The deb of .goreleaser.yaml can be installed here, and its program and examples work. This needs no
 // Docker engine.
 func TestDeb(t *testing.T) {
@@ -33,7 +41,10 @@ func TestDeb(t *testing.T) {
 	t.Chdir(filepath.Join(root, "usr/share/doc/lockchaos"))
 	output(t, chaos, "doctor")
 	output(t, chaos, "run", "single/pause-after-acquire", "single/postgres-pause-after-acquire", "single/clock-jump", "--guard", "none")
-	output(t, chaos, "run", "single/baseline", "--lock", "python3 examples/hosts/my_lock.py", "--guard", "none")
+	if err := os.WriteFile("patient.yaml", []byte(patientScenario), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	output(t, chaos, "run", "patient.yaml", "--lock", "python3 examples/hosts/my_lock.py", "--guard", "none")
 }
 
 func checkDebContents(t *testing.T, deb string) {

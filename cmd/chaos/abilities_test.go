@@ -54,7 +54,7 @@ func TestAnnouncedAbilitiesAreUsed(t *testing.T) {
 	const locks = "../../examples/hosts/testdata/locks/"
 	root := t.TempDir()
 	for _, lock := range []string{"wakeup", "reentry", "readers", "fair"} {
-		c := command(t, "run", "single/abilities*", "--results", root, "--lock", "python3 "+locks+lock+".py fixed")
+		c := command(t, "run", suited(t, "single/abilities"), suited(t, "single/abilities-kill-holder"), "--results", root, "--lock", "python3 "+locks+lock+".py fixed")
 		c.expect(t, results.ExitExpected, "no difference from a correct lock")
 		if strings.Contains(c.out.String(), "not tested:") {
 			t.Error(&c.out)
@@ -69,7 +69,7 @@ func TestAnnouncedAbilitiesAreUsed(t *testing.T) {
 	uncounted := filepath.Join(root, "uncounted.py") // the inner release frees the lock
 	write(t, uncounted, fmt.Sprintf("import sys; sys.path.insert(0, %q)\n", dir)+
 		strings.Replace(string(source), "if self.nested:\n            return True", "if self.nested:\n            return super().release()", 1))
-	command(t, "run", "single/abilities", "--results", root, "--lock", "python3 "+uncounted+" fixed").expect(t, results.ExitUnexpected, "worse than a correct lock")
+	command(t, "run", suited(t, "single/abilities"), "--results", root, "--lock", "python3 "+uncounted+" fixed").expect(t, results.ExitUnexpected, "worse than a correct lock")
 }
 
 func TestFailoversJoinTheSuite(t *testing.T) {

@@ -19,6 +19,7 @@ import (
 
 	"lockchaos/host"
 	"lockchaos/internal/testtier"
+	"lockchaos/scenario"
 )
 
 // python is the common code of the faulty hosts in the table below. Its function take acquires the
@@ -32,7 +33,7 @@ def ask(*command):
         s.sendall(("AUTH %s\r\n%s\r\n" % (password, " ".join(command))).encode())
         while s.recv(100).count(b"\n") < 1: pass
         time.sleep(.01)
-def take(r): ask("SET", r["lock"], "o%d" % r["id"], "PX", "1000")
+def take(r): ask("SET", r["lock"], "o%d" % r["id"], "PX", "10000")
 def free(r): ask("DEL", r["lock"])
 for line in sys.stdin:
     r = json.loads(line)
@@ -45,7 +46,7 @@ var badHosts = []struct {
 	// command starts the host. If it is empty, the host is a Python program, and body handles its
 	// request r with the operation op.
 	command, body string
-	deadline      string // of the run; 3s if it is empty
+	deadline      string // of the run; 30s if it is empty
 	code          int
 	says          []string
 }{
@@ -86,18 +87,18 @@ var badHosts = []struct {
 	{name: "validity-over-ttl", body: `
     if op == "acquire": take(r)
     if op == "release": free(r)
-    answer(r, owner="o%d" % r["id"], validity_ms=1500.5)`,
+    answer(r, owner="o%d" % r["id"], validity_ms=15000.5)`,
 		code: 1, says: []string{"false-lease", "blame: library", "its lease had 1", "ms left (acquire), but the servers had given it"}},
 	{name: "never-answers-acquire", body: `
     if op != "acquire": answer(r)`,
-		code: 2, says: []string{"did not finish within", "inconclusive"}},
+		deadline: "3s", code: 2, says: []string{"did not finish within", "inconclusive"}},
 	{name: "talks-to-no-node", body: `answer(r, owner="o%d" % r["id"], token=r["id"])`,
 		code: 2, says: []string{`with the key "counter"`, "inconclusive"}},
 	{name: "fills-its-log", body: `
     if op == "acquire":
         while True: sys.stderr.write("x" * (1 << 20))
     answer(r)`,
-		deadline: "30s", code: 70, says: []string{"host w1", "its log is larger than 64 MiB"}},
+		code: 70, says: []string{"host w1", "its log is larger than 64 MiB"}},
 	{name: "will-not-leave", body: `
     if op == "init": subprocess.Popen(["sleep", "1000"])
     if op == "acquire": take(r)
@@ -121,14 +122,14 @@ func TestExternalHosts(t *testing.T) {
 			}
 			keep(t, filepath.Join(dir, "bad.yaml"), fmt.Sprintf(`name: bad-host
 about: a host that does something wrong
-lock: {system: external, command: %s, nodes: 1, ttl: 1s}
+lock: {system: external, command: %s, nodes: 1, ttl: 10s}
 hosts: 1
 workload: {kind: counter, rounds: 2}
 guards: [none]
 deadline: %s
 expect:
   none: {outcome: safe}
-`, start, cmp.Or(bad.deadline, "3s")))
+`, start, cmp.Or(bad.deadline, "30s")))
 			c := command(t, "run", "bad.yaml", "--verbose", "--results", t.TempDir())
 			c.cmd.Dir = dir
 			code, said := c.run(t), c.out.String()+c.errOut.String()
@@ -154,7 +155,15 @@ expect:
 	} {
 		t.Run(example.file, func(t *testing.T) {
 			t.Parallel()
-			c := command(t, "run", "examples/hosts/"+example.file, "--verbose", "--results", t.TempDir())
+			text, err := os.ReadFile("../../examples/hosts/" + example.file)
+			if err != nil {
+				t.Fatal(err)
+			}
+			s, err := scenario.Parse(text, example.file)
+			if err != nil {
+				t.Fatal(err)
+			}
+			c := command(t, "run", suitedFile(t, s), "--verbose", "--results", t.TempDir())
 			c.cmd.Dir = "../.." // the paths in the file are relative to this directory
 			code, said := c.run(t), c.out.String()+c.errOut.String()
 			if code != 0 {

@@ -57,6 +57,10 @@ func suited(t *testing.T, name string) (file string) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	return suitedFile(t, s)
+}
+
+func suitedFile(t *testing.T, s *scenario.Scenario) (file string) {
 	quiet := s.Lock.TTL.D()
 	longer := s.Stretched(int(stalltest.Lease(quiet) / quiet))
 	longer.Lock.Options = s.Lock.Options // --lock refuses a scenario with options

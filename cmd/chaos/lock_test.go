@@ -68,7 +68,7 @@ expect: {none: {outcome: safe}}
 		`secrets.token_hex(16)`, `f"{os.getpid()}:{threading.get_ident()}"`, "import secrets", "import os, threading, secrets",
 		`if not redis.call("SET", KEYS[1], ARGV[1], "NX", "PX", ARGV[2])`,
 		`if redis.call("GET", KEYS[1]) ~= ARGV[1] and not redis.call("SET", KEYS[1], ARGV[1], "NX", "PX", ARGV[2])`).Replace(string(mine)))
-	command(t, "run", "single/shared-client", "--lock", "python3 "+filepath.Join(root, "reentrant.py"), "--results", root).
+	command(t, "run", suited(t, "single/shared-client"), "--lock", "python3 "+filepath.Join(root, "reentrant.py"), "--results", root).
 		expect(t, results.ExitExpected, "reentrant: no difference from a correct lock in 1 run")
 
 	for _, c := range [][]string{
