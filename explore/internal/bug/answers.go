@@ -18,8 +18,10 @@ func answersAreTrue(x *Failure) (all []breach) {
 	if f := wrongAnswers[x.ID]; f != "" {
 		return []breach{x.asFound(f)}
 	}
-	if answer := x.idleExtend(); answer != nil && x.is(checker.SilentReacquire) {
-		return []breach{{fact: claimsTooMuch, call: string(answer.Do), step: x.mainCommand(answer.Op), words: x.tellCall(answer), was: retakesLock.row().name}}
+	if answer := x.idleExtend(); answer != nil {
+		b := x.emptyPromise(answer)
+		b.decisive = true // the hold exists only in that answer, so no command can have ended it
+		return []breach{b}
 	}
 	if !x.isUnprotected() && !x.is(checker.NoGrant) {
 		return nil
@@ -87,7 +89,10 @@ func (x *Failure) lateSuccess(h *hold, answer *history.Event) breach {
 // emptyPromise returns the breach of a success that the servers do not back.
 func (x *Failure) emptyPromise(answer *history.Event) breach {
 	b := breach{fact: claimsTooMuch, call: string(answer.Do), step: x.mainCommand(answer.Op), words: x.tellCall(answer) + ". " + sentence(x.finding())}
-	if !x.is(checker.NoGrant, checker.FalseLease) {
+	switch {
+	case x.is(checker.SilentReacquire): // that finding has taken the answer for true
+		b.words, b.was = x.tellCall(answer), retakesLock.row().name
+	case !x.is(checker.NoGrant, checker.FalseLease):
 		b.was = ignoresHolder.row().name
 	}
 	return b

@@ -69,9 +69,10 @@ type breach struct {
 	words string
 	step  *command // shows the fact; it may be nil
 
-	suspect bool   // only a test can tell whether the step has caused the failure
-	vague   bool   // the trace shows the broken rule, but not the step
-	was     string // see Identity
+	suspect  bool   // only a test can tell whether the step has caused the failure
+	decisive bool   // it explains the failure alone, although a test may also confirm a correct step
+	vague    bool   // the trace shows the broken rule, but not the step
+	was      string // see Identity
 }
 
 // suspected returns the breach of a command that should not have had its effect.
@@ -109,10 +110,12 @@ func (x *Failure) Breaches() (all []Breach) {
 	return all
 }
 
-// turn orders the suspects as they ran, before all other breaches. Without the server's log, a failure also goes if a
-// correct release has no effect. So the steps that came late or ran again go first there.
+// turn orders the suspects as they ran, before all breaches that are not decisive. Without the server's log, a failure
+// also goes if a correct release has no effect. So the steps that came late or ran again go first there.
 func (x *Failure) turn(b breach) int {
 	switch {
+	case b.decisive:
+		return -1
 	case !b.suspect:
 		return 2 * len(x.ran)
 	case !x.observed && (b.step.isLate() || x.ranBefore(b.step)):

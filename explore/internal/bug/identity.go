@@ -2,6 +2,7 @@ package bug
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 
 	"lockchaos/history"
@@ -66,6 +67,14 @@ func (id Identity) Is(other Identity) bool {
 func (id Identity) IsCommon() bool {
 	_, f := split(id.Name)
 	return f == comesTooLate || f == trustsSession
+}
+
+// Explains reports whether a schedule with this bug can show another name for it after a further fault. If no renewal
+// comes anyway, a fault only seems to keep it back.
+func (id Identity) Explains(other Identity) bool {
+	_, own := split(id.Key)
+	_, theirs := split(other.Key)
+	return own == neverStarts && slices.Contains([]fact{fallsBehind, goesUnnoticed, stopsAfterError}, theirs)
 }
 
 // ReleasesAnyHold reports whether the bug is a release whose write has no condition on the owner.

@@ -51,6 +51,7 @@ func (x *Failure) measuredLease() []breach {
 		return nil
 	case x.WrongLease > x.ttl && x.isBlockage() && x.idleRelease() == nil:
 		b.fact, b.was = setsLongLease, nameOf("dead-holder", blocksOthers)
+		b.decisive = true // with the right lease, the leftover of a failed acquire would be no finding
 	case x.WrongLease < x.ttl && x.isUnprotected() && slices.ContainsFunc(x.parties, hasEnded):
 		b.fact, b.was = setsShortLease, ignoresHolder.row().name
 		h = lastOf(x.parties, hasEnded)

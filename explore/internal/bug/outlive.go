@@ -28,9 +28,6 @@ func nothingOutlivesItsHold(x *Failure) (all []breach) {
 
 // mayBlock reports whether a command of an acquire that has returned may have taken the lock that keeps others out.
 func (x *Failure) mayBlock(c *command) bool {
-	if !x.observed && x.WrongLease > x.ttl { // with the right lease, the same leftover would be no finding
-		return false
-	}
 	return c.acquires() && c.answer != nil && (c.made != nil || c.isUnanswered()) && x.isBlockage() && !x.sleptThrough()
 }
 

@@ -12,9 +12,6 @@ import (
 
 // Rule 1: a command changes only its own hold.
 func changesOnlyItsHold(x *Failure) (all []breach) {
-	if x.idleExtend() != nil { // the hold of the finding exists only in that answer
-		return nil
-	}
 	for _, c := range x.ran {
 		switch {
 		case !x.mayFollowFromChange():

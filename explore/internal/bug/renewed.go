@@ -28,6 +28,8 @@ func renewedOrTold(x *Failure) (all []breach) {
 	switch fault := x.faultOn(h.host, x.leaseEnded(h)); {
 	case fault == stepping.Slow:
 		note(fallsBehind, nil, "Each reply took "+rounded(stepping.Latency(x.ttl)))
+	case fault == stepping.Unreachable && x.gaveUp(h, last):
+		note(stopsAfterError, last, "A renewal failed during an outage, and its client stopped trying")
 	case fault != "":
 		note(goesUnnoticed, nil, "A fault held up its messages at that time")
 	case inHold && x.keepsFailing(h, last):
@@ -36,6 +38,8 @@ func renewedOrTold(x *Failure) (all []breach) {
 		note(stopsAfterError, last, "The last renewal of its client "+x.mishap(last)+", and none followed in time")
 	case x.hitRenewal(h, last):
 		note(stopsAfterError, nil, "A fault met the background work of its client, and no renewal followed in time")
+	case x.lostIdleSession(h):
+		note(stopsAfterError, nil, "The server had ended its session, and got no renewal after that")
 	case !inHold:
 		note(neverStarts, nil, "Its client had sent no renewal for this hold")
 	case x.wasIdle(last):
@@ -102,6 +106,29 @@ func (x *Failure) hitRenewal(h *hold, last *command) bool {
 	})
 }
 
+// gaveUp reports whether a renewal has failed in an outage, and its client has made no try near the end of the lease.
+func (x *Failure) gaveUp(h *hold, last *command) bool {
+	nearEnd := x.leaseEnded(h) - h.asked/3
+	stillTries := func(k stepping.Knock) bool {
+		return k.Client == h.client && k.At <= x.At && (k.Hangs || k.At > nearEnd)
+	}
+	return last != nil && !last.Ran && last.SentAt <= nearEnd && !slices.ContainsFunc(x.Knocks, stillTries)
+}
+
+// lostIdleSession reports whether the server has ended the session of a holder after its last command. The next
+// renewal then fails in the client, where no trace shows it.
+func (x *Failure) lostIdleSession(h *hold) bool {
+	end := x.last(func(e *history.Event) bool {
+		return startsFaultOn(e, h.host) && stepping.Kind(e.Fault.Name) == stepping.SessionEnd
+	})
+	sentLater := func(c *command) bool { return c.Client == h.client && c.Sent >= end.Seq && c.SentAt <= x.At }
+	return end != nil && !slices.ContainsFunc(x.commands, sentLater)
+}
+
+func startsFaultOn(e *history.Event, host string) bool {
+	return e.Kind == history.Fault && e.Fault.Step == history.FaultStart && slices.Contains(e.Fault.Targets, host+">"+stepping.NodeNames[0])
+}
+
 // wasIdle reports whether a renewal has not extended the lock. Without the server's log, the time must tell.
 func (x *Failure) wasIdle(renewal *command) bool {
 	return renewal.made == nil && (x.is(checker.FalseLease, checker.StaleHolder) || x.At-renewal.RanAt < x.ttl)
@@ -125,7 +152,7 @@ func (x *Failure) faultOn(host string, at time.Duration) stepping.Kind {
 		case e.Kind != history.Fault || e.T >= at:
 		case e.Fault.Step == history.FaultHealed:
 			delete(open, e.Fault.ID)
-		case e.Fault.Step == history.FaultStart && slices.Contains(e.Fault.Targets, host+">"+stepping.NodeNames[0]):
+		case startsFaultOn(&e, host):
 			open[e.Fault.ID] = stepping.Kind(e.Fault.Name)
 		}
 	}

@@ -124,5 +124,8 @@ type heritage struct {
 // failure, so only another kind of harm is new there.
 func (j Job) inherits(c cause.Cause) bool {
 	testsDesign := slices.ContainsFunc(j.Deviations, func(d stepping.Deviation) bool { return bug.TestsDesign(d.Kind) })
-	return slices.ContainsFunc(j.inherited, func(h heritage) bool { return h.stem == pairOf(c).stem() || testsDesign && h.risk == c.Risk })
+	return slices.ContainsFunc(j.inherited, func(h heritage) bool {
+		isExplained := bug.Identity{Key: h.stem.bug}.Explains(c.Bug.Identity)
+		return h.stem == pairOf(c).stem() || isExplained || testsDesign && h.risk == c.Risk
+	})
 }

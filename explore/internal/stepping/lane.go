@@ -93,6 +93,8 @@ type Result struct {
 	Hits []Hit
 	// Steps are the commands of the lock, in the order in which they were sent.
 	Steps []*Step
+	// Knocks are in the order of their times.
+	Knocks []Knock
 	// Crashed is set if the process of a host has ended by itself.
 	Crashed bool
 	// Runaway is set if the schedule was ended because a call sent commands without waiting for replies.

@@ -54,12 +54,22 @@ const (
 	maxResets = 100
 )
 
+// Knock is a try of a client to reach an unreachable node.
+type Knock struct {
+	Client int
+	At     time.Duration
+	Hangs  bool // the client gets no error, so it may wait for a reply
+}
+
 // turnAway handles a command for an unreachable node.
 func (p *play) turnAway(h *actor, c *connection) {
 	if p.cuts.met.IsZero() {
 		p.cuts.met = p.stage.Now()
 	}
 	c.ignored = p.route.Silent
+	if p.log.begun() {
+		p.Knocks = append(p.Knocks, Knock{h.client, p.elapsed(), c.ignored})
+	}
 	if c.ignored {
 		return
 	}
