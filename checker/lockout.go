@@ -102,13 +102,17 @@ func (j *judge) tellLockout(l *facts.Lock, v facts.Vacancy, f incident, tries, f
 	if f.ID == Wedge {
 		until = ", until the end of the run"
 	}
+	exclusive, stepped := !v.Readers && j.r.Permits() <= 1, j.r.History.Header.Stepped
 	dead := slices.IndexFunc(l.Grants, func(g *facts.Grant) bool {
-		return g.Exit != nil && len(g.Releases) == 0 && g.Exit.Seq < first.Seq && j.r.History.Header.Stepped
+		wasReplaced := !j.r.Shared() && len(grantsAfter(l, g.Returned())) > len(grantsAfter(l, facts.Pos(first)))
+		return stepped && g.Exit != nil && len(g.Releases) == 0 && g.Exit.Seq < first.Seq && !wasReplaced
 	})
 	state := free(j.r, "it", v)
-	exclusive := !v.Readers && j.r.Permits() <= 1
-	if dead >= 0 && exclusive {
+	switch {
+	case exclusive && dead >= 0:
 		state = "no live host had it"
+	case exclusive && stepped && j.r.ByClaims(): // no record shows that it was free
+		state = "no host had it"
 	}
 	s := fmt.Sprintf("%s %s for %s%s, although %s. %s failed, the first at %s%s",
 		who, j.name(l.Name), ms(f.Lasted), until, state, count(len(tries), "acquire"), j.at(first), commonError(failures))

@@ -36,7 +36,10 @@ func (d *detector) falseLosses(l *facts.Lock) {
 		age, left := told.T-d.r.TimeOf(g.Won), d.r.LeaseAt(g, facts.Pos(told))-told.T
 		fresh := age < d.r.Tolerance.Fresh && left > d.r.Tolerance.ShortLease
 		guessed := !g.Ret().Exact && told.Kind != history.Lost && g.Acquire.Took() > d.r.Tolerance.Fresh
-		if !fresh || guessed || disturbedBefore(d.r, g.Host, told) {
+		isTrue := slices.ContainsFunc(g.Tenures, func(t *facts.Tenure) bool {
+			return t.End != nil && facts.Pos(t.End) < facts.Pos(told) && !t.RemovedByHost()
+		})
+		if !fresh || guessed || isTrue || disturbedBefore(d.r, g.Host, told) {
 			continue
 		}
 		d.add(incident{ID: FalseLoss, Grants: ids(g), At: told.T, Events: seqs(g.Ret(), told)}, func(j *judge) string {

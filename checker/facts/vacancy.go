@@ -58,6 +58,11 @@ func (r *Run) vacancies(l *Lock, least time.Duration, readers bool) []Vacancy {
 			occupy(o.Call.T, until, all)
 		}
 	}
+	for _, o := range l.Acquires {
+		if r.mayHaveTakenUnseen(o) {
+			occupy(o.Ret.T, o.Ret.T+r.History.Header.TTL, 1)
+		}
+	}
 	for _, t := range r.Tenures {
 		if t.Lock == l.Name && !r.takenBack(l, t) {
 			occupy(r.TimeOf(t.from()+1), r.blocksUntil(t), all)
@@ -89,6 +94,17 @@ func (r *Run) vacancies(l *Lock, least time.Duration, readers bool) []Vacancy {
 		}
 	}
 	return found
+}
+
+// mayHaveTakenUnseen reports whether a delay has left the result of an acquire open. The delay may be that of another
+// host, whose transaction has kept it waiting.
+func (r *Run) mayHaveTakenUnseen(o *Op) bool {
+	if !r.History.Header.Stepped || !r.ByClaims() || o.Ret == nil || o.Result() != history.Unknown {
+		return false
+	}
+	return slices.ContainsFunc(r.Faults, func(f *Fault) bool {
+		return f.Does(history.DelaysMessages) && f.Acted(r, Pos(o.Call), Pos(o.Ret))
+	})
 }
 
 // usedUntil returns until when g may have occupied the lock. Without a record of the servers, a lease
