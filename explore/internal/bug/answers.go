@@ -33,6 +33,8 @@ func answersAreTrue(x *Failure) (all []breach) {
 		switch promise := h.promise(x.end); {
 		case x.is(checker.NoGrant):
 			all = append(all, x.emptyPromise(h.grant))
+		case x.is(checker.FalseLease) && promise.Do == history.Extend && x.changedNothing(promise.Op): // also if it was late
+			all = append(all, x.emptyPromise(promise))
 		case x.is(checker.FalseLease) && (x.cameLate(promise) || promise.Validity == 0 && x.took(promise) > x.ttl/2):
 			all = append(all, x.lateSuccess(h, promise))
 		case x.is(checker.FalseLease):

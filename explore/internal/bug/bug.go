@@ -60,6 +60,8 @@ type Breach struct {
 	Mute *stepping.StepID `json:"mute,omitempty"`
 	// Test is empty for a breach that needs none.
 	Test Test `json:"test,omitempty"`
+	// OwnerUnseen is set for a late release, if the trace cannot tell a reused owner value from a missing check.
+	OwnerUnseen bool `json:"owner_unseen,omitempty"`
 }
 
 // breach is what a rule reports.
@@ -73,6 +75,8 @@ type breach struct {
 	decisive bool   // it explains the failure alone, although a test may also confirm a correct step
 	vague    bool   // the trace shows the broken rule, but not the step
 	was      string // see Identity
+
+	ownerUnseen bool // see Breach
 }
 
 // suspected returns the breach of a command that should not have had its effect.
@@ -125,7 +129,7 @@ func (x *Failure) turn(b breach) int {
 }
 
 func (x *Failure) named(b breach) Breach {
-	named := Breach{Identity: x.identify(b), Rule: b.fact.row().rule, Facts: sentence(b.words)}
+	named := Breach{Identity: x.identify(b), Rule: b.fact.row().rule, Facts: sentence(b.words), OwnerUnseen: b.ownerUnseen}
 	if b.step != nil {
 		named.Note = b.step.Note
 	}

@@ -33,6 +33,15 @@ func (x *Failure) SecondHolder() int64 {
 	return 0
 }
 
+// ExtendsBesideRival is like SecondHolder, but returns only the answer of an extend. The evidence of a double grant
+// ends at the grants.
+func (x *Failure) ExtendsBesideRival() int64 {
+	if seq := x.SecondHolder(); seq != 0 && x.events[seq-1].Do == history.Extend {
+		return seq
+	}
+	return 0
+}
+
 // Loss returns the event at which a host learns that it has lost a hold on which it relied at the finding, or 0.
 func (x *Failure) Loss() int64 {
 	for _, h := range x.parties {

@@ -57,6 +57,12 @@ func (h *hold) isLive(after int64, now time.Duration) bool {
 	return last.Validity == 0 || now < last.T+last.Validity
 }
 
+// hasRunOut reports whether the last lease that the host was told before an event is over at a time.
+func (h *hold) hasRunOut(after int64, now time.Duration) bool {
+	last := h.promise(after)
+	return last.Validity > 0 && now >= last.T+last.Validity
+}
+
 // promise returns the last success of an acquire or an extend up to an event, or else the grant.
 func (h *hold) promise(by int64) *history.Event {
 	return cmp.Or(lastOf(h.successes, func(e *history.Event) bool { return e.Seq <= by && e.Do != history.Check }), h.grant)

@@ -83,11 +83,6 @@ func (id Identity) ReleasesAnyHold() bool {
 	return call == string(history.Release) && (f == ignoresOwner || f == checksTooEarly)
 }
 
-// ReleasesNextHold reports whether the bug is a late release that ends a later hold of its own client.
-func (id Identity) ReleasesNextHold() bool {
-	return id.Key == nameOf(string(history.Release), hitsNextHold)
-}
-
 // Goal says what must become true.
 func (id Identity) Goal() string {
 	subject, f := split(cmp.Or(id.Key, keyOf(id.Name)))

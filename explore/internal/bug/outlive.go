@@ -57,7 +57,8 @@ func (x *Failure) leftByAcquire(c *command) []breach {
 // leftByDeath reports a host that has died while it had or wanted the lock.
 func (x *Failure) leftByDeath() []breach {
 	exit := x.last(isExit)
-	if exit == nil {
+	failsByItself := x.lastingError() != nil && (!x.observed || x.staysFree())
+	if exit == nil || failsByItself {
 		return nil
 	}
 	// A dead host in a kept process is only cut off. It still sends commands, but they never run.
@@ -68,7 +69,8 @@ func (x *Failure) leftByDeath() []breach {
 	call := x.last(func(e *history.Event) bool {
 		return e.Host == exit.Host && e.Kind == history.Call && (e.Do == history.Acquire || e.Do == history.Release)
 	})
-	if tookOver && x.observed || call == nil || call.Do == history.Release && x.returns[call.Op] != nil {
+	isCleared := tookOver && (x.observed || x.idleRelease() != nil) // otherwise it may keep a permit, or a place in a queue
+	if isCleared || call == nil || call.Do == history.Release && x.returns[call.Op] != nil {
 		return nil
 	}
 	role, moment := "dead-holder", "after"
@@ -113,7 +115,9 @@ func (x *Failure) idleRelease() *history.Event {
 		return nil
 	}
 	wasHit := slices.ContainsFunc(x.Hits, func(hit stepping.Hit) bool { return hit.Op == h.release.Op })
-	if wasHit || !h.isLive(h.release.Seq-1, h.release.T) || !x.changedNothing(h.release.Op) {
+	result := x.returns[h.release.Op].Result
+	failedAfterFault := result != history.OK && result != history.Gone && x.hasFault()
+	if wasHit || failedAfterFault || !h.isLive(h.release.Seq-1, h.release.T) || !x.changedNothing(h.release.Op) {
 		return nil
 	}
 	return h.release

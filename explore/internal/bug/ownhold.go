@@ -19,6 +19,8 @@ func changesOnlyItsHold(x *Failure) (all []breach) {
 			all = append(all, x.writesDuringOtherHold(c)...)
 		case x.changesRivalsHold(c):
 			all = append(all, x.trespass(c, "the lock of "+c.met.Host))
+		case x.removesLaterHold(c) && c.Name == "" && x.isCommonValue(c.made.Owner):
+			all = append(all, x.overtaken(c))
 		case x.removesLaterHold(c) && c.Name == "" && strings.Contains(c.Text, c.made.Owner):
 			all = append(all, suspected(c, hitsNextHold, "arrived late, and removed a later hold of the same client with the same owner value"))
 		case x.removesLaterHold(c), c.removes() && c.Call == stepping.SecondRelease && c.Name != "":
@@ -70,6 +72,32 @@ func (x *Failure) trespass(c *command, victim string) breach {
 		}
 	}
 	return b
+}
+
+// hitsUnseenOwner returns the breach of a command that has met a later hold of its client, if no key shows the owner values.
+func hitsUnseenOwner(c *command, words string) breach {
+	b := suspected(c, hitsNextHold, "%s", words)
+	b.ownerUnseen = c.job() == string(history.Release)
+	return b
+}
+
+func (x *Failure) overtaken(c *command) breach {
+	b := hitsUnseenOwner(c, "arrived after the next acquire of the same client")
+	if read := x.readBefore(c); read != nil {
+		b.words += fmt.Sprintf(". The call had run %s before that acquire", read.title())
+	}
+	return b
+}
+
+// isCommonValue reports whether two clients have taken the lock with this value. The owner may then be in another key.
+func (t *Trace) isCommonValue(value string) bool {
+	clients := map[int]bool{}
+	for _, c := range t.writes {
+		if c.setsLease() && c.made.Change.How == history.ChangeSet && c.made.Owner == value {
+			clients[c.Client] = true
+		}
+	}
+	return len(clients) > 1
 }
 
 // hasRead reports whether a read has found this owner in the key.
@@ -124,16 +152,17 @@ func (x *Failure) mayHaveEndedHold(c *command) bool {
 func (x *Failure) writesDuringOtherHold(c *command) []breach {
 	if rival := x.extendsBeside(c); rival != nil {
 		b := x.writeDuring(rival, c)
+		b.suspect = false // its success is the failure, and a muted statement keeps its reply
 		b.was = ignoresHolder.row().name
 		return []breach{b}
 	}
 	if !x.mayHaveEndedHold(c) {
 		return nil
 	}
-	duringHold := len(x.parties) > 0 && happened(x.parties[0].grant, c.After)
+	duringHold := len(x.parties) > 0 && happened(x.parties[0].grant, c.After) && !x.parties[0].hasRunOut(c.After, c.RanAt)
 	switch {
 	case c.isLate() && x.isOvertaken(c):
-		return []breach{suspected(c, hitsNextHold, "arrived after the next acquire of the same client")}
+		return []breach{x.overtaken(c)}
 	case x.releasesAgain(c):
 	case c.Call == stepping.SecondRelease, c.Call == history.Leave && duringHold:
 		return []breach{suspected(c, removesLock, "%s. Then %s", x.fate(c), x.finding())}
@@ -141,7 +170,7 @@ func (x *Failure) writesDuringOtherHold(c *command) []breach {
 	case x.Can.Read, x.parties[0].client != c.Client && (x.Can.Permits <= 1 || c.endsAs(history.Gone)):
 		return []breach{x.writeDuring(x.parties[0], c)}
 	case c.endsAs(history.Gone):
-		return []breach{suspected(c, hitsNextHold, "ran during another hold of the same client")}
+		return []breach{hitsUnseenOwner(c, "ran during another hold of the same client")}
 	}
 	return nil
 }
@@ -163,6 +192,6 @@ func (x *Failure) extendsBeside(c *command) *hold {
 	}
 	own := x.holdOf(c.answer.Grant)
 	return lastOf(x.parties, func(h *hold) bool {
-		return own != nil && own.grant.Seq < h.grant.Seq && !own.isLive(h.grant.Seq, h.grant.T) && h.isLive(c.After, c.RanAt)
+		return slices.Contains(x.parties, own) && own.grant.Seq < h.grant.Seq && !own.isLive(h.grant.Seq, h.grant.T) && h.isLive(c.After, c.RanAt)
 	})
 }

@@ -38,8 +38,8 @@ func renewedOrTold(x *Failure) (all []breach) {
 		note(stopsAfterError, last, "The last renewal of its client "+x.mishap(last)+", and none followed in time")
 	case x.hitRenewal(h, last):
 		note(stopsAfterError, nil, "A fault met the background work of its client, and no renewal followed in time")
-	case x.lostIdleSession(h):
-		note(stopsAfterError, nil, "The server had ended its session, and got no renewal after that")
+	case x.lostIdleConnection(h):
+		note(stopsAfterError, nil, "The server had closed its connection, and got no renewal after that")
 	case !inHold:
 		note(neverStarts, nil, "Its client had sent no renewal for this hold")
 	case x.wasIdle(last):
@@ -62,6 +62,9 @@ func renewedOrTold(x *Failure) (all []breach) {
 
 // unrenewed returns the hold of the finding that has relied on the library's renewals for a whole lease, or nil.
 func (x *Failure) unrenewed() *hold {
+	if x.AdmitsRivals && !x.observed { // the grant of a rival does not show that a lease has ended
+		return nil
+	}
 	for _, h := range x.parties {
 		began := h.grant.T
 		if c := lastOf(x.ran, func(c *command) bool { return c.Op == h.grant.Op && !c.isLate() }); c != nil {
@@ -115,11 +118,12 @@ func (x *Failure) gaveUp(h *hold, last *command) bool {
 	return last != nil && !last.Ran && last.SentAt <= nearEnd && !slices.ContainsFunc(x.Knocks, stillTries)
 }
 
-// lostIdleSession reports whether the server has ended the session of a holder after its last command. The next
+// lostIdleConnection reports whether the server has closed the connection of a holder after its last command. The next
 // renewal then fails in the client, where no trace shows it.
-func (x *Failure) lostIdleSession(h *hold) bool {
+func (x *Failure) lostIdleConnection(h *hold) bool {
 	end := x.last(func(e *history.Event) bool {
-		return startsFaultOn(e, h.host) && stepping.Kind(e.Fault.Name) == stepping.SessionEnd
+		endsSession := startsFaultOn(e, h.host) && stepping.Kind(e.Fault.Name) == stepping.SessionEnd
+		return endsSession || e.Kind == history.Fault && slices.Contains(e.Fault.Effects, history.EndsNode)
 	})
 	sentLater := func(c *command) bool { return c.Client == h.client && c.Sent >= end.Seq && c.SentAt <= x.At }
 	return end != nil && !slices.ContainsFunc(x.commands, sentLater)

@@ -8,6 +8,8 @@ import (
 	"slices"
 	"time"
 
+	"lockchaos/checker"
+	"lockchaos/explore/internal/cause"
 	"lockchaos/explore/internal/stepping"
 	"lockchaos/history"
 	"lockchaos/internal/tolerance"
@@ -91,6 +93,7 @@ func (plan *Search) fitHold(ctx context.Context, can history.Abilities, equip fu
 // fitLease takes the outcome of the default schedule.
 func (plan *Search) fitLease(ctx context.Context, o *Outcome, equip func() error) (notes []string, err error) {
 	fitted := plan.Subject
+	fitted.AdmitsRivals = !o.Busy && slices.ContainsFunc(o.Faults, func(c cause.Cause) bool { return c.Finding == checker.DoubleGrant })
 	if why := o.Baseline.Unreadable; why != "" && !o.Busy {
 		fitted.ByGrants = true
 		notes = append(notes, keyNote(why, o.Unseen && !fitted.SameName))
@@ -119,7 +122,7 @@ func (plan *Search) fitLease(ctx context.Context, o *Outcome, equip func() error
 			fitted.WrongLease = max(first.lasted, stepping.TinyLease)
 		}
 	}
-	if fitted.TTL == plan.Subject.TTL && !fitted.ByGrants {
+	if fitted.TTL == plan.Subject.TTL && !fitted.ByGrants && !fitted.AdmitsRivals {
 		plan.Subject.NoLease = fitted.NoLease
 		return notes, nil
 	}

@@ -2,6 +2,7 @@ package search
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"slices"
 
@@ -36,7 +37,9 @@ func (s Search) Locate(ctx context.Context, r *Report) {
 func hasSource(e history.Event) bool { return e.Source != "" }
 
 func (c *Case) adoptSources(o *Outcome, events []history.Event) {
-	i := slices.IndexFunc(o.Faults, func(f cause.Cause) bool { return pairOf(f).stem() == c.stem() && f.Harm == c.Harm })
+	wanted := c.stem()
+	wanted.bug = cmp.Or(c.foldedKey, wanted.bug)
+	i := slices.IndexFunc(o.Faults, func(f cause.Cause) bool { return pairOf(f).stem() == wanted && f.Harm == c.Harm })
 	if i < 0 {
 		return
 	}

@@ -47,20 +47,21 @@ func (c *Case) absorb(other Case) {
 	c.Triggers = union(c.Triggers, other.Triggers)
 }
 
-// foldLateRelease merges release-hits-next-hold into a release without an owner check, which explains it. If the
-// search observes the key, it can see a reused owner value, and keeps that as a bug of its own.
+// foldLateRelease merges release-hits-next-hold into a release without an owner check, which explains it. A reused
+// owner value that the key shows stays a bug of its own.
 func (r *Report) foldLateRelease() {
 	found := r.Faults()
 	i := slices.IndexFunc(found, func(c Case) bool { return c.Identity().ReleasesAnyHold() })
-	if hasLog := !r.Subject.ByGrants && r.Subject.Server == ""; hasLog || i < 0 {
+	if i < 0 {
 		return
 	}
-	isLate := func(c Case) bool { return c.Identity().ReleasesNextHold() }
+	isLate := func(c Case) bool { return c.OwnerUnseen && !c.Identity().ReleasesAnyHold() }
 	r.Cases = slices.DeleteFunc(r.Cases, isLate)
 	for _, c := range found {
 		if !isLate(c) {
 			continue
 		}
+		c.foldedKey = c.Key
 		c.Bug, c.Key, c.Shrunk = found[i].Bug, found[i].Key, false
 		if same := r.find(c.pair()); same >= 0 {
 			r.Cases[same].absorb(c)

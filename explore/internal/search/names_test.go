@@ -1,26 +1,24 @@
 package search
 
-import (
-	"testing"
-
-	"lockchaos/explore/internal/stepping"
-)
+import "testing"
 
 func TestLateReleaseIsPartOfABlindOne(t *testing.T) {
 	of := func(bug, cause string) Case {
 		return Case{Finding: "double-grant", Cause: cause, Bug: bug, Key: bug, Count: 1}
 	}
 	for _, c := range []struct {
-		server, other string
-		bugs          int
+		unseen bool
+		other  string
+		bugs   int
 	}{
-		{stepping.Postgres, "release-ignores-owner", 1},
-		{stepping.Postgres, "release-checks-too-early", 1},
-		{stepping.Postgres, "extend-ignores-owner", 2},
-		{"", "release-ignores-owner", 2},
+		{true, "release-ignores-owner", 1},
+		{true, "release-checks-too-early", 1},
+		{true, "extend-ignores-owner", 2},
+		{false, "release-ignores-owner", 2},
 	} {
-		r := Report{Subject: stepping.Subject{Server: c.server}}
+		var r Report
 		r.Cases = []Case{of("release-hits-next-hold", "a"), of("release-hits-next-hold", "b"), of(c.other, "a")}
+		r.Cases[0].OwnerUnseen, r.Cases[1].OwnerUnseen = c.unseen, c.unseen
 		r.foldLateRelease()
 		schedules := 0
 		for _, b := range r.Bugs() {

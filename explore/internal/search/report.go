@@ -86,12 +86,13 @@ type Case struct {
 	Bug  string `json:"bug,omitempty"`
 	Step int64  `json:"step,omitempty"`
 	// These are absent in files of 210ee345. See bug.Breach and cause.Cause.
-	Key       string   `json:"key,omitempty"`
-	Was       string   `json:"was,omitempty"`
-	Rule      bug.Rule `json:"rule,omitempty"`
-	Facts     string   `json:"facts,omitempty"`
-	Test      bug.Test `json:"test,omitempty"`
-	HarmEvent int64    `json:"harm_event,omitempty"`
+	Key         string   `json:"key,omitempty"`
+	Was         string   `json:"was,omitempty"`
+	Rule        bug.Rule `json:"rule,omitempty"`
+	Facts       string   `json:"facts,omitempty"`
+	Test        bug.Test `json:"test,omitempty"`
+	OwnerUnseen bool     `json:"owner_unseen,omitempty"`
+	HarmEvent   int64    `json:"harm_event,omitempty"`
 	// Source is the place of the bug in the user's code, see history.Event.
 	Source string `json:"source,omitempty"`
 	// Unrepeated is set if new processes have shown its bug only in another schedule.
@@ -117,6 +118,8 @@ type Case struct {
 	Unclear  bool              `json:"unclear,omitempty"`
 	RealTime bool              `json:"real_time,omitempty"` // see Report
 	History  []byte            `json:"-"`
+
+	foldedKey string // the key that its schedule alone shows, see foldLateRelease
 }
 
 // name tells the cases of a report apart.

@@ -293,7 +293,7 @@ func (p *play) returned(h *actor, r *host.Reply) {
 	}
 	if e.Wait > 0 || h.waits && r.OK {
 		p.tick.barren = 0
-		p.endExpiry(h, r.OK, p.tick.count)
+		p.endExpiry(h, r.OK, p.subject.Waits, p.tick.count)
 	}
 	if e.Do == history.Acquire && !r.OK {
 		p.tryAgain(h, e.Result)

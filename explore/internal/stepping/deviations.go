@@ -108,10 +108,13 @@ func (p *play) strike(h *actor, hit []*connection, nodes NodeSet, kind Kind, ind
 		for _, c := range hit {
 			p.execute(c, "")
 		}
-		if kind == LateReply {
-			holdFor(1, "the reply to "+what+" is delayed for 0.6 leases")
-		} else {
+		switch {
+		case kind == ExpireReply:
 			holdFor(leaseTicks, "the reply to "+what+" is delayed for longer than a lease")
+		case p.subject.Waits: // see endExpiry
+			holdFor(1, "the reply to "+what+" is delayed for up to 0.6 leases")
+		default:
+			holdFor(1, "the reply to "+what+" is delayed for 0.6 leases")
 		}
 		h.hold.onlyReply = !slices.ContainsFunc(p.conns, func(c *connection) bool { return c.host == h.client && len(c.queue) > 0 })
 	case LostReply:

@@ -20,13 +20,14 @@ func (c *cast) leaseLasts(h *actor, ticks int) bool {
 }
 
 // endExpiry lets hosts go on that were held for the end of a lease. A waiter has taken the lock in the
-// middle of the tick, and would have released it by its end.
-func (c *cast) endExpiry(waiter *actor, granted bool, ticks int) {
+// middle of the tick, and would have released it by its end. If all acquires wait, a late reply also ends here,
+// because no other schedule would let it meet the hold of a rival.
+func (c *cast) endExpiry(waiter *actor, granted, allWait bool, ticks int) {
 	for _, h := range c.hosts {
 		if !granted || h == waiter {
 			continue
 		}
-		if h.hold != nil && h.hold.due == ticks+1 && h.hold.fault.Name != string(LateReply) {
+		if h.hold != nil && h.hold.due == ticks+1 && (allWait || h.hold.fault.Name != string(LateReply)) {
 			h.hold.due = ticks
 		}
 		if h.overrun != nil && h.busyUntil == ticks+1 {

@@ -74,11 +74,12 @@ type Result struct {
 	// Scenes is empty after a deviation.
 	Scenes []Scene
 	// Situations names all situations of this lock.
-	Situations []string
-	Can        history.Abilities
-	Hosts      int
-	Threaded   bool          // two hosts share a client
-	WrongLease time.Duration // see Subject
+	Situations   []string
+	Can          history.Abilities
+	Hosts        int
+	Threaded     bool          // two hosts share a client
+	WrongLease   time.Duration // see Subject
+	AdmitsRivals bool          // see Subject
 	// Diverged is set if the hosts never came to the point of a deviation.
 	Diverged bool
 	// Reordered has the deviations as they happened, if that was only possible with Job.AnyOrder.
@@ -154,6 +155,7 @@ func (l *Lane) Run(ctx context.Context, job Job) (*Result, error) {
 	p.Next, p.Reordered, p.Diverged = p.route.next, p.route.reordered, !p.route.ended()
 	p.Hosts = len(p.hosts)
 	p.WrongLease = l.subject.WrongLease
+	p.AdmitsRivals = l.subject.AdmitsRivals
 	p.Threaded = p.actors[0].peer != nil
 	p.Hit = p.route.lastHit()
 	p.Hits = p.route.allHits()

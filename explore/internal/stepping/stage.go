@@ -36,6 +36,8 @@ type Subject struct {
 	ByGrants bool `json:"by_grants,omitempty"`
 	// WrongLease is how long the lock of a dead holder has lasted, if that follows TTL by a wrong factor.
 	WrongLease time.Duration `json:"wrong_lease,omitempty"`
+	// AdmitsRivals is set if even the default schedule has two holders.
+	AdmitsRivals bool `json:"admits_rivals,omitempty"`
 	// SameName gives the lock one name in all schedules, because its keys are fixed or hashed. FixedKeys has them.
 	SameName  bool     `json:"same_name,omitempty"`
 	FixedKeys []string `json:"fixed_keys,omitempty"`
