@@ -29,10 +29,11 @@ const overrun = `
 1200-1202 w1 release ok
 `
 
-func TestTriggerNamesLongWorkBeforeAFault(t *testing.T) {
+func TestTriggerNamesLongWorkBesideAFault(t *testing.T) {
 	for at, want := range map[time.Duration]string{
 		1200 * time.Millisecond: "takes: a holder works for longer than its lease of 1 s, and the connection",
 		500 * time.Millisecond:  "takes: the connection",
+		5 * time.Millisecond:    "takes: a holder works for longer than its lease of 1 s, and the connection",
 	} {
 		j := judge(t, overrun+"1201 record n1 delete w1 owner=w2\n")
 		j.Hits = []stepping.Hit{{Kind: stepping.LostReply, At: at}}

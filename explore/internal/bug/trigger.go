@@ -96,11 +96,22 @@ func (x *Failure) hits() (all []stepping.Hit) {
 		all = append(all, stepping.Hit{Kind: stepping.LateRequest, During: s.Call, Op: s.Op, At: s.SentAt})
 	}
 	release := x.lateRelease()
-	beforeFaults := release != nil && (all == nil || release.T <= all[0].At && !x.isBlockage()) // a fault could delay the release
-	if beforeFaults && !has(stepping.Overrun) {
+	if release != nil && x.workedTooLong(release, all) && !has(stepping.Overrun) {
 		all = slices.Insert(all, 0, stepping.Hit{Kind: stepping.Overrun})
 	}
 	return all
+}
+
+// workedTooLong reports whether the work alone has made a release late, and no fault has delayed it.
+func (x *Failure) workedTooLong(release *history.Event, hits []stepping.Hit) bool {
+	own := x.holdOf(release.Grant)
+	if hits == nil || own == nil {
+		return hits == nil
+	}
+	began := own.promise(release.Seq).T
+	hitsWork := func(h stepping.Hit) bool { return began <= h.At && h.At < release.T }
+	wasCalmAndLong := release.T-began > x.ttl && !slices.ContainsFunc(hits, hitsWork)
+	return !x.isBlockage() && (release.T <= hits[0].At || wasCalmAndLong)
 }
 
 // needsDeath reports whether the lock is blocked because a program has died, and not by an acquire of a live host.

@@ -169,3 +169,13 @@ func TestRemedyIsJudgedByTheHarm(t *testing.T) {
 		}
 	}
 }
+
+func TestMissingRenewalsExplainTheirFaults(t *testing.T) {
+	job := Job{inherited: []heritage{{stem: pair{"false-lease-in-hold", "renewal-never-starts"}}}}
+	for key, want := range map[string]bool{"renewal-stops-after-error": true, "loss-goes-unnoticed": true, "release-ignores-owner": false} {
+		c := cause.Cause{Name: "double-grant", Bug: bug.Breach{Identity: bug.Identity{Key: key}}}
+		if job.inherits(c) != want {
+			t.Errorf("%s: inherited is not %v", key, want)
+		}
+	}
+}
