@@ -166,14 +166,23 @@ func TestUnusualDesigns(t *testing.T) {
 		"a renewal in a function":              {postgres + "renew=function renewer=watchdog", "dying-watchdog", "long-work,read-only", time.Second},
 	} {
 		t.Run(name, func(t *testing.T) {
-			g := generated{choices: strings.Fields(c.choices)}
-			if i := slices.IndexFunc(mistakes, func(m mistake) bool { return m.name == c.mistake }); i >= 0 {
-				g.mistake = mistakes[i]
-			}
+			g := generated{strings.Fields(c.choices), mistakeNamed(c.mistake)}
 			got := searchGenerated(t, g, c.only).report.Subject
 			if got.TTL != c.lease || got.ByGrants != g.has("store=marker store=list") {
 				t.Errorf("searched %+v, want a lease of %s, and the grants only if the key tells no holder", got, c.lease)
 			}
 		})
+	}
+}
+
+// One error ends the renewals of all later holds. They must not count against the next schedules of that process.
+func TestDeadHeartbeatSpoilsNoOtherSchedule(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
+	g := generated{
+		strings.Fields("server=redis store=string take=eval renew=eval release=eval renewer=watchdog lease=asked heartbeat=shared"),
+		mistakeNamed("dying-watchdog"),
+	}
+	if r := searchGenerated(t, g, "read-only").report; r.Unrepeated != 0 || !r.Complete(1) {
+		t.Errorf("%d findings did not repeat, in %+v", r.Unrepeated, r.Levels)
 	}
 }

@@ -51,6 +51,14 @@ var mistakes = []mistake{
 	{"idle-watchdog", "renewer=watchdog", "renewal", "renewal-never-starts"},
 }
 
+// mistakeNamed returns no mistake for "".
+func mistakeNamed(name string) mistake {
+	if name == "" {
+		return mistake{}
+	}
+	return mistakes[slices.IndexFunc(mistakes, func(m mistake) bool { return m.name == name })]
+}
+
 // generated is a lock whose truth is known.
 type generated struct {
 	choices []string

@@ -62,6 +62,8 @@ type Breach struct {
 	Test Test `json:"test,omitempty"`
 	// OwnerUnseen is set for a late release, if the trace cannot tell a reused owner value from a missing check.
 	OwnerUnseen bool `json:"owner_unseen,omitempty"`
+	// Unrenewed is set if a client has sent no renewal at all in this schedule.
+	Unrenewed bool `json:"-"`
 }
 
 // breach is what a rule reports.
@@ -76,7 +78,7 @@ type breach struct {
 	vague    bool   // the trace shows the broken rule, but not the step
 	was      string // see Identity
 
-	ownerUnseen bool // see Breach
+	ownerUnseen, unrenewed bool // see Breach
 }
 
 // suspected returns the breach of a command that should not have had its effect.
@@ -129,7 +131,7 @@ func (x *Failure) turn(b breach) int {
 }
 
 func (x *Failure) named(b breach) Breach {
-	named := Breach{Identity: x.identify(b), Rule: b.fact.row().rule, Facts: sentence(b.words), OwnerUnseen: b.ownerUnseen}
+	named := Breach{Identity: x.identify(b), Rule: b.fact.row().rule, Facts: sentence(b.words), OwnerUnseen: b.ownerUnseen, Unrenewed: b.unrenewed}
 	if b.step != nil {
 		named.Note = b.step.Note
 	}

@@ -23,7 +23,8 @@ func renewedOrTold(x *Failure) (all []breach) {
 	last := x.lastRenewal(h, nil)
 	inHold := last != nil && last.Sent >= h.grant.Seq
 	note := func(f fact, step *command, words string) {
-		all = append(all, breach{fact: f, step: step, words: fmt.Sprintf("%s still relied on the lock when its lease had ended. %s", h.host, words)})
+		words = fmt.Sprintf("%s still relied on the lock when its lease had ended. %s", h.host, words)
+		all = append(all, breach{fact: f, step: step, words: words, unrenewed: last == nil})
 	}
 	switch fault := x.faultOn(h.host, x.leaseEnded(h)); {
 	case fault == stepping.Slow:

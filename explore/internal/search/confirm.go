@@ -59,7 +59,7 @@ func (s Search) Conclude(ctx context.Context, job Job) (o *Outcome, err error) {
 func (s Search) run(ctx context.Context, job Job) (*Outcome, error) {
 	o, err := s.Runner.Run(ctx, job)
 	if err == nil && o.needsNewClients {
-		s.repeats.add("with new clients, after an error without a fault")
+		s.repeats.add("with new clients, because an earlier schedule may have harmed the old ones")
 		job.NewClients = true
 		o, err = s.Runner.Run(ctx, job)
 	}

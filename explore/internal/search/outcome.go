@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"lockchaos/checker"
+	"lockchaos/explore/internal/bug"
 	"lockchaos/explore/internal/cause"
 	"lockchaos/explore/internal/stepping"
 	"lockchaos/history"
@@ -63,7 +64,7 @@ type Outcome struct {
 	History    []byte               `json:"history,omitempty"` // only with a trace
 
 	Baseline stepping.Baseline `json:"-"`
-	// needsNewClients is set if a call has failed without a fault, and an earlier schedule may be the reason.
+	// needsNewClients is set if an earlier schedule may have broken a connection of a client, or ended its renewing thread.
 	needsNewClients bool
 
 	isElection bool
@@ -85,12 +86,14 @@ func Judge(job Job, r *stepping.Result) (*Outcome, error) {
 		o.Caveats = append(o.Caveats, "by design, this lock ends with its session: if the connection breaks, a rival gets it while its holder works on")
 	}
 	o.Baseline = r.Baseline
-	o.needsNewClients = r.UsedClients && len(job.Deviations) == 0 && slices.ContainsFunc(v.Findings, isNeedlessError)
 	if r.Can.Election {
 		o.judgeElection(job, r, v)
 	} else {
 		o.judgeLock(job, r, v)
 	}
+	failsByItself := len(job.Deviations) == 0 && slices.ContainsFunc(v.Findings, isNeedlessError)
+	followsFaults := !job.Warm && (len(job.Deviations) > 0 || job.Generated()) // before them, a used client shows a true bug
+	o.needsNewClients = r.UsedClients && (failsByItself || followsFaults && slices.ContainsFunc(o.Faults, lacksRenewals))
 	for _, d := range r.Next {
 		o.Deeper += d.Cost()
 		if !job.Leaf || d.Cost() == 0 {
@@ -123,6 +126,10 @@ func (o *Outcome) judgeLock(job Job, r *stepping.Result, v *checker.Verdict) {
 	if job.Goal == "" {
 		cause.Explain(o.Faults, r, v)
 	}
+}
+
+func lacksRenewals(c cause.Cause) bool {
+	return slices.ContainsFunc(c.Breaches, func(b bug.Breach) bool { return b.Unrenewed })
 }
 
 func isNeedlessError(f checker.Finding) bool { return f.ID == checker.NeedlessError }

@@ -25,6 +25,7 @@ class Client:
         self.store = Store(init, PARTS)
         self.mutex = threading.Lock()
         self.broken = False
+        self.renews = MISTAKE != "idle-watchdog"
         self.identity = os.urandom(8).hex()
         self.ttl_ms = FIXED_LEASE_MS if PARTS["lease"] == "fixed" else int(init["ttl_ms"])
         self.sent_ms = {"short-lease": self.ttl_ms // 10, "long-lease": self.ttl_ms * 10}.get(MISTAKE, self.ttl_ms)
@@ -84,7 +85,7 @@ class Hold:
         return self.lease("renew") or MISTAKE == "ignored-refusal"
 
     def keep(self) -> None:
-        if MISTAKE == "idle-watchdog":
+        if not self.client.renews:
             self.end = float("inf")
             return
         while not self.over.wait(self.client.ttl_ms / 4000) and not self.lost():
@@ -96,6 +97,7 @@ class Hold:
             except OSError:
                 if MISTAKE == "dying-watchdog":
                     self.end = float("inf")
+                    self.client.renews = PARTS.get("heartbeat") != "shared"
                     raise
 
     def lost(self) -> bool:
