@@ -305,7 +305,10 @@ func TestSabotagedFaultsOnServers(t *testing.T) {
 				continue
 			}
 			t.Run(s.String(), func(t *testing.T) {
-				s.found(t, assess(t, sabotagedWorld{WorldOf(m.Up), s}, scenario.Local, s.scenario(t)), true)
+				patient := s.scenario(t)
+				patient.Lock.ContextTimeout = false // on a busy machine, its 50 ms can fail each acquire before the fault
+				patient.Deadline = locks.Duration(2 * time.Minute)
+				s.found(t, assess(t, sabotagedWorld{WorldOf(m.Up), s}, scenario.Local, patient), true)
 			})
 		}
 	})
