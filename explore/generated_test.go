@@ -175,7 +175,7 @@ func TestUnusualDesigns(t *testing.T) {
 	}
 }
 
-// One error ends the renewals of all later holds. They must not count against the next schedules of that process.
+// This lock has one renewal thread, which dies after an error. Later schedules in that process must still get a verdict.
 func TestDeadHeartbeatSpoilsNoOtherSchedule(t *testing.T) {
 	testtier.Rest(t, testtier.Slow)
 	g := generated{
@@ -183,6 +183,6 @@ func TestDeadHeartbeatSpoilsNoOtherSchedule(t *testing.T) {
 		mistakeNamed("dying-watchdog"),
 	}
 	if r := searchGenerated(t, g, "read-only").report; r.Unrepeated != 0 || !r.Complete(1) {
-		t.Errorf("%d findings did not repeat, in %+v", r.Unrepeated, r.Levels)
+		t.Errorf("got %d unrepeated findings and the levels %+v, want none and a complete search", r.Unrepeated, r.Levels)
 	}
 }

@@ -20,7 +20,7 @@ func answersAreTrue(x *Failure) (all []breach) {
 	}
 	if answer := x.idleExtend(); answer != nil {
 		b := x.emptyPromise(answer)
-		b.decisive = true // the hold exists only in that answer, so no command can have ended it
+		b.decisive = true // the server never had this lease, so no command has ended it
 		return []breach{b}
 	}
 	if !x.isUnprotected() && !x.is(checker.NoGrant) {
@@ -33,9 +33,7 @@ func answersAreTrue(x *Failure) (all []breach) {
 		switch promise := h.promise(x.end); {
 		case x.is(checker.NoGrant):
 			all = append(all, x.emptyPromise(h.grant))
-		case x.is(checker.FalseLease) && promise.Do == history.Extend && x.changedNothing(promise.Op): // also if it was late
-			all = append(all, x.emptyPromise(promise))
-		case x.is(checker.FalseLease) && (x.cameLate(promise) || promise.Validity == 0 && x.took(promise) > x.ttl/2):
+		case x.is(checker.FalseLease) && x.isOnlyLate(promise):
 			all = append(all, x.lateSuccess(h, promise))
 		case x.is(checker.FalseLease):
 			all = append(all, x.emptyPromise(promise))
@@ -48,6 +46,14 @@ func answersAreTrue(x *Failure) (all []breach) {
 		}
 	}
 	return append(all, x.brokenPromise())
+}
+
+// isOnlyLate reports whether a delay explains a false success. It does not explain an extend that has changed nothing.
+func (x *Failure) isOnlyLate(answer *history.Event) bool {
+	if answer.Do == history.Extend && x.changedNothing(answer.Op) {
+		return false
+	}
+	return x.cameLate(answer) || answer.Validity == 0 && x.took(answer) > x.ttl/2
 }
 
 // idleExtend returns the success of an extend on which a holder of the finding relies, although its replies show
@@ -92,7 +98,7 @@ func (x *Failure) lateSuccess(h *hold, answer *history.Event) breach {
 func (x *Failure) emptyPromise(answer *history.Event) breach {
 	b := breach{fact: claimsTooMuch, call: string(answer.Do), step: x.mainCommand(answer.Op), words: x.tellCall(answer) + ". " + sentence(x.finding())}
 	switch {
-	case x.is(checker.SilentReacquire): // that finding has taken the answer for true
+	case x.is(checker.SilentReacquire): // the text of that finding assumes that the extend has worked
 		b.words, b.was = x.tellCall(answer), retakesLock.row().name
 	case !x.is(checker.NoGrant, checker.FalseLease):
 		b.was = ignoresHolder.row().name

@@ -60,7 +60,7 @@ type Breach struct {
 	Mute *stepping.StepID `json:"mute,omitempty"`
 	// Test is empty for a breach that needs none.
 	Test Test `json:"test,omitempty"`
-	// OwnerUnseen is set for a late release, if the trace cannot tell a reused owner value from a missing check.
+	// OwnerUnseen marks a late release whose trace has no owner values. The client may have reused a value, or not checked it.
 	OwnerUnseen bool `json:"owner_unseen,omitempty"`
 	// Unrenewed is set if a client has sent no renewal at all in this schedule.
 	Unrenewed bool `json:"-"`
@@ -74,7 +74,7 @@ type breach struct {
 	step  *command // shows the fact; it may be nil
 
 	suspect  bool   // only a test can tell whether the step has caused the failure
-	decisive bool   // it explains the failure alone, although a test may also confirm a correct step
+	decisive bool   // the trace proves this breach, so it comes before all suspects
 	vague    bool   // the trace shows the broken rule, but not the step
 	was      string // see Identity
 
@@ -116,8 +116,8 @@ func (x *Failure) Breaches() (all []Breach) {
 	return all
 }
 
-// turn orders the suspects as they ran, before all breaches that are not decisive. Without the server's log, a failure
-// also goes if a correct release has no effect. So the steps that came late or ran again go first there.
+// turn returns the rank of a breach: decisive breaches come first, then the suspects as they ran, then the rest.
+// Without the server's log, the test of a correct release can succeed too. So late and repeated steps are tested first.
 func (x *Failure) turn(b breach) int {
 	switch {
 	case b.decisive:

@@ -33,8 +33,7 @@ func (x *Failure) SecondHolder() int64 {
 	return 0
 }
 
-// ExtendsBesideRival is like SecondHolder, but returns only the answer of an extend. The evidence of a double grant
-// ends at the grants.
+// ExtendsBesideRival returns the event at which an extend succeeds during the hold of a rival, or 0.
 func (x *Failure) ExtendsBesideRival() int64 {
 	if seq := x.SecondHolder(); seq != 0 && x.events[seq-1].Do == history.Extend {
 		return seq

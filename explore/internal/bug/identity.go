@@ -69,8 +69,8 @@ func (id Identity) IsCommon() bool {
 	return f == comesTooLate || f == trustsSession
 }
 
-// Explains reports whether a schedule with this bug can show another name for it after a further fault. If no renewal
-// comes anyway, a fault only seems to keep it back.
+// Explains reports whether other is only a symptom of this bug. A client that never renews also sends no renewal
+// after a fault, but the fault is not the reason.
 func (id Identity) Explains(other Identity) bool {
 	_, own := split(id.Key)
 	_, theirs := split(other.Key)

@@ -74,7 +74,8 @@ func (x *Failure) trespass(c *command, victim string) breach {
 	return b
 }
 
-// hitsUnseenOwner returns the breach of a command that has met a later hold of its client, if no key shows the owner values.
+// hitsUnseenOwner returns the breach of a command that ran during a later hold of its client.
+// Use it when the trace has no owner values.
 func hitsUnseenOwner(c *command, words string) breach {
 	b := suspected(c, hitsNextHold, "%s", words)
 	b.ownerUnseen = c.job() == string(history.Release)

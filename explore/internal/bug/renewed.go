@@ -119,8 +119,8 @@ func (x *Failure) gaveUp(h *hold, last *command) bool {
 	return last != nil && !last.Ran && last.SentAt <= nearEnd && !slices.ContainsFunc(x.Knocks, stillTries)
 }
 
-// lostIdleConnection reports whether the server has closed the connection of a holder after its last command. The next
-// renewal then fails in the client, where no trace shows it.
+// lostIdleConnection reports whether the server closed a holder's connection, and got no command from it afterwards.
+// A renewal on a closed connection fails inside the client, so the trace lacks it.
 func (x *Failure) lostIdleConnection(h *hold) bool {
 	end := x.last(func(e *history.Event) bool {
 		endsSession := startsFaultOn(e, h.host) && stepping.Kind(e.Fault.Name) == stepping.SessionEnd

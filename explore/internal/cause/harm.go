@@ -33,9 +33,9 @@ func (h Harm) Rank() int {
 // shownHarm returns the harm that has happened in a schedule. event shows it, and is 0 if the finding itself does.
 func shownHarm(x *bug.Failure, risk Harm) (_ Harm, event int64) {
 	switch {
-	case x.ID == checker.DoubleGrant && x.ExtendsBesideRival() != 0:
+	case x.ID == checker.DoubleGrant:
 		return TwoHolders, x.ExtendsBesideRival()
-	case x.ID == checker.DoubleGrant, x.ID == checker.StaleHolder, x.ID == checker.EndlessOverlap:
+	case x.ID == checker.StaleHolder, x.ID == checker.EndlessOverlap:
 		return TwoHolders, 0
 	case x.ID == checker.Crash, x.Hangs():
 		return Stops, 0

@@ -47,8 +47,8 @@ func (c *Case) absorb(other Case) {
 	c.Triggers = union(c.Triggers, other.Triggers)
 }
 
-// foldLateRelease merges release-hits-next-hold into a release without an owner check, which explains it. A reused
-// owner value that the key shows stays a bug of its own.
+// foldLateRelease merges two entries of one bug: a release without an owner check also ends its client's next hold.
+// If the trace shows a reused owner value, release-hits-next-hold stays a separate bug.
 func (r *Report) foldLateRelease() {
 	found := r.Faults()
 	i := slices.IndexFunc(found, func(c Case) bool { return c.Identity().ReleasesAnyHold() })

@@ -64,7 +64,7 @@ type Outcome struct {
 	History    []byte               `json:"history,omitempty"` // only with a trace
 
 	Baseline stepping.Baseline `json:"-"`
-	// needsNewClients is set if an earlier schedule may have broken a connection of a client, or ended its renewing thread.
+	// needsNewClients asks for a repeat. An earlier schedule may have broken a client's connection or its renewal thread.
 	needsNewClients bool
 
 	isElection bool
@@ -92,7 +92,7 @@ func Judge(job Job, r *stepping.Result) (*Outcome, error) {
 		o.judgeLock(job, r, v)
 	}
 	failsByItself := len(job.Deviations) == 0 && slices.ContainsFunc(v.Findings, isNeedlessError)
-	followsFaults := !job.Warm && (len(job.Deviations) > 0 || job.Generated()) // before them, a used client shows a true bug
+	followsFaults := !job.Warm && (len(job.Deviations) > 0 || job.Generated()) // the schedules without faults run first
 	o.needsNewClients = r.UsedClients && (failsByItself || followsFaults && slices.ContainsFunc(o.Faults, lacksRenewals))
 	for _, d := range r.Next {
 		o.Deeper += d.Cost()

@@ -19,9 +19,8 @@ func (c *cast) leaseLasts(h *actor, ticks int) bool {
 		!slices.ContainsFunc(c.hosts, func(o *actor) bool { return rival(o) && o.grant != 0 })
 }
 
-// endExpiry lets hosts go on that were held for the end of a lease. A waiter has taken the lock in the
-// middle of the tick, and would have released it by its end. If all acquires wait, a late reply also ends here,
-// because no other schedule would let it meet the hold of a rival.
+// endExpiry resumes the delayed hosts when a waiter gets the lock. At the end of the tick, the waiter would have
+// released it again. With allWait, it also delivers late replies: no other schedule makes them arrive during a rival's hold.
 func (c *cast) endExpiry(waiter *actor, granted, allWait bool, ticks int) {
 	for _, h := range c.hosts {
 		if !granted || h == waiter {
