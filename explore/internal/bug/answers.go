@@ -117,7 +117,7 @@ func (x *Failure) brokenPromise() breach {
 		read := x.readBefore(write)
 		between := lastOf(x.parties, func(rival *hold) bool {
 			c := x.mainCommand(rival.grant.Op)
-			return read != nil && c != nil && read.RanAt <= c.RanAt && c.place < write.place
+			return read != nil && c != nil && c.ranAfter(read) && c.place < write.place
 		})
 		if between != nil {
 			words := fmt.Sprintf("%s took the lock between %s and %s, and both calls reported success", between.host, read.title(), write)

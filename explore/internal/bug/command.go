@@ -20,6 +20,12 @@ type command struct {
 	met          *command       // has taken the lock that it has changed; nil if that was free
 }
 
+func asTheyRan(a, b *command) int {
+	return cmp.Or(cmp.Compare(a.RanAt, b.RanAt), cmp.Compare(a.Turn, b.Turn))
+}
+
+func (c *command) ranAfter(o *command) bool { return asTheyRan(c, o) > 0 }
+
 func (t *Trace) findEffects() {
 	takers := map[string]*command{} // by node
 	for place, c := range t.writes {
@@ -118,7 +124,7 @@ func (t *Trace) failedOrSlow(c *command) bool {
 // command, or nil.
 func (t *Trace) mainCommand(op int64) *command {
 	return cmp.Or(
-		lastOf(t.writes, func(c *command) bool { return c.Op == op && c.made != nil }),
+		lastOf(t.writes, func(c *command) bool { return c.Op == op && c.made != nil && !t.isSuperseded(c) }),
 		lastOf(t.commands, func(c *command) bool { return c.Op == op && c.Writes && c.Title != "COMMIT" }),
 		lastOf(t.commands, func(c *command) bool { return c.Op == op }),
 	)
@@ -129,5 +135,15 @@ func (t *Trace) changedNothing(op int64) bool {
 	if t.Threaded && !t.observed { // a command may seem to come from the other thread
 		return false
 	}
-	return !slices.ContainsFunc(t.writes, func(c *command) bool { return c.Op == op && (c.made != nil || !t.observed && !c.Idle) })
+	return !slices.ContainsFunc(t.writes, func(c *command) bool {
+		return c.Op == op && (c.made != nil || !t.observed && !c.Idle) && !t.isSuperseded(c)
+	})
+}
+
+// isSuperseded reports whether an extend has repeated a command, and got the copy's reply after the lease had ended.
+// The answer of the call then rests on the copy.
+func (t *Trace) isSuperseded(c *command) bool {
+	return c.Call == history.Extend && c.setsLease() && slices.ContainsFunc(t.writes[c.place:], func(again *command) bool {
+		return c.isTwin(again) && !again.isUnanswered() && !keepsLock(c.made, again.RanAt)
+	})
 }

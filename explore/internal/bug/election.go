@@ -110,7 +110,7 @@ func (x campaignFailure) race(host, rival string) (read, write *command) {
 	}
 	read = lastOf(x.commands[:slices.Index(x.commands, write)], func(c *command) bool { return c.Host == host && !c.Writes && !c.Asked })
 	inSameTry := read != nil && write.SentAt-read.RanAt < election.Instant
-	comesBetween := func(c *command) bool { return c.Host == rival && !c.Idle && c.RanAt >= read.RanAt }
+	comesBetween := func(c *command) bool { return c.Host == rival && !c.Idle && c.ranAfter(read) }
 	if !inSameTry || !slices.ContainsFunc(x.writes[:write.place], comesBetween) {
 		return nil, nil
 	}

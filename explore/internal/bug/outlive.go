@@ -54,6 +54,17 @@ func (x *Failure) leftByAcquire(c *command) []breach {
 	return left(dropsGrant, "")
 }
 
+// sentAfter returns the first command of a host whose program has ended, or nil. exit may be nil.
+func (t *Trace) sentAfter(exit *history.Event) *command {
+	for _, c := range t.commands {
+		// A dead host in a kept process is only cut off. It still sends commands, but they never run.
+		if exit != nil && c.Host == exit.Host && c.SentAt > exit.T && c.Ran {
+			return c
+		}
+	}
+	return nil
+}
+
 // leftByDeath reports a host that has died while it had or wanted the lock.
 func (x *Failure) leftByDeath() []breach {
 	exit := x.last(isExit)
@@ -61,9 +72,8 @@ func (x *Failure) leftByDeath() []breach {
 	if exit == nil || failsByItself {
 		return nil
 	}
-	// A dead host in a kept process is only cut off. It still sends commands, but they never run.
-	if i := slices.IndexFunc(x.commands, func(c *command) bool { return c.Host == exit.Host && c.SentAt > exit.T && c.Ran }); i >= 0 {
-		return []breach{{fact: outlivesProgram, step: x.commands[i], words: "the program of " + exit.Host + " ended, but its process went on sending commands for the lock"}}
+	if c := x.sentAfter(exit); c != nil {
+		return []breach{{fact: outlivesProgram, step: c, words: "the program of " + exit.Host + " ended, but its process went on sending commands for the lock"}}
 	}
 	tookOver := x.last(func(e *history.Event) bool { return isGrant(e) && e.Seq > exit.Seq && e.T <= x.At }) != nil
 	call := x.last(func(e *history.Event) bool {

@@ -132,7 +132,7 @@ func (x *Failure) removesLiveHold(c *command) bool {
 		if h.client != c.Client || !happened(h.call, c.After) || h.givenUp(c.After) {
 			return false
 		}
-		retakes := func(o *command) bool { return o.Op == h.grant.Op && o.Node == c.Node && o.RanAt > c.RanAt }
+		retakes := func(o *command) bool { return o.Op == h.grant.Op && o.Node == c.Node && o.ranAfter(c) }
 		tellsHolder := c.endsAs(history.Gone) && c.answer.Grant == h.grant.Op && !x.isCopy(c)
 		return !tellsHolder && !slices.ContainsFunc(x.writes, retakes)
 	})

@@ -1,7 +1,6 @@
 package bug
 
 import (
-	"cmp"
 	"slices"
 	"time"
 
@@ -46,7 +45,7 @@ func Read(r *stepping.Result) *Trace {
 			t.writes = append(t.writes, c)
 		}
 	}
-	slices.SortStableFunc(t.writes, func(a, b *command) int { return cmp.Compare(a.RanAt, b.RanAt) })
+	slices.SortStableFunc(t.writes, asTheyRan)
 	t.findEffects()
 	t.findRenewals()
 	return t

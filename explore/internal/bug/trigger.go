@@ -166,6 +166,10 @@ func (x *Failure) describe(h stepping.Hit, words string) string {
 		if timeout := x.timeoutAt(h); timeout > 0 {
 			words, size = "the reply to one % is delayed for over #", rounded(timeout)
 		}
+	case stepping.Death:
+		if x.sentAfter(x.last(isExit)) != nil {
+			words = "a program ends without a release"
+		}
 	case stepping.Unreachable:
 		size = x.outageOf(h)
 	case stepping.Slow:

@@ -26,6 +26,7 @@ type Step struct {
 	Replied       int64 // the last event before the client got the reply; 0 if it never did
 	Note          int64 // shows it in a trace
 	SentAt, RanAt time.Duration
+	Turn          int  // counts the commands as they ran, because several can have the same RanAt
 	Ran           bool // the node has run it without an error
 	Blocked       bool // its reply had to wait for another client
 	Idle          bool // it has certainly changed nothing by itself
@@ -88,6 +89,8 @@ func (p *play) runStep(c *connection, m *command) ([]byte, error) {
 	reply, err := p.runUnlessMuted(c, m)
 	s.UpTo, _ = p.log.Last()
 	s.RanAt = p.elapsed()
+	p.turns++
+	s.Turn = p.turns
 	s.Ran = err == nil && !p.dialect.failed(reply)
 	s.Blocked = reply == nil
 	sameData := version != "" && !s.Blocked && version == p.dataVersion(c, m)

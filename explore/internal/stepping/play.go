@@ -38,6 +38,7 @@ type play struct {
 	steps int  // commands that needed a decision
 
 	ran    map[sameCommand]int // for StepID.Nth
+	turns  int                 // see Step.Turn
 	misses []miss              // for the trace
 }
 
