@@ -80,16 +80,24 @@ func blocks(f *checker.Finding) bool {
 	return f.Count > 0 && slices.Contains([]string{checker.Orphan, checker.Wedge, checker.Lockout}, f.ID)
 }
 
-// untilHarm ends a time of failed acquires with the first of them.
+// untilHarm drops the steps after the harm.
 func (s story) untilHarm(steps []Step) []Step {
-	first := slices.IndexFunc(steps, func(step Step) bool {
-		e := s.event(step)
-		return e.Kind == history.Return && e.Do == history.Acquire && e.Result != history.OK && e.T >= s.f.At && e.Seq > max(s.wrong, s.f.Events[0])
-	})
-	if !blocks(s.f) || first < 0 {
-		return steps
+	if first := slices.IndexFunc(steps, s.showsHarm); first >= 0 {
+		return steps[:first+1]
 	}
-	return steps[:first+1]
+	return steps
+}
+
+// showsHarm is true for a failed acquire during a blockage, and for the grant with which an unsafe finding ends.
+func (s story) showsHarm(step Step) bool {
+	e := s.event(step)
+	switch {
+	case e.Kind != history.Return || e.Do != history.Acquire || e.Seq < s.wrong || len(s.f.Events) == 0:
+		return false
+	case blocks(s.f):
+		return e.Result != history.OK && e.T >= s.f.At && e.Seq > max(s.wrong, s.f.Events[0])
+	}
+	return checker.Safety(s.f.ID) && e.Result == history.OK && e.Seq == slices.Max(s.f.Events) && !election.Is(s.h)
 }
 
 // event returns the event that a step shows. For a time that passes, it is empty.

@@ -69,7 +69,7 @@ func every(h *history.History, f *checker.Finding, wrong int64) []Step {
 	return steps
 }
 
-// pointAt moves the mark to the wrong step, if the steps have it.
+// pointAt marks the step with the event wrong. Without such a step, the mark stays where it is.
 func pointAt(steps []Step, wrong int64) {
 	isWrong := func(s Step) bool { return wrong != 0 && s.First <= wrong && wrong <= s.Last }
 	if !slices.ContainsFunc(steps, isWrong) {
