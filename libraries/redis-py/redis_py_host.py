@@ -11,7 +11,7 @@ import time
 from typing import Any, Callable, Optional
 
 import redis
-from hostkit import ENDLESS, Grant, on_cancel, serve
+from hostkit import ENDLESS, Grant, awaited, on_cancel, serve
 
 FORM = sys.argv[1] if len(sys.argv) > 1 else "acquire"
 POLL_MS = 100  # the default of sleep
@@ -67,21 +67,20 @@ def open_asyncio(init: dict[str, Any]) -> Acquire:
         client = connect(importlib.import_module("redis.asyncio"), init)
     except ModuleNotFoundError as missing:
         raise NotImplementedError(f"this version has no module {missing.name}") from missing
-    loop = asyncio.new_event_loop()
-    threading.Thread(target=loop.run_forever, daemon=True).start()
 
     def run(call: Callable[[], Any]) -> Any:
         begun = threading.Event()
         stop: concurrent.futures.Future[None] = concurrent.futures.Future()
 
         async def in_loop() -> Any:
+            loop = asyncio.get_running_loop()
             task = asyncio.ensure_future(call())
             stop.add_done_callback(lambda _: task.cancel() if not begun.is_set() else loop.call_soon_threadsafe(task.cancel))
             begun.set()
             return await task
 
         on_cancel(lambda: stop.set_result(None))
-        return asyncio.run_coroutine_threadsafe(in_loop(), loop).result()
+        return awaited(in_loop())
 
     def release(lock: Any) -> Any:
         try:
