@@ -109,7 +109,7 @@ func (r *reader) command(e *history.Event) Step {
 	remark := remarks.FindString(reply)
 	reply = brief(strings.TrimSuffix(reply, remark), 40)
 	effect := ""
-	if reply != "queued" { // the EXEC that follows has the effect
+	if !isQueued(reply) {
 		effect, r.effect = r.effect, ""
 	}
 	if _, arguments, labelled := strings.Cut(command, "}"); labelled && e.Script != "" {
@@ -120,6 +120,9 @@ func (r *reader) command(e *history.Event) Step {
 	}
 	return Step{Host: e.Host, Nodes: []string{e.Node}, Words: fitted(command), Reply: reply + remark, Source: brief(e.Source, longestSource)}
 }
+
+// isQueued reports whether a command waits in a transaction. The EXEC that follows has its effect.
+func isQueued(reply string) bool { return strings.HasPrefix(reply, "queued") }
 
 // withFirstKey leaves the further keys out of the arguments of a script. They are the same in each call.
 func withFirstKey(arguments string, keys int) string {

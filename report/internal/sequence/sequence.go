@@ -54,7 +54,11 @@ func every(h *history.History, f *checker.Finding, wrong int64) []Step {
 		if !shown {
 			continue
 		}
-		s.First, s.Last, from = cmp.Or(from, e.Seq), e.Seq, 0
+		s.First, s.Last = e.Seq, e.Seq
+		if !isQueued(s.Reply) {
+			s.First = cmp.Or(from, e.Seq)
+			from = 0
+		}
 		steps = appendStep(steps, s)
 	}
 	if f != nil && len(f.Events) > 0 {
@@ -195,7 +199,7 @@ func ownerNames(h *history.History) *strings.Replacer {
 // step.
 func mark(steps []Step, h *history.History, f *checker.Finding) []Step {
 	end := slices.Max(f.Events)
-	here := slices.IndexFunc(steps, func(s Step) bool { return s.Last >= end })
+	here := slices.IndexFunc(steps, func(s Step) bool { return s.Last >= end && !isQueued(s.Reply) })
 	if here < 0 {
 		here = len(steps) - 1
 	}
