@@ -105,7 +105,7 @@ func (d *detector) claimedTwice(l *facts.Lock) {
 		case expiredAtOnce(d.r, c):
 			f.ID, f.until = FalseLease, c.to.T
 			d.add(f, func(j *judge) string {
-				return fmt.Sprintf("%s reported a grant although its acquire had taken %s, longer than the lease. So %s", last.Host, ms(last.Acquire.Took()), j.tellCrowd(l, c, "had"))
+				return fmt.Sprintf("%s reported a grant although its acquire had taken %s, longer than the lease. %s", last.Host, ms(last.Acquire.Took()), j.tellCrowd(l, c, "had"))
 			})
 		default:
 			f.why = noServerFault

@@ -95,7 +95,7 @@ func (r *Run) leftByRelease(g *Grant, t *Tenure) (x Leftover, ok bool) {
 	return x, true
 }
 
-// leftEarlier reports whether t belongs to a grant before g, whose release a fault has hindered.
+// leftEarlier reports whether t is the leftover of an earlier grant: a fault has hindered the release of that grant.
 func (r *Run) leftEarlier(g *Grant, t *Tenure) bool {
 	first := t.Grants[0]
 	if !r.History.Header.Stepped || r.Can.Reentry || first == g || len(first.Releases) == 0 {

@@ -96,8 +96,8 @@ func (r *Run) vacancies(l *Lock, least time.Duration, readers bool) []Vacancy {
 	return found
 }
 
-// mayHaveTakenUnseen reports whether a delay has left the result of an acquire open. The delay may be that of another
-// host, whose transaction has kept it waiting.
+// mayHaveTakenUnseen reports whether an acquire failed during a delay, and may still have taken the lock.
+// The delay of any host counts, because an acquire can wait behind that host's transaction.
 func (r *Run) mayHaveTakenUnseen(o *Op) bool {
 	if !r.History.Header.Stepped || !r.ByClaims() || o.Ret == nil || o.Result() != history.Unknown {
 		return false
