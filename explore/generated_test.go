@@ -186,3 +186,27 @@ func TestDeadHeartbeatSpoilsNoOtherSchedule(t *testing.T) {
 		t.Errorf("got %d unrepeated findings and the levels %+v, want none and a complete search", r.Unrepeated, r.Levels)
 	}
 }
+
+// The tries of a rival keep this lock beyond its lease. The search must not expect renewals from its holder.
+func TestRivalsTriesAreNoRenewals(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
+	searchGenerated(t, generated{
+		strings.Fields("server=redis store=string take=eval release=eval renewer=nobody lease=asked shape=block"),
+		mistake{name: "loser-renews", call: "acquire", bugs: "acquire-ignores-owner"},
+	}, "contention,aftermath,switch")
+}
+
+func TestRacyAcquireWithTwoWrites(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
+	for take, want := range map[string]string{"sweep": "between SELECT and DELETE", "logged": "both calls reported success"} {
+		t.Run(take, func(t *testing.T) {
+			choices := "server=postgres store=row renew=statement release=statement renewer=nobody lease=asked take=" + take
+			r := searchGenerated(t, generated{strings.Fields(choices), mistakeNamed("racy-take")}, "contention,switch")
+			for _, b := range r.report.Bugs() {
+				if !strings.Contains(b.Summary, want) {
+					t.Errorf("the entry lacks %q: %s", want, b.Summary)
+				}
+			}
+		})
+	}
+}

@@ -29,6 +29,11 @@ func answersAreTrue(x *Failure) (all []breach) {
 	if x.isUnprotected() && x.hitBy(stepping.Takeover) {
 		all = append(all, breach{fact: ignoresReplica, words: "a replica that lagged took over. " + sentence(x.finding())})
 	}
+	all = append(all, x.racedSideWrites()...)
+	broken := x.brokenPromise()
+	if x.is(checker.FalseLease) && !x.observed && broken.step != nil { // the delay has only made room for the race
+		return append(all, broken)
+	}
 	for _, h := range x.parties {
 		switch promise := h.promise(x.end); {
 		case x.is(checker.NoGrant):
@@ -45,7 +50,7 @@ func answersAreTrue(x *Failure) (all []breach) {
 			all = append(all, x.emptyPromise(promise))
 		}
 	}
-	return append(all, x.brokenPromise())
+	return append(all, broken)
 }
 
 // isOnlyLate reports whether a delay explains a false success. It does not explain an extend that has changed nothing.
@@ -104,27 +109,6 @@ func (x *Failure) emptyPromise(answer *history.Event) breach {
 		b.was = ignoresHolder.row().name
 	}
 	return b
-}
-
-// brokenPromise returns the breach of a hold that did not keep a rival out. The trace shows the step only if the rival
-// came between a read and a write of an acquire.
-func (x *Failure) brokenPromise() breach {
-	for _, h := range x.parties {
-		write := x.mainCommand(h.grant.Op)
-		if write == nil {
-			continue
-		}
-		read := x.readBefore(write)
-		between := lastOf(x.parties, func(rival *hold) bool {
-			c := x.mainCommand(rival.grant.Op)
-			return read != nil && c != nil && c.ranAfter(read) && c.place < write.place
-		})
-		if between != nil {
-			words := fmt.Sprintf("%s took the lock between %s and %s, and both calls reported success", between.host, read.title(), write)
-			return breach{fact: ignoresHolder, step: write, words: words}
-		}
-	}
-	return breach{fact: ignoresHolder, words: x.finding() + x.assumedLease(), vague: true}
 }
 
 // assumedLease warns if the lease of the first holder may have ended. A block reports none, and no log shows it.

@@ -72,13 +72,16 @@ func (plan *Search) fitHold(ctx context.Context, can history.Abilities, equip fu
 		return nil, nil
 	}
 	o, err := plan.runCalm(ctx, stepping.LongHold)
-	switch {
-	case err != nil, o.Baseline.Hold == stepping.HoldAsReported:
+	if err != nil {
 		return nil, err
-	case o.Baseline.Hold == stepping.HoldExpires && !can.Block:
+	}
+	hold := o.Baseline.Hold
+	isPlainLease := hold == stepping.HoldExpires || hold == stepping.HoldMeddled && !plan.Subject.NoLease
+	switch {
+	case hold == stepping.HoldAsReported, isPlainLease && !can.Block:
 		return nil, nil
-	case o.Baseline.Hold == stepping.HoldExpires:
-		return []string{"The lock did not renew itself: a rival got it during long work. If it should renew, that is a bug: announce silent_loss to search it."}, nil
+	case isPlainLease:
+		return []string{"The lock did not renew itself during long work. If it should renew, that is a bug: announce silent_loss to search it."}, nil
 	case !can.Block:
 		return []string{"The lock outlasts its lease, but its grant has no lost. So the search judged only the first lease of each hold."}, nil
 	}

@@ -44,12 +44,13 @@ func (s Search) hasHeld(question string) (has bool) {
 	return has
 }
 
-// firstUnrefuted tests the suspects of a cause in their order.
+// firstUnrefuted tests the suspects of a cause in their order. An unclear one yields to a sure step of the same bug.
 func (s Search) firstUnrefuted(ctx context.Context, job Job, c cause.Cause) (_ bug.Breach, err error) {
 	last := len(c.Breaches) - 1
 	for _, suspect := range c.Breaches[:last] {
 		suspect.Test, err = s.test(ctx, job, c, suspect)
-		if err != nil || suspect.Test != bug.Refuted {
+		hasSurerStep := suspect.Test == bug.Unclear && c.Breaches[last].Key == suspect.Key && c.Breaches[last].Test != bug.Unclear
+		if err != nil || suspect.Test != bug.Refuted && !hasSurerStep {
 			return suspect, err
 		}
 	}

@@ -36,6 +36,7 @@ const (
 	HoldAsReported Hold = iota // the host extends it, or reports no end
 	HoldExpires
 	HoldOutlasts // it is renewed in the background, or keeps a rival out to the end
+	HoldMeddled  // it keeps a rival out to the end, but only that rival has written meanwhile
 )
 
 // Rival says how the rival of a dead holder has found the lock.
@@ -101,18 +102,21 @@ func (p *play) baseline() Baseline {
 }
 
 func (p *play) firstHold() Hold {
-	renews := func(s *Step) bool {
-		return s.Call == Renewal && s.Ran && !s.Idle && (s.UpTo > s.After || !Observed(p.can))
-	}
+	changes := func(s *Step) bool { return s.Ran && !s.Idle && (s.UpTo > s.After || !Observed(p.can)) }
+	isRenewed := slices.ContainsFunc(p.Steps, func(s *Step) bool { return s.Call == Renewal && changes(s) })
 	for _, e := range p.History.Events {
 		succeeds, isHolder := e.Kind == history.Return && e.Result == history.OK, e.Host == HostNames[0]
+		meddles := func(s *Step) bool { return s.Host != HostNames[0] && s.After < e.Seq && changes(s) }
 		switch {
 		case isHolder && e.Do == history.Release:
+			if !isRenewed && slices.ContainsFunc(p.Steps, meddles) {
+				return HoldMeddled
+			}
 			return HoldOutlasts
 		case !succeeds:
 		case isHolder && (e.Do == history.Extend || e.Do == history.Acquire && e.Validity == 0):
 			return HoldAsReported
-		case !isHolder && slices.ContainsFunc(p.Steps, renews):
+		case !isHolder && isRenewed:
 			return HoldOutlasts
 		case !isHolder:
 			return HoldExpires

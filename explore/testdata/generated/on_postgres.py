@@ -102,6 +102,12 @@ class Store:
 
     def change(self, step: str, name: str, owner: str, ttl: int, checked: bool) -> bool:
         way, sql = self.parts[step], self.statement(step, checked)
+        if way == "sweep":
+            expired = f"AND until <= {self.now}" if checked else ""
+            self.session.query(self.bind(f"DELETE FROM leases WHERE name = $1 {expired}", name, owner))  # sends DELETE
+            sql = self.statement(step, checked=True)
+        if way == "logged":
+            self.session.query(self.bind("INSERT INTO leases VALUES ($2, $2, '-infinity')", name, owner))  # sends INSERT
         if way == "function":
             sql = f"SELECT {self.function(step, checked)}($1, $2, $3, $4)"
         sql = self.bind(sql, name, owner, ttl)

@@ -74,6 +74,8 @@ class Store:
 
     def script(self, step: str, values: dict[str, Any], checked: bool) -> bool:
         text = f"local holder = {lua(self.layout['read'])} or 'free' "
+        if step == "take" and self.parts.get("mistake") == "loser-renews":
+            text += lua(self.layout["renew"]) + " "
         if checked:
             text += "if holder ~= %s then return 0 end " % ("'free'" if step == "take" else "ARGV[1]")
         elif step != "take":
