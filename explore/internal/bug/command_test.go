@@ -2,6 +2,7 @@ package bug
 
 import (
 	"testing"
+	"time"
 
 	"lockchaos/checker"
 )
@@ -61,5 +62,24 @@ func TestTriggerTellsAnEndedProgramFromADeath(t *testing.T) {
 			t.Errorf("it takes %q, want %q", got, want)
 		}
 		j.step("w1", "renew lock", 500, 501, 501)
+	}
+}
+
+// The hold of w1 is older than a lease. A release can have ended it only if a renewal has kept it until then.
+func TestReleaseEndsARenewedHold(t *testing.T) {
+	for idle, name := range map[bool]string{false: "release-ignores-owner", true: "renewal-has-no-effect"} {
+		j := judge(t, `
+1-3 w2 acquire ok
+5-7 w2 release unknown
+1100-1102 w1 acquire ok
+2500-2502 w3 acquire ok
+2510-2511 w1 check ok
+`)
+		j.Can.SeveralKeys = true
+		j.finding = &checker.Finding{ID: checker.DoubleGrant, At: 2502 * time.Millisecond, Grants: []int64{3, 4}}
+		j.step("w2", "free lock", 5, 2400, -1).Client = 1
+		j.step("w1", "renew lock", 2000, 2001, 2001).Idle = idle
+		j.step("w3", "take lock", 2500, 2501, 2501).Client = 2
+		j.want(t, name)
 	}
 }

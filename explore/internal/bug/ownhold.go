@@ -144,8 +144,18 @@ func (x *Failure) precedesParties(c *command) bool {
 }
 
 // mayHaveEndedHold reports whether a release can be the reason of a hold that ended early, if no log shows its effect.
+// A hold that needs renewals may have expired instead. Then only a late or repeated release after a fresh renewal counts.
 func (x *Failure) mayHaveEndedHold(c *command) bool {
-	return c.releases() && !c.Idle && x.is(checker.DoubleGrant, checker.EarlyLoss, checker.RefusedHolder) && x.unrenewed() == nil
+	if !c.releases() || c.Idle || !x.is(checker.DoubleGrant, checker.EarlyLoss, checker.RefusedHolder) {
+		return false
+	}
+	h := x.unrenewed()
+	if h == nil {
+		return true
+	}
+	last := x.lastRenewal(h, nil)
+	followsRenewal := last != nil && last.Ran && !last.Idle && !x.leaseIsOver(h, last.SentAt) && c.ranAfter(last)
+	return followsRenewal && (c.isLate() || x.ranBefore(c))
 }
 
 // writesDuringOtherHold is the rule for a lock whose holders the server's log does not show. Only the test can tell
