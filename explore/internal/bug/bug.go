@@ -62,6 +62,8 @@ type Breach struct {
 	Test Test `json:"test,omitempty"`
 	// OwnerUnseen marks a late release whose trace has no owner values. The client may have reused a value, or not checked it.
 	OwnerUnseen bool `json:"owner_unseen,omitempty"`
+	// LikelyKey names the call that was under way. It is set if Key does not, because another thread may be the sender.
+	LikelyKey string `json:"likely_key,omitempty"`
 	// Unrenewed is set if a client has sent no renewal at all in this schedule.
 	Unrenewed bool `json:"-"`
 }
@@ -132,6 +134,10 @@ func (x *Failure) turn(b breach) int {
 
 func (x *Failure) named(b breach) Breach {
 	named := Breach{Identity: x.identify(b), Rule: b.fact.row().rule, Facts: sentence(b.words), OwnerUnseen: b.ownerUnseen, Unrenewed: b.unrenewed}
+	hasUnsureCall := x.Threaded && b.fact == ignoresOwner && b.step != nil && !b.step.renews
+	if byCall := nameOf(b.call, b.fact); hasUnsureCall && byCall != named.Key {
+		named.LikelyKey = byCall
+	}
 	if b.step != nil {
 		named.Note = b.step.Note
 	}

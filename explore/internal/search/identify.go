@@ -49,7 +49,7 @@ func (s Search) firstUnrefuted(ctx context.Context, job Job, c cause.Cause) (_ b
 	last := len(c.Breaches) - 1
 	for _, suspect := range c.Breaches[:last] {
 		suspect.Test, err = s.test(ctx, job, c, suspect)
-		hasSurerStep := suspect.Test == bug.Unclear && c.Breaches[last].Key == suspect.Key && c.Breaches[last].Test != bug.Unclear
+		hasSurerStep := suspect.Test == bug.Unclear && c.Breaches[last].Name == suspect.Name && c.Breaches[last].Test != bug.Unclear
 		if err != nil || suspect.Test != bug.Refuted && !hasSurerStep {
 			return suspect, err
 		}

@@ -98,7 +98,7 @@ func Merge(shards []*Shard, mixedCommits bool) (*Report, error) {
 		r.join(parts[index], absent)
 	}
 	r.foldDistant()
-	r.foldLateRelease()
+	r.foldSecondNames()
 	r.settleNames()
 	r.nameTwins()
 	for depth := 1; depth < depths; depth++ {

@@ -47,18 +47,23 @@ func (c *Case) absorb(other Case) {
 	c.Triggers = union(c.Triggers, other.Triggers)
 }
 
-// foldLateRelease merges two entries of one bug: a release without an owner check also ends its client's next hold.
-// If the trace shows a reused owner value, release-hits-next-hold stays a separate bug.
-func (r *Report) foldLateRelease() {
-	found := r.Faults()
-	i := slices.IndexFunc(found, func(c Case) bool { return c.Identity().ReleasesAnyHold() })
-	if i < 0 {
-		return
+// isPartOf reports whether a case shows the bug of another, but its own trace lacks the fact that would name it:
+//   - A release without an owner check also ends its client's next hold. Without owner values, that looks like a reused one.
+//   - With threads, a trace does not tell which call has sent a command.
+func (c Case) isPartOf(o Case) bool {
+	if c.OwnerUnseen {
+		return o.Identity().ReleasesAnyHold() && !c.Identity().ReleasesAnyHold()
 	}
-	isLate := func(c Case) bool { return c.OwnerUnseen && !c.Identity().ReleasesAnyHold() }
-	r.Cases = slices.DeleteFunc(r.Cases, isLate)
+	return c.LikelyKey != "" && c.LikelyKey == o.Key && c.Key != o.Key
+}
+
+// foldSecondNames moves each case to the bug of which it is a part.
+func (r *Report) foldSecondNames() {
+	found := r.Faults()
+	r.Cases = slices.DeleteFunc(r.Cases, func(c Case) bool { return slices.ContainsFunc(found, c.isPartOf) })
 	for _, c := range found {
-		if !isLate(c) {
+		i := slices.IndexFunc(found, c.isPartOf)
+		if i < 0 {
 			continue
 		}
 		c.foldedKey = c.Key

@@ -19,13 +19,28 @@ func TestLateReleaseIsPartOfABlindOne(t *testing.T) {
 		var r Report
 		r.Cases = []Case{of("release-hits-next-hold", "a"), of("release-hits-next-hold", "b"), of(c.other, "a")}
 		r.Cases[0].OwnerUnseen, r.Cases[1].OwnerUnseen = c.unseen, c.unseen
-		r.foldLateRelease()
+		r.foldSecondNames()
 		schedules := 0
 		for _, b := range r.Bugs() {
 			schedules += b.Count
 		}
 		if len(r.Bugs()) != c.bugs || schedules != 3 {
 			t.Errorf("%+v: %+v", c, r.Bugs())
+		}
+	}
+}
+
+func TestCommandOfAThreadIsPartOfItsLikelyCall(t *testing.T) {
+	const name, inAcquire = "pexpire-ignores-owner", "acquire-ignores-owner"
+	for likely, want := range map[string]int{inAcquire: 1, "": 2, "release-ignores-owner": 2} {
+		r := Report{Cases: []Case{
+			{Finding: "foreign-extend", Cause: "a", Bug: name, Key: "extend-ignores-owner", LikelyKey: likely},
+			{Finding: "foreign-extend", Cause: "b", Bug: name, Key: inAcquire},
+		}}
+		r.foldSecondNames()
+		r.settleNames()
+		if got := r.Bugs(); len(got) != want {
+			t.Errorf("likely key %q: got %+v, want %d bugs", likely, got, want)
 		}
 	}
 }

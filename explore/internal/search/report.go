@@ -92,6 +92,7 @@ type Case struct {
 	Facts       string   `json:"facts,omitempty"`
 	Test        bug.Test `json:"test,omitempty"`
 	OwnerUnseen bool     `json:"owner_unseen,omitempty"`
+	LikelyKey   string   `json:"likely_key,omitempty"`
 	HarmEvent   int64    `json:"harm_event,omitempty"`
 	// Source is the place of the bug in the user's code, see history.Event.
 	Source string `json:"source,omitempty"`
@@ -119,7 +120,7 @@ type Case struct {
 	RealTime bool              `json:"real_time,omitempty"` // see Report
 	History  []byte            `json:"-"`
 
-	foldedKey string // the key that its schedule alone shows, see foldLateRelease
+	foldedKey string // the key that its schedule alone shows, see foldSecondNames
 }
 
 // name tells the cases of a report apart.

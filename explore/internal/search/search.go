@@ -139,7 +139,7 @@ func (s *search) finish() {
 		}
 	}
 	s.report.foldDistant()
-	s.report.foldLateRelease()
+	s.report.foldSecondNames()
 	s.report.settleNames()
 	s.report.nameTwins()
 	if s.only.kinds != nil && !s.only.met && s.report.ExitCode() != results.ExitUnexpected {
