@@ -161,6 +161,7 @@ func TestUnusualDesigns(t *testing.T) {
 		"a long lease after an ended session":  {postgres, "long-lease", "contention,session-end", time.Second},
 		"a racy extend beside a waiter":        {postgres + "shape=waiting-block renew=transaction", "racy-renew", "long-work,late-reply", time.Second},
 		"a refused transaction":                {redis + "renew=watch shape=block", "ignored-refusal", "long-work,late-request,expire-before-request", time.Second},
+		"an aborted transaction on a list":     {redis + "store=list renew=watch shape=block", "ignored-refusal", "long-work,late-request,late-reply", time.Second},
 		"an owner in a second key":             {redis + "store=two-keys renewer=nobody", "racy-release", "contention,lost-request,expire-before-request", time.Second},
 		"pipelines in a time zone":             {postgres + "store=local-time take=pipeline renew=pipeline", "", "contention,pooler,read-only", time.Second},
 		"a renewal in a function":              {postgres + "renew=function renewer=watchdog", "dying-watchdog", "long-work,read-only", time.Second},

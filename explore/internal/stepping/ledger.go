@@ -95,8 +95,22 @@ func (p *play) runStep(c *connection, m *command) ([]byte, error) {
 	s.Blocked = reply == nil
 	sameData := version != "" && !s.Blocked && version == p.dataVersion(c, m)
 	s.Idle = sameData || !p.dialect.mayHaveChanged(m, reply)
+	c.followTransaction(m, reply)
 	c.unanswered = append(c.unanswered, s)
 	return reply, err
+}
+
+// followTransaction marks the queued steps as idle if their EXEC has changed nothing.
+func (c *connection) followTransaction(m *command, reply []byte) {
+	switch {
+	case string(reply) == "+QUEUED\r\n":
+		c.beforeExec = append(c.beforeExec, m.step)
+	case m.name == "EXEC":
+		for _, s := range c.beforeExec {
+			s.Idle = s.Idle || m.step.Idle
+		}
+		c.beforeExec = nil
+	}
 }
 
 // sameCommand stands for the steps that differ only in StepID.Nth.

@@ -22,6 +22,7 @@ type connection struct {
 	queued     []*command // the commands of that transaction, for the trace
 	multiOurs  bool       // the transaction names the lock
 	unanswered []*Step    // their replies wait
+	beforeExec []*Step    // queued in a transaction
 	hasLock    bool       // its session has kept a transaction or an advisory lock since a grant
 	gone       bool       // the host no longer uses the connection
 	closed     bool
