@@ -62,7 +62,8 @@ type Breach struct {
 	Test Test `json:"test,omitempty"`
 	// OwnerUnseen marks a late release whose trace has no owner values. The client may have reused a value, or not checked it.
 	OwnerUnseen bool `json:"owner_unseen,omitempty"`
-	// LikelyKey names the call that was under way. It is set if Key does not, because another thread may be the sender.
+	// LikelyKey is the key of the bug if the open call has sent the command. With threads, the sender is uncertain,
+	// so Key comes from the name of the command. LikelyKey is empty if the two agree.
 	LikelyKey string `json:"likely_key,omitempty"`
 	// Unrenewed is set if a client has sent no renewal at all in this schedule.
 	Unrenewed bool `json:"-"`

@@ -54,7 +54,7 @@ func (x *Failure) leftByAcquire(c *command) []breach {
 	return left(dropsGrant, "")
 }
 
-// sentAfter returns the first command of a host whose program has ended, or nil. exit may be nil.
+// sentAfter returns the first command that a host has sent after its exit, or nil. exit may be nil.
 func (t *Trace) sentAfter(exit *history.Event) *command {
 	for _, c := range t.commands {
 		// A dead host in a kept process is only cut off. It still sends commands, but they never run.

@@ -39,7 +39,8 @@ func (x *Failure) racedSideWrites() (all []breach) {
 	return all
 }
 
-// cameBetween returns the hold of the finding that began between a write and the read before it, or nil. write may be nil.
+// cameBetween looks for a race: a call reads, a rival takes the lock, and the call then writes.
+// It returns the rival's hold, or nil. write may be nil.
 func (x *Failure) cameBetween(write *command) *hold {
 	if write == nil {
 		return nil

@@ -47,9 +47,9 @@ func (c *Case) absorb(other Case) {
 	c.Triggers = union(c.Triggers, other.Triggers)
 }
 
-// isPartOf reports whether a case shows the bug of another, but its own trace lacks the fact that would name it:
-//   - A release without an owner check also ends its client's next hold. Without owner values, that looks like a reused one.
-//   - With threads, a trace does not tell which call has sent a command.
+// isPartOf reports whether c shows the same bug as o, under another name. That happens in two ways:
+//   - A release without an owner check has removed the next hold of its own client.
+//   - A thread has sent the wrong command, so the trace of c does not show its call.
 func (c Case) isPartOf(o Case) bool {
 	if c.OwnerUnseen {
 		return o.Identity().ReleasesAnyHold() && !c.Identity().ReleasesAnyHold()
