@@ -58,7 +58,7 @@ type Spec struct {
 	How string `yaml:"how,omitempty"`
 	// How long restart-node keeps a server down.
 	Down locks.Duration `yaml:"down,omitempty"`
-	// With restart-node: a member of etcd comes back without its disk. For Redis, set nodes.persistence to none.
+	// With restart-node: a Redis or a member of etcd comes back without its disk.
 	Empty bool `yaml:"empty,omitempty"`
 	// With the fault toxic: latency, bandwidth, slicer, slow_close, timeout, limit_data or reset_peer.
 	Type string `yaml:"type,omitempty"`
@@ -80,12 +80,19 @@ type Spec struct {
 
 	// When the fault starts.
 	From Trigger `yaml:"from"`
+	// With a from such as "after holder read": the fault starts this much later, while the holder goes on.
+	After locks.Duration `yaml:"after,omitempty"`
+	// With such a from: the next step of this holder waits for this time, and until the fault has started.
+	Work locks.Duration `yaml:"work,omitempty"`
 	// When the fault ends.
 	Until Trigger `yaml:"until,omitempty"`
 	// How long the fault lasts. Together with until, the fault ends at whichever comes first.
 	For locks.Duration `yaml:"for,omitempty"`
 	// The longest time to wait for the trigger of until (10s).
 	Most locks.Duration `yaml:"most,omitempty"`
+	// With Sentinels: a crashed master stays down until it is replaced, and the fault ends only when all
+	// replicas follow one master again. Each of these waits lasts at most as long as the key most says.
+	Settle bool `yaml:"settle,omitempty"`
 }
 
 // DefaultMost is the longest duration of a fault if the scenario sets none.

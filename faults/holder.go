@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"lockchaos/cluster"
+	"lockchaos/history"
+	"lockchaos/internal/concurrent"
 )
 
 // Holder stands in the nodes of a Spec for a server that has the lock when the fault starts. In a trigger
@@ -43,10 +45,70 @@ func (s *Schedule) claim(p Point) (claimed []*scheduledFault) {
 	for _, f := range s.turns {
 		if f.spec.From.At == next.At && f.spec.From.Point == next.Point {
 			f.claimed, f.spec.Hosts = true, withHolder(f.spec.Hosts, p.Host)
+			f.metAt = time.Now()
+			close(f.met)
+			if f.spec.Work > 0 {
+				s.working[p.Host] = f
+			}
 			claimed = append(claimed, f)
 		}
 	}
 	return claimed
+}
+
+// startLater starts a fault when its time After has passed since it met a holder.
+func (s *Schedule) startLater(f *scheduledFault) {
+	select {
+	case <-f.met:
+	case <-s.ctx.Done():
+		return
+	}
+	if s.sleep(f.spec.After.D(), f.ended) && s.paceFault(f) {
+		s.start(f)
+	}
+}
+
+// awaitWork delays the step of a holder whose fault has the key work. A watchdog goes on meanwhile.
+func (s *Schedule) awaitWork(ctx context.Context, p Point) error {
+	if p.Do == history.Extend {
+		return nil
+	}
+	s.mu.Lock()
+	f := s.working[p.Host]
+	delete(s.working, p.Host)
+	s.mu.Unlock()
+	if f == nil {
+		return nil
+	}
+	if err := concurrent.Sleep(ctx, f.spec.Work.D()-time.Since(f.metAt)); err != nil {
+		return err
+	}
+	select {
+	case <-f.started:
+	case <-f.ended:
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+	s.pace(p.Host, firstOrderPart+int64(len(s.orders))+f.part)
+	return nil
+}
+
+// healAtHolder ends the faults that last until any holder reaches a point. Reach calls it before claim, so the
+// next fault can meet the same holder.
+func (s *Schedule) healAtHolder(p Point) {
+	p.Host = Holder
+	s.mu.Lock()
+	s.counts[p]++
+	n := s.counts[p]
+	s.mu.Unlock()
+	for _, f := range s.faults {
+		if !waitsFor(&f.spec.Until, p) {
+			continue
+		}
+		if since, begun := s.countSinceStart(f, n); begun && hits(&f.spec.Until, p, since) {
+			s.heal(f, false)
+		}
+	}
 }
 
 // inTurns returns the faults that wait for a holder, in the order of their times.

@@ -139,9 +139,15 @@ func (s *Schedule) start(f *scheduledFault) {
 	s.mu.Unlock()
 	f.state = active
 	close(f.started)
-	if _, heals := f.fault.(Healer); !heals {
+	if !f.heals() && !f.spec.Settle {
 		f.finish()
 	}
+}
+
+// heals reports whether the fault has an end. The fault must have started.
+func (f *scheduledFault) heals() bool {
+	_, heals := f.fault.(Healer)
+	return heals
 }
 
 // refuse ends a fault that conflicts with another. The fault has changed nothing yet.
@@ -167,6 +173,7 @@ func (s *Schedule) heal(f *scheduledFault, missed bool) {
 	if f.state != active {
 		return
 	}
+	s.awaitSuccessor(f)
 	// The fault must end even if the run was cancelled. But after Ctrl-C, the proof gets little time,
 	// because the user is waiting.
 	limit := actionLimit
@@ -193,9 +200,16 @@ func (s *Schedule) heal(f *scheduledFault, missed bool) {
 	case f.queriesServers():
 		go s.cancelIfBlocked(ctx, cancel, f)
 	}
-	proof, err := f.fault.(Healer).Heal(ctx)
+	var proof string
+	var err error
+	if f.heals() {
+		proof, err = f.fault.(Healer).Heal(ctx)
+	}
 	if f.spec.Optional && errors.Is(err, errUnanswered) { // the fault has ended, but another fault hides this
 		proof, err = line(err), nil
+	}
+	if err == nil && f.spec.Settle {
+		proof, err = s.settle(f, proof)
 	}
 	if err != nil {
 		s.log.Add(f.step(history.FaultError, "heal: "+line(f.explained(err, since))))

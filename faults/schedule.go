@@ -47,6 +47,7 @@ type Schedule struct {
 	changed chan struct{}     // closed and replaced when passed changes
 	turns   []*scheduledFault // the faults that wait for a holder and have not ended; see claim
 	began   time.Time
+	working map[string]*scheduledFault // by host: the fault whose key work delays its next step
 	timers  sync.WaitGroup
 	stop    context.CancelFunc
 }
@@ -67,6 +68,8 @@ type scheduledFault struct {
 	// For a fault that waits for a holder: how many have reached its point, and whether one has got it.
 	holders int
 	claimed bool
+	met     chan struct{} // closed when it is claimed
+	metAt   time.Time
 
 	// begun is set when the start has finished. The fault cannot end before that. untilCount is how
 	// often the Until point had been reached by then.
@@ -88,6 +91,7 @@ const (
 // from Run.
 func NewSchedule(log Log, c Controls, specs []Spec, orders []Order) (*Schedule, error) {
 	s := &Schedule{log: log, controls: c, orders: orders, counts: map[Point]int{}, passed: map[Point]int{}, changed: make(chan struct{}), pace: func(string, int64) {}}
+	s.working = map[string]*scheduledFault{}
 	if p, ok := c.(cluster.Pacer); ok {
 		s.pace = p.Pace
 	}
@@ -104,7 +108,7 @@ func NewSchedule(log Log, c Controls, specs []Spec, orders []Order) (*Schedule, 
 		spec.owner = &effectOwner{fmt.Sprintf("%s (%s)", id, spec.Kind), all}
 		s.faults = append(s.faults, &scheduledFault{
 			id: id, spec: spec, kind: kind, acting: make(chan struct{}, 1),
-			started: make(chan struct{}), ended: make(chan struct{}),
+			met: make(chan struct{}), started: make(chan struct{}), ended: make(chan struct{}),
 		})
 		s.faults[i].part = int64(i)
 		if !slices.Contains(spec.Nodes, Holder) && !slices.Contains(spec.Hosts, Holder) { // otherwise aim creates the fault when it starts
@@ -159,6 +163,9 @@ func (s *Schedule) runTimers(f *scheduledFault) {
 		}
 		s.start(f)
 	}
+	if f.spec.After > 0 {
+		s.startLater(f)
+	}
 	select {
 	case <-f.started:
 	case <-f.ended:
@@ -168,6 +175,8 @@ func (s *Schedule) runTimers(f *scheduledFault) {
 	}
 	limit, missed := f.spec.Most.D(), true
 	switch {
+	case f.spec.Settle && !f.heals():
+		limit, missed = 0, false
 	case f.spec.For > 0 && f.spec.Until.Timed:
 		limit, missed = min(f.spec.For.D(), f.spec.Until.At-time.Since(s.began)), false
 	case f.spec.For > 0:
@@ -218,9 +227,15 @@ func (s *Schedule) Reach(ctx context.Context, host string, do history.Do, before
 		if err := s.awaitOrders(ctx, p, n); err != nil {
 			return err
 		}
+		if err := s.awaitWork(ctx, p); err != nil {
+			return err
+		}
 	}
+	s.healAtHolder(p)
 	for _, f := range s.claim(p) {
-		s.start(f)
+		if f.spec.After == 0 {
+			s.start(f)
+		}
 	}
 	for _, f := range s.faults {
 		if hits(&f.spec.From, p, n) {

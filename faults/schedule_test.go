@@ -123,6 +123,17 @@ faults: [{fault: kill-host, hosts: [w1], from: before w2 writes}]`,
 	{"a hold of commands of which none came by names them",
 		`faults: [{fault: hold, hosts: [w1], nodes: [n1], direction: requests, commands: [evalsha, EVAL], from: after w1 read, until: after w1 wrote}]`,
 		[]string{"w1: read 1ms wrote"}},
+	{"a fault in the middle of a hold, whose holder works longer; its watchdog and its rival go on",
+		`faults: [{fault: restart-node, nodes: [n1], from: after holder read, after: 20ms, work: 100ms}]`,
+		[]string{"w1: read 30ms extends extended writes wrote", "w2: 50ms acquires acquired read writes"}},
+	{"a holder whose work is over waits for the start of its fault",
+		`faults: [{fault: restart-node, nodes: [n1], from: after holder read, after: 20ms, work: 5ms}]`,
+		[]string{"w1: read writes wrote"}},
+	{"the step of any holder ends one fault, and the next fault meets that holder",
+		`faults:
+  - {fault: pause-node, nodes: [n2], from: after holder released, until: after holder read}
+  - {fault: restart-node, nodes: [n1], from: at 1ms then after holder read}`,
+		[]string{"w1: released", "w2: 10ms read 1ms wrote"}},
 	{"a reset of links, and then once more with nothing left",
 		`faults:
   - {fault: reset, hosts: [w1], nodes: [n1, n2], from: after w1 read}

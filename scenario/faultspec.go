@@ -8,6 +8,7 @@ import (
 	"lockchaos/cluster"
 	"lockchaos/faults"
 	"lockchaos/history"
+	"lockchaos/locks"
 	"lockchaos/workloads"
 	"lockchaos/workloads/workload"
 )
@@ -32,7 +33,7 @@ func (s *Scenario) validateFault(path string, f faults.Spec) *problem {
 		must(!kind.Failovers || s.failsOver(), path+".fault", "%s needs replicas and Sentinels, but the lock system %s has none", f.Kind, s.Lock.System),
 		must(!kind.Failovers || s.system().Service == "", path+".fault", "%s works only on Redis: use crash-node or partition", f.Kind),
 		validateKeys(path, f, kind),
-		must(!f.Empty || s.system().Elects && !slices.Contains(f.Nodes, cluster.Resource), path+".empty", "only for the members of etcd: Redis restarts empty with persistence none, and each restart of PostgreSQL loses its advisory locks"),
+		must(!f.Empty || s.canEmpty(f.Nodes), path+".empty", "only for the lock servers of Redis and etcd: each restart of PostgreSQL loses its advisory locks"),
 		oneOf(path+".direction", f.Direction, directions),
 		s.validateTimes(path, f, kind),
 		s.validateRoles(path, f, kind),
@@ -41,6 +42,11 @@ func (s *Scenario) validateFault(path string, f faults.Spec) *problem {
 		s.validateStandbyLink(path, f),
 		s.validateServers(path, f, kind),
 	)
+}
+
+func (s *Scenario) canEmpty(nodes []string) bool {
+	sys := s.system()
+	return (sys.Elects || sys.Service == cluster.KindRedis) && !slices.Contains(nodes, cluster.Resource)
 }
 
 // validateServers refuses faults that do not work with the server of a node.
@@ -100,7 +106,10 @@ func (s *Scenario) validateTimes(path string, f faults.Spec, kind faults.Kind) *
 	return first(
 		must(!f.From.IsZero(), path, "%s needs a from: %s", f.Kind, faults.TriggerHelp),
 		s.validateStart(path+".from", f.From),
-		s.validateTrigger(path+".until", f.Until),
+		s.validateEnd(path+".until", f.Until),
+		validateHolderTime(path+".after", f.After, f.From),
+		validateHolderTime(path+".work", f.Work, f.From),
+		must(!f.Settle || s.system().Sentinels > 0, path+".settle", "it needs Sentinels, but the lock %s has none", s.Lock.Name()),
 		must(kind.Heals || !ends, path, "%s has no end: remove until and for", f.Kind),
 		must(!kind.Heals || ends, path, "%s needs an end: add until or for", f.Kind),
 		must(f.For >= 0, path+".for", "%s, expected above 0", f.For),
@@ -110,7 +119,27 @@ func (s *Scenario) validateTimes(path string, f faults.Spec, kind faults.Kind) *
 	)
 }
 
-// validateStart checks the start of a fault. Only a start can wait for a holder.
+// validateHolderTime checks a time that counts from a step of the holder.
+func validateHolderTime(path string, d locks.Duration, from faults.Trigger) *problem {
+	isAfterHolder := from.Point.Host == RoleHolder && !from.Point.Before
+	return first(
+		must(d >= 0, path, "%s, expected above 0", d),
+		must(d == 0 || isAfterHolder, path, `it needs a from such as "after holder read", not %q`, from),
+	)
+}
+
+// validateEnd checks the end of a fault.
+func (s *Scenario) validateEnd(path string, t faults.Trigger) *problem {
+	if t.Point.Host != RoleHolder {
+		return s.validateTrigger(path, t)
+	}
+	return first(
+		must(t.At == 0, path, `%q: an end is a time or a step, such as "after holder read", but not both`, t),
+		s.validateStart(path, t),
+	)
+}
+
+// validateStart checks the start of a fault.
 func (s *Scenario) validateStart(path string, t faults.Trigger) *problem {
 	if t.Point.Host != RoleHolder {
 		return s.validateTrigger(path, t)

@@ -36,6 +36,9 @@ var nodeControls = map[string]func(ctx context.Context, c *local.Cluster, node s
 	doCut: func(ctx context.Context, c *local.Cluster, n string, _ controlArgs) (string, error) {
 		return c.CutPower(ctx, n)
 	},
+	doEmpty: func(ctx context.Context, c *local.Cluster, n string, _ controlArgs) (string, error) {
+		return c.EmptyNode(ctx, n)
+	},
 	doEvict: func(ctx context.Context, c *local.Cluster, n string, _ controlArgs) (string, error) {
 		return c.EvictKeys(ctx, n)
 	},

@@ -70,6 +70,11 @@ func (c *Cluster) CutPower(ctx context.Context, node string) (string, error) {
 	return c.control(ctx, node, doCut, controlArgs{})
 }
 
+// EmptyNode removes the data files of a crashed node.
+func (c *Cluster) EmptyNode(ctx context.Context, node string) (string, error) {
+	return c.control(ctx, node, doEmpty, controlArgs{})
+}
+
 // EvictKeys makes a node evict its keys.
 func (c *Cluster) EvictKeys(ctx context.Context, node string) (string, error) {
 	defer c.Settle(node)

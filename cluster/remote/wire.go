@@ -44,6 +44,7 @@ const (
 	doRate         = "set-clock-rate"
 	doSync         = "sync"
 	doCut          = "cut-power"
+	doEmpty        = "empty"
 	doEvict        = "evict"
 	doFree         = "free-memory"
 	doSlow         = "slow"

@@ -65,6 +65,17 @@ func (c *Cluster) CutPower(_ context.Context, name string) (string, error) {
 	})
 }
 
+// EmptyNode removes the files of a crashed node.
+func (c *Cluster) EmptyNode(_ context.Context, name string) (string, error) {
+	return c.withNode(name, func(s *server) (string, error) {
+		if !s.down {
+			return "", errNodeUp
+		}
+		s.node.LoseDisk()
+		return "its simulated files were removed", nil
+	})
+}
+
 // EvictKeys removes the keys that the policy of a node allows, as if other clients had filled its memory. Keys that are
 // written later stay.
 func (c *Cluster) EvictKeys(_ context.Context, name string) (string, error) {

@@ -208,6 +208,18 @@ func (n *Node) Restart(ctx context.Context) (string, error) {
 	})
 }
 
+// Empty removes the append-only files and the snapshot of a crashed node. A replica has a snapshot from its last
+// full sync, also without persistence.
+func (n *Node) Empty() (string, error) {
+	return n.Control(func() (string, error) {
+		var err error
+		for _, name := range []string{"appendonlydir", "appendonly.aof", "dump.rdb"} {
+			err = errors.Join(err, os.RemoveAll(filepath.Join(n.dir, name)))
+		}
+		return "its data files were removed", err
+	})
+}
+
 // halted reports whether the process of the node is stopped, as after a pause.
 func (n *Node) halted() bool {
 	n.Mu.Lock()

@@ -165,6 +165,15 @@ func (n *Node) PowerLoss() (lost int) {
 	return lost
 }
 
+// LoseDisk is a Crash that also loses the append-only file.
+func (n *Node) LoseDisk() {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	n.crash()
+	n.keys = map[string]*entry{}
+	n.undo = undo{}
+}
+
 // Start starts a node that is down, under a new run id. On a node that is up
 // it does nothing.
 func (n *Node) Start() {
