@@ -11,6 +11,7 @@ import (
 	"slices"
 	"time"
 
+	"lockchaos/internal/column"
 	"lockchaos/internal/input"
 	"lockchaos/results"
 	"lockchaos/runner"
@@ -18,7 +19,6 @@ import (
 	"lockchaos/versus/hammer/internal/answer"
 	"lockchaos/versus/hammer/internal/tally"
 	"lockchaos/versus/internal/plan"
-	"lockchaos/versus/internal/table"
 	"lockchaos/workloads"
 	"lockchaos/workloads/workload"
 )
@@ -36,7 +36,7 @@ type Call struct {
 	guards   []string
 	kinds    []*plan.Kind
 	times    plan.Times
-	columns  []*table.Lock
+	columns  []*column.Column
 	subjects []*subject
 	samples  []*scenario.Scenario // see Batch
 }
@@ -60,7 +60,7 @@ func Plan(o Options) (*Call, error) {
 	s.For = cmp.Or(s.For, c.roundLength())
 	c.result = &tally.Result{Version: tally.Version, Command: o.Command, World: o.World, Started: time.Now(), Settings: s}
 	for _, l := range c.columns {
-		if err := c.addSubject(&subject{Lock: l}, o); err != nil {
+		if err := c.addSubject(&subject{Column: l}, o); err != nil {
 			return nil, err
 		}
 	}
@@ -83,7 +83,7 @@ func (c *Call) addSubject(l *subject, o Options) error {
 	if err := c.setRows(l, l.Fenced || l.isExternal()); err != nil { // Run finds out whether an external lock has tokens
 		return err
 	}
-	s, err := c.scenario(l.Lock, withoutFaults, round{}, l.guards())
+	s, err := c.scenario(l.Column, withoutFaults, round{}, l.guards())
 	if err != nil {
 		return err
 	}
@@ -93,7 +93,7 @@ func (c *Call) addSubject(l *subject, o Options) error {
 	c.samples = append(c.samples, s)
 	for _, k := range c.kinds {
 		one := round{faults: []plan.Fault{{Kind: k, Size: c.times.TTL}}}
-		if s, err := c.scenario(l.Lock, k.Name, one, l.guards()[:1]); err == nil { // otherwise its servers lack this fault
+		if s, err := c.scenario(l.Column, k.Name, one, l.guards()[:1]); err == nil { // otherwise its servers lack this fault
 			c.samples = append(c.samples, s)
 		}
 	}

@@ -9,13 +9,13 @@ import (
 	"time"
 
 	"lockchaos/cluster"
+	"lockchaos/internal/column"
 	"lockchaos/internal/input"
 	"lockchaos/internal/nearest"
 	"lockchaos/runner"
 	"lockchaos/scenario"
 	"lockchaos/versus/hammer/internal/tally"
 	"lockchaos/versus/internal/plan"
-	"lockchaos/versus/internal/table"
 	"lockchaos/workloads"
 	"lockchaos/workloads/workload"
 )
@@ -131,8 +131,8 @@ func (o Options) checkGuards(w workload.Workload) error {
 }
 
 // columns reads the locks. If the user gave no lease, it takes the shortest one that each of them can give.
-func (o Options) columns(s *tally.Settings) ([]*table.Lock, error) {
-	all, err := table.Columns(o.Locks, s.TTL)
+func (o Options) columns(s *tally.Settings) ([]*column.Column, error) {
+	all, err := column.Parse(o.Locks, column.Settings{TTL: s.TTL})
 	if err != nil {
 		return nil, err
 	}
@@ -146,12 +146,12 @@ func (o Options) columns(s *tally.Settings) ([]*table.Lock, error) {
 	if s.LeastWork >= s.TTL {
 		return nil, input.BadValue("work", "%s: expected less than the lease of %s. A worker that checks its lease would never write", o.Work, s.TTL)
 	}
-	return table.Columns(o.Locks, s.TTL)
+	return column.Parse(o.Locks, column.Settings{TTL: s.TTL})
 }
 
 // shortestLease returns the lease to which the servers raise a shorter one. For etcd, that is one and a half
 // election timeouts, in whole seconds.
-func shortestLease(l *table.Lock) time.Duration {
+func shortestLease(l *column.Column) time.Duration {
 	if !l.Scenario().Lock.Topology().Elects {
 		return 0
 	}
@@ -160,7 +160,7 @@ func shortestLease(l *table.Lock) time.Duration {
 
 // failoverTime returns how long the slowest of the locks needs to replace a server, and to let one return. With the
 // default servers, it is the same for any choice of locks.
-func failoverTime(all []*table.Lock) time.Duration {
+func failoverTime(all []*column.Column) time.Duration {
 	const election = 2 * time.Second
 	longest := cluster.DefaultDownAfter + election
 	for _, l := range all {
@@ -173,7 +173,7 @@ func failoverTime(all []*table.Lock) time.Duration {
 }
 
 // nameOf returns the name of a lock in the answer.
-func nameOf(l *table.Lock, label string) string {
+func nameOf(l *column.Column, label string) string {
 	names := map[string]string{"single": "one Redis", "sentinel": "Sentinel", "redlock": fmt.Sprintf("Redlock (%d)", l.Servers)}
 	return cmp.Or(names[label], label)
 }

@@ -121,7 +121,7 @@ func (c *Call) findTokens(ctx context.Context, batch runner.Batch) error {
 }
 
 func (c *Call) tryOut(ctx context.Context, batch runner.Batch, l *subject) (*history.History, error) {
-	s, err := c.scenario(l.Lock, withoutFaults, round{}, []string{workload.None})
+	s, err := c.scenario(l.Column, withoutFaults, round{}, []string{workload.None})
 	if err != nil {
 		return nil, err
 	}
@@ -155,7 +155,7 @@ func (c *Call) runRound(ctx context.Context, batch runner.Batch, r round, meter 
 	var keys []results.Key
 	batch.Scenarios, batch.Trials, batch.Progress = nil, r.number, runner.NoProgress{}
 	for _, l := range c.subjects {
-		s, err := c.scenario(l.Lock, "hammer", r, l.guards())
+		s, err := c.scenario(l.Column, "hammer", r, l.guards())
 		if err != nil {
 			return err
 		}

@@ -11,18 +11,18 @@ import (
 
 	"lockchaos/checker"
 	"lockchaos/history"
+	"lockchaos/internal/column"
 	"lockchaos/internal/input"
 	"lockchaos/locks"
 	"lockchaos/scenario"
 	"lockchaos/versus/hammer/internal/tally"
 	"lockchaos/versus/internal/plan"
-	"lockchaos/versus/internal/table"
 	"lockchaos/workloads/workload"
 )
 
 // subject is one lock, with a row for each of its guards.
 type subject struct {
-	*table.Lock
+	*column.Column
 	rows []*tally.Row
 }
 
@@ -68,7 +68,7 @@ func (c *Call) rounds(yield func(round) bool) {
 }
 
 // scenario returns a round for one lock, as a file would give it.
-func (c *Call) scenario(l *table.Lock, name string, r round, guards []string) (*scenario.Scenario, error) {
+func (c *Call) scenario(l *column.Column, name string, r round, guards []string) (*scenario.Scenario, error) {
 	set, s := c.result.Settings, l.Scenario()
 	s.Name, s.About = l.Name+"/"+name, "workers hammer the resource under one plan of faults"
 	allowSlowTries(&s.Lock)
@@ -173,7 +173,7 @@ func (c *Call) setRows(l *subject, hasTokens bool) error {
 			label = ""
 		}
 		l.rows = append(l.rows, &tally.Row{
-			Lock: nameOf(l.Lock, l.Label()), Series: l.LastingLabel(c.columns), Guard: guard, Label: cmp.Or(label, guard),
+			Lock: nameOf(l.Column, l.Label()), Series: l.LastingLabel(c.columns), Guard: guard, Label: cmp.Or(label, guard),
 			Guarded: protects(form), AddedToken: fenced && l.AddedToken,
 		})
 	}

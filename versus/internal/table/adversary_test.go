@@ -104,7 +104,7 @@ func (a attack) draw(table *Table, l *Lock, seed int64) *draft {
 	free := plan.Free{Rand: rand.New(rand.NewPCG(uint64(seed), 0)), Times: plan.Times{TTL: ttl, Failover: l.Setup.DownAfter + 3*time.Second}}
 	d.Hosts = 2 + free.Rand.IntN(2)
 	free.Hosts, free.Servers = d.HostNames(), d.DataNodes()
-	if l.system.Sentinels > 0 {
+	if l.System.Sentinels > 0 {
 		free.Sentinels = d.without(free.Servers...)
 		if i := free.Rand.IntN(len(free.Servers)); i > 0 {
 			d.Nodes.Prefer = free.Servers[i]
@@ -131,7 +131,7 @@ func (a attack) draw(table *Table, l *Lock, seed int64) *draft {
 		}
 		f := free.Fault(kind)
 		if name == "cut-replication" {
-			f.Nodes = free.Servers[1+free.Rand.IntN(l.system.Replicas):]
+			f.Nodes = free.Servers[1+free.Rand.IntN(l.System.Replicas):]
 		}
 		if len(a.kinds) > 1 { // faults that wait for a holder would take turns
 			f.From = faults.At(f.From.At)
@@ -188,7 +188,7 @@ func TestAdversaryBreaksNoNo(t *testing.T) {
 		if x.lock == x.column && choice.IntN(4) == 0 {
 			s := Defaults()
 			s.TTL = time.Duration(1+choice.IntN(15)) * time.Second
-			if x.lock, err = newLock(x.column.text, s); err != nil {
+			if x.lock, err = newLock(x.column.Text, s); err != nil {
 				t.Fatal(err)
 			}
 		}

@@ -19,7 +19,7 @@ const NeverGranted Answer = "never-granted"
 
 // hasCluster reports whether a lock of the table uses a Redis Cluster.
 func (t *Table) hasCluster() bool {
-	return slices.ContainsFunc(t.Locks, func(l *Lock) bool { return l.system.Sharded })
+	return slices.ContainsFunc(t.Locks, func(l *Lock) bool { return l.System.Sharded })
 }
 
 // addClusterRows adds the rows that only a Redis Cluster has, if the table has one.
@@ -40,7 +40,7 @@ func clusterRows() []*Row {
 }
 
 func (d *draft) needsCluster() {
-	if !d.lock.system.Sharded {
+	if !d.lock.System.Sharded {
 		d.skip = &Skip{"no cluster", "this lock does not use a Redis Cluster", true}
 	}
 }

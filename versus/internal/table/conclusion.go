@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"lockchaos/internal/column"
 )
 
 // Conclude derives the tables and the sentences from the cells. It claims nothing from a cell without an answer.
@@ -97,7 +99,7 @@ func (t *Table) refusals() string {
 
 // hardenedTwin returns the hardened column of a plain one, or nil.
 func (t *Table) hardenedTwin(l *Lock) *Lock {
-	wanted := strings.TrimPrefix(l.Variant+":"+hardened, plain+":")
+	wanted := strings.TrimPrefix(l.Variant+":"+column.Hardened, column.Plain+":")
 	for _, o := range t.Locks {
 		if o.Head == l.Head && o.Variant == wanted {
 			return o

@@ -48,10 +48,10 @@ func (t *Table) Measure(ctx context.Context, w runner.World, undisturbed func(fu
 		}
 		var own, withToken []runner.Loop
 		var err error
-		calm := undisturbed(func() { own, err = t.measure(ctx, w, l, l.own) })
+		calm := undisturbed(func() { own, err = t.measure(ctx, w, l, l.OwnOptions) })
 		if calm && err == nil && l.AddedToken {
-			options := l.own
-			options.Token = l.lock.Token
+			options := l.OwnOptions
+			options.Token = l.Lock.Token
 			calm = undisturbed(func() { withToken, err = t.measure(ctx, w, l, options) })
 		}
 		switch {
@@ -101,7 +101,7 @@ func (t *Table) measure(ctx context.Context, w runner.World, l *Lock, o locks.Op
 		return nil, err
 	}
 	each := loopTime
-	if l.external() { // its runtime may compile the code while it runs
+	if l.External() { // its runtime may compile the code while it runs
 		each *= 3
 	}
 	return runner.Run{Name: s.Name, World: t.World, Scenario: s}.Loops(ctx, w, each, loops)

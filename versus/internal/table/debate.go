@@ -13,7 +13,7 @@ const (
 
 // Debate returns the objections, if a column uses Redlock. They name rows and predict no result.
 func (t *Table) Debate() []Objection {
-	if !slices.ContainsFunc(t.Locks, func(l *Lock) bool { return l.system.Quorum() > 1 }) {
+	if !slices.ContainsFunc(t.Locks, func(l *Lock) bool { return l.System.Quorum() > 1 }) {
 		return nil
 	}
 	return []Objection{

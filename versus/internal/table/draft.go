@@ -94,7 +94,7 @@ func (t *Table) worst(r *Row, column *Lock, w *way) *draft {
 	s, race := l.settings, t.workload.Race
 	d.Workload.Kind, d.Guards = t.workload.Name, nil
 	for _, g := range t.Guards {
-		if !g.Tokens || l.Fenced || l.external() { // only its runs show whether an external lock has tokens
+		if !g.Tokens || l.Fenced || l.External() { // only its runs show whether an external lock has tokens
 			d.Guards = append(d.Guards, g.Name)
 		}
 	}
@@ -115,7 +115,7 @@ func (t *Table) worst(r *Row, column *Lock, w *way) *draft {
 		d.pickRace()
 	}
 	d.pickHolder()
-	sameOrder := l != column && l.system.Replicas == 0 // without a failover, a longer lease reorders no commands
+	sameOrder := l != column && l.System.Replicas == 0 // without a failover, a longer lease reorders no commands
 	w.narrow = w.narrow || sameOrder || s.TTL < column.settings.TTL
 	if !r.hasMoment && d.racer == "" && !sameOrder {
 		d.pickMoment()

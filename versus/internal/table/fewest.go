@@ -21,17 +21,17 @@ type Fewest struct {
 
 // hasSchedules reports whether a lock is built in, on independent nodes, and without settings.
 func (l *Lock) hasSchedules() bool {
-	return !l.external() && l.system.Service == "" && l.system.Replicas == 0 && !l.changed
+	return !l.External() && l.System.Service == "" && l.System.Replicas == 0 && !l.Changed
 }
 
 // fewest searches the schedules of a lock that has them. It returns nil if the search proves nothing.
 func (l *Lock) fewest(bubble func(func())) (*Fewest, error) {
 	var options map[string]any
-	if l.system.Redsync {
+	if l.System.Redsync {
 		options = map[string]any{"tries": 1} // as in the table
 	}
 	way, proved, err := explore.TwoHolders(context.Background(),
-		explore.Options{Lock: l.lock.System, Settings: options, Depth: fewestDepth, Place: explore.Place{Bubble: bubble}}, max(1, l.system.Nodes/2))
+		explore.Options{Lock: l.Lock.System, Settings: options, Depth: fewestDepth, Place: explore.Place{Bubble: bubble}}, max(1, l.System.Nodes/2))
 	if !proved {
 		return nil, err
 	}

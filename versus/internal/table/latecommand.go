@@ -39,7 +39,7 @@ func (d *draft) outliveItsCall(f faults.Spec) {
 	noRead := faults.Spec{Kind: "partition", Hosts: []string{last}, Nodes: []string{cluster.Resource}, For: locks.Duration(d.settings.margin())}
 	d.add(noRead, faults.On(before(last, history.Read, d.earlier)))
 	options := []string{"the release of the last holder is late"}
-	if d.lock.system.Service == "" {
+	if d.lock.System.Service == "" {
 		for _, command := range lockCommands {
 			options = append(options, "the "+command+" of a refused try arrives after the next try")
 		}

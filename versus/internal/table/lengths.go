@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"lockchaos/faults"
+	"lockchaos/internal/column"
 	"lockchaos/locks"
 )
 
@@ -22,23 +23,25 @@ func stepsFrom(begins time.Duration) (all []time.Duration) {
 
 // failoverSteps returns times during the failover that a silent master causes.
 func (d *draft) failoverSteps() []time.Duration {
-	if d.lock.system.Sentinels == 0 {
+	if d.lock.System.Sentinels == 0 {
 		return nil
 	}
 	return stepsFrom(d.settings.DownAfter)
 }
 
 // replicaLag is how long a master counts a silent replica for min-replicas-to-write.
-func (s Setup) replicaLag() time.Duration { return time.Duration(max(1, s.MaxLag)+1) * time.Second }
+func (l *Lock) replicaLag() time.Duration {
+	return time.Duration(max(1, l.Setup.MaxLag)+1) * time.Second
+}
 
 // timeouts returns the times after which the servers or the client of a column act otherwise, without the failover.
 func (l *Lock) timeouts() []time.Duration {
-	all := []time.Duration{l.settings.TTL, cmp.Or(l.lock.ReadTimeout, locks.DefaultReadTimeout).D()}
-	if l.lock.AcquireTimeout > 0 {
-		all = append(all, l.lock.AcquireTimeout.D())
+	all := []time.Duration{l.settings.TTL, cmp.Or(l.Lock.ReadTimeout, locks.DefaultReadTimeout).D()}
+	if l.Lock.AcquireTimeout > 0 {
+		all = append(all, l.Lock.AcquireTimeout.D())
 	}
 	if l.Setup.MinReplicas > 0 {
-		all = append(all, min(l.Setup.replicaLag(), l.settings.lasts()))
+		all = append(all, min(l.replicaLag(), l.settings.lasts()))
 	}
 	return all
 }
@@ -91,7 +94,7 @@ func (d *draft) pickLengthOf(lengths []time.Duration) bool {
 func (d *draft) pickPhase(least time.Duration) {
 	const step = 200 * time.Millisecond
 	needsReplica := d.lock.Setup.MinReplicas > 0 || d.Lock.Wait > 0
-	returnsInFailover := d.lock.system.Sentinels > 0 && least < d.settings.DownAfter+failoverTime
+	returnsInFailover := d.lock.System.Sentinels > 0 && least < d.settings.DownAfter+column.FailoverTime
 	var phases []time.Duration
 	if needsReplica && returnsInFailover && d.way.moment == justBeforeAcquire {
 		phases = []time.Duration{step, 2 * step, 3 * step, 4 * step}

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	"lockchaos/internal/redisconf"
 	"lockchaos/scenario"
-	"lockchaos/versus/internal/redisconf"
 )
 
 // This file words the remedies of the cells.
@@ -15,11 +15,11 @@ import (
 func (l *Lock) lineOf(setting string) string {
 	name, value, _ := strings.Cut(setting, "=")
 	price := ""
-	if value == fmt.Sprint(l.replicasEach()) {
+	if value == fmt.Sprint(l.ReplicasEach()) {
 		price = " (no lock while a replica is down)"
 	}
 	switch {
-	case name == "restart_delay" && l.system.Sentinels > 0:
+	case name == "restart_delay" && l.System.Sentinels > 0:
 		return fmt.Sprintf("restart a server only after a TTL and a failover (here %s)", l.Setup.RestartDelay)
 	case name == "restart_delay":
 		return fmt.Sprintf("restart a server only after a TTL (here %s)", l.Setup.RestartDelay)

@@ -4,64 +4,26 @@ import (
 	"slices"
 	"time"
 
-	"lockchaos/cluster"
 	"lockchaos/faults"
 	"lockchaos/locks"
 	"lockchaos/scenario"
 )
 
-// This file has the settings and the faults of etcd and PostgreSQL. Their n1 leads at the start.
+// This file has the faults of etcd and PostgreSQL. Their n1 leads at the start.
 
 // elects reports whether the servers are another service that elects a leader. Only Redis has a persistence.
-func (l *Lock) elects() bool { return l.Machines > 1 && l.Setup.Persistence == "" && !l.hasStandby() }
-
-func (l *Lock) hasStandby() bool { return l.Options["standby"] == true }
+func (l *Lock) elects() bool { return l.Machines > 1 && l.Setup.Persistence == "" && !l.HasStandby() }
 
 // hasMembers reports whether faults can act between the servers of etcd or PostgreSQL.
-func (l *Lock) hasMembers() bool { return l.system.Elects || l.hasStandby() }
-
-func (l *Lock) isPostgres() bool { return l.system.Service == cluster.KindPostgres }
+func (l *Lock) hasMembers() bool { return l.System.Elects || l.HasStandby() }
 
 // lostRequest is how long a client may wait for a request that was lost in an election. A fault must last
 // longer. Otherwise the table would wrongly say "till fixed".
 const lostRequest = 8 * time.Second
 
-// electionTimeout is the default of etcd. The longer down-after of a Sentinel would also lengthen its leases.
-const electionTimeout = time.Second
-
-// requestTimeout leaves time for another try within a lease. etcdctl waits 5 s.
-func (s Settings) requestTimeout() string {
-	return min(5*time.Second, s.TTL/3).Round(time.Millisecond).String()
-}
-
-// advised returns the options that the documentation of the lock asks for.
-func (l *Lock) advised() map[string]any {
-	switch {
-	case l.system.Elects: // gRPC sends keepalives at most each 10 s
-		return map[string]any{"request_timeout": l.settings.requestTimeout(), "keepalive": "20s"}
-	case l.isPostgres() && l.hardened:
-		return map[string]any{"request_timeout": l.settings.requestTimeout(), "keepalive": max(locks.Duration(l.settings.TTL), locks.MinKeepAlive).String()}
-	}
-	return nil
-}
-
-// sessionSafeguards describes the settings of etcd or PostgreSQL.
-func (l *Lock) sessionSafeguards() (all []string) {
-	if l.hasStandby() && l.Setup.MinReplicas > 0 {
-		all = append(all, "synchronous standby")
-	}
-	if silence, ok := l.Options["keepalive"].(string); ok {
-		all = append(all, "keepalives give up after "+silence)
-	}
-	if limit, ok := l.Options["request_timeout"].(string); ok {
-		all = append(all, "request timeout "+limit)
-	}
-	return all
-}
-
 // pickServer returns the server that a fault hits.
 func (d *draft) pickServer() string {
-	if d.lock.system.Elects && d.way.also("a follower is hit") {
+	if d.lock.System.Elects && d.way.also("a follower is hit") {
 		return d.follower()
 	}
 	return scenario.RoleHolder
@@ -82,7 +44,7 @@ func (d *draft) cutBetween(hosts, nodes, otherHosts, otherNodes []string, from, 
 
 // outlastFault makes the work of w1 as long as the fault, if its client renews its session by itself.
 func (d *draft) outlastFault() {
-	if d.stepped && d.lock.system.Elects {
+	if d.stepped && d.lock.System.Elects {
 		d.hold = max(d.hold, d.settings.lasts())
 	}
 }
@@ -125,7 +87,7 @@ func (d *draft) membersLag(until faults.Trigger) {
 // memberHangs stops the server through which w1 renews its session.
 func memberHangs(d *draft) {
 	server := d.pickSilent()
-	if d.lock.system.Elects {
+	if d.lock.System.Elects {
 		d.renewThrough(server)
 	}
 	d.lasting(on("pause-node", server), d.stopping, d.unlessReplaced(w1Releases))

@@ -27,7 +27,7 @@ func (s Settings) margin() time.Duration { return min(100*time.Millisecond, s.TT
 // pickRace lets another client ask just before w1. Its requests reach only a minority in time, so w1 gets a bare
 // majority without any fault.
 func (d *draft) pickRace() {
-	if d.lock.system.Quorum() == 1 || d.Hosts == scenario.MaxHosts || !d.way.also(inARace.Words) {
+	if d.lock.System.Quorum() == 1 || d.Hosts == scenario.MaxHosts || !d.way.also(inARace.Words) {
 		return
 	}
 	if d.condition == nil {

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"lockchaos/cluster"
+	"lockchaos/internal/column"
 	"lockchaos/report/clean"
 	"lockchaos/scenario"
 )
@@ -37,7 +38,7 @@ func (t *Table) Columns() []string { return append(t.setups(), t.caveats()...) }
 // setups names the servers and the safeguards of the columns.
 func (t *Table) setups() []string {
 	all := []string{t.serversLegend()}
-	who, what := clauses(t.Locks, func(l *Lock) string { return strings.Join(l.safeguards(), ", ") })
+	who, what := clauses(t.Locks, func(l *Lock) string { return strings.Join(l.Safeguards(), ", ") })
 	for i := range who {
 		all = append(all, who[i]+": "+what[i])
 	}
@@ -55,8 +56,8 @@ func (t *Table) serversLegend() string {
 			servers = append(servers, text)
 		}
 	}
-	if slices.ContainsFunc(t.Locks, func(l *Lock) bool { return l.Variant == plain && l.safeguards() == nil }) {
-		servers = append(servers, plain+": no safeguard")
+	if slices.ContainsFunc(t.Locks, func(l *Lock) bool { return l.Variant == column.Plain && l.Safeguards() == nil }) {
+		servers = append(servers, column.Plain+": no safeguard")
 	}
 	return strings.Join(servers, "; ")
 }
@@ -84,7 +85,7 @@ func (t *Table) ownSettings(rest string) (all []string) {
 	}
 	for _, l := range t.Locks {
 		taken := l.SettingsTaken()
-		if isOwn := !slices.Contains([]string{"", plain, hardened}, l.Variant); isOwn {
+		if isOwn := !slices.Contains([]string{"", column.Plain, column.Hardened}, l.Variant); isOwn {
 			all = append(all, taken...)
 		} else if taken != nil {
 			ours = append(ours, l)
@@ -221,7 +222,7 @@ func (t *Table) about(concerns func(*Lock) bool, text string) []string {
 	return []string{list(labels, "and") + ": " + text}
 }
 
-func hasSentinels(l *Lock) bool { return l.system.Sentinels > 0 }
+func hasSentinels(l *Lock) bool { return l.System.Sentinels > 0 }
 
 // shortcuts names the settings that are shorter than in production.
 func (t *Table) shortcuts() []string {
@@ -233,13 +234,13 @@ func (t *Table) shortcuts() []string {
 		t.about(func(l *Lock) bool { return hasSentinels(l) && l.Theirs == nil && l.Setup.DownAfter < usualDownAfter },
 			fmt.Sprintf("down-after is shorter than its default of %s. The outage of a failover grows with it: set --down-after.", usualDownAfter)),
 		t.about(hasSentinels, "the Sentinels poll faster than by default, their failover-timeout is 2s instead of 3m, and their first election succeeds."),
-		t.about(func(l *Lock) bool { return l.elects() && !l.system.Elects },
+		t.about(func(l *Lock) bool { return l.elects() && !l.System.Elects },
 			"the servers' timeouts are set for short runs. The client has its default timeouts, so it may wait for a hung member."),
-		t.about(func(l *Lock) bool { return l.system.Elects },
+		t.about(func(l *Lock) bool { return l.System.Elects },
 			"the election timeout is its default of 1s, unless the column sets down_after. A fault hits the leader, and in a further try a follower. The client knows all members, and ends its session if a request gets no answer."),
-		t.about(func(l *Lock) bool { return l.system.Elects },
+		t.about(func(l *Lock) bool { return l.System.Elects },
 			"the cost with several clients is that of TryLock. Each try writes a key, and loses against any older key, also that of another loser. Lock waits in a queue instead."),
-		t.about((*Lock).hasStandby, "PostgreSQL has no failover of its own. Here the standby is promoted when it has not reached the primary for down-after. The old primary becomes read-only when it is back."),
+		t.about((*Lock).HasStandby, "PostgreSQL has no failover of its own. Here the standby is promoted when it has not reached the primary for down-after. The old primary becomes read-only when it is back."),
 		t.about((*Lock).elects, "no round trip is added between the members, so an acquire on a real network costs one more."),
 		t.about(func(l *Lock) bool { return l.Setup.Persistence == "always" }, "the cost of appendfsync always is that of the disk under TMPDIR. Yours may be much slower."),
 	)
@@ -253,19 +254,19 @@ func (t *Table) reach() []string {
 			fmt.Sprintf("\"No\" holds for the tries that were made, and is no proof. A holder without renewals keeps the lock for up to %s, 90 %% of its lease.", s.hold()),
 			fmt.Sprintf("Outages use %s of work on a counter. A lasting fault is repaired after a lease and a failover would be over. A delayed request can then still take the lock for a client that has given up. In a split network, grants on either side count.", s.Work),
 		},
-		t.about(func(l *Lock) bool { return l.canHarden() && l.safeguards() == nil && t.hardenedTwin(l) == nil },
-			"the servers ran without their documented safeguards. Add :"+hardened+" to a lock to try them."),
-		t.about(func(l *Lock) bool { return l.system.Quorum() > 1 },
+		t.about(func(l *Lock) bool { return l.CanHarden() && l.Safeguards() == nil && t.hardenedTwin(l) == nil },
+			"the servers ran without their documented safeguards. Add :"+column.Hardened+" to a lock to try them."),
+		t.about(func(l *Lock) bool { return l.System.Quorum() > 1 },
 			"a race needs no fault. If two clients ask at once, the winner may have just enough servers, such as three of five, and one server that loses the lock is then enough."),
-		t.about(func(l *Lock) bool { return l.lock.FailFast }, "redsync runs with fail_fast and context_timeout under faults. With its defaults, one hung node stalls every call."),
+		t.about(func(l *Lock) bool { return l.Lock.FailFast }, "redsync runs with fail_fast and context_timeout under faults. With its defaults, one hung node stalls every call."),
 		t.about(hasSentinels, "a master that wakes in the middle of its failover may still have a replica, which confirms a lock that its successor lacks."),
-		t.about(func(l *Lock) bool { return l.lock.Wait > 0 },
+		t.about(func(l *Lock) bool { return l.Lock.Wait > 0 },
 			"WAIT is no consensus: the lock is lost if Sentinel promotes a replica that did not answer it. See the scenario sentinel/wait-one."),
-		t.about(func(l *Lock) bool { return l.lock.Wait > 0 && !l.lock.WaitOnExtend }, "only the acquire waits for a replica, not a renewal: add wait_on_extend=true."),
-		t.about(func(l *Lock) bool { return l.hardened && l.lock.AcquireTimeout > 0 }, "an acquire has a timeout. If it waited for the failover, it would take a lock whose lease is over."),
-		t.about((*Lock).hasStandby, "advisory locks are only in the memory of the primary, so each failover loses them. A synchronous standby does not change that."),
-		t.about((*Lock).isPostgres, "the lock lasts as long as its connection. During long work, the holder tests this connection three times in each TTL."),
-		t.about(func(l *Lock) bool { return l.Setup.MinReplicas > 0 && !l.hasStandby() },
+		t.about(func(l *Lock) bool { return l.Lock.Wait > 0 && !l.Lock.WaitOnExtend }, "only the acquire waits for a replica, not a renewal: add wait_on_extend=true."),
+		t.about(func(l *Lock) bool { return l.Hardened && l.Lock.AcquireTimeout > 0 }, "an acquire has a timeout. If it waited for the failover, it would take a lock whose lease is over."),
+		t.about((*Lock).HasStandby, "advisory locks are only in the memory of the primary, so each failover loses them. A synchronous standby does not change that."),
+		t.about((*Lock).IsPostgres, "the lock lasts as long as its connection. During long work, the holder tests this connection three times in each TTL."),
+		t.about(func(l *Lock) bool { return l.Setup.MinReplicas > 0 && !l.HasStandby() },
 			"a master that is cut off accepts writes for min-replicas-max-lag, and up to 2 s more. Without WAIT, a lock from that time can outlast the failover."),
 		t.about(func(l *Lock) bool { return l.Setup.RestartDelay > 0 }, "Redis has no setting for the delayed restart. Whatever starts the server must wait, with a correct clock."),
 	)
@@ -283,4 +284,15 @@ func (t *Table) Versions() string {
 		all = append(all, parts[min(2, len(parts)-1)]+" "+m.Modules[module])
 	}
 	return fmt.Sprintf("%s. %s on %s, %d processors, %s.", strings.Join(all, ", "), strings.TrimSpace("lockchaos "+m.Commit), m.OS, m.CPUs, t.Started.Format(time.DateOnly))
+}
+
+// SettingsTaken names the settings of a user's Redis, and each other one that is no default of Redis or of the client.
+func (t *Table) SettingsTaken() (all []string) {
+	if t.WhySimulated != "" {
+		all = append(all, t.WhySimulated)
+	}
+	for _, l := range t.Locks {
+		all = append(all, l.SettingsTaken()...)
+	}
+	return all
 }

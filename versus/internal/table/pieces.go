@@ -42,7 +42,7 @@ func (t *Table) pieces(bubble func(func())) (all []piece) {
 		if !t.isSimulated(l) {
 			continue
 		}
-		needsMajority := l.system.Quorum() > 1
+		needsMajority := l.System.Quorum() > 1
 		if l.hasSchedules() {
 			all = append(all, piece{weightIf(needsMajority, fewestWeight), func() ([]Sample, error) {
 				fewest, err := l.fewest(bubble)

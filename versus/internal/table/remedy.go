@@ -5,12 +5,12 @@ import (
 	"iter"
 	"reflect"
 	"slices"
-	"strings"
 
 	"lockchaos/cluster"
+	"lockchaos/internal/column"
+	"lockchaos/internal/redisconf"
 	"lockchaos/runner"
 	"lockchaos/scenario"
-	"lockchaos/versus/internal/redisconf"
 	"lockchaos/workloads/workload"
 )
 
@@ -39,47 +39,30 @@ func (l *Lock) changes(r *Row) (all []change) {
 			all = append(all, settings)
 		}
 	}
-	s, hasSentinels := l.Setup, l.system.Sentinels > 0
+	s, hasSentinels := l.Setup, l.System.Sentinels > 0
 	add(!s.NoEviction, redisconf.Policy+"=noeviction")
-	add(l.lock.Tries > 1, "tries=1")
-	add(l.lock.SetNXOnExtend, "set_nx_on_extend=false")
+	add(l.Lock.Tries > 1, "tries=1")
+	add(l.Lock.SetNXOnExtend, "set_nx_on_extend=false")
 	add(s.Persistence == cluster.PersistNone, redisconf.AppendOnly+"=yes")
 	add(hasSentinels && !s.PauseWrites, "pause_writes=true")
 	add(s.Persistence != cluster.PersistAlways, redisconf.AppendOnly+"=yes", redisconf.AppendFsync+"=always", redisconf.NoSyncOnRewrite+"=no")
-	add(s.RestartDelay != l.safeDelay(), "restart_delay="+autoDelay)
-	add(hasSentinels && s.DownAfter < aboveLag, fmt.Sprintf("%s=%d", redisconf.DownAfter, aboveLag.Milliseconds()))
-	for n := 1; n <= l.replicasEach(); n++ {
+	add(s.RestartDelay != l.SafeDelay(), "restart_delay="+column.AutoDelay)
+	add(hasSentinels && s.DownAfter < column.AboveLag, fmt.Sprintf("%s=%d", redisconf.DownAfter, column.AboveLag.Milliseconds()))
+	for n := 1; n <= l.ReplicasEach(); n++ {
 		// If it needs all replicas, a new master refuses each write. That only hides a lost lock till the old one is back.
-		onlyHides := n == l.replicasEach() && r.ID != "split"
+		onlyHides := n == l.ReplicasEach() && r.ID != "split"
 		lacksMinimum := s.MinReplicas < n || s.MinReplicas == n && s.MaxLag > 1
 		add(lacksMinimum && !onlyHides, fmt.Sprintf("%s=%d", redisconf.MinReplicas, n), redisconf.MaxLag+"=1")
-		waitsAlways := l.lock.WaitOnExtend && l.lock.WaitChecked
-		lacksWait := l.lock.Wait < n || l.lock.Wait == n && !waitsAlways
-		add(hasSentinels && !l.external() && lacksWait, fmt.Sprintf("wait=%d", n), "wait_on_extend=true", "wait_checked=true")
+		waitsAlways := l.Lock.WaitOnExtend && l.Lock.WaitChecked
+		lacksWait := l.Lock.Wait < n || l.Lock.Wait == n && !waitsAlways
+		add(hasSentinels && !l.External() && lacksWait, fmt.Sprintf("wait=%d", n), "wait_on_extend=true", "wait_checked=true")
 	}
 	return all
-}
-
-// merged adds settings to others, in place of those that set the same.
-func merged(settings []string, more ...string) []string {
-	all := slices.Clone(settings)
-	for _, setting := range more {
-		name := nameIn(setting)
-		all = slices.DeleteFunc(all, func(old string) bool { return nameIn(old) == name || nameIn(old) == ownNames[name] })
-		all = append(all, setting)
-	}
-	return all
-}
-
-// textWith returns the text of the column with further settings.
-func (l *Lock) textWith(settings ...string) string {
-	bare, chosen := splitSettings(l.text)
-	return bare + ":" + strings.Join(merged(chosen, settings...), ":")
 }
 
 // with returns the column with further settings.
 func (l *Lock) with(settings []string) (*Lock, error) {
-	other, err := newLock(l.textWith(settings...), l.given)
+	other, err := newLock(l.TextWith(settings...), l.given)
 	if err != nil {
 		return nil, err
 	}
@@ -90,7 +73,7 @@ func (l *Lock) with(settings []string) (*Lock, error) {
 
 // remedyOf returns the changes without the settings that the column has already.
 func (l *Lock) remedyOf(changes []change) (*Remedy, *Lock, error) {
-	r := &Remedy{Settings: merged(nil, slices.Concat(changes...)...), Answer: Unclear}
+	r := &Remedy{Settings: column.Merged(nil, slices.Concat(changes...)...), Answer: Unclear}
 	changed, err := l.with(r.Settings)
 	if err != nil {
 		return nil, nil, err

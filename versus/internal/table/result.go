@@ -4,11 +4,9 @@ import (
 	"cmp"
 	"fmt"
 	"path"
-	"slices"
 	"strings"
 
 	"lockchaos/results"
-	"lockchaos/scenario"
 )
 
 // method rises with each release whose search finds failures that the last one missed. Up to 210ee345 it was 0.
@@ -24,7 +22,7 @@ func (t *Table) Describe() *results.Result {
 	}
 	var names []string
 	for _, l := range t.Locks {
-		names = append(names, l.LastingLabel(t.Locks))
+		names = append(names, t.lastingLabel(l))
 		r.Checks = append(r.Checks, t.checks(l)...)
 	}
 	r.Subject = strings.Join(names, ", ")
@@ -35,23 +33,8 @@ func (t *Table) Describe() *results.Result {
 	return r
 }
 
-// LastingLabel names a column without the version of its library, unless only that tells it from another of all.
-func (l *Lock) LastingLabel(all []*Lock) string {
-	label := func(l *Lock) string {
-		bare := *l
-		if lock := (scenario.Lock{Command: l.Command}); lock.Title() != "" {
-			bare.Head = lock.Family()
-		}
-		return bare.Label()
-	}
-	if slices.ContainsFunc(all, func(other *Lock) bool { return other != l && label(other) == label(l) }) {
-		return l.Label()
-	}
-	return label(l)
-}
-
 func (t *Table) checks(l *Lock) (all []results.Check) {
-	label := l.LastingLabel(t.Locks)
+	label := t.lastingLabel(l)
 	for _, r := range t.Rows {
 		if c := t.cell(r, l); c.Skip == nil {
 			check := c.check()

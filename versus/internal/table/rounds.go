@@ -67,7 +67,7 @@ func (t *Table) Read(done []*results.Assessment) {
 			for _, a := range tries[len(r.tries):] {
 				x := c.examine(r.attempt, a)
 				r.tries = append(r.tries, x)
-				c.lock.Fenced = c.lock.Fenced || x.tokens && c.lock.external()
+				c.lock.Fenced = c.lock.Fenced || x.tokens && c.lock.External()
 			}
 			for _, x := range r.tries {
 				if x.doubt == "" && x.Doubted() { // the trust is known only at the end

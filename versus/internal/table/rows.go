@@ -96,7 +96,7 @@ func dies(d *draft) {
 // unlessReplaced returns the step at which a server comes back. A master stays away for the whole
 // fault instead: if it came back in the middle of its failover, chance would decide the cell.
 func (d *draft) unlessReplaced(step faults.Trigger) faults.Trigger {
-	if d.lock.system.Sentinels > 0 || d.lock.hasStandby() {
+	if d.lock.System.Sentinels > 0 || d.lock.HasStandby() {
 		return afterItsTime
 	}
 	return step
@@ -111,7 +111,7 @@ func diesUnreplicated(d *draft) {
 		d.membersLag(until)
 	case d.lock.elects():
 		d.skip = noPeerLinks
-	case d.lock.system.Sentinels > 0:
+	case d.lock.System.Sentinels > 0:
 		lag.Nodes = d.pickLagging()
 		fallthrough
 	default:
@@ -138,9 +138,9 @@ func restartsEmpty(d *draft) {
 	d.Nodes.Persistence = cluster.PersistNone
 	restarts(d)
 	switch f := &d.Faults[len(d.Faults)-1]; {
-	case d.lock.system.Elects: // it can join only after an election, and the rivals must not wait for that
+	case d.lock.System.Elects: // it can join only after an election, and the rivals must not wait for that
 		f.Empty, f.Down = true, locks.Duration(d.settings.margin())
-	case d.lock.system.Durable:
+	case d.lock.System.Durable:
 		d.skip = &Skip{"keeps its disk", "chaos cannot restart this server without its disk", false}
 	}
 }
@@ -161,11 +161,11 @@ func restarts(d *draft) {
 func losesPower(d *draft) {
 	staysDown, syncsAll := d.lock.Setup.RestartDelay > 0, d.Nodes.Persistence == cluster.PersistAlways
 	switch {
-	case syncsAll && (staysDown || d.lock.system.Sentinels > 0): // a master may return during its failover
+	case syncsAll && (staysDown || d.lock.System.Sentinels > 0): // a master may return during its failover
 		restarts(d)
 	case (staysDown || d.racer != "") && !syncsAll:
 		restartsEmpty(d)
-	case d.lock.system.Elects && d.way.also("all members lose power"):
+	case d.lock.System.Elects && d.way.also("all members lose power"):
 		d.aroundAcquire(on("power-loss", scenario.RoleAll))
 	default:
 		d.aroundAcquire(on("power-loss", scenario.RoleHolder))
@@ -174,9 +174,9 @@ func losesPower(d *draft) {
 
 func evicts(d *draft) {
 	switch {
-	case d.lock.system.Service != "":
+	case d.lock.System.Service != "":
 		d.skip = &Skip{"no eviction", "this server does not drop data to make room", true}
-	case d.lock.hasNoLimit():
+	case d.lock.HasNoLimit():
 		d.skip = &Skip{"maxmemory 0", "with maxmemory 0, Redis evicts nothing", true}
 	case d.lock.Setup.NoEviction && d.lock.Theirs == nil: // a run must prove that line for the user
 		d.skip = &Skip{"noeviction", "with maxmemory-policy noeviction, Redis refuses writes instead", true}
@@ -187,7 +187,7 @@ func evicts(d *draft) {
 }
 
 func flushes(d *draft) {
-	if d.lock.system.Service != "" {
+	if d.lock.System.Service != "" {
 		d.skip = &Skip{"no cache", "this server is no cache, and has no FLUSHALL", true}
 	}
 	d.add(on("flush", scenario.RoleHolder), d.holding)
@@ -196,12 +196,12 @@ func flushes(d *draft) {
 func plannedFailover(d *draft) {
 	f := faults.Spec{Kind: "failover", How: "command", For: locks.Duration(d.settings.margin())}
 	switch {
-	case d.lock.hasStandby(): // a switchover stops the primary, and then promotes the standby
+	case d.lock.HasStandby(): // a switchover stops the primary, and then promotes the standby
 		dies(d)
 		return
 	case d.lock.elects():
 		d.skip = &Skip{"no handover", "chaos cannot ask this service to move its leader", false}
-	case d.lock.system.Replicas == 0:
+	case d.lock.System.Replicas == 0:
 		d.skip = &Skip{"no replicas", "this lock has no replicas", true}
 	case d.lock.Setup.PauseWrites:
 		f.How = "drain"
@@ -218,7 +218,7 @@ func connectionsBreak(d *draft) {
 }
 
 func hangs(d *draft) {
-	if d.lock.system.Sharded && d.stepped && d.lead == 0 {
+	if d.lock.System.Sharded && d.stepped && d.lead == 0 {
 		masterWakes(d)
 		return
 	}
@@ -234,7 +234,7 @@ func hangs(d *draft) {
 // isSlow delays the links. The fault slow exists only for Redis, and steady traffic would overload it.
 func isSlow(d *draft) {
 	d.pickPhase(0)
-	if d.lock.system.Sentinels > 0 && d.pickLengthOf(d.failoverSteps()) {
+	if d.lock.System.Sentinels > 0 && d.pickLengthOf(d.failoverSteps()) {
 		isOverloaded(d)
 		return
 	}
@@ -258,7 +258,7 @@ func clockJumps(d *draft) {
 }
 
 func holderCutOff(d *draft) {
-	if d.lock.system.Elects && d.way.also("a round trip of the holder takes "+roundTrip.String()) {
+	if d.lock.System.Elects && d.way.also("a round trip of the holder takes "+roundTrip.String()) {
 		d.answerLate()
 	}
 	f := on("partition", scenario.RoleAll)
@@ -350,7 +350,7 @@ func (d *draft) skipOf(f faults.Spec) *Skip {
 			return &Skip{"no " + role, fmt.Sprintf("this lock has no %s", role), true}
 		}
 	}
-	sys := d.lock.system
+	sys := d.lock.System
 	if works := sys.Service == "" || kind.AnyServer() || slices.Contains(sys.Faults, f.Kind); kind.Nodes && !works {
 		return &Skip{"Redis only", fmt.Sprintf("chaos does not have the fault %s for this server", f.Kind), false}
 	}

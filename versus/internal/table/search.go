@@ -11,6 +11,7 @@ import (
 	"lockchaos/checker"
 	"lockchaos/faults"
 	"lockchaos/history"
+	"lockchaos/internal/column"
 	"lockchaos/runner"
 	"lockchaos/scenario"
 	"lockchaos/workloads/workload"
@@ -44,7 +45,7 @@ type attempt struct {
 func attemptOf(d *draft) (a *attempt, err error) {
 	a = &attempt{settings: d.settings, words: d.way.String(), condition: d.condition, mayRefuse: d.patience > 0, keptAway: d.hold == 0}
 	cutsNodes := slices.ContainsFunc(d.Faults, func(f faults.Spec) bool { return f.Kind == "partition" || f.Kind == "hold" })
-	a.onAllNodes = d.lock.system.Quorum() > 1 && !cutsNodes && !a.keptAway && !a.mayRefuse && d.racer == ""
+	a.onAllNodes = d.lock.System.Quorum() > 1 && !cutsNodes && !a.keptAway && !a.mayRefuse && d.racer == ""
 	a.scenario, err = d.finish()
 	return a, err
 }
@@ -101,10 +102,10 @@ func (d *draft) isWorthRealRun(column *Lock) bool {
 }
 
 // uncoversLag reports whether a replica lags, and the lease outlasts its promotion although the user's may not.
-func (d *draft) uncoversLag(column *Lock) bool {
+func (d *draft) uncoversLag(l *Lock) bool {
 	lags := slices.ContainsFunc(d.Faults, func(f faults.Spec) bool { return f.Kind == "cut-replication" })
-	mayEndFirst := column.settings.TTL < column.settings.DownAfter+failoverTime
-	return lags && mayEndFirst && column.system.Sentinels > 0 && d.settings.TTL > column.settings.TTL
+	mayEndFirst := l.settings.TTL < l.settings.DownAfter+column.FailoverTime
+	return lags && mayEndFirst && l.System.Sentinels > 0 && d.settings.TTL > l.settings.TTL
 }
 
 // confirming returns the drafts that repeat a simulated failure. The failover of real servers takes another time, so

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"lockchaos/internal/column"
 	"lockchaos/internal/testtier"
 	"lockchaos/results"
 	"lockchaos/scenario"
@@ -189,11 +190,11 @@ func TestLateCommandDamagesEachWorkload(t *testing.T) {
 // A lease that ends before the failover would hide a lost lock.
 func TestLongLeaseOutlastsEachFailover(t *testing.T) {
 	for _, text := range []string{"sentinel:down_after=1m", "cluster:down_after=1m", "redisson@4.8.0:nodes=sentinel:down_after=1m"} {
-		columns, err := Columns([]string{text}, 3*time.Second)
+		columns, err := newLocks([]string{text}, Defaults())
 		if err != nil {
 			t.Fatal(err)
 		}
-		if !slices.ContainsFunc(columns[0].variants, func(l *Lock) bool { return l.settings.hold() > time.Minute+failoverTime }) {
+		if !slices.ContainsFunc(columns[0].variants, func(l *Lock) bool { return l.settings.hold() > time.Minute+column.FailoverTime }) {
 			t.Errorf("%s: each lease ends first", text)
 		}
 	}

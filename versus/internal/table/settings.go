@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"lockchaos/cluster"
+	"lockchaos/internal/column"
 	"lockchaos/internal/input"
 	"lockchaos/internal/nearest"
 	"lockchaos/scenario"
@@ -36,16 +37,13 @@ func Defaults() Settings {
 
 const (
 	minTTL   = 500 * time.Millisecond // the proof of a fault must fit into a lease
-	maxTime  = 10 * time.Minute
 	maxSeeds = 10_000
 )
 
-var persistences = []string{cluster.PersistNone, cluster.PersistEverySec, cluster.PersistAlways}
-
 func (s Settings) check() error {
 	switch {
-	case s.TTL < minTTL || s.TTL > maxTime || s.TTL%time.Millisecond != 0:
-		return input.BadValue("ttl", "%s: expected whole milliseconds from %s to %s", s.TTL, minTTL, maxTime)
+	case s.TTL < minTTL || s.TTL > column.MaxTime || s.TTL%time.Millisecond != 0:
+		return input.BadValue("ttl", "%s: expected whole milliseconds from %s to %s", s.TTL, minTTL, column.MaxTime)
 	case s.Work <= 0:
 		return input.BadValue("work", "%s: expected a time above 0", s.Work)
 	case s.Work >= s.hold():
@@ -54,14 +52,14 @@ func (s Settings) check() error {
 		return input.BadValue("hosts", "%d: expected 2 to %d", s.Hosts, scenario.MaxHosts)
 	case !slices.Contains(workloads.Names(), s.Workload):
 		return input.BadValue("workload", "%q%s", s.Workload, nearest.Instead(s.Workload, workloads.Names()))
-	case !slices.Contains(persistences, s.Persistence):
-		return input.BadValue("persistence", "%q%s", s.Persistence, nearest.Instead(s.Persistence, persistences))
-	case s.DownAfter < cluster.DefaultDownAfter || s.DownAfter > maxTime:
-		return input.BadValue("down-after", "%s: expected %s to %s", s.DownAfter, cluster.DefaultDownAfter, maxTime)
 	case s.Seeds < 0 || s.Seeds > maxSeeds:
 		return input.BadValue("seeds", "%d: expected 0 to %d", s.Seeds, maxSeeds)
 	}
-	return nil
+	return s.ofColumns().Check()
+}
+
+func (s Settings) ofColumns() column.Settings {
+	return column.Settings{TTL: s.TTL, Persistence: s.Persistence, DownAfter: s.DownAfter}
 }
 
 // hold is how long a holder without renewals keeps the lock: almost all of its lease.

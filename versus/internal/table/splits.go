@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"lockchaos/faults"
+	"lockchaos/internal/column"
 	"lockchaos/scenario"
 )
 
@@ -13,7 +14,7 @@ import (
 var noPeerLinks = &Skip{"no peer links", "chaos cannot cut the links between the members of this service", false}
 
 func splits(d *draft) {
-	switch sys := d.lock.system; {
+	switch sys := d.lock.System; {
 	case sys.Sharded:
 		masterInMinority(d)
 	case d.lock.hasMembers():
@@ -46,14 +47,14 @@ func masterIsolated(d *draft) {
 	}
 	d.lasting(faults.Spec{Kind: "failover", How: "isolate", Hosts: with}, d.unhurried, w1Released)
 	if d.lead == 0 { // w1 asks after the failover
-		d.mayRefuseAfter(d.settings.DownAfter + failoverTime)
+		d.mayRefuseAfter(d.settings.DownAfter + column.FailoverTime)
 	}
 }
 
 const withReplica = "the old master keeps a replica"
 
 func masterKeepsReplica(d *draft) {
-	old := []string{d.DataNodes()[0], d.DataNodes()[d.lock.system.Replicas]}
+	old := []string{d.DataNodes()[0], d.DataNodes()[d.lock.System.Replicas]}
 	from := d.holding // w1 needs the Sentinels to find the master
 	d.cutBetween(w1, old, d.HostNames()[1:], d.without(old...), from, w1Released)
 }
@@ -97,7 +98,7 @@ func (d *draft) pickSplit() bool {
 	near := sides[i]
 	farHosts := slices.DeleteFunc(d.HostNames(), func(h string) bool { return slices.Contains(near.hosts, h) })
 	nearSources, farSources, farNodes := near.hosts, farHosts, d.without(near.nodes...)
-	if d.lock.system.Replicas > 0 { // independent servers have no links between them
+	if d.lock.System.Replicas > 0 { // independent servers have no links between them
 		nearSources, farSources = slices.Concat(near.hosts, near.nodes), slices.Concat(farHosts, farNodes)
 		if !near.hasSentinel { // a minority of the Sentinels does not change when the failover comes
 			d.pickLength()
@@ -114,7 +115,7 @@ func (d *draft) pickSplit() bool {
 
 // cutMinority makes a minority of the servers unreachable while w1 acquires.
 func (d *draft) cutMinority() {
-	if d.lock.system.Sentinels == 0 {
+	if d.lock.System.Sentinels == 0 {
 		d.aroundAcquire(on("partition", scenario.RoleMinority))
 		return
 	}

@@ -216,4 +216,4 @@ func (t *Table) Scenarios() []*scenario.Scenario {
 
 // Heavy reports whether the runs of a lock keep the processors busy: the nodes of a cluster gossip all the time,
 // and the host of a library may start a virtual machine.
-func (t *Table) Heavy() bool { return t.hasCluster() || slices.ContainsFunc(t.Locks, (*Lock).external) }
+func (t *Table) Heavy() bool { return t.hasCluster() || slices.ContainsFunc(t.Locks, (*Lock).External) }

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"lockchaos/cluster/sim/vtime"
+	"lockchaos/internal/column"
 	"lockchaos/internal/testtier"
 	"lockchaos/results"
 	"lockchaos/scenario"
@@ -27,57 +28,6 @@ func writeConfs(t *testing.T) {
 }
 
 const fromFiles = "sentinel:config=redis.conf:config=sentinel.conf"
-
-func TestSettingsTaken(t *testing.T) {
-	writeConfs(t)
-	for text, says := range map[string][]string{
-		"redlock":        {"appendonly yes", "allkeys-lru", "tries=1 (redsync has 32)", "fail_fast=true"},
-		"redlock:stock":  {"ran with: appendonly no, maxmemory 0, token=quorum."},
-		"sentinel:stock": {"min-replicas-to-write 0, down-after-milliseconds 30000"},
-		fromFiles: {
-			"maxmemory 2gb, maxmemory-policy volatile-lru, min-replicas-to-write 1, min-replicas-max-lag 5, down-after-milliseconds 10000", "num-slaves 1",
-			"read, not tried: save 60 1 (snapshots count as no persistence), maxmemory-policy volatile-ttl (ran with volatile-lru), quorum 1 (ran with 2).",
-		},
-		fromFiles + ":hardened:replicas=3":              {"maxmemory-policy noeviction, min-replicas-to-write 1, min-replicas-max-lag 1", "num-slaves 3", "a restart waits 13s"},
-		fromFiles + ":min-slaves-max-lag=0":             {"min-replicas-to-write 1 (ran with 0)"},
-		"single:appendonly=no:hardened":                 {"with: appendonly no"},
-		"single:appendonly=yes:config=redis.conf":       {"appendonly yes, appendfsync everysec", "min-replicas-to-write 1 (this lock has no replicas)"},
-		"single:maxmemory-policy=allkeys-lru":           {"(maxmemory 0 evicts nothing)"},
-		"sentinel:down-after-milliseconds=200":          {"200 (ran with 1000)"},
-		"nodes=sentinel python3 my.py:stock:replicas=1": {"num-slaves 1"},
-
-		"single:appendonly=yes:appendfsync=always:no-appendfsync-on-rewrite=yes": {"appendfsync always (ran with everysec)"},
-	} {
-		l, err := newLock(text, Defaults())
-		if err != nil {
-			t.Fatal(err)
-		}
-		got := strings.Join(l.SettingsTaken(), " ")
-		if slices.ContainsFunc(says, func(part string) bool { return !strings.Contains(got, part) }) {
-			t.Errorf("%s\nexpected %q", got, says)
-		}
-	}
-}
-
-func TestBadSettingsOfRedis(t *testing.T) {
-	for text, says := range map[string]string{
-		"single:config=absent.conf":              "absent.conf: no such file",
-		"single:config=.":                        "expected a file",
-		"single:maxmemory=2Gi":                   `maxmemory is "2Gi"`,
-		"single:maxmemory_policy=noeviction":     "did you mean maxmemory-policy?",
-		"single:persistence=none:appendonly=yes": "appendonly is given twice",
-		"single:nodes=3":                         `unknown setting "nodes"`,
-		"redlock:nodes=2":                        "expected 3 to 7",
-		"sentinel:replicas=0":                    "expected 1 to 5",
-		"sentinel:replicas=1:wait=2":             "expected 0 to 1",
-		"sentinel:min-replicas-to-write=3":       "would refuse each write",
-		"etcd:stock":                             `unknown setting "stock"`,
-	} {
-		if _, err := newLock(text, Defaults()); err == nil || !strings.Contains(err.Error(), says) {
-			t.Errorf("%s: %v, expected %q", text, err, says)
-		}
-	}
-}
 
 func TestFilesReachTheServersWithoutTheirSecrets(t *testing.T) {
 	writeConfs(t)
@@ -99,7 +49,7 @@ func TestFilesReachTheServersWithoutTheirSecrets(t *testing.T) {
 func TestLibraryMeetsALeaseThatOutlastsItsFailover(t *testing.T) {
 	table := planned(t, Defaults(), scenario.Local, "dies-unreplicated", "nodes=sentinel python3 my.py:stock")
 	c := table.Rows[0].Cells[0]
-	outlasts := func(a *attempt) bool { return a.settings.hold() > c.lock.Setup.DownAfter+failoverTime }
+	outlasts := func(a *attempt) bool { return a.settings.hold() > c.lock.Setup.DownAfter+column.FailoverTime }
 	if !slices.ContainsFunc(c.attempts, outlasts) || !slices.ContainsFunc(c.proof.attempts, outlasts) || table.TooSlow() != "" {
 		t.Errorf("%d ways, and %d with changes; %s", len(c.attempts), len(c.proof.attempts), table.TooSlow())
 	}

@@ -50,7 +50,7 @@ func trafficOf(h *history.History, l *Lock, lasting bool) *Traffic {
 			start = e.T
 		case e.Fault != nil && (e.Fault.Step == history.FaultProved || e.Fault.Step == history.FaultHeal):
 			t.FaultEnd = e.T
-		case l.system.Replicas > 0 && takesLock(e) && e.Node != scenario.NodeName(0):
+		case l.System.Replicas > 0 && takesLock(e) && e.Node != scenario.NodeName(0):
 			moved = min(moved, e.T)
 		}
 		if e.Kind == history.Return && e.Do == history.Acquire {

@@ -140,7 +140,7 @@ func (c *Cell) judgeWorst(x *try, h *history.History) {
 		return
 	}
 	grantedTwice := slices.ContainsFunc(x.Verdict.Findings, func(f checker.Finding) bool { return f.ID == checker.DoubleGrant })
-	if x.answer.failed() && x.of.onAllNodes && m.nodes < c.lock.system.Nodes && m.nodes > 0 {
+	if x.answer.failed() && x.of.onAllNodes && m.nodes < c.lock.System.Nodes && m.nodes > 0 {
 		x.doubt, x.busy = tooBusy+": w1 got the lock on too few nodes for this row", true
 		return
 	}
@@ -167,7 +167,7 @@ func (c *Cell) knownBug(x *try) *results.KnownBug {
 	if !isStale || x.of.keptAway {
 		return nil
 	}
-	return inventory.KnownFinding(c.lock.lock.System, checker.StaleHolder)
+	return inventory.KnownFinding(c.lock.Lock.System, checker.StaleHolder)
 }
 
 // moment describes the first hold of w1.

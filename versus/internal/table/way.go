@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"lockchaos/internal/column"
 )
 
 // A way is one point in the search of a cell: the proportions, the holder, the moment and the target. The code
@@ -89,9 +91,9 @@ func (l *Lock) proportions() []*Lock {
 	for _, ttl := range []time.Duration{longTTL, shortTTL} {
 		s := l.given
 		s.TTL = ttl
-		hasFailover := l.system.Replicas > 0
+		hasFailover := l.System.Replicas > 0
 		switch {
-		case ttl == longTTL && l.system.Sentinels > 0 && !l.external():
+		case ttl == longTTL && l.System.Sentinels > 0 && !l.External():
 			s.TTL = max(l.given.TTL, l.outlastingTTL())
 		case ttl == longTTL && hasFailover && (l.Theirs != nil || l.Setup.DownAfter > productionDownAfter):
 			s.TTL = max(ttl, l.outlastingTTL())
@@ -112,15 +114,15 @@ func (l *Lock) proportions() []*Lock {
 
 // forOtherTimes returns the text of a column for another TTL. A user whose restart waits long enough would adjust it.
 func (l *Lock) forOtherTimes() string {
-	if l.Theirs == nil || l.Setup.RestartDelay < l.safeDelay() {
-		return l.text
+	if l.Theirs == nil || l.Setup.RestartDelay < l.SafeDelay() {
+		return l.Text
 	}
-	return l.textWith("restart_delay=" + autoDelay)
+	return l.TextWith("restart_delay=" + column.AutoDelay)
 }
 
 // outlastingTTL returns a lease under which a holder still works after a failover, and after a delayed restart.
 func (l *Lock) outlastingTTL() time.Duration {
-	longest := max(l.Setup.DownAfter+failoverTime, l.Setup.RestartDelay)
+	longest := max(l.Setup.DownAfter+column.FailoverTime, l.Setup.RestartDelay)
 	return (longest*4/3 + time.Second - 1).Truncate(time.Second)
 }
 
@@ -132,7 +134,7 @@ func (w *way) withTimes(l *Lock) (*Lock, *Condition) {
 		switch downAfter := other.Setup.DownAfter; {
 		case downAfter != l.Setup.DownAfter:
 			words += fmt.Sprintf(" and down-after %s", downAfter)
-		case downAfter > 0 && other.settings.TTL > downAfter+failoverTime:
+		case downAfter > 0 && other.settings.TTL > downAfter+column.FailoverTime:
 			words += ", which outlasts the failover"
 		}
 		options = append(options, words)

@@ -1,4 +1,4 @@
-package table
+package column
 
 import (
 	"fmt"
@@ -7,41 +7,30 @@ import (
 	"strings"
 
 	"lockchaos/cluster"
+	"lockchaos/internal/redisconf"
 	"lockchaos/locks"
-	"lockchaos/versus/internal/redisconf"
 )
 
 // This file names the settings with which the columns ran. It reads only fields that versus.json has.
 
-// SettingsTaken names the settings of a user's Redis, and each other one that is no default of Redis or of the client.
-func (t *Table) SettingsTaken() (all []string) {
-	if t.WhySimulated != "" {
-		all = append(all, t.WhySimulated)
-	}
-	for _, l := range t.Locks {
-		all = append(all, l.SettingsTaken()...)
-	}
-	return all
-}
-
-// SettingsTaken returns the sentences for one column.
-func (l *Lock) SettingsTaken() (all []string) {
+// SettingsTaken returns sentences with the settings of a user's Redis, and with each other one that is no default of Redis or of the client.
+func (c *Column) SettingsTaken() (all []string) {
 	say := func(format string, settings ...[]string) {
 		if text := strings.Join(slices.Concat(settings...), ", "); text != "" {
-			all = append(all, fmt.Sprintf(format, l.Label(), text))
+			all = append(all, fmt.Sprintf(format, c.Label(), text))
 		}
 	}
-	if l.Theirs == nil {
-		say("%s differs from the defaults: %s.", l.unusualOnServers(), l.procedures(), l.unusualInClient())
+	if c.Theirs == nil {
+		say("%s differs from the defaults: %s.", c.unusualOnServers(), c.procedures(), c.unusualInClient())
 		return all
 	}
-	say("%s ran with: %s.", l.Theirs.Taken, l.procedures(), l.unusualInClient())
-	say("%s, read, not tried: %s.", l.Theirs.NotTried)
+	say("%s ran with: %s.", c.Theirs.Taken, c.procedures(), c.unusualInClient())
+	say("%s, read, not tried: %s.", c.Theirs.NotTried)
 	return all
 }
 
-func (l *Lock) unusualOnServers() (all []string) {
-	s := l.Setup
+func (c *Column) unusualOnServers() (all []string) {
+	s := c.Setup
 	if s.Persistence == "" {
 		return nil
 	}
@@ -60,15 +49,15 @@ func (l *Lock) unusualOnServers() (all []string) {
 	if s.DownAfter > 0 {
 		all = append(all, "down-after "+s.DownAfter.String())
 	}
-	if hasSentinels := l.Machines > 0 && l.Servers > l.Machines; hasSentinels {
+	if hasSentinels := c.Machines > 0 && c.Servers > c.Machines; hasSentinels {
 		all = append(all, ofOurSentinels.Line(redisconf.FailoverTimeout))
 	}
 	return all
 }
 
 // procedures names the safeguards that are no settings of Redis.
-func (l *Lock) procedures() (all []string) {
-	s := l.Setup
+func (c *Column) procedures() (all []string) {
+	s := c.Setup
 	if s.PauseWrites {
 		all = append(all, "writes pause before a planned failover")
 	}
@@ -81,15 +70,15 @@ func (l *Lock) procedures() (all []string) {
 // redsyncTries is the default of redsync. The default of the option tries is 1.
 const redsyncTries = 32
 
-func (l *Lock) unusualInClient() (all []string) {
-	system, _ := locks.Find(l.Head) // a library has its options in its label
-	if (system.Redsync || l.AddedToken) && l.Options["tries"] == nil {
+func (c *Column) unusualInClient() (all []string) {
+	system, _ := locks.Find(c.Head) // a library has its options in its label
+	if (system.Redsync || c.AddedToken) && c.Options["tries"] == nil {
 		all = append(all, fmt.Sprintf("tries=1 (redsync has %d)", redsyncTries))
 	}
-	for _, name := range slices.Sorted(maps.Keys(l.Options)) {
-		isDefault := name == "tries" && l.Options[name] == float64(redsyncTries)
+	for _, name := range slices.Sorted(maps.Keys(c.Options)) {
+		isDefault := name == "tries" && c.Options[name] == float64(redsyncTries)
 		if !isDefault {
-			all = append(all, fmt.Sprintf("%s=%v", name, l.Options[name]))
+			all = append(all, fmt.Sprintf("%s=%v", name, c.Options[name]))
 		}
 	}
 	return all

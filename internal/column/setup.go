@@ -1,6 +1,7 @@
-package table
+package column
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -12,9 +13,9 @@ import (
 
 	"lockchaos/cluster"
 	"lockchaos/internal/nearest"
+	"lockchaos/internal/redisconf"
 	"lockchaos/locks"
 	"lockchaos/scenario"
-	"lockchaos/versus/internal/redisconf"
 )
 
 // This file reads the settings of a column, and knows the safeguards that Redis documents.
@@ -36,7 +37,7 @@ type Setup struct {
 	PauseWrites bool `json:"pause_writes,omitempty"`
 }
 
-var setupNames = []string{hardened, "persistence", "restart_delay", "min_replicas", "down_after", "pause_writes"}
+var setupNames = []string{Hardened, "persistence", "restart_delay", "min_replicas", "down_after", "pause_writes"}
 
 // splitSettings returns the text for scenario.ParseLock, and the settings that it does not know: those of the
 // servers, and the options of a built-in lock.
@@ -65,12 +66,12 @@ func names(chosen []string, name string) bool {
 }
 
 // checkNames refuses a setting that the column lacks, or has twice.
-func (l *Lock) checkNames(chosen []string) error {
-	known := l.settingNames()
+func (c *Column) checkNames(chosen []string) error {
+	known := c.settingNames()
 	for i, setting := range chosen {
 		_, value, _ := strings.Cut(setting, "=")
 		name, earlier := nameIn(setting), chosen[:i]
-		isWord := name == hardened || name == stock
+		isWord := name == Hardened || name == stock
 		switch {
 		case len(known) == 0:
 			return fmt.Errorf("%s: this lock has no settings", setting)
@@ -88,157 +89,145 @@ func (l *Lock) checkNames(chosen []string) error {
 }
 
 // configure applies the settings of a column. Each of them wins over hardened.
-func (l *Lock) configure(chosen []string) (err error) {
-	if err := l.checkNames(chosen); err != nil {
+func (c *Column) configure(chosen []string) (err error) {
+	if err := c.checkNames(chosen); err != nil {
 		return err
 	}
-	l.Theirs, err = readTheirs(chosen)
+	c.Theirs, err = readTheirs(chosen)
 	if err != nil {
 		return err
 	}
-	if err := l.resize(chosen); err != nil {
+	if err := c.resize(chosen); err != nil {
 		return err
 	}
-	l.defaultSetup()
+	c.defaultSetup()
 	options := map[string]any{}
-	if l.lock.Standby {
+	if c.Lock.Standby {
 		options["standby"] = true
 	}
-	if l.system.Redsync && names(chosen, stock) {
+	if c.System.Redsync && names(chosen, stock) {
 		options["tries"] = redsyncTries
 	}
 	for _, setting := range slices.DeleteFunc(slices.Clone(chosen), describesRedis) {
 		name, value, _ := strings.Cut(setting, "=")
-		if err := l.set(name, value, options); err != nil {
+		if err := c.set(name, value, options); err != nil {
 			return fmt.Errorf("%s: %w", setting, err)
 		}
 	}
-	if l.hardened {
-		l.harden(chosen, options)
+	if c.Hardened {
+		c.harden(chosen, options)
 	}
-	for name, value := range l.advised() {
+	for name, value := range c.advised() {
 		if !names(chosen, name) {
 			options[name] = value
 		}
 	}
-	if err := l.completeSetup(chosen); err != nil {
+	if err := c.completeSetup(chosen); err != nil {
 		return err
 	}
-	l.followSetup()
-	if l.lock.Options, err = locks.FromMap(options); err != nil {
+	if c.Lock.Options, err = locks.FromMap(options); err != nil {
 		return err
 	}
-	if l.lock.Wait > 0 && !names(chosen, "wait_checked") { // WAIT protects nothing if its answer is ignored
-		l.lock.WaitChecked = true
+	if c.Lock.Wait > 0 && !names(chosen, "wait_checked") { // WAIT protects nothing if its answer is ignored
+		c.Lock.WaitChecked = true
 	}
-	return l.lock.Check(l.system)
+	return c.Lock.Check(c.System)
 }
 
 // completeSetup sets and checks what depends on several settings.
-func (l *Lock) completeSetup(chosen []string) error {
-	s := &l.Setup
-	if slices.Contains(chosen, "restart_delay="+autoDelay) {
-		s.RestartDelay = l.safeDelay()
+func (c *Column) completeSetup(chosen []string) error {
+	s := &c.Setup
+	if slices.Contains(chosen, "restart_delay="+AutoDelay) {
+		s.RestartDelay = c.SafeDelay()
 	}
 	if s.MinReplicas == 0 {
 		s.MaxLag = 0
 	}
-	if s.MinReplicas > l.replicasEach() {
-		return fmt.Errorf("%s is %d, but the master has only %d, so it would refuse each write. With Sentinels, add :replicas=N", redisconf.MinReplicas, s.MinReplicas, l.replicasEach())
+	if s.MinReplicas > c.ReplicasEach() {
+		return fmt.Errorf("%s is %d, but the master has only %d, so it would refuse each write. With Sentinels, add :replicas=N", redisconf.MinReplicas, s.MinReplicas, c.ReplicasEach())
 	}
-	if l.Theirs != nil {
-		l.account()
+	if c.Theirs != nil {
+		c.account()
 	}
 	return nil
 }
 
-func (l *Lock) defaultSetup() {
-	if l.Theirs != nil {
-		l.Setup = l.theirSetup()
+func (c *Column) defaultSetup() {
+	if c.Theirs != nil {
+		c.Setup = c.theirSetup()
 		return
 	}
-	if l.system.Service == "" {
-		l.Setup.Persistence = l.settings.Persistence
+	if c.System.Service == "" {
+		c.Setup.Persistence = cmp.Or(c.settings.Persistence, cluster.PersistEverySec)
 	}
-	if l.system.Replicas > 0 {
-		l.Setup.DownAfter = l.settings.DownAfter
+	if c.System.Replicas > 0 {
+		c.Setup.DownAfter = cmp.Or(c.settings.DownAfter, cluster.DefaultDownAfter)
 	}
-	if l.system.Elects {
-		l.Setup.DownAfter = electionTimeout
-	}
-}
-
-// followSetup gives the scenarios of the column the times and the persistence of its servers.
-func (l *Lock) followSetup() {
-	if l.Setup.Persistence != "" {
-		l.settings.Persistence = l.Setup.Persistence
-	}
-	l.settings.DownAfter = max(l.Setup.DownAfter, cluster.DefaultDownAfter)
-	if l.system.Service != "" && l.system.Nodes > 1 {
-		l.settings.DownAfter = max(lostRequest, 2*l.Setup.DownAfter) // an election begins after up to two timeouts
+	if c.System.Elects {
+		c.Setup.DownAfter = electionTimeout
 	}
 }
 
 // settingNames returns the settings that the column accepts.
-func (l *Lock) settingNames() []string {
+func (c *Column) settingNames() []string {
 	var all []string
-	if l.canHarden() {
-		all = append(all, hardened)
+	if c.CanHarden() {
+		all = append(all, Hardened)
 	}
-	if l.system.Service == "" {
+	if c.System.Service == "" {
 		all = append(all, "persistence", "restart_delay", stock, configFile, masterName)
 		all = append(all, redisconf.Names()...)
 	}
-	if l.system.OnThree {
+	if c.System.OnThree {
 		all = append(all, nodeCount)
 	}
-	if l.system.Sentinels > 0 {
+	if c.System.Sentinels > 0 {
 		all = append(all, replicaCount)
 	}
-	if l.system.Replicas > 0 {
+	if c.System.Replicas > 0 {
 		all = append(all, "min_replicas")
 	}
-	if l.system.Replicas > 0 || l.system.Elects {
+	if c.System.Replicas > 0 || c.System.Elects {
 		all = append(all, "down_after")
 	}
-	if l.system.Sentinels > 0 {
+	if c.System.Sentinels > 0 {
 		all = append(all, "pause_writes")
 	}
-	if !l.external() {
-		all = append(all, slices.Sorted(maps.Keys(locks.Options{}.Effective(l.system)))...)
+	if !c.External() {
+		all = append(all, slices.Sorted(maps.Keys(locks.Options{}.Effective(c.System)))...)
 	}
 	return all
 }
 
-func (l *Lock) set(name, value string, options map[string]any) (err error) {
+func (c *Column) set(name, value string, options map[string]any) (err error) {
 	switch name {
 	case nodeCount, replicaCount: // see resize
-	case hardened:
-		l.hardened = true
+	case Hardened:
+		c.Hardened = true
 	case "persistence":
-		l.Setup.Persistence = value
+		c.Setup.Persistence = value
 		if !slices.Contains(persistences, value) {
 			return fmt.Errorf("%q%s", value, nearest.Instead(value, persistences))
 		}
 	case "pause_writes":
-		l.Setup.PauseWrites, err = strconv.ParseBool(value)
+		c.Setup.PauseWrites, err = strconv.ParseBool(value)
 		if err != nil {
 			return errors.New("expected true or false")
 		}
 	case "restart_delay":
-		if value != autoDelay {
-			l.Setup.RestartDelay, err = timeBetween(value, 0, maxTime)
+		if value != AutoDelay {
+			c.Setup.RestartDelay, err = timeBetween(value, 0, MaxTime)
 		}
 	case "down_after":
-		most := maxTime
-		if l.system.Elects {
+		most := MaxTime
+		if c.System.Elects {
 			most = cluster.LongestElection
 		}
-		l.Setup.DownAfter, err = timeBetween(value, cluster.DefaultDownAfter, most)
+		c.Setup.DownAfter, err = timeBetween(value, cluster.DefaultDownAfter, most)
 	case "min_replicas":
-		most := l.replicasEach()
-		l.Setup.MinReplicas, err = strconv.Atoi(value)
-		if err != nil || l.Setup.MinReplicas < 0 || l.Setup.MinReplicas > most {
+		most := c.ReplicasEach()
+		c.Setup.MinReplicas, err = strconv.Atoi(value)
+		if err != nil || c.Setup.MinReplicas < 0 || c.Setup.MinReplicas > most {
 			return fmt.Errorf("expected 0 to %d", most)
 		}
 	default:
@@ -267,33 +256,36 @@ func timeBetween(text string, least, most time.Duration) (time.Duration, error) 
 	return d, nil
 }
 
-func (l *Lock) canHarden() bool { return l.system.Service == "" && !l.system.Sharded || l.isPostgres() }
+// CanHarden reports whether the column accepts :hardened.
+func (c *Column) CanHarden() bool {
+	return c.System.Service == "" && !c.System.Sharded || c.IsPostgres()
+}
 
 const (
-	// aboveLag outlasts min-replicas-max-lag of 1 s, which Redis compares in whole seconds, once a second.
-	aboveLag = 3 * time.Second
-	// failoverTime is the longest time that Sentinels need after their down-after.
-	failoverTime = 3 * time.Second
+	// AboveLag outlasts min-replicas-max-lag of 1 s, which Redis compares in whole seconds, once a second.
+	AboveLag = 3 * time.Second
+	// FailoverTime is the longest time that Sentinels need after their down-after.
+	FailoverTime = 3 * time.Second
 )
 
-// autoDelay is the value of restart_delay that follows the TTL, also in the ways of a search.
-const autoDelay = "auto"
+// AutoDelay is the value of restart_delay that follows the TTL, also in the ways of a search.
+const AutoDelay = "auto"
 
-// safeDelay returns how long a server must stay down if it may have lost a lock.
-func (l *Lock) safeDelay() time.Duration {
-	if l.system.Replicas > 0 { // a master that returns before it is replaced empties its replicas
-		return max(l.settings.TTL, l.Setup.DownAfter+failoverTime)
+// SafeDelay returns how long a server must stay down if it may have lost a lock.
+func (c *Column) SafeDelay() time.Duration {
+	if c.System.Replicas > 0 { // a master that returns before it is replaced empties its replicas
+		return max(c.settings.TTL, c.Setup.DownAfter+FailoverTime)
 	}
-	return l.settings.TTL
+	return c.settings.TTL
 }
 
 // harden adds the documented safeguards that the column has not set itself. A library sends
 // WAIT or not, as its own options say.
-func (l *Lock) harden(chosen []string, options map[string]any) {
-	s := &l.Setup
-	if l.isPostgres() { // its other safeguards are options of the client: see advised
+func (c *Column) harden(chosen []string, options map[string]any) {
+	s := &c.Setup
+	if c.IsPostgres() { // its other safeguards are options of the client: see advised
 		if !names(chosen, "min_replicas") {
-			s.MinReplicas = l.system.Replicas
+			s.MinReplicas = c.System.Replicas
 		}
 		return
 	}
@@ -304,7 +296,7 @@ func (l *Lock) harden(chosen []string, options map[string]any) {
 		s.Eviction = cluster.EvictNone
 	}
 	switch {
-	case l.system.Sentinels > 0:
+	case c.System.Sentinels > 0:
 		if !names(chosen, "min_replicas") {
 			s.MinReplicas = max(s.MinReplicas, 1)
 		}
@@ -312,44 +304,44 @@ func (l *Lock) harden(chosen []string, options map[string]any) {
 			s.MaxLag = 0
 		}
 		if !names(chosen, "down_after") {
-			s.DownAfter = max(s.DownAfter, aboveLag)
+			s.DownAfter = max(s.DownAfter, AboveLag)
 		}
-		if !l.external() { // an acquire that waits out the longer failover would take a lock whose lease is over
+		if !c.External() { // an acquire that waits out the longer failover would take a lock whose lease is over
 			own := maps.Clone(options)
-			maps.Copy(options, map[string]any{"wait": 1, "wait_on_extend": true, "acquire_timeout": (l.settings.TTL / 3).Round(time.Millisecond).String(), "context_timeout": true})
+			maps.Copy(options, map[string]any{"wait": 1, "wait_on_extend": true, "acquire_timeout": (c.settings.TTL / 3).Round(time.Millisecond).String(), "context_timeout": true})
 			maps.Copy(options, own)
 			if own["wait"] == 0.0 {
 				delete(options, "wait_on_extend")
 			}
 		}
-	case l.system.Nodes == 1 && !names(chosen, "persistence"):
+	case c.System.Nodes == 1 && !names(chosen, "persistence"):
 		s.Persistence = cluster.PersistAlways
 	}
 	if !names(chosen, "restart_delay") {
-		s.RestartDelay = l.safeDelay()
+		s.RestartDelay = c.SafeDelay()
 	}
 }
 
-// safeguards describes the settings of a column that protect its lock, in the words of Redis.
-func (l *Lock) safeguards() []string {
+// Safeguards describes the settings of a column that protect its lock, in the words of Redis.
+func (c *Column) Safeguards() []string {
 	var all []string
-	s := l.Setup
+	s := c.Setup
 	if s.Persistence == "" {
-		return l.sessionSafeguards()
+		return c.sessionSafeguards()
 	}
 	if s.Persistence == cluster.PersistAlways {
 		all = append(all, "appendfsync always")
 	}
-	if wait, ok := l.Options["wait"]; ok {
+	if wait, ok := c.Options["wait"]; ok {
 		all = append(all, fmt.Sprintf("WAIT %v", wait))
 	}
-	if l.Options["wait_on_extend"] == true {
+	if c.Options["wait_on_extend"] == true {
 		all[len(all)-1] += " also after renewals"
 	}
 	if s.MinReplicas > 0 {
 		all = append(all, fmt.Sprintf("min-replicas-to-write %d", s.MinReplicas), fmt.Sprintf("down-after %s", s.DownAfter))
 	}
-	if s.NoEviction && !l.hasNoLimit() {
+	if s.NoEviction && !c.HasNoLimit() {
 		all = append(all, "noeviction")
 	}
 	if s.PauseWrites {
@@ -359,4 +351,21 @@ func (l *Lock) safeguards() []string {
 		all = append(all, fmt.Sprintf("a restart waits %s", s.RestartDelay))
 	}
 	return all
+}
+
+// Merged adds settings to others, in place of those that set the same.
+func Merged(settings []string, more ...string) []string {
+	all := slices.Clone(settings)
+	for _, setting := range more {
+		name := nameIn(setting)
+		all = slices.DeleteFunc(all, func(old string) bool { return nameIn(old) == name || nameIn(old) == ownNames[name] })
+		all = append(all, setting)
+	}
+	return all
+}
+
+// TextWith returns the text of the column with further settings.
+func (c *Column) TextWith(settings ...string) string {
+	bare, chosen := splitSettings(c.Text)
+	return bare + ":" + strings.Join(Merged(chosen, settings...), ":")
 }

@@ -1,16 +1,15 @@
-package table
+package column
 
 import (
 	"fmt"
 	"strings"
 	"testing"
-
-	"lockchaos/internal/testtier"
-	"lockchaos/scenario"
+	"time"
 )
 
+var usual = Settings{TTL: 3 * time.Second}
+
 func TestColumns(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
 	for text, want := range map[string]string{
 		"single":                                 "single | single | 1 | ",
 		"single:hardened":                        "single-hardened | hardened single | 1 | appendfsync always, noeviction, a restart waits 3s",
@@ -24,13 +23,12 @@ func TestColumns(t *testing.T) {
 		"nodes=5 python3 my.py a:b:hardened":     "my-a-b-hardened | hardened my-a-b | 5 | noeviction, a restart waits 3s",
 		"redisson@4.8.0:nodes=sentinel:hardened": "redisson-4-8-0-watchdog-hardened | Redisson 4.8.0 (nodes=sentinel:hardened) | 3 | min-replicas-to-write 1, down-after 3s, noeviction, a restart waits 6s",
 	} {
-		table, err := New(Defaults(), scenario.Local, []string{text})
+		c, err := parse(text, usual)
 		if err != nil {
 			t.Errorf("%s: %v", text, err)
 			continue
 		}
-		l := table.Locks[0]
-		if got := fmt.Sprintf("%s | %s | %d | %s", l.Name, l.Label(), l.Machines, strings.Join(l.safeguards(), ", ")); got != want {
+		if got := fmt.Sprintf("%s | %s | %d | %s", c.Name, c.Label(), c.Machines, strings.Join(c.Safeguards(), ", ")); got != want {
 			t.Errorf("%s:\n     got %s\nexpected %s", text, got, want)
 		}
 	}
@@ -58,7 +56,7 @@ func TestBadColumns(t *testing.T) {
 		"cluster:hardened":           `unknown setting "hardened"`,
 		"redisson@4.8.0:colour=blue": "colour",
 	} {
-		if _, err := New(Defaults(), scenario.Local, []string{text}); err == nil || !strings.Contains(err.Error(), says) {
+		if _, err := parse(text, usual); err == nil || !strings.Contains(err.Error(), says) {
 			t.Errorf("%s: %v, expected %q", text, err, says)
 		}
 	}
@@ -66,8 +64,8 @@ func TestBadColumns(t *testing.T) {
 
 // With two of three Sentinels on one machine, the loss of that machine would leave no majority.
 func TestEachSentinelNeedsAMachine(t *testing.T) {
-	l, err := newLock("sentinel:replicas=1", Defaults())
-	if err != nil || l.Machines != 3 {
-		t.Errorf("%+v, %v", l, err)
+	c, err := parse("sentinel:replicas=1", usual)
+	if err != nil || c.Machines != 3 {
+		t.Errorf("%+v, %v", c, err)
 	}
 }

@@ -1,4 +1,4 @@
-package table
+package column
 
 import (
 	"cmp"
@@ -12,9 +12,9 @@ import (
 	"time"
 
 	"lockchaos/cluster"
+	"lockchaos/internal/redisconf"
 	"lockchaos/internal/size"
 	"lockchaos/scenario"
-	"lockchaos/versus/internal/redisconf"
 )
 
 // This file gives a column the Redis of the user. Each of these wins over those before it: the defaults of Redis,
@@ -89,13 +89,13 @@ func readTheirs(chosen []string) (*Theirs, error) {
 }
 
 // resize gives the lock its number of nodes or replicas.
-func (l *Lock) resize(chosen []string) (err error) {
-	if l.Theirs != nil && l.system.Sentinels > 0 {
-		l.lock.Replicas = min(l.Theirs.wanted.Number(redisconf.Replicas), size.MostReplicas)
+func (c *Column) resize(chosen []string) (err error) {
+	if c.Theirs != nil && c.System.Sentinels > 0 {
+		c.Lock.Replicas = min(c.Theirs.wanted.Number(redisconf.Replicas), size.MostReplicas)
 	}
 	for _, value := range valuesOf(chosen, replicaCount) {
-		l.lock.Replicas, err = strconv.Atoi(value)
-		if err != nil || l.lock.Replicas < 1 || l.lock.Replicas > size.MostReplicas {
+		c.Lock.Replicas, err = strconv.Atoi(value)
+		if err != nil || c.Lock.Replicas < 1 || c.Lock.Replicas > size.MostReplicas {
 			return fmt.Errorf("%s=%s: expected 1 to %d", replicaCount, value, size.MostReplicas)
 		}
 	}
@@ -104,104 +104,104 @@ func (l *Lock) resize(chosen []string) (err error) {
 		if err != nil || n < size.FewestNodes || n > size.MostNodes {
 			return fmt.Errorf("%s=%s: expected %d to %d", nodeCount, value, size.FewestNodes, size.MostNodes)
 		}
-		l.lock.Layout = scenario.Layout(strconv.Itoa(n))
+		c.Lock.Layout = scenario.Layout(strconv.Itoa(n))
 	}
-	l.system = l.lock.Topology()
+	c.System = c.Lock.Topology()
 	return nil
 }
 
-// replicasEach returns the number of replicas of one master.
-func (l *Lock) replicasEach() int { return l.system.Replicas / l.system.Nodes }
+// ReplicasEach returns the number of replicas of one master.
+func (c *Column) ReplicasEach() int { return c.System.Replicas / c.System.Nodes }
 
 // timeoutName returns the setting that says when a silent master is replaced.
-func (l *Lock) timeoutName() string {
-	if l.system.Sharded {
+func (c *Column) timeoutName() string {
+	if c.System.Sharded {
 		return redisconf.NodeTimeout
 	}
 	return redisconf.DownAfter
 }
 
 // longestDownAfter leaves room for a lease that outlasts the failover. Without one, the search would miss a lost lock.
-const longestDownAfter = maxTime / 2
+const longestDownAfter = MaxTime / 2
 
 // theirSetup returns the servers that come nearest to those of the user.
-func (l *Lock) theirSetup() Setup {
-	c := l.Theirs.wanted
-	s := Setup{Persistence: persistenceOf(c), Eviction: evictionOf(c)}
+func (c *Column) theirSetup() Setup {
+	conf := c.Theirs.wanted
+	s := Setup{Persistence: persistenceOf(conf), Eviction: evictionOf(conf)}
 	s.NoEviction = s.Eviction == "" || s.Eviction == cluster.EvictNone
-	if l.system.Replicas == 0 {
+	if c.System.Replicas == 0 {
 		return s
 	}
-	timeout := time.Duration(c.Number(l.timeoutName())) * time.Millisecond
+	timeout := time.Duration(conf.Number(c.timeoutName())) * time.Millisecond
 	s.DownAfter = min(max(timeout, cluster.DefaultDownAfter), longestDownAfter)
-	s.MaxLag = c.Number(redisconf.MaxLag)
+	s.MaxLag = conf.Number(redisconf.MaxLag)
 	if s.MaxLag > 0 { // a lag of 0 switches the check off
-		s.MinReplicas = c.Number(redisconf.MinReplicas)
+		s.MinReplicas = conf.Number(redisconf.MinReplicas)
 	}
 	return s
 }
 
-func persistenceOf(c redisconf.Config) string {
+func persistenceOf(conf redisconf.Config) string {
 	switch {
-	case c.Get(redisconf.AppendOnly) == "no": // a snapshot is almost always older than a lock
+	case conf.Get(redisconf.AppendOnly) == "no": // a snapshot is almost always older than a lock
 		return cluster.PersistNone
-	case c.Get(redisconf.AppendFsync) == "always" && c.Get(redisconf.NoSyncOnRewrite) == "no":
+	case conf.Get(redisconf.AppendFsync) == "always" && conf.Get(redisconf.NoSyncOnRewrite) == "no":
 		return cluster.PersistAlways
 	}
 	return cluster.PersistEverySec
 }
 
 // evictionOf returns "" for a memory without a limit. Policies that differ only in their order can evict the same keys.
-func evictionOf(c redisconf.Config) string {
-	if c.Get(redisconf.MaxMemory) == "0" {
+func evictionOf(conf redisconf.Config) string {
+	if conf.Get(redisconf.MaxMemory) == "0" {
 		return ""
 	}
-	keys, _, _ := strings.Cut(c.Get(redisconf.Policy), "-")
+	keys, _, _ := strings.Cut(conf.Get(redisconf.Policy), "-")
 	return cmp.Or(map[string]string{"allkeys": cluster.EvictAny, "volatile": cluster.EvictVolatile}[keys], cluster.EvictNone)
 }
 
-// hasNoLimit reports whether a user's Redis has maxmemory 0.
-func (l *Lock) hasNoLimit() bool { return l.Theirs != nil && l.Setup.Eviction == "" }
+// HasNoLimit reports whether a user's Redis has maxmemory 0.
+func (c *Column) HasNoLimit() bool { return c.Theirs != nil && c.Setup.Eviction == "" }
 
 // ofOurSentinels has the settings that no column can change.
 var ofOurSentinels = redisconf.Config{redisconf.Quorum: "2", redisconf.OtherSentinels: "2", redisconf.FailoverTimeout: "2000"}
 
 // inEffect returns the settings of the runs. It leaves out those that have no effect.
-func (l *Lock) inEffect() redisconf.Config {
-	s := l.Setup
-	c := redisconf.Config{redisconf.AppendOnly: "no", redisconf.MaxMemory: l.Theirs.wanted.Get(redisconf.MaxMemory)}
+func (c *Column) inEffect() redisconf.Config {
+	s := c.Setup
+	conf := redisconf.Config{redisconf.AppendOnly: "no", redisconf.MaxMemory: c.Theirs.wanted.Get(redisconf.MaxMemory)}
 	if s.Persistence != cluster.PersistNone {
-		c[redisconf.AppendOnly], c[redisconf.AppendFsync] = "yes", s.Persistence
+		conf[redisconf.AppendOnly], conf[redisconf.AppendFsync] = "yes", s.Persistence
 	}
 	if s.Eviction != "" {
-		c[redisconf.Policy] = s.Eviction
+		conf[redisconf.Policy] = s.Eviction
 	}
-	if l.system.Replicas > 0 {
-		c[redisconf.MinReplicas] = strconv.Itoa(s.MinReplicas)
-		c[l.timeoutName()] = fmt.Sprint(s.DownAfter.Milliseconds())
+	if c.System.Replicas > 0 {
+		conf[redisconf.MinReplicas] = strconv.Itoa(s.MinReplicas)
+		conf[c.timeoutName()] = fmt.Sprint(s.DownAfter.Milliseconds())
 	}
 	if s.MinReplicas > 0 {
-		c[redisconf.MaxLag] = strconv.Itoa(max(1, s.MaxLag))
+		conf[redisconf.MaxLag] = strconv.Itoa(max(1, s.MaxLag))
 	}
-	if l.system.Sentinels > 0 {
-		c[redisconf.Replicas] = strconv.Itoa(l.system.Replicas)
-		maps.Copy(c, ofOurSentinels)
+	if c.System.Sentinels > 0 {
+		conf[redisconf.Replicas] = strconv.Itoa(c.System.Replicas)
+		maps.Copy(conf, ofOurSentinels)
 	}
-	if l.system.Sharded {
-		c[redisconf.ClusterEnabled] = "yes"
+	if c.System.Sharded {
+		conf[redisconf.ClusterEnabled] = "yes"
 	}
-	return c
+	return conf
 }
 
 // account lists each setting as taken, or as not tried.
-func (l *Lock) account() {
-	t, ran := l.Theirs, l.inEffect()
+func (c *Column) account() {
+	t, ran := c.Theirs, c.inEffect()
 	for _, name := range redisconf.Names() {
 		if ran[name] != "" {
 			t.Taken = append(t.Taken, ran.Line(name))
 		}
 		for _, source := range t.sources {
-			line := source.Line(name) + l.whyNotTried(name, ran)
+			line := source.Line(name) + c.whyNotTried(name, ran)
 			differs := source[name] != "" && source[name] != ran.Get(name)
 			if differs && !slices.Contains(t.NotTried, line) {
 				t.NotTried = append(t.NotTried, line)
@@ -210,7 +210,7 @@ func (l *Lock) account() {
 	}
 }
 
-func (l *Lock) whyNotTried(name string, ran redisconf.Config) string {
+func (c *Column) whyNotTried(name string, ran redisconf.Config) string {
 	switch {
 	case ran[name] != "":
 		return " (ran with " + strings.TrimPrefix(ran.Line(name), name+" ") + ")"
@@ -224,7 +224,7 @@ func (l *Lock) whyNotTried(name string, ran redisconf.Config) string {
 		return " (no write is synced during a rewrite)"
 	case name == redisconf.ClusterEnabled:
 		return " (see --locks cluster)"
-	case l.system.Replicas == 0:
+	case c.System.Replicas == 0:
 		return " (this lock has no replicas)"
 	}
 	return ""
@@ -239,16 +239,4 @@ func shown(chosen []string) (all []string) {
 		all = append(all, setting)
 	}
 	return all
-}
-
-// longestRealDownAfter keeps a comparison on real servers within minutes. Most runs of a column wait for its failover.
-const longestRealDownAfter = 5 * time.Second
-
-// TooSlow says why the simulation should replace real servers. It returns "" if it need not, or lacks one of the locks.
-func (t *Table) TooSlow() string {
-	i := slices.IndexFunc(t.Locks, func(l *Lock) bool { return l.Theirs != nil && l.Setup.DownAfter > longestRealDownAfter })
-	if i < 0 || slices.ContainsFunc(t.Locks, func(l *Lock) bool { return !t.isSimulated(l) }) {
-		return ""
-	}
-	return fmt.Sprintf("All runs are simulated, because each real failover would wait for a down-after of %s. For real servers, add --on local.", t.Locks[i].Setup.DownAfter)
 }

@@ -1,0 +1,34 @@
+package column
+
+import (
+	"slices"
+	"time"
+
+	"lockchaos/cluster"
+	"lockchaos/internal/input"
+	"lockchaos/internal/nearest"
+)
+
+// Settings apply to each column that does not replace them. A zero Persistence or DownAfter was not given.
+type Settings struct {
+	TTL         time.Duration
+	Persistence string
+	DownAfter   time.Duration
+}
+
+// MaxTime is the longest lease, down-after and delay of a restart.
+const MaxTime = 10 * time.Minute
+
+var persistences = []string{cluster.PersistNone, cluster.PersistEverySec, cluster.PersistAlways}
+
+// Check returns an input.BadValue for the flag persistence or down-after. The caller checks the TTL.
+func (s Settings) Check() error {
+	if s.Persistence != "" && !slices.Contains(persistences, s.Persistence) {
+		return input.BadValue("persistence", "%q%s", s.Persistence, nearest.Instead(s.Persistence, persistences))
+	}
+	isOutOfRange := s.DownAfter < cluster.DefaultDownAfter || s.DownAfter > MaxTime
+	if s.DownAfter != 0 && isOutOfRange {
+		return input.BadValue("down-after", "%s: expected %s to %s", s.DownAfter, cluster.DefaultDownAfter, MaxTime)
+	}
+	return nil
+}

@@ -1,0 +1,73 @@
+package column
+
+import (
+	"os"
+	"slices"
+	"strings"
+	"testing"
+)
+
+func writeConfs(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for name, text := range map[string]string{
+		"redis.conf":    "requirepass hush\ndir /hush\nsave 60 1\nmaxmemory 2gb\nmaxmemory-policy volatile-ttl\nmin-slaves-to-write 1\nmin-slaves-max-lag 5\n",
+		"sentinel.conf": "sentinel monitor hush hush.invalid 6379 1\nsentinel down-after-milliseconds hush 10000\nsentinel known-replica hush hush.invalid 6380\n",
+	} {
+		if err := os.WriteFile(name, []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+}
+
+const fromFiles = "sentinel:config=redis.conf:config=sentinel.conf"
+
+func TestSettingsTaken(t *testing.T) {
+	writeConfs(t)
+	for text, says := range map[string][]string{
+		"redlock":        {"appendonly yes", "allkeys-lru", "tries=1 (redsync has 32)", "fail_fast=true"},
+		"redlock:stock":  {"ran with: appendonly no, maxmemory 0, token=quorum."},
+		"sentinel:stock": {"min-replicas-to-write 0, down-after-milliseconds 30000"},
+		fromFiles: {
+			"maxmemory 2gb, maxmemory-policy volatile-lru, min-replicas-to-write 1, min-replicas-max-lag 5, down-after-milliseconds 10000", "num-slaves 1",
+			"read, not tried: save 60 1 (snapshots count as no persistence), maxmemory-policy volatile-ttl (ran with volatile-lru), quorum 1 (ran with 2).",
+		},
+		fromFiles + ":hardened:replicas=3":              {"maxmemory-policy noeviction, min-replicas-to-write 1, min-replicas-max-lag 1", "num-slaves 3", "a restart waits 13s"},
+		fromFiles + ":min-slaves-max-lag=0":             {"min-replicas-to-write 1 (ran with 0)"},
+		"single:appendonly=no:hardened":                 {"with: appendonly no"},
+		"single:appendonly=yes:config=redis.conf":       {"appendonly yes, appendfsync everysec", "min-replicas-to-write 1 (this lock has no replicas)"},
+		"single:maxmemory-policy=allkeys-lru":           {"(maxmemory 0 evicts nothing)"},
+		"sentinel:down-after-milliseconds=200":          {"200 (ran with 1000)"},
+		"nodes=sentinel python3 my.py:stock:replicas=1": {"num-slaves 1"},
+
+		"single:appendonly=yes:appendfsync=always:no-appendfsync-on-rewrite=yes": {"appendfsync always (ran with everysec)"},
+	} {
+		c, err := parse(text, usual)
+		if err != nil {
+			t.Fatal(err)
+		}
+		got := strings.Join(c.SettingsTaken(), " ")
+		if slices.ContainsFunc(says, func(part string) bool { return !strings.Contains(got, part) }) {
+			t.Errorf("%s\nexpected %q", got, says)
+		}
+	}
+}
+
+func TestBadSettingsOfRedis(t *testing.T) {
+	for text, says := range map[string]string{
+		"single:config=absent.conf":              "absent.conf: no such file",
+		"single:config=.":                        "expected a file",
+		"single:maxmemory=2Gi":                   `maxmemory is "2Gi"`,
+		"single:maxmemory_policy=noeviction":     "did you mean maxmemory-policy?",
+		"single:persistence=none:appendonly=yes": "appendonly is given twice",
+		"single:nodes=3":                         `unknown setting "nodes"`,
+		"redlock:nodes=2":                        "expected 3 to 7",
+		"sentinel:replicas=0":                    "expected 1 to 5",
+		"sentinel:replicas=1:wait=2":             "expected 0 to 1",
+		"sentinel:min-replicas-to-write=3":       "would refuse each write",
+		"etcd:stock":                             `unknown setting "stock"`,
+	} {
+		if _, err := parse(text, usual); err == nil || !strings.Contains(err.Error(), says) {
+			t.Errorf("%s: %v, expected %q", text, err, says)
+		}
+	}
+}
