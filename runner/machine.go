@@ -108,7 +108,7 @@ func newWatch(rec *history.Recorder, c any, ttl time.Duration) *watch {
 }
 
 // run watches until the context ends. It returns an error if the machine has too few files, memory
-// or ports. The run then proves nothing, and a shortage event says so.
+// or ports, or if a server dies without a fault. The run then proves nothing, and a shortage event says so.
 func (w *watch) run(ctx context.Context) error {
 	err := w.loop(ctx)
 	if err != nil {
@@ -147,12 +147,17 @@ func (w *watch) loop(ctx context.Context) error {
 	}
 }
 
-// check checks that the machine has not run out of files, and reads how long the processes waited.
+// check checks that the machine has files left and that no server has died. It then reads how long the processes waited.
 // This is normally fast. If it takes longer than a tick, the harness itself had to wait.
 func (w *watch) check() error {
 	start := time.Now()
 	if err := canOpenFile(); err != nil {
 		return err
+	}
+	if c, ok := w.cluster.(interface{ DeadServer() error }); ok {
+		if err := c.DeadServer(); err != nil {
+			return err
+		}
 	}
 	err := w.readWaits()
 	if took := time.Since(start); took > w.tick {

@@ -57,6 +57,19 @@ func (c *Cluster) Waited() (cluster.Waits, error) {
 	return w, all
 }
 
+// DeadServer returns an error if a server has ended, and no fault has ended it. It leaves out PostgreSQL, whose
+// faults signal its processes directly.
+func (c *Cluster) DeadServer() error {
+	for _, n := range c.group.Nodes {
+		if s, ok := n.Server.(interface{ Died() string }); ok && n.Kind != cluster.KindPostgres {
+			if how := s.Died(); how != "" {
+				return fmt.Errorf("the server %s died (%s), and no fault of chaos did that", n.Name, how)
+			}
+		}
+	}
+	return nil
+}
+
 // processList is the list of processes of one server or host. It may be up to a second old.
 type processList struct {
 	pids   []int

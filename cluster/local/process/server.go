@@ -148,6 +148,19 @@ func (s *Server) Restart(ctx context.Context) (string, error) {
 	})
 }
 
+// Died returns how the server has ended although this program did not end it, or "". It does not wait for a
+// control call.
+func (s *Server) Died() string {
+	if !s.Mu.TryLock() {
+		return ""
+	}
+	defer s.Mu.Unlock()
+	if s.Proc == nil || s.Proc.Exit() == "" || s.Proc.told { // told no longer changes after the exit
+		return ""
+	}
+	return s.Proc.Exit()
+}
+
 // Close kills the server and frees its port.
 func (s *Server) Close() error {
 	s.Mu.Lock()

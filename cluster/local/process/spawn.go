@@ -119,6 +119,7 @@ type Process struct {
 
 	Mu     sync.Mutex // held while the process is reaped: after that, its pid may belong to another process
 	Reaped bool
+	told   bool // this program has told the process to end
 	Done   chan struct{}
 }
 
@@ -152,6 +153,7 @@ func (p *Process) signal(sig syscall.Signal) error {
 	if p.Reaped {
 		return fmt.Errorf("%s: %w", p.What, ErrEnded)
 	}
+	p.told = p.told || sig != syscall.SIGSTOP && sig != syscall.SIGCONT
 	if err := syscall.Kill(-p.Pid, sig); err != nil {
 		return fmt.Errorf("%s: cannot send %s to process group %d: %w", p.What, unix.SignalName(sig), p.Pid, err)
 	}
