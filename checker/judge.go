@@ -2,6 +2,7 @@ package checker
 
 import (
 	"slices"
+	"time"
 
 	"lockchaos/checker/facts"
 	"lockchaos/checker/oracle"
@@ -14,6 +15,8 @@ type Options struct {
 	// MaxFindings is the maximum number of findings of one kind that are reported one by one. All
 	// further findings of this kind are reported as one summary with their number. Default: 100.
 	MaxFindings int
+	// From and To limit the findings to a period of a long run, if To is set. The oracles still judge the whole run.
+	From, To time.Duration
 }
 
 // Judge judges a history with the default Options. The same history always gives the same verdict.
@@ -55,7 +58,7 @@ func judgeBy(r *facts.Run, o Options, rules []rule, runRules []runRule) (*Verdic
 	}
 	d := &detector{r: r, faultOps: v.Faults, reports: reports, maxPairs: maxPairs * o.MaxFindings}
 	j := &judge{r: r, limit: o.MaxFindings}
-	j.attribute(d.detect(rules, runRules))
+	j.attribute(o.within(d.detect(rules, runRules)))
 	j.word(v)
 	if v.Disturbed != "" {
 		v.Stalled = longestStall(r)
@@ -66,6 +69,17 @@ func judgeBy(r *facts.Run, o Options, rules []rule, runRules []runRule) (*Verdic
 		v.PreventedBy = preventedBy(r)
 	}
 	return v, nil
+}
+
+// within removes the incidents outside the period of the options. Doubts concern the whole run.
+func (o Options) within(found map[string][]*incident) map[string][]*incident {
+	if o.To == 0 {
+		return found
+	}
+	for rule, all := range found {
+		found[rule] = slices.DeleteFunc(all, func(x *incident) bool { return x.ID != NoConclusion && (x.At > o.To || x.At+x.Lasted < o.From) })
+	}
+	return found
 }
 
 // cannotExtend reports whether the scenario extends a lock whose client has no extend. A session needs none.

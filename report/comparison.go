@@ -38,6 +38,7 @@ type Comparison struct {
 
 	byChecks bool
 	lines    []string // the checks that have changed
+	onRates  string   // says what the rates cannot show
 }
 
 // NewComparison compares two sets of runs.
@@ -155,7 +156,9 @@ func (x *Comparison) Notes() string {
 	if len(x.Dropped) > 0 {
 		notes = append(notes, "B: not run: "+clean.Line(strings.Join(x.Dropped, "; "), maxWords)+".")
 	}
-	if x.Few > 0 {
+	if x.onRates != "" {
+		notes = append(notes, x.onRates)
+	} else if x.Few > 0 {
 		have := "1 cell has"
 		if x.Few > 1 {
 			have = fmt.Sprintf("%d cells have", x.Few)

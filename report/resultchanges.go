@@ -19,6 +19,8 @@ type Failure struct {
 	// Dir is the folder of a saved run that shows the failure, as chaos replay takes it. It is "" if there is
 	// none: a sweep and chaos app save no runs.
 	Dir string `json:"dir,omitempty"`
+	// Incident names the failure, if that run has several.
+	Incident string `json:"incident,omitempty"`
 }
 
 // failure returns the run of a cell with a new problem.
@@ -37,7 +39,7 @@ func failureOf(r *results.Result, c results.Check) Failure {
 	if c.Run == "" {
 		return Failure{Name: c.Name}
 	}
-	return Failure{Name: c.Name, Dir: filepath.Join(r.Dir, c.Run)}
+	return Failure{Name: c.Name, Dir: filepath.Join(r.Dir, c.Run), Incident: c.Incident}
 }
 
 // CompareCauses returns the comparison of two searches. b is the second one.
@@ -87,6 +89,7 @@ func CompareChecks(a, b *results.Result) *Comparison {
 		}
 		x.lines = append(x.lines, change+": "+checkWords(c))
 	}
+	x.compareRates(a, b)
 	if !a.Complete && x.Compared == 0 {
 		x.Gap = "A (" + a.Gap + ")"
 	}

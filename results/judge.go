@@ -80,6 +80,8 @@ func judge(ctx context.Context, dir string, draw bool) (*Assessment, error) {
 		a.Verdict, err = inconclusive(reason), nil
 	case err == nil && !h.Header.Judgeable():
 		return keepVerdict(dir, m, h)
+	case err == nil && m.Incident != nil:
+		a.Verdict, err = checker.JudgeWith(h, checker.Options{From: m.Incident.From, To: m.Incident.To})
 	case err == nil:
 		a.Verdict, err = checker.Judge(h)
 	}

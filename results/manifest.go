@@ -57,6 +57,18 @@ type Manifest struct {
 	Machine     Machine         `json:"machine"`
 	// Search is set if chaos explore has saved the run.
 	Search *Search `json:"search,omitempty"`
+	// Incident is set in a failure file that is about one part of a long run.
+	Incident *Incident `json:"incident,omitempty"`
+}
+
+// Incident is one of the failures in a run of chaos hammer.
+type Incident struct {
+	// Kind is a kind of fault, or the name of a mistake.
+	Kind  string `json:"kind"`
+	Story string `json:"story"`
+	// From and To are times of the run. Its verdict has only the findings between them.
+	From time.Duration `json:"from"`
+	To   time.Duration `json:"to"`
 }
 
 // ManifestVersion is the version of the manifest's format.

@@ -62,6 +62,8 @@ type Result struct {
 	// Page is the path of the saved page within the folder. It is empty if the result has no data.
 	Page   string  `json:"page,omitempty"`
 	Checks []Check `json:"checks,omitempty"`
+	// Rates fail no result. They matter only beside those of an earlier one.
+	Rates []Rate `json:"-"`
 
 	// Parts are the scenarios, searches and comparisons of a suite. Elsewhere lists those of other shards.
 	Parts     []*Result `json:"parts,omitempty"`
@@ -83,10 +85,23 @@ type Check struct {
 	Run string `json:"run,omitempty"`
 	// Bug is set for a cause of a search. For a reader, all checks of one bug count as one.
 	Bug string `json:"bug,omitempty"`
+	// Incident names the failure, if its run has several. See Manifest.Incident.
+	Incident string `json:"incident,omitempty"`
 	// Method is higher in a release that searches more widely for this failure. Tested describes the lock and its
 	// settings. Together they tell a corrected answer from a new failure.
 	Method int    `json:"-"`
 	Tested string `json:"-"`
+}
+
+// Rate says how often one kind of fault broke one lock.
+type Rate struct {
+	// Name is the same in each result of a subject. Only rates with the same Method can be compared.
+	Name   string
+	Method int
+
+	Broken, Faults int
+	// Run and Incident lead to the first break, as in Check.
+	Run, Incident string
 }
 
 // ByBug returns the checks, with one for all causes of a bug.

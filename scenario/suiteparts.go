@@ -78,7 +78,7 @@ type HammerCall struct {
 	Locks []string `yaml:"locks"`
 	// local or sim. The default is the flag --on of run.
 	On string `yaml:"on"`
-	// How long the workers work (30s).
+	// How long the workers work. The default has room for two faults of each kind.
 	For *locks.Duration `yaml:"for"`
 	// Workers that want the lock (5).
 	Workers *int `yaml:"workers"`
@@ -96,6 +96,12 @@ type HammerCall struct {
 	Guard []string `yaml:"guard"`
 	// The work under the lock (counter).
 	Workload string `yaml:"workload"`
+	// How often Redis syncs its file: none, everysec or always. The default is none, and everysec for hardened locks and libraries.
+	Persistence string `yaml:"persistence"`
+	// How long the master must be silent before the Sentinels replace it (1s).
+	DownAfter *locks.Duration `yaml:"down_after"`
+	// A file with the mistakes that do not fail the hammer, relative to the suite.
+	Accept string `yaml:"accept"`
 }
 
 // HasParts reports whether the suite has more than scenarios.
@@ -155,7 +161,7 @@ func (s *Suite) validateParts() (ps []*problem) {
 		ps = append(ps, first(
 			named(path, x.Name), filled("locks", x.Locks), filled("faults", x.Faults), filled("guard", x.Guard),
 			must(x.On == "" || x.On == Local || x.On == Simulation, path+".on", "%q, expected local or sim", x.On),
-			positive(path+".for", x.For), positive(path+".ttl", x.TTL),
+			positive(path+".for", x.For), positive(path+".ttl", x.TTL), positive(path+".down_after", x.DownAfter),
 		))
 	}
 	return ps

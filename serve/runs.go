@@ -14,12 +14,12 @@ import (
 	"strings"
 
 	"lockchaos/checker/timeline"
+	"lockchaos/hammer"
 	"lockchaos/history"
 	"lockchaos/report"
 	"lockchaos/report/page"
 	"lockchaos/results"
 	"lockchaos/versus"
-	"lockchaos/versus/hammer"
 )
 
 // Limits for one page: the number of runs, and the size of each file of a run.

@@ -10,6 +10,12 @@ import (
 // LongestOutage returns the longest time in which hosts kept asking for a lock, and nobody got it or worked with it.
 // by is the fault that acted in this time and began closest to its start, or nil.
 func (r *Run) LongestOutage() (from, to time.Duration, by *Fault) {
+	return r.LongestOutageIn(0, Forever)
+}
+
+// LongestOutageIn is like LongestOutage for a period. It leaves out the time before the period, and the outages that
+// begin after it.
+func (r *Run) LongestOutageIn(first, last time.Duration) (from, to time.Duration, by *Fault) {
 	for _, l := range r.Locks {
 		tries := slices.DeleteFunc(slices.Clone(l.Acquires), func(o *Op) bool { return o.Ret == nil })
 		var holder *Grant
@@ -18,8 +24,8 @@ func (r *Run) LongestOutage() (from, to time.Duration, by *Fault) {
 			if i < len(l.Grants) {
 				end = AtEvent(l.Grants[i].Ret())
 			}
-			if holder == nil || end.T-holder.Got() > to-from {
-				if a, b := r.longestAsking(tries, r.lastWork(holder, end.Pos), end.T); b-a > to-from {
+			if end.T > first && (holder == nil || end.T-holder.Got() > to-from) {
+				if a, b := r.longestAsking(tries, max(first, r.lastWork(holder, end.Pos)), end.T); a <= last && b-a > to-from {
 					from, to = a, b
 				}
 			}

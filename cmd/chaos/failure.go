@@ -15,6 +15,8 @@ import (
 	"lockchaos/cmd/chaos/internal/show"
 	"lockchaos/internal/program"
 	"lockchaos/report"
+	"lockchaos/report/clean"
+	"lockchaos/results"
 )
 
 // openFailure unpacks a failure file. The caller closes it.
@@ -81,8 +83,9 @@ func refuseFailureFiles(paths ...string) error {
 	return nil
 }
 
-// saveFailure saves the run at path as one file, and lists its contents.
-func saveFailure(out io.Writer, path, file string, include []string) error {
+// saveFailure saves the run at path as one file, and lists its contents. A round of a hammer gives a further file
+// for each further kind of incident, unless kind names one.
+func saveFailure(out io.Writer, path, file, kind string, include []string) error {
 	if err := refuseFailureFiles(path); err != nil {
 		return err
 	}
@@ -90,7 +93,37 @@ func saveFailure(out io.Writer, path, file string, include []string) error {
 	if err != nil {
 		return exit.Usage(err)
 	}
-	p, err := failure.Pack(dir, filepath.Base(file), include)
+	incidents, err := failure.Incidents(dir, kind)
+	if err != nil {
+		return exit.Usage(err)
+	}
+	if len(incidents) == 0 {
+		return saveOne(out, dir, file, include, nil)
+	}
+	files := []string{file}
+	for _, x := range incidents[1:] {
+		other, err := failure.Beside(file, x.Kind)
+		if err != nil {
+			return exit.Usage(err)
+		}
+		files = append(files, other)
+	}
+	if err := saveOne(out, dir, file, include, &incidents[0]); err != nil {
+		return err
+	}
+	for i, x := range incidents {
+		if i > 0 {
+			if err := saveOne(io.Discard, dir, files[i], include, &x); err != nil {
+				return err
+			}
+		}
+		fmt.Fprintf(out, "%s tells of %s: %s\n", files[i], x.Kind, clean.Text(x.Story))
+	}
+	return nil
+}
+
+func saveOne(out io.Writer, dir, file string, include []string, about *results.Incident) error {
+	p, err := failure.Pack(dir, filepath.Base(file), include, about)
 	if err != nil {
 		return exit.Usage(err)
 	}
@@ -119,7 +152,7 @@ func saveNewFailures(out io.Writer, failures []report.Failure, dir string) (errs
 			return exit.Usage(fmt.Errorf("--save: %w", err))
 		}
 		name := fmt.Sprintf("%d-%.100s%s", i+1, failure.FileWord(f.Part+" "+f.Name), failure.Extension)
-		errs = errors.Join(errs, saveFailure(out, f.Dir, filepath.Join(dir, name), nil))
+		errs = errors.Join(errs, saveFailure(out, f.Dir, filepath.Join(dir, name), f.Incident, nil))
 	}
 	return errs
 }

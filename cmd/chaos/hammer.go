@@ -18,6 +18,7 @@ import (
 	"lockchaos/cmd/chaos/internal/failure"
 	"lockchaos/cmd/chaos/internal/hostcmd"
 	"lockchaos/cmd/chaos/internal/show"
+	"lockchaos/hammer"
 	"lockchaos/internal/input"
 	"lockchaos/internal/nearest"
 	"lockchaos/internal/program"
@@ -25,7 +26,6 @@ import (
 	"lockchaos/results"
 	"lockchaos/runner"
 	"lockchaos/scenario"
-	"lockchaos/versus/hammer"
 	"lockchaos/workloads"
 )
 
@@ -41,31 +41,36 @@ func newHammerFlags() *hammerFlags {
 
 func hammerCommand() *cobra.Command { return newHammerFlags().command() }
 
-const hammerHelp = `hammer lets workers add 1 to a counter under one Redis, Sentinel and Redlock, each with and without a fence.
-Each lock gets the same faults. It prints how many updates were lost, and writes a page with plots.
+const hammerHelp = `hammer lets workers add 1 to a counter under one Redis, Sentinel and Redlock,
+each with and without a fence. Each lock gets the same faults. It prints how
+often each fault gave the lock to two workers, and writes a page with plots.
 
-Faults:
-  pause          the holder stops after it has checked its lease
-  partition      the holder and a server with the lock are cut off from the rest
-  late-write     the holder's write arrives after its lease has ended
-  clock-jump     the clock of a server with the lock jumps forward
-  crash          a server with the lock is killed, and comes back with its disk
-  delay          Toxiproxy slows down the links to a server with the lock
-  server-pause   a server with the lock stops
+Faults of the holder, after it has checked its lease:
+  pause              it stops for longer than the lease
+  late-write         its write arrives after the lease has ended
+Faults of a server with the lock, at a random moment of a hold:
+  restart            it restarts without its data
+  minority-restart   the same, after a minority was cut off from the acquire
+  clock-jump         its clock jumps forward
+  crash              it dies, and stays down for longer than a failover
+  server-pause       it hangs for as long (not in the default)
+  delay              Toxiproxy slows down its links
+  partition          it is cut off from the rest, together with the holder
 
 Exit codes:
-  0    only data without a guard was damaged
-  1    data was damaged despite its guard
+  0    only faults broke a lock, and only data without a guard was damaged
+  1    a client made a mistake, two leases were valid without a fault, or data
+       was damaged despite its guard
   2    a fault had no proven effect, or Porcupine gave up
   3    a lock stayed stuck
   64   a wrong flag, or a lock whose command does not start
-  70   an error of chaos or the machine
+  70   an error of chaos or the machine, such as a server that died by itself
   130  interrupted; the counts so far are printed`
 
 func (f *hammerFlags) command() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "hammer",
-		Short: "Count the updates that a counter loses under each lock, with and without a fence",
+		Short: "Count how often each fault breaks one Redis, Sentinel and Redlock",
 		Long:  hammerHelp,
 		Example: "  chaos hammer\n  chaos hammer --on sim --seed 7\n  chaos hammer --for 30m --locks redlock:hardened,redisson@4.8.0\n" +
 			"  chaos hammer --locks etcd --ttl 2s --work 0s-2s --faults server-pause --every 5s",
@@ -83,7 +88,7 @@ func (f *hammerFlags) command() *cobra.Command {
 	flags.StringSliceVar(&o.Locks, "locks", o.Locks, "any locks of chaos list, with their settings as in chaos versus")
 	flags.StringVar(&f.lock, "lock", "", "one more lock: the command of a host, such as \"python3 my_lock.py\"")
 	flags.StringVar(&f.nodes, "nodes", "", nodesHelp)
-	flags.DurationVar(&o.For, "for", 0, "how long the workers work; a long call has several rounds (default: 30s, or the time for one fault of each kind)")
+	flags.DurationVar(&o.For, "for", 0, "how long the workers work; a long call has several rounds (default: the time for two faults of each kind, and at least 30s)")
 	flags.IntVar(&o.Workers, "workers", o.Workers, "the number of workers that want the lock")
 	flags.DurationVar(&o.TTL, "ttl", 0, "the length of a lease (default: 1s, or 2s with etcd)")
 	flags.StringVar(&o.Work, "work", o.Work, "how long a worker works under the lock: a time, or a range such as 0s-2s")
@@ -92,6 +97,9 @@ func (f *hammerFlags) command() *cobra.Command {
 	flags.DurationVar(&o.Every, "every", 0, "the time from the start of one fault to the next; they never overlap (default: after a rest of up to one lease)")
 	flags.StringSliceVar(&o.Guards, "guard", nil, "the guards of each lock (default: none, and fence-read or, for a lock without tokens, version)")
 	flags.StringVar(&o.Workload, "workload", o.Workload, "the work under the lock: "+strings.Join(workloads.Names(), ", "))
+	flags.StringVar(&o.Persistence, "persistence", "", "how often Redis syncs its file: none, everysec or always (default: none, and everysec for hardened locks and libraries)")
+	flags.DurationVar(&o.DownAfter, "down-after", 0, "how long a master must be silent before it is replaced (default: 1s)")
+	flags.StringVar(&o.Accept, "accept", "", "a file with one mistake in each line; these do not fail the call")
 	flags.StringVar(&f.on, "on", scenario.Local, worldHelp)
 	f.remote.add(flags)
 	flags.IntVar(&f.jobs, "jobs", 0, "number of concurrent runs on real servers (default: three per processor, and at least six)")
@@ -113,7 +121,7 @@ func (f *hammerFlags) plan(checkHost func(command []string) error) (*hammer.Call
 	if f.lock != "" {
 		o.Locks = append(o.Locks, f.lock)
 	}
-	for name, value := range map[string]int64{"for": int64(o.For), "ttl": int64(o.TTL)} { // for the plan, 0 means the default
+	for name, value := range map[string]int64{"for": int64(o.For), "ttl": int64(o.TTL), "down-after": int64(o.DownAfter)} { // for the plan, 0 means the default
 		if value == 0 && f.flags.Changed(name) {
 			return nil, input.BadValue(name, "0s: expected more than 0")
 		}
@@ -185,11 +193,18 @@ func (f hammerFlags) show(ctx context.Context, c *hammer.Call, batch runner.Batc
 	return exit.Quietly(c.Describe().ExitCode)
 }
 
-// offerFailure says how to save the run of the first failed check as one file.
+// offerFailure says how to save the first failed check as one file.
 func offerFailure(out io.Writer, dir string, r *results.Result) {
-	if i := slices.IndexFunc(r.Checks, func(c results.Check) bool { return c.Status == results.Failed }); i >= 0 {
-		if run, err := results.OpenRun(filepath.Join(dir, r.Checks[i].Run)); err == nil {
-			failure.Offer(out, []*results.Assessment{run.Assessment})
-		}
+	i := slices.IndexFunc(r.Checks, func(c results.Check) bool { return c.Status == results.Failed })
+	if i < 0 {
+		return
+	}
+	check := r.Checks[i]
+	run := filepath.Join(dir, check.Run)
+	if check.Incident != "" {
+		fmt.Fprintf(out, "a failure as one file: %s report %s --incident %s -o %[3]s%s\n", program.Name(), program.Quote(run), check.Incident, failure.Extension)
+		fmt.Fprintf(out, "to accept it, write the line %s into a file, and add --accept FILE\n", check.Incident)
+	} else if saved, err := results.OpenRun(run); err == nil {
+		failure.Offer(out, []*results.Assessment{saved.Assessment})
 	}
 }

@@ -23,12 +23,12 @@ import (
 	"lockchaos/cmd/chaos/internal/exit"
 	"lockchaos/cmd/chaos/internal/pair"
 	"lockchaos/cmd/chaos/internal/show"
+	"lockchaos/hammer"
 	"lockchaos/internal/testtier"
 	"lockchaos/results"
 	"lockchaos/results/kinds"
 	"lockchaos/serve"
 	"lockchaos/versus"
-	"lockchaos/versus/hammer"
 )
 
 // reads calls a command that only reads results, in this process.

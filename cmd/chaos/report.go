@@ -37,7 +37,7 @@ func formatOf(cmd *cobra.Command, format, file string) (string, error) {
 }
 
 func reportCommand() *cobra.Command {
-	var format, file string
+	var format, file, incident string
 	var include []string
 	var verbose bool
 	names := show.Formats()
@@ -51,10 +51,13 @@ func reportCommand() *cobra.Command {
 				return writeTrend(cmd, args, file)
 			}
 			if filepath.Ext(file) == failure.Extension && len(args) == 1 && !cmd.Flags().Changed("format") {
-				return saveFailure(cmd.OutOrStdout(), args[0], file, include)
+				return saveFailure(cmd.OutOrStdout(), args[0], file, incident, include)
 			}
 			if include != nil {
 				return exit.Usage(errors.New("--include needs one run, and -o FILE" + failure.Extension))
+			}
+			if incident != "" {
+				return exit.Usage(errors.New("--incident needs one run of chaos hammer, and -o FILE" + failure.Extension))
 			}
 			args, end, err := openFailures(args)
 			if err != nil {
@@ -82,6 +85,7 @@ func reportCommand() *cobra.Command {
 	cmd.Flags().StringVar(&format, "format", "terminal", strings.Join(names, ", ")+"; the name of the output file can imply it")
 	cmd.Flags().StringVarP(&file, "output", "o", "", "file to write to (default: standard output); FILE.zip saves one failure, which replays on any machine")
 	cmd.Flags().StringArrayVar(&include, "include", nil, "with FILE.zip: a further file or folder that your host needs; may be repeated")
+	cmd.Flags().StringVar(&incident, "incident", "", "with FILE.zip of a hammer: save only this kind of incident, such as partition (default: a file for each kind)")
 	cmd.Flags().BoolVarP(&verbose, "verbose", "v", false, "for a search: show all commands of each cause; for versus: show all tables")
 	cmd.Flags().Bool("trend", false, "write an HTML page of all suites, searches and comparisons in a results directory over time")
 	return cmd

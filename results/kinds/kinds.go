@@ -15,11 +15,11 @@ import (
 
 	"lockchaos/app"
 	"lockchaos/explore"
+	"lockchaos/hammer"
 	"lockchaos/internal/input"
 	"lockchaos/report/page"
 	"lockchaos/results"
 	"lockchaos/versus"
-	"lockchaos/versus/hammer"
 )
 
 // reader reads one kind from the file that has its data.
@@ -120,6 +120,7 @@ func withData(fsys fs.FS, dir string, call results.Result) *results.Result {
 	}
 	data := readerOf(r.Kind).readIn(fsys, dir)
 	r.Answer, r.Page, r.Checks = data.Answer, data.Page, data.Checks
+	r.Rates = data.Rates
 	r.EndsWith(data.ExitCode)
 	if !data.Complete {
 		r.Lacks(data.Gap)

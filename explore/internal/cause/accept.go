@@ -2,12 +2,12 @@ package cause
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strings"
 
 	"lockchaos/checker"
 	"lockchaos/explore/internal/bug"
+	"lockchaos/internal/accept"
 	"lockchaos/internal/input"
 	"lockchaos/internal/nearest"
 	"lockchaos/scenario"
@@ -22,23 +22,15 @@ func ReadAccepted(path string) ([]string, error) {
 	return parseAccepted(path, text)
 }
 
-func parseAccepted(path string, text []byte) (names []string, err error) {
-	for i, line := range strings.Split(string(input.Text(text)), "\n") {
-		line, _, _ = strings.Cut(line, "#")
-		name := strings.ToLower(strings.TrimSpace(line))
-		if name == "" {
-			continue
-		}
+func parseAccepted(path string, text []byte) ([]string, error) {
+	return accept.Parse(path, text, func(name string) (kept, problem string) {
 		begins := func(id string) bool { return name == id || strings.HasPrefix(name, id+"-") }
 		known := bug.IsName(name) || name == ClockSkew || slices.ContainsFunc(checker.IDs(), begins)
 		if name != scenario.Word(name) || !known {
-			return nil, fmt.Errorf("%s:%d: %.80q is no cause and no bug%s", path, i+1, strings.TrimSpace(line), advice(name))
+			return "", " is no cause and no bug" + advice(name)
 		}
-		if !slices.Contains(names, name) {
-			names = append(names, name)
-		}
-	}
-	return names, nil
+		return name, ""
+	})
 }
 
 // advice ends the error about a name that begins with no finding.

@@ -1,3 +1,4 @@
+// Package plan draws faults without a menu, for the adversary of the comparison.
 package plan
 
 import (
@@ -8,7 +9,11 @@ import (
 	"lockchaos/cluster"
 	"lockchaos/faults"
 	"lockchaos/history"
+	"lockchaos/locks"
 )
+
+// Times are the times of a lock. Failover is the time after which it has replaced a server.
+type Times struct{ TTL, Failover time.Duration }
 
 // Free draws faults with any targets, moments and lengths. It takes their keys from the kinds of package faults, and
 // knows no timeout but the longest. So it can check a search that picks from a menu.
@@ -38,8 +43,8 @@ func (f Free) Time(most time.Duration) time.Duration {
 // Fault draws one fault of a kind. A fault of servers hits one of them.
 func (f Free) Fault(kind faults.Kind) faults.Spec {
 	s := faults.Spec{Kind: kind.Name, From: f.Moment(), Optional: true}
-	length := duration(f.Time(oneOf(f, f.Times.TTL, f.Times.Failover, 2*(f.Times.TTL+f.Times.Failover))))
-	s.Most = length + duration(faults.DefaultMost)
+	length := locks.Duration(f.Time(oneOf(f, f.Times.TTL, f.Times.Failover, 2*(f.Times.TTL+f.Times.Failover))))
+	s.Most = length + locks.Duration(faults.DefaultMost)
 	if kind.Heals {
 		s.For = length
 	}
@@ -66,9 +71,9 @@ func (f Free) Fault(kind faults.Kind) faults.Spec {
 				s.Once = oneOf(f, false, true)
 			}
 		case "latency":
-			s.Latency = duration(5*time.Millisecond + f.Time(oneOf(f, 100*time.Millisecond, 900*time.Millisecond)))
+			s.Latency = locks.Duration(5*time.Millisecond + f.Time(oneOf(f, 100*time.Millisecond, 900*time.Millisecond)))
 		case "by":
-			s.By = duration(oneOf(f, -1, 1, time.Duration(2)) * (5*time.Millisecond + f.Time(f.Times.TTL)))
+			s.By = locks.Duration(oneOf(f, -1, 1, time.Duration(2)) * (5*time.Millisecond + f.Time(f.Times.TTL)))
 		case "rate":
 			s.Rate = oneOf(f, 0.5, 1.1, 2, 10)
 		case "down":

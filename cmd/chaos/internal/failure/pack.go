@@ -32,7 +32,8 @@ type Packed struct {
 }
 
 // Pack packs the run in dir for a file with this name. include names further files and folders of the host.
-func Pack(dir, name string, include []string) (*Packed, error) {
+// If about is not nil, the file tells only of that incident.
+func Pack(dir, name string, include []string, about *results.Incident) (*Packed, error) {
 	run, err := results.OpenRun(dir)
 	if err != nil {
 		return nil, err
@@ -50,7 +51,7 @@ func Pack(dir, name string, include []string) (*Packed, error) {
 		return nil, err
 	}
 	s, files := newScrubber(l, h, run.Manifest.Lock, os.Environ()), map[string]content{}
-	if err := errors.Join(addRun(files, dir, s), addHost(files, h, s, run.Manifest.Started)); err != nil {
+	if err := errors.Join(addRun(files, dir, s, about), addHost(files, h, s, run.Manifest.Started)); err != nil {
 		return nil, err
 	}
 	if err := addReport(files, "chaos replay "+program.Quote(name)); err != nil {
@@ -66,11 +67,14 @@ func Pack(dir, name string, include []string) (*Packed, error) {
 	return p, err
 }
 
-func addRun(files map[string]content, dir string, s *scrubber) error {
+func addRun(files map[string]content, dir string, s *scrubber, about *results.Incident) error {
 	for _, name := range runFiles {
 		data, err := readRunFile(dir, name)
 		if errors.Is(err, fs.ErrNotExist) && name == results.ScenarioFile { // a schedule has none
 			continue
+		}
+		if err == nil && name == results.ManifestFile && about != nil {
+			data, err = withIncident(data, about)
 		}
 		if err == nil {
 			data, err = s.runFile(name, data)
@@ -81,6 +85,15 @@ func addRun(files map[string]content, dir string, s *scrubber) error {
 		files[path.Join(runFolder, name)] = content{data: data}
 	}
 	return nil
+}
+
+func withIncident(manifest []byte, about *results.Incident) ([]byte, error) {
+	var m results.Manifest
+	if err := input.JSON(manifest, &m); err != nil {
+		return nil, err
+	}
+	m.Incident = about
+	return json.MarshalIndent(m, "", "  ")
 }
 
 func readRunFile(dir, name string) ([]byte, error) {
@@ -136,7 +149,7 @@ func addReport(files map[string]content, repeat string) error {
 		return err
 	}
 	defer o.Close()
-	run, err := results.OpenRun(o.Run)
+	run, err := openJudged(o.Run)
 	if err == nil && run.Manifest.Search == nil {
 		_, _, err = results.Repeatable(o.Run)
 	}
@@ -154,6 +167,18 @@ func addReport(files map[string]content, repeat string) error {
 	err = report.Markdown(&b, report.NewDigest([]*results.Saved{run}))
 	files[reportFile] = content{data: b.Bytes()}
 	return err
+}
+
+// openJudged opens a run. For an incident, it first limits the verdict to that incident.
+func openJudged(dir string) (*results.Saved, error) {
+	run, err := results.OpenRun(dir)
+	if err != nil || run.Manifest.Incident == nil {
+		return run, err
+	}
+	if _, err := results.Judge(dir); err != nil {
+		return nil, err
+	}
+	return results.OpenRun(dir)
 }
 
 func entries(files map[string]content) (all []Entry) {

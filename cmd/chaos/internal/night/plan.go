@@ -12,12 +12,12 @@ import (
 	"lockchaos/cmd/chaos/internal/call"
 	"lockchaos/cmd/chaos/internal/hostcmd"
 	"lockchaos/explore"
+	"lockchaos/hammer"
 	"lockchaos/internal/input"
 	"lockchaos/inventory"
 	"lockchaos/results"
 	"lockchaos/scenario"
 	"lockchaos/versus"
-	"lockchaos/versus/hammer"
 )
 
 // Part is a planned part of a suite. at is the path of its entry in the file, such as searches[0].
@@ -57,6 +57,9 @@ func Plan(suite *scenario.Suite, world string, remote []string) (parts []Part, e
 	}
 	for i, h := range suite.Hammers {
 		h.Locks = filesBeside(suite, h.Locks)
+		if h.Accept != "" {
+			h.Accept = suite.Beside(h.Accept)
+		}
 		heading, wrong := planHammer(h, cmp.Or(h.On, world), remote)
 		if err := add(fmt.Sprintf("hammers[%d]", i), heading, wrong); err != nil {
 			return nil, err
@@ -173,13 +176,17 @@ func planHammer(h scenario.HammerCall, world string, remote []string) (*results.
 	if h.Faults != nil {
 		o.Faults = h.Faults
 	}
+	o.Persistence, o.Accept = h.Persistence, h.Accept
 	args := arguments{"hammer"}
+	args.text("accept", h.Accept)
+	setFlag(&args, "down-after", (*time.Duration)(h.DownAfter), &o.DownAfter)
 	setFlag(&args, "every", (*time.Duration)(h.Every), &o.Every)
 	args.text("faults", call.CommaList(h.Faults))
 	setFlag(&args, "for", (*time.Duration)(h.For), &o.For)
 	args.text("guard", call.CommaList(h.Guard))
 	args.text("locks", call.CommaList(h.Locks))
 	args.text("on", world)
+	args.text("persistence", h.Persistence)
 	setFlag(&args, "seed", h.Seed, &o.Seed)
 	setFlag(&args, "ttl", (*time.Duration)(h.TTL), &o.TTL)
 	args.text("work", h.Work)

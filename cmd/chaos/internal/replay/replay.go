@@ -26,6 +26,9 @@ type Replay struct {
 
 // Again runs a saved scenario with do, and says what has changed.
 func (r *Replay) Again(saved *Saved, do func(runner.Run, io.Writer) error) error {
+	if r.Lock != "" && saved.Manifest.Incident != nil {
+		return r.recheckIncident(saved, do)
+	}
 	if r.Lock != "" {
 		return r.recheck(saved, do)
 	}

@@ -26,6 +26,8 @@ type Saved struct {
 	Dir      string
 	Manifest results.Manifest
 	Scenario *scenario.Scenario
+
+	repeated *history.History // that of the last repetition
 }
 
 // Open reads a run directory. dir may also be a parent directory with only one run.
@@ -68,6 +70,10 @@ func (s *Saved) run(out, w io.Writer, do func(runner.Run, io.Writer) error) (*ch
 		return nil, exit.Harness(err)
 	}
 	fmt.Fprintf(out, "%s on %s, seed %d: %s\n", m.Key, m.World, m.Seed, v.Outcome)
+	s.repeated = h
+	if m.Incident != nil { // the story of the whole run may be about another incident
+		return v, nil
+	}
 	story := v.Story()
 	if f := v.Failure(); story == "" && f != nil && f.LibraryFault() {
 		story = f.Kind() + ": " + f.Words
@@ -90,7 +96,12 @@ func (s *Saved) repeat(out io.Writer, do func(runner.Run, io.Writer) error) erro
 	if err != nil {
 		return err
 	}
+	if err := s.findIncidents(out); err != nil {
+		return err
+	}
 	switch {
+	case m.World != scenario.Simulation && m.Incident != nil:
+		return nil
 	case m.World != scenario.Simulation:
 		return s.compareVerdicts(out, v, " (histories on real servers always differ)")
 	case results.IsVersion1(s.Dir):

@@ -9,13 +9,13 @@ import (
 	"slices"
 
 	"lockchaos/cmd/chaos/internal/exit"
+	"lockchaos/hammer"
 	"lockchaos/report"
 	"lockchaos/report/page"
 	"lockchaos/results"
 	"lockchaos/results/kinds"
 	"lockchaos/runner"
 	"lockchaos/versus"
-	"lockchaos/versus/hammer"
 )
 
 // writer writes a report. base is the directory of its file, or "" for standard output.

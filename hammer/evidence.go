@@ -1,0 +1,137 @@
+package hammer
+
+import (
+	"bytes"
+	"cmp"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"lockchaos/checker/oracle"
+	"lockchaos/hammer/internal/answer"
+	"lockchaos/hammer/internal/tally"
+	"lockchaos/history"
+	"lockchaos/internal/concurrent"
+	"lockchaos/report"
+	"lockchaos/report/page"
+	"lockchaos/results"
+)
+
+// count counts the saved history of a job. A run that has failed adds only its error.
+func (j *job) count() error {
+	switch {
+	case j.run == nil, j.cutShort && (j.run.Verdict == nil || j.run.Verdict.Counts.Acquires == 0):
+		return nil
+	case j.run.Error != "":
+		j.counts = &tally.Counts{Error: &tally.Problem{Words: j.run.Error, Run: j.path()}}
+		return nil
+	}
+	h, err := history.Open(results.HistoryPath(j.run.Dir))
+	if err != nil {
+		return err
+	}
+	j.counts, err = tally.Count(tally.Run{History: h, Verdict: j.run.Verdict, Dir: j.path(), Round: j.key.Trial, CutShort: j.cutShort})
+	return err
+}
+
+func (j *job) path() string { return filepath.ToSlash(j.key.Path()) }
+
+// keepEvidence adds the counts of a round to the rows. It writes the page of each run to which a row refers, and
+// removes the other runs.
+func (c *Call) keepEvidence(dir string, jobs []*job, meter *meter) (err error) {
+	var kept []string
+	meter.between(func() {
+		counted := false
+		for _, j := range jobs {
+			counted = counted || j.counts != nil
+			if run := filepath.Join(dir, j.key.Path()); j.counts != nil && j.row.Add(j.counts) {
+				kept = append(kept, run)
+			} else {
+				err = errors.Join(err, os.RemoveAll(run))
+			}
+		}
+		if counted {
+			c.result.Rounds++
+		}
+	})
+	return errors.Join(err, concurrent.Each(kept, savePageOfRun))
+}
+
+func savePageOfRun(dir string) error {
+	run, err := results.OpenRun(dir)
+	if errors.Is(err, os.ErrNotExist) { // the run has failed before it had a folder
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	var text bytes.Buffer
+	if err := page.Write(&text, report.NewDigest([]*results.Saved{run}), dir); err != nil {
+		return err
+	}
+	return results.SaveBytes(dir, page.File, text.Bytes())
+}
+
+// finish saves the result and its pages. why is the reason for an early end, or nil. done is set if there is an answer.
+func (c *Call) finish(dir string, why error) (done bool, err error) {
+	c.result.Unfinished = ""
+	if why != nil {
+		c.result.Unfinished = why.Error()
+	}
+	if c.result.Rounds == 0 {
+		return false, nil
+	}
+	if err := c.save(dir); err != nil {
+		return false, err
+	}
+	if slices.ContainsFunc(c.result.Locks(), (*tally.Lock).HasRun) {
+		return true, nil
+	}
+	row := c.result.Rows[slices.IndexFunc(c.result.Rows, func(row *tally.Row) bool { return row.Error != nil })]
+	return false, fmt.Errorf("%s, %s: %s", row.Lock, row.Label, row.Error.Words)
+}
+
+// saveCounts saves the result so far, so that a call that is killed leaves one.
+func (c *Call) saveCounts(dir string) error {
+	c.result.Unfinished = "it has not ended"
+	return c.saveAs(dir, File, "json", "")
+}
+
+func (c *Call) save(dir string) error {
+	unsaved := c.savePicture(dir)
+	if err := cmp.Or(c.saveAs(dir, File, "json", ""), unsaved); err != nil {
+		return err
+	}
+	return cmp.Or(c.saveAs(dir, Page, "html", "."), results.SaveBytes(dir, tally.Plots, []byte(answer.Figure(c.result))))
+}
+
+func (c *Call) saveAs(dir, file, format, links string) error {
+	var text bytes.Buffer
+	if err := c.Write(&text, format, links, 0); err != nil {
+		return err
+	}
+	return results.SaveBytes(dir, file, text.Bytes())
+}
+
+// savePicture saves Porcupine's picture of the first violation in the run that the answer tells.
+func (c *Call) savePicture(dir string) error {
+	_, first := c.result.FirstIncident()
+	if first == nil {
+		return nil
+	}
+	h, err := history.Open(results.HistoryPath(filepath.Join(dir, first.Run)))
+	if err != nil {
+		return err
+	}
+	property := oracle.PropertyWork
+	if first.Lost > 0 {
+		property = oracle.PropertyResource
+	}
+	var text bytes.Buffer
+	if c.result.HasPicture, err = oracle.Visualise(h, property, oracle.Limits{}, &text); !c.result.HasPicture || err != nil {
+		return err
+	}
+	return results.SaveBytes(dir, tally.Picture, text.Bytes())
+}

@@ -1,0 +1,158 @@
+package hammer
+
+import (
+	"encoding/json"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+	"unicode/utf8"
+
+	"lockchaos/checker"
+	"lockchaos/checker/oracle"
+	"lockchaos/hammer/internal/answer"
+	"lockchaos/hammer/internal/tally"
+	"lockchaos/history"
+	"lockchaos/internal/golden"
+	"lockchaos/results"
+)
+
+// example is the folder of a default call on real servers.
+const example = "../../results/example"
+
+func saved(t *testing.T) *Call {
+	t.Helper()
+	c := new(Call)
+	if err := results.Load(example, File, c); err != nil {
+		t.Fatal(err)
+	}
+	return c
+}
+
+func written(t *testing.T, c *Call, format, dir string) string {
+	t.Helper()
+	var text strings.Builder
+	if err := c.Write(&text, format, dir, 0); err != nil {
+		t.Fatal(err)
+	}
+	return text.String()
+}
+
+// The histories of the example still give its counts, its page, its plot and the table of the README.
+func TestTheExampleIsJudgedAgain(t *testing.T) {
+	t.Parallel()
+	c := saved(t)
+	for _, row := range c.result.Rows {
+		run := results.Key{Scenario: row.Series + "/hammer", Guard: row.Guard, Trial: 1}.Path()
+		h, err := history.Open(results.HistoryPath(filepath.Join(example, run)))
+		if err != nil {
+			t.Fatal(err)
+		}
+		v, err := checker.Judge(h)
+		if err != nil {
+			t.Fatal(err)
+		}
+		counts, err := tally.Count(tally.Run{History: h, Verdict: v, Dir: run, Round: 1})
+		if err != nil {
+			t.Fatal(err)
+		}
+		row.Counts = tally.Counts{}
+		row.Add(counts)
+	}
+	text := written(t, c, "terminal", "results/example")
+	golden.Check(t, filepath.Join(example, File), written(t, c, "json", ""))
+	golden.Check(t, filepath.Join(example, Page), written(t, c, "html", "."))
+	golden.Check(t, filepath.Join(example, tally.Plots), answer.Figure(c.result))
+	golden.Check(t, "../../docs/lost-updates.svg", answer.Figure(c.result))
+	golden.Check(t, filepath.Join(example, "report.txt"), text)
+	told, _, _ := strings.Cut(text, "\nNo lock alone")
+	if readme, err := os.ReadFile("../../README.md"); err != nil || !strings.Contains(string(readme), told) {
+		t.Errorf("README.md lacks the answer of the example (%v):\n%s", err, told)
+	}
+}
+
+func TestTheLinksOfTheExampleLeadSomewhere(t *testing.T) {
+	page := written(t, saved(t), "html", ".")
+	links := regexp.MustCompile(`href="([^"]*)"`).FindAllStringSubmatch(page, -1)
+	if len(links) == 0 || links[0][1] != "./"+tally.Picture || strings.Contains(page, "<script") {
+		t.Fatalf("the first link must lead to Porcupine's picture, and the page must have no script: %v", links)
+	}
+	for _, link := range links {
+		if _, err := os.Stat(filepath.Join(example, link[1])); err != nil {
+			t.Error(err)
+		}
+	}
+}
+
+// Each state of the rows has a true sentence, and the answer fits one screen.
+func TestTheAnswerFitsOneScreen(t *testing.T) {
+	long := &tally.Problem{Words: strings.Repeat("many words ", 40)}
+	for says, change := range map[string]func(*tally.Row){
+		"but a check at the resource did":         func(*tally.Row) {},
+		"The machine was busy in 6 of 6 runs":     func(row *tally.Row) { row.Disturbed = 1 },
+		"The guard did not keep the data right":   func(row *tally.Row) { row.Wrong = long },
+		"The page has 5 more.":                    func(row *tally.Row) { row.Gap = long },
+		"does not show whether the data stays":    func(row *tally.Row) { row.Wrong, row.Data = nil, oracle.AnswerUnknown },
+		"although the lock did not always keep":   func(row *tally.Row) { row.Wrong, row.Data = nil, oracle.AnswerOK },
+		"The locks got different faults: 8 to 10": func(row *tally.Row) { row.Faults["pause"] = len(row.Label) + 2 },
+		"With Sentinel, the lock alone did not": func(row *tally.Row) {
+			if row.Lock != "Sentinel" {
+				row.Wrong, row.Data = nil, oracle.AnswerOK
+			}
+		},
+	} {
+		c := saved(t)
+		for _, row := range c.result.Rows {
+			change(row)
+		}
+		text := said(t, c)
+		if !strings.Contains(strings.Join(strings.Fields(text), " "), says) {
+			t.Errorf("the answer lacks %q:\n%s", says, text)
+		}
+		lines := strings.Split(strings.TrimSuffix(text, "\n"), "\n")
+		for _, line := range lines {
+			if utf8.RuneCountInString(line) > 100 || len(lines) > 25 {
+				t.Fatalf("the answer has %d lines, or is too wide:\n%s", len(lines), text)
+			}
+		}
+	}
+}
+
+func TestTextOfAFileStaysText(t *testing.T) {
+	const markup = `<img src=x>"`
+	c := saved(t)
+	c.result.Command, c.result.Machine.Redis = markup, markup
+	for _, row := range c.result.Rows {
+		row.Lock, row.Label, row.Outage.Kind, row.Gap = markup, markup+"\x1b[2J", markup, &tally.Problem{Words: markup}
+		row.Plot.Bands[0].Kind = markup
+		x := &row.Examples[0]
+		x.Story, x.Run, x.Timeline.Lanes[0].Worker, x.Timeline.Fault.Kind = markup, "../../"+markup, markup, markup
+	}
+	for _, format := range []string{"html", "markdown", "terminal"} {
+		text := written(t, c, format, ".")
+		hasMarkup := format != "terminal" && regexp.MustCompile(`[^\\]<img`).MatchString(text)
+		if hasMarkup || strings.Contains(text, "\x1b") || strings.Contains(text, "../") {
+			t.Errorf("the format %s passes markup, a control character, or a link out of its folder", format)
+		}
+	}
+}
+
+func TestADamagedFileIsRefused(t *testing.T) {
+	for text, says := range map[string]string{
+		`{"version": 2, "rows": [{}]}`:   "version 2, this program reads version 1",
+		`{"version": 1}`:                 "expected a hammer with rows",
+		`{"version": 1, "rows": [null]}`: "expected a hammer with rows",
+	} {
+		if err := json.Unmarshal([]byte(text), new(Call)); err == nil || err.Error() != says {
+			t.Errorf("%s: %v", text, err)
+		}
+	}
+	var bare Call
+	if err := json.Unmarshal([]byte(`{"version": 1, "rows": [{"examples": [{"kind": "pause"}], "incidents": {"pause": {"n": 1}}}]}`), &bare); err != nil {
+		t.Fatal(err)
+	}
+	if written(t, &bare, "html", "."); bare.Describe().Status() != results.Unanswered {
+		t.Errorf("a row without runs counts as %s", bare.Describe().Status())
+	}
+}

@@ -1,0 +1,66 @@
+package hammer
+
+import (
+	"cmp"
+	"encoding/json"
+	"slices"
+
+	"lockchaos/checker"
+	"lockchaos/hammer/internal/plan"
+	"lockchaos/hammer/internal/tally"
+	"lockchaos/history"
+	"lockchaos/results"
+)
+
+// Made reports whether a saved run is a round of a hammer.
+func Made(m *results.Manifest) bool {
+	var options struct{ About string }
+	return json.Unmarshal(m.Options, &options) == nil && options.About == about
+}
+
+// Incidents returns one incident of each kind in a round of a hammer. The mistakes of the client come first, then
+// the failures of servers, and last those of a late holder, which breaks each lock.
+func Incidents(h *history.History) ([]results.Incident, error) {
+	counts, err := countOf(h)
+	if err != nil {
+		return nil, err
+	}
+	return incidentsOf(counts), nil
+}
+
+// Lacks says why a round cannot show whether a kind of incident is gone, or returns "".
+func Lacks(h *history.History, kind string) (string, error) {
+	counts, err := countOf(h)
+	if err != nil {
+		return "", err
+	}
+	if p := cmp.Or(counts.Error, counts.Gap, counts.Stuck); p != nil {
+		return p.Words, nil
+	}
+	if k := plan.Find(kind); k != nil && counts.Faults[kind] == 0 {
+		return "no " + k.Noun + " took effect", nil
+	}
+	return "", nil
+}
+
+func countOf(h *history.History) (*tally.Counts, error) {
+	v, err := checker.Judge(h)
+	if err != nil {
+		return nil, err
+	}
+	return tally.Count(tally.Run{History: h, Verdict: v})
+}
+
+func incidentsOf(counts *tally.Counts) (all []results.Incident) {
+	for _, m := range counts.Mistakes {
+		all = append(all, results.Incident{Kind: m.Name, Story: m.Words + ".", From: m.From, To: m.To})
+	}
+	kinds := plan.Kinds()
+	slices.Reverse(kinds)
+	for _, k := range append(kinds, tally.Overrun, tally.Stall) {
+		if x := counts.Example(k.Name); x != nil {
+			all = append(all, results.Incident{Kind: k.Name, Story: x.Story, From: x.At, To: x.Until})
+		}
+	}
+	return all
+}

@@ -1,0 +1,174 @@
+package answer
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"lockchaos/checker/oracle"
+	"lockchaos/hammer/internal/plan"
+	"lockchaos/hammer/internal/tally"
+	"lockchaos/internal/program"
+	"lockchaos/report/stats"
+)
+
+// This file has the sentences that follow from the table.
+
+// isLess reports whether one rate is clearly below another: by half of all faults, or by more than chance explains.
+func isLess(a, b stats.Rate) bool {
+	if a.Of == 0 || b.Of == 0 {
+		return false
+	}
+	gap := float64(b.N)/float64(b.Of) - float64(a.N)/float64(a.Of)
+	return gap >= 0.5 || gap > 0 && stats.Fisher(a, b) < 0.01
+}
+
+// smallest returns the lock with the fewest machines, and the locks that have more. Only locks without a mistake
+// count, because a mistake fills each row.
+func (t table) smallest() (base *tally.Lock, larger []*tally.Lock) {
+	sound := slices.DeleteFunc(slices.Clone(t.locks), func(l *tally.Lock) bool {
+		return !l.HasRun() || l.Machines == 0 || l.Incidents(tally.NoFault.Name) > 0
+	})
+	if len(sound) == 0 {
+		return nil, nil
+	}
+	base = slices.MinFunc(sound, func(a, b *tally.Lock) int { return a.Machines - b.Machines })
+	return base, slices.DeleteFunc(sound, func(l *tally.Lock) bool { return l.Machines == base.Machines })
+}
+
+func (t table) serverKinds() []*plan.Kind {
+	return slices.DeleteFunc(t.r.Kinds(), func(k *plan.Kind) bool { return k.OfHolder })
+}
+
+// bought says for each larger lock how it differs from the smallest.
+func (t table) bought() []string {
+	base, larger := t.smallest()
+	if len(larger) == 0 || len(t.serverKinds()) == 0 {
+		return nil
+	}
+	all := []string{"What more servers bought, beside " + base.Name + ":"}
+	for _, l := range larger {
+		all = append(all, "  "+t.beside(l, base))
+	}
+	return all
+}
+
+func (t table) beside(l, base *tally.Lock) string {
+	var fewer, more []string
+	for _, k := range t.serverKinds() {
+		own, other := l.Rate(k), base.Rate(k)
+		switch {
+		case isLess(own, other):
+			fewer = append(fewer, tally.One(k.Noun))
+		case isLess(other, own), own.N > 0 && other.N == 0:
+			more = append(more, tally.One(k.Noun))
+		}
+	}
+	words := l.Name + " was no safer."
+	if fewer != nil {
+		words = l.Name + " broke less often after " + list(fewer, "or") + "."
+	}
+	switch {
+	case more == nil:
+	case fewer == nil:
+		words += " It also broke after " + list(more, "or") + "."
+	default:
+		words += " It did break after " + list(more, "or") + "."
+	}
+	const noticeable = 700 * time.Millisecond
+	switch gain := base.Outage() - l.Outage(); {
+	case gain > max(noticeable, base.Outage()/4):
+		words += " Its longest outage was shorter."
+	case -gain > max(noticeable, base.Outage()/4):
+		words += " Its longest outage was longer."
+	}
+	return words
+}
+
+// notPrevented names the faults that broke each lock, and says what became of the data.
+func (t table) notPrevented() string {
+	var always []string
+	for _, k := range t.r.Kinds() {
+		if !slices.ContainsFunc(t.locks, func(l *tally.Lock) bool { return l.Rate(k).N == 0 }) {
+			always = append(always, tally.One(k.Noun))
+		}
+	}
+	switch {
+	case always == nil:
+		return t.onData()
+	case len(t.locks) == 1:
+		return "What the lock did not prevent: two holders after " + list(always, "or") + ". " + t.onData()
+	}
+	return "What no lock prevented: two holders after " + list(always, "or") + ". " + t.onData()
+}
+
+func (t table) onData() string {
+	r := t.r
+	isWrong := func(guarded bool) func(*tally.Row) bool {
+		return func(row *tally.Row) bool { return row.Guarded == guarded && row.Wrong != nil }
+	}
+	unsure := locksOf(r, func(row *tally.Row) bool {
+		return row.Data != oracle.AnswerOK && row.Wrong == nil || row.Added == 0 || row.Error != nil
+	})
+	broken, damaged := locksOf(r, isWrong(false)), locksOf(r, isWrong(true))
+	hasGuards := locksOf(r, func(row *tally.Row) bool { return row.Guarded }) != nil
+	switch {
+	case damaged != nil:
+		return "The guard did not keep the data right with " + list(damaged, "and") + ": do not rely on it."
+	case broken != nil && hasGuards && unsure == nil:
+		return "Only the check at the data kept it right, so let your database refuse late writes."
+	case broken != nil:
+		return "With " + list(broken, "and") + ", the lock alone did not keep the data right."
+	case unsure != nil:
+		return "This call does not show whether the data stays right with " + list(unsure, "and") + "."
+	case locksOf(r, func(row *tally.Row) bool { return row.Holders != oracle.AnswerOK }) != nil:
+		return "The data stayed right, although the lock did not always keep the workers apart."
+	}
+	return "One worker at a time had the lock, and the data stayed right. That is no proof of safety."
+}
+
+// forced explains the cells whose 0 comes from our settings.
+func (t table) forced() []string {
+	if t.r.Method == 0 && len(t.serverKinds()) > 0 {
+		return []string{"An earlier release saved this call. Its faults of servers left rivals no time, so a 0 there says nothing. Repeat the call."}
+	}
+	var reasons []string
+	for _, k := range t.r.Kinds() {
+		for _, l := range t.locks {
+			if isForced(l, k) && !slices.Contains(reasons, l.Forced[k.Name]) {
+				reasons = append(reasons, l.Forced[k.Name])
+			}
+		}
+	}
+	if reasons == nil {
+		return nil
+	}
+	return []string{fmt.Sprintf("%s Our settings force this 0: %s. %s versus searches other settings.", doubtMark, list(reasons, "or"), program.Name())}
+}
+
+// fewFaults is the number of faults below which a count gives no useful rate.
+const fewFaults = 20
+
+// reach says what the counts stand for.
+func (t table) reach() string {
+	kinds := t.r.Kinds()
+	if len(kinds) == 0 {
+		return "No fault took effect."
+	}
+	words := "The counts hold for a fault that meets a holder."
+	if base, larger := t.smallest(); len(larger) > 0 {
+		most := slices.MaxFunc(larger, func(a, b *tally.Lock) int { return a.Machines - b.Machines })
+		words += fmt.Sprintf(" %s servers fail more often than %s.", capital(spelled(most.Machines)), spelled(base.Machines))
+	}
+	if !slices.ContainsFunc(t.locks, func(l *tally.Lock) bool { return l.Rate(kinds[0]).Of >= fewFaults }) {
+		words += " So few faults give no rate, and a 0 is no proof: --for 30m measures rates."
+	}
+	return words
+}
+
+func spelled(n int) string {
+	if words := []string{"no", "one", "two", "three", "four", "five", "six", "seven"}; n >= 0 && n < len(words) {
+		return words[n]
+	}
+	return fmt.Sprint(n)
+}

@@ -1,0 +1,153 @@
+package answer
+
+import (
+	_ "embed"
+	"fmt"
+	"html/template"
+	"io"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"lockchaos/hammer/internal/plan"
+	"lockchaos/hammer/internal/tally"
+	"lockchaos/report/clean"
+	"lockchaos/report/drawing"
+	"lockchaos/report/page"
+)
+
+//go:embed page.tmpl
+var pageSource string
+
+// view is the data of the page.
+type view struct {
+	*tally.Result
+	table table
+	links string // the folder of the call, as seen from the page; "" for a page without links
+}
+
+// HTML writes the page. links is the folder of the call as seen from the page, or "" for a page without links.
+func HTML(w io.Writer, r *tally.Result, links string) error {
+	t := tableOf(r)
+	tmpl, err := template.New("hammer").Funcs(template.FuncMap{
+		"css":     func() template.CSS { return template.CSS(page.CSS() + drawing.CourseCSS) },
+		"plain":   func(text string) string { return clean.Line(text, 2*maxWords) },
+		"svg":     func(k drawing.Course) template.HTML { return template.HTML(k.SVG()) },
+		"legend":  func() template.HTML { return template.HTML(drawing.Legend(legend(r), lineWide)) },
+		"heading": heading, "first": firstIncident, "problems": problems, "notes": notes, "key": plotKey, "name": nameOf,
+		"blocks": t.blocks, "outages": t.outages, "forced": t.forced, "bought": t.bought, "notPrevented": t.notPrevented, "reach": t.reach,
+		"seconds": tally.Seconds, "timeline": timeline, "interval": interval, "mark": cell.mark,
+	}).Parse(pageSource)
+	if err != nil {
+		return err
+	}
+	return tmpl.Execute(w, view{r, t, filepath.ToSlash(links)})
+}
+
+// Title names the locks.
+func (v view) Title() string {
+	return "Workers hammer " + list(locksOf(v.Result, func(*tally.Row) bool { return true }), "and")
+}
+
+func (view) Corner() string { return corner }
+
+// interval returns the range in which the true rate of a cell lies, or "".
+func interval(c cell) string {
+	if c.Rate == nil || c.Rate.Of < 2 {
+		return ""
+	}
+	return fmt.Sprintf("%.0f to %.0f %%", 100*c.Rate.Low, 100*c.Rate.High)
+}
+
+// Workers describes the settings that all locks share.
+func (v view) Workers() string {
+	s := v.Settings
+	work := span(s.MostWork)
+	if s.LeastWork != s.MostWork {
+		work = span(s.LeastWork) + " to " + work
+	}
+	words := fmt.Sprintf("Lease %s, work %s, seed %d.", span(s.TTL), work, s.Seed)
+	if v.Method > 0 && len(v.table.serverKinds()) > 0 {
+		words += fmt.Sprintf(" A fault of a server strikes at a random moment of a hold, and that holder works for %s.", span(plan.Times{TTL: s.TTL}.Hold()))
+	}
+	return words
+}
+
+// link returns the link to a file of the call, or "".
+func (v view) link(file string) string {
+	if v.links == "" || !filepath.IsLocal(file) {
+		return ""
+	}
+	return "./" + path.Join(v.links, file)
+}
+
+// Picture returns the link to Porcupine's picture, or "".
+func (v view) Picture() string {
+	if !v.HasPicture {
+		return ""
+	}
+	return v.link(tally.Picture)
+}
+
+// RunPage returns the link to the page of a run, or "".
+func (v view) RunPage(run string) string { return v.link(path.Join(run, page.File)) }
+
+// Whole returns the plots of a lock.
+func (v view) Whole(l *tally.Lock) []drawing.Course { return courses(v.Result, l.Rows, wholePlot) }
+
+// FirstRound returns the plots of the first round, if the whole call has too many faults to show.
+func (v view) FirstRound(l *tally.Lock) []drawing.Course { return courses(v.Result, l.Rows, firstPlot) }
+
+type kindView struct {
+	Title, About string
+	Rows         []harmView
+}
+
+type harmView struct {
+	*tally.Row
+	Sum   string
+	Shown []tally.Incident
+}
+
+// Incidents returns the incidents of each kind of fault that took effect, and those without a fault.
+func (v view) Incidents() (all []kindView) {
+	struck := v.Kinds()
+	for _, k := range slices.Concat(plan.Kinds(), tally.Unplanned()) {
+		kind := kindView{Title: capital(k.Nouns), About: k.About}
+		for _, row := range v.Rows {
+			if row.Incidents[k.Name].N > 0 {
+				shown := slices.DeleteFunc(slices.Clone(row.Examples), func(x tally.Incident) bool { return x.Kind != k.Name })
+				kind.Rows = append(kind.Rows, harmView{row, v.sum(row, k, len(shown)), shown})
+			}
+		}
+		if kind.Rows != nil || slices.Contains(struck, k) {
+			all = append(all, kind)
+		}
+	}
+	return all
+}
+
+func (v view) sum(row *tally.Row, k *plan.Kind, shown int) string {
+	harm := row.Incidents[k.Name]
+	words := []string{count(int64(harm.N), "incident", "incidents")}
+	if n := row.Faults[k.Name]; n > 0 {
+		words[0] += " in " + count(int64(n), "fault", "faults")
+	}
+	words = append(words, v.Loss(harm.Lost))
+	if shown < harm.N {
+		words = append(words, fmt.Sprintf("the page has %d", shown))
+	}
+	return strings.Join(words, "; ")
+}
+
+// Loss says what an incident has cost.
+func (v view) Loss(n int64) string {
+	switch {
+	case n < 0:
+		return "the counter rose by " + fmt.Sprint(-n)
+	case v.Settings.IsCounter():
+		return count(n, "increment lost", "increments lost")
+	}
+	return count(n, "wrong write", "wrong writes")
+}

@@ -1,0 +1,157 @@
+package tally
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"lockchaos/checker"
+	"lockchaos/checker/facts"
+	"lockchaos/checker/oracle"
+	"lockchaos/history"
+)
+
+// Run is one saved run.
+type Run struct {
+	History *history.History
+	Verdict *checker.Verdict
+	Dir     string // within the folder of the call
+	Round   int
+	// CutShort is set if the user has ended the run. It then promises no faults, and its lock is not stuck.
+	CutShort bool
+}
+
+// counter counts one run.
+type counter struct {
+	Run
+	r      *facts.Run
+	lock   *facts.Lock
+	faults []*fault
+}
+
+// Count counts one run. A run that the machine disturbed counts like any other: its stalls are further pauses, and
+// the ledger of the resource is true however late it was written.
+func Count(run Run) (*Counts, error) {
+	r, err := facts.New(run.History)
+	if err != nil {
+		return nil, err
+	}
+	c := &counter{Run: run, r: r, lock: &facts.Lock{Resource: &facts.Resource{Rules: &r.Rules}}, faults: faultsOf(r)}
+	if len(r.Locks) > 0 {
+		c.lock = r.Locks[0]
+	}
+	if node := c.deadServer(); node != "" {
+		return &Counts{Error: c.problem(fmt.Sprintf("the server %s went away, and no fault of chaos did that", node))}, nil
+	}
+	work, err := oracle.ConsultOn(r, oracle.PropertyWork, oracle.Limits{})
+	if err != nil {
+		return nil, err
+	}
+	v := run.Verdict
+	n := &Counts{
+		Runs: 1, Added: int64(v.Counts.Writes), Value: v.Counts.Final, Lost: int64(c.lock.Resource.Missing()), Refused: v.Counts.Refused,
+		Holders: Worse(work.Porcupine, c.porcupineOn(oracle.PropertyMutex)), Data: c.porcupineOn(oracle.PropertyResource), Plot: c.plot(),
+	}
+	n.makeMaps()
+	n.WrongWrites = len(n.Plot.Wrong)
+	if v.Disturbed != "" {
+		n.Disturbed = 1
+	}
+	for _, f := range c.faults {
+		if f.flaw() == nil {
+			n.Faults[f.kind.Name]++
+		}
+	}
+	c.countFindings(n)
+	c.countIncidents(n)
+	c.measureTimes(n)
+	stuck, starved := c.stuck()
+	if !starved {
+		n.Stuck, stuck = c.problem(stuck), ""
+	}
+	n.Gap = c.problem(cmp.Or(stuck, c.gap(n)))
+	return n, nil
+}
+
+func (c *counter) porcupineOn(property string) string {
+	for _, o := range c.Verdict.Oracles {
+		if o.Property == property {
+			return o.Porcupine
+		}
+	}
+	return oracle.AnswerUnknown
+}
+
+func (c *counter) problem(words string) *Problem {
+	if words == "" {
+		return nil
+	}
+	return &Problem{words, c.Dir}
+}
+
+func (c *counter) countFindings(n *Counts) {
+	for _, f := range c.Verdict.Findings {
+		switch {
+		case checker.Damage(f.ID):
+			n.Damage += f.Number()
+			n.Wrong = cmp.Or(n.Wrong, c.problem(f.Words))
+		case f.ID == checker.RefusedHolder:
+			n.Rightful += f.Number()
+		case f.ID == checker.TokenRegression:
+			n.FallenTokens += f.Number()
+		}
+		if c.isMistake(f) {
+			n.addMistake(c.mistakeOf(f))
+		}
+	}
+	if n.Data == oracle.AnswerIllegal {
+		n.Wrong = cmp.Or(n.Wrong, c.problem("the writes are not linearizable"))
+	}
+}
+
+// measureTimes finds how long the workers worked, and the outages since all of them were ready.
+func (c *counter) measureTimes(n *Counts) {
+	if len(c.lock.Grants) == 0 {
+		return
+	}
+	n.Worked = c.workEnd() - c.lock.Grants[0].Got()
+	from, to, by := c.r.LongestOutageIn(c.ready(), facts.Forever)
+	n.Outage.Length = to - from
+	for _, f := range c.faults {
+		if slices.Contains(f.parts, by) {
+			n.Outage.Kind = f.kind.Name
+		}
+		if f.flaw() == nil {
+			from, to, _ := c.r.LongestOutageIn(f.start().T, c.r.TimeOf(f.until(c.r)))
+			n.Outages[f.kind.Name] = max(n.Outages[f.kind.Name], to-from)
+		}
+	}
+}
+
+// ready returns when the lock had been given once, and each worker had had a reply. The first fault also ends
+// the start of a run.
+func (c *counter) ready() time.Duration {
+	ready, answered := c.lock.Grants[0].Got(), map[string]bool{}
+	for _, o := range c.lock.Acquires {
+		if o.Ret != nil && !answered[o.Call.Host] {
+			answered[o.Call.Host] = true
+			ready = max(ready, o.Ret.T)
+		}
+	}
+	if len(c.faults) > 0 && c.faults[0].start() != nil {
+		return min(ready, c.faults[0].start().T)
+	}
+	return ready
+}
+
+// workEnd returns the time of the last call of a worker.
+func (c *counter) workEnd() time.Duration {
+	if len(c.r.Ops) == 0 {
+		return 0
+	}
+	return c.r.Ops[len(c.r.Ops)-1].Call.T
+}
+
+// Seconds formats a time as "1.5 s".
+func Seconds(d time.Duration) string { return fmt.Sprintf("%.1f s", d.Seconds()) }

@@ -1,0 +1,108 @@
+package tally
+
+import (
+	"fmt"
+	"strings"
+
+	"lockchaos/results"
+)
+
+// Failure returns the problem of a row that decides the exit code, and that code. An unguarded row may lose updates.
+// Mistakes belong to the lock, and have checks of their own.
+func (row *Row) Failure() (*Problem, int) {
+	switch {
+	case row.Guarded && row.Wrong != nil:
+		return &Problem{"the data is wrong despite the guard: " + row.Wrong.Words, row.Wrong.Run}, results.ExitUnexpected
+	case row.Error != nil:
+		return row.Error, results.ExitHarness
+	case row.Gap != nil:
+		return row.Gap, results.ExitInconclusive
+	case row.Stuck != nil:
+		return &Problem{"the lock stayed stuck: " + row.Stuck.Words, row.Stuck.Run}, results.ExitAvailability
+	case row.Runs == 0:
+		return &Problem{Words: "no run has ended"}, results.ExitInconclusive
+	}
+	return nil, results.ExitExpected
+}
+
+// Describe returns the call in the shape of all results. It has a check for each row and each mistake, and a rate for
+// each lock and kind of fault.
+func (r *Result) Describe() *results.Result {
+	d := &results.Result{Kind: results.KindHammer, World: r.World, Started: r.Started, Complete: true, Page: Page}
+	for _, row := range r.Rows {
+		check, code := r.checkOf(row)
+		d.Checks, d.ExitCode = append(d.Checks, check), results.Worse(d.ExitCode, code)
+	}
+	var locks, sentences []string
+	for _, l := range r.Locks() {
+		locks = append(locks, l.Series)
+		d.Rates = append(d.Rates, r.ratesOf(l)...)
+		for _, m := range l.Mistakes() {
+			check := results.Check{Name: l.Series + ": " + m.Name, Status: results.Known, Words: m.Words, Run: m.Run, Incident: m.Name}
+			if !r.Accepts(m) {
+				check.Status, d.ExitCode = results.Failed, results.ExitUnexpected
+				sentences = append(sentences, fmt.Sprintf("The lock %s has the mistake %s.", l.Name, m.Name))
+			}
+			d.Checks = append(d.Checks, check)
+		}
+	}
+	d.Subject = strings.Join(locks, ", ")
+	if !r.Settings.IsCounter() {
+		d.Subject += " (" + r.Settings.Workload + ")"
+	}
+	d.Answer = strings.Join(append(sentences, r.sums()...), " ")
+	if r.Unfinished != "" {
+		d.Lacks(r.Unfinished)
+	}
+	return d
+}
+
+// checkOf never fails a row for its losses without a guard, because chance decides them.
+func (r *Result) checkOf(row *Row) (results.Check, int) {
+	check := results.Check{Name: row.Series + ", guard " + row.Guard, Status: results.Passed, Words: harm(row.Counts)}
+	if row.Wrong != nil {
+		check.Run = row.Wrong.Run
+	}
+	p, code := row.Failure()
+	if p != nil {
+		check.Status, check.Words, check.Run = results.Unanswered, p.Words, p.Run
+	}
+	if code == results.ExitUnexpected || code == results.ExitAvailability {
+		check.Status = results.Failed
+	}
+	return check, code
+}
+
+func (r *Result) ratesOf(l *Lock) (all []results.Rate) {
+	for _, k := range r.Kinds() {
+		counted := l.Rate(k)
+		if counted.Of == 0 {
+			continue
+		}
+		rate := results.Rate{Name: l.Series + ": " + k.Name, Broken: counted.N, Faults: counted.Of, Method: r.Method, Incident: k.Name}
+		if x := l.Example(k.Name); x != nil {
+			rate.Run = x.Run
+		}
+		all = append(all, rate)
+	}
+	return all
+}
+
+func harm(c Counts) string { return fmt.Sprintf("%d of %d writes were wrong", c.WrongWrites, c.Added) }
+
+func (r *Result) sums() (sentences []string) {
+	for _, guarded := range []bool{false, true} {
+		var sum Counts
+		for _, row := range r.Rows {
+			if row.Guarded == guarded {
+				sum.Runs += row.Runs
+				sum.Added += row.Added
+				sum.WrongWrites += row.WrongWrites
+			}
+		}
+		if sum.Runs > 0 {
+			sentences = append(sentences, map[bool]string{false: "With the lock alone, ", true: "With a guard, "}[guarded]+harm(sum)+".")
+		}
+	}
+	return sentences
+}

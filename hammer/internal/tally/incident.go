@@ -1,0 +1,271 @@
+package tally
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"lockchaos/checker/facts"
+	"lockchaos/hammer/internal/plan"
+	"lockchaos/history"
+)
+
+// Incident is all that went wrong around one fault, however many holders it has hit. Without a fault, it is all
+// that went wrong around one holder.
+type Incident struct {
+	Kind  string `json:"kind"`
+	Round int    `json:"round"`
+	Run   string `json:"run"`
+	// At is the grant of its first holder, and Until the end of its last hold.
+	At    time.Duration `json:"at"`
+	Until time.Duration `json:"until,omitempty"`
+	Story string        `json:"story"`
+	// Rivals counts the grants that began while another worker had the lock. Lost is as in Harm.
+	Rivals   int      `json:"rivals"`
+	Lost     int64    `json:"lost"`
+	Timeline Timeline `json:"timeline"`
+}
+
+// The kinds of incident that no fault of the plan explains.
+var (
+	NoFault = &plan.Kind{
+		Name: "none", Row: "both leases were valid", Noun: "overlap without a fault", Nouns: "overlaps without a fault",
+		About: "No server had failed, and the servers gave the lock to two workers.",
+	}
+	Overrun = &plan.Kind{
+		Name: "overrun", Row: "the work outlasted the lease", Noun: "overrun", Nouns: "overruns",
+		About: "A worker used the data after its lease had ended, and no fault had delayed it.",
+	}
+	Stall = &plan.Kind{
+		Name: "stall", Row: "this machine stalled", Noun: "stall of this machine", Nouns: "stalls of this machine",
+		About: "This machine kept a holder waiting past its lease, or a master past its failover.",
+	}
+)
+
+// Unplanned returns the kinds of incident without a fault, in the order of an answer.
+func Unplanned() []*plan.Kind { return []*plan.Kind{NoFault, Overrun, Stall} }
+
+// KindNamed returns a kind of incident. A later release may have saved a kind that this one lacks.
+func KindNamed(name string) *plan.Kind {
+	for _, k := range slices.Concat(plan.Kinds(), Unplanned()) {
+		if k.Name == name {
+			return k
+		}
+	}
+	return &plan.Kind{Name: name, Row: name, Noun: name, Nouns: name}
+}
+
+// One puts "a" or "an" before the noun of a kind.
+func One(noun string) string {
+	if strings.IndexAny(noun, "aeiou") == 0 {
+		return "an " + noun
+	}
+	return "a " + noun
+}
+
+// clash is an incident while it is collected.
+type clash struct {
+	cause
+	pair     // that of the first wrong write, or else the first
+	from, to time.Duration
+	rivals   map[*facts.Grant]bool
+	wrong    *facts.Entry // the first write that made the data wrong
+	lost     int64
+}
+
+// cause tells clashes apart: by their fault, or without one by their first holder.
+type cause struct {
+	kind   *plan.Kind
+	fault  *fault
+	holder *facts.Grant
+}
+
+// pair has two workers that had the lock at once. For a wrong write without an overlap, it has only first.
+type pair struct{ first, rival *facts.Grant }
+
+// part is the part that a grant has in a clash.
+type part struct {
+	in *clash
+	pair
+}
+
+// countIncidents sums up the incidents of each kind, and tells those that a row may keep.
+func (c *counter) countIncidents(n *Counts) {
+	working := c.r.Working(c.lock)
+	holds := c.holds(working)
+	all, byGrant := c.clashes(working, holds)
+	all = c.addWrongWrites(all, byGrant, holds)
+	slices.SortStableFunc(all, func(a, b *clash) int { return cmp.Compare(a.from, b.from) })
+	for _, x := range all {
+		kind := x.kind.Name
+		n.Incidents[kind] = Harm{n.Incidents[kind].N + 1, n.Incidents[kind].Lost + x.lost}
+		if x.rival != nil {
+			n.TwoHolders++
+		}
+		if x.fault != nil && x.fault.flaw() == nil {
+			n.Broken[kind]++
+		}
+		if x.kind == NoFault {
+			c.addTwoLeases(n, x)
+		}
+		incident := Incident{Kind: kind, Round: c.Round, Run: c.Dir, At: x.from, Until: x.to, Rivals: len(x.rivals), Lost: x.lost}
+		if n.wants(incident) {
+			incident.Story, incident.Timeline = c.story(x), c.timeline(x, holds)
+			n.Examples = append(n.Examples, incident)
+		}
+	}
+}
+
+// holds returns for each grant of the run how long it had the lock: until its valid lease or its work ended,
+// whichever was later.
+func (c *counter) holds(working []facts.Interval) []facts.Interval {
+	all := make([]facts.Interval, len(c.r.Grants))
+	for i, g := range c.r.Grants {
+		all[i] = facts.Interval{Grant: i, Start: g.Returned(), End: g.Returned(), StartT: g.Got(), EndT: g.Got(), Shared: g.Reader()}
+	}
+	for _, s := range slices.Concat(working, c.lock.Promises) {
+		if hold := &all[s.Grant]; s.End > hold.End {
+			hold.End, hold.EndT = s.End, s.EndT
+		}
+	}
+	return all
+}
+
+// clashes groups the overlaps of work, and those of valid leases. byGrant has each grant that is in one of them.
+func (c *counter) clashes(working, holds []facts.Interval) (all []*clash, byGrant map[*facts.Grant]*part) {
+	byGrant = map[*facts.Grant]*part{}
+	known := map[cause]*clash{}
+	add := func(p pair) {
+		why := c.causeOf(p, holds[p.first.Index])
+		x := known[why]
+		if x == nil {
+			x = &clash{cause: why, pair: p, from: p.first.Got(), rivals: map[*facts.Grant]bool{}}
+			known[why], all = x, append(all, x)
+		}
+		x.from = min(x.from, p.first.Got())
+		x.to = max(x.to, holds[p.first.Index].EndT, holds[p.rival.Index].EndT)
+		x.rivals[p.rival] = true
+		both := &part{x, p}
+		if old := byGrant[p.first]; old == nil || old.first != p.first {
+			byGrant[p.first] = both
+		}
+		byGrant[p.rival] = cmp.Or(byGrant[p.rival], both)
+	}
+	for _, intervals := range [][]facts.Interval{c.lock.Promises, working} {
+		for rival, open := range c.r.Admits(intervals).Excess {
+			for _, first := range open {
+				add(pair{c.r.Grants[first.Grant], c.r.Grants[rival.Grant]})
+			}
+		}
+	}
+	return all, byGrant
+}
+
+// causeOf says why two workers had the lock. A fault of a server counts only if both leases were valid.
+func (c *counter) causeOf(p pair, hold facts.Interval) cause {
+	for _, f := range c.faults {
+		if f.struck(p.first) {
+			return cause{kind: f.kind, fault: f}
+		}
+	}
+	if _, _, bothValid := facts.Overlap(p.first.Promise, p.rival.Promise); !bothValid {
+		return c.lateByItself(p.first, hold)
+	}
+	from, to := p.first.Called(), p.rival.Returned()
+	failover := c.failoverBetween(p)
+	if failover != nil { // two masters may outlast their fault
+		from, to = facts.Pos(failover), facts.Pos(failover)
+	}
+	switch f := c.activeFault(from, to); {
+	case failover != nil && (f == nil || f.kind.OfHolder || f.kind == plan.Delay || f.kind == plan.ClockJump):
+		return cause{kind: Stall, holder: c.firstGrantAfter(failover)}
+	case f == nil || f.kind.OfHolder:
+		return cause{kind: NoFault, holder: p.first}
+	default:
+		return cause{kind: f.kind, fault: f}
+	}
+}
+
+// lateByItself returns the cause for a holder that worked after its lease, although no fault had delayed it.
+func (c *counter) lateByItself(g *facts.Grant, hold facts.Interval) cause {
+	if c.stalled(g.Call().T, hold.EndT) > c.r.Tolerance.Delay {
+		return cause{kind: Stall, holder: g}
+	}
+	return cause{kind: Overrun, holder: g}
+}
+
+// failoverBetween returns the failover after which two masters gave the lock, or nil. Each Sentinel reports it, and a
+// client may hear of it before the history does.
+func (c *counter) failoverBetween(p pair) (first *history.Event) {
+	if !c.r.FailsOver() || nodeOf(p.first) == nodeOf(p.rival) {
+		return nil
+	}
+	for _, e := range c.r.Masters {
+		isNew := first == nil || first.Node != e.Node
+		if isNew && e.T <= p.rival.Got()+c.r.Tolerance.Busy {
+			first = e
+		}
+	}
+	return first
+}
+
+// nodeOf returns the first server that gave a grant, or "".
+func nodeOf(g *facts.Grant) string {
+	if len(g.Tenures) == 0 {
+		return ""
+	}
+	return g.Tenures[0].Node
+}
+
+// firstGrantAfter returns one grant for all overlaps that follow an event.
+func (c *counter) firstGrantAfter(e *history.Event) *facts.Grant {
+	i, _ := slices.BinarySearchFunc(c.r.Grants, e.Seq, func(g *facts.Grant, seq int64) int { return cmp.Compare(g.Ret().Seq, seq) })
+	return c.r.Grants[min(i, len(c.r.Grants)-1)]
+}
+
+// addWrongWrites gives each wrong write to the clash of its writer. A write without one is an incident by itself.
+func (c *counter) addWrongWrites(all []*clash, byGrant map[*facts.Grant]*part, holds []facts.Interval) []*clash {
+	for _, e := range c.lock.Resource.Accepted {
+		harm := c.harm(e)
+		if harm == 0 || e.Grant == nil {
+			continue
+		}
+		writer := byGrant[e.Grant]
+		if writer == nil {
+			hold, alone := holds[e.Grant.Index], pair{first: e.Grant}
+			writer = &part{&clash{cause: c.lateByItself(e.Grant, hold), pair: alone, from: hold.StartT, to: hold.EndT}, alone}
+			byGrant[e.Grant], all = writer, append(all, writer.in)
+		}
+		x := writer.in
+		x.lost += harm
+		if harm > 0 && x.wrong == nil {
+			x.wrong, x.pair = e, writer.pair
+		}
+	}
+	return all
+}
+
+// harm returns how many updates a write has lost, plus the rules that it has broken. It is below 0 if a late write
+// has raised the value again.
+func (c *counter) harm(e *facts.Entry) (n int64) {
+	x, rules := c.lock.Resource, c.r.Rules
+	if !x.Expires {
+		n = rules.Shown(x.Next(e.Event.Before, e)) - rules.Shown(e.Event.Value)
+	}
+	if c.brokenRule(e.Event) != "" {
+		n++
+	}
+	return n
+}
+
+// brokenRule describes the damage of a write by the rules of the workload, or returns "".
+func (c *counter) brokenRule(write *history.Event) string {
+	for _, rule := range c.r.Rules.Invariants {
+		before, _ := rule.Broken(write.Before)
+		if after, words := rule.Broken(write.Value); after > before && !rule.Cost {
+			return words
+		}
+	}
+	return ""
+}

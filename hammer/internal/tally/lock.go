@@ -1,0 +1,107 @@
+package tally
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"lockchaos/hammer/internal/plan"
+	"lockchaos/report/stats"
+)
+
+// Lock is one column of the answer. Its runs with each guard all count.
+type Lock struct {
+	Name, Series string
+	Setup
+	Rows []*Row
+}
+
+// Locks returns the locks in the order of the rows.
+func (r *Result) Locks() (all []*Lock) {
+	for _, row := range r.Rows {
+		i := slices.IndexFunc(all, func(l *Lock) bool { return l.Name == row.Lock })
+		if i < 0 {
+			i, all = len(all), append(all, &Lock{Name: row.Lock, Series: row.Series, Setup: row.Setup})
+		}
+		all[i].Rows = append(all[i].Rows, row)
+	}
+	return all
+}
+
+// Kinds returns the kinds of fault that took effect on any lock.
+func (r *Result) Kinds() []*plan.Kind {
+	return slices.DeleteFunc(plan.Kinds(), func(k *plan.Kind) bool {
+		return !slices.ContainsFunc(r.Rows, func(row *Row) bool { return row.Faults[k.Name] > 0 })
+	})
+}
+
+// Applies reports whether the lock has the parts that a kind of fault hits.
+func (l *Lock) Applies(k *plan.Kind) bool { return !slices.Contains(l.NotApplicable, k.Name) }
+
+// Rate returns how many faults of a kind broke the lock, and how many it got.
+func (l *Lock) Rate(k *plan.Kind) stats.Rate {
+	broken, all := 0, 0
+	for _, row := range l.Rows {
+		broken += row.Broken[k.Name]
+		all += row.Faults[k.Name]
+	}
+	return stats.NewRate(min(broken, all), all)
+}
+
+// Incidents returns the number of incidents of a kind.
+func (l *Lock) Incidents(kind string) (n int) {
+	for _, row := range l.Rows {
+		n += row.Incidents[kind].N
+	}
+	return n
+}
+
+// Example returns an incident of a kind from the first row that has one, or nil.
+func (l *Lock) Example(kind string) (x *Incident) {
+	for _, row := range l.Rows {
+		x = cmp.Or(x, row.Example(kind))
+	}
+	return x
+}
+
+// Example returns the first incident of a kind with a loss, or else the first one. It is nil if there is none.
+func (c *Counts) Example(kind string) (first *Incident) {
+	for i, x := range c.Examples {
+		if x.Kind == kind && (first == nil || first.Lost <= 0 && x.Lost > 0) {
+			first = &c.Examples[i]
+		}
+	}
+	return first
+}
+
+// Outage returns the longest time in which nobody got the lock.
+func (l *Lock) Outage() (longest time.Duration) {
+	for _, row := range l.Rows {
+		longest = max(longest, row.Outage.Length)
+	}
+	return longest
+}
+
+// OutageAt is like Outage for one kind of fault.
+func (l *Lock) OutageAt(k *plan.Kind) (longest time.Duration) {
+	for _, row := range l.Rows {
+		longest = max(longest, row.Outages[k.Name])
+	}
+	return longest
+}
+
+// Mistakes returns the first mistake of each name.
+func (l *Lock) Mistakes() []Mistake {
+	var all Counts
+	for _, row := range l.Rows {
+		for _, m := range row.Mistakes {
+			all.addMistake(m)
+		}
+	}
+	return all.Mistakes
+}
+
+// HasRun reports whether a run of the lock counts.
+func (l *Lock) HasRun() bool {
+	return slices.ContainsFunc(l.Rows, func(row *Row) bool { return row.Runs > 0 })
+}

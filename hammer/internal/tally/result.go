@@ -1,0 +1,217 @@
+// Package tally counts what happened in the runs of a hammer. It reads only histories and verdicts. The size of
+// its result does not grow with the number of runs.
+package tally
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"lockchaos/results"
+	"lockchaos/workloads"
+)
+
+// The files in the folder of a hammer.
+const (
+	File    = "hammer.json"
+	Page    = "hammer.html"
+	Plots   = "hammer.svg"
+	Picture = "porcupine-first.html"
+)
+
+// Version is the version of the format of File.
+const Version = 1
+
+// Method rises when the faults change so much that their counts cannot be compared with earlier ones. In a file
+// without it, the faults of servers left rivals no time.
+const Method = 1
+
+// Result is a whole call. Its JSON form is File.
+type Result struct {
+	Version  int             `json:"version"`
+	Method   int             `json:"method,omitempty"`
+	Command  string          `json:"command"`
+	World    string          `json:"world"`
+	Started  time.Time       `json:"started"`
+	Machine  results.Machine `json:"machine"`
+	Settings Settings        `json:"settings"`
+	Rounds   int             `json:"rounds"`
+	// Skipped has the kinds of fault that no lock got, although the call asked for them.
+	Skipped []Skip `json:"skipped,omitempty"`
+	// SkippedLocks has the locks that the servers of the call could not run.
+	SkippedLocks []string `json:"skipped_locks,omitempty"`
+	// RedisSettings says which settings of a user's Redis the runs had.
+	RedisSettings []string `json:"redis_settings,omitempty"`
+	// Accept has the names of the mistakes that do not fail the call.
+	Accept []string `json:"accept,omitempty"`
+	// Unfinished says why the call ended early.
+	Unfinished string `json:"unfinished,omitempty"`
+	// HasPicture is set if the folder has the file Picture.
+	HasPicture bool   `json:"has_picture,omitempty"`
+	Rows       []*Row `json:"rows"`
+}
+
+// Settings are the user's numbers.
+type Settings struct {
+	Workers   int           `json:"workers"`
+	Workload  string        `json:"workload"`
+	TTL       time.Duration `json:"ttl"`
+	LeastWork time.Duration `json:"least_work"`
+	MostWork  time.Duration `json:"most_work"`
+	For       time.Duration `json:"for"`
+	Every     time.Duration `json:"every,omitempty"`
+	Seed      int64         `json:"seed"`
+}
+
+// IsCounter reports whether the workers add 1 to a counter.
+func (s Settings) IsCounter() bool { return s.Workload == workloads.Default().Name }
+
+// Skip says why a kind of fault was left out.
+type Skip struct {
+	Kind string `json:"kind"`
+	Why  string `json:"why"`
+}
+
+// Row has the counts of one lock with one guard.
+type Row struct {
+	// Lock names the lock in a sentence. Series is the same name without the version of a library.
+	Lock   string `json:"lock"`
+	Series string `json:"series"`
+	Guard  string `json:"guard"`
+	// Label names the guard in the table, such as "fenced".
+	Label string `json:"label"`
+	// Guarded is set if the guard promises right data, whatever the lock does.
+	Guarded bool `json:"guarded,omitempty"`
+	// AddedToken is set if the guard checks a token that is ours, not the library's.
+	AddedToken bool `json:"added_token,omitempty"`
+	Setup
+	Counts
+}
+
+// Setup describes a lock before its runs.
+type Setup struct {
+	Machines int `json:"machines,omitempty"`
+	// Settings has a sentence for each way in which the servers and the client differ from their defaults.
+	Settings []string `json:"settings,omitempty"`
+	// NotApplicable has the kinds of fault for which the lock has no part to hit.
+	NotApplicable []string `json:"not_applicable,omitempty"`
+	// Forced says for a kind of fault why our settings keep it from breaking the lock.
+	Forced map[string]string `json:"forced,omitempty"`
+}
+
+// Counts are the facts of one run, or the sum of several.
+type Counts struct {
+	Runs int `json:"runs"`
+	// Disturbed counts the runs in which a busy machine made processes wait.
+	Disturbed int `json:"disturbed,omitempty"`
+	// Worked is the time from the first grant to the last call of a worker.
+	Worked time.Duration `json:"worked,omitempty"`
+	// Added counts the writes that the resource accepted. Value is its value at the end, and Lost is what this lacks.
+	Added int64 `json:"added"`
+	Value int64 `json:"value"`
+	Lost  int64 `json:"lost"`
+	// WrongWrites counts the writes that undid others, or broke a rule of the workload. Damage counts the findings
+	// about wrong data. Such a finding can also be a write that has raised the counter again.
+	WrongWrites int `json:"wrong_writes,omitempty"`
+	Damage      int `json:"damage"`
+	// Refused counts the reads and writes that the guard refused, and Rightful those of a worker that had the lock.
+	Refused  int `json:"refused"`
+	Rightful int `json:"rightful,omitempty"`
+	// FallenTokens counts the grants whose token was not above an earlier one.
+	FallenTokens int `json:"fallen_tokens,omitempty"`
+	// Outage is the longest one. Outages has the longest one for each kind of fault.
+	Outage  Outage                   `json:"outage"`
+	Outages map[string]time.Duration `json:"outages,omitempty"`
+	// Holders and Data are Porcupine's worst answers: whether one worker at a time had the lock, and whether the
+	// writes are linearizable. Each is ok, illegal or unknown.
+	Holders string `json:"holders"`
+	Data    string `json:"data"`
+	// TwoHolders counts the incidents in which two workers had the lock at once.
+	TwoHolders int `json:"two_holders"`
+	// Faults counts the faults with a proven effect, and Broken those of them during which two workers had the lock.
+	// The keys are kinds of fault. Incidents also has the kinds without a fault.
+	Faults    map[string]int  `json:"faults"`
+	Broken    map[string]int  `json:"broken,omitempty"`
+	Incidents map[string]Harm `json:"incidents"`
+	// Examples has the first incidents of each kind, in order.
+	Examples []Incident `json:"examples,omitempty"`
+	// Mistakes has the first mistake of each name.
+	Mistakes []Mistake `json:"mistakes,omitempty"`
+	// Each of these is the first of its sort. A gap keeps a run from proving what it should.
+	Wrong *Problem `json:"wrong,omitempty"`
+	Stuck *Problem `json:"stuck,omitempty"`
+	Gap   *Problem `json:"gap,omitempty"`
+	Error *Problem `json:"error,omitempty"`
+
+	Plot Plot `json:"plot"`
+	// FirstPlot has the first run, if Plot has too many faults to show them.
+	FirstPlot *Plot `json:"first_plot,omitempty"`
+	first     *Plot
+}
+
+// Harm sums up incidents. Lost counts lost updates, or for other workloads the writes that broke a rule.
+type Harm struct {
+	N    int   `json:"n"`
+	Lost int64 `json:"lost"`
+}
+
+// Outage is the longest time in which nobody got the lock, with the kind of its fault.
+type Outage struct {
+	Length time.Duration `json:"length"`
+	Kind   string        `json:"kind,omitempty"`
+}
+
+// Problem is a fact of one run. Run is its folder within that of the call.
+type Problem struct {
+	Words string `json:"words"`
+	Run   string `json:"run,omitempty"`
+}
+
+// FirstIncident returns the incident that an answer tells, and its row. Wrong data behind a guard comes first,
+// then other losses. Both are nil if there was no incident.
+func (r *Result) FirstIncident() (*Row, *Incident) {
+	for _, fits := range []func(*Row, Incident) bool{
+		func(row *Row, x Incident) bool { return x.Lost > 0 && row.Guarded },
+		func(_ *Row, x Incident) bool { return x.Lost > 0 },
+		func(*Row, Incident) bool { return true },
+	} {
+		for _, row := range r.Rows {
+			if i := slices.IndexFunc(row.Examples, func(x Incident) bool { return fits(row, x) }); i >= 0 {
+				return row, &row.Examples[i]
+			}
+		}
+	}
+	return nil, nil
+}
+
+// UnmarshalJSON reads a saved result, which can then be written in each format.
+func (r *Result) UnmarshalJSON(text []byte) error {
+	type fields Result
+	if err := json.Unmarshal(text, (*fields)(r)); err != nil {
+		return err
+	}
+	if r.Version != Version {
+		return fmt.Errorf("version %d, this program reads version %d", r.Version, Version)
+	}
+	if len(r.Rows) == 0 || slices.Contains(r.Rows, nil) {
+		return errors.New("expected a hammer with rows")
+	}
+	if r.Method == 0 {
+		for _, row := range r.Rows {
+			row.fillIn()
+		}
+	}
+	return nil
+}
+
+// fillIn derives the counts that a file without Method lacks.
+func (c *Counts) fillIn() {
+	c.Worked = c.Plot.Length
+	c.WrongWrites = c.Damage
+	c.Broken = map[string]int{}
+	for kind, n := range c.Faults {
+		c.Broken[kind] = min(n, c.Incidents[kind].N)
+	}
+}

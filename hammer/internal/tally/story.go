@@ -1,0 +1,130 @@
+package tally
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"lockchaos/checker/facts"
+	"lockchaos/hammer/internal/plan"
+	"lockchaos/history"
+	"lockchaos/workloads"
+)
+
+// story tells an incident in two sentences: how it came about, and what became of the data.
+func (c *counter) story(x *clash) string {
+	slow := x.first
+	if x.rival == nil {
+		return c.outcome(x)
+	}
+	if !x.kind.OfHolder {
+		return c.twoHolders(x) + ". " + c.outcome(x)
+	}
+	how := "was paused"
+	if x.kind == plan.LateWrite {
+		how = "sent a write that was delayed"
+	}
+	told := fmt.Sprintf("%s %s, checked its lease, and %s. ", slow.Host, c.read(slow), how)
+	switch last := c.lastEntry(slow); {
+	case x.wrong != nil && x.wrong.Grant == slow && x.lost < c.harm(x.wrong):
+		return told + "It then " + c.wrote(x.wrong) + ", and a rival's write raised the value again."
+	case x.wrong != nil && x.wrong.Grant == slow:
+		return told + "It then " + c.wrote(x.wrong) + "."
+	case x.wrong == nil && last.Event.Result != history.OK:
+		return told + "Others got the lock meanwhile, and its write was refused."
+	case x.wrong == nil:
+		return told + "Others got the lock meanwhile, but no write made the data wrong."
+	}
+	return told + c.outcome(x)
+}
+
+// twoHolders says how two workers came to have the lock, without a full stop.
+func (c *counter) twoHolders(x *clash) string {
+	first, rival := x.first.Host, x.rival.Host
+	both := fmt.Sprintf("%s got the lock while the lease of %s was still valid", rival, first)
+	hasTwoMasters := c.failoverBetween(x.pair) != nil
+	if hasTwoMasters {
+		both = fmt.Sprintf("two masters gave the lock at once: %s to %s, and %s to %s", nodeOf(x.first), first, nodeOf(x.rival), rival)
+	}
+	late := fmt.Sprintf("%s got the lock while %s still worked after its lease", rival, first)
+	switch {
+	case x.fault != nil:
+		return c.struckServer(x.fault) + ", and " + both
+	case x.kind == NoFault:
+		return "No server had failed, and " + both
+	case x.kind == Overrun:
+		return late
+	case hasTwoMasters:
+		return "The master was replaced without a fault, and " + both
+	}
+	return fmt.Sprintf("This machine kept a process waiting for %s, and %s", Seconds(c.stalled(x.first.Call().T, x.to)), late)
+}
+
+// struckServer says what a fault did to a server.
+func (c *counter) struckServer(f *fault) string {
+	server := "A server"
+	if i := slices.IndexFunc(f.parts, func(p *facts.Fault) bool { return p.Name != "partition" && p.Name != "delay" }); i >= 0 && len(f.parts[i].Targets) == 1 {
+		server = "The server " + f.parts[i].Targets[0]
+	}
+	switch f.kind {
+	case plan.Restart:
+		return server + " restarted empty"
+	case plan.MinorityRestart:
+		return server + " restarted empty after a minority was cut off"
+	case plan.ClockJump:
+		return server + " had its clock set forward"
+	case plan.Crash:
+		return server + " died"
+	case plan.ServerPause:
+		return server + " hung"
+	case plan.Delay:
+		return server + " was slow"
+	}
+	return "The network split"
+}
+
+func (c *counter) outcome(x *clash) string {
+	if x.wrong == nil {
+		return "No write made the data wrong."
+	}
+	g := x.wrong.Grant
+	return fmt.Sprintf("%s %s, and %s.", g.Host, c.read(g), c.wrote(x.wrong))
+}
+
+func (c *counter) isCounter() bool { return c.r.Rules.Name == workloads.Default().Name }
+
+func (c *counter) read(g *facts.Grant) string {
+	if !c.isCounter() || len(g.Reads) == 0 || g.Reads[0].Ret == nil {
+		return "read"
+	}
+	return fmt.Sprintf("read %d", g.Reads[0].Ret.Value)
+}
+
+func (c *counter) wrote(e *facts.Entry) string {
+	if words := c.brokenRule(e.Event); words != "" {
+		return "wrote: " + words
+	}
+	return fmt.Sprintf("wrote %d over %d", c.r.Rules.Shown(e.Event.Value), c.r.Rules.Shown(e.Event.Before))
+}
+
+// lastEntry returns the last operation of a grant that has worked.
+func (c *counter) lastEntry(g *facts.Grant) *facts.Entry {
+	for _, e := range slices.Backward(c.r.Ledger) {
+		if e.Grant == g {
+			return e
+		}
+	}
+	return &facts.Entry{Event: &history.Event{Result: history.OK}}
+}
+
+// stalled returns the longest time that one process has waited for a processor, within a period.
+func (c *counter) stalled(from, to time.Duration) (longest time.Duration) {
+	waits := map[string]time.Duration{}
+	for _, e := range c.r.Stalls {
+		if e.T > from && e.T < to+c.r.Tolerance.StallLag {
+			waits[e.Host+e.Node] += time.Duration(e.Value)
+			longest = max(longest, waits[e.Host+e.Node])
+		}
+	}
+	return longest
+}

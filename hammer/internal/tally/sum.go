@@ -1,0 +1,93 @@
+package tally
+
+import (
+	"slices"
+	"time"
+
+	"lockchaos/checker/oracle"
+)
+
+// maxExamples is the most incidents of one kind that a row keeps, besides its first loss of that kind.
+const maxExamples = 2
+
+// Add adds the counts of a further run. It reports whether they refer to this run, which must then be kept.
+func (c *Counts) Add(run *Counts) (keep bool) {
+	if c.Runs == 0 {
+		c.makeMaps()
+	}
+	isFirst := c.Runs == 0 && run.Runs > 0
+	keep = isFirst || slices.ContainsFunc(run.Examples, c.isNews)
+	for _, x := range run.Examples {
+		if keep && c.wants(x) {
+			c.Examples = append(c.Examples, x)
+		}
+	}
+	for _, m := range run.Mistakes {
+		keep = c.addMistake(m) || keep
+	}
+	for _, p := range []struct {
+		first **Problem
+		now   *Problem
+	}{{&c.Wrong, run.Wrong}, {&c.Stuck, run.Stuck}, {&c.Gap, run.Gap}, {&c.Error, run.Error}} {
+		if *p.first == nil && p.now != nil {
+			*p.first, keep = p.now, true
+		}
+	}
+	c.addPlot(run)
+	c.addNumbers(run)
+	return keep
+}
+
+func (c *Counts) makeMaps() {
+	c.Faults, c.Broken = map[string]int{}, map[string]int{}
+	c.Incidents, c.Outages = map[string]Harm{}, map[string]time.Duration{}
+}
+
+// wants reports whether an incident belongs into the examples.
+func (c *Counts) wants(x Incident) bool {
+	n := 0
+	for _, old := range c.Examples {
+		if old.Kind == x.Kind {
+			n++
+		}
+	}
+	return n < maxExamples || c.isNews(x)
+}
+
+// isNews reports whether an incident is the first of its kind, or the first of its kind with a loss.
+func (c *Counts) isNews(x Incident) bool {
+	return !slices.ContainsFunc(c.Examples, func(old Incident) bool { return old.Kind == x.Kind && (old.Lost > 0 || x.Lost <= 0) })
+}
+
+func (c *Counts) addNumbers(run *Counts) {
+	c.Runs += run.Runs
+	c.Disturbed += run.Disturbed
+	c.Worked += run.Worked
+	c.Added += run.Added
+	c.Value += run.Value
+	c.Lost += run.Lost
+	c.WrongWrites += run.WrongWrites
+	c.Damage += run.Damage
+	c.TwoHolders += run.TwoHolders
+	c.Refused += run.Refused
+	c.Rightful += run.Rightful
+	c.FallenTokens += run.FallenTokens
+	c.Holders, c.Data = Worse(c.Holders, run.Holders), Worse(c.Data, run.Data)
+	if run.Outage.Length > c.Outage.Length {
+		c.Outage = run.Outage
+	}
+	for kind, n := range run.Faults {
+		c.Faults[kind] += n
+		c.Broken[kind] += run.Broken[kind]
+		c.Outages[kind] = max(c.Outages[kind], run.Outages[kind])
+	}
+	for kind, h := range run.Incidents {
+		c.Incidents[kind] = Harm{c.Incidents[kind].N + h.N, c.Incidents[kind].Lost + h.Lost}
+	}
+}
+
+// Worse returns the worse of two answers of Porcupine.
+func Worse(a, b string) string {
+	order := []string{"", oracle.AnswerOK, oracle.AnswerUnknown, oracle.AnswerIllegal}
+	return order[max(0, slices.Index(order, a), slices.Index(order, b))]
+}

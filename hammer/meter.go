@@ -1,0 +1,162 @@
+package hammer
+
+import (
+	"bufio"
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"strings"
+	"sync"
+	"time"
+
+	"lockchaos/hammer/internal/answer"
+	"lockchaos/hammer/internal/tally"
+	"lockchaos/history"
+	"lockchaos/report/clean"
+	"lockchaos/results"
+)
+
+// meter shows the counts while the rounds run. On a terminal it redraws them, from the answers that the workers get.
+// Elsewhere it writes a line after a round, at most twice a minute.
+type meter struct {
+	result       *tally.Result
+	to           io.Writer
+	columns      int // 0 if to is no terminal
+	began, shown time.Time
+	end          chan struct{}
+	ended        sync.WaitGroup
+
+	mu    sync.Mutex
+	tails []*tail // one for each row
+	lines int     // on the terminal now
+}
+
+func startMeter(r *tally.Result, to io.Writer, columns int) *meter {
+	m := &meter{result: r, to: to, columns: columns, began: time.Now(), shown: time.Now(), end: make(chan struct{})}
+	if columns == 0 {
+		return m
+	}
+	if screen, ok := to.(*clean.Screen); ok { // it would remove the codes that move the cursor
+		m.to = screen.To
+	}
+	m.ended.Go(func() {
+		for {
+			select {
+			case <-time.After(250 * time.Millisecond):
+				m.draw()
+			case <-m.end:
+				return
+			}
+		}
+	})
+	return m
+}
+
+func (m *meter) stop() {
+	close(m.end)
+	m.ended.Wait()
+	m.forget()
+	m.replace("")
+}
+
+// follow begins to read the histories of a round.
+func (m *meter) follow(dir string, jobs []*job) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	for _, j := range jobs {
+		m.tails = append(m.tails, &tail{path: filepath.Join(dir, j.key.Path(), results.HistoryFile)})
+	}
+}
+
+// between calls add, which adds a round to the result, while the meter does not read it.
+func (m *meter) between(add func()) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	add()
+	m.forget()
+	if m.columns == 0 && time.Since(m.shown) > 30*time.Second && m.result.Rounds > 1 {
+		m.shown = time.Now()
+		fmt.Fprintf(m.to, "after round %d: %s\n", m.result.Rounds, m.result.Describe().Answer)
+	}
+}
+
+func (m *meter) forget() {
+	for _, t := range m.tails {
+		_ = t.file.Close() // it was only read, or never opened
+	}
+	m.tails = nil
+}
+
+func (m *meter) draw() {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	now := *m.result
+	now.Rows = nil
+	for i, row := range m.result.Rows {
+		row := *row
+		if i < len(m.tails) {
+			t := m.tails[i]
+			t.read()
+			row.Added += t.added
+			row.Value += t.value
+			row.Refused += t.refused
+		}
+		now.Rows = append(now.Rows, &row)
+	}
+	m.replace(answer.SoFar(&now, time.Since(m.began), m.columns))
+}
+
+// replace writes text over the lines that the meter wrote last.
+func (m *meter) replace(text string) {
+	if m.lines > 0 {
+		fmt.Fprintf(m.to, "\r\x1b[%dA\x1b[J", m.lines)
+	}
+	fmt.Fprint(m.to, text)
+	m.lines = strings.Count(text, "\n")
+}
+
+// tail counts the answers of the resource in a history that is being written.
+type tail struct {
+	path  string
+	file  *os.File
+	lines *bufio.Reader
+	begun []byte // a line that is not complete yet
+
+	added, value int64
+	refused      int
+}
+
+func (t *tail) read() {
+	if t.file == nil {
+		f, err := os.Open(t.path)
+		if err != nil { // the run has not begun
+			return
+		}
+		t.file, t.lines = f, bufio.NewReader(f)
+	}
+	for {
+		part, err := t.lines.ReadBytes('\n')
+		t.begun = append(t.begun, part...)
+		if err != nil {
+			return
+		}
+		t.count(t.begun)
+		t.begun = t.begun[:0]
+	}
+}
+
+func (t *tail) count(line []byte) {
+	var e history.Event
+	mayCount := bytes.Contains(line, []byte(`"write"`)) || bytes.Contains(line, []byte(`"read"`))
+	switch {
+	case !mayCount || json.Unmarshal(line, &e) != nil || e.Kind != history.Return:
+	case e.Result == history.Refused:
+		t.refused++
+	case e.Result == history.OK && e.Do == history.Write:
+		t.added++
+		t.value = e.Value
+	}
+}

@@ -1,0 +1,190 @@
+package hammer
+
+import (
+	"cmp"
+	"math"
+	"slices"
+	"strings"
+	"time"
+
+	"lockchaos/hammer/internal/plan"
+	"lockchaos/hammer/internal/tally"
+	"lockchaos/internal/accept"
+	"lockchaos/internal/column"
+	"lockchaos/internal/input"
+	"lockchaos/internal/nearest"
+	"lockchaos/runner"
+	"lockchaos/scenario"
+	"lockchaos/workloads"
+	"lockchaos/workloads/workload"
+)
+
+// Options describe a hammer. Each field stands for the flag of that name. Start from Defaults.
+type Options struct {
+	Locks, Guards, Faults []string // without Guards, each lock runs alone and with the best guard that it allows
+	World, Workload, Work string
+	Workers               int
+	Seed                  int64
+	// For, TTL and Every are 0 for a default that suits the locks and the faults.
+	For, TTL, Every time.Duration
+	// Persistence and DownAfter apply to each lock that does not set them. They may be zero.
+	Persistence string
+	DownAfter   time.Duration
+	Accept      string // a file, or ""
+
+	Command string // the line that repeats the hammer
+	// CheckHost may refuse the command of a host.
+	CheckHost func(command []string) error
+}
+
+// Defaults returns the options of a bare call.
+func Defaults() Options {
+	o := Options{
+		Locks: []string{"single", "sentinel", "redlock"}, World: scenario.Local, Workload: workloads.Default().Name,
+		Work: "10ms", Workers: 5, Seed: runner.DefaultSeed,
+	}
+	for _, k := range plan.Kinds() {
+		if k.Default {
+			o.Faults = append(o.Faults, k.Name)
+		}
+	}
+	return o
+}
+
+const (
+	defaultTTL = time.Second
+	minTTL     = 500 * time.Millisecond // the proof of a fault must fit into a lease
+	maxTTL     = time.Minute
+	maxFor     = 7 * 24 * time.Hour
+	// noFaults is the value of --faults for a call without any.
+	noFaults = "none"
+)
+
+// settings checks the numbers. It leaves For at 0 if the user gave none.
+func (o Options) settings() (s tally.Settings, err error) {
+	s = tally.Settings{Workers: o.Workers, Workload: o.Workload, TTL: cmp.Or(o.TTL, defaultTTL), For: o.For, Every: o.Every, Seed: o.Seed}
+	switch {
+	case s.TTL < minTTL || s.TTL > maxTTL || s.TTL%time.Millisecond != 0:
+		return s, input.BadValue("ttl", "%s: expected whole milliseconds from %s to %s", s.TTL, minTTL, maxTTL)
+	case s.Workers < 2 || s.Workers > scenario.MaxHosts:
+		return s, input.BadValue("workers", "%d: expected 2 to %d", s.Workers, scenario.MaxHosts)
+	case s.For != 0 && (s.For < time.Second || s.For > maxFor):
+		return s, input.BadValue("for", "%s: expected 1s to %s", s.For, maxFor)
+	case s.Every < 0 || s.Every > maxFor:
+		return s, input.BadValue("every", "%s: expected 0s to %s", s.Every, maxFor)
+	case s.Seed > math.MaxInt64/2:
+		return s, input.BadValue("seed", "%d: expected at most %d, because each round takes the next seed", s.Seed, int64(math.MaxInt64/2))
+	case !slices.Contains(workloads.Names(), s.Workload):
+		return s, input.BadValue("workload", "%q%s", s.Workload, nearest.Instead(s.Workload, workloads.Names()))
+	}
+	s.LeastWork, s.MostWork, err = readWork(o.Work)
+	return s, err
+}
+
+// readWork reads a time, or a range such as 0s-2s.
+func readWork(text string) (least, most time.Duration, err error) {
+	from, to, isRange := strings.Cut(text, "-")
+	if !isRange {
+		to = from
+	}
+	least, errFrom := time.ParseDuration(from)
+	most, errTo := time.ParseDuration(to)
+	if errFrom != nil || errTo != nil || most < least || most > maxTTL {
+		return 0, 0, input.BadValue("work", "%q: expected a time such as 10ms, or a range such as 0s-2s, up to %s", text, maxTTL)
+	}
+	return least, most, nil
+}
+
+func (o Options) kinds() (kinds []*plan.Kind, err error) {
+	if slices.Equal(o.Faults, []string{noFaults}) {
+		return nil, nil
+	}
+	var names []string
+	for _, k := range plan.Kinds() {
+		names = append(names, k.Name)
+	}
+	for i, name := range o.Faults {
+		switch {
+		case name == noFaults:
+			return nil, input.BadValue("faults", "%s: expected it alone", noFaults)
+		case plan.Find(name) == nil:
+			return nil, input.BadValue("faults", "%q%s", name, nearest.Instead(name, append(names, noFaults)))
+		case slices.Index(o.Faults, name) != i:
+			return nil, input.BadValue("faults", "%s: it is listed twice", name)
+		}
+		kinds = append(kinds, plan.Find(name))
+	}
+	return kinds, nil
+}
+
+func (o Options) checkGuards(w workload.Workload) error {
+	var names []string
+	for _, f := range w.Forms {
+		names = append(names, f.Name)
+	}
+	for i, name := range o.Guards {
+		if !slices.Contains(names, name) {
+			return input.BadValue("guard", "%q%s", name, nearest.Instead(name, names))
+		}
+		if slices.Index(o.Guards, name) != i {
+			return input.BadValue("guard", "%s: it is listed twice", name)
+		}
+	}
+	return nil
+}
+
+// columns reads the locks. If the user gave no lease, it takes the shortest one that each of them can give.
+func (o Options) columns(s *tally.Settings) ([]*column.Column, error) {
+	servers := column.Settings{TTL: s.TTL, Persistence: o.Persistence, DownAfter: o.DownAfter}
+	if err := servers.Check(); err != nil {
+		return nil, err
+	}
+	all, err := column.Parse(o.Locks, servers)
+	if err != nil {
+		return nil, err
+	}
+	for _, l := range all {
+		least := shortestLease(l)
+		if least > s.TTL && o.TTL != 0 {
+			return nil, input.BadValue("ttl", "%s: %s gives no lease below %s", o.TTL, l.Label(), least)
+		}
+		s.TTL = max(s.TTL, least)
+	}
+	if s.LeastWork >= s.TTL {
+		return nil, input.BadValue("work", "%s: expected less than the lease of %s. A worker that checks its lease would never write", o.Work, s.TTL)
+	}
+	servers.TTL = s.TTL
+	return column.Parse(o.Locks, servers)
+}
+
+// accepted reads the accept file. It takes the cause of a search, such as foreign-release-in-release, for its finding.
+func (o Options) accepted() ([]string, error) {
+	if o.Accept == "" {
+		return nil, nil
+	}
+	text, err := input.Source.ReadFile(o.Accept)
+	if err != nil {
+		return nil, input.BadFlag("accept", err)
+	}
+	known := tally.MistakeNames()
+	names, err := accept.Parse(o.Accept, text, func(line string) (name, problem string) {
+		name, _, _ = strings.Cut(strings.ReplaceAll(line, "/", "-"), "-in-")
+		if slices.Contains(known, name) {
+			return name, ""
+		}
+		return "", " is no mistake" + cmp.Or(nearest.Hint(name, known), ": expected one name in a line, as hammer prints it, such as foreign-release")
+	})
+	if err != nil {
+		return nil, input.BadFlag("accept", err)
+	}
+	return names, nil
+}
+
+// shortestLease returns the lease to which the servers raise a shorter one. For etcd, that is one and a half
+// election timeouts, in whole seconds.
+func shortestLease(l *column.Column) time.Duration {
+	if !l.Scenario().Lock.Topology().Elects {
+		return 0
+	}
+	return (l.Setup.DownAfter*3/2 + time.Second - 1).Truncate(time.Second)
+}

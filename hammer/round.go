@@ -1,0 +1,82 @@
+package hammer
+
+import (
+	"context"
+	"errors"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"lockchaos/hammer/internal/tally"
+	"lockchaos/results"
+	"lockchaos/runner"
+	"lockchaos/scenario"
+)
+
+// windDown is how long the runs may take after the end of the context, to heal their faults and read their resources.
+const windDown = 15 * time.Second
+
+// job is one run of a round. The round is its trial.
+type job struct {
+	scenario *scenario.Scenario
+	key      results.Key
+	row      *tally.Row
+	run      *results.Assessment // nil if it was interrupted
+	cutShort bool                // the user has ended its workers
+	counts   *tally.Counts       // nil if it does not count
+}
+
+// jobsOf returns one run for each lock and guard.
+func (c *Call) jobsOf(r round) (jobs []*job, err error) {
+	for _, l := range c.subjects {
+		s, err := c.scenario(l.Column, "hammer", r, l.guards())
+		if err != nil {
+			return nil, err
+		}
+		for _, row := range l.rows {
+			jobs = append(jobs, &job{scenario: s, key: results.Key{Scenario: s.Name, Guard: row.Guard, Trial: r.number}, row: row})
+		}
+	}
+	return jobs, nil
+}
+
+// runAndJudge gives each job its saved run, with the verdict of both checkers.
+func runAndJudge(ctx context.Context, batch runner.Batch, jobs []*job) error {
+	var keys []results.Key
+	batch.Scenarios, batch.Progress = nil, runner.NoProgress{}
+	for _, j := range jobs {
+		keys, batch.Trials = append(keys, j.key), j.key.Trial
+		if !slices.Contains(batch.Scenarios, j.scenario) {
+			batch.Scenarios = append(batch.Scenarios, j.scenario)
+		}
+	}
+	runs, err := runOnce(ctx, batch, keys)
+	cutShort := ctx.Err() != nil
+	if errors.Is(err, runner.ErrCommand) || cutShort && batch.Around != nil && len(runs) < len(keys) {
+		runs = nil // a part of a simulated round would favour the first locks
+	}
+	for _, j := range jobs {
+		if i := slices.IndexFunc(runs, func(a *results.Assessment) bool { return a.Key == j.key }); i >= 0 {
+			j.run, j.cutShort = runs[i], cutShort
+		}
+	}
+	return errors.Join(err, os.RemoveAll(filepath.Join(batch.Dir, results.SummaryFile)))
+}
+
+// runOnce does each run once, with the times of its scenario, however busy the machine is.
+func runOnce(ctx context.Context, batch runner.Batch, keys []results.Key) ([]*results.Assessment, error) {
+	if batch.Around == nil {
+		later, cancel := context.WithCancelCause(context.WithoutCancel(ctx))
+		defer cancel(nil)
+		signal := ctx
+		defer context.AfterFunc(signal, func() { time.AfterFunc(windDown, func() { cancel(context.Cause(signal)) }) })()
+		batch.EndEarly, ctx = signal.Done(), later
+	}
+	_, runs, err := batch.RunRounds(ctx, func([]*results.Assessment) runner.Round {
+		next := runner.Round{Keys: keys, Jobs: batch.Jobs}
+		keys = nil
+		return next
+	})
+	return runs, err
+}

@@ -1,0 +1,163 @@
+package hammer
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"time"
+
+	"github.com/goccy/go-yaml"
+
+	"lockchaos/checker"
+	"lockchaos/hammer/internal/plan"
+	"lockchaos/hammer/internal/tally"
+	"lockchaos/history"
+	"lockchaos/internal/column"
+	"lockchaos/locks"
+	"lockchaos/scenario"
+	"lockchaos/workloads/workload"
+)
+
+// round is what all locks get in one run each.
+type round struct {
+	number int           // from 1
+	length time.Duration // 0 if the workers end with the faults
+	faults []plan.Fault
+}
+
+// usualRound is the length of a round, unless its faults need more.
+const usualRound = 30 * time.Second
+
+// roundLength returns a length that has room for each kind of fault.
+func (c *Call) roundLength() time.Duration {
+	return max(usualRound, (plan.Needs(c.kinds, c.times) + time.Second - 1).Truncate(time.Second))
+}
+
+// defaultLength has room for each kind of fault twice. With two guards, each lock then gets it four times.
+func (c *Call) defaultLength() time.Duration {
+	s := c.result.Settings
+	if s.Every > 0 { // the user has chosen rare faults
+		return c.roundLength()
+	}
+	return max(usualRound, plan.Draw(s.Seed, c.kinds, c.times, 0).Length(2*len(c.kinds)))
+}
+
+// rounds yields the rounds of the call. The data of some workloads is full after a few writes, so a later fault would
+// find no holder. Each of their faults gets a round of its own, and meets the write at which a rival can do harm.
+func (c *Call) rounds(yield func(round) bool) {
+	s := c.result.Settings
+	stream, number := plan.Draw(s.Seed, c.kinds, c.times, s.Every), 0
+	n := max(1, s.For/c.roundLength())
+	if c.whole {
+		n = 1
+	}
+	length := (s.For / n).Truncate(time.Millisecond)
+	for range n {
+		faults := stream.Round(length)
+		if isEndless := c.workload.Size == nil; isEndless || len(c.kinds) == 0 {
+			number++
+			if !yield(round{number, length, faults}) {
+				return
+			}
+			continue
+		}
+		for _, f := range faults {
+			f.At = 0
+			f.Rounds, f.Writes = c.workload.Race.Rounds, c.workload.Race.Writes
+			number++
+			if !yield(round{number: number, faults: []plan.Fault{f}}) {
+				return
+			}
+		}
+	}
+}
+
+// about describes each scenario of a hammer, and so tells its saved runs from others.
+const about = "workers hammer the resource under one plan of faults"
+
+// scenario returns a round for one lock, as a file would give it.
+func (c *Call) scenario(l *column.Column, name string, r round, guards []string) (*scenario.Scenario, error) {
+	set, s := c.result.Settings, l.Scenario()
+	s.Name, s.About = l.Name+"/"+name, about
+	if needsSlowerTries(s.Lock) {
+		s.Lock.TimeoutFactor = new(shortestTry.Seconds() / set.TTL.Seconds())
+	}
+	s.Hosts, s.Guards, s.Control = set.Workers, guards, scenario.NoControl
+	s.Workload = scenario.Workload{
+		Kind: set.Workload, Discipline: history.ChecksLease, Rounds: 1, For: locks.Duration(r.length),
+		Work: workTimes(set, r.number), Rest: scenario.Times{rest}, Retry: retries(),
+	}
+	end := r.length
+	for _, f := range r.faults {
+		s.Faults = append(s.Faults, f.Specs(c.times, targetOf(l))...)
+		end = max(end, f.End(c.times)+c.times.Rejoin)
+	}
+	turns := time.Duration(2*set.Workers+len(r.faults)) * set.MostWork // each fault waits for the work of a holder
+	s.Deadline = locks.Duration(end + turns + 12*max(set.TTL, c.times.Failover))
+	s.Expect = map[string]scenario.Expect{}
+	for _, guard := range guards {
+		s.Expect[guard] = c.expected(guard)
+	}
+	source, err := yaml.Marshal(&s)
+	if err != nil {
+		return nil, fmt.Errorf("write the scenario %s: %w", s.Name, err)
+	}
+	parsed, err := scenario.Parse(source, s.Name)
+	if err != nil {
+		return nil, err
+	}
+	parsed.File = ""
+	return parsed, nil
+}
+
+// shortestTry is the least time that redsync gets for one try. By default it gets a twentieth of the lease, which is
+// short here. On a busy machine, each timeout would close five connections, and opening them would fail the next try.
+const shortestTry = 250 * time.Millisecond
+
+func needsSlowerTries(l scenario.Lock) bool {
+	usesDefault := l.Topology().Redsync && l.System != locks.External && l.TimeoutFactor == nil
+	return usesDefault && l.TTL.D()/20 < shortestTry
+}
+
+// expected allows any outcome, except wrong data behind a guard.
+func (c *Call) expected(guard string) scenario.Expect {
+	e := scenario.Expect{Outcome: scenario.AnyOutcome, May: []string{checker.Lockout, checker.SleepingWaiter}}
+	if form, _ := c.workload.Form(guard); !protects(form) {
+		return e
+	}
+	e.Never = []string{checker.LostUpdate}
+	for _, rule := range c.workload.Invariants {
+		if !rule.Cost {
+			e.Never = append(e.Never, rule.ID)
+		}
+	}
+	return e
+}
+
+func protects(f workload.Form) bool {
+	return f.Relies == workload.Tokens || f.Relies == workload.Itself
+}
+
+// rest is the time between two grants of a worker. It is about one retry, so that the lock changes hands.
+const rest = locks.Duration(100 * time.Millisecond)
+
+// retries returns the times between two tries. With equal times, workers would split Redlock's votes again and again.
+// With shorter ones, the refused acquires of a default call would keep a core busy.
+func retries() (all scenario.Times) {
+	for _, ms := range []time.Duration{100, 71, 127, 89, 113, 79, 121} {
+		all = append(all, locks.Duration(ms*time.Millisecond))
+	}
+	return all
+}
+
+// workTimes spreads the work evenly over its range, in an order that is the same for each lock.
+func workTimes(s tally.Settings, round int) (all scenario.Times) {
+	if s.LeastWork == s.MostWork {
+		return scenario.Times{locks.Duration(s.MostWork)}
+	}
+	const n = 101 // a prime, so that each worker gets each time
+	for _, i := range rand.New(rand.NewPCG(uint64(s.Seed), uint64(round))).Perm(n) {
+		work := s.LeastWork + (s.MostWork-s.LeastWork)*time.Duration(i)/(n-1)
+		all = append(all, locks.Duration(work.Round(10*time.Microsecond)))
+	}
+	return all
+}

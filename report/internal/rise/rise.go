@@ -1,0 +1,70 @@
+// Package rise finds the rates that have risen by more than chance explains, among many that are compared at once.
+package rise
+
+import (
+	"math"
+
+	"lockchaos/report/stats"
+)
+
+// Pair has one rate in two results.
+type Pair struct{ Before, After stats.Rate }
+
+// Enough is the number of trials on each side with which a rise from 10 % to 60 % is almost always found.
+const Enough = 50
+
+// risk is the highest chance that equal rates give any rise.
+const risk = 0.0005
+
+// Among returns the indexes of the pairs that have risen.
+//
+// Each pair gets the one-sided p-value of Fisher's exact test. It counts as risen if chance is unlikely to give any of
+// the pairs so low a value. A pair that never or always fails cannot get a low value, so it costs the others nothing.
+func Among(pairs []Pair) (risen []int) {
+	var all [][]float64
+	for _, p := range pairs {
+		all = append(all, p.tails())
+	}
+	for i, p := range pairs {
+		value, anyAsLow := all[i][p.After.N], 0.0
+		for _, tails := range all {
+			anyAsLow += highestUpTo(tails, value)
+		}
+		if anyAsLow <= risk {
+			risen = append(risen, i)
+		}
+	}
+	return risen
+}
+
+// tails returns for each n the chance of at least n failures after, if both rates are equal and the sum of their
+// failures is as observed.
+func (p Pair) tails() []float64 {
+	before, after, failures := p.Before.Of, p.After.Of, p.Before.N+p.After.N
+	tails := make([]float64, after+2)
+	for n := after; n >= 0; n-- {
+		tails[n] = tails[n+1]
+		if n <= failures && failures-n <= before {
+			tails[n] += math.Exp(logChoose(after, n) + logChoose(before, failures-n) - logChoose(before+after, failures))
+		}
+	}
+	return tails
+}
+
+// highestUpTo returns the chance that a pair gets a p-value of at most limit.
+func highestUpTo(tails []float64, limit float64) float64 {
+	const slack = 1 + 1e-9 // rounding errors must not make equal chances different
+	for _, chance := range tails {
+		if chance <= limit*slack {
+			return chance
+		}
+	}
+	return 0
+}
+
+func logChoose(n, k int) float64 { return logFactorial(n) - logFactorial(k) - logFactorial(n-k) }
+
+func logFactorial(n int) float64 {
+	f, _ := math.Lgamma(float64(n + 1))
+	return f
+}

@@ -1,0 +1,44 @@
+package report
+
+import (
+	"fmt"
+	"slices"
+
+	"lockchaos/report/internal/rise"
+	"lockchaos/report/stats"
+	"lockchaos/results"
+)
+
+// compareRates adds a failure for each kind of fault that breaks a lock in b more often than chance explains.
+func (x *Comparison) compareRates(a, b *results.Result) {
+	var pairs []rise.Pair
+	var paired []results.Rate
+	fewest := rise.Enough
+	for _, now := range b.Rates {
+		i := slices.IndexFunc(a.Rates, func(r results.Rate) bool { return r.Name == now.Name })
+		if i < 0 {
+			continue
+		}
+		was := a.Rates[i]
+		if was.Method != now.Method {
+			x.onRates = "A and B come from releases with different faults, so their rates were not compared."
+			return
+		}
+		pairs = append(pairs, rise.Pair{Before: stats.NewRate(was.Broken, was.Faults), After: stats.NewRate(now.Broken, now.Faults)})
+		paired = append(paired, now)
+		if n := min(was.Faults, now.Faults); n < rise.Enough {
+			x.Few++
+			fewest = min(fewest, n)
+		}
+	}
+	for _, i := range rise.Among(pairs) {
+		r, was := paired[i], pairs[i].Before
+		x.Failures = append(x.Failures, failureOf(b, results.Check{Name: r.Name, Run: r.Run, Incident: r.Incident}))
+		words := fmt.Sprintf("%d of %d faults gave the lock to two workers, against %d of %d in A. Chance does not explain that", r.Broken, r.Faults, was.N, was.Of)
+		x.lines = append(x.lines, "more often: "+checkWords(results.Check{Name: r.Name, Words: words}))
+	}
+	if x.Few > 0 {
+		x.onRates = fmt.Sprintf("Too few faults for %d of %d rates: the fewest has %d. To see a rise from 10 %% to 60 %%, A and B each need %d of a kind: use a longer --for.",
+			x.Few, len(pairs), fewest, rise.Enough)
+	}
+}
