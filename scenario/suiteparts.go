@@ -62,7 +62,7 @@ type Comparison struct {
 	Hosts *int `yaml:"hosts"`
 	// The work under the lock (counter).
 	Workload string `yaml:"workload"`
-	// How often Redis syncs its file: none, everysec or always (everysec).
+	// How often Redis syncs its file: none, everysec or always (none for a plain built-in lock, else everysec).
 	Persistence string `yaml:"persistence"`
 	// How long the master must be silent before the Sentinels replace it (1s).
 	DownAfter *locks.Duration `yaml:"down_after"`

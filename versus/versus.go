@@ -32,10 +32,12 @@ type Options struct {
 	// KeepRuns saves all runs of the simulation. Otherwise only those that show a failure stay.
 	KeepRuns bool
 
-	TTL, Work, DownAfter  time.Duration
-	Hosts                 int
-	Workload, Persistence string
-	Seeds                 int // the number of random moments for each cell
+	TTL, Work, DownAfter time.Duration
+	Hosts                int
+	Workload             string
+	// Persistence is none, everysec or always. With "", a plain built-in lock has none, and any other Redis everysec.
+	Persistence string
+	Seeds       int // the number of random moments for each cell
 }
 
 // Defaults returns options with which a comparison is quick.

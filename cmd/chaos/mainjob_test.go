@@ -15,6 +15,8 @@ func TestMainJob(t *testing.T) {
 	const holders, data = "Can two clients have the lock?", "What keeps the data right?"
 	for at, want := range map[shownCell]string{
 		{holders, "no fault", "single"}:                   "no",
+		{holders, "a server restarts", "single"}:          "YES",
+		{holders, "a server's memory is full", "single"}:  "no limit",
 		{holders, "a server restarts empty", "single"}:    "YES",
 		{holders, "a server's clock jumps", "single"}:     "YES",
 		{holders, "the network splits", "single"}:         "no",

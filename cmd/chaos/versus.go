@@ -53,6 +53,7 @@ func (f *versusFlags) command() *cobra.Command {
 		Long: "versus runs the same workload under the same faults on each lock. It searches the moment, the holder, the target\n" +
 			"and the TTL in the simulation, and shows each failure on real servers. It prints an advice and the table of failures.\n" +
 			"It also writes a page for a design review, as one file.\n\n" +
+			"A plain built-in lock is stock: it has the defaults of Redis and of its client, with shorter times.\n" +
 			"A lock can carry settings, each after a colon, and can stand twice:\n" +
 			"  hardened             the safeguards that Redis or PostgreSQL documents\n" +
 			"  persistence=always   as --persistence\n" +
@@ -66,7 +67,7 @@ func (f *versusFlags) command() *cobra.Command {
 			"  config=FILE          redis.conf, sentinel.conf, or the saved output of CONFIG GET '*' or SENTINEL MASTERS\n" +
 			"  master=NAME          one of several masters in such a file\n" +
 			"  maxmemory=2gb        a single setting, by its name in Redis\n" +
-			"  stock                the defaults of Redis, and also of the client\n" +
+			"  stock                the defaults of Redis and of the client, also the down-after of 30s\n" +
 			"If its down-after is above 5s, the runs are simulated, unless you pass --on.\n\n" +
 			"Exit codes:\n" +
 			"  0    each tried cell has a proved answer, even two holders; a busy machine may leave out times\n" +
@@ -101,7 +102,7 @@ func (f *versusFlags) command() *cobra.Command {
 	flags.DurationVar(&s.Work, "work", s.Work, "how long a host works under the lock")
 	flags.IntVar(&s.Hosts, "hosts", s.Hosts, "the number of hosts that want the lock")
 	flags.StringVar(&s.Workload, "workload", s.Workload, "the work under the lock: "+strings.Join(workloads.Names(), ", "))
-	flags.StringVar(&s.Persistence, "persistence", s.Persistence, "how often Redis syncs its append-only file: none, everysec or always")
+	flags.StringVar(&s.Persistence, "persistence", s.Persistence, "how often Redis syncs its append-only file: none, everysec or always (default: none for a plain built-in lock, else everysec)")
 	flags.DurationVar(&s.DownAfter, "down-after", s.DownAfter, "how long a master or primary must be silent before it is replaced")
 	flags.IntVar(&s.Seeds, "seeds", s.Seeds, "the number of simulated runs for each cell with the fault at a random moment")
 	flags.StringVar(&f.on, "on", scenario.Local, worldHelp)

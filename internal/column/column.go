@@ -35,6 +35,10 @@ type Column struct {
 	AddedToken bool `json:"added_token,omitempty"`
 	// Theirs is set if the servers start from the defaults of Redis, and have the settings of the user.
 	Theirs *Theirs `json:"redis_settings,omitempty"`
+	// Stock is set if the servers and the client start from their own defaults: a built-in Redis lock that is not hardened.
+	Stock bool `json:"stock,omitempty"`
+	// Times names each time of a stock column that is not the default, unless the column has Theirs.
+	Times []string `json:"own_times,omitempty"`
 
 	// A column that was read from JSON lacks the fields below.
 
@@ -126,7 +130,7 @@ func (c *Column) nameLibrary(text string, chosen []string) {
 	c.Variant = cmp.Or(strings.Join(append(strings.Split(text, ":")[1:], chosen...), ":"), Plain)
 }
 
-// addOptions adds what a careful user of redsync sets, unless the column says otherwise.
+// addOptions adds our token, and what a careful user of redsync sets, unless the column says otherwise.
 func (c *Column) addOptions(chosen []string) {
 	c.OwnOptions = c.Lock.Options
 	o := &c.Lock.Options
@@ -134,7 +138,7 @@ func (c *Column) addOptions(chosen []string) {
 		o.Token = cmp.Or(o.Token, locks.TokenQuorum)
 		c.AddedToken = o.Token != locks.TokenNone
 	}
-	if c.System.Redsync && c.System.Nodes > 1 && !names(chosen, stock) { // by default, redsync waits for its slowest node
+	if c.System.Redsync && c.System.Nodes > 1 && !c.hasStockClient(chosen) { // by default, redsync waits for its slowest node
 		o.FailFast = o.FailFast || !names(chosen, "fail_fast")
 		o.ContextTimeout = o.ContextTimeout || !names(chosen, "context_timeout")
 	}

@@ -15,13 +15,13 @@ func TestColumns(t *testing.T) {
 		"single:hardened":                        "single-hardened | hardened single | 1 | appendfsync always, noeviction, a restart waits 3s",
 		"single:persistence=none:hardened":       "single-persistence-none-hardened | single (persistence=none:hardened) | 1 | noeviction, a restart waits 3s",
 		"sentinel:wait=2":                        "sentinel-wait-2 | sentinel (wait=2) | 3 | WAIT 2",
-		"sentinel:hardened:wait=0":               "sentinel-hardened-wait-0 | sentinel (hardened:wait=0) | 3 | min-replicas-to-write 1, down-after 3s, noeviction, a restart waits 6s",
-		"redlock:hardened":                       "redlock-hardened | hardened redlock | 5 | noeviction, a restart waits 3s",
+		"sentinel:hardened:wait=0":               "sentinel-hardened-wait-0 | sentinel (hardened:wait=0) | 3 | appendonly yes, min-replicas-to-write 1, down-after 3s, noeviction, a restart waits 6s",
+		"redlock:hardened":                       "redlock-hardened | hardened redlock | 5 | appendonly yes, one try for each acquire, noeviction, a restart waits 3s",
 		"etcd":                                   "etcd | etcd | 3 | keepalives give up after 20s, request timeout 1s",
 		"postgres":                               "postgres | postgres | 2 | ",
 		"postgres:hardened":                      "postgres-hardened | hardened postgres | 2 | synchronous standby, keepalives give up after 3s, request timeout 1s",
-		"nodes=5 python3 my.py a:b:hardened":     "my-a-b-hardened | hardened my-a-b | 5 | noeviction, a restart waits 3s",
-		"redisson@4.8.0:nodes=sentinel:hardened": "redisson-4-8-0-watchdog-hardened | Redisson 4.8.0 (nodes=sentinel:hardened) | 3 | min-replicas-to-write 1, down-after 3s, noeviction, a restart waits 6s",
+		"nodes=5 python3 my.py a:b:hardened":     "my-a-b-hardened | hardened my-a-b | 5 | appendonly yes, noeviction, a restart waits 3s",
+		"redisson@4.8.0:nodes=sentinel:hardened": "redisson-4-8-0-watchdog-hardened | Redisson 4.8.0 (nodes=sentinel:hardened) | 3 | appendonly yes, min-replicas-to-write 1, down-after 3s, noeviction, a restart waits 6s",
 	} {
 		c, err := parse(text, usual)
 		if err != nil {

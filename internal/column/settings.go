@@ -10,6 +10,7 @@ import (
 )
 
 // Settings apply to each column that does not replace them. A zero Persistence or DownAfter was not given.
+// Without a Persistence, a stock column has none, and any other Redis has everysec.
 type Settings struct {
 	TTL         time.Duration
 	Persistence string

@@ -100,12 +100,13 @@ func (c *Column) configure(chosen []string) (err error) {
 	if err := c.resize(chosen); err != nil {
 		return err
 	}
+	c.Stock = c.System.Service == "" && !c.External() && !names(chosen, Hardened)
 	c.defaultSetup()
 	options := map[string]any{}
 	if c.Lock.Standby {
 		options["standby"] = true
 	}
-	if c.System.Redsync && names(chosen, stock) {
+	if usesRedsync(c.System) && c.hasStockClient(chosen) {
 		options["tries"] = redsyncTries
 	}
 	for _, setting := range slices.DeleteFunc(slices.Clone(chosen), describesRedis) {
@@ -148,6 +149,8 @@ func (c *Column) completeSetup(chosen []string) error {
 	}
 	if c.Theirs != nil {
 		c.account()
+	} else if c.Stock {
+		c.Times = c.ownTimes()
 	}
 	return nil
 }
@@ -157,7 +160,11 @@ func (c *Column) defaultSetup() {
 		c.Setup = c.theirSetup()
 		return
 	}
-	if c.System.Service == "" {
+	switch {
+	case c.Stock:
+		c.Setup.Persistence = cmp.Or(c.settings.Persistence, cluster.PersistNone)
+		c.Setup.NoEviction = true
+	case c.System.Service == "":
 		c.Setup.Persistence = cmp.Or(c.settings.Persistence, cluster.PersistEverySec)
 	}
 	if c.System.Replicas > 0 {
@@ -329,8 +336,14 @@ func (c *Column) Safeguards() []string {
 	if s.Persistence == "" {
 		return c.sessionSafeguards()
 	}
-	if s.Persistence == cluster.PersistAlways {
+	switch s.Persistence {
+	case cluster.PersistAlways:
 		all = append(all, "appendfsync always")
+	case cluster.PersistEverySec:
+		all = append(all, "appendonly yes")
+	}
+	if c.triesOnce() { // a late release of an earlier try could remove the lock
+		all = append(all, "one try for each acquire")
 	}
 	if wait, ok := c.Options["wait"]; ok {
 		all = append(all, fmt.Sprintf("WAIT %v", wait))

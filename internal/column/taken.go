@@ -13,19 +13,23 @@ import (
 
 // This file names the settings with which the columns ran. It reads only fields that versus.json has.
 
-// SettingsTaken returns sentences with the settings of a user's Redis, and with each other one that is no default of Redis or of the client.
+// SettingsTaken returns sentences with the settings of a user's Redis, and with each other one that is no default of
+// Redis or of the client.
 func (c *Column) SettingsTaken() (all []string) {
 	say := func(format string, settings ...[]string) {
 		if text := strings.Join(slices.Concat(settings...), ", "); text != "" {
 			all = append(all, fmt.Sprintf(format, c.Label(), text))
 		}
 	}
-	if c.Theirs == nil {
-		say("%s differs from the defaults: %s.", c.unusualOnServers(), c.procedures(), c.unusualInClient())
-		return all
+	switch {
+	case c.Theirs != nil:
+		say("%s ran with: %s.", c.Theirs.Taken, c.procedures(), c.unusualInClient())
+		say("%s, read, not tried: %s.", c.Theirs.NotTried)
+	case c.Stock:
+		say("%s is stock, except: %s.", []string{"no snapshots"}, c.unusualOnServers(), c.Times, c.procedures(), c.unusualInClient())
+	default:
+		say("%s differs from the defaults: %s.", c.unusualOnServers(), c.failoverTimes(), c.procedures(), c.unusualInClient())
 	}
-	say("%s ran with: %s.", c.Theirs.Taken, c.procedures(), c.unusualInClient())
-	say("%s, read, not tried: %s.", c.Theirs.NotTried)
 	return all
 }
 
@@ -46,8 +50,15 @@ func (c *Column) unusualOnServers() (all []string) {
 	if s.MinReplicas > 0 {
 		all = append(all, fmt.Sprintf("min-replicas-to-write %d", s.MinReplicas), "min-replicas-max-lag 1")
 	}
-	if s.DownAfter > 0 {
-		all = append(all, "down-after "+s.DownAfter.String())
+	return all
+}
+
+func (c *Column) failoverTimes() (all []string) {
+	if c.Setup.Persistence == "" {
+		return nil
+	}
+	if c.Setup.DownAfter > 0 {
+		all = append(all, "down-after "+c.Setup.DownAfter.String())
 	}
 	if hasSentinels := c.Machines > 0 && c.Servers > c.Machines; hasSentinels {
 		all = append(all, ofOurSentinels.Line(redisconf.FailoverTimeout))
@@ -67,18 +78,25 @@ func (c *Column) procedures() (all []string) {
 	return all
 }
 
-// redsyncTries is the default of redsync. The default of the option tries is 1.
-const redsyncTries = 32
+// triesOnce reports whether the client is redsync, and makes one try in each acquire.
+func (c *Column) triesOnce() bool {
+	system, _ := locks.Find(c.Head) // a library has its options in its label
+	tries := c.Options["tries"]
+	return (usesRedsync(system) || c.AddedToken) && (tries == nil || tries == 1.0)
+}
 
 func (c *Column) unusualInClient() (all []string) {
-	system, _ := locks.Find(c.Head) // a library has its options in its label
-	if (system.Redsync || c.AddedToken) && c.Options["tries"] == nil {
+	if c.triesOnce() {
 		all = append(all, fmt.Sprintf("tries=1 (redsync has %d)", redsyncTries))
 	}
 	for _, name := range slices.Sorted(maps.Keys(c.Options)) {
-		isDefault := name == "tries" && c.Options[name] == float64(redsyncTries)
-		if !isDefault {
-			all = append(all, fmt.Sprintf("%s=%v", name, c.Options[name]))
+		option := fmt.Sprintf("%s=%v", name, c.Options[name])
+		switch {
+		case name == "tries" && (c.triesOnce() || c.Options[name] == float64(redsyncTries)):
+		case name == "token" && c.AddedToken:
+			all = append(all, "our fencing token ("+option+")")
+		default:
+			all = append(all, option)
 		}
 	}
 	return all

@@ -160,8 +160,8 @@ func evictionOf(conf redisconf.Config) string {
 	return cmp.Or(map[string]string{"allkeys": cluster.EvictAny, "volatile": cluster.EvictVolatile}[keys], cluster.EvictNone)
 }
 
-// HasNoLimit reports whether a user's Redis has maxmemory 0.
-func (c *Column) HasNoLimit() bool { return c.Theirs != nil && c.Setup.Eviction == "" }
+// HasNoLimit reports whether the servers have maxmemory 0.
+func (c *Column) HasNoLimit() bool { return (c.Stock || c.Theirs != nil) && c.Setup.Eviction == "" }
 
 // ofOurSentinels has the settings that no column can change.
 var ofOurSentinels = redisconf.Config{redisconf.Quorum: "2", redisconf.OtherSentinels: "2", redisconf.FailoverTimeout: "2000"}

@@ -24,9 +24,9 @@ const fromFiles = "sentinel:config=redis.conf:config=sentinel.conf"
 func TestSettingsTaken(t *testing.T) {
 	writeConfs(t)
 	for text, says := range map[string][]string{
-		"redlock":        {"appendonly yes", "allkeys-lru", "tries=1 (redsync has 32)", "fail_fast=true"},
-		"redlock:stock":  {"ran with: appendonly no, maxmemory 0, token=quorum."},
-		"sentinel:stock": {"min-replicas-to-write 0, down-after-milliseconds 30000"},
+		"redlock:hardened": {"appendonly yes", "tries=1 (redsync has 32)", "fail_fast=true"},
+		"redlock:stock":    {"ran with: appendonly no, maxmemory 0, our fencing token (token=quorum)."},
+		"sentinel:stock":   {"min-replicas-to-write 0, down-after-milliseconds 30000"},
 		fromFiles: {
 			"maxmemory 2gb, maxmemory-policy volatile-lru, min-replicas-to-write 1, min-replicas-max-lag 5, down-after-milliseconds 10000", "num-slaves 1",
 			"read, not tried: save 60 1 (snapshots count as no persistence), maxmemory-policy volatile-ttl (ran with volatile-lru), quorum 1 (ran with 2).",

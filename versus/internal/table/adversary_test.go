@@ -242,7 +242,7 @@ func TestAdversaryBreaksAnEarlierTable(t *testing.T) {
 		ttl       time.Duration
 		only      func(*draft) bool
 	}{
-		{"restarts", "sentinel", 3 * time.Second, nil},
+		{"restarts", "sentinel:persistence=everysec", 3 * time.Second, nil},
 		{"planned-failover", "sentinel:hardened", 3 * time.Second, nil},
 		{"late-command", "redlock:tries=32", 3 * time.Second, nil},
 		{"flushed", "single:hardened", 3 * time.Second, nil},

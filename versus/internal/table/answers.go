@@ -48,6 +48,7 @@ const (
 const (
 	notSeen    = "no"
 	prevented  = "prevented"
+	noLimit    = "no limit"
 	impossible = "n/a"
 	untried    = "untried"
 	undecided  = "undecided"
@@ -95,6 +96,8 @@ func (t *Table) rowLine(r *Row, about string, entry func(*Cell) Entry) Line {
 		switch c := t.cell(r, l); {
 		case c.Skip == nil:
 			return entry(c)
+		case c.Skip.Short == unlimited:
+			return Entry{Text: noLimit, Detail: c.Skip.Short, Story: c.Skip.Why}
 		case c.Skip.bySetting():
 			return Entry{Text: prevented, Detail: c.Skip.Short, Story: c.Skip.Why, Tone: good}
 		case c.Skip.Impossible:

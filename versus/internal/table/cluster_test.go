@@ -13,7 +13,7 @@ func TestClusterRows(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, r := range table.Rows {
-		if skip := r.Cells[1].Skip; skip != nil {
+		if skip := r.Cells[1].Skip; skip != nil && skip.Short != unlimited {
 			t.Errorf("%s does not apply to the cluster: %s", r.ID, skip.Why)
 		}
 	}

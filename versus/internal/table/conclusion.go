@@ -176,7 +176,7 @@ func (t *Table) withoutSafeguards() string {
 	if len(who) == 0 {
 		return ""
 	}
-	return failedOn("Without safeguards, ", "also failed ", who, what)
+	return failedOn("Unless hardened, ", "also failed ", who, what)
 }
 
 // list joins words: "a, b and c".

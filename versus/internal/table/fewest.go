@@ -28,7 +28,7 @@ func (l *Lock) hasSchedules() bool {
 func (l *Lock) fewest(bubble func(func())) (*Fewest, error) {
 	var options map[string]any
 	if l.System.Redsync {
-		options = map[string]any{"tries": 1} // as in the table
+		options = map[string]any{"tries": l.Lock.Tries}
 	}
 	way, proved, err := explore.TwoHolders(context.Background(),
 		explore.Options{Lock: l.Lock.System, Settings: options, Depth: fewestDepth, Place: explore.Place{Bubble: bubble}}, max(1, l.System.Nodes/2))

@@ -155,11 +155,11 @@ func TestConditionsAreFootnotes(t *testing.T) {
 }
 
 func TestAnswerNamesSettingsAndEndsWithChanges(t *testing.T) {
-	table := filled(planned(t, Defaults(), scenario.Simulation, "dies paused", "single:appendonly=yes", "redlock"), isPaused)
+	table := filled(planned(t, Defaults(), scenario.Simulation, "dies paused", "single:appendonly=yes", "redlock:hardened"), isPaused)
 	const change = "some line: for a paused holder."
 	table.row("paused").Cells[0].Remedy = &Remedy{Lines: []string{"some line"}, Answer: OneHolder}
 	text := terminal(t, table)
-	for words, shown := range map[string]bool{"appendfsync": true, "Not stock: redlock": true, "tries=1": true, "fail_fast": false} {
+	for words, shown := range map[string]bool{"appendfsync": true, "Not stock: hardened redlock": true, "tries=1": true, "fail_fast": false} {
 		if strings.Contains(text, words) != shown || !strings.HasSuffix(text, change+"\n") {
 			t.Errorf("expected %q: %v, and the change at the end:\n%s", words, shown, text)
 		}
@@ -176,6 +176,7 @@ func TestManyFailuresFitOneScreen(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	table.Rows = slices.DeleteFunc(table.Rows, func(r *Row) bool { return r.ID == "evicts" }) // it cannot fail here
 	differing := table.Rows[1:15]
 	filled(table, func(c *Cell) bool { return isPaused(c) || c.Lock == "sentinel" && slices.Contains(differing, c.row) })
 	for i, r := range differing[:3] {

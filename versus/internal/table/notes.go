@@ -23,7 +23,7 @@ func (t *Table) Heading() string {
 		where = "Simulated"
 	}
 	text := fmt.Sprintf("%s: %s, %d clients, TTL %s, work %s", where, s.Workload, s.Hosts, s.TTL, s.Work)
-	if slices.ContainsFunc(t.Locks, func(l *Lock) bool { return l.Setup.Persistence == s.Persistence }) {
+	if s.Persistence != "" && slices.ContainsFunc(t.Locks, func(l *Lock) bool { return l.Setup.Persistence == s.Persistence }) {
 		text += ", persistence " + s.Persistence
 	}
 	if slices.ContainsFunc(t.Locks, func(l *Lock) bool { return l.Setup.DownAfter == s.DownAfter && !l.elects() }) {
@@ -56,10 +56,25 @@ func (t *Table) serversLegend() string {
 			servers = append(servers, text)
 		}
 	}
-	if slices.ContainsFunc(t.Locks, func(l *Lock) bool { return l.Variant == column.Plain && l.Safeguards() == nil }) {
-		servers = append(servers, column.Plain+": no safeguard")
+	plain := where(t.Locks, func(l *Lock) bool { return l.Variant == column.Plain })
+	switch {
+	case plain == nil:
+	case len(where(plain, (*Lock).isJustStock)) == len(plain):
+		servers = append(servers, column.Plain+": the defaults of Redis and of the client, with our times")
+	default:
+		servers = append(servers, column.Plain+": not hardened")
 	}
 	return strings.Join(servers, "; ")
+}
+
+// hasOwnSettings reports whether the user gave the column other settings than hardened.
+func (l *Lock) hasOwnSettings() bool {
+	return !slices.Contains([]string{"", column.Plain, column.Hardened}, l.Variant)
+}
+
+// isJustStock reports whether the column is stock, and neither a setting nor --persistence has changed it.
+func (l *Lock) isJustStock() bool {
+	return l.Stock && !l.hasOwnSettings() && l.Setup.Persistence == cluster.PersistNone
 }
 
 // warnings returns the limits that even the short answer must name.
@@ -75,35 +90,53 @@ func (t *Table) warnings() (all []string) {
 	return all
 }
 
-// ownSettings lists the settings of the columns that the user has set up. For the others, it says that they are not
-// the defaults, with the examples that change most cells. rest says where all of them are.
+// ownSettings lists the settings of the columns that the user has set up. For the others, it says whether they are
+// stock. rest says where all settings are.
 func (t *Table) ownSettings(rest string) (all []string) {
-	var ours []*Lock
-	var unusual string
+	var stock, ours []*Lock
 	if t.WhySimulated != "" {
 		all = append(all, t.WhySimulated)
 	}
 	for _, l := range t.Locks {
-		taken := l.SettingsTaken()
-		if isOwn := !slices.Contains([]string{"", column.Plain, column.Hardened}, l.Variant); isOwn {
+		switch taken := l.SettingsTaken(); {
+		case l.hasOwnSettings():
 			all = append(all, taken...)
-		} else if taken != nil {
+		case l.isJustStock():
+			stock = append(stock, l)
+		case taken != nil:
 			ours = append(ours, l)
-			unusual += strings.Join(taken, " ")
 		}
 	}
-	if ours == nil {
+	var parts []string
+	if stock != nil {
+		parts = append(parts, list(t.names(stock), "and")+" ran stock, with our times")
+	}
+	switch {
+	case ours == nil:
+	case len(ours) == len(t.Locks):
+		parts = append(parts, "No column is stock"+examplesOf(ours))
+	case len(ours)+len(stock) == len(t.Locks):
+		parts = append(parts, "The others are not stock")
+	default:
+		parts = append(parts, "Not stock: "+list(t.names(ours), "and")+examplesOf(ours))
+	}
+	if parts == nil {
 		return all
 	}
-	text := "Not stock: " + list(t.names(ours), "and")
-	if len(ours) == len(t.Locks) {
-		text = "No column is stock"
+	return append(all, strings.Join(parts, ". ")+": see "+rest+".")
+}
+
+// examplesOf returns a further sentence with those of our settings that change most cells, or "".
+func examplesOf(columns []*Lock) string {
+	var unusual string
+	for _, l := range columns {
+		unusual += strings.Join(l.SettingsTaken(), " ")
 	}
 	examples := where([]string{"appendonly yes", "allkeys-lru", "down-after 1s", "tries=1"}, func(s string) bool { return strings.Contains(unusual, s) })
-	if examples != nil {
-		text += ". We set " + strings.Join(examples, ", ") + " and more"
+	if examples == nil {
+		return ""
 	}
-	return append(all, text+": see "+rest+".")
+	return ". We set " + strings.Join(examples, ", ") + " and more"
 }
 
 // caveats says what makes a column less like the others.
@@ -254,11 +287,13 @@ func (t *Table) reach() []string {
 			fmt.Sprintf("\"No\" holds for the tries that were made, and is no proof. A holder without renewals keeps the lock for up to %s, 90 %% of its lease.", s.hold()),
 			fmt.Sprintf("Outages use %s of work on a counter. A lasting fault is repaired after a lease and a failover would be over. A delayed request can then still take the lock for a client that has given up. In a split network, grants on either side count.", s.Work),
 		},
-		t.about(func(l *Lock) bool { return l.CanHarden() && l.Safeguards() == nil && t.hardenedTwin(l) == nil },
-			"the servers ran without their documented safeguards. Add :"+column.Hardened+" to a lock to try them."),
+		t.about(func(l *Lock) bool { return l.CanHarden() && !l.Hardened && t.hardenedTwin(l) == nil },
+			"the column is not hardened. Add :"+column.Hardened+" to a lock to try the documented safeguards."),
 		t.about(func(l *Lock) bool { return l.System.Quorum() > 1 },
 			"a race needs no fault. If two clients ask at once, the winner may have just enough servers, such as three of five, and one server that loses the lock is then enough."),
 		t.about(func(l *Lock) bool { return l.Lock.FailFast }, "redsync runs with fail_fast and context_timeout under faults. With its defaults, one hung node stalls every call."),
+		t.about(func(l *Lock) bool { return l.Lock.Tries > 1 },
+			"redsync repeats a refused try within one acquire, after a pause. That changes the outages, and the cost with several clients."),
 		t.about(hasSentinels, "a master that wakes in the middle of its failover may still have a replica, which confirms a lock that its successor lacks."),
 		t.about(func(l *Lock) bool { return l.Lock.Wait > 0 },
 			"WAIT is no consensus: the lock is lost if Sentinel promotes a replica that did not answer it. See the scenario sentinel/wait-one."),

@@ -6,6 +6,7 @@ import (
 	"path"
 	"strings"
 
+	"lockchaos/cluster"
 	"lockchaos/results"
 )
 
@@ -55,10 +56,19 @@ func (t *Table) checks(l *Lock) (all []results.Check) {
 	}
 	tested := t.Settings
 	tested.Seeds = 0
+	tested.Persistence = cmp.Or(tested.Persistence, cluster.PersistEverySec) // up to 35e96a05, a call without the flag saved this
 	for i := range all {
-		all[i].Method, all[i].Tested = t.Method, fmt.Sprint(l.Label(), tested)
+		all[i].Method, all[i].Tested = t.methodOf(l), fmt.Sprint(l.Label(), tested)
 	}
 	return all
+}
+
+// methodOf counts a stock column as one step more. Up to 35e96a05, the same column had safeguards that hid failures.
+func (t *Table) methodOf(l *Lock) int {
+	if l.Stock {
+		return t.Method + 1
+	}
+	return t.Method
 }
 
 func (c *Cell) check() results.Check {

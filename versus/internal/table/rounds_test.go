@@ -114,8 +114,8 @@ func TestOnlyCalmRunsOfTheLockAloneAnswer(t *testing.T) {
 
 // With fail_fast, a busy client may never reach the last nodes. One fault then breaks the lock, as in another row.
 func TestBareMajorityIsAnotherRow(t *testing.T) {
-	cut := simulate(t, Defaults(), "minority-clock", "redlock").Rows[0].Cells[0]
-	x := planned(t, Defaults(), scenario.Local, "clock-jump", "redlock").Rows[0].Cells[0]
+	cut := simulate(t, Defaults(), "minority-clock", "redlock:hardened").Rows[0].Cells[0]
+	x := planned(t, Defaults(), scenario.Local, "clock-jump", "redlock:hardened").Rows[0].Cells[0]
 	a := *cut.runs[0].tries[0].Assessment
 	a.Scenario = x.worst.Name
 	if got := x.examine(x.attempts[0], &a); cut.Answer != TwoHolders || !got.busy {
@@ -150,7 +150,7 @@ func TestNoClaimWithoutProof(t *testing.T) {
 		spoil(c)
 		c.fill()
 		table.Conclude()
-		credited := strings.Contains(strings.Join(table.Conclusion, " "), "Without safeguards, single also failed on an empty restart")
+		credited := strings.Contains(strings.Join(table.Conclusion, " "), "Unless hardened, single also failed on an empty restart")
 		praised := strings.Contains(strings.Join(table.Conclusion, " "), "failed on nothing")
 		needless := table.data(c.lock, table.Guards[1]).Text == "not needed"
 		if praised && c.Answer == Unclear || needless != credited {

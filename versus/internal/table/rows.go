@@ -44,13 +44,13 @@ func rows() []*Row {
 		{ID: "planned-failover", Title: "a planned failover", noun: "a planned failover", write: plannedFailover,
 			How: "Nothing fails, but somebody sends SENTINEL FAILOVER. Common Helm charts do so whenever the pod of a master stops. A cluster gets CLUSTER FAILOVER, and the primary of PostgreSQL is stopped."},
 		{ID: "restarts", Title: "a server restarts", noun: "a restart", write: restarts,
-			How: "A server that has the lock is killed, and comes back with its disk: at once, or later, such as during its failover."},
+			How: "A server that has the lock is killed, and comes back with its disk: at once, or later, such as during its failover. Only an append-only file has the lock."},
 		{ID: "restarts-empty", Title: "a server restarts empty", noun: "an empty restart", Timed: true, write: restartsEmpty,
 			How: "A server that has the lock comes back without its disk, like a replaced container."},
 		{ID: "loses-power", Title: "a server loses power", noun: "a power loss", Timed: true, write: losesPower,
 			How: "A server loses the writes that it has not synced, and restarts."},
 		{ID: "evicts", Title: "a server's memory is full", noun: "an eviction", write: evicts,
-			How: "Other data fills a server that has the lock, and its maxmemory-policy may evict the lock."},
+			How: "Other data fills a server that has the lock, and its maxmemory-policy may evict the lock. A server without a limit evicts nothing, but grows until the system kills it."},
 		{ID: "flushed", Title: "somebody flushes the cache", noun: "a flushed cache", write: flushes,
 			How: "The lock shares its server with a cache, and somebody sends FLUSHALL to one server that has the lock."},
 		{ID: "hangs", Title: "a server hangs", noun: "a hung server", Timed: true, write: hangs,
@@ -172,12 +172,15 @@ func losesPower(d *draft) {
 	}
 }
 
+// unlimited is the Short of the Skip for servers whose memory has no limit.
+const unlimited = "maxmemory 0"
+
 func evicts(d *draft) {
 	switch {
 	case d.lock.System.Service != "":
 		d.skip = &Skip{"no eviction", "this server does not drop data to make room", true}
 	case d.lock.HasNoLimit():
-		d.skip = &Skip{"maxmemory 0", "with maxmemory 0, Redis evicts nothing", true}
+		d.skip = &Skip{unlimited, "with maxmemory 0, Redis evicts nothing. It grows until the system kills it: see the rows of a dead server and of a restart", true}
 	case d.lock.Setup.NoEviction && d.lock.Theirs == nil: // a run must prove that line for the user
 		d.skip = &Skip{"noeviction", "with maxmemory-policy noeviction, Redis refuses writes instead", true}
 	}

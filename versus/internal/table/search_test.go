@@ -30,12 +30,12 @@ func TestSearchFindsWhatOneMomentMisses(t *testing.T) {
 		{"dies-unreplicated", "sentinel:hardened", 10 * time.Second, "YES", "replica-priority"},
 		{"dies-unreplicated", "sentinel:hardened", 3 * time.Second, "YES (8s)", "replica-priority"}, // this lease ends before the failover
 		{"hangs", "sentinel:hardened", 3 * time.Second, "YES", "the fault ends after 3."},
-		{"restarts", "sentinel", 3 * time.Second, "YES", "the fault ends after 1."},
+		{"restarts", "sentinel:persistence=everysec", 3 * time.Second, "YES", "the fault ends after 1."},
 		{"planned-failover", "sentinel:hardened", 3 * time.Second, "YES", "the acquire"},
 		{"planned-failover", "sentinel:pause_writes=true", 3 * time.Second, "no", ""},
 		{"slow", "sentinel", 3 * time.Second, "YES (overload)", ""},
-		{"minority-clock", "redlock:stock", 3 * time.Second, "YES", "the cut ends"},
-		{"restarts", "sentinel:min_replicas=1", 3 * time.Second, "YES", "later in the second"},
+		{"minority-clock", "redlock", 3 * time.Second, "YES", "the cut ends"},
+		{"restarts", "sentinel:persistence=everysec:min_replicas=1", 3 * time.Second, "YES", "later in the second"},
 		{"loses-power", "sentinel:persistence=always", 3 * time.Second, "YES", "the fault ends after 1."},
 		{"hangs", "sentinel:min_replicas=1:down_after=5s", 3 * time.Second, "YES", "the fault ends after 5."},
 		{"restarts-empty", "single:stock:restart_delay=3s", 3 * time.Second, "no", ""},
@@ -103,7 +103,7 @@ func TestWaysAreAllDifferent(t *testing.T) {
 // The failover of real servers is faster than that of the simulation.
 func TestFailureInAFailoverComesWithOtherTimes(t *testing.T) {
 	var downs []string
-	for _, a := range searched(t, Defaults(), "restarts", "sentinel").Rows[0].Cells[0].attempts {
+	for _, a := range searched(t, Defaults(), "restarts", "sentinel:persistence=everysec").Rows[0].Cells[0].attempts {
 		downs = append(downs, a.scenario.Faults[0].Down.String())
 	}
 	if got := strings.Join(downs, " "); got != "1.4s 1.1s 1.25s 1.55s 1.7s 2.2s" {

@@ -14,7 +14,7 @@ import (
 	"lockchaos/workloads"
 )
 
-// Settings are the user's numbers. A column can replace Persistence and DownAfter.
+// Settings are the user's numbers. A column can replace Persistence and DownAfter. Persistence is "" if the user gave none.
 type Settings struct {
 	TTL         time.Duration `json:"ttl"`
 	Work        time.Duration `json:"work"`
@@ -31,7 +31,7 @@ type Settings struct {
 func Defaults() Settings {
 	return Settings{
 		TTL: 3 * time.Second, Work: 50 * time.Millisecond, Hosts: 3, Workload: workloads.Default().Name,
-		Persistence: cluster.PersistEverySec, DownAfter: cluster.DefaultDownAfter, Seeds: 1,
+		DownAfter: cluster.DefaultDownAfter, Seeds: 1,
 	}
 }
 
@@ -52,6 +52,8 @@ func (s Settings) check() error {
 		return input.BadValue("hosts", "%d: expected 2 to %d", s.Hosts, scenario.MaxHosts)
 	case !slices.Contains(workloads.Names(), s.Workload):
 		return input.BadValue("workload", "%q%s", s.Workload, nearest.Instead(s.Workload, workloads.Names()))
+	case s.DownAfter == 0: // a column would take it as not given
+		return input.BadValue("down-after", "0s: expected %s to %s", cluster.DefaultDownAfter, column.MaxTime)
 	case s.Seeds < 0 || s.Seeds > maxSeeds:
 		return input.BadValue("seeds", "%d: expected 0 to %d", s.Seeds, maxSeeds)
 	}

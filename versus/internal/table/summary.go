@@ -109,6 +109,7 @@ func (t *Table) legend() (all []string) {
 	for _, word := range [][2]string{
 		{notSeen, "not in any try"},
 		{prevented, "by a setting"},
+		{noLimit, "Redis evicts nothing, and grows until it is killed"},
 		{impossible, "cannot happen"},
 		{untried, "it can happen, but this test cannot cause it"},
 	} {

@@ -1,0 +1,49 @@
+package column
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"lockchaos/cluster"
+	"lockchaos/host"
+	"lockchaos/locks"
+)
+
+// This file knows the defaults of Redis and of redsync, and the times by which a stock column differs from them.
+
+const (
+	// redsyncTries is the default of redsync. The default of the option tries is 1.
+	redsyncTries   = 32
+	redsyncTTL     = 8 * time.Second
+	stockDownAfter = 30 * time.Second
+)
+
+func usesRedsync(sys locks.System) bool { return slices.Contains(sys.Options, "tries") }
+
+// hasStockClient reports whether the client has its own defaults, and not those of a careful user.
+func (c *Column) hasStockClient(chosen []string) bool { return c.Stock || names(chosen, stock) }
+
+// ownTimes names each time that is not the default.
+func (c *Column) ownTimes() (all []string) {
+	add := func(words string, value, usual time.Duration) {
+		if value != usual {
+			all = append(all, fmt.Sprintf("%s %s (default %s)", words, value, usual))
+		}
+	}
+	if usesRedsync(c.System) {
+		add("a TTL of", c.settings.TTL, redsyncTTL)
+	}
+	if c.System.Sentinels > 0 {
+		add("down-after", c.Setup.DownAfter, stockDownAfter)
+		all = append(all, "failover-timeout 2s (default 3m)", "parallel-syncs 2 (default 1)", "Sentinels poll faster")
+	}
+	if c.System.Sharded {
+		add("cluster-node-timeout", cluster.NodeTimeout(c.Setup.DownAfter), cluster.NodeTimeout(stockDownAfter))
+		all = append(all, fmt.Sprintf("the client reloads its slots after %s (default 1m)", host.ClusterReload))
+	}
+	if c.System.Replicas > 0 {
+		all = append(all, "repl-ping-replica-period 1 (default 10)", "repl-diskless-sync-delay 0 (default 5)")
+	}
+	return all
+}
