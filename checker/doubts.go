@@ -43,6 +43,9 @@ func (d *detector) doubtOracles() {
 		if rep.Porcupine == oracle.AnswerUnknown {
 			d.doubt(onlyDoubt, nil, "Porcupine reached its limits on %s: only one oracle has judged it", rep.Property)
 		}
+		if rep.Porcupine == oracle.AnswerIllegal && rep.Sweep == oracle.AnswerOK {
+			d.doubt(onlyDoubt, nil, "the values that the hosts read and wrote are not linearizable, but the ledger does not show why")
+		}
 	}
 }
 

@@ -66,6 +66,10 @@ func (y *tally) compare(h *history.History, chunk int) error {
 	if err != nil {
 		return err
 	}
+	if _, err := oracle.Consult(r, oracle.Limits{ChunkOps: chunk}); err != nil {
+		return err
+	}
+	r.Rules.Name = "like the counter" // the slow oracle judges the ledger, as Porcupine does for other workloads
 	v, err := JudgeRun(r, Options{})
 	if err != nil {
 		return err

@@ -31,21 +31,31 @@ func TestWorkOutlastsTheLease(t *testing.T) {
 }
 
 func TestPictureIsCutAroundTheViolation(t *testing.T) {
-	text := "== x\nwant violated:\n"
+	text := "== x\nwant violated:\nworkload=sessions\n"
 	for i := 1; i <= 200; i++ {
-		value := i
-		if i > 96 { // the first write of a chunk
-			value -= 50
+		before, value := 1-i%2, i%2 // a stream starts and stops in turn
+		asked := value - before
+		if i == 97 { // the first write of a chunk
+			value = 2
 		}
-		text += fmt.Sprintf("%d-%d w1 acquire ok\n%d-%d w1 write ok v=%d\n%d-%d w1 release ok\n", 10*i, 10*i+1, 10*i+2, 10*i+3, value, 10*i+4, 10*i+5)
+		text += fmt.Sprintf("%d-%d w%d acquire ok\n%d-%d w%[3]d write a%[3]d ok v=%[6]d\n", 10*i, 10*i+1, i, 10*i+2, 10*i+3, asked)
+		text += fmt.Sprintf("3000 ledger a%d ok %d->%d\n", i, before, value)
 	}
 	var out bytes.Buffer
 	if found, err := oracle.Visualise(notation.Parse(t, text)[0].H, oracle.PropertyResource, oracle.Limits{}, &out); !found || err != nil {
 		t.Fatal(found, err)
 	}
-	for words, want := range map[string]bool{"writes 96 over 95": true, "writes 47 over 96": true, "writes 48 over 47": true, "writes 20 over 19": false, "writes 140 over 139": false} {
+	for words, want := range map[string]bool{"w96 writes 0 over 1": true, "w97 writes 2 over 0": true, "w98 writes": true, "w20 writes": false, "w140 writes": false} {
 		if strings.Contains(out.String(), words) != want {
 			t.Errorf("the picture has %q: %t", words, !want)
 		}
+	}
+}
+
+func TestACleanLedgerDoesNotOutvoteTheHosts(t *testing.T) {
+	text := "== x\n10-11 w1 acquire ok\n12-13 w1 write a ok v=1\n14-15 w1 write b ok v=1\n16-17 w1 release ok\n" +
+		"900 ledger a ok 0->1\n900 ledger b ok 1->2\n901 final 2\n"
+	if v, err := Judge(notation.Parse(t, text)[0].H); err != nil || v.Outcome != Inconclusive {
+		t.Errorf("%+v, %v", v, err)
 	}
 }

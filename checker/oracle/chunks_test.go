@@ -25,7 +25,7 @@ func TestHolders(t *testing.T) {
 			}
 		}
 		r := &facts.Run{Locks: []*facts.Lock{{Resource: &facts.Resource{Slots: h}}}}
-		c := consultation{r, Limits{ChunkOps: 1 + rng.IntN(6), MaxChunkOps: 12}, time.Now().Add(time.Hour)}
+		c := consultation{r: r, o: Limits{ChunkOps: 1 + rng.IntN(6), MaxChunkOps: 12}, deadline: time.Now().Add(time.Hour)}
 		if got := c.judge(PropertyResource); got.Sweep != want || got.Porcupine != want {
 			t.Fatalf("%+v, want %s for %v", got, want, h)
 		}
@@ -46,7 +46,7 @@ func TestReadersAndWriters(t *testing.T) {
 			}
 			l.Promises = append(l.Promises, s)
 		}
-		c := consultation{&facts.Run{Locks: []*facts.Lock{l}}, Limits{ChunkOps: 1 + rng.IntN(6), MaxChunkOps: 100}, time.Now().Add(time.Hour)}
+		c := consultation{r: &facts.Run{Locks: []*facts.Lock{l}}, o: Limits{ChunkOps: 1 + rng.IntN(6), MaxChunkOps: 100}, deadline: time.Now().Add(time.Hour)}
 		if got := c.judge(PropertyMutex); got.Sweep != want || got.Porcupine != want {
 			t.Fatalf("%+v, want %s for %v", got, want, l.Promises)
 		}

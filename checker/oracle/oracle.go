@@ -3,7 +3,6 @@
 package oracle
 
 import (
-	"cmp"
 	"fmt"
 	"io"
 	"iter"
@@ -13,6 +12,7 @@ import (
 	"github.com/anishathalye/porcupine"
 
 	"lockchaos/checker/facts"
+	"lockchaos/checker/oracle/internal/counter"
 	"lockchaos/history"
 )
 
@@ -70,10 +70,14 @@ type consultation struct {
 	r        *facts.Run
 	o        Limits
 	deadline time.Time
+	counters map[string]counter.Counter // by lock; nil until the first use
 }
 
 // Consult checks each property with both oracles. It fails with a *DisagreementError if they
 // contradict each other.
+//
+// For the resource of the workload counter, the sweep judges the ledger, and Porcupine the values that the workers
+// saw. If the ledger does not match these values, the two answers may differ without an error.
 func Consult(r *facts.Run, o Limits) ([]Report, error) {
 	o = o.withDefaults()
 	c := &consultation{r: r, o: o, deadline: time.Now().Add(o.PorcupineLimit)}
@@ -96,7 +100,8 @@ func ConsultOn(r *facts.Run, property string, o Limits) (Report, error) {
 
 func (c *consultation) agree(property string) (Report, error) {
 	rep := c.judge(property)
-	if rep.Porcupine != AnswerUnknown && rep.Porcupine != rep.Sweep {
+	differ := rep.Porcupine != AnswerUnknown && rep.Porcupine != rep.Sweep
+	if differ && c.sameEvidence(property) {
 		return rep, &DisagreementError{rep}
 	}
 	return rep, nil
@@ -153,6 +158,9 @@ func (c *consultation) chunks(property string, l *facts.Lock) iter.Seq[chunk] {
 	case PropertyTokens:
 		return stepChunks(tokens(l), c.o.ChunkOps, c.r.Last())
 	case PropertyResource:
+		if c.byWorkers(property) {
+			return c.counterChunks(l)
+		}
 		return chunks(l.Resource, c.o.ChunkOps)
 	}
 	return func(func(chunk) bool) {}
@@ -193,9 +201,14 @@ func Visualise(h *history.History, property string, o Limits, w io.Writer) (bool
 	if err != nil {
 		return false, err
 	}
-	o.ChunkOps = cmp.Or(o.ChunkOps, aroundViolation)
-	o = o.withDefaults()
-	c := &consultation{r: r, o: o, deadline: time.Now().Add(o.PorcupineLimit)}
+	c := &consultation{r: r, o: o.withDefaults()}
+	c.deadline = time.Now().Add(c.o.PorcupineLimit)
+	if c.byWorkers(property) {
+		return c.drawCounter(w)
+	}
+	if o.ChunkOps == 0 {
+		c.o.ChunkOps = aroundViolation
+	}
 	for _, l := range r.Locks {
 		var before chunk
 		for ch := range c.chunks(property, l) {
