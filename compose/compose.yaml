@@ -81,7 +81,7 @@ services:
 
   chaos:
     <<: *node
-    command: ${CHAOS_COMMAND:-run} --on remote --cluster /etc/lockchaos/cluster.yaml --token-file /run/lockchaos/token ${CHAOS_RUN:-default}
+    command: ${CHAOS_COMMAND:-run} ${CHAOS_SERVERS---on remote --cluster /etc/lockchaos/cluster.yaml --token-file /run/lockchaos/token} ${CHAOS_RUN:-default}
     depends_on:
       lock1: *up
       lock2: *up

@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/compose-spec/compose-go/v2/types"
+
 	"lockchaos/internal/testtier"
 )
 
@@ -17,15 +19,16 @@ func TestHammerOnLoopback(t *testing.T) {
 		t.Skip("make hammer-test runs this")
 	}
 	stack := load(t, []string{"compose.yaml", "testdata/test.yaml"},
-		"CHAOS_RESULTS="+t.TempDir(), "CHAOS_COMMAND=hammer", "CHAOS_RUN=--for 20s --guard fence-read")
+		"CHAOS_RESULTS="+t.TempDir(), "CHAOS_COMMAND=hammer", "CHAOS_RUN=--guard none")
 	l := loopback{t, testtier.Program(t, ".."), map[string]string{"token": t.TempDir()}}
 	l.write(filepath.Join(l.sources["token"], "token"), "a-token-for-the-hammer-on-loopback")
 	runner := l.startAgents(stack)
 	said := string(l.run(l.command(runner, runner.Command)))
 	t.Log(said)
 	for _, want := range []string{
-		"on remote servers", "Each lock got the same faults:", "pause", "partition", "late write", "clock jump", "crash", "delay",
-		"one Redis fenced", "Redlock (5) fenced", "These servers cannot run Sentinel",
+		"Remote servers", "one Redis Redlock (5)", "it was paused 2 of 2 2 of 2", "its write was delayed 2 of 2 2 of 2",
+		"it restarted empty 2 of 2", "with a minority cut off n/a", "its clock jumped 2 of 2", "it died 0 of 2", "it was slow 0 of 2",
+		"the network split 0 of 2", "These servers cannot run Sentinel",
 	} {
 		if !strings.Contains(strings.Join(strings.Fields(said), " "), want) {
 			t.Errorf("the answer lacks %q", want)
@@ -34,13 +37,44 @@ func TestHammerOnLoopback(t *testing.T) {
 }
 
 func TestScriptCallsOtherCommands(t *testing.T) {
-	for _, command := range []string{"hammer", "versus"} {
+	for typed, want := range map[string]string{
+		"hammer --ttl 2s":                       "hammer --on remote --ttl 2s",
+		"versus --ttl 2s":                       "versus --on remote --ttl 2s",
+		"run single/baseline --on remote":       "run single/baseline --on remote",
+		"replay results/runs/a.zip":             "replay results/runs/a.zip",
+		"report latest -o a.zip":                "report latest -o results/runs/a.zip",
+		"report latest -o results/runs/x/a.zip": "report latest -o results/runs/x/a.zip",
+	} {
 		s := newScript(t, "v2")
-		s.Args = []string{"./run.sh", command, "--ttl", "2s"}
+		s.Args = append([]string{"./run.sh"}, strings.Fields(typed)...)
 		out, err := s.Output()
 		s.checkEnd(t, err, 0)
-		if want := "runner: " + command + " --on remote --ttl 2s\n"; string(out) != want {
+		if want := "runner: --via=./run.sh " + want + "\n"; string(out) != want {
 			t.Errorf("the output is %q, expected %q", out, want)
 		}
+	}
+}
+
+// The commands that a call in the container proposes need nothing from outside of it.
+func TestTheRunnerProposesCommandsOfTheScript(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
+	testtier.Needs(t, testtier.Redis)
+	t.Parallel()
+	dir := t.TempDir()
+	l := loopback{t, testtier.Program(t, ".."), map[string]string{"token": t.TempDir()}}
+	l.write(filepath.Join(l.sources["token"], "token"), "a-token-for-the-hammer-on-loopback")
+	stack := func(command, args string, env ...string) *types.Project {
+		env = append(env, "CHAOS_RESULTS="+dir, "CHAOS_COMMAND=--via=compose/run.sh "+command, "CHAOS_RUN="+args)
+		return load(t, []string{"compose.yaml", "testdata/test.yaml"}, env...)
+	}
+	runner := l.startAgents(stack("hammer", "--on remote --locks single:hardened --guard none --faults restart --for 5s"))
+	said := string(l.run(l.command(runner, runner.Command)))
+	const repeat = "repeat: compose/run.sh hammer --faults restart --for 5s --guard none --locks single:hardened --seed 1\n"
+	if !strings.Contains(said, repeat) || !strings.Contains(said, "it restarted empty") {
+		t.Errorf("the answer lacks its fault, or %q:\n%s", repeat, said)
+	}
+	runner = stack("report", "latest", "CHAOS_SERVERS=").Services["chaos"]
+	if said := string(l.run(l.command(runner, runner.Command))); !strings.Contains(said, repeat) {
+		t.Errorf("the report lacks %q:\n%s", repeat, said)
 	}
 }

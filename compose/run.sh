@@ -7,6 +7,8 @@
 #   compose/run.sh 'redlock/*' --guard none
 #   compose/run.sh hammer --for 1m     (the arguments of chaos hammer)
 #   compose/run.sh versus --ttl 10s    (the arguments of chaos versus)
+# It also runs each command that chaos proposes: run, replay, report, compare, check and shrink.
+# They can read and write only below results/runs, so -o FILE writes results/runs/FILE.
 set -euo pipefail
 
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
@@ -32,10 +34,33 @@ compose+=(-f "$here/compose.yaml")
 if [ "$(id -u)" != 0 ]; then
 	export CHAOS_UID="${CHAOS_UID:-$(id -u)}" CHAOS_GID="${CHAOS_GID:-$(id -g)}"
 fi
-if [ "${1:-}" = hammer ] || [ "${1:-}" = versus ]; then
-	export CHAOS_COMMAND=$1
+command=run alone=()
+case ${1:-} in
+hammer | versus)
+	command=$1
 	set -- --on remote "${@:2}" # without any argument, CHAOS_RUN would be the default suite
-fi
+	;;
+run) shift ;;
+replay)
+	command=$1
+	export CHAOS_SERVERS='--cluster /etc/lockchaos/cluster.yaml --token-file /run/lockchaos/token'
+	shift
+	;;
+report | compare | check | shrink)
+	command=$1 alone=(--no-deps) words=() last=''
+	export CHAOS_SERVERS=''
+	for word in "${@:2}"; do
+		case "$last $word" in
+		'-o results/runs/'* | '--output results/runs/'*) ;;
+		'-o '* | '--output '*) word=results/runs/${word##*/} ;;
+		esac
+		words+=("$word")
+		last=$word
+	done
+	set -- ${words[@]+"${words[@]}"}
+	;;
+esac
+export CHAOS_COMMAND="--via=${0@Q} $command" # chaos then proposes commands of this script
 [ $# -eq 0 ] || export CHAOS_RUN="${*@Q}" # Compose splits it as a shell does
 COMMIT=${COMMIT:-$(git -C "$here" rev-parse --short HEAD 2>/dev/null || true)}
 export COMMIT
@@ -108,7 +133,7 @@ quietly attend "${compose[@]}" build setup || exit 70
 
 # The containers run detached, because an attached Compose adds its own lines, and some versions
 # add those of the agents. A container of an earlier call would still have its old output.
-quietly attend "${compose[@]}" up --detach --force-recreate chaos || fail 70 "the containers did not start"
+quietly attend "${compose[@]}" up --detach --force-recreate ${alone[@]+"${alone[@]}"} chaos || fail 70 "the containers did not start"
 first_line runner "${compose[@]}" ps --all --quiet chaos || fail 70 "the runner has no container"
 attend docker logs --follow "$runner" || true # the runner goes on without a reader
 status=''

@@ -57,7 +57,7 @@ func (s *script) checkEnd(t *testing.T, err error, want int) {
 }
 
 func TestScriptShowsLogsOnlyAfterAnError(t *testing.T) {
-	const runner, agent = "runner: quick\n", "lock1 | reserved\n"
+	const runner, agent = "runner: --via=./run.sh run quick\n", "lock1 | reserved\n"
 	for _, c := range []struct {
 		env         string
 		code        int
@@ -105,7 +105,7 @@ func TestScriptStopsTheRunner(t *testing.T) {
 				t.Fatal(err)
 			}
 			out := bufio.NewReader(pipe)
-			if line, err := out.ReadString('\n'); line != "runner: quick\n" {
+			if line, err := out.ReadString('\n'); line != "runner: --via=./run.sh run quick\n" {
 				t.Errorf("the first line is %q, %v", line, err)
 			}
 			if err := syscall.Kill(-s.Process.Pid, signal); err != nil {

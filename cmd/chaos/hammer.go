@@ -127,7 +127,7 @@ func (f *hammerFlags) plan(checkHost func(command []string) error) (*hammer.Call
 		}
 	}
 	o.World, o.CheckHost, o.Command = f.on, checkHost, program.Name()+" hammer"
-	for _, arg := range call.Of(results.KindHammer, f.flags)[1:] {
+	for _, arg := range program.Typed(call.Of(results.KindHammer, f.flags)[1:]) {
 		flag, value, _ := strings.Cut(arg, "=")
 		if f.flags.Lookup(flag[2:]).NoOptDefVal != "" {
 			o.Command += " " + arg

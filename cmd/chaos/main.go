@@ -32,13 +32,17 @@ import (
 
 func main() {
 	program.Called(os.Args[0])
+	if len(os.Args) > 1 && strings.HasPrefix(os.Args[1], program.ViaFlag) {
+		program.CalledVia(strings.TrimPrefix(os.Args[1], program.ViaFlag))
+		os.Args = slices.Delete(os.Args, 1, 2)
+	}
 	os.Exit(run(os.Args[1:]))
 }
 
 // firstSteps is the answer to a call without arguments.
 const firstSteps = `chaos tests distributed locks under faults. Start with one of these:
 
-  %[1]s hammer                    count the updates that a counter loses under each lock
+  %[1]s hammer                    count how often each fault breaks Redis, Sentinel and Redlock
   %[1]s versus                    compare one Redis, Sentinel and Redlock for a design review
   %[1]s explore --lock redis-py   search a lock library for bugs
 

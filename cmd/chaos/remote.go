@@ -13,6 +13,7 @@ import (
 	"lockchaos/cluster/remote"
 	"lockchaos/cmd/chaos/internal/call"
 	"lockchaos/cmd/chaos/internal/exit"
+	"lockchaos/internal/program"
 	"lockchaos/internal/secret"
 	"lockchaos/runner"
 	"lockchaos/scenario"
@@ -61,7 +62,7 @@ func (f remoteFlags) check(world string) error {
 func (f remoteFlags) words() string {
 	var words []string
 	if f.cluster != "" {
-		words = append(words, "--cluster "+runner.Quote(f.cluster))
+		words = program.Typed([]string{"--cluster", runner.Quote(f.cluster)})
 	}
 	for _, n := range f.nodes {
 		words = append(words, "--node "+runner.Quote(n))

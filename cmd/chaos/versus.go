@@ -131,7 +131,7 @@ func (f *versusFlags) plan(checkHost func(command []string) error) (*versus.Comp
 		o.Locks = append(o.Locks, f.lock)
 	}
 	o.World, o.Command, o.CheckHost = f.on, program.Name(), checkHost
-	for _, word := range os.Args[1:] {
+	for _, word := range program.Typed(os.Args[1:]) {
 		if !strings.HasPrefix(word, "--"+call.IntoFlag+"=") {
 			o.Command += " " + runner.Quote(word)
 		}

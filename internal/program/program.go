@@ -16,6 +16,31 @@ func Called(by string) {
 	}
 }
 
+// ViaFlag, as the first argument, names a script through which the user has called the program in a container.
+const ViaFlag = "--via="
+
+var isViaScript bool
+
+// CalledVia is like Called for such a script. The script adds the flags that name its servers.
+func CalledVia(script string) {
+	Called(script)
+	isViaScript = true
+}
+
+// Typed returns the arguments of a call without those that a script has added.
+func Typed(args []string) (typed []string) {
+	for i := 0; i < len(args); i++ {
+		flag, _, hasValue := strings.Cut(args[i], "=")
+		switch {
+		case !isViaScript || flag != "--on" && flag != "--cluster" && flag != "--token-file":
+			typed = append(typed, args[i])
+		case !hasValue:
+			i++
+		}
+	}
+	return typed
+}
+
 // Name returns the first word of a suggested command.
 func Name() string { return name }
 
