@@ -1,4 +1,4 @@
-# On Debian with Go, "make chaos" hammers and compares the locks on real servers, and "make test" runs the main tests.
+# On Debian with Go, "make chaos" hammers the locks on real servers, and "make test" runs the main tests.
 # Both install the missing packages. "make test-all" adds the other tests of CI.
 #
 # A comment with ## marks a target whose tests CI leaves out. scripts/not-run.sh prints it.
@@ -30,9 +30,10 @@ has-go:
 build: has-go
 	@scripts/heartbeat.sh "building; the first time takes minutes" $(STATIC) build -ldflags '$(LDFLAGS)' -o chaos ./cmd/chaos
 
-# chaos installs missing packages, and hammers and compares one Redis, Sentinel and Redlock.
+# chaos installs missing packages, and hammers one Redis, Sentinel and Redlock.
 chaos: has-go deps build
-	@scripts/on-this-machine.sh hammer versus
+	@scripts/on-this-machine.sh hammer
+	@echo "next: ./chaos versus searches each fault at each moment, also on hardened locks. It takes some minutes."
 
 # Tests mostly wait for real servers, so several run at the same time. On a busy machine, a package can take
 # longer than the default limit of 10 minutes. The test cache notices neither a new server nor a change of the
@@ -198,14 +199,14 @@ RUNS := 50000
 adversary-test:
 	$(STATIC) test ./versus/internal/table -count=1 -timeout 0 -v -run '^TestAdversary' -args -adversary-runs $(RUNS)
 
-# hammer-test hammers real servers with SEEDS seeds, each fourth beside four busy processes. It then compares the memory
+# hammer-test hammers real servers with SEEDS seeds, each third beside four busy processes. It then compares the memory
 # of a call of LONGEST with that of a tenth of it, runs on agents, and measures the figures. This takes an hour.
 ## chaos hammer on real servers, also under load and for long
 SEEDS := 20
 LONGEST := 30m
 .PHONY: hammer-test
 hammer-test: deps-test build
-	$(STATIC) test ./versus/hammer -count=1 -timeout 0 -v -run '^TestServers' -bench Call -benchtime 1x -args -seeds $(SEEDS) -long $(LONGEST) -chaos "$(CURDIR)/chaos"
+	$(STATIC) test ./hammer -count=1 -timeout 0 -v -run '^TestServers' -bench Call -benchtime 1x -args -seeds $(SEEDS) -long $(LONGEST) -chaos "$(CURDIR)/chaos"
 	$(STATIC) test ./compose -count=1 -v -run '^TestHammerOnLoopback$$' -args -hammer
 
 # servers-test installs other versions of the servers with micromamba, and runs tests and a suite on

@@ -117,12 +117,9 @@ func TestSimulationStandsInForRedis(t *testing.T) {
 	}
 }
 
-func TestOnlyAnErrorEndsMakeChaosEarly(t *testing.T) {
-	for code, goesOn := range map[string]bool{"2": true, "70": false, "130": false} {
-		dir := machine(t, map[string]string{"chaos": `[ "$1" != hammer ] || exit ` + code})
-		out, err := runOn(t, dir, "on-this-machine.sh", "hammer", "versus")
-		if err == nil || err.Error() != "exit status "+code || strings.Contains(out, "versus") != goesOn {
-			t.Errorf("after exit code %s: %v:\n%s", code, err, out)
-		}
+func TestMakeChaosHasTheExitCodeOfItsCommand(t *testing.T) {
+	dir := machine(t, map[string]string{"chaos": `[ "$1" != hammer ] || exit 2`})
+	if out, err := runOn(t, dir, "on-this-machine.sh", "hammer"); err == nil || err.Error() != "exit status 2" {
+		t.Errorf("%v:\n%s", err, out)
 	}
 }
