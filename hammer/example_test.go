@@ -19,7 +19,7 @@ import (
 )
 
 // example is the folder of a default call on real servers.
-const example = "../../results/example"
+const example = "../results/example"
 
 func saved(t *testing.T) *Call {
 	t.Helper()
@@ -64,10 +64,10 @@ func TestTheExampleIsJudgedAgain(t *testing.T) {
 	golden.Check(t, filepath.Join(example, File), written(t, c, "json", ""))
 	golden.Check(t, filepath.Join(example, Page), written(t, c, "html", "."))
 	golden.Check(t, filepath.Join(example, tally.Plots), answer.Figure(c.result))
-	golden.Check(t, "../../docs/lost-updates.svg", answer.Figure(c.result))
+	golden.Check(t, "../docs/lost-updates.svg", answer.Figure(c.result))
 	golden.Check(t, filepath.Join(example, "report.txt"), text)
-	told, _, _ := strings.Cut(text, "\nNo lock alone")
-	if readme, err := os.ReadFile("../../README.md"); err != nil || !strings.Contains(string(readme), told) {
+	told, _, _ := strings.Cut(text, "\nThe counts hold")
+	if readme, err := os.ReadFile("../README.md"); err != nil || !strings.Contains(string(readme), told) {
 		t.Errorf("README.md lacks the answer of the example (%v):\n%s", err, told)
 	}
 }
@@ -85,37 +85,50 @@ func TestTheLinksOfTheExampleLeadSomewhere(t *testing.T) {
 	}
 }
 
-// Each state of the rows has a true sentence, and the answer fits one screen.
-func TestTheAnswerFitsOneScreen(t *testing.T) {
+// Each state of the rows has a true sentence, and the answer has 80 columns.
+func TestTheAnswerFollowsFromItsTable(t *testing.T) {
 	long := &tally.Problem{Words: strings.Repeat("many words ", 40)}
 	for says, change := range map[string]func(*tally.Row){
-		"but a check at the resource did":         func(*tally.Row) {},
-		"The machine was busy in 6 of 6 runs":     func(row *tally.Row) { row.Disturbed = 1 },
-		"The guard did not keep the data right":   func(row *tally.Row) { row.Wrong = long },
-		"The page has 5 more.":                    func(row *tally.Row) { row.Gap = long },
-		"does not show whether the data stays":    func(row *tally.Row) { row.Wrong, row.Data = nil, oracle.AnswerUnknown },
-		"although the lock did not always keep":   func(row *tally.Row) { row.Wrong, row.Data = nil, oracle.AnswerOK },
-		"The locks got different faults: 8 to 10": func(row *tally.Row) { row.Faults["pause"] = len(row.Label) + 2 },
-		"With Sentinel, the lock alone did not": func(row *tally.Row) {
-			if row.Lock != "Sentinel" {
-				row.Wrong, row.Data = nil, oracle.AnswerOK
-			}
-		},
+		"Only the check at the data kept it right": func(*tally.Row) {},
+		"The machine was busy in 6 of 6 runs":      func(row *tally.Row) { row.Disturbed = 1 },
+		"The guard did not keep the data right":    func(row *tally.Row) { row.Wrong = long },
+		"The page has 2 more.":                     func(row *tally.Row) { row.Gap = long },
+		"does not show whether the data stays":     func(row *tally.Row) { row.Wrong, row.Data = nil, oracle.AnswerUnknown },
+		"although the lock did not always keep":    func(row *tally.Row) { row.Wrong, row.Data = nil, oracle.AnswerOK },
+		"Redlock (5) was not shown to be safer.":   func(row *tally.Row) { row.Broken = row.Faults },
+		"lock 3: Redlock (5) many words":           func(row *tally.Row) { row.Lock += " " + long.Words[:50] },
+		// The other checker has found wrong data, but the heading says "Porcupine".
+		"the counter without a fence unknown unknown unknown": func(row *tally.Row) { row.Data = oracle.AnswerUnknown },
 	} {
 		c := saved(t)
 		for _, row := range c.result.Rows {
 			change(row)
 		}
 		text := said(t, c)
-		if !strings.Contains(strings.Join(strings.Fields(text), " "), says) {
-			t.Errorf("the answer lacks %q:\n%s", says, text)
+		if !strings.Contains(strings.Join(strings.Fields(text), " "), says) || strings.Contains(text, "%") {
+			t.Errorf("the answer lacks %q, or has a percentage:\n%s", says, text)
 		}
-		lines := strings.Split(strings.TrimSuffix(text, "\n"), "\n")
-		for _, line := range lines {
-			if utf8.RuneCountInString(line) > 100 || len(lines) > 25 {
-				t.Fatalf("the answer has %d lines, or is too wide:\n%s", len(lines), text)
+		for line := range strings.SplitSeq(text, "\n") {
+			if utf8.RuneCountInString(line) > 80 {
+				t.Fatalf("the answer is too wide:\n%s", text)
 			}
 		}
+	}
+}
+
+func TestThePageMarksEachWrongWrite(t *testing.T) {
+	c := saved(t)
+	page, wrong := written(t, c, "html", ""), 0
+	for _, row := range c.result.Rows {
+		wrong += row.WrongWrites
+	}
+	_, plots, _ := strings.Cut(page, "<h2>The whole run</h2>")
+	plots, incidents, _ := strings.Cut(plots, "<h2>Incidents</h2>")
+	if rings := strings.Count(plots, `class="harm"`); rings != wrong || wrong == 0 {
+		t.Errorf("%d rings for %d wrong writes", rings, wrong)
+	}
+	if !strings.Contains(incidents, ">lease ends<") || !strings.Contains(page, "A try of redsync may take 250ms") || strings.Contains(page, "href=") {
+		t.Error("the page lacks the end of a lease or a setting, or needs another file")
 	}
 }
 
@@ -126,6 +139,8 @@ func TestTextOfAFileStaysText(t *testing.T) {
 	for _, row := range c.result.Rows {
 		row.Lock, row.Label, row.Outage.Kind, row.Gap = markup, markup+"\x1b[2J", markup, &tally.Problem{Words: markup}
 		row.Plot.Bands[0].Kind = markup
+		row.Settings, row.Forced = []string{markup}, map[string]string{"crash": markup}
+		row.Mistakes = []tally.Mistake{{Name: markup, Words: markup}}
 		x := &row.Examples[0]
 		x.Story, x.Run, x.Timeline.Lanes[0].Worker, x.Timeline.Fault.Kind = markup, "../../"+markup, markup, markup
 	}

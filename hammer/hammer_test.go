@@ -2,10 +2,13 @@ package hammer
 
 import (
 	"context"
+	"errors"
+	"fmt"
 	"io"
 	"os"
 	"path/filepath"
 	"reflect"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -16,8 +19,10 @@ import (
 	"lockchaos/cluster"
 	"lockchaos/cluster/sim"
 	"lockchaos/cluster/sim/vtime"
+	"lockchaos/hammer/internal/plan"
 	"lockchaos/hammer/internal/tally"
 	"lockchaos/history"
+	"lockchaos/internal/testtier"
 	"lockchaos/results"
 	"lockchaos/runner"
 	"lockchaos/scenario"
@@ -94,18 +99,19 @@ func (p *plainReads) read(run string, client *redis.Client) {
 	}
 }
 
-// check checks a call of one round with the default guards.
-func (p *plainReads) check(t *testing.T, c *Call) {
+// check checks a call of one round with the default locks and guards.
+func (p *plainReads) check(t *testing.T, c *Call, dir string) {
 	t.Helper()
-	expect(t, c, results.ExitExpected, "Each lock got the same faults")
+	expect(t, c, results.ExitExpected)
 	for _, l := range c.subjects {
 		for _, row := range l.rows {
-			name := results.Key{Scenario: l.Name + "/hammer", Guard: row.Guard}.String()
+			key := results.Key{Scenario: l.Name + "/hammer", Guard: row.Guard}
+			name := key.String()
 			if value, _ := p.Load(name); value != row.Value || row.Added-row.Lost != row.Value {
 				t.Errorf("%s: the server has %v, but the table %d added, %d lost and the counter %d", name, value, row.Added, row.Lost, row.Value)
 			}
-			if row.Guarded != (row.Lost == 0) || row.Guarded != (row.Wrong == nil) {
-				t.Errorf("%s lost %d updates: %v", name, row.Lost, row.Wrong)
+			if row.Guarded != (row.WrongWrites == 0) || row.Guarded != (row.Wrong == nil) || row.Guarded && row.Lost > 0 {
+				t.Errorf("%s lost %d updates by %d writes: %v", name, row.Lost, row.WrongWrites, row.Wrong)
 			}
 			var lost int64
 			for _, harm := range row.Incidents {
@@ -114,13 +120,26 @@ func (p *plainReads) check(t *testing.T, c *Call) {
 			if lost != row.Lost {
 				t.Errorf("%s lost %d updates, but its incidents %d", name, row.Lost, lost)
 			}
+			key.Trial = 1
+			broken, faults := recount(t, filepath.Join(dir, key.Path()))
 			for _, k := range c.kinds {
-				if row.Faults[k.Name] == 0 {
-					t.Errorf("%s got no %s", name, k.Noun)
+				if row.Broken[k.Name] != broken[k.Name] || row.Faults[k.Name] != faults[k.Name] {
+					t.Errorf("%s, %s: %d of %d, but the recount has %d of %d", name, k.Name, row.Broken[k.Name], row.Faults[k.Name], broken[k.Name], faults[k.Name])
+				}
+				if (row.Faults[k.Name] == 0) != slices.Contains(row.NotApplicable, k.Name) {
+					t.Errorf("%s got %d %s", name, row.Faults[k.Name], k.Nouns)
+				}
+				if row.Broken[k.Name] > 0 && slices.Contains(harmless[row.Series], k.Name) {
+					t.Errorf("%s broke %s, but chaos versus says that it cannot", tally.One(k.Noun), name)
 				}
 			}
 		}
 	}
+}
+
+// harmless has the faults for which chaos versus says "no".
+var harmless = map[string][]string{
+	"single": {"crash", "delay", "partition"}, "sentinel": {"crash"}, "redlock": {"crash", "delay", "partition"},
 }
 
 // readAtEnd calls read before its cluster ends.
@@ -134,33 +153,198 @@ func (c readAtEnd) Close() error {
 	return c.Cluster.Close()
 }
 
-func TestOnlyUnfencedCountersLoseUpdates(t *testing.T) {
+func TestTheTableTellsTheLocksApart(t *testing.T) {
 	t.Parallel()
 	var plain plainReads
-	c, _ := simulated(t, options(18*time.Second, "", Defaults().Locks...), func(c *sim.Cluster, spec cluster.Spec) runner.Cluster {
+	c, dir := simulated(t, options(testtier.Size(t, 29*time.Second, 0), "", Defaults().Locks...), func(c *sim.Cluster, spec cluster.Spec) runner.Cluster {
 		return readAtEnd{c, func() { plain.read(spec.Name, c.Direct(cluster.Resource)) }}
 	})
-	plain.check(t, c)
-	for _, row := range c.result.Rows {
-		for _, kind := range []string{"pause", "late-write"} {
-			if got := row.Incidents[kind].N; got != row.Faults[kind] {
-				t.Errorf("%s, %s: %d incidents for %d faults %s", row.Lock, row.Label, got, row.Faults[kind], kind)
+	plain.check(t, c, dir)
+	n := testtier.Size(t, 2, 4)
+	always, never := fmt.Sprintf("%d of %[1]d", n), fmt.Sprint("0 of ", n)
+	expect(t, c, results.ExitExpected,
+		strings.Join([]string{"it was paused", always, always, always, "its write was delayed", always, always, always}, " "),
+		strings.Join([]string{"it restarted empty", always, always, never, "the same, with a minority cut off n/a", always, always}, " "),
+		strings.Join([]string{"its clock jumped", always, always, never, "it died", never, never + "*", never}, " "),
+		strings.Join([]string{"the network split", never, always, never}, " "),
+		"the lease ends before the failover", "Redlock (5) broke less often after an empty restart or a clock jump.",
+		"With a minority cut off, an empty restart did break it.", "It broke more often after a network split.",
+		"What no lock prevented: two holders after a pause or a delayed write.", "Five servers fail more often than one.")
+	if locks := c.result.Locks(); locks[0].OutageAt(plan.Crash) < 2*time.Second || locks[1].OutageAt(plan.Crash) >= locks[0].OutageAt(plan.Crash) {
+		t.Errorf("a crash must stop one Redis for longer than Sentinel: %s, %s", locks[0].OutageAt(plan.Crash), locks[1].OutageAt(plan.Crash))
+	}
+}
+
+// The old master gives the lock for seconds after a split has ended.
+func TestAFaultEndsWhenOneMasterIsLeft(t *testing.T) {
+	t.Parallel()
+	o := options(6*time.Second, "partition", "sentinel")
+	o.Guards = []string{"none"}
+	roles := ""
+	c, _ := simulated(t, o, func(c *sim.Cluster, _ cluster.Spec) runner.Cluster {
+		return readAtEnd{c, func() {
+			for _, node := range []string{"n1", "n2", "n3"} {
+				info, _ := c.Command(context.Background(), node, "INFO", "replication")
+				roles += fmt.Sprint(info)
 			}
-		}
+		}}
+	})
+	expect(t, c, results.ExitExpected, "the network split 1 of 1", "two masters gave the lock at once")
+	if masters := strings.Count(roles, "role:master"); masters != 1 {
+		t.Errorf("the run ended with %d masters", masters)
 	}
-	single, sentinel, redlock := c.result.Rows[0], c.result.Rows[2], c.result.Rows[4]
-	if single.Outage.Kind != "crash" || single.Outage.Length < 3*time.Second || redlock.Outage.Length > 1100*time.Millisecond {
-		t.Errorf("a crash must stop one Redis, and not Redlock: %+v, %+v", single.Outage, redlock.Outage)
-	}
-	if sentinel.Outage.Length >= single.Outage.Length || sentinel.Incidents["partition"].N == 0 || redlock.Incidents["partition"].N > 0 {
-		t.Errorf("Sentinel must fail over, and have two masters: %+v, %v; Redlock: %v", sentinel.Outage, sentinel.Incidents, redlock.Incidents)
-	}
+}
+
+func TestAHardenedServerRestartsEmptyAfterTheLease(t *testing.T) {
+	t.Parallel()
+	o := options(5*time.Second, "restart", "single:hardened", "single:persistence=always")
+	o.Guards = []string{"none"}
+	c, _ := simulated(t, o, nil)
+	expect(t, c, results.ExitExpected, "it restarted empty 0 of 1", "it restarted empty 1 of 1")
 }
 
 func TestNothingIsLostWithoutFaults(t *testing.T) {
 	t.Parallel()
 	c, _ := simulated(t, options(2*time.Second, "none", "single"), nil)
-	expect(t, c, results.ExitExpected, "No fault took effect.", "one holder linearizable fenced", "One worker at a time had the lock")
+	expect(t, c, results.ExitExpected, "both leases were valid never", "the lock yes", "One worker at a time had the lock", "No fault took effect.")
+}
+
+// forgetful loses the lock once, in a hold and without any fault.
+type forgetful struct{ *sim.Cluster }
+
+func (c forgetful) Record(ctx context.Context, rec *history.Recorder) error {
+	time.AfterFunc(1501*time.Millisecond, func() { _, _ = c.Command(ctx, "n1", "DEL", "counter") })
+	return c.Cluster.Record(ctx, rec)
+}
+
+func TestTwoValidLeasesWithoutAFaultFail(t *testing.T) {
+	t.Parallel()
+	o := options(3*time.Second, "none", "single")
+	o.Guards, o.Work = []string{"none"}, "900ms"
+	c, _ := simulated(t, o, func(c *sim.Cluster, _ cluster.Spec) runner.Cluster { return forgetful{c} })
+	expect(t, c, results.ExitUnexpected, "both leases were valid 1 time", "FAILED: one Redis has the mistake double-grant")
+}
+
+func TestAMistakeFailsUnlessItIsAccepted(t *testing.T) {
+	t.Parallel()
+	o := options(4*time.Second, "pause", "single-bare-del")
+	o.Guards, o.Work = []string{"none"}, "200ms"
+	c, _ := simulated(t, o, nil)
+	expect(t, c, results.ExitUnexpected, "FAILED: single-bare-del has the mistake foreign-release.")
+	o.Accept = filepath.Join(t.TempDir(), "accepted.txt")
+	for text, code := range map[string]int{"\ufeff# known\r\nForeign-Release-in-release \r\n": results.ExitExpected, "orphan\n": results.ExitUnexpected} {
+		if err := os.WriteFile(o.Accept, []byte(text), 0o644); err != nil {
+			t.Fatal(err)
+		}
+		c, _ = simulated(t, o, nil)
+		expect(t, c, code, "foreign-release")
+	}
+	if err := os.WriteFile(o.Accept, []byte("orphan\nforeign-relase\n"), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := Plan(o); err == nil || !strings.Contains(err.Error(), `accepted.txt:2: "foreign-relase" is no mistake, did you mean foreign-release?`) {
+		t.Error(err)
+	}
+}
+
+// slowRestarts needs a whole lease to start a server.
+type slowRestarts struct{ *sim.Cluster }
+
+func (c slowRestarts) StartNode(ctx context.Context, name string) (string, error) {
+	time.Sleep(time.Second)
+	return c.Cluster.StartNode(ctx, name)
+}
+
+func TestASlowMachineGivesNoReassuringZero(t *testing.T) {
+	t.Parallel()
+	o := options(3*time.Second, "restart", "single")
+	o.Guards = []string{"none"}
+	c, _ := simulated(t, o, func(c *sim.Cluster, _ cluster.Spec) runner.Cluster { return slowRestarts{c} })
+	expect(t, c, results.ExitExpected, "it restarted empty 0 of 1?", "During 1 fault, this machine was too slow")
+	if rates := c.Describe().Rates; len(rates) != 1 || rates[0].Faults != 0 {
+		t.Errorf("a later night would be compared with %+v", rates)
+	}
+}
+
+// recounted counts the first run of a call again, after a change of its history.
+func recounted(t *testing.T, c *Call, dir string, change func(*history.History)) {
+	t.Helper()
+	row := c.result.Rows[0]
+	run, err := results.OpenRun(filepath.Join(dir, results.Key{Scenario: c.subjects[0].Name + "/hammer", Guard: row.Guard, Trial: 1}.Path()))
+	if err != nil {
+		t.Fatal(err)
+	}
+	h, err := run.History()
+	if err != nil {
+		t.Fatal(err)
+	}
+	change(h)
+	counts, err := tally.Count(tally.Run{History: h, Verdict: run.Verdict})
+	if err != nil {
+		t.Fatal(err)
+	}
+	row.Counts = tally.Counts{}
+	row.Add(counts)
+}
+
+// replaceFaults puts an event in the place of each step of a fault.
+func replaceFaults(by history.Event) func(*history.History) {
+	return func(h *history.History) {
+		for i, e := range h.Events {
+			if e.Fault != nil {
+				by.Seq, by.T = e.Seq, e.T
+				h.Events[i] = by
+			}
+		}
+	}
+}
+
+func TestAnOverlapFromAStallHasItsOwnLine(t *testing.T) {
+	t.Parallel()
+	stall := history.Event{Kind: history.Stall, Value: int64(400 * time.Millisecond)}
+	for _, c := range []struct {
+		lock, fault, says string
+		by                history.Event
+	}{
+		{"single", "pause", "this machine stalled 1 time", stall},
+		{"single", "pause", "the work outlasted the lease 1 time", history.Event{Kind: history.Note}},
+		{"sentinel", "partition", "this machine stalled 1 time", history.Event{Kind: history.Note}},
+	} {
+		o := options(map[string]time.Duration{"pause": 4 * time.Second, "partition": 6 * time.Second}[c.fault], c.fault, c.lock)
+		o.Guards = []string{"none"}
+		call, dir := simulated(t, o, nil)
+		recounted(t, call, dir, replaceFaults(c.by))
+		expect(t, call, results.ExitExpected, c.says)
+	}
+}
+
+// The record of a remote server is all that shows its end.
+func TestAServerThatGoesAwayBlamesNoLock(t *testing.T) {
+	t.Parallel()
+	o := options(6*time.Second, "crash", "redlock")
+	o.Guards = []string{"none"}
+	c, dir := simulated(t, o, func(c *sim.Cluster, _ cluster.Spec) runner.Cluster { return staysDown{c} })
+	recounted(t, c, dir, replaceFaults(history.Event{Kind: history.Record, Node: "n1", Lock: "counter", Change: &history.Change{How: history.ChangeBlind}}))
+	expect(t, c, results.ExitHarness, "the server n1 went away, and no fault of chaos did that")
+}
+
+// slowStart refuses each command of the workers for three seconds.
+type slowStart struct{ *sim.Cluster }
+
+func (c slowStart) Record(ctx context.Context, rec *history.Recorder) error {
+	_, err := c.CrashNode(ctx, "n1")
+	time.AfterFunc(3001*time.Millisecond, func() { _, _ = c.StartNode(ctx, "n1") })
+	return errors.Join(err, c.Cluster.Record(ctx, rec))
+}
+
+func TestTheStartOfTheWorkersIsNoOutage(t *testing.T) {
+	t.Parallel()
+	o := options(5*time.Second, "none", "single")
+	o.Guards = []string{"none"}
+	c, _ := simulated(t, o, func(c *sim.Cluster, _ cluster.Spec) runner.Cluster { return slowStart{c} })
+	if row := c.result.Rows[0]; row.Outage.Length > time.Second || row.Added == 0 || row.Worked > 3*time.Second {
+		t.Errorf("an outage of %s, and %d writes in %s", row.Outage.Length, row.Added, row.Worked)
+	}
 }
 
 // risingTokens sabotages a fence: each operation of a worker arrives with a token above all earlier ones.
@@ -208,10 +392,10 @@ func (stillClocks) JumpClock(context.Context, string, time.Duration) (string, er
 
 func TestAFaultWithoutEffectIsNotCounted(t *testing.T) {
 	t.Parallel()
-	c, _ := simulated(t, options(6*time.Second, "pause,clock-jump", "single"), func(c *sim.Cluster, _ cluster.Spec) runner.Cluster {
+	c, _ := simulated(t, options(7*time.Second, "pause,clock-jump", "single"), func(c *sim.Cluster, _ cluster.Spec) runner.Cluster {
 		return stillClocks{c}
 	})
-	expect(t, c, results.ExitInconclusive, "The lock got 1 pause.", "a clock jump had no proven effect")
+	expect(t, c, results.ExitInconclusive, "it was paused 1 of 1", "a clock jump had no proven effect")
 }
 
 type staysDown struct{ *sim.Cluster }
@@ -220,27 +404,14 @@ func (staysDown) StartNode(context.Context, string) (string, error) { return "st
 
 func TestAStuckLockFails(t *testing.T) {
 	t.Parallel()
-	o := options(10*time.Second, "crash,pause", "single")
+	o := options(10*time.Second, "crash,clock-jump", "single")
 	o.Guards = []string{"none"}
 	c, dir := simulated(t, o, func(c *sim.Cluster, _ cluster.Spec) runner.Cluster { return staysDown{c} })
-	expect(t, c, results.ExitAvailability, "The lock got 1 crash.", "the lock stayed stuck: nobody got the lock from")
-
-	row := c.result.Rows[0]
-	run, err := results.OpenRun(filepath.Join(dir, row.Stuck.Run))
-	if err != nil {
-		t.Fatal(err)
-	}
-	h, err := run.History()
-	if err != nil {
-		t.Fatal(err)
-	}
-	last := &h.Events[len(h.Events)-1]
-	*last = history.Event{Seq: last.Seq, T: last.T, Kind: history.Stall, Host: "w1", Value: int64(10 * time.Second)}
-	busy, err := tally.Count(tally.Run{History: h, Verdict: run.Verdict})
-	if err != nil {
-		t.Fatal(err)
-	}
-	row.Counts = *busy
+	expect(t, c, results.ExitAvailability, "it died 0 of 1", "the lock stayed stuck: nobody got the lock from")
+	recounted(t, c, dir, func(h *history.History) {
+		last := &h.Events[len(h.Events)-1]
+		*last = history.Event{Seq: last.Seq, T: last.T, Kind: history.Stall, Host: "w1", Value: int64(10 * time.Second)}
+	})
 	expect(t, c, results.ExitInconclusive, "The busy machine kept a process waiting for 10.0 s")
 }
 
@@ -249,7 +420,7 @@ func TestALongCallKeepsOnlyItsFirstEvidence(t *testing.T) {
 	o := options(150*time.Second, "pause", "single")
 	o.Guards, o.Workers, o.Work = []string{"none"}, 2, "50ms-150ms"
 	c, dir := simulated(t, o, nil)
-	expect(t, c, results.ExitExpected, "for 150 s in 5 rounds")
+	expect(t, c, results.ExitExpected, "150 s in 5 rounds")
 	row := c.result.Rows[0]
 	if runs, err := results.Runs(dir); err != nil || len(runs) != 1 || len(row.Examples) != 2 || row.Incidents["pause"].N < 45 {
 		t.Errorf("the runs %v (%v) and %d examples are kept for %v", runs, err, len(row.Examples), row.Incidents)
@@ -257,6 +428,9 @@ func TestALongCallKeepsOnlyItsFirstEvidence(t *testing.T) {
 	p := row.Plot
 	if last := p.Points[len(p.Points)-1]; len(p.Points) > 500 || last.Added() != row.Added || last.Value() != row.Value {
 		t.Errorf("the plot has %d points, and ends at %v. The row has %d and %d", len(p.Points), last, row.Added, row.Value)
+	}
+	if len(p.Wrong) != row.WrongWrites || row.WrongWrites < 40 || len(p.Waits.Quantiles) < 60 {
+		t.Errorf("the plot marks %d of %d wrong writes, and has %d latencies", len(p.Wrong), row.WrongWrites, len(p.Waits.Quantiles))
 	}
 	if !p.Crowded || p.Bands != nil || len(row.FirstPlot.Bands) < 9 {
 		t.Errorf("the plot has %d bands, and that of the first round %d", len(p.Bands), len(row.FirstPlot.Bands))
@@ -267,17 +441,17 @@ func TestALongCallKeepsOnlyItsFirstEvidence(t *testing.T) {
 func TestOtherWorkloadsMeetEachFault(t *testing.T) {
 	t.Parallel()
 	for workload, damage := range map[string]string{"payment": "order 1 was charged 2 times", "gift-card": "the card paid for 4 purchases"} {
-		o := options(7*time.Second, "pause,late-write", "single")
+		o := options(9*time.Second, "pause,late-write,restart", "single")
 		o.Workload = workload
 		c, _ := simulated(t, o, nil)
-		expect(t, c, results.ExitExpected, "in 2 rounds", "The lock got 1 pause, 1 late write.", "First damage:", damage, "a check at the resource did")
+		expect(t, c, results.ExitExpected, "in 3 rounds", "it was paused 2 of 2 its write was delayed 2 of 2", "it restarted empty 2 of 2", "First damage:", damage, "Only the check at the data")
 	}
 }
 
 func TestALockWithoutTokensGetsAVersion(t *testing.T) {
 	t.Parallel()
 	c, _ := simulated(t, options(4*time.Second, "pause,crash", "redsync-single"), nil)
-	expect(t, c, results.ExitExpected, "No crash: --for leaves no time.")
+	expect(t, c, results.ExitExpected, "No dead server: --for leaves no time.")
 	if row := c.result.Rows[1]; row.Guard != "version" || row.Label != "version" || row.Refused != 1 || row.Lost != 0 {
 		t.Errorf("%s", said(t, c))
 	}
@@ -293,8 +467,9 @@ func TestAFaultThatOneLockCannotGetIsLeftOutForAll(t *testing.T) {
 	if err := c.skipKinds(c.samples); err != nil {
 		t.Fatal(err)
 	}
-	want := []tally.Skip{{Kind: "clock-jump", Why: "chaos does not have this fault for nats"}}
-	if !reflect.DeepEqual(c.result.Skipped, want) || len(c.kinds) != len(o.Faults)-1 {
+	const why = "chaos does not have this fault for nats"
+	want := []tally.Skip{{Kind: "restart", Why: why}, {Kind: "minority-restart", Why: why}, {Kind: "clock-jump", Why: why}}
+	if !reflect.DeepEqual(c.result.Skipped, want) || len(c.kinds) != len(o.Faults)-len(want) {
 		t.Errorf("%+v", c.result.Skipped)
 	}
 }
@@ -316,6 +491,10 @@ func TestWrongOptions(t *testing.T) {
 		`--guard fence: it needs a fencing token, but redsync-single gives none. Use version`: func(o *Options) {
 			o.Guards, o.Locks = []string{"fence"}, []string{"redsync-single"}
 		},
+		`--faults minority-restart: it needs a lock with at least three servers`: func(o *Options) {
+			o.Faults, o.Locks = []string{"minority-restart"}, []string{"single"}
+		},
+		`--persistence "alway"`:                  func(o *Options) { o.Persistence = "alway" },
 		`--workload "countr"`:                    func(o *Options) { o.Workload = "countr" },
 		`the lock etcd cannot run with --on sim`: func(o *Options) { o.World, o.Locks = scenario.Simulation, []string{"etcd"} },
 	} {
@@ -339,8 +518,8 @@ func TestTheMeterCountsAHistoryWhileItGrows(t *testing.T) {
 	m.tails[0].path = filepath.Join(dir, results.HistoryFile)
 	const wrote = `{"kind":"return","do":"write","result":"ok","value":7}` + "\n"
 	for _, step := range []struct{ history, want string }{
-		{wrote + wrote[:20], "unfenced 1 7 -"},
-		{wrote + wrote + `{"kind":"return","do":"read","result":"refused"}` + "\n", "unfenced 2 7 1"},
+		{wrote + wrote[:20], "Increments without a fence 1 The counter without a fence 7"},
+		{wrote + wrote + `{"kind":"return","do":"read","result":"refused"}` + "\n", "Increments without a fence 2 The counter without a fence 7"},
 	} {
 		if err := os.WriteFile(m.tails[0].path, []byte(step.history), 0o644); err != nil {
 			t.Fatal(err)
@@ -350,8 +529,8 @@ func TestTheMeterCountsAHistoryWhileItGrows(t *testing.T) {
 			t.Errorf("expected %s:\n%s", step.want, &screen)
 		}
 	}
-	if !strings.HasPrefix(screen.String(), "\r\x1b[5A") {
-		t.Errorf("the meter does not write over its five lines: %q", &screen)
+	if !strings.HasPrefix(screen.String(), "\r\x1b[6A") {
+		t.Errorf("the meter does not write over its six lines: %q", &screen)
 	}
 }
 

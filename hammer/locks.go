@@ -92,7 +92,7 @@ func (c *Call) forcedZero(l *column.Column, k *plan.Kind) string {
 	case hasReplicas && k == plan.Crash:
 		return "the replicas do not lag"
 	case hasReplicas && k == plan.Delay:
-		return "the server is not slow enough for a failover"
+		return "a slow server starts no failover"
 	case k == plan.MinorityRestart && c.times.TTL < defaultTTL:
 		return "the lease is too short for a cut and a restart"
 	}

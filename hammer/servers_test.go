@@ -5,9 +5,11 @@ import (
 	"flag"
 	"fmt"
 	"io/fs"
+	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"syscall"
 	"testing"
 	"time"
@@ -24,7 +26,7 @@ import (
 
 // These tests take long, and make hammer-test sets their flags.
 var (
-	seeds     = flag.Int("seeds", 0, "the number of seeds on real servers; each fourth runs beside four busy processes")
+	seeds     = flag.Int("seeds", 0, "the number of seeds on real servers; each third runs beside four busy processes")
 	firstSeed = flag.Int64("first-seed", 1, "the first of these seeds")
 	program   = flag.String("chaos", "", "the program, for the tests and benchmarks that call it")
 	long      = flag.Duration("long", 30*time.Minute, "the length of the long call")
@@ -54,37 +56,55 @@ func (c realReadAtEnd) Close() error {
 	return c.Cluster.Close()
 }
 
-func onServers(t *testing.T, o Options) (*Call, *plainReads) {
+func onServers(t *testing.T, o Options) (*Call, *plainReads, string) {
 	machine, err := local.Open(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer machine.Close()
 	plain := new(plainReads)
-	c, _ := call(t, o, func(b *runner.Batch) {
+	c, dir := call(t, o, func(b *runner.Batch) {
 		b.World = runner.WorldOf(func(ctx context.Context, spec cluster.Spec) (realReadAtEnd, error) {
 			c, err := machine.Up(ctx, spec)
 			return realReadAtEnd{c, func() { plain.read(spec.Name, c.Direct(cluster.Resource)) }}, err
 		})
 	})
 	t.Log("\n" + said(t, c))
-	return c, plain
+	return c, plain, dir
 }
 
-func TestServersLoseOnlyUnfencedUpdates(t *testing.T) {
+func TestServersTellTheLocksApart(t *testing.T) {
 	if *seeds == 0 {
 		t.Skip("make hammer-test runs this")
 	}
+	sums := map[string][2]int{}
 	for i := range *seeds {
 		o := Defaults()
 		o.Seed = *firstSeed + int64(i)
 		t.Run(fmt.Sprint(o.Seed), func(t *testing.T) {
-			if i%4 == 3 {
+			if i%3 == 2 {
 				keepBusy(t, 4)
 			}
-			c, plain := onServers(t, o)
-			plain.check(t, c)
+			c, plain, dir := onServers(t, o)
+			plain.check(t, c, dir)
+			for _, l := range c.result.Locks() {
+				for _, k := range c.kinds {
+					name, rate := l.Series+": "+k.Name, l.Rate(k)
+					sums[name] = [2]int{sums[name][0] + rate.N, sums[name][1] + rate.Of}
+				}
+			}
 		})
+	}
+	for _, name := range slices.Sorted(maps.Keys(sums)) {
+		t.Logf("%-28s %d of %d", name, sums[name][0], sums[name][1])
+	}
+	for more, less := range map[string]string{
+		"single: restart": "redlock: restart", "single: clock-jump": "redlock: clock-jump",
+		"sentinel: partition": "single: partition", "redlock: minority-restart": "redlock: restart",
+	} {
+		if 3*(sums[more][0]-sums[less][0]) < sums[more][1] {
+			t.Errorf("%s broke %v, and %s %v: that is less than a third apart", more, sums[more], less, sums[less])
+		}
 	}
 }
 
@@ -106,7 +126,7 @@ func TestServersLoseNothingWithoutFaults(t *testing.T) {
 	}
 	o := Defaults()
 	o.Faults = []string{noFaults}
-	c, _ := onServers(t, o)
+	c, _, _ := onServers(t, o)
 	expect(t, c, results.ExitExpected, "No fault took effect.", "One worker at a time had the lock, and the data stayed right.")
 }
 

@@ -56,24 +56,24 @@ func (t table) bought() []string {
 func (t table) beside(l, base *tally.Lock) string {
 	var fewer, more []string
 	for _, k := range t.serverKinds() {
-		own, other := l.Rate(k), base.Rate(k)
+		own, other := l.CalmRate(k), base.CalmRate(k)
 		switch {
+		case k == plan.MinorityRestart && !base.Applies(k): // see below
 		case isLess(own, other):
 			fewer = append(fewer, tally.One(k.Noun))
-		case isLess(other, own), own.N > 0 && other.N == 0:
+		case isLess(other, own), own.N > 0 && other.Of > 0 && base.Rate(k).N == 0:
 			more = append(more, tally.One(k.Noun))
 		}
 	}
-	words := l.Name + " was no safer."
+	words := l.Name + " was not shown to be safer."
 	if fewer != nil {
 		words = l.Name + " broke less often after " + list(fewer, "or") + "."
 	}
-	switch {
-	case more == nil:
-	case fewer == nil:
-		words += " It also broke after " + list(more, "or") + "."
-	default:
-		words += " It did break after " + list(more, "or") + "."
+	if more != nil {
+		words += " It broke more often after " + list(more, "or") + "."
+	}
+	if cut := l.Rate(plan.MinorityRestart); cut.N > 0 && (l.Rate(plan.Restart).N == 0 || isLess(l.Rate(plan.Restart), cut)) {
+		words += " With a minority cut off, an empty restart did break it."
 	}
 	const noticeable = 700 * time.Millisecond
 	switch gain := base.Outage() - l.Outage(); {
@@ -127,23 +127,30 @@ func (t table) onData() string {
 	return "One worker at a time had the lock, and the data stayed right. That is no proof of safety."
 }
 
-// forced explains the cells whose 0 comes from our settings.
-func (t table) forced() []string {
+// footnotes explain the cells that may be too low.
+func (t table) footnotes() (all []string) {
 	if t.r.Method == 0 && len(t.serverKinds()) > 0 {
 		return []string{"An earlier release saved this call. Its faults of servers left rivals no time, so a 0 there says nothing. Repeat the call."}
 	}
 	var reasons []string
+	slowed := 0
 	for _, k := range t.r.Kinds() {
 		for _, l := range t.locks {
-			if isForced(l, k) && !slices.Contains(reasons, l.Forced[k.Name]) {
+			if !isForced(l, k) {
+				slowed += hindered(l, k)
+			} else if !slices.Contains(reasons, l.Forced[k.Name]) {
 				reasons = append(reasons, l.Forced[k.Name])
 			}
 		}
 	}
-	if reasons == nil {
-		return nil
+	if reasons != nil {
+		all = append(all, fmt.Sprintf("%s Our settings force this 0: %s. %s versus also tries other settings.", forcedMark, list(reasons, "and"), program.Name()))
 	}
-	return []string{fmt.Sprintf("%s Our settings force this 0: %s. %s versus searches other settings.", doubtMark, list(reasons, "or"), program.Name())}
+	if slowed > 0 {
+		all = append(all, fmt.Sprintf("%s This count may be too low. During %s, this machine was too slow to leave the rivals their time. Use a calmer machine, or a longer --ttl.",
+			hinderedMark, count(int64(slowed), "fault", "faults")))
+	}
+	return all
 }
 
 // fewFaults is the number of faults below which a count gives no useful rate.

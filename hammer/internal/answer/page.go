@@ -36,8 +36,8 @@ func HTML(w io.Writer, r *tally.Result, links string) error {
 		"svg":     func(k drawing.Course) template.HTML { return template.HTML(k.SVG()) },
 		"legend":  func() template.HTML { return template.HTML(drawing.Legend(legend(r), lineWide)) },
 		"heading": heading, "first": firstIncident, "problems": problems, "notes": notes, "key": plotKey, "name": nameOf,
-		"blocks": t.blocks, "outages": t.outages, "forced": t.forced, "bought": t.bought, "notPrevented": t.notPrevented, "reach": t.reach,
-		"seconds": tally.Seconds, "timeline": timeline, "interval": interval, "mark": cell.mark,
+		"blocks": t.blocks, "outages": t.outages, "footnotes": t.footnotes, "bought": t.bought, "notPrevented": t.notPrevented, "reach": t.reach,
+		"seconds": tally.Seconds, "timeline": timeline, "interval": interval,
 	}).Parse(pageSource)
 	if err != nil {
 		return err

@@ -19,10 +19,10 @@ type line struct {
 }
 
 type cell struct {
-	Text  string
-	Tone  tone
-	Rate  *stats.Rate // set for "K of N"
-	Doubt bool        // our settings force its 0
+	Text string
+	Mark string // of a footnote
+	Tone tone
+	Rate *stats.Rate // set for "K of N"
 }
 
 // tone is a class of the page.
@@ -37,6 +37,8 @@ const (
 	notApplicable = "n/a"
 	absent        = "-"
 	noAnswer      = "unknown"
+	forcedMark    = "*"
+	hinderedMark  = "?"
 )
 
 // table has the lines of an answer, in blocks.
@@ -110,7 +112,13 @@ func rateCell(l *tally.Lock, k *plan.Kind) cell {
 		return cell{Text: notApplicable}
 	}
 	rate := l.Rate(k)
-	c := cell{Text: fmt.Sprintf("%d of %d", rate.N, rate.Of), Rate: &rate, Doubt: isForced(l, k)}
+	c := cell{Text: fmt.Sprintf("%d of %d", rate.N, rate.Of), Rate: &rate}
+	switch {
+	case isForced(l, k):
+		c.Mark = forcedMark
+	case hindered(l, k) > 0:
+		c.Mark = hinderedMark
+	}
 	if rate.N > 0 {
 		c.Tone = bad
 	}
@@ -118,6 +126,12 @@ func rateCell(l *tally.Lock, k *plan.Kind) cell {
 }
 
 func isForced(l *tally.Lock, k *plan.Kind) bool { return l.Forced[k.Name] != "" && l.Rate(k).N == 0 }
+
+// hindered counts the faults that may have broken the lock on a faster machine.
+func hindered(l *tally.Lock, k *plan.Kind) int {
+	all, calm := l.Rate(k), l.CalmRate(k)
+	return (all.Of - all.N) - (calm.Of - calm.N)
+}
 
 func timesCell(n int) cell {
 	if n == 0 {

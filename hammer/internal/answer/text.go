@@ -21,7 +21,6 @@ const (
 	maxWords  = 400
 	maxLabel  = 44
 	cellWidth = 11 // at least
-	doubtMark = "*"
 )
 
 func length(text string) int { return utf8.RuneCountInString(text) }
@@ -47,13 +46,13 @@ func (t table) grid(corner string, blocks [][]line, room int) string {
 	}
 	var tables []string
 	for from, to := 0, 0; from < len(heads); from = to {
-		for used := left + len(doubtMark); to < len(heads) && (to == from || used+2+widths[to] <= room); to++ {
+		for used := left + len(forcedMark); to < len(heads) && (to == from || used+2+widths[to] <= room); to++ {
 			used += 2 + widths[to]
 		}
 		row := func(label string, cells []cell) string {
 			text := fmt.Sprintf("%-*s ", left, label)
 			for i := from; i < min(to, len(cells)); i++ {
-				text += fmt.Sprintf(" %*s%-1s", widths[i], cells[i].Text, cells[i].mark())
+				text += fmt.Sprintf(" %*s%-1s", widths[i], cells[i].Text, cells[i].Mark)
 			}
 			return strings.TrimRight(text, " ") + "\n"
 		}
@@ -72,13 +71,6 @@ func (t table) grid(corner string, blocks [][]line, room int) string {
 		tables = append(tables, row(corner, top)+strings.Join(parts, "\n"))
 	}
 	return key + strings.Join(tables, "\n")
-}
-
-func (c cell) mark() string {
-	if c.Doubt {
-		return doubtMark
-	}
-	return ""
 }
 
 // heads returns the names of the locks. A name that is longer than most becomes a letter, which key explains.
@@ -117,7 +109,7 @@ func Terminal(w io.Writer, r *tally.Result, dir string, room int) error {
 	}
 	prose(heading(r))
 	parts = append(parts, t.grid(corner, t.blocks(), max(room, width*3/4)))
-	prose(t.forced()...)
+	prose(t.footnotes()...)
 	prose(shortProblems(r)...)
 	prose(firstIncident(r))
 	prose(t.bought()...)
@@ -167,13 +159,13 @@ func Markdown(w io.Writer, r *tally.Result) error {
 		b.WriteString("| " + strings.Repeat("&emsp;", l.Depth) + escaped(l.Label) + " |")
 		for i := range t.locks {
 			if l.Cells != nil {
-				b.WriteString(" " + escaped(l.Cells[i].Text+l.Cells[i].mark()))
+				b.WriteString(" " + escaped(l.Cells[i].Text+l.Cells[i].Mark))
 			}
 			b.WriteString(" |")
 		}
 		b.WriteString("\n")
 	}
-	for _, p := range slices.Concat(t.forced(), problems(r), []string{firstIncident(r)}, t.bought(), []string{t.notPrevented(), t.reach()}, notes(r), []string{"Repeat: " + r.Command}) {
+	for _, p := range slices.Concat(t.footnotes(), problems(r), []string{firstIncident(r)}, t.bought(), []string{t.notPrevented(), t.reach()}, notes(r), []string{"Repeat: " + r.Command}) {
 		if p != "" {
 			b.WriteString("\n" + escaped(p) + "\n")
 		}

@@ -6,9 +6,11 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"lockchaos/history"
 )
 
-var usual = Times{TTL: time.Second, Work: 10 * time.Millisecond, Failover: 3 * time.Second}
+var usual = Times{TTL: time.Second, Work: 10 * time.Millisecond, Failover: 3 * time.Second, Rejoin: 3 * time.Second}
 
 func TestEachSeedHasEachKindWithoutOverlap(t *testing.T) {
 	for _, times := range []Times{usual, {TTL: 10 * time.Second, Work: 4 * time.Second, Failover: 32 * time.Second}} {
@@ -17,13 +19,19 @@ func TestEachSeedHasEachKindWithoutOverlap(t *testing.T) {
 			var kinds []*Kind
 			var end time.Duration
 			for _, f := range Draw(seed, Kinds(), times, 0).Round(length) {
-				if f.At < end+times.TTL/2 || f.End() > length {
-					t.Fatalf("seed %d: a %s lasts from %s to %s, and the fault before it until %s", seed, f.Kind.Noun, f.At, f.End(), end)
+				if f.At < end+times.TTL/2 || f.At > length {
+					t.Fatalf("seed %d: a %s lasts from %s to %s, and the fault before it until %s", seed, f.Kind.Noun, f.At, f.End(times), end)
 				}
 				if f.Kind.OfHolder && f.Size <= times.TTL+times.Work || f.Kind == Crash && f.Size < times.Failover {
 					t.Fatalf("seed %d: a %s of %s is too short", seed, f.Kind.Noun, f.Size)
 				}
-				kinds, end = append(kinds, f.Kind), f.End()
+				if !f.Kind.OfHolder && (f.Moment <= 0 || f.Moment > times.Hold()-times.TTL/2) {
+					t.Fatalf("seed %d: a %s strikes %s into a hold of %s", seed, f.Kind.Noun, f.Moment, times.Hold())
+				}
+				if len(kinds) > 0 && kinds[len(kinds)-1].stage() > f.Kind.stage() {
+					t.Fatalf("seed %d: a %s follows a %s", seed, f.Kind.Noun, kinds[len(kinds)-1].Noun)
+				}
+				kinds, end = append(kinds, f.Kind), f.End(times)
 			}
 			if slices.ContainsFunc(Kinds(), func(k *Kind) bool { return !slices.Contains(kinds, k) }) {
 				t.Fatalf("seed %d has only %d faults, and lacks a kind", seed, len(kinds))
@@ -35,7 +43,7 @@ func TestEachSeedHasEachKindWithoutOverlap(t *testing.T) {
 // The command that repeats a hammer has only its seed, so a later release must draw the same.
 func TestASeedKeepsItsPlan(t *testing.T) {
 	var got []string
-	for _, f := range Draw(1, Kinds()[:6], usual, 0).Round(12 * time.Second) {
+	for _, f := range Draw(1, Kinds(), usual, 0).Round(12 * time.Second) {
 		got = append(got, fmt.Sprintf("%s at %s, %s", f.Kind.Name, f.At, f.Size))
 	}
 	const want = "pause at 979ms, 2.002s; late-write at 3.961s, 2.1s; delay at 6.89s, 579ms"
@@ -58,11 +66,32 @@ func TestRareFaultsKeepTheirDistanceAcrossRounds(t *testing.T) {
 	}
 }
 
-func TestAHistoryTellsTheKind(t *testing.T) {
-	for _, k := range Kinds() {
-		for i, s := range (Fault{Kind: k, Size: time.Second}).Specs(usual) {
-			if got, main := KindOf(s.Kind, s.How); got != k || main != (i == 0) {
-				t.Errorf("%s of a %s counts as %+v, main: %t", s.Kind, k.Noun, got, main)
+func TestALengthHasExactlyItsFaults(t *testing.T) {
+	for seed := range int64(2000) {
+		length := Draw(seed, Kinds(), usual, 0).Length(2 * len(Kinds()))
+		got := map[*Kind]int{}
+		for _, f := range Draw(seed, Kinds(), usual, 0).Round(length) {
+			got[f.Kind]++
+		}
+		if slices.ContainsFunc(Kinds(), func(k *Kind) bool { return got[k] != 2 }) {
+			t.Fatalf("seed %d: a round of %s does not have each kind twice", seed, length)
+		}
+	}
+}
+
+func TestAHistoryTellsTheKinds(t *testing.T) {
+	for _, on := range []Target{{HasMinority: true}, {HasMinority: true, HasReplicas: true}} {
+		steps := func(k *Kind) (all []*history.FaultStep) {
+			for _, s := range (Fault{Kind: k, Size: time.Second}).Specs(usual, on) {
+				all = append(all, &history.FaultStep{Name: s.Kind, How: s.How, By: s.By.D()})
+			}
+			return all
+		}
+		for _, k := range Kinds() {
+			for _, next := range Kinds() {
+				if got, n := KindOf(append(steps(k), steps(next)...)); got != k || n != len(steps(k)) {
+					t.Errorf("a %s before a %s counts as %d faults of %+v", k.Noun, next.Noun, n, got)
+				}
 			}
 		}
 	}

@@ -62,6 +62,9 @@ func Count(run Run) (*Counts, error) {
 		if f.flaw() == nil {
 			n.Faults[f.kind.Name]++
 		}
+		if c.isHindered(f) {
+			n.Hindered[f.kind.Name]++
+		}
 	}
 	c.countFindings(n)
 	c.countIncidents(n)

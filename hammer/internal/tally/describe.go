@@ -75,10 +75,10 @@ func (r *Result) checkOf(row *Row) (results.Check, int) {
 
 func (r *Result) ratesOf(l *Lock) (all []results.Rate) {
 	for _, k := range r.Kinds() {
-		counted := l.Rate(k)
-		if counted.Of == 0 {
+		if l.Rate(k).Of == 0 {
 			continue
 		}
+		counted := l.CalmRate(k) // otherwise a calm night would look worse than a busy one
 		rate := results.Rate{Name: l.Series + ": " + k.Name, Broken: counted.N, Faults: counted.Of, Method: r.Method, Incident: k.Name}
 		if x := l.Example(k.Name); x != nil {
 			rate.Run = x.Run

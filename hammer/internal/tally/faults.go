@@ -81,6 +81,21 @@ func (f *fault) struck(g *facts.Grant) bool {
 	return !isReleased && f.parts[0].Hits(func(host string) bool { return host == g.Host })
 }
 
+// isHindered reports whether this machine took a third of the lease from the rivals of a struck holder: a server
+// needed that long to restart, or a process waited that long. It does not look at the result.
+func (c *counter) isHindered(f *fault) bool {
+	if f.kind.OfHolder || f.flaw() != nil {
+		return false
+	}
+	ttl := c.History.Header.TTL
+	for _, p := range f.parts {
+		if p.Does(history.EndsNode) && p.Proved.T-p.Start.T > ttl/3 {
+			return true
+		}
+	}
+	return c.stalled(f.start().T, f.start().T+ttl/2) > ttl/3
+}
+
 // activeFault returns the latest fault that was active at some time in [from, to], or nil.
 func (c *counter) activeFault(from, to int64) *fault {
 	for _, f := range slices.Backward(c.faults) {

@@ -106,6 +106,9 @@ func (c *counter) countIncidents(n *Counts) {
 		if x.fault != nil && x.fault.flaw() == nil {
 			n.Broken[kind]++
 		}
+		if x.fault != nil && c.isHindered(x.fault) {
+			n.HinderedBroken[kind]++
+		}
 		if x.kind == NoFault {
 			c.addTwoLeases(n, x)
 		}

@@ -48,6 +48,16 @@ func (l *Lock) Rate(k *plan.Kind) stats.Rate {
 	return stats.NewRate(min(broken, all), all)
 }
 
+// CalmRate is like Rate, without the faults that this machine has hindered.
+func (l *Lock) CalmRate(k *plan.Kind) stats.Rate {
+	rate := l.Rate(k)
+	for _, row := range l.Rows {
+		rate.N -= row.HinderedBroken[k.Name]
+		rate.Of -= row.Hindered[k.Name]
+	}
+	return stats.NewRate(max(0, min(rate.N, rate.Of)), max(0, rate.Of))
+}
+
 // Incidents returns the number of incidents of a kind.
 func (l *Lock) Incidents(kind string) (n int) {
 	for _, row := range l.Rows {

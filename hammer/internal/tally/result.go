@@ -135,6 +135,10 @@ type Counts struct {
 	Faults    map[string]int  `json:"faults"`
 	Broken    map[string]int  `json:"broken,omitempty"`
 	Incidents map[string]Harm `json:"incidents"`
+	// Hindered counts the faults of servers during which this machine was too slow to leave the rivals their time, and
+	// HinderedBroken those of them that still broke the lock. Faults and Broken include them.
+	Hindered       map[string]int `json:"hindered,omitempty"`
+	HinderedBroken map[string]int `json:"hindered_broken,omitempty"`
 	// Examples has the first incidents of each kind, in order.
 	Examples []Incident `json:"examples,omitempty"`
 	// Mistakes has the first mistake of each name.

@@ -40,6 +40,7 @@ func (c *Counts) Add(run *Counts) (keep bool) {
 
 func (c *Counts) makeMaps() {
 	c.Faults, c.Broken = map[string]int{}, map[string]int{}
+	c.Hindered, c.HinderedBroken = map[string]int{}, map[string]int{}
 	c.Incidents, c.Outages = map[string]Harm{}, map[string]time.Duration{}
 }
 
@@ -80,6 +81,10 @@ func (c *Counts) addNumbers(run *Counts) {
 		c.Faults[kind] += n
 		c.Broken[kind] += run.Broken[kind]
 		c.Outages[kind] = max(c.Outages[kind], run.Outages[kind])
+	}
+	for kind, n := range run.Hindered {
+		c.Hindered[kind] += n
+		c.HinderedBroken[kind] += run.HinderedBroken[kind]
 	}
 	for kind, h := range run.Incidents {
 		c.Incidents[kind] = Harm{c.Incidents[kind].N + h.N, c.Incidents[kind].Lost + h.Lost}
