@@ -311,11 +311,13 @@ func TestReleasedResultsHaveTheShape(t *testing.T) {
 			"searches": results.KindExplore, "search-shards": results.KindExplore, "host-searches": results.KindExplore,
 			"clock": results.KindExplore, "postgres": results.KindExplore,
 			"nights": results.KindRun, "versus": results.KindVersus, "app": results.KindApp, "app-twice": results.KindApp,
+			"hammer": results.KindHammer, "hammer-local": results.KindHammer, "hammer-nights": results.KindRun,
+			"election": results.KindExplore, "versus-settings": results.KindVersus,
 		}
-		for _, dir := range r.glob("*/2026*") {
+		for _, dir := range r.glob("*/20*") {
 			folder := filepath.Base(filepath.Dir(dir))
 			status := results.Passed
-			if strings.HasSuffix(folder, "searches") || strings.HasPrefix(folder, "app") || slices.Contains([]string{"nights", "clock", "postgres"}, folder) {
+			if strings.HasSuffix(folder, "searches") || strings.HasPrefix(folder, "app") || slices.Contains([]string{"nights", "clock", "postgres", "election"}, folder) {
 				status = results.Failed
 			}
 			if got := kinds.Open(dir); got.Kind != want[folder] || !got.Complete || got.Status() != status {

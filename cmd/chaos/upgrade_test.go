@@ -24,7 +24,7 @@ import (
 	"lockchaos/versus"
 )
 
-const firstRelease, lastRelease = "3f55fc8", "210ee345"
+const firstRelease, lastRelease = "3f55fc8", "35e96a05"
 
 // earlyReleases saved no searches, no versus, no results of app, and no hosts with abilities.
 var earlyReleases = []string{firstRelease, "4139411"}
@@ -34,6 +34,9 @@ var beforeNights = append([]string{"37bea4d4"}, earlyReleases...)
 
 // beforeBugs gave no names to bugs, and had no virtual clock and no locks in PostgreSQL.
 var beforeBugs = append([]string{"d22906e1"}, beforeNights...)
+
+// beforeHammers had no hammer and no elections, and read no settings of a user's Redis.
+var beforeHammers = append([]string{"210ee345"}, beforeBugs...)
 
 // released is the unpacked archive of a release.
 type released struct {
@@ -325,6 +328,46 @@ func TestReleasedVersusOpens(t *testing.T) {
 		for _, dir := range r.glob("versus/*/*/*/t1") {
 			r.chaos(0, "the history is identical", "replay", dir)
 		}
+	})
+}
+
+func TestReleasedVersusComparesWithToday(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
+	eachReleaseExcept(t, beforeHammers, func(r released) {
+		opensAs[versus.Comparison](r, "versus-settings/*/versus.json")
+		for folder, locks := range map[string]string{"versus": "single,redlock", "versus-settings": "single:config=redis.conf"} {
+			r.printsEachFormat(folder)
+			r.chaos(0, "", "versus", "--on", "sim", "--locks", locks, "--seeds", "0", "--results", "today")
+			r.chaos(0, "", "compare", folder+"/latest", "today/latest", "--fail-on", "new")
+		}
+		for _, dir := range r.glob("versus-settings/*/*/*/t1") {
+			r.chaos(0, "the history is identical", "replay", dir)
+		}
+	})
+}
+
+// printsEachFormat checks that report prints the newest result of a folder in each format.
+func (r released) printsEachFormat(folder string) {
+	r.Helper()
+	for _, format := range []string{"terminal", "html", "markdown", "comment", "junit", "json"} {
+		if len(r.chaos(0, "", "report", folder+"/latest", "--format", format)) == 0 {
+			r.Errorf("the report of %s in the format %s is empty", folder, format)
+		}
+	}
+}
+
+func TestReleasedElectionOpens(t *testing.T) {
+	eachReleaseExcept(t, beforeHammers, func(r released) {
+		r.printsEachFormat("election")
+		r.chaos(results.ExitUnexpected, "stop-ignores-owner", "check", "election")
+	})
+}
+
+func TestReleasedElectionReplays(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
+	testtier.Needs(t, testtier.Redis, testtier.Python, testtier.VirtualClock)
+	eachReleaseExcept(t, beforeHammers, func(r released) {
+		r.chaos(0, "the same as in the saved run", "replay", r.glob("election/*/*/none/t1")[0], "--yes")
 	})
 }
 

@@ -1,0 +1,56 @@
+package main
+
+import (
+	"bytes"
+	"testing"
+
+	"lockchaos/internal/testtier"
+	"lockchaos/results"
+	"lockchaos/versus/hammer"
+)
+
+// savedHammer is a hammer that writes itself back as JSON.
+type savedHammer struct{ hammer.Call }
+
+func (h *savedHammer) MarshalJSON() ([]byte, error) {
+	var text bytes.Buffer
+	err := h.Write(&text, "json", "", 0)
+	return text.Bytes(), err
+}
+
+func TestReleasedHammersOpen(t *testing.T) {
+	eachReleaseExcept(t, beforeHammers, func(r released) {
+		opensAs[savedHammer](r, "hammer*/*/"+hammer.File)
+		opensAs[savedHammer](r, "hammer-nights/*/*/"+hammer.File)
+		opensAs[results.Result](r, "hammer-nights/*/*/"+results.ResultFile)
+		for _, folder := range []string{"hammer", "hammer-local", "hammer-nights"} {
+			r.printsEachFormat(folder)
+		}
+		r.chaos(0, "Redlock", "report", "hammer/latest")
+		r.chaos(0, "<svg", "report", "hammer-local/latest", "--format", "html")
+		r.chaos(0, "", append([]string{"check"}, r.glob("hammer*/*/*.hammer/*/t1")...)...)
+	})
+}
+
+func TestReleasedHammersReplay(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
+	eachReleaseExcept(t, beforeHammers, func(r released) {
+		saved := append(r.glob("hammer/*/*/*/t1"), r.glob("hammer-nights/*/hammer.*/*/*/t1")...)
+		for _, path := range append(saved, "failures/hammer.zip") {
+			r.chaos(0, "the history is identical", "replay", path)
+		}
+	})
+}
+
+func TestReleasedHammersCompareWithToday(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
+	eachReleaseExcept(t, beforeHammers, func(r released) {
+		for folder, call := range map[string][]string{
+			"hammer":        {"hammer", "--workers", "2", "--work", "200ms"},
+			"hammer-nights": {"run", "hammer-night.yaml"},
+		} {
+			r.chaos(0, "", append(call, "--on", "sim", "--results", "today")...)
+			r.chaos(0, "", "compare", folder+"/latest", "today/latest", "--fail-on", "new")
+		}
+	})
+}
