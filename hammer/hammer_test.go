@@ -197,10 +197,10 @@ func TestAFaultEndsWhenOneMasterIsLeft(t *testing.T) {
 
 func TestAHardenedServerRestartsEmptyAfterTheLease(t *testing.T) {
 	t.Parallel()
-	o := options(5*time.Second, "restart", "single:hardened", "single:persistence=always")
+	o := options(4*time.Second, "restart", "single:hardened", "single:persistence=always")
 	o.Guards = []string{"none"}
 	c, _ := simulated(t, o, nil)
-	expect(t, c, results.ExitExpected, "it restarted empty 0 of 1", "it restarted empty 1 of 1")
+	expect(t, c, results.ExitExpected, "it restarted empty 0 of 1 1 of 1")
 }
 
 func TestNothingIsLostWithoutFaults(t *testing.T) {
@@ -395,7 +395,7 @@ func TestAFaultWithoutEffectIsNotCounted(t *testing.T) {
 	c, _ := simulated(t, options(7*time.Second, "pause,clock-jump", "single"), func(c *sim.Cluster, _ cluster.Spec) runner.Cluster {
 		return stillClocks{c}
 	})
-	expect(t, c, results.ExitInconclusive, "it was paused 1 of 1", "a clock jump had no proven effect")
+	expect(t, c, results.ExitInconclusive, "it was paused 2 of 2 Longest", "a clock jump had no proven effect")
 }
 
 type staysDown struct{ *sim.Cluster }

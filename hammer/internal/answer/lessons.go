@@ -3,6 +3,7 @@ package answer
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"lockchaos/checker/oracle"
@@ -144,7 +145,7 @@ func (t table) footnotes() (all []string) {
 		}
 	}
 	if reasons != nil {
-		all = append(all, fmt.Sprintf("%s Our settings force this 0: %s. %s versus also tries other settings.", forcedMark, list(reasons, "and"), program.Name()))
+		all = append(all, fmt.Sprintf("%s Our settings force this 0: %s. %s versus also tries other settings.", forcedMark, strings.Join(reasons, ", and "), program.Name()))
 	}
 	if slowed > 0 {
 		all = append(all, fmt.Sprintf("%s This count may be too low. During %s, this machine was too slow to leave the rivals their time. Use a calmer machine, or a longer --ttl.",

@@ -79,7 +79,7 @@ type turn struct {
 func (s *Stream) Round(length time.Duration) []Fault {
 	var turns []turn
 	start := s.next.At
-	for s.next.Kind != nil && s.needs() <= length {
+	for s.next.Kind != nil && s.needs(turns == nil) <= length {
 		turns = append(turns, s.take())
 	}
 	s.next.At = max(s.next.At-length, s.rest())
@@ -95,15 +95,22 @@ func (s *Stream) Round(length time.Duration) []Fault {
 
 // Length returns the length of a round that has exactly the next n faults.
 func (s *Stream) Length(n int) (length time.Duration) {
-	for range n {
-		length = s.needs()
+	for i := range n {
+		length = s.needs(i == 0)
 		s.take()
 	}
 	return length
 }
 
-// needs returns the shortest round that has the next fault, and one lease after it.
-func (s *Stream) needs() time.Duration { return s.next.End(s.times) + s.times.TTL }
+// needs returns the shortest round that has the next fault, and one lease after it. A round always lasts until its
+// faults have healed, so a single fault needs no room for that.
+func (s *Stream) needs(isFirst bool) time.Duration {
+	end := s.next.End(s.times) + s.times.TTL
+	if isFirst {
+		return end
+	}
+	return end + s.times.rejoin(s.next.Kind)
+}
 
 func (s *Stream) take() turn {
 	f := s.next

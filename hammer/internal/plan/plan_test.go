@@ -19,7 +19,7 @@ func TestEachSeedHasEachKindWithoutOverlap(t *testing.T) {
 			var kinds []*Kind
 			var end time.Duration
 			for _, f := range Draw(seed, Kinds(), times, 0).Round(length) {
-				if f.At < end+times.TTL/2 || f.At > length {
+				if f.At < end+times.TTL/2 || f.End(times) > length {
 					t.Fatalf("seed %d: a %s lasts from %s to %s, and the fault before it until %s", seed, f.Kind.Noun, f.At, f.End(times), end)
 				}
 				if f.Kind.OfHolder && f.Size <= times.TTL+times.Work || f.Kind == Crash && f.Size < times.Failover {
@@ -46,7 +46,7 @@ func TestASeedKeepsItsPlan(t *testing.T) {
 	for _, f := range Draw(1, Kinds(), usual, 0).Round(12 * time.Second) {
 		got = append(got, fmt.Sprintf("%s at %s, %s", f.Kind.Name, f.At, f.Size))
 	}
-	const want = "pause at 979ms, 2.002s; late-write at 3.961s, 2.1s; delay at 6.89s, 579ms"
+	const want = "pause at 990ms, 1.939s; clock-jump at 3.508s, 1.842s"
 	if strings.Join(got, "; ") != want {
 		t.Errorf("the plan is %s", strings.Join(got, "; "))
 	}

@@ -74,11 +74,12 @@ type clash struct {
 	lost     int64
 }
 
-// cause tells clashes apart: by their fault, or without one by their first holder.
+// cause tells clashes apart: by their fault, or without one by their first holder or their two masters.
 type cause struct {
-	kind   *plan.Kind
-	fault  *fault
-	holder *facts.Grant
+	kind    *plan.Kind
+	fault   *fault
+	holder  *facts.Grant
+	masters string
 }
 
 // pair has two workers that had the lock at once. For a wrong write without an overlap, it has only first.
@@ -175,19 +176,19 @@ func (c *counter) causeOf(p pair, hold facts.Interval) cause {
 	if _, _, bothValid := facts.Overlap(p.first.Promise, p.rival.Promise); !bothValid {
 		return c.lateByItself(p.first, hold)
 	}
-	from, to := p.first.Called(), p.rival.Returned()
-	failover := c.failoverBetween(p)
-	if failover != nil { // two masters may outlast their fault
-		from, to = facts.Pos(failover), facts.Pos(failover)
+	f := c.activeFault(p.first.Called(), p.rival.Returned())
+	hasTwoMasters := c.hasTwoMasters(p)
+	if failover := c.failoverBefore(p.rival); hasTwoMasters && failover != nil { // two masters may outlast their fault
+		f = c.activeFault(facts.Pos(failover), facts.Pos(failover))
 	}
-	switch f := c.activeFault(from, to); {
-	case failover != nil && (f == nil || f.kind.OfHolder || f.kind == plan.Delay || f.kind == plan.ClockJump):
-		return cause{kind: Stall, holder: c.firstGrantAfter(failover)}
-	case f == nil || f.kind.OfHolder:
+	hitsServer := f != nil && !f.kind.OfHolder
+	switch {
+	case hasTwoMasters && (!hitsServer || f.kind == plan.Delay || f.kind == plan.ClockJump):
+		return cause{kind: Stall, masters: min(nodeOf(p.first), nodeOf(p.rival)) + max(nodeOf(p.first), nodeOf(p.rival))}
+	case !hitsServer:
 		return cause{kind: NoFault, holder: p.first}
-	default:
-		return cause{kind: f.kind, fault: f}
 	}
+	return cause{kind: f.kind, fault: f}
 }
 
 // lateByItself returns the cause for a holder that worked after its lease, although no fault had delayed it.
@@ -198,15 +199,18 @@ func (c *counter) lateByItself(g *facts.Grant, hold facts.Interval) cause {
 	return cause{kind: Overrun, holder: g}
 }
 
-// failoverBetween returns the failover after which two masters gave the lock, or nil. Each Sentinel reports it, and a
-// client may hear of it before the history does.
-func (c *counter) failoverBetween(p pair) (first *history.Event) {
-	if !c.r.FailsOver() || nodeOf(p.first) == nodeOf(p.rival) {
-		return nil
-	}
+// hasTwoMasters reports whether two servers of one group gave the lock.
+func (c *counter) hasTwoMasters(p pair) bool {
+	first, second := nodeOf(p.first), nodeOf(p.rival)
+	return c.r.FailsOver() && first != "" && second != "" && first != second
+}
+
+// failoverBefore returns the first report of the last failover before a grant, or nil. A client may hear of it before
+// the history does. The simulation reports none.
+func (c *counter) failoverBefore(g *facts.Grant) (first *history.Event) {
 	for _, e := range c.r.Masters {
 		isNew := first == nil || first.Node != e.Node
-		if isNew && e.T <= p.rival.Got()+c.r.Tolerance.Busy {
+		if isNew && e.T <= g.Got()+c.r.Tolerance.Busy {
 			first = e
 		}
 	}
@@ -219,12 +223,6 @@ func nodeOf(g *facts.Grant) string {
 		return ""
 	}
 	return g.Tenures[0].Node
-}
-
-// firstGrantAfter returns one grant for all overlaps that follow an event.
-func (c *counter) firstGrantAfter(e *history.Event) *facts.Grant {
-	i, _ := slices.BinarySearchFunc(c.r.Grants, e.Seq, func(g *facts.Grant, seq int64) int { return cmp.Compare(g.Ret().Seq, seq) })
-	return c.r.Grants[min(i, len(c.r.Grants)-1)]
 }
 
 // addWrongWrites gives each wrong write to the clash of its writer. A write without one is an incident by itself.

@@ -39,11 +39,12 @@ func (r *Result) Accepts(m Mistake) bool {
 }
 
 // isMistake leaves out the consequences of another mistake, so that one name accepts them all. A stuck lock has an
-// exit code of its own.
+// exit code of its own, and so has one that never worked.
 func (c *counter) isMistake(f checker.Finding) bool {
 	isSummary := f.More > 0
 	followsMistake := f.Follows > 0 && c.Verdict.Findings[f.Follows-1].LibraryFault()
-	return f.LibraryFault() && !isSummary && !followsMistake && f.ID != checker.Wedge
+	hasOwnCode := f.ID == checker.Wedge || len(c.lock.Grants) == 0
+	return f.LibraryFault() && !isSummary && !followsMistake && !hasOwnCode
 }
 
 func (c *counter) mistakeOf(f checker.Finding) Mistake {

@@ -42,7 +42,7 @@ func (c *counter) story(x *clash) string {
 func (c *counter) twoHolders(x *clash) string {
 	first, rival := x.first.Host, x.rival.Host
 	both := fmt.Sprintf("%s got the lock while the lease of %s was still valid", rival, first)
-	hasTwoMasters := c.failoverBetween(x.pair) != nil
+	hasTwoMasters := c.hasTwoMasters(x.pair)
 	if hasTwoMasters {
 		both = fmt.Sprintf("two masters gave the lock at once: %s to %s, and %s to %s", nodeOf(x.first), first, nodeOf(x.rival), rival)
 	}
