@@ -48,7 +48,7 @@ func (p *Clients) Get(addr string) *redis.Client {
 	if p.made == nil {
 		p.made = map[string]*redis.Client{}
 	}
-	p.made[addr] = newClient(addr, func(ctx context.Context) (net.Conn, error) { return p.Login.Dial(ctx, "", addr) })
+	p.made[addr] = newClient(addr, func(ctx context.Context) (net.Conn, error) { return p.Login.dialOrFailLater(ctx, addr) })
 	return p.made[addr]
 }
 
