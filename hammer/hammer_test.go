@@ -474,6 +474,26 @@ func TestAFaultThatOneLockCannotGetIsLeftOutForAll(t *testing.T) {
 	}
 }
 
+func TestPostgresGetsNewServersAfterEachFailover(t *testing.T) {
+	o := Defaults()
+	o.Locks = []string{"postgres"}
+	c, err := Plan(o)
+	if err != nil {
+		t.Fatal(err)
+	}
+	faults := 0
+	for r := range c.rounds {
+		faults += len(r.faults)
+		i := slices.IndexFunc(r.faults, func(f plan.Fault) bool { return f.Kind.Replaces })
+		if i >= 0 && i < len(r.faults)-1 || r.faults[0].At <= 0 || r.faults[0].At > 2*time.Second {
+			t.Errorf("round %d has %+v", r.number, r.faults)
+		}
+	}
+	if faults != 2*len(c.kinds) {
+		t.Errorf("%d faults of %d kinds", faults, len(c.kinds))
+	}
+}
+
 func TestWrongOptions(t *testing.T) {
 	for want, change := range map[string]func(*Options){
 		`--for 2s: too short for a pause. Expected at least 4.11s`: func(o *Options) { o.For = 2 * time.Second },

@@ -44,6 +44,8 @@ const (
 	election = 2 * time.Second
 	// rejoin is the usual time until the Sentinels have made a returning master a replica.
 	rejoin = 3 * time.Second
+	// clusterRejoins is above the two seconds for which a restarted master of a Redis Cluster refuses writes.
+	clusterRejoins = 3 * time.Second
 )
 
 // failoverOf returns how long a lock needs to replace a server.
@@ -86,9 +88,16 @@ func (c *Call) setupOf(l *column.Column) tally.Setup {
 // forcedZero says why a kind of fault may be unable to break a lock in our runs, although it can in production.
 func (c *Call) forcedZero(l *column.Column, k *plan.Kind) string {
 	hasReplicas := l.System.Replicas > 0
+	isRestart := k == plan.Restart || k == plan.MinorityRestart
+	mayFailOver := hasReplicas && (k.Replaces || isRestart && l.Setup.RestartDelay > 0)
+	endsFirst := c.times.Hold() < l.Setup.DownAfter+election/2
 	switch {
-	case hasReplicas && k.Replaces && c.times.Hold() < l.Setup.DownAfter+election/2:
+	case mayFailOver && endsFirst && l.Lock.Standby:
+		return "the hold ends before the failover"
+	case mayFailOver && endsFirst:
 		return "the lease ends before the failover"
+	case l.System.Sharded && isRestart && c.times.Hold() < clusterRejoins:
+		return "the lease ends before a restarted master takes writes"
 	case hasReplicas && k == plan.Crash:
 		return "the replicas do not lag"
 	case hasReplicas && k == plan.Delay:

@@ -3,6 +3,7 @@ package hammer
 import (
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"time"
 
 	"github.com/goccy/go-yaml"
@@ -41,8 +42,7 @@ func (c *Call) defaultLength() time.Duration {
 	return max(usualRound, plan.Draw(s.Seed, c.kinds, c.times, 0).Length(2*len(c.kinds)))
 }
 
-// rounds yields the rounds of the call. The data of some workloads is full after a few writes, so a later fault would
-// find no holder. Each of their faults gets a round of its own, and meets the write at which a rival can do harm.
+// rounds yields the rounds of the call.
 func (c *Call) rounds(yield func(round) bool) {
 	s := c.result.Settings
 	stream, number := plan.Draw(s.Seed, c.kinds, c.times, s.Every), 0
@@ -52,23 +52,55 @@ func (c *Call) rounds(yield func(round) bool) {
 	}
 	length := (s.For / n).Truncate(time.Millisecond)
 	for range n {
-		faults := stream.Round(length)
-		if isEndless := c.workload.Size == nil; isEndless || len(c.kinds) == 0 {
+		for _, r := range c.divided(round{length: length, faults: stream.Round(length)}) {
 			number++
-			if !yield(round{number, length, faults}) {
-				return
-			}
-			continue
-		}
-		for _, f := range faults {
-			f.At = 0
-			f.Rounds, f.Writes = c.workload.Race.Rounds, c.workload.Race.Writes
-			number++
-			if !yield(round{number: number, faults: []plan.Fault{f}}) {
+			r.number = number
+			if !yield(r) {
 				return
 			}
 		}
 	}
+}
+
+// divided splits a round if its servers or its data cannot take all its faults.
+func (c *Call) divided(whole round) []round {
+	switch {
+	case len(c.kinds) == 0:
+		return []round{whole}
+	case c.workload.Size != nil:
+		return c.oneForEachFault(whole)
+	case slices.ContainsFunc(c.columns, func(l *column.Column) bool { return l.Lock.Standby }):
+		return c.oneForEachFailover(whole)
+	}
+	return []round{whole}
+}
+
+// oneForEachFault is for data that is full after a few writes, so that a later fault would find no holder. Each fault
+// meets the write at which a rival can do harm.
+func (c *Call) oneForEachFault(whole round) (all []round) {
+	for _, f := range whole.faults {
+		f.At = 0
+		f.Rounds, f.Writes = c.workload.Race.Rounds, c.workload.Race.Writes
+		all = append(all, round{faults: []plan.Fault{f}})
+	}
+	return all
+}
+
+// oneForEachFailover is for PostgreSQL, whose old primary never takes over again. A later fault would hit an idle server.
+func (c *Call) oneForEachFailover(whole round) (all []round) {
+	var next round
+	var start time.Duration
+	for i, f := range whole.faults {
+		f.At -= start
+		next.faults = append(next.faults, f)
+		if f.Kind.Replaces && i+1 < len(whole.faults) {
+			next.length = f.End(c.times)
+			all, next = append(all, next), round{}
+			start += f.End(c.times)
+		}
+	}
+	next.length = max(0, whole.length-start)
+	return append(all, next)
 }
 
 // about describes each scenario of a hammer, and so tells its saved runs from others.

@@ -73,7 +73,7 @@ func CompareChecks(a, b *results.Result) *Comparison {
 		change := ""
 		switch {
 		case mayBeCorrected && old.Tested == c.Tested:
-			change = "found by the wider search of B's release"
+			change = "corrected by B's release"
 		case mayBeCorrected:
 			change, x.Gap = "only in B", "A (an earlier release searched less, and with another version or other settings: repeat A)"
 		case fails(c.Status) && before == results.Passed, c.Status == results.Failed && !paired && a.Complete:

@@ -18,7 +18,7 @@ type Kind struct {
 	// Replaces is set if the kind takes a master away for long enough that a replica takes over.
 	Replaces bool
 
-	empties bool // a server loses its data
+	empties bool // a server may lose its data
 	size    func(Times) (least, most time.Duration)
 	lasts   func(Fault, Times) time.Duration // from its first step to the end of the fault and of the hold
 	specs   func(Fault, Times, Target) []spec
@@ -56,8 +56,8 @@ var (
 	}
 	Crash = &Kind{
 		Name: "crash", Row: "it died", Noun: "dead server", Nouns: "dead servers", Default: true, Replaces: true,
-		About: "A server with the lock is killed. It stays down for longer than a lease and a failover.",
-		size:  beyondFailover, lasts: throughHold, specs: ofServer("crash-node"),
+		About:   "A server with the lock is killed. It stays down for longer than a lease and a failover.",
+		empties: true, size: beyondFailover, lasts: throughHold, specs: ofServer("crash-node"),
 	}
 	ServerPause = &Kind{
 		Name: "server-pause", Row: "it hung", Noun: "hung server", Nouns: "hung servers", Replaces: true,
@@ -94,7 +94,7 @@ func Find(name string) *Kind {
 func (k *Kind) AppliesTo(on Target) bool { return k != MinorityRestart || on.HasMinority }
 
 // stage orders the faults of a round. An empty server gives its tokens anew, and a fence then refuses each holder
-// for a long time. So the kinds that need a write come first, and the empty restarts last.
+// for a long time. So the kinds that need a write come first, and those that empty a server last.
 func (k *Kind) stage() int {
 	switch {
 	case k.OfHolder:

@@ -93,7 +93,7 @@ func minorityRestart(f Fault, t Times, on Target) []spec {
 	then := restart(f, t, on)[0]
 	then.From = f.nextTurn(history.Read, false)
 	then.After = duration((f.Moment / 3).Round(time.Millisecond))
-	then.Work = duration(t.Hold() - t.cut())
+	then.Work = duration(max(t.Hold()-t.cut()-t.TTL/10, 0).Round(time.Millisecond)) // the end of the cut needs its proof, too
 	return []spec{cut, then}
 }
 

@@ -41,7 +41,7 @@ func (r *Result) Describe() *results.Result {
 			check := results.Check{Name: l.Series + ": " + m.Name, Status: results.Known, Words: m.Words, Run: m.Run, Incident: m.Name}
 			if !r.Accepts(m) {
 				check.Status, d.ExitCode = results.Failed, results.ExitUnexpected
-				sentences = append(sentences, fmt.Sprintf("The lock %s has the mistake %s.", l.Name, m.Name))
+				sentences = append(sentences, fmt.Sprintf("Mistake in %s: %s.", l.Name, m.Name))
 			}
 			d.Checks = append(d.Checks, check)
 		}

@@ -88,12 +88,12 @@ func (c *counter) isHindered(f *fault) bool {
 		return false
 	}
 	ttl := c.History.Header.TTL
-	for _, p := range f.parts {
-		if p.Does(history.EndsNode) && p.Proved.T-p.Start.T > ttl/3 {
-			return true
-		}
+	strike, most := f.parts[0], ttl/3
+	if f.kind == plan.MinorityRestart { // the cut has taken half of the hold
+		strike, most = f.parts[1], most/2
 	}
-	return c.stalled(f.start().T, f.start().T+ttl/2) > ttl/3
+	isSlowRestart := strike.Does(history.EndsNode) && strike.Proved.T-strike.Start.T > most
+	return isSlowRestart || c.stalled(strike.Start.T, strike.Start.T+most) > most
 }
 
 // activeFault returns the latest fault that was active at some time in [from, to], or nil.
