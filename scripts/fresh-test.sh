@@ -62,7 +62,7 @@ for suite; do
 
 	who="with sudo"
 	echo "user ALL=(ALL) NOPASSWD: ALL" >"$root/etc/sudoers.d/user"
-	try chaos "on real servers"
+	try chaos "Real servers"
 	try test "not run: .* make test-all"
 	! grep "not run: .* make deps" "$work/log" || fail "a test of the main job was skipped"
 	diff <(echo "$before") <(services) || fail "the set-up has enabled a service"
