@@ -19,6 +19,17 @@ type chunk struct {
 	// partDecides is set if one illegal part makes the whole chunk illegal.
 	partDecides bool
 	openOps     int // number of operations without a known end
+	// modelOf is set if the model depends on the operations.
+	modelOf func([]porcupine.Operation) porcupine.Model
+}
+
+// with returns the chunk with other operations.
+func (ch chunk) with(ops []porcupine.Operation) chunk {
+	ch.ops = ops
+	if ch.modelOf != nil {
+		ch.model = ch.modelOf(ops)
+	}
+	return ch
 }
 
 // holderChunks cuts the intervals into chunks of at least size operations. It cuts before an interval
@@ -64,7 +75,9 @@ func stepChunks(steps []step, size int, last int64) iter.Seq[chunk] {
 		from, init := 0, int64(math.MinInt64)
 		lastRet, lastKey := int64(0), int64(math.MinInt64)
 		cut := func(to int) chunk {
-			c := chunk{model: orderModel(init), ops: orderOperations(steps[from:to]), partDecides: true}
+			floor := init
+			modelOf := func(ops []porcupine.Operation) porcupine.Model { return orderModel(floor, ops) }
+			c := chunk{modelOf: modelOf, partDecides: true}.with(orderOperations(steps[from:to]))
 			for i := from; i < to; i++ {
 				if steps[i].ret >= last {
 					c.openOps++

@@ -56,3 +56,31 @@ func TestReadersAndWriters(t *testing.T) {
 		t.Errorf("the cases are one-sided: %v", seen)
 	}
 }
+
+// Up to 50 hosts wait at once. Porcupine decides, and agrees with the sweep, also about the first part of a chunk.
+func TestTokensOfManyWaiters(t *testing.T) {
+	rng := rand.New(rand.NewPCG(1, 3))
+	answers := map[string]int{}
+	for range 200 {
+		steps := make([]step, 200)
+		for i := range steps {
+			ret := int64(1000 + 10*i)
+			steps[i] = step{call: ret - 1 - rng.Int64N(500), ret: ret, key: int64(i)}
+		}
+		a := rng.IntN(150)
+		b := a + rng.IntN(50)
+		steps[a].key, steps[b].key = steps[b].key, steps[a].key
+		for ch := range stepChunks(steps, len(steps), 1<<40) {
+			n := 1 + rng.IntN(len(steps))
+			want := map[bool]string{true: AnswerOK, false: AnswerIllegal}[ordered(steps[:n])]
+			c := consultation{o: Limits{}.withDefaults(), deadline: time.Now().Add(time.Minute)}
+			if got := c.check(ch.with(ch.ops[:n])); got != want {
+				t.Fatalf("%s, want %s for the first %d steps with %d and %d swapped", got, want, n, a, b)
+			}
+			answers[want]++
+		}
+	}
+	if answers[AnswerOK] < 20 || answers[AnswerIllegal] < 20 {
+		t.Errorf("too few of one answer: %v", answers)
+	}
+}

@@ -2,6 +2,7 @@ package oracle
 
 import (
 	"fmt"
+	"slices"
 
 	"lockchaos/checker/facts"
 
@@ -47,13 +48,23 @@ func holderOperations(intervals []*facts.Interval, floor int64) []porcupine.Oper
 
 // orderModel returns the model of a value that only increases, as fencing tokens must. Its
 // state is the last step taken.
-func orderModel(init int64) porcupine.Model {
+//
+// A step must not skip the key of another one in ops, which could never follow then. Without this rule, Porcupine
+// tries each subset of the hosts that wait.
+func orderModel(init int64, ops []porcupine.Operation) porcupine.Model {
 	first := &step{key: init}
+	keys := make([]int64, len(ops))
+	for i, op := range ops {
+		keys[i] = op.Input.(*step).key
+	}
+	slices.Sort(keys)
 	return porcupine.Model{
 		Init: func() any { return first },
 		Step: func(state, input, _ any) (bool, any) {
 			last, next := state.(*step), input.(*step)
-			return next.key > last.key, next
+			lower, _ := slices.BinarySearch(keys, next.key)
+			skips := lower > 0 && keys[lower-1] > last.key
+			return next.key > last.key && !skips, next
 		},
 	}
 }

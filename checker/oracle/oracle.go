@@ -174,7 +174,7 @@ func (c *consultation) check(ch chunk) string {
 		if !ch.partDecides {
 			return AnswerUnknown
 		}
-		ch.ops, partial = ch.ops[:min(len(ch.ops), c.o.MaxChunkOps)&^1], true
+		ch, partial = ch.with(ch.ops[:min(len(ch.ops), c.o.MaxChunkOps)&^1]), true
 	}
 	left := time.Until(c.deadline)
 	if left <= 0 {
@@ -233,13 +233,12 @@ func (c *consultation) around(before, ch chunk) chunk {
 	}
 	all := ch.ops[:min(len(ch.ops), c.o.MaxChunkOps&^1)]
 	for n := 2; n < len(all); n *= 2 { // a holder has two operations
-		if ch.ops = all[:n]; c.check(ch) == AnswerIllegal {
+		if c.check(ch.with(all[:n])) == AnswerIllegal {
 			all = all[:min(n+aroundViolation, len(all))]
 			break
 		}
 	}
-	ch.ops = all
-	return ch
+	return ch.with(all)
 }
 
 func draw(m porcupine.Model, ops []porcupine.Operation, limit time.Duration, w io.Writer) error {
