@@ -14,6 +14,7 @@ type term struct {
 	node       string
 	Until      time.Duration
 	countsFrom int64 // LeaseAt counts a new lease from its earliest possible position, and a removal from its latest
+	copied     bool  // see Grant.isCopy
 }
 
 // Terms returns all changes of the lease of g on its servers, in order. A removal by its own
@@ -26,14 +27,23 @@ func (g *Grant) Terms() []term {
 			if i == 0 {
 				from.Pos = t.from()
 			}
-			all = append(all, term{from, t.Node, t.Until(e), min(from.Pos, Earliest(e))})
+			all = append(all, term{from, t.Node, t.Until(e), min(from.Pos, Earliest(e)), i == 0 && g.isCopy(t)})
 		}
 		if e := t.End; e != nil && Gone(e) && By(e, g.Host) && !Stray(e, t) {
-			all = append(all, term{Edge{Earliest(e), e.T, e}, t.Node, 0, Pos(e)})
+			all = append(all, term{Edge{Earliest(e), e.T, e}, t.Node, 0, Pos(e), false})
 		}
 	}
 	slices.SortStableFunc(all, func(a, b term) int { return cmp.Compare(a.Pos, b.Pos) })
 	return all
+}
+
+// isCopy reports whether a tenure only repeats a lease that g had before: a replica catches up, or a server comes back
+// with its data.
+func (g *Grant) isCopy(t *Tenure) bool {
+	hadIt := func(earlier *Tenure) bool {
+		return earlier.Node != t.Node && Pos(earlier.Set) < Pos(t.Set) && !ByNobody(earlier.Set)
+	}
+	return t.Set.Change.How == history.ChangeFound || ByNobody(t.Set) && slices.ContainsFunc(g.Tenures, hadIt)
 }
 
 // mayHaveRemoved reports whether the client of g may have removed its lock on purpose: in a release,
@@ -135,7 +145,8 @@ func (r *Run) RenewedAt(g *Grant, from, to int64) (first int64) {
 	}
 	var nodes []string
 	for _, t := range g.Terms() {
-		if t.Until > 0 && from < t.Pos && t.Pos < to && !slices.Contains(nodes, t.node) {
+		renews := t.Until > 0 && !t.copied
+		if renews && from < t.Pos && t.Pos < to && !slices.Contains(nodes, t.node) {
 			first, nodes = cmp.Or(first, t.Pos), append(nodes, t.node)
 		}
 	}
