@@ -203,6 +203,24 @@ func TestAHardenedServerRestartsEmptyAfterTheLease(t *testing.T) {
 	expect(t, c, results.ExitExpected, "it restarted empty 0 of 1 1 of 1")
 }
 
+// A folder in the place of the page stands for a full disk.
+func TestACallThatCannotSaveHasNoAnswer(t *testing.T) {
+	t.Parallel()
+	c, err := Plan(options(time.Second, "none", "single"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	batch, _ := c.Batch()
+	batch.Dir, batch.World = t.TempDir(), runner.Simulated
+	batch.Jobs, batch.Around = 1, func(run func()) { vtime.Bubble(t, run) }
+	if err := os.MkdirAll(filepath.Join(batch.Dir, Page, "full"), 0o755); err != nil {
+		t.Fatal(err)
+	}
+	if done, err := c.Run(t.Context(), batch, io.Discard, 0); done || err == nil {
+		t.Error(done, err)
+	}
+}
+
 func TestNothingIsLostWithoutFaults(t *testing.T) {
 	t.Parallel()
 	c, _ := simulated(t, options(2*time.Second, "none", "single"), nil)

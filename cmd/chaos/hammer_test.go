@@ -1,10 +1,12 @@
 package main
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"regexp"
 	"strings"
+	"syscall"
 	"testing"
 
 	"lockchaos/cmd/chaos/internal/night"
@@ -34,11 +36,11 @@ func TestHammerCountsUntilCtrlC(t *testing.T) {
 	if err := c.cmd.Process.Signal(os.Interrupt); err != nil {
 		t.Fatal(err)
 	}
-	code, row := c.wait(t), regexp.MustCompile(`fenced +([1-9]\d*) +(\d+) +0 .* linearizable`).FindStringSubmatch(c.out.String())
-	if code != results.ExitInterrupted || row == nil || row[1] != row[2] {
+	code, row := c.wait(t), regexp.MustCompile(`Wrong writes with a fence +0\n(?s:.*)the counter with a fence +yes`)
+	if code != results.ExitInterrupted || !row.MatchString(c.out.String()) {
 		t.Errorf("exit code %d:\n%s%s", code, &c.out, &c.errOut)
 	}
-	contains(t, "the answer", c.out.String(), "on real servers", "The lock got ", " pause", "These are the counts so far: interrupted.")
+	contains(t, "the answer", c.out.String(), "Real servers", "it was paused", "These are the counts so far: interrupted.")
 	if r := kinds.Open(only(t, root)); r.Kind != results.KindHammer || r.Complete {
 		t.Errorf("%+v", r)
 	}
@@ -72,6 +74,93 @@ func TestChanceDoesNotFailAComparisonOfHammers(t *testing.T) {
 	contains(t, "compare", reads(t, 0, compareCommand(), dirs[0], dirs[1], "--fail-on", "new"), "Nothing is newly broken")
 }
 
+// splitSentinel is a simulated round with two kinds of incident.
+func splitSentinel(t *testing.T) string {
+	dir := madeBy(t, 0, "hammer", "--on", "sim", "--locks", "sentinel", "--guard", "none", "--faults", "pause,partition", "--for", "12s")
+	return filepath.Join(dir, "sentinel.hammer/none/t1")
+}
+
+func TestEachKindOfIncidentHasItsFile(t *testing.T) {
+	t.Parallel()
+	run, dir := splitSentinel(t), t.TempDir()
+	split, pause := filepath.Join(dir, "s.zip"), filepath.Join(dir, "s-pause.zip")
+	write(t, pause, "the user's own file")
+	contains(t, "report", reads(t, 64, reportCommand(), run, "-o", split), "s-pause.zip is in the way")
+	contains(t, "report", reads(t, 64, reportCommand(), run, "-o", split, "--incident", "partitio"), "did you mean partition?")
+	if err := os.Remove(pause); err != nil {
+		t.Fatal(err)
+	}
+	contains(t, "report", reads(t, 0, reportCommand(), run, "-o", split), "s.zip tells of partition", "s-pause.zip tells of pause")
+	told := reads(t, 0, reportCommand(), split, "--format", "markdown")
+	if !strings.Contains(told, "two masters gave the lock at once") || !strings.Contains(told, "While a lease lasts, no other client") {
+		t.Errorf("the file does not tell of the two masters:\n%s", told)
+	}
+	command(t, "replay", split).expect(t, 0, "the incident partition came back", "the history is identical")
+	command(t, "replay", pause).expect(t, 0, "the incident pause came back")
+}
+
+func TestAMistakeFailsANightAndItsFixIsSeen(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
+	t.Parallel()
+	const entry = "hammers:\n  - {locks: [single-bare-del], on: sim, faults: [pause], for: 4s, work: 200ms, guard: [none]"
+	root, file := t.TempDir(), filepath.Join(t.TempDir(), "f.zip")
+	command(t, "run", suiteFile(t, entry+"}\n"), "--results", root).expect(t, 1, "has the mistake foreign-release")
+	reads(t, 0, reportCommand(), filepath.Join(only(t, root), "hammer.locks"), "--incident", "foreign-release", "-o", file)
+	command(t, "replay", file, "--lock", "single-bare-del").expect(t, 1, "STILL THERE")
+	command(t, "replay", file, "--lock", "single").expect(t, 0, "The bug is gone on single")
+
+	suite := suiteFile(t, entry+", accept: accepted.txt}\n")
+	write(t, filepath.Join(filepath.Dir(suite), "accepted.txt"), "foreign-release\n")
+	command(t, "run", suite, "--results", root).expect(t, 0, "Accepted, and still there: foreign-release")
+	write(t, filepath.Join(filepath.Dir(suite), "accepted.txt"), "\nforeign\n")
+	contains(t, "lint", reads(t, 64, lintCommand(), suite), "hammers[0].accept", `accepted.txt:2: "foreign" is no mistake`)
+}
+
+// The first result is a copy of the second, in which no fault broke the lock.
+func TestCompareReportsARateThatHasRisen(t *testing.T) {
+	t.Parallel()
+	after := madeBy(t, 0, "hammer", "--on", "sim", "--locks", "single", "--guard", "none", "--workers", "2", "--faults", "clock-jump", "--for", "20s")
+	saved := t.TempDir()
+	text, err := os.ReadFile(filepath.Join(after, "hammer.json"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	before := t.TempDir()
+	write(t, filepath.Join(before, "hammer.json"), regexp.MustCompile(`"broken":\{[^}]*\}`).ReplaceAllString(string(text), `"broken":{}`))
+	contains(t, "compare", reads(t, 1, compareCommand(), before, after, "--fail-on", "new", "--save", saved),
+		"NEWLY BROKEN", "more often: single: clock-jump", "against 0 of", "Too few faults for 1 of 1 rates")
+	command(t, "replay", only(t, saved)).expect(t, 0, "the incident clock-jump came back")
+	contains(t, "compare", reads(t, 0, compareCommand(), after, before, "--fail-on", "new"), "Nothing is newly broken")
+}
+
+func TestAServerThatDiesByItselfIsNamed(t *testing.T) {
+	testtier.Needs(t, testtier.Redis)
+	t.Parallel()
+	root := t.TempDir()
+	c := command(t, "hammer", "--locks", "redlock", "--guard", "none", "--faults", "none", "--for", "30s", "--results", root)
+	if err := c.cmd.Start(); err != nil {
+		t.Fatal(err)
+	}
+	server := 0
+	stalltest.Until(t, "a worker asks for the lock", func() bool {
+		runs, _ := filepath.Glob(filepath.Join(root, "*/*/*/t1"))
+		if len(runs) == 0 {
+			return false
+		}
+		events, _ := os.ReadFile(filepath.Join(runs[0], results.HistoryFile))
+		log, _ := os.ReadFile(filepath.Join(runs[0], results.LogsDir, "n2.log"))
+		_, _ = fmt.Sscanf(string(log), "%d:", &server)
+		return server > 0 && strings.Contains(string(events), `"acquire"`)
+	})
+	if err := syscall.Kill(server, syscall.SIGKILL); err != nil {
+		t.Fatal(err)
+	}
+	if code := c.wait(t); code != results.ExitHarness || c.out.Len() > 0 {
+		t.Errorf("exit code %d:\n%s%s", code, &c.out, &c.errOut)
+	}
+	contains(t, "the error", c.errOut.String(), "the server n2 died (signal: killed), and no fault of chaos did that")
+}
+
 func TestASuiteListsHammers(t *testing.T) {
 	testtier.Rest(t, testtier.Slow)
 	t.Parallel()
@@ -88,7 +177,7 @@ func TestASuiteListsHammers(t *testing.T) {
 	}
 	for _, shard := range []string{"0/2", "1/2"} {
 		command(t, "run", file, "--on", "sim", "--seed", "8", "--shard", shard, "--results", root).
-			expect(t, 0, choose(shard == "1/2", "Lease 0.6 s, seed 3.", "Lease 1 s, seed 8."))
+			expect(t, 0, choose(shard == "1/2", "--workload counter --seed 3", "--on sim --seed 8"))
 	}
 	command(t, "merge", root, "--results", t.TempDir()).expect(t, 0, "hammer all", "hammer locks", "parts passed")
 

@@ -7,7 +7,7 @@ import (
 	"lockchaos/results"
 )
 
-// The job of "make chaos" runs from end to end on real servers. One column stands for all, which "make versus-test" tries.
+// A comparison runs from end to end on real servers. One column stands for all, which "make versus-test" tries.
 func TestMainJob(t *testing.T) {
 	testtier.Needs(t, testtier.Redis)
 	t.Parallel()
