@@ -4,14 +4,14 @@ lock:
   system: sentinel
   ttl: 1s
 nodes:
-  persistence: everysec
+  persistence: none
   down_after: 1s
 hosts: 5
 workload:
   kind: counter
   discipline: checks-lease
   rounds: 1
-  for: 30s
+  for: 53.369s
   work: 10ms
   rest: 100ms
   retry:
@@ -29,9 +29,9 @@ faults:
 - fault: pause-host
   hosts:
   - holder
-  from: at 979ms then before holder writes
-  for: 2.002s
-  most: 10s
+  from: at 980ms then before holder writes
+  for: 2.1s
+  most: 12.1s
 - fault: hold
   hosts:
   - holder
@@ -39,30 +39,98 @@ faults:
   - resource
   direction: requests
   optional: true
-  from: at 3.961s then before holder writes
-  for: 2.1s
-  most: 10s
+  from: at 3.909s then before holder writes
+  for: 1.889s
+  most: 11.889s
 - fault: reset
   hosts:
   - holder
   optional: true
-  from: at 3.961s then before holder writes
+  from: at 3.909s then before holder writes
   most: 10s
 - fault: partition
   hosts:
   - holder
   optional: true
-  from: at 3.961s then before holder writes
-  for: 2.1s
+  from: at 3.909s then before holder writes
+  for: 1.889s
+  most: 11.889s
+- fault: pause-host
+  hosts:
+  - holder
+  from: at 6.72s then before holder writes
+  for: 2.063s
+  most: 12.063s
+- fault: hold
+  hosts:
+  - holder
+  nodes:
+  - resource
+  direction: requests
+  optional: true
+  from: at 9.673s then before holder writes
+  for: 1.69s
+  most: 11.69s
+- fault: reset
+  hosts:
+  - holder
+  optional: true
+  from: at 9.673s then before holder writes
+  most: 10s
+- fault: partition
+  hosts:
+  - holder
+  optional: true
+  from: at 9.673s then before holder writes
+  for: 1.69s
+  most: 11.69s
+- fault: partition
+  hosts:
+  - holder
+  nodes:
+  - holder
+  how: split
+  optional: true
+  from: at 12.134s then after holder read
+  after: 278ms
+  work: 850ms
+  for: 3.261s
+  most: 13.261s
+  settle: true
+- fault: delay
+  nodes:
+  - holder
+  latency: 20ms
+  optional: true
+  from: at 19.396s then after holder read
+  after: 121ms
+  work: 850ms
+  for: 658ms
+  most: 10.658s
+- fault: clock-jump
+  nodes:
+  - holder
+  by: 1.694s
+  from: at 20.914s then after holder read
+  after: 251ms
+  work: 850ms
+  most: 10s
+- fault: clock-jump
+  nodes:
+  - holder
+  by: -1.694s
+  from: at 20.915s then before holder releases
   most: 10s
 - fault: delay
   nodes:
   - holder
   latency: 20ms
   optional: true
-  from: at 6.89s then after holder released
-  for: 579ms
-  most: 10s
+  from: at 22.701s then after holder read
+  after: 53ms
+  work: 850ms
+  for: 974ms
+  most: 10.974s
 - fault: partition
   hosts:
   - holder
@@ -70,66 +138,96 @@ faults:
   - holder
   how: split
   optional: true
-  from: at 8.364s then before holder writes
-  for: 3.322s
-  most: 10s
-- fault: crash-node
+  from: at 24.373s then after holder read
+  after: 130ms
+  work: 850ms
+  for: 3.225s
+  most: 13.225s
+  settle: true
+- fault: clock-jump
   nodes:
   - holder
-  from: at 12.447s then before holder writes
-  for: 3.396s
+  by: 1.292s
+  from: at 31.264s then after holder read
+  after: 154ms
+  work: 850ms
   most: 10s
 - fault: clock-jump
   nodes:
   - holder
-  by: 1.646s
-  from: at 16.566s then before holder writes
+  by: -1.292s
+  from: at 31.265s then before holder releases
   most: 10s
+- fault: restart-node
+  nodes:
+  - holder
+  empty: true
+  from: at 32.805s then after holder read
+  after: 277ms
+  work: 850ms
+  most: 10s
+  settle: true
+- fault: partition
+  nodes:
+  - minority
+  optional: true
+  from: at 34.477s then after holder released
+  until: after holder read
+  for: 320ms
+  most: 10.32s
+- fault: restart-node
+  nodes:
+  - holder
+  empty: true
+  from: at 34.478s then after holder read
+  after: 9ms
+  work: 430ms
+  most: 10s
+  settle: true
 - fault: crash-node
   nodes:
   - holder
-  from: at 17.1s then before holder writes
-  for: 3.17s
-  most: 10s
-- fault: hold
-  hosts:
-  - holder
+  from: at 35.854s then after holder read
+  after: 315ms
+  work: 850ms
+  for: 3.029s
+  most: 13.029s
+  settle: true
+- fault: crash-node
   nodes:
-  - resource
-  direction: requests
-  optional: true
-  from: at 20.938s then before holder writes
-  for: 1.889s
-  most: 10s
-- fault: reset
-  hosts:
   - holder
-  optional: true
-  from: at 20.938s then before holder writes
+  from: at 43.03s then after holder read
+  after: 109ms
+  work: 850ms
+  for: 3.194s
+  most: 13.194s
+  settle: true
+- fault: restart-node
+  nodes:
+  - holder
+  empty: true
+  from: at 50.325s then after holder read
+  after: 147ms
+  work: 850ms
   most: 10s
+  settle: true
 - fault: partition
-  hosts:
-  - holder
+  nodes:
+  - minority
   optional: true
-  from: at 20.938s then before holder writes
-  for: 1.889s
-  most: 10s
-- fault: clock-jump
+  from: at 51.756s then after holder released
+  until: after holder read
+  for: 320ms
+  most: 10.32s
+- fault: restart-node
   nodes:
   - holder
-  by: 1.694s
-  from: at 23.749s then before holder writes
+  empty: true
+  from: at 51.757s then after holder read
+  after: 42ms
+  work: 430ms
   most: 10s
-- fault: partition
-  hosts:
-  - holder
-  nodes:
-  - holder
-  how: split
-  optional: true
-  from: at 24.606s then before holder writes
-  for: 3.437s
-  most: 10s
+  settle: true
 expect:
   fence-read:
     outcome: any
@@ -164,4 +262,4 @@ needs_each:
   after:
     attempts: 0
     grants: 0
-deadline: 1m6.2s
+deadline: 1m31.866s
