@@ -184,7 +184,7 @@ type situation struct {
 // hindrances gives the circumstance of a lock that was left behind.
 var hindrances = map[facts.Hindrance]circumstance{
 	facts.Unhindered: plain, facts.HostEnded: holderGone, facts.HostPaused: holderGone, facts.MessageHeld: messageHeld,
-	facts.MaybeHeld: maybeHeld, facts.NodeReadOnly: nodeFailed, facts.NodeHung: nodeFailed,
+	facts.MaybeHeld: maybeHeld, facts.NodeReadOnly: nodeFailed, facts.NodeHung: nodeFailed, facts.NodeReplaced: nodeFailed,
 }
 
 // situationWords describes each situation. HOST and NODE stand for the names.
@@ -198,6 +198,7 @@ var situationWords = map[situation]string{
 	{facts.FailedAcquire, facts.MessageHeld}:  "a fault had delayed or cut off an answer to HOST, or its release",
 	{facts.FailedAcquire, facts.NodeReadOnly}: "NODE refused writes when HOST removed the lock",
 	{facts.FailedAcquire, facts.NodeHung}:     "NODE was paused or slow, and gave the lock to HOST too late",
+	{facts.FailedAcquire, facts.NodeReplaced}: "the master was changing during the acquire of HOST",
 	{facts.FailedRelease, facts.Unhindered}:   "the release of HOST had not removed the lock",
 	{facts.FailedRelease, facts.HostEnded}:    "HOST had ended during its release",
 	{facts.FailedRelease, facts.HostPaused}:   "HOST was paused before it released the lock",
@@ -205,6 +206,7 @@ var situationWords = map[situation]string{
 	{facts.FailedRelease, facts.MaybeHeld}:    "a fault may have held back the release of HOST",
 	{facts.FailedRelease, facts.NodeReadOnly}: "NODE refused writes when it got the release of HOST",
 	{facts.FailedRelease, facts.NodeHung}:     "NODE was paused or slow when it got the release of HOST",
+	{facts.FailedRelease, facts.NodeReplaced}: "the master was changing when HOST released the lock",
 	{facts.NoRelease, facts.Unhindered}:       "HOST had stopped using the lock without a release",
 	{facts.NoRelease, facts.HostEnded}:        "HOST had ended while it held the lock",
 }

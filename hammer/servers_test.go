@@ -70,7 +70,20 @@ func onServers(t *testing.T, o Options) (*Call, *plainReads, string) {
 		})
 	})
 	t.Log("\n" + said(t, c))
+	t.Cleanup(func() { keepIfFailed(t, dir) })
 	return c, plain, dir
+}
+
+// keepIfFailed copies the folder of a call, because no seed repeats a run on real servers.
+func keepIfFailed(t *testing.T, dir string) {
+	if !t.Failed() {
+		return
+	}
+	kept, err := os.MkdirTemp("", "failed-hammer-")
+	if err == nil {
+		err = os.CopyFS(kept, os.DirFS(dir))
+	}
+	t.Logf("the runs are in %s (%v)", kept, err)
 }
 
 func TestServersTellTheLocksApart(t *testing.T) {

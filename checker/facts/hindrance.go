@@ -19,6 +19,7 @@ const (
 	MaybeHeld              // the client answered at once, but a fault may have held back its command
 	NodeReadOnly           // the server refused writes
 	NodeHung               // the server was stopped or slow
+	NodeReplaced           // a failover was under way
 )
 
 // Hindered returns what kept an operation from removing the lock t. The operation is a release, or an
@@ -42,6 +43,28 @@ func (r *Run) Hindered(o *Op, t *Tenure) Hindrance {
 		return MaybeHeld
 	}
 	return Unhindered
+}
+
+// inFailover reports whether the Sentinels did not all take the server of t for the master, at some time between the
+// start of t and the end of an operation. The client may then have changed its server, or lost its connection. It may
+// hear of a failover before the history does.
+func (r *Run) inFailover(o *Op, t *Tenure) bool {
+	named := map[string]string{} // by each Sentinel, at the start of t
+	end := r.TimeOf(r.ReturnPos(o)) + r.Tolerance.Busy
+	for _, e := range r.Masters {
+		switch {
+		case e.Seq < t.Set.Seq:
+			named[e.Text] = e.Node
+		case e.T <= end:
+			return true
+		}
+	}
+	for _, node := range named {
+		if node != t.Node {
+			return true
+		}
+	}
+	return false
 }
 
 // refusedOwnLock reports whether the only server refused an acquire that had left a lock there. The

@@ -29,6 +29,18 @@ type Leftover struct {
 
 // Leftover returns how the host of t left its lock behind. ok is false if it used the lock to the end.
 func (r *Run) Leftover(l *Lock, t *Tenure) (x Leftover, ok bool) {
+	x, ok = r.leftover(l, t)
+	hasNoExcuse := ok && x.Hindrance == Unhindered && x.Op != nil && !r.History.Header.Stepped
+	if hasNoExcuse && r.inFailover(x.Op, t) {
+		x.Hindrance = NodeReplaced
+		if x.Origin == RefusedAcquire {
+			x.Origin = FailedAcquire
+		}
+	}
+	return x, ok
+}
+
+func (r *Run) leftover(l *Lock, t *Tenure) (x Leftover, ok bool) {
 	if len(t.Grants) == 0 {
 		return r.leftByAcquire(l, t)
 	}

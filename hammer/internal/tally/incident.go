@@ -217,12 +217,14 @@ func (c *counter) failoverBefore(g *facts.Grant) (first *history.Event) {
 	return first
 }
 
-// nodeOf returns the first server that gave a grant, or "".
+// nodeOf returns the first server that gave a grant, or "". The record of a replica may come before that of its master.
 func nodeOf(g *facts.Grant) string {
-	if len(g.Tenures) == 0 {
-		return ""
+	for _, t := range g.Tenures {
+		if !facts.ByNobody(t.Set) {
+			return t.Node
+		}
 	}
-	return g.Tenures[0].Node
+	return ""
 }
 
 // addWrongWrites gives each wrong write to the clash of its writer. A write without one is an incident by itself.
