@@ -89,10 +89,10 @@ func TestTheLinksOfTheExampleLeadSomewhere(t *testing.T) {
 func TestTheAnswerFollowsFromItsTable(t *testing.T) {
 	long := &tally.Problem{Words: strings.Repeat("many words ", 40)}
 	for says, change := range map[string]func(*tally.Row){
-		"Only the check at the data kept it right": func(*tally.Row) {},
+		"Only a check at each write kept the data": func(*tally.Row) {},
 		"The machine was busy in 6 of 6 runs":      func(row *tally.Row) { row.Disturbed = 1 },
 		"The guard did not keep the data right":    func(row *tally.Row) { row.Wrong = long },
-		"The page has 2 more.":                     func(row *tally.Row) { row.Gap = long },
+		"The page lists 2 more problems.":          func(row *tally.Row) { row.Gap = long },
 		"does not show whether the data stays":     func(row *tally.Row) { row.Wrong, row.Data = nil, oracle.AnswerUnknown },
 		"although the lock did not always keep":    func(row *tally.Row) { row.Wrong, row.Data = nil, oracle.AnswerOK },
 		"Redlock (5) was not shown to be safer.":   func(row *tally.Row) { row.Broken = row.Faults },

@@ -462,7 +462,7 @@ func TestOtherWorkloadsMeetEachFault(t *testing.T) {
 		o := options(9*time.Second, "pause,late-write,restart", "single")
 		o.Workload = workload
 		c, _ := simulated(t, o, nil)
-		expect(t, c, results.ExitExpected, "in 3 rounds", "it was paused 2 of 2 its write was delayed 2 of 2", "it restarted empty 2 of 2", "First damage:", damage, "Only the check at the data")
+		expect(t, c, results.ExitExpected, "in 3 rounds", "it was paused 2 of 2 its write was delayed 2 of 2", "it restarted empty 2 of 2", "First damage:", damage, "Only a check at each write")
 	}
 }
 

@@ -38,7 +38,7 @@ func (x *Comparison) compareRates(a, b *results.Result) {
 		x.lines = append(x.lines, "more often: "+checkWords(results.Check{Name: r.Name, Words: words}))
 	}
 	if x.Few > 0 {
-		x.onRates = fmt.Sprintf("Too few faults for %d of %d rates: the fewest has %d. To see a rise from 10 %% to 60 %%, A and B each need %d of a kind: use a longer --for.",
+		x.onRates = fmt.Sprintf("Too few faults for %d of %d rates: the fewest has %d that no slow machine has hindered. To see a rise from 10 %% to 60 %%, A and B each need %d of a kind: use a longer --for.",
 			x.Few, len(pairs), fewest, rise.Enough)
 	}
 }

@@ -15,13 +15,15 @@ import (
 
 // This file has the sentences that follow from the table.
 
-// isLess reports whether one rate is clearly below another: by half of all faults, or by more than chance explains.
+// isLess reports whether one rate is clearly below another: by three faults and half of all, or by more than chance
+// explains.
 func isLess(a, b stats.Rate) bool {
 	if a.Of == 0 || b.Of == 0 {
 		return false
 	}
 	gap := float64(b.N)/float64(b.Of) - float64(a.N)/float64(a.Of)
-	return gap >= 0.5 || gap > 0 && stats.Fisher(a, b) < 0.01
+	isWide := gap >= 0.5 && gap*float64(min(a.Of, b.Of)) >= 3
+	return isWide || gap > 0 && stats.Fisher(a, b) < 0.01
 }
 
 // smallest returns the lock with the fewest machines, and the locks that have more. Only locks without a mistake
@@ -116,8 +118,10 @@ func (t table) onData() string {
 	switch {
 	case damaged != nil:
 		return "The guard did not keep the data right with " + list(damaged, "and") + ": do not rely on it."
+	case slices.ContainsFunc(t.locks, func(l *tally.Lock) bool { return len(l.Mistakes()) > 0 }):
+		return "Mend each mistake first. Until then, the counts of its lock say little about faults."
 	case broken != nil && hasGuards && unsure == nil:
-		return "Only the check at the data kept it right, so let your database refuse late writes."
+		return "Only a check at each write kept the data right, so let your database refuse late writes."
 	case broken != nil:
 		return "With " + list(broken, "and") + ", the lock alone did not keep the data right."
 	case unsure != nil:

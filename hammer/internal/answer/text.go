@@ -128,7 +128,7 @@ func shortProblems(r *tally.Result) (short []string) {
 		short = append(short, clean.Line(p, 4*width))
 	}
 	if len(all) > most {
-		short = append(short, fmt.Sprintf("The page has %d more.", len(all)-most))
+		short = append(short, "The page lists "+count(int64(len(all)-most), "more problem", "more problems")+".")
 	}
 	return short
 }

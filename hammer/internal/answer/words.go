@@ -122,6 +122,11 @@ func problems(r *tally.Result) (all []string) {
 			}
 		}
 	}
+	for _, l := range r.Locks() {
+		for _, m := range r.OpenDoubts(l) {
+			all = append(all, tally.DoubtAbout(l, m)+". What was seen: "+m.Words+".")
+		}
+	}
 	for _, worst := range []int{results.ExitUnexpected, results.ExitHarness, results.ExitInconclusive, results.ExitAvailability} {
 		for _, row := range r.Rows {
 			if p, code := row.Failure(); code == worst && (row.Runs > 0 || row.Error != nil) {
@@ -139,6 +144,9 @@ func notes(r *tally.Result) (all []string) {
 	}
 	if r.SkippedLocks != nil {
 		all = append(all, "These servers cannot run "+list(r.SkippedLocks, "and")+": name a lock with --locks to learn why.")
+	}
+	if locks := locksOf(r, func(row *tally.Row) bool { return row.Outage.Length > tally.StuckLeases*r.Settings.TTL }); locks != nil {
+		all = append(all, "With "+list(locks, "and")+", nobody got the lock for a long time. A lock that nobody gets has no two holders, so its counts are too low.")
 	}
 	all = append(all, r.RedisSettings...)
 	var nouns []string

@@ -67,6 +67,7 @@ func Count(run Run) (*Counts, error) {
 		}
 	}
 	c.countFindings(n)
+	c.countMistakes(n)
 	c.countIncidents(n)
 	c.measureTimes(n)
 	stuck, starved := c.stuck()
@@ -103,9 +104,6 @@ func (c *counter) countFindings(n *Counts) {
 			n.Rightful += f.Number()
 		case f.ID == checker.TokenRegression:
 			n.FallenTokens += f.Number()
-		}
-		if c.isMistake(f) {
-			n.addMistake(c.mistakeOf(f))
 		}
 	}
 	if n.Data == oracle.AnswerIllegal {

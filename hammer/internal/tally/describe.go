@@ -45,6 +45,10 @@ func (r *Result) Describe() *results.Result {
 			}
 			d.Checks = append(d.Checks, check)
 		}
+		for _, m := range r.OpenDoubts(l) {
+			d.Checks = append(d.Checks, results.Check{Name: l.Series + ": " + m.Name, Status: results.Unanswered, Words: DoubtAbout(l, m), Run: m.Run})
+			d.ExitCode = results.Worse(d.ExitCode, results.ExitInconclusive)
+		}
 	}
 	d.Subject = strings.Join(locks, ", ")
 	if !r.Settings.IsCounter() {

@@ -20,9 +20,9 @@ func (c *counter) givenUp() *history.Event {
 	return nil
 }
 
-// stuckLeases is the time without a grant that makes a lock stuck. A slow run may reach its deadline in a shorter
+// StuckLeases is the time without a grant that makes a lock stuck. A slow run may reach its deadline in a shorter
 // outage. The runner gives up a run after twelve leases.
-const stuckLeases = 9
+const StuckLeases = 9
 
 // stuck says for how long nobody got the lock at the end of a run that was given up, or returns "". starved is set
 // if a busy machine may be the reason: the timeouts of a library can then fail each acquire.
@@ -35,7 +35,7 @@ func (c *counter) stuck() (words string, starved bool) {
 	for _, e := range c.lock.Resource.Writes { // long work is no outage
 		last = max(last, e.Call.T)
 	}
-	if end.T-last <= stuckLeases*c.History.Header.TTL {
+	if end.T-last <= StuckLeases*c.History.Header.TTL {
 		return "", false
 	}
 	words = fmt.Sprintf("nobody got the lock from %s on, until the run was given up %s later", Seconds(last), Seconds(end.T-last))

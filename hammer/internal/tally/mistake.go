@@ -1,11 +1,14 @@
 package tally
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"time"
 
 	"lockchaos/checker"
+	"lockchaos/checker/facts"
+	"lockchaos/history"
 )
 
 // Mistake fails a call, unless the user accepts it. It is a finding that the checker blames on the client, or two
@@ -38,13 +41,59 @@ func (r *Result) Accepts(m Mistake) bool {
 	})
 }
 
-// isMistake leaves out the consequences of another mistake, so that one name accepts them all. A stuck lock has an
+// recurs is the number of findings of one name in a run that a busy machine no longer excuses in silence.
+const recurs = 3
+
+// countMistakes finds the mistakes of a run. On a busy machine, the checker excuses most findings, whenever they
+// happened. A hammer is not repeated then, so it looks at the time of each, and keeps what recurs as a doubt.
+func (c *counter) countMistakes(n *Counts) {
+	excused := map[string]int{}
+	for _, f := range c.Verdict.Findings {
+		switch m := c.mistakeOf(f); {
+		case !c.blamesClient(f):
+		case !f.Excused || c.needsNoStall(f):
+			n.addMistake(m)
+		case f.ID != checker.DoubleGrant: // the table has a line for those of a stall
+			excused[m.Name]++
+			if excused[m.Name] == recurs {
+				n.Doubts = append(n.Doubts, m)
+			}
+		}
+	}
+}
+
+// blamesClient leaves out the consequences of another mistake, so that one name accepts them all. A stuck lock has an
 // exit code of its own, and so has one that never worked.
-func (c *counter) isMistake(f checker.Finding) bool {
+func (c *counter) blamesClient(f checker.Finding) bool {
 	isSummary := f.More > 0
 	followsMistake := f.Follows > 0 && c.Verdict.Findings[f.Follows-1].LibraryFault()
 	hasOwnCode := f.ID == checker.Wedge || len(c.lock.Grants) == 0
+	f.Excused = false
 	return f.LibraryFault() && !isSummary && !followsMistake && !hasOwnCode
+}
+
+// needsNoStall reports whether neither the machine nor a fault can explain a finding. No waiting gives two hosts one
+// owner value. It takes half a lease of waiting to make a lease seem too long, or a release seem without effect.
+func (c *counter) needsNoStall(f checker.Finding) bool {
+	busy := c.r.Tolerance.Busy
+	from, to := f.At-busy, f.At+busy
+	isCalm := c.stalled(from, to) < busy && !slices.ContainsFunc(c.faults, func(x *fault) bool {
+		return x.start() != nil && x.start().T <= to && c.r.TimeOf(x.until(c.r)) >= from
+	})
+	switch f.ID {
+	case checker.SharedOwner:
+		return true
+	case checker.LongLease:
+		return isCalm
+	case checker.Orphan:
+		return isCalm && f.Lasted > busy && len(f.Grants) > 0 && hasReleased(c.r.ByGrant[f.Grants[0]])
+	}
+	return false
+}
+
+// hasReleased reports whether a release of a grant has a known result.
+func hasReleased(g *facts.Grant) bool {
+	return slices.ContainsFunc(g.Releases, func(o *facts.Op) bool { return o.Result() != history.Unknown })
 }
 
 func (c *counter) mistakeOf(f checker.Finding) Mistake {
@@ -63,10 +112,30 @@ func (c *counter) addTwoLeases(n *Counts, x *clash) {
 }
 
 // addMistake reports whether the name of the mistake is new.
-func (c *Counts) addMistake(m Mistake) bool {
-	if slices.ContainsFunc(c.Mistakes, func(old Mistake) bool { return old.Name == m.Name }) {
+func (c *Counts) addMistake(m Mistake) bool { return addByName(&c.Mistakes, m) }
+
+func addByName(all *[]Mistake, m Mistake) (isNew bool) {
+	if slices.ContainsFunc(*all, func(old Mistake) bool { return old.Name == m.Name }) {
 		return false
 	}
-	c.Mistakes = append(c.Mistakes, m)
+	*all = append(*all, m)
 	return true
+}
+
+// OpenDoubts returns the doubts about a lock that no run has confirmed, and that the user has not accepted.
+func (r *Result) OpenDoubts(l *Lock) (open []Mistake) {
+	known := l.Mistakes()
+	for _, row := range l.Rows {
+		for _, m := range row.Doubts {
+			if !r.Accepts(m) && addByName(&known, m) {
+				open = append(open, m)
+			}
+		}
+	}
+	return open
+}
+
+// DoubtAbout words a doubt.
+func DoubtAbout(l *Lock, m Mistake) string {
+	return fmt.Sprintf("%s may have the mistake %s, but this machine was too busy to tell. Repeat the call on a calmer one", l.Name, m.Name)
 }

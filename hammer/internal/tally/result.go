@@ -142,7 +142,9 @@ type Counts struct {
 	// Examples has the first incidents of each kind, in order.
 	Examples []Incident `json:"examples,omitempty"`
 	// Mistakes has the first mistake of each name.
+	// Doubts is the same for the findings that recur, but that a busy machine may have caused.
 	Mistakes []Mistake `json:"mistakes,omitempty"`
+	Doubts   []Mistake `json:"doubts,omitempty"`
 	// Each of these is the first of its sort. A gap keeps a run from proving what it should.
 	Wrong *Problem `json:"wrong,omitempty"`
 	Stuck *Problem `json:"stuck,omitempty"`

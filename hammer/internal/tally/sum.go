@@ -25,6 +25,9 @@ func (c *Counts) Add(run *Counts) (keep bool) {
 	for _, m := range run.Mistakes {
 		keep = c.addMistake(m) || keep
 	}
+	for _, m := range run.Doubts {
+		keep = addByName(&c.Doubts, m) || keep
+	}
 	for _, p := range []struct {
 		first **Problem
 		now   *Problem
