@@ -1,6 +1,7 @@
 package hammer
 
 import (
+	"cmp"
 	"testing"
 	"time"
 
@@ -29,11 +30,14 @@ func recount(t *testing.T, dir string) (broken, faults map[string]int) {
 	var strikes []strike
 	var claims []*claim
 	byHost, lastWrite := map[string]*claim{}, map[int64]time.Duration{}
+	leaseEnds := map[string]time.Duration{} // by owner: on a busy machine, a claim may be old when it is recorded
 	isCut := false
 	for _, e := range h.Events {
 		switch {
+		case e.Kind == history.Record && e.Change.How == history.ChangeSet && e.Host != "":
+			leaseEnds[e.Owner] = max(leaseEnds[e.Owner], e.Change.Until)
 		case e.Kind == history.Return && e.Do == history.Acquire && e.Result == history.OK:
-			byHost[e.Host] = &claim{e.Op, e.T, e.T + e.Validity}
+			byHost[e.Host] = &claim{e.Op, e.T, min(e.T+e.Validity, cmp.Or(leaseEnds[e.Owner], e.T+e.Validity))}
 			claims = append(claims, byHost[e.Host])
 		case e.Kind == history.Call && e.Do == history.Release:
 			byHost[e.Host].until = min(byHost[e.Host].until, e.T)

@@ -72,21 +72,21 @@ func (c *counter) blamesClient(f checker.Finding) bool {
 	return f.LibraryFault() && !isSummary && !followsMistake && !hasOwnCode
 }
 
-// needsNoStall reports whether neither the machine nor a fault can explain a finding. No waiting gives two hosts one
-// owner value. It takes half a lease of waiting to make a lease seem too long, or a release seem without effect.
+// needsNoStall reports whether neither the machine nor a fault can explain a finding.
 func (c *counter) needsNoStall(f checker.Finding) bool {
 	busy := c.r.Tolerance.Busy
 	from, to := f.At-busy, f.At+busy
-	isCalm := c.stalled(from, to) < busy && !slices.ContainsFunc(c.faults, func(x *fault) bool {
+	hasFault := slices.ContainsFunc(c.faults, func(x *fault) bool {
 		return x.start() != nil && x.start().T <= to && c.r.TimeOf(x.until(c.r)) >= from
 	})
 	switch f.ID {
-	case checker.SharedOwner:
+	case checker.SharedOwner: // no waiting gives two hosts one owner value
 		return true
-	case checker.LongLease:
-		return isCalm
-	case checker.Orphan:
-		return isCalm && f.Lasted > busy && len(f.Grants) > 0 && hasReleased(c.r.ByGrant[f.Grants[0]])
+	case checker.LongLease: // a client may shorten it with its next command, which would have had to wait for a whole lease
+		return !hasFault && c.stalled(f.At, f.At+c.History.Header.TTL) < c.History.Header.TTL*9/10
+	case checker.Orphan: // a client may release in the background
+		isReleased := len(f.Grants) > 0 && hasReleased(c.r.ByGrant[f.Grants[0]])
+		return !hasFault && isReleased && f.Lasted > busy && c.stalled(from, to) < busy
 	}
 	return false
 }
