@@ -77,7 +77,7 @@ newNames() {
 # unlisted prints the differences between the new names and their list.
 unlisted() {
 	local list=scripts/new-names.txt
-	newNames | sort >"$work/names" || return
+	newNames | sort -u >"$work/names" || return
 	sed 's/ *#.*//; /^$/d' "$list" | sort >"$work/listed"
 	comm -23 "$work/names" "$work/listed" | sed "s|\$| is new, and would be promised for ever: move it into internal/, or add it to $list|"
 	comm -13 "$work/names" "$work/listed" | sed "s|\$| is no new name: remove it from $list|"
