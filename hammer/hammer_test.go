@@ -167,7 +167,8 @@ func TestTheTableTellsTheLocksApart(t *testing.T) {
 		strings.Join([]string{"it restarted empty", always, always, never, "the same, with a minority cut off n/a", always, always}, " "),
 		strings.Join([]string{"its clock jumped", always, always, never, "it died", never, never + "*", never}, " "),
 		strings.Join([]string{"the network split", never, always, never}, " "),
-		"the lease ends before the failover", "Redlock (5) broke less often after an empty restart or a clock jump.",
+		"the lease ends before the failover",
+		testtier.Size(t, "Redlock (5) was not shown to be safer.", "Redlock (5) broke less often after an empty restart or a clock jump."),
 		"With a minority cut off, an empty restart did break it.", "It broke more often after a network split.",
 		"What no lock prevented: two holders after a pause or a delayed write.", "Five servers fail more often than one.")
 	if locks := c.result.Locks(); locks[0].OutageAt(plan.Crash) < 2*time.Second || locks[1].OutageAt(plan.Crash) >= locks[0].OutageAt(plan.Crash) {

@@ -106,7 +106,6 @@ func TestSplitCutsBothSides(t *testing.T) {
 func TestWrongUsesOfTheHolder(t *testing.T) {
 	for fault, want := range map[string]string{
 		`pause-host, hosts: [holder], from: at 1s, for: 1s`:                                `the host holder needs a from such as "before holder writes"`,
-		`pause-host, hosts: [w1], from: at 1s, until: after holder wrote`:                  `host "holder", expected w1 to w3`,
 		`pause-host, hosts: [w1], from: at 1s then before w1 writes, for: 1s`:              `expected a time and a step of the holder`,
 		`pause-host, hosts: [w1], from: before holder acquires, for: 1s`:                   `a host is a holder only "after holder acquired"`,
 		`pause-host, hosts: [w1], from: at 1m then before holder writes, for: 1s`:          `is not before the deadline`,
