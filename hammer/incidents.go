@@ -57,7 +57,7 @@ func incidentsOf(counts *tally.Counts) (all []results.Incident) {
 	}
 	kinds := plan.Kinds()
 	slices.Reverse(kinds)
-	for _, k := range append(kinds, tally.Overrun, tally.Stall) {
+	for _, k := range append(kinds, tally.FalseClaim, tally.Overrun, tally.Stall) {
 		if x := counts.Example(k.Name); x != nil {
 			all = append(all, results.Incident{Kind: k.Name, Story: x.Story, From: x.At, To: x.Until})
 		}

@@ -203,8 +203,8 @@ func offerFailure(out io.Writer, dir string, r *results.Result) {
 	run := filepath.Join(dir, check.Run)
 	if check.Incident != "" {
 		fmt.Fprintf(out, "a failure as one file: %s report %s --incident %s -o %[3]s%s\n", program.Name(), program.Quote(run), check.Incident, failure.Extension)
-		fmt.Fprintf(out, "to find the wrong command, give that lock to: %s explore --lock\n", program.Name())
-		fmt.Fprintf(out, "until it is mended, --accept FILE with the line %s lets each lock pass with it\n", check.Incident)
+		fmt.Fprintf(out, "%s explore finds the wrong command of that lock\n", program.Name())
+		fmt.Fprintf(out, "--accept FILE with the line %s lets the call pass, and hides each bug of that name\n", check.Incident)
 	} else if saved, err := results.OpenRun(run); err == nil {
 		failure.Offer(out, []*results.Assessment{saved.Assessment})
 	}

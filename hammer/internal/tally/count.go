@@ -28,6 +28,8 @@ type counter struct {
 	r      *facts.Run
 	lock   *facts.Lock
 	faults []*fault
+	// hasFalseClaims is set if the checker has caught the client at a claim that the servers do not back.
+	hasFalseClaims bool
 }
 
 // Count counts one run. A run that the machine disturbed counts like any other: its stalls are further pauses, and
@@ -38,6 +40,9 @@ func Count(run Run) (*Counts, error) {
 		return nil, err
 	}
 	c := &counter{Run: run, r: r, lock: &facts.Lock{Resource: &facts.Resource{Rules: &r.Rules}}, faults: faultsOf(r)}
+	c.hasFalseClaims = slices.ContainsFunc(run.Verdict.Findings, func(f checker.Finding) bool {
+		return f.LibraryFault() && (f.ID == checker.NoGrant || f.ID == checker.FalseLease)
+	})
 	if len(r.Locks) > 0 {
 		c.lock = r.Locks[0]
 	}
@@ -102,7 +107,7 @@ func (c *counter) countFindings(n *Counts) {
 			n.Wrong = cmp.Or(n.Wrong, c.problem(f.Words))
 		case f.ID == checker.RefusedHolder:
 			n.Rightful += f.Number()
-		case f.ID == checker.TokenRegression:
+		case f.ID == checker.TokenRegression && f.Blame == checker.BlameService:
 			n.FallenTokens += f.Number()
 		}
 	}

@@ -3,6 +3,7 @@ package tally
 import (
 	"cmp"
 	"slices"
+	"time"
 
 	"lockchaos/checker/facts"
 	"lockchaos/hammer/internal/plan"
@@ -49,6 +50,11 @@ func (f *fault) until(r *facts.Run) (last int64) {
 // acted reports whether the fault was active at some time in [from, to].
 func (f *fault) acted(r *facts.Run, from, to int64) bool {
 	return f.start() != nil && facts.Pos(f.start()) <= to && f.until(r) >= from
+}
+
+// actedBetween is like acted for two times.
+func (c *counter) actedBetween(f *fault, from, to time.Duration) bool {
+	return f.start() != nil && f.start().T <= to && c.r.TimeOf(f.until(c.r)) >= from
 }
 
 // flaw returns the step that shows that the fault had no proven effect or did not end, or nil.

@@ -33,6 +33,10 @@ var (
 		Name: "none", Row: "both leases were valid", Noun: "overlap without a fault", Nouns: "overlaps without a fault",
 		About: "No server had failed, and the servers gave the lock to two workers.",
 	}
+	FalseClaim = &plan.Kind{
+		Name: "false-claim", Row: "a client claimed too much", Noun: "false claim", Nouns: "false claims",
+		About: "A client told its worker of a lease that no server had given.",
+	}
 	Overrun = &plan.Kind{
 		Name: "overrun", Row: "the work outlasted the lease", Noun: "overrun", Nouns: "overruns",
 		About: "A worker used the data after its lease had ended, and no fault had delayed it.",
@@ -44,7 +48,7 @@ var (
 )
 
 // Unplanned returns the kinds of incident without a fault, in the order of an answer.
-func Unplanned() []*plan.Kind { return []*plan.Kind{NoFault, Overrun, Stall} }
+func Unplanned() []*plan.Kind { return []*plan.Kind{NoFault, FalseClaim, Overrun, Stall} }
 
 // KindNamed returns a kind of incident. A later release may have saved a kind that this one lacks.
 func KindNamed(name string) *plan.Kind {
@@ -174,7 +178,10 @@ func (c *counter) causeOf(p pair, hold facts.Interval) cause {
 		}
 	}
 	if _, _, bothValid := facts.Overlap(p.first.Promise, p.rival.Promise); !bothValid {
-		return c.lateByItself(p.first, hold)
+		if c.claimsFalsely(p.rival, p.rival.Got()) {
+			return cause{kind: FalseClaim, holder: p.rival}
+		}
+		return c.lateByItself(p.first, hold, p.rival.Got())
 	}
 	f := c.activeFault(p.first.Called(), p.rival.Returned())
 	hasTwoMasters := c.hasTwoMasters(p)
@@ -191,8 +198,21 @@ func (c *counter) causeOf(p pair, hold facts.Interval) cause {
 	return cause{kind: f.kind, fault: f}
 }
 
-// lateByItself returns the cause for a holder that worked after its lease, although no fault had delayed it.
-func (c *counter) lateByItself(g *facts.Grant, hold facts.Interval) cause {
+// claimsFalsely reports whether a client that the checker has caught at false claims told of a lease that g lacked at
+// some time.
+func (c *counter) claimsFalsely(g *facts.Grant, at time.Duration) bool {
+	if !c.hasFalseClaims {
+		return false
+	}
+	n := len(g.Promise)
+	return n == 0 || g.Promise[n-1].EndT <= at && at < g.Got()+g.Ret().Validity
+}
+
+// lateByItself returns the cause for a holder that worked without a lease at some time, although no fault had delayed it.
+func (c *counter) lateByItself(g *facts.Grant, hold facts.Interval, at time.Duration) cause {
+	if c.claimsFalsely(g, at) {
+		return cause{kind: FalseClaim, holder: g}
+	}
 	if c.stalled(g.Call().T, hold.EndT) > c.r.Tolerance.Delay {
 		return cause{kind: Stall, holder: g}
 	}
@@ -237,7 +257,7 @@ func (c *counter) addWrongWrites(all []*clash, byGrant map[*facts.Grant]*part, h
 		writer := byGrant[e.Grant]
 		if writer == nil {
 			hold, alone := holds[e.Grant.Index], pair{first: e.Grant}
-			writer = &part{&clash{cause: c.lateByItself(e.Grant, hold), pair: alone, from: hold.StartT, to: hold.EndT}, alone}
+			writer = &part{&clash{cause: c.lateByItself(e.Grant, hold, hold.EndT), pair: alone, from: hold.StartT, to: hold.EndT}, alone}
 			byGrant[e.Grant], all = writer, append(all, writer.in)
 		}
 		x := writer.in

@@ -76,9 +76,7 @@ func (c *counter) blamesClient(f checker.Finding) bool {
 func (c *counter) needsNoStall(f checker.Finding) bool {
 	busy := c.r.Tolerance.Busy
 	from, to := f.At-busy, f.At+busy
-	hasFault := slices.ContainsFunc(c.faults, func(x *fault) bool {
-		return x.start() != nil && x.start().T <= to && c.r.TimeOf(x.until(c.r)) >= from
-	})
+	hasFault := slices.ContainsFunc(c.faults, func(x *fault) bool { return c.actedBetween(x, from, to) })
 	switch f.ID {
 	case checker.SharedOwner: // no waiting gives two hosts one owner value
 		return true
@@ -97,7 +95,11 @@ func hasReleased(g *facts.Grant) bool {
 }
 
 func (c *counter) mistakeOf(f checker.Finding) Mistake {
-	return Mistake{Name: nameOf(f), Words: f.Words, Run: c.Dir, From: f.At, To: f.At + f.Lasted}
+	words := f.Words
+	if i := slices.IndexFunc(c.faults, func(x *fault) bool { return c.actedBetween(x, f.At, f.At) }); i >= 0 {
+		words += ". The active fault: " + c.faults[i].kind.Noun
+	}
+	return Mistake{Name: nameOf(f), Words: words, Run: c.Dir, From: f.At, To: f.At + f.Lasted}
 }
 
 // addTwoLeases adds two valid leases without a fault as a mistake, unless one of the client explains them. The checker

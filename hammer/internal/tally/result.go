@@ -119,7 +119,7 @@ type Counts struct {
 	// Refused counts the reads and writes that the guard refused, and Rightful those of a worker that had the lock.
 	Refused  int `json:"refused"`
 	Rightful int `json:"rightful,omitempty"`
-	// FallenTokens counts the grants whose token was not above an earlier one.
+	// FallenTokens counts the grants whose token was not above an earlier one, because a server had lost it.
 	FallenTokens int `json:"fallen_tokens,omitempty"`
 	// Outage is the longest one. Outages has the longest one for each kind of fault.
 	Outage  Outage                   `json:"outage"`

@@ -52,6 +52,8 @@ func (c *counter) twoHolders(x *clash) string {
 		return c.struckServer(x.fault) + ", and " + both
 	case x.kind == NoFault:
 		return "No server had failed, and " + both
+	case x.kind == FalseClaim:
+		return fmt.Sprintf("%s and %s worked at once, and the client of %s claimed a lease that no server had given", first, rival, x.holder.Host)
 	case x.kind == Overrun:
 		return late
 	case hasTwoMasters:
