@@ -50,7 +50,7 @@ func (c *counter) countMistakes(n *Counts) {
 	excused := map[string]int{}
 	for _, f := range c.Verdict.Findings {
 		switch m := c.mistakeOf(f); {
-		case !c.blamesClient(f):
+		case !c.blamesClient(f), c.isEndedSession(f):
 		case !f.Excused || c.needsNoStall(f):
 			n.addMistake(m)
 		case f.ID != checker.DoubleGrant: // the table has a line for those of a stall
@@ -70,6 +70,17 @@ func (c *counter) blamesClient(f checker.Finding) bool {
 	hasOwnCode := f.ID == checker.Wedge || len(c.lock.Grants) == 0
 	f.Excused = false
 	return f.LibraryFault() && !isSummary && !followsMistake && !hasOwnCode
+}
+
+// isEndedSession reports whether a client only relied on a session that its servers ended around a fault. A session
+// has no deadline that a client could watch, so each client learns that late.
+func (c *counter) isEndedSession(f checker.Finding) bool {
+	if f.ID != checker.FalseLease {
+		return false
+	}
+	g := c.r.ByGrant[f.Grants[0]]
+	from := g.Call().T - c.History.Header.TTL // an earlier fault may have kept the renewals away
+	return g.Session() && slices.ContainsFunc(c.faults, func(x *fault) bool { return c.actedBetween(x, from, f.At) })
 }
 
 // needsNoStall reports whether neither the machine nor a fault can explain a finding.

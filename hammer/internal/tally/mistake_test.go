@@ -54,3 +54,25 @@ func TestAStallExcusesOnlyWhatHappenedNearIt(t *testing.T) {
 		}
 	}
 }
+
+func TestASessionThatAFaultEndsIsNoMistake(t *testing.T) {
+	const fault = "11 fault f1 pause-node start n1\n12 fault f1 pause-node proved n1\n200 fault f1 pause-node heal n1\n201 fault f1 pause-node healed n1\n"
+	for _, c := range []struct {
+		lease, fault string
+		mistakes     int
+	}{{"session=1", fault, 0}, {"session=1", "", 1}, {"until=50", fault, 1}} {
+		h := notation.Parse(t, "== late\ndiscipline=checks-lease\n10.5 record n1 set w1 owner=a "+c.lease+"\n50 record n1 expire owner=a\nwarmup\n"+
+			c.fault+"10-11 w1 acquire ok owner=a\n250-251 w1 check ok\n252-253 w1 release lost")[0].H
+		v, err := checker.Judge(h)
+		if err != nil {
+			t.Fatal(err)
+		}
+		counts, err := Count(Run{History: h, Verdict: v})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if len(counts.Mistakes) != c.mistakes {
+			t.Errorf("%s, with a fault %t: %v", c.lease, c.fault != "", counts.Mistakes)
+		}
+	}
+}
