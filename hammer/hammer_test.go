@@ -164,13 +164,16 @@ func TestTheTableTellsTheLocksApart(t *testing.T) {
 	always, never := fmt.Sprintf("%d of %[1]d", n), fmt.Sprint("0 of ", n)
 	expect(t, c, results.ExitExpected,
 		strings.Join([]string{"it was paused", always, always, always, "its write was delayed", always, always, always}, " "),
-		strings.Join([]string{"it restarted empty", always, always, never, "the same, with a minority cut off n/a", always, always}, " "),
+		strings.Join([]string{"it restarted empty", always, always, never, "the same, with a minority cut off n/a", always}, " "),
 		strings.Join([]string{"its clock jumped", always, always, never, "it died", never, never + "*", never}, " "),
 		strings.Join([]string{"the network split", never, always, never}, " "),
 		"the lease ends before the failover",
 		testtier.Size(t, "Redlock (5) was not shown to be safer.", "Redlock (5) broke less often after an empty restart or a clock jump."),
 		"With a minority cut off, an empty restart did break it.", "It broke more often after a network split.",
 		"What no lock prevented: two holders after a pause or a delayed write.", "Five servers fail more often than one.")
+	if cut := c.result.Locks()[2].Rate(plan.MinorityRestart); cut.Of != n || 2*cut.N < n { // a rival must also win the free servers
+		t.Errorf("Redlock's weak point broke it %d of %d times", cut.N, cut.Of)
+	}
 	if locks := c.result.Locks(); locks[0].OutageAt(plan.Crash) < 2*time.Second || locks[1].OutageAt(plan.Crash) >= locks[0].OutageAt(plan.Crash) {
 		t.Errorf("a crash must stop one Redis for longer than Sentinel: %s, %s", locks[0].OutageAt(plan.Crash), locks[1].OutageAt(plan.Crash))
 	}
