@@ -43,7 +43,7 @@ func (t table) serverKinds() []*plan.Kind {
 	return slices.DeleteFunc(t.r.Kinds(), func(k *plan.Kind) bool { return k.OfHolder })
 }
 
-// bought says for each larger lock how it differs from the smallest.
+// bought compares the lock that has the fewest servers with each lock that has more.
 func (t table) bought() []string {
 	base, larger := t.smallest()
 	if len(larger) == 0 || len(t.serverKinds()) == 0 {

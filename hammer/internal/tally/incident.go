@@ -269,8 +269,8 @@ func (c *counter) addWrongWrites(all []*clash, byGrant map[*facts.Grant]*part, h
 	return all
 }
 
-// harm returns how many updates a write has lost, plus the rules that it has broken. It is below 0 if a late write
-// has raised the value again.
+// harm returns the number of updates that a write has undone, plus 1 if it has broken a rule of the workload. A late
+// write that raises the value again gives a negative number.
 func (c *counter) harm(e *facts.Entry) (n int64) {
 	x, rules := c.lock.Resource, c.r.Rules
 	if !x.Expires {

@@ -41,7 +41,7 @@ func (r *Result) Accepts(m Mistake) bool {
 	})
 }
 
-// recurs is the number of findings of one name in a run that a busy machine no longer excuses in silence.
+// If a run has this many excused findings of one name, the answer reports them as a doubt.
 const recurs = 3
 
 // countMistakes finds the mistakes of a run. On a busy machine, the checker excuses most findings, whenever they
@@ -49,8 +49,10 @@ const recurs = 3
 func (c *counter) countMistakes(n *Counts) {
 	excused := map[string]int{}
 	for _, f := range c.Verdict.Findings {
+		if !c.blamesClient(f) || c.isEndedSession(f) {
+			continue
+		}
 		switch m := c.mistakeOf(f); {
-		case !c.blamesClient(f), c.isEndedSession(f):
 		case !f.Excused || c.needsNoStall(f):
 			n.addMistake(m)
 		case f.ID != checker.DoubleGrant: // the table has a line for those of a stall

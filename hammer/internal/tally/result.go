@@ -212,7 +212,7 @@ func (r *Result) UnmarshalJSON(text []byte) error {
 	return nil
 }
 
-// fillIn derives the counts that a file without Method lacks.
+// fillIn computes the counts that the release 35e96a05 did not save.
 func (c *Counts) fillIn() {
 	c.Worked = c.Plot.Length
 	c.WrongWrites = c.Damage
