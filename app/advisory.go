@@ -3,12 +3,12 @@ package app
 import (
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
 
 	"lockchaos/app/postgres"
+	"lockchaos/internal/lazy"
 )
 
 // Advisory is the use of one function that takes advisory locks of PostgreSQL.
@@ -28,10 +28,10 @@ func (a Advisory) String() string {
 }
 
 var (
-	advisoryCall   = regexp.MustCompile(`(?i)\bpg_(try_)?advisory_(xact_)?lock(_shared)?\b`)
-	advisoryUnlock = regexp.MustCompile(`(?i)\bpg_advisory_unlock`)
+	advisoryCall   = lazy.Compile(`(?i)\bpg_(try_)?advisory_(xact_)?lock(_shared)?\b`)
+	advisoryUnlock = lazy.Compile(`(?i)\bpg_advisory_unlock`)
 	// migrationTable only decides whether an advisory lock is worth a line in a report.
-	migrationTable = regexp.MustCompile(`(?i)flyway_schema_history|migrations\b|alembic_version|databasechangelog|goose_db_version`)
+	migrationTable = lazy.Compile(`(?i)flyway_schema_history|migrations\b|alembic_version|databasechangelog|goose_db_version`)
 )
 
 // heldAdvisory is an advisory lock that a connection has asked for.

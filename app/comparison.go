@@ -3,7 +3,6 @@ package app
 import (
 	_ "embed"
 	"fmt"
-	"html/template"
 	"io"
 	"slices"
 	"strconv"
@@ -139,10 +138,8 @@ func (c *Comparison) reasons() string { return strings.Join(c.Open, " ") }
 //go:embed comparison.tmpl
 var comparisonText string
 
-var comparisonTemplate = template.Must(template.New("page").Funcs(pageFuncs).Parse(comparisonText))
-
 // Save writes the result into a directory: a page, and the same data as JSON.
-func (c *Comparison) Save(dir string) error { return savePage(dir, comparisonTemplate, c) }
+func (c *Comparison) Save(dir string) error { return savePage(dir, parsePage(comparisonText), c) }
 
 // SaveRounds writes all that was judged into a directory. The file holds the data of the application.
 func (c *Comparison) SaveRounds(dir string) error { return results.Save(dir, roundsFile, c.rounds) }

@@ -5,9 +5,10 @@ import (
 	"net"
 	"net/url"
 	"os"
-	"regexp"
 	"slices"
 	"strings"
+
+	"lockchaos/internal/lazy"
 )
 
 // environment returns the environment of the command. Variables such as REDIS_URL contain the
@@ -50,7 +51,7 @@ func (lab *Lab) environment(more []string) []string {
 func escape(text string) string { return strings.ReplaceAll(url.QueryEscape(text), "+", "%20") }
 
 // springDetour matches the variables with which Spring Boot would reach a server without our proxy.
-var springDetour = regexp.MustCompile(`(?i)^SPRING_(\w+=(jdbc|r2dbc):(\w+:)*postgres|(DATA_)?REDIS_(\w+_NODES|REDISSON_))`)
+var springDetour = lazy.Compile(`(?i)^SPRING_(\w+=(jdbc|r2dbc):(\w+:)*postgres|(DATA_)?REDIS_(\w+_NODES|REDISSON_))`)
 
 // environment returns env with the variables that lead a client to the proxy.
 func (f *redisFront) environment(env []string) []string {

@@ -3,28 +3,29 @@ package app
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
+
+	"lockchaos/internal/lazy"
 )
 
 // reasons match the lines in which test programs print why a test failed. The most specific
 // patterns come first.
-var reasons = []*regexp.Regexp{
-	regexp.MustCompile(`(?m)^\s*--- FAIL: (\S+).*\n(?:\s*\S+\.go:\d+: .*\n)*\s*\S+\.go:\d+: (.+)`), // go test, which prints logs first
-	regexp.MustCompile(`(?m)^FAILED \S+::(\S+) - (?:AssertionError: )?(.+)`),                       // pytest
-	regexp.MustCompile(`(?m)^()AssertionError: (.+)`),                                              // unittest
-	regexp.MustCompile(`(?m)^\[ERROR\]\s+([\w.]+):\d+ (.+)`),                                       // Maven
-	regexp.MustCompile(`(?m)^\s*● (.+)\n(?:\s*\n)*\s*(.+)`),                                        // Jest
-	regexp.MustCompile(`(?m)^\d+\) (\S+)\n(.+)`),                                                   // PHPUnit
-	regexp.MustCompile(`(?m)^(?:Caused by: |Exception in thread ".*" )?([\w.]+Exception): (.+)`),   // Java
-	regexp.MustCompile(`(?m)^()(?:FAIL|Error|ERROR|[\w.]*(?:Error|Exception)): (.+)`),              // many others
+var reasons = []*lazy.Regexp{
+	lazy.Compile(`(?m)^\s*--- FAIL: (\S+).*\n(?:\s*\S+\.go:\d+: .*\n)*\s*\S+\.go:\d+: (.+)`), // go test, which prints logs first
+	lazy.Compile(`(?m)^FAILED \S+::(\S+) - (?:AssertionError: )?(.+)`),                       // pytest
+	lazy.Compile(`(?m)^()AssertionError: (.+)`),                                              // unittest
+	lazy.Compile(`(?m)^\[ERROR\]\s+([\w.]+):\d+ (.+)`),                                       // Maven
+	lazy.Compile(`(?m)^\s*● (.+)\n(?:\s*\n)*\s*(.+)`),                                        // Jest
+	lazy.Compile(`(?m)^\d+\) (\S+)\n(.+)`),                                                   // PHPUnit
+	lazy.Compile(`(?m)^(?:Caused by: |Exception in thread ".*" )?([\w.]+Exception): (.+)`),   // Java
+	lazy.Compile(`(?m)^()(?:FAIL|Error|ERROR|[\w.]*(?:Error|Exception)): (.+)`),              // many others
 }
 
 // noise matches lines that say only that the command failed, but not why. Failure skips them at the
 // end of the output.
-var noise = regexp.MustCompile(`^(exit status \d+|FAIL\b.*|make(\[\d+\])?: .*|\s*)$`)
+var noise = lazy.Compile(`^(exit status \d+|FAIL\b.*|make(\[\d+\])?: .*|\s*)$`)
 
 // Failure returns why the test failed, from the output of the command.
 func (r *Result) Failure() string {

@@ -3,12 +3,12 @@ package app
 import (
 	"context"
 	"maps"
-	"regexp"
 	"slices"
 
 	"github.com/jackc/pgx/v5"
 
 	"lockchaos/app/internal/state"
+	"lockchaos/internal/lazy"
 )
 
 // writers has the stored functions that may change data, each with the tables that it uses. Names
@@ -28,8 +28,8 @@ WHERE p.prokind = 'f' AND p.provolatile = 'v' AND p.prorettype <> 'trigger'::reg
 type function struct{ Name, Definition string }
 
 var (
-	writeKeyword = regexp.MustCompile(`(?i)\b(INSERT|UPDATE|DELETE|MERGE|TRUNCATE|CALL|EXECUTE)\b`)
-	calledName   = regexp.MustCompile(`(\w+)"? ?\(`)
+	writeKeyword = lazy.Compile(`(?i)\b(INSERT|UPDATE|DELETE|MERGE|TRUNCATE|CALL|EXECUTE)\b`)
+	calledName   = lazy.Compile(`(\w+)"? ?\(`)
 )
 
 // add adds each function that writes, or calls a function that writes.

@@ -4,13 +4,13 @@ import (
 	"cmp"
 	"fmt"
 	"html/template"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
 
 	"lockchaos/app/internal/verdict"
 	"lockchaos/checker/timeline"
+	"lockchaos/internal/lazy"
 	"lockchaos/report/clean"
 )
 
@@ -107,8 +107,8 @@ func judge(s sighting) Answer {
 
 var (
 	// lostLock and refusal match the errors of libraries that have noticed a rival.
-	lostLock = regexp.MustCompile(`(?i)Lock\w*(Error|Exception)|IllegalMonitorState|no longer owned|lock (was |is )?(already |not )(expired|held|owned)|lost (the |its )?lock|lock (was )?lost`)
-	refusal  = regexp.MustCompile(`(?i)stale|optimistic|conflict|could not serialize|deadlock|duplicate key|unique constraint|expected to update|watched`)
+	lostLock = lazy.Compile(`(?i)Lock\w*(Error|Exception)|IllegalMonitorState|no longer owned|lock (was |is )?(already |not )(expired|held|owned)|lost (the |its )?lock|lock (was )?lost`)
+	refusal  = lazy.Compile(`(?i)stale|optimistic|conflict|could not serialize|deadlock|duplicate key|unique constraint|expected to update|watched`)
 )
 
 const useTwice = "Give one job or request to --twice, which needs no test."

@@ -6,7 +6,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
 	"runtime"
 	"slices"
 	"time"
@@ -14,6 +13,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"lockchaos/internal/concurrent"
+	"lockchaos/internal/lazy"
 	"lockchaos/internal/subprocess"
 )
 
@@ -82,7 +82,7 @@ func (r *round) wentAstray() bool {
 
 // unfit matches the parts of a dump that another private server must not get: the login of the first
 // server, and the database template0, which private servers lack.
-var unfit = regexp.MustCompile(`(?m)^(?:CREATE ROLE postgres;|ALTER ROLE postgres WITH .*|(CREATE DATABASE .*) TEMPLATE = template0)`)
+var unfit = lazy.Compile(`(?m)^(?:CREATE ROLE postgres;|ALTER ROLE postgres WITH .*|(CREATE DATABASE .*) TEMPLATE = template0)`)
 
 // copyTo gives the private servers of another lab the same starting state.
 func (s *snapshot) copyTo(ctx context.Context, lab *Lab) (*snapshot, error) {

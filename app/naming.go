@@ -3,11 +3,11 @@ package app
 import (
 	"cmp"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 
 	"lockchaos/cluster/witness"
+	"lockchaos/internal/lazy"
 )
 
 // Names has the user's word on keys. In a pattern, * stands for any text.
@@ -17,7 +17,7 @@ type Names struct {
 }
 
 // database matches the number of the database at the start of a lock's name or pattern.
-var database = regexp.MustCompile(`^db[0-9*]+:`)
+var database = lazy.Compile(`^db[0-9*]+:`)
 
 // firstMatch returns the first pattern for a key, or "". A pattern need not name the database or the
 // field.
@@ -168,9 +168,9 @@ func commonPattern(a, b string) string {
 }
 
 var (
-	longWord = regexp.MustCompile(`[A-Za-z0-9]{8,}`)
+	longWord = lazy.Compile(`[A-Za-z0-9]{8,}`)
 	// mixture matches a change between digits and letters, or from lower to upper case.
-	mixture = regexp.MustCompile(`[0-9][A-Za-z]|[A-Za-z][0-9]|[a-z][A-Z]`)
+	mixture = lazy.Compile(`[0-9][A-Za-z]|[A-Za-z][0-9]|[a-z][A-Z]`)
 )
 
 // withoutRandomWords is keyPattern, but also replaces words such as 3NxQ7bLk.

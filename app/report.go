@@ -240,7 +240,9 @@ func (a Answer) leavesDoubt() bool {
 //go:embed page.tmpl
 var pageText string
 
-var pageTemplate = template.Must(template.New("page").Funcs(pageFuncs).Parse(pageText))
+func parsePage(text string) *template.Template {
+	return template.Must(template.New("page").Funcs(pageFuncs).Parse(text))
+}
 
 var pageFuncs = template.FuncMap{
 	"css": func() template.CSS { return template.CSS(page.CSS()) }, "time": drawing.Time, "percent": percent, "program": program.Name,
@@ -279,7 +281,7 @@ func (r *Report) Save(dir string) error {
 			return err
 		}
 	}
-	return savePage(dir, pageTemplate, r)
+	return savePage(dir, parsePage(pageText), r)
 }
 
 // SaveRounds writes all that was judged into a directory. The file holds the data of the application.

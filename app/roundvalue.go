@@ -3,12 +3,12 @@ package app
 import (
 	"cmp"
 	"encoding/json"
-	"regexp"
 	"slices"
 	"strings"
 
 	"lockchaos/app/internal/state"
 	"lockchaos/app/internal/verdict"
+	"lockchaos/internal/lazy"
 	"lockchaos/internal/rediscmd"
 )
 
@@ -51,7 +51,7 @@ func (w *Write) value() verdict.Write {
 	return v
 }
 
-var successStatus = regexp.MustCompile(`\b20\d$`)
+var successStatus = lazy.Compile(`\b20\d$`)
 
 // value describes a copy. The standard error of a request does not count, because curl prints its
 // progress there.

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"net"
 	"net/netip"
-	"regexp"
 	"runtime"
 	"slices"
 	"strconv"
@@ -17,6 +16,7 @@ import (
 	"lockchaos/app/internal/sockets"
 	"lockchaos/app/internal/trap"
 	"lockchaos/cluster/local/process"
+	"lockchaos/internal/lazy"
 )
 
 // portMark stands for a free port in Twice.Serve and in the command. Each copy then gets its own server.
@@ -25,7 +25,7 @@ const portMark = "{port}"
 // startLimit is the time in which the server of the application must listen.
 const startLimit = 2 * time.Minute
 
-var localPort = regexp.MustCompile(`(?:localhost|127\.\d+\.\d+\.\d+|\[::1\]):\d+`)
+var localPort = lazy.Compile(`(?:localhost|127\.\d+\.\d+\.\d+|\[::1\]):\d+`)
 
 // serve starts the server of the application, and waits until it listens. It returns the command that
 // sends the request to this server.

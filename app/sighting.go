@@ -1,13 +1,13 @@
 package app
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 	"time"
 
 	"lockchaos/app/internal/state"
 	"lockchaos/app/internal/verdict"
+	"lockchaos/internal/lazy"
 )
 
 // sighting is what one run of an experiment shows about one kind of lock. It is a plain value.
@@ -66,7 +66,7 @@ func (r *Result) see(kind *Kind) sighting {
 }
 
 // increment matches an UPDATE that sets one column to a column plus or minus a value.
-var increment = regexp.MustCompile(`(?i)^UPDATE [^=]+ SET ([\w."]+) ?= ?\(?([a-z"][\w."]*) ?[+-] ?[^\s,]+ WHERE `)
+var increment = lazy.Compile(`(?i)^UPDATE [^=]+ SET ([\w."]+) ?= ?\(?([a-z"][\w."]*) ?[+-] ?[^\s,]+ WHERE `)
 
 // onlyAdds reports whether the kind of a write cannot undo the write of a rival. Such a write may still
 // be damage, so this only words a hint.

@@ -2,7 +2,6 @@ package app
 
 import (
 	"context"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -10,6 +9,7 @@ import (
 	"lockchaos/app/internal/state"
 	"lockchaos/app/internal/verdict"
 	"lockchaos/app/postgres"
+	"lockchaos/internal/lazy"
 )
 
 // sqlConn is one connection of the application to PostgreSQL. The observer's mu guards its transaction
@@ -72,12 +72,12 @@ func (s *sqlConn) Send(ctx context.Context, st postgres.Statement) func(postgres
 
 var (
 	// call matches a SELECT that only calls a function, which may write.
-	call = regexp.MustCompile(`(?i)^SELECT (?:\* FROM )?([\w."]+) ?\([^()]*\)(?: AS \S+)?$`)
+	call = lazy.Compile(`(?i)^SELECT (?:\* FROM )?([\w."]+) ?\([^()]*\)(?: AS \S+)?$`)
 	// builtIn matches the functions with which libraries prepare a connection.
-	builtIn = regexp.MustCompile(`(?i)^(pg_.+|exists|version|current_(setting|schema|schemas|database)|set_config|now)$`)
-	catalog = regexp.MustCompile(`(?i)\bFROM (pg_|information_schema\.)`)
+	builtIn = lazy.Compile(`(?i)^(pg_.+|exists|version|current_(setting|schema|schemas|database)|set_config|now)$`)
+	catalog = lazy.Compile(`(?i)\bFROM (pg_|information_schema\.)`)
 	// tableList matches the tables after a keyword, each with its alias.
-	tableList = regexp.MustCompile(`(?i)\b(?:(?:JOIN|INTO|UPDATE|TRUNCATE(?: TABLE)?|COPY)(?: ONLY)? ([\w."]+)|FROM(?: ONLY)? ((?:[\w."]+(?: (?:AS )?\w+)?, )*[\w."]+))`)
+	tableList = lazy.Compile(`(?i)\b(?:(?:JOIN|INTO|UPDATE|TRUNCATE(?: TABLE)?|COPY)(?: ONLY)? ([\w."]+)|FROM(?: ONLY)? ((?:[\w."]+(?: (?:AS )?\w+)?, )*[\w."]+))`)
 )
 
 // stepOf returns the step for a statement whose text shows no write.
@@ -163,11 +163,11 @@ func (s *sqlConn) followSavepoints(text string, sent time.Time) {
 }
 
 // uncounted matches the writes for which the server reports no number of rows.
-var uncounted = regexp.MustCompile(`(?i)^(CALL|DO|TRUNCATE)\b`)
+var uncounted = lazy.Compile(`(?i)^(CALL|DO|TRUNCATE)\b`)
 
 var (
-	innerSQL = regexp.MustCompile(`"[^"]*"|\([^()"]*\)`)
-	mainVerb = regexp.MustCompile(`(?i)\b(SELECT|CALL|DO|EXECUTE|INSERT|UPDATE|DELETE|MERGE|TRUNCATE|COPY)\b`)
+	innerSQL = lazy.Compile(`"[^"]*"|\([^()"]*\)`)
+	mainVerb = lazy.Compile(`(?i)\b(SELECT|CALL|DO|EXECUTE|INSERT|UPDATE|DELETE|MERGE|TRUNCATE|COPY)\b`)
 )
 
 // mayHideRefusal reports whether a write looks accepted even if it changed nothing. PostgreSQL counts

@@ -7,13 +7,13 @@ import (
 	"fmt"
 	"net"
 	"net/url"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
 	"lockchaos/app/internal/relay"
 	"lockchaos/app/internal/verdict"
+	"lockchaos/internal/lazy"
 )
 
 // service is a TCP service other than Redis and PostgreSQL, behind a relay.
@@ -24,7 +24,7 @@ type service struct {
 }
 
 var (
-	variableName = regexp.MustCompile(`^[A-Za-z_][A-Za-z0-9_]*$`)
+	variableName = lazy.Compile(`^[A-Za-z_][A-Za-z0-9_]*$`)
 	usualPorts   = map[string]string{"http": "80", "https": "443", "mysql": "3306", "mariadb": "3306"}
 )
 
@@ -87,12 +87,12 @@ func (s service) environment() []string {
 
 // readable matches the start of an SQL statement, up to its first string. Other bytes of a message
 // are not shown, because they may be a password.
-var readable = regexp.MustCompile(`(?is)^.{0,8}?((?:(?:SELECT|INSERT|UPDATE|DELETE|REPLACE|CALL)\s|COMMIT)[ !#-&(-~]{0,100})`)
+var readable = lazy.Compile(`(?is)^.{0,8}?((?:(?:SELECT|INSERT|UPDATE|DELETE|REPLACE|CALL)\s|COMMIT)[ !#-&(-~]{0,100})`)
 
 // unreadable begins the text of all other messages.
 const unreadable = "a message to "
 
-var apiVersion = regexp.MustCompile(`^v\d\d?(\.\d+)?((alpha|beta)\d*)?$`)
+var apiVersion = lazy.Compile(`^v\d\d?(\.\d+)?((alpha|beta)\d*)?$`)
 
 // pathPattern replaces the numbers and ids in the path of a request, but keeps the version of the API.
 func pathPattern(path string) string {

@@ -292,7 +292,7 @@ func TestComparisonPageShowsText(t *testing.T) {
 		{At: hostile, Outputs: []string{hostile}, Differences: []Difference{{What: hostile, Serial: hostile, Overlapped: hostile}}},
 	}}
 	var page strings.Builder
-	if err := comparisonTemplate.Execute(&page, &c); err != nil || strings.Contains(page.String(), "<script") || !strings.Contains(page.String(), "&lt;script") {
+	if err := parsePage(comparisonText).Execute(&page, &c); err != nil || strings.Contains(page.String(), "<script") || !strings.Contains(page.String(), "&lt;script") {
 		t.Errorf("%v: %s", err, page.String())
 	}
 }

@@ -4,12 +4,12 @@ import (
 	"net/netip"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 
 	"lockchaos/app/internal/trap"
 	"lockchaos/app/internal/verdict"
+	"lockchaos/internal/lazy"
 )
 
 // unproxied lists the effects of the first copy that pass no proxy. The observer's mu guards it.
@@ -82,7 +82,7 @@ func (r *round) noteConnection(to netip.AddrPort) {
 }
 
 // nameService matches the sockets on which the C library looks up users and hosts.
-var nameService = regexp.MustCompile(`^(/var)?/(run/(nscd|systemd/(userdb|resolve)|avahi-daemon)|lib/sss/pipes)/`)
+var nameService = lazy.Compile(`^(/var)?/(run/(nscd|systemd/(userdb|resolve)|avahi-daemon)|lib/sss/pipes)/`)
 
 // noteSocket records a Unix socket on which a server may listen.
 func (r *round) noteSocket(path string) {

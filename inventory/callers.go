@@ -10,6 +10,8 @@ import (
 	"slices"
 	"strings"
 	"sync"
+
+	"lockchaos/internal/lazy"
 )
 
 // maxLevels is the number of wrappers that may lie between a use and its library.
@@ -116,10 +118,10 @@ func (f *codeFile) findCallers(content string, s *survey) []*Lock {
 
 // Patterns for the code before and after the name in a declaration.
 var (
-	declaring = regexp.MustCompile(`\b(?:def|func|fun|function|class|interface|import|type|module)\s+(?:\([^)]*\)\s*|<[^>]*>\s*|\w+\.)?$`)
-	typed     = regexp.MustCompile(`(?:\w\??|[^-=\s]>|\])\s+$`)
-	operator  = regexp.MustCompile(`\b(?:return|await|new|else|yield|throw|in|of|using|assert)\s+$`)
-	bodyOpens = regexp.MustCompile(`^\s*[{:]`)
+	declaring = lazy.Compile(`\b(?:def|func|fun|function|class|interface|import|type|module)\s+(?:\([^)]*\)\s*|<[^>]*>\s*|\w+\.)?$`)
+	typed     = lazy.Compile(`(?:\w\??|[^-=\s]>|\])\s+$`)
+	operator  = lazy.Compile(`\b(?:return|await|new|else|yield|throw|in|of|using|assert)\s+$`)
+	bodyOpens = lazy.Compile(`^\s*[{:]`)
 )
 
 // declares reports whether the name at an offset is declared there, not used.
@@ -186,10 +188,10 @@ type caller struct {
 
 // Patterns for the code between the name of a wrapper and its arguments.
 var (
-	opensGoCall   = regexp.MustCompile(`^(?:\[[\w\[\]{}, .*]+\])?\(`)
-	opensRubyCall = regexp.MustCompile(`^(?:\.new)?[?!]?(?:\(| ["':@\w]|)`)
-	opensBlock    = regexp.MustCompile(`^(?: do\b| \{|\n)`)
-	decorates     = regexp.MustCompile(`^\s*@[\w.]*$`)
+	opensGoCall   = lazy.Compile(`^(?:\[[\w\[\]{}, .*]+\])?\(`)
+	opensRubyCall = lazy.Compile(`^(?:\.new)?[?!]?(?:\(| ["':@\w]|)`)
+	opensBlock    = lazy.Compile(`^(?: do\b| \{|\n)`)
+	decorates     = lazy.Compile(`^\s*@[\w.]*$`)
 )
 
 // opening returns the offset of the arguments of a use whose name is at [at, end), or the end of a use
@@ -246,7 +248,7 @@ func lineAfter(content string, at int) string {
 	return line
 }
 
-var lastReceiver = regexp.MustCompile(`(\w*)(?:\.(?:new|getInstance|instance|INSTANCE))?(?:\([^()]*\))?[!?&]*\s*(?:\.(?:<[\w<>, .?]+>)?|->|::)$`)
+var lastReceiver = lazy.Compile(`(\w*)(?:\.(?:new|getInstance|instance|INSTANCE))?(?:\([^()]*\))?[!?&]*\s*(?:\.(?:<[\w<>, .?]+>)?|->|::)$`)
 
 // receiverAt returns the last name before the method at an offset: "" for a plain call, "?" for a
 // receiver without a name.
@@ -262,15 +264,15 @@ func receiverAt(content string, at int) string {
 
 var (
 	// commonName matches names that locks within one process have, too.
-	commonName = regexp.MustCompile(`^(?:try|get|r|read|write|with|new|create|acquire|obtain)?(?:lock(?:ed|er|context|interruptibly)?|mutex|lease)(?:async)?$`)
+	commonName = lazy.Compile(`^(?:try|get|r|read|write|with|new|create|acquire|obtain)?(?:lock(?:ed|er|context|interruptibly)?|mutex|lease)(?:async)?$`)
 	// lockService matches names of objects that give locks by name.
-	lockService = regexp.MustCompile(`locker$|lock(?:ing)?(?:service|svc|manager|mgr|client|provider|factory|helper|utils?|template)$|(?:redis|redisson|dist|distributed)lock$`)
+	lockService = lazy.Compile(`locker$|lock(?:ing)?(?:service|svc|manager|mgr|client|provider|factory|helper|utils?|template)$|(?:redis|redisson|dist|distributed)lock$`)
 	// exclusiveName matches other names that few functions have.
-	exclusiveName = regexp.MustCompile(`exclusiv|singleton|serially|critical|onlyonce|oneatatime`)
+	exclusiveName = lazy.Compile(`exclusiv|singleton|serially|critical|onlyonce|oneatatime`)
 	// localTry matches the arguments of tryLock for a lock within one process, or on a file.
-	localTry = regexp.MustCompile(`^\s*(?:\d|[^,]*,\s*[\w.]*(?:[A-Z]{4}|[uU]nit)\s*\))`)
+	localTry = lazy.Compile(`^\s*(?:\d|[^,]*,\s*[\w.]*(?:[A-Z]{4}|[uU]nit)\s*\))`)
 	// onlyWork matches arguments that begin with a function, not with a key.
-	onlyWork   = regexp.MustCompile(`^(?:async\b|\(|function\b|\w+\))`)
+	onlyWork   = lazy.Compile(`^(?:async\b|\(|function\b|\w+\))`)
 	separators = strings.NewReplacer("_", "", "-", "", ".", "", "!", "", "?", "")
 )
 
@@ -380,7 +382,7 @@ func (c caller) imports(name, module string) bool {
 // localLocks matches the modules of locks within one machine.
 const localLocks = `(?:sync|threading|asyncio|multiprocessing|concurrent\.locks)`
 
-var commentLine = regexp.MustCompile(`^\s*(?:# |//|/?\* )`)
+var commentLine = lazy.Compile(`^\s*(?:# |//|/?\* )`)
 
 // hasType reports whether a receiver has the name of a type, or is declared with that type. A field
 // may have an underscore before the name of the parameter that sets it.

@@ -4,6 +4,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"lockchaos/internal/lazy"
 )
 
 // declaration describes a function as its callers see it. For a function inside another one, as in a
@@ -20,12 +22,12 @@ type declaration struct {
 }
 
 var (
-	classLine  = regexp.MustCompile(`\b(?:class|object|module|trait|interface)\s+(?:\w+::)*([A-Za-z_]\w*)(.*)`)
-	inherits   = regexp.MustCompile(`^\s+(?:extends|implements|:)\s`)
-	typeName   = regexp.MustCompile(`\b[A-Z]\w+`)
-	goMethod   = regexp.MustCompile(`(?m)^func\s*\(\s*(?:\w+\s+)?\*?(\w+)[^)]*\)\s*(\w+)`)
-	generics   = regexp.MustCompile(`<[^<>]*>`)
-	commonBase = regexp.MustCompile(`^(?:Lock|Object|Base|ABC|Runnable|(?:Auto)?Closeable|I(?:Async)?Disposable|Serializable|String)$`)
+	classLine  = lazy.Compile(`\b(?:class|object|module|trait|interface)\s+(?:\w+::)*([A-Za-z_]\w*)(.*)`)
+	inherits   = lazy.Compile(`^\s+(?:extends|implements|:)\s`)
+	typeName   = lazy.Compile(`\b[A-Z]\w+`)
+	goMethod   = lazy.Compile(`(?m)^func\s*\(\s*(?:\w+\s+)?\*?(\w+)[^)]*\)\s*(\w+)`)
+	generics   = lazy.Compile(`<[^<>]*>`)
+	commonBase = lazy.Compile(`^(?:Lock|Object|Base|ABC|Runnable|(?:Auto)?Closeable|I(?:Async)?Disposable|Serializable|String)$`)
 )
 
 // declare reads the declaration of a function.
@@ -98,8 +100,8 @@ type goInterface struct {
 }
 
 var (
-	interfaceBody   = regexp.MustCompile(`(?s)(\w+) interface ?\{([^\n}]+\}|\n.*?\n\t?\})`)
-	interfaceMethod = regexp.MustCompile(`(?m)^\s*(\w+)\(((?:[^()]|\([^()]*\))*)\)`)
+	interfaceBody   = lazy.Compile(`(?s)(\w+) interface ?\{([^\n}]+\}|\n.*?\n\t?\})`)
+	interfaceMethod = lazy.Compile(`(?m)^\s*(\w+)\(((?:[^()]|\([^()]*\))*)\)`)
 )
 
 // interfacesIn returns the interfaces that a file of Go declares.

@@ -3,13 +3,15 @@ package inventory
 import (
 	"regexp"
 	"strings"
+
+	"lockchaos/internal/lazy"
 )
 
 var (
 	// derivation matches the call that makes a context. The groups are the function and its first argument.
-	derivation = regexp.MustCompile(`^\s*([\w.]+)\(\s*([\w.]*)(\()?`)
+	derivation = lazy.Compile(`^\s*([\w.]+)\(\s*([\w.]*)(\()?`)
 	// detachingName matches the names of functions that free a context from its parent.
-	detachingName = regexp.MustCompile(`(?i)detach|(?:without|no|non|un|ignore)_?cancel|background|clean_?up|(?:release|unlock)(?:ctx|context)`)
+	detachingName = lazy.Compile(`(?i)detach|(?:without|no|non|un|ignore)_?cancel|background|clean_?up|(?:release|unlock)(?:ctx|context)`)
 )
 
 // detaches reports whether an expression makes a context that outlives the request. before is the code

@@ -5,14 +5,16 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"lockchaos/internal/lazy"
 )
 
 var (
-	identifier = regexp.MustCompile(`^(?:(?:self|this|cls|static|\$this)(?:\.|::|->))?(\$?[A-Za-z_]\w*)$`)
-	number     = regexp.MustCompile(`^(\d[\d_]*(?:\.\d+)?)[lLdf]?$`)
+	identifier = lazy.Compile(`^(?:(?:self|this|cls|static|\$this)(?:\.|::|->))?(\$?[A-Za-z_]\w*)$`)
+	number     = lazy.Compile(`^(\d[\d_]*(?:\.\d+)?)[lLdf]?$`)
 	// The groups of these patterns are an amount and a unit, in the order of their names.
-	unitThenAmount = regexp.MustCompile(`^(?:\w+\.)*(?:Duration\.of|TimeSpan\.From|timedelta\()([A-Za-z]+)\s*[(=]([^()]+)\)$`)
-	amountThenUnit = regexp.MustCompile(`^([\d_]+)\.([a-z]+)$`)
+	unitThenAmount = lazy.Compile(`^(?:\w+\.)*(?:Duration\.of|TimeSpan\.From|timedelta\()([A-Za-z]+)\s*[(=]([^()]+)\)$`)
+	amountThenUnit = lazy.Compile(`^([\d_]+)\.([a-z]+)$`)
 	units          = map[string]time.Duration{
 		"milli": time.Millisecond, "millisecond": time.Millisecond, "second": time.Second, "minute": time.Minute, "hour": time.Hour, "day": 24 * time.Hour,
 	}

@@ -4,17 +4,17 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 
 	"lockchaos/internal/input"
+	"lockchaos/internal/lazy"
 	"lockchaos/internal/nearest"
 	"lockchaos/scenario/located"
 )
 
 // afterEntry matches a line that adds nothing to an entry.
-var afterEntry = regexp.MustCompile(`^(?:\s*(?:#.*)?|(?:---|\.\.\.)\s*)$`)
+var afterEntry = lazy.Compile(`^(?:\s*(?:#.*)?|(?:---|\.\.\.)\s*)$`)
 
 // parse reads the values of an entry from its text.
 func (e *entry) parse(file string) error {

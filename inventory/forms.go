@@ -1,9 +1,10 @@
 package inventory
 
 import (
-	"regexp"
 	"slices"
 	"strings"
+
+	"lockchaos/internal/lazy"
 )
 
 // formRule recognises a form of a library of the catalogue, because a known bug may need that form.
@@ -13,7 +14,7 @@ type formRule struct {
 }
 
 func inUsage(pattern string) func(*Lock, string) bool {
-	code := regexp.MustCompile(pattern)
+	code := lazy.Compile(pattern)
 	return func(_ *Lock, usage string) bool { return code.MatchString(usage) }
 }
 

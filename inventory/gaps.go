@@ -3,9 +3,10 @@ package inventory
 import (
 	"fmt"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
+
+	"lockchaos/internal/lazy"
 )
 
 // callersMissing is the hint for a lock whose callers the search could not follow.
@@ -14,11 +15,11 @@ var callersMissing = &Kind{"callers-missing", "callers may be missing", "Other c
 
 var (
 	// keyParameter matches the name of a parameter that is a whole key, not a part of one.
-	keyParameter = regexp.MustCompile(`(?i)^\$?(?:\w*(?:lock|mutex|cache)_?(?:key|name|id)s?|keys?|resources?)$`)
+	keyParameter = lazy.Compile(`(?i)^\$?(?:\w*(?:lock|mutex|cache)_?(?:key|name|id)s?|keys?|resources?)$`)
 	// interception matches the parameters of code that a framework runs around other code.
-	interception = regexp.MustCompile(`\b(?:\w*JoinPoint|\w*Invocation(?:Context)?|CallHandler|FilterChain|HandlerMethod)\b`)
-	takesObject  = regexp.MustCompile(`(?:\.|->)(?i:(?:try)?lock|acquire)\w*\(`)
-	givesBack    = regexp.MustCompile(`(?i)unlock|release|(?:\.|->)(?:del|delete|unlink|close|dispose)\w*[( ]`)
+	interception = lazy.Compile(`\b(?:\w*JoinPoint|\w*Invocation(?:Context)?|CallHandler|FilterChain|HandlerMethod)\b`)
+	takesObject  = lazy.Compile(`(?:\.|->)(?i:(?:try)?lock|acquire)\w*\(`)
+	givesBack    = lazy.Compile(`(?i)unlock|release|(?:\.|->)(?:del|delete|unlink|close|dispose)\w*[( ]`)
 )
 
 // servesCallers returns the reason to think that a function takes its lock for other code, although it
@@ -64,10 +65,10 @@ type mention struct {
 }
 
 var (
-	beforeValue = regexp.MustCompile(`(?:[^=!<>]=|[(,\[]|\breturn)\s*(?:\$?\w+(?:\.|::|->))*$`)
-	afterValue  = regexp.MustCompile(`^(?:\.bind\(|\s*(?:[,;)\]]|$|#|//))`)
-	listsNames  = regexp.MustCompile(`^\s*(?:class|export|module\.exports|func)\b|\b(?:isinstance|issubclass|super)\(`)
-	compound    = regexp.MustCompile(`[a-z]_?[A-Z]|[a-z]_[a-z]`)
+	beforeValue = lazy.Compile(`(?:[^=!<>]=|[(,\[]|\breturn)\s*(?:\$?\w+(?:\.|::|->))*$`)
+	afterValue  = lazy.Compile(`^(?:\.bind\(|\s*(?:[,;)\]]|$|#|//))`)
+	listsNames  = lazy.Compile(`^\s*(?:class|export|module\.exports|func)\b|\b(?:isinstance|issubclass|super)\(`)
+	compound    = lazy.Compile(`[a-z]_?[A-Z]|[a-z]_[a-z]`)
 )
 
 // noteMention records a name at [at, end) that may stand for a wrapper. open is the result of opening.

@@ -4,15 +4,17 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"lockchaos/internal/lazy"
 )
 
 var (
 	// functionType matches a parameter whose type is a function in any language.
-	functionType = regexp.MustCompile(`\bfunc\(|=>|\)\s*->|^&\w+$|\b(?:[cC]allable|Closure|Function|Func|Action)\b|\w*(?:Supplier|Runnable|Callable|Consumer|Callback|Func|Fn)\b`)
+	functionType = lazy.Compile(`\bfunc\(|=>|\)\s*->|^&\w+$|\b(?:[cC]allable|Closure|Function|Func|Action)\b|\w*(?:Supplier|Runnable|Callable|Consumer|Callback|Func|Fn)\b`)
 	// functionName matches the name of such a parameter, in a language without types.
-	functionName = regexp.MustCompile(`(?i)^\$?(?:\w*(?:callback|callable|loader|supplier|closure)|(?:\w+_)?(?:fn|func|cb))$`)
+	functionName = lazy.Compile(`(?i)^\$?(?:\w*(?:callback|callable|loader|supplier|closure)|(?:\w+_)?(?:fn|func|cb))$`)
 	// typeParameter matches the head of a Java method whose result has a type of the caller's choice.
-	typeParameter = regexp.MustCompile(`<(\w+)[^>]*>\s+(\w+)\s+\w+\(`)
+	typeParameter = lazy.Compile(`<(\w+)[^>]*>\s+(\w+)\s+\w+\(`)
 )
 
 // workParameters returns the parameters through which a caller passes code.
@@ -29,7 +31,7 @@ func (d declaration) workParameters() (names []string) {
 }
 
 // dataType matches generic types of Java that hold or describe values.
-var dataType = regexp.MustCompile(`\b(?:Class|TypeReference|List|Set|Map|Collection|Iterable|Optional)<`)
+var dataType = lazy.Compile(`\b(?:Class|TypeReference|List|Set|Map|Collection|Iterable|Optional)<`)
 
 // handsOnWork reports whether the code after a lock passes the code of the caller to another function.
 func (d declaration) handsOnWork(rest string) bool {

@@ -1,9 +1,10 @@
 package inventory
 
 import (
-	"regexp"
 	"slices"
 	"strings"
+
+	"lockchaos/internal/lazy"
 )
 
 // hint is a remark about a lock. Unlike a risk, it is not written to the register and fails no check.
@@ -23,9 +24,9 @@ var (
 
 var (
 	// routine matches the start of a callback in JavaScript. The groups are its first parameter.
-	routine = regexp.MustCompile(`^(?:async\s*)?(?:(?:function\s*\w*\s*)?\(\s*([\w$]*|\{)[^)]*\)\s*(?::[^={]+)?(?:=>|\{)|([\w$]+)\s*=>)`)
+	routine = lazy.Compile(`^(?:async\s*)?(?:(?:function\s*\w*\s*)?\(\s*([\w$]*|\{)[^)]*\)\s*(?::[^={]+)?(?:=>|\{)|([\w$]+)\s*=>)`)
 	// dropsFirst matches an assignment of Go that throws the first result away.
-	dropsFirst = regexp.MustCompile(`^\s*(?:if\s+)?_\s*,`)
+	dropsFirst = lazy.Compile(`^\s*(?:if\s+)?_\s*,`)
 )
 
 // signalUnused reports whether the work is a callback of the call, and never reads its first parameter.
@@ -51,7 +52,7 @@ func contextDropped(x *site, start, _ int) bool {
 // leaseCall matches the methods of Redisson that can have a lease time.
 const leaseCall = `(?:(?:read|write)Lock\(\)\s*\.)?(?:tryLock|lock)(?:Interruptibly|AndGetToken)?(?:Async)?\(`
 
-var chainedLease = regexp.MustCompile(`^\s*\.` + leaseCall)
+var chainedLease = lazy.Compile(`^\s*\.` + leaseCall)
 
 // leaseCalls returns the calls that take a lock. The call that makes the lock ends at an offset.
 func (x *site) leaseCalls(end int) []call {
@@ -82,7 +83,7 @@ func (x *site) leaseTime(end int) (at int, amount, unit string) {
 	return 0, "", ""
 }
 
-var leaseMethod = regexp.MustCompile(`\.\s*(?:(tryLock)|lock)(?:Interruptibly|AndGetToken)?(?:Async)?\(`)
+var leaseMethod = lazy.Compile(`\.\s*(?:(tryLock)|lock)(?:Interruptibly|AndGetToken)?(?:Async)?\(`)
 
 // hints returns the hints for the lock whose call is at [start, end).
 func (x *site) hints(start, end int) (all []hint) {

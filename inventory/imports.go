@@ -1,9 +1,10 @@
 package inventory
 
 import (
-	"regexp"
 	"slices"
 	"strings"
+
+	"lockchaos/internal/lazy"
 )
 
 // lockPackages has the packages that are only for locks: by language, and by the name of the library.
@@ -29,7 +30,7 @@ var lockPackages = map[string]map[string][]string{
 }
 
 // importLine matches an import in any language, also a line of an import block of Go.
-var importLine = regexp.MustCompile(`^\s*(?:(?:import|from|use|using|require)\s|\}\s*from\s|(?:const|let|var)\s.*\b(?:require|import)\(|(?:\w+ )?"[\w./-]+"\s*$)`)
+var importLine = lazy.Compile(`^\s*(?:(?:import|from|use|using|require)\s|\}\s*from\s|(?:const|let|var)\s.*\b(?:require|import)\(|(?:\w+ )?"[\w./-]+"\s*$)`)
 
 // importsIn returns the first import of each lock library in a file.
 func importsIn(file, language, content string) (all []*Lock) {

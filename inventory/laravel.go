@@ -1,12 +1,13 @@
 package inventory
 
 import (
-	"regexp"
 	"strings"
+
+	"lockchaos/internal/lazy"
 )
 
 // uniqueFor matches the ways in which a unique job of Laravel sets its TTL. The groups are the seconds.
-var uniqueFor = regexp.MustCompile(`\$uniqueFor\s*=\s*([^;]+)|->uniqueFor\s*=\s*([^;]+)|function uniqueFor\([^{]*\{\s*(?:return\s+([^;]+))?|\bUniqueFor\(([^)]+)`)
+var uniqueFor = lazy.Compile(`\$uniqueFor\s*=\s*([^;]+)|->uniqueFor\s*=\s*([^;]+)|function uniqueFor\([^{]*\{\s*(?:return\s+([^;]+))?|\bUniqueFor\(([^)]+)`)
 
 // classAround returns the declaration of the class that begins in the line of an offset, with its attributes.
 func (s *source) classAround(at int) string {

@@ -2,23 +2,24 @@ package inventory
 
 import (
 	"path"
-	"regexp"
 	"strings"
+
+	"lockchaos/internal/lazy"
 )
 
 // This file tells a lock from other uses of the same call.
 
 // lockWord matches words for a lock in a name or text, such as mutex or lease. It does not match
 // block, clock or release.
-var lockWord = regexp.MustCompile(`(?:^|[^a-zA-Z])(?:un)?lock(?:ed|s|er|ing)?(?:[^a-z]|$)|(?:Unl|L)ock(?:ed|s|er|ing)?(?:[^a-z]|$)|(?:^|[^A-Z])(?:UN)?LOCK|(?i:mutex)|(?:^|[^a-zA-Z])lease|Lease|(?:^|[^A-Z])LEASE|(?i:leader)`)
+var lockWord = lazy.Compile(`(?:^|[^a-zA-Z])(?:un)?lock(?:ed|s|er|ing)?(?:[^a-z]|$)|(?:Unl|L)ock(?:ed|s|er|ing)?(?:[^a-z]|$)|(?:^|[^A-Z])(?:UN)?LOCK|(?i:mutex)|(?:^|[^a-zA-Z])lease|Lease|(?:^|[^A-Z])LEASE|(?i:leader)`)
 
 // mayAcquire matches names of functions that probably acquire a lock, if a word for a lock is in
 // the name of their class or file.
-var mayAcquire = regexp.MustCompile(`(?i)acquire|obtain|take|enter|try|elect|campaign`)
+var mayAcquire = lazy.Compile(`(?i)acquire|obtain|take|enter|try|elect|campaign`)
 
 // acquires matches names of functions and scripts that acquire a lock, even if no word for a lock is
 // near them.
-var acquires = regexp.MustCompile(`(?i)acquire`)
+var acquires = lazy.Compile(`(?i)acquire`)
 
 // meansLock reports whether a name or text around a call mentions a lock. Otherwise the call may
 // fill a cache, or prevent a request from running twice.

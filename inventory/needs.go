@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"lockchaos/internal/lazy"
 	"lockchaos/libraries/bugs"
 )
 
@@ -22,11 +23,11 @@ func unmetNeeds(l, origin *Lock) (unmet []bugs.Need) {
 
 var (
 	// pythonClient matches the name of the client in a call of redis-py or python-redis-lock.
-	pythonClient = regexp.MustCompile(`^([\w.]+)\.lock\(|Lock\(\s*([\w.]+)\s*,`)
+	pythonClient = lazy.Compile(`^([\w.]+)\.lock\(|Lock\(\s*([\w.]+)\s*,`)
 	// plainClient matches the code that makes a client of redis-py without retries.
-	plainClient = regexp.MustCompile(`^(?:await )?[\w.]*(?:\bfrom_url\(|Redis\(\s*connection_pool\s*=)`)
-	mayRetry    = regexp.MustCompile(`(?i)retry|cluster|sentinel|\*\*`)
-	ownPool     = regexp.MustCompile(`ConnectionPool[.(]|\bfrom_url\(`)
+	plainClient = lazy.Compile(`^(?:await )?[\w.]*(?:\bfrom_url\(|Redis\(\s*connection_pool\s*=)`)
+	mayRetry    = lazy.Compile(`(?i)retry|cluster|sentinel|\*\*`)
+	ownPool     = lazy.Compile(`ConnectionPool[.(]|\bfrom_url\(`)
 )
 
 // neverRetries reports whether the file of a lock makes its client of redis-py, and only in ways without retries.

@@ -3,17 +3,19 @@ package inventory
 import (
 	"regexp"
 	"strings"
+
+	"lockchaos/internal/lazy"
 )
 
 var (
 	// negated matches the code before a call whose failure starts a branch.
-	negated = regexp.MustCompile(`^\s*(?:if\s*\(?\s*(?:!|not\s)|unless\s)\s*\(?\s*(?:await\s+)?$`)
+	negated = lazy.Compile(`^\s*(?:if\s*\(?\s*(?:!|not\s)|unless\s)\s*\(?\s*(?:await\s+)?$`)
 	// branchOpens matches the rest of a condition that tests nothing else.
-	branchOpens = regexp.MustCompile(`^[ )]*(?:\s*\{|:|\n|\)\s)`)
+	branchOpens = lazy.Compile(`^[ )]*(?:\s*\{|:|\n|\)\s)`)
 	// logCall matches the start of a call that only prints.
-	logCall = regexp.MustCompile(`^[\s;]*(?i:pass\b|(?:[\w$@]+(?:\(\))?(?:\.|->|::))*(?:print\w*|puts|error_log|(?:\w*log\w*|console)(?:\.|->|::)(?:log)?(?:info|warn|error|debug|trace|notice|log|write)\w*)[( ])`)
+	logCall = lazy.Compile(`^[\s;]*(?i:pass\b|(?:[\w$@]+(?:\(\))?(?:\.|->|::))*(?:print\w*|puts|error_log|(?:\w*log\w*|console)(?:\.|->|::)(?:log)?(?:info|warn|error|debug|trace|notice|log|write)\w*)[( ])`)
 	// noWork matches code after a branch that does not run the work without the lock.
-	noWork = regexp.MustCompile(`^[\s;]*(?:$|\}|(?:else|elif|elsif|elseif|end|continue|break|throw|raise)\b|return\b[^(\n]*(?:\n|$)|.*(?i:sleep|delay)\w*[( ])`)
+	noWork = lazy.Compile(`^[\s;]*(?:$|\}|(?:else|elif|elsif|elseif|end|continue|break|throw|raise)\b|return\b[^(\n]*(?:\n|$)|.*(?i:sleep|delay)\w*[( ])`)
 )
 
 // onlyLogs reports whether a failure of the try at [start, end) is only logged, and the work follows.

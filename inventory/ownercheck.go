@@ -4,6 +4,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"lockchaos/internal/lazy"
 )
 
 // This file finds releases that do not check the owner, or check it in a separate command.
@@ -12,12 +14,12 @@ import (
 // may run a script.
 var (
 	evals     = `\b(?i:eval\w*|scriptEvaluate\w*|run|do|call|execute\w*|\w*command)\(`
-	deletes   = regexp.MustCompile(`\bredis\.p?call\(\s*\\?["'](?i:del|unlink)\\?["']\s*,\s*(?:KEYS\[1\]|\\?["'])`)
-	reads     = regexp.MustCompile(`(?i)(?:get|exists)\\?["']`)
+	deletes   = lazy.Compile(`\bredis\.p?call\(\s*\\?["'](?i:del|unlink)\\?["']\s*,\s*(?:KEYS\[1\]|\\?["'])`)
+	reads     = lazy.Compile(`(?i)(?:get|exists)\\?["']`)
 	gets      = `\b(?i:(?:string)?get(?:async)?)\(\s*(?:[\w.]+,\s*)?{key}\s*\)|\(\s*(?:\w+,\s*)?["'](?i:get)["'],\s*{key}\s*\)`
-	compares  = regexp.MustCompile(`[=!~]=|(?i:equals?|compare\w*)\(`)
-	noValue   = regexp.MustCompile(`[=!]==?\s*(?:\w+\.)?(?:[nN]il|[nN]ull|None|undefined|false|true|"")(?:\W|$)`)
-	wordsOnly = regexp.MustCompile(`[\w$]+`)
+	compares  = lazy.Compile(`[=!~]=|(?i:equals?|compare\w*)\(`)
+	noValue   = lazy.Compile(`[=!]==?\s*(?:\w+\.)?(?:[nN]il|[nN]ull|None|undefined|false|true|"")(?:\W|$)`)
+	wordsOnly = lazy.Compile(`[\w$]+`)
 )
 
 // uncheckedScripts returns the calls of scripts that delete the key without a check of the owner.

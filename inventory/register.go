@@ -5,13 +5,13 @@ import (
 	"cmp"
 	"fmt"
 	"reflect"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"unicode"
 
 	"lockchaos/internal/input"
+	"lockchaos/internal/lazy"
 )
 
 // The purposes of a lock.
@@ -58,10 +58,10 @@ type register struct {
 }
 
 var (
-	preamble    = regexp.MustCompile(`^\s*(?:#.*|---\s*)?$`)
-	wrapperName = regexp.MustCompile(`^@?\w+(?:(?:\.|::|#|->)\w+)*[?!]?$`)
+	preamble    = lazy.Compile(`^\s*(?:#.*|---\s*)?$`)
+	wrapperName = lazy.Compile(`^@?\w+(?:(?:\.|::|#|->)\w+)*[?!]?$`)
 	// noFence matches the texts by which people say that there is no fence yet.
-	noFence = regexp.MustCompile(`(?is)^[^\pL\pN]*(?:(?:to.?do|tb[acd]|fixme|wip|xxx|none|not yet|no fenc\w+|n/a)\b.*|no\s*[,.;:(].*|` +
+	noFence = lazy.Compile(`(?is)^[^\pL\pN]*(?:(?:to.?do|tb[acd]|fixme|wip|xxx|none|not yet|no fenc\w+|n/a)\b.*|no\s*[,.;:(].*|` +
 		`(?:no?|nope|false|off|0|n\.?a|nil|null|nothing|unknown|missing|pending|later|not (?:needed|applicable|implemented))?[^\pL\pN]*)$`)
 )
 
@@ -159,7 +159,7 @@ func (e *entry) find(key string) int {
 }
 
 // field matches a line with a key, its value, and a comment.
-var field = regexp.MustCompile(`^([ -]*\w+:)[ \t]*("(?:[^"\\]|\\.)*"|'(?:[^']|'')*'|.*?)([ \t]+#.*)?$`)
+var field = lazy.Compile(`^([ -]*\w+:)[ \t]*("(?:[^"\\]|\\.)*"|'(?:[^']|'')*'|.*?)([ \t]+#.*)?$`)
 
 // set changes a value in the text, and keeps a comment after it.
 func (e *entry) set(key, value string) {
@@ -176,7 +176,7 @@ func (e *entry) set(key, value string) {
 }
 
 // plain matches a text that needs no quotes in YAML.
-var plain = regexp.MustCompile(`^[\w/][\w/., -]*[\w/]$`)
+var plain = lazy.Compile(`^[\w/][\w/., -]*[\w/]$`)
 
 func quote(s string) string {
 	if plain.MatchString(s) {

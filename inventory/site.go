@@ -4,21 +4,23 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"lockchaos/internal/lazy"
 )
 
 // This file reads the call that creates a lock, and finds the other calls on that lock.
 
 var (
-	receiver  = regexp.MustCompile(`(?:[\w$@]+(?:\([^()]*\))?[!?]*\s*(?:\.|->|::|$)\s*)*$`)
-	assigned  = regexp.MustCompile(`(\.|->|@|)([\w$]+)(?:\s*,\s*[\w$]+)*\s*(?::\s*[\w<>\[\].| ]+)?:?=[^=]*$`)
-	argument  = regexp.MustCompile(`^[\w"':@$\[]`)
-	element   = regexp.MustCompile(`(\w+)\s*:[^:]*$`)
-	scoped    = regexp.MustCompile(`^\s*(?:async\s+with|with|await\s+using|using)\b`)
-	withBlock = regexp.MustCompile(`^\s*(?:do\b|\{\s*\||->(?:block|get)\([^;]*(?:function|fn)\b)`)
-	block     = regexp.MustCompile(`^\s*(?:as\s+(\w+)|(?:do|\{)\s*\|\s*(\w+))`)
-	pipelined = regexp.MustCompile(`(?i)\b(?:pipe\w*|multi|tx|batch|transaction)\b`)
-	callback  = regexp.MustCompile(`=>|\bfunction\b|\.\.\.|\*\*`)
-	watched   = regexp.MustCompile(`(?i)\bwatch\w*\(`)
+	receiver  = lazy.Compile(`(?:[\w$@]+(?:\([^()]*\))?[!?]*\s*(?:\.|->|::|$)\s*)*$`)
+	assigned  = lazy.Compile(`(\.|->|@|)([\w$]+)(?:\s*,\s*[\w$]+)*\s*(?::\s*[\w<>\[\].| ]+)?:?=[^=]*$`)
+	argument  = lazy.Compile(`^[\w"':@$\[]`)
+	element   = lazy.Compile(`(\w+)\s*:[^:]*$`)
+	scoped    = lazy.Compile(`^\s*(?:async\s+with|with|await\s+using|using)\b`)
+	withBlock = lazy.Compile(`^\s*(?:do\b|\{\s*\||->(?:block|get)\([^;]*(?:function|fn)\b)`)
+	block     = lazy.Compile(`^\s*(?:as\s+(\w+)|(?:do|\{)\s*\|\s*(\w+))`)
+	pipelined = lazy.Compile(`(?i)\b(?:pipe\w*|multi|tx|batch|transaction)\b`)
+	callback  = lazy.Compile(`=>|\bfunction\b|\.\.\.|\*\*`)
+	watched   = lazy.Compile(`(?i)\bwatch\w*\(`)
 )
 
 // start returns the offset of the expression on which a method is called.
@@ -122,10 +124,10 @@ func (p *pattern) inspect(s *source, file string, at, end int) *Lock {
 }
 
 // body matches the body of a callback that is passed to a call, and all text after it.
-var body = regexp.MustCompile(`(?s)(=>|\bfunction\b[^{]*)\s*\{.*`)
+var body = lazy.Compile(`(?s)(=>|\bfunction\b[^{]*)\s*\{.*`)
 
 // work is like body, for the callbacks that wrappers get in Java, Go and Python.
-var work = regexp.MustCompile(`(?s)(\s->|\bfunc\b|\blambda\b)[ (:{\n].*`)
+var work = lazy.Compile(`(?s)(\s->|\bfunc\b|\blambda\b)[ (:{\n].*`)
 
 // oneLine shortens a call to one line. It removes the work under the lock, so that the text stays
 // the same when only the work changes.
@@ -156,8 +158,8 @@ type call struct {
 // releaseName matches names of functions that release a lock. forceName matches those that release
 // it for any owner.
 var (
-	releaseName = regexp.MustCompile(`(?i)unlock|release|free`)
-	forceName   = regexp.MustCompile(`(?i)force`)
+	releaseName = lazy.Compile(`(?i)unlock|release|free`)
+	forceName   = lazy.Compile(`(?i)force`)
 )
 
 // calls finds the calls that match a pattern of a library.

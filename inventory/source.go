@@ -1,13 +1,14 @@
 package inventory
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/alecthomas/chroma/v2"
-	"github.com/alecthomas/chroma/v2/lexers"
+
+	"lockchaos/internal/lazy"
+	"lockchaos/inventory/internal/lexers"
 )
 
 // languages maps a file extension to the name of its language in libraries.
@@ -138,7 +139,7 @@ func (s *source) indent(row int) (width int, first byte) {
 const maxArgs = 40_000
 
 // noBracket matches the code after the arguments of a call without brackets, which Ruby allows.
-var noBracket = regexp.MustCompile(`^(?:\s*\n| (?:do|if|unless|and|or)\b| [{&|?])`)
+var noBracket = lazy.Compile(`^(?:\s*\n| (?:do|if|unless|and|or)\b| [{&|?])`)
 
 // arguments returns the arguments of a call, and the offset after its closing bracket. from is the
 // offset after the opening bracket. Ruby code may have a space instead of the brackets.
@@ -201,11 +202,11 @@ type scope struct {
 // Patterns for the first line of a function: with a keyword, as an arrow function, and as a method.
 // noName matches lines that only look like a method, unless modifier matches, too.
 var (
-	keyword  = regexp.MustCompile(`\b(?:func|def|fun|function)\s+(?:\([^)]*\)\s*|<[^>]*>\s*|self\.)?&?([\w.]+[?!]?)`)
-	arrow    = regexp.MustCompile(`\b([\w$]+)\s*(?::[^=]+)?[:=]\s*(?:async\s*)?(?:function\b|(?:<[^>]*>)?(?:\((?:[^()]|\([^()]*\))*\)|\w+)\s*(?::[^=]+)?=>)`)
-	method   = regexp.MustCompile(`^\s*(?:[\w<>\[\],.?]+\s+)*([\w$]+)\s*(?:<[^>]*>)?\([^;]*$`)
-	modifier = regexp.MustCompile(`^\s*(?:public|private|protected|static|async)\s+\w|^\s*\w+(?:<.*>)?\(\w+\??: `)
-	noName   = regexp.MustCompile(`^\s*[})]*\s*(?:if|for|foreach|while|switch|catch|return|new|else|elseif|using|lock|synchronized|await|with|match|fixed|when|try|do|super|this|throw|yield|case)\b|=>|->`)
+	keyword  = lazy.Compile(`\b(?:func|def|fun|function)\s+(?:\([^)]*\)\s*|<[^>]*>\s*|self\.)?&?([\w.]+[?!]?)`)
+	arrow    = lazy.Compile(`\b([\w$]+)\s*(?::[^=]+)?[:=]\s*(?:async\s*)?(?:function\b|(?:<[^>]*>)?(?:\((?:[^()]|\([^()]*\))*\)|\w+)\s*(?::[^=]+)?=>)`)
+	method   = lazy.Compile(`^\s*(?:[\w<>\[\],.?]+\s+)*([\w$]+)\s*(?:<[^>]*>)?\([^;]*$`)
+	modifier = lazy.Compile(`^\s*(?:public|private|protected|static|async)\s+\w|^\s*\w+(?:<.*>)?\(\w+\??: `)
+	noName   = lazy.Compile(`^\s*[})]*\s*(?:if|for|foreach|while|switch|catch|return|new|else|elseif|using|lock|synchronized|await|with|match|fixed|when|try|do|super|this|throw|yield|case)\b|=>|->`)
 )
 
 // function returns the name of the function that starts in a line.

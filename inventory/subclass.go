@@ -5,6 +5,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"lockchaos/internal/lazy"
 )
 
 // subclass is a class with one of its base classes.
@@ -12,11 +14,11 @@ type subclass struct{ name, base string }
 
 // Patterns for a declaration after the word class. The groups are the name and the base classes.
 var (
-	extendsBase = regexp.MustCompile(`^(\w+)(?:<.*?>)?\s+extends\s+([\w.\\]+)`)
-	colonBase   = regexp.MustCompile(`^(\w+)(?:<.*?>)?(?:\([^()]*\))?\s*:\s*([\w.]+)`)
-	baseOf      = map[string]*regexp.Regexp{
-		".py": regexp.MustCompile(`^(\w+)\(([\w\s.,]+)`),
-		".rb": regexp.MustCompile(`^(?:\w+::)*(\w+) < ([\w:]+)`),
+	extendsBase = lazy.Compile(`^(\w+)(?:<.*?>)?\s+extends\s+([\w.\\]+)`)
+	colonBase   = lazy.Compile(`^(\w+)(?:<.*?>)?(?:\([^()]*\))?\s*:\s*([\w.]+)`)
+	baseOf      = map[string]*lazy.Regexp{
+		".py": lazy.Compile(`^(\w+)\(([\w\s.,]+)`),
+		".rb": lazy.Compile(`^(?:\w+::)*(\w+) < ([\w:]+)`),
 		".kt": colonBase, ".cs": colonBase,
 	}
 )

@@ -2,9 +2,10 @@ package inventory
 
 import (
 	"path"
-	"regexp"
 	"strings"
 	"sync"
+
+	"lockchaos/internal/lazy"
 )
 
 // survey is what the whole code base says about the wrappers of one level.
@@ -45,10 +46,10 @@ func newSurvey(level []*wrapper) *survey {
 // Patterns for the code around the type in the declaration of a holder, and around the name in the
 // definition of a function.
 var (
-	nameThenType = regexp.MustCompile(`^(?:(?:\t|var )(\w+) +\*?|(?:export )?(?:const )?(\w+)(?:: | = (?:new )?)|.*\b(?:protected|public) (?:\w+ )*(\w+): )(?:\w+(?:\.|::))*$`)
-	sharedField  = regexp.MustCompile(`\b(?:protected|public)\s[\w\s]*$`)
-	fieldName    = regexp.MustCompile(`^ \$?(\w+)\s*[;=,{]`)
-	defining     = regexp.MustCompile(`\b(?:def|func|fun|function)\s+(?:\([^)]*\)\s*|self\.)?$|^\s*(?:private|public|protected|async)\s[^=(]*$`)
+	nameThenType = lazy.Compile(`^(?:(?:\t|var )(\w+) +\*?|(?:export )?(?:const )?(\w+)(?:: | = (?:new )?)|.*\b(?:protected|public) (?:\w+ )*(\w+): )(?:\w+(?:\.|::))*$`)
+	sharedField  = lazy.Compile(`\b(?:protected|public)\s[\w\s]*$`)
+	fieldName    = lazy.Compile(`^ \$?(\w+)\s*[;=,{]`)
+	defining     = lazy.Compile(`\b(?:def|func|fun|function)\s+(?:\([^)]*\)\s*|self\.)?$|^\s*(?:private|public|protected|async)\s[^=(]*$`)
 )
 
 // read notes the holders and rivals in a file, and reports whether the file may use a wrapper.
@@ -85,8 +86,8 @@ func (s *survey) read(file, content string) (mentions bool) {
 }
 
 var (
-	defaultImport = regexp.MustCompile(`(?m)^(?:import (\w+)\b.* from |const (\w+) = require\()['"](?:.*/)?([\w.-]+?)(?:\.[cm]?[jt]s)?['"]`)
-	renamed       = regexp.MustCompile(`^ as (\w+)|^: (\w+).*\} = require\(`)
+	defaultImport = lazy.Compile(`(?m)^(?:import (\w+)\b.* from |const (\w+) = require\()['"](?:.*/)?([\w.-]+?)(?:\.[cm]?[jt]s)?['"]`)
+	renamed       = lazy.Compile(`^ as (\w+)|^: (\w+).*\} = require\(`)
 )
 
 // defaultImports returns the wrappers that a file of JavaScript imports under a name of its own choice.

@@ -1,18 +1,19 @@
 package inventory
 
 import (
-	"regexp"
 	"strings"
+
+	"lockchaos/internal/lazy"
 )
 
 // This file finds a release before the COMMIT of a transaction.
 
 var (
 	// transaction matches the start of a block that ends with a COMMIT.
-	transaction = regexp.MustCompile(`\btransaction\.atomic\b|\.[tT]ransaction(?:\(| do\b| \{)|\bDB::transaction\(|\bwithTransaction\(|\$transaction\(|\b(?:engine|session|Session)\w*(?:\(\))?\.begin\(\)|@Transactional\b`)
-	noCommit    = regexp.MustCompile(`(?i)redis|NOT_SUPPORTED|NEVER|readOnly\s*=\s*true`)
-	begin       = regexp.MustCompile(`(?i)\bbegin(?:tx|transaction)?(?:async)?\(`)
-	commit      = regexp.MustCompile(`(?i)\bcommit(?:async)?\(`)
+	transaction = lazy.Compile(`\btransaction\.atomic\b|\.[tT]ransaction(?:\(| do\b| \{)|\bDB::transaction\(|\bwithTransaction\(|\$transaction\(|\b(?:engine|session|Session)\w*(?:\(\))?\.begin\(\)|@Transactional\b`)
+	noCommit    = lazy.Compile(`(?i)redis|NOT_SUPPORTED|NEVER|readOnly\s*=\s*true`)
+	begin       = lazy.Compile(`(?i)\bbegin(?:tx|transaction)?(?:async)?\(`)
+	commit      = lazy.Compile(`(?i)\bcommit(?:async)?\(`)
 )
 
 // beforeCommit reports whether the code at an offset runs in a transaction, before its COMMIT.

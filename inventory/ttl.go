@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"lockchaos/internal/lazy"
 )
 
 // ttlRule says where the calls of a library have their TTL.
@@ -70,7 +72,7 @@ type ttl struct {
 	unit      time.Duration // of a plain number in that parameter
 }
 
-var namedArgument = regexp.MustCompile(`^\w+\s*(?:=[^=>]|:[^:])|^\*|^\.\.\.`)
+var namedArgument = lazy.Compile(`^\w+\s*(?:=[^=>]|:[^:])|^\*|^\.\.\.`)
 
 // splitAfterContext separates arguments, and leaves out a context.Context at their start.
 func splitAfterContext(list string) []string {

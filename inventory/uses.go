@@ -3,13 +3,15 @@ package inventory
 import (
 	"regexp"
 	"strings"
+
+	"lockchaos/internal/lazy"
 )
 
 // This file finds the risks in the calls that follow the creation of a lock.
 
 // value matches the code after the last expression of a block. In some languages, that expression
 // is the value of the block.
-var value = regexp.MustCompile(`^\s*(?:\}|(?:end|else|elsif|rescue|ensure)\b)`)
+var value = lazy.Compile(`^\s*(?:\}|(?:end|else|elsif|rescue|ensure)\b)`)
 
 // ignored reports whether nothing uses the result of a call. In Go code, _ = also counts as a use.
 func (s *source) ignored(start, end int) bool {
@@ -26,7 +28,7 @@ func (s *source) ignored(start, end int) bool {
 }
 
 // endsWithError matches a statement that ends a function with an error.
-var endsWithError = regexp.MustCompile(`^;?\s*(?:return\b.*\b(?:err|Err\w*|Errorf|false)\b|throw\b|raise\b|panic\(|log\.Fatal)`)
+var endsWithError = lazy.Compile(`^;?\s*(?:return\b.*\b(?:err|Err\w*|Errorf|false)\b|throw\b|raise\b|panic\(|log\.Fatal)`)
 
 // inspectUses finds the risks in the calls on the lock. start is the offset of the call that
 // acquires the lock.
@@ -69,10 +71,10 @@ func (x *site) inspectUses(start int) {
 }
 
 var (
-	ctxValue    = regexp.MustCompile(`^(?:\w*[cC]tx|.*\b(?:Context|Background|TODO)\(\))$`)
-	ctxArgument = regexp.MustCompile(`^\s*(\w+)\s*(?:,|$)`)
-	fromRequest = regexp.MustCompile(`^\s*[\w.]+\.Context\(\)`)
-	detached    = regexp.MustCompile(`\b(?:Background|TODO|WithoutCancel)\(`)
+	ctxValue    = lazy.Compile(`^(?:\w*[cC]tx|.*\b(?:Context|Background|TODO)\(\))$`)
+	ctxArgument = lazy.Compile(`^\s*(\w+)\s*(?:,|$)`)
+	fromRequest = lazy.Compile(`^\s*[\w.]+\.Context\(\)`)
+	detached    = lazy.Compile(`\b(?:Background|TODO|WithoutCancel)\(`)
 )
 
 // usesCallerContext reports whether Go code releases a lock with the context of its caller.

@@ -6,6 +6,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"lockchaos/internal/lazy"
 )
 
 // form says how code uses a wrapper.
@@ -37,25 +39,25 @@ type wrapper struct {
 
 // Patterns for what a function does with its lock.
 var (
-	inlineWork    = regexp.MustCompile(`=>|\s->|\)->\s*\{|\b(?:function|func|lambda|delegate)\b|\)\s*\{`)
-	resource      = regexp.MustCompile(`^\s*try\s*\(`)
-	cleansUp      = regexp.MustCompile(`(?i)\bdefer\b(?:.*|\s+func\((?s:.{0,200}))(?:unlock|release)|\b(?:finally|ensure)\b(?s:.{0,300})(?:unlock|release|\.del)`)
+	inlineWork    = lazy.Compile(`=>|\s->|\)->\s*\{|\b(?:function|func|lambda|delegate)\b|\)\s*\{`)
+	resource      = lazy.Compile(`^\s*try\s*\(`)
+	cleansUp      = lazy.Compile(`(?i)\bdefer\b(?:.*|\s+func\((?s:.{0,200}))(?:unlock|release)|\b(?:finally|ensure)\b(?s:.{0,300})(?:unlock|release|\.del)`)
 	anyRelease    = `\b(?i:\w*unlock\w*|release(?:_?lock)?(?:async)?)\(`
-	releasing     = regexp.MustCompile(anyRelease)
-	handsBack     = regexp.MustCompile(`\breturn\s+(?:func\(|(?:async\s*)?\(\)\s*[=-]>|lambda:)(?s:.{0,200}?)` + anyRelease)
-	returning     = regexp.MustCompile(`(?:\breturn\b|=>|\bfun\b.*=)[^=]*$`)
-	returnsStruct = regexp.MustCompile(`\breturn &?[\w.]*(?i:lock|locker|mutex|lease|guard|handle)\{`)
-	yields        = regexp.MustCompile(`\byield\b|[(, ]&\w*\)`)
-	lastInRuby    = regexp.MustCompile(`^(?:\s|end\b)*$`)
-	constructor   = regexp.MustCompile(`^(?:__init__|__a?enter__|__call__|initialize|constructor|__construct)$`)
-	keyName       = regexp.MustCompile(`(?i)key|name|id$|resource|path`)
-	notTaking     = regexp.MustCompile(`(?:^|_)un[lL]ock|Un[lL]ock|(?i:release|renew|extend|refresh|^_?(?:is|has)_?lock)`)
-	saysResult    = regexp.MustCompile(`\b(?:bool|[bB]oolean)\b|\berror\s*\{`)
-	refuses       = regexp.MustCompile(`\breturn (?:None|False|false|null|nil)\b`)
-	workName      = regexp.MustCompile(`(?i)callback|action|supplier|runnable|callable|^(?:cb|fn|job|task|work|next|handler)$`)
-	objectLiteral = regexp.MustCompile(`\bconst (\w+)[^=\n]*= \{`)
-	throws        = regexp.MustCompile(`\b(?:throw|raise)\b`)
-	pointcut      = regexp.MustCompile(`@annotation\(\s*(?:\w+\.)*(\w+)|[aA]nnotation\((?:[^()]|\(\))*?(\w+)(?:\.|::)class`)
+	releasing     = lazy.Compile(anyRelease)
+	handsBack     = lazy.Compile(`\breturn\s+(?:func\(|(?:async\s*)?\(\)\s*[=-]>|lambda:)(?s:.{0,200}?)` + anyRelease)
+	returning     = lazy.Compile(`(?:\breturn\b|=>|\bfun\b.*=)[^=]*$`)
+	returnsStruct = lazy.Compile(`\breturn &?[\w.]*(?i:lock|locker|mutex|lease|guard|handle)\{`)
+	yields        = lazy.Compile(`\byield\b|[(, ]&\w*\)`)
+	lastInRuby    = lazy.Compile(`^(?:\s|end\b)*$`)
+	constructor   = lazy.Compile(`^(?:__init__|__a?enter__|__call__|initialize|constructor|__construct)$`)
+	keyName       = lazy.Compile(`(?i)key|name|id$|resource|path`)
+	notTaking     = lazy.Compile(`(?:^|_)un[lL]ock|Un[lL]ock|(?i:release|renew|extend|refresh|^_?(?:is|has)_?lock)`)
+	saysResult    = lazy.Compile(`\b(?:bool|[bB]oolean)\b|\berror\s*\{`)
+	refuses       = lazy.Compile(`\breturn (?:None|False|false|null|nil)\b`)
+	workName      = lazy.Compile(`(?i)callback|action|supplier|runnable|callable|^(?:cb|fn|job|task|work|next|handler)$`)
+	objectLiteral = lazy.Compile(`\bconst (\w+)[^=\n]*= \{`)
+	throws        = lazy.Compile(`\b(?:throw|raise)\b`)
+	pointcut      = lazy.Compile(`@annotation\(\s*(?:\w+\.)*(\w+)|[aA]nnotation\((?:[^()]|\(\))*?(\w+)(?:\.|::)class`)
 )
 
 // wrappers returns the ways in which other code can take the lock l through the function around it. The
@@ -218,8 +220,8 @@ func moduleOf(file string) string {
 
 // Patterns for code that gets the object of a lock only to release it or to ask about it.
 var (
-	onlyAsks    = regexp.MustCompile(`^\s*(?:\.|->)(?i:(?:force_?)?(?:unlock|release)(?:async)?|(?:is_?)?locked|isHeld\w*|owned)\(`)
-	releaseOnly = regexp.MustCompile(`^(?i:_?(?:force_?)?(?:un_?lock|release(?:\w*lock)?)|is_?(?:locked|held\w*))$`)
+	onlyAsks    = lazy.Compile(`^\s*(?:\.|->)(?i:(?:force_?)?(?:unlock|release)(?:async)?|(?:is_?)?locked|isHeld\w*|owned)\(`)
+	releaseOnly = lazy.Compile(`^(?i:_?(?:force_?)?(?:un_?lock|release(?:\w*lock)?)|is_?(?:locked|held\w*))$`)
 )
 
 // neverTakes reports whether the call that ends at an offset makes an object that does not take its lock.

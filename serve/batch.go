@@ -7,13 +7,13 @@ import (
 	"io/fs"
 	"os"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
 
 	"lockchaos/checker"
 	"lockchaos/internal/input"
+	"lockchaos/internal/lazy"
 	"lockchaos/results"
 	"lockchaos/results/kinds"
 )
@@ -227,7 +227,7 @@ func startTime(name string, root *os.Root) time.Time {
 }
 
 // part matches a valid part of a path. It allows neither hidden files nor "..".
-var part = regexp.MustCompile(`^[A-Za-z0-9_][A-Za-z0-9_.+-]{0,254}$`)
+var part = lazy.Compile(`^[A-Za-z0-9_][A-Za-z0-9_.+-]{0,254}$`)
 
 // isValidPath reports whether a path stays below its directory and has only valid parts.
 func isValidPath(p string) bool {

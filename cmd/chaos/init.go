@@ -16,13 +16,17 @@ import (
 
 func initCommand() *cobra.Command {
 	kits := hosts.Kits()
-	var names []string
+	var kitNames []string
 	for _, k := range kits {
-		names = append(names, k.Name)
+		kitNames = append(kitNames, k.Name)
 	}
-	use := "init " + strings.Join(names, "|") + "|LIBRARY[@VERSION][:kind=KIND]"
-	for _, l := range libraries.Installable() {
-		names = append(names, l.Name)
+	use := "init " + strings.Join(kitNames, "|") + "|LIBRARY[@VERSION][:kind=KIND]"
+	names := func() []string { // each start of the program builds this command, and reading the libraries takes time
+		all := slices.Clone(kitNames)
+		for _, l := range libraries.Installable() {
+			all = append(all, l.Name)
+		}
+		return all
 	}
 	var nodes string
 	var election bool
@@ -32,11 +36,16 @@ func initCommand() *cobra.Command {
 		Long: "init writes a kit and a working example into the current folder, and prints the next command.\n" +
 			"The example needs nothing but its language. init overwrites no file.\n" +
 			"For a library of chaos list, it writes our host and its build file into the folder lockhost.",
-		Example:   "  chaos init python\n  chaos init python --nodes postgres\n  chaos init python --election\n  chaos init LIBRARY\n  chaos init scenario",
-		Args:      needsArgs("one of "+strings.Join(names, ", "), 1),
-		ValidArgs: names,
+		Example: "  chaos init python\n  chaos init python --nodes postgres\n  chaos init python --election\n  chaos init LIBRARY\n  chaos init scenario",
+		Args: func(cmd *cobra.Command, args []string) error {
+			return needsArgs("one of "+strings.Join(names(), ", "), 1)(cmd, args)
+		},
+		ValidArgsFunction: func(cmd *cobra.Command, args []string, typed string) ([]string, cobra.ShellCompDirective) {
+			isOther := func(name string) bool { return len(args) > 0 || !strings.HasPrefix(name, typed) }
+			return slices.DeleteFunc(names(), isOther), cobra.ShellCompDirectiveNoFileComp
+		},
 		RunE: func(cmd *cobra.Command, args []string) error {
-			kit, err := findKit(args[0], names)
+			kit, err := findKit(args[0], names())
 			if election {
 				kit, err = findElectionKit(args[0], nodes)
 			} else if nodes != "" {

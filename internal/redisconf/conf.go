@@ -5,24 +5,24 @@ import (
 	"fmt"
 	"path"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
+	"lockchaos/internal/lazy"
 	"lockchaos/internal/nearest"
 )
 
 // This file reads redis.conf and sentinel.conf.
 
 var (
-	isName   = regexp.MustCompile(`^[A-Za-z][A-Za-z0-9_.-]*$`).MatchString
-	template = regexp.MustCompile(`\{\{.*\}\}|\$\{.*\}|\$\(.*\)|<%.*%>|\{%.*%\}|^(\{[{%#]|<%)`)
-	yaml     = regexp.MustCompile(`^(---|- |["']?[\w./-]+["']?:(\s|$))`)
+	isName   = lazy.Compile(`^[A-Za-z][A-Za-z0-9_.-]*$`).MatchString
+	template = lazy.Compile(`\{\{.*\}\}|\$\{.*\}|\$\(.*\)|<%.*%>|\{%.*%\}|^(\{[{%#]|<%)`)
+	yaml     = lazy.Compile(`^(---|- |["']?[\w./-]+["']?:(\s|$))`)
 	// secret matches a line with a password, in which any signs can stand.
-	secret = regexp.MustCompile(`(?i)^(sentinel\s+)?([a-z-]*(pass|auth)|user)(\s|$)`)
+	secret = lazy.Compile(`(?i)^(sentinel\s+)?([a-z-]*(pass|auth)|user)(\s|$)`)
 	// ofRedis matches common settings, which tell a file of Redis from that of another program.
-	ofRedis = regexp.MustCompile(`^(bind|port|dir|daemonize|databases|dbfilename|logfile|requirepass|masterauth|maxclients|protected-mode|` +
+	ofRedis = lazy.Compile(`^(bind|port|dir|daemonize|databases|dbfilename|logfile|requirepass|masterauth|maxclients|protected-mode|` +
 		`loadmodule|rename-command|notify-keyspace-events|sentinel|(tcp-|tls-|aof-|rdb|repl|slave|cluster-|lazyfree-|maxmemory-|unixsocket).*)$`)
 )
 
@@ -148,7 +148,7 @@ func (r *reader) include(pattern string) error {
 }
 
 // word matches one argument: in double quotes, in single quotes, or bare. Redis also lets quotes begin within it.
-var word = regexp.MustCompile(`^([^\s\p{Z}"']*)(?:("(?:[^"\\]|\\.)*")|'((?:\\'|[^'])*)')?(?:[\s\p{Z}]+|$)`)
+var word = lazy.Compile(`^([^\s\p{Z}"']*)(?:("(?:[^"\\]|\\.)*")|'((?:\\'|[^'])*)')?(?:[\s\p{Z}]+|$)`)
 
 // split returns the arguments of a line. Unlike Redis, it allows a comment after them.
 func split(text string) (words []string, err error) {

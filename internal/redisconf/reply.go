@@ -2,21 +2,22 @@ package redisconf
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
+
+	"lockchaos/internal/lazy"
 )
 
 // This file reads the replies to CONFIG GET and SENTINEL MASTERS, as redis-cli prints them.
 
 var (
 	// chatter matches what a terminal shows around a reply: a prompt with its command, and the warning about -a.
-	chatter = regexp.MustCompile(`(?i)^(\S+:\d+(\[\d+\])?>(\s|$)|\S*>\s*(config|sentinel)\s|(\S*[$#%>]\s.*)?(redis|valkey)-cli\s.*(config\s+get|sentinel\s+master)|warning: using a password)`)
-	quoted  = regexp.MustCompile(`"(?:[^"\\]|\\.)*"`)
+	chatter = lazy.Compile(`(?i)^(\S+:\d+(\[\d+\])?>(\s|$)|\S*>\s*(config|sentinel)\s|(\S*[$#%>]\s.*)?(redis|valkey)-cli\s.*(config\s+get|sentinel\s+master)|warning: using a password)`)
+	quoted  = lazy.Compile(`"(?:[^"\\]|\\.)*"`)
 	// frame matches what stands between the strings: the numbers of a terminal, or the signs of --csv and --json.
-	frame = regexp.MustCompile(`^(\d+[)#]|=>|[\[\]{},:\s\p{Z}])*$`)
+	frame = lazy.Compile(`^(\d+[)#]|=>|[\[\]{},:\s\p{Z}])*$`)
 	// nested matches JSON with more levels than a reply has, such as Helm values.
-	nested = regexp.MustCompile(`:\s*[\[{]`)
+	nested = lazy.Compile(`:\s*[\[{]`)
 )
 
 // filled returns the lines that are neither empty nor chatter.

@@ -9,11 +9,11 @@ import (
 	"errors"
 	"fmt"
 	"math"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
+	"lockchaos/internal/lazy"
 	"lockchaos/internal/nearest"
 )
 
@@ -121,7 +121,7 @@ func (c Config) Line(name string) string {
 	return name + " " + value
 }
 
-var harmless = regexp.MustCompile(`^[A-Za-z0-9_-]{0,20}(\.[0-9]+[A-Za-z]*)?$`)
+var harmless = lazy.Compile(`^[A-Za-z0-9_-]{0,20}(\.[0-9]+[A-Za-z]*)?$`)
 
 // Set checks and stores the value of a setting that Name knows.
 func (c Config) Set(name, text string) error {

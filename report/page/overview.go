@@ -10,7 +10,7 @@ import (
 
 // Overview renders a result of any kind, with a section for each part. base is as for Write.
 func Overview(w io.Writer, r *results.Result, base string) error {
-	return tmpl.ExecuteTemplate(w, "overview.tmpl", overview{report.Overview{Result: r}, base})
+	return tmpl().ExecuteTemplate(w, "overview.tmpl", overview{report.Overview{Result: r}, base})
 }
 
 type overview struct {

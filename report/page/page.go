@@ -12,6 +12,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"lockchaos/checker"
@@ -27,13 +28,15 @@ import (
 //go:embed page.tmpl search.tmpl batch.tmpl compare.tmpl overview.tmpl page.css
 var files embed.FS
 
-var tmpl = template.Must(template.New("page.tmpl").Funcs(template.FuncMap{
-	"plain": plain, "time": drawing.Time, "css": func() template.CSS { return template.CSS(CSS()) }, "word": word,
-	"program": program.Name, "problems": report.Problems, "short": short, "sentence": sentence,
-	"verdict": report.Verdict, "unranked": report.NoRanking, "said": said, "fault": fault, "trial": trial, "world": report.WorldWords,
-	"status": report.StatusWord, "answer": report.AnswerWords, "tone": Tone, "join": func(list []string) string { return strings.Join(list, ", ") },
-	"sequence": func(steps []sequence.Step) template.HTML { return template.HTML(drawing.Sequence(steps)) },
-}).ParseFS(files, "page.tmpl", "search.tmpl", "batch.tmpl", "compare.tmpl", "overview.tmpl"))
+var tmpl = sync.OnceValue(func() *template.Template {
+	return template.Must(template.New("page.tmpl").Funcs(template.FuncMap{
+		"plain": plain, "time": drawing.Time, "css": func() template.CSS { return template.CSS(CSS()) }, "word": word,
+		"program": program.Name, "problems": report.Problems, "short": short, "sentence": sentence,
+		"verdict": report.Verdict, "unranked": report.NoRanking, "said": said, "fault": fault, "trial": trial, "world": report.WorldWords,
+		"status": report.StatusWord, "answer": report.AnswerWords, "tone": Tone, "join": func(list []string) string { return strings.Join(list, ", ") },
+		"sequence": func(steps []sequence.Step) template.HTML { return template.HTML(drawing.Sequence(steps)) },
+	}).ParseFS(files, "page.tmpl", "search.tmpl", "batch.tmpl", "compare.tmpl", "overview.tmpl"))
+})
 
 // File is the name of the page in a directory of results.
 const File = "report.html"
@@ -47,18 +50,18 @@ func Write(w io.Writer, d *report.Digest, base string) error {
 	v := &view{Digest: d, Base: base}
 	if d.Search() != nil {
 		v.Single = true
-		return tmpl.ExecuteTemplate(w, "search.tmpl", v)
+		return tmpl().ExecuteTemplate(w, "search.tmpl", v)
 	}
 	if len(d.Runs) == 1 {
 		v.Single = true
-		return tmpl.Execute(w, v)
+		return tmpl().Execute(w, v)
 	}
 	for _, g := range d.Groups() {
 		x := &groupView{Group: g, Listed: g.Cells[:min(len(g.Cells), maxListed)]}
 		v.Groups = append(v.Groups, x)
 		v.detailed = append(v.detailed, x.Listed...)
 	}
-	return tmpl.ExecuteTemplate(w, "batch.tmpl", v)
+	return tmpl().ExecuteTemplate(w, "batch.tmpl", v)
 }
 
 type view struct {
@@ -340,11 +343,11 @@ func CSS() string {
 
 // Compare renders two sets of runs side by side.
 func Compare(w io.Writer, x *report.Comparison) error {
-	return tmpl.ExecuteTemplate(w, "compare.tmpl", x)
+	return tmpl().ExecuteTemplate(w, "compare.tmpl", x)
 }
 
 // WriteRun renders one run as a part of another page. That page must include the style sheet CSS.
 func WriteRun(w io.Writer, t *report.RunSummary) error {
 	v := &view{Single: true}
-	return tmpl.ExecuteTemplate(w, "run", v.Run(t, "run"))
+	return tmpl().ExecuteTemplate(w, "run", v.Run(t, "run"))
 }

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"html/template"
 	"net/url"
+	"sync"
 	"time"
 
 	"lockchaos/checker"
@@ -35,9 +36,11 @@ type Player struct {
 //go:embed result.tmpl
 var source string
 
-var tmpl = template.Must(template.New("").Funcs(template.FuncMap{
-	"plain": func(s string) string { return clean.Line(s, 1000) },
-}).Parse(source))
+var tmpl = sync.OnceValue(func() *template.Template {
+	return template.Must(template.New("").Funcs(template.FuncMap{
+		"plain": func(s string) string { return clean.Line(s, 1000) },
+	}).Parse(source))
+})
 
 // result is the data of the template.
 type result struct {
@@ -60,7 +63,7 @@ func (p Player) Result(ctx context.Context, q url.Values) (template.HTML, error)
 		r = &result{Problem: err.Error()}
 	}
 	var b bytes.Buffer
-	if err := tmpl.Execute(&b, r); err != nil {
+	if err := tmpl().Execute(&b, r); err != nil {
 		return "", err
 	}
 	return template.HTML(b.String()), err

@@ -4,17 +4,18 @@ import (
 	"crypto/sha1"
 	"encoding/hex"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 	"sync"
+
+	"lockchaos/internal/lazy"
 )
 
 // script is a Lua script. Its shape lists the commands that it calls.
 type script struct{ text, sha, shape string }
 
 var (
-	scriptCall = regexp.MustCompile(`(?i)(?:redis|server)\.p?call\s*\(\s*["'](\w+)`)
+	scriptCall = lazy.Compile(`(?i)(?:redis|server)\.p?call\s*\(\s*["'](\w+)`)
 
 	scriptsMu sync.Mutex
 	scripts   = map[string]*script{} // by text

@@ -2,16 +2,16 @@ package stepping
 
 import (
 	"path/filepath"
-	"regexp"
 	"strconv"
 
 	"lockchaos/history"
 	"lockchaos/host"
+	"lockchaos/internal/lazy"
 )
 
 var (
-	sourceForm = regexp.MustCompile(`^(\PC{1,200}):([1-9]\d{0,6})(?:, in ([\pL\d_$#.]{1,80}))?$`)
-	typeName   = regexp.MustCompile(`^[\pL\d_$.]{1,60}$`)
+	sourceForm = lazy.Compile(`^(\PC{1,200}):([1-9]\d{0,6})(?:, in ([\pL\d_$#.]{1,80}))?$`)
+	typeName   = lazy.Compile(`^[\pL\d_$.]{1,60}$`)
 )
 
 // SplitSource returns the parts of a place such as "locks/redis.py:48, in release". All are empty for any other text,

@@ -3,11 +3,11 @@ package stepping
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
 	"lockchaos/history"
+	"lockchaos/internal/lazy"
 )
 
 // sql is the dialect of PostgreSQL. A step is all that a client sends before it waits for a reply: mostly one
@@ -50,9 +50,9 @@ func (sql) title(m *command) string {
 }
 
 var (
-	sqlTarget    = regexp.MustCompile(`(?i)\bpg_\w*advisory\w+|\b(?:UPDATE|INTO|FROM|TABLE) ([\w."]+)`)
-	sqlCall      = regexp.MustCompile(`"([^"'\\]+)" ?\(|([\pL_][\pL\d_$]*) ?\(`)
-	sqlCondition = regexp.MustCompile(`(?i)\b(?:WHERE|AND|OR) \(*(?:\w+\.)?"?(\w+)"? ?(?:[=<>]|IS\b)`)
+	sqlTarget    = lazy.Compile(`(?i)\bpg_\w*advisory\w+|\b(?:UPDATE|INTO|FROM|TABLE) ([\w."]+)`)
+	sqlCall      = lazy.Compile(`"([^"'\\]+)" ?\(|([\pL_][\pL\d_$]*) ?\(`)
+	sqlCondition = lazy.Compile(`(?i)\b(?:WHERE|AND|OR) \(*(?:\w+\.)?"?(\w+)"? ?(?:[=<>]|IS\b)`)
 )
 
 // SQLCalls returns the names in a statement that may be functions. None has a quote or a backslash.

@@ -1,12 +1,13 @@
 package manifests
 
 import (
-	"regexp"
 	"slices"
 	"strings"
+
+	"lockchaos/internal/lazy"
 )
 
-var composerExact = regexp.MustCompile(`^=*\s*v?(\d+\.\d+\.\d+(?:\.\d+)?(?:-(?i:alpha|beta|rc|p)[\w.]*)?)$`)
+var composerExact = lazy.Compile(`^=*\s*v?(\d+\.\d+\.\d+(?:\.\d+)?(?:-(?i:alpha|beta|rc|p)[\w.]*)?)$`)
 
 func composerVersion(name, text string) dependency {
 	name = strings.ToLower(name)

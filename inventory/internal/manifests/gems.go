@@ -1,16 +1,17 @@
 package manifests
 
 import (
-	"regexp"
 	"strings"
+
+	"lockchaos/internal/lazy"
 )
 
 var (
 	// gemLine matches a dependency. The groups are its name, its constraints and its options.
-	gemLine   = regexp.MustCompile(`(?m)^[ \t]*(?:gem|\w+\.add_(?:runtime_)?dependency)[ (]+["']([\w.-]+)["']((?:\s*,\s*["'][^"'\n]*["'])*)([^#\n]*)`)
-	gemSource = regexp.MustCompile(`\b(?:git|github|path)\b`)
-	gemExact  = regexp.MustCompile(`^=?\s*(\d[\w.]*)$`)
-	lockedGem = regexp.MustCompile(`^    ([\w.-]+) \(([^)-]+)`)
+	gemLine   = lazy.Compile(`(?m)^[ \t]*(?:gem|\w+\.add_(?:runtime_)?dependency)[ (]+["']([\w.-]+)["']((?:\s*,\s*["'][^"'\n]*["'])*)([^#\n]*)`)
+	gemSource = lazy.Compile(`\b(?:git|github|path)\b`)
+	gemExact  = lazy.Compile(`^=?\s*(\d[\w.]*)$`)
+	lockedGem = lazy.Compile(`^    ([\w.-]+) \(([^)-]+)`)
 )
 
 func readGemfile(_ *Tree, m *manifest, text []byte) error {

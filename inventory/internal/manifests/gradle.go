@@ -4,38 +4,38 @@ import (
 	"cmp"
 	"maps"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 
 	"lockchaos/internal/input"
+	"lockchaos/internal/lazy"
 )
 
 var (
 	// gradleComment matches a comment, or a string that may look like one.
-	gradleComment = regexp.MustCompile(`"[^"\n]*"|'[^'\n]*'|//.*|(?s:/\*.*?\*/)`)
+	gradleComment = lazy.Compile(`"[^"\n]*"|'[^'\n]*'|//.*|(?s:/\*.*?\*/)`)
 	// The groups of these patterns are the group, the artifact and the forms of the version.
-	coordinates = regexp.MustCompile(`["']([\w.-]+):([\w.-]+)(?::((?:\$\{[^}\n]*\}|[^"':@\n])*)(?:[:@][^"'\n]*)?)?["'](?:\s*\+\s*([\w.]+))?`)
-	namedParts  = regexp.MustCompile(`\bgroup\s*[:=]\s*["']([\w.-]+)["']\s*,\s*name\s*[:=]\s*["']([\w.-]+)["'](?:\s*,\s*version\s*[:=]\s*(?:["']([^"'\n]*)["']|([\w.]+)))?`)
+	coordinates = lazy.Compile(`["']([\w.-]+):([\w.-]+)(?::((?:\$\{[^}\n]*\}|[^"':@\n])*)(?:[:@][^"'\n]*)?)?["'](?:\s*\+\s*([\w.]+))?`)
+	namedParts  = lazy.Compile(`\bgroup\s*[:=]\s*["']([\w.-]+)["']\s*,\s*name\s*[:=]\s*["']([\w.-]+)["'](?:\s*,\s*version\s*[:=]\s*(?:["']([^"'\n]*)["']|([\w.]+)))?`)
 
-	gradleVariable = regexp.MustCompile(`\$\{([^${}]+)\}|\$([\w.]*\w)`)
+	gradleVariable = lazy.Compile(`\$\{([^${}]+)\}|\$([\w.]*\w)`)
 	// gradleAssignment matches an assignment. The groups are the forms of the name, and the value if it is one plain text.
-	gradleAssignment = regexp.MustCompile(`(?m)(?:(\w+)["']?\]?[ \t]*(?::\s*String\s*)?(?:\+?=|by extra\()|\bset\(\s*["']([\w.]+)["']\s*,)\s*(?:["']([^"'\n]+)["'][ \t]*(?:$|[;,)}]))?`)
-	gradleProperty   = regexp.MustCompile(`(?m)^[ \t]*([\w.-]+)[ \t]*[=:][ \t]*(\S+)`)
+	gradleAssignment = lazy.Compile(`(?m)(?:(\w+)["']?\]?[ \t]*(?::\s*String\s*)?(?:\+?=|by extra\()|\bset\(\s*["']([\w.]+)["']\s*,)\s*(?:["']([^"'\n]+)["'][ \t]*(?:$|[;,)}]))?`)
+	gradleProperty   = lazy.Compile(`(?m)^[ \t]*([\w.-]+)[ \t]*[=:][ \t]*(\S+)`)
 	// ownVariable matches a variable of the project. A member of any other object may have the same name.
-	ownVariable = regexp.MustCompile(`^(?:(?:rootProject|project|ext|extra)\.)*(?:(\w+)|(?:ext|extra|properties|property|findProperty|get)[(\[]["']([\w.-]+)["'][)\]])$`)
+	ownVariable = lazy.Compile(`^(?:(?:rootProject|project|ext|extra)\.)*(?:(\w+)|(?:ext|extra|properties|property|findProperty|get)[(\[]["']([\w.-]+)["'][)\]])$`)
 	// gradleRule matches the words by which a script chooses among versions.
-	gradleRule = regexp.MustCompile(`(?:^|[^\w-])(?:force|isForce|forcedModules|setForcedModules|strictly|useVersion|useTarget|dependencySubstitution|componentSelection|constraints|enforcedPlatform|dependencySet|replacedBy|capabilitiesResolution|versionCatalogs\s*\{[\s\S]*\bversion)\b|\b(?:version|artifact)\s*\{`)
+	gradleRule = lazy.Compile(`(?:^|[^\w-])(?:force|isForce|forcedModules|setForcedModules|strictly|useVersion|useTarget|dependencySubstitution|componentSelection|constraints|enforcedPlatform|dependencySet|replacedBy|capabilitiesResolution|versionCatalogs\s*\{[\s\S]*\bversion)\b|\b(?:version|artifact)\s*\{`)
 	// gradlePlatform matches the use of a BOM. The groups are the mark of a test, and the BOM.
-	gradlePlatform = regexp.MustCompile(`(\btest\w*[\s(]+)?\b(?:platform\s*\(|mavenBom\b)[\s(]*([^\s)]+)`)
-	gradleProject  = regexp.MustCompile(`\bproject\(\s*(?:path\s*[:=]\s*)?["']:?([\w:.-]+)["']`)
-	catalogueUse   = regexp.MustCompile(`\b\w*[lL]ibs\.([\w.]+)`)
+	gradlePlatform = lazy.Compile(`(\btest\w*[\s(]+)?\b(?:platform\s*\(|mavenBom\b)[\s(]*([^\s)]+)`)
+	gradleProject  = lazy.Compile(`\bproject\(\s*(?:path\s*[:=]\s*)?["']:?([\w:.-]+)["']`)
+	catalogueUse   = lazy.Compile(`\b\w*[lL]ibs\.([\w.]+)`)
 
-	gradleStatement = regexp.MustCompile(`(?:[,(]\s*|[^;\n])+`)
+	gradleStatement = lazy.Compile(`(?:[,(]\s*|[^;\n])+`)
 	// gradleOtherCode matches the first sign of a test, of a provided library (group 1) or of a classifier (group 2).
-	gradleOtherCode = regexp.MustCompile(`\btest[A-Z]\w*[ \t]*[("'gl]|\b(compileOnly|provided)|(\bclassifier\b|["'][\w.-]+:[\w.-]+:[^"':\n]*:)`)
+	gradleOtherCode = lazy.Compile(`\btest[A-Z]\w*[ \t]*[("'gl]|\b(compileOnly|provided)|(\bclassifier\b|["'][\w.-]+:[\w.-]+:[^"':\n]*:)`)
 	// gradleImport matches the use of another script or build. The groups are the verb, and the path if it is plain.
-	gradleImport = regexp.MustCompile(`\b(includeBuild\b|apply[\s({]*from\b)[\s:=(]*(?:(?:\w+\.)?file\()?(?:["'](?:\$\{?(?:\w+\.)?(?:root|project)Dir\}?/)?([^"'$\n]+)["'])?`)
+	gradleImport = lazy.Compile(`\b(includeBuild\b|apply[\s({]*from\b)[\s:=(]*(?:(?:\w+\.)?file\()?(?:["'](?:\$\{?(?:\w+\.)?(?:root|project)Dir\}?/)?([^"'$\n]+)["'])?`)
 )
 
 const gradleBuilds = "build.gradle build.gradle.kts"
@@ -218,7 +218,7 @@ func richVersion(in table, key string) string {
 	return "prefer " + rich.text("prefer") // any other request beats it
 }
 
-var lockedArtifact = regexp.MustCompile(`(?m)^[ \t]*([\w.-]+:[\w.-]+):([^=\s]+)(?:=(.*))?`)
+var lockedArtifact = lazy.Compile(`(?m)^[ \t]*([\w.-]+:[\w.-]+):([^=\s]+)(?:=(.*))?`)
 
 func readGradleLock(_ *Tree, m *manifest, text []byte) error {
 	for _, found := range lockedArtifact.FindAllStringSubmatch(string(text), -1) {

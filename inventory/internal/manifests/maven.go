@@ -9,11 +9,11 @@ import (
 	"io/fs"
 	"maps"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 
 	"lockchaos/internal/input"
+	"lockchaos/internal/lazy"
 )
 
 type artifact struct {
@@ -104,7 +104,7 @@ func (t *Tree) pomAt(file string) (*pom, error) {
 	return p, err
 }
 
-var notSource = regexp.MustCompile(`^(?:\..+|node_modules|target|src)$`)
+var notSource = lazy.Compile(`^(?:\..+|node_modules|target|src)$`)
 
 // module returns the POM of the repository that builds an artifact, or nil.
 func (t *Tree) module(name string) *pom {
@@ -173,8 +173,8 @@ type project struct {
 }
 
 var (
-	mavenFlag     = regexp.MustCompile(`(?:-D|--define)\s*([\w.-]+)=`)
-	mavenSettings = regexp.MustCompile(`(?:^|\s)(?:-[gpi]?s|--[\w-]*settings)[\s="']*([^\s"']+)`)
+	mavenFlag     = lazy.Compile(`(?:-D|--define)\s*([\w.-]+)=`)
+	mavenSettings = lazy.Compile(`(?:^|\s)(?:-[gpi]?s|--[\w-]*settings)[\s="']*([^\s"']+)`)
 )
 
 func (t *Tree) project(p *pom) project {
@@ -214,10 +214,10 @@ func (t *Tree) project(p *pom) project {
 	return all
 }
 
-var property = regexp.MustCompile(`\$\{([^${}]+)\}`)
+var property = lazy.Compile(`\$\{([^${}]+)\}`)
 
 // expand replaces the variables that match a pattern. Its limits end a circle and an explosion.
-func expand(text string, variable *regexp.Regexp, value func(name string) string) string {
+func expand(text string, variable *lazy.Regexp, value func(name string) string) string {
 	for range 8 {
 		if len(text) > 200 || !strings.Contains(text, "$") {
 			break
@@ -357,8 +357,8 @@ func withBOM(boms map[string]dependency, d dependency) dependency {
 }
 
 var (
-	hardVersion = regexp.MustCompile(`^\[([^,]+)\]$`)
-	mavenRange  = regexp.MustCompile(`^[\[\](]|\+$|^(?:LATEST|RELEASE|latest\.\w+)$`)
+	hardVersion = lazy.Compile(`^\[([^,]+)\]$`)
+	mavenRange  = lazy.Compile(`^[\[\](]|\+$|^(?:LATEST|RELEASE|latest\.\w+)$`)
 )
 
 // mavenVersion reads a version of Maven or Gradle.

@@ -7,17 +7,17 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 
 	"lockchaos/internal/input"
+	"lockchaos/internal/lazy"
 )
 
 var (
-	npmAlias = regexp.MustCompile(`^(?:npm:|/)?(@?[a-z][^@:]*)@(.*)$`)
-	npmExact = regexp.MustCompile(`^[=v]*(\d+\.\d+\.\d+(?:[-+][\w.+-]+)?)$`)
-	npmRange = regexp.MustCompile(`^(?:[\^~<>=*xX]|v?\d|$)`)
+	npmAlias = lazy.Compile(`^(?:npm:|/)?(@?[a-z][^@:]*)@(.*)$`)
+	npmExact = lazy.Compile(`^[=v]*(\d+\.\d+\.\d+(?:[-+][\w.+-]+)?)$`)
+	npmRange = lazy.Compile(`^(?:[\^~<>=*xX]|v?\d|$)`)
 )
 
 // npmVersion reads a version of package.json or of a lock file.
@@ -140,7 +140,7 @@ func yarnEntry(heading string) (entry dependency) {
 }
 
 // peers matches what pnpm appends to a version.
-var peers = regexp.MustCompile(`\(.*|^(\d[^_(]*)_.*`)
+var peers = lazy.Compile(`\(.*|^(\d[^_(]*)_.*`)
 
 // readPNPMLock reads the direct dependencies of each module, in the formats 5 to 9.
 func readPNPMLock(_ *Tree, m *manifest, text []byte) error {

@@ -8,15 +8,16 @@ import (
 	"strings"
 
 	"lockchaos/internal/input"
+	"lockchaos/internal/lazy"
 )
 
 // override is a way in which a build can replace a version, and which no reader follows.
 type override struct {
 	ecosystem string
-	names     string         // as in format; NAME stands for the package without its scope
-	passage   *regexp.Regexp // the parts of the file that must name the package; nil if the file is enough
-	words     string         // follow the version; FILE stands for the file
-	inLock    bool           // a lock file already has the result
+	names     string       // as in format; NAME stands for the package without its scope
+	passage   *lazy.Regexp // the parts of the file that must name the package; nil if the file is enough
+	words     string       // follow the version; FILE stands for the file
+	inLock    bool         // a lock file already has the result
 }
 
 const (
@@ -25,26 +26,26 @@ const (
 	notRead     = "but we do not read FILE"
 )
 
-var wholeFile = regexp.MustCompile(`(?s).+`)
+var wholeFile = lazy.Compile(`(?s).+`)
 
 // jsonKeys matches the objects under some keys, with up to two levels inside them.
-func jsonKeys(keys string) *regexp.Regexp {
-	return regexp.MustCompile(`"(?:` + keys + `)"\s*:\s*\{(?:[^{}]|\{(?:[^{}]|\{[^{}]*\})*\})*\}`)
+func jsonKeys(keys string) *lazy.Regexp {
+	return lazy.Compile(`"(?:` + keys + `)"\s*:\s*\{(?:[^{}]|\{(?:[^{}]|\{[^{}]*\})*\})*\}`)
 }
 
 // yamlKey matches a key at the top of a file, with the lines below it.
-func yamlKey(key string) *regexp.Regexp {
-	return regexp.MustCompile(`(?m)^` + key + `:.*(?:\n(?:[ \t#].*)?$)*`)
+func yamlKey(key string) *lazy.Regexp {
+	return lazy.Compile(`(?m)^` + key + `:.*(?:\n(?:[ \t#].*)?$)*`)
 }
 
 // pythonOverrides matches the settings of uv and PDM that replace a requirement, up to the next table.
-var pythonOverrides = regexp.MustCompile(`(?m)^[ \t]*(?:override-dependencies|sources\b|\[(?:tool\.uv\.)?sources|\[tool\.pdm\.resolution).*(?:\n(?:[^\[\n].*)?$)*`)
+var pythonOverrides = lazy.Compile(`(?m)^[ \t]*(?:override-dependencies|sources\b|\[(?:tool\.uv\.)?sources|\[tool\.pdm\.resolution).*(?:\n(?:[^\[\n].*)?$)*`)
 
 var overrides = []override{
 	{ecosystem: "npm", names: "patches/*NAME[+@.]* .yarn/patches/*NAME-npm-*", words: patched},
 	{ecosystem: "npm", names: "package.json", passage: jsonKeys("patchedDependencies"), words: patched},
 	{ecosystem: "npm", names: "pnpm-workspace.yaml pnpm-lock.yaml", passage: yamlKey("patchedDependencies"), words: patched},
-	{ecosystem: "npm", names: "yarn.lock", passage: regexp.MustCompile(`[\w@/.-]+@patch:`), words: patched},
+	{ecosystem: "npm", names: "yarn.lock", passage: lazy.Compile(`[\w@/.-]+@patch:`), words: patched},
 	{ecosystem: "npm", names: "package.json", passage: jsonKeys("overrides|resolutions"), words: mayOverride},
 	{ecosystem: "npm", names: "pnpm-workspace.yaml", passage: yamlKey("overrides"), words: mayOverride, inLock: true},
 	{ecosystem: "npm", names: ".pnpmfile.*js", passage: wholeFile, words: mayOverride, inLock: true},
@@ -53,7 +54,7 @@ var overrides = []override{
 	{ecosystem: "PyPI", names: "*overrides*.txt environment.y*ml pixi.toml", passage: wholeFile, words: mayOverride},
 	{ecosystem: "PyPI", names: "*conda-lock.y*ml pixi.lock requirements*.lock pylock.*.toml", passage: wholeFile, words: notRead},
 	{ecosystem: "Go", names: "go.work", words: mayOverride}, // it can replace the module, and its other modules can raise it
-	{ecosystem: "Go", names: "go.mod", passage: regexp.MustCompile(`(?m)^exclude\s*(?:\([^)]*|.*)`), words: mayOverride},
+	{ecosystem: "Go", names: "go.mod", passage: lazy.Compile(`(?m)^exclude\s*(?:\([^)]*|.*)`), words: mayOverride},
 	{ecosystem: "Packagist", names: "composer.json composer.patches.json patches.json patches.lock.json", passage: jsonKeys("patches"), words: patched},
 	{ecosystem: "Packagist", names: "composer.json", passage: jsonKeys("replace"), words: mayOverride},
 }
@@ -80,7 +81,7 @@ func (t *Tree) doubt(file, ecosystem string, d dependency) string {
 }
 
 // mentions reports whether a passage of a file names a package. A file that cannot be read may name it.
-func (t *Tree) mentions(file string, passage *regexp.Regexp, name string) bool {
+func (t *Tree) mentions(file string, passage *lazy.Regexp, name string) bool {
 	key := [2]string{file, passage.String()}
 	passages, known := t.passages[key]
 	if !known {
@@ -153,8 +154,8 @@ func (t *Tree) gradleScripts(file string) (all []*manifest) {
 
 var (
 	// sharedScript matches a script of Gradle, or the source of a plugin of the build itself.
-	sharedScript = regexp.MustCompile(`\.gradle(?:\.kts)?$|(?:^|/)(?:buildSrc|build-logic)/.*\.(?:kt|groovy|java)$`)
-	notScripts   = regexp.MustCompile(`^(?:\..+|node_modules|build)$`)
+	sharedScript = lazy.Compile(`\.gradle(?:\.kts)?$|(?:^|/)(?:buildSrc|build-logic)/.*\.(?:kt|groovy|java)$`)
+	notScripts   = lazy.Compile(`^(?:\..+|node_modules|build)$`)
 )
 
 func (t *Tree) sharedScripts(root string) []string {

@@ -4,20 +4,21 @@ import (
 	"cmp"
 	"errors"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
+
+	"lockchaos/internal/lazy"
 )
 
 var (
 	// requirement matches a name with its extras. The groups are the name and the rest.
-	requirement   = regexp.MustCompile(`^\s*([A-Za-z0-9][\w.-]*)\s*(?:\[[^\]]*\])?\s*\(?\s*((?:[<>=!~@][^;#\\)]*)?)(?:[;#\\)]|--|$)`)
-	pinned        = regexp.MustCompile(`^(?:===?\s*)?(\d[^\s,*|]*)$`)
-	nameSeparator = regexp.MustCompile(`[-_.]+`)
-	includeLine   = regexp.MustCompile(`^\s*(?:-[rc]\s*|--(?:requirement|constraint)[\s=]+)([^\s:]+)(?:\s|$)`)
-	eggName       = regexp.MustCompile(`^[^#]*\S#egg=([\w.-]+)`)
+	requirement   = lazy.Compile(`^\s*([A-Za-z0-9][\w.-]*)\s*(?:\[[^\]]*\])?\s*\(?\s*((?:[<>=!~@][^;#\\)]*)?)(?:[;#\\)]|--|$)`)
+	pinned        = lazy.Compile(`^(?:===?\s*)?(\d[^\s,*|]*)$`)
+	nameSeparator = lazy.Compile(`[-_.]+`)
+	includeLine   = lazy.Compile(`^\s*(?:-[rc]\s*|--(?:requirement|constraint)[\s=]+)([^\s:]+)(?:\s|$)`)
+	eggName       = lazy.Compile(`^[^#]*\S#egg=([\w.-]+)`)
 	// sourceName matches a path or an address without #egg. The group is the likely name of its package.
-	sourceName = regexp.MustCompile(`^\s*(?:-e\s*|--editable[\s=]+)?[\w.][^\s#]*/([A-Za-z][\w-]*?)(?:-py|-fork|-\d\S*)?(?:[./@#\[\s]|$)`)
+	sourceName = lazy.Compile(`^\s*(?:-e\s*|--editable[\s=]+)?[\w.][^\s#]*/([A-Za-z][\w-]*?)(?:-py|-fork|-\d\S*)?(?:[./@#\[\s]|$)`)
 )
 
 // pythonVersion reads a constraint of pip, Poetry or Pipenv.
@@ -55,7 +56,7 @@ func readRequirements(_ *Tree, m *manifest, text []byte) error {
 }
 
 // constrained matches a requirement with a version, in a string of setup.py or a line of setup.cfg.
-var constrained = regexp.MustCompile(`(?m)^\s*#.*|(?:["']|^[ \t]+)([A-Za-z][\w.-]*(?:\[[^\]\n]*\])? *(?:[<>]=?|[=!~]=) *\d[^"'\n]*)`)
+var constrained = lazy.Compile(`(?m)^\s*#.*|(?:["']|^[ \t]+)([A-Za-z][\w.-]*(?:\[[^\]\n]*\])? *(?:[<>]=?|[=!~]=) *\d[^"'\n]*)`)
 
 func readSetup(_ *Tree, m *manifest, text []byte) error {
 	for _, found := range constrained.FindAllStringSubmatch(string(text), -1) {
@@ -99,11 +100,11 @@ func readPythonProject(_ *Tree, m *manifest, text []byte) error {
 }
 
 var (
-	lockedField = regexp.MustCompile(`^(name|version)\s*=\s*["']([^"']*)["']`)
+	lockedField = lazy.Compile(`^(name|version)\s*=\s*["']([^"']*)["']`)
 	// lockedSource matches the line by which a lock file says that a package comes from no registry.
-	lockedSource = regexp.MustCompile(`^source = \{ (?:git|path|directory|editable|virtual|url)\b|^type = "(?:git|directory|file|url)"|^git = `)
+	lockedSource = lazy.Compile(`^source = \{ (?:git|path|directory|editable|virtual|url)\b|^type = "(?:git|directory|file|url)"|^git = `)
 	// workspaceMember matches a module in uv.lock.
-	workspaceMember = regexp.MustCompile(`^source = \{ (?:editable|virtual) = "([^"]*)"`)
+	workspaceMember = lazy.Compile(`^source = \{ (?:editable|virtual) = "([^"]*)"`)
 )
 
 // readPythonLock reads the lock files of Poetry, uv and PDM by lines, because they can be large.

@@ -2,12 +2,13 @@ package manifests
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"strings"
 	"unicode"
 
 	"deps.dev/util/semver"
+
+	"lockchaos/internal/lazy"
 )
 
 // Precision says how well a version is known.
@@ -65,10 +66,10 @@ func isExact(d dependency) bool                 { return d.precision == Exact }
 func (d dependency) same(other dependency) bool { return d.text == other.text }
 func hasVersion(d dependency) bool              { return d.precision >= Range }
 
-var plainVersion = regexp.MustCompile(`^\d[\w.+-]{0,60}$`)
+var plainVersion = lazy.Compile(`^\d[\w.+-]{0,60}$`)
 
 // releaseVersion matches the usual forms of a published version. Forks add other suffixes, such as +corp1.
-var releaseVersion = regexp.MustCompile(`(?i)^[\d.]+(?:[.-]?(?:release|final|ga|alpha|beta|rc|pre|post|dev|[abm])[.\d-]*)*(?:[-.\d]*\d{14}-[\da-f]{12})?(?:\+incompatible)?$`)
+var releaseVersion = lazy.Compile(`(?i)^[\d.]+(?:[.-]?(?:release|final|ga|alpha|beta|rc|pre|post|dev|[abm])[.\d-]*)*(?:[-.\d]*\d{14}-[\da-f]{12})?(?:\+incompatible)?$`)
 
 // exactly returns a dependency on one version. A text that is no version stays unresolved.
 func exactly(name, text string) dependency {
@@ -123,8 +124,8 @@ func settle(ecosystem string, declared, locked []dependency) dependency {
 }
 
 var (
-	foreign  = regexp.MustCompile(`^(?:from |provided |git|[^\s$]*(?:[:/]|\.tgz$))`)
-	followed = regexp.MustCompile(`^(?:catalog:|patch:|npm:[\^~<>=*\d])`)
+	foreign  = lazy.Compile(`^(?:from |provided |git|[^\s$]*(?:[:/]|\.tgz$))`)
+	followed = lazy.Compile(`^(?:catalog:|patch:|npm:[\^~<>=*\d])`)
 )
 
 // isForeign reports whether the code may not be the release: it has a path, or a protocol that we do not follow.
@@ -146,7 +147,7 @@ func allows(ecosystem, text, version string) bool {
 }
 
 // credentials matches the user and the password in an address.
-var credentials = regexp.MustCompile(`//[^/@\s]*@`)
+var credentials = lazy.Compile(`//[^/@\s]*@`)
 
 // printable shortens a text from a file to one line that is safe to publish.
 func printable(text string) string {

@@ -5,21 +5,22 @@ package measured
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
+
+	"lockchaos/internal/lazy"
 )
 
 var (
 	// request matches the request in a line of nginx, Apache, Envoy or a load balancer, but not in a CSV row.
-	request = regexp.MustCompile(`[^,;|] (?:\w+=)?"[A-Z]+ \S+ HTTP/[\d.]+"`)
+	request = lazy.Compile(`[^,;|] (?:\w+=)?"[A-Z]+ \S+ HTTP/[\d.]+"`)
 	// nginxTime matches the form of $request_time: seconds with three decimals. A timestamp has more digits.
-	nginxTime = regexp.MustCompile(`^\d{1,7}\.\d{3}$`)
-	status    = regexp.MustCompile(`^[1-5]\d\d$`)
+	nginxTime = lazy.Compile(`^\d{1,7}\.\d{3}$`)
+	status    = lazy.Compile(`^[1-5]\d\d$`)
 	// requestTimeName and partName match the names that people give $request_time, and a part of it.
-	requestTimeName = regexp.MustCompile(`^(?i:rt|req(?:uest)?_?time)$`)
-	partName        = regexp.MustCompile(`^(?i:uct|uht|.*(?:connect|header)_?time)$`)
+	requestTimeName = lazy.Compile(`^(?i:rt|req(?:uest)?_?time)$`)
+	partName        = lazy.Compile(`^(?i:uct|uht|.*(?:connect|header)_?time)$`)
 )
 
 // requests returns the requests among the first lines, or nil if the text is no access log.

@@ -4,18 +4,19 @@ package measured
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
+
+	"lockchaos/internal/lazy"
 )
 
 var (
-	camelHump = regexp.MustCompile(`(\p{Ll})(\p{Lu})`)
+	camelHump = lazy.Compile(`(\p{Ll})(\p{Lu})`)
 	// averaged matches a name for one value that stands for many times, also as a query of Prometheus.
-	averaged = regexp.MustCompile(`(?i)(?:^|\PL)(?:avg|averages?|averaged|means?|median|minimum|ewma|p\d\d+|percentiles?|quantiles?|` +
+	averaged = lazy.Compile(`(?i)(?:^|\PL)(?:avg|averages?|averaged|means?|median|minimum|ewma|p\d\d+|percentiles?|quantiles?|` +
 		`moyen(?:ne)?|promedio|m[eé]di[ao]|gemiddelde?|mittel)(?:\PL|$)|mittelwert|mittlere|durchschnitt|средн|平均|^min[ _(]|[ø⌀]|\brate\(|_sum\b.*/.*_count`)
-	largest = regexp.MustCompile(`(?i)(?:^|\PL)max`)
+	largest = lazy.Compile(`(?i)(?:^|\PL)max`)
 )
 
 const averagesHide = "Averages hide the tail, so the odds may be far too low. Export single times, or a histogram."

@@ -5,9 +5,10 @@ package measured
 import (
 	"errors"
 	"fmt"
-	"regexp"
 	"strconv"
 	"strings"
+
+	"lockchaos/internal/lazy"
 )
 
 // gcLog collects pauses, and the period that the lines of a log cover.
@@ -46,7 +47,7 @@ func logNumber(text string) float64 {
 
 const logDigits = `(\d+(?:[.,]\d+)?)`
 
-var goCycle = regexp.MustCompile(`gc \d+ @` + logDigits + `s [^:]*: ` + logDigits + `\+[\d.]+\+` + logDigits + ` ms clock`)
+var goCycle = lazy.Compile(`gc \d+ @` + logDigits + `s [^:]*: ` + logDigits + `\+[\d.]+\+` + logDigits + ` ms clock`)
 
 // goTrace reads the output of GODEBUG=gctrace=1. A cycle stops the program twice. The program runs
 // during the phase between these pauses.

@@ -3,8 +3,9 @@
 package measured
 
 import (
-	"regexp"
 	"strings"
+
+	"lockchaos/internal/lazy"
 )
 
 // oldPause is a pause in a log of Java 8 or older. Its brackets nest the times of its phases, and other
@@ -15,7 +16,7 @@ type oldPause struct {
 	length, unit string
 }
 
-var oldStart = regexp.MustCompile(`^(?:(?:Full )?GC(?: \(| pause| remark| cleanup|--| *[\[{\d]|\s*$)|Pause )`)
+var oldStart = lazy.Compile(`^(?:(?:Full )?GC(?: \(| pause| remark| cleanup|--| *[\[{\d]|\s*$)|Pause )`)
 
 // readOld takes a line bracket by bracket, because it can have the end of one pause and the start of the next.
 func (r *jvmReader) readOld(line string) error {

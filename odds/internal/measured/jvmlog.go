@@ -6,10 +6,11 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
+
+	"lockchaos/internal/lazy"
 )
 
 // stop is the cause of a pause in a log of the JVM.
@@ -112,10 +113,10 @@ func (r *jvmReader) read(line string) error {
 const maxPrefix = 400
 
 var (
-	jvmCycle  = regexp.MustCompile(`GC\(\d+\) `)
-	jvmPause  = regexp.MustCompile(`^GC\(\d+\) (?:[YyO]: )?Pause `)
-	jvmUptime = regexp.MustCompile(`\[` + logDigits + `(s|ms|ns) *\]|` + logDigits + `: (?:#\d+: )?(?:\[(?:(?:Full )?GC|Pause )|Total time)`)
-	jvmDate   = regexp.MustCompile(`\d{4}-\d\d-\d\dT[\d:.]+[+-]\d{4}`)
+	jvmCycle  = lazy.Compile(`GC\(\d+\) `)
+	jvmPause  = lazy.Compile(`^GC\(\d+\) (?:[YyO]: )?Pause `)
+	jvmUptime = lazy.Compile(`\[` + logDigits + `(s|ms|ns) *\]|` + logDigits + `: (?:#\d+: )?(?:\[(?:(?:Full )?GC|Pause )|Total time)`)
+	jvmDate   = lazy.Compile(`\d{4}-\d\d-\d\dT[\d:.]+[+-]\d{4}`)
 )
 
 func (r *jvmReader) stamp(line string) {

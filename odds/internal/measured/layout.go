@@ -7,11 +7,12 @@ import (
 	"encoding/csv"
 	"fmt"
 	"iter"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
+
+	"lockchaos/internal/lazy"
 )
 
 // row is a line of a table that is neither empty nor a comment.
@@ -261,7 +262,7 @@ func (l layout) blankColumns(numeric []int, data []row) (blank []int) {
 	return blank
 }
 
-var digit = regexp.MustCompile(`\d`)
+var digit = lazy.Compile(`\d`)
 
 // alike reports whether two rows have a cell that differs only in its digits, such as a timestamp.
 // A header is not like the row below it.
@@ -275,7 +276,7 @@ func alike(a, b row) bool {
 }
 
 // mistyped matches a wrong value, which must not pass for a title.
-var mistyped = regexp.MustCompile(`^[-<>~]?\d+([.,]\d+)? ?\pL{0,3}$`)
+var mistyped = lazy.Compile(`^[-<>~]?\d+([.,]\d+)? ?\pL{0,3}$`)
 
 // absent reports whether a cell says that nothing was measured.
 func absent(cell string) bool {
@@ -325,7 +326,7 @@ func whichColumn(line int, names string, o Options) error {
 	return fmt.Errorf("line %d: which column has the times: %.600s? To say it, %s", line, names, o.Ask("column", "with its number or name"))
 }
 
-var durationName = regexp.MustCompile(`(?i)dura|duré|dauer|elapsed|took|latency|run.?time`)
+var durationName = lazy.Compile(`(?i)dura|duré|dauer|elapsed|took|latency|run.?time`)
 
 // isTimeOfDay reports whether a column has values like 10:30:00, and its name does not call them durations.
 func (l layout) isTimeOfDay(c int) bool {

@@ -4,11 +4,12 @@ package measured
 
 import (
 	"fmt"
-	"regexp"
 	"strconv"
 	"strings"
 	"time"
 	"unicode"
+
+	"lockchaos/internal/lazy"
 )
 
 // units are the seconds in each unit.
@@ -34,7 +35,7 @@ func Seconds(unit string) (float64, bool) {
 
 // unitAtEnd matches "time (ms)", "job_seconds" and "durationMs". Short words such as "min" and "us"
 // have other meanings, so they need brackets.
-var unitAtEnd = regexp.MustCompile(`[(\[](?:in )?(\pL+)[)\]]$|(?i:(?:^|[ _-])([mnµμ]s|secs?|millis|\pL*seconds|minutes))$|(?i:_(s))$|_(us)$|^(s)$|[a-z](Ms|Millis|Seconds)$`)
+var unitAtEnd = lazy.Compile(`[(\[](?:in )?(\pL+)[)\]]$|(?i:(?:^|[ _-])([mnµμ]s|secs?|millis|\pL*seconds|minutes))$|(?i:_(s))$|_(us)$|^(s)$|[a-z](Ms|Millis|Seconds)$`)
 
 // UnitOf returns the unit at the end of the name of a column or metric, or "".
 func UnitOf(name string) string {
@@ -50,11 +51,11 @@ func UnitOf(name string) string {
 // number is a cell that looks like a time. The meaning of its points and commas is still open.
 type number struct{ digits, unit string }
 
-var spacedThousands = regexp.MustCompile(`^\d{1,3}([ '’]\d{3})+([.,]\d+)?$`)
+var spacedThousands = lazy.Compile(`^\d{1,3}([ '’]\d{3})+([.,]\d+)?$`)
 
 // clock matches a duration of a spreadsheet, such as 0:01:30 or 01:30.5. Without a fraction, 01:30 can
 // mean hours or minutes.
-var clock = regexp.MustCompile(`^(?:(\d+):([0-5]\d):([0-5]\d(?:\.\d+)?)|(\d+):([0-5]\d\.\d+))$`)
+var clock = lazy.Compile(`^(?:(\d+):([0-5]\d):([0-5]\d(?:\.\d+)?)|(\d+):([0-5]\d\.\d+))$`)
 
 func scan(cell string) (n number, ok bool) {
 	cell = strings.TrimPrefix(cell, "+")
@@ -83,8 +84,8 @@ func scan(cell string) (n number, ok bool) {
 }
 
 // grouped matches a number with thousands, by its decimal mark.
-var grouped = map[byte]*regexp.Regexp{
-	'.': regexp.MustCompile(`^[1-9]\d{0,2}(,\d{3})+(\.\d*)?$`), ',': regexp.MustCompile(`^[1-9]\d{0,2}(\.\d{3})+(,\d*)?$`),
+var grouped = map[byte]*lazy.Regexp{
+	'.': lazy.Compile(`^[1-9]\d{0,2}(,\d{3})+(\.\d*)?$`), ',': lazy.Compile(`^[1-9]\d{0,2}(\.\d{3})+(,\d*)?$`),
 }
 
 func otherMark(mark byte) byte { return '.' + ',' - mark }

@@ -5,9 +5,10 @@ package measured
 import (
 	"errors"
 	"fmt"
-	"regexp"
 	"strings"
 	"time"
+
+	"lockchaos/internal/lazy"
 )
 
 // Options answer the questions that a file leaves open.
@@ -45,9 +46,9 @@ func (o Options) Check() error {
 }
 
 var (
-	k6Summary   = regexp.MustCompile(`\bmed=(\S+)\s+max=\S+\s+p\((\d+)\)=(\S+)`)
-	jsonStart   = regexp.MustCompile(`^\s*(?:\{\s*"|\[\s*(?:[\[{"]|[\d.]+,\s))`)
-	pausesTitle = regexp.MustCompile(`^# pauses of \S+ or more in (\S+)`)
+	k6Summary   = lazy.Compile(`\bmed=(\S+)\s+max=\S+\s+p\((\d+)\)=(\S+)`)
+	jsonStart   = lazy.Compile(`^\s*(?:\{\s*"|\[\s*(?:[\[{"]|[\d.]+,\s))`)
+	pausesTitle = lazy.Compile(`^# pauses of \S+ or more in (\S+)`)
 )
 
 // Parse reads the times in a text from Text.

@@ -7,9 +7,10 @@ import (
 	"fmt"
 	"maps"
 	"math"
-	"regexp"
 	"slices"
 	"strings"
+
+	"lockchaos/internal/lazy"
 )
 
 // cell is a number and its line.
@@ -88,7 +89,7 @@ func addCells(t *Times, cells []cell, mark byte, unit string, o Options) error {
 }
 
 // k6Time matches the built-in metrics of k6 that are times. k6 writes them in milliseconds.
-var k6Time = regexp.MustCompile(`^((http_req|grpc_req|iteration|group|ws_session)_duration|http_req_(blocked|\w+ing))$`)
+var k6Time = lazy.Compile(`^((http_req|grpc_req|iteration|group|ws_session)_duration|http_req_(blocked|\w+ing))$`)
 
 func (l layout) chooseMetric(text string, o Options) (string, error) {
 	all := map[string]bool{}
@@ -118,13 +119,13 @@ func isTotal(r row) bool {
 }
 
 // statistic matches the label of a row below a table. Further up, such a word can be the name of a job.
-var statistic = regexp.MustCompile(`^(?i:sum|summe|gesamt|somme|average|avg|mean|mittelwert|median|min(?:imum)?|max(?:imum)?|count|std\.? ?dev|p\d\d[\d.]*):?$`)
+var statistic = lazy.Compile(`^(?i:sum|summe|gesamt|somme|average|avg|mean|mittelwert|median|min(?:imum)?|max(?:imum)?|count|std\.? ?dev|p\d\d[\d.]*):?$`)
 
 // maxStatistics is the largest number of such rows.
 const maxStatistics = 10
 
 // rowCount matches the last line of psql.
-var rowCount = regexp.MustCompile(`^\(\d+ rows\)$`)
+var rowCount = lazy.Compile(`^\(\d+ rows\)$`)
 
 // endsWithSum reports whether the last value is a total, whatever its label.
 func endsWithSum(values []float64) bool {

@@ -6,9 +6,10 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
+
+	"lockchaos/internal/lazy"
 )
 
 // host is a host of the user, as another machine can run it.
@@ -89,7 +90,7 @@ func (h *host) absolute(name string) string {
 }
 
 // interpreter matches the programs that the receiver has, even if the sender has a copy in the project.
-var interpreter = regexp.MustCompile(`^(python[\d.]*|php[\d.]*|node|deno|bun|java|ruby|perl|go|sh|bash|env)$`)
+var interpreter = lazy.Compile(`^(python[\d.]*|php[\d.]*|node|deno|bun|java|ruby|perl|go|sh|bash|env)$`)
 
 var systemFolders = []string{"/usr", "/bin", "/sbin", "/lib", "/etc", "/dev", "/proc", "/nix"}
 

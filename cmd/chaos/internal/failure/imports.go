@@ -3,11 +3,11 @@ package failure
 import (
 	"io/fs"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 
 	"lockchaos/internal/input"
+	"lockchaos/internal/lazy"
 )
 
 // This file guesses which files of the project a host needs. Its functions return paths that may not exist.
@@ -27,9 +27,9 @@ var manifests = map[string][]string{
 var packageFolders = []string{"node_modules", "vendor", "site-packages"}
 
 var (
-	quotedWord   = regexp.MustCompile("[\"'`]([\\w./@-]+)[\"'`]")
-	anyWord      = regexp.MustCompile(`([\w./@-]+)`)
-	pythonImport = regexp.MustCompile(`(?m)(?:^|;)[ \t]*(?:from[ \t]+([\w.]+)[ \t]+)?import[ \t]+(\([^)]*\)|[\w., \t]+)`)
+	quotedWord   = lazy.Compile("[\"'`]([\\w./@-]+)[\"'`]")
+	anyWord      = lazy.Compile(`([\w./@-]+)`)
+	pythonImport = lazy.Compile(`(?m)(?:^|;)[ \t]*(?:from[ \t]+([\w.]+)[ \t]+)?import[ \t]+(\([^)]*\)|[\w., \t]+)`)
 )
 
 // imports returns the files that a source file loads, and the manifest of its packages.
@@ -56,7 +56,7 @@ func (h *host) imports(file string) (found []string) {
 }
 
 // mentioned returns the source files that a text names, from dir or from the folder of the host.
-func (h *host) mentioned(text, dir string, words *regexp.Regexp) (found []string) {
+func (h *host) mentioned(text, dir string, words *lazy.Regexp) (found []string) {
 	for _, match := range words.FindAllStringSubmatch(text, -1) {
 		name := match[1]
 		isPackage := slices.ContainsFunc(strings.Split(name, "/"), func(part string) bool { return slices.Contains(packageFolders, part) })

@@ -3,20 +3,20 @@ package failure
 import (
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 
 	"lockchaos/internal/input"
+	"lockchaos/internal/lazy"
 	"lockchaos/internal/program"
 )
 
 // This file decides which files travel without a flag, and names the others.
 
 var (
-	kitName = regexp.MustCompile(`^(?i:hostkit(_?(block|election|postgres|redis|source))?)(\$[\w$]+)?\.(py|js|cjs|php|go|java|class)$`)
+	kitName = lazy.Compile(`^(?i:hostkit(_?(block|election|postgres|redis|source))?)(\$[\w$]+)?\.(py|js|cjs|php|go|java|class)$`)
 	// isEntry matches the source of a file that uses the kit, or at which a program in Go starts.
-	isEntry = regexp.MustCompile(`(?i:hostkit)|(?m:^func main\()`)
+	isEntry = lazy.Compile(`(?i:hostkit)|(?m:^func main\()`)
 )
 
 func isKit(file string) bool { return kitName.MatchString(filepath.Base(file)) }

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"unicode"
 
+	"lockchaos/internal/lazy"
 	"lockchaos/internal/program"
 	"lockchaos/locks"
 	"lockchaos/scenario"
@@ -18,19 +19,19 @@ const removed = "removed"
 
 var (
 	// secretName matches flags, settings and variables. A bare token or key belongs to a lock.
-	secretName = regexp.MustCompile(`(?i:pass(word|wd)?|secret|credentials?|auth|(api|auth|access|private|secret)[-_]?(key|token))$|[A-Z]_(TOKEN|KEY)$`)
+	secretName = lazy.Compile(`(?i:pass(word|wd)?|secret|credentials?|auth|(api|auth|access|private|secret)[-_]?(key|token))$|[A-Z]_(TOKEN|KEY)$`)
 	// login matches an address with a password, its second group. A placeholder such as {password} is none.
-	login = regexp.MustCompile(`(://[^/@:\s"']*:)([^/@\s"'{$%][^/\s"']*)(@)`)
+	login = lazy.Compile(`(://[^/@:\s"']*:)([^/@\s"'{$%][^/\s"']*)(@)`)
 	// inSource matches a secret name that gets a text, or a pair of texts, which is the second group.
-	inSource = regexp.MustCompile(`(` + secretWord + `["'\]]{0,2}(?:(?:: ?[\w|\[\] ]+?)?[ \t]*:?=>?[ \t]*|: *)[bru]?|(?:PASS|PASSWORD|SECRET)["'], ?|set(?:Password|Secret)\()` +
+	inSource = lazy.Compile(`(` + secretWord + `["'\]]{0,2}(?:(?:: ?[\w|\[\] ]+?)?[ \t]*:?=>?[ \t]*|: *)[bru]?|(?:PASS|PASSWORD|SECRET)["'], ?|set(?:Password|Secret)\()` +
 		`(` + literal + `|\(` + literal + `, ?` + literal + `\))`)
-	anyLiteral = regexp.MustCompile(literal)
+	anyLiteral = lazy.Compile(literal)
 	// inPairs matches a password inside a text of several settings, as in "host=db password=x".
-	inPairs = regexp.MustCompile(`(["'][\w ]+=[^"'\n,()]*[ ;&](?i:password|pwd)=)[^\s"';&{$%]+`)
+	inPairs = lazy.Compile(`(["'][\w ]+=[^"'\n,()]*[ ;&](?i:password|pwd)=)[^\s"';&{$%]+`)
 	// tokenConstant wants a value of one word, because a host may keep a script for fencing tokens under such a name.
-	tokenConstant = regexp.MustCompile(`([A-Z]_TOKEN["'\]]{0,2}[ \t]*[:=][ \t]*["'])[\w.+/=-]{8,}(["'])`)
+	tokenConstant = lazy.Compile(`([A-Z]_TOKEN["'\]]{0,2}[ \t]*[:=][ \t]*["'])[\w.+/=-]{8,}(["'])`)
 	// inSettings matches a line of a file of settings, whose values need no quotes.
-	inSettings = regexp.MustCompile(`(?m)^([\w \t.-]*` + secretWord + `[ \t]*[:= \t][ \t]*)([^\s"'{$%:=][^\r\n]*)`)
+	inSettings = lazy.Compile(`(?m)^([\w \t.-]*` + secretWord + `[ \t]*[:= \t][ \t]*)([^\s"'{$%:=][^\r\n]*)`)
 )
 
 const (

@@ -4,18 +4,18 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 
+	"lockchaos/internal/lazy"
 	"lockchaos/odds/internal/measured"
 )
 
 var (
-	pauseName = regexp.MustCompile(`(?i)(?:^|[_:])(?:gc|garbage|pauses?|stalls?|safepoints?|hiccups?)(?:[_:]|$)`)
+	pauseName = lazy.Compile(`(?i)(?:^|[_:])(?:gc|garbage|pauses?|stalls?|safepoints?|hiccups?)(?:[_:]|$)`)
 	// runtimeName matches the metrics that a client library adds by itself.
-	runtimeName = regexp.MustCompile(`^(?:go|jvm|nodejs|python|dotnet|ruby|erlang|process|promhttp|scrape|system)_`)
-	instantName = regexp.MustCompile(`timestamp|(?:start|boot|up|ready|started)_?time|_created$`)
+	runtimeName = lazy.Compile(`^(?:go|jvm|nodejs|python|dotnet|ruby|erlang|process|promhttp|scrape|system)_`)
+	instantName = lazy.Compile(`timestamp|(?:start|boot|up|ready|started)_?time|_created$`)
 )
 
 // maxMetrics limits the names in a scrape.

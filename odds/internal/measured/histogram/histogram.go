@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"maps"
 	"math"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -16,10 +15,11 @@ import (
 	"github.com/prometheus/common/expfmt"
 	"github.com/prometheus/common/model"
 
+	"lockchaos/internal/lazy"
 	"lockchaos/odds/internal/measured"
 )
 
-var sampleLine = regexp.MustCompile(`(?m)^[ \t]*[\w:]+(?:_bucket\{.*\ble=".*\}|_sum(?:\{.*\})?)[ \t]+\d`)
+var sampleLine = lazy.Compile(`(?m)^[ \t]*[\w:]+(?:_bucket\{.*\ble=".*\}|_sum(?:\{.*\})?)[ \t]+\d`)
 
 // Is reports whether a text has the format of a page /metrics.
 func Is(text string) bool {

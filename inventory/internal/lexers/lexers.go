@@ -1,0 +1,42 @@
+// Package lexers has the lexers of the languages that the inventory reads. The package lexers of chroma would load
+// hundreds at the start of each process, so the folder chroma has unchanged copies of the definitions that we use.
+// They belong to github.com/alecthomas/chroma, under the licence in chroma/COPYING. A test compares them with the module.
+package lexers
+
+import (
+	"embed"
+	"sync"
+
+	"github.com/alecthomas/chroma/v2"
+)
+
+//go:embed chroma/*.xml
+var definitions embed.FS
+
+var loaded sync.Map // by language
+
+// Get returns the lexer of a language, and loads it at the first call. It panics for an unknown language.
+func Get(language string) chroma.Lexer {
+	lexer, ok := loaded.Load(language)
+	if !ok {
+		lexer, _ = loaded.LoadOrStore(language, load(language))
+	}
+	return lexer.(chroma.Lexer)
+}
+
+func load(language string) chroma.Lexer {
+	if language == "go" { // chroma has no file for it
+		return chroma.MustNewLexer(&chroma.Config{Name: "Go"}, goRules)
+	}
+	return chroma.MustNewXMLLexer(definitions, "chroma/"+language+".xml")
+}
+
+// goRules tell only comments and strings from the rest.
+func goRules() chroma.Rules {
+	return chroma.Rules{"root": {
+		{Pattern: "[^/\"'`]+", Type: chroma.Text},
+		{Pattern: `//[^\r\n]*|/\*[\s\S]*?\*/`, Type: chroma.Comment},
+		{Pattern: "`[^`]*`" + `|"(?:[^"\\\n]|\\.)*"|'(?:[^'\\\n]|\\.)+'`, Type: chroma.LiteralString},
+		{Pattern: `.`, Type: chroma.Text},
+	}}
+}
