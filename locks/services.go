@@ -3,10 +3,12 @@ package locks
 import (
 	"fmt"
 	"runtime"
+
+	"lockchaos/locks/internal/clients"
 )
 
 // constructors maps the name of a system to the constructor of its client, if that needs a large
-// library. Separate packages add them, so that a program without them stays small.
+// library. Separate packages add them, so that a program without them stays small. Ours use internal/clients.
 var constructors = map[string]func(Config) (Locker, error){}
 
 // AddClient adds the client of a system. Call it in an init function.
@@ -14,11 +16,21 @@ func AddClient(system string, open func(Config) (Locker, error)) { constructors[
 
 func client(system string) func(Config) (Locker, error) {
 	return func(c Config) (Locker, error) {
-		open, ok := constructors[system]
+		if open, ok := constructors[system]; ok {
+			return open(c)
+		}
+		open, ok := clients.Open[system]
 		if !ok {
 			return nil, fmt.Errorf("this program was built without the client of %s", system)
 		}
-		return open(c)
+		l, err := open(clients.Config{
+			Nodes: c.Nodes, Password: c.Password, Name: c.Name, Host: c.Host, Careful: c.Careful, TTL: c.TTL,
+			KeepAlive: c.Options.KeepAlive.D(), RequestTimeout: c.Options.RequestTimeout.D(), ForRequest: c.Options.ForRequest,
+		})
+		if err != nil {
+			return nil, err
+		}
+		return l.(Locker), nil
 	}
 }
 

@@ -8,8 +8,6 @@ import (
 	"math/rand/v2"
 	"slices"
 
-	"gonum.org/v1/gonum/stat/distuv"
-
 	"lockchaos/odds/law"
 )
 
@@ -130,14 +128,13 @@ func drawShare(u, part, rarest float64) (share, weight float64) {
 // drawCount draws the number of pauses. If paused is set, it draws at least one, however rare
 // pauses are. The weight is correct if half of the draws have paused set.
 func drawCount(r *rand.Rand, mean float64, paused bool) (n int, weight float64) {
-	poisson := distuv.Poisson{Lambda: mean, Src: r}
 	if !paused {
-		n = int(poisson.Rand())
+		n = poisson(mean).draw(r)
 	} else {
 		for n = 1; r.Float64() < 0.5; n++ {
 		}
 	}
-	real := poisson.Prob(float64(n))
+	real := math.Exp(poisson(mean).logOdds(float64(n)))
 	density := real / 2
 	if n > 0 {
 		density += math.Pow(0.5, float64(n)) / 2

@@ -6,9 +6,6 @@ import (
 	"slices"
 	"sync"
 
-	"gonum.org/v1/gonum/stat"
-	"gonum.org/v1/gonum/stat/distuv"
-
 	"lockchaos/odds/law"
 	"lockchaos/report/stats"
 )
@@ -233,10 +230,9 @@ func (s *Study) calculated(ttl float64, watchdog bool) Odds {
 		n := float64(len(all))
 		o.Lease, o.Restart, o.Failover = o.Lease+x.Lease/n, o.Restart+x.Restart/n, o.Failover+x.Failover/n
 	}
-	mean, deviation := stat.MeanStdDev(values, nil)
+	mean, half := meanAndMargin(values)
 	o.Double = Estimate{Value: mean, High: s.samples[0].model.rarest()}
-	if n := float64(len(values)); mean > 0 {
-		half := distuv.StudentsT{Sigma: 1, Nu: n - 1}.Quantile(0.975) * stat.StdErr(deviation, n)
+	if mean > 0 {
 		o.Double.Low, o.Double.High = max(0, mean-half), mean+half
 	}
 	return o

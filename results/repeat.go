@@ -38,14 +38,14 @@ func Repeatable(dir string) (*Manifest, *scenario.Scenario, error) {
 	if s.Name == strings.TrimSuffix(ScenarioFile, filepath.Ext(ScenarioFile)) {
 		s.Name = m.Scenario // the scenario was named after its file, so restore the original name
 	}
-	if err := m.checkScenario(s); err != nil {
+	if err := checkScenario(m, s); err != nil {
 		return wrong(err)
 	}
 	if m.Control {
 		s = s.WithoutFaults()
 	}
 	s = s.Stretched(m.Stretch)
-	if err := m.checkOptions(s); err != nil && !IsVersion1(dir) { // version 1 had other options and defaults
+	if err := checkOptions(m, s); err != nil && !IsVersion1(dir) { // version 1 had other options and defaults
 		return wrong(err)
 	}
 	// Ignore an unreadable history, because other commands report it.
@@ -72,8 +72,9 @@ func (m *Manifest) checkValues() error {
 	return nil
 }
 
-// checkScenario rejects values that contradict the scenario.
-func (m *Manifest) checkScenario(s *scenario.Scenario) error {
+// checkScenario rejects values that contradict the scenario. As a method, it would show the go-redis client to each user
+// of a Manifest, which takes seconds to compile.
+func checkScenario(m *Manifest, s *scenario.Scenario) error {
 	switch {
 	case m.Scenario != s.Name:
 		return fmt.Errorf("the scenario is %q, but %s has %q", m.Scenario, ScenarioFile, s.Name)
@@ -95,7 +96,7 @@ var judgeOnly = []string{"about", "guards", "expect", "control"}
 
 // checkOptions rejects a scenario whose options differ from those of the run. Default values count
 // as options.
-func (m *Manifest) checkOptions(s *scenario.Scenario) error {
+func checkOptions(m *Manifest, s *scenario.Scenario) error {
 	b, err := s.JSON()
 	if err != nil {
 		return err

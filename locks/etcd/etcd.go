@@ -11,20 +11,21 @@ import (
 	"go.etcd.io/etcd/client/v3/concurrency"
 
 	"lockchaos/locks"
+	"lockchaos/locks/internal/clients"
 )
 
-func init() { locks.AddClient("etcd", open) }
+func init() { clients.Add("etcd", open) }
 
 type locker struct {
-	locks.Config
+	clients.Config
 	client *clientv3.Client
 
 	mu      sync.Mutex
 	session *concurrency.Session // one session for the whole process, as the documentation of etcd recommends
 }
 
-func open(c locks.Config) (locks.Locker, error) {
-	keepAlive := c.Options.KeepAlive.D()
+func open(c clients.Config) (locks.Locker, error) {
+	keepAlive := c.KeepAlive
 	client, err := clientv3.New(clientv3.Config{
 		Endpoints: c.Nodes, DialTimeout: 5 * time.Second, DialKeepAliveTime: keepAlive / 2, DialKeepAliveTimeout: keepAlive / 2,
 	})
@@ -33,7 +34,7 @@ func open(c locks.Config) (locks.Locker, error) {
 
 // request calls f with the time limit of one request.
 func (l *locker) request(ctx context.Context, f func(context.Context) error) error {
-	ctx, cancel := l.Options.ForRequest(ctx)
+	ctx, cancel := l.ForRequest(ctx)
 	defer cancel()
 	return f(ctx)
 }
@@ -43,7 +44,7 @@ func (l *locker) request(ctx context.Context, f func(context.Context) error) err
 func (l *locker) change(ctx context.Context, s *concurrency.Session, f func(context.Context) error) error {
 	err := l.request(ctx, f)
 	isUnknown := err != nil && !errors.Is(err, concurrency.ErrLocked) && !errors.Is(err, concurrency.ErrLockReleased)
-	if isUnknown && l.Options.RequestTimeout > 0 {
+	if isUnknown && l.RequestTimeout > 0 {
 		s.Orphan()
 		go s.Close() // if this fails too, the lease expires
 	}

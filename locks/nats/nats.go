@@ -13,20 +13,21 @@ import (
 	"github.com/nats-io/nuid"
 
 	"lockchaos/locks"
+	"lockchaos/locks/internal/clients"
 )
 
 // Bucket is the name of the bucket that stores the lock. It must exist before a client starts.
 const Bucket = "locks"
 
-func init() { locks.AddClient("nats", open) }
+func init() { clients.Add("nats", open) }
 
 type locker struct {
-	locks.Config
+	clients.Config
 	conn   *nats.Conn
 	bucket jetstream.KeyValue // the TTL of its entries is the lease
 }
 
-func open(c locks.Config) (locks.Locker, error) {
+func open(c clients.Config) (locks.Locker, error) {
 	conn, err := nats.Connect(strings.Join(c.Nodes, ","))
 	if err != nil {
 		return nil, failed(err, locks.ErrUnavailable)

@@ -14,19 +14,20 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"lockchaos/locks"
+	"lockchaos/locks/internal/clients"
 )
 
 func init() {
-	locks.AddClient("postgres", func(c locks.Config) (locks.Locker, error) { return &locker{Config: c, conns: 1}, nil })
-	locks.AddClient("postgres-transaction", func(c locks.Config) (locks.Locker, error) {
+	clients.Add("postgres", func(c clients.Config) (locks.Locker, error) { return &locker{Config: c, conns: 1}, nil })
+	clients.Add("postgres-transaction", func(c clients.Config) (locks.Locker, error) {
 		return &locker{Config: c, conns: 1, transaction: true}, nil
 	})
-	locks.AddClient("postgres-pool", func(c locks.Config) (locks.Locker, error) { return &locker{Config: c, conns: 2}, nil })
+	clients.Add("postgres-pool", func(c clients.Config) (locks.Locker, error) { return &locker{Config: c, conns: 2}, nil })
 }
 
 // locker uses its connections in turn.
 type locker struct {
-	locks.Config
+	clients.Config
 	conns       int
 	transaction bool // the lock belongs to a transaction, not to a session
 
@@ -56,7 +57,7 @@ func (l *locker) connect(ctx context.Context) (*pgx.Conn, error) {
 	if len(l.Nodes) > 1 {
 		url += "&target_session_attrs=read-write"
 	}
-	if seconds := int(l.Options.KeepAlive.D().Seconds()); seconds > 0 {
+	if seconds := int(l.KeepAlive.Seconds()); seconds > 0 {
 		// tcp_user_timeout also covers a reply that was never acknowledged.
 		url += fmt.Sprintf("&tcp_keepalives_idle=1&tcp_keepalives_interval=1&tcp_keepalives_count=%d&tcp_user_timeout=%d", seconds-1, 1000*seconds)
 	}
@@ -64,8 +65,8 @@ func (l *locker) connect(ctx context.Context) (*pgx.Conn, error) {
 	if err != nil {
 		return nil, err
 	}
-	config.ConnectTimeout = l.Options.RequestTimeout.D() // for each server
-	if len(l.Nodes) > 1 {                                // without a limit, a silent primary would hide its successor
+	config.ConnectTimeout = l.RequestTimeout // for each server
+	if len(l.Nodes) > 1 {                    // without a limit, a silent primary would hide its successor
 		config.ConnectTimeout = cmp.Or(config.ConnectTimeout, 2*time.Second)
 	}
 	return pgx.ConnectConfig(ctx, config)
@@ -86,7 +87,7 @@ func (l *locker) Acquire(ctx context.Context) (*locks.Grant, error) {
 	if err != nil {
 		return nil, unavailable(err)
 	}
-	ctx, cancel := l.Options.ForRequest(ctx)
+	ctx, cancel := l.ForRequest(ctx)
 	defer cancel()
 	take := "pg_try_advisory_lock"
 	if l.transaction {
@@ -108,7 +109,7 @@ func (l *locker) Acquire(ctx context.Context) (*locks.Grant, error) {
 	extend := func(ctx context.Context) (time.Time, error) { // there is no lease: the lock lasts as long as its connection
 		l.mu.Lock()
 		defer l.mu.Unlock()
-		ctx, cancel := l.Options.ForRequest(ctx)
+		ctx, cancel := l.ForRequest(ctx)
 		defer cancel()
 		if err := c.Ping(ctx); err != nil {
 			return time.Time{}, &locks.Error{Kind: locks.ErrLost, Cause: err}
@@ -123,7 +124,7 @@ func (l *locker) Acquire(ctx context.Context) (*locks.Grant, error) {
 func (l *locker) release(ctx context.Context, c *pgx.Conn) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	ctx, cancel := l.Options.ForRequest(ctx)
+	ctx, cancel := l.ForRequest(ctx)
 	defer cancel()
 	if l.transaction {
 		if _, err := c.Exec(ctx, "COMMIT"); err != nil {

@@ -10,19 +10,20 @@ import (
 	"github.com/go-zookeeper/zk"
 
 	"lockchaos/locks"
+	"lockchaos/locks/internal/clients"
 )
 
-func init() { locks.AddClient("go-zookeeper", open) }
+func init() { clients.Add("go-zookeeper", open) }
 
 type locker struct {
-	locks.Config
+	clients.Config
 	conn *zk.Conn // one for the whole process, as usual
 
 	mu    sync.Mutex
 	ended chan struct{} // closed and replaced when the session of the client may have ended
 }
 
-func open(c locks.Config) (locks.Locker, error) {
+func open(c clients.Config) (locks.Locker, error) {
 	l := &locker{Config: c, ended: make(chan struct{})}
 	conn, _, err := zk.Connect(c.Nodes, c.TTL, zk.WithEventCallback(l.onEvent))
 	l.conn = conn
