@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"fmt"
 	"os"
-	"runtime"
 )
 
 // Short lines and short values take far more memory than text. A real history reaches MaxSize before
@@ -56,17 +55,10 @@ func countLines(path string) (int, error) {
 	return e.lines, nil
 }
 
-// collectEvery is the number of events between two collections. By itself, Go lets the garbage of the
-// JSON decoder grow as large as all events.
-const collectEvery = 100_000
-
 // reserve makes room for the next event of a file with this number of lines. Growth by append would need
 // twice the memory. One step is not enough, because the lines may be no events.
 func (h *History) reserve(lines int) {
 	n := len(h.Events)
-	if n > 0 && n%collectEvery == 0 {
-		runtime.GC()
-	}
 	if n == 0 || n < cap(h.Events) || n+1 >= lines {
 		return
 	}

@@ -89,7 +89,7 @@ func OpenHeader(path string) (Header, error) {
 		return Header{}, &LineError{path, 1, string(line), err}
 	}
 	h := &History{}
-	if err := h.parse(line, 1); err != nil {
+	if err := h.parseHeader(line); err != nil {
 		return Header{}, &LineError{path, 1, string(line), err}
 	}
 	return h.Header, nil
@@ -105,12 +105,14 @@ func readAll(r io.Reader, name string, lines int) (*History, error) {
 	h := &History{}
 	br := bufio.NewReaderSize(r, 256<<10)
 	var read extent
+	var d decoder
 	for n := 1; ; n++ {
 		line, err := readLine(br)
 		if err := read.add(line); err != nil {
 			return nil, &LineError{name, n, string(line), err}
 		}
 		h.reserve(lines)
+		d.collect()
 		if errors.Is(err, errLong) {
 			return nil, &LineError{name, n, string(line), err}
 		}
@@ -127,7 +129,7 @@ func readAll(r io.Reader, name string, lines int) (*History, error) {
 			h.Truncated = true
 			break
 		}
-		if perr := h.parse(line, n); perr != nil {
+		if perr := h.parse(line, n, &d); perr != nil {
 			return nil, &LineError{name, n, string(line), perr}
 		}
 	}
@@ -156,11 +158,14 @@ const MaxLine = 1 << 20
 var errLong = fmt.Errorf("a line longer than %d bytes: this is not a history", MaxLine)
 
 // readLine reads a line with its line end. The length is limited because a file that is not a
-// history may have no line ends.
+// history may have no line ends. The next read may overwrite the line.
 func readLine(br *bufio.Reader) ([]byte, error) {
 	var line []byte
 	for {
 		part, err := br.ReadSlice('\n')
+		if err == nil && line == nil {
+			return part, nil
+		}
 		line = append(line, part...)
 		if len(line) > MaxLine {
 			return line[:MaxLine], errLong
@@ -171,16 +176,12 @@ func readLine(br *bufio.Reader) ([]byte, error) {
 	}
 }
 
-func (h *History) parse(line []byte, n int) error {
+func (h *History) parse(line []byte, n int, d *decoder) error {
 	if n == 1 {
 		return h.parseHeader(line)
 	}
-	var e Event
-	if h.Header.Version == 1 {
-		if err := parseVersion1(line, &e); err != nil {
-			return err
-		}
-	} else if err := strict(line, &e); err != nil {
+	e, err := d.event(line, h.Header.Version)
+	if err != nil {
 		return err
 	}
 	if err := e.validate(); err != nil {
