@@ -11,6 +11,7 @@ import (
 	"sync"
 
 	"lockchaos/internal/excerpt"
+	"lockchaos/internal/rawio"
 )
 
 // MaxLine is the longest line of the protocol, in bytes.
@@ -39,7 +40,8 @@ type Client struct {
 
 	writing     chan struct{} // allows only one writer at a time
 	in          io.WriteCloser
-	eventsInRow int // number of events since the last reply; used only by read
+	quickIn     *rawio.Stream // writes to in
+	eventsInRow int           // number of events since the last reply; used only by read
 
 	mu      sync.Mutex
 	waiting map[int64]waiter
@@ -54,10 +56,10 @@ var _ Host = (*Client)(nil)
 // each event of the host, in order. It must not block.
 func NewClient(name string, stdin io.WriteCloser, stdout io.Reader, events func(Event)) *Client {
 	c := &Client{
-		name: name, events: events, in: stdin, writing: make(chan struct{}, 1),
+		name: name, events: events, in: stdin, quickIn: rawio.Of(stdin), writing: make(chan struct{}, 1),
 		waiting: map[int64]waiter{}, expired: map[int64]bool{}, done: make(chan struct{}),
 	}
-	go c.read(stdout)
+	go c.read(rawio.Of(stdout))
 	return c
 }
 
@@ -160,21 +162,32 @@ func (c *Client) send(ctx context.Context, r Request) error {
 	case <-ctx.Done():
 		return late()
 	}
+	b = append(b, '\n')
+	n, err := c.quickIn.WriteNow(b)
+	if err != nil || n == len(b) {
+		<-c.writing
+		return c.unsent(err)
+	}
 	sent := make(chan error, 1)
 	go func() {
-		_, err := c.in.Write(append(b, '\n'))
+		_, err := c.in.Write(b[n:])
 		<-c.writing
 		sent <- err
 	}()
 	select {
 	case err := <-sent:
-		if err != nil {
-			return fmt.Errorf("host %s: %w: %w", c.name, ErrEnded, err)
-		}
-		return nil
+		return c.unsent(err)
 	case <-ctx.Done():
 		return late()
 	}
+}
+
+// unsent words the error of a write, if there is one.
+func (c *Client) unsent(err error) error {
+	if err != nil {
+		return fmt.Errorf("host %s: %w: %w", c.name, ErrEnded, err)
+	}
+	return nil
 }
 
 func (c *Client) read(stdout io.Reader) {
@@ -206,6 +219,9 @@ func (c *Client) line(b []byte) error {
 	if bytes.HasPrefix(b, []byte(`{"event"`)) { // avoid a second parse: the events of the built-in host start like this
 		return c.event(b)
 	}
+	if r, ok := plainReply(b); ok {
+		return c.reply(r, b)
+	}
 	var l struct {
 		Reply
 		Event string `json:"event"`
@@ -219,8 +235,12 @@ func (c *Client) line(b []byte) error {
 	if l.Event != "" {
 		return c.event(b)
 	}
+	return c.reply(l.Reply, b)
+}
+
+// reply passes on the reply in the line b.
+func (c *Client) reply(r Reply, b []byte) error {
 	c.eventsInRow = 0
-	r := l.Reply
 	err := r.validate()
 	if err == nil && r.Can != nil {
 		err = checkAbilities(b)

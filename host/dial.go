@@ -1,15 +1,33 @@
 package host
 
 import (
+	"context"
+	"net"
+
 	"github.com/redis/go-redis/v9"
 	"github.com/redis/go-redis/v9/maintnotifications"
 
+	"lockchaos/internal/rawio"
 	"lockchaos/locks"
 )
 
 // Dial returns a client of a node.
 func Dial(addr, password string, o locks.Options) *redis.Client {
 	return redis.NewClient(Options(addr, password, o))
+}
+
+// dialRaw is like Dial, for a process that sleeps between its commands. The node sees no difference.
+func dialRaw(addr, password string, o locks.Options) *redis.Client {
+	options := Options(addr, password, o)
+	dial := redis.NewDialer(&redis.Options{DialTimeout: dialTimeout})
+	options.Dialer = func(ctx context.Context, network, addr string) (net.Conn, error) {
+		c, err := dial(ctx, network, addr)
+		if tcp, ok := c.(*net.TCPConn); ok {
+			return rawio.NewConn(tcp), nil
+		}
+		return c, err
+	}
+	return redis.NewClient(options)
 }
 
 // Options returns the options of a node's client. All settings that are not in o are the defaults of

@@ -18,13 +18,24 @@ import (
 func Main(ctx context.Context) error {
 	runtime.GOMAXPROCS(1)
 	logging.Enable() // the simulation disables the log of go-redis
-	in := os.Stdin
-	// Do not change the mode of a terminal, because the change would outlive this process.
-	if info, err := in.Stat(); err == nil && info.Mode()&os.ModeNamedPipe != 0 {
-		if err := syscall.SetNonblock(0, true); err != nil {
-			return fmt.Errorf("standard input: %w", err)
-		}
-		in = os.NewFile(0, "standard input")
+	in, err := withoutBlocking(os.Stdin, syscall.Stdin)
+	if err != nil {
+		return err
 	}
-	return Serve(ctx, in, os.Stdout, Dial)
+	out, err := withoutBlocking(os.Stdout, syscall.Stdout)
+	if err != nil {
+		return err
+	}
+	return Serve(ctx, in, out, dialRaw)
+}
+
+// withoutBlocking changes only a pipe. The change of a terminal would outlive this process.
+func withoutBlocking(f *os.File, fd int) (*os.File, error) {
+	if info, err := f.Stat(); err != nil || info.Mode()&os.ModeNamedPipe == 0 {
+		return f, nil
+	}
+	if err := syscall.SetNonblock(fd, true); err != nil {
+		return nil, fmt.Errorf("%s: %w", f.Name(), err)
+	}
+	return os.NewFile(uintptr(fd), f.Name()), nil
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
+	"lockchaos/internal/rawio"
 	"lockchaos/locks"
 )
 
@@ -51,7 +52,7 @@ func mappedDialer(s SentinelInit) func(context.Context, string, string) (net.Con
 			_ = c.Close()
 			return nil, fmt.Errorf("a Sentinel names %q, expected an IP address and a port: %w", addr, err)
 		}
-		return &namedConn{c.(*net.TCPConn), net.TCPAddrFromAddrPort(named)}, nil
+		return &namedConn{rawio.NewConn(c.(*net.TCPConn)), net.TCPAddrFromAddrPort(named)}, nil
 	}
 }
 
@@ -61,7 +62,7 @@ const dialTimeout = 5 * time.Second
 // namedConn reports the address from the Sentinel as its remote address. The client uses this
 // address to close connections to nodes that are no longer the master.
 type namedConn struct {
-	*net.TCPConn
+	rawio.Conn
 	to net.Addr
 }
 

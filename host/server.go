@@ -15,6 +15,7 @@ import (
 
 	"lockchaos/history"
 	"lockchaos/internal/excerpt"
+	"lockchaos/internal/rawio"
 	"lockchaos/internal/size"
 	"lockchaos/locks"
 )
@@ -63,7 +64,7 @@ type grantState struct {
 // Serve handles requests from in until the input ends or a close request comes.
 func Serve(ctx context.Context, in io.Reader, out io.Writer, dial Dialer) error {
 	var mu sync.Mutex
-	buf := bufio.NewWriterSize(out, 16<<10)
+	buf := bufio.NewWriterSize(rawio.Of(out), 16<<10)
 	enc := json.NewEncoder(buf)
 	write := func(v any) {
 		mu.Lock()
@@ -81,7 +82,9 @@ func Serve(ctx context.Context, in io.Reader, out io.Writer, dial Dialer) error 
 	var wg sync.WaitGroup
 	defer wg.Wait()
 	defer cancel()
-	br := bufio.NewReaderSize(in, 16<<10)
+	idle := make(chan Request) // a new goroutine for each request would have to grow its stack again
+	defer close(idle)
+	br := bufio.NewReaderSize(rawio.Of(in), 16<<10)
 	for {
 		line, err := readLine(br)
 		if errors.Is(err, io.EOF) {
@@ -90,8 +93,8 @@ func Serve(ctx context.Context, in io.Reader, out io.Writer, dial Dialer) error 
 		if err != nil {
 			return fmt.Errorf("read requests: %w", err)
 		}
-		var r Request
-		if err := json.Unmarshal(line, &r); err != nil {
+		r, err := readRequest(line)
+		if err != nil {
 			return fmt.Errorf("request %s: %w", excerpt.Of(line), err)
 		}
 		if r.Op == OpClose {
@@ -102,11 +105,16 @@ func Serve(ctx context.Context, in io.Reader, out io.Writer, dial Dialer) error 
 			write(s.Handle(ctx, r))
 			continue
 		}
-		wg.Add(1)
-		go func() {
-			defer wg.Done()
-			write(s.Handle(ctx, r))
-		}()
+		select {
+		case idle <- r:
+		default:
+			wg.Go(func() {
+				write(s.Handle(ctx, r))
+				for next := range idle {
+					write(s.Handle(ctx, next))
+				}
+			})
+		}
 	}
 }
 

@@ -41,6 +41,7 @@ type hostProc struct {
 
 	hasChildren bool // it may have child processes, listed in family
 	family      processList
+	threads     map[int]*processList // of each of its processes
 
 	clock   *hostClock // see spawnOnClock
 	noClock error
@@ -171,6 +172,7 @@ func (c *Cluster) spawnHost(
 	cmd.Dir, cmd.Env = spec.Dir, append(process.Environment(c.machine.work.Dir), spec.Env...)
 	cmd.Stdin, cmd.Stdout, cmd.Stderr = inRead, outWrite, log
 	h := &hostProc{name: spec.Name, log: log.Name(), from: from, done: make(chan struct{}), hasChildren: len(spec.Command) > 0}
+	h.threads = map[int]*processList{}
 	var p *process.Process
 	if spec.Clock {
 		p, err = c.spawnOnClock(h, cmd)
@@ -296,7 +298,11 @@ var defaultLimits = hostLimits{log: 64 << 20, memory: 2 << 30}
 // enforce ends a host that exceeds a limit. Between two checks, the log can grow beyond its limit.
 // So the log is shortened after the host has ended.
 func (h *hostProc) enforce(limits hostLimits) {
-	look := time.NewTicker(100 * time.Millisecond)
+	every := 100 * time.Millisecond
+	if !h.hasChildren { // the built-in host logs little
+		every = time.Second
+	}
+	look := time.NewTicker(every)
 	defer look.Stop()
 	for ended := false; !ended; {
 		select {

@@ -406,3 +406,18 @@ func TestBlockedWrite(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+// A client in this process has no socket by which go-redis could learn of a reset.
+func TestAClientOfTheHarnessConnectsAgain(t *testing.T) {
+	t.Parallel()
+	c, ctx := up(t, specWith(cluster.HostSpec{Name: "w1"})), deadline(t)
+	client, l := c.Client("w1", "n1"), c.Link("w1", "n1")
+	for want := range int64(3) {
+		if got, err := client.Incr(ctx, "n").Result(); got != want+1 || err != nil {
+			t.Fatalf("after %d resets: %d, %v", want, got, err)
+		}
+		if n, err := l.Reset(ctx); n != 1 || err != nil {
+			t.Fatalf("%d connections were reset: %v", n, err)
+		}
+	}
+}

@@ -53,7 +53,7 @@ func (c *Cluster) Client(host, node string) *redis.Client {
 	if err := c.noRedis(node); err != nil {
 		return noClient(err)
 	}
-	return c.clients.Get(l.Addr())
+	return c.clients.Through(l)
 }
 
 // noClient returns a client whose commands fail with err.

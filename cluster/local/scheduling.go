@@ -92,7 +92,7 @@ func (f *processList) list(find func() ([]int, error)) ([]int, error) {
 
 // waited returns the longest wait of a thread in the host, or in the processes that it has started.
 func (h *hostProc) waited() (time.Duration, error) {
-	most, err := longestWait(h.proc.Pid)
+	most, err := h.longestWait(h.proc.Pid)
 	if !h.hasChildren || err != nil {
 		return most, err
 	}
@@ -100,21 +100,21 @@ func (h *hostProc) waited() (time.Duration, error) {
 	for _, pid := range pids {
 		if pid != h.proc.Pid && err == nil {
 			var d time.Duration
-			d, err = longestWait(pid)
+			d, err = h.longestWait(pid)
 			most = max(most, d)
 		}
 	}
 	return most, err
 }
 
-func longestWait(pid int) (time.Duration, error) {
-	threads, err := os.ReadDir(fmt.Sprintf("/proc/%d/task", pid))
-	if isGone(err) {
-		return 0, nil
+// longestWait finds a new thread within a second, and its wait then counts from its start.
+func (h *hostProc) longestWait(pid int) (most time.Duration, err error) {
+	if h.threads[pid] == nil {
+		h.threads[pid] = new(processList)
 	}
-	var most time.Duration
-	for _, t := range threads {
-		d, err := runDelay(fmt.Sprintf("/proc/%d/task/%s/schedstat", pid, t.Name()))
+	threads, err := h.threads[pid].list(func() ([]int, error) { return threadsOf(pid) })
+	for _, thread := range threads {
+		d, err := runDelay(fmt.Sprintf("/proc/%d/task/%d/schedstat", pid, thread))
 		if err != nil {
 			return 0, err
 		}
@@ -123,13 +123,40 @@ func longestWait(pid int) (time.Duration, error) {
 	return most, err
 }
 
+func threadsOf(pid int) (threads []int, err error) {
+	entries, err := os.ReadDir(fmt.Sprintf("/proc/%d/task", pid))
+	if isGone(err) {
+		return nil, nil
+	}
+	for _, e := range entries {
+		id, _ := strconv.Atoi(e.Name()) // each name is a number
+		threads = append(threads, id)
+	}
+	return threads, err
+}
+
+// readBeginning makes three system calls. os.ReadFile makes ten, and a run reads hundreds of files a second.
+func readBeginning(path string, room []byte) ([]byte, error) {
+	fd, err := syscall.Open(path, syscall.O_RDONLY|syscall.O_CLOEXEC, 0)
+	if err != nil {
+		return nil, &fs.PathError{Op: "open", Path: path, Err: err}
+	}
+	defer syscall.Close(fd)
+	n, err := syscall.Read(fd, room)
+	if err != nil {
+		return nil, &fs.PathError{Op: "read", Path: path, Err: err}
+	}
+	return room[:n], nil
+}
+
 // isGone reports whether a file is missing because its process or thread has ended.
 func isGone(err error) bool { return errors.Is(err, fs.ErrNotExist) || errors.Is(err, syscall.ESRCH) }
 
 // runDelay returns the wait from a schedstat file: the second field, in nanoseconds. It is 0 if the
 // process or thread has ended.
 func runDelay(path string) (time.Duration, error) {
-	b, err := os.ReadFile(path)
+	var room [64]byte
+	b, err := readBeginning(path, room[:])
 	if isGone(err) {
 		return 0, nil
 	}

@@ -44,7 +44,7 @@ func TestWaitForProcessor(t *testing.T) {
 	time.Sleep(300 * time.Millisecond) // give both processes time to move to that processor
 	a, b := start(busy...), start(busy...)
 	waited := func(pid int) time.Duration {
-		d, err := longestWait(pid)
+		d, err := (&hostProc{threads: map[int]*processList{}}).longestWait(pid)
 		if err != nil {
 			t.Fatal(err)
 		}

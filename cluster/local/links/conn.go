@@ -7,6 +7,7 @@ import (
 
 	"lockchaos/cluster/local/internal/hidden"
 	"lockchaos/cluster/record"
+	"lockchaos/internal/rawio"
 )
 
 // conn is one connection through a link: the client's side, the server's side
@@ -17,11 +18,12 @@ type conn struct {
 	probe    bool // a connection of the harness, which is not counted
 	commands bool // the requests are Redis commands
 
-	client, server *net.TCPConn
-	flows          [directions]*flow
-	sinks          [directions]*sink
-	record         *record.Client // nil if no lock is recorded
-	login          login
+	client net.Conn
+	server *net.TCPConn
+	flows  [directions]*flow
+	sinks  [directions]*sink
+	record *record.Client // nil if no lock is recorded
+	login  login
 
 	// dead means that undelivered bytes must be discarded.
 	dead       atomic.Bool
@@ -29,10 +31,10 @@ type conn struct {
 	ended      atomic.Int32 // number of directions that have ended
 }
 
-func newConn(l *Link, name string, client, server *net.TCPConn, probe bool) *conn {
+func newConn(l *Link, name string, client net.Conn, server *net.TCPConn, probe bool) *conn {
 	c := &conn{link: l, name: name, probe: probe, client: client, server: server}
-	c.sinks[requests] = &sink{conn: c, dir: requests, to: server}
-	c.sinks[replies] = &sink{conn: c, dir: replies, to: client}
+	c.sinks[requests] = &sink{conn: c, dir: requests, to: rawio.Of(server)}
+	c.sinks[replies] = &sink{conn: c, dir: replies, to: rawio.Of(client)}
 	return c
 }
 
@@ -60,10 +62,8 @@ func (c *conn) closeClient() { _ = c.client.Close() } // Close may be called twi
 // reset breaks both sides with a TCP reset. Held bytes are lost.
 func (c *conn) reset() {
 	c.dead.Store(true)
-	for _, side := range []*net.TCPConn{c.client, c.server} {
-		_ = side.SetLinger(0) // the connection may be closed already
-		_ = side.Close()
-	}
+	abort(c.client)
+	abort(c.server)
 }
 
 // end is called after the last byte of a direction was written.
@@ -99,7 +99,7 @@ func (c *conn) end(d direction) {
 type source struct {
 	conn *conn
 	dir  direction
-	from *net.TCPConn
+	from io.Reader
 }
 
 func (s source) Read(b []byte) (int, error) {
@@ -152,7 +152,7 @@ func (f *flow) mayBypass() bool {
 type sink struct {
 	conn *conn
 	dir  direction
-	to   *net.TCPConn
+	to   io.Writer
 
 	gone bool        // a write has failed
 	lost atomic.Bool // bytes of this direction were dropped

@@ -17,6 +17,7 @@ import (
 
 	"lockchaos/cluster"
 	"lockchaos/cluster/record"
+	"lockchaos/internal/rawio"
 )
 
 // ProbeSource is the address from which probes connect, so that a link can tell them from its host.
@@ -150,7 +151,9 @@ func (l *Link) accept() {
 func (l *Link) Admit(client *net.TCPConn) bool { return l.AdmitTo(client, l.upstream) }
 
 // AdmitTo is like Admit, for any port of the node. Rules for commands apply only to its main port.
-func (l *Link) AdmitTo(client *net.TCPConn, addr string) bool {
+func (l *Link) AdmitTo(client *net.TCPConn, addr string) bool { return l.admit(client, addr) }
+
+func (l *Link) admit(client net.Conn, addr string) bool {
 	l.mu.Lock() // so that Close waits for this connection
 	defer l.mu.Unlock()
 	if l.closed {
@@ -162,7 +165,7 @@ func (l *Link) AdmitTo(client *net.TCPConn, addr string) bool {
 }
 
 // serve connects to the node and hands both connections to Toxiproxy.
-func (l *Link) serve(client *net.TCPConn, addr string) {
+func (l *Link) serve(client net.Conn, addr string) {
 	if admit := l.protocol.Admit; admit != nil && admit(client) != nil {
 		_ = client.Close()
 		return
@@ -171,8 +174,7 @@ func (l *Link) serve(client *net.TCPConn, addr string) {
 	probe := from.Addr() == ProbeSource
 	server, err := l.dial(addr)
 	if err != nil { // send a reset, as if the node had refused the connection
-		_ = client.SetLinger(0)
-		_ = client.Close()
+		abort(client)
 		return
 	}
 	if !probe {
@@ -211,7 +213,7 @@ func (l *Link) Shortage() error {
 	return l.shortage
 }
 
-func (l *Link) start(client, server *net.TCPConn, probe, commands bool) bool {
+func (l *Link) start(client net.Conn, server *net.TCPConn, probe, commands bool) bool {
 	l.starting.Lock()
 	defer l.starting.Unlock()
 	l.mu.Lock()
@@ -231,8 +233,8 @@ func (l *Link) start(client, server *net.TCPConn, probe, commands bool) bool {
 		return false
 	}
 	api, ts := l.toxi, l.proxy.Toxics
-	ts.StartLink(api, c.name+"-requests", source{c, requests, client}, c.sinks[requests], stream.Upstream)
-	ts.StartLink(api, c.name+"-replies", source{c, replies, server}, c.sinks[replies], stream.Downstream)
+	ts.StartLink(api, c.name+"-requests", source{c, requests, rawio.Of(client)}, c.sinks[requests], stream.Upstream)
+	ts.StartLink(api, c.name+"-replies", source{c, replies, rawio.Of(server)}, c.sinks[replies], stream.Downstream)
 	l.startingConn = nil
 	return true
 }

@@ -10,11 +10,14 @@ import (
 	"encoding/base64"
 	"errors"
 	"fmt"
+	"io"
 	"net"
 	"regexp"
 	"strings"
+	"syscall"
 
 	"lockchaos/cluster"
+	"lockchaos/internal/rawio"
 	"lockchaos/internal/resp"
 )
 
@@ -55,7 +58,11 @@ func (p Login) Dial(ctx context.Context, from, addr string) (net.Conn, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &LoggedIn{TCPConn: c, unsent: string(resp.Encode("AUTH", string(p)))}, nil
+	return &LoggedIn{c, p.over(rawio.Of(c))}, nil
+}
+
+func (p Login) over(stream io.ReadWriter) loginStream {
+	return loginStream{stream: stream, unsent: string(resp.Encode("AUTH", string(p)))}
 }
 
 // LoggedIn sends AUTH together with the first command, and removes the reply to AUTH. So a login
@@ -63,23 +70,44 @@ func (p Login) Dial(ctx context.Context, from, addr string) (net.Conn, error) {
 // connection. With a separate login, the client would still wait for the reply to AUTH.
 type LoggedIn struct {
 	*net.TCPConn
-	unsent string // used only by Write
-	reply  []byte // used only by Read
+	login loginStream
 }
 
-func (c *LoggedIn) Write(b []byte) (int, error) {
+func (c *LoggedIn) Write(b []byte) (int, error) { return c.login.write(b) }
+func (c *LoggedIn) Read(b []byte) (int, error)  { return c.login.read(b) }
+
+// inProcess is like LoggedIn, for a connection that links.Link.Dial has made.
+type inProcess struct {
+	net.Conn
+	login loginStream
+}
+
+func (c *inProcess) Write(b []byte) (int, error) { return c.login.write(b) }
+func (c *inProcess) Read(b []byte) (int, error)  { return c.login.read(b) }
+func (c *inProcess) SyscallConn() (syscall.RawConn, error) {
+	return c.Conn.(syscall.Conn).SyscallConn()
+}
+
+type loginStream struct {
+	stream io.ReadWriter
+	unsent string // used only by write
+	reply  []byte // used only by read
+}
+
+func (c *loginStream) write(b []byte) (int, error) {
 	if c.unsent == "" {
-		return c.TCPConn.Write(b)
+		return c.stream.Write(b)
 	}
 	before := len(c.unsent)
-	n, err := c.TCPConn.Write(append([]byte(c.unsent), b...))
+	n, err := c.stream.Write(append([]byte(c.unsent), b...))
 	c.unsent = ""
 	return max(0, n-before), err
 }
 
-func (c *LoggedIn) Read(b []byte) (int, error) {
-	for one := make([]byte, 1); !bytes.HasSuffix(c.reply, []byte("\n")); {
-		n, err := c.TCPConn.Read(one)
+func (c *loginStream) read(b []byte) (int, error) {
+	for !bytes.HasSuffix(c.reply, []byte("\n")) {
+		one := make([]byte, 1)
+		n, err := c.stream.Read(one)
 		if err != nil {
 			return 0, err
 		}
@@ -88,5 +116,5 @@ func (c *LoggedIn) Read(b []byte) (int, error) {
 	if text := strings.TrimSpace(string(c.reply)); text != "+OK" {
 		return 0, fmt.Errorf("cannot log in: %w", errors.New(strings.TrimPrefix(text, "-"))) // the text contains no password
 	}
-	return c.TCPConn.Read(b)
+	return c.stream.Read(b)
 }

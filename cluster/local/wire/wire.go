@@ -40,6 +40,21 @@ type Clients struct {
 }
 
 func (p *Clients) Get(addr string) *redis.Client {
+	return p.get(addr, func(ctx context.Context) (net.Conn, error) { return p.Login.dialOrFailLater(ctx, addr) })
+}
+
+// Through is like Get for the address of a link.
+func (p *Clients) Through(l *links.Link) *redis.Client {
+	return p.get(l.Addr(), func(context.Context) (net.Conn, error) {
+		c, err := l.Dial()
+		if err != nil {
+			return nil, err
+		}
+		return &inProcess{c, p.Login.over(c)}, nil
+	})
+}
+
+func (p *Clients) get(addr string, dial func(context.Context) (net.Conn, error)) *redis.Client {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if c, ok := p.made[addr]; ok {
@@ -48,7 +63,7 @@ func (p *Clients) Get(addr string) *redis.Client {
 	if p.made == nil {
 		p.made = map[string]*redis.Client{}
 	}
-	p.made[addr] = newClient(addr, func(ctx context.Context) (net.Conn, error) { return p.Login.dialOrFailLater(ctx, addr) })
+	p.made[addr] = newClient(addr, dial)
 	return p.made[addr]
 }
 
