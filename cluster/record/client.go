@@ -5,6 +5,7 @@ import (
 	"strings"
 	"sync/atomic"
 
+	"lockchaos/history"
 	"lockchaos/internal/rediscmd"
 	"lockchaos/internal/resp"
 )
@@ -111,10 +112,13 @@ func (c *Client) ask(end int64) {
 }
 
 // Turn waits until the server has answered the commands of other clients about the lock. The caller
-// must then call Deliver or Pass.
+// must then call Deliver or Pass. A long queue is a delay by the harness, so it is recorded as a stall of the host.
 func (c *Client) Turn() {
-	if c.held.Load() > 0 {
-		c.server.turn.take(c)
+	if c.held.Load() == 0 {
+		return
+	}
+	if waited := c.server.turn.take(c); waited > c.server.turn.usual {
+		c.server.Rec.Add(history.Event{Kind: history.Stall, Host: c.host, Value: int64(waited)})
 	}
 }
 

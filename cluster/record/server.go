@@ -10,6 +10,7 @@ import (
 	"lockchaos/history"
 	"lockchaos/internal/rediscmd"
 	"lockchaos/internal/resp"
+	"lockchaos/internal/tolerance"
 )
 
 // Observer reads the changes that a server sends to its replicas.
@@ -76,12 +77,13 @@ type Target struct {
 	Key     string // the key of the lock at the server
 	Scripts *Scripts
 	Clock   func() time.Time // the clock of the server
+	TTL     time.Duration    // the length of a lease, or 0
 }
 
 // NewServer returns a Server that records the lock. o feeds it the replication stream of the
 // server.
 func NewServer(of Target, o Observer) *Server {
-	return &Server{Target: of, observer: o, lock: Lock{Key: of.Key}}
+	return &Server{Target: of, observer: o, lock: Lock{Key: of.Key}, turn: turn{usual: tolerance.Of(tolerance.Run{TTL: of.TTL}).Delay}}
 }
 
 // BeginRecord begins a new record with the state of the lock at an offset of the server's stream.

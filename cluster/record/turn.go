@@ -11,39 +11,52 @@ import (
 const turnWait = time.Minute
 
 // turn lets only one connection at a time send commands about the lock to the server. So only one
-// host can have made each change.
+// host can have made each change. Clients get their turns in the order in which they asked.
 type turn struct {
-	mu       sync.Mutex
-	holder   *Client
-	since    time.Time
-	released chan struct{} // closed when the turn is free
+	// usual is the time below which a turn needs no explanation, such as a fault or a stall.
+	usual time.Duration
+
+	mu     sync.Mutex
+	holder *Client
+	since  time.Time
+	queue  []waiter
+	spent  time.Duration // the sum of all usual turns
 }
 
-func (t *turn) take(c *Client) {
+type waiter struct {
+	client *Client
+	called chan struct{}
+}
+
+// take returns for how long the client has waited behind usual turns.
+func (t *turn) take(c *Client) time.Duration {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	for t.holder != nil && t.holder != c {
-		left := turnWait - time.Since(t.since)
-		if left <= 0 {
-			break
+	if t.holder == nil || t.holder == c {
+		t.holder, t.since = c, time.Now()
+		return 0
+	}
+	before, called := t.spent, make(chan struct{})
+	t.queue = append(t.queue, waiter{c, called})
+	for !t.wait(called) {
+		if time.Since(t.since) >= turnWait {
+			t.callNext()
 		}
-		t.wait(left)
 	}
-	t.holder, t.since = c, time.Now()
-	if t.released == nil {
-		t.released = make(chan struct{})
-	}
+	return t.spent - before
 }
 
-func (t *turn) wait(most time.Duration) {
-	over := t.released
+// wait returns false at the end of the running turn's time.
+func (t *turn) wait(called <-chan struct{}) bool {
+	late := time.NewTimer(turnWait - time.Since(t.since))
+	defer late.Stop()
 	t.mu.Unlock()
 	defer t.mu.Lock()
-	late := time.NewTimer(most)
-	defer late.Stop()
 	select {
-	case <-over:
+	case <-called:
+		return true
 	case <-late.C:
+		return false
 	}
 }
 
@@ -51,7 +64,18 @@ func (t *turn) pass(c *Client) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.holder == c {
-		close(t.released)
-		t.holder, t.released = nil, nil
+		t.callNext()
+	}
+}
+
+func (t *turn) callNext() {
+	if took := time.Since(t.since); took < t.usual {
+		t.spent += took
+	}
+	t.holder, t.since = nil, time.Now()
+	if len(t.queue) > 0 {
+		t.holder = t.queue[0].client
+		close(t.queue[0].called)
+		t.queue = t.queue[1:]
 	}
 }

@@ -82,3 +82,42 @@ func testTurn(t *testing.T) {
 		w1.Answer([]byte(":0\r\n"))
 	}
 }
+
+// A release must not wait behind tries that came later, and a client is not to blame for the time in the queue.
+func TestALongQueueIsFairAndCountsAsAStall(t *testing.T) {
+	for turnTime, stalls := range map[time.Duration][]string{
+		10 * time.Millisecond: nil,
+		40 * time.Millisecond: {"w3 120ms", "w4 160ms"},
+		2 * time.Second:       nil, // a fault has stopped the server
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			h := new(history.History)
+			o := &stream{}
+			o.server = NewServer(Target{Rec: history.NewMemory(h, history.Header{}), Key: "L", Scripts: new(Scripts), Clock: time.Now, TTL: time.Second}, o)
+			hosts, served := []string{"w0", "w1", "w2", "w3", "w4"}, make(chan string)
+			for _, host := range hosts {
+				c := o.server.Connect(host, host)
+				c.Read(resp.Encode("SET", "L", host, "NX"))
+				go func() {
+					c.Turn()
+					time.Sleep(turnTime)
+					served <- host
+					c.Pass()
+				}()
+				synctest.Wait()
+			}
+			for _, want := range hosts {
+				if got := <-served; got != want {
+					t.Errorf("%s had the turn of %s", got, want)
+				}
+			}
+			var got []string
+			for _, e := range h.Events {
+				got = append(got, e.Host+" "+time.Duration(e.Value).String())
+			}
+			if !slices.Equal(got, stalls) {
+				t.Errorf("with turns of %s, the stalls are %q, want %q", turnTime, got, stalls)
+			}
+		})
+	}
+}

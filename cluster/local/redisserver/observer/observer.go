@@ -24,6 +24,7 @@ import (
 	"lockchaos/cluster/record"
 	"lockchaos/cluster/witness"
 	"lockchaos/internal/concurrent"
+	"lockchaos/internal/rawio"
 )
 
 // clockSettleLimit is the time limit for receiving the changes that setting a clock causes.
@@ -89,7 +90,7 @@ var _ service.Follower = (*Observer)(nil)
 func New(t service.Target, now func() time.Time) *Observer {
 	n := t.Find(t.Node)
 	o := &Observer{
-		Target: record.Target{Rec: t.Rec, Node: t.Node, Lock: t.Lock, Key: t.Key, Scripts: t.Scripts, Clock: now},
+		Target: record.Target{Rec: t.Rec, Node: t.Node, Lock: t.Lock, Key: t.Key, Scripts: t.Scripts, Clock: now, TTL: t.TTL},
 		client: t.Clients.Get(t.Addr), minReplicas: n.MinReplicas, maxLag: max(1, n.MaxLag), sharded: t.Sharded(), buf: make([]byte, 16<<10),
 		dial: func(ctx context.Context) (net.Conn, error) { return t.Login.Dial(ctx, "", t.Addr) },
 	}
@@ -159,7 +160,7 @@ func (o *Observer) drain() bool {
 	defer o.mu.Unlock()
 	for o.raw != nil {
 		seq, _ := o.Rec.Last()
-		n, err := o.read()
+		n, err := rawio.ReadNow(o.raw, o.buf)
 		switch {
 		case errors.Is(err, syscall.EAGAIN):
 			o.after = seq
@@ -179,14 +180,6 @@ func (o *Observer) drain() bool {
 		}
 	}
 	return false
-}
-
-// read reads the bytes that have arrived. It does not wait for more.
-func (o *Observer) read() (n int, err error) {
-	if e := o.raw.Control(func(fd uintptr) { n, err = syscall.Read(int(fd), o.buf) }); e != nil {
-		return 0, e
-	}
-	return n, err
 }
 
 // Settle reads everything that the server has sent by now.
