@@ -42,7 +42,6 @@ type consequence struct {
 // consequences lists the rules whose incidents may be dropped. A cause comes from a rule that is not
 // listed, from an earlier row, or from the same row.
 var consequences = []consequence{
-	{"early losses", func(x, cause *incident) bool { return slices.Contains(cause.overtaken, x.Grants[0]) }},
 	{"slots", func(x, cause *incident) bool { return cause.ID == x.ID && cause.rule != x.rule }},
 	{"stuck", func(x, cause *incident) bool {
 		return cause.Lock == x.Lock && (cause.ID == Wedge || cause.ID == Orphan && cause.At+cause.Lasted > x.At)
@@ -67,10 +66,11 @@ func (x *incident) libraryFault() bool { return Finding{Blame: blame(x.ID, x.why
 // the result or its order.
 func independent(found map[string][]*incident) (kept []*incident) {
 	for _, rule := range slices.Sorted(maps.Keys(found)) {
-		if !slices.ContainsFunc(consequences, func(c consequence) bool { return c.rule == rule }) {
+		if rule != earlyLossRule && !slices.ContainsFunc(consequences, func(c consequence) bool { return c.rule == rule }) {
 			kept = append(kept, found[rule]...)
 		}
 	}
+	kept = append(kept, notOvertaken(found[earlyLossRule], kept)...)
 	for _, c := range consequences {
 		for _, x := range found[c.rule] {
 			if !slices.ContainsFunc(kept, func(cause *incident) bool { return c.follows(x, cause) }) {
@@ -80,6 +80,21 @@ func independent(found map[string][]*incident) (kept []*incident) {
 	}
 	slices.SortStableFunc(kept, func(a, b *incident) int { return a.rank - b.rank })
 	return kept
+}
+
+// earlyLossRule is a consequence, too. A wrong lock may have such an incident for each grant, which are too many to
+// compare with each other incident.
+const earlyLossRule = "early losses"
+
+// notOvertaken returns the losses whose grants no cause names as overtaken.
+func notOvertaken(losses, causes []*incident) []*incident {
+	overtaken := map[int64]bool{}
+	for _, x := range causes {
+		for _, g := range x.overtaken {
+			overtaken[g] = true
+		}
+	}
+	return slices.DeleteFunc(slices.Clone(losses), func(x *incident) bool { return overtaken[x.Grants[0]] })
 }
 
 // perKind counts the reported findings of one kind, and summarises those beyond the limit.

@@ -30,8 +30,8 @@ func (d *detector) noGrants(l *facts.Lock) {
 // lease, or nil. Some clients keep the lease after a release and use it again, without a command to
 // the server.
 func reusedLease(r *facts.Run, g *facts.Grant) *facts.Tenure {
-	for _, t := range r.Tenures {
-		if t.Lock == g.Lock && t.Host == g.Host && t.Owner != "" && t.Owner == g.Ret().Owner && t.End != nil && t.LeaseEnd() > g.Got() {
+	for _, t := range r.TenuresOf(g.Ret().Owner) {
+		if t.Lock == g.Lock && t.Host == g.Host && t.Owner != "" && t.End != nil && t.LeaseEnd() > g.Got() {
 			if cause := lostBy(r, t); cause == CauseEarlyExpiry || cause == CauseStateLoss {
 				return t
 			}
@@ -115,9 +115,12 @@ func assumedLease(r *facts.Run, g *facts.Grant, o *facts.Op) time.Duration {
 // call, or had held back a stepped acquire or extend. Otherwise it returns 0.
 func resumedAt(r *facts.Run, o *facts.Op) time.Duration {
 	for _, f := range r.Faults {
+		if endsMeanwhile := f.Heal != nil && o.Call.Seq < f.Heal.Seq && f.Heal.Seq < o.Ret.Seq; !endsMeanwhile {
+			continue
+		}
 		held := r.History.Header.Stepped && o.Call.Do != history.Check && f.Does(history.DelaysMessages) && f.Steps[0].Fault.Op == o.ID
 		paused := f.Stops(o.Call.Host) && f.Proved != nil && f.Proved.Seq < o.Call.Seq
-		if (held || paused) && f.Heal != nil && o.Call.Seq < f.Heal.Seq && f.Heal.Seq < o.Ret.Seq {
+		if held || paused {
 			return f.Heal.T
 		}
 	}
@@ -129,8 +132,8 @@ func resumedAt(r *facts.Run, o *facts.Op) time.Duration {
 // recorded late, so it also counts those shortly after the answer.
 func stalledFor(r *facts.Run, o *facts.Op, node string) time.Duration {
 	var sum time.Duration
-	for _, e := range r.Stalls {
-		if (e.Node == "" || e.Node == node) && (e.Host == "" || e.Host == o.Call.Host) && e.T >= o.Call.T && e.T <= o.Ret.T+r.Tolerance.StallLag {
+	for _, e := range r.StallsIn(o.Call.T, o.Ret.T+r.Tolerance.StallLag) {
+		if (e.Node == "" || e.Node == node) && (e.Host == "" || e.Host == o.Call.Host) {
 			sum += time.Duration(e.Value)
 		}
 	}
@@ -139,9 +142,7 @@ func stalledFor(r *facts.Run, o *facts.Op, node string) time.Duration {
 
 // trespassed reports whether an operation changed the lock of another host.
 func (d *detector) trespassed(o *facts.Op) bool {
-	return slices.ContainsFunc(d.r.Trespasses, func(x facts.Trespass) bool {
-		return facts.By(x.Event, o.Call.Host) && facts.Pos(o.Call) < facts.Pos(x.Event) && facts.Pos(x.Event) < facts.Pos(o.Ret)
-	})
+	return slices.ContainsFunc(d.r.TrespassesIn(o), func(x facts.Trespass) bool { return facts.By(x.Event, o.Call.Host) })
 }
 
 // long-lease: A server gave a lock for [much longer](#tolerances) than the TTL, or without an expiry. If the host

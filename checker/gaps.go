@@ -33,9 +33,16 @@ type abandoned struct {
 // refused or failed. One cause is a key without an expiry, which somebody must delete by hand.
 func (d *detector) orphans(l *facts.Lock) {
 	left := abandonedOf(d.r, l)
+	beliefs := l.Beliefs
 	for _, a := range blocking(d.r, left) {
-		for _, s := range l.Beliefs { // the time begins only when no host relies on the lock any more
-			if s.Start <= a.from.Pos && a.from.Pos < s.End {
+		for len(beliefs) > 0 && beliefs[0].End <= a.from.Pos {
+			beliefs = beliefs[1:]
+		}
+		for _, s := range beliefs { // the time begins only when no host relies on the lock any more
+			if s.Start > a.from.Pos {
+				break
+			}
+			if a.from.Pos < s.End {
 				a.from = facts.Edge{Pos: s.End, T: s.EndT, Event: s.Until}
 			}
 		}
@@ -129,29 +136,16 @@ func abandonedOf(r *facts.Run, l *facts.Lock) []abandoned {
 		if t.Lock != l.Name || t.Host == "" {
 			continue
 		}
+		from, to := inForce(r, t)
+		if from.Pos >= to.Pos {
+			continue
+		}
 		x, left := r.Leftover(l, t)
 		if !left {
 			continue
 		}
 		a := explain(r, t, x)
-		if r.FailsOver() {
-			a.to = r.MasterUntil(t.Node, facts.Pos(t.Set))
-		}
-		if t.End != nil && facts.Pos(t.End) < a.to.Pos {
-			a.to = facts.AtEvent(t.End)
-		}
-		if copied := r.FailsOver() && t.Set.Host == ""; copied { // clients do not use a replica before it is the master
-			m := r.MasterFrom(t.Node, facts.Pos(t.Set))
-			if m.Event == nil {
-				continue
-			}
-			if a.from.Pos < m.Pos {
-				a.from = m
-			}
-		}
-		if set := facts.AtEvent(t.Set); a.from.Pos < set.Pos { // the command that took the lock arrived late
-			a.from = set
-		}
+		a.from, a.to = edgeAfter(a.from, from), to
 		if a.from.Pos >= a.to.Pos {
 			continue
 		}
@@ -165,13 +159,31 @@ func abandonedOf(r *facts.Run, l *facts.Lock) []abandoned {
 	return all
 }
 
+// inForce returns the time in which a tenure can refuse other hosts. It may be empty.
+func inForce(r *facts.Run, t *facts.Tenure) (from, to facts.Edge) {
+	from, to = facts.AtEvent(t.Set), r.End()
+	if r.FailsOver() {
+		to = r.MasterUntil(t.Node, facts.Pos(t.Set))
+	}
+	if t.End != nil && facts.Pos(t.End) < to.Pos {
+		to = facts.AtEvent(t.End)
+	}
+	if copied := r.FailsOver() && t.Set.Host == ""; copied { // clients do not use a replica before it is the master
+		from = r.MasterFrom(t.Node, facts.Pos(t.Set))
+		if from.Event == nil {
+			return to, to
+		}
+	}
+	return from, to
+}
+
 // releaseForgotten reports whether a server still has a lock that its host had removed. Either the
 // server lost the release in a power loss, or the release had reached only the previous master.
 func releaseForgotten(r *facts.Run, t *facts.Tenure) bool {
 	restored, copied := t.Set.Change.How == history.ChangeFound, r.FailsOver() && t.Set.Host == ""
-	return (restored || copied) && slices.ContainsFunc(r.Tenures, func(o *facts.Tenure) bool {
+	return (restored || copied) && slices.ContainsFunc(r.TenuresOf(t.Owner), func(o *facts.Tenure) bool {
 		before := restored && o.Node == t.Node && o.Set.Seq < t.Set.Seq || copied && o.Node != t.Node && o.Set.Host != ""
-		return before && o.Lock == t.Lock && o.Owner == t.Owner && o.End != nil && o.End.Change.How == history.ChangeDelete && facts.By(o.End, t.Host)
+		return before && o.Lock == t.Lock && o.End != nil && o.End.Change.How == history.ChangeDelete && facts.By(o.End, t.Host)
 	})
 }
 
@@ -227,7 +239,7 @@ func explain(r *facts.Run, t *facts.Tenure, x facts.Leftover) abandoned {
 	}
 	why += stepThatLeft(r, t, x)
 	return abandoned{
-		t: t, from: x.From, to: r.End(), words: strings.ReplaceAll(why, "HOST", host), why: hindrances[x.Hindrance],
+		t: t, from: x.From, words: strings.ReplaceAll(why, "HOST", host), why: hindrances[x.Hindrance],
 		late: x.Hindrance == facts.Unhindered && x.Op != nil && starved(r, x.Op, t.Node),
 	}
 }

@@ -1,6 +1,7 @@
 package checker
 
 import (
+	"cmp"
 	"slices"
 
 	"lockchaos/checker/facts"
@@ -18,6 +19,7 @@ func (d *detector) foreignChanges(l *facts.Lock) {
 		victim   *facts.Grant
 	}
 	told := map[offence]bool{}
+	unanswered := slices.DeleteFunc(slices.Clone(d.r.Ops), func(o *facts.Op) bool { return o.Ret != nil })
 	for _, x := range d.r.Trespasses {
 		if x.Tenure.Lock != l.Name || x.Event.Change.How == history.ChangeExpire || x.Tenure.LeaseEnd() <= x.Event.T {
 			continue
@@ -28,7 +30,7 @@ func (d *detector) foreignChanges(l *facts.Lock) {
 		if x.Tenure.End == x.Event && lostBy(d.r, x.Tenure) == CauseEarlyExpiry { // the session of the holder was over
 			continue
 		}
-		if x.Event.Change.How == history.ChangeSet && granted(d.r, x.Event) { // doubleGrants reports this
+		if x.Event.Change.How == history.ChangeSet && granted(d.r, x.Event, unanswered) { // doubleGrants reports this
 			continue
 		}
 		id := ForeignRelease
@@ -54,12 +56,11 @@ func (d *detector) foreignChanges(l *facts.Lock) {
 
 // granted reports whether a client reported the lock that a change gave to its host. An acquire
 // without an answer counts too, because the history may end before the answer.
-func granted(r *facts.Run, e *history.Event) bool {
+func granted(r *facts.Run, e *history.Event, unanswered []*facts.Op) bool {
 	holds := func(g *facts.Grant) bool { return len(g.Releases) == 0 || g.Releases[0].Call.Seq > e.Seq }
-	return slices.ContainsFunc(r.Tenures, func(t *facts.Tenure) bool { return t.Set == e && slices.ContainsFunc(t.Grants, holds) }) ||
-		slices.ContainsFunc(r.Ops, func(o *facts.Op) bool {
-			return o.Ret == nil && facts.By(e, o.Call.Host) && facts.Pos(o.Call) < facts.Pos(e)
-		})
+	i, began := slices.BinarySearchFunc(r.Tenures, e.Seq, func(t *facts.Tenure, seq int64) int { return cmp.Compare(t.Set.Seq, seq) })
+	return began && r.Tenures[i].Set == e && slices.ContainsFunc(r.Tenures[i].Grants, holds) ||
+		slices.ContainsFunc(unanswered, func(o *facts.Op) bool { return facts.By(e, o.Call.Host) && facts.Pos(o.Call) < facts.Pos(e) })
 }
 
 // changedBy returns the host that made a change. If several hosts may have made it, changedBy returns the
@@ -73,8 +74,8 @@ func changedBy(e *history.Event) string {
 
 // lastGrantOf returns the last grant of a host before a position, or nil.
 func lastGrantOf(r *facts.Run, l *facts.Lock, host string, p int64) *facts.Grant {
-	for _, g := range slices.Backward(l.Grants) {
-		if g.Host == host && g.Returned() < p {
+	for _, g := range slices.Backward(l.Grants[:len(l.Grants)-len(grantsAfter(l, p-1))]) {
+		if g.Host == host {
 			return g
 		}
 	}

@@ -104,10 +104,8 @@ func endOfHold(g *facts.Grant) (first *history.Event) {
 }
 
 func stalledBetween(r *facts.Run, from, to time.Duration) (sum time.Duration) {
-	for _, e := range r.Stalls {
-		if from <= e.T && e.T <= to {
-			sum += time.Duration(e.Value)
-		}
+	for _, e := range r.StallsIn(from, to) {
+		sum += time.Duration(e.Value)
 	}
 	return sum
 }

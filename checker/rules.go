@@ -24,7 +24,7 @@ var rules = []rule{
 	{"slots", ofData((*detector).excessHolders)},
 	{"shared owners", (*detector).sharedOwners},
 	{"long leases", (*detector).longLeases},
-	{"early losses", (*detector).earlyLosses},
+	{earlyLossRule, (*detector).earlyLosses},
 	{"fences", ofData((*detector).refusedHolders)},
 	{"reentries", (*detector).refusedReentries},
 	{"orphans", (*detector).orphans},

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"lockchaos/checker/facts"
-	"lockchaos/history"
 )
 
 // token-regression: An acquire got a fencing token that is not greater than an earlier one. A [fence](fencing.md)
@@ -79,9 +78,5 @@ func lowToken(r *facts.Run, g1, g2 *facts.Grant) circumstance {
 // loses state was active, and no record shows that a lock survived it.
 func forgot(r *facts.Run, from, to int64) bool {
 	f := r.LastOf(facts.StateLoss, from, to, "")
-	return f != nil && !slices.ContainsFunc(r.Tenures, func(t *facts.Tenure) bool {
-		return slices.ContainsFunc(t.Terms[1:], func(e *history.Event) bool {
-			return e.Change.How == history.ChangeFound && facts.Pos(e) > facts.Pos(f.Start) && facts.Pos(e) < to
-		})
-	})
+	return f != nil && !r.Survived(facts.Pos(f.Start), to)
 }

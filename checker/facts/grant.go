@@ -206,10 +206,8 @@ func (r *Run) endAtPause(g *Grant, end Edge) Edge {
 			f.Heal != nil && (Pos(f.Heal) > end.Pos || end.T-f.Heal.T > r.Tolerance.Delay) {
 			continue
 		}
-		busy := slices.ContainsFunc(r.Ops, func(o *Op) bool {
-			resource := o.Call.Do == history.Read || o.Call.Do == history.Write
-			return resource && o.Call.Host == g.Host && Pos(o.Call) > Pos(f.Start) && Pos(o.Call) < end.Pos
-		})
+		since := r.callsBefore(g.Host, end.Pos)[len(r.callsBefore(g.Host, Pos(f.Start))):]
+		busy := slices.ContainsFunc(since, func(o *Op) bool { return o.Call.Do == history.Read || o.Call.Do == history.Write })
 		if !busy {
 			return AtEvent(f.Start)
 		}

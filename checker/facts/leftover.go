@@ -2,7 +2,6 @@ package facts
 
 import (
 	"slices"
-	"sort"
 
 	"lockchaos/history"
 )
@@ -128,17 +127,18 @@ func (r *Run) outOfStep(g *Grant, t *Tenure) bool {
 
 // hitBefore returns the operations of the host of g that met a fault before g, and that may have changed
 // t. If the owner is a thread, a failed acquire or release leaves an entry, to which g then adds its own.
-func (r *Run) hitBefore(g *Grant, t *Tenure) (ops []*Op) {
-	for _, o := range r.Ops {
-		if o.Call.Host != g.Host || Pos(o.Call) >= g.Called() {
+func (r *Run) hitBefore(g *Grant, t *Tenure) []*Op {
+	ops := slices.Collect(r.unknown[g.Host].meeting(Pos(t.Set), g.Called()))
+	for _, f := range r.Faults {
+		o := r.ByOp[f.Op]
+		if o == nil || o.Call.Host != g.Host || Pos(o.Call) >= g.Called() {
 			continue
 		}
 		during := r.ReturnPos(o) > Pos(t.Set)
 		sentIt := o.Ret != nil && o.Call.Seq <= t.Set.Change.Sent && t.Set.Change.Sent < o.Ret.Seq // as a cancelled call may
 		// No server can tell two threads apart.
 		maybeSent := r.History.Header.Stepped && slices.Contains(t.Set.Change.Maybe, g.Host)
-		hit := func(f *Fault) bool { return f.Op == o.ID && (during || sentIt || maybeSent || f.Until(r) > Pos(t.Set)) }
-		if during && o.Result() == history.Unknown || slices.ContainsFunc(r.Faults, hit) {
+		if during || sentIt || maybeSent || f.Until(r) > Pos(t.Set) {
 			ops = append(ops, o)
 		}
 	}
@@ -169,12 +169,7 @@ func (r *Run) heldBack(l *Lock, t *Tenure) bool {
 	if r.History.Header.Stepped {
 		return slices.ContainsFunc(r.Faults, func(f *Fault) bool { return f.touches(t.Host, t.Node) && f.Acted(r, 0, Pos(t.Set)) })
 	}
-	var last *Op
-	for _, o := range l.Acquires {
-		if o.Call.Host == t.Host && Pos(o.Call) < Pos(t.Set) {
-			last = o
-		}
-	}
+	last := l.acquires[t.Host].last(0, Pos(t.Set))
 	return last != nil && last.Result() == history.Unknown && r.Interrupted(last)
 }
 
@@ -184,26 +179,16 @@ func (t *Tenure) RemovedByHost() bool { return t.End != nil && Gone(t.End) && By
 // SetByRelease reports whether a release replaced the lock by another value, such as a mark that the
 // lock is free. Such a value is no lease.
 func (l *Lock) SetByRelease(t *Tenure) bool {
-	return slices.ContainsFunc(l.Grants, func(g *Grant) bool {
-		return g.Host == t.Host && slices.ContainsFunc(g.Releases, func(o *Op) bool {
-			return o.Result() == history.OK && Pos(o.Call) < Pos(t.Set) && Pos(t.Set) < Pos(o.Ret)
-		})
-	})
+	return l.releases[t.Host].last(Pos(t.Set), Pos(t.Set)) != nil
 }
 
 // acquireOf returns the acquire that started a tenure, or nil.
 func acquireOf(l *Lock, t *Tenure) *Op {
-	sent := t.Set.Change.Sent
-	called := sort.Search(len(l.Acquires), func(i int) bool { return l.Acquires[i].Call.Seq > sent })
-	for _, o := range slices.Backward(l.Acquires[:called]) {
-		if o.Call.Host == t.Host && (o.Ret == nil || o.Ret.Seq > sent) {
-			return o
+	own, sent := l.acquires[t.Host], 2*t.Set.Change.Sent
+	found := own.last(sent, sent+1)
+	if found == nil {
+		for found = range own.meeting(Earliest(t.Set), Pos(t.Set)) { // the earliest comes last
 		}
 	}
-	for _, o := range l.Acquires {
-		if o.Call.Host == t.Host && Pos(o.Call) < Pos(t.Set) && (o.Ret == nil || Pos(o.Ret) > Earliest(t.Set)) {
-			return o
-		}
-	}
-	return nil
+	return found
 }

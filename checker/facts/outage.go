@@ -2,6 +2,7 @@ package facts
 
 import (
 	"slices"
+	"sort"
 	"time"
 
 	"lockchaos/history"
@@ -17,9 +18,14 @@ func (r *Run) LongestOutage() (from, to time.Duration, by *Fault) {
 // begin after it.
 func (r *Run) LongestOutageIn(first, last time.Duration) (from, to time.Duration, by *Fault) {
 	for _, l := range r.Locks {
-		tries := slices.DeleteFunc(slices.Clone(l.Acquires), func(o *Op) bool { return o.Ret == nil })
+		tries := l.Acquires
 		var holder *Grant
-		for i := 0; i <= len(l.Grants); i++ {
+		i := sort.Search(len(l.Grants), func(i int) bool { return l.Grants[i].Got() > first })
+		if i > 0 {
+			holder = l.Grants[i-1]
+			tries = tries[l.answered.firstAfter(holder.Returned()):]
+		}
+		for ; i <= len(l.Grants) && (holder == nil || holder.Got() <= last); i++ {
 			end := r.End()
 			if i < len(l.Grants) {
 				end = AtEvent(l.Grants[i].Ret())
@@ -29,7 +35,7 @@ func (r *Run) LongestOutageIn(first, last time.Duration) (from, to time.Duration
 					from, to = a, b
 				}
 			}
-			for len(tries) > 0 && Pos(tries[0].Ret) <= end.Pos {
+			for len(tries) > 0 && (tries[0].Ret == nil || Pos(tries[0].Ret) <= end.Pos) {
 				tries = tries[1:]
 			}
 			if i < len(l.Grants) {
@@ -68,7 +74,7 @@ func (r *Run) longestAsking(tries []*Op, start, end time.Duration) (from, to tim
 		if o.Call.T >= end {
 			break
 		}
-		if o.Ret.T <= start {
+		if o.Ret == nil || o.Ret.T <= start {
 			continue
 		}
 		if !asking || o.Call.T-last > r.History.Header.TTL {

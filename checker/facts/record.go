@@ -80,6 +80,7 @@ type Run struct {
 	gaps        []*observationGap
 	firstHosts  map[string]string  // by owner value: the first host that took a lock with it
 	reporters   map[string]string  // by owner value: the host that reported it; "" if several did
+	refusals    map[int64]bool     // by operation
 	seen        map[[3]string]bool // node, owner value and host of each tenure
 
 	promised map[string]intervalIndex // for each lock, the intervals in which it was promised
@@ -87,6 +88,15 @@ type Run struct {
 	Hosts    map[string]bool
 	ByOp     map[int64]*Op
 	ByGrant  map[int64]*Grant
+
+	// See index.go.
+	opsOf      map[string][]*Op // by host
+	unknown    byHost[*Op]      // the operations without a known result
+	ungranted  byHost[*Tenure]  // the tenures without a grant
+	trespasses []Trespass       // in the order of their events
+	survivals  []int64
+	polled     bool // see Fleeting
+	byOwner    func() map[string][]*Tenure
 }
 
 // Lock holds the data of one lock and of the resource behind it.
@@ -97,12 +107,15 @@ type Lock struct {
 	Promises []Interval // sorted by start
 	Beliefs  []Interval // sorted by start
 	Resource *Resource
+
+	acquires, releases byHost[*Op] // only the releases that succeeded
+	answered           spans[*Op]  // like Acquires; one without an answer ends at 0
 }
 
 // New indexes a history. It fails with a *MalformedError.
 func New(h *history.History) (*Run, error) {
 	r := &Run{
-		History: h, ByOp: map[int64]*Op{}, ByGrant: map[int64]*Grant{}, Hosts: map[string]bool{},
+		History: h, opsOf: map[string][]*Op{}, refusals: map[int64]bool{}, ByOp: make(map[int64]*Op, len(h.Events)/2), ByGrant: map[int64]*Grant{}, Hosts: map[string]bool{},
 		ServerLocks: map[place]*serverLock{}, lockNodes: map[string]bool{}, firstHosts: map[string]string{}, reporters: map[string]string{}, seen: map[[3]string]bool{},
 	}
 	if h.Header.TTL <= 0 {
@@ -123,8 +136,11 @@ func New(h *history.History) (*Run, error) {
 	}
 	r.collectGrants()
 	r.attach()
+	r.indexTrespasses()
 	r.attachTenures()
 	r.attributeEnds()
+	r.indexTrespasses()
+	r.indexTenures()
 	r.boundLedger()
 	for _, g := range r.Grants {
 		g.Claimed = r.onlyClaimed(g)
@@ -132,6 +148,7 @@ func New(h *history.History) (*Run, error) {
 		g.Belief = r.belief(g)
 	}
 	r.collectLocks()
+	r.indexOps()
 	r.inOrder = map[string][]*Grant{}
 	for _, g := range r.Grants {
 		if g.Held() {
@@ -190,6 +207,7 @@ func (r *Run) addCall(e *history.Event) error {
 	r.ByOp[e.Op] = o
 	r.Hosts[e.Host] = true
 	r.Ops = append(r.Ops, o)
+	r.opsOf[e.Host] = append(r.opsOf[e.Host], o)
 	return nil
 }
 

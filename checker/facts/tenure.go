@@ -10,10 +10,13 @@ import (
 )
 
 // collectReporters finds the host that reported each owner value. A value that several hosts
-// reported belongs to none of them.
+// reported belongs to none of them. It also notes which operations will be refused.
 func (r *Run) collectReporters() {
 	for i := range r.History.Events {
 		e := &r.History.Events[i]
+		if e.Kind == history.Return && e.Result == history.Refused {
+			r.refusals[e.Op] = true
+		}
 		if e.Kind != history.Return || e.Do != history.Acquire || e.Result != history.OK || e.Owner == "" {
 			continue
 		}
@@ -28,39 +31,21 @@ func (r *Run) collectReporters() {
 // changing reports whether an acquire or a release of host is under way at this point of the
 // history.
 func (r *Run) changing(host string) bool {
-	for _, o := range slices.Backward(r.Ops) {
-		if o.Call.Host == host {
-			return (o.Call.Do == history.Acquire || o.Call.Do == history.Release) && o.Ret == nil
-		}
-	}
-	return false
+	o := r.lastCall(host)
+	return o != nil && (o.Call.Do == history.Acquire || o.Call.Do == history.Release) && o.Ret == nil
 }
 
 // fromAcquire reports whether a change belongs to an acquire of its own host that was not refused.
 func (r *Run) fromAcquire(e *history.Event) bool {
-	for _, o := range slices.Backward(r.Ops) {
-		if o.Call.Host == e.Host {
-			return o.Call.Do == history.Acquire && o.Ret == nil && !r.refusedIn(e)
-		}
-	}
-	return false
+	o := r.lastCall(e.Host)
+	return o != nil && o.Call.Do == history.Acquire && o.Ret == nil && !r.refusedIn(e)
 }
 
 // refusedIn reports whether a change belongs to an acquire that its host reported as refused. With
 // GETSET, for example, a client may write its value and then see that another client was faster.
 func (r *Run) refusedIn(e *history.Event) bool {
-	for _, o := range slices.Backward(r.Ops) {
-		if o.Call.Host != e.Host {
-			continue
-		}
-		if o.Call.Do != history.Acquire || o.Ret != nil {
-			return false
-		}
-		rest := r.History.Events[e.Seq:]
-		i := slices.IndexFunc(rest, func(n history.Event) bool { return n.Kind == history.Return && n.Op == o.ID })
-		return i >= 0 && rest[i].Result == history.Refused
-	}
-	return false
+	o := r.lastCall(e.Host)
+	return o != nil && o.Call.Do == history.Acquire && o.Ret == nil && r.refusals[o.ID]
 }
 
 // Tenure is a period in which one server stored the lock for one owner.
@@ -234,11 +219,8 @@ func (t *Tenure) deadline(e *history.Event) time.Duration {
 // calculate its deadline then, however late the command arrives.
 func (r *Run) askedAt(e *history.Event) time.Duration {
 	sent := cmp.Or(e.Change.Sent, e.Seq)
-	called := sort.Search(len(r.Ops), func(i int) bool { return r.Ops[i].Call.Seq > sent })
-	for _, o := range slices.Backward(r.Ops[:called]) {
-		if o.Call.Host == e.Host {
-			return o.Call.T
-		}
+	if called := r.callsBefore(e.Host, 2*sent+1); len(called) > 0 {
+		return called[len(called)-1].Call.T
 	}
 	return e.T
 }

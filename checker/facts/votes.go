@@ -159,8 +159,8 @@ func (t *Tenure) takenOverBy(next *Tenure) bool {
 // owner.
 func (r *Run) reentered(g *Grant) []*Tenure {
 	var all []*Tenure
-	for _, x := range r.Trespasses {
-		if x.Tenure.Lock == g.Lock && x.Event.Change.How == history.ChangeExtend && By(x.Event, g.Host) && g.Called() < Pos(x.Event) && Pos(x.Event) < g.Returned() {
+	for _, x := range r.TrespassesIn(g.Acquire) {
+		if x.Tenure.Lock == g.Lock && x.Event.Change.How == history.ChangeExtend && By(x.Event, g.Host) {
 			all = append(all, x.Tenure)
 		}
 	}
@@ -253,9 +253,10 @@ func (r *Run) Fleeting(g *Grant) bool {
 	ends := func(f *Fault) bool {
 		return f.Does(history.BreaksConnections, history.EndsNode) && f.Acted(r, g.Called(), g.Returned())
 	}
-	polled := func(t *Tenure) bool { return t.Session() && t.Set.Change.Offset == 0 }
-	mayEnd := slices.ContainsFunc(r.Faults, ends) || r.FailedOverBefore(g) // the sessions of an old primary are ended
-	return len(g.Tenures) == 0 && mayEnd && slices.ContainsFunc(r.Tenures, polled)
+	if len(g.Tenures) > 0 || !r.polled {
+		return false
+	}
+	return slices.ContainsFunc(r.Faults, ends) || r.FailedOverBefore(g) // the sessions of an old primary are ended
 }
 
 // FailedOverBefore reports whether there was a new master when the acquire of g returned.
@@ -267,8 +268,8 @@ func (r *Run) FailedOverBefore(g *Grant) bool {
 // lock with this owner value.
 func (r *Run) claimsForeignLock(g *Grant) bool {
 	by := ""
-	for _, t := range r.Tenures {
-		if t.Lock == g.Lock && t.Owner == g.Ret().Owner && t.Owner != "" {
+	for _, t := range r.TenuresOf(g.Ret().Owner) {
+		if t.Lock == g.Lock && t.Owner != "" {
 			if t.Set.Host == "" || t.Set.Host == g.Host {
 				return false
 			}
@@ -292,16 +293,17 @@ func (r *Run) cannotHaveGranted(d *observationGap, g *Grant) bool {
 // A quorum must still have that lock when g returns.
 func (r *Run) FromRefusedAcquire(g *Grant) bool {
 	nodes := map[string]bool{}
-	for _, t := range r.Tenures {
-		if t.Lock == g.Lock && t.Host == g.Host && len(t.Grants) == 0 && t.from() < g.Returned() && (t.End == nil || Pos(t.End) > g.Returned()) {
+	for t := range r.ungranted[g.Host].meeting(g.Returned(), g.Returned()) {
+		if t.Lock == g.Lock {
 			sent := t.from()
 			if n := t.Set.Change.Sent; n > 0 { // the server may have run the command after the answer
 				sent = 2*n + 1
 			}
 			refused := false // whether the last acquire before the command was refused
-			for _, o := range r.Ops {
-				if o.Call.Do == history.Acquire && o.Call.Host == g.Host && Pos(o.Call) < sent {
+			for _, o := range slices.Backward(r.callsBefore(g.Host, sent)) {
+				if o.Call.Do == history.Acquire {
 					refused = o.Result() == history.Refused
+					break
 				}
 			}
 			nodes[t.Node] = nodes[t.Node] || refused

@@ -37,7 +37,7 @@ const (
 
 // Limits bounds the work of Porcupine. A zero field means its default.
 type Limits struct {
-	// PorcupineLimit is the total time limit. Default: 10 seconds.
+	// PorcupineLimit is the total time limit. Default: 10 seconds, and more for a long history.
 	PorcupineLimit time.Duration
 	// ChunkOps is the minimum number of operations in a chunk. Only the last chunk may be smaller.
 	// Default: 500.
@@ -48,6 +48,17 @@ type Limits struct {
 	// MaxOpenOps is the maximum number of operations without a known end in a chunk that is fully
 	// checked. Default: 20.
 	MaxOpenOps int
+}
+
+// timeForEvent is about twenty times what Porcupine needs.
+const timeForEvent = 50 * time.Microsecond
+
+func (l Limits) forRun(r *facts.Run) Limits {
+	full := l.withDefaults()
+	if l.PorcupineLimit <= 0 {
+		full.PorcupineLimit = max(full.PorcupineLimit, time.Duration(len(r.History.Events))*timeForEvent)
+	}
+	return full
 }
 
 func (l Limits) withDefaults() Limits {
@@ -79,7 +90,7 @@ type consultation struct {
 // For the resource of the workload counter, the sweep judges the ledger, and Porcupine the values that the workers
 // saw. If the ledger does not match these values, the two answers may differ without an error.
 func Consult(r *facts.Run, o Limits) ([]Report, error) {
-	o = o.withDefaults()
+	o = o.forRun(r)
 	c := &consultation{r: r, o: o, deadline: time.Now().Add(o.PorcupineLimit)}
 	var reports []Report
 	for _, property := range []string{PropertyMutex, PropertyBeliefs, PropertyTokens, PropertyResource} {
@@ -94,7 +105,7 @@ func Consult(r *facts.Run, o Limits) ([]Report, error) {
 
 // ConsultOn is like Consult for one property.
 func ConsultOn(r *facts.Run, property string, o Limits) (Report, error) {
-	o = o.withDefaults()
+	o = o.forRun(r)
 	return (&consultation{r: r, o: o, deadline: time.Now().Add(o.PorcupineLimit)}).agree(property)
 }
 
@@ -201,7 +212,7 @@ func Visualise(h *history.History, property string, o Limits, w io.Writer) (bool
 	if err != nil {
 		return false, err
 	}
-	c := &consultation{r: r, o: o.withDefaults()}
+	c := &consultation{r: r, o: o.forRun(r)}
 	c.deadline = time.Now().Add(c.o.PorcupineLimit)
 	if c.byWorkers(property) {
 		return c.drawCounter(w)
