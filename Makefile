@@ -200,13 +200,14 @@ adversary-test:
 	$(STATIC) test ./versus/internal/table -count=1 -timeout 0 -v -run '^TestAdversary' -args -adversary-runs $(RUNS)
 
 # hammer-test hammers real servers with SEEDS seeds, each third beside four busy processes. It then compares the memory
-# of a call of LONGEST with that of a tenth of it, runs on agents, and measures the figures. This takes an hour.
+# of a call of LONGEST with that of a tenth of it, runs on agents, and measures the figures. This takes two hours.
+# EARLIER may name another build, to compare the start of the program.
 ## chaos hammer on real servers, also under load and for long
 SEEDS := 20
 LONGEST := 30m
 .PHONY: hammer-test
 hammer-test: deps-test build
-	$(STATIC) test ./hammer -count=1 -timeout 0 -v -run '^TestServers' -bench Call -benchtime 1x -args -seeds $(SEEDS) -long $(LONGEST) -chaos "$(CURDIR)/chaos"
+	$(STATIC) test ./hammer -count=1 -timeout 0 -v -run '^TestServers' -bench . -benchtime 1x -args -seeds $(SEEDS) -long $(LONGEST) -chaos "$(CURDIR)/chaos"
 	$(STATIC) test ./compose -count=1 -v -run '^TestHammerOnLoopback$$' -args -hammer
 
 # servers-test installs other versions of the servers with micromamba, and runs tests and a suite on

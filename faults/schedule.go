@@ -358,6 +358,11 @@ func (s *Schedule) Done() bool {
 	return true
 }
 
+// CalmUntil reports whether no fault is active now, and none can start before a time of the run.
+func (s *Schedule) CalmUntil(t time.Duration) bool {
+	return !slices.ContainsFunc(s.faults, func(f *scheduledFault) bool { return f.spec.From.At <= t && !isClosed(f.ended) })
+}
+
 // Close ends the faults that are still active, and records the faults that never started.
 func (s *Schedule) Close() {
 	for _, f := range s.faults {

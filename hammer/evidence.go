@@ -32,6 +32,7 @@ func (j *job) count() error {
 	if err != nil {
 		return err
 	}
+	j.history = h
 	j.counts, err = tally.Count(tally.Run{History: h, Verdict: j.run.Verdict, Dir: j.path(), Round: j.key.Trial, CutShort: j.cutShort})
 	return err
 }
@@ -41,25 +42,25 @@ func (j *job) path() string { return filepath.ToSlash(j.key.Path()) }
 // keepEvidence adds the counts of a round to the rows. It writes the page of each run to which a row refers, and
 // removes the other runs.
 func (c *Call) keepEvidence(dir string, jobs []*job, meter *meter) (err error) {
-	var kept []string
+	var kept []*job
 	meter.between(func() {
 		counted := false
 		for _, j := range jobs {
 			counted = counted || j.counts != nil
-			if run := filepath.Join(dir, j.key.Path()); j.counts != nil && j.row.Add(j.counts) {
-				kept = append(kept, run)
+			if j.counts != nil && j.row.Add(j.counts) {
+				kept = append(kept, j)
 			} else {
-				err = errors.Join(err, os.RemoveAll(run))
+				err = errors.Join(err, os.RemoveAll(filepath.Join(dir, j.key.Path())))
 			}
 		}
 		if counted {
 			c.result.Rounds++
 		}
 	})
-	return errors.Join(err, concurrent.Each(kept, savePageOfRun))
+	return errors.Join(err, concurrent.Each(kept, func(j *job) error { return j.savePage(filepath.Join(dir, j.key.Path())) }))
 }
 
-func savePageOfRun(dir string) error {
+func (j *job) savePage(dir string) error {
 	run, err := results.OpenRun(dir)
 	if errors.Is(err, os.ErrNotExist) { // the run has failed before it had a folder
 		return nil
@@ -67,6 +68,7 @@ func savePageOfRun(dir string) error {
 	if err != nil {
 		return err
 	}
+	run.Loaded = j.history
 	var text bytes.Buffer
 	if err := page.Write(&text, report.NewDigest([]*results.Saved{run}), dir); err != nil {
 		return err

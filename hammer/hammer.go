@@ -151,7 +151,9 @@ func (c *Call) Batch() (batch runner.Batch, needed []string) {
 	for _, l := range c.subjects {
 		needed = append(needed, l.Name+"/"+withoutFaults)
 	}
-	jobs := max(6, 3*runtime.NumCPU()) // the workers mostly wait
+	const workersPerProcessor = 40 // they mostly wait
+	processors := max(2, runtime.NumCPU())
+	jobs := max(1, min(3*processors, workersPerProcessor*processors/c.result.Settings.Workers))
 	return runner.Batch{WorldName: c.result.World, Scenarios: c.samples, Trials: 1, Jobs: min(jobs, len(c.result.Rows)), Seed: c.result.Settings.Seed}, needed
 }
 

@@ -518,7 +518,8 @@ func TestPostgresGetsNewServersAfterEachFailover(t *testing.T) {
 
 func TestWrongOptions(t *testing.T) {
 	for want, change := range map[string]func(*Options){
-		`--for 2s: too short for a pause. Expected at least 4.11s`: func(o *Options) { o.For = 2 * time.Second },
+		"--rest -1ms: expected 0s to the lease of 1s":              func(o *Options) { o.Rest = -time.Millisecond },
+		`--for 2s: too short for a pause. Expected at least 4.15s`: func(o *Options) { o.For = 2 * time.Second },
 		`--for -1s: expected 1s to`:                                func(o *Options) { o.For = -time.Second },
 		`--every -1s: expected`:                                    func(o *Options) { o.Every = -time.Second },
 		`--workers 1: expected 2 to 50`:                            func(o *Options) { o.Workers = 1 },

@@ -14,7 +14,6 @@ import (
 
 	"lockchaos/hammer/internal/answer"
 	"lockchaos/hammer/internal/tally"
-	"lockchaos/history"
 	"lockchaos/report/clean"
 	"lockchaos/results"
 )
@@ -148,14 +147,16 @@ func (t *tail) read() {
 	}
 }
 
+// count decodes only the lines that count. Each other line would take time from the runs.
 func (t *tail) count(line []byte) {
-	var e history.Event
-	mayCount := bytes.Contains(line, []byte(`"write"`)) || bytes.Contains(line, []byte(`"read"`))
+	has := func(text string) bool { return bytes.Contains(line, []byte(text)) }
+	isWrite := has(`"kind":"return","do":"write"`)
 	switch {
-	case !mayCount || json.Unmarshal(line, &e) != nil || e.Kind != history.Return:
-	case e.Result == history.Refused:
+	case has(`"result":"refused"`) && (isWrite || has(`"kind":"return","do":"read"`)):
 		t.refused++
-	case e.Result == history.OK && e.Do == history.Write:
+	case isWrite && has(`"result":"ok"`):
+		var e struct{ Value int64 }
+		_ = json.Unmarshal(line, &e) // the recorder has written it
 		t.added++
 		t.value = e.Value
 	}

@@ -27,6 +27,8 @@ type Options struct {
 	Seed                  int64
 	// For, TTL and Every are 0 for a default that suits the locks and the faults.
 	For, TTL, Every time.Duration
+	// Rest is the time between a release and the next try of that worker. The times between other tries follow from it.
+	Rest time.Duration
 	// Persistence and DownAfter apply to each lock that does not set them. They may be zero.
 	Persistence string
 	DownAfter   time.Duration
@@ -41,7 +43,7 @@ type Options struct {
 func Defaults() Options {
 	o := Options{
 		Locks: []string{"single", "sentinel", "redlock"}, World: scenario.Local, Workload: workloads.Default().Name,
-		Work: "10ms", Workers: 5, Seed: runner.DefaultSeed,
+		Work: "50ms", Rest: 100 * time.Millisecond, Workers: 5, Seed: runner.DefaultSeed,
 	}
 	for _, k := range plan.Kinds() {
 		if k.Default {
@@ -63,6 +65,8 @@ const (
 // settings checks the numbers. It leaves For at 0 if the user gave none.
 func (o Options) settings() (s tally.Settings, err error) {
 	s = tally.Settings{Workers: o.Workers, Workload: o.Workload, TTL: cmp.Or(o.TTL, defaultTTL), For: o.For, Every: o.Every, Seed: o.Seed}
+	s.Rest = o.Rest
+	s.Retry = retryFor(o.Rest, o.Workers)
 	switch {
 	case s.TTL < minTTL || s.TTL > maxTTL || s.TTL%time.Millisecond != 0:
 		return s, input.BadValue("ttl", "%s: expected whole milliseconds from %s to %s", s.TTL, minTTL, maxTTL)
@@ -72,6 +76,8 @@ func (o Options) settings() (s tally.Settings, err error) {
 		return s, input.BadValue("for", "%s: expected 1s to %s", s.For, maxFor)
 	case s.Every < 0 || s.Every > maxFor:
 		return s, input.BadValue("every", "%s: expected 0s to %s", s.Every, maxFor)
+	case s.Rest < 0 || s.Rest > s.TTL:
+		return s, input.BadValue("rest", "%s: expected 0s to the lease of %s", s.Rest, s.TTL)
 	case s.Seed > math.MaxInt64/2:
 		return s, input.BadValue("seed", "%d: expected at most %d, because each round takes the next seed", s.Seed, int64(math.MaxInt64/2))
 	case !slices.Contains(workloads.Names(), s.Workload):

@@ -67,6 +67,7 @@ func (c *Call) skipKinds(possible []*scenario.Scenario) error {
 	if c.whole {
 		c.result.Settings.For = c.defaultLength()
 	}
+	c.result.Settings.Spacing = c.spacing()
 	planned := c.plannedKinds()
 	for _, k := range c.kinds {
 		if !slices.Contains(planned, k) {

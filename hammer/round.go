@@ -5,10 +5,12 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"time"
 
 	"lockchaos/hammer/internal/tally"
+	"lockchaos/history"
 	"lockchaos/results"
 	"lockchaos/runner"
 	"lockchaos/scenario"
@@ -24,17 +26,18 @@ type job struct {
 	row      *tally.Row
 	run      *results.Assessment // nil if it was interrupted
 	cutShort bool                // the user has ended its workers
+	history  *history.History    // nil if it was not counted
 	counts   *tally.Counts       // nil if it does not count
 }
 
 // jobsOf returns one run for each lock and guard.
 func (c *Call) jobsOf(r round) (jobs []*job, err error) {
 	for _, l := range c.subjects {
-		s, err := c.scenario(l.Column, "hammer", r, l.guards())
-		if err != nil {
-			return nil, err
-		}
 		for _, row := range l.rows {
+			s, err := c.scenario(l.Column, "hammer", r, []string{row.Guard})
+			if err != nil {
+				return nil, err
+			}
 			jobs = append(jobs, &job{scenario: s, key: results.Key{Scenario: s.Name, Guard: row.Guard, Trial: r.number}, row: row})
 		}
 	}
@@ -47,9 +50,7 @@ func runAndJudge(ctx context.Context, batch runner.Batch, jobs []*job) error {
 	batch.Scenarios, batch.Progress = nil, runner.NoProgress{}
 	for _, j := range jobs {
 		keys, batch.Trials = append(keys, j.key), j.key.Trial
-		if !slices.Contains(batch.Scenarios, j.scenario) {
-			batch.Scenarios = append(batch.Scenarios, j.scenario)
-		}
+		batch.Scenarios = append(batch.Scenarios, j.scenario)
 	}
 	runs, err := runOnce(ctx, batch, keys)
 	cutShort := ctx.Err() != nil
@@ -66,7 +67,10 @@ func runAndJudge(ctx context.Context, batch runner.Batch, jobs []*job) error {
 
 // runOnce does each run once, with the times of its scenario, however busy the machine is.
 func runOnce(ctx context.Context, batch runner.Batch, keys []results.Key) ([]*results.Assessment, error) {
+	next := runner.Round{Keys: keys, Jobs: batch.Jobs}
 	if batch.Around == nil {
+		next.Played = useFewThreads(min(batch.Jobs, len(keys)))
+		defer next.Played()
 		later, cancel := context.WithCancelCause(context.WithoutCancel(ctx))
 		defer cancel(nil)
 		signal := ctx
@@ -74,9 +78,18 @@ func runOnce(ctx context.Context, batch runner.Batch, keys []results.Key) ([]*re
 		batch.EndEarly, ctx = signal.Done(), later
 	}
 	_, runs, err := batch.RunRounds(ctx, func([]*results.Assessment) runner.Round {
-		next := runner.Round{Keys: keys, Jobs: batch.Jobs}
-		keys = nil
-		return next
+		now := next
+		next = runner.Round{}
+		return now
 	})
 	return runs, err
+}
+
+var allThreads = runtime.GOMAXPROCS(0)
+
+// useFewThreads leaves half of the processors to the workers and the servers. A run passes one message at a time, and
+// each of them would wake an idle thread in vain.
+func useFewThreads(runs int) (undo func()) {
+	runtime.GOMAXPROCS(max(1, min(runs, allThreads/2)))
+	return func() { runtime.GOMAXPROCS(allThreads) }
 }

@@ -2,7 +2,6 @@ package hammer
 
 import (
 	"fmt"
-	"math/rand/v2"
 	"slices"
 	"time"
 
@@ -10,7 +9,6 @@ import (
 
 	"lockchaos/checker"
 	"lockchaos/hammer/internal/plan"
-	"lockchaos/hammer/internal/tally"
 	"lockchaos/history"
 	"lockchaos/internal/column"
 	"lockchaos/locks"
@@ -42,15 +40,21 @@ func (c *Call) defaultLength() time.Duration {
 	return max(usualRound, plan.Draw(s.Seed, c.kinds, c.times, 0).Length(2*len(c.kinds)))
 }
 
+// wholeRounds divides the time of the call.
+func (c *Call) wholeRounds() (n int, length time.Duration) {
+	all := c.result.Settings.For
+	if c.whole {
+		return 1, all.Truncate(time.Millisecond)
+	}
+	parts := max(1, all/c.roundLength())
+	return int(parts), (all / parts).Truncate(time.Millisecond)
+}
+
 // rounds yields the rounds of the call.
 func (c *Call) rounds(yield func(round) bool) {
 	s := c.result.Settings
 	stream, number := plan.Draw(s.Seed, c.kinds, c.times, s.Every), 0
-	n := max(1, s.For/c.roundLength())
-	if c.whole {
-		n = 1
-	}
-	length := (s.For / n).Truncate(time.Millisecond)
+	n, length := c.wholeRounds()
 	for range n {
 		for _, r := range c.divided(round{length: length, faults: stream.Round(length)}) {
 			number++
@@ -113,11 +117,15 @@ func (c *Call) scenario(l *column.Column, name string, r round, guards []string)
 	if needsSlowerTries(s.Lock) {
 		s.Lock.TimeoutFactor = new(shortestTry.Seconds() / set.TTL.Seconds())
 	}
+	if l.AddedToken && !slices.ContainsFunc(guards, c.checksTokens) {
+		s.Lock.Token = l.OwnOptions.Token
+	}
 	s.Hosts, s.Guards, s.Control = set.Workers, guards, scenario.NoControl
 	s.Workload = scenario.Workload{
 		Kind: set.Workload, Discipline: history.ChecksLease, Rounds: 1, For: locks.Duration(r.length),
-		Work: workTimes(set, r.number), Rest: scenario.Times{rest}, Retry: retries(),
+		Work: workTimes(set, r.number),
 	}
+	setTempo(&s.Workload, set)
 	end := r.length
 	for _, f := range r.faults {
 		s.Faults = append(s.Faults, f.Specs(c.times, targetOf(l))...)
@@ -165,31 +173,11 @@ func (c *Call) expected(guard string) scenario.Expect {
 	return e
 }
 
+func (c *Call) checksTokens(guard string) bool {
+	form, _ := c.workload.Form(guard)
+	return form.Relies == workload.Tokens
+}
+
 func protects(f workload.Form) bool {
 	return f.Relies == workload.Tokens || f.Relies == workload.Itself
-}
-
-// rest is the time between two grants of a worker. It is about one retry, so that the lock changes hands.
-const rest = locks.Duration(100 * time.Millisecond)
-
-// retries returns the times between two tries. With equal times, workers would split Redlock's votes again and again.
-// With shorter ones, the refused acquires of a default call would keep a core busy.
-func retries() (all scenario.Times) {
-	for _, ms := range []time.Duration{100, 71, 127, 89, 113, 79, 121} {
-		all = append(all, locks.Duration(ms*time.Millisecond))
-	}
-	return all
-}
-
-// workTimes spreads the work evenly over its range, in an order that is the same for each lock.
-func workTimes(s tally.Settings, round int) (all scenario.Times) {
-	if s.LeastWork == s.MostWork {
-		return scenario.Times{locks.Duration(s.MostWork)}
-	}
-	const n = 101 // a prime, so that each worker gets each time
-	for _, i := range rand.New(rand.NewPCG(uint64(s.Seed), uint64(round))).Perm(n) {
-		work := s.LeastWork + (s.MostWork-s.LeastWork)*time.Duration(i)/(n-1)
-		all = append(all, locks.Duration(work.Round(10*time.Microsecond)))
-	}
-	return all
 }

@@ -18,6 +18,7 @@ import (
 
 	"lockchaos/cluster"
 	"lockchaos/cluster/local"
+	"lockchaos/hammer/internal/tally"
 	"lockchaos/host"
 	"lockchaos/internal/subprocess"
 	"lockchaos/results"
@@ -75,7 +76,7 @@ func onServers(t *testing.T, o Options) (*Call, *plainReads, string) {
 }
 
 // keepIfFailed copies the folder of a call, because no seed repeats a run on real servers.
-func keepIfFailed(t *testing.T, dir string) {
+func keepIfFailed(t testing.TB, dir string) {
 	if !t.Failed() {
 		return
 	}
@@ -143,15 +144,38 @@ func TestServersLoseNothingWithoutFaults(t *testing.T) {
 	expect(t, c, results.ExitExpected, "No fault took effect.", "One worker at a time had the lock, and the data stayed right.")
 }
 
-// measured calls the program. It returns the most memory of one of its processes, and the size of its folder, in MB.
-func measured(t testing.TB, args ...string) (memory, disk int64) {
+// usage is what a call of the program has needed. memory is that of its largest process.
+type usage struct {
+	memory, disk int64 // in MB
+	processors   float64
+	code         int
+	dir          string
+	result       *tally.Result
+}
+
+// measured is like called, for a call that must pass.
+func measured(t testing.TB, args ...string) usage {
+	u := called(t, args...)
+	if u.code != results.ExitExpected {
+		t.Errorf("%s: exit code %d", args, u.code)
+		keepIfFailed(t, u.dir)
+	}
+	return u
+}
+
+func called(t testing.TB, args ...string) usage {
 	dir := t.TempDir()
 	cmd := exec.CommandContext(t.Context(), *program, append([]string{"hammer", "--results", dir}, args...)...)
 	cmd.SysProcAttr = subprocess.Attributes()
+	start := time.Now()
 	out, err := cmd.CombinedOutput()
-	if err != nil {
+	took := time.Since(start)
+	saved, _ := filepath.Glob(filepath.Join(dir, "*", File))
+	u := usage{dir: dir, result: new(tally.Result)}
+	if len(saved) == 0 || results.Load(filepath.Dir(saved[0]), File, u.result) != nil {
 		t.Fatalf("%s: %v\n%s", cmd, err, out)
 	}
+	var disk int64
 	err = filepath.Walk(dir, func(_ string, info fs.FileInfo, err error) error {
 		if err == nil {
 			disk += info.Size()
@@ -161,19 +185,68 @@ func measured(t testing.TB, args ...string) (memory, disk int64) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	memory, disk = int64(cmd.ProcessState.SysUsage().(*syscall.Rusage).Maxrss)>>10, disk>>20
-	t.Logf("%s: %d MB of memory, %d MB of disk\n%s", args, memory, disk, out)
-	return memory, disk
+	ended := cmd.ProcessState
+	u.memory, u.disk = int64(ended.SysUsage().(*syscall.Rusage).Maxrss)>>10, disk>>20
+	u.processors, u.code = (ended.UserTime()+ended.SystemTime()).Seconds()/took.Seconds(), ended.ExitCode()
+	t.Logf("%s: %d MB of memory, %d MB of disk, %.2f processors\n%s", args, u.memory, u.disk, u.processors, out)
+	return u
 }
 
 func TestServersNeedNoMoreMemoryForALongCall(t *testing.T) {
 	if *program == "" {
 		t.Skip("make hammer-test runs this")
 	}
-	short, _ := measured(t, "--for", (*long / 10).String())
-	memory, disk := measured(t, "--for", long.String())
-	if memory > short*5/4 || disk >= 100 { // the garbage collector decides the peak within a quarter
-		t.Errorf("the long call needs %d MB of memory and %d MB of disk, and the short one %d MB of memory", memory, disk, short)
+	for _, tempo := range [][]string{nil, {"--locks", "single", "--work", "0s", "--rest", "0s"}} {
+		short := measured(t, append(tempo, "--for", (*long/10).String())...)
+		whole := measured(t, append(tempo, "--for", long.String())...)
+		if whole.memory > short.memory*5/4 || whole.disk >= 100 { // the garbage collector decides the peak within a quarter
+			t.Errorf("the long call needs %d MB of memory and %d MB of disk, and the short one %d MB of memory", whole.memory, whole.disk, short.memory)
+		}
+	}
+}
+
+func TestServersAreNotDisturbedByOneBusyProcess(t *testing.T) {
+	if *program == "" {
+		t.Skip("make hammer-test runs this")
+	}
+	keepBusy(t, 1)
+	for seed := range int64(5) {
+		for _, row := range measured(t, "--seed", fmt.Sprint(*firstSeed+seed)).result.Rows {
+			if row.Disturbed > 0 {
+				t.Errorf("the machine disturbed %s, %s", row.Lock, row.Label)
+			}
+		}
+	}
+}
+
+func TestServersKeepGrantingToManyWorkers(t *testing.T) {
+	if *program == "" {
+		t.Skip("make hammer-test runs this")
+	}
+	for _, workers := range []string{"20", "50"} {
+		r := measured(t, "--workers", workers, "--work", "0s", "--faults", noFaults, "--for", "8s").result
+		for _, row := range r.Rows {
+			if row.Handovers < 150 || r.Collapses(row) {
+				t.Errorf("%s workers: %s, %s changed hands %d times, and %d tries won nothing", workers, row.Lock, row.Label, row.Handovers, row.Unwon)
+			}
+		}
+	}
+}
+
+func TestServersShowARaceWithoutAFault(t *testing.T) {
+	if *program == "" {
+		t.Skip("make hammer-test runs this")
+	}
+	kit, err := filepath.Abs("../examples/hosts")
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Setenv("PYTHONPATH", kit)
+	for seed := range int64(20) {
+		u := called(t, "--locks", "python3 testdata/get_then_set.py", "--faults", noFaults, "--for", "5s", "--seed", fmt.Sprint(*firstSeed+seed))
+		if races := u.result.Locks()[0].Incidents(tally.NoFault.Name); u.code != results.ExitUnexpected || races == 0 {
+			t.Errorf("exit code %d, with %d overlaps", u.code, races)
+		}
 	}
 }
 
@@ -189,7 +262,14 @@ func BenchmarkCall(b *testing.B) {
 	} {
 		b.Run(name, func(b *testing.B) {
 			for b.Loop() {
-				measured(b, args...)
+				u := measured(b, args...)
+				var held, worked time.Duration
+				for _, row := range u.result.Rows {
+					held += row.Held
+					worked += row.Worked
+				}
+				b.ReportMetric(u.processors, "processors")
+				b.ReportMetric(held.Seconds()/worked.Seconds(), "held")
 			}
 		})
 	}

@@ -20,6 +20,8 @@ type Saved struct {
 	Manifest *Manifest
 	// Drawing caches the result of Timeline. For a run that was not saved, the caller sets it.
 	Drawing *timeline.Timeline
+	// Loaded is the history of the run, if the caller has read it already.
+	Loaded *history.History `json:"-"`
 	// Pages lists the names of Porcupine's pages in the directory of the run.
 	Pages []string
 }
@@ -67,7 +69,12 @@ const MaxPage = 2 << 20
 const pageLimit = 2 * time.Second
 
 // History reads the history of the run.
-func (s *Saved) History() (*history.History, error) { return open(HistoryPath(s.Dir)) }
+func (s *Saved) History() (*history.History, error) {
+	if s.Loaded != nil {
+		return s.Loaded, nil
+	}
+	return open(HistoryPath(s.Dir))
+}
 
 // Timeline returns the data for drawing the run. The first call reads the history. It returns nil
 // if the history is missing, damaged or impossible.

@@ -57,6 +57,7 @@ type Batch struct {
 	gauge     *gauge                  // nil in the simulation
 	stop      context.CancelCauseFunc // ends the batch
 	exclusive *sync.RWMutex           // a repeated try locks this for writing, so that no other run disturbs the try
+	up, ready *lineup                 // see Run
 }
 
 // Progress receives the progress of a batch. Its methods may be called concurrently.
@@ -206,14 +207,18 @@ func (b Batch) tries(ctx context.Context, batch string, p plannedRun) []*results
 // try prepares, runs and judges one try. It returns nil if ctx interrupted the run, because the errors
 // of such a run mean nothing.
 func (b Batch) try(ctx context.Context, batch string, p plannedRun) *results.Assessment {
+	return b.play(ctx, batch, p)()
+}
+
+// play is like try, but the caller decides when the try is judged.
+func (b Batch) play(ctx context.Context, batch string, p plannedRun) (judge func() *results.Assessment) {
 	if ctx.Err() != nil {
-		return nil
+		return func() *results.Assessment { return nil }
 	}
 	dir, m, err := b.prepare(batch, &p)
 	if err != nil {
-		return b.failed(p, err)
+		return func() *results.Assessment { return b.failed(p, err) }
 	}
-	defer history.Pack(filepath.Join(dir, results.HistoryFile)) // if this fails, the history stays uncompressed
 	broken := b.record(ctx, dir, p)
 	if errors.Is(broken, ErrCommand) && b.allUse(p.scenario.Lock.Command) {
 		b.stop(broken)
@@ -223,17 +228,21 @@ func (b Batch) try(ctx context.Context, batch string, p plannedRun) *results.Ass
 	if broken != nil {
 		m.Error, m.Dropped = broken.Error(), ctx.Err() != nil
 	}
-	if err := results.Save(dir, results.ManifestFile, m); err != nil {
-		return b.failed(p, errors.Join(broken, err))
+	unsaved := results.Save(dir, results.ManifestFile, m)
+	return func() *results.Assessment {
+		defer history.Pack(filepath.Join(dir, results.HistoryFile)) // if this fails, the history stays uncompressed
+		if unsaved != nil {
+			return b.failed(p, errors.Join(broken, unsaved))
+		}
+		if m.Dropped {
+			return nil
+		}
+		a, err := b.judge(dir, m, p)
+		if a == nil {
+			return b.failed(p, errors.Join(broken, err))
+		}
+		return a
 	}
-	if broken != nil && ctx.Err() != nil {
-		return nil
-	}
-	a, err := b.judge(dir, m, p)
-	if a == nil {
-		return b.failed(p, errors.Join(broken, err))
-	}
-	return a
 }
 
 // allUse reports whether all scenarios use this host command. If the command does not work, the rest of
@@ -320,6 +329,7 @@ func (b Batch) record(ctx context.Context, dir string, p plannedRun) (err error)
 	defer os.Remove(r.Logs) // this removes the directory only if it is empty
 	if b.Around == nil {
 		r.endEarly = b.EndEarly
+		r.up, r.ready = b.up, b.ready
 		return r.Do(ctx, b.World, f)
 	}
 	b.Around(func() { err = r.Do(context.Background(), b.World, untilDone{ctx, f}) })

@@ -3,10 +3,12 @@ package runner
 import (
 	"context"
 	"errors"
+	"slices"
 
 	"github.com/redis/go-redis/v9"
 
 	"lockchaos/cluster"
+	"lockchaos/faults"
 	"lockchaos/scenario"
 	"lockchaos/workloads"
 	"lockchaos/workloads/resource"
@@ -17,6 +19,13 @@ import (
 func (r Run) resourceNode() cluster.NodeSpec {
 	if r.Scenario.Resource == scenario.ResourcePostgres {
 		return cluster.NodeSpec{Name: cluster.Resource, Kind: cluster.KindPostgres}
+	}
+	isHit := slices.ContainsFunc(r.Scenario.Faults, func(f faults.Spec) bool {
+		kind, _ := faults.Of(f)
+		return !kind.Link() && slices.Contains(f.Nodes, cluster.Resource)
+	})
+	if r.World == scenario.Local && !isHit { // its file would cost a write for each operation
+		return cluster.NodeSpec{Name: cluster.Resource, Persistence: cluster.PersistNone}
 	}
 	return cluster.NodeSpec{Name: cluster.Resource, Persistence: cluster.PersistEverySec}
 }

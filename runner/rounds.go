@@ -18,6 +18,9 @@ type Round struct {
 	Jobs int
 	// Admit, if set, is called before each run starts, one call at a time. It may wait.
 	Admit func(context.Context)
+	// Played, if set, keeps the runs from disturbing each other. Those that start together also begin their work together.
+	// Played is called when all have ended, and only then are they judged.
+	Played func()
 }
 
 // RunRounds is like Run for a caller whose later runs depend on earlier results. It runs the canary, and
@@ -89,7 +92,11 @@ func runsOf(plan []plannedRun, keys []results.Key) []plannedRun {
 func (b Batch) round(ctx context.Context, dir string, runs []plannedRun, r Round) []*results.Assessment {
 	out := make([]*results.Assessment, len(runs))
 	slots := make(chan struct{}, max(1, r.Jobs))
-	var wg sync.WaitGroup
+	var playing, judging sync.WaitGroup
+	played := make(chan struct{})
+	if r.Played != nil {
+		b.up, b.ready = new(lineup), new(lineup)
+	}
 	for i, p := range runs {
 		slots <- struct{}{}
 		if r.Admit != nil {
@@ -99,17 +106,30 @@ func (b Batch) round(ctx context.Context, dir string, runs []plannedRun, r Round
 			break
 		}
 		b.Progress.Started(p.key.First())
-		wg.Go(func() {
-			defer func() { <-slots }()
+		playing.Add(1)
+		judging.Go(func() {
 			start := time.Now()
-			if out[i] = b.try(ctx, dir, p); out[i] == nil {
+			judge := b.play(ctx, dir, p)
+			playing.Done()
+			if r.Played != nil {
+				<-slots
+				<-played
+			} else {
+				defer func() { <-slots }()
+			}
+			if out[i] = judge(); out[i] == nil {
 				b.Progress.Dropped(p.key.First())
 				return
 			}
 			b.Progress.Finished(out[i], time.Since(start))
 		})
 	}
-	wg.Wait()
+	playing.Wait()
+	if r.Played != nil {
+		r.Played()
+	}
+	close(played)
+	judging.Wait()
 	return slices.DeleteFunc(out, func(a *results.Assessment) bool { return a == nil })
 }
 

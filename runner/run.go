@@ -87,6 +87,8 @@ type Run struct {
 	draft *draft // nil if the history is written at once
 
 	endEarly <-chan struct{} // see Batch.EndEarly
+	// The runs of a round wait for each other when their servers are up, and again when their hosts are ready.
+	up, ready *lineup
 }
 
 // Time limits that a scenario does not set.
@@ -108,6 +110,8 @@ func (r Run) do(ctx context.Context, w World, out io.Writer) error {
 	}
 	upCtx, cancel := context.WithTimeoutCause(ctx, upLimit, fmt.Errorf("the servers did not start within %s", upLimit))
 	defer cancel()
+	isUp := r.up.join()
+	defer isUp()
 	c, err := w.Up(upCtx, spec)
 	if err != nil {
 		return fmt.Errorf("start the servers: %w", err)
@@ -118,6 +122,7 @@ func (r Run) do(ctx context.Context, w World, out io.Writer) error {
 		return err
 	}
 	defer done()
+	isUp()
 	rec, err := r.recorder(out)
 	if err != nil {
 		return err
@@ -218,12 +223,15 @@ func (l *activeRun) run(ctx context.Context) error {
 			l.rec.Add(history.Event{Kind: history.Master, Node: master, Text: sentinel})
 		})
 	}
+	isReady := l.ready.join()
+	defer isReady()
 	if err := l.cluster.Record(ctx, l.rec); err != nil {
 		return fmt.Errorf("record the changes of the lock at its servers: %w", err)
 	}
 	if err := l.startHosts(ctx); err != nil {
 		return err
 	}
+	isReady()
 	err = errors.Join(l.work(ctx), context.Cause(ctx), l.rec.Err())
 	if err == nil {
 		err = l.recordResource(ctx)
@@ -270,6 +278,7 @@ func (l *activeRun) work(ctx context.Context) error {
 		}()
 	}
 	var wg sync.WaitGroup
+	began := time.Now()
 	for i, s := range l.sessions {
 		settings := settings
 		settings.Host, settings.Hosts = i+1, len(l.sessions)
@@ -277,7 +286,7 @@ func (l *activeRun) work(ctx context.Context) error {
 		go func() {
 			defer wg.Done()
 			s.pace(0)
-			if err := w.Run(ctx, s, settings, l.anotherRound()); err != nil {
+			if err := w.Run(ctx, s, settings, l.inTempo(ctx, began, l.anotherRound())); err != nil {
 				s.fail(err)
 			}
 		}()

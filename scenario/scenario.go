@@ -155,6 +155,11 @@ type Workload struct {
 	Rest Times `yaml:"rest,omitempty"`
 	// The time between two tries to acquire (10ms).
 	Retry Times `yaml:"retry,omitempty"`
+	// A host that was refused also waits for the next multiple of this time, so some hosts try at the same instant.
+	// It does not while a fault is active or about to start.
+	Beat locks.Duration `yaml:"beat,omitempty"`
+	// The least mean time between two tries of one host. It limits the size of the history.
+	Spacing locks.Duration `yaml:"spacing,omitempty"`
 	// How long each acquire waits for the lock. The host must announce the ability wait.
 	Wait locks.Duration `yaml:"wait,omitempty"`
 	// After each grant, the holder enters the lock again and leaves it. The host must announce the

@@ -84,8 +84,10 @@ type HammerCall struct {
 	Workers *int `yaml:"workers"`
 	// The length of a lease (1s).
 	TTL *locks.Duration `yaml:"ttl"`
-	// How long a worker works under the lock: a time, or a range such as 0s-2s (10ms).
+	// How long a worker works under the lock: a time, or a range such as 0s-2s (50ms).
 	Work string `yaml:"work"`
+	// How long a worker rests after a release (100ms).
+	Rest *locks.Duration `yaml:"rest"`
 	// The seed of the faults. The default is the flag --seed of run.
 	Seed *int64 `yaml:"seed"`
 	// The kinds of fault, such as [pause, crash].

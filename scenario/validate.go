@@ -195,6 +195,8 @@ func (s *Scenario) validateWorkload() *problem {
 		w.Work.atLeast(0, "workload.work", "0 or more"),
 		w.Rest.atLeast(0, "workload.rest", "0 or more"),
 		w.Retry.atLeast(1, "workload.retry", "above 0"),
+		must(w.Beat >= 0, "workload.beat", "%s, expected 0 or more", w.Beat),
+		must(w.Spacing >= 0, "workload.spacing", "%s, expected 0 or more", w.Spacing),
 		s.validateAbilities(),
 	)
 }

@@ -67,7 +67,7 @@ func (v view) Workers() string {
 	if s.LeastWork != s.MostWork {
 		work = span(s.LeastWork) + " to " + work
 	}
-	words := fmt.Sprintf("Lease %s, work %s, seed %d.", span(s.TTL), work, s.Seed)
+	words := fmt.Sprintf("Lease %s, work %s, rest %s, seed %d. A refused worker tries again after about %s.", span(s.TTL), work, span(s.Rest), s.Seed, span(s.Retry))
 	if v.Method > 0 && len(v.table.serverKinds()) > 0 {
 		words += fmt.Sprintf(" A fault of a server strikes at a random moment of a hold, and that holder works for %s.", span(plan.Times{TTL: s.TTL}.Hold()))
 	}

@@ -148,6 +148,7 @@ func notes(r *tally.Result) (all []string) {
 	if locks := locksOf(r, func(row *tally.Row) bool { return row.Outage.Length > tally.StuckLeases*r.Settings.TTL }); locks != nil {
 		all = append(all, "With "+list(locks, "and")+", nobody got the lock for a long time. A lock that nobody gets has no two holders, so its counts are too low.")
 	}
+	all = append(all, tempoNotes(r)...)
 	all = append(all, r.RedisSettings...)
 	var nouns []string
 	for i, skip := range r.Skipped {
@@ -165,6 +166,26 @@ func notes(r *tally.Result) (all []string) {
 	}
 	if disturbed > 0 {
 		all = append(all, fmt.Sprintf("The machine was busy in %d of %d runs. That lengthens their outages.", disturbed, runs))
+	}
+	return all
+}
+
+// tempoNotes say why a lock was given less often than the workers wanted.
+func tempoNotes(r *tally.Result) (all []string) {
+	for _, l := range r.Locks() {
+		i := slices.IndexFunc(l.Rows, r.Collapses)
+		if i < 0 {
+			continue
+		}
+		row := l.Rows[i]
+		words := fmt.Sprintf("%s collapses under %d workers: without a fault, at least %d tries failed while nobody had the lock, and %d got it.", l.Name, r.Settings.Workers, row.Unwon, row.Won)
+		if row.Disturbed > 0 {
+			words += " This machine was busy, which may be the cause."
+		}
+		all = append(all, words)
+	}
+	if locks := locksOf(r, r.IsThrottled); locks != nil {
+		all = append(all, "With "+list(locks, "and")+", chaos slowed the workers down, so that each round fits into its history.")
 	}
 	return all
 }

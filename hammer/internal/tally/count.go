@@ -75,6 +75,7 @@ func Count(run Run) (*Counts, error) {
 	c.countMistakes(n)
 	c.countIncidents(n)
 	c.measureTimes(n)
+	c.countContention(n)
 	stuck, starved := c.stuck()
 	if !starved {
 		n.Stuck, stuck = c.problem(stuck), ""

@@ -60,9 +60,14 @@ type Settings struct {
 	TTL       time.Duration `json:"ttl"`
 	LeastWork time.Duration `json:"least_work"`
 	MostWork  time.Duration `json:"most_work"`
-	For       time.Duration `json:"for"`
-	Every     time.Duration `json:"every,omitempty"`
-	Seed      int64         `json:"seed"`
+	// Rest is the time between a release and the next try of that worker. Retry is the mean time after a failed try.
+	Rest  time.Duration `json:"rest"`
+	Retry time.Duration `json:"retry"`
+	// Spacing is the least mean time between two tries of a worker.
+	Spacing time.Duration `json:"spacing,omitempty"`
+	For     time.Duration `json:"for"`
+	Every   time.Duration `json:"every,omitempty"`
+	Seed    int64         `json:"seed"`
 }
 
 // IsCounter reports whether the workers add 1 to a counter.
@@ -112,6 +117,14 @@ type Counts struct {
 	Added int64 `json:"added"`
 	Value int64 `json:"value"`
 	Lost  int64 `json:"lost"`
+	// Tries counts the acquires that were answered. Handovers counts the grants to another worker than the one before.
+	Tries     int `json:"tries,omitempty"`
+	Handovers int `json:"handovers,omitempty"`
+	// Held is the time in which a worker relied on the lock.
+	Held time.Duration `json:"held,omitempty"`
+	// Won and Unwon count the tries for a free lock, away from faults: those that got it, and those after which nobody had it.
+	Won   int `json:"won,omitempty"`
+	Unwon int `json:"unwon,omitempty"`
 	// WrongWrites counts the writes that undid others, or broke a rule of the workload. Damage counts the findings
 	// about wrong data. Such a finding can also be a write that has raised the counter again.
 	WrongWrites int `json:"wrong_writes,omitempty"`
@@ -192,9 +205,13 @@ func (r *Result) FirstIncident() (*Row, *Incident) {
 	return nil, nil
 }
 
+// fixedRest is the rest and the retry of a file that names neither.
+const fixedRest = 100 * time.Millisecond
+
 // UnmarshalJSON reads a saved result, which can then be written in each format.
 func (r *Result) UnmarshalJSON(text []byte) error {
 	type fields Result
+	r.Settings.Rest, r.Settings.Retry = fixedRest, fixedRest
 	if err := json.Unmarshal(text, (*fields)(r)); err != nil {
 		return err
 	}

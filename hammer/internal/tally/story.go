@@ -122,11 +122,9 @@ func (c *counter) lastEntry(g *facts.Grant) *facts.Entry {
 // stalled returns the longest time that one process has waited for a processor, within a period.
 func (c *counter) stalled(from, to time.Duration) (longest time.Duration) {
 	waits := map[string]time.Duration{}
-	for _, e := range c.r.Stalls {
-		if e.T > from && e.T < to+c.r.Tolerance.StallLag {
-			waits[e.Host+e.Node] += time.Duration(e.Value)
-			longest = max(longest, waits[e.Host+e.Node])
-		}
+	for _, e := range c.r.StallsIn(from+1, to+c.r.Tolerance.StallLag-1) {
+		waits[e.Host+e.Node] += time.Duration(e.Value)
+		longest = max(longest, waits[e.Host+e.Node])
 	}
 	return longest
 }

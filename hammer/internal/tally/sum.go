@@ -70,6 +70,11 @@ func (c *Counts) addNumbers(run *Counts) {
 	c.Added += run.Added
 	c.Value += run.Value
 	c.Lost += run.Lost
+	c.Tries += run.Tries
+	c.Handovers += run.Handovers
+	c.Held += run.Held
+	c.Won += run.Won
+	c.Unwon += run.Unwon
 	c.WrongWrites += run.WrongWrites
 	c.Damage += run.Damage
 	c.TwoHolders += run.TwoHolders

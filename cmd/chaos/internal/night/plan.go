@@ -187,6 +187,7 @@ func planHammer(h scenario.HammerCall, world string, remote []string) (*results.
 	args.text("locks", call.CommaList(h.Locks))
 	args.text("on", world)
 	args.text("persistence", h.Persistence)
+	setFlag(&args, "rest", (*time.Duration)(h.Rest), &o.Rest)
 	setFlag(&args, "seed", h.Seed, &o.Seed)
 	setFlag(&args, "ttl", (*time.Duration)(h.TTL), &o.TTL)
 	args.text("work", h.Work)
