@@ -11,8 +11,8 @@ workload:
   kind: counter
   discipline: checks-lease
   rounds: 1
-  for: 53.369s
-  work: 10ms
+  for: 53.529s
+  work: 50ms
   rest: 100ms
   retry:
   - 100ms
@@ -22,16 +22,17 @@ workload:
   - 113ms
   - 79ms
   - 121ms
+  beat: 12.5ms
+  spacing: 6.42ms
 guards:
-- none
 - fence-read
 faults:
 - fault: pause-host
   hosts:
   - holder
   from: at 980ms then before holder writes
-  for: 2.1s
-  most: 12.1s
+  for: 2.14s
+  most: 12.14s
 - fault: hold
   hosts:
   - holder
@@ -39,28 +40,28 @@ faults:
   - resource
   direction: requests
   optional: true
-  from: at 3.909s then before holder writes
-  for: 1.889s
-  most: 11.889s
+  from: at 3.949s then before holder writes
+  for: 1.929s
+  most: 11.929s
 - fault: reset
   hosts:
   - holder
   optional: true
-  from: at 3.909s then before holder writes
+  from: at 3.949s then before holder writes
   most: 10s
 - fault: partition
   hosts:
   - holder
   optional: true
-  from: at 3.909s then before holder writes
-  for: 1.889s
-  most: 11.889s
+  from: at 3.949s then before holder writes
+  for: 1.929s
+  most: 11.929s
 - fault: pause-host
   hosts:
   - holder
-  from: at 6.72s then before holder writes
-  for: 2.063s
-  most: 12.063s
+  from: at 6.8s then before holder writes
+  for: 2.103s
+  most: 12.103s
 - fault: hold
   hosts:
   - holder
@@ -68,22 +69,22 @@ faults:
   - resource
   direction: requests
   optional: true
-  from: at 9.673s then before holder writes
-  for: 1.69s
-  most: 11.69s
+  from: at 9.793s then before holder writes
+  for: 1.73s
+  most: 11.73s
 - fault: reset
   hosts:
   - holder
   optional: true
-  from: at 9.673s then before holder writes
+  from: at 9.793s then before holder writes
   most: 10s
 - fault: partition
   hosts:
   - holder
   optional: true
-  from: at 9.673s then before holder writes
-  for: 1.69s
-  most: 11.69s
+  from: at 9.793s then before holder writes
+  for: 1.73s
+  most: 11.73s
 - fault: partition
   hosts:
   - holder
@@ -91,7 +92,7 @@ faults:
   - holder
   how: split
   optional: true
-  from: at 12.134s then after holder read
+  from: at 12.294s then after holder read
   after: 278ms
   work: 850ms
   for: 3.261s
@@ -102,7 +103,7 @@ faults:
   - holder
   latency: 20ms
   optional: true
-  from: at 19.396s then after holder read
+  from: at 19.556s then after holder read
   after: 121ms
   work: 850ms
   for: 658ms
@@ -111,7 +112,7 @@ faults:
   nodes:
   - holder
   by: 1.694s
-  from: at 20.914s then after holder read
+  from: at 21.074s then after holder read
   after: 251ms
   work: 850ms
   most: 10s
@@ -119,14 +120,14 @@ faults:
   nodes:
   - holder
   by: -1.694s
-  from: at 20.915s then before holder releases
+  from: at 21.075s then before holder releases
   most: 10s
 - fault: delay
   nodes:
   - holder
   latency: 20ms
   optional: true
-  from: at 22.701s then after holder read
+  from: at 22.861s then after holder read
   after: 53ms
   work: 850ms
   for: 974ms
@@ -138,7 +139,7 @@ faults:
   - holder
   how: split
   optional: true
-  from: at 24.373s then after holder read
+  from: at 24.533s then after holder read
   after: 130ms
   work: 850ms
   for: 3.225s
@@ -148,7 +149,7 @@ faults:
   nodes:
   - holder
   by: 1.292s
-  from: at 31.264s then after holder read
+  from: at 31.424s then after holder read
   after: 154ms
   work: 850ms
   most: 10s
@@ -156,13 +157,13 @@ faults:
   nodes:
   - holder
   by: -1.292s
-  from: at 31.265s then before holder releases
+  from: at 31.425s then before holder releases
   most: 10s
 - fault: restart-node
   nodes:
   - holder
   empty: true
-  from: at 32.805s then after holder read
+  from: at 32.965s then after holder read
   after: 277ms
   work: 850ms
   most: 10s
@@ -171,7 +172,7 @@ faults:
   nodes:
   - minority
   optional: true
-  from: at 34.477s then after holder released
+  from: at 34.637s then after holder released
   until: after holder read
   for: 320ms
   most: 10.32s
@@ -179,7 +180,7 @@ faults:
   nodes:
   - holder
   empty: true
-  from: at 34.478s then after holder read
+  from: at 34.638s then after holder read
   after: 9ms
   work: 430ms
   most: 10s
@@ -187,7 +188,7 @@ faults:
 - fault: crash-node
   nodes:
   - holder
-  from: at 35.854s then after holder read
+  from: at 36.014s then after holder read
   after: 315ms
   work: 850ms
   for: 3.029s
@@ -196,7 +197,7 @@ faults:
 - fault: crash-node
   nodes:
   - holder
-  from: at 43.03s then after holder read
+  from: at 43.19s then after holder read
   after: 109ms
   work: 850ms
   for: 3.194s
@@ -206,7 +207,7 @@ faults:
   nodes:
   - holder
   empty: true
-  from: at 50.325s then after holder read
+  from: at 50.485s then after holder read
   after: 147ms
   work: 850ms
   most: 10s
@@ -215,7 +216,7 @@ faults:
   nodes:
   - minority
   optional: true
-  from: at 51.756s then after holder released
+  from: at 51.916s then after holder released
   until: after holder read
   for: 320ms
   most: 10.32s
@@ -223,7 +224,7 @@ faults:
   nodes:
   - holder
   empty: true
-  from: at 51.757s then after holder read
+  from: at 51.917s then after holder read
   after: 42ms
   work: 430ms
   most: 10s
@@ -236,11 +237,6 @@ expect:
     - sleeping-waiter
     never:
     - lost-update
-  none:
-    outcome: any
-    may:
-    - lockout
-    - sleeping-waiter
 control: none
 needs:
   before:
@@ -262,4 +258,4 @@ needs_each:
   after:
     attempts: 0
     grants: 0
-deadline: 1m31.866s
+deadline: 1m33.066s

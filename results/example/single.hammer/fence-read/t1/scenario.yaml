@@ -10,8 +10,8 @@ workload:
   kind: counter
   discipline: checks-lease
   rounds: 1
-  for: 53.369s
-  work: 10ms
+  for: 53.529s
+  work: 50ms
   rest: 100ms
   retry:
   - 100ms
@@ -21,16 +21,17 @@ workload:
   - 113ms
   - 79ms
   - 121ms
+  beat: 12.5ms
+  spacing: 6.42ms
 guards:
-- none
 - fence-read
 faults:
 - fault: pause-host
   hosts:
   - holder
   from: at 980ms then before holder writes
-  for: 2.1s
-  most: 12.1s
+  for: 2.14s
+  most: 12.14s
 - fault: hold
   hosts:
   - holder
@@ -38,28 +39,28 @@ faults:
   - resource
   direction: requests
   optional: true
-  from: at 3.909s then before holder writes
-  for: 1.889s
-  most: 11.889s
+  from: at 3.949s then before holder writes
+  for: 1.929s
+  most: 11.929s
 - fault: reset
   hosts:
   - holder
   optional: true
-  from: at 3.909s then before holder writes
+  from: at 3.949s then before holder writes
   most: 10s
 - fault: partition
   hosts:
   - holder
   optional: true
-  from: at 3.909s then before holder writes
-  for: 1.889s
-  most: 11.889s
+  from: at 3.949s then before holder writes
+  for: 1.929s
+  most: 11.929s
 - fault: pause-host
   hosts:
   - holder
-  from: at 6.72s then before holder writes
-  for: 2.063s
-  most: 12.063s
+  from: at 6.8s then before holder writes
+  for: 2.103s
+  most: 12.103s
 - fault: hold
   hosts:
   - holder
@@ -67,22 +68,22 @@ faults:
   - resource
   direction: requests
   optional: true
-  from: at 9.673s then before holder writes
-  for: 1.69s
-  most: 11.69s
+  from: at 9.793s then before holder writes
+  for: 1.73s
+  most: 11.73s
 - fault: reset
   hosts:
   - holder
   optional: true
-  from: at 9.673s then before holder writes
+  from: at 9.793s then before holder writes
   most: 10s
 - fault: partition
   hosts:
   - holder
   optional: true
-  from: at 9.673s then before holder writes
-  for: 1.69s
-  most: 11.69s
+  from: at 9.793s then before holder writes
+  for: 1.73s
+  most: 11.73s
 - fault: partition
   hosts:
   - holder
@@ -90,7 +91,7 @@ faults:
   - holder
   how: split
   optional: true
-  from: at 12.134s then after holder read
+  from: at 12.294s then after holder read
   after: 278ms
   work: 850ms
   for: 3.261s
@@ -100,7 +101,7 @@ faults:
   - holder
   latency: 20ms
   optional: true
-  from: at 19.396s then after holder read
+  from: at 19.556s then after holder read
   after: 121ms
   work: 850ms
   for: 658ms
@@ -109,7 +110,7 @@ faults:
   nodes:
   - holder
   by: 1.694s
-  from: at 20.914s then after holder read
+  from: at 21.074s then after holder read
   after: 251ms
   work: 850ms
   most: 10s
@@ -118,7 +119,7 @@ faults:
   - holder
   latency: 20ms
   optional: true
-  from: at 22.701s then after holder read
+  from: at 22.861s then after holder read
   after: 53ms
   work: 850ms
   for: 974ms
@@ -130,7 +131,7 @@ faults:
   - holder
   how: split
   optional: true
-  from: at 24.373s then after holder read
+  from: at 24.533s then after holder read
   after: 130ms
   work: 850ms
   for: 3.225s
@@ -139,21 +140,21 @@ faults:
   nodes:
   - holder
   by: 1.292s
-  from: at 31.264s then after holder read
+  from: at 31.424s then after holder read
   after: 154ms
   work: 850ms
   most: 10s
 - fault: restart-node
   nodes:
   - holder
-  from: at 32.805s then after holder read
+  from: at 32.965s then after holder read
   after: 277ms
   work: 850ms
   most: 10s
 - fault: crash-node
   nodes:
   - holder
-  from: at 35.854s then after holder read
+  from: at 36.014s then after holder read
   after: 315ms
   work: 850ms
   for: 3.029s
@@ -161,7 +162,7 @@ faults:
 - fault: crash-node
   nodes:
   - holder
-  from: at 43.03s then after holder read
+  from: at 43.19s then after holder read
   after: 109ms
   work: 850ms
   for: 3.194s
@@ -169,7 +170,7 @@ faults:
 - fault: restart-node
   nodes:
   - holder
-  from: at 50.325s then after holder read
+  from: at 50.485s then after holder read
   after: 147ms
   work: 850ms
   most: 10s
@@ -181,11 +182,6 @@ expect:
     - sleeping-waiter
     never:
     - lost-update
-  none:
-    outcome: any
-    may:
-    - lockout
-    - sleeping-waiter
 control: none
 needs:
   before:
@@ -207,4 +203,4 @@ needs_each:
   after:
     attempts: 0
     grants: 0
-deadline: 1m31.866s
+deadline: 1m33.066s
