@@ -228,7 +228,7 @@ func TestACallThatCannotSaveHasNoAnswer(t *testing.T) {
 func TestNothingIsLostWithoutFaults(t *testing.T) {
 	t.Parallel()
 	c, _ := simulated(t, options(2*time.Second, "none", "single"), nil)
-	expect(t, c, results.ExitExpected, "both leases were valid never", "the lock yes", "One worker at a time had the lock", "No fault took effect.")
+	expect(t, c, results.ExitExpected, "both leases were valid never", "the lock yes", "One worker at a time had the lock", "No fault took effect.", "add --work 0s --rest 0s")
 }
 
 // forgetful loses the lock once, in a hold and without any fault.

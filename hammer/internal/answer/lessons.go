@@ -164,6 +164,9 @@ const fewFaults = 20
 // reach says what the counts stand for.
 func (t table) reach() string {
 	kinds := t.r.Kinds()
+	if s := t.r.Settings; len(kinds) == 0 && s.Rest+s.MostWork > 0 {
+		return "No fault took effect. More tries show a race sooner: add --work 0s --rest 0s."
+	}
 	if len(kinds) == 0 {
 		return "No fault took effect."
 	}

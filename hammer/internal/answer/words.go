@@ -134,7 +134,7 @@ func problems(r *tally.Result) (all []string) {
 			}
 		}
 	}
-	return append(all, accepted...)
+	return slices.Concat(all, collapses(r), accepted)
 }
 
 // notes lists what else a reader must know to read the table.
@@ -148,7 +148,9 @@ func notes(r *tally.Result) (all []string) {
 	if locks := locksOf(r, func(row *tally.Row) bool { return row.Outage.Length > tally.StuckLeases*r.Settings.TTL }); locks != nil {
 		all = append(all, "With "+list(locks, "and")+", nobody got the lock for a long time. A lock that nobody gets has no two holders, so its counts are too low.")
 	}
-	all = append(all, tempoNotes(r)...)
+	if locks := locksOf(r, r.IsThrottled); locks != nil {
+		all = append(all, "With "+list(locks, "and")+", chaos slowed the workers down, so that each round fits into its history.")
+	}
 	all = append(all, r.RedisSettings...)
 	var nouns []string
 	for i, skip := range r.Skipped {
@@ -170,8 +172,8 @@ func notes(r *tally.Result) (all []string) {
 	return all
 }
 
-// tempoNotes say why a lock was given less often than the workers wanted.
-func tempoNotes(r *tally.Result) (all []string) {
+// collapses names the locks that mostly refused their workers while they were free.
+func collapses(r *tally.Result) (all []string) {
 	for _, l := range r.Locks() {
 		i := slices.IndexFunc(l.Rows, r.Collapses)
 		if i < 0 {
@@ -182,10 +184,7 @@ func tempoNotes(r *tally.Result) (all []string) {
 		if row.Disturbed > 0 {
 			words += " This machine was busy, which may be the cause."
 		}
-		all = append(all, words)
-	}
-	if locks := locksOf(r, r.IsThrottled); locks != nil {
-		all = append(all, "With "+list(locks, "and")+", chaos slowed the workers down, so that each round fits into its history.")
+		all = append(all, words+" Try fewer --workers, to see how many it can serve.")
 	}
 	return all
 }
