@@ -358,7 +358,7 @@ func (c *Column) Safeguards() []string {
 		all = append(all, "noeviction")
 	}
 	if s.PauseWrites {
-		all = append(all, "CLIENT PAUSE WRITE before a planned failover")
+		all = append(all, "a planned failover pauses the writes and kills the old master")
 	}
 	if s.RestartDelay > 0 {
 		all = append(all, fmt.Sprintf("a restart waits %s", s.RestartDelay))

@@ -112,6 +112,7 @@ func TestLinesToChange(t *testing.T) {
 		"restart a server only after a TTL (here 3s): for an empty restart.",
 		"appendonly yes + appendfsync always: for a power loss.",
 		"maxmemory-policy noeviction: for an eviction.",
+		procedures[0].words,
 		"No setting helps against a paused holder: the lock also failed with all safeguards.",
 	}
 	if got := read.LinesToChange(); !slices.Equal(got[1:], want) {
