@@ -68,12 +68,11 @@ func (r *Run) Superseded(e Effect) *Grant {
 // promisedHolder returns the first grant to which the lock was promised while e took effect.
 func (r *Run) promisedHolder(e Effect) *Grant {
 	var first *Grant
-	r.promised[e.Grant.Lock].covering(e.After, e.before, func(s *Interval) bool {
+	for s := range r.promised[e.Grant.Lock].covering(e.After, e.before) {
 		if g := r.Grants[s.Grant]; first == nil || g.Index < first.Index {
 			first = g
 		}
-		return true
-	})
+	}
 	return first
 }
 

@@ -13,7 +13,8 @@ import (
 
 // A long history has a million events, so a rule about one grant must not look at all of them.
 
-// spans finds the things that meet a range of positions. The zero value and nil are empty.
+// spans is an index of things that have a start and an end, such as operations. It finds those that overlap a range of
+// positions. The zero value and nil are empty.
 type spans[T any] struct {
 	all []span[T]
 }
@@ -48,7 +49,19 @@ func (s *spans[T]) meeting(from, to int64) iter.Seq[T] {
 	}
 }
 
-// last returns the latest thing of meeting, or the zero value.
+// covering yields the things that start before from and end after to, the latest first.
+func (s *spans[T]) covering(from, to int64) iter.Seq[T] { return s.meeting(to, from) }
+
+// spansOf needs the intervals in the order of their starts.
+func spansOf(intervals []Interval) *spans[*Interval] {
+	s := new(spans[*Interval])
+	for i := range intervals {
+		s.add(&intervals[i], intervals[i].Start, intervals[i].End)
+	}
+	return s
+}
+
+// last returns the first thing that meeting yields, or the zero value.
 func (s *spans[T]) last(from, to int64) (none T) {
 	for thing := range s.meeting(from, to) {
 		return thing
@@ -171,5 +184,5 @@ func (r *Run) indexTrespasses() {
 	r.trespasses = slices.SortedStableFunc(slices.Values(r.Trespasses), func(a, b Trespass) int { return cmp.Compare(a.Event.Seq, b.Event.Seq) })
 }
 
-// TenuresOf returns the tenures with an owner value, in the order of their starts.
+// TenuresOf returns the tenures that have this owner value, in the order of their starts.
 func (r *Run) TenuresOf(owner string) []*Tenure { return r.byOwner()[owner] }

@@ -84,33 +84,6 @@ func (h *byEnd) Pop() any {
 	return s
 }
 
-// intervalIndex finds the intervals that cover a whole range of positions.
-type intervalIndex struct {
-	intervals []Interval // sorted by start
-	maxEnd    []int64
-}
-
-func newIntervalIndex(intervals []Interval) intervalIndex {
-	c := intervalIndex{intervals, make([]int64, len(intervals))}
-	var end int64
-	for i := range intervals {
-		end = max(end, intervals[i].End)
-		c.maxEnd[i] = end
-	}
-	return c
-}
-
-// covering calls yield with the intervals that cover [from, to], the latest first, until yield returns
-// false.
-func (c intervalIndex) covering(from, to int64, yield func(*Interval) bool) {
-	i, _ := slices.BinarySearchFunc(c.intervals, from, func(s Interval, p int64) int { return cmp.Compare(s.Start, p) })
-	for i--; i >= 0 && c.maxEnd[i] > to; i-- {
-		if c.intervals[i].covers(from, to) && !yield(&c.intervals[i]) {
-			return
-		}
-	}
-}
-
 // Closest returns the two intervals of one Lock.Beliefs with the shortest time between them, the
 // earlier first. gap is negative if they overlap. Both are nil if no lock had two grants, or if
 // holders may share the lock.

@@ -83,8 +83,8 @@ type Run struct {
 	refusals    map[int64]bool     // by operation
 	seen        map[[3]string]bool // node, owner value and host of each tenure
 
-	promised map[string]intervalIndex // for each lock, the intervals in which it was promised
-	inOrder  map[string][]*Grant      // for each lock, its grants in the order in which they got the lock
+	promised map[string]*spans[*Interval] // for each lock, the intervals in which it was promised
+	inOrder  map[string][]*Grant          // for each lock, its grants in the order in which they got the lock
 	Hosts    map[string]bool
 	ByOp     map[int64]*Op
 	ByGrant  map[int64]*Grant
@@ -370,9 +370,9 @@ func (r *Run) collectLocks() {
 		sortIntervals(l.Beliefs)
 	}
 	r.collectFinals(byName)
-	r.promised = map[string]intervalIndex{}
+	r.promised = map[string]*spans[*Interval]{}
 	for _, l := range r.Locks {
-		r.promised[l.Name] = newIntervalIndex(l.Promises)
+		r.promised[l.Name] = spansOf(l.Promises)
 		l.Resource.resolve(r.ledgered())
 		l.Resource.Slots = r.slots(l.Resource)
 	}

@@ -38,7 +38,7 @@ func (r *Run) changing(host string) bool {
 // fromAcquire reports whether a change belongs to an acquire of its own host that was not refused.
 func (r *Run) fromAcquire(e *history.Event) bool {
 	o := r.lastCall(e.Host)
-	return o != nil && o.Call.Do == history.Acquire && o.Ret == nil && !r.refusedIn(e)
+	return o != nil && o.Call.Do == history.Acquire && o.Ret == nil && !r.refusals[o.ID]
 }
 
 // refusedIn reports whether a change belongs to an acquire that its host reported as refused. With
