@@ -86,7 +86,7 @@ func independent(found map[string][]*incident) (kept []*incident) {
 // compare with each other incident.
 const earlyLossRule = "early losses"
 
-// notOvertaken returns the losses whose grants no cause names as overtaken.
+// notOvertaken drops an early loss if another incident says that a rival got the lock of the same grant.
 func notOvertaken(losses, causes []*incident) []*incident {
 	overtaken := map[int64]bool{}
 	for _, x := range causes {

@@ -87,8 +87,8 @@ func runOnce(ctx context.Context, batch runner.Batch, keys []results.Key) ([]*re
 
 var allThreads = runtime.GOMAXPROCS(0)
 
-// useFewThreads leaves half of the processors to the workers and the servers. A run passes one message at a time, and
-// each of them would wake an idle thread in vain.
+// useFewThreads limits the harness to one thread for each run, and to half of the processors. A run handles one message
+// at a time. With more threads, Go would wake an idle one for each message, which only costs time.
 func useFewThreads(runs int) (undo func()) {
 	runtime.GOMAXPROCS(max(1, min(runs, allThreads/2)))
 	return func() { runtime.GOMAXPROCS(allThreads) }

@@ -112,7 +112,7 @@ func TestARoundFitsIntoItsHistory(t *testing.T) {
 	}
 }
 
-// outvoted lets keys of nobody block some servers for most of the time, as the votes of losers would.
+// outvoted sets the key on some servers for 900 ms of each second. The workers are then refused, although none has the lock.
 type outvoted struct {
 	*sim.Cluster
 	servers int

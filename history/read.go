@@ -158,7 +158,7 @@ const MaxLine = 1 << 20
 var errLong = fmt.Errorf("a line longer than %d bytes: this is not a history", MaxLine)
 
 // readLine reads a line with its line end. The length is limited because a file that is not a
-// history may have no line ends. The next read may overwrite the line.
+// history may have no line ends. The result may be a part of br's buffer, so use it before the next read.
 func readLine(br *bufio.Reader) ([]byte, error) {
 	var line []byte
 	for {

@@ -8,7 +8,7 @@ import (
 	"gonum.org/v1/gonum/mathext"
 )
 
-// gonum's stat and distuv have all this, but they would add their linear algebra to each build.
+// This file replaces gonum's packages stat and distuv. They import its linear algebra, which slows down each build.
 
 // meanAndMargin returns the mean of a sample, and half the width of its 95 % interval by Student's t.
 func meanAndMargin(values []float64) (mean, margin float64) {

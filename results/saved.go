@@ -20,7 +20,7 @@ type Saved struct {
 	Manifest *Manifest
 	// Drawing caches the result of Timeline. For a run that was not saved, the caller sets it.
 	Drawing *timeline.Timeline
-	// Loaded is the history of the run, if the caller has read it already.
+	// Loaded may be nil. A caller that has read the history can store it here, and History then does not read the file.
 	Loaded *history.History `json:"-"`
 	// Pages lists the names of Porcupine's pages in the directory of the run.
 	Pages []string

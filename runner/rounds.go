@@ -18,8 +18,8 @@ type Round struct {
 	Jobs int
 	// Admit, if set, is called before each run starts, one call at a time. It may wait.
 	Admit func(context.Context)
-	// Played, if set, keeps the runs from disturbing each other. Those that start together also begin their work together.
-	// Played is called when all have ended, and only then are they judged.
+	// Played may be nil. If it is set, the runs do not disturb each other: each run waits until the other starting runs
+	// are ready. When the last run has ended, the round calls Played, and then judges the runs.
 	Played func()
 }
 

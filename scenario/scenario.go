@@ -156,7 +156,7 @@ type Workload struct {
 	// The time between two tries to acquire (10ms).
 	Retry Times `yaml:"retry,omitempty"`
 	// A host that was refused also waits for the next multiple of this time, so some hosts try at the same instant.
-	// It does not while a fault is active or about to start.
+	// The beat pauses while a fault is active or about to start.
 	Beat locks.Duration `yaml:"beat,omitempty"`
 	// The least mean time between two tries of one host. It limits the size of the history.
 	Spacing locks.Duration `yaml:"spacing,omitempty"`

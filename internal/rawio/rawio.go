@@ -27,7 +27,8 @@ type transfer struct {
 	try   func(fd uintptr) (done bool)
 }
 
-// Of returns the stream of a reader, a writer, or both. Only a file or a connection gets faster.
+// Of wraps an io.Reader, an io.Writer, or both. The Stream makes raw calls only for a non-blocking *os.File or
+// *net.TCPConn. For any other value, it calls the methods of that value.
 func Of(plain any) *Stream {
 	s := &Stream{plain: plain, raw: withoutBlocking(plain)}
 	s.in.try = func(fd uintptr) bool {
