@@ -47,7 +47,7 @@ func (o *Observer) connect(ctx context.Context) error {
 
 // resume continues the stream of a server that has disconnected the observer.
 func (o *Observer) resume(ctx context.Context, s serverState, seq int64) error {
-	early, err := o.follow(ctx, s, o.replid, o.server.Offset())
+	early, err := o.followOn(ctx, s)
 	switch {
 	case err == nil:
 		o.server.Feed(early, o.after)
@@ -61,6 +61,16 @@ func (o *Observer) resume(ctx context.Context, s serverState, seq int64) error {
 		return err
 	}
 	return o.begin(ctx, s, seq)
+}
+
+// followOn asks for the rest of the observer's stream, unless the server no longer knows that stream. Such a request
+// would make the server fork for a full copy, and then kill the child. Under libfaketime, that child can hang, and the
+// server then gives no copy to its real replicas.
+func (o *Observer) followOn(ctx context.Context, s serverState) (early []byte, err error) {
+	if o.replid != s.replid && o.replid != s.earlierID {
+		return nil, errOtherStream
+	}
+	return o.follow(ctx, s, o.replid, o.server.Offset())
 }
 
 // begin records the current state of a server, and reads the stream from there. A replica without a
@@ -220,6 +230,8 @@ type serverState struct {
 	streams bool // the server has a replication backlog
 	replid  string
 	offset  int64
+	// earlierID names the stream before the last promotion. The server can continue that stream, too.
+	earlierID string
 }
 
 func (o *Observer) queryState(ctx context.Context) (serverState, error) {
@@ -234,6 +246,7 @@ func (o *Observer) queryState(ctx context.Context) (serverState, error) {
 	s := serverState{
 		lock: record.Seen(o.Key, l), runID: wire.Fields(server.Val())["run_id"],
 		replica: r["role"] != "master", streams: r["repl_backlog_active"] == "1", replid: r["master_replid"],
+		earlierID: r["master_replid2"],
 	}
 	if s.offset, err = strconv.ParseInt(r["master_repl_offset"], 10, 64); err != nil {
 		return s, fmt.Errorf("INFO replication: master_repl_offset: %w", err)
