@@ -61,6 +61,8 @@ func (r *reader) readLine(text, at string) error {
 		return r.include(strings.Join(values, " "))
 	case name == "sentinel" && len(values) > 0:
 		return r.setOfSentinel(strings.ToLower(values[0]), values[1:], at)
+	case name == "name": // redis-cli -3 prints SENTINEL MASTERS like a conf file
+		return r.beginMaster(strings.Join(values, " "), at)
 	case name == Save && strings.Join(values, "") != "": // each line adds snapshots
 		values = append(strings.Fields(r.server[Save]), values...)
 	case Name(name) == "" && !ofRedis.MatchString(name) && slices.ContainsFunc(values, isSettingOrFlag):
@@ -98,7 +100,19 @@ func (r *reader) set(name, value string) error {
 		return nil
 	}
 	r.isRedis = true
-	return r.server.Set(name, value)
+	if !find(name).ofMaster {
+		return r.server.Set(name, value)
+	}
+	c := r.server
+	if r.current != nil {
+		c = r.current.Config
+	}
+	name = Name(name)
+	old := c[name]
+	if err := c.Set(name, value); err != nil || old == "" || old == c[name] {
+		return err
+	}
+	return fmt.Errorf("%s has two values. Save the whole output of SENTINEL MASTERS, from one Sentinel", name)
 }
 
 // counted has the lines that a Sentinel adds to its file for each server that it has found.

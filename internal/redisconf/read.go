@@ -129,6 +129,7 @@ type reader struct {
 	files    []*file
 	server   Config
 	masters  []*master
+	current  *master // the last one that a reply has named
 	includes int
 	isRedis  bool // it has seen a name that Redis has
 }

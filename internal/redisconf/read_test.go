@@ -104,6 +104,11 @@ var refusals = map[string]string{
 	"logfile\nmaxmemory-policy\nallkeys-lru": "a.conf:1: this setting has lost its value",
 	"1) \"port\"\n2) \"1\"\n3) \"hush\"":     "a.conf:3: expected the name of a setting, and then its value",
 
+	"quorum 1\nquorum 2":                                    "a.conf:2: quorum has two values",
+	"name\nhush\nquorum\n1\nname\nhush\nquorum\n2":          "a.conf:7: quorum has two values",
+	`[{"failover-timeout":"1","name":"hush","quorum":"1"}]`: "a.conf:1: the name of a master must stand before its settings",
+	"masterauth \nappendonly yes\nsave \n":                  "a.conf:1: this setting has lost its value",
+
 	sentinelConf + "sentinel monitor hush2 127.0.0.1 1 2": "a.conf:8: this master has other settings than that of a.conf:1",
 }
 
@@ -124,10 +129,19 @@ func TestIncludeCountsAtItsLine(t *testing.T) {
 }
 
 func TestChosenMaster(t *testing.T) {
-	two := "sentinel monitor jobs 127.0.0.1 1 2\n" + sentinelConf
-	for name, want := range map[string]string{"hush": ofSentinel, "jobs": "quorum 2", "other": ""} {
-		if got, err := parse(name, two); got != want || (err != nil) != (want == "") {
-			t.Error(name, got, err)
+	for form, two := range map[string]string{
+		"conf":        "sentinel monitor jobs 127.0.0.1 1 2\nsentinel monitor hush 127.0.0.1 2 1",
+		"--raw":       "name\njobs\nquorum\n2\nname\nhush\nquorum\n1\n",
+		"--no-raw":    "1) 1) \"name\"\n   2) \"jobs\"\n   3) \"quorum\"\n   4) \"2\"\n2) 1) \"name\"\n   2) \"hush\"\n   3) \"quorum\"\n   4) \"1\"\n",
+		"--csv":       `"name","jobs","quorum","2","name","hush","quorum","1"`,
+		"--json":      `[{"name":"jobs","quorum":"2"},{"name":"hush","quorum":"1"}]`,
+		"-3 --raw":    "name jobs\nquorum 2\nname hush\nquorum 1\n",
+		"-3 --no-raw": "1) 1# \"name\" => \"jobs\"\n   2# \"quorum\" => \"2\"\n2) 1# \"name\" => \"hush\"\n   2# \"quorum\" => \"1\"\n",
+	} {
+		for name, want := range map[string]string{"hush": "quorum 1", "jobs": "quorum 2", "other": "", "": ""} {
+			if got, err := parse(name, two); got != want || (err != nil) != (want == "") {
+				t.Errorf("%s, master=%s: %q, %v", form, name, got, err)
+			}
 		}
 	}
 }

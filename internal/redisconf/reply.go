@@ -64,23 +64,34 @@ func (f *file) strings() (all []line, err error) {
 	return all, nil
 }
 
+// isSettingWithValue finds a line of redis-cli -3 that follows a setting with an empty value.
+func isSettingWithValue(text string) bool {
+	words := strings.Fields(text)
+	return len(words) > 1 && Name(words[0]) != ""
+}
+
+// beginMaster gives the next settings of a reply to this master. In sorted JSON they would go to the wrong one.
+func (r *reader) beginMaster(name, at string) error {
+	if slices.ContainsFunc(settings, func(s setting) bool { return s.ofMaster && r.server[s.name] != "" }) {
+		return unreadable("the name of a master must stand before its settings")
+	}
+	r.current = r.master(name, at)
+	return nil
+}
+
 func (r *reader) readReply(f *file) error {
 	all, err := f.strings()
 	if err != nil {
 		return err
 	}
-	var current *master
 	for pair := range slices.Chunk(all, 2) {
 		name := strings.ToLower(pair[0].text)
 		switch {
 		case !isName(name) || len(pair) == 1:
 			err = unreadable("expected the name of a setting, and then its value")
 		case name == "name":
-			current = r.master(pair[1].text, f.at(pair[0]))
-		case current != nil && find(name).ofMaster:
-			r.isRedis = true
-			err = current.Set(name, pair[1].text)
-		case isSettingOrFlag(pair[1].text) && !secret.MatchString(name):
+			err = r.beginMaster(pair[1].text, f.at(pair[0]))
+		case isSettingOrFlag(pair[1].text) && !secret.MatchString(name), isSettingWithValue(pair[1].text):
 			err = unreadable("this setting has lost its value, which may be an empty line")
 		default:
 			err = r.set(name, pair[1].text)
