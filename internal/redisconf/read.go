@@ -23,8 +23,9 @@ func unreadable(why string) error {
 const maxSize = 1 << 20
 
 type file struct {
-	path  string
-	lines []line // without comments
+	path     string
+	lines    []line // without comments
+	failures []line // errors that were saved in place of a reply
 	// isOpen is set while the file is being read, and isIncluded after another file has included it.
 	isOpen, isIncluded bool
 }
@@ -39,22 +40,19 @@ func (f *file) at(l line) string { return fmt.Sprintf("%s:%d", f.path, l.number)
 
 func newFile(path string, content []byte) *file {
 	f := &file{path: path}
+	isPassword := false // it follows its bare name, and may look like a comment or an error
 	for i, text := range strings.Split(string(input.Text(content)), "\n") {
 		text = strings.TrimSpace(strings.TrimPrefix(text, "\ufeff")) // files that were joined have a mark each
-		if !strings.HasPrefix(text, "#") || f.awaitsValue() {
-			f.lines = append(f.lines, line{i + 1, text})
+		if !isPassword && strings.HasPrefix(text, "#") {
+			continue
 		}
+		if !isPassword && failure.MatchString(text) {
+			f.failures = append(f.failures, line{i + 1, text})
+		}
+		f.lines = append(f.lines, line{i + 1, text})
+		isPassword = isName(text) && secret.MatchString(text)
 	}
 	return f
-}
-
-// awaitsValue reports whether the last line is the bare name of a password, which may begin with a #.
-func (f *file) awaitsValue() bool {
-	if len(f.lines) == 0 {
-		return false
-	}
-	last := f.lines[len(f.lines)-1].text
-	return isName(last) && secret.MatchString(last)
 }
 
 func open(path string) (*file, error) {
@@ -141,6 +139,9 @@ type master struct {
 }
 
 func (r *reader) read(f *file) error {
+	if len(f.failures) > 0 {
+		return fmt.Errorf("%s: this line is a saved error: %s", f.at(f.failures[0]), explain(f.failures[0].text))
+	}
 	if f.isReply() {
 		return r.readReply(f)
 	}

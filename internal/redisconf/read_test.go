@@ -61,6 +61,7 @@ var forms = map[string]string{
 	sentinelConf: ofSentinel,
 	"port 6379":  "",
 
+	"requirepass\nERR hush\nappendonly\nyes":                                               "appendonly yes",
 	"save\n\nrequirepass\n#hush\nmasterauth\nmaxmemory\nmaxmemory\n2000000\nlogfile\n\n":   `save ""; maxmemory 2m`,
 	"name\nhush\nip\n127.0.0.1\nnum-slaves\n3\nquorum\n1\ndown-after-milliseconds\n5000\n": ofSentinel,
 	`127.0.0.1:6379> config get *
@@ -86,7 +87,7 @@ func TestForms(t *testing.T) {
 
 var refusals = map[string]string{
 	"":                                       "a.conf:1: the file has no setting of Redis. Give a redis.conf",
-	"#\nNOAUTH Authentication required.\n":   "a.conf:2: the file has no setting",
+	"#\nworker_processes 4\n":                "a.conf:2: the file has no setting",
 	"# chart\nauth:\n  password: hush":       "a.conf:2: this line is YAML, such as Helm values. Give",
 	"port 1\n{{ if .hush }}":                 "a.conf:2: this line belongs to a template. Give",
 	"maxmemory <%= @hush %>":                 "a.conf:1: this line belongs to a template",
@@ -141,6 +142,30 @@ func TestChosenMaster(t *testing.T) {
 		for name, want := range map[string]string{"hush": "quorum 1", "jobs": "quorum 2", "other": "", "": ""} {
 			if got, err := parse(name, two); got != want || (err != nil) != (want == "") {
 				t.Errorf("%s, master=%s: %q, %v", form, name, got, err)
+			}
+		}
+	}
+}
+
+func TestSavedErrors(t *testing.T) {
+	for reply, says := range map[string]string{
+		"ERR unknown command 'CONFIG', with args beginning with: 'GET' 'hush' ": ":maxmemory-policy=volatile-lru",
+		"ERR unknown command `config`":                                          "this server has no CONFIG",
+		"ERR unknown command 'SENTINEL', with args: 'hush'":                     "is no Sentinel",
+		"ERR No such master with that name":                                     "SENTINEL MASTERS",
+		"NOAUTH Authentication required.":                                       "password",
+		"WRONGPASS invalid username-password pair":                              "password",
+		"AUTH failed: WRONGPASS invalid username-password pair":                 "password",
+		"HELLO 3 failed: NOAUTH HELLO must be called with hush":                 "password",
+		"NOPERM User hush has no permissions to run 'config|get'":               "lacks the permission",
+		"Could not connect to Redis at hush:1: Connection refused":              "could not reach",
+		"Error: Connection reset by peer":                                       "could not reach",
+		"LOADING hush is loading the dataset in memory":                         "shows the reason",
+	} {
+		for _, form := range []string{"#\n%s\n\n", "hush:1> config get *\n(error) %s", "\nERROR,%q", "\nerror:%q", "\n-%s", "appendonly yes\n%s"} {
+			_, err := parse("", fmt.Sprintf(form, reply))
+			if got := fmt.Sprint(err); !strings.HasPrefix(got, "a.conf:2: this line is a saved error") || !strings.Contains(got, says) || strings.Contains(got, "hush") {
+				t.Errorf("%q as %q: %v, expected %q", reply, form, err, says)
 			}
 		}
 	}

@@ -18,7 +18,33 @@ var (
 	frame = lazy.Compile(`^(\d+[)#]|=>|[\[\]{},:\s\p{Z}])*$`)
 	// nested matches JSON with more levels than a reply has, such as Helm values.
 	nested = lazy.Compile(`:\s*[\[{]`)
+	// failure matches an error of a server in each form of redis-cli, and an error of redis-cli itself.
+	failure = lazy.Compile(`^(\(error\)|ERROR,"|error:"|-?(ERR|NOAUTH|NOPERM|WRONGPASS|DENIED|LOADING|BUSY|MASTERDOWN|Error:|Could not|(AUTH|HELLO 3) failed:)\s)`)
 )
+
+// explain returns the reason for a saved error, and what to do. It quotes nothing: the text may name a host or a user.
+func explain(text string) string {
+	text = strings.ToLower(text)
+	has := func(parts ...string) bool {
+		return slices.ContainsFunc(parts, func(part string) bool { return strings.Contains(text, part) })
+	}
+	const single = "single settings from the parameter group, such as :maxmemory-policy=volatile-lru"
+	switch {
+	case has("could not", "error: "):
+		return "redis-cli could not reach the server. Check its host, port and --tls, and save the output again"
+	case has("noperm"):
+		return "the user lacks the permission for this command. Save the output as another user, or give " + single
+	case has("noauth", "wrongpass", "auth failed"):
+		return "the password was missing or wrong. Save the output again with redis-cli --askpass"
+	case has("no such master"):
+		return "the Sentinel has no master of that name. Save the output of SENTINEL MASTERS"
+	case has("unknown command") && has("sentinel"):
+		return "this server is no Sentinel. Save the output again from the port of a Sentinel, usually 26379"
+	case has("unknown command", "unsupported", "not available", "not allowed", "disabled") && has("config"):
+		return "this server has no CONFIG command, as is usual for a managed Redis. Give " + single
+	}
+	return "the line shows the reason. Correct it and save the output again, or give " + single
+}
 
 // filled returns the lines that are neither empty nor chatter.
 func (f *file) filled() []line {
