@@ -22,6 +22,9 @@ func unreadable(why string) error {
 // maxSize is about ten times the redis.conf that comes with Redis.
 const maxSize = 1 << 20
 
+// mostText bounds the work on all files together. It is enough for a Sentinel with about 200 masters.
+const mostText = 256 << 10
+
 type file struct {
 	path     string
 	lines    []line // without comments
@@ -94,12 +97,16 @@ func Read(paths []string, masterName string) ([]Config, error) {
 
 func readAll(files []*file, masterName string) (all []Config, err error) {
 	var readers []*reader
+	textRead := 0
 	for _, f := range files {
-		r := &reader{files: files, server: Config{}}
+		r := &reader{files: files, textRead: &textRead, server: Config{}, byName: map[string]*master{}}
+		readers = append(readers, r)
+		if f.isIncluded {
+			continue
+		}
 		if err := r.read(f); err != nil {
 			return nil, err
 		}
-		readers = append(readers, r)
 	}
 	if masterName != "" && !slices.ContainsFunc(readers, func(r *reader) bool { return r.masters != nil }) {
 		return nil, fmt.Errorf("master=%s: no file has the settings of a Sentinel", masterName)
@@ -125,8 +132,10 @@ func readAll(files []*file, masterName string) (all []Config, err error) {
 // reader collects the settings of one file, and of those that it includes.
 type reader struct {
 	files    []*file
+	textRead *int // bytes, shared by all readers
 	server   Config
 	masters  []*master
+	byName   map[string]*master
 	current  *master // the last one that a reply has named
 	includes int
 	isRedis  bool // it has seen a name that Redis has
@@ -142,6 +151,12 @@ func (r *reader) read(f *file) error {
 	if len(f.failures) > 0 {
 		return fmt.Errorf("%s: this line is a saved error: %s", f.at(f.failures[0]), explain(f.failures[0].text))
 	}
+	for _, l := range f.lines {
+		if *r.textRead += len(l.text) + 1; *r.textRead > mostText {
+			return fmt.Errorf("%s: the files have more than 256 KB without their comments, and each include counts. "+
+				"Remove the lines that you do not need, such as those of other masters", f.at(l))
+		}
+	}
 	if f.isReply() {
 		return r.readReply(f)
 	}
@@ -149,14 +164,11 @@ func (r *reader) read(f *file) error {
 }
 
 func (r *reader) master(name, at string) *master {
-	for _, m := range r.masters {
-		if m.name == name {
-			return m
-		}
+	if r.byName[name] == nil {
+		r.byName[name] = &master{name, at, Config{}}
+		r.masters = append(r.masters, r.byName[name])
 	}
-	m := &master{name, at, Config{}}
-	r.masters = append(r.masters, m)
-	return m
+	return r.byName[name]
 }
 
 // choose returns the settings of a master. Its errors point to lines, because a name may be that of a machine.

@@ -171,6 +171,24 @@ func TestSavedErrors(t *testing.T) {
 	}
 }
 
+func TestWorkIsBounded(t *testing.T) {
+	half := strings.Repeat("port 1\n", mostText/14) + "appendonly yes"
+	for name, texts := range map[string][]string{
+		"one file":          {half + "\n" + half},
+		"two files":         {half, half},
+		"one file, twice":   {"include b.conf\ninclude b.conf", half},
+		"empty lines":       {strings.Repeat("\n", mostText) + "appendonly yes"},
+		"one line of reply": {`"appendonly","yes"` + strings.Repeat(`,"a","b"`, mostText/8)},
+	} {
+		if _, err := parse("", texts...); !strings.Contains(fmt.Sprint(err), "more than 256 KB") {
+			t.Errorf("%s: %v", name, err)
+		}
+	}
+	if _, err := parse("", "include b.conf", strings.Repeat("# comment\n", mostText/5)+half); err != nil {
+		t.Errorf("comments are free, and an included file counts once: %v", err)
+	}
+}
+
 // A conf file, and each form in which redis-cli prints the settings, give the values that the server has.
 func TestAgreesWithServer(t *testing.T) {
 	conf := filepath.Join(t.TempDir(), "redis.conf")
