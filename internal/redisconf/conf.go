@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"path"
-	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -21,6 +20,8 @@ var (
 	yaml     = lazy.Compile(`^(---|- |["']?[\w./-]+["']?:(\s|$))`)
 	// secret matches a line with a password, in which any signs can stand.
 	secret = lazy.Compile(`(?i)^(sentinel\s+)?([a-z-]*(pass|auth)|user)(\s|$)`)
+	// sentinelLine matches a line that only a sentinel.conf or a reply of a Sentinel has.
+	sentinelLine = lazy.Compile(`(?i)^sentinel\s|num-other-sentinels`)
 	// ofRedis matches common settings, which tell a file of Redis from that of another program.
 	ofRedis = lazy.Compile(`^(bind|port|dir|daemonize|databases|dbfilename|logfile|requirepass|masterauth|maxclients|protected-mode|` +
 		`loadmodule|rename-command|notify-keyspace-events|sentinel|(tcp-|tls-|aof-|rdb|repl|slave|cluster-|lazyfree-|maxmemory-|unixsocket).*)$`)
@@ -30,14 +31,14 @@ func (r *reader) readConf(f *file) error {
 	f.isOpen = true
 	defer func() { f.isOpen = false }()
 	for _, l := range f.filled() {
-		if err := r.readLine(l.text, f.at(l)); err != nil {
+		if err := r.readLine(f, l.text, f.at(l)); err != nil {
 			return fmt.Errorf("%s: %w", f.at(l), err)
 		}
 	}
 	return nil
 }
 
-func (r *reader) readLine(text, at string) error {
+func (r *reader) readLine(f *file, text, at string) error {
 	switch {
 	case secret.MatchString(text):
 		r.isRedis = r.isRedis || ofRedis.MatchString(strings.ToLower(strings.Fields(text)[0]))
@@ -58,7 +59,7 @@ func (r *reader) readLine(text, at string) error {
 	name, values := strings.ToLower(words[0]), words[1:]
 	switch {
 	case name == "include":
-		return r.include(strings.Join(values, " "))
+		return r.include(f, strings.Join(values, " "))
 	case name == "sentinel" && len(values) > 0:
 		return r.setOfSentinel(strings.ToLower(values[0]), values[1:], at)
 	case name == "name": // redis-cli -3 prints SENTINEL MASTERS like a conf file
@@ -141,24 +142,42 @@ const mostIncludes = 100
 
 // include looks only among the files that the user has named. The path is one of another machine, so only its
 // last part counts.
-func (r *reader) include(pattern string) error {
+func (r *reader) include(from *file, pattern string) error {
+	isWildcard := strings.ContainsAny(pattern, "*?[")
 	var found []*file
 	for _, f := range r.files {
-		if path.Base(pattern) == filepath.Base(f.path) && !f.isOpen {
+		if isWildcard && f.matches(pattern, from) || !isWildcard && f != from && f.name() == path.Base(pattern) {
 			found = append(found, f)
 		}
 	}
 	r.includes++
 	switch {
-	case strings.ContainsAny(pattern, "*?["): // it would also match files from other folders
-		return unreadable("chaos cannot know which files this include matches: put their lines in its place")
-	case len(found) != 1:
+	case isWildcard && len(found) == 0:
+		return errors.New("no further :config= file matches this include, and chaos opens no path of a file. " +
+			"Name each file that it matches with :config=. If there is none, or none matters to a lock, " +
+			"remove this line or name an empty file whose name matches")
+	case !isWildcard && len(found) != 1:
 		return unreadable("chaos opens no path of a file: name the file of this include with a further :config=")
+	case found[0].isOpen:
+		return errors.New("these files include each other. Name the main file first, or remove this line")
 	case r.includes > mostIncludes:
 		return fmt.Errorf("more than %d includes", mostIncludes)
 	}
-	found[0].isIncluded = true
-	return r.read(found[0])
+	slices.SortStableFunc(found, func(a, b *file) int { return strings.Compare(a.name(), b.name()) })
+	for _, f := range found {
+		f.isIncluded = true
+		if err := r.read(f); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// matches reports whether a wildcard in the file from includes f. A server cannot include the file of a Sentinel,
+// so a sentinel.conf must not hide that the real files of *.conf are missing.
+func (f *file) matches(pattern string, from *file) bool {
+	isMatch, _ := path.Match(strings.ReplaceAll(path.Base(pattern), "[!", "[^"), f.name()) // a bad pattern matches nothing
+	return isMatch && !f.isOpen && (from.isSentinel || !f.isSentinel)
 }
 
 // word matches one argument: in double quotes, in single quotes, or bare. Redis also lets quotes begin within it.

@@ -7,6 +7,7 @@ import (
 	"io"
 	"maps"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -31,6 +32,7 @@ type file struct {
 	failures []line // errors that were saved in place of a reply
 	// isOpen is set while the file is being read, and isIncluded after another file has included it.
 	isOpen, isIncluded bool
+	isSentinel         bool
 }
 
 // line is a line of a file, or one string of a saved reply.
@@ -40,6 +42,8 @@ type line struct {
 }
 
 func (f *file) at(l line) string { return fmt.Sprintf("%s:%d", f.path, l.number) }
+
+func (f *file) name() string { return filepath.Base(f.path) }
 
 func newFile(path string, content []byte) *file {
 	f := &file{path: path}
@@ -53,6 +57,7 @@ func newFile(path string, content []byte) *file {
 			f.failures = append(f.failures, line{i + 1, text})
 		}
 		f.lines = append(f.lines, line{i + 1, text})
+		f.isSentinel = f.isSentinel || sentinelLine.MatchString(text)
 		isPassword = isName(text) && secret.MatchString(text)
 	}
 	return f

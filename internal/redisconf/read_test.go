@@ -7,6 +7,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -94,7 +95,7 @@ var refusals = map[string]string{
 	"sentinel monitor hush hush 1 $hush":     "a.conf:1: the value of quorum is a placeholder",
 	"port 1\ninclude /hush/b.conf":           "a.conf:2: chaos opens no path",
 	"include a.conf":                         "a.conf:1: chaos opens no path",
-	"include /hush/*.conf":                   "a.conf:1: chaos cannot know which files",
+	"include /hush/*.conf":                   "a.conf:1: no further :config= file matches this include",
 	"port 1\nREDIS_PASSWORD=hush":            "a.conf:2: this line is no setting",
 	"port 1\nredis-server --appendonly yes":  "a.conf:2: this line is a command",
 	"maxmemory 1.5gb":                        `a.conf:1: maxmemory is "1.5gb", expected a whole number`,
@@ -186,6 +187,39 @@ func TestWorkIsBounded(t *testing.T) {
 	}
 	if _, err := parse("", "include b.conf", strings.Repeat("# comment\n", mostText/5)+half); err != nil {
 		t.Errorf("comments are free, and an included file counts once: %v", err)
+	}
+}
+
+func TestIncludePattern(t *testing.T) {
+	const main = "appendonly no\nmaxmemory 1\ninclude /hush/*.conf\nreplica-priority 1"
+	for _, c := range []struct {
+		files []string // names and texts in turn
+		want  string
+	}{
+		{[]string{"z.conf", main, "1/b.conf", "maxmemory 3", "2/a.conf", "maxmemory 2\nappendonly yes\nreplica-priority 2"}, "[map[appendonly:yes maxmemory:3 replica-priority:1]]"},
+		{[]string{"z.conf", main, "empty.conf", ""}, "[map[appendonly:no maxmemory:1 replica-priority:1]]"},
+		{[]string{"z.conf", "include /[!a]?.conf", "ab.conf", "maxmemory 2", "bb.conf", "maxmemory 3"}, "[map[maxmemory:3] map[maxmemory:2]]"},
+		{[]string{"y.conf", "include z.conf", "z.conf", main, "empty.conf", ""}, "[map[appendonly:no maxmemory:1 replica-priority:1]]"},
+		{[]string{"s.conf", "sentinel monitor m h 1 1\ninclude *.conf", "t.conf", "sentinel monitor m h 1 2"}, "[map[quorum:2]]"},
+		{[]string{"z.conf", main, "b.txt", "maxmemory 3"}, "z.conf:3: no further :config= file matches"},
+		{[]string{"z.conf", main, "sentinel.conf", sentinelConf}, "z.conf:3: no further :config= file matches"},
+		{[]string{"z.conf", main, "y.conf", "include z.conf", "empty.conf", ""}, "y.conf:1: these files include each other"},
+	} {
+		var files []*file
+		for pair := range slices.Chunk(c.files, 2) {
+			files = append(files, newFile(pair[0], []byte(pair[1])))
+		}
+		all, err := readAll(files, "")
+		if got := fmt.Sprint(all, err); !strings.Contains(got, c.want) || strings.Contains(got, "hush") {
+			t.Errorf("%q:\n     got %s\nexpected %s", c.files, got, c.want)
+		}
+	}
+}
+
+func TestFilesThatAllMatchEachOther(t *testing.T) {
+	texts := append(slices.Repeat([]string{"include *.conf"}, 20), "appendonly yes")
+	if _, err := parse("", texts...); !strings.Contains(fmt.Sprint(err), "more than 100 includes") {
+		t.Error(err)
 	}
 }
 
