@@ -43,6 +43,9 @@ type line struct {
 
 func (f *file) at(l line) string { return fmt.Sprintf("%s:%d", f.path, l.number) }
 
+// start locates an error that is about the whole file.
+func (f *file) start() string { return f.at(cmp.Or(append(f.filled(), line{number: 1})...)) }
+
 func (f *file) name() string { return filepath.Base(f.path) }
 
 func newFile(path string, content []byte) *file {
@@ -87,7 +90,7 @@ func open(path string) (*file, error) {
 }
 
 // Read returns the settings of each file that no other one includes. It opens no further file. If a Sentinel watches
-// masters with different settings, masterName must name one.
+// masters with different settings, masterName must name one. At least one file must have a known setting.
 func Read(paths []string, masterName string) ([]Config, error) {
 	var files []*file
 	for _, path := range paths {
@@ -121,8 +124,7 @@ func readAll(files []*file, masterName string) (all []Config, err error) {
 			continue
 		}
 		if !r.isRedis {
-			first := cmp.Or(append(files[i].filled(), line{number: 1})...)
-			return nil, fmt.Errorf("%s: %w", files[i].at(first), unreadable("the file has no setting of Redis"))
+			return nil, fmt.Errorf("%s: %w", files[i].start(), unreadable("the file has no setting of Redis"))
 		}
 		ofMaster, err := r.choose(masterName)
 		if err != nil {
@@ -130,6 +132,10 @@ func readAll(files []*file, masterName string) (all []Config, err error) {
 		}
 		maps.Copy(r.server, ofMaster)
 		all = append(all, r.server)
+	}
+	if len(files) > 0 && !slices.ContainsFunc(all, func(c Config) bool { return len(c) > 0 }) {
+		return nil, fmt.Errorf("%s: no given file has a setting that matters to a lock. In place of :config=, "+
+			"give single settings such as :maxmemory-policy=volatile-lru, or :stock if your Redis has only defaults", files[0].start())
 	}
 	return all, nil
 }

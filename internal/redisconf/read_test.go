@@ -60,7 +60,6 @@ sentinel known-replica hush 127.0.0.4 6379
 var forms = map[string]string{
 	serverConf:   "appendonly yes; save 60 5 30 7; maxmemory 3gb; maxmemory-policy volatile-ttl; min-replicas-to-write 1; replica-priority 7",
 	sentinelConf: ofSentinel,
-	"port 6379":  "",
 
 	"requirepass\nERR hush\nappendonly\nyes":                                               "appendonly yes",
 	"save\n\nrequirepass\n#hush\nmasterauth\nmaxmemory\nmaxmemory\n2000000\nlogfile\n\n":   `save ""; maxmemory 2m`,
@@ -110,6 +109,12 @@ var refusals = map[string]string{
 	"name\nhush\nquorum\n1\nname\nhush\nquorum\n2":          "a.conf:7: quorum has two values",
 	`[{"failover-timeout":"1","name":"hush","quorum":"1"}]`: "a.conf:1: the name of a master must stand before its settings",
 	"masterauth \nappendonly yes\nsave \n":                  "a.conf:1: this setting has lost its value",
+
+	"#\nport 1\nbind hush\nrequirepass hush": "a.conf:2: no given file has a setting that matters to a lock",
+	"{\n\"maxclients\": \"10\"\n}":           "a.conf:1: no given file has a setting",
+	"maxclients\n10\n":                       "a.conf:1: no given file has a setting",
+	"databases\t16\n":                        ":stock",
+	"port 1\nsentinel myid hush":             "a.conf:1: no given file has a setting",
 
 	sentinelConf + "sentinel monitor hush2 127.0.0.1 1 2": "a.conf:8: this master has other settings than that of a.conf:1",
 }
@@ -223,6 +228,26 @@ func TestFilesThatAllMatchEachOther(t *testing.T) {
 	}
 }
 
+func TestOneFileWithSettingsIsEnough(t *testing.T) {
+	for _, c := range []struct {
+		texts []string
+		want  string
+	}{
+		{[]string{"port 1", sentinelConf}, ofSentinel},
+		{[]string{"include b.conf\nappendonly no", "port 1"}, "appendonly no"},
+		{[]string{"port 1", "port 2"}, ""},
+		{[]string{"include b.conf", "port 2"}, ""},
+		{[]string{"", sentinelConf}, ""}, // redis-cli leaves an empty file if it cannot connect
+	} {
+		if got, err := parse("", c.texts...); got != c.want || (err != nil) != (c.want == "") {
+			t.Errorf("%q: %q, %v", c.texts, got, err)
+		}
+	}
+	if _, err := Read(nil, ""); err != nil {
+		t.Error("single settings need no file:", err)
+	}
+}
+
 // A conf file, and each form in which redis-cli prints the settings, give the values that the server has.
 func TestAgreesWithServer(t *testing.T) {
 	conf := filepath.Join(t.TempDir(), "redis.conf")
@@ -268,7 +293,7 @@ func FuzzRead(f *testing.F) {
 		if !known.MatchString(got) || err != nil && !located.MatchString(err.Error()) {
 			t.Fatal(got, err)
 		}
-		if again, err := parse("", "port 1\n"+strings.ReplaceAll(got, "; ", "\n")); again != got {
+		if again, err := parse("", strings.ReplaceAll(got, "; ", "\n")); again != got {
 			t.Fatalf("%s reads back as %s, %v", got, again, err)
 		}
 	})
