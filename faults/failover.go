@@ -17,12 +17,14 @@ const (
 	howCommand = "command" // an operator sends SENTINEL FAILOVER or CLUSTER FAILOVER
 	howDrain   = "drain"   // as howCommand, but the master takes no more writes, and stops when it is replaced
 	howIsolate = "isolate" // the master is cut off, alone or with some hosts
+
+	howHandover = "handover" // an operator takes the steps of remedy.Handover
 )
 
 var failover = Kind{
 	Name: "failover", Noun: "a failover",
 	Effects: []string{history.ReplacesMaster},
-	About:   "makes a replica the master (how: kill, command, drain or isolate); at the end the old master returns as a replica",
+	About:   "makes a replica the master (how: kill, command, drain, handover or isolate); at the end the old master returns as a replica",
 	Hosts:   true, NoHostsByDefault: true, Heals: true, Failovers: true, Keys: []string{"how"},
 	check:   checkFailover,
 	Changes: "role",
@@ -30,7 +32,7 @@ var failover = Kind{
 }
 
 func checkFailover(s Spec) error {
-	ways := []string{howKill, howCommand, howDrain, howIsolate}
+	ways := []string{howKill, howCommand, howDrain, howHandover, howIsolate}
 	switch {
 	case !slices.Contains(ways, s.How):
 		return &KeyError{"how", fmt.Sprintf("%q%s", s.How, nearest.Instead(s.How, ways))}
@@ -66,6 +68,9 @@ func (f *failedOver) Start(ctx context.Context) (string, error) {
 		defer f.spec.owner.release(process)
 	}
 	f.oldMaster = old
+	if f.spec.How == howHandover {
+		return f.handOver(ctx, g)
+	}
 	how, err := f.cause(ctx)
 	if err != nil {
 		return "", err
@@ -161,10 +166,13 @@ func (f *failedOver) cause(ctx context.Context) (string, error) {
 	return fmt.Sprintf("%s is cut off: %s", f.oldMaster, proof), err
 }
 
-// sentinel returns the first Sentinel. Only the names of Sentinels begin with s.
+// isSentinel relies on the names of nodes: only those of Sentinels begin with s.
+func isSentinel(node string) bool { return node[0] == 's' }
+
+// sentinel returns the first Sentinel.
 func (f *failedOver) sentinel() string {
 	for _, n := range f.spec.members.nodes {
-		if n[0] == 's' {
+		if isSentinel(n) {
 			return n
 		}
 	}
@@ -185,6 +193,9 @@ func (f *failedOver) Heal(ctx context.Context) (string, error) {
 	}
 	if f.oldMaster == "" {
 		return "there was no master", nil
+	}
+	if f.spec.How == howHandover {
+		f.endPause(ctx, g)
 	}
 	if f.rejoined == "" {
 		if f.rejoined, err = f.undo(ctx); err != nil {

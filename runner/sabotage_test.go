@@ -80,6 +80,7 @@ var sabotages = []sabotage{
 	{kind: "failover", keys: "how: kill", from: idleMoment, claim: "signal: killed"},
 	{kind: "failover", keys: "how: command", from: idleMoment},
 	{kind: "failover", keys: "how: drain", from: idleMoment},
+	{kind: "failover", keys: "how: handover", from: idleMoment},
 	{kind: "failover", keys: "how: isolate", from: idleMoment},
 	{kind: "failover", keys: "how: isolate", from: idleMoment, leaks: true},
 	{kind: "cut-replication", keys: "nodes: [n2, n3]", from: idleMoment},

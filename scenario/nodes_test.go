@@ -53,7 +53,7 @@ func TestBadGroups(t *testing.T) {
 		{"prefer: n3", "prefer: n1", `x.yaml:2: nodes.prefer: "n1", expected one of n2, n3`},
 		{"wait: 1", "wait: 3", "x.yaml:1: lock: wait is 3, expected 0 to 2"},
 		{"wait: 1", "wait_checked: true", "x.yaml:1: lock: wait_timeout and wait_checked"},
-		{"how: isolate", "how: ask", `x.yaml:7: faults[0].how: "ask", expected one of kill, command, drain, isolate`},
+		{"how: isolate", "how: ask", `x.yaml:7: faults[0].how: "ask", expected one of kill, command, drain, handover, isolate`},
 		{"how: isolate", "how: kill", "x.yaml:7: faults[0].hosts: hosts are the hosts that stay"},
 		{"how: isolate, hosts: [w1]", "how: kill, nodes: [n1]", "x.yaml:7: faults[0].nodes: failover does not accept the key nodes"},
 		{"fault: failover, how: isolate, hosts: [w1]", "fault: failover, how: isolate, hosts: [n1]", `x.yaml:7: faults[0].hosts[0]: host "n1", expected w1 to w2`},

@@ -106,7 +106,7 @@ type server struct {
 	// These fields are guarded by the cluster's mutex.
 	down      bool
 	paused    bool
-	draining  bool // CLIENT PAUSE WRITE: the writes of clients wait until the process ends
+	draining  bool // CLIENT PAUSE WRITE: the writes of clients wait until CLIENT UNPAUSE, or until the process ends
 	queue     []*message
 	latency   time.Duration // the time for each command, if the server is slow
 	busyUntil time.Time     // when a slow server has run all its commands

@@ -3,6 +3,7 @@ package sim
 import (
 	"context"
 	"fmt"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -234,8 +235,8 @@ func (c *Cluster) perform(s *server, m *message) (answered bool) {
 	defer c.recordChange(s, m)
 	switch m.reply = setupReply(m); {
 	case m.reply != nil:
-	case m.stream == nil && m.is("CLIENT") && m.args[1] == "PAUSE":
-		s.draining = true
+	case m.stream == nil && m.is("CLIENT") && slices.Contains([]string{"PAUSE", "UNPAUSE", "KILL"}, m.args[1]):
+		c.manageClients(s, m.args[1])
 		m.reply = "OK"
 	case s.sentinel != nil && m.is("SENTINEL"):
 		m.reply = c.group.answerCommand(s.sentinel, m.args[1])
@@ -245,6 +246,19 @@ func (c *Cluster) perform(s *server, m *message) (answered bool) {
 		c.run(s, m)
 	}
 	return true
+}
+
+// manageClients runs a subcommand of CLIENT for an operator. mu is held.
+func (c *Cluster) manageClients(s *server, subcommand string) {
+	switch subcommand {
+	case "PAUSE":
+		s.draining = true
+	case "UNPAUSE":
+		s.draining = false
+		c.catchUp(s)
+	case "KILL":
+		s.disconnect()
+	}
 }
 
 // run executes a command on the simulated node. mu is held.

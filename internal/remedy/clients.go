@@ -1,0 +1,35 @@
+package remedy
+
+import "fmt"
+
+// Wait makes a client wait until n of all replicas have its lock.
+func Wait(n, all int) Remedy {
+	return Remedy{
+		Name: "wait", Title: fmt.Sprintf("Wait until %d of %d replicas have the lock", n, all),
+		Steps: []Step{
+			step("In your client, send `WAIT %d 100` after each acquire, on the same connection: put both into one pipeline, without MULTI. "+
+				"The 100 is a timeout in ms.", n).setting("wait", n),
+			step("If the reply is below %d, or an error, release the lock and do not start the work.", n).setting("wait_checked", true),
+			step("Do the same after each renewal. If that reply is too low, stop the work before the earlier lease ends.").setting("wait_on_extend", true),
+		},
+		Price: "Each acquire takes one more round trip. Nobody gets the lock " + whileTooFew(n, all),
+	}
+}
+
+// OneTry keeps redsync from using one value for several tries. The late release of a refused try can remove the next.
+func OneTry() Remedy {
+	return Remedy{
+		Name: "one-try", Title: "Let redsync try only once",
+		Steps: []Step{step("In your client, create each mutex with `redsync.WithTries(1)`. To retry, call `Lock` again.").setting("tries", 1)},
+		Price: "`Lock` fails at once if the lock is taken, so your code must wait and retry.",
+	}
+}
+
+// NoSetOnExtend keeps a renewal of redsync from taking a lock that was lost.
+func NoSetOnExtend() Remedy {
+	return Remedy{
+		Name: "no-set-on-extend", Title: "Let no renewal set the key again",
+		Steps: []Step{step("In your client, remove `redsync.WithSetNXOnExtend()` from each mutex.").setting("set_nx_on_extend", false)},
+		Price: "A renewal fails if most servers have lost the key.",
+	}
+}

@@ -1,0 +1,97 @@
+package remedy
+
+import (
+	"fmt"
+	"strings"
+	"time"
+
+	"lockchaos/internal/redisconf"
+)
+
+// configure returns the steps that change settings on running servers, and the step that makes them last.
+func configure(lines ...string) (now []Step, lasting Step) {
+	for _, line := range lines {
+		name, value, _ := strings.Cut(line, " ")
+		now = append(now, step("On each server, send `CONFIG SET %s`.", line).setting(name, value))
+	}
+	quoted := "`" + strings.Join(lines, "`, `") + "`"
+	return now, step("Then write into the config file of each server, in place of any other value: %s.", quoted)
+}
+
+// NoEviction keeps a full server from evicting the lock.
+func NoEviction() Remedy {
+	check := step("On each server, check that `INFO stats` shows `evicted_keys:0`. If not, the server is a cache and needs its evictions: " +
+		"move the locks to a Redis of their own, and take the next steps there.")
+	now, lasting := configure(redisconf.Policy + " noeviction")
+	return Remedy{
+		Name: "no-eviction", Title: "Evict nothing", Steps: []Step{check, now[0], lasting},
+		Price: "A full server refuses new data from all its clients, so watch its memory.",
+	}
+}
+
+// SyncEachWrite makes a server answer only when the write is on its disk. hasFile says whether it has appendonly yes.
+func SyncEachWrite(hasFile bool) Remedy {
+	r := Remedy{
+		Name: "sync", Title: "Sync each write to the disk",
+		Price: "Each write of each client waits for the disk. The server exits if the disk is full.",
+	}
+	lines := []string{redisconf.AppendFsync + " always", redisconf.NoSyncOnRewrite + " no"}
+	if hasFile {
+		now, lasting := configure(lines...)
+		r.Steps = append(now, lasting)
+		return r
+	}
+	now, lasting := configure(append(lines, redisconf.AppendOnly+" yes")...)
+	written := step("On each server, wait until `INFO persistence` shows `aof_enabled:1`, `aof_rewrite_scheduled:0`, " +
+		"`aof_rewrite_in_progress:0`, `aof_last_bgrewrite_status:ok`.")
+	lasting.Words += " Never begin with this step: the next restart would lose all data."
+	r.Steps = append(now, written, lasting)
+	return r
+}
+
+// RestartDelay keeps a server down until each lock that it may have lost has expired.
+func RestartDelay(least time.Duration) Remedy {
+	seconds := int((least + time.Second - 1) / time.Second)
+	return Remedy{
+		Name: "restart-delay", Title: fmt.Sprintf("Let a server wait %d s before it starts", seconds),
+		Steps: []Step{
+			step("Let your health checks allow a start that takes %d s longer.", seconds),
+			step("From now on, start each server with `sh -c 'sleep %d && exec START_COMMAND'`. "+
+				"Under systemd, add `ExecStartPre=/bin/sleep %[1]d` and `TimeoutStartSec=infinity` to its service instead.", seconds).
+				setting("restart_delay", time.Duration(seconds)*time.Second),
+		},
+		Price: "Each restart takes the server away for that time, also a planned one. The wait must never be shorter than your longest TTL.",
+	}
+}
+
+// DownAfter lets the Sentinels wait longer before they replace a master.
+func DownAfter(d time.Duration) Remedy {
+	set := step("On each Sentinel, send `SENTINEL SET %s %s %d`.", MasterName, redisconf.DownAfter, d.Milliseconds())
+	return Remedy{
+		Name: "down-after", Title: "Let the Sentinels wait " + d.String(),
+		Steps: []Step{
+			set.setting(redisconf.DownAfter, d.Milliseconds()),
+			step("A Sentinel saves this in its config file. If a template makes that file, change the template too."),
+		},
+		Price: "A dead master is replaced later.",
+	}
+}
+
+// MinReplicas makes a master refuse writes unless n of all its replicas answer.
+func MinReplicas(n, all int) Remedy {
+	check := step("On the master, check that `INFO replication` shows `connected_slaves:%d`. If not, stop: the next steps could refuse each write.", all)
+	now, lasting := configure(redisconf.MaxLag+" 1", fmt.Sprint(redisconf.MinReplicas, " ", n))
+	return Remedy{
+		Name: "min-replicas", Title: fmt.Sprintf("Refuse writes unless %d of %d replicas answer", n, all),
+		Steps: []Step{check, now[0], now[1], lasting},
+		Price: "No client can write anything " + whileTooFew(n, all),
+	}
+}
+
+// whileTooFew says when a master that needs n of all its replicas lacks them.
+func whileTooFew(n, all int) string {
+	if n == all {
+		return "while one replica is down or lags. After a failover, that lasts until the old master is back."
+	}
+	return fmt.Sprintf("while %d replicas are down or lag. After a failover, the old master counts as one of them.", all-n+1)
+}
