@@ -86,8 +86,11 @@ func persist(ctx context.Context, step func(context.Context) error) error {
 	err := process.Poll(ctx, func() (bool, error) {
 		once, cancel := context.WithTimeout(ctx, 2*time.Second)
 		defer cancel()
-		last = step(once)
-		return last == nil, nil
+		err := step(once)
+		if err == nil || last == nil || ctx.Err() == nil { // a try that ctx cuts short would hide the cause
+			last = err
+		}
+		return err == nil, nil
 	})
 	return errors.Join(err, last)
 }
