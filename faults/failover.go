@@ -28,7 +28,7 @@ var failover = Kind{
 	Hosts:   true, NoHostsByDefault: true, Heals: true, Failovers: true, Keys: []string{"how"},
 	check:   checkFailover,
 	Changes: "role",
-	make:    func(c Controls, s Spec, id string) Fault { return &failedOver{c: c, spec: s, id: id} },
+	make:    newFailover,
 }
 
 func checkFailover(s Spec) error {

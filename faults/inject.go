@@ -21,6 +21,9 @@ func (f *scheduledFault) step(step, proof string) history.Event {
 		if f.spec.toxic().Closes() {
 			effects = closingEffects
 		}
+		if _, ok := f.fault.(*movedLeader); ok {
+			effects = movedLeaderEffects
+		}
 		if f.spec.How == howIsolate {
 			effects = append(slices.Clone(effects), history.IsolatesMaster)
 		}

@@ -27,11 +27,14 @@ func (s *Scenario) validateFault(path string, f faults.Spec) *problem {
 	if !ok {
 		return oneOf(path+".fault", f.Kind, kindNames())
 	}
+	movesLeader := f.Kind == "failover" && s.system().Elects
+	needsReplicas := kind.Failovers && !movesLeader
 	return first(
 		must(!kind.Sharded || s.system().Sharded, path+".fault", "%s needs a Redis Cluster, but the lock system %s uses none", f.Kind, s.Lock.System),
 		must(!kind.UndoneBySentinels || !s.system().Sharded, path+".fault", "a Redis Cluster does not allow %s: use failover", f.Kind),
-		must(!kind.Failovers || s.failsOver(), path+".fault", "%s needs replicas and Sentinels, but the lock system %s has none", f.Kind, s.Lock.System),
-		must(!kind.Failovers || s.system().Service == "", path+".fault", "%s works only on Redis: use crash-node or partition", f.Kind),
+		must(!needsReplicas || s.failsOver(), path+".fault", "%s needs replicas and Sentinels, but the lock system %s has none", f.Kind, s.Lock.System),
+		must(!needsReplicas || s.system().Service == "", path+".fault", "%s does not work on %s: use crash-node or partition", f.Kind, s.system().Service),
+		must(!movesLeader || f.How == "command", path+".how", "etcd accepts only how: command. For an unplanned failover, use crash-node or partition"),
 		validateKeys(path, f, kind),
 		must(!f.Empty || s.canEmpty(f.Nodes), path+".empty", "only for the lock servers of Redis and etcd: each restart of PostgreSQL loses its advisory locks"),
 		oneOf(path+".direction", f.Direction, directions),

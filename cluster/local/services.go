@@ -126,6 +126,18 @@ func (c *Cluster) RestoreSpeed(ctx context.Context, name string) (string, error)
 	return control(c, name, func(s service.Speed) (string, error) { return s.RestoreSpeed(ctx) })
 }
 
+// LeaderMover returns a function that makes the leader of the lock servers hand over to another of the running
+// members. It returns nil if the servers cannot do that.
+func (c *Cluster) LeaderMover() func(ctx context.Context, running []string) (proof string, err error) {
+	type mover interface {
+		MoveLeader(context.Context, []string) (string, error)
+	}
+	if s, ok := c.group.Nodes[0].Server.(mover); ok {
+		return s.MoveLeader
+	}
+	return nil
+}
+
 var errNoSentinels = errors.New("this cluster has no Sentinels")
 
 func (c *Cluster) Master(ctx context.Context) (string, error) {
