@@ -69,16 +69,13 @@ func (d *Stream) place(wait time.Duration) time.Duration {
 	now := time.Now().UnixNano()
 	end := now + int64(wait)
 	end += (d.Slot - end%Span + Span) % Span
-	ahead := d.given[:0]
-	for _, at := range d.given {
-		if at >= now {
-			ahead = append(ahead, at)
-		}
-	}
-	for slices.Contains(ahead, end) {
+	past, _ := slices.BinarySearch(d.given, now)
+	d.given = slices.Delete(d.given, 0, past)
+	i, _ := slices.BinarySearch(d.given, end)
+	for ; i < len(d.given) && d.given[i] == end; i++ { // all instants of a stream are a multiple of Span apart
 		end += Span
 	}
-	d.given = append(ahead, end)
+	d.given = slices.Insert(d.given, i, end)
 	return time.Duration(end - now)
 }
 
