@@ -197,7 +197,7 @@ versus-test: deps
 RUNS := 50000
 .PHONY: adversary-test
 adversary-test:
-	$(STATIC) test ./versus/internal/table -count=1 -timeout 0 -v -run '^TestAdversary' -args -adversary-runs $(RUNS)
+	$(STATIC) test ./versus/internal/search -count=1 -timeout 0 -v -run '^TestAdversary' -args -adversary-runs $(RUNS)
 
 # hammer-test hammers real servers with SEEDS seeds, each third beside four busy processes. It then compares the memory
 # of a call of LONGEST with that of a tenth of it, runs on agents, and measures the figures. This takes two hours.

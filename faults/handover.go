@@ -19,9 +19,6 @@ type handover struct {
 }
 
 func (f *failedOver) handOver(ctx context.Context, g group) (string, error) {
-	if f.sentinel() == "" {
-		return "", fmt.Errorf("how: %s needs Sentinels", howHandover)
-	}
 	h := &handover{failedOver: f, group: g}
 	for _, step := range remedy.Handover().Steps {
 		if err := h.take(ctx, step); err != nil {

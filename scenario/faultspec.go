@@ -30,6 +30,7 @@ func (s *Scenario) validateFault(path string, f faults.Spec) *problem {
 	movesLeader := f.Kind == "failover" && s.system().Elects
 	needsReplicas := kind.Failovers && !movesLeader
 	return first(
+		must(f.How != "handover" || s.system().Sentinels > 0, path+".how", "handover needs Sentinels: use how: command"),
 		must(!kind.Sharded || s.system().Sharded, path+".fault", "%s needs a Redis Cluster, but the lock system %s uses none", f.Kind, s.Lock.System),
 		must(!kind.UndoneBySentinels || !s.system().Sharded, path+".fault", "a Redis Cluster does not allow %s: use failover", f.Kind),
 		must(!needsReplicas || s.failsOver(), path+".fault", "%s needs replicas and Sentinels, but the lock system %s has none", f.Kind, s.Lock.System),

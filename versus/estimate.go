@@ -7,14 +7,14 @@ import (
 
 	"lockchaos/results"
 	"lockchaos/runner"
-	"lockchaos/versus/internal/table"
+	"lockchaos/versus/internal/rounds"
 )
 
 // estimate tells the time left from the planned length of each run. Counting runs would not do: many long ones run
 // side by side, and none has ended for a while.
 type estimate struct {
 	runner.Progress
-	table *table.Table
+	runs  *rounds.Rounds
 	now   func() time.Time
 	room  float64       // see roomOf
 	after time.Duration // the time of the measurements after the last run
@@ -34,8 +34,8 @@ type startedRun struct {
 	takes time.Duration
 }
 
-func newEstimate(p runner.Progress, t *table.Table) *estimate {
-	e := &estimate{Progress: p, table: t, now: time.Now, running: map[results.Key]startedRun{}}
+func newEstimate(p runner.Progress, runs *rounds.Rounds) *estimate {
+	e := &estimate{Progress: p, runs: runs, now: time.Now, running: map[results.Key]startedRun{}}
 	if shows, ok := p.(interface{ Estimate(func() time.Duration) }); ok {
 		shows.Estimate(e.left)
 	}
@@ -78,12 +78,12 @@ func (e *estimate) begin(r runner.Round) {
 	e.later = 0
 	if e.waiting == nil {
 		e.first = e.now()
-		e.later = e.table.Unasked()
+		e.later = e.runs.Unasked()
 	}
 	e.began, e.tookBefore = e.now(), e.took
 	e.jobs, e.waiting = max(1, r.Jobs), map[results.Key]time.Duration{}
 	for _, k := range r.Keys {
-		e.waiting[k.First()] = e.table.Takes(k)
+		e.waiting[k.First()] = e.runs.Takes(k)
 	}
 	mayRepeat := e.later + e.unfinished()
 	if len(r.Keys) > 0 && r.Keys[0].Try == 0 { // the repeats of earlier rounds are still to come

@@ -8,6 +8,7 @@ import (
 
 	"lockchaos/results"
 	"lockchaos/runner"
+	"lockchaos/versus/internal/rounds"
 )
 
 // When the first of many long runs ends, the others are about to end, too.
@@ -19,18 +20,19 @@ func TestEstimateCountsRunsUnderWay(t *testing.T) {
 		t.Fatal(err)
 	}
 	now := time.Now()
-	e := newEstimate(runner.NoProgress{}, c.table)
+	table := rounds.New(c.plan)
+	e := newEstimate(runner.NoProgress{}, table)
 	e.now = func() time.Time { return now }
-	keys, _ := c.table.Next(nil)
+	keys, _ := table.Next(nil)
 	e.begin(runner.Round{Keys: keys, Jobs: len(keys)})
 	for _, k := range keys {
 		e.Started(k)
 	}
-	slices.SortFunc(keys, func(a, b results.Key) int { return cmp.Compare(c.table.Takes(b), c.table.Takes(a)) })
+	slices.SortFunc(keys, func(a, b results.Key) int { return cmp.Compare(table.Takes(b), table.Takes(a)) })
 	before, first := e.left(), keys[len(keys)-1]
-	now = now.Add(c.table.Takes(first))
-	e.Finished(&results.Assessment{Key: first}, c.table.Takes(first))
-	if longest := c.table.Takes(keys[0]); before < longest || before > 3*longest || e.left() >= before {
+	now = now.Add(table.Takes(first))
+	e.Finished(&results.Assessment{Key: first}, table.Takes(first))
+	if longest := table.Takes(keys[0]); before < longest || before > 3*longest || e.left() >= before {
 		t.Errorf("%s left, then %s; the longest run takes %s", before, e.left(), longest)
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"lockchaos/results"
 	"lockchaos/runner"
 	"lockchaos/scenario"
+	"lockchaos/versus/internal/rounds"
 )
 
 // fewNodes is a world that only counts its free nodes.
@@ -39,17 +40,18 @@ func TestEstimateCountsTheQueueAndAllPhases(t *testing.T) {
 	batch := c.Batch()
 	batch.World, batch.Jobs = world, jobs
 	now := time.Now()
-	e := newEstimate(runner.NoProgress{}, c.table)
+	table := rounds.New(c.plan)
+	e := newEstimate(runner.NoProgress{}, table)
 	e.now = func() time.Time { return now }
 	e.room, e.after = roomOf(batch), time.Minute
 	if e.room != 1 || world.free != nodes {
 		t.Fatalf("room for %v runs, and %d nodes are free afterwards", e.room, world.free)
 	}
 
-	keys, _ := c.table.Next(nil)
-	runs := c.table.Unasked()
+	keys, _ := table.Next(nil)
+	runs := table.Unasked()
 	for _, k := range keys {
-		runs += c.table.Takes(k)
+		runs += table.Takes(k)
 	}
 	end := now.Add(runs + runs/runsPerRepeat + e.after)
 	e.begin(runner.Round{Keys: keys, Jobs: jobs})
@@ -61,7 +63,7 @@ func TestEstimateCountsTheQueueAndAllPhases(t *testing.T) {
 		if got, want := e.left(), end.Sub(now); (got - want).Abs() > time.Second {
 			t.Fatalf("after %d runs: %s left, expected %s", i, got, want)
 		}
-		now = now.Add(c.table.Takes(k))
+		now = now.Add(table.Takes(k))
 		e.Finished(&results.Assessment{Key: k}, now.Sub(e.running[k].at))
 	}
 }

@@ -17,20 +17,24 @@ import (
 	"lockchaos/runner"
 	"lockchaos/scenario"
 	"lockchaos/versus/internal/load"
-	"lockchaos/versus/internal/table"
+	"lockchaos/versus/internal/result"
+	"lockchaos/versus/internal/rounds"
+	"lockchaos/versus/internal/search"
 )
 
 // Batch returns the runs of the plan. The caller adds their world and their directory.
 func (c *Comparison) Batch() runner.Batch {
 	each := 6 // these runs mostly wait for a lease to end, so a longer one allows more of them
-	if c.table.Heavy() {
+	t := c.plan.Table
+	// The nodes of a cluster gossip all the time, and the host of a library may start a virtual machine.
+	if slices.ContainsFunc(t.Locks, func(l *result.Lock) bool { return l.System.Sharded || l.External() }) {
 		each = 3
 	}
 	jobs := each * runtime.NumCPU()
-	if c.table.Settings.TTL >= 8*time.Second {
+	if t.Settings.TTL >= 8*time.Second {
 		jobs *= 2
 	}
-	return runner.Batch{WorldName: c.table.World, Scenarios: c.table.Scenarios(), Trials: 1, Jobs: jobs, Seed: runner.DefaultSeed, Suite: table.Suite}
+	return runner.Batch{WorldName: t.World, Scenarios: c.plan.Scenarios(), Trials: 1, Jobs: jobs, Seed: runner.DefaultSeed, Suite: result.Suite}
 }
 
 // Run measures all parts of the table. On real servers, it does one after the other, so that they do not disturb
@@ -39,7 +43,7 @@ func (c *Comparison) Batch() runner.Batch {
 //
 // After an error, done says whether the table has results anyway, and its pages are saved.
 func (c *Comparison) Run(ctx context.Context, batch runner.Batch, args []string, progress io.Writer) (done bool, err error) {
-	t := c.table
+	t := c.plan.Table
 	t.Machine = batch.Machine
 	gate := load.NewGate()
 	gate.Helped = t.World == scenario.Remote
@@ -53,18 +57,19 @@ func (c *Comparison) Run(ctx context.Context, batch runner.Batch, args []string,
 	turn := time.Since(began)
 	var unfinished error
 	announce(progress, "searching the cells that have a simulation", func() { unfinished = c.search(ctx, &batch, args) })
+	runs := rounds.New(c.plan)
 	if t.World == scenario.Simulation {
 		c.Dir, c.Runs, err = batch.RunRounds(ctx, func(done []*results.Assessment) runner.Round {
-			keys, _ := t.Next(done)
+			keys, _ := runs.Next(done)
 			return runner.Round{Keys: keys}
 		})
 	} else {
-		err = c.runOnServers(ctx, batch, gate, turn, progress)
+		err = c.runOnServers(ctx, runs, batch, gate, turn, progress)
 	}
 	if len(c.Runs) == 0 || errors.Is(err, runner.ErrCommand) {
 		return false, err
 	}
-	t.Read(c.Runs)
+	runs.Read(c.Runs)
 	if why := cmp.Or(context.Cause(ctx), unfinished); why != nil {
 		t.Unfinished = why.Error()
 	}
@@ -72,7 +77,7 @@ func (c *Comparison) Run(ctx context.Context, batch runner.Batch, args []string,
 	if t.World == scenario.Simulation && !c.keepRuns {
 		err = errors.Join(err, c.trim())
 	}
-	t.Conclude()
+	c.answer.Conclude()
 	return true, errors.Join(err, c.save())
 }
 
@@ -80,7 +85,7 @@ func (c *Comparison) Run(ctx context.Context, batch runner.Batch, args []string,
 const laterTurns = 3
 
 func (c *Comparison) measure(ctx context.Context, batch runner.Batch, gate *load.Gate) error {
-	err := c.table.Measure(ctx, batch.World, func(f func()) bool { return gate.Undisturbed(ctx, f) })
+	err := rounds.Measure(ctx, batch.World, c.plan, func(f func()) bool { return gate.Undisturbed(ctx, f) })
 	if err != nil {
 		return &process.SettingError{Err: err}
 	}
@@ -88,9 +93,8 @@ func (c *Comparison) measure(ctx context.Context, batch runner.Batch, gate *load
 }
 
 // runOnServers makes all runs, and then measures the cost again. turn is the time of one such measurement.
-func (c *Comparison) runOnServers(ctx context.Context, batch runner.Batch, gate *load.Gate, turn time.Duration, progress io.Writer) (err error) {
-	t := c.table
-	left := newEstimate(batch.Progress, t)
+func (c *Comparison) runOnServers(ctx context.Context, runs *rounds.Rounds, batch runner.Batch, gate *load.Gate, turn time.Duration, progress io.Writer) (err error) {
+	left := newEstimate(batch.Progress, runs)
 	left.room = roomOf(batch)
 	left.after = (laterTurns - 1) * turn
 	batch.Progress = left
@@ -98,10 +102,13 @@ func (c *Comparison) runOnServers(ctx context.Context, batch runner.Batch, gate 
 	admit := func(ctx context.Context) { gate.Admit(ctx, func() bool { return left.underWay() >= fewest }) }
 	fewer := batch.Jobs
 	c.Dir, c.Runs, err = batch.RunRounds(ctx, func(done []*results.Assessment) runner.Round {
-		keys, repeats := t.Next(done)
+		keys, repeats := runs.Next(done)
 		round := runner.Round{Keys: keys, Jobs: batch.Jobs, Admit: admit}
 		if repeats && len(keys) > 0 {
 			fewer = max(fewer*2/3, fewest)
+			if fewer == fewest && gate.IsCalm() { // so only our own runs can have disturbed each other
+				fewest, fewer = 1, 1
+			}
 			round.Jobs = fewer
 			fmt.Fprintf(progress, "repeating the runs without a clean result, at most %d at a time\n", fewer)
 		}
@@ -124,22 +131,22 @@ func (c *Comparison) search(ctx context.Context, batch *runner.Batch, args []str
 	for i := range calls {
 		calls[i] = append(slices.Clone(args), results.Shard{Index: i, Of: len(calls)}.String())
 	}
-	var samples []table.Sample
-	err := worker.Collect(ctx, calls, func(part []table.Sample) { samples = append(samples, part...) })
-	planned := c.table.Scenarios()
-	err = errors.Join(err, c.table.Count(samples))
+	var samples []search.Sample
+	err := worker.Collect(ctx, calls, func(part []search.Sample) { samples = append(samples, part...) })
+	planned := c.plan.Scenarios()
+	err = errors.Join(err, c.plan.Take(samples))
 	leftOut := func(s *scenario.Scenario) bool { // because this machine cannot run it
 		isSame := func(other *scenario.Scenario) bool { return other.Name == s.Name }
 		return slices.ContainsFunc(planned, isSame) && !slices.ContainsFunc(batch.Scenarios, isSame)
 	}
-	batch.Scenarios = slices.DeleteFunc(c.table.Scenarios(), leftOut)
+	batch.Scenarios = slices.DeleteFunc(c.plan.Scenarios(), leftOut)
 	return err
 }
 
 func (c *Comparison) save() (err error) {
 	for format, ending := range endings {
 		var page bytes.Buffer
-		err = errors.Join(err, c.Write(&page, format, 0), results.SaveBytes(c.Dir, table.Suite+ending, page.Bytes()))
+		err = errors.Join(err, c.Write(&page, format, 0), results.SaveBytes(c.Dir, result.Suite+ending, page.Bytes()))
 	}
 	return err
 }

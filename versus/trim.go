@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 
 	"lockchaos/results"
+	"lockchaos/versus/internal/answer"
 )
 
 // trim removes the runs that no failure needs as its evidence. The simulation can make them again.
@@ -14,7 +15,7 @@ func (c *Comparison) trim() error {
 	if err := results.Load(c.Dir, results.SummaryFile, &sum); err != nil {
 		return err
 	}
-	evidence := c.table.Trim()
+	evidence := answer.Trim(c.plan.Table)
 	var kept []*results.Assessment
 	var err error
 	for _, a := range c.Runs {

@@ -1,5 +1,6 @@
 // Package versus runs the same workload under the same faults on several locks, and puts the results
-// side by side.
+// side by side. Its package search plans and searches the cells, rounds runs them, result has what they show, and
+// answer words that.
 package versus
 
 import (
@@ -11,13 +12,15 @@ import (
 
 	"lockchaos/results"
 	"lockchaos/scenario"
-	"lockchaos/versus/internal/table"
+	"lockchaos/versus/internal/answer"
+	"lockchaos/versus/internal/result"
+	"lockchaos/versus/internal/search"
 )
 
 // The folder of a comparison has it as JSON in File, and as HTML in Page.
 const (
-	File = table.Suite + ".json"
-	Page = table.Suite + ".html"
+	File = result.Suite + ".json"
+	Page = result.Suite + ".html"
 )
 
 // Options describe a comparison. Start from Defaults.
@@ -42,16 +45,17 @@ type Options struct {
 
 // Defaults returns options with which a comparison is quick.
 func Defaults() Options {
-	s := table.Defaults()
+	s := result.Defaults()
 	return Options{
-		Locks: table.DefaultLocks(), World: scenario.Local,
+		Locks: search.DefaultLocks(), World: scenario.Local,
 		TTL: s.TTL, Work: s.Work, DownAfter: s.DownAfter, Hosts: s.Hosts, Workload: s.Workload, Persistence: s.Persistence, Seeds: s.Seeds,
 	}
 }
 
 // Comparison is first a plan, and after Run also its result. Its JSON form is versus.json.
 type Comparison struct {
-	table    *table.Table
+	plan     *search.Plan // nil for a comparison that was read
+	answer   *answer.Answer
 	keepRuns bool
 	// Dir is the directory of the saved runs and pages. Run sets it and Runs.
 	Dir  string
@@ -60,30 +64,31 @@ type Comparison struct {
 
 // Plan checks the options. Its errors are the user's.
 func Plan(o Options) (*Comparison, error) {
-	s := table.Settings{TTL: o.TTL, Work: o.Work, DownAfter: o.DownAfter, Hosts: o.Hosts, Workload: o.Workload, Persistence: o.Persistence, Seeds: o.Seeds}
-	t, err := table.New(s, o.World, o.Locks)
+	s := result.Settings{TTL: o.TTL, Work: o.Work, DownAfter: o.DownAfter, Hosts: o.Hosts, Workload: o.Workload, Persistence: o.Persistence, Seeds: o.Seeds}
+	p, err := search.New(s, o.World, o.Locks)
 	if err != nil {
 		return nil, err
 	}
-	if why := t.TooSlow(); why != "" && o.MaySimulate && o.World == scenario.Local {
-		t, err = table.New(s, scenario.Simulation, o.Locks)
+	if why := p.TooSlow(); why != "" && o.MaySimulate && o.World == scenario.Local {
+		p, err = search.New(s, scenario.Simulation, o.Locks)
 		if err != nil {
 			return nil, err
 		}
-		t.WhySimulated = why
+		p.Table.WhySimulated = why
 	}
+	t := p.Table
 	for i := 0; o.CheckHost != nil && i < len(t.Locks); i++ {
 		if err := o.CheckHost(t.Locks[i].Command); err != nil {
 			return nil, err
 		}
 	}
 	t.Command = o.Command
-	return &Comparison{table: t, keepRuns: o.KeepRuns}, nil
+	return &Comparison{plan: p, answer: &answer.Answer{Table: t}, keepRuns: o.KeepRuns}, nil
 }
 
 // Sample simulates one part of the searches and random moments, and writes them for Run.
 func (c *Comparison) Sample(bubble func(func()), part results.Shard, out io.Writer) error {
-	samples, err := c.table.Simulate(bubble, part)
+	samples, err := c.plan.Simulate(bubble, part)
 	if err != nil {
 		return err
 	}
@@ -97,17 +102,15 @@ var endings = map[string]string{"terminal": ".txt", "html": ".html", "markdown":
 // tables, and html draws the runs in Dir. columns is the width of a terminal, or 0.
 func (c *Comparison) Write(w io.Writer, format string, columns int) error {
 	switch format {
-	case "terminal":
-		return c.table.Terminal(w, columns)
-	case "verbose":
-		return c.table.Verbose(w, columns)
+	case "terminal", "verbose":
+		return c.answer.Terminal(w, columns, format == "verbose")
 	case "html":
-		c.table.Dir = c.Dir
-		return c.table.HTML(w)
+		c.answer.Dir = c.Dir
+		return c.answer.HTML(w)
 	case "markdown":
-		return c.table.Markdown(w)
+		return c.answer.Markdown(w)
 	case "json":
-		return c.table.JSON(w)
+		return c.answer.JSON(w)
 	}
 	return fmt.Errorf("unknown format %q", format)
 }
@@ -116,7 +119,7 @@ func (c *Comparison) Write(w io.Writer, format string, columns int) error {
 // machine has spoilt is left out, and does not change it.
 func (c *Comparison) ExitCode() int {
 	switch {
-	case len(c.table.Gaps()) == 0:
+	case len(answer.Gaps(c.answer.Table)) == 0:
 		return results.ExitExpected
 	case slices.ContainsFunc(results.NotReplaced(c.Runs), func(a *results.Assessment) bool { return a.Error != "" }):
 		return results.ExitHarness
@@ -125,13 +128,20 @@ func (c *Comparison) ExitCode() int {
 }
 
 // Describe returns the comparison in the shape of all results, with a check for each cell.
-func (c *Comparison) Describe() *results.Result { return c.table.Describe() }
+func (c *Comparison) Describe() *results.Result { return answer.Describe(c.answer.Table) }
 
 // MarshalJSON implements json.Marshaler.
-func (c *Comparison) MarshalJSON() ([]byte, error) { return json.Marshal(c.table) }
+func (c *Comparison) MarshalJSON() ([]byte, error) { return json.Marshal(c.answer) }
 
 // UnmarshalJSON implements json.Unmarshaler.
 func (c *Comparison) UnmarshalJSON(text []byte) error {
-	c.table = new(table.Table)
-	return c.table.UnmarshalJSON(text)
+	c.answer = &answer.Answer{Table: new(result.Table)}
+	if err := json.Unmarshal(text, c.answer); err != nil {
+		return err
+	}
+	if err := c.answer.Link(); err != nil {
+		return err
+	}
+	search.NameRows(c.answer.Table)
+	return nil
 }

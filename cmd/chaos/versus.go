@@ -60,10 +60,10 @@ func (f *versusFlags) command() *cobra.Command {
 			"  restart_delay=10s    how long a crashed server stays down; auto outlasts a lease and a failover\n" +
 			"  min_replicas=1       min-replicas-to-write, or a synchronous standby\n" +
 			"  down_after=5s        as --down-after; for etcd, the election timeout\n" +
-			"  pause_writes=true    the master stops its writes before a planned failover\n" +
+			"  pause_writes=true    the master stops its writes during a planned failover\n" +
 			"  nodes=3, replicas=1  the servers of redlock, the replicas of sentinel\n" +
 			"  wait=1, kind=fair    any option of the lock or the library\n\n" +
-			"These describe your own Redis. The rest then has its defaults, and the answer ends with the lines to change:\n" +
+			"These describe your own Redis. The rest is assumed, and the answer begins with the steps to take:\n" +
 			"  config=FILE          redis.conf, sentinel.conf, or the saved output of CONFIG GET '*' or SENTINEL MASTERS\n" +
 			"  master=NAME          one of several masters in such a file\n" +
 			"  maxmemory=2gb        a single setting, by its name in Redis\n" +
@@ -110,7 +110,7 @@ func (f *versusFlags) command() *cobra.Command {
 	flags.IntVar(&f.jobs, "jobs", 0, "number of concurrent runs on real servers (default: six per processor, three with a cluster or a library; more with a long --ttl)")
 	flags.StringVar(&f.output, "format", "terminal", "the format of the standard output: terminal, html, markdown or json; all are saved")
 	flags.StringVar(&f.results, "results", results.DefaultRoot, "directory for saved runs")
-	flags.BoolVarP(&f.verbose, "verbose", "v", false, "print all tables and settings, and each run; chaos report -v prints these tables later")
+	flags.BoolVarP(&f.verbose, "verbose", "v", false, "print all tables, steps and settings, and each run; chaos report -v prints these tables later")
 	flags.BoolVar(&s.KeepRuns, "keep-runs", false, "with --on sim: save every run, not only those that the page shows")
 	call.AddInto(flags, &f.into)
 	flags.StringVar(&f.sample, "sample", "", "")
@@ -194,7 +194,7 @@ func (f versusFlags) show(ctx context.Context, c *versus.Comparison, batch runne
 	}
 	fmt.Fprintln(progress, "page:", filepath.Join(c.Dir, versus.Page))
 	held := func(a *results.Assessment) bool { return a.Verdict == nil || a.Verdict.Outcome != checker.Violated }
-	failure.Offer(clean.NewScreen(os.Stderr), slices.DeleteFunc(slices.Clone(c.Runs), held)) // the table has no room for it
+	failure.Offer(clean.NewScreen(os.Stderr), slices.DeleteFunc(slices.Clone(c.Runs), held))
 	switch {
 	case ctx.Err() != nil:
 		return context.Cause(ctx)

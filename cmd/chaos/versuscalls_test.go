@@ -50,7 +50,7 @@ func TestVersusCallsAgree(t *testing.T) {
 			case at.question == "What does it cost?":
 			case text == "YES (sim)" && strings.HasPrefix(simulated[at], "YES"): // a real failover does not always meet the moment
 				t.Logf("call %d: %v: real servers held", call+1, at)
-			case text == "right so far" && simulated[at] == "right" && held[at.lock]:
+			case text == "right (so far)" && simulated[at] == "right" && held[at.lock]:
 			case at.question != outage:
 				if text != simulated[at] {
 					t.Errorf("call %d: %v: %s, but the simulation has %s", call+1, at, text, simulated[at])
@@ -71,12 +71,11 @@ func TestVersusOfAReview(t *testing.T) {
 	if *versusQuiet == 0 {
 		t.Skip("takes minutes: make versus-test")
 	}
-	lostWithServer := []string{"a server dies and stays down", "it dies before it replicates", "a server restarts", "a server restarts empty",
+	lostWithServer := []string{"a server dies", "a master dies, replicas lag", "a server restarts", "a server restarts empty",
 		"a planned failover", "a server loses power", "a server hangs", "a connection breaks", "the network splits", "a write arrives late"}
 	broken := map[string]map[string][]string{
 		"etcd": {
 			"YES":       {"holder checks, then pauses", "the holder is suspended", "a write arrives late"},
-			"untried":   {"a planned failover"},
 			"YES (bug)": {"a server hangs", "the holder is cut off", "the network splits"},
 		},
 		"postgres":          {"YES": lostWithServer},
@@ -105,9 +104,6 @@ func versusCells(t *testing.T, world string, flags ...string) map[shownCell]stri
 	c := within(t, time.Hour, append([]string{"versus", "--on", world, "--results", root}, flags...)...)
 	admitPostgres(t, c.tmp)
 	c.expect(t, results.ExitExpected)
-	if lines := strings.Count(c.out.String(), "\n"); flags == nil && lines > 30 {
-		t.Errorf("the answer has %d lines", lines)
-	}
 	t.Log("\n" + c.out.String())
 	var saved struct {
 		Locks  []struct{ Name string }

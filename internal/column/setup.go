@@ -148,7 +148,7 @@ func (c *Column) completeSetup(chosen []string) error {
 		return fmt.Errorf("%s is %d, but the master has only %d, so it would refuse each write. With Sentinels, add :replicas=N", redisconf.MinReplicas, s.MinReplicas, c.ReplicasEach())
 	}
 	if c.Theirs != nil {
-		c.account()
+		c.account(chosen)
 	} else if c.Stock {
 		c.Times = c.ownTimes()
 	}
@@ -343,7 +343,10 @@ func (c *Column) Safeguards() []string {
 		all = append(all, "appendonly yes")
 	}
 	if c.triesOnce() { // a late release of an earlier try could remove the lock
-		all = append(all, "one try for each acquire")
+		all = append(all, "one try for each acquire (tries=1)")
+	}
+	if c.Options["fail_fast"] == true && c.Options["context_timeout"] == true {
+		all = append(all, "no wait for a hung server (fail_fast and context_timeout)")
 	}
 	if wait, ok := c.Options["wait"]; ok {
 		all = append(all, fmt.Sprintf("WAIT %v", wait))
@@ -358,7 +361,7 @@ func (c *Column) Safeguards() []string {
 		all = append(all, "noeviction")
 	}
 	if s.PauseWrites {
-		all = append(all, "a planned failover pauses the writes and kills the old master")
+		all = append(all, "writes pause during a planned failover")
 	}
 	if s.RestartDelay > 0 {
 		all = append(all, fmt.Sprintf("a restart waits %s", s.RestartDelay))
@@ -366,8 +369,8 @@ func (c *Column) Safeguards() []string {
 	return all
 }
 
-// Merged adds settings to others, in place of those that set the same.
-func Merged(settings []string, more ...string) []string {
+// merged adds settings to others, in place of those that set the same.
+func merged(settings []string, more ...string) []string {
 	all := slices.Clone(settings)
 	for _, setting := range more {
 		name := nameIn(setting)
@@ -380,5 +383,22 @@ func Merged(settings []string, more ...string) []string {
 // TextWith returns the text of the column with further settings.
 func (c *Column) TextWith(settings ...string) string {
 	bare, chosen := splitSettings(c.Text)
-	return bare + ":" + strings.Join(Merged(chosen, settings...), ":")
+	return strings.Join(append([]string{bare}, merged(chosen, c.Fitting(settings)...)...), ":")
+}
+
+// Fitting returns settings in the form that changes nothing else in the column. A name of Redis would give all
+// defaults of Redis to a column that has no Theirs.
+func (c *Column) Fitting(settings []string) (all []string) {
+	for _, setting := range settings {
+		name, value, _ := strings.Cut(setting, "=")
+		switch {
+		case c.Theirs != nil || !describesRedis(setting):
+			all = append(all, setting)
+		case name == redisconf.AppendFsync, name == redisconf.MinReplicas:
+			all = append(all, ownNames[name]+"="+value)
+		case name == redisconf.DownAfter:
+			all = append(all, ownNames[name]+"="+value+"ms")
+		}
+	}
+	return merged(nil, all...)
 }

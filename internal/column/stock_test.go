@@ -51,7 +51,7 @@ func TestStockColumnNamesEachDifference(t *testing.T) {
 		{"sentinel", usual, "sentinel is stock, except: no snapshots, down-after 1s (default 30s), " + sentinels + "."},
 		{"sentinel", given, "sentinel is stock, except: no snapshots, appendonly yes, down-after 5s (default 30s), " + sentinels + "."},
 		{"cluster", usual, "cluster is stock, except: no snapshots, cluster-node-timeout 500ms (default 15s), the client reloads its slots after 100ms (default 1m), " + replicas + "."},
-		{"redlock", usual, "redlock is stock, except: no snapshots, a TTL of 3s (default 8s), our fencing token (token=quorum)."},
+		{"redlock", usual, "redlock is stock, except: no snapshots, a TTL of 3s (default 8s), our token in the runs with a fence (token=quorum)."},
 		{"redlock:token=none", given, "redlock (token=none) is stock, except: no snapshots, appendonly yes, token=none."},
 	} {
 		column, err := parse(c.text, c.s)

@@ -24,6 +24,7 @@ func (c *Column) SettingsTaken() (all []string) {
 	switch {
 	case c.Theirs != nil:
 		say("%s ran with: %s.", c.Theirs.Taken, c.procedures(), c.unusualInClient())
+		say("%s, assumed because you gave no value: %s.", c.Theirs.Assumed)
 		say("%s, read, not tried: %s.", c.Theirs.NotTried)
 	case c.Stock:
 		say("%s is stock, except: %s.", []string{"no snapshots"}, c.unusualOnServers(), c.Times, c.procedures(), c.unusualInClient())
@@ -70,7 +71,7 @@ func (c *Column) failoverTimes() (all []string) {
 func (c *Column) procedures() (all []string) {
 	s := c.Setup
 	if s.PauseWrites {
-		all = append(all, "writes pause before a planned failover")
+		all = append(all, "writes pause during a planned failover")
 	}
 	if s.RestartDelay > 0 {
 		all = append(all, "a restart waits "+s.RestartDelay.String())
@@ -94,7 +95,7 @@ func (c *Column) unusualInClient() (all []string) {
 		switch {
 		case name == "tries" && (c.triesOnce() || c.Options[name] == float64(redsyncTries)):
 		case name == "token" && c.AddedToken:
-			all = append(all, "our fencing token ("+option+")")
+			all = append(all, "our token in the runs with a fence ("+option+")")
 		default:
 			all = append(all, option)
 		}

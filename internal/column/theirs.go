@@ -39,7 +39,10 @@ var ownNames = map[string]string{
 type Theirs struct {
 	Taken    []string `json:"taken"`
 	NotTried []string `json:"not_tried,omitempty"`
+	// Assumed has the settings of the runs that the user has not given.
+	Assumed []string `json:"assumed,omitempty"`
 
+	isStock bool
 	sources []redisconf.Config // the files, and last the single settings
 	wanted  redisconf.Config   // all of them together
 }
@@ -81,7 +84,7 @@ func readTheirs(chosen []string) (*Theirs, error) {
 			err = errors.Join(err, single.Set(name, value))
 		}
 	}
-	t := &Theirs{sources: append(files, single), wanted: redisconf.Config{}}
+	t := &Theirs{isStock: names(chosen, stock), sources: append(files, single), wanted: redisconf.Config{}}
 	for _, source := range t.sources {
 		maps.Copy(t.wanted, source)
 	}
@@ -127,7 +130,7 @@ const longestDownAfter = MaxTime / 2
 // theirSetup returns the servers that come nearest to those of the user.
 func (c *Column) theirSetup() Setup {
 	conf := c.Theirs.wanted
-	s := Setup{Persistence: persistenceOf(conf), Eviction: evictionOf(conf)}
+	s := Setup{Persistence: persistenceOf(conf), Eviction: evictionOf(c.Theirs.memory())}
 	s.NoEviction = s.Eviction == "" || s.Eviction == cluster.EvictNone
 	if c.System.Replicas == 0 {
 		return s
@@ -152,11 +155,11 @@ func persistenceOf(conf redisconf.Config) string {
 }
 
 // evictionOf returns "" for a memory without a limit. Policies that differ only in their order can evict the same keys.
-func evictionOf(conf redisconf.Config) string {
-	if conf.Get(redisconf.MaxMemory) == "0" {
+func evictionOf(limit, policy string) string {
+	if limit == "0" {
 		return ""
 	}
-	keys, _, _ := strings.Cut(conf.Get(redisconf.Policy), "-")
+	keys, _, _ := strings.Cut(policy, "-")
 	return cmp.Or(map[string]string{"allkeys": cluster.EvictAny, "volatile": cluster.EvictVolatile}[keys], cluster.EvictNone)
 }
 
@@ -169,9 +172,13 @@ var ofOurSentinels = redisconf.Config{redisconf.Quorum: "2", redisconf.OtherSent
 // inEffect returns the settings of the runs. It leaves out those that have no effect.
 func (c *Column) inEffect() redisconf.Config {
 	s := c.Setup
-	conf := redisconf.Config{redisconf.AppendOnly: "no", redisconf.MaxMemory: c.Theirs.wanted.Get(redisconf.MaxMemory)}
+	limit, _ := c.Theirs.memory()
+	conf := redisconf.Config{redisconf.AppendOnly: "no", redisconf.MaxMemory: limit}
 	if s.Persistence != cluster.PersistNone {
 		conf[redisconf.AppendOnly], conf[redisconf.AppendFsync] = "yes", s.Persistence
+	}
+	if s.Persistence == cluster.PersistAlways {
+		conf[redisconf.NoSyncOnRewrite] = "no"
 	}
 	if s.Eviction != "" {
 		conf[redisconf.Policy] = s.Eviction
@@ -193,11 +200,15 @@ func (c *Column) inEffect() redisconf.Config {
 	return conf
 }
 
-// account lists each setting as taken, or as not tried.
-func (c *Column) account() {
+// account lists each setting as taken, as assumed, or as not tried.
+func (c *Column) account(chosen []string) {
 	t, ran := c.Theirs, c.inEffect()
 	for _, name := range redisconf.Names() {
-		if ran[name] != "" {
+		switch {
+		case ran[name] == "":
+		case c.isAssumed(name, chosen):
+			t.Assumed = append(t.Assumed, ran.Line(name))
+		default:
 			t.Taken = append(t.Taken, ran.Line(name))
 		}
 		for _, source := range t.sources {

@@ -25,19 +25,22 @@ func TestSettingsTaken(t *testing.T) {
 	writeConfs(t)
 	for text, says := range map[string][]string{
 		"redlock:hardened": {"appendonly yes", "tries=1 (redsync has 32)", "fail_fast=true"},
-		"redlock:stock":    {"ran with: appendonly no, maxmemory 0, our fencing token (token=quorum)."},
+		"redlock:stock":    {"ran with: appendonly no, maxmemory 0, our token in the runs with a fence (token=quorum)."},
 		"sentinel:stock":   {"min-replicas-to-write 0, down-after-milliseconds 30000"},
 		fromFiles: {
 			"maxmemory 2gb, maxmemory-policy volatile-lru, min-replicas-to-write 1, min-replicas-max-lag 5, down-after-milliseconds 10000", "num-slaves 1",
 			"read, not tried: save 60 1 (snapshots count as no persistence), maxmemory-policy volatile-ttl (ran with volatile-lru), quorum 1 (ran with 2).",
 		},
-		fromFiles + ":hardened:replicas=3":              {"maxmemory-policy noeviction, min-replicas-to-write 1, min-replicas-max-lag 1", "num-slaves 3", "a restart waits 13s"},
-		fromFiles + ":min-slaves-max-lag=0":             {"min-replicas-to-write 1 (ran with 0)"},
-		"single:appendonly=no:hardened":                 {"with: appendonly no"},
-		"single:appendonly=yes:config=redis.conf":       {"appendonly yes, appendfsync everysec", "min-replicas-to-write 1 (this lock has no replicas)"},
-		"single:maxmemory-policy=allkeys-lru":           {"(maxmemory 0 evicts nothing)"},
-		"sentinel:down-after-milliseconds=200":          {"200 (ran with 1000)"},
-		"nodes=sentinel python3 my.py:stock:replicas=1": {"num-slaves 1"},
+		fromFiles + ":hardened:replicas=3":                {"maxmemory-policy noeviction, min-replicas-to-write 1, min-replicas-max-lag 1", "num-slaves 3", "a restart waits 13s"},
+		fromFiles + ":min-slaves-max-lag=0":               {"min-replicas-to-write 1 (ran with 0)"},
+		"single:appendonly=no:hardened":                   {"with: appendonly no"},
+		"single:appendonly=yes:config=redis.conf":         {"with: appendonly yes, maxmemory 2gb", "gave no value: appendfsync everysec.", "min-replicas-to-write 1 (this lock has no replicas)"},
+		"single:maxmemory-policy=allkeys-lru":             {"gave no value: appendonly no, maxmemory above 0."},
+		"single:maxmemory=0:maxmemory-policy=allkeys-lru": {"(maxmemory 0 evicts nothing)"},
+		"single:maxmemory=1gb:hardened":                   {"ran with: appendonly yes, appendfsync always, no-appendfsync-on-rewrite no, maxmemory 1gb, maxmemory-policy noeviction"},
+		"single:appendonly=yes:appendfsync=always":        {"gave no value: no-appendfsync-on-rewrite no, maxmemory 0."},
+		"sentinel:down-after-milliseconds=200":            {"200 (ran with 1000)"},
+		"nodes=sentinel python3 my.py:stock:replicas=1":   {"num-slaves 1"},
 
 		"single:appendonly=yes:appendfsync=always:no-appendfsync-on-rewrite=yes": {"appendfsync always (ran with everysec)"},
 	} {
@@ -68,6 +71,20 @@ func TestBadSettingsOfRedis(t *testing.T) {
 	} {
 		if _, err := parse(text, usual); err == nil || !strings.Contains(err.Error(), says) {
 			t.Errorf("%s: %v, expected %q", text, err, says)
+		}
+	}
+}
+
+// A name of Redis would give the default down-after of 30s to a hardened column.
+func TestFurtherSettingsChangeNothingElse(t *testing.T) {
+	more := []string{"appendfsync=always", "appendonly=yes", "min-replicas-max-lag=1", "min-replicas-to-write=2", "down-after-milliseconds=4000", "wait=2"}
+	for text, want := range map[string]string{
+		"sentinel:hardened": "sentinel:hardened:persistence=always:min_replicas=2:down_after=4000ms:wait=2",
+		"sentinel:stock":    "sentinel:stock:" + strings.Join(more, ":"),
+	} {
+		c, err := parse(text, usual)
+		if err != nil || c.TextWith(more...) != want {
+			t.Errorf("%s: %s, %v", text, c.TextWith(more...), err)
 		}
 	}
 }

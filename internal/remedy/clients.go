@@ -7,6 +7,7 @@ func Wait(n, all int) Remedy {
 	return Remedy{
 		Name: "wait", Title: fmt.Sprintf("Wait until %d of %d replicas have the lock", n, all),
 		Steps: []Step{
+			countReplicas(all),
 			step("In your client, send `WAIT %d 100` after each acquire, on the same connection: put both into one pipeline, without MULTI. "+
 				"The 100 is a timeout in ms.", n).setting("wait", n),
 			step("If the reply is below %d, or an error, release the lock and do not start the work.", n).setting("wait_checked", true),

@@ -55,12 +55,13 @@ func RestartDelay(least time.Duration) Remedy {
 	return Remedy{
 		Name: "restart-delay", Title: fmt.Sprintf("Let a server wait %d s before it starts", seconds),
 		Steps: []Step{
+			step("Make sure that no lock has a TTL above %d s. If one has, repeat this call with its --ttl, and use the longer wait.", seconds),
 			step("Let your health checks allow a start that takes %d s longer.", seconds),
 			step("From now on, start each server with `sh -c 'sleep %d && exec START_COMMAND'`. "+
 				"Under systemd, add `ExecStartPre=/bin/sleep %[1]d` and `TimeoutStartSec=infinity` to its service instead.", seconds).
 				setting("restart_delay", time.Duration(seconds)*time.Second),
 		},
-		Price: "Each restart takes the server away for that time, also a planned one. The wait must never be shorter than your longest TTL.",
+		Price: "Each restart takes the server away for that time, also a planned one.",
 	}
 }
 
@@ -79,13 +80,17 @@ func DownAfter(d time.Duration) Remedy {
 
 // MinReplicas makes a master refuse writes unless n of all its replicas answer.
 func MinReplicas(n, all int) Remedy {
-	check := step("On the master, check that `INFO replication` shows `connected_slaves:%d`. If not, stop: the next steps could refuse each write.", all)
 	now, lasting := configure(redisconf.MaxLag+" 1", fmt.Sprint(redisconf.MinReplicas, " ", n))
 	return Remedy{
 		Name: "min-replicas", Title: fmt.Sprintf("Refuse writes unless %d of %d replicas answer", n, all),
-		Steps: []Step{check, now[0], now[1], lasting},
+		Steps: []Step{countReplicas(all), now[0], now[1], lasting},
 		Price: "No client can write anything " + whileTooFew(n, all),
 	}
+}
+
+// countReplicas guards a step whose number is right only for some replicas. A column may have assumed their number.
+func countReplicas(all int) Step {
+	return step("On the master, check that `INFO replication` shows `connected_slaves:%d`. If not, stop, and repeat this call with your number in :replicas=N.", all)
 }
 
 // whileTooFew says when a master that needs n of all its replicas lacks them.

@@ -69,18 +69,20 @@ func (g *Gate) Admit(ctx context.Context, enough func() bool) {
 	}
 }
 
+// IsCalm reports whether the processors are free now.
+func (g *Gate) IsCalm() bool { return g.crowd() <= crowded && g.share() >= leastShare }
+
 // Undisturbed calls measure if the machine is calm, and reports whether it stayed so. measure must end the
 // processes that it starts.
 func (g *Gate) Undisturbed(ctx context.Context, measure func()) bool {
-	free := func() bool { return g.crowd() <= crowded && g.share() >= leastShare }
-	if !g.await(ctx, free) {
+	if !g.await(ctx, g.IsCalm) {
 		return false
 	}
 	start, before := time.Now(), g.others()
 	measure()
 	used, took := g.others()-before, time.Since(start)
 	alone := float64(used) <= mostOthers*float64(took)
-	return (alone || g.Helped) && free()
+	return (alone || g.Helped) && g.IsCalm()
 }
 
 // kernel has the counters of /proc/stat. They are 0 if the system does not tell.

@@ -1,0 +1,207 @@
+package remedy
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"net"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/redis/go-redis/v9"
+
+	"lockchaos/internal/subprocess"
+	"lockchaos/internal/testtier"
+)
+
+// server is a Redis or a Sentinel as a team runs it: from a config file, and with its defaults.
+type server struct {
+	*redis.Client
+	t            *testing.T
+	port, config string
+	command      string // starts it in a shell
+	process      *exec.Cmd
+}
+
+var portsTried atomic.Int32
+
+// freePort returns a port below those that the system hands out, so that it stays free during a restart.
+func freePort() string {
+	for {
+		port := strconv.Itoa(10_000 + (os.Getpid()*100+int(portsTried.Add(1)))%10_000)
+		if l, err := net.Listen("tcp", "127.0.0.1:"+port); err == nil {
+			l.Close()
+			return port
+		}
+	}
+}
+
+func newServer(t *testing.T, flags string, lines ...string) *server {
+	testtier.Needs(t, testtier.Redis)
+	dir := t.TempDir()
+	s := &server{t: t, port: freePort(), config: filepath.Join(dir, "redis.conf")}
+	s.command = fmt.Sprint(cmp.Or(os.Getenv("LOCKCHAOS_REDIS_SERVER"), "redis-server"), " ", s.config, " ", flags)
+	s.write(append(lines, "bind 127.0.0.1", "port "+s.port, "dir "+dir))
+	s.Client = s.connect()
+	t.Cleanup(func() { s.kill(); s.Close() })
+	s.start()
+	return s
+}
+
+// connect returns a client that neither repeats a command nor gives up on it.
+func (s *server) connect() *redis.Client {
+	return redis.NewClient(&redis.Options{Addr: "127.0.0.1:" + s.port, MaxRetries: -1, ReadTimeout: patience, Protocol: 2, DialerRetries: 1})
+}
+
+func (s *server) write(lines []string) {
+	if err := os.WriteFile(s.config, []byte(strings.Join(lines, "\n")+"\n"), 0o600); err != nil {
+		s.t.Fatal(err)
+	}
+}
+
+func (s *server) lines() []string {
+	text, err := os.ReadFile(s.config)
+	if err != nil {
+		s.t.Fatal(err)
+	}
+	return strings.Split(string(text), "\n")
+}
+
+func (s *server) start() {
+	s.process = exec.Command("sh", "-c", "exec "+s.command)
+	s.process.SysProcAttr = subprocess.Attributes()
+	if err := s.process.Start(); err != nil {
+		s.t.Fatal(err)
+	}
+	until(s.t, "the server listens", func() bool {
+		conn, err := net.Dial("tcp", "127.0.0.1:"+s.port)
+		return err == nil && conn.Close() == nil
+	})
+	until(s.t, "the server answers", func() bool { return s.Ping(context.Background()).Err() == nil })
+}
+
+func (s *server) kill() {
+	_ = s.process.Process.Kill()
+	_ = s.process.Wait()
+}
+
+func (s *server) restart() {
+	s.kill()
+	s.start()
+}
+
+func (s *server) ask(command string) (string, error) {
+	var words []any
+	for word := range strings.FieldsSeq(command) {
+		words = append(words, word)
+	}
+	reply, err := s.Do(context.Background(), words...).Result()
+	return strings.Trim(fmt.Sprint(reply), "[]"), err
+}
+
+func (s *server) send(command string) string {
+	s.t.Helper()
+	reply, err := s.ask(command)
+	if err != nil {
+		s.t.Fatalf("%s: %v", command, err)
+	}
+	return reply
+}
+
+// number returns a field of INFO, or 0.
+func (s *server) number(command, field string) (n int) {
+	_, rest, _ := strings.Cut(s.send(command), "\n"+field+":")
+	_, _ = fmt.Sscan(rest, &n)
+	return n
+}
+
+const patience = time.Minute
+
+func until(t *testing.T, what string, ok func() bool) {
+	t.Helper()
+	for end := time.Now().Add(patience); !ok(); time.Sleep(10 * time.Millisecond) {
+		if time.Now().After(end) {
+			t.Fatal("waiting until", what)
+		}
+	}
+}
+
+// group has the servers of a team. The first is the master.
+type group struct{ servers, sentinels []*server }
+
+// newGroup returns a master that has data, also in a snapshot.
+func newGroup(t *testing.T, replicas, sentinels int, lines ...string) *group {
+	lines = append(lines, "repl-diskless-sync-delay 0")
+	master := newServer(t, "", lines...)
+	g := &group{servers: []*server{master}}
+	master.send("MSET token 4711 other 1")
+	master.send("SAVE")
+	for range replicas {
+		g.servers = append(g.servers, newServer(t, "", append(lines, "replicaof 127.0.0.1 "+master.port)...))
+	}
+	until(t, "the replicas follow", func() bool { return takes(t, master.Client, "joined", replicas) })
+	for range sentinels {
+		g.sentinels = append(g.sentinels, newServer(t, "--sentinel", "sentinel monitor locks 127.0.0.1 "+master.port+" 2"))
+	}
+	for _, s := range g.sentinels {
+		known := fmt.Sprintf("slaves=%d,sentinels=%d", replicas, sentinels)
+		until(t, "a Sentinel knows the others", func() bool { return strings.Contains(s.send("INFO sentinel"), known) })
+		until(t, "a Sentinel reaches the replicas", func() bool {
+			return strings.Count(s.send("SENTINEL REPLICAS locks"), "master-link-status ok") == replicas
+		})
+	}
+	return g
+}
+
+// takes asks for a lock. With replicas, it releases the lock unless they confirm it.
+func takes(t *testing.T, c *redis.Client, lock string, replicas int) bool {
+	return takesWith(t, c, lock, []any{"WAIT", replicas, 100}, replicas)
+}
+
+func takesWith(t *testing.T, c *redis.Client, lock string, wait []any, least int) bool {
+	p := c.Pipeline()
+	set, confirmed := p.SetNX(t.Context(), lock, "owner", time.Hour), p.Do(t.Context(), wait...)
+	_, _ = p.Exec(t.Context())
+	if n, err := confirmed.Int(); set.Val() && (err != nil || n < least) {
+		c.Del(t.Context(), lock)
+		return false
+	}
+	return set.Val()
+}
+
+// writes is a client that stores one key after the other. The function that it returns stops it, and counts the
+// acknowledged keys, and those of newGroup, that a server lacks.
+func (s *server) writes() (lostOn func(*server) int) {
+	ctx, stop := context.WithCancel(s.t.Context())
+	client, keys := s.connect(), []string{"token", "other"}
+	store := func() error {
+		key := fmt.Sprint("data:", len(keys))
+		err := client.Set(ctx, key, 1, 0).Err()
+		if err == nil {
+			keys = append(keys, key)
+		}
+		return err
+	}
+	if err := store(); err != nil {
+		s.t.Fatal(err)
+	}
+	var writer sync.WaitGroup
+	writer.Go(func() {
+		for store() == nil {
+			time.Sleep(time.Millisecond)
+		}
+	})
+	s.t.Cleanup(func() { client.Close(); writer.Wait() })
+	return func(other *server) int {
+		stop()
+		writer.Wait()
+		return len(keys) - int(other.Exists(s.t.Context(), keys...).Val())
+	}
+}

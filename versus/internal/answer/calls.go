@@ -1,0 +1,46 @@
+package answer
+
+import (
+	"encoding/csv"
+	"fmt"
+	"slices"
+	"strings"
+
+	"lockchaos/internal/program"
+	"lockchaos/runner"
+	"lockchaos/versus/internal/result"
+)
+
+// This file writes the commands that an answer proposes.
+
+// howOften returns a command that counts the failures of some rows, and these rows. The command is "" if there is none.
+func howOften(t *result.Table) (command string, rows []*result.Row) {
+	rows = where(t.Rows, func(r *result.Row) bool { return r.Hammer != "" && slices.ContainsFunc(r.Cells, (*result.Cell).Failed) })
+	typed := sentences(each(t.Locks, func(l *result.Lock) string { return l.Typed })...)
+	if rows == nil || typed == nil {
+		return "", nil
+	}
+	faults := each(rows, func(r *result.Row) string { return r.Hammer })
+	return call(t, "hammer", typed) + " --faults " + strings.Join(faults, ",") + " --for 30m", rows
+}
+
+func howOftenWords(rows []*result.Row) string {
+	names := each(rows, func(r *result.Row) string { return fmt.Sprintf("%q", r.Title) })
+	return "A YES says that a failure can happen, not how often. For " + list(names, "and") + ", the hammer counts how many faults break each lock under steady work:"
+}
+
+// call returns a command with some columns, and with the times of the table.
+func call(t *result.Table, command string, columns []string) string {
+	var locks strings.Builder
+	w := csv.NewWriter(&locks)          // as the flag reads them
+	_ = w.WriteAll([][]string{columns}) // a Builder takes everything
+	s, usual := t.Settings, result.Defaults()
+	text := fmt.Sprintf("%s %s --locks %s --ttl %s", program.Name(), command, runner.Quote(strings.TrimSpace(locks.String())), s.TTL)
+	if s.Persistence != "" {
+		text += " --persistence " + s.Persistence
+	}
+	if s.DownAfter != usual.DownAfter {
+		text += " --down-after " + s.DownAfter.String()
+	}
+	return text
+}

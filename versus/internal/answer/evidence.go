@@ -1,0 +1,114 @@
+package answer
+
+import (
+	"fmt"
+	"html/template"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"lockchaos/checker"
+	"lockchaos/checker/timeline"
+	"lockchaos/report"
+	"lockchaos/report/drawing"
+	"lockchaos/results"
+	"lockchaos/versus/internal/result"
+)
+
+// evidence has the runs that the page contains, so that it needs no other file.
+type evidence struct {
+	table *result.Table
+	dir   string
+	runs  []shownRun
+}
+
+type shownRun struct {
+	ID, Title, Folder string
+	Stories           []string
+	Timeline          template.HTML
+	Moments           []timeline.Moment
+}
+
+// shownPages returns the runs that prove a failure, the answer of a guard, or the example.
+func shownPages(t *result.Table) (all []string) {
+	for c := range t.Cells() {
+		if c.Answer != result.OneHolder {
+			all = append(all, c.Page)
+		}
+	}
+	for _, line := range dataGrid(t).Lines {
+		for _, e := range line.Entries {
+			all = append(all, e.Page)
+		}
+	}
+	if c, g := exampleCell(t); c != nil {
+		all = append(all, c.Data[t.Guards[0].Name].Page, c.Data[g.Name].Page)
+	}
+	return all
+}
+
+func newEvidence(t *result.Table, dir string) *evidence {
+	e := &evidence{table: t, dir: dir}
+	shown := shownPages(t)
+	for c := range t.Cells() {
+		title := cellName(c)
+		if slices.Contains(shown, c.Page) {
+			e.add(c.Page, title)
+		}
+		if c.Mended() {
+			e.add(c.Remedy.Page, title+", with: "+strings.Join(c.Remedy.Lines, "; "))
+		}
+		for _, g := range t.GuardsByStrength() {
+			if page := c.Data[g.Name].Page; slices.Contains(shown, page) {
+				e.add(page, title+", with "+guardName(t, g))
+			}
+		}
+	}
+	return e
+}
+
+// open returns nil for a run that is not in the folder of the comparison. The page then has no link to it.
+func (e *evidence) open(page string) *results.Saved {
+	if e.dir == "" || !filepath.IsLocal(runOf(page)) {
+		return nil
+	}
+	saved, err := results.OpenRun(filepath.Join(e.dir, runOf(page)))
+	if err != nil || saved.Verdict == nil {
+		return nil
+	}
+	return saved
+}
+
+func (e *evidence) add(page, title string) {
+	if e.link(page) != "" {
+		return
+	}
+	saved := e.open(page)
+	if saved == nil {
+		return
+	}
+	run := report.NewRunSummary(saved)
+	picture := run.Picture()
+	if picture == nil || len(picture.Hosts) == 0 {
+		return
+	}
+	id := fmt.Sprintf("run-%d", len(e.runs)+1)
+	stories := sentences(run.Held() + run.Story)
+	if i := slices.IndexFunc(run.Rest, func(f checker.Finding) bool { return f.ID == checker.RefusedHolder }); i >= 0 {
+		stories = append(stories, "Also, "+run.Rest[i].Words)
+	}
+	e.runs = append(e.runs, shownRun{
+		ID: id, Title: title, Folder: runOf(page), Stories: stories,
+		Timeline: template.HTML(drawing.Timeline(picture, id)), Moments: picture.Moments,
+	})
+}
+
+// link returns the link to a run within the page, or "".
+func (e *evidence) link(page string) string {
+	for _, run := range e.runs {
+		if run.Folder == runOf(page) {
+			return "#" + run.ID
+		}
+	}
+	return ""
+}
