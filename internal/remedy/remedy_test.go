@@ -115,7 +115,10 @@ func TestNoEvictionSparesACache(t *testing.T) {
 
 func (g *group) awaitNewMaster(t *testing.T) (master *server) {
 	until(t, "a replica is the master", func() bool {
-		i := slices.IndexFunc(g.servers[1:], func(s *server) bool { return strings.HasPrefix(s.send("ROLE"), "master") })
+		i := slices.IndexFunc(g.servers[1:], func(s *server) bool {
+			role, _ := s.ask("ROLE") // a Sentinel closes all connections when it changes the role
+			return strings.HasPrefix(role, "master")
+		})
 		master = g.servers[1+max(i, 0)]
 		return i >= 0
 	})

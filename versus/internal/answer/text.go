@@ -37,6 +37,7 @@ func (a *Answer) Terminal(w io.Writer, columns int, verbose bool) error {
 		s.items("   - ", p.Items)
 		s.WriteByte('\n')
 	}
+	s.someOf("Note", warnings(t))
 	s.section(heading(t))
 	if verbose {
 		s.grids(footnoted(mainGrids(t)))
@@ -53,7 +54,6 @@ func (a *Answer) Terminal(w io.Writer, columns int, verbose bool) error {
 		s.someOf("Settings that are no defaults", ourSettings(t))
 		s.someOf(interventionsTitle, a.Interventions)
 	}
-	s.someOf("Note", warnings(t))
 	s.gaps(Gaps(t), verbose)
 	if !verbose {
 		s.item("", "-v adds all tables, steps and settings, and what a run does that production does not.")
@@ -128,7 +128,9 @@ func (s *screen) changes(x changes, withSteps bool) {
 			s.item(fmt.Sprintf("     %d. ", i+1), r.Steps[i])
 		}
 	}
-	s.WriteByte('\n')
+	if x.Rest != nil || x.Command != "" {
+		s.WriteByte('\n')
+	}
 	s.items("  ", x.Rest)
 	if x.Command != "" {
 		s.command("  ", "all changes together", x.Command)
