@@ -194,9 +194,6 @@ func (f *failedOver) Heal(ctx context.Context) (string, error) {
 	if f.oldMaster == "" {
 		return "there was no master", nil
 	}
-	if f.spec.How == howHandover {
-		f.endPause(ctx, g)
-	}
 	if f.rejoined == "" {
 		if f.rejoined, err = f.undo(ctx); err != nil {
 			return "", err

@@ -2,6 +2,7 @@ package faults
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -14,14 +15,16 @@ import (
 type handover struct {
 	*failedOver
 	group
-	address string // the host and the port of the new master
-	proof   string
+	address   string            // the host and the port of the new master
+	downAfter map[string]string // of each Sentinel, before the steps
+	proof     string
 }
 
 func (f *failedOver) handOver(ctx context.Context, g group) (string, error) {
-	h := &handover{failedOver: f, group: g}
+	h := &handover{failedOver: f, group: g, downAfter: map[string]string{}}
 	for _, step := range remedy.Handover().Steps {
 		if err := h.take(ctx, step); err != nil {
+			h.abandon(ctx)
 			return "", fmt.Errorf("hand over from %s: %s: %w", f.oldMaster, step.Command, err)
 		}
 	}
@@ -33,6 +36,10 @@ func (f *failedOver) handOver(ctx context.Context, g group) (string, error) {
 
 func (h *handover) take(ctx context.Context, step remedy.Step) (err error) {
 	switch step.Do {
+	case remedy.NoteDownAfter:
+		err = h.noteDownAfter(ctx, step.Command)
+	case remedy.ToEachSentinel:
+		err = h.sendToSentinels(ctx, step.Command)
 	case remedy.ToMaster:
 		_, err = h.send(ctx, h.oldMaster, step.Command)
 	case remedy.AwaitReplicas:
@@ -46,12 +53,32 @@ func (h *handover) take(ctx context.Context, step remedy.Step) (err error) {
 }
 
 func (h *handover) send(ctx context.Context, node, command string) (any, error) {
-	filled := strings.NewReplacer(remedy.MasterName, cluster.Service, remedy.NewMaster, h.address).Replace(command)
+	filled := strings.NewReplacer(remedy.MasterName, cluster.Service, remedy.NewMaster, h.address, remedy.OldDownAfter, h.downAfter[node]).Replace(command)
 	var args []any
 	for word := range strings.FieldsSeq(filled) {
 		args = append(args, word)
 	}
 	return h.Command(ctx, node, args...)
+}
+
+func (h *handover) noteDownAfter(ctx context.Context, command string) error {
+	for _, sentinel := range h.nodes(true) {
+		reply, err := h.send(ctx, sentinel, command)
+		if err != nil {
+			return err
+		}
+		_, rest, _ := strings.Cut(fmt.Sprint(reply), "down-after-milliseconds ")
+		h.downAfter[sentinel], _, _ = strings.Cut(strings.TrimSuffix(rest, "]"), " ")
+	}
+	return nil
+}
+
+func (h *handover) sendToSentinels(ctx context.Context, command string) (all error) {
+	for _, sentinel := range h.nodes(true) {
+		_, err := h.send(ctx, sentinel, command)
+		all = errors.Join(all, err)
+	}
+	return all
 }
 
 // nodes returns the Sentinels, or the other nodes.
@@ -109,8 +136,10 @@ func (h *handover) awaitAddress(ctx context.Context, command string) error {
 	})
 }
 
-// endPause lets the old master write again if a step has failed.
-func (f *failedOver) endPause(ctx context.Context, g group) {
-	h := &handover{failedOver: f, group: g}
-	_, _ = h.send(ctx, f.oldMaster, remedy.Unpause) // another fault may have stopped the server
+// abandon takes the last two steps after another one has failed. A fault may have stopped any of the servers.
+func (h *handover) abandon(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), cancelledLimit)
+	defer cancel()
+	_, _ = h.send(ctx, h.oldMaster, remedy.Unpause)
+	_ = h.sendToSentinels(ctx, remedy.RestoreDownAfter)
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strconv"
 	"strings"
 	"time"
 
@@ -21,6 +22,7 @@ type sentinel struct {
 	seen      map[string]time.Time // for each other node, when the last answered PING was sent
 	lastPings time.Time
 	downAfter time.Duration
+	patience  time.Duration // what SENTINEL SET has added to downAfter. It counts only for the master
 }
 
 // failover is the state machine that decides for all Sentinels together who is the master.
@@ -148,7 +150,7 @@ func (g *group) watch() {
 func (g *group) masterDown(quorum []*sentinel) bool {
 	n := 0
 	for _, p := range quorum {
-		if !p.reaches(g.master) || g.node(g.master).master != "" {
+		if time.Since(p.seen[g.master]) >= p.downAfter+p.patience || g.node(g.master).master != "" {
 			n++
 		}
 	}
@@ -192,8 +194,17 @@ func (g *group) reconfigure(leader *sentinel) {
 }
 
 // answerCommand answers a SENTINEL command of an operator or a client.
-func (g *group) answerCommand(p *sentinel, command string) any {
-	switch {
+func (g *group) answerCommand(p *sentinel, args []string) any {
+	switch command := args[0]; {
+	case strings.EqualFold(command, "master"):
+		return []any{"down-after-milliseconds", fmt.Sprint((p.downAfter + p.patience).Milliseconds())}
+	case strings.EqualFold(command, "set") && len(args) == 4 && args[2] == "down-after-milliseconds":
+		ms, err := strconv.Atoi(args[3])
+		if err != nil {
+			return resp.Error("ERR Invalid argument")
+		}
+		p.patience = time.Duration(ms)*time.Millisecond - p.downAfter
+		return resp.Status("OK")
 	case strings.EqualFold(command, "get-master-addr-by-name"):
 		return []any{p.master, port}
 	case !strings.EqualFold(command, "failover"):

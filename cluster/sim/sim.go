@@ -239,7 +239,7 @@ func (c *Cluster) perform(s *server, m *message) (answered bool) {
 		c.manageClients(s, m.args[1])
 		m.reply = "OK"
 	case s.sentinel != nil && m.is("SENTINEL"):
-		m.reply = c.group.answerCommand(s.sentinel, m.args[1])
+		m.reply = c.group.answerCommand(s.sentinel, m.args[1:])
 	case s.replication != nil:
 		return s.replication.do(m)
 	default:

@@ -281,7 +281,8 @@ func (s sample) isCompared(t *testing.T, good, bad string) {
 		contains(t, "compare as "+format.name, text, s.failure, choose(format.name == "json", "NEWLY BROKEN", "new_failures"))
 	}
 	x, err := pair.Compare(good, bad)
-	if err != nil || len(x.Failures) != 1 || (x.Failures[0].Dir != "") != s.replayable {
+	failures := max(1, map[results.Kind]int{results.KindVersus: 2}[s.kind]) // everysec also loses the lock in a restart
+	if err != nil || len(x.Failures) != failures || (x.Failures[0].Dir != "") != s.replayable {
 		t.Fatalf("%v: %+v", err, x)
 	}
 	if s.replayable {

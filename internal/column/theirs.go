@@ -211,6 +211,9 @@ func (c *Column) account(chosen []string) {
 		default:
 			t.Taken = append(t.Taken, ran.Line(name))
 		}
+		if name == redisconf.FailoverTimeout && ran[name] != "" && t.wanted[name] == "" {
+			t.NotTried = append(t.NotTried, name+" "+t.wanted.Get(name)+", the default"+c.whyNotTried(name, ran))
+		}
 		for _, source := range t.sources {
 			line := source.Line(name) + c.whyNotTried(name, ran)
 			differs := source[name] != "" && source[name] != ran.Get(name)

@@ -12,6 +12,7 @@ type operator struct {
 	*group
 	t         *testing.T
 	newMaster string
+	noted     map[*server]string
 	// inClient has the steps that change the client. stopped is set after a check has failed.
 	inClient []string
 	stopped  bool
@@ -19,13 +20,17 @@ type operator struct {
 
 func follow(t *testing.T, g *group, remedies ...Remedy) *operator {
 	t.Helper()
-	o := &operator{group: g, t: t}
+	o := &operator{group: g, t: t, noted: map[*server]string{}}
 	for _, r := range remedies {
-		for i := 0; i < len(r.Steps) && !o.stopped; i++ {
-			o.take(strings.NewReplacer("MASTER_NAME", "locks", "NEW_HOST NEW_PORT", o.newMaster).Replace(r.Steps[i].Words))
-		}
+		o.follow(r)
 	}
 	return o
+}
+
+func (o *operator) follow(r Remedy) {
+	for i := 0; i < len(r.Steps) && !o.stopped; i++ {
+		o.take(strings.NewReplacer("MASTER_NAME", "locks", "NEW_HOST NEW_PORT", o.newMaster).Replace(r.Steps[i].Words))
+	}
 }
 
 func quotedIn(words string) (all []string) {
@@ -60,7 +65,7 @@ func (o *operator) take(words string) {
 		}
 	case begins("In your client", "If the reply is below", "Do the same after each renewal"):
 		o.inClient = append(o.inClient, words)
-	case begins("Make sure that no lock has a TTL above", "Let your health checks", "A Sentinel saves this"): // nothing to do here
+	case begins("Make sure that no lock has a TTL above", "Make sure that no application uses", "Let your health checks", "A Sentinel saves this"): // nothing to do here
 	default:
 		o.t.Fatalf("the operator does not understand: %s", words)
 	}
@@ -81,15 +86,16 @@ func (o *operator) on(s *server, order string, quoted []string) {
 		return !strings.HasSuffix(o.newMaster, " "+o.servers[0].port)
 	}
 	switch says := func(part string) bool { return strings.Contains(order, part) }; {
-	case says("send") && says("unless"):
-		if !isReplaced(quoted[1]) {
-			s.send(quoted[0])
-		}
+	case says("note"):
+		reply := strings.Fields(s.send(quoted[1]))
+		o.noted[s] = reply[slices.Index(reply, quoted[0])+1]
 	case says("send"):
-		s.send(quoted[0])
+		s.send(strings.Replace(quoted[0], "OLD_VALUE", o.noted[s], 1))
+	case says("is below three quarters of"):
+		o.stopped = o.stopped || s.number(quoted[2], quoted[0]) >= s.number(quoted[2], quoted[1])*3/4
 	case says("check that"):
 		o.stopped = o.stopped || !shows()
-	case says("shows a new master"):
+	case says("shows the same new master"):
 		until(o.t, order, func() bool { return isReplaced(quoted[0]) })
 	case says("wait until"):
 		until(o.t, order, shows)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 	"syscall"
 	"testing"
@@ -108,8 +109,11 @@ func TestNoEvictionSparesACache(t *testing.T) {
 	s := g.servers[0]
 	takes(t, s.Client, "lock", 0)
 	fill(t, s)
-	if o := follow(t, g, NoEviction()); !o.stopped || !strings.Contains(s.send("CONFIG GET maxmemory-policy"), "volatile-ttl") {
-		t.Error("a full cache would now refuse each write")
+	for _, when := range []string{"before", "after"} {
+		if o := follow(t, g, NoEviction()); !o.stopped || !strings.Contains(s.send("CONFIG GET maxmemory-policy"), "volatile-ttl") {
+			t.Error("a full cache would now refuse each write,", when, "its count of evictions was reset")
+		}
+		s.send("CONFIG RESETSTAT")
 	}
 }
 
@@ -154,6 +158,32 @@ func TestHandover(t *testing.T) {
 		}
 		return twice || held && takes(t, master.Client, "held", 0)
 	})
+}
+
+// The Sentinels take a paused master for dead. Their own failover must not come beside that of a slow operator.
+func TestHandoverByHand(t *testing.T) {
+	t.Parallel()
+	g := newGroup(t, 2, 3)
+	const downAfter = "sentinel down-after-milliseconds locks 3000"
+	follow(t, g, DownAfter(3*time.Second))
+	lostOn, steps := g.servers[0].writes(), Handover().Steps
+	sends := slices.IndexFunc(steps, func(s Step) bool { return s.Do == ToSentinel })
+	o := follow(t, g, Remedy{Steps: steps[:sends]})
+	until(t, "the master has been silent for much longer than down-after", func() bool {
+		reply := strings.Fields(g.sentinels[0].send("SENTINEL MASTER locks"))
+		silent, _ := strconv.Atoi(reply[slices.Index(reply, "last-ok-ping-reply")+1])
+		return silent > 6000 || !slices.Contains(reply, g.servers[0].port)
+	})
+	if master := g.sentinels[0].send("SENTINEL GET-MASTER-ADDR-BY-NAME locks"); !strings.HasSuffix(master, g.servers[0].port) {
+		t.Fatal("the Sentinels have made their own failover to", master)
+	}
+	o.follow(Remedy{Steps: steps[sends:]})
+	expectNoLoss(t, []Remedy{Handover()}, lostOn(g.awaitNewMaster(t)))
+	for _, s := range g.sentinels {
+		if !slices.Contains(s.lines(), downAfter) {
+			t.Errorf("a Sentinel lacks its old down-after: %q", s.lines())
+		}
+	}
 }
 
 // A replica has become the master, while the old master still has the other replica, as after a split.

@@ -20,11 +20,15 @@ func configure(lines ...string) (now []Step, lasting Step) {
 
 // NoEviction keeps a full server from evicting the lock.
 func NoEviction() Remedy {
-	check := step("On each server, check that `INFO stats` shows `evicted_keys:0`. If not, the server is a cache and needs its evictions: " +
-		"move the locks to a Redis of their own, and take the next steps there.")
+	checks := []Step{
+		step("Make sure that no application uses these servers as a cache, because a cache needs its evictions. " +
+			"Otherwise move the locks to a Redis of their own, and take the next steps there."),
+		step("On each server, check that `INFO stats` shows `evicted_keys:0`. If not, it is a cache. A restart resets this count."),
+		step("On each server, check that `used_memory` is below three quarters of `maxmemory` in `INFO memory`. If not, raise the limit first."),
+	}
 	now, lasting := configure(redisconf.Policy + " noeviction")
 	return Remedy{
-		Name: "no-eviction", Title: "Evict nothing", Steps: []Step{check, now[0], lasting},
+		Name: "no-eviction", Title: "Evict nothing", Steps: append(checks, now[0], lasting),
 		Price: "A full server refuses new data from all its clients, so watch its memory.",
 	}
 }
@@ -57,7 +61,7 @@ func RestartDelay(least time.Duration) Remedy {
 		Steps: []Step{
 			step("Make sure that no lock has a TTL above %d s. If one has, repeat this call with its --ttl, and use the longer wait.", seconds),
 			step("Let your health checks allow a start that takes %d s longer.", seconds),
-			step("From now on, start each server with `sh -c 'sleep %d && exec START_COMMAND'`. "+
+			step("From now on, start each server with `sh -c 'sleep %d && exec START_COMMAND'`. A Sentinel needs no wait. "+
 				"Under systemd, add `ExecStartPre=/bin/sleep %[1]d` and `TimeoutStartSec=infinity` to its service instead.", seconds).
 				setting("restart_delay", time.Duration(seconds)*time.Second),
 		},

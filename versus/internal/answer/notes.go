@@ -78,7 +78,7 @@ func limits(t *result.Table) []string {
 		},
 			fmt.Sprintf("down-after is shorter than its default of %s. The outage of a failover grows with it: set --down-after.", usualDownAfter)},
 		{func(l *result.Lock) bool { return l.CanHarden() && !l.Hardened && !hasHardenedTwin(t, l) }, "the column is not hardened. Add :" + column.Hardened + " to a lock to try the documented safeguards."},
-		{(*result.Lock).IsRedlock, "a bare majority needs no fault. If two clients ask at once, the winner may have only three of five servers, and one server that loses the lock is then enough."},
+		{(*result.Lock).IsRedlock, "a bare majority, such as three of five servers, needs no fault: two clients ask at once. One server that loses the lock is then enough."},
 		{func(l *result.Lock) bool { return l.Lock.Tries > 1 }, "redsync repeats a refused try within one acquire, after a pause. That changes the outages, and the cost with several clients."},
 		{hasSentinels, "a master that wakes in the middle of its failover may still have a replica, which confirms a lock that its successor lacks."},
 		{func(l *result.Lock) bool { return l.Lock.Wait > 0 }, "WAIT is no consensus: the lock is lost if Sentinel promotes a replica that did not answer it. See the scenario sentinel/wait-one."},

@@ -170,3 +170,14 @@ func TestEvictionFollowsTheSettings(t *testing.T) {
 		}
 	}
 }
+
+// The new master takes each SET, but has no replica that could answer the WAIT.
+func TestALockThatWaitsForItsOnlyReplicaIsOutTillFixed(t *testing.T) {
+	s := result.Defaults()
+	table := simulate(t, s, result.Dies, "sentinel:replicas=1:wait=1", "sentinel:replicas=1")
+	for i, want := range []result.OutageState{result.TillFixed, result.Limited} {
+		if got := table.Row(result.Dies).Cells[i].Outage(s); got.State != want {
+			t.Errorf("column %d has the outage %+v, expected the state %d", i, got, want)
+		}
+	}
+}

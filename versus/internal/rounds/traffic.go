@@ -1,6 +1,7 @@
 package rounds
 
 import (
+	"cmp"
 	"math"
 	"slices"
 	"time"
@@ -23,11 +24,13 @@ func (c *cell) trafficOf(h *history.History) *traffic {
 	t, s := &traffic{}, c.Settings
 	var start time.Duration
 	reads, first := 0, 0                  // first is the index of the grant that the fault meets
-	moved := time.Duration(math.MaxInt64) // when a host first took the lock on a former replica
+	moved := time.Duration(math.MaxInt64) // when a former replica first took a command that led to a grant
+	taken := map[string]time.Duration{}   // the same for the open acquire of each host, which may still fail in its WAIT
 	for _, e := range h.Events {
 		switch {
 		case granted(e):
 			t.Grants = append(t.Grants, e.T)
+			moved = min(moved, cmp.Or(taken[e.Host], moved))
 		case e.Host == w1 && e.Kind == history.Return && e.Do == history.Read:
 			reads++
 			if reads == s.LeadIn() {
@@ -38,10 +41,11 @@ func (c *cell) trafficOf(h *history.History) *traffic {
 		case e.Fault != nil && (e.Fault.Step == history.FaultProved || e.Fault.Step == history.FaultHeal):
 			t.FaultEnd = e.T
 		case c.Column.System.Replicas > 0 && takesLock(e) && e.Node != scenario.NodeName(0):
-			moved = min(moved, e.T)
+			taken[e.Host] = e.T
 		}
 		if e.Kind == history.Return && e.Do == history.Acquire {
 			t.End = e.T
+			delete(taken, e.Host)
 		}
 	}
 	for i := range t.Grants {

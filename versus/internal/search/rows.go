@@ -1,6 +1,10 @@
 package search
 
-import "lockchaos/versus/internal/result"
+import (
+	"cmp"
+
+	"lockchaos/versus/internal/result"
+)
 
 // row is one kind of trouble. See result.Row for the first fields.
 type row struct {
@@ -16,11 +20,12 @@ const splitRow = "split"
 // isSingle reports whether a row has one fault of the servers or their network.
 func (r *row) isSingle() bool { return !r.hasMoment && !r.hasRace }
 
-// NameRows gives the rows of a table today's titles, and the fields that a saved table lacks.
+// NameRows gives the rows of a table the fields that a saved table lacks. A saved row keeps its title.
 func NameRows(t *result.Table) {
 	for _, r := range append(rows(), clusterRows()...) {
 		if named := t.Row(r.id); named != nil {
-			named.Title, named.Single, named.Hammer = r.title, r.isSingle(), r.hammer
+			named.Title = cmp.Or(named.Title, r.title)
+			named.Single, named.Hammer = r.isSingle(), r.hammer
 		}
 	}
 }
