@@ -30,6 +30,7 @@ func (j *judge) attribute(found map[string][]*incident) {
 	link(j.findings, j.r.Form)
 	assignBlame(j.findings)
 	j.blameHostClocks()
+	j.spareClients()
 	j.markLimits()
 }
 

@@ -111,6 +111,15 @@ func assignBlame(all []Finding) {
 	}
 }
 
+// spareClients blames no client if others may have caused faults that the history lacks.
+func (j *judge) spareClients() {
+	for i, f := range j.findings {
+		if j.r.History.Header.Unseen && (f.Blame == BlameLibrary || f.Blame == BlameClient) {
+			j.findings[i].Blame = BlameUnknown
+		}
+	}
+}
+
 // answerable returns the finding whose row in blames applies to all[i]. This is a wrong token that
 // caused it, the claim of a client that misled a stale holder, or else the finding itself.
 func answerable(all []Finding, i int) *Finding {

@@ -21,6 +21,8 @@ func basis(r *facts.Run) string {
 		return claims + "readers share the lock"
 	case r.Can.SeveralKeys:
 		return claims + "no single key of Redis tells the holder"
+	case r.History.Header.Unseen:
+		return claims + "the servers and their faults were out of sight"
 	}
 	return ""
 }

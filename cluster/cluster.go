@@ -121,6 +121,10 @@ type NodeSpec struct {
 	Linked bool
 	// KeepAlive makes a cut silent for the kernel of the node, too, so that its TCP keepalives fail.
 	KeepAlive bool
+	// OneAddress puts a primary and its only replica behind one Address. Both then have a memory limit.
+	OneAddress bool `json:",omitempty"`
+	// NoWait takes the command WAIT away.
+	NoWait bool `json:",omitempty"`
 }
 
 // DefaultDownAfter is the default of NodeSpec.DownAfter, and its lowest value.

@@ -24,7 +24,7 @@ const (
 var failover = Kind{
 	Name: "failover", Noun: "a failover",
 	Effects: []string{history.ReplacesMaster},
-	About:   "makes a replica the master (how: kill, command, drain, handover or isolate); at the end the old master returns as a replica",
+	About:   "makes a replica the master (how: kill, command, drain, handover or isolate); at the end the old master returns as a replica. Behind one address: dropped, demoted, silent or two-primaries",
 	Hosts:   true, NoHostsByDefault: true, Heals: true, Failovers: true, Keys: []string{"how"},
 	check:   checkFailover,
 	Changes: "role",
@@ -32,11 +32,11 @@ var failover = Kind{
 }
 
 func checkFailover(s Spec) error {
-	ways := []string{howKill, howCommand, howDrain, howHandover, howIsolate}
+	ways := append([]string{howKill, howCommand, howDrain, howHandover, howIsolate}, addressWays...)
 	switch {
 	case !slices.Contains(ways, s.How):
 		return &KeyError{"how", fmt.Sprintf("%q%s", s.How, nearest.Instead(s.How, ways))}
-	case len(s.Hosts) > 0 && s.How != howIsolate:
+	case len(s.Hosts) > 0 && s.How != howIsolate && !s.MovesAddress():
 		return &KeyError{"hosts", fmt.Sprintf("hosts are the hosts that stay with an isolated master: remove them, or use how: isolate instead of %s", s.How)}
 	}
 	return nil

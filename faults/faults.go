@@ -26,8 +26,8 @@ type Spec struct {
 	// The hosts that the fault affects. Faults of links (partition, hold, delay, reset) take hosts and
 	// nodes. Without this list, they affect all hosts. pause-host and kill-host need this list.
 	// clock-jump and clock-rate take either hosts or nodes. The
-	// fault failover takes this list only if the key "how" is isolate. The list then names the hosts that
-	// can still reach the old master (default: no host). The role holder is the host that has reached a trigger
+	// fault failover with "how: isolate" takes the hosts that can still reach the old master (default: no host).
+	// Behind one address, it takes the hosts that connect anew after the failover. The role holder is the host that has reached a trigger
 	// such as "before holder writes".
 	Hosts []string `yaml:"hosts,omitempty"`
 	// The nodes that the fault affects. Without this list, faults of links affect all lock nodes.
@@ -53,7 +53,8 @@ type Spec struct {
 	Rate float64 `yaml:"rate,omitempty"`
 	// With pause-host: the clock of the host stops too, as in a suspended VM. Its check of the lease then passes.
 	Suspend bool `yaml:"suspend,omitempty"`
-	// The way to cause a failover: kill, command, drain or isolate. With the fault partition, split puts the listed hosts
+	// The way to cause a failover: kill, command, drain, handover or isolate, and behind one address dropped, demoted,
+	// silent or two-primaries. With the fault partition, split puts the listed hosts
 	// and nodes on one side of the cut, and all others on the other side.
 	How string `yaml:"how,omitempty"`
 	// How long restart-node keeps a server down.

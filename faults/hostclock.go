@@ -22,6 +22,8 @@ func Of(s Spec) (Kind, bool) {
 		k.Clock = false
 		k.Data = false
 		k.Changes = ""
+	case s.MovesAddress():
+		k = behindAddress(k, s)
 	case s.Suspend:
 		k.Effects = append(slices.Clone(k.Effects), history.ShiftsHostClock)
 		k.holds = append(slices.Clone(k.holds), clockSpeed)

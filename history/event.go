@@ -225,6 +225,10 @@ type Header struct {
 	// a recorded fault, a check follows each grant, and the hosts need not use the resource.
 	Stepped bool `json:"stepped,omitempty"`
 
+	// Unseen is set if others may have caused faults, which the history lacks. Began is then the time of day at T 0.
+	Unseen bool      `json:"unseen,omitempty"`
+	Began  time.Time `json:"began,omitzero"`
+
 	System     string        `json:"system"`     // the lock system
 	TTL        time.Duration `json:"ttl"`        // length of a lease
 	Quorum     int           `json:"quorum"`     // number of nodes that must vote for a grant

@@ -207,6 +207,9 @@ func (s *Server) start(ctx context.Context, init *Init) error {
 	if err != nil {
 		return badRequest("%v", err)
 	}
+	if system.OneAddress { // the client does not know the replica
+		system.Replicas = 0
+	}
 	n := system.Nodes + system.With(opts).Replicas
 	if opts.Token == locks.TokenExternal {
 		n++

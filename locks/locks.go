@@ -107,6 +107,8 @@ type System struct {
 	// Replicas and Sentinels come in addition to the one node, which is the first master. With
 	// Sentinels, a lock gets one client, which follows the current master.
 	Replicas, Sentinels int
+	// OneAddress means that the client knows one address for the node and its replica, and no Sentinel.
+	OneAddress bool
 	// Sharded means that the Nodes are the masters of a Redis Cluster, each with one of the Replicas.
 	Sharded bool
 	// Mints reports whether every grant has a fencing token, whatever the options are.
@@ -164,7 +166,9 @@ func Add(s System) string {
 }
 
 // Systems returns all lock systems, in the order of the documentation.
-func Systems() []System { return slices.Concat(OnRedis(), onCluster(), services()) }
+func Systems() []System {
+	return slices.Concat(OnRedis(), []System{managed()}, onCluster(), services())
+}
 
 // OnRedis returns the systems that keep their locks in Redis, but not in a Redis Cluster. They can also
 // run in the simulation.

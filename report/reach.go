@@ -47,6 +47,8 @@ func (t *RunSummary) topology() string {
 		return sys.Service
 	case sys.Sharded:
 		return layoutWords(string(scenario.LayoutCluster))
+	case sys.OneAddress:
+		return layoutWords(string(scenario.LayoutManaged))
 	case sys.Sentinels > 0:
 		return layoutWords(string(scenario.LayoutSentinel))
 	}
@@ -54,7 +56,7 @@ func (t *RunSummary) topology() string {
 }
 
 func layoutWords(layout string) string {
-	if words, ok := map[string]string{"1": "one node", "3": "three nodes", "4": "four nodes", "5": "five nodes", "6": "six nodes", "7": "seven nodes", string(scenario.LayoutSentinel): "Sentinel", string(scenario.LayoutCluster): "Redis Cluster"}[layout]; ok {
+	if words, ok := map[string]string{"1": "one node", "3": "three nodes", "4": "four nodes", "5": "five nodes", "6": "six nodes", "7": "seven nodes", string(scenario.LayoutSentinel): "Sentinel", string(scenario.LayoutCluster): "Redis Cluster", string(scenario.LayoutManaged): "one address"}[layout]; ok {
 		return words
 	}
 	return layout

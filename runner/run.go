@@ -123,7 +123,7 @@ func (r Run) do(ctx context.Context, w World, out io.Writer) error {
 	}
 	defer done()
 	isUp()
-	rec, err := r.recorder(out)
+	rec, err := r.recorder(out, c)
 	if err != nil {
 		return err
 	}
@@ -138,11 +138,15 @@ func (r Run) do(ctx context.Context, w World, out io.Writer) error {
 }
 
 // recorder encodes no events of a simulated run if nobody reads them.
-func (r Run) recorder(out io.Writer) (*history.Recorder, error) {
+func (r Run) recorder(out io.Writer, c Cluster) (*history.Recorder, error) {
 	if r.World == scenario.Simulation && r.Keep != nil && out == io.Discard {
 		return history.NewMemory(r.Keep, r.header()), nil
 	}
-	rec, err := history.NewRecorder(out, r.header())
+	header := r.header()
+	if c, ok := c.(interface{ Unseen() bool }); ok && c.Unseen() {
+		header.Unseen, header.Began = true, time.Now()
+	}
+	rec, err := history.NewRecorder(out, header)
 	if err == nil && r.Keep != nil {
 		rec.Keep(r.Keep)
 	}
@@ -325,7 +329,7 @@ func (l *activeRun) stuckAfter() time.Duration {
 // true. A simulated run continues until the deadline, because that costs no time.
 func (l *activeRun) endIfStuck(end func()) *atomic.Bool {
 	stuck := new(atomic.Bool)
-	if l.World == scenario.Simulation {
+	if l.World == scenario.Simulation || l.Scenario.Workload.Patient {
 		return stuck
 	}
 	var last atomic.Int64 // the last time at which a host made progress, or a fault was active
@@ -349,7 +353,7 @@ func (l *activeRun) endIfStuck(end func()) *atomic.Bool {
 // round. So the history also shows the state after the faults.
 func (l *activeRun) anotherRound() func(done int) bool {
 	rounds := l.Scenario.Workload.Rounds
-	wasOver := len(l.Scenario.Faults) == 0
+	wasOver := len(l.Scenario.Faults) == 0 && !l.Scenario.Workload.Patient
 	end := time.Now().Add(l.Scenario.Workload.For.D())
 	return func(done int) bool {
 		if !l.schedule.Done() || time.Now().Before(end) {

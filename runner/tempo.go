@@ -11,10 +11,12 @@ import (
 // All hosts count from began.
 func (l *activeRun) inTempo(ctx context.Context, began time.Time, more func(done int) bool) func(done int) bool {
 	spacing, beat := l.Scenario.Workload.Spacing.D(), l.Scenario.Workload.Beat.D()
-	tries, doneBefore := time.Duration(0), 0
+	var due time.Duration
+	tries, doneBefore := 0, 0
 	return func(done int) bool {
 		now := time.Since(began)
-		next := max(now, tries*spacing)
+		next := max(now, due)
+		due = max(due, now-time.Second) + spacing // after an outage, a host makes up for one second at most
 		wasRefused := tries > 0 && done == doneBefore
 		if wasRefused && beat > 0 && l.schedule.CalmUntil(next+2*beat) { // a split vote would change what a fault does
 			next = (next + beat - 1).Truncate(beat)

@@ -30,6 +30,7 @@ func (s *Scenario) validateFault(path string, f faults.Spec) *problem {
 	movesLeader := f.Kind == "failover" && s.system().Elects
 	needsReplicas := kind.Failovers && !movesLeader
 	return first(
+		s.validateAddress(path, f),
 		must(f.How != "handover" || s.system().Sentinels > 0, path+".how", "handover needs Sentinels: use how: command"),
 		must(!kind.Sharded || s.system().Sharded, path+".fault", "%s needs a Redis Cluster, but the lock system %s uses none", f.Kind, s.Lock.System),
 		must(!kind.UndoneBySentinels || !s.system().Sharded, path+".fault", "a Redis Cluster does not allow %s: use failover", f.Kind),
@@ -48,6 +49,20 @@ func (s *Scenario) validateFault(path string, f faults.Spec) *problem {
 	)
 }
 
+// validateAddress checks that a failover suits servers behind one address, and that no other servers get it.
+func (s *Scenario) validateAddress(path string, f faults.Spec) *problem {
+	if f.Kind != "failover" {
+		return nil
+	}
+	isBehindOne := s.system().OneAddress
+	moves := slices.DeleteFunc(slices.Clone(s.Faults), func(f faults.Spec) bool { return !f.MovesAddress() })
+	return first(
+		must(isBehindOne || !f.MovesAddress(), path+".how", "%s needs servers behind one address: use the lock managed, or set lock.nodes to %s", f.How, LayoutManaged),
+		must(!isBehindOne || f.MovesAddress(), path+".how", "%q, expected dropped, demoted, silent or two-primaries behind one address", f.How),
+		must(len(moves) <= 1, path, "the address can move only once in a run, because old connections do not heal"),
+	)
+}
+
 func (s *Scenario) canEmpty(nodes []string) bool {
 	sys := s.system()
 	return (sys.Elects || sys.Service == cluster.KindRedis) && !slices.Contains(nodes, cluster.Resource)
@@ -55,6 +70,9 @@ func (s *Scenario) canEmpty(nodes []string) bool {
 
 // validateServers refuses faults that do not work with the server of a node.
 func (s *Scenario) validateServers(path string, f faults.Spec, kind faults.Kind) *problem {
+	if p := must(!kind.UndoneBySentinels || !s.system().OneAddress, path+".fault", "%s would break the replication: use failover with how: demoted", f.Kind); p != nil {
+		return p
+	}
 	if p := must(!kind.UndoneBySentinels || !s.failsOver(), path+".fault", "Sentinels would undo %s: use failover", f.Kind); p != nil {
 		return p
 	}

@@ -27,9 +27,12 @@ const LayoutSentinel Layout = "sentinel"
 // LayoutCluster is a Redis Cluster: three masters with one replica each.
 const LayoutCluster Layout = "cluster"
 
+// LayoutManaged is a primary with a replica behind one address. Each lock for one Redis runs on it.
+const LayoutManaged Layout = "managed"
+
 // layouts returns the valid values of Layout.
 func layouts() []string {
-	all := []string{"1", "3", "5", string(LayoutSentinel), string(LayoutCluster)}
+	all := []string{"1", "3", "5", string(LayoutSentinel), string(LayoutCluster), string(LayoutManaged)}
 	for _, s := range locks.ExternalServices() {
 		all = append(all, s.Service)
 	}
@@ -62,7 +65,7 @@ func (s *Scenario) system() locks.System {
 				return sys.With(s.Lock.Options)
 			}
 		}
-		if s.Lock.Layout != LayoutSentinel && s.Lock.Layout != LayoutCluster {
+		if !slices.Contains([]Layout{LayoutSentinel, LayoutCluster, LayoutManaged}, s.Lock.Layout) {
 			n, _ := strconv.Atoi(string(s.Lock.Layout)) // the validation has refused other values
 			return locks.System{Nodes: n}
 		}
@@ -72,11 +75,21 @@ func (s *Scenario) system() locks.System {
 	if sys.OnThree && s.Lock.Layout != "" {
 		sys.Nodes, _ = strconv.Atoi(string(s.Lock.Layout))
 	}
+	if s.Lock.Layout == LayoutManaged && isOneRedis(sys) {
+		sys.Replicas, sys.OneAddress = 1, true
+	}
 	if sys.Sentinels > 0 {
 		sys.Replicas = cmp.Or(s.Lock.Replicas, sys.Replicas)
 	}
 	return sys.With(s.Lock.Options)
 }
+
+func isOneRedis(sys locks.System) bool {
+	return sys.Service == cluster.KindRedis && sys.Nodes == 1 && sys.Replicas == 0
+}
+
+// OnOneRedis reports whether the lock uses a single Redis server, so that it can also run on LayoutManaged.
+func (l Lock) OnOneRedis() bool { return isOneRedis(l.Topology()) }
 
 // validateSize checks the numbers of nodes and replicas that replace those of a lock system.
 func (s *Scenario) validateSize() *problem {
@@ -135,6 +148,10 @@ func (s *Scenario) NodeSpecs() []cluster.NodeSpec {
 	for i, name := range s.NodeNames() {
 		spec := cluster.NodeSpec{Name: name, Kind: sys.Service, Persistence: s.Nodes.Persistence, MinReplicas: s.Nodes.MinReplicas}
 		spec.MaxLag, spec.Eviction = s.Nodes.MaxLag, s.Nodes.Eviction
+		if sys.OneAddress && name != cluster.Tokens {
+			spec.OneAddress, spec.NoWait = true, s.Nodes.NoWait
+			spec.Eviction = cmp.Or(spec.Eviction, cluster.EvictVolatile)
+		}
 		switch {
 		case name == cluster.Tokens: // the token service must not lose its counter
 			spec.Persistence = cluster.PersistAlways
@@ -199,6 +216,8 @@ func (s *Scenario) validateNodes() *problem {
 		must(!sys.Sharded || s.Nodes.Prefer == "", "nodes.prefer", "only for Sentinels: each master has only one replica"),
 		must(sys.Service == "" || s.Nodes.Prefer == "", "nodes.prefer", "only for Sentinels"),
 		s.validatePrefer(replicas),
+		must(sys.OneAddress || !s.Nodes.NoWait, "nodes.no_wait", "only for servers behind one address: set lock.nodes to %s", LayoutManaged),
+		must(!sys.OneAddress || s.Nodes.DownAfter == 0, "nodes.down_after", "servers behind one address fail over only by the fault failover"),
 		must(s.hasPeerLinks() || s.Nodes.DownAfter == 0, "nodes.down_after", "only for a lock with replicas"),
 		must(!sys.Elects || s.Nodes.DownAfter.D() <= cluster.LongestElection, "nodes.down_after", "%s, but etcd accepts at most %s", s.Nodes.DownAfter, cluster.LongestElection),
 		must(s.Nodes.DownAfter == 0 || s.Nodes.DownAfter.D() >= cluster.DefaultDownAfter, "nodes.down_after",

@@ -99,7 +99,8 @@ type Lock struct {
 	// The host program of the system external, with its arguments.
 	Command []string `yaml:"command,omitempty"`
 	// The nodes of the system external: 1, 3, 5, sentinel, cluster, postgres, kube-apiserver, or etcd or zookeeper with three members.
-	// With 5, a host has the lock if it has it on 3 of them. redlock takes 3 to 7 (5).
+	// With 5, a host has the lock if it has it on 3 of them. redlock takes 3 to 7 (5). Each lock for one Redis also takes
+	// managed: a primary and a replica behind one address.
 	Layout Layout `yaml:"nodes,omitempty"`
 	// The replicas of a master with Sentinels: 1 to 5 (2).
 	Replicas int `yaml:"replicas,omitempty"`
@@ -125,8 +126,11 @@ type Nodes struct {
 	MinReplicas int `yaml:"min_replicas,omitempty"`
 	// The min-replicas-max-lag of Redis, in seconds (1).
 	MaxLag int `yaml:"max_lag,omitempty"`
-	// The maxmemory-policy during the fault evict: allkeys-lru (the default), volatile-lru or noeviction.
+	// The maxmemory-policy during the fault evict: allkeys-lru (the default), volatile-lru (the default behind one address)
+	// or noeviction.
 	Eviction string `yaml:"eviction,omitempty"`
+	// Servers behind one address lack the command WAIT, as some managed services do.
+	NoWait bool `yaml:"no_wait,omitempty"`
 	// The replica that Sentinels prefer as the new master.
 	Prefer string `yaml:"prefer,omitempty"`
 	// How long the master must be silent before the Sentinels replace it: their
@@ -147,6 +151,8 @@ type Workload struct {
 	Rounds int `yaml:"rounds"`
 	// The hosts continue at least until this time since the start of the run.
 	For locks.Duration `yaml:"for,omitempty"`
+	// Each host gets the lock once more at the end, also without faults. Only the deadline ends a run in which it cannot.
+	Patient bool `yaml:"patient,omitempty"`
 	// The number of writes in one round, all after one read (1).
 	Writes int `yaml:"writes,omitempty"`
 	// The time before each write.
@@ -267,7 +273,7 @@ func (s *Scenario) RunsOn(world string) bool {
 	if (s.Resource == ResourcePostgres || s.Threads > 0 || s.realFault() != "") && world == Simulation {
 		return false // a real server cannot use virtual time either
 	}
-	if sys := s.system(); sys.Service != "" || sys.Sharded {
+	if sys := s.system(); sys.Service != "" || sys.Sharded || sys.OneAddress {
 		return world == Local
 	}
 	return len(s.Worlds) == 0 || slices.Contains(s.Worlds, world) ||

@@ -126,6 +126,7 @@ func (s *Scenario) validateWorlds() *problem {
 		path := fmt.Sprintf("worlds[%d]", i)
 		if p := first(
 			oneOf(path, w, []string{Local, Simulation, Remote}),
+			must(!s.system().OneAddress || w == Local, path, "servers behind one address run only on this machine"),
 			must(s.Lock.System != locks.External || w != Simulation, path, "an external host is a real program and cannot run in the simulation"),
 			must(!s.system().Sharded || w == Local, path, "a Redis Cluster runs only on this machine"),
 			must(s.realFault() == "" || w != Simulation, path, "the fault %s needs real servers", s.realFault()),
@@ -168,7 +169,8 @@ func (s *Scenario) validateLock() *problem {
 	}
 	return first(
 		must(len(l.Command) == 0, "lock.command", "only for the system external"),
-		must(l.Layout == "" || sys.OnThree, "lock.nodes", "only for the systems external and redlock, %s has %d", sys.Name, sys.Nodes+sys.Replicas),
+		must(l.Layout == "" || sys.OnThree || l.Layout == LayoutManaged && s.system().OneAddress, "lock.nodes",
+			"only for the systems external and redlock, or %s for a lock on one Redis; %s has %d", LayoutManaged, sys.Name, sys.Nodes+sys.Replicas),
 		must(len(l.Settings) == 0, "lock.settings", "only for the system external"),
 		must(l.Key == "", "lock.key", "only for the system external"),
 		must(!l.MayEnd, "lock.may_end", "only for the system external"),

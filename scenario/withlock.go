@@ -52,6 +52,9 @@ func ParseLock(text string) (Lock, error) {
 	if len(words) == 0 {
 		return Lock{}, errors.New("no lock given, expected a lock system or the command of a host")
 	}
+	if len(words) == 2 && host.Layout == LayoutManaged && !strings.ContainsAny(words[1], "./") {
+		return behindAddress(words[1])
+	}
 	if len(words) == 1 {
 		if _, err := locks.Find(words[0]); err == nil {
 			return Lock{System: words[0]}, nil
@@ -78,6 +81,19 @@ func ParseLock(text string) (Lock, error) {
 	return host, nil
 }
 
+// behindAddress returns a built-in lock or host on LayoutManaged.
+func behindAddress(name string) (Lock, error) {
+	l, err := ParseLock(name)
+	if err != nil || l.Topology().OneAddress {
+		return l, err
+	}
+	if !l.OnOneRedis() {
+		return l, fmt.Errorf("%s cannot run on %s, because it is no lock for one Redis", name, LayoutManaged)
+	}
+	l.Layout = LayoutManaged
+	return l, nil
+}
+
 // OnNodes returns the text for ParseLock that runs a library or a command on the given nodes, see
 // Layout.
 func OnNodes(text, nodes string) (string, error) {
@@ -89,7 +105,7 @@ func OnNodes(text, nodes string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	if l.System != locks.External || l.Command[0] == cluster.Self {
+	if isBuiltIn := l.System != locks.External || l.Command[0] == cluster.Self; isBuiltIn && nodes != string(LayoutManaged) {
 		return "", fmt.Errorf("%s has its own nodes: only the command of a host can choose them", l.name())
 	}
 	if strings.EqualFold(nodes, "mysql") || strings.EqualFold(nodes, "mariadb") {
@@ -205,7 +221,10 @@ func (s *Scenario) lacksReplicas(text string, l Lock) error {
 	if s.system().Sharded {
 		layout = LayoutCluster
 	}
-	if _, err := OnNodes(text, string(layout)); err != nil || !s.failsOver() || l.Layout != "1" {
+	if s.system().OneAddress {
+		layout = LayoutManaged
+	}
+	if _, err := OnNodes(text, string(layout)); err != nil || !s.failsOver() || !l.OnOneRedis() {
 		return nil
 	}
 	return fmt.Errorf("%s needs replicas, but the lock runs on one node: add --nodes %s", s.Name, layout)

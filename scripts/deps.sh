@@ -4,7 +4,7 @@
 #                     faults), postgresql (resource: postgres), python3 (examples).
 #                     If it cannot install them, it names the command and succeeds
 #   deps.sh test      also for make test-all: chromium (web pages), curl (examples/ci/),
-#                     etcd, NATS, ZooKeeper, Node, PHP, Java and lock libraries (examples/hosts),
+#                     etcd, NATS, ZooKeeper, HAProxy, Node, PHP, Java and lock libraries (examples/hosts),
 #                     Maven, npm and pip (libraries/)
 #   deps.sh lint      also for make lint: the checkers of shell, Python, JavaScript, PHP and Java
 #   deps.sh spring    also for make spring-test: Java, Maven and curl
@@ -82,6 +82,7 @@ if [ "$for" = test ]; then
 	need node nodejs
 	need etcd etcd-server
 	need nats-server nats-server
+	[ -x /usr/sbin/haproxy ] || missing="$missing haproxy"
 	need php php-cli
 	[ -e /usr/share/java/zookeeper.jar ] || missing="$missing libzookeeper-java"
 	ls /usr/lib/php/*/redis.so >/dev/null 2>&1 || missing="$missing php-redis"

@@ -74,6 +74,8 @@ scenarios:
   # WAIT for one replica, and for all.
   - sentinel/wait-one
   - sentinel/wait-all
+  # The four failovers behind one address.
+  - managed/*
   # Redlock without two of its five nodes, and without three.
   - redlock/minority-down
   - redlock/majority-down

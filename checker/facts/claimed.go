@@ -27,7 +27,7 @@ func (r *Run) Shared() bool { return r.Permits() > 1 || r.Can.Read }
 
 // ByClaims reports whether the key of the lock cannot tell who holds it. The promises then come from
 // the grants and leases that the hosts report.
-func (r *Run) ByClaims() bool { return r.Shared() || r.Can.SeveralKeys }
+func (r *Run) ByClaims() bool { return r.Shared() || r.Can.SeveralKeys || r.History.Header.Unseen }
 
 // Admits returns the rule for the holders of the lock.
 func (r *Run) Admits(intervals []Interval) Holders { return Holders{r.Permits(), intervals} }

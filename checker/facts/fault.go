@@ -67,10 +67,11 @@ func (r *Run) Targets(id string) []string {
 }
 
 // Until returns the last position at which the fault may have acted. This is its last step: healed,
-// or proved if the fault is never healed. If the healing began but did not finish, it is the end of
-// the run.
+// or proved if the fault is never healed. If the healing began but did not finish, or if two masters
+// remain, it is the end of the run.
 func (f *Fault) Until(r *Run) int64 {
-	if f.Heal != nil && f.last.Fault.Step != history.FaultHealed {
+	keepsTwoMasters := f.Does(history.StrandsConnections) && f.Does(history.IsolatesMaster)
+	if f.Heal != nil && f.last.Fault.Step != history.FaultHealed || keepsTwoMasters {
 		return r.Last()
 	}
 	return Pos(f.last)

@@ -41,8 +41,17 @@ func (r *Run) Hindered(o *Op, t *Tenure) Hindrance {
 		return NodeHung
 	case release && o.Result() == history.OK && r.Withheld(o):
 		return MaybeHeld
+	case r.heldElsewhere(o):
+		return MessageHeld
 	}
 	return Unhindered
+}
+
+// heldElsewhere reports whether an operation on remote servers outlasted a whole lease, and then had no clear result. The
+// network to such servers has faults that the history lacks.
+func (r *Run) heldElsewhere(o *Op) bool {
+	h := r.History.Header
+	return h.World == "remote" && o.Ret != nil && o.Result() == history.Unknown && o.Took() > h.TTL
 }
 
 // inFailover reports whether the Sentinels did not all take the server of t for the master, at some time between the
@@ -65,6 +74,13 @@ func (r *Run) inFailover(o *Op, t *Tenure) bool {
 		}
 	}
 	return false
+}
+
+// mayBeStranded reports whether an operation may have used a connection to an old master. A pool can keep one for any time.
+func (r *Run) mayBeStranded(o *Op) bool {
+	return slices.ContainsFunc(r.Faults, func(f *Fault) bool {
+		return f.Does(history.StrandsConnections) && f.Start != nil && Pos(f.Start) <= r.ReturnPos(o)
+	})
 }
 
 // refusedOwnLock reports whether the only server refused an acquire that had left a lock there. The

@@ -30,7 +30,7 @@ type Leftover struct {
 func (r *Run) Leftover(l *Lock, t *Tenure) (x Leftover, ok bool) {
 	x, ok = r.leftover(l, t)
 	hasNoExcuse := ok && x.Hindrance == Unhindered && x.Op != nil && !r.History.Header.Stepped
-	if hasNoExcuse && r.inFailover(x.Op, t) {
+	if hasNoExcuse && (r.inFailover(x.Op, t) || r.mayBeStranded(x.Op)) {
 		x.Hindrance = NodeReplaced
 		if x.Origin == RefusedAcquire {
 			x.Origin = FailedAcquire

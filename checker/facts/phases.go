@@ -16,7 +16,7 @@ var gradual = []string{history.EndsNode, history.StopsNode, history.RefusesWrite
 func (f *Fault) InForce(r *Run) (from, to int64) {
 	switch {
 	case f.Heal == nil:
-		return Pos(f.Start), f.Until(r)
+		return Pos(f.Start), Pos(f.last)
 	case f.Proved != nil && f.Struck == f.Start && f.Does(gradual...):
 		return Pos(f.Proved), Pos(f.Heal)
 	}

@@ -165,6 +165,8 @@ func (n *notation) header(fields []string) {
 			h.System = v
 		case "world":
 			h.World = v
+		case "unseen":
+			h.Unseen = true
 		case "stepped":
 			h.Stepped, h.Discipline = true, history.ChecksLease
 		case "quorum":
@@ -306,6 +308,8 @@ func (n *notation) op(e *history.Event, to string, f []string) []*history.Event 
 			ret.Owner = v
 		case set && k == "validity":
 			ret.Validity = n.ms(v)
+		case set && k == "code":
+			ret.Code = v
 		case x == "exact":
 			ret.Exact = true
 		case set && k == "error":

@@ -1,6 +1,9 @@
 package local
 
-import "lockchaos/host"
+import (
+	"lockchaos/cluster"
+	"lockchaos/host"
+)
 
 // InitOf completes the init of a host with its addresses and the password. If direct is set, the
 // addresses are those of the nodes, not of the host's links.
@@ -18,6 +21,9 @@ func (c *Cluster) InitOf(name string, init host.Init, direct bool) (host.Init, e
 			return init, err
 		}
 		behind[c.links[pair{name, n.Name}].Addr()] = addr
+		if n.OneAddress && n.Role == cluster.RolePrimary {
+			behind[c.address.Of(name)] = addr
+		}
 	}
 	for i, link := range init.Nodes {
 		init.Nodes[i] = behind[link]

@@ -109,7 +109,10 @@ func (c *Cluster) hostSpec(name string) (cluster.HostSpec, error) {
 func (c *Cluster) hostNodes(name string) []string {
 	var list []string
 	for _, n := range c.spec.Nodes {
-		if n.Name != cluster.Resource && n.Role != cluster.RoleSentinel {
+		switch {
+		case n.OneAddress && n.Role == cluster.RolePrimary:
+			list = append(list, c.address.Of(name))
+		case !n.OneAddress && n.Name != cluster.Resource && n.Role != cluster.RoleSentinel:
 			list = append(list, c.links[pair{name, n.Name}].Addr())
 		}
 	}

@@ -29,6 +29,7 @@ import (
 	"time"
 
 	"lockchaos/cluster"
+	"lockchaos/cluster/local/internal/address"
 	"lockchaos/cluster/local/links"
 	"lockchaos/cluster/local/service"
 	"lockchaos/cluster/local/wire"
@@ -58,6 +59,7 @@ type Cluster struct {
 	peerListeners map[string]*peerListener
 	serving       sync.WaitGroup
 	failovers     service.Failovers
+	address       *address.Address // nil unless the nodes are behind one address
 
 	mu     sync.Mutex
 	hosts  map[string]*hostProc
@@ -121,7 +123,10 @@ func (c *Cluster) up(ctx context.Context) error {
 	if failsOver(c.spec) && !c.outside.Partial {
 		c.failovers, err = c.serviceOf(slices.Concat(c.group.WithRole(cluster.RolePrimary), c.group.WithRole(cluster.RoleShard))[0]).Join(ctx, &c.group)
 	}
-	return err
+	if err != nil {
+		return err
+	}
+	return c.openAddress()
 }
 
 func (c *Cluster) upLinks(ctx context.Context) error {

@@ -104,7 +104,7 @@ func (m *Machine) validatePeers(spec cluster.Spec) error {
 			return fmt.Errorf("cluster %q: node %s: unknown role %q", spec.Name, n.Name, n.Role)
 		case n.Name != cluster.Resource && m.services[n.Kind].Join == nil:
 			return fmt.Errorf("cluster %q: node %s: %s does not support roles", spec.Name, n.Name, m.services[n.Kind].Name)
-		case n.Role == cluster.RolePrimary && n.Name != cluster.Resource:
+		case n.Role == cluster.RolePrimary && n.Name != cluster.Resource && n.Name != cluster.Tokens:
 			masters++
 		}
 	}

@@ -86,7 +86,7 @@ func (c *Cluster) RunID(name string) string {
 
 // sentinelInit returns the addresses for finding the master, or nil if the master never changes.
 func (c *Cluster) sentinelInit(name string) *host.SentinelInit {
-	if !failsOver(c.spec) || c.group.Sharded() || c.group.Nodes[0].Kind != cluster.KindRedis {
+	if !failsOver(c.spec) || c.address != nil || c.group.Sharded() || c.group.Nodes[0].Kind != cluster.KindRedis {
 		return nil
 	}
 	s := &host.SentinelInit{Master: cluster.Service, Addresses: map[string]string{}}

@@ -23,6 +23,13 @@ type Looks struct {
 // busy machine do they take longer.
 const looksWait = time.Second
 
+// BeginLooks begins a record of looks, with a free lock. No fault of ours stops such a server. So a connection that
+// gets no answer is lost, and must not keep the others waiting.
+func (s *Server) BeginLooks() {
+	s.turn.longest = looksWait / 2
+	s.BeginRecord(Lock{}, 0, 1, 0)
+}
+
 // RecordLooks records the changes that looks show. It replaces Feed if the harness cannot read the
 // replication stream of the server. Looks from several connections may arrive in the wrong order.
 // So if Before is not the last known state, RecordLooks waits for earlier looks.

@@ -1,6 +1,7 @@
 package record
 
 import (
+	"cmp"
 	"sync"
 	"time"
 )
@@ -15,6 +16,8 @@ const turnWait = time.Minute
 type turn struct {
 	// usual is the time below which a turn needs no explanation, such as a fault or a stall.
 	usual time.Duration
+	// longest replaces turnWait if it is set.
+	longest time.Duration
 
 	mu     sync.Mutex
 	holder *Client
@@ -39,16 +42,18 @@ func (t *turn) take(c *Client) time.Duration {
 	before, called := t.spent, make(chan struct{})
 	t.queue = append(t.queue, waiter{c, called})
 	for !t.wait(called) {
-		if time.Since(t.since) >= turnWait {
+		if time.Since(t.since) >= t.limit() {
 			t.callNext()
 		}
 	}
 	return t.spent - before
 }
 
+func (t *turn) limit() time.Duration { return cmp.Or(t.longest, turnWait) }
+
 // wait returns false at the end of the running turn's time.
 func (t *turn) wait(called <-chan struct{}) bool {
-	late := time.NewTimer(turnWait - time.Since(t.since))
+	late := time.NewTimer(t.limit() - time.Since(t.since))
 	defer late.Stop()
 	t.mu.Unlock()
 	defer t.mu.Lock()

@@ -47,9 +47,9 @@ func (p Plain) forget() {
 
 // dialer connects and logs in, so that users of the connection need no secret.
 type dialer struct {
-	addr  string
-	login []string // the command AUTH …; nil if no login is needed
-	tls   *tls.Config
+	addr     string
+	greeting [][]string // the first commands, such as AUTH
+	tls      *tls.Config
 }
 
 func (p Plain) dialer() (*dialer, error) {
@@ -57,12 +57,16 @@ func (p Plain) dialer() (*dialer, error) {
 	if err != nil {
 		return nil, err
 	}
-	d := &dialer{addr: p.Server}
+	return p.dialerWith(password)
+}
+
+func (p Plain) dialerWith(password string) (d *dialer, err error) {
+	d = &dialer{addr: p.Server}
 	switch {
 	case p.User != "":
-		d.login = []string{"AUTH", p.User, password}
+		d.greeting = [][]string{{"AUTH", p.User, password}}
 	case password != "":
-		d.login = []string{"AUTH", password}
+		d.greeting = [][]string{{"AUTH", password}}
 	}
 	if p.TLS {
 		d.tls, err = p.tlsConfig()
@@ -129,11 +133,14 @@ func (d *dialer) ready(ctx context.Context, conn net.Conn) (net.Conn, error) {
 		}
 		conn = c
 	}
-	if d.login == nil {
+	if d.greeting == nil {
 		return conn, nil
 	}
 	stop := context.AfterFunc(ctx, func() { _ = conn.SetDeadline(time.Now()) })
-	err := d.authenticate(conn)
+	var err error
+	for i := 0; i < len(d.greeting) && err == nil; i++ {
+		err = greet(conn, d.greeting[i])
+	}
 	if !stop() { // ctx has ended, and may have set the deadline after the login
 		err = errors.Join(err, ctx.Err())
 	}
@@ -143,11 +150,11 @@ func (d *dialer) ready(ctx context.Context, conn net.Conn) (net.Conn, error) {
 	return conn, nil
 }
 
-// authenticate logs in. It reads single bytes, because data after the reply belongs to the caller.
-func (d *dialer) authenticate(conn net.Conn) error {
+// greet sends a command whose reply must be OK. It reads single bytes, because data after the reply belongs to the caller.
+func greet(conn net.Conn, command []string) error {
 	var b strings.Builder
-	fmt.Fprintf(&b, "*%d\r\n", len(d.login))
-	for _, w := range d.login {
+	fmt.Fprintf(&b, "*%d\r\n", len(command))
+	for _, w := range command {
 		fmt.Fprintf(&b, "$%d\r\n%s\r\n", len(w), w)
 	}
 	if _, err := io.WriteString(conn, b.String()); err != nil {
@@ -164,7 +171,11 @@ func (d *dialer) authenticate(conn net.Conn) error {
 		}
 	}
 	if text := strings.TrimSpace(string(line)); text != "+OK" {
-		return errors.New(strings.TrimPrefix(text, "-")) // the text of the server, which contains no password
+		if command[0] == "AUTH" { // a server that lacks the command repeats its arguments
+			text = strings.ReplaceAll(text, command[len(command)-1], "…")
+			text, _, _ = strings.Cut(text, ", with args")
+		}
+		return errors.New(strings.TrimPrefix(text, "-"))
 	}
 	return nil
 }

@@ -56,11 +56,7 @@ func (s *plainServer) String() string { return fmt.Sprintf("%s (%s)", s.name, s.
 // openPlainServers checks the plain servers of a cluster file, by the names of their entries. If
 // runs cannot use a server, the error is an *UnfitError.
 func openPlainServers(ctx context.Context, entries map[string]Plain) (*plainServers, error) {
-	id := make([]byte, 4)
-	if _, err := rand.Read(id); err != nil {
-		return nil, err
-	}
-	p := &plainServers{session: fmt.Sprintf("%s{%s-%s-", everyPrefix, time.Now().UTC().Format("20060102T150405"), hex.EncodeToString(id))}
+	p := newPlainServers()
 	for name, plain := range entries {
 		d, err := plain.dialer()
 		if err != nil {
@@ -76,6 +72,12 @@ func openPlainServers(ctx context.Context, entries map[string]Plain) (*plainServ
 		return nil, errors.Join(err, p.Close())
 	}
 	return p, nil
+}
+
+func newPlainServers() *plainServers {
+	id := make([]byte, 4)
+	_, _ = rand.Read(id) // rand.Read never fails
+	return &plainServers{session: fmt.Sprintf("%s{%s-%s-", everyPrefix, time.Now().UTC().Format("20060102T150405"), hex.EncodeToString(id))}
 }
 
 // check checks all servers. It writes test keys to each, under a prefix of their own.
@@ -149,7 +151,7 @@ func (p *plainServers) sweep(prefix string, servers []*plainServer) error {
 	errs := make([]error, len(servers))
 	for i, s := range servers {
 		wg.Go(func() {
-			if err := s.sweep(ctx, prefix); err != nil {
+			if err := s.sweep(ctx, cluster.KeyPattern(prefix)); err != nil {
 				errs[i] = fmt.Errorf("%s: keys %s may be left: %w", s, cluster.KeyPattern(prefix), err)
 			}
 		})
@@ -160,10 +162,10 @@ func (p *plainServers) sweep(prefix string, servers []*plainServer) error {
 
 // sweep repeats until it finds no key, because the server may still execute a request after its
 // connection was closed.
-func (s *plainServer) sweep(ctx context.Context, prefix string) error {
+func (s *plainServer) sweep(ctx context.Context, pattern string) error {
 	for found := true; found; {
 		found = false
-		err := s.pages(ctx, prefix, func(keys []string) error {
+		err := s.pages(ctx, pattern, func(keys []string) error {
 			found = true
 			return s.client.Unlink(ctx, keys...).Err()
 		})
@@ -174,11 +176,11 @@ func (s *plainServer) sweep(ctx context.Context, prefix string) error {
 	return nil
 }
 
-// pages scans for the keys under a prefix in steps, so that the server can serve other clients in
+// pages scans for the keys that match a pattern in steps, so that the server can serve other clients in
 // between.
-func (s *plainServer) pages(ctx context.Context, prefix string, do func(keys []string) error) error {
+func (s *plainServer) pages(ctx context.Context, pattern string, do func(keys []string) error) error {
 	for cursor := uint64(0); ; {
-		keys, next, err := s.client.Scan(ctx, cursor, cluster.KeyPattern(prefix), pageSize).Result()
+		keys, next, err := s.client.Scan(ctx, cursor, pattern, pageSize).Result()
 		if err == nil && len(keys) > 0 {
 			err = do(keys)
 		}
@@ -191,7 +193,7 @@ func (s *plainServer) pages(ctx context.Context, prefix string, do func(keys []s
 // jump shifts the TTLs of the keys under a prefix.
 func (s *plainServer) jump(ctx context.Context, prefix string, by time.Duration) (string, error) {
 	var all []string
-	err := s.pages(ctx, prefix, func(keys []string) error {
+	err := s.pages(ctx, cluster.KeyPattern(prefix), func(keys []string) error {
 		all = append(all, keys...)
 		return nil
 	})

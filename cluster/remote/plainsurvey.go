@@ -47,23 +47,36 @@ func (s *plainServer) survey(ctx context.Context) error {
 		return err
 	}
 	s.facts = f
+	if err := f.check(); err != nil {
+		return err
+	}
+	if s.facts.keys, err = s.client.DBSize(ctx).Result(); err != nil {
+		return err
+	}
+	return s.checkLatency(ctx)
+}
+
+var (
+	inCluster = unfit("it belongs to a Redis Cluster, which would redirect clients to other servers: use a standalone server")
+	isReplica = unfit("it is a replica, which accepts no writes: use its master")
+)
+
+// check refuses a server that cannot keep a lock. It passes facts that are unknown.
+func (f facts) check() error {
 	switch {
 	case f.mode == "sentinel":
 		return unfit("it is a Sentinel, which stores no keys")
 	case f.mode == "cluster":
-		return unfit("it belongs to a Redis Cluster, which would redirect clients to other servers: use a standalone server")
-	case f.role != "master":
-		return unfit("it is a replica, which accepts no writes: use its master")
+		return inCluster
+	case f.role != "master" && f.role != "":
+		return isReplica
 	}
 	if major, _, _ := strings.Cut(f.version, "."); f.kind == "redis" {
 		if n, err := strconv.Atoi(major); err == nil && n < minRedis {
 			return unfit("it runs Redis %s, expected %d or later", f.version, minRedis)
 		}
 	}
-	if s.facts.keys, err = s.client.DBSize(ctx).Result(); err != nil {
-		return err
-	}
-	return s.checkLatency(ctx)
+	return nil
 }
 
 // ask sends HELLO, which every user may send. It also sends INFO, which some users may not send.

@@ -80,26 +80,41 @@ func start(t testing.TB, ready string, args []string) *Server {
 	return nil
 }
 
-func try(t testing.TB, ready string, args []string) (*Server, error) {
+// FreeAddress returns an address on which nobody listens at present.
+func FreeAddress(t testing.TB) (addr, port string) {
+	t.Helper()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
-		return nil, err
+		t.Fatal(err)
 	}
-	addr := l.Addr().String()
-	l.Close()
-	cmd := exec.Command(cmp.Or(os.Getenv("LOCKCHAOS_REDIS_SERVER"), "redis-server"), append(slices.Clone(args), "--bind", "127.0.0.1", "--dir", t.TempDir(), "--port", addr[strings.LastIndex(addr, ":")+1:])...)
+	defer l.Close()
+	addr = l.Addr().String()
+	return addr, addr[strings.LastIndex(addr, ":")+1:]
+}
+
+// Spawn starts a program that ends with the test or with the test process.
+func Spawn(t testing.TB, cmd *exec.Cmd) error {
 	cmd.SysProcAttr = subprocess.Attributes()
+	started := make(chan error)
+	forks <- func() { started <- cmd.Start() }
+	if err := <-started; err != nil {
+		return err
+	}
+	t.Cleanup((&Server{cmd: cmd}).Kill)
+	return nil
+}
+
+func try(t testing.TB, ready string, args []string) (*Server, error) {
+	addr, port := FreeAddress(t)
+	cmd := exec.Command(cmp.Or(os.Getenv("LOCKCHAOS_REDIS_SERVER"), "redis-server"), append(slices.Clone(args), "--bind", "127.0.0.1", "--dir", t.TempDir(), "--port", port)...)
 	out, err := cmd.StdoutPipe()
 	if err != nil {
 		return nil, err
 	}
-	started := make(chan error)
-	forks <- func() { started <- cmd.Start() }
-	if err := <-started; err != nil {
+	if err := Spawn(t, cmd); err != nil {
 		return nil, err
 	}
 	s := &Server{Addr: addr, cmd: cmd}
-	t.Cleanup(s.Kill)
 	lines := bufio.NewScanner(out)
 	var said strings.Builder
 	for lines.Scan() {

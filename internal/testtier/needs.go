@@ -22,6 +22,7 @@ const installs = "make deps"
 var (
 	Redis    = Need{"redis-server", installs, hasRedis}
 	Python   = Need{"python3", installs, func() bool { return inPath("python3") }}
+	HAProxy  = Need{"haproxy", installs, func() bool { return inPath("haproxy", "/usr/sbin/haproxy") }}
 	Postgres = Need{"PostgreSQL on Linux", installs, hasPostgres}
 	Faketime = Need{"libfaketime on Linux", installs, func() bool {
 		return exists("/usr/lib/*/faketime/libfaketimeMT.so.1") || exists("/usr/lib64/faketime/libfaketimeMT.so.1")

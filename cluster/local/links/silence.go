@@ -1,5 +1,7 @@
 package links
 
+import "net"
+
 // A link drops bytes, but its own kernel still acknowledges them, and answers keepalives. This file hides the
 // kernel from a server that relies on keepalives.
 
@@ -13,8 +15,14 @@ func (c *conn) followCut() {
 	if !c.link.protocol.KeepAlive {
 		return
 	}
-	silent := c.link.isSilent(c.link.rules.Load())
-	if raw, err := c.server.SyscallConn(); err == nil {
-		_ = raw.Control(func(fd uintptr) { dropPackets(int(fd), silent) }) // the connection may be closed already
+	setDeaf(c.server, c.link.isSilent(c.link.rules.Load()))
+}
+
+// Deafen drops each packet that the other end of a connection sends from now on. It works only on Linux.
+func Deafen(c *net.TCPConn) { setDeaf(c, true) }
+
+func setDeaf(c *net.TCPConn, deaf bool) {
+	if raw, err := c.SyscallConn(); err == nil {
+		_ = raw.Control(func(fd uintptr) { dropPackets(int(fd), deaf) }) // the connection may be closed already
 	}
 }

@@ -1,6 +1,7 @@
 package redisserver
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net/netip"
@@ -72,6 +73,12 @@ func (n *Node) configure() error {
 	lines := []string{"requirepass " + string(n.group.Login)} // Sentinels also use this password among themselves
 	if p.Role != cluster.RoleSentinel {
 		lines = append(lines, "masterauth "+string(n.group.Login))
+	}
+	if p.OneAddress {
+		lines = append(lines, "maxmemory 256mb", "maxmemory-policy "+cmp.Or(p.Eviction, cluster.EvictVolatile))
+	}
+	if p.NoWait {
+		lines = append(lines, `rename-command WAIT ""`)
 	}
 	switch {
 	case p.Bus != nil:

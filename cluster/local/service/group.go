@@ -62,9 +62,11 @@ func (g *Group) Find(name string) *Node {
 	return nil
 }
 
-// WithRole returns the nodes with a role, except the resource.
+// WithRole returns the nodes with a role, except the resource and the token service.
 func (g *Group) WithRole(role string) []*Node {
-	return slices.DeleteFunc(slices.Clone(g.Nodes), func(n *Node) bool { return n.Role != role || n.Name == cluster.Resource })
+	return slices.DeleteFunc(slices.Clone(g.Nodes), func(n *Node) bool {
+		return n.Role != role || n.Name == cluster.Resource || n.Name == cluster.Tokens
+	})
 }
 
 // Sharded reports whether the nodes form a Redis Cluster.

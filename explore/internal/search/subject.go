@@ -45,6 +45,9 @@ func NewSubject(lock string, s stepping.Subject) (stepping.Subject, error) {
 }
 
 func subjectOf(l scenario.Choice, s stepping.Subject) (stepping.Subject, error) {
+	if l.Topology().OneAddress {
+		return s, errors.New("explore has no failover behind one address: use chaos hammer --locks with this lock")
+	}
 	s.Name, s.System = l.Name(), l.System
 	s.Command, s.Key = l.Command, l.Key
 	s.World, s.Clock = worldAndClock(s)

@@ -28,7 +28,7 @@ func (o *Observer) witness(f *outside.Forwarder) {
 			return witness.Order{}
 		})
 	}))
-	o.server.BeginRecord(record.Lock{}, 0, 1, 0)
+	o.server.BeginLooks()
 }
 
 func (o *Observer) saw(from string, before, after witness.Look) {

@@ -1,0 +1,50 @@
+package remote
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestParseTarget(t *testing.T) {
+	t.Setenv(PasswordVariable, "")
+	for text, want := range map[string]struct{ shown, password, err string }{
+		"cache.example":                          {shown: "redis://cache.example:6379"},
+		" REDISS://cache.example:6380/\n":        {shown: "rediss://cache.example:6380"},
+		"valkey://[::1]/3":                       {shown: "redis://[::1]:6379/3"},
+		"redis://hush@cache.example":             {shown: "redis://cache.example:6379", password: "hush"},
+		"rediss://app:hush%2F%40@cache.example":  {shown: "rediss://app:@cache.example:6379", password: "hush/@"},
+		"rediss://:hush/@#?100%=@cache.example":  {shown: "rediss://cache.example:6379", password: "hush/@#?100%="},
+		"redis://app:@cache.example":             {err: "needs a password"},
+		"https://:hush@cache.example":            {err: "expected redis://"},
+		"redis://:hush@cache.example:70000":      {err: "expected redis://"},
+		"redis://:hush@cache.example/one":        {err: "expected redis://"},
+		"redis://:hush@":                         {err: "expected redis://"},
+		"redis://cache.example?password=hush":    {err: "remove them"},
+		"cache.example:6380,password=hush,ssl=1": {err: "expected redis://"},
+	} {
+		got, err := ParseTarget(text, Plain{})
+		if err != nil {
+			if want.err == "" || !strings.Contains(err.Error(), want.err) || strings.Contains(err.Error(), "hush") {
+				t.Errorf("%q: %v, expected %+v", text, err, want)
+			}
+		} else if got.String() != want.shown || got.password != want.password {
+			t.Errorf("%q: %s with %q, expected %+v", text, got, got.password, want)
+		}
+	}
+}
+
+func FuzzThePasswordOfATargetStaysHidden(f *testing.F) {
+	for _, around := range []string{"", "@", "/", "://", "%", ":", "?x=", " "} {
+		f.Add(around, around)
+	}
+	f.Fuzz(func(t *testing.T, before, after string) {
+		const secret = "hush-8d1f"
+		if strings.Contains(before+after, "hush") {
+			t.Skip()
+		}
+		got, err := ParseTarget("rediss://app:"+before+secret+after+"@cache.example", Plain{})
+		if err != nil || got.String() != "rediss://app:@cache.example:6379" {
+			t.Errorf("%s: %v", got, err)
+		}
+	})
+}
