@@ -76,6 +76,9 @@ func (h *Host) apply(options map[string]any) error {
 		return fmt.Errorf("kind %q%s", h.form, nearest.Instead(h.form, forms))
 	}
 	layouts := r.layouts(h.form)
+	if slices.Contains(layouts, "1") {
+		layouts = append(slices.Clone(layouts), "managed")
+	}
 	h.Nodes = given("nodes", layouts[0])
 	if !slices.Contains(layouts, h.Nodes) {
 		return fmt.Errorf("nodes %q: the kind %s runs on %s", h.Nodes, h.form, strings.Join(layouts, " or "))

@@ -5,6 +5,7 @@ packages: [redlock]
 version: 5.0.0-beta.2
 oldest: 4.2.0
 host: redlock.cjs
+client: ioredis
 needs:
   - packages: [ioredis@5.8.2]
 nodes: ["1", "3", "5"]
@@ -15,3 +16,5 @@ options:
   retryDelay: duration
   automaticExtensionThreshold: duration
   commandTimeout: duration
+  reconnectOnError: flag
+  socketTimeout: duration

@@ -110,7 +110,9 @@ serve(async (/** @type {Init} */ init) => {
   const jitter = own ? {} : { retryJitter: 0 };
   can.poll_ms = own ? retryDelay + USUAL_JITTER : retryDelay;
   if (!own) can.scaled = options.retryDelay || retryDelay === 200 ? 'retryJitter 0' : `retryDelay ${retryDelay} ms (usually 200), retryJitter 0`;
-  const clients = init.nodes.map((node) => new Redis(`redis://${node}`, { password: init.password, commandTimeout: options.commandTimeout }));
+  const { commandTimeout, socketTimeout } = options;
+  const reconnectOnError = options.reconnectOnError ? (/** @type {Error} */ error) => error.message.includes('READONLY') : null;
+  const clients = init.nodes.map((node) => new Redis(`redis://${node}`, { password: init.password, commandTimeout, socketTimeout, reconnectOnError }));
   for (const client of clients) client.on('error', (error) => console.error(String(error)));
   return (/** @type {string} */ name, /** @type {Ask} */ ask) => {
     const ttl = Math.round(ask.ttl_ms);

@@ -5,6 +5,7 @@ packages: [python-redis-lock]
 version: 4.0.1
 oldest: 3.3.1
 host: redis_lock_host.py
+client: redis-py
 needs:
   - packages: [redis@8.2.1]
 forms:
@@ -12,3 +13,4 @@ forms:
   - {name: extend, about: the caller extends}
 options:
   socket_timeout: duration
+  retry_on_readonly: flag

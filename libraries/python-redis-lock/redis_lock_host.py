@@ -24,7 +24,10 @@ SCALES = b'"own_timeouts"' not in cast(io.BufferedReader, sys.stdin.buffer).peek
 def open_client(init: dict[str, Any]) -> Callable[..., Optional[Grant]]:
     host, port = init["nodes"][0].rsplit(":", 1)
     timeout = init.get("options", {}).get("socket_timeout")
-    client = redis.StrictRedis(host, int(port), password=init.get("password"), **({"socket_timeout": timeout / 1000} if timeout else {}))
+    settings: dict[str, Any] = {"socket_timeout": timeout / 1000} if timeout else {}
+    if init.get("options", {}).get("retry_on_readonly"):
+        settings["retry_on_error"] = [redis.exceptions.ReadOnlyError]
+    client = redis.StrictRedis(host, int(port), password=init.get("password"), **settings)
     if SCALES:
         retry = client.get_retry()  # by default, its pauses grow to a whole lease
         client.set_retry(Retry(ConstantBackoff(RETRY_MS / 1000), retry.get_retries()))

@@ -5,6 +5,7 @@ packages: [redis]
 version: 8.2.1
 oldest: 2.10.6
 host: redis_py_host.py
+client: redis-py
 forms:
   - {name: acquire, about: acquire and release}
   - {name: with, about: the statement with}
@@ -12,3 +13,4 @@ forms:
 options:
   socket_timeout: duration
   retries: count
+  retry_on_readonly: flag

@@ -23,7 +23,10 @@ def connect(module: Any, init: dict[str, Any]) -> Any:
     """Returns a client that notes the time of its last command: after a wait, the lease begins then."""
     host, port = init["nodes"][0].rsplit(":", 1)
     timeout = init.get("options", {}).get("socket_timeout")
-    client = module.StrictRedis(host=host, port=int(port), password=init.get("password"), **({"socket_timeout": timeout / 1000} if timeout else {}))
+    settings: dict[str, Any] = {"socket_timeout": timeout / 1000} if timeout else {}
+    if init.get("options", {}).get("retry_on_readonly"):
+        settings["retry_on_error"] = [redis.exceptions.ReadOnlyError]
+    client = module.StrictRedis(host=host, port=int(port), password=init.get("password"), **settings)
     if "retries" in init.get("options", {}):
         retry, backoff = (importlib.import_module(name) for name in (module.__name__ + ".retry", "redis.backoff"))
         client.set_retry(retry.Retry(backoff.NoBackoff(), init["options"]["retries"]))

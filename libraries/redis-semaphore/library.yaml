@@ -5,6 +5,7 @@ packages: [redis-semaphore]
 version: 5.8.0
 oldest: 5.3.0
 host: semaphore.cjs
+client: ioredis
 needs:
   - packages: [ioredis@5.8.2]
 lease: 10s
@@ -16,3 +17,5 @@ options:
   retryInterval: duration
   refreshInterval: duration
   commandTimeout: duration
+  reconnectOnError: flag
+  socketTimeout: duration

@@ -185,8 +185,10 @@ public final class RedissonHost {
 		if (init.cluster() || !init.master().isEmpty() || !init.replica().isEmpty()) {
 			servers = replicated(config);
 		} else {
-			servers = config.useSingleServer().setAddress("redis://" + node).setConnectionMinimumIdleSize(2);
+			SingleServerConfig single = config.useSingleServer().setAddress("redis://" + node);
+			servers = init.options().containsKey("own_pool") ? single : single.setConnectionMinimumIdleSize(2);
 		}
+		if (init.options().containsKey("pingConnectionInterval")) Hostkit.call(servers, "setPingConnectionInterval", (int) init.option("pingConnectionInterval", 0));
 		if (!keepsDefault("timeout")) Hostkit.call(servers, "setTimeout", time("timeout", 3000, 0.4)); // the retry of a lost renewal must come within the lease
 		if (!keepsDefault("retryInterval")) Hostkit.call(servers, "setRetryInterval", time("retryInterval", 1500, 0.05));
 		Hostkit.call(servers, "setRetryAttempts", (int) init.option("retryAttempts", (Integer) Hostkit.call(servers, "getRetryAttempts")));

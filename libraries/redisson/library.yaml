@@ -5,6 +5,7 @@ packages: [org.redisson:redisson]
 version: 4.8.0
 oldest: 3.11.0
 host: RedissonHost.java
+client: Redisson
 needs:
   - packages: [org.slf4j:slf4j-simple@2.0.17, org.slf4j:slf4j-api@2.0.17]
 nodes: ["1", sentinel, cluster]
@@ -28,3 +29,4 @@ options:
   slavesSyncTimeout: duration
   checkLockSyncedSlaves: flag
   scanInterval: duration
+  pingConnectionInterval: duration

@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"reflect"
 	"time"
 
 	"github.com/redis/rueidis"
@@ -23,8 +24,16 @@ func open(init Init) (Acquire, error) {
 		tryNextAfter = 0.4 * init.TTLMS
 		can["scaled"] = fmt.Sprintf("TryNextAfter %.0f ms (usually 20)", tryNextAfter)
 	}
+	client := rueidis.ClientOption{InitAddress: init.Nodes, Password: init.Password}
+	if lifetime, isSet := init.Options["conn_lifetime"].(float64); isSet {
+		field := reflect.ValueOf(&client).Elem().FieldByName("ConnLifetime")
+		if !field.IsValid() {
+			return nil, errors.New("this version has no option ConnLifetime")
+		}
+		field.SetInt(int64(millis(lifetime)))
+	}
 	locker, err := rueidislock.NewLocker(rueidislock.LockerOption{
-		ClientOption:   rueidis.ClientOption{InitAddress: init.Nodes, Password: init.Password},
+		ClientOption:   client,
 		KeyValidity:    millis(init.TTLMS),
 		TryNextAfter:   millis(tryNextAfter),
 		KeyMajority:    1, // its documentation recommends this and the next setting for one Redis

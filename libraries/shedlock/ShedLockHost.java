@@ -28,6 +28,8 @@ public final class ShedLockHost {
 		server.setPassword(RedisPassword.of(init.password()));
 		Duration timeout = Duration.ofMillis(init.option("commandTimeout", 60_000));
 		LettuceConnectionFactory factory = new LettuceConnectionFactory(server, LettuceClientConfiguration.builder().commandTimeout(timeout).build());
+		factory.setShareNativeConnection(!"false".equals(init.options().get("shareNativeConnection")));
+		factory.setValidateConnection("true".equals(init.options().get("validateConnection")));
 		factory.afterPropertiesSet();
 		init.toClose().add(factory::destroy);
 		factory.getConnection().close(); // opens the shared connection

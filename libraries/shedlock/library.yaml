@@ -8,6 +8,7 @@ packages:
 version: 7.10.1
 oldest: 6.10.0
 host: ShedLockHost.java
+client: Lettuce
 needs:
   - files: [ShedLockGrant.java]
     packages: [io.lettuce:lettuce-core@7.9.0.RELEASE, org.slf4j:slf4j-simple@2.0.17, org.slf4j:slf4j-api@2.0.17]
@@ -33,3 +34,5 @@ forms:
 options:
   commandTimeout: duration
   lockAtLeastFor: duration
+  shareNativeConnection: flag
+  validateConnection: flag

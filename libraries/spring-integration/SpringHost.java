@@ -37,6 +37,8 @@ public final class SpringHost {
 		server.setPassword(RedisPassword.of(init.password()));
 		Duration timeout = Duration.ofMillis(init.option("commandTimeout", 60_000));
 		LettuceConnectionFactory factory = new LettuceConnectionFactory(server, LettuceClientConfiguration.builder().commandTimeout(timeout).build());
+		factory.setShareNativeConnection(!"false".equals(init.options().get("shareNativeConnection")));
+		factory.setValidateConnection("true".equals(init.options().get("validateConnection")));
 		factory.afterPropertiesSet();
 		registry = new RedisLockRegistry(factory, "locks", init.ttlMs());
 		init.toClose().addAll(List.<AutoCloseable>of(factory::destroy, registry::destroy));

@@ -5,6 +5,7 @@ packages: [org.springframework.integration:spring-integration-redis]
 version: 7.2.0
 oldest: 5.1.1.RELEASE
 host: SpringHost.java
+client: Lettuce
 needs:
   - packages: [io.lettuce:lettuce-core@7.9.0.RELEASE, org.slf4j:slf4j-simple@2.0.17, org.slf4j:slf4j-api@2.0.17]
 lease: 60s
@@ -23,3 +24,5 @@ forms:
   - {name: leader, about: LockRegistryLeaderInitiator on a RedisLockRegistry, election: true, host: SpringLeaderHost.java}
 options:
   commandTimeout: duration
+  shareNativeConnection: flag
+  validateConnection: flag
