@@ -57,10 +57,11 @@ func (c *Call) keepEvidence(dir string, jobs []*job, meter *meter) (err error) {
 			c.result.Rounds++
 		}
 	})
-	return errors.Join(err, concurrent.Each(kept, func(j *job) error { return j.savePage(filepath.Join(dir, j.key.Path())) }))
+	return errors.Join(err, concurrent.Each(kept, func(j *job) error { return j.savePage(dir) }))
 }
 
-func (j *job) savePage(dir string) error {
+func (j *job) savePage(dirOfCall string) error {
+	dir := filepath.Join(dirOfCall, j.key.Path())
 	run, err := results.OpenRun(dir)
 	if errors.Is(err, os.ErrNotExist) { // the run has failed before it had a folder
 		return nil
@@ -81,6 +82,9 @@ func (c *Call) finish(dir string, why error) (done bool, err error) {
 	c.result.Unfinished = ""
 	if why != nil {
 		c.result.Unfinished = why.Error()
+	}
+	if c.staging != nil && c.staging.NameMoved != nil {
+		c.result.Staging.NameMoved = c.staging.NameMoved()
 	}
 	if c.result.Rounds == 0 {
 		return false, nil

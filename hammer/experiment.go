@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"io"
+	"time"
 
 	"lockchaos/internal/concurrent"
 	"lockchaos/runner"
@@ -23,9 +24,17 @@ func (c *Call) Run(ctx context.Context, batch runner.Batch, progress io.Writer, 
 
 	// The seed deals the faults of each round: see internal/plan.
 	for r := range c.rounds {
+		if c.isOver(r, time.Since(meter.began)) {
+			break
+		}
 		if err = cmp.Or(context.Cause(ctx), c.play(ctx, batch, r, meter)); err != nil {
 			break
 		}
+	}
+
+	// If the workers of a library stayed away after a failover, a further run tries the setting against that.
+	if err == nil {
+		err = c.mend(ctx, batch)
 	}
 
 	// internal/answer words the sums as a table and a page.
@@ -36,7 +45,7 @@ func (c *Call) Run(ctx context.Context, batch runner.Batch, progress io.Writer, 
 // play gives the same faults to each lock, with each guard, on new servers.
 func (c *Call) play(ctx context.Context, batch runner.Batch, r round, meter *meter) error {
 	jobs, err := c.jobsOf(r)
-	if err != nil || ctx.Err() != nil {
+	if err != nil || ctx.Err() != nil || jobs == nil {
 		return err
 	}
 	meter.follow(batch.Dir, jobs)

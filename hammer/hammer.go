@@ -30,6 +30,9 @@ const (
 	Page = tally.Page
 )
 
+// NeverBack is the incident of a worker that never came back after a failover.
+const NeverBack = tally.NeverBack
+
 // Call is first a plan, and after Run also its result.
 type Call struct {
 	result   *tally.Result
@@ -37,7 +40,9 @@ type Call struct {
 	guards   []string
 	kinds    []*plan.Kind
 	times    plan.Times
-	whole    bool // the call is one round, however long
+	whole    bool     // the call is one round, however long
+	staging  *Staging // nil on servers of ours
+	servers  column.Settings
 	columns  []*column.Column
 	subjects []*subject
 	samples  []*scenario.Scenario // see Batch
@@ -49,7 +54,7 @@ func Plan(o Options) (*Call, error) {
 	if err != nil {
 		return nil, err
 	}
-	c := &Call{guards: o.Guards}
+	c := &Call{guards: o.Guards, staging: o.Staging}
 	c.workload, _ = workloads.Find(s.Workload) // settings has checked it
 	c.kinds, err = o.kinds()
 	if err := cmp.Or(err, o.checkGuards(c.workload)); err != nil {
@@ -62,12 +67,19 @@ func Plan(o Options) (*Call, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := c.dropKindsWithoutTarget(); err != nil {
+	if c.staging != nil {
+		err = c.fitToStaging(&s)
+	}
+	if err := cmp.Or(err, c.dropKindsWithoutTarget()); err != nil {
 		return nil, err
 	}
+	c.servers = o.servers(s)
 	c.times = timesOf(c.columns, s)
 	c.result = &tally.Result{
 		Version: tally.Version, Method: tally.Method, Command: o.Command, World: o.World, Started: time.Now(), Settings: s, Accept: accepted,
+	}
+	if c.staging != nil {
+		c.result.Staging = &tally.Staging{Address: c.staging.Address, Rate: c.staging.Rate}
 	}
 	if s.For == 0 {
 		c.whole = true
@@ -91,7 +103,7 @@ func (c *Call) dropKindsWithoutTarget() error {
 		return !slices.ContainsFunc(c.columns, func(l *column.Column) bool { return k.AppliesTo(targetOf(l)) })
 	})
 	if len(asked) > 0 && len(c.kinds) == 0 {
-		return input.BadValue("faults", "%s: it needs a lock with at least three servers, such as redlock", asked[0].Name)
+		return input.BadValue("faults", "%s: it needs %s", asked[0].Name, asked[0].Needs())
 	}
 	return nil
 }
@@ -119,6 +131,9 @@ func (c *Call) addSubject(l *subject, o Options) error {
 	c.samples = append(c.samples, s)
 	for _, k := range c.kinds {
 		one := round{faults: []plan.Fault{{Kind: k, Size: c.times.TTL}}}
+		if k.Moves {
+			one = c.moveRound(k, 1)
+		}
 		if s, err := c.scenario(l.Column, k.Name, one, l.guards()[:1]); err == nil { // otherwise its servers lack this fault
 			c.samples = append(c.samples, s)
 		}
@@ -154,6 +169,9 @@ func (c *Call) Batch() (batch runner.Batch, needed []string) {
 	const workersPerProcessor = 40 // they mostly wait
 	processors := max(2, runtime.NumCPU())
 	jobs := max(1, min(3*processors, workersPerProcessor*processors/c.result.Settings.Workers))
+	if c.staging != nil { // all runs must see the user's failover
+		jobs = len(c.result.Rows)
+	}
 	return runner.Batch{WorldName: c.result.World, Scenarios: c.samples, Trials: 1, Jobs: min(jobs, len(c.result.Rows)), Seed: c.result.Settings.Seed}, needed
 }
 

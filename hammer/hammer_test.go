@@ -486,12 +486,13 @@ func TestAFaultThatOneLockCannotGetIsLeftOutForAll(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	planned := len(c.kinds)
 	if err := c.skipKinds(c.samples); err != nil {
 		t.Fatal(err)
 	}
 	const why = "chaos does not have this fault for nats"
 	want := []tally.Skip{{Kind: "restart", Why: why}, {Kind: "minority-restart", Why: why}, {Kind: "clock-jump", Why: why}}
-	if !reflect.DeepEqual(c.result.Skipped, want) || len(c.kinds) != len(o.Faults)-len(want) {
+	if !reflect.DeepEqual(c.result.Skipped, want) || len(c.kinds) != planned-len(want) {
 		t.Errorf("%+v", c.result.Skipped)
 	}
 }
@@ -556,15 +557,15 @@ func TestTheMeterCountsAHistoryWhileItGrows(t *testing.T) {
 	}
 	var screen strings.Builder
 	dir, m := t.TempDir(), &meter{result: c.result, to: &screen, columns: 80, began: time.Now()}
-	m.follow(dir, []*job{{}})
+	m.follow(dir, []*job{{row: c.result.Rows[0]}})
 	defer m.forget()
-	m.tails[0].path = filepath.Join(dir, results.HistoryFile)
+	m.tails[c.result.Rows[0]].path = filepath.Join(dir, results.HistoryFile)
 	const wrote = `{"kind":"return","do":"write","result":"ok","value":7}` + "\n"
 	for _, step := range []struct{ history, want string }{
 		{wrote + wrote[:20], "Increments without a fence 1 The counter without a fence 7"},
 		{wrote + wrote + `{"kind":"return","do":"read","result":"refused"}` + "\n", "Increments without a fence 2 The counter without a fence 7"},
 	} {
-		if err := os.WriteFile(m.tails[0].path, []byte(step.history), 0o644); err != nil {
+		if err := os.WriteFile(m.tails[c.result.Rows[0]].path, []byte(step.history), 0o644); err != nil {
 			t.Fatal(err)
 		}
 		screen.Reset()

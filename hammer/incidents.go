@@ -55,9 +55,12 @@ func incidentsOf(counts *tally.Counts) (all []results.Incident) {
 	for _, m := range counts.Mistakes {
 		all = append(all, results.Incident{Kind: m.Name, Story: m.Words + ".", From: m.From, To: m.To})
 	}
+	if s := counts.Stranded; s != nil {
+		all = append(all, results.Incident{Kind: NeverBack, Story: s.Words + ".", From: s.From, To: s.To})
+	}
 	kinds := plan.Kinds()
 	slices.Reverse(kinds)
-	for _, k := range append(kinds, tally.FalseClaim, tally.Overrun, tally.Stall) {
+	for _, k := range append(kinds, tally.Unseen, tally.FalseClaim, tally.Overrun, tally.Stall) {
 		if x := counts.Example(k.Name); x != nil {
 			all = append(all, results.Incident{Kind: k.Name, Story: x.Story, From: x.At, To: x.Until})
 		}

@@ -33,6 +33,9 @@ func targetOf(l *column.Column) plan.Target {
 		HasSentinel: sys.Sentinels > 0,
 		Down:        l.Setup.RestartDelay,
 	}
+	if a := l.Setup.Address; a != nil {
+		on.OneAddress, on.Lags, on.Gap = true, a.Lags, a.Gap
+	}
 	on.HasDisk = sys.Durable || on.HasReplicas || isRedis && l.Setup.Persistence != cluster.PersistNone
 	if sys.Elects { // a new member can join only after an election
 		on.Down = failoverOf(l)
@@ -63,6 +66,7 @@ func timesOf(all []*column.Column, s tally.Settings) plan.Times {
 		on := targetOf(l)
 		t.Failover = max(t.Failover, failoverOf(l), on.Down)
 		t.Restart = max(t.Restart, on.Down)
+		t.Gap = max(t.Gap, on.Gap)
 		if on.HasSentinel {
 			t.Rejoin = rejoin
 		}
@@ -72,6 +76,11 @@ func timesOf(all []*column.Column, s tally.Settings) plan.Times {
 
 func (c *Call) setupOf(l *column.Column) tally.Setup {
 	s := tally.Setup{Machines: l.Machines, Settings: l.SettingsTaken(), Forced: map[string]string{}}
+	s.OurClient = !l.External() && (l.System.OneAddress || c.staging != nil)
+	s.Lags = targetOf(l).Lags
+	if c.staging != nil {
+		s.Machines, s.Settings = 0, nil
+	}
 	if needsSlowerTries(l.Lock) {
 		s.Settings = append(s.Settings, fmt.Sprintf("A try of redsync may take %s (default: a twentieth of the lease).", shortestTry))
 	}
@@ -92,6 +101,8 @@ func (c *Call) forcedZero(l *column.Column, k *plan.Kind) string {
 	mayFailOver := hasReplicas && (k.Replaces || isRestart && l.Setup.RestartDelay > 0)
 	endsFirst := c.times.Hold() < l.Setup.DownAfter+election/2
 	switch {
+	case k.Moves && k != plan.TwoPrimaries && !l.Setup.Address.Lags:
+		return "the replica does not lag"
 	case mayFailOver && endsFirst && l.Lock.Standby:
 		return "the hold ends before the failover"
 	case mayFailOver && endsFirst:
@@ -100,7 +111,7 @@ func (c *Call) forcedZero(l *column.Column, k *plan.Kind) string {
 		return "the lease ends before a restarted master takes writes"
 	case hasReplicas && k == plan.Crash:
 		return "the replicas do not lag"
-	case hasReplicas && k == plan.Delay:
+	case hasReplicas && k == plan.Delay && !l.System.OneAddress:
 		return "a slow server starts no failover"
 	case k == plan.MinorityRestart && c.times.TTL < defaultTTL:
 		return "the lease is too short for a cut and a restart"
@@ -109,8 +120,11 @@ func (c *Call) forcedZero(l *column.Column, k *plan.Kind) string {
 }
 
 // nameOf returns the name of a lock in the answer.
-func nameOf(l *column.Column) string {
+func (c *Call) nameOf(l *column.Column) string {
 	names := map[string]string{"single": "one Redis", "sentinel": "Sentinel", "redlock": fmt.Sprintf("Redlock (%d)", l.Servers)}
+	if c.staging != nil { // the user's Redis may be more than one
+		return l.Label()
+	}
 	return cmp.Or(names[l.Label()], l.Label())
 }
 
@@ -132,7 +146,7 @@ func (c *Call) setRows(l *subject, hasTokens bool) error {
 			label = ""
 		}
 		l.rows = append(l.rows, &tally.Row{
-			Lock: nameOf(l.Column), Series: l.LastingLabel(c.columns), Guard: guard, Label: cmp.Or(label, guard),
+			Lock: c.nameOf(l.Column), Series: l.LastingLabel(c.columns), Guard: guard, Label: cmp.Or(label, guard),
 			Guarded: protects(form), AddedToken: fenced && l.AddedToken, Setup: c.setupOf(l.Column),
 		})
 	}

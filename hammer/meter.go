@@ -28,23 +28,26 @@ type meter struct {
 	end          chan struct{}
 	ended        sync.WaitGroup
 
-	mu    sync.Mutex
-	tails []*tail // one for each row
-	lines int     // on the terminal now
+	mu      sync.Mutex
+	tails   map[*tally.Row]*tail
+	lines   int  // on the terminal now
+	invites bool // see invite
 }
 
 func startMeter(r *tally.Result, to io.Writer, columns int) *meter {
 	m := &meter{result: r, to: to, columns: columns, began: time.Now(), shown: time.Now(), end: make(chan struct{})}
-	if columns == 0 {
+	m.invites = r.Staging != nil
+	if columns == 0 && !m.invites {
 		return m
 	}
-	if screen, ok := to.(*clean.Screen); ok { // it would remove the codes that move the cursor
+	if screen, ok := to.(*clean.Screen); ok && columns > 0 { // it would remove the codes that move the cursor
 		m.to = screen.To
 	}
 	m.ended.Go(func() {
 		for {
 			select {
 			case <-time.After(250 * time.Millisecond):
+				m.invite()
 				m.draw()
 			case <-m.end:
 				return
@@ -65,8 +68,9 @@ func (m *meter) stop() {
 func (m *meter) follow(dir string, jobs []*job) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
+	m.tails = map[*tally.Row]*tail{}
 	for _, j := range jobs {
-		m.tails = append(m.tails, &tail{path: filepath.Join(dir, j.key.Path(), results.HistoryFile)})
+		m.tails[j.row] = &tail{path: filepath.Join(dir, j.key.Path(), results.HistoryFile)}
 	}
 }
 
@@ -89,15 +93,35 @@ func (m *meter) forget() {
 	m.tails = nil
 }
 
+// invite tells the user of --redis when all runs have begun.
+func (m *meter) invite() {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if !m.invites || len(m.tails) == 0 {
+		return
+	}
+	for _, t := range m.tails {
+		t.read()
+		if t.added+int64(t.refused) == 0 {
+			return
+		}
+	}
+	m.invites = false
+	m.replace("")
+	fmt.Fprintf(m.to, "The workers run until about %s. Start your failover now.\n", time.Now().Add(m.result.Settings.For).Format(time.TimeOnly))
+}
+
 func (m *meter) draw() {
 	m.mu.Lock()
 	defer m.mu.Unlock()
+	if m.columns == 0 {
+		return
+	}
 	now := *m.result
 	now.Rows = nil
-	for i, row := range m.result.Rows {
-		row := *row
-		if i < len(m.tails) {
-			t := m.tails[i]
+	for _, row := range m.result.Rows {
+		t, row := m.tails[row], *row
+		if t != nil {
 			t.read()
 			row.Added += t.added
 			row.Value += t.value

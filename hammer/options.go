@@ -34,6 +34,9 @@ type Options struct {
 	DownAfter   time.Duration
 	Accept      string // a file, or ""
 
+	// Staging is nil unless the locks are on the user's own Redis.
+	Staging *Staging
+
 	Command string // the line that repeats the hammer
 	// CheckHost may refuse the command of a host.
 	CheckHost func(command []string) error
@@ -139,9 +142,13 @@ func (o Options) checkGuards(w workload.Workload) error {
 	return nil
 }
 
+func (o Options) servers(s tally.Settings) column.Settings {
+	return column.Settings{TTL: s.TTL, Persistence: o.Persistence, DownAfter: o.DownAfter}
+}
+
 // columns reads the locks. If the user gave no lease, it takes the shortest one that each of them can give.
 func (o Options) columns(s *tally.Settings) ([]*column.Column, error) {
-	servers := column.Settings{TTL: s.TTL, Persistence: o.Persistence, DownAfter: o.DownAfter}
+	servers := o.servers(*s)
 	if err := servers.Check(); err != nil {
 		return nil, err
 	}
@@ -172,7 +179,7 @@ func (o Options) accepted() ([]string, error) {
 	if err != nil {
 		return nil, input.BadFlag("accept", err)
 	}
-	known := tally.MistakeNames()
+	known := append(tally.MistakeNames(), tally.NeverBack)
 	names, err := accept.Parse(o.Accept, text, func(line string) (name, problem string) {
 		name, _, _ = strings.Cut(strings.ReplaceAll(line, "/", "-"), "-in-")
 		if slices.Contains(known, name) {

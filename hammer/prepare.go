@@ -64,10 +64,10 @@ func (c *Call) skipKinds(possible []*scenario.Scenario) error {
 		first := c.result.Skipped[0]
 		return input.BadValue("faults", "%s: %s", first.Kind, first.Why)
 	}
-	if c.whole {
+	if c.whole && c.staging == nil {
 		c.result.Settings.For = c.defaultLength()
 	}
-	c.result.Settings.Spacing = c.spacing()
+	c.result.Settings.Spacing = max(c.spacing(), c.stagingSpacing())
 	planned := c.plannedKinds()
 	for _, k := range c.kinds {
 		if !slices.Contains(planned, k) {
@@ -100,7 +100,7 @@ func (c *Call) tryOut(ctx context.Context, batch runner.Batch, l *subject) (*his
 	if err != nil {
 		return nil, err
 	}
-	s.Hosts, s.Workload.Work = 1, nil
+	s.Hosts, s.Workload.Work, s.Workload.Patient = 1, nil, false
 	run := runner.Run{Name: s.Name, World: batch.WorldName, Scenario: s, Guard: workload.None, Seed: batch.Seed, Keep: new(history.History)}
 	if run.Dir, err = filepath.Abs("."); err != nil {
 		return nil, err

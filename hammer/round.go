@@ -30,9 +30,12 @@ type job struct {
 	counts   *tally.Counts       // nil if it does not count
 }
 
-// jobsOf returns one run for each lock and guard.
+// jobsOf returns one run for each lock and guard. Only the locks behind an address take part when it moves.
 func (c *Call) jobsOf(r round) (jobs []*job, err error) {
 	for _, l := range c.subjects {
+		if k := r.move(); k != nil && !k.AppliesTo(targetOf(l.Column)) {
+			continue
+		}
 		for _, row := range l.rows {
 			s, err := c.scenario(l.Column, "hammer", r, []string{row.Guard})
 			if err != nil {

@@ -9,6 +9,7 @@ import (
 
 	"lockchaos/checker"
 	"lockchaos/hammer/internal/plan"
+	"lockchaos/hammer/internal/tally"
 	"lockchaos/history"
 	"lockchaos/internal/column"
 	"lockchaos/locks"
@@ -21,6 +22,32 @@ type round struct {
 	number int           // from 1
 	length time.Duration // 0 if the workers end with the faults
 	faults []plan.Fault
+	// repeats is set if each kind of fault has had a round before this one.
+	repeats bool
+}
+
+// move returns the kind of a round in which an address moves, or nil.
+func (r round) move() *plan.Kind {
+	if len(r.faults) == 1 && r.faults[0].Kind.Moves {
+		return r.faults[0].Kind
+	}
+	return nil
+}
+
+// moves returns the kinds that need a round of their own, and dealt all others.
+func (c *Call) moves() []*plan.Kind {
+	return slices.DeleteFunc(slices.Clone(c.kinds), func(k *plan.Kind) bool { return !k.Moves })
+}
+
+func (c *Call) dealt() []*plan.Kind {
+	return slices.DeleteFunc(slices.Clone(c.kinds), func(k *plan.Kind) bool { return k.Moves })
+}
+
+func (c *Call) hasOnlyMoves() bool { return len(c.kinds) > 0 && len(c.dealt()) == 0 }
+
+func (c *Call) moveRound(k *plan.Kind, number int) round {
+	f := plan.DrawMove(k, c.result.Settings.Seed, number, c.times)
+	return round{length: f.End(c.times), faults: []plan.Fault{f}}
 }
 
 // usualRound is the length of a round, unless its faults need more.
@@ -28,7 +55,7 @@ const usualRound = 30 * time.Second
 
 // roundLength returns a length that has room for each kind of fault.
 func (c *Call) roundLength() time.Duration {
-	return max(usualRound, (plan.Needs(c.kinds, c.times) + time.Second - 1).Truncate(time.Second))
+	return max(usualRound, (plan.Needs(c.dealt(), c.times) + time.Second - 1).Truncate(time.Second))
 }
 
 // defaultLength has room for each kind of fault twice. With two guards, each lock then gets it four times.
@@ -37,7 +64,7 @@ func (c *Call) defaultLength() time.Duration {
 	if s.Every > 0 { // the user has chosen rare faults
 		return c.roundLength()
 	}
-	return max(usualRound, plan.Draw(s.Seed, c.kinds, c.times, 0).Length(2*len(c.kinds)))
+	return max(usualRound, plan.Draw(s.Seed, c.dealt(), c.times, 0).Length(2*len(c.dealt())))
 }
 
 // wholeRounds divides the time of the call.
@@ -47,18 +74,34 @@ func (c *Call) wholeRounds() (n int, length time.Duration) {
 		return 1, all.Truncate(time.Millisecond)
 	}
 	parts := max(1, all/c.roundLength())
+	if c.hasOnlyMoves() { // isOver ends the call
+		parts = max(1, all/time.Second)
+	}
 	return int(parts), (all / parts).Truncate(time.Millisecond)
+}
+
+// isOver reports whether the time of a call is up before a round. A round in which an address moves lasts until its
+// workers are back, so only the clock can tell.
+func (c *Call) isOver(r round, worked time.Duration) bool {
+	return r.repeats && len(c.moves()) > 0 && worked >= c.result.Settings.For
 }
 
 // rounds yields the rounds of the call.
 func (c *Call) rounds(yield func(round) bool) {
 	s := c.result.Settings
-	stream, number := plan.Draw(s.Seed, c.kinds, c.times, s.Every), 0
+	stream, number := plan.Draw(s.Seed, c.dealt(), c.times, s.Every), 0
 	n, length := c.wholeRounds()
-	for range n {
-		for _, r := range c.divided(round{length: length, faults: stream.Round(length)}) {
+	for i := range n {
+		var cycle []round
+		if !c.hasOnlyMoves() {
+			cycle = c.divided(round{length: length, faults: stream.Round(length)})
+		}
+		for _, k := range c.moves() {
+			cycle = append(cycle, c.moveRound(k, number+len(cycle)+1))
+		}
+		for _, r := range cycle {
 			number++
-			r.number = number
+			r.number, r.repeats = number, i > 0
 			if !yield(r) {
 				return
 			}
@@ -69,7 +112,7 @@ func (c *Call) rounds(yield func(round) bool) {
 // divided splits a round if its servers or its data cannot take all its faults.
 func (c *Call) divided(whole round) []round {
 	switch {
-	case len(c.kinds) == 0:
+	case len(c.dealt()) == 0:
 		return []round{whole}
 	case c.workload.Size != nil:
 		return c.oneForEachFault(whole)
@@ -133,6 +176,10 @@ func (c *Call) scenario(l *column.Column, name string, r round, guards []string)
 	}
 	turns := time.Duration(2*set.Workers+len(r.faults)) * set.MostWork // each fault waits for the work of a holder
 	s.Deadline = locks.Duration(end + turns + 12*max(set.TTL, c.times.Failover))
+	if r.move() != nil || c.staging != nil { // a worker that never comes back, or whose client ends its process, is a result
+		s.Workload.Patient, s.Lock.MayEnd = true, l.External()
+		s.Deadline = locks.Duration(end + turns + max(tally.Patience, 3*set.TTL))
+	}
 	s.Expect = map[string]scenario.Expect{}
 	for _, guard := range guards {
 		s.Expect[guard] = c.expected(guard)

@@ -31,8 +31,9 @@ import (
 
 type hammerFlags struct {
 	runFlags
-	options hammer.Options
-	output  string
+	options  hammer.Options
+	output   string
+	ownRedis stagingFlags
 }
 
 func newHammerFlags() *hammerFlags {
@@ -56,13 +57,20 @@ Faults of a server with the lock, at a random moment of a hold:
   server-pause       it hangs for as long (not in the default)
   delay              Toxiproxy slows down its links
   partition          it is cut off from the rest, together with the holder
+Failovers behind one address, for the lock managed or LOCK:nodes=managed:
+  dropped            old connections are closed
+  demoted            they stay on the old primary, which answers READONLY
+  silent             they get no answer and no reset
+  two-primaries      they stay on the old primary, which still takes writes
+
+With --redis, the lock is on your own Redis, and you start the failover.
 
 Exit codes:
   0    only faults broke a lock, and only data without a guard was damaged
   1    a client made a mistake, two leases were valid without a fault, or data
        was damaged despite its guard
   2    a fault had no proven effect, or Porcupine gave up
-  3    a lock stayed stuck
+  3    a lock stayed stuck, or a worker never came back after a failover
   64   a wrong flag, or a lock whose command does not start
   70   an error of chaos or the machine, such as a server that died by itself
   130  interrupted; the counts so far are printed`
@@ -73,7 +81,8 @@ func (f *hammerFlags) command() *cobra.Command {
 		Short: "Count how often each fault breaks one Redis, Sentinel and Redlock",
 		Long:  hammerHelp,
 		Example: "  chaos hammer\n  chaos hammer --on sim --seed 7\n  chaos hammer --for 30m --locks redlock:hardened,redisson@4.8.0\n" +
-			"  chaos hammer --locks etcd --ttl 2s --work 0s-2s --faults server-pause --every 5s",
+			"  chaos hammer --locks etcd --ttl 2s --work 0s-2s --faults server-pause --every 5s\n" +
+			"  chaos hammer --locks redis-py@8.2.1:nodes=managed\n  chaos hammer --redis rediss://staging.example:6380 --i-own-these-servers --for 10m",
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			f.flags, f.jobsGiven = cmd.Flags(), cmd.Flags().Changed("jobs")
@@ -103,6 +112,7 @@ func (f *hammerFlags) command() *cobra.Command {
 	flags.StringVar(&o.Accept, "accept", "", "a file with one mistake in each line; these do not fail the call")
 	flags.StringVar(&f.on, "on", scenario.Local, worldHelp)
 	f.remote.add(flags)
+	f.ownRedis.add(flags)
 	flags.IntVar(&f.jobs, "jobs", 0, "number of concurrent runs on real servers (default: three for each processor, and fewer with over 13 workers)")
 	flags.StringVar(&f.output, "format", "terminal", "the format of the standard output: terminal, html, markdown or json")
 	flags.StringVar(&f.results, "results", results.DefaultRoot, "directory for saved runs")
@@ -112,6 +122,9 @@ func (f *hammerFlags) command() *cobra.Command {
 
 // plan checks the flags. checkHost may refuse the command of a host.
 func (f *hammerFlags) plan(checkHost func(command []string) error) (*hammer.Call, error) {
+	if err := f.readStaging(); err != nil {
+		return nil, err
+	}
 	if err := errors.Join(f.check(), f.readLock()); err != nil {
 		return nil, err
 	}
@@ -137,7 +150,11 @@ func (f *hammerFlags) plan(checkHost func(command []string) error) (*hammer.Call
 		}
 	}
 	o.Command += fmt.Sprintf(" --seed %d", o.Seed)
-	return hammer.Plan(o)
+	c, err := hammer.Plan(o)
+	if err == nil && f.staging != nil {
+		err = f.staging.consent(f.remote.own)
+	}
+	return c, err
 }
 
 func (f hammerFlags) hammer(ctx context.Context, c *hammer.Call, out io.Writer) error {
@@ -204,7 +221,9 @@ func offerFailure(out io.Writer, dir string, r *results.Result) {
 	run := filepath.Join(dir, check.Run)
 	if check.Incident != "" {
 		fmt.Fprintf(out, "a failure as one file: %s report %s --incident %s -o %[3]s%s\n", program.Name(), program.Quote(run), check.Incident, failure.Extension)
-		fmt.Fprintf(out, "%s explore finds the wrong command of that lock\n", program.Name())
+		if check.Incident != hammer.NeverBack {
+			fmt.Fprintf(out, "%s explore finds the wrong command of that lock\n", program.Name())
+		}
 		fmt.Fprintf(out, "--accept FILE with the line %s lets the call pass, and hides each bug of that name\n", check.Incident)
 	} else if saved, err := results.OpenRun(run); err == nil {
 		failure.Offer(out, []*results.Assessment{saved.Assessment})

@@ -30,7 +30,7 @@ type remoteFlags struct {
 func (f *remoteFlags) add(flags *pflag.FlagSet) {
 	flags.StringVar(&f.cluster, "cluster", "", "for --on remote: the file that lists the nodes")
 	flags.StringArrayVar(&f.nodes, "node", nil, "for --on remote, in place of --cluster: a node such as lock1=lock@10.0.0.5:7400; repeat the flag for more nodes")
-	flags.BoolVar(&f.own, call.OwnFlag, false, "for --on remote: allow runs to use the plain servers of the cluster file; without the flag, chaos says what it would do there")
+	flags.BoolVar(&f.own, call.OwnFlag, false, "allow runs to use servers that chaos did not start; without the flag, chaos says what it would do there")
 	addTokenFile(flags, &f.tokenFile)
 }
 

@@ -77,7 +77,9 @@ func TestRemote(t *testing.T) {
 }
 
 // tokenIn lists the files below a directory that hold the token.
-func tokenIn(t *testing.T, root string) []string {
+func tokenIn(t *testing.T, root string) []string { return filesWith(t, root, testToken) }
+
+func filesWith(t *testing.T, root, text string) []string {
 	t.Helper()
 	var found []string
 	files := 0
@@ -87,7 +89,7 @@ func tokenIn(t *testing.T, root string) []string {
 		}
 		files++
 		b, err := os.ReadFile(path)
-		if strings.Contains(string(b), testToken) {
+		if strings.Contains(string(b), text) {
 			found = append(found, path)
 		}
 		return err

@@ -16,6 +16,7 @@ import (
 	"lockchaos/cmd/chaos/internal/exit"
 	"lockchaos/cmd/chaos/internal/failure"
 	"lockchaos/cmd/chaos/internal/replay"
+	"lockchaos/cmd/chaos/internal/show"
 	"lockchaos/internal/worker"
 	"lockchaos/results"
 	"lockchaos/runner"
@@ -90,6 +91,9 @@ func (r *replayFlags) path(ctx context.Context, path string) error {
 		return r.Schedule(ctx, run)
 	}
 	saved, err := replay.Open(path)
+	if errors.Is(err, replay.ErrUnseen) {
+		return r.showOnly(path, err)
+	}
 	if err == nil {
 		r.NameLibrary(&saved.Manifest)
 	}
@@ -110,6 +114,15 @@ func (r *replayFlags) path(ctx context.Context, path string) error {
 		return r.simulated(ctx, saved)
 	}
 	return r.onServers(ctx, saved)
+}
+
+// showOnly prints the saved result of a run that nobody can repeat.
+func (r *replayFlags) showOnly(path string, why error) error {
+	d, err := show.Digest([]string{path})
+	if err != nil {
+		return exit.Usage(err)
+	}
+	return exit.With(results.ExitInconclusive, errors.Join(why, show.Causes(r.Out, d, "")))
 }
 
 func (r *replayFlags) simulated(ctx context.Context, saved *replay.Saved) error {

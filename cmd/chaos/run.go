@@ -53,6 +53,7 @@ type runFlags struct {
 	format  string
 	report  io.Writer // gets the report if format is not terminal; otherwise nil
 	remote  remoteFlags
+	staging *stagingFlags // nil without hammer --redis
 
 	shard string
 	into  string
@@ -238,6 +239,9 @@ func (f runFlags) inWorld(ctx context.Context, batch runner.Batch, args []string
 	if f.on == scenario.Remote {
 		prepare = f.prepareRemote
 	}
+	if f.staging != nil {
+		prepare = f.staging.prepare
+	}
 	without, end, err := prepare(ctx, machine, &batch, args)
 	switch {
 	case err != nil && ctx.Err() != nil: // the interrupt may have caused the error
@@ -303,7 +307,7 @@ func (f runFlags) check() error {
 	if !slices.Contains([]string{scenario.Local, scenario.Simulation, scenario.Remote}, f.on) {
 		return fmt.Errorf("--on %q: expected local, sim or remote", f.on)
 	}
-	if err := f.remote.check(f.on); err != nil {
+	if err := f.remote.check(f.on); err != nil && f.staging == nil {
 		return err
 	}
 	if err := call.CheckRoot(f.results); err != nil {

@@ -81,13 +81,15 @@ func furtherScenarios(l scenario.Lock) (names []string) {
 		names = append(names, suites.Quorum)
 	case sys.Sharded:
 		names = append(names, "cluster/lost-lock", "cluster/planned-failover", "cluster/moving-slot")
+	case sys.OneAddress:
+		names = append(names, "managed/*")
 	case sys.Sentinels > 0:
 		names = append(names, "sentinel/failover", "sentinel/lost-lock", "sentinel/split", "sentinel/planned-failover")
 	}
 	return names
 }
 
-const nodesHelp = "the servers for the library or host of --lock: 1 (default), 3 or 5 independent Redis nodes, sentinel, cluster, postgres, etcd or zookeeper"
+const nodesHelp = "the servers for the library or host of --lock: 1 (default), 3 or 5 independent Redis nodes, sentinel, cluster, managed, postgres, etcd or zookeeper"
 
 // find returns the scenarios that the arguments select. Without arguments, it returns the default
 // suite of the world.

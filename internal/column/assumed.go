@@ -25,11 +25,11 @@ func (t *Theirs) lacks(name string) bool {
 // memory returns maxmemory and maxmemory-policy.
 func (t *Theirs) memory() (limit, policy string) {
 	limit, policy = t.wanted.Get(redisconf.MaxMemory), t.wanted.Get(redisconf.Policy)
-	if t.lacks(redisconf.Policy) {
-		return limit, assumedPolicy
+	if t.lacks(redisconf.MaxMemory) && (t.isManaged || !t.lacks(redisconf.Policy)) {
+		limit = assumedLimit
 	}
-	if t.lacks(redisconf.MaxMemory) {
-		return assumedLimit, policy
+	if t.lacks(redisconf.Policy) {
+		policy = assumedPolicy
 	}
 	return limit, policy
 }

@@ -170,6 +170,8 @@ func topology(sys locks.System) string {
 		return fmt.Sprintf("%d %s members", sys.Nodes, sys.Service)
 	case sys.Sharded:
 		return fmt.Sprintf("%d masters, %d replicas", sys.Nodes, sys.Replicas)
+	case sys.OneAddress:
+		return "a primary and a replica behind one address"
 	case sys.Sentinels > 0:
 		return fmt.Sprintf("%d Redis, %d Sentinels", sys.Nodes+sys.Replicas, sys.Sentinels)
 	case sys.Nodes == 1:
@@ -189,6 +191,7 @@ func (c *Column) Scenario() scenario.Scenario {
 		Nodes: scenario.Nodes{
 			Persistence: c.Setup.Persistence, Eviction: c.Setup.Eviction,
 			MinReplicas: c.Setup.MinReplicas, MaxLag: lag, DownAfter: locks.Duration(c.Setup.DownAfter),
+			NoWait: c.Setup.Address != nil && c.Setup.Address.NoWait,
 		},
 	}
 }

@@ -35,9 +35,11 @@ type Setup struct {
 	NoEviction bool `json:"no_eviction,omitempty"`
 	// PauseWrites is set if the master takes no more writes before a planned failover.
 	PauseWrites bool `json:"pause_writes,omitempty"`
+	// Address is nil unless the servers are behind one address.
+	Address *Address `json:"address,omitempty"`
 }
 
-var setupNames = []string{Hardened, "persistence", "restart_delay", "min_replicas", "down_after", "pause_writes"}
+var setupNames = []string{Hardened, "persistence", "restart_delay", "min_replicas", "down_after", "pause_writes", gapName, lagName, noWaitName}
 
 // splitSettings returns the text for scenario.ParseLock, and the settings that it does not know: those of the
 // servers, and the options of a built-in lock.
@@ -45,7 +47,7 @@ func splitSettings(text string) (lock string, chosen []string) {
 	parts := strings.Split(text, ":")
 	rest := parts[:1:1]
 	for _, part := range parts[1:] {
-		if name, _, _ := strings.Cut(part, "="); slices.Contains(setupNames, name) || name == replicaCount || describesRedis(part) {
+		if name, _, _ := strings.Cut(part, "="); slices.Contains(setupNames, name) || name == replicaCount || part == onManaged || describesRedis(part) {
 			chosen = append(chosen, part)
 		} else {
 			rest = append(rest, part)
@@ -90,6 +92,12 @@ func (c *Column) checkNames(chosen []string) error {
 
 // configure applies the settings of a column. Each of them wins over hardened.
 func (c *Column) configure(chosen []string) (err error) {
+	if slices.Contains(chosen, onManaged) {
+		if err := c.putBehindAddress(); err != nil {
+			return err
+		}
+		c.System = c.Lock.Topology()
+	}
 	if err := c.checkNames(chosen); err != nil {
 		return err
 	}
@@ -97,11 +105,17 @@ func (c *Column) configure(chosen []string) (err error) {
 	if err != nil {
 		return err
 	}
+	if c.Theirs != nil {
+		c.Theirs.isManaged = c.System.OneAddress
+	}
 	if err := c.resize(chosen); err != nil {
 		return err
 	}
 	c.Stock = c.System.Service == "" && !c.External() && !names(chosen, Hardened)
 	c.defaultSetup()
+	if c.System.OneAddress {
+		c.managedSetup()
+	}
 	options := map[string]any{}
 	if c.Lock.Standby {
 		options["standby"] = true
@@ -161,7 +175,7 @@ func (c *Column) defaultSetup() {
 		return
 	}
 	switch {
-	case c.Stock:
+	case c.Stock, c.System.OneAddress:
 		c.Setup.Persistence = cmp.Or(c.settings.Persistence, cluster.PersistNone)
 		c.Setup.NoEviction = true
 	case c.System.Service == "":
@@ -185,8 +199,11 @@ func (c *Column) settingNames() []string {
 		all = append(all, "persistence", "restart_delay", stock, configFile, masterName)
 		all = append(all, redisconf.Names()...)
 	}
-	if c.System.OnThree {
+	if c.System.OnThree || c.System.OneAddress || c.Lock.OnOneRedis() {
 		all = append(all, nodeCount)
+	}
+	if c.System.OneAddress {
+		all = append(all, gapName, lagName, noWaitName)
 	}
 	if c.System.Sentinels > 0 {
 		all = append(all, replicaCount)
@@ -194,7 +211,7 @@ func (c *Column) settingNames() []string {
 	if c.System.Replicas > 0 {
 		all = append(all, "min_replicas")
 	}
-	if c.System.Replicas > 0 || c.System.Elects {
+	if c.failsOverByItself() || c.System.Elects {
 		all = append(all, "down_after")
 	}
 	if c.System.Sentinels > 0 {
@@ -211,6 +228,8 @@ func (c *Column) set(name, value string, options map[string]any) (err error) {
 	case nodeCount, replicaCount: // see resize
 	case Hardened:
 		c.Hardened = true
+	case gapName, lagName, noWaitName:
+		return c.Setup.Address.set(name, value)
 	case "persistence":
 		c.Setup.Persistence = value
 		if !slices.Contains(persistences, value) {
@@ -263,6 +282,15 @@ func timeBetween(text string, least, most time.Duration) (time.Duration, error) 
 	return d, nil
 }
 
+// failsOverByItself reports whether a silent master is replaced after down-after.
+func (c *Column) failsOverByItself() bool { return c.System.Replicas > 0 && !c.System.OneAddress }
+
+// ChangesServers reports whether the user has given the column a setting of its servers.
+func (c *Column) ChangesServers() bool {
+	_, chosen := splitSettings(c.Text)
+	return slices.ContainsFunc(chosen, func(s string) bool { return slices.Contains(setupNames, nameIn(s)) || describesRedis(s) })
+}
+
 // CanHarden reports whether the column accepts :hardened.
 func (c *Column) CanHarden() bool {
 	return c.System.Service == "" && !c.System.Sharded || c.IsPostgres()
@@ -280,7 +308,7 @@ const AutoDelay = "auto"
 
 // SafeDelay returns how long a server must stay down if it may have lost a lock.
 func (c *Column) SafeDelay() time.Duration {
-	if c.System.Replicas > 0 { // a master that returns before it is replaced empties its replicas
+	if c.failsOverByItself() { // a master that returns before it is replaced empties its replicas
 		return max(c.settings.TTL, c.Setup.DownAfter+FailoverTime)
 	}
 	return c.settings.TTL
@@ -303,6 +331,9 @@ func (c *Column) harden(chosen []string, options map[string]any) {
 		s.Eviction = cluster.EvictNone
 	}
 	switch {
+	case c.System.OneAddress:
+		c.hardenManaged(options)
+		return
 	case c.System.Sentinels > 0:
 		if !names(chosen, "min_replicas") {
 			s.MinReplicas = max(s.MinReplicas, 1)
@@ -355,7 +386,10 @@ func (c *Column) Safeguards() []string {
 		all[len(all)-1] += " also after renewals"
 	}
 	if s.MinReplicas > 0 {
-		all = append(all, fmt.Sprintf("min-replicas-to-write %d", s.MinReplicas), fmt.Sprintf("down-after %s", s.DownAfter))
+		all = append(all, fmt.Sprintf("min-replicas-to-write %d", s.MinReplicas))
+	}
+	if s.MinReplicas > 0 && s.Address == nil {
+		all = append(all, fmt.Sprintf("down-after %s", s.DownAfter))
 	}
 	if s.NoEviction && !c.HasNoLimit() {
 		all = append(all, "noeviction")

@@ -1,6 +1,7 @@
 package column
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -46,7 +47,7 @@ func (c *Column) unusualOnServers() (all []string) {
 		all = append(all, "appendfsync always")
 	}
 	if !s.NoEviction {
-		all = append(all, "maxmemory-policy allkeys-lru")
+		all = append(all, "maxmemory-policy "+cmp.Or(s.Eviction, cluster.EvictAny))
 	}
 	if s.MinReplicas > 0 {
 		all = append(all, fmt.Sprintf("min-replicas-to-write %d", s.MinReplicas), "min-replicas-max-lag 1")
@@ -76,7 +77,7 @@ func (c *Column) procedures() (all []string) {
 	if s.RestartDelay > 0 {
 		all = append(all, "a restart waits "+s.RestartDelay.String())
 	}
-	return all
+	return append(all, s.Address.words()...)
 }
 
 // triesOnce reports whether the client is redsync, and makes one try in each acquire.

@@ -43,8 +43,10 @@ type Theirs struct {
 	Assumed []string `json:"assumed,omitempty"`
 
 	isStock bool
-	sources []redisconf.Config // the files, and last the single settings
-	wanted  redisconf.Config   // all of them together
+	// isManaged is set behind one address, where the memory has a limit by default.
+	isManaged bool
+	sources   []redisconf.Config // the files, and last the single settings
+	wanted    redisconf.Config   // all of them together
 }
 
 // nameIn returns the name in NAME=VALUE, with today's name for an old one of Redis.
@@ -103,6 +105,12 @@ func (c *Column) resize(chosen []string) (err error) {
 		}
 	}
 	for _, value := range valuesOf(chosen, nodeCount) {
+		if value == string(scenario.LayoutManaged) {
+			continue
+		}
+		if !c.System.OnThree {
+			return fmt.Errorf("%s=%s: expected %s", nodeCount, value, onManaged)
+		}
 		n, err := strconv.Atoi(value)
 		if err != nil || n < size.FewestNodes || n > size.MostNodes {
 			return fmt.Errorf("%s=%s: expected %d to %d", nodeCount, value, size.FewestNodes, size.MostNodes)
@@ -185,6 +193,8 @@ func (c *Column) inEffect() redisconf.Config {
 	}
 	if c.System.Replicas > 0 {
 		conf[redisconf.MinReplicas] = strconv.Itoa(s.MinReplicas)
+	}
+	if c.failsOverByItself() {
 		conf[c.timeoutName()] = fmt.Sprint(s.DownAfter.Milliseconds())
 	}
 	if s.MinReplicas > 0 {

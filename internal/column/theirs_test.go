@@ -39,6 +39,7 @@ func TestSettingsTaken(t *testing.T) {
 		"single:maxmemory=0:maxmemory-policy=allkeys-lru": {"(maxmemory 0 evicts nothing)"},
 		"single:maxmemory=1gb:hardened":                   {"ran with: appendonly yes, appendfsync always, no-appendfsync-on-rewrite no, maxmemory 1gb, maxmemory-policy noeviction"},
 		"single:appendonly=yes:appendfsync=always":        {"gave no value: no-appendfsync-on-rewrite no, maxmemory 0."},
+		"managed:maxmemory-policy=noeviction":             {"maxmemory-policy noeviction"},
 		"sentinel:down-after-milliseconds=200":            {"200 (ran with 1000)"},
 		"nodes=sentinel python3 my.py:stock:replicas=1":   {"num-slaves 1"},
 
@@ -62,11 +63,15 @@ func TestBadSettingsOfRedis(t *testing.T) {
 		"single:maxmemory=2Gi":                   `maxmemory is "2Gi"`,
 		"single:maxmemory_policy=noeviction":     "did you mean maxmemory-policy?",
 		"single:persistence=none:appendonly=yes": "appendonly is given twice",
-		"single:nodes=3":                         `unknown setting "nodes"`,
+		"single:nodes=3":                         "expected nodes=managed",
 		"redlock:nodes=2":                        "expected 3 to 7",
 		"sentinel:replicas=0":                    "expected 1 to 5",
 		"sentinel:replicas=1:wait=2":             "expected 0 to 1",
 		"sentinel:min-replicas-to-write=3":       "would refuse each write",
+		"redlock:nodes=managed":                  "only a lock for one Redis runs behind one address",
+		"managed:lag=maybe":                      "expected true or false",
+		"managed:gap=0s":                         "gap",
+		"single:gap=1s":                          `unknown setting "gap"`,
 		"etcd:stock":                             `unknown setting "stock"`,
 	} {
 		if _, err := parse(text, usual); err == nil || !strings.Contains(err.Error(), says) {

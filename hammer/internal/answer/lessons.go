@@ -58,7 +58,11 @@ func (t table) bought() []string {
 
 func (t table) beside(l, base *tally.Lock) string {
 	var fewer, more []string
+	hasFailover := false
 	for _, k := range t.serverKinds() {
+		if k.Moves && l.Rate(k).N > 0 && !base.Applies(k) {
+			hasFailover = true
+		}
 		own, other := l.CalmRate(k), base.CalmRate(k)
 		switch {
 		case k == plan.MinorityRestart && !base.Applies(k): // see below
@@ -75,11 +79,15 @@ func (t table) beside(l, base *tally.Lock) string {
 	if more != nil {
 		words += " It broke more often after " + list(more, "or") + "."
 	}
+	if hasFailover {
+		words += " Its failover can give two holders."
+	}
 	if cut := l.Rate(plan.MinorityRestart); cut.N > 0 && (l.Rate(plan.Restart).N == 0 || isLess(l.Rate(plan.Restart), cut)) {
 		words += " With a minority cut off, an empty restart did break it."
 	}
 	const noticeable = 700 * time.Millisecond
 	switch gain := base.Outage() - l.Outage(); {
+	case !l.Applies(plan.Crash) || !base.Applies(plan.Crash): // the other lock had no dead server
 	case gain > max(noticeable, base.Outage()/4):
 		words += " Its longest outage was shorter."
 	case -gain > max(noticeable, base.Outage()/4):
@@ -138,18 +146,24 @@ func (t table) footnotes() (all []string) {
 		return []string{"An earlier release saved this call. Its faults of servers left rivals no time, so a 0 there says nothing. Repeat the call."}
 	}
 	var reasons []string
-	slowed := 0
+	slowed, wasAway := 0, false
 	for _, k := range t.r.Kinds() {
 		for _, l := range t.locks {
-			if !isForced(l, k) {
+			switch mark := t.rateCell(l, k).Mark; {
+			case mark == awayMark:
+				wasAway = true
+			case mark == hinderedMark:
 				slowed += hindered(l, k)
-			} else if !slices.Contains(reasons, l.Forced[k.Name]) {
+			case mark == forcedMark && !slices.Contains(reasons, l.Forced[k.Name]):
 				reasons = append(reasons, l.Forced[k.Name])
 			}
 		}
 	}
 	if reasons != nil {
 		all = append(all, fmt.Sprintf("%s Our settings force this 0: %s. %s versus also tries other settings.", forcedMark, strings.Join(reasons, ", and "), program.Name()))
+	}
+	if wasAway {
+		all = append(all, awayNote)
 	}
 	if slowed > 0 {
 		all = append(all, fmt.Sprintf("%s This count may be too low. During %s, this machine was too slow to leave the rivals their time. Use a calmer machine, or a longer --ttl.",
@@ -164,6 +178,9 @@ const fewFaults = 20
 // reach says what the counts stand for.
 func (t table) reach() string {
 	kinds := t.r.Kinds()
+	if t.r.Staging != nil {
+		return "" // see notes
+	}
 	if s := t.r.Settings; len(kinds) == 0 && s.Rest+s.MostWork > 0 {
 		return "No fault took effect. More tries show a race sooner: add --work 0s --rest 0s."
 	}

@@ -38,6 +38,7 @@ func HTML(w io.Writer, r *tally.Result, links string) error {
 		"heading": heading, "first": firstIncident, "problems": problems, "notes": notes, "key": plotKey, "name": nameOf,
 		"blocks": t.blocks, "outages": t.outages, "footnotes": t.footnotes, "bought": t.bought, "notPrevented": t.notPrevented, "reach": t.reach,
 		"seconds": tally.Seconds, "timeline": timeline, "interval": interval,
+		"comebacks": t.comebacks, "code": codeOf, "eachWorker": t.eachWorker, "watched": t.watched, "entries": t.entries,
 	}).Parse(pageSource)
 	if err != nil {
 		return err

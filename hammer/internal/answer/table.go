@@ -39,6 +39,7 @@ const (
 	noAnswer      = "unknown"
 	forcedMark    = "*"
 	hinderedMark  = "?"
+	awayMark      = "+"
 )
 
 // table has the lines of an answer, in blocks.
@@ -49,7 +50,10 @@ type table struct {
 
 func tableOf(r *tally.Result) table { return table{r, r.Locks()} }
 
-func (t table) blocks() [][]line { return [][]line{t.overlaps(), t.measures(), t.verdicts()} }
+func (t table) blocks() [][]line {
+	all := [][]line{t.overlaps(), t.service(), t.measures(), t.verdicts()}
+	return slices.DeleteFunc(all, func(block []line) bool { return block == nil })
+}
 
 // corner stands above the labels of the first block.
 const corner = "Two workers had the lock, when"
@@ -73,29 +77,41 @@ func (t table) overlaps() (all []line) {
 			all = slices.Concat(all, []line{{Depth: 1, Label: heading}}, lines)
 		}
 	}
-	var late, failed, unplanned []line
+	var late, failed, moved, unplanned []line
 	kinds := t.r.Kinds()
 	for _, k := range kinds {
 		label := k.Row
 		if k == plan.MinorityRestart && !slices.Contains(kinds, plan.Restart) {
 			label = "minority cut off, empty restart"
 		}
-		l := t.line(2, label, func(lock *tally.Lock) cell { return rateCell(lock, k) })
-		if k.OfHolder {
+		l := t.line(2, label, func(lock *tally.Lock) cell { return t.rateCell(lock, k) })
+		switch {
+		case k.OfHolder:
 			late = append(late, l)
-		} else {
+		case k.Moves:
+			moved = append(moved, l)
+		default:
 			failed = append(failed, l)
 		}
 	}
 	for _, k := range tally.Unplanned() {
 		happened := slices.ContainsFunc(t.locks, func(l *tally.Lock) bool { return l.Incidents(k.Name) > 0 })
-		if happened || k == tally.NoFault && len(kinds) == 0 {
+		isAlwaysShown := k == tally.NoFault && len(kinds) == 0
+		if t.r.Staging != nil {
+			isAlwaysShown = k == tally.Unseen
+		}
+		if happened || isAlwaysShown {
 			unplanned = append(unplanned, t.line(2, t.rowOf(k), func(l *tally.Lock) cell { return timesCell(l.Incidents(k.Name)) }))
 		}
 	}
 	group("the holder was late", late)
 	group("a server failed", failed)
-	group("no fault explains it", unplanned)
+	group("the address moved", moved)
+	if t.r.Staging != nil {
+		group("chaos did not cause it", unplanned)
+	} else {
+		group("no fault explains it", unplanned)
+	}
 	return all
 }
 
@@ -107,7 +123,7 @@ func (t table) rowOf(k *plan.Kind) string {
 	return k.Row
 }
 
-func rateCell(l *tally.Lock, k *plan.Kind) cell {
+func (t table) rateCell(l *tally.Lock, k *plan.Kind) cell {
 	if !l.Applies(k) {
 		return cell{Text: notApplicable}
 	}
@@ -116,6 +132,8 @@ func rateCell(l *tally.Lock, k *plan.Kind) cell {
 	switch {
 	case isForced(l, k):
 		c.Mark = forcedMark
+	case t.isAwayForTheHold(l, k):
+		c.Mark = awayMark
 	case hindered(l, k) > 0:
 		c.Mark = hinderedMark
 	}
@@ -175,10 +193,16 @@ func withGuard(row *tally.Row) string {
 
 func (t table) measures() []line {
 	guards := t.guards()
-	all := []line{
-		t.line(0, "Longest time without the lock", func(l *tally.Lock) cell { return cell{Text: tally.Seconds(l.Outage())} }),
-		t.guardLine(0, capital(writes(t.r))+" a second", guards[0], speedCell),
+	var all []line
+	outage := t.line(0, "Longest time without the lock", func(l *tally.Lock) cell { return cell{Text: tally.Seconds(l.Outage())} })
+	switch moves := len(t.moves()); {
+	case moves == 0:
+		all = append(all, outage)
+	case moves < len(t.r.Kinds()):
+		outage.Label = "Longest outage, at other faults"
+		all = append(all, outage)
 	}
+	all = append(all, t.guardLine(0, capital(writes(t.r))+" a second", guards[0], speedCell))
 	for _, g := range guards {
 		all = append(all, t.guardLine(0, "Wrong writes "+withGuard(g), g, wrongCell))
 		hasLost := slices.ContainsFunc(t.r.Rows, func(row *tally.Row) bool { return row.Label == g.Label && row.Lost > 0 })
@@ -239,7 +263,7 @@ func (t table) outages() (all []line) {
 	if t.r.Method == 0 {
 		return nil
 	}
-	for _, k := range t.r.Kinds() {
+	for _, k := range slices.DeleteFunc(t.r.Kinds(), func(k *plan.Kind) bool { return k.Moves }) {
 		all = append(all, t.line(1, k.Noun, func(l *tally.Lock) cell {
 			if !l.Applies(k) {
 				return cell{Text: notApplicable}

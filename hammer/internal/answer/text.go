@@ -17,10 +17,11 @@ import (
 // This file lays out the answer for a terminal, and as Markdown.
 
 const (
-	width     = 80
-	maxWords  = 400
-	maxLabel  = 44
-	cellWidth = 11 // at least
+	width      = 80
+	maxWords   = 400
+	maxLabel   = 44
+	cellWidth  = 11 // at least
+	shortDiary = 20 // entries
 )
 
 func length(text string) int { return utf8.RuneCountInString(text) }
@@ -75,8 +76,13 @@ func (t table) grid(corner string, blocks [][]line, room int) string {
 
 // heads returns the names of the locks. A name that is longer than most becomes a letter, which key explains.
 func (t table) heads(most int) (all []string, key string) {
+	const managed = " (nodes=managed)"
+	allManaged := !slices.ContainsFunc(t.locks, func(l *tally.Lock) bool { return !strings.HasSuffix(l.Name, managed) })
 	for i, l := range t.locks {
 		name := clean.Line(l.Name, maxWords)
+		if allManaged {
+			name = strings.TrimSuffix(name, managed)
+		}
 		if length(name) > most {
 			short := fmt.Sprintf("lock %d", i+1)
 			key, name = key+short+": "+name+"\n", short
@@ -99,7 +105,9 @@ func Terminal(w io.Writer, r *tally.Result, dir string, room int) error {
 	prose := func(paragraphs ...string) {
 		text := ""
 		for _, p := range paragraphs {
-			if p != "" {
+			if codeOf(p) != "" {
+				text += p + "\n"
+			} else if p != "" {
 				text += report.Wrapped(clean.Line(p, 2*maxWords)+"\n", room)
 			}
 		}
@@ -111,6 +119,10 @@ func Terminal(w io.Writer, r *tally.Result, dir string, room int) error {
 	parts = append(parts, t.grid(corner, t.blocks(), max(room, width*3/4)))
 	prose(t.footnotes()...)
 	prose(shortProblems(r)...)
+	prose(t.diary(shortDiary)...)
+	for _, paragraph := range t.comebacks() {
+		prose(paragraph...)
+	}
 	prose(firstIncident(r))
 	prose(t.bought()...)
 	prose(t.notPrevented())
@@ -165,9 +177,11 @@ func Markdown(w io.Writer, r *tally.Result) error {
 		}
 		b.WriteString("\n")
 	}
-	for _, p := range slices.Concat(t.footnotes(), problems(r), []string{firstIncident(r)}, t.bought(), []string{t.notPrevented(), t.reach()}, notes(r), []string{"Repeat: " + r.Command}) {
-		if p != "" {
-			b.WriteString("\n" + escaped(p) + "\n")
+	for _, p := range slices.Concat(t.footnotes(), problems(r), t.diary(shortDiary), slices.Concat(t.comebacks()...), []string{firstIncident(r)}, t.bought(), []string{t.notPrevented(), t.reach()}, notes(r), []string{"Repeat: " + r.Command}) {
+		if codeOf(p) != "" {
+			b.WriteString("\n" + codeIndent + clean.Line(codeOf(p), maxWords) + "\n")
+		} else if p != "" {
+			b.WriteString("\n" + escaped(strings.TrimSpace(p)) + "\n")
 		}
 	}
 	_, err := io.WriteString(w, b.String())

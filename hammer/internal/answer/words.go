@@ -22,6 +22,9 @@ func heading(r *tally.Result) string {
 		what = "do the workload " + s.Workload
 	}
 	where := cmp.Or(map[string]string{scenario.Simulation: "Simulated", scenario.Remote: "Remote servers"}[r.World], "Real servers")
+	if r.Staging != nil {
+		where = "On " + r.Staging.Address
+	}
 	how := span(worked(r))
 	if r.Rounds > 1 {
 		how += fmt.Sprintf(" in %d rounds", r.Rounds)
@@ -33,6 +36,9 @@ func heading(r *tally.Result) string {
 // this may exceed the user's time, which then stands for it.
 func worked(r *tally.Result) time.Duration {
 	least := r.Settings.For.Round(time.Second)
+	if i := slices.IndexFunc(r.Rows, func(row *tally.Row) bool { return row.Service != nil }); i >= 0 { // a failover takes its time
+		return r.Rows[i].Plot.Length.Truncate(time.Second)
+	}
 	for _, row := range r.Rows {
 		if row.Runs > 0 && row.Plot.Length < least-time.Second {
 			least = row.Plot.Length.Truncate(time.Second)
@@ -145,13 +151,15 @@ func notes(r *tally.Result) (all []string) {
 	if r.SkippedLocks != nil {
 		all = append(all, "These servers cannot run "+list(r.SkippedLocks, "and")+": name a lock with --locks to learn why.")
 	}
-	if locks := locksOf(r, func(row *tally.Row) bool { return row.Outage.Length > tally.StuckLeases*r.Settings.TTL }); locks != nil {
+	if locks := locksOf(r, func(row *tally.Row) bool { return row.Outage.Length > tally.StuckLeases*r.Settings.TTL }); locks != nil && r.Staging == nil {
 		all = append(all, "With "+list(locks, "and")+", nobody got the lock for a long time. A lock that nobody gets has no two holders, so its counts are too low.")
 	}
-	if locks := locksOf(r, r.IsThrottled); locks != nil {
+	if locks := locksOf(r, r.IsThrottled); locks != nil && r.Staging != nil {
+		all = append(all, fmt.Sprintf("chaos kept the workers below --rate, which is %d tries a second.", r.Staging.Rate))
+	} else if locks != nil {
 		all = append(all, "With "+list(locks, "and")+", chaos slowed the workers down, so that each round fits into its history.")
 	}
-	all = append(all, r.RedisSettings...)
+	all = slices.Concat(all, tableOf(r).addressNotes(), tableOf(r).stagingNotes(), r.RedisSettings)
 	var nouns []string
 	for i, skip := range r.Skipped {
 		nouns = append(nouns, tally.KindNamed(skip.Kind).Noun)

@@ -17,6 +17,8 @@ type Kind struct {
 	OfHolder bool
 	// Replaces is set if the kind takes a master away for long enough that a replica takes over.
 	Replaces bool
+	// Moves is set for a failover behind one address.
+	Moves bool
 
 	empties bool // a server may lose its data
 	size    func(Times) (least, most time.Duration)
@@ -79,7 +81,7 @@ var (
 
 // Kinds returns all kinds, in the order of an answer.
 func Kinds() []*Kind {
-	return []*Kind{Pause, LateWrite, Restart, MinorityRestart, ClockJump, Crash, ServerPause, Delay, Partition}
+	return []*Kind{Pause, LateWrite, Restart, MinorityRestart, ClockJump, Crash, ServerPause, Delay, Partition, Dropped, Demoted, Silent, TwoPrimaries}
 }
 
 // Find returns the kind of that name, or nil.
@@ -91,7 +93,26 @@ func Find(name string) *Kind {
 }
 
 // AppliesTo reports whether the servers of a lock have the parts that the kind hits.
-func (k *Kind) AppliesTo(on Target) bool { return k != MinorityRestart || on.HasMinority }
+func (k *Kind) AppliesTo(on Target) bool {
+	if on.OneAddress {
+		return !k.StartsFailover()
+	}
+	return !k.Moves && (k != MinorityRestart || on.HasMinority)
+}
+
+// StartsFailover reports whether a managed service would answer the kind with a failover.
+func (k *Kind) StartsFailover() bool { return k.Replaces || k.empties }
+
+// Needs says which locks the kind applies to.
+func (k *Kind) Needs() string {
+	switch {
+	case k.Moves:
+		return "servers behind one address: use the lock managed, or add :nodes=managed to a lock"
+	case k == MinorityRestart:
+		return "a lock with at least three servers, such as redlock"
+	}
+	return "a lock that is not behind one address. There, use dropped, demoted, silent or two-primaries"
+}
 
 // stage orders the faults of a round. An empty server gives its tokens anew, and a fence then refuses each holder
 // for a long time. So the kinds that need a write come first, and those that empty a server last.

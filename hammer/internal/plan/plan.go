@@ -14,6 +14,8 @@ type Times struct {
 	// Failover is the time after which the slowest lock has replaced a server, and Rejoin the time after which that
 	// server follows the new master. Restart is the longest time that a restart waits.
 	Failover, Rejoin, Restart time.Duration
+	// Gap is the longest time in which an address leads nowhere.
+	Gap time.Duration
 }
 
 // Hold is how long a holder works whose server fails. Its lease is still valid when it writes.

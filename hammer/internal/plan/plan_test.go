@@ -12,13 +12,16 @@ import (
 
 var usual = Times{TTL: time.Second, Work: 10 * time.Millisecond, Failover: 3 * time.Second, Rejoin: 3 * time.Second}
 
+// inStream returns the kinds that share a round.
+func inStream() []*Kind { return slices.DeleteFunc(Kinds(), func(k *Kind) bool { return k.Moves }) }
+
 func TestEachSeedHasEachKindWithoutOverlap(t *testing.T) {
 	for _, times := range []Times{usual, {TTL: 10 * time.Second, Work: 4 * time.Second, Failover: 32 * time.Second}} {
-		length := Needs(Kinds(), times)
+		length := Needs(inStream(), times)
 		for seed := range int64(2000) {
 			var kinds []*Kind
 			var end time.Duration
-			for _, f := range Draw(seed, Kinds(), times, 0).Round(length) {
+			for _, f := range Draw(seed, inStream(), times, 0).Round(length) {
 				if f.At < end+times.TTL/2 || f.End(times) > length {
 					t.Fatalf("seed %d: a %s lasts from %s to %s, and the fault before it until %s", seed, f.Kind.Noun, f.At, f.End(times), end)
 				}
@@ -33,7 +36,7 @@ func TestEachSeedHasEachKindWithoutOverlap(t *testing.T) {
 				}
 				kinds, end = append(kinds, f.Kind), f.End(times)
 			}
-			if slices.ContainsFunc(Kinds(), func(k *Kind) bool { return !slices.Contains(kinds, k) }) {
+			if slices.ContainsFunc(inStream(), func(k *Kind) bool { return !slices.Contains(kinds, k) }) {
 				t.Fatalf("seed %d has only %d faults, and lacks a kind", seed, len(kinds))
 			}
 		}
@@ -43,7 +46,7 @@ func TestEachSeedHasEachKindWithoutOverlap(t *testing.T) {
 // The command that repeats a hammer has only its seed, so a later release must draw the same.
 func TestASeedKeepsItsPlan(t *testing.T) {
 	var got []string
-	for _, f := range Draw(1, Kinds(), usual, 0).Round(12 * time.Second) {
+	for _, f := range Draw(1, inStream(), usual, 0).Round(12 * time.Second) {
 		got = append(got, fmt.Sprintf("%s at %s, %s", f.Kind.Name, f.At, f.Size))
 	}
 	const want = "pause at 990ms, 1.939s; clock-jump at 3.508s, 1.842s"
@@ -68,12 +71,12 @@ func TestRareFaultsKeepTheirDistanceAcrossRounds(t *testing.T) {
 
 func TestALengthHasExactlyItsFaults(t *testing.T) {
 	for seed := range int64(2000) {
-		length := Draw(seed, Kinds(), usual, 0).Length(2 * len(Kinds()))
+		length := Draw(seed, inStream(), usual, 0).Length(2 * len(inStream()))
 		got := map[*Kind]int{}
-		for _, f := range Draw(seed, Kinds(), usual, 0).Round(length) {
+		for _, f := range Draw(seed, inStream(), usual, 0).Round(length) {
 			got[f.Kind]++
 		}
-		if slices.ContainsFunc(Kinds(), func(k *Kind) bool { return got[k] != 2 }) {
+		if slices.ContainsFunc(inStream(), func(k *Kind) bool { return got[k] != 2 }) {
 			t.Fatalf("seed %d: a round of %s does not have each kind twice", seed, length)
 		}
 	}
@@ -87,8 +90,8 @@ func TestAHistoryTellsTheKinds(t *testing.T) {
 			}
 			return all
 		}
-		for _, k := range Kinds() {
-			for _, next := range Kinds() {
+		for _, k := range inStream() {
+			for _, next := range inStream() {
 				if got, n := KindOf(append(steps(k), steps(next)...)); got != k || n != len(steps(k)) {
 					t.Errorf("a %s before a %s counts as %d faults of %+v", k.Noun, next.Noun, n, got)
 				}

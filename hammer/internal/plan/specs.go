@@ -20,6 +20,9 @@ type Target struct {
 	// HasDisk is set if a server must lose its files to restart empty. Down is how long a restart takes at least.
 	HasDisk bool
 	Down    time.Duration
+	// OneAddress is set for a primary and a replica behind one address. Lags and Gap describe their failover.
+	OneAddress, Lags bool
+	Gap              time.Duration
 }
 
 type spec = faults.Spec
@@ -127,8 +130,8 @@ func KindOf(steps []*history.FaultStep) (*Kind, int) {
 		return s.Kind == step.Name && s.How == step.How && (s.By < 0) == (step.By < 0)
 	}
 	for _, k := range Kinds() {
-		for _, on := range []Target{{HasReplicas: true}, {}} {
-			specs := k.specs(Fault{Size: time.Second}, Times{}, on)
+		for _, on := range []Target{{HasReplicas: true, Lags: true}, {}} {
+			specs := k.specs(Fault{Kind: k, Size: time.Second}, Times{}, on)
 			if len(specs) <= len(steps) && slices.EqualFunc(specs, steps[:len(specs)], fits) {
 				return k, len(specs)
 			}

@@ -9,7 +9,7 @@ import (
 )
 
 // countContention counts how the lock went from worker to worker.
-func (c *counter) countContention(n *Counts) {
+func (c *counter) countContention(n *Counts, absences []Absence) {
 	grants := c.lock.Grants
 	n.Tries = c.Verdict.Counts.Acquires
 	for i, g := range grants {
@@ -20,7 +20,7 @@ func (c *counter) countContention(n *Counts) {
 	if len(grants) > 0 {
 		n.Held = max(0, grants[len(grants)-1].Got()-grants[0].Got()-c.Verdict.NoHolder)
 	}
-	taken, troubled := c.takenTimes(), c.faultTimes()
+	taken, troubled := c.takenTimes(), c.faultTimes(absences)
 	for _, o := range c.lock.Acquires {
 		switch {
 		case o.Ret == nil || troubled.meets(o.Call.T, o.Ret.T):
@@ -48,8 +48,11 @@ func (c *counter) wastedVotes(explained periods) (most int) {
 }
 
 // faultTimes also allow for a lease that a fault has left behind.
-func (c *counter) faultTimes() periods {
+func (c *counter) faultTimes(absences []Absence) periods {
 	var all []period
+	for _, a := range absences {
+		all = append(all, period{a.From, a.From + a.Length + c.History.Header.TTL})
+	}
 	for _, f := range c.faults {
 		if f.start() != nil {
 			all = append(all, period{f.start().T, c.r.TimeOf(f.until(c.r)) + c.History.Header.TTL})

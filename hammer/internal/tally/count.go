@@ -46,7 +46,7 @@ func Count(run Run) (*Counts, error) {
 	if len(r.Locks) > 0 {
 		c.lock = r.Locks[0]
 	}
-	if node := c.deadServer(); node != "" {
+	if node := c.deadServer(); node != "" && !c.isStaging() {
 		return &Counts{Error: c.problem(fmt.Sprintf("the server %s went away, and no fault of chaos did that", node))}, nil
 	}
 	work, err := oracle.ConsultOn(r, oracle.PropertyWork, oracle.Limits{})
@@ -71,17 +71,40 @@ func Count(run Run) (*Counts, error) {
 			n.Hindered[f.kind.Name]++
 		}
 	}
+	absences := c.countAbsences(n)
 	c.countFindings(n)
 	c.countMistakes(n)
 	c.countIncidents(n)
 	c.measureTimes(n)
-	c.countContention(n)
+	c.countContention(n, absences)
 	stuck, starved := c.stuck()
+	if n.Stranded != nil && !starved {
+		stuck = ""
+	}
+	if starved {
+		n.Stranded, n.Service = nil, nil
+	}
 	if !starved {
 		n.Stuck, stuck = c.problem(stuck), ""
 	}
 	n.Gap = c.problem(cmp.Or(stuck, c.gap(n)))
 	return n, nil
+}
+
+// countAbsences follows each worker through a failover behind one address.
+func (c *counter) countAbsences(n *Counts) []Absence {
+	if c.move() == nil && !c.isStaging() {
+		return nil
+	}
+	absences := c.absences()
+	c.countService(n, absences)
+	if n.Service != nil || c.isStaging() && len(c.lock.Grants) > 0 {
+		n.Stranded = c.strandedIn(absences)
+	}
+	if c.isStaging() {
+		n.Diary = c.diary(absences)
+	}
+	return absences
 }
 
 func (c *counter) porcupineOn(property string) string {
@@ -123,6 +146,10 @@ func (c *counter) measureTimes(n *Counts) {
 		return
 	}
 	n.Worked = c.workEnd() - c.lock.Grants[0].Got()
+	if c.move() != nil { // Service has its outage, and the wait for the last worker is no work
+		n.Worked = c.lock.Grants[len(c.lock.Grants)-1].Got() - c.lock.Grants[0].Got()
+		return
+	}
 	from, to, by := c.r.LongestOutageIn(c.ready(), facts.Forever)
 	n.Outage.Length = to - from
 	for _, f := range c.faults {

@@ -1,7 +1,9 @@
 package tally
 
 import (
+	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"lockchaos/results"
@@ -45,6 +47,12 @@ func (r *Result) Describe() *results.Result {
 			}
 			d.Checks = append(d.Checks, check)
 		}
+		comebacks := r.comebacksOf(l)
+		d.Checks = append(d.Checks, comebacks...)
+		if slices.ContainsFunc(comebacks, func(c results.Check) bool { return c.Status == results.Failed }) {
+			d.ExitCode = results.Worse(d.ExitCode, results.ExitAvailability)
+			sentences = append(sentences, fmt.Sprintf("With %s, workers never came back.", l.Name))
+		}
 		for _, m := range r.OpenDoubts(l) {
 			d.Checks = append(d.Checks, results.Check{Name: l.Series + ": " + m.Name, Status: results.Unanswered, Words: DoubtAbout(l, m), Run: m.Run})
 			d.ExitCode = results.Worse(d.ExitCode, results.ExitInconclusive)
@@ -75,6 +83,41 @@ func (r *Result) checkOf(row *Row) (results.Check, int) {
 		check.Status = results.Failed
 	}
 	return check, code
+}
+
+// comebacksOf has a check for each kind of failover behind one address, or one for the user's own Redis.
+func (r *Result) comebacksOf(l *Lock) (all []results.Check) {
+	add := func(name, when string, never int, run string) {
+		check := results.Check{Name: l.Series + ": workers come back" + name, Status: results.Passed, Words: "each worker came back"}
+		if never > 0 {
+			check.Status, check.Run, check.Incident = results.Failed, run, NeverBack
+			check.Words = fmt.Sprintf("With %s, %d of the workers never came back%s", l.Name, never, when)
+		}
+		if never > 0 && slices.Contains(r.Accept, NeverBack) {
+			check.Status = results.Known
+		}
+		all = append(all, check)
+	}
+	for _, k := range r.Kinds() {
+		if s := l.Service(k); s != nil {
+			add(", "+k.Name, " after "+One(k.Noun), s.Never, s.Run)
+		}
+	}
+	if r.Staging != nil && l.HasRun() {
+		never, run := l.strandedOnStaging()
+		add("", "", never, run)
+	}
+	return all
+}
+
+func (l *Lock) strandedOnStaging() (never int, run string) {
+	for _, row := range l.Rows {
+		if row.Stranded != nil {
+			never += row.Stranded.Workers
+			run = cmp.Or(run, row.Stranded.Run)
+		}
+	}
+	return never, run
 }
 
 func (r *Result) ratesOf(l *Lock) (all []results.Rate) {

@@ -37,6 +37,14 @@ func faultsOf(r *facts.Run) (all []*fault) {
 // start returns the first step of the fault, or nil if it never began.
 func (f *fault) start() *history.Event { return f.parts[0].Start }
 
+// strike returns the part that hits the holder or its server.
+func (f *fault) strike() *facts.Fault {
+	if f.kind.Moves || f.kind == plan.MinorityRestart {
+		return f.parts[len(f.parts)-1]
+	}
+	return f.parts[0]
+}
+
 // until returns the last position at which the fault may have acted.
 func (f *fault) until(r *facts.Run) (last int64) {
 	for _, p := range f.parts {
@@ -94,9 +102,9 @@ func (c *counter) isHindered(f *fault) bool {
 		return false
 	}
 	ttl := c.History.Header.TTL
-	strike, most := f.parts[0], ttl/3
+	strike, most := f.strike(), ttl/3
 	if f.kind == plan.MinorityRestart { // the cut has taken half of the hold
-		strike, most = f.parts[1], most/2
+		most /= 2
 	}
 	isSlowRestart := strike.Does(history.EndsNode) && strike.Proved.T-strike.Start.T > most
 	return isSlowRestart || c.stalled(strike.Start.T, strike.Start.T+most) > most

@@ -48,7 +48,7 @@ var (
 )
 
 // Unplanned returns the kinds of incident without a fault, in the order of an answer.
-func Unplanned() []*plan.Kind { return []*plan.Kind{NoFault, FalseClaim, Overrun, Stall} }
+func Unplanned() []*plan.Kind { return []*plan.Kind{NoFault, Unseen, FalseClaim, Overrun, Stall} }
 
 // KindNamed returns a kind of incident. A later release may have saved a kind that this one lacks.
 func KindNamed(name string) *plan.Kind {
@@ -84,6 +84,7 @@ type cause struct {
 	fault   *fault
 	holder  *facts.Grant
 	masters string
+	episode int // see episodes
 }
 
 // pair has two workers that had the lock at once. For a wrong write without an overlap, it has only first.
@@ -117,6 +118,9 @@ func (c *counter) countIncidents(n *Counts) {
 		if x.kind == NoFault {
 			c.addTwoLeases(n, x)
 		}
+		if n.Diary != nil && x.rival != nil {
+			n.Diary.Overlaps = keep(n.Diary, n.Diary.Overlaps, Overlap{Span{x.from, x.to - x.from}, len(x.rivals), x.lost})
+		}
 		incident := Incident{Kind: kind, Round: c.Round, Run: c.Dir, At: x.from, Until: x.to, Rivals: len(x.rivals), Lost: x.lost}
 		if n.wants(incident) {
 			incident.Story, incident.Timeline = c.story(x), c.timeline(x, holds)
@@ -144,8 +148,10 @@ func (c *counter) holds(working []facts.Interval) []facts.Interval {
 func (c *counter) clashes(working, holds []facts.Interval) (all []*clash, byGrant map[*facts.Grant]*part) {
 	byGrant = map[*facts.Grant]*part{}
 	known := map[cause]*clash{}
-	add := func(p pair) {
-		why := c.causeOf(p, holds[p.first.Index])
+	pairs := c.pairs(working)
+	episodes := c.episodes(pairs)
+	for _, p := range pairs {
+		why := c.causeOf(p, holds[p.first.Index], episodes)
 		x := known[why]
 		if x == nil {
 			x = &clash{cause: why, pair: p, from: p.first.Got(), rivals: map[*facts.Grant]bool{}}
@@ -160,22 +166,29 @@ func (c *counter) clashes(working, holds []facts.Interval) (all []*clash, byGran
 		}
 		byGrant[p.rival] = cmp.Or(byGrant[p.rival], both)
 	}
-	for _, intervals := range [][]facts.Interval{c.lock.Promises, working} {
-		for rival, open := range c.r.Admits(intervals).Excess {
-			for _, first := range open {
-				add(pair{c.r.Grants[first.Grant], c.r.Grants[rival.Grant]})
-			}
-		}
-	}
 	return all, byGrant
 }
 
+func (c *counter) pairs(working []facts.Interval) (all []pair) {
+	for _, intervals := range [][]facts.Interval{c.lock.Promises, working} {
+		for rival, open := range c.r.Admits(intervals).Excess {
+			for _, first := range open {
+				all = append(all, pair{c.r.Grants[first.Grant], c.r.Grants[rival.Grant]})
+			}
+		}
+	}
+	return all
+}
+
 // causeOf says why two workers had the lock. A fault of a server counts only if both leases were valid.
-func (c *counter) causeOf(p pair, hold facts.Interval) cause {
+func (c *counter) causeOf(p pair, hold facts.Interval, episodes periods) cause {
 	for _, f := range c.faults {
 		if f.struck(p.first) {
 			return cause{kind: f.kind, fault: f}
 		}
+	}
+	if c.isStaging() {
+		return c.unseenCause(p, hold, episodes)
 	}
 	if _, _, bothValid := facts.Overlap(p.first.Promise, p.rival.Promise); !bothValid {
 		if c.claimsFalsely(p.rival, p.rival.Got()) {

@@ -100,6 +100,25 @@ func (l *Lock) OutageAt(k *plan.Kind) (longest time.Duration) {
 	return longest
 }
 
+// Service returns the times without service after a kind of failover, or nil.
+func (l *Lock) Service(k *plan.Kind) (sum *Service) {
+	for _, row := range l.Rows {
+		sum = sum.with(row.Service[k.Name])
+	}
+	return sum
+}
+
+// Mend returns the setting against a kind of failover, or nil.
+func (l *Lock) Mend(k *plan.Kind) *Mend { return l.Rows[0].Mends[k.Name] }
+
+// SetMend sets what Mend returns.
+func (l *Lock) SetMend(k *plan.Kind, m *Mend) {
+	if l.Rows[0].Mends == nil {
+		l.Rows[0].Mends = map[string]*Mend{}
+	}
+	l.Rows[0].Mends[k.Name] = m
+}
+
 // Mistakes returns the first mistake of each name.
 func (l *Lock) Mistakes() []Mistake {
 	var all Counts

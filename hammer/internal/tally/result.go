@@ -38,6 +38,8 @@ type Result struct {
 	Machine  results.Machine `json:"machine"`
 	Settings Settings        `json:"settings"`
 	Rounds   int             `json:"rounds"`
+	// Staging is nil unless the locks were on the user's own Redis.
+	Staging *Staging `json:"staging,omitempty"`
 	// Skipped has the kinds of fault that no lock got, although the call asked for them.
 	Skipped []Skip `json:"skipped,omitempty"`
 	// SkippedLocks has the locks that the servers of the call could not run.
@@ -93,6 +95,8 @@ type Row struct {
 	AddedToken bool `json:"added_token,omitempty"`
 	Setup
 	Counts
+	// Mends has the setting of the client against each kind of failover that kept workers away. Only the first row of a lock has it.
+	Mends map[string]*Mend `json:"mends,omitempty"`
 }
 
 // Setup describes a lock before its runs.
@@ -104,6 +108,9 @@ type Setup struct {
 	NotApplicable []string `json:"not_applicable,omitempty"`
 	// Forced says for a kind of fault why our settings keep it from breaking the lock.
 	Forced map[string]string `json:"forced,omitempty"`
+	// OurClient is set if a failover behind one address meets the go-redis of a built-in lock. Lags is set if its replica lags.
+	OurClient bool `json:"our_client,omitempty"`
+	Lags      bool `json:"lags,omitempty"`
 }
 
 // Counts are the facts of one run, or the sum of several.
@@ -163,6 +170,12 @@ type Counts struct {
 	Stuck *Problem `json:"stuck,omitempty"`
 	Gap   *Problem `json:"gap,omitempty"`
 	Error *Problem `json:"error,omitempty"`
+	// Stranded is the first run in which workers never came back.
+	Stranded *Stranding `json:"stranded,omitempty"`
+	// Service has the times without service for each kind of failover behind one address.
+	Service map[string]*Service `json:"service,omitempty"`
+	// Diary is nil unless the run was on the user's own Redis.
+	Diary *Diary `json:"diary,omitempty"`
 
 	Plot Plot `json:"plot"`
 	// FirstPlot has the first run, if Plot has too many faults to show them.

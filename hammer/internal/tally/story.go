@@ -52,6 +52,8 @@ func (c *counter) twoHolders(x *clash) string {
 		return c.struckServer(x.fault) + ", and " + both
 	case x.kind == NoFault:
 		return "No server had failed, and " + both
+	case x.kind == Unseen:
+		return fmt.Sprintf("%s was told that it had the lock, while %s still had it", rival, first)
 	case x.kind == FalseClaim:
 		return fmt.Sprintf("%s and %s worked at once, and the client of %s claimed a lease that no server had given", first, rival, x.holder.Host)
 	case x.kind == Overrun:
@@ -64,6 +66,9 @@ func (c *counter) twoHolders(x *clash) string {
 
 // struckServer says what a fault did to a server.
 func (c *counter) struckServer(f *fault) string {
+	if f.kind.Moves {
+		return "There was " + One(f.kind.Noun)
+	}
 	server := "A server"
 	if i := slices.IndexFunc(f.parts, func(p *facts.Fault) bool { return p.Name != "partition" && p.Name != "delay" }); i >= 0 && len(f.parts[i].Targets) == 1 {
 		server = "The server " + f.parts[i].Targets[0]

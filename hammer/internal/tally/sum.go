@@ -1,6 +1,7 @@
 package tally
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -36,8 +37,22 @@ func (c *Counts) Add(run *Counts) (keep bool) {
 			*p.first, keep = p.now, true
 		}
 	}
+	keep = c.addService(run) || keep
 	c.addPlot(run)
 	c.addNumbers(run)
+	return keep
+}
+
+// addService reports whether the counts now refer to the run.
+func (c *Counts) addService(run *Counts) (keep bool) {
+	c.Stranded, c.Diary = cmp.Or(c.Stranded, run.Stranded), cmp.Or(c.Diary, run.Diary)
+	for kind, s := range run.Service {
+		if c.Service == nil {
+			c.Service = map[string]*Service{}
+		}
+		c.Service[kind] = c.Service[kind].with(s)
+		keep = keep || c.Service[kind].Run == s.Run
+	}
 	return keep
 }
 

@@ -15,12 +15,24 @@ import (
 
 // howOften returns a command that counts the failures of some rows, and these rows. The command is "" if there is none.
 func howOften(t *result.Table) (command string, rows []*result.Row) {
-	rows = where(t.Rows, func(r *result.Row) bool { return r.Hammer != "" && slices.ContainsFunc(r.Cells, (*result.Cell).Failed) })
+	var faults []string
+	for c := range t.Cells() {
+		kind := c.Row.Hammer
+		if c.Column.Setup.Address != nil {
+			kind = c.Row.HammerBehindAddress
+		}
+		if kind == "" || !c.Failed() || slices.Contains(faults, kind) {
+			continue
+		}
+		faults = append(faults, kind)
+		if !slices.Contains(rows, c.Row) {
+			rows = append(rows, c.Row)
+		}
+	}
 	typed := sentences(each(t.Locks, func(l *result.Lock) string { return l.Typed })...)
 	if rows == nil || typed == nil {
 		return "", nil
 	}
-	faults := each(rows, func(r *result.Row) string { return r.Hammer })
 	return call(t, "hammer", typed) + " --faults " + strings.Join(faults, ",") + " --for 30m", rows
 }
 

@@ -30,6 +30,7 @@ func notesOn(t *result.Table, notes []note) (all []string) {
 
 func isRedis(l *result.Lock) bool      { return l.System.Service == "" }
 func isEtcd(l *result.Lock) bool       { return l.System.Elects }
+func isManaged(l *result.Lock) bool    { return l.System.OneAddress }
 func hasSentinels(l *result.Lock) bool { return l.System.Sentinels > 0 }
 
 const interventionsTitle = "What a run does, and production does not"
@@ -50,6 +51,8 @@ func interventions(t *result.Table) []string {
 		{hasSentinels, "some tries set replica-priority, so that the replica that lags becomes the master. Each YES that needs this says so."},
 		{func(l *result.Lock) bool { return isRedis(l) && l.System.Replicas > 0 }, "a master pings its replicas each second, and sends them a full copy without delay."},
 		{func(l *result.Lock) bool { return l.System.Sharded }, fmt.Sprintf("the node timeout is half of down-after, not 15s. The client reloads the slots after %s, not 1m.", host.ClusterReload)},
+		{isManaged, "the servers imitate a managed Redis. A dead primary drops its connections, a planned failover demotes it, a hung one falls silent, and a split leaves two primaries. " +
+			"A restart is faster than a failover. To find two holders, the rivals connect anew after the failover."},
 		{func(l *result.Lock) bool { return l.AddedToken }, "the lock has no token. The runs with a fence add ours, and all other runs have none."},
 		{isEtcd, "the client knows all members, sends keepalives, and ends its session if a request gets no reply. The election timeout is 1s, unless the column sets down_after."},
 		{func(l *result.Lock) bool { return l.Elects() && !isEtcd(l) }, "the servers' timeouts are set for short runs, and a fault hits the first member. The client has its default timeouts, so it may wait for a hung member."},
@@ -78,6 +81,7 @@ func limits(t *result.Table) []string {
 		},
 			fmt.Sprintf("down-after is shorter than its default of %s. The outage of a failover grows with it: set --down-after.", usualDownAfter)},
 		{func(l *result.Lock) bool { return l.CanHarden() && !l.Hardened && !hasHardenedTwin(t, l) }, "the column is not hardened. Add :" + column.Hardened + " to a lock to try the documented safeguards."},
+		{isManaged, "an outage depends on the client, and many never come back from a demoted primary. chaos hammer measures that for each worker."},
 		{(*result.Lock).IsRedlock, "a bare majority, such as three of five servers, needs no fault: two clients ask at once. One server that loses the lock is then enough."},
 		{func(l *result.Lock) bool { return l.Lock.Tries > 1 }, "redsync repeats a refused try within one acquire, after a pause. That changes the outages, and the cost with several clients."},
 		{hasSentinels, "a master that wakes in the middle of its failover may still have a replica, which confirms a lock that its successor lacks."},

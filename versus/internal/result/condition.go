@@ -11,6 +11,7 @@ const (
 	Race         Need = "race"     // two clients ask at once
 	Overload     Need = "overload" // the master answers later than down-after
 	Priority     Need = "priority" // replica-priority chooses the next master
+	Lag          Need = "lag"      // the replica behind one address lacks the latest writes
 	SlowDisk     Need = "slow disk"
 	ShortTimeout Need = "timeout" // a client gives up sooner than by default
 )

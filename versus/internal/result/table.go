@@ -57,6 +57,8 @@ type Row struct {
 	Single bool `json:"-"`
 	// Hammer is the value of --faults with which a hammer counts the failures of this row, or "".
 	Hammer string `json:"-"`
+	// HammerBehindAddress is the same for servers behind one address.
+	HammerBehindAddress string `json:"-"`
 }
 
 // The IDs of the rows that the answer treats specially.

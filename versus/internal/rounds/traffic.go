@@ -54,6 +54,9 @@ func (c *cell) trafficOf(h *history.History) *traffic {
 	t.End, t.FaultEnd = t.End-start, max(0, t.FaultEnd-start)
 	failedOver := moved < start+t.FaultEnd
 	t.findOutage(s, first, start, c.Lasting, failedOver)
+	if n := len(t.Grants); c.Column.System.OneAddress && n > 0 { // nothing heals there, so a client that has not come back stays away
+		t.Whole = t.Whole || t.End-t.Grants[n-1] > s.Lasts()
+	}
 	return t
 }
 

@@ -23,12 +23,16 @@ func on(kind, role string) faults.Spec { return faults.Spec{Kind: kind, Nodes: [
 
 func diesInSync(d *draft) {
 	if d.lock.System.Replicas > 0 && d.lock.System.Service == "" {
-		d.holdsIf = "the replicas are up to date"
+		d.holdsIf = inSync
 	}
 	dies(d)
 }
 
 func dies(d *draft) {
+	if d.lock.System.OneAddress {
+		d.dropConnections()
+		return
+	}
 	d.lasting(on("crash-node", d.pickServer()), d.stopping, d.unlessReplaced(w1Released))
 }
 
@@ -43,7 +47,11 @@ func (d *draft) unlessReplaced(step faults.Trigger) faults.Trigger {
 
 func diesUnreplicated(d *draft) {
 	until := d.unlessReplaced(w1Released)
-	d.lasting(on("crash-node", scenario.RoleHolder), d.stopping, until)
+	if d.lock.System.OneAddress {
+		d.dropConnections()
+	} else {
+		d.lasting(on("crash-node", scenario.RoleHolder), d.stopping, until)
+	}
 	lag := on("cut-replication", scenario.RoleReplicas)
 	switch {
 	case d.lock.hasMembers():
@@ -64,9 +72,9 @@ func diesUnreplicated(d *draft) {
 	}
 }
 
-// needsReplicas returns the number of replicas without which a master of Sentinels gives no lock.
+// needsReplicas returns the number of replicas without which a master of Redis gives no lock.
 func (d *draft) needsReplicas() int {
-	if d.lock.System.Sentinels == 0 {
+	if d.lock.System.Sentinels == 0 && !d.lock.System.OneAddress {
 		return 0
 	}
 	return max(d.Lock.Wait, d.lock.Setup.MinReplicas)
@@ -120,6 +128,9 @@ func plannedFailover(d *draft) {
 	case d.lock.HasStandby(): // a switchover stops the primary, and then promotes the standby
 		dies(d)
 		return
+	case d.lock.System.OneAddress:
+		d.movesLagging("demoted", d.holding)
+		return
 	case d.lock.System.Elects: // the fault moves the leader
 	case d.lock.Elects():
 		d.skip = untried("no handover", "chaos cannot ask this service to move its leader")
@@ -139,6 +150,10 @@ func connectionsBreak(d *draft) {
 }
 
 func hangs(d *draft) {
+	if d.lock.System.OneAddress {
+		d.movesLagging("silent", d.stopping)
+		return
+	}
 	if d.lock.System.Sharded && d.stepped && d.lead == 0 {
 		masterWakes(d)
 		return

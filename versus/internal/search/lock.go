@@ -39,6 +39,9 @@ func (c common) locks(s result.Settings, texts ...string) (all []*lock, err erro
 	for _, parsed := range columns {
 		l := &lock{Lock: &result.Lock{Column: *parsed, Typed: parsed.Text}, common: c, given: s, settings: s}
 		l.settings.DownAfter = max(l.Setup.DownAfter, cluster.DefaultDownAfter)
+		if a := l.Setup.Address; a != nil {
+			l.settings.DownAfter = max(l.settings.DownAfter, a.Gap)
+		}
 		if l.System.Service != "" && l.System.Nodes > 1 {
 			l.settings.DownAfter = max(lostRequest, 2*l.Setup.DownAfter) // an election begins after up to two timeouts
 		}

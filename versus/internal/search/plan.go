@@ -111,7 +111,7 @@ func newCell(r *row, l *lock) *Cell {
 func (c *Cell) plan() (err error) {
 	if c.row.timed {
 		d := underTraffic(c.row, c.lock)
-		c.Lasting = slices.ContainsFunc(d.Faults, func(f faults.Spec) bool { return f.For > 0 })
+		c.Lasting = slices.ContainsFunc(d.Faults, func(f faults.Spec) bool { return f.For > 0 && !f.MovesAddress() })
 		if c.UnderTraffic, err = d.finish(); err != nil {
 			return err
 		}

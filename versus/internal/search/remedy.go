@@ -30,6 +30,9 @@ func (c *Cell) lacking() (all []remedy.Remedy) {
 		delay = max(delay, column.AboveLag+column.FailoverTime)
 	}
 	add(!s.NoEviction, remedy.NoEviction())
+	if l.System.OneAddress { // a service starts its servers itself, and with one replica, a failover would stop all writes
+		return all
+	}
 	add(client.Tries > 1, remedy.OneTry())
 	add(client.SetNXOnExtend, remedy.NoSetOnExtend())
 	add(hasSentinels && !s.PauseWrites, remedy.Handover())

@@ -26,6 +26,7 @@ func NameRows(t *result.Table) {
 		if named := t.Row(r.id); named != nil {
 			named.Title = cmp.Or(named.Title, r.title)
 			named.Single, named.Hammer = r.isSingle(), r.hammer
+			named.HammerBehindAddress = r.hammerBehindAddress()
 		}
 	}
 }

@@ -19,6 +19,8 @@ func splits(d *draft) {
 	switch sys := d.lock.System; {
 	case sys.Sharded:
 		masterInMinority(d)
+	case sys.OneAddress:
+		twoPrimaries(d)
 	case d.lock.hasMembers():
 		memberIsolated(d)
 	case d.lock.Elects():

@@ -12,6 +12,7 @@ import (
 	"lockchaos/cluster/local/process"
 	"lockchaos/cluster/remote"
 	"lockchaos/history"
+	"lockchaos/internal/lazy"
 	"lockchaos/report/clean"
 	"lockchaos/results"
 )
@@ -106,7 +107,12 @@ func Code(err error) int {
 	return code
 }
 
-func Print(err error) { fmt.Fprintln(clean.NewScreen(os.Stderr), "chaos:", err) }
+// passwordInURL also matches in a URL that the user has put in the wrong place, and that an error repeats.
+var passwordInURL = lazy.Compile(`(?i)\b((?:redis|valkey)s?://(?:[^\s:@]*:)?)[^\s:@]\S*@`)
+
+func Print(err error) {
+	fmt.Fprintln(clean.NewScreen(os.Stderr), "chaos:", passwordInURL.ReplaceAllString(err.Error(), "${1}…@"))
+}
 
 // Pipe is the exit code that a shell reports after SIGPIPE: 128 plus the number of the signal.
 const Pipe = 128 + int(syscall.SIGPIPE)

@@ -45,7 +45,19 @@ func Open(dir string) (*Saved, error) {
 	if err != nil {
 		return nil, err
 	}
+	if m.World == scenario.Remote && isUnseen(dir) {
+		return nil, ErrUnseen
+	}
 	return &Saved{Dir: dir, Manifest: *m, Scenario: sc}, nil
+}
+
+// ErrUnseen is the error for a run of hammer --redis.
+var ErrUnseen = errors.New("this run was on somebody's own Redis, so chaos cannot repeat its failover. " +
+	"To stage one here, run chaos hammer with :nodes=managed after the lock")
+
+func isUnseen(dir string) bool {
+	h, err := history.Open(results.HistoryPath(dir))
+	return err == nil && h.Header.Unseen
 }
 
 // run runs the scenario once, writes its history to w, and prints its outcome.

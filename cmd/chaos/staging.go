@@ -1,0 +1,122 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/spf13/pflag"
+
+	"lockchaos/cluster/local"
+	"lockchaos/cluster/remote"
+	"lockchaos/cmd/chaos/internal/call"
+	"lockchaos/cmd/chaos/internal/exit"
+	"lockchaos/hammer"
+	"lockchaos/internal/input"
+	"lockchaos/results"
+	"lockchaos/runner"
+	"lockchaos/scenario"
+)
+
+// stagingFlags holds the flags of hammer --redis.
+type stagingFlags struct {
+	url    secretURL
+	files  remote.Plain
+	rate   int
+	target remote.Target
+	server *remote.Staging // set while it is open
+}
+
+// secretURL is a flag that never shows the text that it was given, because that may have a password.
+type secretURL struct{ typed, shown string }
+
+func (u *secretURL) String() string { return u.shown }
+func (*secretURL) Type() string     { return "url" }
+
+func (u *secretURL) Set(text string) error {
+	u.typed = text
+	if strings.TrimSpace(text) != "" {
+		u.shown = "URL" // until it is parsed
+	}
+	return nil
+}
+
+const redisFlag = "redis"
+
+func (s *stagingFlags) add(flags *pflag.FlagSet) {
+	flags.Var(&s.url, redisFlag, "put the lock on your own Redis, such as rediss://HOST:6380; the password comes from "+remote.PasswordVariable+", a file or the URL")
+	flags.StringVar(&s.files.PasswordFile, "password-file", "", "for --redis: a file with the password")
+	flags.StringVar(&s.files.CA, "redis-ca", "", "for --redis: a file with the trusted certificates (default: those of the system)")
+	flags.StringVar(&s.files.Cert, "redis-cert", "", "for --redis: a file with the certificate of the client")
+	flags.StringVar(&s.files.Key, "redis-key", "", "for --redis: a file with the key of that certificate")
+	flags.IntVar(&s.rate, "rate", 100, "for --redis: the most tries a second, of all workers together")
+}
+
+// readStaging checks the flags of --redis, and changes the defaults that do not suit the user's own servers.
+func (f *hammerFlags) readStaging() (err error) {
+	given, s := f.flags.Changed, &f.ownRedis
+	if !given(redisFlag) {
+		for _, name := range []string{"password-file", "redis-ca", "redis-cert", "redis-key", "rate"} {
+			if given(name) {
+				return fmt.Errorf("--%s needs --%s", name, redisFlag)
+			}
+		}
+		return nil
+	}
+	for _, name := range []string{"on", "cluster", "node", "token-file", "persistence", "down-after", "jobs"} {
+		if given(name) {
+			return fmt.Errorf("--%s has no meaning with --%s: remove it", name, redisFlag)
+		}
+	}
+	if s.target, err = remote.ParseTarget(s.url.typed, s.files); err != nil {
+		return input.BadFlag(redisFlag, err)
+	}
+	s.url.shown = s.target.String()
+	if !given("faults") {
+		f.options.Faults = []string{"none"}
+	}
+	if !given("locks") {
+		f.options.Locks = nil
+	}
+	if !given("locks") && f.lock == "" {
+		f.options.Locks = []string{"single"}
+	}
+	f.options.Staging = &hammer.Staging{Address: s.url.shown, Rate: s.rate, NameMoved: func() []time.Time { return s.server.NameMoved() }}
+	f.on, f.staging = scenario.Remote, s
+	return nil
+}
+
+// consent says what a call would do, unless the user has allowed it.
+func (s *stagingFlags) consent(allowed bool) error {
+	if allowed {
+		return nil
+	}
+	return fmt.Errorf(`chaos did not start %s, and others may use it. This call would
+  - write keys that begin with lockchaos:{…}:, and delete them at its end. Some libraries put a word of their own before that;
+  - load scripts, which stay in the script cache;
+  - try to take a lock up to %d times a second, over connections of each worker;
+  - search all keys with SCAN, 1000 at a time, at its end.
+It would change no other key, cause no failover, and send no FLUSHALL, FLUSHDB, SCRIPT FLUSH, CONFIG, DEBUG or REPLICAOF.
+To allow this, add --%s`, s.target, s.rate, call.OwnFlag)
+}
+
+// prepare is like prepareRemote.
+func (s *stagingFlags) prepare(ctx context.Context, machine *local.Machine, batch *runner.Batch, _ []string) (notes string, end func() error, err error) {
+	if _, err := machine.Version(ctx); err != nil { // the counter needs a server of ours
+		return "", nil, exit.Harness(err)
+	}
+	s.server, err = remote.OpenStaging(ctx, machine, s.target)
+	if _, isUnfit := errors.AsType[*remote.UnfitError](err); isUnfit {
+		return "", nil, exit.Usage(err)
+	}
+	if err != nil {
+		return "", nil, exit.Harness(err)
+	}
+	batch.World, batch.Machine = runner.WorldOf(s.server.Up), results.ThisMachine(s.server.Describe())
+	for _, w := range s.server.Warnings() {
+		notes += notePrefix + w + "\n"
+	}
+	return notes, s.server.Close, nil
+}

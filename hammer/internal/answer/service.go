@@ -1,0 +1,201 @@
+package answer
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"lockchaos/hammer/internal/plan"
+	"lockchaos/hammer/internal/tally"
+	"lockchaos/internal/program"
+	"lockchaos/report/clean"
+)
+
+// This file words the failovers behind one address.
+
+func (t table) moves() []*plan.Kind {
+	return slices.DeleteFunc(t.r.Kinds(), func(k *plan.Kind) bool { return !k.Moves })
+}
+
+// service has the shortest and the longest time for which a worker had no service.
+func (t table) service() (all []line) {
+	for _, k := range t.moves() {
+		all = append(all, t.line(1, k.Row, func(l *tally.Lock) cell {
+			if !l.Applies(k) {
+				return cell{Text: notApplicable}
+			}
+			return serviceCell(l.Service(k))
+		}))
+	}
+	if all == nil {
+		return nil
+	}
+	return append([]line{{Label: "Each worker was without service for"}}, all...)
+}
+
+func serviceCell(s *tally.Service) cell {
+	switch {
+	case s == nil:
+		return cell{Text: noAnswer, Tone: unclear}
+	case s.Never == s.Workers:
+		return cell{Text: "never back", Tone: bad}
+	case s.Never > 0:
+		return cell{Text: fmt.Sprintf("%d never back", s.Never), Tone: bad}
+	}
+	return cell{Text: between(s.Least, s.Most)}
+}
+
+func between(least, most time.Duration) string {
+	if tally.Seconds(least) == tally.Seconds(most) {
+		return tally.Seconds(most)
+	}
+	return fmt.Sprintf("%.1f to %s", least.Seconds(), tally.Seconds(most))
+}
+
+// isAwayForTheHold reports whether a failover gave no two holders, and no worker was back in time to become one.
+func (t table) isAwayForTheHold(l *tally.Lock, k *plan.Kind) bool {
+	s := l.Service(k)
+	if s == nil || l.Rate(k).N > 0 {
+		return false
+	}
+	return s.Never == s.Workers || s.Least > plan.Times{TTL: t.r.Settings.TTL}.Hold()/3
+}
+
+const awayNote = awayMark + " No worker was back in time to take the lock from its holder. With a longer --ttl, or a worker that starts meanwhile, one may."
+
+// comebacks has a paragraph for each failover that kept workers away: what happened, and what mends it.
+func (t table) comebacks() (all [][]string) {
+	for _, l := range t.locks {
+		for _, k := range t.moves() {
+			if s := l.Service(k); s.NeedsMend() {
+				all = append(all, append([]string{t.happened(l, k, s)}, mend(l.Mend(k), k, s)...))
+			}
+		}
+	}
+	return all
+}
+
+func (t table) happened(l *tally.Lock, k *plan.Kind, s *tally.Service) string {
+	words := l.Name + ", " + k.Row + ": "
+	if s.Never == 0 {
+		return words + "a worker was without service for " + tally.Seconds(s.Most) + "."
+	}
+	first := s.Stranded()[0]
+	words += fmt.Sprintf("%d of %d workers never came back. We waited %.0f s. %s", s.Never, s.Workers, first.Length.Seconds(), said(first))
+	if slices.Contains(t.r.Accept, tally.NeverBack) {
+		words += " You have accepted that."
+	}
+	return words
+}
+
+func said(a tally.Absence) string {
+	return strings.TrimSuffix(clean.Line(a.Error, 2*width), ".") + "."
+}
+
+// codeIndent precedes a line that a user copies.
+const codeIndent = "    "
+
+// codeOf returns "" if a line is prose.
+func codeOf(line string) string {
+	if code, isCode := strings.CutPrefix(line, codeIndent); isCode {
+		return code
+	}
+	return ""
+}
+
+func mend(m *tally.Mend, k *plan.Kind, without *tally.Service) []string {
+	switch {
+	case m == nil && without.Never == 0:
+		return nil
+	case m == nil:
+		return needs(k)
+	case m.Code == "":
+		return []string{fmt.Sprintf("  %s has no setting against this. %s.", m.Client, m.Otherwise)}
+	case !m.Works(without):
+		return append([]string{fmt.Sprintf("  A run with the setting of %s against this did not help. Your version may lack it.", m.Client)}, needs(k)...)
+	}
+	return []string{
+		fmt.Sprintf("  To mend it, give %s this setting:", m.Client), codeIndent + m.Code,
+		fmt.Sprintf("  In a run with it, each worker was back after %s. %s", between(m.With.Least, m.With.Most), m.Price),
+		"  To try it with all faults:", codeIndent + "--locks " + program.Quote(m.Lock),
+	}
+}
+
+// needs says what any client must do.
+func needs(k *plan.Kind) []string {
+	switch k {
+	case plan.Demoted:
+		return []string{"  A client comes back only if it closes a connection that answers READONLY."}
+	case plan.Silent:
+		return []string{"  A client comes back only if each command has a timeout, after which it closes the connection."}
+	case plan.Dropped:
+		return []string{"  A client comes back only if it connects again, and loads its scripts again."}
+	}
+	return nil
+}
+
+// allWorkers explains why a lock has more workers than the heading says.
+func (t table) allWorkers() []string {
+	runs := len(t.locks[0].Rows)
+	if runs == 1 {
+		return nil
+	}
+	return []string{fmt.Sprintf("Each guard has a run of its own, so a lock has %d workers in all.", runs*t.r.Settings.Workers)}
+}
+
+// addressNotes says what the runs behind one address stand for.
+func (t table) addressNotes() (all []string) {
+	if len(t.moves()) == 0 {
+		return nil
+	}
+	all = t.allWorkers()
+	if locks := locksOf(t.r, func(row *tally.Row) bool { return row.OurClient && row.Service != nil }); locks != nil {
+		all = append(all, fmt.Sprintf("The client of %s is go-redis, which reconnects on READONLY. Most other clients do not, so try yours: "+
+			"--locks redis-py@8.2.1:nodes=managed. %s list names the libraries.", list(locks, "and"), program.Name()))
+	}
+	if locks := locksOf(t.r, func(row *tally.Row) bool { return row.Lags }); locks != nil {
+		all = append(all, "In each failover, the replica lacked the latest writes. Add :lag=false to a lock for one that has them.")
+	}
+	if slices.ContainsFunc(t.r.Kinds(), func(k *plan.Kind) bool { return k.StartsFailover() }) {
+		all = append(all, "Behind one address, a server that dies, hangs or is cut off causes a failover. So those rows say n/a.")
+	}
+	return append(all, "These servers imitate a managed Redis. No vendor's service was tested.")
+}
+
+// workerTable has the time without service of each worker, for one kind of failover in each row.
+type workerTable struct {
+	Name    string
+	Workers []string
+	Lines   []line
+}
+
+// eachWorker returns a table for each run behind one address.
+func (t table) eachWorker() (all []workerTable) {
+	for _, row := range t.r.Rows {
+		one := workerTable{Name: nameOf(row)}
+		for _, k := range t.moves() {
+			s := row.Service[k.Name]
+			if s == nil {
+				continue
+			}
+			l := line{Label: k.Row}
+			one.Workers = nil
+			for _, a := range s.Each {
+				one.Workers, l.Cells = append(one.Workers, a.Worker), append(l.Cells, absenceCell(a))
+			}
+			one.Lines = append(one.Lines, l)
+		}
+		if one.Lines != nil {
+			all = append(all, one)
+		}
+	}
+	return all
+}
+
+func absenceCell(a tally.Absence) cell {
+	if a.Never {
+		return cell{Text: "never back", Tone: bad}
+	}
+	return cell{Text: tally.Seconds(a.Length)}
+}

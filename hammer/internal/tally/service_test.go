@@ -1,0 +1,84 @@
+package tally
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"lockchaos/checker"
+	"lockchaos/checker/notation"
+)
+
+// calm gives the calls a usual length, and each worker its first call.
+const calm = `world=remote unseen ttl=1000
+0 record n1 blind
+1-2 w1 acquire ok
+3-4 w1 release ok
+5-6 w2 acquire ok
+7-8 w2 release ok
+9-10 w1 acquire ok
+11-12 w1 release ok
+13-14 w2 acquire ok
+15-16 w2 release ok
+17-18 w1 acquire ok
+19-20 w1 release ok
+`
+
+func TestTheDiaryOfAStagingRun(t *testing.T) {
+	for name, c := range map[string]struct{ events, want string }{
+		"a refusal of a taken lock is service": {`100-101 w1 acquire ok
+			110-111 w2 acquire refused
+			900-901 w2 acquire refused
+			950-951 w1 release ok
+			960-961 w2 acquire ok
+			970-971 w2 release ok`, ""},
+		"errors until an answer": {`100-101 w1 acquire failed error=READONLY
+			2000-2001 w1 acquire failed error=READONLY
+			2099-2100 w1 acquire ok
+			2101-2102 w1 release ok`, "w1 away 100ms+2s"},
+		"a call hangs": {`100-5100 w1 acquire ok
+			5101-5102 w1 release ok`, "w1 away 100ms+5s"},
+		"this machine stalls": {`100-5100 w1 acquire ok
+			5099 stall 4900
+			5101-5102 w1 release ok`, "blind 199ms+4.9s"},
+		"a host hides its errors": {`100-101 w1 acquire refused
+			3000-3001 w1 acquire refused
+			3099-3100 w1 acquire ok
+			3101-3102 w1 release ok`, "w1 away 100ms+3s"},
+		"the last call never returns": {`100-70100 w1 acquire unknown code=no-answer`, "w1 never 100ms+1m10s"},
+		"two holders late in a lease": {`100-101 w1 acquire ok
+			900-901 w2 acquire ok
+			910-911 w2 release ok
+			950-951 w1 release lost`, "overlap with 1"},
+	} {
+		h := notation.Parse(t, "== "+name+"\n"+calm+strings.ReplaceAll(c.events, "\t", ""))[0].H
+		v, err := checker.Judge(h)
+		if err != nil {
+			t.Fatal(err)
+		}
+		counts, err := Count(Run{History: h, Verdict: v})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := diaryWords(counts.Diary); got != c.want || counts.Mistakes != nil {
+			t.Errorf("%s: %q, expected %q. Mistakes: %v", name, got, c.want, counts.Mistakes)
+		}
+		if counts.Diary.Overlaps != nil && v.Outcome != checker.Violated {
+			t.Errorf("%s: the checker says %s", name, v.Outcome)
+		}
+	}
+}
+
+func diaryWords(d *Diary) string {
+	var all []string
+	for _, a := range d.Absences {
+		all = append(all, fmt.Sprintf("%s %s %s+%s", a.Worker, map[bool]string{false: "away", true: "never"}[a.Never], a.From, a.Length))
+	}
+	for _, s := range d.Blind {
+		all = append(all, fmt.Sprintf("blind %s+%s", s.From, s.Length))
+	}
+	for _, o := range d.Overlaps {
+		all = append(all, fmt.Sprint("overlap with ", o.Rivals))
+	}
+	return strings.Join(all, ", ")
+}

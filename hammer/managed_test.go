@@ -1,0 +1,84 @@
+package hammer
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"lockchaos/hammer/internal/plan"
+	"lockchaos/hammer/internal/tally"
+	"lockchaos/internal/testtier"
+	"lockchaos/results"
+)
+
+var failovers = []string{"dropped", "demoted", "silent", "two-primaries"}
+
+func TestEachFailoverBehindOneAddress(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
+	testtier.Needs(t, testtier.Redis)
+	o := Defaults()
+	o.Locks, o.Faults, o.Workers = []string{"managed"}, failovers, 3
+	c, _, _ := onServers(t, o)
+	l := c.result.Locks()[0]
+	for _, k := range c.kinds {
+		if s := l.Service(k); s == nil || s.Workers != 6 || s.Never > 0 {
+			t.Fatalf("%s: %+v", k.Name, s)
+		}
+	}
+	if s := l.Service(plan.Silent); s.Least < 4*time.Second { // the read timeout of go-redis is 5 s
+		t.Errorf("silent: %+v", s)
+	}
+	if l.Rate(plan.TwoPrimaries).N == 0 || l.Mistakes() != nil || !strings.Contains(said(t, c), "vendor") {
+		t.Errorf("two primaries: %+v, mistakes: %v", l.Rate(plan.TwoPrimaries), l.Mistakes())
+	}
+}
+
+// The expected classes come from a loop of acquire and release with each client, behind a plain TCP relay.
+func TestServersKeepEachClientAwayAsWithoutUs(t *testing.T) {
+	if *seeds == 0 {
+		t.Skip("make hammer-test runs this")
+	}
+	for lock, want := range map[string]string{
+		"redis-py@8.2.1":            "soon never timeout soon",
+		"node-redlock@5.0.0-beta.2": "soon never never soon",
+		"redislock@0.9.4":           "soon soon timeout soon",
+		"redisson@4.8.0":            "soon never late soon",
+	} {
+		t.Run(lock, func(t *testing.T) {
+			o := Defaults()
+			o.Locks, o.Faults, o.Workers, o.Guards = []string{lock + ":nodes=managed"}, failovers, 2, []string{"none"}
+			c, _, _ := onServers(t, o)
+			l := c.result.Locks()[0]
+			var got []string
+			for _, name := range failovers {
+				k := tally.KindNamed(name)
+				got = append(got, classOf(l.Service(k)))
+				if m := l.Mend(k); l.Service(k).NeedsMend() && (m == nil || m.Code != "" && !m.Works(l.Service(k))) {
+					t.Errorf("%s: the setting does not help: %+v", name, m)
+				}
+			}
+			wantsCode := results.ExitExpected
+			if strings.Contains(want, "never") {
+				wantsCode = results.ExitAvailability
+			}
+			if code := c.Describe().ExitCode; fmt.Sprint(got) != "["+want+"]" || code != wantsCode {
+				t.Errorf("%v with exit code %d, expected %s", got, code, want)
+			}
+		})
+	}
+}
+
+func classOf(s *tally.Service) string {
+	switch {
+	case s == nil:
+		return "unknown"
+	case s.Never > 0:
+		return "never"
+	case s.Most > 20*time.Second:
+		return "late"
+	case s.Most > 4*time.Second:
+		return "timeout"
+	}
+	return "soon"
+}
