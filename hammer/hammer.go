@@ -105,6 +105,11 @@ func (c *Call) dropKindsWithoutTarget() error {
 	if len(asked) > 0 && len(c.kinds) == 0 {
 		return input.BadValue("faults", "%s: it needs %s", asked[0].Name, asked[0].Needs())
 	}
+	for _, l := range c.columns {
+		if c.hasOnlyMoves() && !l.System.OneAddress { // it would have no run
+			return input.BadValue("faults", "%s: it needs %s. The lock %s has none", c.kinds[0].Name, c.kinds[0].Needs(), l.Text)
+		}
+	}
 	return nil
 }
 

@@ -108,7 +108,7 @@ func (m *meter) invite() {
 	}
 	m.invites = false
 	m.replace("")
-	fmt.Fprintf(m.to, "The workers run until about %s. Start your failover now.\n", time.Now().Add(m.result.Settings.For).Format(time.TimeOnly))
+	fmt.Fprintf(m.to, "The workers run until about %s, and then until each has had the lock once more. Start your failover now.\n", time.Now().Add(m.result.Settings.For).Format(time.TimeOnly))
 }
 
 func (m *meter) draw() {

@@ -132,6 +132,9 @@ func (f *hammerFlags) plan(checkHost func(command []string) error) (*hammer.Call
 		return nil, fmt.Errorf("--format %q%s", f.output, nearest.Instead(f.output, versusFormats))
 	}
 	o := f.options
+	if f.nodes == string(scenario.LayoutManaged) && !f.flags.Changed("locks") { // the default locks have no such failover
+		o.Locks = nil
+	}
 	if f.lock != "" {
 		o.Locks = append(o.Locks, f.lock)
 	}

@@ -61,6 +61,11 @@ func TestStagingRefuses(t *testing.T) {
 	}
 }
 
+func TestALockWithoutAnyOfTheFailoversIsRefused(t *testing.T) {
+	t.Parallel()
+	command(t, "hammer", "--results", t.TempDir(), "--locks", "managed,single", "--faults", "demoted").expect(t, results.ExitUsage, "The lock single has none")
+}
+
 func portOf(_, port string) string { return port }
 
 // farAway returns an address that delays all bytes to and from another.

@@ -155,7 +155,7 @@ func (t table) addressNotes() (all []string) {
 			"--locks redis-py@8.2.1:nodes=managed. %s list names the libraries.", list(locks, "and"), program.Name()))
 	}
 	if locks := locksOf(t.r, func(row *tally.Row) bool { return row.Lags }); locks != nil {
-		all = append(all, "In each failover, the replica lacked the latest writes. Add :lag=false to a lock for one that has them.")
+		all = append(all, "In the failovers of "+list(locks, "and")+", the replica lacked the latest writes. Add :lag=false for one that has them.")
 	}
 	if slices.ContainsFunc(t.r.Kinds(), func(k *plan.Kind) bool { return k.StartsFailover() }) {
 		all = append(all, "Behind one address, a server that dies, hangs or is cut off causes a failover. So those rows say n/a.")

@@ -72,7 +72,10 @@ func (t table) outage(l *tally.Lock, x tally.Interruption) entry {
 	if back != nil {
 		parts = append(parts, fmt.Sprintf("%d of %d workers were without service for %s.", len(back), workers, between(slices.Min(back), slices.Max(back))))
 	}
-	if x.Never > 0 {
+	switch {
+	case x.Never > 0 && t.r.Unfinished != "":
+		parts = append(parts, fmt.Sprintf("%d of %d workers were still without service when the call was ended, %.0f s later.", x.Never, workers, x.Length.Seconds()))
+	case x.Never > 0:
 		parts = append(parts, fmt.Sprintf("%d of %d workers never came back, in the %.0f s until the end.", x.Never, workers, x.Length.Seconds()))
 	}
 	longest := slices.MaxFunc(x.Hit, func(a, b tally.Absence) int { return int(a.Length - b.Length) })
@@ -89,8 +92,11 @@ func (t table) of(lock string) string {
 }
 
 func (t table) overlap(row *tally.Row, x tally.Overlap) string {
-	return fmt.Sprintf("Overlap%s %s: %s went to a second holder within %s. %s.", t.of(row.Lock), withGuard(row),
-		count(int64(x.Rivals), "grant", "grants"), tally.Seconds(x.Length), capital(view{Result: t.r}.Loss(x.Lost)))
+	what := "a second worker got the lock"
+	if x.Rivals > 1 {
+		what += fmt.Sprintf(" %d times within %s", x.Rivals, tally.Seconds(x.Length))
+	}
+	return fmt.Sprintf("Overlap%s %s: %s. %s.", t.of(row.Lock), withGuard(row), what, capital(view{Result: t.r}.Loss(x.Lost)))
 }
 
 // watched says when the workers worked, or returns "".

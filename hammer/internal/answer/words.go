@@ -36,7 +36,7 @@ func heading(r *tally.Result) string {
 // this may exceed the user's time, which then stands for it.
 func worked(r *tally.Result) time.Duration {
 	least := r.Settings.For.Round(time.Second)
-	if i := slices.IndexFunc(r.Rows, func(row *tally.Row) bool { return row.Service != nil }); i >= 0 { // a failover takes its time
+	if i := slices.IndexFunc(r.Rows, func(row *tally.Row) bool { return row.Service != nil || row.Diary != nil }); i >= 0 { // a failover takes its time
 		return r.Rows[i].Plot.Length.Truncate(time.Second)
 	}
 	for _, row := range r.Rows {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"lockchaos/results"
 )
@@ -106,8 +107,31 @@ func (r *Result) comebacksOf(l *Lock) (all []results.Check) {
 	if r.Staging != nil && l.HasRun() {
 		never, run := l.strandedOnStaging()
 		add("", "", never, run)
+		all[len(all)-1].Words += l.timesOfDay()
 	}
 	return all
+}
+
+// timesOfDay lists the starts of the first outages and overlaps.
+func (l *Lock) timesOfDay() (words string) {
+	const most = 10
+	var outages, overlaps []string
+	for _, x := range l.Interruptions() {
+		outages = append(outages, x.At.Format(time.TimeOnly)+" for "+Seconds(x.Length))
+	}
+	for _, row := range l.Rows {
+		for i := 0; row.Diary != nil && i < len(row.Diary.Overlaps); i++ {
+			overlaps = append(overlaps, row.Diary.Began.Add(row.Diary.Overlaps[i].From).Format(time.TimeOnly))
+		}
+	}
+	slices.Sort(overlaps)
+	if outages != nil {
+		words += ". Outages: " + strings.Join(outages[:min(most, len(outages))], ", ")
+	}
+	if overlaps = slices.Compact(overlaps); overlaps != nil {
+		words += ". Two holders: " + strings.Join(overlaps[:min(most, len(overlaps))], ", ")
+	}
+	return words
 }
 
 func (l *Lock) strandedOnStaging() (never int, run string) {

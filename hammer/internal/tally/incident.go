@@ -119,7 +119,7 @@ func (c *counter) countIncidents(n *Counts) {
 			c.addTwoLeases(n, x)
 		}
 		if n.Diary != nil && x.rival != nil {
-			n.Diary.Overlaps = keep(n.Diary, n.Diary.Overlaps, Overlap{Span{x.from, x.to - x.from}, len(x.rivals), x.lost})
+			n.Diary.Overlaps = keep(n.Diary, n.Diary.Overlaps, x.overlap())
 		}
 		incident := Incident{Kind: kind, Round: c.Round, Run: c.Dir, At: x.from, Until: x.to, Rivals: len(x.rivals), Lost: x.lost}
 		if n.wants(incident) {

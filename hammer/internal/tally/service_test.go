@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 
 	"lockchaos/checker"
 	"lockchaos/checker/notation"
@@ -49,7 +50,7 @@ func TestTheDiaryOfAStagingRun(t *testing.T) {
 		"two holders late in a lease": {`100-101 w1 acquire ok
 			900-901 w2 acquire ok
 			910-911 w2 release ok
-			950-951 w1 release lost`, "overlap with 1"},
+			950-951 w1 release lost`, "overlap at 901ms"},
 	} {
 		h := notation.Parse(t, "== "+name+"\n"+calm+strings.ReplaceAll(c.events, "\t", ""))[0].H
 		v, err := checker.Judge(h)
@@ -69,6 +70,16 @@ func TestTheDiaryOfAStagingRun(t *testing.T) {
 	}
 }
 
+func TestASlowWorkerDoesNotJoinTwoOutages(t *testing.T) {
+	away := func(worker string, from, length time.Duration) Absence {
+		return Absence{Worker: worker, From: from * time.Second, Length: length * time.Second}
+	}
+	l := Lock{Rows: []*Row{{Counts: Counts{Diary: &Diary{Absences: []Absence{away("w1", 1, 9), away("w2", 1, 3), away("w2", 9, 1)}}}}}}
+	if got := l.Interruptions(); len(got) != 2 || got[0].Hit[1].Length != 3*time.Second || got[1].Length != time.Second {
+		t.Errorf("%+v", got)
+	}
+}
+
 func diaryWords(d *Diary) string {
 	var all []string
 	for _, a := range d.Absences {
@@ -78,7 +89,7 @@ func diaryWords(d *Diary) string {
 		all = append(all, fmt.Sprintf("blind %s+%s", s.From, s.Length))
 	}
 	for _, o := range d.Overlaps {
-		all = append(all, fmt.Sprint("overlap with ", o.Rivals))
+		all = append(all, fmt.Sprint("overlap at ", o.From))
 	}
 	return strings.Join(all, ", ")
 }

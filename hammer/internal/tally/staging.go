@@ -46,7 +46,8 @@ type Span struct {
 	Length time.Duration `json:"length"`
 }
 
-// Overlap is a time in which workers had the lock together, again and again or once. Rivals and Lost are as in Incident.
+// Overlap is a time in which workers had the lock together, again and again or once. Its span reaches from the first
+// grant to a second holder to the last. Rivals and Lost are as in Incident.
 type Overlap struct {
 	Span
 	Rivals int   `json:"rivals"`
@@ -74,6 +75,7 @@ func (c *counter) diary(absences []Absence) *Diary {
 		d.Blind = keep(d, d.Blind, Span{p.from, p.to - p.from})
 	}
 	for _, a := range absences {
+		d.To = max(d.To, a.From+a.Length)
 		if a.Never || c.stalled(a.From, a.From+a.Length) <= a.Length/2 || a.Length < leastAbsence {
 			d.Absences = keep(d, d.Absences, a)
 		}
@@ -87,6 +89,15 @@ func keep[T any](d *Diary, list []T, entry T) []T {
 		return list
 	}
 	return append(list, entry)
+}
+
+// overlap spans the grants that went to a second holder.
+func (x *clash) overlap() Overlap {
+	first, last := x.rival.Got(), x.rival.Got()
+	for g := range x.rivals {
+		first, last = min(first, g.Got()), max(last, g.Got())
+	}
+	return Overlap{Span{first, last - first}, len(x.rivals), x.lost}
 }
 
 // episodes joins overlaps that follow each other closely, as with two primaries.
@@ -133,12 +144,18 @@ func (l *Lock) Interruptions() (all []Interruption) {
 	}
 	slices.SortStableFunc(absences, func(a, b dated) int { return a.at.Compare(b.at) })
 	for _, a := range absences {
-		if n := len(all); n == 0 || a.at.After(all[n-1].At.Add(all[n-1].Length+leastAbsence)) {
+		if n := len(all); n == 0 || all[n-1].isOverFor(a.Absence, a.at) {
 			all = append(all, Interruption{At: a.at})
 		}
 		all[len(all)-1].add(a.Absence, a.at)
 	}
 	return all
+}
+
+// isOverFor reports whether a later absence belongs to another interruption: all workers were back before it, or its own was.
+func (x *Interruption) isOverFor(a Absence, at time.Time) bool {
+	wasBack := func(old Absence) bool { return old.Worker == a.Worker && a.From > old.From+old.Length+leastAbsence }
+	return at.After(x.At.Add(x.Length+leastAbsence)) || slices.ContainsFunc(x.Hit, wasBack)
 }
 
 func (x *Interruption) add(a Absence, at time.Time) {
@@ -151,6 +168,6 @@ func (x *Interruption) add(a Absence, at time.Time) {
 		x.Hit = append(x.Hit, a)
 		return
 	}
-	a.From, a.Length = x.Hit[i].From, x.Hit[i].Length+a.Length
+	a.From, a.Length = x.Hit[i].From, a.From+a.Length-x.Hit[i].From
 	x.Hit[i] = a
 }
