@@ -170,11 +170,32 @@ func inForce(r *facts.Run, t *facts.Tenure) (from, to facts.Edge) {
 	}
 	if copied := r.FailsOver() && t.Set.Host == ""; copied { // clients do not use a replica before it is the master
 		from = r.MasterFrom(t.Node, facts.Pos(t.Set))
+		if len(r.Masters) == 0 && releaseForgotten(r, t) {
+			from = promotion(r, t)
+		}
 		if from.Event == nil {
 			return to, to
 		}
 	}
 	return from, to
+}
+
+// promotion returns the end of the failover that has made the server of t the master, in a history without reports of
+// Sentinels, such as a simulated one. The next change by a host shows which server that was.
+func promotion(r *facts.Run, t *facts.Tenure) facts.Edge {
+	for _, f := range r.Faults {
+		if !f.Does(history.ReplacesMaster) || f.Proved == nil || f.Proved.Seq < t.Set.Seq {
+			continue
+		}
+		later := r.History.Events[f.Proved.Seq:]
+		i := slices.IndexFunc(later, func(e history.Event) bool {
+			return e.Kind == history.Record && e.Host != "" && !slices.Contains(f.Targets, e.Node)
+		})
+		if i >= 0 && later[i].Node == t.Node {
+			return facts.AtEvent(f.Proved)
+		}
+	}
+	return facts.Edge{}
 }
 
 // releaseForgotten reports whether a server still has a lock that its host had removed. Either the

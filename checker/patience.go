@@ -78,7 +78,11 @@ func (d *detector) hangs(l *facts.Lock) {
 		open := o.Call.Lock == l.Name && o.Ret == nil && d.r.EndedIn(o) == nil
 		if open && lasted > d.r.Tolerance.Wedge+d.r.Tolerance.Reconnect {
 			d.add(incident{ID: Wedge, At: o.Call.T, Lasted: lasted, Events: seqs(o.Call)}, func(j *judge) string {
-				return fmt.Sprintf("the %s of %s had not returned after %s without a fault. It was called at %s", o.Call.Do, o.Call.Host, ms(lasted), j.at(o.Call))
+				when := "after " + ms(lasted)
+				if calm > o.Call.T+o.Call.Wait {
+					when = ms(lasted) + " after the last fault"
+				}
+				return fmt.Sprintf("the %s of %s had not returned %s. It was called at %s", o.Call.Do, o.Call.Host, when, j.at(o.Call))
 			})
 			return
 		}

@@ -13,14 +13,14 @@ import (
 func (r *Run) attachTenures() {
 	r.correctStarts()
 	of := map[string]map[place][]*Tenure{} // by host and place, in order
-	stored := map[string]bool{}            // all owner values that servers stored
+	stored := map[string][]*Tenure{}       // by owner value
 	for _, t := range r.Tenures {
 		if of[t.Host] == nil {
 			of[t.Host] = map[place][]*Tenure{}
 		}
 		at := place{t.Lock, t.Node}
 		of[t.Host][at] = append(of[t.Host][at], t)
-		stored[t.Owner] = true
+		stored[t.Owner] = append(stored[t.Owner], t)
 	}
 	next := map[*Grant]int64{}    // position of the next acquire by its host
 	nextCall := map[place]int64{} // by lock and host
@@ -39,7 +39,7 @@ func (r *Run) attachTenures() {
 	}
 	// named is set if the clients report the owner values that are in the keys. Some clients report
 	// other values: their tenures are found by host.
-	named := slices.ContainsFunc(r.Grants, func(g *Grant) bool { return stored[g.Ret().Owner] })
+	named := slices.ContainsFunc(r.Grants, func(g *Grant) bool { return stored[g.Ret().Owner] != nil })
 	for _, g := range r.Grants {
 		owner := g.Ret().Owner
 		for _, host := range []string{g.Host, ""} {
@@ -76,11 +76,30 @@ func (r *Run) attachTenures() {
 				}
 			}
 		}
+		if r.FailsOver() && len(g.Tenures) > 0 {
+			g.Tenures = append(g.Tenures, g.namelessCopies(stored[g.Tenures[0].Owner], next[g])...)
+		}
 		slices.SortFunc(g.Tenures, func(a, b *Tenure) int { return cmp.Compare(a.Set.Seq, b.Set.Seq) })
 		for _, t := range g.Tenures {
 			t.Grants = append(t.Grants, g)
 		}
 	}
+}
+
+// namelessCopies returns the tenures that replicas have of the lock of g, if no record names their host. After a failover,
+// such a copy is the lock.
+func (g *Grant) namelessCopies(sameOwner []*Tenure, until int64) (copies []*Tenure) {
+	first, _ := slices.BinarySearchFunc(sameOwner, g.Called(), func(t *Tenure, p int64) int { return cmp.Compare(Pos(t.Set), p) })
+	for _, t := range sameOwner[first:] {
+		if Pos(t.Set) > until {
+			break
+		}
+		isCopy := t.Host == "" && ByNobody(t.Set) && t.Lock == g.Lock
+		if isCopy && !slices.Contains(g.Tenures, t) {
+			copies = append(copies, t)
+		}
+	}
+	return copies
 }
 
 // attributeEnds names the host that ended a tenure, if the server could not. Some services do not say
