@@ -34,6 +34,11 @@ def package(frame: FrameType) -> str:
     return str(frame.f_globals.get("__name__")).partition(".")[0]
 
 
+def is_package(frame: FrameType) -> bool:
+    """A client may be a copy anywhere on the path. A module of the user, such as locks/redis.py, has another package."""
+    return is_installed(frame) or bool(frame.f_globals.get("__package__"))
+
+
 def is_runtime(frame: FrameType) -> bool:
     file = frame.f_code.co_filename
     return not file.endswith(".py") or file.startswith(RUNTIME) and not is_installed(frame)
@@ -55,7 +60,7 @@ def place_in(stack: Stack) -> str:
     """Returns the innermost place outside the kit, the runtime and the client, or ""."""
     for frame, line in stack:
         file, function = frame.f_code.co_filename, frame.f_code.co_name
-        is_client = os.path.basename(file) in KIT_CLIENTS or is_installed(frame) and package(frame) in CLIENTS
+        is_client = os.path.basename(file) in KIT_CLIENTS or package(frame) in CLIENTS and is_package(frame)
         if is_client or is_runtime(frame):
             continue
         if os.path.basename(file).startswith(("hostkit", "electionkit")):  # the kit has called the client directly
@@ -75,6 +80,15 @@ def without_writer(stack: Stack) -> Stack:
             writer = owner
         if owner is not writer:
             yield frame, line
+
+
+@contextlib.contextmanager
+def borrowed(descriptor: int) -> Iterator[socket.socket]:
+    """With a default timeout, a new socket object would turn off blocking, also for the owner of the descriptor."""
+    blocks = os.get_blocking(descriptor)
+    with socket.socket(fileno=os.dup(descriptor)) as copy:
+        os.set_blocking(descriptor, blocks)
+        yield copy
 
 
 class Sources:
@@ -98,7 +112,7 @@ class Sources:
             yield starter, line
 
     def mark(self, descriptor: int, place: str) -> None:
-        with contextlib.suppress(OSError), socket.socket(fileno=os.dup(descriptor)) as copy:
+        with contextlib.suppress(OSError), borrowed(descriptor) as copy:
             if copy.family == socket.AF_INET and "%s:%d" % copy.getpeername() in self.nodes:
                 copy.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)  # or the command would wait for the mark
                 os.write(descriptor, b"\xffsource " + place.encode(errors="replace") + b"\n")
