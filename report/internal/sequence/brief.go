@@ -1,6 +1,7 @@
 package sequence
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -9,6 +10,7 @@ import (
 	"lockchaos/checker"
 	"lockchaos/history"
 	"lockchaos/internal/election"
+	"lockchaos/internal/lazy"
 )
 
 // Brief returns the calls and faults that lead to a finding, in at most most steps. It has only the commands that
@@ -19,7 +21,7 @@ func Brief(h *history.History, f *checker.Finding, wrong int64, most int) []Step
 	if election.Is(h) {
 		return s.briefElection(steps, most)
 	}
-	kept := keep(steps, s.matters)
+	kept := folded(keep(steps, s.matters))
 	if len(kept) >= most {
 		kept = keep(kept, s.cannotGo)
 	}
@@ -60,11 +62,11 @@ func (s story) cannotGo(steps []Step, i int) bool {
 	return steps[i].Here || i == len(steps)-1 || !isDetail
 }
 
-// isCore is false for a failed acquire, and for each command but the wrong one.
+// isCore is false for a failed acquire, and for each command outside the wrong call.
 func (s story) isCore(steps []Step, i int) bool {
 	step, e := steps[i], s.event(steps[i])
 	failedAcquire := e.Kind == history.Return && e.Do == history.Acquire && e.Result != history.OK
-	return step.Here || step.Source != "" || i == len(steps)-1 || step.Nodes == nil && !failedAcquire
+	return step.Here || step.Source != "" || i == len(steps)-1 || step.Nodes == nil && !failedAcquire || step.Nodes != nil && s.inWrongCall(e)
 }
 
 type story struct {
@@ -78,6 +80,11 @@ func isHere(s Step) bool { return s.Here }
 // blocks reports whether the harm of a finding is a time of failed acquires.
 func blocks(f *checker.Finding) bool {
 	return f.Count > 0 && slices.Contains([]string{checker.Orphan, checker.Wedge, checker.Lockout}, f.ID)
+}
+
+// hangs reports whether a finding is a call that never returned.
+func hangs(h *history.History, f *checker.Finding) bool {
+	return f.ID == checker.Wedge && len(f.Events) == 1 && h.Events[f.Events[0]-1].Kind == history.Call
 }
 
 // untilHarm drops the steps after the harm.
@@ -114,6 +121,8 @@ func (s story) matters(steps []Step, i int) bool {
 	switch {
 	case step.Here, cited, i == len(steps)-1:
 		return true
+	case step.Nodes != nil && s.isGreeting(steps, i):
+		return false
 	case step.Nodes != nil:
 		afterFault := i > 0 && steps[i-1].Deviation && s.isHit(e)
 		return afterFault || remarks.MatchString(step.Reply) || e.Op == 0 && e.Do != "" || s.inWrongCall(e) || s.explainsAnswer(e)
@@ -123,11 +132,55 @@ func (s story) matters(steps []Step, i int) bool {
 	return true
 }
 
+// greeting matches the statements with which a driver of PostgreSQL learns about its server.
+var greeting = lazy.Compile(`(?i)^\s*(show|set)\s|\bpg_(catalog|type|namespace|settings)\b|\b(version|current_schema|current_setting|current_database)\s*\(`)
+
+// isGreeting is false for a statement that a fault has met.
+func (s story) isGreeting(steps []Step, i int) bool {
+	e := s.event(steps[i])
+	isScript := strings.Contains(e.Text, "}")
+	return !isScript && greeting.MatchString(e.Script) && (i == 0 || !steps[i-1].Deviation)
+}
+
+// folded replaces a flood of one command by its last copy, with their count.
+func folded(steps []Step) (short []Step) {
+	const leastFlood = 3
+	for len(steps) > 0 {
+		length, copies := floodAt(steps)
+		if copies < leastFlood {
+			short, steps = append(short, steps[0]), steps[1:]
+			continue
+		}
+		last := steps[length-1]
+		last.Reply += fmt.Sprintf(" (%d times)", copies)
+		for _, step := range steps[:length] {
+			last.Here = last.Here || step.Here
+			last.Source = cmp.Or(last.Source, step.Source)
+		}
+		short, steps = append(short, last), steps[length:]
+	}
+	return short
+}
+
+// floodAt counts the copies of the first command until another step, and the steps up to the last of them.
+func floodAt(steps []Step) (length, copies int) {
+	for i, step := range steps {
+		switch {
+		case step.Nodes != nil && likeness(step) == likeness(steps[0]):
+			length, copies = i+1, copies+1
+		case i == 0 || !isTime(step) || step.LeaseEnds:
+			return length, copies
+		}
+	}
+	return length, copies
+}
+
 // explainsAnswer reports whether a command belongs to a call that the finding cites. Such commands stand in for the
-// changes of the lock, if the history has none.
+// changes of the lock if the history has none, and show what a call did that never returned.
 func (s story) explainsAnswer(command history.Event) bool {
 	inCall := func(seq int64) bool { return command.Op != 0 && s.h.Events[seq-1].Op == command.Op }
-	return slices.ContainsFunc(s.f.Events, inCall) && !slices.ContainsFunc(s.h.Events, func(e history.Event) bool { return e.Kind == history.Record })
+	isChange := func(e history.Event) bool { return e.Kind == history.Record && e.Change.How != history.ChangeFound }
+	return slices.ContainsFunc(s.f.Events, inCall) && (hangs(s.h, s.f) || !slices.ContainsFunc(s.h.Events, isChange))
 }
 
 // isHit reports whether a fault has met the call of an event, or the background.

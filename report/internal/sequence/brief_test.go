@@ -28,3 +28,21 @@ func TestBriefEndsAtTheSecondHolder(t *testing.T) {
 		}
 	}
 }
+
+func TestBriefFoldsTheFloodOfACallThatHangs(t *testing.T) {
+	h := &history.History{Events: []history.Event{{Seq: 1, Kind: history.Call, Host: "w1", Op: 1, Do: history.Release}}}
+	add := func(statement, line string) {
+		h.Events = append(h.Events, history.Event{
+			Seq: int64(len(h.Events) + 1), Kind: history.Note, Code: history.CodeCommand, Host: "w1", Node: "n1", Op: 1, Script: statement, Text: line,
+		})
+	}
+	add("select pg_catalog.version()", "SELECT version → 1 row")
+	add("show standard_conforming_strings", "SHOW → SHOW")
+	for range 1000 {
+		add("DELETE FROM locks", "DELETE locks → 0 rows")
+	}
+	got := Text(Brief(h, &checker.Finding{ID: checker.Wedge, Events: []int64{1}}, 0, 10))
+	if want := "  w1  DELETE locks → 0 rows (1000 times)   ← here\n"; got != want {
+		t.Errorf("got\n%swant\n%s", got, want)
+	}
+}

@@ -51,11 +51,13 @@ func (s story) mattersInElection(steps []Step, i int) bool {
 	if step.Nodes == nil || step.Here || i == len(steps)-1 {
 		return true
 	}
+	if s.isGreeting(steps, i) {
+		return false
+	}
 	next := s.event(steps[i+1])
 	if next.Host == step.Host && election.IsShown(&next) && next.Code != election.Stops {
 		return true
 	}
-	likeness := func(x Step) string { return x.Host + longNumbers.ReplaceAllString(x.Words+x.Reply, "") }
 	for _, earlier := range slices.Backward(steps[:i]) {
 		switch {
 		case likeness(earlier) == likeness(step):

@@ -185,20 +185,42 @@ func ownerNames(h *history.History) *strings.Replacer {
 	const shortest = 8 // a shorter value may be part of other words
 	var pairs []string
 	seen, values := map[string]bool{}, map[string]int{}
+	name := func(value, host string) {
+		if len(value) >= shortest && host != "" && !seen[value] {
+			seen[value] = true
+			values[host]++
+			pairs = append(pairs, value, strings.TrimSuffix(fmt.Sprintf("%s#%d", host, values[host]), "#1"))
+		}
+	}
 	for _, e := range h.Events {
-		if len(e.Owner) >= shortest && e.Host != "" && !seen[e.Owner] {
-			seen[e.Owner] = true
-			values[e.Host]++
-			pairs = append(pairs, e.Owner, strings.TrimSuffix(fmt.Sprintf("%s#%d", e.Host, values[e.Host]), "#1"))
+		name(e.Owner, e.Host)
+	}
+	if pairs == nil { // no record has an owner, perhaps because each has a key of its own
+		for _, e := range h.Events {
+			name(ownerInKey(&e), e.Host)
 		}
 	}
 	return strings.NewReplacer(pairs...)
+}
+
+// ownerInKey returns the random value of a command that is both a part of its key and an argument, or "".
+func ownerInKey(e *history.Event) string {
+	if words := strings.Fields(e.Text); e.Code == history.CodeCommand && len(words) > 2 {
+		value := randomValue.FindString(words[1])
+		if value != words[1] && slices.Contains(words[2:], value) {
+			return value
+		}
+	}
+	return ""
 }
 
 // mark cuts the steps after a finding. It marks the last command that harmed a lock, or else the last
 // step.
 func mark(steps []Step, h *history.History, f *checker.Finding) []Step {
 	end := slices.Max(f.Events)
+	if hangs(h, f) {
+		end = lastEventOf(h, h.Events[end-1].Op)
+	}
 	here := slices.IndexFunc(steps, func(s Step) bool { return s.Last >= end && !isQueued(s.Reply) })
 	if here < 0 {
 		here = len(steps) - 1
@@ -224,6 +246,15 @@ func mark(steps []Step, h *history.History, f *checker.Finding) []Step {
 		steps[here].Here = true
 	}
 	return steps[:shown]
+}
+
+func lastEventOf(h *history.History, op int64) int64 {
+	for _, e := range slices.Backward(h.Events) {
+		if e.Op == op {
+			return e.Seq
+		}
+	}
+	return 0
 }
 
 // harms reports whether an event changes a lock that its node already has.

@@ -59,10 +59,9 @@ func shortened(steps []Step) (short []Step) {
 	}
 	marked := func(s Step) bool { return s.Deviation || s.Here }
 	for i, s := range steps {
-		likeness := longNumbers.ReplaceAllString(s.Host+" "+s.Words+history.Arrow+s.Reply, "")
-		seen[likeness]++
+		seen[likeness(s)]++
 		nearMark := i < head || i >= len(steps)-tail || slices.ContainsFunc(steps[max(0, i-head):min(len(steps), i+tail+1)], marked)
-		if seen[likeness] > kept && !nearMark {
+		if seen[likeness(s)] > kept && !nearMark {
 			gap = append(gap, s)
 			continue
 		}
@@ -71,6 +70,11 @@ func shortened(steps []Step) (short []Step) {
 	}
 	closeGap()
 	return short
+}
+
+// likeness is equal for the copies of a step in a loop.
+func likeness(s Step) string {
+	return longNumbers.ReplaceAllString(s.Host+" "+s.Words+history.Arrow+s.Reply, "")
 }
 
 func gapWords(gap []Step, what string) string {
