@@ -17,7 +17,7 @@ import (
 var electionFindings = map[roles.Kind]string{
 	roles.EndlessOverlap: EndlessOverlap, roles.NeedlessOverlap: DoubleGrant, roles.Trespass: ForeignRelease,
 	roles.NoLeader: NoLeader, roles.StoppedLeader: StoppedLeader, roles.HangingStop: Wedge, roles.Crash: Crash,
-	roles.FailingStop: NeedlessError,
+	roles.FailingStop: NeedlessError, roles.Abdication: FalseLoss,
 }
 
 // judgeElection returns one finding for each breach, in their order. An election has no grants, so no other rule applies.

@@ -44,6 +44,7 @@ var electionMistakes = []mistake{
 	{"kept-flag", "tells=flag," + stops, "", "leader-outlives-stop"},
 	{"kept-session", "store=advisory," + stops, "", "lock-outlives-leader"},
 	{"client-clock", "store=row", "", "lock-trusts-clock"},
+	{"short-term", leased + ",take=set-nx take=eval take=statement", "", "leader-steps-down"},
 }
 
 // generateElection is generate for an election.
@@ -65,6 +66,8 @@ func generateElection(seed uint64, n int) generated {
 			g.mistake = electionMistakes[n/2%len(electionMistakes)]
 		}
 		if g.isPossible() {
+			extras := strings.Fields(g.extras())
+			g.choices = append(g.choices, "extra="+extras[random.IntN(len(extras))])
 			return g
 		}
 	}
@@ -91,7 +94,7 @@ func TestElectionSample(t *testing.T) {
 func TestOneEntryForAMistakeOfAnElection(t *testing.T) {
 	testtier.Rest(t, testtier.Slow)
 	const design = "server=redis store=string take=set-nx renew=eval release=eval renewer=campaign shape=thread tells=flag lease=asked name=asked first=in-start"
-	for name, only := range map[string]string{"hasty-stop": "dead-leader,cancel", "racy-take": "tie,switch"} {
+	for name, only := range map[string]string{"hasty-stop": "dead-leader,cancel", "racy-take": "tie,switch", "short-term": "contention,restart"} {
 		t.Run(name, func(t *testing.T) {
 			m := electionMistakes[slices.IndexFunc(electionMistakes, func(m mistake) bool { return m.name == name })]
 			searchGenerated(t, generated{choices: strings.Fields(design), mistake: m}, only)

@@ -10,7 +10,7 @@ import (
 // parts are the choices for a lock of testdata/generated. Each combination is correct.
 var parts = map[string]map[string]string{
 	"redis": {
-		"store": "string prefixed marker hash list two-keys",
+		"store": "string prefixed marker hash list two-keys set sorted-set",
 		"take":  "set-nx eval evalsha watch", "renew": "eval evalsha watch", "release": "eval evalsha watch",
 		"renewer": "nobody caller watchdog", "lease": "asked asked asked fixed",
 	},
@@ -83,6 +83,19 @@ func (g generated) isPossible() bool {
 	return takeFitsStore && !slices.ContainsFunc(strings.Split(g.needs, ","), lacks)
 }
 
+// extras returns the harmless habits that a lock may have. With a reused owner value, a late timer would do harm.
+func (g generated) extras() string {
+	switch {
+	case g.has("store=advisory"), g.name == "deaf", g.name == "no-renewal": // any command of these would find a broken connection
+		return "none"
+	case g.name == "short-term": // without a record, another write may have been a release
+		return "none health-check"
+	case g.has("renewer=campaign"), g.name == "reused-owner":
+		return "none health-check second-key"
+	}
+	return "none health-check second-key timer"
+}
+
 // generate returns the nth lock of a seed. Those with an even number are correct, and the others take turns with the mistakes.
 func generate(seed uint64, n int) generated {
 	random := rand.New(rand.NewPCG(seed, uint64(n)))
@@ -101,6 +114,7 @@ func generate(seed uint64, n int) generated {
 		}
 		if g.isPossible() {
 			g.choices = append(g.choices, "name="+pick("asked fixed hashed"), "shape="+pick("grant block waiting-block"))
+			g.choices = append(g.choices, "extra="+pick(g.extras()))
 			return g
 		}
 	}

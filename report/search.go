@@ -164,7 +164,10 @@ func bugLines(b *results.Bug) []string {
 	if b == nil {
 		return nil
 	}
-	lines := []string{b.Name + ": " + b.Harm + ". " + b.Summary + codeOf(*b), "It takes: " + b.Takes + ".", "To do: " + b.Remedy}
+	lines := []string{b.Name + ": " + b.Harm + ". " + b.Summary + codeOf(*b), "It takes: " + b.Takes + "."}
+	if b.Remedy != "" {
+		lines = append(lines, "To do: "+b.Remedy)
+	}
 	for i := range lines {
 		lines[i] = clean.Line(lines[i], maxWords)
 	}

@@ -129,14 +129,18 @@ func (a searchAnswer) entry(head string, b results.Bug, cuts int) string {
 		name = "A documented limit, " + name
 	}
 	line := func(head, text string) string { return hanging(a.width, head, 3, clean.Line(text, maxWords)) }
+	toDo := ""
+	if b.Remedy != "" {
+		toDo = line("   ", "To do: "+b.Remedy)
+	}
 	switch cuts {
 	case 0:
-		return line(head, name+": "+b.Harm+". "+b.Summary+codeOf(b)+knownAs(b)) + line("   ", "It takes: "+b.Takes+".") + line("   ", "To do: "+b.Remedy)
+		return line(head, name+": "+b.Harm+". "+b.Summary+codeOf(b)+knownAs(b)) + line("   ", "It takes: "+b.Takes+".") + toDo
 	case 1:
 		return line(head, name+": "+b.Harm+". "+b.Summary+codeOf(b)+" It takes: "+b.Takes+". "+b.Remedy)
 	}
 	remedy, _, _ := strings.Cut(b.Remedy, ". ")
-	return line(head, name+": "+b.Harm+"."+codeOf(b)+" It takes: "+b.Takes+". "+strings.TrimSuffix(remedy, ".")+".")
+	return line(head, name+": "+b.Harm+"."+codeOf(b)+" It takes: "+strings.TrimRight(b.Takes+". "+remedy, ". ")+".")
 }
 
 // codeOf names the place of a bug in the user's code, if that is known.

@@ -53,6 +53,8 @@ func TestRules(t *testing.T) {
 		"w2 stops, w2 intrudes, 1m, w1 follows":                                 nil,
 		"w2 stops, w2 intrudes, w1 stops, w1 follows":                           nil,
 		"w1 disturbed, w2 disturbed, w2 intrudes set, w2 leads, 1s, w1 follows": nil,
+		"w1 follows, w1 abdicates, 1s, overdue":                                 {Abdication},
+		"w1 follows, w1 abdicates, 1ms, w1 leads, 1s, overdue":                  nil,
 		"w2 dies signal":                                                        {Crash},
 	} {
 		var got []Kind

@@ -22,6 +22,8 @@ const (
 	Disturbed = "disturbed"  // a fault may have cost Host its lease
 	Awaits    = "awaits"     // Host still waits for a reply that a fault holds back
 	Overdue   = "overdue"    // a bound has passed
+	// Abdicates says that Host has stepped down without any fault. Value is the time that its lease had left.
+	Abdicates = "abdicates"
 	// Intrudes says that a command of Host has changed data while another candidate led. Value is the place of the
 	// command among the steps. Text is history.Change.How, if the server's log shows a change of the key.
 	Intrudes = "intrudes"

@@ -20,6 +20,7 @@ const (
 	HangingStop                 // its stop has not returned until the bound
 	FailingStop                 // its stop has failed before any fault
 	Crash                       // its process has ended
+	Abdication                  // it has stepped down without a fault, while its lease was valid
 )
 
 // Breach is a broken rule. It has the candidates as they were then.
@@ -50,6 +51,8 @@ func (s *State) Limits() (all []Limit) {
 	}
 	for _, c := range s.candidates {
 		switch {
+		case c.Runs() && c.abdicated != nil: // a client may clear its role for the moment of a renewal
+			all = append(all, Limit{Breach{Kind: Abdication, Host: *c, From: c.abdicated}, c.abdicated.T + Instant})
 		case c.Dead || c.Stopping == nil || s.has(StoppedLeader):
 		case c.Stopped == nil:
 			limit(HangingStop, c, c.Stopping)

@@ -15,7 +15,8 @@ type Candidate struct {
 	Elected                     *history.Event // nil again when it no longer says that it leads
 	Stopping, Stopped, Ended    *history.Event
 	Dead, Disturbed, AwaitsLong bool
-	faults                      []string // the IDs of those that hold up its messages now
+	abdicated                   *history.Event // nil again when it leads
+	faults                      []string       // the IDs of those that hold up its messages now
 }
 
 // Runs reports whether the candidate's program wants it to lead.
@@ -158,7 +159,9 @@ func (s *State) applyNote(c *Candidate, e *history.Event) {
 	case Campaigns:
 		c.Joined = e
 	case Leads:
-		c.Elected = e
+		c.Elected, c.abdicated = e, nil
+	case Abdicates:
+		c.abdicated = e
 	case Follows:
 		if c.Leads() && !c.Disturbed {
 			s.blameIntruder(c, e)

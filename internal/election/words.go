@@ -28,6 +28,8 @@ func (b Breach) Words() string {
 		return fmt.Sprintf("%s still said that it led, %s after its stop had returned", host, Seconds(b.To.T-b.Host.Stopped.T))
 	case FailingStop:
 		return fmt.Sprintf("%s has met no fault, but %.200s", host, b.From.Text)
+	case Abdication:
+		return fmt.Sprintf("%s stepped down, although no fault had touched it, and its lease had %s left", host, Seconds(time.Duration(b.From.Value)))
 	case HangingStop:
 		return fmt.Sprintf("the stop of %s did not return within %s", host, lasted)
 	}
@@ -57,6 +59,8 @@ func (l Limit) Note() history.Event {
 		e.Host, e.Text = "", "still nobody leads"
 	case StoppedLeader:
 		e.Text = "still says that it leads"
+	case Abdication:
+		e.Text = "still has the lease, and does not lead"
 	case HangingStop:
 		e.Text = "its stop has not returned"
 	}

@@ -26,6 +26,9 @@ func answersAreTrue(x *Failure) (all []breach) {
 	if !x.isUnprotected() && !x.is(checker.NoGrant) {
 		return nil
 	}
+	if apart := x.usedOtherKeys(); apart != nil {
+		return apart
+	}
 	if x.isUnprotected() && x.hitBy(stepping.Takeover) {
 		all = append(all, breach{fact: ignoresReplica, words: "a replica that lagged took over. " + sentence(x.finding())})
 	}
@@ -58,7 +61,7 @@ func (x *Failure) isOnlyLate(answer *history.Event) bool {
 	if answer.Do == history.Extend && x.changedNothing(answer.Op) {
 		return false
 	}
-	return x.cameLate(answer) || answer.Validity == 0 && x.took(answer) > x.ttl/2
+	return x.cameLate(answer) || answer.Validity == 0 && x.took(answer) > x.limits.MostOfLease
 }
 
 // idleExtend returns the success of an extend on which a holder of the finding relies, although its replies show
@@ -80,15 +83,15 @@ func (x *Failure) idleExtend() *history.Event {
 func (x *Failure) cameLate(answer *history.Event) bool {
 	var last *command
 	for _, c := range x.ran {
-		if c.Op == answer.Op && (c.made != nil || last == nil) {
+		if c.Op == answer.Op && (c.Change != nil || last == nil) {
 			last = c
 		}
 	}
 	if last == nil {
 		return false
 	}
-	waitedForOthers := last.call.Wait > 0 && last.Replied != 0 && x.events[last.Replied-1].T-last.RanAt < x.ttl/2
-	return answer.T-last.RanAt > x.ttl/2 && !waitedForOthers
+	waitedForOthers := last.call.Wait > 0 && last.Replied != 0 && x.events[last.Replied-1].T-last.RanAt < x.limits.MostOfLease
+	return answer.T-last.RanAt > x.limits.MostOfLease && !waitedForOthers
 }
 
 func (x *Failure) lateSuccess(h *hold, answer *history.Event) breach {
@@ -118,7 +121,7 @@ func (x *Failure) assumedLease() string {
 	}
 	h := x.parties[0]
 	age := x.At - h.promise(x.end).T
-	if h.isOpenEnded() || age < x.ttl/10 {
+	if h.isOpenEnded() || age < x.limits.Slow {
 		return ""
 	}
 	return fmt.Sprintf(". The lease of %s was %s old. We assumed %s for each lease, so check whether this one was shorter", h.host, rounded(age), rounded(x.ttl))

@@ -5,8 +5,10 @@ import (
 	"slices"
 	"time"
 
+	"lockchaos/explore/internal/effect"
 	"lockchaos/explore/internal/stepping"
 	"lockchaos/history"
+	"lockchaos/internal/rediscmd"
 )
 
 // command is a step with its call and its effect.
@@ -16,8 +18,8 @@ type command struct {
 	place        int            // in Trace.writes
 	renews       bool           // it is a renewal, although it may seem to belong to a call that is under way
 
-	made, before *history.Event // its change of the lock, and the last one before it at its node; both may be nil
-	met          *command       // has taken the lock that it has changed; nil if that was free
+	effect.Effect
+	taker *command // has taken the lock that it has changed; nil if that was free or unknown
 }
 
 func asTheyRan(a, b *command) int {
@@ -27,39 +29,26 @@ func asTheyRan(a, b *command) int {
 func (c *command) ranAfter(o *command) bool { return asTheyRan(c, o) > 0 }
 
 func (t *Trace) findEffects() {
+	for _, c := range t.commands {
+		c.Effect = c.EffectIn(t.Result)
+	}
 	takers := map[string]*command{} // by node
 	for place, c := range t.writes {
 		c.place = place
-		c.made, c.before = t.changeOf(c)
-		if c.made == nil {
-			continue
+		if c.Change != nil && c.Met != nil {
+			c.taker = takers[c.Node]
 		}
-		if keepsLock(c.before, c.RanAt) {
-			c.met = takers[c.Node]
-		}
-		if c.made.Change.How == history.ChangeSet {
+		if c.Kind == effect.Took {
 			takers[c.Node] = c
 		}
 	}
 }
 
-func (t *Trace) changeOf(c *command) (made, before *history.Event) {
-	for i := c.UpTo - 1; i >= 0; i-- {
-		switch e := &t.events[i]; {
-		case e.Kind != history.Record || e.Node != c.Node:
-		case e.Seq <= c.After || e.Change.How == history.ChangeExpire:
-			return made, e
-		case made == nil:
-			made = e
-		}
-	}
-	return made, nil
-}
-
-// keepsLock reports whether a change has left a lock that lasts beyond a time. The change may be nil.
-func keepsLock(e *history.Event, at time.Duration) bool {
-	taken := e != nil && (e.Change.How == history.ChangeSet || e.Change.How == history.ChangeExtend)
-	return taken && (e.Change.Until == 0 || e.Change.Until > at)
+// tidiesUp reports whether a command removes a lock, as a timer or the thread of a release may do in the background.
+func (t *Trace) tidiesUp(c *command) bool {
+	return rediscmd.Named(c.Name).Action == rediscmd.Delete || slices.ContainsFunc(t.commands, func(o *command) bool {
+		return o.removes() && o.ID.Shape == c.ID.Shape && o.Text == c.Text
+	})
 }
 
 // findRenewals marks the commands that write in the background, and are no retries of an acquire or a release.
@@ -97,9 +86,10 @@ func (c *command) releases() bool {
 	return c.job() == string(history.Release) || c.Call == stepping.SecondRelease
 }
 
-func (c *command) removes() bool { return c.made != nil && c.made.Change.How == history.ChangeDelete }
+func (c *command) removes() bool { return c.Kind == effect.Removed }
 
-func (c *command) setsLease() bool { return c.made != nil && !c.removes() }
+// until returns the end of the lease that a command has set, or 0 if it has none.
+func (c *command) until() time.Duration { return c.Change.Change.Until }
 
 // isLate reports whether a command ran after its call had returned.
 func (c *command) isLate() bool { return happened(c.answer, c.After) }
@@ -117,14 +107,14 @@ func (c *command) endsAs(result history.Result) bool {
 }
 
 func (t *Trace) failedOrSlow(c *command) bool {
-	return !c.Ran || c.Replied == 0 || t.events[c.Replied-1].T-c.SentAt > t.ttl/10
+	return !c.Ran || c.Replied == 0 || t.events[c.Replied-1].T-c.SentAt > t.limits.Slow
 }
 
 // mainCommand returns the last command of a call that has changed the lock, or else its last write, or its last
 // command, or nil.
 func (t *Trace) mainCommand(op int64) *command {
 	return cmp.Or(
-		lastOf(t.writes, func(c *command) bool { return c.Op == op && c.made != nil && !t.isSuperseded(c) }),
+		lastOf(t.writes, func(c *command) bool { return c.Op == op && c.Change != nil && !t.isSuperseded(c) }),
 		lastOf(t.commands, func(c *command) bool { return c.Op == op && c.Writes && c.Title != "COMMIT" }),
 		lastOf(t.commands, func(c *command) bool { return c.Op == op }),
 	)
@@ -136,14 +126,14 @@ func (t *Trace) changedNothing(op int64) bool {
 		return false
 	}
 	return !slices.ContainsFunc(t.writes, func(c *command) bool {
-		return c.Op == op && (c.made != nil || !t.observed && !c.Idle) && !t.isSuperseded(c)
+		return c.Op == op && c.Kind != effect.Nothing && !t.isSuperseded(c)
 	})
 }
 
 // isSuperseded reports whether an extend has repeated a command, and got the copy's reply after the lease had ended.
 // The answer of the call then rests on the copy.
 func (t *Trace) isSuperseded(c *command) bool {
-	return c.Call == history.Extend && c.setsLease() && slices.ContainsFunc(t.writes[c.place:], func(again *command) bool {
-		return c.isTwin(again) && !again.isUnanswered() && !keepsLock(c.made, again.RanAt)
+	return c.Call == history.Extend && c.SetsLease() && slices.ContainsFunc(t.writes[c.place:], func(again *command) bool {
+		return c.isTwin(again) && !again.isUnanswered() && !effect.Keeps(c.Change, again.RanAt)
 	})
 }

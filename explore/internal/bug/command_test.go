@@ -25,8 +25,8 @@ func TestCommandsOfOneInstantKeepTheirOrder(t *testing.T) {
 	take.Client = 1
 	take.RanAt = free.RanAt
 	free.Turn, take.Turn = 1, 2
-	if release := Read(&j.Result).commands[2]; release.met.Host != "w1" {
-		t.Errorf("the release of w1 has removed the lock of %s", release.met.Host)
+	if release := Read(&j.Result).commands[2]; release.taker.Host != "w1" {
+		t.Errorf("the release of w1 has removed the lock of %s", release.taker.Host)
 	}
 }
 

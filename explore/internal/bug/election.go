@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"lockchaos/explore/internal/effect"
 	"lockchaos/explore/internal/stepping"
 	"lockchaos/history"
 	"lockchaos/internal/election"
@@ -45,6 +46,8 @@ func (x campaignFailure) explain() breach {
 		return x.stoppedLeader()
 	case election.FailingStop:
 		return breach{fact: raises, call: string(stepping.Stop), words: x.Words()}
+	case election.Abdication:
+		return breach{fact: stepsDown, words: x.Words()}
 	case election.HangingStop:
 		return breach{fact: neverEnds, words: x.Words()}
 	}
@@ -75,8 +78,8 @@ func (x campaignFailure) isRecent(c *command) bool {
 	return c != nil && c.SentAt > (x.From.T+x.To.T)/2 && c.Sent < x.To.Seq
 }
 
-func (x campaignFailure) trespass(c *command, effect string) breach {
-	b := breach{fact: ignoresOwner, call: c.job(), step: c, words: c.title() + " of " + c.Host + " " + effect}
+func (x campaignFailure) trespass(c *command, did string) breach {
+	b := breach{fact: ignoresOwner, call: c.job(), step: c, words: c.title() + " of " + c.Host + " " + did}
 	read := lastOf(x.commands[:slices.Index(x.commands, c)], func(o *command) bool {
 		isCopy := o.Text == c.Text && o.Replied == 0
 		return o.Host == c.Host && !o.Asked && o.Ran && !isCopy
@@ -97,8 +100,8 @@ func (x campaignFailure) trespass(c *command, effect string) breach {
 
 // sharesOwner reports whether a command has met a lease with a value that its own host had used before.
 func (x campaignFailure) sharesOwner(c *command) bool {
-	return c.before != nil && slices.ContainsFunc(x.writes[:c.place], func(o *command) bool {
-		return o.Host == c.Host && o.setsLease() && o.made.Owner == c.before.Owner
+	return c.Met != nil && slices.ContainsFunc(x.writes[:c.place], func(o *command) bool {
+		return o.Host == c.Host && o.SetsLease() && o.Change.Owner == c.Met.Owner
 	})
 }
 
@@ -132,7 +135,7 @@ func (x campaignFailure) needlessOverlap() breach {
 }
 
 func (x campaignFailure) tookLease(c *command) bool {
-	return c.Host == x.Host.Name && c.After < x.From.Seq && c.setsLease()
+	return c.Host == x.Host.Name && c.After < x.From.Seq && c.SetsLease()
 }
 
 // mishandled returns a command if the candidate has fallen silent after its error, or nil.
@@ -147,7 +150,7 @@ func (x campaignFailure) endlessOverlap() breach {
 	last := x.lastBy(x.Host.Name, x.To)
 	switch c := x.renewalOfOthersLease(); {
 	case c != nil:
-		b := x.trespass(c, c.effect()+" the lease of the leader "+x.Other.Name)
+		b := x.trespass(c, c.verb()+" the lease of the leader "+x.Other.Name)
 		b.words += ". " + x.Words()
 		return b
 	case x.Host.AwaitsLong:
@@ -164,7 +167,7 @@ func (x campaignFailure) endlessOverlap() breach {
 func (x campaignFailure) renewalOfOthersLease() *command {
 	for _, c := range x.writes {
 		inOverlap := x.From.Seq <= c.After && c.After < x.To.Seq
-		if inOverlap && c.Host == x.Host.Name && c.Call == stepping.Renewal && c.met != nil && c.met.Host == x.Other.Name {
+		if inOverlap && c.Host == x.Host.Name && c.Call == stepping.Renewal && c.taker != nil && c.taker.Host == x.Other.Name {
 			return c
 		}
 	}
@@ -215,7 +218,7 @@ func (x campaignFailure) vacancy() breach {
 // keptLock names the command that keeps the candidates out, if the server's log shows it.
 func (x campaignFailure) keptLock() breach {
 	b := breach{fact: outlivesLeader, words: x.Words()}
-	b.step = lastOf(x.writes, func(c *command) bool { return c.After < x.To.Seq && c.setsLease() })
+	b.step = lastOf(x.writes, func(c *command) bool { return c.After < x.To.Seq && c.SetsLease() })
 	switch c := b.step; {
 	case c == nil:
 		b.words += ". It kept trying or waiting"
@@ -225,7 +228,7 @@ func (x campaignFailure) keptLock() breach {
 				break
 			}
 		}
-	case c.made.Change.Until == 0:
+	case c.until() == 0:
 		b.words += fmt.Sprintf(". %s had left the key without an expiry", c.Host)
 	case x.isRecent(c):
 		b.words += fmt.Sprintf(". %s did not lead, but kept setting the lease with %s", c.Host, c.title())
@@ -239,7 +242,7 @@ func (x campaignFailure) keptLock() breach {
 func (x campaignFailure) endsFree() bool {
 	for _, e := range slices.Backward(x.events[:x.To.Seq]) {
 		if x.observed && e.Kind == history.Record {
-			return !keepsLock(&e, x.To.T)
+			return !effect.Keeps(&e, x.To.T)
 		}
 	}
 	return false

@@ -63,7 +63,7 @@ func (x *Failure) sleptThrough() bool {
 	waiter := x.events[x.Events[0]-1].Op
 	return !slices.ContainsFunc(x.commands, func(c *command) bool {
 		asks := c.Op == waiter && c.Writes && !c.Blocked && !c.renews
-		return asks && c.SentAt > x.At+x.ttl/10 && c.SentAt < x.At+x.Lasted-x.ttl/10
+		return asks && c.SentAt > x.At+x.limits.Slow && c.SentAt < x.At+x.Lasted-x.limits.Slow
 	})
 }
 

@@ -83,11 +83,13 @@ func (id Identity) ReleasesAnyHold() bool {
 	return call == string(history.Release) && (f == ignoresOwner || f == checksTooEarly)
 }
 
-// Goal says what must become true.
-func (id Identity) Goal() string {
+// ToDo names the usual fix, or returns "".
+func (id Identity) ToDo() string {
 	subject, f := split(cmp.Or(id.Key, keyOf(id.Name)))
-	goal := cmp.Or(f, hasUnknownStep).row().goal
-	return "Make sure that " + strings.Replace(goal, "%", cmp.Or(subjectWords[subject], subject), 1) + "."
+	if f == "" || f == hasUnknownStep {
+		return ""
+	}
+	return strings.Replace(f.row().toDo, "%", cmp.Or(subjectWords[subject], subject), 1) + "."
 }
 
 func nameOf(subject string, f fact) string { return subject + "-" + string(f) }

@@ -9,10 +9,8 @@ import (
 	"lockchaos/checker"
 	"lockchaos/explore/internal/stepping"
 	"lockchaos/history"
+	"lockchaos/internal/tolerance"
 )
-
-// unitFactor is the length, in TTLs, from which a lease counts as given in a wrong unit.
-const unitFactor = 200
 
 // Rule 4: the lease is the one that was asked for.
 func leaseIsAsAsked(x *Failure) (all []breach) {
@@ -21,12 +19,12 @@ func leaseIsAsAsked(x *Failure) (all []breach) {
 	}
 	for _, c := range x.ran {
 		switch {
-		case !c.setsLease() || !x.keepsOthersOut(c):
-		case c.made.Change.Until == 0:
+		case !c.SetsLease() || !x.keepsOthersOut(c):
+		case c.until() == 0:
 			all = append(all, breach{fact: setsNoLease, call: c.job(), step: c, suspect: x.isBlockage(), words: x.tellNoLease(c)})
-		case c.lease() > x.ttl*unitFactor:
+		case c.lease() > x.limits.WrongUnit:
 			all = append(all, x.wrongLease(c, mixesUnits))
-		case c.lease() > x.ttl*3/2:
+		case c.lease() > tolerance.Of(tolerance.Run{TTL: x.ttl}).LongLease:
 			all = append(all, x.wrongLease(c, setsLongLease))
 		}
 	}
@@ -71,10 +69,10 @@ func (x *Failure) measuredLease() []breach {
 
 // lease returns the lease that a command has set. The server's log rounds it, so an argument that fits is more exact.
 func (c *command) lease() time.Duration {
-	logged := c.made.Change.Until - c.made.T
+	logged := c.until() - c.Change.T
 	for _, word := range slices.Backward(strings.Fields(c.Text)) {
 		named, err := time.ParseDuration(word + "ms")
-		if err == nil && (named-logged).Abs() < 2*time.Millisecond {
+		if err == nil && (named-logged).Abs() < tolerance.Rounding {
 			return named
 		}
 	}
@@ -96,11 +94,11 @@ func (x *Failure) keepsOthersOut(c *command) bool {
 	if !x.isBlockage() {
 		return x.is(checker.LongLease) && x.citesChange(c)
 	}
-	endless := c.made.Change.Until == 0
+	endless := c.until() == 0
 	ends := func(e history.Event) bool {
 		return e.Kind == history.Record && e.Node == c.Node && e.T <= x.At && (endless || e.Change.How == history.ChangeDelete)
 	}
-	inForce := !slices.ContainsFunc(x.events[c.made.Seq:], ends)
+	inForce := !slices.ContainsFunc(x.events[c.Change.Seq:], ends)
 	if endless {
 		return inForce && x.Lasted > x.ttl && !x.wasTakenOver(c)
 	}
@@ -110,7 +108,7 @@ func (x *Failure) keepsOthersOut(c *command) bool {
 // wasTakenOver reports whether a rival has replaced the lock of a command in time. Its value may have the lease.
 func (x *Failure) wasTakenOver(c *command) bool {
 	return slices.ContainsFunc(x.writes, func(o *command) bool {
-		return o.met == c && o.Client != c.Client && o.acquires() && o.endsAs(history.OK) && o.RanAt-c.RanAt < 2*x.ttl
+		return o.taker == c && o.Client != c.Client && o.acquires() && o.endsAs(history.OK) && o.RanAt-c.RanAt < x.limits.TakenOver
 	})
 }
 
@@ -140,17 +138,17 @@ func (x *Failure) shortLease(h *hold) *command {
 	}
 	promise := h.promise(x.end)
 	c := lastOf(x.ran, func(c *command) bool {
-		return c.setsLease() && c.Client == h.client && c.Sent >= x.calls[promise.Op].Seq && !h.givenUp(c.Sent)
+		return c.SetsLease() && c.Client == h.client && c.Sent >= x.calls[promise.Op].Seq && !h.givenUp(c.Sent)
 	})
 	wasHindered := x.cameLate(promise) || h.isOpenEnded() && x.hasFault() // a library that renews may choose its lease
-	if c == nil || c.made.Change.Until == 0 || wasHindered {
+	if c == nil || c.until() == 0 || wasHindered {
 		return nil
 	}
 	began := c.SentAt
 	if c.call != nil { // a client may name the end of the lease, and count from its call
 		began = c.call.T
 	}
-	if c.made.Change.Until-began >= h.asked*99/100 {
+	if c.until()-began >= tolerance.OfSearch(h.asked).WholeLease {
 		return nil
 	}
 	return c

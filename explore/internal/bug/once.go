@@ -30,7 +30,7 @@ func (x *Failure) isRepeated(c *command) bool { return x.isCopy(c) || x.changesT
 
 // onlyOneTook reports whether a command has taken the lock, and none of its copies has changed it.
 func (x *Failure) onlyOneTook(c *command) bool {
-	return c.setsLease() && !slices.ContainsFunc(x.ran, func(o *command) bool { return c.isTwin(o) && o.made != nil })
+	return c.SetsLease() && !slices.ContainsFunc(x.ran, func(o *command) bool { return c.isTwin(o) && o.Change != nil })
 }
 
 // releasesAgain reports whether a second copy can have hit a hold of the finding. A permit that was returned twice
@@ -52,8 +52,8 @@ func (x *Failure) ranBefore(c *command) bool {
 // changesTwice reports whether a command and its copy have both changed the lock, and one of them was late. The client
 // may have given up that reply, although it got it.
 func (x *Failure) changesTwice(c *command) bool {
-	return c.made != nil && slices.ContainsFunc(x.ran, func(o *command) bool {
-		inARow := o.made != nil && (o.before == c.made || c.before == o.made)
+	return c.Change != nil && slices.ContainsFunc(x.ran, func(o *command) bool {
+		inARow := o.Change != nil && (o.Met == c.Change || c.Met == o.Change)
 		return inARow && c.isTwin(o) && (x.failedOrSlow(c) || x.failedOrSlow(o))
 	})
 }

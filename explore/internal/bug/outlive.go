@@ -28,16 +28,16 @@ func nothingOutlivesItsHold(x *Failure) (all []breach) {
 
 // mayBlock reports whether a command of an acquire that has returned may have taken the lock that keeps others out.
 func (x *Failure) mayBlock(c *command) bool {
-	return c.acquires() && c.answer != nil && (c.made != nil || c.isUnanswered()) && x.isBlockage() && !x.sleptThrough()
+	return c.acquires() && c.answer != nil && (c.Change != nil || c.isUnanswered()) && x.isBlockage() && !x.sleptThrough()
 }
 
 func (x *Failure) leftByAcquire(c *command) []breach {
 	left := func(f fact, circumstance string) []breach {
-		effect := "ran"
-		if c.setsLease() {
-			effect = "took the lock"
+		did := "ran"
+		if c.SetsLease() {
+			did = "took the lock"
 		}
-		return []breach{suspected(c, f, "%s, but the call %s%s", effect, outcome(c.answer), circumstance)}
+		return []breach{suspected(c, f, "%s, but the call %s%s", did, outcome(c.answer), circumstance)}
 	}
 	switch {
 	case slices.ContainsFunc(x.Hits, func(h stepping.Hit) bool { return h.Kind == stepping.Cancel && h.Op == c.Op }):
@@ -93,7 +93,7 @@ func (x *Failure) leftByDeath() []breach {
 	if x.returns[call.Op] == nil {
 		moment = "during"
 	}
-	words := fmt.Sprintf("%s died %s its %s. Others were still kept out %s later, with a lease of %s",
+	words := fmt.Sprintf("%s died %s its %s. Others were still kept out %s later, although we had asked for %s",
 		exit.Host, moment, call.Do, rounded(x.events[x.end-1].T-exit.T), rounded(x.ttl))
 	return []breach{{fact: blocksOthers, call: role, words: words}}
 }

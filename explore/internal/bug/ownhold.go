@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"lockchaos/checker"
+	"lockchaos/explore/internal/effect"
 	"lockchaos/explore/internal/stepping"
 	"lockchaos/history"
 )
@@ -18,10 +19,10 @@ func changesOnlyItsHold(x *Failure) (all []breach) {
 		case !x.observed:
 			all = append(all, x.writesDuringOtherHold(c)...)
 		case x.changesRivalsHold(c):
-			all = append(all, x.trespass(c, "the lock of "+c.met.Host))
-		case x.removesLaterHold(c) && c.Name == "" && x.isCommonValue(c.made.Owner):
+			all = append(all, x.trespass(c, "the lock of "+c.taker.Host))
+		case x.removesLaterHold(c) && c.Name == "" && x.isCommonValue(c.Change.Owner):
 			all = append(all, x.overtaken(c))
-		case x.removesLaterHold(c) && c.Name == "" && strings.Contains(c.Text, c.made.Owner):
+		case x.removesLaterHold(c) && c.Name == "" && strings.Contains(c.Text, c.Change.Owner):
 			all = append(all, suspected(c, hitsNextHold, "arrived late, and removed a later hold of the same client with the same owner value"))
 		case x.removesLaterHold(c), c.removes() && c.Call == stepping.SecondRelease && c.Name != "":
 			all = append(all, x.trespass(c, "a later hold"))
@@ -40,7 +41,7 @@ func changesOnlyItsHold(x *Failure) (all []breach) {
 	case checker.ForeignExtend:
 		all = append(all, breach{fact: ignoresOwner, call: string(history.Extend), words: x.finding(), vague: true})
 	case checker.SilentReacquire:
-		retake := lastOf(x.ran, func(c *command) bool { return c.made != nil && c.made.Change.How == history.ChangeSet && !c.acquires() })
+		retake := lastOf(x.ran, func(c *command) bool { return c.Kind == effect.Took && !c.acquires() })
 		all = append(all, breach{fact: retakesLock, step: retake, words: x.finding()})
 	case checker.SharedOwner:
 		all = append(all, x.asFound(isShared))
@@ -51,23 +52,23 @@ func changesOnlyItsHold(x *Failure) (all []breach) {
 // changesRivalsHold reports whether a command has changed a lock that somebody else had taken. An acquire may replace
 // what is left of a hold that has ended.
 func (x *Failure) changesRivalsHold(c *command) bool {
-	if c.met == nil {
+	if c.taker == nil {
 		return false
 	}
-	h := x.holdOf(c.met.Op)
+	h := x.holdOf(c.taker.Op)
 	hasEnded := h != nil && happened(h.grant, c.After) && !h.isLive(c.After, c.RanAt)
-	takesOver := hasEnded && c.acquires() && c.made.Change.How == history.ChangeSet && !x.citesChange(c)
-	ofOtherThread := c.removes() && c.Name != "" && c.Op != 0 && c.met.Host != c.Host
-	return c.met.Client != c.Client && !takesOver || ofOtherThread
+	takesOver := hasEnded && c.acquires() && c.Kind == effect.Took && !x.citesChange(c)
+	ofOtherThread := c.removes() && c.Name != "" && c.Op != 0 && c.taker.Host != c.Host
+	return c.taker.Client != c.Client && !takesOver || ofOtherThread
 }
 
 // trespass returns the breach of a command that has changed a hold which is not its own.
 func (x *Failure) trespass(c *command, victim string) breach {
-	b := suspected(c, ignoresOwner, "%s %s", c.effect(), victim)
+	b := suspected(c, ignoresOwner, "%s %s", c.verb(), victim)
 	if read := x.readBefore(c); read != nil {
 		b.fact = checksTooEarly
 		b.words += fmt.Sprintf(". The call had sent %s before, as a separate command", read.title())
-		if c.removes() && x.hasRead(read, c.made.Owner) {
+		if c.removes() && read.hasRead(c.Change.Owner) {
 			b.words += ". The key had the same value at both"
 		}
 	}
@@ -94,7 +95,7 @@ func (x *Failure) overtaken(c *command) breach {
 func (t *Trace) isCommonValue(value string) bool {
 	clients := map[int]bool{}
 	for _, c := range t.writes {
-		if c.setsLease() && c.made.Change.How == history.ChangeSet && c.made.Owner == value {
+		if c.Kind == effect.Took && c.Change.Owner == value {
 			clients[c.Client] = true
 		}
 	}
@@ -102,9 +103,8 @@ func (t *Trace) isCommonValue(value string) bool {
 }
 
 // hasRead reports whether a read has found this owner in the key.
-func (t *Trace) hasRead(read *command, owner string) bool {
-	_, seen := t.changeOf(read)
-	return keepsLock(seen, read.RanAt) && owner != "" && seen.Owner == owner
+func (read *command) hasRead(owner string) bool {
+	return read.Met != nil && owner != "" && read.Met.Owner == owner
 }
 
 // readBefore returns the last read of a call before one of its commands, or nil.
@@ -116,7 +116,7 @@ func (t *Trace) readBefore(c *command) *command {
 }
 
 func (x *Failure) removesLaterHold(c *command) bool {
-	return c.removes() && c.met != nil && (x.isOvertaken(c) || c.met.SentAt > c.SentAt)
+	return c.removes() && c.taker != nil && (x.isOvertaken(c) || c.taker.SentAt > c.SentAt)
 }
 
 // isOvertaken reports whether the client has called an acquire while a command was on its way.

@@ -2,7 +2,9 @@ package bug
 
 import (
 	"fmt"
+	"slices"
 
+	"lockchaos/checker"
 	"lockchaos/history"
 )
 
@@ -16,6 +18,31 @@ func (x *Failure) brokenPromise() breach {
 		}
 	}
 	return breach{fact: ignoresHolder, words: x.finding() + x.assumedLease(), vague: true}
+}
+
+// usedOtherKeys reports two holders whose acquires have no key in common, so that neither could see the other.
+func (x *Failure) usedOtherKeys() []breach {
+	if !x.is(checker.DoubleGrant) || len(x.parties) != 2 || x.Threaded {
+		return nil
+	}
+	first, second := x.keysOf(x.parties[0]), x.keysOf(x.parties[1])
+	isShared := func(key string) bool { return slices.Contains(second, key) }
+	if first == nil || second == nil || slices.ContainsFunc(first, isShared) {
+		return nil
+	}
+	return []breach{{
+		fact: ignoresHolder, step: x.mainCommand(x.parties[1].grant.Op), decisive: true, was: nameOf(string(history.Acquire), claimsTooMuch),
+		words: x.finding() + ". The two holders wrote different keys",
+	}}
+}
+
+func (t *Trace) keysOf(h *hold) (keys []string) {
+	for _, c := range t.commands {
+		if c.Op == h.grant.Op {
+			keys = append(keys, c.Keys...)
+		}
+	}
+	return keys
 }
 
 // racedSideWrites suspects the other writes of an acquire in such a race, such as the removal of an expired row.

@@ -8,7 +8,7 @@ import (
 	"lockchaos/checker"
 	"lockchaos/explore/internal/stepping"
 	"lockchaos/history"
-	"lockchaos/internal/rediscmd"
+	"lockchaos/internal/tolerance"
 )
 
 // Rule 6: a live hold is renewed, or its holder is told. The facts are what became of its last renewal.
@@ -79,14 +79,15 @@ func (x *Failure) unrenewed() *hold {
 }
 
 // leaseIsOver reports whether a lease that began at a time has almost run out at the finding.
-func (x *Failure) leaseIsOver(h *hold, began time.Duration) bool { return x.At-began >= h.asked*9/10 }
+func (x *Failure) leaseIsOver(h *hold, began time.Duration) bool {
+	return x.At-began >= tolerance.OfSearch(h.asked).NearlyOver
+}
 
 // lastRenewal returns the last renewal but except that the client of a hold has sent before the failure, or nil. It may
 // belong to an earlier hold, because one thread may renew them all.
 func (x *Failure) lastRenewal(h *hold, except *command) *command {
 	return lastOf(x.commands, func(c *command) bool {
-		tidiesUp := rediscmd.Named(c.Name).Action == rediscmd.Delete // as some libraries do after a release
-		return c != except && c.Client == h.client && c.Call == stepping.Renewal && c.Writes && !tidiesUp && c.SentAt <= x.At
+		return c != except && c.Client == h.client && c.Call == stepping.Renewal && c.Writes && c.SentAt <= x.At && !x.tidiesUp(c)
 	})
 }
 
@@ -112,7 +113,7 @@ func (x *Failure) hitRenewal(h *hold, last *command) bool {
 
 // gaveUp reports whether a renewal has failed in an outage, and its client has made no try near the end of the lease.
 func (x *Failure) gaveUp(h *hold, last *command) bool {
-	nearEnd := x.leaseEnded(h) - h.asked/3
+	nearEnd := x.leaseEnded(h) - tolerance.OfSearch(h.asked).LastTry
 	stillTries := func(k stepping.Knock) bool {
 		return k.Client == h.client && k.At <= x.At && (k.Hangs || k.At > nearEnd)
 	}
@@ -136,7 +137,7 @@ func startsFaultOn(e *history.Event, host string) bool {
 
 // wasIdle reports whether a renewal has not extended the lock. Without the server's log, the time must tell.
 func (x *Failure) wasIdle(renewal *command) bool {
-	return renewal.made == nil && (x.is(checker.FalseLease, checker.StaleHolder) || x.At-renewal.RanAt < x.ttl)
+	return renewal.Change == nil && (x.is(checker.FalseLease, checker.StaleHolder) || x.At-renewal.RanAt < x.ttl)
 }
 
 // leaseEnded returns when a server let a hold expire. Without its log, that is the time of the finding.

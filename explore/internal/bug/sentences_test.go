@@ -142,3 +142,27 @@ func TestReleaseThatArrivesRightAfterTheGrantOfARival(t *testing.T) {
 	j.step("w1", "take lock", 1110, 1111, 1111)
 	j.want(t, "release-ignores-owner")
 }
+
+func TestHoldersOfDifferentKeys(t *testing.T) {
+	for key, name := range map[string]string{"job:w2:lock": "acquire-ignores-holder", "job:w1:lock": "acquire-claims-too-much"} {
+		j := judge(t, `
+0 record n1 found
+10-12 w1 acquire ok validity=900
+20-22 w2 acquire ok validity=900
+30-31 w1 release ok
+`)
+		j.finding = &checker.Finding{ID: checker.DoubleGrant, At: 22 * time.Millisecond, Grants: []int64{1, 2}}
+		j.step("w1", "take lock", 10, 11, 11).Keys = []string{"job:w1:lock"}
+		j.step("w2", "take lock", 20, 21, 21).Keys = []string{key}
+		j.want(t, name)
+	}
+}
+
+func TestEachKnownStepHasAToDo(t *testing.T) {
+	for _, r := range table {
+		toDo := Identity{Name: nameOf("release", r.fact)}.ToDo()
+		if (toDo == "") != (r.fact == hasUnknownStep) || strings.Contains(toDo, "%") {
+			t.Errorf("%s: %q", r.name, toDo)
+		}
+	}
+}

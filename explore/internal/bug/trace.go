@@ -6,6 +6,7 @@ import (
 
 	"lockchaos/explore/internal/stepping"
 	"lockchaos/history"
+	"lockchaos/internal/tolerance"
 )
 
 // Trace has the calls, the holds and the commands of a schedule, as the rules read them.
@@ -13,6 +14,7 @@ type Trace struct {
 	*stepping.Result
 	events   []history.Event
 	ttl      time.Duration
+	limits   tolerance.Search
 	observed bool // the servers' log shows the holder and its lease
 
 	calls, returns map[int64]*history.Event
@@ -25,7 +27,8 @@ type Trace struct {
 func Read(r *stepping.Result) *Trace {
 	t := &Trace{
 		Result: r, events: r.History.Events, ttl: r.History.Header.TTL, observed: stepping.Observed(r.Can),
-		calls: map[int64]*history.Event{}, returns: map[int64]*history.Event{},
+		limits: tolerance.OfSearch(r.History.Header.TTL),
+		calls:  map[int64]*history.Event{}, returns: map[int64]*history.Event{},
 	}
 	for i := range t.events {
 		e := &t.events[i]

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"lockchaos/checker"
+	"lockchaos/explore/internal/effect"
 	"lockchaos/explore/internal/stepping"
 	"lockchaos/history"
 )
@@ -22,7 +23,7 @@ type Trigger struct {
 }
 
 // Nothing is the value of Trigger.Words for a bug that needs no fault and no unusual call.
-const Nothing = "nothing"
+const Nothing = "no fault"
 
 // triggers has the deviations, the most common first. % stands for the call, and # for a time.
 var triggers = []struct {
@@ -73,8 +74,12 @@ func (x *Failure) Trigger() (t Trigger) {
 	}
 	t.Kind = cmp.Or(strings.Join(kinds, " and "), "no fault")
 	t.Words = cmp.Or(strings.Join(parts, ", and "), Nothing)
-	if habits := x.habits(); habits != nil {
-		t.Words += ", if " + strings.Join(habits, " and ")
+	switch habits := strings.Join(x.habits(), " and "); {
+	case habits == "":
+	case parts == nil:
+		t.Words += ", only that " + habits
+	default:
+		t.Words += ", if " + habits
 	}
 	return t
 }
@@ -121,7 +126,7 @@ func (x *Failure) needsDeath() bool {
 		return false
 	}
 	return !slices.ContainsFunc(x.ran, func(c *command) bool {
-		prolongsDeadHold := c.met != nil && c.met.Host == exit.Host && c.made.Change.How == history.ChangeExtend
+		prolongsDeadHold := c.taker != nil && c.taker.Host == exit.Host && c.SetsLease() && c.Kind != effect.Took
 		return c.SentAt > exit.T && !prolongsDeadHold && x.mayBlock(c) && (!c.endsAs(history.OK) || x.isRepeated(c))
 	})
 }
@@ -132,7 +137,7 @@ func (x *Failure) timedOutInTurn() *command {
 	for _, s := range x.ran {
 		end := x.returns[s.Op]
 		gaveUp := end != nil && (end.Result == history.Unknown || end.Result == history.Refused && s.isLate())
-		if !gaveUp || s.RanAt-s.SentAt < x.ttl/20 {
+		if !gaveUp || s.RanAt-s.SentAt < x.limits.Turn {
 			continue
 		}
 		hitsClient := func(h stepping.Hit) bool { return x.calls[h.Op] == nil || x.client(x.calls[h.Op].Host) == s.Client }
@@ -207,7 +212,7 @@ func (x *Failure) outageOf(h stepping.Hit) string {
 			end = min(end, e.T)
 		}
 	}
-	if end-h.At < x.ttl/100 {
+	if end-h.At < x.limits.Moment {
 		return "a moment"
 	}
 	return rounded(end - h.At)
@@ -221,7 +226,7 @@ func (x *Failure) arrivalOf(h stepping.Hit) string {
 			late = max(late, s.RanAt-h.At)
 		}
 	}
-	if late < x.ttl/10 {
+	if late < x.limits.Slow {
 		return "after later commands"
 	}
 	return rounded(late) + " later"
@@ -230,7 +235,7 @@ func (x *Failure) arrivalOf(h stepping.Hit) string {
 // delayOf returns how late a message must be. If the client has given up, tried again or crashed before it came, its
 // timeout is enough.
 func (x *Failure) delayOf(h stepping.Hit) string {
-	planned := x.ttl * 3 / 5
+	planned := x.limits.LateMessage
 	gaveUp := planned
 	if end := x.returns[h.Op]; end != nil {
 		gaveUp = min(gaveUp, end.T-h.At)
@@ -243,7 +248,7 @@ func (x *Failure) delayOf(h stepping.Hit) string {
 			gaveUp = min(gaveUp, s.SentAt-h.At)
 		}
 	}
-	if gaveUp < planned*19/20 {
+	if gaveUp < x.limits.Timeout {
 		return "over " + rounded(gaveUp)
 	}
 	return rounded(planned)

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"lockchaos/explore/internal/effect"
 	"lockchaos/explore/internal/stepping"
 	"lockchaos/history"
 )
@@ -36,15 +37,11 @@ func (c *command) String() string {
 	return c.title() + " in " + callWords(c.Call, c.Host)
 }
 
-// effect is the verb for what a command has done to a lock that existed.
-func (c *command) effect() string {
-	switch {
-	case c.removes():
-		return "removed"
-	case c.made.Change.How == history.ChangeSet:
-		return "overwrote"
-	}
-	return "set the expiry of"
+// verb says what a command has done to a lock that existed.
+func (c *command) verb() string {
+	return map[effect.Kind]string{
+		effect.Took: "overwrote", effect.Extended: "extended", effect.Shortened: "shortened", effect.Removed: "removed",
+	}[c.Kind]
 }
 
 // fate says what became of a command. Only a schedule with a trace has the text of a reply.

@@ -15,6 +15,7 @@ import (
 	"lockchaos/explore/internal/bug"
 	"lockchaos/explore/internal/stepping"
 	"lockchaos/history"
+	"lockchaos/internal/tolerance"
 	"lockchaos/scenario"
 )
 
@@ -253,7 +254,7 @@ func claim(h *history.History, f *checker.Finding) string {
 		return "hold"
 	}
 	call := slices.IndexFunc(h.Events, func(c history.Event) bool { return c.Kind == history.Call && c.Op == e.Op })
-	if e.Validity == 0 && e.T-h.Events[call].T > h.Header.TTL/2 {
+	if e.Validity == 0 && e.T-h.Events[call].T > tolerance.OfSearch(h.Header.TTL).MostOfLease {
 		return late + string(e.Do)
 	}
 	return string(e.Do)

@@ -31,7 +31,7 @@ func OfElection(r *stepping.Result, v *checker.Verdict, state *election.State) (
 
 func electionHarm(b election.Breach) Harm {
 	switch {
-	case b.Kind == election.NoLeader:
+	case b.Kind == election.NoLeader, b.Kind == election.Abdication:
 		return NoLeader
 	case b.Kind == election.HangingStop, b.Kind == election.Crash:
 		return Stops

@@ -37,8 +37,8 @@ func (plan *Search) Understand(ctx context.Context, equip func() error) (notes [
 		return nil, err
 	}
 	onLease, err := plan.fitLease(ctx, o, equip)
-	if poll := o.Baseline.Poll; poll > plan.Subject.TTL/4 {
-		notes = append(notes, fmt.Sprintf("A waiter pauses for %s, so it can miss the moment of a bug. Pass a --ttl of ten such pauses.", poll.Round(grain(poll))))
+	if poll := o.Baseline.Poll; poll > tolerance.OfSearch(plan.Subject.TTL).LongPoll {
+		notes = append(notes, pollNote(poll.Round(grain(poll))))
 	}
 	if o.Can != nil && o.Can.Block && !o.Can.Threads {
 		onLease = append(onLease, "Not tried: two threads or tasks of one client. If your program has them, announce threads.")
@@ -48,6 +48,14 @@ func (plan *Search) Understand(ctx context.Context, equip func() error) (notes [
 	}
 	onHold, err := plan.fitHold(ctx, *o.Can, equip)
 	return slices.Concat(onHold, notes, onLease), err
+}
+
+func pollNote(poll time.Duration) string {
+	note := fmt.Sprintf("A waiter pauses for %s, so it can miss the moment of a bug.", poll)
+	if 10*poll > maxTTL {
+		return note + " Let it pause for a tenth of the lease."
+	}
+	return fmt.Sprintf("%s Pass --ttl %s.", note, 10*poll)
 }
 
 func (plan *Search) runCalm(ctx context.Context, situation string) (*Outcome, error) {

@@ -78,11 +78,14 @@ func (r *Report) takes(c Case) string {
 
 // remedy says what the user can do. The code of a library by name is not theirs to change.
 func (r *Report) remedy(c Case) string {
+	isOwn := scenario.Lock{Command: r.Subject.Command}.Title() == ""
 	switch {
 	case c.Known != nil && c.Known.Remedy != "":
 		return strings.TrimSpace(c.Known.Remedy + " " + c.Trial)
-	case (scenario.Lock{Command: r.Subject.Command}).Title() == "":
-		return c.Identity().Goal()
+	case isOwn && c.Test == bug.Unclear: // the cause is a guess
+		return ""
+	case isOwn:
+		return c.Identity().ToDo()
 	case c.Newer != "":
 		return "Search " + c.Newer + ", which may have a fix. If the bug shows there too, report it."
 	case c.Harm == cause.TwoHolders, c.Harm == cause.TwoLeaders, c.Harm == cause.LostHold:

@@ -8,6 +8,7 @@ import (
 	"lockchaos/explore/internal/bug"
 	"lockchaos/explore/internal/cause"
 	"lockchaos/explore/internal/stepping"
+	"lockchaos/internal/tolerance"
 )
 
 // identify sets the bug of each cause. If a test has confirmed the first suspect, a search repeats it for the same cause
@@ -74,7 +75,7 @@ func (s Search) test(ctx context.Context, job Job, c cause.Cause, suspect bug.Br
 	takesItsPlace := func(b bug.Breach) bool { return b.Name == suspect.Name && (b.Mute == nil || *b.Mute != *suspect.Mute) }
 	for _, again := range o.Faults {
 		switch {
-		case again.Finding != c.Finding || again.At > c.At+s.Subject.TTL/2:
+		case again.Finding != c.Finding || again.At > c.At+tolerance.OfSearch(s.Subject.TTL).SameHarm:
 		case slices.ContainsFunc(again.Breaches, takesItsPlace): // in another call, try or poll
 			result = bug.Unclear
 		case o.Doubt == "":

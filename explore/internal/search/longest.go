@@ -11,6 +11,7 @@ import (
 	"lockchaos/explore/internal/bug"
 	"lockchaos/explore/internal/stepping"
 	"lockchaos/internal/election"
+	"lockchaos/internal/tolerance"
 	"lockchaos/results"
 )
 
@@ -92,7 +93,7 @@ func (s *search) reportLongest(ctx context.Context) {
 		if err != nil || !o.conclusive() {
 			continue
 		}
-		if t.Lasted-o.timings[i].Lasted <= max(t.Lasted/2, s.Subject.TTL/5) { // a far shorter time comes from random pauses
+		if t.Lasted-o.timings[i].Lasted <= max(t.Lasted/2, tolerance.OfSearch(s.Subject.TTL).Jitter) { // a far shorter time comes from random pauses
 			s.longest[i] = o.timings[i]
 		}
 	}

@@ -1,9 +1,9 @@
 package stepping
 
 import (
-	"cmp"
 	"slices"
 
+	"lockchaos/explore/internal/effect"
 	"lockchaos/history"
 	"lockchaos/internal/election"
 )
@@ -208,10 +208,9 @@ func (b *ballot) changeBy(m *command) (how string, changed bool) {
 	if !Observed(b.can) || b.subject.Nodes > 1 { // a leader need not have each of several nodes
 		return "", m.step.Writes && !m.step.Idle && m.name != "LOCK"
 	}
-	for _, e := range b.History.Events[m.step.After:m.step.UpTo] {
-		if e.Kind == history.Record && e.Change.How != history.ChangeExpire {
-			how = cmp.Or(how, e.Change.How)
-		}
+	e := m.step.EffectIn(&b.Result)
+	if e.Change == nil {
+		return "", e.Kind == effect.Unknown
 	}
-	return how, how != ""
+	return e.Change.Change.How, true
 }

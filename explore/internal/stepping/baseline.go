@@ -4,7 +4,9 @@ import (
 	"slices"
 	"time"
 
+	"lockchaos/explore/internal/effect"
 	"lockchaos/history"
+	"lockchaos/internal/tolerance"
 )
 
 // Baseline is what a schedule without deviations shows about the design of a lock.
@@ -101,9 +103,36 @@ func (p *play) baseline() Baseline {
 	return b
 }
 
+// isRenewed reports whether a command in the background has moved the end of the first lease. If no record tells, the
+// hold must have outlasted that end.
+func (p *play) isRenewed() bool {
+	return slices.ContainsFunc(p.Steps, func(s *Step) bool {
+		if s.Call != Renewal || s.Host != HostNames[0] {
+			return false
+		}
+		e := s.EffectIn(&p.Result)
+		return e.SetsLease() || e.Kind == effect.Unknown && p.hasOutlastedLease()
+	})
+}
+
+// hasOutlastedLease reports whether no rival has got the lock within the longest lease that passes for the one asked for.
+func (p *play) hasOutlastedLease() bool {
+	limit := tolerance.Of(tolerance.Run{TTL: p.subject.TTL}).LongLease
+	var held time.Duration // until the last refusal, or the release
+	for _, e := range p.History.Events {
+		if e.Host != HostNames[0] && e.Do == history.Acquire && e.Result == history.OK {
+			break
+		}
+		if e.Result == history.Refused || e.Host == HostNames[0] && e.Do == history.Release {
+			held = e.T
+		}
+	}
+	return held > limit
+}
+
 func (p *play) firstHold() Hold {
-	changes := func(s *Step) bool { return s.Ran && !s.Idle && (s.UpTo > s.After || !Observed(p.can)) }
-	isRenewed := slices.ContainsFunc(p.Steps, func(s *Step) bool { return s.Call == Renewal && changes(s) })
+	changes := func(s *Step) bool { return s.EffectIn(&p.Result).Kind != effect.Nothing }
+	isRenewed := p.isRenewed()
 	for _, e := range p.History.Events {
 		succeeds, isHolder := e.Kind == history.Return && e.Result == history.OK, e.Host == HostNames[0]
 		meddles := func(s *Step) bool { return s.Host != HostNames[0] && s.After < e.Seq && changes(s) }
@@ -177,6 +206,8 @@ func whyUnreadable(events []history.Event) (why string) {
 		case e.Kind == history.Return && e.Do == history.Release:
 			holder, wasSet = "", false
 		case e.Kind != history.Record:
+		case e.Change.How == history.ChangeBlind:
+			why = "it had several members at once"
 		case e.Change.How == history.ChangeSet:
 			if exists[e.Node] && holder == "" && !wasSet {
 				why = "it stays after a release"

@@ -5,9 +5,11 @@ import (
 	"slices"
 	"time"
 
+	"lockchaos/explore/internal/effect"
 	"lockchaos/history"
 	"lockchaos/host"
 	"lockchaos/internal/election"
+	"lockchaos/internal/tolerance"
 )
 
 // The values of Step.Call and Hit.During in an election, beside Renewal.
@@ -183,5 +185,33 @@ func (b *ballot) setRole(c *candidate, leads bool) {
 		}
 	default:
 		b.tell(c, election.Follows, "steps down")
+		b.noteAbdication(c)
 	}
+}
+
+// noteAbdication records that a leader has stepped down although no fault and no rival has touched its lease.
+func (b *ballot) noteAbdication(c *candidate) {
+	isUntouched := c.Runs() && !c.Disturbed && len(b.route.hits) == 0 && len(b.state.Leaders()) == 0
+	if left := b.leaseLeft(c); isUntouched && left >= tolerance.OfSearch(b.subject.TTL).Abandoned {
+		b.add(history.Event{Kind: history.Note, Code: election.Abdicates, Host: c.name, Value: int64(left)})
+	}
+}
+
+// leaseLeft returns 0 unless the last change of the data came from c. Without a record, that must be the command with
+// which it has won, because a later one may have been a release.
+func (b *ballot) leaseLeft(c *candidate) time.Duration {
+	for _, s := range slices.Backward(b.Steps) {
+		switch e := s.EffectIn(&b.Result); {
+		case e.Kind == effect.Nothing:
+		case s.Host != c.name:
+			return 0
+		case e.SetsLease():
+			return e.Change.Change.Until - b.elapsed()
+		case e.Kind == effect.Unknown && s.Call == Campaign:
+			return s.RanAt + b.subject.TTL - b.elapsed()
+		default:
+			return 0
+		}
+	}
+	return 0
 }

@@ -16,13 +16,13 @@ type journal struct {
 	first             *actor // the only host that can have a second thread
 	began             time.Time
 	faults            int
-	effects           []effect
+	effects           []caused
 }
 
 func (j *journal) begun() bool { return j.Recorder != nil }
 
-// effect is a range of events that one command has caused at a node.
-type effect struct {
+// caused is a range of events that one command has caused at a node.
+type caused struct {
 	after, upTo, sent int64
 	host              *actor
 	again             *actor // the thread whose second release sent the command, or nil
@@ -85,7 +85,7 @@ func (j *journal) attribute() {
 
 // claim names the client of a host as the cause of a change. Of two threads, it names one only if that has
 // removed a lock in a second release: a thread that holds nothing has no other reason to do so.
-func (h *actor) claim(x *history.Event, e effect) {
+func (h *actor) claim(x *history.Event, e caused) {
 	x.Host, x.Change.Sent, x.Change.After = h.name, e.sent, 0
 	switch {
 	case h.peer == nil:

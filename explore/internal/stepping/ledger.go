@@ -2,8 +2,10 @@ package stepping
 
 import (
 	"slices"
+	"strings"
 	"time"
 
+	"lockchaos/explore/internal/effect"
 	"lockchaos/history"
 )
 
@@ -18,6 +20,7 @@ type Step struct {
 	Name   string     // of the command; "" for a script or a transaction
 	Title  string     // names it in a sentence
 	Text   string     // equal for two copies of one command
+	Keys   []string   // its words that name the lock
 	Writes bool
 	Asked  bool // a candidate has sent it to tell us whether it leads
 
@@ -30,6 +33,12 @@ type Step struct {
 	Ran           bool // the node has run it without an error
 	Blocked       bool // its reply had to wait for another client
 	Idle          bool // it has certainly changed nothing by itself
+}
+
+// EffectIn returns what the step has done to the lock.
+func (s *Step) EffectIn(r *Result) effect.Effect {
+	c := effect.Command{Node: s.Node, After: s.After, UpTo: s.UpTo, RanAt: s.RanAt, MayHaveChanged: s.Ran && s.Writes && !s.Idle}
+	return effect.Of(c, r.History.Events, Observed(r.Can))
 }
 
 // StepID names a step in each run of a schedule, on all nodes. See Point for its fields.
@@ -57,6 +66,7 @@ func (p *play) enter(m *command, node int) {
 	s.SentAt = p.elapsed()
 	s.Name, s.Text = p.dialect.identity(m)
 	s.Title = m.title()
+	s.Keys = slices.DeleteFunc(strings.Fields(s.Text), func(word string) bool { return !p.namesLock(word) })
 	switch {
 	case h.aside == releaseAgain:
 		s.Op, s.Call = m.op, SecondRelease

@@ -24,6 +24,7 @@ type connection struct {
 	unanswered []*Step    // their replies wait
 	beforeExec []*Step    // queued in a transaction
 	hasLock    bool       // its session has kept a transaction or an advisory lock since a grant
+	isSetUp    bool       // it has carried a command of the lock
 	gone       bool       // the host no longer uses the connection
 	closed     bool
 }
@@ -94,7 +95,9 @@ func (p *play) receive(in *Input) {
 		if p.ballot != nil {
 			p.ballot.noteSent(m)
 		}
-		if h.held() != nil {
+		isHealthCheck := !m.ours && m.op == 0 && c.isSetUp // a clean-up may wait behind the greeting of a new connection
+		c.isSetUp = c.isSetUp || m.ours
+		if h.held() != nil && !isHealthCheck {
 			h.held().onlyReply = false
 		}
 		m.wasHeld = h.held() != nil
@@ -174,7 +177,7 @@ func (p *play) deliver(c *connection) {
 func (p *play) execute(c *connection, remark string) {
 	m := c.queue[0]
 	c.queue = c.queue[1:]
-	e := effect{sent: m.sent, host: &p.actors[c.host], server: p.standby.serverAt(c.node)}
+	e := caused{sent: m.sent, host: &p.actors[c.host], server: p.standby.serverAt(c.node)}
 	if m.by.aside == releaseAgain && m.op == m.by.opID() {
 		e.again = m.by
 	}

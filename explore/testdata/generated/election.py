@@ -60,11 +60,20 @@ class Elector:
         return self.leading and (PARTS["tells"] == "flag" or time.monotonic() < self.deadline)
 
     def renew(self) -> bool:
+        if MISTAKE == "short-term":
+            return False
         return MISTAKE in ("deaf", "no-renewal") or self.send("renew") or MISTAKE == "ignored-refusal"
+
+    def send_extra(self) -> None:
+        if PARTS.get("extra") == "health-check":
+            self.store.ping()
+        if PARTS.get("extra") == "second-key":
+            self.store.count(self.name)
 
     def tick(self) -> bool:
         sent = time.monotonic()
         try:
+            self.send_extra()
             self.set_role(self.renew() if self.leading else self.send("take"))
             self.deadline = sent + self.ttl
         except Exception:

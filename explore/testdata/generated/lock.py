@@ -1,4 +1,5 @@
 """A lock that is made from parts. Each argument is PART=CHOICE, and generated_test.go has the choices."""
+import contextlib
 import hashlib
 import os
 import sys
@@ -12,6 +13,7 @@ from hostkit_block import serve_block
 
 PARTS = dict(argument.split("=") for argument in sys.argv[1:])
 MISTAKE = PARTS.get("mistake")
+EXTRA = PARTS.get("extra")
 FIXED_LEASE_MS = 4000
 
 if PARTS["server"] == "redis":
@@ -21,6 +23,8 @@ else:
 
 
 class Client:
+    newest: Optional["Client"] = None
+
     def __init__(self, init: dict[str, Any]) -> None:
         self.store = Store(init, PARTS)
         self.mutex = threading.Lock()
@@ -29,6 +33,19 @@ class Client:
         self.identity = os.urandom(8).hex()
         self.ttl_ms = FIXED_LEASE_MS if PARTS["lease"] == "fixed" else int(init["ttl_ms"])
         self.sent_ms = {"short-lease": self.ttl_ms // 10, "long-lease": self.ttl_ms * 10}.get(MISTAKE, self.ttl_ms)
+        Client.newest = self
+        if EXTRA == "health-check":
+            threading.Thread(target=self.check_health, daemon=True).start()
+
+    def aside(self, command: Callable[..., Any], *arguments: Any) -> None:
+        """Sends a command on whose result nothing depends."""
+        with self.mutex, contextlib.suppress(Exception):
+            command(*arguments)
+
+    def check_health(self) -> None:
+        while Client.newest is self:
+            self.aside(self.store.ping)
+            time.sleep(self.ttl_ms / 2300)
 
     def change(self, step: str, name: str, owner: str) -> bool:
         """Takes a free lock, or renews or releases that of the owner."""
@@ -50,6 +67,8 @@ class Client:
         hold = Hold(self, keys.get(PARTS.get("name"), name))
         if not hold.lease("take"):
             return None
+        if EXTRA == "timer":
+            threading.Thread(target=hold.tidy_up, daemon=True).start()
         if PARTS["renewer"] == "watchdog":
             threading.Thread(target=hold.keep, daemon=True).start()
             return Grant(hold.release, lost=hold.lost)
@@ -76,10 +95,19 @@ class Hold:
         end = time.monotonic() + self.client.ttl_ms / 1000
         if not self.client.change(step, self.name, self.owner):
             return False
+        if EXTRA == "second-key" and step == "take":
+            self.client.aside(self.client.store.count, self.name)
         if time.monotonic() >= end and MISTAKE != f"late-{step}":
             raise TooLate
         self.end = end
         return True
+
+    def tidy_up(self) -> None:
+        """Releases a lock whose lease has ended during its work."""
+        while not self.over.wait(min(self.end - time.monotonic(), 3600)):
+            if time.monotonic() >= self.end:
+                self.client.aside(self.client.store.change, "release", self.name, self.owner, 0, True)
+                return
 
     def extend(self) -> bool:
         return self.lease("renew") or MISTAKE == "ignored-refusal"

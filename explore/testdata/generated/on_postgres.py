@@ -68,6 +68,8 @@ class Store:
         self.now = "to_timestamp($4)" if parts.get("mistake") == "client-clock" else "clock_timestamp()"
         self.session = Session(init["nodes"][0], "SET TIME ZONE 'America/Lima'" if parts["store"] == "local-time" else "")
         self.session.query(f"CREATE TABLE IF NOT EXISTS leases (name text PRIMARY KEY, owner text, {COLUMNS[parts['store']]})")
+        if parts.get("extra") == "second-key":
+            self.session.query("CREATE TABLE IF NOT EXISTS uses (name text)")
         for step in ("take", "renew", "release"):
             if parts[step] == "function":
                 for checked in (False, True):
@@ -93,6 +95,12 @@ class Store:
         for number, value in enumerate((name, owner, ttl, time.time()), 1):
             sql = sql.replace(f"${number}", repr(value))
         return sql
+
+    def ping(self) -> None:
+        self.session.query("SELECT 1")  # sends SELECT
+
+    def count(self, name: str) -> None:
+        self.session.query(f"INSERT INTO uses VALUES ({name!r})")  # sends INSERT
 
     def allows(self, step: str, name: str, owner: str) -> bool:
         held = f"SELECT true FROM leases WHERE name = $1 AND until > {self.now}"

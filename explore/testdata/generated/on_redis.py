@@ -17,6 +17,8 @@ LAYOUTS = {
     "marker": {**PLAIN, "release": "SET $key free"},
     "hash": {**PLAIN, "read": "HGET $key owner", "take": "HSET $key owner $owner job report; PEXPIRE $key $ttl"},
     "list": {**PLAIN, "read": "LINDEX $key 0", "take": "LPUSH $key $owner; PEXPIRE $key $ttl"},
+    "set": {**PLAIN, "read": "SRANDMEMBER $key", "take": "DEL $key; SADD $key $owner; PEXPIRE $key $ttl"},
+    "sorted-set": {**PLAIN, "read": "ZRANDMEMBER $key", "take": "DEL $key; ZADD $key 1 $owner; PEXPIRE $key $ttl"},
     "two-keys": {
         "read": "GET $second", "take": "SET $key 1 PX $ttl; SET $second $owner PX $ttl",
         "renew": "PEXPIRE $key $ttl; PEXPIRE $second $ttl", "release": "DEL $key $second",
@@ -43,13 +45,19 @@ class Store:
         """Returns the last reply."""
         for command in commands.split(";"):
             words = [values.get(word, word) for word in command.split()]
-            if words[0] in ("WATCH", "GET", "HGET", "LINDEX"):
-                reply = self.node.call(*words)  # sends WATCH|GET|LINDEX
+            if words[0] in ("WATCH", "GET", "HGET", "LINDEX", "SRANDMEMBER", "ZRANDMEMBER"):
+                reply = self.node.call(*words)  # sends WATCH|GET|LINDEX|RANDMEMBER
             elif words[0] == "EXEC":
                 reply = self.node.call(*words)  # sends EXEC
             else:
-                reply = self.node.call(*words)  # sends MULTI|SET|LPUSH|PEXPIRE|DEL|UNLINK
+                reply = self.node.call(*words)  # sends MULTI|SET|ADD|LPUSH|PEXPIRE|DEL|UNLINK
         return reply
+
+    def ping(self) -> None:
+        self.node.call("PING")
+
+    def count(self, name: str) -> None:
+        self.node.call("INCR", f"{name}:uses")  # sends INCR
 
     def allows(self, step: str, name: str, owner: str) -> bool:
         holder = self.send(self.layout["read"], self.values(name, owner)) or "free"
