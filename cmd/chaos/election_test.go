@@ -13,7 +13,7 @@ import (
 func TestInitElectionRefuses(t *testing.T) {
 	t.Parallel()
 	installed(t, "chaos", t.TempDir(), "init", "php", "--election").expect(t, results.ExitUsage, "python, node, java or go")
-	installed(t, "chaos", t.TempDir(), "init", "go", "--election", "--nodes", "postgres").expect(t, results.ExitUsage, "only to explore")
+	installed(t, "chaos", t.TempDir(), "init", "go", "--election", "--nodes", "3").expect(t, results.ExitUsage, "with --nodes postgres")
 }
 
 // The example of init loses the owner check of its stop, so a follower that stops removes the leader.

@@ -75,3 +75,15 @@ func TestExploreRefusesMySQL(t *testing.T) {
 	t.Parallel()
 	command(t, "explore", "--lock", "sh -c true", "--nodes", "mysql", "--results", t.TempDir()).expect(t, results.ExitUsage, "cannot test locks in mysql")
 }
+
+func TestExploreElectionOnPostgres(t *testing.T) {
+	testtier.Rest(t, testtier.Languages)
+	testtier.Needs(t, testtier.Postgres, testtier.VirtualClock)
+	t.Parallel()
+	dir := t.TempDir()
+	installed(t, "chaos", dir, "init", "python", "--election", "--nodes", "postgres").expect(t, results.ExitExpected, "a correct election")
+	lock := "/usr/bin/python3 " + filepath.Join(dir, "my_election.py")
+	c := command(t, "explore", "--lock", lock, "--nodes", "postgres", "--only", "contention,lost-reply", "--depth", "1", "--results", t.TempDir())
+	admitPostgres(t, c.tmp)
+	c.expect(t, results.ExitExpected, ": no bug found.", "an election", "PostgreSQL")
+}

@@ -36,7 +36,7 @@ func initCommand() *cobra.Command {
 		Long: "init writes a kit and a working example into the current folder, and prints the next command.\n" +
 			"The example needs nothing but its language. init overwrites no file.\n" +
 			"For a library of chaos list, it writes our host and its build file into the folder lockhost.",
-		Example: "  chaos init python\n  chaos init python --nodes postgres\n  chaos init python --election\n  chaos init LIBRARY\n  chaos init scenario",
+		Example: "  chaos init python\n  chaos init python --nodes postgres\n  chaos init python --election\n  chaos init go --election --nodes postgres\n  chaos init LIBRARY\n  chaos init scenario",
 		Args: func(cmd *cobra.Command, args []string) error {
 			return needsArgs("one of "+strings.Join(names(), ", "), 1)(cmd, args)
 		},
@@ -65,29 +65,35 @@ func initCommand() *cobra.Command {
 			return err
 		},
 	}
-	cmd.Flags().StringVar(&nodes, "nodes", "", "postgres, for a lock in PostgreSQL instead of Redis; its example also needs a driver")
+	cmd.Flags().StringVar(&nodes, "nodes", "", "postgres, for a lock or an election in PostgreSQL instead of Redis; its example also needs a driver")
 	cmd.Flags().BoolVar(&election, "election", false, "write a leader election instead of a lock, in python, node, java or go")
 	return cmd
 }
 
 func findElectionKit(language, nodes string) (hosts.Kit, error) {
-	kits := hosts.ElectionKits()
-	i := slices.IndexFunc(kits, func(k hosts.Kit) bool { return k.Name == language })
-	switch {
-	case i < 0:
-		return hosts.Kit{}, fmt.Errorf("init %s --election: expected python, node, java or go", language)
-	case nodes != "":
-		return hosts.Kit{}, fmt.Errorf("init --election --nodes %s: the example runs on Redis, and its kit also serves PostgreSQL: pass --nodes only to explore", nodes)
+	if kit, ok := kitOn(slices.Concat(hosts.ElectionKits(), hosts.PostgresElectionKits()), language, nodes); ok {
+		return kit, nil
 	}
-	return kits[i], nil
+	if nodes != "" {
+		return hosts.Kit{}, fmt.Errorf("init %s --election --nodes %s: expected python, node, java or go with --nodes postgres", language, nodes)
+	}
+	return hosts.Kit{}, fmt.Errorf("init %s --election: expected python, node, java or go", language)
 }
 
 func findKitOn(language, nodes string) (hosts.Kit, error) {
-	kits := hosts.PostgresKits()
-	if i := slices.IndexFunc(kits, func(k hosts.Kit) bool { return k.Name == language && k.Nodes == nodes }); i >= 0 {
-		return kits[i], nil
+	if kit, ok := kitOn(hosts.PostgresKits(), language, nodes); ok {
+		return kit, nil
 	}
-	return hosts.Kit{}, fmt.Errorf("init %s --nodes %s: expected python, java or go with --nodes postgres", language, nodes)
+	return hosts.Kit{}, fmt.Errorf("init %s --nodes %s: expected python, node, java or go with --nodes postgres", language, nodes)
+}
+
+func kitOn(kits []hosts.Kit, language, nodes string) (hosts.Kit, bool) {
+	for _, k := range kits {
+		if k.Name == language && k.Nodes == nodes {
+			return k, true
+		}
+	}
+	return hosts.Kit{}, false
 }
 
 // findKit returns an example or the host of a library. names has all that the user may ask for.

@@ -33,6 +33,25 @@ func TestInit(t *testing.T) {
 	}
 }
 
+func TestInitOnPostgres(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct{ args, example, kit, next string }{
+		{"node", "my_lock.cjs", "hostkit_postgres.cjs", `pg && chaos explore --lock "node my_lock.cjs"`},
+		{"node --election", "my_election.cjs", "hostkit_election.cjs", `pg && chaos explore --lock "node my_election.cjs"`},
+		{"python --election", "my_election.py", "hostkit_election.py", `psycopg2-binary && chaos explore --lock "venv/bin/python my_election.py"`},
+		{"java --election", "MyElection.java", "HostkitElection.java", `build:lib/* MyElection"`},
+		{"go --election", "electionhost/my_election.go", "electionhost/hostkit_election.go", `chaos explore --lock "electionhost/host"`},
+	} {
+		dir := t.TempDir()
+		call := installed(t, "chaos", dir, strings.Fields("init --nodes postgres "+c.args)...)
+		call.expect(t, results.ExitExpected, "wrote "+c.example, "wrote "+c.kit, c.next+" --nodes postgres\n")
+		if text, err := os.ReadFile(filepath.Join(dir, c.example)); !strings.Contains(string(text), "in a row of PostgreSQL") {
+			t.Errorf("init %s wrote another example: %v\n%s", c.args, err, text)
+		}
+	}
+	installed(t, "chaos", t.TempDir(), "init", "php", "--nodes", "postgres").expect(t, results.ExitUsage, "python, node, java or go with --nodes postgres")
+}
+
 func TestInitOverwritesNothing(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()

@@ -2,7 +2,10 @@
 
 package hosts
 
-import "slices"
+import (
+	"slices"
+	"strings"
+)
 
 // The files that each election of a language gets.
 var (
@@ -27,4 +30,24 @@ func ElectionKits() []Kit {
 		{Name: "go", Example: "electionhost/my_election.go", Build: "go build -o electionhost/host electionhost/*.go", Command: "electionhost/host",
 			files: filesIn("electionhost", goElectionKit, "gohost/hostkit_redis.go", "election/my_election.go")},
 	}
+}
+
+// PostgresElectionKits lists the kits whose example is a leader election in a row of PostgreSQL. Each needs a driver,
+// which its Build fetches.
+func PostgresElectionKits() []Kit {
+	// An election differs from the lock of its language only in these names.
+	rename := strings.NewReplacer(
+		"my_lock", "my_election", "MyLock", "MyElection", "lockhost", "electionhost",
+		"hostkit_block", "hostkit_election", "HostkitBlock", "HostkitElection",
+	).Replace
+	var kits []Kit
+	for _, lock := range PostgresKits() {
+		files := map[string]string{}
+		for name, source := range lock.files {
+			files[rename(name)] = rename(source)
+		}
+		kits = append(kits, Kit{Name: lock.Name, Nodes: lock.Nodes, Example: rename(lock.Example),
+			Build: rename(lock.Build), Command: rename(lock.Command), files: files})
+	}
+	return kits
 }

@@ -110,6 +110,9 @@ func PostgresKits() []Kit {
 		{Name: "go", Nodes: "postgres", Example: "lockhost/my_lock.go", Command: "lockhost/host",
 			Build: "(cd lockhost && go mod init lockhost && go mod tidy && go build -o host)",
 			files: filesIn("lockhost", goKit, "postgres/my_lock.go")},
+		{Name: "node", Nodes: "postgres", Example: "my_lock.cjs", Command: "node my_lock.cjs",
+			Build: "npm install --prefix . --no-save pg",
+			files: filesIn("", nodeKit, "postgres/hostkit_postgres.cjs", "postgres/my_lock.cjs")},
 	}
 }
 

@@ -15,9 +15,19 @@ class Database:
         self.connection: Any = None
 
     def changes_row(self, statement: str, values: dict[str, Any] | None = None) -> bool:
+        with self.cursor() as cursor:
+            cursor.execute(statement, values)
+            return bool(cursor.rowcount == 1)
+
+    def number(self, statement: str, values: dict[str, Any]) -> int:
+        """Returns the first column of the first row, or 0 if there is no row."""
+        with self.cursor() as cursor:
+            cursor.execute(statement, values)
+            row = cursor.fetchone()
+            return int(row[0]) if row else 0
+
+    def cursor(self) -> Any:
         if self.connection is None or self.connection.closed:
             self.connection = psycopg2.connect(self.url, connect_timeout=2, sslmode="disable")
             self.connection.autocommit = True
-        with self.connection.cursor() as cursor:
-            cursor.execute(statement, values)
-            return bool(cursor.rowcount == 1)
+        return self.connection.cursor()
