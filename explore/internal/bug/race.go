@@ -21,8 +21,9 @@ func (x *Failure) brokenPromise() breach {
 }
 
 // usedOtherKeys reports two holders whose acquires have no key in common, so that neither could see the other.
+// A recorded lease rules that out, because a script can also reach keys that it does not declare.
 func (x *Failure) usedOtherKeys() []breach {
-	if !x.is(checker.DoubleGrant) || len(x.parties) != 2 || x.Threaded {
+	if !x.is(checker.DoubleGrant) || len(x.parties) != 2 || x.Threaded || slices.ContainsFunc(x.ran, (*command).SetsLease) {
 		return nil
 	}
 	first, second := x.keysOf(x.parties[0]), x.keysOf(x.parties[1])

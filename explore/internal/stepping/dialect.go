@@ -11,6 +11,7 @@ type dialect interface {
 	line(*command) string
 	// identity is equal for two copies of a command. name is "" if only its call tells what it does.
 	identity(*command) (name, text string)
+	keys(*command) []string
 	writes(*command) bool
 	// concerns reports whether a command belongs to the lock.
 	concerns(*play, *actor, *command) bool

@@ -2,7 +2,6 @@ package stepping
 
 import (
 	"slices"
-	"strings"
 	"time"
 
 	"lockchaos/explore/internal/effect"
@@ -20,7 +19,7 @@ type Step struct {
 	Name   string     // of the command; "" for a script or a transaction
 	Title  string     // names it in a sentence
 	Text   string     // equal for two copies of one command
-	Keys   []string   // its words that name the lock
+	Keys   []string   // the first key of a command, or those of a script; nil for SQL
 	Writes bool
 	Asked  bool // a candidate has sent it to tell us whether it leads
 
@@ -66,7 +65,7 @@ func (p *play) enter(m *command, node int) {
 	s.SentAt = p.elapsed()
 	s.Name, s.Text = p.dialect.identity(m)
 	s.Title = m.title()
-	s.Keys = slices.DeleteFunc(strings.Fields(s.Text), func(word string) bool { return !p.namesLock(word) })
+	s.Keys = p.dialect.keys(m)
 	switch {
 	case h.aside == releaseAgain:
 		s.Op, s.Call = m.op, SecondRelease

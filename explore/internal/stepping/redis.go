@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"encoding/hex"
 	"slices"
+	"strconv"
 	"strings"
 	"unicode/utf8"
 
@@ -56,6 +57,14 @@ func (redis) identity(m *command) (name, text string) {
 		return "", m.name
 	}
 	return m.name, strings.Join(m.words, " ")
+}
+
+func (redis) keys(m *command) []string {
+	if !m.runsScript() {
+		return m.words[1:min(2, len(m.words))]
+	}
+	n, _ := strconv.Atoi(m.words[2]) // the node refuses any other word
+	return m.words[3:min(3+max(n, 0), len(m.words))]
 }
 
 func (m *command) runsScript() bool {

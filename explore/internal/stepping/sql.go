@@ -85,6 +85,8 @@ func (d sql) line(m *command) string {
 
 func (sql) identity(m *command) (name, text string) { return "", m.words[SQLMessages] }
 
+func (sql) keys(*command) []string { return nil }
+
 func (sql) pushWords(bool) string { return "(its statement goes on)" }
 
 func (sql) writes(m *command) bool { return m.name != "READ" }
