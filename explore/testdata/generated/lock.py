@@ -90,10 +90,11 @@ class Hold:
         self.owner = client.identity if MISTAKE == "reused-owner" else os.urandom(8).hex()
         self.end = 0.0
         self.over = threading.Event()
+        self.tidied = False
 
     def lease(self, step: str) -> bool:
         end = time.monotonic() + self.client.ttl_ms / 1000
-        if not self.client.change(step, self.name, self.owner):
+        if not self.client.change(step, self.name, self.owner) or self.tidied:
             return False
         if EXTRA == "second-key" and step == "take":
             self.client.aside(self.client.store.count, self.name)
@@ -106,6 +107,7 @@ class Hold:
         """Releases a lock whose lease has ended during its work."""
         while not self.over.wait(min(self.end - time.monotonic(), 3600)):
             if time.monotonic() >= self.end:
+                self.tidied = True  # an extend may still be under way
                 self.client.aside(self.client.store.change, "release", self.name, self.owner, 0, True)
                 return
 
