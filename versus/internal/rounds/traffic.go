@@ -26,6 +26,7 @@ func (c *cell) trafficOf(h *history.History) *traffic {
 	reads, first := 0, 0                  // first is the index of the grant that the fault meets
 	moved := time.Duration(math.MaxInt64) // when a former replica first took a command that led to a grant
 	taken := map[string]time.Duration{}   // the same for the open acquire of each host, which may still fail in its WAIT
+	var takes []time.Duration             // each time that a former replica gave the lock
 	for _, e := range h.Events {
 		switch {
 		case granted(e):
@@ -42,6 +43,7 @@ func (c *cell) trafficOf(h *history.History) *traffic {
 			t.FaultEnd = e.T
 		case c.Column.System.Replicas > 0 && takesLock(e) && e.Node != scenario.NodeName(0):
 			taken[e.Host] = e.T
+			takes = append(takes, e.T)
 		}
 		if e.Kind == history.Return && e.Do == history.Acquire {
 			t.End = e.T
@@ -52,7 +54,10 @@ func (c *cell) trafficOf(h *history.History) *traffic {
 		t.Grants[i] -= start
 	}
 	t.End, t.FaultEnd = t.End-start, max(0, t.FaultEnd-start)
-	failedOver := moved < start+t.FaultEnd
+	// One take that came too late for its client blocks the others for a lease, but shows that the new master works.
+	// Several without a grant show that no client can use it.
+	beforeRepair, _ := slices.BinarySearch(takes, start+t.FaultEnd)
+	failedOver := moved < start+t.FaultEnd || beforeRepair == 1
 	t.findOutage(s, first, start, c.Lasting, failedOver)
 	if n := len(t.Grants); c.Column.System.OneAddress && n > 0 { // nothing heals there, so a client that has not come back stays away
 		t.Whole = t.Whole || t.End-t.Grants[n-1] > s.Lasts()
