@@ -5,7 +5,10 @@ hosts: 2
 workload: {kind: counter, discipline: checks-lease, rounds: 3, work: 400ms, rest: 50ms}
 guards: [none]
 order:
-  - w2 acquires after w1 acquired
+  # The workers take turns. If their commands cross, the four nodes can split 2:2, and both then wait for n5.
+  - w2 acquires after w1 released
+  - w1 acquires 2 after w2 released
+  - w2 acquires 2 after w1 released 2 or after 1s
 faults:
   - fault: pause-node
     nodes: [n5]

@@ -6,7 +6,7 @@ workload: {kind: gift-card, rounds: 3, work: 5ms, rest: 5ms}
 guards: [none, atomic]
 order:
   - w1 acquires after w2 released 2 # two of three purchases are made
-  - w2 acquires 3 after w1 checked
+  - w2 acquires 3 after w1 read
   - w1 checks 2 after w2 wrote 3
 faults:
   - fault: cut-replication

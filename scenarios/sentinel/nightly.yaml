@@ -5,7 +5,7 @@ hosts: 2
 workload: {kind: nightly, rounds: 4, work: 5ms, rest: 5ms}
 guards: [none, run-once]
 order:
-  - w2 acquires after w1 read
+  - w2 acquires after w1 wrote
   - w1 checks 3 after w2 wrote 2
   - w2 checks 5 after w1 wrote 2 # otherwise w2 would run the next night first
 faults:

@@ -9,6 +9,7 @@ order:
   - w3 acquires after w1 read
   - w1 checks 2 after w3 wrote
   - w2 acquires 2 after w1 wrote
+  - w3 checks 3 after w1 wrote # otherwise w3 could stop its stream first
 faults:
   - fault: cut-replication
     nodes: [n2, n3]

@@ -8,7 +8,8 @@ order:
   - w1 acquires after w2 released # by then the server knows the token script
   - w2 acquires 2 at 2s
   # Each round checks twice: before it reads and before it writes.
-  - w2 checks 4 after w1 wrote
+  - w2 checks 4 after w1 released
+  - w1 acquires 2 after w2 released 2 # otherwise a newer token of w1 could stop the write of w2
 faults:
   # Holds the reply to w1's first command, which requests the token.
   - fault: hold

@@ -7,6 +7,7 @@ guards: [none, fence, fence-read, version]
 order:
   - w1 acquires after w2 released # by then the server knows the token script
   - w2 acquires 2 at 3s
+  - w2 acquires 4 after w1 acquired # otherwise w2 could take the lock again before the SET of w1
 faults:
   # Holds the reply to w1's first command, which requests the token.
   - fault: hold
@@ -14,7 +15,7 @@ faults:
     nodes: [n1]
     direction: replies
     from: before w1 acquires
-    until: after w2 released 2
+    until: after w2 released 2 # two more rounds of w2
 needs: {during: {grants: 1}, after: {grants: 1}}
 expect:
   # Both acquires were open at the same time, so the lower token alone is no

@@ -1,10 +1,10 @@
 name: single/kill-acquiring
 about: w1 takes the lock, but is killed before it gets the reply; the lock is free again when its TTL is over
-lock: {system: single, ttl: 300ms}
+lock: {system: single, ttl: 1s} # outlasts the five tries of w2 before the kill
 hosts: 2
 workload: {kind: counter, rounds: 2, work: 5ms, rest: 5ms}
 guards: [none]
-order: [w2 acquires at 200ms]
+order: [w2 acquires at 500ms]
 faults:
   - fault: hold
     hosts: [w1]

@@ -9,6 +9,7 @@ order:
   - w1 acquires after w2 wrote
   - w3 acquires after w1 read
   - w2 acquires 2 after w1 wrote
+  - w3 checks 3 after w1 wrote # otherwise w3 could stop its stream first
 faults:
   - fault: pause-host
     hosts: [w1]

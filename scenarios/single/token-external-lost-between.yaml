@@ -9,6 +9,7 @@ order:
   - w2 acquires at 1s
   # A round checks before it reads and before each write.
   - w2 checks 3 after w1 wrote
+  - w2 releases after w1 released # otherwise the next round of w2 could overlap the last write of w1
 faults:
   - fault: hold
     hosts: [w1]
