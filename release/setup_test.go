@@ -104,6 +104,42 @@ func TestInstallationEnablesNoService(t *testing.T) {
 	}
 }
 
+// This dpkg and apt-get keep the state of redis-server in a file. Like the real ones, apt-get refuses to work after
+// an interrupted dpkg, and the script of the package enables its service.
+func TestSetUpRepairsAnInterruptedInstallation(t *testing.T) {
+	const configure = `deb-systemd-helper enable redis-server.service; invoke-rc.d redis-server start; echo installed >state`
+	for _, state := range []string{"half-installed", "unpacked", "half-configured"} {
+		dir := machine(t, map[string]string{
+			"uname": "echo Darwin", "id": "echo 0", "python3": "", "redis-server": "", // Darwin needs no further packages
+			"deb-systemd-helper": `echo "service: $1"`, "invoke-rc.d": "echo service: start", "interrupted": "",
+			"dpkg-query": `read -r state <state; case $* in *python3) echo installed ;; *redis-server) echo $state ;; *) echo $state redis-server ;; esac`,
+			"dpkg":       `rm interrupted; read -r state <state; [ $state != half-installed ] || exit 1; ` + configure,
+			"apt-get": `[ "$1" = install ] || exit 0
+				[ ! -e interrupted ] || { echo "dpkg was interrupted"; exit 100; }
+				for word; do case $word in DPkg::Path=*) first=${word#*=}; PATH=${first%%:*}:$PATH ;; esac; done
+				case $* in *--reinstall*redis-server) ` + configure + ` ;; esac`,
+		})
+		if err := os.WriteFile(filepath.Join(dir, "state"), []byte(state+"\n"), 0o644); err != nil {
+			t.Fatal(err)
+		}
+		out, err := runOn(t, dir, "deps.sh")
+		now, _ := os.ReadFile(filepath.Join(dir, "state"))
+		if err != nil || string(now) != "installed\n" || strings.Count(out, "service: ") != 1 || !strings.Contains(out, "service: update-state") {
+			t.Errorf("%s: %v, and the package is %s%s", state, err, now, out)
+		}
+		if out, err := runOn(t, dir, "deps.sh"); err != nil || out != "" {
+			t.Errorf("%s: the third call: %v\n%s", state, err, out)
+		}
+	}
+}
+
+// In a container job, ~ is not the home folder of the user, which Maven uses.
+func TestOwnWorkflowCachesTheFolderOfMaven(t *testing.T) {
+	if text, err := os.ReadFile("../.github/workflows/ci.yml"); !strings.Contains(string(text), " /root/.m2/repository\n") {
+		t.Errorf("%v:\n%s", err, text)
+	}
+}
+
 func TestSimulationStandsInForRedis(t *testing.T) {
 	const chaos = `[ "$1" = doctor ] || echo "ran $*"; `
 	out, err := runOn(t, machine(t, map[string]string{"chaos": chaos + `[ "$1" != doctor ]`}), "on-this-machine.sh", "versus")

@@ -2,6 +2,7 @@
 # Usage, as root: apt-install.sh PACKAGE...
 #
 # Runs apt-get install without a question. It enables and starts no service, and restarts none.
+# It first finishes an installation that was interrupted.
 #
 # The scripts of a Debian package enable and start its service through five programs. This file stands in for
 # them, first in the PATH of dpkg. So no setting of the machine must be changed and restored.
@@ -43,5 +44,19 @@ case " $* " in
 # In newer Debian versions, docker-cli has the command docker.
 *" docker.io "*) ! apt-cache show docker-cli >/dev/null 2>&1 || set -- "$@" docker-cli ;;
 esac
-apt-get install -q -y --no-install-recommends --no-remove --no-upgrade \
-	-o DPkg::Path="$standins:$system" -o DPkg::Lock::Timeout=300 -o DPkg::Options::=--force-confold "$@"
+
+install() {
+	apt-get install -q -y --no-install-recommends --no-remove \
+		-o DPkg::Path="$standins:$system" -o DPkg::Lock::Timeout=300 -o DPkg::Options::=--force-confold "$@"
+}
+
+# After an interrupt, apt-get refuses to work until dpkg has run. dpkg fails for a package whose files or dependencies
+# are missing, and apt-get then fetches them.
+if command -v dpkg >/dev/null && ! PATH=$standins:$PATH:$system dpkg --force-confold --configure -a; then
+	dpkgFailed=yes
+fi
+# shellcheck disable=SC2016 # fields of dpkg-query
+halfInstalled=$(dpkg-query -W -f '${db:Status-Status} ${binary:Package}\n' 2>/dev/null | sed -n 's/^half-installed //p')
+# shellcheck disable=SC2086 # a list of words
+[ -z "${dpkgFailed:-}$halfInstalled" ] || install --fix-broken --reinstall $halfInstalled
+install --no-upgrade "$@"

@@ -18,8 +18,17 @@ set -eu
 
 has() { command -v "$1" >/dev/null 2>&1; }
 
+# unfinished succeeds if the installation of a package was interrupted. Its files may then exist.
+unfinished() {
+	# shellcheck disable=SC2016 # a field of dpkg-query
+	case $(dpkg-query -W -f '${db:Status-Status}' "$1" 2>/dev/null) in
+	half-* | unpacked) return 0 ;;
+	esac
+	return 1
+}
+
 # need adds a package to the list if its program is missing.
-need() { has "$1" || missing="$missing $2"; }
+need() { { has "$1" && ! unfinished "$2"; } || missing="$missing $2"; }
 
 # exists succeeds if one of the files exists.
 exists() {
@@ -41,6 +50,9 @@ if [ "$(uname -s)" = Linux ]; then # chaos uses these two only on Linux
 	exists /usr/lib/*/faketime/libfaketimeMT.so.1 /usr/lib64/faketime/libfaketimeMT.so.1 || missing="$missing libfaketime"
 	# On Debian, the programs of PostgreSQL are not in PATH.
 	[ -n "${LOCKCHAOS_POSTGRES_BIN:-}" ] || exists /usr/lib/postgresql/*/bin/initdb || need initdb postgresql
+	for package in libfaketime postgresql; do
+		case "$missing " in *" $package "*) ;; *) need true "$package" ;; esac
+	done
 fi
 if [ "$for" = containers ] || [ "$for" = release ]; then
 	need docker docker.io

@@ -12,12 +12,12 @@ jobs:
     steps:
       - uses: actions/checkout@v6
         with: {fetch-depth: 0, persist-credentials: false} # lint compares with the releases
-      - uses: actions/cache@v5
+      - uses: actions/cache@v5 # Maven uses the home folder of root, but ~ is another folder in a container job
         with:
           path: |
             /go/pkg/mod
             ~/.cache
-            ~/.m2/repository
+            /root/.m2/repository
           key: ci-${{ hashFiles('**/go.sum') }}-${{ github.sha }}
           restore-keys: ci-${{ hashFiles('**/go.sum') }}-
       - run: git config --global --add safe.directory "$PWD"
