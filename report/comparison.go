@@ -341,10 +341,21 @@ func (d *Digest) without(other *Digest) []string {
 	return names
 }
 
-// New reports whether the cell has a new problem. Either it is newly violated, or it is violated in
-// an unexpected way and had no unexpected result in A.
+// New reports whether the cell has a new problem. Either it is newly violated, or it had no unexpected result in A
+// and now fails: with a violation, or with another finding that A lacks, such as a lock that nobody can get.
 func (c *Change) New() bool {
-	return c.newlyViolated() || c.B != nil && c.B.Mark == violated && c.B.Unexpected && (c.A == nil || !c.A.Unexpected)
+	newlyUnexpected := c.B != nil && c.B.Unexpected && (c.A == nil || !c.A.Unexpected)
+	return c.newlyViolated() || newlyUnexpected && (c.B.Mark == violated || c.failsWithNewFinding())
+}
+
+func (c *Change) failsWithNewFinding() bool {
+	isNew := func(kind string) bool { return c.A == nil || !slices.Contains(c.A.kinds(), kind) }
+	return slices.ContainsFunc(c.B.Runs, (*RunSummary).fails) && slices.ContainsFunc(c.B.kinds(), isNew)
+}
+
+// fails reports whether a run is proved to differ from its scenario.
+func (t *RunSummary) fails() bool {
+	return t.ExitCode() == results.ExitUnexpected || t.ExitCode() == results.ExitAvailability
 }
 
 const violated = string(checker.Violated)

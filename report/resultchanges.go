@@ -26,7 +26,7 @@ type Failure struct {
 // failure returns the run of a cell with a new problem.
 func (c *Change) failure() Failure {
 	f := Failure{Name: fmt.Sprintf("%s × %s, %s", c.System, c.Guard, c.Column)}
-	shows := func(t *RunSummary) bool { return t.Mark == violated && !t.AsExpected }
+	shows := func(t *RunSummary) bool { return t.Mark == violated && !t.AsExpected || t.fails() }
 	if i := slices.IndexFunc(c.B.Runs, shows); i >= 0 {
 		f.Dir = c.B.Runs[i].Dir
 	} else if c.B.Shown != nil {
@@ -97,11 +97,16 @@ func CompareChecks(a, b *results.Result) *Comparison {
 	return x
 }
 
-// Against notes whether the second result is incomplete. It may then hide a new failure.
+// Against notes whether the second result is incomplete or inconclusive. It may then hide a new failure.
 func (x *Comparison) Against(b *results.Result) {
 	saidAlready := x.Missing > 0 || x.Causes != nil && x.Causes.GapB != ""
-	if !b.Complete && !saidAlready {
+	open := slices.IndexFunc(b.Checks, func(c results.Check) bool { return c.Status == results.Unanswered })
+	switch {
+	case saidAlready:
+	case !b.Complete:
 		x.Gap = "B (" + b.Gap + ")"
+	case open >= 0 && b.ExitCode != results.ExitExpected:
+		x.Gap = "B (no verdict for " + checkWords(b.Checks[open]) + ")"
 	}
 }
 
