@@ -13,6 +13,8 @@ builds:
     ldflags: -s -w -X main.release={{ .Version }} -X lockchaos/results.Commit={{ .ShortCommit }}
     mod_timestamp: "{{ .CommitTimestamp }}"
 
+snapshot: {version_template: 0.7.0} # as in cmd/chaos/main.go
+
 archives:
   - wrap_in_directory: true
     files: [README.md, LICENSE, CHANGELOG.md, docs/*, examples/ci/*, "examples/hosts/*.[cjpy]*"]

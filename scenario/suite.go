@@ -93,8 +93,12 @@ func nameOr(n ast.Node, name *string, keys any) error {
 	return yaml.NodeToValue(n, keys, yaml.Strict())
 }
 
-// isSuite reports whether a file is a suite, and not a scenario.
-func isSuite(source []byte, file string) bool { return located.HasKey(source, file, "suite") }
+// isSuite reports whether a file is a suite, and not a scenario. A suite that lacks its name counts too, so that its
+// error says so.
+func isSuite(source []byte, file string) bool {
+	has := func(key string) bool { return located.HasKey(source, file, key) }
+	return has("suite") || !has("lock") && slices.ContainsFunc([]string{"scenarios", "searches", "comparisons", "hammers"}, has)
+}
 
 // ParseSuite reads and validates a suite. Errors use file as the name of the file.
 func ParseSuite(source []byte, file string) (*Suite, error) {
@@ -115,7 +119,10 @@ const MaxTrials = 10_000
 
 func (s *Suite) validate() []*problem {
 	ps := []*problem{
-		must(nameForm.MatchString(s.Name) && !strings.Contains(s.Name, "/"), "suite", "%q, expected small letters, digits and -", s.Name),
+		first(
+			must(s.Name != "", "suite", "missing, expected a line such as suite: locks"),
+			must(nameForm.MatchString(s.Name) && !strings.Contains(s.Name, "/"), "suite", "%q, expected small letters, digits and -", s.Name),
+		),
 		must(!strings.ContainsFunc(s.About, unicode.IsControl), "about", "%q, expected one line", s.About),
 		must(len(s.Scenarios) > 0 || s.HasParts(), "scenarios", "none given, expected names, patterns or files of scenarios"),
 		must(s.Control == "" || s.Control == NoControl, "control", "%q, expected %s", s.Control, NoControl),

@@ -1,10 +1,12 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
+	"net/url"
 	"os"
 	"path/filepath"
 	"slices"
@@ -25,6 +27,7 @@ import (
 // appOptions are the flags of the command app.
 type appOptions struct {
 	servers                                   app.Servers
+	flagged                                   app.Servers // without those of the environment
 	series                                    app.Series
 	copies                                    app.Twice
 	only                                      []string
@@ -160,6 +163,7 @@ func chosenFaults(only []string) ([]app.Fault, error) {
 }
 
 func (o *appOptions) run(ctx context.Context, out io.Writer) error {
+	o.flagged = o.servers
 	o.servers.FillFromEnv(os.Getenv)
 	if err := consent(o.servers, `make experiments:
   - run the command many times, with all its effects
@@ -196,6 +200,7 @@ func (o *appOptions) experiment(ctx context.Context, dir string, out io.Writer) 
 		return exit.Harness(err)
 	}
 	defer lab.Close()
+	fmt.Fprintln(out, o.serversLine(lab.PostgresError == nil))
 	if lab.PostgresError != nil {
 		fmt.Fprintln(out, "the command gets no PostgreSQL:", lab.PostgresError)
 	}
@@ -218,6 +223,43 @@ func (o *appOptions) experiment(ctx context.Context, dir string, out io.Writer) 
 		return exit.Harness(err)
 	}
 	return concludeApp(out, rep.Conclusion(), rep.Broken(), o.requireAnswer && !rep.Answered())
+}
+
+// serversLine names the servers that the command gets, because a forgotten variable may point to data that matters.
+func (o *appOptions) serversLine(hasPostgres bool) string {
+	describe := func(server, flag string, flagged bool, addresses ...string) string {
+		var places []string
+		for _, address := range slices.DeleteFunc(addresses, func(a string) bool { return a == "" }) {
+			places = append(places, placeOf(address))
+		}
+		if places == nil {
+			return "a private " + server
+		}
+		if !flagged {
+			flag = "the environment"
+		}
+		return fmt.Sprintf("your %s at %s (from %s)", server, strings.Join(places, ", "), flag)
+	}
+	line := "servers: " + describe("Redis", "--redis", len(o.flagged.Redis) > 0, slices.Clone(o.servers.Redis)...)
+	if hasPostgres {
+		line += " and " + describe("PostgreSQL", "--postgres", o.flagged.Postgres != "", o.servers.Postgres)
+	}
+	if len(o.servers.Redis) > 0 || o.servers.Postgres != "" {
+		line += "\nThe command runs many times, and changes the data on your servers."
+	}
+	return line
+}
+
+// placeOf returns the host and port or the socket of an address, without its login.
+func placeOf(address string) string {
+	if !strings.Contains(address, "://") {
+		address = "tcp://" + address
+	}
+	u, err := url.Parse(address)
+	if err != nil {
+		return "an unknown address"
+	}
+	return cmp.Or(u.Query().Get("host"), u.Host, "its default address")
 }
 
 // appResult is the result of either engine.

@@ -34,10 +34,24 @@ func compareCommand() *cobra.Command {
 		names = append(names, f.name)
 	}
 	cmd := &cobra.Command{
-		Use:   "compare directory directory",
-		Short: "Compare two results of the same kind, for example before and after an upgrade",
-		Example: "  chaos compare before/ after/ --format markdown -o compare.md\n  chaos compare baseline/ latest --fail-on new\n" +
-			"  chaos compare latest latest      # the newest result with the complete one before it",
+		Use:   "compare BEFORE AFTER",
+		Short: "Show what changed between two saved results",
+		Long: `compare shows what changed between two saved results of the same kind, for
+example before and after an upgrade. Its output calls them A and B.
+
+Each argument is a folder with results, a failure file, or "latest". As AFTER,
+"latest" is the newest result. As BEFORE, it is the newest other result, and
+preferably a complete one of the same test.
+
+With --fail-on new, the exit code says whether something got worse:
+  0   AFTER has no new failure
+  1   AFTER has a failure that BEFORE lacks
+  2   a result is incomplete or inconclusive, and may hide a new failure
+  64  a result is missing, or the two have nothing in common
+  70  a run of AFTER ended with an error`,
+		Example: `  chaos compare latest latest
+  chaos compare before/ latest --fail-on new --save failures/
+  chaos compare before/ after/ -o changes.md`,
 		Args: func(_ *cobra.Command, args []string) error {
 			if len(args) != 2 {
 				return fmt.Errorf("compare needs two directories, such as: chaos compare results/runs/<id> latest (%d given)", len(args))
@@ -80,9 +94,9 @@ func compareCommand() *cobra.Command {
 			return pair.FailOnNew(x, old, now)
 		},
 	}
-	cmd.Flags().StringVar(&format, "format", "terminal", strings.Join(names, ", ")+"; the name of the output file can imply it")
-	cmd.Flags().StringVar(&failOn, "fail-on", "", "new: end with exit code 1 if the second result has a failure that the first lacks, and with 2 if it is incomplete")
-	cmd.Flags().StringVar(&saveTo, "save", "", "a folder that gets one file for each new failure, for chaos replay")
-	cmd.Flags().StringVarP(&file, "output", "o", "", "file to write to (default: standard output)")
+	cmd.Flags().StringVar(&format, "format", "terminal", strings.Join(names, ", "))
+	cmd.Flags().StringVar(&failOn, "fail-on", "", "new: end with exit code 1 for a new failure")
+	cmd.Flags().StringVar(&saveTo, "save", "", "write a file for each new failure into this `folder`")
+	cmd.Flags().StringVarP(&file, "output", "o", "", "write to this `file`; its ending sets the format")
 	return cmd
 }

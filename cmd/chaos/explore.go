@@ -87,7 +87,7 @@ func (f *exploreFlags) command() *cobra.Command {
 	flags.StringVar(&f.results, "results", results.DefaultRoot, "directory for saved runs")
 	flags.BoolVarP(&f.verbose, "verbose", "v", false, "show all commands of each cause")
 	call.AddInto(flags, &f.into)
-	return cmd
+	return withLockHint(cmd)
 }
 
 // read checks the flags, and completes the plan of the search.

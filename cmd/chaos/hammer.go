@@ -117,7 +117,7 @@ func (f *hammerFlags) command() *cobra.Command {
 	flags.StringVar(&f.output, "format", "terminal", "the format of the standard output: terminal, html, markdown or json")
 	flags.StringVar(&f.results, "results", results.DefaultRoot, "directory for saved runs")
 	call.AddInto(flags, &f.into)
-	return cmd
+	return withLockHint(cmd)
 }
 
 // plan checks the flags. checkHost may refuse the command of a host.

@@ -20,7 +20,6 @@ func initCommand() *cobra.Command {
 	for _, k := range kits {
 		kitNames = append(kitNames, k.Name)
 	}
-	use := "init " + strings.Join(kitNames, "|") + "|LIBRARY[@VERSION][:kind=KIND]"
 	names := func() []string { // each start of the program builds this command, and reading the libraries takes time
 		all := slices.Clone(kitNames)
 		for _, l := range libraries.Installable() {
@@ -31,12 +30,24 @@ func initCommand() *cobra.Command {
 	var nodes string
 	var election bool
 	cmd := &cobra.Command{
-		Use:   use,
-		Short: "Write a working example of a lock under test, or of a scenario",
-		Long: "init writes a kit and a working example into the current folder, and prints the next command.\n" +
-			"The example needs nothing but its language. init overwrites no file.\n" +
-			"For a library of chaos list, it writes our host and its build file into the folder lockhost.",
-		Example: "  chaos init python\n  chaos init python --nodes postgres\n  chaos init python --election\n  chaos init go --election --nodes postgres\n  chaos init LIBRARY\n  chaos init scenario",
+		Use:   "init LANGUAGE | scenario | suite | LIBRARY[@VERSION]",
+		Short: "Write a working lock, election, scenario or suite to start from",
+		Long: `init writes a working example into the current folder, and prints the command
+that runs it. It overwrites no file.
+
+  python, node, php, java, go  a correct lock; replace it by yours
+  scenario                     one experiment with its faults
+  suite                        a list of tests for a nightly job
+  LIBRARY[@VERSION]            a program that calls a library of "chaos list",
+                               in the folder lockhost; let it call your wrapper
+
+Add :kind=KIND to a library to choose one of its locks. The example of a lock
+on Redis needs only its language. On PostgreSQL, it also needs a driver.`,
+		Example: `  chaos init python
+  chaos init python --nodes postgres
+  chaos init go --election
+  chaos init redis-py@8.2.1
+  chaos init suite`,
 		Args: func(cmd *cobra.Command, args []string) error {
 			return needsArgs("one of "+strings.Join(names(), ", "), 1)(cmd, args)
 		},
@@ -65,8 +76,8 @@ func initCommand() *cobra.Command {
 			return err
 		},
 	}
-	cmd.Flags().StringVar(&nodes, "nodes", "", "postgres, for a lock or an election in PostgreSQL instead of Redis; its example also needs a driver")
-	cmd.Flags().BoolVar(&election, "election", false, "write a leader election instead of a lock, in python, node, java or go")
+	cmd.Flags().StringVar(&nodes, "nodes", "", "postgres: keep the lock in PostgreSQL, not in Redis")
+	cmd.Flags().BoolVar(&election, "election", false, "write a leader election (python, node, java or go)")
 	return cmd
 }
 
@@ -120,7 +131,7 @@ func findKit(text string, names []string) (hosts.Kit, error) {
 // afterInit tells the user what to do with a kit.
 func afterInit(k hosts.Kit, election bool) string {
 	if k.Command == "" {
-		return fmt.Sprintf("%s works as it is. Then change its lock and its faults.\nnext: %s run %[1]s\n", k.Example, program.Name())
+		return fmt.Sprintf("%s works as it is. Try it, and then put your own lock into it.\nnext: %s run %[1]s\n", k.Example, program.Name())
 	}
 	next := fmt.Sprintf("%s explore --lock %q", program.Name(), k.Command)
 	if k.Nodes != "" {

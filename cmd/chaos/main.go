@@ -20,7 +20,6 @@ import (
 
 	"lockchaos/cmd/chaos/internal/exit"
 	"lockchaos/internal/gate"
-	"lockchaos/internal/nearest"
 	"lockchaos/internal/program"
 	_ "lockchaos/locks/etcd"
 	_ "lockchaos/locks/nats"
@@ -39,13 +38,14 @@ func main() {
 	os.Exit(run(os.Args[1:]))
 }
 
-// firstSteps is the answer to a call without arguments.
+// firstSteps is the output of a call without arguments. Its commands need nothing that "make chaos" does not install.
 const firstSteps = `chaos tests distributed locks under faults. Start with one of these:
 
-  %[1]s hammer                    count how often each fault breaks Redis, Sentinel and Redlock
-  %[1]s versus                    compare one Redis, Sentinel and Redlock for a design review
-  %[1]s explore --lock redis-py   search a lock library for bugs
+  %[1]s hammer                          count how often faults break a lock
+  %[1]s versus                          compare Redis, Sentinel and Redlock
+  %[1]s explore --lock redsync-single   search the library redsync for bugs
 
+On a machine without Redis, add --on sim to use a simulation.
 %[1]s --help lists all commands.
 `
 
@@ -53,6 +53,9 @@ func run(args []string) int {
 	if len(args) == 0 {
 		_, err := fmt.Printf(firstSteps, program.Name())
 		return exit.Finish(err)
+	}
+	if args[0] == "version" {
+		return exit.Finish(exit.Usage(errors.New(`unknown command "version", did you mean --version?`)))
 	}
 	ctx, stop := interruptible()
 	defer stop()
@@ -98,8 +101,8 @@ func exitAfter(ctx context.Context, onSignal func(error) error) {
 	}()
 }
 
-// release is the version of a release. The linker sets it (-ldflags -X).
-var release = "unreleased"
+// release is the number of this version. For a package, the linker sets it (-ldflags -X).
+var release = "0.7.0"
 
 // version returns the release, the commit, and the versions that can change a verdict.
 func version() string {
@@ -149,29 +152,7 @@ func root() *cobra.Command {
 			return rejectEmpty(cmd.Flags())
 		},
 	}
-	cmd.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error {
-		var wrong *pflag.InvalidValueError
-		if expected := ""; errors.As(err, &wrong) {
-			switch f := wrong.GetFlag(); f.Value.Type() {
-			case "int", "int64":
-				expected = "a whole number"
-			case "float64":
-				expected = "a number"
-			case "duration":
-				expected = "a time such as 30s"
-			default:
-				return err
-			}
-			return fmt.Errorf("--%s %q: expected %s", wrong.GetFlag().Name, wrong.GetValue(), expected)
-		}
-		var unknown *pflag.NotExistError
-		if !errors.As(err, &unknown) {
-			return err
-		}
-		var names []string
-		cmd.Flags().VisitAll(func(f *pflag.Flag) { names = append(names, "--"+f.Name) })
-		return fmt.Errorf("%w%s", err, nearest.Hint("--"+unknown.GetSpecifiedName(), names))
-	})
+	cmd.SetFlagErrorFunc(explainFlag)
 	cmd.SetOut(clean.NewScreen(os.Stdout))
 	group := func(title string, commands ...*cobra.Command) {
 		cmd.AddGroup(&cobra.Group{ID: title, Title: title + ":"})

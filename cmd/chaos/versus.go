@@ -115,7 +115,7 @@ func (f *versusFlags) command() *cobra.Command {
 	call.AddInto(flags, &f.into)
 	flags.StringVar(&f.sample, "sample", "", "")
 	flags.Lookup("sample").Hidden = true
-	return cmd
+	return withLockHint(cmd)
 }
 
 // plan checks the flags. checkHost may refuse the command of a host.

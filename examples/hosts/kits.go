@@ -24,7 +24,7 @@ type Kit struct {
 	Name    string
 	Example string // the file that the user changes
 	Build   string // a line for the shell; may be ""
-	Command string // starts the host; "" for a scenario
+	Command string // starts the host; "" for a scenario or a suite
 	Nodes   string // for --nodes; "" for Redis
 	// files maps the name that the user gets to the embedded file.
 	files map[string]string
@@ -94,6 +94,7 @@ func Kits() []Kit {
 		{Name: "go", Example: "lockhost/my_lock.go", Build: "go build -o lockhost/host lockhost/*.go", Command: "lockhost/host",
 			files: filesIn("lockhost", goKit, "gohost/hostkit_redis.go", "gohost/my_lock.go")},
 		{Name: "scenario", Example: "my-scenario.yaml", files: map[string]string{"my-scenario.yaml": "starter/my-scenario.yaml"}},
+		{Name: "suite", Example: "suite.yaml", files: filesIn("", nil, "starter/suite.yaml", "starter/accepted-bugs.txt")},
 	}
 }
 

@@ -39,11 +39,20 @@ func Name(typed string, names []string) (best string, edits int) {
 		if len(typed) > 2 && strings.HasPrefix(name, typed) { // typed is the start of this name
 			n = min(n, 1)
 		}
-		if edits < 0 || n < edits || n == edits && len(name) == len(typed) && len(best) != len(typed) {
+		if edits < 0 || n < edits || n == edits && fitsBetter(typed, name, best) {
 			best, edits = name, n
 		}
 	}
 	return best, edits
+}
+
+// fitsBetter decides between two names with the same number of edits. It prefers a name of the typed length, and
+// then the shorter of two names that begin with typed.
+func fitsBetter(typed, name, best string) bool {
+	if strings.HasPrefix(name, typed) && strings.HasPrefix(best, typed) {
+		return len(name) < len(best)
+	}
+	return len(name) == len(typed) && len(best) != len(typed)
 }
 
 // distance is the Levenshtein distance: how many characters to insert, remove or replace.

@@ -14,6 +14,7 @@ import (
 
 	"lockchaos/cluster"
 	"lockchaos/cmd/chaos/internal/exit"
+	"lockchaos/examples/hosts"
 	"lockchaos/explore"
 	"lockchaos/internal/program"
 	"lockchaos/libraries"
@@ -109,7 +110,27 @@ func PrepareTyped(ctx context.Context, command []string) error {
 	if err := CheckTyped(ctx, command); err != nil {
 		return err
 	}
+	if err := checkExample(command); err != nil {
+		return err
+	}
 	return Install(ctx, command)
+}
+
+// checkExample checks that this machine has the packages of an example host, because chaos does not install them.
+func checkExample(command []string) error {
+	for _, h := range hosts.All() {
+		if !slices.Equal(h.Command(), command) || h.Installed() {
+			continue
+		}
+		err := fmt.Errorf("the lock %s is not installed: run %s", h.Name, h.Get)
+		for _, l := range libraries.Installable() {
+			if l.Name == h.Name {
+				return fmt.Errorf("%w\nOr name a version, and chaos installs it: --lock %s@%s", err, l.Name, l.Version)
+			}
+		}
+		return err
+	}
+	return nil
 }
 
 // Place runs the schedules of a search in workers of this program, or on new servers.

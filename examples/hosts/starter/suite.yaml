@@ -1,0 +1,24 @@
+# Each list below is optional. chaos lint checks this file, and chaos list names all locks and scenarios.
+suite: locks
+about: the locks of this repository
+
+# A scenario is one fixed story with an expected result.
+scenarios:
+  - single/baseline
+  # - my-scenario.yaml               # a file next to this one, from: chaos init scenario
+
+# A search tries each fault at each command of a lock library, as chaos explore does.
+searches:
+  - lock: single                     # or the library that you ship: redis-py@8.2.1; or your own lock: python3 my_lock.py
+    depth: 1                         # at most one fault at a time, so each night tries the same schedules
+    accept: accepted-bugs.txt
+
+# A comparison says which faults give two holders, as chaos versus does.
+comparisons:
+  - locks: [single:hardened]         # or your own settings: sentinel:config=redis.conf:config=sentinel.conf
+    on: sim
+
+# A hammer counts how often random faults break a lock, as chaos hammer does.
+hammers:
+  - locks: [single]                  # or your library, or your own lock
+    for: 30s                         # use 15m to see whether a fault breaks the lock more often than before
