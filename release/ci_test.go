@@ -1,13 +1,16 @@
 package release
 
 import (
+	"errors"
 	"fmt"
+	"net/url"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 
 	"github.com/goccy/go-yaml"
@@ -21,13 +24,19 @@ type job struct {
 	dir string
 	env []string
 	log strings.Builder
+	// accept is set if a user has started the job by hand, to accept its result.
+	accept bool
 }
+
+// lastID makes the ids that a CI service gives its runs.
+var lastID atomic.Int64
 
 // checkout creates a repository that uses the CI examples. It has a scenario of its own, which is
 // safe unless the holder is paused.
 func checkout(t *testing.T, paused bool, env ...string) *job {
 	t.Helper()
-	j := &job{dir: t.TempDir(), env: env}
+	id := fmt.Sprint(lastID.Add(1000))
+	j := &job{dir: t.TempDir(), env: slices.Concat(env, []string{"GITHUB_RUN_ID=" + id, "CI_PIPELINE_ID=" + id})}
 	root, err := filepath.Abs("..")
 	if err != nil {
 		t.Fatal(err)
@@ -52,7 +61,7 @@ expect: {none: {outcome: safe}}
 	}
 	scenarios, _, _ := strings.Cut(string(suite), "searches:") // a library needs real servers and a download
 	j.write(t, "locks/suite.yaml", strings.Replace(scenarios, "# - my-lock.yaml", "- my-lock.yaml", 1)+quickSearch)
-	for _, script := range []string{"comment.py", "last_night.py"} {
+	for _, script := range []string{"comment.py", "last_night.py", "night.py"} {
 		j.write(t, "locks/"+script, j.read("lockchaos/examples/ci/"+script))
 	}
 	j.write(t, "locks/my-lock.yaml", own)
@@ -107,23 +116,34 @@ func (j *job) bash(text string, env ...string) bool {
 // store holds the caches that a CI service keeps between jobs.
 type store struct{ dir string }
 
-func (s store) restore(t *testing.T, j *job, key, path string) {
+func (s store) restore(t *testing.T, j *job, key string, paths []string) {
 	t.Helper()
-	if from := filepath.Join(s.dir, key); exists(from) {
-		if err := os.CopyFS(filepath.Join(j.dir, path), os.DirFS(from)); err != nil {
+	if from := s.folder(key, paths); exists(from) {
+		if err := os.CopyFS(j.dir, os.DirFS(from)); err != nil {
 			t.Fatal(err)
 		}
 	}
 }
 
-func (s store) save(t *testing.T, j *job, key, path string) {
+// folder depends on the paths, because GitHub finds a cache only with the paths that have saved it.
+func (s store) folder(key string, paths []string) string {
+	return filepath.Join(s.dir, key+url.PathEscape(strings.Join(paths, " ")))
+}
+
+// save keeps the earlier cache if none of the paths exists.
+func (s store) save(t *testing.T, j *job, key string, paths []string) {
 	t.Helper()
-	to := filepath.Join(s.dir, key)
-	if err := os.RemoveAll(to); err != nil {
-		t.Fatal(err)
+	to := s.folder(key, paths)
+	paths = slices.DeleteFunc(slices.Clone(paths), func(path string) bool { return !exists(filepath.Join(j.dir, path)) })
+	if len(paths) == 0 {
+		return
 	}
-	if err := os.CopyFS(to, os.DirFS(filepath.Join(j.dir, path))); err != nil {
-		t.Fatalf("nothing to save: %v", err)
+	err := os.RemoveAll(to)
+	for _, path := range paths {
+		err = errors.Join(err, os.CopyFS(filepath.Join(to, path), os.DirFS(filepath.Join(j.dir, path))))
+	}
+	if err != nil {
+		t.Fatal(err)
 	}
 }
 
@@ -161,6 +181,11 @@ func (s store) github(t *testing.T, name string, j *job) bool {
 		always := slices.Contains([]string{
 			"always()", "always() && !github.event.pull_request.head.repo.fork", "always() && steps.libraries.outputs.cache-hit != 'true'",
 		}, step.If)
+		if step.If == "always() && hashFiles('results/night.md') != ''" {
+			if always = j.read("results/night.md") != ""; !always {
+				continue
+			}
+		}
 		if step.If != "" && !always {
 			t.Fatalf("%s: unknown condition %s", name, step.If)
 		}
@@ -175,18 +200,19 @@ func (s store) github(t *testing.T, name string, j *job) bool {
 		switch action {
 		case "":
 			var env []string
+			values := strings.NewReplacer("${{ github.token }}", "secret", "${{ github.event.number }}", "7", "${{ inputs.accept }}", fmt.Sprint(j.accept))
 			for k, v := range step.Env {
-				env = append(env, k+"="+strings.NewReplacer("${{ github.token }}", "secret", "${{ github.event.number }}", "7").Replace(v))
+				env = append(env, k+"="+values.Replace(v))
 			}
 			ok = j.sh(step.Run, env...) && ok
 		case "actions/cache/restore":
-			s.restore(t, j, step.With["restore-keys"].(string), path)
+			s.restore(t, j, step.With["restore-keys"].(string), strings.Fields(path))
 		case "actions/cache/save":
 			if !strings.Contains(step.With["key"].(string), "github.run_attempt") {
 				t.Errorf("%s: a repeated job cannot save %s, because its key exists", name, path)
 			}
 			key, _, _ := strings.Cut(step.With["key"].(string), "$") // later jobs find the cache by the prefix of its key
-			s.save(t, j, key, path)
+			s.save(t, j, key, strings.Fields(path))
 		case "actions/upload-artifact":
 			if ok && step.With["if-no-files-found"] != "ignore" && !exists(filepath.Join(j.dir, path)) {
 				t.Errorf("%s: no %s to upload", name, path)
@@ -229,15 +255,15 @@ func (s store) gitlab(t *testing.T, name string, protected bool, j *job) bool {
 		if c.Unprotect {
 			t.Errorf("%s: each branch can write the cache %s", name, c.Key)
 		}
-		s.restore(t, j, c.Key+suffix, c.Paths[0])
+		s.restore(t, j, c.Key+suffix, c.Paths)
 	}
-	ok := j.sh(strings.Join(append(jobs[".locks"].Before, g.Script...), "\n"))
+	ok := j.sh(strings.Join(append(jobs[".locks"].Before, g.Script...), "\n"), "LOCKS_ACCEPT="+fmt.Sprint(j.accept))
 	if !j.sh(strings.Join(g.After, "\n")) {
 		t.Errorf("%s: after_script failed", name)
 	}
 	for _, c := range g.Cache {
-		if c.Policy != "pull" && (ok || c.When == "always") && exists(filepath.Join(j.dir, c.Paths[0])) {
-			s.save(t, j, c.Key+suffix, c.Paths[0])
+		if c.Policy != "pull" && (ok || c.When == "always") {
+			s.save(t, j, c.Key+suffix, c.Paths)
 		}
 	}
 	return ok

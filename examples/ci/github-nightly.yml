@@ -1,9 +1,12 @@
-# Tests your locks each night, and keeps the results of 30 nights. See README.md.
+# Tests your locks each night, and fails if something got worse. See README.md.
 name: locks, nightly
 on:
   schedule: [{cron: "17 3 * * *"}]
   workflow_dispatch:
+    inputs:
+      accept: {type: boolean, default: false, description: Accept this result as the new baseline}
 permissions: {contents: read}
+concurrency: locks-nightly # each night needs the baseline of the one before
 jobs:
   locks:
     runs-on: ubuntu-latest
@@ -15,7 +18,7 @@ jobs:
       - uses: actions/setup-go@v6
         with: {go-version-file: lockchaos/go.mod, cache-dependency-path: lockchaos/go.sum}
       - uses: actions/cache/restore@v5
-        with: {path: results/runs, key: "lock-results-${{ github.run_id }}-${{ github.run_attempt }}", restore-keys: lock-results-}
+        with: {path: "results/runs\nresults/baseline", key: "lock-results-${{ github.run_id }}-${{ github.run_attempt }}", restore-keys: lock-results-}
       - uses: actions/cache/restore@v5
         id: libraries
         with:
@@ -23,16 +26,14 @@ jobs:
           key: lock-libraries-${{ hashFiles('locks/**', 'lockchaos/libraries/**', 'lockchaos/examples/hosts/**') }}
           restore-keys: lock-libraries-
       - run: make -C lockchaos deps build
-      # With exec, chaos gets the signal that cancels the job, and saves the night as incomplete.
-      - run: exec lockchaos/chaos run locks/suite.yaml --format comment >>"$GITHUB_STEP_SUMMARY"
-      - if: always()
-        run: |
-          lockchaos/chaos compare latest latest --save results/failures || true # the first night has nothing to compare with
-          lockchaos/chaos clean --keep 30
-          lockchaos/chaos report results/runs --trend -o results/runs/trend.html
+      # With exec, night.py gets the signal that cancels the job. The id of the run is a new seed each night.
+      - run: exec python3 locks/night.py lockchaos/chaos run locks/suite.yaml --seed "$GITHUB_RUN_ID" --format comment >comment.md
+        env: {LOCKS_ACCEPT: "${{ inputs.accept }}"}
+      - if: always() && hashFiles('results/night.md') != ''
+        run: cat results/night.md comment.md >>"$GITHUB_STEP_SUMMARY"
       - if: always()
         uses: actions/cache/save@v5
-        with: {path: results/runs, key: "lock-results-${{ github.run_id }}-${{ github.run_attempt }}"}
+        with: {path: "results/runs\nresults/baseline", key: "lock-results-${{ github.run_id }}-${{ github.run_attempt }}"}
       - if: always() && steps.libraries.outputs.cache-hit != 'true'
         uses: actions/cache/save@v5
         with: {path: ~/.cache/lockchaos/libraries, key: "${{ steps.libraries.outputs.cache-primary-key }}"}

@@ -13,8 +13,8 @@ jobs:
         with: {submodules: true, token: "${{ secrets.LOCKCHAOS_READ_TOKEN || github.token }}", persist-credentials: false}
       - uses: actions/setup-go@v6
         with: {go-version-file: lockchaos/go.mod, cache-dependency-path: lockchaos/go.sum}
-      - uses: actions/cache/restore@v5 # the results of the nightly job
-        with: {path: results/runs, key: lock-results-, restore-keys: lock-results-}
+      - uses: actions/cache/restore@v5 # the results of the nightly job; the paths must be the same as there
+        with: {path: "results/runs\nresults/baseline", key: lock-results-, restore-keys: lock-results-}
       - uses: actions/cache/restore@v5 # the libraries that it has installed
         with: {path: ~/.cache/lockchaos/libraries, key: lock-libraries-, restore-keys: lock-libraries-}
       - run: make -C lockchaos deps build

@@ -1,5 +1,5 @@
-# Tests your locks in each scheduled pipeline, and keeps the results of 30 nights. For a merge
-# request, it fails if a lock is broken that was not broken last night. See README.md.
+# Tests your locks in each scheduled pipeline, and fails if something got worse. For a merge request,
+# it fails if a lock is broken that was not broken last night. See README.md.
 .locks:
   image: golang:1.26-bookworm
   variables:
@@ -18,19 +18,19 @@ locks-nightly:
   extends: .locks
   rules:
     - if: $CI_PIPELINE_SOURCE == "schedule" && $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH
+    # To accept a result as the new baseline, run a pipeline by hand with the variable LOCKS_ACCEPT=true.
+    - if: $CI_PIPELINE_SOURCE == "web" && $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH && $LOCKS_ACCEPT == "true"
+  resource_group: locks-nightly # each night needs the baseline of the one before
   cache:
     - &go {key: lock-go, paths: [.go]}
     - &libraries {key: lock-libraries, paths: [.cache/lockchaos/libraries], when: always}
     # Only protected branches can write this cache. Merge requests read the artifacts of this job.
-    - {key: lock-results, paths: [results/runs], when: always}
+    - {key: lock-results, paths: [results/runs, results/baseline], when: always}
   artifacts:
     reports: {junit: junit.xml}
   script:
-    - lockchaos/chaos run locks/suite.yaml --format junit >junit.xml
-  after_script:
-    - lockchaos/chaos compare latest latest --save results/failures || true # the first night has nothing to compare with
-    - lockchaos/chaos clean --keep 30
-    - lockchaos/chaos report results/runs --trend -o results/runs/trend.html
+    # The id of the pipeline is a new seed each night.
+    - python3 locks/night.py lockchaos/chaos run locks/suite.yaml --seed "$CI_PIPELINE_ID" --format junit >junit.xml
 
 locks-merge-request:
   extends: .locks

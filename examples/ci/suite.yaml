@@ -8,6 +8,6 @@ searches:
     clock: virtual                  # fails the job on a machine that cannot try wrong clocks
     depth: 1
     only: [contention, waiter]      # without this key, it tries all situations and takes minutes
-    accept: accepted-causes.txt
+    accept: accepted-bugs.txt
 comparisons:
   - {locks: [single, redlock], on: sim}

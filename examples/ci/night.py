@@ -1,0 +1,100 @@
+"""Runs one night of a suite, and fails only if something got worse, or if the night proves nothing.
+
+Usage: python3 night.py CHAOS run SUITE [FLAG...]
+
+It compares tonight with two earlier nights in results/baseline, which the job must keep, as it keeps results/runs:
+  passed    the last night that passed. It shows a bug that was fixed and has come back.
+  accepted  the first night, or the last one with LOCKS_ACCEPT=true. It shows a rate that rises in small steps.
+A night that got worse replaces neither, so the job fails until somebody fixes or accepts the change.
+The verdict goes to standard error and to results/night.md. Standard output is that of chaos run.
+"""
+import os
+import shutil
+import signal
+import subprocess
+import sys
+from pathlib import Path
+from typing import List, Optional, Tuple
+
+RUNS, FAILURES, VERDICT = Path("results/runs"), Path("results/failures"), Path("results/night.md")
+PASSED, ACCEPTED = Path("results/baseline/passed"), Path("results/baseline/accepted")
+NIGHT = "[0-9]*"  # the folder of a night is named after its date
+KEPT_NIGHTS = 30
+WORSE = 1  # the exit code of chaos compare for a new failure
+HAS_VERDICT = (0, 1, 3)  # the exit codes of chaos run for a lock that passed or failed
+
+
+def run_suite(command: List[str]) -> Tuple[int, Optional[Path]]:
+    """Returns the exit code of the suite, and its folder if it has one."""
+    earlier = set(RUNS.glob(NIGHT))
+    with subprocess.Popen(command) as suite:
+        for cancel in (signal.SIGINT, signal.SIGTERM):  # chaos then saves the night as incomplete
+            signal.signal(cancel, lambda number, _: suite.send_signal(number))
+        code = suite.wait()
+    return (code if code >= 0 else 128 - code), max(set(RUNS.glob(NIGHT)) - earlier, default=None)
+
+
+def compare(chaos: str, before: Path, after: Path) -> Tuple[int, str]:
+    command = [chaos, "compare", str(before), str(after), "--fail-on", "new", "--format", "markdown", "--save", str(FAILURES)]
+    done = subprocess.run(command, stdout=subprocess.PIPE, encoding="utf-8", check=False)
+    return done.returncode, done.stdout
+
+
+def keep(night: Path, *baselines: Path) -> None:
+    for baseline in baselines:
+        shutil.rmtree(baseline, ignore_errors=True)
+        shutil.copytree(night, baseline)
+
+
+def judge(chaos: str, ran: int, night: Optional[Path]) -> Tuple[int, str]:
+    """Returns the exit code of the job and its reason, and updates the baselines."""
+    no_verdict = "**NO VERDICT**: chaos {} ended with exit code {}. Read the log. The baseline stays as it is.\n\n{}"
+    if night is None or ran not in HAS_VERDICT:
+        return ran or 70, no_verdict.format("run", ran, "")
+    code, changes = compare(chaos, night, night)  # in a suite, the exit code 1 of an old bug hides other errors
+    if code != 0:
+        return code, no_verdict.format("compare", code, changes)
+
+    baselines = [b for b in (PASSED, ACCEPTED) if b.exists()]
+    for baseline in baselines:
+        code, changes = compare(chaos, baseline, night)
+        changes = f"A is the last {baseline.name} night, and B is tonight.\n\n{changes}"
+        if code != 0:
+            break
+    if os.environ.get("LOCKS_ACCEPT") == "true":
+        keep(night, PASSED, ACCEPTED)
+        return 0, f"**ACCEPTED**: tonight is the new baseline.\n\n{changes if baselines else ''}"
+    if not baselines:
+        keep(night, PASSED, ACCEPTED)
+        first = "**NO BASELINE**: this is the first night, or the cache was lost. Tonight is the new baseline."
+        if ran == 0:
+            return 0, first
+        return WORSE, f"{first} Read its failures now, because they will not fail the job again."
+    if code == 0:
+        keep(night, PASSED)
+        return 0, "**NOTHING GOT WORSE.** A failure below was in the baseline too."
+    accept = "To make tonight's result the baseline, start the job by hand and accept it."
+    if code == WORSE:
+        return code, f"**WORSE**: the job fails each night until this is fixed. {accept}\n\n{changes}"
+    return code, no_verdict.format("compare", code, f"Have you changed the suite? {accept}\n\n{changes}")
+
+
+def main(command: List[str]) -> int:
+    chaos = command[0]
+    ran, night = run_suite(command)
+    code, reason = judge(chaos, ran, night)
+    print(reason, file=sys.stderr)
+    VERDICT.parent.mkdir(exist_ok=True)
+    VERDICT.write_text(reason + "\n\n", encoding="utf-8")
+    if night is not None:
+        for args in (["clean", "--keep", str(KEPT_NIGHTS)], ["report", str(RUNS), "--trend", "-o", str(RUNS / "trend.html")]):
+            tidied = subprocess.call([chaos, *args], stdout=sys.stderr)
+            code = code or tidied
+    return code
+
+
+if __name__ == "__main__":
+    if len(sys.argv) < 4 or sys.argv[2] != "run":
+        print("usage: python3 night.py CHAOS run SUITE [FLAG...]", file=sys.stderr)
+        sys.exit(64)
+    sys.exit(main(sys.argv[1:]))
