@@ -9,7 +9,7 @@ import (
 	"lockchaos/internal/golden"
 )
 
-// The guide in docs/choose.md is generated from Questions and Cases.
+// The manual's lists are generated: Cases in docs/choose.md, and Questions in docs/versus.md.
 func TestDocs(t *testing.T) {
 	var questions strings.Builder
 	for i, q := range Questions {
@@ -20,7 +20,8 @@ func TestDocs(t *testing.T) {
 	for _, c := range Cases {
 		table += fmt.Sprintf("| %s | %s | `./chaos advise %s` |\n", c.Does, c.Form, c.Name)
 	}
-	checkSections(t, "../docs/choose.md", map[string]string{"The questions": questions.String(), "The cases": table})
+	checkSections(t, "../docs/choose.md", map[string]string{"The cases": table})
+	checkSections(t, "../docs/versus.md", map[string]string{"The questions of advise": questions.String()})
 }
 
 // checkSections checks the generated parts of some sections of a page. It ignores all other text.

@@ -1,5 +1,5 @@
 // Package advise is the decision guide. From what a process does, it finds the form of protection
-// that the process needs. The guide in docs/choose.md is generated from this package.
+// that the process needs. Its lists in docs/choose.md and docs/versus.md are generated.
 package advise
 
 import (

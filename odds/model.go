@@ -1,6 +1,6 @@
 // Package odds estimates how often two hosts hold a distributed lock at once. It uses a small
-// model of leases, work, pauses and rivals, not the real lock libraries. docs/odds.md
-// describes the model and how it was checked.
+// model of leases, work, pauses and rivals, not the real lock libraries. docs/odds-model.md
+// describes the model.
 package odds
 
 import (
