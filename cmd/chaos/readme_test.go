@@ -12,6 +12,92 @@ import (
 	"lockchaos/scenario"
 )
 
+// specialSteps has the commands of the README and the tutorial that the test treats differently. Each other command must
+// end with 0, and print what its page shows.
+var specialSteps = map[string]struct {
+	added  string // flags that shorten the command
+	varies bool   // the page shows a run on real servers, whose times do not repeat
+	code   int
+}{
+	// On real servers, this takes a minute. The tests of package hammer compare its transcript with results/example.
+	"hammer": {added: "--on sim", varies: true},
+	"run single/pause-after-acquire --guard none,fence-read": {varies: true},
+	"replay lost.zip --lock redlock":                         {code: results.ExitUnexpected},
+}
+
+// A reader can type the commands of the README and then those of the tutorial, in one folder.
+func TestReadmeAndTutorial(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
+	testtier.Needs(t, testtier.Redis)
+	t.Parallel()
+	dir := t.TempDir()
+	for _, page := range []string{"README.md", "docs/tutorial.md"} {
+		for _, e := range examplesOf(t, page) {
+			switch program, args, _ := strings.Cut(e.command, " "); program {
+			case "./chaos":
+				tryExample(t, dir, args, e.shown)
+			case "make": // make fresh-test runs these, because they install packages
+				if !strings.Contains(repositoryFile(t, "Makefile"), "\n"+args+":") {
+					t.Errorf("%s: the Makefile has no target %q", page, args)
+				}
+			default:
+				t.Errorf("%s: this test cannot run %q", page, e.command)
+			}
+		}
+	}
+}
+
+func tryExample(t *testing.T, dir, args, shown string) {
+	t.Helper()
+	step := specialSteps[args]
+	if step.added != "" {
+		t.Logf("chaos %s is shortened with %s", args, step.added)
+	}
+	c := command(t, strings.Fields(args+" "+step.added)...)
+	c.cmd.Dir = dir
+	if code := c.run(t); code != step.code {
+		t.Fatalf("chaos %s: exit code %d, expected %d\n%s%s", args, code, step.code, &c.out, &c.errOut)
+	}
+	if shown != "" && !step.varies && !shows(shown, c.out.String()) {
+		t.Errorf("the page shows for chaos %s:\n%s\nbut it prints:\n%s", args, shown, &c.out)
+	}
+}
+
+// pageExample is a command on a page, with the output that the page shows for it, if any.
+type pageExample struct{ command, shown string }
+
+var codeBlock = regexp.MustCompile("(?ms)^```\n(.*?)^```$")
+
+// examplesOf reads the code blocks of a page. A block has either "$ ", one command and its output, or one command
+// in each line.
+func examplesOf(t *testing.T, page string) (all []pageExample) {
+	t.Helper()
+	for _, block := range codeBlock.FindAllStringSubmatch(repositoryFile(t, page), -1) {
+		if rest, ok := strings.CutPrefix(block[1], "$ "); ok {
+			typed, shown, _ := strings.Cut(rest, "\n")
+			all = append(all, pageExample{typed, shown})
+			continue
+		}
+		for line := range strings.Lines(block[1]) {
+			typed, _, _ := strings.Cut(line, "#")
+			all = append(all, pageExample{command: strings.TrimSpace(typed)})
+		}
+	}
+	if len(all) == 0 {
+		t.Fatalf("%s has no command", page)
+	}
+	return all
+}
+
+func repositoryFile(t *testing.T, name string) string {
+	t.Helper()
+	b, err := os.ReadFile(filepath.Join("../..", name))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(b)
+}
+
 // The scenario in docs/scenarios.md works unchanged.
 func TestReadmeScenario(t *testing.T) {
 	testtier.Needs(t, testtier.Redis)

@@ -20,6 +20,9 @@ func TestTranscripts(t *testing.T) {
 	pages, _ := filepath.Glob("../../docs/*.md") // the pattern is valid
 	found := 0
 	for _, page := range pages {
+		if filepath.Base(page) == "tutorial.md" { // see TestReadmeAndTutorial
+			continue
+		}
 		text, err := os.ReadFile(page)
 		if err != nil {
 			t.Fatal(err)
@@ -38,15 +41,35 @@ func checkTranscript(t *testing.T, call, shown string) {
 	c := command(t, strings.Fields(call)...)
 	c.cmd.Dir = t.TempDir()
 	c.run(t)
-	rest := c.out.String()
+	if !shows(cut+strings.ReplaceAll(shown, "\n", "\n"+cut), c.out.String()) {
+		t.Errorf("chaos %s does not print these lines:\n%s\nbut:\n%s%s", call, shown, &c.out, &c.errOut)
+	}
+}
+
+// cut is the line that stands for any number of lines that a transcript leaves out.
+const cut = "…\n"
+
+// shows reports whether a transcript is the whole output, except where it marks a cut.
+func shows(shown, output string) bool {
+	var pattern strings.Builder
 	for line := range strings.Lines(shown) {
-		if line == "…\n" {
-			continue
+		if line == cut {
+			pattern.WriteString(`(?:.*\n)*`)
+		} else {
+			pattern.WriteString(regexp.QuoteMeta(line))
 		}
-		_, after, printed := strings.Cut(rest, line)
-		if !printed {
-			t.Fatalf("chaos %s does not print %q there:\n%s%s", call, line, &c.out, &c.errOut)
+	}
+	return regexp.MustCompile("^" + pattern.String() + "$").MatchString(output)
+}
+
+func TestATranscriptMarksItsCuts(t *testing.T) {
+	t.Parallel()
+	for shown, want := range map[string]bool{
+		"a\nb\nc\n": true, "a\n…\nc\n": true, "…\nb\n…\n": true,
+		"a\nc\n": false, "a\nb\n": false, "b\nc\n": false, "…\nc\n…\na\n": false, "a\n.\nc\n": false,
+	} {
+		if got := shows(shown, "a\nb\nc\n"); got != want {
+			t.Errorf("%q as a transcript of the lines a, b and c: %t, expected %t", shown, got, want)
 		}
-		rest = after
 	}
 }
