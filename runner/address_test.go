@@ -3,6 +3,7 @@ package runner
 import (
 	"context"
 	"slices"
+	"strings"
 	"testing"
 
 	"lockchaos/checker"
@@ -67,19 +68,21 @@ func TestAFailoverBehindOneAddressProvesItsEffect(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		s.Guards, s.Order, s.Expect = []string{"none"}, nil, nil
+		s.Guards, s.Order, s.Expect, s.Control = []string{"none"}, nil, nil, scenario.NoControl
 		for skips, isProved := range map[string]bool{"nothing": true, step: false} {
 			world := WorldOf(func(ctx context.Context, spec cluster.Spec) (numbCluster, error) {
 				c, err := m.Up(ctx, spec)
 				return numbCluster{c, skips}, err
 			})
 			if v := assess(t, world, scenario.Local, s).Verdict; hasProvedFailover(v) != isProved {
-				t.Errorf("%s without %s: %+v", how, skips, v.Faults)
+				t.Errorf("%s without %s: %+v, %q", how, skips, v.Faults, v.Reasons)
 			}
 		}
 	}
 }
 
+// hasProvedFailover reports whether both the start and the end of the failover have their proof.
 func hasProvedFailover(v *checker.Verdict) bool {
-	return slices.ContainsFunc(v.Faults, func(f checker.FaultOps) bool { return f.Name == "failover" })
+	hasFailed := slices.ContainsFunc(v.Reasons, func(reason string) bool { return strings.Contains(reason, "a new connection") })
+	return !hasFailed && slices.ContainsFunc(v.Faults, func(f checker.FaultOps) bool { return f.Name == "failover" })
 }
