@@ -24,7 +24,7 @@ func TestHintsNameWhatTheUserMeant(t *testing.T) {
 		"explore redis-py":                   "write --lock redis-py",
 		"explore --lock python3 my_lock.py":  "write --lock 'python3 my_lock.py'",
 		"versus sentinel":                    "write --locks sentinel",
-		"hammer --locks single redlock etcd": "write --locks single,redlock,etcd",
+		"hammer --locks single redlock etcd": "write --locks 'single,redlock,etcd'",
 		"version":                            "did you mean --version?",
 	} {
 		command(t, strings.Fields(args)...).expect(t, results.ExitUsage, says)

@@ -49,7 +49,7 @@ func Name(typed string, names []string) (best string, edits int) {
 // fitsBetter decides between two names with the same number of edits. It prefers a name of the typed length, and
 // then the shorter of two names that begin with typed.
 func fitsBetter(typed, name, best string) bool {
-	if strings.HasPrefix(name, typed) && strings.HasPrefix(best, typed) {
+	if typed != "" && strings.HasPrefix(name, typed) && strings.HasPrefix(best, typed) {
 		return len(name) < len(best)
 	}
 	return len(name) == len(typed) && len(best) != len(typed)

@@ -5,7 +5,7 @@ hosts: 2
 workload: {kind: counter, rounds: 2, work: 5ms, rest: 5ms}
 guards: [none, version]
 order:
-  - w2 acquires at 200ms
+  - w2 acquires at 1s # no event shows that the SET of w1 has arrived
   # Both have read before either writes, so one update is lost.
   - w2 checks 24 after w1 read 2
   - w1 checks 4 after w2 wrote 12
