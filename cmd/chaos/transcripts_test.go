@@ -40,6 +40,11 @@ func TestTranscripts(t *testing.T) {
 func checkTranscript(t *testing.T, call, shown string) {
 	c := command(t, strings.Fields(call)...)
 	c.cmd.Dir = t.TempDir()
+	if strings.Contains(call, "my-scenario.yaml") { // the page has told the reader to create it
+		create := command(t, "init", "scenario")
+		create.cmd.Dir = c.cmd.Dir
+		create.run(t)
+	}
 	c.run(t)
 	if !shows(cut+strings.ReplaceAll(shown, "\n", "\n"+cut), c.out.String()) {
 		t.Errorf("chaos %s does not print these lines:\n%s\nbut:\n%s%s", call, shown, &c.out, &c.errOut)
