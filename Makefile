@@ -86,10 +86,10 @@ test-manifests:
 quick:
 	LOCKCHAOS_TEST_ALL= $(STATIC) test $$($(GO) list ./... | grep -vE '/(runner|chaos|compose|local|odds|release|remote|serve|app|apps|hosts|locks|locktest|postgres|record|resource|witness)$$')
 
-# names updates the tables of docs/ and the golden files that list workloads, locks or faults.
+# names updates the generated pages and tables of docs/, and the golden files that list workloads, locks or faults.
 names:
-	$(STATIC) test ./faults ./scenario ./report ./checker ./advise ./libraries/bugs -update \
-		-run '^Test(Docs|BugsPage|BadScenarios|BadSuites|FindingsPage|FaultsPage.*|KindsThatExcludeEachOther|Proofs|Schema.*)$$'
+	$(STATIC) test ./faults ./scenario ./report ./checker ./advise ./libraries/bugs ./cmd/chaos -update \
+		-run '^Test(Docs|BugsPage|CommandsPage|BadScenarios|BadSuites|FindingsPage|FaultsPage.*|KindsThatExcludeEachOther|Proofs|Schema.*)$$'
 
 BENCHES = $$(git grep -l '^func Benchmark' -- '*_test.go' | xargs -n1 dirname | sort -u | sed 's|^|./|')
 

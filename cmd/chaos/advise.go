@@ -36,16 +36,23 @@ type adviseFlags struct {
 	answers          map[string]*string // the answers of the user, by the flag of the question
 }
 
+const adviseHelp = `advise tells you whether a lock is enough for your use case, and what to use if it is not. To show the difference, it tests your case in two ways: with the lock alone, and with the right protection.
+
+If you name no case, advise asks you to choose one. If none of them fits, it asks a few questions. You can also answer those questions with flags.
+
+The cases are:`
+
 func adviseCommand() *cobra.Command {
 	f := adviseFlags{answers: map[string]*string{}}
 	cmd := &cobra.Command{
 		Use:   "advise [case]",
-		Short: "Say whether a lock is enough for what you do, and show it",
-		Long: "Says whether a lock is enough for what you do, and what protects it instead. It runs the lock\n" +
-			"alone and the right protection, to show the difference. Without a case it asks what you do. If no\n" +
-			"case fits, it asks some questions, which flags can answer.\n\nThe cases are:" + advise.List(),
-		Example: "  chaos advise\n  chaos advise payment --format markdown\n  chaos advise payment --lock redlock\n  chaos advise --breaks yes --atomic no --token yes --on local",
-		Args:    cobra.MaximumNArgs(1),
+		Short: "Find out whether a lock is enough for your use case",
+		Long:  adviseHelp + advise.List() + seeManual("choose"),
+		Example: `  chaos advise
+  chaos advise payment --format markdown
+  chaos advise payment --lock redlock
+  chaos advise --breaks yes --atomic no --token yes --on local`,
+		Args: cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := f.check(); err != nil {
 				return exit.Usage(err)
@@ -64,13 +71,13 @@ func adviseCommand() *cobra.Command {
 		},
 	}
 	for _, q := range advise.Questions {
-		f.answers[q.Flag] = cmd.Flags().String(q.Flag, "", q.Asks+" yes or no")
+		f.answers[q.Flag] = cmd.Flags().String(q.Flag, "", q.Asks+" (yes or no)")
 	}
 	cmd.Flags().StringVar(&f.on, "on", scenario.Simulation, "where to run the case: sim (a simulation, needs no servers) or local (real servers on this machine)")
-	cmd.Flags().StringVar(&f.lock, "lock", "", "the lock to measure, as for run: a lock system such as redlock or sentinel, or the command of a host (default: one Redis node)")
-	cmd.Flags().IntVar(&f.trials, "trials", 20, "number of runs with the lock alone, and the same number with the right protection")
-	cmd.Flags().StringVar(&f.format, "format", "terminal", "terminal, or markdown for a page with pictures")
-	cmd.Flags().StringVarP(&f.file, "output", "o", "", "file for the page; its pictures are saved beside it (default: advise-CASE.md)")
+	cmd.Flags().StringVar(&f.lock, "lock", "", "the lock to test: a built-in lock such as redlock or sentinel, or the command of your own lock (default: one Redis)")
+	cmd.Flags().IntVar(&f.trials, "trials", 20, "how many runs to make with the lock alone, and again with the right protection")
+	cmd.Flags().StringVar(&f.format, "format", "terminal", "the format of the output: terminal, or markdown for a page with pictures")
+	cmd.Flags().StringVarP(&f.file, "output", "o", "", "with --format markdown: the file for the page; its pictures are saved beside it (default: advise-CASE.md)")
 	return cmd
 }
 

@@ -32,21 +32,30 @@ type appOptions struct {
 	root                                      string
 }
 
+const appHelp = `app tests whether your application keeps its data right when a lock fails. It really runs COMMAND many times, with all its effects. So use test data, and mocks of the outside services that it calls.
+
+With --twice, COMMAND is one job or one request. First, app runs two copies of it one after the other. Then it overlaps them: it stops the first copy before a write, lets its lease expire, and runs the second copy. It repeats this for each write or other effect. If the overlap gives an outcome that running the copies in turn cannot give, that is damage.
+
+Without --twice, COMMAND is a test of yours in which several workers compete for one lock. app runs the test a few times without a fault, and then with each kind of fault.
+
+app uses your own servers if you name them, and COMMAND then changes the data there. These flags and environment variables name a server:
+  Redis        --redis, REDIS_URL, REDIS_ADDR or REDIS_HOST
+  PostgreSQL   --postgres, DATABASE_URL or PGHOST
+
+If you name no Redis, app starts a private one, and it does the same for PostgreSQL. In all cases, COMMAND connects through proxies of chaos. It gets their addresses in the variables above, and in REDIS_PORT and PGPORT.
+
+Exit codes:
+  0    No damage was found.
+  1    The data was damaged, or the lock is not fenced.
+  2    The test is inconclusive. This needs --twice or --require-answer.`
+
 func appCommand() *cobra.Command {
 	var o appOptions
 	cmd := &cobra.Command{
 		Use:   "app [flags] -- COMMAND",
-		Short: "Find out whether an expired lock damages the data of your application",
-		Long: "app really runs COMMAND many times, with all its effects. Use test data, and mocks of your vendors.\n\n" +
-			"With --twice, COMMAND is one job or one request. Two copies run one after the other, and then\n" +
-			"overlapped: the first stops before each of its effects in turn, its lease ends, and the second\n" +
-			"runs. An outcome that no serial order gives is damage. Exit code: 1 damage, 0 none, 2 no answer.\n\n" +
-			"Without --twice, COMMAND is a test in which several clients want one lock. It runs a few times\n" +
-			"without a fault, and then with each fault of its locks.\n\n" +
-			"The command gets the addresses of its servers in REDIS_URL, REDIS_ADDR, REDIS_HOST, REDIS_PORT,\n" +
-			"DATABASE_URL, PGHOST and PGPORT. If you set them, chaos uses the servers that they name.\n" +
-			"Without them, and without --redis and --postgres, it starts private servers.",
-		Example: `  chaos app --twice --setup "python3 manage.py migrate" -- python3 manage.py send_invoices
+		Short: "Find out whether an expired lock damages your application's data",
+		Long:  appHelp + seeManual("app"),
+		Example: `  chaos app --twice --setup "python3 migrate.py" -- python3 send_invoices.py
   chaos app --twice --serve "python3 server.py" -- curl -X POST localhost:8000/redeem
   chaos app --require-answer -- go test -count=1 ./...`,
 		Args: needsArgs("a command, for example: chaos app --twice -- python3 job.py", 0),
@@ -63,21 +72,21 @@ func appCommand() *cobra.Command {
 	}
 	flags, s := cmd.Flags(), &o.series
 	addServers(flags, &o.servers)
-	flags.BoolVar(&o.twice, "twice", false, "overlap two copies of a job or request, and compare the outcome; needs no test")
-	flags.StringVar(&o.copies.Serve, "serve", "", "with --twice: a shell `command` that starts the server for the request; with {port}, each copy gets its own")
-	flags.StringVar(&o.copies.Check, "check", "", "with --twice: a shell `command` that fails if the data is wrong, or prints values to compare")
-	flags.IntVar(&o.copies.Stops, "stops", app.DefaultStops, "with --twice: the maximum number of points at which the first copy is stopped")
-	flags.BoolVar(&o.saveRounds, "save-rounds", false, "also save all that was judged, as rounds.json; it holds the data of your application")
-	flags.StringVar(&s.Setup, "setup", "", "a shell `command` that creates the starting state once; private servers are restored to it")
-	flags.StringVar(&s.Reset, "reset", "", "a shell `command` that restores the starting state of your own servers and files before each run")
-	flags.StringArrayVar(&o.servers.Through, "through", nil, "another TCP service, as `NAME=ADDRESS`; the command gets the address of a relay in NAME, NAME_HOST and NAME_PORT")
-	flags.BoolVar(&o.requireAnswer, "require-answer", false, "end with exit code 2 if nothing was proved")
-	flags.StringArrayVar(&s.Env, "env", nil, "a variable that gets an address or a login, as NAME=redis or 'NAME=postgresql+asyncpg://{pguser}:{pgpassword}@{postgres}/{pgdatabase}'")
-	flags.StringSliceVar(&o.only, "only", nil, "run only these experiments: "+strings.Join(faultNames(), ", "))
-	flags.IntVar(&s.Quiet, "quiet", 3, "number of runs without a fault")
-	flags.DurationVar(&s.Stop, "timeout", 0, "maximum time for one run of the command (default: at least 30 s plus five times a run without a fault)")
-	flags.StringVar(&o.root, "results", "results/app", "directory for the reports")
-	flags.BoolVarP(&o.verbose, "verbose", "v", false, "show the output of the command")
+	flags.BoolVar(&o.twice, "twice", false, "overlap two copies of a job or request, and compare the outcome; you need no test for this")
+	flags.StringVar(&o.copies.Serve, "serve", "", "with --twice: a shell `command` that starts the server for the request; write {port} for its port here and in COMMAND to give each copy its own server")
+	flags.StringVar(&o.copies.Check, "check", "", "with --twice: a shell `command` that checks the data; it must fail if the data is wrong, or print values for chaos to compare")
+	flags.IntVar(&o.copies.Stops, "stops", app.DefaultStops, "with --twice: the maximum number of points at which to stop the first copy")
+	flags.BoolVar(&o.saveRounds, "save-rounds", false, "also save everything that chaos compared, in rounds.json; that file contains data of your application")
+	flags.StringVar(&s.Setup, "setup", "", "a shell `command` that creates the test data once; chaos restores its private servers to that state before each run")
+	flags.StringVar(&s.Reset, "reset", "", "a shell `command` that restores your own servers and files before each run")
+	flags.StringArrayVar(&o.servers.Through, "through", nil, "put a proxy in front of another TCP service, given as `NAME=ADDRESS`; COMMAND gets the address of the proxy in the variables NAME, NAME_HOST and NAME_PORT")
+	flags.BoolVar(&o.requireAnswer, "require-answer", false, "exit with code 2 if the test is inconclusive")
+	flags.StringArrayVar(&s.Env, "env", nil, "pass the address of a server to COMMAND in another variable, such as CACHE=redis or 'DB=postgresql://{postgres}/{pgdatabase}'; {pguser} and {pgpassword} give the login")
+	flags.StringSliceVar(&o.only, "only", nil, "without --twice: run only these experiments: "+strings.Join(faultNames(), ", "))
+	flags.IntVar(&s.Quiet, "quiet", 3, "without --twice: how many runs to make without a fault")
+	flags.DurationVar(&s.Stop, "timeout", 0, "the time limit for one run of COMMAND (default: at least 30s plus five times the length of a run without a fault)")
+	flags.StringVar(&o.root, "results", "results/app", "the directory in which to save the reports")
+	flags.BoolVarP(&o.verbose, "verbose", "v", false, "show the output of COMMAND")
 	return cmd
 }
 
@@ -127,14 +136,14 @@ func consent(servers app.Servers, what string) error {
 
 // addServers adds the flags for the servers of an application.
 func addServers(flags *pflag.FlagSet, servers *app.Servers) {
-	flags.StringArrayVar(&servers.Redis, "redis", nil, "the application's Redis, Sentinel or cluster node, as host:port or a URL; repeat the flag for the servers of a Redlock")
-	flags.StringVar(&servers.Postgres, "postgres", "", "the application's PostgreSQL, as host:port or a URL")
-	flags.StringArrayVar(&servers.Listen, "listen", nil, "the address that the application uses for its Redis, as port or host:port (default: a free port); repeat the flag for several servers")
-	flags.StringVar(&servers.ListenPostgres, "listen-postgres", "", "the same for its PostgreSQL")
-	flags.StringArrayVar(&servers.Names.Locks, "lock", nil, "a `pattern` for keys that are locks, such as 'user:*'")
-	flags.StringArrayVar(&servers.Names.Ignore, "ignore", nil, "a `pattern` for keys that are no locks; app --twice also leaves such keys, tables and columns out of the comparison")
-	flags.BoolVar(&servers.AnyUser, "any-user", false, "let other users of this machine use the proxies, even where chaos logs in for them")
-	flags.BoolVar(&servers.Owned, call.OwnFlag, false, "allow the use of servers that are not on this machine")
+	flags.StringArrayVar(&servers.Redis, "redis", nil, "your own Redis, Sentinel or cluster node, as host:port or a URL; for Redlock, repeat the flag for each server")
+	flags.StringVar(&servers.Postgres, "postgres", "", "your own PostgreSQL, as host:port or a URL")
+	flags.StringArrayVar(&servers.Listen, "listen", nil, "the port or host:port on which chaos listens for your application's Redis connections; repeat the flag for several servers (default: a free port)")
+	flags.StringVar(&servers.ListenPostgres, "listen-postgres", "", "like --listen, but for PostgreSQL connections")
+	flags.StringArrayVar(&servers.Names.Locks, "lock", nil, "treat keys that match this `pattern` as locks, such as 'user:*'")
+	flags.StringArrayVar(&servers.Names.Ignore, "ignore", nil, "do not treat keys that match this `pattern` as locks; app --twice also leaves matching keys, tables and columns out of its comparison")
+	flags.BoolVar(&servers.AnyUser, "any-user", false, "let other users of this machine connect to the proxies, even if chaos then logs in to the server for them")
+	flags.BoolVar(&servers.Owned, call.OwnFlag, false, "allow chaos to use servers that are not on this machine")
 }
 
 func faultNames() []string {

@@ -21,12 +21,18 @@ import (
 	"lockchaos/scenario"
 )
 
+const checkHelp = `check judges saved runs again with the rules of this version of chaos, and replaces their saved verdicts. It reads the history of each run, which is the log of all its events, so it needs no servers.
+
+Name the directory of a result or of one run, or a history file. The word "latest" stands for the newest result in results/runs.`
+
 func checkCommand() *cobra.Command {
 	verbose := false
 	cmd := &cobra.Command{
-		Use:   "check run-directory | history ...",
-		Short: "Judge saved runs or histories again, without servers, and save the new verdicts",
-		Args:  needsArgs("the file of a history, or a directory with results", 0),
+		Use:     "check run-directory | history ...",
+		Short:   "Judge saved runs again, and save the new verdicts",
+		Long:    checkHelp + seeManual("history"),
+		Example: `  chaos check latest`,
+		Args:    needsArgs("the file of a history, or a directory with results", 0),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			var all []*results.Assessment
 			var errs error
@@ -55,7 +61,7 @@ func checkCommand() *cobra.Command {
 			return outcome(all)
 		},
 	}
-	cmd.Flags().BoolVarP(&verbose, "verbose", "v", false, "print the whole matrix and what happened in each broken run")
+	cmd.Flags().BoolVarP(&verbose, "verbose", "v", false, "print the table of all verdicts, and what happened in each broken run")
 	return cmd
 }
 

@@ -27,13 +27,17 @@ func rangeOf(dirs []string) string {
 	}
 }
 
+const cleanHelp = `clean deletes old results from the results directory. It keeps the newest ones for each thing that you have tested, such as each suite or each search. It does not ask before it deletes.`
+
 func cleanCommand() *cobra.Command {
 	var keep int
 	var root string
 	cmd := &cobra.Command{
-		Use:   "clean",
-		Short: "Remove old results",
-		Args:  cobra.NoArgs,
+		Use:     "clean",
+		Short:   "Delete old results",
+		Long:    cleanHelp,
+		Example: `  chaos clean --keep 30`,
+		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if keep < 1 {
 				return exit.Usage(fmt.Errorf("--keep %d: expected 1 or more", keep))
@@ -51,7 +55,7 @@ func cleanCommand() *cobra.Command {
 			return nil
 		},
 	}
-	cmd.Flags().IntVar(&keep, "keep", 20, "number of the newest results to keep of each suite, search or comparison")
-	cmd.Flags().StringVar(&root, "results", results.DefaultRoot, "directory with saved runs")
+	cmd.Flags().IntVar(&keep, "keep", 20, "how many of the newest results to keep for each thing that you have tested")
+	cmd.Flags().StringVar(&root, "results", results.DefaultRoot, "the directory with the saved results")
 	return cmd
 }

@@ -15,10 +15,13 @@ import (
 	"lockchaos/report"
 )
 
+const doctorHelp = `doctor looks for the programs that chaos can use, such as redis-server. For each missing program, it prints how to install it. The exit code is 70 if this machine cannot run real servers yet. The simulation (--on sim) needs none of these programs.`
+
 func doctorCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:   "doctor",
-		Short: "Show which programs are installed, and how to install the missing ones",
+		Short: "Show which programs are missing, and how to install them",
+		Long:  doctorHelp + seeManual("install"),
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			var rows [][]string

@@ -42,16 +42,30 @@ type exploreFlags struct {
 
 func exploreCommand() *cobra.Command { return new(exploreFlags).command() }
 
+const exploreHelp = `explore searches for bugs in a lock that uses Redis or PostgreSQL. It sits between the client and the server, and passes on one command at a time. At the commands of selected calls, it injects faults such as these:
+  - Another worker goes first.
+  - A request or a reply is lost, or comes late.
+  - The lease expires.
+  - A worker dies, or a server restarts.
+
+One such test case is called a schedule. explore tries the schedules with the fewest faults first. To test your own lock, start with chaos init.
+
+Exit codes:
+  0    All schedules with one fault ran, and found no bug except accepted ones.
+  1    The search found a bug.
+  2    The search is inconclusive. For example, its time ran out.`
+
 func (f *exploreFlags) command() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "explore --lock LOCK",
-		Short: "Find bugs in a lock on Redis or PostgreSQL by trying every schedule of its own commands",
-		Long: "Passes the commands of an unchanged lock to its server one at a time, and tries faults at those of\n" +
-			"selected calls: another host goes first, a message is lost or late, the lease ends, a host dies,\n" +
-			"a node restarts. Schedules with fewer faults come first. The manual has more: " + manualPage("test-a-lock") + ".\n\n" +
-			"Exit codes: 0 no bug but accepted ones, and all schedules with 1 fault ran; 1 a bug; 2 incomplete.",
-		Example: "  chaos explore --lock LIBRARY@VERSION --option kind=KIND\n  chaos explore --lock \"python3 my_lock.py\"\n  chaos explore --lock \"node redlock.js\" --nodes 3 --depth 1\n  chaos explore --lock redlock --option tries=1 --for 10m",
-		Args:    cobra.NoArgs,
+		Short: "Search a lock library, or your own lock, for bugs",
+		Long:  exploreHelp + seeManual("test-a-lock"),
+		Example: `  chaos explore --lock redlock
+  chaos explore --lock redlock --option tries=1 --for 10m
+  chaos explore --lock redisson@4.8.0 --option kind=fair
+  chaos explore --lock "python3 my_lock.py"
+  chaos explore --lock "node redlock.js" --nodes 3 --depth 1`,
+		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if worker.Inside() {
 				simulateUntil(cmd.Context(), nil, func(bubble func(func())) int {
@@ -68,24 +82,24 @@ func (f *exploreFlags) command() *cobra.Command {
 		},
 	}
 	flags := cmd.Flags()
-	flags.StringVar(&f.Lock, "lock", "", "a lock system, a library as NAME@VERSION, or the command of a host, such as \"python3 my_lock.py\"")
-	flags.StringVar(&f.World, "on", "", "local (real servers) or sim (default: sim for a built-in lock system, otherwise local)")
-	flags.StringVar(&f.nodes, "nodes", "", "independent Redis nodes: 1 to 5, or postgres (default: those of the lock, or 1)")
-	flags.BoolVar(&f.Replica, "replica", false, "give the only node a replica, which lags or takes over")
-	flags.IntVar(&f.Hosts, "hosts", 2, "hosts that contend from the start; some schedules have more")
-	flags.StringVar(&f.Clock, "clock", "", "the clock of real servers and hosts: virtual, without which the search is incomplete, or real (default: virtual, where that works)")
-	flags.DurationVar(&f.TTL, "ttl", 0, "length of a lease (default: that of a library by name, or 10s if it has none; 1s for any other lock)")
+	flags.StringVar(&f.Lock, "lock", "", "the lock to test: a built-in lock, a library as NAME@VERSION, or the command of your own lock, such as \"python3 my_lock.py\"")
+	flags.StringVar(&f.World, "on", "", "where to run: local (real servers on this machine) or sim (a simulation) (default: sim for a built-in lock, otherwise local)")
+	flags.StringVar(&f.nodes, "nodes", "", "the servers of the lock: 1 to 5 independent Redis nodes, or postgres (default: what the lock normally uses, otherwise 1)")
+	flags.BoolVar(&f.Replica, "replica", false, "add a replica to a single node, and also let it lag or take over as the master")
+	flags.IntVar(&f.Hosts, "hosts", 2, "how many workers compete for the lock from the start; some schedules add more")
+	flags.StringVar(&f.Clock, "clock", "", "the clock of real servers and workers: virtual, which skips waiting times, or real, which cannot test wrong clocks (default: virtual, if the machine supports it)")
+	flags.DurationVar(&f.TTL, "ttl", 0, "the length of a lease (default: the library's own default if --lock names a library, or 10s if that library has none; 1s for any other lock)")
 	flags.StringArrayVar(&f.options, "option", nil, "an option of the lock, such as tries=1 or kind=fair; may be repeated")
-	flags.DurationVar(&f.For, "for", 0, "time limit (default: until the verdict; a quick search then goes deeper until "+spareTime.String()+" have passed)")
-	flags.IntVar(&f.Depth, "depth", 0, "the most faults in one schedule (default: as many as the time allows)")
-	flags.BoolVar(&f.KeepGoing, "keep-going", false, "after a bug, also try schedules with more faults")
-	flags.StringSliceVar(&f.Only, "only", nil, "try only these test programs and faults, such as contention,lost-reply; callers selects the generated ones")
-	flags.StringVar(&f.Accept, "accept", "", "a file with one bug or cause in each line; these do not fail the search")
-	flags.IntVar(&f.Jobs, "jobs", 0, "schedules at a time (default: as many as suit the processors)")
-	flags.StringVar(&f.shard, "shard", "", "search only one part, such as 0/4 for the first of four; chaos merge joins the parts")
-	flags.StringVar(&f.format, "format", "terminal", "also write the report to the standard output as: "+strings.Join(show.Formats()[1:], ", "))
-	flags.StringVar(&f.results, "results", results.DefaultRoot, "directory for saved runs")
-	flags.BoolVarP(&f.verbose, "verbose", "v", false, "show all commands of each cause")
+	flags.DurationVar(&f.For, "for", 0, "the time limit of the search (default: it runs until it has a verdict; if that takes less than "+spareTime.String()+", it spends the rest of that time on schedules with more faults)")
+	flags.IntVar(&f.Depth, "depth", 0, "the maximum number of faults in one schedule (default: as many as the time allows)")
+	flags.BoolVar(&f.KeepGoing, "keep-going", false, "go on to schedules with more faults, even after a bug was found")
+	flags.StringSliceVar(&f.Only, "only", nil, "try only these test programs and faults, such as contention,lost-reply; the name \"callers\" selects the generated test programs")
+	flags.StringVar(&f.Accept, "accept", "", "a file that lists accepted bugs or causes, one on each line; these do not fail the search")
+	flags.IntVar(&f.Jobs, "jobs", 0, "how many schedules run at once (default: depends on the number of processors)")
+	flags.StringVar(&f.shard, "shard", "", "run only one part of the search, such as 0/4 for the first of four parts; chaos merge joins the results")
+	flags.StringVar(&f.format, "format", "terminal", "print the report in one of these formats, and all other output on standard error: "+strings.Join(show.Formats()[1:], ", "))
+	flags.StringVar(&f.results, "results", results.DefaultRoot, "the directory in which to save the results")
+	flags.BoolVarP(&f.verbose, "verbose", "v", false, "show every cause of each bug, with all its commands")
 	call.AddInto(flags, &f.into)
 	return cmd
 }

@@ -42,47 +42,49 @@ func newHammerFlags() *hammerFlags {
 
 func hammerCommand() *cobra.Command { return newHammerFlags().command() }
 
-const hammerHelp = `hammer lets workers add 1 to a counter under one Redis, Sentinel and Redlock,
-each with and without a fence. Each lock gets the same faults. It prints how
-often each fault gave the lock to two workers, and writes a page with plots.
+const hammerHelp = `hammer counts how often each fault gives a lock to two workers at once. The workers add 1 to a counter under the lock, while chaos injects the faults. By default, it tests one Redis, Sentinel and Redlock, each with and without a fence. Every lock gets the same faults. It prints the counts, and writes an HTML page with plots.
 
-Faults of the holder, after it has checked its lease:
-  pause              it stops for longer than the lease
-  late-write         its write arrives after the lease has ended
-Faults of a server with the lock, at a random moment of a hold:
-  restart            it restarts without its data
-  minority-restart   the same, after a minority was cut off from the acquire
-  clock-jump         its clock jumps forward
-  crash              it dies, and stays down for longer than a failover
-  server-pause       it hangs for as long (not in the default)
-  delay              Toxiproxy slows down its links
-  partition          it is cut off from the rest, together with the holder
-Failovers behind one address, for the lock managed or LOCK:nodes=managed:
-  dropped            old connections are closed
-  demoted            they stay on the old primary, which answers READONLY
-  silent             they get no answer and no reset
-  two-primaries      they stay on the old primary, which still takes writes
+Faults of the worker that has the lock, just after it has checked its lease:
+  pause              The worker is paused for longer than the lease.
+  late-write         The worker's write arrives after the lease has ended.
 
-With --redis, the lock is on your own Redis, and you start the failover.
+Faults of a server that stores the lock, while a worker has the lock:
+  restart            The server restarts without its data.
+  minority-restart   The server restarts without its data, and two of five servers were unreachable during the acquire.
+  clock-jump         The server's clock jumps forward.
+  crash              The server dies, and stays down longer than a failover.
+  server-pause       The server hangs for longer than a failover. This fault is not in the default list.
+  delay              Toxiproxy slows down the connections to the server.
+  partition          The server and the holder are cut off from all others.
+
+Failovers of a managed Redis, for the lock "managed" or LOCK:nodes=managed:
+  dropped            The connections to the old primary are closed.
+  demoted            The old primary keeps them open, and replies READONLY.
+  silent             The old connections get no reply, and are not closed.
+  two-primaries      The old primary keeps them open, and still accepts writes.
+
+With --redis, the lock is on your own Redis. chaos then injects no fault, and you start a failover yourself.
 
 Exit codes:
-  0    only faults broke a lock, and only data without a guard was damaged
-  1    a client made a mistake, two leases were valid without a fault, or data
-       was damaged despite its guard
-  2    a fault had no proven effect, or Porcupine gave up
-  3    a lock stayed stuck, or a worker never came back after a failover
-  64   a wrong flag, or a lock whose command does not start
-  70   an error of chaos or the machine, such as a server that died by itself
-  130  interrupted; the counts so far are printed`
+  0    Locks broke only because of faults, and all guarded data stayed right.
+  1    A client made a mistake, two leases were valid at once without a fault, or data was damaged despite its guard.
+  2    The result is inconclusive. For example, chaos could not prove that a fault took effect.
+  3    A lock stayed stuck, or a worker never recovered from a failover.
+  64   A flag is wrong, or the command of a lock does not start.
+  70   chaos or the machine failed. For example, a server died by itself.
+  130  The hammer was interrupted. It prints the counts so far.`
 
 func (f *hammerFlags) command() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "hammer",
 		Short: "Count how often each fault breaks one Redis, Sentinel and Redlock",
-		Long:  hammerHelp,
-		Example: "  chaos hammer\n  chaos hammer --on sim --seed 7\n  chaos hammer --for 30m --locks redlock:hardened,redisson@4.8.0\n" +
-			"  chaos hammer --locks etcd --ttl 2s --work 0s-2s --faults server-pause --every 5s\n" +
-			"  chaos hammer --locks redis-py@8.2.1:nodes=managed\n  chaos hammer --redis rediss://staging.example:6380 --i-own-these-servers --for 10m",
+		Long:  hammerHelp + seeManual("hammer"),
+		Example: `  chaos hammer
+  chaos hammer --on sim --seed 7
+  chaos hammer --for 30m --locks redlock:hardened,redisson@4.8.0
+  chaos hammer --locks etcd --work 0s-2s --faults server-pause --every 5s
+  chaos hammer --locks redis-py@8.2.1:nodes=managed
+  chaos hammer --redis rediss://staging.example:6380 --i-own-these-servers`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			f.flags, f.jobsGiven = cmd.Flags(), cmd.Flags().Changed("jobs")
@@ -94,28 +96,28 @@ func (f *hammerFlags) command() *cobra.Command {
 		},
 	}
 	flags, o := cmd.Flags(), &f.options
-	flags.StringSliceVar(&o.Locks, "locks", o.Locks, "any locks of chaos list, with their settings as in chaos versus")
-	flags.StringVar(&f.lock, "lock", "", "one more lock: the command of a host, such as \"python3 my_lock.py\"")
+	flags.StringSliceVar(&o.Locks, "locks", o.Locks, "the locks to test; chaos list shows their names, and chaos versus --help explains their settings")
+	flags.StringVar(&f.lock, "lock", "", "also test your own lock, which this command runs, such as \"python3 my_lock.py\"")
 	flags.StringVar(&f.nodes, "nodes", "", nodesHelp)
-	flags.DurationVar(&o.For, "for", 0, "how long the workers work; a long call has several rounds (default: the time for two faults of each kind, and at least 30s)")
-	flags.IntVar(&o.Workers, "workers", o.Workers, "the number of workers that want the lock")
+	flags.DurationVar(&o.For, "for", 0, "how long the workers keep taking the lock (default: long enough for two faults of each kind, and at least 30s)")
+	flags.IntVar(&o.Workers, "workers", o.Workers, "how many workers compete for the lock")
 	flags.DurationVar(&o.TTL, "ttl", 0, "the length of a lease (default: 1s, or 2s with etcd)")
-	flags.StringVar(&o.Work, "work", o.Work, "how long a worker works under the lock: a time, or a range such as 0s-2s")
-	flags.DurationVar(&o.Rest, "rest", o.Rest, "how long a worker rests after a release; a shorter rest also makes refused workers try sooner")
-	flags.Int64Var(&o.Seed, "seed", o.Seed, "decides the order, the moments and the lengths of the faults")
-	flags.StringSliceVar(&o.Faults, "faults", o.Faults, "the kinds of fault, or none")
-	flags.DurationVar(&o.Every, "every", 0, "the time from the start of one fault to the next; they never overlap (default: after a rest of up to one lease)")
-	flags.StringSliceVar(&o.Guards, "guard", nil, "the guards of each lock (default: none, and fence-read or, for a lock without tokens, version)")
-	flags.StringVar(&o.Workload, "workload", o.Workload, "the work under the lock: "+strings.Join(workloads.Names(), ", "))
-	flags.StringVar(&o.Persistence, "persistence", "", "how often Redis syncs its file: none, everysec or always (default: none, and everysec for hardened locks and libraries)")
-	flags.DurationVar(&o.DownAfter, "down-after", 0, "how long a master must be silent before it is replaced (default: 1s)")
-	flags.StringVar(&o.Accept, "accept", "", "a file with one mistake in each line; these do not fail the call")
+	flags.StringVar(&o.Work, "work", o.Work, "how long a worker works while it has the lock: a time, or a range such as 0s-2s")
+	flags.DurationVar(&o.Rest, "rest", o.Rest, "how long a worker rests after a release; with a shorter rest, refused workers also retry sooner")
+	flags.Int64Var(&o.Seed, "seed", o.Seed, "the random seed that decides the order, timing and length of the faults")
+	flags.StringSliceVar(&o.Faults, "faults", o.Faults, "the kinds of fault to inject, or none")
+	flags.DurationVar(&o.Every, "every", 0, "the time from the start of one fault to the start of the next; faults never overlap (default: the next fault follows at most one lease after the previous one has ended)")
+	flags.StringSliceVar(&o.Guards, "guard", nil, "the guards to test with each lock (default: none and fence-read; a lock without fencing tokens gets none and version)")
+	flags.StringVar(&o.Workload, "workload", o.Workload, "the work that the lock protects: "+strings.Join(workloads.Names(), ", "))
+	flags.StringVar(&o.Persistence, "persistence", "", "how often Redis syncs its append-only file: none, everysec or always (default: none for a plain built-in lock, always for one hardened Redis, and everysec for other locks)")
+	flags.DurationVar(&o.DownAfter, "down-after", 0, "how long a master must be unreachable before it is replaced (default: 1s)")
+	flags.StringVar(&o.Accept, "accept", "", "a file that lists accepted findings, one on each line; these do not fail the hammer")
 	flags.StringVar(&f.on, "on", scenario.Local, worldHelp)
 	f.remote.add(flags)
 	f.ownRedis.add(flags)
-	flags.IntVar(&f.jobs, "jobs", 0, "number of concurrent runs on real servers (default: three for each processor, and fewer with over 13 workers)")
-	flags.StringVar(&f.output, "format", "terminal", "the format of the standard output: terminal, html, markdown or json")
-	flags.StringVar(&f.results, "results", results.DefaultRoot, "directory for saved runs")
+	flags.IntVar(&f.jobs, "jobs", 0, "how many runs use real servers at once (default: three for each processor, or fewer if there are over 13 workers)")
+	flags.StringVar(&f.output, "format", "terminal", "the format of the output: terminal, html, markdown or json")
+	flags.StringVar(&f.results, "results", results.DefaultRoot, "the directory in which to save the results")
 	call.AddInto(flags, &f.into)
 	return cmd
 }

@@ -30,31 +30,31 @@ type inventoryFlags struct {
 	check, tests           bool
 }
 
+const inventoryHelp = `inventory finds the distributed locks in the source code in DIR. It says which of them are risky, why, and what to do. It reads Go, Java, Kotlin, Python, JavaScript, TypeScript, PHP, Ruby and C#.
+
+With --register, it lists the locks in a file that you keep with your code. In that file, note for each lock whether it only saves work or keeps data correct, and what else protects the data. Later calls with the same file show only what has changed.`
+
 func inventoryCommand() *cobra.Command {
 	var f inventoryFlags
 	cmd := &cobra.Command{
 		Use:   "inventory DIR",
-		Short: "Find the distributed locks in a code base, and name the risky ones",
-		Long: "Finds the distributed locks in Go, Java, Kotlin, Python, JavaScript, TypeScript, PHP, Ruby and\n" +
-			"C# code, and says which ones are risky, why, and what to do.\n\n" +
-			"With --register, it writes the locks to a file. Note there whether a lock is for efficiency or\n" +
-			"for correctness, and what protects the resource. The next run shows only changes.\n" +
-			"The manual has more: " + manualPage("app") + ".",
-		Example: "  chaos inventory .\n" +
-			"  chaos inventory . --register locks.yaml\n" +
-			"  chaos inventory . --register locks.yaml --check      # in CI: exit code 1 for a new risk\n" +
-			"  chaos inventory . --format sarif -o locks.sarif",
+		Short: "Find the distributed locks in your code, and name the risky ones",
+		Long:  inventoryHelp + seeManual("inventory"),
+		Example: `  chaos inventory .
+  chaos inventory . --register locks.yaml
+  chaos inventory . --register locks.yaml --check
+  chaos inventory . --format sarif -o locks.sarif`,
 		Args: needsArgs("one directory with source code", 1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return f.search(cmd.Context(), args[0], cmd.OutOrStdout())
 		},
 	}
 	flags := cmd.Flags()
-	flags.StringVar(&f.register, "register", "", "file with the purpose and the fence of each lock; it is created and updated, except with --check")
-	flags.BoolVar(&f.check, "check", false, "end with 1 if there is a risk that the register does not have; do not write the register")
-	flags.BoolVar(&f.tests, "tests", false, "also search tests")
-	flags.StringVar(&f.format, "format", "terminal", "terminal, markdown, csv or sarif")
-	flags.StringVarP(&f.file, "output", "o", "", "file to write to (default: standard output)")
+	flags.StringVar(&f.register, "register", "", "the file that lists each lock with its purpose and its fence; inventory creates or updates it, unless you pass --check")
+	flags.BoolVar(&f.check, "check", false, "for CI: exit with code 1 if the code has a risk that the file in --register does not list, and leave that file unchanged")
+	flags.BoolVar(&f.tests, "tests", false, "also search the code of tests")
+	flags.StringVar(&f.format, "format", "terminal", "the format of the output: terminal, markdown, csv or sarif")
+	flags.StringVarP(&f.file, "output", "o", "", "the file to write to (default: standard output)")
 	return cmd
 }
 

@@ -25,7 +25,7 @@ func libraryRows() (rows [][]string) {
 	return rows
 }
 
-const optionHelp = "an option of the library of --lock, such as kind=fair; may be repeated"
+const optionHelp = "an option for the library in --lock, such as kind=fair; may be repeated"
 
 // chooseLock reads --lock, --option and --nodes. Without --lock, it returns the zero value.
 func chooseLock(lock string, texts []string, nodes string) (c scenario.Choice, err error) {

@@ -18,11 +18,15 @@ import (
 	"lockchaos/scenario"
 )
 
+const lintHelp = `lint checks scenario and suite files for errors, without running them. For a correct scenario, it also prints its guards and where it can run. If a file has an error, the exit code is 64.`
+
 func lintCommand() *cobra.Command {
 	return &cobra.Command{
-		Use:   "lint file.yaml ...",
-		Short: "Check scenarios and suites without running them",
-		Args:  needsArgs("the file of a scenario or suite", 0),
+		Use:     "lint file.yaml ...",
+		Short:   "Check scenario and suite files without running them",
+		Long:    lintHelp + seeManual("scenario-keys"),
+		Example: `  chaos lint my-scenario.yaml`,
+		Args:    needsArgs("the file of a scenario or suite", 0),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			var errs error
 			for _, file := range args {

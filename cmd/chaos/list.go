@@ -19,10 +19,13 @@ import (
 	"lockchaos/workloads"
 )
 
+const listHelp = `list prints the names that you can pass to other commands, each with a short description. It covers locks, libraries, workloads, guards, the faults of scenarios, suites and scenarios.`
+
 func listCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:   "list",
-		Short: "List locks, libraries, workloads, guards, faults, suites and scenarios",
+		Short: "List the built-in locks, libraries, faults and scenarios",
+		Long:  listHelp,
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			out := cmd.OutOrStdout()

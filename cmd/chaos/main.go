@@ -128,15 +128,22 @@ func needsArgs(what string, most int) cobra.PositionalArgs {
 	}
 }
 
+const rootHelp = `chaos tests distributed locks under faults. It lets several workers use a lock to protect some data, while it pauses workers, restarts servers or cuts the network. It then shows whether two workers had the lock at once, why, and whether a fencing token would have kept the data right.
+
+Exit codes (the help of a command has the details):
+  0    The result is as expected.
+  1    The result is unexpected. For example, a client has a bug.
+  2    The result is inconclusive, because there is too little evidence.
+  3    The workers got the lock too rarely, or it got stuck.
+  64   A flag, an argument or a file is wrong.
+  70   chaos or the machine failed.
+  130  The command was interrupted.`
+
 func root() *cobra.Command {
 	cmd := &cobra.Command{
-		Use:   "chaos",
-		Short: "A chaos testbench for distributed locks",
-		Long: "chaos puts a distributed lock in front of a shared resource, injects faults in a repeatable\n" +
-			"way, and reports with evidence whether the lock kept its promise, who broke it, and\n" +
-			"whether a fencing token at the resource would have stopped the damage.\n\n" +
-			"Exit codes: 0 all as expected, 1 unexpected safety result, 2 inconclusive, 3 too few\n" +
-			"acquires, 64 bad usage or scenario, 70 error of the harness or machine, 130 interrupted.",
+		Use:           "chaos",
+		Short:         "Test distributed locks under faults",
+		Long:          rootHelp + seeManual("tutorial"),
 		Version:       version(),
 		SilenceErrors: true,
 		SilenceUsage:  true,
@@ -172,6 +179,7 @@ func root() *cobra.Command {
 		cmd.Flags().VisitAll(func(f *pflag.Flag) { names = append(names, "--"+f.Name) })
 		return fmt.Errorf("%w%s", err, nearest.Hint("--"+unknown.GetSpecifiedName(), names))
 	})
+	cmd.SetHelpFunc(printHelp)
 	cmd.SetOut(clean.NewScreen(os.Stdout))
 	group := func(title string, commands ...*cobra.Command) {
 		cmd.AddGroup(&cobra.Group{ID: title, Title: title + ":"})
@@ -181,7 +189,8 @@ func root() *cobra.Command {
 		}
 		cmd.AddCommand(commands...)
 	}
-	group("Choose a lock", hammerCommand(), versusCommand(), adviseCommand(), oddsCommand(), pausesCommand())
+	group("Compare locks under faults", hammerCommand(), versusCommand())
+	group("Judge your own risk", adviseCommand(), oddsCommand(), pausesCommand())
 	group("Test a lock", initCommand(), exploreCommand(), refusingFailureFiles(runCommand()), listCommand(), lintCommand(), withLatest(replayCommand()), refusingFailureFiles(withLatest(shrinkCommand())))
 	group("Test an application", appCommand(), watchCommand(), inventoryCommand())
 	group("Read results", withLatest(reportCommand()), withFailureFiles(compareCommand()), withFailureFiles(withLatest(checkCommand())),

@@ -19,3 +19,6 @@ func manualPage(name string) string {
 	}
 	return "the page " + name + ".md in a clone of lockchaos"
 }
+
+// seeManual returns the last paragraph of a help, which names its page of the manual.
+func seeManual(name string) string { return "\n\nManual: " + manualPage(name) }

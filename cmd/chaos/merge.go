@@ -7,17 +7,21 @@ import (
 	"lockchaos/results"
 )
 
+const mergeHelp = `merge joins the parts of a chaos run or chaos explore that you have split with --shard. Each part is called a shard. Name the directories that contain the results of all shards. One directory may contain several of them.`
+
 func mergeCommand() *cobra.Command {
 	var f merge.Options
 	cmd := &cobra.Command{
-		Use:     "merge directory ...",
-		Short:   "Join the shards of run or explore into one result; a directory may hold many shards",
-		Example: "  chaos merge /results/nightly --results results/runs\n  chaos merge shard0/ shard1/ shard2/",
-		Args:    needsArgs("the directories of all shards", 0),
-		RunE:    func(cmd *cobra.Command, args []string) error { return f.Run(cmd.Context(), args, cmd.OutOrStdout()) },
+		Use:   "merge directory ...",
+		Short: "Join the results of a run or a search that was split with --shard",
+		Long:  mergeHelp + seeManual("results"),
+		Example: `  chaos merge shard0/ shard1/ shard2/
+  chaos merge /results/nightly --results results/runs`,
+		Args: needsArgs("the directories of all shards", 0),
+		RunE: func(cmd *cobra.Command, args []string) error { return f.Run(cmd.Context(), args, cmd.OutOrStdout()) },
 	}
-	cmd.Flags().StringVar(&f.Root, "results", results.DefaultRoot, "directory for the joined result")
-	cmd.Flags().BoolVar(&f.MixedCommits, "mixed-commits", false, "also join shards of different commits of chaos; the result names the commits")
-	cmd.Flags().BoolVarP(&f.Verbose, "verbose", "v", false, "print the whole matrix and what happened in each broken run")
+	cmd.Flags().StringVar(&f.Root, "results", results.DefaultRoot, "the directory in which to save the joined result")
+	cmd.Flags().BoolVar(&f.MixedCommits, "mixed-commits", false, "allow shards that come from different commits of chaos; the result then names those commits")
+	cmd.Flags().BoolVarP(&f.Verbose, "verbose", "v", false, "print the table of all verdicts, and what happened in each broken run")
 	return cmd
 }

@@ -22,16 +22,19 @@ const checkLimit = 5 * time.Second
 // agentAddr is the default address of an agent.
 const agentAddr = "127.0.0.1:7400"
 
+const nodeHelp = `node runs the agent that --on remote needs on each machine. A chaos that has the access token can tell the agent to start, stop and disturb one server: Redis, Sentinel or PostgreSQL.
+
+That server listens only on the loopback address, so all its traffic passes through the port of the agent. The server stops when chaos disconnects, or when the agent exits.`
+
 func nodeCommand() *cobra.Command {
 	var listen, check, tokenFile string
 	cmd := &cobra.Command{
 		Use:   "node",
-		Short: "Run the agent that starts, controls and stops one server for chaos run --on remote",
-		Long: "An agent listens on one port. A runner with the token can make it start a redis-server, a\n" +
-			"Sentinel or PostgreSQL. That server listens on the loopback address only, and is reached through\n" +
-			"the port of the agent. It ends when the runner disconnects or the agent ends.",
-		Example: "  chaos node --listen :7400 --token-file /run/secrets/token\n  chaos node --check 127.0.0.1:7400 --token-file /run/secrets/token",
-		Args:    cobra.NoArgs,
+		Short: "Let chaos on another machine run a server on this one",
+		Long:  nodeHelp + seeManual("remote"),
+		Example: `  chaos node --listen :7400 --token-file /run/secrets/token
+  chaos node --check 127.0.0.1:7400 --token-file /run/secrets/token`,
+		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			ctx := cmd.Context()
 			token, err := secret.Read(tokenFile)
@@ -70,8 +73,8 @@ func nodeCommand() *cobra.Command {
 			return nil
 		},
 	}
-	cmd.Flags().StringVar(&listen, "listen", agentAddr, "address to listen on; an address that other machines can reach needs a token")
-	cmd.Flags().StringVar(&check, "check", "", "check the agent at that address, and exit")
+	cmd.Flags().StringVar(&listen, "listen", agentAddr, "the address to listen on; if other machines can reach it, you need an access token")
+	cmd.Flags().StringVar(&check, "check", "", "check that the agent at this address works, and exit")
 	addTokenFile(cmd.Flags(), &tokenFile)
 	return cmd
 }

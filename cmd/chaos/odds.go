@@ -13,7 +13,6 @@ import (
 	"lockchaos/cmd/chaos/internal/exit"
 	"lockchaos/cmd/chaos/internal/show"
 	"lockchaos/odds"
-	"lockchaos/odds/law"
 	"lockchaos/report"
 )
 
@@ -33,47 +32,57 @@ type oddsFlags struct {
 	format, plot string
 }
 
+const oddsHelp = `odds estimates how often a lease will expire while its holder still works, so that a second worker gets the lock too. The output calls this a double run. It also shows what would change with a longer TTL, with a watchdog that renews the lease, and with a fence.
+
+You must give --ttl, --work and --rate. Describe the times for --work and --pauses in one of these forms:
+  p50=40ms,p99=2s            percentiles
+  40ms                       one fixed time
+  times.txt                  a file with one time on each line
+  exponential,mean=50ms      an exponential distribution
+  uniform,min=10ms,max=50ms  a uniform distribution
+  lognormal,p50=40ms,p99=2s  a log-normal distribution
+  weibull,p50=40ms,p99=2s    a Weibull distribution
+
+The file can also be a CSV table, a Prometheus histogram, a GC log of the JVM, or the output of Go's gctrace. If --pauses names a GC log or gctrace output, odds also reads from it how often the pauses happen.
+
+To measure the pauses of a machine, use chaos pauses.`
+
 func oddsCommand() *cobra.Command {
 	var f oddsFlags
 	cmd := &cobra.Command{
 		Use:   "odds",
-		Short: "Estimate how often two hosts will work under one lock at once",
-		Long: "Estimates how often two hosts will work under one lock at once, because work or a pause took\n" +
-			"longer than the lease. It compares longer TTLs, a watchdog and a fence at the resource.\n\n" +
-			"--work and --pauses take " + strings.ReplaceAll(law.Forms, "a file", "\na file") + ".\n\n" +
-			"A file can also be a CSV table, a Prometheus histogram, a GC log of the JVM, or Go's gctrace.\n" +
-			"A log gives --pauses its rate, too.\n\n" +
-			"chaos pauses measures the pauses of a machine.\nThe manual describes the model: " + manualPage("odds") + ".",
-		Example: "  chaos odds --ttl 1s --work p50=40ms,p99=2s --pauses 6/h,p50=80ms,p99=4s --rate 20/s --workers 8\n" +
-			"  chaos odds --ttl 30s --work work.txt --pauses 6/h,pauses.txt --rate 2/min --target 1/year --plot odds.svg",
+		Short: "Estimate how often two workers will have your lock at once",
+		Long:  oddsHelp + seeManual("odds-model"),
+		Example: `  chaos odds --ttl 1s --rate 20/s --work p50=40ms,p99=2s --pauses 6/h,p50=80ms,p99=4s
+  chaos odds --ttl 30s --rate 2/min --work work.txt --pauses 6/h,pauses.txt --target 1/year --plot odds.svg`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return f.answer(cmd.Context(), cmd.OutOrStdout())
 		},
 	}
 	flags := cmd.Flags()
-	flags.StringVar(&f.Lock, "lock", odds.Locks[0], "lock system: "+strings.Join(odds.Locks, ", "))
-	flags.DurationVar(&f.TTL, "ttl", 0, "length of a lease")
-	flags.StringVar(&f.Work, "work", "", "how long a job works under the lock")
-	flags.StringVar(&f.Pauses, "pauses", "", "how often a host is paused, and for how long: 6/h,p50=80ms,p99=4s (without it, the odds are too low)")
-	flags.StringVar(&f.Unit, "unit", "", "unit of the bare numbers in a file: ns, us, ms, s, min or h")
-	flags.StringVar(&f.Column, "column", "", "the column of a file that has the times, by name or number; for k6 and Prometheus, the metric")
-	flags.StringVar(&f.PausesUnit, "pauses-unit", "", "like --unit, for the file of --pauses if --work is a file too")
-	flags.StringVar(&f.PausesColumn, "pauses-column", "", "like --column, for the file of --pauses if --work is a file too")
-	flags.StringVar(&f.Decimal, "decimal", "", "the decimal mark in files where 1,234 is ambiguous: point or comma")
-	flags.StringVar(&f.Restarts, "restarts", "", "how often one lock server restarts without its locks, such as 2/year")
+	flags.StringVar(&f.Lock, "lock", odds.Locks[0], "the kind of lock: "+strings.Join(odds.Locks, ", "))
+	flags.DurationVar(&f.TTL, "ttl", 0, "the length of a lease")
+	flags.StringVar(&f.Work, "work", "", "how long a job works while it has the lock")
+	flags.StringVar(&f.Pauses, "pauses", "", "how often a worker is paused, and for how long, such as 6/h,p50=80ms,p99=4s; without this flag, the estimate is too low")
+	flags.StringVar(&f.Unit, "unit", "", "the unit of numbers that have none in a file: ns, us, ms, s, min or h")
+	flags.StringVar(&f.Column, "column", "", "the name or number of the column that has the times in a file; for k6 and Prometheus, the name of the metric")
+	flags.StringVar(&f.PausesUnit, "pauses-unit", "", "like --unit, but for the file in --pauses when --work is a file too")
+	flags.StringVar(&f.PausesColumn, "pauses-column", "", "like --column, but for the file in --pauses when --work is a file too")
+	flags.StringVar(&f.Decimal, "decimal", "", "the decimal separator of a file in which a number such as 1,234 is ambiguous: point or comma")
+	flags.StringVar(&f.Restarts, "restarts", "", "how often one server restarts and loses its locks, such as 2/year")
 	flags.StringVar(&f.Failovers, "failovers", "", "with --lock sentinel: how often a replica becomes the master, such as 4/year")
-	flags.DurationVar(&f.Lag, "lag", 0, "how far the replica is behind at a failover")
-	flags.DurationVar(&f.Downtime, "downtime", 0, "how long nobody gets a lock after a restart or failover (default 0, the worst case)")
-	flags.StringVar(&f.Rate, "rate", "", "number of jobs that arrive, such as 20/s")
-	flags.IntVar(&f.Workers, "workers", 8, "number of hosts that do the jobs")
-	flags.BoolVar(&f.Together, "together", false, "all workers start each job at the same time, like a nightly job, and wait for the lock")
-	flags.IntVar(&f.Keys, "keys", 1, "number of locks; each job uses one of them")
-	flags.Float64Var(&f.Price, "price", 0, "cost of one double run; adds the cost per year to the answer")
-	flags.StringVar(&f.Target, "target", "", "maximum rate of double runs, such as 1/year: finds the shortest TTL for it")
-	flags.StringVar(&f.Precision, "precision", "5%", "half the width of the 95 % interval, from 1% to 50% of the value")
-	flags.StringVar(&f.format, "format", "terminal", "terminal, markdown or json")
-	flags.StringVar(&f.plot, "plot", "", "file for a picture of the odds against the TTL: .svg or .html")
+	flags.DurationVar(&f.Lag, "lag", 0, "how far the replica lags behind the master at a failover")
+	flags.DurationVar(&f.Downtime, "downtime", 0, "how long no worker can get a lock after a restart or a failover (default: 0, which is the worst case)")
+	flags.StringVar(&f.Rate, "rate", "", "how often a new job arrives, such as 20/s")
+	flags.IntVar(&f.Workers, "workers", 8, "how many workers do the jobs")
+	flags.BoolVar(&f.Together, "together", false, "all workers start each job at the same time and wait for the lock, as with a nightly job")
+	flags.IntVar(&f.Keys, "keys", 1, "how many different locks there are; each job uses one of them")
+	flags.Float64Var(&f.Price, "price", 0, "what one double run costs you; the output then shows the cost for a year")
+	flags.StringVar(&f.Target, "target", "", "the highest rate of double runs that you accept, such as 1/year; odds finds the shortest TTL that meets it")
+	flags.StringVar(&f.Precision, "precision", "5%", "how exact the estimate must be, from 1% to 50%; with 5%, the 95% confidence interval reaches 5% above and below it")
+	flags.StringVar(&f.format, "format", "terminal", "the format of the output: terminal, markdown or json")
+	flags.StringVar(&f.plot, "plot", "", "a .svg or .html file for a plot of the estimate against the TTL")
 	for _, name := range []string{"ttl", "work", "rate"} {
 		if err := cmd.MarkFlagRequired(name); err != nil {
 			panic(err) // the flag does not exist

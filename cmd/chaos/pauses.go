@@ -24,23 +24,24 @@ type pausesFlags struct {
 	file         string
 }
 
+const pausesHelp = `pauses measures how often this machine pauses a process, and for how long. It saves the pauses in a file that chaos odds can read. Run it in the same container as your program, under the usual load. If you press Ctrl-C, it saves the pauses that it has seen so far.`
+
 func pausesCommand() *cobra.Command {
 	var f pausesFlags
 	cmd := &cobra.Command{
 		Use:   "pauses",
 		Short: "Measure how often and how long this machine pauses a process",
-		Long: "Measures how often and how long this machine pauses a process, and saves the pauses for\n" +
-			"chaos odds. Run it in the same container as your program, under the usual load. Ctrl-C saves\n" +
-			"the pauses so far.",
-		Example: "  chaos pauses --for 10m\n  chaos pauses --for 24h --over 100ms -o pauses.txt",
-		Args:    cobra.NoArgs,
+		Long:  pausesHelp + seeManual("odds"),
+		Example: `  chaos pauses --for 10m
+  chaos pauses --for 24h --over 100ms -o pauses.txt`,
+		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return f.measure(cmd.Context(), cmd.OutOrStdout())
 		},
 	}
 	cmd.Flags().DurationVar(&f.length, "for", 10*time.Minute, "how long to measure")
-	cmd.Flags().DurationVar(&f.over, "over", 10*time.Millisecond, "shortest pause to save")
-	cmd.Flags().StringVarP(&f.file, "output", "o", "pauses.txt", "file for the pauses, one per line")
+	cmd.Flags().DurationVar(&f.over, "over", 10*time.Millisecond, "save only pauses of at least this length")
+	cmd.Flags().StringVarP(&f.file, "output", "o", "pauses.txt", "the file in which to save the pauses, one on each line")
 	return cmd
 }
 

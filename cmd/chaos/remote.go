@@ -28,14 +28,14 @@ type remoteFlags struct {
 }
 
 func (f *remoteFlags) add(flags *pflag.FlagSet) {
-	flags.StringVar(&f.cluster, "cluster", "", "for --on remote: the file that lists the nodes")
-	flags.StringArrayVar(&f.nodes, "node", nil, "for --on remote, in place of --cluster: a node such as lock1=lock@10.0.0.5:7400; repeat the flag for more nodes")
-	flags.BoolVar(&f.own, call.OwnFlag, false, "allow runs to use servers that chaos did not start; without the flag, chaos says what it would do there")
+	flags.StringVar(&f.cluster, "cluster", "", "with --on remote: the file that lists the machines")
+	flags.StringArrayVar(&f.nodes, "node", nil, "with --on remote: one machine as NAME=ROLE@ADDRESS, such as lock1=lock@10.0.0.5:7400; repeat it for each machine, instead of using --cluster")
+	flags.BoolVar(&f.own, call.OwnFlag, false, "allow chaos to use servers that it did not start; without this flag, it only says what it would do to them")
 	addTokenFile(flags, &f.tokenFile)
 }
 
 func addTokenFile(flags *pflag.FlagSet, file *string) {
-	flags.StringVar(file, "token-file", "", "file with the token (default: the environment variable "+secret.Variable+")")
+	flags.StringVar(file, "token-file", "", "a file with the secret access token (default: the environment variable "+secret.Variable+")")
 }
 
 // given reports whether any of these flags was given.

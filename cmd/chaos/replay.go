@@ -29,17 +29,30 @@ type replayFlags struct {
 	options []string
 }
 
+const replayHelp = `replay repeats a saved run with the same scenario, seed and options. It also repeats a schedule that chaos explore has saved, or a failure file. A failure file is a zip file with one run, which you can replay on another machine. To create one, use chaos report RUN -o FILE.zip.
+
+To check a fix, name the fixed lock with --lock.
+
+Exit codes without --lock:
+  0    The result is the same as the saved one.
+  1    The result is different.
+  2    The replay is inconclusive.
+
+Exit codes with --lock:
+  0    The bug is gone.
+  1    The bug is still there, or the same run shows a new bug.
+  2    The replay is inconclusive.`
+
 func replayCommand() *cobra.Command {
 	var r replayFlags
 	cmd := &cobra.Command{
 		Use:   "replay run-directory-or-file",
-		Short: "Repeat a saved run or a failure file, also on another version of the lock",
-		Long: "Repeats a saved run with the same scenario, seed and options, or a saved schedule of explore.\n" +
-			"chaos report RUN -o FILE.zip saves a run as one file, which replays on any machine.\n\n" +
-			"Exit codes: 0 the same result as saved; 1 another result; 2 no verdict.\n" +
-			"With --lock: 0 the bug is gone; 1 it is still there; 2 no verdict.",
-		Example: "  chaos replay failure.zip\n  chaos replay failure.zip --lock LIBRARY@VERSION\n  chaos replay latest --lock \"python3 my_fixed_lock.py\"",
-		Args:    needsArgs("the directory of one run, or a failure file", 1),
+		Short: "Repeat a saved run or a failure file, or check a fix with it",
+		Long:  replayHelp + seeManual("failure-files"),
+		Example: `  chaos replay failure.zip
+  chaos replay failure.zip --lock redisson@3.44.0
+  chaos replay failure.zip --lock "python3 my_fixed_lock.py"`,
+		Args: needsArgs("the directory of one run, or a failure file", 1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			r.Out = cmd.OutOrStdout()
 			if r.options != nil {
@@ -59,7 +72,7 @@ func replayCommand() *cobra.Command {
 			return r.path(cmd.Context(), args[0])
 		},
 	}
-	cmd.Flags().StringVar(&r.Lock, "lock", "", "check a fix: use this library as NAME@VERSION, this lock system, or the command of this host")
+	cmd.Flags().StringVar(&r.Lock, "lock", "", "replay with this lock instead of the saved one: a built-in lock, a library as NAME@VERSION, or the command of your own lock")
 	cmd.Flags().StringArrayVar(&r.options, "option", nil, optionHelp)
 	cmd.Flags().BoolVar(&r.Yes, "yes", false, yesHelp)
 	r.far.add(cmd.Flags())

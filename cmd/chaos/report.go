@@ -36,16 +36,24 @@ func formatOf(cmd *cobra.Command, format, file string) (string, error) {
 	return "", exit.Usage(fmt.Errorf("-o %s: unknown file extension: use one of %s, or pass --format", file, strings.Join(slices.Compact(endings), ", ")))
 }
 
+const reportHelp = `report shows saved results again, in the format that you choose. Name the directory of a result or of one run, or a failure file. The word "latest" stands for the newest result in results/runs.
+
+With -o FILE.zip, report saves one run as a failure file. A colleague can read that file with chaos report, and repeat the run with chaos replay.`
+
 func reportCommand() *cobra.Command {
 	var format, file, incident string
 	var include []string
 	var verbose bool
 	names := show.Formats()
 	cmd := &cobra.Command{
-		Use:     "report run-or-batch-directory ...",
-		Short:   "Show saved results as HTML, Markdown, JUnit, JSON or text",
-		Example: "  chaos report results/runs/20261129-201501-3f2a --format html -o report.html",
-		Args:    needsArgs("a directory with results, or latest", 0),
+		Use:   "report run-or-batch-directory ...",
+		Short: "Show saved results as HTML, Markdown, JUnit, JSON or text",
+		Long:  reportHelp + seeManual("results"),
+		Example: `  chaos report latest
+  chaos report latest -o report.html
+  chaos report results/runs --trend -o trend.html
+  chaos report results/runs/ID/single.hammer/none/t1 -o failure.zip`,
+		Args: needsArgs("a directory with results, or latest", 0),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if trend, _ := cmd.Flags().GetBool("trend"); trend {
 				return writeTrend(cmd, args, file)
@@ -82,12 +90,12 @@ func reportCommand() *cobra.Command {
 			return show.Result(cmd.OutOrStdout(), r, form, file)
 		},
 	}
-	cmd.Flags().StringVar(&format, "format", "terminal", strings.Join(names, ", ")+"; the name of the output file can imply it")
-	cmd.Flags().StringVarP(&file, "output", "o", "", "file to write to (default: standard output); FILE.zip saves one failure, which replays on any machine")
-	cmd.Flags().StringArrayVar(&include, "include", nil, "with FILE.zip: a further file or folder that your host needs; may be repeated")
-	cmd.Flags().StringVar(&incident, "incident", "", "with FILE.zip of a hammer: save only this kind of incident, such as partition (default: a file for each kind)")
-	cmd.Flags().BoolVarP(&verbose, "verbose", "v", false, "for a search: show all commands of each cause; for versus: show all tables")
-	cmd.Flags().Bool("trend", false, "write an HTML page of all suites, searches and comparisons in a results directory over time")
+	cmd.Flags().StringVar(&format, "format", "terminal", "the format of the output: "+strings.Join(names, ", ")+"; without this flag, the extension of the file in --output decides")
+	cmd.Flags().StringVarP(&file, "output", "o", "", "the file to write to; a name that ends in .zip saves a failure file (default: standard output)")
+	cmd.Flags().StringArrayVar(&include, "include", nil, "with -o FILE.zip: also pack this file or folder, because your own lock needs it; may be repeated")
+	cmd.Flags().StringVar(&incident, "incident", "", "with -o FILE.zip and a run of hammer: save only this kind of incident, such as partition (default: one file for each kind)")
+	cmd.Flags().BoolVarP(&verbose, "verbose", "v", false, "for a result of explore, show every cause with all its commands; for a result of versus, show all tables")
+	cmd.Flags().Bool("trend", false, "write an HTML page that shows how the results in a directory have changed over time")
 	return cmd
 }
 

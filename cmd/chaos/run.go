@@ -34,9 +34,9 @@ import (
 // maxJobs is the maximum number of concurrent runs. Each run starts its own processes.
 const maxJobs = 1000
 
-const yesHelp = "run the host that saved results or a failure file name, without a question"
+const yesHelp = "do not ask before starting a command that comes from saved results or a failure file; that command runs with all your rights"
 
-const worldHelp = "where to run: local (real servers on this machine), sim (a simulation, needs no servers) or remote (servers on other machines)"
+const worldHelp = "where to run: local (real servers on this machine), sim (a simulation that needs no servers) or remote (servers on other machines)"
 
 type runFlags struct {
 	on      string
@@ -70,12 +70,26 @@ type runFlags struct {
 
 func runCommand() *cobra.Command { return new(runFlags).command() }
 
+const runHelp = `run executes scenarios, and checks whether each ends as expected. A scenario is a YAML file that describes a lock, some work, the faults and the expected verdict. Most built-in scenarios expect a broken lock, because they show a known weakness.
+
+Name a suite, or one or more scenarios. You can use built-in names, patterns such as 'redlock/*', and your own files. chaos list shows the built-in names. Without an argument, run executes the default suite.
+
+Exit codes:
+  0    All results are as expected.
+  1    A verdict or a finding is unexpected.
+  2    A run is inconclusive.
+  3    The workers got the lock less often than the scenario demands, or the lock got stuck.`
+
 func (f *runFlags) command() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "run [suite | scenario | pattern | file.yaml] ...",
-		Short: "Run a suite or scenarios; without an argument, the default suite",
-		Example: "  chaos run\n  chaos run quick\n  chaos run single/pause-after-acquire --trials 5\n" +
-			"  chaos run 'redlock/*' --guard none\n  chaos run my-scenario.yaml --results /tmp/runs",
+		Short: "Run scenarios, or a suite of them",
+		Long:  runHelp + seeManual("scenarios"),
+		Example: `  chaos run
+  chaos run quick
+  chaos run single/pause-after-acquire --trials 5
+  chaos run 'redlock/*' --guard none
+  chaos run my-scenario.yaml --results /tmp/runs`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := f.read(cmd, args); err != nil {
 				return exit.Usage(err)
@@ -89,21 +103,21 @@ func (f *runFlags) command() *cobra.Command {
 	}
 	cmd.Flags().StringVar(&f.on, "on", scenario.Local, worldHelp)
 	f.remote.add(cmd.Flags())
-	cmd.Flags().IntVar(&f.trials, "trials", 1, fmt.Sprintf("number of trials of each run, at most %d; without this flag, a suite can set its own", scenario.MaxTrials))
-	cmd.Flags().IntVar(&f.jobs, "jobs", 0, "number of concurrent runs (default: two per processor; one per processor with --seeds; always one with --on sim without --seeds)")
+	cmd.Flags().IntVar(&f.trials, "trials", 1, fmt.Sprintf("how often to repeat each run, at most %d; if you leave this out, a suite can set its own number", scenario.MaxTrials))
+	cmd.Flags().IntVar(&f.jobs, "jobs", 0, "how many runs to execute at once (default: two for each processor, or one for each with --seeds; --on sim without --seeds always executes one at a time)")
 	cmd.Flags().StringSliceVar(&f.guards, "guard", nil, "run only these guards (default: all guards of each scenario)")
-	cmd.Flags().StringVar(&f.lock, "lock", "", "test this lock in place of the scenarios' own: a lock system, a library as NAME@VERSION, or the command of a host, such as \"python3 my_lock.py\"; without scenarios, run the suite lock")
+	cmd.Flags().StringVar(&f.lock, "lock", "", "replace the lock of the scenarios with a built-in lock, a library as NAME@VERSION, or the command of your own lock, such as \"python3 my_lock.py\"; if you name no scenario, the suite \"lock\" runs")
 	cmd.Flags().StringArrayVar(&f.options, "option", nil, optionHelp)
 	cmd.Flags().StringVar(&f.nodes, "nodes", "", nodesHelp)
-	cmd.Flags().Int64Var(&f.seed, "seed", runner.DefaultSeed, "seed of the first trial")
-	cmd.Flags().StringVar(&f.seeds, "seeds", "", "run each seed of a range such as 1-2000 and print the findings by kind; --results or --shard saves them (only with --on sim)")
-	cmd.Flags().StringVar(&f.shard, "shard", "", "run only one part, such as 0/4 for the first of four; chaos merge joins the parts")
-	cmd.Flags().BoolVar(&f.failed, "failed", false, "repeat the unexpected runs of the latest results, and their searches and comparisons that did not pass")
+	cmd.Flags().Int64Var(&f.seed, "seed", runner.DefaultSeed, "the random seed of the first trial")
+	cmd.Flags().StringVar(&f.seeds, "seeds", "", "run each seed of a range such as 1-2000, and count the findings of each kind; this needs --on sim, and saves results only with --results or --shard")
+	cmd.Flags().StringVar(&f.shard, "shard", "", "run only one part of the work, such as 0/4 for the first of four parts; chaos merge joins the results")
+	cmd.Flags().BoolVar(&f.failed, "failed", false, "repeat only the parts of the latest result that did not pass")
 	cmd.Flags().BoolVar(&f.yes, "yes", false, yesHelp)
-	cmd.Flags().StringVar(&f.format, "format", "terminal", "also write the report to the standard output as: "+strings.Join(show.Formats()[1:], ", "))
-	cmd.Flags().StringVar(&f.results, "results", results.DefaultRoot, "directory for saved runs")
+	cmd.Flags().StringVar(&f.format, "format", "terminal", "print the report in one of these formats, and all other output on standard error: "+strings.Join(show.Formats()[1:], ", "))
+	cmd.Flags().StringVar(&f.results, "results", results.DefaultRoot, "the directory in which to save the results")
 	call.AddInto(cmd.Flags(), &f.into)
-	cmd.Flags().BoolVarP(&f.verbose, "verbose", "v", false, "print each run, the whole matrix and what happened in each broken run")
+	cmd.Flags().BoolVarP(&f.verbose, "verbose", "v", false, "print each run, the table of all verdicts, and what happened in each broken run")
 	return cmd
 }
 

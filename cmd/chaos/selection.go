@@ -89,7 +89,7 @@ func furtherScenarios(l scenario.Lock) (names []string) {
 	return names
 }
 
-const nodesHelp = "the servers for the library or host of --lock: 1 (default), 3 or 5 independent Redis nodes, sentinel, cluster, managed, postgres, etcd or zookeeper"
+const nodesHelp = "the servers for the lock in --lock: 1, 3 or 5 independent Redis nodes, sentinel, cluster, managed, postgres, etcd or zookeeper (default: 1)"
 
 // find returns the scenarios that the arguments select. Without arguments, it returns the default
 // suite of the world.

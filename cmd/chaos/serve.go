@@ -38,23 +38,27 @@ const (
 	closeLimit = 2 * time.Second
 )
 
+const serveHelp = `serve starts a web server that shows your saved results. It also has a playground, where you add faults to a simulated lock and see what happens. By default, only this machine can connect. To let other machines connect, pass --public and give an access token.`
+
 func serveCommand() *cobra.Command {
 	var f serveFlags
 	cmd := &cobra.Command{
 		Use:   "serve",
-		Short: "Show saved runs and a playground of the simulation on a local web page",
-		Example: "  chaos serve\n  chaos serve --addr 127.0.0.1:9000 --results /tmp/runs\n" +
-			"  chaos serve --addr 0.0.0.0:8080 --public --token-file token --host bench.example.com",
+		Short: "Browse saved results in a local web page",
+		Long:  serveHelp,
+		Example: `  chaos serve
+  chaos serve --addr 127.0.0.1:9000 --results /tmp/runs
+  chaos serve --addr 0.0.0.0:8080 --public --token-file token --host bench.example.com`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return f.serve(cmd.Context(), cmd.OutOrStdout())
 		},
 	}
-	cmd.Flags().StringVar(&f.addr, "addr", "127.0.0.1:8080", "address to listen on; port 0 means any free port")
-	cmd.Flags().StringVar(&f.results, "results", results.DefaultRoot, "directory of the saved runs, or a failure file")
-	cmd.Flags().BoolVar(&f.public, "public", false, "allow an address that other machines can reach; this needs a token")
+	cmd.Flags().StringVar(&f.addr, "addr", "127.0.0.1:8080", "the address to listen on; port 0 means any free port")
+	cmd.Flags().StringVar(&f.results, "results", results.DefaultRoot, "the directory with the saved results, or a failure file")
+	cmd.Flags().BoolVar(&f.public, "public", false, "allow an address that other machines can reach; this needs an access token")
 	addTokenFile(cmd.Flags(), &f.token)
-	cmd.Flags().StringSliceVar(&f.hosts, "host", nil, "another host name that browsers may use for the server")
+	cmd.Flags().StringSliceVar(&f.hosts, "host", nil, "another host name under which browsers may reach this server")
 	return cmd
 }
 

@@ -24,18 +24,19 @@ import (
 	"lockchaos/scenario"
 )
 
+const shrinkHelp = `shrink makes a saved run of the simulation as small as it can, while the run still shows the same finding. It removes faults, rules of order and workers, and it shortens times. It saves the result as a scenario that expects this finding, in the file ` + hostcmd.ShrunkFile + ` in the directory of the run.
+
+shrink rejects a smaller run if it breaks the lock or the data in a way that the saved run did not. If you press Ctrl-C, it saves the smallest run so far, and exits with code 130.`
+
 func shrinkCommand() *cobra.Command {
 	var kind string
 	var budget, seeds int
 	cmd := &cobra.Command{
-		Use:   "shrink run-directory",
-		Short: "Remove the faults and steps of a simulated run that its finding does not need",
-		Long: "Removes faults, orders, targets, hosts and time from a saved run of the simulation while the\n" +
-			"finding stays the same. The result is a scenario that expects this finding. It is saved in the\n" +
-			"directory of the run as " + hostcmd.ShrunkFile + ".\n\n" +
-			"A smaller run does not count if it has a safety finding of a kind or a cause that the saved run\n" +
-			"did not have. Ctrl-C saves the smallest run so far and ends with exit code 130.",
-		Args: needsArgs("the directory of one simulated run", 1),
+		Use:     "shrink run-directory",
+		Short:   "Reduce a simulated run to what is needed for its finding",
+		Long:    shrinkHelp,
+		Example: `  chaos shrink results/runs/ID/single.hammer/none/t1`,
+		Args:    needsArgs("the directory of one simulated run", 1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			saved, err := replay.Open(args[0])
 			if err != nil {
@@ -69,8 +70,8 @@ func shrinkCommand() *cobra.Command {
 		},
 	}
 	cmd.Flags().StringVar(&kind, "finding", "", "the finding to keep, such as double-grant/state-loss (default: the first cause in the report)")
-	cmd.Flags().IntVar(&seeds, "seeds", 10, "number of seeds to try for each smaller run")
-	cmd.Flags().IntVar(&budget, "runs", 3000, "maximum number of runs")
+	cmd.Flags().IntVar(&seeds, "seeds", 10, "how many seeds to try for each smaller run")
+	cmd.Flags().IntVar(&budget, "runs", 3000, "the maximum number of runs to try")
 	return cmd
 }
 

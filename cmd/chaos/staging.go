@@ -46,12 +46,12 @@ func (u *secretURL) Set(text string) error {
 const redisFlag = "redis"
 
 func (s *stagingFlags) add(flags *pflag.FlagSet) {
-	flags.Var(&s.url, redisFlag, "put the lock on your own Redis, such as rediss://HOST:6380; the password comes from "+remote.PasswordVariable+", a file or the URL")
-	flags.StringVar(&s.files.PasswordFile, "password-file", "", "for --redis: a file with the password")
-	flags.StringVar(&s.files.CA, "redis-ca", "", "for --redis: a file with the trusted certificates (default: those of the system)")
-	flags.StringVar(&s.files.Cert, "redis-cert", "", "for --redis: a file with the certificate of the client")
-	flags.StringVar(&s.files.Key, "redis-key", "", "for --redis: a file with the key of that certificate")
-	flags.IntVar(&s.rate, "rate", 100, "for --redis: the most tries a second, of all workers together")
+	flags.Var(&s.url, redisFlag, "put the lock on your own Redis, such as rediss://HOST:6380; give the password in "+remote.PasswordVariable+", in --password-file or in the URL")
+	flags.StringVar(&s.files.PasswordFile, "password-file", "", "with --redis: a file with the password")
+	flags.StringVar(&s.files.CA, "redis-ca", "", "with --redis: a file with the trusted CA certificates (default: those of the system)")
+	flags.StringVar(&s.files.Cert, "redis-cert", "", "with --redis: a file with the TLS client certificate")
+	flags.StringVar(&s.files.Key, "redis-key", "", "with --redis: a file with the private key for --redis-cert")
+	flags.IntVar(&s.rate, "rate", 100, "with --redis: how often all workers together may try to get the lock in one second")
 }
 
 // readStaging checks the flags of --redis, and changes the defaults that do not suit the user's own servers.

@@ -46,39 +46,49 @@ func newVersusFlags() *versusFlags {
 
 func versusCommand() *cobra.Command { return newVersusFlags().command() }
 
+const versusHelp = `versus runs every lock under the same faults, and shows which faults can give the lock to two workers. It searches a simulation for the worst timing of each fault, and then reproduces each failure on real servers. It prints a recommendation and a table of the failures. It also writes one HTML page that you can attach to a design review.
+
+A built-in Redis lock without settings is called plain. It has the defaults of Redis and of its client, except for shorter failover times.
+
+To change a lock, add settings after colons, as in sentinel:wait=1. You can list the same lock several times with different settings.
+  hardened            Add common safeguards, such as saving data to disk.
+  persistence=always  Like --persistence, but only for this lock.
+  restart_delay=10s   How long a crashed server stays down. With "auto", it stays down for longer than a lease and a failover.
+  min_replicas=1      Set min-replicas-to-write in Redis, or use a synchronous standby in PostgreSQL.
+  down_after=5s       Like --down-after, but only for this lock. For etcd, it sets the election timeout.
+  pause_writes=true   The master pauses writes during a planned failover.
+  nodes=3             The number of servers for redlock.
+  replicas=1          The number of replicas for sentinel.
+  wait=1, kind=fair   Any other option of the lock or the library.
+
+These settings describe your own Redis. chaos assumes a value for each setting that you leave out. The output then begins with the changes that you should make.
+  config=FILE         Read redis.conf, sentinel.conf, or the saved output of CONFIG GET '*' or SENTINEL MASTERS.
+  master=NAME         Choose one master, if that file has several.
+  maxmemory=2gb       Give a single setting by its name in Redis.
+  stock               Use all defaults of Redis and of the client, including Sentinel's down-after of 30s.
+
+If the down-after of your own Redis is above 5s, versus uses only the simulation, unless you pass --on.
+
+Exit codes:
+  0    Every lock and fault that versus tried has a verdict, even if the lock broke. On a busy machine, measured times may be missing.
+  2    The result for at least one lock and fault is inconclusive.
+  64   A flag is wrong, or the command of a lock does not start.
+  70   chaos or the machine failed.
+  130  versus was interrupted. It prints the results so far.
+  141  The output went to a pipe that was closed.`
+
 func (f *versusFlags) command() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "versus",
 		Short: "Compare one Redis, Sentinel and Redlock under the same faults",
-		Long: "versus runs the same workload under the same faults on each lock. It searches the moment, the holder, the target\n" +
-			"and the TTL in the simulation, and shows each failure on real servers. It prints an advice and the table of failures.\n" +
-			"It also writes a page for a design review, as one file.\n\n" +
-			"A plain built-in lock is stock: it has the defaults of Redis and of its client, with shorter times.\n" +
-			"A lock can carry settings, each after a colon, and can stand twice:\n" +
-			"  hardened             the safeguards that Redis or PostgreSQL documents\n" +
-			"  persistence=always   as --persistence\n" +
-			"  restart_delay=10s    how long a crashed server stays down; auto outlasts a lease and a failover\n" +
-			"  min_replicas=1       min-replicas-to-write, or a synchronous standby\n" +
-			"  down_after=5s        as --down-after; for etcd, the election timeout\n" +
-			"  pause_writes=true    the master stops its writes during a planned failover\n" +
-			"  nodes=3, replicas=1  the servers of redlock, the replicas of sentinel\n" +
-			"  wait=1, kind=fair    any option of the lock or the library\n\n" +
-			"These describe your own Redis. The rest is assumed, and the answer begins with the steps to take:\n" +
-			"  config=FILE          redis.conf, sentinel.conf, or the saved output of CONFIG GET '*' or SENTINEL MASTERS\n" +
-			"  master=NAME          one of several masters in such a file\n" +
-			"  maxmemory=2gb        a single setting, by its name in Redis\n" +
-			"  stock                the defaults of Redis and of the client, also the down-after of 30s\n" +
-			"If its down-after is above 5s, the runs are simulated, unless you pass --on.\n\n" +
-			"Exit codes:\n" +
-			"  0    each tried cell has a proved answer, even two holders; a busy machine may leave out times\n" +
-			"  2    some cell has no answer\n" +
-			"  64   a wrong flag, or a lock whose command does not start\n" +
-			"  70   an error of chaos or the machine\n" +
-			"  130  interrupted; the cells so far are printed\n" +
-			"  141  the reader of the output has ended",
-		Example: "  chaos versus\n  chaos versus --on sim\n  chaos versus --workload payment --ttl 10s --work 300ms\n" +
-			"  chaos versus --locks sentinel:config=redis.conf:config=sentinel.conf,sentinel:hardened\n" +
-			"  chaos versus --locks sentinel,sentinel:wait=1,redisson@4.8.0:nodes=sentinel,redlock:hardened,etcd\n  chaos versus --lock \"python3 my_redlock.py\" --nodes 5",
+		Long:  versusHelp + seeManual("choose"),
+		Example: `  chaos versus
+  chaos versus --on sim
+  chaos versus --workload payment --ttl 10s --work 300ms
+  chaos versus --locks sentinel:config=redis.conf:config=sentinel.conf
+  chaos versus --locks sentinel,sentinel:wait=1,redlock:hardened,etcd
+  chaos versus --locks redisson@4.8.0:nodes=sentinel,sentinel:hardened
+  chaos versus --lock "python3 my_redlock.py" --nodes 5`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			f.flags, f.jobsGiven = cmd.Flags(), cmd.Flags().Changed("jobs")
@@ -95,22 +105,22 @@ func (f *versusFlags) command() *cobra.Command {
 		},
 	}
 	flags, s := cmd.Flags(), &f.options
-	flags.StringSliceVar(&s.Locks, "locks", s.Locks, "the columns: any locks of chaos list, with their settings")
-	flags.StringVar(&f.lock, "lock", "", "one more column: the command of a host, such as \"python3 my_lock.py\"")
+	flags.StringSliceVar(&s.Locks, "locks", s.Locks, "the locks to compare, each with its settings; chaos list shows their names")
+	flags.StringVar(&f.lock, "lock", "", "also compare your own lock, which this command runs, such as \"python3 my_lock.py\"")
 	flags.StringVar(&f.nodes, "nodes", "", nodesHelp)
 	flags.DurationVar(&s.TTL, "ttl", s.TTL, "the length of a lease")
-	flags.DurationVar(&s.Work, "work", s.Work, "how long a host works under the lock")
-	flags.IntVar(&s.Hosts, "hosts", s.Hosts, "the number of hosts that want the lock")
-	flags.StringVar(&s.Workload, "workload", s.Workload, "the work under the lock: "+strings.Join(workloads.Names(), ", "))
-	flags.StringVar(&s.Persistence, "persistence", s.Persistence, "how often Redis syncs its append-only file: none, everysec or always (default: none for a plain built-in lock, else everysec)")
-	flags.DurationVar(&s.DownAfter, "down-after", s.DownAfter, "how long a master or primary must be silent before it is replaced")
-	flags.IntVar(&s.Seeds, "seeds", s.Seeds, "the number of simulated runs for each cell with the fault at a random moment")
+	flags.DurationVar(&s.Work, "work", s.Work, "how long a worker works while it has the lock")
+	flags.IntVar(&s.Hosts, "hosts", s.Hosts, "how many workers compete for the lock")
+	flags.StringVar(&s.Workload, "workload", s.Workload, "the work that the lock protects: "+strings.Join(workloads.Names(), ", "))
+	flags.StringVar(&s.Persistence, "persistence", s.Persistence, "how often Redis syncs its append-only file: none, everysec or always (default: none for a plain built-in lock, always for one hardened Redis, and everysec for other locks)")
+	flags.DurationVar(&s.DownAfter, "down-after", s.DownAfter, "how long a master must be unreachable before it is replaced")
+	flags.IntVar(&s.Seeds, "seeds", s.Seeds, "for each lock and fault: how many simulated runs inject the fault at a random moment")
 	flags.StringVar(&f.on, "on", scenario.Local, worldHelp)
 	f.remote.add(flags)
-	flags.IntVar(&f.jobs, "jobs", 0, "number of concurrent runs on real servers (default: six per processor, three with a cluster or a library; more with a long --ttl)")
-	flags.StringVar(&f.output, "format", "terminal", "the format of the standard output: terminal, html, markdown or json; all are saved")
-	flags.StringVar(&f.results, "results", results.DefaultRoot, "directory for saved runs")
-	flags.BoolVarP(&f.verbose, "verbose", "v", false, "print all tables, steps and settings, and each run; chaos report -v prints these tables later")
+	flags.IntVar(&f.jobs, "jobs", 0, "how many runs use real servers at once (default: six for each processor, or three with a cluster or a library; more if --ttl is long)")
+	flags.StringVar(&f.output, "format", "terminal", "the format of the output: terminal, html, markdown or json; the last three are always saved as files too")
+	flags.StringVar(&f.results, "results", results.DefaultRoot, "the directory in which to save the results")
+	flags.BoolVarP(&f.verbose, "verbose", "v", false, "print all tables, steps and settings, and a line for each run; chaos report -v prints the same tables later")
 	flags.BoolVar(&s.KeepRuns, "keep-runs", false, "with --on sim: save every run, not only those that the page shows")
 	call.AddInto(flags, &f.into)
 	flags.StringVar(&f.sample, "sample", "", "")

@@ -17,6 +17,10 @@ import (
 	"lockchaos/cmd/chaos/internal/exit"
 )
 
+const watchHelp = `watch is a proxy between your running system and its Redis. It passes on every command unchanged. Point your system at the address in --listen, instead of at Redis.
+
+For each lock, watch reports how much of the lease the holders use, and which releases come after the lease has expired. Press Ctrl-C to stop it and print the result.`
+
 func watchCommand() *cobra.Command {
 	var servers app.Servers
 	var metrics string
@@ -24,9 +28,9 @@ func watchCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "watch --redis ADDRESS --listen PORT",
 		Short: "Record how a running system uses its locks",
-		Long: "watch is a proxy between a system and its Redis, and passes on each command unchanged. Configure the system to use\n" +
-			"the address of watch. For each lock, it reports how much of the TTL is used, and which releases\n" +
-			"come too late. Ctrl-C ends it and prints the result.",
+		Long:  watchHelp + seeManual("inventory"),
+		Example: `  chaos watch --redis localhost:6379 --listen 6380
+  chaos watch --redis localhost:6379 --listen 6380 --metrics 127.0.0.1:9090`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			switch {
@@ -43,8 +47,8 @@ func watchCommand() *cobra.Command {
 	}
 	flags := cmd.Flags()
 	addServers(flags, &servers)
-	flags.StringVar(&metrics, "metrics", "", "the address for Prometheus, as host:port (default: none)")
-	flags.DurationVar(&window, "window", 10*time.Minute, "length of the time window that the result covers")
+	flags.StringVar(&metrics, "metrics", "", "serve metrics for Prometheus at this host:port (default: no metrics)")
+	flags.DurationVar(&window, "window", 10*time.Minute, "how far back in time the result reaches")
 	return cmd
 }
 

@@ -12,7 +12,7 @@ import (
 	"lockchaos/odds/internal/measured"
 )
 
-// Forms lists what Parse accepts, for help texts and errors.
+// Forms lists what Parse accepts, for errors.
 const Forms = "quantiles (p50=40ms,p99=2s), a time (40ms), a file with one time per line, or a law " +
 	"(exponential,mean=50ms; uniform,min=10ms,max=50ms; lognormal or weibull,p50=40ms,p99=2s)"
 
