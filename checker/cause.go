@@ -26,24 +26,25 @@ func lostThrough(cause string) circumstance {
 // nil if no server shows the cause. both is the position at which the overlap began.
 //
 // double-grant/state-loss: A server forgot the lock after a crash, an eviction or a failover. It usually forgets
-// the token counter too, so a fence alone does not help.
+// the counter of the fencing tokens too, so a fence alone does not help.
 //
 // double-grant/early-expiry: The clock of a server jumped or ran fast, so the key expired before the lease was
 // over.
 //
-// double-grant/foreign-release: One host removed the lock of a second host, and a third got the lock while the
-// second was still working.
+// double-grant/foreign-release: One worker deleted the lock of a second worker. A third worker then got the lock
+// while the second was still working.
 //
-// double-grant/overwrite: A host took the lock without checking whether it was free, for example with SET without
+// double-grant/overwrite: A worker took the lock without checking whether it was free, for example with SET without
 // NX.
 //
-// double-grant/shared-owner: A server took two hosts for the same owner, for example of a reentrant lock.
+// double-grant/shared-owner: Two workers used the same owner value, so the server treated them as one holder. A
+// reentrant lock then lets both in.
 //
-// double-grant/split: There were two masters. The old one was cut off with some hosts, and still gave them the
-// lock.
+// double-grant/split: There were two masters. The old master was cut off together with some workers, and it still
+// gave them the lock.
 //
-// double-grant/stale-message: A late command removed a newer lock of its sender, which uses the same owner value
-// again. See [redsync](bugs.md).
+// double-grant/stale-message: A client used the same owner value for two acquires. A delayed command from the first
+// acquire then deleted the lock of the second. [redsync](bugs.md#redsync) has this bug.
 func cause(r *facts.Run, g1, g2 *facts.Grant, both int64) (cause string, lost *facts.Tenure) {
 	for _, t := range g1.Tenures {
 		if g1.Host != g2.Host && slices.Contains(g2.Tenures, t) {

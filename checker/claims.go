@@ -9,8 +9,8 @@ import (
 	"lockchaos/history"
 )
 
-// no-grant: A host reported that it had got the lock, but no server had given it. The program went on after a
-// failed acquire, or its client reported success by mistake.
+// no-grant: A worker reported that it had the lock, but no server had granted it. Either the program continued
+// after a failed acquire, or its client reported success by mistake.
 func (d *detector) noGrants(l *facts.Lock) {
 	for _, g := range l.Grants {
 		if g.Held() || d.r.CutOff(g) {
@@ -40,9 +40,10 @@ func reusedLease(r *facts.Run, g *facts.Grant) *facts.Tenure {
 	return nil
 }
 
-// false-lease: A client assumed a longer lease than the servers had given. For example, its extend failed, or it
-// counts the lease from the reply instead of the request. In `explore`, an extend that succeeds after its
-// new lease counts, too. Only the first case of each grant is reported.
+// false-lease: A client believed that its lease was longer than it really was on the servers. For example, the
+// client ignored a failed renewal, or it counted the lease from the reply instead of from the request. `explore`
+// also reports a renewal that returns success after the renewed lease has already ended. The finding is reported
+// only once for each grant.
 //
 // With the discipline checks-lease, a check that succeeds after the end of the lease also counts. A host that was
 // paused before it could act on the reply does not count. Neither does a library with `silent_loss`, if a fault kept
@@ -145,8 +146,9 @@ func (d *detector) trespassed(o *facts.Op) bool {
 	return slices.ContainsFunc(d.r.TrespassesIn(o), func(x facts.Trespass) bool { return facts.By(x.Event, o.Call.Host) })
 }
 
-// long-lease: A server gave a lock for [much longer](#tolerances) than the TTL, or without an expiry. If the host
-// dies, other hosts wait that long. Each host is reported once.
+// long-lease: A server stored the lock without an expiry, or with an expiry [much longer](#tolerances) than the
+// TTL. If the holder dies, the other workers must wait that long. The finding is reported only once for each
+// worker.
 //
 // There is no finding if another host took the lock in time.
 func (d *detector) longLeases(l *facts.Lock) {
@@ -230,8 +232,8 @@ func answered(t *facts.Tenure, given, next *history.Event) bool {
 	})
 }
 
-// shared-owner: Two hosts take the lock with the same owner value. This alone does no harm, but one host can then
-// release the lock of the other.
+// shared-owner: Two workers store the same owner value in the lock, so the server cannot tell them apart. This
+// alone does no harm, but one worker can then release the lock of the other.
 func (d *detector) sharedOwners(l *facts.Lock) {
 	first, told := map[string]*facts.Tenure{}, map[string]bool{}
 	for _, t := range d.r.Tenures {

@@ -28,8 +28,9 @@ const (
 
 // doubt adds a reason why the run is inconclusive. e is the deciding event, or nil.
 //
-// inconclusive: The run proves nothing. For example, a fault had no proven effect, too few operations happened
-// around it, or a server was not observed. A run that also shows a violation counts as violated.
+// inconclusive: The run has too little evidence to be called safe. For example, `chaos` could not prove that a
+// fault took effect, or it could not observe a server. Another reason is that the workers used the lock too rarely
+// around a fault. If the same run also has a finding that breaks it, the verdict is broken.
 func (d *detector) doubt(kind doubtKind, e *history.Event, format string, args ...any) {
 	x := incident{ID: NoConclusion, doubt: kind, Events: seqs(e), At: d.r.End().T}
 	if e != nil {

@@ -10,10 +10,11 @@ import (
 	roles "lockchaos/internal/election"
 )
 
-// no-leader: In an [election](elections.md), nobody led until the bound, although all faults had ended and a candidate
-// was left.
+// no-leader: In a [leader election](elections.md), no candidate became the leader within the [time
+// limit](#time-limit-of-an-election). All faults had ended, and at least one candidate was still running.
 //
-// stopped-leader: In an election, a candidate still said that it led when its stop had returned and the bound had passed.
+// stopped-leader: In a leader election, a candidate was told to stop, and that call returned. The candidate still
+// claimed to be the leader after the [time limit](#time-limit-of-an-election).
 var electionFindings = map[roles.Kind]string{
 	roles.EndlessOverlap: EndlessOverlap, roles.NeedlessOverlap: DoubleGrant, roles.Trespass: ForeignRelease,
 	roles.NoLeader: NoLeader, roles.StoppedLeader: StoppedLeader, roles.HangingStop: Wedge, roles.Crash: Crash,
@@ -42,8 +43,9 @@ func judgeElection(r *facts.Run) *Verdict {
 	return v
 }
 
-// endless-overlap: In `explore`, a leader went on beside its successor until the [bound](elections.md#the-rules). The
-// same counts for the holder of a lock that has lost its session, if its library promises to report a loss.
+// endless-overlap: In `explore`, an old leader kept leading beside the new leader for the whole [time
+// limit](#time-limit-of-an-election). The finding also applies to a lock whose client promises to report a lost
+// lock. There it means that the holder lost its session, and still believed for that long that it had the lock.
 func (d *detector) endlessOverlaps(l *facts.Lock) {
 	if !d.r.History.Header.Stepped || d.r.Can.SilentLoss || d.r.Shared() {
 		return

@@ -10,18 +10,21 @@ import (
 func BlameOf(kind string) string {
 	id, cause, _ := strings.Cut(kind, "/")
 	row := blames[id]
-	if cause != "" || len(row) == 1 {
+	if cause != "" {
 		return row[lostThrough(cause)]
 	}
 	var items []string
 	for _, why := range slices.Sorted(maps.Keys(row)) {
 		if row[why] != row[plain] {
-			items = append(items, "\n- "+row[why]+" if "+string(why))
+			items = append(items, "\n- **"+row[why]+"**, if "+string(why)+".")
 		}
 	}
 	slices.Sort(items)
-	if row[plain] == "" {
-		return "\n" + strings.Join(items, "")
+	switch {
+	case row[plain] == "":
+		return "The blame depends on the case:\n" + strings.Join(items, "")
+	case items == nil:
+		return "Blame: **" + row[plain] + "**."
 	}
-	return row[plain] + ", but\n" + strings.Join(items, "")
+	return "Blame: **" + row[plain] + "**. In these cases, the blame is different:\n" + strings.Join(items, "")
 }

@@ -22,15 +22,16 @@ type abandoned struct {
 	late     bool // the cause may be a busy machine
 }
 
-// orphan: A server kept the lock for a host that no longer used it, and refused other hosts until the lease ended.
-// For example, the release removed nothing. In `explore`, the library is also to blame if an acquire gives up
-// after a late reply, and does not try to release.
+// orphan: A server kept the lock for a worker that no longer used it. The other workers were refused until the
+// lease ended. For example, the holder died, or its release deleted nothing. `explore` also blames the library if
+// an acquire times out on a late reply and does not try to release the lock.
 //
 // There is no finding if a release shortens the lease on purpose, or removes the lock within Tolerances.Delay
 // after its answer.
 //
-// wedge: Nobody got the lock for more than two TTLs before the end of the run, and at least three acquires were
-// refused or failed. One cause is a key without an expiry, which somebody must delete by hand.
+// wedge: The lock was stuck when the run ended. No worker had got it for more than two TTLs, and at least three
+// acquires were refused or failed in that time. One cause is a key without an expiry, which somebody must delete by
+// hand.
 func (d *detector) orphans(l *facts.Lock) {
 	left := abandonedOf(d.r, l)
 	beliefs := l.Beliefs
@@ -95,8 +96,8 @@ func prolonged(r *facts.Run, a abandoned, last *facts.Op) (circumstance, string)
 	return why, words
 }
 
-// wedge: With several servers, there is another cause: each host gets only some of the votes, again and again, or
-// does not release them.
+// wedge: A lock on several servers can also get stuck because no worker ever wins a majority. Each worker then
+// takes the key on only a few servers, again and again, or never releases those keys.
 func (d *detector) stuck(l *facts.Lock) {
 	var since facts.Edge
 	for _, s := range slices.Concat(l.Promises, l.Beliefs) {
@@ -350,8 +351,9 @@ func grantsAfter(l *facts.Lock, p int64) []*facts.Grant {
 	return l.Grants[i:]
 }
 
-// unavailable: The hosts got fewer grants or answers than the scenario demands before, during or after the faults.
-// A grant counts as "during" only while a fault is in full effect.
+// unavailable: The workers got fewer grants or replies than the key `demand` of the scenario requires. That key
+// sets a minimum for the time before, during and after the faults. A grant counts as "during" only while a fault is
+// in full effect.
 //
 // A fault is not in full effect before the last of its nodes is down, or while it is being healed.
 func (d *detector) availability() {

@@ -11,7 +11,7 @@ import (
 )
 
 // lockout: The lock was free and no fault was active, but every acquire failed for [several TTLs](#tolerances).
-// Later, a host got the lock again.
+// Unlike a wedge, a lockout ends: a worker got the lock again later.
 //
 // In `explore`, an unreachable minority of the nodes is no excuse, and the lock is free for a reader while
 // only readers want it. A lockout that never ends is a wedge.
@@ -151,8 +151,9 @@ func nothingLost(r *facts.Run, l *facts.Lock, first, e *history.Event) bool {
 		})
 }
 
-// sleeping-waiter: A waiting acquire slept on for [too long](#tolerances), although the lock was free and no fault
-// was active. It missed the signal of a release, or it waits for the release of a dead holder.
+// sleeping-waiter: A blocking acquire kept waiting for [too long](#tolerances), although the lock was free and no
+// fault was active. Either it missed the notification of a release, or it waited for a release from a holder that
+// had died.
 func (d *detector) sleepingWaiters(l *facts.Lock) {
 	if !d.r.Can.Wait {
 		return

@@ -8,11 +8,11 @@ import (
 	"lockchaos/history"
 )
 
-// foreign-release: A host removed, shortened or replaced the lock of another host, because it did not compare the
-// owner first. If this gave it the lock, the finding is double-grant/overwrite.
+// foreign-release: A worker deleted, shortened or replaced the lock of another worker, because it did not check the
+// owner first. If the worker took the lock for itself in this way, the finding is double-grant/overwrite instead.
 //
-// foreign-extend: A host extended the lock of another host. This alone does no harm, but can lead to a
-// stale-holder, an orphan or a wedge.
+// foreign-extend: A worker renewed the lease of another worker. This alone does no harm, but it can lead to the
+// findings [stale-holder](#stale-holder), [orphan](#orphan) or [wedge](#wedge).
 func (d *detector) foreignChanges(l *facts.Lock) {
 	type offence struct {
 		host, id string
@@ -82,8 +82,8 @@ func lastGrantOf(r *facts.Run, l *facts.Lock, host string, p int64) *facts.Grant
 	return nil
 }
 
-// early-loss: A server lost the lock before the lease was over, but no other host got it in that time. With
-// several servers, fewer than a quorum kept it.
+// early-loss: A server lost the lock before the lease had ended, but no other worker took the lock in that time.
+// For a lock on several servers, it means that fewer than a majority of them still had the lock.
 func (d *detector) earlyLosses(l *facts.Lock) {
 	if d.r.ByClaims() {
 		d.claimedLosses(l)
@@ -127,8 +127,8 @@ func quorumLoss(r *facts.Run, g *facts.Grant) (loss, bool) {
 	return loss{}, false
 }
 
-// silent-reacquire: A client took the lock again after another host had had it, and did not report this to its
-// program. The program may go on with data that is out of date.
+// silent-reacquire: A worker lost the lock, and another worker held it for a while. The client of the first worker
+// then took the lock again without telling its program. So the program may continue with data that is out of date.
 func (d *detector) reacquires(l *facts.Lock) {
 	for _, g := range l.Grants {
 		if len(g.Nested) > 0 { // a re-entry may take a free lock anew, as any acquire

@@ -22,8 +22,8 @@ func disturbedBefore(r *facts.Run, host string, e *history.Event, bearable ...st
 	})
 }
 
-// false-loss: In `explore`, a library took a [fresh](#tolerances) grant for expired, although the servers
-// had just given it. For example, it counts the lease from the first try of a long wait.
+// false-loss: In `explore`, a client treated its lock as expired, although the servers had [only just](#tolerances)
+// granted it. For example, the client waited a long time for the lock, and counted the lease from its first try.
 func (d *detector) falseLosses(l *facts.Lock) {
 	if !d.r.History.Header.Stepped {
 		return
@@ -49,9 +49,10 @@ func (d *detector) falseLosses(l *facts.Lock) {
 	}
 }
 
-// false-lease: In `explore`, it also counts if a library that renews by itself lets the lease run out
-// without need. A lasting delay of a tenth of the TTL is no excuse. After any other fault, a library may stop its
-// renewals if it reports the loss in time.
+// false-lease: Some clients renew the lease in the background. `explore` reports such a client if it lets the lease
+// expire although it could have renewed it. The client must keep its lease even if all messages are delayed by a
+// tenth of the TTL. After any other fault, the client may stop renewing, provided that it tells the program in time
+// that the lock is lost.
 func (d *detector) lapses(l *facts.Lock) {
 	if !d.r.History.Header.Stepped {
 		return
@@ -110,8 +111,8 @@ func stalledBetween(r *facts.Run, from, to time.Duration) (sum time.Duration) {
 	return sum
 }
 
-// crash: In `explore`, a fault ended the process of a host, for example through an error that the library
-// throws in the background.
+// crash: In `explore`, a worker process crashed after a fault. For example, the client threw an exception in the
+// background, and nothing caught it.
 func (d *detector) crashes(l *facts.Lock) {
 	if !d.r.History.Header.Stepped {
 		return

@@ -8,8 +8,9 @@ import (
 	"lockchaos/history"
 )
 
-// needless-error: In `explore`, a call ended with an error before any fault. An error does not count if it may be a
-// timeout, or the way in which the library says no. The first error of each kind of call is reported.
+// needless-error: In `explore`, a call of the client returned an error although no fault had happened yet. An error
+// is ignored if it may be a timeout, or if it is the client's normal way to report a refusal. Only the first error
+// of each kind of call is reported.
 func (d *detector) needlessErrors(l *facts.Lock) {
 	if !d.r.History.Header.Stepped {
 		return

@@ -70,14 +70,15 @@ func TestFindingsPage(t *testing.T) {
 		}
 		page += "\n## " + id + "\n\n" + strings.TrimSpace(means[id])
 		if examples[id] != (example{}) {
-			page += " Example: " + examples[id].checked(t, all, id) + "."
+			page += "\n\nExample: " + examples[id].checked(t, all, id) + "."
 		}
-		page += strings.ReplaceAll("\n\nBlame: "+checker.BlameOf(id)+"\n", " \n", "\n")
+		page += "\n\n" + checker.BlameOf(id) + "\n"
 		if id == checker.DoubleGrant {
 			page += causesTable(t, all, means)
 		}
 	}
-	golden.Check(t, "../docs/findings.md", page+workloadsTable(t, all)+tolerancesTable(t))
+	page += workloadsTable(t, all) + tolerancesTable(t) + electionLimit
+	golden.Check(t, "../docs/findings.md", strings.ReplaceAll(page, "~", "`"))
 }
 
 func causesTable(t *testing.T, all []*scenario.Scenario, means map[string]string) string {
@@ -87,7 +88,7 @@ func causesTable(t *testing.T, all []*scenario.Scenario, means map[string]string
 		if means[kind] == "" {
 			t.Fatalf("%s needs a description in cause.go", kind)
 		}
-		table += fmt.Sprintf("| %s | %s| %s | %s |\n", cause, means[kind], checker.BlameOf(kind), examples[kind].checked(t, all, kind))
+		table += fmt.Sprintf("| %s | %s | %s | %s |\n", cause, strings.TrimSpace(means[kind]), checker.BlameOf(kind), examples[kind].checked(t, all, kind))
 	}
 	return table
 }
@@ -169,7 +170,7 @@ func descriptions(t *testing.T) map[string]string {
 		for _, comment := range file.Comments {
 			for paragraph := range strings.SplitSeq(comment.Text(), "\n\n") {
 				kind, text, _ := strings.Cut(paragraph, ": ")
-				means[kind] += strings.Join(strings.Fields(text), " ") + " "
+				means[kind] += strings.Join(strings.Fields(text), " ") + "\n\n"
 			}
 		}
 	}
@@ -217,37 +218,67 @@ func (e example) checked(t *testing.T, all []*scenario.Scenario, kind string) st
 	return "`" + strings.TrimSuffix(e.scenario+" --guard "+e.guard, " --guard none") + "`"
 }
 
-const findingsHead = `# Findings
+// In the texts below, ~ stands for a backtick.
+const findingsHead = `# Reference: findings
 
 <!-- Made by "make names" from the comments of the rules, checker/blame.go and internal/tolerance. -->
 
-Look up what a *finding* in a report means, and which part is to blame. To see an example, run ` + "`./chaos run EXAMPLE --on sim -v`" + `.
+A *finding* is something that went wrong in a run. This page says what each finding means, and which part of the system is to blame. [How it works](how.md#words) defines words such as worker, client, grant and lease.
 
-The checker compares three sources, and blames the one that does not match the others:
+Many findings below name an example scenario. To see the finding happen, run ~./chaos run EXAMPLE --on sim -v~.
 
-- the **record of the servers**: every change of the lock;
-- the **claims of the client**: each grant, extend and release, and the remaining lease;
-- the **belief of the holder**: from the reply to the acquire until the host releases the lock or learns of its loss. It ends with the lease if the host has ` + "`discipline: checks-lease`" + `, or if it did not touch the resource again before it learned of the loss.
+## How a run is judged
 
-A verdict lists the first cause, and the findings that follow from it. In ` + "`verdict.json`" + `, ` + "`follows`" + ` names the cause, and ` + "`events`" + ` refers to [the history](history.md). Times count from the start of the run.
+~chaos~ compares three views of the lock, and blames the part whose view does not match the other two:
 
-The [guard](how.md#words) decides which findings break a run. A finding that it made harmless is *contained*.
+- The **record of the servers** has every change of the lock.
+- The **claims of the client** are the results that it returned for each acquire, renewal and release. They include how long the client thinks the lease will last.
+- The **belief of the holder** is the time during which a worker acts as if it had the lock. It begins when the acquire returns. It ends when the worker releases the lock, or learns that the lock is lost.
 
-| guard | findings that break a run |
+In two cases, the belief ends as soon as the lease ends. The first is a worker that checks its lease before each read and write (~discipline: checks-lease~). The second is a worker that does not touch the resource again before it learns that the lock is lost.
+
+For some locks, such as semaphores and read-write locks, no single key names the holder. Such a run is *judged from claims*: ~chaos~ uses the grants and leases that the clients report.
+
+One failure often leads to others, so a verdict lists the first cause and then the findings that result from it. In ~verdict.json~, the field ~follows~ of a finding points to its cause. The field ~events~ points to the evidence in [the history](history.md). All times count from the start of the run.
+
+## Which findings break a run
+
+The guard of a run decides which findings make its verdict *broken*. If the guard made a finding harmless, the report calls that finding *contained*.
+
+| guard | findings that break the run |
 | --- | --- |
-| ` + "`none`" + ` | those from no-grant to lost-update, except foreign-extend, and [damage](#findings-of-workloads); none with the workload nightly |
-| a fence | token-regression, stale-write, lost-update and damage |
-| all others | lost-update and damage |
+| ~none~ | no-grant, false-lease, foreign-release, double-grant, token-regression, silent-reacquire, endless-overlap, stopped-leader, stale-holder, stale-write, lost-update, and [wrong data in a workload](#findings-of-workloads) |
+| a fence | token-regression, stale-write, lost-update, and wrong data in a workload |
+| any other guard | lost-update, and wrong data in a workload |
 
-Reports also call a run with a wedge broken, although it is not violated.
+The workload ~nightly~ is an exception: with the guard ~none~, no finding breaks its runs, because a second run of the job only wastes time.
 
-**A bug of the library** is a finding with the blame "library" or "holder or library" that a busy machine cannot have caused. An overlap after the end of a lease is none: it happens to every lock with a lease. Once a fault has made the clock of a host wrong, the blame "clock of a host" replaces that of a library or a holder.
+Reports also show a run as broken if its lock got stuck (a [wedge](#wedge)). A wedge alone does not set the outcome in ~verdict.json~ to ~violated~.
+
+## Who is to blame
+
+| blame | meaning |
+| --- | --- |
+| library | The client made a mistake. |
+| holder | The worker that had the lock was too slow, was paused or died. |
+| holder or library | Either the client made a mistake, or the program ignored an error of the client. |
+| lock service | The servers that store the lock failed. |
+| resource | The resource accepted a write that a guard could have refused. |
+| guard | The check at the resource did not work as it should. |
+| network | A command or a reply was lost or delayed. |
+| clock of a host | A fault changed the clock of a worker. From then on, this blame replaces that of the library or the holder. |
+| harness | The problem lies with ~chaos~ itself, or with the machine that it runs on. |
+| unknown | The evidence is not enough, because a correct lock could look the same. |
+
+A finding counts as **a bug of the library** if its blame is "library" or "holder or library". It does not count if a busy machine could have caused it. A worker that keeps working after its lease has expired is not a bug, because that can happen with every lock that has a lease.
 `
 
 const workloadsHead = `
 ## Findings of workloads
 
-Each is *damage*, unless it is marked as a cost. The blame is as for lost-update. Except for sessions, "the value" in a report is the number of recorded steps, such as charges.
+These findings mean wrong data. Those marked "(cost)" mean only extra or missing work, and do not break the run. The blame follows the same rules as for [lost-update](#lost-update).
+
+When a report on one of these workloads speaks of "the value", it means the number of recorded actions, such as charges. The workload ~sessions~ is the only exception.
 
 | finding | workload | meaning | example |
 | --- | --- | --- | --- |
@@ -256,8 +287,16 @@ Each is *damage*, unless it is marked as a cost. The blame is as for lost-update
 const tolerancesHead = `
 ## Tolerances
 
-In explore, the commands run one at a time, so some limits differ. "Poll" is the pause that a waiter has announced. [tolerance.go](../internal/tolerance/tolerance.go) gives the reasons.
+Measurements are never exact, and correct clients need time to react. So ~chaos~ reports a difference or a delay only if it exceeds the limit in this table. [tolerance.go](../internal/tolerance/tolerance.go) gives the reasons for the limits.
 
-| difference or delay | limit | in explore |
+~explore~ runs one command at a time, so it measures more exactly and uses some other limits. An empty cell means that its limit is the same. "Poll" is the longest time that a waiting client sleeps between two tries, as the client declares it.
+
+| what is limited | limit | in ~explore~ |
 | --- | --- | --- |
+`
+
+const electionLimit = `
+## Time limit of an election
+
+~explore~ first measures, without faults, how long a follower needs to replace a dead leader. The time limit is six times that long, plus two minutes. The guide to [elections](elections.md) has the rules that use this limit.
 `

@@ -12,8 +12,8 @@ import (
 // multiple of MaxFindings. Further overlaps are only counted.
 const maxPairs = 20
 
-// double-grant: The servers had given the lock to two hosts, and both leases were still running. The finding names
-// the cause if the record shows it.
+// double-grant: The servers granted the lock to two workers, and both leases were valid at the same time. If the
+// record of the servers shows why, the finding names one of the causes below.
 func (d *detector) doubleGrants(l *facts.Lock) {
 	if d.r.ByClaims() {
 		d.claimedTwice(l)
@@ -55,9 +55,10 @@ func (d *detector) countMore(more int) {
 	}
 }
 
-// stale-holder: A host went on working after another host had got the lock, usually because its lease was over. No
-// library can always prevent this, but a check at the resource makes it harmless. If a no-grant, false-lease or
-// foreign-extend misled the host, the stale-holder takes its blame.
+// stale-holder: A worker kept working after another worker had got the lock, usually because its lease had expired.
+// No client can always prevent this, but a guard at the resource makes it harmless. The worker may have been misled
+// by an earlier no-grant, false-lease or foreign-extend. In that case, the stale-holder gets the same blame as that
+// earlier finding.
 func (d *detector) staleHolders(l *facts.Lock) {
 	if d.r.ByClaims() {
 		d.believedTwice(l)

@@ -13,7 +13,7 @@ import (
 // This file finds calls that take much less or much more time than they should. Only a stepped history
 // shows that nothing was in their way.
 
-// lockout: In `explore`, a waiter that gives up before half of its waiting time also counts.
+// lockout: `explore` also reports a lockout if an acquire gives up before half of its timeout has passed.
 func (d *detector) hastyWaiters(l *facts.Lock) {
 	if !d.r.History.Header.Stepped {
 		return
@@ -34,8 +34,8 @@ func (d *detector) hastyWaiters(l *facts.Lock) {
 	}
 }
 
-// overstay: In `explore`, an acquire waited [much longer](#tolerances) than it was asked to, although
-// no fault delayed it.
+// overstay: In `explore`, an acquire waited [much longer](#tolerances) than its timeout, although no fault delayed
+// it.
 func (d *detector) overstays(l *facts.Lock) {
 	if !d.r.History.Header.Stepped {
 		return
@@ -57,7 +57,7 @@ func (d *detector) overstays(l *facts.Lock) {
 	}
 }
 
-// wedge: In `explore`, a call that never returns also counts.
+// wedge: `explore` also reports a wedge if a call of the client never returns.
 func (d *detector) hangs(l *facts.Lock) {
 	end := givenUp(d.r)
 	if !d.r.History.Header.Stepped || end == d.r.Last() {
@@ -89,7 +89,7 @@ func (d *detector) hangs(l *facts.Lock) {
 	}
 }
 
-// wedge: `explore` also reports a call that sends one command 50 times without waiting for a reply.
+// wedge: `explore` also reports a wedge if one call sends the same command 50 times without waiting for a reply.
 func (d *detector) runaways(l *facts.Lock) {
 	if !d.r.History.Header.Stepped {
 		return

@@ -10,8 +10,8 @@ import (
 	"lockchaos/workloads/workload"
 )
 
-// stale-write: The resource accepted a write of a host that had lost the lock to another host. With a fence, the
-// write counts only if the resource had already seen a later token.
+// stale-write: The resource accepted a write from a worker that had already lost the lock to another worker. With a
+// fence, such a write breaks the run only if the resource had already seen a newer token.
 func (d *detector) staleWrites(l *facts.Lock) {
 	var top *facts.Grant // the latest grant whose token the resource has seen
 	for _, e := range d.r.Effects(l) {
@@ -52,7 +52,7 @@ func shows(r *facts.Run, e facts.Effect) bool {
 	return e.Do == history.Write || r.Form.Fence.Reads
 }
 
-// lost-update: A host was told that its write succeeded, but the write is missing at the resource. This is the
+// lost-update: A worker was told that its write had succeeded, but the write is missing from the data. This is the
 // damage that the lock should prevent.
 func (d *detector) lostUpdates(l *facts.Lock) {
 	x, value := l.Resource, int64(0)
@@ -159,7 +159,8 @@ func counts(r *facts.Run) Counts {
 	return n
 }
 
-// refused-holder: A fence refused the host that had the lock. No data is lost, but the holder cannot work.
+// refused-holder: A fence refused the worker that really had the lock. No data is lost, but the holder cannot do
+// its work.
 func (d *detector) refusedHolders(l *facts.Lock) {
 	if d.r.Form.Relies != workload.Tokens {
 		return

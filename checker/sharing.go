@@ -116,7 +116,8 @@ func (d *detector) claimedTwice(l *facts.Lock) {
 	}
 }
 
-// double-grant: If no server ever had the key, it counts that two hosts got the lock at once before any fault.
+// double-grant: If no server ever stores the expected key, `chaos` can see only what the clients report. It then
+// reports a double-grant if two workers claim the lock at the same time before any fault.
 //
 // Only the first part of a lease counts, because nothing shows its length.
 func (d *detector) unseenSharing(l *facts.Lock) {
@@ -225,7 +226,8 @@ func (d *detector) claimedLosses(l *facts.Lock) {
 	}
 }
 
-// refused-holder: A reentrant lock that refuses its own holder without a fault also counts.
+// refused-holder: The finding is also reported if the holder of a reentrant lock cannot enter it again, although
+// there was no fault.
 func (d *detector) refusedReentries(l *facts.Lock) {
 	for _, g := range l.Grants {
 		for _, o := range g.Nested {

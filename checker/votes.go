@@ -8,7 +8,7 @@ import (
 	"lockchaos/history"
 )
 
-// orphan: In `explore`, a lock that stays on one healthy node of a Redlock also counts.
+// orphan: For Redlock, `explore` reports an orphan even if the key stays on only one healthy node.
 //
 // Other hosts may still get a quorum, but no longer if one more node fails.
 func (d *detector) keptVotes(l *facts.Lock) {

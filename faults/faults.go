@@ -21,18 +21,17 @@ import (
 
 // Spec describes one fault of a scenario: its kind, its targets, its start and its end.
 type Spec struct {
-	// One of the kinds of fault below.
+	// The [kind of fault](faults.md), such as pause-host.
 	Kind string `yaml:"fault"`
-	// The hosts that the fault affects. Faults of links (partition, hold, delay, reset) take hosts and
-	// nodes. Without this list, they affect all hosts. pause-host and kill-host need this list.
-	// clock-jump and clock-rate take either hosts or nodes. The
-	// fault failover with "how: isolate" takes the hosts that can still reach the old master (default: no host).
-	// Behind one address, it takes the hosts that connect anew after the failover. The role holder is the host that has reached a trigger
-	// such as "before holder writes".
+	// The workers that the fault affects. pause-host and kill-host need this list. The network faults (partition, hold,
+	// delay and reset) affect all workers if the list is missing. clock-jump and clock-rate take either this list or
+	// `nodes`. For a failover with "how: isolate", list the workers that can still reach the old master; by default,
+	// none can. For a failover of managed servers, list the workers that open new connections afterwards. The name
+	// "holder" stands for the worker that has reached a trigger such as "before holder writes".
 	Hosts []string `yaml:"hosts,omitempty"`
-	// The nodes that the fault affects. Without this list, faults of links affect all lock nodes.
-	// Faults of servers, such as pause-node, need this list. failover always affects the master.
-	// A role can stand for nodes: holder, minority, majority, replicas or all.
+	// The nodes that the fault affects. Faults of servers, such as pause-node, need this list. The network faults
+	// affect all nodes of the lock if the list is missing. A failover always affects the master. In place of a name
+	// such as n1, you can write a role: holder, minority, majority, replicas or all.
 	Nodes []string `yaml:"nodes,omitempty"`
 	// The direction of a link fault: requests, replies or both (the default).
 	Direction string `yaml:"direction,omitempty"`
@@ -70,8 +69,8 @@ type Spec struct {
 	// With the fault toxic: its attributes, with the names and units of Toxiproxy.
 	Attributes map[string]int64 `yaml:"attributes,omitempty"`
 
-	// Allows the fault to have no effect, such as a hold while no message is sent. Without this key,
-	// such a run is inconclusive.
+	// Allows the fault to have no effect. For example, a fault that holds back messages has no effect if nobody sends
+	// one. Without this key, such a run is inconclusive.
 	Optional bool `yaml:"optional,omitempty"`
 
 	// members are all hosts and nodes of the run. Fill sets them.
@@ -81,18 +80,20 @@ type Spec struct {
 
 	// When the fault starts.
 	From Trigger `yaml:"from"`
-	// With a from such as "after holder read": the fault starts this much later, while the holder goes on.
+	// Starts the fault this long after its trigger, while the holder keeps working. It needs a `from` that names the
+	// holder, such as "after holder read".
 	After locks.Duration `yaml:"after,omitempty"`
-	// With such a from: the next step of this holder waits for this time, and until the fault has started.
+	// Delays the next step of the holder by this time, and at least until the fault has started. It needs a `from` that
+	// names the holder.
 	Work locks.Duration `yaml:"work,omitempty"`
 	// When the fault ends.
 	Until Trigger `yaml:"until,omitempty"`
-	// How long the fault lasts. Together with until, the fault ends at whichever comes first.
+	// How long the fault lasts. If `until` is set too, the fault ends at whichever comes first.
 	For locks.Duration `yaml:"for,omitempty"`
-	// The longest time to wait for the trigger of until (10s).
+	// How long `chaos` waits at most for the trigger in `until`. Default: 10s.
 	Most locks.Duration `yaml:"most,omitempty"`
-	// With Sentinels: a crashed master stays down until it is replaced, and the fault ends only when all
-	// replicas follow one master again. Each of these waits lasts at most as long as the key most says.
+	// For Sentinel: the fault ends only when all replicas follow one master again. A crashed master also stays down
+	// until the Sentinels have replaced it. The key `most` limits each of these two waits.
 	Settle bool `yaml:"settle,omitempty"`
 }
 

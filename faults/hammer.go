@@ -13,11 +13,11 @@ import (
 // Hammer draws random faults. Several can act at once, and each ends by itself. A quiet time
 // follows, in which the system must recover.
 type Hammer struct {
-	// The time in which faults can start and end.
+	// The length of the period in which the random faults start and end.
 	For locks.Duration `yaml:"for"`
-	// The mean time between the starts of two faults (400ms).
+	// The average time from the start of one fault to the start of the next. Default: 400ms.
 	Every locks.Duration `yaml:"every,omitempty"`
-	// The mean duration of a fault (300ms).
+	// The average duration of a fault. Default: 300ms.
 	Lasts locks.Duration `yaml:"lasts,omitempty"`
 	// How often each kind of fault occurs, relative to the other kinds.
 	Weights map[string]int `yaml:"weights"`

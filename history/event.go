@@ -248,19 +248,20 @@ type Header struct {
 
 // Phases counts acquires before, during and after the faults.
 type Phases struct {
-	// Before the first fault.
+	// The numbers for the time before the first fault.
 	Before Ops `json:"before,omitzero" yaml:"before"`
-	// While a fault is active. It has the same keys as "before".
+	// The numbers for the time in which a fault is active. It has the same keys as `before`.
 	During Ops `json:"during,omitzero" yaml:"during"`
-	// After the last fault. It has the same keys as "before".
+	// The numbers for the time after the last fault. It has the same keys as `before`.
 	After Ops `json:"after,omitzero" yaml:"after"`
 }
 
 // Ops counts acquires: all that were answered, and those that were granted.
 type Ops struct {
-	// Acquires that were answered. For during: acquires that were open while a fault was active.
+	// The number of acquires that got a reply. Under `during`, every acquire counts that was in progress while a fault
+	// was active.
 	Attempts int `json:"attempts,omitempty" yaml:"attempts"`
-	// Acquires that were granted.
+	// The number of successful acquires.
 	Grants int `json:"grants,omitempty" yaml:"grants"`
 }
 

@@ -43,7 +43,7 @@ func singleBareExpire() System {
 func singleSetThenExpire() System {
 	return System{
 		Name:  "single-set-then-expire",
-		About: "SET NX without a TTL, and then PEXPIRE; compare-and-delete release, no token",
+		About: "SET NX without a TTL, and then PEXPIRE; the release checks the owner, and there is no fencing token",
 		Nodes: 1,
 		New:   func(c Config) (Locker, error) { return &setThenExpire{newSingle(c)}, nil },
 	}

@@ -10,7 +10,7 @@ import (
 func onCluster() []System {
 	return []System{
 		{
-			Name: "cluster", About: "like single, in a Redis Cluster; three masters with one replica each, and the cluster client of go-redis",
+			Name: "cluster", About: "like single, in a Redis Cluster; it has three masters with one replica each, and uses the cluster client of go-redis",
 			Sharded: true, Nodes: 3, Replicas: 3, Mints: true, New: newCluster,
 		},
 		{

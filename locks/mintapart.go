@@ -11,7 +11,7 @@ import (
 func singleMintAfter() System {
 	return System{
 		Name:  "single-mint-after",
-		About: "like single, but the token comes from a command after the SET; the client does not check its lease in between",
+		About: "like single, but the token comes from a command after the SET; the client does not check its lease between these two commands",
 		Nodes: 1, Mints: true, Careless: true,
 		New: func(c Config) (Locker, error) { return newMintApart(c, mintAfter) },
 	}

@@ -16,49 +16,54 @@ import (
 // Options are the settings of lock systems and of their Redis client. A zero value means the
 // default. Comments give it in parentheses.
 type Options struct {
-	// How many tries one acquire of redsync makes (1; the default of redsync is 32). chaos itself
-	// repeats a failed acquire, so that the history has each try.
+	// How often redsync tries within one acquire. Default: 1, although redsync's own default is 32. `chaos` itself
+	// repeats a failed acquire, so that the history shows each try.
 	Tries int `json:"tries,omitempty" yaml:"tries,omitempty"`
-	// The time between the tries of one acquire (a random time from 50 to 250 ms).
+	// How long redsync waits between the tries of one acquire. Default: a random time from 50ms to 250ms.
 	RetryDelay Duration `json:"retry_delay,omitempty" yaml:"retry_delay,omitempty"`
-	// The fraction of the TTL that redsync subtracts for clock drift (0.01).
+	// The fraction of the TTL that redsync subtracts from a lease to allow for clock drift. Default: 0.01.
 	DriftFactor *float64 `json:"drift_factor,omitempty" yaml:"drift_factor,omitempty"`
-	// The time limit of one try of redsync, as a fraction of the TTL (0.05).
+	// The timeout of one try of redsync, as a fraction of the TTL. Default: 0.05.
 	TimeoutFactor *float64 `json:"timeout_factor,omitempty" yaml:"timeout_factor,omitempty"`
-	// Lets redsync continue as soon as a majority has answered.
+	// Lets redsync continue as soon as a majority of the nodes has replied.
 	FailFast bool `json:"fail_fast,omitempty" yaml:"fail_fast,omitempty"`
-	// Lets an extend of redsync take the lock again if the key is gone.
+	// Lets redsync take the lock again if a renewal finds that the key is gone.
 	SetNXOnExtend bool `json:"set_nx_on_extend,omitempty" yaml:"set_nx_on_extend,omitempty"`
-	// The source of the fencing token. redlock: none (the default), naive, quorum or external.
-	// single: script (the default), external or clock. external is a separate server, the node
-	// tokens. clock is the time of the host.
+	// Where the [fencing token](fencing.md) comes from. The system redlock takes none (the default), naive, quorum or
+	// external. The system single takes script (the default), external or clock. With external, a separate server named
+	// "tokens" hands out the tokens. With clock, the token is the current time of the worker.
 	Token string `json:"token,omitempty" yaml:"token,omitempty"`
-	// The time by which the clock of w1 is ahead of other hosts, for tokens from the clock (0).
+	// For tokens from the clock: how far the clock of w1 is ahead of the other workers' clocks. Default: 0.
 	ClockAhead Duration `json:"clock_ahead,omitempty" yaml:"clock_ahead,omitempty"`
-	// The number of replicas that an acquire waits for, with the command WAIT.
+	// How many replicas must confirm an acquire. The client waits for them with the Redis command WAIT.
 	Wait int `json:"wait,omitempty" yaml:"wait,omitempty"`
-	// The longest time to wait for these replicas (100ms).
+	// How long WAIT waits for the replicas at most. Default: 100ms.
 	WaitTimeout Duration `json:"wait_timeout,omitempty" yaml:"wait_timeout,omitempty"`
-	// Releases the lock again if fewer replicas have answered. Without this, the host keeps the lock.
+	// Releases the lock again if too few replicas confirm the acquire. Without this key, the worker keeps the lock
+	// anyway.
 	WaitChecked bool `json:"wait_checked,omitempty" yaml:"wait_checked,omitempty"`
-	// Lets each extend wait for the replicas, too. If fewer have answered, the host keeps its earlier deadline.
+	// Makes each renewal wait for the replicas too. If too few confirm it, the worker assumes that its lease was not
+	// renewed.
 	WaitOnExtend bool `json:"wait_on_extend,omitempty" yaml:"wait_on_extend,omitempty"`
 
-	// The time limit of an acquire, set as the deadline of its context (none).
+	// The timeout of an acquire, which the client gets as the deadline of its Go context. Default: no timeout.
 	AcquireTimeout Duration `json:"acquire_timeout,omitempty" yaml:"acquire_timeout,omitempty"`
-	// Makes go-redis obey the deadline of a context. By default, it does not.
+	// Makes go-redis obey the deadline of a context. By default, go-redis ignores that deadline.
 	ContextTimeout bool `json:"context_timeout,omitempty" yaml:"context_timeout,omitempty"`
-	// The read timeout of go-redis (5s).
+	// The read timeout of go-redis. Default: 5s.
 	ReadTimeout Duration `json:"read_timeout,omitempty" yaml:"read_timeout,omitempty"`
-	// The number of retries of go-redis after a network error (3). -1 means none.
+	// How often go-redis retries a command after a network error. Write -1 for no retries. Default: 3.
 	MaxRetries int `json:"max_retries,omitempty" yaml:"max_retries,omitempty"`
 
-	// etcd and PostgreSQL: the time limit of each request (none). A request without an answer ends the session.
+	// For etcd and PostgreSQL: the timeout of each request. If a request gets no reply in time, the session ends.
+	// Default: no timeout.
 	RequestTimeout Duration `json:"request_timeout,omitempty" yaml:"request_timeout,omitempty"`
-	// etcd and PostgreSQL: keepalives end a connection that is silent for this long (none). The client of etcd
-	// sends them, at most each 10 s. With PostgreSQL, the server sends them.
+	// For etcd and PostgreSQL: turns on keepalives, which close a connection that has been silent for this long. With
+	// etcd, the client sends them, at most once in 10 seconds. With PostgreSQL, the server sends them. Default: no
+	// keepalives.
 	KeepAlive Duration `json:"keepalive,omitempty" yaml:"keepalive,omitempty"`
-	// PostgreSQL: adds the standby n2. It is promoted when it has not reached n1 for nodes.down_after.
+	// For PostgreSQL: adds a standby server, n2. It is promoted when it cannot reach the primary, n1, for the time in
+	// `nodes.down_after`.
 	Standby bool `json:"standby,omitempty" yaml:"standby,omitempty"`
 }
 

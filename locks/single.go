@@ -17,7 +17,7 @@ import (
 func single() System {
 	return System{
 		Name:  "single",
-		About: "one Redis: SET NX PX with a random owner and a fencing token from the same script; compare-and-delete release",
+		About: "one Redis: one script takes the lock with SET NX PX and returns a fencing token; the release deletes the key only if it has the random value of its owner",
 		Nodes: 1, Mints: true,
 		Options: []string{"token", "clock_ahead"},
 		Tokens:  []string{TokenScript, TokenExternal, TokenClock},

@@ -23,7 +23,7 @@ func TestDocs(t *testing.T) {
 	for _, pkg := range []string{"scenario", "faults", "locks", "history"} {
 		d.load(t, pkg)
 	}
-	d.WriteString(docsHead)
+	d.WriteString(strings.ReplaceAll(docsHead, "~", "`"))
 	d.structure("scenario.Scenario", "The file", "")
 	d.structure("scenario.Search", "`searches` of a suite", "")
 	d.structure("scenario.Comparison", "`comparisons` of a suite", "")
@@ -33,11 +33,25 @@ func TestDocs(t *testing.T) {
 	golden.Check(t, "../docs/scenario-keys.md", d.String())
 }
 
+// docsHead has ~ in place of each backtick.
 const docsHead = `# Reference: scenario keys
 
-<!-- Made from the Go types by "go test ./scenario -run TestDocs -update". -->
+<!-- Made from the Go types and their comments by "make names". -->
 
-Look up the keys, lock systems, workloads and guards of a [scenario](scenarios.md), and the keys of the searches, comparisons and hammers of a [suite](results.md#one-nightly-job). A value in brackets is the default: (10ms). "Times" is one time or a list. An unknown key is an error, and so is a 0 without a meaning. [Faults](faults.md) has each kind of fault with its own keys, and [findings](findings.md) has the names that a scenario can expect.
+This page lists every key of a [scenario](scenarios.md) file. It also lists the keys with which a [suite](nightly.md) runs ~explore~, ~versus~ and ~hammer~. The built-in locks, workloads and guards are at the end.
+
+[Faults](faults.md) has the further keys of each kind of fault. [Findings](findings.md) has the names that a scenario can expect. In the names of keys, "host" means a worker.
+
+An unknown key is an error. The value 0 is also an error for a key where it makes no sense. To check a file without running it, use ~./chaos lint FILE~.
+
+| value | what to write |
+| --- | --- |
+| word | A string. |
+| time | A duration with its unit, such as ~10ms~ or ~2s~. |
+| times | One duration, or a list of durations. |
+| trigger | A moment of the run, such as ~at 200ms~ or ~after w1 acquired~. |
+| order | A step and the trigger that it waits for, such as ~w1 writes after w2 wrote~. |
+| keys | A YAML mapping. A table further down lists its keys. |
 `
 
 // reference writes docs/scenario-keys.md from the types and their comments.
@@ -170,39 +184,28 @@ func shown(label string) string {
 }
 
 func (d *reference) systems() {
-	d.WriteString("\n## Lock systems\n\n| system | nodes | token | special options | what it is |\n| --- | --- | --- | --- | --- |\n")
+	d.WriteString("\n## Lock systems\n\nThese are the values of `lock.system`. The options in the table are keys under `lock` that only some systems take.\n\n| system | nodes | fencing token | options | what it is |\n| --- | --- | --- | --- | --- |\n")
 	for _, s := range locks.Systems() {
-		mints := "none"
+		mints := "no"
 		if s.Mints {
 			mints = "yes"
 		}
 		fmt.Fprintf(d, "| `%s` | %d | %s | %s | %s |\n", s.Name, s.Nodes, mints, code(s.Options), s.About)
 	}
-	fmt.Fprintf(d, "| `%s` | 1, 3, 5, a Sentinel group, a Redis Cluster, PostgreSQL, etcd, ZooKeeper or Kubernetes | as the host says | `command`, `nodes`, `settings`, `may_end` | any program that speaks the [host protocol](host-protocol.md) |\n", locks.External)
+	fmt.Fprintf(d, "| `%s` | 1, 3, 5, a Sentinel group, a Redis Cluster, PostgreSQL, etcd, ZooKeeper or Kubernetes | if your program gives one | `command`, `nodes`, `settings`, `may_end` | your own lock, in a program that speaks the [host protocol](host-protocol.md) |\n", locks.External)
 }
 
-// guards explains each guard once, with the first workload that has it.
 func (d *reference) guards() {
-	d.WriteString("\n## Workloads and their guards\n\nEach guard is explained with its first workload. `./chaos list` explains it for the others, where it can differ. For example, `fence` also checks reads there.\n")
-	explained := map[string]bool{}
+	d.WriteString("\n## Workloads and their guards\n\nA workload is the work that the lock protects. Its guards are the checks that the resource can make. A guard with the same name can work differently in another workload. For example, `fence` checks only writes for `counter`, but it checks reads too for the other workloads.\n")
 	for _, w := range workloads.All() {
-		var again []string
-		var fresh strings.Builder
+		fmt.Fprintf(d, "\n### %s\n\n%s\n\n| guard | what it does |\n| --- | --- |\n", w.Name, sentence(w.About))
 		for _, f := range w.Forms {
-			if explained[f.Name] {
-				again = append(again, f.Name)
-				continue
-			}
-			explained[f.Name] = true
-			fmt.Fprintf(&fresh, "* `%s`: %s\n", f.Name, f.About)
+			fmt.Fprintf(d, "| `%s` | %s |\n", f.Name, sentence(f.About))
 		}
-		fmt.Fprintf(d, "\n`%s`: %s.\n\n", w.Name, w.About)
-		if len(again) > 0 {
-			fmt.Fprintf(d, "* %s\n", code(again))
-		}
-		d.WriteString(fresh.String())
 	}
 }
+
+func sentence(s string) string { return strings.ToUpper(s[:1]) + s[1:] + "." }
 
 func code(words []string) string {
 	if len(words) == 0 {

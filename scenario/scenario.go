@@ -19,59 +19,60 @@ import (
 
 // Scenario is one experiment. It has one run for each guard, and a control run without faults.
 type Scenario struct {
-	// The name: the lock system and the experiment, such as single/pause-after-acquire. Only small
-	// letters, digits and - are allowed.
+	// The name of the scenario, such as single/pause-after-acquire. It consists of the lock system, a slash and the
+	// experiment. Each part may have only lowercase letters, digits and hyphens.
 	Name string `yaml:"name"`
-	// A description of one line, for chaos list.
+	// A one-line description, which `chaos list` prints.
 	About string `yaml:"about"`
 
-	// Where the scenario can run: local (real servers), sim (the simulation) or remote (default: all).
-	// A scenario for local can also run on remote.
+	// Where the scenario can run: local (real servers on this machine), sim (the simulation) or remote (servers on
+	// other machines). A scenario that allows local also allows remote. Default: all three.
 	Worlds []string `yaml:"worlds,omitempty"`
 
 	// The lock system and its settings.
 	Lock Lock `yaml:"lock"`
-	// Settings of all lock nodes.
+	// Settings for all servers that store the lock.
 	Nodes Nodes `yaml:"nodes,omitempty"`
-	// The number of lock clients, 1 to 50. They are called w1, w2, …
+	// The number of workers, from 1 to 50. They are called w1, w2 and so on.
 	Hosts int `yaml:"hosts"`
-	// How many hosts are threads of one process and share its lock client, as in a web server. These
-	// are w1, w2, … Each other host has its own process. This works only on real servers and without
-	// faults.
+	// How many of the workers run as threads of one process and share one client, as in a web server. The threads are
+	// the first workers, beginning with w1. Every other worker has its own process. This key works only on real
+	// servers, and only without faults.
 	Threads int `yaml:"threads,omitempty"`
-	// The work of each host, which it repeats.
+	// The work that each worker repeats under the lock.
 	Workload Workload `yaml:"workload"`
-	// The server of the resource: redis (the default) or postgres.
+	// The kind of server that has the protected data: redis or postgres. Default: redis.
 	Resource string `yaml:"resource,omitempty"`
-	// The guards at the resource, see below. There is one run for each. With --lock and the command of
-	// your own lock, guards that need a fencing token are left out.
+	// The [guards](#workloads-and-their-guards) to test. The scenario runs once with each guard. If `--lock` names the
+	// command of your own lock, `chaos` skips the guards that need a fencing token.
 	Guards []string `yaml:"guards"`
-	// Steps that wait for other steps, such as "w2 acquires after w1 acquired".
+	// Rules that make a step of one worker wait for a step of another, such as "w2 acquires after w1 acquired".
 	Order []faults.Order `yaml:"order,omitempty"`
-	// The faults. Without faults, there is no control run.
+	// The faults to inject. A scenario without faults has no control run.
 	Faults []faults.Spec `yaml:"faults,omitempty"`
 
-	// Random faults, chosen by the seed. Use either this or faults.
+	// Random faults, which depend on the seed of the run. A scenario can have this key or `faults`, but not both.
 	Hammer *faults.Hammer `yaml:"hammer,omitempty"`
 
 	// The expected result for each guard.
 	Expect map[string]Expect `yaml:"expect"`
-	// The expected outcome of the control, the same run without faults (safe). "none" leaves out the
-	// control. Use it if the lock also fails without faults.
+	// The expected verdict of the control run, which is the same run without faults. Default: safe. If the lock fails
+	// even without faults, write "none" to skip the control run.
 	Control string `yaml:"control,omitempty"`
 
-	// How often the hosts must try to get the lock, and get it. With less, the run is inconclusive.
-	// With faults, the default of after.grants is 1. If a fault lasts for a time, the default of
-	// during.attempts is also 1. A 0 demands nothing.
+	// How often the workers must at least try to get the lock, and how often they must get it. If they do less, the run
+	// is inconclusive. In a scenario with faults, `after.grants` is 1 by default. If a fault lasts for some time,
+	// `during.attempts` is also 1 by default. Write 0 to turn a minimum off.
 	Needs history.Phases `yaml:"needs"`
-	// The same keys as in needs. If the hosts do less, the run gets the finding "unavailable".
+	// Minimums with the same keys as `needs`. If the workers do less, the run gets the finding "unavailable".
 	Demand history.Phases `yaml:"demand,omitempty"`
-	// The same keys as in needs, but counted around each fault that took effect. By default,
-	// after.grants is 1. before.grants is 1, unless a fault may start before the first grant.
-	// during.attempts is 1 if the fault lasts. An optional fault has no defaults.
+	// Minimums with the same keys as `needs`, but checked separately for each fault that took effect. By default, the
+	// workers must get the lock once before and once after each fault. They need no grant before a fault that may start
+	// ahead of the first grant. If a fault lasts for some time, they must also try once while it is active. An optional
+	// fault has no default minimums.
 	NeedsEach history.Phases `yaml:"needs_each"`
-	// The longest duration of the run (30s). A longer run is inconclusive, unless nobody can get the
-	// lock any more (wedge).
+	// The time limit of the run. A run that reaches it is inconclusive, unless the lock is stuck, which is the finding
+	// "wedge". Default: 30s.
 	Deadline locks.Duration `yaml:"deadline,omitempty"`
 
 	// File is the path of the file, and Source its content.
@@ -90,27 +91,29 @@ type Scenario struct {
 
 // Lock is the lock system and its settings.
 type Lock struct {
-	// One of the lock systems below, a library as NAME@VERSION, or external.
+	// The lock to test: one of the [lock systems](#lock-systems), a library as NAME@VERSION, or external for your own
+	// program.
 	System string `yaml:"system"`
-	// The duration of a lease, in whole milliseconds.
+	// The length of a lease, in whole milliseconds.
 	TTL locks.Duration `yaml:"ttl"`
-	// Extends the lease after each third of the TTL while the lock is held.
+	// Renews the lease in the background, each time a third of the TTL has passed.
 	Watchdog bool `yaml:"watchdog,omitempty"`
-	// The host program of the system external, with its arguments.
+	// For the system external: the program that runs your lock, and its arguments.
 	Command []string `yaml:"command,omitempty"`
-	// The nodes of the system external: 1, 3, 5, sentinel, cluster, postgres, kube-apiserver, or etcd or zookeeper with three members.
-	// With 5, a host has the lock if it has it on 3 of them. redlock takes 3 to 7 (5). Each lock for one Redis also takes
-	// managed: a primary and a replica behind one address.
+	// The servers that store the lock. The system external takes 1, 3 or 5 independent Redis nodes, or one of sentinel,
+	// cluster, postgres, kube-apiserver, etcd and zookeeper. etcd and ZooKeeper get three members. With 5 nodes, a
+	// worker has the lock when it has it on 3 of them. The system redlock takes 3 to 7 nodes, and has 5 by default.
+	// Every lock for one Redis also takes the value managed, which is a primary and a replica behind one address.
 	Layout Layout `yaml:"nodes,omitempty"`
-	// The replicas of a master with Sentinels: 1 to 5 (2).
+	// The number of replicas in a Sentinel group, from 1 to 5. Default: 2.
 	Replicas int `yaml:"replicas,omitempty"`
-	// The key in which an external host keeps the lock, if its library does not use the name of the
-	// lock: "laravel:{lock}". {lock} stands for the name.
+	// For the system external: the key under which your client stores the lock, such as "laravel:{lock}". {lock} stands
+	// for the name of the lock. You need this only if the key differs from that name.
 	Key string `yaml:"key,omitempty"`
-	// The options of a library, such as kind, or settings for an external host.
+	// The options of a library, such as `kind`. For the system external, `chaos` passes these settings to your program.
 	Settings map[string]any `yaml:"settings,omitempty"`
-	// Allows the process of an external host to end by itself. The host then counts as killed. Without
-	// this key, its end is an error.
+	// For the system external: allows a worker process to exit by itself. `chaos` then treats the worker as killed.
+	// Without this key, such an exit is an error.
 	MayEnd bool `yaml:"may_end,omitempty"`
 
 	locks.Options `yaml:",inline"`
@@ -118,63 +121,66 @@ type Lock struct {
 
 // Nodes are settings of all lock nodes.
 type Nodes struct {
-	// How often servers write their data to disk: none (never, the default), everysec or always.
-	// These are the settings of the append-only file.
+	// How often Redis syncs its append-only file to disk: everysec or always. With none, it has no such file. Default:
+	// none.
 	Persistence string `yaml:"persistence,omitempty"`
-	// How many replicas must have contacted the master within max_lag. With fewer, the
-	// master refuses writes. With PostgreSQL, 1 makes the standby synchronous.
+	// The master refuses writes unless this many replicas have contacted it within `nodes.max_lag`. With PostgreSQL,
+	// the value 1 makes the standby synchronous.
 	MinReplicas int `yaml:"min_replicas,omitempty"`
-	// The min-replicas-max-lag of Redis, in seconds (1).
+	// The Redis setting min-replicas-max-lag, in seconds. Default: 1.
 	MaxLag int `yaml:"max_lag,omitempty"`
-	// The maxmemory-policy during the fault evict: allkeys-lru (the default), volatile-lru (the default behind one address)
-	// or noeviction.
+	// The maxmemory-policy that Redis has during the fault evict: allkeys-lru, volatile-lru or noeviction. Default:
+	// allkeys-lru, but volatile-lru for managed servers.
 	Eviction string `yaml:"eviction,omitempty"`
-	// Servers behind one address lack the command WAIT, as some managed services do.
+	// For managed servers: turns off the command WAIT, which some cloud services do not offer.
 	NoWait bool `yaml:"no_wait,omitempty"`
 	// The replica that Sentinels prefer as the new master.
 	Prefer string `yaml:"prefer,omitempty"`
-	// How long the master must be silent before the Sentinels replace it: their
-	// down-after-milliseconds (1s; the default of Redis is 30s). With PostgreSQL, the standby waits this long
-	// (1s). With etcd, this is the election timeout (200ms; the default of etcd is 1s).
+	// How long the master must be unreachable before it is replaced. With Sentinel, this is down-after-milliseconds,
+	// and the default is 1s (Redis itself uses 30s). With PostgreSQL, the default is also 1s. With etcd, this is the
+	// election timeout, and the default is 200ms (etcd itself uses 1s).
 	DownAfter locks.Duration `yaml:"down_after,omitempty"`
 }
 
 // Workload is the work that each host repeats.
 type Workload struct {
-	// One of the workloads below. The first is the default.
+	// One of the [workloads](#workloads-and-their-guards). Default: counter.
 	Kind string `yaml:"kind"`
-	// trusting (the default) or checks-lease. With checks-lease, a host checks its lease before it
-	// reads or writes.
+	// Whether a worker checks its lease before each read and write. With checks-lease it does, and with trusting it
+	// does not. Default: trusting.
 	Discipline string `yaml:"discipline,omitempty"`
-	// The minimum number of times that each host takes the lock. If there are faults, the hosts
-	// continue until all faults are over, and then do one more round.
+	// How often each worker takes the lock at least. One round is one acquire, the work and the release. If there are
+	// faults, the workers continue until all faults are over, and then do one more round.
 	Rounds int `yaml:"rounds"`
-	// The hosts continue at least until this time since the start of the run.
+	// The workers keep taking the lock for at least this long, counted from the start of the run.
 	For locks.Duration `yaml:"for,omitempty"`
-	// Each host gets the lock once more at the end, also without faults. Only the deadline ends a run in which it cannot.
+	// Makes each worker get the lock one more time at the end of the run, even if there are no faults. A worker that
+	// cannot get it keeps trying until the `deadline` of the scenario.
 	Patient bool `yaml:"patient,omitempty"`
-	// The number of writes in one round, all after one read (1).
+	// How often a worker writes in one round. It reads only once, before the first write. Default: 1.
 	Writes int `yaml:"writes,omitempty"`
-	// The time before each write.
+	// How long a worker works before each write.
 	Work Times `yaml:"work,omitempty"`
-	// The time between two rounds.
+	// How long a worker rests between two rounds.
 	Rest Times `yaml:"rest,omitempty"`
-	// The time between two tries to acquire (10ms).
+	// How long a worker waits after a refused acquire before it tries again. Default: 10ms.
 	Retry Times `yaml:"retry,omitempty"`
-	// A host that was refused also waits for the next multiple of this time, so some hosts try at the same instant.
-	// The beat pauses while a fault is active or about to start.
+	// Makes workers collide: a refused worker delays its next try until the next multiple of this time. So several
+	// workers try at the same instant. This is turned off while a fault is active or about to start.
 	Beat locks.Duration `yaml:"beat,omitempty"`
-	// The least mean time between two tries of one host. It limits the size of the history.
+	// Slows the workers down, so that the history stays small. On average, at least this much time passes between two
+	// tries of one worker.
 	Spacing locks.Duration `yaml:"spacing,omitempty"`
-	// How long each acquire waits for the lock. The host must announce the ability wait.
+	// How long each acquire blocks while it waits for the lock. The client must declare the [ability](search.md)
+	// `wait`.
 	Wait locks.Duration `yaml:"wait,omitempty"`
-	// After each grant, the holder enters the lock again and leaves it. The host must announce the
-	// ability reentry.
+	// After each grant, the holder takes the same lock a second time, and releases that inner lock again. The client
+	// must declare the ability `reentry`.
 	Reenter bool `yaml:"reenter,omitempty"`
-	// The hosts that take the lock as readers, and do not write. The host must announce the ability read.
+	// The workers that take the lock for reading, and do not write. The client must declare the ability `read`.
 	Readers []string `yaml:"readers,omitempty"`
-	// wait, reenter and readers apply only if the host announces their ability. Otherwise a missing
-	// ability is an error.
+	// Ignores the keys `wait`, `reenter` and `readers` if the client does not declare the ability that they need.
+	// Without this key, a missing ability is an error.
 	IfAnnounced bool `yaml:"if_announced,omitempty"`
 }
 
@@ -219,22 +225,22 @@ func (w Workload) Settings() workload.Settings {
 
 // Expect is the expected result of a run.
 type Expect struct {
-	// safe, violated or inconclusive. "any" allows both safe and violated. If the outcome is violated, and
-	// the keys "findings" and "may" are not set, every finding is allowed.
+	// The expected verdict: safe, violated (which means broken) or inconclusive. The value "any" allows both safe and
+	// violated. If you expect violated and set neither `findings` nor `may`, every finding is allowed.
 	Outcome string `yaml:"outcome" json:"outcome"`
-	// The run must have all these findings. A finding that a guard made harmless counts, too. If an
-	// entry has a cause, such as "double-grant/state-loss", the finding must have this cause. Any
-	// other finding that violates the run is unexpected, unless it is in the list "may".
+	// The [findings](findings.md) that the run must have. A finding counts even if a guard made it harmless. If you add
+	// a cause, as in "double-grant/state-loss", the finding must have that cause. Any other finding that breaks the run
+	// is unexpected, unless `may` lists it.
 	Findings []string `yaml:"findings,omitempty" json:"findings,omitempty"`
 	// These findings are allowed, but not required.
 	May []string `yaml:"may,omitempty" json:"may,omitempty"`
 	// The run must not have these findings, even if a guard made them harmless.
 	Never []string `yaml:"never,omitempty" json:"never,omitempty"`
-	// How many late operations the guard must refuse, at least.
+	// The guard must refuse at least this many reads or writes of late workers.
 	Refused int `yaml:"refused,omitempty" json:"refused,omitempty"`
-	// chaos sets this if --lock has replaced the lock of the scenario. Less damage than expected is
-	// then accepted. An inconclusive run is accepted if the lock may have prevented a step of the
-	// scenario. A finding that blames the library is never accepted.
+	// `chaos` sets this key itself when `--lock` replaces the lock of the scenario. The run then passes even if it
+	// shows less damage than expected. An inconclusive run passes too, if the other lock may have prevented a step of
+	// the scenario. A run with a bug of the library never passes.
 	OtherLock bool `yaml:"other_lock,omitempty" json:"other_lock,omitempty"`
 	// Correct is the result of a correct lock. It is set only if this result is a known fault.
 	Correct *Expect `yaml:"-" json:"correct,omitempty"`

@@ -11,98 +11,106 @@ import (
 
 // Search is a call of chaos explore in a suite. Each key but name and version_from stands for the flag of that name.
 type Search struct {
-	// The name of its folder and its line in the trend. The default is the lock without its version.
+	// The name of this search in reports, and of its folder in the results. Default: the name of the lock without its
+	// version.
 	Name string `yaml:"name"`
-	// A lock system, a library as NAME@VERSION, or the command of a host.
+	// The lock to test: a lock system, a library as NAME@VERSION, or the command of your own lock.
 	Lock string `yaml:"lock"`
-	// A folder or a manifest of your repository, relative to the suite. The library of lock gets the version that
-	// it names.
+	// Tests the version of the library that your project uses. Name the folder of the project, or its file of
+	// dependencies. The path is relative to the suite file.
 	VersionFrom string `yaml:"version_from"`
 	// Options of the lock, such as {kind: fair}.
 	Options map[string]any `yaml:"options"`
-	// local or sim. The default is sim for a built-in lock system, and otherwise local. The flag --on of run does
-	// not change it.
+	// Where to run: local or sim. Default: sim for a built-in lock system, and local for any other lock. The flag
+	// `--on` of `chaos run` does not change this.
 	On string `yaml:"on"`
-	// Independent Redis nodes: 1 to 5, or postgres.
+	// The servers of the lock: 1 to 5 independent Redis nodes, or postgres.
 	Layout Layout `yaml:"nodes"`
 	Nodes  *int   `yaml:"-"` // Layout as a number, or nil
-	// The only node has a replica, which lags or takes over.
+	// Adds a replica to a single node. The search then also lets the replica lag, or take over as the master.
 	Replica bool `yaml:"replica"`
-	// Hosts that contend from the start (2).
+	// How many workers compete for the lock from the start. Default: 2.
 	Hosts *int `yaml:"hosts"`
-	// virtual or real. The default is virtual on real servers, where that works.
+	// The clock of the servers and workers: virtual, which skips waiting times, or real. Default: virtual, if the
+	// machine supports it.
 	Clock string `yaml:"clock"`
-	// The length of a lease. The default is that of a library by name, or else 1s.
+	// The length of a lease. Default: the library's own default if `lock` names a library, or 10s if that library has
+	// none. Any other lock gets 1s.
 	TTL *locks.Duration `yaml:"ttl"`
-	// The most faults in one schedule. Set it, so that each night tries the same schedules.
+	// The maximum number of faults in one schedule. Set it if you want every night to try the same schedules.
 	Depth *int `yaml:"depth"`
-	// A time limit. A search that reaches it before its verdict is incomplete.
+	// The time limit of the search. If the time runs out before the search has a verdict, the result is inconclusive.
 	For *locks.Duration `yaml:"for"`
-	// After a bug, also try schedules with more faults.
+	// Goes on to schedules with more faults, even after the search has found a bug.
 	KeepGoing bool `yaml:"keep_going"`
-	// Try only these test programs and faults.
+	// Limits the search to these [test programs and faults](search.md).
 	Only []string `yaml:"only"`
-	// A file with the bugs or causes that do not fail the search, relative to the suite.
+	// A file that lists accepted bugs or causes, one on each line. These do not fail the search. The path is relative
+	// to the suite file.
 	Accept string `yaml:"accept"`
 }
 
 // Comparison is a call of chaos versus in a suite. Each key but name stands for the flag of that name.
 type Comparison struct {
-	// The name of its folder and its line in the trend (locks).
+	// The name of this entry in reports, and of its folder in the results. Default: locks.
 	Name string `yaml:"name"`
-	// The columns, each with its settings, such as sentinel:hardened. The file of config= is relative to the suite.
+	// The locks to compare, each with its settings, such as sentinel:hardened. A path after config= is relative to the
+	// suite file.
 	Locks []string `yaml:"locks"`
-	// local or sim. The default is the flag --on of run.
+	// Where to run: local or sim. Default: the value of the flag `--on` of `chaos run`.
 	On string `yaml:"on"`
-	// The length of a lease (3s).
+	// The length of a lease. Default: 3s.
 	TTL *locks.Duration `yaml:"ttl"`
-	// How long a host works under the lock (50ms).
+	// How long a worker works while it has the lock. Default: 50ms.
 	Work *locks.Duration `yaml:"work"`
-	// Hosts that want the lock (3).
+	// How many workers compete for the lock. Default: 3.
 	Hosts *int `yaml:"hosts"`
-	// The work under the lock (counter).
+	// The [workload](#workloads-and-their-guards) that runs under the lock. Default: counter.
 	Workload string `yaml:"workload"`
-	// How often Redis syncs its file: none, everysec or always (none for a plain built-in lock, else everysec).
+	// How often Redis syncs its append-only file: none, everysec or always. Default: none for a plain built-in lock,
+	// always for one hardened Redis, and everysec for other locks.
 	Persistence string `yaml:"persistence"`
-	// How long the master must be silent before the Sentinels replace it (1s).
+	// How long the master must be unreachable before the Sentinels replace it. Default: 1s.
 	DownAfter *locks.Duration `yaml:"down_after"`
-	// Simulated runs for each cell with the fault at a random moment (10).
+	// For each lock and fault: how many simulated runs inject the fault at a random moment. Default: 1.
 	Seeds *int `yaml:"seeds"`
 }
 
 // HammerCall is a call of chaos hammer in a suite. Each key but name stands for the flag of that name.
 type HammerCall struct {
-	// The name of its folder and its line in the trend (locks).
+	// The name of this entry in reports, and of its folder in the results. Default: locks.
 	Name string `yaml:"name"`
-	// The locks, each with its settings (single, sentinel and redlock).
+	// The locks to test, each with its settings. Default: single, sentinel and redlock.
 	Locks []string `yaml:"locks"`
-	// local or sim. The default is the flag --on of run.
+	// Where to run: local or sim. Default: the value of the flag `--on` of `chaos run`.
 	On string `yaml:"on"`
-	// How long the workers work. The default has room for two faults of each kind.
+	// How long the workers keep taking the lock. Default: long enough for two faults of each kind, and at least 30s.
 	For *locks.Duration `yaml:"for"`
-	// Workers that want the lock (5).
+	// How many workers compete for the lock. Default: 5.
 	Workers *int `yaml:"workers"`
-	// The length of a lease (1s).
+	// The length of a lease. Default: 1s, or 2s with etcd.
 	TTL *locks.Duration `yaml:"ttl"`
-	// How long a worker works under the lock: a time, or a range such as 0s-2s (50ms).
+	// How long a worker works while it has the lock: a time, or a range such as 0s-2s. Default: 50ms.
 	Work string `yaml:"work"`
-	// How long a worker rests after a release (100ms).
+	// How long a worker rests after a release. Default: 100ms.
 	Rest *locks.Duration `yaml:"rest"`
-	// The seed of the faults. The default is the flag --seed of run.
+	// The seed for the random faults. Default: the value of the flag `--seed` of `chaos run`.
 	Seed *int64 `yaml:"seed"`
 	// The kinds of fault, such as [pause, crash].
 	Faults []string `yaml:"faults"`
 	// The time from the start of one fault to the next.
 	Every *locks.Duration `yaml:"every"`
-	// The guards of each lock, such as [none, version].
+	// The guards to test with each lock, such as [none, version].
 	Guard []string `yaml:"guard"`
-	// The work under the lock (counter).
+	// The [workload](#workloads-and-their-guards) that runs under the lock. Default: counter.
 	Workload string `yaml:"workload"`
-	// How often Redis syncs its file: none, everysec or always. The default is none, and everysec for hardened locks and libraries.
+	// How often Redis syncs its append-only file: none, everysec or always. Default: none for a plain built-in lock,
+	// always for one hardened Redis, and everysec for other locks.
 	Persistence string `yaml:"persistence"`
-	// How long the master must be silent before the Sentinels replace it (1s).
+	// How long the master must be unreachable before the Sentinels replace it. Default: 1s.
 	DownAfter *locks.Duration `yaml:"down_after"`
-	// A file with the mistakes that do not fail the hammer, relative to the suite.
+	// A file that lists accepted findings, one on each line. These do not fail the hammer. The path is relative to the
+	// suite file.
 	Accept string `yaml:"accept"`
 }
 

@@ -28,32 +28,32 @@ type Run struct {
 type Limits struct {
 	// These limits cover errors of measurement. A stepped history has almost none.
 
-	Lease      time.Duration // a claimed lease beyond the real one: the record has a change only after a delay
-	LateAnswer time.Duration // the same, counted from the answer: it may be old when it is recorded
-	Resumed    time.Duration // the same, counted from the end of a pause: its time is known well
-	Busy       time.Duration // a delay by a busy machine: with more, a correct holder may outlive its lease
-	StallLag   time.Duration // the time until a stall is recorded
-	LeastStall time.Duration // a stall that is not recorded
+	Lease      time.Duration // How much longer than the real lease a client may believe its lease to be, counted from its request: the record has a change only after a delay
+	LateAnswer time.Duration // How much longer than the real lease a client may believe its lease to be, counted from the return of its call: it may be old when it is recorded
+	Resumed    time.Duration // How much longer than the real lease a client may believe its lease to be, counted from the end of a pause: its time is known well
+	Busy       time.Duration // How long a busy machine may delay the processes before the run becomes inconclusive: with more, a correct holder may outlive its lease
+	StallLag   time.Duration // How long chaos may need to notice that a process was waiting for a processor
+	LeastStall time.Duration // How long a process may wait for a processor before chaos records the wait
 
 	// These limits cover what correct libraries do.
 
-	Delay      time.Duration // an unexplained delay: a background thread may release the lock
-	Expiry     time.Duration // the gap between two expiries of one lease: two commands may set it
-	ShortLease time.Duration // the lease that a self-renewing client must keep
-	Renewal    time.Duration // the time for a renewal after a fault, if the library never tells of a loss: it renews on a timer
-	Retry      time.Duration // the same after an error reply: the library has seen it, and its connection works
-	Fresh      time.Duration // the age up to which a grant must not count as expired: a client may keep a wide margin
-	CleanUp    time.Duration // the rest of a lease that a failed acquire may leave behind without a try to release
-	LongLease  time.Duration // the expiry of a key: some clients let it live longer than they rely on it
-	Deadline   time.Duration // the rounding of a deadline in the key's value: it may be in whole seconds
-	Wedge      time.Duration // no grant until the run ends: a lost answer blocks the lock for one TTL, its retry for another
-	Lockout    time.Duration // failed acquires of a free lock: random retries need more time than Wedge
-	Unreleased time.Duration // the same before the first fault: no lease can be left behind then
-	DeadLease  time.Duration // the time after which a dead holder is no reason for a refusal: its lease may be rounded up
-	Reconnect  time.Duration // the least limit for acquires with errors: clients wait before they connect again
-	Wakeup     time.Duration // a waiter's sleep after a release: it may poll
-	Recheck    time.Duration // the same after an expiry or a fault: it may sleep for a whole lease first
-	Overstay   time.Duration // a wait beyond its limit, which is first rounded up to whole seconds: the last pause may be a full one
+	Delay      time.Duration // How long a step of a client may be delayed without a fault that explains it: a background thread may release the lock
+	Expiry     time.Duration // How far two expiry times may differ and still count as the same lease: two commands may set it
+	ShortLease time.Duration // The shortest lease that a client must keep if it renews in the background
+	Renewal    time.Duration // How long a client that never reports a lost lock may take to renew after a fault: it renews on a timer
+	Retry      time.Duration // How long a client that never reports a lost lock may take to renew after an error reply: the library has seen it, and its connection works
+	Fresh      time.Duration // How long after a grant the client must not treat the lock as expired (false-loss): a client may keep a wide margin
+	CleanUp    time.Duration // How much of a lease may be left when a failed acquire gives up without trying to release (orphan)
+	LongLease  time.Duration // The longest expiry that the key of a lock may have (long-lease): some clients let it live longer than they rely on it
+	Deadline   time.Duration // How far a client may round up an expiry time that it stores in the value of the key: it may be in whole seconds
+	Wedge      time.Duration // How long the lock may be stuck at the end of a run (wedge): a lost answer blocks the lock for one TTL, its retry for another
+	Lockout    time.Duration // How long all acquires of a free lock may fail (lockout): random retries need more time than Wedge
+	Unreleased time.Duration // How long all acquires of a free lock may be refused before the first fault (lockout): no lease can be left behind then
+	DeadLease  time.Duration // How long the lock of a dead holder may keep other workers out: its lease may be rounded up
+	Reconnect  time.Duration // The least time for which acquires must fail with errors to count as a lockout: clients wait before they connect again
+	Wakeup     time.Duration // How long a waiting client may sleep after a release (sleeping-waiter): it may poll
+	Recheck    time.Duration // How long a waiting client may sleep after an expiry or a fault (sleeping-waiter): it may sleep for a whole lease first
+	Overstay   time.Duration // How long an acquire may wait beyond its timeout, which is first rounded up to whole seconds (overstay): the last pause may be a full one
 }
 
 // Of computes the tolerances for judging a run from its settings, such as the TTL.

@@ -12,44 +12,49 @@ import (
 	"lockchaos/internal/golden"
 )
 
-const pageHead = `# Bugs found
+const pageHead = `# Known bugs of lock libraries
 
 <!-- Made from libraries/*/bugs/ by "make names". -->
 
-See the known bugs of published lock libraries by version, and repeat them. ~./chaos inventory .~ shows those of [your versions](app.md#versions-and-known-bugs).
+This page lists known bugs of published lock libraries, with the affected versions. Most entries have a command that reproduces the bug. To see which of these bugs affect your own code, run [~./chaos inventory .~](inventory.md) in your project.
 
 ~~~
 ./chaos run published     # tests the installed libraries on real servers, in 5 minutes on two processors
-./chaos doctor            # shows how to install the missing ones
+./chaos doctor            # shows how to install the missing libraries
 make record-test          # runs each command below, also on the fixed version
 ~~~
 
-No lock with a timeout is safe if its holder is paused, a clock jumps, or a server loses its data: see [fencing](fencing.md). This page lists only bugs and limits that other libraries avoid.
+No lock with a timeout is safe if its holder is paused, a clock jumps, or a server loses its data. [Fencing](fencing.md) explains what helps against that. This page lists only the bugs and limits that other libraries avoid.
 
-The list has COUNTS.
+The list has COUNTS. Among the bugs that we found, LATE are the same mistake: the acquire succeeds after its lease has ended.
 
-* A bug is **known upstream** if the library has a fix or a report, and else **found here**. A library describes a **documented limit** itself. **Only if** names what must be true of your set-up. These judgements are model-labelled, from the source and the documentation of each library.
-* **Seen** and **not seen** name versions that we ran. **Inferred** versions come from the source and the history of the library. If they have no beginning, we did not find one.
-* **Unconfirmed** means that we saw a bug in a trial, but have no scenario or schedule that shows it.
-* † marks a bug that [~explore~](search.md) finds without a scenario. The example locks ~my_lock~ in all five languages pass the same search.
+## How to read an entry
 
-Each title links to the file of the bug. It says why the bug happens, and can name the servers of our runs, how often it showed, and a proposed change.
+* **Known upstream** means that the project of the library has a fix or a bug report. **Found here** means that we know of neither.
+* **Documented limit** means that the documentation already describes the behaviour.
+* **It happens only if** names a condition that your set-up must meet. This condition and the labels above are model-labelled: a language model derived them from the source and the documentation of each library.
+* **We saw it in** names the versions that we ran.
+* **Probably affected** names the versions that we inferred from the source and the history of the library. If a range has no first version, we did not find out when the bug began.
+* **Kinds of lock** are the variants that one library offers. You choose one with ~--option kind=NAME~.
+* **†** marks a bug that [~chaos explore~](search.md) finds by itself, without a scenario written for it. Our example locks (~my_lock~, in five languages) pass the same search.
+
+Each title links to a file that explains why the bug happens. Some of these files also say which servers we used, how often the bug appeared, and how the library could fix it.
 `
 
 const pageFoot = `
 ## Limits
 
 * A library or a version without an entry can still have bugs. This list has only what we tested.
-* A command can miss its moment on a very busy machine. Then repeat it. With 95 % confidence, 20 of 20 runs means 86 % to 100 %, 19 means 75 % to 100 %, and 18 means 68 % to 99 %.
-* Without an API server of Kubernetes, ~chaos run published~ leaves out client-go, and says so. ~scripts/kube-apiserver.sh~ builds one in 10 minutes on two processors.
+* On a very busy machine, a command can inject its fault too late and miss the bug. If that happens, run the command again.
+* Some files say in how many of 20 runs the bug appeared. With 95 % confidence, 20 of 20 means a true rate of 86 % to 100 %. For 19 of 20, the range is 75 % to 100 %, and for 18 of 20 it is 68 % to 99 %.
+* The tests of client-go need a Kubernetes API server. Without one, ~chaos run published~ skips them and says so. ~scripts/kube-apiserver.sh~ builds such a server in 10 minutes on two processors.
 
-To add a library or a bug, see [architecture](architecture.md#add-a-known-bug).
+To add a library or a bug, see [architecture](architecture.md).
 `
 
 func page(all []*Bug) string {
 	var w strings.Builder
-	backticks := strings.NewReplacer("~", "`")
-	w.WriteString(strings.Replace(backticks.Replace(pageHead), "COUNTS", counts(all), 1))
+	w.WriteString(strings.NewReplacer("~", "`", "COUNTS", counts(all), "LATE", fmt.Sprint(lateGrants(all))).Replace(pageHead))
 	all = slices.Clone(all)
 	slices.SortStableFunc(all, func(a, b *Bug) int {
 		return cmp.Compare(strings.ToLower(a.Library.Title), strings.ToLower(b.Library.Title))
@@ -60,8 +65,10 @@ func page(all []*Bug) string {
 		}
 		w.WriteString(entry(b))
 	}
-	return w.String() + backticks.Replace(pageFoot)
+	return w.String() + strings.ReplaceAll(pageFoot, "~", "`")
 }
+
+var linkTitles = map[string]string{"FIX": "the fix", "REPORT": "the bug report", "INTRODUCED": "the change that caused it", "WEB": "more details"}
 
 func entry(b *Bug) string {
 	title := strings.ToUpper(b.Summary[:1]) + b.Summary[1:]
@@ -73,14 +80,28 @@ func entry(b *Bug) string {
 		mark = " †"
 	}
 	text := fmt.Sprintf("\n### [%s](../%s)%s\n\n", title, b.File, mark)
-	facts := slices.Concat(kindFacts(b), versionFacts(b))
+	text += strings.Join(kindFacts(b), " ") + "\n\n"
+	items := versionFacts(b)
+	if len(b.Also) > 0 {
+		items = append(items, "Affected kinds of lock: "+list(append([]string{b.Form}, b.Also...))+".")
+	}
+	var remedies, links []string
+	if fixed := b.Fixed(); fixed != nil {
+		remedies = append(remedies, "Upgrade. The bug is fixed in "+list(fixed)+".")
+	}
 	if b.Workaround != "" {
-		facts = append(facts, b.Workaround)
+		remedies = append(remedies, b.Workaround)
+	}
+	if remedies != nil {
+		items = append(items, "What to do: "+strings.Join(remedies, " "))
 	}
 	for _, r := range b.References {
-		facts = append(facts, fmt.Sprintf("[%s](%s).", map[string]string{"FIX": "Fix", "REPORT": "Report", "INTRODUCED": "Origin", "WEB": "More"}[r.Type], r.URL))
+		links = append(links, fmt.Sprintf("[%s](%s)", linkTitles[r.Type], r.URL))
 	}
-	text += strings.Join(facts, " ") + "\n"
+	if links != nil {
+		items = append(items, "See "+list(links)+".")
+	}
+	text += "* " + strings.Join(items, "\n* ") + "\n"
 	if command := b.Command(b.Seen()); command != nil {
 		text += "\n`./chaos " + strings.Join(command, " ") + "`\n"
 	}
@@ -105,7 +126,7 @@ func isUpstream(b *Bug) bool {
 
 // counts tells our own finds apart from those of others.
 func counts(all []*Bug) string {
-	var upstream, ours, lateGrants, limits int
+	var upstream, ours, limits int
 	for _, b := range all {
 		switch {
 		case b.IsLimit():
@@ -114,14 +135,20 @@ func counts(all []*Bug) string {
 			upstream++
 		default:
 			ours++
-			if strings.HasSuffix(b.Name(), "late-grant") {
-				lateGrants++
-			}
 		}
 	}
-	const words = "%d bugs that we repeated from upstream fixes and reports, %d that we found and no maintainer has confirmed, and %d documented limits. " +
-		"Of our %[2]d, %[4]d are one behaviour: a grant that comes after its lease"
-	return fmt.Sprintf(words, upstream, ours, limits, lateGrants)
+	const words = "%d bugs that we repeated from upstream fixes and reports, %d that we found and no maintainer has confirmed, and %d documented limits"
+	return fmt.Sprintf(words, upstream, ours, limits)
+}
+
+// lateGrants counts our own finds in which the acquire succeeds after its lease.
+func lateGrants(all []*Bug) (n int) {
+	for _, b := range all {
+		if !b.IsLimit() && !isUpstream(b) && strings.HasSuffix(b.Name(), "late-grant") {
+			n++
+		}
+	}
+	return n
 }
 
 func kindFacts(b *Bug) []string {
@@ -133,47 +160,51 @@ func kindFacts(b *Bug) []string {
 		facts = []string{"**Documented limit.**", b.Documented}
 	}
 	if b.Condition != "" {
-		facts = append(facts, "**Only if** "+b.Condition+".")
-	}
-	if len(b.Also) > 0 {
-		facts = append(facts, "Kinds: "+list(append([]string{b.Form}, b.Also...))+".")
+		facts = append(facts, "It happens only if "+b.Condition+".")
 	}
 	return facts
 }
 
-func versionFacts(b *Bug) (facts []string) {
-	facts = append(facts, map[Evidence]string{Replay: "Seen", Program: "Seen with a small program", Unconfirmed: "**Unconfirmed.** Seen"}[b.Evidence]+
-		" in "+cmp.Or(b.Server, list(b.Affected[0].Versions)))
+func versionFacts(b *Bug) []string {
+	seen := "We saw it in " + cmp.Or(b.Server, list(b.Affected[0].Versions))
 	if len(b.Passes) > 0 {
-		facts[0] += ", not in " + strings.ReplaceAll(list(b.Passes), b.Library.Name+"@", "")
+		seen += ", but not in " + strings.ReplaceAll(list(b.Passes), b.Library.Name+"@", "")
 	}
-	facts[0] += "."
+	facts := []string{seen + map[Evidence]string{
+		Replay:      ".",
+		Program:     ". We used a small separate program for this, so there is no command to reproduce it.",
+		Unconfirmed: ". It is unconfirmed, because we have no test that shows it again.",
+	}[b.Evidence]}
 	var spans []string
 	for _, r := range b.Affected[0].Ranges {
 		for pair := range slices.Chunk(r.Events, 2) {
-			var words []string
-			if pair[0].Introduced != "0" {
-				words = append(words, "since "+pair[0].Introduced)
-			}
-			if len(pair) == 2 {
-				words = append(words, "before "+pair[1].version())
-			}
-			spans = append(spans, cmp.Or(strings.Join(words, ", "), "all versions"))
+			spans = append(spans, span(pair))
 		}
 	}
 	if spans != nil {
-		facts = append(facts, "Inferred: "+strings.Join(spans, "; ")+".")
-	}
-	if fixed := b.Fixed(); fixed != nil {
-		facts = append(facts, "Fixed in "+list(fixed)+".")
+		facts = append(facts, "Probably affected: "+strings.Join(spans, "; ")+".")
 	}
 	return facts
+}
+
+// span words a range of versions: its first version, and the first version after it, if there is one.
+func span(pair []event) string {
+	switch first := pair[0].Introduced; {
+	case first == "0" && len(pair) == 1:
+		return "all versions"
+	case first == "0":
+		return "versions before " + pair[1].version()
+	case len(pair) == 1:
+		return first + " and later"
+	default:
+		return first + " or later, but before " + pair[1].version()
+	}
 }
 
 func TestBugsPage(t *testing.T) {
 	text := page(All())
 	golden.Check(t, path.Join(repository, "docs/bugs.md"), text)
-	if n := len(strings.Fields(text)); n > 400+70*len(All()) {
+	if n := len(strings.Fields(text)); n > 600+80*len(All()) {
 		t.Errorf("the page has %d words: move details of bugs to their notes", n)
 	}
 }

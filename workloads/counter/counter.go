@@ -12,7 +12,7 @@ import (
 func Workload() workload.Workload {
 	return workload.Workload{
 		Name:     "counter",
-		About:    "each host takes the lock, reads a counter, works, and writes the value plus one; workload.writes is the number of writes in a round",
+		About:    "each worker takes the lock, reads a counter, works, and writes the value plus one. The key workload.writes sets the number of writes in a round",
 		Host:     func() workload.Section { return section },
 		Next:     func(value, _ int64) int64 { return value + 1 },
 		Redis:    workload.Store{Value: `redis.call("GET", KEYS[1]) or "0"`},

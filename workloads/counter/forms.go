@@ -8,20 +8,20 @@ func forms() []workload.Form {
 	update := workload.Step{Write: `UPDATE counter SET value = asked`}
 	all := []workload.Form{
 		{Name: workload.None, About: "the resource accepts every write, so only the lock protects it"},
-		{Name: "fence", About: "each write carries its fencing token; the resource refuses a token below the highest of earlier writes",
+		{Name: "fence", About: "each write carries its fencing token, and the resource refuses a token that is lower than that of an earlier write",
 			Relies: workload.Tokens, Fence: workload.Fence{Equal: workload.EqualOwn}},
-		{Name: "fence-read", About: "like fence, but reads carry the token too, so the resource knows it before the first write",
+		{Name: "fence-read", About: "like fence, but reads carry the token too, so the old holder is refused as soon as the new holder has read",
 			Relies: workload.Tokens, Fence: workload.Fence{Equal: workload.EqualOwn, Reads: true}},
-		{Name: "fence-greater", About: "a wrong rule: only a token above the highest is accepted, so a holder's own second write is refused",
+		{Name: "fence-greater", About: "a fence with a mistake: it accepts only a higher token, so it refuses the second write of the same holder",
 			Relies: workload.Tokens, Fence: workload.Fence{Equal: workload.EqualNone}},
-		{Name: "fence-greater-or-equal", About: "a wrong rule: an equal token is accepted from any owner, so two owners can use the same one",
+		{Name: "fence-greater-or-equal", About: "a fence with a mistake: it accepts an equal token from any worker, so two workers with the same token can both write",
 			Relies: workload.Tokens, Fence: workload.Fence{Equal: workload.EqualAll}},
 	}
 	for i := range all {
 		all[i].Redis, all[i].Postgres = set, update
 	}
 	return append(all,
-		workload.Form{Name: "version", About: "compare-and-set: a write names the version that it read; no token needed",
+		workload.Form{Name: "version", About: "compare-and-set: a write succeeds only if the data still has the version that the worker read. It needs no token",
 			Noun:     "a version number that each write checks",
 			Relies:   workload.Itself,
 			Redis:    workload.Step{Allow: `action == "read" or seen == version`, Write: set.Write},

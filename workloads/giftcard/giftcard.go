@@ -17,13 +17,13 @@ const balance = 3
 func Workload() workload.Workload {
 	return workload.Workload{
 		Name:  "gift-card",
-		About: fmt.Sprintf("a card can pay for %d purchases. A host takes the lock, reads the balance and pays for one purchase. If it gets no answer, it repeats the request", balance),
+		About: fmt.Sprintf("a gift card can pay for %d purchases. A worker takes the lock, reads the balance and pays for one purchase. If it gets no reply, it repeats the request", balance),
 		Host:  host,
 		Next:  workload.Log,
 		Size:  workload.LogSize,
 		Race:  workload.Race{Rounds: balance - 1},
 		Invariants: []workload.Invariant{
-			{ID: "redeemed-twice", Means: "A gift card paid twice for one purchase, because a host repeated a request that got no answer", Broken: func(redeemed int64) (int, string) {
+			{ID: "redeemed-twice", Means: "A gift card paid twice for one purchase, because a worker repeated a request that got no reply", Broken: func(redeemed int64) (int, string) {
 				n, purchase := workload.Repeats(redeemed)
 				return n, fmt.Sprintf("purchase %d was paid for %d times", purchase, workload.Times(redeemed, purchase))
 			}},
@@ -65,12 +65,12 @@ func forms() []workload.Form {
 	postgres := workload.Step{Write: `INSERT INTO redeemed VALUES (asked)`}
 	none := workload.Form{Name: workload.None, About: "the card pays for every purchase, so only the lock protects the balance", Redis: redis, Postgres: postgres}
 	fence := none.Fenced("the card refuses a token below the highest that it has seen")
-	atomic := workload.Form{Name: "atomic", About: "the card checks the balance and pays in one step, so no lock is needed; a repeated purchase is paid for again",
+	atomic := workload.Form{Name: "atomic", About: "the card checks the balance and pays in one step, so no lock is needed. But a repeated request is paid twice",
 		Noun: "one statement that checks the balance and pays", Relies: workload.Itself, Redis: redis, Postgres: postgres}
 	atomic.Redis.Allow = fmt.Sprintf(`action == "read" or redis.call("LLEN", KEYS[1]) < %d`, balance)
 	atomic.Postgres.Allow = fmt.Sprintf(`action = 'read' OR (SELECT count(*) FROM redeemed) < %d`, balance)
 	key := atomic
-	key.Name, key.About = "idempotency-key", "like atomic, and the card pays only once for the number of a purchase"
+	key.Name, key.About = "idempotency-key", "like atomic, but each purchase has an id, and the card pays only once for each id"
 	key.Redis.Allow = fmt.Sprintf(`action == "read" or %s and redis.call("LLEN", KEYS[1]) < %d`, workload.RedisNew, balance)
 	key.Postgres.Allow = fmt.Sprintf(`action = 'read' OR NOT EXISTS (SELECT FROM redeemed WHERE purchase = asked) AND (SELECT count(*) FROM redeemed) < %d`, balance)
 	return []workload.Form{none, fence, atomic, key, none.FencedOnWrites()}

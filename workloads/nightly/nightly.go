@@ -21,14 +21,14 @@ func ran(night int64) int64   { return 2 * night }
 func Workload() workload.Workload {
 	return workload.Workload{
 		Name:  "nightly",
-		About: fmt.Sprintf("every host starts the same job in each of %d nights. It takes the lock. If the job has not run yet, it records the start and runs the job", nights),
+		About: fmt.Sprintf("all workers start the same job on each of %d nights. A worker takes the lock and checks whether the job has already run. If not, it records the start and runs the job", nights),
 		Host:  host,
 		Next:  workload.Log,
 		Size:  workload.LogSize,
 		Race:  workload.Race{Writes: 1},
 		Invariants: []workload.Invariant{
 			{ID: "double-run", Means: "A job ran more than once in one night", Broken: double},
-			{ID: "missed-run", Cost: true, Means: "A job did not run in one night, because its host died after it had recorded the start", Broken: missed},
+			{ID: "missed-run", Cost: true, Means: "The job was skipped for one night, because a worker recorded its start and then died", Broken: missed},
 		},
 		Redis:    workload.RedisLog,
 		Postgres: workload.PostgresLog("jobs", "step"),
@@ -85,7 +85,7 @@ func forms() []workload.Form {
 		Postgres: workload.Step{Write: `INSERT INTO jobs VALUES (asked)`},
 	}
 	once := none
-	once.Name, once.About, once.Relies = "run-once", "the night is a unique key: only the host that adds the row runs the job", workload.Itself
+	once.Name, once.About, once.Relies = "run-once", "a table has one row for each night, with a unique key. Only the worker that inserts the row runs the job", workload.Itself
 	once.Noun = "a unique key for the night"
 	once.Redis.Allow = `action == "read" or asked % 2 == 0 or ` + workload.RedisNew
 	once.Postgres.Allow = `action = 'read' OR asked % 2 = 0 OR NOT EXISTS (SELECT FROM jobs WHERE step = asked)`

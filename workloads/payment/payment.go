@@ -14,7 +14,7 @@ import (
 func Workload() workload.Workload {
 	return workload.Workload{
 		Name:  "payment",
-		About: "every host gets every order. It takes the lock, checks whether the order was charged, and charges it if not",
+		About: "every worker receives every order. A worker takes the lock, and charges the order unless it has already been charged",
 		Host:  host,
 		Next:  workload.Log,
 		Size:  workload.LogSize,
@@ -52,7 +52,7 @@ func forms() []workload.Form {
 	postgres := workload.Step{Write: `INSERT INTO charges VALUES (asked)`}
 	none := workload.Form{Name: workload.None, About: "the vendor executes every charge, so only the lock prevents a second one", Redis: redis, Postgres: postgres}
 	fence := none.Fenced("the vendor refuses a token below the highest that it has seen")
-	atomic := workload.Form{Name: "atomic", About: "the number of the order is a unique key, or an idempotency key of the vendor, so no lock is needed", Relies: workload.Itself,
+	atomic := workload.Form{Name: "atomic", About: "the order id is a unique key in the database, or an idempotency key at the vendor, so no lock is needed", Relies: workload.Itself,
 		Noun: "a unique key for the order", Redis: redis, Postgres: postgres}
 	atomic.Redis.Allow = `action == "read" or ` + workload.RedisNew
 	atomic.Postgres.Allow = `action = 'read' OR NOT EXISTS (SELECT FROM charges WHERE order_id = asked)`

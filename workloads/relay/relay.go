@@ -14,12 +14,12 @@ import (
 func Workload() workload.Workload {
 	return workload.Workload{
 		Name:  "relay",
-		About: "the host with the lock is the leader. It publishes the events of an outbox in their order. After each one, it removes the oldest event. After workload.writes events, it releases the lock",
+		About: "the worker with the lock is the leader, and publishes the events of an outbox to a topic, in order. After it has published an event, it removes the oldest event from the outbox. The key workload.writes sets how many events it publishes before it releases the lock",
 		Host:  func() workload.Section { return lead },
 		Next:  workload.Log,
 		Size:  workload.LogSize,
 		Invariants: []workload.Invariant{
-			{ID: "lost-event", Means: "An event was never published, because two leaders published the same event, and each then removed one from the outbox", Broken: func(topic int64) (int, string) {
+			{ID: "lost-event", Means: "An event was never published. Two leaders published the same event, and then each of them removed one event from the outbox", Broken: func(topic int64) (int, string) {
 				n, _ := workload.Repeats(topic)
 				size := int(workload.LogSize(topic))
 				return n, fmt.Sprintf("%d events were removed from the outbox, and only %d of them were published", size, size-n)
@@ -64,7 +64,7 @@ func forms() []workload.Form {
 	}
 	fence := none.Fenced("the topic refuses events with the fencing token of an earlier leader")
 	key := none
-	key.Name, key.About, key.Relies = "idempotency-key", "consumers remember the number of each event, and ignore it the second time", workload.Itself
+	key.Name, key.About, key.Relies = "idempotency-key", "consumers remember the id of each event, and ignore an event that comes a second time", workload.Itself
 	key.Noun = "a unique key for each event"
 	key.Redis.Allow = `action == "read" or ` + workload.RedisNew
 	key.Postgres.Allow = `action = 'read' OR NOT EXISTS (SELECT FROM topic WHERE event = asked)`

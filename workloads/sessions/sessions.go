@@ -25,7 +25,7 @@ const (
 func Workload() workload.Workload {
 	return workload.Workload{
 		Name:  "sessions",
-		About: fmt.Sprintf("each user may have %d streams. A host takes the lock, counts the streams and starts one more. In its next round, it stops this stream. workload.writes adds heartbeats after the start", maxStreams),
+		About: fmt.Sprintf("each user may have %d streams at once. A worker takes the lock, counts the user's streams, and starts one more if there is room. It stops that stream in its next round. The key workload.writes adds heartbeats, which the stream sends after its start", maxStreams),
 		Host:  host,
 		Next:  func(value, asked int64) int64 { return value + asked },
 		Race:  workload.Race{Rounds: 1},
@@ -99,7 +99,7 @@ func forms() []workload.Form {
 // free slot for one TTL of the lock.
 func slots() workload.Form {
 	return workload.Form{
-		Name: "slots", About: "like atomic, but each stream must send heartbeats: the slot of a dead device is free after one TTL",
+		Name: "slots", About: "like atomic, but each stream must send heartbeats. A stream without heartbeats stops counting after one TTL",
 		Relies: workload.Itself, Expires: true,
 		Redis: workload.Step{
 			First: `

@@ -11,7 +11,7 @@ references:
   - {type: REPORT, url: "https://github.com/apache/curator/issues/1121"}
 database_specific:
   kind: bug
-  condition: the retry policy lasts longer than the session
+  condition: the retry policy keeps retrying for longer than the session timeout
   evidence: replay
   with: three members of ZooKeeper 3.8.0
   scenario: examples/hosts/curator-old-session.yaml

@@ -1,6 +1,6 @@
 id: x_lockchaos-django-pglock-pooler
 modified: 2026-12-29T00:00:00Z
-summary: a pooler gives the lock of a session to another client
+summary: a connection pooler passes a session's lock on to another client
 details: An advisory lock belongs to the server's session, which may take it again.
 affected:
   - package: {ecosystem: PyPI, name: django-pglock}
@@ -11,8 +11,8 @@ references:
   - {type: WEB, url: "https://www.pgbouncer.org/features.html"}
 database_specific:
   kind: limit
-  documented: PgBouncer says that such locks never work with transaction pooling.
-  condition: a pooler works by transactions
+  documented: The documentation of PgBouncer says that session-level advisory locks never work with transaction pooling.
+  condition: the pooler runs in transaction mode
   evidence: replay
   shows: [lock-trusts-session]
   form: session

@@ -1,6 +1,6 @@
 id: x_lockchaos-etcd-late-done
 modified: 2026-12-29T00:00:00Z
-summary: Session.Done comes after another client has the lock
+summary: Session.Done fires only after another client has got the lock
 details: >-
   `recvKeepAlive` counts the TTL from the arrival of the answer, and `deadlineLoop` looks only once a
   second. A client that is cut off learns of its loss up to a second late.

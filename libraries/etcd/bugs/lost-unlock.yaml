@@ -1,6 +1,6 @@
 id: x_lockchaos-etcd-lost-unlock
 modified: 2026-12-29T00:00:00Z
-summary: a mutex stays locked after a short cut of the connection
+summary: a mutex stays locked if the connection breaks briefly during the unlock
 details: >-
   `Unlock` sends the delete only once. After its error, the key stays as long as the session lives.
 affected:
@@ -10,14 +10,14 @@ references:
   - {type: WEB, url: "https://github.com/etcd-io/etcd/issues/22082"}
 database_specific:
   kind: bug
-  condition: the session stays open after the error
+  condition: the session stays open after `Unlock` has failed
   evidence: replay
   with: three members of etcd 3.4.23
   scenario: single/lost-release
   lock: etcd
   finding: wedge
   rate: 20 of 20 runs
-  workaround: Close the session after such an error. A second `Unlock` can delete a newer lock.
+  workaround: Close the session if `Unlock` fails. Do not call `Unlock` again, because that can delete a newer lock.
   change: >-
     Delete the key only if it still has the revision of this lock. Repeat this until the answer comes or the
     session is over.

@@ -9,8 +9,8 @@ affected:
 database_specific:
   kind: limit
   documented: >-
-    The reference of etcd's lock service says that two calls with one lease count as one. That of `NewMutex`
-    does not.
+    The documentation of etcd's lock service says that two calls with the same lease count as one acquire. The
+    documentation of `NewMutex` does not mention this.
   condition: two mutexes with one name share a session
   evidence: replay
   with: three members of etcd 3.4.23

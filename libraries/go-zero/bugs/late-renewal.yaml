@@ -9,7 +9,7 @@ affected:
     versions: [1.10.3]
 database_specific:
   kind: bug
-  condition: the program renews with a second `Acquire`
+  condition: the program renews its lease by calling `Acquire` again
   evidence: replay
   shows: [renewal-retakes-lock]
   scenario: single/late-extend
@@ -31,4 +31,4 @@ database_specific:
     fmt.Println(second.Release()) // true <nil>
     fmt.Println(first.Acquire())  // true <nil>, but the lock was lost
     ```
-  workaround: Compare the time with the lease before each renewal.
+  workaround: Before each renewal, check that the lease has not ended yet.

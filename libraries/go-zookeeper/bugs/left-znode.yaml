@@ -1,6 +1,6 @@
 id: x_lockchaos-go-zookeeper-left-znode
 modified: 2026-12-29T00:00:00Z
-summary: a lock stays taken after a short cut of the connection
+summary: a lock stays taken after the connection breaks briefly
 details: >-
   `Unlock` sends the delete only once, and a failed `LockWithData` forgets the name of its znode. The
   session survives, so nobody gets the lock until the program ends.
@@ -11,7 +11,7 @@ references:
   - {type: REPORT, url: "https://github.com/samuel/go-zookeeper/issues/229"}
 database_specific:
   kind: bug
-  condition: the session stays open after the error
+  condition: the session stays open after an acquire or unlock has failed
   evidence: replay
   with: three members of ZooKeeper 3.8.0
   scenario: single/lost-release

@@ -1,6 +1,6 @@
 id: x_lockchaos-kazoo-left-znode
 modified: 2026-12-29T00:00:00Z
-summary: a failed acquire can leave its znode
+summary: a failed acquire can leave its znode behind
 details: >-
   If the connection breaks while `acquire(blocking=False)` deletes its znode, `_best_effort_cleanup`
   ignores the error. After the next release, nobody gets the lock until that program ends.
@@ -12,7 +12,7 @@ references:
   - {type: FIX, url: "https://github.com/python-zk/kazoo/pull/760"}
 database_specific:
   kind: bug
-  condition: an acquire does not block, or has a timeout
+  condition: the acquire is non-blocking, or has a timeout
   evidence: replay
   with: three members of ZooKeeper 3.8.0
   scenario: single/cut-waiting

@@ -1,6 +1,6 @@
 id: x_lockchaos-nats-double-create
 modified: 2026-12-29T00:00:00Z
-summary: two hosts that ask at once both get the lock
+summary: two workers that ask at the same time both get the lock
 details: >-
   The server can accept two creates of one key in a bucket. The versions are those of the server.
 affected:

@@ -1,6 +1,6 @@
 id: x_lockchaos-node-redlock-endless-wait
 modified: 2026-12-29T00:00:00Z
-summary: a wait without a limit ends at once
+summary: an acquire that should retry forever gives up after one try
 details: >-
   With `retryCount: -1`, `acquire` gives up after its first try.
 affected:

@@ -1,6 +1,6 @@
 id: x_lockchaos-node-redlock-tied-vote
 modified: 2026-12-29T00:00:00Z
-summary: a tied vote never returns
+summary: an acquire never returns if exactly half of the nodes grant the lock
 details: >-
   A try ends only if a majority is for or against it. On two or four nodes, a tie has neither.
 affected:

@@ -1,6 +1,6 @@
 id: x_lockchaos-postgres-advisory-lock
 modified: 2026-12-29T00:00:00Z
-summary: an advisory lock lives and ends with its connection
+summary: an advisory lock belongs to its connection, and lasts exactly as long as that connection
 details: >-
   A holder that is cut off blocks everybody until the server notices it (`single/partition-holder`). If
   the connection breaks, the lock is free at once, and its holder works on (`single/reset-links`). Two
@@ -11,8 +11,8 @@ affected:
 database_specific:
   kind: limit
   documented: >-
-    The manual of PostgreSQL says that the lock belongs to the session, and that a session always gets its
-    own lock again.
+    The manual of PostgreSQL says that the lock belongs to the session. It also says that a session can always
+    take a lock that it already has.
   evidence: replay
   server: PostgreSQL 15
   with: one PostgreSQL 15, and pgx as its client

@@ -1,6 +1,6 @@
 id: x_lockchaos-python-redis-lock-no-daemon
 modified: 2026-12-29T00:00:00Z
-summary: a program that ends without a release keeps the lock
+summary: a program that ends without a release keeps renewing the lock
 details: >-
   The thread of `auto_renewal` is no daemon. If the main thread ends while a global variable has the lock,
   the process stays and renews it.

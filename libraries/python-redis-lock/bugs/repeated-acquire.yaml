@@ -20,4 +20,6 @@ database_specific:
   change: >-
     After a refused `SET`, compare the value with the id of the lock. If they agree, the acquire has
     succeeded.
-  workaround: A shorter lease limits the outage. Without retries, the acquire at least raises an error.
+  workaround: >-
+    Use a shorter lease, so that the lock is free again sooner. If you turn retries off, the acquire at least
+    raises an error.

@@ -26,5 +26,7 @@ database_specific:
   change: >-
     Take the lock with a script that also succeeds if the key already has this token, or look at the value
     after a refusal.
-  workaround: A shorter lease limits the outage. Without retries, the acquire at least raises an error.
+  workaround: >-
+    Use a shorter lease, so that the lock is free again sooner. If you turn retries off, the acquire at least
+    raises an error.
   option: retries=0

@@ -1,6 +1,6 @@
 id: x_lockchaos-redis-py-with-after-timeout
 modified: 2026-12-29T00:00:00Z
-summary: the block of with runs without the lock
+summary: a `with` block runs without the lock after the wait has timed out
 details: >-
   `with lock:` ignores that the wait has timed out.
 affected:

@@ -8,11 +8,11 @@ affected:
     versions: [5.8.0]
 database_specific:
   kind: limit
-  documented: The README asks for a `lockTimeout` above the difference between the clocks of the clients.
-  condition: the clocks of two clients differ by more than the rest of a lease
+  documented: The README says that `lockTimeout` must be longer than the difference between the clocks of the clients.
+  condition: the clocks of two clients differ by more than the remaining time of a lease
   evidence: replay
   shows: [lock-trusts-clock]
   finding: double-grant
   search: true
   form: semaphore
-  workaround: Keep the clocks much closer than `lockTimeout` minus `refreshInterval`.
+  workaround: Keep the difference between the clocks far below `lockTimeout` minus `refreshInterval`.

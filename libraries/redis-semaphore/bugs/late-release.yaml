@@ -1,6 +1,6 @@
 id: x_lockchaos-redis-semaphore-late-release
 modified: 2026-12-29T00:00:00Z
-summary: a late clean-up removes the lock of the next try
+summary: the delayed clean-up of a failed try deletes the lock that the next try took
 details: >-
   All tries of an acquire have one identifier, and each failed try deletes it from the nodes.
 affected:

@@ -1,6 +1,6 @@
 id: x_lockchaos-redis-semaphore-refresh-after-release
 modified: 2026-12-29T00:00:00Z
-summary: a refresh during the release reports a loss
+summary: a refresh that overlaps the release wrongly reports a lost lock
 details: >-
   A release overtakes a refresh that must first load its script. The refresh raises `LostLockError`, which
   by default ends the process.

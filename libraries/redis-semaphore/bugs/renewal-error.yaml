@@ -1,6 +1,6 @@
 id: x_lockchaos-redis-semaphore-renewal-error
 modified: 2026-12-29T00:00:00Z
-summary: an error of a renewal ends the process
+summary: an error during a renewal crashes the process
 details: >-
   A timer runs the renewal, and nothing catches its error. Node ends on the unhandled rejection.
 affected:

@@ -1,6 +1,6 @@
 id: x_lockchaos-redis-semaphore-shorter-timeout
 modified: 2026-12-29T00:00:00Z
-summary: a client removes the live permits of others
+summary: a client removes permits that other clients still hold
 details: >-
   Each client judges all permits by its own `lockTimeout`. A client with a shorter one takes live permits
   for expired.
@@ -11,7 +11,7 @@ affected:
       - {type: ECOSYSTEM, events: [{introduced: "0"}]}
 database_specific:
   kind: bug
-  condition: clients of one key differ in `lockTimeout`
+  condition: clients use different values of `lockTimeout` for the same key
   evidence: replay
   shows: [acquire-ignores-holder]
   finding: double-grant

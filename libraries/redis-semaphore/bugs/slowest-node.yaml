@@ -1,6 +1,6 @@
 id: x_lockchaos-redis-semaphore-slowest-node
 modified: 2026-12-29T00:00:00Z
-summary: one silent node holds up a Redlock
+summary: one node that does not reply delays the whole Redlock acquire
 details: >-
   An acquire waits for the answers of all nodes. Meanwhile its lease runs, and its renewals have not begun.
 affected:

@@ -1,6 +1,6 @@
 id: x_lockchaos-redis-semaphore-timed-out-acquire
 modified: 2026-12-30T00:00:00Z
-summary: an acquire that times out leaves its key
+summary: an acquire that times out leaves its key behind
 details: >-
   `SET` takes the lock, but its reply comes after `commandTimeout`. `tryAcquire` throws, and sends no release.
 affected:
@@ -18,4 +18,5 @@ database_specific:
   change: >-
     Send a release after an acquire that has failed with an error.
   workaround: >-
-    Accept a wait of one lease, and keep `commandTimeout`: without it, a late reply leads to two holders.
+    Keep `commandTimeout`, and accept that the lock stays blocked for one lease. Without that timeout, a late
+    reply leads to two holders.

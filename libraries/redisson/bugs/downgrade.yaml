@@ -1,6 +1,6 @@
 id: x_lockchaos-redisson-downgrade
 modified: 2026-12-29T00:00:00Z
-summary: a read lock expires after a downgrade
+summary: the read lock expires after its holder has released the write lock
 details: >-
   A thread takes the write lock, then the read lock, and releases the write lock. The renewals end, so
   another writer gets in.

@@ -15,5 +15,5 @@ database_specific:
   finding: sleeping-waiter
   search: true
   form: fair
-  workaround: Keep the clocks equal, or take the plain lock.
+  workaround: Keep the clocks synchronized, or use the ordinary lock instead of the fair lock.
   change: Take the time from the server, with `TIME` in the scripts.

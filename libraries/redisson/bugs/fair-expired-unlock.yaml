@@ -13,5 +13,5 @@ database_specific:
   finding: hidden-loss
   search: true
   form: fair
-  workaround: Do not take a successful unlock for proof that the lock was held.
+  workaround: Do not treat a successful unlock as proof that you still had the lock.
   change: Return nil if the key is gone, as the plain lock does.

@@ -1,6 +1,6 @@
 id: x_lockchaos-redisson-fair-waiter
 modified: 2026-12-29T00:00:00Z
-summary: a waiter of a fair lock sleeps on although the lock is free
+summary: a waiter for a fair lock keeps sleeping although the lock is free
 details: >-
   The holder renews its lease while another client waits. The waiter gets a negative time for its next try,
   and sleeps until its wait ends.

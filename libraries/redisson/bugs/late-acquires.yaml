@@ -22,4 +22,4 @@ database_specific:
   change: >-
     Give each acquire an id, as the unlock has one, and let the script ignore an id that it has seen. After
     a timeout, send an unlock for that id.
-  workaround: The lock is free again one lease after its last use, so a shorter lease limits the outage.
+  workaround: Use a shorter lease, because the lock becomes free one lease after its last use.

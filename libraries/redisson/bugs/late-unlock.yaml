@@ -1,6 +1,6 @@
 id: x_lockchaos-redisson-late-unlock
 modified: 2026-12-29T00:00:00Z
-summary: a late unlock removes the next hold
+summary: a delayed unlock deletes the lock that the same thread has taken again
 details: >-
   All holds of a thread have one owner value. An unlock that arrives late can remove its next lock.
 affected:

@@ -1,6 +1,6 @@
 id: x_lockchaos-redisson-lost-key
 modified: 2026-12-29T00:00:00Z
-summary: after a loss, the next thread gets no renewals
+summary: after one thread has lost the lock, the next thread's lock is not renewed
 details: >-
   The key is gone, but its thread has not unlocked yet. Another thread of the client takes the lock, and
   the watchdog does not renew it.

@@ -1,6 +1,6 @@
 id: x_lockchaos-redisson-multi-lock-expiry
 modified: 2026-12-29T00:00:00Z
-summary: everybody gets a multi lock
+summary: every client gets a multi lock at the same time
 details: >-
   With a lease time and no time to wait, `RedissonMultiLock` sets a negative expiry, which deletes the
   keys.
@@ -14,8 +14,7 @@ references:
   - {type: FIX, url: "https://github.com/redisson/redisson/commit/d7b029327"}
 database_specific:
   kind: bug
-  condition: >-
-    `tryLock` has a lease time and no time to wait
+  condition: "`tryLock` is called with a lease time but without a wait time"
   evidence: replay
   shows: [acquire-claims-too-much]
   search: true

@@ -1,6 +1,6 @@
 id: x_lockchaos-redisson-multi-lock-interrupt
 modified: 2026-12-29T00:00:00Z
-summary: an interrupted multi lock floods the server
+summary: an interrupted acquire of a multi lock floods the server with commands
 details: >-
   `RedissonMultiLock.tryLock` takes each exception for a refusal, and tries again. The thread is still
   interrupted, so each try sends its command and fails at once. `lockInterruptibly` never returns.

@@ -1,6 +1,6 @@
 id: x_lockchaos-redisson-released-thread
 modified: 2026-12-30T00:00:00Z
-summary: the watchdog renews for a thread that has unlocked
+summary: the watchdog keeps renewing for a thread that has already unlocked
 details: >-
   The watchdog counts each acquire twice, so a thread stays in its list. The next thread of the client gets no
   renewals, and a key that an error has left never expires.

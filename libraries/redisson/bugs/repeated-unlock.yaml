@@ -1,6 +1,6 @@
 id: x_lockchaos-redisson-repeated-unlock
 modified: 2026-12-29T00:00:00Z
-summary: a repeated unlock reports a loss
+summary: an unlock that the client sends twice wrongly reports a lost lock
 details: >-
   The reply to `unlock` is late, so the client sends it again. The copy finds no key, and the holder gets
   `IllegalMonitorStateException`. After a re-entry, the copy frees a lock that its thread still holds.

@@ -9,11 +9,11 @@ affected:
     versions: [4.8.0]
 database_specific:
   kind: bug
-  condition: the clocks of two clients differ by more than the rest of a lease
+  condition: the clocks of two clients differ by more than the remaining time of a lease
   evidence: replay
   shows: [lock-trusts-clock]
   finding: double-grant
   search: true
   form: semaphore
-  workaround: Choose a lease that exceeds the work by more than the clocks can differ.
+  workaround: Choose a lease that is longer than the work plus the largest difference between the clocks.
   change: Take the time from the server, with `TIME` in the scripts.

@@ -1,6 +1,6 @@
 id: x_lockchaos-redisson-spin-last-try
 modified: 2026-12-29T00:00:00Z
-summary: a spin lock reports a failure after it has won
+summary: a spin lock reports a failed acquire although it got the lock
 details: >-
   If the last try succeeds after the waiting time, `tryLock` returns false. The watchdog keeps renewing
   the key.

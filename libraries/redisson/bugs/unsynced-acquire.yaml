@@ -1,6 +1,6 @@
 id: x_lockchaos-redisson-unsynced-acquire
 modified: 2026-12-30T00:00:00Z
-summary: an acquire that no replica has confirmed leaves its key
+summary: an acquire fails because no replica confirmed it, but leaves its key behind
 details: >-
   The acquire throws if WAIT reports too few replicas, but does not unlock. The next acquire of its thread
   counts as a re-entry, so the unlock leaves the key.

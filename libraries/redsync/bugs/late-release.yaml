@@ -1,6 +1,6 @@
 id: x_lockchaos-redsync-late-release
 modified: 2026-12-29T00:00:00Z
-summary: a late release removes the lock of the next try
+summary: the delayed release of a failed try deletes the lock that the next try took
 details: >-
   `Lock` uses one value for all its tries, and sends a release after each failed try. If that release
   arrives after the next try has succeeded, two hosts can have the lock.

@@ -1,6 +1,6 @@
 id: x_lockchaos-redsync-no-clean-up
 modified: 2026-12-29T00:00:00Z
-summary: a failed Lock leaves its key
+summary: a failed call of Lock leaves its key behind
 details: >-
   If no node answers in time, `Lock` returns the error and sends no release. The key blocks everybody for
   one TTL.

@@ -1,6 +1,6 @@
 id: x_lockchaos-rueidislock-early-delete
 modified: 2026-12-30T00:00:00Z
-summary: after a failed renewal, the key goes before the holder knows
+summary: after a failed renewal, the client deletes the key before it tells the holder
 details: >-
   `monitoring` deletes the key, waits for the reply, and only then cancels the context of the holder. A rival
   can get the lock meanwhile.

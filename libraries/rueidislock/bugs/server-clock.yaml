@@ -21,4 +21,4 @@ database_specific:
   change: >-
     Send the duration (`PX`, `PEXPIRE`), so that the server calculates the time. `FallbackSETPX` does this
     only for the first command.
-  workaround: Keep the clocks much closer than `KeyValidity`.
+  workaround: Keep the difference between the clocks far below `KeyValidity`.

@@ -1,6 +1,6 @@
 id: x_lockchaos-rueidislock-slow-renewals
 modified: 2026-12-29T00:00:00Z
-summary: slow renewals add up until the lock expires
+summary: the delays of slow renewals add up until the lock expires
 details: >-
   Each renewal adds a fixed interval to the deadline, but the next interval begins only after the reply.
 affected:

@@ -1,6 +1,6 @@
 id: x_lockchaos-rueidislock-try-deadlock
 modified: 2026-12-29T00:00:00Z
-summary: repeated tries block a locker forever
+summary: repeated calls of TryWithContext can block the client forever
 details: >-
   A caller repeats `TryWithContext` while another client takes turns with it. The locker miscounts its
   users, and a later try or release never returns.

@@ -15,4 +15,4 @@ database_specific:
   shows: [lock-trusts-clock]
   finding: orphan
   search: true
-  workaround: Let the clocks of the hosts slew, and never jump.
+  workaround: Let the machines correct their clocks gradually, so that a clock never jumps.

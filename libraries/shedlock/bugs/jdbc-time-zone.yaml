@@ -9,7 +9,7 @@ affected:
       - {type: ECOSYSTEM, events: [{introduced: "0"}]}
 database_specific:
   kind: limit
-  documented: The Javadoc of `forceUtcTimeZone()` warns that the zone of the JVM can get lost.
+  documented: The Javadoc of `forceUtcTimeZone()` warns that the time zone of the JVM can get lost.
   condition: the JVMs have different time zones, and neither `usingDbTime()` nor `forceUtcTimeZone()` is on
   evidence: replay
   shows: [lock-trusts-time-zone]

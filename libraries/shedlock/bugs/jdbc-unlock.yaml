@@ -19,5 +19,7 @@ database_specific:
   search: true
   finding: double-grant
   passes: [shedlock@7.0.0]
-  workaround: Or call `usingDbTime()`. Both need another host name or `lockedByValue` for each process.
+  workaround: >-
+    Calling `usingDbTime()` helps too. With either remedy, each process needs its own host name or its own
+    `lockedByValue`.
   option: kind=jdbc-db-time

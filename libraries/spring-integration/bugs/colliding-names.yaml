@@ -1,6 +1,6 @@
 id: x_lockchaos-spring-integration-colliding-names
 modified: 2026-12-29T00:00:00Z
-summary: a lock blocks other names
+summary: holding one lock blocks some locks with other names
 details: >-
   All names of a registry share 256 local locks. While one thread holds a name, other threads cannot get
   some free names.

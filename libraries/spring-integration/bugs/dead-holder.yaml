@@ -1,6 +1,6 @@
 id: x_lockchaos-spring-integration-dead-holder
 modified: 2026-12-29T00:00:00Z
-summary: a waiter sleeps if a lock ends without a release
+summary: a waiter keeps sleeping if the lock expires without a release
 details: >-
   With `PUB_SUB_LOCK`, only an unlock wakes a waiter. After an expiry, it sleeps to the end of its wait.
 affected:

@@ -1,6 +1,6 @@
 id: x_lockchaos-symfony-initial-ttl
 modified: 2026-12-29T00:00:00Z
-summary: a process that dies leaves the lock for five minutes
+summary: a process that dies during the acquire blocks the lock for five minutes
 details: >-
   `acquire` first stores the lock with the `initialTtl` of the store, 300 s, and sets the real TTL with a
   second command. The process can die between the two.

@@ -16,4 +16,4 @@ database_specific:
   lock: symfony
   flags: [--depth, "1"]
   finding: wedge
-  workaround: Call `connect` again in a long-running worker.
+  workaround: After an outage, call `connect` again.
