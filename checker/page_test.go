@@ -298,5 +298,5 @@ Measurements are never exact, and correct clients need time to react. So ~chaos~
 const electionLimit = `
 ## Time limit of an election
 
-~explore~ first measures, without faults, how long a follower needs to replace a dead leader. The time limit is six times that long, plus two minutes. The guide to [elections](elections.md) has the rules that use this limit.
+~explore~ first measures, without faults, how long a follower needs to replace a dead leader. The time limit is six times that long, plus two minutes. The guide to [elections](elections.md#the-rules) has the rules that use this limit.
 `

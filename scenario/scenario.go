@@ -171,7 +171,7 @@ type Workload struct {
 	// Slows the workers down, so that the history stays small. On average, at least this much time passes between two
 	// tries of one worker.
 	Spacing locks.Duration `yaml:"spacing,omitempty"`
-	// How long each acquire blocks while it waits for the lock. The client must declare the [ability](search.md)
+	// How long each acquire blocks while it waits for the lock. The client must declare the [ability](search.md#abilities)
 	// `wait`.
 	Wait locks.Duration `yaml:"wait,omitempty"`
 	// After each grant, the holder takes the same lock a second time, and releases that inner lock again. The client
