@@ -179,8 +179,8 @@ func root() *cobra.Command {
 		cmd.Flags().VisitAll(func(f *pflag.Flag) { names = append(names, "--"+f.Name) })
 		return fmt.Errorf("%w%s", err, nearest.Hint("--"+unknown.GetSpecifiedName(), names))
 	})
-	cmd.SetHelpFunc(printHelp)
 	cmd.SetOut(clean.NewScreen(os.Stdout))
+	cmd.SetHelpFunc(printHelp)
 	group := func(title string, commands ...*cobra.Command) {
 		cmd.AddGroup(&cobra.Group{ID: title, Title: title + ":"})
 		for _, c := range commands {
