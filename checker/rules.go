@@ -29,6 +29,7 @@ var rules = []rule{
 	{"reentries", (*detector).refusedReentries},
 	{"orphans", (*detector).orphans},
 	{"votes", (*detector).keptVotes},
+	{"unseen orphans", (*detector).unseenOrphans},
 	{"stuck", (*detector).stuck},
 	{"hangs", (*detector).hangs},
 	{"runaways", (*detector).runaways},
