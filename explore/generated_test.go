@@ -199,6 +199,18 @@ func TestRivalsTriesAreNoRenewals(t *testing.T) {
 	}, "contention,aftermath,switch")
 }
 
+// The acquire has taken the lock, loses the reply, and reports a refusal. No record shows that on PostgreSQL.
+func TestLostReplyToAnAcquireIsFoundOnBothServers(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
+	for _, choices := range []string{
+		"server=redis store=string take=eval release=eval", "server=postgres store=row take=statement renew=statement release=statement",
+	} {
+		searchGenerated(t, generated{
+			strings.Fields(choices + " renewer=nobody lease=asked"), mistake{name: "swallowed-error", call: "acquire", bugs: "acquire-outlives-error"},
+		}, "contention,lost-reply")
+	}
+}
+
 func TestRacyAcquireWithTwoWrites(t *testing.T) {
 	testtier.Rest(t, testtier.Slow)
 	for take, want := range map[string]string{"sweep": "between SELECT and DELETE", "logged": "both calls reported success"} {

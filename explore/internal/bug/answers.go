@@ -18,10 +18,14 @@ func answersAreTrue(x *Failure) (all []breach) {
 	if f := wrongAnswers[x.ID]; f != "" {
 		return []breach{x.asFound(f)}
 	}
-	if answer := x.idleExtend(); answer != nil {
-		b := x.emptyPromise(answer)
-		b.decisive = true // the server never had this lease, so no command has ended it
-		return []breach{b}
+	for _, h := range x.parties {
+		answer := h.promise(x.end)
+		isIdleExtend := answer.Do == history.Extend && answer.Validity > 0 && x.changedNothing(answer.Op)
+		if isIdleExtend && x.is(checker.DoubleGrant, checker.SilentReacquire) {
+			b := x.emptyPromise(answer)
+			b.decisive = true // the server never had this lease, so no command has ended it
+			return []breach{b}
+		}
 	}
 	if !x.isUnprotected() && !x.is(checker.NoGrant) {
 		return nil
@@ -34,7 +38,7 @@ func answersAreTrue(x *Failure) (all []breach) {
 	}
 	all = append(all, x.racedSideWrites()...)
 	broken := x.brokenPromise()
-	if x.is(checker.FalseLease) && !x.observed && broken.step != nil { // the delay has only made room for the race
+	if x.is(checker.FalseLease) && broken.step != nil && broken.step.isUnsure { // the delay has only made room for the race
 		return append(all, broken)
 	}
 	for _, h := range x.parties {
@@ -47,7 +51,7 @@ func answersAreTrue(x *Failure) (all []breach) {
 			all = append(all, x.emptyPromise(promise))
 		case h.isOpenEnded() && h.call.Wait == 0 && x.took(h.grant) >= h.asked:
 			all = append(all, x.lateSuccess(h, h.grant))
-		case x.changedNothing(h.grant.Op) && (x.observed || x.mainCommand(h.grant.Op) != nil):
+		case x.changedNothing(h.grant.Op) && (x.records != nil || x.mainCommand(h.grant.Op) != nil):
 			all = append(all, x.emptyPromise(h.grant))
 		case promise.Validity > 0 && x.changedNothing(promise.Op):
 			all = append(all, x.emptyPromise(promise))
@@ -62,21 +66,6 @@ func (x *Failure) isOnlyLate(answer *history.Event) bool {
 		return false
 	}
 	return x.cameLate(answer) || answer.Validity == 0 && x.took(answer) > x.limits.MostOfLease
-}
-
-// idleExtend returns the success of an extend on which a holder of the finding relies, although its replies show
-// that it has changed nothing. It returns nil if there is none, or if the servers' log tells.
-func (x *Failure) idleExtend() *history.Event {
-	if x.observed || !x.is(checker.DoubleGrant, checker.SilentReacquire) {
-		return nil
-	}
-	for _, h := range x.parties {
-		answer := h.promise(x.end)
-		if answer.Do == history.Extend && answer.Validity > 0 && x.changedNothing(answer.Op) {
-			return answer
-		}
-	}
-	return nil
 }
 
 // cameLate reports whether most of a lease has passed between the last write of a call and its answer.
@@ -116,7 +105,7 @@ func (x *Failure) emptyPromise(answer *history.Event) breach {
 
 // assumedLease warns if the lease of the first holder may have ended. A block reports none, and no log shows it.
 func (x *Failure) assumedLease() string {
-	if x.observed || !x.Can.Block || len(x.parties) == 0 {
+	if x.records != nil || !x.Can.Block || len(x.parties) == 0 {
 		return ""
 	}
 	h := x.parties[0]

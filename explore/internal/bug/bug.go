@@ -120,14 +120,14 @@ func (x *Failure) Breaches() (all []Breach) {
 }
 
 // turn returns the rank of a breach: decisive breaches come first, then the suspects as they ran, then the rest.
-// Without the server's log, the test of a correct release can succeed too. So late and repeated steps are tested first.
+// If its effect is unsure, the test of a correct release can succeed too. So late and repeated steps are tested first.
 func (x *Failure) turn(b breach) int {
 	switch {
 	case b.decisive:
 		return -1
 	case !b.suspect:
 		return 2 * len(x.ran)
-	case !x.observed && (b.step.isLate() || x.ranBefore(b.step)):
+	case b.step.isUnsure && (b.step.isLate() || x.ranBefore(b.step)):
 		return b.step.place
 	}
 	return len(x.ran) + b.step.place

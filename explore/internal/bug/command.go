@@ -19,7 +19,8 @@ type command struct {
 	renews       bool           // it is a renewal, although it may seem to belong to a call that is under way
 
 	effect.Effect
-	taker *command // has taken the lock that it has changed; nil if that was free or unknown
+	isUnsure bool     // it may have changed a hold, but no record tells whose
+	taker    *command // has taken the lock that it has changed; nil if that was free or unknown
 }
 
 func asTheyRan(a, b *command) int {
@@ -29,8 +30,15 @@ func asTheyRan(a, b *command) int {
 func (c *command) ranAfter(o *command) bool { return asTheyRan(c, o) > 0 }
 
 func (t *Trace) findEffects() {
+	isRecorded := stepping.Observed(t.Can)
 	for _, c := range t.commands {
 		c.Effect = c.EffectIn(t.Result)
+		c.isUnsure = !isRecorded && c.Kind != effect.Nothing
+	}
+	for i := range t.events {
+		if e := &t.events[i]; isRecorded && e.Kind == history.Record {
+			t.records = append(t.records, e)
+		}
 	}
 	takers := map[string]*command{} // by node
 	for place, c := range t.writes {
@@ -122,7 +130,7 @@ func (t *Trace) mainCommand(op int64) *command {
 
 // changedNothing reports whether the servers' log or their replies show that a call has left the lock as it was.
 func (t *Trace) changedNothing(op int64) bool {
-	if t.Threaded && !t.observed { // a command may seem to come from the other thread
+	if t.Threaded && t.records == nil { // a command may seem to come from the other thread
 		return false
 	}
 	return !slices.ContainsFunc(t.writes, func(c *command) bool {

@@ -240,12 +240,8 @@ func (x campaignFailure) keptLock() breach {
 
 // endsFree reports whether the server's log shows no lease at the end of the breach.
 func (x campaignFailure) endsFree() bool {
-	for _, e := range slices.Backward(x.events[:x.To.Seq]) {
-		if x.observed && e.Kind == history.Record {
-			return !effect.Keeps(&e, x.To.T)
-		}
-	}
-	return false
+	last := lastOf(x.records, func(e *history.Event) bool { return e.Seq <= x.To.Seq })
+	return last != nil && !effect.Keeps(last, x.To.T)
 }
 
 func (x campaignFailure) tellLast(c election.Candidate, at *history.Event) string {

@@ -32,23 +32,14 @@ func (t *Trace) ElectionTrigger(from *history.Event, lasted, round time.Duration
 	if !t.hitBy(stepping.Death) && slices.ContainsFunc(t.events[:from.Seq], isDeath) {
 		hits = slices.Insert(hits, 0, stepping.Hit{Kind: stepping.Death, During: stepping.Renewal})
 	}
-	var kinds, parts []string
-	for _, h := range hits {
+	trigger = triggerOf(hits, func(h stepping.Hit, words string) string {
 		role := roles[h.During]
 		fill := strings.NewReplacer("@", role.who, "%", role.command, "#", election.Seconds(cmp.Or(h.Skew, stepping.LateBy(round))))
-		for i, known := range triggers {
-			if known.kind == h.Kind {
-				trigger.Rarity += 1 + i
-				kinds = append(kinds, known.short)
-				parts = append(parts, fill.Replace(cmp.Or(electionTriggers[h.Kind], known.words)))
-			}
-		}
-	}
+		return fill.Replace(cmp.Or(electionTriggers[h.Kind], words))
+	})
 	hitsStop := slices.ContainsFunc(hits, func(h stepping.Hit) bool { return h.During == stepping.Stop || h.Kind == stepping.Cancel })
 	if from.Code == election.Stops && !hitsStop {
-		parts = append(parts, "the leader stops")
+		trigger.Words = strings.TrimPrefix(trigger.Words+", and the leader stops", Nothing+", and ")
 	}
-	trigger.Kind = cmp.Or(strings.Join(kinds, " and "), "no fault")
-	trigger.Words = cmp.Or(strings.Join(parts, ", and "), Nothing)
 	return trigger
 }

@@ -1,6 +1,7 @@
 package bug
 
 import (
+	"maps"
 	"slices"
 
 	"lockchaos/checker"
@@ -67,19 +68,13 @@ func (x *Failure) sleptThrough() bool {
 	})
 }
 
-// staysFree reports whether the lock was free on all nodes during the whole finding. It is false without the servers' log.
+// staysFree reports whether the records show that the lock was free on all nodes during the whole finding.
 func (x *Failure) staysFree() bool {
-	lastChange := map[string]history.Event{} // by node
-	for _, e := range x.events[:x.end] {
-		if e.Kind == history.Record {
-			lastChange[e.Node] = e
+	isFree := map[string]bool{} // by node
+	for _, e := range x.records {
+		if e.Seq <= x.end {
+			isFree[e.Node] = e.T <= x.At && (e.Owner == "" || e.Change.How == history.ChangeDelete || e.Change.How == history.ChangeExpire)
 		}
 	}
-	for _, e := range lastChange {
-		isFree := e.Owner == "" || e.Change.How == history.ChangeDelete || e.Change.How == history.ChangeExpire
-		if !isFree || e.T > x.At {
-			return false
-		}
-	}
-	return x.observed && len(lastChange) > 0
+	return len(isFree) > 0 && !slices.Contains(slices.Collect(maps.Values(isFree)), false)
 }

@@ -2,7 +2,6 @@ package bug
 
 import (
 	"cmp"
-	"slices"
 	"strings"
 
 	"lockchaos/history"
@@ -67,20 +66,6 @@ func (id Identity) Is(other Identity) bool {
 func (id Identity) IsCommon() bool {
 	_, f := split(id.Name)
 	return f == comesTooLate || f == trustsSession
-}
-
-// Explains reports whether other is only a symptom of this bug. A client that never renews also sends no renewal
-// after a fault, but the fault is not the reason.
-func (id Identity) Explains(other Identity) bool {
-	_, own := split(id.Key)
-	_, theirs := split(other.Key)
-	return own == neverStarts && slices.Contains([]fact{fallsBehind, goesUnnoticed, stopsAfterError}, theirs)
-}
-
-// ReleasesAnyHold reports whether the bug is a release whose write has no condition on the owner.
-func (id Identity) ReleasesAnyHold() bool {
-	call, f := split(id.Key)
-	return call == string(history.Release) && (f == ignoresOwner || f == checksTooEarly)
 }
 
 // ToDo names the usual fix, or returns "".

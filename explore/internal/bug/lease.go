@@ -14,12 +14,10 @@ import (
 
 // Rule 4: the lease is the one that was asked for.
 func leaseIsAsAsked(x *Failure) (all []breach) {
-	if !x.observed {
-		return x.measuredLease()
-	}
+	all = x.measuredLease()
 	for _, c := range x.ran {
 		switch {
-		case !c.SetsLease() || !x.keepsOthersOut(c):
+		case c.isUnsure || !c.SetsLease() || !x.keepsOthersOut(c):
 		case c.until() == 0:
 			all = append(all, breach{fact: setsNoLease, call: c.job(), step: c, suspect: x.isBlockage(), words: x.tellNoLease(c)})
 		case c.lease() > x.limits.WrongUnit:
@@ -39,7 +37,7 @@ func leaseIsAsAsked(x *Failure) (all []breach) {
 	return all
 }
 
-// measuredLease is the rule for a lock whose lease no log shows. Rivals have measured it before the search.
+// measuredLease reports a wrong lease that rivals have measured before the search. They do so if no record shows it.
 func (x *Failure) measuredLease() []breach {
 	b := breach{call: string(history.Acquire)}
 	h := lastOf(x.holds, func(h *hold) bool { return h.grant.T <= x.At })
@@ -141,7 +139,7 @@ func (x *Failure) shortLease(h *hold) *command {
 		return c.SetsLease() && c.Client == h.client && c.Sent >= x.calls[promise.Op].Seq && !h.givenUp(c.Sent)
 	})
 	wasHindered := x.cameLate(promise) || h.isOpenEnded() && x.hasFault() // a library that renews may choose its lease
-	if c == nil || c.until() == 0 || wasHindered {
+	if c == nil || c.isUnsure || c.until() == 0 || wasHindered {
 		return nil
 	}
 	began := c.SentAt

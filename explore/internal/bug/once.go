@@ -11,11 +11,8 @@ func takesEffectOnce(x *Failure) (all []breach) {
 	const twice = "was sent again, and both copies ran"
 	for _, c := range x.ran {
 		switch {
-		case !x.mayFollowFromChange():
-		case x.observed && x.removesLiveHold(c) && x.isRepeated(c):
-			all = append(all, suspected(c, runsTwice, "%s. One removed the lock while its client relied on it", twice))
-		case !x.observed && x.mayHaveEndedHold(c) && x.releasesAgain(c):
-			all = append(all, suspected(c, runsTwice, twice))
+		case x.isRepeated(c) && x.met(c).whose == itsOwn:
+			all = append(all, suspected(c, runsTwice, "%s. One %s", twice, x.met(c).words))
 		case !x.mayBlock(c):
 		case c.isUnanswered() && x.isCopy(c) && x.onlyOneTook(c):
 			all = append(all, suspected(c, runsTwice, "took the lock, but got no reply. The call sent the same command again, which changed nothing, and %s", outcome(c.answer)))
@@ -31,12 +28,6 @@ func (x *Failure) isRepeated(c *command) bool { return x.isCopy(c) || x.changesT
 // onlyOneTook reports whether a command has taken the lock, and none of its copies has changed it.
 func (x *Failure) onlyOneTook(c *command) bool {
 	return c.SetsLease() && !slices.ContainsFunc(x.ran, func(o *command) bool { return c.isTwin(o) && o.Change != nil })
-}
-
-// releasesAgain reports whether a second copy can have hit a hold of the finding. A permit that was returned twice
-// can also harm later holds.
-func (x *Failure) releasesAgain(c *command) bool {
-	return x.ranBefore(c) && (x.Can.Permits > 1 || !x.precedesParties(c))
 }
 
 // isCopy reports whether a call has sent a command again without the reply to it, and both have run.

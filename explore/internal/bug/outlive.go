@@ -68,7 +68,7 @@ func (t *Trace) sentAfter(exit *history.Event) *command {
 // leftByDeath reports a host that has died while it had or wanted the lock.
 func (x *Failure) leftByDeath() []breach {
 	exit := x.last(isExit)
-	failsByItself := x.lastingError() != nil && (!x.observed || x.staysFree())
+	failsByItself := x.lastingError() != nil && (x.records == nil || x.staysFree())
 	if exit == nil || failsByItself {
 		return nil
 	}
@@ -79,7 +79,7 @@ func (x *Failure) leftByDeath() []breach {
 	call := x.last(func(e *history.Event) bool {
 		return e.Host == exit.Host && e.Kind == history.Call && (e.Do == history.Acquire || e.Do == history.Release)
 	})
-	isCleared := tookOver && (x.observed || x.idleRelease() != nil) // otherwise it may keep a permit, or a place in a queue
+	isCleared := tookOver && (x.records != nil || x.idleRelease() != nil) // otherwise it may keep a permit, or a place in a queue
 	if isCleared || call == nil || call.Do == history.Release && x.returns[call.Op] != nil {
 		return nil
 	}
@@ -110,7 +110,7 @@ func (x *Failure) leftByCall() []breach {
 		}
 	case e == nil, !x.is(checker.Orphan, checker.Wedge), x.is(checker.Wedge) && x.staysFree(), x.lastingError() != nil:
 		return nil
-	case x.returns[e.Op] == nil, e.Kind == history.Call && e.Do == history.Acquire: // it is only the first victim
+	case x.returns[e.Op] == nil, e.Do == history.Acquire && (e.Kind == history.Call || x.records == nil): // it may be only the first victim
 		return []breach{{fact: leavesLock, call: string(e.Do), words: x.finding(), vague: true}}
 	}
 	left.call, left.step = string(e.Do), x.mainCommand(e.Op)
@@ -121,7 +121,7 @@ func (x *Failure) leftByCall() []breach {
 // idleRelease returns the release before a blockage, if no log shows the lock, but its replies show that it changed nothing.
 func (x *Failure) idleRelease() *history.Event {
 	h := lastOf(x.holds, func(h *hold) bool { return h.grant.T <= x.At })
-	if x.observed || h == nil || h.release == nil || x.returns[h.release.Op] == nil {
+	if x.records != nil || h == nil || h.release == nil || x.returns[h.release.Op] == nil {
 		return nil
 	}
 	wasHit := slices.ContainsFunc(x.Hits, func(hit stepping.Hit) bool { return hit.Op == h.release.Op })

@@ -47,14 +47,14 @@ func (t *Trace) keysOf(h *hold) (keys []string) {
 }
 
 // racedSideWrites suspects the other writes of an acquire in such a race, such as the removal of an expired row.
-// If the server's log shows their effect, rule 1 reports them.
+// If their effect is sure, rule 1 reports them.
 func (x *Failure) racedSideWrites() (all []breach) {
-	if x.observed || x.WrongLease != 0 || x.Can.Read || x.Can.Permits > 1 {
+	if x.WrongLease != 0 || x.Can.Read || x.Can.Permits > 1 {
 		return nil
 	}
 	for _, c := range x.ran {
 		grants := c.endsAs(history.OK) && c == x.mainCommand(c.Op)
-		if !c.acquires() || c.Idle || grants || c.Title == "COMMIT" {
+		if !c.acquires() || !c.isUnsure || grants || c.Title == "COMMIT" {
 			continue
 		}
 		rival := x.cameBetween(c)

@@ -45,7 +45,7 @@ func renewedOrTold(x *Failure) (all []breach) {
 		note(neverStarts, nil, "Its client had sent no renewal for this hold")
 	case x.wasIdle(last):
 		note(hasNoEffect, last, "Its last renewal "+x.fate(last)+", and did not keep the lock")
-	case x.observed || x.leaseIsOver(h, last.RanAt):
+	case !last.isUnsure || x.leaseIsOver(h, last.RanAt):
 		note(stopsEarly, last, "Its last renewal ran "+rounded(last.RanAt-h.grant.T)+" after the grant")
 	}
 	leave := x.last(func(e *history.Event) bool {
@@ -63,7 +63,7 @@ func renewedOrTold(x *Failure) (all []breach) {
 
 // unrenewed returns the hold of the finding that has relied on the library's renewals for a whole lease, or nil.
 func (x *Failure) unrenewed() *hold {
-	if x.AdmitsRivals && !x.observed { // the grant of a rival does not show that a lease has ended
+	if x.AdmitsRivals && x.records == nil { // the grant of a rival does not show that a lease has ended
 		return nil
 	}
 	for _, h := range x.parties {
@@ -142,8 +142,8 @@ func (x *Failure) wasIdle(renewal *command) bool {
 
 // leaseEnded returns when a server let a hold expire. Without its log, that is the time of the finding.
 func (x *Failure) leaseEnded(h *hold) time.Duration {
-	for _, e := range x.events[h.grant.Seq:max(h.grant.Seq, x.end)] {
-		if x.observed && e.Kind == history.Record && e.Change.How == history.ChangeExpire {
+	for _, e := range x.records {
+		if h.grant.Seq < e.Seq && e.Seq <= x.end && e.Change.How == history.ChangeExpire {
 			return min(e.T, x.At)
 		}
 	}

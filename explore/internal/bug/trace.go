@@ -12,10 +12,10 @@ import (
 // Trace has the calls, the holds and the commands of a schedule, as the rules read them.
 type Trace struct {
 	*stepping.Result
-	events   []history.Event
-	ttl      time.Duration
-	limits   tolerance.Search
-	observed bool // the servers' log shows the holder and its lease
+	events  []history.Event
+	ttl     time.Duration
+	limits  tolerance.Search
+	records []*history.Event // of the servers, if they show the holder and its lease
 
 	calls, returns map[int64]*history.Event
 	holds          []*hold    // in the order of their grants
@@ -26,9 +26,8 @@ type Trace struct {
 // Read builds the trace of a schedule.
 func Read(r *stepping.Result) *Trace {
 	t := &Trace{
-		Result: r, events: r.History.Events, ttl: r.History.Header.TTL, observed: stepping.Observed(r.Can),
-		limits: tolerance.OfSearch(r.History.Header.TTL),
-		calls:  map[int64]*history.Event{}, returns: map[int64]*history.Event{},
+		Result: r, events: r.History.Events, ttl: r.History.Header.TTL, limits: tolerance.OfSearch(r.History.Header.TTL),
+		calls: map[int64]*history.Event{}, returns: map[int64]*history.Event{},
 	}
 	for i := range t.events {
 		e := &t.events[i]

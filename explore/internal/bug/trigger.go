@@ -58,9 +58,22 @@ var triggers = []struct {
 }
 
 // Trigger describes what has led to the failure.
-func (x *Failure) Trigger() (t Trigger) {
+func (x *Failure) Trigger() Trigger {
+	t := triggerOf(x.hits(), x.describe)
+	switch habits := strings.Join(x.habits(), " and "); {
+	case habits == "":
+	case t.Words == Nothing:
+		t.Words += ", only that " + habits
+	default:
+		t.Words += ", if " + habits
+	}
+	return t
+}
+
+// triggerOf joins the deviations. describe fills in the words of each.
+func triggerOf(hits []stepping.Hit, describe func(stepping.Hit, string) string) (t Trigger) {
 	var kinds, parts []string
-	for _, h := range x.hits() {
+	for _, h := range hits {
 		for i, known := range triggers {
 			if known.kind == h.Kind {
 				t.Rarity += 1 + i
@@ -68,19 +81,12 @@ func (x *Failure) Trigger() (t Trigger) {
 					t.Rarity += len(triggers) / 2
 				}
 				kinds = append(kinds, known.short)
-				parts = append(parts, x.describe(h, known.words))
+				parts = append(parts, describe(h, known.words))
 			}
 		}
 	}
 	t.Kind = cmp.Or(strings.Join(kinds, " and "), "no fault")
 	t.Words = cmp.Or(strings.Join(parts, ", and "), Nothing)
-	switch habits := strings.Join(x.habits(), " and "); {
-	case habits == "":
-	case parts == nil:
-		t.Words += ", only that " + habits
-	default:
-		t.Words += ", if " + habits
-	}
 	return t
 }
 

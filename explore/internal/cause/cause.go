@@ -114,20 +114,11 @@ func Of(h *history.History, v *checker.Verdict, counts func(checker.Finding) boo
 			}
 			c = c.ofSkew()
 		}
-		if !slices.ContainsFunc(all, c.follows) {
+		if !slices.ContainsFunc(all, func(o Cause) bool { return c.Follows(o, SameSchedule) }) {
 			all = append(all, c)
 		}
 	}
 	return all
-}
-
-// follows reports whether c only repeats a cause that the same schedule has shown before. A lease that is too
-// long or left behind blocks the lock in several ways, and a holder that has lost its lock goes on, or is refused.
-func (c Cause) follows(earlier Cause) bool {
-	blocks := earlier.Finding == checker.LongLease || earlier.Finding == checker.Orphan || earlier.Finding == checker.Wedge
-	meanwhile := earlier.Finding == checker.Lockout && c.At < earlier.At+earlier.Lasted && earlier.At < c.At+c.Lasted
-	misled := slices.Contains([]string{checker.StaleHolder, checker.RefusedHolder, checker.HiddenLoss}, c.Finding) && earlier.Harm == TwoHolders
-	return c.Name == earlier.Name || misled || (blocks || meanwhile) && c.Harm == NoHolder && c.Finding != checker.Crash
 }
 
 const withoutRival = 1000

@@ -39,6 +39,9 @@ func (r *Report) Answer() string {
 	case results.ExitUnexpected:
 		return fmt.Sprintf("Ran %s: %s showed a bug of the %s (%s).", strings.Join(parts, ", and "), number(faulty), r.tested(), scope)
 	case results.ExitInconclusive:
+		if r.suspicions() != nil {
+			return fmt.Sprintf("NO VERDICT: a command looks wrong, but did no harm in %s (%s).", strings.Join(parts, ", and in "), scope)
+		}
 		return fmt.Sprintf("NO VERDICT: the search is incomplete. It found no %s in %s (%s).", bug, strings.Join(parts, ", and in "), scope)
 	}
 	return fmt.Sprintf("No %s of the %s in %s (%s).", bug, r.tested(), strings.Join(parts, ", and in "), scope)
@@ -124,7 +127,8 @@ func (r *Report) Notes() []string {
 			notes = append(notes, words)
 		}
 	}
-	note(len(r.Levels) > 0 && r.Levels[0].Faulty > r.Levels[0].Accepted, "A bug that needs no fault can hide others: fix it, and search again.")
+	notes = append(notes, r.suspicionNotes()...)
+	note(len(r.Levels) > 0 && r.Levels[0].Faulty > r.Levels[0].Accepted && len(r.Faults()) > 0, "A bug that needs no fault can hide others: fix it, and search again.")
 	notes = append(notes, r.Baseline...)
 	notes = append(notes, r.acceptedNotes()...)
 	notes = append(notes, r.Callers.notes()...)

@@ -77,6 +77,8 @@ func (r *Report) gap(other *Report) string {
 	switch sum := r.neededLevels(); {
 	case r.cutShort() != "":
 		return r.cutShort()
+	case r.suspicions() != nil:
+		return "a command looked wrong, but did no harm"
 	case r.Callers.Cut:
 		return "it ended before its generated programs had run"
 	case sum.Ran < sum.Total():

@@ -49,11 +49,12 @@ func (r *Report) Save(root string, repeat func(dir string) string) (batch string
 func (r *Report) SaveIn(batch string, repeat func(dir string) string) (runs []*results.Assessment, err error) {
 	switch r.ExitCode() {
 	case results.ExitUnexpected:
-		r.Cases = r.Faults()
+		r.Cases = slices.DeleteFunc(r.Cases, func(c Case) bool { return c.Finding == "" })
 	case results.ExitExpected:
 		r.Cases = slices.DeleteFunc(r.Cases, func(c Case) bool { return c.Unclear })
 	}
-	r.Cases = append(r.Faults(), slices.DeleteFunc(r.Cases, func(c Case) bool { return c.Finding != "" })...)
+	others := slices.DeleteFunc(slices.Clone(r.Cases), func(c Case) bool { return c.Finding != "" })
+	r.Cases = slices.Concat(r.Faults(), r.suspicions(), others)
 	r.Grouped = r.Bugs()
 	r.markPartialTimes()
 	for i, c := range r.Cases {
@@ -89,7 +90,7 @@ func (r *Report) saveRun(batch string, c Case, place int, repeat func(string) st
 			Cause: r.describe(c, place), Title: r.Title(), Bugs: r.Grouped, Election: r.Election,
 		},
 	}
-	if c.Accepted {
+	if c.Accepted || r.isSuspicion(c) {
 		m.Expect = scenario.Expect{Outcome: scenario.AnyOutcome, May: checker.IDs()}
 	}
 	if len(r.Subject.Command) > 0 {
@@ -110,7 +111,7 @@ func (r *Report) saveRun(batch string, c Case, place int, repeat func(string) st
 
 // describe returns the cause of a case for its manifest, or nil.
 func (r *Report) describe(c Case, place int) *results.Cause {
-	if c.Finding == "" {
+	if c.Finding == "" || r.isSuspicion(c) {
 		return nil
 	}
 	return &results.Cause{

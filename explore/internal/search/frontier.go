@@ -4,6 +4,7 @@ import (
 	"math/rand/v2"
 	"slices"
 
+	"lockchaos/explore/internal/cause"
 	"lockchaos/explore/internal/stepping"
 )
 
@@ -11,7 +12,7 @@ import (
 type branch struct {
 	from      stepping.Schedule
 	next      []stepping.Deviation
-	inherited []heritage // see Job
+	inherited []cause.Cause // see Job
 	scenes    []stepping.Scene
 }
 

@@ -116,18 +116,11 @@ func (r *Report) hasBug(id bug.Identity) bool {
 	return slices.ContainsFunc(r.Cases, func(c Case) bool { return c.Identity().Is(id) })
 }
 
-// heritage is an accepted cause that a schedule also shows without its last deviation.
-type heritage struct {
-	stem pair
-	risk cause.Harm
-}
-
-// inherits reports whether a cause is not new in a job. A deviation that tests the design gives its own name to each
-// failure, so only another kind of harm is new there.
+// inherits reports whether a cause follows from an accepted one that the schedule shows without its last deviation.
 func (j Job) inherits(c cause.Cause) bool {
-	testsDesign := slices.ContainsFunc(j.Deviations, func(d stepping.Deviation) bool { return bug.TestsDesign(d.Kind) })
-	return slices.ContainsFunc(j.inherited, func(h heritage) bool {
-		isExplained := bug.Identity{Key: h.stem.bug}.Explains(c.Bug.Identity)
-		return h.stem == pairOf(c).stem() || isExplained || testsDesign && h.risk == c.Risk
-	})
+	near := cause.EarlierSchedule
+	if slices.ContainsFunc(j.Deviations, func(d stepping.Deviation) bool { return bug.TestsDesign(d.Kind) }) {
+		near = cause.BeforeDesignTest
+	}
+	return slices.ContainsFunc(j.inherited, func(o cause.Cause) bool { return c.Follows(o, near) })
 }

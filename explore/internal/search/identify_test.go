@@ -171,7 +171,7 @@ func TestRemedyIsJudgedByTheHarm(t *testing.T) {
 }
 
 func TestMissingRenewalsExplainTheirFaults(t *testing.T) {
-	job := Job{inherited: []heritage{{stem: pair{"false-lease-in-hold", "renewal-never-starts"}}}}
+	job := Job{inherited: []cause.Cause{{Name: "false-lease-in-hold", Bug: bug.Breach{Identity: bug.Identity{Key: "renewal-never-starts"}}}}}
 	for key, want := range map[string]bool{"renewal-stops-after-error": true, "loss-goes-unnoticed": true, "release-ignores-owner": false} {
 		c := cause.Cause{Name: "double-grant", Bug: bug.Breach{Identity: bug.Identity{Key: key}}}
 		if job.inherits(c) != want {

@@ -251,10 +251,7 @@ func (s *search) planSituations(l *level, f finished) {
 
 // branchOut plans the schedules that follow from f. inner is set if f has fewer deviations than its level.
 func (s *search) branchOut(l *level, f finished, inner bool) {
-	now := branch{from: f.job.Schedule, inherited: slices.Clip(f.job.inherited), scenes: f.Scenes}
-	for _, c := range f.Faults {
-		now.inherited = append(now.inherited, heritage{pairOf(c).stem(), c.Risk})
-	}
+	now := branch{from: f.job.Schedule, inherited: slices.Concat(f.job.inherited, f.Faults), scenes: f.Scenes}
 	later := now
 	for _, d := range f.Next {
 		switch {

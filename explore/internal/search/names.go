@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"lockchaos/explore/internal/bug"
 	"lockchaos/explore/internal/cause"
 )
 
@@ -47,14 +48,15 @@ func (c *Case) absorb(other Case) {
 	c.Triggers = union(c.Triggers, other.Triggers)
 }
 
-// isPartOf reports whether c shows the same bug as o, under another name. That happens in two ways:
-//   - A release without an owner check has removed the next hold of its own client.
-//   - A thread has sent the wrong command, so the trace of c does not show its call.
-func (c Case) isPartOf(o Case) bool {
-	if c.OwnerUnseen {
-		return o.Identity().ReleasesAnyHold() && !c.Identity().ReleasesAnyHold()
+// isPartOf reports whether c shows the bug of o under another name.
+func (c Case) isPartOf(o Case) bool { return c.sight().Follows(o.sight(), cause.SameSearch) }
+
+// sight returns what a case has kept of its cause.
+func (c Case) sight() cause.Cause {
+	return cause.Cause{
+		Name: c.Cause, Finding: c.Finding, Harm: c.Harm, Trigger: c.Trigger,
+		Bug: bug.Breach{Identity: c.Identity(), Note: c.Step, Test: c.Test, OwnerUnseen: c.OwnerUnseen, LikelyKey: c.LikelyKey},
 	}
-	return c.LikelyKey != "" && c.LikelyKey == o.Key && c.Key != o.Key
 }
 
 // foldSecondNames moves each case to the bug of which it is a part.

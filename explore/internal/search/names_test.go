@@ -1,6 +1,51 @@
 package search
 
-import "testing"
+import (
+	"strings"
+	"testing"
+
+	"lockchaos/explore/internal/bug"
+	"lockchaos/explore/internal/cause"
+	"lockchaos/results"
+)
+
+func TestLaterBlockagesArePartOfALeftoverWithoutAFault(t *testing.T) {
+	of := func(key, takes string, step int64) Case {
+		return Case{Finding: "wedge", Cause: key, Bug: key, Key: key, Harm: cause.NoHolder, Step: step, Trigger: bug.Trigger{Words: takes}}
+	}
+	for takes, want := range map[string]int{bug.Nothing: 2, "a client dies": 4} {
+		r := Report{Cases: []Case{
+			of("release-leaves-lock", takes, 7), of("wait-relies-on-signal", bug.Nothing, 0),
+			of("dead-holder-blocks-others", "a client dies", 0), of("acquire-outlives-error", "a delay", 9),
+		}}
+		r.foldSecondNames()
+		if got := r.Bugs(); len(got) != want {
+			t.Errorf("a leftover that takes %s: %+v, want %d bugs", takes, got, want)
+		}
+	}
+}
+
+func TestABugWithoutAHarmIsNoEntry(t *testing.T) {
+	for name, c := range map[string]struct {
+		harms    []cause.Harm
+		accepted bool
+		code     int
+	}{
+		"no harm":               {[]cause.Harm{cause.NotShown}, false, results.ExitInconclusive},
+		"harm in another cause": {[]cause.Harm{cause.NotShown, cause.TwoHolders}, false, results.ExitUnexpected},
+		"accepted":              {[]cause.Harm{cause.NotShown}, true, results.ExitExpected},
+	} {
+		r := Report{Exhausted: true}
+		for _, harm := range c.harms {
+			r.Cases = append(r.Cases, Case{Finding: "shared-owner", Cause: string(harm), Bug: "owner-is-shared", Harm: harm, Accepted: c.accepted})
+		}
+		r.markUnproven()
+		isSuspicion := c.code == results.ExitInconclusive
+		if r.ExitCode() != c.code || (r.Bugs() == nil) != isSuspicion || strings.Contains(strings.Join(r.Notes(), " "), "owner-is-shared") != isSuspicion {
+			t.Errorf("%s: exit code %d, %+v, %q", name, r.ExitCode(), r.Bugs(), r.Notes())
+		}
+	}
+}
 
 func TestLateReleaseIsPartOfABlindOne(t *testing.T) {
 	of := func(bug, cause string) Case {

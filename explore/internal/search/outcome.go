@@ -38,7 +38,7 @@ type Job struct {
 	// Scouted says that the job was planned with another lease, so the hosts may get the lock in another order.
 	Scouted bool `json:"-"`
 
-	inherited []heritage
+	inherited []cause.Cause
 }
 
 // Outcome is a judged schedule.

@@ -98,6 +98,8 @@ type Case struct {
 	Source string `json:"source,omitempty"`
 	// Unrepeated is set if new processes have shown its bug only in another schedule.
 	Unrepeated bool `json:"unrepeated,omitempty"`
+	// Unproven is set if this schedule shows no harm, see Report.isSuspicion.
+	Unproven bool `json:"unproven,omitempty"`
 	// Twin names its folder, if a worse bug has the same cause.
 	Twin string `json:"twin,omitempty"`
 	// Trigger is that of this schedule. Triggers has the kinds in all schedules of the cause.
@@ -147,7 +149,7 @@ func (r *Report) Faults() []Case {
 		id, _, _ := strings.Cut(c.Finding, "/")
 		return slices.Index(checker.IDs(), id)
 	}
-	faults := slices.DeleteFunc(slices.Clone(r.Cases), func(c Case) bool { return c.Finding == "" })
+	faults := slices.DeleteFunc(slices.Clone(r.Cases), func(c Case) bool { return c.Finding == "" || r.isSuspicion(c) })
 	slices.SortFunc(faults, func(a, b Case) int {
 		return cmp.Or(
 			lastIf(a.Accepted, b.Accepted), lastIf(a.isLimit(), b.isLimit()), lastIf(a.Identity().IsCommon(), b.Identity().IsCommon()),
@@ -185,9 +187,9 @@ func (r *Report) Complete(depth int) bool {
 // ExitCode is 0 only if the search found no cause but accepted ones, and has judged all schedules with one deviation.
 func (r *Report) ExitCode() int {
 	switch {
-	case slices.ContainsFunc(r.Cases, func(c Case) bool { return c.Finding != "" && !c.Accepted }):
+	case slices.ContainsFunc(r.Faults(), func(c Case) bool { return !c.Accepted }):
 		return results.ExitUnexpected
-	case !r.Complete(verdictDepth):
+	case !r.Complete(verdictDepth), r.suspicions() != nil:
 		return results.ExitInconclusive
 	}
 	return results.ExitExpected

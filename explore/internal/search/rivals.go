@@ -20,6 +20,9 @@ func (s *search) considerForRival(e example) {
 	}
 }
 
+// invitesRivals reports whether the search looks for the harm of each bug. One that ends early, or repeats a failure, does not.
+func (s *search) invitesRivals() bool { return !s.First && s.root == nil }
+
 // inviteRivals lets a rival try wherever a rule has broken, but the schedule had only one holder.
 func (s *search) inviteRivals() {
 	for _, key := range slices.Sorted(maps.Keys(s.simplest)) {

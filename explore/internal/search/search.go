@@ -142,6 +142,9 @@ func (s *search) finish() {
 	s.report.foldSecondNames()
 	s.report.settleNames()
 	s.report.nameTwins()
+	if s.invitesRivals() {
+		s.report.markUnproven()
+	}
 	if s.only.kinds != nil && !s.only.met && s.report.ExitCode() != results.ExitUnexpected {
 		s.report.Missing = "No selected test program has a selected fault. Some need --replica, an ability, or the virtual clock."
 	}

@@ -69,7 +69,7 @@ func (s *search) tellsBugBest(e example) bool {
 // shorten shrinks the best example of each bug. It replaces the confirmed case if new processes show the cause there
 // too. In the simulation, the other causes also get their best examples.
 func (s *search) shorten() {
-	if s.First || s.root != nil {
+	if !s.invitesRivals() {
 		return
 	}
 	s.inviteRivals()

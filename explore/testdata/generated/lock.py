@@ -60,6 +60,8 @@ class Client:
                 return self.store.change(step, name, owner, self.sent_ms, checked)
             except ConnectionError:
                 self.broken = MISTAKE == "no-reconnect" and step == "take"
+                if MISTAKE == "swallowed-error" and step == "take":
+                    return False
                 raise
 
     def acquire(self, name: str) -> Optional[Grant]:
