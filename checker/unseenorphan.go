@@ -7,7 +7,7 @@ import (
 	"lockchaos/history"
 )
 
-// orphan: In `explore`, the replies can also show it if no record does, as on PostgreSQL.
+// orphan: On PostgreSQL, `explore` also reports it if workers are refused after an acquire has failed without its reply.
 //
 // The reply to an acquire is lost or late, and the acquire fails. Other acquires are then refused, although each
 // earlier holder has released the lock.
