@@ -164,6 +164,7 @@ func TestUnusualDesigns(t *testing.T) {
 		"an aborted transaction on a list":     {redis + "store=list renew=watch shape=block", "ignored-refusal", "long-work,late-request,late-reply", time.Second},
 		"an owner in a second key":             {redis + "store=two-keys renewer=nobody", "racy-release", "contention,lost-request,expire-before-request", time.Second},
 		"pipelines in a time zone":             {postgres + "store=local-time take=pipeline renew=pipeline", "", "contention,pooler,read-only", time.Second},
+		"a blind take of a set":                {redis + "store=set name=hashed", "blind-take", "contention,brief-rival,long-work", time.Second},
 		"a timer that tidies up":               {redis + "renewer=nobody shape=block extra=timer", "", "long-work,overrun", time.Second},
 		"a timer beside a row":                 {postgres + "renewer=nobody shape=block extra=timer", "", "long-work,overrun", time.Second},
 		"a renewal in a function":              {postgres + "renew=function renewer=watchdog", "dying-watchdog", "long-work,read-only", time.Second},

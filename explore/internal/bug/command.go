@@ -30,13 +30,13 @@ func asTheyRan(a, b *command) int {
 func (c *command) ranAfter(o *command) bool { return asTheyRan(c, o) > 0 }
 
 func (t *Trace) findEffects() {
-	isRecorded := stepping.Observed(t.Can)
+	isRecorded := t.IsRecorded()
 	for _, c := range t.commands {
 		c.Effect = c.EffectIn(t.Result)
 		c.isUnsure = !isRecorded && c.Kind != effect.Nothing
 	}
 	for i := range t.events {
-		if e := &t.events[i]; isRecorded && e.Kind == history.Record {
+		if e := &t.events[i]; stepping.Observed(t.Can) && e.Kind == history.Record {
 			t.records = append(t.records, e)
 		}
 	}

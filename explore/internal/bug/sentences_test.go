@@ -153,7 +153,8 @@ func TestHoldersOfDifferentKeys(t *testing.T) {
 `)
 		j.finding = &checker.Finding{ID: checker.DoubleGrant, At: 22 * time.Millisecond, Grants: []int64{1, 2}}
 		j.step("w1", "take lock", 10, 11, 11).Keys = []string{"job:w1:lock"}
-		j.step("w2", "take lock", 20, 21, 21).Keys = []string{key}
+		second := j.step("w2", "take lock", 20, 21, 21)
+		second.Keys, second.Idle = []string{key}, true
 		j.want(t, name)
 	}
 }

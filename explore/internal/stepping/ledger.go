@@ -37,7 +37,15 @@ type Step struct {
 // EffectIn returns what the step has done to the lock.
 func (s *Step) EffectIn(r *Result) effect.Effect {
 	c := effect.Command{Node: s.Node, After: s.After, UpTo: s.UpTo, RanAt: s.RanAt, MayHaveChanged: s.Ran && s.Writes && !s.Idle}
-	return effect.Of(c, r.History.Events, Observed(r.Can))
+	return effect.Of(c, r.History.Events, r.IsRecorded())
+}
+
+// IsRecorded reports whether the record shows the holders of the lock. One that has never seen the lock cannot show
+// that a command has changed nothing.
+func (r *Result) IsRecorded() bool {
+	return Observed(r.Can) && slices.ContainsFunc(r.History.Events, func(e history.Event) bool {
+		return e.Kind == history.Record && e.Change.How != history.ChangeFound
+	})
 }
 
 // StepID names a step in each run of a schedule, on all nodes. See Point for its fields.
