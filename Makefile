@@ -84,7 +84,7 @@ test-manifests:
 
 # quick runs the tests that are fast and need no real servers.
 quick:
-	LOCKCHAOS_TEST_ALL= $(STATIC) test $$($(GO) list ./... | grep -vE '/(runner|chaos|compose|local|odds|release|remote|serve|app|apps|hosts|locks|locktest|postgres|record|resource|witness)$$')
+	LOCKCHAOS_TEST_ALL= $(STATIC) test $$($(GO) list ./... | grep -vE '/(runner|chaos|compose|local|odds|release|remote|serve|app|apps|hosts|locks|locktest|pgwire|postgres|record|resource|witness)$$')
 
 # names updates the tables of docs/ and the golden files that list workloads, locks or faults.
 names:

@@ -1,5 +1,7 @@
-// Package advise is the decision guide. From what a process does, it finds the form of protection
-// that the process needs. The guide in docs/choose.md is generated from this package.
+// Package advise is the command chaos advise. It asks what a process does, and recommends how to protect that work.
+// The guide in docs/choose.md is generated from this package.
+//
+// Rank: a tool (see docs/architecture.md).
 package advise
 
 import (

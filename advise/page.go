@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"lockchaos/internal/markdown"
 	"lockchaos/internal/program"
 	"lockchaos/report/drawing"
 	"lockchaos/scenario"
@@ -35,9 +36,9 @@ func (a *Answer) Markdown(w io.Writer, base string) ([]Picture, error) {
 	if a.Proven {
 		fmt.Fprintf(&b, "**Which lock?** %s\n\n", whichLock)
 	}
-	fmt.Fprintf(&b, "## Measured (%s)\n\nIn each run, the holder is paused for longer than its lease.\n\n| protected by | %s in |\n| --- | --- |\n", a.setting(), a.Harm)
+	fmt.Fprintf(&b, "## Measured (%s)\n\nIn each run, the holder is paused for longer than its lease.\n\n%s", a.setting(), markdown.Head("protected by", a.Harm+" in"))
 	for _, r := range a.Rows {
-		fmt.Fprintf(&b, "| %s | %s |\n", r.Form, r.frequency())
+		b.WriteString(markdown.TextRow(r.Form, r.frequency()))
 	}
 	if a.Rows[0].cost() != "" {
 		fmt.Fprintf(&b, "\n%s:\n\n", costTitle)

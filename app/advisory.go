@@ -7,8 +7,9 @@ import (
 	"strings"
 	"time"
 
-	"lockchaos/app/postgres"
 	"lockchaos/internal/lazy"
+	"lockchaos/internal/pgwire"
+	"lockchaos/internal/plural"
 )
 
 // Advisory is the use of one function that takes advisory locks of PostgreSQL.
@@ -24,7 +25,7 @@ func (a Advisory) String() string {
 		end = "its transaction"
 	}
 	return fmt.Sprintf("%s  %s of up to %v. This advisory lock of PostgreSQL has no TTL: it ends with %s.",
-		a.Function, count(a.Calls, "call", "calls"), max(time.Millisecond, a.Wait.Round(time.Millisecond)), end)
+		a.Function, plural.Count(a.Calls, "call"), max(time.Millisecond, a.Wait.Round(time.Millisecond)), end)
 }
 
 var (
@@ -41,17 +42,17 @@ type heldAdvisory struct {
 }
 
 // noteAdvisory counts a statement if it asked for an advisory lock. mu is held.
-func (s *sqlConn) noteAdvisory(st postgres.Statement, o postgres.Outcome, sent time.Time) {
+func (s *sqlConn) noteAdvisory(st pgwire.Statement, o pgwire.Outcome, sent time.Time) {
 	if len(s.advisory) > 0 && migrationTable.MatchString(st.Text) {
 		s.migrations++
 	}
-	if st.Kind == postgres.Lock && o.Error == "" {
+	if st.Kind == pgwire.Lock && o.Error == "" {
 		if name := strings.ToLower(advisoryCall.FindString(st.Text)); name != "" {
 			addAdvisory(s.advisory, Advisory{name, 1, time.Since(sent)})
 			s.advisories = append(s.advisories[max(0, len(s.advisories)-maxListed):], heldAdvisory{name, s.migrations})
 		}
 	}
-	if unlocks := st.Kind == postgres.Lock && advisoryUnlock.MatchString(st.Text); unlocks || !o.InTransaction {
+	if unlocks := st.Kind == pgwire.Lock && advisoryUnlock.MatchString(st.Text); unlocks || !o.InTransaction {
 		s.endAdvisories(unlocks)
 	}
 }

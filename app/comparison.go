@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"lockchaos/app/internal/verdict"
+	"lockchaos/internal/plural"
 	"lockchaos/report/clean"
 	"lockchaos/results"
 )
@@ -130,7 +131,7 @@ func (c *Comparison) Conclusion() string {
 	if len(c.Reads) > 0 {
 		reads = " Requests that count as reads were not compared: " + shorten(strings.Join(c.Reads, ", ")) + ". If one has an effect, let --check print the mock's log."
 	}
-	return fmt.Sprintf("No damage at %s.%s Compared: %s.%s Other services and files were not observed: they need --through or --check.", count(len(reached), "stop", "stops"), limits, strings.Join(c.Observed, ", "), reads)
+	return fmt.Sprintf("No damage at %s.%s Compared: %s.%s Other services and files were not observed: they need --through or --check.", plural.Count(len(reached), "stop"), limits, strings.Join(c.Observed, ", "), reads)
 }
 
 func (c *Comparison) reasons() string { return strings.Join(c.Open, " ") }

@@ -18,14 +18,14 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"lockchaos/app/postgres"
 	"lockchaos/cluster/local/wire"
+	"lockchaos/internal/pgwire"
 )
 
 // databaseFront is the local address for the PostgreSQL server.
 type databaseFront struct {
 	forwarder
-	proxy    *postgres.Proxy
+	proxy    *pgwire.Proxy
 	settings *pgx.ConnConfig // for connections to the server itself
 	private  bool
 	used     *sync.Map    // the names of the databases that clients have asked for
@@ -72,7 +72,7 @@ func (lab *Lab) openPostgres(text, listen string, private bool) error {
 	}
 	u.Host = net.JoinHostPort(settings.Host, strconv.Itoa(int(settings.Port)))
 	db := &databaseFront{settings: settings, private: private, used: &sync.Map{}}
-	config := postgres.Config{Server: u.Host, Settings: &settings.Config, Listen: withLoopback(listen), Connect: func(client net.Addr) postgres.Session {
+	config := pgwire.Config{Server: u.Host, Settings: &settings.Config, Listen: withLoopback(listen), Connect: func(client net.Addr) pgwire.Session {
 		t := lab.current.Load()
 		db.visited.Store(true)
 		return &sqlConn{observer: t, from: t.newSender(client), writers: db.knownWriters()}
@@ -89,7 +89,7 @@ func (lab *Lab) openPostgres(text, listen string, private bool) error {
 		kept = append(kept, "sslmode=disable")
 	}
 	u.RawQuery = strings.Join(kept, "&")
-	p, err := postgres.Open(config)
+	p, err := pgwire.Open(config)
 	if err != nil {
 		return err
 	}

@@ -11,6 +11,7 @@ import (
 	"lockchaos/app/internal/verdict"
 	"lockchaos/checker/timeline"
 	"lockchaos/internal/lazy"
+	"lockchaos/internal/plural"
 	"lockchaos/report/clean"
 )
 
@@ -132,15 +133,15 @@ func (a *Answer) judgeOverlap(s sighting) (Verdict, string) {
 	case a.Fault == Expire && !s.Expires:
 		return NoAnswer, "This lock has no TTL, so a pause does not end it. But if its holder dies, nobody gets it any more."
 	case a.Together == 0 && s.Refused == 0:
-		return NoAnswer, fmt.Sprintf("%s, but two clients never wanted this lock at the same time. %s", count(s.Holds, "hold", "holds"), useTwice)
+		return NoAnswer, fmt.Sprintf("%s, but two clients never wanted this lock at the same time. %s", plural.Count(s.Holds, "hold"), useTwice)
 	case a.Together == 0:
 		return NoAnswer, "No rival asked for the lock while its holder was paused. " + useTwice
 	case stale > 0 && a.Fault == NoLock:
-		a.say("%s sent after a rival had changed the data: %s.", count(stale, "write was", "writes were"), a.fate())
+		a.say("%s sent after a rival had changed the data: %s.", plural.Either(stale, "write was", "writes were"), a.fate())
 	case stale > 0:
-		a.say("%s sent by holders that had lost the lock to a rival: %s.", count(stale, "write was", "writes were"), a.fate())
+		a.say("%s sent by holders that had lost the lock to a rival: %s.", plural.Either(stale, "write was", "writes were"), a.fate())
 	case a.Blocked > 0:
-		a.say("%s delayed, and the database made the rival wait meanwhile.", count(a.Blocked, "write was", "writes were"))
+		a.say("%s delayed, and the database made the rival wait meanwhile.", plural.Either(a.Blocked, "write was", "writes were"))
 	default:
 		a.say("Two owners worked at the same time.")
 	}
@@ -177,7 +178,7 @@ func (a *Answer) judgeDisturbed(s sighting) (Verdict, string) {
 			return NoAnswer, "This lock has no TTL, so no reply comes too late."
 		}
 		if a.Impatient > 0 {
-			a.say("%s, the client gave up before the delayed reply came.", count(a.Impatient, "time", "times"))
+			a.say("%s, the client gave up before the delayed reply came.", plural.Count(a.Impatient, "time"))
 			return a.judgeAfterFault(s)
 		}
 		if a.Fault == RedisDown {
@@ -185,7 +186,7 @@ func (a *Answer) judgeDisturbed(s sighting) (Verdict, string) {
 		}
 		return NoAnswer, "No command of this run gave the fault a chance."
 	}
-	hits := count(a.Hits, "time", "times")
+	hits := plural.Count(a.Hits, "time")
 	switch a.Fault {
 	case LostAnswer:
 		a.say("%s, an owner got the lock, but the reply was lost.", hits)
@@ -199,7 +200,7 @@ func (a *Answer) judgeDisturbed(s sighting) (Verdict, string) {
 		a.say("Redis was down for %v.", outage)
 	}
 	if a.Destroyed > 0 {
-		a.say("%s deleted the lock of the rival.", count(a.Destroyed, "release", "releases"))
+		a.say("%s deleted the lock of the rival.", plural.Count(a.Destroyed, "release"))
 		return NotFenced, "Compare the owner and delete the key in one script."
 	}
 	return a.judgeAfterFault(s)
@@ -230,13 +231,13 @@ const noWrongWrite = "A test failed, but no wrong write was seen. Its output is 
 func (a *Answer) judgeAfterFault(s sighting) (Verdict, string) {
 	stale := a.Accepted + a.Refused
 	if stale > 0 {
-		a.say("%s sent without the lock, after a rival had changed the data: %s.", count(stale, "write was", "writes were"), a.fate())
+		a.say("%s sent without the lock, after a rival had changed the data: %s.", plural.Either(stale, "write was", "writes were"), a.fate())
 	}
 	switch {
 	case s.Guards == 0:
 		return NoAnswer, "No write under this lock was seen. Show its service to chaos with --through."
 	case stale == 0 && a.Alone > 0:
-		a.say("%s sent while nobody had the lock.", count(a.Alone, "write was", "writes were"))
+		a.say("%s sent while nobody had the lock.", plural.Either(a.Alone, "write was", "writes were"))
 		if s.Failed && a.Fault != RedisDown && s.Refused > 0 { // without a rival, only an error can be the cause
 			return NotFenced, "The application goes on without the lock, and a test failed."
 		}
@@ -285,13 +286,6 @@ func (a *Answer) fate() string {
 		return "none had an effect"
 	}
 	return fmt.Sprintf("%d had an effect, %d did not", a.Accepted, a.Refused)
-}
-
-func count(n int, one, many string) string {
-	if n == 1 {
-		return "1 " + one
-	}
-	return fmt.Sprintf("%d %s", n, many)
 }
 
 // Judge returns an answer for each lock of the application.

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"lockchaos/checker/timeline"
+	"lockchaos/internal/plural"
 	"lockchaos/internal/program"
 	"lockchaos/report/clean"
 	"lockchaos/report/drawing"
@@ -84,7 +85,7 @@ func (k *Knowledge) write(w io.Writer) {
 // Write prints how the quiet runs used the lock.
 func (l Lock) Write(w io.Writer) {
 	u := l.Use
-	fmt.Fprintf(w, "  %s  %s, %s\n", shorten(l.Pattern), count(u.Holds, "hold", "holds"), u.Waits())
+	fmt.Fprintf(w, "  %s  %s, %s\n", shorten(l.Pattern), plural.Count(u.Holds, "hold"), u.Waits())
 	if u.Lease == 0 {
 		fmt.Fprintf(w, "    It never expires: if its holder crashes, it stays locked.\n")
 	} else if u.Renewed > 0 {
@@ -94,7 +95,7 @@ func (l Lock) Write(w io.Writer) {
 	}
 	for i, g := range l.Guards {
 		if i == maxListed {
-			fmt.Fprintf(w, "    and %s\n", count(len(l.Guards)-i, "more statement", "more statements"))
+			fmt.Fprintf(w, "    and %s\n", plural.Count(len(l.Guards)-i, "more statement"))
 			break
 		}
 		fmt.Fprintf(w, "    protects %s (%d of %d)\n", shorten(g.Text), g.Under, g.Of)
@@ -116,9 +117,9 @@ func (u Use) Waits() string {
 	if u.Refused == 0 {
 		return "no waits"
 	}
-	text := count(u.Refused, "refused try", "refused tries")
+	text := plural.Either(u.Refused, "refused try", "refused tries")
 	if u.Waited > 0 {
-		text += fmt.Sprintf(", %s of up to %v", count(u.Waited, "wait", "waits"), max(time.Millisecond, u.Wait.Round(time.Millisecond)))
+		text += fmt.Sprintf(", %s of up to %v", plural.Count(u.Waited, "wait"), max(time.Millisecond, u.Wait.Round(time.Millisecond)))
 	}
 	return text
 }

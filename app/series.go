@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"lockchaos/internal/plural"
 )
 
 // Series is a series of runs: some without a fault, then one or more for each experiment.
@@ -55,7 +57,7 @@ func (lab *Lab) Do(ctx context.Context, s Series, out io.Writer) (*Report, error
 	if len(rep.Locks)+len(rep.Advisory) == 0 {
 		return nil, q.missing(trials)
 	}
-	fmt.Fprintf(out, "%-13s %s passed\n", "quiet", count(s.Quiet, "run", "runs"))
+	fmt.Fprintf(out, "%-13s %s passed\n", "quiet", plural.Count(s.Quiet, "run"))
 	if q.known.write(out); len(rep.Locks) == 0 || len(s.Faults) == 0 {
 		return rep, nil
 	}
@@ -257,5 +259,5 @@ func (q *inquiry) missing(trials []*Trial) error {
 	var doubts strings.Builder
 	q.known.write(&doubts)
 	return settingError("no lock was found in the %s that the command sent to Redis. Name its key with --lock PATTERN%s",
-		count(seen, "command", "commands"), strings.TrimRight("\n"+doubts.String(), "\n"))
+		plural.Count(seen, "command"), strings.TrimRight("\n"+doubts.String(), "\n"))
 }

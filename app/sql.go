@@ -8,8 +8,8 @@ import (
 
 	"lockchaos/app/internal/state"
 	"lockchaos/app/internal/verdict"
-	"lockchaos/app/postgres"
 	"lockchaos/internal/lazy"
+	"lockchaos/internal/pgwire"
 )
 
 // sqlConn is one connection of the application to PostgreSQL. The observer's mu guards its transaction
@@ -35,14 +35,14 @@ type savepoint struct {
 }
 
 // Send records a write, and may delay it.
-func (s *sqlConn) Send(ctx context.Context, st postgres.Statement) func(postgres.Outcome) {
+func (s *sqlConn) Send(ctx context.Context, st pgwire.Statement) func(pgwire.Outcome) {
 	var w *Write
 	s.seen.Add(1)
 	tables, calls := s.writers.calledBy(st.Text)
-	if calls && (st.Kind == postgres.Read || st.Kind == postgres.Lock) {
-		st.Kind = postgres.Write
+	if calls && (st.Kind == pgwire.Read || st.Kind == pgwire.Lock) {
+		st.Kind = pgwire.Write
 	}
-	if st.Kind == postgres.Write {
+	if st.Kind == pgwire.Write {
 		w = &Write{Text: st.Text, Values: st.Values, from: s.from, tables: append(tablesOf(st.Text), tables...)}
 		s.write(ctx, w)
 	} else if step, ok := s.stepOf(st); ok {
@@ -51,10 +51,10 @@ func (s *sqlConn) Send(ctx context.Context, st postgres.Statement) func(postgres
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	sent, replied := time.Now(), func() {}
-	if st.Kind == postgres.Write || st.Kind == postgres.Lock || s.job {
+	if st.Kind == pgwire.Write || st.Kind == pgwire.Lock || s.job {
 		replied = s.request()
 	}
-	return func(o postgres.Outcome) {
+	return func(o pgwire.Outcome) {
 		s.mu.Lock()
 		defer s.mu.Unlock()
 		replied()
@@ -62,10 +62,10 @@ func (s *sqlConn) Send(ctx context.Context, st postgres.Statement) func(postgres
 		switch {
 		case w != nil:
 			s.recordResult(w, o)
-		case st.Kind == postgres.Other && o.Error == "":
+		case st.Kind == pgwire.Other && o.Error == "":
 			s.followSavepoints(st.Text, sent)
-		case st.Kind == postgres.Commit || st.Kind == postgres.Rollback:
-			s.endTransaction(st.Kind == postgres.Commit, o.Error, sent)
+		case st.Kind == pgwire.Commit || st.Kind == pgwire.Rollback:
+			s.endTransaction(st.Kind == pgwire.Commit, o.Error, sent)
 		}
 	}
 }
@@ -81,12 +81,12 @@ var (
 )
 
 // stepOf returns the step for a statement whose text shows no write.
-func (s *sqlConn) stepOf(st postgres.Statement) (step verdict.Step, ok bool) {
+func (s *sqlConn) stepOf(st pgwire.Statement) (step verdict.Step, ok bool) {
 	s.mu.Lock()
 	uncommitted := len(s.open) > 0
 	s.mu.Unlock()
 	step = verdict.Step{Text: st.Text, Class: st.Text}
-	if !s.job || st.Kind == postgres.Commit {
+	if !s.job || st.Kind == pgwire.Commit {
 		return step, s.job && uncommitted
 	}
 	if m := call.FindStringSubmatch(st.Text); m != nil && !builtIn.MatchString(m[1]) {
@@ -94,7 +94,7 @@ func (s *sqlConn) stepOf(st postgres.Statement) (step verdict.Step, ok bool) {
 		return step, true
 	}
 	step.Kind, step.Tables, step.Reads = verdict.Read, tablesOf(st.Text), true
-	return step, (st.Kind == postgres.Read || st.Kind == postgres.Lock) && len(step.Tables) > 0 && !catalog.MatchString(st.Text)
+	return step, (st.Kind == pgwire.Read || st.Kind == pgwire.Lock) && len(step.Tables) > 0 && !catalog.MatchString(st.Text)
 }
 
 // tablesOf returns the tables of a statement, in the form of state.Name.
@@ -110,8 +110,8 @@ func tablesOf(statement string) (names []string) {
 }
 
 // recordResult records the result of a write. mu is held.
-func (s *sqlConn) recordResult(w *Write, o postgres.Outcome) {
-	w.Unknown = o.Error == postgres.NoReply
+func (s *sqlConn) recordResult(w *Write, o pgwire.Outcome) {
+	w.Unknown = o.Error == pgwire.NoReply
 	switch {
 	case o.Error != "" || o.Rows == 0 && !uncounted.MatchString(w.Text):
 		w.Accepted = time.Time{} // the server undid the write
@@ -131,7 +131,7 @@ func (s *sqlConn) recordResult(w *Write, o postgres.Outcome) {
 // endTransaction accepts the open writes if they were committed. mu is held.
 func (s *sqlConn) endTransaction(commit bool, failure string, sent time.Time) {
 	for _, w := range s.open {
-		w.Unknown = commit && failure == postgres.NoReply
+		w.Unknown = commit && failure == pgwire.NoReply
 	}
 	if commit && failure == "" {
 		s.accept(sent, s.open...)

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"lockchaos/app/postgres"
+	"lockchaos/internal/pgwire"
 )
 
 // Only the writes that a transaction commits are accepted.
@@ -19,13 +19,13 @@ func TestSavepoints(t *testing.T) {
 	} {
 		conn := &sqlConn{observer: newObserver(nil, 1, nil)}
 		for text := range strings.SplitSeq(statements, "; ") {
-			kind, known := map[string]postgres.Kind{"COMMIT": postgres.Commit, "ROLLBACK": postgres.Rollback}[text]
+			kind, known := map[string]pgwire.Kind{"COMMIT": pgwire.Commit, "ROLLBACK": pgwire.Rollback}[text]
 			if len(text) == 1 {
-				kind = postgres.Write
+				kind = pgwire.Write
 			} else if !known {
-				kind = postgres.Other
+				kind = pgwire.Other
 			}
-			conn.Send(t.Context(), postgres.Statement{Text: text, Kind: kind})(postgres.Outcome{Rows: 1, InTransaction: !known})
+			conn.Send(t.Context(), pgwire.Statement{Text: text, Kind: kind})(pgwire.Outcome{Rows: 1, InTransaction: !known})
 		}
 		var got []string
 		for _, w := range conn.Writes {

@@ -11,6 +11,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"lockchaos/internal/concurrent"
+	"lockchaos/internal/plural"
 )
 
 // Watcher records how the locks of a running system are used. Each client gets the replies that it
@@ -68,7 +69,7 @@ func (w *Watcher) Write(out io.Writer) {
 	known.write(out)
 	missed := w.missed()
 	for _, reason := range slices.Sorted(maps.Keys(missed)) {
-		fmt.Fprintf(out, "  ! The result lacks %s on possible locks, because %s.\n", count(missed[reason].count, "command", "commands"), reason)
+		fmt.Fprintf(out, "  ! The result lacks %s on possible locks, because %s.\n", plural.Count(missed[reason].count, "command"), reason)
 	}
 }
 

@@ -10,6 +10,7 @@ import (
 	"lockchaos/checker/facts"
 	"lockchaos/checker/oracle"
 	"lockchaos/history"
+	"lockchaos/internal/plural"
 )
 
 // doubtKind says what a doubt implies, besides an inconclusive run. A doubt can have several kinds.
@@ -290,11 +291,11 @@ func (d *detector) doubtUnobserved() {
 	switch {
 	case n == 0, d.r.ByClaims():
 	case !d.r.Kept(first.Lock) && d.r.Can.Key != "":
-		d.doubt(unlessShared, first.Ret(), "no server ever had a lock with the expected key, although %s granted: the host announces the key %q. Correct it, or announce several_keys if no single key names the holder%s", wasWere(n, "acquire"), d.r.Can.Key, otherKeys(d.r))
+		d.doubt(unlessShared, first.Ret(), "no server ever had a lock with the expected key, although %s granted: the host announces the key %q. Correct it, or announce several_keys if no single key names the holder%s", plural.Either(n, "acquire was", "acquires were"), d.r.Can.Key, otherKeys(d.r))
 	case !d.r.Kept(first.Lock):
-		d.doubt(unlessShared, first.Ret(), "no server ever had a lock with the key %q, although %s granted%s: announce the key in the host, as in key=\"app:{lock}\", or several_keys if no single key names the holder", first.Lock, wasWere(n, "acquire"), otherKeys(d.r))
+		d.doubt(unlessShared, first.Ret(), "no server ever had a lock with the key %q, although %s granted%s: announce the key in the host, as in key=\"app:{lock}\", or several_keys if no single key names the holder", first.Lock, plural.Either(n, "acquire was", "acquires were"), otherKeys(d.r))
 	default:
-		d.doubt(onlyDoubt, first.Ret(), "the servers were not observed when %s given: the first to %s at %s", wasWere(n, "grant"), first.Host, ms(first.Got()))
+		d.doubt(onlyDoubt, first.Ret(), "the servers were not observed when %s given: the first to %s at %s", plural.Either(n, "grant was", "grants were"), first.Host, ms(first.Got()))
 	}
 }
 

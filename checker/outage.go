@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"lockchaos/checker/facts"
+	"lockchaos/internal/duration"
 )
 
 // Outage is a time in which hosts asked for the lock, and nobody got it. Words also names its fault.
@@ -27,7 +28,7 @@ func longOutage(r *facts.Run) *Outage {
 	if to-from <= least {
 		return nil
 	}
-	words := fmt.Sprintf("nobody got the lock for %.1f s, from %.1f s on", (to - from).Seconds(), from.Seconds())
+	words := fmt.Sprintf("nobody got the lock for %s, from %s on", duration.Seconds(to-from), duration.Seconds(from))
 	return &Outage{to - from, words + ", " + faultOfOutage(by)}
 }
 

@@ -5,12 +5,13 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
 	"lockchaos/checker/facts"
 	"lockchaos/history"
+	"lockchaos/internal/duration"
+	"lockchaos/internal/plural"
 	"lockchaos/workloads/workload"
 )
 
@@ -292,9 +293,9 @@ func (j *judge) tellWriter(e, above *facts.Entry) string {
 func tellLoss(x *facts.Resource, e *facts.Entry, missing int) string {
 	switch lost := x.Rules.Shown(x.Next(e.Event.Before, e)) - x.Rules.Shown(e.Event.Value); {
 	case missing > 0:
-		return isAre(missing, "update") + " lost"
+		return plural.Either(missing, "update is", "updates are") + " lost"
 	case lost > 0:
-		return isAre(int(lost), "update") + " undone"
+		return plural.Either(int(lost), "update is", "updates are") + " undone"
 	case lost == 0:
 		return "the resource was changed without a write"
 	}
@@ -307,7 +308,7 @@ func (j *judge) tellUnledgered(w *facts.Op) string {
 }
 
 func (j *judge) tellMissing(x *facts.Resource, missing int) string {
-	return fmt.Sprintf("%s lost: %s accepted and the resource is at %d", isAre(missing, "update"), wasWere(len(x.Accepted), "write"), x.Rules.Shown(x.Found()))
+	return fmt.Sprintf("%s lost: %s accepted and the resource is at %d", plural.Either(missing, "update is", "updates are"), plural.Either(len(x.Accepted), "write was", "writes were"), x.Rules.Shown(x.Found()))
 }
 
 func (j *judge) tellRegression(g1, g2 *facts.Grant) string {
@@ -367,9 +368,9 @@ func (j *judge) tellReacquire(g, h *facts.Grant, e *facts.Op) string {
 }
 
 func (j *judge) tellOrphan(l *facts.Lock, f incident, why string) string {
-	s := fmt.Sprintf("no host used %s for %s, but %s refused", j.name(l.Name), ms(f.Lasted), wasWere(f.Count, "acquire"))
+	s := fmt.Sprintf("no host used %s for %s, but %s refused", j.name(l.Name), ms(f.Lasted), plural.Either(f.Count, "acquire was", "acquires were"))
 	if f.ID == Wedge {
-		s = fmt.Sprintf("nobody got %s for %s, until the end of the run: %s refused", j.name(l.Name), ms(f.Lasted), wasWere(f.Count, "acquire"))
+		s = fmt.Sprintf("nobody got %s for %s, until the end of the run: %s refused", j.name(l.Name), ms(f.Lasted), plural.Either(f.Count, "acquire was", "acquires were"))
 	}
 	if why != "" {
 		s += fmt.Sprintf(". %s (unused from %s on)", capital(why), ms(f.At))
@@ -397,35 +398,7 @@ func (j *judge) name(lock string) string {
 	return fmt.Sprintf("lock %q", lock)
 }
 
-// ms formats a time in milliseconds, with one decimal, or with three below 1 ms.
-func ms(t time.Duration) string {
-	step := 100 * time.Microsecond
-	if t.Abs() < time.Millisecond {
-		step = time.Microsecond
-	}
-	return strconv.FormatFloat(float64(t.Round(step))/float64(time.Millisecond), 'f', -1, 64) + " ms"
-}
-
-func count(n int, what string) string {
-	if n == 1 {
-		return "1 " + what
-	}
-	return fmt.Sprintf("%d %ss", n, what)
-}
-
-func isAre(n int, what string) string {
-	if n == 1 {
-		return "1 " + what + " is"
-	}
-	return fmt.Sprintf("%d %ss are", n, what)
-}
-
-func times(n int) string {
-	if n == 1 {
-		return "once"
-	}
-	return fmt.Sprintf("%d times", n)
-}
+func times(n int) string { return plural.Word(n, "once", count(n, "time")) }
 
 func ids(grants ...*facts.Grant) []int64 {
 	var all []int64
@@ -457,9 +430,5 @@ func merge(a, b []int64) []int64 {
 	return slices.Compact(all)
 }
 
-func wasWere(n int, what string) string {
-	if n == 1 {
-		return "1 " + what + " was"
-	}
-	return fmt.Sprintf("%d %ss were", n, what)
-}
+// Nearly each story has a time or a count, so these have short names.
+var ms, count = duration.Millis, plural.Count[int]

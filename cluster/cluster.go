@@ -1,8 +1,10 @@
-// Package cluster defines the interface of a cluster under test. A cluster has nodes (lock
-// servers), hosts (lock clients) and links between them. Faults can act on each of these.
+// Package cluster is the interface to all that a run starts: lock servers (nodes), workers (hosts), and the links
+// between them. Faults can act on each of these.
 //
-// Package cluster/local implements it with child processes and Toxiproxy links. The runner and
-// the faults use only this package.
+// The folder local implements it with child processes and Toxiproxy, remote with other machines, and sim
+// with a simulation.
+//
+// Rank: the engine (see docs/architecture.md).
 package cluster
 
 import (

@@ -4,6 +4,8 @@
 // A fault runs in the goroutine that reaches its trigger. The next step of this goroutine waits
 // until the fault is proved. So a scenario with fixed triggers has the same result each time, even
 // on real servers.
+//
+// Rank: the experiment (see docs/architecture.md).
 package faults
 
 import (

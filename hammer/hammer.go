@@ -1,6 +1,8 @@
-// Package hammer lets workers change a resource under several locks, while each lock gets the same plan of faults.
-// It only writes scenarios and counts histories: the runner and the checker do the rest. experiment.go shows the
-// whole experiment.
+// Package hammer is the command chaos hammer. Workers increment a counter, or run another workload, under each of
+// several locks. All locks get the same faults, and the package counts what went wrong. Start to read at
+// experiment.go.
+//
+// Rank: the experiment (see docs/architecture.md).
 package hammer
 
 import (

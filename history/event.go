@@ -4,6 +4,8 @@
 // one lock, so they have the same order. The sequence number orders events with equal times. A call
 // is recorded before the request is sent and a return after the reply has arrived, so a recorded
 // interval always contains the real one.
+//
+// Rank: the engine (see docs/architecture.md).
 package history
 
 import "time"

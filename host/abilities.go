@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"lockchaos/history"
+	"lockchaos/internal/plural"
 	"lockchaos/locks"
 )
 
@@ -42,8 +43,7 @@ func abilityNames() string {
 		name, _, _ := strings.Cut(field.Tag.Get("json"), ",")
 		names = append(names, name)
 	}
-	last := len(names) - 1
-	return strings.Join(names[:last], ", ") + " or " + names[last]
+	return plural.List(names, "or")
 }
 
 var errUnannounced = &Error{Code: CodeUnsupported, Definite: true, Text: "the lock has not announced this ability"}

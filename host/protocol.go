@@ -1,7 +1,9 @@
-// Package host has the built-in host, which is one lock client in its own process, and the line
-// protocol between a host and the harness. The protocol is newline-delimited JSON. Requests come on
-// the host's standard input. Replies and events go to its standard output, and logs to standard
-// error. docs/host-protocol.md describes the protocol for other languages.
+// Package host is the process of a worker. It has the built-in host, which runs one lock client, and the protocol
+// between any host and the runner. The protocol is newline-delimited JSON. Requests come on the host's standard
+// input. Replies and events go to its standard output, and logs to standard error. docs/host-protocol.md describes
+// the protocol for other languages.
+//
+// Rank: the engine (see docs/architecture.md).
 package host
 
 import (

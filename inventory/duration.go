@@ -93,8 +93,3 @@ func (x *site) duration(expression string, unit time.Duration) time.Duration {
 	}
 	return 0
 }
-
-// shortDuration writes 10m for 10m0s.
-func shortDuration(d time.Duration) string {
-	return strings.NewReplacer("h0m0s", "h", "m0s", "m").Replace(d.String())
-}

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	"lockchaos/internal/markdown"
+	"lockchaos/internal/plural"
 	"lockchaos/libraries/bugs"
 )
 
@@ -59,7 +61,7 @@ func (v *Inventory) gapSummary() string {
 	if n == 0 {
 		return ""
 	}
-	return fmt.Sprintf(" Callers of %s may be missing.", count(n, "lock"))
+	return fmt.Sprintf(" Callers of %s may be missing.", plural.Count(n, "lock"))
 }
 
 const bugsLegend = "We ran the versions marked seen. Inferred comes from the history of the library. A possible bug needs its condition or kind, or was not checked."
@@ -83,15 +85,12 @@ func (v *Inventory) bugsMarkdown(w io.Writer) {
 		fmt.Fprintf(w, "\n### known bugs\n\n%s\n\n", bugsLegend)
 	}
 	for _, r := range releases {
-		fmt.Fprintf(w, "* %s\n", escaped(r.sentence()))
+		fmt.Fprintf(w, "* %s\n", markdown.Text(r.sentence()))
 		for _, b := range r.listed() {
-			fmt.Fprintf(w, "  * %s\n", escaped(b.line()))
+			fmt.Fprintf(w, "  * %s\n", markdown.Text(b.line()))
 		}
 	}
 }
-
-// escaped keeps a text from being read as Markdown or HTML.
-var escaped = strings.NewReplacer(`\`, `\\`, "`", "\\`", "*", `\*`, "_", `\_`, "[", `\[`, "]", `\]`, "<", `\<`, "&", `\&`, "~", `\~`, "$", `\$`, "://", `\://`).Replace
 
 // factColumns are the columns of the CSV file that factCells fills.
 var factColumns = []string{"version", "version_precision", "version_file", "ttl", "known_bugs", "bugs"}

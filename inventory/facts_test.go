@@ -11,6 +11,7 @@ import (
 	"testing"
 	"testing/fstest"
 
+	"lockchaos/internal/markdown"
 	"lockchaos/inventory/internal/manifests"
 	catalogue "lockchaos/libraries"
 	"lockchaos/libraries/bugs"
@@ -115,7 +116,7 @@ func TestVersionsAndBugs(t *testing.T) {
 			}
 		}
 	}
-	if page := markdown.String(); !strings.Contains(page, "`range: =HYPERLINK(1)\\|<b>x</b>`") || !strings.Contains(page, `|\<b>x\</b>`) {
+	if page := markdown.String(); !strings.Contains(page, "`range: =HYPERLINK(1)\\|<b>x</b>`") || !strings.Contains(page, `\|&lt;b&gt;x&lt;/b&gt;`) {
 		t.Errorf("a version is not text in\n%s", page)
 	}
 	rows, err := csv.NewReader(&table).ReadAll()

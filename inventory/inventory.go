@@ -1,4 +1,6 @@
 // Package inventory finds distributed locks in source code, and says which ones are risky.
+//
+// Rank: a tool (see docs/architecture.md).
 package inventory
 
 import (

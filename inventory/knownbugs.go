@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"lockchaos/internal/plural"
 	"lockchaos/internal/program"
 	"lockchaos/inventory/internal/manifests"
 	catalogue "lockchaos/libraries"
@@ -115,11 +116,11 @@ func (r *release) bugCount() string {
 func (r *release) counts() (all []string) {
 	for i, entries := range [][]knownBug{r.known, r.possible, r.limits} {
 		if len(entries) > 0 {
-			all = append(all, count(len(entries), []string{"known bug", "possible bug", "documented limit"}[i]))
+			all = append(all, plural.Count(len(entries), []string{"known bug", "possible bug", "documented limit"}[i]))
 		}
 	}
 	if all == nil && r.elsewhere > 0 {
-		return []string{count(r.elsewhere, "known bug") + " in other kinds"}
+		return []string{plural.Count(r.elsewhere, "known bug") + " in other kinds"}
 	}
 	return all
 }
@@ -130,13 +131,13 @@ func (r *release) sentence() string {
 		return ""
 	}
 	if !r.exact() {
-		return fmt.Sprintf("%s (%s): depending on its version, it has %s. %s", r.title, r.version(), prose(r.counts()), r.advice())
+		return fmt.Sprintf("%s (%s): depending on its version, it has %s. %s", r.title, r.version(), plural.List(r.counts(), "and"), r.advice())
 	}
 	text, option := r.title+" "+r.Text, ""
 	if r.form != "" {
 		text, option = text+" (kind="+r.form+")", " --option kind="+r.form
 	}
-	text += " has " + prose(r.counts())
+	text += " has " + plural.List(r.counts(), "and")
 	verb := "search"
 	if len(r.listed()) > 0 {
 		verb = "repeat"
@@ -195,18 +196,9 @@ func (b knownBug) line() string {
 		details = append(details, "only if "+b.Condition)
 	}
 	if fixed := b.Fixed(); fixed != nil {
-		details = append(details, "fixed in "+prose(fixed))
+		details = append(details, "fixed in "+plural.List(fixed, "and"))
 	}
 	return b.Summary + " (" + strings.Join(details, "; ") + "). " + strings.TrimSuffix(b.remedy, ".")
-}
-
-// prose joins one or more items as "a, b and c".
-func prose(items []string) string {
-	last := len(items) - 1
-	if last == 0 {
-		return items[0]
-	}
-	return strings.Join(items[:last], ", ") + " and " + items[last]
 }
 
 // buggyReleases returns one release for each sentence, in the order of the locks.

@@ -3,6 +3,7 @@ package inventory
 import (
 	"strings"
 
+	"lockchaos/internal/knownbug"
 	"lockchaos/libraries/bugs"
 	"lockchaos/results"
 )
@@ -24,7 +25,7 @@ func knownCause(command []string, cause string, nodes int) *results.KnownBug {
 			continue
 		}
 		_, version, _ := strings.Cut(command[2], "@")
-		known := entryOf(b)
+		known := knownbug.Entry(b)
 		known.Remedy, known.Option = b.Remedy(version), b.Option
 		return known
 	}
@@ -33,18 +34,5 @@ func knownCause(command []string, cause string, nodes int) *results.KnownBug {
 
 // KnownFinding returns the bug of the record that shows as a kind of finding on a built-in lock, or nil.
 func KnownFinding(lock, finding string) *results.KnownBug {
-	for _, b := range bugs.All() {
-		if b.Lock == lock && b.Finding == finding {
-			return entryOf(b)
-		}
-	}
-	return nil
-}
-
-func entryOf(b *bugs.Bug) *results.KnownBug {
-	known := &results.KnownBug{Name: b.Library.Name + "/" + b.Name(), Summary: b.Summary, Kind: b.Kind, Condition: b.Condition}
-	if len(b.References) > 0 {
-		known.Address = b.References[0].URL
-	}
-	return known
+	return knownbug.OfFinding(lock, finding)
 }

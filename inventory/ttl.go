@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"lockchaos/internal/duration"
 	"lockchaos/internal/lazy"
 )
 
@@ -163,7 +164,7 @@ func (x *site) namedTTL(pattern, call string, end int) string {
 func (x *site) ttlFrom(expression string, unit time.Duration) ttl {
 	const most = 40
 	if d := x.duration(expression, unit); d > 0 {
-		return ttl{text: shortDuration(d)}
+		return ttl{text: duration.Flag(d)}
 	}
 	if expression == "" {
 		return ttl{text: unknownTTL}
@@ -173,7 +174,7 @@ func (x *site) ttlFrom(expression string, unit time.Duration) ttl {
 		t := ttl{text: expression, outside: unknownTTL, parameter: expression, position: slices.Index(d.params, expression), unit: unit}
 		usual := d.declared[expression][strings.LastIndexAny(d.declared[expression], "=:")+1:]
 		if length := x.duration(strings.TrimSpace(usual), unit); length > 0 {
-			t.outside = shortDuration(length)
+			t.outside = duration.Flag(length)
 		}
 		return t
 	}

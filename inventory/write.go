@@ -10,6 +10,8 @@ import (
 	"strings"
 	"text/tabwriter"
 
+	"lockchaos/internal/markdown"
+	"lockchaos/internal/plural"
 	"lockchaos/internal/program"
 )
 
@@ -53,9 +55,9 @@ func (v *Inventory) summary() []string {
 		}
 	}
 	risky, _ := v.Risky()
-	lines := []string{fmt.Sprintf("%s in %s, %d risky.", count(len(v.Locks), "lock"), count(len(files), "file"), risky)}
+	lines := []string{fmt.Sprintf("%s in %s, %d risky.", plural.Count(len(v.Locks), "lock"), plural.Count(len(files), "file"), risky)}
 	if uses > 0 {
-		lines[0] += fmt.Sprintf(" This counts %s, and %s through a wrapper.", count(wrappers, "wrapper"), count(uses, "use"))
+		lines[0] += fmt.Sprintf(" This counts %s, and %s through a wrapper.", plural.Count(wrappers, "wrapper"), plural.Count(uses, "use"))
 	}
 	lines[0] += v.gapSummary()
 	if len(v.Imported) > 0 {
@@ -128,14 +130,14 @@ func (l *Lock) row(line int) []string {
 		library += " via " + l.Via
 	}
 	if l.Callers > 0 {
-		library += " (wrapper, " + count(l.Callers, "use") + ")"
+		library += " (wrapper, " + plural.Count(l.Callers, "use") + ")"
 	}
 	return append([]string{place, library, l.Code}, l.facts()...)
 }
 
 // notes returns what was searched and skipped, and some advice.
 func (v *Inventory) notes() []string {
-	notes := []string{fmt.Sprintf("searched: %s, %s", count(v.Files, "file"), count(v.Lines, "line"))}
+	notes := []string{fmt.Sprintf("searched: %s, %s", plural.Count(v.Files, "file"), plural.Count(v.Lines, "line"))}
 	var skipped []string
 	for _, reason := range slices.Sorted(maps.Keys(v.Skipped)) {
 		skipped = append(skipped, fmt.Sprintf("%s (%d)", reason, v.Skipped[reason]))
@@ -153,7 +155,7 @@ func (v *Inventory) notes() []string {
 		}
 	}
 	if v.Unnamed > 0 {
-		notes = append(notes, fmt.Sprintf("not counted: %s of SET NX, because no name or text nearby says lock, lease, leader or acquire", count(v.Unnamed, "use")))
+		notes = append(notes, fmt.Sprintf("not counted: %s of SET NX, because no name or text nearby says lock, lease, leader or acquire", plural.Count(v.Unnamed, "use")))
 	}
 	if len(v.Locks) > 0 && v.Register == "" {
 		notes = append(notes, "To note what each lock is for, and to see only changes next time, add: --register locks.yaml")
@@ -162,13 +164,6 @@ func (v *Inventory) notes() []string {
 		notes = append(notes, "Do you need the lock, and is it enough? "+program.Name()+" advise asks four questions.")
 	}
 	return notes
-}
-
-func count(n int, thing string) string {
-	if n == 1 {
-		return "1 " + thing
-	}
-	return fmt.Sprintf("%d %ss", n, thing)
 }
 
 // Text writes the inventory for a terminal.
@@ -199,33 +194,18 @@ func (v *Inventory) Markdown(w io.Writer) error {
 		if s.text != "" {
 			fmt.Fprintf(&b, "%s\n\n", s.text)
 		}
-		b.WriteString("| place | library | lock | version | TTL | bugs |\n| --- | --- | --- | --- | --- | --- |\n")
+		b.WriteString(markdown.Head("place", "library", "lock", "version", "TTL", "bugs"))
 		for _, row := range s.rows {
-			fmt.Fprintf(&b, "| %s | %s | %s | %s | %s | %s |\n", verbatim(row[0]), row[1], verbatim(row[2]), verbatim(row[3]), verbatim(row[4]), row[5])
+			b.WriteString(markdown.Row(markdown.Code(row[0]), markdown.Text(row[1]), markdown.Code(row[2]), markdown.Code(row[3]), markdown.Code(row[4]), markdown.Text(row[5])))
 		}
 	}
 	v.bugsMarkdown(&b)
 	b.WriteString("\n")
 	for _, note := range v.notes() {
-		fmt.Fprintf(&b, "* %s\n", escaped(note))
+		fmt.Fprintf(&b, "* %s\n", markdown.Text(note))
 	}
 	_, err := io.WriteString(w, b.String())
 	return err
-}
-
-// verbatim formats code for a cell of a Markdown table.
-func verbatim(s string) string {
-	if s == "" {
-		return ""
-	}
-	fence := "`"
-	for strings.Contains(s, fence) {
-		fence += "`"
-	}
-	if len(fence) > 1 {
-		s = " " + s + " "
-	}
-	return fence + strings.ReplaceAll(s, "|", `\|`) + fence
 }
 
 // CSV writes one line for each lock and risk. Locks without a risk have a line, too.

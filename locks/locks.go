@@ -1,5 +1,7 @@
-// Package locks holds the systems under test, one file each. A lock does not know that it is being
-// tested: it gets a normal go-redis client, as in production.
+// Package locks has the built-in locks under test, such as Redlock, in one file or folder each. A lock does not know
+// that it is being tested: it gets a normal client, as in production.
+//
+// Rank: the experiment (see docs/architecture.md).
 package locks
 
 import (

@@ -11,6 +11,8 @@
 // A lock passes if it behaves like a correct lock. No lock can prevent every overlap: after a
 // pause, two hosts can work at the same time. Only the resource can prevent that, so it is no
 // failure of the lock.
+//
+// Rank: a tool (see docs/architecture.md).
 package locktest
 
 import (

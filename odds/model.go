@@ -1,6 +1,7 @@
-// Package odds estimates how often two hosts hold a distributed lock at once. It uses a small
-// model of leases, work, pauses and rivals, not the real lock libraries. docs/odds.md
-// describes the model and how it was checked.
+// Package odds estimates how often two workers hold a distributed lock at once. It uses a small model of leases,
+// work, pauses and rivals, not the real lock libraries. docs/odds.md describes the command.
+//
+// Rank: a tool (see docs/architecture.md).
 package odds
 
 import (

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"text/tabwriter"
 
-	"lockchaos/report"
+	"lockchaos/internal/markdown"
 	"lockchaos/report/clean"
 )
 
@@ -37,12 +37,11 @@ func (a *Answer) Text(w io.Writer) error {
 // Markdown writes the answer for a design document.
 func (a *Answer) Markdown(w io.Writer) error {
 	var b strings.Builder
-	fmt.Fprintf(&b, "%s\n\n", strings.Join(a.summary(report.EscapeMarkdown), "  \n"))
-	for i, line := range a.table() {
-		fmt.Fprintf(&b, "| %s |\n", strings.Join(line, " | "))
-		if i == 0 {
-			b.WriteString(strings.Repeat("| --- ", len(line)) + "|\n")
-		}
+	fmt.Fprintf(&b, "%s\n\n", strings.Join(a.summary(markdown.Text), "  \n"))
+	table := a.table()
+	b.WriteString(markdown.Head(table[0]...))
+	for _, line := range table[1:] {
+		b.WriteString(markdown.TextRow(line...))
 	}
 	fmt.Fprintf(&b, "\n* %s\n", strings.Join(a.notes(), "\n* "))
 	_, err := io.WriteString(w, b.String())

@@ -71,7 +71,7 @@ func TestEachTestHasATarget(t *testing.T) {
 	linux.GOOS, linux.GOARCH = "linux", "amd64"
 	namedTarget := regexp.MustCompile(`\bmake ([a-z-]+)`)
 	found := 0
-	for _, file := range testFiles(t) {
+	for _, file := range filesEndingIn(t, "_test.go") {
 		dir := path.Dir(file)
 		if compiled, err := linux.MatchFile(filepath.Join("..", dir), path.Base(file)); !compiled || strings.Contains("/"+dir, "/_") {
 			t.Errorf("%s: CI does not compile this file: %v", file, err)
@@ -114,8 +114,8 @@ func selects(t *testing.T, recipe, dir, function string) bool {
 	return false
 }
 
-// testFiles returns the paths of all test files, from the root of the project.
-func testFiles(t *testing.T) (files []string) {
+// filesEndingIn returns paths from the root of the project. It leaves out test data.
+func filesEndingIn(t *testing.T, suffix string) (files []string) {
 	t.Helper()
 	err := fs.WalkDir(os.DirFS(".."), ".", func(file string, entry fs.DirEntry, err error) error {
 		switch {
@@ -123,7 +123,7 @@ func testFiles(t *testing.T) (files []string) {
 			return err
 		case entry.IsDir() && (entry.Name() == "testdata" || file == ".git" || file == "results/runs"):
 			return fs.SkipDir
-		case strings.HasSuffix(file, "_test.go"):
+		case strings.HasSuffix(file, suffix):
 			files = append(files, file)
 		}
 		return nil

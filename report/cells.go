@@ -1,4 +1,7 @@
-// Package report renders the results of runs. It does not judge them.
+// Package report shows the verdicts of runs as text, Markdown, JUnit and JSON. Its folder page writes HTML. A report
+// never judges a run.
+//
+// Rank: the engine (see docs/architecture.md).
 package report
 
 import (

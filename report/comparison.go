@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"lockchaos/checker"
+	"lockchaos/internal/markdown"
 	"lockchaos/report/clean"
 	"lockchaos/report/stats"
 	"lockchaos/results"
@@ -254,14 +255,14 @@ func (x *Comparison) markdown(s *strings.Builder) {
 		fmt.Fprintf(s, "- %s\n", md(line))
 	}
 	if len(x.Changed) > 0 {
-		s.WriteString("| lock system | guard | fault | A | B | more than chance? |\n| --- | --- | --- | --- | --- | --- |\n")
+		s.WriteString(markdown.Head("lock system", "guard", "fault", "A", "B", "more than chance?"))
 	}
 	for i, c := range x.Changed {
 		says := md(c.Note())
 		if c.Significant || c.New() {
 			says = "**" + says + "**"
 		}
-		row := fmt.Sprintf("| %s | %s | %s | %s | %s | %s |\n", md(c.System), md(c.Guard), md(c.Column), md(c.A.Story()), md(c.B.Story()), says)
+		row := markdown.Row(md(c.System), md(c.Guard), md(c.Column), md(c.A.Story()), md(c.B.Story()), says)
 		if s.Len()+len(row) > MaxMarkdown-room {
 			fmt.Fprintf(s, "\n*%s left out, because the report would be too long.*\n", count(len(x.Changed)-i, "cell"))
 			break

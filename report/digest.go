@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"lockchaos/checker"
+	"lockchaos/internal/plural"
 	"lockchaos/report/stats"
 	"lockchaos/results"
 	"lockchaos/workloads"
@@ -238,19 +239,12 @@ func (c *Cell) notCounted() string {
 		s = fmt.Sprintf("; %d more inconclusive", c.Unclear)
 	}
 	if c.Disturbed > 0 {
-		s += fmt.Sprintf("; the machine disturbed %s", tries(c.Disturbed))
+		s += fmt.Sprintf("; the machine disturbed %s", plural.Either(c.Disturbed, "try", "tries"))
 	}
 	if c.Anyway > 0 {
 		s += fmt.Sprintf(", %d of them broken", c.Anyway)
 	}
 	return s
-}
-
-func tries(n int) string {
-	if n == 1 {
-		return "1 try"
-	}
-	return fmt.Sprintf("%d tries", n)
 }
 
 // NewRunSummary returns a run with its texts.

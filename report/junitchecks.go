@@ -15,7 +15,7 @@ func (o Overview) JUnit(w io.Writer) error {
 	all := junitSuites{Name: "lockchaos"}
 	for _, p := range o.Leaves() {
 		title := clean.Line(p.Title(), maxWords)
-		if d := o.Runs[p]; d != nil && p.Kind != results.KindVersus && p.Kind != results.KindHammer {
+		if d := o.Runs[p]; d != nil {
 			prefix := ""
 			if p.Kind != results.KindRun {
 				prefix = title + ": "

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"lockchaos/checker"
+	"lockchaos/internal/markdown"
 	"lockchaos/report/clean"
 )
 
@@ -130,7 +131,7 @@ func markdownGroup(g *Group) string {
 
 // markdownScenarios returns the matrix, with a row for each scenario.
 func markdownScenarios(d *Digest) []string {
-	rows := []string{"\n| scenario | broken | safe | unclear | without the fault |\n| --- | --- | --- | --- | --- |\n"}
+	rows := []string{"\n" + markdown.Head("scenario", "broken", "safe", "unclear", "without the fault")}
 	for _, s := range d.Answers() {
 		for _, q := range s.Questions {
 			by := map[string][]string{}
@@ -145,7 +146,7 @@ func markdownScenarios(d *Digest) []string {
 				}
 				by[mark] = append(by[mark], md(c.Label()))
 			}
-			rows = append(rows, fmt.Sprintf("| %s | %s | %s | %s | %s |\n", md(q.Scenario), strings.Join(by[string(checker.Violated)], ", "),
+			rows = append(rows, markdown.Row(md(q.Scenario), strings.Join(by[string(checker.Violated)], ", "),
 				strings.Join(by[string(checker.Safe)], ", "), strings.Join(by[""], ", "), md(q.Control)))
 		}
 	}
@@ -173,29 +174,8 @@ func Problems(t *RunSummary) []string {
 	return all
 }
 
-// md escapes a text for Markdown, including tables. The result contains no markup, links or
-// mentions.
-func md(s string) string {
-	var b strings.Builder
-	for _, r := range clean.Line(s, maxWords) {
-		switch {
-		case r == '<':
-			b.WriteString("&lt;")
-		case r == '>':
-			b.WriteString("&gt;")
-		case r == '&':
-			b.WriteString("&amp;")
-		case r == '@', r == '#', r == ':' && strings.HasSuffix(b.String(), "http"), r == ':' && strings.HasSuffix(b.String(), "https"):
-			fmt.Fprintf(&b, "&#%d;", r)
-		case strings.ContainsRune("\\`*_{}[]()!|~", r):
-			b.WriteByte('\\')
-			b.WriteRune(r)
-		default:
-			b.WriteRune(r)
-		}
-	}
-	return b.String()
-}
+// md shortens a text, and escapes it for Markdown.
+func md(s string) string { return markdown.Text(clean.Line(s, maxWords)) }
 
 // mdCode formats a text as code. It escapes the text, because Markdown markup still works inside an
 // HTML tag.

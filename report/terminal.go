@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"lockchaos/checker"
+	"lockchaos/internal/plural"
 	"lockchaos/report/clean"
 	"lockchaos/results"
 	"lockchaos/scenario"
@@ -319,14 +320,6 @@ func lockBug(a *results.Assessment) string {
 	return ""
 }
 
-// count formats a number with a noun whose plural ends in s.
-func count(n int, what string) string {
-	if n == 1 {
-		return "1 " + what
-	}
-	return fmt.Sprintf("%d %ss", n, what)
-}
-
 func summary(b *strings.Builder, as []*results.Assessment, dir string) {
 	outcomes := map[checker.Outcome]int{}
 	worlds := map[string]bool{}
@@ -368,7 +361,7 @@ func summary(b *strings.Builder, as []*results.Assessment, dir string) {
 	}
 	b.WriteString(knownFaults(as))
 	if n := len(as) - standing; n > 0 {
-		fmt.Fprintf(b, "; %s repeated, because the machine disturbed them", tries(n))
+		fmt.Fprintf(b, "; %s repeated, because the machine disturbed them", plural.Either(n, "try", "tries"))
 	}
 	b.WriteString(".\n")
 	if dir != "" {
@@ -388,3 +381,5 @@ func costlyFindings(a *results.Assessment) string {
 	return fmt.Sprintf("%s, guard %s: %s; two hosts had the lock for %s ms, none for %s ms", a.Scenario, a.Guard, what,
 		millis(a.Verdict.SeveralHolders), millis(a.Verdict.NoHolder))
 }
+
+var count = plural.Count[int]

@@ -12,6 +12,7 @@ import (
 
 	"lockchaos/checker"
 	"lockchaos/history"
+	"lockchaos/internal/duration"
 	"lockchaos/locks"
 	"lockchaos/report/clean"
 	"lockchaos/report/internal/sequence"
@@ -136,7 +137,7 @@ func (u *upstream) callsInOrder() string {
 		case e.Kind == history.Fault && e.Fault.Step == history.FaultProved:
 			lines = append(lines, "*injected: "+md(e.Fault.Proof)+"*")
 		case e.Kind == history.Call && e.Do != history.Check && !u.isIdle(e):
-			lines = append(lines, fmt.Sprintf("at %s, client %s: %s", sequence.Time(e.T), md(e.Host), md(u.callWords(e))))
+			lines = append(lines, fmt.Sprintf("at %s, client %s: %s", duration.Rough(e.T), md(e.Host), md(u.callWords(e))))
 		case e.Kind == history.Note && e.Code == history.CodeAnswer:
 			lines = append(lines, md(strings.TrimSpace(e.Host+" "+e.Text)))
 		}

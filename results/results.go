@@ -14,6 +14,8 @@
 //	    report.html     the page of the run
 //	    porcupine-*.html  the part of the history that Porcupine finds illegal
 //	    logs/           logs of the hosts and servers
+//
+// Rank: the engine (see docs/architecture.md).
 package results
 
 import (

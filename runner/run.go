@@ -1,6 +1,8 @@
-// Package runner runs scenarios. A Run starts the cluster and the hosts, executes the workload and the
-// faults, and writes the history. A Batch does many runs and saves their verdicts. A Sweep counts the
-// results of many seeds of the simulation.
+// Package runner runs scenarios. A Run starts the servers and the workers, executes the workload and the faults, and
+// writes the history. A Batch does many runs and saves their verdicts. A Sweep counts the results of many seeds of
+// the simulation.
+//
+// Rank: the engine (see docs/architecture.md).
 package runner
 
 import (

@@ -1,6 +1,8 @@
 // Package scenario reads and validates scenario files (YAML). A scenario names the lock, the work
 // under it, the faults and the expected result. The directory scenarios/ has the catalogue, which
 // is embedded in the binary.
+//
+// Rank: the engine (see docs/architecture.md).
 package scenario
 
 import (

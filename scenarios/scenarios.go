@@ -1,4 +1,6 @@
-// Package scenarios is the catalogue of experiments, embedded in the binary.
+// Package scenarios embeds the built-in scenario files in the program. Package scenario reads them.
+//
+// Rank: shared parts (see docs/architecture.md).
 package scenarios
 
 import "embed"

@@ -1,4 +1,6 @@
-// Package suites holds the suites that come with the program, embedded in the binary.
+// Package suites embeds the built-in suites in the program. A suite is a file that lists what chaos run does.
+//
+// Rank: shared parts (see docs/architecture.md).
 package suites
 
 import "embed"

@@ -1,6 +1,8 @@
-// Package versus runs the same workload under the same faults on several locks, and puts the results
-// side by side. Its package search plans and searches the cells, rounds runs them, result has what they show, and
-// answer words that.
+// Package versus is the command chaos versus. It asks for each lock and each fault whether the fault can break the
+// lock, and puts the answers into one table. internal/search looks for the worst case in the simulation, and
+// internal/rounds runs it. internal/result has the table as data, and internal/answer prints it.
+//
+// Rank: the experiment (see docs/architecture.md).
 package versus
 
 import (

@@ -7,7 +7,6 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"slices"
 
 	"lockchaos/cmd/chaos/internal/call"
 	"lockchaos/cmd/chaos/internal/exit"
@@ -69,11 +68,10 @@ const allAsExpected = "the latest results are all as expected"
 func (f runFlags) again(was *results.Result) (night.Part, error) {
 	p := &results.Result{Kind: was.Kind, Name: was.Name, Subject: was.Subject, World: was.World, Call: was.Call}
 	from := hostcmd.Origin{Saved: was.Dir, Yes: f.yes}
-	repeatable := []results.Kind{results.KindRun, results.KindExplore, results.KindVersus, results.KindHammer}
 	switch {
 	case was.Kind == results.KindApp:
 		return night.Part{}, errors.New("are those of chaos app, which runs your command with all its effects: call it again yourself")
-	case !slices.Contains(repeatable, was.Kind) || len(was.Call) == 0 || was.Call[0] != string(was.Kind):
+	case !kinds.Of(was.Kind).Repeatable || len(was.Call) == 0 || was.Call[0] != string(was.Kind):
 		return night.Part{}, fmt.Errorf("do not say which call made them: call it again yourself. %s report %s shows what failed", program.Name(), was.Dir)
 	case was.Kind == results.KindRun && was.Complete && was.Status() == results.Failed:
 		p.Call = append([]string{"run", "--failed", "--results=" + was.Dir}, f.given(append([]string{"on", "jobs", "verbose"}, call.RemoteFlags...)...)...)

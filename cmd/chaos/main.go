@@ -1,6 +1,8 @@
 // Command chaos tests a distributed lock. It lets hosts use the lock to protect a resource,
 // injects faults, and shows with evidence whether two hosts held the lock at once, and whether this
 // damaged the resource.
+//
+// Rank: the program (see docs/architecture.md).
 package main
 
 import (

@@ -1,5 +1,7 @@
 // Package hosts contains hosts for published lock libraries, and kits to write more hosts in other
 // languages. docs/host-protocol.md describes both.
+//
+// Rank: shared parts (see docs/architecture.md).
 package hosts
 
 import "lockchaos/cluster"

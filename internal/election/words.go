@@ -5,12 +5,11 @@ import (
 	"time"
 
 	"lockchaos/history"
+	"lockchaos/internal/duration"
 )
 
 // Seconds writes a time in tenths of a second.
-func Seconds(d time.Duration) string {
-	return fmt.Sprintf("%g s", float64(d.Round(100*time.Millisecond).Milliseconds())/1000)
-}
+func Seconds(d time.Duration) string { return duration.Exact(d.Round(100 * time.Millisecond)) }
 
 // Words says what has happened, without a full stop.
 func (b Breach) Words() string {

@@ -7,10 +7,11 @@ import (
 	"math"
 	"math/rand/v2"
 	"slices"
-	"strings"
 	"time"
 
 	"gonum.org/v1/gonum/mathext"
+
+	"lockchaos/internal/duration"
 )
 
 // Law is a distribution of times. Its times are in seconds.
@@ -121,12 +122,5 @@ func Text(d time.Duration) string {
 		units = append(units, u)
 	}
 	i := slices.IndexFunc(units, func(u time.Duration) bool { return d >= 100*u })
-	s := d.Round(units[max(i, 0)]).String()
-	if strings.HasSuffix(s, "m0s") {
-		s = strings.TrimSuffix(s, "0s")
-	}
-	if strings.HasSuffix(s, "h0m") {
-		s = strings.TrimSuffix(s, "0m")
-	}
-	return s
+	return duration.Flag(d.Round(units[max(i, 0)]))
 }

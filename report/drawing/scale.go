@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"lockchaos/checker/timeline"
+	"lockchaos/internal/duration"
 )
 
 // scale maps times to x coordinates. It shortens and marks long intervals without events. All other
@@ -160,15 +161,7 @@ func roundUp(n float64) time.Duration {
 }
 
 // Time formats a time in milliseconds, as in findings, or in seconds if it is 20 s or more.
-func Time(d time.Duration) string {
-	switch {
-	case d.Abs() >= 20*time.Second:
-		return strconv.FormatFloat(d.Round(10*time.Millisecond).Seconds(), 'f', -1, 64) + " s"
-	case d.Abs() < time.Millisecond:
-		return number(float64(d.Round(time.Microsecond))/1e6, 3) + " ms"
-	}
-	return number(float64(d.Round(100*time.Microsecond))/1e6, 1) + " ms"
-}
+func Time(d time.Duration) string { return duration.Precise(d) }
 
 func number(f float64, digits int) string {
 	s := strconv.FormatFloat(f, 'f', digits, 64)

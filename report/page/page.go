@@ -13,7 +13,6 @@ import (
 	"slices"
 	"strings"
 	"sync"
-	"time"
 
 	"lockchaos/checker"
 	"lockchaos/checker/timeline"
@@ -329,8 +328,6 @@ func sentence(story string) string {
 	first, _, _ := strings.Cut(story, ". ")
 	return first
 }
-
-func took(d time.Duration) string { return fmt.Sprintf("%.1f s", d.Seconds()) }
 
 // CSS is the style sheet of the page and of the pictures in it.
 func CSS() string {

@@ -12,6 +12,8 @@ import (
 	"lockchaos/checker/oracle"
 	"lockchaos/checker/timeline"
 	"lockchaos/history"
+	"lockchaos/internal/duration"
+	"lockchaos/internal/plural"
 	"lockchaos/report"
 	"lockchaos/report/drawing"
 	"lockchaos/workloads/workload"
@@ -29,7 +31,7 @@ func facts(t *report.RunSummary) []fact {
 		{"guard", t.Guard}, {"seed", fmt.Sprint(m.Seed)}, {"started", m.Started.UTC().Format(time.RFC3339)},
 	}
 	if t.Took > 0 {
-		all = append(all, fact{"took", took(t.Took)})
+		all = append(all, fact{"took", duration.Seconds(t.Took)})
 	}
 	if m.Stretch > 1 {
 		all = append(all, fact{"times", fmt.Sprintf("%d times as long as the scenario says, because the machine was busy", m.Stretch)})
@@ -80,16 +82,13 @@ func fault(blame string) string {
 	}
 	parts := strings.Split(blame, ", ")
 	known := slices.DeleteFunc(slices.Clone(parts), func(part string) bool { return part == "unknown" })
-	verb, others := "is", ""
-	if len(known) > 1 {
-		verb = "are"
-	}
+	others := ""
 	if len(known) == 0 {
 		return "The part at fault is unknown."
 	} else if len(known) < len(parts) {
 		others = ", and perhaps others"
 	}
-	return fmt.Sprintf("The %s %s at fault%s.", strings.Join(known, " and the "), verb, others)
+	return fmt.Sprintf("The %s %s at fault%s.", strings.Join(known, " and the "), plural.Word(len(known), "is", "are"), others)
 }
 
 // porcupine says in plain words which properties Porcupine has found violated, or returns "".

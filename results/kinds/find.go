@@ -19,13 +19,13 @@ func IsResult(dir string) bool {
 		_, err := os.Lstat(filepath.Join(dir, file))
 		return err == nil
 	}
-	hasData := func(x reader) bool {
-		if x.file == app.File && has(x.file) { // a user's report of runs may have this name, too
+	hasData := func(x Traits) bool {
+		if x.File == app.File && has(x.File) { // a user's report of runs may have this name, too
 			return x.readIn(os.DirFS(dir), ".").Page != ""
 		}
-		return has(x.file)
+		return has(x.File)
 	}
-	return has(results.ResultFile) && isOurs(dir) || slices.ContainsFunc(readers, hasData)
+	return has(results.ResultFile) && isOurs(dir) || slices.ContainsFunc(table, hasData)
 }
 
 // isOurs is false only for a result.json that another program has clearly written.

@@ -1,5 +1,5 @@
 // Package kinds reads the saved result of any command into one shape, results.Result. No other code needs to
-// know which files a kind has. To add a kind, list it in readers.
+// know which files a kind has. To add a kind, list it in table.go.
 package kinds
 
 import (
@@ -13,32 +13,10 @@ import (
 	"slices"
 	"time"
 
-	"lockchaos/app"
-	"lockchaos/explore"
-	"lockchaos/hammer"
 	"lockchaos/internal/input"
 	"lockchaos/report/page"
 	"lockchaos/results"
-	"lockchaos/versus"
 )
-
-// reader reads one kind from the file that has its data.
-type reader struct {
-	kind results.Kind
-	file string
-	read func(text []byte) (*results.Result, error)
-}
-
-// readers has one entry for each kind. A folder without result.json gets the first kind whose file it has. The
-// order matters, because a search also has the summary of a run, and a run may have a file named like that of app.
-var readers = []reader{
-	{results.KindExplore, results.SearchFile, described[explore.Result]},
-	{results.KindVersus, versus.File, described[versus.Comparison]},
-	{results.KindHammer, hammer.File, described[hammer.Call]},
-	{results.KindSweep, results.SweepFile, readSweep},
-	{results.KindRun, results.SummaryFile, readSummary},
-	{results.KindApp, app.File, app.Describe},
-}
 
 func described[T any, P interface {
 	*T
@@ -89,22 +67,15 @@ func readCall(fsys fs.FS, dir string) (*results.Result, error) {
 	if call.Format != results.ResultFormat || call.Version != results.ResultVersion {
 		return nil, fmt.Errorf("format %q version %d, expected %s version %d", call.Format, call.Version, results.ResultFormat, results.ResultVersion)
 	}
-	if readerOf(call.Kind) == nil {
+	if Of(call.Kind).Kind == "" {
 		return nil, fmt.Errorf("unknown kind %q", call.Kind)
 	}
 	for i, p := range slices.Concat(call.Parts, call.Elsewhere) {
-		if p == nil || readerOf(p.Kind) == nil || !partName.MatchString(p.Name) {
+		if p == nil || Of(p.Kind).Kind == "" || !partName.MatchString(p.Name) {
 			return nil, fmt.Errorf("part %d has no valid kind or name", i+1)
 		}
 	}
 	return &call, nil
-}
-
-func readerOf(kind results.Kind) *reader {
-	if i := slices.IndexFunc(readers, func(r reader) bool { return r.kind == kind }); i >= 0 {
-		return &readers[i]
-	}
-	return nil
 }
 
 // withData completes what a call has recorded about itself. The worse of the record and the data counts.
@@ -118,7 +89,7 @@ func withData(fsys fs.FS, dir string, call results.Result) *results.Result {
 		r.Join()
 		return settled(r)
 	}
-	data := readerOf(r.Kind).readIn(fsys, dir)
+	data := Of(r.Kind).readIn(fsys, dir)
 	r.Answer, r.Page, r.Checks = data.Answer, data.Page, data.Checks
 	r.Rates = data.Rates
 	r.EndsWith(data.ExitCode)
@@ -141,9 +112,9 @@ func readPart(fsys fs.FS, dir string, planned *results.Result) *results.Result {
 }
 
 func readWithoutCall(fsys fs.FS, dir string) *results.Result {
-	for _, reader := range readers {
-		if _, err := fs.Lstat(fsys, path.Join(dir, reader.file)); !errors.Is(err, fs.ErrNotExist) {
-			return settled(reader.readIn(fsys, dir))
+	for _, x := range table {
+		if _, err := fs.Lstat(fsys, path.Join(dir, x.File)); !errors.Is(err, fs.ErrNotExist) {
+			return settled(x.readIn(fsys, dir))
 		}
 	}
 	r := &results.Result{}
@@ -151,17 +122,17 @@ func readWithoutCall(fsys fs.FS, dir string) *results.Result {
 	return settled(r)
 }
 
-func (x reader) readIn(fsys fs.FS, dir string) *results.Result {
+func (x Traits) readIn(fsys fs.FS, dir string) *results.Result {
 	var r *results.Result
-	text, err := readFile(fsys, path.Join(dir, x.file))
+	text, err := readFile(fsys, path.Join(dir, x.File))
 	if err == nil {
 		r, err = x.read(text)
 	}
 	if err != nil {
 		r = &results.Result{}
-		r.Lacks(unreadable(x.file, err))
+		r.Lacks(unreadable(x.File, err))
 	}
-	r.Kind = x.kind
+	r.Kind = x.Kind
 	return r
 }
 

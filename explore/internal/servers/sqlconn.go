@@ -10,9 +10,9 @@ import (
 
 	"github.com/jackc/pgx/v5/pgproto3"
 
-	"lockchaos/app/postgres"
 	"lockchaos/explore/internal/stepping"
 	"lockchaos/internal/peer"
+	"lockchaos/internal/pgwire"
 )
 
 // sqlConn is a stepping.Session. The stage logs in for the client, so it can give it any session, as a pooler does.
@@ -23,11 +23,11 @@ type sqlConn struct {
 	settings   map[string]string // of its last session
 	prepared   map[string][]byte // the messages that have prepared its named statements
 
-	reader     postgres.Reader
+	reader     pgwire.Reader
 	started    bool   // the client has sent its startup message
 	unread     []byte // less than a message
 	batch      []byte // whole messages, whose replies the client does not await yet
-	statements []postgres.Statement
+	statements []pgwire.Statement
 	// syncCommits is set while a write of a pipeline waits for the Sync that commits it.
 	syncCommits bool
 }
@@ -84,7 +84,7 @@ func (c *sqlConn) readStartup() (int, error) {
 }
 
 func (c *sqlConn) readMessage() (int, error) {
-	size, err := postgres.MessageSize(c.unread)
+	size, err := pgwire.MessageSize(c.unread)
 	if size == 0 {
 		return 0, err
 	}
@@ -111,14 +111,14 @@ func (c *sqlConn) readMessage() (int, error) {
 func (c *sqlConn) postBatch(last byte) {
 	switch {
 	case last == 'F':
-		c.statements = append(c.statements, postgres.Statement{Kind: postgres.Write, Text: "CALL"})
+		c.statements = append(c.statements, pgwire.Statement{Kind: pgwire.Write, Text: "CALL"})
 	case last == 'S' && c.syncCommits:
-		c.statements = append(c.statements, postgres.Statement{Kind: postgres.Commit, Text: stepping.SQLSync})
+		c.statements = append(c.statements, pgwire.Statement{Kind: pgwire.Commit, Text: stepping.SQLSync})
 	}
 	main := mainStatement(c.statements)
 	command := []string{string(main.Kind), main.Text, string(c.batch)}
 	inBlock := c.session != nil && c.session.status != 'I'
-	c.syncCommits = last == 'H' && (c.syncCommits || main.Kind == postgres.Write) && !inBlock && !begins(command)
+	c.syncCommits = last == 'H' && (c.syncCommits || main.Kind == pgwire.Write) && !inBlock && !begins(command)
 	c.post(stepping.Input{Command: command})
 	c.batch, c.statements = nil, nil
 }
@@ -256,7 +256,7 @@ func (c *sqlConn) Refuse(command []string, state string) ([]byte, error) {
 	switch {
 	case flushes(command):
 		return c.session.failPipeline(sql)
-	case command[stepping.SQLKind] == string(postgres.Commit):
+	case command[stepping.SQLKind] == string(pgwire.Commit):
 		sql = "ROLLBACK; " + sql
 	case begins(command):
 		sql = "BEGIN; " + sql
@@ -266,12 +266,12 @@ func (c *sqlConn) Refuse(command []string, state string) ([]byte, error) {
 
 // begins reports whether a command opens a transaction, and leaves it open.
 func begins(command []string) (open bool) {
-	var reader postgres.Reader
+	var reader pgwire.Reader
 	for messages := []byte(command[stepping.SQLMessages]); len(messages) > 0; {
-		size, _ := postgres.MessageSize(messages) // they are whole
+		size, _ := pgwire.MessageSize(messages) // they are whole
 		statements, _ := reader.Read(messages[:size])
 		for _, s := range statements {
-			open = s.Kind == postgres.Begin || open && s.Kind != postgres.Commit && s.Kind != postgres.Rollback
+			open = s.Kind == pgwire.Begin || open && s.Kind != pgwire.Commit && s.Kind != pgwire.Rollback
 		}
 		messages = messages[size:]
 	}
@@ -287,7 +287,7 @@ func (c *sqlConn) Mute(command []string) ([]byte, error) {
 	switch {
 	case command[stepping.SQLText] == stepping.SQLSync:
 		before, after = "ROLLBACK", ""
-	case command[stepping.SQLKind] == string(postgres.Commit):
+	case command[stepping.SQLKind] == string(pgwire.Commit):
 		before, after = "ROLLBACK; BEGIN", ""
 	case c.session.idle() && !begins(command):
 		after = "ROLLBACK"

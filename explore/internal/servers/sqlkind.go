@@ -6,34 +6,34 @@ import (
 	"slices"
 	"strings"
 
-	"lockchaos/app/postgres"
 	"lockchaos/explore/internal/stepping"
+	"lockchaos/internal/pgwire"
 )
 
 // mainStatement returns the statement of a step that matters most.
-func mainStatement(all []postgres.Statement) postgres.Statement {
-	for _, kind := range []postgres.Kind{postgres.Write, postgres.Lock, postgres.Commit, postgres.Rollback, postgres.Read} {
-		if i := slices.IndexFunc(all, func(s postgres.Statement) bool { return s.Kind == kind }); i >= 0 {
+func mainStatement(all []pgwire.Statement) pgwire.Statement {
+	for _, kind := range []pgwire.Kind{pgwire.Write, pgwire.Lock, pgwire.Commit, pgwire.Rollback, pgwire.Read} {
+		if i := slices.IndexFunc(all, func(s pgwire.Statement) bool { return s.Kind == kind }); i >= 0 {
 			return all[i]
 		}
 	}
-	return postgres.Statement{Kind: postgres.Other, Text: string(postgres.Other)}
+	return pgwire.Statement{Kind: pgwire.Other, Text: string(pgwire.Other)}
 }
 
 // setUp matches the statements that prepare a session or a schema. A client may send them only once.
 var setUp = regexp.MustCompile(`(?i)^(SET|RESET|PREPARE|DEALLOCATE|DISCARD|SAVEPOINT|RELEASE|ROLLBACK|LISTEN|UNLISTEN|CLOSE|CREATE OR REPLACE|(CREATE|ALTER) .* IF NOT EXISTS)\b`)
 
 // kindOf returns the most that a statement may do. One that we do not know may write.
-func (s *stage) kindOf(statement postgres.Statement) postgres.Kind {
+func (s *stage) kindOf(statement pgwire.Statement) pgwire.Kind {
 	switch statement.Kind {
-	case postgres.Other:
+	case pgwire.Other:
 		if !setUp.MatchString(statement.Text) {
-			return postgres.Write
+			return pgwire.Write
 		}
-	case postgres.Read, postgres.Lock:
-		parts := []postgres.Statement{statement}
+	case pgwire.Read, pgwire.Lock:
+		parts := []pgwire.Statement{statement}
 		for _, name := range stepping.SQLCalls(statement.Text) {
-			parts = append(parts, postgres.Statement{Kind: s.kindOfFunction(name)})
+			parts = append(parts, pgwire.Statement{Kind: s.kindOfFunction(name)})
 		}
 		return mainStatement(parts).Kind
 	}
@@ -49,7 +49,7 @@ const functionKind = `SELECT CASE
 	ELSE 'write' END AS kind
 FROM pg_proc WHERE proname IN ('%s', '%s') ORDER BY kind DESC LIMIT 1`
 
-func (s *stage) kindOfFunction(name string) postgres.Kind {
+func (s *stage) kindOfFunction(name string) pgwire.Kind {
 	kind, known := s.functions[name]
 	if !known {
 		kind, _ = s.askSQL(fmt.Sprintf(functionKind, name, strings.ToLower(name))) // the stage keeps the error
@@ -57,5 +57,5 @@ func (s *stage) kindOfFunction(name string) postgres.Kind {
 	if kind != "" { // a host may still create the function
 		s.functions[name] = kind
 	}
-	return postgres.Kind(kind)
+	return pgwire.Kind(kind)
 }

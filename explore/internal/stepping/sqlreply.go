@@ -9,13 +9,13 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/pgproto3"
 
-	"lockchaos/app/postgres"
+	"lockchaos/internal/pgwire"
 )
 
 // EachMessage calls f for each whole message of PostgreSQL in b, and returns the rest.
 func EachMessage(b []byte, f func(kind byte, body []byte)) (rest []byte) {
 	for {
-		size, _ := postgres.MessageSize(b) // the server sends no wrong length
+		size, _ := pgwire.MessageSize(b) // the server sends no wrong length
 		if size == 0 {
 			return b
 		}

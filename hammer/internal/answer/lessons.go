@@ -9,6 +9,7 @@ import (
 	"lockchaos/checker/oracle"
 	"lockchaos/hammer/internal/plan"
 	"lockchaos/hammer/internal/tally"
+	"lockchaos/internal/plural"
 	"lockchaos/internal/program"
 	"lockchaos/report/stats"
 )
@@ -74,10 +75,10 @@ func (t table) beside(l, base *tally.Lock) string {
 	}
 	words := l.Name + " was not shown to be safer."
 	if fewer != nil {
-		words = l.Name + " broke less often after " + list(fewer, "or") + "."
+		words = l.Name + " broke less often after " + plural.List(fewer, "or") + "."
 	}
 	if more != nil {
-		words += " It broke more often after " + list(more, "or") + "."
+		words += " It broke more often after " + plural.List(more, "or") + "."
 	}
 	if hasFailover {
 		words += " Its failover can give two holders."
@@ -108,9 +109,9 @@ func (t table) notPrevented() string {
 	case always == nil:
 		return t.onData()
 	case len(t.locks) == 1:
-		return "What the lock did not prevent: two holders after " + list(always, "or") + ". " + t.onData()
+		return "What the lock did not prevent: two holders after " + plural.List(always, "or") + ". " + t.onData()
 	}
-	return "What no lock prevented: two holders after " + list(always, "or") + ". " + t.onData()
+	return "What no lock prevented: two holders after " + plural.List(always, "or") + ". " + t.onData()
 }
 
 func (t table) onData() string {
@@ -125,15 +126,15 @@ func (t table) onData() string {
 	hasGuards := locksOf(r, func(row *tally.Row) bool { return row.Guarded }) != nil
 	switch {
 	case damaged != nil:
-		return "The guard did not keep the data right with " + list(damaged, "and") + ": do not rely on it."
+		return "The guard did not keep the data right with " + plural.List(damaged, "and") + ": do not rely on it."
 	case slices.ContainsFunc(t.locks, func(l *tally.Lock) bool { return len(l.Mistakes()) > 0 }):
 		return "Mend each mistake first. Until then, the counts of its lock say little about faults."
 	case broken != nil && hasGuards && unsure == nil:
 		return "Only a check at each write kept the data right, so let your database refuse late writes."
 	case broken != nil:
-		return "With " + list(broken, "and") + ", the lock alone did not keep the data right."
+		return "With " + plural.List(broken, "and") + ", the lock alone did not keep the data right."
 	case unsure != nil:
-		return "This call does not show whether the data stays right with " + list(unsure, "and") + "."
+		return "This call does not show whether the data stays right with " + plural.List(unsure, "and") + "."
 	case locksOf(r, func(row *tally.Row) bool { return row.Holders != oracle.AnswerOK }) != nil:
 		return "The data stayed right, although the lock did not always keep the workers apart."
 	}
@@ -167,7 +168,7 @@ func (t table) footnotes() (all []string) {
 	}
 	if slowed > 0 {
 		all = append(all, fmt.Sprintf("%s This count may be too low. During %s, this machine was too slow to leave the rivals their time. Use a calmer machine, or a longer --ttl.",
-			hinderedMark, count(int64(slowed), "fault", "faults")))
+			hinderedMark, plural.Count(slowed, "fault")))
 	}
 	return all
 }

@@ -12,6 +12,8 @@ import (
 
 	"lockchaos/hammer/internal/plan"
 	"lockchaos/hammer/internal/tally"
+	"lockchaos/internal/duration"
+	"lockchaos/internal/plural"
 	"lockchaos/report/clean"
 	"lockchaos/report/drawing"
 	"lockchaos/report/page"
@@ -37,7 +39,7 @@ func HTML(w io.Writer, r *tally.Result, links string) error {
 		"legend":  func() template.HTML { return template.HTML(drawing.Legend(legend(r), lineWide)) },
 		"heading": heading, "first": firstIncident, "problems": problems, "notes": notes, "key": plotKey, "name": nameOf,
 		"blocks": t.blocks, "outages": t.outages, "footnotes": t.footnotes, "bought": t.bought, "notPrevented": t.notPrevented, "reach": t.reach,
-		"seconds": tally.Seconds, "timeline": timeline, "interval": interval,
+		"seconds": duration.Seconds, "timeline": timeline, "interval": interval,
 		"comebacks": t.comebacks, "code": codeOf, "eachWorker": t.eachWorker, "watched": t.watched, "entries": t.entries,
 	}).Parse(pageSource)
 	if err != nil {
@@ -48,7 +50,7 @@ func HTML(w io.Writer, r *tally.Result, links string) error {
 
 // Title names the locks.
 func (v view) Title() string {
-	return "Workers hammer " + list(locksOf(v.Result, func(*tally.Row) bool { return true }), "and")
+	return "Workers hammer " + plural.List(locksOf(v.Result, func(*tally.Row) bool { return true }), "and")
 }
 
 func (view) Corner() string { return corner }
@@ -64,13 +66,13 @@ func interval(c cell) string {
 // Workers describes the settings that all locks share.
 func (v view) Workers() string {
 	s := v.Settings
-	work := span(s.MostWork)
+	work := duration.Exact(s.MostWork)
 	if s.LeastWork != s.MostWork {
-		work = span(s.LeastWork) + " to " + work
+		work = duration.Exact(s.LeastWork) + " to " + work
 	}
-	words := fmt.Sprintf("Lease %s, work %s, rest %s, seed %d. A refused worker tries again after about %s.", span(s.TTL), work, span(s.Rest), s.Seed, span(s.Retry))
+	words := fmt.Sprintf("Lease %s, work %s, rest %s, seed %d. A refused worker tries again after about %s.", duration.Exact(s.TTL), work, duration.Exact(s.Rest), s.Seed, duration.Exact(s.Retry))
 	if v.Method > 0 && len(v.table.serverKinds()) > 0 {
-		words += fmt.Sprintf(" A fault of a server strikes at a random moment of a hold, and that holder works for %s.", span(plan.Times{TTL: s.TTL}.Hold()))
+		words += fmt.Sprintf(" A fault of a server strikes at a random moment of a hold, and that holder works for %s.", duration.Exact(plan.Times{TTL: s.TTL}.Hold()))
 	}
 	return words
 }
@@ -131,9 +133,9 @@ func (v view) Incidents() (all []kindView) {
 
 func (v view) sum(row *tally.Row, k *plan.Kind, shown int) string {
 	harm := row.Incidents[k.Name]
-	words := []string{count(int64(harm.N), "incident", "incidents")}
+	words := []string{plural.Count(harm.N, "incident")}
 	if n := row.Faults[k.Name]; n > 0 {
-		words[0] += " in " + count(int64(n), "fault", "faults")
+		words[0] += " in " + plural.Count(n, "fault")
 	}
 	words = append(words, v.Loss(harm.Lost))
 	if shown < harm.N {
@@ -148,7 +150,7 @@ func (v view) Loss(n int64) string {
 	case n < 0:
 		return "the counter rose by " + fmt.Sprint(-n)
 	case v.Settings.IsCounter():
-		return count(n, "increment lost", "increments lost")
+		return plural.Either(n, "increment lost", "increments lost")
 	}
-	return count(n, "wrong write", "wrong writes")
+	return plural.Count(n, "wrong write")
 }

@@ -8,6 +8,7 @@ import (
 
 	"lockchaos/hammer/internal/plan"
 	"lockchaos/hammer/internal/tally"
+	"lockchaos/internal/plural"
 	"lockchaos/report/drawing"
 )
 
@@ -84,7 +85,7 @@ func course(r *tally.Result, row *tally.Row, p *tally.Plot, most scales) drawing
 		data, {Name: writes(r) + " a second", Height: 46, Most: most.rate, Curves: []drawing.Curve{{Points: rates(p)}}},
 	}}
 	if p == &row.Plot {
-		k.Remark = count(int64(row.WrongWrites), "wrong write", "wrong writes")
+		k.Remark = plural.Count(row.WrongWrites, "wrong write")
 	}
 	if len(p.Waits.Quantiles) > 0 {
 		k.Panels = append(k.Panels, drawing.Panel{

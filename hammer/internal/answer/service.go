@@ -8,6 +8,8 @@ import (
 
 	"lockchaos/hammer/internal/plan"
 	"lockchaos/hammer/internal/tally"
+	"lockchaos/internal/duration"
+	"lockchaos/internal/plural"
 	"lockchaos/internal/program"
 	"lockchaos/report/clean"
 )
@@ -47,10 +49,10 @@ func serviceCell(s *tally.Service) cell {
 }
 
 func between(least, most time.Duration) string {
-	if tally.Seconds(least) == tally.Seconds(most) {
-		return tally.Seconds(most)
+	if duration.Seconds(least) == duration.Seconds(most) {
+		return duration.Seconds(most)
 	}
-	return fmt.Sprintf("%.1f to %s", least.Seconds(), tally.Seconds(most))
+	return fmt.Sprintf("%.1f to %s", least.Seconds(), duration.Seconds(most))
 }
 
 // isAwayForTheHold reports whether a failover gave no two holders, and no worker was back in time to become one.
@@ -79,7 +81,7 @@ func (t table) comebacks() (all [][]string) {
 func (t table) happened(l *tally.Lock, k *plan.Kind, s *tally.Service) string {
 	words := l.Name + ", " + k.Row + ": "
 	if s.Never == 0 {
-		return words + "a worker was without service for " + tally.Seconds(s.Most) + "."
+		return words + "a worker was without service for " + duration.Seconds(s.Most) + "."
 	}
 	first := s.Stranded()[0]
 	words += fmt.Sprintf("%d of %d workers never came back. We waited %.0f s. %s", s.Never, s.Workers, first.Length.Seconds(), said(first))
@@ -152,10 +154,10 @@ func (t table) addressNotes() (all []string) {
 	all = t.allWorkers()
 	if locks := locksOf(t.r, func(row *tally.Row) bool { return row.OurClient && row.Service != nil }); locks != nil {
 		all = append(all, fmt.Sprintf("The client of %s is go-redis, which reconnects on READONLY. Most other clients do not, so try yours: "+
-			"--locks redis-py@8.2.1:nodes=managed. %s list names the libraries.", list(locks, "and"), program.Name()))
+			"--locks redis-py@8.2.1:nodes=managed. %s list names the libraries.", plural.List(locks, "and"), program.Name()))
 	}
 	if locks := locksOf(t.r, func(row *tally.Row) bool { return row.Lags }); locks != nil {
-		all = append(all, "In the failovers of "+list(locks, "and")+", the replica lacked the latest writes. Add :lag=false for one that has them.")
+		all = append(all, "In the failovers of "+plural.List(locks, "and")+", the replica lacked the latest writes. Add :lag=false for one that has them.")
 	}
 	if slices.ContainsFunc(t.r.Kinds(), func(k *plan.Kind) bool { return k.StartsFailover() }) {
 		all = append(all, "Behind one address, a server that dies, hangs or is cut off causes a failover. So those rows say n/a.")
@@ -197,5 +199,5 @@ func absenceCell(a tally.Absence) cell {
 	if a.Never {
 		return cell{Text: "never back", Tone: bad}
 	}
-	return cell{Text: tally.Seconds(a.Length)}
+	return cell{Text: duration.Seconds(a.Length)}
 }

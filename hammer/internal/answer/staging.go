@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"lockchaos/hammer/internal/tally"
+	"lockchaos/internal/duration"
+	"lockchaos/internal/plural"
 	"lockchaos/internal/program"
 )
 
@@ -40,7 +42,7 @@ func (t table) entries() (all []entry) {
 			all = append(all, entry{at: row.Diary.Began.Add(x.From), Words: t.overlap(row, x)})
 		}
 		for _, x := range row.Diary.Blind {
-			all = append(all, entry{at: row.Diary.Began.Add(x.From), Words: notSeen + tally.Seconds(x.Length) + ", because this machine stalled."})
+			all = append(all, entry{at: row.Diary.Began.Add(x.From), Words: notSeen + duration.Seconds(x.Length) + ", because this machine stalled."})
 		}
 	}
 	for _, at := range t.r.Staging.NameMoved {
@@ -94,7 +96,7 @@ func (t table) of(lock string) string {
 func (t table) overlap(row *tally.Row, x tally.Overlap) string {
 	what := "a second worker got the lock"
 	if x.Rivals > 1 {
-		what += fmt.Sprintf(" %d times within %s", x.Rivals, tally.Seconds(x.Length))
+		what += fmt.Sprintf(" %d times within %s", x.Rivals, duration.Seconds(x.Length))
 	}
 	return fmt.Sprintf("Overlap%s %s: %s. %s.", t.of(row.Lock), withGuard(row), what, capital(view{Result: t.r}.Loss(x.Lost)))
 }
@@ -125,7 +127,7 @@ func (t table) diary(most int) (all []string) {
 		all = append(all, "  "+e.Clock()+"  "+e.Words)
 	}
 	if len(entries) > most {
-		all = append(all, "The page has "+count(int64(len(entries)-most), "more entry", "more entries")+".")
+		all = append(all, "The page has "+plural.Either(len(entries)-most, "more entry", "more entries")+".")
 	}
 	for _, row := range t.r.Rows {
 		if row.Diary != nil {
@@ -154,7 +156,7 @@ func (t table) stagingNotes() []string {
 		all = append(all, fmt.Sprintf("To find a setting that brings the workers back, run %s hammer without --redis, and add :nodes=managed to the lock.", program.Name()))
 	}
 	if locks := locksOf(t.r, func(row *tally.Row) bool { return row.OurClient }); locks != nil {
-		all = append(all, fmt.Sprintf("The client of %s is go-redis, which reconnects on READONLY. Most other clients do not, so try yours, as with --locks redis-py@8.2.1.", list(locks, "and")))
+		all = append(all, fmt.Sprintf("The client of %s is go-redis, which reconnects on READONLY. Most other clients do not, so try yours, as with --locks redis-py@8.2.1.", plural.List(locks, "and")))
 	}
 	return all
 }

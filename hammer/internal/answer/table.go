@@ -8,6 +8,8 @@ import (
 	"lockchaos/checker/oracle"
 	"lockchaos/hammer/internal/plan"
 	"lockchaos/hammer/internal/tally"
+	"lockchaos/internal/duration"
+	"lockchaos/internal/plural"
 	"lockchaos/report/stats"
 )
 
@@ -155,7 +157,7 @@ func timesCell(n int) cell {
 	if n == 0 {
 		return cell{Text: "never"}
 	}
-	return cell{Text: count(int64(n), "time", "times"), Tone: bad}
+	return cell{Text: plural.Count(n, "time"), Tone: bad}
 }
 
 // guards returns one row for each guard that any lock had.
@@ -194,7 +196,7 @@ func withGuard(row *tally.Row) string {
 func (t table) measures() []line {
 	guards := t.guards()
 	var all []line
-	outage := t.line(0, "Longest time without the lock", func(l *tally.Lock) cell { return cell{Text: tally.Seconds(l.Outage())} })
+	outage := t.line(0, "Longest time without the lock", func(l *tally.Lock) cell { return cell{Text: duration.Seconds(l.Outage())} })
 	switch moves := len(t.moves()); {
 	case moves == 0:
 		all = append(all, outage)
@@ -268,7 +270,7 @@ func (t table) outages() (all []line) {
 			if !l.Applies(k) {
 				return cell{Text: notApplicable}
 			}
-			return cell{Text: tally.Seconds(l.OutageAt(k))}
+			return cell{Text: duration.Seconds(l.OutageAt(k))}
 		}))
 	}
 	return all

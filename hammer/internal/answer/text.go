@@ -10,6 +10,9 @@ import (
 	"unicode/utf8"
 
 	"lockchaos/hammer/internal/tally"
+	"lockchaos/internal/duration"
+	"lockchaos/internal/markdown"
+	"lockchaos/internal/plural"
 	"lockchaos/report"
 	"lockchaos/report/clean"
 )
@@ -140,7 +143,7 @@ func shortProblems(r *tally.Result) (short []string) {
 		short = append(short, clean.Line(p, 4*width))
 	}
 	if len(all) > most {
-		short = append(short, "The page lists "+count(int64(len(all)-most), "more problem", "more problems")+".")
+		short = append(short, "The page lists "+plural.Count(len(all)-most, "more problem")+".")
 	}
 	return short
 }
@@ -149,7 +152,7 @@ func shortProblems(r *tally.Result) (short []string) {
 func SoFar(r *tally.Result, running time.Duration, room int) string {
 	t := tableOf(r)
 	text := fmt.Sprintf("%d workers hammer each lock for %s. Running for %s; Ctrl-C ends it.\n",
-		r.Settings.Workers, span(r.Settings.For.Round(time.Second)), span(running.Truncate(time.Second))) + t.grid("", [][]line{t.counts()}, room)
+		r.Settings.Workers, duration.Exact(r.Settings.For.Round(time.Second)), duration.Exact(running.Truncate(time.Second))) + t.grid("", [][]line{t.counts()}, room)
 	var b strings.Builder
 	for line := range strings.Lines(text) {
 		letters := []rune(strings.TrimSuffix(line, "\n"))
@@ -162,20 +165,18 @@ func SoFar(r *tally.Result, running time.Duration, room int) string {
 func Markdown(w io.Writer, r *tally.Result) error {
 	var b strings.Builder
 	t := tableOf(r)
-	fmt.Fprintf(&b, "%s\n\n| %s |", escaped(heading(r)), corner)
+	titles := []string{corner}
 	for _, l := range t.locks {
-		b.WriteString(" " + escaped(l.Name) + " |")
+		titles = append(titles, l.Name)
 	}
-	b.WriteString("\n| --- |" + strings.Repeat(" ---: |", len(t.locks)) + "\n")
+	b.WriteString(escaped(heading(r)) + "\n\n" + markdown.HeadOfNumbers(titles...))
 	for _, l := range slices.Concat(t.blocks()...) {
-		b.WriteString("| " + strings.Repeat("&emsp;", l.Depth) + escaped(l.Label) + " |")
-		for i := range t.locks {
-			if l.Cells != nil {
-				b.WriteString(" " + escaped(l.Cells[i].Text+l.Cells[i].Mark))
-			}
-			b.WriteString(" |")
+		cells := make([]string, len(titles))
+		cells[0] = strings.Repeat("&emsp;", l.Depth) + escaped(l.Label)
+		for i, c := range l.Cells {
+			cells[i+1] = escaped(c.Text + c.Mark)
 		}
-		b.WriteString("\n")
+		b.WriteString(markdown.Row(cells...))
 	}
 	for _, p := range slices.Concat(t.footnotes(), problems(r), t.diary(shortDiary), slices.Concat(t.comebacks()...), []string{firstIncident(r)}, t.bought(), []string{t.notPrevented(), t.reach()}, notes(r), []string{"Repeat: " + r.Command}) {
 		if codeOf(p) != "" {
@@ -188,4 +189,4 @@ func Markdown(w io.Writer, r *tally.Result) error {
 	return err
 }
 
-func escaped(text string) string { return report.EscapeMarkdown(clean.Line(text, maxWords)) }
+func escaped(text string) string { return markdown.Text(clean.Line(text, maxWords)) }

@@ -5,11 +5,12 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
 	"lockchaos/hammer/internal/tally"
+	"lockchaos/internal/duration"
+	"lockchaos/internal/plural"
 	"lockchaos/results"
 	"lockchaos/scenario"
 )
@@ -25,11 +26,11 @@ func heading(r *tally.Result) string {
 	if r.Staging != nil {
 		where = "On " + r.Staging.Address
 	}
-	how := span(worked(r))
+	how := duration.Exact(worked(r))
 	if r.Rounds > 1 {
 		how += fmt.Sprintf(" in %d rounds", r.Rounds)
 	}
-	return fmt.Sprintf("%d workers %s under a lock. %s, %s, lease %s.", s.Workers, what, where, how, span(s.TTL))
+	return fmt.Sprintf("%d workers %s under a lock. %s, %s, lease %s.", s.Workers, what, where, how, duration.Exact(s.TTL))
 }
 
 // worked returns for how long the workers of each row have worked, in whole seconds. They end what they have begun, so
@@ -45,14 +46,6 @@ func worked(r *tally.Result) time.Duration {
 		}
 	}
 	return least
-}
-
-// span formats a time that the user has chosen.
-func span(d time.Duration) string {
-	if d >= 2*time.Minute && d%time.Minute == 0 {
-		return fmt.Sprintf("%d min", d/time.Minute)
-	}
-	return strconv.FormatFloat(d.Seconds(), 'f', -1, 64) + " s"
 }
 
 func dataName(r *tally.Result) string {
@@ -71,13 +64,6 @@ func writes(r *tally.Result) string {
 
 func capital(words string) string { return strings.ToUpper(words[:1]) + words[1:] }
 
-func count(n int64, one, many string) string {
-	if n == 1 {
-		return "1 " + one
-	}
-	return fmt.Sprintf("%d %s", n, many)
-}
-
 // locksOf returns the locks that have a row which fits.
 func locksOf(r *tally.Result, fits func(*tally.Row) bool) (names []string) {
 	for _, l := range r.Locks() {
@@ -86,13 +72,6 @@ func locksOf(r *tally.Result, fits func(*tally.Row) bool) (names []string) {
 		}
 	}
 	return names
-}
-
-func list(words []string, last string) string {
-	if n := len(words); n > 1 {
-		return strings.Join(words[:n-1], ", ") + " " + last + " " + words[n-1]
-	}
-	return strings.Join(words, "")
 }
 
 func nameOf(row *tally.Row) string { return row.Lock + ", " + row.Label }
@@ -149,15 +128,15 @@ func notes(r *tally.Result) (all []string) {
 		all = append(all, "These are the counts so far: "+r.Unfinished+".")
 	}
 	if r.SkippedLocks != nil {
-		all = append(all, "These servers cannot run "+list(r.SkippedLocks, "and")+": name a lock with --locks to learn why.")
+		all = append(all, "These servers cannot run "+plural.List(r.SkippedLocks, "and")+": name a lock with --locks to learn why.")
 	}
 	if locks := locksOf(r, func(row *tally.Row) bool { return row.Outage.Length > tally.StuckLeases*r.Settings.TTL }); locks != nil && r.Staging == nil {
-		all = append(all, "With "+list(locks, "and")+", nobody got the lock for a long time. A lock that nobody gets has no two holders, so its counts are too low.")
+		all = append(all, "With "+plural.List(locks, "and")+", nobody got the lock for a long time. A lock that nobody gets has no two holders, so its counts are too low.")
 	}
 	if locks := locksOf(r, r.IsThrottled); locks != nil && r.Staging != nil {
 		all = append(all, fmt.Sprintf("chaos kept the workers below --rate, which is %d tries a second.", r.Staging.Rate))
 	} else if locks != nil {
-		all = append(all, "With "+list(locks, "and")+", chaos slowed the workers down, so that each round fits into its history.")
+		all = append(all, "With "+plural.List(locks, "and")+", chaos slowed the workers down, so that each round fits into its history.")
 	}
 	all = slices.Concat(all, tableOf(r).addressNotes(), tableOf(r).stagingNotes(), r.RedisSettings)
 	var nouns []string
@@ -199,13 +178,13 @@ func collapses(r *tally.Result) (all []string) {
 
 func fenceNotes(r *tally.Result) (all []string) {
 	if locks := locksOf(r, func(row *tally.Row) bool { return row.FallenTokens > 0 && row.Rightful > 0 }); locks != nil {
-		all = append(all, "With "+list(locks, "and")+", a server gave lower tokens again, and the fence then refused rightful holders.")
+		all = append(all, "With "+plural.List(locks, "and")+", a server gave lower tokens again, and the fence then refused rightful holders.")
 	}
 	if locks := locksOf(r, func(row *tally.Row) bool { return row.FallenTokens == 0 && row.Rightful > 0 }); locks != nil {
-		all = append(all, "With "+list(locks, "and")+", the fence refused a rightful holder.")
+		all = append(all, "With "+plural.List(locks, "and")+", the fence refused a rightful holder.")
 	}
 	if locks := locksOf(r, func(row *tally.Row) bool { return row.AddedToken }); locks != nil {
-		all = append(all, "The fencing token of "+list(locks, "and")+" is ours: redsync has none.")
+		all = append(all, "The fencing token of "+plural.List(locks, "and")+" is ours: redsync has none.")
 	}
 	return all
 }

@@ -186,6 +186,3 @@ func (c *counter) workEnd() time.Duration {
 	}
 	return c.r.Ops[len(c.r.Ops)-1].Call.T
 }
-
-// Seconds formats a time as "1.5 s".
-func Seconds(d time.Duration) string { return fmt.Sprintf("%.1f s", d.Seconds()) }

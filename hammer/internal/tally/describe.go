@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"lockchaos/internal/duration"
 	"lockchaos/results"
 )
 
@@ -117,7 +118,7 @@ func (l *Lock) timesOfDay() (words string) {
 	const most = 10
 	var outages, overlaps []string
 	for _, x := range l.Interruptions() {
-		outages = append(outages, x.At.Format(time.TimeOnly)+" for "+Seconds(x.Length))
+		outages = append(outages, x.At.Format(time.TimeOnly)+" for "+duration.Seconds(x.Length))
 	}
 	for _, row := range l.Rows {
 		for i := 0; row.Diary != nil && i < len(row.Diary.Overlaps); i++ {

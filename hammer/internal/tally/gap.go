@@ -8,6 +8,7 @@ import (
 	"lockchaos/checker/facts"
 	"lockchaos/checker/oracle"
 	"lockchaos/history"
+	"lockchaos/internal/duration"
 )
 
 // This file says why a run proves less than it should.
@@ -38,9 +39,9 @@ func (c *counter) stuck() (words string, starved bool) {
 	if end.T-last <= StuckLeases*c.History.Header.TTL {
 		return "", false
 	}
-	words = fmt.Sprintf("nobody got the lock from %s on, until the run was given up %s later", Seconds(last), Seconds(end.T-last))
+	words = fmt.Sprintf("nobody got the lock from %s on, until the run was given up %s later", duration.Seconds(last), duration.Seconds(end.T-last))
 	if stalled := c.stalled(last, end.T); stalled > (end.T-last)/10 {
-		return fmt.Sprintf("%s. The busy machine kept a process waiting for %s of that", words, Seconds(stalled)), true
+		return fmt.Sprintf("%s. The busy machine kept a process waiting for %s of that", words, duration.Seconds(stalled)), true
 	}
 	return words, false
 }
@@ -70,7 +71,7 @@ func (c *counter) gap(n *Counts) string {
 		case e.Fault.Step != history.FaultMissed:
 			return fmt.Sprintf("%s had no proven effect: %s", One(f.kind.Noun), cmp.Or(e.Fault.Proof, "nothing was observed"))
 		case n.Stuck == nil: // a stuck lock has no holder to wait for
-			return fmt.Sprintf("%s had found no holder when the run was given up, at %s", One(f.kind.Noun), Seconds(e.T))
+			return fmt.Sprintf("%s had found no holder when the run was given up, at %s", One(f.kind.Noun), duration.Seconds(e.T))
 		}
 	}
 	return ""

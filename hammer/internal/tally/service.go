@@ -11,6 +11,7 @@ import (
 	"lockchaos/checker/facts"
 	"lockchaos/history"
 	"lockchaos/host"
+	"lockchaos/internal/duration"
 )
 
 // This file finds the times in which single workers had no service. It reads only what their clients told them.
@@ -151,7 +152,7 @@ func (l listener) troubleOf(o *facts.Op) *trouble {
 	case (result == history.Failed || result == history.Unknown) && o.Ret.Code != host.CodeTooLate:
 		return &trouble{words: "The client said: " + o.Ret.Text, failed: true}
 	case isSlow:
-		return &trouble{words: "One call took " + Seconds(o.Took()), answered: true}
+		return &trouble{words: "One call took " + duration.Seconds(o.Took()), answered: true}
 	case result == history.Refused && !l.taken.meets(o.Call.T, o.Ret.T): // some hosts report each error as a refusal
 		return &trouble{words: "The client refused the lock, although nobody had it"}
 	}

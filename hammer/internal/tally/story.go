@@ -8,6 +8,7 @@ import (
 	"lockchaos/checker/facts"
 	"lockchaos/hammer/internal/plan"
 	"lockchaos/history"
+	"lockchaos/internal/duration"
 	"lockchaos/workloads"
 )
 
@@ -61,7 +62,7 @@ func (c *counter) twoHolders(x *clash) string {
 	case hasTwoMasters:
 		return "The master was replaced without a fault, and " + both
 	}
-	return fmt.Sprintf("This machine kept a process waiting for %s, and %s", Seconds(c.stalled(x.first.Call().T, x.to)), late)
+	return fmt.Sprintf("This machine kept a process waiting for %s, and %s", duration.Seconds(c.stalled(x.first.Call().T, x.to)), late)
 }
 
 // struckServer says what a fault did to a server.

@@ -9,6 +9,7 @@ import (
 
 	"lockchaos/checker"
 	"lockchaos/history"
+	"lockchaos/internal/duration"
 	"lockchaos/internal/election"
 	"lockchaos/internal/lazy"
 )
@@ -29,7 +30,7 @@ func Brief(h *history.History, f *checker.Finding, wrong int64, most int) []Step
 		return core
 	}
 	if blocks(f) && f.Lasted > 0 {
-		kept = append(kept, Step{Words: "nobody gets the lock for " + Time(f.Lasted), Here: !slices.ContainsFunc(kept, isHere)})
+		kept = append(kept, Step{Words: "nobody gets the lock for " + duration.Rough(f.Lasted), Here: !slices.ContainsFunc(kept, isHere)})
 	}
 	return within(kept, most)
 }
@@ -226,7 +227,7 @@ func within(steps []Step, most int) (short []Step) {
 }
 
 func timeStep(passed time.Duration, leaseEnds bool) Step {
-	words := fmt.Sprintf("%.1f s pass", passed.Seconds())
+	words := duration.Seconds(passed) + " pass"
 	switch {
 	case passed == 0:
 		words = "the lease ends"

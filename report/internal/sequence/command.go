@@ -2,13 +2,12 @@ package sequence
 
 import (
 	"cmp"
-	"fmt"
 	"regexp"
 	"slices"
 	"strings"
-	"time"
 
 	"lockchaos/history"
+	"lockchaos/internal/duration"
 )
 
 // reader follows a history, and puts its commands into words.
@@ -88,7 +87,7 @@ func (r *reader) effectOf(e *history.Event) string {
 	}
 	lease := "without an end"
 	if e.Change.Until != 0 {
-		lease = "for " + Time(e.Change.Until-e.T)
+		lease = "for " + duration.Rough(e.Change.Until-e.T)
 	}
 	switch how := e.Change.How; {
 	case how == history.ChangeSet && holder != "" && holder == e.Host && e.Change.Until == 0 && r.effect == "":
@@ -135,11 +134,3 @@ func withFirstKey(arguments string, keys int) string {
 
 // remarks matches what the search says about a command, behind its reply.
 var remarks = regexp.MustCompile(` \((the reply is lost|arrives late|chaos held it for \d+ ms)\)$`)
-
-// Time writes a time for a reader.
-func Time(d time.Duration) string {
-	if d < 995*time.Millisecond {
-		return fmt.Sprintf("%d ms", d.Round(10*time.Millisecond).Milliseconds())
-	}
-	return strings.TrimSuffix(fmt.Sprintf("%.1f", d.Seconds()), ".0") + " s"
-}

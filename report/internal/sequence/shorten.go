@@ -9,6 +9,7 @@ import (
 	"unicode/utf8"
 
 	"lockchaos/history"
+	"lockchaos/internal/duration"
 	"lockchaos/report/clean"
 )
 
@@ -85,7 +86,7 @@ func gapWords(gap []Step, what string) string {
 	if passed == 0 {
 		return fmt.Sprintf("… %d %s", len(gap), what)
 	}
-	return fmt.Sprintf("… %d %s, in %.1f s", len(gap), what, passed.Seconds())
+	return fmt.Sprintf("… %d %s, in %s", len(gap), what, duration.Seconds(passed))
 }
 
 // longNumbers matches times and counts of values, which differ in each round of a loop.

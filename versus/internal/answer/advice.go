@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"lockchaos/internal/column"
+	"lockchaos/internal/plural"
 	"lockchaos/versus/internal/result"
 )
 
@@ -115,7 +116,7 @@ func lockAdvice(t *result.Table) string {
 	if len(usable(t)) < len(t.Locks) {
 		which += " that these runs support"
 	}
-	return fmt.Sprintf("%s a double run only wastes work, take %s: %s.", start, which, list(each(chosen, (*result.Lock).Label), "or"))
+	return fmt.Sprintf("%s a double run only wastes work, take %s: %s.", start, which, plural.List(each(chosen, (*result.Lock).Label), "or"))
 }
 
 // outageAdvice returns the outage after a dead server, or "". It adds what would make a good figure wrong.

@@ -5,8 +5,8 @@ import (
 	"encoding/json"
 	"io"
 	"slices"
-	"strings"
 
+	"lockchaos/internal/plural"
 	"lockchaos/versus/internal/result"
 )
 
@@ -40,14 +40,6 @@ func (a *Answer) JSON(w io.Writer) error {
 	e := json.NewEncoder(w)
 	e.SetIndent("", "  ")
 	return e.Encode(a)
-}
-
-// list joins words: "a, b and c".
-func list(words []string, last string) string {
-	if n := len(words) - 1; n > 0 {
-		return strings.Join(words[:n], ", ") + " " + last + " " + words[n]
-	}
-	return strings.Join(words, "")
 }
 
 // sentences leaves out the empty ones.
@@ -91,7 +83,9 @@ func grouped[T any](all []T, text func(T) string) (groups []group[T]) {
 	return groups
 }
 
-func labels(locks []*result.Lock) string { return list(each(locks, (*result.Lock).Label), "and") }
+func labels(locks []*result.Lock) string {
+	return plural.List(each(locks, (*result.Lock).Label), "and")
+}
 
 // byLock gives each lock a text, and joins the locks with the same one.
 func byLock(locks []*result.Lock, text func(*result.Lock) string) []string {
@@ -101,4 +95,4 @@ func byLock(locks []*result.Lock, text func(*result.Lock) string) []string {
 // rowName names the row of a cell in a sentence.
 func rowName(c *result.Cell) string { return `"` + c.Row.Title + `"` }
 
-func rowNames(cells []*result.Cell) string { return list(each(cells, rowName), "and") }
+func rowNames(cells []*result.Cell) string { return plural.List(each(cells, rowName), "and") }

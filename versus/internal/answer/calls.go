@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"lockchaos/internal/plural"
 	"lockchaos/internal/program"
 	"lockchaos/runner"
 	"lockchaos/versus/internal/result"
@@ -38,7 +39,7 @@ func howOften(t *result.Table) (command string, rows []*result.Row) {
 
 func howOftenWords(rows []*result.Row) string {
 	names := each(rows, func(r *result.Row) string { return fmt.Sprintf("%q", r.Title) })
-	return "A YES says that a failure can happen, not how often. For " + list(names, "and") + ", the hammer counts how many faults break each lock under steady work:"
+	return "A YES says that a failure can happen, not how often. For " + plural.List(names, "and") + ", the hammer counts how many faults break each lock under steady work:"
 }
 
 // call returns a command with some columns, and with the times of the table.

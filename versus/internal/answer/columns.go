@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"lockchaos/cluster"
+	"lockchaos/internal/plural"
 	"lockchaos/report/clean"
 	"lockchaos/scenario"
 	"lockchaos/versus/internal/result"
@@ -35,7 +36,7 @@ func heading(t *result.Table) string {
 // title asks the question that a page answers.
 func title(t *result.Table) string {
 	heads := each(grouped(t.Locks, head), func(g group[*result.Lock]) string { return g.text })
-	return "The same faults for " + list(heads, "and")
+	return "The same faults for " + plural.List(heads, "and")
 }
 
 func head(l *result.Lock) string { return cmp.Or(l.Head, l.Name) }

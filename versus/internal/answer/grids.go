@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
+	"lockchaos/internal/duration"
 	"lockchaos/scenario"
 	"lockchaos/versus/internal/result"
 	"lockchaos/workloads"
@@ -223,7 +223,7 @@ func assumedWords(c *result.Cell) string {
 
 func outageGrid(t *result.Table) Grid {
 	g := Grid{Question: "How long does nobody get it?", About: fmt.Sprintf("%d clients ask for the lock all the time, and the fault strikes while one has it. "+
-		"A time is the longest gap between two grants. A gap below %s is no outage.", t.Settings.Hosts, seconds(t.Settings.LeastOutage()))}
+		"A time is the longest gap between two grants. A gap below %s is no outage.", t.Settings.Hosts, duration.Seconds(t.Settings.LeastOutage()))}
 	for _, r := range t.Rows {
 		measured := slices.ContainsFunc(r.Cells, func(c *result.Cell) bool { return c.Traffic != nil })
 		hasOutage := slices.ContainsFunc(r.Cells, func(c *result.Cell) bool { return c.Outage(t.Settings).State > result.NoOutage })
@@ -267,18 +267,16 @@ func outage(t *result.Table, c *result.Cell) Entry {
 	case result.NoOutage:
 		e = Entry{Text: "no outage", Tone: good}
 	case result.Limited:
-		e = Entry{Text: seconds(o.Length), Tone: costly}
+		e = Entry{Text: duration.Seconds(o.Length), Tone: costly}
 	case result.TillFixed:
 		e = Entry{Text: tillFixed, Tone: bad}
 	}
 	e.Page = c.Traffic.Page
 	if o.AfterRepair > 0 {
-		e.Detail = "and " + seconds(o.AfterRepair) + " after the repair"
+		e.Detail = "and " + duration.Seconds(o.AfterRepair) + " after the repair"
 	}
 	return e
 }
-
-func seconds(d time.Duration) string { return fmt.Sprintf("%.1f s", d.Seconds()) }
 
 func dataGrid(t *result.Table) Grid {
 	g := Grid{Question: "What keeps the data right?", About: "Each guard is a check at the resource. It runs under the faults that broke the lock above, and \"right\" needs all of them. " +

@@ -6,20 +6,20 @@ import (
 	"slices"
 	"strings"
 
-	"lockchaos/report"
+	"lockchaos/internal/markdown"
 	"lockchaos/versus/internal/result"
 )
 
 // Markdown writes the page without its charts.
 func (a *Answer) Markdown(w io.Writer) error {
 	t := a.Table
-	m := &markdown{locks: t.Locks}
-	fmt.Fprintf(m, "# %s\n\n%s.\n", escape(title(t)), escape(heading(t)))
+	m := &document{locks: t.Locks}
+	fmt.Fprintf(m, "# %s\n\n%s.\n", markdown.Text(title(t)), markdown.Text(heading(t)))
 	users, others := allChanges(t)
 	m.changes(users)
 	m.heading("Advice")
 	for i, p := range advice(t) {
-		fmt.Fprintf(m, "%d. %s\n", i+1, escape(p.Text))
+		fmt.Fprintf(m, "%d. %s\n", i+1, markdown.Text(p.Text))
 		m.items("   * ", p.Items...)
 	}
 	m.WriteByte('\n')
@@ -36,9 +36,9 @@ func (a *Answer) Markdown(w io.Writer) error {
 	}
 	if objections := debate(t); objections != nil {
 		m.heading("The debate about Redlock")
-		m.WriteString("| who | says | where to look |\n| --- | --- | --- |\n")
+		m.WriteString(markdown.Head("who", "says", "where to look"))
 		for _, o := range objections {
-			m.row(o.Who, escape(o.Says), escape(o.Where))
+			m.WriteString(markdown.TextRow(o.Who, o.Says, o.Where))
 		}
 	}
 	m.section(interventionsTitle, a.Interventions)
@@ -47,37 +47,35 @@ func (a *Answer) Markdown(w io.Writer) error {
 	return err
 }
 
-type markdown struct {
+type document struct {
 	strings.Builder
 	locks []*result.Lock
 }
 
-var escape = report.EscapeMarkdown
+func (m *document) heading(title string) { fmt.Fprintf(m, "\n## %s\n\n", markdown.Text(title)) }
 
-func (m *markdown) heading(title string) { fmt.Fprintf(m, "\n## %s\n\n", escape(title)) }
-
-func (m *markdown) section(title string, texts []string) {
+func (m *document) section(title string, texts []string) {
 	if texts != nil {
 		m.heading(title)
 		m.items("* ", texts...)
 	}
 }
 
-func (m *markdown) items(head string, texts ...string) {
+func (m *document) items(head string, texts ...string) {
 	code := func(text string) string { return "`" + strings.Join(strings.Fields(text), " ") + "`" }
 	for _, text := range texts {
-		fmt.Fprintf(m, "%s%s\n", head, withCode(text, escape, code))
+		fmt.Fprintf(m, "%s%s\n", head, withCode(text, markdown.Text, code))
 	}
 }
 
-func (m *markdown) changes(all []changes) {
+func (m *document) changes(all []changes) {
 	for _, x := range all {
 		m.section(x.Title, append(x.Intro, x.Rest...))
 		if x.Command != "" {
 			m.items("* ", stepsNote, "To try all changes together: `"+x.Command+"`")
 		}
 		for _, r := range x.Safeguards {
-			fmt.Fprintf(m, "\n### %s. %s\n\n", r.Letter, escape(r.Title))
+			fmt.Fprintf(m, "\n### %s. %s\n\n", r.Letter, markdown.Text(r.Title))
 			m.items("* Closes: ", r.Closes...)
 			m.items("* Replaces: ", sentences(r.Replaces)...)
 			m.items("* Price: ", r.Price)
@@ -89,23 +87,20 @@ func (m *markdown) changes(all []changes) {
 	}
 }
 
-func (m *markdown) row(texts ...string) { fmt.Fprintf(m, "| %s |\n", strings.Join(texts, " | ")) }
-
-func (m *markdown) grid(g Grid) {
+func (m *document) grid(g Grid) {
 	m.heading(g.Question)
-	fmt.Fprintf(m, "%s\n\n", escape(g.About))
-	heads, rule := []string{""}, []string{"---"}
+	fmt.Fprintf(m, "%s\n\n", markdown.Text(g.About))
+	heads := []string{""}
 	for _, l := range m.locks {
-		heads, rule = append(heads, escape(strings.TrimSpace(head(l)+" "+l.Variant))), append(rule, "---")
+		heads = append(heads, strings.TrimSpace(head(l)+" "+l.Variant))
 	}
-	m.row(heads...)
-	m.row(rule...)
+	m.WriteString(markdown.Head(heads...))
 	for _, line := range g.Lines {
-		name := escape(line.Title)
+		name := markdown.Text(line.Title)
 		if line.About != "" {
-			name = fmt.Sprintf("**%s**: %s", name, escape(line.About))
+			name = fmt.Sprintf("**%s**: %s", name, markdown.Text(line.About))
 		}
-		m.row(append([]string{name}, each(line.Entries, entryInMarkdown)...)...)
+		m.WriteString(markdown.Row(append([]string{name}, each(line.Entries, entryInMarkdown)...)...))
 	}
 	if g.Footnotes != nil {
 		m.WriteByte('\n')
@@ -114,12 +109,12 @@ func (m *markdown) grid(g Grid) {
 }
 
 func entryInMarkdown(e Entry) string {
-	text := escape(e.Text)
+	text := markdown.Text(e.Text)
 	if e.Page != "" {
 		text = fmt.Sprintf("[%s](%s)", text, e.Page)
 	}
 	if e.Detail != "" {
-		text += " (" + escape(e.Detail) + ")"
+		text += " (" + markdown.Text(e.Detail) + ")"
 	}
 	return text
 }

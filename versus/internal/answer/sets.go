@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"lockchaos/internal/plural"
 	"lockchaos/versus/internal/result"
 )
 
@@ -28,7 +29,7 @@ func smallest(l *result.Lock) (e Entry) {
 	alone := where(single, func(c *result.Cell) bool { return c.Search.Only == nil })
 	switch {
 	case alone != nil:
-		e = Entry{Text: "1", Detail: list(each(alone, rowName), "or"), Tone: bad}
+		e = Entry{Text: "1", Detail: plural.List(each(alone, rowName), "or"), Tone: bad}
 	case l.Smallest != nil:
 		e = setsEntry(l.Smallest)
 	case l.Has((*result.Cell).Open):
@@ -37,7 +38,7 @@ func smallest(l *result.Lock) (e Entry) {
 		e = Entry{Text: "2 or more", Detail: "no single fault broke it, and sets were not searched"}
 	}
 	for _, g := range grouped(single, conditionOf) {
-		e.Detail += fmt.Sprintf("; 1 %s: %s", g.text, list(each(g.items, rowName), "or"))
+		e.Detail += fmt.Sprintf("; 1 %s: %s", g.text, plural.List(each(g.items, rowName), "or"))
 	}
 	e.Detail = strings.TrimPrefix(e.Detail, "; ")
 	return e
@@ -75,5 +76,5 @@ func setWords(sets [][]string) string {
 	start := func(set []string) string { return strings.Join(each(set[:len(set)-1], quoted), " + ") }
 	last := func(set []string) string { return quoted(set[len(set)-1]) }
 	several := where(sets, func(set []string) bool { return len(set) > 1 })
-	return strings.Join(each(grouped(several, start), func(g group[[]string]) string { return g.text + " + " + list(each(g.items, last), "or") }), "; ")
+	return strings.Join(each(grouped(several, start), func(g group[[]string]) string { return g.text + " + " + plural.List(each(g.items, last), "or") }), "; ")
 }

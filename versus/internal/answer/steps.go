@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"lockchaos/internal/plural"
 	"lockchaos/internal/remedy"
 	"lockchaos/report/clean"
 	"lockchaos/scenario"
@@ -91,7 +92,7 @@ func safeguardOf(l *result.Lock, remedies []remedy.Remedy, i int) safeguard {
 	}
 	r := remedies[i]
 	s := safeguard{Letter: letter(r), Title: r.Title, Price: r.Price, Steps: each(r.Steps, func(s remedy.Step) string { return s.Words })}
-	s.Replaces = list(each(where(remedies[:i], func(weaker remedy.Remedy) bool { return weaker.Name == r.Name }), letter), "and")
+	s.Replaces = plural.List(each(where(remedies[:i], func(weaker remedy.Remedy) bool { return weaker.Name == r.Name }), letter), "and")
 	for _, c := range where(l.Cells, (*result.Cell).Mended) {
 		partners := where(c.Remedy.Safeguards, func(other remedy.Remedy) bool { return other.Rank != r.Rank })
 		if len(partners) == len(c.Remedy.Safeguards) {
@@ -99,7 +100,7 @@ func safeguardOf(l *result.Lock, remedies []remedy.Remedy, i int) safeguard {
 		}
 		words := c.Row.Title
 		if partners != nil {
-			words += ", together with " + list(each(partners, letter), "and")
+			words += ", together with " + plural.List(each(partners, letter), "and")
 		}
 		if c.Remedy.HoldsIf != "" {
 			words += ", if " + c.Remedy.HoldsIf

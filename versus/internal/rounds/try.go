@@ -12,7 +12,7 @@ import (
 
 	"lockchaos/checker"
 	"lockchaos/history"
-	"lockchaos/inventory"
+	"lockchaos/internal/knownbug"
 	"lockchaos/report/page"
 	"lockchaos/results"
 	"lockchaos/scenario"
@@ -132,7 +132,7 @@ func (c *cell) knownBug(x *try) *results.KnownBug {
 	if !isStale || x.of.KeptAway {
 		return nil
 	}
-	return inventory.KnownFinding(c.Column.Lock.System, checker.StaleHolder)
+	return knownbug.OfFinding(c.Column.Lock.System, checker.StaleHolder)
 }
 
 // The holder that the faults aim at, and its rival.

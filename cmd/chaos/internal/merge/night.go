@@ -83,9 +83,11 @@ var errNoPiece = errors.New("no shard has a result of it")
 // part merges the pieces of one part into its folder.
 func (f Options) part(p *results.Result, pieces []*results.Result) error {
 	join := map[results.Kind]func(*results.Result, []*results.Result) error{
-		results.KindRun: f.joinRuns, results.KindExplore: f.joinSearch, results.KindVersus: copyBest, results.KindHammer: copyBest,
+		results.KindRun: f.joinRuns, results.KindExplore: f.joinSearch,
 	}[p.Kind]
-	if join == nil {
+	if kinds.Of(p.Kind).Whole {
+		join = copyBest
+	} else if join == nil {
 		return exit.Usage(fmt.Errorf("%s cannot be a part of a suite", p.Title()))
 	}
 	err := join(p, pieces)

@@ -31,9 +31,7 @@ type Night struct {
 }
 
 // Splits reports whether each shard does a piece of a part. Any other part goes whole to one shard.
-func Splits(p *results.Result) bool {
-	return p.Kind != results.KindVersus && p.Kind != results.KindHammer
-}
+func Splits(p *results.Result) bool { return !kinds.Of(p.Kind).Whole }
 
 // New takes the parts of this shard.
 func New(heading *results.Result, suite *scenario.Suite, all []Part) *Night {

@@ -14,6 +14,7 @@ import (
 	"lockchaos/cmd/chaos/internal/show"
 	"lockchaos/explore"
 	"lockchaos/internal/input"
+	"lockchaos/internal/plural"
 	"lockchaos/report"
 	"lockchaos/results"
 )
@@ -97,14 +98,7 @@ func (r *Replay) judgeFix(was, is string, now *explore.Replayed, saved *checker.
 	if now.Others != nil {
 		fmt.Fprintf(r.Out, "Other bugs show near the saved schedule: %s.\n", strings.Join(now.Others, ", "))
 	}
-	return r.gone(was, schedules(now.Near)+" with the saved calls and faults, at each command")
-}
-
-func schedules(n int) string {
-	if n == 1 {
-		return "1 schedule"
-	}
-	return fmt.Sprint(n, " schedules")
+	return r.gone(was, plural.Count(now.Near, "schedule")+" with the saved calls and faults, at each command")
 }
 
 func (r *Replay) showSchedule(now *explore.Replayed) {
@@ -112,7 +106,7 @@ func (r *Replay) showSchedule(now *explore.Replayed) {
 		fmt.Fprintf(r.Out, "The schedule ran in real time: %s.\n", now.RealTime)
 	}
 	if now.Diverged && now.Near > 0 {
-		fmt.Fprintf(r.Out, "The lock no longer sends the commands of the saved schedule, so chaos searched near it: %s.\n", schedules(now.Near))
+		fmt.Fprintf(r.Out, "The lock no longer sends the commands of the saved schedule, so chaos searched near it: %s.\n", plural.Count(now.Near, "schedule"))
 	}
 	if now.Bug != nil {
 		fmt.Fprintf(r.Out, "BROKEN (%s): %s.\ncause: %s\n", now.Bug.Kind(), now.Bug.Words, now.Cause)

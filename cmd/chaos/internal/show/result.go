@@ -9,13 +9,11 @@ import (
 	"slices"
 
 	"lockchaos/cmd/chaos/internal/exit"
-	"lockchaos/hammer"
 	"lockchaos/report"
 	"lockchaos/report/page"
 	"lockchaos/results"
 	"lockchaos/results/kinds"
 	"lockchaos/runner"
-	"lockchaos/versus"
 )
 
 // writer writes a report. base is the directory of its file, or "" for standard output.
@@ -27,14 +25,14 @@ var ownReports = map[results.Kind]func(*results.Result, rendering) (writer, erro
 	results.KindRun:     reportOfRuns,
 	results.KindExplore: reportOfRuns,
 	results.KindSweep:   reportOfSweep,
-	results.KindVersus:  reportOfVersus,
-	results.KindHammer:  reportOfHammer,
 }
 
 // reportOf returns the report of a result of any kind. An incomplete result may lack files, and then gets its overview.
 func reportOf(r *results.Result, form rendering) (write writer, own bool, err error) {
 	if ownReport := ownReports[r.Kind]; ownReport != nil && r.Parts == nil {
 		write, err = ownReport(r, form)
+	} else if r.Parts == nil {
+		write, err = reportOfAnswer(r, form)
 	}
 	if write != nil || err != nil && r.Complete {
 		return write, true, err
@@ -42,7 +40,9 @@ func reportOf(r *results.Result, form rendering) (write writer, own bool, err er
 	o := report.Overview{Result: r, Runs: map[*results.Result]*report.Digest{}}
 	if form.listsRuns {
 		for _, p := range o.Leaves() {
-			o.Runs[p], _ = RunsOf(p) // without runs, the checks stand for the part
+			if form.Format != "junit" || !kinds.Of(p.Kind).Whole {
+				o.Runs[p], _ = RunsOf(p) // without runs, the checks stand for the part
+			}
 		}
 	}
 	return func(w io.Writer, base string) error { return form.overview(w, o, base) }, false, nil
@@ -74,18 +74,6 @@ func reportOfSweep(r *results.Result, form rendering) (writer, error) {
 	}, nil
 }
 
-func reportOfVersus(r *results.Result, form rendering) (writer, error) {
-	if !slices.Contains([]string{"terminal", "markdown", "html"}, form.Format) || !r.Complete { // only the overview knows all gaps
-		return nil, nil
-	}
-	c := versus.Comparison{Dir: r.Dir}
-	if err := results.Load(r.Dir, versus.File, &c); err != nil {
-		return nil, exit.OfReading(err)
-	}
-	format := VersusFormat(form.Format, form.Verbose)
-	return func(w io.Writer, _ string) error { return c.Write(w, format, Columns(w)) }, nil
-}
-
 // VersusFormat returns the format of a comparison for the flags --format and -v.
 func VersusFormat(format string, verbose bool) string {
 	if verbose && format == "terminal" {
@@ -94,20 +82,24 @@ func VersusFormat(format string, verbose bool) string {
 	return format
 }
 
-func reportOfHammer(r *results.Result, form rendering) (writer, error) {
-	if !slices.Contains([]string{"terminal", "markdown", "html"}, form.Format) || !kinds.Ended(r) { // only the overview knows of a kill
+// reportOfAnswer repeats the answer that the command has printed, if its kind has one.
+func reportOfAnswer(r *results.Result, form rendering) (writer, error) {
+	load := kinds.Of(r.Kind).Answer
+	if load == nil || !slices.Contains([]string{"terminal", "markdown", "html"}, form.Format) {
 		return nil, nil
 	}
-	var c hammer.Call
-	if err := results.Load(r.Dir, hammer.File, &c); err != nil {
+	write, err := load(r)
+	if err != nil {
 		return nil, exit.OfReading(err)
+	} else if write == nil {
+		return nil, nil
 	}
 	return func(w io.Writer, base string) error {
 		dir := r.Dir
 		if form.Format == "html" {
 			dir = seenFrom(base, r.Dir)
 		}
-		return c.Write(w, form.Format, dir, Columns(w))
+		return write(w, VersusFormat(form.Format, form.Verbose), dir, Columns(w))
 	}, nil
 }
 

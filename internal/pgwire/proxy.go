@@ -1,5 +1,6 @@
-// Package postgres is a proxy for a PostgreSQL server. It reports each statement of its clients.
-package postgres
+// Package pgwire finds the statements in the wire protocol of PostgreSQL. Proxy reports them while it forwards a
+// connection, for chaos app. Reader only reads them, for chaos explore.
+package pgwire
 
 import (
 	"cmp"
