@@ -1,5 +1,5 @@
 // Package advise is the command chaos advise. It asks what a process does, and recommends how to protect that work.
-// The guide in docs/choose.md is generated from this package.
+// Its lists in docs/choose.md and docs/versus.md are generated from this package.
 //
 // Rank: a tool (see docs/architecture.md).
 package advise

@@ -11,7 +11,6 @@ import (
 	"testing"
 	"testing/fstest"
 
-	"lockchaos/internal/markdown"
 	"lockchaos/inventory/internal/manifests"
 	catalogue "lockchaos/libraries"
 	"lockchaos/libraries/bugs"
