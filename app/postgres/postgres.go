@@ -83,7 +83,7 @@ func Open(c Config) (*Proxy, error) {
 // Addr returns the address for clients.
 func (p *Proxy) Addr() string { return (*pgwire.Proxy)(p).Addr() }
 
-// Close stops the proxy, and ends its connections.
+// Close ends all connections, and waits until each session is closed.
 func (p *Proxy) Close() error { return (*pgwire.Proxy)(p).Close() }
 
 // Reader finds the statements in the messages of one client.
