@@ -1,5 +1,7 @@
-// Package advise is the decision guide. From what a process does, it finds the form of protection
-// that the process needs. Its lists in docs/choose.md and docs/versus.md are generated.
+// Package advise is the command chaos advise. It asks what a process does, and recommends how to protect that work.
+// Its lists in docs/choose.md and docs/versus.md are generated from this package.
+//
+// Rank: a tool (see docs/architecture.md).
 package advise
 
 import (
