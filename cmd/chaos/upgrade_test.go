@@ -143,7 +143,7 @@ func TestReleasedCommandsAndNames(t *testing.T) {
 
 func TestReleasedScenariosHold(t *testing.T) {
 	testtier.Rest(t, testtier.Slow)
-	corrected := []string{"single-mint-after/pause-between", "single-mint-before/overrun", "single/token-external-lost-between"} // see docs/install.md
+	corrected := []string{"single-mint-after/pause-between", "single-mint-before/overrun", "single/token-external-lost-between"} // see CHANGELOG.md
 	eachRelease(t, func(r released) {
 		args := []string{"run", "--on", "sim"}
 		for _, file := range r.glob("scenarios/*/*.yaml") {

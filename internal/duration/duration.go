@@ -36,6 +36,18 @@ func Rough(d time.Duration) string {
 	return strings.Replace(Seconds(d), ".0 ", " ", 1)
 }
 
+// Rounded is for a time in the story of a bug, which may be tiny or huge. It has two digits that count: "3 ms" or "380 s".
+func Rounded(d time.Duration) string {
+	unit := time.Millisecond
+	for d > 100*unit {
+		unit *= 10
+	}
+	if d = d.Round(unit); d < time.Second {
+		return Millis(d)
+	}
+	return in(time.Second, d) + " s"
+}
+
 // Exact is for a time that somebody has chosen: "0.25 s", "90 s" or "5 min".
 func Exact(d time.Duration) string {
 	if d >= 2*time.Minute && d%time.Minute == 0 {

@@ -6,6 +6,7 @@ import (
 	"lockchaos/checker"
 	"lockchaos/explore/internal/stepping"
 	"lockchaos/history"
+	"lockchaos/internal/duration"
 )
 
 // wrongAnswers has the findings that are a wrong answer by themselves.
@@ -84,9 +85,9 @@ func (x *Failure) cameLate(answer *history.Event) bool {
 }
 
 func (x *Failure) lateSuccess(h *hold, answer *history.Event) breach {
-	words := fmt.Sprintf("%s reported success after %s, with a lease of %s", callWords(answer.Do, h.host), rounded(x.took(answer)), rounded(h.asked))
+	words := fmt.Sprintf("%s reported success after %s, with a lease of %s", callWords(answer.Do, h.host), duration.Rounded(x.took(answer)), duration.Rounded(h.asked))
 	if answer.Validity > 0 {
-		words += ". It claimed that " + rounded(answer.Validity) + " were left"
+		words += ". It claimed that " + duration.Rounded(answer.Validity) + " were left"
 	}
 	return breach{fact: comesTooLate, step: x.mainCommand(answer.Op), words: words}
 }
@@ -113,5 +114,5 @@ func (x *Failure) assumedLease() string {
 	if h.isOpenEnded() || age < x.limits.Slow {
 		return ""
 	}
-	return fmt.Sprintf(". The lease of %s was %s old. We assumed %s for each lease, so check whether this one was shorter", h.host, rounded(age), rounded(x.ttl))
+	return fmt.Sprintf(". The lease of %s was %s old. We assumed %s for each lease, so check whether this one was shorter", h.host, duration.Rounded(age), duration.Rounded(x.ttl))
 }

@@ -11,6 +11,7 @@ import (
 
 	"lockchaos/checker"
 	"lockchaos/explore/internal/stepping"
+	"lockchaos/internal/duration"
 )
 
 // Rule is the number of a rule, from 1. It is 0 if we could not tell.
@@ -143,7 +144,7 @@ func (x *Failure) named(b breach) Breach {
 		named.Note = b.step.Note
 	}
 	if b.suspect && x.is(checker.Orphan) && x.History.Header.Quorum <= 1 {
-		named.Facts += " The lock then stayed unused for " + rounded(x.Lasted) + "."
+		named.Facts += " The lock then stayed unused for " + duration.Rounded(x.Lasted) + "."
 	}
 	if b.suspect {
 		named.Mute = &b.step.ID

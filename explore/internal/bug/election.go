@@ -131,11 +131,8 @@ func (x campaignFailure) needlessOverlap() breach {
 	if wasKeptOut && !x.hitBy(stepping.Switch) {
 		return breach{fact: losesLease, words: x.Words() + ". " + x.tellLast(x.Other, x.From)}
 	}
-	return breach{fact: ignoresLeader, step: lastOf(x.writes, x.tookLease), words: x.Words()}
-}
-
-func (x campaignFailure) tookLease(c *command) bool {
-	return c.Host == x.Host.Name && c.After < x.From.Seq && c.SetsLease()
+	tookLease := func(c *command) bool { return c.Host == x.Host.Name && c.After < x.From.Seq && c.SetsLease() }
+	return breach{fact: ignoresLeader, step: lastOf(x.writes, tookLease), words: x.Words()}
 }
 
 // mishandled returns a command if the candidate has fallen silent after its error, or nil.
@@ -150,7 +147,7 @@ func (x campaignFailure) endlessOverlap() breach {
 	last := x.lastBy(x.Host.Name, x.To)
 	switch c := x.renewalOfOthersLease(); {
 	case c != nil:
-		b := x.trespass(c, c.verb()+" the lease of the leader "+x.Other.Name)
+		b := x.trespass(c, verbs[c.Kind]+" the lease of the leader "+x.Other.Name)
 		b.words += ". " + x.Words()
 		return b
 	case x.Host.AwaitsLong:

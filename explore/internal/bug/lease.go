@@ -9,6 +9,7 @@ import (
 	"lockchaos/checker"
 	"lockchaos/explore/internal/stepping"
 	"lockchaos/history"
+	"lockchaos/internal/duration"
 	"lockchaos/internal/tolerance"
 )
 
@@ -54,14 +55,14 @@ func (x *Failure) measuredLease() []breach {
 	default:
 		return nil
 	}
-	lasted := "about " + rounded(x.WrongLease)
+	lasted := "about " + duration.Rounded(x.WrongLease)
 	if x.WrongLease == stepping.TinyLease {
 		lasted = "hardly any time"
 	}
 	if h != nil { // a failed acquire can leave the first lease
 		b.step = x.mainCommand(h.grant.Op)
 	}
-	b.words = fmt.Sprintf("we asked for %s, and the lock of a dead holder lasted %s. %s", rounded(x.ttl), lasted, sentence(x.finding()))
+	b.words = fmt.Sprintf("we asked for %s, and the lock of a dead holder lasted %s. %s", duration.Rounded(x.ttl), lasted, sentence(x.finding()))
 	return []breach{b}
 }
 
@@ -82,7 +83,7 @@ func (x *Failure) wrongLease(c *command, f fact) breach {
 	if c.call != nil && c.call.TTL != 0 {
 		asked = c.call.TTL
 	}
-	words := fmt.Sprintf("%s asked for %s, and %s in its %s set %s", c.Host, rounded(asked), c.title(), subjectWords[c.job()], rounded(max(c.lease(), 0)))
+	words := fmt.Sprintf("%s asked for %s, and %s in its %s set %s", c.Host, duration.Rounded(asked), c.title(), subjectWords[c.job()], duration.Rounded(max(c.lease(), 0)))
 	return breach{fact: f, call: c.job(), step: c, suspect: x.isBlockage(), words: words}
 }
 
@@ -122,7 +123,7 @@ func (x *Failure) tellNoLease(c *command) string {
 	case i < 0:
 		return words
 	case later[i].Ran:
-		return fmt.Sprintf("%s. Then %s ran %s later", words, later[i].title(), rounded(later[i].RanAt-c.RanAt))
+		return fmt.Sprintf("%s. Then %s ran %s later", words, later[i].title(), duration.Rounded(later[i].RanAt-c.RanAt))
 	case died && c.answer == nil:
 		return fmt.Sprintf("%s. %s died between %s and %s", words, c.Host, c.title(), later[i].title())
 	}

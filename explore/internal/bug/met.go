@@ -37,7 +37,7 @@ func (x *Failure) met(c *command) meeting {
 	case c.isUnsure:
 		return x.metByReplies(c)
 	case x.changesRivalsHold(c):
-		return meeting{whose: anothers, words: c.verb() + " the lock of " + c.taker.Host}
+		return meeting{whose: anothers, words: verbs[c.Kind] + " the lock of " + c.taker.Host}
 	case !c.removes():
 		return meeting{}
 	}

@@ -8,6 +8,7 @@ import (
 	"lockchaos/checker"
 	"lockchaos/explore/internal/stepping"
 	"lockchaos/history"
+	"lockchaos/internal/duration"
 )
 
 // Rule 3: nothing outlives its hold. A failed acquire, a dead client and a release leave no lock and no renewals.
@@ -32,11 +33,11 @@ func (x *Failure) mayBlock(c *command) bool {
 }
 
 func (x *Failure) leftByAcquire(c *command) []breach {
+	did := "ran"
+	if c.SetsLease() {
+		did = "took the lock"
+	}
 	left := func(f fact, circumstance string) []breach {
-		did := "ran"
-		if c.SetsLease() {
-			did = "took the lock"
-		}
 		return []breach{suspected(c, f, "%s, but the call %s%s", did, outcome(c.answer), circumstance)}
 	}
 	switch {
@@ -94,7 +95,7 @@ func (x *Failure) leftByDeath() []breach {
 		moment = "during"
 	}
 	words := fmt.Sprintf("%s died %s its %s. Others were still kept out %s later, although we had asked for %s",
-		exit.Host, moment, call.Do, rounded(x.events[x.end-1].T-exit.T), rounded(x.ttl))
+		exit.Host, moment, call.Do, duration.Rounded(x.events[x.end-1].T-exit.T), duration.Rounded(x.ttl))
 	return []breach{{fact: blocksOthers, call: role, words: words}}
 }
 

@@ -2,12 +2,14 @@ package bug
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
 	"lockchaos/checker"
 	"lockchaos/explore/internal/stepping"
 	"lockchaos/history"
+	"lockchaos/internal/duration"
 	"lockchaos/internal/tolerance"
 )
 
@@ -28,7 +30,7 @@ func renewedOrTold(x *Failure) (all []breach) {
 	}
 	switch fault := x.faultOn(h.host, x.leaseEnded(h)); {
 	case fault == stepping.Slow:
-		note(fallsBehind, nil, "Each reply took "+rounded(stepping.Latency(x.ttl)))
+		note(fallsBehind, nil, "Each reply took "+duration.Rounded(stepping.Latency(x.ttl)))
 	case fault == stepping.Unreachable && x.gaveUp(h, last):
 		note(stopsAfterError, last, "A renewal failed during an outage, and its client stopped trying")
 	case fault != "":
@@ -46,7 +48,7 @@ func renewedOrTold(x *Failure) (all []breach) {
 	case x.wasIdle(last):
 		note(hasNoEffect, last, "Its last renewal "+x.fate(last)+", and did not keep the lock")
 	case !last.isUnsure || x.leaseIsOver(h, last.RanAt):
-		note(stopsEarly, last, "Its last renewal ran "+rounded(last.RanAt-h.grant.T)+" after the grant")
+		note(stopsEarly, last, "Its last renewal ran "+duration.Rounded(last.RanAt-h.grant.T)+" after the grant")
 	}
 	leave := x.last(func(e *history.Event) bool {
 		return e.Kind == history.Call && e.Do == history.Leave && e.Grant == h.grant.Op
@@ -99,7 +101,7 @@ func (x *Failure) keepsFailing(h *hold, last *command) bool {
 
 func (x *Failure) mishap(c *command) string {
 	if c.Ran && c.Replied != 0 {
-		return "took " + rounded(x.events[c.Replied-1].T-c.SentAt)
+		return "took " + duration.Rounded(x.events[c.Replied-1].T-c.SentAt)
 	}
 	return x.fate(c)
 }
@@ -162,9 +164,5 @@ func (x *Failure) faultOn(host string, at time.Duration) stepping.Kind {
 			open[e.Fault.ID] = stepping.Kind(e.Fault.Name)
 		}
 	}
-	var first stepping.Kind
-	for _, kind := range open {
-		first = max(first, kind)
-	}
-	return first
+	return slices.Max(append(slices.Collect(maps.Values(open)), ""))
 }

@@ -69,10 +69,8 @@ func (t *Trace) withTrueCall(s *stepping.Step) *stepping.Step {
 
 // client returns the client of a host. Threads share one.
 func (t *Trace) client(host string) int {
-	for _, s := range t.Steps {
-		if s.Host == host {
-			return s.Client
-		}
+	if s := lastOf(t.Steps, func(s *stepping.Step) bool { return s.Host == host }); s != nil {
+		return s.Client
 	}
 	return 0 // a thread without a command belongs to the first host
 }

@@ -2,7 +2,6 @@ package bug
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -11,6 +10,7 @@ import (
 	"lockchaos/explore/internal/effect"
 	"lockchaos/explore/internal/stepping"
 	"lockchaos/history"
+	"lockchaos/internal/duration"
 )
 
 // Trigger is what a schedule took to show a bug.
@@ -169,13 +169,13 @@ func (x *Failure) lateRelease() *history.Event {
 }
 
 func (x *Failure) describe(h stepping.Hit, words string) string {
-	size := rounded(x.ttl)
+	size := duration.Rounded(x.ttl)
 	switch h.Kind {
 	case stepping.LateRequest, stepping.LateReply:
 		size = x.delayOf(h)
 	case stepping.ExpireReply:
 		if timeout := x.timeoutAt(h); timeout > 0 {
-			words, size = "the reply to one % is delayed for over #", rounded(timeout)
+			words, size = "the reply to one % is delayed for over #", duration.Rounded(timeout)
 		}
 	case stepping.Death:
 		if x.sentAfter(x.last(isExit)) != nil {
@@ -184,9 +184,9 @@ func (x *Failure) describe(h stepping.Hit, words string) string {
 	case stepping.Unreachable:
 		size = x.outageOf(h)
 	case stepping.Slow:
-		size = rounded(stepping.Latency(x.ttl))
+		size = duration.Rounded(stepping.Latency(x.ttl))
 	case stepping.ClockAhead, stepping.ClockBehind:
-		size = rounded(h.Skew)
+		size = duration.Rounded(h.Skew)
 	}
 	if h.Kind == stepping.LostRequest && h.Arrives {
 		words += ", but its command still arrives " + x.arrivalOf(h)
@@ -221,7 +221,7 @@ func (x *Failure) outageOf(h stepping.Hit) string {
 	if end-h.At < x.limits.Moment {
 		return "a moment"
 	}
-	return rounded(end - h.At)
+	return duration.Rounded(end - h.At)
 }
 
 // arrivalOf says when the command of a broken connection has reached its node.
@@ -235,7 +235,7 @@ func (x *Failure) arrivalOf(h stepping.Hit) string {
 	if late < x.limits.Slow {
 		return "after later commands"
 	}
-	return rounded(late) + " later"
+	return duration.Rounded(late) + " later"
 }
 
 // delayOf returns how late a message must be. If the client has given up, tried again or crashed before it came, its
@@ -255,21 +255,9 @@ func (x *Failure) delayOf(h stepping.Hit) string {
 		}
 	}
 	if gaveUp < x.limits.Timeout {
-		return "over " + rounded(gaveUp)
+		return "over " + duration.Rounded(gaveUp)
 	}
-	return rounded(planned)
-}
-
-// rounded writes a time with two digits that count.
-func rounded(d time.Duration) string {
-	unit := time.Millisecond
-	for d > 100*unit {
-		unit *= 10
-	}
-	if d = d.Round(unit); d < time.Second {
-		return fmt.Sprintf("%d ms", d.Milliseconds())
-	}
-	return fmt.Sprintf("%g s", d.Seconds())
+	return duration.Rounded(planned)
 }
 
 // habits names the less usual calls that the programs have made until the harm.

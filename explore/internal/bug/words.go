@@ -37,12 +37,8 @@ func (c *command) String() string {
 	return c.title() + " in " + callWords(c.Call, c.Host)
 }
 
-// verb says what a command has done to a lock that existed.
-func (c *command) verb() string {
-	return map[effect.Kind]string{
-		effect.Took: "overwrote", effect.Extended: "extended", effect.Shortened: "shortened", effect.Removed: "removed",
-	}[c.Kind]
-}
+// verbs say what a command has done to a lock that existed.
+var verbs = map[effect.Kind]string{effect.Took: "overwrote", effect.Extended: "extended", effect.Shortened: "shortened", effect.Removed: "removed"}
 
 // fate says what became of a command. Only a schedule with a trace has the text of a reply.
 func (t *Trace) fate(c *command) string {

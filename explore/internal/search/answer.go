@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"lockchaos/explore/internal/stepping"
+	"lockchaos/internal/plural"
 	"lockchaos/results"
 	"lockchaos/scenario"
 )
@@ -23,13 +24,13 @@ func (r *Report) Answer() string {
 		}
 		part := r.share(depth)
 		if parts == nil {
-			parts = append(parts, part+" "+noun(l.Total(), "schedule")+" with "+plural(depth, "fault"))
+			parts = append(parts, part+" "+plural.Word(l.Total(), "schedule", "schedules")+" with "+counted(depth, "fault"))
 		} else {
 			parts = append(parts, fmt.Sprintf("%s with %d", part, depth))
 		}
 	}
 	if c := r.Callers; c.Ran > 0 {
-		parts = append(parts, fmt.Sprintf("%s of %s", plural(c.Ran, "schedule"), plural(c.Programs, "generated program")))
+		parts = append(parts, fmt.Sprintf("%s of %s", counted(c.Ran, "schedule"), counted(c.Programs, "generated program")))
 	}
 	scope, bug := r.scope(), "bug"
 	if len(r.Faults()) > 0 {
@@ -69,7 +70,7 @@ func (r *Report) share(depth int) string {
 }
 
 func (r *Report) scope() string {
-	nodes := plural(r.Subject.Nodes, "node")
+	nodes := counted(r.Subject.Nodes, "node")
 	if r.Subject.Server != "" {
 		nodes = "PostgreSQL"
 	}
@@ -93,7 +94,7 @@ func (r *Report) scope() string {
 		scope += fmt.Sprintf(", a lease of %s on the virtual clock", r.Subject.TTL)
 	}
 	if r.RealTime > 0 {
-		scope += " but " + plural(r.RealTime, "schedule") + " in real time"
+		scope += " but " + counted(r.RealTime, "schedule") + " in real time"
 	}
 	if r.NoClock != "" {
 		scope += ", wrong clocks not tried"
@@ -139,14 +140,14 @@ func (r *Report) Notes() []string {
 	}
 	note(sum.NotRun > 0 && r.Missing == "" && r.ExitCode() == results.ExitInconclusive, advice+".")
 	note(sum.Diverged > 0, "A schedule diverges if the lock does not repeat its earlier steps, for example because of random pauses, or timers that end together. The first: "+r.FirstDiverged+".")
-	note(r.Reordered > 0, "In "+plural(r.Reordered, "schedule")+", the hosts got the lock in another order than planned. Their faults still happened, so they count.")
+	note(r.Reordered > 0, "In "+counted(r.Reordered, "schedule")+", the hosts got the lock in another order than planned. Their faults still happened, so they count.")
 	note(sum.Unclear > 0, "The first unclear schedule: "+r.Doubt+".")
-	note(r.Stretched > 0, plural(r.Stretched, "schedule")+" ran with a longer lease, because the steps were too slow for the usual one.")
+	note(r.Stretched > 0, counted(r.Stretched, "schedule")+" ran with a longer lease, because the steps were too slow for the usual one.")
 	note(r.NoClock != "", "The search ran in real time, and tried no wrong clocks: "+r.NoClock+".")
 	note(r.ShortLease > 0, r.scoutNote())
-	note(r.RealTime > 0, plural(r.RealTime, "schedule")+" ran in real time, because the virtual clock failed: "+r.Trouble+".")
+	note(r.RealTime > 0, counted(r.RealTime, "schedule")+" ran in real time, because the virtual clock failed: "+r.Trouble+".")
 	notes = append(notes, r.repeatNotes(ran)...)
-	note(r.Unrepeated > 0, plural(r.Unrepeated, "finding")+" did not repeat in new processes.")
+	note(r.Unrepeated > 0, counted(r.Unrepeated, "finding")+" did not repeat in new processes.")
 	for _, caveat := range r.Caveats {
 		notes = append(notes, "Note: "+caveat+".")
 	}
@@ -182,7 +183,7 @@ func add(to *results.Level, l results.Level) {
 // ProgressLine describes a level that is under way. found has the causes that fail the search so far.
 // left is the estimated time until its end, or 0.
 func ProgressLine(depth int, l results.Level, found []string, left time.Duration) string {
-	part := plural(depth, "fault")
+	part := counted(depth, "fault")
 	if depth == CallersDepth {
 		part = "generated programs"
 	}
@@ -211,11 +212,5 @@ func number(n int) string {
 	return fmt.Sprintf("%s,%03d", number(n/1000), n%1000)
 }
 
-func plural(n int, thing string) string { return number(n) + " " + noun(n, thing) }
-
-func noun(n int, thing string) string {
-	if n == 1 {
-		return thing
-	}
-	return thing + "s"
-}
+// counted is plural.Count with commas in a large number.
+func counted(n int, thing string) string { return number(n) + " " + plural.Word(n, thing, thing+"s") }

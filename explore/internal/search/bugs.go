@@ -99,7 +99,7 @@ func (r *Report) Title() string {
 	s := r.Subject
 	words := []string{cmp.Or(scenario.Lock{Command: s.Command}.Title(), s.Name), r.leaseWords()}
 	if s.Nodes > 1 {
-		words = append(words, plural(s.Nodes, "node"))
+		words = append(words, counted(s.Nodes, "node"))
 	}
 	if s.Replica {
 		words = append(words, "a replica")

@@ -30,7 +30,7 @@ func (r *Report) Describe() *results.Result {
 			check.Status = results.Known
 		}
 		if c.Count > 0 {
-			check.Words += ", in " + plural(c.Count, "schedule")
+			check.Words += ", in " + counted(c.Count, "schedule")
 		}
 		if c.Known != nil {
 			check.Words += "; known as " + c.Known.Label()
@@ -53,7 +53,7 @@ func (r *Report) Heading() *results.Result {
 		words[0] = lock.Family()
 	}
 	if s.Nodes > 1 {
-		words = append(words, plural(s.Nodes, "node"))
+		words = append(words, counted(s.Nodes, "node"))
 	}
 	if s.Replica {
 		words = append(words, "a replica")

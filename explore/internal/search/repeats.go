@@ -97,10 +97,10 @@ func (r *Report) repeatNotes(schedules int) (notes []string) {
 			continue
 		}
 		reason, _, _ := strings.Cut(repeat.Reason, "\n")
-		notes = append(notes, fmt.Sprintf("Repeated %s %s.", plural(repeat.Count, "run"), strings.TrimRight(reason, ".:")))
+		notes = append(notes, fmt.Sprintf("Repeated %s %s.", counted(repeat.Count, "run"), strings.TrimRight(reason, ".:")))
 	}
 	if rare > 0 {
-		notes = append(notes, "Repeated "+plural(rare, "run")+" for rare reasons, which search.json has.")
+		notes = append(notes, "Repeated "+counted(rare, "run")+" for rare reasons, which search.json has.")
 	}
 	return notes
 }

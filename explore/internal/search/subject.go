@@ -77,7 +77,7 @@ func subjectOf(l scenario.Choice, s stepping.Subject) (stepping.Subject, error) 
 	}
 	s.Nodes = cmp.Or(s.Nodes, nodes)
 	if s.Nodes|1 != nodes && (nodes > 1 || l.Command[0] == cluster.Self) {
-		return s, input.BadValue("nodes", "%d: %s uses %s", s.Nodes, l.Text, plural(nodes, "node"))
+		return s, input.BadValue("nodes", "%d: %s uses %s", s.Nodes, l.Text, counted(nodes, "node"))
 	}
 	return s, check(s)
 }
@@ -170,7 +170,7 @@ func checkBuiltIn(s stepping.Subject) error {
 		return notRedis(s.System)
 	}
 	if s.Nodes != system.Nodes && !(system.OnThree && s.Nodes == 3) {
-		return input.BadValue("nodes", "%d: %s uses %s", s.Nodes, s.System, plural(system.Nodes, "node"))
+		return input.BadValue("nodes", "%d: %s uses %s", s.Nodes, s.System, counted(system.Nodes, "node"))
 	}
 	return nil
 }
