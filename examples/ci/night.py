@@ -72,7 +72,7 @@ def judge(chaos: str, ran: int, night: Optional[Path]) -> Tuple[int, str]:
         return WORSE, f"{first} Read its failures now, because they will not fail the job again."
     if code == 0:
         keep(night, PASSED)
-        return 0, "**NOTHING GOT WORSE.** A failure below was in the baseline too."
+        return 0, "**NOTHING GOT WORSE.**" + (" A failure below was in the baseline too." if ran != 0 else "")
     accept = "To make tonight's result the baseline, start the job by hand and accept it."
     if code == WORSE:
         return code, f"**WORSE**: the job fails each night until this is fixed. {accept}\n\n{changes}"
