@@ -47,7 +47,7 @@ func TestFaultsPage(t *testing.T) {
 	}
 }
 
-// docs/faults.md lists the faults that conflict on one target, and the faults that query a server.
+// docs/faults.md lists the faults that conflict on one target, and those that need a server that answers.
 func TestFaultsPageOnOverlaps(t *testing.T) {
 	page, err := os.ReadFile("../docs/faults.md")
 	if err != nil {
@@ -76,8 +76,8 @@ func TestFaultsPageOnOverlaps(t *testing.T) {
 		rows += fmt.Sprintf("| %s | %s |\n", what, strings.Join(holders[what], ", "))
 	}
 	for pattern, text := range map[string]string{
-		`(\| property of .*\n.*\n)(\|.*\n)+`:           rows,
-		`(Faults that query the server\*\* are )[^.]*`: strings.Join(querying, ", "),
+		`(\| property of .*\n.*\n)(\|.*\n)+`:                              rows,
+		`(Faults that need a server that answers commands\*\* are )[^.]*`: strings.Join(querying, ", "),
 	} {
 		place := regexp.MustCompile(pattern)
 		if !place.Match(page) {
