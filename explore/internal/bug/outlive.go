@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"lockchaos/checker"
+	"lockchaos/explore/internal/effect"
 	"lockchaos/explore/internal/stepping"
 	"lockchaos/history"
 	"lockchaos/internal/duration"
@@ -22,9 +23,20 @@ func nothingOutlivesItsHold(x *Failure) (all []breach) {
 		all = slices.Concat(all, x.leftByDeath(), x.leftByCall())
 	}
 	if c := x.renewalAfterRelease(); c != nil {
-		all = append(all, breach{fact: outlivesRelease, step: c, words: "the client of " + c.Host + " sent a renewal for an owner that had released the lock"})
+		words := "the client of " + c.Host + " sent a renewal for a hold whose release had returned"
+		all = append(all, breach{fact: outlivesRelease, step: c, words: words, was: nameOf(string(history.Release), leavesLock)})
+	}
+	if release := x.idleRelease(); release != nil && x.Hangs() && x.waitsAtServer() {
+		words := x.tellCall(x.returns[release.Op]) + ". The lock stayed, and " + x.finding()
+		all = append(all, breach{fact: leavesLock, call: string(history.Release), step: x.mainCommand(release.Op), words: words, decisive: true, was: neverReturns.row().name})
 	}
 	return all
+}
+
+// waitsAtServer reports whether the call of a hang is an acquire whose last command the server has not answered.
+func (x *Failure) waitsAtServer() bool {
+	last := lastOf(x.commands, func(c *command) bool { return c.Op == x.events[x.Events[0]-1].Op })
+	return last != nil && last.acquires() && last.Blocked && last.Replied == 0
 }
 
 // mayBlock reports whether a command of an acquire that has returned may have taken the lock that keeps others out.
@@ -150,7 +162,8 @@ func (x *Failure) renewalAfterRelease() *command {
 
 func (t *Trace) namesOnlyReleased(c *command) (names bool) {
 	for _, h := range t.holds {
-		if !happened(h.grant, c.Sent) || !c.namesOwner(h.grant.Owner) {
+		extendsIt := c.Kind == effect.Extended && c.taker != nil && c.taker.Op == h.grant.Op && h.grant.Owner == ""
+		if !happened(h.grant, c.Sent) || !c.namesOwner(h.grant.Owner) && !extendsIt {
 			continue
 		}
 		released := h.release != nil && t.returns[h.release.Op] != nil && t.returns[h.release.Op].T < c.SentAt

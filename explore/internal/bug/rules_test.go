@@ -115,6 +115,44 @@ func TestCopyBeforeALateRequest(t *testing.T) {
 	j.want(t, "acquire-runs-twice")
 }
 
+func TestWaiterBehindAReleaseThatChangedNothing(t *testing.T) {
+	j := judge(t, `
+0 can {"several_keys":true}
+10-12 w1 acquire ok
+30-31 w1 release ok
+20-9000 w2 acquire refused
+9001-9002 w2 acquire unknown
+`)
+	j.Can.SeveralKeys = true
+	j.finding = &checker.Finding{ID: checker.Wedge, At: 20 * time.Millisecond, Events: []int64{j.seqAt(20)}}
+	j.step("w1", "take lock", 10, 11, 11)
+	j.step("w2", "take lock", 20, 21, -1).Blocked = true
+	release := j.step("w1", "drop lock", 30, 30.5, 30.5)
+	j.want(t, "call-never-returns")
+	release.Idle = true
+	j.want(t, "release-leaves-lock")
+}
+
+// A block names no owner, so only the record shows whose lock a renewal has extended.
+func TestRenewalsAfterAFailedReleaseOfABlock(t *testing.T) {
+	j := judge(t, `
+10-12 w1 acquire ok
+11 record n1 set w1 until=1011
+20-22 w1 release unknown
+300 record n1 extend w1 until=1300
+400-401 w2 acquire refused
+`)
+	for i := range j.History.Events {
+		if e := &j.History.Events[i]; e.Kind == history.Return {
+			e.Owner = ""
+		}
+	}
+	j.finding = &checker.Finding{ID: checker.Wedge, At: 22 * time.Millisecond, Count: 1, Events: []int64{j.seqAt(22), j.seqAt(401)}}
+	j.step("w1", "take lock", 10, 11, 11)
+	j.step("w1", "renew lock", 299, 300, 300)
+	j.want(t, "renewal-outlives-release")
+}
+
 func TestGrantThatNoServerHasGiven(t *testing.T) {
 	j := judge(t, `
 0 record n1 found

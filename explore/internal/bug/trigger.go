@@ -106,23 +106,19 @@ func (x *Failure) hits() (all []stepping.Hit) {
 	if s := x.timedOutInTurn(); s != nil {
 		all = append(all, stepping.Hit{Kind: stepping.LateRequest, During: s.Call, Op: s.Op, At: s.SentAt})
 	}
-	release := x.lateRelease()
-	if release != nil && x.workedTooLong(release, all) && !has(stepping.Overrun) {
+	late := slices.IndexFunc(x.holds, func(h *hold) bool { return happened(h.release, x.end) && h.hasRunOut(h.release.Seq, h.release.T) })
+	if late >= 0 && x.workedTooLong(x.holds[late], all) && !has(stepping.Overrun) {
 		all = slices.Insert(all, 0, stepping.Hit{Kind: stepping.Overrun})
 	}
 	return all
 }
 
-// workedTooLong reports whether the work alone has made a release late, and no fault has delayed it.
-func (x *Failure) workedTooLong(release *history.Event, hits []stepping.Hit) bool {
-	own := x.holdOf(release.Grant)
-	if hits == nil || own == nil {
-		return hits == nil
-	}
-	began := own.promise(release.Seq).T
-	hitsWork := func(h stepping.Hit) bool { return began <= h.At && h.At < release.T }
-	wasCalmAndLong := release.T-began > x.ttl && !slices.ContainsFunc(hits, hitsWork)
-	return !x.isBlockage() && (release.T <= hits[0].At || wasCalmAndLong)
+// workedTooLong reports whether the work alone has made the release of a hold late, and no fault has delayed it.
+func (x *Failure) workedTooLong(own *hold, hits []stepping.Hit) bool {
+	began, released := own.promise(own.release.Seq).T, own.release.T
+	hitsWork := func(h stepping.Hit) bool { return began <= h.At && h.At < released }
+	wasCalmAndLong := released-began > x.ttl && !slices.ContainsFunc(hits, hitsWork)
+	return hits == nil || !x.isBlockage() && (released <= hits[0].At || wasCalmAndLong)
 }
 
 // needsDeath reports whether the lock is blocked because a program has died, and not by an acquire of a live host.
@@ -149,20 +145,6 @@ func (x *Failure) timedOutInTurn() *command {
 		hitsClient := func(h stepping.Hit) bool { return x.calls[h.Op] == nil || x.client(x.calls[h.Op].Host) == s.Client }
 		if len(x.Hits) > 0 && !slices.ContainsFunc(x.Hits, hitsClient) {
 			return s
-		}
-	}
-	return nil
-}
-
-// lateRelease returns the first release that a program has called after the end of its lease, or nil.
-func (x *Failure) lateRelease() *history.Event {
-	var ends = map[int64]time.Duration{}
-	for _, e := range x.events[:x.end] {
-		if e.Kind == history.Return && e.Validity > 0 {
-			ends[e.Grant] = e.T + e.Validity
-		}
-		if end, leased := ends[e.Grant]; e.Kind == history.Call && e.Do == history.Release && leased && e.T > end {
-			return &e
 		}
 	}
 	return nil

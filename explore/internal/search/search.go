@@ -145,8 +145,8 @@ func (s *search) finish() {
 	if s.invitesRivals() {
 		s.report.markUnproven()
 	}
-	if s.only.kinds != nil && !s.only.met && s.report.ExitCode() != results.ExitUnexpected {
-		s.report.Missing = "No selected test program has a selected fault. Some need --replica, an ability, or the virtual clock."
+	if s.only.kinds != nil && !s.only.met && s.report.Complete(0) && s.report.ExitCode() != results.ExitUnexpected {
+		s.report.Missing = "No selected test program has a selected fault. Try the program contention. Some faults need --replica, an ability, or the virtual clock."
 	}
 }
 

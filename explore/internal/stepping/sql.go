@@ -50,6 +50,7 @@ func (sql) title(m *command) string {
 }
 
 var (
+	sqlUnlock    = lazy.Compile(`(?i)^SELECT (?:pg_catalog\.)?pg_advisory_unlock(?:_shared)? ?\(`)
 	sqlTarget    = lazy.Compile(`(?i)\bpg_\w*advisory\w+|\b(?:UPDATE|INTO|FROM|TABLE) ([\w."]+)`)
 	sqlCall      = lazy.Compile(`"([^"'\\]+)" ?\(|([\pL_][\pL\d_$]*) ?\(`)
 	sqlCondition = lazy.Compile(`(?i)\b(?:WHERE|AND|OR) \(*(?:\w+\.)?"?(\w+)"? ?(?:[=<>]|IS\b)`)

@@ -37,7 +37,8 @@ func (d sql) countsChanges(m *command) bool {
 
 func (d sql) mayHaveChanged(m *command, reply []byte) bool {
 	changedNoRow := d.countsChanges(m) && d.replyText(reply) == rowWords("UPDATE 0")
-	return m.name == "LOCK" || m.name == "WRITE" && !changedNoRow
+	unlockedNothing := d.replyText(reply) == "false" && sqlUnlock.MatchString(m.words[SQLText])
+	return !unlockedNothing && (m.name == "LOCK" || m.name == "WRITE" && !changedNoRow)
 }
 
 // The text of a reply is an error, a truth value, NULL, or the number of rows.

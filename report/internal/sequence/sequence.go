@@ -62,7 +62,7 @@ func every(h *history.History, f *checker.Finding, wrong int64) []Step {
 		steps = appendStep(steps, s)
 	}
 	if f != nil && len(f.Events) > 0 {
-		steps = mark(steps, h, f)
+		steps = mark(steps, h, f, wrong)
 	}
 	pointAt(steps, wrong)
 	for i, s := range steps {
@@ -216,10 +216,13 @@ func ownerInKey(e *history.Event) string {
 
 // mark cuts the steps after a finding. It marks the last command that harmed a lock, or else the last
 // step.
-func mark(steps []Step, h *history.History, f *checker.Finding) []Step {
+func mark(steps []Step, h *history.History, f *checker.Finding, wrong int64) []Step {
 	end := slices.Max(f.Events)
 	if hangs(h, f) {
 		end = lastEventOf(h, h.Events[end-1].Op)
+		if wrong > end { // the call waits for a lock that a later release has left behind
+			end = lastEventOf(h, h.Events[wrong-1].Op)
+		}
 	}
 	here := slices.IndexFunc(steps, func(s Step) bool { return s.Last >= end && !isQueued(s.Reply) })
 	if here < 0 {

@@ -17,7 +17,7 @@ func TestMarkOfFalseLease(t *testing.T) {
 			{Kind: history.Return},
 		}}
 		steps := []Step{{First: 1, Last: 1, Nodes: []string{"n1"}}, {First: 2, Last: 2, Nodes: []string{"n1"}}, {First: 3, Last: 3}}
-		steps = mark(steps, h, &checker.Finding{ID: checker.FalseLease, Events: []int64{2, 3}})
+		steps = mark(steps, h, &checker.Finding{ID: checker.FalseLease, Events: []int64{2, 3}}, 0)
 		if got := slices.IndexFunc(steps, func(s Step) bool { return s.Here }); got != want {
 			t.Errorf("%s: step %d is marked, want %d", how, got, want)
 		}
