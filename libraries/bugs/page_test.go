@@ -30,7 +30,7 @@ The list has COUNTS. Among the bugs that we found, LATE are the same mistake: th
 
 ## How to read an entry
 
-* **Known upstream** means that the project of the library has a fix or a bug report. **Found here** means that we know of neither.
+* **Known upstream** means that the project of the library has a fix or a bug report. **Found here** means that we found the bug ourselves, and know of no upstream fix or bug report.
 * **Documented limit** means that the documentation already describes the behaviour.
 * **It happens only if** names a condition that your set-up must meet. This condition and the labels above are model-labelled: a language model derived them from the source and the documentation of each library.
 * **We saw it in** names the versions that we ran.
@@ -68,7 +68,7 @@ func page(all []*Bug) string {
 	return w.String() + strings.ReplaceAll(pageFoot, "~", "`")
 }
 
-var linkTitles = map[string]string{"FIX": "the fix", "REPORT": "the bug report", "INTRODUCED": "the change that caused it", "WEB": "more details"}
+var linkTitles = map[string]string{"FIX": "the fix", "REPORT": "the bug report", "INTRODUCED": "the change that introduced the bug", "WEB": "more details"}
 
 func entry(b *Bug) string {
 	title := strings.ToUpper(b.Summary[:1]) + b.Summary[1:]
