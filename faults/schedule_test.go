@@ -292,16 +292,18 @@ type unprovenFault struct{}
 func (unprovenFault) Start(context.Context) (string, error) { return "", nil }
 
 func TestNoProofAtAll(t *testing.T) {
-	w := newWorld(honest)
-	s, err := NewSchedule(w, w, parse(t, `faults: [{fault: kill-host, hosts: [w1], from: after w1 read}]`).Faults, nil)
-	if err != nil {
-		t.Fatal(err)
-	}
-	s.faults[0].fault = unprovenFault{}
-	w.playAll(t.Context(), s, []string{"w1: read"})
-	if got := strings.Join(w.steps("f1"), " "); got != "start unproved" {
-		t.Errorf("the steps are %s, want start unproved", got)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(honest)
+		s, err := NewSchedule(w, w, parse(t, `faults: [{fault: kill-host, hosts: [w1], from: after w1 read}]`).Faults, nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		s.faults[0].fault = unprovenFault{}
+		w.playAll(t.Context(), s, []string{"w1: read"})
+		if got := strings.Join(w.steps("f1"), " "); got != "start unproved" {
+			t.Errorf("the steps are %s, want start unproved", got)
+		}
+	})
 }
 
 // Heal may be called more than once.

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"testing/synctest"
 	"time"
 
 	"lockchaos/cluster"
@@ -327,6 +328,7 @@ func (w *world) playAll(ctx context.Context, s *Schedule, hosts []string) {
 		wg.Go(func() { w.play(ctx, s, name, words) })
 	}
 	wg.Wait()
+	synctest.Wait() // a fault may end just after it has let its host go on
 	w.say("over: %v", s.Done())
 	s.Close()
 }
