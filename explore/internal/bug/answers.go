@@ -43,7 +43,7 @@ func answersAreTrue(x *Failure) (all []breach) {
 		return append(all, broken)
 	}
 	for _, h := range x.parties {
-		switch promise := h.promise(x.end); {
+		switch promise, last := h.promise(x.end), x.mainCommand(h.grant.Op); {
 		case x.is(checker.NoGrant):
 			all = append(all, x.emptyPromise(h.grant))
 		case x.is(checker.FalseLease) && x.isOnlyLate(promise):
@@ -52,7 +52,7 @@ func answersAreTrue(x *Failure) (all []breach) {
 			all = append(all, x.emptyPromise(promise))
 		case h.isOpenEnded() && h.call.Wait == 0 && x.took(h.grant) >= h.asked:
 			all = append(all, x.lateSuccess(h, h.grant))
-		case x.changedNothing(h.grant.Op) && (x.records != nil || x.mainCommand(h.grant.Op) != nil):
+		case x.changedNothing(h.grant.Op) && (x.records != nil || last != nil), last != nil && last.FoundNoKey:
 			all = append(all, x.emptyPromise(h.grant))
 		case promise.Validity > 0 && x.changedNothing(promise.Op):
 			all = append(all, x.emptyPromise(promise))

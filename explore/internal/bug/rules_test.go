@@ -164,6 +164,9 @@ func TestGrantThatNoServerHasGiven(t *testing.T) {
 	j.finding = &checker.Finding{ID: checker.DoubleGrant, At: 22 * time.Millisecond, Grants: []int64{1, 2}}
 	first, second := j.step("w1", "take lock", 10, 11, 11), j.step("w2", "take lock", 20, 21, 21)
 	j.want(t, "acquire-ignores-holder") // the scripts may have written what the record cannot read
+	first.FoundNoKey = true
+	j.want(t, "acquire-claims-too-much")
+	first.FoundNoKey = false
 	first.Idle, second.Idle = true, true
 	j.want(t, "acquire-claims-too-much")
 }

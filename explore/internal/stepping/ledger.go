@@ -32,6 +32,7 @@ type Step struct {
 	Ran           bool // the node has run it without an error
 	Blocked       bool // its reply had to wait for another client
 	Idle          bool // it has certainly changed nothing by itself
+	FoundNoKey    bool // it was to set the expiry of a key, and its reply says that the key is missing
 }
 
 // EffectIn returns what the step has done to the lock.
@@ -112,6 +113,7 @@ func (p *play) runStep(c *connection, m *command) ([]byte, error) {
 	s.Blocked = reply == nil
 	sameData := version != "" && !s.Blocked && version == p.dataVersion(c, m)
 	s.Idle = sameData || !p.dialect.mayHaveChanged(m, reply)
+	s.FoundNoKey = (m.name == "EXPIRE" || m.name == "PEXPIRE") && len(m.words) == 3 && string(reply) == ":0\r\n"
 	c.followTransaction(m, reply)
 	c.unanswered = append(c.unanswered, s)
 	return reply, err
