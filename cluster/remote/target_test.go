@@ -40,7 +40,7 @@ func FuzzThePasswordOfATargetStaysHidden(f *testing.F) {
 	f.Fuzz(func(t *testing.T, before, after string) {
 		const secret = "hush-8d1f"
 		if strings.Contains(before+after, "hush") {
-			t.Skip()
+			t.Skip("the input itself contains the test password, so its output would look like a leak")
 		}
 		got, err := ParseTarget("rediss://app:"+before+secret+after+"@cache.example", Plain{})
 		if err != nil || got.String() != "rediss://app:@cache.example:6379" {

@@ -24,7 +24,7 @@ const agentAddr = "127.0.0.1:7400"
 
 const nodeHelp = `node runs the agent that --on remote needs on each machine. A chaos that has the access token can tell the agent to start, stop and disturb one server: Redis, Sentinel or PostgreSQL.
 
-That server listens only on the loopback address, so all its traffic passes through the port of the agent. The server stops when chaos disconnects, or when the agent exits.`
+The server that the agent starts listens only on the loopback address, so all its traffic passes through the port of the agent. The server stops when chaos disconnects, or when the agent exits.`
 
 func nodeCommand() *cobra.Command {
 	var listen, check, tokenFile string

@@ -43,7 +43,7 @@ var table = []Traits{
 	{Kind: results.KindApp, File: app.File, read: app.Describe},
 }
 
-// Of returns the traits of a kind. Those of an unknown kind are empty.
+// Of returns the traits of a kind of result. It returns empty traits for an unknown kind.
 func Of(kind results.Kind) Traits {
 	if i := slices.IndexFunc(table, func(x Traits) bool { return x.Kind == kind }); i >= 0 {
 		return table[i]

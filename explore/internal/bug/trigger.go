@@ -113,7 +113,7 @@ func (x *Failure) hits() (all []stepping.Hit) {
 	return all
 }
 
-// workedTooLong reports whether the work alone has made the release of a hold late, and no fault has delayed it.
+// workedTooLong reports whether a holder released late because its work outlasted the lease, and not because of a fault.
 func (x *Failure) workedTooLong(own *hold, hits []stepping.Hit) bool {
 	began, released := own.promise(own.release.Seq).T, own.release.T
 	hitsWork := func(h stepping.Hit) bool { return began <= h.At && h.At < released }

@@ -10,18 +10,19 @@ import (
 // Nearness says where a search has seen two causes. The nearer they are, the more one can explain of the other.
 type Nearness int
 
-// The nearnesses. In an EarlierSchedule, the other cause shows without the last deviation.
+// The values of Nearness. EarlierSchedule means that the other cause also shows without the last deviation.
 const (
 	SameSchedule Nearness = 1 << iota
 	EarlierSchedule
-	// BeforeDesignTest is an EarlierSchedule, if a deviation tests the design. That gives its own name to each failure.
+	// BeforeDesignTest replaces EarlierSchedule if a deviation tests the design of the lock, such as a wrong clock.
+	// Such a deviation renames each failure, so only the kind of harm can be compared.
 	BeforeDesignTest
 	SameSearch
 
 	earlier = EarlierSchedule | BeforeDesignTest
 )
 
-// consequences has each way in which a cause c only follows from a cause o, and where that conclusion is sound.
+// consequences lists the rules by which a cause c follows from a cause o. Each rule holds only at some nearnesses.
 var consequences = []struct {
 	holds   Nearness
 	follows func(c, o Cause) bool
@@ -54,7 +55,7 @@ func isBlockedByLeftover(c, o Cause) bool {
 	return (blocks || meanwhile) && c.Harm == NoHolder && c.Finding != checker.Crash
 }
 
-// If plain calls leave the lock behind without any fault, a blockage without a wrong step of its own is that leftover.
+// Plain calls leave the lock behind without any fault. That leftover explains each blockage that shows no wrong step.
 func meetsUsualLeftover(c, o Cause) bool {
 	showsStep := func(b bug.Breach) bool { return b.Note != 0 && b.Test != bug.Unclear }
 	isUsual := o.Harm == NoHolder && o.Trigger.Words == bug.Nothing && showsStep(o.Bug)
