@@ -79,11 +79,14 @@ func TestEvictKeysThatAreDeleted(t *testing.T) {
 	}
 }
 
+// provableLatency is so long that a PING takes less than half of it on a busy machine, as RestoreSpeed demands.
+const provableLatency = 100 * time.Millisecond
+
 func TestSlowNode(t *testing.T) {
 	t.Parallel()
 	c := oneNode(t)
 	ctx := deadline(t)
-	const latency = 50 * time.Millisecond
+	const latency = provableLatency
 	proof, err := c.SlowNode(ctx, "n1", latency)
 	if err != nil || !strings.HasPrefix(proof, "PING took ") {
 		t.Fatal(proof, err)
@@ -183,7 +186,7 @@ func TestResumeWaitsForNobody(t *testing.T) {
 	t.Parallel()
 	for name, ask := range map[string]func(context.Context, *Cluster) (string, error){
 		"slow": func(ctx context.Context, c *Cluster) (string, error) {
-			return c.SlowNode(ctx, "n1", 10*time.Millisecond)
+			return c.SlowNode(ctx, "n1", provableLatency)
 		},
 		"jump": func(ctx context.Context, c *Cluster) (string, error) { return c.JumpClock(ctx, "n1", time.Second) },
 		"rate": func(ctx context.Context, c *Cluster) (string, error) { return c.SetClockRate(ctx, "n1", 1.002) },
