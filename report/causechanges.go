@@ -25,20 +25,20 @@ func (x *Comparison) causesHeadline() string {
 	var parts []string
 	for i, gap := range []string{c.GapA, c.GapB} {
 		if gap != "" {
-			parts = append(parts, "INCOMPLETE: search "+string(rune('A'+i))+" ("+clean.Line(gap, maxWords)+").")
+			parts = append(parts, "INCOMPLETE: the search "+sides[i]+" ("+clean.Line(gap, maxWords)+").")
 		}
 	}
 	if x.Gap != "" {
-		parts = append(parts, "INCOMPLETE: search "+clean.Line(x.Gap, maxWords)+".")
+		parts = append(parts, "INCOMPLETE: "+clean.Line(x.Gap, maxWords)+".")
 	}
 	came := len(oneForEachBug(c.New()))
 	switch {
 	case came > 0 && c.GapA == "":
-		parts = append(parts, "NEWLY BROKEN: B has "+count(came, "bug")+" that A lacks.")
+		parts = append(parts, "NEWLY BROKEN: "+count(came, "new bug")+".")
 	case came > 0:
-		parts = append(parts, "B has "+count(came, "bug")+" that A did not show.")
+		parts = append(parts, "The search before did not show "+count(came, "bug")+".")
 	case parts == nil:
-		parts = append(parts, "B has no new bug.")
+		parts = append(parts, "There is no new bug.")
 	}
 	if len(c.Went) > 0 && c.GapB == "" {
 		parts = append(parts, count(len(oneForEachBug(c.Went)), "bug")+" went.")
@@ -80,8 +80,8 @@ func (x *Comparison) CauseLines() (lines []string) {
 			lines = append(lines, line)
 		}
 	}
-	list("came", "only in B", c.GapA, c.Came)
-	list("went", "only in A", c.GapB, c.Went)
+	list("came", "only after", c.GapA, c.Came)
+	list("went", "only before", c.GapB, c.Went)
 	list("stayed", "", "", c.Stayed)
 	if c.Note != "" {
 		lines = append(lines, c.Note)

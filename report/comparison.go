@@ -42,6 +42,9 @@ type Comparison struct {
 	onRates  string   // says what the rates cannot show
 }
 
+// sides has the words for A and B in the output.
+var sides = [2]string{"before", "after"}
+
 // NewComparison compares two sets of runs.
 func NewComparison(a, b *Digest) *Comparison {
 	x := &Comparison{A: a.Headline, B: b.Headline}
@@ -117,7 +120,7 @@ func (x *Comparison) Regressions() string {
 		parts = append(parts, "NEWLY NOT AS EXPECTED: "+count(n, "cell"))
 	}
 	if x.Missing > 0 {
-		parts = append(parts, fmt.Sprintf("INCOMPLETE: B lacks %s of A", count(x.Missing, "result")))
+		parts = append(parts, fmt.Sprintf("INCOMPLETE: the second set lacks %s of the first", count(x.Missing, "result")))
 	}
 	if x.Gap != "" {
 		parts = append(parts, "INCOMPLETE: "+clean.Line(x.Gap, maxWords))
@@ -151,11 +154,11 @@ func (x *Comparison) Notes() string {
 			if n := len(cells) - 3; n > 1 {
 				shown = append(cells[:3:3], fmt.Sprintf("%d more", n))
 			}
-			notes = append(notes, fmt.Sprintf("%c: not run in %s: %s.", 'A'+i, count(len(cells), "cell"), strings.Join(shown, "; ")))
+			notes = append(notes, fmt.Sprintf("%s: not run in %s: %s.", sides[i], count(len(cells), "cell"), strings.Join(shown, "; ")))
 		}
 	}
 	if len(x.Dropped) > 0 {
-		notes = append(notes, "B: not run: "+clean.Line(strings.Join(x.Dropped, "; "), maxWords)+".")
+		notes = append(notes, "after: not run: "+clean.Line(strings.Join(x.Dropped, "; "), maxWords)+".")
 	}
 	if x.onRates != "" {
 		notes = append(notes, x.onRates)
@@ -188,7 +191,7 @@ func (c *Change) Note() string {
 	case c.newlyViolated() && c.Significant:
 		return fmt.Sprintf("NEWLY BROKEN, and the change of the rate is significant (p = %.2g)", c.P)
 	case c.newlyViolated():
-		return "NEWLY BROKEN: no trial of A was broken"
+		return "NEWLY BROKEN: no trial was broken before"
 	case c.New():
 		return "NEWLY NOT AS EXPECTED"
 	case c.A == nil || c.B == nil:
@@ -214,13 +217,13 @@ func (x *Comparison) Terminal(w io.Writer) error {
 }
 
 func (x *Comparison) terminal(s *strings.Builder) {
-	fmt.Fprintf(s, "%s\n\nA: %s\nB: %s\n\n", x.Headline(), x.A, x.B)
+	fmt.Fprintf(s, "%s\n\nbefore: %s\nafter:  %s\n\n", x.Headline(), x.A, x.B)
 	for _, line := range x.CauseLines() {
 		fmt.Fprintln(s, line)
 	}
 	for _, c := range x.Changed {
 		fmt.Fprintf(s, "%s × %s, %s\n", clean.Line(c.System, maxWords), clean.Line(c.Guard, maxWords), clean.Line(c.Column, maxWords))
-		fmt.Fprintf(s, "  A: %s\n  B: %s\n", c.A.Story(), c.B.Story())
+		fmt.Fprintf(s, "  before: %s\n  after:  %s\n", c.A.Story(), c.B.Story())
 		if says := c.Note(); says != "" {
 			fmt.Fprintf(s, "  %s\n", says)
 		}
@@ -234,7 +237,7 @@ func (x *Comparison) terminal(s *strings.Builder) {
 // Markdown writes the differences as a table for a pull-request comment.
 func (x *Comparison) Markdown(w io.Writer) error {
 	var s strings.Builder
-	fmt.Fprintf(&s, "## Lock chaos: two %s\n\n**%s**\n\n- **A**: %s\n- **B**: %s\n\n", x.Sides(), md(x.Headline()), md(x.A), md(x.B))
+	fmt.Fprintf(&s, "## Lock chaos: two %s\n\n**%s**\n\n- **Before**: %s\n- **After**: %s\n\n", x.Sides(), md(x.Headline()), md(x.A), md(x.B))
 	x.markdown(&s)
 	for _, p := range x.Parts {
 		fmt.Fprintf(&s, "\n**%s**: %s\n\n", md(p.Title), md(p.Headline()))
@@ -255,7 +258,7 @@ func (x *Comparison) markdown(s *strings.Builder) {
 		fmt.Fprintf(s, "- %s\n", md(line))
 	}
 	if len(x.Changed) > 0 {
-		s.WriteString(markdown.Head("lock system", "guard", "fault", "A", "B", "more than chance?"))
+		s.WriteString(markdown.Head("lock system", "guard", "fault", "before", "after", "more than chance?"))
 	}
 	for i, c := range x.Changed {
 		says := md(c.Note())
@@ -293,7 +296,7 @@ func Changes(a, b *Digest) []*Change {
 	var all []*Change
 	names := map[string]string{}
 	if one, other := a.without(b), b.without(a); len(one) == 1 && len(other) == 1 {
-		both := fmt.Sprintf("%s (A) and %s (B)", one[0], other[0])
+		both := fmt.Sprintf("%s (before) and %s (after)", one[0], other[0])
 		names[one[0]], names[other[0]] = both, both
 	}
 	take := func(d *Digest, put func(*Change, *Cell)) {

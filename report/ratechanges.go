@@ -21,7 +21,7 @@ func (x *Comparison) compareRates(a, b *results.Result) {
 		}
 		was := a.Rates[i]
 		if was.Method != now.Method {
-			x.onRates = "A and B come from releases with different faults, so their rates were not compared."
+			x.onRates = "The two results come from releases with different faults, so their rates were not compared."
 			return
 		}
 		pairs = append(pairs, rise.Pair{Before: stats.NewRate(was.Broken, was.Faults), After: stats.NewRate(now.Broken, now.Faults)})
@@ -34,11 +34,11 @@ func (x *Comparison) compareRates(a, b *results.Result) {
 	for _, i := range rise.Among(pairs) {
 		r, was := paired[i], pairs[i].Before
 		x.Failures = append(x.Failures, failureOf(b, results.Check{Name: r.Name, Run: r.Run, Incident: r.Incident}))
-		words := fmt.Sprintf("%d of %d faults gave the lock to two workers, against %d of %d in A. Chance does not explain that", r.Broken, r.Faults, was.N, was.Of)
+		words := fmt.Sprintf("%d of %d faults gave the lock to two workers, against %d of %d before. Chance does not explain that", r.Broken, r.Faults, was.N, was.Of)
 		x.lines = append(x.lines, "more often: "+checkWords(results.Check{Name: r.Name, Words: words}))
 	}
 	if x.Few > 0 {
-		x.onRates = fmt.Sprintf("Too few faults for %d of %d rates: the fewest has %d that no slow machine has hindered. To see a rise from 10 %% to 60 %%, A and B each need %d of a kind: use a longer --for.",
+		x.onRates = fmt.Sprintf("Too few faults for %d of %d rates: the fewest has %d that no slow machine has hindered. To see a rise from 10 %% to 60 %%, both results need %d of a kind: use a longer --for.",
 			x.Few, len(pairs), fewest, rise.Enough)
 	}
 }

@@ -284,7 +284,7 @@ func TestCompareTwoLocks(t *testing.T) {
 	a := append(named("old.py", trials("pause", 0, 1)), canary...)
 	b := append(named("new.py", trials("pause", 1, 1)), canary...)
 	x := NewComparison(NewDigest(a), NewDigest(b))
-	if x.Compared != 2 || x.New != 1 || x.Changed[0].System != "old.py (A) and new.py (B)" {
+	if x.Compared != 2 || x.New != 1 || x.Changed[0].System != "old.py (before) and new.py (after)" {
 		t.Errorf("%d cells compared, %d new: %+v", x.Compared, x.New, x.Changed)
 	}
 	if x := NewComparison(NewDigest(a), NewDigest(canary)); x.Compared != 1 || len(x.Alone) != 1 {

@@ -73,13 +73,13 @@ func CompareChecks(a, b *results.Result) *Comparison {
 		change := ""
 		switch {
 		case mayBeCorrected && old.Tested == c.Tested:
-			change = "corrected by B's release"
+			change = "corrected by the newer release"
 		case mayBeCorrected:
-			change, x.Gap = "only in B", "A (an earlier release searched less, and with another version or other settings: repeat A)"
+			change, x.Gap = "only after", "the result before (an earlier release searched less, and with another version or other settings: repeat it)"
 		case fails(c.Status) && before == results.Passed, c.Status == results.Failed && !paired && a.Complete:
 			change, x.Failures = "came", append(x.Failures, failureOf(b, c))
 		case c.Status == results.Failed && !paired:
-			change, x.Gap = "only in B", "A ("+a.Gap+")"
+			change, x.Gap = "only after", "the result before ("+a.Gap+")"
 		case c.Status == results.Passed && fails(before):
 			change, c.Words = "went", ""
 		case c.Status == results.Failed:
@@ -91,7 +91,7 @@ func CompareChecks(a, b *results.Result) *Comparison {
 	}
 	x.compareRates(a, b)
 	if !a.Complete && x.Compared == 0 {
-		x.Gap = "A (" + a.Gap + ")"
+		x.Gap = "the result before (" + a.Gap + ")"
 	}
 	x.Against(b)
 	return x
@@ -104,9 +104,9 @@ func (x *Comparison) Against(b *results.Result) {
 	switch {
 	case saidAlready:
 	case !b.Complete:
-		x.Gap = "B (" + b.Gap + ")"
+		x.Gap = "the result after (" + b.Gap + ")"
 	case open >= 0 && b.ExitCode != results.ExitExpected:
-		x.Gap = "B (no verdict for " + checkWords(b.Checks[open]) + ")"
+		x.Gap = "the result after (no verdict for " + checkWords(b.Checks[open]) + ")"
 	}
 }
 
@@ -152,7 +152,7 @@ func (x *Comparison) HasCells() bool { return x.Causes == nil && x.Parts == nil 
 func (x *Comparison) checksHeadline() string {
 	var words []string
 	if n := len(x.Failures); n > 0 {
-		words = append(words, "NEWLY BROKEN: B has "+count(n, "failure")+" that A lacks.")
+		words = append(words, "NEWLY BROKEN: "+count(n, "new failure")+".")
 	}
 	var open []string
 	for _, p := range x.Parts {
@@ -167,7 +167,7 @@ func (x *Comparison) checksHeadline() string {
 	case words != nil:
 		return strings.Join(words, " ")
 	case x.Parts == nil && x.Compared == 0:
-		return "B has no new failure, and no check is in both results."
+		return "There is no new failure, and no check is in both results."
 	}
 	return "Nothing is newly broken."
 }

@@ -37,7 +37,7 @@ func compareCommand() *cobra.Command {
 		Use:   "compare BEFORE AFTER",
 		Short: "Show what changed between two saved results",
 		Long: `compare shows what changed between two saved results of the same kind, for
-example before and after an upgrade. Its output calls them A and B.
+example before and after an upgrade.
 
 Each argument is a folder with results, a failure file, or "latest". As AFTER,
 "latest" is the newest result. As BEFORE, it is the newest other result, and

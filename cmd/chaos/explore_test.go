@@ -36,13 +36,13 @@ func TestExploreAcceptsAndCompares(t *testing.T) {
 	}
 	search("single", "good").expect(t, 0, "No bug of the lock")
 	search("single-bare-del", "bad", "-v").expect(t, 1, ": 1 bug.", "cause: foreign-release-in-release (two holders), in ", "cause: double-grant-stale-message")
-	command(t, "compare", in("good"), in("bad"), "--fail-on", "new").expect(t, 1, "NEWLY BROKEN: B has 1 bug", "came: release-ignores-owner")
-	command(t, "compare", in("bad"), in("good"), "--fail-on", "new").expect(t, 0, "B has no new bug. 1 bug went.")
+	command(t, "compare", in("good"), in("bad"), "--fail-on", "new").expect(t, 1, "NEWLY BROKEN: 1 new bug", "came: release-ignores-owner")
+	command(t, "compare", in("bad"), in("good"), "--fail-on", "new").expect(t, 0, "There is no new bug. 1 bug went.")
 	for format, says := range map[string]string{"json": `"name": "foreign-release-in-release"`, "markdown": "- came: release", "html": "<li>came: release"} {
 		command(t, "compare", in("good"), in("bad"), "--format", format).expect(t, 0, says)
 	}
 	search("single-bare-del", "cut", "--for", "1ns").expect(t, 2)
-	command(t, "compare", in("bad"), in("cut"), "--fail-on", "new").expect(t, 2, "INCOMPLETE: search B", "only in A: release-ignores-owner")
+	command(t, "compare", in("bad"), in("cut"), "--fail-on", "new").expect(t, 2, "INCOMPLETE: the search after", "only before: release-ignores-owner")
 
 	accept := func(text string) string {
 		if err := os.WriteFile(in("causes.txt"), []byte(text), 0o644); err != nil {

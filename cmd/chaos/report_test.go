@@ -167,9 +167,9 @@ func TestCompareRuns(t *testing.T) {
 	none := filepath.Join(b, results.Key{Scenario: "single/pause-after-acquire", Guard: "none", Trial: 1}.Path())
 	command(t, "compare", a, a, "--fail-on", "new").expect(t, results.ExitExpected, "Nothing is newly broken.")
 	command(t, "compare", a, a, "--fail-on", "old").expect(t, results.ExitUsage, "expected new")
-	command(t, "compare", a, none).expect(t, results.ExitExpected, "single × fence, pause-after-acquire", "B: not run")
+	command(t, "compare", a, none).expect(t, results.ExitExpected, "single × fence, pause-after-acquire", "after: not run")
 	for format, says := range map[string]string{
-		"markdown": "B: not run in 2 cells: ", "json": `"column": "pause-after-acquire"`, "html": "B: not run in 2 cells: ",
+		"markdown": "after: not run in 2 cells: ", "json": `"column": "pause-after-acquire"`, "html": "after: not run in 2 cells: ",
 	} {
 		command(t, "compare", a, none, "--format", format).expect(t, results.ExitExpected, says)
 	}

@@ -63,11 +63,11 @@ func TestInterruptedBatch(t *testing.T) {
 	whole, part := t.TempDir(), filepath.Join(root, "latest")
 	command(t, "run", "single/baseline", "single/overrun", "--on", "sim", "--guard", "none", "--results", whole).expect(t, results.ExitExpected)
 	command(t, "compare", whole, part, "--fail-on", "new").
-		expect(t, results.ExitInconclusive, "INCOMPLETE: B lacks 2 results of A", "it lacks 2 results of "+whole)
+		expect(t, results.ExitInconclusive, "INCOMPLETE: the second set lacks 2 results of the first", "it lacks 2 results of "+whole)
 	// A complete batch with fewer scenarios lacks no results, because the user chose the scenarios.
 	few := t.TempDir()
 	command(t, "run", "single/baseline", "--on", "sim", "--guard", "none", "--results", few).expect(t, results.ExitExpected)
-	command(t, "compare", whole, few, "--fail-on", "new").expect(t, results.ExitExpected, "Nothing is newly broken.", "B: not run")
+	command(t, "compare", whole, few, "--fail-on", "new").expect(t, results.ExitExpected, "Nothing is newly broken.", "after: not run")
 }
 
 // If a batch was interrupted during its first run, its report says so and shows no result.

@@ -45,7 +45,7 @@ func Compare(a, b *Report) *results.SearchChanges {
 		}
 	}
 	if len(x.Came) > 0 && a.Levels[0].Faulty > a.Levels[0].Accepted {
-		x.Note = "A failed in some test programs without any fault, so it tried no faults there. A cause that came may have been hidden."
+		x.Note = "The search before failed in some test programs without any fault, so it tried no faults there. It may have missed a bug that looks new."
 	}
 	return x
 }
