@@ -212,6 +212,27 @@ func TestLostReplyToAnAcquireIsFoundOnBothServers(t *testing.T) {
 	}
 }
 
+// Each failed acquire of this lock takes five leases, so a blockage needs long to show.
+func TestSlowFailuresShowABlockage(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
+	testtier.Needs(t, testtier.Postgres, testtier.Python, testtier.VirtualClock)
+	for design, want := range map[string]string{"pooled": "release-leaves-lock", "correct": ""} {
+		o := Options{Lock: "python3 -S testdata/generated/waiting_lock.py " + design, Server: "postgres", Depth: 1, Jobs: 1}
+		o.Only = []string{"contention", "lost-reply"}
+		r, err := Search(t.Context(), o)
+		if err != nil {
+			t.Fatal(err)
+		}
+		got := ""
+		for _, b := range r.report.Bugs() {
+			got += b.Name
+		}
+		if got != want || r.ExitCode() == results.ExitInconclusive {
+			t.Errorf("%s has the bugs %q, want %q: %s", design, got, want, r.Answer())
+		}
+	}
+}
+
 func TestRacyAcquireWithTwoWrites(t *testing.T) {
 	testtier.Rest(t, testtier.Slow)
 	for take, want := range map[string]string{"sweep": "between SELECT and DELETE", "logged": "both calls reported success"} {

@@ -292,7 +292,7 @@ func (p *play) returned(h *actor, r *host.Reply) {
 		p.renewInCrowd(h)
 	}
 	if e.Wait > 0 || h.waits && r.OK {
-		p.tick.barren = 0
+		p.tick.endBarren()
 		p.endExpiry(h, r.OK, p.subject.Waits, p.tick.count)
 	}
 	if e.Do == history.Acquire && !r.OK {
@@ -311,6 +311,7 @@ func (p *play) tryAgain(h *actor, result history.Result) {
 	// The first error may come from a broken connection in the client's pool. A host that was held may
 	// have left something behind that its next try meets.
 	h.hasty = (result != history.Refused || h.wasHeld) && !h.hasty && !h.cancelled
+	p.tick.noteFailure()
 	h.tries++
 	h.triedAt = p.tick.progress
 	if !h.hasty {

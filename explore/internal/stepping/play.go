@@ -113,11 +113,14 @@ func (p *play) isStuck() bool {
 	if p.tick.barren <= p.ticksToFail()+2 || slices.ContainsFunc(p.hosts, p.mayPollLater) {
 		return false
 	}
+	if p.subject.Waits && p.tick.failsSlowly() {
+		return false
+	}
 	works := func(h *actor) bool {
 		return !h.finished() && h.busyUntil == p.tick.count && h.at > 0 && h.program[h.at-1] == work
 	}
 	if slices.ContainsFunc(p.hosts, works) {
-		p.tick.barren = 0
+		p.tick.endBarren()
 		return false
 	}
 	return true
