@@ -13,8 +13,8 @@ import (
 // no-leader: In a [leader election](elections.md), no candidate became the leader within the [time
 // limit](#time-limit-of-an-election). All faults had ended, and at least one candidate was still running.
 //
-// stopped-leader: In a leader election, a candidate was told to stop, and that call returned. The candidate still
-// claimed to be the leader after the [time limit](#time-limit-of-an-election).
+// stopped-leader: In a leader election, the program stopped a candidate, but the candidate still claimed to be the
+// leader after the [time limit](#time-limit-of-an-election).
 var electionFindings = map[roles.Kind]string{
 	roles.EndlessOverlap: EndlessOverlap, roles.NeedlessOverlap: DoubleGrant, roles.Trespass: ForeignRelease,
 	roles.NoLeader: NoLeader, roles.StoppedLeader: StoppedLeader, roles.HangingStop: Wedge, roles.Crash: Crash,
@@ -43,9 +43,9 @@ func judgeElection(r *facts.Run) *Verdict {
 	return v
 }
 
-// endless-overlap: In `explore`, an old leader kept leading beside the new leader for the whole [time
-// limit](#time-limit-of-an-election). The finding also applies to a lock whose client promises to report a lost
-// lock. There it means that the holder lost its session, and still believed for that long that it had the lock.
+// endless-overlap: In a [leader election](elections.md), the old and the new leader both kept leading for the whole
+// [time limit](#time-limit-of-an-election). `explore` also reports a lock whose client should notice a lost
+// session, but still has not after that time.
 func (d *detector) endlessOverlaps(l *facts.Lock) {
 	if !d.r.History.Header.Stepped || d.r.Can.SilentLoss || d.r.Shared() {
 		return

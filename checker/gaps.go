@@ -23,8 +23,8 @@ type abandoned struct {
 }
 
 // orphan: A server kept the lock for a worker that no longer used it. The other workers were refused until the
-// lease ended. For example, the holder died, or its release deleted nothing. `explore` also blames the library if
-// an acquire times out on a late reply and does not try to release the lock.
+// lease ended. For example, the holder died, or its release deleted nothing. An acquire that times out may still
+// have set the key, so `explore` expects the client to try to delete it.
 //
 // There is no finding if a release shortens the lease on purpose, or removes the lock within Tolerances.Delay
 // after its answer.
@@ -351,9 +351,8 @@ func grantsAfter(l *facts.Lock, p int64) []*facts.Grant {
 	return l.Grants[i:]
 }
 
-// unavailable: The workers got fewer grants or replies than the key `demand` of the scenario requires. That key
-// sets a minimum for the time before, during and after the faults. A grant counts as "during" only while a fault is
-// in full effect.
+// unavailable: The workers got fewer grants or replies than the scenario requires under `demand`, before, during or
+// after the faults. Grants while a fault is still starting or ending do not count as "during".
 //
 // A fault is not in full effect before the last of its nodes is down, or while it is being healed.
 func (d *detector) availability() {

@@ -8,8 +8,8 @@ import (
 	"lockchaos/history"
 )
 
-// hidden-loss: In `explore`, a release reported success although the worker had already lost the lock. This is a
-// finding only if the client promises to report such a loss, with the [ability](search.md#abilities) `tells_loss`.
+// hidden-loss: In `explore`, a release reported success although the worker had already lost the lock. This is
+// checked only if your adapter declares the [ability](search.md#abilities) `tells_loss`.
 func (d *detector) hiddenLosses(l *facts.Lock) {
 	if !d.r.History.Header.Stepped || !d.r.Can.TellsLoss {
 		return

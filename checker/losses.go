@@ -9,7 +9,7 @@ import (
 )
 
 // foreign-release: A worker deleted, shortened or replaced the lock of another worker, because it did not check the
-// owner first. If the worker took the lock for itself in this way, the finding is double-grant/overwrite instead.
+// owner first. If it replaced the lock with its own, the finding is a double-grant with the cause "overwrite".
 //
 // foreign-extend: A worker renewed the lease of another worker. This alone does no harm, but it can lead to the
 // findings [stale-holder](#stale-holder), [orphan](#orphan) or [wedge](#wedge).
@@ -83,7 +83,7 @@ func lastGrantOf(r *facts.Run, l *facts.Lock, host string, p int64) *facts.Grant
 }
 
 // early-loss: A server lost the lock before the lease had ended, but no other worker took the lock in that time.
-// For a lock on several servers, it means that fewer than a majority of them still had the lock.
+// With Redlock, the key was left on fewer than a majority of the servers.
 func (d *detector) earlyLosses(l *facts.Lock) {
 	if d.r.ByClaims() {
 		d.claimedLosses(l)

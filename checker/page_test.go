@@ -229,21 +229,21 @@ Many findings below name an example scenario. To see the finding happen, run ~./
 
 ## How a run is judged
 
-~chaos~ compares three views of the lock, and blames the part whose view does not match the other two:
+To find out who is to blame, ~chaos~ compares three views of the lock:
 
 - The **record of the servers** has every change of the lock.
 - The **claims of the client** are the results that it returned for each acquire, renewal and release. They include how long the client thinks the lease will last.
 - The **belief of the holder** is the time during which a worker acts as if it had the lock. It begins when the acquire returns. It ends when the worker releases the lock, or learns that the lock is lost.
 
-In two cases, the belief ends as soon as the lease ends. The first is a worker that checks its lease before each read and write (~discipline: checks-lease~). The second is a worker that does not touch the resource again before it learns that the lock is lost.
+If a worker reads and writes nothing after its lease has ended, it counts as a holder only until then. So does a worker that checks its lease before each read and write (~discipline: checks-lease~).
 
-For some locks, such as semaphores and read-write locks, no single key names the holder. Such a run is *judged from claims*: ~chaos~ uses the grants and leases that the clients report.
+With some locks, such as semaphores and read-write locks, ~chaos~ cannot see the holder on the servers. Their runs are *judged from claims*: ~chaos~ uses the grants and leases that the clients report.
 
 One failure often leads to others, so a verdict lists the first cause and then the findings that result from it. In ~verdict.json~, the field ~follows~ of a finding points to its cause. The field ~events~ points to the evidence in [the history](history.md). All times count from the start of the run.
 
 ## Which findings break a run
 
-The guard of a run decides which findings make its verdict *broken*. If the guard made a finding harmless, the report calls that finding *contained*.
+Without a guard, two holders are enough to call a run *broken*. With a guard, fewer findings count. If the guard made a finding harmless, the report calls that finding *contained*.
 
 | guard | findings that break the run |
 | --- | --- |
@@ -251,9 +251,9 @@ The guard of a run decides which findings make its verdict *broken*. If the guar
 | a fence | token-regression, stale-write, lost-update, and wrong data in a workload |
 | any other guard | lost-update, and wrong data in a workload |
 
-The workload ~nightly~ is an exception: with the guard ~none~, no finding breaks its runs, because a second run of the job only wastes time.
+The workload ~nightly~ is an exception. With the guard ~none~, none of these findings counts, because a repeated job only wastes time.
 
-Reports also show a run as broken if its lock got stuck (a [wedge](#wedge)). A wedge alone does not set the outcome in ~verdict.json~ to ~violated~.
+Reports also show a run as broken if its lock got stuck (a [wedge](#wedge)), although ~verdict.json~ may say ~safe~. After an unexpected wedge, ~chaos run~ exits with 3.
 
 ## Who is to blame
 
@@ -266,19 +266,19 @@ Reports also show a run as broken if its lock got stuck (a [wedge](#wedge)). A w
 | resource | The resource accepted a write that a guard could have refused. |
 | guard | The check at the resource did not work as it should. |
 | network | A command or a reply was lost or delayed. |
-| clock of a host | A fault changed the clock of a worker. From then on, this blame replaces that of the library or the holder. |
+| clock of a host | A fault changed a worker's clock. Later findings are blamed on that clock, not on the library or the holder. |
 | harness | The problem lies with ~chaos~ itself, or with the machine that it runs on. |
 | unknown | The evidence is not enough, because a correct lock could look the same. |
 
-A finding counts as **a bug of the library** if its blame is "library" or "holder or library". It does not count if a busy machine could have caused it. A worker that keeps working after its lease has expired is not a bug, because that can happen with every lock that has a lease.
+Two kinds of blame count as **a bug of the library**: "library", and "holder or library". With the second, check your own code too. A finding that a busy machine could have caused does not count. A worker that keeps working after its lease has expired is not a bug, because that can happen with every lock that has a lease.
 `
 
 const workloadsHead = `
 ## Findings of workloads
 
-These findings mean wrong data. Those marked "(cost)" mean only extra or missing work, and do not break the run. The blame follows the same rules as for [lost-update](#lost-update).
+These findings break a run, except for those marked "(cost)", and for double-run with the guard ~none~. The blame follows the same rules as for [lost-update](#lost-update).
 
-When a report on one of these workloads speaks of "the value", it means the number of recorded actions, such as charges. The workload ~sessions~ is the only exception.
+In a report on these workloads, "the value" is a count, such as the number of charges or of running streams.
 
 | finding | workload | meaning | example |
 | --- | --- | --- | --- |
@@ -289,7 +289,7 @@ const tolerancesHead = `
 
 Measurements are never exact, and correct clients need time to react. So ~chaos~ reports a difference or a delay only if it exceeds the limit in this table. [tolerance.go](../internal/tolerance/tolerance.go) gives the reasons for the limits.
 
-~explore~ runs one command at a time, so it measures more exactly and uses some other limits. An empty cell means that its limit is the same. "Poll" is the longest time that a waiting client sleeps between two tries, as the client declares it.
+~explore~ runs one command at a time, so it measures more exactly and uses some other limits. Where the last column is empty, it uses the middle one. "Poll" is the longest time that a waiting client sleeps between two tries (the [ability](search.md#abilities) ~poll_ms~).
 
 | what is limited | limit | in ~explore~ |
 | --- | --- | --- |

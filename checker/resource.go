@@ -10,8 +10,8 @@ import (
 	"lockchaos/workloads/workload"
 )
 
-// stale-write: The resource accepted a write from a worker that had already lost the lock to another worker. With a
-// fence, such a write breaks the run only if the resource had already seen a newer token.
+// stale-write: The resource accepted a write from a worker that had already lost the lock to another worker. A
+// fence cannot refuse such a write until it has seen a newer token, so only later writes break the run.
 func (d *detector) staleWrites(l *facts.Lock) {
 	var top *facts.Grant // the latest grant whose token the resource has seen
 	for _, e := range d.r.Effects(l) {

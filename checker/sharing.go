@@ -116,8 +116,8 @@ func (d *detector) claimedTwice(l *facts.Lock) {
 	}
 }
 
-// double-grant: If no server ever stores the expected key, `chaos` can see only what the clients report. It then
-// reports a double-grant if two workers claim the lock at the same time before any fault.
+// double-grant: If your client's key differs from the name of the lock, set [`lock.key`](scenario-keys.md#lock).
+// Otherwise `chaos` must trust the clients, and sees a double-grant only before the first fault.
 //
 // Only the first part of a lease counts, because nothing shows its length.
 func (d *detector) unseenSharing(l *facts.Lock) {

@@ -7,7 +7,7 @@ import (
 	"lockchaos/history"
 )
 
-// orphan: On PostgreSQL, `explore` also reports it if workers are refused after an acquire has failed without its reply.
+// orphan: On PostgreSQL, `explore` reports an acquire that fails after a lost reply, but leaves the lock taken.
 //
 // The reply to an acquire is lost or late, and the acquire fails. Other acquires are then refused, although each
 // earlier holder has released the lock.

@@ -8,7 +8,8 @@ import (
 	"lockchaos/history"
 )
 
-// orphan: For Redlock, `explore` reports an orphan even if the key stays on only one healthy node.
+// orphan: With Redlock, `explore` also reports a key left on one healthy node. It blocks nobody, but the lock then
+// survives fewer failed nodes.
 //
 // Other hosts may still get a quorum, but no longer if one more node fails.
 func (d *detector) keptVotes(l *facts.Lock) {

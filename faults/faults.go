@@ -25,15 +25,16 @@ import (
 type Spec struct {
 	// The [kind of fault](faults.md), such as pause-host.
 	Kind string `yaml:"fault"`
-	// The workers that the fault affects. pause-host and kill-host need this list. The network faults (partition, hold,
-	// delay and reset) affect all workers if the list is missing. clock-jump and clock-rate take either this list or
-	// `nodes`. For a failover with "how: isolate", list the workers that can still reach the old master; by default,
-	// none can. For a failover of managed servers, list the workers that open new connections afterwards. The name
-	// "holder" stands for the worker that has reached a trigger such as "before holder writes".
+	// The workers that the fault affects. pause-host and kill-host need this list. The network faults (partition,
+	// hold, delay and reset) affect all workers if the list is missing. clock-jump and clock-rate take either this
+	// list or `nodes`. If a failover cuts off the old master (`how: isolate`), only these workers can still reach it.
+	// After a managed failover, these workers open new connections. Write `holder` for whichever worker fires a
+	// trigger such as "before holder writes".
 	Hosts []string `yaml:"hosts,omitempty"`
 	// The nodes that the fault affects. Faults of servers, such as pause-node, need this list. The network faults
 	// affect all nodes of the lock if the list is missing. A failover always affects the master. In place of a name
-	// such as n1, you can write a role: holder, minority, majority, replicas or all.
+	// such as n1, you can write a [role](scenarios.md#roles): minority, majority, replicas, all, or holder (a node
+	// that stores the lock).
 	Nodes []string `yaml:"nodes,omitempty"`
 	// The direction of a link fault: requests, replies or both (the default).
 	Direction string `yaml:"direction,omitempty"`
@@ -82,20 +83,20 @@ type Spec struct {
 
 	// When the fault starts.
 	From Trigger `yaml:"from"`
-	// Starts the fault this long after its trigger, while the holder keeps working. It needs a `from` that names the
-	// holder, such as "after holder read".
+	// Starts the fault this long after its trigger, while the holder keeps working. `from` must contain the word
+	// `holder`, as in "after holder read".
 	After locks.Duration `yaml:"after,omitempty"`
-	// Delays the next step of the holder by this time, and at least until the fault has started. It needs a `from` that
-	// names the holder.
+	// How long the holder works after the trigger, but at least until the fault has started. `from` must contain the
+	// word `holder`.
 	Work locks.Duration `yaml:"work,omitempty"`
 	// When the fault ends.
 	Until Trigger `yaml:"until,omitempty"`
 	// How long the fault lasts. If `until` is set too, the fault ends at whichever comes first.
 	For locks.Duration `yaml:"for,omitempty"`
-	// How long `chaos` waits at most for the trigger in `until`. Default: 10s.
+	// If `until` has not happened after this time, the fault ends and the run is inconclusive. Default: 10s.
 	Most locks.Duration `yaml:"most,omitempty"`
 	// For Sentinel: the fault ends only when all replicas follow one master again. A crashed master also stays down
-	// until the Sentinels have replaced it. The key `most` limits each of these two waits.
+	// until the Sentinels have replaced it. Neither takes longer than `faults.most`.
 	Settle bool `yaml:"settle,omitempty"`
 }
 

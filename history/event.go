@@ -250,18 +250,17 @@ type Header struct {
 
 // Phases counts acquires before, during and after the faults.
 type Phases struct {
-	// The numbers for the time before the first fault.
+	// The minimum tries and grants before the first fault.
 	Before Ops `json:"before,omitzero" yaml:"before"`
-	// The numbers for the time in which a fault is active. It has the same keys as `before`.
+	// The same, while a fault is active.
 	During Ops `json:"during,omitzero" yaml:"during"`
-	// The numbers for the time after the last fault. It has the same keys as `before`.
+	// The same, after the last fault.
 	After Ops `json:"after,omitzero" yaml:"after"`
 }
 
 // Ops counts acquires: all that were answered, and those that were granted.
 type Ops struct {
-	// The number of acquires that got a reply. Under `during`, every acquire counts that was in progress while a fault
-	// was active.
+	// The number of acquires that got a reply. During a fault, an acquire counts even without a reply.
 	Attempts int `json:"attempts,omitempty" yaml:"attempts"`
 	// The number of successful acquires.
 	Grants int `json:"grants,omitempty" yaml:"grants"`

@@ -11,7 +11,7 @@ import (
 func singleMintAfter() System {
 	return System{
 		Name:  "single-mint-after",
-		About: "like single, but the token comes from a command after the SET; the client does not check its lease between these two commands",
+		About: "like single, but it fetches the token after the SET, so a paused worker can get a higher token than the next holder",
 		Nodes: 1, Mints: true, Careless: true,
 		New: func(c Config) (Locker, error) { return newMintApart(c, mintAfter) },
 	}

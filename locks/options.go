@@ -16,8 +16,8 @@ import (
 // Options are the settings of lock systems and of their Redis client. A zero value means the
 // default. Comments give it in parentheses.
 type Options struct {
-	// How often redsync tries within one acquire. Default: 1, although redsync's own default is 32. `chaos` itself
-	// repeats a failed acquire, so that the history shows each try.
+	// How often redsync tries within one acquire. Default: 1 instead of redsync's 32, because `chaos` does the retries
+	// and records each one.
 	Tries int `json:"tries,omitempty" yaml:"tries,omitempty"`
 	// How long redsync waits between the tries of one acquire. Default: a random time from 50ms to 250ms.
 	RetryDelay Duration `json:"retry_delay,omitempty" yaml:"retry_delay,omitempty"`
@@ -29,9 +29,9 @@ type Options struct {
 	FailFast bool `json:"fail_fast,omitempty" yaml:"fail_fast,omitempty"`
 	// Lets redsync take the lock again if a renewal finds that the key is gone.
 	SetNXOnExtend bool `json:"set_nx_on_extend,omitempty" yaml:"set_nx_on_extend,omitempty"`
-	// Where the [fencing token](fencing.md) comes from. The system redlock takes none (the default), naive, quorum or
-	// external. The system single takes script (the default), external or clock. With external, a separate server named
-	// "tokens" hands out the tokens. With clock, the token is the current time of the worker.
+	// Where the [fencing token](fencing.md) comes from. For `redlock`: `none` (the default), `naive` (the highest of
+	// the nodes' own counters) or `quorum` (read from and stored on a majority). For `single`: `script` (the default,
+	// made with the lock) or `clock` (the worker's time). Both also take `external`, a separate server named "tokens".
 	Token string `json:"token,omitempty" yaml:"token,omitempty"`
 	// For tokens from the clock: how far the clock of w1 is ahead of the other workers' clocks. Default: 0.
 	ClockAhead Duration `json:"clock_ahead,omitempty" yaml:"clock_ahead,omitempty"`
@@ -58,9 +58,9 @@ type Options struct {
 	// For etcd and PostgreSQL: the timeout of each request. If a request gets no reply in time, the session ends.
 	// Default: no timeout.
 	RequestTimeout Duration `json:"request_timeout,omitempty" yaml:"request_timeout,omitempty"`
-	// For etcd and PostgreSQL: turns on keepalives, which close a connection that has been silent for this long. With
-	// etcd, the client sends them, at most once in 10 seconds. With PostgreSQL, the server sends them. Default: no
-	// keepalives.
+	// For etcd and PostgreSQL: sends keepalives, and closes the connection if the other side stays silent for this
+	// long. With etcd, the client sends them, at most once in 10 seconds. With PostgreSQL, the server sends them.
+	// Default: no keepalives.
 	KeepAlive Duration `json:"keepalive,omitempty" yaml:"keepalive,omitempty"`
 	// For PostgreSQL: adds a standby server, n2. It is promoted when it cannot reach the primary, n1, for the time in
 	// `nodes.down_after`.

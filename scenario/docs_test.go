@@ -40,17 +40,17 @@ const docsHead = `# Reference: scenario keys
 
 This page lists every key of a [scenario](scenarios.md) file. It also lists the keys with which a [suite](nightly.md) runs ~explore~, ~versus~ and ~hammer~. The built-in locks, workloads and guards are at the end.
 
-[Faults](faults.md) has the further keys of each kind of fault. [Findings](findings.md) has the names that a scenario can expect. In the names of keys, "host" means a worker.
+Each [kind of fault](faults.md) has keys of its own. A scenario can expect any of the [findings](findings.md). In the names of keys, "host" means a worker.
 
-An unknown key is an error. The value 0 is also an error for a key where it makes no sense. To check a file without running it, use ~./chaos lint FILE~.
+An unknown key is an error. To get a default, leave the key out instead of writing 0. To check a file without running it, use ~./chaos lint FILE~.
 
 | value | what to write |
 | --- | --- |
-| word | A string. |
+| word | A string, or for some keys a number. |
 | time | A duration with its unit, such as ~10ms~ or ~2s~. |
 | times | One duration, or a list of durations. |
 | trigger | A moment of the run, such as ~at 200ms~ or ~after w1 acquired~. |
-| order | A step and the trigger that it waits for, such as ~w1 writes after w2 wrote~. |
+| order | A rule that makes one worker wait for another, such as ~w1 writes after w2 wrote~. |
 | keys | A YAML mapping. A table further down lists its keys. |
 `
 
@@ -192,11 +192,11 @@ func (d *reference) systems() {
 		}
 		fmt.Fprintf(d, "| `%s` | %d | %s | %s | %s |\n", s.Name, s.Nodes, mints, code(s.Options), s.About)
 	}
-	fmt.Fprintf(d, "| `%s` | 1, 3, 5, a Sentinel group, a Redis Cluster, PostgreSQL, etcd, ZooKeeper or Kubernetes | if your program gives one | `command`, `nodes`, `settings`, `may_end` | your own lock, in a program that speaks the [host protocol](host-protocol.md) |\n", locks.External)
+	fmt.Fprintf(d, "| `%s` | 1, 3, 5, a Sentinel group, a Redis Cluster, PostgreSQL, etcd, ZooKeeper or Kubernetes | if your program gives one | `command`, `nodes`, `settings`, `may_end` | your own lock, in a [small program](host-protocol.md) that `chaos` controls; `chaos init` writes one |\n", locks.External)
 }
 
 func (d *reference) guards() {
-	d.WriteString("\n## Workloads and their guards\n\nA workload is the work that the lock protects. Its guards are the checks that the resource can make. A guard with the same name can work differently in another workload. For example, `fence` checks only writes for `counter`, but it checks reads too for the other workloads.\n")
+	d.WriteString("\n## Workloads and their guards\n\nA workload is the work that the lock protects. Its guards are the checks that the resource can make. A guard with the same name can work differently in another workload. For example, in `counter`, `fence` checks only writes. Elsewhere it checks reads too.\n")
 	for _, w := range workloads.All() {
 		fmt.Fprintf(d, "\n### %s\n\n%s\n\n| guard | what it does |\n| --- | --- |\n", w.Name, sentence(w.About))
 		for _, f := range w.Forms {

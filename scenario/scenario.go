@@ -21,8 +21,8 @@ import (
 
 // Scenario is one experiment. It has one run for each guard, and a control run without faults.
 type Scenario struct {
-	// The name of the scenario, such as single/pause-after-acquire. It consists of the lock system, a slash and the
-	// experiment. Each part may have only lowercase letters, digits and hyphens.
+	// The name of the scenario, such as single/pause-after-acquire. Write the lock system, a slash and a name of your
+	// choice. Each part may have only lowercase letters, digits and hyphens.
 	Name string `yaml:"name"`
 	// A one-line description, which `chaos list` prints.
 	About string `yaml:"about"`
@@ -37,23 +37,24 @@ type Scenario struct {
 	Nodes Nodes `yaml:"nodes,omitempty"`
 	// The number of workers, from 1 to 50. They are called w1, w2 and so on.
 	Hosts int `yaml:"hosts"`
-	// How many of the workers run as threads of one process and share one client, as in a web server. The threads are
-	// the first workers, beginning with w1. Every other worker has its own process. This key works only on real
-	// servers, and only without faults.
+	// How many of the workers run as threads of one process and share one client, as in a web server. With 2, w1 and
+	// w2 share a process, and the rest each have their own. This key works only on real servers, and only without
+	// faults.
 	Threads int `yaml:"threads,omitempty"`
 	// The work that each worker repeats under the lock.
 	Workload Workload `yaml:"workload"`
 	// The kind of server that has the protected data: redis or postgres. Default: redis.
 	Resource string `yaml:"resource,omitempty"`
-	// The [guards](#workloads-and-their-guards) to test. The scenario runs once with each guard. If `--lock` names the
-	// command of your own lock, `chaos` skips the guards that need a fencing token.
+	// The [guards](#workloads-and-their-guards) to test. The scenario runs once with each guard. With `--lock`,
+	// `chaos` skips the fences, unless you name a built-in lock that has tokens.
 	Guards []string `yaml:"guards"`
 	// Rules that make a step of one worker wait for a step of another, such as "w2 acquires after w1 acquired".
 	Order []faults.Order `yaml:"order,omitempty"`
 	// The faults to inject. A scenario without faults has no control run.
 	Faults []faults.Spec `yaml:"faults,omitempty"`
 
-	// Random faults, which depend on the seed of the run. A scenario can have this key or `faults`, but not both.
+	// Injects faults at random. The same seed gives the same faults. A scenario can have this key or `faults`, but not
+	// both.
 	Hammer *faults.Hammer `yaml:"hammer,omitempty"`
 
 	// The expected result for each guard.
@@ -62,19 +63,19 @@ type Scenario struct {
 	// even without faults, write "none" to skip the control run.
 	Control string `yaml:"control,omitempty"`
 
-	// How often the workers must at least try to get the lock, and how often they must get it. If they do less, the run
-	// is inconclusive. In a scenario with faults, `after.grants` is 1 by default. If a fault lasts for some time,
-	// `during.attempts` is also 1 by default. Write 0 to turn a minimum off.
+	// The minimum numbers of tries and grants. With fewer, the run is inconclusive. In a scenario with faults,
+	// `after.grants` is 1 by default. So is `during.attempts`, if a fault has a duration, as a pause does. Write 0 to
+	// turn a minimum off.
 	Needs history.Phases `yaml:"needs"`
-	// Minimums with the same keys as `needs`. If the workers do less, the run gets the finding "unavailable".
+	// How available the lock must be, written like `needs`. Below these numbers, the run gets the finding
+	// "unavailable".
 	Demand history.Phases `yaml:"demand,omitempty"`
-	// Minimums with the same keys as `needs`, but checked separately for each fault that took effect. By default, the
-	// workers must get the lock once before and once after each fault. They need no grant before a fault that may start
-	// ahead of the first grant. If a fault lasts for some time, they must also try once while it is active. An optional
-	// fault has no default minimums.
+	// Like `needs`, but counted around each fault that took effect. By default, the workers must get the lock once
+	// before and once after each fault. They must also try once during a fault that has a duration. "Once before" does
+	// not apply if the fault can start before anyone has the lock. A fault with `optional: true` has no defaults.
 	NeedsEach history.Phases `yaml:"needs_each"`
-	// The time limit of the run. A run that reaches it is inconclusive, unless the lock is stuck, which is the finding
-	// "wedge". Default: 30s.
+	// The time limit of the run. A run that reaches it is inconclusive, or gets the finding "wedge" if the lock is
+	// stuck. Default: 30s.
 	Deadline locks.Duration `yaml:"deadline,omitempty"`
 
 	// File is the path of the file, and Source its content.
@@ -100,21 +101,21 @@ type Lock struct {
 	TTL locks.Duration `yaml:"ttl"`
 	// Renews the lease in the background, each time a third of the TTL has passed.
 	Watchdog bool `yaml:"watchdog,omitempty"`
-	// For the system external: the program that runs your lock, and its arguments.
+	// With `system: external`: the program that runs your lock, and its arguments.
 	Command []string `yaml:"command,omitempty"`
-	// The servers that store the lock. The system external takes 1, 3 or 5 independent Redis nodes, or one of sentinel,
-	// cluster, postgres, kube-apiserver, etcd and zookeeper. etcd and ZooKeeper get three members. With 5 nodes, a
-	// worker has the lock when it has it on 3 of them. The system redlock takes 3 to 7 nodes, and has 5 by default.
-	// Every lock for one Redis also takes the value managed, which is a primary and a replica behind one address.
+	// The servers that store the lock. With `system: external`, write 1, 3 or 5 for independent Redis nodes, or one of
+	// sentinel, cluster, managed, postgres, kube-apiserver, etcd and zookeeper. etcd and ZooKeeper get three members.
+	// With 5 nodes, a worker has the lock when it has it on 3 of them. `redlock` takes 3 to 7 nodes, and has 5 by
+	// default. Every lock for one Redis can run on `managed`: a primary and a replica behind one address.
 	Layout Layout `yaml:"nodes,omitempty"`
 	// The number of replicas in a Sentinel group, from 1 to 5. Default: 2.
 	Replicas int `yaml:"replicas,omitempty"`
-	// For the system external: the key under which your client stores the lock, such as "laravel:{lock}". {lock} stands
-	// for the name of the lock. You need this only if the key differs from that name.
+	// With `system: external`: the key under which your client stores the lock, such as "laravel:{lock}". {lock}
+	// stands for the name of the lock. Set it only if your client adds a prefix or suffix.
 	Key string `yaml:"key,omitempty"`
-	// The options of a library, such as `kind`. For the system external, `chaos` passes these settings to your program.
+	// The options of a library, such as `kind: fair` for Redisson. With `system: external`, your program gets them.
 	Settings map[string]any `yaml:"settings,omitempty"`
-	// For the system external: allows a worker process to exit by itself. `chaos` then treats the worker as killed.
+	// With `system: external`: allows a worker process to exit by itself. `chaos` then treats the worker as killed.
 	// Without this key, such an exit is an error.
 	MayEnd bool `yaml:"may_end,omitempty"`
 
@@ -131,7 +132,7 @@ type Nodes struct {
 	MinReplicas int `yaml:"min_replicas,omitempty"`
 	// The Redis setting min-replicas-max-lag, in seconds. Default: 1.
 	MaxLag int `yaml:"max_lag,omitempty"`
-	// The maxmemory-policy that Redis has during the fault evict: allkeys-lru, volatile-lru or noeviction. Default:
+	// The maxmemory-policy while the `evict` fault fills the memory: allkeys-lru, volatile-lru or noeviction. Default:
 	// allkeys-lru, but volatile-lru for managed servers.
 	Eviction string `yaml:"eviction,omitempty"`
 	// For managed servers: turns off the command WAIT, which some cloud services do not offer.
@@ -156,8 +157,8 @@ type Workload struct {
 	Rounds int `yaml:"rounds"`
 	// The workers keep taking the lock for at least this long, counted from the start of the run.
 	For locks.Duration `yaml:"for,omitempty"`
-	// Makes each worker get the lock one more time at the end of the run, even if there are no faults. A worker that
-	// cannot get it keeps trying until the `deadline` of the scenario.
+	// Checks that the lock is not stuck: at the end, each worker must get it once more. A worker that cannot get it
+	// keeps trying until the `deadline` of the scenario.
 	Patient bool `yaml:"patient,omitempty"`
 	// How often a worker writes in one round. It reads only once, before the first write. Default: 1.
 	Writes int `yaml:"writes,omitempty"`
@@ -167,22 +168,21 @@ type Workload struct {
 	Rest Times `yaml:"rest,omitempty"`
 	// How long a worker waits after a refused acquire before it tries again. Default: 10ms.
 	Retry Times `yaml:"retry,omitempty"`
-	// Makes workers collide: a refused worker delays its next try until the next multiple of this time. So several
-	// workers try at the same instant. This is turned off while a fault is active or about to start.
+	// Makes workers collide: with 100ms, all refused workers retry together at 100ms, 200ms and so on. This is turned
+	// off while a fault is active or about to start.
 	Beat locks.Duration `yaml:"beat,omitempty"`
-	// Slows the workers down, so that the history stays small. On average, at least this much time passes between two
-	// tries of one worker.
+	// The least average time between two tries of one worker. Use it to keep the recording small.
 	Spacing locks.Duration `yaml:"spacing,omitempty"`
-	// How long each acquire blocks while it waits for the lock. The client must declare the [ability](search.md#abilities)
+	// How long each acquire blocks while it waits for the lock. The lock must have the [ability](search.md#abilities)
 	// `wait`.
 	Wait locks.Duration `yaml:"wait,omitempty"`
-	// After each grant, the holder takes the same lock a second time, and releases that inner lock again. The client
-	// must declare the ability `reentry`.
+	// After each grant, the holder takes the same lock a second time, and releases that inner lock again. The lock
+	// must have the ability `reentry`.
 	Reenter bool `yaml:"reenter,omitempty"`
-	// The workers that take the lock for reading, and do not write. The client must declare the ability `read`.
+	// The workers that take the lock for reading, and do not write. The lock must have the ability `read`.
 	Readers []string `yaml:"readers,omitempty"`
-	// Ignores the keys `wait`, `reenter` and `readers` if the client does not declare the ability that they need.
-	// Without this key, a missing ability is an error.
+	// Skips `wait`, `reenter` and `readers` for a lock that lacks the ability. Without this key, a missing ability is
+	// an error.
 	IfAnnounced bool `yaml:"if_announced,omitempty"`
 }
 
@@ -228,11 +228,11 @@ func (w Workload) Settings() workload.Settings {
 // Expect is the expected result of a run.
 type Expect struct {
 	// The expected verdict: safe, violated (which means broken) or inconclusive. The value "any" allows both safe and
-	// violated. If you expect violated and set neither `findings` nor `may`, every finding is allowed.
+	// violated. Without `findings` and `may`, violated accepts any broken run.
 	Outcome string `yaml:"outcome" json:"outcome"`
-	// The [findings](findings.md) that the run must have. A finding counts even if a guard made it harmless. If you add
-	// a cause, as in "double-grant/state-loss", the finding must have that cause. Any other finding that breaks the run
-	// is unexpected, unless `may` lists it.
+	// The [findings](findings.md) that the run must have. A finding counts even if a guard made it harmless. If you
+	// add a cause, as in "double-grant/state-loss", the finding must have that cause. Any other finding that breaks
+	// the run fails the test. To allow one, list it under `may`.
 	Findings []string `yaml:"findings,omitempty" json:"findings,omitempty"`
 	// These findings are allowed, but not required.
 	May []string `yaml:"may,omitempty" json:"may,omitempty"`
@@ -240,9 +240,9 @@ type Expect struct {
 	Never []string `yaml:"never,omitempty" json:"never,omitempty"`
 	// The guard must refuse at least this many reads or writes of late workers.
 	Refused int `yaml:"refused,omitempty" json:"refused,omitempty"`
-	// `chaos` sets this key itself when `--lock` replaces the lock of the scenario. The run then passes even if it
-	// shows less damage than expected. An inconclusive run passes too, if the other lock may have prevented a step of
-	// the scenario. A run with a bug of the library never passes.
+	// Do not write this key: `chaos` sets it when `--lock` replaces the scenario's lock. The run then passes even if
+	// it shows less damage than expected. It also passes if the new lock never let the planned situation arise. A run
+	// with a bug of the library never passes.
 	OtherLock bool `yaml:"other_lock,omitempty" json:"other_lock,omitempty"`
 	// Correct is the result of a correct lock. It is set only if this result is a known fault.
 	Correct *Expect `yaml:"-" json:"correct,omitempty"`

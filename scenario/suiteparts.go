@@ -11,8 +11,8 @@ import (
 
 // Search is a call of chaos explore in a suite. Each key but name and version_from stands for the flag of that name.
 type Search struct {
-	// The name of this search in reports, and of its folder in the results. Default: the name of the lock without its
-	// version.
+	// The name of this `explore` search in reports, and of its folder in the results. Default: the name of the lock
+	// without its version.
 	Name string `yaml:"name"`
 	// The lock to test: a lock system, a library as NAME@VERSION, or the command of your own lock.
 	Lock string `yaml:"lock"`
@@ -31,22 +31,22 @@ type Search struct {
 	Replica bool `yaml:"replica"`
 	// How many workers compete for the lock from the start. Default: 2.
 	Hosts *int `yaml:"hosts"`
-	// The clock of the servers and workers: virtual, which skips waiting times, or real. Default: virtual, if the
-	// machine supports it.
+	// `virtual` moves the clocks forward instead of waiting, so the search is faster than with `real`. Default:
+	// virtual, if the machine supports it.
 	Clock string `yaml:"clock"`
-	// The length of a lease. Default: the library's own default if `lock` names a library, or 10s if that library has
-	// none. Any other lock gets 1s.
+	// The length of a lease. A library uses its own default, or else 10s. Any other lock gets 1s.
 	TTL *locks.Duration `yaml:"ttl"`
-	// The maximum number of faults in one schedule. Set it if you want every night to try the same schedules.
+	// The maximum number of faults in one schedule. Without it, a faster machine tries more schedules.
 	Depth *int `yaml:"depth"`
 	// The time limit of the search. If the time runs out before the search has a verdict, the result is inconclusive.
 	For *locks.Duration `yaml:"for"`
 	// Goes on to schedules with more faults, even after the search has found a bug.
 	KeepGoing bool `yaml:"keep_going"`
-	// Limits the search to these [test programs and faults](search.md).
+	// Tries only these [test programs](search.md#test-programs) and [faults](search.md#faults), such as [contention,
+	// lost-reply].
 	Only []string `yaml:"only"`
-	// A file that lists accepted bugs or causes, one on each line. These do not fail the search. The path is relative
-	// to the suite file.
+	// A file with the names of bugs to tolerate, such as acquire-runs-twice, one on each line. The path is relative to
+	// the suite file.
 	Accept string `yaml:"accept"`
 }
 
@@ -54,8 +54,8 @@ type Search struct {
 type Comparison struct {
 	// The name of this entry in reports, and of its folder in the results. Default: locks.
 	Name string `yaml:"name"`
-	// The locks to compare, each with its settings, such as sentinel:hardened. A path after config= is relative to the
-	// suite file.
+	// The locks to compare, each with its settings, such as sentinel:hardened. In sentinel:config=redis.conf, the path
+	// is relative to the suite file.
 	Locks []string `yaml:"locks"`
 	// Where to run: local or sim. Default: the value of the flag `--on` of `chaos run`.
 	On string `yaml:"on"`
@@ -67,12 +67,12 @@ type Comparison struct {
 	Hosts *int `yaml:"hosts"`
 	// The [workload](#workloads-and-their-guards) that runs under the lock. Default: counter.
 	Workload string `yaml:"workload"`
-	// How often Redis syncs its append-only file: none, everysec or always. Default: none for a plain built-in lock,
-	// always for one hardened Redis, and everysec for other locks.
+	// How often Redis syncs its append-only file: none, everysec or always. Default: `everysec`, but `none` for a
+	// plain built-in lock and `always` for one hardened Redis.
 	Persistence string `yaml:"persistence"`
 	// How long the master must be unreachable before the Sentinels replace it. Default: 1s.
 	DownAfter *locks.Duration `yaml:"down_after"`
-	// For each lock and fault: how many simulated runs inject the fault at a random moment. Default: 1.
+	// How many extra random timings to simulate for each lock and fault. Default: 1.
 	Seeds *int `yaml:"seeds"`
 }
 
@@ -104,12 +104,12 @@ type HammerCall struct {
 	Guard []string `yaml:"guard"`
 	// The [workload](#workloads-and-their-guards) that runs under the lock. Default: counter.
 	Workload string `yaml:"workload"`
-	// How often Redis syncs its append-only file: none, everysec or always. Default: none for a plain built-in lock,
-	// always for one hardened Redis, and everysec for other locks.
+	// How often Redis syncs its append-only file: none, everysec or always. Default: `everysec`, but `none` for a
+	// plain built-in lock and `always` for one hardened Redis.
 	Persistence string `yaml:"persistence"`
 	// How long the master must be unreachable before the Sentinels replace it. Default: 1s.
 	DownAfter *locks.Duration `yaml:"down_after"`
-	// A file that lists accepted findings, one on each line. These do not fail the hammer. The path is relative to the
+	// A file with the findings to tolerate, such as foreign-release, one on each line. The path is relative to the
 	// suite file.
 	Accept string `yaml:"accept"`
 }

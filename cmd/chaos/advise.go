@@ -36,7 +36,7 @@ type adviseFlags struct {
 	answers          map[string]*string // the answers of the user, by the flag of the question
 }
 
-const adviseHelp = `advise tells you whether a lock is enough for your use case, and what to use if it is not. To show the difference, it tests your case in two ways: with the lock alone, and with the right protection.
+const adviseHelp = `advise tells you whether a lock is enough for your use case, and what to use if it is not. It runs a built-in example of your case in two ways: with the lock alone, and with the right protection.
 
 If you name no case, advise asks you to choose one. If none of them fits, it asks a few questions. You can also answer those questions with flags.
 
@@ -74,7 +74,7 @@ func adviseCommand() *cobra.Command {
 		f.answers[q.Flag] = cmd.Flags().String(q.Flag, "", q.Asks+" (yes or no)")
 	}
 	cmd.Flags().StringVar(&f.on, "on", scenario.Simulation, "where to run the case: sim (a simulation, needs no servers) or local (real servers on this machine)")
-	cmd.Flags().StringVar(&f.lock, "lock", "", "the lock to test: a built-in lock such as redlock or sentinel, or the command of your own lock (default: one Redis)")
+	cmd.Flags().StringVar(&f.lock, "lock", "", "the lock to test: a built-in lock such as redlock or sentinel, or with --on local the command of your own lock (default: one Redis)")
 	cmd.Flags().IntVar(&f.trials, "trials", 20, "how many runs to make with the lock alone, and again with the right protection")
 	cmd.Flags().StringVar(&f.format, "format", "terminal", "the format of the output: terminal, or markdown for a page with pictures")
 	cmd.Flags().StringVarP(&f.file, "output", "o", "", "with --format markdown: the file for the page; its pictures are saved beside it (default: advise-CASE.md)")

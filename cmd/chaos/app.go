@@ -37,7 +37,7 @@ type appOptions struct {
 
 const appHelp = `app tests whether your application keeps its data right when a lock fails. It really runs COMMAND many times, with all its effects. So use test data, and mocks of the outside services that it calls.
 
-With --twice, COMMAND is one job or one request. First, app runs two copies of it one after the other. Then it overlaps them: it stops the first copy before a write, lets its lease expire, and runs the second copy. It repeats this for each write or other effect. If the overlap gives an outcome that running the copies in turn cannot give, that is damage.
+With --twice, COMMAND is one job or one request. First, app runs two copies of it one after the other. Then it overlaps them: it stops the first copy before a write, lets its lease expire, and runs the second copy. It repeats this for each write or other effect, such as an outgoing request. An outcome that only the overlap gives counts as damage.
 
 Without --twice, COMMAND is a test of yours in which several workers compete for one lock. app runs the test a few times without a fault, and then with each kind of fault.
 
@@ -49,8 +49,8 @@ If you name no Redis, app starts a private one, and it does the same for Postgre
 
 Exit codes:
   0    No damage was found.
-  1    The data was damaged, or the lock is not fenced.
-  2    The test is inconclusive. This needs --twice or --require-answer.`
+  1    The data was damaged, or a worker deleted the lock of another.
+  2    The test is inconclusive (0 without --twice or --require-answer).`
 
 func appCommand() *cobra.Command {
 	var o appOptions
@@ -75,9 +75,9 @@ func appCommand() *cobra.Command {
 	}
 	flags, s := cmd.Flags(), &o.series
 	addServers(flags, &o.servers)
-	flags.BoolVar(&o.twice, "twice", false, "overlap two copies of a job or request, and compare the outcome; you need no test for this")
-	flags.StringVar(&o.copies.Serve, "serve", "", "with --twice: a shell `command` that starts the server for the request; write {port} for its port here and in COMMAND to give each copy its own server")
-	flags.StringVar(&o.copies.Check, "check", "", "with --twice: a shell `command` that checks the data; it must fail if the data is wrong, or print values for chaos to compare")
+	flags.BoolVar(&o.twice, "twice", false, "overlap two copies of a job or request, and compare the outcome")
+	flags.StringVar(&o.copies.Serve, "serve", "", "with --twice: a shell `command` that starts your web server; if it and COMMAND contain {port}, each copy gets its own server")
+	flags.StringVar(&o.copies.Check, "check", "", "with --twice: a shell `command` that checks the data; it either fails on wrong data, or prints values for chaos to compare")
 	flags.IntVar(&o.copies.Stops, "stops", app.DefaultStops, "with --twice: the maximum number of points at which to stop the first copy")
 	flags.BoolVar(&o.saveRounds, "save-rounds", false, "also save everything that chaos compared, in rounds.json; that file contains data of your application")
 	flags.StringVar(&s.Setup, "setup", "", "a shell `command` that creates the test data once; chaos restores its private servers to that state before each run")
@@ -87,7 +87,7 @@ func appCommand() *cobra.Command {
 	flags.StringArrayVar(&s.Env, "env", nil, "pass the address of a server to COMMAND in another variable, such as CACHE=redis or 'DB=postgresql://{postgres}/{pgdatabase}'; {pguser} and {pgpassword} give the login")
 	flags.StringSliceVar(&o.only, "only", nil, "without --twice: run only these experiments: "+strings.Join(faultNames(), ", "))
 	flags.IntVar(&s.Quiet, "quiet", 3, "without --twice: how many runs to make without a fault")
-	flags.DurationVar(&s.Stop, "timeout", 0, "the time limit for one run of COMMAND (default: at least 30s plus five times the length of a run without a fault)")
+	flags.DurationVar(&s.Stop, "timeout", 0, "the time limit for one run of COMMAND (default: 30s or more, depending on how long it takes without a fault)")
 	flags.StringVar(&o.root, "results", "results/app", "the directory in which to save the reports")
 	flags.BoolVarP(&o.verbose, "verbose", "v", false, "show the output of COMMAND")
 	return cmd
@@ -145,7 +145,7 @@ func addServers(flags *pflag.FlagSet, servers *app.Servers) {
 	flags.StringVar(&servers.ListenPostgres, "listen-postgres", "", "like --listen, but for PostgreSQL connections")
 	flags.StringArrayVar(&servers.Names.Locks, "lock", nil, "treat keys that match this `pattern` as locks, such as 'user:*'")
 	flags.StringArrayVar(&servers.Names.Ignore, "ignore", nil, "do not treat keys that match this `pattern` as locks; app --twice also leaves matching keys, tables and columns out of its comparison")
-	flags.BoolVar(&servers.AnyUser, "any-user", false, "let other users of this machine connect to the proxies, even if chaos then logs in to the server for them")
+	flags.BoolVar(&servers.AnyUser, "any-user", false, "let all users of this machine use the proxies; they may reach your server with your password")
 	flags.BoolVar(&servers.Owned, call.OwnFlag, false, "allow chaos to use servers that are not on this machine")
 }
 

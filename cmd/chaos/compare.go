@@ -39,9 +39,9 @@ func compareCommand() *cobra.Command {
 		Long: `compare shows what changed between two saved results of the same kind, for
 example before and after an upgrade.
 
-Each argument is a folder with results, a failure file, or "latest". As AFTER,
-"latest" is the newest result. As BEFORE, it is the newest other result, and
-preferably a complete one of the same test.
+Each argument is a folder with results, a failure file, or "latest". The call
+"compare latest latest" compares the newest result with the one before it. It
+prefers a complete one of the same test.
 
 With --fail-on new, the exit code says whether something got worse:
   0   AFTER has no new failure
@@ -95,7 +95,7 @@ With --fail-on new, the exit code says whether something got worse:
 		},
 	}
 	cmd.Flags().StringVar(&format, "format", "terminal", strings.Join(names, ", "))
-	cmd.Flags().StringVar(&failOn, "fail-on", "", "new: end with exit code 1 for a new failure")
+	cmd.Flags().StringVar(&failOn, "fail-on", "", "with \"new\", exit with 1 if AFTER has a new failure")
 	cmd.Flags().StringVar(&saveTo, "save", "", "write a file for each new failure into this `folder`")
 	cmd.Flags().StringVarP(&file, "output", "o", "", "write to this `file`; its ending sets the format")
 	return cmd

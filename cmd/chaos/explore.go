@@ -42,8 +42,8 @@ type exploreFlags struct {
 
 func exploreCommand() *cobra.Command { return new(exploreFlags).command() }
 
-const exploreHelp = `explore searches for bugs in a lock that uses Redis or PostgreSQL. It sits between the client and the server, and passes on one command at a time. At the commands of selected calls, it injects faults such as these:
-  - Another worker goes first.
+const exploreHelp = `explore searches for bugs in a lock that uses Redis or PostgreSQL. It sits between the client and the server, and passes on one command at a time. During an acquire, renewal or release, it injects faults such as these:
+  - Another worker's command reaches the server first.
   - A request or a reply is lost, or comes late.
   - The lease expires.
   - A worker dies, or a server restarts.
@@ -51,7 +51,7 @@ const exploreHelp = `explore searches for bugs in a lock that uses Redis or Post
 One such test case is called a schedule. explore tries the schedules with the fewest faults first. To test your own lock, start with chaos init.
 
 Exit codes:
-  0    All schedules with one fault ran, and found no bug except accepted ones.
+  0    All schedules with one fault ran, and found no bug outside --accept.
   1    The search found a bug.
   2    The search is inconclusive. For example, its time ran out.`
 
@@ -86,20 +86,20 @@ func (f *exploreFlags) command() *cobra.Command {
 	flags.StringVar(&f.World, "on", "", "where to run: local (real servers on this machine) or sim (a simulation) (default: sim for a built-in lock, otherwise local)")
 	flags.StringVar(&f.nodes, "nodes", "", "the servers of the lock: 1 to 5 independent Redis nodes, or postgres (default: what the lock normally uses, otherwise 1)")
 	flags.BoolVar(&f.Replica, "replica", false, "add a replica to a single node, and also let it lag or take over as the master")
-	flags.IntVar(&f.Hosts, "hosts", 2, "how many workers compete for the lock from the start; some schedules add more")
-	flags.StringVar(&f.Clock, "clock", "", "the clock of real servers and workers: virtual, which skips waiting times, or real, which cannot test wrong clocks (default: virtual, if the machine supports it)")
+	flags.IntVar(&f.Hosts, "hosts", 2, "how many workers compete for the lock; some schedules add more")
+	flags.StringVar(&f.Clock, "clock", "", "virtual (skips waiting times, and can test wrong clocks) or real (default: virtual, if the machine supports it)")
 	flags.DurationVar(&f.TTL, "ttl", 0, "the length of a lease (default: the library's own default if --lock names a library, or 10s if that library has none; 1s for any other lock)")
 	flags.StringArrayVar(&f.options, "option", nil, "an option of the lock, such as tries=1 or kind=fair; may be repeated")
-	flags.DurationVar(&f.For, "for", 0, "the time limit of the search (default: it runs until it has a verdict; if that takes less than "+spareTime.String()+", it spends the rest of that time on schedules with more faults)")
-	flags.IntVar(&f.Depth, "depth", 0, "the maximum number of faults in one schedule (default: as many as the time allows)")
+	flags.DurationVar(&f.For, "for", 0, "the time limit of the search (default: until all schedules with one fault have run; if that is quick, schedules with more faults fill the first "+spareTime.String()+")")
+	flags.IntVar(&f.Depth, "depth", 0, "the maximum number of faults in one schedule (default: 1, then more while time is left)")
 	flags.BoolVar(&f.KeepGoing, "keep-going", false, "go on to schedules with more faults, even after a bug was found")
 	flags.StringSliceVar(&f.Only, "only", nil, "try only these test programs and faults, such as contention,lost-reply; the name \"callers\" selects the generated test programs")
-	flags.StringVar(&f.Accept, "accept", "", "a file that lists accepted bugs or causes, one on each line; these do not fail the search")
+	flags.StringVar(&f.Accept, "accept", "", "a file with the names of bugs to tolerate, such as acquire-runs-twice, one on each line")
 	flags.IntVar(&f.Jobs, "jobs", 0, "how many schedules run at once (default: depends on the number of processors)")
 	flags.StringVar(&f.shard, "shard", "", "run only one part of the search, such as 0/4 for the first of four parts; chaos merge joins the results")
-	flags.StringVar(&f.format, "format", "terminal", "print the report in one of these formats, and all other output on standard error: "+strings.Join(show.Formats()[1:], ", "))
+	flags.StringVar(&f.format, "format", "terminal", "the format of the report: "+strings.Join(show.Formats()[1:], ", ")+"; all other output then goes to standard error")
 	flags.StringVar(&f.results, "results", results.DefaultRoot, "the directory in which to save the results")
-	flags.BoolVarP(&f.verbose, "verbose", "v", false, "show every cause of each bug, with all its commands")
+	flags.BoolVarP(&f.verbose, "verbose", "v", false, "show every way to trigger each bug, with its Redis or SQL commands")
 	call.AddInto(flags, &f.into)
 	return withLockHint(cmd)
 }

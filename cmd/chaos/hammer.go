@@ -50,14 +50,14 @@ Faults of the worker that has the lock, just after it has checked its lease:
 
 Faults of a server that stores the lock, while a worker has the lock:
   restart            The server restarts without its data.
-  minority-restart   The server restarts without its data, and two of five servers were unreachable during the acquire.
+  minority-restart   Only three of five servers get the lock. Then one of the three restarts without its data.
   clock-jump         The server's clock jumps forward.
-  crash              The server dies, and stays down longer than a failover.
+  crash              The server dies, and stays down long enough for a replica to take over.
   server-pause       The server hangs for longer than a failover. This fault is not in the default list.
   delay              Toxiproxy slows down the connections to the server.
   partition          The server and the holder are cut off from all others.
 
-Failovers of a managed Redis, for the lock "managed" or LOCK:nodes=managed:
+Failovers of a managed Redis (use --locks managed, or add :nodes=managed to a lock):
   dropped            The connections to the old primary are closed.
   demoted            The old primary keeps them open, and replies READONLY.
   silent             The old connections get no reply, and are not closed.
@@ -66,7 +66,7 @@ Failovers of a managed Redis, for the lock "managed" or LOCK:nodes=managed:
 With --redis, the lock is on your own Redis. chaos then injects no fault, and you start a failover yourself.
 
 Exit codes:
-  0    Locks broke only because of faults, and all guarded data stayed right.
+  0    Faults may have caused two holders, but every guard kept its data right.
   1    A client made a mistake, two leases were valid at once without a fault, or data was damaged despite its guard.
   2    The result is inconclusive. For example, chaos could not prove that a fault took effect.
   3    A lock stayed stuck, or a worker never recovered from a failover.
@@ -77,7 +77,7 @@ Exit codes:
 func (f *hammerFlags) command() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "hammer",
-		Short: "Count how often each fault breaks one Redis, Sentinel and Redlock",
+		Short: "Count how often each fault gives a lock to two workers",
 		Long:  hammerHelp + seeManual("hammer"),
 		Example: `  chaos hammer
   chaos hammer --on sim --seed 7
@@ -97,7 +97,7 @@ func (f *hammerFlags) command() *cobra.Command {
 	}
 	flags, o := cmd.Flags(), &f.options
 	flags.StringSliceVar(&o.Locks, "locks", o.Locks, "the locks to test; chaos list shows their names, and chaos versus --help explains their settings")
-	flags.StringVar(&f.lock, "lock", "", "also test your own lock, which this command runs, such as \"python3 my_lock.py\"")
+	flags.StringVar(&f.lock, "lock", "", "also test your own lock; give its command, such as \"python3 my_lock.py\"")
 	flags.StringVar(&f.nodes, "nodes", "", nodesHelp)
 	flags.DurationVar(&o.For, "for", 0, "how long the workers keep taking the lock (default: long enough for two faults of each kind, and at least 30s)")
 	flags.IntVar(&o.Workers, "workers", o.Workers, "how many workers compete for the lock")
@@ -106,16 +106,16 @@ func (f *hammerFlags) command() *cobra.Command {
 	flags.DurationVar(&o.Rest, "rest", o.Rest, "how long a worker rests after a release; with a shorter rest, refused workers also retry sooner")
 	flags.Int64Var(&o.Seed, "seed", o.Seed, "the random seed that decides the order, timing and length of the faults")
 	flags.StringSliceVar(&o.Faults, "faults", o.Faults, "the kinds of fault to inject, or none")
-	flags.DurationVar(&o.Every, "every", 0, "the time from the start of one fault to the start of the next; faults never overlap (default: the next fault follows at most one lease after the previous one has ended)")
-	flags.StringSliceVar(&o.Guards, "guard", nil, "the guards to test with each lock (default: none and fence-read; a lock without fencing tokens gets none and version)")
+	flags.DurationVar(&o.Every, "every", 0, "the time from the start of one fault to the start of the next; faults never overlap (default: a gap of up to one TTL between faults)")
+	flags.StringSliceVar(&o.Guards, "guard", nil, "the guards to test with each lock (default: none,fence-read, or none,version for a lock without fencing tokens)")
 	flags.StringVar(&o.Workload, "workload", o.Workload, "the work that the lock protects: "+strings.Join(workloads.Names(), ", "))
-	flags.StringVar(&o.Persistence, "persistence", "", "how often Redis syncs its append-only file: none, everysec or always (default: none for a plain built-in lock, always for one hardened Redis, and everysec for other locks)")
+	flags.StringVar(&o.Persistence, "persistence", "", "how often Redis syncs its append-only file: none, everysec or always (default: everysec, but \"none\" for a plain built-in lock and \"always\" for one hardened Redis)")
 	flags.DurationVar(&o.DownAfter, "down-after", 0, "how long a master must be unreachable before it is replaced (default: 1s)")
-	flags.StringVar(&o.Accept, "accept", "", "a file that lists accepted findings, one on each line; these do not fail the hammer")
+	flags.StringVar(&o.Accept, "accept", "", "a file with the findings to tolerate, such as foreign-release, one on each line")
 	flags.StringVar(&f.on, "on", scenario.Local, worldHelp)
 	f.remote.add(flags)
 	f.ownRedis.add(flags)
-	flags.IntVar(&f.jobs, "jobs", 0, "how many runs use real servers at once (default: three for each processor, or fewer if there are over 13 workers)")
+	flags.IntVar(&f.jobs, "jobs", 0, "how many runs use real servers at once (default: up to three for each processor)")
 	flags.StringVar(&f.output, "format", "terminal", "the format of the output: terminal, html, markdown or json")
 	flags.StringVar(&f.results, "results", results.DefaultRoot, "the directory in which to save the results")
 	call.AddInto(flags, &f.into)

@@ -31,18 +31,18 @@ func initCommand() *cobra.Command {
 	var election bool
 	cmd := &cobra.Command{
 		Use:   "init LANGUAGE | scenario | suite | LIBRARY[@VERSION]",
-		Short: "Write a working lock, election, scenario or suite to start from",
+		Short: "Create example files for your own test",
 		Long: `init writes a working example into the current folder, and prints the command
 that runs it. It overwrites no file.
 
   python, node, php, java, go  a correct lock; replace it by yours
   scenario                     one experiment with its faults
   suite                        a list of tests for a nightly job
-  LIBRARY[@VERSION]            a program that calls a library of "chaos list",
-                               in the folder lockhost; let it call your wrapper
+  LIBRARY[@VERSION]            a program in lockhost/ that tests this library;
+                               edit it to call your own lock code
 
-Add :kind=KIND to a library to choose one of its locks. The example of a lock
-on Redis needs only its language. On PostgreSQL, it also needs a driver.`,
+Add :kind=KIND to a library to choose one of its locks. The example locks for
+Redis need no packages. Those for PostgreSQL need a driver.`,
 		Example: `  chaos init python
   chaos init python --nodes postgres
   chaos init go --election

@@ -19,7 +19,7 @@ import (
 	"lockchaos/workloads"
 )
 
-const listHelp = `list prints the names that you can pass to other commands, each with a short description. It covers locks, libraries, workloads, guards, the faults of scenarios, suites and scenarios.`
+const listHelp = `list prints the names that you can pass to other commands, each with a short description. It covers locks, libraries, workloads, guards, faults, scenarios and suites.`
 
 func listCommand() *cobra.Command {
 	return &cobra.Command{

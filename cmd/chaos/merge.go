@@ -13,7 +13,7 @@ func mergeCommand() *cobra.Command {
 	var f merge.Options
 	cmd := &cobra.Command{
 		Use:   "merge directory ...",
-		Short: "Join the results of a run or a search that was split with --shard",
+		Short: "Join the parts of a run or explore that was split with --shard",
 		Long:  mergeHelp + seeManual("results"),
 		Example: `  chaos merge shard0/ shard1/ shard2/
   chaos merge /results/nightly --results results/runs`,

@@ -43,7 +43,7 @@ You must give --ttl, --work and --rate. Describe the times for --work and --paus
   lognormal,p50=40ms,p99=2s  a log-normal distribution
   weibull,p50=40ms,p99=2s    a Weibull distribution
 
-The file can also be a CSV table, a Prometheus histogram, a GC log of the JVM, or the output of Go's gctrace. If --pauses names a GC log or gctrace output, odds also reads from it how often the pauses happen.
+In place of times.txt, you can give a CSV table, a Prometheus histogram, a GC log of the JVM, or the output of Go's gctrace. If --pauses names a GC log or gctrace output, odds also reads from it how often the pauses happen.
 
 To measure the pauses of a machine, use chaos pauses.`
 
@@ -64,23 +64,23 @@ func oddsCommand() *cobra.Command {
 	flags.StringVar(&f.Lock, "lock", odds.Locks[0], "the kind of lock: "+strings.Join(odds.Locks, ", "))
 	flags.DurationVar(&f.TTL, "ttl", 0, "the length of a lease")
 	flags.StringVar(&f.Work, "work", "", "how long a job works while it has the lock")
-	flags.StringVar(&f.Pauses, "pauses", "", "how often a worker is paused, and for how long, such as 6/h,p50=80ms,p99=4s; without this flag, the estimate is too low")
-	flags.StringVar(&f.Unit, "unit", "", "the unit of numbers that have none in a file: ns, us, ms, s, min or h")
+	flags.StringVar(&f.Pauses, "pauses", "", "how often a worker is paused, and for how long: 6/h,p50=80ms,p99=4s is six pauses an hour (default: no pauses)")
+	flags.StringVar(&f.Unit, "unit", "", "the unit to assume if a file has bare numbers: ns, us, ms, s, min or h")
 	flags.StringVar(&f.Column, "column", "", "the name or number of the column that has the times in a file; for k6 and Prometheus, the name of the metric")
-	flags.StringVar(&f.PausesUnit, "pauses-unit", "", "like --unit, but for the file in --pauses when --work is a file too")
-	flags.StringVar(&f.PausesColumn, "pauses-column", "", "like --column, but for the file in --pauses when --work is a file too")
-	flags.StringVar(&f.Decimal, "decimal", "", "the decimal separator of a file in which a number such as 1,234 is ambiguous: point or comma")
+	flags.StringVar(&f.PausesUnit, "pauses-unit", "", "the unit of the pauses file, if you give two files")
+	flags.StringVar(&f.PausesColumn, "pauses-column", "", "the column of the pauses file, if you give two files")
+	flags.StringVar(&f.Decimal, "decimal", "", "point or comma; with comma, 1,234 in a file means 1.234")
 	flags.StringVar(&f.Restarts, "restarts", "", "how often one server restarts and loses its locks, such as 2/year")
 	flags.StringVar(&f.Failovers, "failovers", "", "with --lock sentinel: how often a replica becomes the master, such as 4/year")
 	flags.DurationVar(&f.Lag, "lag", 0, "how far the replica lags behind the master at a failover")
-	flags.DurationVar(&f.Downtime, "downtime", 0, "how long no worker can get a lock after a restart or a failover (default: 0, which is the worst case)")
+	flags.DurationVar(&f.Downtime, "downtime", 0, "how long no worker can get a lock after a restart or a failover (default: 0, which gives the most double runs)")
 	flags.StringVar(&f.Rate, "rate", "", "how often a new job arrives, such as 20/s")
 	flags.IntVar(&f.Workers, "workers", 8, "how many workers do the jobs")
 	flags.BoolVar(&f.Together, "together", false, "all workers start each job at the same time and wait for the lock, as with a nightly job")
 	flags.IntVar(&f.Keys, "keys", 1, "how many different locks there are; each job uses one of them")
 	flags.Float64Var(&f.Price, "price", 0, "what one double run costs you; the output then shows the cost for a year")
 	flags.StringVar(&f.Target, "target", "", "the highest rate of double runs that you accept, such as 1/year; odds finds the shortest TTL that meets it")
-	flags.StringVar(&f.Precision, "precision", "5%", "how exact the estimate must be, from 1% to 50%; with 5%, the 95% confidence interval reaches 5% above and below it")
+	flags.StringVar(&f.Precision, "precision", "5%", "the allowed error of the estimate at 95% confidence, from 1% to 50%; smaller takes longer")
 	flags.StringVar(&f.format, "format", "terminal", "the format of the output: terminal, markdown or json")
 	flags.StringVar(&f.plot, "plot", "", "a .svg or .html file for a plot of the estimate against the TTL")
 	for _, name := range []string{"ttl", "work", "rate"} {

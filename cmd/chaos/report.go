@@ -46,7 +46,7 @@ func reportCommand() *cobra.Command {
 	var verbose bool
 	names := show.Formats()
 	cmd := &cobra.Command{
-		Use:   "report run-or-batch-directory ...",
+		Use:   "report directory-or-file ...",
 		Short: "Show saved results as HTML, Markdown, JUnit, JSON or text",
 		Long:  reportHelp + seeManual("results"),
 		Example: `  chaos report latest
@@ -93,7 +93,7 @@ func reportCommand() *cobra.Command {
 	cmd.Flags().StringVar(&format, "format", "terminal", "the format of the output: "+strings.Join(names, ", ")+"; without this flag, the extension of the file in --output decides")
 	cmd.Flags().StringVarP(&file, "output", "o", "", "the file to write to; a name that ends in .zip saves a failure file (default: standard output)")
 	cmd.Flags().StringArrayVar(&include, "include", nil, "with -o FILE.zip: also pack this file or folder, because your own lock needs it; may be repeated")
-	cmd.Flags().StringVar(&incident, "incident", "", "with -o FILE.zip and a run of hammer: save only this kind of incident, such as partition (default: one file for each kind)")
+	cmd.Flags().StringVar(&incident, "incident", "", "with -o FILE.zip and a run of hammer: save only the failure under this fault, such as partition (default: one zip file for each kind of failure)")
 	cmd.Flags().BoolVarP(&verbose, "verbose", "v", false, "for a result of explore, show every cause with all its commands; for a result of versus, show all tables")
 	cmd.Flags().Bool("trend", false, "write an HTML page that shows how the results in a directory have changed over time")
 	return cmd

@@ -34,7 +34,7 @@ import (
 // maxJobs is the maximum number of concurrent runs. Each run starts its own processes.
 const maxJobs = 1000
 
-const yesHelp = "do not ask before starting a command that comes from saved results or a failure file; that command runs with all your rights"
+const yesHelp = "start the program that a saved result or failure file names, without asking; it runs with all your rights"
 
 const worldHelp = "where to run: local (real servers on this machine), sim (a simulation that needs no servers) or remote (servers on other machines)"
 
@@ -104,17 +104,17 @@ func (f *runFlags) command() *cobra.Command {
 	cmd.Flags().StringVar(&f.on, "on", scenario.Local, worldHelp)
 	f.remote.add(cmd.Flags())
 	cmd.Flags().IntVar(&f.trials, "trials", 1, fmt.Sprintf("how often to repeat each run, at most %d; if you leave this out, a suite can set its own number", scenario.MaxTrials))
-	cmd.Flags().IntVar(&f.jobs, "jobs", 0, "how many runs to execute at once (default: two for each processor, or one for each with --seeds; --on sim without --seeds always executes one at a time)")
+	cmd.Flags().IntVar(&f.jobs, "jobs", 0, "how many runs to execute at once (default: up to two for each processor); simulations run in parallel only with --seeds")
 	cmd.Flags().StringSliceVar(&f.guards, "guard", nil, "run only these guards (default: all guards of each scenario)")
-	cmd.Flags().StringVar(&f.lock, "lock", "", "replace the lock of the scenarios with a built-in lock, a library as NAME@VERSION, or the command of your own lock, such as \"python3 my_lock.py\"; if you name no scenario, the suite \"lock\" runs")
+	cmd.Flags().StringVar(&f.lock, "lock", "", "replace the lock of the scenarios with a built-in lock, a library as NAME@VERSION, or the command of your own lock, such as \"python3 my_lock.py\"; without a scenario, the built-in suite named \"lock\" runs")
 	cmd.Flags().StringArrayVar(&f.options, "option", nil, optionHelp)
 	cmd.Flags().StringVar(&f.nodes, "nodes", "", nodesHelp)
-	cmd.Flags().Int64Var(&f.seed, "seed", runner.DefaultSeed, "the random seed of the first trial")
-	cmd.Flags().StringVar(&f.seeds, "seeds", "", "run each seed of a range such as 1-2000, and count the findings of each kind; this needs --on sim, and saves results only with --results or --shard")
+	cmd.Flags().Int64Var(&f.seed, "seed", runner.DefaultSeed, "the random seed; each repeat from --trials takes the next one")
+	cmd.Flags().StringVar(&f.seeds, "seeds", "", "with --on sim: run each seed of a range such as 1-2000, and count the findings; to save the runs, pass --results or --shard")
 	cmd.Flags().StringVar(&f.shard, "shard", "", "run only one part of the work, such as 0/4 for the first of four parts; chaos merge joins the results")
 	cmd.Flags().BoolVar(&f.failed, "failed", false, "repeat only the parts of the latest result that did not pass")
 	cmd.Flags().BoolVar(&f.yes, "yes", false, yesHelp)
-	cmd.Flags().StringVar(&f.format, "format", "terminal", "print the report in one of these formats, and all other output on standard error: "+strings.Join(show.Formats()[1:], ", "))
+	cmd.Flags().StringVar(&f.format, "format", "terminal", "the format of the report: "+strings.Join(show.Formats()[1:], ", ")+"; all other output then goes to standard error")
 	cmd.Flags().StringVar(&f.results, "results", results.DefaultRoot, "the directory in which to save the results")
 	call.AddInto(cmd.Flags(), &f.into)
 	cmd.Flags().BoolVarP(&f.verbose, "verbose", "v", false, "print each run, the table of all verdicts, and what happened in each broken run")

@@ -24,16 +24,16 @@ import (
 	"lockchaos/scenario"
 )
 
-const shrinkHelp = `shrink makes a saved run of the simulation as small as it can, while the run still shows the same finding. It removes faults, rules of order and workers, and it shortens times. It saves the result as a scenario that expects this finding, in the file ` + hostcmd.ShrunkFile + ` in the directory of the run.
+const shrinkHelp = `shrink makes a saved run of the simulation as small as it can, while the run still shows the same finding. It removes workers, faults and order rules, and shortens times. It saves the result as a scenario that expects this finding, in the file ` + hostcmd.ShrunkFile + ` in the directory of the run.
 
-shrink rejects a smaller run if it breaks the lock or the data in a way that the saved run did not. If you press Ctrl-C, it saves the smallest run so far, and exits with code 130.`
+The result never breaks the lock or the data in a new way. If you press Ctrl-C, it saves the smallest run so far, and exits with code 130.`
 
 func shrinkCommand() *cobra.Command {
 	var kind string
 	var budget, seeds int
 	cmd := &cobra.Command{
 		Use:     "shrink run-directory",
-		Short:   "Reduce a simulated run to what is needed for its finding",
+		Short:   "Make a broken simulated run as small as possible",
 		Long:    shrinkHelp,
 		Example: `  chaos shrink results/runs/ID/single.hammer/none/t1`,
 		Args:    needsArgs("the directory of one simulated run", 1),

@@ -46,14 +46,14 @@ func newVersusFlags() *versusFlags {
 
 func versusCommand() *cobra.Command { return newVersusFlags().command() }
 
-const versusHelp = `versus runs every lock under the same faults, and shows which faults can give the lock to two workers. It searches a simulation for the worst timing of each fault, and then reproduces each failure on real servers. It prints a recommendation and a table of the failures. It also writes one HTML page that you can attach to a design review.
+const versusHelp = `versus runs every lock under the same faults, and shows which faults can give the lock to two workers. It first simulates each fault at many moments. If the lock breaks, it repeats that case on real servers. It prints a recommendation and a table of the failures. It also writes one HTML page that you can attach to a design review.
 
 A built-in Redis lock without settings is called plain. It has the defaults of Redis and of its client, except for shorter failover times.
 
 To change a lock, add settings after colons, as in sentinel:wait=1. You can list the same lock several times with different settings.
   hardened            Add common safeguards, such as saving data to disk.
   persistence=always  Like --persistence, but only for this lock.
-  restart_delay=10s   How long a crashed server stays down. With "auto", it stays down for longer than a lease and a failover.
+  restart_delay=10s   How long a crashed server stays down. With "auto", it returns only when the lease and any failover are over.
   min_replicas=1      Set min-replicas-to-write in Redis, or use a synchronous standby in PostgreSQL.
   down_after=5s       Like --down-after, but only for this lock. For etcd, it sets the election timeout.
   pause_writes=true   The master pauses writes during a planned failover.
@@ -61,16 +61,16 @@ To change a lock, add settings after colons, as in sentinel:wait=1. You can list
   replicas=1          The number of replicas for sentinel.
   wait=1, kind=fair   Any other option of the lock or the library.
 
-These settings describe your own Redis. chaos assumes a value for each setting that you leave out. The output then begins with the changes that you should make.
+To test a copy of your own Redis set-up, use the settings below. The output then begins with the changes that you should make. chaos assumes a value for each missing setting.
   config=FILE         Read redis.conf, sentinel.conf, or the saved output of CONFIG GET '*' or SENTINEL MASTERS.
   master=NAME         Choose one master, if that file has several.
-  maxmemory=2gb       Give a single setting by its name in Redis.
+  maxmemory=2gb       Give any one setting by its name in Redis.
   stock               Use all defaults of Redis and of the client, including Sentinel's down-after of 30s.
 
-If the down-after of your own Redis is above 5s, versus uses only the simulation, unless you pass --on.
+If your down-after is above 5s, versus only simulates. Pass --on local to use real servers.
 
 Exit codes:
-  0    Every lock and fault that versus tried has a verdict, even if the lock broke. On a busy machine, measured times may be missing.
+  0    Every lock and fault that versus tried has a verdict, even if the lock broke, or the machine was too busy to measure times.
   2    The result for at least one lock and fault is inconclusive.
   64   A flag is wrong, or the command of a lock does not start.
   70   chaos or the machine failed.
@@ -80,7 +80,7 @@ Exit codes:
 func (f *versusFlags) command() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "versus",
-		Short: "Compare one Redis, Sentinel and Redlock under the same faults",
+		Short: "Find the worst case for each lock, and recommend one",
 		Long:  versusHelp + seeManual("choose"),
 		Example: `  chaos versus
   chaos versus --on sim
@@ -106,18 +106,18 @@ func (f *versusFlags) command() *cobra.Command {
 	}
 	flags, s := cmd.Flags(), &f.options
 	flags.StringSliceVar(&s.Locks, "locks", s.Locks, "the locks to compare, each with its settings; chaos list shows their names")
-	flags.StringVar(&f.lock, "lock", "", "also compare your own lock, which this command runs, such as \"python3 my_lock.py\"")
+	flags.StringVar(&f.lock, "lock", "", "also compare your own lock; give its command, such as \"python3 my_lock.py\"")
 	flags.StringVar(&f.nodes, "nodes", "", nodesHelp)
 	flags.DurationVar(&s.TTL, "ttl", s.TTL, "the length of a lease")
 	flags.DurationVar(&s.Work, "work", s.Work, "how long a worker works while it has the lock")
 	flags.IntVar(&s.Hosts, "hosts", s.Hosts, "how many workers compete for the lock")
 	flags.StringVar(&s.Workload, "workload", s.Workload, "the work that the lock protects: "+strings.Join(workloads.Names(), ", "))
-	flags.StringVar(&s.Persistence, "persistence", s.Persistence, "how often Redis syncs its append-only file: none, everysec or always (default: none for a plain built-in lock, always for one hardened Redis, and everysec for other locks)")
+	flags.StringVar(&s.Persistence, "persistence", s.Persistence, "how often Redis syncs its append-only file: none, everysec or always (default: everysec, but \"none\" for a plain built-in lock and \"always\" for one hardened Redis)")
 	flags.DurationVar(&s.DownAfter, "down-after", s.DownAfter, "how long a master must be unreachable before it is replaced")
-	flags.IntVar(&s.Seeds, "seeds", s.Seeds, "for each lock and fault: how many simulated runs inject the fault at a random moment")
+	flags.IntVar(&s.Seeds, "seeds", s.Seeds, "how many extra random timings to simulate for each lock and fault")
 	flags.StringVar(&f.on, "on", scenario.Local, worldHelp)
 	f.remote.add(flags)
-	flags.IntVar(&f.jobs, "jobs", 0, "how many runs use real servers at once (default: six for each processor, or three with a cluster or a library; more if --ttl is long)")
+	flags.IntVar(&f.jobs, "jobs", 0, "how many runs use real servers at once (default: depends on the processors, the locks and --ttl)")
 	flags.StringVar(&f.output, "format", "terminal", "the format of the output: terminal, html, markdown or json; the last three are always saved as files too")
 	flags.StringVar(&f.results, "results", results.DefaultRoot, "the directory in which to save the results")
 	flags.BoolVarP(&f.verbose, "verbose", "v", false, "print all tables, steps and settings, and a line for each run; chaos report -v prints the same tables later")

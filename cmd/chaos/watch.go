@@ -17,7 +17,7 @@ import (
 	"lockchaos/cmd/chaos/internal/exit"
 )
 
-const watchHelp = `watch is a proxy between your running system and its Redis. It passes on every command unchanged. Point your system at the address in --listen, instead of at Redis.
+const watchHelp = `watch is a proxy between your running system and its Redis. It passes on every command unchanged. Point your system at the address that it prints.
 
 For each lock, watch reports how much of the lease the holders use, and which releases come after the lease has expired. Press Ctrl-C to stop it and print the result.`
 
@@ -26,7 +26,7 @@ func watchCommand() *cobra.Command {
 	var metrics string
 	var window time.Duration
 	cmd := &cobra.Command{
-		Use:   "watch --redis ADDRESS --listen PORT",
+		Use:   "watch --redis ADDRESS [--listen PORT]",
 		Short: "Record how a running system uses its locks",
 		Long:  watchHelp + seeManual("inventory"),
 		Example: `  chaos watch --redis localhost:6379 --listen 6380
@@ -48,7 +48,7 @@ func watchCommand() *cobra.Command {
 	flags := cmd.Flags()
 	addServers(flags, &servers)
 	flags.StringVar(&metrics, "metrics", "", "serve metrics for Prometheus at this host:port (default: no metrics)")
-	flags.DurationVar(&window, "window", 10*time.Minute, "how far back in time the result reaches")
+	flags.DurationVar(&window, "window", 10*time.Minute, "report only on this most recent period")
 	return cmd
 }
 

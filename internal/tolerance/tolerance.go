@@ -28,32 +28,32 @@ type Run struct {
 type Limits struct {
 	// These limits cover errors of measurement. A stepped history has almost none.
 
-	Lease      time.Duration // How much longer than the real lease a client may believe its lease to be, counted from its request: the record has a change only after a delay
-	LateAnswer time.Duration // How much longer than the real lease a client may believe its lease to be, counted from the return of its call: it may be old when it is recorded
-	Resumed    time.Duration // How much longer than the real lease a client may believe its lease to be, counted from the end of a pause: its time is known well
+	Lease      time.Duration // How far the lease that a client reports may outlast the real one, if chaos counts it from the request: the record has a change only after a delay
+	LateAnswer time.Duration // The same, if chaos counts it from the return of the call: it may be old when it is recorded
+	Resumed    time.Duration // The same, if chaos counts it from the end of a pause of the worker: its time is known well
 	Busy       time.Duration // How long a busy machine may delay the processes before the run becomes inconclusive: with more, a correct holder may outlive its lease
 	StallLag   time.Duration // How long chaos may need to notice that a process was waiting for a processor
 	LeastStall time.Duration // How long a process may wait for a processor before chaos records the wait
 
 	// These limits cover what correct libraries do.
 
-	Delay      time.Duration // How long a step of a client may be delayed without a fault that explains it: a background thread may release the lock
+	Delay      time.Duration // How late a client may act, for example release the lock, without a fault that explains it: a background thread may release the lock
 	Expiry     time.Duration // How far two expiry times may differ and still count as the same lease: two commands may set it
-	ShortLease time.Duration // The shortest lease that a client must keep if it renews in the background
-	Renewal    time.Duration // How long a client that never reports a lost lock may take to renew after a fault: it renews on a timer
-	Retry      time.Duration // How long a client that never reports a lost lock may take to renew after an error reply: the library has seen it, and its connection works
+	ShortLease time.Duration // How much lease must be left after a renewal, if the client does not say how much
+	Renewal    time.Duration // How soon renewals must resume after a fault, if the client cannot report a lost lock: it renews on a timer
+	Retry      time.Duration // The same, after an error reply: the library has seen it, and its connection works
 	Fresh      time.Duration // How long after a grant the client must not treat the lock as expired (false-loss): a client may keep a wide margin
-	CleanUp    time.Duration // How much of a lease may be left when a failed acquire gives up without trying to release (orphan)
+	CleanUp    time.Duration // How long the key of a failed acquire may remain, if the client does not try to delete it (orphan)
 	LongLease  time.Duration // The longest expiry that the key of a lock may have (long-lease): some clients let it live longer than they rely on it
 	Deadline   time.Duration // How far a client may round up an expiry time that it stores in the value of the key: it may be in whole seconds
 	Wedge      time.Duration // How long the lock may be stuck at the end of a run (wedge): a lost answer blocks the lock for one TTL, its retry for another
 	Lockout    time.Duration // How long all acquires of a free lock may fail (lockout): random retries need more time than Wedge
 	Unreleased time.Duration // How long all acquires of a free lock may be refused before the first fault (lockout): no lease can be left behind then
 	DeadLease  time.Duration // How long the lock of a dead holder may keep other workers out: its lease may be rounded up
-	Reconnect  time.Duration // The least time for which acquires must fail with errors to count as a lockout: clients wait before they connect again
+	Reconnect  time.Duration // How long acquires may fail with errors, however short the TTL is (lockout): clients wait before they connect again
 	Wakeup     time.Duration // How long a waiting client may sleep after a release (sleeping-waiter): it may poll
 	Recheck    time.Duration // How long a waiting client may sleep after an expiry or a fault (sleeping-waiter): it may sleep for a whole lease first
-	Overstay   time.Duration // How long an acquire may wait beyond its timeout, which is first rounded up to whole seconds (overstay): the last pause may be a full one
+	Overstay   time.Duration // How late an acquire may time out; a timeout of 1.2s counts as 2s (overstay): the last pause may be a full one
 }
 
 // Of computes the tolerances for judging a run from its settings, such as the TTL.

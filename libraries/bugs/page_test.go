@@ -21,10 +21,10 @@ This page lists known bugs of published lock libraries, with the affected versio
 ~~~
 ./chaos run published     # tests the installed libraries on real servers, in 5 minutes on two processors
 ./chaos doctor            # shows how to install the missing libraries
-make record-test          # runs each command below, also on the fixed version
+make record-test          # reproduces each bug, and checks the release that has the fix
 ~~~
 
-No lock with a timeout is safe if its holder is paused, a clock jumps, or a server loses its data. [Fencing](fencing.md) explains what helps against that. This page lists only the bugs and limits that other libraries avoid.
+No lock with a timeout is safe if its holder is paused, or a server loses its data or expires the key early. This page leaves out those problems, because every library has them. [Fencing](fencing.md) explains what helps.
 
 The list has COUNTS. Among the bugs that we found, LATE are the same mistake: the acquire succeeds after its lease has ended.
 
@@ -32,11 +32,12 @@ The list has COUNTS. Among the bugs that we found, LATE are the same mistake: th
 
 * **Known upstream** means that the project of the library has a fix or a bug report. **Found here** means that we found the bug ourselves, and know of no upstream fix or bug report.
 * **Documented limit** means that the documentation already describes the behaviour.
-* **It happens only if** names a condition that your set-up must meet. This condition and the labels above are model-labelled: a language model derived them from the source and the documentation of each library.
+* **It happens only if** names a condition that your set-up must meet. A language model derived these conditions and the labels above from each library's source and documentation, so they can be wrong (model-labelled).
 * **We saw it in** names the versions that we ran.
 * **Probably affected** names the versions that we inferred from the source and the history of the library. If a range has no first version, we did not find out when the bug began.
-* **Kinds of lock** are the variants that one library offers. You choose one with ~--option kind=NAME~.
-* **†** marks a bug that [~chaos explore~](search.md) finds by itself, without a scenario written for it. Our example locks (~my_lock~, in five languages) pass the same search.
+* **What to do** names each release that brought a fix. That release can have other bugs, so read the other entries too.
+* **Kinds of lock** are the variants that one library offers. You choose one with ~--option kind=NAME~. For Redisson, "watchdog" is ~getLock~ without a lease time, and "lease" is ~getLock~ with one.
+* **†** marks a bug that [~chaos explore~](search.md) finds by itself, even if the entry has no command. A correct lock passes this search, as our five example locks (~my_lock~) do.
 
 Each title links to a file that explains why the bug happens. Some of these files also say which servers we used, how often the bug appeared, and how the library could fix it.
 `
@@ -46,7 +47,7 @@ const pageFoot = `
 
 * A library or a version without an entry can still have bugs. This list has only what we tested.
 * On a very busy machine, a command can inject its fault too late and miss the bug. If that happens, run the command again.
-* Some files say in how many of 20 runs the bug appeared. With 95 % confidence, 20 of 20 means a true rate of 86 % to 100 %. For 19 of 20, the range is 75 % to 100 %, and for 18 of 20 it is 68 % to 99 %.
+* Some files say in how many of 20 runs the bug appeared. With 95 % confidence, 20 of 20 means that the command shows it in 86 % to 100 % of all runs. For 19 of 20, the range is 75 % to 100 %, and for 18 of 20 it is 68 % to 99 %.
 * The tests of client-go need a Kubernetes API server. Without one, ~chaos run published~ skips them and says so. ~scripts/kube-apiserver.sh~ builds such a server in 10 minutes on two processors.
 
 To add a library or a bug, see [architecture](architecture.md#add-a-known-bug).
@@ -172,7 +173,7 @@ func versionFacts(b *Bug) []string {
 	}
 	facts := []string{seen + map[Evidence]string{
 		Replay:      ".",
-		Program:     ". We used a small separate program for this, so there is no command to reproduce it.",
+		Program:     ". We used a small separate program, so there is no command.",
 		Unconfirmed: ". It is unconfirmed, because we have no test that shows it again.",
 	}[b.Evidence]}
 	var spans []string
@@ -197,7 +198,7 @@ func span(pair []event) string {
 	case len(pair) == 1:
 		return first + " and later"
 	default:
-		return first + " or later, but before " + pair[1].version()
+		return "`>= " + first + ", < " + pair[1].version() + "`"
 	}
 }
 

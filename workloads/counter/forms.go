@@ -14,7 +14,7 @@ func forms() []workload.Form {
 			Relies: workload.Tokens, Fence: workload.Fence{Equal: workload.EqualOwn, Reads: true}},
 		{Name: "fence-greater", About: "a fence with a mistake: it accepts only a higher token, so it refuses the second write of the same holder",
 			Relies: workload.Tokens, Fence: workload.Fence{Equal: workload.EqualNone}},
-		{Name: "fence-greater-or-equal", About: "a fence with a mistake: it accepts an equal token from any worker, so two workers with the same token can both write",
+		{Name: "fence-greater-or-equal", About: "like fence, but it also accepts an equal token from another worker, so two workers with the same token can both write",
 			Relies: workload.Tokens, Fence: workload.Fence{Equal: workload.EqualAll}},
 	}
 	for i := range all {

@@ -50,9 +50,9 @@ func host() workload.Section {
 func forms() []workload.Form {
 	redis := workload.Step{Write: workload.RedisAppend}
 	postgres := workload.Step{Write: `INSERT INTO charges VALUES (asked)`}
-	none := workload.Form{Name: workload.None, About: "the vendor executes every charge, so only the lock prevents a second one", Redis: redis, Postgres: postgres}
-	fence := none.Fenced("the vendor refuses a token below the highest that it has seen")
-	atomic := workload.Form{Name: "atomic", About: "the order id is a unique key in the database, or an idempotency key at the vendor, so no lock is needed", Relies: workload.Itself,
+	none := workload.Form{Name: workload.None, About: "the payment provider executes every charge, so only the lock prevents a second one", Redis: redis, Postgres: postgres}
+	fence := none.Fenced("the provider refuses a fencing token below the highest that it has seen")
+	atomic := workload.Form{Name: "atomic", About: "the order id is a unique key in the database, or an idempotency key at the provider, so no lock is needed", Relies: workload.Itself,
 		Noun: "a unique key for the order", Redis: redis, Postgres: postgres}
 	atomic.Redis.Allow = `action == "read" or ` + workload.RedisNew
 	atomic.Postgres.Allow = `action = 'read' OR NOT EXISTS (SELECT FROM charges WHERE order_id = asked)`

@@ -19,7 +19,7 @@ func Workload() workload.Workload {
 		Next:  workload.Log,
 		Size:  workload.LogSize,
 		Invariants: []workload.Invariant{
-			{ID: "lost-event", Means: "An event was never published. Two leaders published the same event, and then each of them removed one event from the outbox", Broken: func(topic int64) (int, string) {
+			{ID: "lost-event", Means: "An event was never published. Two leaders both published event 1, and each removed the oldest event, so event 2 was lost", Broken: func(topic int64) (int, string) {
 				n, _ := workload.Repeats(topic)
 				size := int(workload.LogSize(topic))
 				return n, fmt.Sprintf("%d events were removed from the outbox, and only %d of them were published", size, size-n)

@@ -25,13 +25,13 @@ const (
 func Workload() workload.Workload {
 	return workload.Workload{
 		Name:  "sessions",
-		About: fmt.Sprintf("each user may have %d streams at once. A worker takes the lock, counts the user's streams, and starts one more if there is room. It stops that stream in its next round. The key workload.writes adds heartbeats, which the stream sends after its start", maxStreams),
+		About: fmt.Sprintf("each user may play %d video streams at once. A worker takes the lock, counts the user's streams, and starts one more if there is room. It stops that stream in its next round. With workload.writes above 1, the further writes are heartbeats", maxStreams),
 		Host:  host,
 		Next:  func(value, asked int64) int64 { return value + asked },
 		Race:  workload.Race{Rounds: 1},
 		Invariants: []workload.Invariant{{
 			ID:      "over-limit",
-			Means:   "One user has more streams at once than allowed",
+			Means:   "One user plays more videos at once than allowed",
 			Holders: maxStreams,
 			Broken: func(streams int64) (int, string) {
 				return int(max(streams-maxStreams, 0)), fmt.Sprintf("%d streams at once, and %d are allowed", streams, maxStreams)

@@ -119,7 +119,7 @@ func (f Form) Fenced(about string) Form {
 
 // FencedOnWrites returns the form with the textbook fence, which refuses only a write with a lower token.
 func (f Form) FencedOnWrites() Form {
-	f.Name, f.About = "fence-greater-or-equal", "the textbook fence, which checks only writes. An old holder can still write after the new holder has read"
+	f.Name, f.About = "fence-greater-or-equal", "a weaker fence that checks only writes, so an old holder can still write after the new holder has read"
 	f.Relies, f.Fence = Tokens, Fence{Equal: EqualAll}
 	return f
 }

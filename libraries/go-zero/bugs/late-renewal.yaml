@@ -1,6 +1,6 @@
 id: x_lockchaos-go-zero-late-renewal
 modified: 2026-12-29T00:00:00Z
-summary: a late renewal takes a lost lock again
+summary: a late renewal silently retakes a lost lock
 details: >-
   Programs renew with a second `Acquire`, which `lockscript.lua` cannot tell from a first one. It returns
   true although another process had the lock in between, so the program goes on with old data.

@@ -1,6 +1,6 @@
 id: x_lockchaos-python-redis-lock-late-grant
 modified: 2026-12-29T00:00:00Z
-summary: a lock is granted after its lease is over
+summary: an acquire succeeds although its lease is already over
 details: >-
   `acquire` does not look at the time that its reply took.
 affected:

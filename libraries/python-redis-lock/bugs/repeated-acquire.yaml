@@ -1,6 +1,6 @@
 id: x_lockchaos-python-redis-lock-repeated-acquire
 modified: 2026-12-29T00:00:00Z
-summary: a repeated acquire is refused by its own key
+summary: after a lost reply, the resent acquire is refused by its own key
 details: >-
   After a lost reply, redis-py repeats `SET`, and the lock takes its own key for that of a rival.
 affected:
@@ -21,5 +21,5 @@ database_specific:
     After a refused `SET`, compare the value with the id of the lock. If they agree, the acquire has
     succeeded.
   workaround: >-
-    Use a shorter lease, so that the lock is free again sooner. If you turn retries off, the acquire at least
-    raises an error.
+    Use a shorter lease, so that the lock is free again sooner. Without retries, the key still stays, but you
+    get an error.

@@ -1,6 +1,6 @@
 id: x_lockchaos-redis-py-repeated-acquire
 modified: 2026-12-29T00:00:00Z
-summary: a repeated acquire is refused by its own key
+summary: after a lost reply, the resent acquire is refused by its own key
 details: >-
   After a lost reply, the client repeats `SET` and takes its own key for that of a rival. Nobody gets the
   lock for one TTL.
@@ -27,6 +27,6 @@ database_specific:
     Take the lock with a script that also succeeds if the key already has this token, or look at the value
     after a refusal.
   workaround: >-
-    Use a shorter lease, so that the lock is free again sooner. If you turn retries off, the acquire at least
-    raises an error.
+    Use a shorter lease, so that the lock is free again sooner. Without retries, the key still stays, but you
+    get an error.
   option: retries=0

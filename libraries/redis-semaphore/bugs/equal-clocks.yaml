@@ -1,6 +1,6 @@
 id: x_lockchaos-redis-semaphore-equal-clocks
 modified: 2026-12-29T00:00:00Z
-summary: a client whose clock is ahead takes a held permit
+summary: a worker whose clock is ahead takes a semaphore permit that is in use
 details: >-
   Each client stamps its permit with its own wall clock, and removes the permits that look too old by that clock.
 affected:

@@ -1,6 +1,6 @@
 id: x_lockchaos-redis-semaphore-late-refresh
 modified: 2026-12-29T00:00:00Z
-summary: a refresh takes a lost lock again
+summary: a refresh silently retakes a lost lock
 details: >-
   If the key is gone, the refresh creates it. The holder never learns that another process had the lock in
   between.

@@ -1,6 +1,6 @@
 id: x_lockchaos-redis-semaphore-repeated-acquire
 modified: 2026-12-29T00:00:00Z
-summary: a repeated acquire is refused by its own key
+summary: after a lost reply, the resent acquire is refused by its own key
 details: >-
   After a lost reply, ioredis repeats `SET`, and the mutex takes its own key for that of a rival.
 affected:

@@ -18,5 +18,5 @@ database_specific:
   change: >-
     Send a release after an acquire that has failed with an error.
   workaround: >-
-    Keep `commandTimeout`, and accept that the lock stays blocked for one lease. Without that timeout, a late
-    reply leads to two holders.
+    Accept that the lock stays blocked for one TTL. Removing `commandTimeout` is worse, because a late reply
+    then leads to two holders.

@@ -1,6 +1,6 @@
 id: x_lockchaos-redislock-short-wait
 modified: 2026-12-29T00:00:00Z
-summary: a waiter gives up after one lease
+summary: a waiter gives up after one TTL, even if it was told to wait longer
 details: >-
   `Obtain` stops its retries after the TTL, even if the deadline of its context is later.
 affected:

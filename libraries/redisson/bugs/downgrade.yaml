@@ -1,6 +1,6 @@
 id: x_lockchaos-redisson-downgrade
 modified: 2026-12-29T00:00:00Z
-summary: the read lock expires after its holder has released the write lock
+summary: after a downgrade from write to read, the lock is no longer renewed
 details: >-
   A thread takes the write lock, then the read lock, and releases the write lock. The renewals end, so
   another writer gets in.

@@ -1,6 +1,6 @@
 id: x_lockchaos-redisson-expired-unlock
 modified: 2026-12-29T00:00:00Z
-summary: the unlock of an expired read or write lock succeeds
+summary: the unlock does not report that a read or write lock had expired
 details: >-
   A holder calls `unlock` after its lease has ended. If the key is gone, it gets no exception and does not
   learn of the loss.

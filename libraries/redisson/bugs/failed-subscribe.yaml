@@ -1,6 +1,6 @@
 id: x_lockchaos-redisson-failed-subscribe
 modified: 2026-12-30T00:00:00Z
-summary: after one failed wait, the client's later waiters miss every release of that lock
+summary: after one interrupted or failed wait, a release no longer wakes the waiting threads
 details: >-
   A waiter is interrupted, or its SUBSCRIBE times out. The client does not clean up, so its later
   waiters for that lock miss each release.

@@ -1,6 +1,6 @@
 id: x_lockchaos-redisson-fair-expired-unlock
 modified: 2026-12-30T00:00:00Z
-summary: the unlock of an expired fair lock succeeds
+summary: the unlock does not report that a fair lock had expired
 details: >-
   If the key is gone, `unlock` throws no exception. The holder does not learn of the loss.
 affected:

@@ -1,6 +1,6 @@
 id: x_lockchaos-redisson-interrupted-again
 modified: 2026-12-29T00:00:00Z
-summary: an interrupted acquire keeps the lock forever, in newer versions too
+summary: since 3.20.1, an interrupted acquire again keeps the lock forever
 details: >-
   The thread gets an exception, but its command takes the lock, and the watchdog renews it.
 affected:

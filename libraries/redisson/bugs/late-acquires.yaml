@@ -1,6 +1,6 @@
 id: x_lockchaos-redisson-late-acquires
 modified: 2026-12-29T00:00:00Z
-summary: acquires that timed out count as re-entries
+summary: acquires that timed out count as re-entries, so the unlock leaves the key
 details: >-
   A hung node runs them later, with the same owner. The next unlock succeeds, but leaves the key.
 affected:
@@ -22,4 +22,4 @@ database_specific:
   change: >-
     Give each acquire an id, as the unlock has one, and let the script ignore an id that it has seen. After
     a timeout, send an unlock for that id.
-  workaround: Use a shorter lease, because the lock becomes free one lease after its last use.
+  workaround: Use a short TTL, so that the leftover key expires soon.

@@ -1,6 +1,6 @@
 id: x_lockchaos-redisson-multi-lock-expiry
 modified: 2026-12-29T00:00:00Z
-summary: every client gets a multi lock at the same time
+summary: all callers get the same multi lock at once
 details: >-
   With a lease time and no time to wait, `RedissonMultiLock` sets a negative expiry, which deletes the
   keys.

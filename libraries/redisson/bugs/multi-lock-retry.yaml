@@ -1,6 +1,6 @@
 id: x_lockchaos-redisson-multi-lock-retry
 modified: 2026-12-29T00:00:00Z
-summary: a multi lock counts its own retry as a re-entry
+summary: a multi lock counts its retry as a re-entry, so the unlock leaves the key
 details: >-
   A waiter tries again after an error. If the failed command also runs, the unlock leaves the key.
 affected:

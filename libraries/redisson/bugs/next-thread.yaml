@@ -14,7 +14,7 @@ references:
   - {type: INTRODUCED, url: "https://github.com/redisson/redisson/commit/981d7332c"}
 database_specific:
   kind: bug
-  condition: a thread enters the lock again
+  condition: a thread locks again while it holds the lock
   evidence: replay
   shows: [renewal-has-no-effect, renewal-outlives-release]
   search: true

@@ -1,6 +1,6 @@
 id: x_lockchaos-redisson-repeated-acquire
 modified: 2026-12-29T00:00:00Z
-summary: a repeated acquire counts as a re-entry
+summary: a resent acquire takes the lock twice, so the unlock leaves the key
 details: >-
   The client sends an acquire again after a timeout. Both copies run, so the unlock leaves the key.
 affected:

@@ -1,6 +1,6 @@
 id: x_lockchaos-redisson-semaphore-clock
 modified: 2026-12-29T00:00:00Z
-summary: a client whose clock is ahead takes a held permit
+summary: a worker whose clock is ahead takes a semaphore permit that is in use
 details: >-
   `RPermitExpirableSemaphore` takes the end of each permit from the wall clock of its holder. Each acquire
   removes the permits that have ended by the clock of its own client.

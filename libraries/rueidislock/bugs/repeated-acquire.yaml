@@ -1,6 +1,6 @@
 id: x_lockchaos-rueidislock-repeated-acquire
 modified: 2026-12-29T00:00:00Z
-summary: a repeated acquire is refused by its own key
+summary: after a lost reply, the resent acquire is refused by its own key
 details: >-
   If the connection breaks before the reply, the client repeats the command and takes its own key for that
   of a rival. Nobody gets the lock for one TTL.

@@ -1,6 +1,6 @@
 id: x_lockchaos-shedlock-jdbc-clock
 modified: 2026-12-29T00:00:00Z
-summary: a client whose clock is ahead takes a held lock in SQL
+summary: a worker whose clock is ahead takes a JDBC lock that is in use
 details: It compares `lock_until` with its own time.
 affected:
   - package: {ecosystem: Maven, name: "net.javacrumbs.shedlock:shedlock-provider-jdbc-template"}

@@ -1,6 +1,6 @@
 id: x_lockchaos-shedlock-jdbc-late-grant
 modified: 2026-12-29T00:00:00Z
-summary: a lock in SQL is granted after its lease is over
+summary: a JDBC acquire succeeds although its lease is already over
 details: >-
   `lock` does not look at the time that its reply took. The driver of PostgreSQL has no timeout by default.
 affected:

@@ -1,6 +1,6 @@
 id: x_lockchaos-shedlock-jdbc-time-zone
 modified: 2026-12-29T00:00:00Z
-summary: a client in another time zone takes a held lock in SQL
+summary: a worker in another time zone takes a JDBC lock that is in use
 details: The table of the README has times without a zone, and each client writes its local time.
 affected:
   - package: {ecosystem: Maven, name: "net.javacrumbs.shedlock:shedlock-provider-jdbc-template"}
@@ -9,7 +9,7 @@ affected:
       - {type: ECOSYSTEM, events: [{introduced: "0"}]}
 database_specific:
   kind: limit
-  documented: The Javadoc of `forceUtcTimeZone()` warns that the time zone of the JVM can get lost.
+  documented: The Javadoc of `forceUtcTimeZone()` warns that timestamps can lose the JVM's time zone.
   condition: the JVMs have different time zones, and neither `usingDbTime()` nor `forceUtcTimeZone()` is on
   evidence: replay
   shows: [lock-trusts-time-zone]

@@ -1,6 +1,6 @@
 id: x_lockchaos-shedlock-jdbc-unlock
 modified: 2026-12-29T00:00:00Z
-summary: the unlock in SQL ends the lease of the next holder
+summary: the JDBC unlock ends the lease of the next holder
 details: Its `UPDATE` compares only the name of the lock.
 affected:
   - package: {ecosystem: Maven, name: "net.javacrumbs.shedlock:shedlock-provider-jdbc-template"}
@@ -20,6 +20,6 @@ database_specific:
   finding: double-grant
   passes: [shedlock@7.0.0]
   workaround: >-
-    Calling `usingDbTime()` helps too. With either remedy, each process needs its own host name or its own
+    Calling `usingDbTime()` helps too. In both cases, each process needs its own host name or its own
     `lockedByValue`.
   option: kind=jdbc-db-time

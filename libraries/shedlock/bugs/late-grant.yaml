@@ -1,6 +1,6 @@
 id: x_lockchaos-shedlock-late-grant
 modified: 2026-12-29T00:00:00Z
-summary: a lock is granted after its lease is over
+summary: an acquire succeeds although its lease is already over
 details: >-
   `lock` does not look at the time that its reply took. The timeout of Lettuce is 60 s by default, so a
   `lockAtMostFor` of minutes is not affected.

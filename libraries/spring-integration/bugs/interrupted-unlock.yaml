@@ -1,6 +1,6 @@
 id: x_lockchaos-spring-integration-interrupted-unlock
 modified: 2026-12-29T00:00:00Z
-summary: the unlock of an interrupted thread deletes the lock that its registry takes next
+summary: the unlock of an interrupted thread deletes a newer lock of the same RedisLockRegistry
 details: >-
   An interrupted thread deletes its key in the background. If its registry takes the lock again at once,
   that key is deleted.

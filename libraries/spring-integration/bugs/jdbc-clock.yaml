@@ -1,6 +1,6 @@
 id: x_lockchaos-spring-integration-jdbc-clock
 modified: 2026-12-29T00:00:00Z
-summary: a client with a wrong clock takes a held lock in SQL
+summary: a worker with a wrong clock takes a JDBC lock that is in use
 details: >-
   `DefaultLockRepository` writes and compares the time of its client, in UTC.
 affected:
@@ -8,7 +8,7 @@ affected:
     versions: [7.2.0]
 database_specific:
   kind: bug
-  condition: two clocks differ by more than the unused part of the lease
+  condition: the clocks of two workers differ by more than the remaining lease
   evidence: replay
   shows: [lock-trusts-clock]
   form: jdbc

@@ -1,6 +1,6 @@
 id: x_lockchaos-spring-integration-jdbc-late-grant
 modified: 2026-12-29T00:00:00Z
-summary: a lock in SQL is granted after its lease is over
+summary: a JDBC acquire succeeds although its lease is already over
 details: >-
   `JdbcLockRegistry` does not look at the time that its transaction took.
 affected:

@@ -1,6 +1,6 @@
 id: x_lockchaos-spring-integration-late-grant
 modified: 2026-12-29T00:00:00Z
-summary: a lock is granted after its lease is over
+summary: an acquire succeeds although its lease is already over
 details: >-
   `tryLock` does not look at the time that its reply took. By default, the timeout of Lettuce and the lease
   are both 60 s, so it needs a shorter lease or a longer timeout.

@@ -1,6 +1,6 @@
 id: x_lockchaos-spring-integration-shared-owner
 modified: 2026-12-29T00:00:00Z
-summary: a delayed unlock deletes the lock that the same registry has taken again
+summary: a delayed unlock deletes a newer lock of the same RedisLockRegistry
 details: All holds of one `RedisLockRegistry` have the same owner value.
 affected:
   - package: {ecosystem: Maven, name: "org.springframework.integration:spring-integration-redis"}

@@ -9,7 +9,7 @@ affected:
     versions: [5.4.53]
 database_specific:
   kind: bug
-  condition: the program goes on after the exception
+  condition: the program catches the exception of `refresh()` and goes on
   evidence: program
   change: Set the lifetime only after the server has agreed.
   notes: |
