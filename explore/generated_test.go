@@ -191,6 +191,15 @@ func TestDeadHeartbeatSpoilsNoOtherSchedule(t *testing.T) {
 	}
 }
 
+// The first command of this renewal is a read. When it fails in an outage, the trace has no write of a renewal.
+func TestFailedReadIsATryToRenew(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
+	searchGenerated(t, generated{
+		strings.Fields("server=redis store=set take=evalsha renew=watch release=watch renewer=watchdog lease=asked extra=second-key"),
+		mistakeNamed("dying-watchdog"),
+	}, "aftermath,unreachable")
+}
+
 // The tries of a rival keep this lock beyond its lease. The search must not expect renewals from its holder.
 func TestRivalsTriesAreNoRenewals(t *testing.T) {
 	testtier.Rest(t, testtier.Slow)

@@ -107,10 +107,15 @@ func (x *Failure) mishap(c *command) string {
 }
 
 // hitRenewal reports whether a deviation has met the client after its last renewal. It may have kept the next one back.
+// A renewal that fails at a read or a handshake sends no write, so only a knock shows it.
 func (x *Failure) hitRenewal(h *hold, last *command) bool {
-	return slices.ContainsFunc(x.Hits, func(hit stepping.Hit) bool {
-		return hit.During == stepping.Renewal && hit.At >= h.grant.T && (last == nil || hit.At >= last.SentAt)
-	})
+	since := h.grant.T
+	if last != nil {
+		since = max(since, last.SentAt)
+	}
+	hits := func(hit stepping.Hit) bool { return hit.During == stepping.Renewal && hit.At >= since }
+	knocks := func(k stepping.Knock) bool { return k.Client == h.client && k.At > since && k.At <= x.At }
+	return slices.ContainsFunc(x.Hits, hits) || slices.ContainsFunc(x.Knocks, knocks)
 }
 
 // gaveUp reports whether a renewal has failed in an outage, and its client has made no try near the end of the lease.
