@@ -200,6 +200,17 @@ func TestFailedReadIsATryToRenew(t *testing.T) {
 	}, "aftermath,unreachable")
 }
 
+// The extend reports success although the timer has begun to release the lock. No record shows what the timer's command does.
+func TestTimerThatRemovesALiveLockIsNamed(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
+	for _, choices := range []string{
+		"server=redis store=list take=eval renew=eval release=watch", "server=postgres store=row take=statement renew=statement release=statement",
+	} {
+		hidesTimer := mistake{name: "ignored-refusal", call: "renewal", bugs: "renewal-removes-lock"}
+		searchGenerated(t, generated{strings.Fields(choices + " renewer=caller lease=asked extra=timer"), hidesTimer}, "long-work,late-reply")
+	}
+}
+
 // The tries of a rival keep this lock beyond its lease. The search must not expect renewals from its holder.
 func TestRivalsTriesAreNoRenewals(t *testing.T) {
 	testtier.Rest(t, testtier.Slow)

@@ -92,7 +92,7 @@ func (g generated) extras() string {
 		return "none health-check"
 	case g.has("renewer=campaign"), g.name == "reused-owner":
 		return "none health-check second-key"
-	case g.name == "racy-renew", g.name == "blind-renew": // the timer ends the hold, so a late renewal misleads nobody
+	case g.call == "extend": // a timer would end the hold before a wrong extend does harm, or make a second bug of it
 		return "none health-check second-key"
 	}
 	return "none health-check second-key timer"

@@ -35,11 +35,6 @@ func (t *Trace) findEffects() {
 		c.Effect = c.EffectIn(t.Result)
 		c.isUnsure = !isRecorded && c.Kind != effect.Nothing
 	}
-	for i := range t.events {
-		if e := &t.events[i]; stepping.Observed(t.Can) && e.Kind == history.Record {
-			t.records = append(t.records, e)
-		}
-	}
 	takers := map[string]*command{} // by node
 	for place, c := range t.writes {
 		c.place = place

@@ -219,11 +219,8 @@ func (x campaignFailure) keptLock() breach {
 	switch c := b.step; {
 	case c == nil:
 		b.words += ". It kept trying or waiting"
-		for _, e := range slices.Backward(x.events[:x.To.Seq]) {
-			if e.Code == election.Leads {
-				b.words += ". The last leader was " + e.Host + ". " + x.tellLast(election.Candidate{Name: e.Host}, x.To)
-				break
-			}
+		if e := lastOf(x.events[:x.To.Seq], func(e *history.Event) bool { return e.Code == election.Leads }); e != nil {
+			b.words += ". The last leader was " + e.Host + ". " + x.tellLast(election.Candidate{Name: e.Host}, x.To)
 		}
 	case c.until() == 0:
 		b.words += fmt.Sprintf(". %s had left the key without an expiry", c.Host)

@@ -28,7 +28,7 @@ var roles = map[history.Do]struct{ who, command string }{
 // ElectionTrigger describes what has led to a state that began with an event, and lasted for a time.
 func (t *Trace) ElectionTrigger(from *history.Event, lasted, round time.Duration) (trigger Trigger) {
 	hits := slices.DeleteFunc(slices.Clone(t.Hits), func(h stepping.Hit) bool { return h.At > from.T+lasted })
-	isDeath := func(e history.Event) bool { return e.Fault != nil && e.Fault.Name == string(stepping.Death) }
+	isDeath := func(e *history.Event) bool { return e.Fault != nil && e.Fault.Name == string(stepping.Death) }
 	if !t.hitBy(stepping.Death) && slices.ContainsFunc(t.events[:from.Seq], isDeath) {
 		hits = slices.Insert(hits, 0, stepping.Hit{Kind: stepping.Death, During: stepping.Renewal})
 	}

@@ -19,10 +19,8 @@ type Failure struct {
 // Failure returns the part of a trace that leads to a finding.
 func (t *Trace) Failure(f *checker.Finding) *Failure {
 	x := &Failure{Trace: t, Finding: f}
-	for i := range t.events {
-		if e := &t.events[i]; e.T <= f.At || slices.Contains(f.Events, e.Seq) {
-			x.end = e.Seq
-		}
+	if e := lastOf(t.events, func(e *history.Event) bool { return e.T <= f.At || slices.Contains(f.Events, e.Seq) }); e != nil {
+		x.end = e.Seq
 	}
 	if x.is(checker.LongLease) { // the finding has only the command, and the harm comes later
 		x.end = max(x.end, x.LateRefusal())
@@ -60,18 +58,13 @@ func (x *Failure) mayFollowFromChange() bool {
 
 // last returns the latest event of the evidence or before it that matches, or nil.
 func (x *Failure) last(match func(*history.Event) bool) *history.Event {
-	for i := x.end - 1; i >= 0; i-- {
-		if match(&x.events[i]) {
-			return &x.events[i]
-		}
-	}
-	return nil
+	return lastOf(x.events[:x.end], match)
 }
 
 // cites returns the first event of the evidence that matches, or nil.
 func (x *Failure) cites(match func(*history.Event) bool) *history.Event {
 	for _, seq := range x.Events {
-		if e := &x.events[seq-1]; match(e) {
+		if e := x.events[seq-1]; match(e) {
 			return e
 		}
 	}

@@ -34,8 +34,8 @@ func (x *Failure) lastingError() (last *history.Event) {
 	if !x.is(checker.Wedge, checker.Lockout) {
 		return nil
 	}
-	for i := range x.events[:x.end] {
-		switch e := &x.events[i]; {
+	for _, e := range x.events[:x.end] {
+		switch {
 		case e.Kind != history.Return || e.Do != history.Acquire || x.calls[e.Op].T < x.At:
 		case e.Result == history.Refused || e.Result == history.OK:
 			return nil

@@ -10,8 +10,7 @@ import (
 
 // SecondHolder returns the answer after which too many hosts rely on the lock, or 0. A hold of the finding is among them.
 func (x *Failure) SecondHolder() int64 {
-	for i := range x.events {
-		e := &x.events[i]
+	for _, e := range x.events {
 		if e.T < x.At || !isSuccess(e) {
 			continue
 		}
@@ -22,7 +21,7 @@ func (x *Failure) SecondHolder() int64 {
 			}
 			holders++
 			involved = involved || slices.Contains(x.parties, h)
-			if !h.reads() {
+			if h.call.Mode != history.ModeRead {
 				writers++
 			}
 		}
@@ -53,8 +52,7 @@ func (x *Failure) Loss() int64 {
 
 // LateRefusal returns the first refusal that comes over a lease after the finding, while nobody relies on the lock, or 0.
 func (x *Failure) LateRefusal() int64 {
-	for i := range x.events {
-		e := &x.events[i]
+	for _, e := range x.events {
 		isRefusal := e.Kind == history.Return && e.Do == history.Acquire && e.Result == history.Refused
 		isUsed := func(h *hold) bool { return h.isLive(e.Seq, e.T) }
 		if isRefusal && e.T > x.At+x.ttl && !slices.ContainsFunc(x.holds, isUsed) {

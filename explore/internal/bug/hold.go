@@ -70,5 +70,3 @@ func (h *hold) promise(by int64) *history.Event {
 
 // isOpenEnded reports whether the holder was told no end of its lease, and so relies on its library.
 func (h *hold) isOpenEnded() bool { return h.grant.Validity == 0 }
-
-func (h *hold) reads() bool { return h.call.Mode == history.ModeRead }

@@ -94,7 +94,7 @@ func (x *Failure) keepsOthersOut(c *command) bool {
 		return x.is(checker.LongLease) && x.citesChange(c)
 	}
 	endless := c.until() == 0
-	ends := func(e history.Event) bool {
+	ends := func(e *history.Event) bool {
 		return e.Kind == history.Record && e.Node == c.Node && e.T <= x.At && (endless || e.Change.How == history.ChangeDelete)
 	}
 	inForce := !slices.ContainsFunc(x.events[c.Change.Seq:], ends)

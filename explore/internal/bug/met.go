@@ -26,6 +26,7 @@ type meeting struct {
 	whose
 	words string // what the command did
 	rival *hold  // set if only the replies tell that it ran during this hold
+	was   string // see Identity
 }
 
 // met returns the hold that a command has met. The server's record tells it. Without one, the replies show which hold
@@ -57,7 +58,7 @@ func (x *Failure) met(c *command) meeting {
 
 func (x *Failure) metByReplies(c *command) meeting {
 	during := func(h *hold) meeting {
-		return meeting{anothers, x.fate(c) + " while " + h.host + " had the lock", h}
+		return meeting{whose: anothers, words: x.fate(c) + " while " + h.host + " had the lock", rival: h}
 	}
 	if rival := x.extendsBeside(c); rival != nil {
 		return during(rival)
@@ -65,6 +66,8 @@ func (x *Failure) metByReplies(c *command) meeting {
 	duringHold := len(x.parties) > 0 && happened(x.parties[0].grant, c.After) && !x.parties[0].hasRunOut(c.After, c.RanAt)
 	isLaterCopy := x.ranBefore(c) && (x.Can.Permits > 1 || !x.precedesParties(c)) // a permit that came back twice also harms later holds
 	switch {
+	case duringHold && x.mayTidyUpEarly(c):
+		return meeting{whose: itsOwn, words: x.fate(c) + " while its client relied on the lock. Then " + x.finding(), was: ignoresHolder.row().name}
 	case !x.mayHaveEndedHold(c):
 	case c.isLate() && x.isOvertaken(c):
 		return x.overtaken(c)
@@ -113,7 +116,7 @@ func (t *Trace) isCommonValue(value string) bool {
 
 // isOvertaken reports whether the client has called an acquire while a command was on its way.
 func (t *Trace) isOvertaken(c *command) bool {
-	return slices.ContainsFunc(t.events[min(c.Sent, c.After):c.After], func(e history.Event) bool {
+	return slices.ContainsFunc(t.events[min(c.Sent, c.After):c.After], func(e *history.Event) bool {
 		return e.Kind == history.Call && e.Do == history.Acquire && t.client(e.Host) == c.Client
 	})
 }
@@ -133,6 +136,13 @@ func (x *Failure) isReliedOn(c *command) bool {
 // precedesParties reports whether a command ran before any holder of the finding asked for the lock.
 func (x *Failure) precedesParties(c *command) bool {
 	return len(x.parties) > 0 && !slices.ContainsFunc(x.parties, func(h *hold) bool { return happened(h.call, c.After) })
+}
+
+// mayTidyUpEarly reports whether the first holder's client has written in the background, although that hold needs no renewals.
+func (x *Failure) mayTidyUpEarly(c *command) bool {
+	h := x.parties[0]
+	isAside := c.call == nil && c.Client == h.client && !h.givenUp(c.After)
+	return isAside && !h.isOpenEnded() && x.is(checker.DoubleGrant)
 }
 
 // mayHaveEndedHold reports whether a release can be the reason of a hold that ended early.

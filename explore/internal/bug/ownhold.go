@@ -19,7 +19,9 @@ func changesOnlyItsHold(x *Failure) (all []breach) {
 		case m.whose == itsOwn && c.isLate():
 			all = append(all, suspected(c, hitsNextHold, "ran after that call had returned, and %s", m.words))
 		case m.whose == itsOwn:
-			all = append(all, suspected(c, removesLock, "%s", m.words))
+			b := suspected(c, removesLock, "%s", m.words)
+			b.was = m.was
+			all = append(all, b)
 		case m.whose != nobodys:
 			b := suspected(c, hitsNextHold, "%s", m.words)
 			b.ownerUnseen = m.whose == unseenOwn && c.job() == string(history.Release)

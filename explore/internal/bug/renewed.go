@@ -165,7 +165,7 @@ func (x *Failure) faultOn(host string, at time.Duration) stepping.Kind {
 		case e.Kind != history.Fault || e.T >= at:
 		case e.Fault.Step == history.FaultHealed:
 			delete(open, e.Fault.ID)
-		case startsFaultOn(&e, host):
+		case startsFaultOn(e, host):
 			open[e.Fault.ID] = stepping.Kind(e.Fault.Name)
 		}
 	}

@@ -12,7 +12,7 @@ import (
 // Trace has the calls, the holds and the commands of a schedule, as the rules read them.
 type Trace struct {
 	*stepping.Result
-	events  []history.Event
+	events  []*history.Event
 	ttl     time.Duration
 	limits  tolerance.Search
 	records []*history.Event // of the servers, if they show the holder and its lease
@@ -26,12 +26,17 @@ type Trace struct {
 // Read builds the trace of a schedule.
 func Read(r *stepping.Result) *Trace {
 	t := &Trace{
-		Result: r, events: r.History.Events, ttl: r.History.Header.TTL, limits: tolerance.OfSearch(r.History.Header.TTL),
+		Result: r, ttl: r.History.Header.TTL, limits: tolerance.OfSearch(r.History.Header.TTL),
 		calls: map[int64]*history.Event{}, returns: map[int64]*history.Event{},
 	}
-	for i := range t.events {
-		e := &t.events[i]
+	for i := range r.History.Events {
+		e := &r.History.Events[i]
+		t.events = append(t.events, e)
 		switch e.Kind {
+		case history.Record:
+			if stepping.Observed(t.Can) {
+				t.records = append(t.records, e)
+			}
 		case history.Call:
 			t.calls[e.Op] = e
 		case history.Return:

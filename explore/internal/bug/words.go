@@ -34,6 +34,9 @@ func (c *command) String() string {
 	if c.renews && c.call != nil && c.Call != history.Extend { // the call or a renewal may have sent it
 		return c.title() + " of " + c.Host
 	}
+	if c.call == nil && (c.isUnsure || c.removes()) { // a timer may have sent it
+		return c.title() + " in " + callWords("", c.Host)
+	}
 	return c.title() + " in " + callWords(c.Call, c.Host)
 }
 
