@@ -16,7 +16,7 @@ func BlameOf(kind string) string {
 	var items []string
 	for _, why := range slices.Sorted(maps.Keys(row)) {
 		if row[why] != row[plain] {
-			items = append(items, "\n- **"+row[why]+"**, if "+string(why)+".")
+			items = append(items, "\n- The blame is **"+row[why]+"** if "+string(why)+".")
 		}
 	}
 	slices.Sort(items)
@@ -26,5 +26,5 @@ func BlameOf(kind string) string {
 	case items == nil:
 		return "Blame: **" + row[plain] + "**."
 	}
-	return "Blame: **" + row[plain] + "**. In these cases, the blame is different:\n" + strings.Join(items, "")
+	return "Blame: **" + row[plain] + "**, with these exceptions:\n" + strings.Join(items, "")
 }

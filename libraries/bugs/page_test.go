@@ -32,7 +32,7 @@ The list has COUNTS. Among the bugs that we found, LATE are the same mistake: th
 
 * **Known upstream** means that the project of the library has a fix or a bug report. **Found here** means that we found the bug ourselves, and know of no upstream fix or bug report.
 * **Documented limit** means that the documentation already describes the behaviour.
-* **It happens only if** names a condition that your set-up must meet. A language model derived these conditions and the labels above from each library's source and documentation, so they can be wrong (model-labelled).
+* **The problem occurs only if** names a condition that your set-up must meet. A language model derived these conditions and the labels above from each library's source and documentation, so they can be wrong (model-labelled).
 * **We saw it in** names the versions that we ran.
 * **Probably affected** names the versions that we inferred from the source and the history of the library. If a range has no first version, we did not find out when the bug began.
 * **What to do** names each release that brought a fix. That release can have other bugs, so read the other entries too.
@@ -161,7 +161,7 @@ func kindFacts(b *Bug) []string {
 		facts = []string{"**Documented limit.**", b.Documented}
 	}
 	if b.Condition != "" {
-		facts = append(facts, "It happens only if "+b.Condition+".")
+		facts = append(facts, "The problem occurs only if "+b.Condition+".")
 	}
 	return facts
 }
