@@ -62,6 +62,10 @@ func (s *stage) logIn(parameters map[string]string) (*session, error) {
 	if err != nil {
 		return nil, err
 	}
+	// A slow write during the login starts a reader inside pgx, which would take the next reply away from us.
+	if err := conn.SyncConn(s.ctx); err != nil {
+		return nil, errors.Join(err, conn.Close(s.ctx))
+	}
 	open, err := conn.Hijack()
 	if err != nil {
 		return nil, errors.Join(err, conn.Close(s.ctx))
