@@ -102,6 +102,20 @@ func TestOneEntryForAMistakeOfAnElection(t *testing.T) {
 	}
 }
 
+// The check comes before the transaction, so the queued write stands between it and the command that does the harm.
+func TestCheckBeforeATransactionOfAnElection(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
+	const design = "server=redis store=hash take=watch renew=eval release=watch renewer=campaign shape=run tells=events lease=asked name=asked"
+	for name, only := range map[string]string{
+		"racy-take": "contention,late-reply", "racy-release": "contention,expire-before-request", "blind-release": "contention,expire-before-request",
+	} {
+		t.Run(name, func(t *testing.T) {
+			m := electionMistakes[slices.IndexFunc(electionMistakes, func(m mistake) bool { return m.name == name })]
+			searchGenerated(t, generated{choices: strings.Fields(design), mistake: m}, only)
+		})
+	}
+}
+
 // A lock in a session is judged like a leader if it promises to report a loss. The long lease saves its polls.
 func TestHolderMustNoticeItsLostSession(t *testing.T) {
 	testtier.Rest(t, testtier.Slow)

@@ -82,7 +82,8 @@ func (x campaignFailure) trespass(c *command, did string) breach {
 	b := breach{fact: ignoresOwner, call: c.job(), step: c, words: c.title() + " of " + c.Host + " " + did}
 	read := lastOf(x.commands[:slices.Index(x.commands, c)], func(o *command) bool {
 		isCopy := o.Text == c.Text && o.Replied == 0
-		return o.Host == c.Host && !o.Asked && o.Ran && !isCopy
+		isQueued := c.Title == "EXEC" && o.Title != "EXEC" && o.Writes
+		return o.Host == c.Host && !o.Asked && o.Ran && !isCopy && !isQueued
 	})
 	if read == nil || read.Writes || read.Replied == 0 || read.Call != c.Call {
 		return b
