@@ -194,10 +194,13 @@ func TestDeadHeartbeatSpoilsNoOtherSchedule(t *testing.T) {
 // The first command of this renewal is a read. When it fails in an outage, the trace has no write of a renewal.
 func TestFailedReadIsATryToRenew(t *testing.T) {
 	testtier.Rest(t, testtier.Slow)
-	searchGenerated(t, generated{
-		strings.Fields("server=redis store=set take=evalsha renew=watch release=watch renewer=watchdog lease=asked extra=second-key"),
-		mistakeNamed("dying-watchdog"),
-	}, "aftermath,unreachable")
+	const design = "server=redis take=evalsha renew=watch release=watch renewer=watchdog lease=asked "
+	for choices, only := range map[string]string{
+		"store=set extra=second-key":           "aftermath,unreachable",
+		"store=string shape=block extra=timer": "long-work,lost-reply,unreachable",
+	} {
+		searchGenerated(t, generated{strings.Fields(design + choices), mistakeNamed("dying-watchdog")}, only)
+	}
 }
 
 // The extend reports success although the timer has begun to release the lock. No record shows what the timer's command does.

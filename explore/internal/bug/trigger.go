@@ -22,8 +22,8 @@ type Trigger struct {
 	Rarity int `json:"rarity,omitempty"`
 }
 
-// Nothing is the value of Trigger.Words for a bug that needs no fault and no unusual call.
-const Nothing = "no fault"
+// Nothing is the Trigger.Words of a bug that needs no fault and no unusual call. Outage is a Trigger.Kind.
+const Nothing, Outage = "no fault", "an unreachable server"
 
 // triggers has the deviations, the most common first. % stands for the call, and # for a time.
 var triggers = []struct {
@@ -46,7 +46,7 @@ var triggers = []struct {
 	{stepping.TimeZone, "another time zone", "two clients are in different time zones"},
 	{stepping.Slow, "a slow network", "each reply takes #"},
 	{stepping.Overrun, "work beyond the lease", "a holder works for longer than its lease of #"},
-	{stepping.Unreachable, "an unreachable server", "a client cannot reach the server for #"},
+	{stepping.Unreachable, Outage, "a client cannot reach the server for #"},
 	{stepping.ExpireRequest, "a delay beyond the lease", "one % is delayed for longer than the lease of #"},
 	{stepping.ExpireReply, "a delay beyond the lease", "the reply to one % is delayed for longer than the lease of #"},
 	{stepping.Lag, "a replica that lags", "the replica lags"},

@@ -34,6 +34,7 @@ var consequences = []struct {
 	{SameSearch, meetsUsualLeftover},
 	{SameSchedule, isMisled},
 	{earlier, lacksAllRenewals},
+	{SameSearch, stopsInOutage},
 	{SameSearch, isHitByBlindRelease},
 	{SameSearch, isFromOtherThread},
 }
@@ -70,6 +71,11 @@ func isMisled(c, o Cause) bool {
 // A client that never renews also sends no renewal after a fault, but the fault is not the reason.
 func lacksAllRenewals(c, o Cause) bool {
 	return o.Bug.Key == "renewal-never-starts" && slices.Contains([]string{"renewal-falls-behind", "loss-goes-unnoticed", "renewal-stops-after-error"}, c.Bug.Key)
+}
+
+// Renewals that stop after an error also stop in an outage. There, the trace cannot tell their tries from other traffic.
+func stopsInOutage(c, o Cause) bool {
+	return o.Bug.Key == "renewal-stops-after-error" && c.Bug.Key == "loss-goes-unnoticed" && c.Trigger.Kind == bug.Outage
 }
 
 // A release without an owner check also removes the next hold of its own client.
