@@ -325,7 +325,7 @@ func TestCompareFew(t *testing.T) {
 		if err := NewComparison(NewDigest(a), NewDigest(with)).Terminal(&out); err != nil {
 			t.Fatal(err)
 		}
-		if s := out.String(); !strings.HasPrefix(s, want) || strings.Count(s, "not run") != 2 || !strings.Contains(s, "\nA: not run in 1 cell: single × none, b.\n") {
+		if s := out.String(); !strings.HasPrefix(s, want) || strings.Count(s, "not run") != 2 || !strings.Contains(s, "\nbefore: not run in 1 cell: single × none, b.\n") {
 			t.Errorf("expected %q first:\n%s", want, s)
 		}
 	}

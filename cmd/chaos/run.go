@@ -110,7 +110,7 @@ func (f *runFlags) command() *cobra.Command {
 	cmd.Flags().StringArrayVar(&f.options, "option", nil, optionHelp)
 	cmd.Flags().StringVar(&f.nodes, "nodes", "", nodesHelp)
 	cmd.Flags().Int64Var(&f.seed, "seed", runner.DefaultSeed, "the random seed; each repeat from --trials takes the next one")
-	cmd.Flags().StringVar(&f.seeds, "seeds", "", "with --on sim: run each seed of a range such as 1-2000, and count the findings; to save the counts, pass --results or --shard")
+	cmd.Flags().StringVar(&f.seeds, "seeds", "", "run each seed of a range such as 1-2000 with --on sim, and count the findings; to save the counts, pass --results or --shard")
 	cmd.Flags().StringVar(&f.shard, "shard", "", "run only one part of the work, such as 0/4 for the first of four parts; chaos merge joins the results")
 	cmd.Flags().BoolVar(&f.failed, "failed", false, "repeat only the parts of the latest result that did not pass")
 	cmd.Flags().BoolVar(&f.yes, "yes", false, yesHelp)
