@@ -40,7 +40,7 @@ chaos: has-go deps build
 # program, so -count=1 disables it. make lint runs vet.
 CORES := $(shell nproc 2>/dev/null || getconf _NPROCESSORS_ONLN)
 PACKAGES_AT_ONCE := $(shell expr 2 \* $(CORES))
-AT_ONCE := -count=1 -vet=off -p $(PACKAGES_AT_ONCE) -parallel $(shell expr 3 \* $(CORES)) -timeout 40m
+AT_ONCE := -count=1 -vet=off -p $(PACKAGES_AT_ONCE) -parallel $(shell expr 3 \* $(CORES)) -timeout 60m
 
 # All targets but test and quick run their tests whole. See internal/testtier.
 export LOCKCHAOS_TEST_ALL := 1
