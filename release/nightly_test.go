@@ -105,6 +105,6 @@ func TestNightlyJobsRememberTheAcceptedNight(t *testing.T) {
 	runNights(t, []night{
 		{about: "the first night", lock: correct, syncs: "always", passes: true, says: "NO BASELINE"},
 		{about: "a night without the comparison", lock: correct, passes: true, says: notWorse},
-		{about: "a worse cell", lock: correct, syncs: "none", says: "A is the last accepted night"},
+		{about: "a worse cell", lock: correct, syncs: "none", says: "compares the last accepted night"},
 	})
 }
