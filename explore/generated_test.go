@@ -214,6 +214,15 @@ func TestTimerThatRemovesALiveLockIsNamed(t *testing.T) {
 	}
 }
 
+// The holder never hears that its extend has worked, so its timer rightly removes the lock when the old lease ends.
+func TestTimerMayRemoveALockThatHasRunOut(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
+	searchGenerated(t, generated{
+		strings.Fields("server=redis store=string take=eval renew=eval release=eval renewer=caller lease=asked extra=timer"),
+		mistakeNamed("blind-release"),
+	}, "long-work,lost-reply,overrun")
+}
+
 // The tries of a rival keep this lock beyond its lease. The search must not expect renewals from its holder.
 func TestRivalsTriesAreNoRenewals(t *testing.T) {
 	testtier.Rest(t, testtier.Slow)

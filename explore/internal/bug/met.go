@@ -124,7 +124,7 @@ func (t *Trace) isOvertaken(c *command) bool {
 // isReliedOn reports whether a thread of the client still uses the lock that a command removes, or is about to.
 func (x *Failure) isReliedOn(c *command) bool {
 	return !x.precedesParties(c) && slices.ContainsFunc(x.holds, func(h *hold) bool {
-		if h.client != c.Client || !happened(h.call, c.After) || h.givenUp(c.After) {
+		if h.client != c.Client || !happened(h.call, c.After) || h.givenUp(c.After) || h.hasRunOut(c.After, c.RanAt) {
 			return false
 		}
 		retakes := func(o *command) bool { return o.Op == h.grant.Op && o.Node == c.Node && o.ranAfter(c) }
