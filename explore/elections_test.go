@@ -96,8 +96,7 @@ func TestOneEntryForAMistakeOfAnElection(t *testing.T) {
 	const design = "server=redis store=string take=set-nx renew=eval release=eval renewer=campaign shape=thread tells=flag lease=asked name=asked first=in-start"
 	for name, only := range map[string]string{"hasty-stop": "dead-leader,cancel", "racy-take": "tie,switch", "short-term": "contention,restart"} {
 		t.Run(name, func(t *testing.T) {
-			m := electionMistakes[slices.IndexFunc(electionMistakes, func(m mistake) bool { return m.name == name })]
-			searchGenerated(t, generated{choices: strings.Fields(design), mistake: m}, only)
+			searchGenerated(t, generated{strings.Fields(design), named(electionMistakes, name)}, only)
 		})
 	}
 }
@@ -110,8 +109,7 @@ func TestCheckBeforeATransactionOfAnElection(t *testing.T) {
 		"racy-take": "contention,late-reply", "racy-release": "contention,expire-before-request", "blind-release": "contention,expire-before-request",
 	} {
 		t.Run(name, func(t *testing.T) {
-			m := electionMistakes[slices.IndexFunc(electionMistakes, func(m mistake) bool { return m.name == name })]
-			searchGenerated(t, generated{choices: strings.Fields(design), mistake: m}, only)
+			searchGenerated(t, generated{strings.Fields(design), named(electionMistakes, name)}, only)
 		})
 	}
 }
@@ -127,11 +125,7 @@ func TestHolderMustNoticeItsLostSession(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		got := ""
-		for _, b := range r.report.Bugs() {
-			got += b.Name
-		}
-		if got != want || !r.report.Complete(1) {
+		if got := bugNames(r); got != want || !r.report.Complete(1) {
 			t.Errorf("%s has the bugs %q, want %q: %s", design, got, want, r.Answer())
 		}
 	}

@@ -72,6 +72,14 @@ func searchGenerated(t *testing.T, g generated, only string) *Result {
 	return r
 }
 
+func bugNames(r *Result) string {
+	var names []string
+	for _, b := range r.report.Bugs() {
+		names = append(names, b.Name)
+	}
+	return strings.Join(names, " ")
+}
+
 func expectMark(t *testing.T, c search.Case, call string) {
 	t.Helper()
 	h, err := history.ReadAll(bytes.NewReader(c.History), c.Bug)
@@ -255,11 +263,7 @@ func TestSlowFailuresShowABlockage(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		got := ""
-		for _, b := range r.report.Bugs() {
-			got += b.Name
-		}
-		if got != want || r.ExitCode() == results.ExitInconclusive {
+		if got := bugNames(r); got != want || r.ExitCode() == results.ExitInconclusive {
 			t.Errorf("%s has the bugs %q, want %q: %s", design, got, want, r.Answer())
 		}
 	}

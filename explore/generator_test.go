@@ -56,7 +56,11 @@ func mistakeNamed(name string) mistake {
 	if name == "" {
 		return mistake{}
 	}
-	return mistakes[slices.IndexFunc(mistakes, func(m mistake) bool { return m.name == name })]
+	return named(mistakes, name)
+}
+
+func named(all []mistake, name string) mistake {
+	return all[slices.IndexFunc(all, func(m mistake) bool { return m.name == name })]
 }
 
 // generated is a lock whose truth is known.
