@@ -83,7 +83,7 @@ func lastGrantOf(r *facts.Run, l *facts.Lock, host string, p int64) *facts.Grant
 }
 
 // early-loss: A server lost the lock before the lease had ended, but no other worker took the lock in that time.
-// With Redlock, the key was left on fewer than a majority of the servers.
+// Redlock counts as lost when a majority of its servers no longer has the key.
 func (d *detector) earlyLosses(l *facts.Lock) {
 	if d.r.ByClaims() {
 		d.claimedLosses(l)

@@ -31,7 +31,8 @@ type Options struct {
 	SetNXOnExtend bool `json:"set_nx_on_extend,omitempty" yaml:"set_nx_on_extend,omitempty"`
 	// Where the [fencing token](fencing.md) comes from. For `redlock`: `none` (the default), `naive` (the highest of
 	// the nodes' own counters) or `quorum` (read from and stored on a majority). For `single`: `script` (the default,
-	// made with the lock) or `clock` (the worker's time). Both also take `external`, a separate server named "tokens".
+	// made with the lock) or `clock` (the worker's time). With either lock, `external` takes the token from a
+	// separate server named "tokens".
 	Token string `json:"token,omitempty" yaml:"token,omitempty"`
 	// For tokens from the clock: how far the clock of w1 is ahead of the other workers' clocks. Default: 0.
 	ClockAhead Duration `json:"clock_ahead,omitempty" yaml:"clock_ahead,omitempty"`

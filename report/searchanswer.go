@@ -171,7 +171,7 @@ func (a searchAnswer) trace(room int) string {
 		return ""
 	}
 	t := a.RunOf(all[0])
-	return "\nHow 1 happens (-v and the page show all):\n" + sequence.Text(t.BriefSteps(max(room, 3))) + "repeat: " + t.Repeat + "\n\n"
+	return "\nHow bug 1 happens (-v and the page show all):\n" + sequence.Text(t.BriefSteps(max(room, 3))) + "repeat: " + t.Repeat + "\n\n"
 }
 
 // Confirmed writes the bugs of a search that goes on, each with its short trace.

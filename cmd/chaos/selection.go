@@ -89,7 +89,7 @@ func furtherScenarios(l scenario.Lock) (names []string) {
 	return names
 }
 
-const nodesHelp = "the servers for the lock in --lock: 1, 3 or 5 independent Redis nodes, sentinel, cluster, managed, postgres, etcd or zookeeper (default: 1)"
+const nodesHelp = "the servers for the lock in --lock: 1, 3 or 5 independent Redis nodes, sentinel, cluster, managed, postgres, etcd, zookeeper or kube-apiserver (default: 1)"
 
 // find returns the scenarios that the arguments select. Without arguments, it returns the default
 // suite of the world.
