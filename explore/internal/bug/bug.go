@@ -90,8 +90,7 @@ func suspected(c *command, f fact, format string, values ...any) breach {
 	return breach{fact: f, call: c.job(), step: c, suspect: true, words: c.String() + " " + fmt.Sprintf(format, values...)}
 }
 
-// mostTests limits the suspects, because each costs a run.
-const mostTests = 3
+const mostTests = 3 // each suspect costs a run
 
 // Breaches returns the suspects in the order of their tests. The last breach needs no test, and counts if all are refuted.
 func (x *Failure) Breaches() (all []Breach) {
@@ -102,12 +101,17 @@ func (x *Failure) Breaches() (all []Breach) {
 	for _, rule := range rules {
 		found = append(found, rule.breaches(x)...)
 	}
-	found = append(found, breach{fact: hasUnknownStep, call: x.ID, words: x.finding(), vague: true})
+	unknown := breach{fact: hasUnknownStep, call: x.ID, words: x.finding(), vague: true}
+	found = append(found, unknown)
 	slices.SortStableFunc(found, func(a, b breach) int {
 		return cmp.Or(cmp.Compare(x.turn(a), x.turn(b)), a.fact.rank()-b.fact.rank())
 	})
 	for i, b := range found {
 		next := x.named(b)
+		if mayBeFree := x.records == nil && x.isBlockage(); mayBeFree && b.vague && len(all) > 0 {
+			unknown.was = next.Name // this guess would rest on a command that its test has cleared
+			next = x.named(unknown)
+		}
 		if !b.suspect {
 			return append(all, next)
 		}

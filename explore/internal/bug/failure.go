@@ -25,11 +25,7 @@ func (t *Trace) Failure(f *checker.Finding) *Failure {
 	if x.is(checker.LongLease) { // the finding has only the command, and the harm comes later
 		x.end = max(x.end, x.LateRefusal())
 	}
-	for _, c := range t.writes {
-		if c.After <= x.end {
-			x.ran = append(x.ran, c)
-		}
-	}
+	x.ran = slices.DeleteFunc(slices.Clone(t.writes), func(c *command) bool { return c.After > x.end })
 	for _, op := range f.Grants {
 		if h := t.holdOf(op); h != nil {
 			x.parties = append(x.parties, h)

@@ -198,6 +198,26 @@ func TestAcquireThatLeavesItsKey(t *testing.T) {
 	}
 }
 
+// The failed acquire may have left the lock, or may have spoilt its client. If the test clears its command, nothing tells.
+func TestClearedSuspectLeavesNoGuess(t *testing.T) {
+	j := judge(t, `
+0 can {"several_keys":true}
+10-20 w1 acquire refused
+600-601 w1 acquire refused
+1200-1201 w1 acquire refused
+9000-9001 w1 acquire refused
+`)
+	j.Can.SeveralKeys = true
+	j.finding = &checker.Finding{ID: checker.Orphan, At: 20 * time.Millisecond, Events: []int64{j.seqAt(20), j.seqAt(1201)}}
+	j.want(t, "acquire-leaves-lock")
+	j.step("w1", "take lock", 10, 11, -1)
+	j.want(t, "acquire-outlives-error")
+	got := Read(&j.Result).Failure(j.finding).Breaches()
+	if last := got[len(got)-1]; last.Name != "orphan-has-unknown-step" || last.Rule != 0 || !last.AnswersTo("acquire-leaves-lock") {
+		t.Errorf("after the tests, the blockage is %+v", last)
+	}
+}
+
 // The retry of w1 keeps its turn, so the acquire of w2 waits until it times out.
 func TestTriggerNamesTheWaitForATurn(t *testing.T) {
 	for _, result := range []string{"unknown", "refused"} {
