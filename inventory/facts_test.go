@@ -83,7 +83,7 @@ func TestVersionsAndBugs(t *testing.T) {
 	}
 	want := []string{
 		"cron/Cron.java: 6.2.0; 1h; 1 documented limit",
-		"cron/sql/Cron.java: 6.2.0; 1h; 2 possible bugs, 2 documented limits",
+		"cron/sql/Cron.java: 6.2.0; 1h; 4 possible bugs, 2 documented limits",
 		"jobs/jobs.py: 2.10.6; 5s; " + redisPy, // the version of the wrapper
 		"jobs/jobs.py: unresolved: unreadable; 1s; bugs unknown",
 		"lib/guard.py: 2.10.6; 5s; " + redisPy,

@@ -39,8 +39,9 @@ func TestEveryForm(t *testing.T) {
 
 // expectedBugs returns the entries of the record that a default search of a form shows on the newest version.
 func expectedBugs(l libraries.Library, form string) []*Bug {
-	return slices.DeleteFunc(Of(l.Ecosystem, l.Packages[0]), func(b *Bug) bool {
-		has := b.In(l.Ecosystem, l.Packages[0], l.Version) >= Inferred && b.InForm(form)
+	pkg := l.PackageOf(form)
+	return slices.DeleteFunc(Of(l.Ecosystem, pkg), func(b *Bug) bool {
+		has := b.In(l.Ecosystem, pkg, l.Version) >= Inferred && b.InForm(form)
 		return !has || !b.searchFinds() || b.Nodes > 0
 	})
 }
