@@ -233,7 +233,7 @@ To find out who is to blame, ~chaos~ compares three views of the lock:
 
 - The **record of the servers** has every change of the lock.
 - The **claims of the client** are the results that it returned for each acquire, renewal and release. They include how long the client thinks the lease will last.
-- The **belief of the holder** is the time during which a worker acts as if it had the lock. It begins when the acquire returns. It ends when the worker releases the lock, or learns that the lock is lost.
+- The **belief of the holder** says when a worker acts as if it had the lock: from the return of its acquire until it releases the lock, or learns that the lock is lost.
 
 If a worker reads and writes nothing after its lease has ended, it counts as a holder only until then. So does a worker that checks its lease before each read and write (~discipline: checks-lease~).
 
@@ -289,7 +289,7 @@ const tolerancesHead = `
 
 Measurements are never exact, and correct clients need time to react. So ~chaos~ reports a difference or a delay only if it exceeds the limit in this table. [tolerance.go](../internal/tolerance/tolerance.go) gives the reasons for the limits.
 
-~explore~ runs one command at a time, so it measures more exactly and uses some other limits. Where the last column is empty, it uses the middle one. "Poll" is the longest time that a waiting client sleeps between two tries (the [ability](search.md#abilities) ~poll_ms~).
+~explore~ passes only one command at a time to the servers, so its times are more exact, and some of its limits in this table differ. Where the last column is empty, it uses the middle one. "Poll" is the longest time that a waiting client sleeps between two tries (the [ability](search.md#abilities) ~poll_ms~).
 
 | what is limited | limit | in ~explore~ |
 | --- | --- | --- |

@@ -30,7 +30,7 @@ The list has COUNTS. Among the bugs that we found, LATE are the same mistake: th
 
 ## How to read an entry
 
-* **Known upstream** means that the project of the library has a fix or a bug report. **Found here** means that we found the bug ourselves, and know of no upstream fix or bug report.
+* **Known upstream** means that the project of the library has a fix or a bug report. **Found by us** means that we found the bug ourselves, and know of no upstream fix or bug report.
 * **Documented limit** means that the documentation already describes the behaviour.
 * **The problem occurs only if** names a condition that your set-up must meet. A language model derived these conditions and the labels above from each library's source and documentation, so they can be wrong (model-labelled).
 * **We saw it in** names the versions that we ran.
@@ -87,8 +87,11 @@ func entry(b *Bug) string {
 		items = append(items, "Affected kinds of lock: "+list(append([]string{b.Form}, b.Also...))+".")
 	}
 	var remedies, links []string
-	if fixed := b.Fixed(); fixed != nil {
-		remedies = append(remedies, "Upgrade. The bug is fixed in "+list(fixed)+".")
+	switch fixed := b.Fixed(); {
+	case len(fixed) == 1:
+		remedies = append(remedies, "Upgrade. The bug is fixed in "+fixed[0]+".")
+	case len(fixed) > 1:
+		remedies = append(remedies, "Upgrade to a version outside these ranges. The releases "+list(fixed)+" each brought a fix.")
 	}
 	if b.Workaround != "" {
 		remedies = append(remedies, b.Workaround)
@@ -153,7 +156,7 @@ func lateGrants(all []*Bug) (n int) {
 }
 
 func kindFacts(b *Bug) []string {
-	facts := []string{"**Bug, found here.**"}
+	facts := []string{"**Bug, found by us.**"}
 	if isUpstream(b) {
 		facts = []string{"**Bug, known upstream.**"}
 	}
@@ -173,7 +176,7 @@ func versionFacts(b *Bug) []string {
 	}
 	facts := []string{seen + map[Evidence]string{
 		Replay:      ".",
-		Program:     ". We used a small separate program, so there is no command.",
+		Program:     ". We showed the bug with a small separate program, so no command of `chaos` repeats it.",
 		Unconfirmed: ". It is unconfirmed, because we have no test that shows it again.",
 	}[b.Evidence]}
 	var spans []string
