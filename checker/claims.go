@@ -9,8 +9,8 @@ import (
 	"lockchaos/history"
 )
 
-// no-grant: A worker reported that it had the lock, but no server had granted it. Either the program continued
-// after a failed acquire, or its client reported success by mistake.
+// no-grant: A worker reported that it had the lock, but no server had granted it. Either your code continued after a
+// failed acquire, or the client reported success by mistake.
 func (d *detector) noGrants(l *facts.Lock) {
 	for _, g := range l.Grants {
 		if g.Held() || d.r.CutOff(g) {

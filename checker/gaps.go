@@ -352,7 +352,7 @@ func grantsAfter(l *facts.Lock, p int64) []*facts.Grant {
 }
 
 // unavailable: The workers got fewer grants or replies than the scenario requires under `demand`, before, during or
-// after the faults. Grants while a fault is still starting or ending do not count as "during".
+// after the faults. A grant counts for `demand.during` only while the fault is in full effect.
 //
 // A fault is not in full effect before the last of its nodes is down, or while it is being healed.
 func (d *detector) availability() {

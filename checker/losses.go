@@ -9,7 +9,8 @@ import (
 )
 
 // foreign-release: A worker deleted, shortened or replaced the lock of another worker, because it did not check the
-// owner first. If it replaced the lock with its own, the finding is a double-grant with the cause "overwrite".
+// owner first. If the worker became the holder that way, `chaos` instead reports a double-grant with the cause
+// "overwrite".
 //
 // foreign-extend: A worker renewed the lease of another worker. This alone does no harm, but it can lead to the
 // findings [stale-holder](#stale-holder), [orphan](#orphan) or [wedge](#wedge).

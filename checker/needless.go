@@ -50,8 +50,8 @@ func (d *detector) falseLosses(l *facts.Lock) {
 }
 
 // false-lease: Some clients renew the lease in the background. `explore` reports such a client if it lets the lease
-// expire although it could have renewed it. A delay of all messages by a tenth of the TTL is no excuse. After other
-// faults, the client may give up, but it must tell your code before the lease ends.
+// expire although it could have renewed it. The client must keep its lease even if all messages are delayed by a tenth
+// of the TTL. After other faults, it may stop renewing, but it must tell your code before the lease ends.
 func (d *detector) lapses(l *facts.Lock) {
 	if !d.r.History.Header.Stepped {
 		return

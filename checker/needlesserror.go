@@ -8,9 +8,9 @@ import (
 	"lockchaos/history"
 )
 
-// needless-error: In `explore`, a call of the client returned an error although no fault had happened yet. An error
-// is ignored if it may be a timeout, or if it is the client's normal way to report a refusal. Only the first error
-// of each kind of call is reported.
+// needless-error: In `explore`, a call of the client returned an error although no fault had happened yet. An error is
+// ignored if it may be a timeout, or if it is the client's normal way to report a refusal. Only the first error is
+// reported for each kind of call, such as acquire or release.
 func (d *detector) needlessErrors(l *facts.Lock) {
 	if !d.r.History.Header.Stepped {
 		return

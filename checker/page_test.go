@@ -235,7 +235,7 @@ To find out who is to blame, ~chaos~ compares three views of the lock:
 - The **claims of the client** are the results that it returned for each acquire, renewal and release. They include how long the client thinks the lease will last.
 - The **belief of the holder** says when a worker acts as if it had the lock: from the return of its acquire until it releases the lock, or learns that the lock is lost.
 
-If a worker reads and writes nothing after its lease has ended, it counts as a holder only until then. So does a worker that checks its lease before each read and write (~discipline: checks-lease~).
+In two cases, a worker counts as a holder only until its lease ends. Either it checks its lease before each read and write (~discipline: checks-lease~), or it leaves the data alone after the lease and later learns of the loss.
 
 With some locks, such as semaphores and read-write locks, ~chaos~ cannot see the holder on the servers. Their runs are *judged from claims*: ~chaos~ uses the grants and leases that the clients report.
 
@@ -243,7 +243,7 @@ One failure often leads to others, so a verdict lists the first cause and then t
 
 ## Which findings break a run
 
-Without a guard, two holders are enough to call a run *broken*. With a guard, fewer findings count. If the guard made a finding harmless, the report calls that finding *contained*.
+Without a guard, a run is *broken* as soon as two workers have the lock at once. With a guard, fewer findings count. If the guard made a finding harmless, the report calls that finding *contained*.
 
 | guard | findings that break the run |
 | --- | --- |
@@ -251,7 +251,7 @@ Without a guard, two holders are enough to call a run *broken*. With a guard, fe
 | a fence | token-regression, stale-write, lost-update, and wrong data in a workload |
 | any other guard | lost-update, and wrong data in a workload |
 
-The workload ~nightly~ is an exception. With the guard ~none~, none of these findings counts, because a repeated job only wastes time.
+The workload ~nightly~ is an exception. Without a guard, no finding in this table breaks its run, because a repeated job only wastes time.
 
 Reports also show a run as broken if its lock got stuck (a [wedge](#wedge)), although ~verdict.json~ may say ~safe~. After an unexpected wedge, ~chaos run~ exits with 3.
 
@@ -261,7 +261,7 @@ Reports also show a run as broken if its lock got stuck (a [wedge](#wedge)), alt
 | --- | --- |
 | library | The client made a mistake. |
 | holder | The worker that had the lock was too slow, was paused or died. |
-| holder or library | Either the client made a mistake, or the program ignored an error of the client. |
+| holder or library | Either the client made a mistake, or the code that calls it ignored an error of the client. |
 | lock service | The servers that store the lock failed. |
 | resource | The resource accepted a write that a guard could have refused. |
 | guard | The check at the resource did not work as it should. |
@@ -270,13 +270,13 @@ Reports also show a run as broken if its lock got stuck (a [wedge](#wedge)), alt
 | harness | The problem lies with ~chaos~ itself, or with the machine that it runs on. |
 | unknown | The evidence is not enough, because a correct lock could look the same. |
 
-Two kinds of blame count as **a bug of the library**: "library", and "holder or library". With the second, check your own code too. A finding that a busy machine could have caused does not count. A worker that keeps working after its lease has expired is not a bug, because that can happen with every lock that has a lease.
+Two kinds of blame count as **a bug of the library**: "library", and "holder or library". With "holder or library", check your own code too. A finding that a busy machine could have caused is not a bug. A worker that keeps working after its lease has expired is not a bug, because that can happen with every lock that has a lease.
 `
 
 const workloadsHead = `
 ## Findings of workloads
 
-These findings break a run, except for those marked "(cost)", and for double-run with the guard ~none~. The blame follows the same rules as for [lost-update](#lost-update).
+A finding marked "(cost)" means extra or missing work, and does not break a run. All others do, except double-run with the guard ~none~. The blame follows the same rules as for [lost-update](#lost-update).
 
 In a report on these workloads, "the value" is a count, such as the number of charges or of running streams.
 
@@ -289,7 +289,7 @@ const tolerancesHead = `
 
 Measurements are never exact, and correct clients need time to react. So ~chaos~ reports a difference or a delay only if it exceeds the limit in this table. [tolerance.go](../internal/tolerance/tolerance.go) gives the reasons for the limits.
 
-~explore~ passes only one command at a time to the servers, so its times are more exact, and some of its limits in this table differ. Where the last column is empty, it uses the middle one. "Poll" is the longest time that a waiting client sleeps between two tries (the [ability](search.md#abilities) ~poll_ms~).
+~explore~ sends only one command at a time to the servers, so it measures more exactly. The last column shows its limit where that differs. "Poll" is the longest time that a waiting client sleeps between two tries (the [ability](search.md#abilities) ~poll_ms~).
 
 | what is limited | limit | in ~explore~ |
 | --- | --- | --- |

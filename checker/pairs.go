@@ -55,9 +55,9 @@ func (d *detector) countMore(more int) {
 	}
 }
 
-// stale-holder: A worker kept working after another worker had got the lock, usually because its lease had expired.
-// No client can always prevent this, but a guard at the resource makes it harmless. If the client wrongly told the
-// worker that it had the lock, the blame follows that finding (no-grant, false-lease or foreign-extend).
+// stale-holder: A worker kept working after another worker had got the lock, usually because its lease had expired. No
+// client can always prevent this, but a guard at the resource makes it harmless. If the client wrongly told the worker
+// that it had the lock, the blame is the same as for that mistake (no-grant, false-lease or foreign-extend).
 func (d *detector) staleHolders(l *facts.Lock) {
 	if d.r.ByClaims() {
 		d.believedTwice(l)

@@ -13,7 +13,7 @@ import (
 // This file finds calls that take much less or much more time than they should. Only a stepped history
 // shows that nothing was in their way.
 
-// lockout: `explore` uses the same name for an acquire that gives up before half of its timeout has passed.
+// lockout: `explore` also reports a lockout if an acquire gives up before half of its timeout has passed.
 func (d *detector) hastyWaiters(l *facts.Lock) {
 	if !d.r.History.Header.Stepped {
 		return

@@ -116,8 +116,9 @@ func (d *detector) claimedTwice(l *facts.Lock) {
 	}
 }
 
-// double-grant: If your client's key differs from the name of the lock, set [`lock.key`](scenario-keys.md#lock).
-// Otherwise `chaos` must trust the clients, and sees a double-grant only before the first fault.
+// double-grant: If your client stores the lock under a key other than the lock's name, set
+// [`lock.key`](scenario-keys.md#lock). Otherwise `chaos` cannot find the lock on the servers, and detects a
+// double-grant only before the first fault.
 //
 // Only the first part of a lease counts, because nothing shows its length.
 func (d *detector) unseenSharing(l *facts.Lock) {

@@ -8,8 +8,8 @@ import (
 )
 
 // token-regression: A new holder got a fencing token that is not higher than the token of an earlier holder. A
-// [fence](fencing.md) can then accept the old holder, or refuse the new one. Whoever caused the low token is also
-// blamed for its consequences.
+// [fence](fencing.md) can then accept the old holder, or refuse the new one. Findings that result from the low token
+// get the same blame.
 //
 // If the two acquires ran at the same time, only an equal token is a finding, except in `explore`. If a
 // fence then refuses the holder because of a lower token, the finding is refused-holder.

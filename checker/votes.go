@@ -8,8 +8,8 @@ import (
 	"lockchaos/history"
 )
 
-// orphan: With Redlock, `explore` also reports a key left on one healthy node. It blocks nobody, but the lock then
-// survives fewer failed nodes.
+// orphan: With Redlock, `explore` also reports a key left on one healthy node. That key blocks nobody by itself, but
+// fewer nodes can then fail before the lock is unavailable.
 //
 // Other hosts may still get a quorum, but no longer if one more node fails.
 func (d *detector) keptVotes(l *facts.Lock) {

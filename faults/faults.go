@@ -28,8 +28,8 @@ type Spec struct {
 	// The workers that the fault affects. pause-host and kill-host need this list. The network faults (partition,
 	// hold, delay and reset) affect all workers if the list is missing. clock-jump and clock-rate take either this
 	// list or `nodes`. If a failover cuts off the old master (`how: isolate`), only these workers can still reach it.
-	// After a managed failover, these workers open new connections. Write `holder` for whichever worker fires a
-	// trigger such as "before holder writes".
+	// After a managed failover, these workers open new connections. With a trigger such as "before holder writes",
+	// write `holder` to affect the worker that reaches that step.
 	Hosts []string `yaml:"hosts,omitempty"`
 	// The nodes that the fault affects. Faults of servers, such as pause-node, need this list. The network faults
 	// affect all nodes of the lock if the list is missing. A failover always affects the master. In place of a name
@@ -73,7 +73,7 @@ type Spec struct {
 	Attributes map[string]int64 `yaml:"attributes,omitempty"`
 
 	// Allows the fault to have no effect. For example, a fault that holds back messages has no effect if nobody sends
-	// one. Without this key, such a run is inconclusive.
+	// one. By default, such a run is inconclusive.
 	Optional bool `yaml:"optional,omitempty"`
 
 	// members are all hosts and nodes of the run. Fill sets them.
@@ -83,11 +83,11 @@ type Spec struct {
 
 	// When the fault starts.
 	From Trigger `yaml:"from"`
-	// Starts the fault this long after its trigger, while the holder keeps working. `from` must contain the word
-	// `holder`, as in "after holder read".
+	// Starts the fault this long after its trigger, while the holder keeps working. `from` must begin with "after
+	// holder", as in "after holder read".
 	After locks.Duration `yaml:"after,omitempty"`
-	// How long the holder works after the trigger, but at least until the fault has started. `from` must contain the
-	// word `holder`.
+	// How long the holder keeps working after the trigger. It works at least until the fault has started. `from` must
+	// begin with "after holder".
 	Work locks.Duration `yaml:"work,omitempty"`
 	// When the fault ends.
 	Until Trigger `yaml:"until,omitempty"`
@@ -96,7 +96,7 @@ type Spec struct {
 	// If `until` has not happened after this time, the fault ends and the run is inconclusive. Default: 10s.
 	Most locks.Duration `yaml:"most,omitempty"`
 	// For Sentinel: the fault ends only when all replicas follow one master again. A crashed master also stays down
-	// until the Sentinels have replaced it. Neither takes longer than `faults.most`.
+	// until the Sentinels have replaced it. `faults.most` limits each of these waits.
 	Settle bool `yaml:"settle,omitempty"`
 }
 

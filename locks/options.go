@@ -29,10 +29,10 @@ type Options struct {
 	FailFast bool `json:"fail_fast,omitempty" yaml:"fail_fast,omitempty"`
 	// Lets redsync take the lock again if a renewal finds that the key is gone.
 	SetNXOnExtend bool `json:"set_nx_on_extend,omitempty" yaml:"set_nx_on_extend,omitempty"`
-	// Where the [fencing token](fencing.md) comes from. For `redlock`: `none` (the default), `naive` (the highest of
-	// the nodes' own counters) or `quorum` (read from and stored on a majority). For `single`: `script` (the default,
-	// made with the lock) or `clock` (the worker's time). With either lock, `external` takes the token from a
-	// separate server named "tokens".
+	// Where the [fencing token](fencing.md) comes from. For `redlock`: `none` (the default), `naive` (each node
+	// counts, and the highest count wins) or `quorum` (read from and stored on a majority of the nodes). For `single`:
+	// `script` (the default, from the script that takes the lock) or `clock` (the worker's time). With either lock,
+	// `external` takes the token from a separate server named "tokens".
 	Token string `json:"token,omitempty" yaml:"token,omitempty"`
 	// For tokens from the clock: how far the clock of w1 is ahead of the other workers' clocks. Default: 0.
 	ClockAhead Duration `json:"clock_ahead,omitempty" yaml:"clock_ahead,omitempty"`
@@ -40,8 +40,7 @@ type Options struct {
 	Wait int `json:"wait,omitempty" yaml:"wait,omitempty"`
 	// How long WAIT waits for the replicas at most. Default: 100ms.
 	WaitTimeout Duration `json:"wait_timeout,omitempty" yaml:"wait_timeout,omitempty"`
-	// Releases the lock again if too few replicas confirm the acquire. Without this key, the worker keeps the lock
-	// anyway.
+	// Releases the lock again if too few replicas confirm the acquire. By default, the worker keeps the lock anyway.
 	WaitChecked bool `json:"wait_checked,omitempty" yaml:"wait_checked,omitempty"`
 	// Makes each renewal wait for the replicas too. If too few confirm it, the worker assumes that its lease was not
 	// renewed.

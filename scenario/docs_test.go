@@ -38,7 +38,7 @@ const docsHead = `# Reference: scenario keys
 
 <!-- Made from the Go types and their comments by "make names". -->
 
-This page lists every key of a [scenario](scenarios.md) file. It also lists the keys with which a [suite](nightly.md) runs ~explore~, ~versus~ and ~hammer~. The built-in locks, workloads and guards are at the end.
+This page lists every key of a [scenario](scenarios.md) file. It also lists the keys for running ~explore~, ~versus~ and ~hammer~ from a [suite](nightly.md). The built-in locks, workloads and guards are at the end.
 
 Each [kind of fault](faults.md) has keys of its own. A scenario can expect any of the [findings](findings.md). In the names of keys, "host" means a worker.
 
@@ -48,7 +48,7 @@ An unknown key is an error. To get a default, leave the key out instead of writi
 | --- | --- |
 | word | A string, or for some keys a number. |
 | time | A duration with its unit, such as ~10ms~ or ~2s~. |
-| times | One duration, or a list of durations. |
+| times | One duration, or a list of durations that the workers use in turn. |
 | trigger | A moment of the run, such as ~at 200ms~ or ~after w1 acquired~. |
 | order | A rule that makes one worker wait for another, such as ~w1 writes after w2 wrote~. |
 | keys | A YAML mapping. A table further down lists its keys. |

@@ -28,7 +28,7 @@ type Scenario struct {
 	About string `yaml:"about"`
 
 	// Where the scenario can run: local (real servers on this machine), sim (the simulation) or remote (servers on
-	// other machines). A scenario that allows local also allows remote. Default: all three.
+	// other machines). A scenario that allows local also allows remote. Default: wherever its lock and faults work.
 	Worlds []string `yaml:"worlds,omitempty"`
 
 	// The lock system and its settings.
@@ -38,23 +38,23 @@ type Scenario struct {
 	// The number of workers, from 1 to 50. They are called w1, w2 and so on.
 	Hosts int `yaml:"hosts"`
 	// How many of the workers run as threads of one process and share one client, as in a web server. With 2, w1 and
-	// w2 share a process, and the rest each have their own. This key works only on real servers, and only without
+	// w2 share a process, and the rest each have their own. This setting works only on real servers, and only without
 	// faults.
 	Threads int `yaml:"threads,omitempty"`
 	// The work that each worker repeats under the lock.
 	Workload Workload `yaml:"workload"`
 	// The kind of server that has the protected data: redis or postgres. Default: redis.
 	Resource string `yaml:"resource,omitempty"`
-	// The [guards](#workloads-and-their-guards) to test. The scenario runs once with each guard. With `--lock`,
-	// `chaos` skips the fences, unless you name a built-in lock that has tokens.
+	// The [guards](#workloads-and-their-guards) to test. The scenario runs once with each guard. If you replace the
+	// lock with `--lock`, fences are tested only for a built-in lock that has fencing tokens.
 	Guards []string `yaml:"guards"`
 	// Rules that make a step of one worker wait for a step of another, such as "w2 acquires after w1 acquired".
 	Order []faults.Order `yaml:"order,omitempty"`
 	// The faults to inject. A scenario without faults has no control run.
 	Faults []faults.Spec `yaml:"faults,omitempty"`
 
-	// Injects faults at random. The same seed gives the same faults. A scenario can have this key or `faults`, but not
-	// both.
+	// Injects faults at random. The same seed gives the same faults. A scenario cannot have both `hammer` and
+	// `faults`.
 	Hammer *faults.Hammer `yaml:"hammer,omitempty"`
 
 	// The expected result for each guard.
@@ -63,16 +63,16 @@ type Scenario struct {
 	// even without faults, write "none" to skip the control run.
 	Control string `yaml:"control,omitempty"`
 
-	// The minimum numbers of tries and grants. With fewer, the run is inconclusive. In a scenario with faults,
-	// `after.grants` is 1 by default. So is `during.attempts`, if a fault has a duration, as a pause does. Write 0 to
-	// turn a minimum off.
+	// How often the workers must try to get the lock, and succeed. With fewer tries or grants, the run is
+	// inconclusive. By default, a scenario with faults needs one grant after them. If a fault has a duration, as a
+	// pause does, it also needs one try during that time. Write 0 to turn a minimum off.
 	Needs history.Phases `yaml:"needs"`
 	// How available the lock must be, written like `needs`. Below these numbers, the run gets the finding
 	// "unavailable".
 	Demand history.Phases `yaml:"demand,omitempty"`
 	// Like `needs`, but counted around each fault that took effect. By default, the workers must get the lock once
-	// before and once after each fault. They must also try once during a fault that has a duration. "Once before" does
-	// not apply if the fault can start before anyone has the lock. A fault with `optional: true` has no defaults.
+	// before and once after each fault. They must also try once during a fault that has a duration. No earlier grant
+	// is needed if the fault can start before anyone has the lock. A fault with `optional: true` has no defaults.
 	NeedsEach history.Phases `yaml:"needs_each"`
 	// The time limit of the run. A run that reaches it is inconclusive, or gets the finding "wedge" if the lock is
 	// stuck. Default: 30s.
@@ -106,7 +106,8 @@ type Lock struct {
 	// The servers that store the lock. With `system: external`, write 1, 3 or 5 for independent Redis nodes, or one of
 	// sentinel, cluster, managed, postgres, kube-apiserver, etcd and zookeeper. etcd and ZooKeeper get three members.
 	// With 5 nodes, a worker has the lock when it has it on 3 of them. `redlock` takes 3 to 7 nodes, and has 5 by
-	// default. Every lock for one Redis can run on `managed`: a primary and a replica behind one address.
+	// default. Any lock for a single Redis also accepts `managed`, which means a primary and a replica behind one
+	// address.
 	Layout Layout `yaml:"nodes,omitempty"`
 	// The number of replicas in a Sentinel group, from 1 to 5. Default: 2.
 	Replicas int `yaml:"replicas,omitempty"`
@@ -115,8 +116,8 @@ type Lock struct {
 	Key string `yaml:"key,omitempty"`
 	// The options of a library, such as `kind: fair` for Redisson. With `system: external`, your program gets them.
 	Settings map[string]any `yaml:"settings,omitempty"`
-	// With `system: external`: allows a worker process to exit by itself. `chaos` then treats the worker as killed.
-	// Without this key, such an exit is an error.
+	// With `system: external`: allows a worker process to exit by itself. `chaos` then treats the worker as killed. By
+	// default, such an exit is an error.
 	MayEnd bool `yaml:"may_end,omitempty"`
 
 	locks.Options `yaml:",inline"`
@@ -152,7 +153,7 @@ type Workload struct {
 	// Whether a worker checks its lease before each read and write. With checks-lease it does, and with trusting it
 	// does not. Default: trusting.
 	Discipline string `yaml:"discipline,omitempty"`
-	// How often each worker takes the lock at least. One round is one acquire, the work and the release. If there are
+	// The minimum number of rounds for each worker. One round is one acquire, the work and the release. If there are
 	// faults, the workers continue until all faults are over, and then do one more round.
 	Rounds int `yaml:"rounds"`
 	// The workers keep taking the lock for at least this long, counted from the start of the run.
@@ -168,10 +169,10 @@ type Workload struct {
 	Rest Times `yaml:"rest,omitempty"`
 	// How long a worker waits after a refused acquire before it tries again. Default: 10ms.
 	Retry Times `yaml:"retry,omitempty"`
-	// Makes workers collide: with 100ms, all refused workers retry together at 100ms, 200ms and so on. This is turned
-	// off while a fault is active or about to start.
+	// Makes workers collide: with 100ms, all refused workers retry together at 100ms, 200ms and so on. They do not
+	// wait for each other while a fault is active or about to start.
 	Beat locks.Duration `yaml:"beat,omitempty"`
-	// The least average time between two tries of one worker. Use it to keep the recording small.
+	// Limits each worker to one try in this time, on average. Use it to keep the recording of the run small.
 	Spacing locks.Duration `yaml:"spacing,omitempty"`
 	// How long each acquire blocks while it waits for the lock. The lock must have the [ability](search.md#abilities)
 	// `wait`.
@@ -181,8 +182,8 @@ type Workload struct {
 	Reenter bool `yaml:"reenter,omitempty"`
 	// The workers that take the lock for reading, and do not write. The lock must have the ability `read`.
 	Readers []string `yaml:"readers,omitempty"`
-	// Skips `wait`, `reenter` and `readers` for a lock that lacks the ability. Without this key, a missing ability is
-	// an error.
+	// Skips `wait`, `reenter` and `readers` for a lock that lacks the ability. By default, a missing ability is an
+	// error.
 	IfAnnounced bool `yaml:"if_announced,omitempty"`
 }
 
@@ -228,7 +229,7 @@ func (w Workload) Settings() workload.Settings {
 // Expect is the expected result of a run.
 type Expect struct {
 	// The expected verdict: safe, violated (which means broken) or inconclusive. The value "any" allows both safe and
-	// violated. Without `findings` and `may`, violated accepts any broken run.
+	// violated. If you expect violated and set neither `findings` nor `may`, any finding may break the run.
 	Outcome string `yaml:"outcome" json:"outcome"`
 	// The [findings](findings.md) that the run must have. A finding counts even if a guard made it harmless. If you
 	// add a cause, as in "double-grant/state-loss", the finding must have that cause. Any other finding that breaks
@@ -240,9 +241,9 @@ type Expect struct {
 	Never []string `yaml:"never,omitempty" json:"never,omitempty"`
 	// The guard must refuse at least this many reads or writes of late workers.
 	Refused int `yaml:"refused,omitempty" json:"refused,omitempty"`
-	// Do not write this key: `chaos` sets it when `--lock` replaces the scenario's lock. The run then passes even if
-	// it shows less damage than expected. It also passes if the new lock never let the planned situation arise. A run
-	// with a bug of the library never passes.
+	// Do not set this yourself: `chaos` sets it when `--lock` replaces the scenario's lock. The run then passes even
+	// if it shows less damage than expected. It also passes if the new lock prevented the steps that the scenario had
+	// planned. A run with a bug of the library never passes.
 	OtherLock bool `yaml:"other_lock,omitempty" json:"other_lock,omitempty"`
 	// Correct is the result of a correct lock. It is set only if this result is a known fault.
 	Correct *Expect `yaml:"-" json:"correct,omitempty"`

@@ -29,14 +29,15 @@ type Search struct {
 	Nodes  *int   `yaml:"-"` // Layout as a number, or nil
 	// Adds a replica to a single node. The search then also lets the replica lag, or take over as the master.
 	Replica bool `yaml:"replica"`
-	// How many workers compete for the lock from the start. Default: 2.
+	// How many workers compete for the lock. Some schedules add more. Default: 2.
 	Hosts *int `yaml:"hosts"`
 	// `virtual` moves the clocks forward instead of waiting, so the search is faster than with `real`. Default:
 	// virtual, if the machine supports it.
 	Clock string `yaml:"clock"`
 	// The length of a lease. A library uses its own default, or else 10s. Any other lock gets 1s.
 	TTL *locks.Duration `yaml:"ttl"`
-	// The maximum number of faults in one schedule. Without it, a faster machine tries more schedules.
+	// The maximum number of faults in one schedule. Default: 1, and then more while time is left, so results can
+	// differ between machines.
 	Depth *int `yaml:"depth"`
 	// The time limit of the search. If the time runs out before the search has a verdict, the result is inconclusive.
 	For *locks.Duration `yaml:"for"`
@@ -52,7 +53,7 @@ type Search struct {
 
 // Comparison is a call of chaos versus in a suite. Each key but name stands for the flag of that name.
 type Comparison struct {
-	// The name of this entry in reports, and of its folder in the results. Default: locks.
+	// The name of this `versus` comparison in reports, and of its folder in the results. Default: locks.
 	Name string `yaml:"name"`
 	// The locks to compare, each with its settings, such as sentinel:hardened. In sentinel:config=redis.conf, the path
 	// is relative to the suite file.
@@ -67,18 +68,18 @@ type Comparison struct {
 	Hosts *int `yaml:"hosts"`
 	// The [workload](#workloads-and-their-guards) that runs under the lock. Default: counter.
 	Workload string `yaml:"workload"`
-	// How often Redis syncs its append-only file: none, everysec or always. Default: `everysec`, but `none` for a
-	// plain built-in lock and `always` for one hardened Redis.
+	// How often Redis syncs its append-only file: none, everysec or always. Default: `none` for a plain built-in lock,
+	// `always` for a hardened lock on one Redis, and otherwise `everysec`.
 	Persistence string `yaml:"persistence"`
 	// How long the master must be unreachable before the Sentinels replace it. Default: 1s.
 	DownAfter *locks.Duration `yaml:"down_after"`
-	// How many extra random timings to simulate for each lock and fault. Default: 1.
+	// How many extra simulated runs inject each fault at a random moment, for each lock. Default: 1.
 	Seeds *int `yaml:"seeds"`
 }
 
 // HammerCall is a call of chaos hammer in a suite. Each key but name stands for the flag of that name.
 type HammerCall struct {
-	// The name of this entry in reports, and of its folder in the results. Default: locks.
+	// The name of this `hammer` test in reports, and of its folder in the results. Default: locks.
 	Name string `yaml:"name"`
 	// The locks to test, each with its settings. Default: single, sentinel and redlock.
 	Locks []string `yaml:"locks"`
@@ -104,8 +105,8 @@ type HammerCall struct {
 	Guard []string `yaml:"guard"`
 	// The [workload](#workloads-and-their-guards) that runs under the lock. Default: counter.
 	Workload string `yaml:"workload"`
-	// How often Redis syncs its append-only file: none, everysec or always. Default: `everysec`, but `none` for a
-	// plain built-in lock and `always` for one hardened Redis.
+	// How often Redis syncs its append-only file: none, everysec or always. Default: `none` for a plain built-in lock,
+	// `always` for a hardened lock on one Redis, and otherwise `everysec`.
 	Persistence string `yaml:"persistence"`
 	// How long the master must be unreachable before the Sentinels replace it. Default: 1s.
 	DownAfter *locks.Duration `yaml:"down_after"`

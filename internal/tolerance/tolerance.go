@@ -28,9 +28,9 @@ type Run struct {
 type Limits struct {
 	// These limits cover errors of measurement. A stepped history has almost none.
 
-	Lease      time.Duration // How far the lease that a client reports may outlast the real one, if chaos counts it from the request: the record has a change only after a delay
-	LateAnswer time.Duration // The same, if chaos counts it from the return of the call: it may be old when it is recorded
-	Resumed    time.Duration // The same, if chaos counts it from the end of a pause of the worker: its time is known well
+	Lease      time.Duration // How much later than the real lease a client's reported lease may end, counted from the start of the call: the record has a change only after a delay
+	LateAnswer time.Duration // The same, counted from the return of the call: it may be old when it is recorded
+	Resumed    time.Duration // The same, counted from the moment when a paused worker resumes: its time is known well
 	Busy       time.Duration // How long a busy machine may delay the processes before the run becomes inconclusive: with more, a correct holder may outlive its lease
 	StallLag   time.Duration // How long chaos may need to notice that a process was waiting for a processor
 	LeastStall time.Duration // How long a process may wait for a processor before chaos records the wait
@@ -50,10 +50,10 @@ type Limits struct {
 	Lockout    time.Duration // How long all acquires of a free lock may fail (lockout): random retries need more time than Wedge
 	Unreleased time.Duration // How long all acquires of a free lock may be refused before the first fault (lockout): no lease can be left behind then
 	DeadLease  time.Duration // How long the lock of a dead holder may keep other workers out: its lease may be rounded up
-	Reconnect  time.Duration // How long acquires may fail with errors, however short the TTL is (lockout): clients wait before they connect again
+	Reconnect  time.Duration // The shortest time that acquires must fail with errors to count as a lockout: clients wait before they connect again
 	Wakeup     time.Duration // How long a waiting client may sleep after a release (sleeping-waiter): it may poll
 	Recheck    time.Duration // How long a waiting client may sleep after an expiry or a fault (sleeping-waiter): it may sleep for a whole lease first
-	Overstay   time.Duration // How late an acquire may time out; a timeout of 1.2s counts as 2s (overstay): the last pause may be a full one
+	Overstay   time.Duration // How late an acquire may time out, with its timeout rounded up to whole seconds; a long timeout gets more (overstay): the last pause may be a full one
 }
 
 // Of computes the tolerances for judging a run from its settings, such as the TTL.
