@@ -101,16 +101,15 @@ func (x *Failure) Breaches() (all []Breach) {
 	for _, rule := range rules {
 		found = append(found, rule.breaches(x)...)
 	}
-	unknown := breach{fact: hasUnknownStep, call: x.ID, words: x.finding(), vague: true}
-	found = append(found, unknown)
+	found = append(found, breach{fact: hasUnknownStep, call: x.ID, words: x.finding(), vague: true})
 	slices.SortStableFunc(found, func(a, b breach) int {
 		return cmp.Or(cmp.Compare(x.turn(a), x.turn(b)), a.fact.rank()-b.fact.rank())
 	})
 	for i, b := range found {
 		next := x.named(b)
-		if mayBeFree := x.records == nil && x.isBlockage(); mayBeFree && b.vague && len(all) > 0 {
-			unknown.was = next.Name // this guess would rest on a command that its test has cleared
-			next = x.named(unknown)
+		// Without a record, a lock that has stayed looks like a free lock that is refused.
+		if isGuess := b.vague && x.records == nil && x.isBlockage(); isGuess {
+			next = x.named(breach{fact: hasUnknownStep, call: "acquire", words: b.words, vague: true, was: next.Name})
 		}
 		if !b.suspect {
 			return append(all, next)

@@ -198,8 +198,8 @@ func TestAcquireThatLeavesItsKey(t *testing.T) {
 	}
 }
 
-// The failed acquire may have left the lock, or may have spoilt its client. If the test clears its command, nothing tells.
-func TestClearedSuspectLeavesNoGuess(t *testing.T) {
+// The failed acquire may have left the lock, or may have spoilt its client. Without a record, only a test tells.
+func TestBlockageWithoutARecordGetsNoGuess(t *testing.T) {
 	j := judge(t, `
 0 can {"several_keys":true}
 10-20 w1 acquire refused
@@ -209,11 +209,11 @@ func TestClearedSuspectLeavesNoGuess(t *testing.T) {
 `)
 	j.Can.SeveralKeys = true
 	j.finding = &checker.Finding{ID: checker.Orphan, At: 20 * time.Millisecond, Events: []int64{j.seqAt(20), j.seqAt(1201)}}
-	j.want(t, "acquire-leaves-lock")
+	j.want(t, "acquire-has-unknown-step")
 	j.step("w1", "take lock", 10, 11, -1)
 	j.want(t, "acquire-outlives-error")
 	got := Read(&j.Result).Failure(j.finding).Breaches()
-	if last := got[len(got)-1]; last.Name != "orphan-has-unknown-step" || last.Rule != 0 || !last.AnswersTo("acquire-leaves-lock") {
+	if last := got[len(got)-1]; last.Name != "acquire-has-unknown-step" || last.Rule != 0 || !last.AnswersTo("acquire-leaves-lock") {
 		t.Errorf("after the tests, the blockage is %+v", last)
 	}
 }

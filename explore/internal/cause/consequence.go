@@ -32,6 +32,7 @@ var consequences = []struct {
 	{BeforeDesignTest, func(c, o Cause) bool { return c.Risk == o.Risk }},
 	{SameSchedule, isBlockedByLeftover},
 	{SameSearch, meetsUsualLeftover},
+	{SameSearch, resemblesProvenBug},
 	{SameSchedule, isMisled},
 	{earlier, lacksAllRenewals},
 	{SameSearch, stopsInOutage},
@@ -61,6 +62,11 @@ func meetsUsualLeftover(c, o Cause) bool {
 	showsStep := func(b bug.Breach) bool { return b.Note != 0 && b.Test != bug.Unclear }
 	isUsual := o.Harm == NoHolder && o.Trigger.Words == bug.Nothing && showsStep(o.Bug)
 	return isUsual && c.Harm == NoHolder && !showsStep(c.Bug) && c.Bug.Key != o.Bug.Key
+}
+
+// The trace of c shows no step, and another trace has proven the bug that it suggests.
+func resemblesProvenBug(c, o Cause) bool {
+	return c.Bug.Test == bug.Unclear && c.Bug.Note == 0 && c.Bug.Was != "" && c.Bug.Was == o.Bug.Key
 }
 
 // A holder that has lost its lock goes on, or is refused.

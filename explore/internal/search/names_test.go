@@ -25,6 +25,20 @@ func TestLaterBlockagesArePartOfALeftoverWithoutAFault(t *testing.T) {
 	}
 }
 
+func TestUnexplainedBlockageIsPartOfTheBugThatItResembles(t *testing.T) {
+	const unknown = "acquire-has-unknown-step"
+	for proven, want := range map[string]int{"acquire-fails-while-free": 1, "acquire-outlives-error": 2} {
+		r := Report{Cases: []Case{
+			{Finding: "wedge", Cause: "wedge", Bug: unknown, Key: unknown, Was: "acquire-fails-while-free", Test: bug.Unclear, Harm: cause.NoHolder},
+			{Finding: "lockout", Cause: "lockout", Bug: proven, Key: proven, Harm: cause.NoHolder},
+		}}
+		r.foldSecondNames()
+		if got := r.Bugs(); len(got) != want {
+			t.Errorf("beside %s: %+v, want %d bugs", proven, got, want)
+		}
+	}
+}
+
 func TestABugWithoutAHarmIsNoEntry(t *testing.T) {
 	for name, c := range map[string]struct {
 		harms    []cause.Harm

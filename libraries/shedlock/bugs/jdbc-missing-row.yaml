@@ -11,7 +11,7 @@ database_specific:
   kind: bug
   condition: the table has no row for the lock yet
   evidence: replay
-  shows: [orphan-has-unknown-step]
+  shows: [acquire-has-unknown-step]
   form: jdbc
   also: [jdbc-db-time]
   search: true
