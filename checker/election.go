@@ -45,8 +45,7 @@ func judgeElection(r *facts.Run) *Verdict {
 
 // endless-overlap: In a [leader election](elections.md), the old and the new leader both kept leading for the whole
 // [time limit](#time-limit-of-an-election). `explore` also reports this for a lock, if a server lost the holder's
-// session and the client does not notice. The limit is then six TTLs plus two minutes after another worker got the
-// lock.
+// session and the client does not notice. Two holders must then last for six TTLs plus two minutes.
 func (d *detector) endlessOverlaps(l *facts.Lock) {
 	if !d.r.History.Header.Stepped || d.r.Can.SilentLoss || d.r.Shared() {
 		return
