@@ -24,7 +24,7 @@ This page lists known bugs of published lock libraries, with the affected versio
 make record-test          # reproduces each bug, and checks the release that has the fix
 ~~~
 
-No lock with a timeout is safe if its holder is paused, or a server loses its data or expires the key early. This page leaves out those problems, because every library has them. [Fencing](fencing.md) explains what helps.
+Any lock with a timeout can break when its holder is paused, or when a server loses its data or expires the key early. This page leaves out those problems, because every library has them. [Fencing](fencing.md) explains what helps.
 
 The list has COUNTS. Among the bugs that we found, LATE are the same mistake: the acquire succeeds after its lease has ended.
 
@@ -32,12 +32,12 @@ The list has COUNTS. Among the bugs that we found, LATE are the same mistake: th
 
 * **Known upstream** means that the project of the library has a fix or a bug report. **Found by us** means that we found the bug ourselves, and know of no upstream fix or bug report.
 * **Documented limit** means that the documentation already describes the behaviour.
-* **The problem occurs only if** names a condition that your set-up must meet. A language model derived these conditions and the labels above from each library's source and documentation, so they can be wrong (model-labelled).
+* **The problem occurs only if** names a condition that your set-up must meet. These conditions and the three labels above are model-labelled: a language model derived them from each library's source and documentation. They can be wrong.
 * **We saw it in** names the versions that we ran.
 * **Probably affected** names the versions that we inferred from the source and the history of the library. If a range has no first version, we did not find out when the bug began.
-* **What to do** names each release that brought a fix. That release can have other bugs, so read the other entries too.
-* **Kinds of lock** are the variants that one library offers. You choose one with ~--option kind=NAME~. For Redisson, "watchdog" is ~getLock~ without a lease time, and "lease" is ~getLock~ with one.
-* **†** marks a bug that [~chaos explore~](search.md) finds by itself, even if the entry has no command. A correct lock passes this search, as our five example locks (~my_lock~) do.
+* **What to do** gives a workaround, or the releases that fixed the bug. Those releases can have other bugs, so read the library's other entries too.
+* **Affected kinds of lock** names lock types of the library that have the bug. To test one, pass ~--option kind=NAME~ to ~chaos~. For Redisson, "watchdog" is ~getLock~ without a lease time, which Redisson renews automatically. "lease" is ~getLock~ with a lease time, and "multi" is ~RedissonMultiLock~.
+* **†** marks a bug that [~chaos explore~](search.md) finds by itself, even if the entry has no command. That search reports no bug for a correct lock, such as our five examples (~my_lock~).
 
 Each title links to a file that explains why the bug happens. Some of these files also say which servers we used, how often the bug appeared, and how the library could fix it.
 `
@@ -47,7 +47,7 @@ const pageFoot = `
 
 * A library or a version without an entry can still have bugs. This list has only what we tested.
 * On a very busy machine, a command can inject its fault too late and miss the bug. If that happens, run the command again.
-* Some files say in how many of 20 runs the bug appeared. With 95 % confidence, 20 of 20 means that the command shows it in 86 % to 100 % of all runs. For 19 of 20, the range is 75 % to 100 %, and for 18 of 20 it is 68 % to 99 %.
+* Some of the linked files say in how many of 20 runs the bug appeared. With 95 % confidence, 20 of 20 means that the command reproduces the bug in 86 % to 100 % of all runs. For 19 of 20, the range is 75 % to 100 %, and for 18 of 20 it is 68 % to 99 %.
 * The tests of client-go need a Kubernetes API server. Without one, ~chaos run published~ skips them and says so. ~scripts/kube-apiserver.sh~ builds such a server in 10 minutes on two processors.
 
 To add a library or a bug, see [architecture](architecture.md#add-a-known-bug).

@@ -1,6 +1,6 @@
 id: x_lockchaos-django-pglock-pooler
 modified: 2026-12-29T00:00:00Z
-summary: a connection pooler passes a session's lock on to another client
+summary: a connection pooler gives another client the database session that holds the lock
 details: An advisory lock belongs to the server's session, which may take it again.
 affected:
   - package: {ecosystem: PyPI, name: django-pglock}

@@ -9,8 +9,8 @@ affected:
 database_specific:
   kind: limit
   documented: >-
-    The documentation of etcd's lock service says that two calls with the same etcd lease (one session) count
-    as one acquire. The documentation of `NewMutex` does not mention this.
+    The documentation of etcd's lock service says that two `Lock` calls with the same etcd lease, and so
+    the same session, count as one acquire. The documentation of `NewMutex` does not mention this.
   condition: two mutexes with one name share a session
   evidence: replay
   with: three members of etcd 3.4.23

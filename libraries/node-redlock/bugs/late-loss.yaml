@@ -10,7 +10,7 @@ affected:
       - {type: ECOSYSTEM, events: [{introduced: 5.0.0-alpha.0}]}
 database_specific:
   kind: bug
-  condition: the `commandTimeout` of ioredis is unset, or not below `automaticExtensionThreshold`
+  condition: ioredis has no `commandTimeout` below `automaticExtensionThreshold`
   evidence: replay
   shows: [loss-goes-unnoticed]
   form: using

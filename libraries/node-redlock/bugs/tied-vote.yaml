@@ -21,7 +21,7 @@ database_specific:
   finding: wedge
   search: true
   with: two or four Redis
-  workaround: Use an odd number of nodes, as the README advises.
+  workaround: Use an odd number of nodes, as node-redlock's README advises.
   notes: The source of the fork `@sesamecare-oss/redlock` 1.4.0 counts the votes in the same way.
   change: >-
     In `_attemptOperation`, count the vote as against as soon as a quorum for it has become impossible.

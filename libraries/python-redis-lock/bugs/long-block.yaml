@@ -19,5 +19,5 @@ database_specific:
   finding: sleeping-waiter
   change: Block for less than the client's `socket_timeout`, and then try `SET` again.
   workaround: >-
-    Call `acquire` in a loop, with a `timeout` below `socket_timeout`. A `socket_timeout` above the lease is
-    no fix: a late reply then leads to two holders.
+    Call `acquire` in a loop, with a `timeout` below `socket_timeout`. Do not raise `socket_timeout` above
+    the lease, because a late reply then leads to two holders.

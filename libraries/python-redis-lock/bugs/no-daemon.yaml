@@ -1,6 +1,6 @@
 id: x_lockchaos-python-redis-lock-no-daemon
 modified: 2026-12-29T00:00:00Z
-summary: without a release, the renewal thread keeps the process and the lock alive
+summary: if the lock is never released, its renewal thread keeps the process and the lock alive
 details: >-
   The thread of `auto_renewal` is no daemon. If the main thread ends while a global variable has the lock,
   the process stays and renews it.

@@ -21,5 +21,5 @@ database_specific:
     After a refused `SET`, compare the value with the id of the lock. If they agree, the acquire has
     succeeded.
   workaround: >-
-    Use a shorter lease, so that the lock is free again sooner. Without retries, the key still stays, but you
-    get an error.
+    Use a shorter lease, so that the leftover key expires sooner. If you turn off retries, the key still
+    stays, but the acquire then raises an error.

@@ -1,6 +1,6 @@
 id: x_lockchaos-redis-py-cancelled-release
 modified: 2026-12-29T00:00:00Z
-summary: if asyncio cancels a release, the lock stays and a second release fails
+summary: if asyncio cancels a release, the lock stays taken and a second release fails
 details: >-
   With asyncio, `release` forgets its token before it sends the command. If its task is cancelled then,
   the key stays and a second `release` fails.

@@ -27,6 +27,6 @@ database_specific:
     Take the lock with a script that also succeeds if the key already has this token, or look at the value
     after a refusal.
   workaround: >-
-    Use a shorter lease, so that the lock is free again sooner. Without retries, the key still stays, but you
-    get an error.
+    Use a shorter lease, so that the leftover key expires sooner. If you turn off retries, the key still
+    stays, but the acquire then raises an error.
   option: retries=0

@@ -8,7 +8,9 @@ affected:
     versions: [5.8.0]
 database_specific:
   kind: limit
-  documented: The README says that `lockTimeout` must be longer than the difference between the clocks of the clients.
+  documented: >-
+    The README of redis-semaphore says that `lockTimeout` must be longer than the difference between the
+    clients' clocks.
   condition: the clocks of two clients differ by more than the remaining time of a lease
   evidence: replay
   shows: [lock-trusts-clock]

@@ -1,6 +1,6 @@
 id: x_lockchaos-redisson-fair-clock
 modified: 2026-12-30T00:00:00Z
-summary: a client whose clock is ahead removes the waiters of a fair lock
+summary: a client whose clock is ahead removes waiting clients from the queue of a fair lock
 details: >-
   Each script removes the waiters whose time is over by the clock of its client. They miss the release, and
   sleep for up to a lease.

@@ -21,5 +21,5 @@ database_specific:
   finding: wedge
   notes: Since 3.20.1, a second future wraps the acquire, and does not pass a cancellation on.
   change: If the future of an acquire was cancelled, start no renewal when its reply comes, and send an unlock.
-  workaround: Give the lock a fixed lease, or do not interrupt a thread that asks for it.
+  workaround: Give the lock a fixed lease, or do not interrupt a thread while it acquires the lock.
   option: kind=lease

@@ -17,5 +17,5 @@ database_specific:
   finding: false-lease
   change: >-
     If the lease has passed when the reply comes, report a failure.
-  workaround: Keep `timeout` below the lease.
+  workaround: Keep Redisson's `timeout` setting below the lease.
   option: timeout=half-lease

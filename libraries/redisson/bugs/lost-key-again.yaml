@@ -1,6 +1,6 @@
 id: x_lockchaos-redisson-lost-key-again
 modified: 2026-12-30T00:00:00Z
-summary: a failed renewal for one thread also stops the renewals for the next thread
+summary: a failed renewal for one thread also stops the renewals for the next thread that takes the lock
 details: >-
   The server loses the key, and another thread of the client takes the lock. The renewal for the first thread
   fails, and the watchdog drops all threads.

@@ -9,7 +9,7 @@ affected:
     versions: [4.8.0]
 database_specific:
   kind: bug
-  condition: the call has a lease time
+  condition: you pass a lease time to the acquire
   evidence: replay
   shows: [pexpire-ignores-owner, acquire-ignores-owner, acquire-sets-long-lease, success-comes-too-late]
   also: [redlock]

@@ -12,7 +12,7 @@ references:
   - {type: INTRODUCED, url: "https://github.com/redisson/redisson/commit/ef2f16b25"}
 database_specific:
   kind: bug
-  condition: the call waits for several seconds
+  condition: the acquire waits several seconds for the lock
   evidence: replay
   shows: [acquire-mixes-units]
   form: multi

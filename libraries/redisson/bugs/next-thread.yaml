@@ -1,6 +1,6 @@
 id: x_lockchaos-redisson-next-thread
 modified: 2026-12-29T00:00:00Z
-summary: the watchdog does not renew the lock of the next thread
+summary: the watchdog does not renew the lock for the next thread that takes it
 details: >-
   A thread that has entered twice stays in the queue of the watchdog after it has left. The watchdog then
   renews for the wrong thread.

@@ -13,7 +13,7 @@ references:
   - {type: INTRODUCED, url: "https://github.com/redisson/redisson/commit/cbda17c68"}
 database_specific:
   kind: bug
-  condition: a writer enters the lock again
+  condition: a writer locks again while it holds the lock
   evidence: replay
   shows: [dead-holder-blocks-others]
   search: true

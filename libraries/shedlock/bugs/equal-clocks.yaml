@@ -9,7 +9,7 @@ affected:
     versions: [7.10.1]
 database_specific:
   kind: limit
-  documented: The README assumes that the clocks of all nodes are synchronized.
+  documented: ShedLock's README assumes that the clocks of all machines are synchronized.
   condition: the clock of a holder is set back
   evidence: replay
   shows: [lock-trusts-clock]

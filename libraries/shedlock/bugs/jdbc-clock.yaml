@@ -9,7 +9,8 @@ affected:
       - {type: ECOSYSTEM, events: [{introduced: "0"}]}
 database_specific:
   kind: limit
-  documented: The README assumes synchronized clocks, and recommends `usingDbTime()`.
+  documented: >-
+    ShedLock's README assumes that the workers' clocks are synchronized, and recommends `usingDbTime()`.
   condition: >-
     `usingDbTime()` is off
   evidence: replay

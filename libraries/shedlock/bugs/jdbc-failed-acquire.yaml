@@ -17,4 +17,5 @@ database_specific:
   finding: orphan
   change: Send a release after an acquire that has failed with an error.
   workaround: >-
-    Accept that the job can be skipped for the time of `lockAtMostFor`, which must stay longer than the job.
+    After a lost reply, expect the job to be skipped until `lockAtMostFor` has passed. Keep that time
+    longer than the job anyway.

@@ -1,6 +1,6 @@
 id: x_lockchaos-shedlock-jdbc-missing-row
 modified: 2027-01-01T00:00:00Z
-summary: a worker whose first `INSERT` fails is refused a free JDBC lock
+summary: after its first `INSERT` fails, a worker cannot get a free JDBC lock
 details: >-
   If the connection breaks during the `INSERT`, the worker assumes that the row exists, and from then on sends
   only `UPDATE`. It is refused until it restarts, or until another worker inserts the row.

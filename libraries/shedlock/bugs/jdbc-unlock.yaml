@@ -20,6 +20,6 @@ database_specific:
   finding: double-grant
   passes: [shedlock@7.0.0]
   workaround: >-
-    Calling `usingDbTime()` helps too. In both cases, each process needs its own host name or its own
-    `lockedByValue`.
+    Calling `usingDbTime()` also prevents the bug. With either remedy, each process needs its own host
+    name or its own `lockedByValue`.
   option: kind=jdbc-db-time

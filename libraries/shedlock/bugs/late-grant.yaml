@@ -14,7 +14,7 @@ database_specific:
   shows: [success-comes-too-late]
   search: true
   finding: false-lease
-  workaround: Keep `commandTimeout` below `lockAtMostFor`.
+  workaround: Keep Lettuce's `commandTimeout` below `lockAtMostFor`.
   change: >-
     If the lease has passed when the reply comes, report a failure.
   option: commandTimeout=half-lease

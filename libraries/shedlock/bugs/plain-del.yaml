@@ -18,8 +18,8 @@ references:
 database_specific:
   kind: limit
   documented: >-
-    The README says that the result is unpredictable if a task runs longer than `lockAtMostFor`. The builder
-    offers `safeUpdate` for this case.
+    ShedLock's README says that the result is unpredictable if a task runs longer than `lockAtMostFor`.
+    The Redis lock provider offers `safeUpdate` for this case.
   condition: >-
     `safeUpdate` is off, as by default
   evidence: replay

@@ -17,5 +17,5 @@ database_specific:
   finding: sleeping-waiter
   change: >-
     Wait at most for the rest of the lease, and then try again.
-  workaround: Use `SPIN_LOCK`, which is the default.
+  workaround: Use the default lock type `SPIN_LOCK` instead of `PUB_SUB_LOCK`.
   option: kind=spin

@@ -14,5 +14,5 @@ database_specific:
   form: jdbc
   search: true
   finding: double-grant
-  workaround: Keep the clocks synchronized, and the lease much longer than the work.
+  workaround: Keep the clocks synchronized, and choose a lease that is much longer than the work.
   change: Take the time from the database.

@@ -15,7 +15,7 @@ database_specific:
   search_flags: [--ttl, 10s]
   search: true
   finding: false-lease
-  workaround: Keep `commandTimeout` below the lease.
+  workaround: Keep Lettuce's `commandTimeout` below the lease.
   change: >-
     If the lease has passed when the reply comes, report a failure.
   option: commandTimeout=half-lease
