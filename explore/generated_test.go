@@ -234,10 +234,15 @@ func TestTimerMayRemoveALockThatHasRunOut(t *testing.T) {
 // The tries of a rival keep this lock beyond its lease. The search must not expect renewals from its holder.
 func TestRivalsTriesAreNoRenewals(t *testing.T) {
 	testtier.Rest(t, testtier.Slow)
-	searchGenerated(t, generated{
+	r := searchGenerated(t, generated{
 		strings.Fields("server=redis store=string take=eval release=eval renewer=nobody lease=asked shape=block"),
 		mistake{name: "loser-renews", call: "acquire", bugs: "acquire-ignores-owner"},
-	}, "contention,aftermath,switch")
+	}, "contention,callers,aftermath,switch")
+	for _, b := range r.report.Bugs() {
+		if slices.Contains(b.Harms, "a wrong answer") || b.Remedy == "" {
+			t.Errorf("each refusal is true, and the record proves the step, but the entry is %+v", b)
+		}
+	}
 }
 
 // The acquire has taken the lock, loses the reply, and reports a refusal. No record shows that on PostgreSQL.

@@ -19,8 +19,7 @@ func callsEndInTime(x *Failure) []breach {
 	case x.is(checker.Crash):
 		return []breach{{fact: crashes, words: x.Words}}
 	case x.is(checker.NeedlessError):
-		call := x.events[x.Events[0]-1]
-		return []breach{{fact: raises, call: string(call.Do), words: x.Words}}
+		return []breach{{fact: raises, call: string(x.events[x.Events[0]-1].Do), words: x.Words}}
 	}
 	return nil
 }

@@ -47,6 +47,8 @@ func changesOnlyItsHold(x *Failure) (all []breach) {
 // trespass returns the breach of a command that has changed a hold which is not its own.
 func (x *Failure) trespass(c *command, m meeting) breach {
 	b := suspected(c, ignoresOwner, "%s", m.words)
+	b.decisive = x.is(checker.ForeignExtend) && x.citesChange(c) && c.acquires() // the next try would spoil a test
+	b.suspect = !b.decisive
 	switch read := x.readBefore(c); {
 	case read == nil:
 	case m.rival == nil:

@@ -53,7 +53,7 @@ func Explain(all []Cause, r *stepping.Result, v *checker.Verdict) {
 		x := trace.Failure(&v.Findings[slices.IndexFunc(v.Findings, func(f checker.Finding) bool { return f.Kind() == c.Finding && f.At == c.At })])
 		c.Breaches, c.Trigger = x.Breaches(), x.Trigger()
 		c.Risk = c.Harm
-		c.Harm, c.HarmEvent = shownHarm(x, c.Risk)
+		c.Harm, c.HarmEvent = shownHarm(x, c.Risk, c.Breaches[0])
 	}
 }
 

@@ -2,6 +2,7 @@ package cause
 
 import (
 	"slices"
+	"strings"
 
 	"lockchaos/checker"
 	"lockchaos/explore/internal/bug"
@@ -31,7 +32,7 @@ func (h Harm) Rank() int {
 }
 
 // shownHarm returns the harm that has happened in a schedule. event shows it, and is 0 if the finding itself does.
-func shownHarm(x *bug.Failure, risk Harm) (_ Harm, event int64) {
+func shownHarm(x *bug.Failure, risk Harm, first bug.Breach) (_ Harm, event int64) {
 	switch {
 	case x.ID == checker.DoubleGrant:
 		return TwoHolders, x.ExtendsBesideRival()
@@ -55,6 +56,8 @@ func shownHarm(x *bug.Failure, risk Harm) (_ Harm, event int64) {
 		return TwoHolders, x.SecondHolder()
 	case x.ID == checker.EarlyLoss, x.ID == checker.SilentReacquire:
 		return LostHold, 0
+	case x.ID == checker.ForeignExtend && strings.HasPrefix(first.Key, "acquire-"): // its refusal is true
+		return NotShown, 0
 	case x.ID != checker.ForeignRelease:
 		return WrongAnswer, 0
 	case x.Loss() != 0:

@@ -34,7 +34,7 @@ func (r *Report) Bugs() (all []results.Bug) {
 	for _, group := range r.groups() {
 		first := group[0]
 		b := results.Bug{
-			Name: first.Bug, Rule: int(first.Rule), Summary: first.summary(), Harm: string(first.Harm), Takes: r.takes(first), Remedy: r.remedy(first),
+			Name: first.Bug, Rule: int(first.Rule), Summary: first.summary(), Harm: string(first.Harm), Takes: r.takes(first), Remedy: r.remedy(surest(group)),
 			Accepted: first.Accepted, Known: first.Known, Run: r.key(first).Scenario,
 		}
 		b.File, b.Line, b.Function = stepping.SplitSource(first.Source)
@@ -47,6 +47,15 @@ func (r *Report) Bugs() (all []results.Bug) {
 		all = append(all, b)
 	}
 	return all
+}
+
+// surest returns the first case of a bug whose step is proven, or else its first case.
+func surest(group []Case) Case {
+	i := slices.IndexFunc(group, func(c Case) bool { return c.Test != bug.Unclear })
+	if i < 0 || group[0].Known != nil {
+		return group[0]
+	}
+	return group[i]
 }
 
 // summary has the facts of a case and its rule, and says what the search could not show.
