@@ -37,7 +37,7 @@ const (
 	plain          circumstance = ""
 	miscounted     circumstance = "the client reported success without a majority, or used a lock that an earlier, refused acquire had left behind"
 	leaseReused    circumstance = "the server had lost a lease, and the client reused that lease without asking"
-	clientCommand  circumstance = "a client's own command deleted, replaced or shared a lock that was still held"
+	clientCommand  circumstance = "a client's own command deleted or replaced a lock that was still held, or added a second holder to it"
 	unsynced       circumstance = "the client was meant to wait for a replica, but reported success before the replica had the lock"
 	rolledBack     circumstance = "`explore` promoted a lagging replica, and that replica had missed a change of the lock"
 	unobserved     circumstance = "`chaos` could not observe the servers when one of the workers got the lock"

@@ -32,7 +32,7 @@ func TestFaultsPage(t *testing.T) {
 			continue
 		}
 		delete(sections, k.Name)
-		if !strings.Contains(text, "\n* Proof: ") {
+		if !strings.Contains(text, "\n* Proof that the fault happened: ") {
 			t.Errorf("the section of %s does not say how it is proved", k.Name)
 		}
 		for _, key := range k.Keys {
