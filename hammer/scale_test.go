@@ -2,7 +2,10 @@ package hammer
 
 import (
 	"context"
+	"os"
+	"path/filepath"
 	"runtime"
+	"strings"
 	"testing"
 	"time"
 
@@ -11,6 +14,7 @@ import (
 	"lockchaos/cluster/sim/vtime"
 	"lockchaos/history"
 	"lockchaos/locks"
+	"lockchaos/report/page"
 	"lockchaos/results"
 	"lockchaos/runner"
 )
@@ -89,7 +93,11 @@ func timesForEvent(b *testing.B, j *job) (judge, draw float64) {
 	})
 	events := float64(len(j.history.Events))
 	j.history = nil
-	draw = fastest(b, func() error { return j.savePage(j.run.Dir) })
+	dirOfCall := strings.TrimSuffix(j.run.Dir, j.key.Path())
+	draw = fastest(b, func() error { return j.savePage(dirOfCall) })
+	if _, err := os.Stat(filepath.Join(j.run.Dir, page.File)); err != nil {
+		b.Fatal("no page was drawn: ", err)
+	}
 	b.Logf("%.0f events: %.2f s to judge, %.2f s to draw", events, judge, draw)
 	return judge / events, draw / events
 }
