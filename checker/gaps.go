@@ -352,9 +352,8 @@ func grantsAfter(l *facts.Lock, p int64) []*facts.Grant {
 }
 
 // unavailable: The workers got fewer grants or replies than the scenario requires under `demand`, before, during or
-// after the faults. A grant counts for `demand.during` only while the fault is in full effect.
-//
-// A fault is not in full effect before the last of its nodes is down, or while it is being healed.
+// after the faults. A grant counts for `demand.during` only if the fault has hit all its targets, and has not
+// begun to end.
 func (d *detector) availability() {
 	p, demand := d.r.Phases(), d.r.History.Header.Demand
 	for _, x := range []struct {

@@ -276,7 +276,7 @@ Two kinds of blame count as **a bug of the library**: "library", and "holder or 
 const workloadsHead = `
 ## Findings of workloads
 
-A finding marked "(cost)" means extra or missing work, and does not break a run. All others do, except double-run with the guard ~none~. The blame follows the same rules as for [lost-update](#lost-update).
+A finding marked "(cost)" means extra or missing work, and does not break a run. Every other finding breaks the run, except that double-run counts only if the run has a guard. The blame follows the same rules as for [lost-update](#lost-update).
 
 In a report on these workloads, "the value" is a count, such as the number of charges or of running streams.
 
