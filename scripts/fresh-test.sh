@@ -26,6 +26,7 @@ bootstrap() {
 	/usr/sbin/debootstrap --variant=minbase --include=git,make,sudo,ca-certificates "$suite" "$root" >"$work/log" || { tail "$work/log" && false; }
 	mount -t proc proc "$root/proc"
 	mount --rbind /dev "$root/dev"
+	mount -t tmpfs tmpfs "$root/dev/shm" # files there are named by process ids, which repeat in this namespace
 	cp /etc/hosts "$root/etc/hosts"
 	chroot "$root" useradd --create-home --uid 1000 user
 	chown 1000 "$cache"
