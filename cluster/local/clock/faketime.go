@@ -82,6 +82,9 @@ func absentFunctions(lib string) string {
 	cmd := exec.Command("/bin/sh", "-c", ":")
 	cmd.Env = []string{"LD_PRELOAD=" + lib, "FAKETIME_DEBUG_DLSYM=1", "FAKETIME_DISABLE_SHM=1"}
 	out, _ := cmd.CombinedOutput() // Probe reports a library that does not work
+	if cmd.Process != nil {
+		RemoveShared(cmd.Process.Pid) // an older libfaketime ignores FAKETIME_DISABLE_SHM
+	}
 	var names []string
 	for _, found := range notFound.FindAllSubmatch(out, -1) {
 		names = append(names, string(found[1]))
