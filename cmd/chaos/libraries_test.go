@@ -80,8 +80,8 @@ func TestReleasedLibraries(t *testing.T) {
 	for _, c := range []struct{ tool, lock, scenario, title, finding string }{
 		{"Maven", "shedlock", suited(t, "single/overrun"), "ShedLock 7.10.1, default", "foreign-release"},
 		{"npm", "node-redlock", suited(t, "single/late-answer"), "node-redlock 5.0.0-beta.2, acquire", "false-lease"},
-		{"pip", "redis-py:kind=with", suited(t, "single/late-answer"), "redis-py 8.2.1, with", "false-lease"},
-		{"Go", "redislock@0.9.4", suited(t, "single/late-answer"), "bsm/redislock 0.9.4", "false-lease"},
+		{"pip", "redis-py:kind=with", "single/late-answer", "redis-py 8.2.1, with", "false-lease"},
+		{"Go", "redislock@0.9.4", "single/late-answer", "bsm/redislock 0.9.4", "false-lease"},
 	} {
 		t.Run(c.tool, func(t *testing.T) {
 			t.Parallel()
