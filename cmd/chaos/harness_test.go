@@ -15,6 +15,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"lockchaos/history"
+	"lockchaos/internal/stalltest"
 	"lockchaos/internal/testtier"
 	"lockchaos/results"
 	"lockchaos/scenario"
@@ -152,7 +153,7 @@ func TestWritesFailUntilTheEnd(t *testing.T) {
 	if err := c.cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
-	deadline := time.Now().Add(callTimeout)
+	deadline := time.Now().Add(2 * stalltest.Patience)
 	for len(savedVerdicts(t, root)) == 0 && time.Now().Before(deadline) {
 		time.Sleep(100 * time.Millisecond)
 	}

@@ -6,7 +6,6 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/goccy/go-yaml"
 
@@ -33,7 +32,7 @@ func newUser(t *testing.T) user {
 }
 
 func (u user) chaos(args ...string) *chaos {
-	c := within(u.t, 30*time.Minute, args...)
+	c := command(u.t, args...)
 	c.cmd.Dir, c.cmd.Env = u.dir, append(c.cmd.Env, u.env...)
 	return c
 }

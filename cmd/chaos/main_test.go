@@ -36,8 +36,9 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// callTimeout is the timeout for one call of the program.
-const callTimeout = 4 * time.Minute
+// callTimeout ends a call of the program that hangs. Beside the other tests of CI, a call can take
+// ten times as long as on a quiet machine.
+const callTimeout = 30 * time.Minute
 
 // chaos is one call of the program.
 type chaos struct {
@@ -50,7 +51,7 @@ type chaos struct {
 
 func command(t *testing.T, args ...string) *chaos { return within(t, callTimeout, args...) }
 
-// within is like command, but has its own timeout, for calls that run a server.
+// within is like command, but has its own timeout.
 func within(t *testing.T, limit time.Duration, args ...string) *chaos {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), limit)

@@ -21,7 +21,7 @@ import (
 // server starts a command that runs until it is stopped. It returns the first line of the output.
 func server(t *testing.T, args ...string) (*chaos, string) {
 	t.Helper()
-	c := within(t, 10*callTimeout, args...)
+	c := command(t, args...)
 	line, err := c.start(t).ReadString('\n')
 	if err != nil {
 		t.Fatalf("%v: %q %s", err, line, c.errOut.String())

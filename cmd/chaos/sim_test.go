@@ -29,7 +29,7 @@ func TestSimulationNeedsNothing(t *testing.T) {
 // A range may include the largest possible seed.
 func TestLastSeeds(t *testing.T) {
 	t.Parallel()
-	c := within(t, 20*time.Second, "run", "--on", "sim", "single/baseline", "--seeds", "9223372036854775805-9223372036854775807")
+	c := within(t, stalltest.Patience, "run", "--on", "sim", "single/baseline", "--seeds", "9223372036854775805-9223372036854775807")
 	c.expect(t, results.ExitExpected, "3 seeds")
 }
 

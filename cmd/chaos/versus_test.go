@@ -6,7 +6,6 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 	"unicode/utf8"
 
 	"lockchaos/internal/golden"
@@ -19,7 +18,7 @@ func TestVersus(t *testing.T) {
 	testtier.Rest(t, testtier.Slow)
 	t.Parallel()
 	root := t.TempDir()
-	c := within(t, 30*time.Minute, "versus", "--on", "sim", "--seeds", "1", "--results", root)
+	c := command(t, "versus", "--on", "sim", "--seeds", "1", "--results", root)
 	c.expect(t, results.ExitExpected, "versus.html")
 	if !strings.HasPrefix(c.out.String(), "1. If a double run damages data, a lock is not enough") {
 		t.Errorf("the standard output does not begin with the conclusion:\n%s", c.out.String())
