@@ -117,12 +117,13 @@ func (r *Report) Notes() []string {
 	for _, l := range r.Levels {
 		add(&sum, l)
 	}
-	ran := sum.Ran + r.Callers.Ran
+	all := sum
+	add(&all, r.Callers.Level)
 	left := "0"
 	if sum.NotRun > 0 {
 		left = "about " + number(roundUp(sum.NotRun))
 	}
-	notes := []string{fmt.Sprintf("%s ran in %.1f s, %s did not run, %s diverged, %s unclear.", number(ran), r.Took, left, number(sum.Diverged), number(sum.Unclear))}
+	notes := []string{fmt.Sprintf("%s ran in %.1f s, %s did not run, %s diverged, %s unclear.", number(all.Ran), r.Took, left, number(all.Diverged), number(all.Unclear))}
 	note := func(when bool, words string) {
 		if when {
 			notes = append(notes, words)
@@ -146,7 +147,7 @@ func (r *Report) Notes() []string {
 	note(r.NoClock != "", "The search ran in real time, and tried no wrong clocks: "+r.NoClock+".")
 	note(r.ShortLease > 0, r.scoutNote())
 	note(r.RealTime > 0, counted(r.RealTime, "schedule")+" ran in real time, because the virtual clock failed: "+r.Trouble+".")
-	notes = append(notes, r.repeatNotes(ran)...)
+	notes = append(notes, r.repeatNotes(all.Ran)...)
 	note(r.Unrepeated > 0, counted(r.Unrepeated, "finding")+" did not repeat in new processes.")
 	for _, caveat := range r.Caveats {
 		notes = append(notes, "Note: "+caveat+".")

@@ -95,6 +95,14 @@ func TestNameOfNewProcessesCounts(t *testing.T) {
 	}
 }
 
+func TestNotesCountGeneratedProgramsToo(t *testing.T) {
+	r := Report{Levels: []results.Level{{Ran: 1}, {Ran: 7, Diverged: 1}}}
+	r.Callers.Level = results.Level{Ran: 4, Diverged: 2, Unclear: 1}
+	if got, want := r.Notes()[0], "12 ran in 0.0 s, 0 did not run, 3 diverged, 1 unclear."; got != want {
+		t.Errorf("%q, expected %q", got, want)
+	}
+}
+
 func TestOnly(t *testing.T) {
 	for only, c := range map[string]struct {
 		code int
