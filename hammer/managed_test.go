@@ -36,20 +36,18 @@ func TestEachFailoverBehindOneAddress(t *testing.T) {
 
 // The expected classes come from a loop of acquire and release with each client, behind a plain TCP relay.
 func TestServersKeepEachClientAwayAsWithoutUs(t *testing.T) {
-	if *seeds == 0 {
+	if *program == "" { // only the program can start the host of a library
 		t.Skip("make hammer-test runs this")
 	}
 	for lock, want := range map[string]string{
 		"redis-py@8.2.1":            "soon never timeout soon",
 		"node-redlock@5.0.0-beta.2": "soon never never soon",
-		"redislock@0.9.4":           "soon soon timeout soon",
+		"single":                    "soon soon timeout soon",
 		"redisson@4.8.0":            "soon never late soon",
 	} {
 		t.Run(lock, func(t *testing.T) {
-			o := Defaults()
-			o.Locks, o.Faults, o.Workers, o.Guards = []string{lock + ":nodes=managed"}, failovers, 2, []string{"none"}
-			c, _, _ := onServers(t, o)
-			l := c.result.Locks()[0]
+			u := called(t, "--locks", lock+":nodes=managed", "--faults", strings.Join(failovers, ","), "--workers", "2", "--guard", "none")
+			l := u.result.Locks()[0]
 			var got []string
 			for _, name := range failovers {
 				k := tally.KindNamed(name)
@@ -62,8 +60,8 @@ func TestServersKeepEachClientAwayAsWithoutUs(t *testing.T) {
 			if strings.Contains(want, "never") {
 				wantsCode = results.ExitAvailability
 			}
-			if code := c.Describe().ExitCode; fmt.Sprint(got) != "["+want+"]" || code != wantsCode {
-				t.Errorf("%v with exit code %d, expected %s", got, code, want)
+			if fmt.Sprint(got) != "["+want+"]" || u.code != wantsCode {
+				t.Errorf("%v with exit code %d, expected %s", got, u.code, want)
 			}
 		})
 	}
