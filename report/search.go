@@ -185,9 +185,23 @@ func Causes(w io.Writer, d *Digest, width int) error {
 func briefSearch(d *Digest, width int) string {
 	isMissing := func(b results.Bug) bool { return d.RunOf(b) == nil }
 	if s := d.Search(); s.Title == "" || slices.ContainsFunc(s.Bugs, isMissing) {
-		return searchText(d, width)
+		return bugsOfRuns(d, width) + searchText(d, width)
 	}
 	return newSearchAnswer(d, width).text()
+}
+
+// bugsOfRuns describes the bugs whose runs are at hand, such as the one in a failure file.
+func bugsOfRuns(d *Digest, width int) (text string) {
+	for _, t := range d.byBug() {
+		if t.bug() == nil || t.cause().Accepted {
+			continue
+		}
+		for _, line := range bugLines(t.bug()) {
+			text += hanging(min(cmp.Or(width, briefWidth), briefWidth), "", 2, line)
+		}
+		text += "\n"
+	}
+	return text
 }
 
 // searchText shows the steps of each bug, and says how far the search went.

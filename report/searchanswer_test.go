@@ -46,3 +46,17 @@ func TestLimitsAndAcceptedBugsStandApart(t *testing.T) {
 		}
 	}
 }
+
+// A failure file has one run, although its search may have found several bugs.
+func TestOneRunOfASearchSaysWhatToDo(t *testing.T) {
+	search := &results.Search{Title: "a lock, lease 1s", Cause: &results.Cause{Bug: "second"}, Bugs: []results.Bug{
+		{Name: "first", Run: "absent", Takes: "a crash", Remedy: "Set an expiry."},
+		{Name: "second", Run: "run", Takes: "a pause", Remedy: "Compare the owner."},
+	}}
+	run := &RunSummary{Saved: &results.Saved{Assessment: &results.Assessment{}, Manifest: &results.Manifest{Search: search}}}
+	run.Scenario, run.Verdict = "run", &checker.Verdict{}
+	text := briefSearch(&Digest{Runs: []*RunSummary{run}}, 0)
+	if !strings.Contains(text, "It takes: a pause.\nTo do: Compare the owner.\n") || strings.Contains(text, "Set an expiry.") {
+		t.Error(text)
+	}
+}
