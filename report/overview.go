@@ -1,7 +1,6 @@
 package report
 
 import (
-	"cmp"
 	"fmt"
 	"io"
 	"path/filepath"
@@ -79,7 +78,7 @@ func checkWords(c results.Check) string {
 // Terminal writes each part with its first failures, and then the answer. width is 0 outside a terminal.
 func (o Overview) Terminal(w io.Writer, width int) error {
 	const most = 5
-	wide, text := min(cmp.Or(width, briefWidth), briefWidth), ""
+	wide, text := screenWidth(width), ""
 	line := func(title string, r *results.Result) string {
 		return hanging(wide, "", 2, StatusWord(r.Status())+": "+title+". "+AnswerWords(r))
 	}

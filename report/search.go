@@ -190,14 +190,17 @@ func briefSearch(d *Digest, width int) string {
 	return newSearchAnswer(d, width).text()
 }
 
-// bugsOfRuns describes the bugs whose runs are at hand, such as the one in a failure file.
+// screenWidth returns the width at which to wrap a text. width is that of the terminal, or 0 if it is unknown.
+func screenWidth(width int) int { return min(cmp.Or(width, briefWidth), briefWidth) }
+
+// bugsOfRuns says what triggers the bug of each run in d, and how to fix it.
 func bugsOfRuns(d *Digest, width int) (text string) {
 	for _, t := range d.byBug() {
 		if t.bug() == nil || t.cause().Accepted {
 			continue
 		}
 		for _, line := range bugLines(t.bug()) {
-			text += hanging(min(cmp.Or(width, briefWidth), briefWidth), "", 2, line)
+			text += hanging(screenWidth(width), "", 2, line)
 		}
 		text += "\n"
 	}
@@ -206,7 +209,7 @@ func bugsOfRuns(d *Digest, width int) (text string) {
 
 // searchText shows the steps of each bug, and says how far the search went.
 func searchText(d *Digest, width int) string {
-	wide, text := min(cmp.Or(width, briefWidth), briefWidth), ""
+	wide, text := screenWidth(width), ""
 	for _, t := range d.Runs {
 		broken := t.Broken()
 		if broken == "" || t.cause().Accepted { // the notes name the accepted causes

@@ -1,7 +1,6 @@
 package report
 
 import (
-	"cmp"
 	"fmt"
 	"io"
 	"slices"
@@ -26,7 +25,7 @@ type searchAnswer struct {
 }
 
 func newSearchAnswer(d *Digest, width int) searchAnswer {
-	a := searchAnswer{Digest: d, width: min(cmp.Or(width, briefWidth), briefWidth)}
+	a := searchAnswer{Digest: d, width: screenWidth(width)}
 	for _, b := range d.Search().Bugs {
 		switch {
 		case b.Accepted:

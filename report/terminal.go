@@ -27,7 +27,7 @@ const defaultWidth = 120
 func Terminal(w io.Writer, as []*results.Assessment, dir string, width int) error {
 	var b strings.Builder
 	as = shortened(as)
-	b.WriteString(missingNotice(missing(as), min(cmp.Or(width, briefWidth), briefWidth)))
+	b.WriteString(missingNotice(missing(as), screenWidth(width)))
 	m := newMatrix(as)
 	m.write(&b, cmp.Or(width, defaultWidth))
 	stories(&b, m)
