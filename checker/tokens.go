@@ -69,15 +69,8 @@ const clockTokens = 1e9
 
 // lowToken returns why the token of g2 is not greater than that of the earlier grant g1.
 func lowToken(r *facts.Run, g1, g2 *facts.Grant) circumstance {
-	if g1.Token() < clockTokens && (r.FailsOver() || forgot(r, g1.Order(), g2.Returned())) {
+	if g1.Token() < clockTokens && (r.FailsOver() || !r.Survived(g1.Order(), g2.Returned())) {
 		return counterLost
 	}
 	return tokenApart
-}
-
-// forgot reports whether a server may have lost its token counter between two positions: a fault that
-// loses state was active, and no record shows that a lock survived it.
-func forgot(r *facts.Run, from, to int64) bool {
-	f := r.LastOf(facts.StateLoss, from, to, "")
-	return f != nil && !r.Survived(facts.Pos(f.Start), to)
 }

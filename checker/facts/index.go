@@ -124,18 +124,24 @@ func (r *Run) indexTenures() {
 		return all
 	})
 	var spare []*Tenure
+	var survivals []*history.Event
 	for _, t := range r.Tenures {
 		r.polled = r.polled || t.Session() && t.Set.Change.Offset == 0
 		if len(t.Grants) == 0 {
 			spare = append(spare, t)
 		}
 		for _, e := range t.Terms[1:] {
-			if e.Change.How == history.ChangeFound {
-				r.survivals = append(r.survivals, Pos(e))
+			expired := e.Change.Until != 0 && e.Change.Until <= e.T // only a simulated server shows such a lock
+			if e.Change.How == history.ChangeFound && !expired {
+				survivals = append(survivals, e)
 			}
 		}
 	}
-	slices.Sort(r.survivals)
+	for _, f := range r.Faults {
+		if f.Does(StateLoss...) && !r.keptLocks(f, survivals) {
+			r.mayForget = append(r.mayForget, f)
+		}
+	}
 	slices.SortStableFunc(spare, func(a, b *Tenure) int { return cmp.Compare(a.from(), b.from()) })
 	for _, t := range spare {
 		end := r.Last() + 1
@@ -160,10 +166,20 @@ func (r *Run) lastCall(host string) *Op {
 	return nil
 }
 
-// Survived reports whether a server was found to have kept a lock between two positions, as after a restart.
+// keptLocks reports whether each server that a fault restarted came back with its lock.
+func (r *Run) keptLocks(f *Fault, survivals []*history.Event) bool {
+	for _, node := range f.Targets {
+		if !slices.ContainsFunc(survivals, func(e *history.Event) bool { return e.Node == node && f.Acted(r, Pos(e), Pos(e)) }) {
+			return false
+		}
+	}
+	return f.Does(history.EndsNode) && len(f.Targets) > 0
+}
+
+// Survived reports whether the servers are known to have kept their data between two positions. Each fault that
+// can lose data needs its own evidence: a lock that each of its servers still had after the restart.
 func (r *Run) Survived(from, to int64) bool {
-	i, _ := slices.BinarySearch(r.survivals, from+1)
-	return i < len(r.survivals) && r.survivals[i] < to
+	return !slices.ContainsFunc(r.mayForget, func(f *Fault) bool { return f.Acted(r, from, to) })
 }
 
 // StallsIn returns the stalls that were recorded in [from, to].

@@ -94,8 +94,8 @@ type Run struct {
 	unknown    byHost[*Op]      // the operations without a known result
 	ungranted  byHost[*Tenure]  // the tenures without a grant
 	trespasses []Trespass       // in the order of their events
-	survivals  []int64
-	polled     bool // see Fleeting
+	mayForget  []*Fault         // see Survived
+	polled     bool             // see Fleeting
 	byOwner    func() map[string][]*Tenure
 }
 

@@ -69,7 +69,9 @@ func key(r *facts.Run, x *facts.Tenure) Key {
 		k.Op = x.Grants[0].ID()
 	}
 	for _, e := range x.Terms {
-		k.Full = append(k.Full, e.T)
+		if e == x.Set || e.Change.Until == 0 || e.Change.Until > e.T { // a restarted server may show an expired lock
+			k.Full = append(k.Full, e.T)
+		}
 	}
 	if x.End == nil {
 		return k
