@@ -190,7 +190,7 @@ func TestRateLeavesNoJump(t *testing.T) {
 		if err := n.Clock.Set(0, 1); err != nil {
 			t.Fatal(err)
 		}
-		want := before.Ahead() + redisserver.Drift(r, first.At.Round(0).Sub(from))
+		want := before.Ahead() + redisserver.Drift(r, first.At.Sub(from))
 		doubt := before.Doubt + first.Doubt*time.Duration(max(1, r)) + redisserver.MaxLeap
 		if off := (first.Ahead() - want).Abs(); off > doubt {
 			t.Errorf("with a rate of %g the clock was %s ahead, want %s ± %s", r, first.Ahead(), want, doubt)

@@ -37,12 +37,12 @@ func (t *Reader) Close() {
 // Reading is one reading of a clock.
 type Reading struct {
 	Shown time.Time
-	At    time.Time     // the time of the reading, by our clock
+	At    time.Time     // the time of the reading, by our wall clock
 	Doubt time.Duration // maximum error of At
 }
 
 // Ahead returns how far the server's clock is ahead of ours.
-func (r Reading) Ahead() time.Duration { return r.Shown.Sub(r.At.Round(0)) }
+func (r Reading) Ahead() time.Duration { return r.Shown.Sub(r.At) }
 
 // Read reads the clock once.
 func (t *Reader) Read() (Reading, error) {
@@ -51,11 +51,20 @@ func (t *Reader) Read() (Reading, error) {
 	}
 	asked := time.Now()
 	shown, err := t.Conn.Time(t.ctx).Result()
-	took := time.Since(asked)
+	answered := time.Now()
 	if err != nil {
 		return Reading{}, fmt.Errorf("TIME: %w", err)
 	}
-	return Reading{shown, asked.Add(took / 2), took/2 + time.Microsecond}, nil
+	return newReading(shown, asked.Round(0), answered.Round(0), answered.Sub(asked)), nil
+}
+
+// newReading returns the reading of a query between two times of the wall clock. took is its monotonic duration.
+//
+// time.Now reads the wall clock and then the monotonic clock, and a busy machine can interrupt it in between for
+// milliseconds. The wall clock can also be stepped. In both cases the two durations differ, which adds to the doubt.
+func newReading(shown, asked, answered time.Time, took time.Duration) Reading {
+	skew := (answered.Sub(asked) - took).Abs()
+	return Reading{shown, asked.Add(took / 2), took/2 + skew + time.Microsecond}
 }
 
 // Best reads the clock several times, and returns the fastest reading.
