@@ -1,6 +1,7 @@
 package local
 
 import (
+	"bufio"
 	"context"
 	"fmt"
 	"math"
@@ -14,6 +15,8 @@ import (
 	"lockchaos/cluster/local/clock"
 	"lockchaos/cluster/local/process"
 	"lockchaos/cluster/local/redisserver"
+	"lockchaos/cluster/local/wire"
+	"lockchaos/internal/stalltest"
 	"lockchaos/internal/testtier"
 )
 
@@ -335,5 +338,40 @@ func TestSweepRemovesSharedMemory(t *testing.T) {
 	}
 	if left, _ := filepath.Glob(fmt.Sprintf("/dev/shm/*faketime_*_%d", pid)); len(left) > 0 {
 		t.Errorf("left: %v", left)
+	}
+}
+
+// The server kills the child that copies its data if the replica leaves. About one such child in a hundred
+// hangs under libfaketime. The next replica must still get an answer.
+func TestKilledCopiesDoNotBlockReplicas(t *testing.T) {
+	t.Parallel()
+	c := clocked(t, "")
+	addr := c.redis("n1").Port.Addr()
+	for _, command := range [][]any{
+		{"CONFIG", "SET", "repl-diskless-sync", "yes", "repl-diskless-sync-delay", 0, "hz", 500},
+		{"EVAL", "for i = 1, 2000 do redis.call('SET', i, string.rep('x', 1500)) end return 0", 0}, // the child calls malloc for each value
+	} {
+		if _, err := c.login.Ask(deadline(t), addr, command...); err != nil {
+			t.Fatal(err)
+		}
+	}
+	for i := range 500 {
+		replica, err := c.login.Dial(deadline(t), "", addr)
+		if err != nil {
+			t.Fatal(err)
+		}
+		replica.SetDeadline(time.Now().Add(stalltest.Patience))
+		in := bufio.NewReader(replica)
+		line, err := wire.Exchange(replica, in, "REPLCONF", "capa", "eof")
+		if err == nil {
+			line, err = wire.Exchange(replica, in, "PSYNC", "?", "-1")
+		}
+		for err == nil && !strings.HasPrefix(line, "$EOF") { // the first line of the child
+			line, err = in.ReadString('\n')
+		}
+		replica.Close()
+		if err != nil {
+			t.Fatalf("replica %d got no copy: %v", i, err)
+		}
 	}
 }

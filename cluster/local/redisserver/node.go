@@ -147,6 +147,7 @@ func (n *Node) ready(ctx context.Context, _ *process.Server) error {
 	err := n.Await(ctx, n.identify)
 	if n.Clock != nil {
 		defer clock.RemoveShared(n.Proc.Pid)
+		go n.endHungForks(n.Proc)
 	}
 	if err == nil && n.Clock != nil {
 		err = n.Clock.Calibrate(ctx, n.group.Login, n.Port.Addr())

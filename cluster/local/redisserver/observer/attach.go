@@ -64,8 +64,7 @@ func (o *Observer) resume(ctx context.Context, s serverState, seq int64) error {
 }
 
 // followOn asks for the rest of the observer's stream, unless the server no longer knows that stream. Such a request
-// would make the server fork for a full copy, and then kill the child. Under libfaketime, that child can hang, and the
-// server then gives no copy to its real replicas.
+// would make the server fork for a full copy, which delays the copies for its real replicas.
 func (o *Observer) followOn(ctx context.Context, s serverState) (early []byte, err error) {
 	if o.replid != s.replid && o.replid != s.earlierID {
 		return nil, errOtherStream
