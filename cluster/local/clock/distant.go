@@ -19,12 +19,14 @@ const (
 	// the clock is read again when it is needed, at most maxRepeats times.
 	slowReading = 10 * time.Millisecond
 	maxRepeats  = 10
+	// checkPeriod is how long the clock counts as unchanged after a reading.
+	checkPeriod = 100 * time.Millisecond
 )
 
-// Distant is the clock of a server on another machine. The first call of Now reads this clock, and
-// later calls calculate the time. While the clock is being set, each call of Now reads it. The
-// result may be ahead of the clock by the duration of the query, but never behind it. So a lease
-// may be recorded as shorter than it is, but never as longer.
+// Distant is the clock of a server on another machine. Now calculates the time from the best reading.
+// It checks that reading after checkPeriod, because NTP may step the clock. While the clock is being set, each
+// call of Now reads it. The result may be ahead of the clock by the duration of the query, but never
+// behind it. So a lease may be recorded as shorter than it is, but never as longer.
 type Distant struct {
 	client *goredislib.Client
 
@@ -32,6 +34,7 @@ type Distant struct {
 	shown   time.Time     // the result of the best reading
 	asked   time.Time     // when the best reading began
 	took    time.Duration // how long the best reading took
+	checked time.Time     // when the last attempt to read ended
 	repeats int           // how often the clock was read again
 	rate    float64
 	setting bool
@@ -48,27 +51,40 @@ func (d *Distant) Now() time.Time {
 	switch {
 	case d.setting || d.asked.IsZero():
 		d.took, d.repeats = readLimit, 0
-		d.read()
+		d.read(readings)
 	case d.took > slowReading && d.repeats < maxRepeats:
 		d.repeats++
-		d.read()
+		d.read(readings)
+	case time.Since(d.checked) >= checkPeriod:
+		d.read(1)
 	}
-	return d.shown.Add(time.Duration(float64(time.Since(d.asked)) * d.rate))
+	return d.at(time.Now())
 }
 
-// read reads the server's clock. mu must be held. A reading is ahead by up to its duration, so the
-// fastest one counts. If the server does not answer, the clock stays as it was.
-func (d *Distant) read() {
+func (d *Distant) at(t time.Time) time.Time {
+	return d.shown.Add(time.Duration(float64(t.Sub(d.asked)) * d.rate))
+}
+
+// read reads the server's clock up to most times. mu must be held. A reading is ahead by up to its duration, so
+// the fastest one counts, unless a later one contradicts it. If the server does not answer, the clock
+// stays as it was.
+func (d *Distant) read(most int) {
+	defer func() { d.checked = time.Now() }()
 	ctx, cancel := context.WithTimeout(context.Background(), readLimit)
 	defer cancel()
-	for range readings {
+	for i := 0; i < most; i++ {
 		asked := time.Now()
 		shown, err := d.client.Time(ctx).Result()
 		if err != nil {
 			return
 		}
-		if took := time.Since(asked); took < d.took {
+		took := time.Since(asked)
+		stepped := shown.After(d.at(asked.Add(took))) || shown.Before(d.at(asked.Add(-d.took)))
+		if stepped || took < d.took {
 			d.took, d.shown, d.asked = took, shown, asked
+		}
+		if stepped {
+			most = readings
 		}
 		if d.took < fastReading {
 			return
@@ -86,5 +102,5 @@ func (d *Distant) Set(setting bool, rate float64) {
 		d.rate = rate
 	}
 	d.took, d.repeats = readLimit, 0
-	d.read()
+	d.read(readings)
 }

@@ -25,3 +25,20 @@ func TestDistantSlowQuestion(t *testing.T) {
 		t.Errorf("the clock is ahead by %s", ahead)
 	}
 }
+
+// NTP or an operator may set the server's clock during a run.
+func TestDistantFollowsStep(t *testing.T) {
+	var ahead time.Duration
+	client := redistest.Between(t, "", func(_ context.Context, cmd redis.Cmder, _ redis.ProcessHook) error {
+		cmd.(*redis.TimeCmd).SetVal(time.Now().Round(0).Add(ahead))
+		return nil
+	})
+	d := NewDistant(client)
+	for _, ahead = range []time.Duration{0, 35 * time.Millisecond, time.Hour, -time.Hour} {
+		time.Sleep(checkPeriod)
+		earliest := time.Now().Add(ahead)
+		if got := d.Now(); got.Before(earliest) || got.After(time.Now().Add(ahead+readLimit)) {
+			t.Errorf("the clock is ahead by %s, want %s", time.Until(got), ahead)
+		}
+	}
+}
