@@ -313,6 +313,7 @@ func TestReleasedResultsHaveTheShape(t *testing.T) {
 			"clock": results.KindExplore, "postgres": results.KindExplore,
 			"nights": results.KindRun, "versus": results.KindVersus, "app": results.KindApp, "app-twice": results.KindApp,
 			"hammer": results.KindHammer, "hammer-local": results.KindHammer, "hammer-nights": results.KindRun,
+			"hammer-managed": results.KindHammer, "hammer-staging": results.KindHammer,
 			"election": results.KindExplore, "versus-settings": results.KindVersus,
 		}
 		for _, dir := range r.glob("*/20*") {

@@ -145,7 +145,7 @@ func TestLibraryThatCannotRun(t *testing.T) {
 // The record no longer has this entry, but the files of users still name it and its cause.
 func TestRemovedBugStaysValid(t *testing.T) {
 	const name, cause = "redisson/multi-lock-unlock", "orphan-in-release-after-repeated-leave"
-	eachReleaseExcept(t, append([]string{"210ee345", "35e96a05"}, beforeNights...), func(r released) { // these two lacked the entry already
+	eachReleaseExcept(t, append([]string{"210ee345", "35e96a05", "9c4753b8"}, beforeNights...), func(r released) { // these three lacked the entry already
 		write := func(file, text string) {
 			if err := os.WriteFile(filepath.Join(r.dir, file), []byte(text), 0o644); err != nil {
 				r.Fatal(err)

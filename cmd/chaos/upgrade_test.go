@@ -24,7 +24,7 @@ import (
 	"lockchaos/versus"
 )
 
-const firstRelease, lastRelease = "3f55fc8", "35e96a05"
+const firstRelease, lastRelease = "3f55fc8", "9c4753b8"
 
 // earlyReleases saved no searches, no versus, no results of app, and no hosts with abilities.
 var earlyReleases = []string{firstRelease, "4139411"}
@@ -37,6 +37,9 @@ var beforeBugs = append([]string{"d22906e1"}, beforeNights...)
 
 // beforeHammers had no hammer and no elections, and read no settings of a user's Redis.
 var beforeHammers = append([]string{"210ee345"}, beforeBugs...)
+
+// beforeFailovers had no hammer on a managed Redis or on the user's own Redis.
+var beforeFailovers = append([]string{"35e96a05"}, beforeHammers...)
 
 // released is the unpacked archive of a release.
 type released struct {

@@ -32,6 +32,14 @@ func TestReleasedHammersOpen(t *testing.T) {
 	})
 }
 
+func TestReleasedFailoversOpen(t *testing.T) {
+	eachReleaseExcept(t, beforeFailovers, func(r released) {
+		r.printsEachFormat("hammer-managed")
+		r.printsEachFormat("hammer-staging")
+		r.chaos(0, "two primaries", "report", "hammer-managed/latest")
+	})
+}
+
 func TestReleasedHammersReplay(t *testing.T) {
 	testtier.Rest(t, testtier.Slow)
 	eachReleaseExcept(t, beforeHammers, func(r released) {
