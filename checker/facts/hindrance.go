@@ -43,6 +43,8 @@ func (r *Run) Hindered(o *Op, t *Tenure) Hindrance {
 		return MaybeHeld
 	case r.heldElsewhere(o):
 		return MessageHeld
+	case r.FailsOver() && r.LastOf([]string{history.EndsNode, history.StopsNode}, Pos(t.Set), r.ReturnPos(o), t.Node) != nil:
+		return NodeReplaced // the client may have turned to the new master, which a simulated history does not name
 	}
 	return Unhindered
 }

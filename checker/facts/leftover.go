@@ -72,6 +72,9 @@ func (r *Run) leftByAcquire(l *Lock, t *Tenure) (x Leftover, ok bool) {
 		return x, false // it has waited for its replica in vain, and has cleaned up
 	}
 	x = Leftover{Origin: FailedAcquire, Hindrance: r.Hindered(o, t), Op: o, From: AtEvent(t.Set)}
+	if x.Hindrance == Unhindered && r.waitedForOthers(l, o, t) {
+		return x, false
+	}
 	switch exit := r.EndedIn(o); {
 	case exit != nil:
 		x.From = AtEvent(exit)
@@ -86,6 +89,14 @@ func (r *Run) leftByAcquire(l *Lock, t *Tenure) (x Leftover, ok bool) {
 		x.Origin, x.Op = LateCommand, nil
 	}
 	return x, true
+}
+
+// waitedForOthers reports whether an acquire kept its key only while a fault let it wait in vain for a replica, or for
+// the votes of other servers.
+func (r *Run) waitedForOthers(l *Lock, o *Op, t *Tenure) bool {
+	needsOthers := r.FailsOver() || r.Quorum() > 1
+	metFault := slices.ContainsFunc(r.Faults, func(f *Fault) bool { return f.Acted(r, Pos(o.Call), r.ReturnPos(o)) })
+	return !r.History.Header.Stepped && needsOthers && metFault && r.takenBack(l, t)
 }
 
 func (r *Run) leftByRelease(g *Grant, t *Tenure) (x Leftover, ok bool) {

@@ -27,7 +27,8 @@ func (g *Grant) Terms() []term {
 			if i == 0 {
 				from.Pos = t.from()
 			}
-			all = append(all, term{from, t.Node, t.Until(e), min(from.Pos, Earliest(e)), i == 0 && g.isCopy(t)})
+			copied := i == 0 && g.isCopy(t) || e.Change.How == history.ChangeFound
+			all = append(all, term{from, t.Node, t.Until(e), min(from.Pos, Earliest(e)), copied})
 		}
 		if e := t.End; e != nil && Gone(e) && By(e, g.Host) && !Stray(e, t) {
 			all = append(all, term{Edge{Earliest(e), e.T, e}, t.Node, 0, Pos(e), false})
