@@ -6,6 +6,7 @@ import (
 
 	"lockchaos/explore/internal/effect"
 	"lockchaos/history"
+	"lockchaos/internal/lockkey"
 	"lockchaos/internal/tolerance"
 )
 
@@ -89,7 +90,7 @@ func (p *play) baseline() Baseline {
 		b.Rival = firstTry(p.History.Events, p.hosts[len(p.hosts)-1])
 	}
 	if Observed(p.can) && len(p.route.Deviations) == 0 {
-		b.Unreadable = whyUnreadable(p.History.Events)
+		b.Unreadable = lockkey.WhyUnreadable(p.History.Events)
 		b.Expiry = firstExpiry(p.History.Events)
 	}
 	if p.Unseen {
@@ -185,39 +186,6 @@ func firstExpiry(events []history.Event) (expiry time.Duration) {
 		}
 	}
 	return 0
-}
-
-// whyUnreadable compares the key with the grants. If the clients took turns and lost no lock, then a key that says
-// otherwise shows our misreading, and no bug.
-func whyUnreadable(events []history.Event) (why string) {
-	var holder string
-	var wasSet bool             // since the last grant
-	exists := map[string]bool{} // by node
-	for _, e := range events {
-		isGrant := e.Kind == history.Return && e.Do == history.Acquire && e.Result == history.OK
-		switch {
-		case isGrant && holder != "", e.Result == history.Gone:
-			return ""
-		case isGrant:
-			if !wasSet {
-				why = "a grant did not show in it"
-			}
-			holder, wasSet = e.Host, false
-		case e.Kind == history.Return && e.Do == history.Release:
-			holder, wasSet = "", false
-		case e.Kind != history.Record:
-		case e.Change.How == history.ChangeBlind:
-			why = "it had several members at once"
-		case e.Change.How == history.ChangeSet:
-			if exists[e.Node] && holder == "" && !wasSet {
-				why = "it stays after a release"
-			}
-			exists[e.Node], wasSet = true, true
-		case e.Change.How == history.ChangeDelete, e.Change.How == history.ChangeExpire:
-			exists[e.Node] = false
-		}
-	}
-	return why
 }
 
 // TinyLease is the value of Subject.WrongLease for a lease that is too short to measure.

@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"strings"
 
-	"lockchaos/history"
+	"lockchaos/internal/lockkey"
 )
 
 // namesLock reports whether a word of a command stands for the lock.
@@ -24,15 +24,12 @@ func (p *play) elsewhere(word string) string {
 
 // otherKeys returns the value of Baseline.OtherKeys.
 func (p *play) otherKeys() (keys []string) {
-	for _, e := range p.History.Events {
-		if e.Code != history.CodeOtherKey {
-			continue
-		}
-		key := e.Text
+	for _, written := range lockkey.Written(p.History.Events) {
+		key := written
 		if !p.subject.SameName {
 			key = strings.ReplaceAll(key, p.log.name, "{lock}")
 		}
-		isStable := p.subject.SameName || key != e.Text
+		isStable := p.subject.SameName || key != written
 		if isStable && !slices.Contains(keys, key) {
 			keys = append(keys, key)
 		}
