@@ -98,6 +98,14 @@ type Spec struct {
 	// For Sentinel: the fault ends only when all replicas follow one master again. A crashed master also stays down
 	// until the Sentinels have replaced it. `faults.most` limits each of these waits.
 	Settle bool `yaml:"settle,omitempty"`
+	// Ends the fault this long after another worker than its holder has got the lock and written. `for` is then the
+	// longest time of the fault.
+	Linger locks.Duration `yaml:"linger,omitempty"`
+
+	// `chaos hammer` writes this key. It names the row of the table in which the fault counts, such as crash.
+	Row string `yaml:"row,omitempty"`
+	// `chaos hammer` writes this key. Faults with the same number are the parts of one try.
+	Try int `yaml:"try,omitempty"`
 }
 
 // DefaultMost is the longest duration of a fault if the scenario sets none.

@@ -35,7 +35,7 @@ func (s *Schedule) claim(p Point) (claimed []*scheduledFault) {
 		return nil
 	}
 	next := s.turns[0].spec.From
-	if next.Point.Do != p.Do || next.Point.Before != p.Before || time.Since(s.began) < next.At {
+	if next.Point.Do != p.Do || next.Point.Before != p.Before || time.Since(s.began) < next.At || s.mustWait(s.turns[0]) {
 		return nil
 	}
 	s.turns[0].holders++
@@ -46,6 +46,7 @@ func (s *Schedule) claim(p Point) (claimed []*scheduledFault) {
 		if f.spec.From.At == next.At && f.spec.From.Point == next.Point {
 			f.claimed, f.spec.Hosts = true, withHolder(f.spec.Hosts, p.Host)
 			f.metAt = time.Now()
+			f.holder = p.Host
 			close(f.met)
 			if f.spec.Work > 0 {
 				s.working[p.Host] = f

@@ -30,6 +30,7 @@ func (f *scheduledFault) step(step, proof string) history.Event {
 	}
 	return history.Event{Kind: history.Fault, Fault: &history.FaultStep{
 		ID: f.id, Name: f.spec.Kind, How: cmp.Or(f.spec.How, f.spec.Type), Step: step, Effects: effects, Targets: f.targets(), By: f.spec.By.D(), Rate: f.spec.Rate, Proof: proof,
+		Row: f.spec.Row, Try: f.spec.Try,
 	}}
 }
 
@@ -139,6 +140,7 @@ func (s *Schedule) start(f *scheduledFault) {
 	until := f.spec.Until.Point
 	until.Nth = 0
 	f.untilCount, f.begun = s.counts[until], true
+	f.begunAt = time.Now()
 	s.mu.Unlock()
 	f.state = active
 	close(f.started)
@@ -166,6 +168,7 @@ func (s *Schedule) refuse(f *scheduledFault, err error) {
 func (f *scheduledFault) finish() {
 	f.spec.owner.releaseAll()
 	f.state = finished
+	f.endedAt = time.Now()
 	close(f.ended)
 }
 

@@ -50,6 +50,10 @@ type Schedule struct {
 	working map[string]*scheduledFault // by host: the fault whose key work delays its next step
 	timers  sync.WaitGroup
 	stop    context.CancelFunc
+
+	waitsForWork bool
+	// lastWork is the latest work, and rivalWork the latest of another host.
+	lastWork, rivalWork piece
 }
 
 // scheduledFault is one fault and its state.
@@ -70,6 +74,7 @@ type scheduledFault struct {
 	claimed bool
 	met     chan struct{} // closed when it is claimed
 	metAt   time.Time
+	holder  string
 
 	// begun is set when the start has finished. The fault cannot end before that. untilCount is how
 	// often the Until point had been reached by then.
@@ -77,6 +82,9 @@ type scheduledFault struct {
 	untilCount int
 	started    chan struct{}
 	ended      chan struct{} // closed when the fault has ended, even with an error
+
+	begunAt, endedAt time.Time
+	outlived         chan struct{} // closed when a rival has worked, if the fault has the key linger
 }
 
 type state int
@@ -108,7 +116,7 @@ func NewSchedule(log Log, c Controls, specs []Spec, orders []Order) (*Schedule, 
 		spec.owner = &effectOwner{fmt.Sprintf("%s (%s)", id, spec.Kind), all}
 		s.faults = append(s.faults, &scheduledFault{
 			id: id, spec: spec, kind: kind, acting: make(chan struct{}, 1),
-			met: make(chan struct{}), started: make(chan struct{}), ended: make(chan struct{}),
+			met: make(chan struct{}), started: make(chan struct{}), ended: make(chan struct{}), outlived: make(chan struct{}),
 		})
 		s.faults[i].part = int64(i)
 		if !slices.Contains(spec.Nodes, Holder) && !slices.Contains(spec.Hosts, Holder) { // otherwise aim creates the fault when it starts
@@ -186,7 +194,7 @@ func (s *Schedule) runTimers(f *scheduledFault) {
 			limit, missed = end, false
 		}
 	}
-	if s.sleep(limit, f.ended) && s.paceFault(f) {
+	if s.awaitEnd(f, limit) && s.paceFault(f) {
 		s.heal(f, missed)
 	} else if f.kind.Link() && errors.Is(s.ctx.Err(), context.Canceled) {
 		s.heal(f, false) // a write on such a link ignores its context, and the run waits for it before Close
@@ -346,7 +354,7 @@ func (s *Schedule) awaitOrder(ctx context.Context, o Order) (bool, error) {
 	}
 }
 
-// Done reports whether all faults have ended.
+// Done reports whether all faults have ended. After WaitForWork, the work must also have resumed.
 func (s *Schedule) Done() bool {
 	for _, f := range s.faults {
 		select {
@@ -355,7 +363,9 @@ func (s *Schedule) Done() bool {
 			return false
 		}
 	}
-	return true
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return !s.waitsForWork || s.hasResumed()
 }
 
 // CalmUntil reports whether no fault is active now, and none can start before a time of the run.

@@ -18,6 +18,10 @@ const CodeAnswer = "answer"
 // A Note with the Code CodeOtherKey has as its Text a key that changed at Node before that of the lock did.
 const CodeOtherKey = "other-key"
 
+// A Note with the Code CodeStuckFence says that a fence had refused each holder for a lease. Token is the highest that
+// it had accepted. Result is OK if the run has raised the token counter.
+const CodeStuckFence = "stuck-fence"
+
 // A Note with the Code CodeRunaway ends a stepped history: the call Op of Host repeats a command, and waits
 // for no reply.
 const CodeRunaway = "runaway"

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"lockchaos/cluster"
-	"lockchaos/faults"
 	"lockchaos/history"
 	"lockchaos/host"
 	"lockchaos/locks"
@@ -84,8 +83,7 @@ func (l *activeRun) startHosts(ctx context.Context) error {
 		}
 		for _, s := range l.sessions {
 			s.useAbilities(l.Scenario.Workload, l.sessions[0].can)
-			l.ends.Add(1)
-			go l.watchHost(s)
+			l.watch(s)
 		}
 	}
 	return all
@@ -174,9 +172,13 @@ func (l *activeRun) init() host.Init {
 	}
 }
 
-// watchHost records the end of a host that ends before closeHosts.
+// watch records the end of a host's process that ends before closeHosts.
+func (l *activeRun) watch(s *session) {
+	s.exited = make(chan struct{})
+	l.ends.Go(func() { l.watchHost(s) })
+}
+
 func (l *activeRun) watchHost(s *session) {
-	defer l.ends.Done()
 	select {
 	case <-s.host.Done():
 		e := history.Event{Kind: history.Exit, Host: s.name, Text: s.host.Err().Error()}
@@ -185,6 +187,7 @@ func (l *activeRun) watchHost(s *session) {
 		}
 		l.rec.Add(e)
 		s.fail(s.host.Err())
+		close(s.exited)
 	case <-l.closing:
 	}
 }
@@ -192,21 +195,13 @@ func (l *activeRun) watchHost(s *session) {
 // failure returns the errors of all hosts. It leaves out expected errors, for example of a host
 // that a fault has killed.
 func (l *activeRun) failure() error {
-	killed := map[string]bool{}
-	for _, f := range l.Scenario.Faults {
-		if k, _ := faults.Find(f.Kind); slices.Contains(k.Effects, history.EndsHost) {
-			for _, h := range l.Scenario.HostNames() {
-				killed[h] = killed[h] || mayHit(f, h)
-			}
-		}
-	}
 	var all error
 	for _, s := range l.sessions {
 		s.mu.Lock()
 		err := s.failure
 		s.mu.Unlock()
 		expected := errors.Is(err, context.DeadlineExceeded) || errors.Is(err, context.Canceled) ||
-			(killed[s.name] || l.Scenario.Lock.MayEnd) && errors.Is(err, host.ErrEnded)
+			(l.schedule.Kills(s.name) > s.restarts || l.Scenario.Lock.MayEnd) && errors.Is(err, host.ErrEnded)
 		if err != nil && !expected {
 			all = errors.Join(all, l.hostError(err, false))
 		}

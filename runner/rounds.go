@@ -64,6 +64,16 @@ func (b Batch) RunRounds(ctx context.Context, next func([]*results.Assessment) R
 	return dir, done, errors.Join(unfinished, err)
 }
 
+// RunRound does the runs of one round in b.Dir, each once, and saves no summary. It leaves out the runs that ctx
+// has interrupted.
+func (b Batch) RunRound(ctx context.Context, r Round) ([]*results.Assessment, error) {
+	ctx, b.stop = context.WithCancelCause(ctx)
+	defer b.stop(nil)
+	b.Progress = NoProgress{}
+	done := b.round(ctx, b.Dir, runsOf(b.plan(), r.Keys), r)
+	return done, context.Cause(ctx)
+}
+
 // canaryTries runs the canary as Run does.
 func (b Batch) canaryTries(ctx context.Context, dir string, p plannedRun) []*results.Assessment {
 	if b.WorldName != scenario.Simulation {

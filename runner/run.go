@@ -209,6 +209,7 @@ type activeRun struct {
 	sessions []*session
 	ends     sync.WaitGroup // goroutines that watch hosts
 	closing  chan struct{}
+	fence    *fence // nil unless the guard checks tokens
 }
 
 func (l *activeRun) run(ctx context.Context) error {
@@ -261,6 +262,13 @@ func (l *activeRun) work(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, l.Scenario.Deadline.D())
 	defer cancel()
 	stuck := l.endIfStuck(cancel)
+	l.followWork(w)
+	recovers := l.Scenario.Workload.Recover > 0
+	if recovers {
+		if err := l.prepareRecovery(ctx); err != nil {
+			return err
+		}
+	}
 	go func() {
 		select {
 		case <-l.rec.Failed():
@@ -283,7 +291,16 @@ func (l *activeRun) work(ctx context.Context) error {
 			watched <- err
 		}()
 	}
-	var wg sync.WaitGroup
+	supervised, endSupervision := context.WithCancel(ctx)
+	var supervisor, wg sync.WaitGroup
+	late := ""
+	if recovers {
+		supervisor.Go(func() {
+			if late = l.superviseRecovery(supervised); late != "" {
+				cancel()
+			}
+		})
+	}
 	began := time.Now()
 	for i, s := range l.sessions {
 		settings := settings
@@ -292,13 +309,16 @@ func (l *activeRun) work(ctx context.Context) error {
 		go func() {
 			defer wg.Done()
 			s.pace(0)
-			if err := w.Run(ctx, s, settings, l.inTempo(ctx, began, l.anotherRound())); err != nil {
-				s.fail(err)
+			for again := true; again; again = l.restarted(ctx, s) {
+				if err := w.Run(ctx, s, settings, l.inTempo(ctx, began, l.anotherRound(began))); err != nil {
+					s.fail(err)
+				}
 			}
 		}()
 	}
 	wg.Wait()
-	late := ""
+	endSupervision()
+	supervisor.Wait()
 	if errors.Is(ctx.Err(), context.DeadlineExceeded) {
 		late = fmt.Sprintf("the workload did not finish within %s", l.Scenario.Deadline)
 	} else if stuck.Load() {
@@ -331,7 +351,7 @@ func (l *activeRun) stuckAfter() time.Duration {
 // true. A simulated run continues until the deadline, because that costs no time.
 func (l *activeRun) endIfStuck(end func()) *atomic.Bool {
 	stuck := new(atomic.Bool)
-	if l.World == scenario.Simulation || l.Scenario.Workload.Patient {
+	if l.World == scenario.Simulation || l.Scenario.Workload.Patient || l.Scenario.Workload.Recover > 0 {
 		return stuck
 	}
 	var last atomic.Int64 // the last time at which a host made progress, or a fault was active
@@ -353,10 +373,10 @@ func (l *activeRun) endIfStuck(end func()) *atomic.Bool {
 // anotherRound returns a function that reports whether a host must do another round. After the
 // rounds of the scenario, the host continues until every fault is over, and then does one more
 // round. So the history also shows the state after the faults.
-func (l *activeRun) anotherRound() func(done int) bool {
+func (l *activeRun) anotherRound(began time.Time) func(done int) bool {
 	rounds := l.Scenario.Workload.Rounds
 	wasOver := len(l.Scenario.Faults) == 0 && !l.Scenario.Workload.Patient
-	end := time.Now().Add(l.Scenario.Workload.For.D())
+	end := began.Add(l.Scenario.Workload.For.D())
 	return func(done int) bool {
 		if !l.schedule.Done() || time.Now().Before(end) {
 			return true

@@ -34,6 +34,11 @@ type session struct {
 	watchdog bool
 	progress func(made bool) // called after each operation; made is false after a failed acquire
 
+	used     func(ret history.Event) // called with each answer of the resource; may be nil
+	granted  time.Time               // when the host last got the lock
+	exited   chan struct{}           // closed when the end of the process is in the history
+	restarts int
+
 	mode    string        // the mode of each acquire
 	wait    time.Duration // how long each acquire waits
 	reenter bool          // the host enters each grant a second time
@@ -82,6 +87,9 @@ func (s *session) step(ctx context.Context, call history.Event, act func(ret *hi
 		record()
 	}
 	s.progress(call.Do != history.Acquire || ret.Result == history.OK)
+	if s.used != nil && (ret.Do == history.Read || ret.Do == history.Write) {
+		s.used(ret)
+	}
 	if err == nil && reached(ret) {
 		err = s.schedule.Reach(ctx, s.name, ret.Do, false)
 	}
@@ -94,6 +102,12 @@ func (s *session) fail(err error) {
 	if s.failure == nil {
 		s.failure = err
 	}
+}
+
+func (s *session) forgetFailure() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.failure = nil
 }
 
 // reached reports whether a return counts for a trigger such as "w1 acquired". An acquire or extend
@@ -141,6 +155,7 @@ func (s *session) Acquire(ctx context.Context) (*workload.Grant, error) {
 	ret, err := s.step(ctx, history.Event{Do: history.Acquire, Mode: s.mode, Wait: s.wait}, func(ret *history.Event, record func()) error {
 		err := s.request(ctx, ret, record)
 		if err == nil && ret.Result == history.OK {
+			s.granted = time.Now()
 			s.startWatchdog(ctx, ret.Op)
 		}
 		return err

@@ -135,6 +135,7 @@ func (s *Scenario) validateTimes(path string, f faults.Spec, kind faults.Kind) *
 		must(kind.Heals || !ends, path, "%s has no end: remove until and for", f.Kind),
 		must(!kind.Heals || ends, path, "%s needs an end: add until or for", f.Kind),
 		must(f.For >= 0, path+".for", "%s, expected above 0", f.For),
+		must(f.Linger == 0 || f.Linger > 0 && f.For > 0, path+".linger", "%s, expected above 0, and the key for", f.Linger),
 		must(f.Most > 0, path+".most", "%s, expected above 0", f.Most),
 		must(f.For <= f.Most, path+".for", "%s, expected at most %s: set most to allow a longer fault", f.For, f.Most),
 		must(!f.Until.Timed || !f.From.Timed && f.From.At == 0 || f.Until.At > f.From.At, path+".until", "the end %q is not after the start %q", f.Until, f.From),

@@ -26,6 +26,8 @@ type Scenario struct {
 	Name string `yaml:"name"`
 	// A one-line description, which `chaos list` prints.
 	About string `yaml:"about"`
+	// The command that has written this file, such as hammer.
+	MadeBy string `yaml:"made_by,omitempty"`
 
 	// Where the scenario can run: local (real servers on this machine), sim (the simulation) or remote (servers on
 	// other machines). A scenario that allows local also allows remote. Default: wherever its lock and faults work.
@@ -114,6 +116,8 @@ type Lock struct {
 	// With `system: external`: the key under which your client stores the lock, such as "laravel:{lock}". {lock}
 	// stands for the name of the lock. Set it only if your client adds a prefix or suffix.
 	Key string `yaml:"key,omitempty"`
+	// Allows a `key` without {lock}, for a client that ignores or hashes the name of the lock.
+	FixedKey bool `yaml:"fixed_key,omitempty"`
 	// The options of a library, such as `kind: fair` for Redisson. With `system: external`, your program gets them.
 	Settings map[string]any `yaml:"settings,omitempty"`
 	// With `system: external`: allows a worker process to exit by itself. `chaos` then treats the worker as killed. By
@@ -161,6 +165,10 @@ type Workload struct {
 	// Checks that the lock is not stuck: at the end, each worker must get it once more. A worker that cannot get it
 	// keeps trying until the `deadline` of the scenario.
 	Patient bool `yaml:"patient,omitempty"`
+	// Lets the system recover between faults. Each `try`, and the end of the run, waits until two workers have written
+	// again. A killed worker is started again, and a [stuck fence](fencing.md#repair-a-stuck-fence) is repaired. The
+	// run is given up after this time without progress.
+	Recover locks.Duration `yaml:"recover,omitempty"`
 	// How often a worker writes in one round. It reads only once, before the first write. Default: 1.
 	Writes int `yaml:"writes,omitempty"`
 	// How long a worker works before each write.

@@ -150,7 +150,7 @@ func (s *Scenario) validateLock() *problem {
 		_, err := json.Marshal(l.Settings) // settings are sent to the host as JSON
 		return first(
 			must(err == nil, "lock.settings", "%v", err),
-			must(l.Key == "" || strings.Contains(l.Key, "{lock}"), "lock.key", "%q, expected {lock} in it, which stands for the name of the lock", l.Key),
+			must(l.Key == "" || l.FixedKey || strings.Contains(l.Key, "{lock}"), "lock.key", "%q, expected {lock} in it, which stands for the name of the lock", l.Key),
 			must(len(l.Command) > 0, "lock.command", "none given, expected the command that starts the external host"),
 			oneOf("lock.nodes", string(l.Layout), layouts()),
 			s.validateSize(),
@@ -197,6 +197,8 @@ func (s *Scenario) validateWorkload() *problem {
 		w.Work.atLeast(0, "workload.work", "0 or more"),
 		w.Rest.atLeast(0, "workload.rest", "0 or more"),
 		w.Retry.atLeast(1, "workload.retry", "above 0"),
+		must(w.Recover >= 0, "workload.recover", "%s, expected above 0", w.Recover),
+		must(w.Recover == 0 || s.Hosts > 1 && s.Threads == 0, "workload.recover", "it needs at least two hosts, and no threads"),
 		must(w.Beat >= 0, "workload.beat", "%s, expected 0 or more", w.Beat),
 		must(w.Spacing >= 0, "workload.spacing", "%s, expected 0 or more", w.Spacing),
 		s.validateAbilities(),

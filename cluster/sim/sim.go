@@ -107,7 +107,13 @@ func (c *Cluster) StartHost(ctx context.Context, name string, init host.Init, ev
 		return c.link(name, addr).newClient(p, host.Options(addr, "", o), system.Redsync)
 	}
 	p.server = host.NewServer(dial, p.forwardEvents(events))
+	c.mu.Lock()
+	earlier := c.hosts[name]
+	c.mu.Unlock()
 	p.server.Draw = c.random(name)
+	if earlier != nil { // a new process must not repeat the owner values
+		p.server.Draw = earlier.server.Draw
+	}
 	p.server.ClockError, p.server.WallError = p.clock.error, p.clock.wallError
 	init.Version, init.Host, init.Nodes = host.ProtocolVersion, name, c.lockNodes()
 	if c.group != nil {

@@ -160,6 +160,10 @@ func (w Workload) Shown(value int64) int64 {
 	return w.Size(value)
 }
 
+// IsWork reports whether an accepted operation shows that the work goes on. Data with a Size is full after a few writes,
+// so its reads count, too.
+func (w Workload) IsWork(do history.Do) bool { return do == history.Write || w.Size != nil }
+
 // Form returns the form of that name.
 func (w Workload) Form(name string) (Form, bool) {
 	i := slices.IndexFunc(w.Forms, func(f Form) bool { return f.Name == name })

@@ -1,0 +1,114 @@
+package faults
+
+import (
+	"slices"
+	"time"
+
+	"lockchaos/history"
+)
+
+// This file follows the work of the hosts. A fault can end after a rival has worked, and the next one can wait until
+// the work has resumed.
+
+// piece is one piece of work that the resource has accepted. It began with a grant.
+type piece struct {
+	host         string
+	began, ended time.Time
+}
+
+// WaitForWork makes each try, and Done, wait until two hosts have worked since the last fault. Call it before Run.
+func (s *Schedule) WaitForWork() { s.waitsForWork = true }
+
+// Worked reports that the resource has accepted the work of a host, which got the lock at began.
+func (s *Schedule) Worked(host string, began time.Time) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.lastWork.host != host {
+		s.rivalWork = s.lastWork
+	}
+	s.lastWork = piece{host, began, time.Now()}
+	for _, f := range s.faults {
+		isRival := f.spec.Linger > 0 && f.begun && f.holder != host && began.After(f.begunAt)
+		if isRival && !isClosed(f.outlived) {
+			close(f.outlived)
+		}
+	}
+}
+
+// Idle returns for how long the hosts have made no progress, although no fault was active. After a fault, only the
+// work of two hosts counts as progress.
+func (s *Schedule) Idle() time.Duration {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	since, isCalm := s.calmSince()
+	switch {
+	case !isCalm:
+		return 0
+	case s.hasResumed():
+		since = s.lastWork.ended
+	}
+	return max(0, time.Since(since))
+}
+
+// calmSince returns the end of the last fault, or of the work of its holder. mu is held.
+func (s *Schedule) calmSince() (since time.Time, isCalm bool) {
+	since = s.began
+	for _, f := range s.faults {
+		switch {
+		case isClosed(f.ended):
+			since = slices.MaxFunc([]time.Time{since, f.endedAt, f.metAt.Add(f.spec.Work.D())}, time.Time.Compare)
+		case f.claimed || f.begun:
+			return since, false
+		}
+	}
+	return since, true
+}
+
+// hasResumed reports whether two hosts have worked since the last fault. mu is held.
+func (s *Schedule) hasResumed() bool {
+	since, isCalm := s.calmSince()
+	return isCalm && s.rivalWork.began.After(since) && s.lastWork.began.After(since)
+}
+
+// mustWait reports whether a fault is the first of its try, and the work has not resumed yet. mu is held.
+func (s *Schedule) mustWait(f *scheduledFault) bool {
+	if !s.waitsForWork || f.spec.Try == 0 {
+		return false
+	}
+	isUnderWay := slices.ContainsFunc(s.faults, func(other *scheduledFault) bool {
+		return other.spec.Try == f.spec.Try && (other.claimed || other.begun)
+	})
+	return !isUnderWay && !s.hasResumed()
+}
+
+// awaitEnd waits for the longest time of a fault, or for its time Linger after the work of a rival. It returns false
+// if the run or the fault ended first.
+func (s *Schedule) awaitEnd(f *scheduledFault, longest time.Duration) bool {
+	deadline := time.Now().Add(longest)
+	limit := time.NewTimer(longest)
+	defer limit.Stop()
+	select {
+	case <-limit.C:
+		return true
+	case <-f.outlived:
+		return s.sleep(min(f.spec.Linger.D(), time.Until(deadline)), f.ended)
+	case <-f.ended:
+	case <-s.ctx.Done():
+	}
+	return false
+}
+
+// Kills returns how many faults have killed a host so far.
+func (s *Schedule) Kills(host string) (n int) {
+	for _, f := range s.faults {
+		if !slices.Contains(f.kind.Effects, history.EndsHost) {
+			continue
+		}
+		f.acting <- struct{}{} // the host may notice its end before the fault has proved it
+		if f.state != waiting && slices.Contains(f.spec.Hosts, host) {
+			n++
+		}
+		<-f.acting
+	}
+	return n
+}
