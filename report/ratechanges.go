@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"lockchaos/internal/duration"
 	"lockchaos/report/internal/rise"
 	"lockchaos/report/stats"
 	"lockchaos/results"
@@ -40,5 +41,20 @@ func (x *Comparison) compareRates(a, b *results.Result) {
 	if x.Few > 0 {
 		x.onRates = fmt.Sprintf("Too few faults for %d of %d rates: the fewest has %d that no slow machine has hindered. To see a rise from 10 %% to 60 %%, both results need %d of a kind: use a longer --for.",
 			x.Few, len(pairs), fewest, rise.Enough)
+	}
+}
+
+// compareOutages adds a failure for each kind of fault whose outage has grown by more than chance explains.
+func (x *Comparison) compareOutages(a, b *results.Result) {
+	for _, now := range b.Outages {
+		i := slices.IndexFunc(a.Outages, func(o results.Outages) bool { return o.Name == now.Name })
+		if i < 0 || !rise.Longer(a.Outages[i].Lengths, now.Lengths) {
+			continue
+		}
+		check := results.Check{Name: now.Name + ", outage", Run: now.Run}
+		check.Words = fmt.Sprintf("nobody could work for %s, against %s before (medians). Chance does not explain that",
+			duration.Seconds(rise.Median(now.Lengths)), duration.Seconds(rise.Median(a.Outages[i].Lengths)))
+		x.Failures = append(x.Failures, failureOf(b, check))
+		x.lines = append(x.lines, "longer: "+checkWords(check))
 	}
 }

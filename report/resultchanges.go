@@ -90,6 +90,7 @@ func CompareChecks(a, b *results.Result) *Comparison {
 		x.lines = append(x.lines, change+": "+checkWords(c))
 	}
 	x.compareRates(a, b)
+	x.compareOutages(a, b)
 	if !a.Complete && x.Compared == 0 {
 		x.Gap = "the result before (" + a.Gap + ")"
 	}

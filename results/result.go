@@ -62,8 +62,9 @@ type Result struct {
 	// Page is the path of the saved page within the folder. It is empty if the result has no data.
 	Page   string  `json:"page,omitempty"`
 	Checks []Check `json:"checks,omitempty"`
-	// Rates fail no result. They matter only beside those of an earlier one.
-	Rates []Rate `json:"-"`
+	// Rates and Outages fail no result. They matter only beside those of an earlier one.
+	Rates   []Rate    `json:"-"`
+	Outages []Outages `json:"-"`
 
 	// Parts are the scenarios, searches and comparisons of a suite. Elsewhere lists those of other shards.
 	Parts     []*Result `json:"parts,omitempty"`
@@ -102,6 +103,12 @@ type Rate struct {
 	Broken, Faults int
 	// Run and Incident lead to the first break, as in Check.
 	Run, Incident string
+}
+
+// Outages has the times without work that one kind of fault caused with one lock. Name and Run are as in Rate.
+type Outages struct {
+	Name, Run string
+	Lengths   []time.Duration
 }
 
 // ByBug returns the checks, with one for all causes of a bug.

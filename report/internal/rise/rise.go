@@ -3,6 +3,8 @@ package rise
 
 import (
 	"math"
+	"slices"
+	"time"
 
 	"lockchaos/report/stats"
 )
@@ -36,6 +38,22 @@ func Among(pairs []Pair) (risen []int) {
 	}
 	return risen
 }
+
+// Longer reports whether times have grown. Most times after must be clearly longer than nearly all times before, and
+// there must be enough of them for Fisher's exact test: at least three on each side. Neither list may be empty.
+func Longer(before, after []time.Duration) bool {
+	const slack, chance = time.Second / 2, 0.051
+	usual := slices.Sorted(slices.Values(before))[len(before)*9/10]
+	above := func(times []time.Duration) stats.Rate {
+		long := slices.DeleteFunc(slices.Clone(times), func(d time.Duration) bool { return d <= usual*5/4+slack })
+		return stats.NewRate(len(long), len(times))
+	}
+	p := Pair{above(before), above(after)}
+	return 2*p.After.N > p.After.Of && p.tails()[p.After.N] <= chance
+}
+
+// Median returns the middle one of some times.
+func Median(times []time.Duration) time.Duration { return slices.Sorted(slices.Values(times))[len(times)/2] }
 
 // tails returns for each n the chance of at least n failures after, if both rates are equal and the sum of their
 // failures is as observed.
