@@ -26,9 +26,9 @@ func TestHammerOnLoopback(t *testing.T) {
 	said := string(l.run(l.command(runner, runner.Command)))
 	t.Log(said)
 	for _, want := range []string{
-		"Remote servers", "one Redis Redlock (5)", "it was paused 2 of 2 2 of 2", "its write was delayed 2 of 2 2 of 2",
-		"it restarted empty 2 of 2", "with a minority cut off n/a", "its clock jumped 2 of 2", "it died 0 of 2", "it was slow 0 of 2",
-		"the network split 0 of 2", "These servers cannot run Sentinel",
+		"Remote servers", "one Redis Redlock (5)", "the holder is paused broke 2 of 2 broke 2 of 2", "its write arrives late broke 2 of 2 broke 2 of 2",
+		"the holder dies back in", "a server restarts, disk lost broke 2 of 2", "minority cut, then disk lost n/a", "clock jumps broke 2 of 2",
+		"a server dies down", "a server hangs down down", "These servers cannot run Sentinel",
 	} {
 		if !strings.Contains(strings.Join(strings.Fields(said), " "), want) {
 			t.Errorf("the answer lacks %q", want)
@@ -70,7 +70,7 @@ func TestTheRunnerProposesCommandsOfTheScript(t *testing.T) {
 	runner := l.startAgents(stack("hammer", "--on remote --locks single:hardened --guard none --faults restart --for 5s"))
 	said := string(l.run(l.command(runner, runner.Command)))
 	const repeat = "repeat: compose/run.sh hammer --faults restart --for 5s --guard none --locks single:hardened --seed 1\n"
-	if !strings.Contains(said, repeat) || !strings.Contains(said, "it restarted empty") {
+	if !strings.Contains(said, repeat) || !strings.Contains(said, "a server restarts, disk lost") {
 		t.Errorf("the answer lacks its fault, or %q:\n%s", repeat, said)
 	}
 	runner = stack("report", "latest", "CHAOS_SERVERS=").Services["chaos"]

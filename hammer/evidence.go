@@ -2,7 +2,6 @@ package hammer
 
 import (
 	"bytes"
-	"cmp"
 	"errors"
 	"fmt"
 	"os"
@@ -19,44 +18,20 @@ import (
 	"lockchaos/results"
 )
 
-// count counts the saved history of a job. A run that has failed adds only its error.
-func (j *job) count() error {
-	switch {
-	case j.run == nil, j.cutShort && (j.run.Verdict == nil || j.run.Verdict.Counts.Acquires == 0):
-		return nil
-	case j.run.Error != "":
-		j.counts = &tally.Counts{Error: &tally.Problem{Words: j.run.Error, Run: j.path()}}
-		return nil
-	}
-	h, err := history.Open(results.HistoryPath(j.run.Dir))
-	if err != nil {
-		return err
-	}
-	j.history = h
-	j.counts, err = tally.Count(tally.Run{History: h, Verdict: j.run.Verdict, Dir: j.path(), Round: j.key.Trial, CutShort: j.cutShort})
-	return err
-}
-
-func (j *job) path() string { return filepath.ToSlash(j.key.Path()) }
-
-// keepEvidence adds the counts of a round to the rows. It writes the page of each run to which a row refers, and
-// removes the other runs.
-func (c *Call) keepEvidence(dir string, jobs []*job, meter *meter) (err error) {
+// keepEvidence adds the counts of a round to the rows. A long call keeps only the runs to which a row refers. Each
+// run that stays gets its page.
+func (c *Call) keepEvidence(dir string, jobs []*job) (err error) {
 	var kept []*job
-	meter.between(func() {
-		counted := false
-		for _, j := range jobs {
-			counted = counted || j.counts != nil
-			if j.counts != nil && j.row.Add(j.counts) {
-				kept = append(kept, j)
-			} else {
-				err = errors.Join(err, os.RemoveAll(filepath.Join(dir, j.key.Path())))
-			}
+	for _, j := range jobs {
+		if j.counts != nil && (j.row.Add(j.counts) || c.isOneCycle) {
+			kept = append(kept, j)
+		} else {
+			err = errors.Join(err, os.RemoveAll(filepath.Join(dir, j.key.Path())))
 		}
-		if counted {
-			c.result.Rounds++
-		}
-	})
+	}
+	if slices.ContainsFunc(jobs, func(j *job) bool { return j.counts != nil }) {
+		c.result.Rounds++
+	}
 	return errors.Join(err, concurrent.Each(kept, func(j *job) error { return j.savePage(dir) }))
 }
 
@@ -86,13 +61,14 @@ func (c *Call) finish(dir string, why error) (done bool, err error) {
 	if c.staging != nil && c.staging.NameMoved != nil {
 		c.result.Staging.NameMoved = c.staging.NameMoved()
 	}
-	if c.result.Rounds == 0 {
+	hasUnseen := slices.ContainsFunc(c.locks, func(l *lock) bool { return l.isUnseen })
+	if c.result.Rounds == 0 && !hasUnseen {
 		return false, nil
 	}
 	if err := c.save(dir); err != nil {
 		return false, err
 	}
-	if slices.ContainsFunc(c.result.Locks(), (*tally.Lock).HasRun) {
+	if hasUnseen || slices.ContainsFunc(c.result.Locks(), (*tally.Lock).HasRun) {
 		return true, nil
 	}
 	row := c.result.Rows[slices.IndexFunc(c.result.Rows, func(row *tally.Row) bool { return row.Error != nil })]
@@ -107,10 +83,13 @@ func (c *Call) saveCounts(dir string) error {
 
 func (c *Call) save(dir string) error {
 	unsaved := c.savePicture(dir)
-	if err := cmp.Or(c.saveAs(dir, File, "json", ""), unsaved); err != nil {
+	if err := errors.Join(c.saveAs(dir, File, "json", ""), unsaved); err != nil {
 		return err
 	}
-	return cmp.Or(c.saveAs(dir, Page, "html", "."), results.SaveBytes(dir, tally.Plots, []byte(answer.Figure(c.result))))
+	if err := c.saveAs(dir, Page, "html", "."); err != nil {
+		return err
+	}
+	return results.SaveBytes(dir, tally.Plots, []byte(answer.Figure(c.result)))
 }
 
 func (c *Call) saveAs(dir, file, format, links string) error {

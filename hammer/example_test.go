@@ -39,26 +39,33 @@ func written(t *testing.T, c *Call, format, dir string) string {
 	return text.String()
 }
 
+func countedAgain(t *testing.T, key results.Key) *tally.Counts {
+	h, err := history.Open(results.HistoryPath(filepath.Join(example, key.Path())))
+	if err != nil {
+		t.Fatal(err)
+	}
+	v, err := checker.Judge(h)
+	if err != nil {
+		t.Fatal(err)
+	}
+	counts, err := tally.Count(tally.Run{History: h, Verdict: v, Dir: key.Path(), Round: key.Trial, HasOneServer: key.Scenario == "single/hammer"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return counts
+}
+
 // The histories of the example still give its counts, its page, its plot and the table of the README.
 func TestTheExampleIsJudgedAgain(t *testing.T) {
 	t.Parallel()
 	c := saved(t)
 	for _, row := range c.result.Rows {
-		run := results.Key{Scenario: row.Series + "/hammer", Guard: row.Guard, Trial: 1}.Path()
-		h, err := history.Open(results.HistoryPath(filepath.Join(example, run)))
-		if err != nil {
-			t.Fatal(err)
-		}
-		v, err := checker.Judge(h)
-		if err != nil {
-			t.Fatal(err)
-		}
-		counts, err := tally.Count(tally.Run{History: h, Verdict: v, Dir: run, Round: 1})
-		if err != nil {
-			t.Fatal(err)
-		}
+		key := results.Key{Scenario: row.Series + "/hammer", Guard: row.Guard}
+		runs := row.Runs
 		row.Counts = tally.Counts{}
-		row.Add(counts)
+		for key.Trial = 1; key.Trial <= runs; key.Trial++ {
+			row.Add(countedAgain(t, key))
+		}
 	}
 	text := written(t, c, "terminal", "results/example")
 	golden.Check(t, filepath.Join(example, File), written(t, c, "json", ""))
@@ -66,7 +73,7 @@ func TestTheExampleIsJudgedAgain(t *testing.T) {
 	golden.Check(t, filepath.Join(example, tally.Plots), answer.Figure(c.result))
 	golden.Check(t, "../docs/lost-updates.svg", answer.Figure(c.result))
 	golden.Check(t, filepath.Join(example, "report.txt"), text)
-	told, _, _ := strings.Cut(text, "\nThe counts hold")
+	told, _, _ := strings.Cut(text, "\nFirst loss")
 	if readme, err := os.ReadFile("../README.md"); err != nil || !strings.Contains(string(readme), told) {
 		t.Errorf("README.md lacks the answer of the example (%v):\n%s", err, told)
 	}
@@ -89,16 +96,14 @@ func TestTheLinksOfTheExampleLeadSomewhere(t *testing.T) {
 func TestTheAnswerFollowsFromItsTable(t *testing.T) {
 	long := &tally.Problem{Words: strings.Repeat("many words ", 40)}
 	for says, change := range map[string]func(*tally.Row){
-		"Only a check at each write kept the data": func(*tally.Row) {},
-		"The machine was busy in 6 of 6 runs":      func(row *tally.Row) { row.Disturbed = 1 },
-		"The guard did not keep the data right":    func(row *tally.Row) { row.Wrong = long },
-		"The page lists 2 more problems.":          func(row *tally.Row) { row.Gap = long },
-		"does not show whether the data stays":     func(row *tally.Row) { row.Wrong, row.Data = nil, oracle.AnswerUnknown },
-		"although the lock did not always keep":    func(row *tally.Row) { row.Wrong, row.Data = nil, oracle.AnswerOK },
-		"Redlock (5) was not shown to be safer.":   func(row *tally.Row) { row.Broken = row.Faults },
-		"lock 3: Redlock (5) many words":           func(row *tally.Row) { row.Lock += " " + long.Words[:50] },
-		// The other checker has found wrong data, but the heading says "Porcupine".
-		"the counter without a fence unknown unknown unknown": func(row *tally.Row) { row.Data = oracle.AnswerUnknown },
+		"Guard the data with a version number":      func(*tally.Row) {},
+		"The machine was busy in 9 of 15 runs":      func(row *tally.Row) { row.Disturbed = 1 },
+		"Do not rely on a version number":           func(row *tally.Row) { row.Wrong = long },
+		"gives no reason to trust one Redis":        func(row *tally.Row) { row.Gap = long },
+		"version number untested untested untested": func(row *tally.Row) { row.Wrong, row.Data = nil, oracle.AnswerUnknown },
+		"the holder is paused untested":             func(row *tally.Row) { row.Trials = nil },
+		"with the lock alone by luck by luck":       func(row *tally.Row) { row.Wrong, row.WrongWrites, row.Data = nil, 0, oracle.AnswerOK },
+		"lock 3: Redlock (5) many words":            func(row *tally.Row) { row.Lock += " " + long.Words[:50] },
 	} {
 		c := saved(t)
 		for _, row := range c.result.Rows {
@@ -127,7 +132,7 @@ func TestThePageMarksEachWrongWrite(t *testing.T) {
 	if rings := strings.Count(plots, `class="harm"`); rings != wrong || wrong == 0 {
 		t.Errorf("%d rings for %d wrong writes", rings, wrong)
 	}
-	if !strings.Contains(incidents, ">lease ends<") || !strings.Contains(page, "A try of redsync may take 250ms") || strings.Contains(page, "href=") {
+	if !strings.Contains(incidents, ">lease ends<") || !strings.Contains(page, "A try of redsync may take 150ms") || strings.Contains(page, "href=") {
 		t.Error("the page lacks the end of a lease or a setting, or needs another file")
 	}
 }
@@ -139,7 +144,8 @@ func TestTextOfAFileStaysText(t *testing.T) {
 	for _, row := range c.result.Rows {
 		row.Lock, row.Label, row.Outage.Kind, row.Gap = markup, markup+"\x1b[2J", markup, &tally.Problem{Words: markup}
 		row.Plot.Bands[0].Kind = markup
-		row.Settings, row.Forced = []string{markup}, map[string]string{"crash": markup}
+		row.Settings, row.AgainstSilence, row.Key = []string{markup}, markup, markup
+		row.Trials = append(row.Trials, tally.Trials{Trial: tally.Trial{Kind: "crash", Outcome: tally.Untested, Reason: tally.NoEffect}, Detail: markup})
 		row.Mistakes = []tally.Mistake{{Name: markup, Words: markup}}
 		x := &row.Examples[0]
 		x.Story, x.Run, x.Timeline.Lanes[0].Worker, x.Timeline.Fault.Kind = markup, "../../"+markup, markup, markup

@@ -1,7 +1,6 @@
 package hammer
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"io"
@@ -9,6 +8,7 @@ import (
 
 	"lockchaos/internal/concurrent"
 	"lockchaos/runner"
+	"lockchaos/scenario"
 )
 
 // Run is the whole experiment. It works in batch.Dir, and batch comes from Batch. If progress is a terminal, columns
@@ -16,50 +16,72 @@ import (
 //
 // The end of ctx ends the workers, and their round still counts. After an error, done says whether there is an answer.
 func (c *Call) Run(ctx context.Context, batch runner.Batch, progress io.Writer, columns int) (done bool, err error) {
-	if err := c.prepare(ctx, batch); err != nil {
+	if err := c.fitToWorld(batch); err != nil {
 		return false, err
 	}
-	meter := startMeter(c.result, progress, columns)
+	meter := startMeter(c.result, c.expectedTime(batch), progress, columns)
 	defer meter.stop()
 
-	// The seed deals the faults of each round: see internal/plan.
-	for r := range c.rounds {
-		if c.isOver(r, time.Since(meter.began)) {
-			break
-		}
-		if err = cmp.Or(context.Cause(ctx), c.play(ctx, batch, r, meter)); err != nil {
-			break
-		}
+	if err := c.learnLocks(ctx, batch); err != nil {
+		return false, err
 	}
-
-	// If the workers of a library stayed away after a failover, a further run tries the setting against that.
+	err = c.playRounds(ctx, batch, meter)
 	if err == nil {
-		err = c.mend(ctx, batch)
+		err = c.tryRemedies(ctx, batch)
 	}
-
-	// internal/answer words the sums as a table and a page.
-	done, unsaved := c.finish(batch.Dir, cmp.Or(context.Cause(ctx), err))
-	return done, cmp.Or(err, unsaved)
+	if ctx.Err() != nil {
+		err = context.Cause(ctx)
+	}
+	done, unsaved := c.finish(batch.Dir, err)
+	return done, errors.Join(err, unsaved)
 }
 
-// play gives the same faults to each lock, with each guard, on new servers.
-func (c *Call) play(ctx context.Context, batch runner.Batch, r round, meter *meter) error {
-	jobs, err := c.jobsOf(r)
-	if err != nil || ctx.Err() != nil || jobs == nil {
-		return err
+// playRounds gives the same faults to each lock, with each guard. A run that gets stuck leaves its later faults to a
+// further run on new servers.
+func (c *Call) playRounds(ctx context.Context, batch runner.Batch, meter *meter) error {
+	began := time.Now()
+	for r := range c.rounds {
+		if c.isOver(r, time.Since(began)) {
+			break
+		}
+		for jobs := c.jobsOf(r); jobs != nil && ctx.Err() == nil; jobs = leftOver(jobs) {
+			if err := c.play(ctx, batch, jobs, meter); err != nil {
+				return err
+			}
+		}
+		if ctx.Err() != nil {
+			break
+		}
 	}
-	meter.follow(batch.Dir, jobs)
+	return nil
+}
 
-	// Workers take the lock, read, work and write, while the faults strike. The runner records each step and each
-	// change at the servers. Porcupine and the checker then judge that history.
-	broken := runAndJudge(ctx, batch, jobs)
-
-	// internal/tally counts which faults gave the lock to two workers, and which writes were wrong.
+// play runs, checks and counts some jobs at the same time.
+func (c *Call) play(ctx context.Context, batch runner.Batch, jobs []*job, meter *meter) error {
+	c.played++
+	for _, j := range jobs {
+		s, err := c.experiment(j.lock, j.round, "hammer", j.row.Guard)
+		if err != nil {
+			return err
+		}
+		j.assign(s, c.played)
+	}
+	meter.follow(c.result, batch.Dir, jobs)
+	broken := runAndCheck(ctx, batch, jobs)
 	uncounted := concurrent.Each(jobs, (*job).count)
-
-	// Only the runs with the first incident of a kind stay on disk.
-	if err := errors.Join(broken, uncounted, c.keepEvidence(batch.Dir, jobs, meter)); err != nil {
+	if err := errors.Join(broken, uncounted, c.keepEvidence(batch.Dir, jobs)); err != nil {
 		return err
 	}
+	meter.roundEnded(c.result)
 	return c.saveCounts(batch.Dir)
+}
+
+// experiment returns one round for one lock, as a file would give it.
+func (c *Call) experiment(l *lock, r round, name string, guards ...string) (*scenario.Scenario, error) {
+	s := c.serversAndClient(l, r, name, guards)
+	c.addWorkers(s, r)
+	c.addFaults(s, l, r)
+	c.addTimeLimits(s, l, r)
+	c.addExpectations(s)
+	return asSaved(s)
 }

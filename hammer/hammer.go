@@ -6,7 +6,6 @@
 package hammer
 
 import (
-	"cmp"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -21,7 +20,6 @@ import (
 	"lockchaos/internal/input"
 	"lockchaos/results"
 	"lockchaos/runner"
-	"lockchaos/scenario"
 	"lockchaos/workloads"
 	"lockchaos/workloads/workload"
 )
@@ -42,12 +40,13 @@ type Call struct {
 	guards   []string
 	kinds    []*plan.Kind
 	times    plan.Times
-	whole    bool     // the call is one round, however long
-	staging  *Staging // nil on servers of ours
+	locks    []*lock
 	servers  column.Settings
-	columns  []*column.Column
-	subjects []*subject
-	samples  []*scenario.Scenario // see Batch
+	staging  *Staging // nil on servers of ours
+	samples  []sample
+	// isOneCycle is set if the call has one shared round, however long. It keeps all its runs.
+	isOneCycle bool
+	played     int // rounds so far, including those for the faults of a stuck run
 }
 
 // Plan checks the options. Its errors are the user's.
@@ -58,25 +57,30 @@ func Plan(o Options) (*Call, error) {
 	}
 	c := &Call{guards: o.Guards, staging: o.Staging}
 	c.workload, _ = workloads.Find(s.Workload) // settings has checked it
-	c.kinds, err = o.kinds()
-	if err := cmp.Or(err, o.checkGuards(c.workload)); err != nil {
+	if c.kinds, err = o.kinds(); err != nil {
 		return nil, err
 	}
-	if c.columns, err = o.columns(&s); err != nil {
+	if err := o.checkGuards(c.workload); err != nil {
+		return nil, err
+	}
+	if c.locks, err = o.locks(&s); err != nil {
 		return nil, err
 	}
 	accepted, err := o.accepted()
 	if err != nil {
 		return nil, err
 	}
-	if c.staging != nil {
-		err = c.fitToStaging(&s)
+	if err := c.fitToStaging(&s); err != nil {
+		return nil, err
 	}
-	if err := cmp.Or(err, c.dropKindsWithoutTarget()); err != nil {
+	if err := c.dropKindsWithoutTarget(); err != nil {
 		return nil, err
 	}
 	c.servers = o.servers(s)
-	c.times = timesOf(c.columns, s)
+	c.times = timesOf(c.locks, s)
+	if slices.Contains(c.kinds, plan.LaggingCrash) {
+		s.LaggingTTL = c.laggingTTL(o)
+	}
 	c.result = &tally.Result{
 		Version: tally.Version, Method: tally.Method, Command: o.Command, World: o.World, Started: time.Now(), Settings: s, Accept: accepted,
 	}
@@ -84,102 +88,89 @@ func Plan(o Options) (*Call, error) {
 		c.result.Staging = &tally.Staging{Address: c.staging.Address, Rate: c.staging.Rate}
 	}
 	if s.For == 0 {
-		c.whole = true
+		c.isOneCycle = true
 		c.result.Settings.For = c.defaultLength()
 	}
-	for _, l := range c.columns {
-		if err := c.addSubject(&subject{Column: l}, o); err != nil {
+	for _, l := range c.locks {
+		if err := c.addLock(l, o); err != nil {
 			return nil, err
 		}
 	}
-	if len(c.kinds) > 0 && len(c.plannedKinds()) == 0 {
-		return nil, input.BadValue("for", "%s: too short for %s. Expected at least %s", s.For, tally.One(c.kinds[0].Noun), plan.Needs(c.kinds[:1], c.times))
+	if shared := c.sharing(); len(shared) > 0 && !slices.Contains(c.plannedKinds(), shared[0]) {
+		return nil, input.BadValue("for", "%s: too short for %s. Expected at least %s", s.For, tally.One(shared[0].Noun), plan.Needs(shared[:1], c.times))
 	}
 	return c, nil
 }
 
+// laggingTTL outlasts a failover. But a user's own lock may have only the lease that the user has named.
+func (c *Call) laggingTTL(o Options) time.Duration {
+	isOwn := func(l *lock) bool { return l.External() && l.Lock.Title() == "" }
+	if o.TTL != 0 && slices.ContainsFunc(c.locks, isOwn) {
+		return o.TTL
+	}
+	return c.times.BeyondFailover().TTL
+}
+
+func (c *Call) hasTarget(k *plan.Kind) bool {
+	return slices.ContainsFunc(c.locks, func(l *lock) bool { return k.AppliesTo(l.target()) })
+}
+
 // dropKindsWithoutTarget leaves out each kind that applies to none of the locks.
 func (c *Call) dropKindsWithoutTarget() error {
-	asked := slices.Clone(c.kinds)
-	c.kinds = slices.DeleteFunc(c.kinds, func(k *plan.Kind) bool {
-		return !slices.ContainsFunc(c.columns, func(l *column.Column) bool { return k.AppliesTo(targetOf(l)) })
-	})
+	asked := c.kinds
+	c.kinds = c.kindsWhere(c.hasTarget)
 	if len(asked) > 0 && len(c.kinds) == 0 {
 		return input.BadValue("faults", "%s: it needs %s", asked[0].Name, asked[0].Needs())
 	}
-	for _, l := range c.columns {
-		if c.hasOnlyMoves() && !l.System.OneAddress { // it would have no run
+	for _, l := range c.locks {
+		hasRun := c.hasSharedRounds() || slices.ContainsFunc(c.kinds, func(k *plan.Kind) bool { return k.AppliesTo(l.target()) })
+		if !hasRun {
 			return input.BadValue("faults", "%s: it needs %s. The lock %s has none", c.kinds[0].Name, c.kinds[0].Needs(), l.Text)
 		}
 	}
 	return nil
 }
 
-func (c *Call) addSubject(l *subject, o Options) error {
+func (c *Call) addLock(l *lock, o Options) error {
 	if o.CheckHost != nil {
 		if err := o.CheckHost(l.Command); err != nil {
 			return err
 		}
 	}
-	c.subjects = append(c.subjects, l)
 	if l.Theirs != nil {
 		c.result.RedisSettings = append(c.result.RedisSettings, l.SettingsTaken()...)
 	}
 	if err := c.setRows(l, l.Fenced || l.External()); err != nil { // Run finds out whether an external lock has tokens
 		return err
 	}
-	s, err := c.scenario(l.Column, withoutFaults, round{}, l.guards())
-	if err != nil {
-		return err
-	}
-	if !s.RunsOn(o.World) {
+	s, err := c.addSamples(l)
+	if err == nil && !s.RunsOn(o.World) {
 		return fmt.Errorf("the lock %s cannot run with --on %s: use --on local", l.Label(), o.World)
 	}
-	c.samples = append(c.samples, s)
-	for _, k := range c.kinds {
-		one := round{faults: []plan.Fault{{Kind: k, Size: c.times.TTL}}}
-		if k.Moves {
-			one = c.moveRound(k, 1)
-		}
-		if s, err := c.scenario(l.Column, k.Name, one, l.guards()[:1]); err == nil { // otherwise its servers lack this fault
-			c.samples = append(c.samples, s)
-		}
-	}
-	return nil
-}
-
-// withoutFaults is the name of the sample that has no fault.
-const withoutFaults = "no-fault"
-
-// plannedKinds returns the kinds for which the call has time.
-func (c *Call) plannedKinds() (kinds []*plan.Kind) {
-	for r := range c.rounds {
-		for _, f := range r.faults {
-			if !slices.Contains(kinds, f.Kind) {
-				kinds = append(kinds, f.Kind)
-			}
-		}
-		if len(kinds) == len(c.kinds) {
-			break
-		}
-	}
-	return kinds
+	return err
 }
 
 // Batch returns a sample scenario for each lock and each kind of fault. The caller adds their world and their
 // directory, and removes the samples that this world cannot run. Without one that is named in needed,
 // its lock is left out.
 func (c *Call) Batch() (batch runner.Batch, needed []string) {
-	for _, l := range c.subjects {
-		needed = append(needed, l.Name+"/"+withoutFaults)
+	batch = runner.Batch{WorldName: c.result.World, Trials: 1, Seed: c.result.Settings.Seed}
+	for _, x := range c.samples {
+		if x.scenario != nil {
+			batch.Scenarios = append(batch.Scenarios, x.scenario)
+		}
+		if x.kind == nil {
+			needed = append(needed, x.scenario.Name)
+		}
 	}
-	const workersPerProcessor = 40 // they mostly wait
+	const runsPerProcessor, workersPerProcessor = 5, 40 // they mostly wait
 	processors := max(2, runtime.NumCPU())
-	jobs := max(1, min(3*processors, workersPerProcessor*processors/c.result.Settings.Workers))
+	fit := max(1, min(runsPerProcessor*processors, workersPerProcessor*processors/c.result.Settings.Workers))
+	batch.Jobs = min(fit, len(c.result.Rows))
 	if c.staging != nil { // all runs must see the user's failover
-		jobs = len(c.result.Rows)
+		batch.Jobs = len(c.result.Rows)
 	}
-	return runner.Batch{WorldName: c.result.World, Scenarios: c.samples, Trials: 1, Jobs: min(jobs, len(c.result.Rows)), Seed: c.result.Settings.Seed}, needed
+	return batch, needed
 }
 
 // Write writes the result in the format terminal, html, markdown or json. dir is the folder of the call as

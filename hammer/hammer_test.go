@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"reflect"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -22,7 +23,6 @@ import (
 	"lockchaos/hammer/internal/plan"
 	"lockchaos/hammer/internal/tally"
 	"lockchaos/history"
-	"lockchaos/internal/testtier"
 	"lockchaos/results"
 	"lockchaos/runner"
 	"lockchaos/scenario"
@@ -99,38 +99,41 @@ func (p *plainReads) read(run string, client *redis.Client) {
 	}
 }
 
-// check checks a call of one round with the default locks and guards.
+// sum adds the counters of all rounds of a row.
+func (p *plainReads) sum(row results.Key) (sum int64) {
+	for row.Trial = 1; row.Trial < 10; row.Trial++ {
+		if value, ok := p.Load(row.String()); ok {
+			sum += value.(int64)
+		}
+	}
+	return sum
+}
+
+// check checks a call with the default locks, guards and faults, and without --for.
 func (p *plainReads) check(t *testing.T, c *Call, dir string) {
 	t.Helper()
 	expect(t, c, results.ExitExpected)
-	for _, l := range c.subjects {
+	for _, l := range c.locks {
 		for _, row := range l.rows {
 			key := results.Key{Scenario: l.Name + "/hammer", Guard: row.Guard}
-			name := key.String()
-			if value, _ := p.Load(name); value != row.Value || row.Added-row.Lost != row.Value {
-				t.Errorf("%s: the server has %v, but the table %d added, %d lost and the counter %d", name, value, row.Added, row.Lost, row.Value)
+			runs, _ := filepath.Glob(filepath.Join(dir, filepath.Dir(key.Path()), "t*"))
+			if value := p.sum(key); value != row.Value || row.Added-row.Lost != row.Value {
+				t.Errorf("%s: the servers have %v, but the table %d added, %d lost and the counter %d", key, value, row.Added, row.Lost, row.Value)
 			}
 			if row.Guarded != (row.WrongWrites == 0) || row.Guarded != (row.Wrong == nil) || row.Guarded && row.Lost > 0 {
-				t.Errorf("%s lost %d updates by %d writes: %v", name, row.Lost, row.WrongWrites, row.Wrong)
+				t.Errorf("%s lost %d updates by %d writes: %v", key, row.Lost, row.WrongWrites, row.Wrong)
 			}
 			var lost int64
 			for _, harm := range row.Incidents {
 				lost += harm.Lost
 			}
 			if lost != row.Lost {
-				t.Errorf("%s lost %d updates, but its incidents %d", name, row.Lost, lost)
+				t.Errorf("%s lost %d updates, but its incidents %d", key, row.Lost, lost)
 			}
-			key.Trial = 1
-			broken, faults := recount(t, filepath.Join(dir, key.Path()))
-			for _, k := range c.kinds {
-				if row.Broken[k.Name] != broken[k.Name] || row.Faults[k.Name] != faults[k.Name] {
-					t.Errorf("%s, %s: %d of %d, but the recount has %d of %d", name, k.Name, row.Broken[k.Name], row.Faults[k.Name], broken[k.Name], faults[k.Name])
-				}
-				if (row.Faults[k.Name] == 0) != slices.Contains(row.NotApplicable, k.Name) {
-					t.Errorf("%s got %d %s", name, row.Faults[k.Name], k.Nouns)
-				}
-				if row.Broken[k.Name] > 0 && slices.Contains(harmless[row.Series], k.Name) {
-					t.Errorf("%s broke %s, but chaos versus says that it cannot", tally.One(k.Noun), name)
+			checkRecount(t, row, runs)
+			for _, x := range row.Trials {
+				if x.Outcome == tally.Broke && slices.Contains(harmless[row.Series], x.Kind) {
+					t.Errorf("%s broke %s, but chaos versus says that it cannot", x.Kind, key)
 				}
 			}
 		}
@@ -139,7 +142,7 @@ func (p *plainReads) check(t *testing.T, c *Call, dir string) {
 
 // harmless has the faults for which chaos versus says "no".
 var harmless = map[string][]string{
-	"single": {"crash", "delay", "partition"}, "sentinel": {"crash"}, "redlock": {"crash", "delay", "partition"},
+	"single": {"crash", "server-pause", "partition"}, "sentinel": {"crash"}, "redlock": {"crash", "server-pause", "partition"},
 }
 
 // readAtEnd calls read before its cluster ends.
@@ -156,27 +159,41 @@ func (c readAtEnd) Close() error {
 func TestTheTableTellsTheLocksApart(t *testing.T) {
 	t.Parallel()
 	var plain plainReads
-	c, dir := simulated(t, options(testtier.Size(t, 29*time.Second, 0), "", Defaults().Locks...), func(c *sim.Cluster, spec cluster.Spec) runner.Cluster {
+	c, dir := simulated(t, options(0, "", Defaults().Locks...), func(c *sim.Cluster, spec cluster.Spec) runner.Cluster {
 		return readAtEnd{c, func() { plain.read(spec.Name, c.Direct(cluster.Resource)) }}
 	})
 	plain.check(t, c, dir)
-	n := testtier.Size(t, 2, 4)
-	always, never := fmt.Sprintf("%d of %[1]d", n), fmt.Sprint("0 of ", n)
-	expect(t, c, results.ExitExpected,
-		strings.Join([]string{"it was paused", always, always, always, "its write was delayed", always, always, always}, " "),
-		strings.Join([]string{"it restarted empty", always, always, never, "the same, with a minority cut off n/a", always}, " "),
-		strings.Join([]string{"its clock jumped", always, always, never, "it died", never, never + "*", never}, " "),
-		strings.Join([]string{"the network split", never, always, never}, " "),
-		"the lease ends before the failover",
-		testtier.Size(t, "Redlock (5) was not shown to be safer.", "Redlock (5) broke less often after an empty restart or a clock jump."),
-		"With a minority cut off, an empty restart did break it.", "It broke more often after a network split.",
-		"What no lock prevented: two holders after a pause or a delayed write.", "Five servers fail more often than one.")
-	if cut := c.result.Locks()[2].Rate(plan.MinorityRestart); cut.Of != n || 2*cut.N < n { // a rival must also win the free servers
-		t.Errorf("Redlock's weak point broke it %d of %d times", cut.N, cut.Of)
+	for kind, want := range map[string]string{ // split votes and late acquires can block a lock for a moment
+		"pause": "broke broke broke", "late-write": "broke broke broke", "holder-crash": "back back back", "restart": "broke broke held",
+		"minority-restart": "- broke broke", "clock-jump": "broke broke held", "minority-clock": "- broke broke", "crash": "down back (held|back)",
+		"lagging-crash": "- broke -", "server-pause": "down back down", "partition": "(held|back) broke down",
+	} {
+		if got := worstOf(c, kind); !regexp.MustCompile(want).MatchString(got) {
+			t.Errorf("%s: %s, expected %s", kind, got, want)
+		}
 	}
-	if locks := c.result.Locks(); locks[0].OutageAt(plan.Crash) < 2*time.Second || locks[1].OutageAt(plan.Crash) >= locks[0].OutageAt(plan.Crash) {
-		t.Errorf("a crash must stop one Redis for longer than Sentinel: %s, %s", locks[0].OutageAt(plan.Crash), locks[1].OutageAt(plan.Crash))
+	expect(t, c, results.ExitExpected, "What happened in 6 tries", "with a fencing token yes, stuck yes, stuck yes with a version number yes yes yes",
+		"Guard the data with a version number that each write checks.", "WithFailFast(true)")
+	var order []string
+	for _, row := range c.result.Rows[:6] {
+		order = append(order, row.Series+" "+row.Guard)
 	}
+	if got := strings.Join(order, ", "); got != "single none, single fence-read, sentinel none, sentinel fence-read, redlock none, redlock fence-read" {
+		t.Errorf("the rows of earlier releases have moved: %s", got)
+	}
+}
+
+// worstOf returns the worst outcome of each lock.
+func worstOf(c *Call, kind string) string {
+	var all []string
+	for _, l := range c.result.Locks() {
+		if k := plan.Find(kind); l.Applies(k) {
+			all = append(all, string(l.Cell(k).Worst()))
+		} else {
+			all = append(all, "-")
+		}
+	}
+	return strings.Join(all, " ")
 }
 
 // The old master gives the lock for seconds after a split has ended.
@@ -193,7 +210,7 @@ func TestAFaultEndsWhenOneMasterIsLeft(t *testing.T) {
 			}
 		}}
 	})
-	expect(t, c, results.ExitExpected, "the network split 1 of 1", "two masters gave the lock at once")
+	expect(t, c, results.ExitExpected, "the network splits broke 1 of 1", "two masters gave the lock at once")
 	if masters := strings.Count(roles, "role:master"); masters != 1 {
 		t.Errorf("the run ended with %d masters", masters)
 	}
@@ -204,7 +221,7 @@ func TestAHardenedServerRestartsEmptyAfterTheLease(t *testing.T) {
 	o := options(4*time.Second, "restart", "single:hardened", "single:persistence=always")
 	o.Guards = []string{"none"}
 	c, _ := simulated(t, o, nil)
-	expect(t, c, results.ExitExpected, "it restarted empty 0 of 1 1 of 1")
+	expect(t, c, results.ExitExpected, "a server restarts, disk lost held broke 1 of 1")
 }
 
 // A folder in the place of the page stands for a full disk.
@@ -228,7 +245,7 @@ func TestACallThatCannotSaveHasNoAnswer(t *testing.T) {
 func TestNothingIsLostWithoutFaults(t *testing.T) {
 	t.Parallel()
 	c, _ := simulated(t, options(2*time.Second, "none", "single"), nil)
-	expect(t, c, results.ExitExpected, "both leases were valid never", "the lock yes", "One worker at a time had the lock", "No fault took effect.", "add --work 0s --rest 0s")
+	expect(t, c, results.ExitExpected, "both leases were valid never", "with the lock alone yes", "one worker at a time had the lock", "This test had no fault", "add --work 0s --rest 0s")
 }
 
 // forgetful loses the lock once, in a hold and without any fault.
@@ -277,12 +294,12 @@ func (c slowRestarts) StartNode(ctx context.Context, name string) (string, error
 	return c.Cluster.StartNode(ctx, name)
 }
 
-func TestASlowMachineGivesNoReassuringZero(t *testing.T) {
+func TestASlowMachineLeavesATryUntested(t *testing.T) {
 	t.Parallel()
 	o := options(3*time.Second, "restart", "single")
 	o.Guards = []string{"none"}
 	c, _ := simulated(t, o, func(c *sim.Cluster, _ cluster.Spec) runner.Cluster { return slowRestarts{c} })
-	expect(t, c, results.ExitExpected, "it restarted empty 0 of 1?", "During 1 fault, this machine was too slow")
+	expect(t, c, results.ExitInconclusive, "disk lost untested", "this machine was too slow")
 	if rates := c.Describe().Rates; len(rates) != 1 || rates[0].Faults != 0 {
 		t.Errorf("a later night would be compared with %+v", rates)
 	}
@@ -292,7 +309,7 @@ func TestASlowMachineGivesNoReassuringZero(t *testing.T) {
 func recounted(t *testing.T, c *Call, dir string, change func(*history.History)) {
 	t.Helper()
 	row := c.result.Rows[0]
-	run, err := results.OpenRun(filepath.Join(dir, results.Key{Scenario: c.subjects[0].Name + "/hammer", Guard: row.Guard, Trial: 1}.Path()))
+	run, err := results.OpenRun(filepath.Join(dir, results.Key{Scenario: c.locks[0].Name + "/hammer", Guard: row.Guard, Trial: 1}.Path()))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -336,7 +353,7 @@ func TestAnOverlapFromAStallHasItsOwnLine(t *testing.T) {
 		o.Guards = []string{"none"}
 		call, dir := simulated(t, o, nil)
 		recounted(t, call, dir, replaceFaults(c.by))
-		expect(t, call, results.ExitExpected, c.says)
+		expect(t, call, results.ExitInconclusive, c.says) // the planned fault is missing now
 	}
 }
 
@@ -402,7 +419,7 @@ func TestASabotagedFenceFails(t *testing.T) {
 	c, _ := simulated(t, options(5*time.Second, "pause", "single"), func(c *sim.Cluster, _ cluster.Spec) runner.Cluster {
 		return risingTokens{c, new(int64)}
 	})
-	expect(t, c, results.ExitUnexpected, "First loss (one Redis, fenced):", "The guard did not keep the data right with one Redis")
+	expect(t, c, results.ExitUnexpected, "First loss (one Redis, fenced):", "With one Redis, it did not keep the counter right")
 	if checks := c.Describe().Checks; checks[0].Status != results.Passed || checks[1].Status != results.Failed || checks[1].Run == "" {
 		t.Errorf("%+v", checks)
 	}
@@ -417,7 +434,7 @@ func TestAFaultWithoutEffectIsNotCounted(t *testing.T) {
 	c, _ := simulated(t, options(7*time.Second, "pause,clock-jump", "single"), func(c *sim.Cluster, _ cluster.Spec) runner.Cluster {
 		return stillClocks{c}
 	})
-	expect(t, c, results.ExitInconclusive, "it was paused 2 of 2 Longest", "a clock jump had no proven effect")
+	expect(t, c, results.ExitInconclusive, "the holder is paused broke 3 of 3 a server's clock jumps untested", "the fault had no proven effect")
 }
 
 type staysDown struct{ *sim.Cluster }
@@ -426,25 +443,25 @@ func (staysDown) StartNode(context.Context, string) (string, error) { return "st
 
 func TestAStuckLockFails(t *testing.T) {
 	t.Parallel()
-	o := options(10*time.Second, "crash,clock-jump", "single")
+	o := options(12*time.Second, "crash,clock-jump", "single")
 	o.Guards = []string{"none"}
 	c, dir := simulated(t, o, func(c *sim.Cluster, _ cluster.Spec) runner.Cluster { return staysDown{c} })
-	expect(t, c, results.ExitAvailability, "it died 0 of 1", "the lock stayed stuck: nobody got the lock from")
+	expect(t, c, results.ExitAvailability, "a server's clock jumps broke", "a server dies stuck", "the lock stayed stuck: nobody could work after a dead server")
 	recounted(t, c, dir, func(h *history.History) {
-		last := &h.Events[len(h.Events)-1]
+		last := &h.Events[slices.IndexFunc(h.Events, func(e history.Event) bool { return e.Fault != nil && e.Fault.ID == history.Deadline })-1]
 		*last = history.Event{Seq: last.Seq, T: last.T, Kind: history.Stall, Host: "w1", Value: int64(10 * time.Second)}
 	})
-	expect(t, c, results.ExitInconclusive, "The busy machine kept a process waiting for 10.0 s")
+	expect(t, c, results.ExitInconclusive, "the busy machine kept a process waiting for 10.0 s")
 }
 
 func TestALongCallKeepsOnlyItsFirstEvidence(t *testing.T) {
 	t.Parallel()
-	o := options(150*time.Second, "pause", "single")
+	o := options(180*time.Second, "pause", "single")
 	o.Guards, o.Workers, o.Work = []string{"none"}, 2, "50ms-150ms"
 	c, dir := simulated(t, o, nil)
-	expect(t, c, results.ExitExpected, "150 s in 5 rounds")
+	expect(t, c, results.ExitExpected)
 	row := c.result.Rows[0]
-	if runs, err := results.Runs(dir); err != nil || len(runs) != 1 || len(row.Examples) != 2 || row.Incidents["pause"].N < 45 {
+	if runs, err := results.Runs(dir); err != nil || c.result.Rounds != 6 || len(runs) > 2 || len(row.Examples) != 2 || row.Incidents["pause"].N < 45 {
 		t.Errorf("the runs %v (%v) and %d examples are kept for %v", runs, err, len(row.Examples), row.Incidents)
 	}
 	p := row.Plot
@@ -466,7 +483,7 @@ func TestOtherWorkloadsMeetEachFault(t *testing.T) {
 		o := options(9*time.Second, "pause,late-write,restart", "single")
 		o.Workload = workload
 		c, _ := simulated(t, o, nil)
-		expect(t, c, results.ExitExpected, "in 3 rounds", "it was paused 2 of 2 its write was delayed 2 of 2", "it restarted empty 2 of 2", "First damage:", damage, "Only a check at each write")
+		expect(t, c, results.ExitExpected, "is paused broke 3 of 3 its write arrives late broke 3 of 3", "disk lost broke 3 of 3", "First damage:", damage, "Guard the data with")
 	}
 }
 
@@ -486,13 +503,15 @@ func TestAFaultThatOneLockCannotGetIsLeftOutForAll(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	planned := len(c.kinds)
-	if err := c.skipKinds(c.samples); err != nil {
+	batch, _ := c.Batch()
+	if err := c.fitToWorld(batch); err != nil {
 		t.Fatal(err)
 	}
-	const why = "chaos does not have this fault for nats"
-	want := []tally.Skip{{Kind: "restart", Why: why}, {Kind: "minority-restart", Why: why}, {Kind: "clock-jump", Why: why}}
-	if !reflect.DeepEqual(c.result.Skipped, want) || len(c.kinds) != planned-len(want) {
+	var want []tally.Skip
+	for _, kind := range []string{"restart", "minority-restart", "clock-jump", "minority-clock"} {
+		want = append(want, tally.Skip{Kind: kind, Why: "chaos does not have this fault for nats"})
+	}
+	if !reflect.DeepEqual(c.result.Skipped, want) || slices.Contains(c.kinds, plan.Restart) {
 		t.Errorf("%+v", c.result.Skipped)
 	}
 }
@@ -556,16 +575,16 @@ func TestTheMeterCountsAHistoryWhileItGrows(t *testing.T) {
 		t.Fatal(err)
 	}
 	var screen strings.Builder
-	dir, m := t.TempDir(), &meter{result: c.result, to: &screen, columns: 80, began: time.Now()}
-	m.follow(dir, []*job{{row: c.result.Rows[0]}})
+	dir, m := t.TempDir(), &meter{to: &screen, columns: 80, began: time.Now()}
+	m.follow(c.result, dir, []*job{{row: c.result.Rows[0]}})
 	defer m.forget()
-	m.tails[c.result.Rows[0]].path = filepath.Join(dir, results.HistoryFile)
+	m.tails[0].path = filepath.Join(dir, results.HistoryFile)
 	const wrote = `{"kind":"return","do":"write","result":"ok","value":7}` + "\n"
 	for _, step := range []struct{ history, want string }{
-		{wrote + wrote[:20], "Increments without a fence 1 The counter without a fence 7"},
-		{wrote + wrote + `{"kind":"return","do":"read","result":"refused"}` + "\n", "Increments without a fence 2 The counter without a fence 7"},
+		{wrote + wrote[:20], "Increments with the lock alone 1 The counter with the lock alone 7"},
+		{wrote + wrote + `{"kind":"return","do":"read","result":"refused"}` + "\n", "Increments with the lock alone 2 The counter with the lock alone 7"},
 	} {
-		if err := os.WriteFile(m.tails[c.result.Rows[0]].path, []byte(step.history), 0o644); err != nil {
+		if err := os.WriteFile(m.tails[0].path, []byte(step.history), 0o644); err != nil {
 			t.Fatal(err)
 		}
 		screen.Reset()
@@ -573,8 +592,8 @@ func TestTheMeterCountsAHistoryWhileItGrows(t *testing.T) {
 			t.Errorf("expected %s:\n%s", step.want, &screen)
 		}
 	}
-	if !strings.HasPrefix(screen.String(), "\r\x1b[6A") {
-		t.Errorf("the meter does not write over its six lines: %q", &screen)
+	if !strings.HasPrefix(screen.String(), "\r\x1b[8A") {
+		t.Errorf("the meter does not write over its eight lines: %q", &screen)
 	}
 }
 

@@ -12,10 +12,16 @@ import (
 	"lockchaos/results"
 )
 
+// releasedAbout marks the runs of 35e96a05 and 9c4753b8, which have no key made_by.
+const releasedAbout = "workers hammer the resource under one plan of faults"
+
 // Made reports whether a saved run is a round of a hammer.
 func Made(m *results.Manifest) bool {
-	var options struct{ About string }
-	return json.Unmarshal(m.Options, &options) == nil && options.About == about
+	var options struct {
+		MadeBy results.Kind `json:"made_by"`
+		About  string
+	}
+	return json.Unmarshal(m.Options, &options) == nil && (options.MadeBy == results.KindHammer || options.About == releasedAbout)
 }
 
 // Incidents returns one incident of each kind in a round of a hammer. The mistakes of the client come first, then
@@ -39,6 +45,9 @@ func Lacks(h *history.History, kind string) (string, error) {
 	}
 	if k := plan.Find(kind); k != nil && counts.Faults[kind] == 0 {
 		return "no " + k.Noun + " took effect", nil
+	}
+	if tries := tally.Cell(counts.Trials).Where(func(t tally.Trial) bool { return t.Kind == kind }); len(tries) > 0 && tries.Worst() == tally.Untested {
+		return tries.Explain(), nil
 	}
 	return "", nil
 }

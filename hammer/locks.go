@@ -18,21 +18,32 @@ import (
 
 // This file says what the plan and the answer must know of each lock.
 
-// subject is one lock, with a row for each of its guards.
-type subject struct {
+// lock is one column of the answer, with a row for each of its guards.
+type lock struct {
 	*column.Column
-	rows []*tally.Row
+	rows     []*tally.Row
+	isUnseen bool // we cannot see it on its servers, so it gets no run
 }
 
-func targetOf(l *column.Column) plan.Target {
+func parseLocks(texts []string, servers column.Settings) (all []*lock, err error) {
+	columns, err := column.Parse(texts, servers)
+	for _, c := range columns {
+		all = append(all, &lock{Column: c})
+	}
+	return all, err
+}
+
+func (l *lock) target() plan.Target {
 	s, sys := l.Scenario(), l.System
 	isRedis := sys.Service == cluster.KindRedis
 	on := plan.Target{
 		HasMinority: len(s.NodesIn(scenario.RoleMinority, faults.Kind{})) > 0,
 		HasReplicas: isRedis && sys.Replicas > 0,
 		HasSentinel: sys.Sentinels > 0,
+		FailsOver:   sys.Replicas > 0 || sys.Elects,
 		Down:        l.Setup.RestartDelay,
 	}
+	on.EndsWithConnection = l.IsPostgres()
 	if a := l.Setup.Address; a != nil {
 		on.OneAddress, on.Lags, on.Gap = true, a.Lags, a.Gap
 	}
@@ -43,16 +54,10 @@ func targetOf(l *column.Column) plan.Target {
 	return on
 }
 
-const (
-	election = 2 * time.Second
-	// rejoin is the usual time until the Sentinels have made a returning master a replica.
-	rejoin = 3 * time.Second
-	// clusterRejoins is above the two seconds for which a restarted master of a Redis Cluster refuses writes.
-	clusterRejoins = 3 * time.Second
-)
+const election = 2 * time.Second
 
 // failoverOf returns how long a lock needs to replace a server.
-func failoverOf(l *column.Column) time.Duration {
+func failoverOf(l *lock) time.Duration {
 	if l.System.Elects { // an election begins after up to two timeouts
 		return 2*l.Setup.DownAfter + election/2
 	}
@@ -60,24 +65,21 @@ func failoverOf(l *column.Column) time.Duration {
 }
 
 // timesOf returns the times that suit the slowest of the locks.
-func timesOf(all []*column.Column, s tally.Settings) plan.Times {
+func timesOf(all []*lock, s tally.Settings) plan.Times {
 	t := plan.Times{TTL: s.TTL, Work: s.MostWork, Failover: cluster.DefaultDownAfter + election}
 	for _, l := range all {
-		on := targetOf(l)
+		on := l.target()
 		t.Failover = max(t.Failover, failoverOf(l), on.Down)
 		t.Restart = max(t.Restart, on.Down)
 		t.Gap = max(t.Gap, on.Gap)
-		if on.HasSentinel {
-			t.Rejoin = rejoin
-		}
 	}
 	return t
 }
 
-func (c *Call) setupOf(l *column.Column) tally.Setup {
-	s := tally.Setup{Machines: l.Machines, Settings: l.SettingsTaken(), Forced: map[string]string{}}
+func (c *Call) setupOf(l *lock) tally.Setup {
+	s := tally.Setup{Machines: l.Machines, Settings: l.SettingsTaken(), AgainstSilence: againstSilence(l)}
 	s.OurClient = !l.External() && (l.System.OneAddress || c.staging != nil)
-	s.Lags = targetOf(l).Lags
+	s.Lags = l.target().Lags
 	if c.staging != nil {
 		s.Machines, s.Settings = 0, nil
 	}
@@ -85,42 +87,15 @@ func (c *Call) setupOf(l *column.Column) tally.Setup {
 		s.Settings = append(s.Settings, fmt.Sprintf("A try of redsync may take %s (default: a twentieth of the lease).", shortestTry))
 	}
 	for _, k := range c.kinds {
-		if !k.AppliesTo(targetOf(l)) {
+		if !k.AppliesTo(l.target()) {
 			s.NotApplicable = append(s.NotApplicable, k.Name)
-		} else if why := c.forcedZero(l, k); why != "" {
-			s.Forced[k.Name] = why
 		}
 	}
 	return s
 }
 
-// forcedZero says why a kind of fault may be unable to break a lock in our runs, although it can in production.
-func (c *Call) forcedZero(l *column.Column, k *plan.Kind) string {
-	hasReplicas := l.System.Replicas > 0
-	isRestart := k == plan.Restart || k == plan.MinorityRestart
-	mayFailOver := hasReplicas && (k.Replaces || isRestart && l.Setup.RestartDelay > 0)
-	endsFirst := c.times.Hold() < l.Setup.DownAfter+election/2
-	switch {
-	case k.Moves && k != plan.TwoPrimaries && !l.Setup.Address.Lags:
-		return "the replica does not lag"
-	case mayFailOver && endsFirst && l.Lock.Standby:
-		return "the hold ends before the failover"
-	case mayFailOver && endsFirst:
-		return "the lease ends before the failover"
-	case l.System.Sharded && isRestart && c.times.Hold() < clusterRejoins:
-		return "the lease ends before a restarted master takes writes"
-	case hasReplicas && k == plan.Crash:
-		return "the replicas do not lag"
-	case hasReplicas && k == plan.Delay && !l.System.OneAddress:
-		return "a slow server starts no failover"
-	case k == plan.MinorityRestart && c.times.TTL < defaultTTL:
-		return "the lease is too short for a cut and a restart"
-	}
-	return ""
-}
-
 // nameOf returns the name of a lock in the answer.
-func (c *Call) nameOf(l *column.Column) string {
+func (c *Call) nameOf(l *lock) string {
 	names := map[string]string{"single": "one Redis", "sentinel": "Sentinel", "redlock": fmt.Sprintf("Redlock (%d)", l.Servers)}
 	if c.staging != nil { // the user's Redis may be more than one
 		return l.Label()
@@ -128,11 +103,15 @@ func (c *Call) nameOf(l *column.Column) string {
 	return cmp.Or(names[l.Label()], l.Label())
 }
 
-// setRows gives a lock its rows: one for each guard of the user, or else the lock alone and its best guard.
-func (c *Call) setRows(l *subject, hasTokens bool) error {
+// setRows gives a lock its rows: one for each guard of the user, or else for the lock alone and its best guards.
+func (c *Call) setRows(l *lock, hasTokens bool) error {
 	guards := c.guards
 	if guards == nil {
-		guards = []string{workload.None, bestGuard(c.workload, hasTokens)}
+		guards = slices.Compact([]string{workload.None, bestGuard(c.workload, hasTokens), bestGuard(c.workload, false)})
+	}
+	var columns []*column.Column
+	for _, other := range c.locks {
+		columns = append(columns, other.Column)
 	}
 	l.rows = nil
 	for _, guard := range guards {
@@ -146,19 +125,25 @@ func (c *Call) setRows(l *subject, hasTokens bool) error {
 			label = ""
 		}
 		l.rows = append(l.rows, &tally.Row{
-			Lock: c.nameOf(l.Column), Series: l.LastingLabel(c.columns), Guard: guard, Label: cmp.Or(label, guard),
-			Guarded: protects(form), AddedToken: fenced && l.AddedToken, Setup: c.setupOf(l.Column),
+			Lock: c.nameOf(l), Series: l.LastingLabel(columns), Guard: guard, Label: cmp.Or(label, guard),
+			Guarded: protects(form), AddedToken: fenced && l.AddedToken, Setup: c.setupOf(l),
 		})
 	}
 	c.listRows()
 	return nil
 }
 
+// listRows puts the third default guard of each lock last. Programs may rely on the places of the other rows.
 func (c *Call) listRows() {
-	c.result.Rows = nil
-	for _, l := range c.subjects {
-		c.result.Rows = append(c.result.Rows, l.rows...)
+	var first, last []*tally.Row
+	for _, l := range c.locks {
+		n := len(l.rows)
+		if c.guards == nil {
+			n = min(n, 2)
+		}
+		first, last = append(first, l.rows[:n]...), append(last, l.rows[n:]...)
 	}
+	c.result.Rows = append(first, last...)
 }
 
 // bestGuard returns the fence that also checks reads, or else a guard that needs no token.
@@ -170,14 +155,9 @@ func bestGuard(w workload.Workload, hasTokens bool) string {
 	return w.Forms[i].Name
 }
 
-func (l *subject) guards() (names []string) {
+func (l *lock) guards() (names []string) {
 	for _, row := range l.rows {
 		names = append(names, row.Guard)
 	}
 	return names
-}
-
-// sampleIn reports whether a list has the sample of the lock with this name, see Call.Batch.
-func (l *subject) sampleIn(list []*scenario.Scenario, name string) bool {
-	return slices.ContainsFunc(list, func(s *scenario.Scenario) bool { return s.Name == l.Name+"/"+name })
 }

@@ -22,7 +22,7 @@ func TestEachFailoverBehindOneAddress(t *testing.T) {
 	c, _, _ := onServers(t, o)
 	l := c.result.Locks()[0]
 	for _, k := range c.kinds {
-		if s := l.Service(k); s == nil || s.Workers != 6 || s.Never > 0 {
+		if s := l.Service(k); s == nil || s.Workers != 9 || s.Never > 0 {
 			t.Fatalf("%s: %+v", k.Name, s)
 		}
 	}
@@ -36,7 +36,7 @@ func TestEachFailoverBehindOneAddress(t *testing.T) {
 
 // The expected classes come from a loop of acquire and release with each client, behind a plain TCP relay.
 func TestServersKeepEachClientAwayAsWithoutUs(t *testing.T) {
-	if *program == "" { // only the program can start the host of a library
+	if *binary == "" { // only the program can start the host of a library
 		t.Skip("make hammer-test runs this")
 	}
 	for lock, want := range map[string]string{
@@ -52,7 +52,7 @@ func TestServersKeepEachClientAwayAsWithoutUs(t *testing.T) {
 			for _, name := range failovers {
 				k := tally.KindNamed(name)
 				got = append(got, classOf(l.Service(k)))
-				if m := l.Mend(k); l.Service(k).NeedsMend() && (m == nil || m.Code != "" && !m.Works(l.Service(k))) {
+				if m := l.Remedy(k); l.Service(k).NeedsRemedy() && (m == nil || m.Code != "" && !m.Works(l.Service(k))) {
 					t.Errorf("%s: the setting does not help: %+v", name, m)
 				}
 			}

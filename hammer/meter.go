@@ -8,6 +8,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -19,23 +20,28 @@ import (
 )
 
 // meter shows the counts while the rounds run. On a terminal it redraws them, from the answers that the workers get.
-// Elsewhere it writes a line after a round, at most twice a minute.
+// Elsewhere it writes how long the call takes, and a line after a round, at most twice a minute.
 type meter struct {
-	result       *tally.Result
 	to           io.Writer
 	columns      int // 0 if to is no terminal
+	expected     time.Duration
 	began, shown time.Time
 	end          chan struct{}
 	ended        sync.WaitGroup
 
 	mu      sync.Mutex
-	tails   map[*tally.Row]*tail
-	lines   int  // on the terminal now
-	invites bool // see invite
+	before  tally.Result  // a copy of the counts before this round
+	tails   map[int]*tail // by the index of the row
+	lines   int           // on the terminal now
+	invites bool          // see invite
 }
 
-func startMeter(r *tally.Result, to io.Writer, columns int) *meter {
-	m := &meter{result: r, to: to, columns: columns, began: time.Now(), shown: time.Now(), end: make(chan struct{})}
+func startMeter(r *tally.Result, expected time.Duration, to io.Writer, columns int) *meter {
+	m := &meter{to: to, columns: columns, expected: expected, began: time.Now(), shown: time.Now(), end: make(chan struct{})}
+	m.follow(r, "", nil)
+	if columns == 0 && expected > 0 {
+		fmt.Fprintln(to, answer.Takes(expected))
+	}
 	m.invites = r.Staging != nil
 	if columns == 0 && !m.invites {
 		return m
@@ -65,24 +71,23 @@ func (m *meter) stop() {
 }
 
 // follow begins to read the histories of a round.
-func (m *meter) follow(dir string, jobs []*job) {
+func (m *meter) follow(r *tally.Result, dir string, jobs []*job) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.tails = map[*tally.Row]*tail{}
+	m.forget()
+	m.before = r.Copy()
+	m.tails = map[int]*tail{}
 	for _, j := range jobs {
-		m.tails[j.row] = &tail{path: filepath.Join(dir, j.key.Path(), results.HistoryFile)}
+		m.tails[slices.Index(r.Rows, j.row)] = &tail{path: filepath.Join(dir, j.key.Path(), results.HistoryFile)}
 	}
 }
 
-// between calls add, which adds a round to the result, while the meter does not read it.
-func (m *meter) between(add func()) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	add()
-	m.forget()
-	if m.columns == 0 && time.Since(m.shown) > 30*time.Second && m.result.Rounds > 1 {
+func (m *meter) roundEnded(r *tally.Result) {
+	m.follow(r, "", nil)
+	isLong := m.expected == 0 || m.expected > 3*time.Minute
+	if m.columns == 0 && isLong && time.Since(m.shown) > 30*time.Second && r.Rounds > 1 {
 		m.shown = time.Now()
-		fmt.Fprintf(m.to, "after round %d: %s\n", m.result.Rounds, m.result.Describe().Answer)
+		fmt.Fprintf(m.to, "after round %d: %s\n", r.Rounds, r.Sums())
 	}
 }
 
@@ -108,7 +113,7 @@ func (m *meter) invite() {
 	}
 	m.invites = false
 	m.replace("")
-	fmt.Fprintf(m.to, "The workers run until about %s, and then until each has had the lock once more. Start your failover now.\n", time.Now().Add(m.result.Settings.For).Format(time.TimeOnly))
+	fmt.Fprintf(m.to, "The workers run until about %s, and then until each has had the lock once more. Start your failover now.\n", time.Now().Add(m.before.Settings.For).Format(time.TimeOnly))
 }
 
 func (m *meter) draw() {
@@ -117,19 +122,14 @@ func (m *meter) draw() {
 	if m.columns == 0 {
 		return
 	}
-	now := *m.result
-	now.Rows = nil
-	for _, row := range m.result.Rows {
-		t, row := m.tails[row], *row
-		if t != nil {
-			t.read()
-			row.Added += t.added
-			row.Value += t.value
-			row.Refused += t.refused
-		}
-		now.Rows = append(now.Rows, &row)
+	now := m.before.Copy()
+	for i, t := range m.tails {
+		t.read()
+		now.Rows[i].Added += t.added
+		now.Rows[i].Value += t.value
+		now.Rows[i].Refused += t.refused
 	}
-	m.replace(answer.SoFar(&now, time.Since(m.began), m.columns))
+	m.replace(answer.SoFar(&now, m.expected, time.Since(m.began), m.columns))
 }
 
 // replace writes text over the lines that the meter wrote last.

@@ -21,7 +21,7 @@ import (
 
 // Options describe a hammer. Each field stands for the flag of that name. Start from Defaults.
 type Options struct {
-	Locks, Guards, Faults []string // without Guards, each lock runs alone and with the best guard that it allows
+	Locks, Guards, Faults []string // without Guards, each lock runs alone, with a fence if it has tokens, and with a guard that needs none
 	World, Workload, Work string
 	Workers               int
 	Seed                  int64
@@ -146,13 +146,13 @@ func (o Options) servers(s tally.Settings) column.Settings {
 	return column.Settings{TTL: s.TTL, Persistence: o.Persistence, DownAfter: o.DownAfter}
 }
 
-// columns reads the locks. If the user gave no lease, it takes the shortest one that each of them can give.
-func (o Options) columns(s *tally.Settings) ([]*column.Column, error) {
+// locks reads the locks. If the user gave no lease, it takes the shortest one that each of them can give.
+func (o Options) locks(s *tally.Settings) ([]*lock, error) {
 	servers := o.servers(*s)
 	if err := servers.Check(); err != nil {
 		return nil, err
 	}
-	all, err := column.Parse(o.Locks, servers)
+	all, err := parseLocks(o.Locks, servers)
 	if err != nil {
 		return nil, err
 	}
@@ -167,7 +167,7 @@ func (o Options) columns(s *tally.Settings) ([]*column.Column, error) {
 		return nil, input.BadValue("work", "%s: expected less than the lease of %s. A worker that checks its lease would never write", o.Work, s.TTL)
 	}
 	servers.TTL = s.TTL
-	return column.Parse(o.Locks, servers)
+	return parseLocks(o.Locks, servers)
 }
 
 // accepted reads the accept file. It takes the cause of a search, such as foreign-release-in-release, for its finding.
@@ -195,7 +195,7 @@ func (o Options) accepted() ([]string, error) {
 
 // shortestLease returns the lease to which the servers raise a shorter one. For etcd, that is one and a half
 // election timeouts, in whole seconds.
-func shortestLease(l *column.Column) time.Duration {
+func shortestLease(l *lock) time.Duration {
 	if !l.Scenario().Lock.Topology().Elects {
 		return 0
 	}

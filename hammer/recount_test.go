@@ -2,82 +2,149 @@ package hammer
 
 import (
 	"cmp"
+	"slices"
 	"testing"
 	"time"
 
+	"lockchaos/hammer/internal/tally"
 	"lockchaos/history"
 	"lockchaos/results"
 )
 
-// claim is a grant as its worker saw it. The recount uses neither the checker nor the record of the servers.
+// The recount uses only what the workers saw, and the expiries that the servers set. It shares no code with the checker.
+
+// claim is a grant as its worker saw it.
 type claim struct {
-	id         int64
 	got, until time.Duration // until is the end of its lease, or its release
+	used       time.Duration // the last reply of the resource
+	wrote      time.Duration // 0 unless its write was accepted
+	refused    bool
 }
 
-// recount returns how many faults of each kind broke the lock of a saved run, and how many there were.
-func recount(t *testing.T, dir string) (broken, faults map[string]int) {
+type recountedTry struct {
+	kind           string
+	start          time.Duration
+	struck, repair time.Duration // repair is 0 if we do not repair it
+	holder         *claim
+}
+
+// recount returns the outcome of each try of a saved run, by kind. It does not tell held from back.
+func recount(t *testing.T, dir string) map[string][]tally.Outcome {
 	t.Helper()
 	h, err := history.Open(results.HistoryPath(dir))
 	if err != nil {
 		t.Fatal(err)
 	}
-	type strike struct {
-		kind   string
-		at     time.Duration
-		holder *claim
+	claims, tries := claimsAndTries(h)
+	outcomes := map[string][]tally.Outcome{}
+	for i, x := range tries {
+		end := h.Events[len(h.Events)-1].T
+		if i+1 < len(tries) {
+			end = tries[i+1].start
+		}
+		later := slices.DeleteFunc(slices.Clone(claims), func(c *claim) bool { return c.got < x.struck || c.got > end })
+		outcomes[x.kind] = append(outcomes[x.kind], x.outcome(later, h.Header.TTL))
 	}
-	var strikes []strike
-	var claims []*claim
-	byHost, lastWrite := map[string]*claim{}, map[int64]time.Duration{}
+	return outcomes
+}
+
+func (x recountedTry) outcome(later []*claim, ttl time.Duration) tally.Outcome {
+	busyUntil := x.holder.until
+	if x.kind == "pause" || x.kind == "late-write" {
+		busyUntil = x.holder.used
+	}
+	for _, c := range later {
+		if c.got < busyUntil {
+			return tally.Broke
+		}
+		busyUntil = max(busyUntil, c.until)
+	}
+	var refusedSince time.Duration
+	for _, c := range later {
+		if !c.refused {
+			refusedSince = 0
+			continue
+		}
+		refusedSince = cmp.Or(refusedSince, c.got)
+		if c.got-refusedSince > ttl*3/4 && c.got > x.repair {
+			return tally.Stuck
+		}
+	}
+	switch first := slices.IndexFunc(later, func(c *claim) bool { return c.wrote > 0 }); {
+	case first < 0:
+		return tally.Stuck
+	case x.repair > 0 && later[first].wrote > x.repair:
+		return tally.Down
+	}
+	return tally.Held
+}
+
+func claimsAndTries(h *history.History) (claims []*claim, tries []*recountedTry) {
+	byID, byHost := map[int64]*claim{}, map[string]*claim{}
 	leaseEnds := map[string]time.Duration{} // by owner: on a busy machine, a claim may be old when it is recorded
-	isCut := false
+	number := 0
 	for _, e := range h.Events {
-		switch {
+		switch c := byID[e.Grant]; {
 		case e.Kind == history.Record && e.Change.How == history.ChangeSet && e.Host != "":
 			leaseEnds[e.Owner] = max(leaseEnds[e.Owner], e.Change.Until)
 		case e.Kind == history.Return && e.Do == history.Acquire && e.Result == history.OK:
-			byHost[e.Host] = &claim{e.Op, e.T, min(e.T+e.Validity, cmp.Or(leaseEnds[e.Owner], e.T+e.Validity))}
-			claims = append(claims, byHost[e.Host])
+			c = &claim{got: e.T, until: min(e.T+e.Validity, cmp.Or(leaseEnds[e.Owner], e.T+e.Validity))}
+			byID[e.Op], byHost[e.Host] = c, c
+			claims = append(claims, c)
 		case e.Kind == history.Call && e.Do == history.Release:
+			c.until = min(c.until, e.T)
+		case e.Kind == history.Exit:
 			byHost[e.Host].until = min(byHost[e.Host].until, e.T)
-		case e.Kind == history.Return && e.Do == history.Write && (e.Result == history.OK || e.Result == history.Refused):
-			lastWrite[e.Grant] = e.T
+		case e.Kind == history.Return && (e.Do == history.Read || e.Do == history.Write):
+			c.used = e.T
+			c.refused = e.Result == history.Refused
+			if e.Do == history.Write && e.Result == history.OK {
+				c.wrote = e.T
+			}
 		case e.Fault != nil && e.Fault.Step == history.FaultStart:
-			f := e.Fault
-			kind := map[string]string{
-				"pause-host": "pause", "hold": "late-write", "restart-node": "restart", "crash-node": "crash", "delay": "delay",
-				"clock-jump": "clock-jump", "partitionsplit": "partition",
-			}[f.Name+f.How]
-			if kind == "restart" && isCut {
-				kind = "minority-restart"
+			if e.Fault.Try != number {
+				number = e.Fault.Try
+				tries = append(tries, &recountedTry{kind: e.Fault.Row, start: e.T})
 			}
-			if kind != "" && f.By >= 0 {
-				strikes = append(strikes, strike{kind, e.T, byHost[f.Targets[0][:2]]})
+			x := tries[len(tries)-1]
+			setsTheStage := e.Fault.Name == "cut-replication" || e.Fault.Name == "partition" && x.kind != "partition"
+			if x.holder == nil && !setsTheStage {
+				x.struck, x.holder = e.T, claims[len(claims)-1]
 			}
-			isCut = kind == "" && f.Name == "partition" && f.Targets[0][:2] != f.Targets[len(f.Targets)-1][:2]
+		case e.Fault != nil && e.Fault.Step == history.FaultHeal:
+			if x := tries[len(tries)-1]; slices.Contains([]string{"pause", "late-write", "crash", "server-pause", "partition"}, x.kind) {
+				x.repair = cmp.Or(x.repair, e.T)
+			}
 		}
 	}
-	broken, faults = map[string]int{}, map[string]int{}
-	for i, s := range strikes {
-		end := time.Duration(1 << 62)
-		if i+1 < len(strikes) {
-			end = strikes[i+1].at
-		}
-		overlaps := false
-		for k, second := range claims {
-			if s.kind == "pause" || s.kind == "late-write" {
-				overlaps = overlaps || second.got > s.holder.got && second.got < lastWrite[s.holder.id]
-			} else if second.got > s.at && second.got < end {
-				for _, first := range claims[max(0, k-50):k] {
-					overlaps = overlaps || second.got < first.until
-				}
+	return claims, tries
+}
+
+// checkRecount compares the trials of a row with the recount of its runs.
+func checkRecount(t *testing.T, row *tally.Row, runs []string) {
+	t.Helper()
+	type result struct {
+		kind    string
+		outcome tally.Outcome
+	}
+	surplus := map[result]int{}
+	for _, dir := range runs {
+		for kind, outcomes := range recount(t, dir) {
+			for _, o := range outcomes {
+				surplus[result{kind, o}]--
 			}
 		}
-		faults[s.kind]++
-		if overlaps {
-			broken[s.kind]++
+	}
+	for _, x := range row.Trials {
+		o := x.Outcome
+		if o == tally.Back || o == tally.Untested {
+			o = tally.Held
+		}
+		surplus[result{x.Kind, o}] += x.N
+	}
+	for r, n := range surplus {
+		if n != 0 {
+			t.Errorf("%s, %s: the table has %+d tries of %s that are %s, beside the recount", row.Lock, row.Guard, n, r.kind, r.outcome)
 		}
 	}
-	return broken, faults
 }

@@ -45,7 +45,7 @@ func savedRound(b *testing.B, o Options, loses bool) *job {
 	if err != nil {
 		b.Fatal(err)
 	}
-	c.whole = true
+	c.isOneCycle = true
 	batch, _ := c.Batch()
 	batch.Dir, batch.Around = b.TempDir(), func(run func()) { // a bubble needs a test
 		all := func(string, string) (bool, error) { return true, nil }
@@ -55,12 +55,14 @@ func savedRound(b *testing.B, o Options, loses bool) *job {
 		return troubled{sim.Up(spec, sim.DefaultLatency), loses, time.Now().Add(o.For)}, nil
 	})
 	for r := range c.rounds {
-		jobs, err := c.jobsOf(r)
+		jobs := c.jobsOf(r)
+		s, err := c.experiment(jobs[0].lock, r, "hammer", o.Guards...)
 		if err != nil {
 			b.Fatal(err)
 		}
+		jobs[0].assign(s, 1)
 		jobs[0].scenario.Workload.Spacing = locks.Duration(25 * time.Millisecond)
-		if err := runAndJudge(b.Context(), batch, jobs); err != nil || jobs[0].run.Error != "" {
+		if err := runAndCheck(b.Context(), batch, jobs); err != nil || jobs[0].run.Error != "" {
 			b.Fatal(err, jobs[0].run.Error)
 		}
 		return jobs[0]
@@ -104,7 +106,7 @@ func timesForEvent(b *testing.B, j *job) (judge, draw float64) {
 
 // BenchmarkTenTimesTheHistory reports how much longer ten times the events take.
 func BenchmarkTenTimesTheHistory(b *testing.B) {
-	if *program == "" {
+	if *binary == "" {
 		b.Skip("make hammer-test runs this")
 	}
 	for _, c := range []struct {

@@ -5,11 +5,9 @@ import (
 	"flag"
 	"fmt"
 	"io/fs"
-	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
-	"slices"
 	"syscall"
 	"testing"
 	"time"
@@ -29,7 +27,7 @@ import (
 var (
 	seeds     = flag.Int("seeds", 0, "the number of seeds on real servers; each third runs beside four busy processes")
 	firstSeed = flag.Int64("first-seed", 1, "the first of these seeds")
-	program   = flag.String("chaos", "", "the program, for the tests and benchmarks that call it")
+	binary    = flag.String("chaos", "", "the program, for the tests and benchmarks that call it")
 	long      = flag.Duration("long", 30*time.Minute, "the length of the long call")
 )
 
@@ -91,7 +89,6 @@ func TestServersTellTheLocksApart(t *testing.T) {
 	if *seeds == 0 {
 		t.Skip("make hammer-test runs this")
 	}
-	sums := map[string][2]int{}
 	for i := range *seeds {
 		o := Defaults()
 		o.Seed = *firstSeed + int64(i)
@@ -101,25 +98,40 @@ func TestServersTellTheLocksApart(t *testing.T) {
 			}
 			c, plain, dir := onServers(t, o)
 			plain.check(t, c, dir)
-			for _, l := range c.result.Locks() {
-				for _, k := range c.kinds {
-					name, rate := l.Series+": "+k.Name, l.Rate(k)
-					sums[name] = [2]int{sums[name][0] + rate.N, sums[name][1] + rate.Of}
+			for kind, want := range map[string]string{"pause": "broke broke broke", "lagging-crash": "- broke -", "holder-crash": "back back back"} {
+				if got := worstOf(c, kind); got != want {
+					t.Errorf("%s: %s, expected %s", kind, got, want)
 				}
+			}
+			expect(t, c, results.ExitExpected, "with a fencing token yes, stuck yes, stuck", "with a version number yes yes yes")
+		})
+	}
+}
+
+// A lock that is safe only by doing nothing, or that hides from us, must not pass. Its correct twin must.
+func TestServersPassNoIdleLock(t *testing.T) {
+	if *binary == "" {
+		t.Skip("make hammer-test runs this")
+	}
+	useKit(t)
+	t.Setenv("TMPDIR", t.TempDir())
+	for _, way := range []string{"no-expiry", "one-worker", "file", "decoy", "sleepy", "breaker", "quota", "always-lost", "hashed", "mirror"} {
+		t.Run(way, func(t *testing.T) {
+			lock := "python3 testdata/idle_lock.py " + way
+			measured(t, "--locks", lock+" twin", "--guard", "none")
+			if u := called(t, "--locks", lock+" flawed", "--guard", "none"); u.code == results.ExitExpected {
+				t.Error("the flawed lock has passed")
 			}
 		})
 	}
-	for _, name := range slices.Sorted(maps.Keys(sums)) {
-		t.Logf("%-28s %d of %d", name, sums[name][0], sums[name][1])
+}
+
+func useKit(t *testing.T) {
+	kit, err := filepath.Abs("../examples/hosts")
+	if err != nil {
+		t.Fatal(err)
 	}
-	for more, less := range map[string]string{
-		"single: restart": "redlock: restart", "single: clock-jump": "redlock: clock-jump",
-		"sentinel: partition": "single: partition", "redlock: minority-restart": "redlock: restart",
-	} {
-		if 3*(sums[more][0]-sums[less][0]) < sums[more][1] {
-			t.Errorf("%s broke %v, and %s %v: that is less than a third apart", more, sums[more], less, sums[less])
-		}
-	}
+	t.Setenv("PYTHONPATH", kit)
 }
 
 // keepBusy starts processes that each use a processor until the test ends.
@@ -141,7 +153,7 @@ func TestServersLoseNothingWithoutFaults(t *testing.T) {
 	o := Defaults()
 	o.Faults = []string{noFaults}
 	c, _, _ := onServers(t, o)
-	expect(t, c, results.ExitExpected, "No fault took effect.", "One worker at a time had the lock, and the data stayed right.")
+	expect(t, c, results.ExitExpected, "with the lock alone yes yes yes", "one worker at a time had the lock")
 }
 
 // usage is what a call of the program has needed. memory is that of its largest process.
@@ -165,7 +177,7 @@ func measured(t testing.TB, args ...string) usage {
 
 func called(t testing.TB, args ...string) usage {
 	dir := t.TempDir()
-	cmd := exec.CommandContext(t.Context(), *program, append([]string{"hammer", "--results", dir}, args...)...)
+	cmd := exec.CommandContext(t.Context(), *binary, append([]string{"hammer", "--results", dir}, args...)...)
 	cmd.SysProcAttr = subprocess.Attributes()
 	start := time.Now()
 	out, err := cmd.CombinedOutput()
@@ -193,7 +205,7 @@ func called(t testing.TB, args ...string) usage {
 }
 
 func TestServersNeedNoMoreMemoryForALongCall(t *testing.T) {
-	if *program == "" {
+	if *binary == "" {
 		t.Skip("make hammer-test runs this")
 	}
 	for _, tempo := range [][]string{nil, {"--locks", "single", "--work", "0s", "--rest", "0s"}} {
@@ -206,7 +218,7 @@ func TestServersNeedNoMoreMemoryForALongCall(t *testing.T) {
 }
 
 func TestServersAreNotDisturbedByOneBusyProcess(t *testing.T) {
-	if *program == "" {
+	if *binary == "" {
 		t.Skip("make hammer-test runs this")
 	}
 	keepBusy(t, 1)
@@ -220,28 +232,24 @@ func TestServersAreNotDisturbedByOneBusyProcess(t *testing.T) {
 }
 
 func TestServersKeepGrantingToManyWorkers(t *testing.T) {
-	if *program == "" {
+	if *binary == "" {
 		t.Skip("make hammer-test runs this")
 	}
 	for _, workers := range []string{"20", "50"} {
 		r := measured(t, "--workers", workers, "--work", "0s", "--faults", noFaults, "--for", "8s").result
 		for _, row := range r.Rows {
-			if row.Handovers < 150 || r.Collapses(row) {
-				t.Errorf("%s workers: %s, %s changed hands %d times, and %d tries won nothing", workers, row.Lock, row.Label, row.Handovers, row.Unwon)
+			if row.Handovers < 150 || row.Wasted > max(row.Won, 3*r.Settings.Workers) {
+				t.Errorf("%s workers: %s, %s changed hands %d times, and %d tries won nothing", workers, row.Lock, row.Label, row.Handovers, row.Wasted)
 			}
 		}
 	}
 }
 
 func TestServersShowARaceWithoutAFault(t *testing.T) {
-	if *program == "" {
+	if *binary == "" {
 		t.Skip("make hammer-test runs this")
 	}
-	kit, err := filepath.Abs("../examples/hosts")
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Setenv("PYTHONPATH", kit)
+	useKit(t)
 	for seed := range int64(20) {
 		u := called(t, "--locks", "python3 testdata/get_then_set.py", "--faults", noFaults, "--for", "5s", "--seed", fmt.Sprint(*firstSeed+seed))
 		if races := u.result.Locks()[0].Incidents(tally.NoFault.Name); u.code != results.ExitUnexpected || races == 0 {
@@ -252,7 +260,7 @@ func TestServersShowARaceWithoutAFault(t *testing.T) {
 
 // BenchmarkCall measures the calls of docs/figures.md.
 func BenchmarkCall(b *testing.B) {
-	if *program == "" {
+	if *binary == "" {
 		b.Skip("make hammer-test runs this")
 	}
 	for name, args := range map[string][]string{

@@ -86,7 +86,7 @@ func hammered(b *testing.B, lock string, workers int, length time.Duration) spee
 
 // BenchmarkBesideTheBareLoop reports each figure of a hammer as a multiple of that of the bare loop.
 func BenchmarkBesideTheBareLoop(b *testing.B) {
-	if *program == "" {
+	if *binary == "" {
 		b.Skip("make hammer-test runs this")
 	}
 	const length = 15 * time.Second
@@ -114,7 +114,7 @@ func BenchmarkBesideTheBareLoop(b *testing.B) {
 
 // BenchmarkStart starts and ends a worker. The environment variable EARLIER may name another build to compare with.
 func BenchmarkStart(b *testing.B) {
-	if *program == "" {
+	if *binary == "" {
 		b.Skip("make hammer-test runs this")
 	}
 	const starts = 50
@@ -128,7 +128,7 @@ func BenchmarkStart(b *testing.B) {
 			})
 		}
 		b.Run(arg, func(b *testing.B) {
-			now := seconds(*program)
+			now := seconds(*binary)
 			b.ReportMetric(0, "ns/op")
 			b.ReportMetric(1000*now/starts, "ms")
 			if earlier := os.Getenv("EARLIER"); earlier != "" {

@@ -31,6 +31,9 @@ const (
 
 // fitToStaging checks what the user's Redis allows.
 func (c *Call) fitToStaging(s *tally.Settings) error {
+	if c.staging == nil {
+		return nil
+	}
 	s.For = cmp.Or(s.For, usualStaging)
 	if s.For > longestStaging {
 		return input.BadValue("for", "%s: expected at most %s with --redis, because the call is one round", s.For, longestStaging)
@@ -38,13 +41,13 @@ func (c *Call) fitToStaging(s *tally.Settings) error {
 	if rate := c.staging.Rate; rate < 1 || rate > highestRate {
 		return input.BadValue("rate", "%d: expected 1 to %d", rate, highestRate)
 	}
-	if i := slices.IndexFunc(c.kinds, func(k *plan.Kind) bool { return !k.OfHolder }); i >= 0 {
+	if i := slices.IndexFunc(c.kinds, func(k *plan.Kind) bool { return k != plan.Pause && k != plan.LateWrite }); i >= 0 {
 		return input.BadValue("faults", "%s: with --redis, chaos leaves the servers alone. Expected pause, late-write or none", c.kinds[i].Name)
 	}
 	if c.workload.Size != nil {
 		return input.BadValue("workload", "%s: its data is full after a few writes, so it cannot run with --redis", c.workload.Name)
 	}
-	for _, l := range c.columns {
+	for _, l := range c.locks {
 		if scenario := l.Scenario(); !l.Lock.OnOneRedis() || len(scenario.NodeNames()) > 1 {
 			return fmt.Errorf("the lock %s needs its own servers, but --redis has one address: use single, a library or a host, without nodes=", l.Text)
 		}
@@ -53,7 +56,7 @@ func (c *Call) fitToStaging(s *tally.Settings) error {
 		}
 		l.KeepOwnTimeouts()
 	}
-	c.whole = true
+	c.isOneCycle = true
 	return nil
 }
 

@@ -47,11 +47,12 @@ const mostEvents = 1_000_000
 func (c *Call) spacing() time.Duration {
 	const stepEvents, serverEvents = 14, 2 // of one increment
 	servers := 1
-	for _, l := range c.columns {
+	for _, l := range c.locks {
 		s := l.Scenario()
 		servers = max(servers, len(s.DataNodes()))
 	}
-	_, length := c.wholeRounds()
+	_, length := c.cycles()
+	length = max(length, c.result.Settings.LaggingTTL)
 	tries := mostEvents / (stepEvents + serverEvents*servers) / c.result.Settings.Workers
 	return (length / time.Duration(tries)).Round(10 * time.Microsecond)
 }

@@ -17,7 +17,7 @@ import (
 )
 
 func firstHistory(t *testing.T, c *Call, dir, guard string) *history.History {
-	h, err := history.Open(results.HistoryPath(filepath.Join(dir, results.Key{Scenario: c.subjects[0].Name + "/hammer", Guard: guard, Trial: 1}.Path())))
+	h, err := history.Open(results.HistoryPath(filepath.Join(dir, results.Key{Scenario: c.locks[0].Name + "/hammer", Guard: guard, Trial: 1}.Path())))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -46,7 +46,7 @@ func TestTheTempoFollowsTheRest(t *testing.T) {
 		if want.work != "0s" && 2*row.Held < row.Worked {
 			t.Errorf("the lock was held for %s of %s", row.Held, row.Worked)
 		}
-		if text := said(t, c); strings.Contains(text, "collapses") || strings.Contains(text, "slowed") {
+		if text := said(t, c); strings.Contains(text, "slowed") {
 			t.Error(text)
 		}
 	}
@@ -90,7 +90,7 @@ func TestARoundFitsIntoItsHistory(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, length := c.wholeRounds()
+	_, length := c.cycles()
 	if tries := o.Workers * int(length/c.spacing()); 16*tries > mostEvents*101/100 {
 		t.Errorf("a round of %s allows %d tries", length, tries)
 	}
@@ -102,7 +102,7 @@ func TestARoundFitsIntoItsHistory(t *testing.T) {
 	c.result.Settings.Spacing = 100 * time.Millisecond
 	batch, _ := c.Batch()
 	batch.Dir, batch.World, batch.Around = t.TempDir(), runner.Simulated, func(run func()) { vtime.Bubble(t, run) }
-	if err := c.play(t.Context(), batch, round{number: 1, length: o.For}, startMeter(c.result, nil, 0)); err != nil {
+	if err := c.play(t.Context(), batch, c.jobsOf(round{number: 1, length: o.For}), startMeter(c.result, 0, nil, 0)); err != nil {
 		t.Fatal(err)
 	}
 	c.result.Unfinished = ""
@@ -129,13 +129,12 @@ func (c outvoted) Record(ctx context.Context, rec *history.Recorder) error {
 	return c.Cluster.Record(ctx, rec)
 }
 
-// Stock redsync repeats its tries within one acquire, so only the servers show them.
-func TestTheAnswerSaysThatALockCollapses(t *testing.T) {
+func TestAnOutageWithoutAFaultIsShown(t *testing.T) {
 	t.Parallel()
-	for lock, servers := range map[string]int{"single": 1, "redlock": 3} {
-		o := options(6*time.Second, noFaults, lock)
-		o.Guards, o.Work = []string{"none"}, "0s"
-		c, _ := simulated(t, o, func(c *sim.Cluster, _ cluster.Spec) runner.Cluster { return outvoted{c, servers} })
-		expect(t, c, results.ExitExpected, "collapses under 5 workers: without a fault, at least")
+	o := options(6*time.Second, noFaults, "single")
+	o.Guards, o.Work = []string{"none"}, "0s"
+	c, _ := simulated(t, o, func(c *sim.Cluster, _ cluster.Spec) runner.Cluster { return outvoted{c, 1} })
+	if outage := c.result.Locks()[0].Outage(); outage < 800*time.Millisecond {
+		t.Errorf("the longest outage is %s:\n%s", outage, said(t, c))
 	}
 }

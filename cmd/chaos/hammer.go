@@ -42,19 +42,22 @@ func newHammerFlags() *hammerFlags {
 
 func hammerCommand() *cobra.Command { return newHammerFlags().command() }
 
-const hammerHelp = `hammer counts how often each fault gives a lock to two workers at once. The workers add 1 to a counter under the lock, while chaos injects the faults. By default, it tests one Redis, Sentinel and Redlock, each with and without a fence. Every lock gets the same faults. It prints the counts, and writes an HTML page with plots.
+const hammerHelp = `hammer shows what each fault does to a lock: whether two workers get it at once, and whether the work goes on. The workers add 1 to a counter under the lock, while chaos injects the faults. By default, it tests one Redis, Sentinel and Redlock: each alone, with a fence, and with a version number. Every lock gets the same faults. It prints a table, and writes an HTML page with plots.
 
-Faults of the worker that has the lock, just after it has checked its lease:
-  pause              The worker is paused for longer than the lease.
+Faults of the worker that has the lock:
+  pause              The worker checks its lease, and is paused until after the lease has ended.
   late-write         The worker's write arrives after the lease has ended.
+  holder-crash       The worker dies, and a new process takes its place.
 
 Faults of a server that stores the lock, while a worker has the lock:
-  restart            The server restarts without its data.
-  minority-restart   Only three of five servers get the lock. Then one of the three restarts without its data.
+  restart            The server restarts without its disk.
+  minority-restart   Only three of five servers get the lock. Then one of the three restarts without its disk.
   clock-jump         The server's clock jumps forward.
+  minority-clock     Only three of five servers get the lock. Then the clock of one of the three jumps forward.
   crash              The server dies, and stays down long enough for a replica to take over.
-  server-pause       The server hangs for longer than a failover. This fault is not in the default list.
-  delay              Toxiproxy slows down the connections to the server.
+  lagging-crash      The master dies before its replicas have the lock. This fault gets a lease that outlasts the failover.
+  server-pause       The server hangs for longer than a failover.
+  delay              Toxiproxy slows down the connections to the server. This fault is not in the default list.
   partition          The server and the holder are cut off from all others.
 
 Failovers of a managed Redis (use --locks managed, or add :nodes=managed to a lock):
@@ -66,9 +69,9 @@ Failovers of a managed Redis (use --locks managed, or add :nodes=managed to a lo
 With --redis, the lock is on your own Redis. chaos then injects no fault, and you start a failover yourself.
 
 Exit codes:
-  0    Faults may have caused two holders, but every guard kept its data right.
+  0    Each fault was tested, and every guard kept its data right. Faults may have caused two holders, outages or a stuck fence.
   1    A client made a mistake, two leases were valid at once without a fault, or data was damaged despite its guard.
-  2    The result is inconclusive. For example, chaos could not prove that a fault took effect.
+  2    The result is inconclusive. For example, no try of a fault met a rival, or chaos could not see the lock.
   3    A lock stayed stuck, or a worker never recovered from a failover.
   64   A flag is wrong, or the command of a lock does not start.
   70   chaos or the machine failed. For example, a server died by itself.
@@ -77,7 +80,7 @@ Exit codes:
 func (f *hammerFlags) command() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "hammer",
-		Short: "Count how often each fault gives a lock to two workers",
+		Short: "Show which faults give a lock to two workers, or stop the work",
 		Long:  hammerHelp + seeManual("hammer"),
 		Example: `  chaos hammer
   chaos hammer --on sim --seed 7
@@ -107,7 +110,7 @@ func (f *hammerFlags) command() *cobra.Command {
 	flags.Int64Var(&o.Seed, "seed", o.Seed, "the random seed that decides the order, timing and length of the faults")
 	flags.StringSliceVar(&o.Faults, "faults", o.Faults, "the kinds of fault to inject, or none")
 	flags.DurationVar(&o.Every, "every", 0, "the time from the start of one fault to the start of the next; faults never overlap (default: a gap of up to one TTL between faults)")
-	flags.StringSliceVar(&o.Guards, "guard", nil, "the guards to test with each lock (default: none,fence-read, or none,version for a lock without fencing tokens)")
+	flags.StringSliceVar(&o.Guards, "guard", nil, "the guards to test with each lock (default: none,fence-read,version, or none,version for a lock without fencing tokens)")
 	flags.StringVar(&o.Workload, "workload", o.Workload, "the work that the lock protects: "+strings.Join(workloads.Names(), ", "))
 	flags.StringVar(&o.Persistence, "persistence", "", "how often Redis syncs its append-only file: none, everysec or always (default: everysec, but \"none\" for a plain built-in lock and \"always\" for one hardened Redis)")
 	flags.DurationVar(&o.DownAfter, "down-after", 0, "how long a master must be unreachable before it is replaced (default: 1s)")
@@ -115,7 +118,7 @@ func (f *hammerFlags) command() *cobra.Command {
 	flags.StringVar(&f.on, "on", scenario.Local, worldHelp)
 	f.remote.add(flags)
 	f.ownRedis.add(flags)
-	flags.IntVar(&f.jobs, "jobs", 0, "how many runs use real servers at once (default: up to three for each processor)")
+	flags.IntVar(&f.jobs, "jobs", 0, "how many runs use real servers at once (default: up to five for each processor)")
 	flags.StringVar(&f.output, "format", "terminal", "the format of the output: terminal, html, markdown or json")
 	flags.StringVar(&f.results, "results", results.DefaultRoot, "the directory in which to save the results")
 	call.AddInto(flags, &f.into)

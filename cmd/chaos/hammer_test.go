@@ -36,20 +36,20 @@ func TestHammerCountsUntilCtrlC(t *testing.T) {
 	if err := c.cmd.Process.Signal(os.Interrupt); err != nil {
 		t.Fatal(err)
 	}
-	code, row := c.wait(t), regexp.MustCompile(`Wrong writes with a fence +0\n(?s:.*)the counter with a fence +yes`)
+	code, row := c.wait(t), regexp.MustCompile(`with a fencing token +yes\n`)
 	if code != results.ExitInterrupted || !row.MatchString(c.out.String()) {
 		t.Errorf("exit code %d:\n%s%s", code, &c.out, &c.errOut)
 	}
-	contains(t, "the answer", c.out.String(), "Real servers", "it was paused", "These are the counts so far: interrupted.")
+	contains(t, "the answer", c.out.String(), "Real servers", "the holder is paused", "The test did not finish (interrupted), so it gives no advice.")
 	if r := kinds.Open(only(t, root)); r.Kind != results.KindHammer || r.Complete {
 		t.Errorf("%+v", r)
 	}
 }
 
-// hammerWithAWeakFence has a fence that checks only writes. With a pause and long work, it loses an update.
+// hammerWithAWeakFence has a fence that checks only writes. With a pause, it loses an update.
 func hammerWithAWeakFence(t *testing.T, paused bool) string {
 	return madeBy(t, choose(paused, 0, 1), "hammer", "--on", "sim", "--locks", "single", "--guard", "fence",
-		"--faults", choose(paused, "none", "pause"), "--for", "10s", "--work", "800ms-1500ms", "--seed", "13")
+		"--faults", choose(paused, "none", "pause"), "--for", "7s")
 }
 
 func TestARoundOfAHammerReplaysAndShrinks(t *testing.T) {

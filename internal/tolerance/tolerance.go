@@ -80,3 +80,6 @@ func Of(r Run) Limits {
 	}
 	return t
 }
+
+// LeastOutage is the shortest time without work that an answer calls an outage.
+func LeastOutage(ttl time.Duration) time.Duration { return min(ttl/2, 700*time.Millisecond) }

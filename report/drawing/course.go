@@ -15,7 +15,7 @@ type Course struct {
 	Title, Remark string
 	Width         float64
 	From, To      float64
-	Bands         []Span // Colour is a number from 0 to 8
+	Bands         []Span // Colour is a number from 0 to 15
 	Panels        []Panel
 }
 
@@ -32,6 +32,13 @@ type Panel struct {
 	// Rings mark harm, and Crosses refusals. Each is a time and a value. Stops are named lines across a lane.
 	Rings, Crosses [][2]float64
 	Stops          []Span
+	Labels         []Label
+}
+
+// Label is a word above a point of a panel.
+type Label struct {
+	Text        string
+	Time, Value float64
 }
 
 // Span is a named period.
@@ -43,7 +50,9 @@ type Span struct {
 
 // CourseCSS has the classes that a course needs besides those of CSS.
 const CourseCSS = `.pic .k0{fill:#e69f00}.pic .k1{fill:#56b4e9}.pic .k2{fill:#d55e00}.pic .k3{fill:#cc79a7}.pic .k4{fill:#009e73}` +
-	`.pic .k5{fill:#777}.pic .k6{fill:#8c6d31}.pic .k7{fill:#c9c400}.pic .k8{fill:#5b4bdb}.pic .shade{opacity:.2}` +
+	`.pic .k5{fill:#777}.pic .k6{fill:#8c6d31}.pic .k7{fill:#c9c400}.pic .k8{fill:#5b4bdb}` +
+	`.pic .k9{fill:#0072b2}.pic .k10{fill:#a6761d}.pic .k11{fill:#e7298a}.pic .k12{fill:#66a61e}.pic .k13{fill:#1b9e9e}` +
+	`.pic .k14{fill:#7b3294}.pic .k15{fill:#b2182b}.pic .shade{opacity:.2}` +
 	`.pic .line{stroke:var(--ink);stroke-width:1.5;fill:none;stroke-linejoin:round}.pic .dashed{stroke:var(--mute);stroke-dasharray:4 3}` +
 	`.pic .hold0{fill:var(--h0)}.pic .hold1{fill:var(--bad)}.pic .stop{stroke:var(--ink);stroke-width:2}`
 
@@ -223,6 +232,9 @@ func (k Course) drawPanel(c *canvas, p Panel, top float64) {
 	}
 	for _, m := range p.Crosses {
 		c.tag("path", "d", fmt.Sprintf("M%s %sl7 7m0-7l-7 7", px(k.x(m[0])-3.5), px(y(m[1])-7)), "class", "cross")
+	}
+	for _, l := range p.Labels {
+		c.text(k.x(l.Time), max(y(l.Value)-10, top+9), "halo mid", l.Text)
 	}
 	for _, s := range p.Stops {
 		c.tag("path", "d", fmt.Sprintf("M%s %sv%s", px(k.x(s.From)), px(top-2), px(p.Height+4)), "class", "stop")

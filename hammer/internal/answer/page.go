@@ -25,7 +25,6 @@ var pageSource string
 // view is the data of the page.
 type view struct {
 	*tally.Result
-	table table
 	links string // the folder of the call, as seen from the page; "" for a page without links
 }
 
@@ -38,29 +37,19 @@ func HTML(w io.Writer, r *tally.Result, links string) error {
 		"svg":     func(k drawing.Course) template.HTML { return template.HTML(k.SVG()) },
 		"legend":  func() template.HTML { return template.HTML(drawing.Legend(legend(r), lineWide)) },
 		"heading": heading, "first": firstIncident, "problems": problems, "notes": notes, "key": plotKey, "name": nameOf,
-		"blocks": t.blocks, "outages": t.outages, "footnotes": t.footnotes, "bought": t.bought, "notPrevented": t.notPrevented, "reach": t.reach,
-		"seconds": duration.Seconds, "timeline": timeline, "interval": interval,
+		"blocks": t.blocks, "outages": t.outages, "verdicts": t.verdicts, "corner": t.corner, "meanings": t.meanings, "untested": t.untested,
+		"conclusion": t.conclusion, "reach": t.reach, "seconds": duration.Seconds, "timeline": timeline,
 		"comebacks": t.comebacks, "code": codeOf, "eachWorker": t.eachWorker, "watched": t.watched, "entries": t.entries,
 	}).Parse(pageSource)
 	if err != nil {
 		return err
 	}
-	return tmpl.Execute(w, view{r, t, filepath.ToSlash(links)})
+	return tmpl.Execute(w, view{r, filepath.ToSlash(links)})
 }
 
 // Title names the locks.
 func (v view) Title() string {
 	return "Workers hammer " + plural.List(locksOf(v.Result, func(*tally.Row) bool { return true }), "and")
-}
-
-func (view) Corner() string { return corner }
-
-// interval returns the range in which the true rate of a cell lies, or "".
-func interval(c cell) string {
-	if c.Rate == nil || c.Rate.Of < 2 {
-		return ""
-	}
-	return fmt.Sprintf("%.0f to %.0f %%", 100*c.Rate.Low, 100*c.Rate.High)
 }
 
 // Workers describes the settings that all locks share.
@@ -71,7 +60,7 @@ func (v view) Workers() string {
 		work = duration.Exact(s.LeastWork) + " to " + work
 	}
 	words := fmt.Sprintf("Lease %s, work %s, rest %s, seed %d. A refused worker tries again after about %s.", duration.Exact(s.TTL), work, duration.Exact(s.Rest), s.Seed, duration.Exact(s.Retry))
-	if v.Method > 0 && len(v.table.serverKinds()) > 0 {
+	if v.Method > 0 && slices.ContainsFunc(v.Kinds(), func(k *plan.Kind) bool { return !k.OfHolder }) {
 		words += fmt.Sprintf(" A fault of a server strikes at a random moment of a hold, and that holder works for %s.", duration.Exact(plan.Times{TTL: s.TTL}.Hold()))
 	}
 	return words

@@ -81,6 +81,12 @@ func course(r *tally.Result, row *tally.Row, p *tally.Plot, most scales) drawing
 	for _, w := range p.Wrong {
 		data.Rings = append(data.Rings, [2]float64{seconds(w[0], time.Millisecond), float64(w[1])})
 	}
+	for _, w := range p.Refused {
+		data.Crosses = append(data.Crosses, [2]float64{seconds(w[0], time.Millisecond), float64(w[1])})
+	}
+	for _, s := range p.Standstills {
+		data.Labels = append(data.Labels, drawing.Label{Text: string(s.Outcome), Time: (s.From + s.To).Seconds() / 2, Value: valueAt(p, s.From)})
+	}
 	k := drawing.Course{Title: nameOf(row), Width: plotWide, To: most.seconds, Panels: []drawing.Panel{
 		data, {Name: writes(r) + " a second", Height: 46, Most: most.rate, Curves: []drawing.Curve{{Points: rates(p)}}},
 	}}
@@ -97,6 +103,13 @@ func course(r *tally.Result, row *tally.Row, p *tally.Plot, most scales) drawing
 		k.Bands = append(k.Bands, spanOf(b))
 	}
 	return k
+}
+
+func valueAt(p *tally.Plot, t time.Duration) float64 {
+	if p.Step <= 0 || len(p.Points) == 0 {
+		return 0
+	}
+	return float64(p.Points[max(0, min(int(t/p.Step), len(p.Points)-1))].Added())
 }
 
 // spanOf gives each kind of fault its colour.
@@ -138,7 +151,7 @@ func Figure(r *tally.Result) string {
 }
 
 func plotKey(r *tally.Result) string {
-	return fmt.Sprintf("Solid: the %s. Dashed: the accepted %s. Red ring: a wrong write.", dataName(r), writes(r))
+	return fmt.Sprintf("Solid: the %s. Dashed: the accepted %s. Red ring: a wrong write. Green cross: a refused read or write. A label marks a standstill.", dataName(r), writes(r))
 }
 
 // timeline draws who had the lock around an incident, and below that the value of the resource.

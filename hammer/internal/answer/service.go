@@ -55,23 +55,12 @@ func between(least, most time.Duration) string {
 	return fmt.Sprintf("%.1f to %s", least.Seconds(), duration.Seconds(most))
 }
 
-// isAwayForTheHold reports whether a failover gave no two holders, and no worker was back in time to become one.
-func (t table) isAwayForTheHold(l *tally.Lock, k *plan.Kind) bool {
-	s := l.Service(k)
-	if s == nil || l.Rate(k).N > 0 {
-		return false
-	}
-	return s.Never == s.Workers || s.Least > plan.Times{TTL: t.r.Settings.TTL}.Hold()/3
-}
-
-const awayNote = awayMark + " No worker was back in time to take the lock from its holder. With a longer --ttl, or a worker that starts meanwhile, one may."
-
-// comebacks has a paragraph for each failover that kept workers away: what happened, and what mends it.
+// comebacks has a paragraph for each failover that kept workers away: what happened, and what fixes it.
 func (t table) comebacks() (all [][]string) {
 	for _, l := range t.locks {
 		for _, k := range t.moves() {
-			if s := l.Service(k); s.NeedsMend() {
-				all = append(all, append([]string{t.happened(l, k, s)}, mend(l.Mend(k), k, s)...))
+			if s := l.Service(k); s.NeedsRemedy() {
+				all = append(all, append([]string{t.happened(l, k, s)}, remedy(l.Remedy(k), k, s)...))
 			}
 		}
 	}
@@ -106,7 +95,7 @@ func codeOf(line string) string {
 	return ""
 }
 
-func mend(m *tally.Mend, k *plan.Kind, without *tally.Service) []string {
+func remedy(m *tally.Remedy, k *plan.Kind, without *tally.Service) []string {
 	switch {
 	case m == nil && without.Never == 0:
 		return nil
@@ -114,11 +103,13 @@ func mend(m *tally.Mend, k *plan.Kind, without *tally.Service) []string {
 		return needs(k)
 	case m.Code == "":
 		return []string{fmt.Sprintf("  %s has no setting against this. %s.", m.Client, m.Otherwise)}
+	case m.Untested:
+		return []string{fmt.Sprintf("  %s has a setting against this, but its run did not finish, so it is untested:", m.Client), codeIndent + m.Code}
 	case !m.Works(without):
 		return append([]string{fmt.Sprintf("  A run with the setting of %s against this did not help. Your version may lack it.", m.Client)}, needs(k)...)
 	}
 	return []string{
-		fmt.Sprintf("  To mend it, give %s this setting:", m.Client), codeIndent + m.Code,
+		fmt.Sprintf("  To fix it, give %s this setting:", m.Client), codeIndent + m.Code,
 		fmt.Sprintf("  In a run with it, each worker was back after %s. %s", between(m.With.Least, m.With.Most), m.Price),
 		"  To try it with all faults:", codeIndent + "--locks " + program.Quote(m.Lock),
 	}
@@ -159,7 +150,7 @@ func (t table) addressNotes() (all []string) {
 	if locks := locksOf(t.r, func(row *tally.Row) bool { return row.Lags }); locks != nil {
 		all = append(all, "In the failovers of "+plural.List(locks, "and")+", the replica lacked the latest writes. Add :lag=false for one that has them.")
 	}
-	if slices.ContainsFunc(t.r.Kinds(), func(k *plan.Kind) bool { return k.StartsFailover() }) {
+	if slices.ContainsFunc(t.r.Kinds(), func(k *plan.Kind) bool { return !k.Moves && !k.AppliesTo(plan.Target{OneAddress: true}) }) {
 		all = append(all, "Behind one address, a server that dies, hangs or is cut off causes a failover. So those rows say n/a.")
 	}
 	return append(all, "These servers imitate a managed Redis. No vendor's service was tested.")

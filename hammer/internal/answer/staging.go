@@ -35,14 +35,14 @@ func (t table) entries() (all []entry) {
 	}
 	var blind time.Time // all runs have the same stalls
 	for _, row := range t.r.Rows {
-		if row.Diary == nil {
+		if row.Journal == nil {
 			continue
 		}
-		for _, x := range row.Diary.Overlaps {
-			all = append(all, entry{at: row.Diary.Began.Add(x.From), Words: t.overlap(row, x)})
+		for _, x := range row.Journal.Overlaps {
+			all = append(all, entry{at: row.Journal.Began.Add(x.From), Words: t.overlap(row, x)})
 		}
-		for _, x := range row.Diary.Blind {
-			all = append(all, entry{at: row.Diary.Began.Add(x.From), Words: notSeen + duration.Seconds(x.Length) + ", because this machine stalled."})
+		for _, x := range row.Journal.Blind {
+			all = append(all, entry{at: row.Journal.Began.Add(x.From), Words: notSeen + duration.Seconds(x.Length) + ", because this machine stalled."})
 		}
 	}
 	for _, at := range t.r.Staging.NameMoved {
@@ -105,7 +105,7 @@ func (t table) overlap(row *tally.Row, x tally.Overlap) string {
 func (t table) watched() string {
 	var from, to time.Time
 	for _, row := range t.r.Rows {
-		if d := row.Diary; d != nil && (from.IsZero() || d.Began.Add(d.From).After(from)) {
+		if d := row.Journal; d != nil && (from.IsZero() || d.Began.Add(d.From).After(from)) {
 			from, to = d.Began.Add(d.From), d.Began.Add(d.To)
 		}
 	}
@@ -119,8 +119,8 @@ func (t table) watched() string {
 	return words + ":"
 }
 
-// diary returns watched, and then at most some entries.
-func (t table) diary(most int) (all []string) {
+// journal returns watched, and then at most some entries.
+func (t table) journal(most int) (all []string) {
 	entries, omitted := t.entries(), 0
 	all = append(all, t.watched())
 	for _, e := range entries[:min(most, len(entries))] {
@@ -130,8 +130,8 @@ func (t table) diary(most int) (all []string) {
 		all = append(all, "The page has "+plural.Either(len(entries)-most, "more entry", "more entries")+".")
 	}
 	for _, row := range t.r.Rows {
-		if row.Diary != nil {
-			omitted += row.Diary.Omitted
+		if row.Journal != nil {
+			omitted += row.Journal.Omitted
 		}
 	}
 	if omitted > 0 {

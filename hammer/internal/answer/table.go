@@ -1,16 +1,17 @@
 package answer
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
+	"time"
 
 	"lockchaos/checker/oracle"
 	"lockchaos/hammer/internal/plan"
 	"lockchaos/hammer/internal/tally"
 	"lockchaos/internal/duration"
 	"lockchaos/internal/plural"
-	"lockchaos/report/stats"
 )
 
 // line is one line of the table. A heading has no cells.
@@ -21,10 +22,9 @@ type line struct {
 }
 
 type cell struct {
-	Text string
-	Mark string // of a footnote
-	Tone tone
-	Rate *stats.Rate // set for "K of N"
+	Text  string
+	Count string // how many tries Text stands for, if it has no room for that
+	Tone  tone
 }
 
 // tone is a class of the page.
@@ -39,9 +39,6 @@ const (
 	notApplicable = "n/a"
 	absent        = "-"
 	noAnswer      = "unknown"
-	forcedMark    = "*"
-	hinderedMark  = "?"
-	awayMark      = "+"
 )
 
 // table has the lines of an answer, in blocks.
@@ -53,12 +50,25 @@ type table struct {
 func tableOf(r *tally.Result) table { return table{r, r.Locks()} }
 
 func (t table) blocks() [][]line {
-	all := [][]line{t.overlaps(), t.service(), t.measures(), t.verdicts()}
+	all := [][]line{t.faults(), t.service(), t.data(), t.measures()}
 	return slices.DeleteFunc(all, func(block []line) bool { return block == nil })
 }
 
-// corner stands above the labels of the first block.
-const corner = "Two workers had the lock, when"
+// corner stands above the labels of the first block. It has the number of tries if all kinds of fault had the same.
+func (t table) corner() string {
+	var counts []int
+	for _, l := range t.locks {
+		for _, k := range t.r.Kinds() {
+			if l.Applies(k) {
+				counts = append(counts, l.Trials().Where(func(x tally.Trial) bool { return x.Kind == k.Name }).N())
+			}
+		}
+	}
+	if counts == nil || slices.Min(counts) != slices.Max(counts) || counts[0] == 0 {
+		return "What happened"
+	}
+	return "What happened in " + plural.Either(counts[0], "try", "tries")
+}
 
 func (t table) line(depth int, label string, of func(*tally.Lock) cell) line {
 	l := line{Depth: depth, Label: label}
@@ -66,36 +76,21 @@ func (t table) line(depth int, label string, of func(*tally.Lock) cell) line {
 		if lock.HasRun() {
 			l.Cells = append(l.Cells, of(lock))
 		} else {
-			l.Cells = append(l.Cells, cell{Text: absent})
+			l.Cells = append(l.Cells, untestedCell)
 		}
 	}
 	return l
 }
 
-// overlaps says how often each kind of fault gave the lock to two workers.
-func (t table) overlaps() (all []line) {
-	group := func(heading string, lines []line) {
-		if lines != nil {
-			all = slices.Concat(all, []line{{Depth: 1, Label: heading}}, lines)
-		}
-	}
-	var late, failed, moved, unplanned []line
+var untestedCell = cell{Text: string(tally.Untested), Tone: unclear}
+
+// faults has the outcome of each kind of fault, and then the overlaps that no fault explains.
+func (t table) faults() (all []line) {
 	kinds := t.r.Kinds()
 	for _, k := range kinds {
-		label := k.Row
-		if k == plan.MinorityRestart && !slices.Contains(kinds, plan.Restart) {
-			label = "minority cut off, empty restart"
-		}
-		l := t.line(2, label, func(lock *tally.Lock) cell { return t.rateCell(lock, k) })
-		switch {
-		case k.OfHolder:
-			late = append(late, l)
-		case k.Moves:
-			moved = append(moved, l)
-		default:
-			failed = append(failed, l)
-		}
+		all = append(all, t.line(1, k.Row, func(l *tally.Lock) cell { return t.faultCell(l, k) }))
 	}
+	var unplanned []line
 	for _, k := range tally.Unplanned() {
 		happened := slices.ContainsFunc(t.locks, func(l *tally.Lock) bool { return l.Incidents(k.Name) > 0 })
 		isAlwaysShown := k == tally.NoFault && len(kinds) == 0
@@ -106,15 +101,10 @@ func (t table) overlaps() (all []line) {
 			unplanned = append(unplanned, t.line(2, t.rowOf(k), func(l *tally.Lock) cell { return timesCell(l.Incidents(k.Name)) }))
 		}
 	}
-	group("the holder was late", late)
-	group("a server failed", failed)
-	group("the address moved", moved)
-	if t.r.Staging != nil {
-		group("chaos did not cause it", unplanned)
-	} else {
-		group("no fault explains it", unplanned)
+	if unplanned != nil {
+		all = append(all, line{Depth: 1, Label: "two holders, no fault of ours:"})
 	}
-	return all
+	return append(all, unplanned...)
 }
 
 // rowOf names a kind of incident without a fault. A result without Method did not tell them apart.
@@ -125,32 +115,39 @@ func (t table) rowOf(k *plan.Kind) string {
 	return k.Row
 }
 
-func (t table) rateCell(l *tally.Lock, k *plan.Kind) cell {
+// faultCell shows the worst outcome, and its count unless all tries had it.
+func (t table) faultCell(l *tally.Lock, k *plan.Kind) cell {
 	if !l.Applies(k) {
 		return cell{Text: notApplicable}
 	}
-	rate := l.Rate(k)
-	c := cell{Text: fmt.Sprintf("%d of %d", rate.N, rate.Of), Rate: &rate}
-	switch {
-	case isForced(l, k):
-		c.Mark = forcedMark
-	case t.isAwayForTheHold(l, k):
-		c.Mark = awayMark
-	case hindered(l, k) > 0:
-		c.Mark = hinderedMark
+	if !t.r.HasTrials() {
+		rate := l.Rate(k)
+		return cell{Text: fmt.Sprintf("broke %d of %d", rate.N, rate.Of), Tone: map[bool]tone{true: bad}[rate.N > 0]}
 	}
-	if rate.N > 0 {
-		c.Tone = bad
+	tries := l.Cell(k)
+	worst := tries.Worst()
+	c := outcomeCell(worst, tries.With(worst).Longest())
+	count := fmt.Sprintf("%d of %d", tries.With(worst).N(), tries.N())
+	switch {
+	case worst != tally.Broke && tries.With(worst).N() == tries.N():
+	case worst == tally.Back:
+		c.Count = "(" + count + ")"
+	default:
+		c.Text += " " + count
 	}
 	return c
 }
 
-func isForced(l *tally.Lock, k *plan.Kind) bool { return l.Forced[k.Name] != "" && l.Rate(k).N == 0 }
-
-// hindered counts the faults that may have broken the lock on a faster machine.
-func hindered(l *tally.Lock, k *plan.Kind) int {
-	all, calm := l.Rate(k), l.CalmRate(k)
-	return (all.Of - all.N) - (calm.Of - calm.N)
+func outcomeCell(o tally.Outcome, outage time.Duration) cell {
+	switch o {
+	case tally.Held:
+		return cell{Text: string(o)}
+	case tally.Back:
+		return cell{Text: "back in " + duration.Seconds(outage)}
+	case tally.Untested:
+		return untestedCell
+	}
+	return cell{Text: string(o), Tone: bad}
 }
 
 func timesCell(n int) cell {
@@ -174,7 +171,11 @@ func (t table) guards() (all []*tally.Row) {
 func (t table) guardLine(depth int, label string, like *tally.Row, of func(*tally.Row) cell) line {
 	return t.line(depth, label, func(l *tally.Lock) cell {
 		for _, row := range l.Rows {
-			if row.Label == like.Label && row.Runs > 0 {
+			switch {
+			case row.Label != like.Label:
+			case row.Runs == 0:
+				return untestedCell
+			default:
 				return of(row)
 			}
 		}
@@ -182,39 +183,56 @@ func (t table) guardLine(depth int, label string, like *tally.Row, of func(*tall
 	})
 }
 
-// withGuard ends a label, as in "Wrong writes with a fence".
+// withGuard ends a label, as in "Increments with a fencing token".
 func withGuard(row *tally.Row) string {
-	switch row.Label {
-	case "unfenced":
-		return "without a fence"
-	case "fenced":
-		return "with a fence"
+	known := map[string]string{"unfenced": "with the lock alone", "fenced": "with a fencing token", "version": "with a version number"}
+	return cmp.Or(known[row.Label], "with the guard "+row.Label)
+}
+
+// data says for each guard whether the data stayed right, and whether the work kept going.
+func (t table) data() []line {
+	all := []line{{Label: "Did the " + dataName(t.r) + " stay right?"}}
+	for _, g := range t.guards() {
+		all = append(all, t.guardLine(1, withGuard(g), g, t.dataCell))
 	}
-	return "with the guard " + row.Label
+	return all
+}
+
+func (t table) dataCell(row *tally.Row) cell {
+	tries := tally.Cell(row.Trials)
+	lacksEvidence := row.Gap != nil || row.Error != nil || row.Added == 0 || row.Data != oracle.AnswerOK || len(tries) > 0 && tries.Worst() == tally.Untested
+	switch {
+	case row.WrongWrites > 0:
+		return cell{Text: fmt.Sprint(row.WrongWrites, " wrong"), Tone: bad}
+	case row.Wrong != nil:
+		return cell{Text: "no", Tone: bad}
+	case lacksEvidence:
+		return untestedCell
+	case row.IsStuck():
+		return cell{Text: "yes, stuck", Tone: bad}
+	case !row.Guarded && row.TwoHolders > 0:
+		return cell{Text: "by luck", Tone: unclear}
+	}
+	return cell{Text: "yes"}
 }
 
 func (t table) measures() []line {
-	guards := t.guards()
-	var all []line
-	outage := t.line(0, "Longest time without the lock", func(l *tally.Lock) cell { return cell{Text: duration.Seconds(l.Outage())} })
-	switch moves := len(t.moves()); {
-	case moves == 0:
-		all = append(all, outage)
-	case moves < len(t.r.Kinds()):
-		outage.Label = "Longest outage, at other faults"
-		all = append(all, outage)
+	return []line{
+		t.line(0, "Longest outage", t.outageCell),
+		t.guardLine(0, capital(writes(t.r))+" a second", t.guards()[0], speedCell),
 	}
-	all = append(all, t.guardLine(0, capital(writes(t.r))+" a second", guards[0], speedCell))
-	for _, g := range guards {
-		all = append(all, t.guardLine(0, "Wrong writes "+withGuard(g), g, wrongCell))
-		hasLost := slices.ContainsFunc(t.r.Rows, func(row *tally.Row) bool { return row.Label == g.Label && row.Lost > 0 })
-		if t.r.Settings.IsCounter() && (hasLost || !g.Guarded) {
-			all = append(all, t.guardLine(1, "increments that they lost", g, func(row *tally.Row) cell {
-				return cell{Text: fmt.Sprintf("%d of %d", row.Lost, row.Added)}
-			}))
-		}
+}
+
+// outageCell includes the tries that broke, and the times between the faults.
+func (t table) outageCell(l *tally.Lock) cell {
+	tries := t.lockTrials(l)
+	if slices.ContainsFunc(l.Rows, func(row *tally.Row) bool { return row.Stuck != nil }) {
+		return outcomeCell(tally.Stuck, 0)
 	}
-	return all
+	if worst := tries.WorstWork(); worst == tally.Stuck || worst == tally.Down {
+		return outcomeCell(worst, 0)
+	}
+	return cell{Text: duration.Seconds(max(l.Outage(), tries.WithWork(tally.Back, tally.Held).Longest()))}
 }
 
 func speedCell(row *tally.Row) cell {
@@ -225,17 +243,9 @@ func speedCell(row *tally.Row) cell {
 	return cell{Text: strconv.FormatFloat(rate, 'f', digits, 64)}
 }
 
-func wrongCell(row *tally.Row) cell {
-	if row.WrongWrites == 0 {
-		return cell{Text: "0"}
-	}
-	return cell{Text: strconv.Itoa(row.WrongWrites), Tone: bad}
-}
-
 // verdicts has only the answers of Porcupine.
 func (t table) verdicts() []line {
 	all := []line{
-		{Label: "Porcupine: is it linearizable?"},
 		t.line(1, "the lock", func(l *tally.Lock) cell {
 			answer, added := "", int64(0)
 			for _, row := range l.Rows {
@@ -260,17 +270,27 @@ func verdictCell(answer string, writes int64) cell {
 	return cell{Text: noAnswer, Tone: unclear}
 }
 
-// outages has the longest time without the lock for each kind of fault.
+// outages has the longest time without work for each kind of fault, also if it broke the lock.
 func (t table) outages() (all []line) {
-	if t.r.Method == 0 {
+	if !t.r.HasTrials() {
 		return nil
 	}
-	for _, k := range slices.DeleteFunc(t.r.Kinds(), func(k *plan.Kind) bool { return k.Moves }) {
-		all = append(all, t.line(1, k.Noun, func(l *tally.Lock) cell {
-			if !l.Applies(k) {
-				return cell{Text: notApplicable}
+	for _, k := range t.r.Kinds() {
+		all = append(all, t.line(1, k.Row, func(l *tally.Lock) cell {
+			tries := l.Cell(k)
+			worst := tries.WorstWork()
+			c := outcomeCell(worst, 0)
+			switch {
+			case !l.Applies(k):
+				c = cell{Text: notApplicable}
+			case worst == tally.Held:
+				c.Text = "none"
+			case worst == tally.Back:
+				c.Text = duration.Seconds(tries.WithWork(worst).Longest())
+			case worst != tally.Untested:
+				c.Text += " for " + duration.Seconds(tries.WithWork(worst).Longest())
 			}
-			return cell{Text: duration.Seconds(l.OutageAt(k))}
+			return c
 		}))
 	}
 	return all

@@ -12,7 +12,6 @@ import (
 	"lockchaos/hammer/internal/tally"
 	"lockchaos/internal/duration"
 	"lockchaos/internal/markdown"
-	"lockchaos/internal/plural"
 	"lockchaos/report"
 	"lockchaos/report/clean"
 )
@@ -20,16 +19,24 @@ import (
 // This file lays out the answer for a terminal, and as Markdown.
 
 const (
-	width      = 80
-	maxWords   = 400
-	maxLabel   = 44
-	cellWidth  = 11 // at least
-	shortDiary = 20 // entries
+	width        = 80
+	maxWords     = 400
+	maxLabel     = 44
+	cellWidth    = 11 // at least
+	longCell     = 13
+	shortJournal = 20 // entries
 )
 
 func length(text string) int { return utf8.RuneCountInString(text) }
 
 func (l line) indented() string { return strings.Repeat("  ", l.Depth) + clean.Line(l.Label, maxLabel) }
+
+func (l line) cell(i int) cell {
+	if l.Cells == nil {
+		return cell{}
+	}
+	return l.Cells[i]
+}
 
 // grid lays out blocks of lines, with a column for each lock. Columns that do not fit get a further table.
 func (t table) grid(corner string, blocks [][]line, room int) string {
@@ -38,43 +45,56 @@ func (t table) grid(corner string, blocks [][]line, room int) string {
 	for _, l := range lines {
 		left = max(left, length(l.indented()))
 	}
-	heads, key := t.heads(room - left - 3)
-	widths := make([]int, len(heads))
-	for i, head := range heads {
-		widths[i] = max(cellWidth, length(head))
-		for _, l := range lines {
-			if l.Cells != nil {
-				widths[i] = max(widths[i], length(l.Cells[i].Text))
+	heads, key := t.heads(room - left - 2)
+	tops := make([]string, len(heads))
+	widths, all := columnWidths(tops, heads, lines)
+	if left+all > room { // a name of two words gets two lines
+		for i, head := range heads {
+			if top, rest, ok := strings.Cut(head, " "); ok && length(head) > longCell {
+				tops[i], heads[i] = top, rest
 			}
 		}
+		widths, _ = columnWidths(tops, heads, lines)
 	}
 	var tables []string
 	for from, to := 0, 0; from < len(heads); from = to {
-		for used := left + len(forcedMark); to < len(heads) && (to == from || used+2+widths[to] <= room); to++ {
+		for used := left; to < len(heads) && (to == from || used+2+widths[to] <= room); to++ {
 			used += 2 + widths[to]
 		}
-		row := func(label string, cells []cell) string {
-			text := fmt.Sprintf("%-*s ", left, label)
-			for i := from; i < min(to, len(cells)); i++ {
-				text += fmt.Sprintf(" %*s%-1s", widths[i], cells[i].Text, cells[i].Mark)
+		row := func(label string, text func(column int) string) string {
+			all := fmt.Sprintf("%-*s", left, label)
+			for i := from; i < to; i++ {
+				all += fmt.Sprintf("  %*s", widths[i], text(i))
 			}
-			return strings.TrimRight(text, " ") + "\n"
-		}
-		var top []cell
-		for _, head := range heads {
-			top = append(top, cell{Text: head})
+			return strings.TrimRight(all, " ") + "\n"
 		}
 		var parts []string
 		for _, block := range blocks {
 			text := ""
 			for _, l := range block {
-				text += row(l.indented(), l.Cells)
+				text += row(l.indented(), func(i int) string { return l.cell(i).Text })
+				if counts := row("", func(i int) string { return l.cell(i).Count }); counts != "\n" {
+					text += counts
+				}
 			}
 			parts = append(parts, text)
 		}
-		tables = append(tables, row(corner, top)+strings.Join(parts, "\n"))
+		top := strings.TrimPrefix(row("", func(i int) string { return tops[i] }), "\n")
+		tables = append(tables, top+row(corner, func(i int) string { return heads[i] })+strings.Join(parts, "\n"))
 	}
 	return key + strings.Join(tables, "\n")
+}
+
+// columnWidths also returns their sum, with the space between them.
+func columnWidths(tops, heads []string, lines []line) (widths []int, all int) {
+	for i, head := range heads {
+		w := max(cellWidth, length(tops[i]), length(head))
+		for _, l := range lines {
+			w = max(w, length(l.cell(i).Text), length(l.cell(i).Count))
+		}
+		widths, all = append(widths, w), all+2+w
+	}
+	return widths, all
 }
 
 // heads returns the names of the locks. A name that is longer than most becomes a letter, which key explains.
@@ -119,40 +139,40 @@ func Terminal(w io.Writer, r *tally.Result, dir string, room int) error {
 		}
 	}
 	prose(heading(r))
-	parts = append(parts, t.grid(corner, t.blocks(), max(room, width*3/4)))
-	prose(t.footnotes()...)
-	prose(shortProblems(r)...)
-	prose(t.diary(shortDiary)...)
-	for _, paragraph := range t.comebacks() {
-		prose(paragraph...)
+	parts = append(parts, t.grid(t.corner(), t.blocks(), max(room, width*3/4)))
+	for _, group := range t.paragraphs() {
+		prose(group...)
 	}
-	prose(firstIncident(r))
-	prose(t.bought()...)
-	prose(t.notPrevented())
-	prose(slices.Concat([]string{t.reach()}, notes(r))...)
 	parts = append(parts, "page: "+filepath.Join(dir, tally.Page)+"\nrepeat: "+r.Command+"\n")
 	_, err := io.WriteString(w, clean.Text(strings.Join(parts, "\n")))
 	return err
 }
 
-// shortProblems returns the worst problems. The page has all.
-func shortProblems(r *tally.Result) (short []string) {
-	const most = 4
-	all := problems(r)
-	for _, p := range all[:min(most, len(all))] {
-		short = append(short, clean.Line(p, 4*width))
+// paragraphs returns all text after the table, in groups.
+func (t table) paragraphs() [][]string {
+	all := [][]string{t.meanings(), problems(t.r), t.untested(), t.journal(shortJournal)}
+	all = append(all, t.comebacks()...)
+	for _, p := range t.conclusion() {
+		all = append(all, []string{p})
 	}
-	if len(all) > most {
-		short = append(short, "The page lists "+plural.Count(len(all)-most, "more problem")+".")
-	}
-	return short
+	return append(all, []string{firstIncident(t.r)}, append([]string{t.reach()}, notes(t.r)...))
 }
 
-// SoFar returns the counts of a call that still runs, cut to the width of a terminal.
-func SoFar(r *tally.Result, running time.Duration, room int) string {
+// Takes says how long a hammer will take.
+func Takes(expected time.Duration) string {
+	if expected < 2*time.Minute {
+		return "This test takes about " + duration.Exact(expected.Round(5*time.Second)) + "."
+	}
+	return "This test takes about " + duration.Exact(expected.Round(time.Minute)) + "."
+}
+
+// SoFar returns the counts of a call that still runs, cut to the width of a terminal. expected may be 0.
+func SoFar(r *tally.Result, expected, running time.Duration, room int) string {
 	t := tableOf(r)
-	text := fmt.Sprintf("%d workers hammer each lock for %s. Running for %s; Ctrl-C ends it.\n",
-		r.Settings.Workers, duration.Exact(r.Settings.For.Round(time.Second)), duration.Exact(running.Truncate(time.Second))) + t.grid("", [][]line{t.counts()}, room)
+	text := fmt.Sprintf("Running for %s; Ctrl-C ends it.\n", duration.Exact(running.Truncate(time.Second))) + t.grid("", [][]line{t.counts()}, room)
+	if expected > 0 {
+		text = Takes(expected) + " " + text
+	}
 	var b strings.Builder
 	for line := range strings.Lines(text) {
 		letters := []rune(strings.TrimSuffix(line, "\n"))
@@ -165,7 +185,7 @@ func SoFar(r *tally.Result, running time.Duration, room int) string {
 func Markdown(w io.Writer, r *tally.Result) error {
 	var b strings.Builder
 	t := tableOf(r)
-	titles := []string{corner}
+	titles := []string{t.corner()}
 	for _, l := range t.locks {
 		titles = append(titles, l.Name)
 	}
@@ -174,11 +194,11 @@ func Markdown(w io.Writer, r *tally.Result) error {
 		cells := make([]string, len(titles))
 		cells[0] = strings.Repeat("&emsp;", l.Depth) + escaped(l.Label)
 		for i, c := range l.Cells {
-			cells[i+1] = escaped(c.Text + c.Mark)
+			cells[i+1] = escaped(strings.TrimSpace(c.Text + " " + c.Count))
 		}
 		b.WriteString(markdown.Row(cells...))
 	}
-	for _, p := range slices.Concat(t.footnotes(), problems(r), t.diary(shortDiary), slices.Concat(t.comebacks()...), []string{firstIncident(r)}, t.bought(), []string{t.notPrevented(), t.reach()}, notes(r), []string{"Repeat: " + r.Command}) {
+	for _, p := range append(slices.Concat(t.paragraphs()...), "Repeat: "+r.Command) {
 		if codeOf(p) != "" {
 			b.WriteString("\n" + codeIndent + clean.Line(codeOf(p), maxWords) + "\n")
 		} else if p != "" {
@@ -189,4 +209,4 @@ func Markdown(w io.Writer, r *tally.Result) error {
 	return err
 }
 
-func escaped(text string) string { return markdown.Text(clean.Line(text, maxWords)) }
+func escaped(text string) string { return markdown.Text(clean.Line(text, 2*maxWords)) }

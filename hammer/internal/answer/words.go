@@ -26,26 +26,11 @@ func heading(r *tally.Result) string {
 	if r.Staging != nil {
 		where = "On " + r.Staging.Address
 	}
-	how := duration.Exact(worked(r))
-	if r.Rounds > 1 {
-		how += fmt.Sprintf(" in %d rounds", r.Rounds)
-	}
-	return fmt.Sprintf("%d workers %s under a lock. %s, %s, lease %s.", s.Workers, what, where, how, duration.Exact(s.TTL))
-}
-
-// worked returns for how long the workers of each row have worked, in whole seconds. They end what they have begun, so
-// this may exceed the user's time, which then stands for it.
-func worked(r *tally.Result) time.Duration {
-	least := r.Settings.For.Round(time.Second)
-	if i := slices.IndexFunc(r.Rows, func(row *tally.Row) bool { return row.Service != nil || row.Diary != nil }); i >= 0 { // a failover takes its time
-		return r.Rows[i].Plot.Length.Truncate(time.Second)
-	}
+	var longest time.Duration
 	for _, row := range r.Rows {
-		if row.Runs > 0 && row.Plot.Length < least-time.Second {
-			least = row.Plot.Length.Truncate(time.Second)
-		}
+		longest = max(longest, row.Plot.Length)
 	}
-	return least
+	return fmt.Sprintf("%d workers %s under a lock. %s, %s, lease %s.", s.Workers, what, where, duration.Exact(longest.Truncate(time.Second)), duration.Exact(s.TTL))
 }
 
 func dataName(r *tally.Result) string {
@@ -114,24 +99,42 @@ func problems(r *tally.Result) (all []string) {
 	}
 	for _, worst := range []int{results.ExitUnexpected, results.ExitHarness, results.ExitInconclusive, results.ExitAvailability} {
 		for _, row := range r.Rows {
-			if p, code := row.Failure(); code == worst && (row.Runs > 0 || row.Error != nil) {
+			p, code := row.Failure()
+			switch {
+			case code != worst:
+			case row.Unseen != nil:
+				all = append(all, row.Lock+" is untested, because we cannot see its lock: "+p.Words+".")
+			case row.Runs > 0 || row.Error != nil:
 				all = append(all, nameOf(row)+": "+p.Words+".")
 			}
 		}
 	}
-	return slices.Concat(all, collapses(r), accepted)
+	for _, l := range r.Locks() {
+		for _, m := range r.Noted(l) {
+			accepted = append(accepted, fmt.Sprintf("%s also has the finding %s, which does not fail the test by itself: %s.", l.Name, m.Name, m.Words))
+		}
+	}
+	return slices.DeleteFunc(slices.Concat(all, accepted), seenBefore())
+}
+
+func seenBefore() func(string) bool {
+	seen := map[string]bool{}
+	return func(text string) bool {
+		was := seen[text]
+		seen[text] = true
+		return was
+	}
 }
 
 // notes lists what else a reader must know to read the table.
 func notes(r *tally.Result) (all []string) {
-	if r.Unfinished != "" {
-		all = append(all, "These are the counts so far: "+r.Unfinished+".")
-	}
 	if r.SkippedLocks != nil {
 		all = append(all, "These servers cannot run "+plural.List(r.SkippedLocks, "and")+": name a lock with --locks to learn why.")
 	}
-	if locks := locksOf(r, func(row *tally.Row) bool { return row.Outage.Length > tally.StuckLeases*r.Settings.TTL }); locks != nil && r.Staging == nil {
-		all = append(all, "With "+plural.List(locks, "and")+", nobody got the lock for a long time. A lock that nobody gets has no two holders, so its counts are too low.")
+	for _, l := range r.Locks() {
+		if l.Key != "" {
+			all = append(all, fmt.Sprintf("Only the key %q follows the grants of %s, so chaos observed that key.", l.Key, l.Name))
+		}
 	}
 	if locks := locksOf(r, r.IsThrottled); locks != nil && r.Staging != nil {
 		all = append(all, fmt.Sprintf("chaos kept the workers below --rate, which is %d tries a second.", r.Staging.Rate))
@@ -159,29 +162,9 @@ func notes(r *tally.Result) (all []string) {
 	return all
 }
 
-// collapses names the locks that mostly refused their workers while they were free.
-func collapses(r *tally.Result) (all []string) {
-	for _, l := range r.Locks() {
-		i := slices.IndexFunc(l.Rows, r.Collapses)
-		if i < 0 {
-			continue
-		}
-		row := l.Rows[i]
-		words := fmt.Sprintf("%s collapses under %d workers: without a fault, at least %d tries failed while nobody had the lock, and %d got it.", l.Name, r.Settings.Workers, row.Unwon, row.Won)
-		if row.Disturbed > 0 {
-			words += " This machine was busy, which may be the cause."
-		}
-		all = append(all, words+" Try fewer --workers, to see how many it can serve.")
-	}
-	return all
-}
-
 func fenceNotes(r *tally.Result) (all []string) {
-	if locks := locksOf(r, func(row *tally.Row) bool { return row.FallenTokens > 0 && row.Rightful > 0 }); locks != nil {
-		all = append(all, "With "+plural.List(locks, "and")+", a server gave lower tokens again, and the fence then refused rightful holders.")
-	}
-	if locks := locksOf(r, func(row *tally.Row) bool { return row.FallenTokens == 0 && row.Rightful > 0 }); locks != nil {
-		all = append(all, "With "+plural.List(locks, "and")+", the fence refused a rightful holder.")
+	if locks := locksOf(r, func(row *tally.Row) bool { return row.Rightful > 0 && len(row.StuckFences()) == 0 }); locks != nil {
+		all = append(all, "With "+plural.List(locks, "and")+", the fence refused some holders whose tokens were too low.")
 	}
 	if locks := locksOf(r, func(row *tally.Row) bool { return row.AddedToken }); locks != nil {
 		all = append(all, "The fencing token of "+plural.List(locks, "and")+" is ours: redsync has none.")

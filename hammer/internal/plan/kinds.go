@@ -5,83 +5,148 @@ import (
 	"time"
 )
 
-// Kind is one kind of trouble, and one row of the answer. It consists of one or more faults of a scenario.
+// Kind is one kind of fault, and one row of the answer. It consists of one or more faults of a scenario.
 type Kind struct {
 	Name string // as in --faults
-	// Row goes on from "the holder was late" or "a server failed". Noun and Nouns name the kind in a sentence.
-	Row, Noun, Nouns string
-	About            string
+	// Row labels it in the table. Noun and Nouns name it in a sentence, and Did says what the server did.
+	Row, Noun, Nouns, Did string
+	About                 string
 	// Default is set if a hammer has this kind unless the user chooses others.
 	Default bool
 	// OfHolder is set if the kind keeps one holder from finishing its work. The other kinds hit servers.
 	OfHolder bool
+	// Repaired is set if the fault lasts until we end it. The system must get over each other kind by itself.
+	Repaired bool
 	// Replaces is set if the kind takes a master away for long enough that a replica takes over.
 	Replaces bool
+	// Silences is set if a server stops answering, and its connections stay open.
+	Silences bool
 	// Moves is set for a failover behind one address.
 	Moves bool
+	// Alone is set if each try needs new servers, and so a round of its own.
+	Alone bool
 
-	empties bool // a server may lose its data
-	size    func(Times) (least, most time.Duration)
-	lasts   func(Fault, Times) time.Duration // from its first step to the end of the fault and of the hold
-	specs   func(Fault, Times, Target) []spec
+	needs     string // describes the locks for which appliesTo holds
+	appliesTo func(Target) bool
+	size      func(Times) (least, most time.Duration)
+	lasts     func(Fault, Times) time.Duration // from its first step to the end of the fault and of the hold
+	specs     func(Fault, Times, Target) []spec
 }
 
 // The kinds.
 var (
 	Pause = &Kind{
-		Name: "pause", Row: "it was paused", Noun: "pause", Nouns: "pauses", Default: true, OfHolder: true,
+		Name: "pause", Row: "the holder is paused", Noun: "pause", Nouns: "pauses", Default: true, OfHolder: true, Repaired: true,
 		About: "The holder stops after it has checked its lease, for longer than the lease.",
 		size:  beyondLease, lasts: itsSize, specs: pause,
 	}
 	LateWrite = &Kind{
-		Name: "late-write", Row: "its write was delayed", Noun: "delayed write", Nouns: "delayed writes", Default: true, OfHolder: true,
+		Name: "late-write", Row: "its write arrives late", Noun: "delayed write", Nouns: "delayed writes", Default: true, OfHolder: true, Repaired: true,
 		About: "The holder's network fails as it sends its write. The write arrives after the lease has ended.",
 		size:  beyondLease, lasts: itsSize, specs: lateWrite,
 	}
-	Restart = &Kind{
-		Name: "restart", Row: "it restarted empty", Noun: "empty restart", Nouns: "empty restarts", Default: true,
-		About:   "A server with the lock is killed, and comes back without its data.",
-		empties: true, size: restartDelay, lasts: throughHold, specs: restart,
+	HolderCrash = &Kind{
+		Name: "holder-crash", Row: "the holder dies", Noun: "dead holder", Nouns: "dead holders", Default: true, OfHolder: true,
+		About: "The holder is killed during its work. A new process takes its place at once.",
+		size:  func(t Times) (least, most time.Duration) { return t.TTL, t.TTL },
+		lasts: itsSize, specs: holderCrash,
 	}
-	MinorityRestart = &Kind{
-		Name: "minority-restart", Row: "the same, with a minority cut off", Default: true,
+	Restart = withoutAddress(Kind{
+		Name: "restart", Row: "a server restarts, disk lost", Noun: "empty restart", Nouns: "empty restarts", Did: "restarted empty", Default: true,
+		About: "A server with the lock is killed, and comes back without its disk.",
+		size:  restartDelay, lasts: throughHold, specs: restart,
+	})
+	MinorityRestart = afterMinorityCut(Kind{
+		Name: "minority-restart", Row: "minority cut, then disk lost", Did: "restarted empty after a minority was cut off",
 		Noun: "empty restart with a minority cut off", Nouns: "empty restarts with a minority cut off",
-		About:   "A minority of the servers is unreachable while the holder gets the lock. Then a server with the lock restarts empty.",
-		empties: true, size: restartDelay, lasts: throughCutAndHold, specs: minorityRestart,
-	}
+		About: "A minority of the servers is unreachable while the holder gets the lock. Then a server with the lock restarts without its disk.",
+	}, Restart)
 	ClockJump = &Kind{
-		Name: "clock-jump", Row: "its clock jumped", Noun: "clock jump", Nouns: "clock jumps", Default: true,
+		Name: "clock-jump", Row: "a server's clock jumps", Noun: "clock jump", Nouns: "clock jumps", Did: "had its clock set forward", Default: true,
 		About: "The clock of a server with the lock jumps forward by more than a lease.",
 		size:  func(t Times) (least, most time.Duration) { return t.TTL * 5 / 4, 2 * t.TTL },
 		lasts: func(_ Fault, t Times) time.Duration { return t.Hold() },
 		specs: clockJump,
 	}
-	Crash = &Kind{
-		Name: "crash", Row: "it died", Noun: "dead server", Nouns: "dead servers", Default: true, Replaces: true,
-		About:   "A server with the lock is killed. It stays down for longer than a lease and a failover.",
-		empties: true, size: beyondFailover, lasts: throughHold, specs: ofServer("crash-node"),
+	MinorityClock = afterMinorityCut(Kind{
+		Name: "minority-clock", Row: "minority cut, then clock jump", Did: "had its clock set forward after a minority was cut off",
+		Noun: "clock jump with a minority cut off", Nouns: "clock jumps with a minority cut off",
+		About: "A minority of the servers is unreachable while the holder gets the lock. Then the clock of a server with the lock jumps forward.",
+	}, ClockJump)
+	Crash = withoutAddress(Kind{
+		Name: "crash", Row: "a server dies", Noun: "dead server", Nouns: "dead servers", Did: "died", Default: true, Repaired: true, Replaces: true,
+		About: "A server with the lock is killed. It stays down until a rival has worked, or for longer than a lease and a failover.",
+		size:  beyondFailover, lasts: throughHold, specs: ofServer("crash-node"),
+	})
+	LaggingCrash = &Kind{
+		Name: "lagging-crash", Row: "a master dies, replicas lag", Did: "died before its replicas had the lock", Default: true, Repaired: true, Alone: true,
+		Noun: "dead master with lagging replicas", Nouns: "dead masters with lagging replicas",
+		About: "The master is killed before its replicas have the lock. The lease is long enough to outlast the failover.",
+		needs: "a Redis with replicas that take over, such as sentinel", appliesTo: func(on Target) bool { return on.HasReplicas && !on.OneAddress },
+		size: beyondFailover, lasts: func(_ Fault, t Times) time.Duration { return t.Hold() + t.linger() }, specs: laggingCrash,
 	}
-	ServerPause = &Kind{
-		Name: "server-pause", Row: "it hung", Noun: "hung server", Nouns: "hung servers", Replaces: true,
-		About: "A server with the lock stops for longer than a lease and a failover. Its connections stay open.",
+	ServerPause = withoutAddress(Kind{
+		Name: "server-pause", Row: "a server hangs", Noun: "hung server", Nouns: "hung servers", Did: "hung", Default: true, Repaired: true, Replaces: true, Silences: true,
+		About: "A server with the lock stops, and its connections stay open. It hangs until a rival has worked, or for longer than a lease and a failover.",
 		size:  beyondFailover, lasts: throughHold, specs: ofServer("pause-node"),
-	}
+	})
 	Delay = &Kind{
-		Name: "delay", Row: "it was slow", Noun: "slow server", Nouns: "slow servers", Default: true,
+		Name: "delay", Row: "a server is slow", Noun: "slow server", Nouns: "slow servers", Did: "was slow", Repaired: true,
 		About: "Toxiproxy slows down the links to a server with the lock, by a fiftieth of a lease each way, up to 50 ms.",
 		size:  func(t Times) (least, most time.Duration) { return t.TTL / 2, t.TTL },
 		lasts: throughHold, specs: delay,
 	}
-	Partition = &Kind{
-		Name: "partition", Row: "the network split", Noun: "network split", Nouns: "network splits", Default: true, Replaces: true,
-		About: "One side has the holder and a server with the lock, and the other side has all the rest. The split outlasts a lease and a failover.",
+	Partition = withoutAddress(Kind{
+		Name: "partition", Row: "the network splits", Noun: "network split", Nouns: "network splits", Default: true, Repaired: true, Replaces: true, Silences: true,
+		About: "One side has the holder and a server with the lock, and the other side has all the rest. The split lasts until a rival has worked, or for longer than a lease and a failover.",
 		size:  beyondFailover, lasts: throughHold, specs: partition,
-	}
+	})
 )
+
+// The kinds that move an address. Their names are the ways of the fault failover.
+var (
+	Dropped      = moving("dropped", "dropped connections", "All connections are closed. After a gap, the address leads to the replica.")
+	Demoted      = moving("demoted", "a demoted primary", "Old connections stay on the old primary, which now answers READONLY. New ones reach the new primary.")
+	Silent       = moving("silent", "silent connections", "Old connections get no answer and no reset. New ones reach the new primary.")
+	TwoPrimaries = moving("two-primaries", "two primaries", "Old connections stay on the old primary, which still takes writes. One worker connects anew, and reaches the new primary.")
+)
+
+// withoutAddress is for a kind that a managed service would answer with a failover.
+func withoutAddress(k Kind) *Kind {
+	k.needs = "a lock that is not behind one address. There, use dropped, demoted, silent or two-primaries"
+	k.appliesTo = func(on Target) bool { return !on.OneAddress }
+	return &k
+}
+
+func afterMinorityCut(k Kind, then *Kind) *Kind {
+	k.Default = true
+	k.needs = "a lock with at least three servers, such as redlock"
+	k.appliesTo = func(on Target) bool { return on.HasMinority && !on.OneAddress }
+	k.size = then.size
+	k.lasts = func(f Fault, t Times) time.Duration { return t.cut() + then.lasts(f, t) }
+	k.specs = func(f Fault, t Times, on Target) []spec { return minorityCut(f, t, then.specs(f, t, on)) }
+	return &k
+}
+
+// moving returns a failover behind one address. Its old connections never heal.
+func moving(name, with, about string) *Kind {
+	return &Kind{
+		Name: name, Row: "failover, " + with, Noun: "failover with " + with, Nouns: "failovers with " + with, About: about,
+		Default: true, Moves: true, Alone: true,
+		needs:     "servers behind one address: use the lock managed, or add :nodes=managed to a lock",
+		appliesTo: func(on Target) bool { return on.OneAddress },
+		size:      func(Times) (least, most time.Duration) { return 0, 0 },
+		lasts:     func(_ Fault, t Times) time.Duration { return t.lag() + t.Gap + t.TTL },
+		specs:     failover,
+	}
+}
 
 // Kinds returns all kinds, in the order of an answer.
 func Kinds() []*Kind {
-	return []*Kind{Pause, LateWrite, Restart, MinorityRestart, ClockJump, Crash, ServerPause, Delay, Partition, Dropped, Demoted, Silent, TwoPrimaries}
+	return []*Kind{
+		Pause, LateWrite, HolderCrash, Restart, MinorityRestart, ClockJump, MinorityClock, Crash, LaggingCrash, ServerPause, Delay, Partition,
+		Dropped, Demoted, Silent, TwoPrimaries,
+	}
 }
 
 // Find returns the kind of that name, or nil.
@@ -93,38 +158,13 @@ func Find(name string) *Kind {
 }
 
 // AppliesTo reports whether the servers of a lock have the parts that the kind hits.
-func (k *Kind) AppliesTo(on Target) bool {
-	if on.OneAddress {
-		return !k.StartsFailover()
-	}
-	return !k.Moves && (k != MinorityRestart || on.HasMinority)
-}
-
-// StartsFailover reports whether a managed service would answer the kind with a failover.
-func (k *Kind) StartsFailover() bool { return k.Replaces || k.empties }
+func (k *Kind) AppliesTo(on Target) bool { return k.appliesTo == nil || k.appliesTo(on) }
 
 // Needs says which locks the kind applies to.
-func (k *Kind) Needs() string {
-	switch {
-	case k.Moves:
-		return "servers behind one address: use the lock managed, or add :nodes=managed to a lock"
-	case k == MinorityRestart:
-		return "a lock with at least three servers, such as redlock"
-	}
-	return "a lock that is not behind one address. There, use dropped, demoted, silent or two-primaries"
-}
+func (k *Kind) Needs() string { return k.needs }
 
-// stage orders the faults of a round. An empty server gives its tokens anew, and a fence then refuses each holder
-// for a long time. So the kinds that need a write come first, and those that empty a server last.
-func (k *Kind) stage() int {
-	switch {
-	case k.OfHolder:
-		return 0
-	case k.empties:
-		return 2
-	}
-	return 1
-}
+// Prepares reports whether the first part of the kind only sets the stage, and its second part strikes.
+func (k *Kind) Prepares() bool { return k.Alone || k == MinorityRestart || k == MinorityClock }
 
 // beyondLease lets the lease end, and then leaves rivals the time to write. Some services look for expired leases
 // only twice a second.
@@ -135,7 +175,7 @@ func beyondLease(t Times) (least, most time.Duration) {
 
 func beyondFailover(t Times) (least, most time.Duration) {
 	least = max(t.TTL+600*time.Millisecond, t.Failover)
-	return least, least + t.TTL/2
+	return least, least
 }
 
 func restartDelay(t Times) (least, most time.Duration) { return t.Restart, t.Restart }
@@ -143,7 +183,3 @@ func restartDelay(t Times) (least, most time.Duration) { return t.Restart, t.Res
 func itsSize(f Fault, _ Times) time.Duration { return f.Size }
 
 func throughHold(f Fault, t Times) time.Duration { return max(f.Moment+f.Size, t.Hold()) }
-
-func throughCutAndHold(f Fault, t Times) time.Duration {
-	return max(t.cut()+f.Moment+f.Size, t.Hold())
-}

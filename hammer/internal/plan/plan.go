@@ -11,9 +11,9 @@ import (
 type Times struct {
 	TTL  time.Duration
 	Work time.Duration // the longest work of a holder
-	// Failover is the time after which the slowest lock has replaced a server, and Rejoin the time after which that
-	// server follows the new master. Restart is the longest time that a restart waits.
-	Failover, Rejoin, Restart time.Duration
+	// Failover is the time after which the slowest lock has replaced a server. Restart is the longest time that a
+	// restart waits.
+	Failover, Restart time.Duration
 	// Gap is the longest time in which an address leads nowhere.
 	Gap time.Duration
 }
@@ -27,6 +27,23 @@ func (t Times) latestMoment() time.Duration { return t.Hold() - t.TTL/2 }
 // cut is the longest time for which a minority is cut off. It outlasts one try of redsync, which would otherwise
 // reach the minority with a retry.
 func (t Times) cut() time.Duration { return max(t.TTL/5, 320*time.Millisecond).Round(time.Millisecond) }
+
+// lag is how long the replica behind an address gets nothing. The first lease of that time ends a lock that the replica
+// still has. The failover then meets the next holder. A lock that waits for its replica has none until the lag is over.
+func (t Times) lag() time.Duration { return 2*t.TTL + time.Second }
+
+// linger is how long the fault of a server goes on after a rival has worked. Two masters then have time to show.
+func (t Times) linger() time.Duration { return time.Second + t.Work }
+
+// grace is the time that a fault of a server may last beyond its size, if no rival works. With it, a client that has
+// a timeout of 5 s comes back in time. If the fault ends sooner, the old master rejoins its group in this time.
+const grace = 3 * time.Second
+
+// BeyondFailover returns the times with a lease that outlasts a failover.
+func (t Times) BeyondFailover() Times {
+	t.TTL = max(t.TTL, t.Failover+time.Second)
+	return t
+}
 
 // Latency is the delay of a slow server, in each direction.
 func (t Times) Latency() time.Duration {
@@ -44,54 +61,51 @@ type Fault struct {
 	Moment time.Duration
 	// Size is how long the fault lasts, or how far a clock jumps.
 	Size time.Duration
+	// IsTight is set if a late holder comes back between the read and the write of its first rival. A fence that checks
+	// only writes cannot refuse it then.
+	IsTight bool
 }
 
 // End returns the time at which the fault and its hold are over, if it finds a holder at once.
 func (f Fault) End(t Times) time.Duration { return f.At + f.Kind.lasts(f, t) }
 
-// Stream draws an endless series of faults. It deals its kinds like cards, so each kind comes once before any
-// comes again. The first fault has the first kind.
+// Stream draws an endless series of faults. Each kind comes once before any comes again.
+// The first fault has the first kind.
 type Stream struct {
 	kinds []*Kind
 	times Times
 	every time.Duration
 	rng   *rand.Rand
 	deck  []*Kind
+	drawn map[*Kind]int
 	next  Fault // its time counts from the start of the next round
 }
 
 // Draw returns the faults of a seed. every is the time from the start of one fault to the start of the next. A
 // fault never starts before the lock has had a short rest, so 0 means as often as possible.
 func Draw(seed int64, kinds []*Kind, t Times, every time.Duration) *Stream {
-	s := &Stream{kinds: kinds, times: t, every: every, rng: rand.New(rand.NewPCG(uint64(seed), 0x726f6c6573))}
+	s := &Stream{kinds: kinds, times: t, every: every, drawn: map[*Kind]int{}, rng: rand.New(rand.NewPCG(uint64(seed), 0x726f6c6573))}
 	if len(kinds) > 0 {
 		s.deck = append([]*Kind{kinds[0]}, s.shuffled(kinds[1:])...)
-		s.deal(s.rest())
+		s.drawNext(s.rest())
 	}
 	return s
 }
 
-// turn is a fault with the time until the next one.
-type turn struct {
-	Fault
-	takes time.Duration
+// DrawAlone returns the fault of a round that has no other.
+func DrawAlone(k *Kind, seed int64, round int, t Times) Fault {
+	s := &Stream{times: t, rng: rand.New(rand.NewPCG(uint64(seed), uint64(round)))}
+	f := Fault{Kind: k, At: time.Second, Moment: s.between(3*time.Millisecond, t.latestMoment())}
+	f.Size = s.between(k.size(t))
+	return f
 }
 
 // Round returns the next faults that fit into a round, with times from its start.
-func (s *Stream) Round(length time.Duration) []Fault {
-	var turns []turn
-	start := s.next.At
-	for s.next.Kind != nil && s.needs(turns == nil) <= length {
-		turns = append(turns, s.take())
+func (s *Stream) Round(length time.Duration) (round []Fault) {
+	for s.next.Kind != nil && s.needs(round == nil) <= length {
+		round = append(round, s.take())
 	}
 	s.next.At = max(s.next.At-length, s.rest())
-	slices.SortStableFunc(turns, func(a, b turn) int { return a.Kind.stage() - b.Kind.stage() })
-	var round []Fault
-	for _, t := range turns {
-		t.At = start
-		round = append(round, t.Fault)
-		start += t.takes
-	}
 	return round
 }
 
@@ -111,30 +125,33 @@ func (s *Stream) needs(isFirst bool) time.Duration {
 	if isFirst {
 		return end
 	}
-	return end + s.times.rejoin(s.next.Kind)
+	return end + graceOf(s.next.Kind)
 }
 
-func (s *Stream) take() turn {
+func (s *Stream) take() Fault {
 	f := s.next
-	free := f.End(s.times) + s.times.rejoin(f.Kind) + s.rest()
-	s.deal(max(f.At+s.every, free))
-	return turn{f, s.next.At - f.At}
+	free := f.End(s.times) + graceOf(f.Kind) + s.rest()
+	s.drawNext(max(f.At+s.every, free))
+	return f
 }
 
-func (t Times) rejoin(k *Kind) time.Duration {
+func graceOf(k *Kind) time.Duration {
 	if k.Replaces {
-		return t.Rejoin
+		return grace
 	}
 	return 0
 }
 
-func (s *Stream) deal(at time.Duration) {
+func (s *Stream) drawNext(at time.Duration) {
 	if len(s.deck) == 0 {
 		s.deck = s.shuffled(s.kinds)
 	}
 	k := s.deck[0]
 	s.deck = s.deck[1:]
 	s.next = Fault{Kind: k, At: at, Size: s.between(k.size(s.times))}
+	s.drawn[k]++
+	isEven := s.drawn[k]%2 == 0
+	s.next.IsTight = k == Pause && isEven || k == LateWrite && !isEven
 	if !k.OfHolder {
 		s.next.Moment = s.between(3*time.Millisecond, s.times.latestMoment())
 	}
@@ -160,7 +177,7 @@ func Needs(kinds []*Kind, t Times) time.Duration {
 		_, most := k.size(t)
 		sum += Fault{Kind: k, At: t.TTL, Moment: t.latestMoment(), Size: most}.End(t)
 		if len(kinds) > 1 {
-			sum += t.rejoin(k)
+			sum += graceOf(k)
 		}
 	}
 	return sum

@@ -6,14 +6,12 @@ import (
 	"strings"
 	"testing"
 	"time"
-
-	"lockchaos/history"
 )
 
-var usual = Times{TTL: time.Second, Work: 10 * time.Millisecond, Failover: 3 * time.Second, Rejoin: 3 * time.Second}
+var usual = Times{TTL: time.Second, Work: 10 * time.Millisecond, Failover: 3 * time.Second}
 
 // inStream returns the kinds that share a round.
-func inStream() []*Kind { return slices.DeleteFunc(Kinds(), func(k *Kind) bool { return k.Moves }) }
+func inStream() []*Kind { return slices.DeleteFunc(Kinds(), func(k *Kind) bool { return k.Alone }) }
 
 func TestEachSeedHasEachKindWithoutOverlap(t *testing.T) {
 	for _, times := range []Times{usual, {TTL: 10 * time.Second, Work: 4 * time.Second, Failover: 32 * time.Second}} {
@@ -25,14 +23,11 @@ func TestEachSeedHasEachKindWithoutOverlap(t *testing.T) {
 				if f.At < end+times.TTL/2 || f.End(times) > length {
 					t.Fatalf("seed %d: a %s lasts from %s to %s, and the fault before it until %s", seed, f.Kind.Noun, f.At, f.End(times), end)
 				}
-				if f.Kind.OfHolder && f.Size <= times.TTL+times.Work || f.Kind == Crash && f.Size < times.Failover {
+				if f.Kind.OfHolder && f.Kind.Repaired && f.Size <= times.TTL+times.Work || f.Kind == Crash && f.Size < times.Failover {
 					t.Fatalf("seed %d: a %s of %s is too short", seed, f.Kind.Noun, f.Size)
 				}
 				if !f.Kind.OfHolder && (f.Moment <= 0 || f.Moment > times.Hold()-times.TTL/2) {
 					t.Fatalf("seed %d: a %s strikes %s into a hold of %s", seed, f.Kind.Noun, f.Moment, times.Hold())
-				}
-				if len(kinds) > 0 && kinds[len(kinds)-1].stage() > f.Kind.stage() {
-					t.Fatalf("seed %d: a %s follows a %s", seed, f.Kind.Noun, kinds[len(kinds)-1].Noun)
 				}
 				kinds, end = append(kinds, f.Kind), f.End(times)
 			}
@@ -43,13 +38,13 @@ func TestEachSeedHasEachKindWithoutOverlap(t *testing.T) {
 	}
 }
 
-// The command that repeats a hammer has only its seed, so a later release must draw the same.
+// The command that repeats a hammer has only its seed, so a later release must draw the same, or raise tally.Method.
 func TestASeedKeepsItsPlan(t *testing.T) {
 	var got []string
 	for _, f := range Draw(1, inStream(), usual, 0).Round(12 * time.Second) {
 		got = append(got, fmt.Sprintf("%s at %s, %s", f.Kind.Name, f.At, f.Size))
 	}
-	const want = "pause at 990ms, 1.939s; clock-jump at 3.508s, 1.842s"
+	const want = "pause at 579ms, 2.005s; partition at 3.406s, 3s"
 	if strings.Join(got, "; ") != want {
 		t.Errorf("the plan is %s", strings.Join(got, "; "))
 	}
@@ -82,20 +77,11 @@ func TestALengthHasExactlyItsFaults(t *testing.T) {
 	}
 }
 
-func TestAHistoryTellsTheKinds(t *testing.T) {
-	for _, on := range []Target{{HasMinority: true}, {HasMinority: true, HasReplicas: true}} {
-		steps := func(k *Kind) (all []*history.FaultStep) {
-			for _, s := range (Fault{Kind: k, Size: time.Second}).Specs(usual, on) {
-				all = append(all, &history.FaultStep{Name: s.Kind, How: s.How, By: s.By.D()})
-			}
-			return all
-		}
-		for _, k := range inStream() {
-			for _, next := range inStream() {
-				if got, n := KindOf(append(steps(k), steps(next)...)); got != k || n != len(steps(k)) {
-					t.Errorf("a %s before a %s counts as %d faults of %+v", k.Noun, next.Noun, n, got)
-				}
-			}
+func TestEachPartNamesItsRowAndTry(t *testing.T) {
+	for _, k := range Kinds() {
+		specs := Fault{Kind: k, Size: time.Second}.Specs(7, usual, Target{HasMinority: true, HasReplicas: true, OneAddress: k.Moves})
+		if len(specs) == 0 || slices.ContainsFunc(specs, func(s spec) bool { return s.Row != k.Name || s.Try != 7 }) {
+			t.Errorf("%s: %+v", k.Name, specs)
 		}
 	}
 }

@@ -10,13 +10,16 @@ import (
 	"lockchaos/locks"
 )
 
-// This file writes each kind as faults of a scenario, and finds the kinds in a history again.
+// This file writes each kind as faults of a scenario.
 
 // Target describes the servers of one lock.
 type Target struct {
 	HasMinority bool // it works without some of its servers
 	HasReplicas bool // its servers are Redis, and copy the expiry of a lock from their master
 	HasSentinel bool
+	FailsOver   bool // another server takes the place of a master or leader
+	// EndsWithConnection is set if a lock may end as soon as its connection does.
+	EndsWithConnection bool
 	// HasDisk is set if a server must lose its files to restart empty. Down is how long a restart takes at least.
 	HasDisk bool
 	Down    time.Duration
@@ -27,14 +30,15 @@ type Target struct {
 
 type spec = faults.Spec
 
-// Specs returns the fault as a part of a scenario. It returns nil if the kind does not apply.
-func (f Fault) Specs(t Times, on Target) []faults.Spec {
+// Specs returns the fault as a part of a scenario, with the number of its try. It returns nil if the kind does not apply.
+func (f Fault) Specs(try int, t Times, on Target) []faults.Spec {
 	if !f.Kind.AppliesTo(on) {
 		return nil
 	}
 	specs := f.Kind.specs(f, t, on)
 	for i := range specs {
 		s := &specs[i]
+		s.Row, s.Try = f.Kind.Name, try
 		// The PING at the end of a fault of links may fail, because a Sentinel closes the connections of a server
 		// that it demotes. The fault has had its effect anyway. One without an effect stays unproved.
 		s.Optional = slices.Contains([]string{"partition", "hold", "reset", "delay"}, s.Kind)
@@ -52,52 +56,79 @@ func (f Fault) beforeWrite() faults.Trigger {
 	return faults.On(faults.Point{Host: faults.Holder, Do: history.Write, Before: true, Nth: 1 + f.Rounds + f.Writes}).StartingAt(f.At)
 }
 
+func (f Fault) afterRead() faults.Trigger {
+	return faults.On(faults.Point{Host: faults.Holder, Do: history.Read, Nth: 1 + f.Rounds}).StartingAt(f.At)
+}
+
 // inHold lets a fault strike a server at the moment of f, while the holder works on.
 func (f Fault) inHold(s spec, t Times) spec {
-	s.From = faults.On(faults.Point{Host: faults.Holder, Do: history.Read, Nth: 1 + f.Rounds}).StartingAt(f.At)
+	s.From = f.afterRead()
 	s.Nodes = holder
 	s.After = duration(f.Moment)
 	s.Work = duration(t.Hold())
 	return s
 }
 
+// untilRival lets the fault of a server last until a rival has worked. A failover may need a second election, so servers
+// that can replace a master get twice the time.
+func (f Fault) untilRival(s spec, t Times, on Target) spec {
+	longest := max(f.Size, t.Hold()) + grace + t.Work
+	if on.FailsOver {
+		longest *= 2
+	}
+	s.For, s.Linger = duration(longest), duration(t.linger())
+	return f.inHold(s, t)
+}
+
+// late keeps a holder from writing until the end of the fault.
+func (f Fault) late(s spec) spec {
+	s.Hosts, s.From, s.For = holder, f.beforeWrite(), duration(f.Size)
+	if f.IsTight {
+		s.Until = nextRead
+	}
+	return s
+}
+
+var nextRead = faults.On(faults.Point{Host: faults.Holder, Do: history.Read, Nth: 1})
+
 // nextTurn is the first step of any holder after the faults of f that come before it.
 func (f Fault) nextTurn(do history.Do, before bool) faults.Trigger {
 	return faults.On(faults.Point{Host: faults.Holder, Do: do, Before: before, Nth: 1}).StartingAt(f.At + time.Millisecond)
 }
 
-func pause(f Fault, _ Times, _ Target) []spec {
-	return []spec{{Kind: "pause-host", Hosts: holder, From: f.beforeWrite(), For: duration(f.Size)}}
-}
+func pause(f Fault, _ Times, _ Target) []spec { return []spec{f.late(spec{Kind: "pause-host"})} }
 
 // lateWrite also takes the lock servers from the holder. Otherwise a library that renews its lease, or a lock that
 // lasts as long as its connection, would get an easier test.
-func lateWrite(f Fault, _ Times, _ Target) []spec {
-	from, size := f.beforeWrite(), duration(f.Size)
+func lateWrite(f Fault, _ Times, on Target) []spec {
+	f.IsTight = f.IsTight && !on.EndsWithConnection // a rival would read before the write is under way
 	return []spec{
-		{Kind: "hold", Hosts: holder, Nodes: []string{cluster.Resource}, Direction: string(cluster.Requests), From: from, For: size},
-		{Kind: "reset", Hosts: holder, From: from},
-		{Kind: "partition", Hosts: holder, From: from, For: size},
+		f.late(spec{Kind: "hold", Nodes: []string{cluster.Resource}, Direction: string(cluster.Requests)}),
+		{Kind: "reset", Hosts: holder, From: f.beforeWrite()},
+		f.late(spec{Kind: "partition"}),
 	}
+}
+
+func holderCrash(f Fault, _ Times, _ Target) []spec {
+	return []spec{{Kind: "kill-host", Hosts: holder, From: f.afterRead()}}
 }
 
 func restart(f Fault, t Times, on Target) []spec {
 	return []spec{f.inHold(spec{Kind: "restart-node", Empty: on.HasDisk, Down: duration(on.Down), Settle: on.HasSentinel}, t)}
 }
 
-// minorityRestart cuts the minority off while the lock is free, and restarts a server under the next holder. A client
+// minorityCut cuts the minority off while the lock is free, and lets other faults strike the next holder. A client
 // that waits for each server gets its lock only at the end of the cut, so less of its lease is left.
-func minorityRestart(f Fault, t Times, on Target) []spec {
+func minorityCut(f Fault, t Times, then []spec) []spec {
 	cut := spec{
-		Kind: "partition", Nodes: []string{"minority"}, For: duration(t.cut()),
-		From:  faults.On(faults.Point{Host: faults.Holder, Do: history.Release, Nth: max(1, f.Rounds)}).StartingAt(f.At),
-		Until: faults.On(faults.Point{Host: faults.Holder, Do: history.Read, Nth: 1}),
+		Kind: "partition", Nodes: []string{"minority"}, For: duration(t.cut()), Until: nextRead,
+		From: faults.On(faults.Point{Host: faults.Holder, Do: history.Release, Nth: max(1, f.Rounds)}).StartingAt(f.At),
 	}
-	then := restart(f, t, on)[0]
-	then.From = f.nextTurn(history.Read, false)
-	then.After = duration((f.Moment / 3).Round(time.Millisecond))
-	then.Work = duration(max(t.Hold()-t.cut()-t.TTL/10, 0).Round(time.Millisecond)) // the end of the cut needs its proof, too
-	return []spec{cut, then}
+	strike := &then[0]
+	strike.From = f.nextTurn(history.Read, false)
+	strike.After = duration((f.Moment / 3).Round(time.Millisecond))
+	strike.Work = duration(max(t.Hold()-t.cut()-t.TTL/10, 0).Round(time.Millisecond)) // the end of the cut needs its proof, too
+	return append([]spec{cut}, then...)
 }
 
 // clockJump sets the clock of a master back afterwards. Otherwise each later lock would last longer on its replicas.
@@ -111,31 +142,48 @@ func clockJump(f Fault, t Times, on Target) []spec {
 
 func ofServer(fault string) func(Fault, Times, Target) []spec {
 	return func(f Fault, t Times, on Target) []spec {
-		return []spec{f.inHold(spec{Kind: fault, For: duration(f.Size), Settle: on.HasSentinel}, t)}
+		return []spec{f.untilRival(spec{Kind: fault, Settle: on.HasSentinel}, t, on)}
 	}
 }
 
-func delay(f Fault, t Times, _ Target) []spec {
-	return []spec{f.inHold(spec{Kind: "delay", Latency: duration(t.Latency()), For: duration(f.Size)}, t)}
+// laggingCrash cuts the replicas off before the first grant, see Start. A later cut could leave them the lock of an
+// earlier holder, which would block the new master for a lease.
+func laggingCrash(f Fault, t Times, on Target) []spec {
+	f.Moment /= 4 // the failover needs most of the hold
+	return []spec{
+		{Kind: "cut-replication", Nodes: []string{"replicas"}, From: faults.At(0), For: duration(f.At + t.Failover)},
+		f.untilRival(spec{Kind: "crash-node"}, t, on),
+	}
+}
+
+// Start returns the time before which no worker may ask for the lock.
+func (f Fault) Start() time.Duration {
+	if f.Kind == LaggingCrash {
+		return f.At / 2
+	}
+	return 0
+}
+
+func delay(f Fault, t Times, on Target) []spec {
+	return []spec{f.untilRival(spec{Kind: "delay", Latency: duration(t.Latency())}, t, on)}
 }
 
 func partition(f Fault, t Times, on Target) []spec {
-	return []spec{f.inHold(spec{Kind: "partition", How: "split", Hosts: holder, For: duration(f.Size), Settle: on.HasSentinel}, t)}
+	return []spec{f.untilRival(spec{Kind: "partition", How: "split", Hosts: holder, Settle: on.HasSentinel}, t, on)}
 }
 
-// KindOf returns the kind with which a list of faults begins, and the number of faults that belong to it. steps has
-// the first step of each fault of a history, in the order of the scenario. The kind is nil if none fits.
-func KindOf(steps []*history.FaultStep) (*Kind, int) {
-	fits := func(s spec, step *history.FaultStep) bool {
-		return s.Kind == step.Name && s.How == step.How && (s.By < 0) == (step.By < 0)
+func failover(f Fault, t Times, on Target) (all []spec) {
+	if on.Lags {
+		all = append(all, spec{Kind: "cut-replication", Nodes: []string{"replicas"}, From: faults.At(f.At), For: duration(t.lag())})
 	}
-	for _, k := range Kinds() {
-		for _, on := range []Target{{HasReplicas: true, Lags: true}, {}} {
-			specs := k.specs(Fault{Kind: k, Size: time.Second}, Times{}, on)
-			if len(specs) <= len(steps) && slices.EqualFunc(specs, steps[:len(specs)], fits) {
-				return k, len(specs)
-			}
-		}
+	f.At += t.TTL
+	move := f.inHold(spec{Kind: "failover", How: f.Kind.Name}, t)
+	move.Nodes = nil
+	switch move.How {
+	case "dropped":
+		move.For = duration(on.Gap)
+	case "two-primaries":
+		move.Hosts = holder
 	}
-	return nil, 1
+	return append(all, move)
 }

@@ -27,41 +27,28 @@ func (c *counter) countContention(n *Counts, absences []Absence) {
 		case o.Result() == history.OK:
 			n.Won++
 		case !taken.meets(o.Call.T, o.Ret.T):
-			n.Unwon++
+			n.Wasted++
 		}
 	}
-	n.Unwon = max(n.Unwon, c.wastedVotes(merged(slices.Concat(taken, troubled))))
-}
-
-// wastedVotes also finds the tries that a client repeats within one acquire. It counts how often a server had the key
-// while nobody got the lock, on the server with the most.
-func (c *counter) wastedVotes(explained periods) (most int) {
-	byNode := map[string]int{}
-	for _, t := range c.r.Tenures {
-		isTry := t.Set.Host != "" && t.End != nil
-		if isTry && !explained.meets(t.Set.T, t.End.T) {
-			byNode[t.Node]++
-			most = max(most, byNode[t.Node])
-		}
-	}
-	return most
 }
 
 // faultTimes also allow for a lease that a fault has left behind.
 func (c *counter) faultTimes(absences []Absence) periods {
 	var all []period
 	for _, a := range absences {
-		all = append(all, period{a.From, a.From + a.Length + c.History.Header.TTL})
+		all = append(all, period{a.From, a.From + a.Length + c.ttl()})
 	}
 	for _, f := range c.faults {
 		if f.start() != nil {
-			all = append(all, period{f.start().T, c.r.TimeOf(f.until(c.r)) + c.History.Header.TTL})
+			all = append(all, period{f.start().T, c.r.TimeOf(f.until(c.r)) + c.ttl()})
 		}
 	}
 	return merged(all)
 }
 
 type period struct{ from, to time.Duration }
+
+func (p period) length() time.Duration { return p.to - p.from }
 
 // periods are in order, and apart.
 type periods []period
@@ -78,7 +65,7 @@ func (c *counter) takenTimes() periods {
 			p.to = g.Releases[0].Ret.T
 		}
 		if !g.Released() { // its key may last for a further lease
-			p.to += c.History.Header.TTL
+			p.to += c.ttl()
 		}
 		all = append(all, p)
 	}
@@ -100,14 +87,6 @@ func merged(all []period) (apart periods) {
 func (all periods) meets(from, to time.Duration) bool {
 	i, _ := slices.BinarySearchFunc(all, from, func(p period, t time.Duration) int { return cmp.Compare(p.to, t) })
 	return i < len(all) && all[i].from <= to
-}
-
-// fewUnwon is the number of tries that may fail while the workers open their connections.
-const fewUnwon = 3 // for each worker and run
-
-// Collapses reports whether most tries for the free lock gave it to nobody.
-func (r *Result) Collapses(row *Row) bool {
-	return row.Unwon > max(row.Won, fewUnwon*r.Settings.Workers*row.Runs)
 }
 
 // IsThrottled reports whether the workers tried about as often as the size of a history allows.

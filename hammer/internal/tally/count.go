@@ -20,6 +20,10 @@ type Run struct {
 	Round   int
 	// CutShort is set if the user has ended the run. It then promises no faults, and its lock is not stuck.
 	CutShort bool
+	// HasOneServer is set if the lock has no other server than the one that a fault hits.
+	HasOneServer bool
+	// MayOverrun is set if the user has chosen work that outlasts the lease. Such a holder reads, but does not write.
+	MayOverrun bool
 }
 
 // counter counts one run.
@@ -30,26 +34,55 @@ type counter struct {
 	faults []*fault
 	// hasFalseClaims is set if the checker has caught the client at a claim that the servers do not back.
 	hasFalseClaims bool
+
+	working, holds []facts.Interval
+	work           []period
+	lastGrant      map[string]*facts.Grant // by worker
+	stuckFences    []*history.Event
+	ending         ending
 }
 
-// Count counts one run. A run that the machine disturbed counts like any other: its stalls are further pauses, and
-// the ledger of the resource is true however late it was written.
-func Count(run Run) (*Counts, error) {
+func newCounter(run Run) (*counter, error) {
 	r, err := facts.New(run.History)
 	if err != nil {
 		return nil, err
 	}
 	c := &counter{Run: run, r: r, lock: &facts.Lock{Resource: &facts.Resource{Rules: &r.Rules}}, faults: faultsOf(r)}
+	if len(r.Locks) > 0 {
+		c.lock = r.Locks[0]
+	}
 	c.hasFalseClaims = slices.ContainsFunc(run.Verdict.Findings, func(f checker.Finding) bool {
 		return f.LibraryFault() && (f.ID == checker.NoGrant || f.ID == checker.FalseLease)
 	})
-	if len(r.Locks) > 0 {
-		c.lock = r.Locks[0]
+	c.lastGrant = map[string]*facts.Grant{}
+	for _, g := range c.lock.Grants {
+		c.lastGrant[g.Host] = g
+	}
+	for i, e := range run.History.Events {
+		if e.Code == history.CodeStuckFence {
+			c.stuckFences = append(c.stuckFences, &run.History.Events[i])
+		}
+	}
+	c.working = r.Working(c.lock)
+	c.holds = c.findHolds()
+	c.work = c.findWork()
+	c.ending = c.findEnding()
+	return c, nil
+}
+
+func (c *counter) ttl() time.Duration { return c.History.Header.TTL }
+
+// Count counts one run. A run that the machine disturbed counts like any other: its stalls are further pauses, and
+// the ledger of the resource is true however late it was written.
+func Count(run Run) (*Counts, error) {
+	c, err := newCounter(run)
+	if err != nil {
+		return nil, err
 	}
 	if node := c.deadServer(); node != "" && !c.isStaging() {
 		return &Counts{Error: c.problem(fmt.Sprintf("the server %s went away, and no fault of chaos did that", node))}, nil
 	}
-	work, err := oracle.ConsultOn(r, oracle.PropertyWork, oracle.Limits{})
+	work, err := oracle.ConsultOn(c.r, oracle.PropertyWork, oracle.Limits{})
 	if err != nil {
 		return nil, err
 	}
@@ -64,7 +97,7 @@ func Count(run Run) (*Counts, error) {
 		n.Disturbed = 1
 	}
 	for _, f := range c.faults {
-		if f.flaw() == nil {
+		if f.tookEffect() {
 			n.Faults[f.kind.Name]++
 		}
 		if c.isHindered(f) {
@@ -75,19 +108,12 @@ func Count(run Run) (*Counts, error) {
 	c.countFindings(n)
 	c.countMistakes(n)
 	c.countIncidents(n)
+	c.countTrials(n)
+	c.confirmLongLease(n)
 	c.measureTimes(n)
 	c.countContention(n, absences)
-	stuck, starved := c.stuck()
-	if n.Stranded != nil && !starved {
-		stuck = ""
-	}
-	if starved {
-		n.Stranded, n.Service = nil, nil
-	}
-	if !starved {
-		n.Stuck, stuck = c.problem(stuck), ""
-	}
-	n.Gap = c.problem(cmp.Or(stuck, c.gap(n)))
+	c.judgeEnding(n)
+	n.Gap = cmp.Or(n.Gap, c.problem(c.gap(n)))
 	return n, nil
 }
 
@@ -102,7 +128,7 @@ func (c *counter) countAbsences(n *Counts) []Absence {
 		n.Stranded = c.strandedIn(absences)
 	}
 	if c.isStaging() {
-		n.Diary = c.diary(absences)
+		n.Journal = c.journal(absences)
 	}
 	return absences
 }
@@ -156,7 +182,7 @@ func (c *counter) measureTimes(n *Counts) {
 		if slices.Contains(f.parts, by) {
 			n.Outage.Kind = f.kind.Name
 		}
-		if f.flaw() == nil {
+		if f.tookEffect() {
 			from, to, _ := c.r.LongestOutageIn(f.start().T, c.r.TimeOf(f.until(c.r)))
 			n.Outages[f.kind.Name] = max(n.Outages[f.kind.Name], to-from)
 		}

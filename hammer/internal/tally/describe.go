@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"lockchaos/hammer/internal/plan"
 	"lockchaos/internal/duration"
 	"lockchaos/results"
 )
@@ -23,6 +24,8 @@ func (row *Row) Failure() (*Problem, int) {
 		return row.Gap, results.ExitInconclusive
 	case row.Stuck != nil:
 		return &Problem{"the lock stayed stuck: " + row.Stuck.Words, row.Stuck.Run}, results.ExitAvailability
+	case row.Unseen != nil:
+		return row.Unseen, results.ExitInconclusive
 	case row.Runs == 0:
 		return &Problem{Words: "no run has ended"}, results.ExitInconclusive
 	}
@@ -49,6 +52,13 @@ func (r *Result) Describe() *results.Result {
 			}
 			d.Checks = append(d.Checks, check)
 		}
+		for _, check := range r.workChecksOf(l) {
+			d.Checks = append(d.Checks, check)
+			if check.Status == results.Unanswered {
+				d.ExitCode = results.Worse(d.ExitCode, results.ExitInconclusive)
+			}
+		}
+		d.Outages = append(d.Outages, r.outagesOf(l)...)
 		comebacks := r.comebacksOf(l)
 		d.Checks = append(d.Checks, comebacks...)
 		if slices.ContainsFunc(comebacks, func(c results.Check) bool { return c.Status == results.Failed }) {
@@ -64,7 +74,10 @@ func (r *Result) Describe() *results.Result {
 	if !r.Settings.IsCounter() {
 		d.Subject += " (" + r.Settings.Workload + ")"
 	}
-	d.Answer = strings.Join(append(sentences, r.sums()...), " ")
+	if d.Count(results.Unanswered) > 0 && r.HasTrials() && r.Rounds > 0 {
+		sentences = append(sentences, "Some tests are inconclusive.")
+	}
+	d.Answer = strings.TrimSpace(strings.Join(append(sentences, r.Sums()), " "))
 	if r.Unfinished != "" {
 		d.Lacks(r.Unfinished)
 	}
@@ -85,6 +98,61 @@ func (r *Result) checkOf(row *Row) (results.Check, int) {
 		check.Status = results.Failed
 	}
 	return check, code
+}
+
+// workChecksOf asks for each guard, and for each kind of fault, whether the work went on. A Known check fails only
+// beside an earlier result in which it passed.
+func (r *Result) workChecksOf(l *Lock) (all []results.Check) {
+	if !r.HasTrials() {
+		return nil
+	}
+	for _, row := range l.Rows {
+		check := results.Check{Name: l.Series + ", guard " + row.Guard + ": keeps working", Status: results.Passed, Words: "it was never stuck"}
+		if stuck := Cell(row.Trials).WithWork(Stuck); len(stuck) > 0 {
+			check.Status, check.Run, check.Words = results.Known, stuck[0].Run, "it was stuck after "+One(KindNamed(stuck[0].Kind).Noun)
+		}
+		if p, _ := row.Failure(); row.Guarded && p == nil {
+			all = append(all, check)
+		}
+	}
+	hasFailed := slices.ContainsFunc(l.Rows, func(row *Row) bool { p, _ := row.Failure(); return p != nil })
+	for _, k := range r.Kinds() {
+		if !l.Applies(k) {
+			continue
+		}
+		cell := l.Cell(k)
+		if cell.Worst() == Untested && !hasFailed {
+			all = append(all, results.Check{Name: l.Series + ": " + k.Name + " is tested", Status: results.Unanswered, Words: cell.Explain()})
+		}
+		if cell.WorstWork() != Untested {
+			all = append(all, workCheck(l, k, cell, "during", Down, Stuck), workCheck(l, k, cell, "after", Stuck))
+		}
+	}
+	return all
+}
+
+func workCheck(l *Lock, k *plan.Kind, cell Cell, when string, bad ...Outcome) results.Check {
+	check := results.Check{Name: fmt.Sprintf("%s: work %s %s", l.Series, when, k.Name), Status: results.Passed, Words: "the work went on, or came back"}
+	if failed := cell.WithWork(bad...); len(failed) > 0 {
+		check.Status, check.Run = results.Known, failed[0].Run
+		check.Words = fmt.Sprintf("%s in %d of %d tries", failed.WorstWork(), failed.N(), cell.N())
+	}
+	return check
+}
+
+// outagesOf has the outages that healed by themselves.
+func (r *Result) outagesOf(l *Lock) (all []results.Outages) {
+	for _, k := range r.Kinds() {
+		o := results.Outages{Name: l.Series + ": " + k.Name}
+		for _, t := range l.Cell(k).WithWork(Back, Held) {
+			o.Lengths = append(o.Lengths, t.Outages...)
+			o.Run = cmp.Or(o.Run, t.Run)
+		}
+		if o.Lengths != nil {
+			all = append(all, o)
+		}
+	}
+	return all
 }
 
 // comebacksOf has a check for each kind of failover behind one address, or one for the user's own Redis.
@@ -121,8 +189,8 @@ func (l *Lock) timesOfDay() (words string) {
 		outages = append(outages, x.At.Format(time.TimeOnly)+" for "+duration.Seconds(x.Length))
 	}
 	for _, row := range l.Rows {
-		for i := 0; row.Diary != nil && i < len(row.Diary.Overlaps); i++ {
-			overlaps = append(overlaps, row.Diary.Began.Add(row.Diary.Overlaps[i].From).Format(time.TimeOnly))
+		for i := 0; row.Journal != nil && i < len(row.Journal.Overlaps); i++ {
+			overlaps = append(overlaps, row.Journal.Began.Add(row.Journal.Overlaps[i].From).Format(time.TimeOnly))
 		}
 	}
 	slices.Sort(overlaps)
@@ -162,19 +230,25 @@ func (r *Result) ratesOf(l *Lock) (all []results.Rate) {
 
 func harm(c Counts) string { return fmt.Sprintf("%d of %d writes were wrong", c.WrongWrites, c.Added) }
 
-func (r *Result) sums() (sentences []string) {
+// Sums says how many writes were wrong, without and with a guard.
+func (r *Result) Sums() string {
+	var sentences []string
 	for _, guarded := range []bool{false, true} {
 		var sum Counts
+		stuck := ""
 		for _, row := range r.Rows {
 			if row.Guarded == guarded {
+				if row.IsStuck() {
+					stuck = ", and the work got stuck"
+				}
 				sum.Runs += row.Runs
 				sum.Added += row.Added
 				sum.WrongWrites += row.WrongWrites
 			}
 		}
 		if sum.Runs > 0 {
-			sentences = append(sentences, map[bool]string{false: "With the lock alone, ", true: "With a guard, "}[guarded]+harm(sum)+".")
+			sentences = append(sentences, map[bool]string{false: "With the lock alone, ", true: "With a guard, "}[guarded]+harm(sum)+stuck+".")
 		}
 	}
-	return sentences
+	return strings.Join(sentences, " ")
 }

@@ -10,28 +10,45 @@ import (
 	"lockchaos/history"
 )
 
-// fault is one fault of the plan, with the faults of the scenario that it consists of.
+// fault is one try of the plan, with the faults of the scenario that it consists of.
 type fault struct {
 	kind  *plan.Kind
+	try   int
 	parts []*facts.Fault
+	broke bool // countIncidents sets it
 }
 
-// faultsOf returns the faults of the plan, in its order.
+// faultsOf returns the tries of the plan, in its order.
 func faultsOf(r *facts.Run) (all []*fault) {
 	parts := slices.Clone(r.Faults)
-	slices.SortFunc(parts, func(a, b *facts.Fault) int { return cmp.Or(len(a.ID)-len(b.ID), cmp.Compare(a.ID, b.ID)) })
-	var steps []*history.FaultStep
+	slices.SortFunc(parts, func(a, b *facts.Fault) int { return byNumber(a.ID, b.ID) })
 	for _, p := range parts {
-		steps = append(steps, p.Steps[0].Fault)
-	}
-	for len(parts) > 0 {
-		kind, n := plan.KindOf(steps)
-		if kind != nil {
-			all = append(all, &fault{kind, parts[:n]})
+		step := p.Steps[0].Fault
+		switch k := plan.Find(step.Row); {
+		case k == nil:
+		case all != nil && all[len(all)-1].try == step.Try:
+			all[len(all)-1].parts = append(all[len(all)-1].parts, p)
+		default:
+			all = append(all, &fault{kind: k, try: step.Try, parts: []*facts.Fault{p}})
 		}
-		parts, steps = parts[n:], steps[n:]
+	}
+	if all == nil {
+		return releasedFaults(parts)
 	}
 	return all
+}
+
+// wasTried reports whether the run came as far as the fault.
+func (f *fault) wasTried() bool { return f.parts[0].Steps[0].Fault.Step != history.FaultMissed }
+
+// holder returns the grant that the fault has met, or nil.
+func (f *fault) holder(grants []*facts.Grant) *facts.Grant {
+	for _, g := range slices.Backward(grants) {
+		if g.Ret().Seq < f.strike().Start.Seq && (!f.kind.OfHolder || f.struck(g)) {
+			return g
+		}
+	}
+	return nil
 }
 
 // start returns the first step of the fault, or nil if it never began.
@@ -39,11 +56,14 @@ func (f *fault) start() *history.Event { return f.parts[0].Start }
 
 // strike returns the part that hits the holder or its server.
 func (f *fault) strike() *facts.Fault {
-	if f.kind.Moves || f.kind == plan.MinorityRestart {
-		return f.parts[len(f.parts)-1]
+	if f.kind.Prepares() && len(f.parts) > 1 {
+		return f.parts[1]
 	}
 	return f.parts[0]
 }
+
+// leadingParts returns the parts up to the strike.
+func (f *fault) leadingParts() []*facts.Fault { return f.parts[:slices.Index(f.parts, f.strike())+1] }
 
 // until returns the last position at which the fault may have acted.
 func (f *fault) until(r *facts.Run) (last int64) {
@@ -65,26 +85,34 @@ func (c *counter) actedBetween(f *fault, from, to time.Duration) bool {
 	return f.start() != nil && f.start().T <= to && c.r.TimeOf(f.until(c.r)) >= from
 }
 
-// flaw returns the step that shows that the fault had no proven effect or did not end, or nil.
+// flaw returns the step that shows that the fault had no proven effect, or nil. The parts after its strike need
+// none: a holder may have no connection to reset, and a stuck lock has no holder for a later part.
 func (f *fault) flaw() *history.Event {
-	for i, p := range f.parts {
-		if len(p.Bad) > 0 {
-			return p.Bad[0]
+	for _, p := range f.leadingParts() {
+		if i := slices.IndexFunc(p.Bad, func(e *history.Event) bool { return !isAtEnd(p, e) }); i >= 0 {
+			return p.Bad[i]
 		}
-		mayBeIdle := i > 0 && f.kind == plan.LateWrite // the holder may have no connection to reset
-		if p.Proved == nil && !mayBeIdle {
-			return p.Steps[len(p.Steps)-1]
+		if p.Proved == nil {
+			isIdle := func(e *history.Event) bool { return e.Fault.Step == history.FaultIdle }
+			return p.Steps[max(0, slices.IndexFunc(p.Steps, isIdle))]
 		}
 	}
 	return nil
 }
 
-// failedAtEnd reports whether the flaw of a fault came after its effect was proved.
-func (f *fault) failedAtEnd(flaw *history.Event) bool {
-	return slices.ContainsFunc(f.parts, func(p *facts.Fault) bool {
-		return p.Proved != nil && p.Heal != nil && flaw.Fault.ID == p.ID && flaw.Seq > p.Heal.Seq
-	})
+func (f *fault) tookEffect() bool { return f.flaw() == nil }
+
+// failedEnd returns the step that shows that a fault did not end, or nil.
+func (f *fault) failedEnd() *history.Event {
+	for _, p := range f.parts {
+		if i := slices.IndexFunc(p.Bad, func(e *history.Event) bool { return isAtEnd(p, e) }); i >= 0 {
+			return p.Bad[i]
+		}
+	}
+	return nil
 }
+
+func isAtEnd(p *facts.Fault, step *history.Event) bool { return p.Heal != nil && step.Seq > p.Heal.Seq }
 
 // struck reports whether a fault of a holder began during a grant of that holder.
 func (f *fault) struck(g *facts.Grant) bool {
@@ -92,18 +120,18 @@ func (f *fault) struck(g *facts.Grant) bool {
 		return false
 	}
 	isReleased := len(g.Releases) > 0 && g.Releases[0].Call.Seq < f.start().Seq
-	return !isReleased && f.parts[0].Hits(func(host string) bool { return host == g.Host })
+	isDead := g.Exit != nil && g.Exit.Seq < f.start().Seq
+	return !isReleased && !isDead && f.parts[0].Hits(func(host string) bool { return host == g.Host })
 }
 
 // isHindered reports whether this machine took a third of the lease from the rivals of a struck holder: a server
 // needed that long to restart, or a process waited that long. It does not look at the result.
 func (c *counter) isHindered(f *fault) bool {
-	if f.kind.OfHolder || f.flaw() != nil {
+	if f.kind.OfHolder || !f.tookEffect() {
 		return false
 	}
-	ttl := c.History.Header.TTL
-	strike, most := f.strike(), ttl/3
-	if f.kind == plan.MinorityRestart { // the cut has taken half of the hold
+	strike, most := f.strike(), c.ttl()/3
+	if f.kind == plan.MinorityRestart || f.kind == plan.MinorityClock { // the cut has taken half of the hold
 		most /= 2
 	}
 	isSlowRestart := strike.Does(history.EndsNode) && strike.Proved.T-strike.Start.T > most
@@ -135,7 +163,7 @@ func (c *counter) deadServer() string {
 	}
 	var dead []string
 	for node, e := range blind {
-		isLong := c.workEnd()-e.T > c.History.Header.TTL // the end of a run also ends its record
+		isLong := c.workEnd()-e.T > c.ttl() // the end of a run also ends its record
 		if isLong && !c.isEndedAt(node, facts.Pos(e)) {
 			dead = append(dead, node)
 		}

@@ -3,15 +3,18 @@ package tally
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
+	"time"
 
 	"lockchaos/checker/facts"
 	"lockchaos/checker/oracle"
 	"lockchaos/history"
 	"lockchaos/internal/duration"
+	"lockchaos/internal/plural"
 )
 
-// This file says why a run proves less than it should.
+// This file says how a run ended, and why it proves less than it should.
 
 // givenUp returns the step at which the runner gave up the run, or nil.
 func (c *counter) givenUp() *history.Event {
@@ -21,29 +24,82 @@ func (c *counter) givenUp() *history.Event {
 	return nil
 }
 
-// StuckLeases is the time without a grant that makes a lock stuck. A slow run may reach its deadline in a shorter
-// outage. The runner gives up a run after twelve leases.
-const StuckLeases = 9
+// end returns the time at which the workers had stopped.
+func (c *counter) end() time.Duration {
+	if e := c.givenUp(); e != nil {
+		return e.T
+	}
+	return c.r.End().T
+}
 
-// stuck says for how long nobody got the lock at the end of a run that was given up, or returns "". starved is set
-// if a busy machine may be the reason: the timeouts of a library can then fail each acquire.
-func (c *counter) stuck() (words string, starved bool) {
-	end, grants := c.givenUp(), c.lock.Grants
-	if end == nil || len(grants) == 0 || c.CutShort { // a lock that never worked is not set up
-		return "", false
+// stuckLeases is the time without work that makes a lock stuck. A slow run may reach its deadline in a shorter
+// outage. The runner gives up a run after twelve leases.
+const stuckLeases = 9
+
+// ending describes a run that the runner has given up. It is empty for any other run.
+type ending struct {
+	isStuck bool
+	// waiting has the workers that had been without the lock for long, and still asked for it.
+	waiting []string
+	// doubt is set if a busy machine may be the reason. The timeouts of a library can then fail each acquire.
+	doubt string
+}
+
+func (c *counter) findEnding() (x ending) {
+	if c.givenUp() == nil || c.CutShort || len(c.work) == 0 { // a lock that never worked is not set up
+		return x
 	}
-	last := grants[len(grants)-1].Got()
-	for _, e := range c.lock.Resource.Writes { // long work is no outage
-		last = max(last, e.Call.T)
+	end := c.end()
+	quiet := end - stuckLeases*c.ttl()
+	lastCall := map[string]*facts.Op{}
+	for _, o := range c.r.Ops {
+		lastCall[o.Call.Host] = o
 	}
-	if end.T-last <= StuckLeases*c.History.Header.TTL {
-		return "", false
+	hasFinished := false
+	for _, worker := range slices.SortedFunc(maps.Keys(lastCall), byNumber) {
+		o, g := lastCall[worker], c.lastGrant[worker]
+		switch {
+		case o.Call.Do == history.Release && o.Ret != nil && o.Ret.T < quiet:
+			hasFinished = true
+		case g == nil || g.Got() < quiet:
+			x.waiting = append(x.waiting, worker)
+		}
 	}
-	words = fmt.Sprintf("nobody got the lock from %s on, until the run was given up %s later", duration.Seconds(last), duration.Seconds(end.T-last))
-	if stalled := c.stalled(last, end.T); stalled > (end.T-last)/10 {
-		return fmt.Sprintf("%s. The busy machine kept a process waiting for %s of that", words, duration.Seconds(stalled)), true
+	x.isStuck = !hasFinished && c.lastWork() < quiet
+	if stalled := c.stalled(quiet, end); stalled > (end-quiet)/10 {
+		return ending{doubt: fmt.Sprintf("the workers made no progress, but the busy machine kept a process waiting for %s", duration.Seconds(stalled))}
 	}
-	return words, false
+	return x
+}
+
+// judgeEnding finds the one problem that explains a run without a regular end.
+func (c *counter) judgeEnding(n *Counts) {
+	starved := slices.DeleteFunc(slices.Clone(c.ending.waiting), func(worker string) bool { return c.lastGrant[worker] != nil })
+	switch {
+	case c.ending.doubt != "":
+		n.Stranded, n.Service = nil, nil
+		n.Gap = c.problem(c.ending.doubt)
+	case n.Stranded != nil:
+	case c.ending.isStuck:
+		n.Stuck = c.problem(c.stuckWords(n.LastTry))
+	case len(starved) > 0:
+		n.Gap = c.problem(plural.List(starved, "and") + " never got the lock, so the holders had too few rivals")
+	case len(c.ending.waiting) > 0:
+		n.Stuck = c.problem(plural.List(c.ending.waiting, "and") + " never got the lock again" + afterTry(n.LastTry))
+	case c.givenUp() != nil && len(c.work) > 0 && !c.CutShort && !n.LastTry.StuckFence:
+		n.Gap = c.problem("the run was given up: " + c.givenUp().Fault.Proof)
+	}
+}
+
+func (c *counter) stuckWords(last Try) string {
+	return fmt.Sprintf("nobody could work%s. We waited %.0f s", afterTry(last), (c.end() - c.lastWork()).Seconds())
+}
+
+func afterTry(last Try) string {
+	if last.Kind == "" {
+		return ", although no fault had struck"
+	}
+	return " after " + One(KindNamed(last.Kind).Noun)
 }
 
 // gap says why a run proves less than it should, or returns "".
@@ -62,16 +118,16 @@ func (c *counter) gap(n *Counts) string {
 		return "the log of the resource is missing"
 	case x.Final.Value != x.Accepted[len(x.Accepted)-1].Event.Value && !x.Expires:
 		return "the final value of the resource differs from its last write"
+	case !c.r.ByClaims() && !c.r.Kept(c.lock.Name):
+		return "no server ever showed the lock"
+	case c.worksWithoutServer():
+		return "workers got the lock while its only server was away, so the lock is not on that server"
+	case !c.isStaging() && c.move() == nil && c.hasSlowRivals():
+		return fmt.Sprintf("the free lock usually waited %s for a rival, so no rival asked in time", duration.Seconds(c.usualHandover()))
 	}
 	for _, f := range c.faults {
-		switch e := f.flaw(); {
-		case e == nil:
-		case f.failedAtEnd(e):
-			return fmt.Sprintf("%s did not end as it should: %s", One(f.kind.Noun), e.Fault.Proof)
-		case e.Fault.Step != history.FaultMissed:
-			return fmt.Sprintf("%s had no proven effect: %s", One(f.kind.Noun), cmp.Or(e.Fault.Proof, "nothing was observed"))
-		case n.Stuck == nil: // a stuck lock has no holder to wait for
-			return fmt.Sprintf("%s had found no holder when the run was given up, at %s", One(f.kind.Noun), duration.Seconds(e.T))
+		if e := f.failedEnd(); e != nil {
+			return fmt.Sprintf("%s did not end as it should: %s", One(f.kind.Noun), cmp.Or(e.Fault.Proof, "nothing was observed"))
 		}
 	}
 	return ""

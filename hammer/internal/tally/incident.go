@@ -68,8 +68,8 @@ func One(noun string) string {
 	return "a " + noun
 }
 
-// clash is an incident while it is collected.
-type clash struct {
+// conflict is an incident while it is collected.
+type conflict struct {
 	cause
 	pair     // that of the first wrong write, or else the first
 	from, to time.Duration
@@ -78,7 +78,7 @@ type clash struct {
 	lost     int64
 }
 
-// cause tells clashes apart: by their fault, or without one by their first holder or their two masters.
+// cause tells conflicts apart: by their fault, or without one by their first holder or their two masters.
 type cause struct {
 	kind    *plan.Kind
 	fault   *fault
@@ -90,26 +90,25 @@ type cause struct {
 // pair has two workers that had the lock at once. For a wrong write without an overlap, it has only first.
 type pair struct{ first, rival *facts.Grant }
 
-// part is the part that a grant has in a clash.
+// part is the part that a grant has in a conflict.
 type part struct {
-	in *clash
+	in *conflict
 	pair
 }
 
 // countIncidents sums up the incidents of each kind, and tells those that a row may keep.
 func (c *counter) countIncidents(n *Counts) {
-	working := c.r.Working(c.lock)
-	holds := c.holds(working)
-	all, byGrant := c.clashes(working, holds)
-	all = c.addWrongWrites(all, byGrant, holds)
-	slices.SortStableFunc(all, func(a, b *clash) int { return cmp.Compare(a.from, b.from) })
+	all, byGrant := c.conflicts()
+	all = c.addWrongWrites(all, byGrant)
+	slices.SortStableFunc(all, func(a, b *conflict) int { return cmp.Compare(a.from, b.from) })
 	for _, x := range all {
 		kind := x.kind.Name
 		n.Incidents[kind] = Harm{n.Incidents[kind].N + 1, n.Incidents[kind].Lost + x.lost}
 		if x.rival != nil {
 			n.TwoHolders++
 		}
-		if x.fault != nil && x.fault.flaw() == nil {
+		if x.fault != nil && x.fault.tookEffect() {
+			x.fault.broke = true
 			n.Broken[kind]++
 		}
 		if x.fault != nil && c.isHindered(x.fault) {
@@ -118,25 +117,25 @@ func (c *counter) countIncidents(n *Counts) {
 		if x.kind == NoFault {
 			c.addTwoLeases(n, x)
 		}
-		if n.Diary != nil && x.rival != nil {
-			n.Diary.Overlaps = keep(n.Diary, n.Diary.Overlaps, x.overlap())
+		if n.Journal != nil && x.rival != nil {
+			n.Journal.Overlaps = keep(n.Journal, n.Journal.Overlaps, x.overlap())
 		}
 		incident := Incident{Kind: kind, Round: c.Round, Run: c.Dir, At: x.from, Until: x.to, Rivals: len(x.rivals), Lost: x.lost}
 		if n.wants(incident) {
-			incident.Story, incident.Timeline = c.story(x), c.timeline(x, holds)
+			incident.Story, incident.Timeline = c.story(x), c.timeline(x, c.holds)
 			n.Examples = append(n.Examples, incident)
 		}
 	}
 }
 
-// holds returns for each grant of the run how long it had the lock: until its valid lease or its work ended,
+// findHolds returns for each grant of the run how long it had the lock: until its valid lease or its work ended,
 // whichever was later.
-func (c *counter) holds(working []facts.Interval) []facts.Interval {
+func (c *counter) findHolds() []facts.Interval {
 	all := make([]facts.Interval, len(c.r.Grants))
 	for i, g := range c.r.Grants {
 		all[i] = facts.Interval{Grant: i, Start: g.Returned(), End: g.Returned(), StartT: g.Got(), EndT: g.Got(), Shared: g.Reader()}
 	}
-	for _, s := range slices.Concat(working, c.lock.Promises) {
+	for _, s := range slices.Concat(c.working, c.lock.Promises) {
 		if hold := &all[s.Grant]; s.End > hold.End {
 			hold.End, hold.EndT = s.End, s.EndT
 		}
@@ -144,17 +143,18 @@ func (c *counter) holds(working []facts.Interval) []facts.Interval {
 	return all
 }
 
-// clashes groups the overlaps of work, and those of valid leases. byGrant has each grant that is in one of them.
-func (c *counter) clashes(working, holds []facts.Interval) (all []*clash, byGrant map[*facts.Grant]*part) {
+// conflicts groups the overlaps of work, and those of valid leases. byGrant has each grant that is in one of them.
+func (c *counter) conflicts() (all []*conflict, byGrant map[*facts.Grant]*part) {
+	holds := c.holds
 	byGrant = map[*facts.Grant]*part{}
-	known := map[cause]*clash{}
-	pairs := c.pairs(working)
+	known := map[cause]*conflict{}
+	pairs := c.pairs()
 	episodes := c.episodes(pairs)
 	for _, p := range pairs {
 		why := c.causeOf(p, holds[p.first.Index], episodes)
 		x := known[why]
 		if x == nil {
-			x = &clash{cause: why, pair: p, from: p.first.Got(), rivals: map[*facts.Grant]bool{}}
+			x = &conflict{cause: why, pair: p, from: p.first.Got(), rivals: map[*facts.Grant]bool{}}
 			known[why], all = x, append(all, x)
 		}
 		x.from = min(x.from, p.first.Got())
@@ -169,8 +169,8 @@ func (c *counter) clashes(working, holds []facts.Interval) (all []*clash, byGran
 	return all, byGrant
 }
 
-func (c *counter) pairs(working []facts.Interval) (all []pair) {
-	for _, intervals := range [][]facts.Interval{c.lock.Promises, working} {
+func (c *counter) pairs() (all []pair) {
+	for _, intervals := range [][]facts.Interval{c.lock.Promises, c.working} {
 		for rival, open := range c.r.Admits(intervals).Excess {
 			for _, first := range open {
 				all = append(all, pair{c.r.Grants[first.Grant], c.r.Grants[rival.Grant]})
@@ -180,7 +180,7 @@ func (c *counter) pairs(working []facts.Interval) (all []pair) {
 	return all
 }
 
-// causeOf says why two workers had the lock. A fault of a server counts only if both leases were valid.
+// causeOf says why two workers had the lock.
 func (c *counter) causeOf(p pair, hold facts.Interval, episodes periods) cause {
 	for _, f := range c.faults {
 		if f.struck(p.first) {
@@ -190,25 +190,37 @@ func (c *counter) causeOf(p pair, hold facts.Interval, episodes periods) cause {
 	if c.isStaging() {
 		return c.unseenCause(p, hold, episodes)
 	}
-	if _, _, bothValid := facts.Overlap(p.first.Promise, p.rival.Promise); !bothValid {
-		if c.claimsFalsely(p.rival, p.rival.Got()) {
-			return cause{kind: FalseClaim, holder: p.rival}
-		}
-		return c.lateByItself(p.first, hold, p.rival.Got())
-	}
 	f := c.activeFault(p.first.Called(), p.rival.Returned())
+	if _, _, bothValid := facts.Overlap(p.first.Promise, p.rival.Promise); !bothValid {
+		return c.causeWithoutLease(p, hold, f)
+	}
 	hasTwoMasters := c.hasTwoMasters(p)
 	if failover := c.failoverBefore(p.rival); hasTwoMasters && failover != nil { // two masters may outlast their fault
 		f = c.activeFault(facts.Pos(failover), facts.Pos(failover))
 	}
 	hitsServer := f != nil && !f.kind.OfHolder
 	switch {
-	case hasTwoMasters && (!hitsServer || f.kind == plan.Delay || f.kind == plan.ClockJump):
+	case hasTwoMasters && (!hitsServer || f.kind == plan.Delay || f.kind == plan.ClockJump || f.kind == plan.MinorityClock):
 		return cause{kind: Stall, masters: min(nodeOf(p.first), nodeOf(p.rival)) + max(nodeOf(p.first), nodeOf(p.rival))}
 	case !hitsServer:
 		return cause{kind: NoFault, holder: p.first}
 	}
 	return cause{kind: f.kind, fault: f}
+}
+
+// causeWithoutLease is for an overlap in which a worker had no valid lease. The active fault of a server counts, unless
+// the worker was late by itself.
+func (c *counter) causeWithoutLease(p pair, hold facts.Interval, active *fault) cause {
+	why := c.lateByItself(p.first, hold, p.rival.Got())
+	if c.claimsFalsely(p.rival, p.rival.Got()) {
+		why = cause{kind: FalseClaim, holder: p.rival}
+	}
+	hadNoGrant := !p.first.Held() || !p.rival.Held()
+	wasCutShort := why.kind == Overrun && hold.EndT-hold.StartT < c.ttl() // as a session that could not be renewed
+	if active != nil && !active.kind.OfHolder && (hadNoGrant || wasCutShort || why.kind == FalseClaim) {
+		return cause{kind: active.kind, fault: active}
+	}
+	return why
 }
 
 // claimsFalsely reports whether a client that the checker has caught at false claims told of a lease that g lacked at
@@ -260,8 +272,8 @@ func nodeOf(g *facts.Grant) string {
 	return ""
 }
 
-// addWrongWrites gives each wrong write to the clash of its writer. A write without one is an incident by itself.
-func (c *counter) addWrongWrites(all []*clash, byGrant map[*facts.Grant]*part, holds []facts.Interval) []*clash {
+// addWrongWrites gives each wrong write to the conflict of its writer. A write without one is an incident by itself.
+func (c *counter) addWrongWrites(all []*conflict, byGrant map[*facts.Grant]*part) []*conflict {
 	for _, e := range c.lock.Resource.Accepted {
 		harm := c.harm(e)
 		if harm == 0 || e.Grant == nil {
@@ -269,8 +281,8 @@ func (c *counter) addWrongWrites(all []*clash, byGrant map[*facts.Grant]*part, h
 		}
 		writer := byGrant[e.Grant]
 		if writer == nil {
-			hold, alone := holds[e.Grant.Index], pair{first: e.Grant}
-			writer = &part{&clash{cause: c.lateByItself(e.Grant, hold, hold.EndT), pair: alone, from: hold.StartT, to: hold.EndT}, alone}
+			hold, alone := c.holds[e.Grant.Index], pair{first: e.Grant}
+			writer = &part{&conflict{cause: c.lateByItself(e.Grant, hold, hold.EndT), pair: alone, from: hold.StartT, to: hold.EndT}, alone}
 			byGrant[e.Grant], all = writer, append(all, writer.in)
 		}
 		x := writer.in

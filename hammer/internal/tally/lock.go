@@ -28,10 +28,11 @@ func (r *Result) Locks() (all []*Lock) {
 	return all
 }
 
-// Kinds returns the kinds of fault that took effect on any lock.
+// Kinds returns the kinds of fault that were planned, or that took effect on any lock.
 func (r *Result) Kinds() []*plan.Kind {
 	return slices.DeleteFunc(plan.Kinds(), func(k *plan.Kind) bool {
-		return !slices.ContainsFunc(r.Rows, func(row *Row) bool { return row.Faults[k.Name] > 0 })
+		tookEffect := slices.ContainsFunc(r.Rows, func(row *Row) bool { return row.Faults[k.Name] > 0 })
+		return !tookEffect && !slices.Contains(r.Settings.Faults, k.Name)
 	})
 }
 
@@ -92,14 +93,6 @@ func (l *Lock) Outage() (longest time.Duration) {
 	return longest
 }
 
-// OutageAt is like Outage for one kind of fault.
-func (l *Lock) OutageAt(k *plan.Kind) (longest time.Duration) {
-	for _, row := range l.Rows {
-		longest = max(longest, row.Outages[k.Name])
-	}
-	return longest
-}
-
 // Service returns the times without service after a kind of failover, or nil.
 func (l *Lock) Service(k *plan.Kind) (sum *Service) {
 	for _, row := range l.Rows {
@@ -108,15 +101,15 @@ func (l *Lock) Service(k *plan.Kind) (sum *Service) {
 	return sum
 }
 
-// Mend returns the setting against a kind of failover, or nil.
-func (l *Lock) Mend(k *plan.Kind) *Mend { return l.Rows[0].Mends[k.Name] }
+// Remedy returns the setting against a kind of failover, or nil.
+func (l *Lock) Remedy(k *plan.Kind) *Remedy { return l.Rows[0].Remedies[k.Name] }
 
-// SetMend sets what Mend returns.
-func (l *Lock) SetMend(k *plan.Kind, m *Mend) {
-	if l.Rows[0].Mends == nil {
-		l.Rows[0].Mends = map[string]*Mend{}
+// SetRemedy sets what Remedy returns.
+func (l *Lock) SetRemedy(k *plan.Kind, m *Remedy) {
+	if l.Rows[0].Remedies == nil {
+		l.Rows[0].Remedies = map[string]*Remedy{}
 	}
-	l.Rows[0].Mends[k.Name] = m
+	l.Rows[0].Remedies[k.Name] = m
 }
 
 // Mistakes returns the first mistake of each name.

@@ -9,6 +9,7 @@ import (
 	"lockchaos/checker"
 	"lockchaos/checker/facts"
 	"lockchaos/history"
+	"lockchaos/internal/duration"
 )
 
 // Mistake fails a call, unless the user accepts it. It is a finding that the checker blames on the client, or two
@@ -49,10 +50,12 @@ const recurs = 3
 func (c *counter) countMistakes(n *Counts) {
 	excused := map[string]int{}
 	for _, f := range c.Verdict.Findings {
-		if !c.blamesClient(f) || c.isEndedSession(f) {
-			continue
+		m := c.mistakeOf(f)
+		if f.Blame == checker.BlameLibrary || f.Blame == checker.BlameClient || f.ID == checker.LongLease {
+			addByName(&n.Noted, m)
 		}
-		switch m := c.mistakeOf(f); {
+		switch {
+		case !c.blamesClient(f) || c.isEndedSession(f):
 		case !f.Excused || c.needsNoStall(f):
 			n.addMistake(m)
 		case f.ID != checker.DoubleGrant: // the table has a line for those of a stall
@@ -61,6 +64,19 @@ func (c *counter) countMistakes(n *Counts) {
 				n.Doubts = append(n.Doubts, m)
 			}
 		}
+	}
+}
+
+// confirmLongLease makes a mistake of a lease that the checker only suspects. A living holder may renew its lock in
+// another key, but a paused or dead one does not.
+func (c *counter) confirmLongLease(n *Counts) {
+	blocked := Cell(n.Trials).WithWork(Down, Stuck).Where(func(t Trial) bool { return KindNamed(t.Kind).OfHolder && !t.StuckFence })
+	i := slices.IndexFunc(n.Noted, func(m Mistake) bool { return m.Name == checker.LongLease })
+	if i >= 0 && len(blocked) > 0 {
+		m := n.Noted[i]
+		m.Words = fmt.Sprintf("the key of the lock outlasts its lease of %s, and nobody got the lock for %s after %s",
+			duration.Exact(c.ttl()), duration.Seconds(blocked[0].Longest), One(KindNamed(blocked[0].Kind).Noun))
+		n.addMistake(m)
 	}
 }
 
@@ -81,7 +97,7 @@ func (c *counter) isEndedSession(f checker.Finding) bool {
 		return false
 	}
 	g := c.r.ByGrant[f.Grants[0]]
-	from := g.Call().T - c.History.Header.TTL // an earlier fault may have kept the renewals away
+	from := g.Call().T - c.ttl() // an earlier fault may have kept the renewals away
 	return g.Session() && slices.ContainsFunc(c.faults, func(x *fault) bool { return c.actedBetween(x, from, f.At) })
 }
 
@@ -94,7 +110,7 @@ func (c *counter) needsNoStall(f checker.Finding) bool {
 	case checker.SharedOwner: // no waiting gives two hosts one owner value
 		return true
 	case checker.LongLease: // a client may shorten it with its next command, which would have had to wait for a whole lease
-		return !hasFault && c.stalled(f.At, f.At+c.History.Header.TTL) < c.History.Header.TTL*9/10
+		return !hasFault && c.stalled(f.At, f.At+c.ttl()) < c.ttl()*9/10
 	case checker.Orphan: // a client may release in the background
 		isReleased := len(f.Grants) > 0 && hasReleased(c.r.ByGrant[f.Grants[0]])
 		return !hasFault && isReleased && f.Lasted > busy && c.stalled(from, to) < busy
@@ -117,7 +133,7 @@ func (c *counter) mistakeOf(f checker.Finding) Mistake {
 
 // addTwoLeases adds two valid leases without a fault as a mistake, unless one of the client explains them. The checker
 // may blame a server, or excuse all findings of a run.
-func (c *counter) addTwoLeases(n *Counts, x *clash) {
+func (c *counter) addTwoLeases(n *Counts, x *conflict) {
 	explains := func(m Mistake) bool {
 		return strings.HasPrefix(m.Name, checker.DoubleGrant) || m.Name == checker.ForeignRelease
 	}
@@ -148,6 +164,19 @@ func (r *Result) OpenDoubts(l *Lock) (open []Mistake) {
 		}
 	}
 	return open
+}
+
+// Noted returns the findings about the client that are neither a mistake nor an open doubt.
+func (r *Result) Noted(l *Lock) (rest []Mistake) {
+	known := append(l.Mistakes(), r.OpenDoubts(l)...)
+	for _, row := range l.Rows {
+		for _, m := range row.Noted {
+			if addByName(&known, m) {
+				rest = append(rest, m)
+			}
+		}
+	}
+	return rest
 }
 
 // DoubtAbout words a doubt.

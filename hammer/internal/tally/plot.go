@@ -14,7 +14,11 @@ type Plot struct {
 	Points []Point       `json:"points"`
 	// Wrong has the time in milliseconds and the value of each wrong write. A long call keeps one for each step.
 	Wrong [][2]int64 `json:"wrong,omitempty"`
-	Waits Waits      `json:"waits,omitzero"`
+	// Refused is the same for the reads and writes that the guard refused. It has one for each step.
+	Refused [][2]int64 `json:"refused,omitempty"`
+	// Standstills is empty if the plot is Crowded.
+	Standstills []Standstill `json:"standstills,omitempty"`
+	Waits       Waits        `json:"waits,omitzero"`
 	// Bands is empty if the plot is Crowded: it has too many faults to show them.
 	Bands   []Band `json:"bands,omitempty"`
 	Crowded bool   `json:"crowded,omitempty"`
@@ -34,10 +38,17 @@ type Band struct {
 	To   time.Duration `json:"to"`
 }
 
+// Standstill is a time in which the work was down or stuck.
+type Standstill struct {
+	Outcome Outcome       `json:"outcome"`
+	From    time.Duration `json:"from"`
+	To      time.Duration `json:"to"`
+}
+
 const (
 	firstStep = 100 * time.Millisecond
 	maxPoints = 500
-	maxBands  = 40
+	maxBands  = 50
 )
 
 // stepFor returns the shortest step that covers a time with most points. Each longer step is twice a shorter one.
@@ -66,6 +77,11 @@ func (c *counter) plot() Plot {
 			p.Wrong = append(p.Wrong, [2]int64{t.Milliseconds(), value})
 		}
 	}
+	for _, e := range c.r.Ledger {
+		if e.Event.Result == history.Refused {
+			p.Refused = append(p.Refused, [2]int64{c.timeOfEffect(e).Milliseconds(), c.r.Rules.Shown(e.Event.Value)})
+		}
+	}
 	for i := 1; i < len(p.Points); i++ {
 		if p.Points[i].Added() < p.Points[i-1].Added() { // no write came in this step
 			p.Points[i] = p.Points[i-1]
@@ -86,7 +102,7 @@ func (c *counter) plot() Plot {
 	}
 	p.Waits.summarise()
 	for _, f := range c.faults {
-		if f.flaw() == nil {
+		if f.tookEffect() {
 			p.Bands = append(p.Bands, c.band(f))
 		}
 	}
@@ -115,7 +131,8 @@ func (c *Counts) addPlot(run *Counts) {
 		c.first = &old
 	}
 	if p.Crowded || len(p.Bands) > maxBands {
-		p.Bands, p.Crowded, c.FirstPlot = nil, true, c.first
+		p.Bands, p.Standstills = nil, nil
+		p.Crowded, c.FirstPlot = true, c.first
 	}
 	c.Plot = p
 }
@@ -133,6 +150,12 @@ func (p *Plot) place(part Plot, start time.Duration, base Point, filled int) int
 	for _, w := range part.Wrong {
 		p.Wrong = append(p.Wrong, [2]int64{start.Milliseconds() + w[0], base.Value() + w[1]})
 	}
+	for _, w := range part.Refused {
+		p.Refused = append(p.Refused, [2]int64{start.Milliseconds() + w[0], base.Value() + w[1]})
+	}
+	for _, s := range part.Standstills {
+		p.Standstills = append(p.Standstills, Standstill{s.Outcome, start + s.From, start + s.To})
+	}
 	for _, b := range part.Bands {
 		p.Bands = append(p.Bands, Band{b.Kind, start + b.From, start + b.To})
 	}
@@ -140,10 +163,12 @@ func (p *Plot) place(part Plot, start time.Duration, base Point, filled int) int
 	return filled
 }
 
-// thinOut limits the marks of wrong writes.
+// thinOut limits the marks of wrong and refused writes.
 func (p *Plot) thinOut() {
+	step := max(1, p.Step.Milliseconds())
+	isSameStep := func(a, b [2]int64) bool { return a[0]/step == b[0]/step }
+	p.Refused = slices.CompactFunc(p.Refused, isSameStep)
 	if len(p.Wrong) > maxPoints {
-		step := p.Step.Milliseconds()
-		p.Wrong = slices.CompactFunc(p.Wrong, func(a, b [2]int64) bool { return a[0]/step == b[0]/step })
+		p.Wrong = slices.CompactFunc(p.Wrong, isSameStep)
 	}
 }

@@ -26,7 +26,7 @@ const Version = 1
 
 // Method rises when the faults change so much that their counts cannot be compared with earlier ones. In a file
 // without it, the faults of servers left rivals no time.
-const Method = 1
+const Method = 2
 
 // Result is a whole call. Its JSON form is File.
 type Result struct {
@@ -70,6 +70,9 @@ type Settings struct {
 	For     time.Duration `json:"for"`
 	Every   time.Duration `json:"every,omitempty"`
 	Seed    int64         `json:"seed"`
+	// Faults has the planned kinds. LaggingTTL is the lease in the rounds of lagging-crash.
+	Faults     []string      `json:"faults,omitempty"`
+	LaggingTTL time.Duration `json:"lagging_ttl,omitempty"`
 }
 
 // IsCounter reports whether the workers add 1 to a counter.
@@ -95,8 +98,8 @@ type Row struct {
 	AddedToken bool `json:"added_token,omitempty"`
 	Setup
 	Counts
-	// Mends has the setting of the client against each kind of failover that kept workers away. Only the first row of a lock has it.
-	Mends map[string]*Mend `json:"mends,omitempty"`
+	// Remedies has the setting of the client against each kind of failover that kept workers away. Only the first row of a lock has it.
+	Remedies map[string]*Remedy `json:"mends,omitempty"`
 }
 
 // Setup describes a lock before its runs.
@@ -106,8 +109,13 @@ type Setup struct {
 	Settings []string `json:"settings,omitempty"`
 	// NotApplicable has the kinds of fault for which the lock has no part to hit.
 	NotApplicable []string `json:"not_applicable,omitempty"`
-	// Forced says for a kind of fault why our settings keep it from breaking the lock.
+	// Forced is only in files of earlier releases.
 	Forced map[string]string `json:"forced,omitempty"`
+	// Key is set if we have learned the key of the lock. Unseen says why we could not, so that the lock got no run.
+	Key    string   `json:"key,omitempty"`
+	Unseen *Problem `json:"unseen,omitempty"`
+	// AgainstSilence names the setting with which the client does not wait for a server that gives no answer.
+	AgainstSilence string `json:"against_silence,omitempty"`
 	// OurClient is set if a failover behind one address meets the go-redis of a built-in lock. Lags is set if its replica lags.
 	OurClient bool `json:"our_client,omitempty"`
 	Lags      bool `json:"lags,omitempty"`
@@ -129,9 +137,9 @@ type Counts struct {
 	Handovers int `json:"handovers,omitempty"`
 	// Held is the time in which a worker relied on the lock.
 	Held time.Duration `json:"held,omitempty"`
-	// Won and Unwon count the tries for a free lock, away from faults: those that got it, and those after which nobody had it.
-	Won   int `json:"won,omitempty"`
-	Unwon int `json:"unwon,omitempty"`
+	// Won and Wasted count the tries for a free lock, away from faults: those that got it, and those after which nobody had it.
+	Won    int `json:"won,omitempty"`
+	Wasted int `json:"unwon,omitempty"`
 	// WrongWrites counts the writes that undid others, or broke a rule of the workload. Damage counts the findings
 	// about wrong data. Such a finding can also be a write that has raised the counter again.
 	WrongWrites int `json:"wrong_writes,omitempty"`
@@ -159,12 +167,17 @@ type Counts struct {
 	// HinderedBroken those of them that still broke the lock. Faults and Broken include them.
 	Hindered       map[string]int `json:"hindered,omitempty"`
 	HinderedBroken map[string]int `json:"hindered_broken,omitempty"`
+	// Trials has the outcomes of the tries. LastTry is the last one of a single run.
+	Trials  []Trials `json:"trials,omitempty"`
+	LastTry Try      `json:"-"`
 	// Examples has the first incidents of each kind, in order.
 	Examples []Incident `json:"examples,omitempty"`
 	// Mistakes has the first mistake of each name.
 	// Doubts is the same for the findings that recur, but that a busy machine may have caused.
 	Mistakes []Mistake `json:"mistakes,omitempty"`
 	Doubts   []Mistake `json:"doubts,omitempty"`
+	// Noted has the first of each other finding that blames or suspects the client.
+	Noted []Mistake `json:"noted,omitempty"`
 	// Each of these is the first of its sort. A gap keeps a run from proving what it should.
 	Wrong *Problem `json:"wrong,omitempty"`
 	Stuck *Problem `json:"stuck,omitempty"`
@@ -174,8 +187,8 @@ type Counts struct {
 	Stranded *Stranding `json:"stranded,omitempty"`
 	// Service has the times without service for each kind of failover behind one address.
 	Service map[string]*Service `json:"service,omitempty"`
-	// Diary is nil unless the run was on the user's own Redis.
-	Diary *Diary `json:"diary,omitempty"`
+	// Journal is nil unless the run was on the user's own Redis.
+	Journal *Journal `json:"diary,omitempty"`
 
 	Plot Plot `json:"plot"`
 	// FirstPlot has the first run, if Plot has too many faults to show them.
@@ -242,12 +255,15 @@ func (r *Result) UnmarshalJSON(text []byte) error {
 	return nil
 }
 
-// fillIn computes the counts that the release 35e96a05 did not save.
-func (c *Counts) fillIn() {
-	c.Worked = c.Plot.Length
-	c.WrongWrites = c.Damage
-	c.Broken = map[string]int{}
-	for kind, n := range c.Faults {
-		c.Broken[kind] = min(n, c.Incidents[kind].N)
+// HasTrials reports whether the result has an outcome for each try. Earlier releases counted only two holders.
+func (r *Result) HasTrials() bool { return r.Method >= 2 }
+
+// Copy returns a result whose rows have their own numbers.
+func (r *Result) Copy() Result {
+	c := *r
+	c.Rows = nil
+	for _, row := range r.Rows {
+		c.Rows = append(c.Rows, new(*row))
 	}
+	return c
 }

@@ -64,13 +64,15 @@ func (c *counter) absences() (all []Absence) {
 			continue
 		}
 		calls[o.Call.Host] = append(calls[o.Call.Host], o)
-		took = append(took, o.Took())
+		if c.isUsual(o) {
+			took = append(took, o.Took())
+		}
 		if o.Call.Do == history.Acquire && o.Result() != history.OK && o.Result() != history.Refused { // it may have left its key
-			taken = append(taken, period{o.Call.T, o.Ret.T + c.History.Header.TTL})
+			taken = append(taken, period{o.Call.T, o.Ret.T + c.ttl()})
 		}
 	}
 	if took == nil {
-		return nil
+		took = []time.Duration{0}
 	}
 	slices.Sort(took)
 	least := leastAfterFailover
@@ -83,6 +85,13 @@ func (c *counter) absences() (all []Absence) {
 	}
 	slices.SortStableFunc(all, func(a, b Absence) int { return cmp.Compare(a.From, b.From) })
 	return all
+}
+
+// isUsual reports whether a call tells how long calls take while the servers work.
+func (c *counter) isUsual(o *facts.Op) bool {
+	f := c.move()
+	isBeforeMove := f == nil || f.strike().Start == nil || o.Ret.Seq < f.strike().Start.Seq
+	return isBeforeMove && o.Ret.Code != history.CodeNoAnswer
 }
 
 func byNumber(a, b string) int { return cmp.Or(len(a)-len(b), cmp.Compare(a, b)) }
@@ -122,7 +131,7 @@ func (l listener) absencesOf(worker string, calls []*facts.Op) (all []Absence) {
 
 // lastAbsence returns the absence that no grant has ended, if there is one.
 func (l listener) lastAbsence(worker string, open *Absence, end time.Duration, last *facts.Op) []Absence {
-	if i := slices.IndexFunc(l.r.Exits, func(e *history.Event) bool { return e.Host == worker }); i >= 0 {
+	if i := slices.IndexFunc(l.r.Exits, func(e *history.Event) bool { return e.Host == worker && l.r.Killer(e) == nil }); i >= 0 {
 		exit := l.r.Exits[i]
 		open = cmp.Or(open, &Absence{Worker: worker, From: exit.T})
 		open.Length, open.Never, open.Error = l.r.End().T-open.From, true, "The process ended: "+exit.Text
@@ -163,7 +172,7 @@ func (l listener) troubleOf(o *facts.Op) *trouble {
 func (l listener) isOurs(o *facts.Op) bool {
 	return slices.ContainsFunc(l.faults, func(f *fault) bool {
 		hits := f.kind.OfHolder && f.parts[0].Hits(func(target string) bool { return target == o.Call.Host })
-		return hits && l.actedBetween(f, o.Call.T-l.History.Header.TTL, o.Ret.T)
+		return hits && l.actedBetween(f, o.Call.T-l.ttl(), o.Ret.T)
 	})
 }
 
@@ -266,25 +275,26 @@ type Stranding struct {
 	To      time.Duration `json:"to"`
 }
 
-// Mend is the setting of a client against a kind of failover, and what a run with it has shown.
-type Mend struct {
+// Remedy is the setting of a client against a kind of failover, and what a run with it has shown.
+type Remedy struct {
 	Client string `json:"client"`
 	// Code is what a user writes, and Lock the same as a text of --locks. Without a Code, Otherwise may say what to do.
 	Code      string `json:"code,omitempty"`
 	Price     string `json:"price,omitempty"`
 	Lock      string `json:"lock,omitempty"`
 	Otherwise string `json:"otherwise,omitempty"`
-	// With is nil if the run has proved nothing.
-	With *Service `json:"with,omitempty"`
+	// With is nil if the run has proved nothing. Untested is set unless the version of the client is the reason.
+	Untested bool     `json:"untested,omitempty"`
+	With     *Service `json:"with,omitempty"`
 }
 
 // longAbsence is the time without service above which a setting is worth a try.
 const longAbsence = 10 * time.Second
 
-// NeedsMend reports whether a worker stayed away for long. s may be nil.
-func (s *Service) NeedsMend() bool { return s != nil && (s.Never > 0 || s.Most > longAbsence) }
+// NeedsRemedy reports whether a worker stayed away for long. s may be nil.
+func (s *Service) NeedsRemedy() bool { return s != nil && (s.Never > 0 || s.Most > longAbsence) }
 
 // Works reports whether the run with the setting was clearly better than those without it.
-func (m *Mend) Works(without *Service) bool {
+func (m *Remedy) Works(without *Service) bool {
 	return m.With != nil && m.With.Never == 0 && (without.Never > 0 || m.With.Most < without.Most*2/3)
 }

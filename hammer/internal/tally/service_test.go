@@ -61,10 +61,10 @@ func TestTheDiaryOfAStagingRun(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := diaryWords(counts.Diary); got != c.want || counts.Mistakes != nil {
+		if got := diaryWords(counts.Journal); got != c.want || counts.Mistakes != nil {
 			t.Errorf("%s: %q, expected %q. Mistakes: %v", name, got, c.want, counts.Mistakes)
 		}
-		if counts.Diary.Overlaps != nil && v.Outcome != checker.Violated {
+		if counts.Journal.Overlaps != nil && v.Outcome != checker.Violated {
 			t.Errorf("%s: the checker says %s", name, v.Outcome)
 		}
 	}
@@ -74,13 +74,13 @@ func TestASlowWorkerDoesNotJoinTwoOutages(t *testing.T) {
 	away := func(worker string, from, length time.Duration) Absence {
 		return Absence{Worker: worker, From: from * time.Second, Length: length * time.Second}
 	}
-	l := Lock{Rows: []*Row{{Counts: Counts{Diary: &Diary{Absences: []Absence{away("w1", 1, 9), away("w2", 1, 3), away("w2", 9, 1)}}}}}}
+	l := Lock{Rows: []*Row{{Counts: Counts{Journal: &Journal{Absences: []Absence{away("w1", 1, 9), away("w2", 1, 3), away("w2", 9, 1)}}}}}}
 	if got := l.Interruptions(); len(got) != 2 || got[0].Hit[1].Length != 3*time.Second || got[1].Length != time.Second {
 		t.Errorf("%+v", got)
 	}
 }
 
-func diaryWords(d *Diary) string {
+func diaryWords(d *Journal) string {
 	var all []string
 	for _, a := range d.Absences {
 		all = append(all, fmt.Sprintf("%s %s %s+%s", a.Worker, map[bool]string{false: "away", true: "never"}[a.Never], a.From, a.Length))

@@ -26,8 +26,8 @@ var Unseen = &plan.Kind{
 	About: "Two workers were told that they had the lock. We cannot see the faults of these servers, so this accuses no client.",
 }
 
-// Diary has the events of one run on the user's own Redis.
-type Diary struct {
+// Journal has the events of one run on the user's own Redis.
+type Journal struct {
 	// Began is the time 0 of the run. The workers worked from From to To.
 	Began    time.Time     `json:"began"`
 	From     time.Duration `json:"from"`
@@ -54,14 +54,14 @@ type Overlap struct {
 	Lost   int64 `json:"lost"`
 }
 
-// mostEntries limits each list of a diary.
+// mostEntries limits each list of a journal.
 const mostEntries = 1000
 
 func (c *counter) isStaging() bool { return c.History.Header.Unseen }
 
-// diary leaves out the absences that a stall of this machine explains.
-func (c *counter) diary(absences []Absence) *Diary {
-	d := &Diary{Began: c.History.Header.Began, To: c.workEnd()}
+// journal leaves out the absences that a stall of this machine explains.
+func (c *counter) journal(absences []Absence) *Journal {
+	d := &Journal{Began: c.History.Header.Began, To: c.workEnd()}
 	if len(c.r.Ops) > 0 {
 		d.From = c.r.Ops[0].Call.T
 	}
@@ -83,7 +83,7 @@ func (c *counter) diary(absences []Absence) *Diary {
 	return d
 }
 
-func keep[T any](d *Diary, list []T, entry T) []T {
+func keep[T any](d *Journal, list []T, entry T) []T {
 	if len(list) == mostEntries {
 		d.Omitted++
 		return list
@@ -92,7 +92,7 @@ func keep[T any](d *Diary, list []T, entry T) []T {
 }
 
 // overlap spans the grants that went to a second holder.
-func (x *clash) overlap() Overlap {
+func (x *conflict) overlap() Overlap {
 	first, last := x.rival.Got(), x.rival.Got()
 	for g := range x.rivals {
 		first, last = min(first, g.Got()), max(last, g.Got())
@@ -104,14 +104,14 @@ func (x *clash) overlap() Overlap {
 func (c *counter) episodes(pairs []pair) periods {
 	var all []period
 	for _, p := range pairs {
-		all = append(all, period{p.rival.Got(), p.rival.Got() + max(2*time.Second, c.History.Header.TTL)})
+		all = append(all, period{p.rival.Got(), p.rival.Got() + max(2*time.Second, c.ttl())})
 	}
 	return merged(all)
 }
 
 // unseenCause returns the cause of an overlap on the user's own Redis.
 func (c *counter) unseenCause(p pair, hold facts.Interval, episodes periods) cause {
-	if hold.EndT-hold.StartT > c.History.Header.TTL && p.rival.Got()-hold.StartT > c.History.Header.TTL {
+	if hold.EndT-hold.StartT > c.ttl() && p.rival.Got()-hold.StartT > c.ttl() {
 		return c.lateByItself(p.first, hold, p.rival.Got())
 	}
 	return cause{kind: Unseen, episode: slices.IndexFunc(episodes, func(e period) bool { return e.to >= p.rival.Got() })}
@@ -134,12 +134,12 @@ func (l *Lock) Interruptions() (all []Interruption) {
 	}
 	var absences []dated
 	for _, row := range l.Rows {
-		for i := 0; row.Diary != nil && i < len(row.Diary.Absences); i++ {
-			a := row.Diary.Absences[i]
+		for i := 0; row.Journal != nil && i < len(row.Journal.Absences); i++ {
+			a := row.Journal.Absences[i]
 			if len(l.Rows) > 1 {
 				a.Worker += " " + row.Label
 			}
-			absences = append(absences, dated{a, row.Diary.Began.Add(a.From)})
+			absences = append(absences, dated{a, row.Journal.Began.Add(a.From)})
 		}
 	}
 	slices.SortStableFunc(absences, func(a, b dated) int { return a.at.Compare(b.at) })

@@ -13,12 +13,12 @@ import (
 )
 
 // story tells an incident in two sentences: how it came about, and what became of the data.
-func (c *counter) story(x *clash) string {
+func (c *counter) story(x *conflict) string {
 	slow := x.first
 	if x.rival == nil {
 		return c.outcome(x)
 	}
-	if !x.kind.OfHolder {
+	if !x.kind.OfHolder || x.kind == plan.HolderCrash {
 		return c.twoHolders(x) + ". " + c.outcome(x)
 	}
 	how := "was paused"
@@ -40,7 +40,7 @@ func (c *counter) story(x *clash) string {
 }
 
 // twoHolders says how two workers came to have the lock, without a full stop.
-func (c *counter) twoHolders(x *clash) string {
+func (c *counter) twoHolders(x *conflict) string {
 	first, rival := x.first.Host, x.rival.Host
 	both := fmt.Sprintf("%s got the lock while the lease of %s was still valid", rival, first)
 	hasTwoMasters := c.hasTwoMasters(x.pair)
@@ -49,6 +49,12 @@ func (c *counter) twoHolders(x *clash) string {
 	}
 	late := fmt.Sprintf("%s got the lock while %s still worked after its lease", rival, first)
 	switch {
+	case x.kind == plan.HolderCrash:
+		return fmt.Sprintf("%s got the lock before %s died", rival, first)
+	case x.fault != nil && !(x.first.Held() && x.rival.Held()):
+		return fmt.Sprintf("%s, and %s and %s worked at once without a lease from the servers", c.struckServer(x.fault), first, rival)
+	case x.fault != nil && !x.first.PromisedAt(x.rival.Returned()):
+		return c.struckServer(x.fault) + ", and " + late
 	case x.fault != nil:
 		return c.struckServer(x.fault) + ", and " + both
 	case x.kind == NoFault:
@@ -70,28 +76,17 @@ func (c *counter) struckServer(f *fault) string {
 	if f.kind.Moves {
 		return "There was " + One(f.kind.Noun)
 	}
+	if f.kind == plan.Partition {
+		return "The network split"
+	}
 	server := "A server"
-	if i := slices.IndexFunc(f.parts, func(p *facts.Fault) bool { return p.Name != "partition" && p.Name != "delay" }); i >= 0 && len(f.parts[i].Targets) == 1 {
-		server = "The server " + f.parts[i].Targets[0]
+	if targets := f.strike().Targets; len(targets) == 1 && f.kind != plan.Delay {
+		server = "The server " + targets[0]
 	}
-	switch f.kind {
-	case plan.Restart:
-		return server + " restarted empty"
-	case plan.MinorityRestart:
-		return server + " restarted empty after a minority was cut off"
-	case plan.ClockJump:
-		return server + " had its clock set forward"
-	case plan.Crash:
-		return server + " died"
-	case plan.ServerPause:
-		return server + " hung"
-	case plan.Delay:
-		return server + " was slow"
-	}
-	return "The network split"
+	return server + " " + f.kind.Did
 }
 
-func (c *counter) outcome(x *clash) string {
+func (c *counter) outcome(x *conflict) string {
 	if x.wrong == nil {
 		return "No write made the data wrong."
 	}

@@ -29,6 +29,12 @@ func (c *Counts) Add(run *Counts) (keep bool) {
 	for _, m := range run.Doubts {
 		keep = addByName(&c.Doubts, m) || keep
 	}
+	for _, m := range run.Noted {
+		keep = addByName(&c.Noted, m) || keep
+	}
+	for _, t := range run.Trials {
+		keep = c.addTrials(t) || keep
+	}
 	for _, p := range []struct {
 		first **Problem
 		now   *Problem
@@ -45,7 +51,7 @@ func (c *Counts) Add(run *Counts) (keep bool) {
 
 // addService reports whether the counts now refer to the run.
 func (c *Counts) addService(run *Counts) (keep bool) {
-	c.Stranded, c.Diary = cmp.Or(c.Stranded, run.Stranded), cmp.Or(c.Diary, run.Diary)
+	c.Stranded, c.Journal = cmp.Or(c.Stranded, run.Stranded), cmp.Or(c.Journal, run.Journal)
 	for kind, s := range run.Service {
 		if c.Service == nil {
 			c.Service = map[string]*Service{}
@@ -89,7 +95,7 @@ func (c *Counts) addNumbers(run *Counts) {
 	c.Handovers += run.Handovers
 	c.Held += run.Held
 	c.Won += run.Won
-	c.Unwon += run.Unwon
+	c.Wasted += run.Wasted
 	c.WrongWrites += run.WrongWrites
 	c.Damage += run.Damage
 	c.TwoHolders += run.TwoHolders

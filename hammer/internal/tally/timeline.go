@@ -34,7 +34,7 @@ type Lane struct {
 // maxMarks limits the marks of one sort in a timeline. The timeline ends before the first grant beyond it.
 const maxMarks = 400
 
-func (c *counter) timeline(x *clash, holds []facts.Interval) Timeline {
+func (c *counter) timeline(x *conflict, holds []facts.Interval) Timeline {
 	hold := holds[x.first.Index]
 	leaseEnd := c.leaseEnd(x.first, hold)
 	from, to := x.from, max(x.to, leaseEnd)

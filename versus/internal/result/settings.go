@@ -8,6 +8,7 @@ import (
 	"lockchaos/internal/column"
 	"lockchaos/internal/input"
 	"lockchaos/internal/nearest"
+	"lockchaos/internal/tolerance"
 	"lockchaos/scenario"
 	"lockchaos/workloads"
 )
@@ -78,7 +79,7 @@ func (s Settings) Retry() time.Duration {
 }
 
 // LeastOutage is the shortest time without a grant that the table shows. Shorter gaps occur without faults.
-func (s Settings) LeastOutage() time.Duration { return min(s.TTL/2, 700*time.Millisecond) }
+func (s Settings) LeastOutage() time.Duration { return tolerance.LeastOutage(s.TTL) }
 
 // Cycle is about the time in which every host gets the lock once.
 func (s Settings) Cycle() time.Duration { return time.Duration(s.Hosts) * (s.Work + s.Retry()) }

@@ -37,7 +37,7 @@ func rows() []*row {
 		{id: result.NoFault, title: "no fault", timed: true, hasMoment: true, how: "Nothing fails.", write: func(*draft) {}},
 		{id: result.Dies, title: "a server dies", timed: true, hammer: "crash", write: diesInSync,
 			how: "A server that has the lock is killed, and stays down. Its replicas or followers, if any, are up to date."},
-		{id: "dies-unreplicated", title: "a master dies, replicas lag", write: diesUnreplicated,
+		{id: "dies-unreplicated", title: "a master dies, replicas lag", hammer: "lagging-crash", write: diesUnreplicated,
 			how: "The master or leader is killed while one replica or all lag behind. Any replica may become the master."},
 		{id: "planned-failover", title: "a planned failover", write: plannedFailover,
 			how: "Nothing fails, but somebody sends SENTINEL FAILOVER. Common Helm charts do so whenever the pod of a master stops. A cluster gets CLUSTER FAILOVER, etcd moves its leader, and the primary of PostgreSQL is stopped."},
@@ -77,7 +77,7 @@ func rows() []*row {
 			how: "The holder checks its lease and writes. Its network fails: its lock connections break, and the write arrives after the TTL."},
 		{id: "minority-restart", title: "minority cut + empty restart", hasRace: true, hammer: "minority-restart", write: afterMinorityCut(restartsEmpty),
 			how: "A minority of the servers is unreachable during the acquire. Then a server that has the lock restarts empty."},
-		{id: result.MinorityClock, title: "minority cut + clock jump", hasRace: true, write: afterMinorityCut(clockJumps),
+		{id: result.MinorityClock, title: "minority cut + clock jump", hasRace: true, hammer: "minority-clock", write: afterMinorityCut(clockJumps),
 			how: "A minority of the servers is unreachable during the acquire. Then the clock of a server that has the lock jumps."},
 	}
 }

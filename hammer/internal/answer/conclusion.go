@@ -1,0 +1,306 @@
+package answer
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"lockchaos/checker/oracle"
+	"lockchaos/hammer/internal/plan"
+	"lockchaos/hammer/internal/tally"
+	"lockchaos/internal/duration"
+	"lockchaos/internal/plural"
+	"lockchaos/workloads"
+	"lockchaos/workloads/workload"
+)
+
+// This file has the sentences that follow from the table. It advises only what stayed right and kept working.
+
+// conclusion returns its paragraphs. An unfinished test gets no advice.
+func (t table) conclusion() []string {
+	switch {
+	case !t.r.HasTrials():
+		return []string{"An earlier release saved this test. It did not record whether the work went on, so it supports no advice. Repeat it."}
+	case t.r.Unfinished != "":
+		return []string{"The test did not finish (" + t.r.Unfinished + "), so it gives no advice."}
+	}
+	all := slices.Concat([]string{t.onLockAlone(), t.onGuards(), t.onAvailability()}, t.onBadGuards(), t.onSettings())
+	return slices.DeleteFunc(all, func(p string) bool { return p == "" })
+}
+
+// isSound reports whether the runs of a lock show what faults do to it, and not what is wrong with it or with the test.
+func (t table) isSound(l *tally.Lock) bool {
+	fails := func(row *tally.Row) bool {
+		p, _ := row.Failure()
+		isStranded := row.Stranded != nil && !slices.Contains(t.r.Accept, tally.NeverBack)
+		return isStranded || p != nil && !(row.Guarded && row.Wrong != nil)
+	}
+	isOpen := func(m tally.Mistake) bool { return !t.r.Accepts(m) }
+	return !slices.ContainsFunc(l.Rows, fails) && !slices.ContainsFunc(l.Mistakes(), isOpen) && len(t.r.OpenDoubts(l))+len(t.r.Untested(l)) == 0
+}
+
+func (t table) sound() []*tally.Lock {
+	return slices.DeleteFunc(slices.Clone(t.locks), func(l *tally.Lock) bool { return !t.isSound(l) })
+}
+
+func names(locks []*tally.Lock, fits func(*tally.Lock) bool) (all []string) {
+	for _, l := range locks {
+		if fits(l) {
+			all = append(all, l.Name)
+		}
+	}
+	return all
+}
+
+func hadTwoHolders(l *tally.Lock) bool {
+	return slices.ContainsFunc(l.Rows, func(row *tally.Row) bool { return row.TwoHolders > 0 || row.Holders == oracle.AnswerIllegal })
+}
+
+// nouns lists the kinds of some tries.
+func nouns(tries tally.Cell) string {
+	var all []string
+	for _, k := range plan.Kinds() {
+		if slices.ContainsFunc(tries, func(t tally.Trials) bool { return t.Kind == k.Name }) {
+			all = append(all, tally.One(k.Noun))
+		}
+	}
+	return plural.List(all, "or")
+}
+
+// onLockAlone says which locks had two holders, and gives the others their credit, with its price.
+func (t table) onLockAlone() string {
+	var sentences []string
+	if broken := names(t.locks, hadTwoHolders); broken != nil {
+		brokeEach := func(x tally.Trial) bool {
+			holds := func(l *tally.Lock) bool {
+				return hadTwoHolders(l) && l.Cell(tally.KindNamed(x.Kind)).Worst() != tally.Broke
+			}
+			return !slices.ContainsFunc(t.locks, holds)
+		}
+		words := "Two workers had the lock with " + plural.List(broken, "and") + "."
+		first := t.locks[slices.IndexFunc(t.locks, hadTwoHolders)]
+		switch common := first.Trials().Where(brokeEach); {
+		case len(common) > 0 && len(broken) > 1 && len(broken) == len(t.locks):
+			words = "No lock prevented two holders after " + nouns(common) + "."
+		case len(common) > 0:
+			words = "With " + plural.List(broken, "and") + ", two workers had the lock after " + nouns(common) + "."
+		}
+		sentences = append(sentences, words)
+	}
+	for _, l := range t.sound() {
+		if !hadTwoHolders(l) {
+			sentences = append(sentences, fmt.Sprintf("With %s, one worker at a time had the lock%s.", l.Name, priceOf(t.lockTrials(l))))
+		}
+	}
+	if unsound := names(t.locks, func(l *tally.Lock) bool { return !t.isSound(l) }); unsound != nil {
+		sentences = append(sentences, "This test gives no reason to trust "+plural.List(unsound, "or")+", with any guard.")
+	}
+	return strings.Join(sentences, " ")
+}
+
+func (t table) lockTrials(l *tally.Lock) (all tally.Cell) {
+	for _, k := range t.r.Kinds() {
+		all = append(all, l.Cell(k)...)
+	}
+	return all
+}
+
+func priceOf(tries tally.Cell) string {
+	switch worst := tries.WorstWork(); worst {
+	case tally.Stuck, tally.Down:
+		return fmt.Sprintf(", but the work was %s after %s", worst, nouns(tries.WithWork(worst)))
+	case tally.Back:
+		return ", but nobody could work for up to " + duration.Seconds(tries.WithWork(worst).Longest())
+	}
+	return ""
+}
+
+func (t table) formOf(row *tally.Row) workload.Form {
+	w, _ := workloads.Find(t.r.Settings.Workload) // a later release may have saved one that this one lacks
+	form, _ := w.Form(row.Guard)
+	return form
+}
+
+// guardNoun says exactly what a guard checks.
+func (t table) guardNoun(row *tally.Row) string {
+	switch form := t.formOf(row); {
+	case form.Relies != workload.Tokens:
+		return cmp.Or(form.Noun, "the guard "+row.Guard)
+	case form.Fence.Reads:
+		return "a fencing token that each read and each write checks"
+	}
+	return "a fencing token that only writes check (" + row.Guard + ")"
+}
+
+// rowsLike returns the rows of some locks that have the guard of a row.
+func rowsLike(like *tally.Row, locks []*tally.Lock) (all []*tally.Row) {
+	for _, l := range locks {
+		if i := slices.IndexFunc(l.Rows, func(row *tally.Row) bool { return row.Guard == like.Guard }); i >= 0 {
+			all = append(all, l.Rows[i])
+		}
+	}
+	return all
+}
+
+func locksIn(rows []*tally.Row) string {
+	var all []string
+	for _, row := range rows {
+		all = append(all, row.Lock)
+	}
+	return plural.List(all, "and")
+}
+
+// advised returns the rows of the best guard, or nil. It must have met two holders, and must never have been wrong or
+// stuck. A guard that needs no token comes first, because a server cannot lose what it relies on.
+func (t table) advised() (best []*tally.Row) {
+	for _, g := range t.guards() {
+		rows := slices.DeleteFunc(rowsLike(g, t.sound()), func(row *tally.Row) bool { return row.TwoHolders == 0 })
+		failed := slices.ContainsFunc(rowsLike(g, t.locks), func(row *tally.Row) bool { return row.Wrong != nil || len(row.StuckFences()) > 0 })
+		form := t.formOf(g)
+		isWeak := form.Relies == workload.Tokens && !form.Fence.Reads // it was only lucky
+		if g.Guarded && len(rows) > 0 && !failed && !isWeak && (best == nil || form.Relies == workload.Itself) {
+			best = rows
+		}
+	}
+	return best
+}
+
+func (t table) onGuards() string {
+	if rows := t.advised(); rows != nil {
+		return fmt.Sprintf("Guard the data with %s. It stayed right and kept working with %s.", t.guardNoun(rows[0]), locksIn(rows))
+	}
+	hasGuard := slices.ContainsFunc(t.r.Rows, func(row *tally.Row) bool { return t.formOf(row).Relies == workload.Itself })
+	if !hasGuard && slices.ContainsFunc(t.sound(), hadTwoHolders) {
+		return "This test shows no guard that stays right and keeps working. To find one, leave out --guard."
+	}
+	return ""
+}
+
+// onBadGuards has a paragraph for each guard that was wrong or stuck.
+func (t table) onBadGuards() (all []string) {
+	for _, g := range t.guards() {
+		var wrong, stuck []*tally.Row
+		var after tally.Cell
+		for _, row := range rowsLike(g, t.locks) {
+			if row.Guarded && row.Wrong != nil {
+				wrong = append(wrong, row)
+			}
+			if fences := row.StuckFences(); len(fences) > 0 {
+				stuck, after = append(stuck, row), append(after, fences...)
+			}
+		}
+		switch {
+		case wrong != nil:
+			all = append(all, fmt.Sprintf("Do not rely on %s. With %s, it did not keep the %s right.", t.guardNoun(g), locksIn(wrong), dataName(t.r)))
+		case stuck != nil:
+			all = append(all, fmt.Sprintf("The fence kept the %s right, but got stuck with %s. After %s, the tokens were too low, and it refused each holder. "+
+				"To repair that, raise the token counter above the highest token: see docs/fencing.md.", dataName(t.r), locksIn(stuck), nouns(after)))
+		}
+	}
+	return all
+}
+
+// onAvailability compares the locks after a dead server, as versus does.
+func (t table) onAvailability() string {
+	locks := slices.DeleteFunc(t.sound(), func(l *tally.Lock) bool { return len(l.Cell(plan.Crash)) == 0 || l.Machines == 0 })
+	if len(locks) < 2 || t.advised() == nil {
+		return ""
+	}
+	slices.SortStableFunc(locks, func(a, b *tally.Lock) int { return a.Machines - b.Machines })
+	var outcomes []string
+	for _, l := range locks {
+		outcomes = append(outcomes, l.Name+" "+whatTheWorkDid(l.Cell(plan.Crash)))
+	}
+	return "With that guard, take the lock with the fewest machines whose outages you can bear. When a server died, " + plural.List(outcomes, "and") + "."
+}
+
+func whatTheWorkDid(tries tally.Cell) string {
+	switch worst := tries.WorstWork(); worst {
+	case tally.Held:
+		return "had no outage"
+	case tally.Back:
+		return "was back within " + duration.Seconds(tries.WithWork(worst).Longest())
+	default:
+		return "was " + string(worst)
+	}
+}
+
+// onSettings names the setting of a client that made it wait for a silent server.
+func (t table) onSettings() (all []string) {
+	for _, l := range t.locks {
+		waited := t.lockTrials(l).WithWork(tally.Down).Where(func(x tally.Trial) bool { return tally.KindNamed(x.Kind).Silences })
+		if len(waited) > 0 && l.AgainstSilence != "" {
+			all = append(all, fmt.Sprintf("%s was down during %s: %s", l.Name, nouns(waited), l.AgainstSilence))
+		}
+	}
+	return all
+}
+
+// meanings explains each outcome that the table has.
+func (t table) meanings() (all []string) {
+	if !t.r.HasTrials() {
+		return nil
+	}
+	for _, m := range []struct {
+		outcome tally.Outcome
+		words   string
+	}{
+		{tally.Broke, "broke: two workers had the lock."},
+		{tally.Held, "held: rivals were kept out, and the work went on."},
+		{tally.Back, "back in: nobody could work for up to that long."},
+		{tally.Down, "down: nobody could work until we repaired the fault."},
+		{tally.Stuck, "stuck: nobody could work, even after that repair."},
+	} {
+		isShown := func(l *tally.Lock) bool {
+			tries := t.lockTrials(l)
+			return len(tries.With(m.outcome))+len(tries.WithWork(m.outcome)) > 0 || m.outcome == tally.Stuck && slices.ContainsFunc(l.Rows, (*tally.Row).IsStuck)
+		}
+		if slices.ContainsFunc(t.locks, isShown) {
+			all = append(all, m.words)
+		}
+	}
+	return all
+}
+
+// untested says for each lock why some tries are untested.
+func (t table) untested() (all []string) {
+	for _, l := range t.locks {
+		byReason := map[string][]string{}
+		var reasons []string
+		for _, k := range t.r.Kinds() {
+			tries := l.Cell(k)
+			hasUntested := len(tries.With(tally.Untested)) > 0 || len(tries) == 0
+			if !t.r.HasTrials() || !l.Applies(k) || !hasUntested || l.Unseen != nil {
+				continue
+			}
+			why := tries.Explain()
+			if byReason[why] == nil {
+				reasons = append(reasons, why)
+			}
+			byReason[why] = append(byReason[why], k.Name)
+		}
+		for _, why := range reasons {
+			all = append(all, fmt.Sprintf("Untested tries with %s (%s): %s.", l.Name, strings.Join(byReason[why], ", "), why))
+		}
+	}
+	return all
+}
+
+// reach says what the table stands for.
+func (t table) reach() string {
+	s := t.r.Settings
+	switch {
+	case t.r.Staging != nil || !t.r.HasTrials():
+		return "" // see notes
+	case len(t.r.Kinds()) == 0 && s.Rest+s.MostWork > 0:
+		return "This test had no fault, and proves no safety. More tries show a race sooner: add --work 0s --rest 0s."
+	case len(t.r.Kinds()) == 0:
+		return "This test had no fault, and proves no safety."
+	}
+	words := `Each fault was aimed at a holder, so the counts are no rates, and "held" is no proof.`
+	if slices.Contains(s.Faults, plan.LaggingCrash.Name) && s.LaggingTTL != s.TTL {
+		words += fmt.Sprintf(" With lagging replicas, the lease was %s, to outlast the failover.", duration.Exact(s.LaggingTTL))
+	}
+	return words
+}

@@ -1,0 +1,134 @@
+package hammer
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+
+	"lockchaos/checker/facts"
+	"lockchaos/cluster"
+	"lockchaos/hammer/internal/tally"
+	"lockchaos/history"
+	"lockchaos/internal/lazy"
+	"lockchaos/internal/lockkey"
+	"lockchaos/internal/plural"
+	"lockchaos/results"
+	"lockchaos/runner"
+	"lockchaos/workloads/workload"
+)
+
+// learnLocks lets each external lock give a few grants. They show whether it has fencing tokens, and which key it uses.
+func (c *Call) learnLocks(ctx context.Context, batch runner.Batch) error {
+	for _, l := range c.locks {
+		if !l.External() {
+			continue
+		}
+		if err := c.learn(ctx, batch, l); err != nil {
+			return fmt.Errorf("try out %s: %w", l.Label(), err)
+		}
+	}
+	return nil
+}
+
+func (c *Call) learn(ctx context.Context, batch runner.Batch, l *lock) error {
+	run, err := c.tryOut(ctx, batch, l, 1)
+	if err != nil {
+		return err
+	}
+	hasTokens := slices.ContainsFunc(run.Grants, func(g *facts.Grant) bool { return g.Token() != 0 })
+	if err := c.setRows(l, hasTokens); err != nil {
+		return err
+	}
+	why, err := c.findKey(ctx, batch, l, run)
+	if why != "" {
+		l.isUnseen = true
+		for _, row := range l.rows {
+			row.Unseen = &tally.Problem{Words: why}
+		}
+	}
+	return err
+}
+
+// findKey observes each key that the client wrote in place of the expected one. If just one follows the grants, it becomes
+// the key of the lock. Otherwise findKey says why we cannot see the lock.
+func (c *Call) findKey(ctx context.Context, batch runner.Batch, l *lock, run *facts.Run) (why string, err error) {
+	written := lockkey.Written(run.History.Events)
+	switch {
+	case len(run.Grants) == 0:
+		return "one worker alone did not get the free lock", nil
+	case c.staging != nil, l.System.Service != cluster.KindRedis, len(run.Tenures) > 0:
+		return "", nil
+	case run.ByClaims() && hasChanges(run):
+		return "", nil
+	case written == nil:
+		return "it gave the lock, but wrote no key on the servers of the test. Connect to the servers that init names", nil
+	}
+	name := c.workload.Name
+	var fitting, quoted []string
+	for _, key := range written {
+		quoted = append(quoted, strconv.Quote(key))
+		l.setKey(keyTemplate(key, name))
+		run, err := c.tryOut(ctx, batch, l, 2)
+		if err != nil {
+			return "", err
+		}
+		if len(run.Tenures) > 0 && lockkey.WhyUnreadable(run.History.Events) == "" {
+			fitting = append(fitting, l.Lock.Key)
+		}
+	}
+	if len(fitting) != 1 {
+		return fmt.Sprintf(`it wrote %s, but no single key follows its grants. Name the key in the adapter, as in key="app:{lock}", `+
+			"or set several_keys if no single key names the holder", plural.List(quoted, "and")), nil
+	}
+	l.setKey(fitting[0])
+	for _, row := range l.rows {
+		row.Key = fitting[0]
+	}
+	return "", nil
+}
+
+// hasChanges reports whether the client has written any key.
+func hasChanges(run *facts.Run) bool {
+	return slices.ContainsFunc(run.History.Events, func(e history.Event) bool {
+		return e.Code == history.CodeOtherKey || e.Change != nil && e.Change.How != history.ChangeFound
+	})
+}
+
+var runPrefix = lazy.Compile(`lockchaos:\{[^}]*\}:\{lock\}`)
+
+// keyTemplate replaces the name of the lock in a key, together with the prefix that a run has on shared servers.
+func keyTemplate(key, name string) string {
+	return runPrefix.ReplaceAllString(strings.ReplaceAll(key, name, "{lock}"), "{lock}")
+}
+
+func (l *lock) setKey(template string) {
+	l.Lock.Key, l.Lock.FixedKey = template, !strings.Contains(template, "{lock}")
+}
+
+// tryOut lets one worker take the lock some times.
+func (c *Call) tryOut(ctx context.Context, batch runner.Batch, l *lock, times int) (*facts.Run, error) {
+	s, err := c.experiment(l, round{}, withoutFaults, workload.None)
+	if err != nil {
+		return nil, err
+	}
+	s.Hosts, s.Workload.Rounds = 1, times
+	s.Workload.Work, s.Workload.Patient, s.Workload.Recover = nil, false, 0
+	run := runner.Run{Name: s.Name, World: batch.WorldName, Scenario: s, Guard: workload.None, Seed: batch.Seed, Keep: new(history.History)}
+	if run.Dir, err = filepath.Abs("."); err != nil {
+		return nil, err
+	}
+	run.Logs = filepath.Join(batch.Dir, results.LogsDir)
+	if err := os.MkdirAll(run.Logs, 0o755); err != nil {
+		return nil, err
+	}
+	defer os.RemoveAll(run.Logs)
+	if err := run.Do(ctx, batch.World, io.Discard); err != nil {
+		return nil, err
+	}
+	return facts.New(run.Keep)
+}

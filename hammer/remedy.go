@@ -1,0 +1,112 @@
+package hammer
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"lockchaos/cluster"
+	"lockchaos/hammer/internal/plan"
+	"lockchaos/hammer/internal/tally"
+	"lockchaos/internal/program"
+	"lockchaos/libraries"
+	"lockchaos/runner"
+	"lockchaos/workloads/workload"
+)
+
+// This file finds the setting of a client against an outage.
+
+// againstSilence names the setting with which a client goes on beside a server that gives no answer. It is "" if the
+// client has it, or if the lock has no other server.
+func againstSilence(l *lock) string {
+	library, _ := libraries.OfCommand(l.Command) // the column has checked it
+	switch {
+	case l.Servers == 1 || l.System.Service != cluster.KindRedis:
+		return ""
+	case !l.External() && l.System.Redsync && !(l.Lock.FailFast && l.Lock.ContextTimeout):
+		return "redsync waits for each server, also for one that gives no answer. Set redsync.WithFailFast(true), and ContextTimeoutEnabled " +
+			"in each go-redis client. To test that, use --locks " + program.Quote(l.TextWith("fail_fast=true", "context_timeout=true")) + "."
+	case !l.External():
+		return ""
+	}
+	words := "A client goes on only if each command has a timeout, after which it uses another server."
+	if library == nil {
+		return words
+	}
+	if client, setting, _ := library.Mend(plan.Silent.Name); setting.Code != "" {
+		words += fmt.Sprintf(" In %s, that is %s", client, setting.Code)
+	}
+	return words
+}
+
+// tryRemedies repeats each failover that has kept the workers of a library away, with the setting of its client against that.
+func (c *Call) tryRemedies(ctx context.Context, batch runner.Batch) error {
+	for i, counted := range c.result.Locks() {
+		for _, k := range c.moves() {
+			if ctx.Err() != nil || !counted.Service(k).NeedsRemedy() {
+				continue
+			}
+			remedy, err := c.tryRemedy(ctx, batch, c.locks[i], k)
+			if err != nil {
+				return err
+			}
+			if remedy != nil {
+				counted.SetRemedy(k, remedy)
+			}
+		}
+	}
+	return nil
+}
+
+// tryRemedy returns nil if we know nothing about the client.
+func (c *Call) tryRemedy(ctx context.Context, batch runner.Batch, l *lock, k *plan.Kind) (*tally.Remedy, error) {
+	library, _ := libraries.OfCommand(l.Command) // the column has checked it
+	if library == nil {
+		return nil, nil
+	}
+	client, setting, known := library.Mend(k.Name)
+	if !known {
+		return nil, nil
+	}
+	remedy := &tally.Remedy{Client: client, Code: setting.Code, Price: setting.Price, Otherwise: setting.Otherwise}
+	if remedy.Code == "" {
+		return remedy, nil
+	}
+	remedy.Lock = withOptions(l.Text, setting.Options)
+	changed, err := parseLocks([]string{remedy.Lock}, c.servers)
+	if err != nil {
+		return nil, err
+	}
+	j := &job{lock: changed[0]}
+	j.lock.Name = l.Name
+	s, err := c.experiment(j.lock, c.roundOf(k, 1), "mended-"+k.Name, workload.None)
+	if err != nil {
+		return nil, err
+	}
+	j.assign(s, 1)
+	err = runAndCheck(ctx, batch, []*job{j})
+	if errors.Is(err, runner.ErrCommand) { // this version of the client lacks the setting
+		return remedy, nil
+	}
+	if err := errors.Join(err, j.count()); err != nil {
+		return nil, err
+	}
+	if j.counts != nil && j.counts.Gap == nil {
+		remedy.With = j.counts.Service[k.Name]
+	}
+	remedy.Untested = remedy.With == nil
+	return remedy, j.savePage(batch.Dir)
+}
+
+// withOptions returns the text of a library with options, in place of those of the same names.
+func withOptions(text string, options []string) string {
+	parts := strings.Split(text, ":")
+	for _, option := range options {
+		name, _, _ := strings.Cut(option, "=")
+		parts = slices.DeleteFunc(parts, func(part string) bool { return strings.HasPrefix(part, name+"=") })
+		parts = append(parts, option)
+	}
+	return strings.Join(parts, ":")
+}

@@ -1,0 +1,231 @@
+package hammer
+
+import (
+	"slices"
+	"time"
+
+	"lockchaos/hammer/internal/plan"
+	"lockchaos/runner"
+)
+
+// This file divides the time of a hammer into rounds. Each round has new servers.
+
+// round is what all locks get in one run each.
+type round struct {
+	number int           // from 1
+	length time.Duration // 0 if the workers end with the faults
+	faults []plan.Fault
+	// repeats is set if each kind of fault has had a round before this one.
+	repeats bool
+}
+
+// alone returns the kind that has the round to itself, or nil.
+func (r round) alone() *plan.Kind {
+	if len(r.faults) == 1 && r.faults[0].Kind.Alone {
+		return r.faults[0].Kind
+	}
+	return nil
+}
+
+func (r round) movesAddress() bool { return r.alone() != nil && r.alone().Moves }
+
+// after returns a round with the faults that follow a try, except those of one kind.
+func (r round) after(try int, except *plan.Kind) round {
+	rest := round{number: r.number}
+	start := r.faults[0].At
+	for i := try; i < len(r.faults); i++ {
+		f := r.faults[i]
+		if f.Kind == except {
+			continue
+		}
+		f.At = start
+		if i+1 < len(r.faults) {
+			start += r.faults[i+1].At - r.faults[i].At
+		}
+		rest.faults = append(rest.faults, f)
+	}
+	return rest
+}
+
+func (c *Call) kindsWhere(fits func(*plan.Kind) bool) []*plan.Kind {
+	return slices.DeleteFunc(slices.Clone(c.kinds), func(k *plan.Kind) bool { return !fits(k) })
+}
+
+// sharing returns the kinds that share their rounds.
+func (c *Call) sharing() []*plan.Kind {
+	return c.kindsWhere(func(k *plan.Kind) bool { return !k.Alone })
+}
+
+func (c *Call) moves() []*plan.Kind { return c.kindsWhere(func(k *plan.Kind) bool { return k.Moves }) }
+
+func (c *Call) hasSharedRounds() bool { return len(c.kinds) == 0 || len(c.sharing()) > 0 }
+
+// timesIn returns the times of a round that a kind has to itself. k may be nil.
+func (c *Call) timesIn(k *plan.Kind) plan.Times {
+	t := c.times
+	if k == plan.LaggingCrash {
+		t.TTL = c.result.Settings.LaggingTTL
+	}
+	return t
+}
+
+func (c *Call) roundOf(k *plan.Kind, number int) round {
+	f := plan.DrawAlone(k, c.result.Settings.Seed, number, c.timesIn(k))
+	if k.Moves {
+		return round{length: f.End(c.times), faults: []plan.Fault{f}}
+	}
+	return round{faults: []plan.Fault{f}}
+}
+
+const (
+	// usualRound is the length of a round, unless its faults need more.
+	usualRound = 30 * time.Second
+	// usualStart is the time in which the servers and workers of a round start and end.
+	usualStart = 3 * time.Second
+	// defaultTries is how often a run gets each kind of fault, if the user gives no time.
+	defaultTries = 2
+)
+
+// roundLength returns a length that has room for each kind of fault that shares it.
+func (c *Call) roundLength() time.Duration {
+	return max(usualRound, (plan.Needs(c.sharing(), c.times) + time.Second - 1).Truncate(time.Second))
+}
+
+func (c *Call) defaultLength() time.Duration {
+	s := c.result.Settings
+	if s.Every > 0 { // the user has chosen rare faults
+		return c.roundLength()
+	}
+	return max(usualRound, plan.Draw(s.Seed, c.sharing(), c.times, 0).Length(defaultTries*len(c.sharing())))
+}
+
+// cycles divides the time of the call. A cycle has one shared round of this length, and one for each other kind.
+func (c *Call) cycles() (n int, length time.Duration) {
+	all := c.result.Settings.For
+	var lagging time.Duration
+	if slices.Contains(c.kinds, plan.LaggingCrash) {
+		lagging = c.lasts(c.roundOf(plan.LaggingCrash, 1))
+	}
+	switch {
+	case c.isOneCycle:
+		return 1, all.Truncate(time.Millisecond)
+	case !c.hasSharedRounds(): // isOver ends a call with moves
+		return int(max(1, all/max(lagging, time.Second))), 0
+	case all < c.roundLength()+lagging:
+		return 1, all.Truncate(time.Millisecond)
+	}
+	parts := all / (c.roundLength() + lagging)
+	return int(parts), (all/parts - lagging).Truncate(time.Millisecond)
+}
+
+// lasts returns the planned time of a round.
+func (c *Call) lasts(r round) time.Duration {
+	end := r.length
+	for _, f := range r.faults {
+		end = max(end, f.End(c.timesIn(r.alone())))
+	}
+	return end
+}
+
+// expectedTime is how long the call takes if no lock gets stuck. It is 0 in the simulation.
+func (c *Call) expectedTime(batch runner.Batch) (sum time.Duration) {
+	if batch.Around != nil {
+		return 0
+	}
+	for r := range c.rounds {
+		if c.isOver(r, sum) {
+			break
+		}
+		waves := (len(c.jobsOf(r)) + batch.Jobs - 1) / batch.Jobs
+		sum += time.Duration(waves) * (usualStart + c.lasts(r))
+	}
+	return sum
+}
+
+// isOver reports whether the time of a call is up before a round. A round in which an address moves lasts until its
+// workers are back, so only the clock can tell.
+func (c *Call) isOver(r round, worked time.Duration) bool {
+	return r.repeats && len(c.moves()) > 0 && worked >= c.result.Settings.For
+}
+
+// rounds yields the rounds of the call.
+func (c *Call) rounds(yield func(round) bool) {
+	s := c.result.Settings
+	stream, number := plan.Draw(s.Seed, c.sharing(), c.times, s.Every), 0
+	alone := c.kindsWhere(func(k *plan.Kind) bool { return k.Alone })
+	if c.isOneCycle && slices.Contains(alone, plan.LaggingCrash) { // as often as the kinds of the shared round
+		alone = append(slices.Repeat([]*plan.Kind{plan.LaggingCrash}, defaultTries-1), alone...)
+	}
+	n, length := c.cycles()
+	for i := range n {
+		var cycle []round
+		if c.hasSharedRounds() {
+			cycle = c.divided(round{length: length, faults: stream.Round(length)})
+		}
+		for _, k := range alone {
+			cycle = append(cycle, c.roundOf(k, number+len(cycle)+1))
+		}
+		for _, r := range cycle {
+			number++
+			r.number, r.repeats = number, i > 0
+			if !yield(r) {
+				return
+			}
+		}
+	}
+}
+
+// plannedKinds returns the kinds for which the call has time.
+func (c *Call) plannedKinds() []*plan.Kind {
+	seen := map[*plan.Kind]bool{}
+	for r := range c.rounds {
+		for _, f := range r.faults {
+			seen[f.Kind] = true
+		}
+		if len(seen) == len(c.kinds) {
+			break
+		}
+	}
+	return c.kindsWhere(func(k *plan.Kind) bool { return seen[k] })
+}
+
+// divided splits a round if its servers or its data cannot take all its faults.
+func (c *Call) divided(whole round) []round {
+	switch {
+	case len(c.sharing()) == 0:
+		return []round{whole}
+	case c.workload.Size != nil:
+		return c.oneForEachFault(whole)
+	case slices.ContainsFunc(c.locks, func(l *lock) bool { return l.Lock.Standby }):
+		return c.oneForEachFailover(whole)
+	}
+	return []round{whole}
+}
+
+// oneForEachFault is for data that is full after a few writes, so that a later fault would find no holder. Each fault
+// meets the write at which a rival can do harm.
+func (c *Call) oneForEachFault(whole round) (all []round) {
+	for _, f := range whole.faults {
+		f.At = 0
+		f.Rounds, f.Writes = c.workload.Race.Rounds, c.workload.Race.Writes
+		all = append(all, round{faults: []plan.Fault{f}})
+	}
+	return all
+}
+
+// oneForEachFailover is for PostgreSQL, whose old primary never takes over again. A later fault would hit an idle server.
+func (c *Call) oneForEachFailover(whole round) (all []round) {
+	var next round
+	var start time.Duration
+	for i, f := range whole.faults {
+		f.At -= start
+		next.faults = append(next.faults, f)
+		if f.Kind.Replaces && i+1 < len(whole.faults) {
+			next.length = f.End(c.times)
+			all, next = append(all, next), round{}
+			start += f.End(c.times)
+		}
+	}
+	next.length = max(0, whole.length-start)
+	return append(all, next)
+}

@@ -1,0 +1,139 @@
+package hammer
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/goccy/go-yaml"
+
+	"lockchaos/checker"
+	"lockchaos/faults"
+	"lockchaos/hammer/internal/tally"
+	"lockchaos/history"
+	"lockchaos/locks"
+	"lockchaos/results"
+	"lockchaos/scenario"
+	"lockchaos/workloads/workload"
+)
+
+// This file has the steps by which Call.experiment writes a scenario.
+
+const about = "workers hammer the resource under one plan of faults"
+
+func (c *Call) serversAndClient(l *lock, r round, name string, guards []string) *scenario.Scenario {
+	s := l.Scenario()
+	s.Name, s.About, s.MadeBy = l.Name+"/"+name, about, string(results.KindHammer)
+	s.Guards, s.Control = guards, scenario.NoControl
+	s.Lock.TTL = locks.Duration(c.timesIn(r.alone()).TTL)
+	if needsSlowerTries(s.Lock) {
+		s.Lock.TimeoutFactor = new(shortestTry.Seconds() / s.Lock.TTL.D().Seconds())
+	}
+	if l.AddedToken && !slices.ContainsFunc(guards, c.checksTokens) {
+		s.Lock.Token = l.OwnOptions.Token
+	}
+	return &s
+}
+
+func (c *Call) addWorkers(s *scenario.Scenario, r round) {
+	set := c.result.Settings
+	s.Hosts = set.Workers
+	s.Workload = scenario.Workload{
+		Kind: set.Workload, Discipline: history.ChecksLease, Rounds: 1, For: locks.Duration(r.length), Work: workTimes(set, r.number),
+	}
+	setTempo(&s.Workload, set)
+}
+
+// addFaults numbers the tries of a round from 1.
+func (c *Call) addFaults(s *scenario.Scenario, l *lock, r round) {
+	for i, f := range r.faults {
+		s.Faults = append(s.Faults, f.Specs(i+1, c.timesIn(r.alone()), l.target())...)
+		if f.Start() == 0 {
+			continue
+		}
+		for _, worker := range s.HostNames() {
+			first := faults.Point{Host: worker, Do: history.Acquire, Before: true, Nth: 1}
+			s.Order = append(s.Order, faults.NotBefore(first, f.Start()))
+		}
+	}
+}
+
+// leastPatience outlasts the timeouts and retries of common clients.
+const leastPatience = 20 * time.Second
+
+// addTimeLimits says when a run is given up.
+func (c *Call) addTimeLimits(s *scenario.Scenario, l *lock, r round) {
+	set, ttl := c.result.Settings, s.Lock.TTL.D()
+	end := c.lasts(r) + time.Duration(2*set.Workers+len(r.faults))*set.MostWork // each fault waits for the work of a holder
+	if r.movesAddress() || c.staging != nil {                                   // a worker that never comes back, or whose client ends its process, is a result
+		s.Workload.Patient, s.Lock.MayEnd = true, l.External()
+		s.Deadline = locks.Duration(end + max(tally.Patience, 3*ttl))
+		return
+	}
+	patience := max(12*max(ttl, set.MostWork), leastPatience)
+	if set.MostWork > ttl { // only a holder whose work ends in time writes
+		patience *= min(20, 1+(set.MostWork-set.LeastWork)/(ttl-set.LeastWork))
+	}
+	s.Deadline = locks.Duration(end + patience)
+	for _, f := range s.Faults {
+		s.Deadline += f.Most
+	}
+	if c.workload.Size == nil { // other data is full after a few writes
+		s.Workload.Recover = locks.Duration(patience)
+		s.Deadline += locks.Duration(time.Duration(len(r.faults)) * patience)
+	}
+}
+
+// addExpectations allows any outcome, except wrong data behind a guard.
+func (c *Call) addExpectations(s *scenario.Scenario) {
+	s.Expect = map[string]scenario.Expect{}
+	for _, guard := range s.Guards {
+		e := scenario.Expect{Outcome: scenario.AnyOutcome, May: []string{checker.Lockout, checker.SleepingWaiter}}
+		if form, _ := c.workload.Form(guard); protects(form) {
+			e.Never = c.damages()
+		}
+		s.Expect[guard] = e
+	}
+}
+
+func (c *Call) damages() []string {
+	all := []string{checker.LostUpdate}
+	for _, rule := range c.workload.Invariants {
+		if !rule.Cost {
+			all = append(all, rule.ID)
+		}
+	}
+	return all
+}
+
+// asSaved writes and reads a scenario, so that a run gets exactly what its replay will get.
+func asSaved(s *scenario.Scenario) (*scenario.Scenario, error) {
+	source, err := yaml.Marshal(s)
+	if err != nil {
+		return nil, fmt.Errorf("write the scenario %s: %w", s.Name, err)
+	}
+	parsed, err := scenario.Parse(source, s.Name)
+	if err != nil {
+		return nil, err
+	}
+	parsed.File = ""
+	return parsed, nil
+}
+
+// shortestTry is the least time that redsync gets for one try. By default it gets a twentieth of the lease, which is
+// short here. On a busy machine, each timeout would close five connections, and opening them would fail the next try.
+const shortestTry = 150 * time.Millisecond
+
+func needsSlowerTries(l scenario.Lock) bool {
+	usesDefault := l.Topology().Redsync && l.System != locks.External && l.TimeoutFactor == nil
+	return usesDefault && l.TTL.D()/20 < shortestTry
+}
+
+func (c *Call) checksTokens(guard string) bool {
+	form, _ := c.workload.Form(guard)
+	return form.Relies == workload.Tokens
+}
+
+func protects(f workload.Form) bool {
+	return f.Relies == workload.Tokens || f.Relies == workload.Itself
+}
