@@ -1,7 +1,6 @@
 package local
 
 import (
-	"errors"
 	"fmt"
 	"log/slog"
 	"net"
@@ -12,6 +11,7 @@ import (
 	"lockchaos/cluster/local/links"
 	"lockchaos/cluster/local/process"
 	"lockchaos/cluster/local/service"
+	"lockchaos/internal/incoming"
 )
 
 // peerListener listens on the address that a node announces to the other nodes, its peers. It knows
@@ -39,14 +39,7 @@ func (e *peerListener) addr() netip.AddrPort { return e.listener.Addr().(*net.TC
 // serve passes connections to their links until close. Connections that arrive before serve is
 // called wait in the queue of the listener.
 func (e *peerListener) serve(admit func(*links.Link, *net.TCPConn) bool) {
-	for {
-		c, err := e.listener.Accept()
-		if errors.Is(err, net.ErrClosed) {
-			return
-		}
-		if err != nil {
-			continue // the peer closed the connection before it was accepted
-		}
+	for c := range incoming.All(e.listener, nil) {
 		tcp := c.(*net.TCPConn)
 		from, _ := netip.ParseAddrPort(c.RemoteAddr().String())
 		l, ok := e.links[from.Addr()]

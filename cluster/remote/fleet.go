@@ -17,8 +17,8 @@
 // and logs name addresses only.
 //
 // A plain server is one that this program did not start. It has no agent, and may have other users.
-// The runner connects to it directly, with TLS and a login. A run changes only keys under its own
-// prefix, and deletes them at its end.
+// The runner connects to it directly, with TLS and a login. A guard lets a run change only keys with
+// its own prefix, and the run deletes them at its end.
 package remote
 
 import (
@@ -87,6 +87,14 @@ func (f *Fleet) openPlains(ctx context.Context) (err error) {
 		f.health[s.name] = Health{Redis: s.describe(), Clocks: clock.ByShift}
 	}
 	return nil
+}
+
+// OnRefusal registers a function that must end all runs. It is called with an *UnfitError if a lock leaves its keys on a
+// plain server, or if that server refuses them. Call OnRefusal before the first run.
+func (f *Fleet) OnRefusal(end func(error)) {
+	for _, s := range f.plains.servers {
+		s.onRefusal(end)
+	}
 }
 
 // Warnings describes plain servers whose normal behaviour may look like a fault.

@@ -32,7 +32,7 @@ func (p *plainServers) lend(members map[string]Member) *loan {
 	return l
 }
 
-// answerLimit is the time limit of ping.
+// answerLimit is the time limit for a question of our own to a plain server.
 const answerLimit = 2 * time.Second
 
 // ping checks before a run that all plain servers still answer. Without this check, the run would
@@ -53,7 +53,7 @@ func (l *loan) ping(ctx context.Context) error {
 func (l *loan) outside() map[string]outside.Server {
 	list := map[string]outside.Server{}
 	for node, s := range l.nodes {
-		list[node] = s.outside()
+		list[node] = s.outside(l.prefix, nil)
 	}
 	return list
 }

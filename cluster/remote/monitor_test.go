@@ -125,7 +125,7 @@ func (m *monitor) checkPrefix(t *testing.T) map[string]int {
 		case slices.Contains(keyless, name):
 			continue
 		case name == "scan":
-			if i := slices.IndexFunc(w, func(s string) bool { return strings.EqualFold(s, "match") }); i < 0 || !strings.HasPrefix(w[i+1], everyPrefix) {
+			if i := slices.IndexFunc(w, func(s string) bool { return strings.EqualFold(s, "match") }); i < 0 || !strings.HasPrefix(w[i+1], "*"+everyPrefix) {
 				t.Errorf("a scan of everything: %q", w)
 			}
 			continue

@@ -6,13 +6,15 @@ import (
 	"crypto/x509"
 	"errors"
 	"fmt"
-	"io"
 	"net"
 	"os"
+	"strconv"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"lockchaos/internal/input"
+	"lockchaos/internal/resp"
 )
 
 // secret returns the password. It does not unset the environment variable: forget does that.
@@ -47,9 +49,10 @@ func (p Plain) forget() {
 
 // dialer connects and logs in, so that users of the connection need no secret.
 type dialer struct {
-	addr     string
-	greeting [][]string // the first commands, such as AUTH
+	Plain
 	tls      *tls.Config
+	database int
+	password atomic.Pointer[string]
 }
 
 func (p Plain) dialer() (*dialer, error) {
@@ -57,21 +60,23 @@ func (p Plain) dialer() (*dialer, error) {
 	if err != nil {
 		return nil, err
 	}
-	return p.dialerWith(password)
-}
-
-func (p Plain) dialerWith(password string) (d *dialer, err error) {
-	d = &dialer{addr: p.Server}
-	switch {
-	case p.User != "":
-		d.greeting = [][]string{{"AUTH", p.User, password}}
-	case password != "":
-		d.greeting = [][]string{{"AUTH", password}}
-	}
+	d := &dialer{Plain: p}
+	d.password.Store(&password)
 	if p.TLS {
 		d.tls, err = p.tlsConfig()
 	}
 	return d, err
+}
+
+// currentPassword reads the file again, because a token may last only minutes. A pipe can be read only once, and a file
+// may be empty while it is rewritten. The last password then stays.
+func (d *dialer) currentPassword() string {
+	if file, err := os.Stat(d.PasswordFile); err == nil && file.Mode().IsRegular() {
+		if password, err := d.secret(); err == nil {
+			d.password.Store(&password)
+		}
+	}
+	return *d.password.Load()
 }
 
 func (p Plain) tlsConfig() (*tls.Config, error) {
@@ -113,69 +118,76 @@ func (p Plain) keyPair() (tls.Certificate, error) {
 
 // Dial opens a connection that is logged in.
 func (d *dialer) Dial(ctx context.Context) (net.Conn, error) {
-	conn, err := (&net.Dialer{}).DialContext(ctx, "tcp", d.addr)
+	conn, err := d.connect(ctx)
 	if err != nil {
 		return nil, err
 	}
-	ready, err := d.ready(ctx, conn)
-	if err != nil {
+	if err := until(ctx, conn, func() error { return d.logIn(conn) }); err != nil {
 		_ = conn.Close()
-		return nil, err
-	}
-	return ready, nil
-}
-
-func (d *dialer) ready(ctx context.Context, conn net.Conn) (net.Conn, error) {
-	if d.tls != nil {
-		c := tls.Client(conn, d.tls)
-		if err := c.HandshakeContext(ctx); err != nil {
-			return nil, fmt.Errorf("TLS with %s: %w", d.addr, err)
-		}
-		conn = c
-	}
-	if d.greeting == nil {
-		return conn, nil
-	}
-	stop := context.AfterFunc(ctx, func() { _ = conn.SetDeadline(time.Now()) })
-	var err error
-	for i := 0; i < len(d.greeting) && err == nil; i++ {
-		err = greet(conn, d.greeting[i])
-	}
-	if !stop() { // ctx has ended, and may have set the deadline after the login
-		err = errors.Join(err, ctx.Err())
-	}
-	if err != nil {
-		return nil, fmt.Errorf("log in at %s: %w", d.addr, err)
+		return nil, fmt.Errorf("log in at %s: %w", d.Server, err)
 	}
 	return conn, nil
 }
 
-// greet sends a command whose reply must be OK. It reads single bytes, because data after the reply belongs to the caller.
-func greet(conn net.Conn, command []string) error {
-	var b strings.Builder
-	fmt.Fprintf(&b, "*%d\r\n", len(command))
-	for _, w := range command {
-		fmt.Fprintf(&b, "$%d\r\n%s\r\n", len(w), w)
+// errTLS is wrapped by the error of a failed handshake.
+var errTLS = errors.New("TLS")
+
+// connect sends no keepalives, because they would end a silent connection on which a client waits for ever.
+func (d *dialer) connect(ctx context.Context) (net.Conn, error) {
+	conn, err := (&net.Dialer{KeepAlive: -1}).DialContext(ctx, "tcp", d.Server)
+	if err != nil || d.tls == nil {
+		return conn, err
 	}
-	if _, err := io.WriteString(conn, b.String()); err != nil {
+	secure := tls.Client(conn, d.tls)
+	if err := secure.HandshakeContext(ctx); err != nil {
+		_ = conn.Close()
+		return nil, fmt.Errorf("%w with %s: %w", errTLS, d.Server, err)
+	}
+	return secure, nil
+}
+
+// logIn has no time limit. A refusal is a resp.Error without the password.
+func (d *dialer) logIn(conn net.Conn) (err error) {
+	password := d.currentPassword()
+	switch {
+	case d.User != "":
+		_, err = resp.Exchange(conn, "AUTH", d.User, password)
+	case password != "":
+		_, err = resp.Exchange(conn, "AUTH", password)
+	}
+	if refusal, isRefused := errors.AsType[resp.Error](err); isRefused { // a server that lacks AUTH repeats its arguments
+		text, _, _ := strings.Cut(string(refusal), ", with args")
+		code, words, _ := strings.Cut(text, " ")
+		return resp.Error(code + " " + strings.ReplaceAll(words, password, "…"))
+	}
+	if err == nil && d.database > 0 {
+		_, err = resp.Exchange(conn, "SELECT", strconv.Itoa(d.database))
+	}
+	return err
+}
+
+// refusesLogin also knows the words of Redis 5, which has no code for a wrong password.
+func refusesLogin(err error) bool { return hasPrefix(err, "WRONGPASS", "NOAUTH", "invalid password") }
+
+// until calls talk, and breaks the connection when ctx ends.
+func until(ctx context.Context, conn net.Conn, talk func() error) error {
+	stop := context.AfterFunc(ctx, func() { _ = conn.SetDeadline(time.Now()) })
+	err := talk()
+	if !stop() && err == nil { // the deadline may have come after the last reply
+		return ctx.Err()
+	}
+	return err
+}
+
+// ping sends PING over a new connection.
+func (d *dialer) ping(ctx context.Context) error {
+	conn, err := d.Dial(ctx)
+	if err != nil {
 		return err
 	}
-	const longest = 1024
-	var line []byte
-	for one := make([]byte, 1); len(line) < longest; {
-		if _, err := io.ReadFull(conn, one); err != nil {
-			return err
-		}
-		if line = append(line, one[0]); one[0] == '\n' {
-			break
-		}
-	}
-	if text := strings.TrimSpace(string(line)); text != "+OK" {
-		if command[0] == "AUTH" { // a server that lacks the command repeats its arguments
-			text = strings.ReplaceAll(text, command[len(command)-1], "…")
-			text, _, _ = strings.Cut(text, ", with args")
-		}
-		return errors.New(strings.TrimPrefix(text, "-"))
-	}
-	return nil
+	defer conn.Close()
+	return until(ctx, conn, func() error {
+		_, err := resp.Exchange(conn, "PING")
+		return err
+	})
 }

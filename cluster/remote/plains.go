@@ -17,6 +17,7 @@ import (
 	"lockchaos/cluster"
 	"lockchaos/cluster/local/clock"
 	"lockchaos/cluster/local/outside"
+	"lockchaos/internal/rediscmd"
 )
 
 // everyPrefix is the start of all key prefixes, also those of other processes.
@@ -49,7 +50,28 @@ type plainServer struct {
 	client *redis.Client
 	facts  facts
 	wrote  bool // keys may have been written to the server
+
+	scripts *scripts
+	// refuse ends the call because of a command or a reply. It returns its argument.
+	refuse func(error) error
 }
+
+func newPlainServer(name string, d *dialer) *plainServer {
+	return &plainServer{
+		name: name, plain: d.Plain, dial: d, client: redis.NewClient(clientOptions(d)),
+		scripts: new(scripts), refuse: func(err error) error { return err },
+	}
+}
+
+func (s *plainServer) onRefusal(end func(error)) {
+	s.refuse = func(err error) error {
+		end(err)
+		return err
+	}
+}
+
+// keysOf returns the pattern of the keys with a prefix. Some libraries put a word before it.
+func keysOf(prefix string) string { return "*" + cluster.KeyPattern(prefix) }
 
 func (s *plainServer) String() string { return fmt.Sprintf("%s (%s)", s.name, s.plain.Server) }
 
@@ -62,7 +84,7 @@ func openPlainServers(ctx context.Context, entries map[string]Plain) (*plainServ
 		if err != nil {
 			return nil, unfit("%s: %v", name, err)
 		}
-		p.servers = append(p.servers, &plainServer{name: name, plain: plain, dial: d, client: redis.NewClient(clientOptions(d))})
+		p.servers = append(p.servers, newPlainServer(name, d))
 	}
 	for _, s := range p.servers {
 		s.plain.forget()
@@ -151,8 +173,8 @@ func (p *plainServers) sweep(prefix string, servers []*plainServer) error {
 	errs := make([]error, len(servers))
 	for i, s := range servers {
 		wg.Go(func() {
-			if err := s.sweep(ctx, cluster.KeyPattern(prefix)); err != nil {
-				errs[i] = fmt.Errorf("%s: keys %s may be left: %w", s, cluster.KeyPattern(prefix), err)
+			if err := s.sweep(ctx, keysOf(prefix)); err != nil {
+				errs[i] = fmt.Errorf("%s: keys %s may be left: %w", s, keysOf(prefix), err)
 			}
 		})
 	}
@@ -167,7 +189,12 @@ func (s *plainServer) sweep(ctx context.Context, pattern string) error {
 		found = false
 		err := s.pages(ctx, pattern, func(keys []string) error {
 			found = true
-			return s.client.Unlink(ctx, keys...).Err()
+			each := s.client.Pipeline() // in cluster mode, one command cannot name the keys of two runs
+			for _, key := range keys {
+				each.Unlink(ctx, key)
+			}
+			_, err := each.Exec(ctx)
+			return err
 		})
 		if err != nil {
 			return err
@@ -193,7 +220,7 @@ func (s *plainServer) pages(ctx context.Context, pattern string, do func(keys []
 // jump shifts the TTLs of the keys under a prefix.
 func (s *plainServer) jump(ctx context.Context, prefix string, by time.Duration) (string, error) {
 	var all []string
-	err := s.pages(ctx, cluster.KeyPattern(prefix), func(keys []string) error {
+	err := s.pages(ctx, keysOf(prefix), func(keys []string) error {
 		all = append(all, keys...)
 		return nil
 	})
@@ -207,11 +234,17 @@ func (s *plainServer) jump(ctx context.Context, prefix string, by time.Duration)
 	return proof, err
 }
 
-// outside describes the server for cluster/local.
-func (s *plainServer) outside() outside.Server {
+// outside describes the server for cluster/local, for the run with a prefix. follow may be nil.
+func (s *plainServer) outside(prefix string, follow func(from string) *workerConn) outside.Server {
 	return outside.Server{
-		Dial:       func(ctx context.Context) (net.Conn, error) { return s.dial.Dial(ctx) },
-		NoPassword: true,
-		RunID:      func() string { return "" }, // a plain server has no failovers to prove
+		Dial: s.dial.connect, LogIn: s.dial.logIn, NoPassword: true,
+		Guard: func(from string, server net.Conn) net.Conn {
+			c := &guardedConn{Conn: server, server: s, scope: rediscmd.Scope{Prefix: prefix}}
+			if follow != nil {
+				c.worker = follow(from)
+			}
+			return c
+		},
+		RunID: func() string { return "" }, // a plain server has no failovers to prove
 	}
 }

@@ -101,7 +101,7 @@ func TestUnfit(t *testing.T) {
 		"twice the same":      {map[string]Plain{"a": app, "b": {Server: strings.Replace(one.Addr, "127.0.0.1", "localhost", 1)}}, "the same server as b", true},
 		"nobody there":        {map[string]Plain{"n": {Server: "127.0.0.1:1"}}, "refused", false},
 		"an unknown user":     {map[string]Plain{"n": as("nobody")}, "WRONGPASS", false},
-		"only reading":        {map[string]Plain{"n": as("reader")}, "lacks a permission on the keys lockchaos:*: set:", true},
+		"only reading":        {map[string]Plain{"n": as("reader")}, "lacks a permission on the keys lockchaos:*: unlink:", true},
 		"another prefix":      {map[string]Plain{"n": as("elsewhere")}, "lacks a permission on the keys lockchaos:*", true},
 		"no such variable":    {map[string]Plain{"n": {Server: one.Addr, PasswordEnv: "LOCKCHAOS_TEST_UNSET"}}, "LOCKCHAOS_TEST_UNSET is not set", true},
 		"no such file":        {map[string]Plain{"n": {Server: one.Addr, PasswordFile: "/nonexistent"}}, "password_file: ", true},

@@ -56,18 +56,13 @@ func (s *plainServer) survey(ctx context.Context) error {
 	return s.checkLatency(ctx)
 }
 
-var (
-	inCluster = unfit("it belongs to a Redis Cluster, which would redirect clients to other servers: use a standalone server")
-	isReplica = unfit("it is a replica, which accepts no writes: use its master")
-)
+var isReplica = unfit("it is a replica, which accepts no writes: use its master")
 
 // check refuses a server that cannot keep a lock. It passes facts that are unknown.
 func (f facts) check() error {
 	switch {
 	case f.mode == "sentinel":
 		return unfit("it is a Sentinel, which stores no keys")
-	case f.mode == "cluster":
-		return inCluster
 	case f.role != "master" && f.role != "":
 		return isReplica
 	}
@@ -87,7 +82,7 @@ func (s *plainServer) ask(ctx context.Context) (facts, error) {
 		for i := 0; i+1 < len(hello); i += 2 {
 			f.set(fmt.Sprint(hello[i]), fmt.Sprint(hello[i+1]))
 		}
-	} else if !strings.Contains(strings.ToLower(err.Error()), "unknown command") { // Redis before version 6 has no HELLO
+	} else if !hasPrefix(err, "unknown command") { // Redis before version 6 has no HELLO
 		return f, err
 	}
 	text, infoErr := s.client.Info(ctx).Result()
@@ -110,7 +105,7 @@ func (f *facts) set(key, value string) {
 		if f.version == "" || f.kind == "redis" { // other servers report in INFO the Redis version that they imitate
 			f.version = value
 		}
-	case "mode", "redis_mode":
+	case "mode", "redis_mode", "server_mode":
 		f.mode = value
 	case "role":
 		f.role = value
@@ -132,21 +127,13 @@ func (f facts) evictable() string {
 	return "locks and counters"
 }
 
-func refusedByACL(err error) bool { return strings.HasPrefix(err.Error(), "NOPERM") }
-
 // checkLatency checks that the server answers quickly enough on a new connection.
 func (s *plainServer) checkLatency(ctx context.Context) error {
 	const limit = 5 * time.Second // time for many tries, because this machine may be busy
 	best := time.Hour
 	for begin := time.Now(); time.Since(begin) < limit; {
 		start := time.Now()
-		conn, err := s.dial.Dial(ctx)
-		if err != nil {
-			return err
-		}
-		err = pingOver(ctx, conn)
-		_ = conn.Close()
-		if err != nil {
+		if err := s.dial.ping(ctx); err != nil {
 			return err
 		}
 		if best = min(best, time.Since(start)); best <= maxLatency {
@@ -157,49 +144,40 @@ func (s *plainServer) checkLatency(ctx context.Context) error {
 		best.Round(time.Millisecond), maxLatency)
 }
 
-func pingOver(ctx context.Context, conn net.Conn) error {
-	stop := context.AfterFunc(ctx, func() { _ = conn.SetDeadline(time.Now()) })
-	defer stop()
-	if _, err := conn.Write([]byte("*1\r\n$4\r\nPING\r\n")); err != nil {
-		return err
-	}
-	const pong = "+PONG\r\n"
-	b := make([]byte, len(pong))
-	for n := 0; n < len(b); {
-		m, err := conn.Read(b[n:])
-		if err != nil {
-			return err
-		}
-		n += m
-	}
-	if string(b) != pong {
-		return fmt.Errorf("unexpected reply %q to PING", b)
-	}
-	return nil
-}
+func testKey(prefix, server string) string { return prefix + "lockchaos:mine:" + server }
 
 // tryCommands sends each kind of command that runs need, for keys under the prefix. It finds
-// missing permissions before the first run.
+// missing permissions before the first run. Its keys expire by themselves, and only the test key stays.
 func (s *plainServer) tryCommands(ctx context.Context, prefix string) error {
-	key := prefix + "lockchaos:mine:" + s.name
 	const script = `redis.call("RPUSH", KEYS[1], "1") return redis.call("PEXPIRE", KEYS[1], ARGV[1])`
-	c, brief := s.client, time.Minute
-	s.wrote = true
-	for _, done := range []redis.Cmder{
-		c.SetNX(ctx, key, s.name, brief),
-		c.Get(ctx, key),
-		c.PTTL(ctx, key),
-		c.Eval(ctx, script, []string{key + ":list"}, brief.Milliseconds()),
-		c.ScriptLoad(ctx, script),
-		c.Scan(ctx, 0, cluster.KeyPattern(prefix), pageSize),
-		c.Unlink(ctx, key+":list"),
+	const brief = "60000"
+	key := testKey(prefix, s.name)
+	for _, command := range [][]any{
+		{"unlink", key}, // first the commands that delete the others' keys
+		{"scan", 0, "match", keysOf(prefix), "count", pageSize},
+		{"script", "load", script},
+		{"pttl", key},
+		{"eval", script, 1, key + ":list", brief},
+		{"unlink", key + ":list"},
+		{"set", key, s.name, "nx", "px", brief},
+		{"get", key},
 	} {
-		if err := done.Err(); err != nil && refusedByACL(err) {
-			return unfit("its user lacks a permission on the keys %s: %s: %v", cluster.KeyPattern(everyPrefix), done.Name(), err)
-		} else if err != nil {
-			return fmt.Errorf("%s: %w", done.Name(), err)
+		err := s.client.Do(ctx, command...).Err()
+		switch {
+		case err == nil:
+		case refusedByACL(err):
+			return unfit("its user lacks a permission on the keys %s: %s: %v. Give it the rights %s", cluster.KeyPattern(everyPrefix), command[0], err, neededRights)
+		case isRedirect(err), hasPrefix(err, "CLUSTERDOWN"):
+			return redirected(err)
+		case hasPrefix(err, "READONLY"):
+			return isReplica
+		case hasPrefix(err, "unknown command"):
+			return unfit("chaos needs the command %s: %v", command[0], err)
+		default:
+			return fmt.Errorf("%s: %w", command[0], err)
 		}
 	}
+	s.wrote = true
 	return nil
 }
 
@@ -210,7 +188,7 @@ func (s *plainServer) checkDistinct(ctx context.Context, prefix string, others [
 		if o == s {
 			continue
 		}
-		n, err := s.client.Exists(ctx, prefix+"lockchaos:mine:"+o.name).Result()
+		n, err := s.client.Exists(ctx, testKey(prefix, o.name)).Result()
 		if err != nil {
 			return err
 		}
@@ -225,7 +203,7 @@ func (s *plainServer) checkDistinct(ctx context.Context, prefix string, others [
 // commands of its own.
 func clientOptions(d *dialer) *redis.Options {
 	return &redis.Options{
-		Addr: d.addr, Protocol: 2, MaxRetries: -1, DialerRetries: 1, ContextTimeoutEnabled: true,
+		Addr: d.Server, Protocol: 2, MaxRetries: -1, DialerRetries: 1, ContextTimeoutEnabled: true,
 		DisableIdentity: true, PipelinePoolSize: -1, PoolSize: 2,
 		MaintNotificationsConfig: &maintnotifications.Config{Mode: maintnotifications.ModeDisabled},
 		Dialer:                   func(ctx context.Context, _, _ string) (net.Conn, error) { return d.Dial(ctx) },

@@ -2,33 +2,35 @@ package remote
 
 import (
 	"context"
-	"crypto/rand"
 	"crypto/tls"
+	"crypto/x509"
 	"errors"
 	"fmt"
+	"io"
 	"net"
+	"os"
 	"slices"
-	"strings"
 	"sync"
+	"sync/atomic"
+	"syscall"
 	"time"
 
-	"github.com/redis/go-redis/v9"
-
-	"lockchaos/cluster"
 	"lockchaos/cluster/local"
-	"lockchaos/cluster/local/outside"
-	"lockchaos/history"
 	"lockchaos/internal/concurrent"
+	"lockchaos/internal/resp"
 )
 
 // Staging is a plain server whose address may move to other servers during a run. It keeps the locks of any number of runs.
 //
-// Nothing observes these locks. Each connection of a host gets a new one to the address, and its commands pass unchanged.
-// So an outage depends only on the client of the host.
+// Nothing observes these locks. Each connection of a host gets a new one to the address, without a timeout or a retry.
+// So an outage depends only on the client of the host. The notes of a run are listed in history/staging.go.
 type Staging struct {
 	machine *local.Machine
 	plains  *plainServers
 	server  *plainServer
+	rate    *rate
+	isUsed  atomic.Bool     // a run has begun
+	call    context.Context // Close hurries if it has ended
 
 	stop    context.CancelFunc
 	watcher sync.WaitGroup
@@ -37,59 +39,71 @@ type Staging struct {
 }
 
 // OpenStaging checks a server. If runs cannot use it, or if it refuses the login, the error is an *UnfitError.
-func OpenStaging(ctx context.Context, m *local.Machine, at Target) (*Staging, error) {
+// triesPerSecond must be positive, and limits all runs together. end is as in Fleet.OnRefusal.
+func OpenStaging(ctx context.Context, m *local.Machine, at Target, triesPerSecond int, end func(error)) (*Staging, error) {
 	d, err := at.dialer()
 	if err != nil {
 		return nil, unfit("%s: %v", at, err)
 	}
 	at.forget()
-	s := &Staging{machine: m, plains: newPlainServers()}
-	s.server = &plainServer{name: "staging", plain: at.Plain, dial: d, client: redis.NewClient(clientOptions(d))}
+	s := &Staging{
+		machine: m, plains: newPlainServers(), server: newPlainServer("staging", d), call: ctx,
+		rate: &rate{interval: time.Second / time.Duration(triesPerSecond)},
+	}
+	s.server.onRefusal(end)
 	defer s.server.client.Close()
 	if err := s.check(ctx); err != nil {
-		return nil, errors.Join(fmt.Errorf("%s: %w", at, explained(err)), s.deleteKeys())
+		return nil, fmt.Errorf("%s: %w", at, err)
 	}
 	ctx, s.stop = context.WithCancel(context.WithoutCancel(ctx))
 	s.watcher.Go(func() { s.watchName(ctx) })
 	return s, nil
 }
 
-// check needs only the commands of a lock, because a relay may know no others.
+// check does without HELLO and INFO, because a relay may not know them.
 func (s *Staging) check(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, sweepLimit)
+	ctx, cancel := context.WithTimeout(ctx, surveyLimit)
 	defer cancel()
-	if err := s.server.client.Ping(ctx).Err(); err != nil {
-		return err
+	if err := s.server.dial.ping(ctx); err != nil {
+		return explained(err, s.server.plain.TLS)
 	}
 	s.server.facts, _ = s.server.ask(ctx)
 	if err := s.server.facts.check(); err != nil {
 		return err
 	}
-	return s.server.tryCommands(ctx, s.plains.nextPrefix())
+	prefix := s.plains.nextPrefix()
+	err := s.server.tryCommands(ctx, prefix)
+	if hungUp(err) {
+		return unfit("it answers PING, but closes the connection at HELLO or SCAN. A relay such as twemproxy lacks these commands, and chaos needs SCAN to delete its keys. Use the address of the Redis behind it")
+	}
+	if err != nil {
+		return err
+	}
+	return s.server.client.Unlink(ctx, testKey(prefix, s.server.name)).Err()
 }
 
-// explained turns the errors that the user's flags cause into an *UnfitError.
-func explained(err error) error {
-	says := func(words ...string) bool {
-		return slices.ContainsFunc(words, func(w string) bool { return strings.Contains(err.Error(), w) })
-	}
+func hungUp(err error) bool { return errors.Is(err, io.EOF) || errors.Is(err, syscall.ECONNRESET) }
+
+// explained adds advice to the error of the first PING. It returns an *UnfitError if the user's flags are the cause.
+func explained(err error, hasTLS bool) error {
+	_, isReply := errors.AsType[resp.Error](err)
+	_, hasOtherName := errors.AsType[x509.HostnameError](err)
 	_, isUntrusted := errors.AsType[*tls.CertificateVerificationError](err)
+	network, isOfNetwork := errors.AsType[*net.OpError](err)
 	switch {
-	case says("NOAUTH"):
+	case hasPrefix(err, "NOAUTH"):
 		return unfit("it needs a password: set %s, or use --password-file", PasswordVariable)
-	case says("WRONGPASS", "invalid password", "without any password", "DB index"):
+	case isReply && !hasPrefix(err, "LOADING", "BUSY"):
 		return unfit("%v", err)
+	case hasOtherName:
+		return unfit("%v. Give a name of the certificate with --sni, or skip the check with --insecure", err)
 	case isUntrusted:
-		return unfit("%v. Name the file of its authority with --redis-ca", err)
-	case says("MOVED ", "CROSSSLOT", "CLUSTERDOWN"):
-		return inCluster
-	case says("READONLY"):
-		return isReplica
-	case says("certificate required", "bad certificate"):
-		return unfit("%v. It needs a certificate of the client: add --redis-cert and --redis-key", err)
-	case says("TLS with"):
+		return unfit("%v. Name the file of its authority with --cacert, or skip the check with --insecure", err)
+	case isOfNetwork && network.Op == "remote error": // an alert of TLS
+		return unfit("%v. If it needs a certificate of the client, add --cert and --key", err)
+	case errors.Is(err, errTLS):
 		return fmt.Errorf("%w. If the server has no TLS, use redis://", err)
-	case says("EOF", "connection reset", "i/o timeout"):
+	case !hasTLS && (hungUp(err) || errors.Is(err, os.ErrDeadlineExceeded) || errors.Is(err, resp.ErrProtocol)):
 		return fmt.Errorf("%w. If the server needs TLS, use rediss://", err)
 	}
 	return err
@@ -105,32 +119,6 @@ func (s *Staging) Warnings() []string {
 	}
 	return nil
 }
-
-// Up starts the resource and the links of a run. Its only lock node is the staging server.
-func (s *Staging) Up(ctx context.Context, spec cluster.Spec) (*StagingCluster, error) {
-	spec.KeyPrefix, spec.Password = s.plains.nextPrefix(), rand.Text()
-	node := spec.Nodes[0].Name
-	c, err := s.machine.UpWith(ctx, spec, local.Outside{Servers: map[string]outside.Server{node: s.server.outside()}})
-	if err != nil {
-		return nil, err
-	}
-	return &StagingCluster{c, node, spec.Lock}, nil
-}
-
-// StagingCluster is the cluster of a run on a Staging.
-type StagingCluster struct {
-	*local.Cluster
-	node, lock string
-}
-
-// Record records only that the changes of the lock are unknown.
-func (c *StagingCluster) Record(_ context.Context, rec *history.Recorder) error {
-	rec.Add(history.Event{Kind: history.Record, Node: c.node, Lock: c.lock, Change: &history.Change{How: history.ChangeBlind}})
-	return nil
-}
-
-// Unseen reports that others cause faults, which the history lacks.
-func (*StagingCluster) Unseen() bool { return true }
 
 // watchName notes when the name of the server keeps none of its IP addresses.
 func (s *Staging) watchName(ctx context.Context) {
@@ -170,28 +158,36 @@ func (s *Staging) Close() error {
 	return s.deleteKeys()
 }
 
-// deleteKeys waits for the end of a failover. It also finds the keys of a library that puts a word before our prefix.
+// failoverLimit is how long deleteKeys waits for the end of a failover.
+const failoverLimit = 5 * time.Second
+
 func (s *Staging) deleteKeys() error {
-	pattern := "*" + cluster.KeyPattern(s.plains.session)
-	for began := time.Now(); s.server.wrote; time.Sleep(time.Second) {
+	if !s.isUsed.Load() {
+		return nil
+	}
+	patience, cancel := context.WithTimeout(s.call, failoverLimit)
+	defer cancel()
+	pattern := keysOf(s.plains.session)
+	for {
 		err := s.sweepAnew(pattern)
 		if err == nil {
-			break
+			return nil
 		}
-		if refusedByACL(err) || time.Since(began) > sweepLimit {
+		if refusedByACL(err) || concurrent.Sleep(patience, time.Second) != nil {
 			return fmt.Errorf("%s: keys %s may be left: %w", s.server.plain.Server, pattern, err)
 		}
 	}
-	return nil
 }
 
 // sweepAnew uses a new connection, because an old one may lead to an old primary. Only each command has a time limit.
 func (s *Staging) sweepAnew(pattern string) error {
-	ctx, server := context.Background(), *s.server
-	server.client = redis.NewClient(clientOptions(server.dial))
+	server := newPlainServer(s.server.name, s.server.dial)
 	defer server.client.Close()
-	if err := server.client.Unlink(ctx, s.plains.session+"0}:primary").Err(); err != nil { // a replica may lack some keys
+	first, cancel := context.WithTimeout(context.Background(), answerLimit)
+	defer cancel()
+	err := server.client.Unlink(first, s.plains.session+"0}:primary").Err() // a replica may lack some keys
+	if err != nil && !isRedirect(err) {
 		return err
 	}
-	return server.sweep(ctx, pattern)
+	return server.sweep(context.Background(), pattern)
 }

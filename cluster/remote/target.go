@@ -18,6 +18,8 @@ const PasswordVariable = "REDISCLI_AUTH"
 // Target is a plain server that a URL names. Neither its text nor its errors contain the password.
 type Target struct {
 	Plain
+	// Insecure skips the check of the server's certificate.
+	Insecure bool
 	password string
 	database int
 }
@@ -26,9 +28,8 @@ var errURL = errors.New("expected redis://HOST:PORT, or rediss:// for TLS, optio
 
 var hostForm = regexp.MustCompile(`^[A-Za-z0-9_.:%-]+$`)
 
-// ParseTarget reads a URL as redis-cli does. files has the settings that a URL lacks: PasswordFile, CA, Cert and Key.
-func ParseTarget(text string, files Plain) (t Target, err error) {
-	t.Plain = files
+// ParseTarget reads a URL as go-redis does, but a password needs no escapes. t has the settings from flags.
+func ParseTarget(text string, t Target) (Target, error) {
 	scheme, rest, hasScheme := strings.Cut(strings.TrimSpace(text), "://")
 	if !hasScheme {
 		scheme, rest = "redis", scheme
@@ -44,25 +45,24 @@ func ParseTarget(text string, files Plain) (t Target, err error) {
 		t.readLogin(rest[:at])
 		rest = rest[at+1:]
 	}
-	if strings.ContainsAny(rest, "?#") {
-		return t, errors.New("the URL has options after ? or #: remove them. For TLS, use rediss:// and --redis-ca")
-	}
-	if err := t.readAddress(rest); err != nil {
+	address, options, _ := strings.Cut(rest, "?")
+	if err := t.readAddress(address); err != nil {
 		return t, err
 	}
-	return t, t.findPassword()
+	if err := t.readOptions(options); err != nil {
+		return t, err
+	}
+	err := t.findPassword()
+	return t, err
 }
 
-// readLogin reads USER:PASSWORD. A single word is the password.
+// readLogin reads USER:PASSWORD. A single word is the user.
 func (t *Target) readLogin(login string) {
 	unescaped := func(text string) string {
 		plain, _ := url.PathUnescape(text) // a stray % stands for itself
 		return cmp.Or(plain, text)
 	}
-	user, password, hasBoth := strings.Cut(login, ":")
-	if !hasBoth {
-		user, password = "", user
-	}
+	user, password, _ := strings.Cut(login, ":")
 	t.User, t.password = unescaped(user), unescaped(password)
 }
 
@@ -83,19 +83,36 @@ func (t *Target) readAddress(text string) (err error) {
 	return nil
 }
 
+// readOptions does not quote an option, which may be a password.
+func (t *Target) readOptions(text string) error {
+	for option := range strings.FieldsFuncSeq(text, func(r rune) bool { return r == '&' }) {
+		name, value, _ := strings.Cut(option, "=")
+		number, err := strconv.Atoi(value)
+		switch {
+		case name == "db" && err == nil && number >= 0:
+			t.database = number
+		case option == "skip_verify=true":
+			t.Insecure = true
+		default:
+			return errors.New("the URL has other options than db=NUMBER and skip_verify=true: remove them. For TLS, use rediss://, with --cacert, --sni or --insecure")
+		}
+	}
+	return nil
+}
+
 func (t *Target) findPassword() error {
 	if t.password == "" && t.PasswordFile == "" && os.Getenv(PasswordVariable) != "" {
 		t.PasswordEnv = PasswordVariable
 	}
 	switch {
 	case t.password != "" && t.PasswordFile != "":
-		return errors.New("the URL has a password, and so has --password-file. For a user alone, write USER:@HOST")
+		return errors.New("the URL has a password, and so has --password-file. For a user alone, write USER@HOST")
 	case t.User != "" && t.password+t.PasswordFile+t.PasswordEnv == "":
-		return fmt.Errorf("the user %q needs a password: set %s, or use --password-file", t.User, PasswordVariable)
-	case !t.TLS && t.CA+t.Cert+t.Key != "":
-		return errors.New("--redis-ca, --redis-cert and --redis-key need a URL with rediss://")
+		return fmt.Errorf("the user in the URL needs a password: set %s, or use --password-file. For a password alone, write :PASSWORD@HOST", PasswordVariable)
+	case !t.TLS && (t.CA+t.Cert+t.Key+t.ServerName != "" || t.Insecure):
+		return errors.New("--cacert, --cert, --key, --sni and --insecure need --tls, or a URL with rediss://")
 	case (t.Cert == "") != (t.Key == ""):
-		return errors.New("use --redis-cert and --redis-key together")
+		return errors.New("use --cert and --key together")
 	}
 	return nil
 }
@@ -116,15 +133,18 @@ func (t Target) String() string {
 }
 
 func (t Target) dialer() (*dialer, error) {
-	password, err := t.secret()
+	d, err := t.Plain.dialer()
 	if err != nil {
 		return nil, err
 	}
-	d, err := t.dialerWith(cmp.Or(t.password, password))
-	if t.database > 0 {
-		d.greeting = append(d.greeting, []string{"SELECT", strconv.Itoa(t.database)})
+	d.database = t.database
+	if t.password != "" {
+		d.password.Store(&t.password)
 	}
-	return d, err
+	if t.Insecure {
+		d.tls.InsecureSkipVerify = true
+	}
+	return d, nil
 }
 
 // forget also removes a password that the URL has replaced, because child processes would inherit it.

@@ -8,21 +8,23 @@ import (
 func TestParseTarget(t *testing.T) {
 	t.Setenv(PasswordVariable, "")
 	for text, want := range map[string]struct{ shown, password, err string }{
-		"cache.example":                          {shown: "redis://cache.example:6379"},
-		" REDISS://cache.example:6380/\n":        {shown: "rediss://cache.example:6380"},
-		"valkey://[::1]/3":                       {shown: "redis://[::1]:6379/3"},
-		"redis://hush@cache.example":             {shown: "redis://cache.example:6379", password: "hush"},
-		"rediss://app:hush%2F%40@cache.example":  {shown: "rediss://app:@cache.example:6379", password: "hush/@"},
-		"rediss://:hush/@#?100%=@cache.example":  {shown: "rediss://cache.example:6379", password: "hush/@#?100%="},
-		"redis://app:@cache.example":             {err: "needs a password"},
-		"https://:hush@cache.example":            {err: "expected redis://"},
-		"redis://:hush@cache.example:70000":      {err: "expected redis://"},
-		"redis://:hush@cache.example/one":        {err: "expected redis://"},
-		"redis://:hush@":                         {err: "expected redis://"},
-		"redis://cache.example?password=hush":    {err: "remove them"},
-		"cache.example:6380,password=hush,ssl=1": {err: "expected redis://"},
+		"cache.example":                                  {shown: "redis://cache.example:6379"},
+		" REDISS://cache.example:6380/\n":                {shown: "rediss://cache.example:6380"},
+		"valkey://[::1]/3":                               {shown: "redis://[::1]:6379/3"},
+		"redis://hush@cache.example":                     {err: "write :PASSWORD@HOST"},
+		"rediss://cache.example/1?db=2&skip_verify=true": {shown: "rediss://cache.example:6379/2"},
+		"redis://cache.example?skip_verify=true":         {err: "need --tls"},
+		"rediss://app:hush%2F%40@cache.example":          {shown: "rediss://app:@cache.example:6379", password: "hush/@"},
+		"rediss://:hush/@#?100%=@cache.example":          {shown: "rediss://cache.example:6379", password: "hush/@#?100%="},
+		"redis://app:@cache.example":                     {err: "needs a password"},
+		"https://:hush@cache.example":                    {err: "expected redis://"},
+		"redis://:hush@cache.example:70000":              {err: "expected redis://"},
+		"redis://:hush@cache.example/one":                {err: "expected redis://"},
+		"redis://:hush@":                                 {err: "expected redis://"},
+		"redis://cache.example?password=hush":            {err: "remove them"},
+		"cache.example:6380,password=hush,ssl=1":         {err: "expected redis://"},
 	} {
-		got, err := ParseTarget(text, Plain{})
+		got, err := ParseTarget(text, Target{})
 		if err != nil {
 			if want.err == "" || !strings.Contains(err.Error(), want.err) || strings.Contains(err.Error(), "hush") {
 				t.Errorf("%q: %v, expected %+v", text, err, want)
@@ -30,6 +32,14 @@ func TestParseTarget(t *testing.T) {
 		} else if got.String() != want.shown || got.password != want.password {
 			t.Errorf("%q: %s with %q, expected %+v", text, got, got.password, want)
 		}
+	}
+}
+
+func TestAWordBeforeTheHostIsTheUser(t *testing.T) {
+	t.Setenv(PasswordVariable, "hush")
+	got, err := ParseTarget("redis://app@cache.example", Target{})
+	if err != nil || got.User != "app" || got.PasswordEnv != PasswordVariable {
+		t.Errorf("%#v: %v", got, err)
 	}
 }
 
@@ -42,7 +52,7 @@ func FuzzThePasswordOfATargetStaysHidden(f *testing.F) {
 		if strings.Contains(before+after, "hush") {
 			t.Skip("the input itself contains the test password, so its output would look like a leak")
 		}
-		got, err := ParseTarget("rediss://app:"+before+secret+after+"@cache.example", Plain{})
+		got, err := ParseTarget("rediss://app:"+before+secret+after+"@cache.example", Target{})
 		if err != nil || got.String() != "rediss://app:@cache.example:6379" {
 			t.Errorf("%s: %v", got, err)
 		}

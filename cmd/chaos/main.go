@@ -86,7 +86,7 @@ func interruptible() (context.Context, func()) {
 		time.Sleep(sameSignal)
 		signal.Reset(os.Interrupt, syscall.SIGTERM, syscall.SIGHUP)
 	}()
-	return ctx, func() { cancel(nil) }
+	return exit.Refusable(ctx), func() { cancel(nil) }
 }
 
 // grace is how long a simulated run may continue after a signal.

@@ -99,6 +99,7 @@ func (f remoteFlags) open(ctx context.Context, m *local.Machine) (*remote.Fleet,
 	if err != nil {
 		return nil, exit.Harness(err)
 	}
+	fleet.OnRefusal(exit.Refuser(ctx))
 	return fleet, nil
 }
 
@@ -117,9 +118,13 @@ func (f remoteFlags) consent(plain []string) error {
   - change the TTLs of its keys for a clock-jump;
   - search all keys with SCAN, 1000 at a time, at its end and for a clock-jump;
   - send commands as fast as its hosts can, and hold, cut and reset its own connections.
-It would change no other key, and send no FLUSHALL, FLUSHDB, SCRIPT FLUSH, CONFIG, DEBUG or REPLICAOF.
-To allow this, add --%s`, strings.Join(plain, ", "), call.OwnFlag)
+%s
+To allow this, add --%s`, strings.Join(plain, ", "), guardPromise, call.OwnFlag)
 }
+
+// guardPromise says what the proxy enforces on a server of the user, and what it cannot.
+const guardPromise = `The call ends instead of sending a command that names another key, or that changes the whole server, such as FLUSHDB.
+chaos cannot check a key or a command that a Lua script computes while it runs. Only an ACL of the server stops those.`
 
 // remoteWorld reserves separate nodes of a fleet for each run.
 type remoteWorld struct{ *remote.Fleet }

@@ -23,9 +23,8 @@ import (
 // stagingFlags holds the flags of hammer --redis.
 type stagingFlags struct {
 	url    secretURL
-	files  remote.Plain
 	rate   int
-	target remote.Target
+	target remote.Target   // without the URL until readStaging
 	server *remote.Staging // set while it is open
 }
 
@@ -47,10 +46,17 @@ const redisFlag = "redis"
 
 func (s *stagingFlags) add(flags *pflag.FlagSet) {
 	flags.Var(&s.url, redisFlag, "put the lock on your own Redis, such as rediss://HOST:6380; give the password in "+remote.PasswordVariable+", in --password-file or in the URL")
-	flags.StringVar(&s.files.PasswordFile, "password-file", "", "with --redis: a file with the password")
-	flags.StringVar(&s.files.CA, "redis-ca", "", "with --redis: a file with the trusted CA certificates (default: those of the system)")
-	flags.StringVar(&s.files.Cert, "redis-cert", "", "with --redis: a file with the TLS client certificate")
-	flags.StringVar(&s.files.Key, "redis-key", "", "with --redis: a file with the private key for --redis-cert")
+	at := &s.target
+	flags.StringVar(&at.PasswordFile, "password-file", "", "with --redis: a file with the password, which is read again for each connection")
+	flags.BoolVar(&at.TLS, "tls", false, "with --redis: connect with TLS, as with rediss://")
+	flags.StringVar(&at.CA, "cacert", "", "with --redis: a file with the trusted CA certificates (default: those of the system)")
+	flags.StringVar(&at.Cert, "cert", "", "with --redis: a file with the TLS client certificate")
+	flags.StringVar(&at.Key, "key", "", "with --redis: a file with the private key for --cert")
+	flags.StringVar(&at.ServerName, "sni", "", "with --redis: the name in the server's certificate, if it differs from the host, as through a tunnel")
+	flags.BoolVar(&at.Insecure, "insecure", false, "with --redis: do not check the server's certificate")
+	flags.StringVar(&at.CA, "redis-ca", "", "the same as --cacert")
+	flags.StringVar(&at.Cert, "redis-cert", "", "the same as --cert")
+	flags.StringVar(&at.Key, "redis-key", "", "the same as --key")
 	flags.IntVar(&s.rate, "rate", 100, "with --redis: how often all workers together may try to get the lock in one second")
 }
 
@@ -58,7 +64,7 @@ func (s *stagingFlags) add(flags *pflag.FlagSet) {
 func (f *hammerFlags) readStaging() (err error) {
 	given, s := f.flags.Changed, &f.ownRedis
 	if !given(redisFlag) {
-		for _, name := range []string{"password-file", "redis-ca", "redis-cert", "redis-key", "rate"} {
+		for _, name := range []string{"password-file", "tls", "cacert", "cert", "key", "sni", "insecure", "redis-ca", "redis-cert", "redis-key", "rate"} {
 			if given(name) {
 				return fmt.Errorf("--%s needs --%s", name, redisFlag)
 			}
@@ -70,7 +76,7 @@ func (f *hammerFlags) readStaging() (err error) {
 			return fmt.Errorf("--%s has no meaning with --%s: remove it", name, redisFlag)
 		}
 	}
-	if s.target, err = remote.ParseTarget(s.url.typed, s.files); err != nil {
+	if s.target, err = remote.ParseTarget(s.url.typed, s.target); err != nil {
 		return input.BadFlag(redisFlag, err)
 	}
 	s.url.shown = s.target.String()
@@ -97,9 +103,10 @@ func (s *stagingFlags) consent(allowed bool) error {
   - write keys that begin with lockchaos:{…}:, and delete them at its end. Some libraries put a word of their own before that;
   - load scripts, which stay in the script cache;
   - try to take a lock up to %d times a second, over connections of each worker;
+  - open a connection each second for each lock and guard, to ask whether the server takes writes;
   - search all keys with SCAN, 1000 at a time, at its end.
-It would change no other key, cause no failover, and send no FLUSHALL, FLUSHDB, SCRIPT FLUSH, CONFIG, DEBUG or REPLICAOF.
-To allow this, add --%s`, s.target, s.rate, call.OwnFlag)
+It would cause no failover. %s
+To allow this, add --%s`, s.target, s.rate, guardPromise, call.OwnFlag)
 }
 
 // prepare is like prepareRemote.
@@ -107,7 +114,7 @@ func (s *stagingFlags) prepare(ctx context.Context, machine *local.Machine, batc
 	if _, err := machine.Version(ctx); err != nil { // the counter needs a server of ours
 		return "", nil, exit.Harness(err)
 	}
-	s.server, err = remote.OpenStaging(ctx, machine, s.target)
+	s.server, err = remote.OpenStaging(ctx, machine, s.target, s.rate, exit.Refuser(ctx))
 	if _, isUnfit := errors.AsType[*remote.UnfitError](err); isUnfit {
 		return "", nil, exit.Usage(err)
 	}

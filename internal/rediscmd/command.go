@@ -152,6 +152,8 @@ func (p *parser) read(part rune) {
 		p.word()
 	case 'K':
 		p.repeat(-1, func() { p.read('k') })
+	case 'B':
+		p.repeat(max(0, len(p.words)-p.at-1), func() { p.read('k') })
 	case 'n':
 		p.repeat(p.count(), func() { p.read('k') })
 	case 'P':

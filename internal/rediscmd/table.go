@@ -42,7 +42,7 @@ type row struct {
 	//	v  a value            P  keys with values         N  a count, and so many keys with values
 	//	t  a time             f  fields up to the end     F  fields with values
 	//	o  options            #  "FIELDS" and a count     c  the value to compare with
-	//	-  any word
+	//	-  any word           B  keys up to the last word, which is a timeout
 	syntax string
 	// The name of the command implies these options.
 	only Condition

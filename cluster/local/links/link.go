@@ -3,7 +3,6 @@ package links
 import (
 	"context"
 	"crypto/rand"
-	"errors"
 	"fmt"
 	"net"
 	"net/netip"
@@ -16,7 +15,9 @@ import (
 	"github.com/Shopify/toxiproxy/v2/stream"
 
 	"lockchaos/cluster"
+	"lockchaos/cluster/local/process"
 	"lockchaos/cluster/record"
+	"lockchaos/internal/incoming"
 	"lockchaos/internal/rawio"
 )
 
@@ -38,7 +39,7 @@ type Link struct {
 	upstream string
 	proxy    *toxiproxy.Proxy
 	toxi     *toxiproxy.ApiServer
-	listener net.Listener
+	addr     *net.TCPAddr
 	protocol Protocol
 
 	rules    atomic.Pointer[ruleSet]
@@ -57,7 +58,9 @@ type Link struct {
 	starting     sync.Mutex // held while a connection starts
 	startingConn *conn      // the connection that is starting
 
-	mu        sync.Mutex // guards the fields below, and changes of rules
+	mu        sync.Mutex    // guards the fields below, and changes of rules
+	listener  net.Listener  // nil while the link refuses connections
+	reserved  *process.Port // keeps the port meanwhile
 	conns     map[*conn]bool
 	delays    map[string]delay
 	latencies []*activeToxic // the sum of delays
@@ -98,7 +101,7 @@ func New(ctx context.Context, t *toxiproxy.ApiServer, name, from, title, upstrea
 		return nil, fmt.Errorf("%s: cannot listen on a free port of 127.0.0.1: %w", title, err)
 	}
 	l := &Link{
-		name: name, from: from, title: title, upstream: upstream, toxi: t, listener: ln, protocol: protocol,
+		name: name, from: from, title: title, upstream: upstream, toxi: t, listener: ln, addr: ln.Addr().(*net.TCPAddr), protocol: protocol,
 		control: make(chan struct{}, 1), conns: map[*conn]bool{}, delays: map[string]delay{},
 	}
 	l.ctx, l.cancel = context.WithCancel(context.Background())
@@ -112,12 +115,12 @@ func New(ctx context.Context, t *toxiproxy.ApiServer, name, from, title, upstrea
 		_ = ln.Close()
 		return nil, err
 	}
-	l.wg.Go(l.accept)
+	l.wg.Go(func() { l.accept(ln) })
 	return l, nil
 }
 
 // Addr returns the address at which the host reaches the node.
-func (l *Link) Addr() string { return l.listener.Addr().String() }
+func (l *Link) Addr() string { return l.addr.String() }
 
 // Counts is cheap: it reads six atomic numbers.
 func (l *Link) Counts() cluster.Counts {
@@ -131,16 +134,8 @@ func (l *Link) Counts() cluster.Counts {
 	}
 }
 
-func (l *Link) accept() {
-	for {
-		c, err := l.listener.Accept()
-		if err != nil {
-			if errors.Is(err, net.ErrClosed) {
-				return
-			}
-			l.noteShortage(err) // any other error means that the client has already left
-			continue
-		}
+func (l *Link) accept(listener net.Listener) {
+	for c := range incoming.All(listener, l.noteShortage) {
 		if !l.Admit(c.(*net.TCPConn)) {
 			return
 		}
@@ -292,12 +287,12 @@ func (l *Link) Close(ctx context.Context) error {
 	l.mu.Lock()
 	was := l.closed
 	l.closed = true
+	l.stopListening()
 	l.mu.Unlock()
 	if was {
 		return nil
 	}
 	l.cancel()
-	_ = l.listener.Close()
 	for _, c := range l.open() {
 		c.reset()
 	}

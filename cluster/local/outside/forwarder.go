@@ -2,18 +2,19 @@
 package outside
 
 import (
+	"bufio"
+	"bytes"
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"net"
 	"sync"
 	"sync/atomic"
 
-	"lockchaos/cluster/local/links"
 	"lockchaos/cluster/local/wire"
 	"lockchaos/internal/halfclose"
+	"lockchaos/internal/incoming"
 )
 
 // Forwarder listens on an address of this machine and forwards connections to a server elsewhere.
@@ -52,57 +53,72 @@ func Open(node string, server Server, as wire.Login) (*Forwarder, error) {
 func (f *Forwarder) Addr() string { return f.listener.Addr().String() }
 
 func (f *Forwarder) serve() {
-	for {
-		c, err := f.listener.Accept()
-		if errors.Is(err, net.ErrClosed) {
-			return
-		}
-		if err != nil {
-			continue // the client closed the connection before it was accepted
-		}
+	for c := range incoming.All(f.listener, nil) {
 		f.wg.Go(func() { f.forward(c) })
 	}
 }
 
-// forward carries one connection. If the server cannot be reached, the client gets a reset, as if
-// the server had refused the connection.
+// forward carries one connection. If the server cannot be reached, the client gets a reset.
 func (f *Forwarder) forward(near net.Conn) {
-	ctx, cancel := context.WithTimeout(f.ctx, links.DialTimeout)
-	far, err := f.Server.Dial(ctx)
-	cancel()
+	ctx, cancel := context.WithCancel(f.ctx)
+	defer cancel()
+	c := &client{Conn: near, in: bufio.NewReader(near), giveUp: cancel}
+	far, err := f.connect(ctx, c)
 	if err != nil {
 		abort(near)
 		return
 	}
+	splice(ctx, near, far, c.unread())
+}
+
+// connect returns a connection to the server that is ready for the commands of a client.
+func (f *Forwarder) connect(ctx context.Context, c *client) (far net.Conn, err error) {
+	var server net.Conn
+	c.await(func() { server, err = f.Server.Dial(ctx) })
+	if err != nil {
+		return nil, err
+	}
+	far = server
+	if f.Server.Guard != nil {
+		far = f.Server.Guard(c.RemoteAddr().String(), far)
+	}
 	if wrap := f.Witness.Load(); wrap != nil {
-		far = (*wrap)(near, far)
+		far = (*wrap)(c.Conn, far)
 	}
-	if f.Server.NoPassword {
-		if err := f.admit(near, far); err != nil {
-			abort(near)
-			_ = far.Close()
-			return
-		}
+	if !f.Server.NoPassword {
+		return far, nil
 	}
-	Splice(f.ctx, near, far)
+	defer context.AfterFunc(ctx, func() { abort(c.Conn); abort(server) })()
+	if err := f.admit(c, server, far); err != nil {
+		_ = far.Close()
+		return nil, err
+	}
+	return far, nil
 }
 
 // Splice copies bytes between two connections, in both directions. It passes on the end of a
 // direction, and a reset. When both directions have ended, or ctx ends, it closes both connections.
-func Splice(ctx context.Context, a, b net.Conn) {
+func Splice(ctx context.Context, a, b net.Conn) { splice(ctx, a, b, nil) }
+
+// splice first sends b the bytes that were already read from a.
+func splice(ctx context.Context, a, b net.Conn, fromA []byte) {
 	stop := context.AfterFunc(ctx, func() { abort(a); abort(b) })
 	defer stop()
 	var wg sync.WaitGroup
-	carry := func(to, from net.Conn) {
-		if _, err := io.Copy(to, from); err != nil {
+	carry := func(to, from net.Conn, first []byte) {
+		_, err := bytes.NewReader(first).WriteTo(to)
+		if err == nil {
+			_, err = io.Copy(to, from)
+		}
+		if err != nil {
 			abort(a)
 			abort(b)
 			return
 		}
 		_ = halfclose.Write(to)
 	}
-	wg.Go(func() { carry(a, b) })
-	wg.Go(func() { carry(b, a) })
+	wg.Go(func() { carry(a, b, nil) })
+	wg.Go(func() { carry(b, a, fromA) })
 	wg.Wait()
 	_, _ = a.Close(), b.Close()
 }

@@ -2,50 +2,50 @@ package outside
 
 import (
 	"bufio"
-	"context"
 	"crypto/subtle"
+	"errors"
 	"net"
 	"slices"
 	"strings"
-	"time"
 
 	"lockchaos/internal/resp"
 )
 
 const (
-	noAuth    = "-NOAUTH Authentication required.\r\n"
-	wrongPass = "-WRONGPASS invalid username-password pair or user is disabled.\r\n"
+	noAuth    resp.Error = "NOAUTH Authentication required."
+	wrongPass resp.Error = "WRONGPASS invalid username-password pair or user is disabled."
 )
 
-// admit answers a client as a server with a password does, until the client has logged in.
-func (f *Forwarder) admit(near, far net.Conn) error {
-	stop := context.AfterFunc(f.ctx, func() { _, _ = near.SetDeadline(time.Now()), far.SetDeadline(time.Now()) })
-	defer stop()
-	in := bufio.NewReader(near)
+// admit answers a client as a server with a password does, until the client has logged in. far wraps server.
+func (f *Forwarder) admit(c *client, server, far net.Conn) error {
 	for {
-		command, err := readCommand(in)
+		command, err := readCommand(c.in)
 		if err != nil {
 			return err
 		}
-		reply, err := f.logIn(command, far)
-		if err != nil {
+		reply := []byte("+OK\r\n")
+		hello, err := f.checkPassword(command)
+		if err == nil && f.Server.LogIn != nil {
+			c.await(func() { err = f.Server.LogIn(server) })
+		}
+		if err == nil && hello != nil {
+			c.await(func() { reply, err = resp.Exchange(far, hello...) })
+		}
+		refusal, isRefused := errors.AsType[resp.Error](err)
+		if isRefused { // the client may try again, as with AUTH after a HELLO that the server lacks
+			reply = []byte("-" + refusal + "\r\n")
+		} else if err != nil {
 			return err
 		}
-		if _, err := near.Write(reply); err != nil {
-			return err
-		}
-		if reply[0] != '-' {
-			rest, _ := in.Peek(in.Buffered()) // data that the client sent after the login
-			_, err = far.Write(rest)
+		if _, err := c.Write(reply); err != nil || !isRefused {
 			return err
 		}
 	}
 }
 
-// logIn returns the reply to a client that has not logged in. The server gets a HELLO without the
-// password of the run, which it does not know. If it is too old for HELLO, the client can go on
-// with AUTH.
-func (f *Forwarder) logIn(command [][]byte, far net.Conn) (reply []byte, err error) {
+// checkPassword accepts only a login with the password of the run. For a HELLO, it returns the command without that
+// password, which the server does not know.
+func (f *Forwarder) checkPassword(command [][]byte) (hello []string, err error) {
 	var words []string
 	for _, w := range command {
 		words = append(words, string(w))
@@ -54,38 +54,21 @@ func (f *Forwarder) logIn(command [][]byte, far net.Conn) (reply []byte, err err
 	switch strings.ToUpper(words[0]) {
 	case "AUTH":
 		if !right(command[len(command)-1]) {
-			return []byte(wrongPass), nil
+			return nil, wrongPass
 		}
-		return []byte("+OK\r\n"), nil
+		return nil, nil
 	case "HELLO": // HELLO 3 [SETNAME name] AUTH user password [SETNAME name]
 		for at := 2; at+2 < len(words); at += 2 {
 			switch {
 			case !strings.EqualFold(words[at], "AUTH"):
 			case right(command[at+2]):
-				return exchange(far, slices.Delete(words, at, at+3))
+				return slices.Delete(words, at, at+3), nil
 			default:
-				return []byte(wrongPass), nil
+				return nil, wrongPass
 			}
 		}
 	}
-	return []byte(noAuth), nil
-}
-
-// exchange sends one command over an idle connection, and returns its reply.
-func exchange(server net.Conn, command []string) (reply []byte, err error) {
-	if _, err := server.Write(resp.Encode(command...)); err != nil {
-		return nil, err
-	}
-	for part := make([]byte, 1024); ; {
-		n, err := server.Read(part)
-		if err != nil {
-			return nil, err
-		}
-		reply = append(reply, part[:n]...)
-		if length, err := resp.Reply(reply); length > 0 || err != nil {
-			return reply, err
-		}
-	}
+	return nil, noAuth
 }
 
 // readCommand reads a command of a client that has not logged in yet. The command must fit into

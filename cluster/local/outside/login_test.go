@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"lockchaos/internal/redistest"
+	"lockchaos/internal/resp"
 )
 
 func TestHello(t *testing.T) {
@@ -46,7 +47,7 @@ func TestHello(t *testing.T) {
 			defer conn.Close()
 			_ = conn.SetDeadline(time.Now().Add(time.Minute))
 			for _, step := range c.talk {
-				if reply, err := exchange(conn, strings.Fields(step[0])); !strings.HasPrefix(string(reply), step[1]) {
+				if reply, err := resp.Exchange(conn, strings.Fields(step[0])...); !strings.HasPrefix(string(reply), step[1]) {
 					t.Fatalf("%s: got %q, %v, want %q", step[0], reply, err, step[1])
 				}
 			}

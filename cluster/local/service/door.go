@@ -2,13 +2,12 @@ package service
 
 import (
 	"context"
-	"errors"
 	"net"
 	"os"
 
 	"lockchaos/cluster/local/outside"
 	"lockchaos/cluster/local/process"
-	"lockchaos/internal/concurrent"
+	"lockchaos/internal/incoming"
 	"lockchaos/internal/peer"
 )
 
@@ -68,12 +67,8 @@ func (d *Door) open(ctx context.Context, s *process.Server) error {
 // Forward joins each connection of our own user with one that enter opens. It returns when the listener is
 // closed. The connections end with ctx.
 func Forward(ctx context.Context, l net.Listener, enter func(context.Context) (net.Conn, error)) {
-	for {
-		if client, err := l.Accept(); err == nil {
-			go forward(ctx, client, enter)
-		} else if errors.Is(err, net.ErrClosed) || concurrent.Sleep(ctx, process.Tick) != nil {
-			return
-		}
+	for client := range incoming.All(l, nil) {
+		go forward(ctx, client, enter)
 	}
 }
 

@@ -17,6 +17,7 @@ import (
 	"lockchaos/cluster"
 	"lockchaos/cluster/local/links"
 	"lockchaos/cluster/local/service"
+	"lockchaos/internal/incoming"
 )
 
 // Address implements cluster.Address and service.Failovers.
@@ -62,14 +63,8 @@ func Open(g *service.Group, hosts []cluster.HostSpec, link func(host, node strin
 func (a *Address) Of(host string) string { return a.listeners[host].Addr().String() }
 
 func (a *Address) serve(host string, l net.Listener) {
-	for {
-		c, err := l.Accept()
-		if errors.Is(err, net.ErrClosed) {
-			return
-		}
-		if err == nil {
-			a.admit(host, c.(*net.TCPConn))
-		}
+	for c := range incoming.All(l, nil) {
+		a.admit(host, c.(*net.TCPConn))
 	}
 }
 

@@ -68,9 +68,30 @@ func OfReading(err error) error {
 // ErrInterrupted is the cause of a context that a signal cancelled.
 var ErrInterrupted = errors.New("interrupted")
 
+type refuserKey struct{}
+
+// Refusable returns the context of a call that Refuser can end.
+func Refusable(ctx context.Context) context.Context {
+	ctx, cancel := context.WithCancelCause(ctx)
+	return context.WithValue(ctx, refuserKey{}, cancel)
+}
+
+// Refuser returns a function that ends the call at once, with an error of the user.
+func Refuser(ctx context.Context) func(error) {
+	cancel, isRefusable := ctx.Value(refuserKey{}).(context.CancelCauseFunc)
+	return func(err error) {
+		if isRefusable {
+			cancel(Usage(err))
+		}
+	}
+}
+
 // WithSignal adds the signal to an error of the harness that the signal may have caused. For
-// example, the signal may have killed a server during a query.
+// example, the signal may have killed a server during a query. A refusal replaces any outcome.
 func WithSignal(ctx context.Context, err error) error {
+	if refusal, isRefused := errors.AsType[*Error](context.Cause(ctx)); isRefused {
+		return refusal
+	}
 	var e *Error
 	if errors.Is(err, ErrInterrupted) {
 		return err

@@ -1,0 +1,230 @@
+package remote
+
+import (
+	"bytes"
+	"crypto/sha1"
+	"encoding/hex"
+	"fmt"
+	"net"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+
+	"github.com/redis/go-redis/v9"
+
+	"lockchaos/internal/halfclose"
+	"lockchaos/internal/rediscmd"
+	"lockchaos/internal/resp"
+)
+
+// This file enforces the consent. Each command of a run passes a guardedConn on its way to a plain server.
+
+// guardedConn sends only commands in its scope. It encodes them anew, so the server cannot read them in another way.
+type guardedConn struct {
+	net.Conn
+	server *plainServer
+	scope  rediscmd.Scope
+	worker *workerConn // nil unless the server is a Staging
+
+	requests resp.Stream  // used only by Write
+	replies  resp.Replies // used only by Read, like head
+	head     []byte       // the start of the current reply
+	pairing  resp.Pairing
+	waiting  sync.Map // the unanswered commands with keys, by their number in pairing
+}
+
+// command is a command that has passed the guard.
+type command struct {
+	name        string // see rediscmd.FullName
+	words, keys []string
+	hidesScript bool
+}
+
+func (c *guardedConn) CloseWrite() error {
+	if c.worker != nil {
+		c.worker.leaves()
+	}
+	return halfclose.Write(c.Conn)
+}
+
+func (c *guardedConn) Close() error {
+	if c.worker != nil {
+		c.worker.closes()
+	}
+	return c.Conn.Close()
+}
+
+// Write ends the call at the first command outside the scope.
+func (c *guardedConn) Write(b []byte) (int, error) {
+	var out []byte
+	var refusal error
+	c.requests.Each(b, func(b []byte) (int, error) {
+		words, length, err := resp.Command(b, nil)
+		if err == nil && length > 0 && len(words) > 0 {
+			out, err = c.pass(out, words)
+		}
+		refusal = err
+		return length, err
+	})
+	if refusal != nil {
+		return 0, c.server.refuse(unfit("chaos did not send a command of the lock to %s: %v", c.server.plain.Server, refusal))
+	}
+	if len(out) == 0 {
+		return len(b), nil
+	}
+	_, err := c.Conn.Write(out)
+	return len(b), err
+}
+
+// pass appends a command to out, unless it is outside the scope.
+func (c *guardedConn) pass(out []byte, raw [][]byte) ([]byte, error) {
+	cmd := &command{}
+	for _, word := range raw {
+		cmd.words = append(cmd.words, string(word))
+	}
+	cmd.name = rediscmd.FullName(cmd.words)
+	if err := c.check(cmd); err != nil {
+		return nil, err
+	}
+	if c.worker != nil {
+		c.worker.sends(cmd)
+	}
+	if number := c.pairing.Sent(raw); number > 0 && len(cmd.keys) > 0 {
+		c.waiting.Store(number, cmd)
+	}
+	return resp.Append(out, cmd.words...), nil
+}
+
+func (c *guardedConn) check(cmd *command) (err error) {
+	database := strconv.Itoa(c.server.dial.database)
+	asksForShards := slices.Contains([]string{"CLUSTER|NODES", "CLUSTER|SHARDS", "CLUSTER|SLOTS"}, cmd.name)
+	switch {
+	case cmd.name == "SELECT" && len(cmd.words) == 2:
+		if cmd.words[1] != "0" && cmd.words[1] != database {
+			return fmt.Errorf("SELECT %.20q leaves the database %s, in which chaos deletes its keys. Remove the database from the lock", cmd.words[1], database)
+		}
+		cmd.words[1] = database // a host knows no other than 0
+		return nil
+	case asksForShards && c.server.facts.mode == "cluster":
+		return fmt.Errorf("after %s, its client would connect to the server directly. Use a client for a single server", strings.Join(cmd.words[:2], " "))
+	}
+	if cmd.keys, err = c.scope.Check(cmd.words); err != nil || len(cmd.words) < 2 {
+		return err
+	}
+	if resp.Subscribes(cmd.name) { // so that a NOPERM names the channel
+		cmd.keys = cmd.words[1:]
+	}
+	return c.checkScript(cmd)
+}
+
+func (c *guardedConn) checkScript(cmd *command) error {
+	var script *rediscmd.Lua
+	switch cmd.name {
+	case "SCRIPT|LOAD":
+		c.server.scripts.learn(cmd.words[len(cmd.words)-1])
+	case "SCRIPT|EXISTS":
+		for at := 2; at < len(cmd.words); at++ {
+			c.server.scripts.findOrHide(cmd, at)
+		}
+	case "EVAL", "EVAL_RO":
+		script = c.server.scripts.learn(cmd.words[1])
+	case "EVALSHA", "EVALSHA_RO":
+		script = c.server.scripts.findOrHide(cmd, 1)
+	}
+	if script == nil {
+		return nil
+	}
+	return c.scope.CheckScript(script, cmd.words, cmd.keys)
+}
+
+// scripts has each script whose text has passed a guard, by its digest.
+type scripts struct{ read sync.Map }
+
+func digestOf(script string) string {
+	sum := sha1.Sum([]byte(script))
+	return hex.EncodeToString(sum[:])
+}
+
+func (s *scripts) learn(text string) *rediscmd.Lua {
+	digest := digestOf(text)
+	script, isKnown := s.read.Load(digest)
+	if !isKnown {
+		script = rediscmd.ReadLua(text)
+		s.read.Store(digest, script)
+	}
+	return script.(*rediscmd.Lua)
+}
+
+// findOrHide returns the script that a word of a command names. Another user may have loaded a script that we have not
+// seen. Its digest is replaced, so that the server denies it, and the client sends the text.
+func (s *scripts) findOrHide(cmd *command, at int) *rediscmd.Lua {
+	if script, isKnown := s.read.Load(strings.ToLower(cmd.words[at])); isKnown {
+		return script.(*rediscmd.Lua)
+	}
+	cmd.words[at] = strings.Repeat("0", 2*sha1.Size)
+	cmd.hidesScript = true
+	return nil
+}
+
+// longestHead is enough for an error, and for the confirmation of a subscription.
+const longestHead = 1024
+
+// Read passes the replies on unchanged.
+func (c *guardedConn) Read(b []byte) (int, error) {
+	n, err := c.Conn.Read(b)
+	for rest := b[:n]; len(rest) > 0; {
+		length, isComplete, invalid := c.replies.Next(rest)
+		if invalid != nil { // the client will notice
+			break
+		}
+		c.head = append(c.head, rest[:min(length, longestHead-len(c.head))]...)
+		rest = rest[length:]
+		if isComplete {
+			c.answered(c.head)
+			c.head = c.head[:0]
+		}
+	}
+	if err != nil && c.worker != nil {
+		c.worker.serverLeaves()
+	}
+	return n, err
+}
+
+// answered ends the call after a reply that each later try would get, too.
+func (c *guardedConn) answered(reply []byte) {
+	waiting, hasKeys := c.waiting.LoadAndDelete(c.pairing.Answers(reply))
+	var failure error
+	if reply[0] == '-' {
+		failure = resp.Error(bytes.TrimSpace(reply[1:]))
+	}
+	switch {
+	case isRedirect(failure):
+		c.server.refuse(fmt.Errorf("%s: %w", c.server.plain.Server, redirected(failure)))
+	case !hasKeys: // a client can do without INFO or CLIENT
+	case refusedByACL(failure):
+		cmd := waiting.(*command)
+		c.server.refuse(unfit("%s refuses %s on %.200q: %v. Give its user the rights %s", c.server.plain.Server, cmd.name, cmd.keys, failure, neededRights))
+	case c.worker != nil:
+		c.worker.answered(failure)
+	}
+}
+
+// neededRights are the rules of an ACL with which each library of the catalogue works.
+const neededRights = "~*lockchaos:* &* +@all -@dangerous -@admin"
+
+// hasPrefix reports whether err is a reply of the server that begins with one of the prefixes.
+func hasPrefix(err error, prefixes ...string) bool {
+	return slices.ContainsFunc(prefixes, func(prefix string) bool { return redis.HasErrorPrefix(err, prefix) })
+}
+
+// refusedByACL also knows the errors inside a script, which have no code of their own.
+func refusedByACL(err error) bool {
+	return hasPrefix(err, "NOPERM", "ACL failure in script", "The user executing the script")
+}
+
+func isRedirect(err error) bool { return hasPrefix(err, "MOVED ", "ASK ") }
+
+func redirected(reply error) error {
+	return unfit("it belongs to a Redis Cluster, and sends clients to another server (%v). chaos needs all slots behind one address", reply)
+}
