@@ -208,6 +208,8 @@ LONGEST := 30m
 .PHONY: hammer-test
 hammer-test: deps-test build
 	$(STATIC) test ./hammer -count=1 -timeout 0 -v -run '^TestServers' -bench . -benchtime 1x -args -seeds $(SEEDS) -long $(LONGEST) -chaos "$(CURDIR)/chaos"
+	$(STATIC) test ./cluster/remote -count=1 -timeout 0 -v -run '^TestDifferential$$' -args -differential
+	$(STATIC) test ./cmd/chaos -count=1 -timeout 0 -v -run '^TestStagingWithTheDocumentedACL$$' -args -every-library
 	$(STATIC) test ./compose -count=1 -v -run '^TestHammerOnLoopback$$' -args -hammer
 
 # servers-test installs other versions of the servers with micromamba, and runs tests and a suite on

@@ -53,7 +53,7 @@ func (l *loan) ping(ctx context.Context) error {
 func (l *loan) outside() map[string]outside.Server {
 	list := map[string]outside.Server{}
 	for node, s := range l.nodes {
-		list[node] = s.outside(l.prefix, nil)
+		list[node] = s.outside(l.plains.session, nil)
 	}
 	return list
 }

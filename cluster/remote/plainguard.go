@@ -97,16 +97,9 @@ func (c *guardedConn) pass(out []byte, raw [][]byte) ([]byte, error) {
 }
 
 func (c *guardedConn) check(cmd *command) (err error) {
-	database := strconv.Itoa(c.server.dial.database)
+	c.translate(cmd)
 	asksForShards := slices.Contains([]string{"CLUSTER|NODES", "CLUSTER|SHARDS", "CLUSTER|SLOTS"}, cmd.name)
-	switch {
-	case cmd.name == "SELECT" && len(cmd.words) == 2:
-		if cmd.words[1] != "0" && cmd.words[1] != database {
-			return fmt.Errorf("SELECT %.20q leaves the database %s, in which chaos deletes its keys. Remove the database from the lock", cmd.words[1], database)
-		}
-		cmd.words[1] = database // a host knows no other than 0
-		return nil
-	case asksForShards && c.server.facts.mode == "cluster":
+	if asksForShards && c.server.facts.mode == "cluster" {
 		return fmt.Errorf("after %s, its client would connect to the server directly. Use a client for a single server", strings.Join(cmd.words[:2], " "))
 	}
 	if cmd.keys, err = c.scope.Check(cmd.words); err != nil || len(cmd.words) < 2 {
@@ -116,6 +109,19 @@ func (c *guardedConn) check(cmd *command) (err error) {
 		cmd.keys = cmd.words[1:]
 	}
 	return c.checkScript(cmd)
+}
+
+// redissonsTest is how Redisson asks whether a server is in cluster mode.
+var redissonsTest = []string{"EVAL", "redis.call('get', KEYS[1]) redis.call('get', KEYS[2])", "2", "test1", "test2"}
+
+// translate moves two commands into the scope that clients send by themselves. Their replies stay the same.
+func (c *guardedConn) translate(cmd *command) {
+	switch {
+	case cmd.name == "SELECT" && slices.Equal(cmd.words[1:], []string{"0"}): // a host knows no other database
+		cmd.words[1] = strconv.Itoa(c.scope.Database)
+	case slices.Equal(cmd.words, redissonsTest): // the braces keep the slots
+		cmd.words[3], cmd.words[4] = "{test1}"+c.scope.Prefix, "{test2}"+c.scope.Prefix
+	}
 }
 
 func (c *guardedConn) checkScript(cmd *command) error {

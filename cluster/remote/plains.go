@@ -234,12 +234,13 @@ func (s *plainServer) jump(ctx context.Context, prefix string, by time.Duration)
 	return proof, err
 }
 
-// outside describes the server for cluster/local, for the run with a prefix. follow may be nil.
-func (s *plainServer) outside(prefix string, follow func(from string) *workerConn) outside.Server {
+// outside describes the server for cluster/local. follow may be nil. The scope is the session and not one run, because
+// the Java kit of earlier releases cuts a name at its closing brace.
+func (s *plainServer) outside(session string, follow func(from string) *workerConn) outside.Server {
 	return outside.Server{
 		Dial: s.dial.connect, LogIn: s.dial.logIn, NoPassword: true,
 		Guard: func(from string, server net.Conn) net.Conn {
-			c := &guardedConn{Conn: server, server: s, scope: rediscmd.Scope{Prefix: prefix}}
+			c := &guardedConn{Conn: server, server: s, scope: rediscmd.Scope{Prefix: session, Database: s.dial.database}}
 			if follow != nil {
 				c.worker = follow(from)
 			}

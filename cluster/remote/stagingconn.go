@@ -44,6 +44,9 @@ func (c *workerConn) sends(cmd *command) {
 	case cmd.hidesScript:
 		c.run.noteOnce(history.CodeScriptHidden, "the client asked for a script that chaos had not seen, and was told that the server lacks it")
 	case len(cmd.keys) > 0:
+		if strings.HasPrefix(cmd.keys[len(cmd.keys)-1], "redisson_") { // it announces no name
+			c.client = "Redisson"
+		}
 		if c.client != "" {
 			c.run.noteOnce(history.CodeClient, strings.TrimSpace(c.client+" "+c.version))
 		}

@@ -204,15 +204,16 @@ func (p *prober) oldIsOtherPrimary(ctx context.Context, mark string) bool {
 	}
 	ctx, cancel := context.WithTimeout(ctx, answerLimit)
 	defer cancel()
-	var seen []byte
-	err := until(ctx, p.old, func() (err error) {
-		seen, err = resp.Exchange(p.old, "GET", p.marker())
-		if err == nil {
+	missesMark := false
+	err := until(ctx, p.old, func() error {
+		seen, err := resp.Exchange(p.old, "GET", p.marker())
+		missesMark = err == nil && resp.Text(seen) != mark
+		if missesMark {
 			_, err = resp.Exchange(p.old, "SET", p.marker(), "old", "PX", markerTTL)
 		}
 		return err
 	})
-	return err == nil && resp.Text(seen) != mark
+	return missesMark && err == nil
 }
 
 // keep replaces the old connection.

@@ -41,7 +41,7 @@ func (s *Staging) Up(ctx context.Context, spec cluster.Spec) (_ *StagingCluster,
 	c := &StagingCluster{server: s.server, spec: spec, workers: map[string]*worker{}}
 	c.turns = turns{rate: s.rate, queue: make(chan struct{}, 1), patience: spec.TTL}
 	c.door.run, c.prober.run = c, c
-	server := s.server.outside(spec.KeyPrefix, c.follow)
+	server := s.server.outside(s.plains.session, c.follow)
 	server.Dial = c.door.connect
 	c.Cluster, err = s.machine.UpWith(ctx, spec, local.Outside{Servers: map[string]outside.Server{c.node(): server}})
 	if err != nil {

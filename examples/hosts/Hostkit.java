@@ -401,6 +401,7 @@ public class Hostkit {
 	static String field(String line, String name) {
 		int key = line.indexOf("\"" + name + "\":"), from = key + name.length() + 3, to = from;
 		if (key < 0) return "";
+		if (line.charAt(from) == '"') return line.substring(from + 1, line.indexOf('"', from + 1)); // a key can have braces
 		for (String ends = line.charAt(from) == '[' ? "]" : ",}"; ends.indexOf(line.charAt(to)) < 0;) to++;
 		return line.substring(from, to).replace("[", "").replace("\"", "");
 	}

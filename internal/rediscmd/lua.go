@@ -127,6 +127,10 @@ func (r *luaRun) value(e ast.Expr) string {
 		return r.value(e.Lhs) + r.value(e.Rhs)
 	case *ast.IdentExpr:
 		return r.value(r.values[e.Value])
+	case *ast.FuncCallExpr:
+		if f, ok := e.Func.(*ast.IdentExpr); ok && len(e.Args) == 1 && (f.Value == "tonumber" || f.Value == "tostring") {
+			return r.value(e.Args[0])
+		}
 	case *ast.AttrGetExpr:
 		if table, ok := e.Object.(*ast.IdentExpr); ok {
 			return r.field(table.Value, r.value(e.Key))

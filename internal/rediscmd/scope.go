@@ -3,6 +3,7 @@ package rediscmd
 import (
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 )
 
@@ -11,6 +12,8 @@ import (
 type Scope struct {
 	// Prefix must be part of each key. It need not come first, because some libraries put a word before the name of a lock.
 	Prefix string
+	// Database is the only one that a client may select.
+	Database int
 }
 
 // confined has the commands that touch only the keys that they name, beside those with a syntax in table. The syntax is
@@ -32,7 +35,7 @@ func init() {
 		"-n": "BLMPOP BZMPOP EVAL_RO EVALSHA_RO",
 		"B":  "BLPOP BRPOP BZPOPMAX BZPOPMIN",
 		"": `ASKING AUTH COMMAND DBSIZE DISCARD ECHO EXEC HELLO INFO MULTI PING PSUBSCRIBE PUBSUB PUNSUBSCRIBE QUIT READONLY
-			READWRITE ROLE SSUBSCRIBE SUBSCRIBE SUNSUBSCRIBE TIME UNSUBSCRIBE UNWATCH WAIT WAITAOF
+			READWRITE ROLE SELECT SSUBSCRIBE SUBSCRIBE SUNSUBSCRIBE TIME UNSUBSCRIBE UNWATCH WAIT WAITAOF
 			CLIENT|CACHING CLIENT|CAPA CLIENT|GETNAME CLIENT|ID CLIENT|INFO CLIENT|MAINT_NOTIFICATIONS CLIENT|REPLY CLIENT|SETINFO
 			CLIENT|SETNAME CLIENT|TRACKING CLUSTER|INFO CLUSTER|KEYSLOT CLUSTER|NODES CLUSTER|SHARDS CLUSTER|SLOTS CONFIG|GET
 			SCRIPT|EXISTS SCRIPT|LOAD`,
@@ -66,6 +69,9 @@ func (s Scope) Check(words []string) (keys []string, err error) {
 	name := FullName(words)
 	shown := strings.Replace(name, "|", " ", 1)
 	syntax, isConfined := confinedSyntax(name)
+	if name == "SELECT" && len(words) == 2 && words[1] != strconv.Itoa(s.Database) {
+		return nil, fmt.Errorf("SELECT %.20q leaves the database %d, in which chaos deletes its keys. Give chaos and the lock the same database", words[1], s.Database)
+	}
 	if !isConfined {
 		return nil, fmt.Errorf("%.40q can reach other keys than those of the lock, or the whole server. Remove this command from the lock", shown)
 	}
