@@ -89,5 +89,4 @@ func (c *workerConn) serverLeaves() {
 func (c *workerConn) closes() {
 	c.hasLeft.Store(true)
 	c.run.conns.open.Delete(c)
-	c.run.conns.hosts.Delete(c.from)
 }

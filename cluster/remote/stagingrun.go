@@ -40,14 +40,15 @@ func (s *Staging) Up(ctx context.Context, spec cluster.Spec) (_ *StagingCluster,
 	spec.KeyPrefix, spec.Password = s.plains.nextPrefix(), rand.Text()
 	c := &StagingCluster{server: s.server, spec: spec, workers: map[string]*worker{}}
 	c.turns = turns{rate: s.rate, queue: make(chan struct{}, 1), patience: spec.TTL}
+	c.ctx, c.cancel = context.WithCancel(context.Background())
 	c.door.run, c.prober.run = c, c
 	server := s.server.outside(s.plains.session, c.follow)
 	server.Dial = c.door.connect
 	c.Cluster, err = s.machine.UpWith(ctx, spec, local.Outside{Servers: map[string]outside.Server{c.node(): server}})
 	if err != nil {
+		c.cancel()
 		return nil, err
 	}
-	c.ctx, c.cancel = context.WithCancel(context.Background())
 	for _, h := range spec.Hosts {
 		c.workers[h.Name] = &worker{run: c, name: h.Name}
 		link := c.Link(h.Name, c.node()).(*links.Link)

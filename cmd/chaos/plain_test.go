@@ -101,7 +101,7 @@ func TestPlainServersRefused(t *testing.T) {
 		says []string
 	}{
 		"without the flag": {[]string{"single/baseline", "--cluster", file},
-			[]string{"my-lock (" + servers[0].Addr + "), my-resource (" + servers[1].Addr + ")", "write keys that begin with lockchaos:", "script cache", "TTLs", "no FLUSHALL", own}},
+			[]string{"my-lock (" + servers[0].Addr + "), my-resource (" + servers[1].Addr + ")", "write keys that begin with lockchaos:", "script cache", "TTLs", "such as FLUSHDB", own}},
 		"no plain server": {[]string{"single/baseline", "--cluster", agents, own}, []string{"there are no plain servers"}},
 		"named": {[]string{"single/crash-no-persistence", "--cluster", file, own},
 			[]string{"single/crash-no-persistence: ", "single/crash-no-persistence.yaml:", "restart-node changes the server's process and needs an agent, but n1 is the plain server my-lock (" + servers[0].Addr + ")"}},
@@ -152,7 +152,7 @@ expect: {none: {outcome: safe}}
 	if code := c.wait(t); code != results.ExitInterrupted {
 		t.Errorf("exit code %d", code)
 	}
-	if says := c.errOut.String(); !strings.Contains(says, "my-resource ("+servers[1].Addr+"): keys lockchaos:{") || !strings.Contains(says, "may be left") {
+	if says := c.errOut.String(); !strings.Contains(says, "my-resource ("+servers[1].Addr+"): keys *lockchaos:{") || !strings.Contains(says, "may be left") {
 		t.Errorf("it says %q", says)
 	}
 	checkNoKeysLeft(t, servers[:1])

@@ -36,17 +36,17 @@ func TestStagingRefuses(t *testing.T) {
 		args []string
 		says string
 	}{
-		"no consent":       {[]string{with(open), "--i-own-these-servers=false"}, "To allow this, add --i-own-these-servers"},
-		"no password":      {[]string{guarded.Addr}, "it needs a password: set REDISCLI_AUTH"},
-		"a wrong password": {[]string{with(guarded)}, "WRONGPASS"},
-		"cluster mode":     {[]string{inCluster.Addr}, "Redis Cluster"},
-		"a replica":        {[]string{replica.Addr}, "replica"},
-		"a wrong port":     {[]string{"redis://:" + serverPassword + "@127.0.0.1:port"}, "expected redis://HOST:PORT"},
-		"a stray URL":      {[]string{open.Addr, with(open)}, "redis://:…@"},
-		"a server's fault": {[]string{with(open), "--faults", "crash"}, "chaos leaves the servers alone"},
-		"Redlock":          {[]string{with(open), "--locks", "redlock"}, "--redis has one address"},
-		"a setting":        {[]string{with(open), "--locks", "single:appendonly=yes"}, "chaos changes none"},
-		"no rate":          {[]string{with(open), "--rate", "0"}, "expected 1 to"},
+		"no consent":              {[]string{with(open), "--i-own-these-servers=false"}, "To allow this, add --i-own-these-servers"},
+		"no password":             {[]string{guarded.Addr}, "it needs a password: set REDISCLI_AUTH"},
+		"a wrong password":        {[]string{with(guarded)}, "WRONGPASS"},
+		"a cluster without slots": {[]string{inCluster.Addr}, "Redis Cluster"},
+		"a replica":               {[]string{replica.Addr}, "replica"},
+		"a wrong port":            {[]string{"redis://:" + serverPassword + "@127.0.0.1:port"}, "expected redis://HOST:PORT"},
+		"a stray URL":             {[]string{open.Addr, with(open)}, "redis://:…@"},
+		"a server's fault":        {[]string{with(open), "--faults", "crash"}, "chaos leaves the servers alone"},
+		"Redlock":                 {[]string{with(open), "--locks", "redlock"}, "--redis has one address"},
+		"a setting":               {[]string{with(open), "--locks", "single:appendonly=yes"}, "chaos changes none"},
+		"no rate":                 {[]string{with(open), "--rate", "0"}, "expected 1 to"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			call := onStaging(t, t.TempDir(), c.args[0], c.args[1:]...)
@@ -149,7 +149,7 @@ func TestStagingWithTLSALoginAndADistance(t *testing.T) {
 		t.Fatal(err)
 	}
 	url := "rediss://app:" + serverPassword + "@" + strings.Replace(farAway(t, addr, 50*time.Millisecond), "127.0.0.1", "localhost", 1)
-	onStaging(t, t.TempDir(), url).expect(t, results.ExitUsage, "--redis-ca")
+	onStaging(t, t.TempDir(), url).expect(t, results.ExitUsage, "--cacert")
 
 	root := t.TempDir()
 	call := onStaging(t, root, url, "--redis-ca", cert, "--for", "8s", "--ttl", "10s")

@@ -95,16 +95,39 @@ const mostSteps = 100
 // commands returns the words of each command that the script can send.
 func (r *luaRun) commands() (all [][]string) {
 	for _, call := range r.calls {
-		if len(call.Args) == 0 || !slices.Contains([]string{"redis.call", "redis.pcall", "server.call", "server.pcall"}, r.word(call.Func)) {
+		if !slices.Contains([]string{"redis.call", "redis.pcall", "server.call", "server.pcall"}, r.word(call.Func)) {
 			continue
 		}
 		var words []string
 		for _, arg := range call.Args {
-			words = append(words, r.word(arg))
+			words = append(words, r.words(arg)...)
 		}
-		all = append(all, words)
+		if words != nil {
+			all = append(all, words)
+		}
 	}
 	return all
+}
+
+// words also knows unpack(ARGV).
+func (r *luaRun) words(e ast.Expr) []string {
+	if isName(argumentOf(e, "unpack"), "ARGV") {
+		return r.args
+	}
+	return []string{r.word(e)}
+}
+
+// argumentOf returns nil unless e calls one of the functions with one argument.
+func argumentOf(e ast.Expr, functions ...string) ast.Expr {
+	if call, ok := e.(*ast.FuncCallExpr); ok && len(call.Args) == 1 && isName(call.Func, functions...) {
+		return call.Args[0]
+	}
+	return nil
+}
+
+func isName(e ast.Expr, names ...string) bool {
+	variable, ok := e.(*ast.IdentExpr)
+	return ok && slices.Contains(names, variable.Value)
 }
 
 func (r *luaRun) word(e ast.Expr) string {
@@ -128,9 +151,7 @@ func (r *luaRun) value(e ast.Expr) string {
 	case *ast.IdentExpr:
 		return r.value(r.values[e.Value])
 	case *ast.FuncCallExpr:
-		if f, ok := e.Func.(*ast.IdentExpr); ok && len(e.Args) == 1 && (f.Value == "tonumber" || f.Value == "tostring") {
-			return r.value(e.Args[0])
-		}
+		return r.value(argumentOf(e, "tonumber", "tostring"))
 	case *ast.AttrGetExpr:
 		if table, ok := e.Object.(*ast.IdentExpr); ok {
 			return r.field(table.Value, r.value(e.Key))

@@ -45,6 +45,7 @@ func TestScopeOfScripts(t *testing.T) {
 		`for _, k in ipairs(KEYS) do redis.call(string.lower('DEL'), k) end`:      "",
 		`if false then return {a = redis.pcall("FLUSHDB")} end`:                   "FLUSHDB",
 		`redis.pcall('SELECT', tonumber('0'))`:                                    "",
+		`redis.call('del', unpack(ARGV))`:                                         `"theirs"`,
 		`redis.call('select', 1)`:                                                 "SELECT",
 		`redis.call('incr', [[fence]])`:                                           `"fence"`,
 		`redis.call('del', 'lock:' .. ARGV[1])`:                                   `"lock:theirs"`,
