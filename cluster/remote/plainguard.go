@@ -38,6 +38,7 @@ type guardedConn struct {
 type command struct {
 	name        string // see rediscmd.FullName
 	words, keys []string
+	script      string // the text or digest that the client has sent
 	hidesScript bool
 }
 
@@ -134,8 +135,10 @@ func (c *guardedConn) checkScript(cmd *command) error {
 			c.server.scripts.findOrHide(cmd, at)
 		}
 	case "EVAL", "EVAL_RO":
-		script = c.server.scripts.learn(cmd.words[1])
+		cmd.script = cmd.words[1]
+		script = c.server.scripts.learn(cmd.script)
 	case "EVALSHA", "EVALSHA_RO":
+		cmd.script = cmd.words[1]
 		script = c.server.scripts.findOrHide(cmd, 1)
 	}
 	if script == nil {
@@ -212,7 +215,7 @@ func (c *guardedConn) answered(reply []byte) {
 		cmd := waiting.(*command)
 		c.server.refuse(unfit("%s refuses %s on %.200q: %v. Give its user the rights %s", c.server.plain.Server, cmd.name, cmd.keys, failure, neededRights))
 	case c.worker != nil:
-		c.worker.answered(failure)
+		c.worker.answered(waiting.(*command), failure)
 	}
 }
 

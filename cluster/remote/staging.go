@@ -48,7 +48,7 @@ func OpenStaging(ctx context.Context, m *local.Machine, at Target, triesPerSecon
 	at.forget()
 	s := &Staging{
 		machine: m, plains: newPlainServers(), server: newPlainServer("staging", d), call: ctx,
-		rate: &rate{interval: time.Second / time.Duration(triesPerSecond)},
+		rate: newRate(triesPerSecond),
 	}
 	s.server.onRefusal(end)
 	defer s.server.client.Close()

@@ -254,7 +254,7 @@ func TestStagingKeepsTheRate(t *testing.T) {
 		s.acquire(op+1, func() {
 			for range 1 + retries {
 				s.send(conn, "SET", s.key(), "1", "NX")
-				s.send(conn, "EVAL", "return 0", "1", s.key())
+				resp.Exchange(conn, "EVALSHA", digestOf("unknown"), "1", s.key()) // its NOSCRIPT must not excuse the next SET
 			}
 		})
 	}

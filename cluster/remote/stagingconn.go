@@ -57,13 +57,13 @@ func (c *workerConn) sends(cmd *command) {
 }
 
 // answered is called for the reply to each command with a key.
-func (c *workerConn) answered(failure error) {
+func (c *workerConn) answered(cmd *command, failure error) {
 	c.released.Store(nil)
 	if failure == nil {
 		c.served.Store(new(time.Now()))
 	}
 	if w := c.worker(); w != nil && hasPrefix(failure, "NOSCRIPT") {
-		w.forgetTries()
+		w.forget(cmd)
 	}
 }
 

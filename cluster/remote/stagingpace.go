@@ -22,6 +22,11 @@ type rate struct {
 	next     time.Time
 }
 
+// newRate leaves a margin, because a try reaches the server a little after its moment.
+func newRate(triesPerSecond int) *rate {
+	return &rate{interval: 1050 * time.Millisecond / time.Duration(triesPerSecond)}
+}
+
 func (r *rate) reserve() time.Time {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -108,8 +113,17 @@ func (w *worker) setAcquire(op int64) {
 	w.op, w.sent, w.tries = op, map[string]int{}, 1
 }
 
-// forgetTries lets the client repeat a command that the server has not run.
-func (w *worker) forgetTries() { w.setAcquire(w.acquire()) }
+// forget lets the client repeat a command that the server has not run.
+func (w *worker) forget(cmd *command) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if w.sent[cmd.identity()] > 0 {
+		w.sent[cmd.identity()]--
+	}
+}
+
+// identity is the same for a command and its repetition. The command must have a key.
+func (c *command) identity() string { return c.name + " " + c.keys[0] + " " + c.script }
 
 func (w *worker) acquire() int64 {
 	w.mu.Lock()
@@ -125,9 +139,8 @@ func (w *worker) count(cmd *command) (op int64, isRetry bool) {
 	if w.op == 0 {
 		return 0, false
 	}
-	same := cmd.name + " " + cmd.words[1] + " " + cmd.keys[0] // the second word may be a script
-	w.sent[same]++
-	try := w.sent[same]
+	w.sent[cmd.identity()]++
+	try := w.sent[cmd.identity()]
 	if rediscmd.Named(cmd.name).Action == rediscmd.Read {
 		try-- // a lock may read its key before and after it takes it
 	} else {

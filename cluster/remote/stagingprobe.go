@@ -129,7 +129,7 @@ func (p *prober) ask(ctx context.Context) (isSplit bool, err error) {
 	return true, nil
 }
 
-func (p *prober) marker() string { return p.run.spec.KeyPrefix + "lockchaos:probe" }
+func (p *prober) marker() string { return testKey(p.run.spec.KeyPrefix, "probe") }
 
 func (p *prober) askFresh(conn net.Conn, mark string) error {
 	if _, err := resp.Exchange(conn, "SET", p.marker(), mark, "PX", markerTTL); err != nil {
