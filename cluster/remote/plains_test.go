@@ -13,7 +13,7 @@ import (
 )
 
 // rights are the ACL rules of a user with only the rights that runs need.
-var rights = []string{"resetkeys", "~lockchaos:*", "+@all", "-@dangerous", "-@admin"}
+var rights = strings.Fields("resetkeys " + neededRights)
 
 // limited creates a Redis user who has only the rights that runs need. It returns an entry for a
 // cluster file in which this user logs in to the server.

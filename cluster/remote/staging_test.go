@@ -201,9 +201,11 @@ func TestStagingPassesNothingOutsideThePrefix(t *testing.T) {
 
 func TestStagingEndsAtAKeyThatTheACLRefuses(t *testing.T) {
 	t.Parallel()
-	s := newStage(t, Target{Plain: limited(t, redistest.Start(t))}, 100)
+	server := redistest.Start(t)
+	s := newStage(t, Target{Plain: limited(t, server)}, 100)
 	conn := s.logIn()
-	s.send(conn, redissonsTest[0], redissonsTest[1], "2", s.key(), s.key())
+	s.send(conn, redissonsTest...)
+	do(t, server, "ACL", "SETUSER", "app", "resetkeys", "~lockchaos:*")
 	if _, err := resp.Exchange(conn, "INFO"); !refusedByACL(err) || len(s.refusals) > 0 {
 		t.Errorf("INFO: %v, and %d refusals", err, len(s.refusals))
 	}
