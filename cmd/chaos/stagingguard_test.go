@@ -77,7 +77,7 @@ func librariesOnOneRedis(t *testing.T) (all []string) {
 		for _, form := range l.Forms() {
 			lock := fmt.Sprintf("%s@%s:kind=%s", l.Name, l.Version, form)
 			plan := onStaging(t, t.TempDir(), "127.0.0.1:1", "--locks", lock, "--i-own-these-servers=false")
-			if plan.run(t); strings.Contains(plan.all(), "To allow this") {
+			if plan.run(t); strings.Contains(plan.all(), "To allow this") && !l.IsElection(form) {
 				all = append(all, lock)
 			}
 		}
