@@ -79,7 +79,7 @@ func timesOf(all []*lock, s tally.Settings) plan.Times {
 func (c *Call) setupOf(l *lock) tally.Setup {
 	s := tally.Setup{Machines: l.Machines, Settings: l.SettingsTaken(), AgainstSilence: againstSilence(l)}
 	s.OurClient = !l.External() && (l.System.OneAddress || c.staging != nil)
-	s.Lags = l.target().Lags
+	s.Lags, s.AddressGap = l.target().Lags, l.target().Gap
 	if c.staging != nil {
 		s.Machines, s.Settings = 0, nil
 	}

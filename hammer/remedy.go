@@ -1,9 +1,11 @@
 package hammer
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -44,6 +46,10 @@ func againstSilence(l *lock) string {
 // tryRemedies repeats each failover that has kept the workers of a library away, with the setting of its client against that.
 func (c *Call) tryRemedies(ctx context.Context, batch runner.Batch) error {
 	for i, counted := range c.result.Locks() {
+		if end := counted.End(); end != nil && end.Cause == tally.Client {
+			k := counted.FailoverMet()
+			counted.SetRemedy(k, untriedRemedy(c.locks[i], k, counted.Rows[0].Journal))
+		}
 		for _, k := range c.moves() {
 			if ctx.Err() != nil || !counted.Service(k).NeedsRemedy() {
 				continue
@@ -60,17 +66,44 @@ func (c *Call) tryRemedies(ctx context.Context, batch runner.Batch) error {
 	return nil
 }
 
+// usualClients has the most common Redis client of a language, by the start of the name of its interpreter.
+var usualClients = map[string]string{"python": "redis-py", "node": "ioredis", "java": "Lettuce"}
+
+// untriedRemedy is for a lock that we cannot run with the setting. seen may be nil. It returns nil if we know no setting.
+func untriedRemedy(l *lock, k *plan.Kind, seen *tally.Journal) *tally.Remedy {
+	name, isGuess := cmp.Or(seen, &tally.Journal{}).Client, false
+	if library, _ := libraries.OfCommand(l.Command); library != nil {
+		name, _, _ = library.Mend(k.Name)
+	}
+	for interpreter, client := range usualClients {
+		if name == "" && l.External() && strings.HasPrefix(filepath.Base(l.Command[0]), interpreter) {
+			name, isGuess = client, true
+		}
+	}
+	client, setting, known := libraries.MendOf(name, k.Name)
+	if !known {
+		return nil
+	}
+	remedy := remedyOf(client, setting)
+	remedy.NotRun, remedy.Guessed = true, isGuess
+	return remedy
+}
+
+func remedyOf(client string, m libraries.Mend) *tally.Remedy {
+	return &tally.Remedy{Client: client, Code: m.Code, Price: m.Price, Otherwise: m.Otherwise, Caveats: m.Caveats()}
+}
+
 // tryRemedy returns nil if we know nothing about the client.
 func (c *Call) tryRemedy(ctx context.Context, batch runner.Batch, l *lock, k *plan.Kind) (*tally.Remedy, error) {
 	library, _ := libraries.OfCommand(l.Command) // the column has checked it
 	if library == nil {
-		return nil, nil
+		return untriedRemedy(l, k, nil), nil
 	}
 	client, setting, known := library.Mend(k.Name)
 	if !known {
 		return nil, nil
 	}
-	remedy := &tally.Remedy{Client: client, Code: setting.Code, Price: setting.Price, Otherwise: setting.Otherwise}
+	remedy := remedyOf(client, setting)
 	if remedy.Code == "" {
 		return remedy, nil
 	}

@@ -67,7 +67,7 @@ func (c *Call) addTimeLimits(s *scenario.Scenario, l *lock, r round) {
 	end := c.lasts(r) + time.Duration(2*set.Workers+len(r.faults))*set.MostWork // each fault waits for the work of a holder
 	if r.movesAddress() || c.staging != nil {                                   // a worker that never comes back, or whose client ends its process, is a result
 		s.Workload.Patient, s.Lock.MayEnd = true, l.External()
-		s.Deadline = locks.Duration(end + max(tally.Patience, 3*ttl))
+		s.Deadline = locks.Duration(end + max(tally.Patience, 3*ttl) + 4*c.stagingSpacing())
 		return
 	}
 	patience := max(12*max(ttl, set.MostWork), leastPatience)

@@ -104,6 +104,25 @@ func (l *activeRun) superviseRecovery(ctx context.Context) string {
 	return ""
 }
 
+// watchedServer is a cluster whose server others can take away.
+type watchedServer interface {
+	// Unserved returns for how long new connections have had no service.
+	Unserved() time.Duration
+}
+
+// longestFailover is the longest gap that a managed service documents.
+const longestFailover = 30 * time.Second
+
+// superviseServer does not let the workers wait for a server that stays away. It returns why, or "" at the end of ctx.
+func (l *activeRun) superviseServer(ctx context.Context, server watchedServer) string {
+	for wait := l.Scenario.Workload.For.D(); concurrent.Sleep(ctx, wait) == nil; wait = recoveryTick {
+		if server.Unserved() > longestFailover {
+			return fmt.Sprintf("the server has served no new connection for %s", longestFailover)
+		}
+	}
+	return ""
+}
+
 func (l *activeRun) repairFence(ctx context.Context, highest int64) error {
 	note := history.Event{Kind: history.Note, Code: history.CodeStuckFence, Token: highest, Result: history.OK}
 	note.Text = fmt.Sprintf("the fence refused each holder, so the token counter was raised by %d", highest)

@@ -301,6 +301,13 @@ func (l *activeRun) work(ctx context.Context) error {
 			}
 		})
 	}
+	if server, isWatched := l.cluster.(watchedServer); isWatched && !recovers {
+		supervisor.Go(func() {
+			if late = l.superviseServer(supervised, server); late != "" {
+				cancel()
+			}
+		})
+	}
 	began := time.Now()
 	for i, s := range l.sessions {
 		settings := settings

@@ -19,7 +19,8 @@ import (
 // the run, so it also works without the right to INFO, and through a relay.
 type prober struct {
 	run     *StagingCluster
-	lockKey atomic.Pointer[string] // the first key that an acquire has written
+	lockKey atomic.Pointer[string]    // the first key that an acquire has written
+	failing atomic.Pointer[time.Time] // since when no question has got an answer
 	ending  context.CancelFunc
 	done    chan struct{}
 
@@ -74,6 +75,9 @@ func (p *prober) probe(ctx context.Context) {
 	e := history.Event{Code: codeOf(err), Value: int64(time.Since(began))}
 	if err != nil {
 		e.Text = err.Error()
+		p.failing.CompareAndSwap(nil, &began)
+	} else {
+		p.failing.Store(nil)
 	}
 	if isSplit && p.run.conns.servedSince(p.sameAt) {
 		e.Code = history.CodeOldPrimary

@@ -86,6 +86,14 @@ func (c *StagingCluster) noteOnce(code, text string) {
 // Unseen reports that others cause faults, which the history lacks.
 func (*StagingCluster) Unseen() bool { return true }
 
+// Unserved returns for how long the address has served no new connection of ours.
+func (c *StagingCluster) Unserved() time.Duration {
+	if since := c.prober.failing.Load(); since != nil {
+		return time.Since(*since)
+	}
+	return 0
+}
+
 // StartHost starts a host whose acquires keep to the rate.
 func (c *StagingCluster) StartHost(ctx context.Context, name string, init host.Init, events func(host.Event)) (host.Host, error) {
 	h, err := c.Cluster.StartHost(ctx, name, init, events)

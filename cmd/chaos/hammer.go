@@ -67,6 +67,8 @@ Failovers of a managed Redis (use --locks managed, or add :nodes=managed to a lo
   two-primaries      The old primary keeps them open, and still accepts writes.
 
 With --redis, the lock is on your own Redis. chaos then injects no fault, and you start a failover yourself.
+At the end, a new connection asks the address. The exit code is then 70 if the server is down, 64 if it refuses the login,
+3 if workers hang or stay on the old primary, and 1 if a leftover key blocks the lock.
 
 Exit codes:
   0    Each fault was tested, and every guard kept its data right. Faults may have caused two holders, outages or a stuck fence.
@@ -201,7 +203,7 @@ func (f hammerFlags) show(ctx context.Context, c *hammer.Call, batch runner.Batc
 	if _, isFlag := errors.AsType[*input.FlagError](err); isFlag || errors.Is(err, runner.ErrCommand) {
 		return exit.Usage(err)
 	}
-	if done {
+	if _, isRefused := errors.AsType[*exit.Error](context.Cause(ctx)); done && !isRefused {
 		dir := batch.Dir
 		if f.output != "terminal" { // other formats allow no further line, and have no place for links to lead from
 			dir = ""

@@ -68,8 +68,8 @@ func TestALockWithoutAnyOfTheFailoversIsRefused(t *testing.T) {
 
 func portOf(_, port string) string { return port }
 
-// farAway returns an address that delays all bytes to and from another.
-func farAway(t *testing.T, addr string, oneWay time.Duration) string {
+// relay returns an address that leads each new connection to another, and delays all bytes.
+func relay(t *testing.T, addr func() string, oneWay time.Duration) string {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
@@ -85,7 +85,7 @@ func farAway(t *testing.T, addr string, oneWay time.Duration) string {
 			if err != nil {
 				return
 			}
-			server, err := net.Dial("tcp", addr)
+			server, err := net.Dial("tcp", addr())
 			if err != nil {
 				client.Close()
 				continue
@@ -148,7 +148,7 @@ func TestStagingWithTLSALoginAndADistance(t *testing.T) {
 	if err := s.Set(t.Context(), "counter", "another's", 0).Err(); err != nil {
 		t.Fatal(err)
 	}
-	url := "rediss://app:" + serverPassword + "@" + strings.Replace(farAway(t, addr, 50*time.Millisecond), "127.0.0.1", "localhost", 1)
+	url := "rediss://app:" + serverPassword + "@" + strings.Replace(relay(t, func() string { return addr }, 50*time.Millisecond), "127.0.0.1", "localhost", 1)
 	onStaging(t, t.TempDir(), url).expect(t, results.ExitUsage, "--cacert")
 
 	root := t.TempDir()

@@ -60,7 +60,7 @@ func hadTwoHolders(l *tally.Lock) bool {
 // nouns lists the kinds of some tries.
 func nouns(tries tally.Cell) string {
 	var all []string
-	for _, k := range plan.Kinds() {
+	for _, k := range append(plan.Kinds(), tally.Failover) {
 		if slices.ContainsFunc(tries, func(t tally.Trials) bool { return t.Kind == k.Name }) {
 			all = append(all, tally.One(k.Noun))
 		}
@@ -93,14 +93,15 @@ func (t table) onLockAlone() string {
 			sentences = append(sentences, fmt.Sprintf("With %s, one worker at a time had the lock%s.", l.Name, priceOf(t.lockTrials(l))))
 		}
 	}
-	if unsound := names(t.locks, func(l *tally.Lock) bool { return !t.isSound(l) }); unsound != nil {
+	isSuspect := func(l *tally.Lock) bool { return !t.isSound(l) && l.End() == nil } // ends has the others
+	if unsound := names(t.locks, isSuspect); unsound != nil {
 		sentences = append(sentences, "This test gives no reason to trust "+plural.List(unsound, "or")+", with any guard.")
 	}
 	return strings.Join(sentences, " ")
 }
 
 func (t table) lockTrials(l *tally.Lock) (all tally.Cell) {
-	for _, k := range t.r.Kinds() {
+	for _, k := range append(t.r.Kinds(), tally.Failover) {
 		all = append(all, l.Cell(k)...)
 	}
 	return all
@@ -156,7 +157,10 @@ func locksIn(rows []*tally.Row) string {
 func (t table) advised() (best []*tally.Row) {
 	for _, g := range t.guards() {
 		rows := slices.DeleteFunc(rowsLike(g, t.sound()), func(row *tally.Row) bool { return row.TwoHolders == 0 })
-		failed := slices.ContainsFunc(rowsLike(g, t.locks), func(row *tally.Row) bool { return row.Wrong != nil || len(row.StuckFences()) > 0 })
+		failed := slices.ContainsFunc(rowsLike(g, t.locks), func(row *tally.Row) bool {
+			caughtUpByLuck := t.r.Staging != nil && row.Rightful > 0 && t.formOf(row).Relies == workload.Tokens // our counter there is low
+			return row.Wrong != nil || len(row.StuckFences()) > 0 || caughtUpByLuck
+		})
 		form := t.formOf(g)
 		isWeak := form.Relies == workload.Tokens && !form.Fence.Reads // it was only lucky
 		if g.Guarded && len(rows) > 0 && !failed && !isWeak && (best == nil || form.Relies == workload.Itself) {
@@ -242,6 +246,10 @@ func (t table) meanings() (all []string) {
 	if !t.r.HasTrials() {
 		return nil
 	}
+	down, stuck := "down: nobody could work until we repaired the fault.", "stuck: nobody could work, even after that repair."
+	if t.r.Staging != nil {
+		down, stuck = "down: your server took no writes at the end.", "stuck: your server took writes, but the work did not come back to it."
+	}
 	for _, m := range []struct {
 		outcome tally.Outcome
 		words   string
@@ -249,8 +257,8 @@ func (t table) meanings() (all []string) {
 		{tally.Broke, "broke: two workers had the lock."},
 		{tally.Held, "held: rivals were kept out, and the work went on."},
 		{tally.Back, "back in: nobody could work for up to that long."},
-		{tally.Down, "down: nobody could work until we repaired the fault."},
-		{tally.Stuck, "stuck: nobody could work, even after that repair."},
+		{tally.Down, down},
+		{tally.Stuck, stuck},
 	} {
 		isShown := func(l *tally.Lock) bool {
 			tries := t.lockTrials(l)

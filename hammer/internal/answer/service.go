@@ -103,16 +103,29 @@ func remedy(m *tally.Remedy, k *plan.Kind, without *tally.Service) []string {
 		return needs(k)
 	case m.Code == "":
 		return []string{fmt.Sprintf("  %s has no setting against this. %s.", m.Client, m.Otherwise)}
+	case m.NotRun:
+		return slices.Concat([]string{untriedSetting(m), codeIndent + m.Code}, price(m))
 	case m.Untested:
-		return []string{fmt.Sprintf("  %s has a setting against this, but its run did not finish, so it is untested:", m.Client), codeIndent + m.Code}
+		words := fmt.Sprintf("  %s has a setting against this, but its run did not finish, so it is untested:", m.Client)
+		return slices.Concat([]string{words, codeIndent + m.Code}, price(m))
 	case !m.Works(without):
 		return append([]string{fmt.Sprintf("  A run with the setting of %s against this did not help. Your version may lack it.", m.Client)}, needs(k)...)
 	}
-	return []string{
+	return slices.Concat([]string{
 		fmt.Sprintf("  To fix it, give %s this setting:", m.Client), codeIndent + m.Code,
-		fmt.Sprintf("  In a run with it, each worker was back after %s. %s", between(m.With.Least, m.With.Most), m.Price),
-		"  To try it with all faults:", codeIndent + "--locks " + program.Quote(m.Lock),
+		fmt.Sprintf("  In a run with it, each worker was back after %s.", between(m.With.Least, m.With.Most)),
+	}, price(m), []string{"  To try it with all faults:", codeIndent + "--locks " + program.Quote(m.Lock)})
+}
+
+func untriedSetting(m *tally.Remedy) string {
+	if m.Guessed {
+		return fmt.Sprintf("  If your lock uses %s, add this setting and repeat the test. For other clients, see docs/managed.md.", m.Client)
 	}
+	return fmt.Sprintf("  Give %s this setting, and repeat the test:", m.Client)
+}
+
+func price(m *tally.Remedy) []string {
+	return []string{"  " + strings.Join(append([]string{m.Price}, m.Caveats...), " ")}
 }
 
 // needs says what any client must do.
@@ -149,6 +162,12 @@ func (t table) addressNotes() (all []string) {
 	}
 	if locks := locksOf(t.r, func(row *tally.Row) bool { return row.Lags }); locks != nil {
 		all = append(all, "In the failovers of "+plural.List(locks, "and")+", the replica lacked the latest writes. Add :lag=false for one that has them.")
+	}
+	const documentedGap = 15 * time.Second
+	isShort := func(l *tally.Lock) bool { return l.AddressGap > 0 && l.AddressGap < documentedGap }
+	if i := slices.IndexFunc(t.locks, isShort); i >= 0 && slices.Contains(t.moves(), plan.Dropped) {
+		all = append(all, fmt.Sprintf("After dropped connections, the address led nowhere for only %s. Google documents 15 to 30 s for Memorystore. "+
+			"To test that, add :gap=30s to the lock.", duration.Exact(t.locks[i].AddressGap)))
 	}
 	if slices.ContainsFunc(t.r.Kinds(), func(k *plan.Kind) bool { return !k.Moves && !k.AppliesTo(plan.Target{OneAddress: true}) }) {
 		all = append(all, "Behind one address, a server that dies, hangs or is cut off causes a failover. So those rows say n/a.")

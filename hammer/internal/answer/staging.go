@@ -9,7 +9,7 @@ import (
 	"lockchaos/hammer/internal/tally"
 	"lockchaos/internal/duration"
 	"lockchaos/internal/plural"
-	"lockchaos/internal/program"
+	"lockchaos/report/clean"
 )
 
 // This file words what happened on the user's own Redis.
@@ -17,6 +17,7 @@ import (
 // entry is one thing that happened. Details has the time of each worker.
 type entry struct {
 	at      time.Time
+	shared  string // names an event that each run notes
 	Words   string
 	Details []string
 }
@@ -33,33 +34,137 @@ func (t table) entries() (all []entry) {
 			all = append(all, t.outage(l, x))
 		}
 	}
-	var blind time.Time // all runs have the same stalls
 	for _, row := range t.r.Rows {
-		if row.Journal == nil {
-			continue
-		}
-		for _, x := range row.Journal.Overlaps {
-			all = append(all, entry{at: row.Journal.Began.Add(x.From), Words: t.overlap(row, x)})
-		}
-		for _, x := range row.Journal.Blind {
-			all = append(all, entry{at: row.Journal.Began.Add(x.From), Words: notSeen + duration.Seconds(x.Length) + ", because this machine stalled."})
+		if row.Journal != nil {
+			all = append(all, t.entriesOf(row)...)
 		}
 	}
 	for _, at := range t.r.Staging.NameMoved {
 		all = append(all, entry{at: at, Words: "The name of your Redis began to lead to another IP address."})
 	}
 	slices.SortStableFunc(all, func(a, b entry) int { return a.at.Compare(b.at) })
+	const sameEvent = 1500 * time.Millisecond // each run asks the address once a second
+	listed := map[string]time.Time{}
 	return slices.DeleteFunc(all, func(e entry) bool {
-		if !strings.HasPrefix(e.Words, notSeen) {
-			return false
-		}
-		repeats := e.at.Sub(blind) < time.Second/2
-		blind = e.at
+		repeats := e.shared != "" && e.at.Sub(listed[e.shared]) < sameEvent
+		listed[e.shared] = e.at
 		return repeats
 	})
 }
 
-const notSeen = "We saw nothing for "
+func (t table) entriesOf(row *tally.Row) (all []entry) {
+	d := row.Journal
+	add := func(at time.Duration, shared, words string) {
+		all = append(all, entry{at: d.Began.Add(at), shared: shared, Words: words})
+	}
+	for _, x := range d.Overlaps {
+		add(x.From, "", t.overlap(row, x))
+	}
+	for _, x := range d.Stoppages {
+		add(x.From, "", t.stoppage(row, x))
+	}
+	for _, x := range d.Answers {
+		add(x.From, string(x.Cause), fmt.Sprintf("For %s, %s.", duration.Seconds(x.Length), causes[x.Cause]+inBrackets(x.Said)))
+	}
+	for _, at := range d.NewPrimaries {
+		add(at, "new primary", "The address led to a new or restarted server.")
+	}
+	for _, x := range d.Interferences {
+		add(x.From, x.Said, "The proxy of chaos interfered"+inBrackets(x.Said)+".")
+	}
+	for _, x := range d.Blind {
+		add(x.From, "stall", "We saw nothing for "+duration.Seconds(x.Length)+", because this machine stalled.")
+	}
+	return all
+}
+
+var causes = map[tally.Cause]string{
+	tally.Denied:      "the server refused our login or our key",
+	tally.Unreachable: "the server was unreachable",
+	tally.NoWrites:    "the server took no writes",
+	tally.OldPrimary:  "workers still worked on the old primary, so a new process would have been a second holder",
+	tally.LeftoverKey: "a leftover key blocked the lock",
+	tally.Refusals:    "the guard refused each holder",
+	tally.OurFault:    "chaos held up the holder",
+	tally.Client:      "the lock was free on a working server",
+}
+
+func inBrackets(said string) string {
+	if said == "" {
+		return ""
+	}
+	return " (" + clean.Line(said, 2*width) + ")"
+}
+
+func (t table) stoppage(row *tally.Row, x tally.Stoppage) string {
+	words := fmt.Sprintf("No work%s %s for %s", t.of(row.Lock), withGuard(row), duration.Seconds(x.Length))
+	if x.Lasts {
+		words += ", until the end"
+	}
+	var why []string
+	for _, a := range x.Causes {
+		why = append(why, causes[a.Cause]+" for "+duration.Seconds(a.Length))
+	}
+	switch len(why) {
+	case 0:
+		return words + "."
+	case 1:
+		return words + ": " + causes[x.Causes[0].Cause] + "."
+	}
+	return words + ": " + plural.List(why, "and") + "."
+}
+
+// failoverCell has no count, because all runs of a lock meet the same failover.
+func (t table) failoverCell(l *tally.Lock) cell {
+	tries := l.Cell(tally.Failover)
+	switch end := l.End(); {
+	case end == nil || tries.Worst() == tally.Broke:
+	case end.Cause == tally.OldPrimary:
+		return cell{Text: "old primary", Tone: bad}
+	case end.Cause == tally.Client:
+		return cell{Text: "never back", Tone: bad}
+	}
+	return outcomeCell(tries.Worst(), tries.With(tries.Worst()).Longest())
+}
+
+// ends has a paragraph for each lock whose runs did not end well: what a new connection met, and what to do.
+func (t table) ends() (all [][]string) {
+	for _, l := range t.locks {
+		if end := l.End(); end != nil && t.r.Unfinished == "" {
+			words := t.onEnd(l, end)
+			words[0] = l.Name + ": " + words[0]
+			all = append(all, words)
+		}
+	}
+	return all
+}
+
+func (t table) onEnd(l *tally.Lock, end *tally.Answer) []string {
+	const noVerdict = " So this test gives no verdict on the client. "
+	accepted := ""
+	if slices.Contains(t.r.Accept, tally.NeverBack) {
+		accepted = " You have accepted that."
+	}
+	switch met := "at the end, " + causes[end.Cause] + inBrackets(end.Said) + "."; end.Cause {
+	case tally.Denied:
+		return []string{met + noVerdict + "Check the user and its ACL. If the password expires, put it into --password-file, which chaos reads again at each connect."}
+	case tally.Unreachable:
+		return []string{met + noVerdict + "Check the server and the network. If the failover was still under way, repeat the test with a longer --for."}
+	case tally.NoWrites:
+		return []string{met + noVerdict + "Use the address that always leads to the primary, and check that server."}
+	case tally.Interfered:
+		return []string{"the proxy of chaos interfered" + inBrackets(end.Said) + "." + noVerdict + "docs/managed.md explains each interference."}
+	case tally.LeftoverKey:
+		return []string{fmt.Sprintf("the server answers, but the key %s has blocked the lock for %s, which is longer than its lease. "+
+			"Let the lock set the key and its expiry in one command, and let no failed holder extend it.", end.Said, duration.Seconds(end.Length))}
+	case tally.OldPrimary:
+		return []string{"the address leads to a new primary, but workers still work on the old one. A new process would be a second holder." + accepted +
+			" No setting of a client helps, because it gets no error. Let your failover close the connections of the old primary, or make it a replica."}
+	}
+	words := []string{"a new connection of ours is served, but workers never came back. So the client is to blame." + accepted}
+	k := l.FailoverMet()
+	return append(words, remedy(l.Remedy(k), k, &tally.Service{Never: 1})...)
+}
 
 func (t table) outage(l *tally.Lock, x tally.Interruption) entry {
 	e, workers := entry{at: x.At}, t.r.Settings.Workers*len(l.Rows)
@@ -114,7 +219,7 @@ func (t table) watched() string {
 	}
 	words := fmt.Sprintf("What happened from %s to %s", from.Format(time.DateTime), to.Format("15:04:05 -07:00"))
 	if t.entries() == nil {
-		return words + ": no outage and no overlap. A failover in this time did no harm that a worker noticed."
+		return words + ": no outage and no overlap."
 	}
 	return words + ":"
 }
@@ -125,6 +230,10 @@ func (t table) journal(most int) (all []string) {
 	all = append(all, t.watched())
 	for _, e := range entries[:min(most, len(entries))] {
 		all = append(all, "  "+e.Clock()+"  "+e.Words)
+	}
+	sawNone := !slices.ContainsFunc(t.locks, func(l *tally.Lock) bool { return len(l.Cell(tally.Failover)) > 0 })
+	if t.r.Staging != nil && t.r.HasTrials() && t.r.Unfinished == "" && sawNone {
+		all = append(all, "We saw no failover, so this test says nothing about one.")
 	}
 	if len(entries) > most {
 		all = append(all, "The page has "+plural.Either(len(entries)-most, "more entry", "more entries")+".")
@@ -145,15 +254,12 @@ func (t table) stagingNotes() []string {
 	if t.r.Staging == nil {
 		return nil
 	}
-	all := append(t.allWorkers(), "We saw only what the clients told their workers, and none of your servers or their faults. So an overlap accuses no client.")
+	all := append(t.allWorkers(), "We cannot see inside your servers, so an overlap accuses no client.")
 	if locksOf(t.r, func(row *tally.Row) bool { return row.TwoHolders > 0 }) == nil {
 		all = append(all, "A failover gives two holders only if the work outlasts it, so use your own --ttl and --work.")
 	}
 	if t.r.Staging.NameMoved != nil {
 		all = append(all, "The workers connect through chaos, so they did not see the name move. A client that polls DNS, such as Redisson, may come back sooner without chaos.")
-	}
-	if locksOf(t.r, func(row *tally.Row) bool { return row.Stranded != nil }) != nil {
-		all = append(all, fmt.Sprintf("To find a setting that brings the workers back, run %s hammer without --redis, and add :nodes=managed to the lock.", program.Name()))
 	}
 	if locks := locksOf(t.r, func(row *tally.Row) bool { return row.OurClient }); locks != nil {
 		all = append(all, fmt.Sprintf("The client of %s is go-redis, which reconnects on READONLY. Most other clients do not, so try yours, as with --locks redis-py@8.2.1.", plural.List(locks, "and")))

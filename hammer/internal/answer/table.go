@@ -64,7 +64,7 @@ func (t table) corner() string {
 			}
 		}
 	}
-	if counts == nil || slices.Min(counts) != slices.Max(counts) || counts[0] == 0 {
+	if counts == nil || t.r.Staging != nil || slices.Min(counts) != slices.Max(counts) || counts[0] == 0 {
 		return "What happened"
 	}
 	return "What happened in " + plural.Either(counts[0], "try", "tries")
@@ -89,6 +89,9 @@ func (t table) faults() (all []line) {
 	kinds := t.r.Kinds()
 	for _, k := range kinds {
 		all = append(all, t.line(1, k.Row, func(l *tally.Lock) cell { return t.faultCell(l, k) }))
+	}
+	if t.r.Staging != nil && t.r.HasTrials() {
+		all = append(all, t.line(1, tally.Failover.Row, t.failoverCell))
 	}
 	var unplanned []line
 	for _, k := range tally.Unplanned() {

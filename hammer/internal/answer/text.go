@@ -151,7 +151,7 @@ func Terminal(w io.Writer, r *tally.Result, dir string, room int) error {
 // paragraphs returns all text after the table, in groups.
 func (t table) paragraphs() [][]string {
 	all := [][]string{t.meanings(), problems(t.r), t.untested(), t.journal(shortJournal)}
-	all = append(all, t.comebacks()...)
+	all = slices.Concat(all, t.ends(), t.comebacks())
 	for _, p := range t.conclusion() {
 		all = append(all, []string{p})
 	}

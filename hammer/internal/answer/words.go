@@ -28,7 +28,7 @@ func heading(r *tally.Result) string {
 	}
 	var longest time.Duration
 	for _, row := range r.Rows {
-		longest = max(longest, row.Plot.Length)
+		longest = max(longest, row.Plot.Length, cmp.Or(row.Journal, &tally.Journal{}).To)
 	}
 	return fmt.Sprintf("%d workers %s under a lock. %s, %s, lease %s.", s.Workers, what, where, duration.Exact(longest.Truncate(time.Second)), duration.Exact(s.TTL))
 }
@@ -97,11 +97,12 @@ func problems(r *tally.Result) (all []string) {
 			all = append(all, tally.DoubtAbout(l, m)+". What was seen: "+m.Words+".")
 		}
 	}
-	for _, worst := range []int{results.ExitUnexpected, results.ExitHarness, results.ExitInconclusive, results.ExitAvailability} {
+	for _, worst := range []int{results.ExitUnexpected, results.ExitUsage, results.ExitHarness, results.ExitInconclusive, results.ExitAvailability} {
 		for _, row := range r.Rows {
 			p, code := row.Failure()
 			switch {
 			case code != worst:
+			case row.Journal != nil && row.Journal.End != nil && row.Wrong == nil && row.Error == nil: // see ends
 			case row.Unseen != nil:
 				all = append(all, row.Lock+" is untested, because we cannot see its lock: "+p.Words+".")
 			case row.Runs > 0 || row.Error != nil:
@@ -137,7 +138,7 @@ func notes(r *tally.Result) (all []string) {
 		}
 	}
 	if locks := locksOf(r, r.IsThrottled); locks != nil && r.Staging != nil {
-		all = append(all, fmt.Sprintf("chaos kept the workers below --rate, which is %d tries a second.", r.Staging.Rate))
+		all = append(all, "chaos kept the workers below --rate, which is "+plural.Either(r.Staging.Rate, "try", "tries")+" a second.")
 	} else if locks != nil {
 		all = append(all, "With "+plural.List(locks, "and")+", chaos slowed the workers down, so that each round fits into its history.")
 	}

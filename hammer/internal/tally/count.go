@@ -39,6 +39,7 @@ type counter struct {
 	work           []period
 	lastGrant      map[string]*facts.Grant // by worker
 	stuckFences    []*history.Event
+	paced          map[int64]time.Duration // by operation
 	ending         ending
 }
 
@@ -58,9 +59,13 @@ func newCounter(run Run) (*counter, error) {
 	for _, g := range c.lock.Grants {
 		c.lastGrant[g.Host] = g
 	}
+	c.paced = map[int64]time.Duration{}
 	for i, e := range run.History.Events {
-		if e.Code == history.CodeStuckFence {
+		switch e.Code {
+		case history.CodeStuckFence:
 			c.stuckFences = append(c.stuckFences, &run.History.Events[i])
+		case history.CodePaced:
+			c.paced[e.Op] += time.Duration(e.Value)
 		}
 	}
 	c.working = r.Working(c.lock)
@@ -113,6 +118,9 @@ func Count(run Run) (*Counts, error) {
 	c.measureTimes(n)
 	c.countContention(n, absences)
 	c.judgeEnding(n)
+	if n.Journal != nil {
+		c.judgeStaging(n)
+	}
 	n.Gap = cmp.Or(n.Gap, c.problem(c.gap(n)))
 	return n, nil
 }

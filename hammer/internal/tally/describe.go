@@ -15,11 +15,14 @@ import (
 // Failure returns the problem of a row that decides the exit code, and that code. An unguarded row may lose updates.
 // Mistakes belong to the lock, and have checks of their own.
 func (row *Row) Failure() (*Problem, int) {
+	atTheEnd, code := row.Journal.failure()
 	switch {
 	case row.Guarded && row.Wrong != nil:
 		return &Problem{"the data is wrong despite the guard: " + row.Wrong.Words, row.Wrong.Run}, results.ExitUnexpected
 	case row.Error != nil:
 		return row.Error, results.ExitHarness
+	case code != results.ExitExpected:
+		return &Problem{atTheEnd, row.Journal.Run}, code
 	case row.Gap != nil:
 		return row.Gap, results.ExitInconclusive
 	case row.Stuck != nil:
@@ -38,7 +41,8 @@ func (r *Result) Describe() *results.Result {
 	d := &results.Result{Kind: results.KindHammer, World: r.World, Started: r.Started, Complete: true, Page: Page}
 	for _, row := range r.Rows {
 		check, code := r.checkOf(row)
-		d.Checks, d.ExitCode = append(d.Checks, check), results.Worse(d.ExitCode, code)
+		d.Checks = append(d.Checks, check)
+		d.EndsWith(code)
 	}
 	var locks, sentences []string
 	for _, l := range r.Locks() {
@@ -55,19 +59,19 @@ func (r *Result) Describe() *results.Result {
 		for _, check := range r.workChecksOf(l) {
 			d.Checks = append(d.Checks, check)
 			if check.Status == results.Unanswered {
-				d.ExitCode = results.Worse(d.ExitCode, results.ExitInconclusive)
+				d.EndsWith(results.ExitInconclusive)
 			}
 		}
 		d.Outages = append(d.Outages, r.outagesOf(l)...)
 		comebacks := r.comebacksOf(l)
 		d.Checks = append(d.Checks, comebacks...)
 		if slices.ContainsFunc(comebacks, func(c results.Check) bool { return c.Status == results.Failed }) {
-			d.ExitCode = results.Worse(d.ExitCode, results.ExitAvailability)
+			d.EndsWith(results.ExitAvailability)
 			sentences = append(sentences, fmt.Sprintf("With %s, workers never came back.", l.Name))
 		}
 		for _, m := range r.OpenDoubts(l) {
 			d.Checks = append(d.Checks, results.Check{Name: l.Series + ": " + m.Name, Status: results.Unanswered, Words: DoubtAbout(l, m), Run: m.Run})
-			d.ExitCode = results.Worse(d.ExitCode, results.ExitInconclusive)
+			d.EndsWith(results.ExitInconclusive)
 		}
 	}
 	d.Subject = strings.Join(locks, ", ")
@@ -176,7 +180,15 @@ func (r *Result) comebacksOf(l *Lock) (all []results.Check) {
 	if r.Staging != nil && l.HasRun() {
 		never, run := l.strandedOnStaging()
 		add("", "", never, run)
-		all[len(all)-1].Words += l.timesOfDay()
+		check := &all[len(all)-1]
+		switch end := l.End(); {
+		case end == nil || end.Cause == Client:
+		case end.Cause == OldPrimary:
+			check.Words = "With " + l.Name + ", workers stayed on the old primary"
+		case never == 0:
+			check.Status, check.Words = results.Unanswered, "this test gives no verdict on the client"
+		}
+		check.Words += l.timesOfDay()
 	}
 	return all
 }
@@ -184,16 +196,24 @@ func (r *Result) comebacksOf(l *Lock) (all []results.Check) {
 // timesOfDay lists the starts of the first outages and overlaps.
 func (l *Lock) timesOfDay() (words string) {
 	const most = 10
-	var outages, overlaps []string
+	var outages, stoppages, overlaps []string
 	for _, x := range l.Interruptions() {
 		outages = append(outages, x.At.Format(time.TimeOnly)+" for "+duration.Seconds(x.Length))
 	}
 	for _, row := range l.Rows {
-		for i := 0; row.Journal != nil && i < len(row.Journal.Overlaps); i++ {
-			overlaps = append(overlaps, row.Journal.Began.Add(row.Journal.Overlaps[i].From).Format(time.TimeOnly))
+		d := cmp.Or(row.Journal, &Journal{})
+		for _, x := range d.Overlaps {
+			overlaps = append(overlaps, d.Began.Add(x.From).Format(time.TimeOnly))
+		}
+		for _, x := range d.Stoppages {
+			stoppages = append(stoppages, d.Began.Add(x.From).Format(time.TimeOnly)+" for "+duration.Seconds(x.Length))
 		}
 	}
 	slices.Sort(overlaps)
+	slices.Sort(stoppages)
+	if stoppages != nil {
+		words += ". No work: " + strings.Join(stoppages[:min(most, len(stoppages))], ", ")
+	}
 	if outages != nil {
 		words += ". Outages: " + strings.Join(outages[:min(most, len(outages))], ", ")
 	}
@@ -201,6 +221,18 @@ func (l *Lock) timesOfDay() (words string) {
 		words += ". Two holders: " + strings.Join(overlaps[:min(most, len(overlaps))], ", ")
 	}
 	return words
+}
+
+// End returns the worst end of the runs of a lock on the user's own Redis, or nil.
+func (l *Lock) End() *Answer {
+	for _, cause := range []Cause{LeftoverKey, Denied, Unreachable, NoWrites, OldPrimary, Interfered, Client} {
+		for _, row := range l.Rows {
+			if d := row.Journal; d != nil && d.End != nil && d.End.Cause == cause {
+				return d.End
+			}
+		}
+	}
+	return nil
 }
 
 func (l *Lock) strandedOnStaging() (never int, run string) {

@@ -52,7 +52,7 @@ func Unplanned() []*plan.Kind { return []*plan.Kind{NoFault, Unseen, FalseClaim,
 
 // KindNamed returns a kind of incident. A later release may have saved a kind that this one lacks.
 func KindNamed(name string) *plan.Kind {
-	for _, k := range slices.Concat(plan.Kinds(), Unplanned()) {
+	for _, k := range slices.Concat(plan.Kinds(), Unplanned(), []*plan.Kind{Failover}) {
 		if k.Name == name {
 			return k
 		}

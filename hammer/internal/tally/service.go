@@ -26,6 +26,8 @@ type Absence struct {
 	Never bool `json:"never,omitempty"`
 	// Error says what the client did last.
 	Error string `json:"error,omitempty"`
+	// Hangs is set if its last call never returned.
+	Hangs bool `json:"hangs,omitempty"`
 }
 
 // NeverBack names the incident of a worker that never came back.
@@ -65,7 +67,7 @@ func (c *counter) absences() (all []Absence) {
 		}
 		calls[o.Call.Host] = append(calls[o.Call.Host], o)
 		if c.isUsual(o) {
-			took = append(took, o.Took())
+			took = append(took, c.took(o))
 		}
 		if o.Call.Do == history.Acquire && o.Result() != history.OK && o.Result() != history.Refused { // it may have left its key
 			taken = append(taken, period{o.Call.T, o.Ret.T + c.ttl()})
@@ -106,7 +108,7 @@ func (l listener) absencesOf(worker string, calls []*facts.Op) (all []Absence) {
 		t := l.troubleOf(o)
 		isFirst := i == 0 && len(calls) > 1 // it opens the connection
 		if t != nil && !isFirst {
-			open = cmp.Or(open, &Absence{Worker: worker, From: o.Call.T})
+			open = cmp.Or(open, &Absence{Worker: worker, From: l.asked(o)})
 			if t.failed || !hasFailed {
 				open.Error = t.words
 			}
@@ -142,6 +144,7 @@ func (l listener) lastAbsence(worker string, open *Absence, end time.Duration, l
 	}
 	wasGivenUp := l.givenUp() != nil && last.Call.Do == history.Acquire || last.Ret.Code == history.CodeNoAnswer && !l.CutShort
 	open.Never = wasGivenUp || l.CutShort && end == 0
+	open.Hangs = last.Ret.Code == history.CodeNoAnswer && l.took(last) >= l.slow
 	if open.Never || end == 0 {
 		end = last.Ret.T
 	}
@@ -150,7 +153,7 @@ func (l listener) lastAbsence(worker string, open *Absence, end time.Duration, l
 }
 
 func (l listener) troubleOf(o *facts.Op) *trouble {
-	isSlow := o.Took() >= l.slow
+	isSlow := l.took(o) >= l.slow
 	switch result := o.Result(); {
 	case l.isOurs(o):
 		return nil
@@ -161,7 +164,7 @@ func (l listener) troubleOf(o *facts.Op) *trouble {
 	case (result == history.Failed || result == history.Unknown) && o.Ret.Code != host.CodeTooLate:
 		return &trouble{words: "The client said: " + o.Ret.Text, failed: true}
 	case isSlow:
-		return &trouble{words: "One call took " + duration.Seconds(o.Took()), answered: true}
+		return &trouble{words: "One call took " + duration.Seconds(l.took(o)), answered: true}
 	case result == history.Refused && !l.taken.meets(o.Call.T, o.Ret.T): // some hosts report each error as a refusal
 		return &trouble{words: "The client refused the lock, although nobody had it"}
 	}
@@ -283,6 +286,10 @@ type Remedy struct {
 	Price     string `json:"price,omitempty"`
 	Lock      string `json:"lock,omitempty"`
 	Otherwise string `json:"otherwise,omitempty"`
+	// Caveats must stand beside Code. NotRun is set if no run could have the setting, and Guessed if the lock may use another client.
+	Caveats []string `json:"caveats,omitempty"`
+	NotRun  bool     `json:"not_run,omitempty"`
+	Guessed bool     `json:"guessed,omitempty"`
 	// With is nil if the run has proved nothing. Untested is set unless the version of the client is the reason.
 	Untested bool     `json:"untested,omitempty"`
 	With     *Service `json:"with,omitempty"`

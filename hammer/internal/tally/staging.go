@@ -1,11 +1,16 @@
 package tally
 
 import (
+	"cmp"
 	"slices"
+	"strings"
 	"time"
 
 	"lockchaos/checker/facts"
 	"lockchaos/hammer/internal/plan"
+	"lockchaos/history"
+	"lockchaos/internal/duration"
+	"lockchaos/results"
 )
 
 // This file says what happened on the user's own Redis, with the times of day. We see neither its servers nor its faults.
@@ -26,14 +31,28 @@ var Unseen = &plan.Kind{
 	About: "Two workers were told that they had the lock. We cannot see the faults of these servers, so this accuses no client.",
 }
 
+// Failover is the kind of the one try of a run on the user's own Redis. It stands for all that the user did.
+var Failover = &plan.Kind{Name: "your-failover", Row: "your failover", Noun: "failover of your Redis", Nouns: "failovers of your Redis"}
+
 // Journal has the events of one run on the user's own Redis.
 type Journal struct {
 	// Began is the time 0 of the run. The workers worked from From to To.
-	Began    time.Time     `json:"began"`
-	From     time.Duration `json:"from"`
-	To       time.Duration `json:"to"`
-	Absences []Absence     `json:"absences,omitempty"`
-	Overlaps []Overlap     `json:"overlaps,omitempty"`
+	Began     time.Time     `json:"began"`
+	Run       string        `json:"run,omitempty"`
+	From      time.Duration `json:"from"`
+	To        time.Duration `json:"to"`
+	Absences  []Absence     `json:"absences,omitempty"`
+	Overlaps  []Overlap     `json:"overlaps,omitempty"`
+	Stoppages []Stoppage    `json:"stoppages,omitempty"`
+	// NewPrimaries has the times at which the address led to another server than before.
+	NewPrimaries []time.Duration `json:"new_primaries,omitempty"`
+	// Answers has the times in which a new connection of ours met a problem. Interferences has what our proxy did to a client.
+	Answers       []Answer `json:"answers,omitempty"`
+	Interferences []Answer `json:"interferences,omitempty"`
+	// End is set if the run did not end with workers that work on the server behind the address.
+	End *Answer `json:"end,omitempty"`
+	// Client is the name and version that the Redis client has announced.
+	Client string `json:"client,omitempty"`
 	// Blind has the times in which this machine stalled.
 	Blind []Span `json:"blind,omitempty"`
 	// Omitted counts the entries that the lists have no room for.
@@ -61,7 +80,7 @@ func (c *counter) isStaging() bool { return c.History.Header.Unseen }
 
 // journal leaves out the absences that a stall of this machine explains.
 func (c *counter) journal(absences []Absence) *Journal {
-	d := &Journal{Began: c.History.Header.Began, To: c.workEnd()}
+	d := &Journal{Began: c.History.Header.Began, Run: c.Dir, To: c.workEnd()}
 	if len(c.r.Ops) > 0 {
 		d.From = c.r.Ops[0].Call.T
 	}
@@ -80,7 +99,112 @@ func (c *counter) journal(absences []Absence) *Journal {
 			d.Absences = keep(d, d.Absences, a)
 		}
 	}
+	answers := c.answers()
+	for _, a := range answers {
+		if a.Cause != "" {
+			d.Answers = keep(d, d.Answers, a)
+		}
+	}
+	if last := len(answers) - 1; last >= 0 && answers[last].Cause != "" {
+		d.End = &answers[last]
+	}
+	for _, s := range c.stoppages(answers) {
+		d.Stoppages = keep(d, d.Stoppages, s)
+	}
+	c.addNotes(d)
 	return d
+}
+
+func (c *counter) addNotes(d *Journal) {
+	for _, e := range c.notes(history.CodeNewPrimary) {
+		d.NewPrimaries = keep(d, d.NewPrimaries, e.T)
+	}
+	for _, e := range c.notes(history.CodeClient) {
+		d.Client = e.Text
+	}
+	listed := map[string]bool{}
+	for _, e := range c.notes(history.CodeHeldTooLong, history.CodeSlowConnect, history.CodeLateRefusal, history.CodePortLost) {
+		if !listed[e.Code] {
+			d.Interferences = append(d.Interferences, Answer{Span{From: e.T}, Interfered, e.Code + ": " + e.Text})
+		}
+		listed[e.Code] = true
+	}
+}
+
+// judgeStaging blames the client only if the address serves a new connection, and our proxy has not interfered.
+func (c *counter) judgeStaging(n *Counts) {
+	d := n.Journal
+	n.Outage = Outage{}
+	var last Stoppage
+	for _, last = range d.Stoppages {
+		n.Outage.Length = max(n.Outage.Length, last.Length)
+	}
+	switch cause := last.lastCause(); {
+	case d.End != nil:
+	case d.Interferences != nil:
+		d.End = &d.Interferences[0]
+	case last.Lasts && cause.Cause == LeftoverKey && cause.Length > 2*c.ttl():
+		d.End = &cause
+	case n.Stranded != nil:
+		d.End = &Answer{Span: Span{n.Stranded.From, n.Stranded.To - n.Stranded.From}, Cause: Client}
+	}
+	switch {
+	case d.End == nil, d.End.Cause == Client:
+	case d.End.Cause == OldPrimary && !c.CutShort:
+		words := "the workers stayed on the old primary, so a new process would be a second holder"
+		n.Stranded, n.Stuck = &Stranding{Problem{words, c.Dir}, len(c.r.Hosts), d.End.From, d.End.From + d.End.Length}, nil
+	default:
+		n.Stranded, n.Stuck, n.Gap = nil, nil, nil
+	}
+	if t, hasHappened := d.trial(last); hasHappened && !c.CutShort {
+		n.addTrials(Trials{Trial: t, N: 1, Run: c.Dir, Longest: n.Outage.Length, Outages: []time.Duration{n.Outage.Length}})
+	}
+}
+
+// trial derives the outcome of the user's failover from the journal and its last stoppage.
+func (d *Journal) trial(last Stoppage) (t Trial, hasHappened bool) {
+	t = Trial{Kind: Failover.Name, Work: Held}
+	hasStopped := slices.ContainsFunc(d.Stoppages, func(s Stoppage) bool { return s.lastCause().Cause != OurFault })
+	switch end := cmp.Or(d.End, &Answer{}).Cause; {
+	case end == Unreachable || end == NoWrites:
+		t.Work = Down
+	case end == Denied || end == Interfered || end == OldPrimary:
+		t.Work = Untested
+	case last.Lasts && last.lastCause().Cause == Refusals:
+		t.Work, t.StuckFence = Stuck, true
+	case last.Lasts && end != "":
+		t.Work = Stuck
+	case hasStopped:
+		t.Work = Back
+	}
+	t.Outcome = t.Work
+	if d.Overlaps != nil {
+		t.Outcome = Broke
+	}
+	return t, d.End != nil || d.NewPrimaries != nil || d.Answers != nil || d.Overlaps != nil || t.StuckFence || d.hasFailedCalls()
+}
+
+// hasFailedCalls also finds a failover that ended between two questions of ours, if it has met the workers.
+func (d *Journal) hasFailedCalls() bool { return d.Absences != nil && d.Stoppages != nil }
+
+// failure returns why a run on the user's own Redis fails, unless its client is to blame. d may be nil.
+func (d *Journal) failure() (words string, code int) {
+	if d == nil || d.End == nil {
+		return "", results.ExitExpected
+	}
+	switch said := d.End.Said; d.End.Cause {
+	case Denied:
+		return "at the end, the server refused our login or our key (" + said + ")", results.ExitUsage
+	case Unreachable:
+		return "at the end, the server was unreachable (" + said + ")", results.ExitHarness
+	case NoWrites:
+		return "at the end, the address led to a server that takes no writes (" + said + ")", results.ExitHarness
+	case Interfered:
+		return "the proxy of chaos interfered (" + said + ")", results.ExitInconclusive
+	case LeftoverKey:
+		return "the server answers, but a leftover key has blocked the lock for " + duration.Seconds(d.End.Length), results.ExitUnexpected
+	}
+	return "", results.ExitExpected
 }
 
 func keep[T any](d *Journal, list []T, entry T) []T {
@@ -115,6 +239,19 @@ func (c *counter) unseenCause(p pair, hold facts.Interval, episodes periods) cau
 		return c.lateByItself(p.first, hold, p.rival.Got())
 	}
 	return cause{kind: Unseen, episode: slices.IndexFunc(episodes, func(e period) bool { return e.to >= p.rival.Got() })}
+}
+
+// FailoverMet returns the kind of failover that the stranded workers of a lock behave like: they hang, or get errors.
+func (l *Lock) FailoverMet() *plan.Kind {
+	for _, x := range l.Interruptions() {
+		if slices.ContainsFunc(x.Hit, func(a Absence) bool { return a.Never && strings.Contains(strings.ToLower(a.Error), "readonly") }) {
+			return plan.Demoted
+		}
+		if slices.ContainsFunc(x.Hit, func(a Absence) bool { return a.Never && a.Hangs }) {
+			return plan.Silent
+		}
+	}
+	return plan.Dropped
 }
 
 // Interruption is a time in which workers of one lock had no service.

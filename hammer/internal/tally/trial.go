@@ -245,17 +245,26 @@ func (c *counter) recovered(f *fault, end time.Duration) time.Duration {
 }
 
 // gapsIn returns the times of a period in which workers asked for the lock, and nobody worked. It returns at least one.
-func (c *counter) gapsIn(from, to time.Duration) (gaps []period) {
+func (c *counter) gapsIn(from, to time.Duration) []period {
+	gaps := c.between(from, to)
+	for i, gap := range gaps {
+		gaps[i] = c.sinceAsked(gap)
+	}
+	return gaps
+}
+
+// between returns the times of a period without work. The last one ends with the period, and may be empty.
+func (c *counter) between(from, to time.Duration) (gaps []period) {
 	for _, p := range c.work {
 		if p.from >= to {
 			break
 		}
 		if p.from > from {
-			gaps = append(gaps, c.sinceAsked(period{from, p.from}))
+			gaps = append(gaps, period{from, p.from})
 		}
 		from = max(from, p.to)
 	}
-	return append(gaps, c.sinceAsked(period{min(from, to), to}))
+	return append(gaps, period{min(from, to), to})
 }
 
 // sinceAsked leaves out the start of a long gap, in which all workers rested.
@@ -265,7 +274,7 @@ func (c *counter) sinceAsked(gap period) period {
 	}
 	i := slices.IndexFunc(c.r.Ops, func(o *facts.Op) bool { return o.Call.Do == history.Acquire && (o.Ret == nil || o.Ret.T > gap.from) })
 	if i >= 0 {
-		gap.from = min(max(gap.from, c.r.Ops[i].Call.T), gap.to)
+		gap.from = min(max(gap.from, c.asked(c.r.Ops[i])), gap.to)
 	}
 	return gap
 }

@@ -1,0 +1,203 @@
+package tally
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"lockchaos/checker/facts"
+	"lockchaos/history"
+)
+
+// This file finds the times without work on the user's own Redis, and their causes. The causes come from the answers
+// that the address gave to new connections of ours.
+
+// Cause says why nobody could work, or why a run did not end well.
+type Cause string
+
+// The causes.
+const (
+	Denied      Cause = "denied"       // the server refused our login or our key
+	Unreachable Cause = "unreachable"  // it gave no reply to a new connection
+	NoWrites    Cause = "no-writes"    // it was a replica, or refused writes for another reason
+	OldPrimary  Cause = "old-primary"  // the address led to a new primary, and workers still worked on the old one
+	Interfered  Cause = "interference" // a client met something that only our proxy does
+	LeftoverKey Cause = "leftover-key" // the server took writes, and had the key of a lock that nobody used
+	Refusals    Cause = "guard"        // workers got the lock, and the guard refused them
+	OurFault    Cause = "our-fault"    // a pause or a delayed write
+	Client      Cause = "client"       // the server took writes, and the lock was free
+)
+
+// Answer is what the address said from a time on, or what our proxy did then.
+type Answer struct {
+	Span
+	Cause Cause  `json:"cause"`
+	Said  string `json:"said,omitempty"`
+}
+
+// Stoppage is a time in which workers asked for the lock, and no work was accepted.
+type Stoppage struct {
+	Span
+	// Causes has each cause once, in their order, with the sum of its times. It is empty if the time fell between two of our questions.
+	Causes []Answer `json:"causes,omitempty"`
+	// Lasts is set if no work followed.
+	Lasts bool `json:"lasts,omitempty"`
+}
+
+var causeOfAnswer = map[string]Cause{
+	history.CodeServerUp: "", history.CodeServerDown: Unreachable, history.CodeServerDenies: Denied,
+	history.CodeReplica: NoWrites, history.CodeNoWrites: NoWrites, history.CodeOldPrimary: OldPrimary,
+}
+
+// sureAfter is the time in which at least one whole question of ours falls.
+const sureAfter = 2 * time.Second
+
+func (c *counter) notes(codes ...string) (all []history.Event) {
+	for _, e := range c.History.Events {
+		if e.Kind == history.Note && slices.Contains(codes, e.Code) {
+			all = append(all, e)
+		}
+	}
+	return all
+}
+
+// answers returns each answer of the address, from its question to the next change. A healthy one has no cause.
+func (c *counter) answers() (all []Answer) {
+	for _, e := range c.History.Events {
+		cause, isAnswer := causeOfAnswer[e.Code]
+		if e.Kind != history.Note || !isAnswer {
+			continue
+		}
+		asked := e.T - time.Duration(e.Value)
+		if n := len(all); n > 0 {
+			all[n-1].Length = asked - all[n-1].From
+			if all[n-1].Cause == cause {
+				asked, all = all[n-1].From, all[:n-1]
+			}
+		}
+		all = append(all, Answer{Span{asked, c.r.End().T - asked}, cause, e.Text})
+	}
+	return all
+}
+
+// keyTimes returns when a new connection could see the key of the lock.
+func (c *counter) keyTimes() (all []Answer) {
+	notes := c.notes(history.CodeLockKey, history.CodeNoLockKey)
+	for i, e := range notes {
+		end := c.r.End().T
+		if i+1 < len(notes) {
+			end = notes[i+1].T
+		}
+		if e.Value > 0 {
+			end = min(end, e.T+time.Duration(e.Value))
+		}
+		if e.Code == history.CodeLockKey {
+			all = append(all, Answer{Span{e.T, end - e.T}, LeftoverKey, e.Text})
+		}
+	}
+	return all
+}
+
+// stoppages leaves out the times that a stall of this machine explains.
+func (c *counter) stoppages(answers []Answer) (all []Stoppage) {
+	if len(c.work) == 0 {
+		return nil
+	}
+	explained := slices.DeleteFunc(slices.Clone(answers), func(a Answer) bool { return a.Cause == "" || a.Cause == OldPrimary })
+	for _, p := range c.faultTimes(nil) {
+		explained = append(explained, Answer{Span: Span{p.from, p.length()}, Cause: OurFault})
+	}
+	explained = append(explained, c.keyTimes()...)
+	gaps := c.between(c.work[0].from, c.lastReturn())
+	for i, gap := range gaps {
+		if gap.length() < leastAbsence {
+			continue
+		}
+		gap = c.sinceServed(gap)
+		if gap.length() >= leastAbsence && c.stalled(gap.from, gap.to) <= gap.length()/2 {
+			all = append(all, Stoppage{Span{gap.from, gap.length()}, c.causesIn(gap, explained), i == len(gaps)-1})
+		}
+	}
+	return all
+}
+
+func (c *counter) lastReturn() (last time.Duration) {
+	for _, o := range c.lock.Acquires {
+		if o.Ret != nil {
+			last = max(last, o.Ret.T)
+		}
+	}
+	return last
+}
+
+// sinceServed leaves out the start of a gap, in which the workers rested or waited for our limit on the rate. A refusal
+// before the last holder has released the lock is no sign of an outage.
+func (c *counter) sinceServed(gap period) period {
+	free := gap.from
+	for _, g := range c.lock.Grants {
+		if g.Released() && g.Releases[0].Ret != nil && g.Releases[0].Ret.T < gap.from+leastAbsence {
+			free = max(free, g.Releases[0].Ret.T)
+		}
+	}
+	first := gap.to
+	for _, o := range c.lock.Acquires {
+		asked := c.asked(o)
+		hasEnded := o.Ret != nil && o.Ret.T <= gap.from
+		if !hasEnded && (o.Result() != history.Refused || asked >= free) {
+			first = min(first, asked)
+		}
+	}
+	return period{max(gap.from, first), gap.to}
+}
+
+// asked returns when a call would have begun if it had not waited for our limit on the rate.
+func (c *counter) asked(o *facts.Op) time.Duration { return o.Call.T + c.paced[o.ID] }
+
+func (c *counter) took(o *facts.Op) time.Duration { return o.Took() - c.paced[o.ID] }
+
+// causesIn gives each moment of a gap to the first answer that covers it.
+func (c *counter) causesIn(gap period, explained []Answer) (all []Answer) {
+	const step = 100 * time.Millisecond
+	explained = slices.DeleteFunc(slices.Clone(explained), func(a Answer) bool { return a.From > gap.to || a.From+a.Length < gap.from })
+	refusals := c.refusalTimes(gap)
+	for t := gap.from; t < gap.to; t += step {
+		now := Answer{Cause: Client}
+		if i := slices.IndexFunc(explained, func(a Answer) bool { return a.From <= t && t < a.From+a.Length }); i >= 0 {
+			now = explained[i]
+		}
+		if (now.Cause == Client || now.Cause == LeftoverKey) && refusals.meets(t, t) {
+			now = Answer{Cause: Refusals}
+		}
+		i := slices.IndexFunc(all, func(a Answer) bool { return a.Cause == now.Cause })
+		if i < 0 {
+			i, all = len(all), append(all, Answer{Span{From: t}, now.Cause, now.Said})
+		}
+		all[i].Length += min(step, gap.to-t)
+	}
+	isUnsure := func(a Answer) bool { return (a.Cause == Client || a.Cause == LeftoverKey) && a.Length < sureAfter }
+	slices.SortStableFunc(all, func(a, b Answer) int { return cmp.Compare(a.From+a.Length, b.From+b.Length) })
+	return slices.DeleteFunc(all, isUnsure)
+}
+
+// refusalTimes reaches from the first grant of a gap whose holder the guard has refused, to the last refusal.
+func (c *counter) refusalTimes(gap period) periods {
+	var all periods
+	for _, e := range c.r.Ledger {
+		if e.Grant == nil || e.Event.Result != history.Refused || e.Grant.Got() < gap.from || e.Grant.Got() > gap.to {
+			continue
+		}
+		if all == nil {
+			all = periods{{e.Grant.Got(), 0}}
+		}
+		all[0].to = max(all[0].to, e.Grant.Got()+c.ttl())
+	}
+	return all
+}
+
+// lastCause is empty if no cause is known.
+func (s Stoppage) lastCause() Answer {
+	if len(s.Causes) == 0 {
+		return Answer{}
+	}
+	return s.Causes[len(s.Causes)-1]
+}
