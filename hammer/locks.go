@@ -80,6 +80,9 @@ func (c *Call) setupOf(l *lock) tally.Setup {
 	s := tally.Setup{Machines: l.Machines, Settings: l.SettingsTaken(), AgainstSilence: againstSilence(l)}
 	s.OurClient = !l.External() && (l.System.OneAddress || c.staging != nil)
 	s.Lags, s.AddressGap = l.target().Lags, l.target().Gap
+	if s.AddressGap > 0 {
+		s.WithLongGap = l.TextWith("gap=30s")
+	}
 	if c.staging != nil {
 		s.Machines, s.Settings = 0, nil
 	}

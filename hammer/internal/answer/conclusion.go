@@ -261,8 +261,9 @@ func (t table) meanings() (all []string) {
 		{tally.Stuck, stuck},
 	} {
 		isShown := func(l *tally.Lock) bool {
-			tries := t.lockTrials(l)
-			return len(tries.With(m.outcome))+len(tries.WithWork(m.outcome)) > 0 || m.outcome == tally.Stuck && slices.ContainsFunc(l.Rows, (*tally.Row).IsStuck)
+			isInCell := slices.ContainsFunc(append(t.r.Kinds(), tally.Failover), func(k *plan.Kind) bool { return l.Cell(k).Worst() == m.outcome })
+			isOfWork := m.outcome != tally.Held && t.lockTrials(l).WorstWork() == m.outcome
+			return isInCell || isOfWork || m.outcome == tally.Stuck && slices.ContainsFunc(l.Rows, (*tally.Row).IsStuck)
 		}
 		if slices.ContainsFunc(t.locks, isShown) {
 			all = append(all, m.words)

@@ -161,13 +161,13 @@ func (t table) addressNotes() (all []string) {
 			"--locks redis-py@8.2.1:nodes=managed. %s list names the libraries.", plural.List(locks, "and"), program.Name()))
 	}
 	if locks := locksOf(t.r, func(row *tally.Row) bool { return row.Lags }); locks != nil {
-		all = append(all, "In the failovers of "+plural.List(locks, "and")+", the replica lacked the latest writes. Add :lag=false for one that has them.")
+		all = append(all, "In the failovers of "+plural.List(locks, "and")+", the replica lacked the latest writes. For one that has them, give the lock the setting lag=false.")
 	}
 	const documentedGap = 15 * time.Second
 	isShort := func(l *tally.Lock) bool { return l.AddressGap > 0 && l.AddressGap < documentedGap }
 	if i := slices.IndexFunc(t.locks, isShort); i >= 0 && slices.Contains(t.moves(), plan.Dropped) {
 		all = append(all, fmt.Sprintf("After dropped connections, the address led nowhere for only %s. Google documents 15 to 30 s for Memorystore. "+
-			"To test that, add :gap=30s to the lock.", duration.Exact(t.locks[i].AddressGap)))
+			"To test that, use --locks %s.", duration.Exact(t.locks[i].AddressGap), program.Quote(t.locks[i].WithLongGap)))
 	}
 	if slices.ContainsFunc(t.r.Kinds(), func(k *plan.Kind) bool { return !k.Moves && !k.AppliesTo(plan.Target{OneAddress: true}) }) {
 		all = append(all, "Behind one address, a server that dies, hangs or is cut off causes a failover. So those rows say n/a.")

@@ -119,8 +119,10 @@ type Setup struct {
 	// OurClient is set if a failover behind one address meets the go-redis of a built-in lock. Lags is set if its replica lags.
 	OurClient bool `json:"our_client,omitempty"`
 	Lags      bool `json:"lags,omitempty"`
-	// AddressGap is the time in which the address leads nowhere after dropped connections.
-	AddressGap time.Duration `json:"address_gap,omitempty"`
+	// AddressGap is the time in which the address leads nowhere after dropped connections. WithLongGap is the text of
+	// --locks for a gap of 30 s.
+	AddressGap  time.Duration `json:"address_gap,omitempty"`
+	WithLongGap string        `json:"with_long_gap,omitempty"`
 }
 
 // Counts are the facts of one run, or the sum of several.
