@@ -112,8 +112,8 @@ func (r Row) frequency() string {
 // unproven is the warning above runs that contradict the guide.
 const unproven = "NOT PROVEN: these runs do not show what the guide says. Do not rely on its advice."
 
-// whichLock has the second and third step of the advice of versus.
-const whichLock = "If you use a lock, take the simplest, such as one Redis. More machines shorten an outage, but a paused holder breaks Sentinel and Redlock too: see chaos versus."
+// whichLock has the second step of the advice of versus.
+const whichLock = "If you use a lock, take the one with the fewest machines whose outages you can bear. More machines shorten an outage, but a paused holder breaks Sentinel and Redlock too: see chaos versus."
 
 // Text writes the code, and about ten lines around it.
 func (a *Answer) Text(w io.Writer) error {

@@ -20,23 +20,31 @@ func code(name string) string {
 	return strings.TrimSuffix(string(b), "\n")
 }
 
-// orRedis stands between Case.Code and Case.RedisCode.
-const orRedis = "Or, if the data is in Redis:"
+// commitAdvice follows the SQL of each case.
+const commitAdvice = "Commit after each call, or after the transaction that a comment names: drivers such as psycopg do not commit by themselves. " +
+	"A client that is paused before its commit blocks the others. This ends such a transaction, on all new connections of your user: " +
+	"ALTER ROLE CURRENT_USER SET idle_in_transaction_session_timeout = '10s';"
 
-// plainCode returns the files of a case for a terminal, each followed by an empty line.
-func (c Case) plainCode() string {
-	s := c.Code + "\n\n"
-	if c.RedisCode != "" {
-		s += fmt.Sprintf("%s\n\n%s\n\n", orRedis, c.RedisCode)
+// listing returns the code of a case and its alternative. block formats one file.
+func (c Case) listing(block func(language, code string) string) string {
+	parts := []string{block(c.Language, c.Code)}
+	if c.Language == "sql" {
+		parts = append(parts, commitAdvice)
 	}
-	return s
+	if c.RedisCode != "" {
+		parts = append(parts, "Or, if the data is in Redis:", block("lua", c.RedisCode))
+	}
+	if c.fence != "" {
+		parts = append(parts, "Only if a write cannot name the version that it has read, use a fence instead. It must check reads and writes, "+
+			"and it gets stuck when Redis loses the token counter (docs/fencing.md#repair-a-stuck-fence):", block("sql", c.fence))
+	}
+	return strings.Join(parts, "\n\n") + "\n\n"
 }
 
-// markdownCode is like plainCode, with a code block for each file.
+func (c Case) plainCode() string {
+	return c.listing(func(_, code string) string { return code })
+}
+
 func (c Case) markdownCode() string {
-	s := fmt.Sprintf("```%s\n%s\n```\n\n", c.Language, c.Code)
-	if c.RedisCode != "" {
-		s += fmt.Sprintf("%s\n\n```lua\n%s\n```\n\n", orRedis, c.RedisCode)
-	}
-	return s
+	return c.listing(func(language, code string) string { return fmt.Sprintf("```%s\n%s\n```", language, code) })
 }

@@ -28,7 +28,7 @@ var Questions = []Question{
 	{"atomic", "Can a database do the critical step atomically, such as an INSERT with a unique key, or an UPDATE that checks a version number?", yes,
 		"Use that atomic step. You need no lock, so no failure of a lock can harm you."},
 	{"token", "Can the resource check a fencing token, a number that rises with each holder of the lock?", yes,
-		"Use a lock that gives tokens, and let the resource refuse old tokens."},
+		"If it can check a version number too, prefer that. Otherwise use a lock that gives tokens, and refuse old tokens on reads and writes."},
 	{"singleton", "Is it a process that must run only once, such as a nightly job or a leader?", yes,
 		"Use a lock, and make a second run harmless. The lock alone cannot always prevent it."},
 }
@@ -49,6 +49,8 @@ type Case struct {
 
 	// RedisCode is a Lua script that can replace Code, or "".
 	RedisCode string
+	// fence is SQL that can replace Code with a fencing token, or "".
+	fence string
 	// EnoughIf is the condition under which the lock alone is enough, or "". The scenario assumes it, so
 	// its verdict calls Finding a cost, not damage.
 	EnoughIf string
@@ -110,19 +112,17 @@ var Cases = []Case{
 		Writes: withValue("pays with the card (purchases of the card: %d)"),
 	},
 	{
-		Name: "document", Does: "change a shared value, such as a document", Question: "token", Form: "a fencing token that the resource checks",
-		Language: "sql", Code: code("document.sql"),
+		Name: "document", Does: "change a shared value, such as a document", Question: "token", Form: "a version number that each write checks",
+		Language: "sql", Code: code("document.sql"), fence: code("fence.sql"),
 		Design: [2]string{
-			"The lock gives each holder a higher token, and the database refuses reads and writes with an older one, or with the same token from another owner.",
-			"A holder that was paused past its lease is refused and starts again, so it overwrites nothing.",
+			"Each write names the version that its client has read, and the database refuses it if the document has changed since.",
+			"A holder that was paused past its lease overwrites nothing, and Redis has no token counter to lose.",
 		},
 		Limits: []string{
-			"The token must start above 0 and rise with each grant. If the lock loses its counter, the database refuses new holders until their tokens pass the stored one.",
+			"If the answer to a write is lost, read again to see whether it was stored. A repeated call is refused.",
+			"The runs measure the version number. To measure a fence on reads and writes, run `./chaos run single/pause-after-acquire --guard none,fence-read --on sim`.",
 		},
-		Notes: []string{
-			"If each change is a single UPDATE, prefer a version number, as in the case counter. It needs no token, which a lock can lose.",
-		},
-		Scenario: "single/pause-after-acquire", Guard: "fence-read", Finding: "lost-update", Harm: "an update was lost",
+		Scenario: "single/pause-after-acquire", Guard: "version", Finding: "lost-update", Harm: "an update was lost",
 		Writes: withValue("writes (value: %d)"),
 	},
 	{

@@ -1,13 +1,14 @@
 package advise
 
 import (
-	"context"
+	"encoding/json"
+	"errors"
 	"fmt"
+	"os"
+	"os/exec"
 	"strings"
 	"sync"
 	"testing"
-
-	"github.com/jackc/pgx/v5/pgconn"
 
 	"lockchaos/cluster"
 	"lockchaos/cluster/local"
@@ -24,7 +25,13 @@ type client func(format string, args ...any) string
 // server holds the clients of one server.
 type server [clients]client
 
-func startPostgres(t *testing.T) (s server) {
+// database is a PostgreSQL with its clients.
+type database struct {
+	server
+	url string
+}
+
+func startPostgres(t *testing.T) *database {
 	testtier.Needs(t, testtier.Redis)
 	m, err := local.Open(t.Context())
 	must(t, err)
@@ -37,24 +44,45 @@ func startPostgres(t *testing.T) (s server) {
 	t.Cleanup(func() { must(t, c.Close()) })
 	addr, err := c.NodeAddr(cluster.Resource)
 	must(t, err)
-	for i := range s {
-		conn, err := pgconn.Connect(t.Context(), cluster.PostgresURL(addr, c.Password()))
-		must(t, err)
-		t.Cleanup(func() { conn.Close(context.Background()) })
-		s[i] = func(format string, args ...any) string {
-			results, err := conn.Exec(t.Context(), fmt.Sprintf(format, args...)).ReadAll()
-			if err != nil {
-				return err.Error()
-			}
-			for _, r := range results {
-				if len(r.Rows) > 0 {
-					return string(r.Rows[0][0])
-				}
-			}
-			return ""
-		}
+	db := &database{url: cluster.PostgresURL(addr, c.Password())}
+	for i := range db.server {
+		db.server[i] = db.connect(t)
 	}
-	return s
+	return db
+}
+
+// uncommitted begins a request after which the client does not commit.
+const uncommitted = "-- no commit\n"
+
+// connect returns a client that uses psycopg2 with its defaults. It commits after each request, as the advice says.
+func (db *database) connect(t *testing.T) client {
+	driver := exec.CommandContext(t.Context(), "/usr/bin/python3", "testdata/driver.py", db.url)
+	driver.Stderr = os.Stderr
+	in, err := driver.StdinPipe()
+	must(t, err)
+	out, err := driver.StdoutPipe()
+	must(t, err)
+	must(t, driver.Start())
+	t.Cleanup(func() { _ = driver.Wait() })
+	requests, answers := json.NewEncoder(in), json.NewDecoder(out)
+	c := func(format string, args ...any) (answer string) {
+		request, staysOpen := strings.CutPrefix(fmt.Sprintf(format, args...), uncommitted)
+		statements := []string{request}
+		if isFile := strings.Contains(request, "\n"); !isFile {
+			statements = strings.Split(request, "; ")
+		}
+		if !staysOpen {
+			statements = append(statements, "COMMIT")
+		}
+		if err := errors.Join(requests.Encode(statements), answers.Decode(&answer)); err != nil {
+			return "ERROR: " + err.Error()
+		}
+		return answer
+	}
+	if got := c("SELECT 1"); got != "1" {
+		t.Fatal(got)
+	}
+	return c
 }
 
 // script returns clients that run a script. A request is the key, followed by the arguments.
