@@ -8,10 +8,11 @@ import (
 	"strings"
 
 	"lockchaos/cluster"
-	"lockchaos/internal/remedy"
+	"lockchaos/internal/redisconf"
 )
 
-// handover takes the steps that chaos advises for a planned failover.
+// handover is a planned failover in which the old master takes no write from before the promotion until it is a replica.
+// Saved runs depend on its commands and their order.
 type handover struct {
 	*failedOver
 	group
@@ -20,12 +21,37 @@ type handover struct {
 	proof     string
 }
 
+// The placeholders in the commands, and the commands that undo the preparation.
+const (
+	newMasterAddress = "NEW_HOST NEW_PORT"
+	oldDownAfter     = "OLD_VALUE"
+
+	setDownAfter     = "SENTINEL SET " + cluster.Service + " " + redisconf.DownAfter + " "
+	restoreDownAfter = setDownAfter + oldDownAfter
+	unpause          = "CLIENT UNPAUSE"
+)
+
 func (f *failedOver) handOver(ctx context.Context, g group) (string, error) {
+	const tenMinutes = "600000"
 	h := &handover{failedOver: f, group: g, downAfter: map[string]string{}}
-	for _, step := range remedy.Handover().Steps {
-		if err := h.take(ctx, step); err != nil {
+	for _, step := range []struct {
+		take    func(context.Context, string) error
+		command string
+	}{
+		{h.noteDownAfter, "SENTINEL MASTER " + cluster.Service},
+		{h.sendToSentinels, setDownAfter + tenMinutes}, // they would take a paused master for dead
+		{h.sendToMaster, "CLIENT PAUSE " + tenMinutes + " WRITE"},
+		{h.awaitReplicas, "INFO replication"},
+		{h.replaceMaster, "SENTINEL FAILOVER " + cluster.Service},
+		{h.awaitAddress, "SENTINEL GET-MASTER-ADDR-BY-NAME " + cluster.Service},
+		{h.sendToMaster, "REPLICAOF " + newMasterAddress},
+		{h.sendToMaster, "CLIENT KILL TYPE normal"},
+		{h.sendToMaster, unpause},
+		{h.sendToSentinels, restoreDownAfter},
+	} {
+		if err := step.take(ctx, step.command); err != nil {
 			h.abandon(ctx)
-			return "", fmt.Errorf("hand over from %s: %s: %w", f.oldMaster, step.Command, err)
+			return "", fmt.Errorf("hand over from %s: %s: %w", f.oldMaster, step.command, err)
 		}
 	}
 	if h.proof == "" {
@@ -34,31 +60,18 @@ func (f *failedOver) handOver(ctx context.Context, g group) (string, error) {
 	return f.oldMaster + " paused its writes until it was a replica; " + h.proof, nil
 }
 
-func (h *handover) take(ctx context.Context, step remedy.Step) (err error) {
-	switch step.Do {
-	case remedy.NoteDownAfter:
-		err = h.noteDownAfter(ctx, step.Command)
-	case remedy.ToEachSentinel:
-		err = h.sendToSentinels(ctx, step.Command)
-	case remedy.ToMaster:
-		_, err = h.send(ctx, h.oldMaster, step.Command)
-	case remedy.AwaitReplicas:
-		err = h.awaitReplicas(ctx)
-	case remedy.ToSentinel:
-		err = h.replaceMaster(ctx, step.Command)
-	case remedy.AwaitNewMaster:
-		err = h.awaitAddress(ctx, step.Command)
-	}
-	return err
-}
-
 func (h *handover) send(ctx context.Context, node, command string) (any, error) {
-	filled := strings.NewReplacer(remedy.MasterName, cluster.Service, remedy.NewMaster, h.address, remedy.OldDownAfter, h.downAfter[node]).Replace(command)
+	filled := strings.NewReplacer(newMasterAddress, h.address, oldDownAfter, h.downAfter[node]).Replace(command)
 	var args []any
 	for word := range strings.FieldsSeq(filled) {
 		args = append(args, word)
 	}
 	return h.Command(ctx, node, args...)
+}
+
+func (h *handover) sendToMaster(ctx context.Context, command string) error {
+	_, err := h.send(ctx, h.oldMaster, command)
+	return err
 }
 
 func (h *handover) noteDownAfter(ctx context.Context, command string) error {
@@ -86,7 +99,7 @@ func (h *handover) nodes(sentinels bool) []string {
 	return slices.DeleteFunc(slices.Clone(h.spec.members.nodes), func(n string) bool { return isSentinel(n) != sentinels })
 }
 
-func (h *handover) awaitReplicas(ctx context.Context) error {
+func (h *handover) awaitReplicas(ctx context.Context, _ string) error {
 	sent, err := h.replication(ctx, h.oldMaster)
 	if err != nil {
 		return err
@@ -140,6 +153,6 @@ func (h *handover) awaitAddress(ctx context.Context, command string) error {
 func (h *handover) abandon(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), cancelledLimit)
 	defer cancel()
-	_, _ = h.send(ctx, h.oldMaster, remedy.Unpause)
-	_ = h.sendToSentinels(ctx, remedy.RestoreDownAfter)
+	_ = h.sendToMaster(ctx, unpause)
+	_ = h.sendToSentinels(ctx, restoreDownAfter)
 }

@@ -11,6 +11,7 @@ import (
 	"lockchaos/examples/hosts"
 	"lockchaos/internal/nearest"
 	"lockchaos/internal/program"
+	"lockchaos/internal/remedy"
 	"lockchaos/libraries"
 )
 
@@ -21,7 +22,7 @@ func initCommand() *cobra.Command {
 		kitNames = append(kitNames, k.Name)
 	}
 	names := func() []string { // each start of the program builds this command, and reading the libraries takes time
-		all := slices.Clone(kitNames)
+		all := append(slices.Clone(kitNames), remedy.PlannedFailover, remedy.AppendOnly)
 		for _, l := range libraries.Installable() {
 			all = append(all, l.Name)
 		}
@@ -30,7 +31,7 @@ func initCommand() *cobra.Command {
 	var nodes string
 	var election bool
 	cmd := &cobra.Command{
-		Use:   "init LANGUAGE | scenario | suite | LIBRARY[@VERSION]",
+		Use:   "init LANGUAGE | scenario | suite | LIBRARY[@VERSION] | SCRIPT",
 		Short: "Create example files for your own test",
 		Long: `init writes a working example into the current folder, and prints the command
 that runs it. It overwrites no file.
@@ -40,6 +41,8 @@ that runs it. It overwrites no file.
   suite                        a list of tests for a nightly job
   LIBRARY[@VERSION]            a program in lockhost/ that tests this library;
                                edit it to call your own lock code
+  planned-failover             a script that replaces the master of Sentinel
+  append-only                  a script that makes Redis sync each write
 
 Add :kind=KIND to a library to choose one of its locks. The example locks for
 Redis need no packages. Those for PostgreSQL need a driver.`,
@@ -107,11 +110,15 @@ func kitOn(kits []hosts.Kit, language, nodes string) (hosts.Kit, bool) {
 	return hosts.Kit{}, false
 }
 
-// findKit returns an example or the host of a library. names has all that the user may ask for.
+// findKit returns an example, a script or the host of a library. names has all that the user may ask for.
 func findKit(text string, names []string) (hosts.Kit, error) {
 	kits := hosts.Kits()
 	if i := slices.IndexFunc(kits, func(k hosts.Kit) bool { return k.Name == text }); i >= 0 {
 		return kits[i], nil
+	}
+	if script := remedy.Script(text); script != nil {
+		kit := hosts.Kit{Name: text}
+		return kit.With("", map[string][]byte{text + ".sh": script}), nil
 	}
 	release, form, hasForm := strings.Cut(text, ":kind=")
 	if name, _, _ := strings.Cut(release, "@"); !slices.Contains(names, name) {
@@ -130,6 +137,9 @@ func findKit(text string, names []string) (hosts.Kit, error) {
 
 // afterInit tells the user what to do with a kit.
 func afterInit(k hosts.Kit, election bool) string {
+	if call := remedy.Call(k.Name); call != "" {
+		return fmt.Sprintf("%s.sh changes live servers. Read its head, and try it on staging first.\nnext: %s\n", k.Name, call)
+	}
 	if k.Command == "" {
 		return fmt.Sprintf("%s works as it is. Try it, and then put your own lock into it.\nnext: %s run %[1]s\n", k.Example, program.Name())
 	}

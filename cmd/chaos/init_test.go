@@ -33,6 +33,17 @@ func TestInit(t *testing.T) {
 	}
 }
 
+func TestInitWritesAScript(t *testing.T) {
+	t.Parallel()
+	for _, name := range []string{"planned-failover", "append-only"} {
+		dir := t.TempDir()
+		installed(t, "chaos", dir, "init", name).expect(t, results.ExitExpected, "wrote "+name+".sh", "next: sh "+name+".sh ")
+		if text, err := os.ReadFile(filepath.Join(dir, name+".sh")); !strings.HasPrefix(string(text), "#!/bin/sh\n") {
+			t.Errorf("init %s: %v\n%s", name, err, text)
+		}
+	}
+}
+
 func TestInitOnPostgres(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ args, example, kit, next string }{

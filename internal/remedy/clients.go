@@ -9,7 +9,7 @@ func Wait(n, all int) Remedy {
 		Steps: []Step{
 			countReplicas(all),
 			step("In your client, send `WAIT %d 100` after each acquire, on the same connection: put both into one pipeline, without MULTI. "+
-				"The 100 is a timeout in ms.", n).setting("wait", n),
+				"The 100 is a timeout in ms. In go-redis, use the pipeline's `Do`. redsync cannot send WAIT.", n).setting("wait", n),
 			step("If the reply is below %d, or an error, release the lock and do not start the work.", n).setting("wait_checked", true),
 			step("Do the same after each renewal. If that reply is too low, stop the work before the earlier lease ends.").setting("wait_on_extend", true),
 		},
@@ -21,7 +21,10 @@ func Wait(n, all int) Remedy {
 func OneTry() Remedy {
 	return Remedy{
 		Name: "one-try", Title: "Let redsync try only once",
-		Steps: []Step{step("In your client, create each mutex with `redsync.WithTries(1)`. To retry, call `Lock` again.").setting("tries", 1)},
+		Steps: []Step{
+			step("In your client, create each mutex with `redsync.WithTries(1)`. To retry, call `Lock` again.").setting("tries", 1),
+			step("In your client, remove `redsync.WithGenValueFunc` unless it returns a new value for each call."),
+		},
 		Price: "`Lock` fails at once if the lock is taken, so your code must wait and retry.",
 	}
 }

@@ -10,9 +10,7 @@ import (
 // operator does what the words of a step say, and knows nothing else about it.
 type operator struct {
 	*group
-	t         *testing.T
-	newMaster string
-	noted     map[*server]string
+	t *testing.T
 	// inClient has the steps that change the client. stopped is set after a check has failed.
 	inClient []string
 	stopped  bool
@@ -20,7 +18,7 @@ type operator struct {
 
 func follow(t *testing.T, g *group, remedies ...Remedy) *operator {
 	t.Helper()
-	o := &operator{group: g, t: t, noted: map[*server]string{}}
+	o := &operator{group: g, t: t}
 	for _, r := range remedies {
 		o.follow(r)
 	}
@@ -29,7 +27,7 @@ func follow(t *testing.T, g *group, remedies ...Remedy) *operator {
 
 func (o *operator) follow(r Remedy) {
 	for i := 0; i < len(r.Steps) && !o.stopped; i++ {
-		o.take(strings.NewReplacer("MASTER_NAME", "locks", "NEW_HOST NEW_PORT", o.newMaster).Replace(r.Steps[i].Words))
+		o.take(strings.ReplaceAll(r.Steps[i].Words, "MASTER_NAME", "locks"))
 	}
 }
 
@@ -46,10 +44,7 @@ func (o *operator) take(words string) {
 		return slices.ContainsFunc(starts, func(start string) bool { return strings.HasPrefix(words, start) })
 	}
 	place, order, _ := strings.Cut(words, ", ")
-	places := map[string][]*server{
-		"On each server": o.servers, "On the master": o.servers[:1], "On the old master": o.servers[:1],
-		"On each Sentinel": o.sentinels, "On one Sentinel": o.sentinels[:min(1, len(o.sentinels))],
-	}
+	places := map[string][]*server{"On each server": o.servers, "On the master": o.servers[:1], "On each Sentinel": o.sentinels}
 	switch {
 	case places[place] != nil:
 		for _, s := range places[place] {
@@ -59,13 +54,20 @@ func (o *operator) take(words string) {
 		for _, s := range o.servers {
 			s.write(append(slices.DeleteFunc(s.lines(), func(line string) bool { return setsOneOf(line, quoted) }), quoted...))
 		}
-	case begins("From now on, start each server with"):
+	case begins("Back up the data of each server, and run"):
+		for _, s := range o.servers {
+			s.shell(strings.Replace(quoted[0], "HOST:PORT", s.address(), 1)).succeeds()
+		}
+	case begins("In place of SENTINEL FAILOVER, run"):
+		o.servers[0].shell(strings.NewReplacer("MASTER_HOST:PORT", o.servers[0].address(), "SENTINEL_HOST:PORT", o.sentinels[0].address()).Replace(quoted[0])).succeeds()
+	case begins("Without systemd, start each server with"):
 		for _, s := range o.servers {
 			s.command = strings.Replace(quoted[0], "START_COMMAND", s.command, 1)
 		}
 	case begins("In your client", "If the reply is below", "Do the same after each renewal"):
 		o.inClient = append(o.inClient, words)
-	case begins("Make sure that no lock has a TTL above", "Make sure that no application uses", "Let your health checks", "A Sentinel saves this"): // nothing to do here
+	case begins("Get the script", "Under systemd", "If an application uses these servers as a cache"): // these have their own tests
+	case begins("Make sure that each lock has a TTL below", "Let your health checks", "A Sentinel saves this"): // nothing to do here
 	default:
 		o.t.Fatalf("the operator does not understand: %s", words)
 	}
@@ -81,29 +83,13 @@ func (o *operator) on(s *server, order string, quoted []string) {
 		reply := s.send(quoted[0])
 		return !slices.ContainsFunc(quoted[1:], func(field string) bool { return !strings.Contains(reply, field+"\r\n") })
 	}
-	isReplaced := func(question string) bool {
-		o.newMaster = s.send(question)
-		return !strings.HasSuffix(o.newMaster, " "+o.servers[0].port)
-	}
 	switch says := func(part string) bool { return strings.Contains(order, part) }; {
-	case says("note"):
-		reply := strings.Fields(s.send(quoted[1]))
-		o.noted[s] = reply[slices.Index(reply, quoted[0])+1]
 	case says("send"):
-		s.send(strings.Replace(quoted[0], "OLD_VALUE", o.noted[s], 1))
+		s.send(quoted[0])
 	case says("is below three quarters of"):
 		o.stopped = o.stopped || s.number(quoted[2], quoted[0]) >= s.number(quoted[2], quoted[1])*3/4
 	case says("check that"):
 		o.stopped = o.stopped || !shows()
-	case says("shows the same new master"):
-		until(o.t, order, func() bool { return isReplaced(quoted[0]) })
-	case says("wait until"):
-		until(o.t, order, shows)
-	case says("has reached it on each running replica"):
-		sent := s.number(quoted[1], quoted[0])
-		for _, r := range o.servers[1:] {
-			until(o.t, order, func() bool { return r.number(quoted[1], quoted[2]) >= sent })
-		}
 	default:
 		o.t.Fatalf("the operator does not understand: %s", order)
 	}

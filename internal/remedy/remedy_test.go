@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 	"syscall"
 	"testing"
@@ -38,7 +37,7 @@ func expectNoLoss(t *testing.T, steps []Remedy, lost int) {
 }
 
 func TestSyncEachWriteOnAServerWithSnapshots(t *testing.T) {
-	withAndWithout(t, []Remedy{SyncEachWrite(false)}, func(t *testing.T, steps []Remedy) bool {
+	withAndWithout(t, []Remedy{SyncEachWrite()}, func(t *testing.T, steps []Remedy) bool {
 		g := newGroup(t, 1, 0, "appendonly no")
 		s := g.servers[0]
 		lostOn := s.writes()
@@ -50,13 +49,12 @@ func TestSyncEachWriteOnAServerWithSnapshots(t *testing.T) {
 	})
 }
 
-func TestTheLastStepAloneLosesAllData(t *testing.T) {
-	r, g := SyncEachWrite(false), newGroup(t, 0, 0)
-	r.Steps = r.Steps[len(r.Steps)-1:]
-	follow(t, g, r)
-	g.servers[0].restart()
-	if keys := g.servers[0].send("DBSIZE"); keys != "0" || !strings.Contains(r.Steps[0].Words, "lose all data") {
-		t.Errorf("%s keys are left, but the step says: %s", keys, r.Steps[0].Words)
+func TestEditingTheConfigFirstLosesAllData(t *testing.T) {
+	s := newGroup(t, 0, 0).servers[0]
+	s.write(append(s.lines(), "appendonly yes"))
+	s.restart()
+	if keys := s.send("DBSIZE"); keys != "0" {
+		t.Errorf("%s keys are left, so the warning is wrong", keys)
 	}
 }
 
@@ -117,6 +115,18 @@ func TestNoEvictionSparesACache(t *testing.T) {
 	}
 }
 
+func TestMoveTheLocks(t *testing.T) {
+	const ttl = 200 * time.Millisecond
+	cache, own := newGroup(t, 0, 0).servers[0], newServer(t, "")
+	cache.send(fmt.Sprint("SET lock first PX ", ttl.Milliseconds()))
+	time.Sleep(ttl + time.Millisecond)
+	commands := quotedIn(NoEviction().Steps[0].Words)
+	own.send(commands[1] + " token " + cache.send(commands[0]+" token"))
+	if held, token := cache.send("EXISTS lock"), own.send("INCR token"); held != "0" || token != "4712" {
+		t.Errorf("the cache has %s locks, and the next token is %s", held, token)
+	}
+}
+
 func (g *group) awaitNewMaster(t *testing.T) (master *server) {
 	until(t, "a replica is the master", func() bool {
 		i := slices.IndexFunc(g.servers[1:], func(s *server) bool {
@@ -158,32 +168,6 @@ func TestHandover(t *testing.T) {
 		}
 		return twice || held && takes(t, master.Client, "held", 0)
 	})
-}
-
-// The Sentinels take a paused master for dead. Their own failover must not come beside that of a slow operator.
-func TestHandoverByHand(t *testing.T) {
-	t.Parallel()
-	g := newGroup(t, 2, 3)
-	const downAfter = "sentinel down-after-milliseconds locks 3000"
-	follow(t, g, DownAfter(3*time.Second))
-	lostOn, steps := g.servers[0].writes(), Handover().Steps
-	sends := slices.IndexFunc(steps, func(s Step) bool { return s.Do == ToSentinel })
-	o := follow(t, g, Remedy{Steps: steps[:sends]})
-	until(t, "the master has been silent for much longer than down-after", func() bool {
-		reply := strings.Fields(g.sentinels[0].send("SENTINEL MASTER locks"))
-		silent, _ := strconv.Atoi(reply[slices.Index(reply, "last-ok-ping-reply")+1])
-		return silent > 6000 || !slices.Contains(reply, g.servers[0].port)
-	})
-	if master := g.sentinels[0].send("SENTINEL GET-MASTER-ADDR-BY-NAME locks"); !strings.HasSuffix(master, g.servers[0].port) {
-		t.Fatal("the Sentinels have made their own failover to", master)
-	}
-	o.follow(Remedy{Steps: steps[sends:]})
-	expectNoLoss(t, []Remedy{Handover()}, lostOn(g.awaitNewMaster(t)))
-	for _, s := range g.sentinels {
-		if !slices.Contains(s.lines(), downAfter) {
-			t.Errorf("a Sentinel lacks its old down-after: %q", s.lines())
-		}
-	}
 }
 
 // A replica has become the master, while the old master still has the other replica, as after a split.
@@ -284,7 +268,9 @@ func TestOneTry(t *testing.T) {
 			return s.Del(ctx, "lock").Err() // the earlier holder has finished
 		})
 		takes(t, s.Client, "lock", 0)
-		mutex := mutexOn(t, g, client, steps, map[string]redsync.Option{})
+		mutex := mutexOn(t, g, client, steps, map[string]redsync.Option{
+			"redsync.WithGenValueFunc": redsync.WithGenValueFunc(func() (string, error) { return "the name of the host", nil }),
+		})
 		until(t, "the client has the lock", func() bool { return mutex.Lock() == nil })
 		if err := s.Do(t.Context(), late...).Err(); err != nil {
 			t.Fatal(err)
@@ -309,15 +295,10 @@ func TestNoSetOnExtend(t *testing.T) {
 }
 
 func TestTheRunsGetWhatTheStepsSay(t *testing.T) {
-	got := Settings([]Remedy{NoEviction(), SyncEachWrite(false), RestartDelay(2500 * time.Millisecond), DownAfter(3 * time.Second), MinReplicas(1, 2), Wait(2, 2), Handover()})
+	got := Settings([]Remedy{NoEviction(), SyncEachWrite(), RestartDelay(2 * time.Second), DownAfter(3 * time.Second), MinReplicas(1, 2), Wait(2, 2), Handover()})
 	const want = "maxmemory-policy=noeviction appendfsync=always no-appendfsync-on-rewrite=no appendonly=yes restart_delay=3s down-after-milliseconds=3000 " +
 		"min-replicas-max-lag=1 min-replicas-to-write=1 wait=2 wait_checked=true wait_on_extend=true pause_writes=true"
 	if strings.Join(got, " ") != want {
 		t.Error(got)
-	}
-	for _, s := range Handover().Steps {
-		if s.Do == 0 || !slices.Contains(quotedIn(s.Words), s.Command) {
-			t.Errorf("a run sends %q, but the step says: %s", s.Command, s.Words)
-		}
 	}
 }

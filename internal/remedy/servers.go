@@ -21,8 +21,8 @@ func configure(lines ...string) (now []Step, lasting Step) {
 // NoEviction keeps a full server from evicting the lock.
 func NoEviction() Remedy {
 	checks := []Step{
-		step("Make sure that no application uses these servers as a cache, because a cache needs its evictions. " +
-			"Otherwise move the locks to a Redis of their own, and take the next steps there."),
+		step("If an application uses these servers as a cache, move the locks to a Redis of their own instead. Stop all workers, and wait for the longest TTL. " +
+			"Copy each token counter with `GET` and `INCRBY`. Only then start the workers with the new address: in a rolling deploy, both servers give the lock."),
 		step("On each server, check that `INFO stats` shows `evicted_keys:0`. If not, it is a cache. A restart resets this count."),
 		step("On each server, check that `used_memory` is below three quarters of `maxmemory` in `INFO memory`. If not, raise the limit first."),
 	}
@@ -33,39 +33,34 @@ func NoEviction() Remedy {
 	}
 }
 
-// SyncEachWrite makes a server answer only when the write is on its disk. hasFile says whether it has appendonly yes.
-func SyncEachWrite(hasFile bool) Remedy {
-	r := Remedy{
+// SyncEachWrite makes a server answer only when the write is on its disk.
+func SyncEachWrite() Remedy {
+	run := step("Back up the data of each server, and run `%s` for it. Do not edit its config first: a restart would then lose the data.", Call(AppendOnly))
+	return Remedy{
 		Name: "sync", Title: "Sync each write to the disk",
+		Steps: []Step{
+			writeScript(AppendOnly),
+			run.setting(redisconf.AppendFsync, "always").setting(redisconf.NoSyncOnRewrite, "no").setting(redisconf.AppendOnly, "yes"),
+		},
 		Price: "Each write of each client waits for the disk. The server exits if the disk is full.",
 	}
-	lines := []string{redisconf.AppendFsync + " always", redisconf.NoSyncOnRewrite + " no"}
-	if hasFile {
-		now, lasting := configure(lines...)
-		r.Steps = append(now, lasting)
-		return r
-	}
-	now, lasting := configure(append(lines, redisconf.AppendOnly+" yes")...)
-	written := step("On each server, wait until `INFO persistence` shows `aof_enabled:1`, `aof_rewrite_scheduled:0`, " +
-		"`aof_rewrite_in_progress:0`, `aof_last_bgrewrite_status:ok`.")
-	lasting.Words += " Never begin with this step: the next restart would lose all data."
-	r.Steps = append(now, written, lasting)
-	return r
 }
 
-// RestartDelay keeps a server down until each lock that it may have lost has expired.
+// RestartDelay keeps a server down for longer than a lock that it may have lost.
 func RestartDelay(least time.Duration) Remedy {
-	seconds := int((least + time.Second - 1) / time.Second)
+	seconds := int(least/time.Second) + 1
 	return Remedy{
 		Name: "restart-delay", Title: fmt.Sprintf("Let a server wait %d s before it starts", seconds),
 		Steps: []Step{
-			step("Make sure that no lock has a TTL above %d s. If one has, repeat this call with its --ttl, and use the longer wait.", seconds),
-			step("Let your health checks allow a start that takes %d s longer.", seconds),
-			step("From now on, start each server with `sh -c 'sleep %d && exec START_COMMAND'`. A Sentinel needs no wait. "+
-				"Under systemd, add `ExecStartPre=/bin/sleep %[1]d` and `TimeoutStartSec=infinity` to its service instead.", seconds).
+			step("Make sure that each lock has a TTL below %d s. If not, repeat this call with the longest --ttl.", seconds),
+			step("Let your health checks allow a start that takes %d s longer. A Sentinel needs no wait.", seconds),
+			step("Under systemd, run `systemctl edit redis-server`, and add the lines `[Service]`, `ExecStartPre=+/bin/sleep %d` and `TimeoutStartSec=infinity`. "+
+				"Keep the plus sign. Run `systemctl daemon-reload`, and try `systemctl restart redis-server` on one server that can be away.", seconds),
+			step("Without systemd, start each server with `sh -c 'sleep %d && exec START_COMMAND'`.", seconds).
 				setting("restart_delay", time.Duration(seconds)*time.Second),
 		},
-		Price: "Each restart takes the server away for that time, also a planned one.",
+		Untested: []string{"In the official Docker image, begin START_COMMAND with `docker-entrypoint.sh redis-server`, or Redis runs as root."},
+		Price:    "Each restart takes the server away for that time, also a planned one.",
 	}
 }
 
@@ -94,7 +89,8 @@ func MinReplicas(n, all int) Remedy {
 
 // countReplicas guards a step whose number is right only for some replicas. A column may have assumed their number.
 func countReplicas(all int) Step {
-	return step("On the master, check that `INFO replication` shows `connected_slaves:%d`. If not, stop, and repeat this call with your number in :replicas=N.", all)
+	return step("On the master, check that `INFO replication` shows `connected_slaves:%d`. If not, stop, and repeat this call with your number in :replicas=N. "+
+		"Do the same before you add a replica: the number below would then be too low.", all)
 }
 
 // whileTooFew says when a master that needs n of all its replicas lacks them.

@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -28,7 +29,10 @@ type server struct {
 	port, config string
 	command      string // starts it in a shell
 	process      *exec.Cmd
+	password     string
 }
+
+var serverProgram = cmp.Or(os.Getenv("LOCKCHAOS_REDIS_SERVER"), "redis-server")
 
 var portsTried atomic.Int32
 
@@ -47,17 +51,24 @@ func newServer(t *testing.T, flags string, lines ...string) *server {
 	testtier.Needs(t, testtier.Redis)
 	dir := t.TempDir()
 	s := &server{t: t, port: freePort(), config: filepath.Join(dir, "redis.conf")}
-	s.command = fmt.Sprint(cmp.Or(os.Getenv("LOCKCHAOS_REDIS_SERVER"), "redis-server"), " ", s.config, " ", flags)
-	s.write(append(lines, "bind 127.0.0.1", "port "+s.port, "dir "+dir))
+	s.command = fmt.Sprint(serverProgram, " ", s.config, " ", flags)
+	s.write(slices.Concat(lines, []string{"bind 127.0.0.1", "port " + s.port, "dir " + dir}))
+	for _, line := range lines {
+		if password, found := strings.CutPrefix(line, "requirepass "); found {
+			s.password = password
+		}
+	}
 	s.Client = s.connect()
 	t.Cleanup(func() { s.kill(); s.Close() })
 	s.start()
 	return s
 }
 
+func (s *server) address() string { return "127.0.0.1:" + s.port }
+
 // connect returns a client that neither repeats a command nor gives up on it.
 func (s *server) connect() *redis.Client {
-	return redis.NewClient(&redis.Options{Addr: "127.0.0.1:" + s.port, MaxRetries: -1, ReadTimeout: patience, Protocol: 2, DialerRetries: 1})
+	return redis.NewClient(&redis.Options{Addr: s.address(), Password: s.password, MaxRetries: -1, ReadTimeout: patience, Protocol: 2, DialerRetries: 1})
 }
 
 func (s *server) write(lines []string) {
@@ -147,17 +158,33 @@ func newGroup(t *testing.T, replicas, sentinels int, lines ...string) *group {
 		g.servers = append(g.servers, newServer(t, "", append(lines, "replicaof 127.0.0.1 "+master.port)...))
 	}
 	until(t, "the replicas follow", func() bool { return takes(t, master.Client, "joined", replicas) })
-	for range sentinels {
-		g.sentinels = append(g.sentinels, newServer(t, "--sentinel", "sentinel monitor locks 127.0.0.1 "+master.port+" 2"))
+	if sentinels > 0 {
+		g.watch(t, sentinels)
 	}
+	return g
+}
+
+// watch starts Sentinels with further lines.
+func (g *group) watch(t *testing.T, sentinels int, lines ...string) {
+	monitor := "sentinel monitor locks 127.0.0.1 " + g.servers[0].port + " 2"
+	for range sentinels {
+		g.sentinels = append(g.sentinels, newServer(t, "--sentinel", append([]string{monitor}, lines...)...))
+	}
+	g.awaitSentinels(t)
+}
+
+func (g *group) awaitSentinels(t *testing.T) {
+	replicas, sentinels := len(g.servers)-1, len(g.sentinels)
 	for _, s := range g.sentinels {
 		known := fmt.Sprintf("slaves=%d,sentinels=%d", replicas, sentinels)
 		until(t, "a Sentinel knows the others", func() bool { return strings.Contains(s.send("INFO sentinel"), known) })
 		until(t, "a Sentinel reaches the replicas", func() bool {
-			return strings.Count(s.send("SENTINEL REPLICAS locks"), "master-link-status ok") == replicas
+			return strings.Count(s.send("SENTINEL REPLICAS locks"), "flags slave ") == replicas &&
+				strings.Count(s.send("SENTINEL REPLICAS locks"), "role-reported slave") == replicas &&
+				!strings.Contains(s.send("SENTINEL REPLICAS locks"), "master-host ?")
 		})
+		until(t, "a Sentinel reaches the master", func() bool { return strings.Contains(s.send("SENTINEL MASTER locks"), "flags master ") })
 	}
-	return g
 }
 
 // takes asks for a lock. With replicas, it releases the lock unless they confirm it.
@@ -180,9 +207,9 @@ func takesWith(t *testing.T, c *redis.Client, lock string, wait []any, least int
 // acknowledged keys, and those of newGroup, that a server lacks.
 func (s *server) writes() (lostOn func(*server) int) {
 	ctx, stop := context.WithCancel(s.t.Context())
-	client, keys := s.connect(), []string{"token", "other"}
+	client, keys, began := s.connect(), []string{"token", "other"}, time.Now().UnixNano()
 	store := func() error {
-		key := fmt.Sprint("data:", len(keys))
+		key := fmt.Sprint("data:", began, ":", len(keys))
 		err := client.Set(ctx, key, 1, 0).Err()
 		if err == nil {
 			keys = append(keys, key)

@@ -36,7 +36,7 @@ func stallSyncs(t *testing.T, s *server) (kill func()) {
 
 // Without the steps, this is the row "a server restarts" with its condition "with a slow disk".
 func TestSyncEachWriteOnASlowDisk(t *testing.T) {
-	withAndWithout(t, []Remedy{SyncEachWrite(true)}, func(t *testing.T, steps []Remedy) bool {
+	withAndWithout(t, []Remedy{SyncEachWrite()}, func(t *testing.T, steps []Remedy) bool {
 		g := newGroup(t, 0, 0, "appendonly yes", "appendfsync everysec")
 		s := g.servers[0]
 		lostOn := s.writes()

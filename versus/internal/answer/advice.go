@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"lockchaos/internal/column"
-	"lockchaos/internal/plural"
 	"lockchaos/versus/internal/result"
 )
 
@@ -17,6 +16,8 @@ import (
 type point struct {
 	Text  string
 	Items []string
+	// isDetail is set if a terminal shows the point only with -v.
+	isDetail bool
 }
 
 func (p point) String() string { return strings.Join(append([]string{p.Text}, p.Items...), " ") }
@@ -27,11 +28,7 @@ func advice(t *result.Table) []point {
 	if !slices.ContainsFunc(t.Locks, hasFailed) {
 		return nil
 	}
-	all := []point{{Text: dangerAdvice(t) + " " + guardAdvice(t)}, {Text: lockAdvice(t)}}
-	if outages := byLock(usable(t), func(l *result.Lock) string { return outageAdvice(t, l) }); outages != nil {
-		all = append(all, point{fmt.Sprintf("Expect this outage if %q:", t.Row(result.Dies).Title), outages})
-	}
-	all = append(all, safetyAdvice(t))
+	all := []point{{Text: dangerAdvice(t) + " " + guardAdvice(t)}, lockAdvice(t), safetyAdvice(t)}
 	return where(all, func(p point) bool { return p.Text != "" })
 }
 
@@ -95,50 +92,6 @@ func usable(t *result.Table) []*result.Lock {
 	})
 }
 
-// simplest returns the usable columns with the fewest machines.
-func simplest(t *result.Table) []*result.Lock {
-	all := usable(t)
-	return where(all, func(l *result.Lock) bool {
-		return !slices.ContainsFunc(all, func(o *result.Lock) bool { return o.Size() < l.Size() })
-	})
-}
-
-// lockAdvice returns "" if there is nothing to choose.
-func lockAdvice(t *result.Table) string {
-	chosen := simplest(t)
-	if len(chosen) == 0 || len(chosen) == len(t.Locks) {
-		return ""
-	}
-	start, which := "If", "the lock with the fewest machines"
-	if _, found := advisedGuard(t); found {
-		start = "With that guard, or if"
-	}
-	if len(usable(t)) < len(t.Locks) {
-		which += " that these runs support"
-	}
-	return fmt.Sprintf("%s a double run only wastes work, take %s: %s.", start, which, plural.List(each(chosen, (*result.Lock).Label), "or"))
-}
-
-// outageAdvice returns the outage after a dead server, or "". It adds what would make a good figure wrong.
-func outageAdvice(t *result.Table, l *result.Lock) string {
-	dies, hangs := t.Row(result.Dies), t.Row(result.Hangs)
-	if dies == nil || dies.Of(l).Outage(t.Settings).State < result.NoOutage {
-		return ""
-	}
-	c := dies.Of(l)
-	text := outage(t, c).Text
-	if l.Setup.DownAfter > 0 && !l.Elects() {
-		text += ", with a down-after of " + l.Setup.DownAfter.String()
-	}
-	if dependsOnLoad(t, c) {
-		text += ", unless clients ask at once"
-	}
-	if hangs != nil && hangs.Of(l).Outage(t.Settings).State > c.Outage(t.Settings).State {
-		text += fmt.Sprintf(". But if %q: %s", hangs.Title, outage(t, hangs.Of(l)).Text)
-	}
-	return text + "."
-}
-
 // hasHardenedTwin reports whether a column also stands hardened.
 func hasHardenedTwin(t *result.Table, l *result.Lock) bool {
 	wanted := strings.TrimPrefix(l.Variant+":"+column.Hardened, column.Plain+":")
@@ -152,7 +105,7 @@ func safetyAdvice(t *result.Table) point {
 		return point{}
 	}
 	base := slices.MinFunc(best, func(a, b *result.Lock) int { return a.Size() - b.Size() })
-	p := point{Text: "Compared with " + base.Label() + ":"}
+	p := point{Text: "Without a guard, compared with " + base.Label() + ":", isDetail: true}
 	for _, l := range where(best, func(l *result.Lock) bool { return l != base }) {
 		p.Items = append(p.Items, differences(l, base)...)
 	}
@@ -166,16 +119,16 @@ func differences(l, base *result.Lock) (all []string) {
 	rarer := grouped(where(l.Cells, func(c *result.Cell) bool { return failsPlainly(c.Row.Of(base)) && c.Failed() }), conditionOf)
 	losses := where(l.Cells, func(c *result.Cell) bool { return c.Row.Of(base).Safe() && c.Failed() })
 	for _, rows := range conditionalRows(gains, func(c *result.Cell) string { return heldIf(c, c.Row.Of(base)) }) {
-		say("did not fail in %s.", rows)
+		say("is safer: it did not fail in %s.", rows)
 	}
 	for _, g := range rarer {
-		say("failed in %s only %s.", rowNames(g.items), g.text)
+		say("is safer in %s: there, it failed only %s.", rowNames(g.items), g.text)
 	}
 	if gains == nil && rarer == nil {
-		say("did better in no row.")
+		say("is safer in no row.")
 	}
 	for _, rows := range conditionalRows(losses, conditionOf) {
-		say("also failed in %s.", rows)
+		say("is less safe: it failed in %s.", rows)
 	}
 	return all
 }

@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"lockchaos/internal/remedy"
 	"lockchaos/report"
 	"lockchaos/results"
 	"lockchaos/versus/internal/result"
@@ -30,21 +31,23 @@ func TestAdviceFollowsTheTable(t *testing.T) {
 		c.Answer, c.Search.Only = result.TwoHolders, result.When(result.Race, "with a bare majority")
 	}
 	stalls := func(table *result.Table) { table.Row("hangs").Cells[redlock].Traffic.Whole = true }
+	disturbed := func(table *result.Table) { table.Row("hangs").Cells[redlock].Busy = true }
 	jump := answer("clock-jump", single, result.TwoHolders)
 	for name, c := range map[string]struct {
 		changes     []change
 		says, omits string
 	}{
 		"the guard of the workload":  {nil, `the row "holder checks, then pauses" has only YES. Guard the data with a unique key for the order`, "fence"},
-		"an outage names its load":   {nil, "single: till fixed. redlock: no outage, unless clients ask at once.", "hangs"},
-		"a hung server is worse":     {[]change{stalls}, `at once. But if "a server hangs": till fixed.`, "single: till fixed. But"},
-		"machines buy no safety":     {nil, "redlock did better in no row.", "did not fail"},
-		"machines buy safety":        {[]change{jump}, `redlock did not fail in "a server's clock jumps".`, "no row"},
-		"a failure keeps its need":   {[]change{jump, inARace}, `redlock failed in "a server's clock jumps" only with a bare majority.`, "no row"},
-		"so does a further failure":  {[]change{inARace}, `redlock also failed in "a server's clock jumps", with a bare majority.`, "only with"},
-		"failures choose no lock":    {[]change{jump}, "take the lock with the fewest machines: single.", "less often"},
-		"it fails without a fault":   {[]change{answer("no-fault", single, result.TwoHolders)}, "that these runs support: redlock", "single:"},
-		"nobody gets the lock":       {[]change{answer("dies", single, result.NeverGranted)}, "that these runs support: redlock", "single:"},
+		"an outage names its load":   {nil, "If the lock must stay available, take redlock. It needs 5 machines, and has no outage if a server dies or hangs. Clients that ask at once", "failover"},
+		"a hung server is worse":     {[]change{stalls}, "take single. It needs 1 machine, and has an outage until the server is back", "take redlock"},
+		"an unknown outage":          {[]change{disturbed}, "Consider redlock. It needs 5 machines. Its outage was not measured.", "stay available"},
+		"machines buy no safety":     {nil, "redlock is safer in no row.", "did not fail"},
+		"machines buy safety":        {[]change{jump}, `redlock is safer: it did not fail in "a server's clock jumps".`, "no row"},
+		"a failure keeps its need":   {[]change{jump, inARace}, `redlock is safer in "a server's clock jumps": there, it failed only with a bare majority.`, "no row"},
+		"so does a further failure":  {[]change{inARace}, `redlock is less safe: it failed in "a server's clock jumps", with a bare majority.`, "only with"},
+		"failures choose no lock":    {[]change{jump}, "whose outages you can bear: If the work can wait for a repair, take single.", "less often"},
+		"it fails without a fault":   {[]change{answer("no-fault", single, result.TwoHolders)}, "that these runs support: If the lock must stay available, take redlock", "take single"},
+		"nobody gets the lock":       {[]change{answer("dies", single, result.NeverGranted)}, "that these runs support: If the lock must stay available, take redlock", "take single"},
 		"a lock has not failed":      {[]change{answer("paused", redlock, result.Unclear)}, "do not rely on a lock: single failed here", "only YES"},
 		"an undecided cell":          {[]change{jump, answer("clock-jump", redlock, result.Unclear)}, "in the runs that were decided", "did not fail"},
 		"only a fence protects":      {[]change{damage(2, 3)}, "Guard the data with a fence on reads and writes", "unique key"},
@@ -97,7 +100,7 @@ func TestCorrectedCellIsNotNewlyBroken(t *testing.T) {
 
 func TestEarlierTableLosesItsHarmfulLines(t *testing.T) {
 	a := answered(t, result.Defaults(), "dies restarts paused", func(c *result.Cell) bool { return c.Row.ID != result.Dies }, "single:stock", "redlock")
-	a.Method, a.Conclusion = 1, []string{"Take redlock"}
+	a.Method, a.Edition, a.Conclusion = 1, 0, []string{"Take redlock"}
 	restarts := a.Row("restarts")
 	restarts.Cells[0].Remedy = &result.Remedy{Lines: []string{"a harmful line"}, Answer: result.OneHolder}
 	restarts.Cells[1].Search.Only = &result.Condition{Short: "8s", Words: "with a TTL of 8s"}
@@ -106,6 +109,27 @@ func TestEarlierTableLosesItsHarmfulLines(t *testing.T) {
 			if strings.Contains(text, words) != shown {
 				t.Errorf("the %s has %q: %t", format, words, !shown)
 			}
+		}
+	}
+}
+
+func TestStepsOfAnEarlierEditionAreHidden(t *testing.T) {
+	a := answered(t, result.Defaults(), "restarts", func(*result.Cell) bool { return true }, "single:stock")
+	a.Edition = 0
+	a.Rows[0].Cells[0].Remedy = &result.Remedy{Answer: result.OneHolder, Safeguards: []remedy.Remedy{{Steps: []remedy.Step{{Words: "a harmful step"}}}}}
+	for format, text := range allFormats(t, reloaded(t, a)) {
+		if strings.Contains(text, "a harmful step") || !strings.Contains(text, "Repeat the call to get safe steps") {
+			t.Errorf("%s: %s", format, text)
+		}
+	}
+}
+
+func TestUntestedAdviceIsMarked(t *testing.T) {
+	a := answered(t, result.Defaults(), "restarts", func(*result.Cell) bool { return true }, "single:stock")
+	a.Rows[0].Cells[0].Remedy = &result.Remedy{Answer: result.OneHolder, Safeguards: []remedy.Remedy{remedy.RestartDelay(0)}}
+	for format, text := range allFormats(t, reloaded(t, a)) {
+		if !strings.Contains(text, "Not tested: In the official Docker image") {
+			t.Errorf("%s: %s", format, text)
 		}
 	}
 }

@@ -116,6 +116,11 @@ func Trim(t *result.Table) map[string]bool {
 			c.Traffic.Page = unlink(c.Traffic.Page)
 		}
 	}
+	for _, l := range t.Locks {
+		if c := l.MendedOutage; c != nil && c.Traffic != nil {
+			c.Page, c.Traffic.Page, c.Data = "", "", nil
+		}
+	}
 	t.Trimmed = true
 	return kept
 }

@@ -46,7 +46,7 @@ const sketchTop, stepHeight = 28, 15
 // exampleCell returns a cell whose damage the advised guard has prevented, or nil. It prefers the advised lock.
 func exampleCell(t *result.Table) (*result.Cell, result.Guard) {
 	g, _ := advisedGuard(t)
-	for _, l := range slices.Concat(simplest(t), t.Locks) {
+	for _, l := range slices.Concat(advisedLocks(t), t.Locks) {
 		for _, c := range l.PlainestFirst() {
 			alone, guarded := c.Data[t.Guards[0].Name], c.Data[g.Name]
 			if alone.Damage > 0 && alone.Page != "" && guarded.Page != "" && !guarded.Idle {

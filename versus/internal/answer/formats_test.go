@@ -52,7 +52,7 @@ func TestFormatsAgree(t *testing.T) {
 				t.Fatalf("the %s lacks %q at its place", format, words)
 			}
 		}
-		for _, p := range advice(a.Table) {
+		for _, p := range where(advice(a.Table), func(p point) bool { return !p.isDetail || format != "terminal" }) {
 			for _, text := range append([]string{p.Text}, p.Items...) {
 				next(text)
 			}

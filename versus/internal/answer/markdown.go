@@ -83,6 +83,7 @@ func (m *document) changes(all []changes) {
 			for i, step := range r.Steps {
 				m.items(fmt.Sprintf("%d. ", i+1), step)
 			}
+			m.items("\nNot tested: ", r.Untested...)
 		}
 	}
 }

@@ -26,8 +26,8 @@ type changes struct {
 
 // safeguard is a remedy with the rows that it closes.
 type safeguard struct {
-	Letter, Title, Price string
-	Closes, Steps        []string
+	Letter, Title, Price    string
+	Closes, Steps, Untested []string
 	// Replaces has the letter of a weaker form, or "". Proofs has the run that passed for each of Closes.
 	Replaces string
 	Proofs   []string
@@ -48,8 +48,8 @@ func allChanges(t *result.Table) (users, others []changes) {
 }
 
 func changesOf(t *result.Table, l *result.Lock, title string) changes {
-	if t.Method < result.Method {
-		return changes{Title: title, Intro: []string{"An earlier release found lines to change, and some of them did harm. Repeat the call to get safe steps."}}
+	if t.Edition < remedy.Edition {
+		return changes{Title: title, Intro: []string{"An earlier release proposed changes, and some of them did harm. Repeat the call to get safe steps."}}
 	}
 	x := changes{Title: title, Rest: remaining(l)}
 	if l.IsUsers() {
@@ -68,8 +68,21 @@ func changesOf(t *result.Table, l *result.Lock, title string) changes {
 		where = "in the simulation"
 		x.Command += " --on " + scenario.Simulation
 	}
-	x.Intro = append(x.Intro, "Each change was proved "+where+", for the rows that it closes. Weigh its price first.")
+	x.Intro = append(x.Intro, "Runs "+where+" proved that each change closes its rows. Weigh its price first.", priceTogether(t, l))
 	return x
+}
+
+// priceTogether compares the outage of a column with and without all its remedies.
+func priceTogether(t *result.Table, l *result.Lock) string {
+	dies := t.Row(result.Dies)
+	if dies == nil || l.MendedOutage == nil || !isMeasured(t, dies.Of(l)) || !isMeasured(t, l.MendedOutage) {
+		return "No run has measured the outage with all changes together."
+	}
+	before, after := outageWords(t, dies.Of(l)), outageWords(t, l.MendedOutage)
+	if before == after {
+		return fmt.Sprintf("If %s, all changes together keep what you have now: %s.", dies.Title, before)
+	}
+	return fmt.Sprintf("If %s, you now have %s. With all changes together, that becomes %s.", dies.Title, before, after)
 }
 
 // ownTimes answers for the user's own TTL.
@@ -91,7 +104,7 @@ func safeguardOf(l *result.Lock, remedies []remedy.Remedy, i int) safeguard {
 		return string(rune('A' + slices.IndexFunc(remedies, func(other remedy.Remedy) bool { return other.Rank == r.Rank })))
 	}
 	r := remedies[i]
-	s := safeguard{Letter: letter(r), Title: r.Title, Price: r.Price, Steps: each(r.Steps, func(s remedy.Step) string { return s.Words })}
+	s := safeguard{Letter: letter(r), Title: r.Title, Price: r.Price, Untested: r.Untested, Steps: each(r.Steps, func(s remedy.Step) string { return s.Words })}
 	s.Replaces = plural.List(each(where(remedies[:i], func(weaker remedy.Remedy) bool { return weaker.Name == r.Name }), letter), "and")
 	for _, c := range where(l.Cells, (*result.Cell).Mended) {
 		partners := where(c.Remedy.Safeguards, func(other remedy.Remedy) bool { return other.Rank != r.Rank })
@@ -127,8 +140,7 @@ func remaining(l *result.Lock) []string {
 }
 
 // stepsNote stands above the steps of each column.
-const stepsNote = "Take the steps in their order, and stop at the first error. Put your own values in place of names such as " + remedy.MasterName +
-	". If your service has no CONFIG, make the same settings in its console."
+const stepsNote = "Take the steps in their order, and stop at the first error. Put your own values in place of names such as " + remedy.MasterName + "."
 
 // withCode passes the plain parts of a text to one function, and those in backticks to another.
 func withCode(text string, plain, code func(string) string) string {

@@ -30,9 +30,9 @@ func (a *Answer) Terminal(w io.Writer, columns int, verbose bool) error {
 	s := &screen{locks: t.Locks, room: max(width, columns)}
 	users, others := allChanges(t)
 	for _, x := range users {
-		s.changes(x, true)
+		s.changes(x)
 	}
-	for i, p := range advice(t) {
+	for i, p := range where(advice(t), func(p point) bool { return verbose || !p.isDetail }) {
 		s.item(fmt.Sprintf("%d. ", i+1), p.Text)
 		s.items("   - ", p.Items)
 		s.WriteByte('\n')
@@ -47,16 +47,16 @@ func (a *Answer) Terminal(w io.Writer, columns int, verbose bool) error {
 	}
 	s.section("Legend", legend(t)...)
 	s.section("The columns", setups(t)...)
-	for _, x := range others {
-		s.changes(x, verbose)
-	}
 	if verbose {
+		for _, x := range others {
+			s.changes(x)
+		}
 		s.someOf("Settings that are no defaults", ourSettings(t))
 		s.someOf(interventionsTitle, a.Interventions)
 	}
 	s.gaps(Gaps(t), verbose)
 	if !verbose {
-		s.item("", "-v adds all tables, steps and settings, and what a run does that production does not.")
+		s.item("", "-v adds where each lock is safer, what closes a YES, all tables, and what only a test run does.")
 	}
 	if command, _ := howOften(t); command != "" {
 		s.command("", "how often", command)
@@ -112,10 +112,10 @@ func (s *screen) command(indent, name, command string) {
 	fmt.Fprintf(s, "%s%s: %s\n", indent, name, clean.Text(command))
 }
 
-func (s *screen) changes(x changes, withSteps bool) {
+func (s *screen) changes(x changes) {
 	s.item("", x.Title)
 	s.items("  ", x.Intro)
-	if withSteps && x.Safeguards != nil {
+	if x.Safeguards != nil {
 		s.item("  ", stepsNote)
 	}
 	for _, r := range x.Safeguards {
@@ -124,9 +124,10 @@ func (s *screen) changes(x changes, withSteps bool) {
 		s.items("     Closes: ", r.Closes)
 		s.items("     Replaces: ", sentences(r.Replaces))
 		s.item("     Price:  ", r.Price)
-		for i := 0; withSteps && i < len(r.Steps); i++ {
-			s.item(fmt.Sprintf("     %d. ", i+1), r.Steps[i])
+		for i, step := range r.Steps {
+			s.item(fmt.Sprintf("     %d. ", i+1), step)
 		}
+		s.items("     Not tested: ", r.Untested)
 	}
 	if x.Rest != nil || x.Command != "" {
 		s.WriteByte('\n')

@@ -41,6 +41,8 @@ type Table struct {
 	Trimmed bool `json:"trimmed,omitempty"`
 	// Method is that of the program that made the table.
 	Method int `json:"method,omitempty"`
+	// Edition is that of the steps in the remedies, see remedy.Edition.
+	Edition int `json:"steps_edition,omitempty"`
 }
 
 // Row is one kind of trouble, and its result for each lock.
@@ -128,6 +130,8 @@ type Lock struct {
 	// Typed is the column as a value of --locks. Mended is the same with all its remedies, or "".
 	Typed  string `json:"typed,omitempty"`
 	Mended string `json:"with_remedies,omitempty"`
+	// MendedOutage is the row Dies for the column Mended, with only its outage. It may be nil.
+	MendedOutage *Cell `json:"outage_with_remedies,omitempty"`
 	// Caveats has notes on the library for the reader, such as its scaled timeouts. They come from checker.Verdict.
 	Caveats []string `json:"caveats,omitempty"`
 
@@ -148,8 +152,7 @@ func (l *Lock) Remedies() (all []remedy.Remedy) {
 			all = append(all, c.Remedy.Safeguards...)
 		}
 	}
-	slices.SortStableFunc(all, func(a, b remedy.Remedy) int { return a.Rank - b.Rank })
-	return slices.CompactFunc(all, func(a, b remedy.Remedy) bool { return a.Rank == b.Rank })
+	return remedy.Distinct(all)
 }
 
 // Size is the number of machines. Early releases counted only servers.

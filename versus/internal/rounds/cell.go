@@ -15,6 +15,7 @@ type cell struct {
 	decisive *search.Attempt // the attempt that broke the lock, or else the first
 	witness  *cell           // a weak guard runs in that cell first, and here only if it held there; may be nil
 	proof    *cell           // see search.Cell.Proof
+	together *cell           // see search.Cell.Together
 }
 
 func newCell(planned *search.Cell, guards []result.Guard) *cell {
@@ -32,6 +33,9 @@ func newCell(planned *search.Cell, guards []result.Guard) *cell {
 	if c.Proof != nil {
 		c.proof = newCell(c.Proof, guards[:1])
 	}
+	if c.Together != nil {
+		c.together = newCell(c.Together, guards[:1])
+	}
 	return c
 }
 
@@ -41,6 +45,11 @@ func (c *cell) fill() {
 	c.Story, c.Page, c.Discarded = "", "", ""
 	c.Data, c.Traffic = map[string]result.Data{}, nil
 	c.TokensFell, c.Busy = false, false
+	if c.Attempts == nil { // it only measures an outage
+		c.Answer = result.Unclear
+		c.take(c.runs[0])
+		return
+	}
 	c.decisive, c.Search.Real, c.Known = c.Attempts[0], 0, nil
 	for _, r := range c.runs {
 		if r.isAlone() {
@@ -158,4 +167,15 @@ func (c *cell) fillRemedy() {
 		r.Answer, r.Page = c.proof.Answer, c.proof.Page
 	}
 	c.Remedy = &r
+}
+
+// fillMendedOutage gives the column the outage with all remedies, unless the run had one whose proof has failed.
+func (c *cell) fillMendedOutage() {
+	if c.together == nil {
+		return
+	}
+	c.Column.MendedOutage = nil
+	if c.together.Column.Typed == c.Column.Mended {
+		c.Column.MendedOutage = c.together.Cell.Cell
+	}
 }

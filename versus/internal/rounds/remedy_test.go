@@ -1,6 +1,7 @@
 package rounds
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -19,6 +20,16 @@ func TestOutageIsNoRemedy(t *testing.T) {
 		if !c.Mended() || !slices.Contains(c.Remedy.Settings, "wait=2") || slices.Contains(c.Remedy.Settings, "min-replicas-to-write=2") {
 			t.Errorf("%s: %v: %s, %q", c.Row.ID, c.Remedy.Settings, c.Remedy.Answer, c.proof.Doubts)
 		}
+	}
+}
+
+// WAIT for all replicas turns a failover into an outage that lasts.
+func TestPriceOfAllChangesTogether(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
+	vtime.Tune()
+	text := strings.Join(strings.Fields(terminal(t, mended(t, "dies dies-unreplicated", "sentinel:down-after-milliseconds=5000"))), " ")
+	if !regexp.MustCompile(`you now have an outage of [\d.]+ s. With all changes together, that becomes an outage until the server is back`).MatchString(text) {
+		t.Error(text)
 	}
 }
 
@@ -66,7 +77,7 @@ func TestHardenedSaysWhatClosesItsYes(t *testing.T) {
 	if plain, hardened := table.Locks[0], table.Locks[1]; plain.Mended != "" || hardened.Mended != "sentinel:hardened:pause_writes=true" {
 		t.Errorf("%q, %q", plain.Mended, hardened.Mended)
 	}
-	if page := written(t, table.HTML); !strings.Contains(page, "<code>CLIENT UNPAUSE</code>") || !strings.Contains(page, "Price:") {
+	if page := written(t, table.HTML); !strings.Contains(page, "<code>chaos init planned-failover</code>") || !strings.Contains(page, "Price:") {
 		t.Error("the page lacks the steps or their price")
 	}
 }

@@ -44,11 +44,11 @@ func (t *Rounds) shareWeakGuard() {
 	}
 }
 
-// cellsToRun returns the cells, and after each failed one the proof of its remedy.
+// cellsToRun returns the cells, and after each failed one the proof of its remedy. It includes the runs with all remedies.
 func (t *Rounds) cellsToRun() iter.Seq[*cell] {
 	return func(yield func(*cell) bool) {
 		for _, c := range t.cells {
-			if !yield(c) || c.proof != nil && c.Failed() && !yield(c.proof) {
+			if !yield(c) || c.proof != nil && c.Failed() && !yield(c.proof) || c.together != nil && !yield(c.together) {
 				return
 			}
 		}
@@ -130,6 +130,9 @@ func (t *Rounds) Read(done []*results.Assessment) {
 		if proved := l.Remedies(); proved != nil {
 			l.Mended = l.TextWith(remedy.Settings(proved)...)
 		}
+	}
+	for _, c := range t.cells {
+		c.fillMendedOutage()
 	}
 }
 

@@ -143,6 +143,11 @@ func (p *Plan) Take(samples []Sample) (err error) {
 			}
 		}
 	}
+	for _, c := range p.Cells {
+		if c.row.id == result.Dies {
+			err = errors.Join(err, c.planTogether(p.proposed(c.lock)))
+		}
+	}
 	return err
 }
 

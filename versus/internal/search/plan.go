@@ -10,6 +10,7 @@ import (
 
 	"lockchaos/faults"
 	"lockchaos/internal/input"
+	"lockchaos/internal/remedy"
 	"lockchaos/locks"
 	"lockchaos/scenario"
 	"lockchaos/versus/internal/result"
@@ -39,6 +40,8 @@ type Cell struct {
 	// Proposed is the remedy before its proof. Proof is the same row with that remedy. Both may be nil.
 	Proposed *result.Remedy
 	Proof    *Cell
+	// Together is set in the row Dies. It has only a run under traffic, for the column with all its proposed remedies.
+	Together *Cell
 
 	row  *row
 	lock *lock
@@ -57,7 +60,7 @@ func New(s result.Settings, world string, texts []string, ids ...string) (*Plan,
 	if w.Race.Rounds > 0 && s.Hosts < 3 {
 		return nil, input.BadValue("hosts", "%d: the workload %s needs at least 3", s.Hosts, w.Name)
 	}
-	p := &Plan{Table: &result.Table{Version: 1, Method: result.Method, World: world, Started: time.Now(), Settings: s, Guards: guardsOf(w)}}
+	p := &Plan{Table: &result.Table{Version: 1, Method: result.Method, Edition: remedy.Edition, World: world, Started: time.Now(), Settings: s, Guards: guardsOf(w)}}
 	if p.locks, err = (common{world, w}).locks(s, texts...); err != nil {
 		return nil, err
 	}
@@ -108,11 +111,9 @@ func newCell(r *row, l *lock) *Cell {
 	return &Cell{Cell: found, Settings: l.settings, row: r, lock: l}
 }
 
-func (c *Cell) plan() (err error) {
+func (c *Cell) plan() error {
 	if c.row.timed {
-		d := underTraffic(c.row, c.lock)
-		c.Lasting = slices.ContainsFunc(d.Faults, func(f faults.Spec) bool { return f.For > 0 && !f.MovesAddress() })
-		if c.UnderTraffic, err = d.finish(); err != nil {
+		if err := c.planTraffic(); err != nil {
 			return err
 		}
 	}
@@ -126,6 +127,13 @@ func (c *Cell) plan() (err error) {
 		return nil
 	}
 	return errors.Join(c.stage(realWays(c.row, c.lock)...), c.proposeAll())
+}
+
+func (c *Cell) planTraffic() (err error) {
+	d := underTraffic(c.row, c.lock)
+	c.Lasting = slices.ContainsFunc(d.Faults, func(f faults.Spec) bool { return f.For > 0 && !f.MovesAddress() })
+	c.UnderTraffic, err = d.finish()
+	return err
 }
 
 func (c *Cell) isSimulated() bool { return c.Attempts[0].Scenario.RunsOn(scenario.Simulation) }
@@ -142,6 +150,9 @@ func (p *Plan) Scenarios() (all []*scenario.Scenario) {
 			all = append(all, a.Scenario, a.withToken)
 		}
 		all = append(all, c.UnderTraffic)
+		if c.Together != nil {
+			all = append(all, c.Together.UnderTraffic)
+		}
 		for i := 0; c.Proof != nil && i < len(c.Proof.Attempts); i++ {
 			all = append(all, c.Proof.Attempts[i].Scenario)
 		}

@@ -36,7 +36,7 @@ func (c *Cell) lacking() (all []remedy.Remedy) {
 	add(client.Tries > 1, remedy.OneTry())
 	add(client.SetNXOnExtend, remedy.NoSetOnExtend())
 	add(hasSentinels && !s.PauseWrites, remedy.Handover())
-	add(s.Persistence != cluster.PersistAlways, remedy.SyncEachWrite(s.Persistence != cluster.PersistNone))
+	add(s.Persistence != cluster.PersistAlways, remedy.SyncEachWrite())
 	add(s.RestartDelay < delay, remedy.RestartDelay(delay))
 	add(hasSentinels && s.DownAfter < column.AboveLag, remedy.DownAfter(column.AboveLag))
 	for n := 1; n <= replicas; n++ {
@@ -160,4 +160,28 @@ func (c *Cell) planProof(ways func(changed *lock) []*draft) error {
 	c.Proof = newCell(c.row, changed)
 	c.Proposed.HoldsIf = c.Proof.HoldsIf
 	return c.Proof.stage(ways(changed)...)
+}
+
+// proposed returns the safeguards of a column that wait for their proof.
+func (p *Plan) proposed(l *lock) (all []remedy.Remedy) {
+	for _, c := range p.Cells {
+		if c.lock == l && c.Proof != nil {
+			all = append(all, c.Proposed.Safeguards...)
+		}
+	}
+	return remedy.Distinct(all)
+}
+
+// planTogether plans the run that measures the outage with all safeguards at once.
+func (c *Cell) planTogether(safeguards []remedy.Remedy) error {
+	if len(safeguards) == 0 {
+		return nil
+	}
+	changed, err := c.lock.with(remedy.Settings(safeguards))
+	if err != nil {
+		return err
+	}
+	changed.Name += "-together"
+	c.Together = newCell(c.row, changed)
+	return c.Together.planTraffic()
 }

@@ -1,0 +1,205 @@
+package remedy
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+	"syscall"
+	"testing"
+	"time"
+
+	"lockchaos/internal/testtier"
+)
+
+// sentinelUser has the rights that the manual of Redis gives a Sentinel, and those that Valkey's own failover adds.
+const sentinelUser = "user sentinel on >watch allchannels +multi +slaveof +ping +exec +subscribe +config +role +publish +info +client +script +failover"
+
+// production returns a group with passwords and append-only files.
+func production(t *testing.T, replicas int, downAfter time.Duration) *group {
+	g := newGroup(t, replicas, 0, "requirepass secret", "masterauth secret", "appendonly yes", sentinelUser)
+	g.watch(t, 3, "requirepass other", "sentinel auth-user locks sentinel", "sentinel auth-pass locks watch",
+		fmt.Sprint("sentinel down-after-milliseconds locks ", downAfter.Milliseconds()), "sentinel failover-timeout locks 10000")
+	return g
+}
+
+const sentinelAuth = "SENTINEL_AUTH=other"
+
+func (g *group) plannedFailover(old *server) string {
+	return fmt.Sprint("sh planned-failover.sh locks ", old.address(), " ", g.sentinels[0].address())
+}
+
+func (s *server) isMaster() bool {
+	role, _ := s.ask("ROLE") // a change of the role closes all connections
+	return strings.HasPrefix(role, "master")
+}
+
+// awaitMaster waits until the first Sentinel names a master, and that server has all others as replicas.
+func (g *group) awaitMaster(t *testing.T) (master *server) {
+	t.Helper()
+	until(t, "all servers follow one master", func() bool {
+		named := g.sentinels[0].send("SENTINEL GET-MASTER-ADDR-BY-NAME locks")
+		i := slices.IndexFunc(g.servers, func(s *server) bool { return strings.HasSuffix(named, " "+s.port) })
+		if i < 0 {
+			return false
+		}
+		master = g.servers[i]
+		defer master.ask("DEL probe")
+		return takes(t, master.Client, "probe", len(g.servers)-1)
+	})
+	return master
+}
+
+// writeEverywhere has one client for each server, which ignores the Sentinels. So a second master loses writes. The
+// function that it returns stops the clients, and returns the acknowledged keys.
+func (g *group) writeEverywhere(t *testing.T) (stop func() (keys []string)) {
+	ctx, cancel := context.WithCancel(t.Context())
+	written := make([][]string, len(g.servers))
+	var writers sync.WaitGroup
+	for i, s := range g.servers {
+		writers.Go(func() {
+			client := s.connect()
+			defer client.Close()
+			for ; ctx.Err() == nil; time.Sleep(10 * time.Millisecond) {
+				key := fmt.Sprint(s.port, ":", time.Now().UnixNano())
+				if client.Set(ctx, key, 1, 0).Err() == nil {
+					written[i] = append(written[i], key)
+				}
+			}
+		})
+	}
+	return func() []string {
+		cancel()
+		writers.Wait()
+		return append(slices.Concat(written...), "token")
+	}
+}
+
+func expectKeys(t *testing.T, master *server, keys []string) {
+	t.Helper()
+	if found, err := master.Exists(t.Context(), keys...).Result(); int(found) != len(keys) {
+		t.Errorf("the master has %d of %d acknowledged writes: %v", found, len(keys), err)
+	}
+}
+
+// expectSurvival restarts each server, and kills the master. The Sentinels must replace it.
+func (g *group) expectSurvival(t *testing.T, keys []string) {
+	t.Helper()
+	for _, s := range g.servers {
+		wasMaster := g.awaitMaster(t) == s
+		s.restart()
+		if !wasMaster && s.isMaster() {
+			t.Fatal("a replica has restarted as a master")
+		}
+	}
+	master := g.awaitMaster(t)
+	g.awaitSentinels(t)
+	master.kill()
+	g.servers = slices.DeleteFunc(g.servers, func(s *server) bool { return s == master })
+	expectKeys(t, g.awaitMaster(t), keys)
+}
+
+// After each mishap, the operator runs the script again, and restarts the old master.
+func TestPlannedFailoverFailsAtEachStep(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
+	t.Parallel()
+	for _, mishap := range mishaps {
+		t.Run(mishap, func(t *testing.T) {
+			t.Parallel()
+			g := production(t, 2, 8*time.Second)
+			stop := g.writeEverywhere(t)
+			for at, isLast := 1, false; !isLast; at++ {
+				old := g.awaitMaster(t)
+				g.awaitSentinels(t)
+				e, steps := old.withMishap(g.plannedFailover(old), mishap, at, sentinelAuth)
+				isLast = len(steps) < at
+				if strings.Contains(e.output, "has not changed the master") || strings.Contains(e.output, "is still the master") {
+					if g.awaitMaster(t) != old {
+						t.Fatal("the master has changed")
+					}
+					continue
+				}
+				old.shell(g.plannedFailover(old), sentinelAuth).succeeds()
+				old.restart()
+				if old.isMaster() {
+					t.Fatal("the old master has restarted as a master")
+				}
+			}
+			keys := stop()
+			expectKeys(t, g.awaitMaster(t), keys)
+			g.expectSurvival(t, keys)
+		})
+	}
+}
+
+// Nobody runs the script again after it has stopped the writes.
+func TestSentinelsFinishAKilledFailover(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
+	t.Parallel()
+	g := production(t, 2, 5*time.Second)
+	old, stop := g.servers[0], g.writeEverywhere(t)
+	for at := 1; old.isMaster(); at++ {
+		old.withMishap(g.plannedFailover(old), "KILL", at, sentinelAuth)
+	}
+	master := g.awaitMaster(t)
+	expectKeys(t, master, stop())
+}
+
+func TestPlannedFailoverTwice(t *testing.T) {
+	t.Parallel()
+	g := production(t, 1, time.Minute)
+	g.sentinels[2].kill()
+	old, stop := g.servers[0], g.writeEverywhere(t)
+	for range 2 {
+		old.shell(g.plannedFailover(old), sentinelAuth).succeeds()
+		if old.isMaster() || !g.servers[1].isMaster() {
+			t.Fatal("the replica is not the only master")
+		}
+	}
+	expectKeys(t, g.servers[1], stop())
+}
+
+func TestPlannedFailoverChecksFirst(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
+	t.Parallel()
+	g := production(t, 2, time.Minute)
+	old, stranger := g.servers[0], newServer(t, "", "requirepass secret")
+	refuses := func(call, reason string, env ...string) {
+		t.Helper()
+		old.shell(call, env...).failsWith(reason)
+		if !old.isMaster() || !stranger.isMaster() || g.servers[1].isMaster() || g.servers[2].isMaster() {
+			t.Fatalf("a role has changed, although %s", reason)
+		}
+	}
+	call := g.plannedFailover(old)
+	refuses(call, "See SENTINEL_AUTH")
+	refuses(call, "cannot send", sentinelAuth, "REDISCLI_AUTH=wrong")
+	refuses(g.plannedFailover(stranger), "knows no running server", sentinelAuth)
+	for _, c := range []struct{ setting, wrong, right string }{{"masterauth", "", "secret"}, {"replica-read-only", "no", "yes"}} {
+		old.ConfigSet(t.Context(), c.setting, c.wrong)
+		refuses(call, c.setting, sentinelAuth)
+		old.ConfigSet(t.Context(), c.setting, c.right)
+	}
+	g.servers[1].withoutConfigFile()
+	g.awaitMaster(t)
+	refuses(call, "NO_REWRITE", sentinelAuth)
+	g.awaitSentinels(t)
+	old.shell(call, sentinelAuth, "NO_REWRITE=1").succeeds()
+}
+
+// A replica that the Sentinels prefer hangs after the checks.
+func TestPlannedFailoverWithAHungReplica(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
+	t.Parallel()
+	g := production(t, 2, time.Minute)
+	old, hung, stop := g.servers[0], g.servers[1].process.Process, g.writeEverywhere(t)
+	const lastCheck = 7
+	e, _ := old.withMishap(g.plannedFailover(old), fmt.Sprint("kill -STOP ", hung.Pid, "; (sleep 15; kill -CONT ", hung.Pid, ") 2>&1 &"), lastCheck, sentinelAuth)
+	_ = hung.Signal(syscall.SIGCONT)
+	master := g.awaitMaster(t)
+	if (e.err == nil) == (master == old) {
+		t.Errorf("the script is wrong about its success:\n%s", e.output)
+	}
+	expectKeys(t, master, stop())
+}
