@@ -164,12 +164,13 @@ install-test: deps-test
 	$(STATIC) test ./release -count=1 -v -timeout 0 -run '^TestInstallFromGit$$' -args -install
 
 # fresh-test runs make chaos and make test in a minimal Debian of each of SUITES, with and without sudo. This takes
-# half an hour for each.
+# half an hour for each. It first follows the advice for systemd with Debian's unit of Redis.
 ## the two commands of the README on a fresh Debian (needs root)
 SUITES := bookworm trixie
 .PHONY: fresh-test
 fresh-test:
 	@scripts/deps.sh fresh
+	$(STATIC) test ./internal/remedy -count=1 -run '^TestRestartDelayUnderSystemd$$' -args -systemd
 	scripts/fresh-test.sh $(SUITES)
 
 # lease-test tests Leases on a real API server of Kubernetes. If this server is missing, lease-test

@@ -11,7 +11,7 @@
 #   deps.sh containers
 #                     also for make container-test: Docker, Compose and debootstrap
 #   deps.sh release   also for make release-test: Docker, debootstrap and rpm
-#   deps.sh fresh     also for make fresh-test: debootstrap
+#   deps.sh fresh     also for make fresh-test: debootstrap, systemd and ip
 #   deps.sh arm64     also for make arm64-test: QEMU and cpio
 #   deps.sh servers   only the servers, for compose/Dockerfile
 set -eu
@@ -59,6 +59,10 @@ if [ "$for" = containers ] || [ "$for" = release ]; then
 fi
 if [ "$for" = containers ] || [ "$for" = release ] || [ "$for" = fresh ]; then
 	[ -x /usr/sbin/debootstrap ] || missing="$missing debootstrap"
+fi
+if [ "$for" = fresh ]; then
+	need systemctl systemd
+	need ip iproute2
 fi
 if [ "$for" = arm64 ]; then
 	need qemu-system-aarch64 qemu-system-arm

@@ -48,6 +48,7 @@ for server; do
 	LOCKCHAOS_REDIS_SERVER=$(programs "$server")/${server%=*}
 	export LOCKCHAOS_REDIS_SERVER
 	step goTest ./internal/rediscmd
+	step goTest ./internal/remedy -parallel 6 -args -mishaps
 	step goTest ./cluster/sim/node -run '^TestLockCommands$'
 	step goTest ./cluster/local -run '^Test(ChosenClockMethodWorks|CutPower(KeepsConfirmedWrites|WithoutEffect)?|CutWithinACommand)$'
 	step goTest ./app/internal/tap ./cluster/witness

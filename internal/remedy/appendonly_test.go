@@ -7,6 +7,8 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+
+	"lockchaos/internal/testtier"
 )
 
 func (s *server) appendOnly() string { return "sh append-only.sh " + s.address() }
@@ -35,8 +37,9 @@ func expectDurable(t *testing.T, s *server, earlier ...func(*server) int) {
 
 // After the mishap, the server restarts unnoticed and takes more writes. Then the operator runs the script again.
 func TestAppendOnlyFailsAtEachStep(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	t.Parallel()
-	for _, mishap := range mishaps {
+	for _, mishap := range mishaps() {
 		t.Run(mishap, func(t *testing.T) {
 			t.Parallel()
 			for at := 1; ; at++ {

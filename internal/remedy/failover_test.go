@@ -104,7 +104,7 @@ func (g *group) expectSurvival(t *testing.T, keys []string) {
 func TestPlannedFailoverFailsAtEachStep(t *testing.T) {
 	testtier.Rest(t, testtier.Slow)
 	t.Parallel()
-	for _, mishap := range mishaps {
+	for _, mishap := range mishaps() {
 		t.Run(mishap, func(t *testing.T) {
 			t.Parallel()
 			g := production(t, 2, 8*time.Second)
@@ -147,6 +147,7 @@ func TestSentinelsFinishAKilledFailover(t *testing.T) {
 }
 
 func TestPlannedFailoverTwice(t *testing.T) {
+	testtier.Rest(t, testtier.Slow)
 	t.Parallel()
 	g := production(t, 1, time.Minute)
 	g.sentinels[2].kill()

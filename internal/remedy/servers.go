@@ -21,7 +21,7 @@ func configure(lines ...string) (now []Step, lasting Step) {
 // NoEviction keeps a full server from evicting the lock.
 func NoEviction() Remedy {
 	checks := []Step{
-		step("If an application uses these servers as a cache, move the locks to a Redis of their own instead. Stop all workers, and wait for the longest TTL. " +
+		step("If an application uses these servers as a cache, move the locks to a Redis of their own, and take the next steps there. To move them, stop all workers, and wait for the longest TTL. " +
 			"Copy each token counter with `GET` and `INCRBY`. Only then start the workers with the new address: in a rolling deploy, both servers give the lock."),
 		step("On each server, check that `INFO stats` shows `evicted_keys:0`. If not, it is a cache. A restart resets this count."),
 		step("On each server, check that `used_memory` is below three quarters of `maxmemory` in `INFO memory`. If not, raise the limit first."),
@@ -29,7 +29,8 @@ func NoEviction() Remedy {
 	now, lasting := configure(redisconf.Policy + " noeviction")
 	return Remedy{
 		Name: "no-eviction", Title: "Evict nothing", Steps: append(checks, now[0], lasting),
-		Price: "A full server refuses new data from all its clients, so watch its memory.",
+		Untested: []string{"If your service has no CONFIG, make this setting in its console."},
+		Price:    "A full server refuses new data from all its clients, so watch its memory.",
 	}
 }
 

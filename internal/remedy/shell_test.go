@@ -1,6 +1,7 @@
 package remedy
 
 import (
+	"flag"
 	"fmt"
 	"os"
 	"os/exec"
@@ -46,8 +47,14 @@ func (e ended) failsWith(words string) {
 	}
 }
 
-// mishaps are those of testdata/unlucky-cli.sh.
-var mishaps = []string{"refusal", "lost-reply", "network", "INT", "KILL"}
+var allMishaps = flag.Bool("mishaps", false, "let each mishap of testdata/unlucky-cli.sh strike, and not only a kill")
+
+func mishaps() []string {
+	if *allMishaps {
+		return []string{"refusal", "lost-reply", "network", "INT", "KILL"}
+	}
+	return []string{"KILL"}
+}
 
 // withMishap runs a script in which something goes wrong at one step. It returns the steps so far.
 func (s *server) withMishap(call, mishap string, at int, env ...string) (e ended, steps []string) {

@@ -23,11 +23,13 @@ fail() {
 }
 trap 'fail interrupted' INT TERM HUP
 
-# must COMMAND... puts the reply into $reply.
-must() {
+ask() {
 	# shellcheck disable=SC2086 # both are lists of words
-	reply=$($limit $cli -e --raw -h "${server%:*}" -p "${server##*:}" "$@" </dev/null) || fail "cannot send this command to $server: $*"
+	$limit $cli -e --raw -h "${server%:*}" -p "${server##*:}" "$@" </dev/null
 }
+
+# must COMMAND... puts the reply into $reply.
+must() { reply=$(ask "$@") || fail "cannot send this command to $server: $*"; }
 
 field() { printf '%s\n' "$reply" | tr -d '\r' | sed -n "s/^$1://p"; }
 
@@ -57,7 +59,7 @@ await_file() {
 }
 
 save_config() {
-	[ -n "${NO_REWRITE:-}" ] || (must CONFIG REWRITE) 2>/dev/null || fail "$server cannot write its config file. See NO_REWRITE in $0"
+	[ -n "${NO_REWRITE:-}" ] || ask CONFIG REWRITE >/dev/null || fail "$server cannot write its config file. See NO_REWRITE in $0"
 }
 
 run_id=

@@ -71,6 +71,7 @@ replicas_have() {
 	done
 }
 
+is_idle() { ! field flags | grep -q failover_in_progress; }
 is_synced() { [ "$(info "$1" master_link_status)" = up ]; }
 
 is_replaced() {
@@ -89,7 +90,7 @@ knows_failover() { ask_sentinel "$sentinel" FAILOVER "no such name" "$@" 2>&1 | 
 
 check() {
 	[ "$(field flags)" = master ] || fail "$sentinel takes $old for down, or a failover is running"
-	ask_sentinel "$sentinel" CKQUORUM "$name" >/dev/null || fail "too few Sentinels are running"
+	ask_sentinel "$sentinel" CKQUORUM "$name" >/dev/null || fail "SENTINEL CKQUORUM has failed on $sentinel"
 	knows_failover || fail "you may not send SENTINEL FAILOVER to $sentinel"
 	[ -n "$replicas" ] || fail "$sentinel knows no running replica"
 	case $(info "$old" redis_version) in [0-5].* | 6.0.*) fail "$old is older than Redis 6.2" ;; esac
@@ -161,6 +162,7 @@ finish() {
 }
 
 ask_sentinel "$sentinel" MASTER "$name" >/dev/null || fail "cannot ask $sentinel for $name. See SENTINEL_AUTH and SENTINEL_CLI in $0"
+within 30 is_idle # an earlier run may have begun a failover
 master=$(master_of "$sentinel") replicas=$(running REPLICAS) stopped=0 run_id=
 printf '%s\n' "$(field ip):$(field port)" "$replicas" | grep -qxF "$old" || fail "$sentinel knows no running server $old. Its master is $master"
 must "$old" INFO

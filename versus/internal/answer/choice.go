@@ -50,7 +50,7 @@ func lockAdvice(t *result.Table) point {
 var needs = map[result.OutageState]string{
 	result.Unmeasured: "Consider",
 	result.TillFixed:  "If the work can wait for a repair, take",
-	result.Limited:    "If it can wait for a failover, take",
+	result.Limited:    "If the work can wait for a failover, take",
 	result.NoOutage:   "If the lock must stay available, take",
 }
 
