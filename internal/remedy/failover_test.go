@@ -13,7 +13,7 @@ import (
 	"lockchaos/internal/testtier"
 )
 
-// sentinelUser has the rights that the manual of Redis gives a Sentinel, and those that Valkey's own failover adds.
+// sentinelUser has enough rights for Valkey's own failover.
 const sentinelUser = "user sentinel on >watch allchannels +multi +slaveof +ping +exec +subscribe +config +role +publish +info +client +script +failover"
 
 // production returns a group with passwords and append-only files.
@@ -23,6 +23,9 @@ func production(t *testing.T, replicas int, downAfter time.Duration) *group {
 		fmt.Sprint("sentinel down-after-milliseconds locks ", downAfter.Milliseconds()), "sentinel failover-timeout locks 10000")
 	return g
 }
+
+// lastCheck is the last step of the script that changes nothing, with two replicas.
+const lastCheck = 7
 
 const sentinelAuth = "SENTINEL_AUTH=other"
 
@@ -109,7 +112,7 @@ func TestPlannedFailoverFailsAtEachStep(t *testing.T) {
 			t.Parallel()
 			g := production(t, 2, 8*time.Second)
 			stop := g.writeEverywhere(t)
-			for at, isLast := 1, false; !isLast; at++ {
+			for at, isLast := stride(), false; !isLast; at += stride() {
 				old := g.awaitMaster(t)
 				g.awaitSentinels(t)
 				e, steps := old.withMishap(g.plannedFailover(old), mishap, at, sentinelAuth)
@@ -139,7 +142,7 @@ func TestSentinelsFinishAKilledFailover(t *testing.T) {
 	t.Parallel()
 	g := production(t, 2, 5*time.Second)
 	old, stop := g.servers[0], g.writeEverywhere(t)
-	for at := 1; old.isMaster(); at++ {
+	for at := lastCheck + 1; old.isMaster(); at++ {
 		old.withMishap(g.plannedFailover(old), "KILL", at, sentinelAuth)
 	}
 	master := g.awaitMaster(t)
@@ -195,7 +198,6 @@ func TestPlannedFailoverWithAHungReplica(t *testing.T) {
 	t.Parallel()
 	g := production(t, 2, time.Minute)
 	old, hung, stop := g.servers[0], g.servers[1].process.Process, g.writeEverywhere(t)
-	const lastCheck = 7
 	e, _ := old.withMishap(g.plannedFailover(old), fmt.Sprint("kill -STOP ", hung.Pid, "; (sleep 15; kill -CONT ", hung.Pid, ") 2>&1 &"), lastCheck, sentinelAuth)
 	_ = hung.Signal(syscall.SIGCONT)
 	master := g.awaitMaster(t)

@@ -47,13 +47,20 @@ func (e ended) failsWith(words string) {
 	}
 }
 
-var allMishaps = flag.Bool("mishaps", false, "let each mishap of testdata/unlucky-cli.sh strike, and not only a kill")
+var allMishaps = flag.Bool("mishaps", false, "let each mishap of testdata/unlucky-cli.sh strike at each step, and not only a kill at each third")
 
 func mishaps() []string {
 	if *allMishaps {
 		return []string{"refusal", "lost-reply", "network", "INT", "KILL"}
 	}
 	return []string{"KILL"}
+}
+
+func stride() int {
+	if *allMishaps {
+		return 1
+	}
+	return 3
 }
 
 // withMishap runs a script in which something goes wrong at one step. It returns the steps so far.

@@ -88,6 +88,16 @@ sentinels_agree() {
 # knows_failover asks for a master that cannot exist. This tests the command and the right to send it.
 knows_failover() { ask_sentinel "$sentinel" FAILOVER "no such name" "$@" 2>&1 | grep -q 'No such'; }
 
+# can_coordinate succeeds on Valkey 9 and later. Without these rights, its failover would block the Sentinels for minutes.
+can_coordinate() {
+	knows_failover COORDINATED || return
+	user=$(ask "$old" CLIENT LIST | sed -n 's/.* name=sentinel-.* user=\([^ ]*\).*/\1/p' | head -n 1)
+	for server in $old $replicas; do
+		[ "$(ask "$server" ACL DRYRUN "$user" FAILOVER)$(ask "$server" ACL DRYRUN "$user" CLIENT PAUSE 0)" = OKOK ] || return
+		[ "$(ask "$server" ACL DRYRUN "$user" CLIENT UNPAUSE)" = OK ] || return
+	done
+} 2>/dev/null
+
 check() {
 	[ "$(field flags)" = master ] || fail "$sentinel takes $old for down, or a failover is running"
 	ask_sentinel "$sentinel" CKQUORUM "$name" >/dev/null || fail "SENTINEL CKQUORUM has failed on $sentinel"
@@ -120,15 +130,16 @@ go_back() {
 	fail "$1"
 }
 
-# stop_writes makes the master a replica of itself. Unlike a pause, this does not end by itself, and the Sentinels repair it.
+# stop_writes makes the master a replica of nobody: port 0. Unlike a pause, this never ends in two masters.
 stop_writes() {
 	pause=$(field down-after-milliseconds) # a longer pause would look like a dead master
 	pause=$((${pause:-0} > 10000 ? 5000 : ${pause:-0} / 2))
 	must "$old" CLIENT PAUSE "$pause" WRITE
 	within 5 replicas_have "$(info "$old" master_repl_offset)" || fail "a replica lags behind $old"
-	trap '' INT TERM HUP PIPE # the rest takes seconds, and is safer than stopping
+	echo "Stopping the writes on $old. Ctrl-C has no effect until it is replaced. After a kill, run this script again."
+	trap '' INT TERM HUP PIPE
 	stopped=$(date +%s) run_id=$(info "$old" run_id)
-	if ! ask "$old" REPLICAOF "${old%:*}" "${old##*:}" >/dev/null; then
+	if ! ask "$old" REPLICAOF 127.0.0.1 0 >/dev/null; then
 		[ "$(info "$old" role)" = master ] || remains=$no_master
 		fail "cannot send REPLICAOF to $old"
 	fi
@@ -171,14 +182,14 @@ if [ "$master" != "$old" ]; then
 	: # an earlier run has replaced it
 elif [ "$(info "$old" role)" = master ]; then
 	check
-	if knows_failover COORDINATED; then # Valkey 9 and later
+	if can_coordinate; then
 		remains="The Sentinels may still replace $old. Run this script again before you stop it."
 		ask_sentinel "$sentinel" FAILOVER "$name" COORDINATED >/dev/null || fail "$sentinel did not confirm the failover"
 	else
 		stop_writes
 		promote
 	fi
-elif [ "$(info "$old" master_host):$(info "$old" master_port)" = "$old" ]; then
+elif [ "$(info "$old" master_port)" = 0 ]; then
 	promote # an earlier run has stopped the writes
 fi
 finish
