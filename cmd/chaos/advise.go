@@ -185,10 +185,6 @@ func (f adviseFlags) scenarioOf(c advise.Case) (*scenario.Scenario, error) {
 		return nil, fmt.Errorf("--lock %q: this lock has no lease, so a pause cannot end it. A lost connection does, and the advice stays the same. "+
 			"Leave out --lock, or see it fail: chaos run single/reset-links --lock %s", f.lock, f.lock)
 	}
-	if !slices.Contains(s.Guards, c.Guard) {
-		return nil, fmt.Errorf("--lock %q: the case %s needs fencing tokens, and this lock is not known to give them. "+
-			"Leave out --lock, or see Redlock with added tokens: chaos run redlock/pause-after-acquire-fenced --on sim", f.lock, c.Name)
-	}
 	return s, nil
 }
 

@@ -14,7 +14,7 @@ import (
 	"lockchaos/scenario"
 )
 
-// The runs confirm the advice for each case, and the output has about ten lines besides the code.
+// The runs confirm the advice for each case, and the output has at most ten lines after the code.
 func TestAdvise(t *testing.T) {
 	testtier.Rest(t, testtier.Slow)
 	t.Parallel()
@@ -29,7 +29,8 @@ func TestAdvise(t *testing.T) {
 		}
 		r := command(t, "advise", c.Name, "--trials", trials)
 		r.expect(t, results.ExitExpected, "enough to "+c.Does, c.Form+":\n\n"+c.Code+"\n\n", c.Harm+" in "+trials+" of "+trials+" runs")
-		if n := strings.Count(r.out.String(), "\n") - strings.Count(c.Code+c.RedisCode, "\n"); n > 14 || strings.Contains(r.out.String(), "NOT PROVEN") {
+		_, words, _ := strings.Cut(r.out.String(), "\nMeasured")
+		if n := strings.Count(words, "\n"); n > 10 || strings.Contains(r.out.String(), "NOT PROVEN") {
 			t.Errorf("%d lines:\n%s", n, r.out.String())
 		}
 		if c.Guard != "none" { // the answer and the command that it shows agree about the lock alone
@@ -84,7 +85,7 @@ func TestAdviseQuestions(t *testing.T) {
 		"payment --lock redlock --trials 1":             {results.ExitExpected, "--trials 1 --lock redlock\n"},
 		"payment --lock sentinel --trials 1":            {results.ExitExpected, "Measured (simulation, lock sentinel)"},
 		"payment --lock redlok":                         {results.ExitUsage, `--lock: unknown lock system "redlok"`},
-		"document --lock redlock":                       {results.ExitUsage, "the case document needs fencing tokens"},
+		"document --lock redlock --trials 1":            {results.ExitExpected, "Use a version number"},
 		"nightly --trials 1":                            {results.ExitExpected, "A CronJob can start two Jobs"},
 		"payment --lock postgres":                       {results.ExitUsage, "this lock has no lease"},
 		"payment --trials 0":                            {results.ExitUsage, "--trials 0: expected 1 to"},

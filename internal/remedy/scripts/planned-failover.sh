@@ -89,14 +89,14 @@ sentinels_agree() {
 knows_failover() { ask_sentinel "$sentinel" FAILOVER "no such name" "$@" 2>&1 | grep -q 'No such'; }
 
 # can_coordinate succeeds on Valkey 9 and later. Without these rights, its failover would block the Sentinels for minutes.
-can_coordinate() {
-	knows_failover COORDINATED || return
+can_coordinate() (
+	knows_failover COORDINATED || exit
 	user=$(ask "$old" CLIENT LIST | sed -n 's/.* name=sentinel-.* user=\([^ ]*\).*/\1/p' | head -n 1)
 	for server in $old $replicas; do
-		[ "$(ask "$server" ACL DRYRUN "$user" FAILOVER)$(ask "$server" ACL DRYRUN "$user" CLIENT PAUSE 0)" = OKOK ] || return
-		[ "$(ask "$server" ACL DRYRUN "$user" CLIENT UNPAUSE)" = OK ] || return
+		[ "$(ask "$server" ACL DRYRUN "$user" FAILOVER)$(ask "$server" ACL DRYRUN "$user" CLIENT PAUSE 0)" = OKOK ] || exit
+		[ "$(ask "$server" ACL DRYRUN "$user" CLIENT UNPAUSE)" = OK ] || exit
 	done
-} 2>/dev/null
+) 2>/dev/null
 
 check() {
 	[ "$(field flags)" = master ] || fail "$sentinel takes $old for down, or a failover is running"
