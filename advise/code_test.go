@@ -78,7 +78,8 @@ func TestPrintedCode(t *testing.T) {
 	}
 	t.Run("paused before the commit", func(t *testing.T) { testPausedBeforeCommit(t, db) })
 	t.Run("fence in one transaction", func(t *testing.T) { testFenceInOneTransaction(t, db) })
-	t.Run("fence after a loss", func(t *testing.T) { testFenceAfterALoss(t, db, r) })
+	t.Run("fence after a loss", func(t *testing.T) { testFenceAfterALoss(t, db, r, "token") })
+	t.Run("fence after a loss on Redlock", func(t *testing.T) { testFenceAfterALoss(t, db, r, "n1", "n2", "n3", "n4", "n5") })
 }
 
 var example = regexp.MustCompile(`: ((?:SELECT|INSERT) .*?;)|--eval \S+ (\S+) ,(.*)`)

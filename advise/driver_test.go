@@ -74,23 +74,36 @@ func testFenceInOneTransaction(t *testing.T, db *database) {
 	db.expect(t, "SELECT use_document(1, 35, 'b', 2)", "old")
 }
 
-// The fence is stuck until the printed repair. A holder from before the loss stays refused.
-func testFenceAfterALoss(t *testing.T, db *database, r *redistest.Server) {
+// The fence is stuck until the printed repair. A holder from before the loss stays refused. Each counter stands for a
+// server, and each holder reaches another majority of them.
+func testFenceAfterALoss(t *testing.T, db *database, r *redistest.Server, counters ...string) {
 	db.load(t, "fence")
 	db.expect(t, "INSERT INTO fenced VALUES (1, '0')", "")
 	addsOne := func() bool {
-		token := r.Incr(t.Context(), "token").Val()
+		counters = append(counters[1:], counters[0])
+		majority, token := counters[:len(counters)/2+1], int64(0)
+		for _, key := range majority {
+			stored, _ := r.Get(t.Context(), key).Int64() // 0 after the loss
+			token = max(token, stored+1)
+		}
+		for _, key := range majority {
+			must(t, r.Set(t.Context(), key, token, 0).Err())
+		}
 		seen, err := strconv.Atoi(db.server[0]("SELECT use_document(1, %d, 'o%[1]d', 1)", token))
 		return err == nil && db.server[0]("SELECT use_document(1, %d, 'o%[1]d', 2, '%d')", token, seen+1) != ""
 	}
-	must(t, r.Set(t.Context(), "token", 250_000, 0).Err())
+	for _, key := range counters {
+		must(t, r.Set(t.Context(), key, 250_000, 0).Err())
+	}
 	before := addsOne()
 	must(t, r.FlushAll(t.Context()).Err())
 	if !before || addsOne() {
 		t.Fatal("expected a fence that works until the loss")
 	}
 	repair := regexp.MustCompile(`highest token: (.*);\n-- Then send (\S+) TOKEN_COUNTER_KEY HIGHEST_TOKEN`).FindStringSubmatch(printed(t, "fence", "sql"))
-	must(t, r.Do(t.Context(), repair[2], "token", db.server[0]("%s", repair[1])).Err())
+	for _, key := range counters {
+		must(t, r.Do(t.Context(), repair[2], key, db.server[0]("%s", repair[1])).Err())
+	}
 	if !addsOne() {
 		t.Error("the fence is still stuck")
 	}

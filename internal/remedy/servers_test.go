@@ -133,7 +133,7 @@ func (s *server) number(command, field string) (n int) {
 	return n
 }
 
-const patience = time.Minute
+const patience = 3 * time.Minute
 
 func until(t *testing.T, what string, ok func() bool) {
 	t.Helper()

@@ -45,7 +45,7 @@ must() { ask "$@" >/dev/null || fail "cannot send this command to $*"; }
 info() { ask "$1" INFO | sed -n "s/^$2://p"; }
 setting() { ask "$1" CONFIG GET "$2" | sed -n 2p; }
 save_role() { [ -n "${NO_REWRITE:-}" ] || ask "$1" CONFIG REWRITE >/dev/null; }
-field() { ask_sentinel "$sentinel" MASTER "$name" | awk -v key="$1" 'NR % 2 { found = $0 == key; next } found'; }
+field() { ask_sentinel "${2:-$sentinel}" MASTER "$name" | awk -v key="$1" 'NR % 2 { found = $0 == key; next } found'; }
 master_of() { ask_sentinel "$1" GET-MASTER-ADDR-BY-NAME "$name" | paste -s -d : -; }
 
 # running REPLICAS, or SENTINELS, prints the addresses of those that are not down.
@@ -132,8 +132,11 @@ go_back() {
 
 # stop_writes makes the master a replica of nobody: port 0. Unlike a pause, this never ends in two masters.
 stop_writes() {
-	pause=$(field down-after-milliseconds) # a longer pause would look like a dead master
-	pause=$((${pause:-0} > 10000 ? 5000 : ${pause:-0} / 2))
+	pause=5000 # at most half of each down-after, or the master would look dead
+	for other in $sentinel $(running SENTINELS); do
+		down_after=$(field down-after-milliseconds "$other" 2>/dev/null)
+		[ "${down_after:-10000}" -ge $((2 * pause)) ] || pause=$((down_after / 2))
+	done
 	must "$old" CLIENT PAUSE "$pause" WRITE
 	within 5 replicas_have "$(info "$old" master_repl_offset)" || fail "a replica lags behind $old"
 	echo "Stopping the writes on $old. Ctrl-C has no effect until it is replaced. After a kill, run this script again."
