@@ -18,7 +18,7 @@ const (
 	howDrain   = "drain"   // as howCommand, but the master takes no more writes, and stops when it is replaced
 	howIsolate = "isolate" // the master is cut off, alone or with some hosts
 
-	howHandover = "handover" // an operator takes the steps of remedy.Handover
+	howHandover = "handover" // an operator takes the steps of handover.go
 )
 
 var failover = Kind{

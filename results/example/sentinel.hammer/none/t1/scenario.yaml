@@ -1,5 +1,6 @@
 name: sentinel/hammer
 about: workers hammer the resource under one plan of faults
+made_by: hammer
 lock:
   system: sentinel
   ttl: 1s
@@ -11,7 +12,8 @@ workload:
   kind: counter
   discipline: checks-lease
   rounds: 1
-  for: 53.529s
+  for: 1m10.395s
+  recover: 20s
   work: 50ms
   rest: 100ms
   retry:
@@ -23,115 +25,81 @@ workload:
   - 79ms
   - 121ms
   beat: 12.5ms
-  spacing: 6.42ms
+  spacing: 8.45ms
 guards:
 - none
 faults:
 - fault: pause-host
   hosts:
   - holder
-  from: at 980ms then before holder writes
-  for: 2.14s
-  most: 12.14s
-- fault: hold
-  hosts:
-  - holder
+  from: at 829ms then before holder writes
+  for: 1.729s
+  most: 11.729s
+  row: pause
+  try: 1
+- fault: partition
   nodes:
-  - resource
-  direction: requests
+  - minority
   optional: true
-  from: at 3.949s then before holder writes
-  for: 1.929s
-  most: 11.929s
-- fault: reset
-  hosts:
+  from: at 3.453s then after holder released
+  until: after holder read
+  for: 320ms
+  most: 10.32s
+  row: minority-clock
+  try: 2
+- fault: clock-jump
+  nodes:
   - holder
-  optional: true
-  from: at 3.949s then before holder writes
+  by: 1.733s
+  from: at 3.454s then after holder read
+  after: 61ms
+  work: 430ms
   most: 10s
-- fault: partition
-  hosts:
-  - holder
-  optional: true
-  from: at 3.949s then before holder writes
-  for: 1.929s
-  most: 11.929s
-- fault: pause-host
-  hosts:
-  - holder
-  from: at 6.8s then before holder writes
-  for: 2.103s
-  most: 12.103s
-- fault: hold
-  hosts:
-  - holder
+  row: minority-clock
+  try: 2
+- fault: clock-jump
   nodes:
-  - resource
-  direction: requests
-  optional: true
-  from: at 9.793s then before holder writes
-  for: 1.73s
-  most: 11.73s
-- fault: reset
-  hosts:
   - holder
-  optional: true
-  from: at 9.793s then before holder writes
+  by: -1.733s
+  from: at 3.454s then before holder releases
   most: 10s
-- fault: partition
-  hosts:
-  - holder
-  optional: true
-  from: at 9.793s then before holder writes
-  for: 1.73s
-  most: 11.73s
-- fault: partition
-  hosts:
-  - holder
+  row: minority-clock
+  try: 2
+- fault: crash-node
   nodes:
   - holder
-  how: split
-  optional: true
-  from: at 12.294s then after holder read
-  after: 278ms
+  from: at 5.519s then after holder read
+  after: 186ms
   work: 850ms
-  for: 3.261s
-  most: 13.261s
+  for: 12.1s
+  most: 22.1s
   settle: true
-- fault: delay
+  linger: 1.05s
+  row: crash
+  try: 3
+- fault: pause-node
   nodes:
   - holder
-  latency: 20ms
-  optional: true
-  from: at 19.556s then after holder read
-  after: 121ms
+  from: at 12.239s then after holder read
+  after: 23ms
   work: 850ms
-  for: 658ms
-  most: 10.658s
-- fault: clock-jump
+  for: 12.1s
+  most: 22.1s
+  settle: true
+  linger: 1.05s
+  row: server-pause
+  try: 4
+- fault: restart-node
   nodes:
   - holder
-  by: 1.694s
-  from: at 21.074s then after holder read
-  after: 251ms
+  empty: true
+  from: at 19.212s then after holder read
+  after: 113ms
   work: 850ms
   most: 10s
-- fault: clock-jump
-  nodes:
-  - holder
-  by: -1.694s
-  from: at 21.075s then before holder releases
-  most: 10s
-- fault: delay
-  nodes:
-  - holder
-  latency: 20ms
-  optional: true
-  from: at 22.861s then after holder read
-  after: 53ms
-  work: 850ms
-  for: 974ms
-  most: 10.974s
+  settle: true
+  row: restart
+  try: 5
 - fault: partition
   hosts:
   - holder
@@ -139,96 +107,255 @@ faults:
   - holder
   how: split
   optional: true
-  from: at 24.533s then after holder read
+  from: at 20.732s then after holder read
+  after: 196ms
+  work: 850ms
+  for: 12.1s
+  most: 22.1s
+  settle: true
+  linger: 1.05s
+  row: partition
+  try: 6
+- fault: kill-host
+  hosts:
+  - holder
+  from: at 27.85s then after holder read
+  most: 10s
+  row: holder-crash
+  try: 7
+- fault: hold
+  hosts:
+  - holder
+  nodes:
+  - resource
+  direction: requests
+  optional: true
+  from: at 29.707s then before holder writes
+  until: after holder read
+  for: 2.087s
+  most: 12.087s
+  row: late-write
+  try: 8
+- fault: reset
+  hosts:
+  - holder
+  optional: true
+  from: at 29.707s then before holder writes
+  most: 10s
+  row: late-write
+  try: 8
+- fault: partition
+  hosts:
+  - holder
+  optional: true
+  from: at 29.707s then before holder writes
+  until: after holder read
+  for: 2.087s
+  most: 12.087s
+  row: late-write
+  try: 8
+- fault: partition
+  nodes:
+  - minority
+  optional: true
+  from: at 32.423s then after holder released
+  until: after holder read
+  for: 320ms
+  most: 10.32s
+  row: minority-restart
+  try: 9
+- fault: restart-node
+  nodes:
+  - holder
+  empty: true
+  from: at 32.424s then after holder read
+  after: 81ms
+  work: 430ms
+  most: 10s
+  settle: true
+  row: minority-restart
+  try: 9
+- fault: clock-jump
+  nodes:
+  - holder
+  by: 1.614s
+  from: at 34.417s then after holder read
+  after: 318ms
+  work: 850ms
+  most: 10s
+  row: clock-jump
+  try: 10
+- fault: clock-jump
+  nodes:
+  - holder
+  by: -1.614s
+  from: at 34.418s then before holder releases
+  most: 10s
+  row: clock-jump
+  try: 10
+- fault: crash-node
+  nodes:
+  - holder
+  from: at 35.838s then after holder read
   after: 130ms
   work: 850ms
-  for: 3.225s
-  most: 13.225s
+  for: 12.1s
+  most: 22.1s
   settle: true
+  linger: 1.05s
+  row: crash
+  try: 11
+- fault: restart-node
+  nodes:
+  - holder
+  empty: true
+  from: at 42.504s then after holder read
+  after: 127ms
+  work: 850ms
+  most: 10s
+  settle: true
+  row: restart
+  try: 12
 - fault: clock-jump
   nodes:
   - holder
   by: 1.292s
-  from: at 31.424s then after holder read
+  from: at 43.888s then after holder read
   after: 154ms
   work: 850ms
   most: 10s
+  row: clock-jump
+  try: 13
 - fault: clock-jump
   nodes:
   - holder
   by: -1.292s
-  from: at 31.425s then before holder releases
+  from: at 43.889s then before holder releases
   most: 10s
-- fault: restart-node
-  nodes:
+  row: clock-jump
+  try: 13
+- fault: pause-host
+  hosts:
   - holder
-  empty: true
-  from: at 32.965s then after holder read
-  after: 277ms
-  work: 850ms
-  most: 10s
-  settle: true
+  from: at 45.429s then before holder writes
+  until: after holder read
+  for: 2.103s
+  most: 12.103s
+  row: pause
+  try: 14
 - fault: partition
   nodes:
   - minority
   optional: true
-  from: at 34.637s then after holder released
+  from: at 48.422s then after holder released
   until: after holder read
   for: 320ms
   most: 10.32s
+  row: minority-restart
+  try: 15
 - fault: restart-node
   nodes:
   - holder
   empty: true
-  from: at 34.638s then after holder read
-  after: 9ms
+  from: at 48.423s then after holder read
+  after: 64ms
   work: 430ms
   most: 10s
   settle: true
-- fault: crash-node
+  row: minority-restart
+  try: 15
+- fault: pause-node
   nodes:
   - holder
-  from: at 36.014s then after holder read
-  after: 315ms
+  from: at 50.265s then after holder read
+  after: 182ms
   work: 850ms
-  for: 3.029s
-  most: 13.029s
+  for: 12.1s
+  most: 22.1s
   settle: true
-- fault: crash-node
-  nodes:
+  linger: 1.05s
+  row: server-pause
+  try: 16
+- fault: kill-host
+  hosts:
   - holder
-  from: at 43.19s then after holder read
-  after: 109ms
-  work: 850ms
-  for: 3.194s
-  most: 13.194s
-  settle: true
-- fault: restart-node
-  nodes:
-  - holder
-  empty: true
-  from: at 50.485s then after holder read
-  after: 147ms
-  work: 850ms
+  from: at 57.364s then after holder read
   most: 10s
-  settle: true
+  row: holder-crash
+  try: 17
 - fault: partition
   nodes:
   - minority
   optional: true
-  from: at 51.916s then after holder released
+  from: at 59.2s then after holder released
   until: after holder read
   for: 320ms
   most: 10.32s
-- fault: restart-node
+  row: minority-clock
+  try: 18
+- fault: clock-jump
   nodes:
   - holder
-  empty: true
-  from: at 51.917s then after holder read
-  after: 42ms
+  by: 1.452s
+  from: at 59.201s then after holder read
+  after: 112ms
   work: 430ms
   most: 10s
+  row: minority-clock
+  try: 18
+- fault: clock-jump
+  nodes:
+  - holder
+  by: -1.452s
+  from: at 59.201s then before holder releases
+  most: 10s
+  row: minority-clock
+  try: 18
+- fault: hold
+  hosts:
+  - holder
+  nodes:
+  - resource
+  direction: requests
+  optional: true
+  from: at 1m1.048s then before holder writes
+  for: 1.716s
+  most: 11.716s
+  row: late-write
+  try: 19
+- fault: reset
+  hosts:
+  - holder
+  optional: true
+  from: at 1m1.048s then before holder writes
+  most: 10s
+  row: late-write
+  try: 19
+- fault: partition
+  hosts:
+  - holder
+  optional: true
+  from: at 1m1.048s then before holder writes
+  for: 1.716s
+  most: 11.716s
+  row: late-write
+  try: 19
+- fault: partition
+  hosts:
+  - holder
+  nodes:
+  - holder
+  how: split
+  optional: true
+  from: at 1m3.302s then after holder read
+  after: 93ms
+  work: 850ms
+  for: 12.1s
+  most: 22.1s
   settle: true
+  linger: 1.05s
+  row: partition
+  try: 20
 expect:
   none:
     outcome: any
@@ -256,4 +383,4 @@ needs_each:
   after:
     attempts: 0
     grants: 0
-deadline: 1m33.066s
+deadline: 14m57.213s
