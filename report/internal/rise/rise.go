@@ -53,7 +53,9 @@ func Longer(before, after []time.Duration) bool {
 }
 
 // Median returns the middle one of some times.
-func Median(times []time.Duration) time.Duration { return slices.Sorted(slices.Values(times))[len(times)/2] }
+func Median(times []time.Duration) time.Duration {
+	return slices.Sorted(slices.Values(times))[len(times)/2]
+}
 
 // tails returns for each n the chance of at least n failures after, if both rates are equal and the sum of their
 // failures is as observed.
