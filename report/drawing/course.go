@@ -233,8 +233,13 @@ func (k Course) drawPanel(c *canvas, p Panel, top float64) {
 	for _, m := range p.Crosses {
 		c.tag("path", "d", fmt.Sprintf("M%s %sl7 7m0-7l-7 7", px(k.x(m[0])-3.5), px(y(m[1])-7)), "class", "cross")
 	}
+	var taken [2]float64 // the right end of the last label in each of two lines
 	for _, l := range p.Labels {
-		c.text(k.x(l.Time), max(y(l.Value)-10, top+9), "halo mid", l.Text)
+		x, half := k.x(l.Time), textWidth(l.Text)/2
+		if line := slices.IndexFunc(taken[:], func(end float64) bool { return end <= x-half }); line >= 0 {
+			taken[line] = x + half
+			c.text(x, max(y(l.Value)-10, top+21)-12*float64(line), "halo mid", l.Text)
+		}
 	}
 	for _, s := range p.Stops {
 		c.tag("path", "d", fmt.Sprintf("M%s %sv%s", px(k.x(s.From)), px(top-2), px(p.Height+4)), "class", "stop")
