@@ -213,7 +213,11 @@ func (c *guardedConn) answered(reply []byte) {
 	case !hasKeys: // a client can do without INFO or CLIENT
 	case refusedByACL(failure):
 		cmd := waiting.(*command)
-		c.server.refuse(unfit("%s refuses %s on %.200q: %v. Give its user the rights %s", c.server.plain.Server, cmd.name, cmd.keys, failure, neededRights))
+		advice := "Give its user the rights " + neededRights
+		if strings.HasPrefix(cmd.name, "EVAL") {
+			advice = "If its user has the rights " + neededRights + ", do not widen them: the script reaches beyond the keys of the test. Otherwise, give it these rights"
+		}
+		c.server.refuse(unfit("%s refuses %s on %.200q: %v. %s", c.server.plain.Server, cmd.name, cmd.keys, failure, advice))
 	case c.worker != nil:
 		c.worker.answered(waiting.(*command), failure)
 	}

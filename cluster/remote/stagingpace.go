@@ -182,5 +182,5 @@ func (w *worker) noteWait(op int64, wait time.Duration) {
 }
 
 func (w *worker) noteHarm(what string) {
-	w.run.note(history.Event{Code: history.CodeHeldTooLong, Host: w.name, Text: what + " while chaos held a retry to keep the rate"})
+	w.run.note(history.Event{Code: history.CodeHeldTooLong, Host: w.name, Text: what + " while chaos held a retry to keep the rate, so raise --rate"})
 }

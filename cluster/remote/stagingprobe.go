@@ -1,6 +1,7 @@
 package remote
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
@@ -12,6 +13,7 @@ import (
 
 	"lockchaos/history"
 	"lockchaos/internal/concurrent"
+	"lockchaos/internal/duration"
 	"lockchaos/internal/resp"
 )
 
@@ -25,7 +27,8 @@ type prober struct {
 	done    chan struct{}
 
 	// Only the goroutine of start uses the other fields.
-	answer  string    // the code of the last answer
+	answer  string // the code of the last answer
+	fastest time.Duration
 	lockEnd time.Time // zero if the key of the lock was absent
 	script  string    // only the server that answered last has this script
 
@@ -79,6 +82,10 @@ func (p *prober) probe(ctx context.Context) {
 	} else {
 		p.failing.Store(nil)
 	}
+	if err == nil && p.wasLate(time.Since(began)) {
+		p.run.note(history.Event{Code: history.CodeServerDown, Value: e.Value, Text: "its reply took " + duration.Seconds(time.Duration(e.Value))})
+		p.answer, e.Value = history.CodeServerDown, 0
+	}
 	if isSplit && p.run.conns.servedSince(p.sameAt) {
 		e.Code = history.CodeOldPrimary
 	}
@@ -89,6 +96,12 @@ func (p *prober) probe(ctx context.Context) {
 	if isRefusal(err) {
 		p.run.door.check()
 	}
+}
+
+// wasLate reports whether an answer took a second longer than usual, as after CLIENT PAUSE.
+func (p *prober) wasLate(took time.Duration) bool {
+	p.fastest = min(cmp.Or(p.fastest, took), took)
+	return took > 2*p.fastest+time.Second
 }
 
 func codeOf(err error) string {

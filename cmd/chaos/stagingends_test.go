@@ -59,7 +59,7 @@ func TestStagingAsksBeforeItBlames(t *testing.T) {
 		},
 		"a key blocks for a while": {
 			func(t *testing.T, s *stage) { s.block(t, 6*time.Second) }, nil,
-			results.ExitExpected, []string{"No work with the lock alone", "a leftover key blocked the lock"},
+			results.ExitExpected, []string{"No work for", "a leftover key blocked the lock"},
 		},
 		"a key blocks for ever": {
 			func(t *testing.T, s *stage) { s.block(t, 0) }, nil,
@@ -86,4 +86,11 @@ func TestStagingAsksBeforeItBlames(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestStagingPassesNoLockThatExcludesNobody(t *testing.T) {
+	t.Parallel()
+	testtier.Needs(t, testtier.Python)
+	lock := carelessLock(t, `"NX", `, "")
+	onStaging(t, t.TempDir(), redistest.Start(t).Addr, "--lock", lock, "--guard", "none", "--for", "3s").expect(t, results.ExitInconclusive, "before we saw")
 }

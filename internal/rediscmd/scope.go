@@ -94,9 +94,9 @@ func (s Scope) CheckScript(script *Lua, words, keys []string) error {
 	if script.unreadable != nil {
 		return fmt.Errorf("chaos cannot read its script: %w", script.unreadable)
 	}
-	run := luaRun{Lua: script, keys: keys, args: words[min(3+len(keys), len(words)):], computed: s.Prefix}
+	run := luaRun{Lua: script, keys: keys, args: words[min(3+len(keys), len(words)):], prefix: s.Prefix}
 	for _, call := range run.commands() {
-		if strings.Contains(call[0], run.computed) {
+		if strings.Contains(call[0], s.Prefix) || strings.Contains(call[0], computed) {
 			continue
 		}
 		if _, err := s.Check(call); err != nil {

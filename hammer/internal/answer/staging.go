@@ -64,7 +64,7 @@ func (t table) entriesOf(row *tally.Row) (all []entry) {
 		add(x.From, "", t.stoppage(row, x))
 	}
 	for _, x := range d.Answers {
-		add(x.From, string(x.Cause), fmt.Sprintf("For %s, %s.", duration.Seconds(x.Length), causes[x.Cause]+inBrackets(x.Said)))
+		add(x.From, string(x.Cause), fmt.Sprintf("For %s, our new connections found that %s.", duration.Seconds(x.Length), causes[x.Cause]+inBrackets(x.Said)))
 	}
 	for _, at := range d.NewPrimaries {
 		add(at, "new primary", "The address led to a new or restarted server.")
@@ -97,7 +97,11 @@ func inBrackets(said string) string {
 }
 
 func (t table) stoppage(row *tally.Row, x tally.Stoppage) string {
-	words := fmt.Sprintf("No work%s %s for %s", t.of(row.Lock), withGuard(row), duration.Seconds(x.Length))
+	words := "No work" + t.of(row.Lock)
+	if len(t.guards()) > 1 {
+		words += " " + withGuard(row)
+	}
+	words += " for " + duration.Seconds(x.Length)
 	if x.Lasts {
 		words += ", until the end"
 	}
@@ -147,11 +151,11 @@ func (t table) onEnd(l *tally.Lock, end *tally.Answer) []string {
 	}
 	switch met := "at the end, " + causes[end.Cause] + inBrackets(end.Said) + "."; end.Cause {
 	case tally.Denied:
-		return []string{met + noVerdict + "Check the user and its ACL. If the password expires, put it into --password-file, which chaos reads again at each connect."}
+		return []string{met + noVerdict + "Check the user and its ACL. If the password expires, keep the new one in --password-file, which chaos reads again at each connect."}
 	case tally.Unreachable:
 		return []string{met + noVerdict + "Check the server and the network. If the failover was still under way, repeat the test with a longer --for."}
 	case tally.NoWrites:
-		return []string{met + noVerdict + "Use the address that always leads to the primary, and check that server."}
+		return []string{met + noVerdict + "Repair that server. If it is a replica, use the address that always leads to the primary."}
 	case tally.Interfered:
 		return []string{"the proxy of chaos interfered" + inBrackets(end.Said) + "." + noVerdict + "docs/managed.md explains each interference."}
 	case tally.LeftoverKey:

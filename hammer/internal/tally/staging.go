@@ -156,14 +156,25 @@ func (c *counter) judgeStaging(n *Counts) {
 	default:
 		n.Stranded, n.Stuck, n.Gap = nil, nil, nil
 	}
-	if t, hasHappened := d.trial(last); hasHappened && !c.CutShort {
+	t := d.trial(last)
+	signs := c.signsOfFailover(d)
+	for _, x := range n.Examples {
+		switch {
+		case x.Kind != Unseen.Name:
+		case slices.ContainsFunc(signs, func(sign time.Duration) bool { return sign < x.Until+sureAfter }):
+			t.Outcome = Broke
+		default:
+			n.Gap = c.problem("two workers had the lock before we saw any failover. To find out whether the lock is to blame, test it without --redis, with --faults none")
+		}
+	}
+	if hasHappened := signs != nil || d.End != nil || t.StuckFence; hasHappened && !c.CutShort {
 		n.addTrials(Trials{Trial: t, N: 1, Run: c.Dir, Longest: n.Outage.Length, Outages: []time.Duration{n.Outage.Length}})
 	}
 }
 
 // trial derives the outcome of the user's failover from the journal and its last stoppage.
-func (d *Journal) trial(last Stoppage) (t Trial, hasHappened bool) {
-	t = Trial{Kind: Failover.Name, Work: Held}
+func (d *Journal) trial(last Stoppage) Trial {
+	t := Trial{Kind: Failover.Name, Work: Held}
 	hasStopped := slices.ContainsFunc(d.Stoppages, func(s Stoppage) bool { return s.lastCause().Cause != OurFault })
 	switch end := cmp.Or(d.End, &Answer{}).Cause; {
 	case end == Unreachable || end == NoWrites:
@@ -178,14 +189,28 @@ func (d *Journal) trial(last Stoppage) (t Trial, hasHappened bool) {
 		t.Work = Back
 	}
 	t.Outcome = t.Work
-	if d.Overlaps != nil {
-		t.Outcome = Broke
-	}
-	return t, d.End != nil || d.NewPrimaries != nil || d.Answers != nil || d.Overlaps != nil || t.StuckFence || d.hasFailedCalls()
+	return t
 }
 
-// hasFailedCalls also finds a failover that ended between two questions of ours, if it has met the workers.
-func (d *Journal) hasFailedCalls() bool { return d.Absences != nil && d.Stoppages != nil }
+// signsOfFailover returns when the workers met a new primary, or an outage that a new connection or their own calls confirm.
+func (c *counter) signsOfFailover(d *Journal) (all []time.Duration) {
+	for _, at := range d.NewPrimaries {
+		if len(c.work) > 0 && at > c.work[0].from {
+			all = append(all, at)
+		}
+	}
+	for _, a := range d.Answers {
+		if a.Cause == OldPrimary || d.Stoppages != nil {
+			all = append(all, a.From)
+		}
+	}
+	for _, a := range d.Absences {
+		if d.Stoppages != nil || d.Overlaps != nil {
+			all = append(all, a.From)
+		}
+	}
+	return all
+}
 
 // failure returns why a run on the user's own Redis fails, unless its client is to blame. d may be nil.
 func (d *Journal) failure() (words string, code int) {

@@ -100,7 +100,7 @@ func (c *counter) keyTimes() (all []Answer) {
 
 // stoppages leaves out the times that a stall of this machine explains.
 func (c *counter) stoppages(answers []Answer) (all []Stoppage) {
-	if len(c.work) == 0 {
+	if len(c.lock.Acquires) == 0 {
 		return nil
 	}
 	explained := slices.DeleteFunc(slices.Clone(answers), func(a Answer) bool { return a.Cause == "" || a.Cause == OldPrimary })
@@ -108,14 +108,24 @@ func (c *counter) stoppages(answers []Answer) (all []Stoppage) {
 		explained = append(explained, Answer{Span: Span{p.from, p.length()}, Cause: OurFault})
 	}
 	explained = append(explained, c.keyTimes()...)
-	gaps := c.between(c.work[0].from, c.lastReturn())
+	began := c.lock.Acquires[0].Call.T
+	wasHeldBack := c.notes(history.CodeHeldTooLong) != nil
+	gaps := c.between(began, c.lastReturn())
 	for i, gap := range gaps {
-		if gap.length() < leastAbsence {
+		least := leastAbsence
+		if gap.from == began { // the clients connect first
+			least *= 2
+		}
+		if gap.length() >= least {
+			gap = c.sinceServed(gap)
+		}
+		if gap.length() < least || c.stalled(gap.from, gap.to) > gap.length()/2 {
 			continue
 		}
-		gap = c.sinceServed(gap)
-		if gap.length() >= leastAbsence && c.stalled(gap.from, gap.to) <= gap.length()/2 {
-			all = append(all, Stoppage{Span{gap.from, gap.length()}, c.causesIn(gap, explained), i == len(gaps)-1})
+		s := Stoppage{Span{gap.from, gap.length()}, c.causesIn(gap, explained), i == len(gaps)-1}
+		mayBePacing := wasHeldBack && !slices.ContainsFunc(s.Causes, func(a Answer) bool { return a.Cause != Client })
+		if !mayBePacing {
+			all = append(all, s)
 		}
 	}
 	return all
