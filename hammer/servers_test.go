@@ -115,7 +115,7 @@ func TestServersPassNoIdleLock(t *testing.T) {
 	}
 	useKit(t)
 	t.Setenv("TMPDIR", t.TempDir())
-	for _, way := range []string{"no-expiry", "one-worker", "file", "decoy", "sleepy", "breaker", "quota", "always-lost", "hashed", "mirror"} {
+	for _, way := range []string{"no-expiry", "one-worker", "file", "decoy", "sleepy", "breaker", "quota", "always-lost", "hashed", "mirror", "file-first"} {
 		t.Run(way, func(t *testing.T) {
 			lock := "python3 testdata/idle_lock.py " + way
 			measured(t, "--locks", lock+" twin", "--guard", "none")

@@ -22,6 +22,9 @@ const CodeOtherKey = "other-key"
 // it had accepted. Result is OK if the run has raised the token counter.
 const CodeStuckFence = "stuck-fence"
 
+// A Note with the Code CodeAskedNoServer says that the acquire Op has sent nothing until its end, or for half a lease.
+const CodeAskedNoServer = "asked-no-server"
+
 // A Note with the Code CodeRunaway ends a stepped history: the call Op of Host repeats a command, and waits
 // for no reply.
 const CodeRunaway = "runaway"

@@ -43,6 +43,7 @@ func (l *activeRun) startHosts(ctx context.Context) error {
 			drain: l.cluster.Drain, ttl: l.Scenario.Lock.TTL.D(), watchdog: l.Scenario.Lock.Watchdog,
 			watchdogs: map[int64]context.CancelFunc{}, pace: func(int64) {}, progress: func(bool) {},
 		}
+		s.traffic = l.trafficOf(name)
 		if p, ok := l.cluster.(cluster.Pacer); ok {
 			s.pace = func(grant int64) { p.Pace(name, grant) }
 		}

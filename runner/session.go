@@ -38,6 +38,7 @@ type session struct {
 	granted  time.Time               // when the host last got the lock
 	exited   chan struct{}           // closed when the end of the process is in the history
 	restarts int
+	traffic  *traffic // may be nil
 
 	mode    string        // the mode of each acquire
 	wait    time.Duration // how long each acquire waits
@@ -153,7 +154,9 @@ func (s *session) ask(ctx context.Context, do history.Do, g *workload.Grant) (hi
 // Acquire tries once to get the lock. It returns nil if the lock was refused.
 func (s *session) Acquire(ctx context.Context) (*workload.Grant, error) {
 	ret, err := s.step(ctx, history.Event{Do: history.Acquire, Mode: s.mode, Wait: s.wait}, func(ret *history.Event, record func()) error {
+		end := s.noteSilence(ret.Op)
 		err := s.request(ctx, ret, record)
+		end()
 		if err == nil && ret.Result == history.OK {
 			s.granted = time.Now()
 			s.startWatchdog(ctx, ret.Op)

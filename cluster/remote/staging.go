@@ -39,8 +39,7 @@ type Staging struct {
 }
 
 // OpenStaging checks a server. If runs cannot use it, or if it refuses the login, the error is an *UnfitError.
-// triesPerSecond must be positive, and limits all runs together. end is as in Fleet.OnRefusal.
-func OpenStaging(ctx context.Context, m *local.Machine, at Target, triesPerSecond int, end func(error)) (*Staging, error) {
+func OpenStaging(ctx context.Context, m *local.Machine, at Target) (*Staging, error) {
 	d, err := at.dialer()
 	if err != nil {
 		return nil, unfit("%s: %v", at, err)
@@ -48,9 +47,8 @@ func OpenStaging(ctx context.Context, m *local.Machine, at Target, triesPerSecon
 	at.forget()
 	s := &Staging{
 		machine: m, plains: newPlainServers(), server: newPlainServer("staging", d), call: ctx,
-		rate: newRate(triesPerSecond),
+		rate: new(rate),
 	}
-	s.server.onRefusal(end)
 	defer s.server.client.Close()
 	if err := s.check(ctx); err != nil {
 		return nil, fmt.Errorf("%s: %w", at, err)
@@ -58,6 +56,12 @@ func OpenStaging(ctx context.Context, m *local.Machine, at Target, triesPerSecon
 	ctx, s.stop = context.WithCancel(context.WithoutCancel(ctx))
 	s.watcher.Go(func() { s.watchName(ctx) })
 	return s, nil
+}
+
+// Limit must precede Up. triesPerSecond must be positive, and limits all runs together. end is as in Fleet.OnRefusal.
+func (s *Staging) Limit(triesPerSecond int, end func(error)) {
+	s.rate = newRate(triesPerSecond)
+	s.server.onRefusal(end)
 }
 
 // check does without HELLO and INFO, because a relay may not know them.

@@ -45,9 +45,10 @@ func newStage(t *testing.T, at Target, rate int) *stage {
 	}
 	t.Cleanup(func() { m.Close() })
 	s := &stage{t: t, refusals: make(chan error, 100)}
-	if s.staging, err = OpenStaging(t.Context(), m, at, rate, func(err error) { s.refusals <- err }); err != nil {
+	if s.staging, err = OpenStaging(t.Context(), m, at); err != nil {
 		t.Fatal(err)
 	}
+	s.staging.Limit(rate, func(err error) { s.refusals <- err })
 	t.Cleanup(func() { s.staging.Close() })
 	spec := cluster.Spec{Name: "stage", Lock: "lock", TTL: time.Minute, Nodes: []cluster.NodeSpec{{Name: "n1"}}, Hosts: []cluster.HostSpec{{Name: "w1"}}}
 	if s.StagingCluster, err = s.staging.Up(deadline(t), spec); err != nil {
@@ -398,7 +399,7 @@ func TestStagingLeavesNothingWhenItsCheckFails(t *testing.T) {
 	for rule, says := range map[string]string{"-scan": "scan", "-eval": "eval", "resetkeys": neededRights} {
 		limited(t, server)
 		do(t, server, "ACL", "SETUSER", "app", rule)
-		_, err := OpenStaging(t.Context(), nil, Target{Plain: plain}, 1, nil)
+		_, err := OpenStaging(t.Context(), nil, Target{Plain: plain})
 		if text := fmt.Sprint(err); !strings.Contains(text, says) || strings.Contains(text, "may be left") || server.DBSize(t.Context()).Val() > 0 {
 			t.Errorf("%s: %v", rule, err)
 		}
@@ -422,7 +423,7 @@ func TestStagingNamesARelayWithoutHello(t *testing.T) {
 			conn.Close()
 		}
 	}()
-	if _, err := OpenStaging(t.Context(), nil, at(l.Addr().String()), 1, nil); !strings.Contains(fmt.Sprint(err), "at HELLO or SCAN") {
+	if _, err := OpenStaging(t.Context(), nil, at(l.Addr().String())); !strings.Contains(fmt.Sprint(err), "at HELLO or SCAN") {
 		t.Error(err)
 	}
 }

@@ -19,6 +19,10 @@ import (
 // StagingCluster is the cluster of a run on a Staging.
 type StagingCluster struct {
 	*local.Cluster
+	*stagingRun
+}
+
+type stagingRun struct {
 	server *plainServer
 	spec   cluster.Spec
 	rec    atomic.Pointer[history.Recorder]
@@ -38,7 +42,7 @@ type StagingCluster struct {
 // Up starts the resource and the links of a run. Its only lock node is the staging server.
 func (s *Staging) Up(ctx context.Context, spec cluster.Spec) (_ *StagingCluster, err error) {
 	spec.KeyPrefix, spec.Password = s.plains.nextPrefix(), rand.Text()
-	c := &StagingCluster{server: s.server, spec: spec, workers: map[string]*worker{}}
+	c := &StagingCluster{stagingRun: &stagingRun{server: s.server, spec: spec, workers: map[string]*worker{}}}
 	c.turns = turns{rate: s.rate, queue: make(chan struct{}, 1), patience: spec.TTL}
 	c.ctx, c.cancel = context.WithCancel(context.Background())
 	c.door.run, c.prober.run = c, c

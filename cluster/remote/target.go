@@ -28,8 +28,9 @@ var errURL = errors.New("expected redis://HOST:PORT, or rediss:// for TLS, optio
 
 var hostForm = regexp.MustCompile(`^[A-Za-z0-9_.:%-]+$`)
 
-// ParseTarget reads a URL as go-redis does, but a password needs no escapes. t has the settings from flags.
-func ParseTarget(text string, t Target) (Target, error) {
+// ParseTarget reads a URL as go-redis does, but a password needs no escapes. files has the settings that a URL lacks.
+func ParseTarget(text string, files Plain) (Target, error) {
+	t := Target{Plain: files}
 	scheme, rest, hasScheme := strings.Cut(strings.TrimSpace(text), "://")
 	if !hasScheme {
 		scheme, rest = "redis", scheme

@@ -24,7 +24,7 @@ func TestParseTarget(t *testing.T) {
 		"redis://cache.example?password=hush":            {err: "remove them"},
 		"cache.example:6380,password=hush,ssl=1":         {err: "expected redis://"},
 	} {
-		got, err := ParseTarget(text, Target{})
+		got, err := ParseTarget(text, Plain{})
 		if err != nil {
 			if want.err == "" || !strings.Contains(err.Error(), want.err) || strings.Contains(err.Error(), "hush") {
 				t.Errorf("%q: %v, expected %+v", text, err, want)
@@ -37,7 +37,7 @@ func TestParseTarget(t *testing.T) {
 
 func TestAWordBeforeTheHostIsTheUser(t *testing.T) {
 	t.Setenv(PasswordVariable, "hush")
-	got, err := ParseTarget("redis://app@cache.example", Target{})
+	got, err := ParseTarget("redis://app@cache.example", Plain{})
 	if err != nil || got.User != "app" || got.PasswordEnv != PasswordVariable {
 		t.Errorf("%#v: %v", got, err)
 	}
@@ -52,7 +52,7 @@ func FuzzThePasswordOfATargetStaysHidden(f *testing.F) {
 		if strings.Contains(before+after, "hush") {
 			t.Skip("the input itself contains the test password, so its output would look like a leak")
 		}
-		got, err := ParseTarget("rediss://app:"+before+secret+after+"@cache.example", Target{})
+		got, err := ParseTarget("rediss://app:"+before+secret+after+"@cache.example", Plain{})
 		if err != nil || got.String() != "rediss://app:@cache.example:6379" {
 			t.Errorf("%s: %v", got, err)
 		}

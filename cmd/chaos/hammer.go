@@ -232,9 +232,9 @@ func offerFailure(out io.Writer, dir string, r *results.Result) {
 	if check.Incident != "" {
 		fmt.Fprintf(out, "a failure as one file: %s report %s --incident %s -o %[3]s%s\n", program.Name(), program.Quote(run), check.Incident, failure.Extension)
 		if check.Incident != hammer.NeverBack {
-			fmt.Fprintf(out, "%s explore finds the wrong command of that lock\n", program.Name())
+			fmt.Fprintf(out, "%s explore --lock LOCK finds the wrong command of that lock\n", program.Name())
 		}
-		fmt.Fprintf(out, "--accept FILE with the line %s lets the call pass, and hides each bug of that name\n", check.Incident)
+		fmt.Fprintf(out, "--accept FILE with the line %s accepts this failure, and hides each bug of that name\n", check.Incident)
 	} else if saved, err := results.OpenRun(run); err == nil {
 		failure.Offer(out, []*results.Assessment{saved.Assessment})
 	}

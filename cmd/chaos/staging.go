@@ -76,7 +76,10 @@ func (f *hammerFlags) readStaging() (err error) {
 			return fmt.Errorf("--%s has no meaning with --%s: remove it", name, redisFlag)
 		}
 	}
-	if s.target, err = remote.ParseTarget(s.url.typed, s.target); err != nil {
+	insecure := s.target.Insecure
+	s.target, err = remote.ParseTarget(s.url.typed, s.target.Plain)
+	s.target.Insecure = s.target.Insecure || insecure
+	if err != nil {
 		return input.BadFlag(redisFlag, err)
 	}
 	s.url.shown = s.target.String()
@@ -114,7 +117,10 @@ func (s *stagingFlags) prepare(ctx context.Context, machine *local.Machine, batc
 	if _, err := machine.Version(ctx); err != nil { // the counter needs a server of ours
 		return "", nil, exit.Harness(err)
 	}
-	s.server, err = remote.OpenStaging(ctx, machine, s.target, s.rate, exit.Refuser(ctx))
+	s.server, err = remote.OpenStaging(ctx, machine, s.target)
+	if err == nil {
+		s.server.Limit(s.rate, exit.Refuser(ctx))
+	}
 	if _, isUnfit := errors.AsType[*remote.UnfitError](err); isUnfit {
 		return "", nil, exit.Usage(err)
 	}

@@ -42,6 +42,8 @@ class Lock:
             time.sleep(2.5 if FLAWED else 0.01)
         if has("file") or has("decoy"):
             return self.lock_file(name)
+        if has("file-first"):
+            return self.lock_both(name)
         try:
             return self.lock_key(name)
         except OSError:
@@ -64,6 +66,16 @@ class Lock:
             return has("hashed") or all([self.redis.eval(RELEASE, each, owner) == 1 for each in keys])
 
         return Grant(release, owner=owner, lost=(lambda: True) if has("always-lost") else None)
+
+    def lock_both(self, name: str) -> Grant | None:
+        file = self.lock_file(name)
+        try:
+            key = file and self.lock_key(name)
+        except OSError:
+            key = None
+        if file and not key:
+            file.release()
+        return Grant(lambda: all([file.release(), key.release()]), owner=key.owner) if file and key else None
 
     def lock_file(self, name: str) -> Grant | None:
         file = open(os.path.join(tempfile.gettempdir(), "idle-lock-" + self.init["password"]), "w")

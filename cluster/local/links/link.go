@@ -79,7 +79,7 @@ var _ cluster.Link = (*Link)(nil)
 type counts struct {
 	delivered               [directions]atomic.Int64
 	held, dropped, commands atomic.Int64
-	connections             atomic.Int64
+	connections, unserved   atomic.Int64
 }
 
 // Observer records what hosts do to the lock on a node.
@@ -134,6 +134,9 @@ func (l *Link) Counts() cluster.Counts {
 	}
 }
 
+// Unserved returns the number of connections that found no node.
+func (l *Link) Unserved() int64 { return l.counts.unserved.Load() }
+
 func (l *Link) accept(listener net.Listener) {
 	for c := range incoming.All(listener, l.noteShortage) {
 		if !l.Admit(c.(*net.TCPConn)) {
@@ -169,6 +172,7 @@ func (l *Link) serve(client net.Conn, addr string) {
 	probe := from.Addr() == ProbeSource
 	server, err := l.dial(addr)
 	if err != nil { // send a reset, as if the node had refused the connection
+		l.counts.unserved.Add(1)
 		abort(client)
 		return
 	}

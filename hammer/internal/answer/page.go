@@ -32,7 +32,7 @@ type view struct {
 func HTML(w io.Writer, r *tally.Result, links string) error {
 	t := tableOf(r)
 	tmpl, err := template.New("hammer").Funcs(template.FuncMap{
-		"css":     func() template.CSS { return template.CSS(page.CSS() + drawing.CourseCSS) },
+		"css":     func() template.CSS { return template.CSS(page.CSS() + drawing.CourseCSS + drawing.MoreColoursCSS) },
 		"plain":   func(text string) string { return clean.Line(text, 2*maxWords) },
 		"svg":     func(k drawing.Course) template.HTML { return template.HTML(k.SVG()) },
 		"legend":  func() template.HTML { return template.HTML(drawing.Legend(legend(r), lineWide)) },

@@ -229,7 +229,7 @@ func (t table) measures() []line {
 // outageCell includes the tries that broke, and the times between the faults.
 func (t table) outageCell(l *tally.Lock) cell {
 	tries := t.lockTrials(l)
-	if slices.ContainsFunc(l.Rows, func(row *tally.Row) bool { return row.Stuck != nil }) {
+	if slices.ContainsFunc(l.Rows, func(row *tally.Row) bool { return row.Stuck != nil && row.Outage.Length > 2*t.r.Settings.TTL }) {
 		return outcomeCell(tally.Stuck, 0)
 	}
 	if worst := tries.WorstWork(); worst == tally.Stuck || worst == tally.Down {

@@ -108,6 +108,9 @@ func problems(r *tally.Result) (all []string) {
 			case row.Runs > 0 || row.Error != nil:
 				all = append(all, nameOf(row)+": "+p.Words+".")
 			}
+			if worst == results.ExitAvailability && code != worst && row.Stuck != nil {
+				all = append(all, nameOf(row)+": "+row.Stuck.Words+".")
+			}
 		}
 	}
 	for _, l := range r.Locks() {
@@ -135,6 +138,9 @@ func notes(r *tally.Result) (all []string) {
 	for _, l := range r.Locks() {
 		if l.Key != "" {
 			all = append(all, fmt.Sprintf("Only the key %q follows the grants of %s, so chaos observed that key.", l.Key, l.Name))
+			if strings.Contains(l.Key, "{lock}") {
+				all[len(all)-1] += " {lock} stands for the name of the lock."
+			}
 		}
 	}
 	if locks := locksOf(r, r.IsThrottled); locks != nil && r.Staging != nil {

@@ -145,6 +145,8 @@ func (c Cell) Explain() string {
 		return "no server showed the lock of the holder"
 	case NoServer:
 		return "the lock is not on its server"
+	case AskedNoServer:
+		return "the rivals gave up or waited without asking a server, as with a file lock or a pause after a refusal. Turn that off for the test"
 	case SlowMachine:
 		return "this machine was too slow to let a rival ask in time. Use a calmer machine, or a longer --ttl"
 	case Interrupted:

@@ -40,6 +40,7 @@ type counter struct {
 	lastGrant      map[string]*facts.Grant // by worker
 	stuckFences    []*history.Event
 	paced          map[int64]time.Duration // by operation
+	silent         map[int64]bool          // the acquires that asked no server
 	ending         ending
 }
 
@@ -59,11 +60,13 @@ func newCounter(run Run) (*counter, error) {
 	for _, g := range c.lock.Grants {
 		c.lastGrant[g.Host] = g
 	}
-	c.paced = map[int64]time.Duration{}
+	c.paced, c.silent = map[int64]time.Duration{}, map[int64]bool{}
 	for i, e := range run.History.Events {
 		switch e.Code {
 		case history.CodeStuckFence:
 			c.stuckFences = append(c.stuckFences, &run.History.Events[i])
+		case history.CodeAskedNoServer:
+			c.silent[e.Op] = true
 		case history.CodePaced:
 			c.paced[e.Op] += time.Duration(e.Value)
 		}

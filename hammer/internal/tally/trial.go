@@ -34,12 +34,13 @@ type Reason string
 
 // The reasons.
 const (
-	NoEffect    Reason = "no-effect"    // the fault had no proven effect
-	NotSeen     Reason = "not-seen"     // no server showed the lock of the holder
-	NoServer    Reason = "no-server"    // the lock was given without its only server
-	NoRival     Reason = "no-rival"     // no rival asked in time
-	SlowMachine Reason = "slow-machine" // this machine left the rivals no time
-	Interrupted Reason = "interrupted"
+	NoEffect      Reason = "no-effect"       // the fault had no proven effect
+	NotSeen       Reason = "not-seen"        // no server showed the lock of the holder
+	NoServer      Reason = "no-server"       // the lock was given without its only server
+	NoRival       Reason = "no-rival"        // no rival asked in time
+	AskedNoServer Reason = "asked-no-server" // the clients of the rivals kept them out without a request
+	SlowMachine   Reason = "slow-machine"    // this machine left the rivals no time
+	Interrupted   Reason = "interrupted"
 )
 
 // Trial is the result of one try.
@@ -61,7 +62,7 @@ func (c *counter) trial(f *fault, end time.Duration) (Trial, period) {
 	case f.broke && t.Reason != NoEffect:
 		t.Outcome, t.Reason = Broke, ""
 	case t.Work == Held || t.Work == Back: // these say that the lock kept its rivals out
-		if t.Reason = c.doubtAbout(f, outage); t.Reason != "" {
+		if t.Reason = c.doubtAbout(f, t.Work, outage); t.Reason != "" {
 			t.Outcome, t.Work = Untested, Untested
 		}
 	}
@@ -119,7 +120,7 @@ func (c *counter) hasStuckFence(from, to time.Duration) bool {
 }
 
 // doubtAbout says why a try without two holders is no evidence, or returns "".
-func (c *counter) doubtAbout(f *fault, outage period) Reason {
+func (c *counter) doubtAbout(f *fault, work Outcome, outage period) Reason {
 	g := f.holder(c.lock.Grants)
 	switch {
 	case g == nil, !c.r.ByClaims() && g.Won == 0 && !c.r.Fleeting(g):
@@ -133,8 +134,13 @@ func (c *counter) doubtAbout(f *fault, outage period) Reason {
 	if f.kind.OfHolder { // the lock of a dead holder must keep rivals out until it ends
 		window.to = max(window.to, outage.to, g.Got()+c.ttl())
 	}
-	if !c.wasAsked(g.Host, window) || c.hasSlowRivals() {
+	rivals := c.rivalsIn(window, g.Host)
+	switch {
+	case rivals == nil || c.hasSlowRivals():
 		return NoRival
+	case work == Back && (f.kind.Moves || f.kind.Replaces): // a client may wait for its next connection
+	case !slices.ContainsFunc(rivals, func(o *facts.Op) bool { return !c.silent[o.ID] }):
+		return AskedNoServer
 	}
 	return ""
 }
@@ -158,12 +164,15 @@ func (c *counter) wasHeard(holder *facts.Grant, from time.Duration) bool {
 	return slices.ContainsFunc(c.r.Tenures, isVote) || slices.ContainsFunc(c.lock.Acquires, isRefusal)
 }
 
-// wasAsked reports whether an acquire of a rival was under way in a period. A worker that never gets the lock is no rival.
-func (c *counter) wasAsked(holder string, in period) bool {
-	return slices.ContainsFunc(c.lock.Acquires, func(o *facts.Op) bool {
+// rivalsIn returns the acquires of rivals that were under way in a period. A worker that never gets the lock is no rival.
+func (c *counter) rivalsIn(in period, holder string) (all []*facts.Op) {
+	for _, o := range c.lock.Acquires {
 		isUnderWay := o.Call.T < in.to && (o.Ret == nil || o.Ret.T > in.from)
-		return isUnderWay && o.Call.Host != holder && c.lastGrant[o.Call.Host] != nil
-	})
+		if isUnderWay && o.Call.Host != holder && c.lastGrant[o.Call.Host] != nil {
+			all = append(all, o)
+		}
+	}
+	return all
 }
 
 func (c *counter) hasSlowRivals() bool { return c.usualHandover() > c.ttl()/2 }
