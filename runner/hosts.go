@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"lockchaos/cluster"
@@ -35,6 +36,7 @@ func (l *activeRun) startHosts(ctx context.Context) error {
 	defer cancel()
 	errs := make([]error, l.Scenario.Hosts)
 	var wg sync.WaitGroup
+	wasSeen := new(atomic.Bool)
 	threads := max(1, l.Scenario.Threads)
 	inSQL := l.Scenario.Lock.Layout == cluster.KindPostgres
 	for i, name := range l.Scenario.HostNames() {
@@ -43,7 +45,7 @@ func (l *activeRun) startHosts(ctx context.Context) error {
 			drain: l.cluster.Drain, ttl: l.Scenario.Lock.TTL.D(), watchdog: l.Scenario.Lock.Watchdog,
 			watchdogs: map[int64]context.CancelFunc{}, pace: func(int64) {}, progress: func(bool) {},
 		}
-		s.traffic = l.trafficOf(name)
+		s.traffic = l.trafficOf(name, wasSeen)
 		if p, ok := l.cluster.(cluster.Pacer); ok {
 			s.pace = func(grant int64) { p.Pace(name, grant) }
 		}

@@ -15,18 +15,18 @@ import (
 // traffic tells whether a host sends anything to the servers of its lock.
 type traffic struct {
 	sent    func() int64
-	wasSeen atomic.Bool // otherwise the host may reach its servers in a way that we do not see
+	wasSeen *atomic.Bool // of all hosts; otherwise they may reach their servers in a way that we do not see
 }
 
 // trafficOf returns nil unless the run is a hammer of an external client on this machine.
-func (l *activeRun) trafficOf(name string) *traffic {
+func (l *activeRun) trafficOf(name string, wasSeen *atomic.Bool) *traffic {
 	s := l.Scenario
 	isHammer := s.Workload.Recover > 0 || s.Workload.Patient
 	if !isHammer || l.World != scenario.Local || s.Lock.System != locks.External {
 		return nil
 	}
 	nodes := s.NodeNames()
-	return &traffic{sent: func() (sum int64) {
+	return &traffic{wasSeen: wasSeen, sent: func() (sum int64) {
 		for _, node := range nodes {
 			link := l.cluster.Link(name, node)
 			n := link.Counts()
