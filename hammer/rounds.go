@@ -223,7 +223,7 @@ func (c *Call) oneForEachFailover(whole round) (all []round) {
 		if f.Kind.Replaces && i+1 < len(whole.faults) {
 			next.length = f.End(c.times)
 			all, next = append(all, next), round{}
-			start += f.End(c.times)
+			start = whole.faults[i+1].At - whole.faults[0].At
 		}
 	}
 	next.length = max(0, whole.length-start)

@@ -101,7 +101,7 @@ var selection = regexp.MustCompile(`-(?:run|bench) '?([^' /]+)`)
 // tests, it checks only the package.
 func selects(t *testing.T, recipe, dir, function string) bool {
 	if script := regexp.MustCompile(`scripts/[a-z]+-test\.sh`).FindString(recipe); script != "" {
-		recipe = output(t, "cat", "../"+script)
+		recipe += "\n" + output(t, "cat", "../"+script)
 	}
 	isHelper := !strings.HasPrefix(function, "Test") && !strings.HasPrefix(function, "Benchmark")
 	matches := func(flag []string) bool { return regexp.MustCompile(flag[1]).MatchString(function) }
