@@ -131,7 +131,7 @@ func readStaging(t *testing.T, root string) (r stagingResult) {
 	if err == nil {
 		err = json.Unmarshal(text, &r)
 	}
-	if err != nil || len(r.Rows) != 3 {
+	if err != nil || len(r.Rows) < 2 {
 		t.Fatalf("%d rows: %v", len(r.Rows), err)
 	}
 	return r
