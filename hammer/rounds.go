@@ -99,7 +99,8 @@ func (c *Call) defaultLength() time.Duration {
 	return max(usualRound, plan.Draw(s.Seed, c.sharing(), c.times, 0).Length(defaultTries*len(c.sharing())))
 }
 
-// cycles divides the time of the call. A cycle has one shared round of this length, and one for each other kind.
+// cycles returns how often the call repeats its rounds, and the length of the round that most faults share. A fault
+// that needs its own servers has a further round in each cycle.
 func (c *Call) cycles() (n int, length time.Duration) {
 	all := c.result.Settings.For
 	var lagging time.Duration
@@ -202,8 +203,8 @@ func (c *Call) divided(whole round) []round {
 	return []round{whole}
 }
 
-// oneForEachFault is for data that is full after a few writes, so that a later fault would find no holder. Each fault
-// meets the write at which a rival can do harm.
+// oneForEachFault gives each fault its own round. Some workloads end after a few writes, so a second fault would find
+// no holder. Each fault hits the write at which a rival can do harm.
 func (c *Call) oneForEachFault(whole round) (all []round) {
 	for _, f := range whole.faults {
 		f.At = 0

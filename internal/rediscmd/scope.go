@@ -55,7 +55,8 @@ func FullName(words []string) string {
 	return name
 }
 
-// confinedSyntax leaves out COPY, which can write to another database, and FCALL, whose code is on the server.
+// confinedSyntax returns the syntax of a command that touches only the keys that it names. COPY is not one, because it
+// can write to another database. FCALL is not one, because we cannot read its code.
 func confinedSyntax(name string) (syntax string, isConfined bool) {
 	if syntax = table[name].syntax; syntax != "" {
 		return syntax, name != "COPY" && name != "FCALL"

@@ -24,7 +24,7 @@ func production(t *testing.T, replicas int, downAfter time.Duration) *group {
 	return g
 }
 
-// lastCheck is the last step of the script that changes nothing, with two replicas.
+// lastCheck is the number of commands that the script sends before its first change, if the master has two replicas.
 const lastCheck = 7
 
 const sentinelAuth = "SENTINEL_AUTH=other"

@@ -68,7 +68,7 @@ func nouns(tries tally.Cell) string {
 	return plural.List(all, "or")
 }
 
-// onLockAlone says which locks had two holders, and gives the others their credit, with its price.
+// onLockAlone names the locks that had two holders. For each other sound lock, it names the worst outage.
 func (t table) onLockAlone() string {
 	var sentences []string
 	if broken := names(t.locks, hadTwoHolders); broken != nil {

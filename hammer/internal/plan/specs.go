@@ -156,7 +156,7 @@ func laggingCrash(f Fault, t Times, on Target) []spec {
 	}
 }
 
-// Start returns the time before which no worker may ask for the lock.
+// Start returns how long the workers must wait before their first acquire.
 func (f Fault) Start() time.Duration {
 	if f.Kind == LaggingCrash {
 		return f.At / 2

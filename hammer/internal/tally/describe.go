@@ -223,7 +223,7 @@ func (l *Lock) timesOfDay() (words string) {
 	return words
 }
 
-// End returns the worst end of the runs of a lock on the user's own Redis, or nil.
+// End returns the most serious problem with which a run on the user's own Redis has ended. It is nil if all ended well.
 func (l *Lock) End() *Answer {
 	for _, cause := range []Cause{LeftoverKey, Denied, Unreachable, NoWrites, OldPrimary, Interfered, Client} {
 		for _, row := range l.Rows {

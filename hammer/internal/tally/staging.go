@@ -131,14 +131,22 @@ func (c *counter) addNotes(d *Journal) {
 	}
 }
 
-// judgeStaging blames the client only if the address serves a new connection, and our proxy has not interfered.
+// judgeStaging finds the longest outage, the cause of a bad end, and the outcome of the user's failover.
 func (c *counter) judgeStaging(n *Counts) {
 	d := n.Journal
 	n.Outage = Outage{}
 	var last Stoppage
-	for _, last = range d.Stoppages {
-		n.Outage.Length = max(n.Outage.Length, last.Length)
+	for _, s := range d.Stoppages {
+		n.Outage.Length = max(n.Outage.Length, s.Length)
+		last = s
 	}
+	c.assignBlame(n, last)
+	c.countFailover(n, last)
+}
+
+// assignBlame blames the client only if the address serves a new connection, and our proxy has not interfered.
+func (c *counter) assignBlame(n *Counts, last Stoppage) {
+	d := n.Journal
 	switch cause := last.lastCause(); {
 	case d.End != nil:
 	case d.Interferences != nil:
@@ -156,6 +164,11 @@ func (c *counter) judgeStaging(n *Counts) {
 	default:
 		n.Stranded, n.Stuck, n.Gap = nil, nil, nil
 	}
+}
+
+// countFailover adds the one try of a run, if anything happened. An overlap before any failover makes the run inconclusive.
+func (c *counter) countFailover(n *Counts, last Stoppage) {
+	d := n.Journal
 	t := d.trial(last)
 	signs := c.signsOfFailover(d)
 	for _, x := range n.Examples {

@@ -62,7 +62,8 @@ func (c *counter) trial(f *fault, end time.Duration) (Trial, period) {
 	case f.broke && t.Reason != NoEffect:
 		t.Outcome, t.Reason = Broke, ""
 	case t.Work == Held || t.Work == Back: // these say that the lock kept its rivals out
-		if t.Reason = c.doubtAbout(f, t.Work, outage); t.Reason != "" {
+		t.Reason = c.doubtAbout(f, t.Work, outage)
+		if t.Reason != "" {
 			t.Outcome, t.Work = Untested, Untested
 		}
 	}
