@@ -17,7 +17,7 @@ snapshot: {version_template: 0.8.0} # as in cmd/chaos/main.go
 
 archives:
   - wrap_in_directory: true
-    files: [README.md, LICENSE, CHANGELOG.md, docs/*, examples/ci/*, "examples/hosts/*.[cjpy]*"]
+    files: [README.md, LICENSE, CHANGELOG.md, "docs/*.*", docs/internals/*, examples/ci/*, "examples/hosts/*.[cjpy]*"]
 
 checksum: {name_template: checksums.txt}
 

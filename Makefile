@@ -112,7 +112,7 @@ check:
 		(cd $$module && $(GO) vet ./... && "$$staticcheck" ./...) || exit; done
 	$(MAKE) test-all
 
-# bench measures the times in docs/figures.md.
+# bench measures the times in docs/internals/measurements.md.
 ## the benchmarks at their full size
 bench: deps
 	$(STATIC) test -run '^$$' -bench . -benchtime 1x $(BENCHES)

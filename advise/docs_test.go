@@ -9,7 +9,7 @@ import (
 	"lockchaos/internal/golden"
 )
 
-// The manual's lists are generated: Cases in docs/choose.md, and Questions in docs/versus.md.
+// The manual's lists are generated: Cases in docs/choose.md, and Questions in docs/internals/versus.md.
 func TestDocs(t *testing.T) {
 	var questions strings.Builder
 	for i, q := range Questions {
@@ -21,7 +21,7 @@ func TestDocs(t *testing.T) {
 		table += fmt.Sprintf("| %s | %s | `./chaos advise %s` |\n", c.Does, c.Form, c.Name)
 	}
 	checkSections(t, "../docs/choose.md", map[string]string{"The cases": table})
-	checkSections(t, "../docs/versus.md", map[string]string{"The questions of advise": questions.String()})
+	checkSections(t, "../docs/internals/versus.md", map[string]string{"The questions of advise": questions.String()})
 }
 
 // checkSections checks the generated parts of some sections of a page. It ignores all other text.

@@ -7,7 +7,7 @@
 // A quiet run is a run without a fault. A rival is another client that wants the lock of a holder.
 // A write is stale if a rival wrote after the client sent the write, but before the server got it.
 //
-// Rank: a tool (see docs/architecture.md).
+// Rank: a tool (see docs/internals/architecture.md).
 package app
 
 import (

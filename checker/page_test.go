@@ -239,7 +239,7 @@ In two cases, a worker counts as a holder only until its lease ends. Either it c
 
 With some locks, such as semaphores and read-write locks, ~chaos~ cannot see the holder on the servers. Their runs are *judged from claims*: ~chaos~ uses the grants and leases that the clients report.
 
-One failure often leads to others, so a verdict lists the first cause and then the findings that result from it. In ~verdict.json~, the field ~follows~ of a finding points to its cause. The field ~events~ points to the evidence in [the history](history.md). All times count from the start of the run.
+One failure often leads to others, so a verdict lists the first cause and then the findings that result from it. In ~verdict.json~, the field ~follows~ of a finding points to its cause. The field ~events~ points to the evidence in [the history](internals/formats.md). All times count from the start of the run.
 
 ## Which findings break a run
 

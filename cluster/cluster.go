@@ -4,7 +4,7 @@
 // The folder local implements it with child processes and Toxiproxy, remote with other machines, and sim
 // with a simulation.
 //
-// Rank: the engine (see docs/architecture.md).
+// Rank: the engine (see docs/internals/architecture.md).
 package cluster
 
 import (

@@ -1,4 +1,4 @@
 // Package compose tests the container stack in this directory. See README.md.
 //
-// Rank: outside the program (see docs/architecture.md).
+// Rank: outside the program (see docs/internals/architecture.md).
 package compose

@@ -1,7 +1,7 @@
 // Package explore is the command chaos explore. It finds bugs in a lock or a leader election on Redis or PostgreSQL.
 // It injects faults at each of the lock's own commands, and begins with the schedules that have the fewest faults.
 //
-// Rank: a tool (see docs/architecture.md).
+// Rank: a tool (see docs/internals/architecture.md).
 package explore
 
 import (

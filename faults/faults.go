@@ -5,7 +5,7 @@
 // until the fault is proved. So a scenario with fixed triggers has the same result each time, even
 // on real servers.
 //
-// Rank: the experiment (see docs/architecture.md).
+// Rank: the experiment (see docs/internals/architecture.md).
 package faults
 
 import (

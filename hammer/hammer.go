@@ -2,7 +2,7 @@
 // several locks. All locks get the same faults, and the package counts what went wrong. Start to read at
 // experiment.go.
 //
-// Rank: the experiment (see docs/architecture.md).
+// Rank: the experiment (see docs/internals/architecture.md).
 package hammer
 
 import (

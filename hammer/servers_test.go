@@ -258,7 +258,7 @@ func TestServersShowARaceWithoutAFault(t *testing.T) {
 	}
 }
 
-// BenchmarkCall measures the calls of docs/figures.md.
+// BenchmarkCall measures the calls of docs/internals/measurements.md.
 func BenchmarkCall(b *testing.B) {
 	if *binary == "" {
 		b.Skip("make hammer-test runs this")

@@ -7,9 +7,9 @@ import (
 	"testing"
 )
 
-// docs/history.md must name every field, kind, operation and result.
+// docs/internals/formats.md must name every field, kind, operation and result.
 func TestDocs(t *testing.T) {
-	b, err := os.ReadFile("../docs/history.md")
+	b, err := os.ReadFile("../docs/internals/formats.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -32,7 +32,7 @@ func TestDocs(t *testing.T) {
 	}
 	for _, w := range words {
 		if !strings.Contains(string(b), "`"+w+"`") {
-			t.Errorf("docs/history.md does not name `%s`", w)
+			t.Errorf("docs/internals/formats.md does not name `%s`", w)
 		}
 	}
 }

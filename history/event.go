@@ -5,7 +5,7 @@
 // is recorded before the request is sent and a return after the reply has arrived, so a recorded
 // interval always contains the real one.
 //
-// Rank: the engine (see docs/architecture.md).
+// Rank: the engine (see docs/internals/architecture.md).
 package history
 
 import "time"

@@ -1,6 +1,6 @@
 // Package inventory finds distributed locks in source code, and says which ones are risky.
 //
-// Rank: a tool (see docs/architecture.md).
+// Rank: a tool (see docs/internals/architecture.md).
 package inventory
 
 import (

@@ -1,7 +1,7 @@
 // Package kubernetes checks the manifests without a cluster. Kustomize must build them, the types
 // and the schema of the API must accept them, and everything that they refer to must exist.
 //
-// Rank: outside the program (see docs/architecture.md).
+// Rank: outside the program (see docs/internals/architecture.md).
 package kubernetes
 
 import (

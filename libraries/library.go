@@ -1,7 +1,7 @@
 // Package libraries is the catalogue of published lock libraries. Each folder has one library: its
 // description in library.yaml, its host, and its known bugs.
 //
-// Rank: shared parts (see docs/architecture.md).
+// Rank: shared parts (see docs/internals/architecture.md).
 package libraries
 
 import (

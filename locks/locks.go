@@ -1,7 +1,7 @@
 // Package locks has the built-in locks under test, such as Redlock, in one file or folder each. A lock does not know
 // that it is being tested: it gets a normal client, as in production.
 //
-// Rank: the experiment (see docs/architecture.md).
+// Rank: the experiment (see docs/internals/architecture.md).
 package locks
 
 import (

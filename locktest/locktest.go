@@ -12,7 +12,7 @@
 // pause, two hosts can work at the same time. Only the resource can prevent that, so it is no
 // failure of the lock.
 //
-// Rank: a tool (see docs/architecture.md).
+// Rank: a tool (see docs/internals/architecture.md).
 package locktest
 
 import (

@@ -1,7 +1,7 @@
 // Package odds estimates how often two workers hold a distributed lock at once. It uses a small model of leases,
-// work, pauses and rivals, not the real lock libraries. docs/odds-model.md describes the model.
+// work, pauses and rivals, not the real lock libraries. docs/internals/odds.md describes the model.
 //
-// Rank: a tool (see docs/architecture.md).
+// Rank: a tool (see docs/internals/architecture.md).
 package odds
 
 import (

@@ -1,7 +1,7 @@
 // Package release tests the repository as a whole: its packages for Debian and Go, its CI examples, its Makefile,
 // and the ranks of its folders.
 //
-// Rank: outside the program (see docs/architecture.md).
+// Rank: outside the program (see docs/internals/architecture.md).
 package release
 
 import (
@@ -97,7 +97,7 @@ func TestEachFolderHasARank(t *testing.T) {
 		}
 	}
 	for folder := range unranked {
-		t.Errorf("the folder %s has no rank: add it to ranks, and to docs/architecture.md", folder)
+		t.Errorf("the folder %s has no rank: add it to ranks, and to docs/internals/architecture.md", folder)
 	}
 }
 
@@ -128,7 +128,7 @@ func TestImportsKeepTheRanks(t *testing.T) {
 }
 
 func TestRanksAreDocumented(t *testing.T) {
-	page, err := os.ReadFile("../docs/architecture.md")
+	page, err := os.ReadFile("../docs/internals/architecture.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -142,7 +142,7 @@ func TestRanksAreDocumented(t *testing.T) {
 	}
 	for r, folders := range ranks {
 		if row := "| " + string(r) + " | `" + strings.Join(folders, "`, `") + "` |"; !strings.Contains(string(page), row) {
-			t.Errorf("docs/architecture.md lacks the row %s", row)
+			t.Errorf("docs/internals/architecture.md lacks the row %s", row)
 		}
 	}
 	for folder, comment := range comments {

@@ -1,7 +1,7 @@
 // Package report shows the verdicts of runs as text, Markdown, JUnit and JSON. Its folder page writes HTML. A report
 // never judges a run.
 //
-// Rank: the engine (see docs/architecture.md).
+// Rank: the engine (see docs/internals/architecture.md).
 package report
 
 import (

@@ -15,7 +15,7 @@
 //	    porcupine-*.html  the part of the history that Porcupine finds illegal
 //	    logs/           logs of the hosts and servers
 //
-// Rank: the engine (see docs/architecture.md).
+// Rank: the engine (see docs/internals/architecture.md).
 package results
 
 import (

@@ -2,7 +2,7 @@
 // writes the history. A Batch does many runs and saves their verdicts. A Sweep counts the results of many seeds of
 // the simulation.
 //
-// Rank: the engine (see docs/architecture.md).
+// Rank: the engine (see docs/internals/architecture.md).
 package runner
 
 import (

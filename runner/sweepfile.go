@@ -13,7 +13,7 @@ import (
 )
 
 // Sweep is the result of a sweep through seeds of the simulation. It is saved as sweep.json, which
-// docs/history.md and docs/sweep.schema.json describe.
+// docs/internals/formats.md and docs/sweep.schema.json describe.
 type Sweep struct {
 	Format  string            `json:"format"`
 	Version int               `json:"version"`

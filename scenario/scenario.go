@@ -2,7 +2,7 @@
 // under it, the faults and the expected result. The directory scenarios/ has the catalogue, which
 // is embedded in the binary.
 //
-// Rank: the engine (see docs/architecture.md).
+// Rank: the engine (see docs/internals/architecture.md).
 package scenario
 
 import (

@@ -1,6 +1,6 @@
 // Package scenarios embeds the built-in scenario files in the program. Package scenario reads them.
 //
-// Rank: shared parts (see docs/architecture.md).
+// Rank: shared parts (see docs/internals/architecture.md).
 package scenarios
 
 import "embed"

@@ -1,7 +1,7 @@
 // Package serve shows saved runs as local web pages, and has a playground for the simulation. It
 // never changes or judges the results. All features except dragging work without scripts.
 //
-// Rank: a tool (see docs/architecture.md).
+// Rank: a tool (see docs/internals/architecture.md).
 package serve
 
 import (

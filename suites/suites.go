@@ -1,6 +1,6 @@
 // Package suites embeds the built-in suites in the program. A suite is a file that lists what chaos run does.
 //
-// Rank: shared parts (see docs/architecture.md).
+// Rank: shared parts (see docs/internals/architecture.md).
 package suites
 
 import "embed"

@@ -2,7 +2,7 @@
 // lock, and puts the answers into one table. internal/search looks for the worst case in the simulation, and
 // internal/rounds runs it. internal/result has the table as data, and internal/answer prints it.
 //
-// Rank: the experiment (see docs/architecture.md).
+// Rank: the experiment (see docs/internals/architecture.md).
 package versus
 
 import (

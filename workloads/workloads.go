@@ -1,7 +1,7 @@
 // Package workloads lists the kinds of work that a worker does under the lock, such as incrementing a counter. Each
 // workload has its own folder. The folder resource has the data that the lock protects.
 //
-// Rank: the experiment (see docs/architecture.md).
+// Rank: the experiment (see docs/internals/architecture.md).
 package workloads
 
 import (

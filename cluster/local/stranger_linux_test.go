@@ -29,7 +29,7 @@ func TestEachServiceRefusesStrangers(t *testing.T) {
 	for _, s := range services(nil) {
 		t.Run(s.Name, func(t *testing.T) {
 			t.Parallel()
-			promises, err := os.ReadFile("../../docs/guarantees.md")
+			promises, err := os.ReadFile("../../docs/internals/promises.md")
 			if err != nil || !strings.Contains(string(promises), "\n| "+s.Name+" | ") {
 				t.Errorf("the guarantees do not say who can reach %s: %v", s.Name, err)
 			}

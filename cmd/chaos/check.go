@@ -30,7 +30,7 @@ func checkCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "check run-directory | history ...",
 		Short:   "Judge saved runs again, and save the new verdicts",
-		Long:    checkHelp + seeManual("history"),
+		Long:    checkHelp + seeManual("results"),
 		Example: `  chaos check latest`,
 		Args:    needsArgs("the file of a history, or a directory with results", 0),
 		RunE: func(cmd *cobra.Command, args []string) error {

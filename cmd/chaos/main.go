@@ -2,7 +2,7 @@
 // injects faults, and shows with evidence whether two hosts held the lock at once, and whether this
 // damaged the resource.
 //
-// Rank: the program (see docs/architecture.md).
+// Rank: the program (see docs/internals/architecture.md).
 package main
 
 import (

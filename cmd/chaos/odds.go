@@ -52,7 +52,7 @@ func oddsCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "odds",
 		Short: "Estimate how often two workers will have your lock at once",
-		Long:  oddsHelp + seeManual("odds-model"),
+		Long:  oddsHelp + seeManual("odds"),
 		Example: `  chaos odds --ttl 1s --rate 20/s --work p50=40ms,p99=2s --pauses 6/h,p50=80ms,p99=4s
   chaos odds --ttl 30s --rate 2/min --work work.txt --pauses 6/h,pauses.txt --target 1/year --plot odds.svg`,
 		Args: cobra.NoArgs,

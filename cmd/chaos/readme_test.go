@@ -127,8 +127,8 @@ var proof = regexp.MustCompile(`\[(Test\w+)\]\(([^)]+)\)`)
 // Each link from a guarantee to a test leads to that test.
 func TestGuarantees(t *testing.T) {
 	t.Parallel()
-	const docs = "../../docs"
-	b, err := os.ReadFile(filepath.Join(docs, "guarantees.md"))
+	const docs = "../../docs/internals"
+	b, err := os.ReadFile(filepath.Join(docs, "promises.md"))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,7 +1,7 @@
 // Package hosts contains hosts for published lock libraries, and kits to write more hosts in other
-// languages. docs/host-protocol.md describes both.
+// languages. docs/internals/protocol.md describes both.
 //
-// Rank: shared parts (see docs/architecture.md).
+// Rank: shared parts (see docs/internals/architecture.md).
 package hosts
 
 import "lockchaos/cluster"

@@ -50,7 +50,7 @@ const pageFoot = `
 * Some of the linked files say in how many of 20 runs the bug appeared. With 95 % confidence, 20 of 20 means that the command reproduces the bug in 86 % to 100 % of all runs. For 19 of 20, the range is 75 % to 100 %, and for 18 of 20 it is 68 % to 99 %.
 * The tests of client-go need a Kubernetes API server. Without one, ~chaos run published~ skips them and says so. ~scripts/kube-apiserver.sh~ builds such a server in 10 minutes on two processors.
 
-To add a library or a bug, see [architecture](architecture.md#add-a-known-bug).
+To add a library or a bug, see [architecture](internals/architecture.md#add-a-known-bug).
 `
 
 func page(all []*Bug) string {

@@ -108,9 +108,9 @@ func TestFloor(t *testing.T) {
 func TestFloorIsPublished(t *testing.T) {
 	floor := slices.DeleteFunc(scored(), func(b *Bug) bool { return !b.searchFinds() })
 	want := fmt.Sprintf("%d fixed bugs, and the search finds %d of them", len(scored()), len(floor))
-	figures, err := os.ReadFile(filepath.Join(repository, "docs/figures.md"))
+	figures, err := os.ReadFile(filepath.Join(repository, "docs/internals/measurements.md"))
 	if err != nil || !strings.Contains(string(figures), want) {
-		t.Errorf("docs/figures.md does not say %q: %v", want, err)
+		t.Errorf("docs/internals/measurements.md does not say %q: %v", want, err)
 	}
 }
 
@@ -120,9 +120,9 @@ func TestSavedFailuresArePublished(t *testing.T) {
 		return err != nil
 	})
 	want := fmt.Sprintf("replays a saved failure for %d of them", len(saved))
-	figures, err := os.ReadFile(filepath.Join(repository, "docs/figures.md"))
+	figures, err := os.ReadFile(filepath.Join(repository, "docs/internals/measurements.md"))
 	if err != nil || !strings.Contains(string(figures), want) {
-		t.Errorf("docs/figures.md does not say %q: %v", want, err)
+		t.Errorf("docs/internals/measurements.md does not say %q: %v", want, err)
 	}
 }
 
