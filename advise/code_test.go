@@ -44,7 +44,7 @@ func printed(t *testing.T, name, language string) string {
 
 // The printed code works on real servers: with empty tables, concurrent clients and a stale holder.
 func TestPrintedCode(t *testing.T) {
-	testtier.Rest(t, testtier.Languages) // psycopg2
+	testtier.In(t, testtier.Languages) // psycopg2
 	testtier.Needs(t, testtier.Postgres)
 	t.Parallel()
 	db, r := startPostgres(t), redistest.Start(t)

@@ -2,7 +2,6 @@ package app
 
 import (
 	"encoding/json"
-	"flag"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -12,9 +11,9 @@ import (
 	"testing"
 
 	"github.com/google/shlex"
-)
 
-var acceptance = flag.String("chaos", "", "the path of the program, for the long tests of make app-test")
+	"lockchaos/internal/testtier"
+)
 
 const (
 	python  = "/usr/bin/python3 "
@@ -64,9 +63,7 @@ var acceptanceCases = []struct {
 
 // The program gives the true answer for applications on a real framework.
 func TestAcceptance(t *testing.T) {
-	if *acceptance == "" {
-		t.Skip("part of make app-test")
-	}
+	testtier.In(t, testtier.App)
 	for _, c := range acceptanceCases {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
@@ -89,7 +86,7 @@ func TestAcceptance(t *testing.T) {
 				t.Fatal(err)
 			}
 			dir := t.TempDir()
-			cmd := exec.Command(*acceptance, append([]string{"app", "--save-rounds", "--results", dir}, args...)...)
+			cmd := exec.Command(testtier.Program(t, ".."), append([]string{"app", "--save-rounds", "--results", dir}, args...)...)
 			cmd.Env = append(os.Environ(), "no_proxy=127.0.0.1", "PYTHONDONTWRITEBYTECODE=1")
 			out, err := cmd.CombinedOutput()
 			if last := (&Result{stdout: string(out)}).lastLine(); cmd.ProcessState.ExitCode() != c.code || !strings.Contains(last, c.says) {

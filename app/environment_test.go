@@ -21,7 +21,7 @@ func variables(lab *Lab, more ...string) map[string]string {
 }
 
 func TestPrivateLogin(t *testing.T) {
-	testtier.Rest(t, testtier.Languages)
+	testtier.In(t, testtier.Languages)
 	t.Parallel()
 	lab := openLab(t, Servers{})
 	const script = `

@@ -80,7 +80,7 @@ func randomCommands(r *rand.Rand) (list []string) {
 
 // Random commands give the same replies and the same keys directly, through watch, and in a quiet run.
 func TestProxyChangesNothing(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	t.Parallel()
 	server := redistest.Start(t)
 	watcher, err := OpenWatcher(t.Context(), Servers{Redis: []string{server.Addr}}, 50*time.Millisecond)

@@ -416,7 +416,7 @@ func (a application) count(ctx context.Context, db *pgx.Conn, unlock func()) (bo
 
 // If a test fails, only the lock that the data needs is blamed.
 func TestSeveralLocks(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	testtier.Needs(t, testtier.Redis)
 	m, err := machine()
 	if err != nil {
@@ -490,7 +490,7 @@ func TestPreferTLS(t *testing.T) {
 }
 
 func TestVerdicts(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	testtier.Needs(t, testtier.Redis)
 	m, err := machine()
 	if err != nil {

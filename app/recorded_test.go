@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"compress/gzip"
 	"encoding/json"
-	"flag"
 	"io"
 	"math/rand/v2"
 	"os"
@@ -19,14 +18,13 @@ import (
 	"lockchaos/internal/testtier"
 )
 
-var recording = flag.Bool("record", false, "save the rounds of TestTwice and TestAcceptance in testdata/rounds")
-
 func roundsPath(name string) string {
 	return filepath.Join("testdata", "rounds", strings.ReplaceAll(strings.TrimSuffix(name, " long"), " ", "_")+".json.gz")
 }
 
+// keepRounds saves rounds in testdata/rounds, for "make app-test RECORD=-record".
 func keepRounds(t *testing.T, name string, rounds any) {
-	if !*recording {
+	if testtier.App.Setting("RECORD") == "" {
 		return
 	}
 	text, err := json.Marshal(rounds)
@@ -182,7 +180,7 @@ func hide(c *verdict.Case, r *rand.Rand) string {
 
 // If less is seen, damage may become no answer, but never no damage.
 func TestHiding(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	for _, c := range twiceCases {
 		for seed := range uint64(40) {
 			if c.want != Damage {

@@ -82,7 +82,7 @@ func temptingNames(seed uint64) renaming {
 // No name of a key, table, column or field changes a verdict. The job itself uses the names, so the test
 // also covers the proxies and the recorder.
 func TestRenaming(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	t.Parallel()
 	runRenamed(t, "vendor unsafe", "cents=idempotent", Damage)
 	runRenamed(t, "vendor unsafe", "cents=idempotency_key", Damage)
@@ -93,9 +93,7 @@ func TestRenaming(t *testing.T) {
 
 // renameAll runs each job with tempting names, unless it keeps its data in a file or in MariaDB.
 func renameAll(t *testing.T) {
-	if *acceptance == "" {
-		t.Skip("part of make app-test")
-	}
+	testtier.In(t, testtier.App)
 	t.Parallel()
 	for i, c := range twiceCases {
 		if resource, _, _ := strings.Cut(c.job, " "); resource == "postgres" || resource == "redis" || resource == "vendor" {

@@ -285,9 +285,6 @@ func throughput(b *testing.B, addr string, clients int, do func(*redis.Client, s
 	var wg sync.WaitGroup
 	var calls atomic.Int64
 	took := 300 * time.Millisecond
-	if testing.Short() {
-		took = 10 * time.Millisecond
-	}
 	start := time.Now()
 	for i := range clients {
 		wg.Go(func() {

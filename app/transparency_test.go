@@ -73,7 +73,7 @@ var clientID = regexp.MustCompile(`id\r\n:\d+`)
 
 // Through watch, a client gets the replies that it would get directly, and leaves the same data.
 func TestWatchIsTransparent(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	t.Parallel()
 	const narrow = "ACL SETUSER narrow on >pw ~key:* &* +@connection +command +set +del +get +eval +@pubsub"
 	for name, c := range map[string]struct{ enter, leave, login, user string }{
@@ -190,9 +190,6 @@ func TestKeysOfUnknownSizeAreNotRead(t *testing.T) {
 // time on keys with 10.
 func BenchmarkLargeKey(b *testing.B) {
 	sizes, calls := [2]int{10, 1_000_000}, 15 // a faster script would get no more looks of watch
-	if testing.Short() {
-		sizes[1] = 1000
-	}
 	servers := [2]*redistest.Server{redistest.Start(b), redistest.Start(b)}
 	fillLarge(b, servers[0], sizes[0])
 	scripts := fillLarge(b, servers[1], sizes[1])

@@ -130,13 +130,13 @@ var twiceCases = []struct {
 }
 
 func TestTwice(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI, testtier.App)
 	t.Parallel()
 	t.Run("renamed", renameAll)
 	for _, c := range twiceCases {
 		t.Run(c.job, func(t *testing.T) {
-			if strings.HasSuffix(c.job, " long") && *acceptance == "" {
-				t.Skip("part of make app-test")
+			if strings.HasSuffix(c.job, " long") {
+				testtier.In(t, testtier.App)
 			}
 			t.Parallel()
 			servers, twice := prepareJob(t, c.job)

@@ -109,9 +109,6 @@ func TestWatchSamplesMarks(t *testing.T) {
 // times as many.
 func BenchmarkWatchMemory(b *testing.B) {
 	w, batch := openWatcher(b, redistest.Start(b).Addr, Names{}, 2*time.Second), 10_000
-	if testing.Short() {
-		batch = 5
-	}
 	var m runtime.MemStats
 	for i := 1; i <= 400; i++ {
 		setMarks(b, w, i*batch, batch)

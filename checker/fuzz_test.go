@@ -32,7 +32,7 @@ func FuzzJudge(f *testing.F) {
 
 // TestSoup judges events that make no sense together.
 func TestSoup(t *testing.T) {
-	for i := range testtier.Size(t, 2_000, 20_000) {
+	for i := range testtier.Size(testtier.Long, 2_000, 20_000) {
 		mustJudge(t, soup(rand.New(rand.NewPCG(3, uint64(i)))))
 	}
 }

@@ -24,7 +24,7 @@ const (
 // on the whole history, with Porcupine on the smallest chunks, and with a simple slow oracle.
 // All four and the findings must agree.
 func TestRandom(t *testing.T) {
-	histories := testtier.Size(t, randomHistories/20, randomHistories)
+	histories := testtier.Size(testtier.Long, randomHistories/20, randomHistories)
 	shards := max(runtime.GOMAXPROCS(0), 2)
 	sums := make([]tally, shards)
 	var wg sync.WaitGroup

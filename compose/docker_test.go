@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"errors"
-	"flag"
 	"fmt"
 	"os"
 	"os/exec"
@@ -14,16 +13,14 @@ import (
 	"syscall"
 	"testing"
 	"time"
-)
 
-var containers = flag.Bool("containers", false, "test with Docker; make container-test sets it")
+	"lockchaos/internal/testtier"
+)
 
 // needDocker skips the test unless containers were asked for. Then it fails without an engine.
 func needDocker(t *testing.T) {
 	t.Helper()
-	if !*containers {
-		t.Skip("use make container-test, which needs a Docker engine")
-	}
+	testtier.In(t, testtier.Container)
 	out, err := exec.Command("docker", "version", "--format", "{{.Server.Version}}").CombinedOutput()
 	if err != nil {
 		t.Fatalf("no Docker engine answers: start one, or set DOCKER_HOST: %v\n%s", err, out)

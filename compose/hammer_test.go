@@ -1,7 +1,6 @@
 package compose
 
 import (
-	"flag"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -11,13 +10,9 @@ import (
 	"lockchaos/internal/testtier"
 )
 
-var hammers = flag.Bool("hammer", false, "run a hammer on the agents; make hammer-test sets it")
-
 // The agents of the stack carry out each fault of a hammer. Those of a Sentinel group cannot share a machine.
 func TestHammerOnLoopback(t *testing.T) {
-	if !*hammers {
-		t.Skip("make hammer-test runs this")
-	}
+	testtier.In(t, testtier.Hammer)
 	stack := load(t, []string{"compose.yaml", "testdata/test.yaml"},
 		"CHAOS_RESULTS="+t.TempDir(), "CHAOS_COMMAND=hammer", "CHAOS_RUN=--guard none")
 	l := loopback{t, testtier.Program(t, ".."), map[string]string{"token": t.TempDir()}}
@@ -57,7 +52,7 @@ func TestScriptCallsOtherCommands(t *testing.T) {
 
 // The commands that a call in the container proposes need nothing from outside of it.
 func TestTheRunnerProposesCommandsOfTheScript(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	testtier.Needs(t, testtier.Redis)
 	t.Parallel()
 	dir := t.TempDir()

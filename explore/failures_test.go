@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"flag"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -17,31 +16,33 @@ import (
 	"lockchaos/explore/internal/search"
 	"lockchaos/explore/internal/simulated"
 	"lockchaos/explore/internal/stepping"
+	"lockchaos/internal/testtier"
 	"lockchaos/libraries"
 	"lockchaos/libraries/bugs"
 	"lockchaos/results"
 )
 
-var (
-	chaos  = flag.String("chaos", "", "the program that starts the hosts of TestSavedFailures")
-	record = flag.String("record", "", "a value of --only: TestSavedFailures first saves a failure from such a search")
-)
+// toRecord returns a value of --only, if TestSavedFailures must first save a failure of one bug from such a search.
+func toRecord() string {
+	if testtier.BugsShort.Setting("BUG") == "" {
+		return ""
+	}
+	return testtier.BugsShort.Setting("ONLY")
+}
 
 // TestSavedFailures is the short form of make bugs. A default search still plans the saved schedule of a known bug, and
 // that schedule still shows the bug under its name.
 func TestSavedFailures(t *testing.T) {
-	if *chaos == "" {
-		t.Skip("make bugs-short runs this test")
-	}
+	testtier.In(t, testtier.BugsShort)
 	for _, b := range bugs.All() {
 		file := filepath.Join("testdata", "failures", b.Library.Name, b.Name()+".json")
 		text, err := os.ReadFile(file)
-		if errors.Is(err, os.ErrNotExist) && *record == "" {
+		if errors.Is(err, os.ErrNotExist) && toRecord() == "" {
 			continue
 		}
 		t.Run(b.Library.Name+"/"+b.Name(), func(t *testing.T) {
 			plan := defaultSearch(t, b)
-			if *record != "" {
+			if toRecord() != "" {
 				text = recordFailure(t, plan, b, file)
 			}
 			var saved stepping.Schedule
@@ -85,7 +86,7 @@ func defaultSearch(t *testing.T, b *bugs.Bug) search.Search {
 		t.Fatal(err)
 	}
 	t.Cleanup(site.close)
-	site.Machine.Command = []string{*chaos, "host"}
+	site.Machine.Command = []string{testtier.Program(t, ".."), "host"}
 	if err := site.equip(t.Context(), &plan, o.Jobs); err != nil {
 		t.Fatal(err)
 	}
@@ -128,7 +129,7 @@ func recordFailure(t *testing.T, plan search.Search, b *bugs.Bug, file string) [
 	ctx, stop := context.WithCancel(t.Context()) // a search that is stopped does not shrink its schedules
 	defer stop()
 	isWanted := func(name string) bool { return slices.Contains(b.Shows, name) }
-	plan.Only, plan.Depth = strings.Split(*record, ","), 1
+	plan.Only, plan.Depth = strings.Split(toRecord(), ","), 1
 	plan.Progress = func(_ int, _ results.Level, found []string) {
 		if slices.ContainsFunc(found, isWanted) {
 			stop()

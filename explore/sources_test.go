@@ -1,7 +1,6 @@
 package explore
 
 import (
-	"flag"
 	"fmt"
 	"os"
 	"os/exec"
@@ -14,8 +13,6 @@ import (
 	"lockchaos/report"
 	"lockchaos/results"
 )
-
-var newestClients = flag.Bool("newest-clients", false, "install the clients of testdata/clients")
 
 const pythonLocks, nodeLocks = "testdata/clients/locks.py", "testdata/clients/locks.cjs"
 
@@ -78,16 +75,14 @@ func expectInJUnit(t *testing.T, r *Result, texts ...string) {
 
 // These two clients send a command when its caller is no longer on the stack.
 func TestSourcesOfDebiansClients(t *testing.T) {
-	testtier.Rest(t, testtier.Languages)
+	testtier.In(t, testtier.Languages)
 	expectWrongLine(t, "/usr/bin/python3", pythonLocks, "redis_asyncio")
 	expectWrongLine(t, "/usr/bin/python3", pythonElection, "redis_election")
 	expectWrongLine(t, "env NODE_PATH=/usr/share/nodejs node", nodeLocks, "redis")
 }
 
 func TestSourcesOfNewestClients(t *testing.T) {
-	if !*newestClients {
-		t.Skip("make clients-test runs this")
-	}
+	testtier.In(t, testtier.Clients)
 	dir := t.TempDir()
 	const install = `python3 -m venv "$0"
 "$0/bin/pip" install -q redis psycopg2-binary 'psycopg[binary]' asyncpg 'sqlalchemy[asyncio]'

@@ -13,7 +13,10 @@ import (
 	"lockchaos/cluster"
 	"lockchaos/history"
 	"lockchaos/internal/golden"
+	"lockchaos/internal/testtier"
 )
+
+var _ = testtier.Race
 
 // This test finds the kinds of fault that conflict on one target. It tries each pair: the second
 // fault starts while the first one is active. The second fault either works as if it were alone, or

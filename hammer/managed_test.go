@@ -15,7 +15,7 @@ import (
 var failovers = []string{"dropped", "demoted", "silent", "two-primaries"}
 
 func TestEachFailoverBehindOneAddress(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	testtier.Needs(t, testtier.Redis)
 	o := Defaults()
 	o.Locks, o.Faults, o.Workers = []string{"managed"}, failovers, 3
@@ -36,9 +36,7 @@ func TestEachFailoverBehindOneAddress(t *testing.T) {
 
 // The expected classes come from a loop of acquire and release with each client, behind a plain TCP relay.
 func TestServersKeepEachClientAwayAsWithoutUs(t *testing.T) {
-	if *binary == "" { // only the program can start the host of a library
-		t.Skip("make hammer-test runs this")
-	}
+	testtier.In(t, testtier.Hammer)
 	for lock, want := range map[string]string{
 		"redis-py@8.2.1":            "soon never timeout soon",
 		"node-redlock@5.0.0-beta.2": "soon never never soon",

@@ -22,7 +22,7 @@ import (
 )
 
 func TestNoCorrectLockHasAMistake(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	var guards []string
 	for _, form := range workloads.Default().Forms {
 		guards = append(guards, form.Name)

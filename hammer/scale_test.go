@@ -13,6 +13,7 @@ import (
 	"lockchaos/cluster/sim"
 	"lockchaos/cluster/sim/vtime"
 	"lockchaos/history"
+	"lockchaos/internal/testtier"
 	"lockchaos/locks"
 	"lockchaos/report/page"
 	"lockchaos/results"
@@ -106,9 +107,7 @@ func timesForEvent(b *testing.B, j *job) (judge, draw float64) {
 
 // BenchmarkTenTimesTheHistory reports how much longer ten times the events take.
 func BenchmarkTenTimesTheHistory(b *testing.B) {
-	if *binary == "" {
-		b.Skip("make hammer-test runs this")
-	}
+	testtier.In(b, testtier.Hammer)
 	for _, c := range []struct {
 		name, lock, guard, faults string
 		loses                     bool

@@ -1,6 +1,7 @@
 package hammer
 
 import (
+	"cmp"
 	"context"
 	"flag"
 	"fmt"
@@ -19,17 +20,12 @@ import (
 	"lockchaos/hammer/internal/tally"
 	"lockchaos/host"
 	"lockchaos/internal/subprocess"
+	"lockchaos/internal/testtier"
 	"lockchaos/results"
 	"lockchaos/runner"
 )
 
-// These tests take long, and make hammer-test sets their flags.
-var (
-	seeds     = flag.Int("seeds", 0, "the number of seeds on real servers; each third runs beside four busy processes")
-	firstSeed = flag.Int64("first-seed", 1, "the first of these seeds")
-	binary    = flag.String("chaos", "", "the program, for the tests and benchmarks that call it")
-	long      = flag.Duration("long", 30*time.Minute, "the length of the long call")
-)
+var firstSeed = flag.Int64("first-seed", 1, "the first seed on real servers")
 
 // TestMain lets the test binary also run as the built-in host, and as a busy process.
 func TestMain(m *testing.M) {
@@ -85,11 +81,10 @@ func keepIfFailed(t testing.TB, dir string) {
 	t.Logf("the runs are in %s (%v)", kept, err)
 }
 
+// Each third seed runs beside four busy processes.
 func TestServersTellTheLocksApart(t *testing.T) {
-	if *seeds == 0 {
-		t.Skip("make hammer-test runs this")
-	}
-	for i := range *seeds {
+	testtier.In(t, testtier.Alone, testtier.Hammer)
+	for i := range testtier.Size(testtier.Hammer, 1, testtier.Hammer.Count(t, "SEEDS", 20)) {
 		o := Defaults()
 		o.Seed = *firstSeed + int64(i)
 		t.Run(fmt.Sprint(o.Seed), func(t *testing.T) {
@@ -110,9 +105,7 @@ func TestServersTellTheLocksApart(t *testing.T) {
 
 // A lock that is safe only by doing nothing, or that hides from us, must not pass. Its correct twin must.
 func TestServersPassNoIdleLock(t *testing.T) {
-	if *binary == "" {
-		t.Skip("make hammer-test runs this")
-	}
+	testtier.In(t, testtier.Hammer)
 	useKit(t)
 	t.Setenv("TMPDIR", t.TempDir())
 	for _, way := range []string{"no-expiry", "one-worker", "file", "decoy", "sleepy", "breaker", "quota", "always-lost", "hashed", "mirror", "file-first"} {
@@ -147,9 +140,7 @@ func keepBusy(t *testing.T, n int) {
 }
 
 func TestServersLoseNothingWithoutFaults(t *testing.T) {
-	if *seeds == 0 {
-		t.Skip("make hammer-test runs this")
-	}
+	testtier.In(t, testtier.Hammer)
 	o := Defaults()
 	o.Faults = []string{noFaults}
 	c, _, _ := onServers(t, o)
@@ -177,7 +168,7 @@ func measured(t testing.TB, args ...string) usage {
 
 func called(t testing.TB, args ...string) usage {
 	dir := t.TempDir()
-	cmd := exec.CommandContext(t.Context(), *binary, append([]string{"hammer", "--results", dir}, args...)...)
+	cmd := exec.CommandContext(t.Context(), testtier.Program(t, ".."), append([]string{"hammer", "--results", dir}, args...)...)
 	cmd.SysProcAttr = subprocess.Attributes()
 	start := time.Now()
 	out, err := cmd.CombinedOutput()
@@ -205,11 +196,13 @@ func called(t testing.TB, args ...string) usage {
 }
 
 func TestServersNeedNoMoreMemoryForALongCall(t *testing.T) {
-	if *binary == "" {
-		t.Skip("make hammer-test runs this")
+	testtier.In(t, testtier.Hammer)
+	long, err := time.ParseDuration(cmp.Or(testtier.Hammer.Setting("LONGEST"), "30m"))
+	if err != nil {
+		t.Fatal("LONGEST:", err)
 	}
 	for _, tempo := range [][]string{nil, {"--locks", "single", "--work", "0s", "--rest", "0s"}} {
-		short := measured(t, append(tempo, "--for", (*long/10).String())...)
+		short := measured(t, append(tempo, "--for", (long/10).String())...)
 		whole := measured(t, append(tempo, "--for", long.String())...)
 		if whole.memory > short.memory*5/4 || whole.disk >= 100 { // the garbage collector decides the peak within a quarter
 			t.Errorf("the long call needs %d MB of memory and %d MB of disk, and the short one %d MB of memory", whole.memory, whole.disk, short.memory)
@@ -218,9 +211,7 @@ func TestServersNeedNoMoreMemoryForALongCall(t *testing.T) {
 }
 
 func TestServersAreNotDisturbedByOneBusyProcess(t *testing.T) {
-	if *binary == "" {
-		t.Skip("make hammer-test runs this")
-	}
+	testtier.In(t, testtier.Hammer)
 	keepBusy(t, 1)
 	for seed := range int64(5) {
 		for _, row := range measured(t, "--seed", fmt.Sprint(*firstSeed+seed)).result.Rows {
@@ -232,9 +223,7 @@ func TestServersAreNotDisturbedByOneBusyProcess(t *testing.T) {
 }
 
 func TestServersKeepGrantingToManyWorkers(t *testing.T) {
-	if *binary == "" {
-		t.Skip("make hammer-test runs this")
-	}
+	testtier.In(t, testtier.Hammer)
 	for _, workers := range []string{"20", "50"} {
 		r := measured(t, "--workers", workers, "--work", "0s", "--faults", noFaults, "--for", "8s").result
 		for _, row := range r.Rows {
@@ -246,9 +235,7 @@ func TestServersKeepGrantingToManyWorkers(t *testing.T) {
 }
 
 func TestServersShowARaceWithoutAFault(t *testing.T) {
-	if *binary == "" {
-		t.Skip("make hammer-test runs this")
-	}
+	testtier.In(t, testtier.Hammer)
 	useKit(t)
 	for seed := range int64(20) {
 		u := called(t, "--locks", "python3 testdata/get_then_set.py", "--faults", noFaults, "--for", "5s", "--seed", fmt.Sprint(*firstSeed+seed))
@@ -260,9 +247,7 @@ func TestServersShowARaceWithoutAFault(t *testing.T) {
 
 // BenchmarkCall measures the calls of docs/internals/measurements.md.
 func BenchmarkCall(b *testing.B) {
-	if *binary == "" {
-		b.Skip("make hammer-test runs this")
-	}
+	testtier.In(b, testtier.Hammer)
 	for name, args := range map[string][]string{
 		"default": nil,
 		"sim":     {"--on", "sim"},

@@ -3,7 +3,6 @@ package hammer
 import (
 	"context"
 	"fmt"
-	"os"
 	"os/exec"
 	"sync"
 	"sync/atomic"
@@ -17,6 +16,7 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"lockchaos/internal/redistest"
+	"lockchaos/internal/testtier"
 )
 
 // speed is what workers have made of some time.
@@ -86,9 +86,7 @@ func hammered(b *testing.B, lock string, workers int, length time.Duration) spee
 
 // BenchmarkBesideTheBareLoop reports each figure of a hammer as a multiple of that of the bare loop.
 func BenchmarkBesideTheBareLoop(b *testing.B) {
-	if *binary == "" {
-		b.Skip("make hammer-test runs this")
-	}
+	testtier.In(b, testtier.Hammer)
 	const length = 15 * time.Second
 	for _, c := range []struct {
 		lock    string
@@ -114,9 +112,7 @@ func BenchmarkBesideTheBareLoop(b *testing.B) {
 
 // BenchmarkStart starts and ends a worker. The environment variable EARLIER may name another build to compare with.
 func BenchmarkStart(b *testing.B) {
-	if *binary == "" {
-		b.Skip("make hammer-test runs this")
-	}
+	testtier.In(b, testtier.Hammer)
 	const starts = 50
 	for _, arg := range []string{"--version", "host"} {
 		seconds := func(program string) float64 {
@@ -128,10 +124,10 @@ func BenchmarkStart(b *testing.B) {
 			})
 		}
 		b.Run(arg, func(b *testing.B) {
-			now := seconds(*binary)
+			now := seconds(testtier.Program(b, ".."))
 			b.ReportMetric(0, "ns/op")
 			b.ReportMetric(1000*now/starts, "ms")
-			if earlier := os.Getenv("EARLIER"); earlier != "" {
+			if earlier := testtier.Hammer.Setting("EARLIER"); earlier != "" {
 				b.ReportMetric(now/seconds(earlier), "of-earlier")
 			}
 		})

@@ -3,7 +3,11 @@ package history
 import (
 	"reflect"
 	"testing"
+
+	"lockchaos/internal/testtier"
 )
+
+var _ = testtier.Race
 
 var plainLines = []string{
 	`{"seq":1,"t":0,"kind":"end"}` + "\n",

@@ -3,7 +3,11 @@ package host
 import (
 	"strings"
 	"testing"
+
+	"lockchaos/internal/testtier"
 )
+
+var _ = testtier.Race
 
 func TestWrongAbilities(t *testing.T) {
 	for can, want := range map[string]string{

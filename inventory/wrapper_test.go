@@ -25,7 +25,7 @@ func codeBases(t testing.TB, names ...string) (all []string) {
 }
 
 func TestWrappers(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	for _, part := range codeBases(t, "basics", "frameworks", "indirect", "layers", "lookalikes", "styles") {
 		for _, newline := range []string{"\n", "\r\n"} {
 			files, code := strings.Split(part, "\n--- "), fstest.MapFS{}

@@ -58,7 +58,7 @@ func flagsIn(line []string) []string {
 
 // TestCommands checks the commands and flags in the manifests against the help of the program.
 func TestCommands(t *testing.T) {
-	chaos := os.Getenv("LOCKCHAOS_TEST_PROGRAM") // make test-all has built it
+	chaos := os.Getenv("LOCKCHAOS_TEST_PROGRAM") // scripts/test-tier.sh has built it
 	if chaos == "" {
 		chaos = filepath.Join(t.TempDir(), "chaos")
 		if out, err := exec.Command("go", "build", "-C", "..", "-o", chaos, "./cmd/chaos").CombinedOutput(); err != nil {

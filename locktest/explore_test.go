@@ -27,14 +27,12 @@ func redlock(clients []*redis.Client, key string, ttl time.Duration) locktest.Lo
 }
 
 func TestExploreRedlock(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	locktest.ExploreNodes(t, locktest.Redis(3), redlock)
 }
 
 func TestRunRedlock(t *testing.T) {
-	if os.Getenv("LOCKCHAOS_EXPLORE_CALLS") == "" {
-		t.Skip("make explore-test runs this")
-	}
+	testtier.In(t, testtier.Explore)
 	locktest.RunNodes(t, locktest.Redis(3), redlock)
 }
 

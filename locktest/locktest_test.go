@@ -41,7 +41,7 @@ func (m mutex) Extend(ctx context.Context) error {
 }
 
 func TestRedsync(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	locktest.Run(t, locktest.Redis(1), func(c *redis.Client, key string, ttl time.Duration) locktest.Lock {
 		return newMutex(goredis.NewPool(c), key, ttl)
 	})
@@ -62,7 +62,7 @@ func (o *obtained) Release(ctx context.Context) error { return o.lock.Release(ct
 
 // A wrong lock fails. The test starts its own binary again to test such a lock.
 func TestWrongLock(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	if os.Getenv(wrong) != "" {
 		locktest.Run(t, locktest.Redis(1), func(c *redis.Client, key string, ttl time.Duration) locktest.Lock {
 			return &obtained{c: redislock.New(c), key: key, ttl: ttl}
@@ -93,7 +93,7 @@ func TestWrongLock(t *testing.T) {
 // With a flag, the same test uses real servers.
 func TestServers(t *testing.T) {
 	testtier.Needs(t, testtier.Redis)
-	t.Setenv("LOCKCHAOS_TEST_ALL", "1") // one scenario of the slow test
+	t.Setenv(testtier.Variable, string(testtier.Any)) // one scenario of the slow test
 	out, err := exec.CommandContext(t.Context(), os.Args[0], "-locktest.servers", "-test.v", "-test.run", "^TestRedsync$/^overrun$").CombinedOutput()
 	if err != nil || !strings.Contains(string(out), "--- PASS: TestRedsync/overrun") {
 		t.Errorf("%v:\n%s", err, out)
@@ -168,7 +168,7 @@ func newMutex(pool redsyncredis.Pool, key string, ttl time.Duration) mutex {
 
 // The lock acquires and extends with another client library, and releases with WATCH and MULTI.
 func TestOtherClientAndTransaction(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	locktest.Run(t, locktest.Redis(1), func(c *redis.Client, key string, ttl time.Duration) locktest.Lock {
 		pool := &redigo.Pool{Dial: func() (redigo.Conn, error) {
 			o := c.Options()

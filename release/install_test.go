@@ -1,7 +1,6 @@
 package release
 
 import (
-	"flag"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -9,9 +8,8 @@ import (
 	"testing"
 
 	"lockchaos/examples/hosts"
+	"lockchaos/internal/testtier"
 )
-
-var install = flag.Bool("install", false, "install the last commit from a git URL; make install-test sets it")
 
 // firstSteps are the commands of a user who has only the program, in an empty folder. The last one is
 // the command that init prints.
@@ -23,9 +21,7 @@ const gitURL = "git.invalid/team/lockchaos.git"
 const lockTest = `package mylock
 
 import (
-	"context"
 	"testing"
-	"time"
 
 	"github.com/redis/go-redis/v9"
 
@@ -52,9 +48,7 @@ func TestLock(t *testing.T) {
 
 // TestInstallFromGit follows docs/install.md, for the program and for locktest.
 func TestInstallFromGit(t *testing.T) {
-	if !*install {
-		t.Skip("use make install-test, which takes minutes")
-	}
+	testtier.In(t, testtier.Install)
 	root, err := filepath.Abs("..")
 	if err != nil {
 		t.Fatal(err)

@@ -7,7 +7,6 @@ import (
 	"debug/macho"
 	"encoding/json"
 	"errors"
-	"flag"
 	"fmt"
 	"io"
 	"os"
@@ -16,9 +15,9 @@ import (
 	"slices"
 	"strings"
 	"testing"
-)
 
-var dist = flag.String("dist", "", "directory of a release to test; make release-test sets it")
+	"lockchaos/internal/testtier"
+)
 
 func output(t *testing.T, name string, args ...string) string {
 	t.Helper()
@@ -31,10 +30,8 @@ func output(t *testing.T, name string, args ...string) string {
 
 // TestRelease tests the output of "make release". It installs the Debian package in a container.
 func TestRelease(t *testing.T) {
-	if *dist == "" {
-		t.Skip("use make release-test, which takes minutes")
-	}
-	dir, err := filepath.Abs(*dist)
+	testtier.In(t, testtier.Release)
+	dir, err := filepath.Abs("../dist")
 	if err != nil {
 		t.Fatal(err)
 	}

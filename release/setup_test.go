@@ -72,6 +72,10 @@ func TestSetUp(t *testing.T) {
 	if out, err := runOn(t, machine(t, scripts{"uname": linux}), "deps.sh", "test"); err == nil {
 		t.Errorf("make test-all goes on without its programs:\n%s", out)
 	}
+	out, err := runOn(t, machine(t, scripts{"uname": "echo Darwin", "id": "echo 0", "apt-get": aptGet}), "deps.sh", "report")
+	if err != nil || out != "not run: the tests that need redis-server python3 (make deps)\n" {
+		t.Errorf("the end of make test: %v\n%s", err, out)
+	}
 	if out, err := runOn(t, machine(t, scripts{"uname": linux, "id": "echo 0", "apt-get": "exit 130"}), "deps.sh"); err == nil {
 		t.Errorf("the set-up goes on after Ctrl-C:\n%s", out)
 	}

@@ -14,104 +14,76 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"lockchaos/internal/testtier"
 )
 
-// recipes maps each target of the Makefile to its prerequisites and commands.
-func recipes(t *testing.T) map[string]string {
-	t.Helper()
-	text, err := os.ReadFile("../Makefile")
-	if err != nil {
-		t.Fatal(err)
-	}
+// listedTiers maps each tier of scripts/test-tier.sh to who runs it.
+func listedTiers(t *testing.T) map[string]string {
 	all := map[string]string{}
-	for _, rule := range regexp.MustCompile(`(?m)^([a-z-]+):(.*(?:\n\t.*)*)`).FindAllStringSubmatch(string(text), -1) {
-		all[rule[1]] = strings.ReplaceAll(strings.TrimSpace(rule[2]), "$$", "$")
+	for line := range strings.Lines(output(t, "../scripts/test-tier.sh")) {
+		all[strings.Fields(line)[0]] = strings.Fields(line)[1]
 	}
 	return all
 }
 
-// outsideCI returns the recipes of the targets that "make test-all" names at its end, and of their aliases.
-func outsideCI(t *testing.T) map[string]string {
-	t.Helper()
-	all, listed := recipes(t), map[string]string{}
-	for line := range strings.Lines(output(t, "../scripts/not-run.sh")) {
-		_, target, _ := strings.Cut(strings.TrimSpace(line), ": make ")
-		listed[target] = all[target]
+func TestEachTierHasATarget(t *testing.T) {
+	listed := listedTiers(t)
+	declared := regexp.MustCompile(`Tier = "(.+)"`).FindAllStringSubmatch(output(t, "cat", "../internal/testtier/testtier.go"), -1)
+	if len(declared) == 0 {
+		t.Error("no tier was found: the test looks in the wrong place")
 	}
-	for alias, target := range all {
-		if recipe, ok := listed[target]; ok {
-			listed[alias] = recipe
+	for _, match := range declared {
+		if tier := testtier.Tier(match[1]); tier != testtier.Main && tier != testtier.Any && listed[match[1]] == "" {
+			t.Errorf("scripts/test-tier.sh does not list the tier %s", tier)
 		}
 	}
-	return listed
-}
-
-func TestTargetsAreListed(t *testing.T) {
-	listed := outsideCI(t)
-	if listed["container-test"] == "" {
-		t.Errorf("the containers are not listed: %v", listed)
-	}
-	all := recipes(t)
-	inCI := strings.Fields(output(t, "cat", "../.ci/run") + all["test-all"] + " " + all["test-rest"])
-	for target := range all {
-		switch {
-		case strings.HasPrefix(target, "test") && target != "test-all" && !slices.Contains(inCI, target):
-			t.Errorf("CI does not run %s: add it to test-rest", target)
-		case strings.HasSuffix(target, "-test") && target != "deps-test" && listed[target] == "":
-			t.Errorf("make test-all does not name %s: describe the target in a comment with ##", target)
+	inCI := strings.Fields(output(t, "make", "-C", "..", "--dry-run", "test-ci"))
+	for tier, who := range listed {
+		if who == "ci" && !slices.Contains(inCI, tier) {
+			t.Errorf("make test-ci does not run the tier %s", tier)
 		}
 	}
 }
 
-// go test ./... reaches each test of the main module, and "make test-all" repeats those that package testtier has
-// left out. So a test can be lost only in another module, behind a build constraint, or by a skip of its own.
+// Scripts of users may call each target that a release has documented.
+func TestReleasedTargetsRemain(t *testing.T) {
+	listed := listedTiers(t)
+	for target := range strings.FieldsSeq(`adversary-test app-test arm64-test bugs bugs-short build chaos clock-test container-test deps
+		generated-test hammer-test libraries-test lint names quick record-test release release-test servers-test spring-test versus-test test`) {
+		commands := output(t, "make", "-C", "..", "--dry-run", target)
+		if tier := regexp.MustCompile(`test-tier.sh (.*)`).FindStringSubmatch(commands); tier != nil && listed[tier[1]] == "" {
+			t.Errorf("make %s runs the unknown tier %s", target, tier[1])
+		}
+	}
+}
+
+// Package testtier reaches each test of the main module. So a test can be lost only in another module, behind a build
+// constraint, or by a skip of its own.
 func TestEachTestHasATarget(t *testing.T) {
-	all, listed := recipes(t), outsideCI(t)
+	listed, script := listedTiers(t), output(t, "cat", "../scripts/test-tier.sh")
 	linux := gobuild.Default
 	linux.GOOS, linux.GOARCH = "linux", "amd64"
-	namedTarget := regexp.MustCompile(`\bmake ([a-z-]+)`)
+	namedTier := regexp.MustCompile(`\bmake ([a-z-]+)-test`)
 	found := 0
 	for _, file := range filesEndingIn(t, "_test.go") {
 		dir := path.Dir(file)
 		if compiled, err := linux.MatchFile(filepath.Join("..", dir), path.Base(file)); !compiled || strings.Contains("/"+dir, "/_") {
 			t.Errorf("%s: CI does not compile this file: %v", file, err)
 		}
-		if module := moduleOf(dir); module != "." && !strings.Contains(all["test-manifests"], "cd "+module+" && ") {
-			t.Errorf("%s: no target tests the module %s", file, module)
+		if module := moduleOf(dir); module != "." && !strings.Contains(script, " test -C "+module+" ") {
+			t.Errorf("%s: no tier tests the module %s", file, module)
 		}
 		for _, s := range skipsIn(t, file) {
 			found++
-			named := namedTarget.FindStringSubmatch(s.message)
-			switch {
-			case named == nil || listed[named[1]] == "":
-				t.Errorf("%s: use package testtier, or name a target that has a comment with ##: %s", s.place, s.message)
-			case !selects(t, listed[named[1]], dir, s.function):
-				t.Errorf("%s: make %s does not run %s", s.place, named[1], s.function)
+			if named := namedTier.FindStringSubmatch(s.message); named == nil || listed[named[1]] == "" {
+				t.Errorf("%s: use package testtier, or name the target that runs the rest: %s", s.place, s.message)
 			}
 		}
 	}
 	if found == 0 {
 		t.Fatal("no skip was found: the test looks in the wrong place")
 	}
-}
-
-var selection = regexp.MustCompile(`-(?:run|bench) '?([^' /]+)`)
-
-// selects reports whether a recipe, or the script that it calls, runs a function of the package in dir. For a helper of
-// tests, it checks only the package.
-func selects(t *testing.T, recipe, dir, function string) bool {
-	if script := regexp.MustCompile(`scripts/[a-z]+-test\.sh`).FindString(recipe); script != "" {
-		recipe += "\n" + output(t, "cat", "../"+script)
-	}
-	isHelper := !strings.HasPrefix(function, "Test") && !strings.HasPrefix(function, "Benchmark")
-	matches := func(flag []string) bool { return regexp.MustCompile(flag[1]).MatchString(function) }
-	for command := range strings.Lines(recipe) {
-		hasPackage := slices.Contains(strings.Fields(command), "./"+dir)
-		if hasPackage && (isHelper || slices.ContainsFunc(selection.FindAllStringSubmatch(command, -1), matches)) {
-			return true
-		}
-	}
-	return false
 }
 
 // filesEndingIn returns paths from the root of the project. It leaves out test data.
@@ -143,7 +115,7 @@ func moduleOf(dir string) string {
 }
 
 // skip is a call of Skip. message is the source of its first argument.
-type skip struct{ place, function, message string }
+type skip struct{ place, message string }
 
 // skipsIn leaves out fuzz targets, which skip only single inputs.
 func skipsIn(t *testing.T, file string) (found []skip) {
@@ -154,15 +126,13 @@ func skipsIn(t *testing.T, file string) (found []skip) {
 		t.Fatal(err)
 	}
 	skipCall := regexp.MustCompile(`\.Skip(f|Now)?$`)
-	function := ""
 	ast.Inspect(parsed, func(node ast.Node) bool {
 		switch node := node.(type) {
 		case *ast.FuncDecl:
-			function = node.Name.Name
-			return !strings.HasPrefix(function, "Fuzz")
+			return !strings.HasPrefix(node.Name.Name, "Fuzz")
 		case *ast.CallExpr:
 			if skipCall.MatchString(types.ExprString(node.Fun)) {
-				s := skip{place: set.Position(node.Pos()).String(), function: function}
+				s := skip{place: set.Position(node.Pos()).String()}
 				if len(node.Args) > 0 {
 					s.message = types.ExprString(node.Args[0])
 				}

@@ -55,7 +55,7 @@ func (a numbAddress) Silence(ctx context.Context, node string) error {
 }
 
 func TestAFailoverBehindOneAddressProvesItsEffect(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	t.Parallel()
 	testtier.Needs(t, testtier.Redis)
 	m, err := local.Open(t.Context())

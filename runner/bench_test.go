@@ -93,13 +93,8 @@ func newBench(b *testing.B) *bench {
 	return w
 }
 
-// loopTime returns how long each loop runs.
-func loopTime() time.Duration {
-	if testing.Short() {
-		return 200 * time.Millisecond
-	}
-	return 2 * time.Second
-}
+// loopTime is how long each loop runs.
+const loopTime = 2 * time.Second
 
 // rate runs one loop on each host for a while and returns cycles a second.
 func (w *bench) rate(b *testing.B, loop func(i int) func() error) float64 {
@@ -111,7 +106,7 @@ func (w *bench) rate(b *testing.B, loop func(i int) func() error) float64 {
 		wg.Add(1)
 		go func() {
 			defer wg.Done()
-			for time.Since(start) < loopTime() {
+			for time.Since(start) < loopTime {
 				if err := cycle(); err != nil {
 					b.Error(err)
 					return
@@ -136,7 +131,7 @@ func (w *bench) processes(b *testing.B) float64 {
 		wg.Add(1)
 		go func() {
 			defer wg.Done()
-			cmd := exec.Command(os.Args[0], "plain", w.addr, strconv.Itoa(i), loopTime().String())
+			cmd := exec.Command(os.Args[0], "plain", w.addr, strconv.Itoa(i), loopTime.String())
 			cmd.Stdin = strings.NewReader(w.c.Password())
 			out, err := cmd.Output()
 			if err == nil {
@@ -152,7 +147,7 @@ func (w *bench) processes(b *testing.B) float64 {
 	for _, n := range counts {
 		sum += n
 	}
-	return float64(sum) / loopTime().Seconds()
+	return float64(sum) / loopTime.Seconds()
 }
 
 // plainProcess runs the plain loop in a process of its own. It prints the number of its cycles.

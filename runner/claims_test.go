@@ -6,7 +6,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strconv"
 	"strings"
 	"testing"
 
@@ -82,10 +81,10 @@ expect:
 %s
 `
 
-// The checker compares the claims of clients with the records of real servers. LOCKCHAOS_TRIALS=50
+// The checker compares the claims of clients with the records of real servers. "make soak-test TIMES=50"
 // runs each case 50 times.
 func TestClaims(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI, testtier.Soak)
 	t.Parallel()
 	testtier.Needs(t, testtier.Redis)
 	m, err := local.Open(t.Context())
@@ -93,7 +92,7 @@ func TestClaims(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer m.Close()
-	trials, _ := strconv.Atoi(os.Getenv("LOCKCHAOS_TRIALS"))
+	trials := testtier.Size(testtier.Soak, 1, testtier.Soak.Count(t, "TIMES", 10))
 	self, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)
@@ -105,7 +104,7 @@ func TestClaims(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			for range max(trials, 1) {
+			for range trials {
 				for tries := 1; !claim(t, m, suited(s), c.first, c.blame, c.never); tries++ {
 					if tries == 10 {
 						t.Fatal("the machine disturbed all tries")

@@ -9,8 +9,11 @@ import (
 
 	"lockchaos/host"
 	"lockchaos/internal/stalltest"
+	"lockchaos/internal/testtier"
 	"lockchaos/scenario"
 )
+
+var _ = testtier.Race
 
 // TestMain lets the test binary also run as the built-in host, as a plain client or as an external
 // host.

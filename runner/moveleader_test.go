@@ -33,7 +33,7 @@ faults:
 `
 
 func TestEtcdMovesItsLeader(t *testing.T) {
-	testtier.Rest(t, testtier.Services)
+	testtier.In(t, testtier.CI)
 	t.Parallel()
 	s, err := scenario.Parse([]byte(leaderMoves), "leader-moves.yaml")
 	if err != nil {

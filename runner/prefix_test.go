@@ -57,7 +57,7 @@ func (c *prefixedCluster) Close() error {
 // A run writes only keys with the prefix of its cluster, with any lock and any fault. The history
 // has the name of the lock without the prefix.
 func TestKeyPrefix(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	t.Parallel()
 	testtier.Needs(t, testtier.Redis)
 	m, err := local.Open(t.Context())

@@ -291,7 +291,7 @@ func (s sabotage) found(t *testing.T, a *results.Assessment, onServers bool) {
 // TestSabotagedFaults on real servers, for faults whose proof does not come from the cluster
 // itself. The tests of cluster/local cover the other faults.
 func TestSabotagedFaultsOnServers(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	t.Parallel()
 	testtier.Needs(t, testtier.Redis)
 	m, err := local.Open(t.Context())

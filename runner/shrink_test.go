@@ -50,7 +50,7 @@ func alone(t *testing.T, f Shrunk) []string {
 // For any scenario and any finding, the shrunk file can be parsed. A run of the file has the
 // finding and no new safety finding, as the file expects.
 func TestShrunkFiles(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	pairs, smaller := 0, 0
 	for _, s := range catalogue(t, scenario.Simulation) {
 		if s.Hammer != nil {
@@ -95,7 +95,7 @@ func TestShrunkFiles(t *testing.T) {
 // loses its keys also leads to a lost update. But it also leads to a double grant, which the first
 // run did not have. The smallest schedule is a single pause, with times in whole milliseconds.
 func TestShrinkKeepsTheFault(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	all := catalogue(t, scenario.Simulation)
 	s := all[slices.IndexFunc(all, func(s *scenario.Scenario) bool { return s.Name == "redlock/hammer" })]
 	drawn, err := s.Drawn(50)

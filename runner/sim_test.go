@@ -53,7 +53,7 @@ func simulate(t *testing.T, s *scenario.Scenario, guard string, seed int64) (*hi
 // The records of the servers confirm each grant, with every lock system of the catalogue. So the
 // timeline of a run shows which host held the lock at each node.
 func TestGrantsAreRecorded(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	for _, s := range catalogue(t, scenario.Simulation) {
 		h, _ := simulate(t, s, s.Guards[0], 1)
 		v, tl, err := timeline.Examine(h)
@@ -76,7 +76,7 @@ func TestDeterminism(t *testing.T) {
 	defer stop()
 	before := runtime.GOMAXPROCS(0)
 	defer runtime.GOMAXPROCS(before)
-	step := testtier.Size(t, 10, 1)
+	step := testtier.Size(testtier.Long, 10, 1)
 	for i, s := range catalogue(t, scenario.Simulation) {
 		if i%step != 0 {
 			continue
@@ -159,7 +159,7 @@ func TestSlotsOfTheDead(t *testing.T) {
 // the same kinds of deciding findings. Findings that a scenario lists under "may" can differ. Each
 // scenario runs with its first guard. To save time, each other guard runs only once for each workload.
 func TestWorldsAgree(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	testtier.Needs(t, testtier.Redis)
 	m, err := local.Open(t.Context())
 	if err != nil {

@@ -49,9 +49,6 @@ func BenchmarkSimulation(b *testing.B) {
 // BenchmarkHammer measures a sweep on one core. A seed with findings runs twice, but counts once.
 func BenchmarkHammer(b *testing.B) {
 	seeds := int64(20)
-	if testing.Short() {
-		seeds = 2
-	}
 	s, err := scenario.NewCatalogue(scenarios.Files).Find("redlock/hammer")
 	if err != nil {
 		b.Fatal(err)

@@ -50,7 +50,7 @@ cp -r internal/vclock/testdata "$ours/test"
 echo "${RUN:-.}" >"$ours/test/selection"
 install /dev/stdin "$ours/init" <<'END'
 #!/bin/sh
-export PATH=/usr/bin:/usr/lib/jvm/default-java/bin HOME=/tmp LOCKCHAOS_TEST_ALL=1
+export PATH=/usr/bin:/usr/lib/jvm/default-java/bin HOME=/tmp LOCKCHAOS_TEST_TIER=any
 busybox mount -t proc proc /proc
 busybox mount -t devtmpfs dev /dev
 busybox ip link set lo up

@@ -3,6 +3,7 @@
 #   deps.sh           for make chaos and make test: redis-server, libfaketime (clock
 #                     faults), postgresql (resource: postgres), python3 (examples).
 #                     If it cannot install them, it names the command and succeeds
+#   deps.sh report    installs nothing, and says which tests "make test" had to skip
 #   deps.sh test      also for make test-all: chromium (web pages), curl (examples/ci/),
 #                     etcd, NATS, ZooKeeper, HAProxy, Node, PHP, Java and lock libraries (examples/hosts),
 #                     Maven, npm and pip (libraries/)
@@ -110,6 +111,7 @@ if [ "$for" = test ]; then
 	[ -d /usr/lib/python3/dist-packages/psycopg2 ] || missing="$missing python3-psycopg2"
 fi
 [ -z "$missing" ] && exit 0
+[ "$for" != report ] || { echo "not run: the tests that need$missing (make deps)" && exit 0; }
 
 # without ends the script after it has said what is missing, and what to do.
 without() {

@@ -64,8 +64,8 @@ for suite; do
 	who="with sudo"
 	echo "user ALL=(ALL) NOPASSWD: ALL" >"$root/etc/sudoers.d/user"
 	try chaos "Real servers"
-	try test "not run: .* make test-all"
-	! grep "not run: .* make deps" "$work/log" || fail "a test of the main job was skipped"
+	try test "not run: .*make test-all"
+	! grep "not run: .*make deps" "$work/log" || fail "a test of the main job was skipped"
 	diff <(echo "$before") <(services) || fail "the set-up has enabled a service"
 	sleep 2 # the last heartbeat ends within a second
 	! grep "^$root" <(readlink /proc/[0-9]*/root) || fail "a process is still running"

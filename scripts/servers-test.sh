@@ -13,7 +13,7 @@ cache=$HOME/.cache
 # For root, PostgreSQL runs as another user, who cannot enter the home folder.
 [ "$(id -u)" -ne 0 ] || cache=/var/cache
 cache=${XDG_CACHE_HOME:-$cache}/lockchaos/servers
-export CGO_ENABLED=0
+export CGO_ENABLED=0 LOCKCHAOS_TEST_TIER=servers,ci,long
 
 # programs installs a package unless it is in the cache, and prints the folder of its programs.
 programs() {
@@ -48,7 +48,7 @@ for server; do
 	LOCKCHAOS_REDIS_SERVER=$(programs "$server")/${server%=*}
 	export LOCKCHAOS_REDIS_SERVER
 	step goTest ./internal/rediscmd
-	step goTest ./internal/remedy -parallel 6 -args -mishaps
+	step goTest ./internal/remedy -parallel 6
 	step goTest ./cluster/sim/node -run '^TestLockCommands$'
 	step goTest ./cluster/local -run '^Test(ChosenClockMethodWorks|CutPower(KeepsConfirmedWrites|WithoutEffect)?|CutWithinACommand)$'
 	step goTest ./app/internal/tap ./cluster/witness

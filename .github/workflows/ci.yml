@@ -6,7 +6,7 @@ permissions: {contents: read}
 jobs:
   ci:
     runs-on: ubuntu-latest
-    timeout-minutes: 90
+    timeout-minutes: 45
     # The tests use Debian's packages of lock libraries and servers. --init reaps the processes that they kill.
     container: {image: "golang:1.26-bookworm", options: --init --cap-add SYS_PTRACE --shm-size 1g}
     steps:

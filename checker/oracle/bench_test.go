@@ -10,13 +10,8 @@ import (
 	"lockchaos/workloads/counter"
 )
 
-// million is the number of operations in each benchmark; with -short there are fewer.
-func million() int {
-	if testing.Short() {
-		return 10_000
-	}
-	return 1_000_000
-}
+// million is the number of operations in each benchmark.
+const million = 1_000_000
 
 // bigLock returns a lock with n/2 grants. Each grant has an acquire, a release, a token and an
 // increment. Ten hosts always wait for the lock.
@@ -77,7 +72,7 @@ func peak(f func()) float64 {
 func BenchmarkSweep1M(b *testing.B) {
 	for b.Loop() {
 		mb := peak(func() {
-			l := bigLock(million()).Locks[0]
+			l := bigLock(million).Locks[0]
 			b.StartTimer()
 			ok := facts.Exclusive(l.Promises).Legal() && facts.Exclusive(l.Beliefs).Legal() && ordered(tokensOf(l)) && l.Resource.Legal()
 			pairs, more := facts.Overlapping(l.Promises, 100)
@@ -92,7 +87,7 @@ func BenchmarkSweep1M(b *testing.B) {
 // BenchmarkPorcupine1M checks the same operations with Porcupine, in chunks, for mutual exclusion,
 // tokens and the counter.
 func BenchmarkPorcupine1M(b *testing.B) {
-	l := bigLock(million()).Locks[0]
+	l := bigLock(million).Locks[0]
 	c := &consultation{o: Limits{}.withDefaults(), deadline: time.Now().Add(time.Hour)}
 	tokens := tokensOf(l)
 	for b.Loop() {

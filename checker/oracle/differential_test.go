@@ -13,7 +13,7 @@ import (
 // is no error, and Porcupine finds each lost update that the sweep finds.
 func TestOraclesAgreeOnTheCounter(t *testing.T) {
 	seen := map[string]int{}
-	for seed := range uint64(testtier.Size(t, 2000, 40_000)) {
+	for seed := range uint64(testtier.Size(testtier.Long, 2000, 40_000)) {
 		rnd := rand.New(rand.NewPCG(4, seed))
 		h := randomRun(rnd)
 		limits := Limits{ChunkOps: 1 + rnd.IntN(5)}

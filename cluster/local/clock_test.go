@@ -256,7 +256,7 @@ func restartNode(t *testing.T, c *Cluster) {
 // TestClockFileIsNeverHalf replaces the file of a clock as fast as possible. Each reading must show
 // one of the two times.
 func TestClockFileIsNeverHalf(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	t.Parallel()
 	c := clocked(t, "")
 	n := c.redis("n1")

@@ -131,7 +131,7 @@ func TestSlowNodeIsSlowLater(t *testing.T) {
 
 // AwaitFast returns an error if the server stays slow.
 func TestRestoreSpeedIsProved(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	t.Parallel()
 	c := oneNode(t)
 	ctx := deadline(t)

@@ -115,7 +115,7 @@ func TestPeersGoThroughTheirLinks(t *testing.T) {
 // A host's failover client reaches the current master through the host's own links, before and
 // after a failover.
 func TestHostFollowsTheMaster(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	t.Parallel()
 	c := up(t, groupSpec("w1"))
 	client := host.DialMaster(*c.sentinelInit("w1"), c.Password(), locks.Options{})

@@ -13,6 +13,8 @@ import (
 	"lockchaos/internal/testtier"
 )
 
+var _ = testtier.Race
+
 // TestMain runs the tests, or another part of this binary: see parts_test.go.
 func TestMain(m *testing.M) {
 	if part, ok := parts[os.Getenv(partVariable)]; ok {

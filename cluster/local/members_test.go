@@ -61,7 +61,7 @@ func proves(t *testing.T, want string) func(string, error) {
 
 // n1 leads at the start. If its links are cut, it steps down, and the others elect one of them.
 func TestEtcdLinks(t *testing.T) {
-	testtier.Rest(t, testtier.Services)
+	testtier.In(t, testtier.CI)
 	t.Parallel()
 	c := linkedEtcd(t)
 	first := statusOf(t, c, "n1")
@@ -91,7 +91,7 @@ func TestEtcdLinks(t *testing.T) {
 
 // A member without its disk joins under a new id, and gets the keys from the others.
 func TestEtcdEmptyRestart(t *testing.T) {
-	testtier.Rest(t, testtier.Services)
+	testtier.In(t, testtier.CI)
 	t.Parallel()
 	c := linkedEtcd(t)
 	ask(t, c, "n1", func(ctx context.Context, client *clientv3.Client) (any, error) { return client.Put(ctx, "k", "v") })
@@ -157,7 +157,7 @@ func valueOf(t *testing.T, conn *pgx.Conn, expression string) (value string) {
 
 // The standby takes over from a primary that is dead or cut off. The old primary then accepts no writes.
 func TestStandby(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	t.Parallel()
 	for name, fault := range map[string]struct{ start, end func(*testing.T, *Cluster) }{
 		"crash": {
@@ -210,7 +210,7 @@ func TestKeepAlive(t *testing.T) {
 
 // The proof of a jump is the time that the server tells. The clock outlasts a restart.
 func TestClocksOfOtherServers(t *testing.T) {
-	testtier.Rest(t, testtier.Services)
+	testtier.In(t, testtier.CI)
 	t.Parallel()
 	for name, start := range map[string]func(*testing.T) *Cluster{
 		"etcd":     linkedEtcd,

@@ -325,7 +325,7 @@ func init() { parts["postgres"] = playPostgres }
 // When a harness is killed, its server ends, too. The next harness kills the processes that were
 // stopped at that time.
 func TestPostgresOfKilledHarness(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	t.Parallel()
 	for _, stopped := range []string{"", "yes"} {
 		base := publicDir(t)

@@ -361,7 +361,7 @@ func TestRecordOfClocks(t *testing.T) {
 
 // A failover disconnects the observers. Still, the records of both masters have no gap.
 func TestRecordOverFailovers(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	testtier.Needs(t, testtier.Redis)
 	t.Parallel()
 	ctx, cancel := context.WithTimeout(t.Context(), stalltest.Patience)

@@ -48,7 +48,7 @@ func TestEachServiceRefusesStrangers(t *testing.T) {
 }
 
 func checkDoor(t *testing.T, s service.Service) {
-	testtier.Rest(t, testtier.Services)
+	testtier.In(t, testtier.CI)
 	exchange, ok := requests[s.Kind]
 	if !ok {
 		t.Fatal("add a request for this service")

@@ -4,7 +4,6 @@ import (
 	"context"
 	"crypto/tls"
 	"errors"
-	"flag"
 	"fmt"
 	"io"
 	"net/http"
@@ -32,7 +31,7 @@ func threeNodes(kind string) []cluster.NodeSpec {
 
 // The client with the oldest key has the lock. Changes are recorded even while a member is down.
 func TestRecordEtcd(t *testing.T) {
-	testtier.Rest(t, testtier.Services)
+	testtier.In(t, testtier.CI)
 	r := recorded(t, cluster.Spec{Nodes: threeNodes("etcd"), Hosts: []cluster.HostSpec{{Name: "w1"}, {Name: "w2"}}})
 	ctx := deadline(t)
 	var ends []string
@@ -94,7 +93,7 @@ func TestRecordEtcd(t *testing.T) {
 
 // A lock in NATS has an owner and a lease. Changes are recorded even while a member is down.
 func TestRecordNATS(t *testing.T) {
-	testtier.Rest(t, testtier.Services)
+	testtier.In(t, testtier.CI)
 	ttl := stalltest.Lease(2 * time.Second)
 	r := recorded(t, cluster.Spec{Nodes: threeNodes("nats-server"), Hosts: []cluster.HostSpec{{Name: "w1"}, {Name: "w2"}}, TTL: ttl})
 	ctx := deadline(t)
@@ -162,7 +161,7 @@ func TestRecordNATS(t *testing.T) {
 // The client with the oldest child of a ZooKeeper node has the lock. The child's data can name the
 // host. Changes are recorded even while a member is down.
 func TestRecordZooKeeper(t *testing.T) {
-	testtier.Rest(t, testtier.Services)
+	testtier.In(t, testtier.CI)
 	r := recorded(t, cluster.Spec{Nodes: threeNodes("zookeeper"), Hosts: []cluster.HostSpec{{Name: "w1"}, {Name: "w2"}}})
 	ctx := deadline(t)
 	connect := func(node string, session time.Duration) *zk.Conn {
@@ -217,14 +216,10 @@ func TestRecordZooKeeper(t *testing.T) {
 	}
 }
 
-var apiServer = flag.Bool("kube-apiserver", false, "test with kube-apiserver; make lease-test sets it")
-
 // A Lease names its holder. The record also names the host that wrote the Lease. A Lease survives a
 // kill of the API server.
 func TestRecordLease(t *testing.T) {
-	if !*apiServer {
-		t.Skip("use make lease-test, which builds kube-apiserver in 10 minutes")
-	}
+	testtier.In(t, testtier.Lease)
 	r := recorded(t, cluster.Spec{
 		Nodes: []cluster.NodeSpec{{Name: "n1", Kind: "kube-apiserver"}}, Hosts: []cluster.HostSpec{{Name: "w1"}, {Name: "w2"}}, LockKey: "lease",
 	})

@@ -8,7 +8,10 @@ import (
 
 	"lockchaos/history"
 	"lockchaos/internal/resp"
+	"lockchaos/internal/testtier"
 )
+
+var _ = testtier.Race
 
 // A lease that the stream gives as a duration counts from its request, however late the stream is read.
 func TestLeaseGivenAsDuration(t *testing.T) {

@@ -2,7 +2,6 @@ package remote
 
 import (
 	"crypto/tls"
-	"flag"
 	"fmt"
 	"net"
 	"os"
@@ -20,8 +19,6 @@ import (
 	"lockchaos/internal/stalltest"
 	"lockchaos/internal/testtier"
 )
-
-var differential = flag.Bool("differential", false, "compare redis-py and ioredis with and without the proxy, also in their times")
 
 // pulse keeps the times at which a client has written. Each line of a client is one write.
 type pulse struct {
@@ -156,7 +153,8 @@ func compare(t *testing.T, start startClient, kind, login string, patience time.
 		return fmt.Sprintf("%.1f s", at.Sub(began).Seconds())
 	}
 	t.Logf("without the proxy: %s, with it: %s", back(without), back(with))
-	agree := without.IsZero() == with.IsZero() && (!*differential || with.Sub(without).Abs() <= time.Second)
+	comparesTimes := testtier.Hammer.Chosen()
+	agree := without.IsZero() == with.IsZero() && (!comparesTimes || with.Sub(without).Abs() <= time.Second)
 	hidesHandshake := kind == "gap" && login == "tls"
 	if hidesHandshake {
 		s.await(history.CodeSlowConnect, 1)
@@ -178,14 +176,12 @@ func compareAll(t *testing.T, start startClient, kinds []string, patience time.D
 // The wait is longer than the time limit of a link, which once reset the client.
 func TestProxyRescuesNoClient(t *testing.T) {
 	t.Parallel()
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	compareAll(t, patientClient, []string{"gap", "silent"}, links.DialTimeout+time.Second)
 }
 
 func TestDifferential(t *testing.T) {
-	if !*differential {
-		t.Skip("make hammer-test runs it")
-	}
+	testtier.In(t, testtier.Hammer)
 	dir := t.TempDir()
 	for _, install := range [][]string{{"python3", "-m", "pip", "install", "--target", dir, "redis==8.2.1"}, {"npm", "install", "--prefix", dir, "ioredis@5.8.2"}} {
 		if out, err := exec.Command(install[0], install[1:]...).CombinedOutput(); err != nil {

@@ -129,7 +129,7 @@ func parsed(t *testing.T, lock, guard, fault string) *scenario.Scenario {
 // Runs on plain servers need only a user with few rights. They write only keys under their prefix,
 // leave no keys behind, and do not change the server's settings.
 func TestPlainRuns(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	f := newFarm(t, RoleLock, RoleLock, RoleLock, RoleLock, RoleLock, RoleResource, RoleTokens)
 	for name, c := range map[string]struct{ lock, guard, fault string }{
 		"clock":     {"single, ttl: 1s", "fence", "clock-jump, nodes: [n1], by: 100ms, from: after w1 acquired 2"},

@@ -8,7 +8,10 @@ import (
 	"github.com/redis/go-redis/v9/logging"
 
 	"lockchaos/host"
+	"lockchaos/internal/testtier"
 )
+
+var _ = testtier.Race
 
 // TestMain lets runs start the test binary as the built-in host.
 func TestMain(m *testing.M) {

@@ -12,7 +12,10 @@ import (
 
 	"lockchaos/internal/redistest"
 	"lockchaos/internal/resp"
+	"lockchaos/internal/testtier"
 )
+
+var _ = testtier.Race
 
 // client talks to one server directly, and to a second server through a witness.
 type client struct {

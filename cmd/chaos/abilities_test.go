@@ -15,7 +15,7 @@ import (
 
 // Correct locks use their abilities on a real server, and are judged by the right rules.
 func TestAbilities(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	t.Parallel()
 	for _, x := range []struct {
 		lock, uses string
@@ -49,7 +49,7 @@ expect: {none: {outcome: safe}}
 
 // run --lock uses the abilities that a host announces, and needs none.
 func TestAnnouncedAbilitiesAreUsed(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	t.Parallel()
 	const locks = "../../examples/hosts/testdata/locks/"
 	root := t.TempDir()

@@ -16,7 +16,7 @@ import (
 
 // The runs confirm the advice for each case, and the output has at most ten lines after the code.
 func TestAdvise(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	t.Parallel()
 	guide, err := os.ReadFile("../../docs/choose.md")
 	if err != nil {
@@ -68,7 +68,7 @@ func TestAdvisePage(t *testing.T) {
 }
 
 func TestAdviseQuestions(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	t.Parallel()
 	for args, want := range map[string]struct {
 		code int

@@ -14,7 +14,7 @@ import (
 
 // A wrong call is an error of the user, and the message says what is wrong.
 func TestAppRefuses(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	testtier.Needs(t, testtier.Redis)
 	t.Parallel()
 	for _, test := range []struct{ args, says string }{

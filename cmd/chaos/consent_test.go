@@ -120,7 +120,7 @@ func (s stranger) starts(args ...string) (*chaos, bool) {
 }
 
 func TestNoReaderRunsASavedCommand(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	t.Parallel()
 	s := newStranger(t)
 	asks := map[string][]string{ // the call that runs the command with --yes
@@ -163,7 +163,7 @@ func TestNoReaderRunsASavedCommand(t *testing.T) {
 
 // The user has typed the command of their own results. A copy of them could be anybody's.
 func TestOwnResultsNeedNoConsent(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	testtier.Needs(t, testtier.Redis, testtier.Python)
 	t.Parallel()
 	u := user{t: t, dir: t.TempDir()}

@@ -27,7 +27,7 @@ func TestExploreFindsAndReplays(t *testing.T) {
 }
 
 func TestExploreAcceptsAndCompares(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	t.Parallel()
 	dir := t.TempDir()
 	in := func(name string) string { return filepath.Join(dir, name) }
@@ -59,7 +59,7 @@ func TestExploreAcceptsAndCompares(t *testing.T) {
 }
 
 func TestExploreShards(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	t.Parallel()
 	root, merged := t.TempDir(), t.TempDir()
 	shard := func(lock, part string) *chaos {
@@ -82,7 +82,7 @@ func TestExploreShards(t *testing.T) {
 }
 
 func TestExploreWrongCalls(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	testtier.Needs(t, testtier.Redis)
 	t.Parallel()
 	command(t, "explore", "--lock", "redlock", "--option", "tries=1", "--for", "1ns", "--results", t.TempDir()).expect(t, 2, "NO VERDICT", "without --for")

@@ -10,7 +10,7 @@ import (
 )
 
 func TestExploreOnTheVirtualClock(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	t.Parallel()
 	u := user{t: t, dir: t.TempDir()}
 	search := u.chaos("explore", "--lock", "single-bare-del", "--on", "local", "--ttl", "20s", "--only", "contention,overrun")
@@ -43,7 +43,7 @@ func (c *chaos) behind(wrapper ...string) *chaos {
 }
 
 func TestMachineThatForbidsPtrace(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	testtier.Needs(t, testtier.Redis, testtier.Python)
 	t.Parallel()
 	forbid := []string{"python3", "testdata/no_ptrace.py"}
@@ -54,7 +54,7 @@ func TestMachineThatForbidsPtrace(t *testing.T) {
 
 // Root in a container lacks these capabilities, and PostgreSQL runs as another user.
 func TestClocksOfPostgresInAContainer(t *testing.T) {
-	testtier.Rest(t, testtier.Languages)
+	testtier.In(t, testtier.Languages)
 	testtier.Needs(t, testtier.Root, testtier.Postgres)
 	t.Parallel()
 	container := []string{"setpriv", "--bounding-set", "-sys_ptrace,-sys_admin,-sys_nice"}

@@ -26,7 +26,7 @@ func onPostgres(t *testing.T, changes []string, args ...string) *chaos {
 }
 
 func TestExplorePostgres(t *testing.T) {
-	testtier.Rest(t, testtier.Languages)
+	testtier.In(t, testtier.Languages)
 	t.Parallel()
 	advisory := []string{
 		"changes_row(ACQUIRE", `changes_row("SELECT WHERE pg_try_advisory_lock(hashtext(%(name)s))"`,
@@ -58,13 +58,13 @@ func TestExplorePostgres(t *testing.T) {
 }
 
 func TestRunOwnLockOnPostgres(t *testing.T) {
-	testtier.Rest(t, testtier.Languages)
+	testtier.In(t, testtier.Languages)
 	t.Parallel()
 	onPostgres(t, nil, "run", suited(t, "single/overrun"), "--guard", "none").expect(t, results.ExitExpected, "2 of 2 runs on local as with a correct lock")
 }
 
 func TestExploreMissesTheFlagForPostgres(t *testing.T) {
-	testtier.Rest(t, testtier.Languages)
+	testtier.In(t, testtier.Languages)
 	t.Parallel()
 	dir := t.TempDir()
 	installed(t, "chaos", dir, "init", "python", "--nodes", "postgres").expect(t, results.ExitExpected)
@@ -77,7 +77,7 @@ func TestExploreRefusesMySQL(t *testing.T) {
 }
 
 func TestExploreElectionOnPostgres(t *testing.T) {
-	testtier.Rest(t, testtier.Languages)
+	testtier.In(t, testtier.Languages)
 	testtier.Needs(t, testtier.Postgres, testtier.VirtualClock)
 	t.Parallel()
 	dir := t.TempDir()

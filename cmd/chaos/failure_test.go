@@ -33,7 +33,7 @@ func unzipped(t *testing.T, file string) string {
 }
 
 func TestFailureFileOfTheSimulation(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	t.Parallel()
 	sender, receiver := user{t: t, dir: t.TempDir()}, user{t: t, dir: t.TempDir()}
 	run, schedule := filepath.Join(receiver.dir, "run.zip"), filepath.Join(receiver.dir, "schedule.zip")
@@ -60,7 +60,7 @@ func TestFailureFileOfTheSimulation(t *testing.T) {
 }
 
 func TestFailureFileOfAnOwnHost(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	t.Parallel()
 	sender, receiver := user{t: t, dir: t.TempDir()}, user{t: t, dir: t.TempDir(), env: []string{"DB_PASSWORD=swordfish-7"}}
 	sender.chaos("init", "python").expect(t, 0)
@@ -116,7 +116,7 @@ func TestFailureFileOfAnOwnHost(t *testing.T) {
 
 // Patterns cannot know each secret, so a file that the host imports travels only on request.
 func TestFailureFileLeavesSettingsOut(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	testtier.Needs(t, testtier.Redis, testtier.Python)
 	t.Parallel()
 	u := user{t: t, dir: t.TempDir()}
@@ -133,7 +133,7 @@ func TestFailureFileLeavesSettingsOut(t *testing.T) {
 }
 
 func TestReplayFindsTheFolderOfItsHost(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	testtier.Needs(t, testtier.Redis, testtier.Python)
 	t.Parallel()
 	sender, other := user{t: t, dir: t.TempDir()}, user{t: t, dir: t.TempDir()}

@@ -53,7 +53,7 @@ func TestSuiteWithoutItsName(t *testing.T) {
 
 // The proposed commands need no other program: with the proposed --on sim, they run without a PATH.
 func TestFirstStepsWork(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	t.Parallel()
 	start := installed(t, "chaos", t.TempDir())
 	start.expect(t, results.ExitExpected, "add --on sim")
@@ -85,7 +85,7 @@ func TestExampleHostWithoutItsPackage(t *testing.T) {
 }
 
 func TestInitSuite(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	t.Parallel()
 	dir := t.TempDir()
 	installed(t, "chaos", dir, "init", "suite").expect(t, results.ExitExpected, "wrote suite.yaml", "next: chaos run suite.yaml")

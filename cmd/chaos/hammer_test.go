@@ -53,7 +53,7 @@ func hammerWithAWeakFence(t *testing.T, paused bool) string {
 }
 
 func TestARoundOfAHammerReplaysAndShrinks(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	t.Parallel()
 	dir, file := hammerWithAWeakFence(t, true), filepath.Join(t.TempDir(), "failure.zip")
 	reads(t, 0, reportCommand(), dir, "-o", file)
@@ -100,7 +100,7 @@ func TestEachKindOfIncidentHasItsFile(t *testing.T) {
 }
 
 func TestAMistakeFailsANightAndItsFixIsSeen(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	t.Parallel()
 	const entry = "hammers:\n  - {locks: [single-bare-del], on: sim, faults: [pause], for: 4s, work: 200ms, guard: [none]"
 	root, file := t.TempDir(), filepath.Join(t.TempDir(), "f.zip")
@@ -162,7 +162,7 @@ func TestAServerThatDiesByItselfIsNamed(t *testing.T) {
 }
 
 func TestASuiteListsHammers(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	t.Parallel()
 	const entry = "{name: all, locks: [single], on: sim, for: 5s, workers: 2, ttl: 600ms, work: 5ms-9ms, seed: 3, faults: [pause], every: 2s, guard: [version], workload: counter}"
 	file, root := suiteFile(t, "hammers:\n  - "+entry+"\n  - {locks: [single], for: 1s, faults: [none]}\n"), t.TempDir()

@@ -63,7 +63,7 @@ func limited(pid, resource int, soft uint64) (undo func() error, err error) {
 
 // Random faults of the harness itself never lead to a wrong verdict.
 func TestHarnessUnderFaults(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	t.Parallel()
 	const seed = 1
 	root := t.TempDir()

@@ -43,7 +43,7 @@ func TestClockOfAHost(t *testing.T) {
 		} {
 			t.Run(host+"/"+name, func(t *testing.T) {
 				if world[0] != "sim" {
-					testtier.Rest(t, testtier.Languages)
+					testtier.In(t, testtier.Languages)
 				}
 				t.Parallel()
 				file := filepath.Join(t.TempDir(), "clock.yaml")
@@ -57,7 +57,7 @@ func TestClockOfAHost(t *testing.T) {
 
 // The rival finds the permits expired by its own clock.
 func TestRivalWhoseClockIsAhead(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	testtier.Needs(t, testtier.Redis, testtier.Python)
 	const scenario = `lock: {system: external, nodes: 1, ttl: 1m, command: [python3, ../../examples/hosts/testdata/locks/skew.py%s]}
 hosts: 3

@@ -94,7 +94,7 @@ func TestInitOverwritesNothing(t *testing.T) {
 
 // No hint names the program or the files of a checkout, also if a child process writes it.
 func TestHintsOutsideTheCheckout(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	t.Parallel()
 	const name, quoted = "/my tools/lc", "'/my tools/lc' "
 	dir := t.TempDir()

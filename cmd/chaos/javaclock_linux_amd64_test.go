@@ -14,7 +14,7 @@ import (
 // Only some processors make HotSpot read the time stamp counter by default. So the test also asks who has set the flag.
 // The agent that asks comes from the user's own JAVA_TOOL_OPTIONS, which must survive.
 func TestJavaAvoidsTheTimeStampCounter(t *testing.T) {
-	testtier.Rest(t, testtier.Languages)
+	testtier.In(t, testtier.Languages)
 	t.Parallel()
 	build := t.TempDir()
 	write(t, filepath.Join(build, "manifest"), "Premain-Class: FlagAgent\n")

@@ -188,7 +188,7 @@ func copyResult(t *testing.T, from, root string, day int) string {
 
 // Each reader gives each kind its true status, also if the call was killed or its data is damaged.
 func TestEachReaderKnowsEachKind(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	t.Parallel()
 	good, mixed := map[results.Kind]string{}, t.TempDir()
 	for _, s := range samples {

@@ -16,7 +16,7 @@ import (
 // run --failed repeats only the unexpected runs, with their seeds. The argument latest means the
 // newest results.
 func TestFailed(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	t.Parallel()
 	root, file := t.TempDir(), filepath.Join(t.TempDir(), "it's", "odd.yaml")
 	if err := os.Mkdir(filepath.Dir(file), 0o755); err != nil {

@@ -17,25 +17,15 @@ import (
 	"lockchaos/results"
 )
 
-// leakRounds is an environment variable with the number of runs of the full suite to interrupt. If
-// it is not set, the test interrupts a few runs of a small suite.
-//
-//	LOCKCHAOS_LEAK_ROUNDS=50 go test ./cmd/chaos -run TestLeaks -timeout 40m
-const leakRounds = "LOCKCHAOS_LEAK_ROUNDS"
-
 // If Ctrl-C or SIGKILL ends a suite at any time, no process and no listening port remains. The next
 // start removes leftover files. The test checks only processes with the mark of its own calls.
 func TestLeaks(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI, testtier.Soak)
 	// The signal comes at any time between the start of the suite and some time after its end.
 	rounds, latest := 6, 2500*time.Millisecond
 	file := suite(t, "scenarios: [single/kill-holder, redlock/minority-down, single/pause-after-acquire]")
-	if s := os.Getenv(leakRounds); s != "" {
-		n, err := strconv.Atoi(s)
-		if err != nil || n < 1 {
-			t.Fatalf("%s=%q: expected a number above 0", leakRounds, s)
-		}
-		rounds, latest, file = n, 40*time.Second, "full"
+	if testtier.Soak.Chosen() {
+		rounds, latest, file = testtier.Soak.Count(t, "TIMES", 10), 40*time.Second, "full"
 	}
 	t.Parallel()
 	tmp := t.TempDir() // each call first removes the files of killed calls

@@ -75,7 +75,7 @@ func suitedFile(t *testing.T, s *scenario.Scenario) (file string) {
 // Each package manager installs a released library, which then shows a bug that it really has. The
 // replay works without that package manager.
 func TestReleasedLibraries(t *testing.T) {
-	testtier.Rest(t, testtier.Languages)
+	testtier.In(t, testtier.Languages)
 	for _, c := range []struct{ tool, lock, scenario, title, finding string }{
 		{"Maven", "shedlock", suited(t, "single/overrun"), "ShedLock 7.10.1, default", "foreign-release"},
 		{"npm", "node-redlock", suited(t, "single/late-answer"), "node-redlock 5.0.0-beta.2, acquire", "false-lease"},
@@ -97,7 +97,7 @@ func TestReleasedLibraries(t *testing.T) {
 
 // The name of a scenario says nothing about its library, so each answer must.
 func TestAnswersNameTheLibrary(t *testing.T) {
-	testtier.Rest(t, testtier.Languages)
+	testtier.In(t, testtier.Languages)
 	t.Parallel()
 	u, file := newUser(t), filepath.Join(t.TempDir(), "mine.yaml")
 	text := `about: mine
@@ -120,7 +120,7 @@ expect: {none: {outcome: safe}}
 }
 
 func TestLibraryThatCannotRun(t *testing.T) {
-	testtier.Rest(t, testtier.Languages)
+	testtier.In(t, testtier.Languages)
 	t.Parallel()
 	u := newUser(t)
 	refuses := u.withTools(`echo 'npm error notarget No matching version found for redlock@9.9.9 at https://me:secret@registry.example'; exit 1`, "npm")
@@ -171,7 +171,7 @@ func TestRemovedBugStaysValid(t *testing.T) {
 }
 
 func TestHostTellsItsKey(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	testtier.Needs(t, testtier.Redis, testtier.Python)
 	t.Parallel()
 	const lock = "python3 ../../examples/hosts/testdata/locks/prefixed.py"

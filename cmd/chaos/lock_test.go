@@ -13,7 +13,7 @@ import (
 
 // run --lock replaces the lock of scenarios. run --failed repeats such a run with the same lock.
 func TestOtherLock(t *testing.T) {
-	testtier.Rest(t, testtier.Languages)
+	testtier.In(t, testtier.Languages)
 	t.Parallel()
 	root := t.TempDir()
 	command(t, "run", "--lock", "redsync-single", "--on", "sim", "--results", root).

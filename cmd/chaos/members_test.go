@@ -13,7 +13,7 @@ import (
 
 // w1 holds the lock until w2 has read, so each result depends on no timing.
 func TestStandbyLosesTheLock(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	t.Parallel()
 	const scenario = `lock: {ttl: %[1]s, request_timeout: %[1]s, system: postgres, standby: true}
 nodes: {down_after: %[1]s}

@@ -76,7 +76,7 @@ func byKey(t *testing.T, dir string) map[string]string {
 
 // A suite that was merged from three shards has the same report as a suite in one call.
 func TestMergeSuite(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	t.Parallel()
 	whole := t.TempDir()
 	command(t, "run", "quick", "--on", "sim", "--results", whole).expect(t, results.ExitExpected)
@@ -134,7 +134,7 @@ func TestMergeSuite(t *testing.T) {
 // If a shard is missing or was interrupted, the suite proves nothing. Its report says so in every
 // format.
 func TestMergeMissing(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	t.Parallel()
 	root, out := sharded(t, 3, "run", "quick", "--on", "sim"), t.TempDir()
 	if err := os.RemoveAll(filepath.Join(root, "pod-1")); err != nil {
@@ -175,7 +175,7 @@ func TestMergeEmptyShard(t *testing.T) {
 
 // The merged shards of a sweep are the same as the whole sweep.
 func TestMergeSweep(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	t.Parallel()
 	sweep := []string{"run", "--on", "sim", "redlock/hammer-retries", "--seeds", "43-49"}
 	whole, out := t.TempDir(), t.TempDir()

@@ -66,7 +66,7 @@ func savedReport(t *testing.T, root, file string) string {
 }
 
 func TestFiveNights(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	t.Parallel()
 	root := t.TempDir()
 	newest := filepath.Join(root, call.Latest)
@@ -124,7 +124,7 @@ func TestKilledNightIsIncomplete(t *testing.T) {
 
 // The shards of a night give the answer of a single call. A missing shard leaves the night incomplete.
 func TestNightInShards(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	t.Parallel()
 	suite := suiteFile(t, searchOf("single-bare-del, accept: known.txt")+oneComparison)
 	shards, root := t.TempDir(), t.TempDir()
@@ -147,7 +147,7 @@ func TestNightInShards(t *testing.T) {
 }
 
 func TestNightRepeatsItsFailures(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	t.Parallel()
 	suite, root := suiteFile(t, searchOf("single-bare-del")+"  - {lock: single, only: [overrun]}\n"), t.TempDir()
 	own := filepath.Join(filepath.Dir(suite), "own.yaml")

@@ -15,21 +15,19 @@ import (
 // specialSteps has the commands of the README and the tutorial that the test treats differently. Each other command must
 // end with 0, and print what its page shows.
 var specialSteps = map[string]struct {
-	added  string // flags that shorten the command
-	varies bool   // the page shows a run on real servers, whose times do not repeat
+	varies bool // the page shows a run on real servers, whose times do not repeat
 	code   int
 }{
-	// On real servers, this takes a minute. The tests of package hammer compare its transcript with results/example.
-	"hammer": {added: "--on sim", varies: true},
+	// The tests of package hammer compare its transcript with results/example.
+	"hammer": {varies: true},
 	"run single/pause-after-acquire --guard none,fence-read": {varies: true},
 	"replay lost.zip --lock redlock":                         {code: results.ExitUnexpected},
 }
 
 // A reader can type the commands of the README and then those of the tutorial, in one folder.
 func TestReadmeAndTutorial(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.Alone)
 	testtier.Needs(t, testtier.Redis)
-	t.Parallel()
 	dir := t.TempDir()
 	for _, page := range []string{"README.md", "docs/tutorial.md"} {
 		for _, e := range examplesOf(t, page) {
@@ -50,10 +48,7 @@ func TestReadmeAndTutorial(t *testing.T) {
 func tryExample(t *testing.T, dir, args, shown string) {
 	t.Helper()
 	step := specialSteps[args]
-	if step.added != "" {
-		t.Logf("chaos %s is shortened with %s", args, step.added)
-	}
-	c := command(t, strings.Fields(args+" "+step.added)...)
+	c := command(t, strings.Fields(args)...)
 	c.cmd.Dir = dir
 	if code := c.run(t); code != step.code {
 		t.Fatalf("chaos %s: exit code %d, expected %d\n%s%s", args, code, step.code, &c.out, &c.errOut)

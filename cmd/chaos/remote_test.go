@@ -48,7 +48,7 @@ func agents(t *testing.T, token string, roles ...string) ([]*chaos, []string) {
 
 // Runs on nodes behind agents have the same results as on local servers.
 func TestRemote(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	testtier.Needs(t, testtier.Redis)
 	t.Parallel()
 	token, root := tokenFile(t), t.TempDir()
@@ -102,7 +102,7 @@ func filesWith(t *testing.T, root, text string) []string {
 
 // However a runner or an agent ends, no server remains. The next runner can use the agents.
 func TestRemoteEnds(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	testtier.Needs(t, testtier.Redis)
 	t.Parallel()
 	token := tokenFile(t)
@@ -172,7 +172,7 @@ func TestRemoteAgentDies(t *testing.T) {
 }
 
 func TestWrongRemoteCalls(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	t.Parallel()
 	token, short, wrong := tokenFile(t), filepath.Join(t.TempDir(), "short"), filepath.Join(t.TempDir(), "wrong")
 	write(t, short, "secret")

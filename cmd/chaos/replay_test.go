@@ -29,7 +29,7 @@ func edit(t *testing.T, dir, name string, change func(string) string) (back func
 // A replay checks the whole manifest, so that it never repeats a different run. It reports
 // any difference between histories, including line ends.
 func TestReplayOfChangedFiles(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	t.Parallel()
 	dir := savedRunOf(t, "single/clock-jump", "fence")
 	command(t, "replay", dir).expect(t, results.ExitExpected, "the history is identical")

@@ -1,23 +1,20 @@
 package main
 
 import (
-	"flag"
+	"cmp"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
 
+	"lockchaos/internal/testtier"
 	"lockchaos/results"
 )
 
-var runtimesDir = flag.String("runtimes", "", "the folder into which TestRuntimesKeepTheClock installs its programs")
-
 // Each runtime searches the example lock of its kit. With a server, the lock is that of Python.
 func TestRuntimesKeepTheClock(t *testing.T) {
-	if *runtimesDir == "" {
-		t.Skip("make runtimes-test runs this test")
-	}
+	testtier.In(t, testtier.Runtimes)
 	const node, java, python = "node my_lock.cjs", "java -cp . MyLock", "python3 my_lock.py"
 	for _, r := range []struct{ packages, kit, lock, server string }{
 		{"nodejs=20", "node", node, ""},
@@ -64,7 +61,7 @@ func TestRuntimesKeepTheClock(t *testing.T) {
 
 // fromCondaForge installs packages unless they are there, and returns the folder of their programs.
 func fromCondaForge(t *testing.T, name string, packages []string) string {
-	prefix := filepath.Join(*runtimesDir, name)
+	prefix := filepath.Join(cmp.Or(testtier.Runtimes.Setting("RUNTIMES"), t.TempDir()), name)
 	done := filepath.Join(prefix, "installed")
 	if _, err := os.Stat(done); err != nil {
 		mustRun(t, "", "micromamba", append([]string{"create", "--yes", "--quiet", "--prefix", prefix, "--override-channels", "--channel", "conda-forge"}, packages...)...)

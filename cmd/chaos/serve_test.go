@@ -97,7 +97,7 @@ func TestServeEnds(t *testing.T) {
 
 // A scenario file from the playground can be run, and has the same result.
 func TestPlaygroundFiles(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	t.Parallel()
 	_, where := serving(t, "--results", t.TempDir())
 	for name, change := range map[string]func(*play.Choice){

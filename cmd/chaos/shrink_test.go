@@ -34,7 +34,7 @@ func savedRunOf(t *testing.T, scenario, guard string, flags ...string) string {
 // An interrupted search saves the smallest schedule so far. The printed command runs it, and the
 // output says that a smaller schedule may exist.
 func TestShrinkInterrupted(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	t.Parallel()
 	for _, signal := range []syscall.Signal{syscall.SIGINT, syscall.SIGTERM} {
 		dir := savedRunOf(t, "redlock/hammer", "none", "--seed", "50")
@@ -70,7 +70,7 @@ func TestShrinkInterrupted(t *testing.T) {
 // If the search reacts too late to a signal, the result is saved while the search still runs. It is
 // saved only once, although the search may still end by itself.
 func TestShrinkInterruptedLate(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	t.Parallel()
 	dir := savedRunOf(t, "single/overrun", "none")
 	saved, err := replay.Open(dir)

@@ -17,7 +17,7 @@ import (
 
 // After an interrupt only finished runs are reported.
 func TestInterruptedBatch(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	testtier.Needs(t, testtier.Redis)
 	t.Parallel()
 	root, file := t.TempDir(), filepath.Join(t.TempDir(), "endless.yaml")
@@ -163,7 +163,7 @@ func summaryOf(t *testing.T, root string) *results.Summary {
 // If the reader of the output ends, as in chaos run | head -1, the runs continue. Everything is
 // cleaned up, and no error is printed.
 func TestReaderGone(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	testtier.Needs(t, testtier.Redis)
 	t.Parallel()
 	root := t.TempDir()

@@ -19,7 +19,7 @@ import (
 
 // The catalogue runs in the simulation without any other program.
 func TestSimulationNeedsNothing(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	t.Parallel()
 	c := command(t, "run", "--on", "sim", "--results", t.TempDir())
 	c.cmd.Env = append(c.cmd.Env, "PATH="+t.TempDir())
@@ -64,7 +64,7 @@ func TestWrongSimulations(t *testing.T) {
 // A single run with a seed has the same result as this seed in a sweep. A replay of the run has an
 // identical history. If the saved history was changed, replay reports the difference.
 func TestSweepAndReplay(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	t.Parallel()
 	sweep := command(t, "run", "--on", "sim", "redlock/hammer-retries", "--seeds", "42-47")
 	sweep.expect(t, results.ExitExpected, "6 seeds", "double-grant/stale-message in 1 seed, first in seed 44", "times real time")
@@ -100,7 +100,7 @@ func TestSweepAndReplay(t *testing.T) {
 }
 
 func TestReplayOnServers(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	testtier.Needs(t, testtier.Redis)
 	t.Parallel()
 	root := t.TempDir()
@@ -128,7 +128,7 @@ var (
 )
 
 func TestShrink(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	t.Parallel()
 	root := t.TempDir()
 	command(t, "run", "--on", "sim", "redlock/hammer", "--seed", "50", "--results", root).expect(t, results.ExitExpected, "lost-update")
@@ -159,7 +159,7 @@ func TestShrink(t *testing.T) {
 // The main finding of a safe run can also be shrunk, and the smaller schedule still produces it.
 // --finding double-grant matches a double grant with any cause, as in a scenario.
 func TestShrinkKinds(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	t.Parallel()
 	for name, c := range map[string]struct{ flags, kind string }{
 		"single-set-then-expire/crash-between": {"", "wedge"},
@@ -182,7 +182,7 @@ func TestShrinkKinds(t *testing.T) {
 
 // A finding that a scenario forbids makes a sweep unexpected, and the output says so.
 func TestSweepUnexpected(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	t.Parallel()
 	b, err := os.ReadFile("../../scenarios/redlock/hammer-retries.yaml")
 	if err != nil {

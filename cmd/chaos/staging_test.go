@@ -139,7 +139,7 @@ func readStaging(t *testing.T, root string) (r stagingResult) {
 
 func TestStagingWithTLSALoginAndADistance(t *testing.T) {
 	t.Parallel()
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	addr, port := redistest.FreeAddress(t)
 	cert, key := redistest.Certificate(t, "localhost")
 	s := redistest.Start(t, "--tls-port", port, "--tls-cert-file", cert, "--tls-key-file", key, "--tls-auth-clients", "no",
@@ -226,7 +226,7 @@ func (g proxiedGroup) tell(t *testing.T, words ...any) {
 // After a planned failover, the Sentinel closes the clients of the old primary. They connect again before HAProxy has
 // noticed, so redis-py stays on a replica unless HAProxy closes them once more.
 func TestStagingThroughHAProxy(t *testing.T) {
-	testtier.Rest(t, testtier.Languages)
+	testtier.In(t, testtier.Languages)
 	const shutdown = "on-marked-down shutdown-sessions"
 	for _, c := range []struct {
 		name, options      string

@@ -34,7 +34,7 @@ func (s *stage) block(t *testing.T, length time.Duration) {
 
 func TestStagingAsksBeforeItBlames(t *testing.T) {
 	t.Parallel()
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	for name, c := range map[string]struct {
 		do    func(*testing.T, *stage)
 		flags []string

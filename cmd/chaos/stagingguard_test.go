@@ -1,7 +1,6 @@
 package main
 
 import (
-	"flag"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -14,8 +13,6 @@ import (
 	"lockchaos/libraries"
 	"lockchaos/results"
 )
-
-var everyLibrary = flag.Bool("every-library", false, "try the documented ACL with each library of the catalogue")
 
 // carelessLock returns the command of the example lock with one text replaced.
 func carelessLock(t *testing.T, right, wrong string) string {
@@ -87,9 +84,9 @@ func librariesOnOneRedis(t *testing.T) (all []string) {
 
 func TestStagingWithTheDocumentedACL(t *testing.T) {
 	t.Parallel()
-	testtier.Rest(t, testtier.Languages)
+	testtier.In(t, testtier.Languages, testtier.Hammer)
 	locks := []string{"python-redis-lock@4.0.1"} // it puts words before its keys
-	if *everyLibrary {
+	if testtier.Hammer.Chosen() {
 		locks = librariesOnOneRedis(t)
 	}
 	user := append([]string{"--user", "app", "on", ">" + serverPassword}, strings.Fields(fromManual(t, `ACL SETUSER app on >… (.*)`))...)

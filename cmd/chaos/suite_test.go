@@ -86,7 +86,7 @@ func TestSuiteTrials(t *testing.T) {
 
 // If the canary is safe, the suite proves nothing, even if every run is as expected.
 func TestSafeCanary(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	testtier.Needs(t, testtier.Redis)
 	t.Parallel()
 	for _, world := range []string{"sim", "local"} {

@@ -15,7 +15,7 @@ var transcript = regexp.MustCompile("(?m)^\\$ \\./chaos (odds .*|run .*--on sim.
 
 // Each example of the manual still prints the lines that stand below it, in that order.
 func TestTranscripts(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	t.Parallel()
 	pages, _ := filepath.Glob("../../docs/*.md") // the pattern is valid
 	found := 0

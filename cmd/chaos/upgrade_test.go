@@ -51,7 +51,7 @@ func eachRelease(t *testing.T, test func(released)) { eachReleaseExcept(t, nil, 
 
 func eachReleaseExcept(t *testing.T, commits []string, test func(released)) {
 	t.Parallel()
-	for _, archive := range (released{T: t, dir: "testdata/released"}).glob(testtier.Size(t, lastRelease, "*") + ".tar.gz") {
+	for _, archive := range (released{T: t, dir: "testdata/released"}).glob(testtier.Size(testtier.CI, lastRelease, "*") + ".tar.gz") {
 		commit := strings.TrimSuffix(filepath.Base(archive), ".tar.gz")
 		if slices.Contains(commits, commit) {
 			continue
@@ -106,7 +106,7 @@ func (r released) help(command string) string {
 }
 
 func TestReleasedCommandsAndNames(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	eachRelease(t, func(r released) {
 		for line := range strings.Lines(r.files()["commands.txt"]) {
 			words := strings.Fields(line)
@@ -145,7 +145,7 @@ func TestReleasedCommandsAndNames(t *testing.T) {
 }
 
 func TestReleasedScenariosHold(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	corrected := []string{"single-mint-after/pause-between", "single-mint-before/overrun", "single/token-external-lost-between"} // see CHANGELOG.md
 	eachRelease(t, func(r released) {
 		args := []string{"run", "--on", "sim"}
@@ -284,7 +284,7 @@ func lostValue(at string, was, now any) string {
 }
 
 func TestReleasedHostsRun(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	eachRelease(t, func(r released) {
 		const file = "examples/hosts/my-lock.yaml"                                          // a busy machine does not lengthen the lease of an external host
 		ttl := "ttl: " + min(stalltest.Lease(2*time.Second), faults.DefaultMost/2).String() // the pause must outlast it
@@ -294,7 +294,7 @@ func TestReleasedHostsRun(t *testing.T) {
 }
 
 func TestReleasedHostsKeepAbilities(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	eachReleaseExcept(t, earlyReleases, func(r released) {
 		r.chaos(0, "as expected", append([]string{"run"}, r.glob("abilities/*.yaml")...)...)
 		r.chaos(0, "as expected", "check", "host-runs")
@@ -314,7 +314,7 @@ func TestReleasedSearchesOpen(t *testing.T) {
 }
 
 func TestReleasedSchedulesReplay(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	eachReleaseExcept(t, earlyReleases, func(r released) {
 		for _, dir := range r.glob("*searches/*/*/none/t1") {
 			r.chaos(0, "the outcome is the same as in the saved run", "replay", dir, "--yes")
@@ -323,7 +323,7 @@ func TestReleasedSchedulesReplay(t *testing.T) {
 }
 
 func TestReleasedVersusOpens(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	eachReleaseExcept(t, earlyReleases, func(r released) {
 		opensAs[versus.Comparison](r, "versus/*/versus.json")
 		opensAs[results.Summary](r, "*/*/"+results.SummaryFile)
@@ -335,7 +335,7 @@ func TestReleasedVersusOpens(t *testing.T) {
 }
 
 func TestReleasedVersusComparesWithToday(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	eachReleaseExcept(t, beforeHammers, func(r released) {
 		opensAs[versus.Comparison](r, "versus-settings/*/versus.json")
 		for folder, locks := range map[string]string{"versus": "single,redlock", "versus-settings": "single:config=redis.conf"} {
@@ -367,7 +367,7 @@ func TestReleasedElectionOpens(t *testing.T) {
 }
 
 func TestReleasedElectionReplays(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	testtier.Needs(t, testtier.Redis, testtier.Python, testtier.VirtualClock)
 	eachReleaseExcept(t, beforeHammers, func(r released) {
 		r.chaos(0, "the same as in the saved run", "replay", r.glob("election/*/*/none/t1")[0], "--yes")
@@ -384,7 +384,7 @@ func TestReleasedAppResultsOpen(t *testing.T) {
 }
 
 func TestReleasedFailureFilesOpen(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	testtier.Needs(t, testtier.Redis, testtier.Python)
 	eachReleaseExcept(t, beforeNights, func(r released) {
 		r.chaos(0, "the history is identical", "replay", "failures/scenario.zip")
@@ -399,7 +399,7 @@ func TestReleasedFailureFilesOpen(t *testing.T) {
 }
 
 func TestReleasedNightsOpen(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	eachReleaseExcept(t, beforeNights, func(r released) {
 		opensAs[results.Result](r, "*/*/"+results.ResultFile)
 		opensAs[results.Result](r, "nights/*/*/"+results.ResultFile)
@@ -428,7 +428,7 @@ func TestReleasedNamesOfBugsAccept(t *testing.T) {
 }
 
 func TestReleasedSchedulesOnTheClockReplay(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	testtier.Needs(t, testtier.Redis, testtier.VirtualClock)
 	eachReleaseExcept(t, beforeBugs, func(r released) {
 		r.chaos(results.ExitUnexpected, "1. release-ignores-owner", "check", "clock")
@@ -437,7 +437,7 @@ func TestReleasedSchedulesOnTheClockReplay(t *testing.T) {
 }
 
 func TestReleasedSchedulesOnPostgresReplay(t *testing.T) {
-	testtier.Rest(t, testtier.Languages) // the host needs psycopg2
+	testtier.In(t, testtier.Languages) // the host needs psycopg2
 	eachReleaseExcept(t, beforeBugs, func(r released) {
 		r.chaos(results.ExitUnexpected, "1. release-ignores-owner", "check", "postgres")
 		c := command(r.T, "replay", r.glob("postgres/*/*/none/t1")[0], "--yes")

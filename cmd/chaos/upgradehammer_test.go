@@ -41,7 +41,7 @@ func TestReleasedFailoversOpen(t *testing.T) {
 }
 
 func TestReleasedHammersReplay(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	eachReleaseExcept(t, beforeHammers, func(r released) {
 		saved := append(r.glob("hammer/*/*/*/t1"), r.glob("hammer-nights/*/hammer.*/*/*/t1")...)
 		for _, path := range append(saved, "failures/hammer.zip") {
@@ -51,7 +51,7 @@ func TestReleasedHammersReplay(t *testing.T) {
 }
 
 func TestReleasedHammersCompareWithToday(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	eachReleaseExcept(t, beforeHammers, func(r released) {
 		for folder, call := range map[string][]string{
 			"hammer":        {"hammer", "--workers", "2", "--work", "200ms"},

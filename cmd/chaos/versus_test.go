@@ -15,7 +15,7 @@ import (
 
 // TestVersusCallsAgree compares real servers with these cells.
 func TestVersus(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	t.Parallel()
 	root := t.TempDir()
 	c := command(t, "versus", "--on", "sim", "--seeds", "1", "--results", root)
@@ -101,7 +101,7 @@ func TestVersus(t *testing.T) {
 }
 
 func TestVersusRefuses(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	t.Parallel()
 	for args, says := range map[string]string{
 		"--work 3s":                "--work 3s: expected less than 2.7s",

@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"flag"
 	"os/exec"
 	"runtime"
 	"slices"
@@ -13,25 +12,20 @@ import (
 
 	"lockchaos/internal/concurrent"
 	"lockchaos/internal/subprocess"
+	"lockchaos/internal/testtier"
 	"lockchaos/results"
-)
-
-var (
-	versusQuiet  = flag.Int("versus-quiet", 0, "the calls of TestVersusCallsAgree without added load")
-	versusBursts = flag.Int("versus-bursts", 0, "its calls under bursts of load")
 )
 
 // On real servers, each call succeeds and has the safety cells of the simulation. Bursts of load add no outage.
 func TestVersusCallsAgree(t *testing.T) {
-	if *versusQuiet+*versusBursts == 0 {
-		t.Skip("takes minutes for each call: make versus-test")
-	}
+	testtier.In(t, testtier.Versus)
+	quietCalls, disturbedCalls := testtier.Versus.Count(t, "QUIET", 5), testtier.Versus.Count(t, "BURSTS", 5)
 	const outage = "How long does nobody get it?"
 	simulated, quiet := versusCells(t, "sim"), map[shownCell]bool{}
-	for call := range *versusQuiet + *versusBursts {
+	for call := range quietCalls + disturbedCalls {
 		ctx, stop := context.WithCancel(t.Context())
 		var load sync.WaitGroup
-		disturbed := call >= *versusQuiet
+		disturbed := call >= quietCalls
 		if disturbed {
 			load.Go(func() { bursts(ctx, t) })
 		}
@@ -68,9 +62,7 @@ func TestVersusCallsAgree(t *testing.T) {
 
 // The locks without a simulation have an answer in each row, and the same one in each call.
 func TestVersusOfAReview(t *testing.T) {
-	if *versusQuiet == 0 {
-		t.Skip("takes minutes: make versus-test")
-	}
+	testtier.In(t, testtier.Versus)
 	lostWithServer := []string{"a server dies", "a master dies, replicas lag", "a server restarts", "a server restarts empty",
 		"a planned failover", "a server loses power", "a server hangs", "a connection breaks", "the network splits", "a write arrives late"}
 	broken := map[string]map[string][]string{

@@ -44,7 +44,7 @@ func TestApps(t *testing.T) {
 		for _, variant := range []string{"Unfenced", "Fenced"} {
 			t.Run(name+variant, func(t *testing.T) {
 				if command[0] == python {
-					testtier.Rest(t, testtier.Languages)
+					testtier.In(t, testtier.Languages)
 				}
 				t.Parallel()
 				cmd := exec.CommandContext(t.Context(), command[0], append(command[1:], variant)...)

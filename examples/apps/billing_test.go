@@ -1,7 +1,6 @@
 package apps
 
 import (
-	"flag"
 	"os/exec"
 	"strconv"
 	"strings"
@@ -10,14 +9,11 @@ import (
 
 	"lockchaos/cluster/local/process"
 	"lockchaos/internal/subprocess"
+	"lockchaos/internal/testtier"
 )
 
-var chaos = flag.String("chaos", "", "the program for TestBilling")
-
 func TestBilling(t *testing.T) {
-	if *chaos == "" {
-		t.Skip("part of make spring-test")
-	}
+	testtier.In(t, testtier.Spring)
 	const billing = "java -jar billing/target/billing.jar"
 	for _, form := range []string{"job", "request"} {
 		for _, lock := range []string{"redisson", "shedlock"} {
@@ -37,7 +33,7 @@ func TestBilling(t *testing.T) {
 						args = []string{"--serve", billing + " serve --server.port=" + strconv.Itoa(port.Number),
 							"--", "curl", "-sf", "--noproxy", "*", "-X", "POST", port.Addr() + "/" + lock + "/" + c.variant}
 					}
-					cmd := exec.CommandContext(t.Context(), *chaos, append([]string{"app", "--twice", "--results", t.TempDir(), "--setup", billing + " setup"}, args...)...)
+					cmd := exec.CommandContext(t.Context(), testtier.Program(t, "../.."), append([]string{"app", "--twice", "--results", t.TempDir(), "--setup", billing + " setup"}, args...)...)
 					cmd.SysProcAttr = subprocess.Attributes()
 					out, err := cmd.CombinedOutput()
 					if cmd.ProcessState.ExitCode() != c.exit || !strings.Contains(string(out), c.says) {
@@ -49,13 +45,9 @@ func TestBilling(t *testing.T) {
 	}
 }
 
-var earlier = flag.String("earlier", "", "the program of an earlier release, for BenchmarkBilling")
-
 // BenchmarkBilling reports the time to a verdict, as a part of the time of an earlier release.
 func BenchmarkBilling(b *testing.B) {
-	if *earlier == "" {
-		b.Skip("part of make spring-test, with EARLIER=PROGRAM")
-	}
+	earlier := testtier.Spring.Required(b, "EARLIER")
 	// The earlier release does not set the variables of Spring Boot.
 	const billing = `SPRING_DATASOURCE_URL=jdbc:postgresql://$PGHOST:$PGPORT/app SPRING_DATASOURCE_USERNAME=$PGUSER SPRING_DATASOURCE_PASSWORD=$PGPASSWORD ` +
 		`SPRING_DATA_REDIS_HOST=$REDIS_HOST SPRING_DATA_REDIS_PORT=$REDIS_PORT exec java -jar billing/target/billing.jar `
@@ -71,7 +63,7 @@ func BenchmarkBilling(b *testing.B) {
 	} {
 		b.Run(name, func(b *testing.B) {
 			var seconds [2]float64
-			for i, program := range []string{*earlier, *chaos} {
+			for i, program := range []string{earlier, testtier.Program(b, "../..")} {
 				cmd := exec.CommandContext(b.Context(), program, append([]string{"app", "--twice", "--results", b.TempDir(), "--setup", billing + "setup"}, args...)...)
 				cmd.SysProcAttr = subprocess.Attributes()
 				start := time.Now()

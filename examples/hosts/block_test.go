@@ -22,7 +22,7 @@ func TestBlocks(t *testing.T) {
 			if language == "python" {
 				testtier.Needs(t, testtier.Python)
 			} else {
-				testtier.Rest(t, testtier.Languages)
+				testtier.In(t, testtier.Languages)
 			}
 			dir := t.TempDir()
 			out, err := exec.Command("sh", "-ec", c.build, dir).CombinedOutput()

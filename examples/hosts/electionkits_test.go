@@ -84,7 +84,7 @@ func (v *voter) awaitEvent(name, text string) {
 }
 
 func TestElectionKits(t *testing.T) {
-	testtier.Rest(t, testtier.Languages)
+	testtier.In(t, testtier.Languages)
 	for _, k := range ElectionKits() {
 		t.Run(k.Name, func(t *testing.T) {
 			v := startVoter(t, k)

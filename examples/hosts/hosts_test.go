@@ -23,7 +23,7 @@ var commands = map[string][]string{
 }
 
 func TestHosts(t *testing.T) {
-	testtier.Rest(t, testtier.Languages)
+	testtier.In(t, testtier.Languages)
 	for _, k := range Kits() {
 		if k.Command != "" {
 			commands["init "+k.Name] = written(t, k)

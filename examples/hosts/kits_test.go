@@ -31,7 +31,7 @@ func TestKitsWithAbilities(t *testing.T) {
 			case "python3":
 				testtier.Needs(t, testtier.Python)
 			case "node", "php", "java":
-				testtier.Rest(t, testtier.Languages)
+				testtier.In(t, testtier.Languages)
 			}
 			t.Parallel()
 			if command[0] == "java" {
@@ -83,7 +83,7 @@ func TestKitsWithAbilities(t *testing.T) {
 }
 
 func TestJavaKitClosesAClientAfterItsCalls(t *testing.T) {
-	testtier.Rest(t, testtier.Languages)
+	testtier.In(t, testtier.Languages)
 	build := t.TempDir()
 	out, err := exec.Command("javac", "-d", build, "Hostkit.java", "testdata/kits/Stubborn.java").CombinedOutput()
 	if err != nil {
@@ -130,7 +130,7 @@ func TestKitsRefuseAmbiguousAnswers(t *testing.T) {
 			if program == "python3" {
 				testtier.Needs(t, testtier.Python)
 			} else {
-				testtier.Rest(t, testtier.Languages)
+				testtier.In(t, testtier.Languages)
 			}
 			client, id := startKit(t, []string{program, "testdata/kits/" + file}), int64(0)
 			do := func(r host.Request) (code string) {

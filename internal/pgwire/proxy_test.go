@@ -618,7 +618,7 @@ with c, c.cursor() as q:
 	} {
 		t.Run(name, func(t *testing.T) {
 			if name == "psycopg2" {
-				testtier.Rest(t, testtier.Languages)
+				testtier.In(t, testtier.Languages)
 			}
 			testtier.Needs(t, testtier.Postgres)
 			if err := exec.Command(c.probe[0], c.probe[1:]...).Run(); err != nil {

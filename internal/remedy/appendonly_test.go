@@ -37,7 +37,7 @@ func expectDurable(t *testing.T, s *server, earlier ...func(*server) int) {
 
 // After the mishap, the server restarts unnoticed and takes more writes. Then the operator runs the script again.
 func TestAppendOnlyFailsAtEachStep(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	t.Parallel()
 	for _, mishap := range mishaps() {
 		t.Run(mishap, func(t *testing.T) {

@@ -105,7 +105,7 @@ func (g *group) expectSurvival(t *testing.T, keys []string) {
 
 // After each mishap, the operator runs the script again, and restarts the old master.
 func TestPlannedFailoverFailsAtEachStep(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	t.Parallel()
 	for _, mishap := range mishaps() {
 		t.Run(mishap, func(t *testing.T) {
@@ -138,7 +138,7 @@ func TestPlannedFailoverFailsAtEachStep(t *testing.T) {
 
 // Nobody runs the script again after it has stopped the writes.
 func TestSentinelsFinishAKilledFailover(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	t.Parallel()
 	g := production(t, 2, 5*time.Second)
 	old, stop := g.servers[0], g.writeEverywhere(t)
@@ -150,7 +150,7 @@ func TestSentinelsFinishAKilledFailover(t *testing.T) {
 }
 
 func TestPlannedFailoverTwice(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	t.Parallel()
 	g := production(t, 1, time.Minute)
 	g.sentinels[2].kill()
@@ -165,7 +165,7 @@ func TestPlannedFailoverTwice(t *testing.T) {
 }
 
 func TestPlannedFailoverChecksFirst(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	t.Parallel()
 	g := production(t, 2, time.Minute)
 	old, stranger := g.servers[0], newServer(t, "", "requirepass secret")
@@ -194,7 +194,7 @@ func TestPlannedFailoverChecksFirst(t *testing.T) {
 
 // A replica that the Sentinels prefer hangs after the checks.
 func TestPlannedFailoverWithAHungReplica(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	t.Parallel()
 	g := production(t, 2, time.Minute)
 	old, hung, stop := g.servers[0], g.servers[1].process.Process, g.writeEverywhere(t)

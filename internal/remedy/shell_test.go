@@ -1,7 +1,6 @@
 package remedy
 
 import (
-	"flag"
 	"fmt"
 	"os"
 	"os/exec"
@@ -9,6 +8,8 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+
+	"lockchaos/internal/testtier"
 )
 
 // cliProgram is the client that came with the server.
@@ -47,21 +48,13 @@ func (e ended) failsWith(words string) {
 	}
 }
 
-var allMishaps = flag.Bool("mishaps", false, "let each mishap of testdata/unlucky-cli.sh strike at each step, and not only a kill at each third")
-
+// mishaps returns those of testdata/unlucky-cli.sh that strike.
 func mishaps() []string {
-	if *allMishaps {
-		return []string{"refusal", "lost-reply", "network", "INT", "KILL"}
-	}
-	return []string{"KILL"}
+	return testtier.Size(testtier.Servers, []string{"KILL"}, []string{"refusal", "lost-reply", "network", "INT", "KILL"})
 }
 
-func stride() int {
-	if *allMishaps {
-		return 1
-	}
-	return 3
-}
+// stride is the number of steps from one mishap to the next.
+func stride() int { return testtier.Size(testtier.Servers, 3, 1) }
 
 // withMishap runs a script in which something goes wrong at one step. It returns the steps so far.
 func (s *server) withMishap(call, mishap string, at int, env ...string) (e ended, steps []string) {

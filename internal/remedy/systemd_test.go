@@ -1,20 +1,17 @@
 package remedy
 
 import (
-	"flag"
 	"os/exec"
 	"slices"
 	"strings"
 	"testing"
 	"time"
+
+	"lockchaos/internal/testtier"
 )
 
-var withSystemd = flag.Bool("systemd", false, "follow the step for systemd with Debian's unit, as root")
-
 func TestRestartDelayUnderSystemd(t *testing.T) {
-	if !*withSystemd {
-		t.Skip("make fresh-test runs this")
-	}
+	testtier.In(t, testtier.Fresh)
 	steps := RestartDelay(2 * time.Second).Steps
 	words := steps[slices.IndexFunc(steps, func(s Step) bool { return strings.HasPrefix(s.Words, "Under systemd") })].Words
 	lines := slices.DeleteFunc(quotedIn(words), func(quoted string) bool { return strings.HasPrefix(quoted, "systemctl") })

@@ -32,7 +32,7 @@ func certificateFile(t *testing.T) string {
 
 // The operator has only the rights that the manual names. The Sentinel lacks those for Valkey's own failover.
 func TestScriptsWithTLSAndFewRights(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	t.Parallel()
 	file := certificateFile(t)
 	start := func(flags string, lines ...string) (s *server, tlsPort string) {

@@ -37,18 +37,22 @@ var (
 	}}
 )
 
-// Needs skips a test if the machine lacks something. In "make test-all", a missing program fails the test instead.
+// Needs skips a test if the machine lacks something. A test that needs a program belongs to Main at least.
+// In the tiers beyond Main, a missing program fails the test.
 func Needs(tb testing.TB, needs ...Need) {
 	tb.Helper()
+	_, isBenchmark := tb.(*testing.B)
 	for _, n := range needs {
+		isProgram := n.remedy == installs
+		if isProgram && !isBenchmark {
+			In(tb, Main)
+		}
 		switch {
 		case n.present():
-		case all() && n.remedy == installs:
+		case isProgram && os.Getenv(Variable) != string(Main):
 			tb.Fatalf("%s is missing: %s installs it", n.name, installs)
-		case n.remedy == installs && runtime.GOOS != "linux":
-			leaveOut(tb, "need "+n.name+": see ./chaos doctor")
 		default:
-			leaveOut(tb, "need "+n.name+": "+n.remedy)
+			tb.Skipf("the test needs %s: %s", n.name, n.remedy)
 		}
 	}
 }

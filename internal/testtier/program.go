@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// Program returns the path of the program chaos, whose sources are in root. "make test-all" builds it once for all
+// Program returns the path of the program chaos, whose sources are in root. scripts/test-tier.sh builds it once for all
 // packages. Without that, Program builds it for this test.
 func Program(tb testing.TB, root string) string {
 	tb.Helper()

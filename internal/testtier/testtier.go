@@ -1,84 +1,136 @@
-// Package testtier divides the tests between "make test" and "make test-all". Only tests import it.
+// Package testtier decides which command runs a test. Only tests import it.
 //
-// A test belongs to "make test", and so to a plain go test, unless it calls Rest. It may use what "make chaos"
-// installs, and says so with Needs. Each call that leaves something out notes its test in a file. "make test"
-// prints a summary of that file, and "make test-all" then runs the noted tests whole.
+// A plain go test runs each test that names no tier. Such a test starts no server, and does not wait in real time.
+// Other tests name their tiers with In, and the variable LOCKCHAOS_TEST_TIER chooses among them.
+// scripts/test-tier.sh finds the tests of a tier by these names. docs/internals/testing.md has the rules.
 package testtier
 
 import (
-	"errors"
 	"os"
+	"os/signal"
+	"slices"
+	"strconv"
 	"strings"
+	"sync"
+	"syscall"
 	"testing"
 )
 
-const (
-	// allVariable makes each test run whole.
-	allVariable = "LOCKCHAOS_TEST_ALL"
-	// listVariable has the path of the file with the notes. Each line has a folder, a test and a reason, between tabs.
-	listVariable = "LOCKCHAOS_TEST_LEFT_OUT"
-)
+// Variable has the chosen tiers, between commas.
+const Variable = "LOCKCHAOS_TEST_TIER"
 
-// folder is the package under test. A test may change the working directory later.
-var folder, _ = os.Getwd()
-
-// Reason says why a test does not suit "make test".
-type Reason string
+// Tier is a group of tests that one command runs.
+type Tier string
 
 const (
-	Slow      Reason = "are slow"
-	Languages Reason = "need other languages, their libraries or their registries"
-	Services  Reason = "need other services than Redis and PostgreSQL"
-	Browser   Reason = "need a browser"
-	Packages  Reason = "build and check packages"
-
-	shortened Reason = "have a longer form"
+	// Unit is the tier of a test that names none. Name it only beside another tier.
+	Unit Tier = ""
+	// Main is the tier of "make test". Each other tier includes it.
+	Main Tier = "main"
+	// Any runs a test of any tier, in its short form. It suits go test -run.
+	Any Tier = "any"
 )
 
-// Rest leaves a test or subtest to "make test-all".
-func Rest(tb testing.TB, why Reason) {
+// CI runs these tiers after "make test".
+const (
+	// Alone has the tests that need the processors to themselves.
+	Alone Tier = "alone"
+	// Race runs with the race detector. "var _ = testtier.Race" adds all tests of a package that "make test" runs.
+	Race Tier = "race"
+	// CI has the other tests that each change must pass.
+	CI Tier = "ci"
+)
+
+// The parts of "make test-slow". scripts/test-tier.sh describes them.
+const (
+	Adversary Tier = "adversary"
+	App       Tier = "app"
+	Bugs      Tier = "bugs"
+	BugsShort Tier = "bugs-short"
+	Clients   Tier = "clients"
+	Clock     Tier = "clock"
+	Explore   Tier = "explore"
+	Fresh     Tier = "fresh"
+	Generated Tier = "generated"
+	Hammer    Tier = "hammer"
+	Install   Tier = "install"
+	Languages Tier = "languages"
+	Lease     Tier = "lease"
+	Libraries Tier = "libraries"
+	Long      Tier = "long"
+	Record    Tier = "record"
+	Runtimes  Tier = "runtimes"
+	Servers   Tier = "servers"
+	Soak      Tier = "soak"
+	Spring    Tier = "spring"
+	Versus    Tier = "versus"
+)
+
+// These tiers need a Docker engine, so "make test-slow" leaves them out.
+const (
+	Container Tier = "container"
+	Release   Tier = "release"
+)
+
+// In skips a test or subtest unless one of its tiers is chosen.
+func In(tb testing.TB, tier Tier, more ...Tier) {
 	tb.Helper()
-	if !all() {
-		leaveOut(tb, string(why)+": make test-all")
+	if !Any.Chosen() && !tier.Chosen() && !slices.ContainsFunc(more, Tier.Chosen) {
+		tb.Skipf("%s=%s runs this test", Variable, tier)
 	}
+	resetSignals()
 }
 
-// Size returns short in "make test", and long in "make test-all". It suits a number of seeds, or a list of cases.
-func Size[T any](tb testing.TB, short, long T) T {
-	tb.Helper()
-	if all() {
+// Size returns long in the given tier, and short in all others. It suits a number of seeds, or a list of cases.
+func Size[T any](tier Tier, short, long T) T {
+	if tier.Chosen() {
 		return long
 	}
-	note(tb, string(shortened)+": make test-all")
 	return short
 }
 
-func all() bool { return os.Getenv(allVariable) != "" }
+// Chosen reports whether the tests of this tier run now.
+func (t Tier) Chosen() bool {
+	if t == Unit {
+		return true
+	}
+	chosen := os.Getenv(Variable)
+	return t == Main && chosen != "" || slices.Contains(strings.Split(chosen, ","), string(t))
+}
 
-func leaveOut(tb testing.TB, reason string) {
+// Setting returns a variable of the tier, as in "make hammer-test LONGEST=5m". It is empty in other tiers.
+func (t Tier) Setting(name string) string { return Size(t, "", os.Getenv(name)) }
+
+// Required is like Setting, but skips the test without it.
+func (t Tier) Required(tb testing.TB, name string) string {
 	tb.Helper()
-	note(tb, reason)
-	tb.Skip("one of the tests that " + reason)
+	In(tb, t)
+	if t.Setting(name) == "" {
+		tb.Skipf("make %s-test runs this test if %s is set", t, name)
+	}
+	return t.Setting(name)
 }
 
-func note(tb testing.TB, reason string) {
+// Count returns a setting that is a number, or fallback if it is empty.
+func (t Tier) Count(tb testing.TB, name string, fallback int) int {
 	tb.Helper()
-	path := os.Getenv(listVariable)
-	if path == "" {
-		return
+	text := t.Setting(name)
+	if text == "" {
+		return fallback
 	}
-	test, _, _ := strings.Cut(tb.Name(), "/")
-	if err := appendLine(path, folder+"\t"+test+"\t"+reason); err != nil {
-		tb.Fatal(err)
+	n, err := strconv.Atoi(text)
+	if err != nil || n < 0 {
+		tb.Fatalf("%s=%s: expected a whole number, 0 or more", name, text)
 	}
+	return n
 }
 
-// appendLine takes one write, so the lines of concurrent tests do not mix.
-func appendLine(path, line string) error {
-	file, err := os.OpenFile(path, os.O_APPEND|os.O_CREATE|os.O_WRONLY, 0o644)
-	if err != nil {
-		return err
+// resetSignals lets the children of a test receive the signals that nohup, or the & of a shell, has switched off. A child
+// inherits an ignored signal, but not a handler. The test itself still ignores them.
+var resetSignals = sync.OnceFunc(func() {
+	for _, s := range []os.Signal{syscall.SIGHUP, syscall.SIGINT} {
+		if signal.Ignored(s) {
+			signal.Notify(make(chan os.Signal, 1), s)
+		}
 	}
-	_, err = file.WriteString(line + "\n")
-	return errors.Join(err, file.Close())
-}
+})

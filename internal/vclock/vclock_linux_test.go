@@ -143,7 +143,7 @@ print(round(time.monotonic() - m), round(time.time() - w))`),
 	} {
 		t.Run(name, func(t *testing.T) {
 			if name == "Java" || name == "Node" {
-				testtier.Rest(t, testtier.Languages)
+				testtier.In(t, testtier.Languages)
 			}
 			if name == "Python" {
 				testtier.Needs(t, testtier.Python)

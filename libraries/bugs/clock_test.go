@@ -1,7 +1,6 @@
 package bugs
 
 import (
-	"flag"
 	"fmt"
 	"os/exec"
 	"path/filepath"
@@ -11,16 +10,13 @@ import (
 	"time"
 
 	"lockchaos/internal/subprocess"
+	"lockchaos/internal/testtier"
 	"lockchaos/results"
 )
 
-var earlier = flag.String("earlier", "", "the program of an earlier release, for BenchmarkSearch")
-
 // Ten searches of a library have the same causes and counts. Every second one runs beside four busy processes.
 func TestSearchRepeats(t *testing.T) {
-	if *chaos == "" {
-		t.Skip("make clock-test runs this test")
-	}
+	testtier.In(t, testtier.Clock)
 	for _, lock := range []string{"redis-py@8.2.1", "node-redlock@5.0.0-beta.2", "redis-semaphore@5.8.0 --option kind=semaphore", "redislock@0.7.2", "shedlock@7.10.1"} {
 		t.Run(lock, func(t *testing.T) {
 			var first string
@@ -82,16 +78,14 @@ func countsOf(t *testing.T, lock string) string {
 // BenchmarkSearch reports the time of a default search, and that until all its bugs have shown. Both are also given as a
 // part of the time of an earlier release.
 func BenchmarkSearch(b *testing.B) {
-	if *earlier == "" {
-		b.Skip("part of make clock-test, with EARLIER=PROGRAM")
-	}
+	earlier := testtier.Clock.Required(b, "EARLIER")
 	for _, lock := range []string{
 		"redis-py@8.2.1", "node-redlock@5.0.0-beta.2", "redisson@4.8.0", "shedlock@7.10.1 --option kind=jdbc",
 		"redisson@4.8.0 --option kind=read-write", "redisson@4.8.0 --option kind=multi", "redisson@4.8.0 --option kind=redlock",
 	} {
 		b.Run(strings.Replace(lock, " --option kind=", ",", 1), func(b *testing.B) {
-			before, shownBefore := timeSearch(b, *earlier, lock)
-			now, shown := timeSearch(b, *chaos, lock)
+			before, shownBefore := timeSearch(b, earlier, lock)
+			now, shown := timeSearch(b, testtier.Program(b, repository), lock)
 			b.ReportMetric(0, "ns/op")
 			b.ReportMetric(now, "s")
 			b.ReportMetric(now/before, "of-earlier")

@@ -9,20 +9,19 @@ import (
 	"strings"
 	"testing"
 
+	"lockchaos/internal/testtier"
 	"lockchaos/libraries"
 	"lockchaos/results"
 )
 
 // TestEveryForm explores each form of each library on its newest version, with no other flag.
 func TestEveryForm(t *testing.T) {
-	if *chaos == "" {
-		t.Skip("make libraries-test runs this test")
-	}
+	testtier.In(t, testtier.Libraries)
 	for _, l := range libraries.Installable() {
 		for _, form := range l.Forms() {
 			t.Run(l.Name+"/"+form, func(t *testing.T) {
 				dir := t.TempDir()
-				cmd := exec.CommandContext(t.Context(), *chaos, "explore", "--lock", l.Name+"@"+l.Version, "--option", "kind="+form, "--results", dir)
+				cmd := exec.CommandContext(t.Context(), testtier.Program(t, repository), "explore", "--lock", l.Name+"@"+l.Version, "--option", "kind="+form, "--results", dir)
 				out, err := cmd.CombinedOutput()
 				t.Logf("%s", out)
 				searches := savedSearches(dir, nil)

@@ -3,7 +3,6 @@ package bugs
 import (
 	"context"
 	"encoding/json"
-	"flag"
 	"os"
 	"os/exec"
 	"slices"
@@ -14,19 +13,16 @@ import (
 	"lockchaos/checker"
 	"lockchaos/examples/hosts"
 	"lockchaos/history"
+	"lockchaos/internal/testtier"
 	"lockchaos/results"
 )
-
-var chaos = flag.String("chaos", "", "the program with which TestRecord repeats each bug")
 
 // tries allows for the bugs that show in nine of ten runs.
 const tries = 3
 
 // Each bug shows on the version on which we saw it, and not on a version that passes.
 func TestRecord(t *testing.T) {
-	if *chaos == "" {
-		t.Skip("make record-test runs this test")
-	}
+	testtier.In(t, testtier.Record)
 	for _, b := range All() {
 		if b.Evidence != Replay {
 			t.Logf("%s/%s has no command to repeat: its evidence is %s", b.Library.Name, b.Name(), b.Evidence)
@@ -114,7 +110,7 @@ func executeUntil(t *testing.T, args, words []string) string {
 	ctx, cancel := context.WithTimeout(t.Context(), time.Hour)
 	defer cancel()
 	out := &watchedOutput{words: words, found: cancel}
-	cmd := exec.CommandContext(ctx, *chaos, args...)
+	cmd := exec.CommandContext(ctx, testtier.Program(t, repository), args...)
 	cmd.Dir, cmd.Cancel = repository, func() error { return cmd.Process.Signal(os.Interrupt) }
 	cmd.Stdout, cmd.Stderr = out, out
 	if err := cmd.Run(); cmd.ProcessState == nil {

@@ -2,7 +2,6 @@ package bugs
 
 import (
 	"cmp"
-	"flag"
 	"fmt"
 	"maps"
 	"os"
@@ -11,31 +10,28 @@ import (
 	"strings"
 	"testing"
 
+	"lockchaos/internal/testtier"
 	"lockchaos/results"
 )
 
-var (
-	searches = flag.String("searches", "", "a directory that keeps the searches of TestScore")
-	times    = flag.Int("times", 1, "how often TestScore searches each buggy version")
-)
+// times says how often TestScore searches each buggy version.
+func times(t *testing.T) int { return testtier.Bugs.Count(t, "TIMES", 1) }
 
 // TestScore counts the fixed bugs that a default search finds. It fails if it misses a bug that the record
 // lists as found, or if a fixed version is accused of its old bug.
 func TestScore(t *testing.T) {
-	if *chaos == "" {
-		t.Skip("make bugs runs this test")
-	}
-	root := cmp.Or(*searches, t.TempDir())
+	testtier.In(t, testtier.Bugs)
+	root := cmp.Or(testtier.Bugs.Setting("SEARCHES"), t.TempDir())
 	var rows []string
 	var medians []float64
 	for _, b := range scored() {
 		t.Run(b.Library.Name+"/"+b.Name(), func(t *testing.T) {
 			result, seconds := score(t, root, b)
 			rows = append(rows, fmt.Sprintf("%-42s %s", b.Library.Name+"/"+b.Name(), result))
-			if often(len(seconds), *times) {
+			if often(len(seconds), times(t)) {
 				medians = append(medians, median(seconds))
 			}
-			if err := checkFloor(b, len(seconds), *times); err != nil {
+			if err := checkFloor(b, len(seconds), times(t)); err != nil {
 				t.Error(err)
 			}
 		})
@@ -150,7 +146,7 @@ func (s sightings) first(causes []string) (first float64) {
 // score returns the result of one bug in words, and the seconds until it showed in each search that found it.
 func score(t *testing.T, root string, b *Bug) (words string, seconds []float64) {
 	var buggy sightings
-	for i := range *times {
+	for i := range times(t) {
 		buggy = searchOf(t, root, b, b.Seen(), i, b.Shows)
 		if seen := buggy.first(b.Shows); seen > 0 {
 			seconds = append(seconds, seen)
@@ -163,7 +159,7 @@ func score(t *testing.T, root string, b *Bug) (words string, seconds []float64) 
 		t.Errorf("%s also shows one of %s", b.Passes[0], b.Shows)
 		return "the fixed version is accused", nil
 	}
-	return fmt.Sprintf("found in %d of %d, after %.0f s", len(seconds), *times, median(seconds)), seconds
+	return fmt.Sprintf("found in %d of %d, after %.0f s", len(seconds), times(t), median(seconds)), seconds
 }
 
 // searchOf returns the nth search of a lock with default flags, from 0. It runs the search unless root has it.

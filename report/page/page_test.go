@@ -351,9 +351,6 @@ func TestLinks(t *testing.T) {
 // MB.
 func BenchmarkPage(b *testing.B) {
 	n := 20_000
-	if testing.Short() {
-		n = 200
-	}
 	s := saved(b, overrun(n, "none"), manifest("none"))
 	if s.Verdict.Outcome != checker.Violated || s.Verdict.Counts.Acquires < 2*n {
 		b.Fatalf("%+v", s.Verdict)

@@ -8,8 +8,11 @@ import (
 	"testing"
 
 	"lockchaos/cluster/sim/vtime"
+	"lockchaos/internal/testtier"
 	"lockchaos/serve/play"
 )
+
+var _ = testtier.Race
 
 // asPlayer is an environment variable that makes the test binary the child of a Worker. Its value
 // says how the child fails, or that it works.

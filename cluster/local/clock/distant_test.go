@@ -8,7 +8,10 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"lockchaos/internal/redistest"
+	"lockchaos/internal/testtier"
 )
+
+var _ = testtier.Race
 
 // A slow reply does not make the clock wrong.
 func TestDistantSlowQuestion(t *testing.T) {

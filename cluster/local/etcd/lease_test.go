@@ -11,7 +11,10 @@ import (
 
 	"lockchaos/cluster/local/service"
 	"lockchaos/history"
+	"lockchaos/internal/testtier"
 )
+
+var _ = testtier.Race
 
 // version is a Lease as kube-apiserver 1.36.8 stores it. Its last writer has set acquireTime and
 // renewTime.

@@ -10,7 +10,10 @@ import (
 
 	"lockchaos/cluster"
 	"lockchaos/internal/resp"
+	"lockchaos/internal/testtier"
 )
+
+var _ = testtier.Race
 
 // cutUp feeds a flow with parts of random length. A rule applies from the byte with the index from.
 // It returns the names of the requests at their positions, and all queued bytes.

@@ -5,7 +5,11 @@ import (
 	"io"
 	"net"
 	"testing"
+
+	"lockchaos/internal/testtier"
 )
+
+var _ = testtier.Race
 
 // A probe must cross its link in both directions, or it proves neither a delay nor a cut of the requests.
 func TestProbeNeedsAnAnswer(t *testing.T) {

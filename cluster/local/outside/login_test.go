@@ -9,7 +9,10 @@ import (
 
 	"lockchaos/internal/redistest"
 	"lockchaos/internal/resp"
+	"lockchaos/internal/testtier"
 )
+
+var _ = testtier.Race
 
 func TestHello(t *testing.T) {
 	for name, c := range map[string]struct {

@@ -5,7 +5,11 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"lockchaos/internal/testtier"
 )
+
+var _ = testtier.Race
 
 // Drain returns even if the server hangs only during the look that Drain has requested.
 func TestDrainHangingServer(t *testing.T) {

@@ -8,7 +8,10 @@ import (
 
 	"lockchaos/cluster/local/clock"
 	"lockchaos/internal/redistest"
+	"lockchaos/internal/testtier"
 )
+
+var _ = testtier.Race
 
 // If the readings do not show the expected jump, there is no proof. A jump during a change of the
 // rate is an error.

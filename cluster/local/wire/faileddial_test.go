@@ -7,7 +7,10 @@ import (
 	"testing"
 
 	"lockchaos/cluster/local/process"
+	"lockchaos/internal/testtier"
 )
+
+var _ = testtier.Race
 
 func TestAClientDialsAtOnceAfterManyRefusals(t *testing.T) {
 	port, err := process.ReservePort(0)

@@ -173,7 +173,7 @@ func TestLockCommands(t *testing.T) {
 		return f.needs != "" && isError(srv.do(strings.Fields(f.needs)...))
 	})
 	t.Logf("the server has %d of %d forms", len(forms), len(lockForms))
-	for seed := range uint64(testtier.Size(t, 4, *diffSessions)) {
+	for seed := range uint64(testtier.Size(testtier.Long, 4, *diffSessions)) {
 		srv.do("FLUSHALL")
 		stream()
 		g, withNode := newGenerator(*diffSeed+seed), seed%4 > 0

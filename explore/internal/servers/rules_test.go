@@ -12,7 +12,7 @@ import (
 
 // One mistake gives one entry, whose sentences are facts of its trace.
 func TestEntryTellsTheFacts(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	testtier.Needs(t, testtier.VirtualClock)
 	for lock, says := range map[string][]string{
 		"ExpiryApart":           {"rule 4", "w1 died between SETNX and PEXPIRE", "nobody gets the lock", "a client dies"},

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"os"
 	"slices"
-	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -51,7 +50,7 @@ func openWith(tb testing.TB, lock string, settings stepping.Subject) search.Sear
 	}
 	pool := NewPool(tb.Context(), machine, subject, 0)
 	tb.Cleanup(func() { pool.Close(); machine.Close() })
-	return search.Search{Subject: subject, Runner: logged{pool, tb}, Jobs: Jobs, Depth: 1, Callers: !testing.Short()}
+	return search.Search{Subject: subject, Runner: logged{pool, tb}, Jobs: Jobs, Depth: 1, Callers: true}
 }
 
 // logged logs each run that proves nothing, because the search itself repeats such runs.
@@ -112,7 +111,7 @@ func TestSameAsSimulation(t *testing.T) {
 }
 
 func TestBlockedWaiter(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	for code, lock := range []string{"wakeup.py fixed", "wakeup.py"} {
 		t.Run(lock, func(t *testing.T) {
 			t.Parallel()
@@ -125,7 +124,7 @@ func TestBlockedWaiter(t *testing.T) {
 }
 
 func TestReplicaTakesOver(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	for code, lock := range []string{"replica.py fixed", "replica.py"} {
 		t.Run(lock, func(t *testing.T) {
 			t.Parallel()
@@ -141,7 +140,7 @@ func TestReplicaTakesOver(t *testing.T) {
 
 // The search finds a downgrade that drops the read lock, and passes a correct one.
 func TestDowngrade(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	for code, lock := range []string{"downgrade.py fixed", "downgrade.py"} {
 		t.Run(lock, func(t *testing.T) {
 			t.Parallel()
@@ -165,7 +164,7 @@ func TestCommandOnClosedConnection(t *testing.T) {
 
 // node-redis 4.5 opens two connections for each one that is reset during its login.
 func TestFloodOfConnections(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	t.Parallel()
 	s := open(t, "env NODE_PATH=/usr/share/nodejs node ../../../examples/hosts/my_lock.js", 1)
 	run := func(schedule stepping.Schedule) *search.Outcome {
@@ -185,7 +184,7 @@ func TestFloodOfConnections(t *testing.T) {
 
 // A host that spins takes a processor, but the machine is not to blame.
 func TestCallThatWaitsForNoReply(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	for lock, want := range map[string][]string{"runaway.py": {"wedge-in-busy-loop-after-failed-acquire"}, "runaway.py fixed": nil} {
 		t.Run(lock, func(t *testing.T) {
 			s := open(t, python+lock, 1)
@@ -208,7 +207,7 @@ func TestCallThatWaitsForNoReply(t *testing.T) {
 
 // w3 has reserved the lock of the dead w1. If only the polls of w2 passed, the lock would stay free.
 func TestWaitersTakeTurns(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	s := open(t, python+"eager.py", 1)
 	schedule := stepping.Schedule{Situation: stepping.CallerPrefix + "1", Calls: "acquire die; work acquire+wait release; acquire+wait release"}
 	o, err := s.Conclude(t.Context(), search.Job{Job: stepping.Job{Schedule: schedule}})
@@ -248,10 +247,8 @@ func expect(tb testing.TB, s search.Search, code int) {
 
 // TestEveryLock finds each faulty lock in each of several calls, and accuses no correct one.
 func TestEveryLock(t *testing.T) {
-	calls, _ := strconv.Atoi(os.Getenv("LOCKCHAOS_EXPLORE_CALLS"))
-	if calls == 0 {
-		t.Skip("make explore-test runs this")
-	}
+	testtier.In(t, testtier.Explore)
+	calls := testtier.Explore.Count(t, "TIMES", 10)
 	locks := strings.Fields("single-bare-del single-bare-expire single-set-then-expire single-mint-after single-mint-before redsync-single")
 	for name := range strings.FieldsSeq("reentry takeover wakeup quorum scripts readers downgrade semaphore fair") {
 		locks = append(locks, name+".py", name+".py fixed")
@@ -287,7 +284,6 @@ func TestEveryLock(t *testing.T) {
 func BenchmarkPythonHost(b *testing.B) {
 	for b.Loop() {
 		s := open(b, "python3 ../../../examples/hosts/my_lock.py", 1)
-		s.Allow = func(stepping.Deviation) bool { return !testing.Short() }
 		expect(b, s, 0)
 	}
 }

@@ -60,7 +60,7 @@ func causesOf(o *search.Outcome) (names []string) {
 
 // Both clocks offer the same deviations, and find the same causes after one of each kind in the release.
 func TestClocksAgree(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	const release = 2
 	for lock, faulty := range map[string]bool{myLock: false, python + "mistakes.py LookThenDelete": true, "single-bare-del": true} {
 		t.Run(lock[strings.LastIndex(lock, "/")+1:], func(t *testing.T) {
@@ -102,7 +102,7 @@ func TestClocksAgree(t *testing.T) {
 
 // The lease of a dead holder ends after one virtual minute, and new processes repeat each time.
 func TestHistoryHasVirtualTimes(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	t.Parallel()
 	s, deadHolder := openVirtual(t, myLock, time.Minute), stepping.Schedule{Situation: "dead-holder"}
 	events := traced(t, s, deadHolder)
@@ -129,7 +129,7 @@ func TestServerThatSleepsAtItsStart(t *testing.T) {
 }
 
 func TestTimersOfTCPDelayNothing(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	t.Parallel()
 	events := traced(t, openVirtual(t, habits+"Nagle", 0), contention)
 	if took := events[len(events)-1].T; took > 30*time.Millisecond { // each step takes a virtual millisecond
@@ -139,7 +139,7 @@ func TestTimersOfTCPDelayNothing(t *testing.T) {
 
 // The semaphore takes its deadlines from the hosts. With the argument fixed, it takes them from the server.
 func TestSkew(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	for lock, says := range map[string]string{"skew.py": "the clock of a client is 10 s ", "skew.py fixed": "No bug of the lock in 14 schedules"} {
 		t.Run(lock, func(t *testing.T) {
 			t.Parallel()
@@ -154,7 +154,7 @@ func TestSkew(t *testing.T) {
 }
 
 func TestTroubleMeansRealTime(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	for habit, inRealTime := range map[string]int{"TimerAfterError": 1, "TimerAtStart": 2} {
 		t.Run(habit, func(t *testing.T) {
 			t.Parallel()
@@ -186,7 +186,7 @@ func TestTroubleMeansRealTime(t *testing.T) {
 
 // A JVM starts slowly, so a stuck lock must not cost a new process.
 func TestStuckLockKeepsItsProcess(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	t.Parallel()
 	s := openVirtual(t, "python3 testdata/endless.py", 0)
 	pool := NewPool(t.Context(), s.Runner.(logged).machine, s.Subject, 1)
@@ -206,7 +206,7 @@ func TestStuckLockKeepsItsProcess(t *testing.T) {
 
 // A holder that has lost its lease works on without a call. That is no hang.
 func TestLongWorkAfterALoss(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	t.Parallel()
 	s := openVirtual(t, "python3 testdata/fixed_lease.py", 0)
 	if o := runVirtual(t, s, stepping.Job{Schedule: stepping.Schedule{Situation: "long-hold"}}); o.Faults != nil {
@@ -216,7 +216,7 @@ func TestLongWorkAfterALoss(t *testing.T) {
 
 // The host never sleeps again, but its commands show why.
 func TestLoopThatQueuesCommandsNeedsNoRealTime(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	s := openVirtual(t, python+"runaway.py queues", 0)
 	root := stepping.Schedule{Situation: stepping.Contention}
 	next := runVirtual(t, s, stepping.Job{Schedule: root}).Next

@@ -34,13 +34,10 @@ func seconds(b *testing.B, f func(*testing.T)) float64 {
 }
 
 func BenchmarkDepth(b *testing.B) {
-	for i, c := range []struct {
+	for _, c := range []struct {
 		lock  string
 		depth int
 	}{{"single", 1}, {"single", 2}, {"redlock", 1}} {
-		if i > 0 && testing.Short() {
-			break
-		}
 		b.Run(fmt.Sprint(c.lock, "/", c.depth), func(b *testing.B) {
 			for b.Loop() {
 				b.ReportMetric(seconds(b, func(t *testing.T) {
@@ -54,9 +51,6 @@ func BenchmarkDepth(b *testing.B) {
 // BenchmarkMemory compares the live heap after some schedules, and after ten times as many.
 func BenchmarkMemory(b *testing.B) {
 	some := 4_000
-	if testing.Short() {
-		some = 20
-	}
 	for b.Loop() {
 		seconds(b, func(t *testing.T) {
 			ctx, stop := context.WithCancel(t.Context())
@@ -93,9 +87,6 @@ expect: {none: {outcome: any}}
 // search. If no seed finds it, the ratio is a lower bound.
 func BenchmarkAgainstSeeds(b *testing.B) {
 	locks, seeds := faultyLocks, int64(300)
-	if testing.Short() {
-		locks, seeds = locks[:1], 2
-	}
 	for b.Loop() {
 		var ratios []float64
 		for _, c := range locks {

@@ -41,7 +41,7 @@ var faultyLocks = [][2]string{
 }
 
 func TestFaultyLocks(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	var text bytes.Buffer
 	for _, c := range faultyLocks {
 		r := searchOf(t, c[0], search.Search{Depth: 1})
@@ -72,7 +72,7 @@ func TestCorrectLocks(t *testing.T) {
 }
 
 func TestTwoHolders(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	for _, c := range []struct {
 		lock           string
 		maxNodes, want int

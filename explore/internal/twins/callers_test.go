@@ -11,7 +11,7 @@ import (
 
 // These mistakes need no fault, only a caller that uses the lock in a certain order.
 func TestMistakesForSomeCallersAreFound(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	flag := named("reentrant")
 	flag.take = strings.Replace(flag.take, "call('HINCRBY', key, me, 1)", "call('HSET', key, me, 1 + call('EXISTS', key))", 1)
 

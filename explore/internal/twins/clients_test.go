@@ -17,7 +17,7 @@ import (
 
 // These mistakes are in the client, not in a script. Each needs its own kind of schedule or rule.
 func TestMistakesOfClientsAreFound(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	type can = history.Abilities
 	for _, c := range []struct {
 		handmade
@@ -55,7 +55,7 @@ func TestMistakesOfClientsAreFound(t *testing.T) {
 }
 
 func TestRaceOfReaderAndWriterIsFound(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	d := named("readers")
 	d.can = history.Abilities{Read: true}
 	for _, d.look = range []string{"read", "write"} {
@@ -65,7 +65,7 @@ func TestRaceOfReaderAndWriterIsFound(t *testing.T) {
 
 // A reader that leaves its inner hold must stay a reader.
 func TestReentryOfReaderIsFound(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	d := named("readers")
 	d.can = history.Abilities{Read: true, Reentry: true}
 	d.take = "local held = call('HGET', key, 'mode') if held and held .. mode ~= 'readread' then " + ifField + " end " +
@@ -93,7 +93,7 @@ func TestOwnerOfThreadIsNotAccused(t *testing.T) {
 }
 
 func TestDeadlineInWholeSecondsIsNotAccused(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	d := named("lease-in-value")
 	d.take = strings.Replace(d.take, ">= now", ">= now - now % 1000", 1)
 	expectFault(t, d.system(), "")

@@ -67,7 +67,7 @@ func TestMistakesBeforeSilenceAreFound(t *testing.T) {
 }
 
 func TestExtendThatHidesAnErrorIsFound(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	for mode, d := range map[string]design{"write": sortedSemaphore, "read": timedReaders} {
 		d.hidesErrors = mode
 		t.Run(d.name, func(t *testing.T) { expectFault(t, d.system(), checker.DoubleGrant) })
@@ -75,7 +75,7 @@ func TestExtendThatHidesAnErrorIsFound(t *testing.T) {
 }
 
 func TestSharedLocksPass(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	for _, d := range []design{sortedSemaphore, counterSemaphore, timedReaders} {
 		t.Run(d.name, func(t *testing.T) { expectFault(t, d.system(), "") })
 	}

@@ -50,7 +50,7 @@ func closedMirror(t *testing.T) string {
 }
 
 func TestMavenKeepsTheStatusOfAMirror(t *testing.T) {
-	testtier.Rest(t, testtier.Languages)
+	testtier.In(t, testtier.Languages)
 	home := t.TempDir()
 	write(t, filepath.Join(home, ".m2/settings.xml"),
 		"<settings><mirrors><mirror><id>firm</id><mirrorOf>*</mirrorOf><url>"+closedMirror(t)+"</url></mirror></mirrors></settings>")
@@ -62,7 +62,7 @@ func TestMavenKeepsTheStatusOfAMirror(t *testing.T) {
 }
 
 func TestNPMUsesTheSettingsOfTheProject(t *testing.T) {
-	testtier.Rest(t, testtier.Languages)
+	testtier.In(t, testtier.Languages)
 	project := t.TempDir()
 	write(t, filepath.Join(project, "package.json"), "{}")
 	write(t, filepath.Join(project, ".npmrc"), "@acme:registry="+closedMirror(t))

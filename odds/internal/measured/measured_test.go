@@ -154,9 +154,6 @@ func FuzzParse(f *testing.F) {
 
 func BenchmarkMillion(b *testing.B) {
 	n := 1_000_000
-	if testing.Short() {
-		n = 1000
-	}
 	text := "Time,duration\n" + strings.Repeat("2026-12-01 10:00:00,487.7 ms\n", n)
 	for b.Loop() {
 		if t, err := Parse(text, Options{}); err != nil || len(t.Values) != n {

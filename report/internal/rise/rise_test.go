@@ -48,7 +48,7 @@ func TestARiseIsFound(t *testing.T) {
 		if name == "even" { // no real table has so many cells that chance can move
 			least = 0.9
 		}
-		got := share(testtier.Size(t, 1000, 4000), 0.1, 0.6, others)
+		got := share(testtier.Size(testtier.Long, 1000, 4000), 0.1, 0.6, others)
 		t.Logf("%s: %.3f", name, got)
 		if got < least {
 			t.Errorf("%s: found in %.3f of the pairs, expected %.2f", name, got, least)
@@ -58,7 +58,7 @@ func TestARiseIsFound(t *testing.T) {
 
 func TestEqualRatesAreNotAccused(t *testing.T) {
 	for name, others := range tables {
-		got := share(testtier.Size(t, 3000, 20000), 0.5, 0.5, others)
+		got := share(testtier.Size(testtier.Long, 3000, 20000), 0.5, 0.5, others)
 		t.Logf("%s: %.5f", name, got)
 		if got > 0.001 {
 			t.Errorf("%s: %.4f of the pairs are accused", name, got)

@@ -44,7 +44,7 @@ func TestCostOnRealServers(t *testing.T) {
 }
 
 func TestWaitCostsARoundTrip(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	testtier.Needs(t, testtier.Redis)
 	machine, err := local.Open(t.Context())
 	if err != nil {

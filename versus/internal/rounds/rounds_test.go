@@ -170,7 +170,7 @@ func TestMoment(t *testing.T) {
 func found(a result.Answer) search.Findings { return search.Findings{Answer: a} }
 
 func TestNoClaimWithoutProof(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	for name, spoil := range map[string]func(*cell){
 		"":                             func(*cell) {},
 		"a missing run":                func(c *cell) { c.runs[0].tries = nil },

@@ -20,7 +20,6 @@ import (
 )
 
 var (
-	adversaryRuns  = flag.Int("adversary-runs", 300, "the number of runs of TestAdversaryBreaksNoNo")
 	adversarySeed  = flag.Int64("adversary-seed", 0, "its first seed")
 	adversaryRow   = flag.String("adversary-row", "", "the beginning of the names of its rows")
 	adversaryLocks = flag.String("adversary-locks", strings.Join(DefaultLocks(), ","), "its columns")
@@ -159,10 +158,14 @@ func (a attack) try(t *testing.T, l *lock, seed int64) (result.Answer, *draft) {
 	return run.answer, d
 }
 
+func adversaryRuns(t *testing.T) int {
+	return testtier.Size(testtier.Adversary, 300, testtier.Adversary.Count(t, "RUNS", 50_000))
+}
+
 // Each break of the adversary falls into a YES. So it spends no run on a cell that has one, unless that needs
 // another TTL or a replica-priority.
 func TestAdversaryBreaksNoNo(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI, testtier.Adversary)
 	table, err := New(result.Defaults(), scenario.Simulation, strings.Split(*adversaryLocks, ","))
 	if err != nil {
 		t.Fatal(err)
@@ -181,7 +184,7 @@ func TestAdversaryBreaksNoNo(t *testing.T) {
 		}
 	}
 	runs, answered := 0, 0
-	for ; runs < *adversaryRuns && len(targets) > 0; runs++ {
+	for ; runs < adversaryRuns(t) && len(targets) > 0; runs++ {
 		seed := *adversarySeed + int64(runs)
 		choice := rand.New(rand.NewPCG(uint64(seed), 1))
 		i := choice.IntN(len(targets))
@@ -233,9 +236,7 @@ func cellSays(t *testing.T, p *Plan, row string, l *lock) (yes bool, only *resul
 
 // The table of 210ee345 had a "no" here, no row, or a condition that these breaks do not meet.
 func TestAdversaryBreaksAnEarlierTable(t *testing.T) {
-	if *adversaryRuns < 2000 {
-		t.Skip("it needs hundreds of runs for one cell: make adversary-test")
-	}
+	testtier.In(t, testtier.Adversary)
 	keepsSentinel := func(d *draft) bool {
 		side := d.Faults[0].Nodes
 		return slices.ContainsFunc(d.without(d.DataNodes()...), func(s string) bool { return slices.Contains(side, s) == slices.Contains(side, "n1") })

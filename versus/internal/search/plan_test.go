@@ -59,7 +59,7 @@ func TestClusterRows(t *testing.T) {
 }
 
 func TestNoRowOfAReviewIsUntried(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	table, err := New(result.Defaults(), scenario.Local, []string{"etcd", "postgres", "postgres:hardened", "postgres-transaction", "postgres:standby=false"})
 	if err != nil {
 		t.Fatal(err)
@@ -76,7 +76,7 @@ func TestNoRowOfAReviewIsUntried(t *testing.T) {
 
 // Each text is a part of a scenario that the cell runs on real servers.
 func TestFaultsOfMembers(t *testing.T) {
-	testtier.Rest(t, testtier.Services)
+	testtier.In(t, testtier.CI)
 	for _, c := range []struct{ row, lock, want string }{
 		{"dies", "etcd", "crash-node nodes: - n2"},
 		{"planned-failover", "etcd", "how: command"},

@@ -138,7 +138,7 @@ const (
 
 // The expected cells are those of 35e96a05 with a YES, and the restarts with a slow disk.
 func TestEarlierPlainColumnsCanBeSpelled(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	const holder = "paused suspended late-write"
 	vtime.Tune()
 	for text, want := range map[string]string{

@@ -12,7 +12,7 @@ import (
 )
 
 func TestSmallestSets(t *testing.T) {
-	testtier.Rest(t, testtier.Slow)
+	testtier.In(t, testtier.CI)
 	p := planned(t, result.Defaults(), scenario.Simulation, "no-fault clock-jump slow paused", "single:hardened", "redlock:hardened")
 	for i, want := range []string{"<nil>", "&{[[minority cut a server's clock jumps]] 2 [] []}"} { // one fault breaks one Redis
 		if found, err := searchSets(bubbleOf(t), p.rows, p.locks[i]); err != nil || fmt.Sprint(found) != want {
