@@ -9,19 +9,13 @@ import (
 	"lockchaos/internal/golden"
 )
 
-// The manual's lists are generated: Cases in docs/choose.md, and Questions in docs/internals/versus.md.
+// The table of cases in docs/choose.md is generated.
 func TestDocs(t *testing.T) {
-	var questions strings.Builder
-	for i, q := range Questions {
-		fmt.Fprintf(&questions, "%d. **%s** If %s: %s\n", i+1, q.Asks, q.Ends, q.Then)
-	}
-	fmt.Fprintf(&questions, "\nOtherwise: %s\n", Otherwise)
 	table := "| what you do | what protects it | shown by |\n| --- | --- | --- |\n"
 	for _, c := range Cases {
 		table += fmt.Sprintf("| %s | %s | `./chaos advise %s` |\n", c.Does, c.Form, c.Name)
 	}
 	checkSections(t, "../docs/choose.md", map[string]string{"The cases": table})
-	checkSections(t, "../docs/internals/versus.md", map[string]string{"The questions of advise": questions.String()})
 }
 
 // checkSections checks the generated parts of some sections of a page. It ignores all other text.

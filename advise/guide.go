@@ -1,5 +1,5 @@
 // Package advise is the command chaos advise. It asks what a process does, and recommends how to protect that work.
-// Its lists in docs/choose.md and docs/internals/versus.md are generated from this package.
+// The table of cases in docs/choose.md is generated from this package.
 //
 // Rank: a tool (see docs/internals/architecture.md).
 package advise

@@ -14,9 +14,13 @@ import (
 )
 
 // docs/faults.md has a section for each kind of fault. Each section has an example in YAML, and
-// explains its own keys and its proof.
+// explains its own keys. docs/internals/faults.md has its proof.
 func TestFaultsPage(t *testing.T) {
 	page, err := os.ReadFile("../docs/faults.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	proofs, err := os.ReadFile("../docs/internals/faults.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -32,8 +36,8 @@ func TestFaultsPage(t *testing.T) {
 			continue
 		}
 		delete(sections, k.Name)
-		if !strings.Contains(text, "\n* Proof that the fault happened: ") {
-			t.Errorf("the section of %s does not say how it is proved", k.Name)
+		if !strings.Contains(string(proofs), "\n| `"+k.Name+"` | ") {
+			t.Errorf("no row says how %s is proved", k.Name)
 		}
 		for _, key := range k.Keys {
 			if !strings.Contains(text, "`"+key+"`") {

@@ -29,16 +29,16 @@ func TestEachServiceRefusesStrangers(t *testing.T) {
 	for _, s := range services(nil) {
 		t.Run(s.Name, func(t *testing.T) {
 			t.Parallel()
-			promises, err := os.ReadFile("../../docs/internals/promises.md")
+			promises, err := os.ReadFile("../../docs/limits.md")
 			if err != nil || !strings.Contains(string(promises), "\n| "+s.Name+" | ") {
-				t.Errorf("the guarantees do not say who can reach %s: %v", s.Name, err)
+				t.Errorf("docs/limits.md does not say who can reach %s: %v", s.Name, err)
 			}
 			switch s.Kind {
 			case cluster.KindRedis, cluster.KindPostgres: // see TestStrangersAreRefused
 			case "kube-apiserver": // its store comes from etcd.New
 			case "zookeeper":
 				if !strings.Contains(string(promises), "| ZooKeeper | **Open.**") {
-					t.Error("the guarantees do not call ZooKeeper open")
+					t.Error("docs/limits.md does not call ZooKeeper open")
 				}
 			default:
 				checkDoor(t, s)

@@ -33,7 +33,7 @@ The list has COUNTS. Among the bugs that we found, LATE are the same mistake: th
 * **Known upstream** means that the project of the library has a fix or a bug report. **Found by us** means that we found the bug ourselves, and know of no upstream fix or bug report.
 * **Documented limit** means that the documentation already describes the behaviour.
 * **The problem occurs only if** names a condition that your set-up must meet. These conditions and the three labels above are model-labelled: a language model derived them from each library's source and documentation. They can be wrong.
-* **We saw it in** names the versions that we ran.
+* **We saw it in** names the versions that we ran. "Outside ~chaos~" means that a separate program shows the bug, so the entry has no command.
 * **Probably affected** names the versions that we inferred from the source and the history of the library. If a range has no first version, we did not find out when the bug began.
 * **What to do** gives a workaround, or the releases that fixed the bug. Those releases can have other bugs, so read the library's other entries too.
 * **Affected kinds of lock** names lock types of the library that have the bug. To test one, pass ~--option kind=NAME~ to ~chaos~. For Redisson, "watchdog" is ~getLock~ without a lease time, which Redisson renews automatically. "lease" is ~getLock~ with a lease time, and "multi" is ~RedissonMultiLock~.
@@ -176,7 +176,7 @@ func versionFacts(b *Bug) []string {
 	}
 	facts := []string{seen + map[Evidence]string{
 		Replay:      ".",
-		Program:     ". We showed the bug with a small separate program, so no command of `chaos` repeats it.",
+		Program:     " (outside `chaos`).",
 		Unconfirmed: ". It is unconfirmed, because we have no test that shows it again.",
 	}[b.Evidence]}
 	var spans []string
