@@ -1,7 +1,7 @@
 """The lock of my_lock.py on the master of a Sentinel group.
 
 A Sentinel returns an address of the master that this host cannot use. "addresses" maps it to one that works
-(see "Sentinel" in docs/internals/protocol.md).
+(see "Sentinel" in docs/adapters.md).
 """
 from hostkit import serve
 from my_lock import Lock, Redis

@@ -1,5 +1,5 @@
 // Package input reads the files of users within fixed limits, so that no file can exhaust the memory.
-// docs/internals/formats.md lists the limits.
+// docs/limits.md lists the limits.
 package input
 
 import (
