@@ -46,14 +46,14 @@ const (
 )
 
 // costTitle says how the costs were measured.
-var costTitle = fmt.Sprintf("Cost of a job while %d hosts compete for it and retry every %s", Rivals, scenario.DefaultRetry)
+var costTitle = fmt.Sprintf("Cost of a job while %d workers compete for it and retry every %s", Rivals, scenario.DefaultRetry)
 
 // cost describes the cost of a form of protection. It returns "" if the cost was not measured.
 func (r Row) cost() string {
 	if r.Cost.Requests == 0 {
 		return ""
 	}
-	return fmt.Sprintf("%.1f ms (99 %%: %.1f ms) and %.1f requests to Redis by each host", ms(r.Cost.Median), ms(r.Cost.P99), r.Cost.Requests)
+	return fmt.Sprintf("%.1f ms (99 %%: %.1f ms) and %.1f requests to Redis by each worker", ms(r.Cost.Median), ms(r.Cost.P99), r.Cost.Requests)
 }
 
 func ms(d time.Duration) float64 { return float64(d) / float64(time.Millisecond) }

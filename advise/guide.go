@@ -129,8 +129,8 @@ var Cases = []Case{
 		Name: "nightly", Does: "run a job once a night", Question: "singleton", Form: "a lock and a unique key for the night",
 		Language: "sql", Code: code("nightly.sql"),
 		Design: [2]string{
-			"The night is a unique key of the table of runs, so only one host can start the job. The lock only saves the other hosts a useless INSERT.",
-			"If the host dies during the job, another host takes over after a timeout, and the database accepts only the results of the last attempt.",
+			"The night is a unique key of the table of runs, so only one worker can start the job. The lock only saves the other workers a useless INSERT.",
+			"If the worker dies during the job, another worker takes over after a timeout, and the database accepts only the results of the last attempt.",
 		},
 		EnoughIf: "a second run does no damage",
 		Notes: []string{
@@ -139,10 +139,10 @@ var Cases = []Case{
 		},
 		Limits: []string{
 			"Choose a timeout above the longest run, or no attempt can finish. Keep an alarm for a job that is not done in the morning.",
-			"Without take_over_run, a night has no run if its host dies after it has added the row. " +
+			"Without take_over_run, a night has no run if its worker dies after it has added the row. " +
 				"To see this, run `./chaos run single/nightly-crash --on sim`.",
-			"To estimate how often a second host starts the job while the first still runs it, use `./chaos odds --ttl 30s --work p50=5s,p99=60s --pauses 6/h,p50=80ms,p99=4s --rate 1/day --workers 3 --together`.",
-			"Use the planned date of the job, not the clock of the host. If a host starts late, its clock may show the next date.",
+			"To estimate how often a second worker starts the job while the first still runs it, use `./chaos odds --ttl 30s --work p50=5s,p99=60s --pauses 6/h,p50=80ms,p99=4s --rate 1/day --workers 3 --together`.",
+			"Use the planned date of the job, not the clock of the worker. If a worker starts late, its clock may show the next date.",
 		},
 		Scenario: "single/nightly", Guard: "run-once", Finding: "double-run", Harm: "the job ran twice in one night",
 		Writes: func(e timeline.Effect) string {
@@ -174,12 +174,12 @@ var Cases = []Case{
 		Language: "lua", Code: code("cache.lua"),
 		Design: [2]string{
 			"A lock with a timeout avoids most double refreshes of the cache.",
-			"Two hosts can still refresh it at once, which costs one more query and breaks nothing.",
+			"Two workers can still refresh it at once, which costs one more query and breaks nothing.",
 		},
 		Limits: []string{
-			"A slow host can replace a newer value by an older one. Give each cache entry a TTL, so that the old value soon disappears.",
+			"A slow worker can replace a newer value by an older one. Give each cache entry a TTL, so that the old value soon disappears.",
 		},
-		Scenario: "single/pause-after-acquire", Guard: workload.None, Finding: "stale-holder", Harm: "two hosts worked at once",
+		Scenario: "single/pause-after-acquire", Guard: workload.None, Finding: "stale-holder", Harm: "two workers worked at once",
 		Writes: withValue("stores its result (value: %d)"),
 	},
 	{

@@ -46,7 +46,7 @@ func (d *detector) doubtOracles() {
 			d.doubt(onlyDoubt, nil, "Porcupine reached its limits on %s: only one oracle has judged it", rep.Property)
 		}
 		if rep.Porcupine == oracle.AnswerIllegal && rep.Sweep == oracle.AnswerOK {
-			d.doubt(onlyDoubt, nil, "the values that the hosts read and wrote are not linearizable, but the ledger does not show why")
+			d.doubt(onlyDoubt, nil, "the values that the workers read and wrote are not linearizable, but the ledger does not show why")
 		}
 	}
 }
@@ -292,9 +292,9 @@ func (d *detector) doubtUnobserved() {
 	switch {
 	case n == 0, d.r.ByClaims():
 	case !d.r.Kept(first.Lock) && d.r.Can.Key != "":
-		d.doubt(unlessShared, first.Ret(), "no server ever had a lock with the expected key, although %s granted: the host announces the key %q. Correct it, or announce several_keys if no single key names the holder%s", plural.Either(n, "acquire was", "acquires were"), d.r.Can.Key, otherKeys(d.r))
+		d.doubt(unlessShared, first.Ret(), "no server ever had a lock with the expected key, although %s granted: your adapter sets the option key to %q. Correct that, or set several_keys if no single key names the holder%s", plural.Either(n, "acquire was", "acquires were"), d.r.Can.Key, otherKeys(d.r))
 	case !d.r.Kept(first.Lock):
-		d.doubt(unlessShared, first.Ret(), "no server ever had a lock with the key %q, although %s granted%s: announce the key in the host, as in key=\"app:{lock}\", or several_keys if no single key names the holder", first.Lock, plural.Either(n, "acquire was", "acquires were"), otherKeys(d.r))
+		d.doubt(unlessShared, first.Ret(), "no server ever had a lock with the key %q, although %s granted%s: set the option key in your adapter, as in key=\"app:{lock}\", or set several_keys if no single key names the holder", first.Lock, plural.Either(n, "acquire was", "acquires were"), otherKeys(d.r))
 	default:
 		d.doubt(onlyDoubt, first.Ret(), "the servers were not observed when %s given: the first to %s at %s", plural.Either(n, "grant was", "grants were"), first.Host, ms(first.Got()))
 	}
@@ -312,7 +312,7 @@ func otherKeys(r *facts.Run) string {
 	if keys == nil {
 		return ""
 	}
-	return ". The hosts wrote " + strings.Join(keys, ", ")
+	return ". The workers wrote " + strings.Join(keys, ", ")
 }
 
 // doubtExits looks for hosts that ended by themselves. Exits that the scenario allows have the

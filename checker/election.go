@@ -37,7 +37,7 @@ func judgeElection(r *facts.Run) *Verdict {
 		}
 	}
 	if !slices.ContainsFunc(r.History.Events, func(e history.Event) bool { return e.Kind == history.End }) {
-		v.Reasons = append(v.Reasons, "the history is incomplete")
+		v.Reasons = append(v.Reasons, "the history is cut short")
 	}
 	v.decide(r.Form)
 	return v

@@ -91,7 +91,7 @@ func prolonged(r *facts.Run, a abandoned, last *facts.Op) (circumstance, string)
 	}
 	extended := func(x facts.Trespass) bool { return x.Tenure == a.t && x.Event.Change.How == history.ChangeExtend }
 	if a.why != plain && a.to.T-a.from.T > ttl && slices.ContainsFunc(r.Trespasses, extended) {
-		why, words = outlived, words+", and other hosts extended the lock"
+		why, words = outlived, words+", and other workers extended the lock"
 	}
 	return why, words
 }

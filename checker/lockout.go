@@ -110,9 +110,9 @@ func (j *judge) tellLockout(l *facts.Lock, v facts.Vacancy, f incident, tries, f
 	state := free(j.r, "it", v)
 	switch {
 	case exclusive && dead >= 0:
-		state = "no live host had it"
+		state = "no live worker had it"
 	case exclusive && stepped && j.r.ByClaims(): // no record shows that it was free
-		state = "no host had it"
+		state = "no worker had it"
 	}
 	s := fmt.Sprintf("%s %s for %s%s, although %s. %s failed, the first at %s%s",
 		who, j.name(l.Name), ms(f.Lasted), until, state, count(len(tries), "acquire"), j.at(first), commonError(failures))

@@ -43,7 +43,7 @@ func (d *detector) falseLosses(l *facts.Lock) {
 			continue
 		}
 		d.add(incident{ID: FalseLoss, Grants: ids(g), At: told.T, Events: seqs(g.Ret(), told)}, func(j *judge) string {
-			return fmt.Sprintf("%s took %s for lost at %s, although its lease had %s left. It had got it at %s, after a call of %s",
+			return fmt.Sprintf("%s took %s for lost at %s, although its lease had %s left. It had got it at %s, after an acquire that took %s",
 				g.Host, j.name(l.Name), j.at(told), ms(left), j.at(g.Ret()), ms(g.Acquire.Took()))
 		})
 	}

@@ -13,7 +13,7 @@ import (
 
 // basis returns the value of Verdict.Basis.
 func basis(r *facts.Run) string {
-	const claims = "judged from the grants and leases that the hosts report, because "
+	const claims = "judged from the grants and leases that the workers report, because "
 	switch {
 	case r.Permits() > 1:
 		return fmt.Sprintf("%sthe lock has %d permits; the data is not judged", claims, r.Permits())
@@ -56,7 +56,7 @@ func unused(r *facts.Run) []string {
 func (d *detector) doubtPermits() {
 	n := d.r.Permits()
 	if n > 1 && len(d.r.Hosts) <= n && !d.r.History.Header.Stepped {
-		d.doubt(unmet|missed, nil, "%s cannot exceed %d permits: the scenario needs %d hosts", count(len(d.r.Hosts), "host"), n, n+1)
+		d.doubt(unmet|missed, nil, "%s cannot exceed %d permits: the scenario needs %d workers", count(len(d.r.Hosts), "worker"), n, n+1)
 	}
 }
 

@@ -157,7 +157,7 @@ func (j *judge) tellEarlyLoss(g *facts.Grant, x loss, early time.Duration) strin
 	if f := j.r.LastOf(explaining[x.cause], facts.Pos(x.t.Set), facts.Pos(x.t.End), x.t.Node); f != nil {
 		s += fmt.Sprintf(" (%s)", j.strike(f))
 	}
-	return s + ". No other host got the lock in that time"
+	return s + ". No other worker got the lock in that time"
 }
 
 func (j *judge) tellNoGrant(g *facts.Grant) string {
@@ -337,7 +337,7 @@ func (j *judge) tellRegression(g1, g2 *facts.Grant) string {
 }
 
 func (j *judge) tellForeign(x facts.Trespass, host, id string) string {
-	victim := cmp.Or(x.Tenure.Host, "another host") // some servers do not name their clients
+	victim := cmp.Or(x.Tenure.Host, "another worker") // some servers do not name their clients
 	did := "removed the lock of " + victim
 	switch {
 	case id == ForeignExtend:
@@ -368,7 +368,7 @@ func (j *judge) tellReacquire(g, h *facts.Grant, e *facts.Op) string {
 }
 
 func (j *judge) tellOrphan(l *facts.Lock, f incident, why string) string {
-	s := fmt.Sprintf("no host used %s for %s, but %s refused", j.name(l.Name), ms(f.Lasted), plural.Either(f.Count, "acquire was", "acquires were"))
+	s := fmt.Sprintf("no worker used %s for %s, but %s refused", j.name(l.Name), ms(f.Lasted), plural.Either(f.Count, "acquire was", "acquires were"))
 	if f.ID == Wedge {
 		s = fmt.Sprintf("nobody got %s for %s, until the end of the run: %s refused", j.name(l.Name), ms(f.Lasted), plural.Either(f.Count, "acquire was", "acquires were"))
 	}

@@ -194,7 +194,7 @@ func (r *Replayed) addNear(near *search.Report, saved savedBug, depth int) error
 	case near.Complete(depth):
 		r.Doubt = "the lock has no command at which the saved faults can happen: run chaos explore"
 	default:
-		r.Doubt = "the search near the saved schedule is incomplete: " + cmp.Or(near.Doubt, "the lock did not repeat its steps")
+		r.Doubt = "the search near the saved schedule is inconclusive: " + cmp.Or(near.Doubt, "the lock did not repeat its steps")
 	}
 	return nil
 }

@@ -7,7 +7,7 @@ import (
 )
 
 var killHost = Kind{
-	Name: "kill-host", Noun: "a killed host", About: "ends a lock client with SIGKILL", Hosts: true,
+	Name: "kill-host", Noun: "a killed worker", About: "ends a worker with SIGKILL", Hosts: true,
 	Effects: []string{history.EndsHost},
 	make:    func(c Controls, s Spec, _ string) Fault { return &killedHost{c, s.Hosts, s.owner} },
 }

@@ -8,7 +8,7 @@ import (
 )
 
 var pauseHost = Kind{
-	Name: "pause-host", Noun: "a paused host", About: "stops a lock client with SIGSTOP; the client does not notice",
+	Name: "pause-host", Noun: "a paused worker", About: "stops a worker with SIGSTOP; the worker does not notice",
 	Effects: []string{history.StopsHost},
 	Hosts:   true, Heals: true, Keys: []string{"suspend"},
 	holds: []property{process},

@@ -73,7 +73,7 @@ func TestTheExampleIsJudgedAgain(t *testing.T) {
 	golden.Check(t, filepath.Join(example, tally.Plots), answer.Figure(c.result))
 	golden.Check(t, "../docs/lost-updates.svg", answer.Figure(c.result))
 	golden.Check(t, filepath.Join(example, "report.txt"), text)
-	told, _, _ := strings.Cut(text, "\nFirst loss")
+	told, _, _ := strings.Cut(text, "\nFirst lost update")
 	if readme, err := os.ReadFile("../README.md"); err != nil || !strings.Contains(string(readme), told) {
 		t.Errorf("README.md lacks the answer of the example (%v):\n%s", err, told)
 	}
@@ -97,7 +97,7 @@ func TestTheAnswerFollowsFromItsTable(t *testing.T) {
 	long := &tally.Problem{Words: strings.Repeat("many words ", 40)}
 	for says, change := range map[string]func(*tally.Row){
 		"Guard the data with a version number":      func(*tally.Row) {},
-		"The machine was busy in 9 of 15 runs":      func(row *tally.Row) { row.Disturbed = 1 },
+		"This machine was busy in 9 of 15 runs":      func(row *tally.Row) { row.Disturbed = 1 },
 		"Do not rely on a version number":           func(row *tally.Row) { row.Wrong = long },
 		"gives no reason to trust one Redis":        func(row *tally.Row) { row.Gap = long },
 		"version number untested untested untested": func(row *tally.Row) { row.Wrong, row.Data = nil, oracle.AnswerUnknown },

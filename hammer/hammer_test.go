@@ -245,7 +245,7 @@ func TestACallThatCannotSaveHasNoAnswer(t *testing.T) {
 func TestNothingIsLostWithoutFaults(t *testing.T) {
 	t.Parallel()
 	c, _ := simulated(t, options(2*time.Second, "none", "single"), nil)
-	expect(t, c, results.ExitExpected, "both leases were valid never", "with the lock alone yes", "one worker at a time had the lock", "This test had no fault", "add --work 0s --rest 0s")
+	expect(t, c, results.ExitExpected, "both leases were valid never", "with the lock alone yes", "one worker at a time had the lock", "No fault was injected", "add --work 0s --rest 0s")
 }
 
 // forgetful loses the lock once, in a hold and without any fault.
@@ -261,7 +261,7 @@ func TestTwoValidLeasesWithoutAFaultFail(t *testing.T) {
 	o := options(3*time.Second, "none", "single")
 	o.Guards, o.Work = []string{"none"}, "900ms"
 	c, _ := simulated(t, o, func(c *sim.Cluster, _ cluster.Spec) runner.Cluster { return forgetful{c} })
-	expect(t, c, results.ExitUnexpected, "both leases were valid 1 time", "FAILED: one Redis has the mistake double-grant")
+	expect(t, c, results.ExitUnexpected, "both leases were valid 1 time", "FAILED: one Redis has the bug double-grant")
 }
 
 func TestAMistakeFailsUnlessItIsAccepted(t *testing.T) {
@@ -269,7 +269,7 @@ func TestAMistakeFailsUnlessItIsAccepted(t *testing.T) {
 	o := options(4*time.Second, "pause", "single-bare-del")
 	o.Guards, o.Work = []string{"none"}, "200ms"
 	c, _ := simulated(t, o, nil)
-	expect(t, c, results.ExitUnexpected, "FAILED: single-bare-del has the mistake foreign-release.")
+	expect(t, c, results.ExitUnexpected, "FAILED: single-bare-del has the bug foreign-release.")
 	o.Accept = filepath.Join(t.TempDir(), "accepted.txt")
 	for text, code := range map[string]int{"\ufeff# known\r\nForeign-Release-in-release \r\n": results.ExitExpected, "orphan\n": results.ExitUnexpected} {
 		if err := os.WriteFile(o.Accept, []byte(text), 0o644); err != nil {
@@ -299,7 +299,7 @@ func TestASlowMachineLeavesATryUntested(t *testing.T) {
 	o := options(3*time.Second, "restart", "single")
 	o.Guards = []string{"none"}
 	c, _ := simulated(t, o, func(c *sim.Cluster, _ cluster.Spec) runner.Cluster { return slowRestarts{c} })
-	expect(t, c, results.ExitInconclusive, "disk lost untested", "this machine was too slow")
+	expect(t, c, results.ExitInconclusive, "disk lost untested", "this machine was so slow")
 	if rates := c.Describe().Rates; len(rates) != 1 || rates[0].Faults != 0 {
 		t.Errorf("a later night would be compared with %+v", rates)
 	}
@@ -419,7 +419,7 @@ func TestASabotagedFenceFails(t *testing.T) {
 	c, _ := simulated(t, options(5*time.Second, "pause", "single"), func(c *sim.Cluster, _ cluster.Spec) runner.Cluster {
 		return risingTokens{c, new(int64)}
 	})
-	expect(t, c, results.ExitUnexpected, "First loss (one Redis, fenced):", "With one Redis, it did not keep the counter right")
+	expect(t, c, results.ExitUnexpected, "First lost update (one Redis, fenced):", "With one Redis, it did not keep the counter right")
 	if checks := c.Describe().Checks; checks[0].Status != results.Passed || checks[1].Status != results.Failed || checks[1].Run == "" {
 		t.Errorf("%+v", checks)
 	}

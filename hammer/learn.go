@@ -29,7 +29,7 @@ func (c *Call) learnLocks(ctx context.Context, batch runner.Batch) error {
 			continue
 		}
 		if err := c.learn(ctx, batch, l); err != nil {
-			return fmt.Errorf("try out %s: %w", l.Label(), err)
+			return fmt.Errorf("%s: %w", l.Label(), err)
 		}
 	}
 	return nil
@@ -66,7 +66,7 @@ func (c *Call) findKey(ctx context.Context, batch runner.Batch, l *lock, run *fa
 	case run.ByClaims() && hasChanges(run):
 		return "", nil
 	case written == nil:
-		return "it gave the lock, but wrote no key on the servers of the test. Connect to the servers that init names", nil
+		return "a worker got the lock, but wrote no key on the servers of the test. In your adapter, connect to the servers that init names", nil
 	}
 	name := c.workload.Name
 	var fitting, quoted []string
@@ -82,7 +82,7 @@ func (c *Call) findKey(ctx context.Context, batch runner.Batch, l *lock, run *fa
 		}
 	}
 	if len(fitting) != 1 {
-		return fmt.Sprintf(`it wrote %s, but no single key follows its grants. Name the key in the adapter, as in key="app:{lock}", `+
+		return fmt.Sprintf(`it wrote %s, but none of these keys alone shows who has the lock. Set the option key in your adapter, as in key="app:{lock}", `+
 			"or set several_keys if no single key names the holder", plural.List(quoted, "and")), nil
 	}
 	l.setKey(fitting[0])

@@ -65,7 +65,7 @@ func TestEachFaultMeetsAFenceThatWorks(t *testing.T) {
 	o := options(10*time.Second, "restart", "single")
 	o.Guards = []string{"fence-read"}
 	c, dir := simulated(t, o, nil)
-	expect(t, c, results.ExitExpected, "with a fencing token yes, stuck", "raise the token counter above the highest token")
+	expect(t, c, results.ExitExpected, "with a fencing token yes, stuck", "raise the token counter above the last accepted token")
 	restarts, accepts := 0, false
 	for _, e := range firstHistory(t, c, dir, "fence-read").Events {
 		if e.Kind == history.Return && e.Do == history.Read {
@@ -162,7 +162,7 @@ func TestALockThatDoesNothingIsNoPass(t *testing.T) {
 		"never got the lock": {results.ExitInconclusive, func(worker string, _ time.Duration) *host.Reply {
 			return map[bool]*host.Reply{true: refusal}[worker != "w1"]
 		}},
-		"no rival asked in time": {results.ExitInconclusive, func(string, time.Duration) *host.Reply {
+		"no other worker asked for the lock in time": {results.ExitInconclusive, func(string, time.Duration) *host.Reply {
 			time.Sleep(2 * time.Second)
 			return nil
 		}},

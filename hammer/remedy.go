@@ -28,7 +28,7 @@ func againstSilence(l *lock) string {
 	case l.Servers == 1 || l.System.Service != cluster.KindRedis:
 		return ""
 	case !l.External() && l.System.Redsync && !(l.Lock.FailFast && l.Lock.ContextTimeout):
-		return "redsync waits for each server, also for one that gives no answer. Set redsync.WithFailFast(true), and ContextTimeoutEnabled " +
+		return "redsync waits for every server, even one that does not answer. Set redsync.WithFailFast(true), and ContextTimeoutEnabled " +
 			"in each go-redis client. To test that, use --locks " + program.Quote(l.TextWith("fail_fast=true", "context_timeout=true")) + "."
 	case !l.External():
 		return ""

@@ -36,7 +36,7 @@ func (c *Call) fitToStaging(s *tally.Settings) error {
 	}
 	s.For = cmp.Or(s.For, usualStaging)
 	if s.For > longestStaging {
-		return input.BadValue("for", "%s: expected at most %s with --redis, because the call is one round", s.For, longestStaging)
+		return input.BadValue("for", "%s: expected at most %s with --redis, because the test is a single run", s.For, longestStaging)
 	}
 	if rate := c.staging.Rate; rate < 1 || rate > highestRate {
 		return input.BadValue("rate", "%d: expected 1 to %d", rate, highestRate)
@@ -49,7 +49,7 @@ func (c *Call) fitToStaging(s *tally.Settings) error {
 	}
 	for _, l := range c.locks {
 		if scenario := l.Scenario(); !l.Lock.OnOneRedis() || len(scenario.NodeNames()) > 1 {
-			return fmt.Errorf("the lock %s needs its own servers, but --redis has one address: use single, a library or a host, without nodes=", l.Text)
+			return fmt.Errorf("the lock %s needs its own servers, but --redis has one address: use single, a library or your adapter, without nodes=", l.Text)
 		}
 		if l.ChangesServers() {
 			return fmt.Errorf("the lock %s has settings of servers, but chaos changes none with --redis: remove them", l.Text)

@@ -19,7 +19,7 @@ const MaxSize = 256 << 20
 
 var maxSize int64 = MaxSize // a variable, so that tests can set a lower limit
 
-var errFull = fmt.Errorf("the file has reached its limit of %d MiB or %d events: make the hosts send fewer events, or shorten the run", MaxSize>>20, maxEvents)
+var errFull = fmt.Errorf("the file has reached its limit of %d MiB or %d events: make the workers send fewer events, or shorten the run", MaxSize>>20, maxEvents)
 
 // MaxText is the maximum length of a text in an event, in bytes. Hosts may send longer texts.
 const MaxText = 4 << 10

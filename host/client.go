@@ -25,13 +25,13 @@ const MaxEvents = 10_000
 const MaxOwner = 1024
 
 // ErrLimit is wrapped by the error of a host that was ended because it used too many resources.
-var ErrLimit = errors.New("the host exceeded a limit")
+var ErrLimit = errors.New("its process exceeded a limit")
 
 // ErrProtocol is wrapped by the error of a host that breaks the protocol.
-var ErrProtocol = errors.New("the host violated the protocol")
+var ErrProtocol = errors.New("the adapter broke the protocol")
 
 // ErrEnded is wrapped by the error of a host whose output has ended.
-var ErrEnded = errors.New("the host has ended")
+var ErrEnded = errors.New("its process has ended")
 
 // Client is a Host that is connected by two pipes. It is the harness's side of the line protocol.
 type Client struct {
@@ -100,7 +100,7 @@ func (c *Client) Do(ctx context.Context, r Request) (Reply, error) {
 		if cause := context.Cause(ctx); cause != err {
 			err = fmt.Errorf("%w: %w", cause, err)
 		}
-		return Reply{}, fmt.Errorf("host %s: no reply to %s %d: %w", c.name, r.Op, r.ID, err)
+		return Reply{}, fmt.Errorf("worker %s: no reply to %s %d: %w", c.name, r.Op, r.ID, err)
 	}
 }
 
@@ -124,7 +124,7 @@ func (c *Client) Close(ctx context.Context) error {
 	case <-c.done:
 		return nil
 	case <-ctx.Done():
-		return fmt.Errorf("host %s did not close: %w", c.name, ctx.Err())
+		return fmt.Errorf("worker %s did not close: %w", c.name, ctx.Err())
 	}
 }
 
@@ -156,7 +156,7 @@ func (c *Client) send(ctx context.Context, r Request) error {
 	if err != nil {
 		return err
 	}
-	late := func() error { return fmt.Errorf("host %s: %s %d cannot be sent: %w", c.name, r.Op, r.ID, ctx.Err()) }
+	late := func() error { return fmt.Errorf("worker %s: %s %d cannot be sent: %w", c.name, r.Op, r.ID, ctx.Err()) }
 	select {
 	case c.writing <- struct{}{}:
 	case <-ctx.Done():
@@ -185,7 +185,7 @@ func (c *Client) send(ctx context.Context, r Request) error {
 // unsent words the error of a write, if there is one.
 func (c *Client) unsent(err error) error {
 	if err != nil {
-		return fmt.Errorf("host %s: %w: %w", c.name, ErrEnded, err)
+		return fmt.Errorf("worker %s: %w: %w", c.name, ErrEnded, err)
 	}
 	return nil
 }
@@ -209,7 +209,7 @@ func (c *Client) end(err error) {
 	if errors.Is(err, io.EOF) || errors.Is(err, io.ErrClosedPipe) {
 		err = ErrEnded
 	}
-	c.err = fmt.Errorf("host %s: %w", c.name, err)
+	c.err = fmt.Errorf("worker %s: %w", c.name, err)
 	c.mu.Unlock()
 	close(c.done)
 }

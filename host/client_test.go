@@ -218,7 +218,7 @@ func TestGarbage(t *testing.T) {
 			go io.WriteString(p.out, c.line+"\n") // the client may stop reading early
 			defer p.end()
 			r := <-a
-			if !errors.Is(r.err, host.ErrProtocol) || !strings.Contains(fmt.Sprint(r.err), c.want) || !strings.HasPrefix(fmt.Sprint(r.err), "host w1: ") {
+			if !errors.Is(r.err, host.ErrProtocol) || !strings.Contains(fmt.Sprint(r.err), c.want) || !strings.HasPrefix(fmt.Sprint(r.err), "worker w1: ") {
 				t.Errorf("%s: got %v, want %v: … %s", c.name, r.err, host.ErrProtocol, c.want)
 			}
 			if len(fmt.Sprint(r.err)) > 400 {
@@ -317,7 +317,7 @@ func TestLateReply(t *testing.T) {
 		defer cancel()
 		a := p.ask(ctx, host.Request{ID: 1, Op: host.OpAcquire})
 		p.next(t)
-		if r := <-a; !errors.Is(r.err, context.DeadlineExceeded) || fmt.Sprint(r.err) != "host w1: no reply to acquire 1: context deadline exceeded" {
+		if r := <-a; !errors.Is(r.err, context.DeadlineExceeded) || fmt.Sprint(r.err) != "worker w1: no reply to acquire 1: context deadline exceeded" {
 			t.Errorf("got %v", r.err)
 		}
 		p.say(t, `{"id":1,"ok":true}`)

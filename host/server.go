@@ -185,7 +185,7 @@ func (s *Server) start(ctx context.Context, init *Init) error {
 		return badRequest("init has no settings")
 	}
 	if init.Version != ProtocolVersion {
-		return badRequest("protocol version %d, but this host supports %d", init.Version, ProtocolVersion)
+		return badRequest("protocol version %d, but this adapter supports %d", init.Version, ProtocolVersion)
 	}
 	system, err := locks.Find(init.System)
 	if err != nil {

@@ -162,8 +162,8 @@ func TestInit(t *testing.T) {
 		{"as it should be", func(*host.Init) {}, ""},
 		{"no discipline is trusting", func(i *host.Init) { i.Discipline = "" }, ""},
 		{"options", func(i *host.Init) { i.Options = map[string]any{"read_timeout": "1s"} }, ""},
-		{"version of the future", func(i *host.Init) { i.Version = 3 }, "protocol version 3, but this host supports 2"},
-		{"no version", func(i *host.Init) { i.Version = 0 }, "protocol version 0, but this host supports 2"},
+		{"version of the future", func(i *host.Init) { i.Version = 3 }, "protocol version 3, but this adapter supports 2"},
+		{"no version", func(i *host.Init) { i.Version = 0 }, "protocol version 0, but this adapter supports 2"},
 		{"unknown system", func(i *host.Init) { i.System = "consul" }, `unknown lock system "consul"`},
 		{"external is not built in", func(i *host.Init) { i.System = "external" }, `unknown lock system "external"`},
 		{"too few nodes", func(i *host.Init) { i.System = "redlock" }, "1 nodes, but redlock needs 5"},
@@ -245,7 +245,7 @@ func TestServe(t *testing.T) {
 		{"nothing", "", "", ""},
 		{"close", `{"id":4,"op":"close"}` + "\n" + `{"id":5,"op":"check"}` + "\n", `{"id":4,"ok":true}` + "\n", ""},
 		{"garbage", "hello\n", "", `request "hello": invalid character 'h' looking for beginning of value`},
-		{"a line cut off", `{"id":4,"op":`, "", `read requests: the host has ended: the last line is cut off: "{\"id\":4,\"op\":"`},
+		{"a line cut off", `{"id":4,"op":`, "", `read requests: its process has ended: the last line is cut off: "{\"id\":4,\"op\":"`},
 		{"an answer before the end", `{"id":4,"op":"check"}` + "\n", `{"id":4,"ok":false,"error":{"code":"bad-request","definite":true,"text":"unknown grant 0"}}` + "\n", ""},
 	} {
 		var out bytes.Buffer

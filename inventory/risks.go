@@ -11,7 +11,7 @@ type Kind struct {
 
 // Kinds are all risks, the worst first.
 var Kinds = []*Kind{
-	{"unchecked", "nobody checks whether the host got the lock", "The work also runs without the lock.", "Use the result, and stop if the lock is taken.", "error"},
+	{"unchecked", "nobody checks whether the code got the lock", "The work also runs without the lock.", "Use the result, and stop if the lock is taken.", "error"},
 	{"only-logs", "a failed try only logs", "The work also runs without the lock.", "Return or throw after the message.", "error"},
 	{"no-ttl", "no TTL", "If the holder dies, nobody gets the lock again.", "Set a TTL in the command that takes the lock.", "error"},
 	{"late-ttl", "the TTL is set in a second step", "If the holder dies between the two steps, nobody gets the lock again.", "Set the TTL in the command that takes the lock.", "warning"},

@@ -206,7 +206,7 @@ func (h *Host) Explain(err error) error {
 	if slices.Compare(numbers(h.version), numbers(oldest)) >= 0 {
 		return err
 	}
-	return fmt.Errorf("%w\nThe oldest version that our host is known to fit is %s", err, oldest)
+	return fmt.Errorf("%w\nThe oldest version that our adapter is known to support is %s", err, oldest)
 }
 
 func (h *Host) needs() needs {

@@ -97,7 +97,7 @@ func TestOldVersionIsExplained(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if err := h.Explain(io.EOF); !errors.Is(err, io.EOF) || strings.Contains(err.Error(), "known to fit is 3.11.0") != explained {
+		if err := h.Explain(io.EOF); !errors.Is(err, io.EOF) || strings.Contains(err.Error(), "known to support is 3.11.0") != explained {
 			t.Errorf("%s: %v", version, err)
 		}
 	}

@@ -206,7 +206,7 @@ func (h *Host) Start(ctx context.Context) error {
 		return err
 	}
 	if command == nil {
-		return fmt.Errorf("the host in %s cannot be started: remove this folder", dir)
+		return fmt.Errorf("the adapter in %s cannot be started: remove this folder", dir)
 	}
 	if err := os.Chdir(dir); err != nil {
 		return err

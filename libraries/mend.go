@@ -26,7 +26,7 @@ func (m Mend) Caveats() (all []string) {
 	if m.WithPool != "" {
 		all = append(all, m.WithPool)
 	}
-	return append(all, "A client that comes back sooner can also become a second holder sooner.")
+	return append(all, "A client that recovers sooner can also become a second holder sooner.")
 }
 
 const redisPyPool = "With connection_pool=, give the setting to the ConnectionPool, because Redis(…) then ignores it."

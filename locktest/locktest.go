@@ -316,7 +316,7 @@ func shrink(t *testing.T, s *scenario.Scenario, seed int64, kind string) {
 		}
 		_, faults, _ := strings.Cut(string(small.Source), "\nfaults:\n")
 		faults, _, _ = strings.Cut(faults, "\nexpect:")
-		t.Logf("the smallest schedule that reproduces %s, with %d hosts:\n%s", kind, small.Hosts, faults)
+		t.Logf("the smallest schedule that reproduces %s, with %d workers:\n%s", kind, small.Hosts, faults)
 	}
 }
 

@@ -41,7 +41,7 @@ func (s *Studies) Plot(w io.Writer, page bool) error {
 		g.Curves = append(g.Curves, curve("plain, heavier tail", s.heavy, false, 0))
 	}
 	if s.PauseRate == 0 {
-		g.Title += ", if hosts never pause"
+		g.Title += ", if workers never pause"
 	} else {
 		g.Curves = append(g.Curves, curve("watchdog", s.main, true, 1))
 		if s.heavy != nil {

@@ -82,7 +82,7 @@ func (a *Answer) summary(escape func(string) string) []string {
 		}
 		when := "met without a watchdog"
 		if n.Unpaused {
-			when = "if hosts never pause"
+			when = "if workers never pause"
 		} else if n.Watchdog {
 			when = "met with a watchdog"
 		}

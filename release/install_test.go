@@ -78,7 +78,7 @@ func TestInstallFromGit(t *testing.T) {
 	t.Run("program", func(t *testing.T) {
 		sh(t, "git clone -q https://"+gitURL+" lockchaos && cd lockchaos && go install ./cmd/chaos && cd .. && rm -rf lockchaos")
 		sh(t, "chaos --version", commit[:7])
-		sh(t, firstSteps, "TWO HOLDERS", "No bug of the lock in all")
+		sh(t, firstSteps, "TWO HOLDERS", "Found no bug in all")
 		for _, k := range hosts.Kits() {
 			t.Run(k.Name, func(t *testing.T) {
 				sh(t, "chaos init "+k.Name+` >said && sh -c "$(sed -n 's/^next: //p' said)"`, "report: ")

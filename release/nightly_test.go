@@ -57,7 +57,7 @@ func runNights(t *testing.T, nights []night) {
 				if service == "github" && !strings.Contains(j.read("summary.md"), n.says) {
 					t.Errorf("%s: the summary is %q", n.about, j.read("summary.md"))
 				}
-				if files, _ := os.ReadDir(filepath.Join(j.dir, "results/failures")); strings.Contains(n.says, "came: ") && len(files) == 0 {
+				if files, _ := os.ReadDir(filepath.Join(j.dir, "results/failures")); strings.Contains(n.says, "new: ") && len(files) == 0 {
 					t.Errorf("%s: no failure file. The log:\n%s", n.about, &j.log)
 				}
 				seed := regexp.MustCompile(`--seed=\d+`).FindString(j.log.String())
@@ -76,7 +76,7 @@ const (
 )
 
 func TestNightlyJobsTellOfABugOnce(t *testing.T) {
-	const came = "came: release-ignores-owner"
+	const came = "new: release-ignores-owner"
 	runNights(t, []night{
 		{about: "a wrong suite before the first night", lock: "singel", says: "chaos run ended with exit code 64"},
 		{about: "the first night", lock: buggy, says: "NO BASELINE"},
@@ -90,7 +90,7 @@ func TestNightlyJobsTellOfABugOnce(t *testing.T) {
 }
 
 func TestNightlyJobsTellOfAWorseCell(t *testing.T) {
-	const came = "came: single: one holder"
+	const came = "new: single: one holder"
 	runNights(t, []night{
 		{about: "the first night", lock: correct, syncs: "always", passes: true, says: "NO BASELINE"},
 		{about: "a worse cell", lock: correct, syncs: "none", says: came},

@@ -135,7 +135,7 @@ func (a *Answer) compare(rows []Row) string {
 	case same == 0:
 		return "no run" + a.on() + " shows how it compares with a correct lock"
 	case same < runs:
-		return fmt.Sprintf("no difference from a correct lock in %d of %s, and the others are unclear", same, all)
+		return fmt.Sprintf("no difference from a correct lock in %d of %s, and the others are inconclusive", same, all)
 	}
 	return "no difference from a correct lock in " + all
 }
@@ -150,7 +150,7 @@ func noBug(all string, prevented, limited, unclear int) string {
 		parts = append(parts, fmt.Sprintf("a limit of its design showed in %d", limited))
 	}
 	if unclear > 0 {
-		parts = append(parts, fmt.Sprintf("%d unclear", unclear))
+		parts = append(parts, fmt.Sprintf("%d inconclusive", unclear))
 	}
 	return strings.Join(parts, ", ")
 }
@@ -274,7 +274,7 @@ func (a *Answer) noFault() string {
 	if a.NoFault == "" {
 		return ""
 	}
-	return fmt.Sprintf("two hosts get the lock%s even without a fault (%s)", a.on(), a.NoFault)
+	return fmt.Sprintf("two workers get the lock%s even without a fault (%s)", a.on(), a.NoFault)
 }
 
 // sortCauses sorts causes in the order of the fault catalogue, which starts with the most common

@@ -19,10 +19,10 @@ func TestCompared(t *testing.T) {
 		}
 	}
 	for want, change := range map[string]func(*results.Assessment){
-		"no difference from a correct lock in 2 runs":                                    func(*results.Assessment) {},
-		"worse than a correct lock in 1 of 2 runs: double-grant":                         unexpected(scenario.Safety, "double-grant was found, and the library is to blame"),
-		"no difference from a correct lock in 1 of 2 runs, and the others are unclear":   unexpected(scenario.Availability, "fewer acquires than the scenario demands"),
-		"no difference from a correct lock in 1 of 2 runs, and the others are unclear, ": func(a *results.Assessment) { a.Trust = &results.Trust{Doubts: []string{"x"}} },
+		"no difference from a correct lock in 2 runs":                                         func(*results.Assessment) {},
+		"worse than a correct lock in 1 of 2 runs: double-grant":                              unexpected(scenario.Safety, "double-grant was found, and the library is to blame"),
+		"no difference from a correct lock in 1 of 2 runs, and the others are inconclusive":   unexpected(scenario.Availability, "fewer acquires than the scenario demands"),
+		"no difference from a correct lock in 1 of 2 runs, and the others are inconclusive, ": func(a *results.Assessment) { a.Trust = &results.Trust{Doubts: []string{"x"}} },
 	} {
 		canary := assess("single", "pause-after-acquire", "none", 1, checker.Violated, lost)
 		canary.Canary = true
@@ -43,7 +43,7 @@ func TestCompared(t *testing.T) {
 // The verdict counts the locks that broke, and also those without a result. It says whether the
 // locks had a guard.
 func TestVerdict(t *testing.T) {
-	broken := []Harm{{What: checker.LostUpdate, Causes: []string{"a paused host"}}}
+	broken := []Harm{{What: checker.LostUpdate, Causes: []string{"a paused worker"}}}
 	lock := func(system, guard string, broken []Harm, withstood ...string) *Answer {
 		return &Answer{System: system, Guard: guard, Broken: broken, Withstood: withstood, Tried: map[string]*Share{guard: {Broken: len(broken), Of: 3}}}
 	}
@@ -91,7 +91,7 @@ func TestGuardsBroke(t *testing.T) {
 	} {
 		runs = append(runs, &results.Saved{Assessment: a})
 	}
-	if got, want := NewDigest(runs).GuardsBroke(), "fence: the token did not grow (1 scenario), or a late write came before the greater token (1 scenario); atomic: lost-update with running late"; got != want {
+	if got, want := NewDigest(runs).GuardsBroke(), "fence: the token did not grow (1 scenario), or a late write arrived before the higher token (1 scenario); atomic: lost-update with running late"; got != want {
 		t.Errorf("%q, expected %q", got, want)
 	}
 }
@@ -105,7 +105,7 @@ func TestReplaced(t *testing.T) {
 	}
 }
 
-// If two hosts get the lock without any fault, no fault is named as the cause. The answer says so
+// If two workers get the lock without any fault, no fault is named as the cause. The answer says so
 // once for all scenarios.
 func TestNoFault(t *testing.T) {
 	twice := checker.Finding{ID: checker.DoubleGrant, Blame: "library", Words: "w1 and w2 both had the lock"}
@@ -116,7 +116,7 @@ func TestNoFault(t *testing.T) {
 			for _, control := range []bool{false, true} {
 				a := assess("mine", name, "none", 1, checker.Violated, twice, lost)
 				a.Lock, a.Control, a.AsExpected = "python3 mine.py", control, false
-				a.Differences = []scenario.Difference{{Kind: scenario.Safety, Text: "the outcome is violated, expected safe: " + name}}
+				a.Differences = []scenario.Difference{{Kind: scenario.Safety, Text: "the run is broken, but should be safe: " + name}}
 				if !control && name != baseline {
 					a.Verdict.Faults = []checker.FaultOps{{ID: "f1", Name: "pause-host"}}
 				}
@@ -130,22 +130,22 @@ func TestNoFault(t *testing.T) {
 		}
 		return NewDigest(all)
 	}
-	const fails = "two hosts get the lock even without a fault (baseline)"
+	const fails = "two workers get the lock even without a fault (baseline)"
 	d := runs("kill-holder", baseline, "late")
 	a := d.Answers()[0]
 	if got := a.BrokenBy(60); got != fails {
 		t.Errorf("broken by %q", got)
 	}
-	if got := a.BrokenBy(42); got != "two hosts get it without a fault" {
+	if got := a.BrokenBy(42); got != "two workers get it without a fault" {
 		t.Errorf("broken by %q", got)
 	}
 	if got := Verdict(d.Answers()); got != "mine: "+fails {
 		t.Errorf("the verdict is %q", got)
 	}
-	if got := a.Words(); !strings.Contains(got, "Broken: "+fails) || strings.Contains(got, "a paused host") {
+	if got := a.Words(); !strings.Contains(got, "Broken: "+fails) || strings.Contains(got, "a paused worker") {
 		t.Errorf("the answer is %q", got)
 	}
-	if got, want := d.SelfTest(), "0 of 6 runs on local as with a correct lock; 3 do not show what a fault does, because the lock fails without one, too"; got != want {
+	if got, want := d.SelfTest(), "0 of 6 runs on local servers ended as with a correct lock; 3 do not show what a fault does, because the lock fails without one, too"; got != want {
 		t.Errorf("%q, expected %q", got, want)
 	}
 	if got := doubts(d.Assessments()); len(got) != 1 {
@@ -156,7 +156,7 @@ func TestNoFault(t *testing.T) {
 	}
 	d = runs("kill-holder")
 	d.Runs[1].Verdict.Findings[0].Blame = "server" // another component is to blame, so the fault is the cause
-	if got := d.Answers()[0].BrokenBy(60); got != "a paused host" {
+	if got := d.Answers()[0].BrokenBy(60); got != "a paused worker" {
 		t.Errorf("broken by %q", got)
 	}
 }

@@ -84,7 +84,7 @@ func (a *Answer) Tone() string {
 func (a *Answer) BrokenBy(width int) string {
 	if words := a.noFault(); words != "" { // a fault is not the cause then
 		if utf8.RuneCountInString(words) > width {
-			words = "two hosts get it without a fault"
+			words = "two workers get it without a fault"
 		}
 		return words
 	}

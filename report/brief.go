@@ -13,6 +13,7 @@ import (
 
 	"lockchaos/checker"
 	"lockchaos/internal/program"
+	"lockchaos/internal/prose"
 	"lockchaos/locks"
 	"lockchaos/report/clean"
 	"lockchaos/results"
@@ -113,7 +114,7 @@ func (d *Digest) expected() string {
 			doubted++
 		}
 	}
-	s := fmt.Sprintf("%s%d of %s on %s %s", subject, n, count(len(as), "run"), strings.Join(slices.Sorted(maps.Keys(worlds)), ", "), good)
+	s := fmt.Sprintf("%s%d of %s %s ended %s", subject, n, count(len(as), "run"), prose.Where(slices.Sorted(maps.Keys(worlds))...), good)
 	if prevented > 0 {
 		s += fmt.Sprintf(" (in %d, the tested situation did not occur, perhaps because of the lock)", prevented)
 	}
@@ -281,7 +282,7 @@ func (d *Digest) guardTable(all []*Answer, width int) string {
 		head, _, _ := strings.Cut(b.String(), "\n")
 		if utf8.RuneCountInString(head) <= width || len(guards) < 2 {
 			var legend []string
-			for _, g := range [][2]string{{workload.None, "the lock alone"}, {"fence", "the resource checks a token"}, {"version", "compare-and-set"}, {"atomic", "one step"}} {
+			for _, g := range [][2]string{{workload.None, "the lock alone"}, {"fence", "the resource checks a token"}, {"version", "compare-and-set"}, {"atomic", "an atomic update"}} {
 				if slices.Contains(guards, g[0]) {
 					legend = append(legend, g[0]+": "+g[1])
 				}
@@ -289,7 +290,7 @@ func (d *Digest) guardTable(all []*Answer, width int) string {
 			if strings.Contains(b.String(), "·") {
 				legend = append(legend, "·: not tried")
 			}
-			b.WriteString(hanging(width, "", 0, strings.Join(legend, "; ")) + program.Name() + " list explains all guards")
+			b.WriteString(hanging(width, "", 0, strings.Join(legend, "; ")) + program.Name() + " list guards explains each guard")
 			if left+small > 0 {
 				b.WriteString("; the report has all locks and guards")
 			}
@@ -361,7 +362,7 @@ func (d *Digest) GuardsBroke() string {
 		why = append(why, fmt.Sprintf("the token did not grow (%s)", count(order, "scenario")))
 	}
 	if late > 0 {
-		why = append(why, fmt.Sprintf("a late write came before the greater token (%s)", count(late, "scenario")))
+		why = append(why, fmt.Sprintf("a late write arrived before the higher token (%s)", count(late, "scenario")))
 	}
 	if len(why) > 0 {
 		others = append([]string{"fence: " + strings.Join(why, ", or ")}, others...)
@@ -395,7 +396,7 @@ func (q *Question) outcomes(width int) string {
 
 // happened says what happened in the trials of a cell.
 func (c *Cell) happened() string {
-	t, s := c.Shown, c.Mark
+	t, s, blame := c.Shown, c.Mark, ""
 	if words := t.prevented(); words != "" {
 		return words
 	}
@@ -405,9 +406,9 @@ func (c *Cell) happened() string {
 			s += fmt.Sprintf(", in %d of %d trials", n, len(c.Runs))
 		}
 	} else if harm := c.harm(); harm != "" {
-		s = broken + ", " + harm
+		s = broken + " (" + harm + ")"
 		if t.Blame != "" {
-			s += ", blame: " + t.Blame
+			blame = ". Blame: " + t.Blame
 		}
 		if c.Rate.Of > 1 {
 			s += fmt.Sprintf(", in %d of %d trials", c.Rate.N, c.Rate.Of)
@@ -420,9 +421,9 @@ func (c *Cell) happened() string {
 	case t.held && c.Guard != workload.None:
 		return s + ": the lock failed, but the guard prevented damage"
 	case t.Story != "":
-		return s + ": " + t.Story
+		s += ": " + t.Story
 	}
-	return s
+	return s + blame
 }
 
 func lines(s string) int { return strings.Count(s, "\n") }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"lockchaos/internal/plural"
 	"lockchaos/report/clean"
 	"lockchaos/results"
 )
@@ -25,11 +26,11 @@ func (x *Comparison) causesHeadline() string {
 	var parts []string
 	for i, gap := range []string{c.GapA, c.GapB} {
 		if gap != "" {
-			parts = append(parts, "INCOMPLETE: the search "+sides[i]+" ("+clean.Line(gap, maxWords)+").")
+			parts = append(parts, "INCONCLUSIVE: the search "+sides[i]+" ("+clean.Line(gap, maxWords)+").")
 		}
 	}
 	if x.Gap != "" {
-		parts = append(parts, "INCOMPLETE: "+clean.Line(x.Gap, maxWords)+".")
+		parts = append(parts, "INCONCLUSIVE: "+clean.Line(x.Gap, maxWords)+".")
 	}
 	came := len(oneForEachBug(c.New()))
 	switch {
@@ -41,7 +42,7 @@ func (x *Comparison) causesHeadline() string {
 		parts = append(parts, "There is no new bug.")
 	}
 	if len(c.Went) > 0 && c.GapB == "" {
-		parts = append(parts, count(len(oneForEachBug(c.Went)), "bug")+" went.")
+		parts = append(parts, plural.Either(len(oneForEachBug(c.Went)), "bug is", "bugs are")+" gone.")
 	}
 	return strings.Join(parts, " ")
 }
@@ -80,9 +81,9 @@ func (x *Comparison) CauseLines() (lines []string) {
 			lines = append(lines, line)
 		}
 	}
-	list("came", "only after", c.GapA, c.Came)
-	list("went", "only before", c.GapB, c.Went)
-	list("stayed", "", "", c.Stayed)
+	list("new", "only after", c.GapA, c.Came)
+	list("gone", "only before", c.GapB, c.Went)
+	list("still there", "", "", c.Stayed)
 	if c.Note != "" {
 		lines = append(lines, c.Note)
 	}

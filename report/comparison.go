@@ -9,6 +9,7 @@ import (
 
 	"lockchaos/checker"
 	"lockchaos/internal/markdown"
+	"lockchaos/internal/plural"
 	"lockchaos/report/clean"
 	"lockchaos/report/stats"
 	"lockchaos/results"
@@ -95,13 +96,13 @@ func (x *Comparison) Headline() string {
 		return x.checksHeadline()
 	}
 	if x.Compared == 0 {
-		s := "Nothing was compared: no cell is in both sets."
+		s := "Nothing was compared: no test is in both sets."
 		if x.New+x.Missing > 0 || x.Gap != "" {
-			s = x.Regressions() + ". No cell is in both sets."
+			s = x.Regressions() + ". No test is in both sets."
 		}
 		return s
 	}
-	return fmt.Sprintf("%s compared, %d the same in both. %s", count(x.Compared, "cell"), len(x.Same), x.Regressions())
+	return fmt.Sprintf("%s compared, %d the same in both. %s", count(x.Compared, "test"), len(x.Same), x.Regressions())
 }
 
 // Regressions says how many cells have a new problem.
@@ -114,16 +115,16 @@ func (x *Comparison) Regressions() string {
 	}
 	var parts []string
 	if broken > 0 {
-		parts = append(parts, "NEWLY BROKEN: "+count(broken, "cell"))
+		parts = append(parts, "NEWLY BROKEN: "+count(broken, "test"))
 	}
 	if n := x.New - broken; n > 0 {
-		parts = append(parts, "NEWLY NOT AS EXPECTED: "+count(n, "cell"))
+		parts = append(parts, "NEWLY NOT AS EXPECTED: "+count(n, "test"))
 	}
 	if x.Missing > 0 {
-		parts = append(parts, fmt.Sprintf("INCOMPLETE: the second set lacks %s of the first", count(x.Missing, "result")))
+		parts = append(parts, fmt.Sprintf("INCONCLUSIVE: the second set lacks %s of the first", count(x.Missing, "result")))
 	}
 	if x.Gap != "" {
-		parts = append(parts, "INCOMPLETE: "+clean.Line(x.Gap, maxWords))
+		parts = append(parts, "INCONCLUSIVE: "+clean.Line(x.Gap, maxWords))
 	}
 	return cmp.Or(strings.Join(parts, ", "), "Nothing is newly broken.")
 }
@@ -154,7 +155,7 @@ func (x *Comparison) Notes() string {
 			if n := len(cells) - 3; n > 1 {
 				shown = append(cells[:3:3], fmt.Sprintf("%d more", n))
 			}
-			notes = append(notes, fmt.Sprintf("%s: not run in %s: %s.", sides[i], count(len(cells), "cell"), strings.Join(shown, "; ")))
+			notes = append(notes, fmt.Sprintf("%s: not run in %s: %s.", sides[i], count(len(cells), "test"), strings.Join(shown, "; ")))
 		}
 	}
 	if len(x.Dropped) > 0 {
@@ -163,11 +164,7 @@ func (x *Comparison) Notes() string {
 	if x.onRates != "" {
 		notes = append(notes, x.onRates)
 	} else if x.Few > 0 {
-		have := "1 cell has"
-		if x.Few > 1 {
-			have = fmt.Sprintf("%d cells have", x.Few)
-		}
-		notes = append(notes, have+" too few trials for a significant difference: each set needs at least 4, and more if there are many cells (--trials).")
+		notes = append(notes, "Too few trials to compare how often "+plural.Either(x.Few, "test breaks", "tests break")+": raise --trials in both sets, to 4 or more.")
 	}
 	return strings.Join(notes, "\n")
 }
@@ -197,9 +194,9 @@ func (c *Change) Note() string {
 	case c.A == nil || c.B == nil:
 		return ""
 	case c.Significant:
-		return fmt.Sprintf("a SIGNIFICANT change of the rate (Fisher's exact test, p = %.2g, corrected for the number of cells)", c.P)
+		return fmt.Sprintf("a SIGNIFICANT change of the rate (Fisher's exact test, p = %.2g, corrected for the number of tests)", c.P)
 	case c.P <= 1-stats.Confidence:
-		return fmt.Sprintf("not significant: p = %.2g alone, but with this many cells it can be chance", c.P)
+		return fmt.Sprintf("not significant: p = %.2g alone, but with this many tests it can be chance", c.P)
 	}
 	return fmt.Sprintf("the change of the rate is not significant (Fisher's exact test, p = %.2g)", c.P)
 }
@@ -267,7 +264,7 @@ func (x *Comparison) markdown(s *strings.Builder) {
 		}
 		row := markdown.Row(md(c.System), md(c.Guard), md(c.Column), md(c.A.Story()), md(c.B.Story()), says)
 		if s.Len()+len(row) > MaxMarkdown-room {
-			fmt.Fprintf(s, "\n*%s left out, because the report would be too long.*\n", count(len(x.Changed)-i, "cell"))
+			fmt.Fprintf(s, "\n*%s left out, because the report would be too long.*\n", count(len(x.Changed)-i, "test"))
 			break
 		}
 		s.WriteString(row)

@@ -107,7 +107,7 @@ func fewer(a, b history.Phases) bool {
 
 // triesAround describes how often the hosts got the lock before, during and after a fault.
 func triesAround(f checker.FaultOps) string {
-	return fmt.Sprintf("%s (%s): the hosts got the lock in %s tries before it, %s during it, %s after it", f.ID, f.Name, ops(f.Before), ops(f.During), ops(f.After))
+	return fmt.Sprintf("%s (%s): the workers got the lock in %s tries before it, %s during it, %s after it", f.ID, f.Name, ops(f.Before), ops(f.During), ops(f.After))
 }
 
 func ops(o history.Ops) string { return fmt.Sprintf("%d of %d", o.Grants, o.Attempts) }

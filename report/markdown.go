@@ -131,7 +131,7 @@ func markdownGroup(g *Group) string {
 
 // markdownScenarios returns the matrix, with a row for each scenario.
 func markdownScenarios(d *Digest) []string {
-	rows := []string{"\n" + markdown.Head("scenario", "broken", "safe", "unclear", "without the fault")}
+	rows := []string{"\n" + markdown.Head("scenario", "broken", "safe", "inconclusive", "without the fault")}
 	for _, s := range d.Answers() {
 		for _, q := range s.Questions {
 			by := map[string][]string{}

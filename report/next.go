@@ -17,7 +17,7 @@ func (d *Digest) nextStep() string {
 	case len(d.Questions) < 2:
 		return ""
 	case d.selfTest():
-		return "next: " + program.Name() + " init python begins a test of your own lock, " + advise
+		return "next: " + program.Name() + " init python starts a test of your own lock, and " + advise
 	}
 	return "next: " + advise
 }

@@ -20,8 +20,11 @@ type Overview struct {
 
 // StatusWord returns a status as reports show it.
 func StatusWord(s results.Status) string {
-	if s == results.Passed || s == results.Known {
+	switch s {
+	case results.Passed, results.Known:
 		return string(s)
+	case results.Unanswered:
+		return "INCONCLUSIVE"
 	}
 	return strings.ToUpper(string(s))
 }
@@ -35,7 +38,7 @@ func AnswerWords(r *results.Result) string {
 	if !strings.HasSuffix(gap, "?") {
 		gap += "."
 	}
-	return clean.Line(r.Answer, maxWords) + " Incomplete: " + gap
+	return clean.Line(r.Answer, maxWords) + " Inconclusive: " + gap
 }
 
 // Heading names the result, with its shard.

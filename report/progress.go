@@ -200,7 +200,7 @@ type Shrinking struct {
 
 // NewShrinking returns a Shrinking for a search that starts with s. kind is the finding to keep.
 func NewShrinking(w io.Writer, live bool, kind string, s *scenario.Scenario) *Shrinking {
-	fmt.Fprintf(w, "shrinking a run with %s and %s that shows %s\n", count(len(s.Faults), "fault"), count(s.Hosts, "host"), clean.Text(kind))
+	fmt.Fprintf(w, "shrinking a run with %s and %s that shows %s\n", count(len(s.Faults), "fault"), count(s.Hosts, "worker"), clean.Text(kind))
 	return &Shrinking{w: w, live: live, faults: len(s.Faults), left: len(s.Faults), hosts: s.Hosts}
 }
 
@@ -209,7 +209,7 @@ const maxSilentRuns = 100
 
 // Tried reports the number of runs so far, and the smallest schedule that still has the finding.
 func (s *Shrinking) Tried(runs int, best *scenario.Scenario) {
-	line := fmt.Sprintf("%d of %d faults and %s left after %s", len(best.Faults), s.faults, count(best.Hosts, "host"), count(runs, "run"))
+	line := fmt.Sprintf("%d of %d faults and %s left after %s", len(best.Faults), s.faults, count(best.Hosts, "worker"), count(runs, "run"))
 	if s.live {
 		if time.Since(s.drawn) > 100*time.Millisecond {
 			s.drawn = time.Now()

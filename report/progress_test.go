@@ -24,15 +24,15 @@ func TestShrinking(t *testing.T) {
 		s.Clear()
 		return out.String()
 	}
-	const want = "shrinking a run with 22 faults and 5 hosts that shows lost-update\n" +
-		"11 of 22 faults and 5 hosts left after 12 runs\n" +
-		"11 of 22 faults and 5 hosts left after 113 runs\n" +
-		"11 of 22 faults and 4 hosts left after 114 runs\n"
+	const want = "shrinking a run with 22 faults and 5 workers that shows lost-update\n" +
+		"11 of 22 faults and 5 workers left after 12 runs\n" +
+		"11 of 22 faults and 5 workers left after 113 runs\n" +
+		"11 of 22 faults and 4 workers left after 114 runs\n"
 	if got := tell(false); got != want {
 		t.Errorf("got\n%swant\n%s", got, want)
 	}
 	live := tell(true)
-	if !strings.Contains(live, "\r\x1b[K22 of 22 faults and 5 hosts left after 10 runs") || !strings.HasSuffix(live, "\r\x1b[K") || strings.Count(live, "\n") != 1 {
+	if !strings.Contains(live, "\r\x1b[K22 of 22 faults and 5 workers left after 10 runs") || !strings.HasSuffix(live, "\r\x1b[K") || strings.Count(live, "\n") != 1 {
 		t.Errorf("on a terminal: %q", live)
 	}
 }

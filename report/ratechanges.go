@@ -35,12 +35,12 @@ func (x *Comparison) compareRates(a, b *results.Result) {
 	for _, i := range rise.Among(pairs) {
 		r, was := paired[i], pairs[i].Before
 		x.Failures = append(x.Failures, failureOf(b, results.Check{Name: r.Name, Run: r.Run, Incident: r.Incident}))
-		words := fmt.Sprintf("%d of %d faults gave the lock to two workers, against %d of %d before. Chance does not explain that", r.Broken, r.Faults, was.N, was.Of)
+		words := fmt.Sprintf("%d of %d faults gave the lock to two workers, against %d of %d before. That is too large a rise for chance", r.Broken, r.Faults, was.N, was.Of)
 		x.lines = append(x.lines, "more often: "+checkWords(results.Check{Name: r.Name, Words: words}))
 	}
 	if x.Few > 0 {
-		x.onRates = fmt.Sprintf("Too few faults for %d of %d rates: the fewest has %d that no slow machine has hindered. To see a rise from 10 %% to 60 %%, both results need %d of a kind: use a longer --for.",
-			x.Few, len(pairs), fewest, rise.Enough)
+		x.onRates = fmt.Sprintf("To see if a lock breaks more often, use a longer --for: a fault needs %d valid tries, but had only %d.",
+			rise.Enough, fewest)
 	}
 }
 
@@ -52,7 +52,7 @@ func (x *Comparison) compareOutages(a, b *results.Result) {
 			continue
 		}
 		check := results.Check{Name: now.Name + ", outage", Run: now.Run}
-		check.Words = fmt.Sprintf("nobody could work for %s, against %s before (medians). Chance does not explain that",
+		check.Words = fmt.Sprintf("nobody could work for %s, against %s before (medians). That is too large a rise for chance",
 			duration.Seconds(rise.Median(now.Lengths)), duration.Seconds(rise.Median(a.Outages[i].Lengths)))
 		x.Failures = append(x.Failures, failureOf(b, check))
 		x.lines = append(x.lines, "longer: "+checkWords(check))

@@ -82,7 +82,7 @@ func (a *Answer) noteReach(rows []Row) {
 	}
 	a.Topology = strings.Join(all, " and ")
 	if len(unused) > 0 {
-		a.Basis = strings.Join(appendNew(nil, a.Basis, "announced, but not tested: "+strings.Join(unused, ", ")), "; ")
+		a.Basis = strings.Join(appendNew(nil, a.Basis, "declared by the adapter, but not tested: "+strings.Join(unused, ", ")), "; ")
 	}
 	for _, caveat := range caveats {
 		a.Basis = strings.Join(appendNew(nil, a.Basis, clean.Line(caveat, maxWords)), "; ")

@@ -66,7 +66,7 @@ func TestUnlikeLocksAreNotRanked(t *testing.T) {
 	idle := &results.Saved{Assessment: assess("idle", baseline, "none", 1, checker.Safe)}
 	for _, write := range []func(io.Writer, *Digest) error{briefly, Comment} {
 		got := textOf(t, write, first, paused("second", "b", checker.Safe), idle)
-		if !strings.Contains(got, "chaos versus") || strings.Contains(got, "idle") || !strings.Contains(got, "in 1 run with a paused host") {
+		if !strings.Contains(got, "chaos versus") || strings.Contains(got, "idle") || !strings.Contains(got, "in 1 run with a paused worker") {
 			t.Error(got)
 		}
 		if got := textOf(t, write, first, paused("second", "a", checker.Safe), idle); strings.Contains(got, "no ranking") {

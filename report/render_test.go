@@ -260,10 +260,10 @@ func TestNewlyUnexpected(t *testing.T) {
 		a, b []*results.Saved
 		want string
 	}{
-		{"worse", documented, worse, "NEWLY NOT AS EXPECTED: 1 cell"},
+		{"worse", documented, worse, "NEWLY NOT AS EXPECTED: 1 test"},
 		{"the same", worse, worse, "Nothing is newly broken."},
 		{"mended", worse, documented, "Nothing is newly broken."},
-		{"added", documented, append(documented, added...), "NEWLY NOT AS EXPECTED: 1 cell"},
+		{"added", documented, append(documented, added...), "NEWLY NOT AS EXPECTED: 1 test"},
 	} {
 		if x := NewComparison(NewDigest(c.a), NewDigest(c.b)); x.Regressions() != c.want || (x.New > 0) != (c.want[0] == 'N' && c.want[1] == 'E') {
 			t.Errorf("%s: %s, %d new", c.what, x.Regressions(), x.New)
@@ -318,14 +318,14 @@ func TestCompareFew(t *testing.T) {
 	}
 	b = append(b, trials("b", 1, 1)...)
 	for want, with := range map[string][]*results.Saved{
-		"1 cell compared, 1 the same in both. Nothing is newly broken.\n": b,
-		"Nothing was compared: no cell is in both sets.\n":                b[1:],
+		"1 test compared, 1 the same in both. Nothing is newly broken.\n": b,
+		"Nothing was compared: no test is in both sets.\n":                b[1:],
 	} {
 		var out strings.Builder
 		if err := NewComparison(NewDigest(a), NewDigest(with)).Terminal(&out); err != nil {
 			t.Fatal(err)
 		}
-		if s := out.String(); !strings.HasPrefix(s, want) || strings.Count(s, "not run") != 2 || !strings.Contains(s, "\nbefore: not run in 1 cell: single × none, b.\n") {
+		if s := out.String(); !strings.HasPrefix(s, want) || strings.Count(s, "not run") != 2 || !strings.Contains(s, "\nbefore: not run in 1 test: single × none, b.\n") {
 			t.Errorf("expected %q first:\n%s", want, s)
 		}
 	}

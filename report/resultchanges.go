@@ -77,13 +77,13 @@ func CompareChecks(a, b *results.Result) *Comparison {
 		case mayBeCorrected:
 			change, x.Gap = "only after", "the result before (an earlier release searched less, and with another version or other settings: repeat it)"
 		case fails(c.Status) && before == results.Passed, c.Status == results.Failed && !paired && a.Complete:
-			change, x.Failures = "came", append(x.Failures, failureOf(b, c))
+			change, x.Failures = "new", append(x.Failures, failureOf(b, c))
 		case c.Status == results.Failed && !paired:
 			change, x.Gap = "only after", "the result before ("+a.Gap+")"
 		case c.Status == results.Passed && fails(before):
-			change, c.Words = "went", ""
+			change, c.Words = "gone", ""
 		case c.Status == results.Failed:
-			change = "stayed"
+			change = "still there"
 		default:
 			continue
 		}
@@ -107,7 +107,7 @@ func (x *Comparison) Against(b *results.Result) {
 	case !b.Complete:
 		x.Gap = "the result after (" + b.Gap + ")"
 	case open >= 0 && b.ExitCode != results.ExitExpected:
-		x.Gap = "the result after (no verdict for " + checkWords(b.Checks[open]) + ")"
+		x.Gap = "the result after (no result for " + checkWords(b.Checks[open]) + ")"
 	}
 }
 
@@ -162,7 +162,7 @@ func (x *Comparison) checksHeadline() string {
 		}
 	}
 	if gap := cmp.Or(strings.Join(open, "; "), x.Gap); gap != "" {
-		words = append(words, "INCOMPLETE: "+clean.Line(gap, maxWords)+".")
+		words = append(words, "INCONCLUSIVE: "+clean.Line(gap, maxWords)+".")
 	}
 	switch {
 	case words != nil:

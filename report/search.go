@@ -33,7 +33,7 @@ func (d *Digest) SearchNotes() []string {
 	if d.Missing == "" || d.Missing == s.Answer {
 		return s.Notes
 	}
-	return append([]string{"INCOMPLETE: " + clean.Line(d.Missing, maxWords) + "."}, s.Notes...)
+	return append([]string{"INCONCLUSIVE: " + clean.Line(d.Missing, maxWords) + "."}, s.Notes...)
 }
 
 // found returns the finding for which a search has saved the run, or nil.
@@ -84,7 +84,7 @@ func (t *RunSummary) CauseLines() (lines []string) {
 		lines = append(lines, clean.Line(fmt.Sprintf("known: %s, %s. %s", k.Label(), k.Summary, k.Address), maxWords))
 	}
 	if c.Calls != "" {
-		lines = append(lines, clean.Line("calls: "+c.Calls, maxWords))
+		lines = append(lines, clean.Line("operations: "+c.Calls, maxWords))
 	}
 	return lines
 }
@@ -224,7 +224,7 @@ func searchText(d *Digest, width int) string {
 		}
 		text += sequence.Text(t.Steps()) + "repeat: " + t.Repeat + "\n"
 		if only := t.cause().Only; only != "" {
-			text += "check a fix: add --lock NEW to that, or --only " + clean.Line(only, maxWords) + " to the search\n"
+			text += "to check a fix: add --lock NEW to that command, or --only " + clean.Line(only, maxWords) + " to the search\n"
 		}
 		text += "\n"
 	}

@@ -48,7 +48,7 @@ func (d *Digest) SearchHeadline() string {
 	counts := []string{count(len(a.bugs), "bug")}
 	switch {
 	case d.Missing != "" && a.bugs == nil:
-		counts[0] = "NO VERDICT"
+		counts[0] = "INCONCLUSIVE"
 	case d.Missing != "":
 		counts[0] += " so far"
 	case a.bugs == nil && a.accepted != nil:
@@ -117,7 +117,7 @@ func (a searchAnswer) entries(cuts int) (text string) {
 	}
 	if named != nil {
 		const mostChars = 400
-		text += a.wrap(clean.Line(fmt.Sprintf("… and %d more on the page: %s.", len(named), strings.Join(named, ", ")), mostChars))
+		text += a.wrap(clean.Line(fmt.Sprintf("… and %d more in the report: %s.", len(named), strings.Join(named, ", ")), mostChars))
 	}
 	return text
 }
@@ -170,7 +170,7 @@ func (a searchAnswer) trace(room int) string {
 		return ""
 	}
 	t := a.RunOf(all[0])
-	return "\nHow bug 1 happens (-v and the page show all):\n" + sequence.Text(t.BriefSteps(max(room, 3))) + "repeat: " + t.Repeat + "\n\n"
+	return "\nHow bug 1 happens (-v and the report show every step):\n" + sequence.Text(t.BriefSteps(max(room, 3))) + "repeat: " + t.Repeat + "\n\n"
 }
 
 // Confirmed writes the bugs of a search that goes on, each with its short trace.

@@ -102,7 +102,7 @@ func TestMissing(t *testing.T) {
 		if err := f(&without, NewDigest(savedRuns())); err != nil {
 			t.Fatal(err)
 		}
-		if !bytes.Contains(with.Bytes(), []byte("1 of 3 shards missing or incomplete")) || bytes.Contains(without.Bytes(), []byte("shards")) {
+		if !bytes.Contains(with.Bytes(), []byte("1 of 3 shards missing or unfinished")) || bytes.Contains(without.Bytes(), []byte("shards")) {
 			t.Errorf("%s: it does not say what is missing, or says it where nothing is:\n%s", name, with.String())
 		}
 	}

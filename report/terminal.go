@@ -10,6 +10,7 @@ import (
 
 	"lockchaos/checker"
 	"lockchaos/internal/plural"
+	"lockchaos/internal/prose"
 	"lockchaos/report/clean"
 	"lockchaos/results"
 	"lockchaos/scenario"
@@ -244,7 +245,7 @@ func tally(v *checker.Verdict, which func(checker.Finding) bool) string {
 }
 
 // blameWords explains the names in a verdict that a new reader does not understand.
-var blameWords = map[string]string{checker.BlameHolder: "host that continued without the lock"}
+var blameWords = map[string]string{checker.BlameHolder: "worker that continued without the lock", checker.BlameClock: "clock of a worker"}
 
 // blameText names the components to blame for the first causes.
 func blameText(v *checker.Verdict) string {
@@ -343,8 +344,8 @@ func summary(b *strings.Builder, as []*results.Assessment, dir string) {
 			doubted++
 		}
 	}
-	fmt.Fprintf(b, "%s on %s: %d safe, %d broken, %d inconclusive",
-		count(standing, "run"), strings.Join(slices.Sorted(maps.Keys(worlds)), ", "), outcomes[checker.Safe], outcomes[checker.Violated], outcomes[checker.Inconclusive])
+	fmt.Fprintf(b, "%s %s: %d safe, %d broken, %d inconclusive",
+		count(standing, "run"), prose.Where(slices.Sorted(maps.Keys(worlds))...), outcomes[checker.Safe], outcomes[checker.Violated], outcomes[checker.Inconclusive])
 	if failed > 0 {
 		fmt.Fprintf(b, ", %d failed", failed)
 	}
@@ -378,7 +379,7 @@ func costlyFindings(a *results.Assessment) string {
 	if what == "" {
 		return ""
 	}
-	return fmt.Sprintf("%s, guard %s: %s; two hosts had the lock for %s ms, none for %s ms", a.Scenario, a.Guard, what,
+	return fmt.Sprintf("%s, guard %s: %s; two workers had the lock for %s ms, none for %s ms", a.Scenario, a.Guard, what,
 		millis(a.Verdict.SeveralHolders), millis(a.Verdict.NoHolder))
 }
 

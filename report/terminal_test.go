@@ -34,7 +34,7 @@ func assessments() []*results.Assessment {
 	control.Control = true
 	odd := assess("redlock", "majority-down", "none", 1, checker.Inconclusive)
 	odd.AsExpected = false
-	odd.Differences = []scenario.Difference{{Kind: scenario.Proof, Text: "the outcome is inconclusive, expected safe"}}
+	odd.Differences = []scenario.Difference{{Kind: scenario.Proof, Text: "the run is inconclusive, but should be safe"}}
 	odd.Verdict.Reasons = []string{"a fault without proof"}
 	broken := assess("redlock", "baseline", "none", 1, "")
 	broken.AsExpected, broken.Verdict = false, nil
@@ -62,7 +62,7 @@ func TestWrongLock(t *testing.T) {
 		if err := Brief(&b, NewDigest([]*results.Saved{{Assessment: a}}), 0); err != nil {
 			t.Fatal(err)
 		}
-		if text := strings.Join(strings.Fields(b.String()), " "); strings.Contains(text, "lock alone w1 extended the lock of w2 at 4648.6 ms; a correct lock never does. Broken, lost-update, blame: host that continued without the lock") != want {
+		if text := strings.Join(strings.Fields(b.String()), " "); strings.Contains(text, "lock alone w1 extended the lock of w2 at 4648.6 ms; a correct lock never does. Broken (lost-update): w1 went on. 1 update is lost. Blame: worker that continued without the lock") != want {
 			t.Errorf("expected %v:\n%s", want, b.String())
 		}
 	}
@@ -117,7 +117,7 @@ func TestShare(t *testing.T) {
 		}
 	}
 	var b bytes.Buffer
-	if err := Terminal(&b, []*results.Assessment{good}, "", 0); err != nil || !strings.Contains(b.String(), "\n1 run on local: 1 safe") {
+	if err := Terminal(&b, []*results.Assessment{good}, "", 0); err != nil || !strings.Contains(b.String(), "\n1 run on local servers: 1 safe") {
 		t.Errorf("%v\n%s", err, b.String())
 	}
 }

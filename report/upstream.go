@@ -288,7 +288,7 @@ func (u *upstream) repeat() string {
 	_, arguments, _ := strings.Cut(u.Repeat, " ") // the path of the program is that of the sender
 	text := indented("chaos " + clean.Line(arguments, maxWords))
 	if strings.Contains(u.Repeat, " replay ") {
-		return text + "\nTo check a fix, add `--lock NAME@VERSION`, or `--lock` with the command of a patched host.\n"
+		return text + "\nTo check a fix, add `--lock NAME@VERSION`, or `--lock` with the command of an adapter for the patched lock.\n"
 	}
 	return text + "\nTo attach this run, save it with `chaos report RUN -o failure.zip`.\n"
 }

@@ -119,7 +119,7 @@ func TestMerge(t *testing.T) {
 	}{
 		"all": {func(r string) { shard(t, r, 2, nil); shard(t, r, 0, nil); shard(t, r, 1, nil) }, ExitExpected, "c s1 s2 s3 s4", "", "", 0},
 		"one is missing": {func(r string) { shard(t, r, 2, nil); shard(t, r, 0, nil) }, ExitInconclusive, "c s1 s3 s4",
-			"1 of 3 shards missing or incomplete, so the result is only partial: shard 1/3 is missing: 2 of 2 runs", "1 of 3 shards missing", 0},
+			"1 of 3 shards missing or unfinished, so the result is only partial: shard 1/3 is missing: 2 of 2 runs", "1 of 3 shards missing", 0},
 		"one is broken off": {func(r string) { shard(t, r, 2, nil); shard(t, r, 0, broken("s4")); shard(t, r, 1, nil) }, ExitInconclusive, "c s1 s2 s3",
 			"was interrupted: 1 of 3 runs missing: s4 guard none", "1 of 3 shards", 0},
 		"a canary is missing": {func(r string) { shard(t, r, 2, nil); shard(t, r, 0, broken("c")); shard(t, r, 1, nil) }, ExitInconclusive, "c s1 s2 s3 s4",

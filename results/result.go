@@ -189,7 +189,7 @@ func (r *Result) Join() {
 		r.Answer += " Failed: " + strings.Join(names, "; ") + "."
 	}
 	if names := by[Unanswered]; names != nil {
-		r.Answer += " No answer: " + strings.Join(names, "; ") + "."
+		r.Answer += " Inconclusive: " + strings.Join(names, "; ") + "."
 	}
 }
 

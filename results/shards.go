@@ -88,7 +88,7 @@ func Together(found []FoundShard, mixedCommits bool, state func(FoundShard) (Sta
 			if what == "commit" {
 				hint = " (--mixed-commits allows this)"
 			}
-			return nil, &FileError{s.file(), fmt.Errorf("%s is %s, but %s in %s: these shards are not from the same call%s", what, here, there, first.file(), hint)}
+			return nil, &FileError{s.file(), fmt.Errorf("%s is %s, but %s in %s: these shards are not from the same command%s", what, here, there, first.file(), hint)}
 		}
 		tries[s.Shard.Index] = append(tries[s.Shard.Index], s)
 	}
@@ -177,7 +177,7 @@ func (m *Merged) Words() string {
 	if n > most {
 		list += fmt.Sprintf("; and %d more", n-most)
 	}
-	return fmt.Sprintf("%d of %d shards missing or incomplete, so the result is only partial: %s", n, m.Of, list)
+	return fmt.Sprintf("%d of %d shards missing or unfinished, so the result is only partial: %s", n, m.Of, list)
 }
 
 // firstStarted returns the shard that started first.

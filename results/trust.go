@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"lockchaos/checker"
+	"lockchaos/internal/prose"
 )
 
 // Trust says whether other runs of the batch support the verdict of a run.
@@ -154,7 +155,7 @@ func outcomeWords(a *Assessment) string {
 	if a.Error != "" {
 		return "it failed: " + a.Error
 	}
-	return "it is " + string(a.outcome())
+	return "it is " + prose.Outcome(a.outcome())
 }
 
 // SaveVerdict writes the verdict of a run into its directory.

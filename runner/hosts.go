@@ -18,11 +18,11 @@ import (
 
 // ErrHost is wrapped by the error of a run whose host ended by itself or broke
 // the protocol.
-var ErrHost = errors.New("a host failed")
+var ErrHost = errors.New("a worker failed")
 
 // ErrCommand means that the user's host program (lock.command) did not start or broke the protocol.
 // The error of the run wraps it. Other runs with this command would fail, too.
-var ErrCommand = errors.New("the command of the lock does not work")
+var ErrCommand = errors.New("your adapter does not work")
 
 // formError means that a version of a library lacks the chosen form. It counts as ErrCommand, but the
 // user has given no command.
@@ -32,7 +32,7 @@ func (e formError) Error() string { return string(e) }
 func (formError) Unwrap() error   { return ErrCommand }
 
 func (l *activeRun) startHosts(ctx context.Context) error {
-	ctx, cancel := context.WithTimeoutCause(ctx, upLimit, fmt.Errorf("the hosts were not ready within %s", upLimit))
+	ctx, cancel := context.WithTimeoutCause(ctx, upLimit, fmt.Errorf("the workers were not ready within %s", upLimit))
 	defer cancel()
 	errs := make([]error, l.Scenario.Hosts)
 	var wg sync.WaitGroup
@@ -107,11 +107,11 @@ func (s *session) useAbilities(w scenario.Workload, can history.Abilities) {
 func (l *activeRun) announce(threads int) error {
 	first := l.sessions[0]
 	if first.can.Election {
-		return fmt.Errorf("%w: the host is a leader election, and this command needs a lock: test it with chaos explore", ErrCommand)
+		return fmt.Errorf("%w: it runs a leader election, and this command needs a lock: test it with chaos explore", ErrCommand)
 	}
 	for _, s := range l.sessions[threads:] {
 		if s.can != first.can {
-			return fmt.Errorf("%w: %s announced %+v, but %s announced %+v", ErrCommand, first.name, first.can, s.name, s.can)
+			return fmt.Errorf("%w: %s declares the abilities %+v, but %s declares %+v", ErrCommand, first.name, first.can, s.name, s.can)
 		}
 	}
 	if err := l.Scenario.Workload.Fits(first.can); err != nil {

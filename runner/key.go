@@ -17,7 +17,7 @@ import (
 // toldKeys maps a host to the last key that it has told.
 var toldKeys sync.Map
 
-var errOtherKey = errors.New("the host tells another key at each start")
+var errOtherKey = errors.New("it declares another key at each start")
 
 func (r Run) hostID() string {
 	return fmt.Sprintf("%q %q %v", r.Dir, r.Scenario.Lock.Command, r.Scenario.Lock.Settings)

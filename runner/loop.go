@@ -138,7 +138,7 @@ func (l *looper) measure(ctx context.Context, loop *Loop) error {
 		return err
 	}
 	if len(all) == 0 {
-		return fmt.Errorf("none of %d hosts got the lock within %s", loop.Hosts, settleLimit)
+		return fmt.Errorf("none of %d workers got the lock within %s", loop.Hosts, settleLimit)
 	}
 	loop.Rate = float64(len(all)) / time.Since(start).Seconds()
 	slices.Sort(all)

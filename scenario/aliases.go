@@ -18,7 +18,7 @@ var aliases = map[string]struct {
 }{
 	"silent-loss": {
 		[]string{checker.EarlyLoss, checker.DoubleGrant}, []string{checker.EarlyLoss},
-		"early-loss, or double-grant if another host gets the lock",
+		"early-loss, or double-grant if another worker gets the lock",
 	},
 	"double-grant/foreign-extend": {
 		[]string{checker.ForeignExtend}, []string{checker.ForeignExtend, checker.StaleHolder},

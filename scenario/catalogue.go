@@ -112,7 +112,7 @@ func (c Catalogue) Find(arg string) ([]*Scenario, error) {
 		return nil, fmt.Errorf("%w: %s is not a .yaml file", ErrUnknown, arg)
 	}
 	if len(found) == 0 {
-		return nil, fmt.Errorf("%w %q: did you mean %s? chaos list shows all. The name of a file ends in .yaml", ErrUnknown, arg, suggest(arg, names))
+		return nil, fmt.Errorf("%w %q: did you mean %s? chaos list scenarios shows all. The name of a file ends in .yaml", ErrUnknown, arg, suggest(arg, names))
 	}
 	return found, nil
 }

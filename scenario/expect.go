@@ -8,6 +8,7 @@ import (
 
 	"lockchaos/checker"
 	"lockchaos/history"
+	"lockchaos/internal/prose"
 )
 
 // AnyOutcome accepts safe and violated, but not inconclusive. It is for runs whose outcome is not
@@ -36,8 +37,11 @@ func (e Expect) Compare(v *checker.Verdict) []Difference {
 	if v.Outcome == checker.Inconclusive { // an inconclusive run proves nothing
 		kind = Proof
 	}
-	if string(v.Outcome) != e.Outcome && (e.Outcome != AnyOutcome || v.Outcome == checker.Inconclusive) {
-		add(kind, "the outcome is %s, expected %s", v.Outcome, e.Outcome)
+	switch {
+	case e.Outcome == AnyOutcome && v.Outcome == checker.Inconclusive:
+		add(kind, "the run is inconclusive: it shows neither that the lock is safe, nor that it is broken")
+	case e.Outcome != AnyOutcome && string(v.Outcome) != e.Outcome:
+		add(kind, "the run is %s, but should be %s", prose.Outcome(v.Outcome), prose.Outcome(e.Outcome))
 	}
 	if v.Disturbed != "" || len(v.Reasons) > 0 { // a disturbed or interrupted run does not show that a finding is missing
 		kind = Proof
@@ -89,7 +93,7 @@ func (e Expect) Unexpected(f checker.Finding) (Difference, bool) {
 	case f.ID == checker.Wedge:
 		return Difference{Availability, "nobody could get the lock any more"}, true
 	case (f.ID == checker.Lockout || f.ID == checker.SleepingWaiter) && !f.Suspicion():
-		return Difference{Availability, "a host could not get the lock although it was free"}, true
+		return Difference{Availability, "a worker could not get the lock although it was free"}, true
 	case e.Outcome == AnyOutcome || e.anyViolation() || f.Contained || !checker.Safety(f.ID):
 		return Difference{}, false
 	}

@@ -24,7 +24,7 @@ type Scenario struct {
 	// The name of the scenario, such as single/pause-after-acquire. Write the lock system, a slash and a name of your
 	// choice. Each part may have only lowercase letters, digits and hyphens.
 	Name string `yaml:"name"`
-	// A one-line description, which `chaos list` prints.
+	// A one-line description, which `chaos list scenarios` prints.
 	About string `yaml:"about"`
 	// The command that has written this file, such as hammer.
 	MadeBy string `yaml:"made_by,omitempty"`

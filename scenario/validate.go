@@ -127,7 +127,7 @@ func (s *Scenario) validateWorlds() *problem {
 		if p := first(
 			oneOf(path, w, []string{Local, Simulation, Remote}),
 			must(!s.system().OneAddress || w == Local, path, "servers behind one address run only on this machine"),
-			must(s.Lock.System != locks.External || w != Simulation, path, "an external host is a real program and cannot run in the simulation"),
+			must(s.Lock.System != locks.External || w != Simulation, path, "an adapter is a real program and cannot run in the simulation"),
 			must(!s.system().Sharded || w == Local, path, "a Redis Cluster runs only on this machine"),
 			must(s.realFault() == "" || w != Simulation, path, "the fault %s needs real servers", s.realFault()),
 			must(s.system().Service == "" || w == Local, path, "%s runs only on this machine", s.system().Service),
@@ -151,10 +151,10 @@ func (s *Scenario) validateLock() *problem {
 		return first(
 			must(err == nil, "lock.settings", "%v", err),
 			must(l.Key == "" || l.FixedKey || strings.Contains(l.Key, "{lock}"), "lock.key", "%q, expected {lock} in it, which stands for the name of the lock", l.Key),
-			must(len(l.Command) > 0, "lock.command", "none given, expected the command that starts the external host"),
+			must(len(l.Command) > 0, "lock.command", "none given, expected the command that starts your adapter"),
 			oneOf("lock.nodes", string(l.Layout), layouts()),
 			s.validateSize(),
-			must(len(l.Set()) == 0 || l.Layout == cluster.KindPostgres && slices.Equal(l.Set(), []string{"standby"}), "lock", "%s is only for built-in lock systems: put the options of an external host under settings", strings.Join(l.Set(), ", ")),
+			must(len(l.Set()) == 0 || l.Layout == cluster.KindPostgres && slices.Equal(l.Set(), []string{"standby"}), "lock", "%s is only for built-in lock systems: put the options of your adapter under settings", strings.Join(l.Set(), ", ")),
 		)
 	}
 	sys, err := locks.Find(l.System)

@@ -50,7 +50,7 @@ func ParseLock(text string) (Lock, error) {
 		return Lock{}, fmt.Errorf("key=%s lacks {lock}, which stands for the name of the lock: write key=%[1]s{lock}", host.Key)
 	}
 	if len(words) == 0 {
-		return Lock{}, errors.New("no lock given, expected a lock system or the command of a host")
+		return Lock{}, errors.New("no lock given, expected a built-in lock or the command of your adapter")
 	}
 	if len(words) == 2 && host.Layout == LayoutManaged && !strings.ContainsAny(words[1], "./") {
 		return behindAddress(words[1])
@@ -75,7 +75,7 @@ func ParseLock(text string) (Lock, error) {
 					names = append(names, name)
 				}
 			}
-			return Lock{}, fmt.Errorf("unknown lock system %q%s; or the command of a host, such as \"python3 my_lock.py\"", words[0], nearest.Instead(words[0], names))
+			return Lock{}, fmt.Errorf("unknown lock system %q%s; or the command of your adapter, such as \"python3 my_lock.py\"", words[0], nearest.Instead(words[0], names))
 		}
 	}
 	return host, nil
@@ -106,7 +106,7 @@ func OnNodes(text, nodes string) (string, error) {
 		return "", err
 	}
 	if isBuiltIn := l.System != locks.External || l.Command[0] == cluster.Self; isBuiltIn && nodes != string(LayoutManaged) {
-		return "", fmt.Errorf("%s has its own nodes: only the command of a host can choose them", l.name())
+		return "", fmt.Errorf("%s has its own nodes: only an adapter or a library can choose them", l.name())
 	}
 	if strings.EqualFold(nodes, "mysql") || strings.EqualFold(nodes, "mariadb") {
 		return "", fmt.Errorf("chaos cannot test locks in %s: its only SQL server is postgres", nodes)

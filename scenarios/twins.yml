@@ -15,4 +15,4 @@ sentinel/pause-after-acquire: {of: single/pause-after-acquire, guards: [none, fe
 redlock/payment:
   of: single/payment
   ttl: 500ms
-  about: an order is charged twice in spite of Redlock, because a host is stopped between its check and its charge
+  about: an order is charged twice in spite of Redlock, because a worker is stopped between its check and its charge

@@ -19,7 +19,7 @@ func TestOdds(t *testing.T) {
 	}{
 		{"", 200, "TTL 1s: 27,"},
 		{"?ttl=30s&workers=2&rate=1/min&pauses=", 200, "TTL 30s: "},
-		{"?pauses=", 200, "hosts are assumed never to pause"},
+		{"?pauses=", 200, "workers are assumed never to pause"},
 		{"?work=/etc/passwd", 400, "expected a time such as 40ms"},
 		{"?pauses=6/h,/etc/passwd", 400, "expected a time such as 40ms"},
 		{"?ttl=5", 400, "expected a time such as 30s"},

@@ -56,7 +56,7 @@ func (c *Comparison) Run(ctx context.Context, batch runner.Batch, args []string,
 	}
 	turn := time.Since(began)
 	var unfinished error
-	announce(progress, "searching the cells that have a simulation", func() { unfinished = c.search(ctx, &batch, args) })
+	announce(progress, "searching for failures in the simulation", func() { unfinished = c.search(ctx, &batch, args) })
 	runs := rounds.New(c.plan)
 	if t.World == scenario.Simulation {
 		c.Dir, c.Runs, err = batch.RunRounds(ctx, func(done []*results.Assessment) runner.Round {

@@ -55,9 +55,9 @@ func (c *Cluster) clockOf(name string) (*hostProc, error) {
 	h := c.hosts[name]
 	switch {
 	case h == nil:
-		return nil, fmt.Errorf("host %q was not started; %s", name, c.members())
+		return nil, fmt.Errorf("worker %q was not started; %s", name, c.members())
 	case h.clock == nil:
-		return nil, cmp.Or(h.noClock, fmt.Errorf("host %s was started without a clock of its own", name))
+		return nil, cmp.Or(h.noClock, fmt.Errorf("worker %s was started without a clock of its own", name))
 	}
 	return h, nil
 }

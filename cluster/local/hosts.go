@@ -84,7 +84,7 @@ func (c *Cluster) initHost(ctx context.Context, spec cluster.HostSpec, init host
 	}
 	reply, err := h.Do(ctx, host.Request{ID: initID, Op: host.OpInit, Init: &init})
 	if err == nil && !reply.OK {
-		err = fmt.Errorf("host %s rejected init: %w", name, reply.Error)
+		err = fmt.Errorf("worker %s rejected init: %w", name, reply.Error)
 	}
 	if err != nil {
 		return nil, errors.Join(
@@ -102,7 +102,7 @@ func (c *Cluster) hostSpec(name string) (cluster.HostSpec, error) {
 			return h, nil
 		}
 	}
-	return cluster.HostSpec{}, fmt.Errorf("unknown host %q; %s", name, c.members())
+	return cluster.HostSpec{}, fmt.Errorf("unknown worker %q; %s", name, c.members())
 }
 
 // hostNodes returns the addresses at which a host reaches the lock nodes, in the order of the spec.
@@ -126,10 +126,10 @@ func (c *Cluster) launch(spec cluster.HostSpec, connect func(in, out *os.File) h
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.closed {
-		return nil, fmt.Errorf("cannot start host %s: the cluster is closed", spec.Name)
+		return nil, fmt.Errorf("cannot start worker %s: the cluster is closed", spec.Name)
 	}
 	if old := c.hosts[spec.Name]; old != nil && old.proc.Exit() == "" {
-		return nil, fmt.Errorf("host %s is already running (pid %d)", spec.Name, old.proc.Pid)
+		return nil, fmt.Errorf("worker %s is already running (pid %d)", spec.Name, old.proc.Pid)
 	}
 	if err := gate.Check(spec.Command); err != nil {
 		return nil, err
@@ -143,7 +143,7 @@ func (c *Cluster) launch(spec cluster.HostSpec, connect func(in, out *os.File) h
 	}
 	log, err := os.OpenFile(c.logOf(spec.Name), os.O_CREATE|os.O_WRONLY|os.O_APPEND, 0o644)
 	if err != nil {
-		return nil, fmt.Errorf("host %s: cannot open its log: %w", spec.Name, err)
+		return nil, fmt.Errorf("worker %s: cannot open its log: %w", spec.Name, err)
 	}
 	defer log.Close()
 	h, err := c.spawnHost(spec, command, log, connect)
@@ -235,7 +235,7 @@ func (h *hostProc) withEnd(err error) error {
 	if line := process.Reason(h.log, h.from); line != "" && !strings.Contains(end, "killed") {
 		end += fmt.Sprintf("; its log says: %q", line)
 	}
-	return fmt.Errorf("%w (process: %s)", err, end)
+	return fmt.Errorf("%w (%s)", err, end)
 }
 
 // Close asks the host to end. If it has not ended when ctx ends, it is killed.
@@ -288,7 +288,7 @@ func (c *Cluster) withHost(name string, f func(*process.Process) (string, error)
 	h := c.hosts[name]
 	c.mu.Unlock()
 	if h == nil {
-		return "", fmt.Errorf("host %q was not started; %s", name, c.members())
+		return "", fmt.Errorf("worker %q was not started; %s", name, c.members())
 	}
 	return f(h.proc)
 }
@@ -324,10 +324,10 @@ func (h *hostProc) enforce(limits hostLimits) {
 
 func (h *hostProc) check(limits hostLimits) error {
 	if info, err := os.Stat(h.log); err == nil && info.Size()-h.from > limits.log {
-		return fmt.Errorf("host %s: %w: its log is larger than %d MiB: %s", h.name, host.ErrLimit, limits.log>>20, h.log)
+		return fmt.Errorf("worker %s: %w: its log is larger than %d MiB: %s", h.name, host.ErrLimit, limits.log>>20, h.log)
 	}
 	if used := memoryOf(h.proc.Pid); used > limits.memory {
-		return fmt.Errorf("host %s: %w: it uses more than %d MiB of memory", h.name, host.ErrLimit, limits.memory>>20)
+		return fmt.Errorf("worker %s: %w: it uses more than %d MiB of memory", h.name, host.ErrLimit, limits.memory>>20)
 	}
 	return nil
 }

@@ -142,7 +142,7 @@ func Files(specs []cluster.Spec, atATime int) error {
 		return fmt.Errorf("cannot read the limit of open files: %w", err)
 	}
 	if limit.Max < need {
-		return fmt.Errorf("%w: this call needs %d, the limit is %d: raise it (ulimit -n), or do fewer runs at a time (--jobs)",
+		return fmt.Errorf("%w: this command needs %d, the limit is %d: raise it (ulimit -n), or do fewer runs at a time (--jobs)",
 			ErrFiles, need, limit.Max)
 	}
 	was := limit.Cur

@@ -240,7 +240,7 @@ func (c *Cluster) members() string {
 	for _, h := range c.spec.Hosts {
 		hosts = append(hosts, h.Name)
 	}
-	return fmt.Sprintf("nodes: %s; hosts: %s", strings.Join(nodes, ", "), strings.Join(hosts, ", "))
+	return fmt.Sprintf("nodes: %s; workers: %s", strings.Join(nodes, ", "), strings.Join(hosts, ", "))
 }
 
 // Link returns the link from a host to a node. If a name is unknown, the methods of the link return
@@ -268,7 +268,7 @@ func (n noLink) Probe(context.Context) (time.Duration, error) { return 0, n.err 
 func (n noLink) Counts() cluster.Counts                       { return cluster.Counts{} }
 
 func (c *Cluster) unknown(host, node string) error {
-	return fmt.Errorf("there is no link from host %q to node %q; %s", host, node, c.members())
+	return fmt.Errorf("there is no link from worker %q to node %q; %s", host, node, c.members())
 }
 
 // closeTimeout is the time limit for calls of Toxiproxy when a cluster is closed.

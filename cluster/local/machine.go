@@ -70,7 +70,7 @@ func Open(ctx context.Context) (*Machine, error) {
 func openIn(base string) (*Machine, error) {
 	self, err := os.Executable()
 	if err != nil {
-		return nil, fmt.Errorf("cannot find the chaos executable, which also runs the built-in hosts: %w", err)
+		return nil, fmt.Errorf("cannot find the chaos executable, which also runs the built-in workers: %w", err)
 	}
 	if err := addressable(links.ProbeSource); err != nil {
 		return nil, err

@@ -46,7 +46,7 @@ func (p *PipedHost) Explain(err error) error {
 	case <-p.proc.proc.Done:
 	case <-time.After(exitGrace):
 	}
-	return p.proc.withEnd(fmt.Errorf("host %s: %w", p.proc.name, err))
+	return p.proc.withEnd(fmt.Errorf("worker %s: %w", p.proc.name, err))
 }
 
 // End kills the host with all its processes.

@@ -99,7 +99,7 @@ func (c *Cluster) newLink(from, to string, draw func(...string) *draws.Stream) *
 // StartHost starts a host with one of the built-in systems.
 func (c *Cluster) StartHost(ctx context.Context, name string, init host.Init, events func(host.Event)) (host.Host, error) {
 	if init.System == locks.External {
-		return nil, fmt.Errorf("host %s: an external program cannot run in the simulation", name)
+		return nil, fmt.Errorf("worker %s: an external program cannot run in the simulation", name)
 	}
 	system, _ := locks.Find(init.System) // the host rejects an unknown system
 	p := c.newProcess(name)
@@ -131,7 +131,7 @@ func (c *Cluster) StartHost(ctx context.Context, name string, init host.Init, ev
 		return nil, err
 	}
 	if reply.Error != nil {
-		return nil, fmt.Errorf("host %s rejected init: %w", name, reply.Error)
+		return nil, fmt.Errorf("worker %s rejected init: %w", name, reply.Error)
 	}
 	return p, nil
 }

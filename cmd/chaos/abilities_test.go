@@ -28,9 +28,9 @@ func TestAbilities(t *testing.T) {
 		{"reentry", ", reenter: true", 2, results.ExitExpected, "your own lock on one node."},
 		{"readers", ", readers: [w1, w2]", 3, results.ExitExpected, "readers share the lock"},
 		{"semaphore", "", 3, results.ExitExpected, "has 2 permits"},
-		{"semaphore", "", 2, results.ExitInconclusive, "2 hosts cannot exceed 2 permits"},
+		{"semaphore", "", 2, results.ExitInconclusive, "2 workers cannot exceed 2 permits"},
 		{"fair", "", 2, results.ExitExpected, "no single key"},
-		{"fair", ", wait: 1s", 2, results.ExitUsage, "workload.wait needs a lock that announces the ability wait"},
+		{"fair", ", wait: 1s", 2, results.ExitUsage, "workload.wait needs a lock that declares the ability wait"},
 	} {
 		t.Run(x.lock, func(t *testing.T) {
 			t.Parallel()

@@ -31,7 +31,7 @@ func TestAdvise(t *testing.T) {
 			t.Errorf("%d lines:\n%s", n, r.out.String())
 		}
 		if c.Guard != "none" { // the answer and the command that it shows agree about the lock alone
-			answer, verdict := "No, a lock alone is not enough", "broken, "
+			answer, verdict := "No, a lock alone is not enough", "broken ("
 			if c.EnoughIf != "" {
 				answer, verdict = "only if "+c.EnoughIf, "no damage, but "+c.Finding
 			}
@@ -91,7 +91,7 @@ func TestAdviseQuestions(t *testing.T) {
 		"payment -o x.md":                               {results.ExitUsage, "--output needs --format markdown"},
 		"payment --format markdown -o x/":               {results.ExitUsage, `--output "x/": expected a file that ends in .md`},
 		"payment --format markdown -o x/y.md":           {results.ExitUsage, `--output "x/y.md": stat x: no such file`},
-		"payment --trials 1 --on local":                 {results.ExitExpected, "Cost of a job while 8 hosts compete for it"},
+		"payment --trials 1 --on local":                 {results.ExitExpected, "Cost of a job while 8 workers compete for it"},
 		"--breaks y --atomic n --token n --singleton n": {results.ExitExpected, advise.Otherwise},
 	} {
 		command(t, append([]string{"advise"}, strings.Fields(args)...)...).expect(t, want.code, want.says)

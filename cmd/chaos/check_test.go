@@ -22,7 +22,7 @@ func simulated(t *testing.T) string {
 	t.Helper()
 	root := t.TempDir()
 	command(t, "run", "single/baseline", "--on", "sim", "--guard", "none", "--results", root).
-		expect(t, results.ExitExpected, "1 of 1 run on sim")
+		expect(t, results.ExitExpected, "1 of 1 run in the simulation")
 	dirs, err := results.Runs(root)
 	if err != nil {
 		t.Fatal(err)

@@ -39,14 +39,14 @@ func compareCommand() *cobra.Command {
 		Long: `compare shows what changed between two saved results of the same kind, for
 example before and after an upgrade.
 
-Each argument is a folder with results, a failure file, or "latest". The call
+Each argument is a folder with results, a failure file, or "latest".
 "compare latest latest" compares the newest result with the one before it. It
-prefers a complete one of the same test.
+prefers a finished result of the same test.
 
 With --fail-on new, the exit code says whether something got worse:
   0   AFTER has no new failure
   1   AFTER has a failure that BEFORE lacks
-  2   a result is incomplete or inconclusive, and may hide a new failure
+  2   a result is inconclusive, and may hide a new failure
   64  a result is missing, or the two have nothing in common
   70  a run of AFTER ended with an error`,
 		Example: `  chaos compare latest latest

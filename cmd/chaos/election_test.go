@@ -36,5 +36,5 @@ func TestElectionFromInitToReplay(t *testing.T) {
 	for format, says := range map[string]string{"junit": bug, "json": `"two_leaders"`, "html": "time with two leaders", "comment": "epoch"} {
 		call("report", "latest", "--format", format).expect(t, results.ExitExpected, says)
 	}
-	call("run", "single/overrun", "--guard", "none", "--lock", lock).expect(t, results.ExitUsage, "is a leader election")
+	call("run", "single/overrun", "--guard", "none", "--lock", lock).expect(t, results.ExitUsage, "runs a leader election")
 }

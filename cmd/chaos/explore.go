@@ -44,7 +44,7 @@ func exploreCommand() *cobra.Command { return new(exploreFlags).command() }
 
 const exploreHelp = `explore searches for bugs in a lock that uses Redis or PostgreSQL. It sits between the client and the server, and passes on one command at a time. During an acquire, renewal or release, it injects faults such as these:
   - Another worker's command reaches the server first.
-  - A request or a reply is lost, or comes late.
+  - A request or a reply is lost, or arrives late.
   - The lease expires.
   - A worker dies, or a server restarts.
 

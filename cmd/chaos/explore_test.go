@@ -34,15 +34,15 @@ func TestExploreAcceptsAndCompares(t *testing.T) {
 	search := func(lock, into string, more ...string) *chaos {
 		return command(t, append([]string{"explore", "--lock", lock, "--only", "contention,overrun,lost-request", "--results", in(into)}, more...)...)
 	}
-	search("single", "good").expect(t, 0, "No bug of the lock")
+	search("single", "good").expect(t, 0, "Found no bug in")
 	search("single-bare-del", "bad", "-v").expect(t, 1, ": 1 bug.", "cause: foreign-release-in-release (two holders), in ", "cause: double-grant-stale-message")
-	command(t, "compare", in("good"), in("bad"), "--fail-on", "new").expect(t, 1, "NEWLY BROKEN: 1 new bug", "came: release-ignores-owner")
-	command(t, "compare", in("bad"), in("good"), "--fail-on", "new").expect(t, 0, "There is no new bug. 1 bug went.")
-	for format, says := range map[string]string{"json": `"name": "foreign-release-in-release"`, "markdown": "- came: release", "html": "<li>came: release"} {
+	command(t, "compare", in("good"), in("bad"), "--fail-on", "new").expect(t, 1, "NEWLY BROKEN: 1 new bug", "new: release-ignores-owner")
+	command(t, "compare", in("bad"), in("good"), "--fail-on", "new").expect(t, 0, "There is no new bug. 1 bug is gone.")
+	for format, says := range map[string]string{"json": `"name": "foreign-release-in-release"`, "markdown": "- new: release", "html": "<li>new: release"} {
 		command(t, "compare", in("good"), in("bad"), "--format", format).expect(t, 0, says)
 	}
 	search("single-bare-del", "cut", "--for", "1ns").expect(t, 2)
-	command(t, "compare", in("bad"), in("cut"), "--fail-on", "new").expect(t, 2, "INCOMPLETE: the search after", "only before: release-ignores-owner")
+	command(t, "compare", in("bad"), in("cut"), "--fail-on", "new").expect(t, 2, "INCONCLUSIVE: the search after", "only before: release-ignores-owner")
 
 	accept := func(text string) string {
 		if err := os.WriteFile(in("causes.txt"), []byte(text), 0o644); err != nil {
@@ -51,11 +51,11 @@ func TestExploreAcceptsAndCompares(t *testing.T) {
 		return "--accept=" + in("causes.txt")
 	}
 	search("single-bare-del", "one", accept("foreign-release-in-release\n")).expect(t, 1, ": 1 bug.", "double-grant-stale-message/none", "Accepted, and still there: foreign-release-in-release.")
-	search("single-bare-del", "both", accept("foreign-release-in-release\ndouble-grant-stale-message # the same DEL\n")).expect(t, 0, "No new bug", "Accepted, and still there")
+	search("single-bare-del", "both", accept("foreign-release-in-release\ndouble-grant-stale-message # the same DEL\n")).expect(t, 0, "Found no new bug", "Accepted, and still there")
 	command(t, "report", in("both"), "--format", "junit").expect(t, 0, `failures="0"`, "ACCEPTED with 1 fault")
 	search("single-bare-del", "bug", accept("release-ignores-owner\n")).expect(t, 0, "no new bug, 1 accepted.")
 	search("single-bare-del", "other", accept("release-hits-next-hold\n")).expect(t, 1, "1. release-ignores-owner")
-	search("single-bare-del", "wrong", accept("crash\nall of them\n")).expect(t, 64, `causes.txt:2: "all of them" is no cause`)
+	search("single-bare-del", "wrong", accept("crash\nall of them\n")).expect(t, 64, `causes.txt:2: "all of them" is not the name of a bug`)
 }
 
 func TestExploreShards(t *testing.T) {
@@ -73,10 +73,10 @@ func TestExploreShards(t *testing.T) {
 	if err := json.Unmarshal(c.out.Bytes(), &report); err != nil || report.Runs[0].Manifest.Search.Levels[1].Ran == 0 {
 		t.Errorf("%v: %s", err, &c.out)
 	}
-	command(t, "merge", root, "--results", merged).expect(t, 2, "NO VERDICT", "1 of 2 shards are missing")
+	command(t, "merge", root, "--results", merged).expect(t, 2, "INCONCLUSIVE", "1 of 2 shards are missing")
 	command(t, "report", merged, "--format", "junit").expect(t, 0, `errors="1"`, "the search is complete")
 	shard("single", "1/2").expect(t, 0)
-	command(t, "merge", root, "--results", merged).expect(t, 0, "No bug of the lock in all ")
+	command(t, "merge", root, "--results", merged).expect(t, 0, "Found no bug in all ")
 	shard("single-bare-del", "1/2").run(t)
 	command(t, "merge", root, "--results", merged).expect(t, 64, "not from the same search")
 }
@@ -85,7 +85,7 @@ func TestExploreWrongCalls(t *testing.T) {
 	testtier.In(t, testtier.CI)
 	testtier.Needs(t, testtier.Redis)
 	t.Parallel()
-	command(t, "explore", "--lock", "redlock", "--option", "tries=1", "--for", "1ns", "--results", t.TempDir()).expect(t, 2, "NO VERDICT", "without --for")
+	command(t, "explore", "--lock", "redlock", "--option", "tries=1", "--for", "1ns", "--results", t.TempDir()).expect(t, 2, "INCONCLUSIVE", "without --for")
 	for says, args := range map[string][]string{
 		"independent Redis nodes":      {"etcd"},
 		"expected 1 to 5":              {"sh -c true", "--nodes", "6"},
@@ -100,7 +100,7 @@ func TestExploreWrongCalls(t *testing.T) {
 		"NAME=VALUE":                   {"redlock", "--option", "tries"},
 		"cannot run in the simulation": {"sh -c true", "--on", "sim"},
 		"no such module":               {"sh -c 'echo no such module >&2; exit 3'"},
-		"violated the protocol":        {"sh -c 'echo hello; cat'"},
+		"broke the protocol":           {"sh -c 'echo hello; cat'"},
 	} {
 		command(t, append([]string{"explore", "--results", t.TempDir(), "--lock"}, args...)...).expect(t, 64, says)
 	}

@@ -49,7 +49,7 @@ func TestMachineThatForbidsPtrace(t *testing.T) {
 	forbid := []string{"python3", "testdata/no_ptrace.py"}
 	command(t, "doctor").behind(forbid...).expect(t, 0, "forbids ptrace", "allow ptrace and seccomp")
 	command(t, "explore", "--lock", "single", "--clock", "virtual", "--ttl", "1m", "--only", "contention,no-script", "--results", t.TempDir()).
-		behind(forbid...).expect(t, 2, "wrong clocks not tried: NO VERDICT.", "--clock virtual demands")
+		behind(forbid...).expect(t, 2, "wrong clocks not tried: INCONCLUSIVE.", "--clock virtual demands")
 }
 
 // Root in a container lacks these capabilities, and PostgreSQL runs as another user.

@@ -60,7 +60,7 @@ func TestExplorePostgres(t *testing.T) {
 func TestRunOwnLockOnPostgres(t *testing.T) {
 	testtier.In(t, testtier.Languages)
 	t.Parallel()
-	onPostgres(t, nil, "run", suited(t, "single/overrun"), "--guard", "none").expect(t, results.ExitExpected, "2 of 2 runs on local as with a correct lock")
+	onPostgres(t, nil, "run", suited(t, "single/overrun"), "--guard", "none").expect(t, results.ExitExpected, "2 of 2 runs on local servers ended as with a correct lock")
 }
 
 func TestExploreMissesTheFlagForPostgres(t *testing.T) {

@@ -51,34 +51,34 @@ var badHosts = []struct {
 	says          []string
 }{
 	{name: "never-answers-init", body: `pass`, // this case is first, because it takes the longest
-		code: 64, says: []string{"host w1: no reply to init", "w1.log"}},
+		code: 64, says: []string{"worker w1: no reply to init", "w1.log"}},
 	{name: "no-such-command", command: "[no-such-program-anywhere]",
-		code: 64, says: []string{"the command of the lock", "no-such-program-anywhere"}},
+		code: 64, says: []string{"cannot start your adapter", "no-such-program-anywhere"}},
 	{name: "exits-at-once", command: "[sh, -c, exit 3]",
-		code: 64, says: []string{"host w1", "the host has ended", "exit status 3", "w1.log"}},
+		code: 64, says: []string{"worker w1", "its process has ended", "exit status 3", "w1.log"}},
 	{name: "dies-in-the-middle", body: `
     if op == "acquire": os._exit(7)
     answer(r)`,
-		code: 70, says: []string{"host w1", "the host has ended", "exit status 7"}},
+		code: 70, says: []string{"worker w1", "its process has ended", "exit status 7"}},
 	{name: "refuses-init", body: `answer(r, ok=False, error={"code": "bad-request", "definite": True, "text": "not me"})`,
-		code: 64, says: []string{"host w1", "rejected init", "bad-request: not me"}},
+		code: 64, says: []string{"worker w1", "rejected init", "bad-request: not me"}},
 	{name: "garbage", body: `say("Hello, I am a lock!")`,
-		code: 64, says: []string{"host w1", "violated the protocol", "Hello, I am a lock!"}},
+		code: 64, says: []string{"worker w1", "broke the protocol", "Hello, I am a lock!"}},
 	{name: "over-long-line", body: `say('"' + "x" * (2 << 20) + '"')`,
-		code: 64, says: []string{"host w1", "violated the protocol", "a line longer than 1048576 bytes"}},
+		code: 64, says: []string{"worker w1", "broke the protocol", "a line longer than 1048576 bytes"}},
 	{name: "cut-off-line", body: `
     sys.stdout.write('{"id": ')
     sys.stdout.flush()
     os._exit(0)`,
-		code: 64, says: []string{"host w1", "cut off", `{\"id\":`}},
+		code: 64, says: []string{"worker w1", "cut off", `{\"id\":`}},
 	{name: "unknown-id", body: `answer({"id": 4711})`,
-		code: 64, says: []string{"host w1", "4711", "answers no request"}},
+		code: 64, says: []string{"worker w1", "4711", "answers no request"}},
 	{name: "unknown-code", body: `
     answer(r, **({} if op == "init" else {"ok": False, "error": {"code": "sulking"}}))`,
-		code: 64, says: []string{"host w1", "unknown error code", "sulking"}},
+		code: 64, says: []string{"worker w1", "unknown error code", "sulking"}},
 	{name: "ok-and-error", body: `
     answer(r, **({} if op == "init" else {"error": {"code": "refused", "definite": True}}))`,
-		code: 64, says: []string{"host w1", "both ok and an error"}},
+		code: 64, says: []string{"worker w1", "both ok and an error"}},
 	{name: "no-owner", body: `
     if op == "acquire": take(r)
     if op == "release": free(r)
@@ -98,7 +98,7 @@ var badHosts = []struct {
     if op == "acquire":
         while True: sys.stderr.write("x" * (1 << 20))
     answer(r)`,
-		code: 70, says: []string{"host w1", "its log is larger than 64 MiB"}},
+		code: 70, says: []string{"worker w1", "its log is larger than 64 MiB"}},
 	{name: "will-not-leave", body: `
     if op == "init": subprocess.Popen(["sleep", "1000"])
     if op == "acquire": take(r)

@@ -70,9 +70,9 @@ func (f runFlags) again(was *results.Result) (night.Part, error) {
 	from := hostcmd.Origin{Saved: was.Dir, Yes: f.yes}
 	switch {
 	case was.Kind == results.KindApp:
-		return night.Part{}, errors.New("are those of chaos app, which runs your command with all its effects: call it again yourself")
+		return night.Part{}, errors.New("are those of chaos app, which runs your command with all its effects: run it again yourself")
 	case !kinds.Of(was.Kind).Repeatable || len(was.Call) == 0 || was.Call[0] != string(was.Kind):
-		return night.Part{}, fmt.Errorf("do not say which call made them: call it again yourself. %s report %s shows what failed", program.Name(), was.Dir)
+		return night.Part{}, fmt.Errorf("do not say which command made them: run it again yourself. %s report %s shows what failed", program.Name(), was.Dir)
 	case was.Kind == results.KindRun && was.Complete && was.Status() == results.Failed:
 		p.Call = append([]string{"run", "--failed", "--results=" + was.Dir}, f.given(append([]string{"on", "jobs", "verbose"}, call.RemoteFlags...)...)...)
 		from.TypedServers = true
@@ -84,7 +84,7 @@ func (f runFlags) again(was *results.Result) (night.Part, error) {
 }
 
 func errIncomplete(last *results.Result) error {
-	return fmt.Errorf("--failed: the latest results (%s) are incomplete: %s. Repeat the whole command without --failed", last.Dir, last.Gap)
+	return fmt.Errorf("--failed: the latest results (%s) are inconclusive: %s. Repeat the whole command without --failed", last.Dir, last.Gap)
 }
 
 // repeatFailed selects the runs of the latest results that were not as expected. It also restores
@@ -129,7 +129,7 @@ func (f *runFlags) repeatFailed(last *results.Result) (*selection, error) {
 		what.trials[a.Scenario] = max(what.trials[a.Scenario], a.Trial)
 	}
 	if len(what.scenarios) == 0 && last.Status() != results.Passed {
-		return nil, fmt.Errorf("--failed: the latest results (%s) have no unexpected runs, but they are incomplete or untrusted. Repeat the whole command without --failed", dir)
+		return nil, fmt.Errorf("--failed: the latest results (%s) have no unexpected runs, but they are inconclusive. Repeat the whole command without --failed", dir)
 	}
 	for i, s := range what.scenarios {
 		what.scenarios[i] = s.Only(guards[s.Name])

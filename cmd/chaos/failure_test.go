@@ -107,7 +107,7 @@ func TestFailureFileOfAnOwnHost(t *testing.T) {
 	}
 	receiver.chaos("replay", "bug.zip", "--yes").expect(t, 0, "the same as in the saved run: foreign-release-in-release")
 
-	const searched, otherCommand = "so chaos searched near it", `redis.call("EXISTS", KEYS[1]) `
+	const searched, otherCommand = "so chaos tried its faults at other commands", `redis.call("EXISTS", KEYS[1]) `
 	receiver.chaos("replay", "bug.zip", "--lock", variant("other.py", careless, otherCommand)).expect(t, 1, searched, "STILL THERE")
 	receiver.chaos("replay", "bug.zip", "--lock", variant("fixed.py", careful, otherCommand)).expect(t, 0, searched, "The bug is gone")
 	const keeps = `return 1`
@@ -125,7 +125,7 @@ func TestFailureFileLeavesSettingsOut(t *testing.T) {
 	edit(t, u.dir, "my_lock.py", func(text string) string { return text + "import settings\n" })
 	u.chaos("explore", "--lock", "python3 my_lock.py", "--only", "contention,lost-reply").run(t)
 	runs, _ := results.Runs(filepath.Join(u.dir, "results"))
-	u.chaos("report", runs[0], "-o", "bug.zip").expect(t, 0, "host/my_lock.py", "host/hostkit.py", "--include settings.py", "goes in as: python3 my_lock.py")
+	u.chaos("report", runs[0], "-o", "bug.zip").expect(t, 0, "host/my_lock.py", "host/hostkit.py", "--include settings.py", "starts your adapter with: python3 my_lock.py")
 	if strings.Contains(unzipped(t, filepath.Join(u.dir, "bug.zip")), "made-up-value") {
 		t.Error("the settings are in the file")
 	}
@@ -148,5 +148,5 @@ func TestReplayFindsTheFolderOfItsHost(t *testing.T) {
 	if err := os.Remove(filepath.Join(sender.dir, "my_lock.py")); err != nil {
 		t.Fatal(err)
 	}
-	other.chaos("replay", run).expect(t, 64, "my_lock.py", "Name the host with --lock")
+	other.chaos("replay", run).expect(t, 64, "my_lock.py", "Name your adapter with --lock")
 }

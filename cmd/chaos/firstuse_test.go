@@ -129,7 +129,7 @@ func TestCompareSeesPastAnOldFailure(t *testing.T) {
 	const tooFew = ": {after: {grants: 1000}}\n"
 	before, starved := night(""), night("demand"+tooFew)
 	reads(t, 0, compareCommand(), before, night(""), "--fail-on", "new")
-	contains(t, "compare", reads(t, 2, compareCommand(), before, night("needs"+tooFew), "--fail-on", "new"), "INCOMPLETE")
+	contains(t, "compare", reads(t, 2, compareCommand(), before, night("needs"+tooFew), "--fail-on", "new"), "INCONCLUSIVE")
 	contains(t, "compare", reads(t, 1, compareCommand(), before, starved, "--fail-on", "new"), "NEWLY NOT AS EXPECTED")
 	reads(t, 0, compareCommand(), starved, night("demand"+tooFew), "--fail-on", "new")
 }

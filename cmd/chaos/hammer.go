@@ -66,18 +66,16 @@ Failovers of a managed Redis (use --locks managed, or add :nodes=managed to a lo
   silent             The old connections get no reply, and are not closed.
   two-primaries      The old primary keeps them open, and still accepts writes.
 
-With --redis, the lock is on your own Redis. chaos then injects no fault, and you start a failover yourself.
-At the end, a new connection asks the address. The exit code is then 70 if the server is down, 64 if it refuses the login,
-3 if workers hang or stay on the old primary, and 1 if a leftover key blocks the lock.
+With --redis, the lock is on your own Redis. chaos then injects no fault, and you start a failover yourself. At the end, chaos opens a new connection to your Redis. The exit code is then 70 if the server is down, 64 if it refuses the login, 3 if workers hang or stay on the old primary, and 1 if a leftover key blocks the lock.
 
 Exit codes:
   0    Each fault was tested, and every guard kept its data right. Faults may have caused two holders, outages or a stuck fence.
-  1    A client made a mistake, two leases were valid at once without a fault, or data was damaged despite its guard.
-  2    The result is inconclusive. For example, no try of a fault met a rival, or chaos could not see the lock.
+  1    A client has a bug, two leases were valid at once without a fault, or data was damaged despite its guard.
+  2    The result is inconclusive. For example, no other worker asked for the lock during a fault, or chaos could not see the lock.
   3    A lock stayed stuck, or a worker never recovered from a failover.
-  64   A flag is wrong, or the command of a lock does not start.
+  64   A flag is wrong, or your adapter does not start.
   70   chaos or the machine failed. For example, a server died by itself.
-  130  The hammer was interrupted. It prints the counts so far.`
+  130  The test was interrupted. It prints the counts so far.`
 
 func (f *hammerFlags) command() *cobra.Command {
 	cmd := &cobra.Command{
@@ -230,11 +228,11 @@ func offerFailure(out io.Writer, dir string, r *results.Result) {
 	check := r.Checks[i]
 	run := filepath.Join(dir, check.Run)
 	if check.Incident != "" {
-		fmt.Fprintf(out, "a failure as one file: %s report %s --incident %s -o %[3]s%s\n", program.Name(), program.Quote(run), check.Incident, failure.Extension)
+		fmt.Fprintf(out, "to share a failure as one file: %s report %s --incident %s -o %[3]s%s\n", program.Name(), program.Quote(run), check.Incident, failure.Extension)
 		if check.Incident != hammer.NeverBack {
-			fmt.Fprintf(out, "%s explore --lock LOCK finds the wrong command of that lock\n", program.Name())
+			fmt.Fprintf(out, "to find the Redis command that causes it: %s explore --lock LOCK\n", program.Name())
 		}
-		fmt.Fprintf(out, "--accept FILE with the line %s accepts this failure, and hides each bug of that name\n", check.Incident)
+		fmt.Fprintf(out, "to tolerate every failure of this kind: write %s into a file, and pass --accept FILE\n", check.Incident)
 	} else if saved, err := results.OpenRun(run); err == nil {
 		failure.Offer(out, []*results.Assessment{saved.Assessment})
 	}

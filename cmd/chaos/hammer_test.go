@@ -95,8 +95,8 @@ func TestEachKindOfIncidentHasItsFile(t *testing.T) {
 	if !strings.Contains(told, "two masters gave the lock at once") || !strings.Contains(told, "While a lease lasts, no other client") {
 		t.Errorf("the file does not tell of the two masters:\n%s", told)
 	}
-	command(t, "replay", split).expect(t, 0, "the incident partition came back", "the history is identical")
-	command(t, "replay", pause).expect(t, 0, "the incident pause came back")
+	command(t, "replay", split).expect(t, 0, "the saved failure (partition) happened again", "the history is identical")
+	command(t, "replay", pause).expect(t, 0, "the saved failure (pause) happened again")
 }
 
 func TestAMistakeFailsANightAndItsFixIsSeen(t *testing.T) {
@@ -104,7 +104,7 @@ func TestAMistakeFailsANightAndItsFixIsSeen(t *testing.T) {
 	t.Parallel()
 	const entry = "hammers:\n  - {locks: [single-bare-del], on: sim, faults: [pause], for: 4s, work: 200ms, guard: [none]"
 	root, file := t.TempDir(), filepath.Join(t.TempDir(), "f.zip")
-	command(t, "run", suiteFile(t, entry+"}\n"), "--results", root).expect(t, 1, "has the mistake foreign-release")
+	command(t, "run", suiteFile(t, entry+"}\n"), "--results", root).expect(t, 1, "has the bug foreign-release")
 	reads(t, 0, reportCommand(), filepath.Join(only(t, root), "hammer.locks"), "--incident", "foreign-release", "-o", file)
 	command(t, "replay", file, "--lock", "single-bare-del").expect(t, 1, "STILL THERE")
 	command(t, "replay", file, "--lock", "single").expect(t, 0, "The bug is gone on single")
@@ -128,8 +128,8 @@ func TestCompareReportsARateThatHasRisen(t *testing.T) {
 	before := t.TempDir()
 	write(t, filepath.Join(before, "hammer.json"), regexp.MustCompile(`"broken":\{[^}]*\}`).ReplaceAllString(string(text), `"broken":{}`))
 	contains(t, "compare", reads(t, 1, compareCommand(), before, after, "--fail-on", "new", "--save", saved),
-		"NEWLY BROKEN", "more often: single: clock-jump", "against 0 of", "Too few faults for 1 of 1 rates")
-	command(t, "replay", only(t, saved)).expect(t, 0, "the incident clock-jump came back")
+		"NEWLY BROKEN", "more often: single: clock-jump", "against 0 of", "To see if a lock breaks more often, use a longer --for")
+	command(t, "replay", only(t, saved)).expect(t, 0, "the saved failure (clock-jump) happened again")
 	contains(t, "compare", reads(t, 0, compareCommand(), after, before, "--fail-on", "new"), "Nothing is newly broken")
 }
 

@@ -230,7 +230,7 @@ func TestFewFiles(t *testing.T) {
 		says string
 	}{
 		"-n 80":  {results.ExitHarness, "the limit is 80: raise it (ulimit -n)"},
-		"-Sn 80": {results.ExitExpected, "1 of 1 run on local"},
+		"-Sn 80": {results.ExitExpected, "1 of 1 run on local servers"},
 	} {
 		r := command(t, "run", "redlock/baseline", "--guard", "none", "--results", t.TempDir())
 		r.cmd.Args = append([]string{"sh", "-c", "ulimit " + limit + `; exec "$0" "$@"`}, r.cmd.Args...)

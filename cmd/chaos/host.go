@@ -18,7 +18,7 @@ import (
 func hostCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:    "host [library [kind]]",
-		Short:  "Run a lock client that speaks the host protocol on standard input and output",
+		Short:  "Run a built-in adapter, which speaks the protocol on standard input and output",
 		Args:   cobra.MaximumNArgs(2),
 		Hidden: true, // only the harness starts this command
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -32,7 +32,7 @@ func hostCommand() *cobra.Command {
 			if len(args) > 0 {
 				h, ok := hosts.Find(args[0])
 				if !ok {
-					return exit.Usage(fmt.Errorf("unknown host %q", args[0]))
+					return exit.Usage(fmt.Errorf("unknown adapter %q", args[0]))
 				}
 				return exit.Harness(h.Start(os.Getenv(process.MarkName)))
 			}

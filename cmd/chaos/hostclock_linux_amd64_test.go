@@ -37,8 +37,8 @@ func TestClockOfAHost(t *testing.T) {
 	} {
 		for name, c := range map[string]struct{ fault, expect, says string }{
 			"paused":    {"fault: pause-host, until: after w2 wrote, most: 1m", safe, "as expected"},
-			"suspended": {"fault: pause-host, until: after w2 wrote, most: 1m, suspend: true", broken, "clock of a host"},
-			"slow":      {"fault: clock-rate, until: after w1 released, most: 1m, rate: 0.01", broken, "clock of a host"},
+			"suspended": {"fault: pause-host, until: after w2 wrote, most: 1m, suspend: true", broken, "clock of a worker"},
+			"slow":      {"fault: clock-rate, until: after w1 released, most: 1m, rate: 0.01", broken, "clock of a worker"},
 			"set back":  {"fault: clock-jump, by: -1h", safe, "as expected"},
 		} {
 			t.Run(host+"/"+name, func(t *testing.T) {

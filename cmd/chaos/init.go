@@ -36,7 +36,7 @@ func initCommand() *cobra.Command {
 		Long: `init writes a working example into the current folder, and prints the command
 that runs it. It overwrites no file.
 
-  python, node, php, java, go  a correct lock; replace it by yours
+  python, node, php, java, go  a correct lock; replace it with yours
   scenario                     one experiment with its faults
   suite                        a list of tests for a nightly job
   LIBRARY[@VERSION]            a program in lockhost/ that tests this library;
@@ -138,7 +138,7 @@ func findKit(text string, names []string) (hosts.Kit, error) {
 // afterInit tells the user what to do with a kit.
 func afterInit(k hosts.Kit, election bool) string {
 	if call := remedy.Call(k.Name); call != "" {
-		return fmt.Sprintf("%s.sh changes live servers. Read its head, and try it on staging first.\nnext: %s\n", k.Name, call)
+		return fmt.Sprintf("%s.sh changes live servers. Read its first comment, and try it on staging first.\nnext: %s\n", k.Name, call)
 	}
 	if k.Command == "" {
 		return fmt.Sprintf("%s works as it is. Try it, and then put your own lock into it.\nnext: %s run %[1]s\n", k.Example, program.Name())
@@ -157,5 +157,5 @@ func afterInit(k hosts.Kit, election bool) string {
 	if election {
 		what = "election"
 	}
-	return fmt.Sprintf("%s has a correct %s. Try it, and then replace it by yours.\nnext: %s\n", k.Example, what, next)
+	return fmt.Sprintf("%s has a correct %s. Try it, and then replace it with yours.\nnext: %s\n", k.Example, what, next)
 }

@@ -32,7 +32,7 @@ type inventoryFlags struct {
 
 const inventoryHelp = `inventory finds the distributed locks in the source code in DIR. It says which of them are risky, why, and what to do. It reads Go, Java, Kotlin, Python, JavaScript, TypeScript, PHP, Ruby, C#, SQL and Lua.
 
-With --register, it lists the locks in a file that you keep with your code. For each lock, write there whether two holders would waste time or damage data, and what else protects the data. Later calls with the same file show only what has changed.`
+With --register, it lists the locks in a file that you keep with your code. For each lock, write there whether two holders would waste time or damage data, and what else protects the data. Later runs with the same file show only what has changed.`
 
 func inventoryCommand() *cobra.Command {
 	var f inventoryFlags

@@ -212,7 +212,7 @@ func TestEachReaderKnowsEachKind(t *testing.T) {
 			reads(t, 0, compareCommand(), bad, good[s.kind], "--fail-on", "new")
 			reads(t, 0, compareCommand(), bad, bad, "--fail-on", "new")
 			for _, incomplete := range []string{killed, damaged} {
-				contains(t, "compare", reads(t, 2, compareCommand(), good[s.kind], incomplete, "--fail-on", "new"), "INCOMPLETE")
+				contains(t, "compare", reads(t, 2, compareCommand(), good[s.kind], incomplete, "--fail-on", "new"), "INCONCLUSIVE")
 			}
 			s.isCompared(t, good[s.kind], bad)
 			s.isRepeated(t, bad)
@@ -301,7 +301,7 @@ func (s sample) isRepeated(t *testing.T, bad string) {
 	case s.replayable:
 		again.expect(t, 1, s.failure)
 	default:
-		again.expect(t, 64, "call it again yourself")
+		again.expect(t, 64, "run it again yourself")
 	}
 }
 

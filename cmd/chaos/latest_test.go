@@ -34,9 +34,9 @@ expect:
   fence: {outcome: safe}
 `)
 	command(t, "run", file, "single/baseline", "--on", "sim", "--seed", "7", "--results", root).
-		expect(t, results.ExitUnexpected, "6 of 7 runs on sim as expected", "NOT AS EXPECTED: odd guard none")
-	command(t, "run", "--failed", "--results", root).expect(t, results.ExitUnexpected, "0 of 1 run on sim as expected", "--seed 7")
-	command(t, "check", filepath.Join(root, call.Latest)).expect(t, results.ExitUnexpected, "1 run on sim")
+		expect(t, results.ExitUnexpected, "6 of 7 runs in the simulation ended as expected", "NOT AS EXPECTED: odd guard none")
+	command(t, "run", "--failed", "--results", root).expect(t, results.ExitUnexpected, "0 of 1 run in the simulation ended as expected", "--seed 7")
+	command(t, "check", filepath.Join(root, call.Latest)).expect(t, results.ExitUnexpected, "1 run in the simulation")
 	command(t, "run", "single/baseline", "--on", "sim", "--results", root).expect(t, results.ExitExpected)
 	command(t, "run", "--failed", "--results", root).expect(t, results.ExitExpected, "the latest results are all as expected")
 	command(t, "run", "--failed", "single/baseline").expect(t, results.ExitUsage, "--failed accepts no scenarios")
@@ -59,7 +59,7 @@ func TestFormatAndClean(t *testing.T) {
 	root := t.TempDir()
 	for range 3 {
 		c := command(t, "run", "single/baseline", "--guard", "none", "--on", "sim", "--format", "json", "--results", root)
-		c.expect(t, results.ExitExpected, "1 of 1 run on sim as expected")
+		c.expect(t, results.ExitExpected, "1 of 1 run in the simulation ended as expected")
 		if !json.Valid(c.out.Bytes()) {
 			t.Errorf("no JSON: %s", c.out.String())
 		}

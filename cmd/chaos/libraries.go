@@ -40,9 +40,9 @@ func chooseLock(lock string, texts []string, nodes string) (c scenario.Choice, e
 	case err != nil:
 		return c, err
 	case len(options) > 0 && !c.IsLibrary:
-		return c, errors.New("--option needs --lock with a library of chaos list. For another lock, write its options into a scenario")
+		return c, errors.New("--option needs --lock with a library that chaos list shows. For another lock, write its options into a scenario")
 	case nodes != "" && lock == "":
-		return c, errors.New("--nodes needs --lock with a library or the command of a host")
+		return c, errors.New("--nodes needs --lock with a library or the command of your adapter")
 	}
 	return c, nil
 }

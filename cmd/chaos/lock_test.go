@@ -17,16 +17,16 @@ func TestOtherLock(t *testing.T) {
 	t.Parallel()
 	root := t.TempDir()
 	command(t, "run", "--lock", "redsync-single", "--on", "sim", "--results", root).
-		expect(t, results.ExitExpected, "37 runs\n", "no difference from a correct lock in 37 runs", "37 of 37 runs on sim as with a correct lock")
+		expect(t, results.ExitExpected, "37 runs\n", "no difference from a correct lock in 37 runs", "37 of 37 runs in the simulation ended as with a correct lock")
 	command(t, "run", "--lock", "redislock", "--on", "sim", "--results", root).
-		expect(t, results.ExitUnexpected, "NOT AS EXPECTED: redislock/late-answer guard none", "worse than a correct lock in 1 of 37 runs:", "36 of 37 runs on sim as with a correct lock")
+		expect(t, results.ExitUnexpected, "NOT AS EXPECTED: redislock/late-answer guard none", "worse than a correct lock in 1 of 37 runs:", "36 of 37 runs in the simulation ended as with a correct lock")
 	command(t, "run", "single/overrun", "--lock", "single-bare-del", "--on", "sim", "--results", root).
 		expect(t, results.ExitUnexpected, "single-bare-del/overrun guard none", "foreign-release was found, but the scenario forbids it",
 			"repeat: ./chaos run single/overrun --on sim --guard none --lock single-bare-del")
 	command(t, "run", "--failed", "--results", root).expect(t, results.ExitUnexpected, "single-bare-del/overrun")
 
 	command(t, "run", suited(t, "single/baseline"), "--lock", "python3 ../../examples/hosts/my_lock.py", "--guard", "none", "--results", root).
-		expect(t, results.ExitExpected, "my-lock/baseline", "1 of 1 run on local as with a correct lock")
+		expect(t, results.ExitExpected, "my-lock/baseline", "1 of 1 run on local servers ended as with a correct lock")
 
 	command(t, "run", "single/shared-client", "--lock", "etcd", "--results", root).
 		expect(t, results.ExitUnexpected, "etcd/shared-client", ", etcd 3.", "double-grant was found, and the library is to blame")
@@ -41,7 +41,7 @@ expect: {none: {outcome: safe}}
 `)
 	for _, lock := range []string{"go-zookeeper", "kazoo", "curator"} {
 		command(t, "run", patient, "--lock", lock, "--results", root).
-			expect(t, results.ExitExpected, lock+"/patient", "1 of 1 run on local as with a correct lock")
+			expect(t, results.ExitExpected, lock+"/patient", "1 of 1 run on local servers ended as with a correct lock")
 	}
 
 	python := filepath.Join(root, "prefixed.py") // a library that does not use the name of the lock as its key
@@ -56,7 +56,7 @@ expect: {none: {outcome: safe}}
 		}
 	}
 	command(t, "run", suited(t, "single/baseline"), "--lock", "key=app:{lock} python3 "+python, "--guard", "none", "--results", root).
-		expect(t, results.ExitExpected, "prefixed/baseline", "1 of 1 run on local as with a correct lock")
+		expect(t, results.ExitExpected, "prefixed/baseline", "1 of 1 run on local servers ended as with a correct lock")
 
 	// A reentrant lock that identifies its holder by the thread works, because each host of a process
 	// has its own thread.
@@ -82,7 +82,7 @@ expect: {none: {outcome: safe}}
 		command(t, append([]string{"run", "--lock"}, c[1:]...)...).expect(t, results.ExitUsage, c[0])
 	}
 
-	// If the command of the lock does not work, chaos also ends the other runs with this lock.
+	// If your adapter does not work, chaos also ends the other runs with this lock.
 	for text, reason := range map[string]string{
 		"import nothing_here\n":     "No module named 'nothing_here'",
 		"print('hello')\ninput()\n": `it printed "hello" to its standard output`,
@@ -90,11 +90,11 @@ expect: {none: {outcome: safe}}
 		wrong := filepath.Join(t.TempDir(), "wrong.py")
 		write(t, wrong, text)
 		command(t, "run", "--jobs", "1", "--lock", "python3 "+wrong, "--results", root).
-			expect(t, results.ExitUsage, "the command of the lock does not work", reason, "of 42 runs done")
+			expect(t, results.ExitUsage, "your adapter does not work", reason, "of 42 runs done")
 		mixed := filepath.Join(filepath.Dir(wrong), "mixed.yaml") // runs with other locks continue
 		write(t, mixed, "lock: {system: external, command: [python3, "+wrong+"], nodes: 1, ttl: 1s}\nhosts: 1\n"+
 			"workload: {kind: counter, rounds: 1}\nguards: [none]\nexpect: {none: {outcome: safe}}\n")
 		command(t, "run", "--jobs", "1", mixed, "single/baseline", "--guard", "none", "--results", root).
-			expect(t, results.ExitHarness, reason, "1 of 2 runs on local as expected")
+			expect(t, results.ExitHarness, reason, "1 of 2 runs on local servers ended as expected")
 	}
 }

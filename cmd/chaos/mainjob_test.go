@@ -36,5 +36,5 @@ func TestSentinelAndRedlockOnRealServers(t *testing.T) {
 	testtier.Needs(t, testtier.Redis)
 	t.Parallel()
 	command(t, "run", "sentinel/lost-lock", "redlock/amnesia", "--guard", "none", "--results", t.TempDir()).
-		expect(t, results.ExitExpected, "4 of 4 runs on local")
+		expect(t, results.ExitExpected, "4 of 4 runs on local servers")
 }

@@ -81,7 +81,7 @@ func TestMergeSuite(t *testing.T) {
 	whole := t.TempDir()
 	command(t, "run", "quick", "--on", "sim", "--results", whole).expect(t, results.ExitExpected)
 	n := len(byKey(t, only(t, whole))) // grows with the catalogue, which has a baseline for each lock
-	runs := fmt.Sprintf("%d runs on sim", n)
+	runs := fmt.Sprintf("%d runs in the simulation", n)
 	root, out := sharded(t, 3, "run", "quick", "--on", "sim"), t.TempDir()
 	command(t, "merge", root, "--verbose", "--results", out).expect(t, results.ExitExpected, "canary: single/pause-after-acquire guard none is broken",
 		"controls (the same runs without faults): 4 of 4 as expected", runs, "all as expected.", "merged from 3 of 3 shards")
@@ -151,7 +151,7 @@ func TestMergeMissing(t *testing.T) {
 		"shard 1/3 is missing: ", says, "runs missing: redlock/baseline guard atomic", "The results so far")
 	joined := only(t, out)
 	for _, r := range show.SavedForms() {
-		if b, err := os.ReadFile(filepath.Join(joined, r.File)); err != nil || !strings.Contains(string(b), "2 of 3 shards missing or incomplete") {
+		if b, err := os.ReadFile(filepath.Join(joined, r.File)); err != nil || !strings.Contains(string(b), "2 of 3 shards missing or unfinished") {
 			t.Errorf("%s does not say what is missing, %v", r.File, err)
 		}
 	}
@@ -165,7 +165,7 @@ func TestMergeMissing(t *testing.T) {
 func TestMergeEmptyShard(t *testing.T) {
 	t.Parallel()
 	root, out := sharded(t, 5, "run", "single/pause-after-acquire", "--on", "sim", "--guard", "none,fence"), t.TempDir()
-	command(t, "merge", root, "--results", out).expect(t, results.ExitExpected, "3 runs on sim", "merged from 5 of 5 shards")
+	command(t, "merge", root, "--results", out).expect(t, results.ExitExpected, "3 runs in the simulation", "merged from 5 of 5 shards")
 	if err := os.RemoveAll(filepath.Join(root, "pod-4")); err != nil {
 		t.Fatal(err)
 	}
@@ -215,7 +215,7 @@ func TestMergeSweep(t *testing.T) {
 	command(t, "report", joined).expect(t, results.ExitExpected, "redlock/hammer-retries guard version on sim: 7 seeds")
 	command(t, "report", joined, "--format", "json").expect(t, results.ExitExpected, `"format": "lockchaos-sweep"`)
 	command(t, "report", joined, "--format", "html").expect(t, results.ExitExpected, "sweep redlock/hammer-retries", "7 runs of seeds")
-	command(t, "compare", whole, joined).expect(t, results.ExitExpected, "1 cell compared, 1 the same in both")
+	command(t, "compare", whole, joined).expect(t, results.ExitExpected, "1 test compared, 1 the same in both")
 	command(t, "compare", whole, root).expect(t, results.ExitUsage, "several results of sweep redlock/hammer-retries")
 
 	if err := os.RemoveAll(filepath.Join(root, "pod-2")); err != nil {

@@ -80,7 +80,7 @@ func TestFiveNights(t *testing.T) {
 		{"single", 0, 64, results.Passed, "**passed**: suite nightly. 2 of 2 parts passed."},
 		{"single", 0, 0, results.Passed, "**passed**: suite nightly."},
 		{"single-bare-del", 1, 1, results.Failed, "**FAILED**: suite nightly. 1 of 2 parts passed. Failed: search ours."},
-		{"", 130, 2, results.Unanswered, "**INCOMPLETE**: suite nightly. 1 of 3 parts passed. No answer: search ours; search later."},
+		{"", 130, 2, results.Unanswered, "**INCONCLUSIVE**: suite nightly. 1 of 3 parts passed. Inconclusive: search ours; search later."},
 		{"single", 0, 0, results.Passed, "**passed**: suite nightly."},
 	} {
 		var code int
@@ -99,7 +99,7 @@ func TestFiveNights(t *testing.T) {
 		}
 		changes := reads(t, night.compare, compareCommand(), newest, newest, "--fail-on", "new")
 		if i == 4 { // the interrupted night is no baseline
-			contains(t, "the comparison of the last night", changes, "went: release-ignores-owner")
+			contains(t, "the comparison of the last night", changes, "gone: release-ignores-owner")
 		}
 		marks = append(marks, string(night.status))
 	}
@@ -119,7 +119,7 @@ func TestKilledNightIsIncomplete(t *testing.T) {
 			t.Errorf("JUnit is %s:\n%s", got, junit)
 		}
 	}
-	contains(t, "the report", reported(t, root), "passed: scenarios.", "INCOMPLETE: search ours.", "was killed")
+	contains(t, "the report", reported(t, root), "passed: scenarios.", "INCONCLUSIVE: search ours.", "was killed")
 }
 
 // The shards of a night give the answer of a single call. A missing shard leaves the night incomplete.
@@ -134,7 +134,7 @@ func TestNightInShards(t *testing.T) {
 	shard(suite, "1/2").expect(t, 0, "suite nightly, shard 1/2. 2 of 2 parts passed.")
 	contains(t, "merge", reads(t, 2, mergeCommand(), shards, "--results", t.TempDir()), "0 of 3 parts passed.", "no shard has a result of it")
 	shard(suite, "0/2").expect(t, 0, "3 of 3 parts passed.")
-	contains(t, "merge", reads(t, 0, mergeCommand(), shards, "--results", root), "passed: suite nightly. 3 of 3 parts passed.", "2 of 2 runs", "No new bug of the lock in 7 schedules")
+	contains(t, "merge", reads(t, 0, mergeCommand(), shards, "--results", root), "passed: suite nightly. 3 of 3 parts passed.", "2 of 2 runs", "Found no new bug in 7 schedules")
 
 	night := filepath.Base(only(t, root))
 	contains(t, "the list", served(t, root, "/"), `href="/runs/`+night+`/versus.locks/versus.html"`)
@@ -143,7 +143,7 @@ func TestNightInShards(t *testing.T) {
 	contains(t, "the comparison", served(t, root, "/runs/"+night+"/versus.locks/versus.html"), "Can two clients have the lock?")
 
 	shard(suiteFile(t, searchOf("single")), "1/2").expect(t, 0)
-	contains(t, "merge", reads(t, 64, mergeCommand(), shards, "--results", root), "not from the same call")
+	contains(t, "merge", reads(t, 64, mergeCommand(), shards, "--results", root), "not from the same command")
 }
 
 func TestNightRepeatsItsFailures(t *testing.T) {
@@ -194,7 +194,7 @@ func TestWrongPartsOfSuites(t *testing.T) {
 	}
 	root, file := t.TempDir(), suiteFile(t, search("only: [overun]"))
 	contains(t, "--lock", reads(t, 64, runCommand(), file, "--lock", "redlock", "--results", root), "cannot run with --lock")
-	command(t, "run", file, "--on", "sim", "--results", root).expect(t, 64, file+`:5: searches[0].only: "overun" is no test program`, "INCOMPLETE: suite nightly")
+	command(t, "run", file, "--on", "sim", "--results", root).expect(t, 64, file+`:5: searches[0].only: "overun" is no test program`, "INCONCLUSIVE: suite nightly")
 }
 
 // A library keeps its place in the trend after an upgrade.

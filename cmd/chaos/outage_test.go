@@ -25,7 +25,7 @@ func TestRunNamesALongOutage(t *testing.T) {
 	const outage = "nobody got the lock for 5.0 s, from 1.0 s on, with the fault f1 (crash-node of n1)"
 	command(t, "run", dead, "--on", "sim", "--results", dir).expect(t, 0, "safe. Longest outage: "+outage)
 	both := command(t, "run", dead, other, "--on", "sim", "--results", dir)
-	both.expect(t, 0, "Longest outage, in dead: "+outage, "2 of 2 runs on sim as expected")
+	both.expect(t, 0, "Longest outage, in dead: "+outage, "2 of 2 runs in the simulation ended as expected")
 	if strings.Contains(both.out.String(), "self-test") {
 		t.Errorf("the user's scenarios are no self-test:\n%s", &both.out)
 	}

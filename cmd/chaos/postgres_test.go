@@ -33,8 +33,8 @@ func TestNoPostgres(t *testing.T) {
 		"named":            {[]string{"single/postgres-crash"}, results.ExitUsage, []string{"single/postgres-crash: ", get}},
 		"named with more":  {[]string{"single/baseline", "single/postgres-crash"}, results.ExitUsage, []string{"single/postgres-crash: ", get}},
 		"nothing else":     {[]string{"single/postgres-*"}, results.ExitUsage, []string{"single/postgres-crash, ", get}},
-		"among others":     {[]string{"single/postgres-crash*", "single/reset-links"}, results.ExitExpected, []string{"2 of 2 runs on local", "Left out because they need PostgreSQL: single/postgres-crash\n", get}},
-		"not asked for it": {[]string{"single/postgres-*", "single/overrun", "--guard", "fence-read,none"}, results.ExitExpected, []string{"single/postgres-delayed-write", "3 of 3 runs on local"}},
+		"among others":     {[]string{"single/postgres-crash*", "single/reset-links"}, results.ExitExpected, []string{"2 of 2 runs on local servers", "Left out because they need PostgreSQL: single/postgres-crash\n", get}},
+		"not asked for it": {[]string{"single/postgres-*", "single/overrun", "--guard", "fence-read,none"}, results.ExitExpected, []string{"single/postgres-delayed-write", "3 of 3 runs on local servers"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -50,9 +50,9 @@ func TestNoPostgres(t *testing.T) {
 func TestPostgresShutOut(t *testing.T) {
 	testtier.Needs(t, testtier.Redis, testtier.Postgres)
 	t.Parallel()
-	says := []string{"4 of 4 runs on local"}
+	says := []string{"4 of 4 runs on local servers"}
 	if os.Getuid() == 0 {
-		says = []string{"2 of 2 runs on local", "Left out", "set TMPDIR"}
+		says = []string{"2 of 2 runs on local servers", "Left out", "set TMPDIR"}
 	}
 	command(t, "run", "single/postgres-crash*", "single/reset-links", "--guard", "none", "--results", t.TempDir()).
 		expect(t, results.ExitExpected, says...)
@@ -71,7 +71,7 @@ func TestPostgresRun(t *testing.T) {
 	root := t.TempDir()
 	cmd := command(t, "run", "single/postgres-pause-after-acquire", "--guard", "fence", "--results", root)
 	admitPostgres(t, cmd.tmp)
-	cmd.expect(t, results.ExitExpected, "2 of 2 runs on local as expected")
+	cmd.expect(t, results.ExitExpected, "2 of 2 runs on local servers ended as expected")
 	if a := assessment(t, root, "fence"); a.Verdict.Counts.Stale == 0 {
 		t.Error("the fence refused nothing")
 	}

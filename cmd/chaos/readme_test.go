@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"lockchaos/internal/prose"
 	"lockchaos/internal/testtier"
 	"lockchaos/results"
 	"lockchaos/scenario"
@@ -112,7 +113,7 @@ func TestReadmeScenario(t *testing.T) {
 		t.Run(world, func(t *testing.T) {
 			t.Parallel()
 			command(t, "run", file, "--on", world, "--results", t.TempDir()).
-				expect(t, results.ExitExpected, "3 of 3 runs on "+world+" as expected")
+				expect(t, results.ExitExpected, "3 of 3 runs "+prose.Where(world)+" ended as expected")
 		})
 	}
 }

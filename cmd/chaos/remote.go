@@ -117,13 +117,13 @@ func (f remoteFlags) consent(plain []string) error {
   - load scripts, which stay in the script cache;
   - change the TTLs of its keys for a clock-jump;
   - search all keys with SCAN, 1000 at a time, at its end and for a clock-jump;
-  - send commands as fast as its hosts can, and hold, cut and reset its own connections.
+  - send commands as fast as its workers can, and hold, cut and reset its own connections.
 %s
 To allow this, add --%s`, strings.Join(plain, ", "), guardPromise, call.OwnFlag)
 }
 
 // guardPromise says what the proxy enforces on a server of the user, and what it cannot.
-const guardPromise = `The call ends instead of sending a command that names another key, or that changes the whole server, such as FLUSHDB.
+const guardPromise = `chaos stops rather than send a command that names another key, or that changes the whole server, such as FLUSHDB.
 chaos cannot check a key or a command that a Lua script computes while it runs. Only an ACL of the server stops those.
 It also cannot check a lock that ignores the address from chaos, and connects to the server by itself.`
 

@@ -55,7 +55,7 @@ func TestRemote(t *testing.T) {
 	nodes, flags := agents(t, token, "lock", "lock", "lock", "lock", "lock", "resource")
 	args := append([]string{"run", "single/pause-after-acquire", "single/clock-jump", "single/crash-no-persistence",
 		"single/aof-everysec-power-loss", "redlock/clock-jump", "--guard", "none,fence", "--results", root}, flags...)
-	command(t, args...).expect(t, results.ExitExpected, "on remote", "as documented", "data safe with", "a paused host")
+	command(t, args...).expect(t, results.ExitExpected, "on remote", "as documented", "data safe with", "a paused worker")
 	logs, err := filepath.Glob(filepath.Join(root, "*", "redlock.clock-jump", "none", "t1", "logs", "n5.log"))
 	if err != nil || len(logs) != 1 {
 		t.Errorf("the log of a node was not fetched: %v, %v", logs, err)
@@ -133,7 +133,7 @@ func TestRemoteEnds(t *testing.T) {
 		}
 	}
 	command(t, append([]string{"run", "redlock/baseline", "--guard", "none", "--results", t.TempDir()}, flags...)...).
-		expect(t, results.ExitExpected, "1 of 1 run on remote as expected")
+		expect(t, results.ExitExpected, "1 of 1 run on remote servers ended as expected")
 	for i, signal := range []os.Signal{os.Interrupt, os.Kill} {
 		if err := nodes[i].cmd.Process.Signal(signal); err != nil {
 			t.Fatal(err)

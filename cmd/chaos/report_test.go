@@ -83,7 +83,7 @@ func TestReportJudgesNothing(t *testing.T) {
 	for _, r := range show.Renderings() {
 		says := []string{"pause-after-acquire", "lost-update"}
 		if r.Format == "comment" {
-			says = []string{"Broken: lost-update after a paused host"}
+			says = []string{"Broken: lost-update after a paused worker"}
 		}
 		command(t, "report", dir, "--format", r.Format).expect(t, results.ExitExpected, says...)
 	}
@@ -163,13 +163,13 @@ func TestCompareRuns(t *testing.T) {
 	t.Parallel()
 	a, _ := batchOf(t)
 	b, _ := batchOf(t, "--seed", "2")
-	command(t, "compare", a, a).expect(t, results.ExitExpected, "3 cells compared, 3 the same in both.", "too few trials")
+	command(t, "compare", a, a).expect(t, results.ExitExpected, "3 tests compared, 3 the same in both.", "Too few trials")
 	none := filepath.Join(b, results.Key{Scenario: "single/pause-after-acquire", Guard: "none", Trial: 1}.Path())
 	command(t, "compare", a, a, "--fail-on", "new").expect(t, results.ExitExpected, "Nothing is newly broken.")
 	command(t, "compare", a, a, "--fail-on", "old").expect(t, results.ExitUsage, "expected new")
 	command(t, "compare", a, none).expect(t, results.ExitExpected, "single × fence, pause-after-acquire", "after: not run")
 	for format, says := range map[string]string{
-		"markdown": "after: not run in 2 cells: ", "json": `"column": "pause-after-acquire"`, "html": "after: not run in 2 cells: ",
+		"markdown": "after: not run in 2 tests: ", "json": `"column": "pause-after-acquire"`, "html": "after: not run in 2 tests: ",
 	} {
 		command(t, "compare", a, none, "--format", format).expect(t, results.ExitExpected, says)
 	}

@@ -72,7 +72,7 @@ func runCommand() *cobra.Command { return new(runFlags).command() }
 
 const runHelp = `run executes scenarios, and checks whether each ends as expected. A scenario is a YAML file that describes a lock, some work, the faults and the expected verdict. Most built-in scenarios expect a broken lock, because they show a known weakness.
 
-Name a suite, or one or more scenarios. You can use built-in names, patterns such as 'redlock/*', and your own files. chaos list shows the built-in names. Without an argument, run executes the default suite.
+Name a suite, or one or more scenarios. You can use built-in names, patterns such as 'redlock/*', and your own files. chaos list suites and chaos list scenarios show the built-in names. Without an argument, run executes the default suite.
 
 Exit codes:
   0    All results are as expected.
@@ -278,7 +278,7 @@ func (f runFlags) runBatch(ctx context.Context, batch runner.Batch, out io.Write
 	dir, done, err := batch.Run(ctx)
 	if errors.Is(err, runner.ErrNothing) {
 		if f.lock != "" && len(f.guards) > 0 {
-			err = fmt.Errorf("%w. --lock leaves out guards that need a fencing token: to test them, name your host in the file that %s init scenario writes", err, program.Name())
+			err = fmt.Errorf("%w. --lock leaves out guards that need a fencing token: to test them, name your adapter in the file that %s init scenario writes", err, program.Name())
 		}
 		return exit.Usage(err)
 	}

@@ -120,7 +120,7 @@ func TestStaleHolder(t *testing.T) {
 	t.Parallel()
 	root := t.TempDir()
 	command(t, "run", "single/pause-after-acquire", "--guard", "none,fence", "--results", root).
-		expect(t, results.ExitExpected, "broken, lost-update", "as expected",
+		expect(t, results.ExitExpected, "broken (lost-update)", "as expected",
 			"repeat: ./chaos run single/pause-after-acquire --on local --guard none")
 	fenced := assessment(t, root, "fence")
 	if fenced.Verdict.Counts.Stale == 0 {
@@ -183,7 +183,7 @@ expect:
   none: {outcome: safe}
 `)
 	command(t, "run", file, "--results", t.TempDir()).expect(t, results.ExitUnexpected,
-		"NOT AS EXPECTED", "the outcome is violated, expected safe")
+		"NOT AS EXPECTED", "the run is broken, but should be safe")
 }
 
 // A run whose fault never begins proves nothing.
@@ -368,10 +368,9 @@ func TestKilled(t *testing.T) {
 	}
 }
 
-func TestListAndDoctor(t *testing.T) {
+func TestDoctor(t *testing.T) {
 	testtier.Needs(t, testtier.Redis)
 	t.Parallel()
-	command(t, "list").expect(t, results.ExitExpected, "redlock", "pause-host", "fence-read", "single/pause-after-acquire")
 	command(t, "doctor").expect(t, results.ExitExpected, "redis-server", "libfaketime", "clock faults on real servers")
 	c := command(t, "doctor")
 	c.cmd.Env = append(c.cmd.Env, "PATH="+t.TempDir())

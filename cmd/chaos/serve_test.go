@@ -125,7 +125,7 @@ func TestPlaygroundFiles(t *testing.T) {
 			write(t, file, string(text))
 			args := strings.Fields(strings.ReplaceAll(c.Command(), play.File, file))[1:]
 			root := t.TempDir()
-			command(t, append(args, "--results", root)...).expect(t, results.ExitExpected, "1 of 1 run on sim as expected")
+			command(t, append(args, "--results", root)...).expect(t, results.ExitExpected, "1 of 1 run in the simulation ended as expected")
 			runs, err := results.Runs(root)
 			if err != nil {
 				t.Fatal(err)

@@ -135,7 +135,7 @@ func (s *shrinking) save(f runner.Shrunk, cut bool) error {
 	}
 	path := filepath.Join(s.saved.Dir, hostcmd.ShrunkFile)
 	was := s.saved.Scenario
-	fmt.Fprintf(s.out, "%s: %d of %d faults and %d of %d hosts are left after %d runs\n\n%s\nrepeat: %s run %s --on sim --seed %d\n",
+	fmt.Fprintf(s.out, "%s: %d of %d faults and %d of %d workers are left after %d runs\n\n%s\nrepeat: %s run %s --on sim --seed %d\n",
 		s.k.Kind, len(small.Faults), len(was.Faults), small.Hosts, was.Hosts, f.Runs,
 		strings.TrimRight(clean.Text(string(small.Source)), "\n"), program.Name(), runner.Quote(path), f.Seed)
 	return nil

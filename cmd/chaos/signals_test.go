@@ -35,7 +35,7 @@ func TestInterruptedBatch(t *testing.T) {
 	code := c.wait(t)
 	out := c.out.String() + c.errOut.String()
 	if code != results.ExitInterrupted || strings.Contains(out, "NOT AS") ||
-		!strings.Contains(out, "interrupted: 1 of 2 runs done") || !strings.Contains(out, "1 of 1 run on local") {
+		!strings.Contains(out, "interrupted: 1 of 2 runs done") || !strings.Contains(out, "1 of 1 run on local servers") {
 		t.Errorf("exit code %d, and it says:\n%s", code, out)
 	}
 	s := summaryOf(t, root)
@@ -63,7 +63,7 @@ func TestInterruptedBatch(t *testing.T) {
 	whole, part := t.TempDir(), filepath.Join(root, "latest")
 	command(t, "run", "single/baseline", "single/overrun", "--on", "sim", "--guard", "none", "--results", whole).expect(t, results.ExitExpected)
 	command(t, "compare", whole, part, "--fail-on", "new").
-		expect(t, results.ExitInconclusive, "INCOMPLETE: the second set lacks 2 results of the first", "it lacks 2 results of "+whole)
+		expect(t, results.ExitInconclusive, "INCONCLUSIVE: the second set lacks 2 results of the first", "it lacks 2 results of "+whole)
 	// A complete batch with fewer scenarios lacks no results, because the user chose the scenarios.
 	few := t.TempDir()
 	command(t, "run", "single/baseline", "--on", "sim", "--guard", "none", "--results", few).expect(t, results.ExitExpected)

@@ -23,7 +23,7 @@ func TestSimulationNeedsNothing(t *testing.T) {
 	t.Parallel()
 	c := command(t, "run", "--on", "sim", "--results", t.TempDir())
 	c.cmd.Env = append(c.cmd.Env, "PATH="+t.TempDir())
-	c.expect(t, results.ExitExpected, "runs on sim as documented", "redlock  ")
+	c.expect(t, results.ExitExpected, "runs in the simulation ended as documented", "redlock  ")
 }
 
 // A range may include the largest possible seed.
@@ -124,7 +124,7 @@ func TestReplayOnServers(t *testing.T) {
 
 var (
 	left  = regexp.MustCompile(`: (\d+) of (\d+) faults`)
-	fewer = regexp.MustCompile(`(?m)^(\d+) of (\d+) faults and \d hosts left after \d+ runs$`)
+	fewer = regexp.MustCompile(`(?m)^(\d+) of (\d+) faults and \d workers left after \d+ runs$`)
 )
 
 func TestShrink(t *testing.T) {
@@ -175,7 +175,7 @@ func TestShrinkKinds(t *testing.T) {
 		s := command(t, append([]string{"shrink", dir, "--runs", "200", "--seeds", "2"}, strings.Fields(c.flags)...)...)
 		s.expect(t, results.ExitExpected, c.kind+": ")
 		if _, cmd, found := strings.Cut(s.out.String(), "repeat: ./chaos "); found {
-			command(t, append(strings.Fields(cmd), "--results", t.TempDir())...).expect(t, results.ExitExpected, " on sim as expected")
+			command(t, append(strings.Fields(cmd), "--results", t.TempDir())...).expect(t, results.ExitExpected, " in the simulation ended as expected")
 		}
 	}
 }

@@ -102,7 +102,7 @@ func (s *stagingFlags) consent(allowed bool) error {
 	if allowed {
 		return nil
 	}
-	return fmt.Errorf(`chaos did not start %s, and others may use it. This call would
+	return fmt.Errorf(`chaos did not start %s, and others may use it. This test would
   - write keys that begin with lockchaos:{…}:, and delete them at its end. Some libraries put a word of their own before that;
   - load scripts, which stay in the script cache;
   - try to take a lock up to %d times a second, over connections of each worker;

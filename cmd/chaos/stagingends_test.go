@@ -47,7 +47,7 @@ func TestStagingAsksBeforeItBlames(t *testing.T) {
 		},
 		"the server stays away": {
 			func(t *testing.T, s *stage) { s.Kill() }, nil,
-			results.ExitHarness, []string{"the server was unreachable", "no verdict on the client"},
+			results.ExitHarness, []string{"the server was unreachable", "says nothing about the client"},
 		},
 		"the login is refused": {
 			func(t *testing.T, s *stage) { s.Do(t.Context(), "ACL", "SETUSER", "default", "resetpass", ">another") }, nil,

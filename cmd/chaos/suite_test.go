@@ -20,7 +20,7 @@ func TestSuite(t *testing.T) {
 			root := t.TempDir()
 			c := command(t, "run", arg, "--on", "sim", "--verbose", "--results", root)
 			c.expect(t, results.ExitExpected, "canary: single/pause-after-acquire guard none is broken, as it must be",
-				"controls (the same runs without faults): 4 of 4 as expected", "fewest tries during one fault, in ", "the hosts got the lock in ", "all as expected")
+				"controls (the same runs without faults): 4 of 4 as expected", "fewest tries during one fault, in ", "the workers got the lock in ", "all as expected")
 			s := summaryOf(t, root)
 			if s.Suite != "quick" || s.World != "sim" || s.Canary == nil || !s.Canary.Found || len(s.Controls) != 4 || len(s.Doubts) > 0 {
 				t.Errorf("%+v", s)
@@ -77,11 +77,11 @@ func TestWrongSuites(t *testing.T) {
 func TestSuiteTrials(t *testing.T) {
 	t.Parallel()
 	file := suite(t, "scenarios: [{scenario: single/baseline, guards: [none], trials: 3}]")
-	for want, args := range map[string][]string{"4 runs on sim": nil, "3 runs on sim": {"--trials", "2"}} {
+	for want, args := range map[string][]string{"4 runs in the simulation": nil, "3 runs in the simulation": {"--trials", "2"}} {
 		command(t, append([]string{"run", file, "--on", "sim", "--results", t.TempDir()}, args...)...).expect(t, results.ExitExpected, want)
 	}
 	same := suite(t, "scenarios: [{scenario: single/overrun, guards: [none]}]", "canary: single/overrun")
-	command(t, "run", same, "--on", "sim", "--verbose", "--results", t.TempDir()).expect(t, results.ExitExpected, "2 runs on sim", "canary: single/overrun guard none is broken")
+	command(t, "run", same, "--on", "sim", "--verbose", "--results", t.TempDir()).expect(t, results.ExitExpected, "2 runs in the simulation", "canary: single/overrun guard none is broken")
 }
 
 // If the canary is safe, the suite proves nothing, even if every run is as expected.
@@ -130,7 +130,7 @@ func TestViolatedControl(t *testing.T) {
 	write(t, file, slow)
 	command(t, "run", file, "--on", "sim", "--results", root).expect(t, results.ExitUnexpected,
 		"NOT AS EXPECTED: slow guard none control", "NOT TO BE TRUSTED: 1 run (marked ?)",
-		"the control of slow (the same run without faults) is not as expected: the outcome is violated, expected safe", "1 of 2 runs on sim as expected")
+		"the control of slow (the same run without faults) is not as expected: the run is broken, but should be safe", "1 of 2 runs in the simulation ended as expected")
 	s := summaryOf(t, root)
 	if len(s.Controls) != 1 || s.Controls[0].Outcome != checker.Violated || s.Runs[0].Trusted() || !s.Runs[0].AsExpected || !s.Runs[1].Trusted() {
 		t.Errorf("%+v", s.Controls)
@@ -161,6 +161,6 @@ expect:
 `)
 	for _, world := range []string{"sim", "local"} {
 		command(t, "run", file, "--on", world, "--results", t.TempDir()).expect(t, results.ExitInconclusive,
-			"too few acquires under way during fault f2 (delay): 0", "f1 (delay): the hosts got the lock in 1 of 1 tries before it, ")
+			"too few acquires under way during fault f2 (delay): 0", "f1 (delay): the workers got the lock in 1 of 1 tries before it, ")
 	}
 }

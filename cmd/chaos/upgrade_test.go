@@ -304,7 +304,7 @@ func TestReleasedHostsKeepAbilities(t *testing.T) {
 func TestReleasedSearchesOpen(t *testing.T) {
 	eachReleaseExcept(t, earlyReleases, func(r released) {
 		opensAs[explore.Result](r, "*/*/"+results.SearchFile)
-		r.chaos(0, "No bug of the lock in all", "merge", "search-shards")
+		r.chaos(0, "Found no bug in all", "merge", "search-shards")
 		says := choose(slices.Contains(beforeBugs, r.commit), ": 1 bug.", "BROKEN with 1 fault")
 		for _, batch := range r.glob("*searches/*") {
 			r.chaos(0, says, "report", batch)

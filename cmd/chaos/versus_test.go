@@ -20,7 +20,7 @@ func TestVersus(t *testing.T) {
 	root := t.TempDir()
 	c := command(t, "versus", "--on", "sim", "--seeds", "1", "--results", root)
 	c.expect(t, results.ExitExpected, "versus.html")
-	if !strings.HasPrefix(c.out.String(), "1. If a double run damages data, a lock is not enough") {
+	if !strings.HasPrefix(c.out.String(), "1. If two holders at once would damage data, a lock is not enough") {
 		t.Errorf("the standard output does not begin with the conclusion:\n%s", c.out.String())
 	}
 	if lines := strings.Count(c.out.String(), "\n"); lines > 100 || !strings.Contains(c.out.String(), "If the lock must stay available, take hardened redlock.") {
@@ -111,7 +111,7 @@ func TestVersusRefuses(t *testing.T) {
 		"--locks sentinel:waitt=1": "did you mean wait?",
 		"--nodes 5":                "--nodes needs --lock",
 		"--lock redlock --nodes 3": "redlock has its own nodes",
-		"--lock ./absent":          "the command of the lock",
+		"--lock ./absent":          "cannot start your adapter",
 	} {
 		command(t, append([]string{"versus", "--results", t.TempDir()}, strings.Fields(args)...)...).expect(t, results.ExitUsage, says)
 	}

@@ -53,7 +53,7 @@ func (h Host) prepare(dir, ready string) error {
 		cmd := exec.Command(h.build[0], h.build[1:]...)
 		cmd.Dir = temporary
 		if out, err := cmd.CombinedOutput(); err != nil {
-			return fmt.Errorf("cannot build host %s: %w: %s: install its tools with %s", h.Name, err, out, h.Get)
+			return fmt.Errorf("cannot build the adapter for %s: %w: %s: install its tools with %s", h.Name, err, out, h.Get)
 		}
 	}
 	return os.Rename(temporary, ready) // if this process is killed earlier, the next one starts again

@@ -53,7 +53,7 @@ func RestartDelay(least time.Duration) Remedy {
 	return Remedy{
 		Name: "restart-delay", Title: fmt.Sprintf("Let a server wait %d s before it starts", seconds),
 		Steps: []Step{
-			step("Make sure that each lock has a TTL below %d s. If not, repeat this call with the longest --ttl.", seconds),
+			step("Make sure that each lock has a TTL below %d s. If not, repeat this command with the longest --ttl.", seconds),
 			step("Let your health checks allow a start that takes %d s longer. A Sentinel needs no wait.", seconds),
 			step("Under systemd, run `systemctl edit redis-server`, and add the lines `[Service]`, `ExecStartPre=+/bin/sleep %d` and `TimeoutStartSec=infinity`. "+
 				"Keep the plus sign. Run `systemctl daemon-reload`, and try `systemctl restart redis-server` on one server that can be away.", seconds),
@@ -90,7 +90,7 @@ func MinReplicas(n, all int) Remedy {
 
 // countReplicas guards a step whose number is right only for some replicas. A column may have assumed their number.
 func countReplicas(all int) Step {
-	return step("On the master, check that `INFO replication` shows `connected_slaves:%d`. If not, stop, and repeat this call with your number in :replicas=N. "+
+	return step("On the master, check that `INFO replication` shows `connected_slaves:%d`. If not, stop, and repeat this command with your number in :replicas=N. "+
 		"Do the same before you add a replica: the number below would then be too low.", all)
 }
 

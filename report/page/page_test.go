@@ -145,7 +145,7 @@ func TestPage(t *testing.T) {
 	v := s.Verdict
 	for _, want := range []string{
 		"single/overrun guard none: broken", "single/overrun, lock alone", "Scenario: a holder works past its TTL.", "Redis server v=7.0.15",
-		"The host that continued without the lock is at fault.", s.Repeat, "the lease of w", "both believed for",
+		"The worker that continued without the lock is at fault.", s.Repeat, "the lease of w", "both believed for",
 		fmt.Sprintf("the final value of the resource is %d, expected %d", v.Counts.Final, v.Counts.Expected), "one kernel and one clock",
 	} {
 		if !strings.Contains(page, want) {
@@ -171,7 +171,7 @@ func TestWrongLock(t *testing.T) {
 	s.Lock, s.Differences = "python3 mine.py", []scenario.Difference{{Kind: scenario.Safety, Text: "foreign-extend was found, but the scenario forbids it"}}
 	s.Verdict.Findings = append(s.Verdict.Findings, checker.Finding{ID: checker.ForeignExtend, Blame: "library", Words: "w1 extended the lock of w2 at 5 ms"})
 	page := render(t, s)
-	wrong, holder := strings.Index(page, "w1 extended the lock of w2 at 5 ms; a correct lock never does."), strings.Index(page, "The host that continued without the lock is at fault.")
+	wrong, holder := strings.Index(page, "w1 extended the lock of w2 at 5 ms; a correct lock never does."), strings.Index(page, "The worker that continued without the lock is at fault.")
 	if wrong < 0 || holder < wrong {
 		t.Errorf("the wrong lock at %d, the holder at %d", wrong, holder)
 	}

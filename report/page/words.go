@@ -69,8 +69,6 @@ func said(tone string) string {
 		return "broken"
 	case "costly":
 		return "extra or missing work"
-	case string(checker.Inconclusive):
-		return "unclear"
 	}
 	return tone
 }
@@ -99,8 +97,8 @@ func porcupine(v *checker.Verdict) string {
 	var found []string
 	for _, o := range v.Oracles {
 		words := map[string]string{
-			oracle.PropertyMutex:    "the servers gave the lock to a host while another still had it",
-			oracle.PropertyBeliefs:  "two hosts thought that they had the lock at once",
+			oracle.PropertyMutex:    "the servers gave the lock to a worker while another still had it",
+			oracle.PropertyBeliefs:  "two workers thought that they had the lock at once",
 			oracle.PropertyTokens:   "a fencing token did not rise",
 			oracle.PropertyResource: "the writes are not linearizable: no order of them keeps the data right",
 		}[o.Property]
@@ -131,7 +129,7 @@ func trust(t *report.RunSummary) []string {
 		c := v.Counts
 		all = append(all, fmt.Sprintf("%d acquires were answered and %d granted; the resource accepted %d writes and refused %d reads and writes; the final value of the resource is %d, expected %d.",
 			c.Acquires, c.Grants, c.Writes, c.Refused, c.Final, c.Expected),
-			fmt.Sprintf("Two or more hosts relied on the lock at the same time for %s in total. Between the first and the last grant, there were %s in which no host relied on it.", drawing.Time(v.SeveralHolders), drawing.Time(v.NoHolder)))
+			fmt.Sprintf("Two or more workers relied on the lock at the same time for %s in total. Between the first and the last grant, there were %s in which no worker relied on it.", drawing.Time(v.SeveralHolders), drawing.Time(v.NoHolder)))
 	}
 	tl := t.Timeline()
 	if tl == nil {

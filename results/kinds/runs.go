@@ -10,6 +10,7 @@ import (
 
 	"lockchaos/checker"
 	"lockchaos/internal/input"
+	"lockchaos/internal/prose"
 	"lockchaos/report/page"
 	"lockchaos/results"
 	"lockchaos/runner"
@@ -47,7 +48,7 @@ func readSummary(text []byte) (*results.Result, error) {
 	if r.Count(results.Unanswered) > 0 && r.Count(results.Failed) == 0 {
 		r.EndsWith(results.ExitInconclusive)
 	}
-	r.Answer = fmt.Sprintf("%d of %d runs on %s as expected.", r.Count(results.Passed), len(r.Checks), sum.World)
+	r.Answer = fmt.Sprintf("%d of %d runs %s ended as expected.", r.Count(results.Passed), len(r.Checks), prose.Where(sum.World))
 	if len(sum.LeftOut) > 0 {
 		r.Answer += fmt.Sprintf(" Scenarios that cannot run there: %d.", len(sum.LeftOut))
 	}

@@ -1,5 +1,5 @@
 name: redlock/hammer-messages
-about: random messages are delayed, held or lost; the library must still never give the lock to two hosts
+about: random messages are delayed, held or lost; the library must still never give the lock to two workers
 worlds: [sim] # only there does a seed always give the same schedule
 lock: {system: redlock, ttl: 500ms}
 hosts: 5

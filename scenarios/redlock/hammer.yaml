@@ -1,5 +1,5 @@
 name: redlock/hammer
-about: random faults for ten seconds; after that, the hosts must get the lock again
+about: random faults for ten seconds; after that, the workers must get the lock again
 worlds: [sim] # only there does a seed always give the same schedule
 lock: {system: redlock, ttl: 500ms}
 hosts: 5

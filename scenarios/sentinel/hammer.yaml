@@ -1,5 +1,5 @@
 name: sentinel/hammer
-about: random faults of hosts, servers, Sentinels and links; after that, the hosts must get the lock again
+about: random faults of workers, servers, Sentinels and links; after that, the workers must get the lock again
 worlds: [sim] # only there does a seed always give the same schedule
 lock: {system: sentinel, ttl: 500ms}
 nodes: {persistence: everysec}

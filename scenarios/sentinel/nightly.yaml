@@ -1,5 +1,5 @@
 name: sentinel/nightly
-about: a failover loses the lock of a host that runs the nightly job; another host runs the job too
+about: a failover loses the lock of a worker that runs the nightly job; another worker runs the job too
 lock: {system: sentinel, ttl: 10s}
 hosts: 2
 workload: {kind: nightly, rounds: 4, work: 5ms, rest: 5ms}

@@ -1,5 +1,5 @@
 name: sentinel/payment
-about: a failover loses the lock of a host that is about to charge an order; two hosts charge it
+about: a failover loses the lock of a worker that is about to charge an order; two workers charge it
 lock: {system: sentinel, ttl: 10s}
 hosts: 2
 workload: {kind: payment, rounds: 3, work: 5ms, rest: 5ms}

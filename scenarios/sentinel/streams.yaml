@@ -1,5 +1,5 @@
 name: sentinel/streams
-about: a failover loses the lock of a host that has counted the streams of a user; two hosts start the last one
+about: a failover loses the lock of a worker that has counted the streams of a user; two workers start the last one
 lock: {system: sentinel, ttl: 10s}
 hosts: 3
 workload: {kind: sessions, rounds: 2, work: 5ms, rest: 5ms}

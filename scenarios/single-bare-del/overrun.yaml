@@ -1,5 +1,5 @@
 name: single-bare-del/overrun
-about: a host works past its TTL, and its release then deletes the lock of w2
+about: a worker works past its TTL, and its release then deletes the lock of w2
 lock: {system: single-bare-del, ttl: 500ms}
 hosts: 3
 workload: {kind: counter, rounds: 2, work: 5ms, rest: 5ms}

@@ -1,5 +1,5 @@
 name: single-bare-expire/late-extend
-about: a host works past its TTL, extends the lock of w2, and believes that the lock is its own
+about: a worker works past its TTL, extends the lock of w2, and believes that the lock is its own
 lock: {system: single-bare-expire, ttl: 1500ms, watchdog: true}
 hosts: 2
 workload: {kind: counter, rounds: 1, work: 2ms, rest: 5ms}

@@ -1,5 +1,5 @@
 name: single/abilities-kill-holder
-about: the holder is killed after it has entered again; hosts that can wait get no signal, and must still go on
+about: the holder is killed after it has entered again; workers that can wait get no signal, and must still go on
 lock: {system: single, ttl: 1s}
 hosts: 3
 workload: {kind: counter, rounds: 2, work: 5ms, rest: 50ms, wait: 4s, reenter: true, readers: [w3], if_announced: true}

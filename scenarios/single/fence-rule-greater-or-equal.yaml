@@ -1,5 +1,5 @@
 name: single/fence-rule-greater-or-equal
-about: the server forgets its counter, so two hosts get the same token; a fence that ignores owners accepts both
+about: the server forgets its counter, so two workers get the same token; a fence that ignores owners accepts both
 lock: {system: single, ttl: 2s}
 nodes: {persistence: none}
 hosts: 2

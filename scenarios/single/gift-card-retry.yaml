@@ -1,5 +1,5 @@
 name: single/gift-card-retry
-about: the reply to a purchase is lost, so the host repeats it; only an idempotency key prevents a second payment
+about: the reply to a purchase is lost, so the worker repeats it; only an idempotency key prevents a second payment
 lock: {system: single, ttl: 2s}
 hosts: 2
 workload: {kind: gift-card, rounds: 2, work: 5ms, rest: 5ms}

@@ -1,5 +1,5 @@
 name: single/gift-card
-about: a gift card pays for more than its balance, because a host is stopped after it has read the balance
+about: a gift card pays for more than its balance, because a worker is stopped after it has read the balance
 lock: {system: single, ttl: 300ms}
 hosts: 2
 workload: {kind: gift-card, rounds: 3, work: 5ms, rest: 5ms}

@@ -1,5 +1,5 @@
 name: single/nightly-crash
-about: a host dies while it runs the nightly job; if the night is a unique key, nobody runs the job
+about: a worker dies while it runs the nightly job; if the night is a unique key, nobody runs the job
 lock: {system: single, ttl: 300ms}
 hosts: 2
 workload: {kind: nightly, rounds: 4, work: 5ms, rest: 5ms}

@@ -1,5 +1,5 @@
 name: single/pause-after-acquire
-about: the holder is paused for longer than its TTL; another host writes, and then the old holder writes too
+about: the holder is paused for longer than its TTL; another worker writes, and then the old holder writes too
 lock: {system: single, ttl: 300ms}
 hosts: 3
 workload: {kind: counter, rounds: 3, work: 5ms, rest: 5ms}

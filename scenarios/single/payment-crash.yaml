@@ -1,5 +1,5 @@
 name: single/payment-crash
-about: the holder dies between its check and its charge; the next host charges the order once the lease is over
+about: the holder dies between its check and its charge; the next worker charges the order once the lease is over
 lock: {system: single, ttl: 300ms}
 hosts: 2
 workload: {kind: payment, rounds: 3, work: 5ms, rest: 5ms}

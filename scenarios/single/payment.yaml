@@ -1,5 +1,5 @@
 name: single/payment
-about: an order is charged twice, because a host is stopped between its check and its charge
+about: an order is charged twice, because a worker is stopped between its check and its charge
 lock: {system: single, ttl: 300ms}
 hosts: 2
 workload: {kind: payment, rounds: 3, work: 5ms, rest: 5ms}

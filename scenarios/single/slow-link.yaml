@@ -1,5 +1,5 @@
 name: single/slow-link
-about: every message between a host and the lock server takes 20 ms longer
+about: every message between a worker and the lock server takes 20 ms longer
 lock: {system: single, ttl: 1s}
 hosts: 2
 workload: {kind: counter, rounds: 3, work: 2ms, rest: 5ms}

@@ -1,5 +1,5 @@
 name: single/slow-server
-about: the lock server needs 60 ms for each command; the hosts still get the lock, but slowly
+about: the lock server needs 60 ms for each command; the workers still get the lock, but slowly
 lock: {system: single, ttl: 1s}
 hosts: 3
 workload: {kind: counter, discipline: checks-lease, rounds: 4, work: 5ms, rest: 5ms}

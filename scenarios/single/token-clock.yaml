@@ -1,5 +1,5 @@
 name: single/token-clock
-about: the token is the time of the host, and w1's clock is a minute ahead; the fence refuses the next holder
+about: the token is the time of the worker, and w1's clock is a minute ahead; the fence refuses the next holder
 lock: {system: single, ttl: 600ms, token: clock, clock_ahead: 1m}
 hosts: 2
 workload: {kind: counter, rounds: 2, work: 5ms, rest: 5ms}

@@ -4,7 +4,7 @@ hosts: 3                                # three lock clients: w1, w2 and w3
 workload: {kind: counter, rounds: 3, work: 5ms, rest: 5ms}
 guards: [none, fence]                   # one run with the lock alone, one with a fencing token
 faults:
-  - fault: pause-host                   # chaos list shows all faults
+  - fault: pause-host                   # chaos list faults shows all
     hosts: [w1]
     from: after w1 read 2               # or: at 200ms, before w2 writes
     until: after w2 wrote               # or: for: 1s

@@ -27,7 +27,7 @@ func parseAccepted(path string, text []byte) ([]string, error) {
 		begins := func(id string) bool { return name == id || strings.HasPrefix(name, id+"-") }
 		known := bug.IsName(name) || name == ClockSkew || slices.ContainsFunc(checker.IDs(), begins)
 		if name != scenario.Word(name) || !known {
-			return "", " is no cause and no bug" + advice(name)
+			return "", " is not the name of a bug" + advice(name)
 		}
 		return name, ""
 	})

@@ -20,7 +20,7 @@ func TestAccepted(t *testing.T) {
 	}
 	for _, line := range []string{"crash orphan", "cause: crash", "late-grant", "crash*", "crashes"} {
 		_, err := parseAccepted("causes", []byte("orphan\n"+line))
-		if !strings.HasPrefix(fmt.Sprint(err), fmt.Sprintf("causes:2: %q is no cause", line)) {
+		if !strings.HasPrefix(fmt.Sprint(err), fmt.Sprintf("causes:2: %q is not the name of a bug", line)) {
 			t.Errorf("%q: %v", line, err)
 		}
 	}

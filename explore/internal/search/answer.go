@@ -38,21 +38,14 @@ func (r *Report) Answer() string {
 	}
 	switch r.ExitCode() {
 	case results.ExitUnexpected:
-		return fmt.Sprintf("Ran %s: %s showed a bug of the %s (%s).", strings.Join(parts, ", and "), number(faulty), r.tested(), scope)
+		return fmt.Sprintf("Ran %s: %s showed a bug (%s).", strings.Join(parts, ", and "), number(faulty), scope)
 	case results.ExitInconclusive:
 		if r.suspicions() != nil {
-			return fmt.Sprintf("NO VERDICT: a command looks wrong, but did no harm in %s (%s).", strings.Join(parts, ", and in "), scope)
+			return fmt.Sprintf("INCONCLUSIVE: a command looks wrong, but did no harm in %s (%s).", strings.Join(parts, ", and in "), scope)
 		}
-		return fmt.Sprintf("NO VERDICT: the search is incomplete. It found no %s in %s (%s).", bug, strings.Join(parts, ", and in "), scope)
+		return fmt.Sprintf("INCONCLUSIVE: some schedules did not run or gave no result. The search found no %s in %s (%s).", bug, strings.Join(parts, ", and in "), scope)
 	}
-	return fmt.Sprintf("No %s of the %s in %s (%s).", bug, r.tested(), strings.Join(parts, ", and in "), scope)
-}
-
-func (r *Report) tested() string {
-	if r.Subject.Round > 0 {
-		return "election"
-	}
-	return "lock"
+	return fmt.Sprintf("Found no %s in %s (%s).", bug, strings.Join(parts, ", and in "), scope)
 }
 
 // share says how many schedules of a level have run.
@@ -77,7 +70,7 @@ func (r *Report) scope() string {
 	if r.Subject.Replica {
 		nodes += " with a replica"
 	}
-	scope := fmt.Sprintf("up to %d hosts, %s, ", r.Hosts, nodes)
+	scope := fmt.Sprintf("up to %d workers, %s, ", r.Hosts, nodes)
 	if title := (scenario.Lock{Command: r.Subject.Command}).Title(); title != "" {
 		scope = title + "; " + scope
 	}
@@ -100,13 +93,13 @@ func (r *Report) scope() string {
 		scope += ", wrong clocks not tried"
 	}
 	if r.Subject.Options[stepping.OwnTimeouts] != nil && r.ShortLease == 0 {
-		scope += ", no timeout scaled"
+		scope += ", the client's own timeouts"
 	}
 	if r.Shard != nil {
 		scope += ", only shard " + r.Shard.String()
 	}
 	if r.Only != nil {
-		scope += ", only " + strings.Join(r.Only, ", ")
+		scope += ", --only " + strings.Join(r.Only, ",")
 	}
 	return scope
 }
@@ -119,11 +112,13 @@ func (r *Report) Notes() []string {
 	}
 	all := sum
 	add(&all, r.Callers.Level)
-	left := "0"
+	notes := []string{fmt.Sprintf("In total, %s (test cases) ran in %.1f s.", counted(all.Ran, "schedule"), r.Took)}
 	if sum.NotRun > 0 {
-		left = "about " + number(roundUp(sum.NotRun))
+		notes[0] += " About " + number(roundUp(sum.NotRun)) + " more did not run."
 	}
-	notes := []string{fmt.Sprintf("%s ran in %.1f s, %s did not run, %s diverged, %s unclear.", number(all.Ran), r.Took, left, number(all.Diverged), number(all.Unclear))}
+	if all.Diverged+all.Unclear > 0 {
+		notes[0] += " Without a result: " + number(all.Diverged) + " diverged, " + number(all.Unclear) + " inconclusive."
+	}
 	note := func(when bool, words string) {
 		if when {
 			notes = append(notes, words)
@@ -135,14 +130,14 @@ func (r *Report) Notes() []string {
 	notes = append(notes, r.acceptedNotes()...)
 	notes = append(notes, r.Callers.notes()...)
 	note(r.Missing != "", r.Missing)
-	advice := "A verdict needs all schedules with 1 fault: let the search run to its end"
+	advice := "For a verdict, all schedules with 1 fault must run: let the search run to its end"
 	if r.limited {
 		advice += ", without --for"
 	}
 	note(sum.NotRun > 0 && r.Missing == "" && r.ExitCode() == results.ExitInconclusive, advice+".")
 	note(sum.Diverged > 0, "A schedule diverges if the lock does not repeat its earlier steps, for example because of random pauses, or timers that end together. The first: "+r.FirstDiverged+".")
-	note(r.Reordered > 0, "In "+counted(r.Reordered, "schedule")+", the hosts got the lock in another order than planned. Their faults still happened, so they count.")
-	note(sum.Unclear > 0, "The first unclear schedule: "+r.Doubt+".")
+	note(r.Reordered > 0, "In "+counted(r.Reordered, "schedule")+", the workers got the lock in a different order than planned. Their faults still happened, so they count.")
+	note(sum.Unclear > 0, "The first inconclusive schedule: "+r.Doubt+".")
 	note(r.Stretched > 0, counted(r.Stretched, "schedule")+" ran with a longer lease, because the steps were too slow for the usual one.")
 	note(r.NoClock != "", "The search ran in real time, and tried no wrong clocks: "+r.NoClock+".")
 	note(r.ShortLease > 0, r.scoutNote())

@@ -24,13 +24,13 @@ func (plan *Search) Understand(ctx context.Context, equip func() error) (notes [
 	}
 	if err == nil && o.Baseline.Waits && !o.Busy {
 		plan.Subject.Waits = true
-		notes = append(notes, "An acquire waits by itself, so the search let the other clients go on meanwhile.")
+		notes = append(notes, "The acquire blocks while the lock is busy, so the search ran the other workers meanwhile.")
 		o, err = plan.contendAnew(ctx, equip)
 	}
 	if err == nil && o.Baseline.Unseen && plan.Subject.Key == "" {
 		o, err = plan.findKey(ctx, o, equip)
 		if key := plan.Subject.Key; key != "" {
-			notes = append(notes, fmt.Sprintf("Only the key %q follows the grants, so the search observed that.", key))
+			notes = append(notes, fmt.Sprintf("The search watched the Redis key %q, because the lock is stored there.", key))
 		}
 	}
 	if err != nil {
@@ -41,7 +41,7 @@ func (plan *Search) Understand(ctx context.Context, equip func() error) (notes [
 		notes = append(notes, pollNote(poll.Round(grain(poll))))
 	}
 	if o.Can != nil && o.Can.Block && !o.Can.Threads {
-		onLease = append(onLease, "Not tried: two threads or tasks of one client. If your program has them, announce threads.")
+		onLease = append(onLease, "Not tested: threads that share a client. To test them, set the option threads in your adapter.")
 	}
 	if err != nil || !slices.Contains(o.Situations, stepping.LongHold) {
 		return append(notes, onLease...), err
@@ -51,9 +51,9 @@ func (plan *Search) Understand(ctx context.Context, equip func() error) (notes [
 }
 
 func pollNote(poll time.Duration) string {
-	note := fmt.Sprintf("A waiter pauses for %s, so it can miss the moment of a bug.", poll)
+	note := fmt.Sprintf("A waiting worker retries only every %s, so the search may miss a bug.", poll)
 	if 10*poll > maxTTL {
-		return note + " Let it pause for a tenth of the lease."
+		return note + " Let it retry ten times per lease."
 	}
 	return fmt.Sprintf("%s Pass --ttl %s.", note, 10*poll)
 }
@@ -89,16 +89,16 @@ func (plan *Search) fitHold(ctx context.Context, can history.Abilities, equip fu
 	case hold == stepping.HoldAsReported, isPlainLease && !can.Block:
 		return nil, nil
 	case isPlainLease:
-		return []string{"The lock did not renew itself during long work. If it should renew, that is a bug: announce silent_loss to search it."}, nil
+		return []string{"The lock does not renew itself. If it should, set the option silent_loss in your adapter."}, nil
 	case !can.Block:
-		return []string{"The lock outlasts its lease, but its grant has no lost. So the search judged only the first lease of each hold."}, nil
+		return []string{"The lock renews itself, but the search tested only its first lease. To test the renewals, give the grant in your adapter a function lost."}, nil
 	}
 	plan.Subject.Lasts = true
-	design := "outlasts its lease"
+	design := "renews itself"
 	if plan.Subject.NoLease {
 		design = "has no lease"
 	}
-	return []string{"The lock " + design + ", so its work relies on it to the end. If it can tell of a loss, pass that to work."}, equip()
+	return []string{"The lock " + design + ", so a worker trusts it until the release. If it has a \"lock lost\" signal, pass that to work() in your adapter."}, equip()
 }
 
 // fitLease takes the outcome of the default schedule.
@@ -116,7 +116,7 @@ func (plan *Search) fitLease(ctx context.Context, o *Outcome, equip func() error
 	fitted.NoLease = o.Baseline.InSession
 	if !first.known && first.lasted > maxTTL {
 		fitted.NoLease = true
-		notes = append(notes, "The lock of a dead holder lasted over 10m, so the search took it for a lock without a lease.")
+		notes = append(notes, "The lock of a dead holder lasted over 10m, so the search assumed that it has no lease.")
 	}
 	if first.known && !first.isAsAsked() {
 		second, err := plan.askAgain(ctx, first, equip)
@@ -142,9 +142,9 @@ func (plan *Search) fitLease(ctx context.Context, o *Outcome, equip func() error
 }
 
 func keyNote(why string, unseen bool) string {
-	note := "The key of the lock does not tell its holder: " + why + ". So the search judged from the grants."
+	note := "The server does not show who has the lock: " + why + ". So the search relied on what the workers reported."
 	if unseen {
-		note += ` If the key has another name, announce it, as in key="app:{lock}".`
+		note += ` If the key has another name, set the option key in your adapter, as in key="app:{lock}".`
 	}
 	return note
 }
@@ -192,7 +192,7 @@ func (plan *Search) askAgain(ctx context.Context, first lease, equip func() erro
 // chooseLease returns the lease for the search. A lease that follows by a wrong factor is left for the search to show.
 func chooseLease(first, second lease, inRealTime bool) (time.Duration, []string, error) {
 	facts := fmt.Sprintf("lock of a dead holder lasted %s, and %s.", first, second)
-	const remedy = "Pass ttl_ms of init to the lock"
+	const remedy = "In your adapter, pass ttl_ms of init to the lock"
 	switch {
 	case !second.known || second.lasted == 0:
 		return first.asked, nil, nil

@@ -39,7 +39,7 @@ func TestUnderstandTheLease(t *testing.T) {
 		"as asked":            {times(1), times(1), false, "1s [] <nil>"},
 		"as asked, in a row":  {times(1), fixed(0), false, "1s [] <nil>"},
 		"a late clean-up":     {times(1), fixed(time.Minute), false, "1s [] <nil>"},
-		"no end":              {fixed(1000 * time.Hour), fixed(0), false, "1s [The lock of a dead holder lasted over 10m, so the search took it for a lock without a lease.] <nil>"},
+		"no end":              {fixed(1000 * time.Hour), fixed(0), false, "1s [The lock of a dead holder lasted over 10m, so the search assumed that it has no lease.] <nil>"},
 		"ends with a session": {fixed(0), fixed(0), false, "1s [] <nil>"},
 		"fixed":               {fixed(time.Minute), fixed(time.Minute), false, "1m0s [The lock"},
 		"fixed, in a value":   {fixed(45 * time.Second), fixed(time.Hour), false, "45s [The lock"},

@@ -68,7 +68,7 @@ func (c Case) summary() string {
 	}
 	note(c.Test == bug.Unclear && c.Step == 0, "We could not tell which step causes the harm.")
 	note(c.Test == bug.Unclear && c.Step != 0, "We could not tell whether this step alone causes the harm.")
-	note(c.Harm == cause.NotShown, "Only the key shows this, and we may misread it.")
+	note(c.Harm == cause.NotShown, "We saw this only in the lock's key, and may have misread that.")
 	note(c.Unrepeated, "This schedule was not repeated in new processes.")
 	return strings.Join(slices.DeleteFunc(sentences, func(s string) bool { return s == "" }), " ")
 }
@@ -82,7 +82,7 @@ func (r *Report) takes(c Case) string {
 	if r.cutShort() == "" || c.Trigger.Words == bug.Nothing {
 		return c.Trigger.Words
 	}
-	return c.Trigger.Words + " (a whole search may find a simpler way)"
+	return c.Trigger.Words + " (the full search may find a simpler cause)"
 }
 
 // remedy says what the user can do. The code of a library by name is not theirs to change.

@@ -31,13 +31,13 @@ func TestCauses(t *testing.T) {
 		causes string
 		says   string
 	}{
-		"one kind has two causes": {three, nil, 1, "false-lease-in-extend×1 false-lease-in-hold×2 orphan×1", "4 showed a bug of the lock"},
+		"one kind has two causes": {three, nil, 1, "false-lease-in-extend×1 false-lease-in-hold×2 orphan×1", "4 showed a bug"},
 		"a new one comes first":   {three, []string{"false-lease-in-extend", "false-lease-in-hold"}, 1, "orphan×1 false-lease-in-extend×1 false-lease-in-hold×2", "still there: false-lease-in-extend, false"},
 		"all are accepted":        {map[int]string{1: "orphan"}, []string{"orphan", "crash"}, 0, "orphan×1", "not seen in this search: crash."},
 		"an accepted one hides nothing": {
 			map[int]string{-1: "orphan", 5: "no-grant"}, []string{"orphan"}, 1, "no-grant×1 orphan×1", "all 16 with 1",
 		},
-		"a deviation does not rename it": {map[int]string{-1: "orphan", 5: "orphan-after-delay"}, []string{"orphan"}, 0, "orphan×1", "No new bug"},
+		"a deviation does not rename it": {map[int]string{-1: "orphan", 5: "orphan-after-delay"}, []string{"orphan"}, 0, "orphan×1", "Found no new bug"},
 	} {
 		r, err := Search{Runner: bugs(c.bugs), Depth: 1, Accept: c.accept}.Run(t.Context())
 		var causes []string
@@ -98,7 +98,7 @@ func TestNameOfNewProcessesCounts(t *testing.T) {
 func TestNotesCountGeneratedProgramsToo(t *testing.T) {
 	r := Report{Levels: []results.Level{{Ran: 1}, {Ran: 7, Diverged: 1}}}
 	r.Callers.Level = results.Level{Ran: 4, Diverged: 2, Unclear: 1}
-	if got, want := r.Notes()[0], "12 ran in 0.0 s, 0 did not run, 3 diverged, 1 unclear."; got != want {
+	if got, want := r.Notes()[0], "In total, 12 schedules (test cases) ran in 0.0 s. Without a result: 3 diverged, 1 inconclusive."; got != want {
 		t.Errorf("%q, expected %q", got, want)
 	}
 }
@@ -109,7 +109,7 @@ func TestOnly(t *testing.T) {
 		says string
 	}{
 		"other":             {1, "Ran 8 schedules with 1 fault"},
-		"contention,switch": {0, "No bug of the lock in 8 schedules with 1 fault (up to 0 hosts, 0 nodes, real servers, only contention, switch)"},
+		"contention,switch": {0, "Found no bug in 8 schedules with 1 fault (up to 0 workers, 0 nodes, real servers, --only contention,switch)"},
 		"lost-reply":        {2, "No selected test program has a selected fault"},
 		"lost-repy":         {2, `--only "lost-repy" is no test program of this lock and no fault, did you mean lost-reply?`},
 	} {

@@ -82,7 +82,7 @@ func (r *Report) gap(other *Report) string {
 	case r.Callers.Cut:
 		return "it ended before its generated programs had run"
 	case sum.Ran < sum.Total():
-		return counted(sum.Total()-sum.Ran, "schedule") + " had no verdict"
+		return counted(sum.Total()-sum.Ran, "schedule") + " gave no result"
 	case r.Shard != nil && r.Shard.Of > 1:
 		return "it is only shard " + r.Shard.String()
 	case r.Only != nil && !slices.Equal(slices.Sorted(slices.Values(r.Only)), slices.Sorted(slices.Values(other.Only))):
@@ -96,7 +96,7 @@ func (r *Report) gap(other *Report) string {
 	case r.Subject.Nodes != other.Subject.Nodes:
 		return fmt.Sprintf("it had %s, not %d", counted(r.Subject.Nodes, "node"), other.Subject.Nodes)
 	case r.Subject.Hosts < other.Subject.Hosts:
-		return fmt.Sprintf("it began with %s, not %d", counted(r.Subject.Hosts, "host"), other.Subject.Hosts)
+		return fmt.Sprintf("it began with %s, not %d", counted(r.Subject.Hosts, "worker"), other.Subject.Hosts)
 	case r.Subject.Replica != other.Subject.Replica:
 		return "only one of the searches had a replica"
 	case r.Subject.Clock != other.Subject.Clock && other.hasName(cause.ClockSkew):

@@ -40,7 +40,7 @@ func (r *Report) Describe() *results.Result {
 	if gap := r.cutShort(); gap != "" {
 		d.Lacks(gap)
 	} else if d.ExitCode == results.ExitInconclusive {
-		d.Lacks("some schedules had no verdict")
+		d.Lacks("some schedules gave no result")
 	}
 	return d
 }

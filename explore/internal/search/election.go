@@ -15,7 +15,7 @@ import (
 )
 
 // ErrElection is the answer of Understand for a host that needs UnderstandElection.
-var ErrElection = errors.New("the host is an election")
+var ErrElection = errors.New("the adapter runs an election")
 
 // UnderstandElection is Understand for an election: it fits the subject to its key, its lease and its round. If the
 // user has named no lease, it asks for one that is longer than the usual timeouts.

@@ -144,7 +144,7 @@ func TestAcceptedBugHidesNoBugOfTheDesign(t *testing.T) {
 
 func TestSummaryNamesItsGaps(t *testing.T) {
 	for says, c := range map[string]Case{
-		"could not tell which step": {Test: bug.Unclear}, "not repeated": {Unrepeated: true}, "may misread": {Harm: cause.NotShown},
+		"could not tell which step": {Test: bug.Unclear}, "not repeated": {Unrepeated: true}, "may have misread": {Harm: cause.NotShown},
 	} {
 		if !strings.Contains(c.summary(), says) || strings.Contains(Case{}.summary(), says) {
 			t.Errorf("want %q only in %q", says, c.summary())

@@ -84,7 +84,7 @@ func TestFrequentReasonOfRepeatsIsShown(t *testing.T) {
 		}
 	})
 	r, err := Search{Runner: lock, Depth: 2}.Run(t.Context())
-	const want = "Repeated 16 runs because port 1 was closed. Repeated 1 run for rare reasons"
+	const want = "Repeated 16 runs because port 1 was closed. Repeated 1 run for other reasons"
 	if err != nil || !strings.Contains(fmt.Sprint(r.Notes()), want) || r.Repeats[1].Reason != "because the machine was busy" {
 		t.Error(r.Notes(), r.Repeats, err)
 	}

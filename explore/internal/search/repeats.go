@@ -100,7 +100,7 @@ func (r *Report) repeatNotes(schedules int) (notes []string) {
 		notes = append(notes, fmt.Sprintf("Repeated %s %s.", counted(repeat.Count, "run"), strings.TrimRight(reason, ".:")))
 	}
 	if rare > 0 {
-		notes = append(notes, "Repeated "+counted(rare, "run")+" for rare reasons, which search.json has.")
+		notes = append(notes, "Repeated "+counted(rare, "run")+" for other reasons: see search.json.")
 	}
 	return notes
 }

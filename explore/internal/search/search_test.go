@@ -131,7 +131,7 @@ func TestAnswers(t *testing.T) {
 			if j.AnyOrder {
 				o.Reordered = j.Deviations
 			}
-		}, 0, "In 1 schedule, the hosts got the lock in another order"},
+		}, 0, "In 1 schedule, the workers got the lock in a different order"},
 		"fault in another order": {func(j Job, o *Outcome) {
 			other := at(j, 5) && (j.AnyOrder || j.Deviations[0].State == 7)
 			o.Diverged = at(j, 5) && !other
@@ -152,12 +152,12 @@ func TestAnswers(t *testing.T) {
 			if o.Busy {
 				o.Doubt = "busy"
 			}
-		}, 2, "1 unclear"},
-		"diverges once":      {func(j Job, o *Outcome) { o.Diverged = at(j, 5) && runs.Add(1) == 1 }, 0, "0 diverged"},
+		}, 2, "1 inconclusive"},
+		"diverges once":      {func(j Job, o *Outcome) { o.Diverged = at(j, 5) && runs.Add(1) == 1 }, 0, " s. Repeated 1 run"},
 		"diverges":           {func(j Job, o *Outcome) { o.Diverged = at(j, 5) }, 2, "15 of 16 schedules with 1 fault, and in 54 with 2"},
 		"names who diverges": {func(j Job, o *Outcome) { o.Diverged = at(j, 5) }, 2, "The first: other, switch of w1"},
 		"diverges at depth":  {func(j Job, o *Outcome) { o.Diverged = at(j, 2, 5) }, 0, "55 of 56 with 2"},
-		"unclear":            {func(_ Job, o *Outcome) { o.Doubt = "no key" }, 2, "The first unclear schedule: no key"},
+		"unclear":            {func(_ Job, o *Outcome) { o.Doubt = "no key" }, 2, "The first inconclusive schedule: no key"},
 		"interrupted": {func(Job, *Outcome) {
 			if runs.Add(1) == 6 {
 				interrupt()

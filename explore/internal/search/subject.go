@@ -109,7 +109,7 @@ func worldAndClock(s stepping.Subject) (world, clock string) {
 }
 
 func notRedis(lock string) error {
-	return fmt.Errorf("%s cannot be explored: the search needs independent Redis nodes, or a host on PostgreSQL. Use chaos run --lock", lock)
+	return fmt.Errorf("%s cannot be explored: the search needs independent Redis nodes, or an adapter for PostgreSQL. Use chaos run --lock", lock)
 }
 
 func check(s stepping.Subject) error {

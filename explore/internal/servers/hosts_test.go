@@ -44,7 +44,7 @@ func TestKeyThatNobodyTold(t *testing.T) {
 	t.Parallel()
 	s := open(t, python+"prefixed.py", 1)
 	o, err := s.Conclude(t.Context(), search.Job{Job: stepping.Job{Schedule: stepping.Schedule{Situation: stepping.Contention}}})
-	if err != nil || !strings.Contains(o.Doubt, `The hosts wrote "app:lock"`) {
+	if err != nil || !strings.Contains(o.Doubt, `The workers wrote "app:lock"`) {
 		t.Errorf("%+v, %v", o, err)
 	}
 }

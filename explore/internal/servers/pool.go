@@ -207,7 +207,7 @@ func (p *Pool) playOn(ctx context.Context, slot **lane, kind laneKind, core affi
 	}
 	result, err = l.play(ctx, job)
 	if err == nil && l.virtual != nil && l.virtual.hurried && !result.Runaway {
-		err = fmt.Errorf("a host computes for %s without a sleep", patience)
+		err = fmt.Errorf("a worker computes for %s without a sleep", patience)
 	}
 	if l.stage.can.Clients {
 		p.shares.Store(true)

@@ -221,7 +221,7 @@ func TestWaitersTakeTurns(t *testing.T) {
 
 // A search that never reaches a part of the lock must not pass it.
 func TestHostThatDoesNotWork(t *testing.T) {
-	for lock, says := range map[string]string{"TypoInAcquire": "does not work: the host sent no command for the lock: its acquire failed: AttributeError", "TypoInExtend": "without any fault: AttributeError"} {
+	for lock, says := range map[string]string{"TypoInAcquire": "does not work: the adapter sent no command for the lock: its acquire failed: AttributeError", "TypoInExtend": "without any fault: AttributeError"} {
 		t.Run(lock, func(t *testing.T) {
 			t.Parallel()
 			s := open(t, python+"mistakes.py "+lock, 1)

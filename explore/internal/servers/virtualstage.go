@@ -107,7 +107,7 @@ func (s *virtualStage) configure() {
 
 func (s *virtualStage) Skew(host int, ahead time.Duration) error {
 	if s.shares {
-		return errors.New("the hosts share one process, and so one wall clock")
+		return errors.New("the workers share one process, and so one wall clock")
 	}
 	if s.hosts[host] == nil { // its process has ended
 		return nil
@@ -149,7 +149,7 @@ func (s *virtualStage) Wait(d time.Duration) ([]stepping.Input, error) {
 	for s.awaitHosts(); s.err == nil; {
 		switch burst := max(reads, len(s.inputs)) > maxBurst; {
 		case burst && s.flooded:
-			s.err = errors.New("a host sends without a pause, so time cannot pass")
+			s.err = errors.New("a worker sends without a pause, so time cannot pass")
 		case burst:
 			s.flooded = true
 			return s.inputs, nil

@@ -184,7 +184,7 @@ func (p *play) hear(in *Input) {
 	case h.booting && in.Reply != nil:
 		h.booting = false
 		if in.Reply.Error != nil {
-			h.bootErr = fmt.Errorf("host %s rejected init: %w", h.name, in.Reply.Error)
+			h.bootErr = fmt.Errorf("worker %s rejected init: %w", h.name, in.Reply.Error)
 		} else if in.Reply.Can != nil {
 			p.can = *in.Reply.Can
 		}

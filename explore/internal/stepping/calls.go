@@ -91,11 +91,11 @@ func (c callers) String() string {
 func parseCallers(text string) (c callers, err error) {
 	for part := range strings.SplitSeq(text, ";") {
 		if c.threaded || len(c.programs) == MaxHosts {
-			return c, fmt.Errorf("expected at most %d hosts, of which only the last is a thread", MaxHosts)
+			return c, fmt.Errorf("expected at most %d workers, of which only the last is a thread", MaxHosts)
 		}
 		words := strings.Fields(part)
 		if len(words) > maxActs {
-			return c, fmt.Errorf("a host has more than %d calls", maxActs)
+			return c, fmt.Errorf("a worker has more than %d calls", maxActs)
 		}
 		if len(words) > 0 && words[0] == threadWord && c.programs != nil {
 			c.threaded, words = true, words[1:]
@@ -143,13 +143,13 @@ func parseAct(word string) (act, error) {
 // check returns an error if a program could not make these calls to a lock with these abilities.
 func (c callers) check(can history.Abilities) error {
 	if c.threaded && !can.Threads {
-		return errors.New("the lock does not announce threads")
+		return errors.New("the adapter does not set the option threads")
 	}
 	if len(c.programs) <= max(can.Permits, 1) {
-		return errors.New("too few hosts contend")
+		return errors.New("too few workers contend")
 	}
 	if c.has(act.isDowngrade) && c.has(act.isReader) {
-		return errors.New("a host that downgrades can have only writers as rivals")
+		return errors.New("a worker that downgrades can have only writers as rivals")
 	}
 	for i, program := range c.programs {
 		last := i == len(c.programs)-1

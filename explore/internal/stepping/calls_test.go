@@ -65,12 +65,12 @@ func TestIllegalCalls(t *testing.T) {
 		"idle; acquire die":                                                  "w2 cannot call die there",
 		"acquire die; thread idle":                                           "w1 cannot call die there",
 		"acquire+hurry release; idle":                                        "cannot call acquire+hurry",
-		"acquire release":                                                    "too few hosts",
+		"acquire release":                                                    "too few workers",
 		"acquire+fast release; idle":                                         `unknown setting "fast"`,
 		"acquire!flood release; idle":                                        "unknown fault",
 		"idle; thread idle; idle":                                            "only the last is a thread",
 		"fly; idle":                                                          "cannot call fly",
-		strings.Repeat("idle;", MaxHosts) + "die":                            "at most 12 hosts",
+		strings.Repeat("idle;", MaxHosts) + "die":                            "at most 12 workers",
 	} {
 		c, err := parseCallers(calls)
 		if err == nil {

@@ -101,7 +101,7 @@ func (p *play) strike(h *actor, hit []*connection, nodes NodeSet, kind Kind, ind
 	}
 	switch kind {
 	case Switch:
-		holdFor(0, "other hosts go before "+what)
+		holdFor(0, "other workers go before "+what)
 	case ExpireRequest:
 		holdFor(leaseTicks, what+" is delayed for longer than a lease")
 	case ExpireReply, LateReply:

@@ -12,7 +12,7 @@ import (
 // search says nothing about an operation that does not work there.
 func (p *play) checkHealth() {
 	if p.steps == 0 {
-		p.Doubt = "the host sent no command for the lock: " + p.whySilent()
+		p.Doubt = "the adapter sent no command for the lock: " + p.whySilent()
 	}
 	if p.route.Situation != Contention || len(p.route.Deviations) > 0 {
 		return

@@ -30,7 +30,7 @@ func (b *ballot) holdBack(c *candidate, x *connection, kind Kind) {
 	words, lasts := "the network of "+c.name+" hangs before "+x.queue[0].title(), b.round*5/4
 	switch kind {
 	case Switch:
-		words, lasts = "other hosts go before "+what, raceTime
+		words, lasts = "other workers go before "+what, raceTime
 	case Cancel:
 		words, lasts = what+" is still on its way", raceTime
 	case LateReply:

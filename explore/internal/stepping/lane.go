@@ -14,11 +14,11 @@ import (
 )
 
 // ErrHost is wrapped by the error for a host that cannot be explored at all.
-var ErrHost = errors.New("the host does not work")
+var ErrHost = errors.New("the adapter does not work")
 
 // ErrFlood ends a schedule in which a host connects to an unreachable node without a pause. Run it again
 // with Job.Silent.
-var ErrFlood = errors.New("a host floods an unreachable node with connections")
+var ErrFlood = errors.New("a worker floods an unreachable node with connections")
 
 // Lane runs schedules on one stage, one after another.
 type Lane struct {
@@ -257,7 +257,7 @@ func (p *play) programs() (callers, error) {
 	all := situations(p.can, p.subject.Hosts)
 	for _, s := range all {
 		if len(s.programs) > MaxHosts {
-			return callers{}, fmt.Errorf("%w: it announces %d permits, but a search allows at most %d", ErrHost, p.can.Permits, MaxHosts-2)
+			return callers{}, fmt.Errorf("%w: it declares %d permits, but a search allows at most %d", ErrHost, p.can.Permits, MaxHosts-2)
 		}
 		p.Situations = append(p.Situations, s.name)
 	}
@@ -278,7 +278,7 @@ func (p *play) programs() (callers, error) {
 	}
 	i := slices.Index(p.Situations, p.route.Situation)
 	if i < 0 {
-		return callers{}, fmt.Errorf("%w: it does not announce the abilities for the test program %q", ErrHost, p.route.Situation)
+		return callers{}, fmt.Errorf("%w: it does not declare the abilities for the test program %q", ErrHost, p.route.Situation)
 	}
 	return all[i].callers, nil
 }

@@ -53,7 +53,7 @@ func (p *play) skewAtStart() {
 func (p *play) skew(h *actor, d Deviation) {
 	stage, possible := p.stage.(Skewed)
 	if !possible {
-		p.Doubt = "only the virtual clock can give a host a wrong wall clock"
+		p.Doubt = "only the virtual clock can give a worker a wrong wall clock"
 		return
 	}
 	by := d.Skew(p.subject.TTL)

@@ -32,7 +32,7 @@ func (p *play) disconnect(h *actor, nodes NodeSet) {
 	if nodes.Len() <= p.subject.Nodes-p.subject.Quorum() {
 		x.host = nil
 		x.due = p.tick.count + p.ticksToFail()
-		who, links = "no host can", nil
+		who, links = "no worker can", nil
 		for _, o := range p.hosts {
 			links = append(links, nodes.names(o.name+">")...)
 		}

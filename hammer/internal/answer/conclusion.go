@@ -172,7 +172,7 @@ func (t table) advised() (best []*tally.Row) {
 
 func (t table) onGuards() string {
 	if rows := t.advised(); rows != nil {
-		return fmt.Sprintf("Guard the data with %s. It stayed right and kept working with %s.", t.guardNoun(rows[0]), locksIn(rows))
+		return fmt.Sprintf("Guard the data with %s. That kept the data right and the work going with %s.", t.guardNoun(rows[0]), locksIn(rows))
 	}
 	hasGuard := slices.ContainsFunc(t.r.Rows, func(row *tally.Row) bool { return t.formOf(row).Relies == workload.Itself })
 	if !hasGuard && slices.ContainsFunc(t.sound(), hadTwoHolders) {
@@ -198,8 +198,8 @@ func (t table) onBadGuards() (all []string) {
 		case wrong != nil:
 			all = append(all, fmt.Sprintf("Do not rely on %s. With %s, it did not keep the %s right.", t.guardNoun(g), locksIn(wrong), dataName(t.r)))
 		case stuck != nil:
-			all = append(all, fmt.Sprintf("The fence kept the %s right, but got stuck with %s. After %s, the tokens were too low, and it refused each holder. "+
-				"To repair that, raise the token counter above the highest token: see docs/fencing.md.", dataName(t.r), locksIn(stuck), nouns(after)))
+			all = append(all, fmt.Sprintf("The fence kept the %s right, but got stuck with %s. After %s, new tokens were too low, so the fence refused every worker. "+
+				"To repair that, raise the token counter above the last accepted token: see docs/fencing.md.", dataName(t.r), locksIn(stuck), nouns(after)))
 		}
 	}
 	return all
@@ -216,7 +216,7 @@ func (t table) onAvailability() string {
 	for _, l := range locks {
 		outcomes = append(outcomes, l.Name+" "+whatTheWorkDid(l.Cell(plan.Crash)))
 	}
-	return "With that guard, take the lock with the fewest machines whose outages you can bear. When a server died, " + plural.List(outcomes, "and") + "."
+	return "Then choose the smallest set-up whose outages you can accept. When a server died, " + plural.List(outcomes, "and") + "."
 }
 
 func whatTheWorkDid(tries tally.Cell) string {
@@ -246,16 +246,16 @@ func (t table) meanings() (all []string) {
 	if !t.r.HasTrials() {
 		return nil
 	}
-	down, stuck := "down: nobody could work until we repaired the fault.", "stuck: nobody could work, even after that repair."
+	down, stuck := "down: nobody could work until we repaired the fault.", "stuck: nobody could work, even after we repaired the fault."
 	if t.r.Staging != nil {
-		down, stuck = "down: your server took no writes at the end.", "stuck: your server took writes, but the work did not come back to it."
+		down, stuck = "down: your server took no writes at the end.", "stuck: your server took writes, but the workers did not resume."
 	}
 	for _, m := range []struct {
 		outcome tally.Outcome
 		words   string
 	}{
 		{tally.Broke, "broke: two workers had the lock."},
-		{tally.Held, "held: rivals were kept out, and the work went on."},
+		{tally.Held, "held: only one worker had the lock, and the work went on."},
 		{tally.Back, "back in: nobody could work for up to that long."},
 		{tally.Down, down},
 		{tally.Stuck, stuck},
@@ -290,7 +290,7 @@ func (t table) untested() (all []string) {
 			byReason[why] = append(byReason[why], k.Name)
 		}
 		for _, why := range reasons {
-			all = append(all, fmt.Sprintf("Untested tries with %s (%s): %s.", l.Name, strings.Join(byReason[why], ", "), why))
+			all = append(all, fmt.Sprintf("Some tries with %s (%s) do not count: %s.", l.Name, strings.Join(byReason[why], ", "), why))
 		}
 	}
 	return all
@@ -303,13 +303,9 @@ func (t table) reach() string {
 	case t.r.Staging != nil || !t.r.HasTrials():
 		return "" // see notes
 	case len(t.r.Kinds()) == 0 && s.Rest+s.MostWork > 0:
-		return "This test had no fault, and proves no safety. More tries show a race sooner: add --work 0s --rest 0s."
+		return "No fault was injected, so this does not prove safety. To find a race sooner, add --work 0s --rest 0s."
 	case len(t.r.Kinds()) == 0:
-		return "This test had no fault, and proves no safety."
+		return "No fault was injected, so this does not prove safety."
 	}
-	words := `Each fault was aimed at a holder, so the counts are no rates, and "held" is no proof.`
-	if slices.Contains(s.Faults, plan.LaggingCrash.Name) && s.LaggingTTL != s.TTL {
-		words += fmt.Sprintf(" With lagging replicas, the lease was %s, to outlast the failover.", duration.Exact(s.LaggingTTL))
-	}
-	return words
+	return `Each fault was timed to hit a holder. "held" does not prove that a lock is safe.`
 }

@@ -73,7 +73,7 @@ func (t table) happened(l *tally.Lock, k *plan.Kind, s *tally.Service) string {
 		return words + "a worker was without service for " + duration.Seconds(s.Most) + "."
 	}
 	first := s.Stranded()[0]
-	words += fmt.Sprintf("%d of %d workers never came back. We waited %.0f s. %s", s.Never, s.Workers, first.Length.Seconds(), said(first))
+	words += fmt.Sprintf("%d of %d workers never recovered. We waited %.0f s. %s", s.Never, s.Workers, first.Length.Seconds(), said(first))
 	if slices.Contains(t.r.Accept, tally.NeverBack) {
 		words += " You have accepted that."
 	}
@@ -132,11 +132,11 @@ func price(m *tally.Remedy) []string {
 func needs(k *plan.Kind) []string {
 	switch k {
 	case plan.Demoted:
-		return []string{"  A client comes back only if it closes a connection that answers READONLY."}
+		return []string{"  A client recovers only if it closes a connection that answers READONLY."}
 	case plan.Silent:
-		return []string{"  A client comes back only if each command has a timeout, after which it closes the connection."}
+		return []string{"  A client recovers only if each command has a timeout, after which it closes the connection."}
 	case plan.Dropped:
-		return []string{"  A client comes back only if it connects again, and loads its scripts again."}
+		return []string{"  A client recovers only if it connects again, and loads its scripts again."}
 	}
 	return nil
 }

@@ -144,7 +144,7 @@ func (t table) ends() (all [][]string) {
 }
 
 func (t table) onEnd(l *tally.Lock, end *tally.Answer) []string {
-	const noVerdict = " So this test gives no verdict on the client. "
+	const noVerdict = " So this test says nothing about the client. "
 	accepted := ""
 	if slices.Contains(t.r.Accept, tally.NeverBack) {
 		accepted = " You have accepted that."
@@ -165,7 +165,7 @@ func (t table) onEnd(l *tally.Lock, end *tally.Answer) []string {
 		return []string{"the address leads to a new primary, but workers still work on the old one. A new process would be a second holder." + accepted +
 			" No setting of a client helps, because it gets no error. Let your failover close the connections of the old primary, or make it a replica."}
 	}
-	words := []string{"a new connection of ours is served, but workers never came back. So the client is to blame." + accepted}
+	words := []string{"the server answers a new connection, but workers never recovered. So the client is to blame." + accepted}
 	k := l.FailoverMet()
 	return append(words, remedy(l.Remedy(k), k, &tally.Service{Never: 1})...)
 }
@@ -185,9 +185,9 @@ func (t table) outage(l *tally.Lock, x tally.Interruption) entry {
 	}
 	switch {
 	case x.Never > 0 && t.r.Unfinished != "":
-		parts = append(parts, fmt.Sprintf("%d of %d workers were still without service when the call was ended, %.0f s later.", x.Never, workers, x.Length.Seconds()))
+		parts = append(parts, fmt.Sprintf("%d of %d workers were still without service when the test was stopped, %.0f s later.", x.Never, workers, x.Length.Seconds()))
 	case x.Never > 0:
-		parts = append(parts, fmt.Sprintf("%d of %d workers never came back, in the %.0f s until the end.", x.Never, workers, x.Length.Seconds()))
+		parts = append(parts, fmt.Sprintf("%d of %d workers never recovered, in the %.0f s until the end.", x.Never, workers, x.Length.Seconds()))
 	}
 	longest := slices.MaxFunc(x.Hit, func(a, b tally.Absence) int { return int(a.Length - b.Length) })
 	e.Words = "Outage" + t.of(l.Name) + ": " + strings.Join(parts, " ") + " " + said(longest)
@@ -263,7 +263,7 @@ func (t table) stagingNotes() []string {
 		all = append(all, "A failover gives two holders only if the work outlasts it, so use your own --ttl and --work.")
 	}
 	if t.r.Staging.NameMoved != nil {
-		all = append(all, "The workers connect through chaos, so they did not see the name move. A client that polls DNS, such as Redisson, may come back sooner without chaos.")
+		all = append(all, "The workers connect through chaos, so they did not see the name move. A client that polls DNS, such as Redisson, may recover sooner without chaos.")
 	}
 	if locks := locksOf(t.r, func(row *tally.Row) bool { return row.OurClient }); locks != nil {
 		all = append(all, fmt.Sprintf("The client of %s is go-redis, which reconnects on READONLY. Most other clients do not, so try yours, as with --locks redis-py@8.2.1.", plural.List(locks, "and")))

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"lockchaos/hammer/internal/plan"
 	"lockchaos/hammer/internal/tally"
 	"lockchaos/internal/duration"
 	"lockchaos/internal/plural"
@@ -70,7 +71,7 @@ func firstIncident(r *tally.Result) string {
 	what := "First incident"
 	switch {
 	case x.Lost > 0 && r.Settings.IsCounter():
-		what = "First loss"
+		what = "First lost update"
 	case x.Lost > 0:
 		what = "First damage"
 	}
@@ -88,7 +89,7 @@ func problems(r *tally.Result) (all []string) {
 			if r.Accepts(m) {
 				accepted = append(accepted, fmt.Sprintf("Accepted, and still there: %s in %s.", m.Name, l.Name))
 			} else {
-				all = append(all, fmt.Sprintf("FAILED: %s has the mistake %s. %s.", l.Name, m.Name, m.Words))
+				all = append(all, fmt.Sprintf("FAILED: %s has the bug %s. %s.", l.Name, m.Name, m.Words))
 			}
 		}
 	}
@@ -132,12 +133,15 @@ func seenBefore() func(string) bool {
 
 // notes lists what else a reader must know to read the table.
 func notes(r *tally.Result) (all []string) {
+	if s := r.Settings; slices.Contains(s.Faults, plan.LaggingCrash.Name) && s.LaggingTTL != s.TTL {
+		all = append(all, "With lagging replicas, the lease was "+duration.Exact(s.LaggingTTL)+", to outlast the failover.")
+	}
 	if r.SkippedLocks != nil {
 		all = append(all, "These servers cannot run "+plural.List(r.SkippedLocks, "and")+": name a lock with --locks to learn why.")
 	}
 	for _, l := range r.Locks() {
 		if l.Key != "" {
-			all = append(all, fmt.Sprintf("Only the key %q follows the grants of %s, so chaos observed that key.", l.Key, l.Name))
+			all = append(all, fmt.Sprintf("chaos watched the Redis key %q, because %s stores its lock there.", l.Key, l.Name))
 			if strings.Contains(l.Key, "{lock}") {
 				all[len(all)-1] += " {lock} stands for the name of the lock."
 			}
@@ -146,7 +150,7 @@ func notes(r *tally.Result) (all []string) {
 	if locks := locksOf(r, r.IsThrottled); locks != nil && r.Staging != nil {
 		all = append(all, "chaos kept the workers below --rate, which is "+plural.Either(r.Staging.Rate, "try", "tries")+" a second.")
 	} else if locks != nil {
-		all = append(all, "With "+plural.List(locks, "and")+", chaos slowed the workers down, so that each round fits into its history.")
+		all = append(all, "With "+plural.List(locks, "and")+", chaos slowed the workers down, to keep the recording small enough.")
 	}
 	all = slices.Concat(all, tableOf(r).addressNotes(), tableOf(r).stagingNotes(), r.RedisSettings)
 	var nouns []string
@@ -164,7 +168,7 @@ func notes(r *tally.Result) (all []string) {
 		disturbed += row.Disturbed
 	}
 	if disturbed > 0 {
-		all = append(all, fmt.Sprintf("The machine was busy in %d of %d runs. That lengthens their outages.", disturbed, runs))
+		all = append(all, fmt.Sprintf("This machine was busy in %d of %d runs, so their outages may look too long.", disturbed, runs))
 	}
 	return all
 }
@@ -174,7 +178,7 @@ func fenceNotes(r *tally.Result) (all []string) {
 		all = append(all, "With "+plural.List(locks, "and")+", the fence refused some holders whose tokens were too low.")
 	}
 	if locks := locksOf(r, func(row *tally.Row) bool { return row.AddedToken }); locks != nil {
-		all = append(all, "The fencing token of "+plural.List(locks, "and")+" is ours: redsync has none.")
+		all = append(all, "redsync has no fencing token, so chaos added one to "+plural.List(locks, "and")+".")
 	}
 	return all
 }

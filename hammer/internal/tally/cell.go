@@ -146,11 +146,11 @@ func (c Cell) Explain() string {
 	case NoServer:
 		return "the lock is not on its server"
 	case AskedNoServer:
-		return "the rivals gave up or waited without asking a server, as with a file lock or a pause after a refusal. Turn that off for the test"
+		return "the other workers gave up or waited without asking a server, as with a file lock or a pause after a refusal. Turn that off for the test"
 	case SlowMachine:
-		return "this machine was too slow to let a rival ask in time. Use a calmer machine, or a longer --ttl"
+		return "this machine was so slow that no other worker asked for the lock in time. Use a less busy machine, or a longer --ttl"
 	case Interrupted:
 		return "the test was interrupted"
 	}
-	return "no rival asked in time"
+	return "no other worker asked for the lock in time"
 }

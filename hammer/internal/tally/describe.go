@@ -52,7 +52,7 @@ func (r *Result) Describe() *results.Result {
 			check := results.Check{Name: l.Series + ": " + m.Name, Status: results.Known, Words: m.Words, Run: m.Run, Incident: m.Name}
 			if !r.Accepts(m) {
 				check.Status, d.ExitCode = results.Failed, results.ExitUnexpected
-				sentences = append(sentences, fmt.Sprintf("Mistake in %s: %s.", l.Name, m.Name))
+				sentences = append(sentences, fmt.Sprintf("Bug in %s: %s.", l.Name, m.Name))
 			}
 			d.Checks = append(d.Checks, check)
 		}
@@ -67,7 +67,7 @@ func (r *Result) Describe() *results.Result {
 		d.Checks = append(d.Checks, comebacks...)
 		if slices.ContainsFunc(comebacks, func(c results.Check) bool { return c.Status == results.Failed }) {
 			d.EndsWith(results.ExitAvailability)
-			sentences = append(sentences, fmt.Sprintf("With %s, workers never came back.", l.Name))
+			sentences = append(sentences, fmt.Sprintf("With %s, workers never recovered.", l.Name))
 		}
 		for _, m := range r.OpenDoubts(l) {
 			d.Checks = append(d.Checks, results.Check{Name: l.Series + ": " + m.Name, Status: results.Unanswered, Words: DoubtAbout(l, m), Run: m.Run})
@@ -136,7 +136,7 @@ func (r *Result) workChecksOf(l *Lock) (all []results.Check) {
 }
 
 func workCheck(l *Lock, k *plan.Kind, cell Cell, when string, bad ...Outcome) results.Check {
-	check := results.Check{Name: fmt.Sprintf("%s: work %s %s", l.Series, when, k.Name), Status: results.Passed, Words: "the work went on, or came back"}
+	check := results.Check{Name: fmt.Sprintf("%s: work %s %s", l.Series, when, k.Name), Status: results.Passed, Words: "the work went on, or resumed"}
 	if failed := cell.WithWork(bad...); len(failed) > 0 {
 		check.Status, check.Run = results.Known, failed[0].Run
 		check.Words = fmt.Sprintf("%s in %d of %d tries", failed.WorstWork(), failed.N(), cell.N())
@@ -162,10 +162,10 @@ func (r *Result) outagesOf(l *Lock) (all []results.Outages) {
 // comebacksOf has a check for each kind of failover behind one address, or one for the user's own Redis.
 func (r *Result) comebacksOf(l *Lock) (all []results.Check) {
 	add := func(name, when string, never int, run string) {
-		check := results.Check{Name: l.Series + ": workers come back" + name, Status: results.Passed, Words: "each worker came back"}
+		check := results.Check{Name: l.Series + ": workers come back" + name, Status: results.Passed, Words: "each worker recovered"}
 		if never > 0 {
 			check.Status, check.Run, check.Incident = results.Failed, run, NeverBack
-			check.Words = fmt.Sprintf("With %s, %d of the workers never came back%s", l.Name, never, when)
+			check.Words = fmt.Sprintf("With %s, %d of the workers never recovered%s", l.Name, never, when)
 		}
 		if never > 0 && slices.Contains(r.Accept, NeverBack) {
 			check.Status = results.Known
@@ -186,7 +186,7 @@ func (r *Result) comebacksOf(l *Lock) (all []results.Check) {
 		case end.Cause == OldPrimary:
 			check.Words = "With " + l.Name + ", workers stayed on the old primary"
 		case never == 0:
-			check.Status, check.Words = results.Unanswered, "this test gives no verdict on the client"
+			check.Status, check.Words = results.Unanswered, "this test says nothing about the client"
 		}
 		check.Words += l.timesOfDay()
 	}

@@ -181,5 +181,5 @@ func (r *Result) Noted(l *Lock) (rest []Mistake) {
 
 // DoubtAbout words a doubt.
 func DoubtAbout(l *Lock, m Mistake) string {
-	return fmt.Sprintf("%s may have the mistake %s, but this machine was too busy to tell. Repeat the call on a calmer one", l.Name, m.Name)
+	return fmt.Sprintf("%s may have the bug %s, but this machine was too busy to tell. Repeat the test on a less busy machine", l.Name, m.Name)
 }

@@ -160,11 +160,11 @@ func (l listener) troubleOf(o *facts.Op) *trouble {
 	case o.Ret.Code == history.CodeNoAnswer && !isSlow: // the run has ended
 		return nil
 	case o.Ret.Code == history.CodeNoAnswer:
-		return &trouble{words: "A call never returned"}
+		return &trouble{words: "A lock operation never returned"}
 	case (result == history.Failed || result == history.Unknown) && o.Ret.Code != host.CodeTooLate:
 		return &trouble{words: "The client said: " + o.Ret.Text, failed: true}
 	case isSlow:
-		return &trouble{words: "One call took " + duration.Seconds(l.took(o)), answered: true}
+		return &trouble{words: "One lock operation took " + duration.Seconds(l.took(o)), answered: true}
 	case result == history.Refused && !l.taken.meets(o.Call.T, o.Ret.T): // some hosts report each error as a refusal
 		return &trouble{words: "The client refused the lock, although nobody had it"}
 	}
@@ -265,12 +265,12 @@ func (c *counter) strandedIn(absences []Absence) *Stranding {
 		return nil
 	}
 	first := never[0]
-	words := fmt.Sprintf("%d of %d workers never came back. The run waited %.0f s for %s. %s",
+	words := fmt.Sprintf("%d of %d workers never recovered. The run waited %.0f s for %s. %s",
 		len(never), len(c.r.Hosts), first.Length.Seconds(), first.Worker, first.Error)
 	return &Stranding{Problem{words, c.Dir}, len(never), first.From, first.From + first.Length}
 }
 
-// Stranding is a run in which workers never came back.
+// Stranding is a run in which workers never recovered.
 type Stranding struct {
 	Problem
 	Workers int           `json:"workers"`

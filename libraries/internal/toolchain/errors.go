@@ -81,7 +81,7 @@ func cause(output string, exit error) string {
 
 // misfit is the error for a version against which the host does not compile or start.
 func misfit(err error) error {
-	return fmt.Errorf("our host does not fit this version. Take a newer one, or let chaos init write the host for you to change. %w", err)
+	return fmt.Errorf("our adapter does not support this version. Use a newer version, or edit the adapter that chaos init writes. %w", err)
 }
 
 // otherVersion is the error for a package manager that took a version as a pattern.

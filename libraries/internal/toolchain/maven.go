@@ -87,7 +87,7 @@ func installMaven(ctx context.Context, f Folder, p Project) ([]string, error) {
 		return slices.Concat([]string{"java"}, smallJVM, calmJVM, flags, []string{"-cp", path, mainClass(p)})
 	}
 	if err := f.tryHost(ctx, java(), p); err != nil {
-		return nil, withRemedy(err, "The host does not start with this Java. Put the bin folder of a newer JDK first in PATH.")
+		return nil, withRemedy(err, "The adapter does not start with this Java. Put the bin folder of a newer JDK first in PATH.")
 	}
 	// An archive of the loaded classes halves the time of each start. Without it, the JVM starts as usual.
 	rehearse(ctx, f, append(java("-XX:ArchiveClassesAtExit=classes.jsa"), p.Form))

@@ -83,7 +83,7 @@ func TestRemediesOfPython(t *testing.T) {
 		{"*install*", "ERROR: Ignored the following versions: 0.9 Requires-Python >=3.9; 1.0.0 Requires-Python >=3.10", "locks 1.0.0 needs Python >=3.10. Put"},
 		{"*install*", "ERROR: Ignored the following versions: 21.0.0 Requires-Python >=3.10", "Check that this version exists"},
 		{"-E*", "ModuleNotFoundError: No module named 'distutils'", "needs Python 3.11 or earlier"},
-		{"-E*", "AttributeError: no LockError", "our host does not fit this version"},
+		{"-E*", "AttributeError: no LockError", "our adapter does not support this version"},
 		{"-E*", "SyntaxError: invalid syntax", "Put such a python3 first in PATH"},
 	} {
 		bin := t.TempDir()

@@ -149,7 +149,7 @@ func stepOf(e *history.Event, f *checker.Finding, commands *reader) (s Step, sho
 	case e.Kind == history.Exit && e.Text != "":
 		return Step{Host: e.Host, Words: "its process ends"}, true
 	case e.Kind == history.Call && e.Wait > 0:
-		return Step{Host: e.Host, Words: "calls an acquire that waits " + waitWords(e.Wait)}, true
+		return Step{Host: e.Host, Words: "starts an acquire that waits " + waitWords(e.Wait)}, true
 	case e.Kind == history.Lost:
 		return Step{Host: e.Host, Words: "reports the loss of the lock"}, true
 	case e.Kind == history.Return && e.Code != history.CodeUnsupported && matters:

@@ -37,16 +37,16 @@ func hasFailed(l *result.Lock) bool { return l.Has((*result.Cell).Failed) }
 func failsPlainly(c *result.Cell) bool { return c.Failed() && c.Search.Only == nil }
 
 func dangerAdvice(t *result.Table) string {
-	const start = "If a double run damages data, "
+	const start = "If two holders at once would damage data, "
 	if failed := where(t.Locks, hasFailed); len(failed) < len(t.Locks) {
 		return start + "do not rely on a lock: " + labels(failed) + " failed here."
 	}
 	for _, c := range t.Locks[0].PlainestFirst() {
 		if len(where(c.Row.Cells, failsPlainly)) == len(t.Locks) {
-			return start + "a lock is not enough: the row " + rowName(c) + " has only YES."
+			return start + "a lock is not enough: each lock failed in the row " + rowName(c) + "."
 		}
 	}
-	return start + "a lock is not enough: each column has a failure."
+	return start + "a lock is not enough: each lock has a failure."
 }
 
 // advisedGuard prefers a guard that needs no token, because most locks have none, and a lost counter makes a fence

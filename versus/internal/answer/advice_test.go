@@ -37,7 +37,7 @@ func TestAdviceFollowsTheTable(t *testing.T) {
 		changes     []change
 		says, omits string
 	}{
-		"the guard of the workload":  {nil, `the row "holder checks, then pauses" has only YES. Guard the data with a unique key for the order`, "fence"},
+		"the guard of the workload":  {nil, `each lock failed in the row "holder checks, then pauses". Guard the data with a unique key for the order`, "fence"},
 		"an outage names its load":   {nil, "If the lock must stay available, take redlock. It needs 5 machines, and has no outage if a server dies or hangs. Clients that ask at once", "failover"},
 		"a hung server is worse":     {[]change{stalls}, "take single. It needs 1 machine, and has an outage until the server is back", "take redlock"},
 		"an unknown outage":          {[]change{disturbed}, "Consider redlock. It needs 5 machines. Its outage was not measured.", "stay available"},
@@ -45,10 +45,10 @@ func TestAdviceFollowsTheTable(t *testing.T) {
 		"machines buy safety":        {[]change{jump}, `redlock is safer: it did not fail in "a server's clock jumps".`, "no row"},
 		"a failure keeps its need":   {[]change{jump, inARace}, `redlock is safer in "a server's clock jumps": there, it failed only with a bare majority.`, "no row"},
 		"so does a further failure":  {[]change{inARace}, `redlock is less safe: it failed in "a server's clock jumps", with a bare majority.`, "only with"},
-		"failures choose no lock":    {[]change{jump}, "whose outages you can bear: If the work can wait for a repair, take single.", "less often"},
+		"failures choose no lock":    {[]change{jump}, "whose outages you can accept: If the work can wait for a repair, take single.", "less often"},
 		"it fails without a fault":   {[]change{answer("no-fault", single, result.TwoHolders)}, "that these runs support: If the lock must stay available, take redlock", "take single"},
 		"nobody gets the lock":       {[]change{answer("dies", single, result.NeverGranted)}, "that these runs support: If the lock must stay available, take redlock", "take single"},
-		"a lock has not failed":      {[]change{answer("paused", redlock, result.Unclear)}, "do not rely on a lock: single failed here", "only YES"},
+		"a lock has not failed":      {[]change{answer("paused", redlock, result.Unclear)}, "do not rely on a lock: single failed here", "each lock failed"},
 		"an undecided cell":          {[]change{jump, answer("clock-jump", redlock, result.Unclear)}, "in the runs that were decided", "did not fail"},
 		"only a fence protects":      {[]change{damage(2, 3)}, "Guard the data with a fence on reads and writes", "unique key"},
 		"no guard protects the data": {[]change{damage(1, 2, 3)}, "These runs proved no guard", "With that guard"},
@@ -105,7 +105,7 @@ func TestEarlierTableLosesItsHarmfulLines(t *testing.T) {
 	restarts.Cells[0].Remedy = &result.Remedy{Lines: []string{"a harmful line"}, Answer: result.OneHolder}
 	restarts.Cells[1].Search.Only = &result.Condition{Short: "8s", Words: "with a TTL of 8s"}
 	for format, text := range allFormats(t, reloaded(t, a)) {
-		for words, shown := range map[string]bool{"Take redlock": false, "a harmful line": false, "some of them did harm": true, "the fewest machines": true, "Not seen with a TTL of 3s": true} {
+		for words, shown := range map[string]bool{"Take redlock": false, "a harmful line": false, "some of them did harm": true, "the smallest set-up": true, "Not seen with a TTL of 3s": true} {
 			if strings.Contains(text, words) != shown {
 				t.Errorf("the %s has %q: %t", format, words, !shown)
 			}
@@ -118,7 +118,7 @@ func TestStepsOfAnEarlierEditionAreHidden(t *testing.T) {
 	a.Edition = 0
 	a.Rows[0].Cells[0].Remedy = &result.Remedy{Answer: result.OneHolder, Safeguards: []remedy.Remedy{{Steps: []remedy.Step{{Words: "a harmful step"}}}}}
 	for format, text := range allFormats(t, reloaded(t, a)) {
-		if strings.Contains(text, "a harmful step") || !strings.Contains(text, "Repeat the call to get safe steps") {
+		if strings.Contains(text, "a harmful step") || !strings.Contains(text, "Repeat the command to get safe steps") {
 			t.Errorf("%s: %s", format, text)
 		}
 	}

@@ -31,7 +31,7 @@ func lockAdvice(t *result.Table) point {
 	case len(choices) == 1 && len(chosen) == len(t.Locks):
 		return point{Text: "Expect this outage from " + labels(chosen) + ". " + choices[0].text}
 	}
-	start, which := "If", "the lock with the fewest machines whose outages you can bear"
+	start, which := "If", "the smallest set-up whose outages you can accept"
 	if _, found := advisedGuard(t); found {
 		start = "With that guard, or if"
 	}
@@ -39,7 +39,7 @@ func lockAdvice(t *result.Table) point {
 		which += ", of those that these runs support"
 	}
 	return point{
-		Text: fmt.Sprintf("%s a double run only wastes work, take %s:", start, which),
+		Text: fmt.Sprintf("%s two holders would only waste work, take %s:", start, which),
 		Items: each(choices, func(g group[*result.Lock]) string {
 			return fmt.Sprintf("%s %s. %s", needs[worstOutage(t, g.items[0]).State], plural.List(each(g.items, (*result.Lock).Label), "or"), g.text)
 		}),

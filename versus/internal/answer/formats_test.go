@@ -116,7 +116,7 @@ func TestOwnTTLComesFirst(t *testing.T) {
 	c.Search.Only, c.Remedy = result.When(result.OtherTimes, "with a TTL of 44s"), &result.Remedy{Answer: result.Unclear}
 	for format, text := range allFormats(t, a) {
 		steps, table := strings.Index(text, "With a TTL of 3s, the lock failed in 1 of 2 rows"), strings.Index(text, "not at 3s [1]")
-		if steps < 0 || steps > strings.Index(text, "If a double run") || table < 0 || !strings.Contains(text, "Not seen with your TTL of 3s, but YES with a TTL of 44s.") {
+		if steps < 0 || steps > strings.Index(text, "If two holders") || table < 0 || !strings.Contains(text, "Not seen with your TTL of 3s, but YES with a TTL of 44s.") {
 			t.Errorf("%s: %s", format, text)
 		}
 	}
@@ -142,8 +142,8 @@ func TestStrongerRemedyReplacesTheWeaker(t *testing.T) {
 func TestSmallestClaimsNoBoundWithoutAnAnswer(t *testing.T) {
 	for want, s := range map[string]result.Smallest{
 		"more than 3: ": {Searched: 3},
-		"undecided: no set of up to 3 faults broke it; undecided sets: 1": {Searched: 3, Unclear: [][]string{{"c"}}},
-		`at most 2: "a" + "b" or "c"; undecided sets: 1`:                  {Searched: 2, Sets: [][]string{{"a", "b"}, {"a", "c"}}, Unclear: [][]string{{"c"}}},
+		"inconclusive: no set of up to 3 faults broke it; inconclusive sets: 1": {Searched: 3, Unclear: [][]string{{"c"}}},
+		`at most 2: "a" + "b" or "c"; inconclusive sets: 1`:                  {Searched: 2, Sets: [][]string{{"a", "b"}, {"a", "c"}}, Unclear: [][]string{{"c"}}},
 	} {
 		if e := setsEntry(&s); e.Text+": "+e.Detail != want {
 			t.Errorf("%+v", e)

@@ -112,13 +112,13 @@ func rowLine(r *result.Row, entry func(*result.Cell) Entry) Line {
 // stateWords has the text of each state of a cell, and what it means.
 var stateWords = map[result.State]struct{ text, means, tone string }{
 	result.Failed:     {"YES", "a client worked as the holder, or its write took effect, after another one had got the lock", bad},
-	result.Held:       {"no", "not in any try, which is no proof", good},
+	result.Held:       {"no", "it happened in no try, which does not prove that it cannot", good},
 	result.NoGrant:    {"none gets it", "no client got the lock", costly},
 	result.Prevented:  {"prevented", "a setting prevents the fault", good},
 	result.NoLimit:    {"no limit", "with maxmemory 0, Redis evicts nothing, and grows until it is killed", ""},
 	result.Impossible: {"n/a", "the lock has no such part", ""},
 	result.Untried:    {"untried", "the fault can happen, but this test cannot cause it", ""},
-	result.Undecided:  {"undecided", "the runs proved nothing", costly},
+	result.Undecided:  {"inconclusive", "the runs proved nothing", costly},
 	result.Missing:    {"not run", "", ""},
 }
 

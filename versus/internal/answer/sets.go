@@ -33,7 +33,7 @@ func smallest(l *result.Lock) (e Entry) {
 	case l.Smallest != nil:
 		e = setsEntry(l.Smallest)
 	case l.Has((*result.Cell).Open):
-		e = Entry{Text: "undecided", Detail: "no single fault broke it, but some have no answer", Tone: costly}
+		e = Entry{Text: "inconclusive", Detail: "no single fault broke it, but some have no answer", Tone: costly}
 	default:
 		e = Entry{Text: "2 or more", Detail: "no single fault broke it, and sets were not searched"}
 	}
@@ -58,14 +58,14 @@ func setsEntry(s *result.Smallest) (e Entry) {
 	case s.Sets == nil && s.Unclear == nil:
 		return Entry{Text: fmt.Sprintf("more than %d", s.Searched), Tone: good}
 	case s.Sets == nil:
-		e = Entry{Text: "undecided", Detail: fmt.Sprintf("no set of up to %d faults broke it", s.Searched), Tone: costly}
+		e = Entry{Text: "inconclusive", Detail: fmt.Sprintf("no set of up to %d faults broke it", s.Searched), Tone: costly}
 	case slices.ContainsFunc(s.Unclear, func(set []string) bool { return len(set) < s.Searched }):
 		e = Entry{Text: fmt.Sprintf("at most %d", s.Searched), Detail: setWords(s.Sets), Tone: bad}
 	default:
 		e = Entry{Text: fmt.Sprint(s.Searched), Detail: setWords(s.Sets), Tone: bad}
 	}
 	if s.Unclear != nil {
-		e.Detail += fmt.Sprintf("; undecided sets: %d", len(s.Unclear))
+		e.Detail += fmt.Sprintf("; inconclusive sets: %d", len(s.Unclear))
 	}
 	return e
 }

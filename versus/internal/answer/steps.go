@@ -49,7 +49,7 @@ func allChanges(t *result.Table) (users, others []changes) {
 
 func changesOf(t *result.Table, l *result.Lock, title string) changes {
 	if t.Edition < remedy.Edition {
-		return changes{Title: title, Intro: []string{"An earlier release proposed changes, and some of them did harm. Repeat the call to get safe steps."}}
+		return changes{Title: title, Intro: []string{"An earlier release proposed changes, and some of them did harm. Repeat the command to get safe steps."}}
 	}
 	x := changes{Title: title, Rest: remaining(l)}
 	if l.IsUsers() {
@@ -94,7 +94,7 @@ func ownTimes(t *result.Table, l *result.Lock) []string {
 		text += fmt.Sprintf(" With other times, it failed in %d more.", other)
 	}
 	if t.Settings.TTL == result.Defaults().TTL {
-		text += " If that is not your TTL, repeat the call with --ttl."
+		text += " If that is not your TTL, repeat the command with --ttl."
 	}
 	return []string{text}
 }

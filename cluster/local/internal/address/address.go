@@ -51,7 +51,7 @@ func Open(g *service.Group, hosts []cluster.HostSpec, link func(host, node strin
 		l, err := net.Listen("tcp4", "127.0.0.1:0")
 		if err != nil {
 			a.Close()
-			return nil, fmt.Errorf("host %s: cannot listen on a free port of 127.0.0.1: %w", h.Name, err)
+			return nil, fmt.Errorf("worker %s: cannot listen on a free port of 127.0.0.1: %w", h.Name, err)
 		}
 		a.listeners[h.Name] = l
 		a.serving.Go(func() { a.serve(h.Name, l) })

@@ -18,7 +18,7 @@ func Offer(out io.Writer, runs []*results.Assessment) {
 	if failed := worstRuns(runs); len(failed) > 0 {
 		slices.SortStableFunc(failed, func(a, b *results.Assessment) int { return harm(b.Verdict) - harm(a.Verdict) })
 		name := FileWord(filepath.Base(failed[0].Scenario)) + Extension
-		fmt.Fprintf(out, "a failure as one file: %s report %s -o %s\n", program.Name(), program.Quote(failed[0].Dir), name)
+		fmt.Fprintf(out, "to share a failure as one file: %s report %s -o %s\n", program.Name(), program.Quote(failed[0].Dir), name)
 	}
 }
 

@@ -33,7 +33,7 @@ func findHost(l lock, folder string, include []string) (*host, error) {
 	}
 	h := &host{folder: folder, root: folder, command: l.Command}
 	if !l.hasOwnFiles() && include != nil {
-		return nil, errors.New("--include needs a host of your own, but this lock comes with chaos")
+		return nil, errors.New("--include needs an adapter of your own, but this lock comes with chaos")
 	}
 	if !l.hasOwnFiles() {
 		return h, nil
@@ -154,7 +154,7 @@ func (h *host) checkFound(command []string) error {
 	for i, word := range command {
 		isPath := isSource(word) && !strings.ContainsAny(word, " =:") || i == 0 && strings.Contains(word, "/")
 		if _, err := os.Stat(h.absolute(word)); isPath && err != nil {
-			return fmt.Errorf("the host's file %s is missing: save the failure in the folder in which the host ran", word)
+			return fmt.Errorf("the adapter's file %s is missing: run this command in the folder in which the adapter ran", word)
 		}
 	}
 	return nil

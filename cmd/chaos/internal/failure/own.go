@@ -75,12 +75,12 @@ func (h *host) advice() []string {
 	}
 	slices.Sort(missing)
 	if len(missing) > 0 {
-		notes = append(notes, "NOT packed, although the host seems to need them. Read each for secrets, and then add its flag:")
+		notes = append(notes, "NOT packed, although your adapter seems to need them. Read each for secrets, and then add its flag:")
 	}
 	for _, file := range slices.Compact(missing) {
 		notes = append(notes, "  --include "+program.Quote(fromHere(file)))
 	}
-	return append(notes, "The receiver needs "+h.command[0]+" and the packages that the host imports.",
+	return append(notes, "The receiver needs "+h.command[0]+" and the packages that your adapter imports.",
 		"chaos replaces some secrets, such as a quoted password, and misses others. Read the files before you publish them.")
 }
 

@@ -59,7 +59,7 @@ func Pack(dir, name string, include []string, about *results.Incident) (*Packed,
 	}
 	p := &Packed{Files: entries(files)}
 	if l.hasOwnFiles() {
-		p.Notes = append([]string{"The command of the host goes in as: " + quoted(s.now)}, h.advice()...)
+		p.Notes = append([]string{"A replay starts your adapter with: " + quoted(s.now)}, h.advice()...)
 	}
 	list, _ := json.MarshalIndent(index{format, version, p.Files}, "", "\t") // texts and numbers always have a JSON form
 	files[indexFile] = content{data: append(list, '\n')}

@@ -43,7 +43,7 @@ func Find(command []string) error {
 		return nil
 	}
 	if _, err := exec.LookPath(command[0]); err != nil {
-		return fmt.Errorf("the command of the lock: %w", err)
+		return fmt.Errorf("cannot start your adapter: %w", err)
 	}
 	for i, word := range command[1:] {
 		isProgramText := i > 0 && command[i] == "-c" // as in sh -c
@@ -51,7 +51,7 @@ func Find(command []string) error {
 			continue
 		}
 		if _, err := os.Stat(word); err != nil {
-			return fmt.Errorf("the command of the lock: %w", err)
+			return fmt.Errorf("cannot start your adapter: %w", err)
 		}
 	}
 	return nil

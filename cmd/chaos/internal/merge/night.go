@@ -24,7 +24,7 @@ func (f Options) night(ctx context.Context, shards []*results.Result, out io.Wri
 	first := slices.MinFunc(shards, func(a, b *results.Result) int { return a.Started.Compare(b.Started) })
 	for _, s := range shards {
 		if planOf(s) != planOf(first) {
-			return exit.Usage(fmt.Errorf("%s has %s, but %s has %s: these shards are not from the same call", s.Dir, planOf(s), first.Dir, planOf(first)))
+			return exit.Usage(fmt.Errorf("%s has %s, but %s has %s: these shards are not from the same command", s.Dir, planOf(s), first.Dir, planOf(first)))
 		}
 	}
 	whole := &results.Result{Kind: results.KindRun, Subject: first.Subject, World: first.World, Started: first.Started}

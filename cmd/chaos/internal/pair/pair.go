@@ -132,7 +132,7 @@ func cellsOf(r *results.Result) (*report.Digest, error) {
 func FailOnNew(x *report.Comparison, old, now string) error {
 	switch code := x.ExitCode(); {
 	case code == results.ExitHarness:
-		return exit.Harness(fmt.Errorf("--fail-on new: some cells of %s have no result, because their runs failed", now))
+		return exit.Harness(fmt.Errorf("--fail-on new: some tests of %s have no result, because their runs failed", now))
 	case code == results.ExitInconclusive && x.Missing > 0:
 		return exit.With(code, fmt.Errorf("--fail-on new: %s is not complete: it lacks %d results of %s", now, x.Missing, old))
 	case code == results.ExitExpected && x.Empty():

@@ -50,10 +50,10 @@ func (s *Saved) findIncidents(out io.Writer) error {
 func tell(out io.Writer, kind string, now []results.Incident) bool {
 	i := slices.IndexFunc(now, func(x results.Incident) bool { return x.Kind == kind })
 	if i < 0 {
-		fmt.Fprintf(out, "the incident %s did not come back\n", clean.Text(kind))
+		fmt.Fprintf(out, "the saved failure (%s) did not happen again\n", clean.Text(kind))
 		return false
 	}
-	fmt.Fprintf(out, "the incident %s came back: %s\n", clean.Text(kind), clean.Text(now[i].Story))
+	fmt.Fprintf(out, "the saved failure (%s) happened again: %s\n", clean.Text(kind), clean.Text(now[i].Story))
 	return true
 }
 
@@ -64,7 +64,7 @@ func (s *Saved) doubt(kind string) error {
 		return exit.Harness(err)
 	}
 	if why != "" {
-		return exit.With(results.ExitInconclusive, errors.New("no verdict: "+why))
+		return exit.With(results.ExitInconclusive, errors.New("inconclusive: "+why))
 	}
 	return nil
 }

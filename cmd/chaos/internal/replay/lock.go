@@ -21,7 +21,7 @@ import (
 )
 
 func (r *Replay) stillThere(bug string) error {
-	fmt.Fprintf(r.Out, "STILL THERE on %s: %s\n", r.Lock, bug)
+	fmt.Fprintf(r.Out, "The failure is STILL THERE on %s: %s\n", r.Lock, bug)
 	return exit.Quietly(results.ExitUnexpected)
 }
 
@@ -126,7 +126,7 @@ func (r *Replay) recheck(s *Saved, do func(runner.Run, io.Writer) error) error {
 		}
 	}
 	if needed > 0 {
-		return exit.With(results.ExitInconclusive, errors.New("no verdict: "+doubt))
+		return exit.With(results.ExitInconclusive, errors.New("inconclusive: "+doubt))
 	}
 	if bug.LibraryFault() {
 		fmt.Fprintf(r.Out, "A scenario tries only one timing. To try each command, run %s explore --lock %s\n", program.Name(), program.Quote(r.Lock))

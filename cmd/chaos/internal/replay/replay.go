@@ -59,7 +59,7 @@ func (r *Replay) Prepare(ctx context.Context, command []string, ranIn string) er
 		return err
 	}
 	if err := hostcmd.Find(command); err != nil {
-		return fmt.Errorf("%w. Name the host with --lock, or ask for the failure as one file: %s report RUN -o FILE%s", err, program.Name(), failure.Extension)
+		return fmt.Errorf("%w. Name your adapter with --lock, or ask for the failure as one file: %s report RUN -o FILE%s", err, program.Name(), failure.Extension)
 	}
 	if err := from.Admit(ctx, command); err != nil {
 		return err

@@ -15,6 +15,7 @@ import (
 	"lockchaos/cmd/chaos/internal/exit"
 	"lockchaos/history"
 	"lockchaos/internal/input"
+	"lockchaos/internal/prose"
 	"lockchaos/report/clean"
 	"lockchaos/results"
 	"lockchaos/runner"
@@ -81,7 +82,7 @@ func (s *Saved) run(out, w io.Writer, do func(runner.Run, io.Writer) error) (*ch
 	if err != nil {
 		return nil, exit.Harness(err)
 	}
-	fmt.Fprintf(out, "%s on %s, seed %d: %s\n", m.Key, m.World, m.Seed, v.Outcome)
+	fmt.Fprintf(out, "replayed %s %s, seed %d: %s\n", m.Key, prose.Where(m.World), m.Seed, prose.Outcome(v.Outcome))
 	s.repeated = h
 	if m.Incident != nil { // the story of the whole run may be about another incident
 		return v, nil
@@ -115,7 +116,7 @@ func (s *Saved) repeat(out io.Writer, do func(runner.Run, io.Writer) error) erro
 	case m.World != scenario.Simulation && m.Incident != nil:
 		return nil
 	case m.World != scenario.Simulation:
-		return s.compareVerdicts(out, v, " (histories on real servers always differ)")
+		return s.compareVerdicts(out, v, " (on real servers, the single steps always differ)")
 	case results.IsVersion1(s.Dir):
 		fmt.Fprintln(out, "the simulation has changed since this run was saved (history version 1), so the bytes are not compared")
 		return s.compareVerdicts(out, v, "")
@@ -141,7 +142,7 @@ func HistoryText(dir string) ([]byte, error) {
 func (s *Saved) compareBytes(out io.Writer, was, now []byte) error {
 	line, x, y := firstDifference(was, now)
 	if line == 0 {
-		fmt.Fprintf(out, "the history is identical: %d lines, %d bytes\n", bytes.Count(now, []byte("\n")), len(now))
+		fmt.Fprintf(out, "the history is identical: the replay repeated every recorded step (%d lines, %d bytes)\n", bytes.Count(now, []byte("\n")), len(now))
 		return nil
 	}
 	fmt.Fprintf(out, "the history differs from line %d on:\n  saved: %s\n  now:   %s\n", line, x, y)
@@ -193,7 +194,7 @@ func (s *Saved) compareVerdicts(out io.Writer, now *checker.Verdict, why string)
 		return err
 	}
 	if saved.Outcome != now.Outcome {
-		fmt.Fprintf(out, "the saved run was %s\n", saved.Outcome)
+		fmt.Fprintf(out, "the saved run was %s\n", prose.Outcome(saved.Outcome))
 		return exit.Quietly(results.ExitUnexpected)
 	}
 	bugs, sameRules := saved.LibraryFaults(), !results.IsVersion1(s.Dir)

@@ -63,7 +63,7 @@ func (r *Replay) Schedule(ctx context.Context, run *results.Saved) error {
 	was, is := r.namesOf(run.Manifest.Search, now)
 	switch {
 	case now.Doubt != "":
-		return exit.With(results.ExitInconclusive, errors.New("no verdict: "+now.Doubt))
+		return exit.With(results.ExitInconclusive, errors.New("inconclusive: "+now.Doubt))
 	case r.Lock != "":
 		return r.judgeFix(was, is, now, run.Verdict)
 	case was != is:
@@ -96,9 +96,9 @@ func (r *Replay) judgeFix(was, is string, now *explore.Replayed, saved *checker.
 		return r.replaced(was, is)
 	}
 	if now.Others != nil {
-		fmt.Fprintf(r.Out, "Other bugs show near the saved schedule: %s.\n", strings.Join(now.Others, ", "))
+		fmt.Fprintf(r.Out, "Similar schedules show other bugs: %s.\n", strings.Join(now.Others, ", "))
 	}
-	return r.gone(was, plural.Count(now.Near, "schedule")+" with the saved calls and faults, at each command")
+	return r.gone(was, plural.Count(now.Near, "schedule")+" that try the saved faults at each command")
 }
 
 func (r *Replay) showSchedule(now *explore.Replayed) {
@@ -106,7 +106,7 @@ func (r *Replay) showSchedule(now *explore.Replayed) {
 		fmt.Fprintf(r.Out, "The schedule ran in real time: %s.\n", now.RealTime)
 	}
 	if now.Diverged && now.Near > 0 {
-		fmt.Fprintf(r.Out, "The lock no longer sends the commands of the saved schedule, so chaos searched near it: %s.\n", plural.Count(now.Near, "schedule"))
+		fmt.Fprintf(r.Out, "The lock no longer sends the commands of the saved schedule, so chaos tried its faults at other commands: %s.\n", plural.Count(now.Near, "schedule"))
 	}
 	if now.Bug != nil {
 		fmt.Fprintf(r.Out, "BROKEN (%s): %s.\ncause: %s\n", now.Bug.Kind(), now.Bug.Words, now.Cause)

@@ -17,7 +17,7 @@ func KnownBugs(w io.Writer, command []string, nodes int) {
 	if len(all) == 0 {
 		return
 	}
-	fmt.Fprintf(w, "Known for %s from our list, before any search:\n", strings.Replace(command[2], "@", " ", 1))
+	fmt.Fprintf(w, "Known bugs of %s (the search has not started yet):\n", strings.Replace(command[2], "@", " ", 1))
 	for _, b := range all {
 		line := b.Name() + ": " + strings.TrimSuffix(b.Summary, ".")
 		if b.Condition != "" {

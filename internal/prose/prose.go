@@ -1,0 +1,25 @@
+// Package prose turns the names that files and flags use into the words of a sentence.
+package prose
+
+import (
+	"cmp"
+	"strings"
+)
+
+// Outcome returns the word for the outcome of a run.
+func Outcome[T ~string](name T) string {
+	if name == "violated" {
+		return "broken"
+	}
+	return string(name)
+}
+
+// Where says where runs took place, given their values of --on.
+func Where(worlds ...string) string {
+	known := map[string]string{"sim": "in the simulation", "local": "on local servers", "remote": "on remote servers"}
+	all := make([]string, len(worlds))
+	for i, w := range worlds {
+		all[i] = cmp.Or(known[w], "on "+w)
+	}
+	return strings.Join(all, " and ")
+}
