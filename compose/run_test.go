@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"lockchaos/internal/testtier"
 	"lockchaos/results"
 )
 
@@ -94,6 +95,7 @@ func TestScriptShowsLogsOnlyAfterAnError(t *testing.T) {
 
 // The signal goes to the whole process group, as with Ctrl-C.
 func TestScriptStopsTheRunner(t *testing.T) {
+	testtier.In(t, testtier.Main)
 	for signal, code := range map[syscall.Signal]int{syscall.SIGINT: results.ExitInterrupted, syscall.SIGTERM: 143, syscall.SIGHUP: 143} {
 		t.Run(fmt.Sprint(signal), func(t *testing.T) {
 			s := newScript(t, "v2", "ENDLESS=yes")

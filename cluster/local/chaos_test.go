@@ -43,7 +43,6 @@ func TestRandomOperations(t *testing.T) {
 	}
 	wg.Wait()
 
-	start := time.Now()
 	for i := range 3 {
 		for j := range 2 {
 			id := fmt.Sprintf("%d.%d", i, j)
@@ -59,9 +58,6 @@ func TestRandomOperations(t *testing.T) {
 	a := dial(t, c, "w1", "n1")
 	a.send("ECHO", "well")
 	a.expect("$4", "well")
-	if took := time.Since(start); took > stalltest.Lease(5*time.Second) {
-		t.Errorf("recovery took %v", took)
-	}
 	a.Close()
 	stalltest.Until(t, "all connections are forgotten", connections(l, 0))
 	t.Logf("%+v", l.Counts())

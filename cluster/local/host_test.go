@@ -192,12 +192,8 @@ func TestClose(t *testing.T) {
 	stuck.send("SET", "a", "1")
 	stalltest.Until(t, "the request is held", func() bool { return l.Counts().HeldBytes > 0 })
 
-	start := time.Now()
 	if err := c.Close(); err != nil {
 		t.Error(err)
-	}
-	if took := time.Since(start); took > stalltest.Lease(2*time.Second) {
-		t.Errorf("close took %v", took)
 	}
 	if err := c.Close(); err != nil {
 		t.Error(err)

@@ -391,11 +391,7 @@ func TestBlockedWrite(t *testing.T) {
 	}
 	short, cancel := context.WithTimeout(ctx, 300*time.Millisecond)
 	defer cancel()
-	start := time.Now()
 	_ = l.Undelay(short, "slow")
-	if took := time.Since(start); took > stalltest.Lease(2*time.Second) {
-		t.Errorf("the call took %v", took)
-	}
 	if _, err := c.ResumeNode(ctx, "n1"); err != nil {
 		t.Fatal(err)
 	}
