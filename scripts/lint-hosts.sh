@@ -6,14 +6,17 @@ cd "$(dirname "$0")/.."
 staticcheck=$(go tool -n staticcheck)
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
-go build -o "$work/chaos" ./cmd/chaos
+go build -ldflags='-s -w' -o "$work/chaos" ./cmd/chaos
+cache=${XDG_CACHE_HOME:-$HOME/.cache}/lockchaos/linted-hosts
+mkdir -p "$cache"
+tools=$(cat scripts/lint-hosts.sh && go version && "$staticcheck" -version && javac -version && node --version)
 
 # quietly prints the output of a command only if it fails.
 quietly() { "$@" >"$work/log" 2>&1 || { cat "$work/log" && false; }; }
 
-check() {
-	local build
-	build=$("$work/chaos" init "$1" | sed -n 's/^next: \(.*\) && [^&]* explore .*/\1/p')
+# compile builds the host in this folder with a command, and lints it.
+compile() {
+	local build=$1
 	if [ -e lockhost/pom.xml ]; then
 		quietly sh -c "$build"
 		javac -Xlint:all,-path,-classfile -Werror -proc:none -d lockhost/classes -cp 'lockhost/classes:lockhost/lib/*' lockhost/*Host.java
@@ -26,6 +29,16 @@ check() {
 		quietly sh -c "$build"
 		(cd lockhost && go vet . && "$staticcheck" .)
 	fi # lint.sh checks Python, which needs no library for it
+}
+
+# check remembers each host that has passed, because installing its library takes most of the time of make lint.
+check() {
+	local build passed
+	build=$("$work/chaos" init "$1" | sed -n 's/^next: \(.*\) && [^&]* explore .*/\1/p')
+	passed=$cache/$({ echo "$tools $build" && find . -type f -exec sha256sum {} + | sort; } | sha256sum | cut -c -32)
+	[ ! -e "$passed" ] || return 0
+	compile "$build"
+	touch "$passed"
 }
 
 for file in "$@"; do

@@ -7,6 +7,9 @@ baseline=41394114
 releases=("$baseline" 37bea4d4 d22906e1 210ee345 35e96a05 9c4753b8)
 apidiff=golang.org/x/exp/cmd/apidiff@v0.0.0-20261121134650-e1094eeca1b5
 export CGO_ENABLED=0 GOGC=400
+# Each JVM lives for seconds, so its optimizing compiler only costs time.
+export MAVEN_OPTS=-XX:TieredStopAtLevel=1
+quickJava=(-J-XX:TieredStopAtLevel=1 -J-XX:+UseSerialGC)
 
 for release in "${releases[@]}"; do
 	git cat-file -e "$release^{commit}" 2>/dev/null || {
@@ -26,10 +29,10 @@ added() {
 
 # silent runs a check that must succeed and print nothing.
 silent() {
-	local name=$1 out
+	local name=$1 began=$SECONDS out
 	shift
 	if out=$("$@" 2>&1) && [ -z "$out" ]; then
-		echo "lint: $name ok"
+		echo "lint: $name ok ($((SECONDS - began)) s)"
 	else
 		printf 'lint: %s FAILED\n%s\n' "$name" "$out"
 		touch "$work/failed"
@@ -88,8 +91,8 @@ unlisted() {
 javaWarnings() {
 	local classes
 	classes=$(mktemp -d -p "$work")
-	javac -nowarn -proc:none -d "$classes" -sourcepath "${1%/*}:examples/hosts" "$1" &&
-		javac -Xlint:all -Werror -proc:none -d "$classes" -cp "$classes" -sourcepath "$work" "$1"
+	javac "${quickJava[@]}" -nowarn -proc:none -d "$classes" -sourcepath "${1%/*}:examples/hosts" "$1" &&
+		javac "${quickJava[@]}" -Xlint:all -Werror -proc:none -d "$classes" -cp "$classes" -sourcepath "$work" "$1"
 }
 
 # mavenWarnings compiles a Maven project with its libraries, and prints the warnings about its own code.
@@ -97,7 +100,7 @@ mavenWarnings() {
 	local classes
 	classes=$(mktemp -d -p "$work")
 	mvn -B -q -f "$1/pom.xml" dependency:build-classpath -Dmdep.outputFile="$classes/path" >"$classes/log" 2>&1 || cat "$classes/log"
-	find "$1/src" -name '*.java' -exec javac -Xlint:all,-path -Werror -proc:none -d "$classes" -cp "$(cat "$classes/path")" {} +
+	find "$1/src" -name '*.java' -exec javac "${quickJava[@]}" -Xlint:all,-path -Werror -proc:none -d "$classes" -cp "$(cat "$classes/path")" {} +
 }
 
 lintJava() {
@@ -115,27 +118,35 @@ lintJava() {
 # tidy prints the changes that go mod tidy would make.
 tidy() { go mod tidy -diff 2>&1 | sed '/^go: downloading/d'; }
 
-GOBIN=$work go install "$apidiff"
-staticcheck=$(go tool -n staticcheck)
-for module in $(git ls-files '*go.mod' | xargs -n1 dirname); do
-	(cd "$module" && go list ./... >/dev/null) # messages about downloads must not count as findings
-	(cd "$module" && silent "tidy $module/go.mod" tidy)
-done
+lintGo() {
+	GOBIN=$work go install "$apidiff"
+	staticcheck=$(go tool -n staticcheck)
+	for module in $(git ls-files '*go.mod' | xargs -n1 dirname); do
+		(cd "$module" && go list ./... >/dev/null) # messages about downloads must not count as findings
+		(cd "$module" && silent "tidy $module/go.mod" tidy)
+	done
 
-added go | silent gofmt xargs -r gofmt -l
-silent vet onNew go vet
-silent staticcheck onNew "$staticcheck"
-for release in "${releases[@]}"; do
-	silent "apidiff $release" changes "$release" -incompatible
-done
-silent "new exported names" unlisted
-silent "vet for macOS" env GOOS=darwin GOARCH=arm64 go vet ./...
-silent "vet for arm64" env GOARCH=arm64 go vet ./internal/vclock ./internal/tracee
-added sh | silent shellcheck xargs -r shellcheck
-added py | silent pyflakes xargs -r pyflakes3
-added py | sed '\|/testdata/|d' | silent mypy xargs -r -n1 mypy --config-file scripts/mypy.ini --cache-dir "$work/mypy"
-{ added js && added cjs; } | silent node xargs -r -n1 node --check
-added php | silent php bash -o pipefail -c 'xargs -r -n1 php -l | sed "/^No syntax errors/d"'
-{ added java && added xml; } | silent javac lintJava
-silent hosts scripts/lint-hosts.sh libraries/*/library.yaml
+	added go | silent gofmt xargs -r gofmt -l
+	silent vet onNew go vet
+	silent staticcheck onNew "$staticcheck"
+	for release in "${releases[@]}"; do
+		silent "apidiff $release" changes "$release" -incompatible
+	done
+	silent "new exported names" unlisted
+	silent "vet for macOS" env GOOS=darwin GOARCH=arm64 go vet ./...
+	silent "vet for arm64" env GOARCH=arm64 go vet ./internal/vclock ./internal/tracee
+}
+
+lintOthers() {
+	added sh | silent shellcheck xargs -r shellcheck
+	added py | silent pyflakes xargs -r pyflakes3
+	added py | sed '\|/testdata/|d' | silent mypy xargs -r -n1 mypy --config-file scripts/mypy.ini --cache-dir "$work/mypy"
+	{ added js && added cjs; } | silent node xargs -r -n1 node --check
+	added php | silent php bash -o pipefail -c 'xargs -r -n1 php -l | sed "/^No syntax errors/d"'
+	{ added java && added xml; } | silent javac lintJava
+	silent hosts scripts/lint-hosts.sh libraries/*/library.yaml </dev/null
+}
+
+# Most of these tools use one processor, so both halves run at the same time. Unlike &, a pipeline ends at Ctrl-C.
+{ lintGo >&3 | lintOthers; } 3>&1
 [ ! -e "$work/failed" ]
