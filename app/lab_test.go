@@ -490,7 +490,7 @@ func TestPreferTLS(t *testing.T) {
 }
 
 func TestVerdicts(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	testtier.Needs(t, testtier.Redis)
 	m, err := machine()
 	if err != nil {

@@ -73,7 +73,7 @@ var clientID = regexp.MustCompile(`id\r\n:\d+`)
 
 // Through watch, a client gets the replies that it would get directly, and leaves the same data.
 func TestWatchIsTransparent(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	t.Parallel()
 	const narrow = "ACL SETUSER narrow on >pw ~key:* &* +@connection +command +set +del +get +eval +@pubsub"
 	for name, c := range map[string]struct{ enter, leave, login, user string }{

@@ -130,7 +130,7 @@ var twiceCases = []struct {
 }
 
 func TestTwice(t *testing.T) {
-	testtier.In(t, testtier.CI, testtier.App)
+	testtier.In(t, testtier.Long, testtier.App)
 	t.Parallel()
 	t.Run("renamed", renameAll)
 	for _, c := range twiceCases {

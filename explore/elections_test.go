@@ -85,12 +85,12 @@ func TestGeneratedElections(t *testing.T) {
 }
 
 func TestElectionSample(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	searchGenerated(t, generateElection(1, 5), "contention,expire-before-request") // a blind release that times out, and still arrives
 }
 
 func TestOneEntryForAMistakeOfAnElection(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	const design = "server=redis store=string take=set-nx renew=eval release=eval renewer=campaign shape=thread tells=flag lease=asked name=asked first=in-start"
 	for name, only := range map[string]string{"hasty-stop": "dead-leader,cancel", "racy-take": "tie,switch", "short-term": "contention,restart"} {
 		t.Run(name, func(t *testing.T) {
@@ -101,7 +101,7 @@ func TestOneEntryForAMistakeOfAnElection(t *testing.T) {
 
 // The check comes before the transaction, so the queued write stands between it and the command that does the harm.
 func TestCheckBeforeATransactionOfAnElection(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	const design = "server=redis store=hash take=watch renew=eval release=watch renewer=campaign shape=run tells=events lease=asked name=asked"
 	for name, only := range map[string]string{
 		"racy-take": "contention,late-reply", "racy-release": "contention,expire-before-request", "blind-release": "contention,expire-before-request",
@@ -114,7 +114,7 @@ func TestCheckBeforeATransactionOfAnElection(t *testing.T) {
 
 // A lock in a session is judged like a leader if it promises to report a loss. The long lease saves its polls.
 func TestHolderMustNoticeItsLostSession(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	testtier.Needs(t, testtier.Postgres, testtier.Python, testtier.VirtualClock)
 	for design, want := range map[string]string{"deaf": "leader-ignores-loss", "slow": ""} {
 		o := Options{Lock: "python3 -S testdata/generated/session_lock.py " + design, Server: "postgres", TTL: 30 * time.Second, Depth: 1, Jobs: 1}
@@ -150,7 +150,7 @@ func BenchmarkElectionInPython(b *testing.B) {
 
 // This leader has a lease of 30 s, and looks at it every 10 s. So do its followers.
 func TestTimesOfAnElection(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	const design = "server=redis store=string take=set-nx renew=eval release=eval renewer=campaign shape=thread tells=flag lease=fixed name=fixed"
 	r := searchGenerated(t, generated{choices: strings.Fields(design)}, "contention,dead-leader,restart").report
 	if r.Subject.Key != "scheduler" || r.Subject.Lease != 30*time.Second {

@@ -135,7 +135,7 @@ func TestGeneratedLocks(t *testing.T) {
 }
 
 func TestGeneratedSample(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	for _, n := range []int{2, 5, 27} {
 		t.Run(fmt.Sprint(n), func(t *testing.T) { searchGenerated(t, generate(1, n), "contention,long-work,overrun") })
 	}
@@ -143,7 +143,7 @@ func TestGeneratedSample(t *testing.T) {
 
 // Each of these designs needs something that the run without faults or a dialect must understand.
 func TestUnusualDesigns(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	const (
 		redis    = "server=redis store=string take=eval renew=eval release=eval renewer=caller lease=asked "
 		postgres = "server=postgres store=row take=statement renew=statement release=statement renewer=caller lease=asked "
@@ -189,7 +189,7 @@ func TestUnusualDesigns(t *testing.T) {
 
 // This lock has one renewal thread, which dies after an error. Later schedules in that process must still get a verdict.
 func TestDeadHeartbeatSpoilsNoOtherSchedule(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	g := generated{
 		strings.Fields("server=redis store=string take=eval renew=eval release=eval renewer=watchdog lease=asked heartbeat=shared"),
 		mistakeNamed("dying-watchdog"),
@@ -201,7 +201,7 @@ func TestDeadHeartbeatSpoilsNoOtherSchedule(t *testing.T) {
 
 // The first command of this renewal is a read. When it fails in an outage, the trace has no write of a renewal.
 func TestFailedReadIsATryToRenew(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	const design = "server=redis take=evalsha renew=watch release=watch renewer=watchdog lease=asked "
 	for choices, only := range map[string]string{
 		"store=set extra=second-key":           "aftermath,unreachable",
@@ -213,7 +213,7 @@ func TestFailedReadIsATryToRenew(t *testing.T) {
 
 // The extend reports success although the timer has begun to release the lock. No record shows what the timer's command does.
 func TestTimerThatRemovesALiveLockIsNamed(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	for _, choices := range []string{
 		"server=redis store=list take=eval renew=eval release=watch", "server=postgres store=row take=statement renew=statement release=statement",
 	} {
@@ -224,7 +224,7 @@ func TestTimerThatRemovesALiveLockIsNamed(t *testing.T) {
 
 // The holder never hears that its extend has worked, so its timer rightly removes the lock when the old lease ends.
 func TestTimerMayRemoveALockThatHasRunOut(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	searchGenerated(t, generated{
 		strings.Fields("server=redis store=string take=eval renew=eval release=eval renewer=caller lease=asked extra=timer"),
 		mistakeNamed("blind-release"),
@@ -233,7 +233,7 @@ func TestTimerMayRemoveALockThatHasRunOut(t *testing.T) {
 
 // The tries of a rival keep this lock beyond its lease. The search must not expect renewals from its holder.
 func TestRivalsTriesAreNoRenewals(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	r := searchGenerated(t, generated{
 		strings.Fields("server=redis store=string take=eval release=eval renewer=nobody lease=asked shape=block"),
 		mistake{name: "loser-renews", call: "acquire", bugs: "acquire-ignores-owner"},
@@ -247,7 +247,7 @@ func TestRivalsTriesAreNoRenewals(t *testing.T) {
 
 // The acquire has taken the lock, loses the reply, and reports a refusal. No record shows that on PostgreSQL.
 func TestLostReplyToAnAcquireIsFoundOnBothServers(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	for _, choices := range []string{
 		"server=redis store=string take=eval release=eval", "server=postgres store=row take=statement renew=statement release=statement",
 	} {
@@ -259,7 +259,7 @@ func TestLostReplyToAnAcquireIsFoundOnBothServers(t *testing.T) {
 
 // Each failed acquire of this lock takes five leases, so a blockage needs long to show.
 func TestSlowFailuresShowABlockage(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	testtier.Needs(t, testtier.Postgres, testtier.Python, testtier.VirtualClock)
 	for design, want := range map[string]string{"pooled": "release-leaves-lock", "correct": ""} {
 		o := Options{Lock: "python3 -S testdata/generated/waiting_lock.py " + design, Server: "postgres", Depth: 1, Jobs: 1}
@@ -275,7 +275,7 @@ func TestSlowFailuresShowABlockage(t *testing.T) {
 }
 
 func TestRacyAcquireWithTwoWrites(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	for take, want := range map[string]string{"sweep": "between SELECT and DELETE", "logged": "both calls reported success"} {
 		t.Run(take, func(t *testing.T) {
 			choices := "server=postgres store=row renew=statement release=statement renewer=nobody lease=asked take=" + take

@@ -23,6 +23,7 @@ import (
 	"lockchaos/hammer/internal/plan"
 	"lockchaos/hammer/internal/tally"
 	"lockchaos/history"
+	"lockchaos/internal/testtier"
 	"lockchaos/results"
 	"lockchaos/runner"
 	"lockchaos/scenario"
@@ -48,7 +49,11 @@ func call(t testing.TB, o Options, prepare func(*runner.Batch)) (*Call, string) 
 	batch, _ := c.Batch()
 	batch.Dir = t.TempDir()
 	prepare(&batch)
-	if done, err := c.Run(t.Context(), batch, io.Discard, 0); !done || err != nil {
+	columns := 0
+	if batch.Around == nil { // as on a terminal, the meter reads the histories while they grow
+		columns = 80
+	}
+	if done, err := c.Run(t.Context(), batch, io.Discard, columns); !done || err != nil {
 		t.Fatal(done, err)
 	}
 	return c, batch.Dir
@@ -359,6 +364,7 @@ func TestAnOverlapFromAStallHasItsOwnLine(t *testing.T) {
 
 // The record of a remote server is all that shows its end.
 func TestAServerThatGoesAwayBlamesNoLock(t *testing.T) {
+	testtier.In(t, testtier.Unit, testtier.Race)
 	t.Parallel()
 	o := options(6*time.Second, "crash", "redlock")
 	o.Guards = []string{"none"}
@@ -570,6 +576,7 @@ func TestWrongOptions(t *testing.T) {
 }
 
 func TestTheMeterCountsAHistoryWhileItGrows(t *testing.T) {
+	testtier.In(t, testtier.Unit, testtier.Race)
 	c, err := Plan(options(0, "", "single"))
 	if err != nil {
 		t.Fatal(err)

@@ -15,7 +15,7 @@ import (
 var failovers = []string{"dropped", "demoted", "silent", "two-primaries"}
 
 func TestEachFailoverBehindOneAddress(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Race)
 	testtier.Needs(t, testtier.Redis)
 	o := Defaults()
 	o.Locks, o.Faults, o.Workers = []string{"managed"}, failovers, 3

@@ -183,6 +183,7 @@ func TestALockThatDoesNothingIsNoPass(t *testing.T) {
 
 // An interrupt leaves the locks that have had no turn, and the fault that is under way, untested.
 func TestAnInterruptedTestGivesNoAdvice(t *testing.T) {
+	testtier.In(t, testtier.Unit, testtier.Race)
 	t.Parallel()
 	o := options(8*time.Second, "crash", "single", "redlock")
 	o.Guards = []string{"none"}

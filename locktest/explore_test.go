@@ -27,7 +27,7 @@ func redlock(clients []*redis.Client, key string, ttl time.Duration) locktest.Lo
 }
 
 func TestExploreRedlock(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	locktest.ExploreNodes(t, locktest.Redis(3), redlock)
 }
 

@@ -168,7 +168,7 @@ func newMutex(pool redsyncredis.Pool, key string, ttl time.Duration) mutex {
 
 // The lock acquires and extends with another client library, and releases with WATCH and MULTI.
 func TestOtherClientAndTransaction(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	locktest.Run(t, locktest.Redis(1), func(c *redis.Client, key string, ttl time.Duration) locktest.Lock {
 		pool := &redigo.Pool{Dial: func() (redigo.Conn, error) {
 			o := c.Options()

@@ -73,7 +73,7 @@ func (l *guarded) Release(ctx context.Context) error {
 func (l *guarded) Lost() <-chan struct{} { return l.lost }
 
 func TestWatchdog(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	t.Run("explore", func(t *testing.T) { locktest.Explore(t, locktest.Redis(1), openGuarded(false)) })
 	t.Run("run", func(t *testing.T) { locktest.Run(t, locktest.Redis(1), openGuarded(false)) })
 }

@@ -13,7 +13,7 @@ import (
 // where only the calculation has an error, and for measured values. The lock is overloaded and
 // there are no pauses, so the true value is the share of jobs that work longer than the TTL.
 func TestCoverage(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	t.Parallel()
 	truth := parse(t, "lognormal,p50=40ms,p99=2s")
 	const tries, share = 100, 0.05

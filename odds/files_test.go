@@ -69,7 +69,7 @@ func TestPausesAsWork(t *testing.T) {
 
 // The interval also holds the truth if the sample has few times above the TTL of 10 s, or none.
 func TestCoverageOfHardLaws(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	t.Parallel()
 	humps := func(share float64) func(*rand.Rand) float64 {
 		return func(r *rand.Rand) float64 {

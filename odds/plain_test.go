@@ -97,7 +97,7 @@ func parse(t testing.TB, text string) law.Law {
 
 // The samples and the plain simulation of the same model agree.
 func TestPlain(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	const work, pauses = "p50=40ms,p99=2s", "p50=80ms,p99=4s"
 	for name, c := range map[string]struct {
 		work, pause   string

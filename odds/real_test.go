@@ -22,7 +22,7 @@ import (
 // of a host, so a pause does not delay the work. The pauses are long, so that this hardly changes
 // the result.
 func TestRealLock(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	t.Parallel()
 	const runs, length, rate = 8, 40.0, 0.2 // the length of a run in seconds, and the rate of pauses of one host per second
 	pause := parse(t, "exponential,mean=3s")

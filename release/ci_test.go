@@ -271,7 +271,7 @@ func (s store) gitlab(t *testing.T, name string, protected bool, j *job) bool {
 
 // The steps of the CI examples save a trend, post a comment, and fail only if a lock got worse.
 func TestCI(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	hub, lab := newComments(t, "/repos/o/r/issues/7/comments", "PATCH /repos/o/r/issues/comments/"), newComments(t, gitlabNotes, "PUT "+gitlabNotes+"/")
 	nights := newNights(lab)
 	services := map[string]struct {

@@ -26,7 +26,7 @@ expect: {none: {outcome: safe}}
 // The deb of .goreleaser.yaml can be installed here, and its program and examples work. This needs no
 // Docker engine.
 func TestDeb(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	deb, root := buildDeb(t), t.TempDir()
 	checkDebContents(t, deb)
 	plan := output(t, "apt-get", "install", "--simulate", "--no-install-recommends", deb)

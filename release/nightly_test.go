@@ -43,7 +43,7 @@ func (n night) checkout(t *testing.T) *job {
 }
 
 func runNights(t *testing.T, nights []night) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	t.Parallel()
 	for service, run := range nightlyJobs {
 		t.Run(service, func(t *testing.T) {

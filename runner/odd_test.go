@@ -128,7 +128,7 @@ expect: {none: {outcome: any}}
 
 // If one event wakes several goroutines, their order does not depend on the scheduler.
 func TestOddScenariosAreDeterministic(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(0))
 	for name, text := range oddScenarios {
 		t.Run(name, func(t *testing.T) {

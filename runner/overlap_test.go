@@ -146,7 +146,7 @@ var overlaps = []struct {
 // A fault never undoes another active fault. If one fault hides the end of another, the history
 // says so, and the run stays valid.
 func TestOverlaps(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	for _, c := range overlaps {
 		t.Run(strings.ReplaceAll(c.name, " ", "-"), func(t *testing.T) {
 			h, _ := simulate(t, overlapping(t, c.faults), "none", 1)

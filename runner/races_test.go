@@ -33,7 +33,7 @@ var unsteady = WorldOf(func(ctx context.Context, spec cluster.Spec) (*sim.Cluste
 
 // A built-in scenario orders its steps by events, so random delays do not change its result.
 func TestScenariosWinNoRace(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	for _, s := range catalogue(t, scenario.Simulation) {
 		if s.Hammer != nil || !s.RunsOn(scenario.Local) { // only real servers have such delays, and random faults have no order
 			continue

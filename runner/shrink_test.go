@@ -50,7 +50,7 @@ func alone(t *testing.T, f Shrunk) []string {
 // For any scenario and any finding, the shrunk file can be parsed. A run of the file has the
 // finding and no new safety finding, as the file expects.
 func TestShrunkFiles(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	pairs, smaller := 0, 0
 	for _, s := range catalogue(t, scenario.Simulation) {
 		if s.Hammer != nil {

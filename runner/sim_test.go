@@ -159,7 +159,7 @@ func TestSlotsOfTheDead(t *testing.T) {
 // the same kinds of deciding findings. Findings that a scenario lists under "may" can differ. Each
 // scenario runs with its first guard. To save time, each other guard runs only once for each workload.
 func TestWorldsAgree(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	testtier.Needs(t, testtier.Redis)
 	m, err := local.Open(t.Context())
 	if err != nil {

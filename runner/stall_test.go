@@ -46,7 +46,7 @@ func (c *busyCluster) Waited() (cluster.Waits, error) {
 // A try that the machine disturbed is repeated, whatever its result. All tries are saved and can be
 // judged again. Findings that a busy machine cannot cause count in every try.
 func TestDisturbedTries(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	testtier.Needs(t, testtier.Redis)
 	m, err := local.Open(t.Context())
 	if err != nil {

@@ -42,7 +42,7 @@ var browsers = []string{"chromium", "chromium-browser", "google-chrome"}
 
 func browser(t *testing.T) *tab {
 	t.Helper()
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	var path string
 	for _, name := range browsers {
 		if p, err := exec.LookPath(name); err == nil {
@@ -241,7 +241,7 @@ func TestPlaygroundInBrowser(t *testing.T) {
 // The playground also works without its server, from any file server or from a disk. The results
 // are the same.
 func TestPlaygroundWithoutServer(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	const program = "../cmd/playground"
 	if _, err := os.ReadDir(program); err != nil { // this makes the test cache notice changes of the program
 		t.Fatal(err)

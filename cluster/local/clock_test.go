@@ -256,7 +256,7 @@ func restartNode(t *testing.T, c *Cluster) {
 // TestClockFileIsNeverHalf replaces the file of a clock as fast as possible. Each reading must show
 // one of the two times.
 func TestClockFileIsNeverHalf(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	t.Parallel()
 	c := clocked(t, "")
 	n := c.redis("n1")

@@ -91,7 +91,7 @@ func TestEtcdLinks(t *testing.T) {
 
 // A member without its disk joins under a new id, and gets the keys from the others.
 func TestEtcdEmptyRestart(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	t.Parallel()
 	c := linkedEtcd(t)
 	ask(t, c, "n1", func(ctx context.Context, client *clientv3.Client) (any, error) { return client.Put(ctx, "k", "v") })
@@ -210,7 +210,7 @@ func TestKeepAlive(t *testing.T) {
 
 // The proof of a jump is the time that the server tells. The clock outlasts a restart.
 func TestClocksOfOtherServers(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	t.Parallel()
 	for name, start := range map[string]func(*testing.T) *Cluster{
 		"etcd":     linkedEtcd,

@@ -10,7 +10,7 @@ import (
 // Two chaos processes may start at the same time. Then one removes old work directories while the
 // other makes its own.
 func TestSweepWhileOpening(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	t.Parallel()
 	base := t.TempDir()
 	stop, swept := make(chan struct{}), make(chan struct{})

@@ -325,7 +325,7 @@ func init() { parts["postgres"] = playPostgres }
 // When a harness is killed, its server ends, too. The next harness kills the processes that were
 // stopped at that time.
 func TestPostgresOfKilledHarness(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	t.Parallel()
 	for _, stopped := range []string{"", "yes"} {
 		base := publicDir(t)

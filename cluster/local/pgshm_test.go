@@ -45,7 +45,7 @@ func existing(names []string) (there []string) {
 
 // A cancelled initdb leaves no shared memory, and the next one succeeds.
 func TestPostgresTemplateBrokenOff(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	t.Parallel()
 	m := openPublic(t)
 	for _, pieces := range []int{1, 2, 2} {

@@ -161,7 +161,7 @@ func TestRecordNATS(t *testing.T) {
 // The client with the oldest child of a ZooKeeper node has the lock. The child's data can name the
 // host. Changes are recorded even while a member is down.
 func TestRecordZooKeeper(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	r := recorded(t, cluster.Spec{Nodes: threeNodes("zookeeper"), Hosts: []cluster.HostSpec{{Name: "w1"}, {Name: "w2"}}})
 	ctx := deadline(t)
 	connect := func(node string, session time.Duration) *zk.Conn {

@@ -15,7 +15,7 @@ import (
 
 // Correct locks use their abilities on a real server, and are judged by the right rules.
 func TestAbilities(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	t.Parallel()
 	for _, x := range []struct {
 		lock, uses string

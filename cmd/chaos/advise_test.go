@@ -16,7 +16,7 @@ import (
 
 // The runs confirm the advice for each case, and the output has at most ten lines after the code.
 func TestAdvise(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	t.Parallel()
 	guide, err := os.ReadFile("../../docs/choose.md")
 	if err != nil {

@@ -18,7 +18,7 @@ func TestInitElectionRefuses(t *testing.T) {
 
 // The example of init loses the owner check of its stop, so a follower that stops removes the leader.
 func TestElectionFromInitToReplay(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	testtier.Needs(t, testtier.Redis, testtier.Python, testtier.VirtualClock)
 	t.Parallel()
 	dir := t.TempDir()

@@ -59,7 +59,7 @@ func TestExploreAcceptsAndCompares(t *testing.T) {
 }
 
 func TestExploreShards(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	t.Parallel()
 	root, merged := t.TempDir(), t.TempDir()
 	shard := func(lock, part string) *chaos {

@@ -63,7 +63,7 @@ func limited(pid, resource int, soft uint64) (undo func() error, err error) {
 
 // Random faults of the harness itself never lead to a wrong verdict.
 func TestHarnessUnderFaults(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	t.Parallel()
 	const seed = 1
 	root := t.TempDir()

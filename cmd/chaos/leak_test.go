@@ -20,7 +20,7 @@ import (
 // If Ctrl-C or SIGKILL ends a suite at any time, no process and no listening port remains. The next
 // start removes leftover files. The test checks only processes with the mark of its own calls.
 func TestLeaks(t *testing.T) {
-	testtier.In(t, testtier.CI, testtier.Soak)
+	testtier.In(t, testtier.Long, testtier.Soak)
 	// The signal comes at any time between the start of the suite and some time after its end.
 	rounds, latest := 6, 2500*time.Millisecond
 	file := suite(t, "scenarios: [single/kill-holder, redlock/minority-down, single/pause-after-acquire]")

@@ -2,8 +2,10 @@ package main
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
+	"flag"
 	"fmt"
 	"os"
 	"os/exec"
@@ -36,9 +38,11 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// callTimeout ends a call of the program that hangs. Beside the other tests of CI, a call can take
-// ten times as long as on a quiet machine.
-const callTimeout = 30 * time.Minute
+// callTimeout ends a call that hangs, well before the timeout of go test ends all tests. In "make test", it is 5 minutes.
+func callTimeout() time.Duration {
+	all := flag.Lookup("test.timeout").Value.(flag.Getter).Get().(time.Duration)
+	return cmp.Or(all/2, time.Hour)
+}
 
 // chaos is one call of the program.
 type chaos struct {
@@ -49,7 +53,7 @@ type chaos struct {
 	tmp    string
 }
 
-func command(t *testing.T, args ...string) *chaos { return within(t, callTimeout, args...) }
+func command(t *testing.T, args ...string) *chaos { return within(t, callTimeout(), args...) }
 
 // within is like command, but has its own timeout.
 func within(t *testing.T, limit time.Duration, args ...string) *chaos {

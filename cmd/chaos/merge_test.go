@@ -175,7 +175,7 @@ func TestMergeEmptyShard(t *testing.T) {
 
 // The merged shards of a sweep are the same as the whole sweep.
 func TestMergeSweep(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	t.Parallel()
 	sweep := []string{"run", "--on", "sim", "redlock/hammer-retries", "--seeds", "43-49"}
 	whole, out := t.TempDir(), t.TempDir()

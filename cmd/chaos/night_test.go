@@ -124,7 +124,7 @@ func TestKilledNightIsIncomplete(t *testing.T) {
 
 // The shards of a night give the answer of a single call. A missing shard leaves the night incomplete.
 func TestNightInShards(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	t.Parallel()
 	suite := suiteFile(t, searchOf("single-bare-del, accept: known.txt")+oneComparison)
 	shards, root := t.TempDir(), t.TempDir()

@@ -102,7 +102,7 @@ func filesWith(t *testing.T, root, text string) []string {
 
 // However a runner or an agent ends, no server remains. The next runner can use the agents.
 func TestRemoteEnds(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	testtier.Needs(t, testtier.Redis)
 	t.Parallel()
 	token := tokenFile(t)

@@ -34,7 +34,7 @@ func savedRunOf(t *testing.T, scenario, guard string, flags ...string) string {
 // An interrupted search saves the smallest schedule so far. The printed command runs it, and the
 // output says that a smaller schedule may exist.
 func TestShrinkInterrupted(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	t.Parallel()
 	for _, signal := range []syscall.Signal{syscall.SIGINT, syscall.SIGTERM} {
 		dir := savedRunOf(t, "redlock/hammer", "none", "--seed", "50")

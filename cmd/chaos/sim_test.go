@@ -19,7 +19,7 @@ import (
 
 // The catalogue runs in the simulation without any other program.
 func TestSimulationNeedsNothing(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	t.Parallel()
 	c := command(t, "run", "--on", "sim", "--results", t.TempDir())
 	c.cmd.Env = append(c.cmd.Env, "PATH="+t.TempDir())
@@ -64,7 +64,7 @@ func TestWrongSimulations(t *testing.T) {
 // A single run with a seed has the same result as this seed in a sweep. A replay of the run has an
 // identical history. If the saved history was changed, replay reports the difference.
 func TestSweepAndReplay(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	t.Parallel()
 	sweep := command(t, "run", "--on", "sim", "redlock/hammer-retries", "--seeds", "42-47")
 	sweep.expect(t, results.ExitExpected, "6 seeds", "double-grant/stale-message in 1 seed, first in seed 44", "times real time")
@@ -128,7 +128,7 @@ var (
 )
 
 func TestShrink(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	t.Parallel()
 	root := t.TempDir()
 	command(t, "run", "--on", "sim", "redlock/hammer", "--seed", "50", "--results", root).expect(t, results.ExitExpected, "lost-update")

@@ -15,7 +15,7 @@ import (
 
 // TestVersusCallsAgree compares real servers with these cells.
 func TestVersus(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	t.Parallel()
 	root := t.TempDir()
 	c := command(t, "versus", "--on", "sim", "--seeds", "1", "--results", root)

@@ -37,7 +37,7 @@ func expectDurable(t *testing.T, s *server, earlier ...func(*server) int) {
 
 // After the mishap, the server restarts unnoticed and takes more writes. Then the operator runs the script again.
 func TestAppendOnlyFailsAtEachStep(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	t.Parallel()
 	for _, mishap := range mishaps() {
 		t.Run(mishap, func(t *testing.T) {

@@ -105,7 +105,7 @@ func (g *group) expectSurvival(t *testing.T, keys []string) {
 
 // After each mishap, the operator runs the script again, and restarts the old master.
 func TestPlannedFailoverFailsAtEachStep(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	t.Parallel()
 	for _, mishap := range mishaps() {
 		t.Run(mishap, func(t *testing.T) {

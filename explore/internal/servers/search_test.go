@@ -111,7 +111,7 @@ func TestSameAsSimulation(t *testing.T) {
 }
 
 func TestBlockedWaiter(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	for code, lock := range []string{"wakeup.py fixed", "wakeup.py"} {
 		t.Run(lock, func(t *testing.T) {
 			t.Parallel()
@@ -124,7 +124,7 @@ func TestBlockedWaiter(t *testing.T) {
 }
 
 func TestReplicaTakesOver(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	for code, lock := range []string{"replica.py fixed", "replica.py"} {
 		t.Run(lock, func(t *testing.T) {
 			t.Parallel()
@@ -140,7 +140,7 @@ func TestReplicaTakesOver(t *testing.T) {
 
 // The search finds a downgrade that drops the read lock, and passes a correct one.
 func TestDowngrade(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	for code, lock := range []string{"downgrade.py fixed", "downgrade.py"} {
 		t.Run(lock, func(t *testing.T) {
 			t.Parallel()
@@ -164,7 +164,7 @@ func TestCommandOnClosedConnection(t *testing.T) {
 
 // node-redis 4.5 opens two connections for each one that is reset during its login.
 func TestFloodOfConnections(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	t.Parallel()
 	s := open(t, "env NODE_PATH=/usr/share/nodejs node ../../../examples/hosts/my_lock.js", 1)
 	run := func(schedule stepping.Schedule) *search.Outcome {
@@ -184,7 +184,7 @@ func TestFloodOfConnections(t *testing.T) {
 
 // A host that spins takes a processor, but the machine is not to blame.
 func TestCallThatWaitsForNoReply(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	for lock, want := range map[string][]string{"runaway.py": {"wedge-in-busy-loop-after-failed-acquire"}, "runaway.py fixed": nil} {
 		t.Run(lock, func(t *testing.T) {
 			s := open(t, python+lock, 1)
@@ -207,7 +207,7 @@ func TestCallThatWaitsForNoReply(t *testing.T) {
 
 // w3 has reserved the lock of the dead w1. If only the polls of w2 passed, the lock would stay free.
 func TestWaitersTakeTurns(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	s := open(t, python+"eager.py", 1)
 	schedule := stepping.Schedule{Situation: stepping.CallerPrefix + "1", Calls: "acquire die; work acquire+wait release; acquire+wait release"}
 	o, err := s.Conclude(t.Context(), search.Job{Job: stepping.Job{Schedule: schedule}})

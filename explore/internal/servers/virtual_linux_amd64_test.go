@@ -60,7 +60,7 @@ func causesOf(o *search.Outcome) (names []string) {
 
 // Both clocks offer the same deviations, and find the same causes after one of each kind in the release.
 func TestClocksAgree(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	const release = 2
 	for lock, faulty := range map[string]bool{myLock: false, python + "mistakes.py LookThenDelete": true, "single-bare-del": true} {
 		t.Run(lock[strings.LastIndex(lock, "/")+1:], func(t *testing.T) {
@@ -139,7 +139,7 @@ func TestTimersOfTCPDelayNothing(t *testing.T) {
 
 // The semaphore takes its deadlines from the hosts. With the argument fixed, it takes them from the server.
 func TestSkew(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	for lock, says := range map[string]string{"skew.py": "the clock of a client is 10 s ", "skew.py fixed": "Found no bug in 14 schedules"} {
 		t.Run(lock, func(t *testing.T) {
 			t.Parallel()
@@ -154,7 +154,7 @@ func TestSkew(t *testing.T) {
 }
 
 func TestTroubleMeansRealTime(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	for habit, inRealTime := range map[string]int{"TimerAfterError": 1, "TimerAtStart": 2} {
 		t.Run(habit, func(t *testing.T) {
 			t.Parallel()
@@ -186,7 +186,7 @@ func TestTroubleMeansRealTime(t *testing.T) {
 
 // A JVM starts slowly, so a stuck lock must not cost a new process.
 func TestStuckLockKeepsItsProcess(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	t.Parallel()
 	s := openVirtual(t, "python3 testdata/endless.py", 0)
 	pool := NewPool(t.Context(), s.Runner.(logged).machine, s.Subject, 1)

@@ -11,7 +11,7 @@ import (
 
 // These mistakes need no fault, only a caller that uses the lock in a certain order.
 func TestMistakesForSomeCallersAreFound(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	flag := named("reentrant")
 	flag.take = strings.Replace(flag.take, "call('HINCRBY', key, me, 1)", "call('HSET', key, me, 1 + call('EXISTS', key))", 1)
 

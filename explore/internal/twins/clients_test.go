@@ -17,7 +17,7 @@ import (
 
 // These mistakes are in the client, not in a script. Each needs its own kind of schedule or rule.
 func TestMistakesOfClientsAreFound(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	type can = history.Abilities
 	for _, c := range []struct {
 		handmade

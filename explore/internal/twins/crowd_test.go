@@ -15,7 +15,7 @@ import (
 
 // A wrong count does no harm while the hosts take turns. It shows only when they all want the lock.
 func TestWrongCountsAreFound(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	const (
 		reclaim = clock + `local all = call('HGETALL', key)
 for i = 1, #all, 2 do

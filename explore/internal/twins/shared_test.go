@@ -75,7 +75,7 @@ func TestExtendThatHidesAnErrorIsFound(t *testing.T) {
 }
 
 func TestSharedLocksPass(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	for _, d := range []design{sortedSemaphore, counterSemaphore, timedReaders} {
 		t.Run(d.name, func(t *testing.T) { expectFault(t, d.system(), "") })
 	}

@@ -12,7 +12,7 @@ import (
 )
 
 func TestCellsFollowTheSettings(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	long := func(s *result.Settings) { s.TTL = 10 * time.Second }
 	for _, c := range []struct {
 		row, lock, holders, outage string
@@ -50,7 +50,7 @@ func TestCellsFollowTheSettings(t *testing.T) {
 
 // If two holders did no damage, the table would praise guards that were never needed.
 func TestEachWorkloadShowsDamage(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	for _, name := range workloads.Names() {
 		for _, row := range []string{"paused", "late-write", "clock-jump"} {
 			s := result.Defaults()
@@ -80,7 +80,7 @@ func TestPowerLossKeepsTheServerDown(t *testing.T) {
 }
 
 func TestSearchFindsWhatOneMomentMisses(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	const waitsOnce = "sentinel:hardened:wait_on_extend=false"
 	for _, c := range []struct {
 		row, lock string

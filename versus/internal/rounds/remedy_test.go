@@ -25,7 +25,7 @@ func TestOutageIsNoRemedy(t *testing.T) {
 
 // WAIT for all replicas turns a failover into an outage that lasts.
 func TestPriceOfAllChangesTogether(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	vtime.Tune()
 	text := strings.Join(strings.Fields(terminal(t, mended(t, "dies dies-unreplicated", "sentinel:down-after-milliseconds=5000"))), " ")
 	if !regexp.MustCompile(`you now have an outage of [\d.]+ s. With all changes together, that becomes an outage until the server is back`).MatchString(text) {
@@ -58,7 +58,7 @@ func TestStepsOfAUser(t *testing.T) {
 
 // A user takes all steps together. That must close each row that one of them closes, and open no other row.
 func TestAllStepsTogether(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	vtime.Tune()
 	const rows = "dies dies-unreplicated planned-failover restarts restarts-empty loses-power evicts slow reset minority-restart"
 	for _, text := range []string{"single:maxmemory=1gb", "redlock:appendonly=yes", "sentinel:down-after-milliseconds=2000:replicas=1"} {
@@ -72,7 +72,7 @@ func TestAllStepsTogether(t *testing.T) {
 }
 
 func TestHardenedSaysWhatClosesItsYes(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	table := mended(t, "planned-failover", "sentinel", "sentinel:hardened")
 	if plain, hardened := table.Locks[0], table.Locks[1]; plain.Mended != "" || hardened.Mended != "sentinel:hardened:pause_writes=true" {
 		t.Errorf("%q, %q", plain.Mended, hardened.Mended)

@@ -165,7 +165,7 @@ func adversaryRuns(t *testing.T) int {
 // Each break of the adversary falls into a YES. So it spends no run on a cell that has one, unless that needs
 // another TTL or a replica-priority.
 func TestAdversaryBreaksNoNo(t *testing.T) {
-	testtier.In(t, testtier.CI, testtier.Adversary)
+	testtier.In(t, testtier.Long, testtier.Adversary)
 	table, err := New(result.Defaults(), scenario.Simulation, strings.Split(*adversaryLocks, ","))
 	if err != nil {
 		t.Fatal(err)

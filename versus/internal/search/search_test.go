@@ -138,7 +138,7 @@ const (
 
 // The expected cells are those of 35e96a05 with a YES, and the restarts with a slow disk.
 func TestEarlierPlainColumnsCanBeSpelled(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	const holder = "paused suspended late-write"
 	vtime.Tune()
 	for text, want := range map[string]string{
