@@ -441,6 +441,7 @@ func TestSeveralLocks(t *testing.T) {
 // A command that exceeds its time limit can clean up before it is killed, as a Docker client does.
 // Each server can listen at its own address, which the command gets in its environment.
 func TestSlowCommand(t *testing.T) {
+	testtier.In(t, testtier.CI)
 	testtier.Needs(t, testtier.Redis, testtier.Postgres)
 	m, err := machine()
 	if err != nil {

@@ -12,6 +12,7 @@ import (
 	"lockchaos/cluster/witness"
 	"lockchaos/internal/redistest"
 	"lockchaos/internal/resp"
+	"lockchaos/internal/testtier"
 )
 
 // newerCommands imitates commands of Redis 8 and Valkey 9, and the command CAD of a module. ARGV has
@@ -56,6 +57,7 @@ func startNewerRedis(t *testing.T) string {
 }
 
 func TestNewerCommands(t *testing.T) {
+	testtier.In(t, testtier.CI)
 	t.Parallel()
 	const take, work = "SET a me NX PX 60000\n", "SET stock 1\n"
 	lab := labOn(t, startNewerRedis(t), Names{})

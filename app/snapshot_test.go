@@ -4,9 +4,12 @@ import (
 	"testing"
 
 	"github.com/jackc/pgx/v5"
+
+	"lockchaos/internal/testtier"
 )
 
 func TestRestoreKeepsProperties(t *testing.T) {
+	testtier.In(t, testtier.CI)
 	t.Parallel()
 	lab := openLab(t, Servers{})
 	const describe = `SELECT string_agg(concat_ws(' ', datname, datdba::regrole, datacl, datconnlimit,

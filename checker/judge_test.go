@@ -18,6 +18,7 @@ import (
 	"lockchaos/checker/oracle"
 	"lockchaos/history"
 	"lockchaos/internal/golden"
+	"lockchaos/internal/testtier"
 	"lockchaos/workloads"
 	"lockchaos/workloads/counter"
 	"lockchaos/workloads/workload"
@@ -72,6 +73,7 @@ func judged(t *testing.T, c notation.Case, o Options, rules []rule, runRules []r
 
 // TestEachRuleCounts checks that each rule and each doubt changes the result of at least one case.
 func TestEachRuleCounts(t *testing.T) {
+	testtier.In(t, testtier.Main)
 	cases := allCases(t)
 	fails := func(rules []rule, runRules []runRule) bool {
 		return slices.ContainsFunc(cases, func(c notation.Case) bool {

@@ -21,6 +21,7 @@ import (
 	"lockchaos/cluster/sim/vtime"
 	"lockchaos/history"
 	"lockchaos/internal/golden"
+	"lockchaos/internal/testtier"
 	"lockchaos/internal/tolerance"
 	"lockchaos/runner"
 	"lockchaos/scenario"
@@ -54,6 +55,7 @@ var examples = map[string]example{
 
 // docs/findings.md comes from the rules and the tables of the checker. Each example on it must show its finding.
 func TestFindingsPage(t *testing.T) {
+	testtier.In(t, testtier.Main)
 	all, err := scenario.NewCatalogue(scenarios.Files).Find("*/*")
 	if err != nil {
 		t.Fatal(err)

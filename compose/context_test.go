@@ -6,11 +6,14 @@ import (
 	"path"
 	"strings"
 	"testing"
+
+	"lockchaos/internal/testtier"
 )
 
 // The other tests copy a finished program into the image. A user's build compiles it there, so
 // .dockerignore must leave every package of the program in the context.
 func TestContextHasThePackages(t *testing.T) {
+	testtier.In(t, testtier.Main)
 	rules, err := os.ReadFile("../.dockerignore")
 	if err != nil {
 		t.Fatal(err)

@@ -25,6 +25,7 @@ type script struct {
 
 func newScript(t *testing.T, compose string, env ...string) *script {
 	t.Helper()
+	testtier.In(t, testtier.Main)
 	s := &script{Cmd: exec.CommandContext(t.Context(), "./run.sh", "quick"), dir: t.TempDir()}
 	fake, err := filepath.Abs("testdata/fake-docker.sh")
 	if err != nil {
@@ -95,7 +96,6 @@ func TestScriptShowsLogsOnlyAfterAnError(t *testing.T) {
 
 // The signal goes to the whole process group, as with Ctrl-C.
 func TestScriptStopsTheRunner(t *testing.T) {
-	testtier.In(t, testtier.Main)
 	for signal, code := range map[syscall.Signal]int{syscall.SIGINT: results.ExitInterrupted, syscall.SIGTERM: 143, syscall.SIGHUP: 143} {
 		t.Run(fmt.Sprint(signal), func(t *testing.T) {
 			s := newScript(t, "v2", "ENDLESS=yes")

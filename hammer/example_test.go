@@ -15,6 +15,7 @@ import (
 	"lockchaos/hammer/internal/tally"
 	"lockchaos/history"
 	"lockchaos/internal/golden"
+	"lockchaos/internal/testtier"
 	"lockchaos/results"
 )
 
@@ -57,6 +58,7 @@ func countedAgain(t *testing.T, key results.Key) *tally.Counts {
 
 // The histories of the example still give its counts, its page, its plot and the table of the README.
 func TestTheExampleIsJudgedAgain(t *testing.T) {
+	testtier.In(t, testtier.Main)
 	t.Parallel()
 	c := saved(t)
 	for _, row := range c.result.Rows {

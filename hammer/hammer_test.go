@@ -162,6 +162,7 @@ func (c readAtEnd) Close() error {
 }
 
 func TestTheTableTellsTheLocksApart(t *testing.T) {
+	testtier.In(t, testtier.Main)
 	t.Parallel()
 	var plain plainReads
 	c, dir := simulated(t, options(0, "", Defaults().Locks...), func(c *sim.Cluster, spec cluster.Spec) runner.Cluster {
@@ -461,6 +462,7 @@ func TestAStuckLockFails(t *testing.T) {
 }
 
 func TestALongCallKeepsOnlyItsFirstEvidence(t *testing.T) {
+	testtier.In(t, testtier.Main)
 	t.Parallel()
 	o := options(180*time.Second, "pause", "single")
 	o.Guards, o.Workers, o.Work = []string{"none"}, 2, "50ms-150ms"
@@ -484,6 +486,7 @@ func TestALongCallKeepsOnlyItsFirstEvidence(t *testing.T) {
 
 // The data of these workloads is full after a few writes, so each fault needs a round of its own.
 func TestOtherWorkloadsMeetEachFault(t *testing.T) {
+	testtier.In(t, testtier.Main)
 	t.Parallel()
 	for workload, damage := range map[string]string{"payment": "order 1 was charged 2 times", "gift-card": "the card paid for 4 purchases"} {
 		o := options(9*time.Second, "pause,late-write,restart", "single")

@@ -205,6 +205,7 @@ func TestAnInterruptedTestGivesNoAdvice(t *testing.T) {
 }
 
 func TestCompareReportsWorkThatGotWorse(t *testing.T) {
+	testtier.In(t, testtier.Main)
 	t.Parallel()
 	night := func(lock string, seed int64, change func(*Options)) *results.Result {
 		o := options(15*time.Second, "crash", lock)
@@ -248,6 +249,7 @@ func TestTheFirstLineSaysHowLongItTakes(t *testing.T) {
 }
 
 func TestASeedRepeatsInTheSimulation(t *testing.T) {
+	testtier.In(t, testtier.Main)
 	t.Parallel()
 	o := options(14*time.Second, "holder-crash,restart,crash,late-write", "sentinel")
 	o.Guards = []string{"fence-read"}

@@ -12,6 +12,7 @@ import (
 	"lockchaos/checker"
 	"lockchaos/cluster/sim/vtime"
 	"lockchaos/history"
+	"lockchaos/internal/testtier"
 	"lockchaos/runner"
 	"lockchaos/scenario"
 )
@@ -19,6 +20,7 @@ import (
 // One job of 4 s runs in each 8 s, and a rival waits. The failure comes at evenly spread moments.
 // The real lock then has as many double runs for each failure as the model predicts.
 func TestServerFailures(t *testing.T) {
+	testtier.In(t, testtier.CI)
 	t.Parallel()
 	const moments, period = 32, 8 * time.Second
 	const file = `

@@ -49,11 +49,12 @@ func TestEachTierHasATarget(t *testing.T) {
 // Scripts of users may call each target that a release has documented.
 func TestReleasedTargetsRemain(t *testing.T) {
 	listed := listedTiers(t)
-	for target := range strings.FieldsSeq(`adversary-test app-test arm64-test bugs bugs-short build chaos clock-test container-test deps
-		generated-test hammer-test libraries-test lint names quick record-test release release-test servers-test spring-test versus-test test`) {
-		commands := output(t, "make", "-C", "..", "--dry-run", target)
-		if tier := regexp.MustCompile(`test-tier.sh (.*)`).FindStringSubmatch(commands); tier != nil && listed[tier[1]] == "" {
-			t.Errorf("make %s runs the unknown tier %s", target, tier[1])
+	const targets = `adversary-test app-test arm64-test bugs bugs-short build chaos clock-test container-test deps generated-test
+		hammer-test libraries-test lint names quick record-test release release-test servers-test spring-test versus-test test`
+	commands := output(t, "make", append([]string{"-C", "..", "--dry-run"}, strings.Fields(targets)...)...)
+	for _, tier := range regexp.MustCompile(`test-tier.sh (.*)`).FindAllStringSubmatch(commands, -1) {
+		if listed[tier[1]] == "" {
+			t.Errorf("a target runs the unknown tier %s", tier[1])
 		}
 	}
 }

@@ -4,11 +4,13 @@ import (
 	"slices"
 	"testing"
 
+	"lockchaos/internal/testtier"
 	"lockchaos/scenario"
 )
 
 // The canary runs first, and only once. Only scenarios with faults or an order have a control run.
 func TestPlan(t *testing.T) {
+	testtier.In(t, testtier.Main)
 	get := func(name string) *scenario.Scenario {
 		for _, s := range catalogue(t, scenario.Simulation) {
 			if s.Name == name {

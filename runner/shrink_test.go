@@ -95,7 +95,7 @@ func TestShrunkFiles(t *testing.T) {
 // loses its keys also leads to a lost update. But it also leads to a double grant, which the first
 // run did not have. The smallest schedule is a single pause, with times in whole milliseconds.
 func TestShrinkKeepsTheFault(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	all := catalogue(t, scenario.Simulation)
 	s := all[slices.IndexFunc(all, func(s *scenario.Scenario) bool { return s.Name == "redlock/hammer" })]
 	drawn, err := s.Drawn(50)

@@ -53,7 +53,7 @@ func simulate(t *testing.T, s *scenario.Scenario, guard string, seed int64) (*hi
 // The records of the servers confirm each grant, with every lock system of the catalogue. So the
 // timeline of a run shows which host held the lock at each node.
 func TestGrantsAreRecorded(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	for _, s := range catalogue(t, scenario.Simulation) {
 		h, _ := simulate(t, s, s.Guards[0], 1)
 		v, tl, err := timeline.Examine(h)

@@ -6,11 +6,13 @@ import (
 	"strings"
 	"testing"
 
+	"lockchaos/internal/testtier"
 	"lockchaos/serve"
 )
 
 // The page has an answer and a picture. It reads no files, even if a value is the name of one.
 func TestOdds(t *testing.T) {
+	testtier.In(t, testtier.CI)
 	s := serve.New(serve.Options{Root: t.TempDir()})
 	for _, c := range []struct {
 		query string

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"lockchaos/checker"
+	"lockchaos/internal/testtier"
 	"lockchaos/scenario"
 	"lockchaos/scenarios"
 	"lockchaos/suites"
@@ -27,6 +28,7 @@ func selected(t *testing.T, name string) (*scenario.Suite, *scenario.Selection) 
 // Each suite is valid, is named after its file and refers only to existing scenarios. Its canary
 // must be violated in both worlds.
 func TestSuites(t *testing.T) {
+	testtier.In(t, testtier.Main)
 	names, err := scenario.SuiteNames(suites.Files)
 	if err != nil || !slices.Equal(names, []string{"default", "full", "lock", "published", "quick"}) {
 		t.Errorf("%v, %v", names, err)

@@ -344,6 +344,7 @@ func TestSweepRemovesSharedMemory(t *testing.T) {
 // The server kills the child that copies its data if the replica leaves. About one such child in a hundred
 // hangs under libfaketime. The next replica must still get an answer.
 func TestKilledCopiesDoNotBlockReplicas(t *testing.T) {
+	testtier.In(t, testtier.CI)
 	t.Parallel()
 	c := clocked(t, "")
 	addr := c.redis("n1").Port.Addr()

@@ -61,7 +61,7 @@ func proves(t *testing.T, want string) func(string, error) {
 
 // n1 leads at the start. If its links are cut, it steps down, and the others elect one of them.
 func TestEtcdLinks(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	t.Parallel()
 	c := linkedEtcd(t)
 	first := statusOf(t, c, "n1")
@@ -157,7 +157,7 @@ func valueOf(t *testing.T, conn *pgx.Conn, expression string) (value string) {
 
 // The standby takes over from a primary that is dead or cut off. The old primary then accepts no writes.
 func TestStandby(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	t.Parallel()
 	for name, fault := range map[string]struct{ start, end func(*testing.T, *Cluster) }{
 		"crash": {

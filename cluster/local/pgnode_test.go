@@ -396,6 +396,7 @@ func startPart(t *testing.T, cmd *exec.Cmd) pgReport {
 
 // If the test does not run as root, the server runs as the user of the test.
 func TestPostgresAsOtherUser(t *testing.T) {
+	testtier.In(t, testtier.CI)
 	t.Parallel()
 	base := publicDir(t)
 	cmd := exec.Command(os.Args[0])

@@ -84,6 +84,7 @@ func init() {
 
 // The next harness removes the shared memory that a killed harness has listed.
 func TestPostgresTemplateOfKilledHarness(t *testing.T) {
+	testtier.In(t, testtier.CI)
 	t.Parallel()
 	base := publicDir(t)
 	cmd := exec.Command(os.Args[0])
@@ -160,6 +161,7 @@ func checkSweep(t *testing.T, base string, pid int, names []string) {
 
 // Closing a machine waits for a cancelled initdb. Otherwise its shared memory would remain.
 func TestCloseWaitsForTemplate(t *testing.T) {
+	testtier.In(t, testtier.CI)
 	t.Parallel()
 	m := openPublic(t)
 	ctx, cancel := context.WithCancel(t.Context())

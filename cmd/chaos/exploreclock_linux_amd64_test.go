@@ -10,7 +10,7 @@ import (
 )
 
 func TestExploreOnTheVirtualClock(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	t.Parallel()
 	u := user{t: t, dir: t.TempDir()}
 	search := u.chaos("explore", "--lock", "single-bare-del", "--on", "local", "--ttl", "20s", "--only", "contention,overrun")
@@ -43,7 +43,7 @@ func (c *chaos) behind(wrapper ...string) *chaos {
 }
 
 func TestMachineThatForbidsPtrace(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	testtier.Needs(t, testtier.Redis, testtier.Python)
 	t.Parallel()
 	forbid := []string{"python3", "testdata/no_ptrace.py"}

@@ -109,7 +109,7 @@ var badHosts = []struct {
 }
 
 func TestExternalHosts(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	t.Parallel()
 	for _, bad := range badHosts {
 		t.Run(bad.name, func(t *testing.T) {

@@ -60,7 +60,7 @@ func TestFailureFileOfTheSimulation(t *testing.T) {
 }
 
 func TestFailureFileOfAnOwnHost(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	t.Parallel()
 	sender, receiver := user{t: t, dir: t.TempDir()}, user{t: t, dir: t.TempDir(), env: []string{"DB_PASSWORD=swordfish-7"}}
 	sender.chaos("init", "python").expect(t, 0)

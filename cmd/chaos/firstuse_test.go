@@ -119,6 +119,7 @@ func TestAppFirstNamesItsServers(t *testing.T) {
 
 // A suite with an old failure always ends with 1. Only compare can then tell that something else went wrong.
 func TestCompareSeesPastAnOldFailure(t *testing.T) {
+	testtier.In(t, testtier.CI)
 	t.Parallel()
 	night := func(more string) string {
 		file, root := suiteFile(t, searchOf("single-bare-del")), t.TempDir()

@@ -81,6 +81,7 @@ func splitSentinel(t *testing.T) string {
 }
 
 func TestEachKindOfIncidentHasItsFile(t *testing.T) {
+	testtier.In(t, testtier.CI)
 	t.Parallel()
 	run, dir := splitSentinel(t), t.TempDir()
 	split, pause := filepath.Join(dir, "s.zip"), filepath.Join(dir, "s-pause.zip")
@@ -118,6 +119,7 @@ func TestAMistakeFailsANightAndItsFixIsSeen(t *testing.T) {
 
 // The first result is a copy of the second, in which no fault broke the lock.
 func TestCompareReportsARateThatHasRisen(t *testing.T) {
+	testtier.In(t, testtier.CI)
 	t.Parallel()
 	after := madeBy(t, 0, "hammer", "--on", "sim", "--locks", "single", "--guard", "none", "--workers", "2", "--faults", "clock-jump", "--for", "20s")
 	saved := t.TempDir()

@@ -146,6 +146,7 @@ func TestHarnessUnderFaults(t *testing.T) {
 
 // If no write succeeds from some point on, chaos says why it ends, and the earlier verdicts stay.
 func TestWritesFailUntilTheEnd(t *testing.T) {
+	testtier.In(t, testtier.CI)
 	testtier.Needs(t, testtier.Redis)
 	t.Parallel()
 	root := t.TempDir()
@@ -223,6 +224,7 @@ func summaries(t *testing.T, root string) []*results.Assessment {
 // If the hard limit of open files is too low, chaos ends before its first run. If only the soft limit
 // is too low, chaos raises it.
 func TestFewFiles(t *testing.T) {
+	testtier.In(t, testtier.CI)
 	testtier.Needs(t, testtier.Redis)
 	t.Parallel()
 	for limit, c := range map[string]struct {

@@ -57,7 +57,7 @@ func TestClockOfAHost(t *testing.T) {
 
 // The rival finds the permits expired by its own clock.
 func TestRivalWhoseClockIsAhead(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	testtier.Needs(t, testtier.Redis, testtier.Python)
 	const scenario = `lock: {system: external, nodes: 1, ttl: 1m, command: [python3, ../../examples/hosts/testdata/locks/skew.py%s]}
 hosts: 3

@@ -58,6 +58,7 @@ func command(t *testing.T, args ...string) *chaos { return within(t, callTimeout
 // within is like command, but has its own timeout.
 func within(t *testing.T, limit time.Duration, args ...string) *chaos {
 	t.Helper()
+	testtier.In(t, testtier.Main)
 	ctx, cancel := context.WithTimeout(context.Background(), limit)
 	t.Cleanup(cancel)
 	c := &chaos{tmp: t.TempDir(), mark: fmt.Sprintf("LOCKCHAOS_TEST_MARK=%s-%d", t.Name(), time.Now().UnixNano())}

@@ -9,6 +9,7 @@ import (
 
 // A comparison runs from end to end on real servers. One column stands for all, which "make versus-test" tries.
 func TestMainJob(t *testing.T) {
+	testtier.In(t, testtier.CI)
 	testtier.Needs(t, testtier.Redis)
 	t.Parallel()
 	cells := versusCells(t, "local", "--locks", "single", "--seeds", "0")

@@ -76,7 +76,7 @@ func byKey(t *testing.T, dir string) map[string]string {
 
 // A suite that was merged from three shards has the same report as a suite in one call.
 func TestMergeSuite(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	t.Parallel()
 	whole := t.TempDir()
 	command(t, "run", "quick", "--on", "sim", "--results", whole).expect(t, results.ExitExpected)
@@ -134,7 +134,7 @@ func TestMergeSuite(t *testing.T) {
 // If a shard is missing or was interrupted, the suite proves nothing. Its report says so in every
 // format.
 func TestMergeMissing(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	t.Parallel()
 	root, out := sharded(t, 3, "run", "quick", "--on", "sim"), t.TempDir()
 	if err := os.RemoveAll(filepath.Join(root, "pod-1")); err != nil {
@@ -163,6 +163,7 @@ func TestMergeMissing(t *testing.T) {
 
 // Empty shards can be merged, and so can shards without a suite.
 func TestMergeEmptyShard(t *testing.T) {
+	testtier.In(t, testtier.CI)
 	t.Parallel()
 	root, out := sharded(t, 5, "run", "single/pause-after-acquire", "--on", "sim", "--guard", "none,fence"), t.TempDir()
 	command(t, "merge", root, "--results", out).expect(t, results.ExitExpected, "3 runs in the simulation", "merged from 5 of 5 shards")
@@ -312,6 +313,7 @@ func TestShardWrongCalls(t *testing.T) {
 
 // Without --results, a sweep saves nothing.
 func TestSweepSavesNothing(t *testing.T) {
+	testtier.In(t, testtier.CI)
 	t.Parallel()
 	c := command(t, "run", "--on", "sim", "redlock/hammer-retries", "--seeds", "1-1")
 	c.cmd.Dir = t.TempDir()

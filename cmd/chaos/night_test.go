@@ -147,7 +147,7 @@ func TestNightInShards(t *testing.T) {
 }
 
 func TestNightRepeatsItsFailures(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	t.Parallel()
 	suite, root := suiteFile(t, searchOf("single-bare-del")+"  - {lock: single, only: [overrun]}\n"), t.TempDir()
 	own := filepath.Join(filepath.Dir(suite), "own.yaml")
@@ -161,6 +161,7 @@ func TestNightRepeatsItsFailures(t *testing.T) {
 }
 
 func TestWrongPartsOfSuites(t *testing.T) {
+	testtier.In(t, testtier.CI)
 	t.Parallel()
 	search := func(key string) string { return "searches:\n  - lock: single\n    " + key + "\n" }
 	comparison := func(key string) string { return "comparisons:\n  - locks: [single]\n    " + key + "\n" }
@@ -199,6 +200,7 @@ func TestWrongPartsOfSuites(t *testing.T) {
 
 // A library keeps its place in the trend after an upgrade.
 func TestLibraryKeepsItsSubject(t *testing.T) {
+	testtier.In(t, testtier.CI)
 	t.Parallel()
 	var seen []string
 	for _, version := range []string{"4.3.0", "4.6.0"} {

@@ -20,7 +20,7 @@ import (
 // Files of a run with unexpected values are rejected or rendered. No control character reaches the
 // terminal.
 func TestOddFiles(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	root := t.TempDir()
 	command(t, "run", "single/pause-after-acquire", "--guard", "none", "--on", "sim", "--results", root).expect(t, results.ExitExpected)
 	dirs, err := results.Runs(root)

@@ -6,10 +6,12 @@ import (
 	"strings"
 	"testing"
 
+	"lockchaos/internal/testtier"
 	"lockchaos/results"
 )
 
 func TestOdds(t *testing.T) {
+	testtier.In(t, testtier.CI)
 	t.Parallel()
 	args := strings.Fields("odds --ttl 1s --work p50=40ms,p99=2s --rate 20/s")
 	plot := filepath.Join(t.TempDir(), "odds.svg")

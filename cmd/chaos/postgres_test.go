@@ -22,6 +22,7 @@ func admitPostgres(t *testing.T, tmp string) {
 // Without PostgreSQL, a named scenario is an error that says how to install it. Scenarios
 // from a pattern are left out with a message.
 func TestNoPostgres(t *testing.T) {
+	testtier.In(t, testtier.CI)
 	testtier.Needs(t, testtier.Redis)
 	t.Parallel()
 	const get = "apt-get install postgresql"

@@ -97,7 +97,7 @@ func TestServeEnds(t *testing.T) {
 
 // A scenario file from the playground can be run, and has the same result.
 func TestPlaygroundFiles(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	t.Parallel()
 	_, where := serving(t, "--results", t.TempDir())
 	for name, change := range map[string]func(*play.Choice){

@@ -100,7 +100,7 @@ func TestSweepAndReplay(t *testing.T) {
 }
 
 func TestReplayOnServers(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	testtier.Needs(t, testtier.Redis)
 	t.Parallel()
 	root := t.TempDir()
@@ -159,7 +159,7 @@ func TestShrink(t *testing.T) {
 // The main finding of a safe run can also be shrunk, and the smaller schedule still produces it.
 // --finding double-grant matches a double grant with any cause, as in a scenario.
 func TestShrinkKinds(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	t.Parallel()
 	for name, c := range map[string]struct{ flags, kind string }{
 		"single-set-then-expire/crash-between": {"", "wedge"},

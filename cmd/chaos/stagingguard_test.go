@@ -114,6 +114,7 @@ func TestStagingWithTheDocumentedACL(t *testing.T) {
 }
 
 func TestStagingThroughATunnel(t *testing.T) {
+	testtier.In(t, testtier.CI)
 	t.Parallel()
 	addr, port := redistest.FreeAddress(t)
 	cert, key := redistest.Certificate(t, "cache.example")

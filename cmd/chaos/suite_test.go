@@ -13,6 +13,7 @@ import (
 // An embedded suite can be run from any directory, by name and by path. Its results are in
 // the summary.
 func TestSuite(t *testing.T) {
+	testtier.In(t, testtier.CI)
 	t.Parallel()
 	for _, arg := range []string{"quick", "suites/quick.yaml"} {
 		t.Run(arg, func(t *testing.T) {

@@ -24,7 +24,7 @@ import (
 	"lockchaos/versus"
 )
 
-const firstRelease, lastRelease = "3f55fc8", "9c4753b8"
+const firstRelease = "3f55fc8"
 
 // earlyReleases saved no searches, no versus, no results of app, and no hosts with abilities.
 var earlyReleases = []string{firstRelease, "4139411"}
@@ -50,8 +50,9 @@ type released struct {
 func eachRelease(t *testing.T, test func(released)) { eachReleaseExcept(t, nil, test) }
 
 func eachReleaseExcept(t *testing.T, commits []string, test func(released)) {
+	testtier.In(t, testtier.CI)
 	t.Parallel()
-	for _, archive := range (released{T: t, dir: "testdata/released"}).glob(testtier.Size(testtier.CI, lastRelease, "*") + ".tar.gz") {
+	for _, archive := range (released{T: t, dir: "testdata/released"}).glob("*.tar.gz") {
 		commit := strings.TrimSuffix(filepath.Base(archive), ".tar.gz")
 		if slices.Contains(commits, commit) {
 			continue

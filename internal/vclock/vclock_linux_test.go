@@ -193,6 +193,7 @@ func TestRedis(t *testing.T) {
 
 // Each script prints its result, and then the seconds that it took.
 func TestWaits(t *testing.T) {
+	testtier.In(t, testtier.Main)
 	testtier.Needs(t, testtier.Python)
 	const child = "if os.fork() == 0: time.sleep(2); os._exit(0)\n" // its end sends SIGCHLD
 	const handler = "signal.signal(signal.SIGCHLD, lambda *_: 0)\n"

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"lockchaos/internal/redistest"
+	"lockchaos/internal/testtier"
 	"lockchaos/internal/toxic"
 )
 
@@ -104,6 +105,7 @@ func TestToxics(t *testing.T) {
 
 // Toxics come and go in any order while connections begin and end. Toxiproxy neither hangs nor panics.
 func TestToxicsOverlap(t *testing.T) {
+	testtier.In(t, testtier.Main)
 	l, r := echoLink(t), rand.New(rand.NewPCG(1, 0))
 	ctx, stop := context.WithTimeout(t.Context(), time.Minute)
 	var clients sync.WaitGroup

@@ -72,6 +72,7 @@ func slowProxy(t *testing.T, to string) string {
 
 // Slow replies, as on a busy machine, only make the proof of a small change take longer.
 func TestRateIsSeenWithSlowReplies(t *testing.T) {
+	testtier.In(t, testtier.Main)
 	t.Parallel()
 	reader, err := clock.DialReader(t.Context(), "pw", slowProxy(t, redistest.Start(t, "--requirepass", "pw").Addr))
 	if err != nil {

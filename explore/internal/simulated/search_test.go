@@ -64,6 +64,7 @@ func TestFaultyLocks(t *testing.T) {
 }
 
 func TestCorrectLocks(t *testing.T) {
+	testtier.In(t, testtier.Main)
 	for lock, s := range map[string]stepping.Subject{"single": {Hosts: 3}, "redsync-single": {Options: oneTry}, "redlock": {Options: oneTry, Nodes: 3}} {
 		if r := searchOf(t, lock, search.Search{Subject: s, Depth: 1}); r.ExitCode() != 0 || r.Levels[1].Ran < 200 {
 			t.Errorf("%s: %s %s", lock, r.Answer(), r.Notes())
@@ -72,7 +73,7 @@ func TestCorrectLocks(t *testing.T) {
 }
 
 func TestTwoHolders(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	for _, c := range []struct {
 		lock           string
 		maxNodes, want int

@@ -20,7 +20,7 @@ if mode == 'write' then call('DEL', key .. ':next') elseif call('EXISTS', key ..
 
 // One mistake in a script of a correct lock gives a fault of the library, with at most one deviation.
 func TestMistakesAreFound(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	for _, m := range []struct{ design, script, right, wrong, want string }{
 		{"polling", "take", "'PX'", "'EX'", checker.LongLease},
 		{"polling", "take", "'PX', ttl", "'PX', ttl * 2", checker.LongLease},

@@ -57,6 +57,7 @@ func TestARiseIsFound(t *testing.T) {
 }
 
 func TestEqualRatesAreNotAccused(t *testing.T) {
+	testtier.In(t, testtier.Main)
 	for name, others := range tables {
 		got := share(testtier.Size(testtier.Long, 3000, 20000), 0.5, 0.5, others)
 		t.Logf("%s: %.5f", name, got)

@@ -152,6 +152,7 @@ func TestLateCommandDamagesEachWorkload(t *testing.T) {
 }
 
 func TestEvictionFollowsTheSettings(t *testing.T) {
+	testtier.In(t, testtier.CI)
 	for settings, want := range map[string]string{
 		"maxmemory=1gb:maxmemory-policy=volatile-lru": "YES, fell false, assumed []",
 		"maxmemory=1gb:maxmemory-policy=allkeys-lfu":  "YES, fell true, assumed []",

@@ -34,6 +34,7 @@ func TestPriceOfAllChangesTogether(t *testing.T) {
 }
 
 func TestStepsOfAUser(t *testing.T) {
+	testtier.In(t, testtier.CI)
 	table := mended(t, "restarts restarts-empty loses-power evicts flushed paused", "single:maxmemory=2gb")
 	text := strings.ReplaceAll(terminal(t, table), program.Name(), "chaos")
 	golden.Check(t, "testdata/steps.golden", text)

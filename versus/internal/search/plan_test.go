@@ -41,6 +41,7 @@ func (c *Cell) searched(t *testing.T) (bool, *result.Condition) {
 
 // Each row applies to a cluster. Its own rows appear only with it, and say why other locks lack them.
 func TestClusterRows(t *testing.T) {
+	testtier.In(t, testtier.Main)
 	table := planned(t, result.Defaults(), scenario.Local, "", "single", "cluster").Table
 	for _, r := range table.Rows {
 		if skip := r.Cells[1].Skip; skip != nil && skip.Short != result.Unlimited {
@@ -131,6 +132,7 @@ func TestAllLocksGetTheSameHolder(t *testing.T) {
 }
 
 func TestPartsAreEven(t *testing.T) {
+	testtier.In(t, testtier.Main)
 	table, err := New(result.Defaults(), scenario.Local, append(DefaultLocks(), "etcd"))
 	if err != nil {
 		t.Fatal(err)

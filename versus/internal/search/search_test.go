@@ -18,6 +18,7 @@ import (
 
 // A way that the search has found runs again from a file, so both forms must be the same.
 func TestUnsavedScenarioEqualsItsFile(t *testing.T) {
+	testtier.In(t, testtier.Main)
 	table, err := New(result.Defaults(), scenario.Simulation, DefaultLocks())
 	if err != nil {
 		t.Fatal(err)
