@@ -29,7 +29,7 @@ type loopback struct {
 
 // The commands, volumes and cluster file of the stack work together. This needs no Docker engine.
 func TestStackOnLoopback(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	const token = "a-token-for-the-stack-on-loopback"
 	// The agents of a Sentinel group cannot share a machine.
 	scenarios := slices.DeleteFunc(slices.Clone(stackScenarios), func(name string) bool { return strings.Contains(name, "sentinel") })

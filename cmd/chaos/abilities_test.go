@@ -49,7 +49,7 @@ expect: {none: {outcome: safe}}
 
 // run --lock uses the abilities that a host announces, and needs none.
 func TestAnnouncedAbilitiesAreUsed(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	t.Parallel()
 	const locks = "../../examples/hosts/testdata/locks/"
 	root := t.TempDir()

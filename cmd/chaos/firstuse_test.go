@@ -85,7 +85,7 @@ func TestExampleHostWithoutItsPackage(t *testing.T) {
 }
 
 func TestInitSuite(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	t.Parallel()
 	dir := t.TempDir()
 	installed(t, "chaos", dir, "init", "suite").expect(t, results.ExitExpected, "wrote suite.yaml", "next: chaos run suite.yaml")

@@ -119,7 +119,7 @@ func TestPlainServersRefused(t *testing.T) {
 
 // If a pattern selects impossible scenarios, they are left out and listed.
 func TestPlainServersLeaveOut(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	t.Parallel()
 	file, servers := plainFile(t)
 	plainCommand(t, "run", "single/c*", "single/baseline", "*/flush-scripts", "--guard", "none", "--on", "remote", "--cluster", file,

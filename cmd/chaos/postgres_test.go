@@ -89,7 +89,7 @@ func TestPostgresRun(t *testing.T) {
 // An advisory lock belongs to a connection, so two threads that share one connection both get the lock.
 // The run must show this double grant, and not fail with the error "conn busy" of pgx.
 func TestSharedConnection(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	t.Parallel()
 	for _, lock := range []string{"postgres", "postgres-transaction"} {
 		cmd := command(t, "run", "single/shared-client", "--lock", lock, "--results", t.TempDir())

@@ -96,7 +96,7 @@ func TestReportJudgesNothing(t *testing.T) {
 
 // The trend of a results directory is one page with a link to each batch.
 func TestTrend(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	t.Parallel()
 	root := t.TempDir()
 	command(t, "run", "--on", "sim", "--guard", "none", "--results", root).expect(t, results.ExitExpected)

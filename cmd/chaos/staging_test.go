@@ -139,7 +139,7 @@ func readStaging(t *testing.T, root string) (r stagingResult) {
 
 func TestStagingWithTLSALoginAndADistance(t *testing.T) {
 	t.Parallel()
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Alone)
 	addr, port := redistest.FreeAddress(t)
 	cert, key := redistest.Certificate(t, "localhost")
 	s := redistest.Start(t, "--tls-port", port, "--tls-cert-file", cert, "--tls-key-file", key, "--tls-auth-clients", "no",

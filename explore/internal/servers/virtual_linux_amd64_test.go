@@ -216,7 +216,7 @@ func TestLongWorkAfterALoss(t *testing.T) {
 
 // The host never sleeps again, but its commands show why.
 func TestLoopThatQueuesCommandsNeedsNoRealTime(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	s := openVirtual(t, python+"runaway.py queues", 0)
 	root := stepping.Schedule{Situation: stepping.Contention}
 	next := runVirtual(t, s, stepping.Job{Schedule: root}).Next

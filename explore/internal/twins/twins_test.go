@@ -26,7 +26,7 @@ var callers = flag.Int("callers", 1, "the number of sets of generated callers fo
 const deepest = 5
 
 func TestCorrectLocksAreNeverAccused(t *testing.T) {
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.Long)
 	all := map[string]stepping.Subject{
 		"single":         {Hosts: 3},
 		"redsync-single": {Options: map[string]any{"tries": 1}},
