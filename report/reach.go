@@ -151,5 +151,5 @@ func NoRanking(all []*Answer) string {
 	if len(all) == 0 || !all[0].unlike {
 		return ""
 	}
-	return "This is no ranking: each lock got different tests. " + program.Name() + " versus gives them the same faults."
+	return "Each lock got different tests, so this is not a ranking. " + program.Name() + " versus gives them the same faults."
 }

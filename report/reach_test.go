@@ -69,7 +69,7 @@ func TestUnlikeLocksAreNotRanked(t *testing.T) {
 		if !strings.Contains(got, "chaos versus") || strings.Contains(got, "idle") || !strings.Contains(got, "in 1 run with a paused worker") {
 			t.Error(got)
 		}
-		if got := textOf(t, write, first, paused("second", "a", checker.Safe), idle); strings.Contains(got, "no ranking") {
+		if got := textOf(t, write, first, paused("second", "a", checker.Safe), idle); strings.Contains(got, "not a ranking") {
 			t.Error(got)
 		}
 	}

@@ -158,7 +158,7 @@ func knownAs(b results.Bug) string {
 		return ""
 	}
 	if b.Known.Condition != "" {
-		return " Known as " + b.Known.Name + ": only if " + b.Known.Condition + "."
+		return " Known as " + b.Known.Name + ". It occurs only if " + b.Known.Condition + "."
 	}
 	return " Known as " + b.Known.Name + "."
 }

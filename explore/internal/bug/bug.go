@@ -21,14 +21,14 @@ var rules = []struct {
 	words    string
 	breaches func(*Failure) []breach
 }{
-	{"a command changes only its own hold", changesOnlyItsHold},
-	{"a command takes effect once", takesEffectOnce},
-	{"nothing outlives its hold", nothingOutlivesItsHold},
-	{"the lease is the one that was asked for", leaseIsAsAsked},
-	{"answers are true, and tokens rise", answersAreTrue},
-	{"a live hold is renewed, or its holder is told", renewedOrTold},
-	{"a free lock is granted", freeLockIsGranted},
-	{"each call ends in time, without a crash or a flood", callsEndInTime},
+	{"a worker must not change another holder's lock", changesOnlyItsHold},
+	{"a retried command must take effect only once", takesEffectOnce},
+	{"no key or renewal may outlast its holder", nothingOutlivesItsHold},
+	{"the lease must be as long as requested", leaseIsAsAsked},
+	{"the client must report the truth, and tokens must rise", answersAreTrue},
+	{"a lock must keep renewing, or tell its holder that it is lost", renewedOrTold},
+	{"a worker that asks for a free lock must get it", freeLockIsGranted},
+	{"each operation must end in time, without a crash or a flood of commands", callsEndInTime},
 }
 
 // Broken says that the rule is broken. It returns "" for a number that is no rule.

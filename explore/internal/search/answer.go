@@ -179,11 +179,11 @@ func add(to *results.Level, l results.Level) {
 // ProgressLine describes a level that is under way. found has the causes that fail the search so far.
 // left is the estimated time until its end, or 0.
 func ProgressLine(depth int, l results.Level, found []string, left time.Duration) string {
-	part := counted(depth, "fault")
+	part := "with " + counted(depth, "fault")
 	if depth == CallersDepth {
-		part = "generated programs"
+		part = "of generated test programs"
 	}
-	line := fmt.Sprintf("%s: %s of about %s schedules", part, number(l.Total()-l.NotRun), number(roundUp(l.Total())))
+	line := fmt.Sprintf("ran %s of about %s schedules %s", number(l.Total()-l.NotRun), number(roundUp(l.Total())), part)
 	if left >= time.Second {
 		line += fmt.Sprintf(", about %s left", left.Round(time.Second))
 	}

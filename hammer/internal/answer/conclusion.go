@@ -3,6 +3,7 @@ package answer
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -269,29 +270,31 @@ func (t table) meanings() (all []string) {
 			all = append(all, m.words)
 		}
 	}
+	if kinds := t.r.Kinds(); slices.Contains(kinds, plan.MinorityRestart) || slices.Contains(kinds, plan.MinorityClock) {
+		all = append(all, "minority cut: under half of the servers were unreachable during the acquire.")
+	}
 	return all
 }
 
-// untested says for each lock why some tries are untested.
+// untested gives each reason why tries are untested once, with its locks and faults.
 func (t table) untested() (all []string) {
+	locks := map[string][]string{}
 	for _, l := range t.locks {
-		byReason := map[string][]string{}
-		var reasons []string
+		faults := map[string][]string{}
 		for _, k := range t.r.Kinds() {
 			tries := l.Cell(k)
 			hasUntested := len(tries.With(tally.Untested)) > 0 || len(tries) == 0
 			if !t.r.HasTrials() || !l.Applies(k) || !hasUntested || l.Unseen != nil {
 				continue
 			}
-			why := tries.Explain()
-			if byReason[why] == nil {
-				reasons = append(reasons, why)
-			}
-			byReason[why] = append(byReason[why], k.Name)
+			faults[tries.Explain()] = append(faults[tries.Explain()], k.Name)
 		}
-		for _, why := range reasons {
-			all = append(all, fmt.Sprintf("Some tries with %s (%s) do not count: %s.", l.Name, strings.Join(byReason[why], ", "), why))
+		for why, names := range faults {
+			locks[why] = append(locks[why], l.Name+" ("+strings.Join(names, ", ")+")")
 		}
+	}
+	for _, why := range slices.Sorted(maps.Keys(locks)) {
+		all = append(all, fmt.Sprintf("Some tries with %s do not count: %s.", plural.List(locks[why], "and"), why))
 	}
 	return all
 }
