@@ -42,6 +42,11 @@ func TestTheDiaryOfAStagingRun(t *testing.T) {
 		"this machine stalls": {`100-5100 w1 acquire ok
 			5099 stall 4900
 			5101-5102 w1 release ok`, "blind 199ms+4.9s"},
+		"it stalls while the server is down": {`100-5100 w1 acquire ok
+			200 note code=server-down
+			5000 note code=server-up
+			5099 stall 4900
+			5101-5102 w1 release ok`, "w1 away 100ms+5s, blind 199ms+4.9s"},
 		"a host hides its errors": {`100-101 w1 acquire refused
 			3000-3001 w1 acquire refused
 			3099-3100 w1 acquire ok

@@ -93,13 +93,13 @@ func (c *counter) journal(absences []Absence) *Journal {
 	for _, p := range merged(stalls) {
 		d.Blind = keep(d, d.Blind, Span{p.from, p.to - p.from})
 	}
+	answers := c.answers()
 	for _, a := range absences {
 		d.To = max(d.To, a.From+a.Length)
-		if a.Never || c.stalled(a.From, a.From+a.Length) <= a.Length/2 || a.Length < leastAbsence {
+		if a.Never || a.Length < leastAbsence || !c.isOnlyStall(period{a.From, a.From + a.Length}, answers) {
 			d.Absences = keep(d, d.Absences, a)
 		}
 	}
-	answers := c.answers()
 	for _, a := range answers {
 		if a.Cause != "" {
 			d.Answers = keep(d, d.Answers, a)

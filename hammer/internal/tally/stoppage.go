@@ -119,7 +119,7 @@ func (c *counter) stoppages(answers []Answer) (all []Stoppage) {
 		if gap.length() >= least {
 			gap = c.sinceServed(gap)
 		}
-		if gap.length() < least || c.stalled(gap.from, gap.to) > gap.length()/2 {
+		if gap.length() < least || c.isOnlyStall(gap, answers) {
 			continue
 		}
 		s := Stoppage{Span{gap.from, gap.length()}, c.causesIn(gap, explained), i == len(gaps)-1}
@@ -129,6 +129,12 @@ func (c *counter) stoppages(answers []Answer) (all []Stoppage) {
 		}
 	}
 	return all
+}
+
+// isOnlyStall reports whether this machine stalled for most of a time, and no new connection met a problem in it.
+func (c *counter) isOnlyStall(p period, answers []Answer) bool {
+	showsProblem := func(a Answer) bool { return a.Cause != "" && a.From < p.to && p.from < a.From+a.Length }
+	return c.stalled(p.from, p.to) > p.length()/2 && !slices.ContainsFunc(answers, showsProblem)
 }
 
 func (c *counter) lastReturn() (last time.Duration) {
