@@ -136,10 +136,9 @@ func (a searchAnswer) entry(head string, b results.Bug, cuts int) string {
 	case 0:
 		return line(head, name+": "+b.Harm+". "+b.Summary+codeOf(b)+knownAs(b)) + line("   ", "It takes: "+b.Takes+".") + toDo
 	case 1:
-		return line(head, name+": "+b.Harm+". "+b.Summary+codeOf(b)+" It takes: "+b.Takes+". "+b.Remedy)
+		return line(head, name+": "+b.Harm+". "+b.Summary+codeOf(b)+" It takes: "+b.Takes+".") + toDo
 	}
-	remedy, _, _ := strings.Cut(b.Remedy, ". ")
-	return line(head, name+": "+b.Harm+"."+codeOf(b)+" It takes: "+strings.TrimRight(b.Takes+". "+remedy, ". ")+".")
+	return line(head, name+": "+b.Harm+"."+codeOf(b)+" It takes: "+b.Takes+".") + toDo // half of a fix can do harm
 }
 
 // codeOf names the place of a bug in the user's code, if that is known.

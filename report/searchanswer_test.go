@@ -33,8 +33,11 @@ func TestAnswerFitsOneScreen(t *testing.T) {
 		if n > 0 && !strings.Contains(text, bugs[n-1].Name) {
 			t.Fatalf("the last of %d bugs has no name:\n%s", n, text)
 		}
+		if entries := strings.Count(text, ": two holders."); strings.Count(text, "To do: ") != entries || strings.Count(text, "Then this.") != entries {
+			t.Fatalf("one of %d bugs lacks its whole advice:\n%s", n, text)
+		}
 		long := strings.Repeat("word ", 25)
-		bugs = append(bugs, results.Bug{Name: fmt.Sprint("bug-", n), Harm: "two holders", Summary: long, Takes: long, Remedy: long})
+		bugs = append(bugs, results.Bug{Name: fmt.Sprint("bug-", n), Harm: "two holders", Summary: long, Takes: long, Remedy: "Do that. Then this."})
 	}
 }
 
