@@ -97,8 +97,10 @@ func (x *Failure) changesRivalsHold(c *command) bool {
 		return false
 	}
 	h := x.holdOf(c.taker.Op)
-	hasEnded := h != nil && happened(h.grant, c.After) && !h.isLive(c.After, c.RanAt)
-	takesOver := hasEnded && c.acquires() && c.Kind == effect.Took && !x.citesChange(c)
+	isAnswered := h != nil && happened(h.grant, c.After)
+	hasEnded := isAnswered && !h.isLive(c.After, c.RanAt) && !x.citesChange(c)
+	endedUnanswered := !isAnswered && c.taker.call != nil && c.RanAt-c.taker.call.T >= x.ttl
+	takesOver := (hasEnded || endedUnanswered) && c.acquires() && c.Kind == effect.Took
 	ofOtherThread := c.removes() && c.Name != "" && c.Op != 0 && c.taker.Host != c.Host
 	return c.taker.Client != c.Client && !takesOver || ofOtherThread
 }

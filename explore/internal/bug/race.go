@@ -9,7 +9,7 @@ import (
 )
 
 // brokenPromise returns the breach of a hold that did not keep a rival out. The trace shows the step only if the rival
-// came between a read and a write of an acquire.
+// came between a read and a write of an acquire, or between its write and the commit.
 func (x *Failure) brokenPromise() breach {
 	for _, h := range x.parties {
 		write := x.mainCommand(h.grant.Op)
@@ -17,7 +17,30 @@ func (x *Failure) brokenPromise() breach {
 			return breach{fact: ignoresHolder, step: write, words: x.tellRace(rival, write) + ", and both calls reported success"}
 		}
 	}
+	for _, h := range x.parties {
+		write := x.mainCommand(h.grant.Op)
+		if first := x.uncommittedAt(write); first != nil {
+			words := fmt.Sprintf("%s ran before %s was committed, and did not wait for it. Both calls reported success", write, first)
+			return breach{fact: ignoresHolder, step: write, words: words}
+		}
+	}
 	return breach{fact: ignoresHolder, words: x.finding() + x.assumedLease(), vague: true}
+}
+
+// uncommittedAt returns the write of a rival's acquire that another write has passed before its commit, or nil.
+// write may be nil.
+func (x *Failure) uncommittedAt(write *command) *command {
+	if write == nil || write.Blocked {
+		return nil
+	}
+	for _, rival := range x.parties {
+		first := x.mainCommand(rival.grant.Op)
+		commitsLater := func(c *command) bool { return c.Op == rival.grant.Op && c.Title == "COMMIT" && c.ranAfter(write) }
+		if first != nil && write.ranAfter(first) && slices.ContainsFunc(x.writes, commitsLater) {
+			return first
+		}
+	}
+	return nil
 }
 
 // usedOtherKeys reports two holders whose acquires have no key in common, so that neither could see the other.

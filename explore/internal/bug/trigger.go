@@ -85,6 +85,9 @@ func triggerOf(hits []stepping.Hit, describe func(stepping.Hit, string) string) 
 			}
 		}
 	}
+	if len(hits) == 2 && hits[0].Kind == stepping.Switch && hits[1].Kind == stepping.Switch { // they are one race
+		kinds, parts = kinds[:1], slices.Compact(parts)
+	}
 	t.Kind = cmp.Or(strings.Join(kinds, " and "), "no fault")
 	t.Words = cmp.Or(strings.Join(parts, ", and "), Nothing)
 	return t

@@ -125,7 +125,7 @@ func (c *sqlConn) postBatch(last byte) {
 
 // flushes reports whether a command is part of a pipeline, so that its reply has no ReadyForQuery.
 func flushes(command []string) bool {
-	return strings.HasSuffix(command[stepping.SQLMessages], "H\x00\x00\x00\x04")
+	return strings.HasSuffix(command[stepping.SQLMessages], flushMessage)
 }
 
 func (c *sqlConn) Run(command []string) ([]byte, error) {
@@ -134,6 +134,11 @@ func (c *sqlConn) Run(command []string) ([]byte, error) {
 	}
 	if command[stepping.SQLKind] == startup {
 		return c.session.greeting, nil
+	}
+	if isHalf(command) {
+		if err := c.session.expectHalf(command[stepping.SQLWords]); err != nil {
+			return c.closeWith(err), nil
+		}
 	}
 	messages := []byte(command[stepping.SQLMessages])
 	c.notePrepared(messages)
@@ -219,7 +224,7 @@ func (c *sqlConn) prepareAgain() error {
 	_, err := c.session.query("DEALLOCATE ALL")
 	for _, message := range c.prepared {
 		if err == nil {
-			_, err = c.session.exchange(append(slices.Clip(message), 'S', 0, 0, 0, 4))
+			_, err = c.session.exchange(append(slices.Clip(message), syncMessage...))
 		}
 	}
 	return err
@@ -300,7 +305,7 @@ func (c *sqlConn) Mute(command []string) ([]byte, error) {
 		return reply, err
 	}
 	_, err = c.session.query(after)
-	if !flushes(command) {
+	if !flushes(command) && !isHalf(command) {
 		reply[len(reply)-1] = c.session.status // it ends with ReadyForQuery
 	}
 	return reply, err

@@ -3,6 +3,7 @@ package servers
 import (
 	"bytes"
 	"cmp"
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
@@ -35,6 +36,7 @@ type session struct {
 	waiting bool   // a statement has no reply yet
 	whole   []byte // messages that have not been passed on
 	partial []byte
+	hides   byte // the kind of message that is dropped, up to the next ReadyForQuery
 
 	settings map[string]string // as the server has reported them
 
@@ -110,8 +112,13 @@ func (x *session) push() {
 func (x *session) read() error {
 	n, err := x.socket.Read(x.stage.buf)
 	all := append(x.partial, x.stage.buf[:n]...)
-	x.partial = stepping.EachMessage(all, x.follow)
-	x.whole = append(x.whole, all[:len(all)-len(x.partial)]...)
+	x.partial = stepping.EachMessage(all, func(kind byte, body []byte) {
+		if kind != x.hides {
+			x.whole = binary.BigEndian.AppendUint32(append(x.whole, kind), uint32(len(body)+4))
+			x.whole = append(x.whole, body...)
+		}
+		x.follow(kind, body)
+	})
 	return err
 }
 
@@ -122,6 +129,7 @@ func (x *session) follow(kind byte, body []byte) {
 	case kind == 'Z':
 		x.status = body[0]
 		x.waiting, x.skips = false, false
+		x.hides = 0
 	case kind == 'S' && setting.Decode(body) == nil:
 		x.settings[setting.Name] = setting.Value
 	case !x.inPipeline:
@@ -193,11 +201,7 @@ func (x *session) isBlocked() bool {
 }
 
 func (x *session) query(sql string) ([]byte, error) {
-	message, err := (&pgproto3.Query{String: sql}).Encode(nil)
-	if err != nil {
-		return nil, err
-	}
-	return x.exchange(message)
+	return x.exchange([]byte(queryMessage(sql)))
 }
 
 // end returns when the server has freed the locks of the session. It keeps its socket open until then.

@@ -55,19 +55,26 @@ func (b *ballot) chooseAtCommand(c *candidate, x *connection) Deviation {
 	if b.sent[own] > maxRepeats {
 		return Deviation{}
 	}
-	return b.chooseFor(c, m.shape(), func(offer offer) {
-		switch {
-		case b.offering == noCommands, b.offering == newCommands && b.sent[all] > 1:
-		case b.offering == onlyRaces:
+	isCovered := b.offering == noCommands || b.offering == newCommands && b.sent[all] > 1
+	offerSwitch := func(offer offer) {
+		if !isCovered {
 			offer(Switch, node)
-		default:
+		}
+	}
+	d := b.chooseFor(c, m.shape(), func(offer offer) {
+		offerSwitch(offer)
+		if !isCovered && b.offering != onlyRaces {
 			b.offerForCommand(offer, c, m, node)
 		}
 	})
+	if d.Kind == "" && x.commitsByItself() {
+		return b.chooseFor(c, commitOf+m.shape(), offerSwitch)
+	}
+	return d
 }
 
 func (b *ballot) offerForCommand(offer offer, c *candidate, m *command, node NodeSet) {
-	for _, kind := range []Kind{Switch, Death, LostRequest, ExpireRequest, ExpireReply} {
+	for _, kind := range []Kind{Death, LostRequest, ExpireRequest, ExpireReply} {
 		offer(kind, node)
 	}
 	offer(Unreachable, b.all)
@@ -138,7 +145,7 @@ func (b *ballot) deviateCandidate(c *candidate, x *connection, d Deviation) {
 			b.flush(x)
 		}
 	case Switch, Cancel, LateReply, ExpireRequest, ExpireReply:
-		b.holdBack(c, x, d.Kind)
+		b.holdBack(c, x, d)
 	case Unreachable:
 		b.cutOff(c)
 	case ClockJump:

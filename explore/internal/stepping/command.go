@@ -20,7 +20,9 @@ type command struct {
 	ours    bool  // it belongs to the lock
 	woken   bool  // its host waits, and another host has begun a release since the call
 	seen    bool  // it has been counted at a point
-	step    *Step // nil if it is no step of the lock
+	// implicit is set for a commit that the client has not sent. The reply to its statement waits for it.
+	implicit bool
+	step     *Step // nil if it is no step of the lock
 }
 
 func (m *command) shape() string { return m.dialect.shape(m) }

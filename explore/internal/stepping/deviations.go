@@ -79,14 +79,14 @@ func (p *play) deviate(h *actor, group []*connection, d Deviation, index int) {
 			}
 		}
 		if hit != nil {
-			p.strike(h, hit, nodes, d.Kind, index)
+			p.strike(h, hit, nodes, d, index)
 		}
 	}
 }
 
 // strike carries out a deviation of one command on its way to some nodes.
-func (p *play) strike(h *actor, hit []*connection, nodes NodeSet, kind Kind, index int) {
-	links, m := nodes.names(h.name+">"), hit[0].queue[0]
+func (p *play) strike(h *actor, hit []*connection, nodes NodeSet, d Deviation, index int) {
+	kind, links, m := d.Kind, nodes.names(h.name+">"), hit[0].queue[0]
 	what := m.title() + " of " + h.name
 	if nodes != p.all {
 		what += " to " + nodes.String()
@@ -101,7 +101,7 @@ func (p *play) strike(h *actor, hit []*connection, nodes NodeSet, kind Kind, ind
 	}
 	switch kind {
 	case Switch:
-		holdFor(0, "other workers go before "+what)
+		holdFor(0, p.makeRoom(hit[0], d, what))
 	case ExpireRequest:
 		holdFor(leaseTicks, what+" is delayed for longer than a lease")
 	case ExpireReply, LateReply:

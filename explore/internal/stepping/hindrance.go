@@ -25,12 +25,12 @@ func (x *hindrance) isLong() bool { return x.kind != Switch && x.kind != Cancel 
 func LateBy(round time.Duration) time.Duration { return round * 2 / 5 }
 
 // holdBack delays a command or its reply, and all later messages of its host.
-func (b *ballot) holdBack(c *candidate, x *connection, kind Kind) {
-	what := x.queue[0].title() + " of " + c.name
+func (b *ballot) holdBack(c *candidate, x *connection, d Deviation) {
+	kind, what := d.Kind, x.queue[0].title()+" of "+c.name
 	words, lasts := "the network of "+c.name+" hangs before "+x.queue[0].title(), b.round*5/4
 	switch kind {
 	case Switch:
-		words, lasts = "other workers go before "+what, raceTime
+		words, lasts = b.makeRoom(x, d, what), raceTime
 	case Cancel:
 		words, lasts = what+" is still on its way", raceTime
 	case LateReply:

@@ -148,6 +148,7 @@ func (p *play) command(h *actor, first *connection) {
 	}
 	p.steps++
 	opens := h.op != nil && h.lastShape == ""
+	goesOn := h.op != nil && !opens && h.lastShape != m.shape()
 	h.lastShape = m.shape()
 	p.route.noteRepeat(first, m)
 	group, asked := p.gather(h, m)
@@ -165,9 +166,17 @@ func (p *play) command(h *actor, first *connection) {
 	}
 	var d Deviation
 	if h.hasPoint(m, repeats) {
-		d = p.chooseAt(Point{Host: h.index, Act: place.act, Try: place.try, At: place.shape}, func(offer offer) {
+		at := Point{Host: h.index, Act: place.act, Try: place.try, At: place.shape}
+		d = p.chooseAt(at, func(offer offer) {
+			if p.hasRival(h) {
+				offer(p.route.switchKind(goesOn), p.subsets(asked)...)
+			}
 			p.offerAtCommand(offer, h, m, asked, unasked, opens)
 		})
+		if d.Kind == "" && first.commitsByItself() && p.hasRival(h) {
+			at.At = commitOf + at.At
+			d = p.chooseAt(at, func(offer offer) { offer(p.route.switchKind(h.op != nil), asked) })
+		}
 	} else if h.pollsInHurry(m, repeats) {
 		d = p.choose(h, latePoll, func(offer offer) { offer(ExpireRequest, asked) })
 	}
@@ -275,9 +284,6 @@ func (p *play) offerAtCommand(offer offer, h *actor, m *command, asked, unasked 
 
 // offerAtHost lists the deviations that hit the host of a command, and not the command itself.
 func (p *play) offerAtHost(offer offer, h *actor, asked NodeSet, opens bool) {
-	if slices.ContainsFunc(p.hosts, func(o *actor) bool { return o != h && !o.finished() }) {
-		offer(Switch, p.subsets(asked)...)
-	}
 	if p.survives(h) {
 		offer(Death, asked)
 	}

@@ -35,8 +35,12 @@ func (r *route) visit(at Point) Point {
 }
 
 func (r *route) offer(at Point, k Kind, sets []NodeSet) {
-	for _, nodes := range sets {
-		r.next = append(r.next, Deviation{Point: at, Kind: k, Nodes: nodes})
+	d := Deviation{Point: at, Kind: k}
+	if k == secondSwitch {
+		d.Kind, d.Second = Switch, true
+	}
+	for _, d.Nodes = range sets {
+		r.next = append(r.next, d)
 	}
 }
 

@@ -66,11 +66,13 @@ type Deviation struct {
 	Of int `json:"of,omitempty"`
 	// By, if set, is the size of a skew.
 	By time.Duration `json:"by,omitempty"`
+	// Second marks a switch that follows one other switch, and completes its race.
+	Second bool `json:"second,omitempty"`
 }
 
-// Cost is 0 for the arrival of a late request, whose delay has been counted, and otherwise 1.
+// Cost is 1, or 0 for the rest of a deviation that has been counted: the arrival of a late request, or a second switch.
 func (d Deviation) Cost() int {
-	if d.Kind == Arrival {
+	if d.Kind == Arrival || d.Second {
 		return 0
 	}
 	return 1

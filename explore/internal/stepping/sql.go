@@ -36,6 +36,9 @@ type Session interface {
 	// Refuse lets a command fail with an SQLSTATE, and Mute runs it without an effect. Both return the reply.
 	Refuse(command []string, state string) ([]byte, error)
 	Mute(command []string) ([]byte, error)
+	// Split cuts a write that is a whole transaction into two commands, whose replies together are its reply. It returns
+	// nil for any other command.
+	Split(command []string) (statement, commit []string)
 	// Pool hands the session to the next transaction of another host, unless it is in one.
 	Pool()
 }

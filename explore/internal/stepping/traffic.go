@@ -156,7 +156,7 @@ func (c *connection) carries(h *actor) bool {
 func (p *play) needsDecision(c *connection) bool {
 	m := c.queue[0]
 	h := m.by
-	if !p.scripts[c.node].find(m) {
+	if m.implicit || !p.scripts[c.node].find(m) {
 		return false
 	}
 	if m.name == "EXEC" {
@@ -209,7 +209,8 @@ func (p *play) execute(c *connection, remark string) {
 }
 
 func (p *play) flush(c *connection) bool {
-	if len(c.replies) == 0 || !c.due.IsZero() && p.stage.Now().Before(c.due) {
+	awaitsCommit := len(c.queue) > 0 && c.queue[0].implicit
+	if len(c.replies) == 0 || awaitsCommit || !c.due.IsZero() && p.stage.Now().Before(c.due) {
 		return false
 	}
 	if !c.gone {
