@@ -4,7 +4,9 @@ import (
 	"cmp"
 	"strings"
 
+	"lockchaos/explore/internal/stepping"
 	"lockchaos/history"
+	"lockchaos/internal/lazy"
 	"lockchaos/internal/rediscmd"
 )
 
@@ -68,13 +70,22 @@ func (id Identity) IsCommon() bool {
 	return f == comesTooLate || f == trustsSession
 }
 
-// ToDo names the usual fix, or returns "".
-func (id Identity) ToDo() string {
+var byServer = lazy.Compile(`\{(.*?)\|(.*?)\}`)
+
+// ToDo names the fix for a lock on a server, see stepping.Subject. It returns "" for an unknown step.
+func (id Identity) ToDo(server string) string {
 	subject, f := split(cmp.Or(id.Key, keyOf(id.Name)))
 	if f == "" || f == hasUnknownStep {
 		return ""
 	}
-	return strings.Replace(f.row().toDo, "%", cmp.Or(subjectWords[subject], subject), 1) + "."
+	text, choice := f.row().toDo, "$1"
+	if subject == string(history.Acquire) || subject == string(stepping.Campaign) {
+		text = cmp.Or(whileTaking[f], text)
+	}
+	if server == stepping.Postgres {
+		choice = "$2"
+	}
+	return strings.Replace(byServer.ReplaceAllString(text, choice), "%", cmp.Or(subjectWords[subject], subject), 1) + "."
 }
 
 func nameOf(subject string, f fact) string { return subject + "-" + string(f) }

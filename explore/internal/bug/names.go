@@ -80,66 +80,84 @@ type row struct {
 	rule Rule
 	fact fact
 	name string // users commit it, so do not change it
-	toDo string // a change that an engineer can make
+	// toDo says what the code must do, and not why it fails, because the trace does not show the code. {A|B} is A for
+	// Redis, and B for PostgreSQL. A lock in explore/testdata/todo follows each text to the letter.
+	toDo string
 }
+
+// These texts serve several facts.
+const (
+	writeIfOwner = "Let the % write only if the stored owner value equals its own. Compare and write in {one script|one statement, with the owner in its WHERE}"
+	takeIfFree   = "{Let the % change the lock only if it is free or has its own owner value, with the same key for all clients. Check and write in one step: SET with NX and PX, or one script" +
+		"|Give each lock or permit one row with a unique key. Take it only with INSERT … ON CONFLICT DO UPDATE, which writes a new owner value and lease WHERE the old lease has ended. The % has won if a row has changed}"
+	setLease       = "Let the % set the lease that its caller asked for, and do not add the time that is left{. EX and EXPIRE take seconds, PX and PEXPIRE milliseconds|}"
+	cleanUp        = "Draw a new owner value for each acquire. If the acquire fails, times out or is cancelled, send a release for that value before you return. If that fails too, the lock stays for one lease"
+	keepRenewing   = "Send a renewal every third of the lease, from each successful acquire until the last release of its holder. Count that pause from the last request, not from its reply"
+	tellAfterLease = "If a renewal fails, try again, and tell the holder when a whole lease has passed without a success"
+	reconnect      = "After an error, reset the state that the call has left in the client. Open a new connection{, and send the scripts again|}"
+	keepAsking     = "Let a waiter sleep for at most a tenth of the lease, and then try again, even if no signal has come"
+)
+
+// whileTaking replaces the texts that do not fit a call which takes the lock.
+var whileTaking = map[fact]string{ignoresOwner: takeIfFree, checksTooEarly: takeIfFree, leavesLock: cleanUp}
 
 // table has causes before their consequences. Of several facts about one step or one failure, the first names the bug.
 var table = []row{
-	{1, ignoresOwner, "%-ignores-owner", "In the %, compare the owner and write in one step: one script in Redis, or one statement with the owner in its WHERE"},
-	{1, checksTooEarly, "%-checks-too-early", "Move the check and the write of the % into one step: one script in Redis, or one statement with the check in its WHERE"},
+	{1, ignoresOwner, "%-ignores-owner", writeIfOwner},
+	{1, checksTooEarly, "%-checks-too-early", writeIfOwner},
 	{1, hitsNextHold, "%-hits-next-hold", "Draw a new random owner value for each acquire, and let the % compare it in the step that writes"},
 	{1, removesLock, "%-removes-lock", "Delete the lock only in the last release of its holder, and never in another call or thread"},
 	{1, retakesLock, "renewal-retakes-lock", "Let a renewal only extend a lock that still has its owner value. If that is gone, tell the holder"},
-	{1, trustsSession, "lock-trusts-session", "Connect past the pooler for this lock, or use a lock that ends with its transaction. If you use no such pooler, accept this bug"},
+	{1, trustsSession, "lock-trusts-session", "Connect past the pooler for this lock, or take it with pg_try_advisory_xact_lock in a transaction that stays open during the work. If you use no such pooler, accept this bug"},
 
 	{8, floodsServer, "call-floods-server", "Wait for each reply before the next try, pause between tries, and limit their number"},
 	{8, neverReturns, "call-never-returns", "Give each command and each retry loop a timeout, and return an error when it ends"},
 	{8, endsEarly, "wait-ends-early", "Keep trying until the caller's wait is over, also after an error"},
 	{8, endsLate, "wait-ends-late", "Compute the deadline once at the call, and cut each pause and timeout to the time that is left"},
 	{8, raises, "%-raises", "Run the % once without a fault, and fix the error that it raises"},
-	{8, crashes, "process-crashes", "Catch errors in each background thread and task, and add an error handler to the connection"},
+	{8, crashes, "process-crashes", "Catch errors in each background thread and task, and add an error handler to the connection. " + tellAfterLease},
 
-	{4, mixesUnits, "%-mixes-units", "Convert the lease to the unit of the command in the %: EX and EXPIRE take seconds, PX and PEXPIRE milliseconds"},
-	{4, setsLongLease, "%-sets-long-lease", "Pass the lease of the caller to the command of the %, and do not add it to the time that is left"},
+	{4, mixesUnits, "%-mixes-units", setLease},
+	{4, setsLongLease, "%-sets-long-lease", setLease},
 	{4, setsNoLease, "%-sets-long-lease", "Set the value and its expiry in one command of the %, such as SET with NX and PX, or in one script"},
-	{4, setsShortLease, "%-claims-too-much", "Pass the lease of the caller to the command of the %, in the unit of that command, and round it up"},
-	{4, trustsClock, "lock-trusts-clock", "Let the server's clock end the lease: use PX in Redis, or clock_timestamp() in PostgreSQL. In the client, use a monotonic clock"},
+	{4, setsShortLease, "%-claims-too-much", setLease},
+	{4, trustsClock, "lock-trusts-clock", "Let the server's clock end the lease: use {PX, or TIME in a script|clock_timestamp()}. In the client, use a monotonic clock"},
 	{4, trustsZone, "lock-trusts-time-zone", "Store the end of the lease as timestamptz, or in UTC"},
 
-	{3, outlivesCancel, "%-outlives-cancel", "When the % is cancelled, send a release for its owner value from code that the cancellation does not stop"},
-	{2, runsTwice, "%-runs-twice", "Turn off the client's automatic retries for the %, or let a second copy find the result of the first, and change nothing"},
-	{3, outlivesError, "%-outlives-error", "When the % fails or times out, send a release for its owner value before you return the error"},
-	{3, outlivesLag, "%-outlives-lag", "When no replica confirms the %, send a release for its owner value before you return the error"},
-	{3, dropsGrant, "%-drops-grant", "When the % has taken the lock and does not report a success, release it by its owner value"},
+	{3, outlivesCancel, "%-outlives-cancel", cleanUp},
+	{2, runsTwice, "%-runs-twice", "Let a second copy of the % recognise the first by a value that is new for each call, such as a random owner value. It then changes nothing, and reports success. Without retries, the report ends, but a lost reply can still block the lock for a lease"},
+	{3, outlivesError, "%-outlives-error", cleanUp},
+	{3, outlivesLag, "%-outlives-lag", cleanUp},
+	{3, dropsGrant, "%-drops-grant", cleanUp},
 	{3, outlivesProgram, "renewal-outlives-program", "Run the renewals in a daemon thread, or in a timer that does not keep the process alive"},
-	{3, blocksOthers, "%-blocks-others", "Give each entry of a client its own end, and let the next acquire remove the entries that have ended"},
+	{3, blocksOthers, "%-blocks-others", "Store an end with each holder and waiter, by the server's clock, and let each acquire remove those that have ended. A holder that works for longer must then renew"},
 
-	{5, ignoresReplica, "acquire-ignores-replica", "After the acquire, send WAIT on the same connection, and release the lock if no replica confirms. A failover can still lose it, so also guard the data"},
-	{6, fallsBehind, "renewal-falls-behind", "Start each renewal a third of the lease after the last one was sent, and not after its reply"},
-	{6, goesUnnoticed, "loss-goes-unnoticed", "Start a timer for the lease with each renewal that you send. If it fires before a later renewal has succeeded, tell the holder"},
-	{6, stopsAfterError, "renewal-stops-after-error", "Catch the error inside the renewal loop, and try again. Tell the holder when a whole lease has passed without a success"},
-	{6, stopsAfterDowngrade, "renewal-stops-after-downgrade", "Keep the renewals running until the last release of the holder"},
+	{5, ignoresReplica, "acquire-ignores-replica", "After each acquire and renewal, send WAIT for all replicas on the same connection, with a timeout well below the lease. If one does not confirm, release the lock and report a failure. A failover can still lose the lock, so also guard the data"},
+	{6, fallsBehind, "renewal-falls-behind", keepRenewing},
+	{6, goesUnnoticed, "loss-goes-unnoticed", "Read a monotonic clock before you send the acquire and each renewal. Tell the holder when one lease has passed since the last of them that succeeded, also while a command hangs. The holder must then stop its work"},
+	{6, stopsAfterError, "renewal-stops-after-error", "Catch errors inside the renewal loop. " + tellAfterLease},
+	{6, stopsAfterDowngrade, "renewal-stops-after-downgrade", keepRenewing},
 	{3, outlivesRelease, "renewal-outlives-release", "Stop the renewals of a hold in its last release, before you delete the lock, so that they also stop if the delete fails"},
-	{6, hasNoEffect, "renewal-has-no-effect", "Read the reply of each renewal. If it has not extended the lock, tell the holder"},
-	{6, stopsAfterLeave, "renewal-stops-after-leave", "Keep the renewals running until the last release of the holder"},
-	{6, neverStarts, "renewal-never-starts", "Start the renewals with each successful acquire, also after an earlier hold or an error"},
-	{6, stopsEarly, "renewal-stops-early", "Renew in a loop until the release. If you limit the renewals, tell the holder at that limit"},
+	{6, hasNoEffect, "renewal-has-no-effect", "Renew with the key and the owner value of the acquire, and read the reply. If it has not extended the lock, tell the holder"},
+	{6, stopsAfterLeave, "renewal-stops-after-leave", keepRenewing},
+	{6, neverStarts, "renewal-never-starts", keepRenewing},
+	{6, stopsEarly, "renewal-stops-early", keepRenewing},
 
-	{3, leavesLock, "%-leaves-lock", "Let the % remove the lock, with the key and the owner value of the acquire. Unlock an advisory lock on the connection that took it"},
-	{7, reliesOnSignal, "wait-relies-on-signal", "Limit each sleep of a waiter to the rest of the holder's lease, and then try again without a signal"},
-	{7, missesWakeUp, "wait-misses-wake-up", "Subscribe first, then try once more, and only then sleep"},
-	{7, failsWhileFree, "acquire-fails-while-free", "After an error, reset the state of the client: open a new connection, and load the scripts again"},
+	{3, leavesLock, "%-leaves-lock", "Let the release remove the lock, with the key and the owner value of the acquire{|. Unlock an advisory lock on the connection that took it}"},
+	{7, reliesOnSignal, "wait-relies-on-signal", keepAsking},
+	{7, missesWakeUp, "wait-misses-wake-up", keepAsking},
+	{7, failsWhileFree, "acquire-fails-while-free", reconnect},
 
-	{5, comesTooLate, "success-comes-too-late", "Read a monotonic clock before you send the command. If the lease has passed when the reply comes, report a failure"},
+	{5, comesTooLate, "success-comes-too-late", "Read a monotonic clock before you send the command. If the lease has passed when the reply comes, release the lock and report a failure. Work that outlasts the rest of the lease stays unprotected, so also guard the data"},
 	{5, claimsTooMuch, "%-claims-too-much", "Let the % report a success only if the server's reply confirms it, and count the lease from before the request"},
-	{5, ignoresHolder, "acquire-ignores-holder", "Check and take the lock in one step, with the same key or row for all clients: SET with NX and PX in Redis, or one statement with the check in its WHERE"},
+	{5, ignoresHolder, "acquire-ignores-holder", takeIfFree},
 	{5, refusesHolder, "reenter-refuses-holder", "In the acquire, compare the stored owner with the caller, and count an entry if they are equal"},
 	{5, looksExpired, "grant-looks-expired", "Compute the end of the lease from the time of the last try, in one unit and with one clock"},
 	{5, hidesLoss, "release-hides-loss", "Return an error from the release if the server no longer had the caller's owner value"},
-	{5, goesBack, "token-goes-back", "Increment the token in the step that takes the lock, and keep its counter without an expiry"},
+	{5, goesBack, "token-goes-back", "Increment the token in the step that takes the lock, and keep its counter without an expiry. A server that loses its data still resets it"},
 	{1, isShared, "owner-is-shared", "Draw a new random owner value for each acquire"},
 
-	{5, ignoresLeader, "campaign-ignores-leader", "Give each candidate its own identity, and check and take the lease in one step: SET with NX and PX in Redis, or one statement with the check in its WHERE"},
+	{5, ignoresLeader, "campaign-ignores-leader", "Give each candidate its own owner value. " + takeIfFree},
 	{6, losesLease, "leader-loses-lease", "Renew after a third of the lease, and step down when a whole lease has passed without a successful renewal"},
 	{5, stepsDown, "leader-steps-down", "Count the lease from the try that has won or renewed it, and step down only when it ends or a renewal is refused"},
 	{6, awaitsReply, "leader-awaits-reply", "Give each command a timeout below the lease, and step down by a monotonic clock when the lease ends"},
@@ -148,7 +166,7 @@ var table = []row{
 	{3, outlivesStop, "%-outlives-stop", "In stop, end the loop and wait for its current try. Then clear the role, and release the lease"},
 	{3, outlivesLeader, "lock-outlives-leader", "Release the lock when the leader stops or steps down, and give it a lease for the case that the leader dies"},
 	{7, givesUp, "campaign-gives-up", "Catch errors inside the campaign loop, and go on after a lost lease. If your program exits then, tell the kit with exits"},
-	{7, keepsFailing, "campaign-keeps-failing", "After an error, reset the state of the candidate: open a new connection, and load the scripts again"},
+	{7, keepsFailing, "campaign-keeps-failing", reconnect},
 	{8, neverEnds, "stop-never-ends", "Let stop interrupt the wait of the campaign, and give its release a timeout"},
 
 	{0, hasUnknownStep, "%-has-unknown-step", ""},

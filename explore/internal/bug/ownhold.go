@@ -51,6 +51,9 @@ func (x *Failure) trespass(c *command, m meeting) breach {
 	b.suspect = !b.decisive
 	switch read := x.readBefore(c); {
 	case read == nil:
+	case c.taker != nil && read.ranAfter(c.taker): // no race: the check has seen the other hold
+		b.was = nameOf(b.call, checksTooEarly)
+		b.words += ". That hold had begun before the call sent " + read.title()
 	case m.rival == nil:
 		b.fact = checksTooEarly
 		b.words += ". The call had sent " + read.title() + " before, as a separate command"

@@ -1,6 +1,8 @@
 package bug
 
 import (
+	"os"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -159,11 +161,28 @@ func TestHoldersOfDifferentKeys(t *testing.T) {
 	}
 }
 
-func TestEachKnownStepHasAToDo(t *testing.T) {
-	for _, r := range table {
-		toDo := Identity{Name: nameOf("release", r.fact)}.ToDo()
-		if (toDo == "") != (r.fact == hasUnknownStep) || strings.Contains(toDo, "%") {
-			t.Errorf("%s: %q", r.name, toDo)
+// TestEachToDoRemovesItsBug in package explore runs these locks.
+func TestALockFollowsEachToDo(t *testing.T) {
+	var followed []string
+	for _, file := range []string{"on_redis", "on_postgres", "elections"} {
+		text, err := os.ReadFile("../../testdata/todo/" + file + ".py")
+		if err != nil {
+			t.Fatal(err)
 		}
+		followed = append(followed, strings.Fields(string(text))...)
+	}
+	for _, r := range table[:hasUnknownStep.rank()] {
+		for _, server := range []string{"", stepping.Postgres} {
+			isFollowed := func(subject string) bool {
+				toDo := Identity{Name: nameOf(subject, r.fact)}.ToDo(server)
+				return toDo != "" && strings.Contains(strings.Join(followed, " "), "): "+toDo+`"""`)
+			}
+			if !slices.ContainsFunc([]string{"acquire", "extend", "release", "campaign"}, isFollowed) {
+				t.Errorf("no lock follows the advice for %s on the server %q: %s", r.name, server, r.toDo)
+			}
+		}
+	}
+	if toDo := (Identity{Name: nameOf("release", hasUnknownStep)}).ToDo(""); toDo != "" {
+		t.Errorf("an unknown step gets the advice %q", toDo)
 	}
 }

@@ -94,7 +94,7 @@ func (r *Report) remedy(c Case) string {
 	case isOwn && c.Test == bug.Unclear: // the cause is a guess
 		return ""
 	case isOwn:
-		return c.Identity().ToDo()
+		return c.Identity().ToDo(r.Subject.Server)
 	case c.Newer != "":
 		return "Search " + c.Newer + ", which may have a fix. If the bug shows there too, report it."
 	case c.Harm == cause.TwoHolders, c.Harm == cause.TwoLeaders, c.Harm == cause.LostHold:

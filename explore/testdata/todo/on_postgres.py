@@ -1,0 +1,185 @@
+"""Like on_redis.py, for locks in PostgreSQL. They use psycopg2, which Debian installs for /usr/bin/python3."""
+import contextlib
+import datetime
+import pathlib
+import secrets
+import sys
+import time
+
+import psycopg2
+
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[3] / "examples/hosts"))
+from hostkit import Grant, TooLate, postgres_url, serve
+
+FIXED = "fixed" in sys.argv
+END = "{now} + %(ttl)s * interval '1 ms'"
+TAKE = f"""INSERT INTO locks VALUES (%(name)s, %(owner)s, {END})
+    ON CONFLICT (name) DO UPDATE SET owner = excluded.owner, until = excluded.until WHERE locks.until <= {{now}}"""
+HELD = "SELECT FROM locks WHERE name = %(name)s AND until > {now}"
+OWN = "name = %(name)s AND owner = %(owner)s AND until > {now}"
+
+
+class Lock:
+    columns = "name text PRIMARY KEY, owner text, until timestamptz"
+    autocommit = True
+    db = None
+
+    @classmethod
+    def open(cls, init):
+        cls.url = postgres_url(init)
+        cls("", 0).send(f"SELECT pg_advisory_xact_lock(1); CREATE TABLE IF NOT EXISTS locks ({cls.columns})")
+        cls.db.commit()
+        return lambda name: cls(name, init["ttl_ms"]).acquire()
+
+    def __init__(self, name, ttl):
+        self.name, self.ttl, self.owner = name, ttl, secrets.token_hex(16)
+
+    def now(self):
+        return "clock_timestamp()"
+
+    def send(self, sql):
+        """Returns the cursor."""
+        if not self.db or self.db.closed:
+            type(self).db = psycopg2.connect(self.url)
+            self.db.autocommit = self.autocommit
+        try:
+            cursor = self.db.cursor()
+            cursor.execute(sql.format(now=self.now()), vars(self))
+            return cursor
+        except psycopg2.Error:
+            self.after_error()
+            raise
+
+    def after_error(self):
+        self.db.close()
+
+    def change(self, sql):
+        changed = self.send(sql).rowcount > 0
+        self.db.commit()
+        return changed
+
+    def acquire(self):
+        since = time.monotonic()
+        if not self.take():
+            return None
+        if time.monotonic() - since >= self.ttl / 1000:
+            raise TooLate
+        return Grant(self.release, since=since)
+
+    def take(self):
+        return self.change(TAKE)
+
+    def release(self):
+        return self.change("DELETE FROM locks WHERE " + OWN)
+
+
+class NoUniqueKey(Lock):
+    """acquire-ignores-holder (contention,switch): Give each lock or permit one row with a unique key. Take it only with INSERT …
+    ON CONFLICT DO UPDATE, which writes a new owner value and lease WHERE the old lease has ended. The acquire has won if a
+    row has changed."""
+
+    columns = Lock.columns if FIXED else Lock.columns.replace(" PRIMARY KEY", "")
+
+    def take(self):
+        return self.change(TAKE if FIXED else f"INSERT INTO locks SELECT %(name)s, %(owner)s, {END} WHERE NOT EXISTS ({HELD})")
+
+
+class InsertThenLook(NoUniqueKey):
+    """acquire-ignores-holder (contention,switch): Give each lock or permit one row with a unique key. Take it only with INSERT …
+    ON CONFLICT DO UPDATE, which writes a new owner value and lease WHERE the old lease has ended. The acquire has won if a
+    row has changed."""
+
+    autocommit = False
+
+    def take(self):
+        if FIXED:
+            return self.change(TAKE)
+        self.send(f"INSERT INTO locks VALUES (%(name)s, %(owner)s, {END})")
+        if self.send(HELD + " AND owner <> %(owner)s").rowcount:
+            return self.db.rollback()
+        self.db.commit()
+        return True
+
+
+class DeleteByName(Lock):
+    """release-ignores-owner (contention,overstayer,overrun): Let the release write only if the stored owner value equals its
+    own. Compare and write in one statement, with the owner in its WHERE."""
+
+    def release(self):
+        return self.change("DELETE FROM locks WHERE name = %(name)s" + (" AND owner = %(owner)s" if FIXED else ""))
+
+
+class ClientClock(Lock):
+    """lock-trusts-clock (contention,clock-ahead): Let the server's clock end the lease: use clock_timestamp(). In the client,
+    use a monotonic clock."""
+
+    def now(self):
+        return super().now() if FIXED else f"to_timestamp({time.time()})"
+
+
+class LocalTime(Lock):
+    """lock-trusts-time-zone (contention,time-zone): Store the end of the lease as timestamptz, or in UTC."""
+
+    def now(self):
+        return f"'{datetime.datetime.now(datetime.timezone.utc if FIXED else None)}'::timestamptz"
+
+
+class LongLease(Lock):
+    """acquire-sets-long-lease (contention,dead-holder,switch): Let the acquire set the lease that its caller asked for, and do
+    not add the time that is left."""
+
+    def take(self):
+        return self.change(TAKE if FIXED else TAKE.replace("1 ms", "10 ms"))
+
+
+class AbortedTransaction(Lock):
+    """acquire-fails-while-free (contention,read-only): After an error, reset the state that the call has left in the client.
+    Open a new connection."""
+
+    autocommit = False
+
+    def after_error(self):
+        if FIXED:
+            self.db.close()
+
+
+class Advisory(Lock):
+    def acquire(self):
+        return Grant(self.release, lost=lambda: False) if self.take() else None
+
+    def take(self):
+        return self.send("SELECT pg_try_advisory_lock(7)").fetchone()[0]
+
+    def release(self):
+        return self.send("SELECT pg_advisory_unlock(7)").fetchone()[0]
+
+
+class SessionLock(Advisory):
+    """lock-trusts-session (contention,pooler): Connect past the pooler for this lock, or take it with
+    pg_try_advisory_xact_lock in a transaction that stays open during the work. If you use no such pooler, accept this bug."""
+
+    autocommit = not FIXED
+
+    def take(self):
+        if not FIXED:
+            return super().take()
+        return self.send("SELECT pg_try_advisory_xact_lock(7)").fetchone()[0] or self.db.rollback()
+
+    def release(self):
+        return self.db.commit() if FIXED else super().release()
+
+
+class OtherConnection(Advisory):
+    """release-leaves-lock (contention,switch): Let the release remove the lock, with the key and the owner value of the acquire.
+    Unlock an advisory lock on the connection that took it."""
+
+    def release(self):
+        if FIXED:
+            return super().release()
+        with contextlib.closing(psycopg2.connect(self.url)) as other:
+            other.cursor().execute("SELECT pg_advisory_unlock(7)")
+        return True
+
+
+CASE = globals()[sys.argv[1]]
+serve(CASE.open, silent_loss=issubclass(CASE, Advisory))

@@ -1,0 +1,614 @@
+"""Locks with one bug each. The argument names a class. With "fixed", it follows its "To do" to the letter.
+
+Each docstring has the name of the bug, the part of a search that shows it, and that text. todo_test.go reads them.
+"""
+import contextlib
+import os
+import pathlib
+import secrets
+import select
+import socket
+import sys
+import threading
+import time
+
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[3] / "examples/hosts/testdata/locks"))
+from plain import CLOCK, DELETE, FIXED, IF_OWNER, RENEW, Grant, Lock, Node
+
+CLIENT = secrets.token_hex(16)
+IF_FREE_OR_OWN = "if (redis.call('GET', KEYS[1]) or ARGV[1]) ~= ARGV[1] then return 0 end "
+TAKE = "redis.call('SET', KEYS[1], ARGV[1], 'PX', ARGV[2]) return 1"
+
+
+class Plain(Lock):
+    can = {}
+
+    def clean_up(self):
+        with contextlib.suppress(OSError):
+            self.script(DELETE)
+
+    def is_replicated(self):
+        wanted = sys.argv.count("replica")
+        return self.redis.call("WAIT", wanted, self.ttl // 5) >= wanted
+
+
+class WrongComparison(Plain):
+    """release-ignores-owner (contention,overrun): Let the release write only if the stored owner value equals its own.
+    Compare and write in one script."""
+
+    def release(self):
+        if FIXED:
+            return self.script(DELETE)
+        return self.redis.call("GET", self.key) is not None and self.redis.call("DEL", self.key)
+
+
+class LookThenExtend(Plain):
+    """extend-checks-too-early (contention,expire-before-request): Let the extend write only if the stored owner value equals
+    its own. Compare and write in one script."""
+
+    def extend(self):
+        if FIXED:
+            return self.script(RENEW)
+        return self.redis.call("GET", self.key) == self.owner and self.redis.call("PEXPIRE", self.key, self.ttl)
+
+
+class LookThenSet(Plain):
+    """acquire-checks-too-early (contention,switch): Let the acquire change the lock only if it is free or has its own owner
+    value, with the same key for all clients. Check and write in one step: SET with NX and PX, or one script."""
+
+    def take(self):
+        if FIXED:
+            return super().take()
+        return self.redis.call("EXISTS", self.key) == 0 and self.redis.call("PSETEX", self.key, self.ttl, self.owner)
+
+
+class OwnerOfClient(Plain):
+    """release-hits-next-hold (contention,lost-request): Draw a new random owner value for each acquire, and let the release
+    compare it in the step that writes."""
+
+    def take(self):
+        self.owner = secrets.token_hex(16) if FIXED else CLIENT
+        return super().take()
+
+
+class OwnerOfAll(Plain):
+    """owner-is-shared (contention,overrun): Draw a new random owner value for each acquire."""
+
+    def take(self):
+        self.owner = secrets.token_hex(16) if FIXED else "worker"
+        return super().take()
+
+
+class ExtendTakesAnew(Plain):
+    """renewal-retakes-lock (brief-rival,expire-before-request): Let a renewal only extend a lock that still has its
+    owner value. If that is gone, tell the holder."""
+
+    def extend(self):
+        return super().extend() or not FIXED and self.take()
+
+
+class Reentrant(Plain):
+    can = {"reentry": True}
+    held = {}  # by key: the owner value, while this client has the lock
+
+    def take(self):
+        self.nested = self.key in self.held
+        if self.nested:
+            self.owner = self.held[self.key]
+            return self.enter_again()
+        return super().take()
+
+    def acquire(self):
+        grant = super().acquire()
+        if grant:
+            self.held[self.key] = self.owner
+        return grant
+
+    def enter_again(self):
+        return self.script(RENEW)
+
+    def leave(self):
+        return True
+
+    def release(self):
+        if self.nested:
+            return self.leave()
+        del self.held[self.key]
+        return super().release()
+
+
+class InnerRelease(Reentrant):
+    """release-removes-lock (reentry,switch): Delete the lock only in the last release of its holder, and never in another
+    call or thread."""
+
+    def leave(self):
+        return FIXED or self.script(DELETE)
+
+
+class NoReentry(Reentrant):
+    """reenter-refuses-holder (reentry,switch): In the acquire, compare the stored owner with the caller, and count an entry
+    if they are equal."""
+
+    def enter_again(self):
+        return self.script(RENEW) if FIXED else Lock.take(self)
+
+
+class Retrying(Plain):
+    def take(self):
+        with contextlib.suppress(OSError):
+            return self.try_once()
+        return self.after_error()
+
+    def try_once(self):
+        return Lock.take(self)
+
+
+class Flood(Retrying):
+    """call-floods-server (contention,lost-request): Wait for each reply before the next try, pause between tries, and limit
+    their number."""
+
+    def after_error(self):
+        self.redis.call("PING")
+        while not FIXED:
+            self.redis.send("EVAL", IF_FREE_OR_OWN + TAKE, 1, self.key, self.owner, self.ttl)
+        for _ in range(3):
+            if self.script(IF_FREE_OR_OWN + TAKE):
+                return True
+            time.sleep(0.01)
+        return False
+
+
+class EndlessRetry(Plain):
+    """call-never-returns (contention,lost-reply): Give each command and each retry loop a timeout, and return an error when
+    it ends."""
+
+    def release(self):
+        with contextlib.suppress(OSError):
+            return super().release()
+        end = time.monotonic() + self.ttl / 2000
+        while not super().release():
+            if FIXED and time.monotonic() > end:
+                raise TimeoutError
+            time.sleep(0.1)
+        return True
+
+
+class BlindRetry(Retrying):
+    """acquire-runs-twice (contention,lost-reply): Let a second copy of the acquire recognise the first by a value that is new
+    for each call, such as a random owner value. It then changes nothing, and reports success. Without retries, the report
+    ends, but a lost reply can still block the lock for a lease."""
+
+    def after_error(self):
+        return self.try_once() or FIXED and self.redis.call("GET", self.key) == self.owner
+
+
+class SwallowedError(Retrying):
+    """acquire-outlives-error (contention,lost-reply): Draw a new owner value for each acquire. If the acquire fails, times
+    out or is cancelled, send a release for that value before you return. If that fails too, the lock stays for one lease."""
+
+    def after_error(self):
+        if FIXED:
+            self.clean_up()
+        return False
+
+
+class Cancelled(Plain):
+    """acquire-outlives-cancel (callers,cancel): Draw a new owner value for each acquire. If the acquire fails, times out or is
+    cancelled, send a release for that value before you return. If that fails too, the lock stays for one lease."""
+
+    can = {"cancel": True}
+
+    def __init__(self, key, ttl_ms, on_cancel):
+        super().__init__(key, ttl_ms)
+        self.cancelled = threading.Event()
+        on_cancel(self.cancelled.set)
+
+    def take(self):
+        taken = super().take()
+        if not self.cancelled.wait(0.001):
+            return taken
+        if FIXED:
+            self.clean_up()
+        return False
+
+
+class Unconfirmed(Plain):
+    """acquire-outlives-lag (contention,lag): Draw a new owner value for each acquire. If the acquire fails, times out or is
+    cancelled, send a release for that value before you return. If that fails too, the lock stays for one lease."""
+
+    can = {"synced": True}
+
+    def take(self):
+        if super().take() and self.is_replicated():
+            return True
+        if FIXED:
+            self.clean_up()
+        return False
+
+
+class NoWait(Plain):
+    """acquire-ignores-replica (contention,takeover): After each acquire and renewal, send WAIT for all replicas on the same
+    connection, with a timeout well below the lease. If one does not confirm, release the lock and report a failure. A
+    failover can still lose the lock, so also guard the data."""
+
+    can = {"synced": True}
+
+    def confirmed(self):
+        if not FIXED or self.is_replicated():
+            return True
+        self.clean_up()
+        return False
+
+    def take(self):
+        return super().take() and self.confirmed()
+
+    def extend(self):
+        return super().extend() and self.confirmed()
+
+
+class Typo(Plain):
+    """release-raises (contention,switch): Run the release once without a fault, and fix the error that it raises."""
+
+    def release(self):
+        released = super().release()
+        return released if FIXED else released.deleted
+
+
+class Seconds(Plain):
+    """acquire-mixes-units (contention,dead-holder,switch): Let the acquire set the lease that its caller asked for, and do not
+    add the time that is left. EX and EXPIRE take seconds, PX and PEXPIRE milliseconds."""
+
+    def take(self):
+        return self.redis.call("SET", self.key, self.owner, "NX", "PX" if FIXED else "EX", self.ttl)
+
+
+class GrowingLease(Plain):
+    """extend-sets-long-lease (many-extends): Let the extend set the lease that its caller asked for, and do not add the time
+    that is left. EX and EXPIRE take seconds, PX and PEXPIRE milliseconds."""
+
+    def extend(self):
+        left = "0" if FIXED else "redis.call('PTTL', KEYS[1])"
+        return self.script(IF_OWNER + f"return redis.call('PEXPIRE', KEYS[1], ARGV[2] + {left})")
+
+
+class ExpiryApart(Plain):
+    """acquire-sets-no-lease (contention,death): Set the value and its expiry in one command of the acquire, such as SET with NX
+    and PX, or in one script."""
+
+    def take(self):
+        if FIXED:
+            return super().take()
+        return self.redis.call("SETNX", self.key, self.owner) and self.redis.call("PEXPIRE", self.key, self.ttl)
+
+
+class Semaphore(Plain):
+    can = {"permits": 2}
+    hold = "redis.call('ZADD', KEYS[1], now + ARGV[2], ARGV[1]) return 1"
+
+    def sweep(self):
+        return CLOCK + "redis.call('ZREMRANGEBYSCORE', KEYS[1], '-inf', now) "
+
+    def take(self):
+        return self.script(self.sweep() + "if redis.call('ZCARD', KEYS[1]) >= 2 then return 0 end " + self.hold)
+
+    def extend(self):
+        return self.script(self.sweep() + "if not redis.call('ZSCORE', KEYS[1], ARGV[1]) then return 0 end " + self.hold)
+
+    def release(self):
+        return self.script("return redis.call('ZREM', KEYS[1], ARGV[1])")
+
+
+class ClientClock(Semaphore):
+    """lock-trusts-clock (contention,clock-ahead): Let the server's clock end the lease: use PX, or TIME in a script. In the
+    client, use a monotonic clock."""
+
+    def sweep(self):
+        return super().sweep().replace(CLOCK, CLOCK if FIXED else f"local now = {round(time.time() * 1000)} ")
+
+
+class NoSweep(Semaphore):
+    """dead-holder-blocks-others (all-dead): Store an end with each holder and waiter, by the server's clock, and let each
+    acquire remove those that have ended. A holder that works for longer must then renew."""
+
+    def sweep(self):
+        return super().sweep() if FIXED else CLOCK
+
+
+class WrongKey(Plain):
+    """release-leaves-lock (contention,switch): Let the release remove the lock, with the key and the owner value of the
+    acquire."""
+
+    def release(self):
+        self.redis.call("EVAL", DELETE, 1, self.key if FIXED else self.key + ":lock", self.owner)
+        return True
+
+
+class BrokenForEver(Plain):
+    """acquire-fails-while-free (contention,lost-request): After an error, reset the state that the call has left in the client.
+    Open a new connection, and send the scripts again."""
+
+    broken = False
+
+    def take(self):
+        if BrokenForEver.broken:
+            raise ConnectionError("the connection is closed")
+        try:
+            return super().take()
+        except OSError:
+            BrokenForEver.broken = not FIXED
+            raise
+
+
+class LateSuccess(Plain):
+    """success-comes-too-late (contention,expire-before-reply,expire-before-request): Read a monotonic clock before you send the
+    command. If the lease has passed when the reply comes, release the lock and report a failure. Work that outlasts the rest
+    of the lease stays unprotected, so also guard the data."""
+
+    can = {"block": True}
+
+    def acquire(self):
+        since = time.monotonic()
+        if not self.take():
+            return None
+        if FIXED and time.monotonic() - since >= self.ttl / 1000:
+            self.clean_up()
+            return None
+        return Grant(lambda: bool(self.release()), owner=self.owner)
+
+
+class IgnoredReply(Plain):
+    """extend-claims-too-much (contention,lost-request,overrun): Let the extend report a success only if the server's reply
+    confirms it, and count the lease from before the request."""
+
+    def extend(self):
+        if FIXED:
+            return super().extend()
+        with contextlib.suppress(OSError):
+            super().extend()
+        return True
+
+
+class SilentRelease(Plain):
+    """release-hides-loss (contention,overrun): Return an error from the release if the server no longer had the caller's owner
+    value."""
+
+    can = {"tells_loss": True}
+
+    def release(self):
+        return super().release() or not FIXED
+
+
+class ExpiringCounter(Plain):
+    """token-goes-back (contention,dead-holder,overrun): Increment the token in the step that takes the lock, and keep its
+    counter without an expiry. A server that loses its data still resets it."""
+
+    def take(self):
+        expire = "" if FIXED else "redis.call('PEXPIRE', KEYS[1] .. ':token', ARGV[2]) "
+        self.token = self.script(
+            "if not redis.call('SET', KEYS[1], ARGV[1], 'NX', 'PX', ARGV[2]) then return 0 end "
+            f"local token = redis.call('INCR', KEYS[1] .. ':token') {expire} return token")
+        return self.token
+
+    def acquire(self):
+        grant = super().acquire()
+        if grant:
+            grant.token = self.token
+        return grant
+
+
+class Waiting(Plain):
+    can = {"wait": True}
+
+    def acquire(self):
+        while not (grant := self.try_once()):
+            left = self.deadline - time.monotonic()
+            if left < 0.01:
+                return None
+            self.pause(left)
+        return grant
+
+    def try_once(self):
+        return Lock.acquire(self)
+
+    def pause(self, left):
+        time.sleep(min(left, self.ttl / 10_000))
+
+
+class Impatient(Waiting):
+    """wait-ends-early (long-wait,switch): Keep trying until the caller's wait is over, also after an error."""
+
+    def pause(self, left):
+        super().pause(left)
+        if not FIXED:
+            self.deadline = 0
+
+
+class Sleepy(Waiting):
+    """wait-ends-late (timeout,switch): Compute the deadline once at the call, and cut each pause and timeout to the time that
+    is left."""
+
+    def pause(self, left):
+        time.sleep(min(left, self.ttl / 10_000) if FIXED else 3 * self.ttl / 1000)
+
+
+class CountsFromCall(Waiting):
+    """grant-looks-expired (after-wait,long-wait,switch): Compute the end of the lease from the time of the last try, in one unit
+    and with one clock."""
+
+    def acquire(self):
+        called = time.monotonic()
+        grant = super().acquire()
+        if grant and not FIXED:
+            grant.since = called
+        return grant
+
+
+class Signalled(Waiting):
+    def release(self):
+        return self.script(IF_OWNER + "redis.call('DEL', KEYS[1]) redis.call('PUBLISH', KEYS[1], 1) return 1")
+
+    def pause(self, left):
+        listener = Node(":".join(self.redis.address), None)
+        with socket.create_connection(listener.address) as connection, connection.makefile("rwb") as listener.stream:
+            listener.call("AUTH", self.redis.password)
+            listener.call("SUBSCRIBE", self.key)
+            select.select([connection], [], [], self.sleep_for(left))
+
+
+class OnlySignal(Signalled):
+    """wait-relies-on-signal (waiter,death): Let a waiter sleep for at most a tenth of the lease, and then try again, even if no
+    signal has come."""
+
+    def sleep_for(self, left):
+        if not self.redis.call("EXISTS", self.key):
+            return 0
+        return min(left, self.ttl / 10_000) if FIXED else left
+
+
+class LateSubscription(Signalled):
+    """wait-misses-wake-up (waiter,switch): Let a waiter sleep for at most a tenth of the lease, and then try again, even if no
+    signal has come."""
+
+    def sleep_for(self, left):
+        return min(left, self.ttl / (10_000 if FIXED else 1000))
+
+
+class Renewing(Plain):
+    """Renews in the background, and tells its holder of a loss."""
+
+    daemon = True
+
+    def acquire(self):
+        self.confirmed, self.stopped, self.gone = time.monotonic(), threading.Event(), False
+        if not super().acquire():
+            return None
+        self.renewer = Lock(self.key, self.ttl)
+        self.renewer.owner, self.renewer.redis = self.owner, Node(":".join(self.redis.address), self.redis.password)
+        threading.Thread(target=self.keep, daemon=self.daemon).start()
+        return Grant(self.stop, lost=self.lost, owner=self.owner)
+
+    def keep(self):
+        sent = self.confirmed
+        while not self.stopped.wait(self.pause(sent)) and not self.lost():
+            sent = time.monotonic()
+            self.try_to_renew(sent)
+
+    def pause(self, sent):
+        return sent + self.ttl / 3000 - time.monotonic()
+
+    def try_to_renew(self, sent):
+        with contextlib.suppress(OSError):
+            self.renew(sent)
+
+    def renew(self, sent):
+        if self.renewer.extend() and not self.lost():
+            self.confirmed = sent
+        else:
+            self.gone = True
+
+    def lost(self):
+        return self.gone or time.monotonic() - self.confirmed >= self.ttl / 1000
+
+    def stop(self):
+        self.stopped.set()
+        return bool(self.release())
+
+
+class Trusting(Renewing):
+    """Tells its holder only of a refusal."""
+
+    can = {"silent_loss": True}
+
+    def lost(self):
+        return self.gone
+
+
+class LongPause(Trusting):
+    """renewal-never-starts (long-work,long-hold,switch): Send a renewal every third of the lease, from each successful acquire
+    until the last release of its holder. Count that pause from the last request, not from its reply."""
+
+    def pause(self, sent):
+        return super().pause(sent) if FIXED else 3 * self.ttl / 1000
+
+
+class PauseAfterReply(Trusting):
+    """renewal-falls-behind (slow-holder,slow): Send a renewal every third of the lease, from each successful acquire until the
+    last release of its holder. Count that pause from the last request, not from its reply."""
+
+    def pause(self, sent):
+        return super().pause(sent) if FIXED else 0.9 * self.ttl / 1000
+
+
+class OneRenewal(Trusting):
+    """renewal-stops-early (long-hold): Send a renewal every third of the lease, from each successful acquire until the last
+    release of its holder. Count that pause from the last request, not from its reply."""
+
+    def renew(self, sent):
+        super().renew(sent)
+        if not FIXED:
+            self.stopped.set()
+
+
+class NoTimer(Renewing):
+    """loss-goes-unnoticed (long-work,expire-before-request): Read a monotonic clock before you send the acquire and each
+    renewal. Tell the holder when one lease has passed since the last of them that succeeded, also while a command hangs. The
+    holder must then stop its work."""
+
+    def lost(self):
+        return super().lost() if FIXED else self.gone
+
+
+class DyingWatchdog(Renewing):
+    """renewal-stops-after-error (long-work,read-only,lost-request): Catch errors inside the renewal loop. If a renewal fails,
+    try again, and tell the holder when a whole lease has passed without a success."""
+
+    def try_to_renew(self, sent):
+        return super().try_to_renew(sent) if FIXED else self.renew(sent)
+
+    def lost(self):
+        return super().lost() if FIXED else self.gone
+
+
+class FatalWatchdog(Renewing):
+    """process-crashes (long-work,read-only,lost-request): Catch errors in each background thread and task, and add an error
+    handler to the connection. If a renewal fails, try again, and tell the holder when a whole lease has passed without a
+    success."""
+
+    def try_to_renew(self, sent):
+        threading.excepthook = lambda error: os._exit(1)
+        return super().try_to_renew(sent) if FIXED else self.renew(sent)
+
+
+class UnreadRenewal(Trusting):
+    """renewal-has-no-effect (long-work,switch): Renew with the key and the owner value of the acquire, and read the reply. If it
+    has not extended the lock, tell the holder."""
+
+    def renew(self, sent):
+        if FIXED:
+            return super().renew(sent)
+        self.renewer.owner = CLIENT
+        self.renewer.extend()
+
+
+class StopsAfterDelete(Renewing):
+    """renewal-outlives-release (contention,lost-request): Stop the renewals of a hold in its last release, before you delete the
+    lock, so that they also stop if the delete fails."""
+
+    def stop(self):
+        if FIXED:
+            return super().stop()
+        released = bool(self.release())
+        self.stopped.set()
+        return released
+
+
+class KeepsProcess(Renewing):
+    """renewal-outlives-program (program-ends): Run the renewals in a daemon thread, or in a timer that does not keep the process
+    alive."""
+
+    can = {"ends": True}
+    daemon = FIXED
+
+
+CASE = globals()[sys.argv[1]]
+CASE.run(**CASE.can)
