@@ -12,7 +12,6 @@ import (
 
 func searchRace(t *testing.T, o Options, only ...string) *Result {
 	t.Helper()
-	testtier.Rest(t, testtier.Slow)
 	testtier.Needs(t, testtier.Redis, testtier.Python, testtier.VirtualClock)
 	o.Lock, o.Depth, o.Only = "python3 -S testdata/generated/"+o.Lock, 1, append(only, "contention")
 	r, err := Search(t.Context(), o)
@@ -23,11 +22,15 @@ func searchRace(t *testing.T, o Options, only ...string) *Result {
 }
 
 func TestTwoSingleStatementsOverlap(t *testing.T) {
+	testtier.In(t, testtier.CI, testtier.Long)
 	for design, isBroken := range map[string]bool{
 		"simple": true, "extended": true, "transaction": true,
 		"simple UNIQUE": false, "extended UNIQUE": false, "simple UNIQUE INITIALLY DEFERRED": false,
 	} {
 		t.Run(design, func(t *testing.T) {
+			if design != "extended" && design != "simple UNIQUE" {
+				testtier.In(t, testtier.Long)
+			}
 			testtier.Needs(t, testtier.Postgres)
 			r := searchRace(t, Options{Lock: "insert_lock.py " + design, Server: "postgres"}, "switch")
 			bugs := r.report.Bugs()
@@ -42,6 +45,7 @@ func TestTwoSingleStatementsOverlap(t *testing.T) {
 }
 
 func TestRaceOfTwoSwitchesIsFoundAtTheFirstLevel(t *testing.T) {
+	testtier.In(t, testtier.CI)
 	r := searchRace(t, Options{Lock: "getset_lock.py TwoSwitches"}, "switch")
 	needsTwo := func(c search.Case) bool { return c.Key == "acquire-checks-too-early" && len(c.Deviations) == 2 }
 	if !slices.ContainsFunc(r.report.Faults(), needsTwo) {
@@ -50,6 +54,7 @@ func TestRaceOfTwoSwitchesIsFoundAtTheFirstLevel(t *testing.T) {
 }
 
 func TestLateSuccessIsNotBlamedOnATakeover(t *testing.T) {
+	testtier.In(t, testtier.CI)
 	r := searchRace(t, Options{Lock: "getset_lock.py LateTakeover"}, "expire-before-reply")
 	if bugNames(r) != "success-comes-too-late" {
 		t.Errorf("got %+v: %s", r.report.Bugs(), r.Answer())

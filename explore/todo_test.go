@@ -1,7 +1,6 @@
 package explore
 
 import (
-	"flag"
 	"os"
 	"os/exec"
 	"regexp"
@@ -13,8 +12,6 @@ import (
 	"lockchaos/internal/testtier"
 	"lockchaos/results"
 )
-
-var followAll = flag.Bool("todo", false, "follow each To do")
 
 // advised is a class in testdata/todo.
 type advised struct {
@@ -100,12 +97,11 @@ func (a advised) expectNoMistakeInHammer(t *testing.T, program string) {
 }
 
 func TestEachToDoRemovesItsBug(t *testing.T) {
-	if !*followAll {
-		t.Skip("make generated-test runs this")
-	}
+	testtier.In(t, testtier.Generated)
 	program := testtier.Program(t, "..")
 	for _, a := range advisedLocks(t) {
 		t.Run(a.file+"."+a.class, func(t *testing.T) {
+			t.Parallel()
 			t.Run("before", a.expectAdvice)
 			t.Run("after", a.expectNoBug)
 			if a.file != "elections" { // hammer takes only locks

@@ -68,6 +68,22 @@ class BlindTake(Elector):
         return super().take() if FIXED else self.redis.call("SET", self.key, self.owner, "PX", round(self.ttl * 1000))
 
 
+class OwnerOfAll(Elector):
+    """owner-is-shared (contention,expire-before-request): Draw a new random owner value for each acquire."""
+
+    def take(self):
+        self.owner = secrets.token_hex(16) if FIXED else "worker"
+        return super().take()
+
+    def release(self):
+        with contextlib.suppress(OSError):
+            self.redis.call("WATCH", self.key)
+            if self.redis.call("GET", self.key) == self.owner:
+                self.redis.call("MULTI")
+                self.redis.call("DEL", self.key)
+                self.redis.call("EXEC")
+
+
 class SlowRenewal(Elector):
     """leader-loses-lease (contention,switch): Renew after a third of the lease, and step down when a whole lease has passed
     without a successful renewal."""

@@ -71,14 +71,6 @@ class OwnerOfClient(Plain):
         return super().take()
 
 
-class OwnerOfAll(Plain):
-    """owner-is-shared (contention,overrun): Draw a new random owner value for each acquire."""
-
-    def take(self):
-        self.owner = secrets.token_hex(16) if FIXED else "worker"
-        return super().take()
-
-
 class ExtendTakesAnew(Plain):
     """renewal-retakes-lock (brief-rival,expire-before-request): Let a renewal only extend a lock that still has its
     owner value. If that is gone, tell the holder."""
