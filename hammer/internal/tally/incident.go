@@ -169,12 +169,18 @@ func (c *counter) conflicts() (all []*conflict, byGrant map[*facts.Grant]*part) 
 	return all, byGrant
 }
 
-func (c *counter) pairs() (all []pair) {
-	for _, intervals := range [][]facts.Interval{c.lock.Promises, c.working} {
-		for rival, open := range c.r.Admits(intervals).Excess {
-			for _, first := range open {
-				all = append(all, pair{c.r.Grants[first.Grant], c.r.Grants[rival.Grant]})
-			}
+func (c *counter) pairs() []pair {
+	mayShare := func(p pair) bool { // a third holder, who works without a lease, is the one too many
+		_, _, bothValid := facts.Overlap(p.first.Promise, p.rival.Promise)
+		return bothValid && c.r.Shared()
+	}
+	return append(c.excess(c.lock.Promises), slices.DeleteFunc(c.excess(c.working), mayShare)...)
+}
+
+func (c *counter) excess(intervals []facts.Interval) (all []pair) {
+	for rival, open := range c.r.Admits(intervals).Excess {
+		for _, first := range open {
+			all = append(all, pair{c.r.Grants[first.Grant], c.r.Grants[rival.Grant]})
 		}
 	}
 	return all

@@ -33,6 +33,38 @@ warmup
 30-31 w2 release ok
 40-41 w1 release lost`
 
+// w1 works beyond its lease. w2 and w3 have the two permits rightly.
+const lateHolderOfASemaphore = `== a late holder
+ttl=300
+0 can {"permits":2}
+warmup
+10-12 w1 acquire ok validity=290
+20-21 w1 read ok v=0
+400-401 w2 acquire ok validity=290
+402-403 w2 read ok v=0
+410-411 w3 acquire ok validity=290
+412-413 w3 read ok v=0
+420-421 w1 write ok v=1
+422-423 w2 write ok v=1
+430-431 w1 release lost
+432-433 w2 release ok
+440-441 w3 release ok`
+
+func TestRightfulHoldersOfASemaphoreAreNoIncident(t *testing.T) {
+	h := notation.Parse(t, lateHolderOfASemaphore)[0].H
+	v, err := checker.Judge(h)
+	if err != nil {
+		t.Fatal(err)
+	}
+	counts, err := Count(Run{History: h, Verdict: v})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if len(counts.Incidents) != 1 || counts.Incidents[NoFault.Name].N != 0 {
+		t.Errorf("want only the late holder, got %v", counts.Incidents)
+	}
+}
+
 func TestTheKindOfAnOverlapWithoutAFault(t *testing.T) {
 	for _, c := range notation.Parse(t, overlaps) {
 		v, err := checker.Judge(c.H)

@@ -8,6 +8,7 @@ import (
 
 	"lockchaos/checker"
 	"lockchaos/checker/notation"
+	"lockchaos/history"
 )
 
 // calm gives the calls a usual length, and each worker its first call.
@@ -42,11 +43,6 @@ func TestTheDiaryOfAStagingRun(t *testing.T) {
 		"this machine stalls": {`100-5100 w1 acquire ok
 			5099 stall 4900
 			5101-5102 w1 release ok`, "blind 199ms+4.9s"},
-		"it stalls while the server is down": {`100-5100 w1 acquire ok
-			200 note code=server-down
-			5000 note code=server-up
-			5099 stall 4900
-			5101-5102 w1 release ok`, "w1 away 100ms+5s, blind 199ms+4.9s"},
 		"a host hides its errors": {`100-101 w1 acquire refused
 			3000-3001 w1 acquire refused
 			3099-3100 w1 acquire ok
@@ -72,6 +68,31 @@ func TestTheDiaryOfAStagingRun(t *testing.T) {
 		if counts.Journal.Overlaps != nil && v.Outcome != checker.Violated {
 			t.Errorf("%s: the checker says %s", name, v.Outcome)
 		}
+	}
+}
+
+func TestAStallDoesNotHideAServerThatIsDown(t *testing.T) {
+	h := notation.Parse(t, "== down\n"+calm+`100-5100 w1 acquire ok
+200 stall 1
+5000 stall 1
+5099 stall 4900
+5101-5102 w1 release ok`)[0].H
+	codes := map[time.Duration]string{200 * time.Millisecond: history.CodeServerDown, 5 * time.Second: history.CodeServerUp}
+	for i, e := range h.Events {
+		if codes[e.T] != "" {
+			h.Events[i] = history.Event{Seq: e.Seq, T: e.T, Kind: history.Note, Code: codes[e.T]}
+		}
+	}
+	v, err := checker.Judge(h)
+	if err != nil {
+		t.Fatal(err)
+	}
+	counts, err := Count(Run{History: h, Verdict: v})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got, want := diaryWords(counts.Journal), "w1 away 100ms+5s, blind 199ms+4.9s"; got != want || counts.Outage.Length < 4*time.Second {
+		t.Errorf("%q with an outage of %s, expected %q", got, counts.Outage.Length, want)
 	}
 }
 
