@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"lockchaos/explore/internal/search"
 	"lockchaos/explore/internal/stepping"
 	"lockchaos/internal/testtier"
 	"lockchaos/results"
@@ -58,9 +59,6 @@ func (a advised) search(t *testing.T, arguments string, only []string) *Result {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, b := range r.report.Bugs() {
-		t.Logf("%s: %s. %s It takes: %s.", b.Name, b.Harm, b.Summary, b.Takes)
-	}
 	return r
 }
 
@@ -76,18 +74,21 @@ func (a advised) expectAdvice(t *testing.T) {
 	t.Errorf("want %s with the advice %q, got %+v: %s", a.bug, a.toDo, r.report.Bugs(), r.Answer())
 }
 
-// expectNoBug tries every fault on the fixed twin, so that a fix which only trades one bug for another fails.
+// expectNoBug tries every fault on the fixed twin, so that a fix which only trades one bug for another fails. The twin
+// may keep a bug that all locks of its design have.
 func (a advised) expectNoBug(t *testing.T) {
 	programs := slices.DeleteFunc(slices.Clone(a.only), func(name string) bool { return slices.Contains(stepping.Kinds, stepping.Kind(name)) })
-	if r := a.search(t, " fixed", programs); r.ExitCode() != results.ExitExpected {
-		t.Errorf("%s %s", r.Answer(), r.Notes())
+	r := a.search(t, " fixed", programs)
+	isLeft := func(c search.Case) bool { return c.Key == a.bug || !c.Identity().IsCommon() }
+	if slices.ContainsFunc(r.report.Faults(), isLeft) || r.ExitCode() == results.ExitInconclusive {
+		t.Errorf("%+v: %s %s", r.report.Bugs(), r.Answer(), r.Notes())
 	}
 }
 
 func (a advised) expectNoMistakeInHammer(t *testing.T, program string) {
 	lock := a.command(" fixed")
 	if a.file == "on_postgres" {
-		lock += ":nodes=postgres"
+		lock = "nodes=postgres " + lock
 	}
 	hammer := exec.CommandContext(t.Context(), program, "hammer", "--locks", lock, "--guard", "version", "--workers", "3",
 		"--faults", "pause,holder-crash", "--for", "6s", "--results", t.TempDir())
@@ -104,7 +105,7 @@ func TestEachToDoRemovesItsBug(t *testing.T) {
 			t.Parallel()
 			t.Run("before", a.expectAdvice)
 			t.Run("after", a.expectNoBug)
-			if a.file != "elections" { // hammer takes only locks
+			if a.file != "elections" && a.class != "Candidate" { // hammer takes only locks
 				t.Run("hammer", func(t *testing.T) { a.expectNoMistakeInHammer(t, program) })
 			}
 		})

@@ -1,6 +1,5 @@
 """Like on_redis.py, for locks in PostgreSQL. They use psycopg2, which Debian installs for /usr/bin/python3."""
 import contextlib
-import datetime
 import pathlib
 import secrets
 import sys
@@ -9,6 +8,7 @@ import time
 import psycopg2
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[3] / "examples/hosts"))
+import hostkit_election
 from hostkit import Grant, TooLate, postgres_url, serve
 
 FIXED = "fixed" in sys.argv
@@ -120,8 +120,10 @@ class ClientClock(Lock):
 class LocalTime(Lock):
     """lock-trusts-time-zone (contention,time-zone): Store the end of the lease as timestamptz, or in UTC."""
 
+    columns = Lock.columns if FIXED else Lock.columns.replace("timestamptz", "timestamp")
+
     def now(self):
-        return f"'{datetime.datetime.now(datetime.timezone.utc if FIXED else None)}'::timestamptz"
+        return super().now() if FIXED else f"(clock_timestamp() AT TIME ZONE INTERVAL '{time.localtime().tm_gmtoff} s')"
 
 
 class LongLease(Lock):
@@ -181,5 +183,32 @@ class OtherConnection(Advisory):
         return True
 
 
+class Candidate(NoUniqueKey):
+    """campaign-ignores-leader (tie,switch): Give each candidate its own owner value. Give each lock or permit one row with a
+    unique key. Take it only with INSERT … ON CONFLICT DO UPDATE, which writes a new owner value and lease WHERE the old lease
+    has ended. The campaign has won if a row has changed."""
+
+    ends = 0.0
+
+    @classmethod
+    def join(cls, c):
+        cls.open({"nodes": c.nodes, "password": c.password})
+        candidate = cls(c.name, c.ttl_ms)
+        return hostkit_election.Election(tick=candidate.tick, leads=candidate.leads)
+
+    def leads(self):
+        return time.monotonic() < self.ends
+
+    def tick(self):
+        sent = time.monotonic()
+        with contextlib.suppress(psycopg2.Error):
+            has_lease = self.change(f"UPDATE locks SET until = {END} WHERE {OWN}") if self.leads() else self.take()
+            self.ends = sent + self.ttl / 1000 if has_lease else 0.0
+        return self.leads()
+
+
 CASE = globals()[sys.argv[1]]
-serve(CASE.open, silent_loss=issubclass(CASE, Advisory))
+if CASE is Candidate:
+    hostkit_election.serve(Candidate.join)
+else:
+    serve(CASE.open, silent_loss=issubclass(CASE, Advisory))

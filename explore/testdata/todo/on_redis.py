@@ -72,7 +72,7 @@ class OwnerOfClient(Plain):
 
 
 class ExtendTakesAnew(Plain):
-    """renewal-retakes-lock (brief-rival,expire-before-request): Let a renewal only extend a lock that still has its
+    """renewal-retakes-lock (brief-rival,overrun): Let a renewal only extend a lock that still has its
     owner value. If that is gone, tell the holder."""
 
     def extend(self):
@@ -179,26 +179,6 @@ class SwallowedError(Retrying):
     out or is cancelled, send a release for that value before you return. If that fails too, the lock stays for one lease."""
 
     def after_error(self):
-        if FIXED:
-            self.clean_up()
-        return False
-
-
-class Cancelled(Plain):
-    """acquire-outlives-cancel (callers,cancel): Draw a new owner value for each acquire. If the acquire fails, times out or is
-    cancelled, send a release for that value before you return. If that fails too, the lock stays for one lease."""
-
-    can = {"cancel": True}
-
-    def __init__(self, key, ttl_ms, on_cancel):
-        super().__init__(key, ttl_ms)
-        self.cancelled = threading.Event()
-        on_cancel(self.cancelled.set)
-
-    def take(self):
-        taken = super().take()
-        if not self.cancelled.wait(0.001):
-            return taken
         if FIXED:
             self.clean_up()
         return False
@@ -592,6 +572,26 @@ class StopsAfterDelete(Renewing):
         released = bool(self.release())
         self.stopped.set()
         return released
+
+
+class Cancelled(Renewing):
+    """acquire-outlives-cancel (callers,cancel): Draw a new owner value for each acquire. If the acquire fails, times out or is
+    cancelled, send a release for that value before you return. If that fails too, the lock stays for one lease."""
+
+    can = {"cancel": True}
+
+    def __init__(self, key, ttl_ms, on_cancel):
+        super().__init__(key, ttl_ms)
+        self.cancelled = threading.Event()
+        on_cancel(self.cancelled.set)
+
+    def acquire(self):
+        grant = super().acquire()
+        if not self.cancelled.wait(0.001):
+            return grant
+        if FIXED:
+            self.clean_up()
+        raise InterruptedError
 
 
 class KeepsProcess(Renewing):
