@@ -53,3 +53,13 @@ func TestDrawnClocks(t *testing.T) {
 		t.Errorf("drawn: %d jumps forward, %d back, %d fast clocks, %d slow ones", forward, back, fast, slow)
 	}
 }
+
+func TestAClockJumpsInBothDirections(t *testing.T) {
+	for _, by := range []time.Duration{time.Second, -time.Second} {
+		w := newWorld(honest)
+		_, err := clockJump.make(w, Spec{Nodes: []string{"n1"}, By: locks.Duration(by)}, "f1").Start(t.Context())
+		if err != nil || !strings.Contains(w.String(), fmt.Sprintf("jump %s n1", by)) {
+			t.Errorf("by %s: %v\n%s", by, err, w)
+		}
+	}
+}

@@ -8,6 +8,7 @@ import (
 	"go/types"
 	"io/fs"
 	"os"
+	"os/exec"
 	"path"
 	"path/filepath"
 	"regexp"
@@ -43,6 +44,20 @@ func TestEachTierHasATarget(t *testing.T) {
 		if who == "ci" && !slices.Contains(inCI, tier) {
 			t.Errorf("make test-ci does not run the tier %s", tier)
 		}
+	}
+}
+
+// This Go finds one test for each tier, and lets that of "soak" fail.
+func TestAFailedTierFailsTheTargetButNotTheNextTier(t *testing.T) {
+	fake := machine(t, map[string]string{"make": "", "go": `case $1 in
+		run) echo "^(TestA)$ ./$3" ;;
+		test) echo "$LOCKCHAOS_TEST_TIER: $*"; [ "$LOCKCHAOS_TEST_TIER" != soak ] ;;
+		esac`})
+	cmd := exec.Command("../scripts/test-tier.sh", "soak", "bugs")
+	cmd.Env = []string{"PATH=" + fake + ":" + os.Getenv("PATH"), "BUG=redisson"}
+	out, err := cmd.CombinedOutput()
+	if want := regexp.MustCompile(`(?s)\nbugs: test .* -run \^\(TestA\)\$/redisson .* \./bugs\n.*\nFAILED: soak\n$`); err == nil || !want.Match(out) {
+		t.Errorf("%v:\n%s", err, out)
 	}
 }
 

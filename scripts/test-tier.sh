@@ -53,7 +53,7 @@ tests() {
 		pattern=$pattern${CASE:+/$CASE}
 		case $pattern in *Benchmark*) bench=$pattern ;; *) bench= ;; esac # with -bench, packages run one at a time
 		# shellcheck disable=SC2086 # a list of words
-		"$go" test -count=1 -vet=off -run "$pattern" -bench "$bench" -benchtime 1x "$@" $packages </dev/null || status=1
+		"$go" test -count=1 -vet=off -run "$pattern" -bench="$bench" -benchtime 1x "$@" $packages </dev/null || status=1
 	done <<-END
 		$found
 	END
