@@ -192,6 +192,26 @@ func TestPlannedFailoverChecksFirst(t *testing.T) {
 	old.shell(call, sentinelAuth, "NO_REWRITE=1").succeeds()
 }
 
+// Such a replica could return with old data just before the Sentinels choose.
+func TestPlannedFailoverWhileAReplicaIsDown(t *testing.T) {
+	testtier.In(t, testtier.CI)
+	t.Parallel()
+	g := newGroup(t, 2, 0)
+	old, dead := g.servers[0], g.servers[2]
+	dead.send("CONFIG SET replica-priority 10")
+	g.watch(t, 3, "sentinel down-after-milliseconds locks 4000")
+	await := func(words string) {
+		until(t, "the Sentinel says "+words, func() bool { return strings.Contains(g.sentinels[0].send("SENTINEL REPLICAS locks"), words) })
+	}
+	await("slave-priority 10 ")
+	dead.kill()
+	await("s_down")
+	old.shell(g.plannedFailover(old)).failsWith(dead.address() + " is down, but has the best replica-priority")
+	g.servers[1].send("CONFIG SET replica-priority 9")
+	await("slave-priority 9 ")
+	old.shell(g.plannedFailover(old)).succeeds()
+}
+
 // A replica that the Sentinels prefer hangs after the checks.
 func TestPlannedFailoverWithAHungReplica(t *testing.T) {
 	testtier.In(t, testtier.CI)

@@ -54,6 +54,14 @@ running() {
 		key == "flags" && !/s_down/ { print value["ip"] ":" value["port"] }'
 }
 
+# preferred_but_down prints a replica that is down, and whose priority beats all others. If it returned with old data,
+# the Sentinels would still promote it.
+preferred_but_down() {
+	ask_sentinel "$sentinel" REPLICAS "$name" | awk 'NR % 2 { key = $0; next } { value[key] = $0 }
+		key == "slave-priority" && $0 > 0 { print $0, (value["flags"] ~ /s_down/), value["name"] }' |
+		sort -k 1,1n -k 2,2n | awk 'NR == 1 && $2 { print $3 }'
+}
+
 # within SECONDS CONDITION... waits for a condition.
 within() {
 	end=$(($(date +%s) + $1))
@@ -77,6 +85,12 @@ is_synced() { [ "$(info "$1" master_link_status)" = up ]; }
 is_replaced() {
 	new=$(master_of "$sentinel")
 	[ -n "$new" ] && [ "$new" != "$old" ] && [ "$(info "$new" role)" = master ]
+}
+
+# has_last_write succeeds unless the new master was promoted before the last offset of the old one.
+has_last_write() {
+	promoted_at=$(info "$new" second_repl_offset)
+	[ "${promoted_at:-0}" -le 0 ] || [ "$promoted_at" -gt "${last_write:-0}" ]
 }
 
 sentinels_agree() {
@@ -103,6 +117,8 @@ check() {
 	ask_sentinel "$sentinel" CKQUORUM "$name" >/dev/null || fail "SENTINEL CKQUORUM has failed on $sentinel"
 	knows_failover || fail "you may not send SENTINEL FAILOVER to $sentinel"
 	[ -n "$replicas" ] || fail "$sentinel knows no running replica"
+	down=$(preferred_but_down)
+	[ -z "$down" ] || fail "$down is down, but has the best replica-priority. Start it, or keep it off and send SENTINEL RESET $name to one Sentinel after another, 30 s apart"
 	case $(info "$old" redis_version) in [0-5].* | 6.0.*) fail "$old is older than Redis 6.2" ;; esac
 	[ "$(setting "$old" replica-read-only)" = yes ] || fail "CONFIG GET on $old does not show replica-read-only yes"
 	for replica in $replicas; do
@@ -152,7 +168,9 @@ promote() {
 	remains=$no_master
 	ask "$old" CLIENT UNPAUSE >/dev/null # the pause also ends by itself
 	save_role "$old" || go_back "$old cannot write its config file"
-	within 5 replicas_have "$(info "$old" master_repl_offset)" || go_back "a replica lacks the last writes of $old"
+	replicas=$(printf '%s\n' "$replicas" "$(running REPLICAS)" | sort -u) # one may have returned
+	last_write=$(info "$old" master_repl_offset)
+	within 5 replicas_have "$last_write" || go_back "a replica lacks the last writes of $old"
 	[ "$(info "$old" role)" = slave ] || fail "$old does not answer, or has restarted as a master"
 	case $(field flags) in *o_down* | *failover_in_progress*) return ;; esac
 	[ "$(master_of "$sentinel")" = "$old" ] || return
@@ -166,6 +184,7 @@ finish() {
 	within 60 is_replaced || fail "$sentinel names no new master"
 	trap 'fail interrupted' INT TERM HUP
 	remains="$new is the master. Run this script again before you stop $old."
+	has_last_write || fail "WRITES ARE LOST: the Sentinels have promoted $new, which had old data. Check your locks and data"
 	must "$old" REPLICAOF "${new%:*}" "${new##*:}"
 	save_role "$old" || fail "$old cannot write its config file"
 	within 60 sentinels_agree || fail "a Sentinel still names $old"
@@ -177,7 +196,7 @@ finish() {
 
 ask_sentinel "$sentinel" MASTER "$name" >/dev/null || fail "cannot ask $sentinel for $name. See SENTINEL_AUTH and SENTINEL_CLI in $0"
 within 30 is_idle # an earlier run may have begun a failover
-master=$(master_of "$sentinel") replicas=$(running REPLICAS) stopped=0 run_id=
+master=$(master_of "$sentinel") replicas=$(running REPLICAS) stopped=0 run_id="" last_write=""
 printf '%s\n' "$(field ip):$(field port)" "$replicas" | grep -qxF "$old" || fail "$sentinel knows no running server $old. Its master is $master"
 must "$old" INFO
 
