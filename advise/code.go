@@ -22,7 +22,8 @@ func code(name string) string {
 
 // commitAdvice follows the SQL of each case.
 const commitAdvice = "Commit after each call, or after the transaction that a comment names: drivers such as psycopg do not commit by themselves. " +
-	"A client that is paused before its commit blocks the others. On new connections, this ends each transaction of your user that is idle for 10 s: " +
+	"A client that is paused before its commit blocks the others. The next line ends each transaction of your user that is idle for 10 s, on new connections. " +
+	"A SELECT also opens a transaction, so first make your program commit before any long work, or choose a time above its longest work: " +
 	"ALTER ROLE CURRENT_USER SET idle_in_transaction_session_timeout = '10s';"
 
 // listing returns the code of a case and its alternative. block formats one file.
