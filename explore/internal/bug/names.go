@@ -89,9 +89,9 @@ type row struct {
 const (
 	writeIfOwner = "Let the % write only if the stored owner value equals its own. Compare and write in {one script|one statement, with the owner in its WHERE}"
 	takeIfFree   = "{Let the % change the lock only if it is free or has its own owner value, with the same key for all clients. Check and write in one step: SET with NX and PX, or one script" +
-		"|Give each lock or permit one row with a unique key. Take it only with INSERT … ON CONFLICT DO UPDATE, which writes a new owner value and lease WHERE the old lease has ended. The % has won if a row has changed}"
+		"|Give each lock or permit one row with a unique key. Take it only with INSERT … ON CONFLICT DO UPDATE, which writes a new owner value and lease WHERE the old lease has ended. The % has won if a row has changed. Let the release delete the row WHERE the owner is its own}"
 	setLease       = "Let the % set the lease that its caller asked for, and do not add the time that is left{. EX and EXPIRE take seconds, PX and PEXPIRE milliseconds|}"
-	cleanUp        = "Draw a new owner value for each acquire. If the acquire fails, times out or is cancelled, send a release for that value before you return. If that fails too, the lock stays for one lease"
+	cleanUp        = "Draw a new owner value for each acquire. If the acquire fails, times out or is cancelled, send a release for that value before you return. If that fails too, the lock stays until its lease ends, so set the lease in the step that takes the lock"
 	keepRenewing   = "Send a renewal every third of the lease, from each successful acquire until the last release of its holder. Count that pause from the last request, not from its reply"
 	tellAfterLease = "If a renewal fails, try again, and tell the holder when a whole lease has passed without a success"
 	reconnect      = "After an error, reset the state that the call has left in the client. Open a new connection{, and send the scripts again|}"
@@ -130,7 +130,7 @@ var table = []row{
 	{3, outlivesLag, "%-outlives-lag", cleanUp},
 	{3, dropsGrant, "%-drops-grant", cleanUp},
 	{3, outlivesProgram, "renewal-outlives-program", "Run the renewals in a daemon thread, or in a timer that does not keep the process alive"},
-	{3, blocksOthers, "%-blocks-others", "Store an end with each holder and waiter, by the server's clock, and let each acquire remove those that have ended. A holder that works for longer must then renew"},
+	{3, blocksOthers, "%-blocks-others", "Set the end of the lease in the step that takes the lock, by the server's clock. With several holders or waiters, store an end with each, and let each acquire remove those that have ended. A holder that works for longer must then renew"},
 
 	{5, ignoresReplica, "acquire-ignores-replica", "After each acquire and renewal, send WAIT for all replicas on the same connection, with a timeout well below the lease. If one does not confirm, release the lock and report a failure. A failover can still lose the lock, so also guard the data"},
 	{6, fallsBehind, "renewal-falls-behind", keepRenewing},

@@ -123,12 +123,22 @@ func (x *Failure) leftByCall() []breach {
 		}
 	case e == nil, !x.is(checker.Orphan, checker.Wedge), x.is(checker.Wedge) && x.staysFree(), x.lastingError() != nil:
 		return nil
-	case x.returns[e.Op] == nil, e.Do == history.Acquire && (e.Kind == history.Call || x.records == nil): // it may be only the first victim
+	case x.returns[e.Op] == nil, x.mayBeBystander(e):
 		return []breach{{fact: leavesLock, call: string(e.Do), words: x.finding(), vague: true}}
 	}
 	left.call, left.step = string(e.Do), x.mainCommand(e.Op)
 	left.words = x.tellCall(x.returns[e.Op]) + ". The lock stayed"
 	return []breach{left}
+}
+
+// mayBeBystander reports whether the call at the start of a blockage may have no part in it. An acquire may be only the
+// first victim. Without a record, a later call that met a fault may have left the lock.
+func (x *Failure) mayBeBystander(e *history.Event) bool {
+	hitsLaterCall := func(h stepping.Hit) bool { return h.Op > e.Op }
+	if x.records == nil {
+		return e.Do == history.Acquire || slices.ContainsFunc(x.Hits, hitsLaterCall)
+	}
+	return e.Do == history.Acquire && e.Kind == history.Call
 }
 
 // idleRelease returns the release before a blockage, if no log shows the lock, but its replies show that it changed nothing.

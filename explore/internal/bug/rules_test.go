@@ -198,6 +198,25 @@ func TestAcquireThatLeavesItsKey(t *testing.T) {
 	}
 }
 
+// The release has changed the lock. The next acquire has met a fault, and may have left its key.
+func TestReleaseBeforeAFailedAcquireIsNotBlamed(t *testing.T) {
+	j := judge(t, `
+0 can {"several_keys":true}
+10-12 w1 acquire ok
+20-22 w1 release ok
+30-40 w2 acquire unknown
+600-601 w1 acquire refused
+1200-1201 w1 acquire refused
+9000-9001 w1 acquire refused
+`)
+	j.Can.SeveralKeys = true
+	j.finding = &checker.Finding{ID: checker.Wedge, At: 22 * time.Millisecond, Count: 3, Events: []int64{j.seqAt(22), j.seqAt(9001)}}
+	j.step("w1", "drop lock", 20, 21, 21)
+	j.want(t, "release-leaves-lock")
+	j.Hits = []stepping.Hit{{Kind: stepping.LostRequest, Op: 3}}
+	j.want(t, "acquire-has-unknown-step")
+}
+
 // The failed acquire may have left the lock, or may have spoilt its client. Without a record, only a test tells.
 func TestBlockageWithoutARecordGetsNoGuess(t *testing.T) {
 	j := judge(t, `

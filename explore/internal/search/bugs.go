@@ -91,7 +91,7 @@ func (r *Report) remedy(c Case) string {
 	switch {
 	case c.Known != nil && c.Known.Remedy != "":
 		return strings.TrimSpace(c.Known.Remedy + " " + c.Trial)
-	case isOwn && c.Test == bug.Unclear: // the cause is a guess
+	case isOwn && c.Test == bug.Unclear && c.Step == 0: // the trace shows no wrong step
 		return ""
 	case isOwn:
 		return c.Identity().ToDo(r.Subject.Server)

@@ -74,9 +74,9 @@ class Lock:
 
 
 class NoUniqueKey(Lock):
-    """acquire-ignores-holder (contention,switch): Give each lock or permit one row with a unique key. Take it only with INSERT …
-    ON CONFLICT DO UPDATE, which writes a new owner value and lease WHERE the old lease has ended. The acquire has won if a
-    row has changed."""
+    """acquire-ignores-holder (contention,switch): Give each lock or permit one row with a unique key. Take it only with
+    INSERT … ON CONFLICT DO UPDATE, which writes a new owner value and lease WHERE the old lease has ended. The acquire has
+    won if a row has changed. Let the release delete the row WHERE the owner is its own."""
 
     columns = Lock.columns if FIXED else Lock.columns.replace(" PRIMARY KEY", "")
 
@@ -85,9 +85,9 @@ class NoUniqueKey(Lock):
 
 
 class InsertThenLook(NoUniqueKey):
-    """acquire-ignores-holder (contention,switch): Give each lock or permit one row with a unique key. Take it only with INSERT …
-    ON CONFLICT DO UPDATE, which writes a new owner value and lease WHERE the old lease has ended. The acquire has won if a
-    row has changed."""
+    """acquire-ignores-holder (contention,switch): Give each lock or permit one row with a unique key. Take it only with
+    INSERT … ON CONFLICT DO UPDATE, which writes a new owner value and lease WHERE the old lease has ended. The acquire has
+    won if a row has changed. Let the release delete the row WHERE the owner is its own."""
 
     autocommit = False
 
@@ -186,7 +186,7 @@ class OtherConnection(Advisory):
 class Candidate(NoUniqueKey):
     """campaign-ignores-leader (tie,switch): Give each candidate its own owner value. Give each lock or permit one row with a
     unique key. Take it only with INSERT … ON CONFLICT DO UPDATE, which writes a new owner value and lease WHERE the old lease
-    has ended. The campaign has won if a row has changed."""
+    has ended. The campaign has won if a row has changed. Let the release delete the row WHERE the owner is its own."""
 
     ends = 0.0
 

@@ -176,7 +176,8 @@ class BlindRetry(Retrying):
 
 class SwallowedError(Retrying):
     """acquire-outlives-error (contention,lost-reply): Draw a new owner value for each acquire. If the acquire fails, times
-    out or is cancelled, send a release for that value before you return. If that fails too, the lock stays for one lease."""
+    out or is cancelled, send a release for that value before you return. If that fails too, the lock stays until its lease
+    ends, so set the lease in the step that takes the lock."""
 
     def after_error(self):
         if FIXED:
@@ -186,7 +187,8 @@ class SwallowedError(Retrying):
 
 class Unconfirmed(Plain):
     """acquire-outlives-lag (contention,lag): Draw a new owner value for each acquire. If the acquire fails, times out or is
-    cancelled, send a release for that value before you return. If that fails too, the lock stays for one lease."""
+    cancelled, send a release for that value before you return. If that fails too, the lock stays until its lease ends, so set
+    the lease in the step that takes the lock."""
 
     can = {"synced": True}
 
@@ -279,8 +281,9 @@ class ClientClock(Semaphore):
 
 
 class NoSweep(Semaphore):
-    """dead-holder-blocks-others (all-dead): Store an end with each holder and waiter, by the server's clock, and let each
-    acquire remove those that have ended. A holder that works for longer must then renew."""
+    """dead-holder-blocks-others (all-dead): Set the end of the lease in the step that takes the lock, by the server's clock.
+    With several holders or waiters, store an end with each, and let each acquire remove those that have ended. A holder that
+    works for longer must then renew."""
 
     def sweep(self):
         return super().sweep() if FIXED else CLOCK
@@ -575,8 +578,9 @@ class StopsAfterDelete(Renewing):
 
 
 class Cancelled(Renewing):
-    """acquire-outlives-cancel (callers,cancel): Draw a new owner value for each acquire. If the acquire fails, times out or is
-    cancelled, send a release for that value before you return. If that fails too, the lock stays for one lease."""
+    """acquire-outlives-cancel (callers,cancel): Draw a new owner value for each acquire. If the acquire fails, times out or
+    is cancelled, send a release for that value before you return. If that fails too, the lock stays until its lease ends, so
+    set the lease in the step that takes the lock."""
 
     can = {"cancel": True}
 
