@@ -87,7 +87,7 @@ func (r *replayFlags) failureFile(ctx context.Context, file string) (err error) 
 	defer r.File.Close()
 	err = r.path(ctx, r.File.Run)
 	if e, ok := errors.AsType[*exit.Error](err); ok && r.RanStranger && e.Code >= results.ExitUsage && ctx.Err() == nil {
-		e.Err = fmt.Errorf("%w\nIf the adapter lacks a package, unzip the file, install the package in its folder host/, and replay the unzipped folder. The sender can add a missing file with --include", e.Err)
+		e.Err = fmt.Errorf("%w\nIf a package or a file is missing, replay in your own copy of the project, with its packages installed. The sender can add a file with --include", e.Err)
 	}
 	return err
 }

@@ -15,6 +15,7 @@ import (
 	"lockchaos/internal/lazy"
 	"lockchaos/report/clean"
 	"lockchaos/results"
+	"lockchaos/runner"
 )
 
 // Error is an error with an exit code. If err is nil, no message is printed.
@@ -42,10 +43,10 @@ func Quietly(code int) error { return &Error{Code: code} }
 func Usage(err error) error { return With(results.ExitUsage, err) }
 
 // Harness marks an error as caused by this program or the machine. An error in the user's settings
-// remains an error of the user.
+// or adapter remains an error of the user.
 func Harness(err error) error {
 	var setting *process.SettingError
-	if errors.As(err, &setting) || errors.Is(err, remote.ErrToken) {
+	if errors.As(err, &setting) || errors.Is(err, remote.ErrToken) || errors.Is(err, runner.ErrCommand) {
 		return Usage(err)
 	}
 	return With(results.ExitHarness, err)

@@ -1,15 +1,19 @@
 package failure
 
 import (
+	"cmp"
 	"fmt"
 	"io"
+	"maps"
 	"path/filepath"
 	"slices"
 	"strings"
 
 	"lockchaos/checker"
 	"lockchaos/internal/program"
+	"lockchaos/report/clean"
 	"lockchaos/results"
+	"lockchaos/results/kinds"
 	"lockchaos/scenario"
 )
 
@@ -51,23 +55,45 @@ func RunAt(path string) (string, error) {
 	if len(dirs) == 1 {
 		return dirs[0], nil
 	}
-	var runs []*results.Assessment
-	for _, dir := range dirs {
-		if run, err := results.OpenRun(dir); err == nil { // a run without a verdict is no failure
-			runs = append(runs, run.Assessment)
-		}
-	}
-	var failed []string
-	for _, a := range worstRuns(runs) {
-		failed = append(failed, a.Dir)
-	}
+	stories := failuresAt(path, dirs)
+	failed := slices.Sorted(maps.Keys(stories))
 	switch len(failed) {
 	case 0:
 		return "", fmt.Errorf("%s has no failure. To save another run, name its directory", path)
 	case 1:
 		return failed[0], nil
 	}
-	return "", fmt.Errorf("%s has %d failures, name one of them:\n%s", path, len(failed), strings.Join(failed, "\n"))
+	var list strings.Builder
+	for _, dir := range failed {
+		fmt.Fprintf(&list, "\n%s\n  %s", dir, clean.Line(stories[dir], 200))
+	}
+	return "", fmt.Errorf("%s has %d failures, name one of them:%s", path, len(failed), &list)
+}
+
+// failuresAt says what went wrong in each failed run. The answer of a hammer counts before the verdicts of its runs,
+// because each lock breaks under a pause, and a run without progress is inconclusive.
+func failuresAt(path string, dirs []string) map[string]string {
+	stories := map[string]string{}
+	for _, part := range kinds.Open(path).Leaves() {
+		for _, c := range part.ByBug() {
+			if dir := filepath.Join(part.Dir, c.Run); c.Status == results.Failed && slices.Contains(dirs, dir) {
+				stories[dir] = cmp.Or(stories[dir], c.Name+": "+c.Words)
+			}
+		}
+	}
+	if len(stories) > 0 {
+		return stories
+	}
+	var runs []*results.Assessment
+	for _, dir := range dirs {
+		if run, err := results.OpenRun(dir); err == nil { // a run without a verdict is no failure
+			runs = append(runs, run.Assessment)
+		}
+	}
+	for _, a := range worstRuns(runs) {
+		stories[a.Dir] = a.Verdict.Failure().Kind() + ": " + a.Verdict.Failure().Words
+	}
+	return stories
 }
 
 func hasFailed(a *results.Assessment) bool {

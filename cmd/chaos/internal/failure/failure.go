@@ -42,11 +42,14 @@ const (
 
 var runFiles = []string{results.ManifestFile, results.ScenarioFile, results.HistoryFile, results.VerdictFile}
 
-// index is failure.json. Only people read its list, because a stranger can write anything there.
+// index is failure.json. Only people read its list of files, because a stranger can write anything there.
 type index struct {
 	Format  string  `json:"format"`
 	Version int     `json:"version"`
 	Files   []Entry `json:"files"`
+	// LeftOut names what the host needs from the receiver's project. PythonPath has the folders of its modules.
+	LeftOut    []string `json:"left_out,omitempty"`
+	PythonPath []string `json:"python_path,omitempty"`
 }
 
 // Entry is one file inside a failure file.

@@ -17,15 +17,19 @@ type host struct {
 	folder  string   // in which it ran
 	root    string   // in which it will run
 	command []string // for root
+	program string   // the first word of the sender's command, as a path
 	files   []string // that are packed
 	needed  []string // that it seems to need, packed or not
-	folders []string // that its command names; they are searched for imports
+	folders []string // that its command names
 	named   []string // words of its files that may be files of data
 	notes   []string
+
+	searched   []string // folders in which Python may look for a module
+	pythonPath []string // those in which it finds one
 }
 
-// findHost collects the files that the command of a host names, and those that they import. Any of them may
-// hold a secret, so it packs only the host's own file, the kit, and the files of include.
+// findHost collects the files that the command of a host names, and those that they import. It packs
+// their code, and the files of include.
 func findHost(l lock, folder string, include []string) (*host, error) {
 	folder, err := filepath.Abs(folder)
 	if err != nil {
@@ -38,17 +42,24 @@ func findHost(l lock, folder string, include []string) (*host, error) {
 	if !l.hasOwnFiles() {
 		return h, nil
 	}
+	h.program = h.absolute(l.Command[0])
 	for i, word := range l.Command {
 		eachPath(word, func(name string) string { h.addNamed(name, i == 0); return name })
-		h.addAll(h.mentioned(word, folder, anyWord))
-		if i > 0 && l.Command[i-1] == "-m" {
-			h.addAll(h.module(word+".__main__", folder))
-		}
+		h.addAll(h.mentioned(pathsIn(word, anyWord), folder))
+	}
+	if i := slices.IndexFunc(h.needed, func(file string) bool { return filepath.Ext(file) == ".py" }); i >= 0 {
+		h.addSearched(filepath.Dir(h.needed[i]))
+	}
+	h.addSearched(h.folders...)
+	for _, dir := range filepath.SplitList(os.Getenv("PYTHONPATH")) {
+		h.addSearched(h.absolute(dir))
+	}
+	if i := slices.Index(l.Command[:len(l.Command)-1], "-m"); i > 0 {
+		h.addAll(h.module(l.Command[i+1]+".__main__", folder))
 	}
 	if err := h.checkFound(l.Command); err != nil {
 		return nil, err
 	}
-	own := h.ownFiles()
 	var included []string
 	for _, name := range include {
 		files, err := filesBelow(name)
@@ -62,7 +73,7 @@ func findHost(l lock, folder string, include []string) (*host, error) {
 		h.addAll(h.imports(h.needed[i]))
 	}
 	for _, file := range h.needed {
-		if slices.Contains(own, file) || isKit(file) || slices.Contains(included, file) {
+		if h.travels(file) || slices.Contains(included, file) {
 			h.files = append(h.files, file)
 		}
 	}
@@ -146,7 +157,19 @@ func (h *host) addAll(files []string) {
 
 // wants reports whether a file may be packed, and is not known yet.
 func (h *host) wants(file string) bool {
-	return !slices.Contains(h.needed, file) && isFile(file) && !h.isInstalled(file) && !isPrivate(file)
+	return !slices.Contains(h.needed, file) && isFile(file) && h.mayPack(file)
+}
+
+// mayPack reports whether a file is neither private nor installed. It also checks the target of a link.
+func (h *host) mayPack(file string) bool {
+	target, _ := filepath.EvalSymlinks(file) // the caller has found the file
+	isPackage := slices.ContainsFunc(strings.Split(h.inFolder(file), "/"), func(part string) bool { return slices.Contains(packageFolders, part) })
+	return !isPackage && !h.isInstalled(file) && !isPrivate(file) && !isPrivate(target)
+}
+
+func (h *host) inFolder(file string) string {
+	rel, _ := filepath.Rel(h.folder, file) // both are absolute
+	return rel
 }
 
 // checkFound returns an error if a script or a program of the command is gone.
@@ -186,7 +209,7 @@ func filesBelow(name string) (files []string, err error) {
 
 // moveCommand chooses the root, and names each path of the command from there.
 func (h *host) moveCommand() {
-	dirs := slices.Clone(h.folders)
+	dirs := slices.Concat(h.folders, h.pythonPath)
 	for _, file := range h.needed {
 		dirs = append(dirs, filepath.Dir(file))
 	}

@@ -53,7 +53,7 @@ func TestFindHost(t *testing.T) {
 		"app/scripts.py":           "",
 		"app/retry.py":             "",
 		"app/billing.py":           "",
-		"settings.py":              "",
+		"settings.py":              "VENDOR = 'made-up-value'",
 		"requirements.txt":         "",
 		".env":                     "",
 		".venv/bin/python":         "",
@@ -63,7 +63,8 @@ func TestFindHost(t *testing.T) {
 		"js/release.lua":           "",
 		"js/node_modules/x.js":     "",
 		"js/package.json":          "",
-		"lib/index.js":             "",
+		"lib/index.js":             "module.exports = require('./lock')",
+		"lib/lock.js":              "",
 		"php/host.php":             "require __DIR__ . '/kit.php';",
 		"php/kit.php":              "read('conf.json');",
 		"php/conf.json":            "",
@@ -74,7 +75,7 @@ func TestFindHost(t *testing.T) {
 		"js/hosted.cjs":            "require('./hostkit.cjs')",
 		"js/hostkit.cjs":           "",
 		"dynamic.py":               "importlib.import_module('settings')",
-		"go/config.go":             "package main",
+		"go/config.go":             "package main\nconst vendor = `made-up-value`",
 		"go/hostkit.go":            "package main",
 		"go/main.go":               "package main\nfunc main() {}",
 		"build/notes.txt":          "",
@@ -83,22 +84,22 @@ func TestFindHost(t *testing.T) {
 		"start.sh":                 "#!/bin/sh\nexec php php/host.php",
 		"elsewhere/x":              "",
 	})
-	const python, imported = "locks/hostkit.py locks/my_lock.py", "app/__init__.py app/lock.py app/retry.py app/scripts.py requirements.txt"
+	const python = "app/__init__.py app/lock.py app/retry.py app/scripts.py locks/hostkit.py locks/my_lock.py"
 	for _, c := range []struct{ in, command, moved, files, left string }{
-		{".", "python3 locks/my_lock.py fixed", "python3 locks/my_lock.py fixed", python, imported},
-		{".", "DIR/.venv/bin/python DIR/locks/my_lock.py", "python3 locks/my_lock.py", python, imported},
-		{".", "python3 -m locks.my_lock", "python3 -m locks.my_lock", python, imported},
-		{".", "python3 -u locks/my_lock.py --config=settings.py php/conf.json", "", python, "app/__init__.py app/lock.py app/retry.py app/scripts.py php/conf.json requirements.txt settings.py"},
-		{".", "node --env-file=.env js/host.cjs", "", "js/host.cjs", "js/kit.cjs js/lua.js js/package.json js/release.lua lib/index.js"},
-		{".", "node -r ./lib/index.js js/hosted.cjs", "", "js/hosted.cjs js/hostkit.cjs", "js/package.json lib/index.js"},
-		{"elsewhere", "php ../php/host.php", "php host.php", "host.php", "DIR/php/conf.json DIR/php/kit.php"},
+		{".", "python3 locks/my_lock.py fixed", "python3 locks/my_lock.py fixed", python, ""},
+		{".", "DIR/.venv/bin/python DIR/locks/my_lock.py", "python3 locks/my_lock.py", python, ""},
+		{".", "python3 -m locks.my_lock", "python3 -m locks.my_lock", python, ""},
+		{".", "python3 -u locks/my_lock.py --config=settings.py php/conf.json", "", python, "php/conf.json settings.py"},
+		{".", "node --env-file=.env js/host.cjs", "", "js/host.cjs js/kit.cjs js/lua.js js/package.json js/release.lua lib/index.js lib/lock.js", ""},
+		{".", "node -r ./lib/index.js js/hosted.cjs", "", "js/hosted.cjs js/hostkit.cjs js/package.json lib/index.js lib/lock.js", ""},
+		{"elsewhere", "php ../php/host.php", "php host.php", "host.php kit.php", "DIR/php/conf.json"},
 		{".", "java -cp DIR/build:jars/* a.Lock", "java -cp build:jars/* a.Lock", "build/Hostkit$Call.class build/a/Lock$1.class build/a/Lock.class", "build/a/Settings.class jars/x.jar"},
 		{".", "java -Xmx64m -jar jars/x.jar", "", "jars/x.jar", ""},
-		{".", "python3 dynamic.py", "", "dynamic.py", "requirements.txt settings.py"},
+		{".", "python3 dynamic.py", "", "dynamic.py", "settings.py"},
 		{".", "go run ./go", "", "go/hostkit.go go/main.go", "go/config.go"},
 		{"elsewhere", "DIR/bin/host", "./host", "host", ""},
-		{".", "bin/host settings.py", "", "bin/host", "requirements.txt settings.py"},
-		{".", "./start.sh", "", "start.sh", "php/conf.json php/host.php php/kit.php"},
+		{".", "bin/host settings.py", "", "bin/host", "settings.py"},
+		{".", "./start.sh", "", "php/host.php php/kit.php start.sh", "php/conf.json"},
 	} {
 		t.Chdir(filepath.Join(dir, c.in))
 		l := lock{Command: strings.Fields(strings.ReplaceAll(c.command, "DIR", dir))}
@@ -174,6 +175,10 @@ func TestScrub(t *testing.T) {
 		if got := s.source(text); got != want && (want != "" || got != text) {
 			t.Errorf("source %q: got %q", text, got)
 		}
+	}
+	const keys = `pay("pk_live_4eC39HqLyjWDarjt"); get("https://ghp_16C7e42F292c6912E771@git"); name("distributed_lock_release_v2")`
+	if got := s.hostFile("a.js", keys); got != `pay("removed"); get("https://removed@git"); name("distributed_lock_release_v2")` {
+		t.Error(got)
 	}
 	const settings = "redis:\n  db_password: x1\n  port: 1\nrequirepass x2\npassword=${FROM_ENV}\n"
 	if got := s.hostFile("a.conf", settings); got != strings.NewReplacer("x1", removed, "x2", removed).Replace(settings) {

@@ -2,6 +2,7 @@ package failure
 
 import (
 	"io/fs"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -11,105 +12,113 @@ import (
 )
 
 // This file guesses which files of the project a host needs. Its functions return paths that may not exist.
-// The guess packs nothing: it tells the sender what to add with --include.
 
-var sourceExtensions = []string{".py", ".js", ".cjs", ".mjs", ".ts", ".php", ".rb", ".pl", ".sh", ".java", ".go"}
+var (
+	nodeExtensions   = []string{".js", ".cjs", ".mjs", ".ts", ".cts", ".mts"}
+	sourceExtensions = append([]string{".py", ".php", ".rb", ".pl", ".sh", ".java", ".go", ".lua"}, nodeExtensions...)
+	// packageFolders hold what a package manager has installed.
+	packageFolders = []string{"node_modules", "vendor", "site-packages"}
+
+	quotedWord  = lazy.Compile("[\"'`}]([\\w./@-]+)[\"'`]")
+	anyWord     = lazy.Compile(`([\w./@-]+)`)
+	commentLine = lazy.Compile(`(?m)^[ \t]*(#|//|\* ).*`)
+)
+
+const nodeManifest = "package.json"
 
 func isSource(name string) bool { return slices.Contains(sourceExtensions, filepath.Ext(name)) }
 
-// manifests name the packages of a source file with an extension.
-var manifests = map[string][]string{
-	".py": {"requirements.txt"}, ".js": {"package.json"}, ".cjs": {"package.json"}, ".mjs": {"package.json"}, ".ts": {"package.json"},
-	".php": {"composer.json"}, ".rb": {"Gemfile"}, ".go": {"go.mod", "go.sum"},
-}
-
-// packageFolders hold what a package manager has installed.
-var packageFolders = []string{"node_modules", "vendor", "site-packages"}
-
-var (
-	quotedWord   = lazy.Compile("[\"'`]([\\w./@-]+)[\"'`]")
-	anyWord      = lazy.Compile(`([\w./@-]+)`)
-	pythonImport = lazy.Compile(`(?m)(?:^|;)[ \t]*(?:from[ \t]+([\w.]+)[ \t]+)?import[ \t]+(\([^)]*\)|[\w., \t]+)`)
-)
-
-// imports returns the files that a source file loads, and the manifest of its packages.
-func (h *host) imports(file string) (found []string) {
+// imports returns the files that a source file loads.
+func (h *host) imports(file string) []string {
 	data, err := input.Source.ReadRegular(file)
 	isScript := strings.HasPrefix(string(data), "#!")
 	if err != nil || !isSource(file) && !isScript {
 		return nil
 	}
-	text, dir, extension := string(data), filepath.Dir(file), filepath.Ext(file)
-	for _, name := range manifests[extension] {
-		found = append(found, filepath.Join(dir, name), filepath.Join(h.folder, name))
-	}
+	text, dir, extension := commentLine.ReplaceAllString(string(data), ""), filepath.Dir(file), filepath.Ext(file)
+	names := pathsIn(text, quotedWord)
+	found := h.mentioned(names, dir)
 	if extension == ".sh" || extension == "" {
-		found = append(found, h.mentioned(text, dir, anyWord)...)
+		found = append(found, h.mentioned(pathsIn(text, anyWord), dir)...)
 	}
-	if extension == ".py" || extension == "" {
-		found = append(found, h.pythonImports(text, dir)...)
-		for _, match := range quotedWord.FindAllStringSubmatch(text, -1) { // as in import_module("name")
-			h.named = append(h.named, h.module(match[1], dir)...)
+	switch {
+	case extension == ".py" || extension == "":
+		found = append(found, h.pythonImports(file, text, names)...)
+	case extension == ".go":
+		found = append(found, h.nearest(dir, "go.mod"), h.nearest(dir, "go.sum"))
+	case extension == ".rb":
+		for _, name := range names {
+			found = append(found, filepath.Join(dir, name+extension))
+		}
+	case slices.Contains(nodeExtensions, extension):
+		found = append(found, h.nearest(dir, nodeManifest)) // it says whether a file is an ES module
+		for _, name := range names {
+			found = append(found, nodeModule(dir, name))
 		}
 	}
-	return append(found, h.mentioned(text, dir, quotedWord)...)
+	return found
 }
 
-// mentioned returns the source files that a text names, from dir or from the folder of the host.
-func (h *host) mentioned(text, dir string, words *lazy.Regexp) (found []string) {
-	for _, match := range words.FindAllStringSubmatch(text, -1) {
-		name := match[1]
-		isPackage := slices.ContainsFunc(strings.Split(name, "/"), func(part string) bool { return slices.Contains(packageFolders, part) })
-		switch {
-		case isPackage:
-			continue
-		case isSource(name) || filepath.Ext(name) == ".lua":
+// pathsIn returns the words of a text that may be paths. The words of one line may also be the parts of one path.
+func pathsIn(text string, words *lazy.Regexp) (names []string) {
+	for line := range strings.Lines(text) {
+		first := len(names)
+		for _, match := range words.FindAllStringSubmatch(line, -1) {
+			names = append(names, match[1])
+		}
+		parts := names[first:]
+		for n := 2; n <= min(len(parts), maxDepth); n++ {
+			names = append(names, filepath.Join(parts[:n]...))
+		}
+	}
+	return names
+}
+
+// mentioned returns the source files among some names, from dir or from the folder of the host. It notes the others.
+func (h *host) mentioned(names []string, dir string) (found []string) {
+	for _, name := range names {
+		if isSource(name) {
 			found = append(found, filepath.Join(dir, name), h.absolute(name))
-		case strings.HasPrefix(name, "./") || strings.HasPrefix(name, "../"):
-			found = append(found, filepath.Join(dir, name, "index.js"))
-			for _, extension := range sourceExtensions {
-				found = append(found, filepath.Join(dir, name+extension))
-			}
-		}
-		h.named = append(h.named, filepath.Join(dir, name), h.absolute(name))
-	}
-	return found
-}
-
-func (h *host) pythonImports(text, dir string) (found []string) {
-	for _, match := range pythonImport.FindAllStringSubmatch(text, -1) {
-		for item := range strings.SplitSeq(strings.Trim(match[2], "()"), ",") {
-			name, _, _ := strings.Cut(strings.TrimSpace(item), " ")
-			from := match[1]
-			if from != "" && !strings.HasSuffix(from, ".") {
-				from += "."
-			}
-			found = append(found, h.module(from+name, dir)...)
+		} else {
+			h.named = append(h.named, filepath.Join(dir, name), h.absolute(name))
 		}
 	}
 	return found
 }
 
-// module returns the files of a Python module and of the packages above it.
-func (h *host) module(name, dir string) (found []string) {
-	bases := append([]string{dir, h.folder}, h.folders...)
-	if len(h.needed) > 0 {
-		bases = append(bases, filepath.Dir(h.needed[0]))
+// nodeModule returns the file that a relative name stands for, or "". In TypeScript, ./a.js can mean a.ts.
+func nodeModule(dir, name string) string {
+	if !strings.HasPrefix(name, ".") {
+		return ""
 	}
-	for above := filepath.Dir(dir); below(h.folder, above) && above != h.folder; above = filepath.Dir(above) { // a host may add one to its path
-		bases = append(bases, above)
-	}
-	plain := strings.TrimLeft(name, ".")
-	if dots := len(name) - len(plain); dots > 0 {
-		bases = []string{filepath.Join(dir, strings.Repeat("../", dots-1))}
-	}
-	for _, at := range bases {
-		for part := range strings.SplitSeq(plain, ".") {
-			at = filepath.Join(at, part)
-			found = append(found, at+".py", filepath.Join(at, "__init__.py"))
+	for _, stem := range []string{strings.TrimSuffix(name, ".js"), name + "/index"} {
+		for _, extension := range append(slices.Clone(nodeExtensions), ".json") {
+			if file := filepath.Join(dir, stem+extension); isFile(file) {
+				return file
+			}
 		}
 	}
-	return found
+	return ""
+}
+
+// upwards returns dir and the folders of the project above it. The host may have started two levels below its top.
+func (h *host) upwards(dir string) (dirs []string) {
+	for top := filepath.Join(h.folder, "../.."); ; dir = filepath.Dir(dir) {
+		dirs = append(dirs, dir)
+		if _, err := os.Stat(filepath.Join(dir, ".git")); err == nil || dir == top || !below(top, dir) {
+			return dirs
+		}
+	}
+}
+
+// nearest returns the file with a name in dir or above it, or "".
+func (h *host) nearest(dir, name string) string {
+	for _, above := range h.upwards(dir) {
+		if file := filepath.Join(above, name); isFile(file) {
+			return file
+		}
+	}
+	return ""
 }
 
 // loadable returns the classes below a folder, and the archives and Go files in it.

@@ -21,7 +21,11 @@ func List(files []Entry) string {
 			}
 			f.Name, i = fmt.Sprintf("%s/ (%d files)", filepath.Dir(f.Name), n), i+n-1
 		}
-		b.WriteString(strings.TrimRight(fmt.Sprintf("  %-28s %7s  %s", f.Name, Size(f.Size), f.Remark), " ") + "\n")
+		size := Size(f.Size)
+		if f.Size == 0 { // a link, or a folder of packages
+			size = ""
+		}
+		b.WriteString(strings.TrimRight(fmt.Sprintf("  %-28s %7s  %s", f.Name, size, f.Remark), " ") + "\n")
 	}
 	return b.String()
 }

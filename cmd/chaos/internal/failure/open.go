@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strings"
 
+	"lockchaos/internal/input"
 	"lockchaos/results"
 )
 
@@ -44,6 +45,8 @@ type Opened struct {
 
 	temporary string
 	packed    map[string]content // the files of the host
+	index     index
+	programs  string // the folder of the receiver's virtual environment, or ""
 }
 
 // UnpackHost writes the files of the host. Only a replay needs them.
@@ -60,6 +63,9 @@ func (o *Opened) UnpackHost(ctx context.Context) error {
 		if err := errors.Join(root.MkdirAll(path.Dir(name), 0o700), root.WriteFile(name, c.data, c.mode())); err != nil {
 			return err
 		}
+	}
+	if len(o.packed) > 0 {
+		o.borrow(root)
 	}
 	return nil
 }
@@ -124,6 +130,7 @@ func lay(files map[string]content, repeat string) (_ *Opened, err error) {
 
 func (o *Opened) write(files map[string]content) error {
 	o.packed = map[string]content{}
+	_ = input.JSON(files[indexFile].data, &o.index) // checkIndex has reported its errors
 	for _, e := range entries(files) {
 		c := files[e.Name]
 		folder, name, _ := strings.Cut(e.Name, "/")

@@ -15,58 +15,49 @@ import (
 
 var (
 	kitName = lazy.Compile(`^(?i:hostkit(_?(block|election|postgres|redis|source))?)(\$[\w$]+)?\.(py|js|cjs|php|go|java|class)$`)
-	// isEntry matches the source of a file that uses the kit, or at which a program in Go starts.
-	isEntry = lazy.Compile(`(?i:hostkit)|(?m:^func main\()`)
+	// settingsPath matches the name of a file or folder of settings, and a hidden folder.
+	settingsPath = lazy.Compile(`(?i:settings|config|secret|credential|password)|(?:^|[/_.-])(?i:conf|cfg|env|creds|keys?|private|vault)[/_.-]|(?:^|/)\.\w`)
+	// runsCode matches a function, a class, a script for Redis, or a file that passes on another one.
+	runsCode = lazy.Compile(`\b(?:def|class|function|func|sub)\b|=> ?[^ '"\d]|redis\.p?call|^#!|(?:require\(|from )['"]?\.`)
+	// harmlessText matches a quoted text that is no secret: a short one, the prefix of a key, the name of a file, or this machine.
+	harmlessText = lazy.Compile(`^.(?:.{0,5}|[\w:-]+:|use strict|[A-Z_]+|[\w./-]+\.(?:lua|php|json|sql)|(?:\w+://)?(?:localhost|127\.0\.0\.1)[:/\d]*).$`)
+	loadedName   = lazy.Compile(`(?:require\(|from )['"][\w@/.:-]+['"]`)
+	quotedText   = lazy.Compile("\"[^\"]*\"|'[^']*'|`[^`]*`")
 )
 
 func isKit(file string) bool { return kitName.MatchString(filepath.Base(file)) }
 
-// ownFiles returns the file at which the host starts. For Java, these are the main class and its inner classes.
-// h.needed must have only the files that the command names.
-func (h *host) ownFiles() []string {
-	if classes := slices.DeleteFunc(slices.Clone(h.needed), func(file string) bool { return !h.isMainClass(file) }); len(classes) > 0 {
-		return classes
+// travels reports whether a file that the host needs is packed without --include. Code is, but data and settings are not.
+func (h *host) travels(file string) bool {
+	if isKit(file) || h.isStart(file) || slices.Contains([]string{nodeManifest, "go.mod", "go.sum"}, filepath.Base(file)) {
+		return true
 	}
-	programs := slices.DeleteFunc(slices.Clone(h.needed), func(file string) bool { return isKit(file) || !h.isProgram(file) })
-	if len(programs) <= 1 {
-		return programs
-	}
-	for _, file := range programs { // one of several may hold settings, as in node -r ./config.js host.js
-		text, _ := input.Source.ReadRegular(file) // a file that we cannot read is no source
-		if isSource(file) && isEntry.Match(text) {
-			return []string{file}
-		}
-	}
-	return nil
+	text, err := input.Source.ReadRegular(file)
+	return err == nil && isSource(file) && (strings.Contains(string(text), "hostkit") || !holdsSettings(h.inFolder(file), string(text)))
 }
 
-func (h *host) isMainClass(file string) bool {
+// holdsSettings reports whether a source file may have a secret under any name, which no pattern would find.
+func holdsSettings(name, text string) bool {
+	isCode := runsCode.MatchString(text) || filepath.Base(name) == "__init__.py"
+	mayBeSecret := func(quoted string) bool { return !harmlessText.MatchString(quoted) }
+	return (settingsPath.MatchString(name) || !isCode) && slices.ContainsFunc(quotedText.FindAllString(loadedName.ReplaceAllString(text, ""), -1), mayBeSecret)
+}
+
+// isStart reports whether the command starts a file. For Java, that is the main class with its inner classes.
+func (h *host) isStart(file string) bool {
 	class, isClass := strings.CutSuffix(file, ".class")
-	outer, _, _ := strings.Cut(filepath.Base(class), "$")
-	class = filepath.Join(filepath.Dir(class), outer)
-	return isClass && slices.ContainsFunc(h.command[1:], func(word string) bool {
-		return strings.HasSuffix(class, "/"+strings.ReplaceAll(word, ".", "/"))
-	})
-}
-
-// isProgram tells code from data among the files of the command. The files that a program gets are data to us,
-// and so are the packages above a module of Python.
-func (h *host) isProgram(file string) bool {
-	if first := h.absolute(h.command[0]); slices.Contains(h.needed, first) {
-		return file == first
-	}
-	for i, word := range h.command[1:] {
-		follows := h.command[i]
-		if h.absolute(word) == file && (follows == "-jar" || interpreter.MatchString(filepath.Base(follows))) {
+	class, _, _ = strings.Cut(class, "$")
+	for i, word := range h.command {
+		isRun := i == 0 || h.command[i-1] == "-jar" || interpreter.MatchString(filepath.Base(h.command[i-1]))
+		if isRun && h.absolute(word) == file || isClass && strings.HasSuffix(class, "/"+strings.ReplaceAll(word, ".", "/")) {
 			return true
 		}
 	}
-	return isSource(file) && filepath.Base(file) != "__init__.py"
+	return false
 }
 
-// advice tells the sender what is left out, and what the receiver needs.
-func (h *host) advice() []string {
-	notes := slices.Clone(h.notes)
+// leftOut returns the files that the host seems to need, and that are not packed.
+func (h *host) leftOut() []string {
 	missing := slices.DeleteFunc(slices.Clone(h.needed), func(file string) bool { return slices.Contains(h.files, file) })
 	for _, file := range h.named {
 		if below(h.root, file) && h.wants(file) {
@@ -74,13 +65,19 @@ func (h *host) advice() []string {
 		}
 	}
 	slices.Sort(missing)
+	return slices.Compact(missing)
+}
+
+// advice tells the sender what is left out, and what the receiver needs.
+func (h *host) advice() []string {
+	notes, missing := slices.Clone(h.notes), h.leftOut()
 	if len(missing) > 0 {
-		notes = append(notes, "NOT packed, although your adapter seems to need them. Read each for secrets, and then add its flag:")
+		notes = append(notes, "NOT packed, because they may hold secrets. A replay takes them from the receiver's own project. To pack one, read it and add its flag:")
 	}
-	for _, file := range slices.Compact(missing) {
+	for _, file := range missing {
 		notes = append(notes, "  --include "+program.Quote(fromHere(file)))
 	}
-	return append(notes, "The receiver needs "+h.command[0]+" and the packages that your adapter imports.",
+	return append(notes, "The receiver needs "+h.command[0]+" and the packages that your code imports.",
 		"chaos replaces some secrets, such as a quoted password, and misses others. Read the files before you publish them.")
 }
 

@@ -61,10 +61,25 @@ func Pack(dir, name string, include []string, about *results.Incident) (*Packed,
 	if l.hasOwnFiles() {
 		p.Notes = append([]string{"A replay starts your adapter with: " + quoted(s.now)}, h.advice()...)
 	}
-	list, _ := json.MarshalIndent(index{format, version, p.Files}, "", "\t") // texts and numbers always have a JSON form
+	list, _ := json.MarshalIndent(h.index(p.Files), "", "\t") // texts and numbers always have a JSON form
 	files[indexFile] = content{data: append(list, '\n')}
 	p.Zip, err = compress(files, run.Manifest.Started)
 	return p, err
+}
+
+func (h *host) index(files []Entry) index {
+	x := index{Format: format, Version: version, Files: files}
+	borrowed := h.leftOut()
+	if isInterpreter(h.program) && below(h.root, h.program) { // a virtual environment
+		borrowed = append(borrowed, h.program)
+	}
+	for _, file := range borrowed {
+		x.LeftOut = append(x.LeftOut, h.relative(file))
+	}
+	for _, dir := range h.pythonPath {
+		x.PythonPath = append(x.PythonPath, h.relative(dir))
+	}
+	return x
 }
 
 func addRun(files map[string]content, dir string, s *scrubber, about *results.Incident) error {
@@ -126,6 +141,9 @@ func addHost(files map[string]content, h *host, s *scrubber, ran time.Time) erro
 		if info.ModTime().After(ran) {
 			remarks = append(remarks, "CHANGED since the run")
 		}
+		if filepath.Base(file) == nodeManifest {
+			data, remarks = forNode(data), append(remarks, "only what Node reads, and the dependencies")
+		}
 		if isText(data) {
 			clean := s.hostFile(file, string(data))
 			if clean != string(data) {
@@ -138,6 +156,17 @@ func addHost(files map[string]content, h *host, s *scrubber, ran time.Time) erro
 		files[path.Join(hostFolder, h.relative(file))] = content{data, info.Mode()&0o100 != 0, strings.Join(remarks, "; ")}
 	}
 	return nil
+}
+
+// forNode reduces a package.json, because its scripts and settings may hold secrets.
+func forNode(manifest []byte) []byte {
+	keys := map[string]json.RawMessage{}
+	_ = input.JSON(manifest, &keys) // nothing is left of a damaged file
+	maps.DeleteFunc(keys, func(key string, _ json.RawMessage) bool {
+		return !slices.Contains([]string{"name", "type", "main", "exports", "imports", "dependencies"}, key)
+	})
+	reduced, _ := json.MarshalIndent(keys, "", "  ") // they were JSON before
+	return append(reduced, '\n')
 }
 
 func isText(data []byte) bool { return utf8.Valid(data) && !bytes.Contains(data, []byte{0}) }

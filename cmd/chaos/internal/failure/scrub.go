@@ -30,6 +30,9 @@ var (
 	inPairs = lazy.Compile(`(["'][\w ]+=[^"'\n,()]*[ ;&](?i:password|pwd)=)[^\s"';&{$%]+`)
 	// tokenConstant wants a value of one word, because a host may keep a script for fencing tokens under such a name.
 	tokenConstant = lazy.Compile(`([A-Z]_TOKEN["'\]]{0,2}[ \t]*[:=][ \t]*["'])[\w.+/=-]{8,}(["'])`)
+	// oneWord matches a quoted word, or the user in an address. randomPart matches what keys have, and names lack.
+	oneWord    = lazy.Compile("([\"'`]|://|Bearer )([\\w+/=.-]{16,})([\"'`@])")
+	randomPart = lazy.Compile(`[A-Za-z\d]{16,}`)
 	// inSettings matches a line of a file of settings, whose values need no quotes.
 	inSettings = lazy.Compile(`(?m)^([\w \t.-]*` + secretWord + `[ \t]*[:= \t][ \t]*)([^\s"'{$%:=][^\r\n]*)`)
 )
@@ -132,7 +135,13 @@ func (s *scrubber) hostFile(name, text string) string {
 	if !isSource(name) && !strings.HasPrefix(text, "#!") {
 		text = inSettings.ReplaceAllString(text, "${1}"+removed)
 	}
-	return s.source(text)
+	return oneWord.ReplaceAllStringFunc(s.source(text), func(match string) string {
+		parts := oneWord.FindStringSubmatch(match)
+		if random := randomPart.FindString(parts[2]); isSource(parts[2]) || !strings.ContainsFunc(random, unicode.IsDigit) || !strings.ContainsFunc(random, unicode.IsLetter) {
+			return match
+		}
+		return parts[1] + removed + parts[3]
+	})
 }
 
 // source cleans a text that must still work, so it keeps the paths that other machines have, too.

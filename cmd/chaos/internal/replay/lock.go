@@ -129,7 +129,7 @@ func (r *Replay) recheck(s *Saved, do func(runner.Run, io.Writer) error) error {
 		return exit.With(results.ExitInconclusive, errors.New("inconclusive: "+doubt))
 	}
 	if bug.LibraryFault() {
-		fmt.Fprintf(r.Out, "A scenario tries only one timing. To try each command, run %s explore --lock %s\n", program.Name(), program.Quote(r.Lock))
+		fmt.Fprintf(r.Out, "A scenario tries only one timing. To try each command, run %s explore --lock %s\n", program.OutsideContainers(), program.Quote(r.Lock))
 	}
 	return r.gone(bug.Kind(), tried)
 }
