@@ -34,6 +34,7 @@ func TestHammerOnLoopback(t *testing.T) {
 func TestScriptCallsOtherCommands(t *testing.T) {
 	for typed, want := range map[string]string{
 		"hammer --ttl 2s":                       "hammer --on remote --ttl 2s",
+		"list":                                  "list",
 		"versus --ttl 2s":                       "versus --on remote --ttl 2s",
 		"run single/baseline --on remote":       "run single/baseline --on remote",
 		"replay results/runs/a.zip":             "replay results/runs/a.zip",

@@ -7,8 +7,8 @@
 #   compose/run.sh 'redlock/*' --guard none
 #   compose/run.sh hammer --for 1m     (the arguments of chaos hammer)
 #   compose/run.sh versus --ttl 10s    (the arguments of chaos versus)
-# It also runs each command that chaos proposes: run, replay, report, compare, check and shrink.
-# They can read and write only below results/runs, so -o FILE writes results/runs/FILE.
+# It also runs run, replay, report, compare, check, shrink and list. They can read and write only
+# below results/runs, so -o FILE writes results/runs/FILE. Other commands and locks need ./chaos.
 set -euo pipefail
 
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
@@ -18,6 +18,67 @@ case ${1:-} in -h | --help)
 	sed -n '2,/^set/s/^# \{0,1\}//p' "$0"
 	exit
 	;;
+esac
+
+# refuse ends the script before it starts a container.
+refuse() {
+	echo "run.sh: the containers cannot run $1. Run it on this machine instead, after make build:" >&2
+	echo "  ./chaos $typed" >&2
+	exit 64
+}
+
+# check_locks allows the built-in locks for which cluster.yaml has servers. The image has no other language.
+check_locks() {
+	local lock locks
+	IFS=, read -ra locks <<<"$1"
+	for lock in ${locks[@]+"${locks[@]}"}; do
+		case ${lock%%:*} in single | single-* | redsync-single | redislock | redlock | sentinel)
+			[[ $lock == *config=* || $lock == *nodes=managed* || $lock == *[\ @]* ]] || continue
+			;;
+		esac
+		refuse "the lock $lock. They have only the built-in locks for one Redis, Redlock and Sentinel, and none of your files"
+	done
+}
+
+case ${1:-} in
+'' | -* | *[/*]* | *.yaml | *.yml) set -- run "$@" ;;
+*) [ ! -f "$here/../suites/$1.yaml" ] || set -- run "$@" ;;
+esac
+typed='' last=''
+for word; do
+	case $word in *[!a-zA-Z0-9/._:,@=-]*) word=${word@Q} ;; esac
+	typed+=${typed:+ }$word
+done
+for word; do
+	case "$last $word" in
+	'--lock '* | '--locks '*) check_locks "$word" ;;
+	*' --lock='* | *' --locks='*) check_locks "${word#*=}" ;;
+	'--nodes managed' | *' --nodes=managed') refuse "a managed Redis" ;;
+	esac
+	last=$word
+done
+
+command=$1 alone=()
+shift
+case $command in
+run) ;;
+hammer | versus) set -- --on remote "$@" ;; # without any argument, CHAOS_RUN would be the default suite
+replay) export CHAOS_SERVERS='--cluster /etc/lockchaos/cluster.yaml --token-file /run/lockchaos/token' ;;
+report | compare | check | shrink | list)
+	alone=(--no-deps) words=() last=''
+	export CHAOS_SERVERS=''
+	for word; do
+		case "$last $word" in
+		'-o results/runs/'* | '--output results/runs/'*) ;;
+		'-o '* | '--output '*) word=results/runs/${word##*/} ;;
+		esac
+		words+=("$word")
+		last=$word
+	done
+	set -- ${words[@]+"${words[@]}"}
+	[ $# -gt 0 ] || export CHAOS_RUN=' ' # an empty one would be the default suite
+	;;
+*) refuse "\"$command\", which is none of their commands and suites" ;;
 esac
 
 if docker compose version >/dev/null 2>&1; then
@@ -34,32 +95,6 @@ compose+=(-f "$here/compose.yaml")
 if [ "$(id -u)" != 0 ]; then
 	export CHAOS_UID="${CHAOS_UID:-$(id -u)}" CHAOS_GID="${CHAOS_GID:-$(id -g)}"
 fi
-command=run alone=()
-case ${1:-} in
-hammer | versus)
-	command=$1
-	set -- --on remote "${@:2}" # without any argument, CHAOS_RUN would be the default suite
-	;;
-run) shift ;;
-replay)
-	command=$1
-	export CHAOS_SERVERS='--cluster /etc/lockchaos/cluster.yaml --token-file /run/lockchaos/token'
-	shift
-	;;
-report | compare | check | shrink)
-	command=$1 alone=(--no-deps) words=() last=''
-	export CHAOS_SERVERS=''
-	for word in "${@:2}"; do
-		case "$last $word" in
-		'-o results/runs/'* | '--output results/runs/'*) ;;
-		'-o '* | '--output '*) word=results/runs/${word##*/} ;;
-		esac
-		words+=("$word")
-		last=$word
-	done
-	set -- ${words[@]+"${words[@]}"}
-	;;
-esac
 export CHAOS_COMMAND="--via=${0@Q} $command" # chaos then proposes commands of this script
 [ $# -eq 0 ] || export CHAOS_RUN="${*@Q}" # Compose splits it as a shell does
 COMMIT=${COMMIT:-$(git -C "$here" rev-parse --short HEAD 2>/dev/null || true)}

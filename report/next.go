@@ -10,14 +10,14 @@ import (
 
 // nextStep returns the last line of a brief report, or "".
 func (d *Digest) nextStep() string {
-	advise := program.Name() + " advise says what protects your data\n"
+	advise := program.OutsideContainers() + " advise says what protects your data\n"
 	switch explore := d.ExploreCommand(); {
 	case explore != "":
 		return "next: " + explore + " looks for bugs that no scenario names\n"
 	case len(d.Questions) < 2:
 		return ""
 	case d.selfTest():
-		return "next: " + program.Name() + " init python starts a test of your own lock, and " + advise
+		return "next: " + program.OutsideContainers() + " init python starts a test of your own lock, and " + advise
 	}
 	return "next: " + advise
 }
@@ -40,5 +40,5 @@ func (d *Digest) ExploreCommand() string {
 	if len(quoted) != 1 {
 		return ""
 	}
-	return program.Name() + " explore --lock " + clean.Line(nodesPrefix.ReplaceAllString(quoted[0], "'$2 --nodes $1"), maxWords)
+	return program.OutsideContainers() + " explore --lock " + clean.Line(nodesPrefix.ReplaceAllString(quoted[0], "'$2 --nodes $1"), maxWords)
 }

@@ -72,7 +72,7 @@ func listOverview(width int) string {
 	return "Built-in locks (--lock NAME):\n" + report.Columns(builtIn, width) +
 		report.Columns([][]string{{"Variants: " + strings.Join(variants, ", ")}}, helpWidth) +
 		"\nLibraries that chaos installs for you (--lock NAME@VERSION):\n" + report.Columns(installable, width) +
-		"\nTo test your own lock: " + program.Name() + " init --help\n" +
+		"\nTo test your own lock: " + program.OutsideContainers() + " init --help\n" +
 		"More details and lists: " + program.Name() + " list " + strings.Join(listNames, "|") + "\n"
 }
 
@@ -91,7 +91,7 @@ func listRows(list string) (rows [][]string, err error) {
 	add := func(cells ...string) { rows = append(rows, cells) }
 	switch list {
 	case "locks":
-		rows = append(lockRows(), []string{locks.External, "your own adapter in any language: " + program.Name() + " init writes an example"})
+		rows = append(lockRows(), []string{locks.External, "your own adapter in any language: " + program.OutsideContainers() + " init writes an example"})
 	case "libraries":
 		rows = libraryRows()
 	case "workloads":

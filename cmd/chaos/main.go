@@ -31,11 +31,17 @@ import (
 	"lockchaos/results"
 )
 
+// viaVariable hands the name of the calling script on to our child processes, which also propose commands.
+const viaVariable = "LOCKCHAOS_VIA"
+
 func main() {
 	program.Called(os.Args[0])
 	if len(os.Args) > 1 && strings.HasPrefix(os.Args[1], program.ViaFlag) {
-		program.CalledVia(strings.TrimPrefix(os.Args[1], program.ViaFlag))
+		_ = os.Setenv(viaVariable, strings.TrimPrefix(os.Args[1], program.ViaFlag)) // an argument is a valid value
 		os.Args = slices.Delete(os.Args, 1, 2)
+	}
+	if script := os.Getenv(viaVariable); script != "" {
+		program.CalledVia(script)
 	}
 	os.Exit(run(os.Args[1:]))
 }

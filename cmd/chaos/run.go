@@ -278,7 +278,7 @@ func (f runFlags) runBatch(ctx context.Context, batch runner.Batch, out io.Write
 	dir, done, err := batch.Run(ctx)
 	if errors.Is(err, runner.ErrNothing) {
 		if f.lock != "" && len(f.guards) > 0 {
-			err = fmt.Errorf("%w. --lock leaves out guards that need a fencing token: to test them, name your adapter in the file that %s init scenario writes", err, program.Name())
+			err = fmt.Errorf("%w. --lock leaves out guards that need a fencing token: to test them, name your adapter in the file that %s init scenario writes", err, program.OutsideContainers())
 		}
 		return exit.Usage(err)
 	}

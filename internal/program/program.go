@@ -44,6 +44,14 @@ func Typed(args []string) (typed []string) {
 // Name returns the first word of a suggested command.
 func Name() string { return name }
 
+// OutsideContainers is like Name, for a command that needs the user's files, tools or keyboard.
+func OutsideContainers() string {
+	if isViaScript {
+		return built
+	}
+	return name
+}
+
 // In puts Name into the commands of a fixed text that the docs also show. The text must not come from a user.
 func In(text string) string { return strings.ReplaceAll(text, built+" ", name+" ") }
 
