@@ -37,6 +37,10 @@ func Brief(w io.Writer, d *Digest, width int) error {
 		_, err := io.WriteString(w, briefSearch(d, width))
 		return err
 	}
+	if d.incident() != "" {
+		_, err := io.WriteString(w, clean.Text(briefIncident(d, screenWidth(width))))
+		return err
+	}
 	all, text, table, wide := firstScreen(d.Answers()), "", "", briefWidth
 	if width > 0 {
 		wide = min(width, wide)
@@ -200,7 +204,7 @@ func (d *Digest) selfTest() bool {
 // SelfTest says whether chaos found what its scenarios document. This says nothing about a lock of
 // the user.
 func (d *Digest) SelfTest() string {
-	s := capital(d.expected())
+	s := cmp.Or(d.incident(), capital(d.expected()))
 	if d.Missing != "" {
 		s += "; " + d.Missing
 	}

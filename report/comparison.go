@@ -125,6 +125,8 @@ func (x *Comparison) Regressions() string {
 	}
 	if x.Gap != "" {
 		parts = append(parts, "INCONCLUSIVE: "+clean.Line(x.Gap, maxWords))
+	} else if x.Failed > 0 && parts == nil {
+		parts = append(parts, "INCONCLUSIVE: "+count(x.Failed, "test")+" ended with an error")
 	}
 	return cmp.Or(strings.Join(parts, ", "), "Nothing is newly broken.")
 }

@@ -147,6 +147,7 @@ func NewDigest(runs []*results.Saved) *Digest {
 	if s := d.Search(); s != nil {
 		d.Headline = strings.TrimSuffix(s.Answer, ".")
 	}
+	d.Headline = cmp.Or(d.incident(), d.Headline)
 	m := newMatrix(as)
 	d.Columns = m.columns
 	for _, r := range m.rows {

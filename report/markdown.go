@@ -20,6 +20,9 @@ const maxWords = 600
 // Markdown writes a report for a CI step summary or a comment. For a single failure, it writes one for the
 // tracker of the library.
 func Markdown(w io.Writer, d *Digest) error {
+	if d.hasOnlyIncident() {
+		return Comment(w, d)
+	}
 	if len(d.Runs) == 1 && d.Runs[0].failure() != nil {
 		if h, err := d.Runs[0].History(); err == nil {
 			return writeUpstream(w, d.Runs[0], h)
@@ -55,6 +58,10 @@ func Markdown(w io.Writer, d *Digest) error {
 func Comment(w io.Writer, d *Digest) error {
 	if d.Search() != nil {
 		return searchMarkdown(w, d, false)
+	}
+	if story := d.incident(); story != "" {
+		_, err := fmt.Fprintf(w, "%s.\n\nTo repeat it: %s\n", md(story), md(d.Runs[0].Repeat))
+		return err
 	}
 	const most = 10
 	lines := []string{markdownSelfTest(d)}

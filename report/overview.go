@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"lockchaos/internal/program"
@@ -103,7 +104,11 @@ func (o Overview) Terminal(w io.Writer, width int) error {
 	if text != "" {
 		text += "\n"
 	}
-	_, err := io.WriteString(w, clean.Text(text+line(o.Heading(), o.Result)))
+	whole := *o.Result
+	if slices.ContainsFunc(o.Parts, func(p *results.Result) bool { return o.Gap == p.Title()+": "+p.Gap }) {
+		whole.Gap = "" // the line of that part has it
+	}
+	_, err := io.WriteString(w, clean.Text(text+line(o.Heading(), &whole)))
 	return err
 }
 

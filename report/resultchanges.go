@@ -167,8 +167,8 @@ func (x *Comparison) checksHeadline() string {
 	switch {
 	case words != nil:
 		return strings.Join(words, " ")
-	case x.Parts == nil && x.Compared == 0:
-		return "There is no new failure, and no check is in both results."
+	case x.Empty():
+		return "Nothing was compared: no check is in both results."
 	}
 	return "Nothing is newly broken."
 }
