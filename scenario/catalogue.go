@@ -85,6 +85,10 @@ func (c Catalogue) Find(arg string) ([]*Scenario, error) {
 	if isYAML(arg) {
 		s, err := Load(arg)
 		if errors.Is(err, os.ErrNotExist) {
+			if source := scenarioOfBug(arg); source != nil {
+				s, err = Parse(source, arg)
+				return []*Scenario{s}, err
+			}
 			return nil, fmt.Errorf("%w: no file %s", ErrUnknown, arg)
 		}
 		return []*Scenario{s}, err

@@ -4,6 +4,7 @@ package scenario
 
 import (
 	"fmt"
+	"io/fs"
 	"maps"
 	"slices"
 	"strings"
@@ -117,4 +118,14 @@ func (l Lock) Title() string {
 func (l Lock) hasSessionForm() bool {
 	h, _ := libraries.OfCommand(l.Command)
 	return h != nil && h.EndsWithSession()
+}
+
+// scenarioOfBug returns the embedded scenario of a known bug by its path in a clone, or nil.
+func scenarioOfBug(file string) []byte {
+	name, inLibraries := strings.CutPrefix(file, "libraries/")
+	if !inLibraries || !strings.HasSuffix(name, ".scenario.yaml") {
+		return nil
+	}
+	source, _ := fs.ReadFile(libraries.Bugs(), name) // the caller reports a missing file
+	return source
 }

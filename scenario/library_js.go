@@ -19,3 +19,5 @@ func (l *Lock) expandLibrary() *problem { return nil }
 func (l Lock) Title() string { return "" }
 
 func (l Lock) hasSessionForm() bool { return false }
+
+func scenarioOfBug(string) []byte { return nil }

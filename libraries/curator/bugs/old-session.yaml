@@ -14,7 +14,7 @@ database_specific:
   condition: the retry policy keeps retrying for longer than the session timeout
   evidence: replay
   with: three members of ZooKeeper 3.8.0
-  scenario: examples/hosts/curator-old-session.yaml
+  scenario: ./old-session.scenario.yaml
   lock: none
   finding: false-lease
   rate: 20 of 20 runs

@@ -17,7 +17,7 @@ database_specific:
     `ReleaseOnCancel` is on
   evidence: replay
   with: one API server of Kubernetes 1.36.8 with its etcd
-  scenario: examples/hosts/leaderelection-release.yaml
+  scenario: ./late-release.scenario.yaml
   lock: none
   finding: foreign-release
   rate: 19 of 20 runs

@@ -16,7 +16,7 @@ database_specific:
   condition: the lock has `timeout=0`
   needs: zero-ttl
   evidence: replay
-  scenario: examples/hosts/redis-py-reacquire.yaml
+  scenario: ./reacquire.scenario.yaml
   lock: none
   finding: false-lease
   rate: 20 of 20 runs
