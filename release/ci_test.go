@@ -9,7 +9,6 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"sync"
 	"sync/atomic"
 	"testing"
 
@@ -22,10 +21,13 @@ import (
 // job is a CI job in a fresh checkout.
 type job struct {
 	dir string
+	bin string // comes first in the PATH
 	env []string
 	log strings.Builder
 	// accept is set if a user has started the job by hand, to accept its result.
 	accept bool
+	// asWritten runs each command on real servers.
+	asWritten bool
 }
 
 // lastID makes the ids that a CI service gives its runs.
@@ -37,13 +39,8 @@ func checkout(t *testing.T, paused bool, env ...string) *job {
 	t.Helper()
 	id := fmt.Sprint(lastID.Add(1000))
 	j := &job{dir: t.TempDir(), env: slices.Concat(env, []string{"GITHUB_RUN_ID=" + id, "CI_PIPELINE_ID=" + id})}
-	root, err := filepath.Abs("..")
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := os.Symlink(root, filepath.Join(j.dir, "lockchaos")); err != nil {
-		t.Fatal(err)
-	}
+	j.tools(t, testtier.Program(t, ".."))
+	j.must(t, "chaos init github && chaos init gitlab")
 	own := `
 about: our lock
 lock: {system: single, ttl: 300ms}
@@ -61,9 +58,6 @@ expect: {none: {outcome: safe}}
 	}
 	scenarios, _, _ := strings.Cut(string(suite), "searches:") // a library needs real servers and a download
 	j.write(t, "locks/suite.yaml", strings.Replace(scenarios, "# - my-lock.yaml", "- my-lock.yaml", 1)+quickSearch)
-	for _, script := range []string{"comment.py", "last_night.py", "night.py"} {
-		j.write(t, "locks/"+script, j.read("lockchaos/examples/ci/"+script))
-	}
 	j.write(t, "locks/my-lock.yaml", own)
 	return j
 }
@@ -86,28 +80,31 @@ func (j *job) read(name string) string {
 	return string(b)
 }
 
-// build is the slowest command of all jobs, so the tests run it only once.
-const build = "make -C lockchaos deps build"
-
-var (
-	once  sync.Once
-	built bool
-)
+// tools puts the program into the PATH, unless it is "". No job may install a package of the system.
+func (j *job) tools(t *testing.T, program string) {
+	j.bin = t.TempDir()
+	for _, name := range []string{"apt-get", "sudo"} {
+		if err := os.WriteFile(filepath.Join(j.bin, name), []byte("#!/bin/sh\n"), 0o755); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if program == "" {
+		return
+	}
+	if err := os.Symlink(program, filepath.Join(j.bin, "chaos")); err != nil {
+		t.Fatal(err)
+	}
+}
 
 // sh runs commands like a CI service, but adds --on sim to chaos run. It reports whether they
 // succeeded.
 func (j *job) sh(text string, env ...string) bool {
-	if strings.Contains(text, build) {
-		once.Do(func() { built = j.bash(build) })
-		text = strings.Replace(text, build, fmt.Sprint(built), 1) // true and false are also commands
+	if !j.asWritten {
+		text = strings.ReplaceAll(text, "chaos run ", "chaos run --on sim ")
 	}
-	return j.bash(text, env...)
-}
-
-func (j *job) bash(text string, env ...string) bool {
-	cmd := exec.Command("bash", "-e", "-o", "pipefail", "-c", strings.ReplaceAll(text, "chaos run ", "chaos run --on sim "))
+	cmd := exec.Command("bash", "-e", "-o", "pipefail", "-c", text)
 	cmd.Dir = j.dir
-	cmd.Env = append(append(append(os.Environ(), "MAKEFLAGS=", "PATH="+j.dir+"/bin:"+os.Getenv("PATH")), j.env...), env...)
+	cmd.Env = append(append(append(os.Environ(), "MAKEFLAGS=", "PATH="+j.bin+":"+j.dir+"/.venv/bin:"+os.Getenv("PATH")), j.env...), env...)
 	out, err := cmd.CombinedOutput()
 	j.log.WriteString("$ " + text + "\n" + string(out) + "\n")
 	return err == nil
@@ -152,13 +149,10 @@ func exists(path string) bool {
 	return err == nil
 }
 
-func parse(t *testing.T, name string, v any) {
+// parse reads a job that chaos init has written.
+func (j *job) parse(t *testing.T, name string, v any) {
 	t.Helper()
-	b, err := os.ReadFile("../examples/ci/" + name)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := yaml.Unmarshal(b, v); err != nil {
+	if err := yaml.Unmarshal([]byte(j.read(name)), v); err != nil || j.read(name) == "" {
 		t.Fatalf("%s: %v", name, err)
 	}
 }
@@ -175,7 +169,7 @@ func (s store) github(t *testing.T, name string, j *job) bool {
 			}
 		}
 	}
-	parse(t, name, &w)
+	j.parse(t, ".github/workflows/locks-"+name+".yml", &w)
 	ok := true
 	for _, step := range w.Jobs["locks"].Steps {
 		always := slices.Contains([]string{
@@ -202,7 +196,9 @@ func (s store) github(t *testing.T, name string, j *job) bool {
 			var env []string
 			values := strings.NewReplacer("${{ github.token }}", "secret", "${{ github.event.number }}", "7", "${{ inputs.accept }}", fmt.Sprint(j.accept))
 			for k, v := range step.Env {
-				env = append(env, k+"="+values.Replace(v))
+				if k != "CHAOS_URL" { // a variable of the repository, which j.env has
+					env = append(env, k+"="+values.Replace(v))
+				}
 			}
 			ok = j.sh(step.Run, env...) && ok
 		case "actions/cache/restore":
@@ -216,12 +212,6 @@ func (s store) github(t *testing.T, name string, j *job) bool {
 		case "actions/upload-artifact":
 			if ok && step.With["if-no-files-found"] != "ignore" && !exists(filepath.Join(j.dir, path)) {
 				t.Errorf("%s: no %s to upload", name, path)
-			}
-		case "actions/setup-go":
-			for _, file := range step.With {
-				if !exists(filepath.Join(j.dir, file.(string))) {
-					t.Errorf("%s: no file %s", name, file)
-				}
 			}
 		case "actions/checkout":
 		default:
@@ -245,7 +235,7 @@ func (s store) gitlab(t *testing.T, name string, protected bool, j *job) bool {
 		}
 	}
 	var jobs map[string]gitlabJob
-	parse(t, "gitlab-ci.yml", &jobs)
+	j.parse(t, "locks/gitlab-ci.yml", &jobs)
 	g := jobs[name]
 	suffix := "-non_protected"
 	if protected {
@@ -274,6 +264,10 @@ func TestCI(t *testing.T) {
 	testtier.In(t, testtier.Long)
 	hub, lab := newComments(t, "/repos/o/r/issues/7/comments", "PATCH /repos/o/r/issues/comments/"), newComments(t, gitlabNotes, "PUT "+gitlabNotes+"/")
 	nights := newNights(lab)
+	example, err := filepath.Abs("../examples/ci/suite.yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
 	services := map[string]struct {
 		env      []string
 		nightly  func(store, *job) bool
@@ -282,8 +276,8 @@ func TestCI(t *testing.T) {
 	}{
 		"github": {
 			[]string{"GITHUB_STEP_SUMMARY=summary.md", "GITHUB_API_URL=" + hub.url, "GITHUB_REPOSITORY=o/r", "GITHUB_WORKFLOW=locks", "GITHUB_JOB=locks"},
-			func(s store, j *job) bool { return s.github(t, "github-nightly.yml", j) },
-			func(s store, j *job) bool { return s.github(t, "github-pull-request.yml", j) },
+			func(s store, j *job) bool { return s.github(t, "nightly", j) },
+			func(s store, j *job) bool { return s.github(t, "pull-request", j) },
 			hub,
 		},
 		"gitlab": {
@@ -311,7 +305,7 @@ func TestCI(t *testing.T) {
 			run("a pull request before the first night, with a broken lock", ci.change, true, false)
 			run("a night", ci.nightly, false, true)
 			j := run("a pull request", ci.change, false, true)
-			if !j.sh("lockchaos/chaos lint lockchaos/examples/ci/suite.yaml") {
+			if !j.sh("chaos lint " + example) {
 				t.Errorf("the example suite is wrong:\n%s", &j.log)
 			}
 			if c := ci.comments.ours(t); !strings.Contains(c, "**passed**: suite locks. 2 of 2 parts passed.") {
@@ -325,10 +319,10 @@ func TestCI(t *testing.T) {
 			if trend := j.read("results/runs/trend.html"); strings.Count(trend, "<tr><td>") != 2 {
 				t.Errorf("the trend does not show two nights:\n%s", trend[strings.LastIndex(trend, "<table"):])
 			}
-			if !j.sh("lockchaos/chaos replay results/failures/1-*.zip") {
+			if !j.sh("chaos replay results/failures/1-*.zip") {
 				t.Errorf("the file of the new failure does not replay:\n%s", &j.log)
 			}
-			if j.sh("lockchaos/chaos run --failed") || !strings.Contains(j.log.String(), "\n2 runs\n") {
+			if j.sh("chaos run --failed") || !strings.Contains(j.log.String(), "\n2 runs\n") {
 				t.Errorf("the broken lock is not repeated:\n%s", &j.log)
 			}
 			if batches, err := results.Batches(filepath.Join(j.dir, "results/runs")); err != nil || len(batches) != 3 {

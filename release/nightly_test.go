@@ -13,7 +13,7 @@ import (
 
 // nightlyJobs runs the nightly job of each CI service.
 var nightlyJobs = map[string]func(*testing.T, store, *job) bool{
-	"github": func(t *testing.T, s store, j *job) bool { return s.github(t, "github-nightly.yml", j) },
+	"github": func(t *testing.T, s store, j *job) bool { return s.github(t, "nightly", j) },
 	"gitlab": func(t *testing.T, s store, j *job) bool { return s.gitlab(t, "locks-nightly", true, j) },
 }
 
@@ -54,6 +54,9 @@ func runNights(t *testing.T, nights []night) {
 				if run(t, s, j) != n.passes || !strings.Contains(j.read("results/night.md"), n.says) {
 					t.Fatalf("%s: expected success: %t, and the words %q. The log:\n%s", n.about, n.passes, n.says, &j.log)
 				}
+				if verdict := j.read("results/night.md"); strings.Contains(verdict, "INCONCLUSIVE") && strings.Contains(verdict, "Nothing is newly broken") {
+					t.Errorf("%s: the verdict reads like a pass: %s", n.about, verdict)
+				}
 				if service == "github" && !strings.Contains(j.read("summary.md"), n.says) {
 					t.Errorf("%s: the summary is %q", n.about, j.read("summary.md"))
 				}
@@ -81,8 +84,8 @@ func TestNightlyJobsTellOfABugOnce(t *testing.T) {
 		{about: "a wrong suite before the first night", lock: "singel", says: "chaos run ended with exit code 64"},
 		{about: "the first night", lock: buggy, says: "NO BASELINE"},
 		{about: "an old bug", lock: buggy, passes: true, says: notWorse},
-		{about: "an old bug, and a host that ends", lock: buggy, more: "  - {name: other, lock: sh locks/ends.sh}\n", says: "NO VERDICT"},
-		{about: "an old bug, and a run that proves nothing", lock: buggy, scenario: "needs: {after: {grants: 1000}}\n", accept: true, says: "NO VERDICT"},
+		{about: "an old bug, and a host that ends", lock: buggy, more: "  - {name: other, lock: sh locks/ends.sh}\n", says: "INCONCLUSIVE"},
+		{about: "an old bug, and a run that proves nothing", lock: buggy, scenario: "needs: {after: {grants: 1000}}\n", accept: true, says: "INCONCLUSIVE"},
 		{about: "the fix", lock: correct, passes: true, says: notWorse},
 		{about: "the bug is back", lock: buggy, says: came},
 		{about: "the bug is still back", lock: buggy, says: came},

@@ -8,7 +8,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"lockchaos/cmd/chaos/internal/exit"
+	_ "lockchaos/examples/ci"
 	"lockchaos/examples/hosts"
+	"lockchaos/internal/cijobs"
 	"lockchaos/internal/nearest"
 	"lockchaos/internal/program"
 	"lockchaos/internal/remedy"
@@ -22,7 +24,7 @@ func initCommand() *cobra.Command {
 		kitNames = append(kitNames, k.Name)
 	}
 	names := func() []string { // each start of the program builds this command, and reading the libraries takes time
-		all := append(slices.Clone(kitNames), remedy.PlannedFailover, remedy.AppendOnly)
+		all := append(slices.Clone(kitNames), "github", "gitlab", remedy.PlannedFailover, remedy.AppendOnly)
 		for _, l := range libraries.Installable() {
 			all = append(all, l.Name)
 		}
@@ -31,7 +33,7 @@ func initCommand() *cobra.Command {
 	var nodes string
 	var election bool
 	cmd := &cobra.Command{
-		Use:   "init LANGUAGE | scenario | suite | LIBRARY[@VERSION] | SCRIPT",
+		Use:   "init LANGUAGE | scenario | suite | github | gitlab | LIBRARY[@VERSION] | SCRIPT",
 		Short: "Create example files for your own test",
 		Long: `init writes a working example into the current folder, and prints the command
 that runs it. It overwrites no file.
@@ -39,6 +41,7 @@ that runs it. It overwrites no file.
   python, node, php, java, go  a correct lock; replace it with yours
   scenario                     one experiment with its faults
   suite                        a list of tests for a nightly job
+  github, gitlab               that job; run this in the root of your repository
   LIBRARY[@VERSION]            a program in lockhost/ that tests this library;
                                edit it to call your own lock code
   planned-failover             a script that replaces the master of Sentinel
@@ -60,10 +63,8 @@ Redis need no packages. Those for PostgreSQL need a driver.`,
 		},
 		RunE: func(cmd *cobra.Command, args []string) error {
 			kit, err := findKit(args[0], names())
-			if election {
-				kit, err = findElectionKit(args[0], nodes)
-			} else if nodes != "" {
-				kit, err = findKitOn(args[0], nodes)
+			if election || nodes != "" {
+				kit, err = findKitOn(args[0], nodes, election)
 			}
 			if err != nil {
 				return exit.Usage(err)
@@ -84,30 +85,18 @@ Redis need no packages. Those for PostgreSQL need a driver.`,
 	return cmd
 }
 
-func findElectionKit(language, nodes string) (hosts.Kit, error) {
-	if kit, ok := kitOn(slices.Concat(hosts.ElectionKits(), hosts.PostgresElectionKits()), language, nodes); ok {
-		return kit, nil
+func findKitOn(language, nodes string, election bool) (hosts.Kit, error) {
+	kits, typed := hosts.PostgresKits(), "init "+language
+	if election {
+		kits, typed = slices.Concat(hosts.ElectionKits(), hosts.PostgresElectionKits()), typed+" --election"
+	}
+	if i := slices.IndexFunc(kits, func(k hosts.Kit) bool { return k.Name == language && k.Nodes == nodes }); i >= 0 {
+		return kits[i], nil
 	}
 	if nodes != "" {
-		return hosts.Kit{}, fmt.Errorf("init %s --election --nodes %s: expected python, node, java or go with --nodes postgres", language, nodes)
+		return hosts.Kit{}, fmt.Errorf("%s --nodes %s: expected python, node, java or go with --nodes postgres", typed, nodes)
 	}
-	return hosts.Kit{}, fmt.Errorf("init %s --election: expected python, node, java or go", language)
-}
-
-func findKitOn(language, nodes string) (hosts.Kit, error) {
-	if kit, ok := kitOn(hosts.PostgresKits(), language, nodes); ok {
-		return kit, nil
-	}
-	return hosts.Kit{}, fmt.Errorf("init %s --nodes %s: expected python, node, java or go with --nodes postgres", language, nodes)
-}
-
-func kitOn(kits []hosts.Kit, language, nodes string) (hosts.Kit, bool) {
-	for _, k := range kits {
-		if k.Name == language && k.Nodes == nodes {
-			return k, true
-		}
-	}
-	return hosts.Kit{}, false
+	return hosts.Kit{}, fmt.Errorf("%s: expected python, node, java or go", typed)
 }
 
 // findKit returns an example, a script or the host of a library. names has all that the user may ask for.
@@ -120,9 +109,14 @@ func findKit(text string, names []string) (hosts.Kit, error) {
 		kit := hosts.Kit{Name: text}
 		return kit.With("", map[string][]byte{text + ".sh": script}), nil
 	}
+	if cijobs.Places[text] != nil {
+		files, err := cijobs.Of(text)
+		return hosts.Kit{Name: text}.With("", files), err
+	}
 	release, form, hasForm := strings.Cut(text, ":kind=")
 	if name, _, _ := strings.Cut(release, "@"); !slices.Contains(names, name) {
-		return hosts.Kit{}, fmt.Errorf("init %q%s", text, nearest.Instead(name, names))
+		return hosts.Kit{}, fmt.Errorf("init %q%s\nIn any other language, an adapter of about 30 lines speaks our protocol of JSON lines: see %s",
+			text, nearest.Instead(name, names), manualPage("adapters"))
 	}
 	options := map[string]any{}
 	if hasForm {
@@ -139,6 +133,11 @@ func findKit(text string, names []string) (hosts.Kit, error) {
 func afterInit(k hosts.Kit, election bool) string {
 	if call := remedy.Call(k.Name); call != "" {
 		return fmt.Sprintf("%s.sh changes live servers. Read its first comment, and try it on staging first.\nnext: %s\n", k.Name, call)
+	}
+	if cijobs.Places[k.Name] != nil {
+		return "The jobs run locks/suite.yaml. locks/setup.sh installs your packages, and downloads chaos from the address in the CI variable CHAOS_URL.\n" +
+			map[string]string{"gitlab": "Add \"include: locks/gitlab-ci.yml\" to .gitlab-ci.yml, and create a pipeline schedule.\n"}[k.Name] +
+			fmt.Sprintf("next: python3 locks/night.py %s run locks/suite.yaml\n", program.Name())
 	}
 	if k.Command == "" {
 		return fmt.Sprintf("%s works as it is. Try it, and then put your own lock into it.\nnext: %s run %[1]s\n", k.Example, program.Name())

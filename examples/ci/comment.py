@@ -57,5 +57,5 @@ def gitlab(text: str) -> None:
 
 if __name__ == "__main__":
     with open(sys.argv[1], encoding="utf-8") as file:
-        report = file.read() or "**INCOMPLETE**: the job has no result. See its log."
+        report = file.read() or "**INCONCLUSIVE**: the job has no result. See its log."
     (gitlab if "CI_MERGE_REQUEST_IID" in env else github)(report)

@@ -1,4 +1,4 @@
-# Tests your locks each night, and fails if something got worse. See README.md.
+# Tests your locks each night, and fails if something got worse.
 name: locks, nightly
 on:
   schedule: [{cron: "17 3 * * *"}]
@@ -13,22 +13,20 @@ jobs:
     timeout-minutes: 60
     steps:
       - uses: actions/checkout@v6
-        # A private copy of lockchaos needs the secret LOCKCHAOS_READ_TOKEN.
-        with: {submodules: true, token: "${{ secrets.LOCKCHAOS_READ_TOKEN || github.token }}", persist-credentials: false}
-      - uses: actions/setup-go@v6
-        with: {go-version-file: lockchaos/go.mod, cache-dependency-path: lockchaos/go.sum}
+        with: {persist-credentials: false}
       - uses: actions/cache/restore@v5
         with: {path: "results/runs\nresults/baseline", key: "lock-results-${{ github.run_id }}-${{ github.run_attempt }}", restore-keys: lock-results-}
       - uses: actions/cache/restore@v5
         id: libraries
         with:
           path: ~/.cache/lockchaos/libraries
-          key: lock-libraries-${{ hashFiles('locks/**', 'lockchaos/libraries/**', 'lockchaos/examples/hosts/**') }}
+          key: lock-libraries-${{ hashFiles('locks/**') }}
           restore-keys: lock-libraries-
-      - run: make -C lockchaos deps build
       # With exec, night.py gets the signal that cancels the job. The id of the run is a new seed each night.
-      - run: exec python3 locks/night.py lockchaos/chaos run locks/suite.yaml --seed "$GITHUB_RUN_ID" --format comment >comment.md
-        env: {LOCKS_ACCEPT: "${{ inputs.accept }}"}
+      - run: |
+          . locks/setup.sh
+          exec python3 locks/night.py chaos run locks/suite.yaml --seed "$GITHUB_RUN_ID" --format comment >comment.md
+        env: {CHAOS_URL: "${{ secrets.CHAOS_URL || vars.CHAOS_URL }}", LOCKS_ACCEPT: "${{ inputs.accept }}"}
       - if: always() && hashFiles('results/night.md') != ''
         run: cat results/night.md comment.md >>"$GITHUB_STEP_SUMMARY"
       - if: always()

@@ -1,5 +1,5 @@
 # Tests your locks for each pull request. It fails if a lock is broken that was not broken last
-# night. See README.md.
+# night.
 name: locks
 on: pull_request
 permissions: {contents: read, pull-requests: write}
@@ -9,25 +9,23 @@ jobs:
     timeout-minutes: 30
     steps:
       - uses: actions/checkout@v6
-        # A private copy of lockchaos needs the secret LOCKCHAOS_READ_TOKEN.
-        with: {submodules: true, token: "${{ secrets.LOCKCHAOS_READ_TOKEN || github.token }}", persist-credentials: false}
-      - uses: actions/setup-go@v6
-        with: {go-version-file: lockchaos/go.mod, cache-dependency-path: lockchaos/go.sum}
+        with: {persist-credentials: false}
       - uses: actions/cache/restore@v5 # the results of the nightly job; the paths must be the same as there
         with: {path: "results/runs\nresults/baseline", key: lock-results-, restore-keys: lock-results-}
       - uses: actions/cache/restore@v5 # the libraries that it has installed
         with: {path: ~/.cache/lockchaos/libraries, key: lock-libraries-, restore-keys: lock-libraries-}
-      - run: make -C lockchaos deps build
       - run: |
+          . locks/setup.sh
           run=0 new=0
-          lockchaos/chaos run locks/suite.yaml --results results/new --format comment >comment.md || run=$?
+          chaos run locks/suite.yaml --results results/new --format comment >comment.md || run=$?
           echo >>comment.md
-          lockchaos/chaos compare results/runs/latest results/new/latest --fail-on new --save results/failures --format markdown >>comment.md || new=$?
+          chaos compare results/runs/latest results/new/latest --fail-on new --save results/failures --format markdown >>comment.md || new=$?
           case "run $run, compare $new" in
             *"compare 1") exit 1 ;; # a new failure
             "run 0, "* | "run 1, compare 0") ;; # no failure, or only those of last night
             *) exit 1 ;; # an error, or missing evidence
           esac
+        env: {CHAOS_URL: "${{ secrets.CHAOS_URL || vars.CHAOS_URL }}"}
       - if: always()
         run: cat comment.md >>"$GITHUB_STEP_SUMMARY"
       - if: always() && !github.event.pull_request.head.repo.fork # a fork may not comment

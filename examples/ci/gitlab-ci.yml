@@ -1,15 +1,11 @@
 # Tests your locks in each scheduled pipeline, and fails if something got worse. For a merge request,
-# it fails if a lock is broken that was not broken last night. See README.md.
+# it fails if a lock is broken that was not broken last night.
 .locks:
-  image: golang:1.26-bookworm
+  image: node:22-bookworm # it has Node, Python and curl; or the image in which your lock runs
   variables:
-    GIT_SUBMODULE_STRATEGY: recursive
-    GIT_SUBMODULE_FORCE_HTTPS: "true" # the token of the job then reaches a private copy of lockchaos
-    GOPATH: $CI_PROJECT_DIR/.go
-    GOCACHE: $CI_PROJECT_DIR/.go/build
     XDG_CACHE_HOME: $CI_PROJECT_DIR/.cache
   before_script:
-    - make -C lockchaos deps build
+    - . locks/setup.sh
   artifacts:
     when: always
     paths: [results, comment.md]
@@ -22,7 +18,6 @@ locks-nightly:
     - if: $CI_PIPELINE_SOURCE == "web" && $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH && $LOCKS_ACCEPT == "true"
   resource_group: locks-nightly # each night needs the baseline of the one before
   cache:
-    - &go {key: lock-go, paths: [.go]}
     - &libraries {key: lock-libraries, paths: [.cache/lockchaos/libraries], when: always}
     # Only protected branches can write this cache. Merge requests read the artifacts of this job.
     - {key: lock-results, paths: [results/runs, results/baseline], when: always}
@@ -30,14 +25,13 @@ locks-nightly:
     reports: {junit: junit.xml}
   script:
     # The id of the pipeline is a new seed each night.
-    - python3 locks/night.py lockchaos/chaos run locks/suite.yaml --seed "$CI_PIPELINE_ID" --format junit >junit.xml
+    - python3 locks/night.py chaos run locks/suite.yaml --seed "$CI_PIPELINE_ID" --format junit >junit.xml
 
 locks-merge-request:
   extends: .locks
   rules:
     - if: $CI_PIPELINE_SOURCE == "merge_request_event"
   cache:
-    - *go
     - *libraries
   artifacts:
     reports: {junit: results/new/*/report.junit.xml}
@@ -46,9 +40,9 @@ locks-merge-request:
     - python3 locks/last_night.py
     - |
       run=0 new=0
-      lockchaos/chaos run locks/suite.yaml --results results/new --format comment >comment.md || run=$?
+      chaos run locks/suite.yaml --results results/new --format comment >comment.md || run=$?
       echo >>comment.md
-      lockchaos/chaos compare results/runs/latest results/new/latest --fail-on new --save results/failures --format markdown >>comment.md || new=$?
+      chaos compare results/runs/latest results/new/latest --fail-on new --save results/failures --format markdown >>comment.md || new=$?
       case "run $run, compare $new" in
         *"compare 1") exit 1 ;; # a new failure
         "run 0, "* | "run 1, compare 0") ;; # no failure, or only those of last night

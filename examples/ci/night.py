@@ -46,14 +46,19 @@ def keep(night: Path, *baselines: Path) -> None:
         shutil.copytree(night, baseline)
 
 
+def inconclusive(command: str, code: int, changes: str = "") -> str:
+    """Keeps only the gaps of a comparison, because its other lines would read like a pass."""
+    gaps = [line for line in changes.splitlines() if "INCONCLUSIVE" in line or "Nothing was compared" in line]
+    return "\n\n".join([f"**INCONCLUSIVE**: chaos {command} ended with exit code {code}. Read the log. The baseline stays as it is.", *gaps])
+
+
 def judge(chaos: str, ran: int, night: Optional[Path]) -> Tuple[int, str]:
     """Returns the exit code of the job and its reason, and updates the baselines."""
-    no_verdict = "**NO VERDICT**: chaos {} ended with exit code {}. Read the log. The baseline stays as it is.\n\n{}"
     if night is None or ran not in HAS_VERDICT:
-        return ran or 70, no_verdict.format("run", ran, "")
+        return ran or 70, inconclusive("run", ran)
     code, changes = compare(chaos, night, night)  # in a suite, the exit code 1 of an old bug hides other errors
     if code != 0:
-        return code, no_verdict.format("compare", code, changes)
+        return code, inconclusive("compare", code, changes)
 
     baselines = [b for b in (PASSED, ACCEPTED) if b.exists()]
     for baseline in baselines:
@@ -76,7 +81,7 @@ def judge(chaos: str, ran: int, night: Optional[Path]) -> Tuple[int, str]:
     accept = "To make tonight's result the baseline, start the job by hand and accept it."
     if code == WORSE:
         return code, f"**WORSE**: the job fails each night until this is fixed. {accept}\n\n{changes}"
-    return code, no_verdict.format("compare", code, f"Have you changed the suite? {accept}\n\n{changes}")
+    return code, inconclusive("compare", code, changes) + f"\n\nHave you changed the suite? {accept}"
 
 
 def main(command: List[str]) -> int:

@@ -16,7 +16,7 @@ import (
 	"lockchaos/internal/input"
 )
 
-//go:embed hostkit*.cjs hostkit*.php hostkit*.py Hostkit*.java my_lock.py my_lock.php MyLock.java gohost starter postgres election
+//go:embed hostkit*.cjs hostkit*.php hostkit*.py Hostkit*.java my_lock.php MyLock.java gohost starter postgres election
 var kitFiles embed.FS
 
 // Kit is a working example that needs nothing but its language.
@@ -81,7 +81,7 @@ func filesIn(dir string, kit []string, example ...string) map[string]string {
 func Kits() []Kit {
 	return []Kit{
 		{Name: "python", Example: "my_lock.py", Command: "python3 my_lock.py",
-			files: filesIn("", pythonKit, "hostkit_redis.py", "my_lock.py")},
+			files: filesIn("", pythonKit, "hostkit_redis.py", "starter/my_lock.py")},
 		// The ending .cjs also works in a project of ES modules.
 		{Name: "node", Example: "my_lock.cjs", Command: "node my_lock.cjs",
 			files: filesIn("", nodeKit, "hostkit_redis.cjs", "starter/my_lock.cjs")},

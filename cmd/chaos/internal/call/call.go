@@ -61,6 +61,9 @@ func End(ctx context.Context, r *results.Result, outcome error) error {
 	gate.Remember(filepath.Dir(r.Dir))
 	ended, err := kinds.End(r, code, gap)
 	*r = *ended
+	if code == results.ExitUsage && r.Name != "" && err == nil { // the answer of its suite has the error
+		return exit.Quietly(code)
+	}
 	return exit.JoinSaving(outcome, err)
 }
 

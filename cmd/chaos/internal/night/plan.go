@@ -4,16 +4,21 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"io/fs"
 	"maps"
+	"os"
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/google/shlex"
 
 	"lockchaos/cmd/chaos/internal/call"
 	"lockchaos/cmd/chaos/internal/hostcmd"
 	"lockchaos/explore"
 	"lockchaos/hammer"
 	"lockchaos/internal/input"
+	"lockchaos/internal/program"
 	"lockchaos/inventory"
 	"lockchaos/results"
 	"lockchaos/scenario"
@@ -43,6 +48,7 @@ func Plan(suite *scenario.Suite, world string, remote []string) (parts []Part, e
 		return nil
 	}
 	for i, s := range suite.Searches {
+		s.Lock = commandBeside(suite, s.Lock)
 		heading, wrong := planSearch(suite, s)
 		if err := add(fmt.Sprintf("searches[%d]", i), heading, wrong); err != nil {
 			return nil, err
@@ -68,7 +74,7 @@ func Plan(suite *scenario.Suite, world string, remote []string) (parts []Part, e
 	return parts, nil
 }
 
-// filesBeside returns the locks with the path of each config= relative to the suite.
+// filesBeside returns the locks with the path of each config= relative to the suite, and see commandBeside.
 func filesBeside(suite *scenario.Suite, locks []string) (all []string) {
 	for _, text := range locks {
 		settings := strings.Split(text, ":")
@@ -77,9 +83,34 @@ func filesBeside(suite *scenario.Suite, locks []string) (all []string) {
 				settings[i] = "config=" + suite.Beside(path)
 			}
 		}
-		all = append(all, strings.Join(settings, ":"))
+		all = append(all, commandBeside(suite, strings.Join(settings, ":")))
 	}
 	return all
+}
+
+// commandBeside lets the command of a lock use the files next to the suite, if the working folder lacks them.
+func commandBeside(suite *scenario.Suite, text string) string {
+	if l, err := scenario.ParseLock(text); err != nil || hostcmd.Find(l.Command) == nil {
+		return text
+	}
+	words, _ := shlex.Split(text) // ParseLock has checked the quotes
+	for i, word := range words {
+		_, missing := os.Stat(word)
+		if _, err := os.Stat(suite.Beside(word)); missing != nil && err == nil && strings.ContainsAny(word, "./") {
+			word = suite.Beside(word)
+		}
+		words[i] = program.Quote(word)
+	}
+	return strings.Join(words, " ")
+}
+
+// checkCommand gives no advice to start anew, because the author of a suite has a lock already.
+func checkCommand(command []string) error {
+	err := hostcmd.Find(command)
+	if errors.Is(err, fs.ErrNotExist) {
+		return fmt.Errorf("%w. It is neither in the working folder nor next to the suite", err)
+	}
+	return hostcmd.Check(command)
 }
 
 // errorOfPart points to the key of a flag. An error without a flag is about the lock.
@@ -133,14 +164,14 @@ func planSearch(suite *scenario.Suite, s scenario.Search) (heading *results.Resu
 	lock, _ := scenario.Choose(o.Lock, o.Settings, "")   // Heading has checked it
 	heading.Name = cmp.Or(s.Name, lock.Family(), "lock") // it has no version, so it stays after an upgrade
 	heading.Call = args
-	return heading, nil
+	return heading, checkCommand(lock.Command)
 }
 
 func planVersus(c scenario.Comparison, world string, remote []string) (*results.Result, error) {
 	o := versus.Defaults()
 	o.Locks, o.World = c.Locks, world
 	o.Workload, o.Persistence = cmp.Or(c.Workload, o.Workload), cmp.Or(c.Persistence, o.Persistence)
-	o.CheckHost, o.MaySimulate = hostcmd.Check, c.On == ""
+	o.CheckHost, o.MaySimulate = checkCommand, c.On == ""
 	args := arguments{"versus"}
 	setFlag(&args, "down-after", (*time.Duration)(c.DownAfter), &o.DownAfter)
 	setFlag(&args, "hosts", c.Hosts, &o.Hosts)
@@ -168,7 +199,7 @@ func planVersus(c scenario.Comparison, world string, remote []string) (*results.
 
 func planHammer(h scenario.HammerCall, world string, remote []string) (*results.Result, error) {
 	o := hammer.Defaults()
-	o.World, o.Guards, o.CheckHost = world, h.Guard, hostcmd.Check
+	o.World, o.Guards, o.CheckHost = world, h.Guard, checkCommand
 	o.Workload, o.Work = cmp.Or(h.Workload, o.Workload), cmp.Or(h.Work, o.Work)
 	if h.Locks != nil {
 		o.Locks = h.Locks
