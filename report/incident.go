@@ -2,6 +2,7 @@ package report
 
 import (
 	"fmt"
+	"path"
 	"strings"
 
 	"lockchaos/checker"
@@ -16,7 +17,7 @@ func (d *Digest) incident() string {
 	}
 	t := d.Runs[0]
 	x := t.Manifest.Incident
-	return clean.Line(fmt.Sprintf("%s failed in chaos hammer (%s, %s): %s", t.System, x.Kind, guardLabel(t.Guard), strings.TrimSuffix(x.Story, ".")), maxWords)
+	return clean.Line(fmt.Sprintf("%s failed in chaos hammer (%s, %s): %s", path.Dir(t.Scenario), x.Kind, guardLabel(t.Guard), strings.TrimSuffix(x.Story, ".")), maxWords)
 }
 
 // hasOnlyIncident reports whether the verdict adds nothing to the story of an incident.
