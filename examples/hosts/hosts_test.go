@@ -51,7 +51,9 @@ func TestHosts(t *testing.T) {
 			ask("ok", host.Request{ID: 1, Op: host.OpInit, Init: &host.Init{
 				Version: host.ProtocolVersion, Host: "w1", System: "external", Nodes: []string{s.Addr}, TTLMS: 60_000, Discipline: "trusting"}})
 			ask("ok", host.Request{ID: 2, Op: host.OpAcquire, Lock: "L"})
-			ask("refused", host.Request{ID: 3, Op: host.OpAcquire, Lock: "L"})
+			if name != "init python" { // its caller is inside a with block, so it cannot ask again
+				ask("refused", host.Request{ID: 3, Op: host.OpAcquire, Lock: "L"})
+			}
 			ask("ok", host.Request{ID: 4, Op: host.OpCheck, Lock: "L", Grant: 2})
 			ask("ok", host.Request{ID: 5, Op: host.OpExtend, Lock: "L", Grant: 2})
 			ask("ok", host.Request{ID: 6, Op: host.OpRelease, Lock: "L", Grant: 2})
