@@ -247,12 +247,12 @@ func (x campaignFailure) tellLast(c election.Candidate, at *history.Event) strin
 	if at == x.To && x.isRecent(last) {
 		return fmt.Sprintf("%s still sent commands: at last, %s %s", c.Name, last.title(), x.fate(last))
 	}
-	return fmt.Sprintf("The last command of %s came %s before: %s %s", c.Name, election.Seconds(at.T-last.SentAt), last.title(), x.fate(last))
+	return fmt.Sprintf("The last command of %s was sent %s before: %s %s", c.Name, election.Seconds(at.T-last.SentAt), last.title(), x.fate(last))
 }
 
 func tellEnd(c election.Candidate) string {
 	if c.Ended == nil {
 		return ""
 	}
-	return fmt.Sprintf(". The host reported that %.160s", c.Ended.Text)
+	return fmt.Sprintf(". The adapter reported that %.160s", c.Ended.Text)
 }

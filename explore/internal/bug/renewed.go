@@ -44,7 +44,7 @@ func renewedOrTold(x *Failure) (all []breach) {
 	case x.lostIdleConnection(h):
 		note(stopsAfterError, nil, "The server had closed its connection, and got no renewal after that")
 	case !inHold:
-		note(neverStarts, nil, "No renewal for this hold came in time")
+		note(neverStarts, nil, "No renewal of this lock arrived in time")
 	case x.wasIdle(last):
 		note(hasNoEffect, last, "Its last renewal "+x.fate(last)+", and did not keep the lock")
 	case !last.isUnsure || x.leaseIsOver(h, last.RanAt):
