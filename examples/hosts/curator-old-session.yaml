@@ -1,0 +1,1 @@
+../../libraries/curator/bugs/old-session.scenario.yaml

@@ -1,0 +1,1 @@
+../../libraries/leaderelection/bugs/late-release.scenario.yaml

@@ -1,0 +1,1 @@
+../../libraries/redis-py/bugs/reacquire.scenario.yaml
