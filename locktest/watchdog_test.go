@@ -79,5 +79,5 @@ func TestWatchdog(t *testing.T) {
 }
 
 func TestLazyWatchdog(t *testing.T) {
-	expectBroken(t, openGuarded(true), "1. renewal-", "It takes: no fault")
+	expectBroken(t, openGuarded(true), "1. renewal-", "Trigger: no fault")
 }

@@ -93,6 +93,6 @@ func TestInstallFromGit(t *testing.T) {
 			printf %s "$LOCK_TEST" >lock_test.go
 			go mod edit -replace lockchaos=`+gitURL+"@"+commit+`
 			go mod tidy
-			! go test`, "testing with go-redis 9.", "It takes: ")
+			! go test`, "testing with go-redis 9.", "Trigger: ")
 	})
 }

@@ -164,7 +164,7 @@ func bugLines(b *results.Bug) []string {
 	if b == nil {
 		return nil
 	}
-	lines := []string{b.Name + ": " + b.Harm + ". " + b.Summary + codeOf(*b), "It takes: " + b.Takes + "."}
+	lines := []string{b.Name + ": " + b.Harm + ". " + b.Summary + codeOf(*b), "Trigger: " + b.Takes + "."}
 	if b.Remedy != "" {
 		lines = append(lines, "To do: "+b.Remedy)
 	}

@@ -134,11 +134,11 @@ func (a searchAnswer) entry(head string, b results.Bug, cuts int) string {
 	}
 	switch cuts {
 	case 0:
-		return line(head, name+": "+b.Harm+". "+b.Summary+codeOf(b)+knownAs(b)) + line("   ", "It takes: "+b.Takes+".") + toDo
+		return line(head, name+": "+b.Harm+". "+b.Summary+codeOf(b)+knownAs(b)) + line("   ", "Trigger: "+b.Takes+".") + toDo
 	case 1:
-		return line(head, name+": "+b.Harm+". "+b.Summary+codeOf(b)+" It takes: "+b.Takes+".") + toDo
+		return line(head, name+": "+b.Harm+". "+b.Summary+codeOf(b)+" Trigger: "+b.Takes+".") + toDo
 	}
-	return line(head, name+": "+b.Harm+"."+codeOf(b)+" It takes: "+b.Takes+".") + toDo // half of a fix can do harm
+	return line(head, name+": "+b.Harm+"."+codeOf(b)+" Trigger: "+b.Takes+".") + toDo // half of a fix can do harm
 }
 
 // codeOf names the place of a bug in the user's code, if that is known.
@@ -149,7 +149,7 @@ func codeOf(b results.Bug) string {
 	case b.Function == "":
 		return fmt.Sprintf(" See %s:%d.", b.File, b.Line)
 	}
-	return fmt.Sprintf(" See %s:%d, in %s.", b.File, b.Line, b.Function)
+	return fmt.Sprintf(" See %s:%d, in the function %s.", b.File, b.Line, b.Function)
 }
 
 func knownAs(b results.Bug) string {

@@ -59,7 +59,7 @@ func TestOneRunOfASearchSaysWhatToDo(t *testing.T) {
 	run := &RunSummary{Saved: &results.Saved{Assessment: &results.Assessment{}, Manifest: &results.Manifest{Search: search}}}
 	run.Scenario, run.Verdict = "run", &checker.Verdict{}
 	text := briefSearch(&Digest{Runs: []*RunSummary{run}}, 0)
-	if !strings.Contains(text, "It takes: a pause.\nTo do: Compare the owner.\n") || strings.Contains(text, "Set an expiry.") {
+	if !strings.Contains(text, "Trigger: a pause.\nTo do: Compare the owner.\n") || strings.Contains(text, "Set an expiry.") {
 		t.Error(text)
 	}
 }

@@ -257,7 +257,7 @@ func (t table) meanings() (all []string) {
 	}{
 		{tally.Broke, "broke: two workers had the lock."},
 		{tally.Held, "held: only one worker had the lock, and the work went on."},
-		{tally.Back, "back in: nobody could work for up to that long."},
+		{tally.Back, "back in: nobody could work for up to the time in the table."},
 		{tally.Down, down},
 		{tally.Stuck, stuck},
 	} {

@@ -70,7 +70,7 @@ func (r *Replay) Schedule(ctx context.Context, run *results.Saved) error {
 		fmt.Fprintf(r.Out, "the saved run showed %s, this one shows %s\n", was, is)
 		return exit.Quietly(results.ExitUnexpected)
 	}
-	fmt.Fprintf(r.Out, "the outcome is the same as in the saved run: %s\n", is)
+	fmt.Fprintf(r.Out, "the outcome is the same as in the saved run: %s (our name for this failure)\n", is)
 	return nil
 }
 
