@@ -13,8 +13,8 @@ func TestDivergedIsGoneOnlyAfterAWholeSearch(t *testing.T) {
 	one, other := results.Level{Ran: 1}, []search.Case{{Finding: "orphan", Cause: "orphan-in-acquire", Bug: "acquire-runs-twice"}}
 	for doubt, near := range map[string]*search.Report{
 		"":                          {Levels: []results.Level{one, {Ran: 5}}},
-		"is inconclusive":             {Levels: []results.Level{one, {Ran: 4, Diverged: 1}}},
-		"incomplete: too busy":      {Levels: []results.Level{one, {Ran: 4, Unclear: 1}}, Doubt: "too busy"},
+		"is inconclusive":           {Levels: []results.Level{one, {Ran: 4, Diverged: 1}}},
+		"inconclusive: too busy":    {Levels: []results.Level{one, {Ran: 4, Unclear: 1}}, Doubt: "too busy"},
 		"has no command at which":   {Levels: []results.Level{one}, Exhausted: true},
 		"acquire-runs-twice, which": {Levels: []results.Level{{Ran: 1, Faulty: 1}}, Exhausted: true, Cases: other},
 	} {

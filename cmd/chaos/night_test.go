@@ -172,7 +172,7 @@ func TestWrongPartsOfSuites(t *testing.T) {
 		search("nodes: 3"):        `5: searches[0].nodes: 3: single uses 1 node`,
 		search("nodes: postgres"): `5: searches[0].nodes: single has its own nodes`,
 		search("nodes: 0"):        `5: searches[0].nodes: 0: expected more than 0`,
-		"searches:\n  - lock: python3 a.py\n    nodes: etcd\n": `5: searches[0].nodes: etcd: expected 1 to 5, or postgres`,
+		"searches:\n  - lock: sh -c true\n    nodes: etcd\n": `5: searches[0].nodes: etcd: expected 1 to 5, or postgres`,
 		search("on: remote"):                   `5: searches[0].on: "remote": expected local or sim`,
 		search("options: {colour: red}"):       `5: searches[0].options: `,
 		search("accept: absent.txt"):           `5: searches[0].accept: open `,
@@ -223,7 +223,7 @@ func TestLibraryKeepsItsSubject(t *testing.T) {
 func TestKeysOfPartsBecomeFlags(t *testing.T) {
 	t.Parallel()
 	what, err := find([]string{suiteFile(t, `searches:
-  - {lock: python3 a.py, nodes: postgres, clock: real, on: local, hosts: 3, ttl: 2s, depth: 2, for: 1m, keep_going: true, only: [overrun, death], options: {a: "1"}}
+  - {lock: sh -c true, nodes: postgres, clock: real, on: local, hosts: 3, ttl: 2s, depth: 2, for: 1m, keep_going: true, only: [overrun, death], options: {a: "1"}}
   - {lock: single, nodes: 1, replica: true}
 comparisons:
   - {locks: [single, redlock], on: sim, ttl: 4s, work: 1s, hosts: 4, workload: payment, persistence: none, down_after: 2s, seeds: 0}
@@ -236,7 +236,7 @@ comparisons:
 		t.Fatal(err)
 	}
 	for i, want := range []string{
-		`explore --clock=real --depth=2 --for=1m0s --hosts=3 --keep-going=true --lock=python3 a.py --nodes=postgres --on=local --only=overrun,death --option=a="1" --ttl=2s`,
+		`explore --clock=real --depth=2 --for=1m0s --hosts=3 --keep-going=true --lock=sh -c true --nodes=postgres --on=local --only=overrun,death --option=a="1" --ttl=2s`,
 		"explore --lock=single --nodes=1 --replica=true",
 		"versus --down-after=2s --hosts=4 --locks=single,redlock --on=sim --persistence=none --seeds=0 --ttl=4s --work=1s --workload=payment",
 	} {

@@ -1,5 +1,5 @@
 name: single/nightly
-about: a worker is stopped while it runs the nightly job; another worker runs it too, unless the night is a unique key
+about: a worker is stopped during the nightly job; another runs it too, unless the night is a unique key
 lock: {system: single, ttl: 300ms}
 hosts: 2
 workload: {kind: nightly, rounds: 4, work: 5ms, rest: 5ms}

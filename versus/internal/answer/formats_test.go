@@ -143,7 +143,7 @@ func TestSmallestClaimsNoBoundWithoutAnAnswer(t *testing.T) {
 	for want, s := range map[string]result.Smallest{
 		"more than 3: ": {Searched: 3},
 		"inconclusive: no set of up to 3 faults broke it; inconclusive sets: 1": {Searched: 3, Unclear: [][]string{{"c"}}},
-		`at most 2: "a" + "b" or "c"; inconclusive sets: 1`:                  {Searched: 2, Sets: [][]string{{"a", "b"}, {"a", "c"}}, Unclear: [][]string{{"c"}}},
+		`at most 2: "a" + "b" or "c"; inconclusive sets: 1`:                     {Searched: 2, Sets: [][]string{{"a", "b"}, {"a", "c"}}, Unclear: [][]string{{"c"}}},
 	} {
 		if e := setsEntry(&s); e.Text+": "+e.Detail != want {
 			t.Errorf("%+v", e)

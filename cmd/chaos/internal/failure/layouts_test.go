@@ -88,9 +88,6 @@ func TestLayoutsRunElsewhere(t *testing.T) {
 				t.Fatal(err)
 			}
 			o.SetEnvironment()
-			if _, err := exec.LookPath(h.command[0]); err != nil {
-				t.Skip(err)
-			}
 			cmd := exec.Command(h.command[0], h.command[1:]...)
 			cmd.Dir = o.Host
 			if out, err := cmd.CombinedOutput(); string(out) != "ok\n" {
