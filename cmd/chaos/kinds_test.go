@@ -261,7 +261,7 @@ func (s sample) isRead(t *testing.T, dir string, want results.Status, gap string
 		t.Errorf("the trend of %s has %q, expected %s", dir, marks, want)
 	}
 	index := served(t, root, "/")
-	contains(t, "the list", strings.ToLower(index), ">"+string(want)+"<")
+	contains(t, "the list", strings.ToLower(index), ">"+strings.Replace(string(want), "incomplete", "inconclusive", 1)+"<")
 	link := regexp.MustCompile(`href="(/runs/` + name + `/[^"]*)"`).FindStringSubmatch(index)
 	if link == nil {
 		t.Fatalf("the list has no link to %s", name)

@@ -184,7 +184,7 @@ func TestWrongRemoteCalls(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(func() { _ = taken.Close() }) // after the parallel subtests
+	t.Cleanup(func() { _ = taken.Close() })
 	node := "n=lock@" + addr
 	deaf, err := net.Listen("tcp", "127.0.0.1:0") // accepts connections but never answers
 	if err != nil {
@@ -222,8 +222,7 @@ func TestWrongRemoteCalls(t *testing.T) {
 		"no address":      {[]string{"node", "--listen", "nonsense"}, results.ExitUsage, []string{"nonsense"}},
 		"a word too many": {[]string{"node", "extra"}, results.ExitUsage, []string{"extra"}},
 	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
+		t.Run(name, func(t *testing.T) { // a parallel subtest would wait behind all other tests, and outlive the agents
 			command(t, c.args...).expect(t, c.code, c.says...)
 		})
 	}
