@@ -87,7 +87,7 @@ type row struct {
 
 // These texts serve several facts.
 const (
-	writeIfOwner = "Let the % write only if the stored owner value equals its own. Compare and write in {one script|one statement, with the owner in its WHERE}"
+	writeIfOwner = "Let the % change the lock only if the stored owner value equals the caller's. Compare and write in {one script|one statement, with the owner in its WHERE}"
 	takeIfFree   = "{Let the % change the lock only if it is free or has its own owner value, with the same key for all clients. Check and write in one step: SET with NX and PX, or one script" +
 		"|Give each lock or permit one row with a unique key. Take it only with INSERT … ON CONFLICT DO UPDATE, which writes a new owner value and lease WHERE the old lease has ended. The % has won if a row has changed. Let the release delete the row WHERE the owner is its own}"
 	setLease       = "Let the % set the lease that its caller asked for, and do not add the time that is left{. EX and EXPIRE take seconds, PX and PEXPIRE milliseconds|}"

@@ -102,8 +102,8 @@ class InsertThenLook(NoUniqueKey):
 
 
 class DeleteByName(Lock):
-    """release-ignores-owner (contention,overstayer,overrun): Let the release write only if the stored owner value equals its
-    own. Compare and write in one statement, with the owner in its WHERE."""
+    """release-ignores-owner (contention,overstayer,overrun): Let the release change the lock only if the stored owner value equals the
+    caller's. Compare and write in one statement, with the owner in its WHERE."""
 
     def release(self):
         return self.change("DELETE FROM locks WHERE name = %(name)s" + (" AND owner = %(owner)s" if FIXED else ""))

@@ -33,7 +33,7 @@ class Plain(Lock):
 
 
 class WrongComparison(Plain):
-    """release-ignores-owner (contention,overrun): Let the release write only if the stored owner value equals its own.
+    """release-ignores-owner (contention,overrun): Let the release change the lock only if the stored owner value equals the caller's.
     Compare and write in one script."""
 
     def release(self):
@@ -43,8 +43,8 @@ class WrongComparison(Plain):
 
 
 class LookThenExtend(Plain):
-    """extend-checks-too-early (contention,expire-before-request): Let the extend write only if the stored owner value equals
-    its own. Compare and write in one script."""
+    """extend-checks-too-early (contention,expire-before-request): Let the extend change the lock only if the stored owner value equals
+    the caller's. Compare and write in one script."""
 
     def extend(self):
         if FIXED:
