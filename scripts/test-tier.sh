@@ -98,7 +98,7 @@ run() {
 	alone) tests alone -p 1 -parallel 1 ;;
 	race) CGO_ENABLED=1 together race -race ;;
 	ci)
-		together ci
+		together ci -timeout 20m # cmd/chaos shares the processors with all other packages, and then takes 7 minutes
 		"$go" test -C kubernetes -count=1 -vet=off ./...
 		;;
 	long | languages) together "$tier" -timeout 45m ;;
