@@ -93,6 +93,7 @@ func TestWrongLock(t *testing.T) {
 // With a flag, the same test uses real servers.
 func TestServers(t *testing.T) {
 	testtier.Needs(t, testtier.Redis)
+	t.Setenv("TMPDIR", t.TempDir())
 	t.Setenv(testtier.Variable, string(testtier.Any)) // one scenario of the slow test
 	out, err := exec.CommandContext(t.Context(), os.Args[0], "-locktest.servers", "-test.v", "-test.run", "^TestRedsync$/^overrun$").CombinedOutput()
 	if err != nil || !strings.Contains(string(out), "--- PASS: TestRedsync/overrun") {
