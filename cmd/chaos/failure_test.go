@@ -114,7 +114,7 @@ func TestFailureFileOfAnOwnHost(t *testing.T) {
 	receiver.chaos("replay", "bug.zip", "--lock", variant("keeps.py", keeps, "")).expect(t, 2, "met release-leaves-lock", "may hide the saved bug")
 }
 
-// Patterns cannot know each secret, so a file of settings travels only on request.
+// A failure file packs a settings file only with --include, because our patterns could miss a secret in it.
 func TestFailureFileLeavesSettingsOut(t *testing.T) {
 	testtier.In(t, testtier.CI)
 	testtier.Needs(t, testtier.Redis, testtier.Python)

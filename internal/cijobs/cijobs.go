@@ -15,7 +15,7 @@ var Places = map[string]map[string]string{
 	"gitlab": {"gitlab-ci.yml": "locks/gitlab-ci.yml", "last_night.py": "locks/last_night.py"},
 }
 
-// Of returns the files of a service by their places.
+// Of returns the job files for a CI service. Each key is the path of a file in the user's repository.
 func Of(service string) (files map[string][]byte, err error) {
 	places := map[string]string{"setup.sh": "locks/setup.sh", "night.py": "locks/night.py", "comment.py": "locks/comment.py"}
 	maps.Copy(places, Places[service])

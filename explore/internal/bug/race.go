@@ -27,8 +27,8 @@ func (x *Failure) brokenPromise() breach {
 	return breach{fact: ignoresHolder, words: x.finding() + x.assumedLease(), vague: true}
 }
 
-// uncommittedAt returns the write of a rival's acquire that another write has passed before its commit, or nil.
-// write may be nil.
+// uncommittedAt returns a rival's write that had run before write, but was committed only after it. It returns nil if
+// there is none, or if write is nil.
 func (x *Failure) uncommittedAt(write *command) *command {
 	if write == nil || write.Blocked {
 		return nil

@@ -198,7 +198,7 @@ func TestAcquireThatLeavesItsKey(t *testing.T) {
 	}
 }
 
-// The release has changed the lock. The next acquire has met a fault, and may have left its key.
+// w1 releases the lock, and then the acquire of w2 fails. The key that blocks everybody may be that of w2.
 func TestReleaseBeforeAFailedAcquireIsNotBlamed(t *testing.T) {
 	j := judge(t, `
 0 can {"several_keys":true}

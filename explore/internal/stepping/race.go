@@ -14,8 +14,8 @@ func (p *play) hasRival(h *actor) bool {
 	return slices.ContainsFunc(p.hosts, func(o *actor) bool { return o != h && !o.finished() })
 }
 
-// switchKind returns the kind that lets rivals go first. A switch at the start of a call only changes the order of
-// whole calls, so it is never free.
+// switchKind returns secondSwitch, which counts as no further fault, for a switch inside a call after one other switch.
+// A switch at the start of a call only changes the order of whole calls, so it always counts.
 func (r *route) switchKind(inMiddleOfCall bool) Kind {
 	if inMiddleOfCall && len(r.Deviations) == 1 && r.Deviations[0].Kind == Switch {
 		return secondSwitch

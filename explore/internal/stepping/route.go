@@ -39,7 +39,8 @@ func (r *route) offer(at Point, k Kind, sets []NodeSet) {
 	if k == secondSwitch {
 		d.Kind, d.Second = Switch, true
 	}
-	for _, d.Nodes = range sets {
+	for _, nodes := range sets {
+		d.Nodes = nodes
 		r.next = append(r.next, d)
 	}
 }

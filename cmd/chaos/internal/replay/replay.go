@@ -64,7 +64,8 @@ func (r *Replay) Prepare(ctx context.Context, command []string, ranIn string) er
 	if err := from.Admit(ctx, command); err != nil {
 		return err
 	}
-	if r.RanStranger = r.File != nil; r.RanStranger {
+	r.RanStranger = r.File != nil
+	if r.RanStranger {
 		r.File.SetEnvironment()
 	}
 	return hostcmd.Install(ctx, command)
