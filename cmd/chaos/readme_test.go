@@ -18,9 +18,10 @@ import (
 var specialSteps = map[string]struct {
 	varies bool // the page shows a run on real servers, whose times do not repeat
 	code   int
+	flags  string // these make it shorter
 }{
-	// The tests of package hammer compare its transcript with results/example.
-	"hammer": {varies: true},
+	// Package hammer runs the whole experiment in this tier, and compares the transcript with results/example.
+	"hammer": {varies: true, flags: "--faults pause --for 5s"},
 	"run single/pause-after-acquire --guard none,fence-read": {varies: true},
 	"replay lost.zip --lock redlock":                         {code: results.ExitUnexpected},
 }
@@ -49,7 +50,7 @@ func TestReadmeAndTutorial(t *testing.T) {
 func tryExample(t *testing.T, dir, args, shown string) {
 	t.Helper()
 	step := specialSteps[args]
-	c := command(t, strings.Fields(args)...)
+	c := command(t, strings.Fields(args+" "+step.flags)...)
 	c.cmd.Dir = dir
 	if code := c.run(t); code != step.code {
 		t.Fatalf("chaos %s: exit code %d, expected %d\n%s%s", args, code, step.code, &c.out, &c.errOut)
