@@ -192,6 +192,27 @@ func TestPlannedFailoverChecksFirst(t *testing.T) {
 	old.shell(call, sentinelAuth, "NO_REWRITE=1").succeeds()
 }
 
+// The script was killed after it had stopped the writes, and the Sentinels have promoted a replica with old data.
+func TestPlannedFailoverKeepsTheOnlyCopyOfLostWrites(t *testing.T) {
+	testtier.In(t, testtier.CI)
+	t.Parallel()
+	g := production(t, 1, time.Minute)
+	old := g.servers[0]
+	g.servers[1].send("CONFIG SET masterauth wrong")
+	old.send("CLIENT KILL TYPE replica")
+	old.send("SET last write")
+	old.send("REPLICAOF 127.0.0.1 0")
+	g.sentinels[0].send("SENTINEL FAILOVER locks")
+	until(t, "the replica is the master", g.servers[1].isMaster)
+	for range 2 {
+		old.shell(g.plannedFailover(old), sentinelAuth).failsWith("WRITES ARE LOST")
+		expectKeys(t, old, []string{"last"})
+	}
+	old.send("SAVE")
+	old.send("REPLICAOF 127.0.0.1 " + g.servers[1].port)
+	old.shell(g.plannedFailover(old), sentinelAuth).succeeds()
+}
+
 // Such a replica could return with old data just before the Sentinels choose.
 func TestPlannedFailoverWhileAReplicaIsDown(t *testing.T) {
 	testtier.In(t, testtier.CI)

@@ -183,8 +183,10 @@ promote() {
 finish() {
 	within 60 is_replaced || fail "$sentinel names no new master"
 	trap 'fail interrupted' INT TERM HUP
+	remains="Only $old has them, until the Sentinels make it copy $new. Send SAVE to $old now, and copy its RDB file.
+Then send REPLICAOF ${new%:*} ${new##*:} to it, run this script again, and check your locks and data."
+	has_last_write || fail "WRITES ARE LOST: the Sentinels have promoted $new, which had old data"
 	remains="$new is the master. Run this script again before you stop $old."
-	has_last_write || fail "WRITES ARE LOST: the Sentinels have promoted $new, which had old data. Check your locks and data"
 	must "$old" REPLICAOF "${new%:*}" "${new##*:}"
 	save_role "$old" || fail "$old cannot write its config file"
 	within 60 sentinels_agree || fail "a Sentinel still names $old"
@@ -201,7 +203,8 @@ printf '%s\n' "$(field ip):$(field port)" "$replicas" | grep -qxF "$old" || fail
 must "$old" INFO
 
 if [ "$master" != "$old" ]; then
-	: # an earlier run has replaced it
+	# An earlier run has stopped its writes, or has replaced it.
+	[ "$(info "$old" master_port)" != 0 ] || last_write=$(info "$old" master_repl_offset)
 elif [ "$(info "$old" role)" = master ]; then
 	check
 	if can_coordinate; then
