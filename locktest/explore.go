@@ -2,8 +2,6 @@ package locktest
 
 import (
 	"flag"
-	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 
@@ -51,7 +49,7 @@ func ExploreNodes(t *testing.T, s Service, open OpenNodes) {
 
 // describe saves a search, and returns its report.
 func describe(t *testing.T, found *explore.Result, name, repeat string) string {
-	_, runs, err := found.Save(filepath.Join(os.TempDir(), "locktest", name), func(string) string { return repeat })
+	_, runs, err := found.Save(resultsFolder(name), func(string) string { return repeat })
 	if err != nil || len(runs) == 0 {
 		t.Fatal(found.Answer(), found.Notes(), err)
 	}

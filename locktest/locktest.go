@@ -252,6 +252,11 @@ func bubble(t *testing.T) func(func()) {
 // testPattern returns the pattern that selects just this test.
 func testPattern(t *testing.T) string { return "^" + strings.ReplaceAll(t.Name(), "/", "$/^") + "$" }
 
+// resultsFolder is for the runs of a test. A user cannot write into the folder of another one.
+func resultsFolder(test string) string {
+	return filepath.Join(os.TempDir(), fmt.Sprint("locktest-", os.Getuid()), test)
+}
+
 // maxFindings is the maximum number of findings in the message of a failure. The page of the run
 // shows all findings.
 const maxFindings = 3
@@ -260,7 +265,7 @@ const maxFindings = 3
 // and the run is kept with its timeline.
 func runSchedule(t *testing.T, b runner.Batch, s *scenario.Scenario, seed int64) {
 	t.Helper()
-	root := filepath.Join(os.TempDir(), "locktest", strings.ReplaceAll(t.Name(), "/", "-"))
+	root := resultsFolder(strings.ReplaceAll(t.Name(), "/", "-"))
 	b.Scenarios, b.Seed, b.Root = []*scenario.Scenario{s}, seed, root
 	if b.WorldName == scenario.Simulation {
 		b.Around = bubble(t)
