@@ -99,7 +99,11 @@ const (
 )
 
 // whileTaking replaces the texts that do not fit a call which takes the lock.
-var whileTaking = map[fact]string{ignoresOwner: takeIfFree, checksTooEarly: takeIfFree, leavesLock: cleanUp}
+var whileTaking = map[fact]string{
+	ignoresOwner:   takeIfFree + "{. If a failed acquire sends a release, let that compare the owner too|}",
+	checksTooEarly: takeIfFree,
+	leavesLock:     cleanUp,
+}
 
 // table has causes before their consequences. Of several facts about one step or one failure, the first names the bug.
 var table = []row{

@@ -62,6 +62,18 @@ class LookThenSet(Plain):
         return self.redis.call("EXISTS", self.key) == 0 and self.redis.call("PSETEX", self.key, self.ttl, self.owner)
 
 
+class AlwaysReleases(Plain):
+    """acquire-ignores-owner (contention): Let the acquire change the lock only if it is free or has its own owner value, with the
+    same key for all clients. Check and write in one step: SET with NX and PX, or one script. If a failed acquire sends a release,
+    let that compare the owner too."""
+
+    def take(self):
+        if super().take():
+            return True
+        self.script(DELETE if FIXED else "return redis.call('DEL', KEYS[1])")
+        return False
+
+
 class OwnerOfClient(Plain):
     """release-hits-next-hold (contention,lost-request): Draw a new random owner value for each acquire, and let the release
     compare it in the step that writes."""
