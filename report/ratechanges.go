@@ -39,7 +39,7 @@ func (x *Comparison) compareRates(a, b *results.Result) {
 		x.lines = append(x.lines, "more often: "+checkWords(results.Check{Name: r.Name, Words: words}))
 	}
 	if x.Few > 0 {
-		x.onRates = fmt.Sprintf("To see if a lock breaks more often, use a longer --for: a fault needs %d valid tries, but had only %d.",
+		x.onRates = fmt.Sprintf("The test was too short to tell whether a lock breaks more often than before. That needs %d tries of each fault, not %d: use a longer --for.",
 			rise.Enough, fewest)
 	}
 }

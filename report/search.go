@@ -84,7 +84,7 @@ func (t *RunSummary) CauseLines() (lines []string) {
 		lines = append(lines, clean.Line(fmt.Sprintf("known: %s, %s. %s", k.Label(), k.Summary, k.Address), maxWords))
 	}
 	if c.Calls != "" {
-		lines = append(lines, clean.Line("operations: "+c.Calls, maxWords))
+		lines = append(lines, clean.Line("operations of each worker: "+c.Calls, maxWords))
 	}
 	return lines
 }
@@ -224,7 +224,7 @@ func searchText(d *Digest, width int) string {
 		}
 		text += sequence.Text(t.Steps()) + "repeat: " + t.Repeat + "\n"
 		if only := t.cause().Only; only != "" {
-			text += "to check a fix: add --lock NEW to that command, or --only " + clean.Line(only, maxWords) + " to the search\n"
+			text += "to check a fix: add --lock with your fixed lock to that command, or run explore with --only " + clean.Line(only, maxWords) + "\n"
 		}
 		text += "\n"
 	}

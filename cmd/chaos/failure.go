@@ -117,7 +117,7 @@ func saveFailure(out io.Writer, path, file, kind string, include []string) error
 				return err
 			}
 		}
-		fmt.Fprintf(out, "%s tells of %s: %s\n", files[i], x.Kind, clean.Text(x.Story))
+		fmt.Fprintf(out, "%s shows %s: %s\n", files[i], x.Kind, clean.Text(x.Story))
 	}
 	return nil
 }

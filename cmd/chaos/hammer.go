@@ -230,7 +230,7 @@ func offerFailure(out io.Writer, dir string, r *results.Result) {
 	if check.Incident != "" {
 		fmt.Fprintf(out, "to share a failure as one file: %s report %s --incident %s -o %[3]s%s\n", program.Name(), program.Quote(run), check.Incident, failure.Extension)
 		if check.Incident != hammer.NeverBack {
-			fmt.Fprintf(out, "to find the Redis command that causes it: %s explore --lock LOCK\n", program.OutsideContainers())
+			fmt.Fprintf(out, "to find the Redis command that causes it: give the same lock to %s explore\n", program.OutsideContainers())
 		}
 		fmt.Fprintf(out, "to tolerate every failure of this kind: write %s into a file, and pass --accept FILE\n", check.Incident)
 	} else if saved, err := results.OpenRun(run); err == nil {

@@ -91,7 +91,7 @@ func TestEachKindOfIncidentHasItsFile(t *testing.T) {
 	if err := os.Remove(pause); err != nil {
 		t.Fatal(err)
 	}
-	contains(t, "report", reads(t, 0, reportCommand(), run, "-o", split), "s.zip tells of partition", "s-pause.zip tells of pause")
+	contains(t, "report", reads(t, 0, reportCommand(), run, "-o", split), "s.zip shows partition", "s-pause.zip shows pause")
 	told := reads(t, 0, reportCommand(), split, "--format", "markdown")
 	if !strings.Contains(told, "two masters gave the lock at once") || !strings.Contains(told, "While a lease lasts, no other client") {
 		t.Errorf("the file does not tell of the two masters:\n%s", told)

@@ -68,7 +68,7 @@ func TestReportNamesTheFailedRunsOfAHammer(t *testing.T) {
 	t.Parallel()
 	u := user{t: t, dir: t.TempDir()}
 	u.chaos("hammer", "--on", "sim", "--locks", "single,single-bare-del", "--faults", "pause").expect(t, results.ExitUnexpected)
-	u.chaos("report", "latest", "-o", "bug.zip").expect(t, 0, "bug.zip tells of foreign-release")
+	u.chaos("report", "latest", "-o", "bug.zip").expect(t, 0, "bug.zip shows foreign-release")
 	u.chaos("hammer", "--on", "sim", "--locks", "single", "--faults", "pause,restart").expect(t, 0)
 	u.chaos("report", "latest", "-o", "bug.zip").expect(t, results.ExitUsage, "name one of them", "/none/t1\n  ", "the resource accepted a write")
 }

@@ -2,10 +2,21 @@
 package lockkey
 
 import (
+	"fmt"
 	"slices"
+	"strings"
 
 	"lockchaos/history"
 )
+
+// Note tells the user which key we have learnt.
+func Note(client, key string) string {
+	words := fmt.Sprintf("chaos watched the Redis key %q, because %s stores its lock there.", key, client)
+	if strings.Contains(key, "{lock}") {
+		words += " {lock} stands for the name of the lock."
+	}
+	return words
+}
 
 // Written returns the keys that the hosts wrote in place of the expected one.
 func Written(events []history.Event) (keys []string) {

@@ -30,7 +30,7 @@ func (r *Report) Answer() string {
 		}
 	}
 	if c := r.Callers; c.Ran > 0 {
-		parts = append(parts, fmt.Sprintf("%s of %s", counted(c.Ran, "schedule"), counted(c.Programs, "generated program")))
+		parts = append(parts, fmt.Sprintf("%s of %s", counted(c.Ran, "schedule"), counted(c.Programs, "generated test program")))
 	}
 	scope, bug := r.scope(), "bug"
 	if len(r.Faults()) > 0 {
@@ -188,7 +188,7 @@ func ProgressLine(depth int, l results.Level, found []string, left time.Duration
 		line += fmt.Sprintf(", about %s left", left.Round(time.Second))
 	}
 	if len(found) > 0 {
-		return line + ". Ctrl-C shows the bugs so far: " + strings.Join(found, ", ")
+		return line + ". Press Ctrl-C to stop, and to see the bugs so far: " + strings.Join(found, ", ")
 	}
 	return line + ", no bug so far"
 }

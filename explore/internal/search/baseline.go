@@ -12,6 +12,7 @@ import (
 	"lockchaos/explore/internal/cause"
 	"lockchaos/explore/internal/stepping"
 	"lockchaos/history"
+	"lockchaos/internal/lockkey"
 	"lockchaos/internal/tolerance"
 )
 
@@ -30,7 +31,7 @@ func (plan *Search) Understand(ctx context.Context, equip func() error) (notes [
 	if err == nil && o.Baseline.Unseen && plan.Subject.Key == "" {
 		o, err = plan.findKey(ctx, o, equip)
 		if key := plan.Subject.Key; key != "" {
-			notes = append(notes, fmt.Sprintf("The search watched the Redis key %q, because the lock is stored there.", key))
+			notes = append(notes, lockkey.Note("the adapter", key))
 		}
 	}
 	if err != nil {
@@ -89,7 +90,7 @@ func (plan *Search) fitHold(ctx context.Context, can history.Abilities, equip fu
 	case hold == stepping.HoldAsReported, isPlainLease && !can.Block:
 		return nil, nil
 	case isPlainLease:
-		return []string{"The lock does not renew itself. If it should, set the option silent_loss in your adapter."}, nil
+		return []string{"The lock does not renew its lease. If it should, set the option silent_loss in your adapter, so that this counts as a bug."}, nil
 	case !can.Block:
 		return []string{"The lock renews itself, but the search tested only its first lease. To test the renewals, give the grant in your adapter a function lost."}, nil
 	}

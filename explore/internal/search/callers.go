@@ -32,10 +32,10 @@ func (c *Callers) add(o Callers) {
 
 func (c Callers) notes() (notes []string) {
 	if c.Cut {
-		notes = append(notes, "The search ended before the fixed set of generated programs had run.")
+		notes = append(notes, "The search ended before the fixed set of generated test programs had run.")
 	}
 	if n := c.Diverged + c.Unclear; n > 0 {
-		notes = append(notes, fmt.Sprintf("%s of generated programs were inconclusive: %s.", counted(n, "schedule"), cmp.Or(c.Doubt, "the lock did not repeat its steps")))
+		notes = append(notes, fmt.Sprintf("%s of generated test programs were inconclusive: %s.", counted(n, "schedule"), cmp.Or(c.Doubt, "the lock did not repeat its steps")))
 	}
 	return notes
 }

@@ -80,7 +80,7 @@ func (r *Report) gap(other *Report) string {
 	case r.suspicions() != nil:
 		return "a command looked wrong, but did no harm"
 	case r.Callers.Cut:
-		return "it ended before its generated programs had run"
+		return "it ended before its generated test programs had run"
 	case sum.Ran < sum.Total():
 		return counted(sum.Total()-sum.Ran, "schedule") + " gave no result"
 	case r.Shard != nil && r.Shard.Of > 1:

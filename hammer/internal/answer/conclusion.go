@@ -66,6 +66,9 @@ func nouns(tries tally.Cell) string {
 			all = append(all, tally.One(k.Noun))
 		}
 	}
+	if len(all) > 2 { // a noun may have several words
+		all[len(all)-2] += ","
+	}
 	return plural.List(all, "or")
 }
 
@@ -173,7 +176,11 @@ func (t table) advised() (best []*tally.Row) {
 
 func (t table) onGuards() string {
 	if rows := t.advised(); rows != nil {
-		return fmt.Sprintf("Guard the data with %s. That kept the data right and the work going with %s.", t.guardNoun(rows[0]), locksIn(rows))
+		locks := locksIn(rows)
+		if len(rows) > 1 && len(rows) == len(t.locks) {
+			locks = "each lock"
+		}
+		return fmt.Sprintf("Guard the data with %s. With %s, that guard kept the data right and never got stuck.", t.guardNoun(rows[0]), locks)
 	}
 	hasGuard := slices.ContainsFunc(t.r.Rows, func(row *tally.Row) bool { return t.formOf(row).Relies == workload.Itself })
 	if !hasGuard && slices.ContainsFunc(t.sound(), hadTwoHolders) {
@@ -199,8 +206,8 @@ func (t table) onBadGuards() (all []string) {
 		case wrong != nil:
 			all = append(all, fmt.Sprintf("Do not rely on %s. With %s, it did not keep the %s right.", t.guardNoun(g), locksIn(wrong), dataName(t.r)))
 		case stuck != nil:
-			all = append(all, fmt.Sprintf("The fence kept the %s right, but got stuck with %s. After %s, new tokens were too low, so the fence refused every worker. "+
-				"To repair that, raise the token counter above the last accepted token: see docs/fencing.md.", dataName(t.r), locksIn(stuck), nouns(after)))
+			all = append(all, fmt.Sprintf("The fencing token kept the %s right, but got stuck with %s: new tokens were too low, so the database refused every worker. "+
+				"That happened after %s. To repair it, raise the token counter above the last accepted token: see docs/fencing.md.", dataName(t.r), locksIn(stuck), nouns(after)))
 		}
 	}
 	return all
@@ -257,13 +264,13 @@ func (t table) meanings() (all []string) {
 	}{
 		{tally.Broke, "broke: two workers had the lock."},
 		{tally.Held, "held: only one worker had the lock, and the work went on."},
-		{tally.Back, "back in: nobody could work for up to the time in the table."},
+		{tally.Back, "back in: the work stopped, and resumed by itself within that time."},
 		{tally.Down, down},
 		{tally.Stuck, stuck},
 	} {
 		isShown := func(l *tally.Lock) bool {
 			isInCell := slices.ContainsFunc(append(t.r.Kinds(), tally.Failover), func(k *plan.Kind) bool { return l.Cell(k).Worst() == m.outcome })
-			isOfWork := m.outcome != tally.Held && t.lockTrials(l).WorstWork() == m.outcome
+			isOfWork := m.outcome != tally.Held && m.outcome != tally.Back && t.lockTrials(l).WorstWork() == m.outcome
 			return isInCell || isOfWork || m.outcome == tally.Stuck && slices.ContainsFunc(l.Rows, (*tally.Row).IsStuck)
 		}
 		if slices.ContainsFunc(t.locks, isShown) {
@@ -271,7 +278,7 @@ func (t table) meanings() (all []string) {
 		}
 	}
 	if kinds := t.r.Kinds(); slices.Contains(kinds, plan.MinorityRestart) || slices.Contains(kinds, plan.MinorityClock) {
-		all = append(all, "minority cut: under half of the servers were unreachable during the acquire.")
+		all = append(all, "minority cut: the holder got the lock while it could not reach some servers.")
 	}
 	return all
 }
@@ -310,5 +317,5 @@ func (t table) reach() string {
 	case len(t.r.Kinds()) == 0:
 		return "No fault was injected, so this does not prove safety."
 	}
-	return `Each fault was timed to hit a holder. "held" does not prove that a lock is safe.`
+	return "Each fault was aimed at a lock holder. A good result is no proof of safety."
 }

@@ -105,7 +105,7 @@ func (t table) faults() (all []line) {
 		}
 	}
 	if unplanned != nil {
-		all = append(all, line{Depth: 1, Label: "two holders, no fault of ours:"})
+		all = append(all, line{Depth: 1, Label: "two holders, no injected fault:"})
 	}
 	return append(all, unplanned...)
 }

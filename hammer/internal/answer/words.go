@@ -11,6 +11,7 @@ import (
 	"lockchaos/hammer/internal/plan"
 	"lockchaos/hammer/internal/tally"
 	"lockchaos/internal/duration"
+	"lockchaos/internal/lockkey"
 	"lockchaos/internal/plural"
 	"lockchaos/results"
 	"lockchaos/scenario"
@@ -141,10 +142,7 @@ func notes(r *tally.Result) (all []string) {
 	}
 	for _, l := range r.Locks() {
 		if l.Key != "" {
-			all = append(all, fmt.Sprintf("chaos watched the Redis key %q, because %s stores its lock there.", l.Key, l.Name))
-			if strings.Contains(l.Key, "{lock}") {
-				all[len(all)-1] += " {lock} stands for the name of the lock."
-			}
+			all = append(all, lockkey.Note(l.Name, l.Key))
 		}
 	}
 	if locks := locksOf(r, r.IsThrottled); locks != nil && r.Staging != nil {
@@ -178,7 +176,7 @@ func fenceNotes(r *tally.Result) (all []string) {
 		all = append(all, "With "+plural.List(locks, "and")+", the fence refused some holders whose tokens were too low.")
 	}
 	if locks := locksOf(r, func(row *tally.Row) bool { return row.AddedToken }); locks != nil {
-		all = append(all, "redsync has no fencing token, so chaos added one to "+plural.List(locks, "and")+".")
+		all = append(all, "The library redsync has no fencing tokens, so chaos issued them for "+plural.List(locks, "and")+".")
 	}
 	return all
 }

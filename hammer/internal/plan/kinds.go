@@ -52,13 +52,13 @@ var (
 		lasts: itsSize, specs: holderCrash,
 	}
 	Restart = withoutAddress(Kind{
-		Name: "restart", Row: "a server restarts, disk lost", Noun: "empty restart", Nouns: "empty restarts", Did: "restarted empty", Default: true,
+		Name: "restart", Row: "a server restarts, disk lost", Noun: "restart without data", Nouns: "restarts without data", Did: "restarted without its data", Default: true,
 		About: "A server with the lock is killed, and comes back without its disk.",
 		size:  restartDelay, lasts: throughHold, specs: restart,
 	})
 	MinorityRestart = afterMinorityCut(Kind{
-		Name: "minority-restart", Row: "minority cut, then disk lost", Did: "restarted empty after a minority was cut off",
-		Noun: "empty restart with a minority cut off", Nouns: "empty restarts with a minority cut off",
+		Name: "minority-restart", Row: "minority cut, then disk lost", Did: "restarted without its data after a minority was cut off",
+		Noun: "restart after a minority cut", Nouns: "restarts after a minority cut",
 		About: "A minority of the servers is unreachable while the holder gets the lock. Then a server with the lock restarts without its disk.",
 	}, Restart)
 	ClockJump = &Kind{
@@ -70,7 +70,7 @@ var (
 	}
 	MinorityClock = afterMinorityCut(Kind{
 		Name: "minority-clock", Row: "minority cut, then clock jump", Did: "had its clock set forward after a minority was cut off",
-		Noun: "clock jump with a minority cut off", Nouns: "clock jumps with a minority cut off",
+		Noun: "clock jump after a minority cut", Nouns: "clock jumps after a minority cut",
 		About: "A minority of the servers is unreachable while the holder gets the lock. Then the clock of a server with the lock jumps forward.",
 	}, ClockJump)
 	Crash = withoutAddress(Kind{

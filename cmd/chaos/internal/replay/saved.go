@@ -82,7 +82,11 @@ func (s *Saved) run(out, w io.Writer, do func(runner.Run, io.Writer) error) (*ch
 	if err != nil {
 		return nil, exit.Harness(err)
 	}
-	fmt.Fprintf(out, "replayed %s %s, seed %d: %s\n", m.Key, prose.Where(m.World), m.Seed, prose.Outcome(v.Outcome))
+	what := m.Scenario
+	if m.Control {
+		what += " without its faults"
+	}
+	fmt.Fprintf(out, "replayed %s %s (--guard %s, seed %d): %s\n", what, prose.Where(m.World), m.Guard, m.Seed, prose.Outcome(v.Outcome))
 	s.repeated = h
 	if m.Incident != nil { // the story of the whole run may be about another incident
 		return v, nil

@@ -70,7 +70,7 @@ func (r *Replay) Schedule(ctx context.Context, run *results.Saved) error {
 		fmt.Fprintf(r.Out, "the saved run showed %s, this one shows %s\n", was, is)
 		return exit.Quietly(results.ExitUnexpected)
 	}
-	fmt.Fprintf(r.Out, "the outcome is the same as in the saved run: %s (our name for this failure)\n", is)
+	fmt.Fprintf(r.Out, "the outcome is the same as in the saved run (cause: %s)\n", is)
 	return nil
 }
 
@@ -98,7 +98,7 @@ func (r *Replay) judgeFix(was, is string, now *explore.Replayed, saved *checker.
 	if now.Others != nil {
 		fmt.Fprintf(r.Out, "Similar schedules show other bugs: %s.\n", strings.Join(now.Others, ", "))
 	}
-	return r.gone(was, plural.Count(now.Near, "schedule")+" that try the saved faults at each command")
+	return r.gone(was, plural.Count(now.Near, "schedule")+" with the saved faults")
 }
 
 func (r *Replay) showSchedule(now *explore.Replayed) {
