@@ -33,6 +33,8 @@ type Replayed struct {
 	Diverged bool
 	// RealTime says why a schedule that was saved on the virtual clock ran in real time.
 	RealTime string
+	// Runs counts the runs of the saved schedule. A client with random pauses shows its bug only in some.
+	Runs int
 	// Near counts the schedules that Recheck has tried around the saved one. If one of them shows the saved
 	// bug, the fields above describe it.
 	Near int
@@ -63,11 +65,15 @@ func replay(ctx context.Context, run *results.Saved, o Options, maySearch bool) 
 		return nil, err
 	}
 	defer site.close()
+	runs, mayHide := 1, saved.Finding != "" && isUsersHost(subject)
 	outcome, err := site.repeat(ctx, &plan, job)
+	for ; err == nil && mayHide && runs < search.Chances && showsNothing(outcome); runs++ {
+		outcome, err = site.repeat(ctx, &plan, job)
+	}
 	if err != nil {
 		return nil, blameHost(err)
 	}
-	r := &Replayed{Doubt: outcome.Doubt, Diverged: outcome.Diverged, RealTime: outcome.RealTime}
+	r := &Replayed{Doubt: outcome.Doubt, Diverged: outcome.Diverged, RealTime: outcome.RealTime, Runs: runs}
 	if r.Diverged {
 		r.Doubt = cmp.Or(r.Doubt, "the lock no longer sends the commands of this schedule: run chaos explore again")
 	}
@@ -87,6 +93,8 @@ func replay(ctx context.Context, run *results.Saved, o Options, maySearch bool) 
 	}
 	return r, r.addNear(near, saved, job.Depth())
 }
+
+func showsNothing(o *search.Outcome) bool { return o.Faults == nil && o.Doubt == "" && !o.Diverged }
 
 // scheduleOn returns a saved schedule on another lock, or on its own for "".
 func scheduleOn(run *results.Saved, lock string) (stepping.Subject, search.Job, error) {

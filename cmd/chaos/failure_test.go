@@ -114,6 +114,29 @@ func TestFailureFileOfAnOwnHost(t *testing.T) {
 	receiver.chaos("replay", "bug.zip", "--lock", variant("keeps.py", keeps, "")).expect(t, 2, "met release-leaves-lock", "may hide the saved bug")
 }
 
+// A client with random pauses shows its bug only in some runs. This one hides it from the run that looks for its line,
+// and from the first run of each replay.
+func TestABugThatShowsOnlySometimes(t *testing.T) {
+	testtier.In(t, testtier.CI)
+	testtier.Needs(t, testtier.Redis, testtier.Python)
+	t.Parallel()
+	u := user{t: t, dir: t.TempDir(), env: []string{"MARKS=" + t.TempDir()}}
+	u.chaos("init", "python").expect(t, 0)
+	edit(t, u.dir, "my_lock.py", strings.NewReplacer(
+		"import time\n", "import os, pathlib, time\n",
+		`RELEASE = 'return redis.call("GET", KEYS[1]) == ARGV[1]`, `RELEASE = 'return (ARGV[2] == "0" or redis.call("GET", KEYS[1]) == ARGV[1])`,
+		"(RELEASE, key, owner)", "(RELEASE, key, owner, int(open.lucky))",
+		`    ttl_ms = int(init["ttl_ms"])`, `    ttl_ms = int(init["ttl_ms"])
+    mark = pathlib.Path(os.environ["MARKS"], init["host"])
+    open.lucky = bool(init.get("sources") or os.environ.get("REPLAY")) and not mark.exists()
+    if open.lucky:
+        mark.touch()`).Replace)
+	u.chaos("explore", "--lock", "python3 my_lock.py", "--only", "contention,expire-before-request").expect(t, 1, "← my_lock.py:")
+	u.chaos("report", "latest", "-o", "bug.zip").expect(t, 0)
+	u.env = []string{"REPLAY=1", "MARKS=" + t.TempDir()}
+	u.chaos("replay", "bug.zip", "--yes").expect(t, 0, "ran 2 times", "the same as in the saved run")
+}
+
 // A failure file packs a settings file only with --include, because our patterns could miss a secret in it.
 func TestFailureFileLeavesSettingsOut(t *testing.T) {
 	testtier.In(t, testtier.CI)

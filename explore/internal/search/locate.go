@@ -11,7 +11,11 @@ import (
 	"lockchaos/history"
 )
 
-// Locate runs the best schedule of each bug once more, and lets the hosts name the sender of each command. That run
+// Chances is how often the schedule of a known bug may run until it shows that bug. The client of a user's lock may
+// pause for a random time, as ioredis does before it connects again.
+const Chances = 8
+
+// Locate runs the best schedule of each bug again, and lets the hosts name the sender of each command. That run
 // decides nothing. It replaces the saved one only if it shows the same bug with the same harm.
 func (s Search) Locate(ctx context.Context, r *Report) {
 	for _, group := range r.groups() {
@@ -20,6 +24,9 @@ func (s Search) Locate(ctx context.Context, r *Report) {
 		marked := plain
 		marked.Sources = true
 		o, err := s.Runner.Run(ctx, marked)
+		for runs := 1; runs < Chances && err == nil && o.conclusive() && o.Faults == nil; runs++ {
+			o, err = s.Runner.Run(ctx, marked)
+		}
 		if err != nil || !o.conclusive() {
 			continue
 		}

@@ -69,6 +69,9 @@ func (r *Replay) Schedule(ctx context.Context, run *results.Saved) error {
 	case was != is:
 		fmt.Fprintf(r.Out, "the saved run showed %s, this one shows %s\n", was, is)
 		return exit.Quietly(results.ExitUnexpected)
+	case now.Cause == "":
+		fmt.Fprintln(r.Out, "the outcome is the same as in the saved run: no bug")
+		return nil
 	}
 	fmt.Fprintf(r.Out, "the outcome is the same as in the saved run (cause: %s)\n", is)
 	return nil
@@ -104,6 +107,9 @@ func (r *Replay) judgeFix(was, is string, now *explore.Replayed, saved *checker.
 func (r *Replay) showSchedule(now *explore.Replayed) {
 	if now.RealTime != "" {
 		fmt.Fprintf(r.Out, "The schedule ran in real time: %s.\n", now.RealTime)
+	}
+	if now.Runs > 1 {
+		fmt.Fprintf(r.Out, "The schedule ran %d times, because random pauses of a client can hide a bug.\n", now.Runs)
 	}
 	if now.Diverged && now.Near > 0 {
 		fmt.Fprintf(r.Out, "The lock no longer sends the commands of the saved schedule, so chaos tried its faults at other commands: %s.\n", plural.Count(now.Near, "schedule"))
