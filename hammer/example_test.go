@@ -7,6 +7,7 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+	"time"
 	"unicode/utf8"
 
 	"lockchaos/checker"
@@ -119,6 +120,20 @@ func TestTheAnswerFollowsFromItsTable(t *testing.T) {
 			if utf8.RuneCountInString(line) > 80 {
 				t.Fatalf("the answer is too wide:\n%s", text)
 			}
+		}
+	}
+}
+
+// A lease that ends while no primary answers cannot meet a second holder.
+func TestALongGapIsNoProofOfSafety(t *testing.T) {
+	for gap, warns := range map[time.Duration]bool{250 * time.Millisecond: false, 30 * time.Second: true} {
+		c := saved(t)
+		c.result.Settings.Faults = []string{"dropped"}
+		for _, row := range c.result.Rows {
+			row.AddressGap, row.Faults = gap, map[string]int{"dropped": 1}
+		}
+		if text := strings.Join(strings.Fields(said(t, c)), " "); strings.Contains(text, "pass it as --ttl") != warns {
+			t.Errorf("a gap of %s: %s", gap, text)
 		}
 	}
 }

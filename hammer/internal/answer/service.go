@@ -167,7 +167,12 @@ func (t table) addressNotes() (all []string) {
 	isShort := func(l *tally.Lock) bool { return l.AddressGap > 0 && l.AddressGap < documentedGap }
 	if i := slices.IndexFunc(t.locks, isShort); i >= 0 && slices.Contains(t.moves(), plan.Dropped) {
 		all = append(all, fmt.Sprintf("After dropped connections, the address led nowhere for only %s. Google documents 15 to 30 s for Memorystore. "+
-			"To test that, use --locks %s.", duration.Exact(t.locks[i].AddressGap), program.Quote(t.locks[i].WithLongGap)))
+			"To test such an outage, use --locks %s.", duration.Exact(t.locks[i].AddressGap), program.Quote(t.locks[i].WithLongGap)))
+	}
+	outlastsLease := func(l *tally.Lock) bool { return l.AddressGap >= t.r.Settings.TTL }
+	if i := slices.IndexFunc(t.locks, outlastsLease); i >= 0 && slices.Contains(t.moves(), plan.Dropped) {
+		all = append(all, fmt.Sprintf("After dropped connections, the lease ended during the gap of %s, so this test cannot show a lost lock. "+
+			"If your own lease is longer than the gap, pass it as --ttl.", duration.Exact(t.locks[i].AddressGap)))
 	}
 	if slices.ContainsFunc(t.r.Kinds(), func(k *plan.Kind) bool { return !k.Moves && !k.AppliesTo(plan.Target{OneAddress: true}) }) {
 		all = append(all, "Behind one address, a server that dies, hangs or is cut off causes a failover. So those rows say n/a.")
