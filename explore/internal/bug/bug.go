@@ -25,7 +25,7 @@ var rules = []struct {
 	{"a retried command must take effect only once", takesEffectOnce},
 	{"no key or renewal may outlast its holder", nothingOutlivesItsHold},
 	{"the lease must be as long as requested", leaseIsAsAsked},
-	{"the client must report the truth, and tokens must rise", answersAreTrue},
+	{"the client must report only what is true, and any fencing tokens must rise", answersAreTrue},
 	{"a lock must keep renewing, or tell its holder that it is lost", renewedOrTold},
 	{"a worker that asks for a free lock must get it", freeLockIsGranted},
 	{"each operation must end in time, without a crash or a flood of commands", callsEndInTime},

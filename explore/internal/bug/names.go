@@ -129,7 +129,7 @@ var table = []row{
 	{4, trustsZone, "lock-trusts-time-zone", "Store the end of the lease as timestamptz, or in UTC"},
 
 	{3, outlivesCancel, "%-outlives-cancel", cleanUp},
-	{2, runsTwice, "%-runs-twice", "Let a second copy of the % recognise the first by a value that is new for each call, such as a random owner value. It then changes nothing, and reports success. Without retries, the report ends, but a lost reply can still block the lock for a lease"},
+	{2, runsTwice, "%-runs-twice", "Let a second copy of the % recognise the first by a value that is new for each call, such as a random owner value. It then changes nothing, and reports success. Turning off retries only hides this bug: a lost reply still blocks the lock for a lease"},
 	{3, outlivesError, "%-outlives-error", cleanUp},
 	{3, outlivesLag, "%-outlives-lag", cleanUp},
 	{3, dropsGrant, "%-drops-grant", cleanUp},

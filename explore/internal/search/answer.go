@@ -113,6 +113,9 @@ func (r *Report) Notes() []string {
 	all := sum
 	add(&all, r.Callers.Level)
 	notes := []string{fmt.Sprintf("In total, %s (test cases) ran in %.1f s.", counted(all.Ran, "schedule"), r.Took)}
+	if len(r.Levels) > 1 && r.Levels[0].Ran > 0 {
+		notes[0] += " " + number(r.Levels[0].Ran) + " of them had no fault."
+	}
 	if sum.NotRun > 0 {
 		notes[0] += " About " + number(roundUp(sum.NotRun)) + " more did not run."
 	}

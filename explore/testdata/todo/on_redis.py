@@ -179,8 +179,8 @@ class EndlessRetry(Plain):
 
 class BlindRetry(Retrying):
     """acquire-runs-twice (contention,lost-reply): Let a second copy of the acquire recognise the first by a value that is new
-    for each call, such as a random owner value. It then changes nothing, and reports success. Without retries, the report
-    ends, but a lost reply can still block the lock for a lease."""
+    for each call, such as a random owner value. It then changes nothing, and reports success. Turning off retries only hides
+    this bug: a lost reply still blocks the lock for a lease."""
 
     def after_error(self):
         return self.try_once() or FIXED and self.redis.call("GET", self.key) == self.owner
