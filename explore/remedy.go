@@ -52,7 +52,7 @@ func (o Options) tryRemedies(ctx context.Context, site *site, found *search.Repo
 		}
 		option := strings.ReplaceAll(c.Known.Option, halfLease, (found.Subject.TTL / 2).String())
 		if result := o.trial(ctx, site, found, c.Bug, option); result != "" {
-			c.Trial = fmt.Sprintf("We ran its schedules with --option %s: %s.", option, result)
+			c.Trial = fmt.Sprintf("We ran its test cases with --option %s: %s.", option, result)
 		}
 	}
 }

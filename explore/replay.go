@@ -75,7 +75,7 @@ func replay(ctx context.Context, run *results.Saved, o Options, maySearch bool) 
 	}
 	r := &Replayed{Doubt: outcome.Doubt, Diverged: outcome.Diverged, RealTime: outcome.RealTime, Runs: runs}
 	if r.Diverged {
-		r.Doubt = cmp.Or(r.Doubt, "the lock no longer sends the commands of this schedule: run chaos explore again")
+		r.Doubt = cmp.Or(r.Doubt, "the lock no longer sends the commands of this test case: run chaos explore again")
 	}
 	if err := r.show(outcome.History, saved, outcome.Faults); err != nil {
 		return nil, err
@@ -102,7 +102,7 @@ func scheduleOn(run *results.Saved, lock string) (stepping.Subject, search.Job, 
 	switch {
 	case err != nil || lock == "":
 	case run.Manifest.Search.Finding == "":
-		err = errors.New("the saved schedule shows no bug, so it cannot check another lock: run chaos explore")
+		err = errors.New("the saved test case shows no bug, so it cannot check another lock: run chaos explore")
 	default:
 		subject, err = search.Replace(subject, lock)
 	}
@@ -198,11 +198,11 @@ func (r *Replayed) addNear(near *search.Report, saved savedBug, depth int) error
 			r.Cause, r.Name = "", ""
 		}
 	case r.Others != nil:
-		r.Doubt = "the search near the saved schedule met " + r.Others[0] + ", which may hide the saved bug: run chaos explore"
+		r.Doubt = "the search near the saved test case met " + r.Others[0] + ", which may hide the saved bug: run chaos explore"
 	case near.Complete(depth):
 		r.Doubt = "the lock has no command at which the saved faults can happen: run chaos explore"
 	default:
-		r.Doubt = "the search near the saved schedule is inconclusive: " + cmp.Or(near.Doubt, "the lock did not repeat its steps")
+		r.Doubt = "the search near the saved test case is inconclusive: " + cmp.Or(near.Doubt, "the lock did not repeat its steps")
 	}
 	return nil
 }

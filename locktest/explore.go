@@ -11,7 +11,7 @@ import (
 	"lockchaos/scenario"
 )
 
-var depth = flag.Int("locktest.depth", 1, "the most faults in one schedule of locktest.Explore")
+var depth = flag.Int("locktest.depth", 1, "the most faults in one test case of locktest.Explore")
 
 // Explore derives schedules from the commands that a lock sends, and tries all that have one deviation,
 // such as a lost reply or the end of the lease. The flag -locktest.depth allows more. The test fails for a

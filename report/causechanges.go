@@ -71,7 +71,7 @@ func (x *Comparison) CauseLines() (lines []string) {
 			change = unsure
 		}
 		for _, one := range oneForEachBug(causes) {
-			line := change + ": " + nameAndHarm(one, "seen "+count(one.Count, "time"))
+			line := change + ": " + causeWords(one)
 			if one.Accepted {
 				line += "; accepted"
 			}

@@ -84,18 +84,16 @@ func (t *RunSummary) CauseLines() (lines []string) {
 		lines = append(lines, clean.Line(fmt.Sprintf("known: %s, %s. %s", k.Label(), k.Summary, k.Address), maxWords))
 	}
 	if c.Calls != "" {
-		lines = append(lines, clean.Line("operations of each worker: "+c.Calls, maxWords))
+		lines = append(lines, clean.Line("generated test program: "+c.Calls, maxWords))
 	}
 	return lines
 }
 
-func causeWords(c results.Cause) string { return nameAndHarm(c, "in "+count(c.Count, "schedule")) }
-
-func nameAndHarm(c results.Cause, howOften string) string {
+func causeWords(c results.Cause) string {
 	if c.Harm == "" {
 		return clean.Line(c.Name, maxWords)
 	}
-	return clean.Line(fmt.Sprintf("%s (%s), %s", c.Name, c.Harm, howOften), maxWords)
+	return clean.Line(fmt.Sprintf("%s, %s, in %s", c.Name, c.Harm, count(c.Count, "test case")), maxWords)
 }
 
 // Sequence lists the commands of a history, as the report of a search does. found may be nil.

@@ -61,7 +61,7 @@ func Repeatable(dir string) (*Manifest, *scenario.Scenario, error) {
 func (m *Manifest) checkValues() error {
 	switch {
 	case m.Search != nil:
-		return fmt.Errorf("this run is a schedule of chaos explore, with the fewest faults: it has no scenario")
+		return fmt.Errorf("this run is a test case of chaos explore, with the fewest faults: it has no scenario")
 	case !slices.Contains(worlds, m.World):
 		return fmt.Errorf("the world is %q, expected one of %s", m.World, strings.Join(worlds, ", "))
 	case m.Trial < 1:

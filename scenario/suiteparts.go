@@ -29,19 +29,19 @@ type Search struct {
 	Nodes  *int   `yaml:"-"` // Layout as a number, or nil
 	// Adds a replica to a single node. The search then also lets the replica lag, or take over as the master.
 	Replica bool `yaml:"replica"`
-	// How many workers compete for the lock. Some schedules add more. Default: 2.
+	// How many workers compete for the lock. Some test cases add more. Default: 2.
 	Hosts *int `yaml:"hosts"`
 	// `virtual` moves the clocks forward instead of waiting, so the search is faster than with `real`. Default:
 	// virtual, if the machine supports it.
 	Clock string `yaml:"clock"`
 	// The length of a lease. A library uses its own default, or else 10s. Any other lock gets 1s.
 	TTL *locks.Duration `yaml:"ttl"`
-	// The maximum number of faults in one schedule. Default: 1, and then more while time is left, so results can
+	// The maximum number of faults in one test case. Default: 1, and then more while time is left, so results can
 	// differ between machines.
 	Depth *int `yaml:"depth"`
 	// The time limit of the search. If the time runs out before the search has a verdict, the result is inconclusive.
 	For *locks.Duration `yaml:"for"`
-	// Goes on to schedules with more faults, even after the search has found a bug.
+	// Goes on to test cases with more faults, even after the search has found a bug.
 	KeepGoing bool `yaml:"keep_going"`
 	// Tries only these [test programs](internals/explore.md#test-programs) and [faults](internals/explore.md#faults), such as [contention,
 	// lost-reply].

@@ -20,7 +20,7 @@ func TestExploreFindsAndReplays(t *testing.T) {
 	command(t, "check", latest).expect(t, 1, bug)
 	command(t, "report", latest, "--format", "junit").expect(t, 0, ">"+bug)
 	command(t, "report", latest, "-v").expect(t, 0, bug, "cause: foreign-release-in-release")
-	command(t, "shrink", latest).expect(t, 64, "schedule of chaos explore")
+	command(t, "shrink", latest).expect(t, 64, "test case of chaos explore")
 	for format, says := range map[string]string{"html": "pic sequence", "junit": `failures="1"`, "markdown": "← here", "comment": "- " + bug} {
 		command(t, "report", latest, "--format", format).expect(t, 0, says)
 	}
@@ -35,7 +35,7 @@ func TestExploreAcceptsAndCompares(t *testing.T) {
 		return command(t, append([]string{"explore", "--lock", lock, "--only", "contention,overrun,lost-request", "--results", in(into)}, more...)...)
 	}
 	search("single", "good").expect(t, 0, "Found no bug in")
-	search("single-bare-del", "bad", "-v").expect(t, 1, ": 1 bug.", "cause: foreign-release-in-release (two holders), in ", "cause: double-grant-stale-message")
+	search("single-bare-del", "bad", "-v").expect(t, 1, ": 1 bug.", "cause: foreign-release-in-release, two holders, in ", "cause: double-grant-stale-message")
 	command(t, "compare", in("good"), in("bad"), "--fail-on", "new").expect(t, 1, "NEWLY BROKEN: 1 new bug", "new: release-ignores-owner")
 	command(t, "compare", in("bad"), in("good"), "--fail-on", "new").expect(t, 0, "There is no new bug. 1 bug is gone.")
 	for format, says := range map[string]string{"json": `"name": "foreign-release-in-release"`, "markdown": "- new: release", "html": "<li>new: release"} {

@@ -134,7 +134,7 @@ func TestNightInShards(t *testing.T) {
 	shard(suite, "1/2").expect(t, 0, "suite nightly, shard 1/2. 2 of 2 parts passed.")
 	contains(t, "merge", reads(t, 2, mergeCommand(), shards, "--results", t.TempDir()), "0 of 3 parts passed.", "no shard has a result of it")
 	shard(suite, "0/2").expect(t, 0, "3 of 3 parts passed.")
-	contains(t, "merge", reads(t, 0, mergeCommand(), shards, "--results", root), "passed: suite nightly. 3 of 3 parts passed.", "2 of 2 runs", "Found no new bug in 7 schedules")
+	contains(t, "merge", reads(t, 0, mergeCommand(), shards, "--results", root), "passed: suite nightly. 3 of 3 parts passed.", "2 of 2 runs", "Found no new bug in 7 test cases")
 
 	night := filepath.Base(only(t, root))
 	contains(t, "the list", served(t, root, "/"), `href="/runs/`+night+`/versus.locks/versus.html"`)

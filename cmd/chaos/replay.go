@@ -29,7 +29,7 @@ type replayFlags struct {
 	options []string
 }
 
-const replayHelp = `replay repeats a saved run with the same scenario, seed and options. It also repeats a schedule that chaos explore has saved, or a failure file. A failure file is a zip file with one run, which you can replay on another machine. To create one, use chaos report RUN -o FILE.zip.
+const replayHelp = `replay repeats a saved run with the same scenario, seed and options. It also repeats a test case that chaos explore has saved, or a failure file. A failure file is a zip file with one run, which you can replay on another machine. To create one, use chaos report RUN -o FILE.zip.
 
 To check a fix, name the fixed lock with --lock.
 

@@ -24,13 +24,13 @@ func (r *Report) Answer() string {
 		}
 		part := r.share(depth)
 		if parts == nil {
-			parts = append(parts, part+" "+plural.Word(l.Total(), "schedule", "schedules")+" with "+counted(depth, "fault"))
+			parts = append(parts, part+" "+plural.Word(l.Total(), "test case", "test cases")+" with "+counted(depth, "fault"))
 		} else {
 			parts = append(parts, fmt.Sprintf("%s with %d", part, depth))
 		}
 	}
 	if c := r.Callers; c.Ran > 0 {
-		parts = append(parts, fmt.Sprintf("%s of %s", counted(c.Ran, "schedule"), counted(c.Programs, "generated test program")))
+		parts = append(parts, fmt.Sprintf("%s of %s", counted(c.Ran, "test case"), counted(c.Programs, "generated test program")))
 	}
 	scope, bug := r.scope(), "bug"
 	if len(r.Faults()) > 0 {
@@ -43,7 +43,7 @@ func (r *Report) Answer() string {
 		if r.suspicions() != nil {
 			return fmt.Sprintf("INCONCLUSIVE: a command looks wrong, but did no harm in %s (%s).", strings.Join(parts, ", and in "), scope)
 		}
-		return fmt.Sprintf("INCONCLUSIVE: some schedules did not run or gave no result. The search found no %s in %s (%s).", bug, strings.Join(parts, ", and in "), scope)
+		return fmt.Sprintf("INCONCLUSIVE: some test cases did not run or gave no result. The search found no %s in %s (%s).", bug, strings.Join(parts, ", and in "), scope)
 	}
 	return fmt.Sprintf("Found no %s in %s (%s).", bug, strings.Join(parts, ", and in "), scope)
 }
@@ -87,7 +87,7 @@ func (r *Report) scope() string {
 		scope += fmt.Sprintf(", a lease of %s on the virtual clock", r.Subject.TTL)
 	}
 	if r.RealTime > 0 {
-		scope += " but " + counted(r.RealTime, "schedule") + " in real time"
+		scope += " but " + counted(r.RealTime, "test case") + " in real time"
 	}
 	if r.NoClock != "" {
 		scope += ", wrong clocks not tried"
@@ -112,7 +112,7 @@ func (r *Report) Notes() []string {
 	}
 	all := sum
 	add(&all, r.Callers.Level)
-	notes := []string{fmt.Sprintf("In total, %s (test cases) ran in %.1f s.", counted(all.Ran, "schedule"), r.Took)}
+	notes := []string{fmt.Sprintf("In total, %s ran in %.1f s.", counted(all.Ran, "test case"), r.Took)}
 	if len(r.Levels) > 1 && r.Levels[0].Ran > 0 {
 		notes[0] += " " + number(r.Levels[0].Ran) + " of them had no fault."
 	}
@@ -133,18 +133,18 @@ func (r *Report) Notes() []string {
 	notes = append(notes, r.acceptedNotes()...)
 	notes = append(notes, r.Callers.notes()...)
 	note(r.Missing != "", r.Missing)
-	advice := "For a verdict, all schedules with 1 fault must run: let the search run to its end"
+	advice := "For a verdict, all test cases with 1 fault must run: let the search run to its end"
 	if r.limited {
 		advice += ", without --for"
 	}
 	note(sum.NotRun > 0 && r.Missing == "" && r.ExitCode() == results.ExitInconclusive, advice+".")
-	note(sum.Diverged > 0, "A schedule diverges if the lock does not repeat its earlier steps, for example because of random pauses, or timers that end together. The first: "+r.FirstDiverged+".")
-	note(r.Reordered > 0, "In "+counted(r.Reordered, "schedule")+", the workers got the lock in a different order than planned. Their faults still happened, so they count.")
-	note(sum.Unclear > 0, "The first inconclusive schedule: "+r.Doubt+".")
-	note(r.Stretched > 0, counted(r.Stretched, "schedule")+" ran with a longer lease, because the steps were too slow for the usual one.")
+	note(sum.Diverged > 0, "A test case diverges if the lock does not repeat its earlier steps, for example because of random pauses, or timers that end together. The first: "+r.FirstDiverged+".")
+	note(r.Reordered > 0, "In "+counted(r.Reordered, "test case")+", the workers got the lock in a different order than planned. Their faults still happened, so they count.")
+	note(sum.Unclear > 0, "The first inconclusive test case: "+r.Doubt+".")
+	note(r.Stretched > 0, counted(r.Stretched, "test case")+" ran with a longer lease, because the steps were too slow for the usual one.")
 	note(r.NoClock != "", "The search ran in real time, and tried no wrong clocks: "+r.NoClock+".")
 	note(r.ShortLease > 0, r.scoutNote())
-	note(r.RealTime > 0, counted(r.RealTime, "schedule")+" ran in real time, because the virtual clock failed: "+r.Trouble+".")
+	note(r.RealTime > 0, counted(r.RealTime, "test case")+" ran in real time, because the virtual clock failed: "+r.Trouble+".")
 	notes = append(notes, r.repeatNotes(all.Ran)...)
 	note(r.Unrepeated > 0, counted(r.Unrepeated, "finding")+" did not repeat in new processes.")
 	for _, caveat := range r.Caveats {
@@ -186,7 +186,7 @@ func ProgressLine(depth int, l results.Level, found []string, left time.Duration
 	if depth == CallersDepth {
 		part = "of generated test programs"
 	}
-	line := fmt.Sprintf("ran %s of about %s schedules %s", number(l.Total()-l.NotRun), number(roundUp(l.Total())), part)
+	line := fmt.Sprintf("ran %s of about %s test cases %s", number(l.Total()-l.NotRun), number(roundUp(l.Total())), part)
 	if left >= time.Second {
 		line += fmt.Sprintf(", about %s left", left.Round(time.Second))
 	}

@@ -69,7 +69,7 @@ func (c Case) summary() string {
 	note(c.Test == bug.Unclear && c.Step == 0, "We could not tell which step causes the harm.")
 	note(c.Test == bug.Unclear && c.Step != 0, "This step may not be the only cause.")
 	note(c.Harm == cause.NotShown, "We saw this only in the lock's key, and may have misread that.")
-	note(c.Unrepeated, "This schedule was not repeated in new processes.")
+	note(c.Unrepeated, "This test case was not repeated in new processes.")
 	return strings.Join(slices.DeleteFunc(sentences, func(s string) bool { return s == "" }), " ")
 }
 

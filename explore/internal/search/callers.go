@@ -35,7 +35,7 @@ func (c Callers) notes() (notes []string) {
 		notes = append(notes, "The search ended before the fixed set of generated test programs had run.")
 	}
 	if n := c.Diverged + c.Unclear; n > 0 {
-		notes = append(notes, fmt.Sprintf("%s of generated test programs were inconclusive: %s.", counted(n, "schedule"), cmp.Or(c.Doubt, "the lock did not repeat its steps")))
+		notes = append(notes, fmt.Sprintf("%s of generated test programs were inconclusive: %s.", counted(n, "test case"), cmp.Or(c.Doubt, "the lock did not repeat its steps")))
 	}
 	return notes
 }

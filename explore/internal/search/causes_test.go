@@ -98,7 +98,7 @@ func TestNameOfNewProcessesCounts(t *testing.T) {
 func TestNotesCountGeneratedProgramsToo(t *testing.T) {
 	r := Report{Levels: []results.Level{{Ran: 1}, {Ran: 7, Diverged: 1}}}
 	r.Callers.Level = results.Level{Ran: 4, Diverged: 2, Unclear: 1}
-	if got, want := r.Notes()[0], "In total, 12 schedules (test cases) ran in 0.0 s. Without a result: 3 diverged, 1 inconclusive."; got != want {
+	if got, want := r.Notes()[0], "In total, 12 test cases ran in 0.0 s. 1 of them had no fault. Without a result: 3 diverged, 1 inconclusive."; got != want {
 		t.Errorf("%q, expected %q", got, want)
 	}
 }
@@ -108,8 +108,8 @@ func TestOnly(t *testing.T) {
 		code int
 		says string
 	}{
-		"other":             {1, "Ran 8 schedules with 1 fault"},
-		"contention,switch": {0, "Found no bug in 8 schedules with 1 fault (up to 0 workers, 0 nodes, real servers, --only contention,switch)"},
+		"other":             {1, "Ran 8 test cases with 1 fault"},
+		"contention,switch": {0, "Found no bug in 8 test cases with 1 fault (up to 0 workers, 0 nodes, real servers, --only contention,switch)"},
 		"lost-reply":        {2, "No selected test program has a selected fault"},
 		"lost-repy":         {2, `--only "lost-repy" is no test program of this lock and no fault, did you mean lost-reply?`},
 	} {

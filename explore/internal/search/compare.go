@@ -82,7 +82,7 @@ func (r *Report) gap(other *Report) string {
 	case r.Callers.Cut:
 		return "it ended before its generated test programs had run"
 	case sum.Ran < sum.Total():
-		return counted(sum.Total()-sum.Ran, "schedule") + " gave no result"
+		return counted(sum.Total()-sum.Ran, "test case") + " gave no result"
 	case r.Shard != nil && r.Shard.Of > 1:
 		return "it is only shard " + r.Shard.String()
 	case r.Only != nil && !slices.Equal(slices.Sorted(slices.Values(r.Only)), slices.Sorted(slices.Values(other.Only))):

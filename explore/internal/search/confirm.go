@@ -59,7 +59,7 @@ func (s Search) Conclude(ctx context.Context, job Job) (o *Outcome, err error) {
 func (s Search) run(ctx context.Context, job Job) (*Outcome, error) {
 	o, err := s.Runner.Run(ctx, job)
 	if err == nil && o.needsNewClients {
-		s.repeats.add("with new clients, because an earlier schedule may have harmed the old ones")
+		s.repeats.add("with new clients, because an earlier test case may have harmed the old ones")
 		job.NewClients = true
 		o, err = s.Runner.Run(ctx, job)
 	}
@@ -184,7 +184,7 @@ func (s *search) confirm(ctx context.Context, job Job, first *Outcome) (o *Outco
 	name, which := open[0].Name, pairOf(open[0])
 	s.unrepeated[which]++
 	n := s.unrepeated[which]
-	often := &Outcome{Doubt: "several schedules showed " + name + ", but new processes did not repeat it"}
+	often := &Outcome{Doubt: "several test cases showed " + name + ", but new processes did not repeat it"}
 	if skipsRepeat(ctx, n) {
 		s.report.Unrepeated++
 		return often, nil
@@ -215,7 +215,7 @@ func (s *search) confirm(ctx context.Context, job Job, first *Outcome) (o *Outco
 	s.report.Unrepeated++
 	switch {
 	case sometimes:
-		o.Doubt = "a schedule showed " + name + " only in some of its runs"
+		o.Doubt = "a test case showed " + name + " only in some of its runs"
 	case n > maxUnrepeated:
 		o.Doubt = often.Doubt
 	}

@@ -30,7 +30,7 @@ func (r *Report) Describe() *results.Result {
 			check.Status = results.Known
 		}
 		if c.Count > 0 {
-			check.Words += ", in " + counted(c.Count, "schedule")
+			check.Words += ", in " + counted(c.Count, "test case")
 		}
 		if c.Known != nil {
 			check.Words += "; known as " + c.Known.Label()
@@ -40,7 +40,7 @@ func (r *Report) Describe() *results.Result {
 	if gap := r.cutShort(); gap != "" {
 		d.Lacks(gap)
 	} else if d.ExitCode == results.ExitInconclusive {
-		d.Lacks("some schedules gave no result")
+		d.Lacks("some test cases gave no result")
 	}
 	return d
 }

@@ -139,7 +139,7 @@ func (r *Report) join(s *Shard, absent []int) {
 		r.Levels[0], r.Tree = s.Levels[0], s.Tree
 	}
 	if s.Tree != r.Tree {
-		r.Missing = "The shards derived different schedules, so they may have gaps."
+		r.Missing = "The shards derived different test cases, so they may have gaps."
 	}
 	for depth := 1; depth < len(absent); depth++ {
 		if depth < len(s.Levels) {

@@ -120,18 +120,18 @@ func TestAnswers(t *testing.T) {
 		code int
 		says string
 	}{
-		"correct":           {nil, 0, "all 16 schedules with 1 fault, and in all 56 with 2"},
-		"shallow fault":     {func(j Job, o *Outcome) { fault(at(j, 5), o) }, 1, "all 16 schedules with 1 fault: 1 showed"},
+		"correct":           {nil, 0, "all 16 test cases with 1 fault, and in all 56 with 2"},
+		"shallow fault":     {func(j Job, o *Outcome) { fault(at(j, 5), o) }, 1, "all 16 test cases with 1 fault: 1 showed"},
 		"deep fault":        {func(j Job, o *Outcome) { fault(at(j, 2, 5), o) }, 1, "all 56 with 2: 1 showed"},
 		"only when reused":  {func(j Job, o *Outcome) { fault(at(j, 5) && !j.Trace, o) }, 0, "1 finding did not repeat"},
 		"only when warm":    {func(j Job, o *Outcome) { fault(at(j, 5) && (!j.Trace || j.Warm), o) }, 1, "1 showed"},
-		"often when reused": {func(j Job, o *Outcome) { fault(j.Depth() == 1 && !j.Trace, o) }, 2, "several schedules showed no-grant"},
+		"often when reused": {func(j Job, o *Outcome) { fault(j.Depth() == 1 && !j.Trace, o) }, 2, "several test cases showed no-grant"},
 		"repeats in another order": {func(j Job, o *Outcome) {
 			o.Diverged = at(j, 5) && !j.AnyOrder
 			if j.AnyOrder {
 				o.Reordered = j.Deviations
 			}
-		}, 0, "In 1 schedule, the workers got the lock in a different order"},
+		}, 0, "In 1 test case, the workers got the lock in a different order"},
 		"fault in another order": {func(j Job, o *Outcome) {
 			other := at(j, 5) && (j.AnyOrder || j.Deviations[0].State == 7)
 			o.Diverged = at(j, 5) && !other
@@ -146,23 +146,23 @@ func TestAnswers(t *testing.T) {
 			if o.Busy {
 				o.Doubt = "busy"
 			}
-		}, 0, "all 16 schedules with 1 fault, and in all 56 with 2"},
+		}, 0, "all 16 test cases with 1 fault, and in all 56 with 2"},
 		"always busy": {func(j Job, o *Outcome) {
 			o.Busy = at(j, 5)
 			if o.Busy {
 				o.Doubt = "busy"
 			}
 		}, 2, "1 inconclusive"},
-		"diverges once":      {func(j Job, o *Outcome) { o.Diverged = at(j, 5) && runs.Add(1) == 1 }, 0, " s. Repeated 1 run"},
-		"diverges":           {func(j Job, o *Outcome) { o.Diverged = at(j, 5) }, 2, "15 of 16 schedules with 1 fault, and in 54 with 2"},
+		"diverges once":      {func(j Job, o *Outcome) { o.Diverged = at(j, 5) && runs.Add(1) == 1 }, 0, " no fault. Repeated 1 run"},
+		"diverges":           {func(j Job, o *Outcome) { o.Diverged = at(j, 5) }, 2, "15 of 16 test cases with 1 fault, and in 54 with 2"},
 		"names who diverges": {func(j Job, o *Outcome) { o.Diverged = at(j, 5) }, 2, "The first: other, switch of w1"},
 		"diverges at depth":  {func(j Job, o *Outcome) { o.Diverged = at(j, 2, 5) }, 0, "55 of 56 with 2"},
-		"unclear":            {func(_ Job, o *Outcome) { o.Doubt = "no key" }, 2, "The first inconclusive schedule: no key"},
+		"unclear":            {func(_ Job, o *Outcome) { o.Doubt = "no key" }, 2, "The first inconclusive test case: no key"},
 		"interrupted": {func(Job, *Outcome) {
 			if runs.Add(1) == 6 {
 				interrupt()
 			}
-		}, 2, "4 of about 16 schedules"},
+		}, 2, "4 of about 16 test cases"},
 	} {
 		ctx, cancel := context.WithCancel(t.Context())
 		interrupt = cancel

@@ -246,7 +246,7 @@ func (l *lane) play(ctx context.Context, job search.Job) (*stepping.Result, erro
 			return nil, err
 		}
 		if !r.Clean {
-			r.Doubt = cmp.Or(r.Doubt, "the default schedule did not end")
+			r.Doubt = cmp.Or(r.Doubt, "the default test case did not end")
 			return r, nil
 		}
 	}

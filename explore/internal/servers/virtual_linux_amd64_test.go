@@ -140,7 +140,7 @@ func TestTimersOfTCPDelayNothing(t *testing.T) {
 // The semaphore takes its deadlines from the hosts. With the argument fixed, it takes them from the server.
 func TestSkew(t *testing.T) {
 	testtier.In(t, testtier.Long)
-	for lock, says := range map[string]string{"skew.py": "the clock of a client is 10 s ", "skew.py fixed": "Found no bug in 14 schedules"} {
+	for lock, says := range map[string]string{"skew.py": "the clock of a client is 10 s ", "skew.py fixed": "Found no bug in 14 test cases"} {
 		t.Run(lock, func(t *testing.T) {
 			t.Parallel()
 			s := openVirtual(t, python+lock, 10*time.Second)

@@ -29,7 +29,7 @@ func (p *play) ballotPrograms() (callers, error) {
 	hosts := 4
 	switch {
 	case !p.can.Election:
-		return callers{}, fmt.Errorf("%w: it is a lock, but this schedule is that of an election", ErrHost)
+		return callers{}, fmt.Errorf("%w: it is a lock, but this test case is that of an election", ErrHost)
 	case p.route.Situation == Survey:
 		hosts = 2
 	case p.subject.Round == 0:

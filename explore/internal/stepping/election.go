@@ -52,7 +52,7 @@ func (p *play) runElection() bool {
 	case p.route.Situation == Survey:
 		b.survey()
 	case p.subject.Round == 0:
-		p.Doubt = "the adapter runs an election, but this schedule is that of a lock"
+		p.Doubt = "the adapter runs an election, but this test case is that of a lock"
 	default:
 		ballots[slices.Index(p.Situations, p.route.Situation)].play(b)
 		b.handOverToEach()

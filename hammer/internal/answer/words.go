@@ -135,7 +135,7 @@ func seenBefore() func(string) bool {
 // notes lists what else a reader must know to read the table.
 func notes(r *tally.Result) (all []string) {
 	if s := r.Settings; slices.Contains(s.Faults, plan.LaggingCrash.Name) && s.LaggingTTL != s.TTL {
-		all = append(all, "With lagging replicas, the lease was "+duration.Exact(s.LaggingTTL)+", to outlast the failover.")
+		all = append(all, `For the row "replicas lag", the lease was `+duration.Exact(s.LaggingTTL)+", to outlast the failover.")
 	}
 	if r.SkippedLocks != nil {
 		all = append(all, "These servers cannot run "+plural.List(r.SkippedLocks, "and")+": name a lock with --locks to learn why.")

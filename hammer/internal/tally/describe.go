@@ -81,6 +81,10 @@ func (r *Result) Describe() *results.Result {
 	if d.Count(results.Unanswered) > 0 && r.HasTrials() && r.Rounds > 0 {
 		sentences = append(sentences, "Some tests are inconclusive.")
 	}
+	hasMistake := slices.ContainsFunc(r.Locks(), func(l *Lock) bool { return len(l.Mistakes()) > 0 })
+	if isWhole := r.HasTrials() && r.Unfinished == ""; isWhole && d.ExitCode == results.ExitExpected && !hasMistake && r.Staging == nil {
+		sentences = append(sentences, "Found no bug in the lock's code.")
+	}
 	d.Answer = strings.TrimSpace(strings.Join(append(sentences, r.Sums()), " "))
 	if r.Unfinished != "" {
 		d.Lacks(r.Unfinished)

@@ -99,20 +99,20 @@ func (r *Replay) judgeFix(was, is string, now *explore.Replayed, saved *checker.
 		return r.replaced(was, is)
 	}
 	if now.Others != nil {
-		fmt.Fprintf(r.Out, "Similar schedules show other bugs: %s.\n", strings.Join(now.Others, ", "))
+		fmt.Fprintf(r.Out, "Similar test cases show other bugs: %s.\n", strings.Join(now.Others, ", "))
 	}
-	return r.gone(was, plural.Count(now.Near, "schedule")+" with the saved faults")
+	return r.gone(was, plural.Count(now.Near, "test case")+" with the saved faults")
 }
 
 func (r *Replay) showSchedule(now *explore.Replayed) {
 	if now.RealTime != "" {
-		fmt.Fprintf(r.Out, "The schedule ran in real time: %s.\n", now.RealTime)
+		fmt.Fprintf(r.Out, "The test case ran in real time: %s.\n", now.RealTime)
 	}
 	if now.Runs > 1 {
-		fmt.Fprintf(r.Out, "The schedule ran %d times, because random pauses of a client can hide a bug.\n", now.Runs)
+		fmt.Fprintf(r.Out, "The test case ran %d times, because random pauses of a client can hide a bug.\n", now.Runs)
 	}
 	if now.Diverged && now.Near > 0 {
-		fmt.Fprintf(r.Out, "The lock no longer sends the commands of the saved schedule, so chaos tried its faults at other commands: %s.\n", plural.Count(now.Near, "schedule"))
+		fmt.Fprintf(r.Out, "The lock no longer sends the commands of the saved test case, so chaos tried its faults at other commands: %s.\n", plural.Count(now.Near, "test case"))
 	}
 	if now.Bug != nil {
 		fmt.Fprintf(r.Out, "BROKEN (%s): %s.\ncause: %s\n", now.Bug.Kind(), now.Bug.Words, now.Cause)
