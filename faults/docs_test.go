@@ -81,7 +81,7 @@ func TestFaultsPageOnOverlaps(t *testing.T) {
 	}
 	for pattern, text := range map[string]string{
 		`(\| property of .*\n.*\n)(\|.*\n)+`:                              rows,
-		`(Faults that need a server that answers commands\*\* are )[^.]*`: strings.Join(querying, ", "),
+		`(Faults that send commands to a server\*\* are )[^.]*`: strings.Join(querying, ", "),
 	} {
 		place := regexp.MustCompile(pattern)
 		if !place.Match(page) {

@@ -110,7 +110,7 @@ func TestGuide(t *testing.T) {
 			runner := reader(t, "")
 			runner.env = append(runner.env, "CHAOS_URL=file://"+program, "GITHUB_RUN_ID=7", "GITHUB_STEP_SUMMARY=summary.md")
 			runner.must(t, "git clone -q "+author.dir+" .")
-			if !(store{t.TempDir()}).github(t, "nightly", runner) || !strings.Contains(runner.read("summary.md"), "2 of 2 parts passed") {
+			if !(store{t.TempDir()}).github(t, "nightly", runner) || !strings.Contains(runner.read("summary.md"), "2 of 2 tests passed") {
 				t.Fatalf("the first night is not green:\n%s", &runner.log)
 			}
 

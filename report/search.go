@@ -67,7 +67,11 @@ func (t *RunSummary) Broken() string {
 	if t.cause().Accepted {
 		mark = "ACCEPTED"
 	}
-	return fmt.Sprintf("%s with %s (%s): %s.", mark, count(t.Manifest.Search.Deviations, "fault"), f.Kind(), clean.Line(f.Words, maxWords))
+	how := "without an injected fault"
+	if n := t.Manifest.Search.Deviations; n > 0 {
+		how = "with " + count(n, "fault")
+	}
+	return fmt.Sprintf("%s %s (%s): %s.", mark, how, f.Kind(), clean.Line(f.Words, maxWords))
 }
 
 // CauseLines names the cause of a run of a search, and says what is known about it.
@@ -175,7 +179,7 @@ func bugLines(b *results.Bug) []string {
 // Causes writes the answer of a search with the whole trace of each cause.
 func Causes(w io.Writer, d *Digest, width int) error {
 	a := newSearchAnswer(d, width)
-	_, err := io.WriteString(w, clean.Text(a.head()+a.entries(0)+"\n")+searchText(d, width))
+	_, err := io.WriteString(w, clean.Text(a.head()+a.entries(0)+"\n")+searchText(d, width, true))
 	return err
 }
 
@@ -183,7 +187,8 @@ func Causes(w io.Writer, d *Digest, width int) error {
 func briefSearch(d *Digest, width int) string {
 	isMissing := func(b results.Bug) bool { return d.RunOf(b) == nil }
 	if s := d.Search(); s.Title == "" || slices.ContainsFunc(s.Bugs, isMissing) {
-		return bugsOfRuns(d, width) + searchText(d, width)
+		bugs := bugsOfRuns(d, width)
+		return bugs + searchText(d, width, bugs == "")
 	}
 	return newSearchAnswer(d, width).text()
 }
@@ -205,8 +210,8 @@ func bugsOfRuns(d *Digest, width int) (text string) {
 	return text
 }
 
-// searchText shows the steps of each bug, and says how far the search went.
-func searchText(d *Digest, width int) string {
+// searchText shows the steps of each bug, and says how far the search went. withCauses adds our names for each run.
+func searchText(d *Digest, width int, withCauses bool) string {
 	wide, text := screenWidth(width), ""
 	for _, t := range d.Runs {
 		broken := t.Broken()
@@ -218,11 +223,14 @@ func searchText(d *Digest, width int) string {
 		}
 		text += hanging(wide, "", 2, broken)
 		for _, line := range t.CauseLines() {
-			text += hanging(wide, "", 2, line)
+			if withCauses || strings.HasPrefix(line, "known: ") {
+				text += hanging(wide, "", 2, line)
+			}
 		}
 		text += sequence.Text(t.Steps()) + "repeat: " + t.Repeat + "\n"
-		if only := t.cause().Only; only != "" {
-			text += "to check a fix: add --lock with your fixed lock to that command, or run explore with --only " + clean.Line(only, maxWords) + "\n"
+		text += "to check a fix: " + t.Repeat + " --lock YOUR_FIXED_LOCK\n"
+		if only := t.cause().Only; only != "" && withCauses {
+			text += "to search only this case again: add --only " + clean.Line(only, maxWords) + " to explore\n"
 		}
 		text += "\n"
 	}

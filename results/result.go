@@ -184,12 +184,12 @@ func (r *Result) Join() {
 			r.Lacks(p.Title() + ": " + p.Gap)
 		}
 	}
-	r.Answer = fmt.Sprintf("%d of %d parts passed.", len(by[Passed]), len(r.Parts))
+	r.Answer = fmt.Sprintf("%d of %d tests passed.", len(by[Passed]), len(r.Parts))
 	if names := by[Failed]; names != nil {
-		r.Answer += " Failed: " + strings.Join(names, "; ") + "."
+		r.Answer += " Failed tests: " + strings.Join(names, "; ") + "."
 	}
 	if names := by[Unanswered]; names != nil {
-		r.Answer += " Inconclusive: " + strings.Join(names, "; ") + "."
+		r.Answer += " Inconclusive tests: " + strings.Join(names, "; ") + "."
 	}
 }
 

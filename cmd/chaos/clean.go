@@ -51,7 +51,7 @@ func cleanCommand() *cobra.Command {
 					return exit.Harness(err)
 				}
 			}
-			fmt.Fprintf(cmd.OutOrStdout(), "results in %s: %d removed%s, %d kept\n", root, len(old), rangeOf(old), kept)
+			fmt.Fprintf(cmd.OutOrStdout(), "clean-up of %s: %d removed%s, %d kept\n", root, len(old), rangeOf(old), kept)
 			return nil
 		},
 	}

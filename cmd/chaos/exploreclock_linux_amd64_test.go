@@ -25,7 +25,7 @@ func TestExploreOnTheVirtualClock(t *testing.T) {
 	if text := unzipped(t, file); !strings.Contains(text, `"clock": "virtual"`) || !strings.Contains(text, "20s on the virtual clock") {
 		t.Errorf("the failure file lacks its clock:\n%s", text)
 	}
-	u.chaos("replay", file).expect(t, 0, "the same as in the saved run (cause: foreign-release-in-release")
+	u.chaos("replay", file).expect(t, 0, "cause: foreign-release-in-release")
 	u.chaos("replay", file, "--lock", "single").expect(t, 0, "The bug is gone on single")
 }
 

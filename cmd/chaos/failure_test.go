@@ -47,7 +47,7 @@ func TestFailureFileOfTheSimulation(t *testing.T) {
 	if left, _ := filepath.Glob(filepath.Join(replay.tmp, "lockchaos-failure-*")); left != nil {
 		t.Errorf("left over: %q", left)
 	}
-	receiver.chaos("replay", "schedule.zip").expect(t, 0, "the same as in the saved run (cause: foreign-release-in-release")
+	receiver.chaos("replay", "schedule.zip").expect(t, 0, "cause: foreign-release-in-release")
 	receiver.chaos("report", "schedule.zip", "--format", "json").expect(t, 0, `"exit_code": 1`)
 	receiver.chaos("check", "schedule.zip").expect(t, 1, "1. release-ignores-owner: two holders.")
 	receiver.chaos("run", "run.zip").expect(t, 64, "run.zip is a failure file")
@@ -105,7 +105,7 @@ func TestFailureFileOfAnOwnHost(t *testing.T) {
 	for _, folder := range []string{"bug", "bug/run"} {
 		receiver.chaos("replay", folder).expect(t, 64, "hostkit.py", "nothing ran")
 	}
-	receiver.chaos("replay", "bug.zip", "--yes").expect(t, 0, "the same as in the saved run (cause: foreign-release-in-release")
+	receiver.chaos("replay", "bug.zip", "--yes").expect(t, 0, "cause: foreign-release-in-release")
 
 	const searched, otherCommand = "so chaos tried its faults at other commands", `redis.call("EXISTS", KEYS[1]) `
 	receiver.chaos("replay", "bug.zip", "--lock", variant("other.py", careless, otherCommand)).expect(t, 1, searched, "STILL THERE")

@@ -116,7 +116,7 @@ func TestMergeSuite(t *testing.T) {
 	// The merged result is a normal batch.
 	command(t, "report", joined, "--format", "markdown").expect(t, results.ExitExpected, runs[1:])
 	command(t, "check", joined).expect(t, results.ExitExpected, "as documented")
-	command(t, "compare", one, joined).expect(t, results.ExitExpected, fmt.Sprintf("%d cells compared, %[1]d the same in both", n-2))
+	command(t, "compare", one, joined).expect(t, results.ExitExpected, fmt.Sprintf("%d tests compared, %[1]d the same in both", n-2))
 	c, where := serving(t, "--results", out)
 	if body := get(t, where); !strings.Contains(body, fmt.Sprintf("%d runs: %[1]d as expected", n)) {
 		t.Errorf("the list does not have it:\n%s", body)

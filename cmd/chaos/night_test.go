@@ -77,10 +77,10 @@ func TestFiveNights(t *testing.T) {
 		status        results.Status
 		says          string
 	}{
-		{"single", 0, 64, results.Passed, "**passed**: suite nightly. 2 of 2 parts passed."},
+		{"single", 0, 64, results.Passed, "**passed**: suite nightly. 2 of 2 tests passed."},
 		{"single", 0, 0, results.Passed, "**passed**: suite nightly."},
-		{"single-bare-del", 1, 1, results.Failed, "**FAILED**: suite nightly. 1 of 2 parts passed. Failed: search ours."},
-		{"", 130, 2, results.Unanswered, "**INCONCLUSIVE**: suite nightly. 1 of 3 parts passed. Inconclusive: search ours; search later."},
+		{"single-bare-del", 1, 1, results.Failed, "**FAILED**: suite nightly. 1 of 2 tests passed. Failed tests: search ours."},
+		{"", 130, 2, results.Unanswered, "**INCONCLUSIVE**: suite nightly. 1 of 3 tests passed. Inconclusive tests: search ours; search later."},
 		{"single", 0, 0, results.Passed, "**passed**: suite nightly."},
 	} {
 		var code int
@@ -131,10 +131,10 @@ func TestNightInShards(t *testing.T) {
 	shard := func(suite, part string) *chaos {
 		return command(t, "run", suite, "--on", "sim", "--shard", part, "--results", shards)
 	}
-	shard(suite, "1/2").expect(t, 0, "suite nightly, shard 1/2. 2 of 2 parts passed.")
-	contains(t, "merge", reads(t, 2, mergeCommand(), shards, "--results", t.TempDir()), "0 of 3 parts passed.", "no shard has a result of it")
-	shard(suite, "0/2").expect(t, 0, "3 of 3 parts passed.")
-	contains(t, "merge", reads(t, 0, mergeCommand(), shards, "--results", root), "passed: suite nightly. 3 of 3 parts passed.", "2 of 2 runs", "Found no new bug in 7 test cases")
+	shard(suite, "1/2").expect(t, 0, "suite nightly, shard 1/2. 2 of 2 tests passed.")
+	contains(t, "merge", reads(t, 2, mergeCommand(), shards, "--results", t.TempDir()), "0 of 3 tests passed.", "no shard has a result of it")
+	shard(suite, "0/2").expect(t, 0, "3 of 3 tests passed.")
+	contains(t, "merge", reads(t, 0, mergeCommand(), shards, "--results", root), "passed: suite nightly. 3 of 3 tests passed.", "2 of 2 runs", "Found no new bug in 7 test cases")
 
 	night := filepath.Base(only(t, root))
 	contains(t, "the list", served(t, root, "/"), `href="/runs/`+night+`/versus.locks/versus.html"`)
@@ -152,9 +152,9 @@ func TestNightRepeatsItsFailures(t *testing.T) {
 	suite, root := suiteFile(t, searchOf("single-bare-del")+"  - {lock: single, only: [overrun]}\n"), t.TempDir()
 	own := filepath.Join(filepath.Dir(suite), "own.yaml")
 	write(t, own, ownScenario(true))
-	command(t, "run", suite, "--on", "sim", "--results", root).expect(t, 1, "1 of 3 parts passed. Failed: scenarios; search ours.")
+	command(t, "run", suite, "--on", "sim", "--results", root).expect(t, 1, "1 of 3 tests passed. Failed tests: scenarios; search ours.")
 	write(t, own, ownScenario(false))
-	command(t, "run", "--failed", "--results", root).expect(t, 1, "1 of 1 run", "1 of 2 parts passed. Failed: search ours.")
+	command(t, "run", "--failed", "--results", root).expect(t, 1, "1 of 1 run", "1 of 2 tests passed. Failed tests: search ours.")
 	if marks := trendOf(reported(t, root, "--trend")); len(marks) != 1 {
 		t.Errorf("the repetition counts as a night: %q", marks)
 	}

@@ -389,10 +389,10 @@ func TestReleasedFailureFilesOpen(t *testing.T) {
 	testtier.Needs(t, testtier.Redis, testtier.Python)
 	eachReleaseExcept(t, beforeNights, func(r released) {
 		r.chaos(0, "the history is identical", "replay", "failures/scenario.zip")
-		r.chaos(0, "the same as in the saved run (cause: foreign-release-in-release", "replay", "failures/schedule.zip")
+		r.chaos(0, "cause: foreign-release-in-release", "replay", "failures/schedule.zip")
 		r.chaos(0, "The bug is gone on single", "replay", "failures/schedule.zip", "--lock", "single")
 		r.chaos(results.ExitUsage, "locks/plain.py", "replay", "failures/host.zip")
-		r.chaos(0, "the same as in the saved run (cause: foreign-release-in-reenter", "replay", "failures/host.zip", "--yes")
+		r.chaos(0, "cause: foreign-release-in-reenter", "replay", "failures/host.zip", "--yes")
 		for _, file := range r.glob("failures/*.zip") {
 			r.chaos(0, "### Versions", "report", file, "--format", "markdown")
 		}
@@ -404,7 +404,7 @@ func TestReleasedNightsOpen(t *testing.T) {
 	eachReleaseExcept(t, beforeNights, func(r released) {
 		opensAs[results.Result](r, "*/*/"+results.ResultFile)
 		opensAs[results.Result](r, "nights/*/*/"+results.ResultFile)
-		const answer = "FAILED: suite night. 3 of 4 parts passed. Failed: search broken."
+		const answer = "FAILED: suite night. 3 of 4 tests passed. Failed tests: search broken."
 		r.chaos(0, answer, "report", "nights/latest")
 		r.chaos(results.ExitUnexpected, answer, "run", "night.yaml", "--on", "sim", "--results", "today")
 		r.chaos(0, "", "compare", "nights/latest", "today/latest", "--fail-on", "new")
@@ -433,7 +433,7 @@ func TestReleasedSchedulesOnTheClockReplay(t *testing.T) {
 	testtier.Needs(t, testtier.Redis, testtier.VirtualClock)
 	eachReleaseExcept(t, beforeBugs, func(r released) {
 		r.chaos(results.ExitUnexpected, "1. release-ignores-owner", "check", "clock")
-		r.chaos(0, "the same as in the saved run (cause: foreign-release-in-release", "replay", r.glob("clock/*/*/none/t1")[0])
+		r.chaos(0, "cause: foreign-release-in-release", "replay", r.glob("clock/*/*/none/t1")[0])
 	})
 }
 
@@ -444,6 +444,6 @@ func TestReleasedSchedulesOnPostgresReplay(t *testing.T) {
 		c := command(r.T, "replay", r.glob("postgres/*/*/none/t1")[0], "--yes")
 		c.cmd.Dir = r.dir
 		admitPostgres(r.T, c.tmp)
-		c.expect(r.T, 0, "the same as in the saved run (cause: double-grant")
+		c.expect(r.T, 0, "cause: double-grant")
 	})
 }

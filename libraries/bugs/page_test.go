@@ -141,7 +141,7 @@ func counts(all []*Bug) string {
 			ours++
 		}
 	}
-	const words = "%d bugs that we repeated from upstream fixes and reports, %d that we found and no maintainer has confirmed, and %d documented limits"
+	const words = "%d bugs that we reproduced from upstream fixes and reports, %d that we found and no maintainer has confirmed, and %d documented limits"
 	return fmt.Sprintf(words, upstream, ours, limits)
 }
 

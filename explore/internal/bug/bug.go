@@ -8,6 +8,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"lockchaos/checker"
 	"lockchaos/explore/internal/stepping"
@@ -36,7 +37,7 @@ func (r Rule) Broken() string {
 	if r < 1 || int(r) > len(rules) {
 		return ""
 	}
-	return fmt.Sprintf("This breaks rule %d: %s.", r, rules[r-1].words)
+	return fmt.Sprintf("%s (rule %d in docs/search.md).", strings.TrimSuffix(sentence(rules[r-1].words), "."), r)
 }
 
 // Test is the result of a run in which the step of a breach has no effect.

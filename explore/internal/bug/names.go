@@ -88,7 +88,7 @@ type row struct {
 // These texts serve several facts.
 const (
 	writeIfOwner = "Let the % change the lock only if the stored owner value equals the caller's. Compare and write in {one script|one statement, with the owner in its WHERE}"
-	takeIfFree   = "{Let the % change the lock only if it is free or has its own owner value, with the same key for all clients. Check and write in one step: SET with NX and PX, or one script" +
+	takeIfFree   = "{Let the % set the key only if the key is absent, or already has the caller's owner value. Check and write in one step: SET with NX and PX, or one script. Use the same key in all clients" +
 		"|Give each lock or permit one row with a unique key. Take it only with INSERT … ON CONFLICT DO UPDATE, which writes a new owner value and lease WHERE the old lease has ended. The % has won if a row has changed. Let the release delete the row WHERE the owner is its own}"
 	setLease       = "Let the % set the lease that its caller asked for, and do not add the time that is left{. EX and EXPIRE take seconds, PX and PEXPIRE milliseconds|}"
 	cleanUp        = "Draw a new owner value for each acquire. If the acquire fails, times out or is cancelled, send a release for that value before you return. If that fails too, the lock stays until its lease ends, so set the lease in the step that takes the lock"
@@ -100,7 +100,7 @@ const (
 
 // whileTaking replaces the texts that do not fit a call which takes the lock.
 var whileTaking = map[fact]string{
-	ignoresOwner:   takeIfFree + "{. If a failed acquire sends a release, let that compare the owner too|}",
+	ignoresOwner:   takeIfFree + "{. Compare the owner in each release, also after a failed acquire|}",
 	checksTooEarly: takeIfFree,
 	leavesLock:     cleanUp,
 }

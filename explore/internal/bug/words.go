@@ -25,7 +25,7 @@ func callWords(do history.Do, host string) string {
 // title names a command as a trace does.
 func (c *command) title() string {
 	if strings.HasPrefix(c.Title, "EVAL") {
-		return "a script"
+		return "a Lua script"
 	}
 	return cmp.Or(c.Title, "a command")
 }
@@ -36,6 +36,9 @@ func (c *command) String() string {
 	}
 	if c.call == nil && (c.isUnsure || c.removes()) { // a timer may have sent it
 		return c.title() + " in " + callWords("", c.Host)
+	}
+	if c.Call == history.Release { // "the release of w1" sounds like a version
+		return c.title() + " in the release call of " + c.Host
 	}
 	return c.title() + " in " + callWords(c.Call, c.Host)
 }

@@ -24,13 +24,13 @@ func (r *Report) Answer() string {
 		}
 		part := r.share(depth)
 		if parts == nil {
-			parts = append(parts, part+" "+plural.Word(l.Total(), "test case", "test cases")+" with "+counted(depth, "fault"))
+			parts = append(parts, part+" "+plural.Word(l.Total(), "test case", "test cases")+" "+withFaults(depth))
 		} else {
 			parts = append(parts, fmt.Sprintf("%s with %d", part, depth))
 		}
 	}
 	if c := r.Callers; c.Ran > 0 {
-		parts = append(parts, fmt.Sprintf("%s of %s", counted(c.Ran, "test case"), counted(c.Programs, "generated test program")))
+		parts = append(parts, counted(c.Ran, "test case")+" with generated sequences of lock operations")
 	}
 	scope, bug := r.scope(), "bug"
 	if len(r.Faults()) > 0 {
@@ -46,6 +46,13 @@ func (r *Report) Answer() string {
 		return fmt.Sprintf("INCONCLUSIVE: some test cases did not run or gave no result. The search found no %s in %s (%s).", bug, strings.Join(parts, ", and in "), scope)
 	}
 	return fmt.Sprintf("Found no %s in %s (%s).", bug, strings.Join(parts, ", and in "), scope)
+}
+
+func withFaults(n int) string {
+	if n == 0 {
+		return "without an injected fault"
+	}
+	return "with " + counted(n, "fault")
 }
 
 // share says how many schedules of a level have run.
@@ -82,9 +89,9 @@ func (r *Report) scope() string {
 	switch {
 	case r.Subject.Clock != stepping.VirtualClock:
 	case r.Subject.Round > 0, r.Subject.NoLease:
-		scope += " on the virtual clock"
+		scope += " on the virtual clock that skips waiting"
 	default:
-		scope += fmt.Sprintf(", a lease of %s on the virtual clock", r.Subject.TTL)
+		scope += fmt.Sprintf(", a lease of %s on the virtual clock that skips waiting", r.Subject.TTL)
 	}
 	if r.RealTime > 0 {
 		scope += " but " + counted(r.RealTime, "test case") + " in real time"
@@ -114,7 +121,7 @@ func (r *Report) Notes() []string {
 	add(&all, r.Callers.Level)
 	notes := []string{fmt.Sprintf("In total, %s ran in %.1f s.", counted(all.Ran, "test case"), r.Took)}
 	if len(r.Levels) > 1 && r.Levels[0].Ran > 0 {
-		notes[0] += " " + number(r.Levels[0].Ran) + " of them had no fault."
+		notes[0] += " chaos injected no fault into " + number(r.Levels[0].Ran) + " of them."
 	}
 	if sum.NotRun > 0 {
 		notes[0] += " About " + number(roundUp(sum.NotRun)) + " more did not run."
@@ -182,16 +189,16 @@ func add(to *results.Level, l results.Level) {
 // ProgressLine describes a level that is under way. found has the causes that fail the search so far.
 // left is the estimated time until its end, or 0.
 func ProgressLine(depth int, l results.Level, found []string, left time.Duration) string {
-	part := "with " + counted(depth, "fault")
+	part := withFaults(depth)
 	if depth == CallersDepth {
-		part = "of generated test programs"
+		part = "with generated sequences of lock operations"
 	}
 	line := fmt.Sprintf("ran %s of about %s test cases %s", number(l.Total()-l.NotRun), number(roundUp(l.Total())), part)
 	if left >= time.Second {
 		line += fmt.Sprintf(", about %s left", left.Round(time.Second))
 	}
 	if len(found) > 0 {
-		return line + ". Press Ctrl-C to stop, and to see the bugs so far: " + strings.Join(found, ", ")
+		return line + ", bugs so far: " + strings.Join(found, ", ") + " (Ctrl-C stops, and explains them)"
 	}
 	return line + ", no bug so far"
 }

@@ -67,7 +67,7 @@ func (c Case) summary() string {
 		}
 	}
 	note(c.Test == bug.Unclear && c.Step == 0, "We could not tell which step causes the harm.")
-	note(c.Test == bug.Unclear && c.Step != 0, "This step may not be the only cause.")
+	note(c.Test == bug.Unclear && c.Step != 0, "There may be other causes too.")
 	note(c.Harm == cause.NotShown, "We saw this only in the lock's key, and may have misread that.")
 	note(c.Unrepeated, "This test case was not repeated in new processes.")
 	return strings.Join(slices.DeleteFunc(sentences, func(s string) bool { return s == "" }), " ")
@@ -82,7 +82,7 @@ func (r *Report) takes(c Case) string {
 	if r.cutShort() == "" || c.Trigger.Words == bug.Nothing {
 		return c.Trigger.Words
 	}
-	return c.Trigger.Words + " (the full search may find a simpler cause)"
+	return c.Trigger.Words + " (a simpler trigger may exist)"
 }
 
 // remedy says what the user can do. The code of a library by name is not theirs to change.

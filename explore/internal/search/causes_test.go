@@ -98,7 +98,7 @@ func TestNameOfNewProcessesCounts(t *testing.T) {
 func TestNotesCountGeneratedProgramsToo(t *testing.T) {
 	r := Report{Levels: []results.Level{{Ran: 1}, {Ran: 7, Diverged: 1}}}
 	r.Callers.Level = results.Level{Ran: 4, Diverged: 2, Unclear: 1}
-	if got, want := r.Notes()[0], "In total, 12 test cases ran in 0.0 s. 1 of them had no fault. Without a result: 3 diverged, 1 inconclusive."; got != want {
+	if got, want := r.Notes()[0], "In total, 12 test cases ran in 0.0 s. chaos injected no fault into 1 of them. Without a result: 3 diverged, 1 inconclusive."; got != want {
 		t.Errorf("%q, expected %q", got, want)
 	}
 }

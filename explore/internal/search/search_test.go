@@ -153,7 +153,7 @@ func TestAnswers(t *testing.T) {
 				o.Doubt = "busy"
 			}
 		}, 2, "1 inconclusive"},
-		"diverges once":      {func(j Job, o *Outcome) { o.Diverged = at(j, 5) && runs.Add(1) == 1 }, 0, " no fault. Repeated 1 run"},
+		"diverges once":      {func(j Job, o *Outcome) { o.Diverged = at(j, 5) && runs.Add(1) == 1 }, 0, " of them. Repeated 1 run"},
 		"diverges":           {func(j Job, o *Outcome) { o.Diverged = at(j, 5) }, 2, "15 of 16 test cases with 1 fault, and in 54 with 2"},
 		"names who diverges": {func(j Job, o *Outcome) { o.Diverged = at(j, 5) }, 2, "The first: other, switch of w1"},
 		"diverges at depth":  {func(j Job, o *Outcome) { o.Diverged = at(j, 2, 5) }, 0, "55 of 56 with 2"},

@@ -17,7 +17,7 @@ func TestEntryTellsTheFacts(t *testing.T) {
 	for lock, says := range map[string][]string{
 		"ExpiryApart":           {"rule 4", "w1 died between SETNX and PEXPIRE", "nobody gets the lock", "a client dies"},
 		"SecondsAsMilliseconds": {"rule 4", "asked for 10 s", "set 10 ms", "two holders"},
-		"UnloadedScript":        {"rule 3", `reported success after a script got the reply "NOSCRIPT`},
+		"UnloadedScript":        {"rule 3", `reported success after a Lua script got the reply "NOSCRIPT`},
 	} {
 		t.Run(lock, func(t *testing.T) {
 			s := openWith(t, python+"mistakes.py "+lock, stepping.Subject{TTL: 10 * time.Second})

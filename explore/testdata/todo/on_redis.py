@@ -53,8 +53,9 @@ class LookThenExtend(Plain):
 
 
 class LookThenSet(Plain):
-    """acquire-checks-too-early (contention,switch): Let the acquire change the lock only if it is free or has its own owner
-    value, with the same key for all clients. Check and write in one step: SET with NX and PX, or one script."""
+    """acquire-checks-too-early (contention,switch): Let the acquire set the key only if the key is absent,
+    or already has the caller's owner value. Check and write in one step: SET with NX and PX, or one script.
+    Use the same key in all clients."""
 
     def take(self):
         if FIXED:
@@ -63,9 +64,9 @@ class LookThenSet(Plain):
 
 
 class AlwaysReleases(Plain):
-    """acquire-ignores-owner (contention): Let the acquire change the lock only if it is free or has its own owner value, with the
-    same key for all clients. Check and write in one step: SET with NX and PX, or one script. If a failed acquire sends a release,
-    let that compare the owner too."""
+    """acquire-ignores-owner (contention): Let the acquire set the key only if the key is absent,
+    or already has the caller's owner value. Check and write in one step: SET with NX and PX, or one script.
+    Use the same key in all clients. Compare the owner in each release, also after a failed acquire."""
 
     def take(self):
         if super().take():

@@ -83,7 +83,7 @@ func (r *Result) Describe() *results.Result {
 	}
 	hasMistake := slices.ContainsFunc(r.Locks(), func(l *Lock) bool { return len(l.Mistakes()) > 0 })
 	if isWhole := r.HasTrials() && r.Unfinished == ""; isWhole && d.ExitCode == results.ExitExpected && !hasMistake && r.Staging == nil {
-		sentences = append(sentences, "Found no bug in the lock's code.")
+		sentences = append(sentences, "Found no bug, but a fault can break even a correct lock.")
 	}
 	d.Answer = strings.TrimSpace(strings.Join(append(sentences, r.Sums()), " "))
 	if r.Unfinished != "" {

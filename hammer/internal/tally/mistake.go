@@ -124,7 +124,7 @@ func hasReleased(g *facts.Grant) bool {
 }
 
 func (c *counter) mistakeOf(f checker.Finding) Mistake {
-	words := f.Words
+	words, _, _ := strings.Cut(f.Words, ". ") // the page of the run has the rest, such as the times of the grants
 	if i := slices.IndexFunc(c.faults, func(x *fault) bool { return c.actedBetween(x, f.At, f.At) }); i >= 0 {
 		words += ". The active fault: " + c.faults[i].kind.Noun
 	}

@@ -28,7 +28,7 @@ func (c *counter) story(x *conflict) string {
 	told := fmt.Sprintf("%s %s, checked its lease, and %s. ", slow.Host, c.read(slow), how)
 	switch last := c.lastEntry(slow); {
 	case x.wrong != nil && x.wrong.Grant == slow && x.lost < c.harm(x.wrong):
-		return told + "It then " + c.wrote(x.wrong) + ", and another worker's write raised the value again."
+		return told + "It then " + c.wrote(x.wrong) + ". Another worker's write raised the value again."
 	case x.wrong != nil && x.wrong.Grant == slow:
 		return told + "It then " + c.wrote(x.wrong) + "."
 	case x.wrong == nil && last.Event.Result != history.OK:
@@ -107,7 +107,7 @@ func (c *counter) wrote(e *facts.Entry) string {
 	if words := c.brokenRule(e.Event); words != "" {
 		return "wrote: " + words
 	}
-	return fmt.Sprintf("wrote %d over %d", c.r.Rules.Shown(e.Event.Value), c.r.Rules.Shown(e.Event.Before))
+	return fmt.Sprintf("wrote %d, although the value was already %d", c.r.Rules.Shown(e.Event.Value), c.r.Rules.Shown(e.Event.Before))
 }
 
 // lastEntry returns the last operation of a grant that has worked.

@@ -77,7 +77,7 @@ func (h *host) advice() []string {
 	for _, file := range missing {
 		notes = append(notes, "  --include "+program.Quote(fromHere(file)))
 	}
-	return append(notes, "The receiver needs "+h.command[0]+" and the packages that your code imports.",
+	return append(notes, "To replay this file, your colleague needs "+h.command[0]+" and the packages that your code imports.",
 		"chaos replaces some secrets, such as a quoted password, and misses others. Read the files before you publish them.")
 }
 

@@ -73,7 +73,7 @@ func (r *Replay) Schedule(ctx context.Context, run *results.Saved) error {
 		fmt.Fprintln(r.Out, "the outcome is the same as in the saved run: no bug")
 		return nil
 	}
-	fmt.Fprintf(r.Out, "the outcome is the same as in the saved run (cause: %s)\n", is)
+	fmt.Fprintf(r.Out, "the outcome is the same as in the saved run: the bug %s\n", cmp.Or(now.Name, is))
 	return nil
 }
 
@@ -109,7 +109,7 @@ func (r *Replay) showSchedule(now *explore.Replayed) {
 		fmt.Fprintf(r.Out, "The test case ran in real time: %s.\n", now.RealTime)
 	}
 	if now.Runs > 1 {
-		fmt.Fprintf(r.Out, "The test case ran %d times, because random pauses of a client can hide a bug.\n", now.Runs)
+		fmt.Fprintf(r.Out, "The test case ran %d times, because the timing of a client can vary, and one run can miss the bug.\n", now.Runs)
 	}
 	if now.Diverged && now.Near > 0 {
 		fmt.Fprintf(r.Out, "The lock no longer sends the commands of the saved test case, so chaos tried its faults at other commands: %s.\n", plural.Count(now.Near, "test case"))
