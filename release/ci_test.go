@@ -308,7 +308,7 @@ func TestCI(t *testing.T) {
 			if !j.sh("chaos lint " + example) {
 				t.Errorf("the example suite is wrong:\n%s", &j.log)
 			}
-			if c := ci.comments.ours(t); !strings.Contains(c, "**passed**: suite locks. 2 of 2 tests passed.") {
+			if c := ci.comments.ours(t); !strings.Contains(c, "**passed**: the suite \"locks\". 2 of 2 tests passed.") {
 				t.Errorf("the comment is %q", c)
 			}
 			run("a pull request that breaks the lock", ci.change, true, false)

@@ -10,6 +10,7 @@ import (
 	"lockchaos/checker"
 	"lockchaos/internal/markdown"
 	"lockchaos/internal/plural"
+	"lockchaos/internal/prose"
 	"lockchaos/report/clean"
 	"lockchaos/report/stats"
 	"lockchaos/results"
@@ -208,7 +209,7 @@ func (x *Comparison) Terminal(w io.Writer) error {
 	var s strings.Builder
 	x.terminal(&s)
 	for _, p := range x.Parts {
-		fmt.Fprintf(&s, "\n%s: ", clean.Line(p.Title, maxWords))
+		fmt.Fprintf(&s, "\n%s: ", clean.Line(prose.Titled(p.Title), maxWords))
 		p.terminal(&s)
 	}
 	_, err := io.WriteString(w, clean.Text(s.String()))
@@ -236,10 +237,10 @@ func (x *Comparison) terminal(s *strings.Builder) {
 // Markdown writes the differences as a table for a pull-request comment.
 func (x *Comparison) Markdown(w io.Writer) error {
 	var s strings.Builder
-	fmt.Fprintf(&s, "## Lock chaos: two %s\n\n**%s**\n\n- **Before**: %s\n- **After**: %s\n\n", x.Sides(), md(x.Headline()), md(x.A), md(x.B))
+	fmt.Fprintf(&s, "## Lock chaos: a comparison of two %s\n\n**%s**\n\n- **Earlier result**: %s\n- **Later result**: %s\n\n", x.Sides(), md(x.Headline()), md(x.A), md(x.B))
 	x.markdown(&s)
 	for _, p := range x.Parts {
-		fmt.Fprintf(&s, "\n**%s**: %s\n\n", md(p.Title), md(p.Headline()))
+		fmt.Fprintf(&s, "\n**In %s**: %s\n\n", md(prose.Titled(p.Title)), md(p.Headline()))
 		p.markdown(&s)
 	}
 	_, err := io.WriteString(w, s.String())

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"lockchaos/internal/program"
+	"lockchaos/internal/prose"
 	"lockchaos/report/clean"
 	"lockchaos/results"
 )
@@ -45,9 +46,9 @@ func AnswerWords(r *results.Result) string {
 // Heading names the result, with its shard.
 func (o Overview) Heading() string {
 	if o.Shard != nil {
-		return clean.Line(o.Title(), maxWords) + ", shard " + o.Shard.String()
+		return clean.Line(prose.Titled(o.Title()), maxWords) + ", shard " + o.Shard.String()
 	}
-	return clean.Line(o.Title(), maxWords)
+	return clean.Line(prose.Titled(o.Title()), maxWords)
 }
 
 // Notable returns the checks of a result that did not pass, the failed ones first.
@@ -88,7 +89,7 @@ func (o Overview) Terminal(w io.Writer, width int) error {
 	}
 	for _, p := range o.Leaves() {
 		if p != o.Result {
-			text += line(clean.Line(p.Title(), maxWords), p)
+			text += line(clean.Line(prose.Titled(p.Title()), maxWords), p)
 		}
 		failed := withStatus(p, results.Failed)
 		for _, c := range failed[:min(len(failed), most)] {
@@ -128,7 +129,7 @@ func (o Overview) Comment(w io.Writer) error {
 			}
 			indent := ""
 			if p != o.Result {
-				lines, indent = append(lines, "- "+markdownLine(p.Title(), p)), "  "
+				lines, indent = append(lines, "- "+markdownLine(prose.Titled(p.Title()), p)), "  "
 			}
 			failed := withStatus(p, results.Failed)
 			for _, c := range failed[:min(len(failed), mostOfPart)] {
@@ -158,7 +159,7 @@ func (o Overview) Markdown(w io.Writer) error {
 	}
 	for _, p := range o.Leaves() {
 		if p != o.Result {
-			add("\n" + markdownLine(p.Title(), p) + "\n")
+			add("\n" + markdownLine(prose.Titled(p.Title()), p) + "\n")
 		}
 		add("\n")
 		for _, c := range Notable(p) {

@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"lockchaos/internal/prose"
 )
 
 // ResultFile has the Result of a call, without its checks. The call writes it before its work and again at its
@@ -178,7 +180,7 @@ func (r *Result) EndsWith(code int) {
 func (r *Result) Join() {
 	by := map[Status][]string{}
 	for _, p := range r.Parts {
-		by[p.Status()] = append(by[p.Status()], p.Title())
+		by[p.Status()] = append(by[p.Status()], prose.Titled(p.Title()))
 		r.EndsWith(p.ExitCode)
 		if !p.Complete {
 			r.Lacks(p.Title() + ": " + p.Gap)
@@ -186,10 +188,10 @@ func (r *Result) Join() {
 	}
 	r.Answer = fmt.Sprintf("%d of %d tests passed.", len(by[Passed]), len(r.Parts))
 	if names := by[Failed]; names != nil {
-		r.Answer += " Failed tests: " + strings.Join(names, "; ") + "."
+		r.Answer += " Failed: " + strings.Join(names, "; ") + "."
 	}
 	if names := by[Unanswered]; names != nil {
-		r.Answer += " Inconclusive tests: " + strings.Join(names, "; ") + "."
+		r.Answer += " Inconclusive: " + strings.Join(names, "; ") + "."
 	}
 }
 

@@ -77,11 +77,11 @@ func TestFiveNights(t *testing.T) {
 		status        results.Status
 		says          string
 	}{
-		{"single", 0, 64, results.Passed, "**passed**: suite nightly. 2 of 2 tests passed."},
-		{"single", 0, 0, results.Passed, "**passed**: suite nightly."},
-		{"single-bare-del", 1, 1, results.Failed, "**FAILED**: suite nightly. 1 of 2 tests passed. Failed tests: search ours."},
-		{"", 130, 2, results.Unanswered, "**INCONCLUSIVE**: suite nightly. 1 of 3 tests passed. Inconclusive tests: search ours; search later."},
-		{"single", 0, 0, results.Passed, "**passed**: suite nightly."},
+		{"single", 0, 64, results.Passed, "**passed**: the suite \"nightly\". 2 of 2 tests passed."},
+		{"single", 0, 0, results.Passed, "**passed**: the suite \"nightly\"."},
+		{"single-bare-del", 1, 1, results.Failed, "**FAILED**: the suite \"nightly\". 1 of 2 tests passed. Failed: the search \"ours\"."},
+		{"", 130, 2, results.Unanswered, "**INCONCLUSIVE**: the suite \"nightly\". 1 of 3 tests passed. Inconclusive: the search \"ours\"; the search \"later\"."},
+		{"single", 0, 0, results.Passed, "**passed**: the suite \"nightly\"."},
 	} {
 		var code int
 		var comment string
@@ -119,7 +119,7 @@ func TestKilledNightIsIncomplete(t *testing.T) {
 			t.Errorf("JUnit is %s:\n%s", got, junit)
 		}
 	}
-	contains(t, "the report", reported(t, root), "passed: scenarios.", "INCONCLUSIVE: search ours.", "was killed")
+	contains(t, "the report", reported(t, root), "passed: scenarios.", "INCONCLUSIVE: the search \"ours\".", "was killed")
 }
 
 // The shards of a night give the answer of a single call. A missing shard leaves the night incomplete.
@@ -131,10 +131,10 @@ func TestNightInShards(t *testing.T) {
 	shard := func(suite, part string) *chaos {
 		return command(t, "run", suite, "--on", "sim", "--shard", part, "--results", shards)
 	}
-	shard(suite, "1/2").expect(t, 0, "suite nightly, shard 1/2. 2 of 2 tests passed.")
+	shard(suite, "1/2").expect(t, 0, "the suite \"nightly\", shard 1/2. 2 of 2 tests passed.")
 	contains(t, "merge", reads(t, 2, mergeCommand(), shards, "--results", t.TempDir()), "0 of 3 tests passed.", "no shard has a result of it")
 	shard(suite, "0/2").expect(t, 0, "3 of 3 tests passed.")
-	contains(t, "merge", reads(t, 0, mergeCommand(), shards, "--results", root), "passed: suite nightly. 3 of 3 tests passed.", "2 of 2 runs", "Found no new bug in 7 test cases")
+	contains(t, "merge", reads(t, 0, mergeCommand(), shards, "--results", root), "passed: the suite \"nightly\". 3 of 3 tests passed.", "2 of 2 runs", "Found no new bug in 7 test cases")
 
 	night := filepath.Base(only(t, root))
 	contains(t, "the list", served(t, root, "/"), `href="/runs/`+night+`/versus.locks/versus.html"`)
@@ -152,9 +152,9 @@ func TestNightRepeatsItsFailures(t *testing.T) {
 	suite, root := suiteFile(t, searchOf("single-bare-del")+"  - {lock: single, only: [overrun]}\n"), t.TempDir()
 	own := filepath.Join(filepath.Dir(suite), "own.yaml")
 	write(t, own, ownScenario(true))
-	command(t, "run", suite, "--on", "sim", "--results", root).expect(t, 1, "1 of 3 tests passed. Failed tests: scenarios; search ours.")
+	command(t, "run", suite, "--on", "sim", "--results", root).expect(t, 1, "1 of 3 tests passed. Failed: scenarios; the search \"ours\".")
 	write(t, own, ownScenario(false))
-	command(t, "run", "--failed", "--results", root).expect(t, 1, "1 of 1 run", "1 of 2 tests passed. Failed tests: search ours.")
+	command(t, "run", "--failed", "--results", root).expect(t, 1, "1 of 1 run", "1 of 2 tests passed. Failed: the search \"ours\".")
 	if marks := trendOf(reported(t, root, "--trend")); len(marks) != 1 {
 		t.Errorf("the repetition counts as a night: %q", marks)
 	}

@@ -404,7 +404,7 @@ func TestReleasedNightsOpen(t *testing.T) {
 	eachReleaseExcept(t, beforeNights, func(r released) {
 		opensAs[results.Result](r, "*/*/"+results.ResultFile)
 		opensAs[results.Result](r, "nights/*/*/"+results.ResultFile)
-		const answer = "FAILED: suite night. 3 of 4 tests passed. Failed tests: search broken."
+		const answer = "FAILED: the suite \"night\". 3 of 4 tests passed. Failed: the search \"broken\"."
 		r.chaos(0, answer, "report", "nights/latest")
 		r.chaos(results.ExitUnexpected, answer, "run", "night.yaml", "--on", "sim", "--results", "today")
 		r.chaos(0, "", "compare", "nights/latest", "today/latest", "--fail-on", "new")

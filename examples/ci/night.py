@@ -63,7 +63,7 @@ def judge(chaos: str, ran: int, night: Optional[Path]) -> Tuple[int, str]:
     baselines = [b for b in (PASSED, ACCEPTED) if b.exists()]
     for baseline in baselines:
         code, changes = compare(chaos, baseline, night)
-        changes = f"This compares the last {baseline.name} night (before) with tonight (after).\n\n{changes}"
+        changes = f"This compares the last {baseline.name} night with tonight.\n\n{changes}"
         if code != 0:
             break
     if os.environ.get("LOCKS_ACCEPT") == "true":

@@ -23,3 +23,12 @@ func Where(worlds ...string) string {
 	}
 	return strings.Join(all, " and ")
 }
+
+// Titled quotes the name in the title of a result, because "search my-lock" reads like an order.
+func Titled(title string) string {
+	kind, name, hasName := strings.Cut(title, " ")
+	if !hasName || kind == "unknown" {
+		return title
+	}
+	return "the " + kind + ` "` + name + `"`
+}

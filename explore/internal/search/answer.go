@@ -30,7 +30,7 @@ func (r *Report) Answer() string {
 		}
 	}
 	if c := r.Callers; c.Ran > 0 {
-		parts = append(parts, counted(c.Ran, "test case")+" with generated sequences of lock operations")
+		parts = append(parts, counted(c.Ran, "test case")+" with other orders of acquire and release")
 	}
 	scope, bug := r.scope(), "bug"
 	if len(r.Faults()) > 0 {
@@ -191,7 +191,7 @@ func add(to *results.Level, l results.Level) {
 func ProgressLine(depth int, l results.Level, found []string, left time.Duration) string {
 	part := withFaults(depth)
 	if depth == CallersDepth {
-		part = "with generated sequences of lock operations"
+		part = "with other orders of acquire and release"
 	}
 	line := fmt.Sprintf("ran %s of about %s test cases %s", number(l.Total()-l.NotRun), number(roundUp(l.Total())), part)
 	if left >= time.Second {

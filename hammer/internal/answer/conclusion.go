@@ -58,13 +58,26 @@ func hadTwoHolders(l *tally.Lock) bool {
 	return slices.ContainsFunc(l.Rows, func(row *tally.Row) bool { return row.TwoHolders > 0 || row.Holders == oracle.AnswerIllegal })
 }
 
+func kindsOf(tries tally.Cell) []*plan.Kind {
+	return slices.DeleteFunc(append(slices.Clone(plan.Kinds()), tally.Failover), func(k *plan.Kind) bool {
+		return !slices.ContainsFunc(tries, func(t tally.Trials) bool { return t.Kind == k.Name })
+	})
+}
+
+// rowsOf names the rows of the table that have some tries.
+func rowsOf(tries tally.Cell) string {
+	var all []string
+	for _, k := range kindsOf(tries) {
+		all = append(all, `"`+k.Row+`"`)
+	}
+	return plural.Word(len(all), "the row ", "the rows ") + plural.List(all, "and")
+}
+
 // nouns lists the kinds of some tries.
 func nouns(tries tally.Cell) string {
 	var all []string
-	for _, k := range append(plan.Kinds(), tally.Failover) {
-		if slices.ContainsFunc(tries, func(t tally.Trials) bool { return t.Kind == k.Name }) {
-			all = append(all, tally.One(k.Noun))
-		}
+	for _, k := range kindsOf(tries) {
+		all = append(all, tally.One(k.Noun))
 	}
 	if len(all) > 2 { // a noun may have several words
 		all[len(all)-2] += ","
@@ -207,7 +220,7 @@ func (t table) onBadGuards() (all []string) {
 			all = append(all, fmt.Sprintf("Do not rely on %s. With %s, it did not keep the %s right.", t.guardNoun(g), locksIn(wrong), dataName(t.r)))
 		case stuck != nil:
 			all = append(all, fmt.Sprintf("The fencing token kept the %s right, but got stuck with %s: new tokens were too low, so the database refused every worker. "+
-				"That happened after %s. To repair it, raise the token counter above the last accepted token: see docs/fencing.md.", dataName(t.r), locksIn(stuck), nouns(after)))
+				"That happened in %s. To repair it, raise the token counter above the last accepted token: see docs/fencing.md.", dataName(t.r), locksIn(stuck), rowsOf(after)))
 		}
 	}
 	return all
