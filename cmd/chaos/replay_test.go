@@ -65,5 +65,5 @@ func TestReplayWithoutAName(t *testing.T) {
 	t.Parallel()
 	file := filepath.Join(t.TempDir(), "mine.yaml")
 	write(t, file, "lock: {system: single, ttl: 300ms}\nhosts: 2\nworkload: {kind: counter, rounds: 2}\nguards: [none]\nexpect: {none: {outcome: safe}}\n")
-	command(t, "replay", savedRunOf(t, file, "none")).expect(t, results.ExitExpected, "mine guard none", "the history is identical")
+	command(t, "replay", savedRunOf(t, file, "none")).expect(t, results.ExitExpected, "replayed mine in the simulation (--guard none", "the history is identical")
 }
