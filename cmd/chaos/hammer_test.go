@@ -130,7 +130,7 @@ func TestCompareReportsARateThatHasRisen(t *testing.T) {
 	before := t.TempDir()
 	write(t, filepath.Join(before, "hammer.json"), regexp.MustCompile(`"broken":\{[^}]*\}`).ReplaceAllString(string(text), `"broken":{}`))
 	contains(t, "compare", reads(t, 1, compareCommand(), before, after, "--fail-on", "new", "--save", saved),
-		"NEWLY BROKEN", "more often: single: clock-jump", "against 0 of", "To see if a lock breaks more often, use a longer --for")
+		"NEWLY BROKEN", "more often: single: clock-jump", "against 0 of", "too short to tell whether a lock breaks more often")
 	command(t, "replay", only(t, saved)).expect(t, 0, "the saved failure (clock-jump) happened again")
 	contains(t, "compare", reads(t, 0, compareCommand(), after, before, "--fail-on", "new"), "Nothing is newly broken")
 }

@@ -195,7 +195,7 @@ func TestWrongPartsOfSuites(t *testing.T) {
 	}
 	root, file := t.TempDir(), suiteFile(t, search("only: [overun]"))
 	contains(t, "--lock", reads(t, 64, runCommand(), file, "--lock", "redlock", "--results", root), "cannot run with --lock")
-	command(t, "run", file, "--on", "sim", "--results", root).expect(t, 64, file+`:5: searches[0].only: "overun" is no test program`, "INCONCLUSIVE: suite nightly")
+	command(t, "run", file, "--on", "sim", "--results", root).expect(t, 64, file+`:5: searches[0].only: "overun" is no test program`, `INCONCLUSIVE: the suite "nightly"`)
 }
 
 // A library keeps its place in the trend after an upgrade.

@@ -37,7 +37,7 @@ func (r Rule) Broken() string {
 	if r < 1 || int(r) > len(rules) {
 		return ""
 	}
-	return fmt.Sprintf("%s (rule %d in docs/search.md).", strings.TrimSuffix(sentence(rules[r-1].words), "."), r)
+	return fmt.Sprintf("%s (rule %d of a correct lock).", strings.TrimSuffix(sentence(rules[r-1].words), "."), r)
 }
 
 // Test is the result of a run in which the step of a breach has no effect.
