@@ -181,7 +181,7 @@ func TestASuiteListsHammers(t *testing.T) {
 		command(t, "run", file, "--on", "sim", "--seed", "8", "--shard", shard, "--results", root).
 			expect(t, 0, choose(shard == "1/2", "--workload counter --seed 3", "--on sim --seed 8"))
 	}
-	command(t, "merge", root, "--results", t.TempDir()).expect(t, 0, `hammer "all"`, `hammer "locks"`, "tests passed")
+	command(t, "merge", root, "--results", t.TempDir()).expect(t, 0, `hammer test "all"`, `hammer test "locks"`, "tests passed")
 
 	for key, says := range map[string]string{
 		"workers: 1":      "5: hammers[0].workers: 1: expected 2 to 50",

@@ -226,7 +226,7 @@ func TestEachReaderKnowsEachKind(t *testing.T) {
 		copyResult(t, good[samples[day%len(samples)].kind], mixed, day+1)
 	}
 	contains(t, "clean", reads(t, 0, cleanCommand(), "--keep", "2", "--results", mixed), "5 removed (20260101-030000-1 to 20260105-030000-1), 10 kept")
-	contains(t, "the report of all", reported(t, mixed), "scenarios.", `search "single,`, `comparison "single".`, `hammer "single".`, "application ")
+	contains(t, "the report of all", reported(t, mixed), "scenarios.", `search "single,`, `comparison "single".`, `hammer test "single".`, "application ")
 	if marks := trendOf(reported(t, mixed, "--trend")); len(marks) != 2*len(samples) {
 		t.Errorf("the trend has %q, expected two marks for each kind", marks)
 	}

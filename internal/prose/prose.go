@@ -30,5 +30,8 @@ func Titled(title string) string {
 	if !hasName || kind == "unknown" {
 		return title
 	}
+	if kind == "hammer" {
+		kind = "hammer test"
+	}
 	return "the " + kind + ` "` + name + `"`
 }

@@ -30,7 +30,7 @@ func (r *Report) Answer() string {
 		}
 	}
 	if c := r.Callers; c.Ran > 0 {
-		parts = append(parts, counted(c.Ran, "test case")+" with other orders of acquire and release")
+		parts = append(parts, counted(c.Ran, "extra test case"))
 	}
 	scope, bug := r.scope(), "bug"
 	if len(r.Faults()) > 0 {
@@ -70,6 +70,7 @@ func (r *Report) share(depth int) string {
 }
 
 func (r *Report) scope() string {
+	const skipsWaits = ", moving the clock forward instead of waiting"
 	nodes := counted(r.Subject.Nodes, "node")
 	if r.Subject.Server != "" {
 		nodes = "PostgreSQL"
@@ -89,12 +90,12 @@ func (r *Report) scope() string {
 	switch {
 	case r.Subject.Clock != stepping.VirtualClock:
 	case r.Subject.Round > 0, r.Subject.NoLease:
-		scope += " on the virtual clock that skips waiting"
+		scope += skipsWaits
 	default:
-		scope += fmt.Sprintf(", a lease of %s on the virtual clock that skips waiting", r.Subject.TTL)
+		scope += ", a lease of " + r.Subject.TTL.String() + skipsWaits
 	}
 	if r.RealTime > 0 {
-		scope += " but " + counted(r.RealTime, "test case") + " in real time"
+		scope += ", but " + counted(r.RealTime, "test case") + " in real time"
 	}
 	if r.NoClock != "" {
 		scope += ", wrong clocks not tried"
@@ -189,11 +190,11 @@ func add(to *results.Level, l results.Level) {
 // ProgressLine describes a level that is under way. found has the causes that fail the search so far.
 // left is the estimated time until its end, or 0.
 func ProgressLine(depth int, l results.Level, found []string, left time.Duration) string {
-	part := withFaults(depth)
+	part := "test cases with " + counted(depth, "injected fault")
 	if depth == CallersDepth {
-		part = "with other orders of acquire and release"
+		part = "extra test cases"
 	}
-	line := fmt.Sprintf("ran %s of about %s test cases %s", number(l.Total()-l.NotRun), number(roundUp(l.Total())), part)
+	line := fmt.Sprintf("ran %s of about %s %s", number(l.Total()-l.NotRun), number(roundUp(l.Total())), part)
 	if left >= time.Second {
 		line += fmt.Sprintf(", about %s left", left.Round(time.Second))
 	}

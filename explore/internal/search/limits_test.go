@@ -129,7 +129,7 @@ func TestProgressNamesTheCauses(t *testing.T) {
 	if _, err := (Search{Runner: lock, Depth: 1, Accept: []string{"wedge"}, Progress: show}).Run(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	if want := "ran 16 of about 16 test cases with 1 fault, bugs so far: orphan, crash (Ctrl-C stops, and explains them)"; last != want {
+	if want := "ran 16 of about 16 test cases with 1 injected fault, bugs so far: orphan, crash (Ctrl-C stops, and explains them)"; last != want {
 		t.Errorf("the line is %q", last)
 	}
 }

@@ -81,11 +81,14 @@ func (r *Result) Describe() *results.Result {
 	if d.Count(results.Unanswered) > 0 && r.HasTrials() && r.Rounds > 0 {
 		sentences = append(sentences, "Some tests are inconclusive.")
 	}
+	sentences = append(sentences, r.Sums())
+	hasWrongWrites := slices.ContainsFunc(r.Rows, func(row *Row) bool { return row.WrongWrites > 0 })
 	hasMistake := slices.ContainsFunc(r.Locks(), func(l *Lock) bool { return len(l.Mistakes()) > 0 })
-	if isWhole := r.HasTrials() && r.Unfinished == ""; isWhole && d.ExitCode == results.ExitExpected && !hasMistake && r.Staging == nil {
-		sentences = append(sentences, "Found no bug, but a fault can break even a correct lock.")
+	hasPassed := r.HasTrials() && r.Unfinished == "" && d.ExitCode == results.ExitExpected
+	if hasPassed && hasWrongWrites && !hasMistake && r.Staging == nil {
+		sentences = append(sentences, "The test passes, because faults cause wrong writes even with a correct lock.")
 	}
-	d.Answer = strings.TrimSpace(strings.Join(append(sentences, r.Sums()), " "))
+	d.Answer = strings.TrimSpace(strings.Join(sentences, " "))
 	if r.Unfinished != "" {
 		d.Lacks(r.Unfinished)
 	}
@@ -283,7 +286,7 @@ func (r *Result) Sums() string {
 			}
 		}
 		if sum.Runs > 0 {
-			sentences = append(sentences, map[bool]string{false: "With the lock alone, ", true: "With a guard, "}[guarded]+harm(sum)+stuck+".")
+			sentences = append(sentences, map[bool]string{false: "With the lock alone, ", true: "With a check in the database, "}[guarded]+harm(sum)+stuck+".")
 		}
 	}
 	return strings.Join(sentences, " ")

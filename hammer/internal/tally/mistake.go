@@ -125,6 +125,9 @@ func hasReleased(g *facts.Grant) bool {
 
 func (c *counter) mistakeOf(f checker.Finding) Mistake {
 	words, _, _ := strings.Cut(f.Words, ". ") // the page of the run has the rest, such as the times of the grants
+	if f.ID == checker.DoubleGrant {
+		words = strings.Replace(words, ": ", ", because ", 1)
+	}
 	if i := slices.IndexFunc(c.faults, func(x *fault) bool { return c.actedBetween(x, f.At, f.At) }); i >= 0 {
 		words += ". The active fault: " + c.faults[i].kind.Noun
 	}
