@@ -66,7 +66,7 @@ timeout --foreground 2h qemu-system-aarch64 -machine virt -cpu max,pauth-impdef=
 	-kernel "$system/$kernel" -initrd "$scratch/initrd" -append "quiet panic=-1" </dev/null | tee "$scratch/log"
 
 said=$(tr -s '[:space:]' ' ' <"$scratch/log")
-for text in "== the clock has passed" "1. release-ignores-owner" "moving the clock forward"; do
+for text in "== the clock has passed" "1. release-ignores-owner" "moved the clock forward"; do
 	[[ $said == *"$text"* ]] || { echo "arm64-test.sh: the output lacks: $text" >&2 && exit 1; }
 done
 echo "passed on arm64"

@@ -48,10 +48,10 @@ const exploreHelp = `explore searches for bugs in a lock that uses Redis or Post
   - The lease expires.
   - A worker dies, or a server restarts.
 
-One such test case is called a schedule. explore tries the schedules with the fewest faults first. To test your own lock, start with chaos init.
+Each such run is a test case. explore tries those with the fewest faults first. To test your own lock, start with chaos init.
 
 Exit codes:
-  0    All schedules with one fault ran, and found no bug outside --accept.
+  0    All test cases with one fault ran, and found no bug outside --accept.
   1    The search found a bug.
   2    The search is inconclusive. For example, its time ran out.`
 

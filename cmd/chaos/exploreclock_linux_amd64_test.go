@@ -22,7 +22,7 @@ func TestExploreOnTheVirtualClock(t *testing.T) {
 	}
 	file := filepath.Join(u.dir, "schedule.zip")
 	u.chaos("report", "latest", "-o", file).expect(t, 0)
-	if text := unzipped(t, file); !strings.Contains(text, `"clock": "virtual"`) || !strings.Contains(text, "20s, moving the clock forward") {
+	if text := unzipped(t, file); !strings.Contains(text, `"clock": "virtual"`) || !strings.Contains(text, "a lease of 20s") {
 		t.Errorf("the failure file lacks its clock:\n%s", text)
 	}
 	u.chaos("replay", file).expect(t, 0, "cause: foreign-release-in-release")

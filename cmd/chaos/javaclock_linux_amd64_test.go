@@ -31,7 +31,7 @@ func TestJavaAvoidsTheTimeStampCounter(t *testing.T) {
 			t.Parallel()
 			u, file := newUser(t), filepath.Join(t.TempDir(), "answers")
 			u.env = append(u.env, "JAVA_TOOL_OPTIONS=-javaagent:"+filepath.Join(build, "agent.jar")+"="+file)
-			u.chaos("explore", "--lock", lock, "--for", "1ns").expect(t, results.ExitInconclusive, "moving the clock forward")
+			u.chaos("explore", "--lock", lock, "--for", "1ns").expect(t, results.ExitInconclusive, "moved the clock forward")
 			answers, err := os.ReadFile(file)
 			if err != nil {
 				t.Fatal(err)

@@ -50,7 +50,7 @@ func TestRuntimesKeepTheClock(t *testing.T) {
 			const only = "contention,dead-holder,lost-reply,overrun,clock-ahead"
 			search := u.chaos(append([]string{"explore", "--lock", r.lock, "--clock", "virtual", "--only", only, "--results", "found"}, nodes...)...)
 			admitPostgres(t, search.tmp)
-			search.expect(t, results.ExitExpected, "no bug found", "moving the clock forward")
+			search.expect(t, results.ExitExpected, "no bug found", "moved the clock forward")
 			t.Log(search.out.String())
 			if strings.Contains(search.out.String(), "Repeated ") {
 				t.Error("a schedule has left the clock, or had to run again")

@@ -30,7 +30,7 @@ func (r *Report) Answer() string {
 		}
 	}
 	if c := r.Callers; c.Ran > 0 {
-		parts = append(parts, counted(c.Ran, "extra test case"))
+		parts = append(parts, counted(c.Ran, "test case")+" with randomly chosen lock operations")
 	}
 	scope, bug := r.scope(), "bug"
 	if len(r.Faults()) > 0 {
@@ -38,14 +38,14 @@ func (r *Report) Answer() string {
 	}
 	switch r.ExitCode() {
 	case results.ExitUnexpected:
-		return fmt.Sprintf("Ran %s: %s showed a bug (%s).", strings.Join(parts, ", and "), number(faulty), scope)
+		return fmt.Sprintf("Ran %s: %s showed a bug. Set-up: %s.", strings.Join(parts, ", and "), number(faulty), scope)
 	case results.ExitInconclusive:
 		if r.suspicions() != nil {
-			return fmt.Sprintf("INCONCLUSIVE: a command looks wrong, but did no harm in %s (%s).", strings.Join(parts, ", and in "), scope)
+			return fmt.Sprintf("INCONCLUSIVE: a command looks wrong, but did no harm in %s. Set-up: %s.", strings.Join(parts, ", and in "), scope)
 		}
-		return fmt.Sprintf("INCONCLUSIVE: some test cases did not run or gave no result. The search found no %s in %s (%s).", bug, strings.Join(parts, ", and in "), scope)
+		return fmt.Sprintf("INCONCLUSIVE: some test cases did not run or gave no result. The search found no %s in %s. Set-up: %s.", bug, strings.Join(parts, ", and in "), scope)
 	}
-	return fmt.Sprintf("Found no %s in %s (%s).", bug, strings.Join(parts, ", and in "), scope)
+	return fmt.Sprintf("Found no %s in %s. Set-up: %s.", bug, strings.Join(parts, ", and in "), scope)
 }
 
 func withFaults(n int) string {
@@ -70,32 +70,23 @@ func (r *Report) share(depth int) string {
 }
 
 func (r *Report) scope() string {
-	const skipsWaits = ", moving the clock forward instead of waiting"
-	nodes := counted(r.Subject.Nodes, "node")
+	nodes := counted(r.Subject.Nodes, "real server")
+	if r.Subject.World == scenario.Simulation {
+		nodes = counted(r.Subject.Nodes, "simulated server")
+	}
 	if r.Subject.Server != "" {
 		nodes = "PostgreSQL"
 	}
 	if r.Subject.Replica {
 		nodes += " with a replica"
 	}
-	scope := fmt.Sprintf("up to %d workers, %s, ", r.Hosts, nodes)
+	scope := fmt.Sprintf("up to %d workers, %s", r.Hosts, nodes)
 	if title := (scenario.Lock{Command: r.Subject.Command}).Title(); title != "" {
 		scope = title + "; " + scope
 	}
-	if r.Subject.World == scenario.Simulation {
-		scope += "simulated"
-	} else {
-		scope += "real servers"
-	}
-	switch {
-	case r.Subject.Clock != stepping.VirtualClock:
-	case r.Subject.Round > 0, r.Subject.NoLease:
-		scope += skipsWaits
-	default:
-		scope += ", a lease of " + r.Subject.TTL.String() + skipsWaits
-	}
-	if r.RealTime > 0 {
-		scope += ", but " + counted(r.RealTime, "test case") + " in real time"
+	isVirtual := r.Subject.Clock == stepping.VirtualClock
+	if isVirtual && r.Subject.Round == 0 && !r.Subject.NoLease {
+		scope += ", a lease of " + r.Subject.TTL.String()
 	}
 	if r.NoClock != "" {
 		scope += ", wrong clocks not tried"
@@ -108,6 +99,12 @@ func (r *Report) scope() string {
 	}
 	if r.Only != nil {
 		scope += ", --only " + strings.Join(r.Only, ",")
+	}
+	if isVirtual {
+		scope += ". chaos moved the clock forward instead of waiting"
+	}
+	if r.RealTime > 0 {
+		scope += ", but ran " + counted(r.RealTime, "test case") + " in real time"
 	}
 	return scope
 }
@@ -192,7 +189,7 @@ func add(to *results.Level, l results.Level) {
 func ProgressLine(depth int, l results.Level, found []string, left time.Duration) string {
 	part := "test cases with " + counted(depth, "injected fault")
 	if depth == CallersDepth {
-		part = "extra test cases"
+		part = "test cases with randomly chosen lock operations"
 	}
 	line := fmt.Sprintf("ran %s of about %s %s", number(l.Total()-l.NotRun), number(roundUp(l.Total())), part)
 	if left >= time.Second {

@@ -109,7 +109,7 @@ func TestOnly(t *testing.T) {
 		says string
 	}{
 		"other":             {1, "Ran 8 test cases with 1 fault"},
-		"contention,switch": {0, "Found no bug in 8 test cases with 1 fault (up to 0 workers, 0 nodes, real servers, --only contention,switch)"},
+		"contention,switch": {0, "Found no bug in 8 test cases with 1 fault. Set-up: up to 0 workers, 0 real servers, --only contention,switch."},
 		"lost-reply":        {2, "No selected test program has a selected fault"},
 		"lost-repy":         {2, `--only "lost-repy" is no test program of this lock and no fault, did you mean lost-reply?`},
 	} {

@@ -44,7 +44,7 @@ func TestLimitsOfTime(t *testing.T) {
 	}{
 		"limit in level 0":       {Search{For: 500 * ms}, nil, 500 * ms, 2, "without --for"},
 		"limit in a repetition":  {Search{For: 2500 * ms}, broken, 2500 * ms, 2, "it showed no-grant, but the time ended"},
-		"verdict after the time": {Search{Spare: time.Second}, nil, 18 * time.Second, 0, "in all 16 test cases with 1 fault ("},
+		"verdict after the time": {Search{Spare: time.Second}, nil, 18 * time.Second, 0, "in all 16 test cases with 1 fault. Set-up"},
 		"time after the verdict": {Search{Spare: 20500 * ms}, nil, 20500 * ms, 0, "in 2 of about 56 with 2"},
 		"the callers are extra":  {Search{Spare: 20500 * ms, Callers: true, Subject: stepping.Subject{World: scenario.Simulation}}, nil, 128500 * ms, 0, "in 2 of about 56 with 2"},
 		"also beside the level":  {Search{Spare: 20500 * ms, Callers: true, Jobs: 2}, nil, 74500 * ms, 0, "in 20 of about 56 with 2"},

@@ -112,7 +112,7 @@ func (t table) onLockAlone() string {
 	}
 	isSuspect := func(l *tally.Lock) bool { return !t.isSound(l) && l.End() == nil } // ends has the others
 	if unsound := names(t.locks, isSuspect); unsound != nil {
-		sentences = append(sentences, "This test gives no reason to trust "+plural.List(unsound, "or")+", even with a guard. Fix the problems above, and repeat it.")
+		sentences = append(sentences, "Because of the problems above, this test gives no reason to trust "+plural.List(unsound, "or")+". Fix them, and repeat the test.")
 	}
 	return strings.Join(sentences, " ")
 }

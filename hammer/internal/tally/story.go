@@ -28,7 +28,7 @@ func (c *counter) story(x *conflict) string {
 	told := fmt.Sprintf("%s %s, checked its lease, and %s. ", slow.Host, c.read(slow), how)
 	switch last := c.lastEntry(slow); {
 	case x.wrong != nil && x.wrong.Grant == slow && x.lost < c.harm(x.wrong):
-		return told + "It then " + c.wrote(x.wrong) + ". Another worker's write raised the value again."
+		return told + "It then " + c.wrote(x.wrong) + ". A later write of another worker undid some of that damage."
 	case x.wrong != nil && x.wrong.Grant == slow:
 		return told + "It then " + c.wrote(x.wrong) + "."
 	case x.wrong == nil && last.Event.Result != history.OK:

@@ -72,7 +72,7 @@ func (s *Saved) doubt(kind string) error {
 // recheckIncident is like recheck for the incident of a failure file.
 func (r *Replay) recheckIncident(s *Saved, do func(runner.Run, io.Writer) error) error {
 	kind := clean.Text(s.Manifest.Incident.Kind)
-	runs, tried := realTries, fmt.Sprintf("%d runs of the saved round", realTries)
+	runs, tried := realTries, fmt.Sprintf("the saved round %d times", realTries)
 	if s.Manifest.World == scenario.Simulation {
 		runs, tried = 1, "the saved round with the saved seed"
 	}

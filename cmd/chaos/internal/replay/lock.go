@@ -36,7 +36,7 @@ func isNew(f *checker.Finding, saved *checker.Verdict) bool {
 }
 
 func (r *Replay) gone(bug, tried string) error {
-	_, err := fmt.Fprintf(r.Out, "The bug is gone on %s: no %s in %s.\n", r.Lock, bug, tried)
+	_, err := fmt.Fprintf(r.Out, "The bug is gone on %s. We ran %s, and did not see the bug %s.\n", r.Lock, tried, bug)
 	return err
 }
 
@@ -103,7 +103,7 @@ func (r *Replay) recheck(s *Saved, do func(runner.Run, io.Writer) error) error {
 	if bug == nil {
 		return exit.Usage(errors.New("the saved run has no finding, so it cannot check another lock: use chaos run --lock"))
 	}
-	needed, tried := realTries, fmt.Sprintf("%d runs of the saved scenario", realTries)
+	needed, tried := realTries, fmt.Sprintf("the saved scenario %d times", realTries)
 	if s.Manifest.World == scenario.Simulation {
 		needed, tried = 1, "the saved scenario with the saved seed"
 	}
