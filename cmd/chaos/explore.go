@@ -48,7 +48,7 @@ const exploreHelp = `explore searches for bugs in a lock that uses Redis or Post
   - The lease expires.
   - A worker dies, or a server restarts.
 
-Each such run is a test case. explore tries those with the fewest faults first. To test your own lock, start with chaos init.
+A test case is one run with some of these faults. explore tries the test cases with the fewest faults first. To test your own lock, start with chaos init.
 
 Exit codes:
   0    All test cases with one fault ran, and found no bug outside --accept.
