@@ -80,7 +80,7 @@ func TestFaultsPageOnOverlaps(t *testing.T) {
 		rows += fmt.Sprintf("| %s | %s |\n", what, strings.Join(holders[what], ", "))
 	}
 	for pattern, text := range map[string]string{
-		`(\| property of .*\n.*\n)(\|.*\n)+`:                              rows,
+		`(\| property of .*\n.*\n)(\|.*\n)+`:                    rows,
 		`(Faults that send commands to a server\*\* are )[^.]*`: strings.Join(querying, ", "),
 	} {
 		place := regexp.MustCompile(pattern)
