@@ -179,7 +179,7 @@ func TestTheTableTellsTheLocksApart(t *testing.T) {
 		}
 	}
 	expect(t, c, results.ExitExpected, "What happened in 6 tries", "with a fencing token yes, stuck yes, stuck yes with a version number yes yes yes",
-		"Guard the data with a version number that each write checks.", "WithFailFast(true)")
+		"Guard the data with a version number that each write checks.", "redsync waits for every server")
 	var order []string
 	for _, row := range c.result.Rows[:6] {
 		order = append(order, row.Series+" "+row.Guard)

@@ -110,21 +110,6 @@ func TestWaitGetsItsCreditAndItsOutage(t *testing.T) {
 	}
 }
 
-// The answer names these options, so they must remove the outage.
-func TestTheNamedSettingKeepsRedlockWorking(t *testing.T) {
-	t.Parallel()
-	const changed = "redlock:fail_fast=true:context_timeout=true"
-	o := options(16*time.Second, "server-pause,partition", "redlock", changed)
-	o.Guards = []string{"none"}
-	c, _ := simulated(t, o, nil)
-	expect(t, c, results.ExitExpected, "--locks '"+changed+"'")
-	for _, kind := range o.Faults {
-		if got := worstOf(c, kind); got != "down held" {
-			t.Errorf("%s: %s", kind, got)
-		}
-	}
-}
-
 // idleHosts changes what the client of each worker answers to an acquire. A nil reply leaves it to the client.
 type idleHosts struct {
 	*sim.Cluster

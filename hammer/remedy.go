@@ -12,7 +12,6 @@ import (
 	"lockchaos/cluster"
 	"lockchaos/hammer/internal/plan"
 	"lockchaos/hammer/internal/tally"
-	"lockchaos/internal/program"
 	"lockchaos/libraries"
 	"lockchaos/runner"
 	"lockchaos/workloads/workload"
@@ -20,16 +19,15 @@ import (
 
 // This file finds the setting of a client against an outage.
 
-// againstSilence names the setting with which a client goes on beside a server that gives no answer. It is "" if the
-// client has it, or if the lock has no other server.
+// againstSilence says why a client waits for a server that gives no answer, and names a safe setting against that. It
+// is "" if the client does not wait, or if the lock has no other server.
 func againstSilence(l *lock) string {
 	library, _ := libraries.OfCommand(l.Command) // the column has checked it
 	switch {
 	case l.Servers == 1 || l.System.Service != cluster.KindRedis:
 		return ""
 	case !l.External() && l.System.Redsync && !(l.Lock.FailFast && l.Lock.ContextTimeout):
-		return "redsync waits for every server, even one that does not answer. Set redsync.WithFailFast(true), and ContextTimeoutEnabled " +
-			"in each go-redis client. To test that, use --locks " + program.Quote(l.TextWith("fail_fast=true", "context_timeout=true")) + "."
+		return tally.RedsyncWaits
 	case !l.External():
 		return ""
 	}

@@ -2,6 +2,7 @@ package tally
 
 import (
 	"slices"
+	"strings"
 
 	"lockchaos/checker/facts"
 	"lockchaos/hammer/internal/plan"
@@ -47,5 +48,15 @@ func (c *Counts) fillIn() {
 	c.Broken = map[string]int{}
 	for kind, n := range c.Faults {
 		c.Broken[kind] = min(n, c.Incidents[kind].N)
+	}
+}
+
+// RedsyncWaits explains an outage of redsync. It names no option: see the known bug late-release.
+const RedsyncWaits = "redsync waits for every server, even one that does not answer. Its options that shorten this wait can lose updates."
+
+// withdrawAdvice replaces the advice for redsync that 02f24b42 has saved.
+func (s *Setup) withdrawAdvice() {
+	if strings.Contains(s.AgainstSilence, "WithFailFast") {
+		s.AgainstSilence = RedsyncWaits
 	}
 }

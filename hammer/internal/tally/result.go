@@ -251,8 +251,9 @@ func (r *Result) UnmarshalJSON(text []byte) error {
 	if len(r.Rows) == 0 || slices.Contains(r.Rows, nil) {
 		return errors.New("expected a hammer with rows")
 	}
-	if r.Method == 0 {
-		for _, row := range r.Rows {
+	for _, row := range r.Rows {
+		row.withdrawAdvice()
+		if r.Method == 0 {
 			row.fillIn()
 		}
 	}

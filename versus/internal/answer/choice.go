@@ -123,8 +123,5 @@ func reason(t *result.Table, l *result.Lock) string {
 	if slices.ContainsFunc(cells, func(c *result.Cell) bool { return dependsOnLoad(t, c) }) {
 		text += " Clients that ask at once can still cause one."
 	}
-	if l.IsRedlock() && l.Head == "redlock" {
-		text += " redsync waits for a hung server unless you set WithFailFast(true), and ContextTimeoutEnabled in go-redis."
-	}
 	return text
 }
