@@ -143,7 +143,7 @@ func lostBy(r *facts.Run, t *facts.Tenure) string {
 	}
 	early := jumped(t)
 	always := func(o *facts.Tenure) bool { // whether o was overwritten too early without a clock fault: clocks are then not the cause
-		return o.Lock == t.Lock && o.End != nil && o.End.Change.How == history.ChangeSet && !facts.By(o.End, o.Host) && o.LeaseEnd() > o.End.T && !jumped(o)
+		return o.Lock == t.Lock && o.End != nil && isOverwritten(r, o) && o.LeaseEnd() > o.End.T && !jumped(o)
 	}
 	if early && t.LeaseElsewhere() && !facts.By(e, t.Host) && !slices.ContainsFunc(r.Tenures, always) {
 		return CauseEarlyExpiry
@@ -155,10 +155,9 @@ func lostBy(r *facts.Run, t *facts.Tenure) string {
 		}
 		return CauseStateLoss
 	case history.ChangeSet:
-		if facts.By(e, t.Host) {
-			return ""
+		if isOverwritten(r, t) {
+			return CauseOverwrite
 		}
-		return CauseOverwrite
 	case history.ChangeExpire:
 		if t.Cut != nil {
 			return CauseForeignRelease
@@ -177,6 +176,13 @@ func lostBy(r *facts.Run, t *facts.Tenure) string {
 		}
 	}
 	return ""
+}
+
+// isOverwritten reports whether another host has set the lock of t, which has ended. A replica only copies a SET, and
+// its expiry comes from the clock of its master. So only the record of the master shows whether the lock was free.
+func isOverwritten(r *facts.Run, t *facts.Tenure) bool {
+	isCopy := r.FailsOver() && facts.ByNobody(t.End)
+	return t.End.Change.How == history.ChangeSet && !facts.By(t.End, t.Host) && !isCopy
 }
 
 // faultsSince returns the first position at which a fault can have caused the double grant of g1 and

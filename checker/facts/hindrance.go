@@ -2,6 +2,7 @@ package facts
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"lockchaos/history"
@@ -35,7 +36,7 @@ func (r *Run) Hindered(o *Op, t *Tenure) Hindrance {
 		return MessageHeld
 	case release && r.Stopped(o):
 		return HostPaused
-	case r.ReadOnly(o, t.Node):
+	case r.ReadOnly(o, t.Node), lackedReplicas(o):
 		return NodeReadOnly
 	case r.Hung(o, t.Node):
 		return NodeHung
@@ -48,6 +49,10 @@ func (r *Run) Hindered(o *Op, t *Tenure) Hindrance {
 	}
 	return Unhindered
 }
+
+// lackedReplicas reports whether a master with min-replicas-to-write has refused a command of an operation. It then
+// refuses the release, too.
+func lackedReplicas(o *Op) bool { return o.Ret != nil && strings.Contains(o.Ret.Text, "NOREPLICAS") }
 
 // heldElsewhere reports whether an operation on remote servers outlasted a whole lease, and then had no clear result. The
 // network to such servers has faults that the history lacks.

@@ -189,7 +189,11 @@ func (s *Server) put(how, owner string, after int64) {
 	e := s.event(how, owner, after)
 	if how != history.ChangeFound && how != history.ChangeBlind && !s.Replica {
 		evicted := how == history.ChangeDelete && s.before == nil && s.evicting.Load()
-		s.blame(&e, func(r *request) bool { return !evicted || r.client.host == s.taker })
+		mayBeShifted := how != history.ChangeSet && s.shifting.Load() // the fault sends PEXPIRE and DEL itself
+		s.blame(&e, func(r *request) bool {
+			isOwnersChange := slices.Contains(r.args, owner) && !r.blamed
+			return (!evicted || r.client.host == s.taker) && (!mayBeShifted || isOwnersChange)
+		})
 	}
 	if how == history.ChangeSet {
 		s.taker, s.others = e.Host, nil
