@@ -101,6 +101,13 @@ type Spec struct {
 	// Ends the fault this long after another worker than its holder has got the lock and written. `for` is then the
 	// longest time of the fault.
 	Linger locks.Duration `yaml:"linger,omitempty"`
+	// Marks a fault whose outage `chaos hammer` measures. `linger` then begins only when each worker has written.
+	Watch bool `yaml:"watch,omitempty"`
+	// Makes the fault wait for a holder that has the lock on all nodes. It lets at most 20 other holders pass. `from`
+	// must name a step of the holder.
+	OnAll bool `yaml:"on_all,omitempty"`
+	// With kill-host: a new process takes the place of the worker, and knows what the old one has written.
+	Replace bool `yaml:"replace,omitempty"`
 
 	// `chaos hammer` writes this key. It names the row of the table in which the fault counts, such as crash.
 	Row string `yaml:"row,omitempty"`

@@ -26,18 +26,15 @@ func (s *Schedule) LockIn(key string, nodes []string) { s.lockKey, s.lockNodes =
 // Such faults take turns in the order of their times: each waits until the earlier ones have ended. So an outage
 // delays them, but never piles them up. Faults with the same trigger share one turn and one holder.
 func (s *Schedule) claim(p Point) (claimed []*scheduledFault) {
+	if s.passesOver(p) {
+		return nil
+	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	for len(s.turns) > 0 && isClosed(s.turns[0].ended) {
-		s.turns = s.turns[1:]
-	}
-	if len(s.turns) == 0 || s.turns[0].claimed {
+	if s.dueAt(p) == nil {
 		return nil
 	}
 	next := s.turns[0].spec.From
-	if next.Point.Do != p.Do || next.Point.Before != p.Before || time.Since(s.began) < next.At || s.mustWait(s.turns[0]) {
-		return nil
-	}
 	s.turns[0].holders++
 	if s.turns[0].holders < next.Point.Nth {
 		return nil
@@ -55,6 +52,44 @@ func (s *Schedule) claim(p Point) (claimed []*scheduledFault) {
 		}
 	}
 	return claimed
+}
+
+// dueAt returns the fault whose turn it is, if it waits at a point. mu is held.
+func (s *Schedule) dueAt(p Point) *scheduledFault {
+	for len(s.turns) > 0 && isClosed(s.turns[0].ended) {
+		s.turns = s.turns[1:]
+	}
+	if len(s.turns) == 0 || s.turns[0].claimed {
+		return nil
+	}
+	next := s.turns[0].spec.From
+	if next.Point.Do != p.Do || next.Point.Before != p.Before || time.Since(s.began) < next.At || s.mustWait(s.turns[0]) {
+		return nil
+	}
+	return s.turns[0]
+}
+
+// mostPassed is the number of holders that a fault with the key on_all lets pass. Some locks never take all nodes.
+const mostPassed = 20
+
+// passesOver reports whether the next fault waits for a holder on all nodes, and this one has fewer.
+func (s *Schedule) passesOver(p Point) bool {
+	s.mu.Lock()
+	f := s.dueAt(p)
+	isChoosy := f != nil && f.spec.OnAll && f.passed < mostPassed
+	s.mu.Unlock()
+	if !isChoosy {
+		return false
+	}
+	ctx, cancel := context.WithTimeout(s.ctx, actionLimit)
+	defer cancel()
+	if _, votes, err := s.mostVotes(ctx, f); err != nil || votes == 0 || votes == len(s.lockNodes) {
+		return false
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	f.passed++
+	return true
 }
 
 // startLater starts a fault when its time After has passed since it met a holder.
@@ -158,14 +193,20 @@ func (s *Schedule) aim(f *scheduledFault) error {
 	return nil
 }
 
-// holder returns the master of a group. Among independent nodes, it returns the first one that has
-// the most frequent owner. If the lock is free, it returns the first node that runs.
+// holder returns the master of a group, or else the node of mostVotes.
 func (s *Schedule) holder(ctx context.Context, f *scheduledFault) (string, error) {
 	if g, ok := s.controls.(cluster.Failovers); ok {
 		if master, err := g.Master(ctx); err == nil { // the error means that the nodes have no master
 			return master, nil
 		}
 	}
+	node, _, err := s.mostVotes(ctx, f)
+	return node, err
+}
+
+// mostVotes returns the first node that has the most frequent owner, and the number of nodes with that owner. If the
+// lock is free, it returns the first node that runs.
+func (s *Schedule) mostVotes(ctx context.Context, f *scheduledFault) (string, int, error) {
 	best, most := "", -1
 	byOwner := map[string][]string{}
 	for _, n := range s.lockNodes {
@@ -174,7 +215,7 @@ func (s *Schedule) holder(ctx context.Context, f *scheduledFault) (string, error
 		}
 		exists, err := s.controls.Command(ctx, n, "EXISTS", s.lockKey)
 		if err != nil {
-			return "", err
+			return "", 0, err
 		}
 		first, votes := n, 0
 		if exists == int64(1) {
@@ -188,7 +229,7 @@ func (s *Schedule) holder(ctx context.Context, f *scheduledFault) (string, error
 		}
 	}
 	if best == "" {
-		return "", errors.New("other faults have stopped all lock nodes")
+		return "", 0, errors.New("other faults have stopped all lock nodes")
 	}
-	return best, nil
+	return best, most, nil
 }

@@ -9,6 +9,7 @@ import (
 var killHost = Kind{
 	Name: "kill-host", Noun: "a killed worker", About: "ends a worker with SIGKILL", Hosts: true,
 	Effects: []string{history.EndsHost},
+	Keys:    []string{"replace"},
 	make:    func(c Controls, s Spec, _ string) Fault { return &killedHost{c, s.Hosts, s.owner} },
 }
 

@@ -1,10 +1,12 @@
 package faults
 
 import (
+	"context"
 	"slices"
 	"time"
 
 	"lockchaos/history"
+	"lockchaos/internal/concurrent"
 )
 
 // This file follows the work of the hosts. A fault can end after a rival has worked, and the next one can wait until
@@ -24,15 +26,62 @@ func (s *Schedule) Worked(host string, began time.Time) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.lastWork.host != host {
-		s.rivalWork = s.lastWork
+		s.rivalWork, s.inARow = s.lastWork, 0
 	}
+	s.inARow++
 	s.lastWork = piece{host, began, time.Now()}
 	for _, f := range s.faults {
-		isRival := f.spec.Linger > 0 && f.begun && f.holder != host && began.After(f.begunAt)
-		if isRival && !isClosed(f.outlived) {
+		isWaiting := f.spec.Linger > 0 && f.begun && !isClosed(f.outlived)
+		if !isWaiting || !began.After(f.begunAt) || slices.Contains(f.workers, host) {
+			continue
+		}
+		f.workers = append(f.workers, host)
+		hasRivalWorked := !f.spec.Watch && f.holder != host
+		if hasRivalWorked || len(f.workers) == len(f.spec.members.hosts) {
 			close(f.outlived)
 		}
 	}
+}
+
+// giveWay is the least rest of a host that keeps its rivals from a free lock. Common clients try again sooner.
+const giveWay = 500 * time.Millisecond
+
+// Rest lets a host rest after the work that began at granted, so that each fault meets a rival. The rest ends when a
+// fault strikes another holder. It is longer if the next fault waits for the work of a second host.
+func (s *Schedule) Rest(ctx context.Context, host string, granted time.Time, length time.Duration) error {
+	s.mu.Lock()
+	i := slices.IndexFunc(s.faults, func(f *scheduledFault) bool { return f.endsRestOf(host, granted) })
+	_, isCalm := s.calmSince()
+	awaitsSecondHost := isCalm && s.waitsForWork && !s.hasResumed()
+	if awaitsSecondHost && s.lastWork.host == host && s.inARow > 1 {
+		length = max(length, giveWay)
+	}
+	s.mu.Unlock()
+	if i < 0 || length == 0 {
+		return concurrent.Sleep(ctx, length)
+	}
+	over := time.NewTimer(length)
+	defer over.Stop()
+	select {
+	case <-over.C:
+	case <-s.faults[i].started:
+	case <-ctx.Done():
+	}
+	return ctx.Err()
+}
+
+// endsRestOf reports whether the start of a fault needs a host to ask. A fault that follows a release needs only the
+// next holder, and several hosts at once could split the votes. mu is held.
+func (f *scheduledFault) endsRestOf(host string, granted time.Time) bool {
+	p := f.spec.From.Point
+	isRecent := f.claimed && f.metAt.After(granted)
+	switch {
+	case p.Host != Holder:
+		return false
+	case p.Do == history.Release && !p.Before:
+		return isRecent && f.holder == host
+	}
+	return !f.claimed || isRecent && f.holder != host
 }
 
 // Idle returns for how long the hosts have made no progress, although no fault was active. After a fault, only the

@@ -54,6 +54,7 @@ type Schedule struct {
 	waitsForWork bool
 	// lastWork is the latest work, and rivalWork the latest of another host.
 	lastWork, rivalWork piece
+	inARow              int // the pieces of the last host since rivalWork
 }
 
 // scheduledFault is one fault and its state.
@@ -71,6 +72,7 @@ type scheduledFault struct {
 
 	// For a fault that waits for a holder: how many have reached its point, and whether one has got it.
 	holders int
+	passed  int // holders without all nodes, if the fault has the key on_all
 	claimed bool
 	met     chan struct{} // closed when it is claimed
 	metAt   time.Time
@@ -84,7 +86,8 @@ type scheduledFault struct {
 	ended      chan struct{} // closed when the fault has ended, even with an error
 
 	begunAt, endedAt time.Time
-	outlived         chan struct{} // closed when a rival has worked, if the fault has the key linger
+	outlived         chan struct{} // closed when the time of the key linger begins
+	workers          []string      // the hosts that have worked since its start
 }
 
 type state int

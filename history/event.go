@@ -187,9 +187,10 @@ type FaultStep struct {
 	Rate float64       `json:"rate,omitempty"`
 	// Proof describes the observation that proves this step.
 	Proof string `json:"proof,omitempty"`
-	// Row and Try are the keys of these names in the scenario of a hammer.
-	Row string `json:"row,omitempty"`
-	Try int    `json:"try,omitempty"`
+	// Row, Try and Watch are the keys of these names in the scenario of a hammer.
+	Row   string `json:"row,omitempty"`
+	Try   int    `json:"try,omitempty"`
+	Watch bool   `json:"watch,omitempty"`
 }
 
 // OnlyReply is the How of the step heal if a delay has held back one reply, and the host has sent nothing

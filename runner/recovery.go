@@ -4,10 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"sync"
 	"time"
 
 	"lockchaos/cluster"
+	"lockchaos/faults"
 	"lockchaos/history"
 	"lockchaos/internal/concurrent"
 	"lockchaos/internal/hashslot"
@@ -137,7 +139,8 @@ func (l *activeRun) repairFence(ctx context.Context, highest int64) error {
 
 var errNoCounter = errors.New("chaos does not know the token counter of this lock")
 
-// raiseCounter takes the step of docs/fencing.md on each server that accepts it. Replicas refuse it.
+// raiseCounter takes the step of docs/fencing.md on each server that accepts it. Replicas refuse it. Among
+// independent servers, a majority must accept it, because the next token may come from any majority.
 func (l *activeRun) raiseCounter(ctx context.Context, by int64) error {
 	lock := l.Scenario.Lock
 	hasOwnCounter := lock.Token == locks.TokenExternal || lock.Token == locks.TokenClock
@@ -155,7 +158,7 @@ func (l *activeRun) raiseCounter(ctx context.Context, by int64) error {
 			refused = append(refused, err)
 		}
 	}
-	if len(refused) == len(l.Scenario.DataNodes()) {
+	if raised := len(l.Scenario.DataNodes()) - len(refused); raised < l.Scenario.Quorum() {
 		return fmt.Errorf("raise the token counter: %w", refused[0])
 	}
 	return nil
@@ -173,9 +176,14 @@ func (l *activeRun) prepareRecovery(ctx context.Context) error {
 	return nil
 }
 
+func (l *activeRun) replacesHosts() bool {
+	return slices.ContainsFunc(l.Scenario.Faults, func(f faults.Spec) bool { return f.Replace })
+}
+
 // restarted starts a new process for a host that a fault has killed, and reports whether it did.
 func (l *activeRun) restarted(ctx context.Context, s *session) bool {
-	if l.Scenario.Workload.Recover == 0 || ctx.Err() != nil || l.schedule.Kills(s.name) <= s.restarts {
+	mayRestart := l.Scenario.Workload.Recover > 0 || l.replacesHosts()
+	if !mayRestart || ctx.Err() != nil || l.schedule.Kills(s.name) <= s.restarts {
 		return false
 	}
 	s.stopWatchdogs()

@@ -312,6 +312,15 @@ func (l *activeRun) work(ctx context.Context) error {
 	for i, s := range l.sessions {
 		settings := settings
 		settings.Host, settings.Hosts = i+1, len(l.sessions)
+		if l.Scenario.Workload.Rivals {
+			settings.Resting = func(ctx context.Context, length time.Duration) error {
+				return l.schedule.Rest(ctx, s.name, s.granted, length)
+			}
+		}
+		w := w
+		if l.replacesHosts() { // the section has the memory of the host
+			w.Host = sync.OnceValue(w.Host)
+		}
 		wg.Add(1)
 		go func() {
 			defer wg.Done()

@@ -169,6 +169,9 @@ type Workload struct {
 	// again. A killed worker is started again, and a [stuck fence](fencing.md#repair-a-stuck-fence) is repaired. The
 	// run is given up after this time without progress.
 	Recover locks.Duration `yaml:"recover,omitempty"`
+	// Gives each fault a rival. When a fault strikes a holder, the other workers end their rest. With `recover`, a
+	// worker that keeps the others from the lock between two faults rests for at least 500ms.
+	Rivals bool `yaml:"rivals,omitempty"`
 	// How often a worker writes in one round. It reads only once, before the first write. Default: 1.
 	Writes int `yaml:"writes,omitempty"`
 	// How long a worker works before each write.

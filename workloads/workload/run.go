@@ -16,7 +16,7 @@ func (w Workload) Run(ctx context.Context, s Steps, o Settings, more func(done i
 		if err != nil {
 			return stopped(err)
 		}
-		pause := o.Retry.of(o)
+		pause, sleep := o.Retry.of(o), concurrent.Sleep
 		if g != nil {
 			section := section
 			if g.Reader {
@@ -28,7 +28,10 @@ func (w Workload) Run(ctx context.Context, s Steps, o Settings, more func(done i
 			done++
 			pause = o.Rest.of(o)
 		}
-		if err := concurrent.Sleep(ctx, pause); err != nil {
+		if g != nil && o.Resting != nil {
+			sleep = o.Resting
+		}
+		if err := sleep(ctx, pause); err != nil {
 			return nil
 		}
 	}

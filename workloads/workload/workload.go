@@ -183,6 +183,8 @@ type Settings struct {
 	Host, Hosts int
 	// Try is the number of acquires that the host has tried before.
 	Try int
+	// Resting lets the host rest for a time, or less. If it is nil, the host sleeps.
+	Resting func(context.Context, time.Duration) error
 }
 
 // Cycle is a list of durations that the hosts use in turn: w1, w2 and so on in their first try,
