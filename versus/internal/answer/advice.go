@@ -115,9 +115,13 @@ func safetyAdvice(t *result.Table) point {
 // differences names the rows in which a lock does better than another, and those in which it does worse.
 func differences(l, base *result.Lock) (all []string) {
 	say := func(format string, args ...any) { all = append(all, l.Label()+" "+fmt.Sprintf(format, args...)) }
-	gains := where(l.Cells, func(c *result.Cell) bool { return c.Row.Of(base).Failed() && c.Safe() })
+	withstood := func(c *result.Cell) bool { return c.Safe() && c.State() != result.Impossible } // n/a is no win
+	gains := where(l.Cells, func(c *result.Cell) bool { return c.Row.Of(base).Failed() && withstood(c) })
 	rarer := grouped(where(l.Cells, func(c *result.Cell) bool { return failsPlainly(c.Row.Of(base)) && c.Failed() }), conditionOf)
-	losses := where(l.Cells, func(c *result.Cell) bool { return c.Row.Of(base).Safe() && c.Failed() })
+	losses := where(l.Cells, func(c *result.Cell) bool { return withstood(c.Row.Of(base)) && c.Failed() })
+	further := where(l.Cells, func(c *result.Cell) bool {
+		return c.Row.Single && c.Row.Of(base).State() == result.Impossible && c.Failed()
+	})
 	for _, rows := range conditionalRows(gains, func(c *result.Cell) string { return heldIf(c, c.Row.Of(base)) }) {
 		say("is safer: it did not fail in %s.", rows)
 	}
@@ -129,6 +133,9 @@ func differences(l, base *result.Lock) (all []string) {
 	}
 	for _, rows := range conditionalRows(losses, conditionOf) {
 		say("is less safe: it failed in %s.", rows)
+	}
+	for _, rows := range conditionalRows(further, conditionOf) {
+		say("also failed in %s. That fault does not apply to %s.", rows, base.Label())
 	}
 	return all
 }

@@ -50,6 +50,8 @@ func lockAdvice(t *result.Table) point {
 var needs = map[result.OutageState]string{
 	result.Unmeasured: "Consider",
 	result.TillFixed:  "If the work can wait for a repair, take",
+	result.Slow:       "If the work can crawl until a repair, take",
+	result.PartlyDown: "If some workers can wait for a repair, take",
 	result.Limited:    "If the work can wait for a failover, take",
 	result.NoOutage:   "If the lock must stay available, take",
 }
@@ -97,6 +99,10 @@ func outageWords(t *result.Table, c *result.Cell) string {
 	switch o := c.Outage(t.Settings); o.State {
 	case result.TillFixed:
 		return "an outage until the server is back"
+	case result.Slow:
+		return "work that is " + outage(t, c).Text
+	case result.PartlyDown:
+		return fmt.Sprintf("an outage for %d of %d clients", c.Traffic.WorkersDown, t.Settings.Hosts)
 	case result.Limited:
 		return "an outage of " + duration.Seconds(o.Length)
 	}

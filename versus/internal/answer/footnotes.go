@@ -52,7 +52,11 @@ func legend(t *result.Table) (all []string) {
 	for state := result.Failed; state > result.Missing; state-- {
 		explain(stateWords[state].text+": "+stateWords[state].means, func(c *result.Cell) bool { return c.State() == state })
 	}
-	explain(tillFixed+": nobody gets the lock until the fault is repaired", func(c *result.Cell) bool { return c.Outage(t.Settings).State == result.TillFixed })
+	has := func(s result.OutageState) func(*result.Cell) bool {
+		return func(c *result.Cell) bool { return c.Outage(t.Settings).State == s }
+	}
+	explain("N× slower: each job takes that much longer until the fault is repaired", has(result.Slow))
+	explain(tillFixed+": nobody gets the lock until the fault is repaired", has(result.TillFixed))
 	explain(busy+": other work disturbed each measurement", func(c *result.Cell) bool { return c.Busy || c.Column.Cost.Busy })
 	explain("minority cut: under half of the servers, such as two of five, are unreachable during the acquire", func(c *result.Cell) bool {
 		return c.Row.ID == result.MinorityClock && c.Skip == nil

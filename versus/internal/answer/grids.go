@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"lockchaos/internal/duration"
+	work "lockchaos/internal/outage"
 	"lockchaos/scenario"
 	"lockchaos/versus/internal/result"
 	"lockchaos/workloads"
@@ -268,6 +269,10 @@ func outage(t *result.Table, c *result.Cell) Entry {
 		e = Entry{Text: "no outage", Tone: good}
 	case result.Limited:
 		e = Entry{Text: duration.Seconds(o.Length), Tone: costly}
+	case result.PartlyDown:
+		e = Entry{Text: fmt.Sprintf("%d of %d down", c.Traffic.WorkersDown, t.Settings.Hosts), Tone: bad}
+	case result.Slow:
+		e = Entry{Text: work.Slowdown(c.Traffic.Slower), Tone: bad}
 	case result.TillFixed:
 		e = Entry{Text: tillFixed, Tone: bad}
 	}

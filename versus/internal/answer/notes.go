@@ -70,8 +70,8 @@ const (
 // limits says what the table assumes, and what it did not try.
 func limits(t *result.Table) []string {
 	s, isReal := t.Settings, t.World != scenario.Simulation
-	all := []string{fmt.Sprintf("Outages use %s of work on a counter. A lasting fault is repaired after a lease and a failover would be over. "+
-		"A delayed request can then still take the lock for a client that has given up. In a split network, grants on either side count.", s.Work)}
+	all := []string{fmt.Sprintf("Outages use %s of work on a counter. A lasting fault is repaired after a lease, a failover and the timeouts of the clients would be over. "+
+		"A delayed request can then still take the lock for a client that has given up.", s.Work)}
 	if s.TTL < usualTTL {
 		all = append(all, fmt.Sprintf("The TTL of %s is shorter than in production (redsync's default is %s). An outage that waits for a lease grows with it: set --ttl.", s.TTL, usualTTL))
 	}

@@ -14,6 +14,9 @@ type Traffic struct {
 	Outage time.Duration `json:"outage"`
 	// Whole is set if only the end of the fault ended the outage.
 	Whole bool `json:"whole,omitempty"`
+	// WorkersDown and Slower say how the work went on beside a lasting fault. See outage.Lasting.
+	WorkersDown int     `json:"workers_down,omitempty"`
+	Slower      float64 `json:"slower,omitempty"`
 	// After is the part of the outage that came after the end of a lasting fault.
 	After time.Duration `json:"after,omitempty"`
 	// During is the longest outage that began before the repair, if Outage began after it.
@@ -41,6 +44,8 @@ const (
 	Disturbed
 	NoOutage
 	Limited
+	PartlyDown
+	Slow
 	TillFixed
 )
 
@@ -70,6 +75,10 @@ func (c *Cell) Outage(s Settings) (o Outage) {
 	switch {
 	case x.Whole:
 		o.State = TillFixed
+	case x.Slower > 0:
+		o.State = Slow
+	case x.WorkersDown > 0:
+		o.State = PartlyDown
 	case length < s.LeastOutage():
 		o.State = NoOutage
 	default:

@@ -6,7 +6,9 @@ import (
 	"slices"
 	"time"
 
+	"lockchaos/checker/facts"
 	"lockchaos/history"
+	"lockchaos/internal/outage"
 	"lockchaos/scenario"
 	"lockchaos/versus/internal/result"
 )
@@ -62,7 +64,23 @@ func (c *cell) trafficOf(h *history.History) *traffic {
 	if n := len(t.Grants); c.Column.System.OneAddress && n > 0 { // nothing heals there, so a client that has not come back stays away
 		t.Whole = t.Whole || t.End-t.Grants[n-1] > s.Lasts()
 	}
+	t.measureWatched(h)
 	return t
+}
+
+// measureWatched takes the kind of the outage from the measure of a hammer, if a fault has lasted long enough for it.
+func (t *traffic) measureWatched(h *history.History) {
+	r, err := facts.New(h)
+	if err != nil { // the checker has read the same history
+		return
+	}
+	i := slices.IndexFunc(r.Faults, func(f *facts.Fault) bool { return f.Start != nil && f.Heal != nil && f.Start.Fault.Watch })
+	if i < 0 || len(r.Locks) == 0 {
+		return
+	}
+	x := outage.New(r, r.Locks[0], false).During(outage.Period{From: r.Faults[i].Start.T, To: r.Faults[i].Heal.T})
+	t.Whole = x.IsTotal
+	t.WorkersDown, t.Slower = x.WorkersDown, x.Slower
 }
 
 // findOutage finds the longest gap after the grant with the index first. start is the time of the fault.

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"time"
 
@@ -12,6 +13,7 @@ import (
 	"lockchaos/checker"
 	"lockchaos/faults"
 	"lockchaos/history"
+	"lockchaos/internal/outage"
 	"lockchaos/locks"
 	"lockchaos/scenario"
 	"lockchaos/versus/internal/result"
@@ -164,10 +166,33 @@ func underTraffic(r *row, l *lock) *draft {
 	d.stopping = faults.On(before("w1", history.Write, n))
 	d.Workload.Rounds = max(n, l.given.Rounds())
 	r.write(d)
+	d.watchFaults(r)
 	for _, h := range d.HostNames()[1:] {
 		d.order(before(h, history.Acquire, 1), d.read.Point, d.Deadline.D())
 	}
 	return d
+}
+
+// watchFaults lets the faults of a server last as long as in a hammer, so that both commands see the same outage. The
+// only server of a lock needs no such time to show that it is away.
+func (d *draft) watchFaults(r *row) {
+	sys, s := d.lock.System, d.settings
+	isOnlyServer := sys.Nodes == 1 && sys.Replicas == 0 && (r.id == result.Dies || r.id == result.Hangs)
+	if !slices.Contains([]string{result.Dies, result.Hangs, slowRow, splitRow}, r.id) || sys.OneAddress || isOnlyServer {
+		return
+	}
+	times := outage.Times{TTL: s.TTL, Turn: s.Work + s.Retry()*3/2, Timeout: max(locks.DefaultReadTimeout, d.Lock.ReadTimeout).D()}
+	linger, most := times.Watch(r.id == result.Hangs || r.id == splitRow)
+	if sys.Replicas > 0 || sys.Elects {
+		most += s.Lasts()
+	}
+	for i := range d.Faults {
+		f := &d.Faults[i]
+		f.Watch, f.Linger = true, locks.Duration(linger)
+		f.For = locks.Duration(most)
+		f.Most += f.For
+	}
+	d.Deadline += locks.Duration(most)
 }
 
 // atRandom puts the fault at a moment that depends only on the seed and the settings.

@@ -15,7 +15,10 @@ type row struct {
 	write              func(*draft) // adds the faults to a scenario, or says why they do not apply
 }
 
-const splitRow = "split"
+const (
+	slowRow  = "slow"
+	splitRow = "split"
+)
 
 // isSingle reports whether a row has one fault of the servers or their network.
 func (r *row) isSingle() bool { return !r.hasMoment && !r.hasRace }
@@ -53,7 +56,7 @@ func rows() []*row {
 			how: "The lock shares its server with a cache, and somebody sends FLUSHALL to one server that has the lock."},
 		{id: result.Hangs, title: "a server hangs", timed: true, hammer: "server-pause", write: hangs,
 			how: "A server that has the lock stops. Its connections stay open."},
-		{id: "slow", title: "a server is slow", timed: true, hammer: "delay", write: isSlow,
+		{id: slowRow, title: "a server is slow", timed: true, hammer: "delay", write: isSlow,
 			how: "Each answer of a server comes a tenth of the TTL late, but at most 100 ms. A master also gets so slow that the Sentinels replace it."},
 		{id: "clock-jump", title: "a server's clock jumps", timed: true, hammer: "clock-jump", write: clockJumps,
 			how: "The clock of a server that has the lock jumps forward by one TTL."},
