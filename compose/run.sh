@@ -81,6 +81,11 @@ report | compare | check | shrink | list)
 *) refuse "\"$command\", which is none of their commands and suites" ;;
 esac
 
+if [[ " $* " == *' --on'[\ =]'sim '* ]]; then # the simulation needs no servers, and refuses their flags
+	alone=(--no-deps)
+	export CHAOS_SERVERS=''
+fi
+
 if docker compose version >/dev/null 2>&1; then
 	compose=(docker compose)
 elif command -v docker-compose >/dev/null; then
