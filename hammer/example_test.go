@@ -2,6 +2,7 @@ package hammer
 
 import (
 	"encoding/json"
+	"maps"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -20,13 +21,19 @@ import (
 	"lockchaos/results"
 )
 
-// example is the folder of a default call on real servers.
-const example = "../results/example"
+// example is the folder of a default call of 02f24b42 on real servers. readmeCall has only the result of the call
+// that the README shows.
+const (
+	example    = "../results/example"
+	readmeCall = "testdata/readme"
+)
 
-func saved(t *testing.T) *Call {
+func saved(t *testing.T) *Call { return loaded(t, readmeCall) }
+
+func loaded(t *testing.T, dir string) *Call {
 	t.Helper()
 	c := new(Call)
-	if err := results.Load(example, File, c); err != nil {
+	if err := results.Load(dir, File, c); err != nil {
 		t.Fatal(err)
 	}
 	return c
@@ -57,25 +64,26 @@ func countedAgain(t *testing.T, key results.Key) *tally.Counts {
 	return counts
 }
 
-// The histories of the example still give its counts, its page, its plot and the table of the README.
+// The histories of the example still give its counts of two holders and of wrong writes.
 func TestTheExampleIsJudgedAgain(t *testing.T) {
 	testtier.In(t, testtier.Main)
 	t.Parallel()
-	c := saved(t)
-	for _, row := range c.result.Rows {
+	for _, row := range loaded(t, example).result.Rows {
 		key := results.Key{Scenario: row.Series + "/hammer", Guard: row.Guard}
-		runs := row.Runs
-		row.Counts = tally.Counts{}
-		for key.Trial = 1; key.Trial <= runs; key.Trial++ {
-			row.Add(countedAgain(t, key))
+		var again tally.Counts
+		for key.Trial = 1; key.Trial <= row.Runs; key.Trial++ {
+			again.Add(countedAgain(t, key))
+		}
+		if !maps.Equal(again.Incidents, row.Incidents) || again.WrongWrites != row.WrongWrites || again.Mistakes != nil {
+			t.Errorf("%s: %v and %d wrong writes, but it has saved %v and %d", key, again.Incidents, again.WrongWrites, row.Incidents, row.WrongWrites)
 		}
 	}
-	text := written(t, c, "terminal", "results/example")
-	golden.Check(t, filepath.Join(example, File), written(t, c, "json", ""))
-	golden.Check(t, filepath.Join(example, Page), written(t, c, "html", "."))
-	golden.Check(t, filepath.Join(example, tally.Plots), answer.Figure(c.result))
+}
+
+func TestTheReadmeShowsARealCall(t *testing.T) {
+	c := saved(t)
+	text := said(t, c)
 	golden.Check(t, "../docs/lost-updates.svg", answer.Figure(c.result))
-	golden.Check(t, filepath.Join(example, "report.txt"), text)
 	told, _, _ := strings.Cut(text, "\nFirst lost update")
 	if readme, err := os.ReadFile("../README.md"); err != nil || !strings.Contains(string(readme), told) {
 		t.Errorf("README.md lacks the answer of the example (%v):\n%s", err, told)
@@ -83,7 +91,7 @@ func TestTheExampleIsJudgedAgain(t *testing.T) {
 }
 
 func TestTheLinksOfTheExampleLeadSomewhere(t *testing.T) {
-	page := written(t, saved(t), "html", ".")
+	page := written(t, loaded(t, example), "html", ".")
 	links := regexp.MustCompile(`href="([^"]*)"`).FindAllStringSubmatch(page, -1)
 	if len(links) == 0 || links[0][1] != "./"+tally.Picture || strings.Contains(page, "<script") {
 		t.Fatalf("the first link must lead to Porcupine's picture, and the page must have no script: %v", links)

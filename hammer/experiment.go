@@ -22,18 +22,28 @@ func (c *Call) Run(ctx context.Context, batch runner.Batch, progress io.Writer, 
 	meter := startMeter(c.result, c.expectedTime(batch), progress, columns)
 	defer meter.stop()
 
-	if err := c.learnLocks(ctx, batch); err != nil {
+	if err := c.learnLocks(ctx, batch, meter); err != nil {
 		return false, err
 	}
 	err = c.playRounds(ctx, batch, meter)
 	if err == nil {
 		err = c.tryRemedies(ctx, batch)
 	}
-	if ctx.Err() != nil {
-		err = context.Cause(ctx)
-	}
+	err = withInterrupt(ctx, err)
 	done, unsaved := c.finish(batch.Dir, err)
 	return done, errors.Join(err, unsaved)
+}
+
+// withInterrupt adds the reason why ctx has ended. It drops an error that only follows from that.
+func withInterrupt(ctx context.Context, err error) error {
+	switch why := context.Cause(ctx); {
+	case why == nil, errors.Is(err, why):
+		return err
+	case errors.Is(err, context.Canceled):
+		return why
+	default:
+		return errors.Join(why, err)
+	}
 }
 
 // playRounds gives the same faults to each lock, with each guard. A run that gets stuck leaves its later faults to a
@@ -72,7 +82,7 @@ func (c *Call) play(ctx context.Context, batch runner.Batch, jobs []*job, meter 
 	if err := errors.Join(broken, uncounted, c.keepEvidence(batch.Dir, jobs)); err != nil {
 		return err
 	}
-	meter.roundEnded(c.result)
+	meter.follow(c.result, "", nil)
 	return c.saveCounts(batch.Dir)
 }
 

@@ -171,8 +171,8 @@ func TestTheTableTellsTheLocksApart(t *testing.T) {
 	plain.check(t, c, dir)
 	for kind, want := range map[string]string{ // split votes and late acquires can block a lock for a moment
 		"pause": "broke broke broke", "late-write": "broke broke broke", "holder-crash": "back back back", "restart": "broke broke held",
-		"minority-restart": "- broke broke", "clock-jump": "broke broke held", "minority-clock": "- broke broke", "crash": "down back (held|back)",
-		"lagging-crash": "- broke -", "server-pause": "down back down", "partition": "(held|back) broke down",
+		"minority-restart": "- broke broke", "clock-jump": "broke broke held", "minority-clock": "- broke broke", "crash": "down back (held|back|slow)",
+		"lagging-crash": "- broke -", "server-pause": "down back down", "partition": "partly-down broke down",
 	} {
 		if got := worstOf(c, kind); !regexp.MustCompile(want).MatchString(got) {
 			t.Errorf("%s: %s, expected %s", kind, got, want)
@@ -216,7 +216,7 @@ func TestAFaultEndsWhenOneMasterIsLeft(t *testing.T) {
 			}
 		}}
 	})
-	expect(t, c, results.ExitExpected, "the network splits broke 1 of 1", "two masters gave the lock at once")
+	expect(t, c, results.ExitExpected, "the network splits broke 2 of 2", "two masters gave the lock at once")
 	if masters := strings.Count(roles, "role:master"); masters != 1 {
 		t.Errorf("the run ended with %d masters", masters)
 	}
@@ -227,7 +227,7 @@ func TestAHardenedServerRestartsEmptyAfterTheLease(t *testing.T) {
 	o := options(4*time.Second, "restart", "single:hardened", "single:persistence=always")
 	o.Guards = []string{"none"}
 	c, _ := simulated(t, o, nil)
-	expect(t, c, results.ExitExpected, "a server restarts, disk lost held broke 1 of 1")
+	expect(t, c, results.ExitExpected, "a server restarts, disk lost back in 1.0 s broke 1 of 1")
 }
 
 // A folder in the place of the page stands for a full disk.
@@ -450,7 +450,7 @@ func (staysDown) StartNode(context.Context, string) (string, error) { return "st
 
 func TestAStuckLockFails(t *testing.T) {
 	t.Parallel()
-	o := options(12*time.Second, "crash,clock-jump", "single")
+	o := options(16*time.Second, "crash,clock-jump", "single")
 	o.Guards = []string{"none"}
 	c, dir := simulated(t, o, func(c *sim.Cluster, _ cluster.Spec) runner.Cluster { return staysDown{c} })
 	expect(t, c, results.ExitAvailability, "a server's clock jumps broke", "a server dies stuck", "the lock stayed stuck: nobody could work after a dead server")
@@ -540,7 +540,7 @@ func TestPostgresGetsNewServersAfterEachFailover(t *testing.T) {
 			t.Errorf("round %d has %+v", r.number, r.faults)
 		}
 	}
-	if faults != 2*len(c.kinds) {
+	if faults != 2*len(c.kinds)+2 { // a restart and a clock jump also get a watched try
 		t.Errorf("%d faults of %d kinds", faults, len(c.kinds))
 	}
 }
@@ -548,14 +548,13 @@ func TestPostgresGetsNewServersAfterEachFailover(t *testing.T) {
 func TestWrongOptions(t *testing.T) {
 	for want, change := range map[string]func(*Options){
 		"--rest -1ms: expected 0s to the lease of 1s":              func(o *Options) { o.Rest = -time.Millisecond },
-		`--for 2s: too short for a pause. Expected at least 4.15s`: func(o *Options) { o.For = 2 * time.Second },
+		`--for 2s: too short for a pause. Expected at least 3.65s`: func(o *Options) { o.For = 2 * time.Second },
 		`--for -1s: expected 1s to`:                                func(o *Options) { o.For = -time.Second },
 		`--every -1s: expected`:                                    func(o *Options) { o.Every = -time.Second },
 		`--workers 1: expected 2 to 50`:                            func(o *Options) { o.Workers = 1 },
 		`--ttl 100ms: expected whole milliseconds from 500ms`:      func(o *Options) { o.TTL = 100 * time.Millisecond },
 		`--ttl 1s: etcd gives no lease below 2s`:                   func(o *Options) { o.TTL, o.Locks = time.Second, []string{"etcd"} },
 		`--work "2s-1s": expected a time such as 10ms`:             func(o *Options) { o.Work = "2s-1s" },
-		`--work 1s: expected less than the lease of 1s`:            func(o *Options) { o.Work = "1s" },
 		`--faults "paus"`:                                          func(o *Options) { o.Faults = []string{"paus"} },
 		`--faults pause: it is listed twice`:                       func(o *Options) { o.Faults = []string{"pause", "pause"} },
 		`--faults none: expected it alone`:                         func(o *Options) { o.Faults = []string{"pause", "none"} },

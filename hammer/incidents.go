@@ -46,7 +46,8 @@ func Lacks(h *history.History, kind string) (string, error) {
 	if k := plan.Find(kind); k != nil && counts.Faults[kind] == 0 {
 		return "no " + k.Noun + " took effect", nil
 	}
-	if tries := tally.Cell(counts.Trials).Where(func(t tally.Trial) bool { return t.Kind == kind }); len(tries) > 0 && tries.Worst() == tally.Untested {
+	tries := tally.Cell(counts.Trials).Where(func(t tally.Trial) bool { return t.Kind == kind && t.SeeksTwoHolders() })
+	if len(tries) > 0 && tries.With(tally.Untested).N() == tries.N() {
 		return tries.Explain(), nil
 	}
 	return "", nil

@@ -36,11 +36,20 @@ func (c *Call) jobsOf(r round) (jobs []*job) {
 		if k := r.alone(); l.isUnseen || k != nil && !k.AppliesTo(l.target()) {
 			continue
 		}
+		if r.isOptional() && l.knowsOutage(r.alone()) {
+			continue
+		}
 		for _, row := range l.rows {
 			jobs = append(jobs, &job{lock: l, row: row, round: r})
 		}
 	}
 	return jobs
+}
+
+// knowsOutage reports whether a stretched try has already shown what a kind does to the work.
+func (l *lock) knowsOutage(k *plan.Kind) bool {
+	tries := (&tally.Lock{Rows: l.rows}).Cell(k)
+	return tries.Where(func(t tally.Trial) bool { return t.Hold == tally.Stretched }).WorstWork() != tally.Untested
 }
 
 // leftOver returns jobs for the faults that stuck runs have not reached. A kind that has left the lock itself stuck
@@ -112,8 +121,9 @@ func windingDown(ctx context.Context) (later context.Context, stop func()) {
 	}
 }
 
+// mayOverrun allows for the part of a lease that a client keeps as its margin.
 func (j *job) mayOverrun() bool {
-	return slices.ContainsFunc(j.scenario.Workload.Work, func(work locks.Duration) bool { return work >= j.scenario.Lock.TTL })
+	return slices.ContainsFunc(j.scenario.Workload.Work, func(work locks.Duration) bool { return work > j.scenario.Lock.TTL*9/10 })
 }
 
 // count counts the saved history of a job. A run that has failed adds only its error.

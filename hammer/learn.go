@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"lockchaos/checker/facts"
 	"lockchaos/cluster"
@@ -23,19 +24,19 @@ import (
 )
 
 // learnLocks lets each external lock give a few grants. They show whether it has fencing tokens, and which key it uses.
-func (c *Call) learnLocks(ctx context.Context, batch runner.Batch) error {
+func (c *Call) learnLocks(ctx context.Context, batch runner.Batch, meter *meter) error {
 	for _, l := range c.locks {
 		if !l.External() {
 			continue
 		}
-		if err := c.learn(ctx, batch, l); err != nil {
+		if err := c.learn(ctx, batch, l, meter); err != nil {
 			return fmt.Errorf("%s: %w", l.Label(), err)
 		}
 	}
 	return nil
 }
 
-func (c *Call) learn(ctx context.Context, batch runner.Batch, l *lock) error {
+func (c *Call) learn(ctx context.Context, batch runner.Batch, l *lock, meter *meter) error {
 	run, err := c.tryOut(ctx, batch, l, 1)
 	if err != nil {
 		return err
@@ -45,14 +46,22 @@ func (c *Call) learn(ctx context.Context, batch runner.Batch, l *lock) error {
 		return err
 	}
 	why, err := c.findKey(ctx, batch, l, run)
-	if why != "" {
-		l.isUnseen = true
-		for _, row := range l.rows {
-			row.Unseen = &tally.Problem{Words: why}
-		}
+	if why == "" || err != nil {
+		return err
 	}
-	return err
+	l.isUnseen = true
+	for _, row := range l.rows {
+		row.Unseen = &tally.Problem{Words: why}
+	}
+	if len(run.Grants) == 0 {
+		return nil
+	}
+	// Two workers that work at once prove a broken lock, also without its key.
+	return c.play(ctx, batch, []*job{{lock: l, row: l.rows[0], round: round{length: unseenRound}}}, meter)
 }
+
+// unseenRound is how long the workers use a lock that we cannot see.
+const unseenRound = 3 * time.Second
 
 // findKey observes each key that the client wrote in place of the expected one. If just one follows the grants, it becomes
 // the key of the lock. Otherwise findKey says why we cannot see the lock.

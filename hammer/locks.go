@@ -12,6 +12,7 @@ import (
 	"lockchaos/hammer/internal/tally"
 	"lockchaos/internal/column"
 	"lockchaos/internal/input"
+	"lockchaos/locks"
 	"lockchaos/scenario"
 	"lockchaos/workloads/workload"
 )
@@ -22,7 +23,7 @@ import (
 type lock struct {
 	*column.Column
 	rows     []*tally.Row
-	isUnseen bool // we cannot see it on its servers, so it gets no run
+	isUnseen bool // we cannot see it on its servers, so it gets no fault
 }
 
 func parseLocks(texts []string, servers column.Settings) (all []*lock, err error) {
@@ -43,6 +44,7 @@ func (l *lock) target() plan.Target {
 		FailsOver:   sys.Replicas > 0 || sys.Elects,
 		Down:        l.Setup.RestartDelay,
 	}
+	on.HasVotes = sys.Quorum() > 1
 	on.EndsWithConnection = l.IsPostgres()
 	if a := l.Setup.Address; a != nil {
 		on.OneAddress, on.Lags, on.Gap = true, a.Lags, a.Gap
@@ -66,12 +68,14 @@ func failoverOf(l *lock) time.Duration {
 
 // timesOf returns the times that suit the slowest of the locks.
 func timesOf(all []*lock, s tally.Settings) plan.Times {
-	t := plan.Times{TTL: s.TTL, Work: s.MostWork, Failover: cluster.DefaultDownAfter + election}
+	t := plan.Times{TTL: s.TTL, Work: s.MostWork, Rest: s.Rest, Failover: cluster.DefaultDownAfter + election}
+	t.Timeout = locks.DefaultReadTimeout.D()
 	for _, l := range all {
 		on := l.target()
 		t.Failover = max(t.Failover, failoverOf(l), on.Down)
 		t.Restart = max(t.Restart, on.Down)
 		t.Gap = max(t.Gap, on.Gap)
+		t.Timeout = max(t.Timeout, l.Lock.ReadTimeout.D())
 	}
 	return t
 }
@@ -85,8 +89,14 @@ func (c *Call) setupOf(l *lock) tally.Setup {
 	}
 	if c.staging != nil {
 		s.Machines, s.Settings = 0, nil
+	} else {
+		s.Persistence, s.Voters = l.Setup.Persistence, votersOf(l)
+	}
+	if l.System.Sentinels > 0 {
+		s.DownAfter = l.Setup.DownAfter
 	}
 	if needsSlowerTries(l.Lock) {
+		s.SlowerTry = shortestTry
 		s.Settings = append(s.Settings, fmt.Sprintf("A try of redsync may take %s (default: a twentieth of the lease).", shortestTry))
 	}
 	for _, k := range c.kinds {
@@ -95,6 +105,14 @@ func (c *Call) setupOf(l *lock) tally.Setup {
 		}
 	}
 	return s
+}
+
+// votersOf returns the number of servers of a lock that needs a majority of them, or else 0.
+func votersOf(l *lock) int {
+	if l.target().HasVotes {
+		return l.System.Nodes
+	}
+	return 0
 }
 
 // nameOf returns the name of a lock in the answer.

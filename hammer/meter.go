@@ -3,6 +3,7 @@ package hammer
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -20,7 +21,7 @@ import (
 )
 
 // meter shows the counts while the rounds run. On a terminal it redraws them, from the answers that the workers get.
-// Elsewhere it writes how long the call takes, and a line after a round, at most twice a minute.
+// Elsewhere it writes how long the call takes, and for a long call its progress, twice a minute.
 type meter struct {
 	to           io.Writer
 	columns      int // 0 if to is no terminal
@@ -37,15 +38,12 @@ type meter struct {
 }
 
 func startMeter(r *tally.Result, expected time.Duration, to io.Writer, columns int) *meter {
-	m := &meter{to: to, columns: columns, expected: expected, began: time.Now(), shown: time.Now(), end: make(chan struct{})}
+	m := &meter{to: cmp.Or(to, io.Discard), columns: columns, expected: expected, began: time.Now(), shown: time.Now(), end: make(chan struct{})}
 	m.follow(r, "", nil)
 	if columns == 0 && expected > 0 {
 		fmt.Fprintln(to, answer.Takes(expected))
 	}
 	m.invites = r.Staging != nil
-	if columns == 0 && !m.invites {
-		return m
-	}
 	if screen, ok := to.(*clean.Screen); ok && columns > 0 { // it would remove the codes that move the cursor
 		m.to = screen.To
 	}
@@ -55,6 +53,7 @@ func startMeter(r *tally.Result, expected time.Duration, to io.Writer, columns i
 			case <-time.After(250 * time.Millisecond):
 				m.invite()
 				m.draw()
+				m.log()
 			case <-m.end:
 				return
 			}
@@ -82,13 +81,22 @@ func (m *meter) follow(r *tally.Result, dir string, jobs []*job) {
 	}
 }
 
-func (m *meter) roundEnded(r *tally.Result) {
-	m.follow(r, "", nil)
+// log tells a reader without a terminal that a long call goes on.
+func (m *meter) log() {
+	m.mu.Lock()
+	defer m.mu.Unlock()
 	isLong := m.expected == 0 || m.expected > 3*time.Minute
-	if m.columns == 0 && isLong && time.Since(m.shown) > 30*time.Second && r.Rounds > 1 {
-		m.shown = time.Now()
-		fmt.Fprintf(m.to, "after round %d: %s\n", r.Rounds, r.Sums())
+	if m.columns > 0 || !isLong || time.Since(m.shown) < 30*time.Second {
+		return
 	}
+	m.shown = time.Now()
+	begun := 0
+	for _, t := range m.tails {
+		if _, err := os.Stat(filepath.Dir(t.path)); err == nil {
+			begun++
+		}
+	}
+	fmt.Fprintln(m.to, answer.Progress(&m.before, begun, len(m.tails), time.Since(m.began)))
 }
 
 func (m *meter) forget() {

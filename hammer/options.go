@@ -60,6 +60,7 @@ const (
 	defaultTTL = time.Second
 	minTTL     = 500 * time.Millisecond // the proof of a fault must fit into a lease
 	maxTTL     = time.Minute
+	maxWork    = 10 * maxTTL
 	maxFor     = 7 * 24 * time.Hour
 	// noFaults is the value of --faults for a call without any.
 	noFaults = "none"
@@ -98,8 +99,8 @@ func readWork(text string) (least, most time.Duration, err error) {
 	}
 	least, errFrom := time.ParseDuration(from)
 	most, errTo := time.ParseDuration(to)
-	if errFrom != nil || errTo != nil || most < least || most > maxTTL {
-		return 0, 0, input.BadValue("work", "%q: expected a time such as 10ms, or a range such as 0s-2s, up to %s", text, maxTTL)
+	if errFrom != nil || errTo != nil || most < least || most > maxWork {
+		return 0, 0, input.BadValue("work", "%q: expected a time such as 10ms, or a range such as 0s-2s, up to %s", text, maxWork)
 	}
 	return least, most, nil
 }
@@ -162,9 +163,6 @@ func (o Options) locks(s *tally.Settings) ([]*lock, error) {
 			return nil, input.BadValue("ttl", "%s: %s gives no lease below %s", o.TTL, l.Label(), least)
 		}
 		s.TTL = max(s.TTL, least)
-	}
-	if s.LeastWork >= s.TTL {
-		return nil, input.BadValue("work", "%s: expected less than the lease of %s. A worker that checks its lease would never write", o.Work, s.TTL)
 	}
 	servers.TTL = s.TTL
 	return parseLocks(o.Locks, servers)

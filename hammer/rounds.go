@@ -1,6 +1,7 @@
 package hammer
 
 import (
+	"context"
 	"slices"
 	"time"
 
@@ -26,6 +27,9 @@ func (r round) alone() *plan.Kind {
 	}
 	return nil
 }
+
+// isOptional reports whether a round only measures an outage that a stretched hold may have hidden.
+func (r round) isOptional() bool { return r.alone() != nil && r.faults[0].IsWatched }
 
 func (r round) movesAddress() bool { return r.alone() != nil && r.alone().Moves }
 
@@ -96,7 +100,7 @@ func (c *Call) defaultLength() time.Duration {
 	if s.Every > 0 { // the user has chosen rare faults
 		return c.roundLength()
 	}
-	return max(usualRound, plan.Draw(s.Seed, c.sharing(), c.times, 0).Length(defaultTries*len(c.sharing())))
+	return max(usualRound, plan.Draw(s.Seed, c.sharing(), c.times, 0).Length(defaultTries))
 }
 
 // cycles returns how often the call repeats its rounds, and the length of the round that most faults share. A fault
@@ -137,10 +141,38 @@ func (c *Call) expectedTime(batch runner.Batch) (sum time.Duration) {
 		if c.isOver(r, sum) {
 			break
 		}
-		waves := (len(c.jobsOf(r)) + batch.Jobs - 1) / batch.Jobs
-		sum += time.Duration(waves) * (usualStart + c.lasts(r))
+		if !r.isOptional() {
+			sum += time.Duration(c.waves(batch, c.jobsOf(r))) * (usualStart + c.lasts(r))
+		}
 	}
 	return sum
+}
+
+// waves returns how many groups of runs must follow each other. Remote servers may have room for only one run at a time.
+func (c *Call) waves(batch runner.Batch, jobs []*job) (n int) {
+	for ; len(jobs) > 0; n++ {
+		jobs = jobs[c.fitAtOnce(batch, jobs[:min(len(jobs), batch.Jobs)]):]
+	}
+	return n
+}
+
+// fitAtOnce returns how many of the first jobs find servers at the same time. It is at least 1.
+func (c *Call) fitAtOnce(batch runner.Batch, jobs []*job) int {
+	world, isLimited := batch.World.(runner.Reserver)
+	if !isLimited {
+		return len(jobs)
+	}
+	withoutWaiting, cancel := context.WithCancel(context.Background())
+	cancel()
+	for i, j := range jobs {
+		alone := c.samples[slices.IndexFunc(c.samples, func(x sample) bool { return x.lock == j.lock })].scenario
+		_, free, err := world.Reserve(withoutWaiting, runner.Run{Scenario: alone, Guard: j.row.Guard}.Spec())
+		if err != nil {
+			return max(1, i)
+		}
+		defer free()
+	}
+	return len(jobs)
 }
 
 // isOver reports whether the time of a call is up before a round. A round in which an address moves lasts until its
@@ -165,6 +197,11 @@ func (c *Call) rounds(yield func(round) bool) {
 		}
 		for _, k := range alone {
 			cycle = append(cycle, c.roundOf(k, number+len(cycle)+1))
+		}
+		for _, k := range c.kindsWhere(func(k *plan.Kind) bool { return k.Alone }) {
+			r := c.roundOf(k, 0)
+			r.faults[0] = r.faults[0].Watched()
+			cycle = append(cycle, r)
 		}
 		for _, r := range cycle {
 			number++

@@ -41,7 +41,22 @@ func (c *Call) addWorkers(s *scenario.Scenario, r round) {
 	s.Workload = scenario.Workload{
 		Kind: set.Workload, Discipline: history.ChecksLease, Rounds: 1, For: locks.Duration(r.length), Work: workTimes(set, r.number),
 	}
+	s.Workload.Rivals = true
+	if c.workload.Size != nil { // its rounds are short, and each needs a write
+		s.Workload.Rounds = max(1, surely*(holdsForAWrite(set)-1)/set.Workers)
+	}
 	setTempo(&s.Workload, set)
+}
+
+// surely is how many times the expected number of holds are needed, so that chance does not leave a run without a write.
+const surely = 12
+
+// holdsForAWrite returns about how many holds it takes until one ends within its lease.
+func holdsForAWrite(s tally.Settings) int {
+	if s.MostWork <= s.TTL || s.LeastWork >= s.TTL {
+		return 1
+	}
+	return int(min(20, 1+(s.MostWork-s.LeastWork)/(s.TTL-s.LeastWork)))
 }
 
 // addFaults numbers the tries of a round from 1.
@@ -64,16 +79,13 @@ const leastPatience = 20 * time.Second
 // addTimeLimits says when a run is given up.
 func (c *Call) addTimeLimits(s *scenario.Scenario, l *lock, r round) {
 	set, ttl := c.result.Settings, s.Lock.TTL.D()
-	end := c.lasts(r) + time.Duration(2*set.Workers+len(r.faults))*set.MostWork // each fault waits for the work of a holder
-	if r.movesAddress() || c.staging != nil {                                   // a worker that never comes back, or whose client ends its process, is a result
+	end := c.lasts(r) + time.Duration((1+s.Workload.Rounds)*set.Workers+len(r.faults))*set.MostWork // each fault waits for the work of a holder
+	if r.movesAddress() || c.staging != nil {                                                       // a worker that never comes back, or whose client ends its process, is a result
 		s.Workload.Patient, s.Lock.MayEnd = true, l.External()
 		s.Deadline = locks.Duration(end + max(tally.Patience, 3*ttl) + 4*c.stagingSpacing())
 		return
 	}
-	patience := max(12*max(ttl, set.MostWork), leastPatience)
-	if set.MostWork > ttl { // only a holder whose work ends in time writes
-		patience *= min(20, 1+(set.MostWork-set.LeastWork)/(ttl-set.LeastWork))
-	}
+	patience := max(surely*max(ttl, set.MostWork), leastPatience) * time.Duration(holdsForAWrite(set))
 	s.Deadline = locks.Duration(end + patience)
 	for _, f := range s.Faults {
 		s.Deadline += f.Most

@@ -267,3 +267,13 @@ func BenchmarkCall(b *testing.B) {
 		})
 	}
 }
+
+func TestServersShowTwoHoldersOfALockThatWeCannotSee(t *testing.T) {
+	testtier.In(t, testtier.CI)
+	testtier.Needs(t, testtier.Redis, testtier.Python)
+	useKit(t)
+	u := called(t, "--locks", "python3 testdata/key_per_owner.py", "--faults", noFaults)
+	if l := u.result.Locks()[0]; u.code != results.ExitUnexpected || l.Unseen == nil || len(l.Mistakes()) == 0 {
+		t.Errorf("exit code %d, with the mistakes %v", u.code, l.Mistakes())
+	}
+}

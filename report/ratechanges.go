@@ -48,7 +48,7 @@ func (x *Comparison) compareRates(a, b *results.Result) {
 func (x *Comparison) compareOutages(a, b *results.Result) {
 	for _, now := range b.Outages {
 		i := slices.IndexFunc(a.Outages, func(o results.Outages) bool { return o.Name == now.Name })
-		if i < 0 || !rise.Longer(a.Outages[i].Lengths, now.Lengths) {
+		if i < 0 || a.Outages[i].Method != now.Method || !rise.Longer(a.Outages[i].Lengths, now.Lengths) {
 			continue
 		}
 		check := results.Check{Name: now.Name + ", outage", Run: now.Run}

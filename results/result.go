@@ -111,6 +111,8 @@ type Rate struct {
 type Outages struct {
 	Name, Run string
 	Lengths   []time.Duration
+	// Method is as in Rate.
+	Method int `json:",omitempty"`
 }
 
 // ByBug returns the checks, with one for all causes of a bug.

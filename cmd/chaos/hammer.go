@@ -212,6 +212,9 @@ func (f hammerFlags) show(ctx context.Context, c *hammer.Call, batch runner.Batc
 	}
 	switch {
 	case ctx.Err() != nil:
+		if errors.Is(err, context.Cause(ctx)) { // it may also have a real error
+			return err
+		}
 		return context.Cause(ctx)
 	case err != nil:
 		return exit.Harness(err)

@@ -20,7 +20,7 @@ var specialSteps = map[string]struct {
 	code   int
 	flags  string // these make it shorter
 }{
-	// Package hammer runs the whole experiment in this tier, and compares the transcript with results/example.
+	// Package hammer runs the whole experiment in this tier, and compares the transcript with a saved call.
 	"hammer": {varies: true, flags: "--faults pause --for 5s"},
 	"run single/pause-after-acquire --guard none,fence-read": {varies: true},
 	"replay lost.zip --lock redlock":                         {code: results.ExitUnexpected},

@@ -50,9 +50,17 @@ type released struct {
 func eachRelease(t *testing.T, test func(released)) { eachReleaseExcept(t, nil, test) }
 
 func eachReleaseExcept(t *testing.T, commits []string, test func(released)) {
+	eachArchive(t, []string{"*.tar.gz"}, commits, test)
+}
+
+func eachArchive(t *testing.T, patterns, commits []string, test func(released)) {
 	testtier.In(t, testtier.CI)
 	t.Parallel()
-	for _, archive := range (released{T: t, dir: "testdata/released"}).glob("*.tar.gz") {
+	var archives []string
+	for _, pattern := range patterns {
+		archives = append(archives, (released{T: t, dir: "testdata/released"}).glob(pattern)...)
+	}
+	for _, archive := range archives {
 		commit := strings.TrimSuffix(filepath.Base(archive), ".tar.gz")
 		if slices.Contains(commits, commit) {
 			continue

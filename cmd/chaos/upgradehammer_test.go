@@ -9,6 +9,9 @@ import (
 	"lockchaos/versus/hammer"
 )
 
+// withHammers also finds the archives that have only hammers.
+var withHammers = []string{"*.tar.gz", "hammers/*.tar.gz"}
+
 // savedHammer is a hammer that writes itself back as JSON.
 type savedHammer struct{ hammer.Call }
 
@@ -19,21 +22,25 @@ func (h *savedHammer) MarshalJSON() ([]byte, error) {
 }
 
 func TestReleasedHammersOpen(t *testing.T) {
-	eachReleaseExcept(t, beforeHammers, func(r released) {
+	testtier.In(t, testtier.CI)
+	eachArchive(t, withHammers, beforeHammers, func(r released) {
 		opensAs[savedHammer](r, "hammer*/*/"+hammer.File)
 		opensAs[savedHammer](r, "hammer-nights/*/*/"+hammer.File)
 		opensAs[results.Result](r, "hammer-nights/*/*/"+results.ResultFile)
 		for _, folder := range []string{"hammer", "hammer-local", "hammer-nights"} {
 			r.printsEachFormat(folder)
 		}
-		r.chaos(0, "Redlock", "report", "hammer/latest")
+		if text := r.chaos(0, "Redlock", "report", "hammer/latest"); bytes.Contains(text, []byte("WithFailFast")) {
+			r.Errorf("the report repeats advice that loses updates:\n%s", text)
+		}
 		r.chaos(0, "<svg", "report", "hammer-local/latest", "--format", "html")
 		r.chaos(0, "", append([]string{"check"}, r.glob("hammer*/*/*.hammer/*/t1")...)...)
 	})
 }
 
 func TestReleasedFailoversOpen(t *testing.T) {
-	eachReleaseExcept(t, beforeFailovers, func(r released) {
+	testtier.In(t, testtier.CI)
+	eachArchive(t, withHammers, beforeFailovers, func(r released) {
 		r.printsEachFormat("hammer-managed")
 		r.printsEachFormat("hammer-staging")
 		r.chaos(0, "two primaries", "report", "hammer-managed/latest")
@@ -42,7 +49,7 @@ func TestReleasedFailoversOpen(t *testing.T) {
 
 func TestReleasedHammersReplay(t *testing.T) {
 	testtier.In(t, testtier.CI)
-	eachReleaseExcept(t, beforeHammers, func(r released) {
+	eachArchive(t, withHammers, beforeHammers, func(r released) {
 		saved := append(r.glob("hammer/*/*/*/t1"), r.glob("hammer-nights/*/hammer.*/*/*/t1")...)
 		for _, path := range append(saved, "failures/hammer.zip") {
 			r.chaos(0, "the history is identical", "replay", path)
@@ -52,7 +59,7 @@ func TestReleasedHammersReplay(t *testing.T) {
 
 func TestReleasedHammersCompareWithToday(t *testing.T) {
 	testtier.In(t, testtier.CI)
-	eachReleaseExcept(t, beforeHammers, func(r released) {
+	eachArchive(t, withHammers, beforeHammers, func(r released) {
 		for folder, call := range map[string][]string{
 			"hammer":        {"hammer", "--workers", "2", "--work", "200ms"},
 			"hammer-nights": {"run", "hammer-night.yaml"},
@@ -60,5 +67,17 @@ func TestReleasedHammersCompareWithToday(t *testing.T) {
 			r.chaos(0, "", append(call, "--on", "sim", "--results", "today")...)
 			r.chaos(0, "", "compare", folder+"/latest", "today/latest", "--fail-on", "new")
 		}
+	})
+}
+
+// 02f24b42 counted a stretched hold as work, so it saved a shorter outage than today for the same failover. Its new
+// worker forgot its stream, and the replay must do so too.
+func TestACorrectedHammerRaisesNoAlarm(t *testing.T) {
+	testtier.In(t, testtier.CI)
+	eachArchive(t, []string{"hammers/02f24b42.tar.gz"}, nil, func(r released) {
+		r.chaos(0, "back in 3", "hammer", "--on", "sim", "--locks", "sentinel:stock", "--faults", "crash", "--ttl", "20s",
+			"--workers", "2", "--work", "200ms", "--rest", "1s", "--results", "today")
+		r.chaos(0, "", "compare", "hammer-lease/latest", "today/latest", "--fail-on", "new")
+		r.chaos(0, "the history is identical", "replay", r.glob("hammer-sessions/*/*/*/t1")[0])
 	})
 }

@@ -218,6 +218,7 @@ func (c *Column) settingNames() []string {
 		all = append(all, "pause_writes")
 	}
 	if !c.External() {
+		all = append(all, "watchdog")
 		all = append(all, slices.Sorted(maps.Keys(locks.Options{}.Effective(c.System)))...)
 	}
 	return all
@@ -235,9 +236,9 @@ func (c *Column) set(name, value string, options map[string]any) (err error) {
 		if !slices.Contains(persistences, value) {
 			return fmt.Errorf("%q%s", value, nearest.Instead(value, persistences))
 		}
-	case "pause_writes":
-		c.Setup.PauseWrites, err = strconv.ParseBool(value)
-		if err != nil {
+	case "pause_writes", "watchdog":
+		flag := map[string]*bool{"pause_writes": &c.Setup.PauseWrites, "watchdog": &c.Lock.Watchdog}[name]
+		if *flag, err = strconv.ParseBool(value); err != nil {
 			return errors.New("expected true or false")
 		}
 	case "restart_delay":

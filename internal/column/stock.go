@@ -14,9 +14,10 @@ import (
 
 const (
 	// redsyncTries is the default of redsync. The default of the option tries is 1.
-	redsyncTries   = 32
-	redsyncTTL     = 8 * time.Second
-	stockDownAfter = 30 * time.Second
+	redsyncTries = 32
+	redsyncTTL   = 8 * time.Second
+	// StockDownAfter is the default of Sentinel.
+	StockDownAfter = 30 * time.Second
 )
 
 func usesRedsync(sys locks.System) bool { return slices.Contains(sys.Options, "tries") }
@@ -35,11 +36,11 @@ func (c *Column) ownTimes() (all []string) {
 		add("a TTL of", c.settings.TTL, redsyncTTL)
 	}
 	if c.System.Sentinels > 0 {
-		add("down-after", c.Setup.DownAfter, stockDownAfter)
+		add("down-after", c.Setup.DownAfter, StockDownAfter)
 		all = append(all, "failover-timeout 2s (default 3m)", "parallel-syncs 2 (default 1)", "Sentinels poll faster")
 	}
 	if c.System.Sharded {
-		add("cluster-node-timeout", cluster.NodeTimeout(c.Setup.DownAfter), cluster.NodeTimeout(stockDownAfter))
+		add("cluster-node-timeout", cluster.NodeTimeout(c.Setup.DownAfter), cluster.NodeTimeout(StockDownAfter))
 		all = append(all, fmt.Sprintf("the client reloads its slots after %s (default 1m)", host.ClusterReload))
 	}
 	if c.System.Replicas > 0 {

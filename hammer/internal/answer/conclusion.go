@@ -64,15 +64,6 @@ func kindsOf(tries tally.Cell) []*plan.Kind {
 	})
 }
 
-// rowsOf names the rows of the table that have some tries.
-func rowsOf(tries tally.Cell) string {
-	var all []string
-	for _, k := range kindsOf(tries) {
-		all = append(all, `"`+k.Row+`"`)
-	}
-	return plural.Word(len(all), "the row ", "the rows ") + plural.List(all, "and")
-}
-
 // nouns lists the kinds of some tries.
 func nouns(tries tally.Cell) string {
 	var all []string
@@ -107,7 +98,7 @@ func (t table) onLockAlone() string {
 	}
 	for _, l := range t.sound() {
 		if !hadTwoHolders(l) {
-			sentences = append(sentences, fmt.Sprintf("With %s, one worker at a time had the lock%s.", l.Name, priceOf(t.lockTrials(l))))
+			sentences = append(sentences, fmt.Sprintf("With %s, one worker at a time had the lock%s.", l.Name, t.priceOf(t.lockTrials(l))))
 		}
 	}
 	isSuspect := func(l *tally.Lock) bool { return !t.isSound(l) && l.End() == nil } // ends has the others
@@ -124,12 +115,12 @@ func (t table) lockTrials(l *tally.Lock) (all tally.Cell) {
 	return all
 }
 
-func priceOf(tries tally.Cell) string {
+func (t table) priceOf(tries tally.Cell) string {
 	switch worst := tries.WorstWork(); worst {
-	case tally.Stuck, tally.Down:
-		return fmt.Sprintf(", but the work was %s after %s", worst, nouns(tries.WithWork(worst)))
+	case tally.Stuck, tally.Down, tally.Slow, tally.PartlyDown:
+		return fmt.Sprintf(", but the work %s after %s", t.whatTheWorkDid(tries), nouns(tries.WithWork(worst)))
 	case tally.Back:
-		return ", but nobody could work for up to " + duration.Seconds(tries.WithWork(worst).Longest())
+		return ", but workers had no service for up to " + duration.Seconds(tries.WithWork(worst).Longest())
 	}
 	return ""
 }
@@ -175,8 +166,7 @@ func (t table) advised() (best []*tally.Row) {
 	for _, g := range t.guards() {
 		rows := slices.DeleteFunc(rowsLike(g, t.sound()), func(row *tally.Row) bool { return row.TwoHolders == 0 })
 		failed := slices.ContainsFunc(rowsLike(g, t.locks), func(row *tally.Row) bool {
-			caughtUpByLuck := t.r.Staging != nil && row.Rightful > 0 && t.formOf(row).Relies == workload.Tokens // our counter there is low
-			return row.Wrong != nil || len(row.StuckFences()) > 0 || caughtUpByLuck
+			return row.Wrong != nil || len(row.StuckFences()) > 0 || t.caughtUpByLuck(row)
 		})
 		form := t.formOf(g)
 		isWeak := form.Relies == workload.Tokens && !form.Fence.Reads // it was only lucky
@@ -185,6 +175,13 @@ func (t table) advised() (best []*tally.Row) {
 		}
 	}
 	return best
+}
+
+// caughtUpByLuck reports whether a fence met tokens that had fallen, and did not get stuck. A counter that has been in
+// use for longer would not catch up.
+func (t table) caughtUpByLuck(row *tally.Row) bool {
+	hasFallen := row.Rightful > 0 || row.FallenTokens > 0
+	return t.formOf(row).Relies == workload.Tokens && hasFallen && len(row.StuckFences()) == 0
 }
 
 func (t table) onGuards() string {
@@ -220,7 +217,7 @@ func (t table) onBadGuards() (all []string) {
 			all = append(all, fmt.Sprintf("Do not rely on %s. With %s, it did not keep the %s right.", t.guardNoun(g), locksIn(wrong), dataName(t.r)))
 		case stuck != nil:
 			all = append(all, fmt.Sprintf("The fencing token kept the %s right, but got stuck with %s: new tokens were too low, so the database refused every worker. "+
-				"That happened in %s. To repair it, raise the token counter above the last accepted token: see docs/fencing.md.", dataName(t.r), locksIn(stuck), rowsOf(after)))
+				"That happened after %s. To repair it, raise the token counter above the last accepted token: see docs/fencing.md.", dataName(t.r), locksIn(stuck), nouns(after)))
 		}
 	}
 	return all
@@ -235,28 +232,34 @@ func (t table) onAvailability() string {
 	slices.SortStableFunc(locks, func(a, b *tally.Lock) int { return a.Machines - b.Machines })
 	var outcomes []string
 	for _, l := range locks {
-		outcomes = append(outcomes, l.Name+" "+whatTheWorkDid(l.Cell(plan.Crash)))
+		words := l.Name + " " + t.whatTheWorkDid(l.Cell(plan.Crash))
+		if l.DownAfter > 0 {
+			words += " (with a down-after of " + duration.Exact(l.DownAfter) + ")"
+		}
+		outcomes = append(outcomes, words)
 	}
 	return "Then choose the smallest set-up whose outages you can accept. When a server died, " + plural.List(outcomes, "and") + "."
 }
 
-func whatTheWorkDid(tries tally.Cell) string {
+func (t table) whatTheWorkDid(tries tally.Cell) string {
 	switch worst := tries.WorstWork(); worst {
 	case tally.Held:
 		return "had no outage"
 	case tally.Back:
 		return "was back within " + duration.Seconds(tries.WithWork(worst).Longest())
+	case tally.PartlyDown:
+		return fmt.Sprintf("was down for %d of %d workers", tries.WithWork(worst).Sum().WorkersDown, t.r.Settings.Workers)
 	default:
-		return "was " + string(worst)
+		return "was " + t.outcomeCell(worst, tries.WithWork(worst)).Text
 	}
 }
 
 // onSettings names the setting of a client that made it wait for a silent server.
 func (t table) onSettings() (all []string) {
 	for _, l := range t.locks {
-		waited := t.lockTrials(l).WithWork(tally.Down).Where(func(x tally.Trial) bool { return tally.KindNamed(x.Kind).Silences })
+		waited := t.lockTrials(l).WithWork(tally.Down, tally.Slow).Where(func(x tally.Trial) bool { return tally.KindNamed(x.Kind).Silences })
 		if len(waited) > 0 && l.AgainstSilence != "" {
-			all = append(all, fmt.Sprintf("%s was down during %s: %s", l.Name, nouns(waited), l.AgainstSilence))
+			all = append(all, fmt.Sprintf("%s %s during %s: %s", l.Name, t.whatTheWorkDid(waited), nouns(waited), l.AgainstSilence))
 		}
 	}
 	return all
@@ -277,21 +280,22 @@ func (t table) meanings() (all []string) {
 	}{
 		{tally.Broke, "broke: two workers had the lock."},
 		{tally.Held, "held: only one worker had the lock, and the work went on."},
-		{tally.Back, "back in: the work stopped, and resumed by itself within that time."},
+		{tally.Back, "back in: the work stopped, and each worker had service again within that time."},
+		{tally.PartlyDown, "N of M down: that many workers had no service until we repaired the fault."},
+		{tally.Slow, "N× slower: each job took that much longer until we repaired the fault."},
 		{tally.Down, down},
 		{tally.Stuck, stuck},
 	} {
 		isShown := func(l *tally.Lock) bool {
 			isInCell := slices.ContainsFunc(append(t.r.Kinds(), tally.Failover), func(k *plan.Kind) bool { return l.Cell(k).Worst() == m.outcome })
-			isOfWork := m.outcome != tally.Held && m.outcome != tally.Back && t.lockTrials(l).WorstWork() == m.outcome
-			return isInCell || isOfWork || m.outcome == tally.Stuck && slices.ContainsFunc(l.Rows, (*tally.Row).IsStuck)
+			return isInCell || m.outcome == tally.Stuck && slices.ContainsFunc(l.Rows, (*tally.Row).IsStuck)
 		}
 		if slices.ContainsFunc(t.locks, isShown) {
 			all = append(all, m.words)
 		}
 	}
 	if kinds := t.r.Kinds(); slices.Contains(kinds, plan.MinorityRestart) || slices.Contains(kinds, plan.MinorityClock) {
-		all = append(all, "minority cut: the holder got the lock while it could not reach some servers.")
+		all = append(all, "bare majority: the holder got the lock while we cut it off from a minority.")
 	}
 	return all
 }
@@ -303,7 +307,7 @@ func (t table) untested() (all []string) {
 		faults := map[string][]string{}
 		for _, k := range t.r.Kinds() {
 			tries := l.Cell(k)
-			hasUntested := len(tries.With(tally.Untested)) > 0 || len(tries) == 0
+			hasUntested := len(tries.With(tally.Untested)) > 0 || tries.Worst() == tally.Untested
 			if !t.r.HasTrials() || !l.Applies(k) || !hasUntested || l.Unseen != nil {
 				continue
 			}

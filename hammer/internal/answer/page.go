@@ -39,6 +39,7 @@ func HTML(w io.Writer, r *tally.Result, links string) error {
 		"heading": heading, "first": firstIncident, "problems": problems, "notes": notes, "key": plotKey, "name": nameOf,
 		"blocks": t.blocks, "outages": t.outages, "verdicts": t.verdicts, "corner": t.corner, "meanings": t.meanings, "untested": t.untested,
 		"conclusion": t.conclusion, "reach": t.reach, "seconds": duration.Seconds, "timeline": timeline,
+		"conditions": t.conditions, "bare": t.onBareMajorities, "releases": t.onLostReleases, "writeCounts": t.writeCounts,
 		"comebacks": t.comebacks, "code": codeOf, "eachWorker": t.eachWorker, "watched": t.watched, "entries": t.entries,
 	}).Parse(pageSource)
 	if err != nil {
@@ -55,15 +56,7 @@ func (v view) Title() string {
 // Workers describes the settings that all locks share.
 func (v view) Workers() string {
 	s := v.Settings
-	work := duration.Exact(s.MostWork)
-	if s.LeastWork != s.MostWork {
-		work = duration.Exact(s.LeastWork) + " to " + work
-	}
-	words := fmt.Sprintf("Lease %s, work %s, rest %s, seed %d. A refused worker tries again after about %s.", duration.Exact(s.TTL), work, duration.Exact(s.Rest), s.Seed, duration.Exact(s.Retry))
-	if v.Method > 0 && slices.ContainsFunc(v.Kinds(), func(k *plan.Kind) bool { return !k.OfHolder }) {
-		words += fmt.Sprintf(" A fault of a server strikes at a random moment of a hold, and that holder works for %s.", duration.Exact(plan.Times{TTL: s.TTL}.Hold()))
-	}
-	return words
+	return fmt.Sprintf("Lease %s, work %s, rest %s, seed %d. A refused worker tries again after about %s.", duration.Exact(s.TTL), workOf(s), duration.Exact(s.Rest), s.Seed, duration.Exact(s.Retry))
 }
 
 // link returns the link to a file of the call, or "".

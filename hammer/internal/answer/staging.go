@@ -128,7 +128,7 @@ func (t table) failoverCell(l *tally.Lock) cell {
 	case end.Cause == tally.Client:
 		return cell{Text: "never back", Tone: bad}
 	}
-	return outcomeCell(tries.Worst(), tries.With(tries.Worst()).Longest())
+	return t.outcomeCell(tries.Worst(), tries.With(tries.Worst()))
 }
 
 // ends has a paragraph for each lock whose runs did not end well: what a new connection met, and what to do.

@@ -5,12 +5,12 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
-	"time"
 
 	"lockchaos/checker/oracle"
 	"lockchaos/hammer/internal/plan"
 	"lockchaos/hammer/internal/tally"
 	"lockchaos/internal/duration"
+	"lockchaos/internal/outage"
 	"lockchaos/internal/plural"
 )
 
@@ -23,7 +23,7 @@ type line struct {
 
 type cell struct {
 	Text  string
-	Count string // how many tries Text stands for, if it has no room for that
+	Count string // how many tries Text stands for, if that is not all
 	Tone  tone
 }
 
@@ -60,7 +60,7 @@ func (t table) corner() string {
 	for _, l := range t.locks {
 		for _, k := range t.r.Kinds() {
 			if l.Applies(k) {
-				counts = append(counts, l.Trials().Where(func(x tally.Trial) bool { return x.Kind == k.Name }).N())
+				counts = append(counts, l.Trials().Where(func(x tally.Trial) bool { return x.Kind == k.Name && x.SeeksTwoHolders() }).N())
 			}
 		}
 	}
@@ -84,12 +84,31 @@ func (t table) line(depth int, label string, of func(*tally.Lock) cell) line {
 
 var untestedCell = cell{Text: string(tally.Untested), Tone: unclear}
 
+// kindLines has a line for each kind of fault. If the number of the holder's servers matters, the line names it.
+func (t table) kindLines(of func(*tally.Lock, *plan.Kind) cell) (all []line) {
+	kinds := t.r.Kinds()
+	hasVotes := slices.ContainsFunc(t.locks, func(l *tally.Lock) bool { return l.Voters > 0 })
+	add := func(depth int, label string, k *plan.Kind) {
+		all = append(all, t.line(depth, label, func(l *tally.Lock) cell { return of(l, k) }))
+	}
+	for i, k := range kinds {
+		switch {
+		case hasVotes && k.WithBareMajority() != nil:
+			all = append(all, line{Depth: 1, Label: k.Row})
+			add(2, "holder has all servers", k)
+		case hasVotes && i > 0 && kinds[i-1].WithBareMajority() == k:
+			add(2, "holder has a bare majority", k)
+		default:
+			add(1, k.Row, k)
+		}
+	}
+	return all
+}
+
 // faults has the outcome of each kind of fault, and then the overlaps that no fault explains.
 func (t table) faults() (all []line) {
 	kinds := t.r.Kinds()
-	for _, k := range kinds {
-		all = append(all, t.line(1, k.Row, func(l *tally.Lock) cell { return t.faultCell(l, k) }))
-	}
+	all = t.kindLines(t.faultCell)
 	if t.r.Staging != nil && t.r.HasTrials() {
 		all = append(all, t.line(1, tally.Failover.Row, t.failoverCell))
 	}
@@ -127,26 +146,30 @@ func (t table) faultCell(l *tally.Lock, k *plan.Kind) cell {
 		rate := l.Rate(k)
 		return cell{Text: fmt.Sprintf("broke %d of %d", rate.N, rate.Of), Tone: map[bool]tone{true: bad}[rate.N > 0]}
 	}
-	tries := l.Cell(k)
-	worst := tries.Worst()
-	c := outcomeCell(worst, tries.With(worst).Longest())
+	worst := l.Cell(k).Worst()
+	tries := l.Cell(k).Deciding(worst)
+	c := t.outcomeCell(worst, tries.With(worst))
 	count := fmt.Sprintf("%d of %d", tries.With(worst).N(), tries.N())
 	switch {
-	case worst != tally.Broke && tries.With(worst).N() == tries.N():
-	case worst == tally.Back:
-		c.Count = "(" + count + ")"
-	default:
+	case worst == tally.Broke:
 		c.Text += " " + count
+	case worst != tally.Untested && tries.With(worst).N() < tries.N():
+		c.Count = "(" + count + ")"
 	}
 	return c
 }
 
-func outcomeCell(o tally.Outcome, outage time.Duration) cell {
-	switch o {
+// outcomeCell takes the tries with that outcome.
+func (t table) outcomeCell(o tally.Outcome, tries tally.Cell) cell {
+	switch sum := tries.Sum(); o {
 	case tally.Held:
 		return cell{Text: string(o)}
 	case tally.Back:
-		return cell{Text: "back in " + duration.Seconds(outage)}
+		return cell{Text: "back in " + duration.Seconds(sum.Longest)}
+	case tally.PartlyDown:
+		return cell{Text: fmt.Sprintf("%d of %d down", sum.WorkersDown, t.r.Settings.Workers), Tone: bad}
+	case tally.Slow:
+		return cell{Text: outage.Slowdown(sum.Slower), Tone: bad}
 	case tally.Untested:
 		return untestedCell
 	}
@@ -203,11 +226,11 @@ func (t table) data() []line {
 
 func (t table) dataCell(row *tally.Row) cell {
 	tries := tally.Cell(row.Trials)
-	lacksEvidence := row.Gap != nil || row.Error != nil || row.Added == 0 || row.Data != oracle.AnswerOK || len(tries) > 0 && tries.Worst() == tally.Untested
+	lacksEvidence := row.Gap != nil || row.Unseen != nil || row.Error != nil || row.Added == 0 || row.Data != oracle.AnswerOK || len(tries) > 0 && tries.Worst() == tally.Untested
 	switch {
-	case row.WrongWrites > 0:
+	case row.WrongWrites > 0 && !t.hasFaults():
 		return cell{Text: fmt.Sprint(row.WrongWrites, " wrong"), Tone: bad}
-	case row.Wrong != nil:
+	case row.WrongWrites > 0 || row.Wrong != nil:
 		return cell{Text: "no", Tone: bad}
 	case lacksEvidence:
 		return untestedCell
@@ -219,21 +242,42 @@ func (t table) dataCell(row *tally.Row) cell {
 	return cell{Text: "yes"}
 }
 
+// hasFaults is set if the counts of writes mostly measure for how long we left a fault on.
+func (t table) hasFaults() bool { return len(t.r.Kinds()) > 0 }
+
+// measures has the numbers that compare locks. With faults, the cells have the outages, and the page the counts.
 func (t table) measures() []line {
-	return []line{
-		t.line(0, "Longest outage", t.outageCell),
-		t.guardLine(0, capital(writes(t.r))+" a second", t.guards()[0], speedCell),
+	if t.hasFaults() && t.r.HasTrials() {
+		return nil
 	}
+	return []line{t.line(0, "Longest outage", t.outageCell), t.speed()}
+}
+
+func (t table) speed() line {
+	return t.guardLine(0, capital(writes(t.r))+" a second", t.guards()[0], speedCell)
+}
+
+// writeCounts has the counts that the table leaves out.
+func (t table) writeCounts() (all []line) {
+	if !t.hasFaults() {
+		return nil
+	}
+	for _, g := range t.guards() {
+		all = append(all, t.guardLine(0, "Wrong writes "+withGuard(g), g, func(row *tally.Row) cell {
+			return cell{Text: fmt.Sprintf("%d of %d", row.WrongWrites, row.Added)}
+		}))
+	}
+	return append(all, t.speed())
 }
 
 // outageCell includes the tries that broke, and the times between the faults.
 func (t table) outageCell(l *tally.Lock) cell {
 	tries := t.lockTrials(l)
 	if slices.ContainsFunc(l.Rows, func(row *tally.Row) bool { return row.Stuck != nil && row.Outage.Length > 2*t.r.Settings.TTL }) {
-		return outcomeCell(tally.Stuck, 0)
+		return t.outcomeCell(tally.Stuck, nil)
 	}
 	if worst := tries.WorstWork(); worst == tally.Stuck || worst == tally.Down {
-		return outcomeCell(worst, 0)
+		return t.outcomeCell(worst, nil)
 	}
 	return cell{Text: duration.Seconds(max(l.Outage(), tries.WithWork(tally.Back, tally.Held).Longest()))}
 }
@@ -274,29 +318,26 @@ func verdictCell(answer string, writes int64) cell {
 }
 
 // outages has the longest time without work for each kind of fault, also if it broke the lock.
-func (t table) outages() (all []line) {
+func (t table) outages() []line {
 	if !t.r.HasTrials() {
 		return nil
 	}
-	for _, k := range t.r.Kinds() {
-		all = append(all, t.line(1, k.Row, func(l *tally.Lock) cell {
-			tries := l.Cell(k)
-			worst := tries.WorstWork()
-			c := outcomeCell(worst, 0)
-			switch {
-			case !l.Applies(k):
-				c = cell{Text: notApplicable}
-			case worst == tally.Held:
-				c.Text = "none"
-			case worst == tally.Back:
-				c.Text = duration.Seconds(tries.WithWork(worst).Longest())
-			case worst != tally.Untested:
-				c.Text += " for " + duration.Seconds(tries.WithWork(worst).Longest())
-			}
-			return c
-		}))
-	}
-	return all
+	return t.kindLines(func(l *tally.Lock, k *plan.Kind) cell {
+		worst := l.Cell(k).WorstWork()
+		tries := l.Cell(k).WithWork(worst)
+		c := t.outcomeCell(worst, tries)
+		switch {
+		case !l.Applies(k):
+			c = cell{Text: notApplicable}
+		case worst == tally.Held:
+			c.Text = "none"
+		case worst == tally.Back:
+			c.Text = duration.Seconds(tries.Longest())
+		case worst == tally.Down || worst == tally.Stuck:
+			c.Text += " for " + duration.Seconds(tries.Longest())
+		}
+		return c
+	})
 }
 
 // counts has the accepted writes so far.

@@ -12,6 +12,7 @@ import (
 	"lockchaos/hammer/internal/tally"
 	"lockchaos/internal/duration"
 	"lockchaos/internal/markdown"
+	"lockchaos/internal/plural"
 	"lockchaos/report"
 	"lockchaos/report/clean"
 )
@@ -150,7 +151,7 @@ func Terminal(w io.Writer, r *tally.Result, dir string, room int) error {
 
 // paragraphs returns all text after the table, in groups.
 func (t table) paragraphs() [][]string {
-	all := [][]string{t.meanings(), problems(t.r), t.untested(), t.journal(shortJournal)}
+	all := [][]string{t.meanings(), t.conditions(), append(t.onBareMajorities(), t.onLostReleases()...), problems(t.r), t.untested(), t.journal(shortJournal)}
 	all = slices.Concat(all, t.ends(), t.comebacks())
 	for _, p := range t.conclusion() {
 		all = append(all, []string{p})
@@ -164,6 +165,12 @@ func Takes(expected time.Duration) string {
 		return "This test takes about " + duration.Exact(expected.Round(5*time.Second)) + "."
 	}
 	return "This test takes about " + duration.Exact(expected.Round(time.Minute)) + "."
+}
+
+// Progress is one line for a log. The current round has some runs, of which some have begun.
+func Progress(r *tally.Result, begun, runs int, running time.Duration) string {
+	words := fmt.Sprintf("after %s: round %d has begun %d of its %s.", duration.Exact(running.Truncate(time.Second)), r.Rounds+1, begun, plural.Count(runs, "run"))
+	return strings.TrimSpace(words + " " + r.Sums())
 }
 
 // SoFar returns the counts of a call that still runs, cut to the width of a terminal. expected may be 0.

@@ -8,7 +8,6 @@ import (
 	"strings"
 	"time"
 
-	"lockchaos/hammer/internal/plan"
 	"lockchaos/hammer/internal/tally"
 	"lockchaos/internal/duration"
 	"lockchaos/internal/lockkey"
@@ -32,7 +31,11 @@ func heading(r *tally.Result) string {
 	for _, row := range r.Rows {
 		longest = max(longest, row.Plot.Length, cmp.Or(row.Journal, &tally.Journal{}).To)
 	}
-	return fmt.Sprintf("%d workers %s under a lock. %s, %s, lease %s.", s.Workers, what, where, duration.Exact(longest.Truncate(time.Second)), duration.Exact(s.TTL))
+	length := duration.Exact(longest.Truncate(time.Second))
+	if r.World == scenario.Remote && r.Staging == nil { // there, the runs may have followed each other
+		length += " for each lock and guard"
+	}
+	return fmt.Sprintf("%d workers %s under a lock. %s, %s, lease %s.", s.Workers, what, where, length, duration.Exact(s.TTL))
 }
 
 func dataName(r *tally.Result) string {
@@ -134,9 +137,6 @@ func seenBefore() func(string) bool {
 
 // notes lists what else a reader must know to read the table.
 func notes(r *tally.Result) (all []string) {
-	if s := r.Settings; slices.Contains(s.Faults, plan.LaggingCrash.Name) && s.LaggingTTL != s.TTL {
-		all = append(all, `For the row "replicas lag", the lease was `+duration.Exact(s.LaggingTTL)+", to outlast the failover.")
-	}
 	if r.SkippedLocks != nil {
 		all = append(all, "These servers cannot run "+plural.List(r.SkippedLocks, "and")+": name a lock with --locks to learn why.")
 	}
@@ -172,8 +172,8 @@ func notes(r *tally.Result) (all []string) {
 }
 
 func fenceNotes(r *tally.Result) (all []string) {
-	if locks := locksOf(r, func(row *tally.Row) bool { return row.Rightful > 0 && len(row.StuckFences()) == 0 }); locks != nil {
-		all = append(all, "With "+plural.List(locks, "and")+", the fence refused some holders whose tokens were too low.")
+	if locks := locksOf(r, tableOf(r).caughtUpByLuck); locks != nil {
+		all = append(all, "With "+plural.List(locks, "and")+", tokens fell back, and caught up only by luck. After longer use, the fence could get stuck.")
 	}
 	if locks := locksOf(r, func(row *tally.Row) bool { return row.AddedToken }); locks != nil {
 		all = append(all, "The library redsync has no fencing tokens, so chaos issued them for "+plural.List(locks, "and")+".")

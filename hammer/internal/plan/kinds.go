@@ -57,49 +57,49 @@ var (
 		size:  restartDelay, lasts: throughHold, specs: restart,
 	})
 	MinorityRestart = afterMinorityCut(Kind{
-		Name: "minority-restart", Row: "minority cut, then disk lost", Did: "restarted without its data after a minority was cut off",
-		Noun: "restart after a minority cut", Nouns: "restarts after a minority cut",
+		Name: "minority-restart", Row: "bare majority, then disk lost", Did: "restarted without its data while the holder had a bare majority",
+		Noun: "restart with a bare majority", Nouns: "restarts with a bare majority",
 		About: "A minority of the servers is unreachable while the holder gets the lock. Then a server with the lock restarts without its disk.",
 	}, Restart)
 	ClockJump = &Kind{
 		Name: "clock-jump", Row: "a server's clock jumps", Noun: "clock jump", Nouns: "clock jumps", Did: "had its clock set forward", Default: true,
 		About: "The clock of a server with the lock jumps forward by more than a lease.",
 		size:  func(t Times) (least, most time.Duration) { return t.TTL * 5 / 4, 2 * t.TTL },
-		lasts: func(_ Fault, t Times) time.Duration { return t.Hold() },
+		lasts: func(f Fault, t Times) time.Duration { return f.hold(t) },
 		specs: clockJump,
 	}
 	MinorityClock = afterMinorityCut(Kind{
-		Name: "minority-clock", Row: "minority cut, then clock jump", Did: "had its clock set forward after a minority was cut off",
-		Noun: "clock jump after a minority cut", Nouns: "clock jumps after a minority cut",
+		Name: "minority-clock", Row: "bare majority, then clock jump", Did: "had its clock set forward while the holder had a bare majority",
+		Noun: "clock jump with a bare majority", Nouns: "clock jumps with a bare majority",
 		About: "A minority of the servers is unreachable while the holder gets the lock. Then the clock of a server with the lock jumps forward.",
 	}, ClockJump)
 	Crash = withoutAddress(Kind{
 		Name: "crash", Row: "a server dies", Noun: "dead server", Nouns: "dead servers", Did: "died", Default: true, Repaired: true, Replaces: true,
-		About: "A server with the lock is killed. It stays down until a rival has worked, or for longer than a lease and a failover.",
-		size:  beyondFailover, lasts: throughHold, specs: ofServer("crash-node"),
+		About: "A server with the lock is killed. It stays down until the workers are back, or for longer than a lease, a failover and the timeouts of the clients.",
+		size:  beyondHold, lasts: untilRepair, specs: ofServer("crash-node"),
 	})
 	LaggingCrash = &Kind{
 		Name: "lagging-crash", Row: "a master dies, replicas lag", Did: "died before its replicas had the lock", Default: true, Repaired: true, Alone: true,
 		Noun: "dead master with lagging replicas", Nouns: "dead masters with lagging replicas",
 		About: "The master is killed before its replicas have the lock. The lease is long enough to outlast the failover.",
 		needs: "a Redis with replicas that take over, such as sentinel", appliesTo: func(on Target) bool { return on.HasReplicas && !on.OneAddress },
-		size: beyondFailover, lasts: func(_ Fault, t Times) time.Duration { return t.Hold() + t.linger() }, specs: laggingCrash,
+		size: beyondHold, lasts: func(_ Fault, t Times) time.Duration { return t.Hold() + t.linger() }, specs: laggingCrash,
 	}
 	ServerPause = withoutAddress(Kind{
 		Name: "server-pause", Row: "a server hangs", Noun: "hung server", Nouns: "hung servers", Did: "hung", Default: true, Repaired: true, Replaces: true, Silences: true,
-		About: "A server with the lock stops, and its connections stay open. It hangs until a rival has worked, or for longer than a lease and a failover.",
-		size:  beyondFailover, lasts: throughHold, specs: ofServer("pause-node"),
+		About: "A server with the lock stops, and its connections stay open. It hangs until the workers are back, or for longer than a lease, a failover and the timeouts of the clients.",
+		size:  beyondHold, lasts: untilRepair, specs: ofServer("pause-node"),
 	})
 	Delay = &Kind{
 		Name: "delay", Row: "a server is slow", Noun: "slow server", Nouns: "slow servers", Did: "was slow", Repaired: true,
 		About: "Toxiproxy slows down the links to a server with the lock, by a fiftieth of a lease each way, up to 50 ms.",
 		size:  func(t Times) (least, most time.Duration) { return t.TTL / 2, t.TTL },
-		lasts: throughHold, specs: delay,
+		lasts: untilRepair, specs: delay,
 	}
 	Partition = withoutAddress(Kind{
 		Name: "partition", Row: "the network splits", Noun: "network split", Nouns: "network splits", Default: true, Repaired: true, Replaces: true, Silences: true,
-		About: "One side has the holder and a server with the lock, and the other side has all the rest. The split lasts until a rival has worked, or for longer than a lease and a failover.",
-		size:  beyondFailover, lasts: throughHold, specs: partition,
+		About: "One side has the holder and a server with the lock, and the other side has all the rest. The split lasts until the workers are back, or for longer than a lease, a failover and the timeouts of the clients.",
+		size:  beyondHold, lasts: untilRepair, specs: partition,
 	})
 )
 
@@ -163,6 +163,14 @@ func (k *Kind) AppliesTo(on Target) bool { return k.appliesTo == nil || k.applie
 // Needs says which locks the kind applies to.
 func (k *Kind) Needs() string { return k.needs }
 
+// Lasts reports whether the kind shares its round, and keeps a server in trouble until we repair it.
+func (k *Kind) Lasts() bool { return k.Repaired && !k.OfHolder && !k.Alone }
+
+// WithBareMajority returns the kind that differs from k only in that its holder has a bare majority, or nil.
+func (k *Kind) WithBareMajority() *Kind {
+	return map[*Kind]*Kind{Restart: MinorityRestart, ClockJump: MinorityClock}[k]
+}
+
 // Prepares reports whether the first part of the kind only sets the stage, and its second part strikes.
 func (k *Kind) Prepares() bool { return k.Alone || k == MinorityRestart || k == MinorityClock }
 
@@ -173,8 +181,9 @@ func beyondLease(t Times) (least, most time.Duration) {
 	return least, least + t.TTL/2
 }
 
-func beyondFailover(t Times) (least, most time.Duration) {
-	least = max(t.TTL+600*time.Millisecond, t.Failover)
+// beyondHold keeps a server away until the lease of its holder has ended.
+func beyondHold(t Times) (least, most time.Duration) {
+	least = t.TTL + 600*time.Millisecond
 	return least, least
 }
 
@@ -182,4 +191,20 @@ func restartDelay(t Times) (least, most time.Duration) { return t.Restart, t.Res
 
 func itsSize(f Fault, _ Times) time.Duration { return f.Size }
 
-func throughHold(f Fault, t Times) time.Duration { return max(f.Moment+f.Size, t.Hold()) }
+func throughHold(f Fault, t Times) time.Duration { return max(f.Moment+f.Size, f.hold(t)) }
+
+// untilRepair is the time of a lock that has no failover, and does not come back by itself.
+func untilRepair(f Fault, t Times) time.Duration {
+	if f.IsWatched {
+		_, most := t.watch(f.Kind)
+		return most
+	}
+	return throughHold(f, t)
+}
+
+func (f Fault) hold(t Times) time.Duration {
+	if f.IsWatched {
+		return 0
+	}
+	return t.Hold()
+}

@@ -5,12 +5,17 @@ import (
 	"math/rand/v2"
 	"slices"
 	"time"
+
+	"lockchaos/internal/outage"
 )
 
 // Times are the times of the locks under test. They decide how long a fault must last to matter.
 type Times struct {
-	TTL  time.Duration
-	Work time.Duration // the longest work of a holder
+	TTL time.Duration
+	// Work is the longest work of a holder, and Rest the time until its next try.
+	Work, Rest time.Duration
+	// Timeout is the longest time for which a client waits for a silent server, as far as we know.
+	Timeout time.Duration
 	// Failover is the time after which the slowest lock has replaced a server. Restart is the longest time that a
 	// restart waits.
 	Failover, Restart time.Duration
@@ -18,7 +23,7 @@ type Times struct {
 	Gap time.Duration
 }
 
-// Hold is how long a holder works whose server fails. Its lease is still valid when it writes.
+// Hold is the length of a stretched hold, in which a second holder has time to appear. The lease is still valid at its end.
 func (t Times) Hold() time.Duration { return (t.TTL * 85 / 100).Round(time.Millisecond) }
 
 // latestMoment leaves the rivals half a lease to try.
@@ -35,13 +40,19 @@ func (t Times) lag() time.Duration { return 2*t.TTL + time.Second }
 // linger is how long the fault of a server goes on after a rival has worked. Two masters then have time to show.
 func (t Times) linger() time.Duration { return time.Second + t.Work }
 
-// grace is the time that a fault of a server may last beyond its size, if no rival works. With it, a client that has
-// a timeout of 5 s comes back in time. If the fault ends sooner, the old master rejoins its group in this time.
+// watch returns the times of a fault whose outage is measured. See outage.Times.Watch.
+func (t Times) watch(k *Kind) (linger, most time.Duration) {
+	return outage.Times{TTL: t.TTL, Turn: t.Work + t.Rest, Timeout: t.Timeout}.Watch(k.Silences)
+}
+
+// grace is the time that a failover may take beyond Times.Failover. With it, a client that has a timeout of 5 s comes
+// back in time.
 const grace = 3 * time.Second
 
-// BeyondFailover returns the times with a lease that outlasts a failover.
+// BeyondFailover returns the times with a lease whose stretched hold outlasts the failover of LaggingCrash.
 func (t Times) BeyondFailover() Times {
-	t.TTL = max(t.TTL, t.Failover+time.Second)
+	least := t.Failover * 4 / 3 // the master dies in the first tenth of the lease
+	t.TTL = max(t.TTL, (least + time.Second - 1).Truncate(time.Second))
 	return t
 }
 
@@ -64,21 +75,32 @@ type Fault struct {
 	// IsTight is set if a late holder comes back between the read and the write of its first rival. A fence that checks
 	// only writes cannot refuse it then.
 	IsTight bool
+	// IsWatched is set if a fault of a server meets the user's own work, so that it shows the outage. Otherwise the
+	// hold is stretched, so that it shows a second holder.
+	IsWatched bool
+}
+
+// Watched returns the same fault for the user's own work.
+func (f Fault) Watched() Fault {
+	f.IsWatched, f.Moment = true, 0
+	return f
 }
 
 // End returns the time at which the fault and its hold are over, if it finds a holder at once.
 func (f Fault) End(t Times) time.Duration { return f.At + f.Kind.lasts(f, t) }
 
-// Stream draws an endless series of faults. Each kind comes once before any comes again.
-// The first fault has the first kind.
+// Stream draws an endless series of faults, in passes through all kinds. The first fault has the first kind. In each odd
+// pass, a fault of a server comes twice: stretched, and then watched. Each even pass leaves out the kinds that last, because
+// their watched try can show two holders, too.
 type Stream struct {
-	kinds []*Kind
-	times Times
-	every time.Duration
-	rng   *rand.Rand
-	deck  []*Kind
-	drawn map[*Kind]int
-	next  Fault // its time counts from the start of the next round
+	kinds  []*Kind
+	times  Times
+	every  time.Duration
+	rng    *rand.Rand
+	deck   []*Kind
+	drawn  map[*Kind]int
+	passes int
+	next   []Fault // one fault, or both of a pair; their times count from the start of the next round
 }
 
 // Draw returns the faults of a seed. every is the time from the start of one fault to the start of the next. A
@@ -87,6 +109,7 @@ func Draw(seed int64, kinds []*Kind, t Times, every time.Duration) *Stream {
 	s := &Stream{kinds: kinds, times: t, every: every, drawn: map[*Kind]int{}, rng: rand.New(rand.NewPCG(uint64(seed), 0x726f6c6573))}
 	if len(kinds) > 0 {
 		s.deck = append([]*Kind{kinds[0]}, s.shuffled(kinds[1:])...)
+		s.passes = 1
 		s.drawNext(s.rest())
 	}
 	return s
@@ -102,58 +125,64 @@ func DrawAlone(k *Kind, seed int64, round int, t Times) Fault {
 
 // Round returns the next faults that fit into a round, with times from its start.
 func (s *Stream) Round(length time.Duration) (round []Fault) {
-	for s.next.Kind != nil && s.needs(round == nil) <= length {
-		round = append(round, s.take())
+	for s.next != nil && s.needs(round == nil) <= length {
+		round = append(round, s.take()...)
 	}
-	s.next.At = max(s.next.At-length, s.rest())
+	if s.next == nil {
+		return round
+	}
+	passed := s.next[0].At - max(s.next[0].At-length, s.rest())
+	for i := range s.next {
+		s.next[i].At -= passed
+	}
 	return round
 }
 
-// Length returns the length of a round that has exactly the next n faults.
-func (s *Stream) Length(n int) (length time.Duration) {
-	for i := range n {
-		length = s.needs(i == 0)
+// Length returns the length of a round that has exactly the first passes.
+func (s *Stream) Length(passes int) (length time.Duration) {
+	for isFirst := true; s.next != nil && s.passes <= passes; isFirst = false {
+		length = s.needs(isFirst)
 		s.take()
 	}
 	return length
 }
 
-// needs returns the shortest round that has the next fault, and one lease after it. A round always lasts until its
-// faults have healed, so a single fault needs no room for that.
+// needs returns the shortest round that has the next faults, and one lease after them. A round always lasts until its
+// faults have healed, so its first fault needs no room for the watched try.
 func (s *Stream) needs(isFirst bool) time.Duration {
-	end := s.next.End(s.times) + s.times.TTL
+	last := s.next[len(s.next)-1]
 	if isFirst {
-		return end
+		last = s.next[0]
 	}
-	return end + graceOf(s.next.Kind)
+	return last.End(s.times) + s.times.TTL
 }
 
-func (s *Stream) take() Fault {
-	f := s.next
-	free := f.End(s.times) + graceOf(f.Kind) + s.rest()
-	s.drawNext(max(f.At+s.every, free))
-	return f
-}
-
-func graceOf(k *Kind) time.Duration {
-	if k.Replaces {
-		return grace
-	}
-	return 0
+func (s *Stream) take() []Fault {
+	taken := s.next
+	free := taken[len(taken)-1].End(s.times) + s.rest()
+	s.drawNext(max(taken[0].At+s.every, free))
+	return taken
 }
 
 func (s *Stream) drawNext(at time.Duration) {
-	if len(s.deck) == 0 {
-		s.deck = s.shuffled(s.kinds)
+	for len(s.deck) == 0 {
+		s.passes++
+		s.deck = slices.DeleteFunc(s.shuffled(s.kinds), func(k *Kind) bool { return s.passes%2 == 0 && k.Lasts() })
 	}
 	k := s.deck[0]
 	s.deck = s.deck[1:]
-	s.next = Fault{Kind: k, At: at, Size: s.between(k.size(s.times))}
+	f := Fault{Kind: k, At: at, Size: s.between(k.size(s.times))}
 	s.drawn[k]++
 	isEven := s.drawn[k]%2 == 0
-	s.next.IsTight = k == Pause && isEven || k == LateWrite && !isEven
+	f.IsTight = k == Pause && isEven || k == LateWrite && !isEven
 	if !k.OfHolder {
-		s.next.Moment = s.between(3*time.Millisecond, s.times.latestMoment())
+		f.Moment = s.between(3*time.Millisecond, s.times.latestMoment())
+	}
+	s.next = []Fault{f}
+	if !k.OfHolder && s.passes%2 == 1 {
+		watched := f.Watched()
+		watched.At = f.End(s.times) + s.rest()
+		s.next = append(s.next, watched)
 	}
 }
 
@@ -163,8 +192,8 @@ func (s *Stream) shuffled(kinds []*Kind) []*Kind {
 	return deck
 }
 
-// rest draws the time without faults between two of them. It is at most one lease.
-func (s *Stream) rest() time.Duration { return s.between(s.times.TTL/2, s.times.TTL) }
+// rest draws the time without faults between two of them. It is at most half a lease.
+func (s *Stream) rest() time.Duration { return s.between(s.times.TTL/4, s.times.TTL/2) }
 
 func (s *Stream) between(least, most time.Duration) time.Duration {
 	return (least + time.Duration(s.rng.Int64N(int64(most-least)+1))).Truncate(time.Millisecond)
@@ -175,9 +204,10 @@ func Needs(kinds []*Kind, t Times) time.Duration {
 	sum := t.TTL
 	for _, k := range kinds {
 		_, most := k.size(t)
-		sum += Fault{Kind: k, At: t.TTL, Moment: t.latestMoment(), Size: most}.End(t)
-		if len(kinds) > 1 {
-			sum += graceOf(k)
+		f := Fault{Kind: k, At: t.TTL / 2, Moment: t.latestMoment(), Size: most}
+		sum += f.End(t)
+		if len(kinds) > 1 && !k.OfHolder {
+			sum += f.Watched().End(t)
 		}
 	}
 	return sum

@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-var usual = Times{TTL: time.Second, Work: 10 * time.Millisecond, Failover: 3 * time.Second}
+var usual = Times{TTL: time.Second, Work: 10 * time.Millisecond, Failover: 3 * time.Second, Timeout: 5 * time.Second}
 
 // inStream returns the kinds that share a round.
 func inStream() []*Kind { return slices.DeleteFunc(Kinds(), func(k *Kind) bool { return k.Alone }) }
@@ -20,13 +20,13 @@ func TestEachSeedHasEachKindWithoutOverlap(t *testing.T) {
 			var kinds []*Kind
 			var end time.Duration
 			for _, f := range Draw(seed, inStream(), times, 0).Round(length) {
-				if f.At < end+times.TTL/2 || f.End(times) > length {
+				if f.At < end+times.TTL/4 || f.End(times) > length {
 					t.Fatalf("seed %d: a %s lasts from %s to %s, and the fault before it until %s", seed, f.Kind.Noun, f.At, f.End(times), end)
 				}
-				if f.Kind.OfHolder && f.Kind.Repaired && f.Size <= times.TTL+times.Work || f.Kind == Crash && f.Size < times.Failover {
+				if f.Kind.OfHolder && f.Kind.Repaired && f.Size <= times.TTL+times.Work || f.Kind == Crash && f.Size <= times.TTL {
 					t.Fatalf("seed %d: a %s of %s is too short", seed, f.Kind.Noun, f.Size)
 				}
-				if !f.Kind.OfHolder && (f.Moment <= 0 || f.Moment > times.Hold()-times.TTL/2) {
+				if !f.Kind.OfHolder && !f.IsWatched && (f.Moment <= 0 || f.Moment > times.Hold()-times.TTL/2) {
 					t.Fatalf("seed %d: a %s strikes %s into a hold of %s", seed, f.Kind.Noun, f.Moment, times.Hold())
 				}
 				kinds, end = append(kinds, f.Kind), f.End(times)
@@ -41,10 +41,10 @@ func TestEachSeedHasEachKindWithoutOverlap(t *testing.T) {
 // The command that repeats a hammer has only its seed, so a later release must draw the same, or raise tally.Method.
 func TestASeedKeepsItsPlan(t *testing.T) {
 	var got []string
-	for _, f := range Draw(1, inStream(), usual, 0).Round(12 * time.Second) {
+	for _, f := range Draw(1, inStream(), usual, 0).Round(20 * time.Second) {
 		got = append(got, fmt.Sprintf("%s at %s, %s", f.Kind.Name, f.At, f.Size))
 	}
-	const want = "pause at 579ms, 2.005s; partition at 3.406s, 3s"
+	const want = "pause at 289ms, 2.005s; partition at 2.705s, 1.6s; partition at 4.944s, 1.6s"
 	if strings.Join(got, "; ") != want {
 		t.Errorf("the plan is %s", strings.Join(got, "; "))
 	}
@@ -56,7 +56,9 @@ func TestRareFaultsKeepTheirDistanceAcrossRounds(t *testing.T) {
 	s := Draw(1, []*Kind{ClockJump}, usual, every)
 	for i := range time.Duration(5) {
 		for _, f := range s.Round(round) {
-			starts = append(starts, i*round+f.At)
+			if !f.IsWatched {
+				starts = append(starts, i*round+f.At)
+			}
 		}
 	}
 	if len(starts) != 3 || starts[1]-starts[0] != every || starts[2]-starts[1] != every {
@@ -66,13 +68,22 @@ func TestRareFaultsKeepTheirDistanceAcrossRounds(t *testing.T) {
 
 func TestALengthHasExactlyItsFaults(t *testing.T) {
 	for seed := range int64(2000) {
-		length := Draw(seed, inStream(), usual, 0).Length(2 * len(inStream()))
-		got := map[*Kind]int{}
+		length := Draw(seed, inStream(), usual, 0).Length(2)
+		stretched, watched := map[*Kind]int{}, map[*Kind]int{}
 		for _, f := range Draw(seed, inStream(), usual, 0).Round(length) {
-			got[f.Kind]++
+			map[bool]map[*Kind]int{false: stretched, true: watched}[f.IsWatched][f.Kind]++
 		}
-		if slices.ContainsFunc(inStream(), func(k *Kind) bool { return got[k] != 2 }) {
-			t.Fatalf("seed %d: a round of %s does not have each kind twice", seed, length)
+		for _, k := range inStream() {
+			want := [2]int{2, 1}
+			switch {
+			case k.OfHolder:
+				want = [2]int{2, 0}
+			case k.Lasts():
+				want = [2]int{1, 1}
+			}
+			if got := [2]int{stretched[k], watched[k]}; got != want {
+				t.Fatalf("seed %d: a round of %s has %v stretched and watched tries of %s", seed, length, got, k.Name)
+			}
 		}
 	}
 }

@@ -15,6 +15,7 @@ import (
 // Target describes the servers of one lock.
 type Target struct {
 	HasMinority bool // it works without some of its servers
+	HasVotes    bool // its servers are independent Redis, and a holder needs a majority of them
 	HasReplicas bool // its servers are Redis, and copy the expiry of a lock from their master
 	HasSentinel bool
 	FailsOver   bool // another server takes the place of a master or leader
@@ -36,9 +37,10 @@ func (f Fault) Specs(try int, t Times, on Target) []faults.Spec {
 		return nil
 	}
 	specs := f.Kind.specs(f, t, on)
+	specs[0].OnAll = on.HasVotes && f.Kind.WithBareMajority() != nil
 	for i := range specs {
 		s := &specs[i]
-		s.Row, s.Try = f.Kind.Name, try
+		s.Row, s.Try, s.Watch = f.Kind.Name, try, f.IsWatched
 		// The PING at the end of a fault of links may fail, because a Sentinel closes the connections of a server
 		// that it demotes. The fault has had its effect anyway. One without an effect stays unproved.
 		s.Optional = slices.Contains([]string{"partition", "hold", "reset", "delay"}, s.Kind)
@@ -60,23 +62,31 @@ func (f Fault) afterRead() faults.Trigger {
 	return faults.On(faults.Point{Host: faults.Holder, Do: history.Read, Nth: 1 + f.Rounds}).StartingAt(f.At)
 }
 
-// inHold lets a fault strike a server at the moment of f, while the holder works on.
+// inHold lets a fault strike a server at the moment of f, while the holder works on. A watched fault strikes when the
+// work is done and the lock is not yet released, so that no work hides a part of the outage.
 func (f Fault) inHold(s spec, t Times) spec {
-	s.From = f.afterRead()
 	s.Nodes = holder
+	if f.IsWatched {
+		s.From = faults.On(faults.Point{Host: faults.Holder, Do: history.Release, Before: true, Nth: 1 + f.Rounds}).StartingAt(f.At)
+		return s
+	}
+	s.From = f.afterRead()
 	s.After = duration(f.Moment)
 	s.Work = duration(t.Hold())
 	return s
 }
 
-// untilRival lets the fault of a server last until a rival has worked. A failover may need a second election, so servers
-// that can replace a master get twice the time.
+// untilRival lets the fault of a server last until a rival has worked, or if it is watched, each worker. A failover may
+// need a second election, so it gets twice its time.
 func (f Fault) untilRival(s spec, t Times, on Target) spec {
-	longest := max(f.Size, t.Hold()) + grace + t.Work
-	if on.FailsOver {
-		longest *= 2
+	linger, longest := t.linger(), max(f.Size, t.Hold())
+	if f.IsWatched {
+		linger, longest = t.watch(f.Kind)
 	}
-	s.For, s.Linger = duration(longest), duration(t.linger())
+	if on.FailsOver {
+		longest += 2 * (t.Failover + grace + t.Work)
+	}
+	s.For, s.Linger = duration(longest), duration(linger)
 	return f.inHold(s, t)
 }
 
@@ -110,7 +120,7 @@ func lateWrite(f Fault, _ Times, on Target) []spec {
 }
 
 func holderCrash(f Fault, _ Times, _ Target) []spec {
-	return []spec{{Kind: "kill-host", Hosts: holder, From: f.afterRead()}}
+	return []spec{{Kind: "kill-host", Hosts: holder, From: f.afterRead(), Replace: true}}
 }
 
 func restart(f Fault, t Times, on Target) []spec {
@@ -125,6 +135,10 @@ func minorityCut(f Fault, t Times, then []spec) []spec {
 		From: faults.On(faults.Point{Host: faults.Holder, Do: history.Release, Nth: max(1, f.Rounds)}).StartingAt(f.At),
 	}
 	strike := &then[0]
+	if f.IsWatched {
+		strike.From = f.nextTurn(history.Release, true)
+		return append([]spec{cut}, then...)
+	}
 	strike.From = f.nextTurn(history.Read, false)
 	strike.After = duration((f.Moment / 3).Round(time.Millisecond))
 	strike.Work = duration(max(t.Hold()-t.cut()-t.TTL/10, 0).Round(time.Millisecond)) // the end of the cut needs its proof, too
@@ -135,7 +149,8 @@ func minorityCut(f Fault, t Times, then []spec) []spec {
 func clockJump(f Fault, t Times, on Target) []spec {
 	specs := []spec{f.inHold(spec{Kind: "clock-jump", By: duration(f.Size)}, t)}
 	if on.HasReplicas {
-		specs = append(specs, spec{Kind: "clock-jump", Nodes: holder, By: duration(-f.Size), From: f.nextTurn(history.Release, true)})
+		back := spec{Kind: "clock-jump", Nodes: holder, By: duration(-f.Size), From: f.nextTurn(history.Release, !f.IsWatched)}
+		specs = append(specs, back)
 	}
 	return specs
 }
@@ -150,8 +165,13 @@ func ofServer(fault string) func(Fault, Times, Target) []spec {
 // earlier holder, which would block the new master for a lease.
 func laggingCrash(f Fault, t Times, on Target) []spec {
 	f.Moment /= 4 // the failover needs most of the hold
+	lag := f.At + f.Moment + t.Failover
+	if f.IsWatched {
+		lag += t.Work
+	}
+	f.At /= 2 // the first holder, because with long work, the second could come after the lag
 	return []spec{
-		{Kind: "cut-replication", Nodes: []string{"replicas"}, From: faults.At(0), For: duration(f.At + t.Failover)},
+		{Kind: "cut-replication", Nodes: []string{"replicas"}, From: faults.At(0), For: duration(lag)},
 		f.untilRival(spec{Kind: "crash-node"}, t, on),
 	}
 }

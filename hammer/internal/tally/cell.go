@@ -13,9 +13,14 @@ import (
 type Trials struct {
 	Trial
 	N int `json:"n"`
-	// Longest is the longest time without work, and Outages has that time for each of the first tries.
-	Longest time.Duration   `json:"longest"`
-	Outages []time.Duration `json:"outages"`
+	// Longest is the longest time in which nobody worked, or in which a worker had no service. Outages has that time for
+	// each of the first tries. Unanswered is the longest time in which the servers gave a worker no proper answer.
+	Longest    time.Duration   `json:"longest"`
+	Outages    []time.Duration `json:"outages"`
+	Unanswered time.Duration   `json:"unanswered,omitempty"`
+	// WorkersDown and Slower are the highest values of the tries. See outage.Lasting.
+	WorkersDown int     `json:"workers_down,omitempty"`
+	Slower      float64 `json:"slower,omitempty"`
 	// Run is the folder of the first try, and Detail what its fault has reported.
 	Run    string `json:"run"`
 	Detail string `json:"detail,omitempty"`
@@ -30,12 +35,18 @@ func (c *Counts) addTrials(more Trials) (isNew bool) {
 		c.Trials = append(c.Trials, more)
 		return true
 	}
-	sum := &c.Trials[i]
-	sum.N += more.N
-	sum.Longest = max(sum.Longest, more.Longest)
-	sum.Outages = slices.Concat(sum.Outages, more.Outages)
-	sum.Outages = sum.Outages[:min(len(sum.Outages), mostOutages)]
+	c.Trials[i].add(more)
 	return false
+}
+
+func (t *Trials) add(more Trials) {
+	t.N += more.N
+	t.Longest = max(t.Longest, more.Longest)
+	t.Unanswered = max(t.Unanswered, more.Unanswered)
+	t.WorkersDown = max(t.WorkersDown, more.WorkersDown)
+	t.Slower = max(t.Slower, more.Slower)
+	t.Outages = slices.Concat(t.Outages, more.Outages)
+	t.Outages = t.Outages[:min(len(t.Outages), mostOutages)]
 }
 
 // Cell is a set of tries.
@@ -54,30 +65,50 @@ func (c Cell) WithWork(any ...Outcome) Cell {
 	return c.Where(func(t Trial) bool { return slices.Contains(any, t.Work) })
 }
 
+// Sum returns the count of the tries, and the highest of each of their numbers.
+func (c Cell) Sum() (sum Trials) {
+	for _, t := range c {
+		sum.add(t)
+	}
+	return sum
+}
+
 // N counts the tries.
-func (c Cell) N() (n int) {
-	for _, t := range c {
-		n += t.N
-	}
-	return n
-}
+func (c Cell) N() int { return c.Sum().N }
 
-// Longest returns the longest time without work.
-func (c Cell) Longest() (longest time.Duration) {
-	for _, t := range c {
-		longest = max(longest, t.Longest)
-	}
-	return longest
-}
+// Longest returns the longest outage.
+func (c Cell) Longest() time.Duration { return c.Sum().Longest }
 
-// Worst returns the worst outcome. Without a try, it is Untested.
+// Worst returns the worst outcome. Without a try, it is Untested. So is a good outcome that lacks half of its evidence.
 func (c Cell) Worst() Outcome {
-	for _, o := range worstFirst {
-		if len(c.With(o)) > 0 {
-			return o
-		}
+	i := slices.IndexFunc(worstFirst, func(o Outcome) bool { return len(c.With(o)) > 0 })
+	if i < 0 || (worstFirst[i] == Back || worstFirst[i] == Held) && c.lacksEvidence() {
+		return Untested
 	}
-	return Untested
+	return worstFirst[i]
+}
+
+// lacksEvidence reports whether the tries of a server's fault have not looked both for a second holder and at the work.
+func (c Cell) lacksEvidence() bool {
+	stretched := c.Where(func(t Trial) bool { return t.Hold == Stretched })
+	if len(stretched) == 0 {
+		return false
+	}
+	cameTooLate := slices.ContainsFunc(stretched, func(t Trials) bool { return t.Reason == HoldEnded })
+	return cameTooLate || stretched.With(Untested).N() == stretched.N() || c.WorstWork() == Untested
+}
+
+// Deciding returns the tries among which an outcome counts: those that look for a second holder, or else those that
+// show the work.
+func (c Cell) Deciding(o Outcome) Cell {
+	seeking := c.Where(func(t Trial) bool { return t.SeeksTwoHolders() && t.Reason != NotBare })
+	switch {
+	case o == Broke && len(seeking.With(Broke)) > 0:
+		return seeking
+	case o == Broke || o == Stuck || o == Untested:
+		return c
+	}
+	return c.Where(func(t Trial) bool { return t.Hold != Stretched || t.Work != Untested })
 }
 
 // WorstWork is like Worst for the work alone.
@@ -149,6 +180,12 @@ func (c Cell) Explain() string {
 		return "the other workers gave up or waited without asking a server, as with a file lock or a pause after a refusal. Turn that off for the test"
 	case SlowMachine:
 		return "this machine was so slow that no other worker asked for the lock in time. Use a less busy machine, or a longer --ttl"
+	case HoldEnded:
+		return "the servers lost the lock, but only after the holder had finished, just before the end of its lease. Use a longer --ttl"
+	case NotBare:
+		return "the holder got more than a bare majority, although we had cut off the other servers"
+	case NoRepair:
+		return "chaos could not repair its own fault"
 	case Interrupted:
 		return "the test was interrupted"
 	}

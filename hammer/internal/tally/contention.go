@@ -5,7 +5,9 @@ import (
 	"slices"
 	"time"
 
+	"lockchaos/checker/facts"
 	"lockchaos/history"
+	"lockchaos/internal/outage"
 )
 
 // countContention counts how the lock went from worker to worker.
@@ -26,6 +28,9 @@ func (c *counter) countContention(n *Counts, absences []Absence) {
 		case o.Ret == nil || troubled.meets(o.Call.T, o.Ret.T):
 		case o.Result() == history.OK:
 			n.Won++
+			if c.hasBareMajority(c.r.ByGrant[o.ID]) {
+				n.Bare++
+			}
 		case !taken.meets(o.Call.T, o.Ret.T):
 			n.Wasted++
 		}
@@ -36,19 +41,52 @@ func (c *counter) countContention(n *Counts, absences []Absence) {
 func (c *counter) faultTimes(absences []Absence) periods {
 	var all []period
 	for _, a := range absences {
-		all = append(all, period{a.From, a.From + a.Length + c.ttl()})
+		all = append(all, period{From: a.From, To: a.From + a.Length + c.ttl()})
 	}
 	for _, f := range c.faults {
 		if f.start() != nil {
-			all = append(all, period{f.start().T, c.r.TimeOf(f.until(c.r)) + c.ttl()})
+			all = append(all, period{From: f.start().T, To: c.cleanAfter(c.r.TimeOf(f.until(c.r)))})
 		}
 	}
 	return merged(all)
 }
 
-type period struct{ from, to time.Duration }
+// cleanAfter returns when the servers had no more keys from before the end of a fault. Without their record, it allows
+// for a whole lease.
+func (c *counter) cleanAfter(end time.Duration) time.Duration {
+	if len(c.r.Tenures) == 0 {
+		return end + c.ttl()
+	}
+	late := end + c.r.Tolerance.Delay // a request that the fault has held back
+	clean := late
+	for _, t := range c.r.Tenures {
+		switch {
+		case t.Set.T > late:
+			return clean
+		case t.End == nil:
+			return end + c.ttl()
+		}
+		clean = max(clean, t.End.T)
+	}
+	return clean
+}
 
-func (p period) length() time.Duration { return p.to - p.from }
+// serversOf returns the number of servers that had the lock of a holder when it began to work.
+func serversOf(g *facts.Grant) int {
+	nodes := map[string]bool{}
+	for _, t := range g.Tenures {
+		if t.End == nil || t.End.Seq > g.Ret().Seq { // an earlier try of the same acquire may have had others
+			nodes[t.Node] = true
+		}
+	}
+	return len(nodes)
+}
+
+func (c *counter) hasBareMajority(g *facts.Grant) bool {
+	return c.r.Quorum() > 1 && g != nil && serversOf(g) == c.r.Quorum()
+}
+
+type period = outage.Period
 
 // periods are in order, and apart.
 type periods []period
@@ -57,15 +95,15 @@ type periods []period
 func (c *counter) takenTimes() periods {
 	var all []period
 	for _, g := range c.lock.Grants {
-		p := period{g.Call().T, c.workEnd()}
+		p := period{From: g.Call().T, To: c.workEnd()}
 		if g.Won > 0 {
-			p.from = c.r.TimeOf(g.Won)
+			p.From = c.r.TimeOf(g.Won)
 		}
 		if len(g.Releases) > 0 && g.Releases[0].Ret != nil {
-			p.to = g.Releases[0].Ret.T
+			p.To = g.Releases[0].Ret.T
 		}
 		if !g.Released() { // its key may last for a further lease
-			p.to += c.ttl()
+			p.To += c.ttl()
 		}
 		all = append(all, p)
 	}
@@ -73,10 +111,10 @@ func (c *counter) takenTimes() periods {
 }
 
 func merged(all []period) (apart periods) {
-	slices.SortFunc(all, func(a, b period) int { return cmp.Compare(a.from, b.from) })
+	slices.SortFunc(all, func(a, b period) int { return cmp.Compare(a.From, b.From) })
 	for _, p := range all {
-		if last := len(apart) - 1; last >= 0 && p.from <= apart[last].to {
-			apart[last].to = max(apart[last].to, p.to)
+		if last := len(apart) - 1; last >= 0 && p.From <= apart[last].To {
+			apart[last].To = max(apart[last].To, p.To)
 		} else {
 			apart = append(apart, p)
 		}
@@ -85,8 +123,8 @@ func merged(all []period) (apart periods) {
 }
 
 func (all periods) meets(from, to time.Duration) bool {
-	i, _ := slices.BinarySearchFunc(all, from, func(p period, t time.Duration) int { return cmp.Compare(p.to, t) })
-	return i < len(all) && all[i].from <= to
+	i, _ := slices.BinarySearchFunc(all, from, func(p period, t time.Duration) int { return cmp.Compare(p.To, t) })
+	return i < len(all) && all[i].From <= to
 }
 
 // IsThrottled reports whether the workers tried about as often as the size of a history allows.

@@ -10,6 +10,7 @@ import (
 	"lockchaos/checker/facts"
 	"lockchaos/checker/oracle"
 	"lockchaos/history"
+	"lockchaos/internal/outage"
 )
 
 // Run is one saved run.
@@ -36,11 +37,11 @@ type counter struct {
 	hasFalseClaims bool
 
 	working, holds []facts.Interval
-	work           []period
+	meter          *outage.Meter
+	away           []Absence
 	lastGrant      map[string]*facts.Grant // by worker
 	stuckFences    []*history.Event
-	paced          map[int64]time.Duration // by operation
-	silent         map[int64]bool          // the acquires that asked no server
+	silent         map[int64]bool // the acquires that asked no server
 	ending         ending
 }
 
@@ -60,7 +61,7 @@ func newCounter(run Run) (*counter, error) {
 	for _, g := range c.lock.Grants {
 		c.lastGrant[g.Host] = g
 	}
-	c.paced, c.silent = map[int64]time.Duration{}, map[int64]bool{}
+	c.meter, c.silent = outage.New(r, c.lock, run.MayOverrun), map[int64]bool{}
 	for i, e := range run.History.Events {
 		switch e.Code {
 		case history.CodeStuckFence:
@@ -68,13 +69,14 @@ func newCounter(run Run) (*counter, error) {
 		case history.CodeAskedNoServer:
 			c.silent[e.Op] = true
 		case history.CodePaced:
-			c.paced[e.Op] += time.Duration(e.Value)
+			c.meter.Paced[e.Op] += time.Duration(e.Value)
 		}
 	}
 	c.working = r.Working(c.lock)
 	c.holds = c.findHolds()
-	c.work = c.findWork()
+	c.leaveOutStagedWork()
 	c.ending = c.findEnding()
+	c.away = c.absences()
 	return c, nil
 }
 
@@ -104,11 +106,12 @@ func Count(run Run) (*Counts, error) {
 	if v.Disturbed != "" {
 		n.Disturbed = 1
 	}
+	c.moveBareMajorities()
 	for _, f := range c.faults {
-		if f.tookEffect() {
+		if f.tookEffect() && f.seeksTwoHolders() {
 			n.Faults[f.kind.Name]++
 		}
-		if c.isHindered(f) {
+		if c.isHindered(f) && f.seeksTwoHolders() {
 			n.Hindered[f.kind.Name]++
 		}
 	}
@@ -133,7 +136,7 @@ func (c *counter) countAbsences(n *Counts) []Absence {
 	if c.move() == nil && !c.isStaging() {
 		return nil
 	}
-	absences := c.absences()
+	absences := c.away
 	c.countService(n, absences)
 	if n.Service != nil || c.isStaging() && len(c.lock.Grants) > 0 {
 		n.Stranded = c.strandedIn(absences)
@@ -177,31 +180,22 @@ func (c *counter) countFindings(n *Counts) {
 	}
 }
 
-// measureTimes finds how long the workers worked, and the outages since all of them were ready.
+// measureTimes finds how long the workers worked. Without faults, it also finds the longest outage since all of them
+// were ready.
 func (c *counter) measureTimes(n *Counts) {
 	if len(c.lock.Grants) == 0 {
 		return
 	}
 	n.Worked = c.workEnd() - c.lock.Grants[0].Got()
-	if c.move() != nil { // Service has its outage, and the wait for the last worker is no work
+	if c.move() != nil { // the wait for the last worker is no work
 		n.Worked = c.lock.Grants[len(c.lock.Grants)-1].Got() - c.lock.Grants[0].Got()
-		return
 	}
-	from, to, by := c.r.LongestOutageIn(c.ready(), facts.Forever)
-	n.Outage.Length = to - from
-	for _, f := range c.faults {
-		if slices.Contains(f.parts, by) {
-			n.Outage.Kind = f.kind.Name
-		}
-		if f.tookEffect() {
-			from, to, _ := c.r.LongestOutageIn(f.start().T, c.r.TimeOf(f.until(c.r)))
-			n.Outages[f.kind.Name] = max(n.Outages[f.kind.Name], to-from)
-		}
+	if len(c.faults) == 0 {
+		n.Outage.Length = slices.MaxFunc(c.meter.Standstills(period{From: c.ready(), To: c.workEnd()}), outage.Longer).Length()
 	}
 }
 
-// ready returns when the lock had been given once, and each worker had had a reply. The first fault also ends
-// the start of a run.
+// ready returns when the lock had been given once, and each worker had had a reply.
 func (c *counter) ready() time.Duration {
 	ready, answered := c.lock.Grants[0].Got(), map[string]bool{}
 	for _, o := range c.lock.Acquires {
@@ -209,9 +203,6 @@ func (c *counter) ready() time.Duration {
 			answered[o.Call.Host] = true
 			ready = max(ready, o.Ret.T)
 		}
-	}
-	if len(c.faults) > 0 && c.faults[0].start() != nil {
-		return min(ready, c.faults[0].start().T)
 	}
 	return ready
 }

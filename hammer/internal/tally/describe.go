@@ -23,12 +23,12 @@ func (row *Row) Failure() (*Problem, int) {
 		return row.Error, results.ExitHarness
 	case code != results.ExitExpected:
 		return &Problem{atTheEnd, row.Journal.Run}, code
+	case row.Unseen != nil:
+		return row.Unseen, results.ExitInconclusive
 	case row.Gap != nil:
 		return row.Gap, results.ExitInconclusive
 	case row.Stuck != nil:
 		return &Problem{"the lock stayed stuck: " + row.Stuck.Words, row.Stuck.Run}, results.ExitAvailability
-	case row.Unseen != nil:
-		return row.Unseen, results.ExitInconclusive
 	case row.Runs == 0:
 		return &Problem{Words: "no run has ended"}, results.ExitInconclusive
 	}
@@ -119,6 +119,7 @@ func (r *Result) workChecksOf(l *Lock) (all []results.Check) {
 	}
 	for _, row := range l.Rows {
 		check := results.Check{Name: l.Series + ", guard " + row.Guard + ": keeps working", Status: results.Passed, Words: "it was never stuck"}
+		check.Method = r.Method
 		if stuck := Cell(row.Trials).WithWork(Stuck); len(stuck) > 0 {
 			check.Status, check.Run, check.Words = results.Known, stuck[0].Run, "it was stuck after "+One(KindNamed(stuck[0].Kind).Noun)
 		}
@@ -136,14 +137,16 @@ func (r *Result) workChecksOf(l *Lock) (all []results.Check) {
 			all = append(all, results.Check{Name: l.Series + ": " + k.Name + " is tested", Status: results.Unanswered, Words: cell.Explain()})
 		}
 		if cell.WorstWork() != Untested {
-			all = append(all, workCheck(l, k, cell, "during", Down, Stuck), workCheck(l, k, cell, "after", Stuck))
+			all = append(all, r.workCheck(l, k, "during", Down, Stuck), r.workCheck(l, k, "after", Stuck))
 		}
 	}
 	return all
 }
 
-func workCheck(l *Lock, k *plan.Kind, cell Cell, when string, bad ...Outcome) results.Check {
+func (r *Result) workCheck(l *Lock, k *plan.Kind, when string, bad ...Outcome) results.Check {
+	cell := l.Cell(k).Deciding(bad[0])
 	check := results.Check{Name: fmt.Sprintf("%s: work %s %s", l.Series, when, k.Name), Status: results.Passed, Words: "the work went on, or resumed"}
+	check.Method = r.Method
 	if failed := cell.WithWork(bad...); len(failed) > 0 {
 		check.Status, check.Run = results.Known, failed[0].Run
 		check.Words = fmt.Sprintf("%s in %d of %d tries", failed.WorstWork(), failed.N(), cell.N())
@@ -154,7 +157,7 @@ func workCheck(l *Lock, k *plan.Kind, cell Cell, when string, bad ...Outcome) re
 // outagesOf has the outages that healed by themselves.
 func (r *Result) outagesOf(l *Lock) (all []results.Outages) {
 	for _, k := range r.Kinds() {
-		o := results.Outages{Name: l.Series + ": " + k.Name}
+		o := results.Outages{Name: l.Series + ": " + k.Name, Method: r.Method}
 		for _, t := range l.Cell(k).WithWork(Back, Held) {
 			o.Lengths = append(o.Lengths, t.Outages...)
 			o.Run = cmp.Or(o.Run, t.Run)

@@ -38,6 +38,35 @@ func faultsOf(r *facts.Run) (all []*fault) {
 	return all
 }
 
+// hold says how long the holder worked whose server the fault has hit.
+func (f *fault) hold() Hold {
+	switch {
+	case f.kind.OfHolder:
+		return ""
+	case f.parts[0].Steps[0].Fault.Watch:
+		return Usual
+	}
+	return Stretched
+}
+
+func (f *fault) seeksTwoHolders() bool {
+	return Trial{Kind: f.kind.Name, Hold: f.hold()}.SeeksTwoHolders()
+}
+
+// moveBareMajorities keeps a row true whose holder should have had all servers. A try that broke with fewer counts in
+// the row of a bare majority. One that held with fewer would also have held with all.
+func (c *counter) moveBareMajorities() {
+	if c.r.Quorum() == 1 {
+		return
+	}
+	conflicts, _ := c.conflicts()
+	for _, x := range conflicts {
+		if x.fault != nil && x.kind.WithBareMajority() != nil && c.hasBareMajority(x.first) {
+			x.fault.kind = x.kind.WithBareMajority()
+		}
+	}
+}
+
 // wasTried reports whether the run came as far as the fault.
 func (f *fault) wasTried() bool { return f.parts[0].Steps[0].Fault.Step != history.FaultMissed }
 

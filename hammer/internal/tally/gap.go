@@ -46,7 +46,7 @@ type ending struct {
 }
 
 func (c *counter) findEnding() (x ending) {
-	if c.givenUp() == nil || c.CutShort || len(c.work) == 0 { // a lock that never worked is not set up
+	if c.givenUp() == nil || c.CutShort || len(c.meter.Jobs) == 0 || c.outlastsEachLease() { // a lock that never worked is not set up
 		return x
 	}
 	end := c.end()
@@ -79,14 +79,14 @@ func (c *counter) judgeEnding(n *Counts) {
 	case c.ending.doubt != "":
 		n.Stranded, n.Service = nil, nil
 		n.Gap = c.problem(c.ending.doubt)
-	case n.Stranded != nil:
+	case n.Stranded != nil, slices.ContainsFunc(c.faults, func(f *fault) bool { return f.failedEnd() != nil }): // see gap
 	case c.ending.isStuck:
 		n.Stuck = c.problem(c.stuckWords(n.LastTry))
 	case len(starved) > 0:
 		n.Gap = c.problem(plural.List(starved, "and") + " never got the lock, so the holders had too few rivals")
 	case len(c.ending.waiting) > 0:
 		n.Stuck = c.problem(plural.List(c.ending.waiting, "and") + " never got the lock again" + afterTry(n.LastTry))
-	case c.givenUp() != nil && len(c.work) > 0 && !c.CutShort && !n.LastTry.StuckFence:
+	case c.givenUp() != nil && n.Added > 0 && !c.CutShort && !n.LastTry.StuckFence:
 		n.Gap = c.problem("the run was given up: " + c.givenUp().Fault.Proof)
 	}
 }
@@ -102,6 +102,11 @@ func afterTry(last Try) string {
 	return " after " + One(KindNamed(last.Kind).Noun)
 }
 
+// outlastsEachLease reports whether holders have read, and each then found after its work that its lease had ended.
+func (c *counter) outlastsEachLease() bool {
+	return c.MayOverrun && len(c.meter.Jobs) > 0 && len(c.lock.Resource.Writes) == 0
+}
+
 // gap says why a run proves less than it should, or returns "".
 func (c *counter) gap(n *Counts) string {
 	if i := slices.IndexFunc(c.History.Events, func(e history.Event) bool { return e.Kind == history.Shortage }); i >= 0 {
@@ -112,6 +117,9 @@ func (c *counter) gap(n *Counts) string {
 		return "Porcupine gave up"
 	case c.CutShort:
 		return ""
+	case n.Added == 0 && c.outlastsEachLease():
+		return fmt.Sprintf("no worker wrote, because --work outlasted each lease of %s. Use a shorter --work, a longer --ttl, or a lock that renews its lease, "+
+			"such as single:watchdog=true", duration.Exact(c.ttl()))
 	case n.Added == 0:
 		return "the resource accepted no write: " + slices.Concat(c.Verdict.Reasons, []string{"nobody wrote"})[0]
 	case x.Final == nil || len(x.Accepted) == 0:

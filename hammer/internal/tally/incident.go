@@ -109,9 +109,12 @@ func (c *counter) countIncidents(n *Counts) {
 		}
 		if x.fault != nil && x.fault.tookEffect() {
 			x.fault.broke = true
+		}
+		isCounted := x.fault != nil && x.fault.broke && x.fault.seeksTwoHolders()
+		if isCounted {
 			n.Broken[kind]++
 		}
-		if x.fault != nil && c.isHindered(x.fault) {
+		if isCounted && c.isHindered(x.fault) {
 			n.HinderedBroken[kind]++
 		}
 		if x.kind == NoFault {

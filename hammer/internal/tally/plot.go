@@ -70,7 +70,7 @@ func (c *counter) plot() Plot {
 	p := newPlot(c.workEnd())
 	at := func(t time.Duration) *Point { return &p.Points[min(t, p.Length)/p.Step] }
 	for i, e := range c.lock.Resource.Accepted {
-		t, value := c.timeOfEffect(e), c.r.Rules.Shown(e.Event.Value)
+		t, value := c.meter.TimeOfEffect(e), c.r.Rules.Shown(e.Event.Value)
 		point := at(t)
 		point[0], point[1] = int64(i+1), value
 		if c.harm(e) > 0 {
@@ -79,7 +79,7 @@ func (c *counter) plot() Plot {
 	}
 	for _, e := range c.r.Ledger {
 		if e.Event.Result == history.Refused {
-			p.Refused = append(p.Refused, [2]int64{c.timeOfEffect(e).Milliseconds(), c.r.Rules.Shown(e.Event.Value)})
+			p.Refused = append(p.Refused, [2]int64{c.meter.TimeOfEffect(e).Milliseconds(), c.r.Rules.Shown(e.Event.Value)})
 		}
 	}
 	for i := 1; i < len(p.Points); i++ {
@@ -87,18 +87,10 @@ func (c *counter) plot() Plot {
 			p.Points[i] = p.Points[i-1]
 		}
 	}
-	asking := map[string]time.Duration{} // by host: its first try since its last grant
-	for _, o := range c.lock.Acquires {
-		host := o.Call.Host
-		if _, ok := asking[host]; !ok {
-			asking[host] = o.Call.T
-		}
-		if o.Result() == history.OK {
-			wait, point := o.Ret.T-asking[host], at(o.Ret.T)
-			point[2] = max(point[2], wait.Milliseconds())
-			p.Waits.add(o.Ret.T, wait)
-			delete(asking, host)
-		}
+	for o, asked := range c.firstTries() {
+		wait, point := o.Ret.T-asked, at(o.Ret.T)
+		point[2] = max(point[2], wait.Milliseconds())
+		p.Waits.add(o.Ret.T, wait)
 	}
 	p.Waits.summarise()
 	for _, f := range c.faults {

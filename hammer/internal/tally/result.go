@@ -25,8 +25,8 @@ const (
 const Version = 1
 
 // Method rises when the faults change so much that their counts cannot be compared with earlier ones. In a file
-// without it, the faults of servers left rivals no time.
-const Method = 2
+// without it, the faults of servers left rivals no time. With 2, a stretched hold counted as work.
+const Method = 3
 
 // Result is a whole call. Its JSON form is File.
 type Result struct {
@@ -107,11 +107,18 @@ type Setup struct {
 	Machines int `json:"machines,omitempty"`
 	// Settings has a sentence for each way in which the servers and the client differ from their defaults.
 	Settings []string `json:"settings,omitempty"`
+	// These settings decide cells. Persistence is set for Redis, and DownAfter for Sentinels. SlowerTry is the time that we
+	// give a try of redsync, if that is above its default.
+	Persistence string        `json:"persistence,omitempty"`
+	DownAfter   time.Duration `json:"down_after,omitempty"`
+	SlowerTry   time.Duration `json:"slower_try,omitempty"`
+	// Voters is the number of servers of a lock that needs a majority of them.
+	Voters int `json:"voters,omitempty"`
 	// NotApplicable has the kinds of fault for which the lock has no part to hit.
 	NotApplicable []string `json:"not_applicable,omitempty"`
 	// Forced is only in files of earlier releases.
 	Forced map[string]string `json:"forced,omitempty"`
-	// Key is set if we have learned the key of the lock. Unseen says why we could not, so that the lock got no run.
+	// Key is set if we have learned the key of the lock. Unseen says why we could not, so that the lock got no fault.
 	Key    string   `json:"key,omitempty"`
 	Unseen *Problem `json:"unseen,omitempty"`
 	// AgainstSilence names the setting with which the client does not wait for a server that gives no answer.
@@ -144,6 +151,8 @@ type Counts struct {
 	// Won and Wasted count the tries for a free lock, away from faults: those that got it, and those after which nobody had it.
 	Won    int `json:"won,omitempty"`
 	Wasted int `json:"unwon,omitempty"`
+	// Bare counts those of Won that had only a bare majority of the servers.
+	Bare int `json:"bare_majorities,omitempty"`
 	// WrongWrites counts the writes that undid others, or broke a rule of the workload. Damage counts the findings
 	// about wrong data. Such a finding can also be a write that has raised the counter again.
 	WrongWrites int `json:"wrong_writes,omitempty"`

@@ -12,6 +12,7 @@ import (
 	"lockchaos/history"
 	"lockchaos/host"
 	"lockchaos/internal/duration"
+	"lockchaos/internal/outage"
 )
 
 // This file finds the times in which single workers had no service. It reads only what their clients told them.
@@ -38,7 +39,7 @@ const Patience = 70 * time.Second
 
 // If no call has failed, a time without service counts from these lengths on.
 const (
-	leastAbsence       = 500 * time.Millisecond
+	leastAbsence       = outage.Prompt
 	leastAfterFailover = 100 * time.Millisecond // if we have caused it
 )
 
@@ -70,7 +71,7 @@ func (c *counter) absences() (all []Absence) {
 			took = append(took, c.took(o))
 		}
 		if o.Call.Do == history.Acquire && o.Result() != history.OK && o.Result() != history.Refused { // it may have left its key
-			taken = append(taken, period{o.Call.T, o.Ret.T + c.ttl()})
+			taken = append(taken, period{From: o.Call.T, To: o.Ret.T + c.ttl()})
 		}
 	}
 	if took == nil {
@@ -93,7 +94,8 @@ func (c *counter) absences() (all []Absence) {
 func (c *counter) isUsual(o *facts.Op) bool {
 	f := c.move()
 	isBeforeMove := f == nil || f.strike().Start == nil || o.Ret.Seq < f.strike().Start.Seq
-	return isBeforeMove && o.Ret.Code != history.CodeNoAnswer
+	isCalm := f != nil || c.activeFault(facts.Pos(o.Call), facts.Pos(o.Ret)) == nil
+	return isBeforeMove && isCalm && o.Ret.Code != history.CodeNoAnswer
 }
 
 func byNumber(a, b string) int { return cmp.Or(len(a)-len(b), cmp.Compare(a, b)) }
@@ -108,7 +110,7 @@ func (l listener) absencesOf(worker string, calls []*facts.Op) (all []Absence) {
 		t := l.troubleOf(o)
 		isFirst := i == 0 && len(calls) > 1 // it opens the connection
 		if t != nil && !isFirst {
-			open = cmp.Or(open, &Absence{Worker: worker, From: l.asked(o)})
+			open = cmp.Or(open, &Absence{Worker: worker, From: l.meter.Asked(o)})
 			if t.failed || !hasFailed {
 				open.Error = t.words
 			}

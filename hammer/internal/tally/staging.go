@@ -87,16 +87,16 @@ func (c *counter) journal(absences []Absence) *Journal {
 	var stalls []period
 	for _, e := range c.r.Stalls {
 		if length := time.Duration(e.Value); length >= leastAbsence {
-			stalls = append(stalls, period{e.T - length, e.T})
+			stalls = append(stalls, period{From: e.T - length, To: e.T})
 		}
 	}
 	for _, p := range merged(stalls) {
-		d.Blind = keep(d, d.Blind, Span{p.from, p.to - p.from})
+		d.Blind = keep(d, d.Blind, Span{p.From, p.To - p.From})
 	}
 	answers := c.answers()
 	for _, a := range absences {
 		d.To = max(d.To, a.From+a.Length)
-		if a.Never || a.Length < leastAbsence || !c.isOnlyStall(period{a.From, a.From + a.Length}, answers) {
+		if a.Never || a.Length < leastAbsence || !c.isOnlyStall(period{From: a.From, To: a.From + a.Length}, answers) {
 			d.Absences = keep(d, d.Absences, a)
 		}
 	}
@@ -208,7 +208,7 @@ func (d *Journal) trial(last Stoppage) Trial {
 // signsOfFailover returns when the workers met a new primary, or an outage that a new connection or their own calls confirm.
 func (c *counter) signsOfFailover(d *Journal) (all []time.Duration) {
 	for _, at := range d.NewPrimaries {
-		if len(c.work) > 0 && at > c.work[0].from {
+		if len(c.meter.Jobs) > 0 && at > c.meter.Jobs[0].From {
 			all = append(all, at)
 		}
 	}
@@ -266,7 +266,7 @@ func (x *conflict) overlap() Overlap {
 func (c *counter) episodes(pairs []pair) periods {
 	var all []period
 	for _, p := range pairs {
-		all = append(all, period{p.rival.Got(), p.rival.Got() + max(2*time.Second, c.ttl())})
+		all = append(all, period{From: p.rival.Got(), To: p.rival.Got() + max(2*time.Second, c.ttl())})
 	}
 	return merged(all)
 }
@@ -276,7 +276,7 @@ func (c *counter) unseenCause(p pair, hold facts.Interval, episodes periods) cau
 	if hold.EndT-hold.StartT > c.ttl() && p.rival.Got()-hold.StartT > c.ttl() {
 		return c.lateByItself(p.first, hold, p.rival.Got())
 	}
-	return cause{kind: Unseen, episode: slices.IndexFunc(episodes, func(e period) bool { return e.to >= p.rival.Got() })}
+	return cause{kind: Unseen, episode: slices.IndexFunc(episodes, func(e period) bool { return e.To >= p.rival.Got() })}
 }
 
 // FailoverMet returns the kind of failover that the stranded workers of a lock behave like: they hang, or get errors.

@@ -105,24 +105,21 @@ func (c *counter) stoppages(answers []Answer) (all []Stoppage) {
 	}
 	explained := slices.DeleteFunc(slices.Clone(answers), func(a Answer) bool { return a.Cause == "" || a.Cause == OldPrimary })
 	for _, p := range c.faultTimes(nil) {
-		explained = append(explained, Answer{Span: Span{p.from, p.length()}, Cause: OurFault})
+		explained = append(explained, Answer{Span: Span{p.From, p.Length()}, Cause: OurFault})
 	}
 	explained = append(explained, c.keyTimes()...)
 	began := c.lock.Acquires[0].Call.T
 	wasHeldBack := c.notes(history.CodeHeldTooLong) != nil
-	gaps := c.between(began, c.lastReturn())
+	gaps := c.meter.Standstills(period{From: began, To: c.lastReturn()})
 	for i, gap := range gaps {
 		least := leastAbsence
-		if gap.from == began { // the clients connect first
+		if i == 0 { // the clients connect first
 			least *= 2
 		}
-		if gap.length() >= least {
-			gap = c.sinceServed(gap)
-		}
-		if gap.length() < least || c.isOnlyStall(gap, answers) {
+		if gap.Length() < least || c.isOnlyStall(gap, answers) {
 			continue
 		}
-		s := Stoppage{Span{gap.from, gap.length()}, c.causesIn(gap, explained), i == len(gaps)-1}
+		s := Stoppage{Span{gap.From, gap.Length()}, c.causesIn(gap, explained), i == len(gaps)-1}
 		mayBePacing := wasHeldBack && !slices.ContainsFunc(s.Causes, func(a Answer) bool { return a.Cause != Client })
 		if !mayBePacing {
 			all = append(all, s)
@@ -133,8 +130,8 @@ func (c *counter) stoppages(answers []Answer) (all []Stoppage) {
 
 // isOnlyStall reports whether this machine stalled for most of a time, and no new connection met a problem in it.
 func (c *counter) isOnlyStall(p period, answers []Answer) bool {
-	showsProblem := func(a Answer) bool { return a.Cause != "" && a.From < p.to && p.from < a.From+a.Length }
-	return c.stalled(p.from, p.to) > p.length()/2 && !slices.ContainsFunc(answers, showsProblem)
+	showsProblem := func(a Answer) bool { return a.Cause != "" && a.From < p.To && p.From < a.From+a.Length }
+	return c.stalled(p.From, p.To) > p.Length()/2 && !slices.ContainsFunc(answers, showsProblem)
 }
 
 func (c *counter) lastReturn() (last time.Duration) {
@@ -146,37 +143,14 @@ func (c *counter) lastReturn() (last time.Duration) {
 	return last
 }
 
-// sinceServed leaves out the start of a gap, in which the workers rested or waited for our limit on the rate. A refusal
-// before the last holder has released the lock is no sign of an outage.
-func (c *counter) sinceServed(gap period) period {
-	free := gap.from
-	for _, g := range c.lock.Grants {
-		if g.Released() && g.Releases[0].Ret != nil && g.Releases[0].Ret.T < gap.from+leastAbsence {
-			free = max(free, g.Releases[0].Ret.T)
-		}
-	}
-	first := gap.to
-	for _, o := range c.lock.Acquires {
-		asked := c.asked(o)
-		hasEnded := o.Ret != nil && o.Ret.T <= gap.from
-		if !hasEnded && (o.Result() != history.Refused || asked >= free) {
-			first = min(first, asked)
-		}
-	}
-	return period{max(gap.from, first), gap.to}
-}
-
-// asked returns when a call would have begun if it had not waited for our limit on the rate.
-func (c *counter) asked(o *facts.Op) time.Duration { return o.Call.T + c.paced[o.ID] }
-
-func (c *counter) took(o *facts.Op) time.Duration { return o.Took() - c.paced[o.ID] }
+func (c *counter) took(o *facts.Op) time.Duration { return o.Took() - c.meter.Paced[o.ID] }
 
 // causesIn gives each moment of a gap to the first answer that covers it.
 func (c *counter) causesIn(gap period, explained []Answer) (all []Answer) {
 	const step = 100 * time.Millisecond
-	explained = slices.DeleteFunc(slices.Clone(explained), func(a Answer) bool { return a.From > gap.to || a.From+a.Length < gap.from })
+	explained = slices.DeleteFunc(slices.Clone(explained), func(a Answer) bool { return a.From > gap.To || a.From+a.Length < gap.From })
 	refusals := c.refusalTimes(gap)
-	for t := gap.from; t < gap.to; t += step {
+	for t := gap.From; t < gap.To; t += step {
 		now := Answer{Cause: Client}
 		if i := slices.IndexFunc(explained, func(a Answer) bool { return a.From <= t && t < a.From+a.Length }); i >= 0 {
 			now = explained[i]
@@ -188,7 +162,7 @@ func (c *counter) causesIn(gap period, explained []Answer) (all []Answer) {
 		if i < 0 {
 			i, all = len(all), append(all, Answer{Span{From: t}, now.Cause, now.Said})
 		}
-		all[i].Length += min(step, gap.to-t)
+		all[i].Length += min(step, gap.To-t)
 	}
 	isUnsure := func(a Answer) bool { return (a.Cause == Client || a.Cause == LeftoverKey) && a.Length < sureAfter }
 	slices.SortStableFunc(all, func(a, b Answer) int { return cmp.Compare(a.From+a.Length, b.From+b.Length) })
@@ -199,13 +173,13 @@ func (c *counter) causesIn(gap period, explained []Answer) (all []Answer) {
 func (c *counter) refusalTimes(gap period) periods {
 	var all periods
 	for _, e := range c.r.Ledger {
-		if e.Grant == nil || e.Event.Result != history.Refused || e.Grant.Got() < gap.from || e.Grant.Got() > gap.to {
+		if e.Grant == nil || e.Event.Result != history.Refused || e.Grant.Got() < gap.From || e.Grant.Got() > gap.To {
 			continue
 		}
 		if all == nil {
-			all = periods{{e.Grant.Got(), 0}}
+			all = periods{{From: e.Grant.Got()}}
 		}
-		all[0].to = max(all[0].to, e.Grant.Got()+c.ttl())
+		all[0].To = max(all[0].To, e.Grant.Got()+c.ttl())
 	}
 	return all
 }

@@ -95,6 +95,7 @@ func (c *Counts) addNumbers(run *Counts) {
 	c.Handovers += run.Handovers
 	c.Held += run.Held
 	c.Won += run.Won
+	c.Bare += run.Bare
 	c.Wasted += run.Wasted
 	c.WrongWrites += run.WrongWrites
 	c.Damage += run.Damage

@@ -58,7 +58,7 @@ func (c *counter) timeline(x *conflict, holds []facts.Interval) Timeline {
 		}
 	}
 	for _, e := range c.r.Ledger {
-		at := c.timeOfEffect(e)
+		at := c.meter.TimeOfEffect(e)
 		switch ms := at.Milliseconds(); {
 		case at < from || at > to:
 		case e.Event.Result != history.OK:
@@ -80,15 +80,6 @@ func (c *counter) leaseEnd(g *facts.Grant, hold facts.Interval) time.Duration {
 		return 0
 	}
 	return end
-}
-
-// timeOfEffect returns when an operation reached the resource. A delayed write takes effect just before its reply.
-func (c *counter) timeOfEffect(e *facts.Entry) time.Duration {
-	at := c.r.TimeOf(e.After)
-	if e.Op.Ret != nil {
-		return max(at, min(e.Op.Ret.T, c.r.TimeOf(e.Before)))
-	}
-	return at
 }
 
 func (c *counter) lanes(holds []facts.Interval) (lanes []Lane) {

@@ -1,0 +1,126 @@
+package answer
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"lockchaos/cluster"
+	"lockchaos/hammer/internal/plan"
+	"lockchaos/hammer/internal/tally"
+	"lockchaos/internal/column"
+	"lockchaos/internal/duration"
+	"lockchaos/internal/plural"
+	"lockchaos/internal/tolerance"
+)
+
+// This file has what a reader must know beside the table, before they compare two cells.
+
+// conditions lists each setting that decides a cell, with its stock value.
+func (t table) conditions() []string {
+	s := t.r.Settings
+	var all []string
+	if slices.ContainsFunc(t.r.Kinds(), func(k *plan.Kind) bool { return !k.OfHolder }) && t.r.HasTrials() {
+		all = slices.Concat(t.byValue(downAfter), t.byValue(persistence), []string{t.stretchedHold()})
+	}
+	if slices.Contains(s.Faults, plan.LaggingCrash.Name) && s.LaggingTTL != s.TTL {
+		all = append(all, `In the row "replicas lag", the lease is `+duration.Exact(s.LaggingTTL)+", to outlast the failover.")
+	}
+	all = append(all, t.byValue(t.slowerTry)...)
+	if all == nil {
+		return nil
+	}
+	for i := range all {
+		all[i] = "- " + all[i]
+	}
+	return append([]string{"These settings decide cells:"}, all...)
+}
+
+// byValue joins the locks that have the same sentence. The sentence has a %s for their names, or is "".
+func (t table) byValue(sentence func(*tally.Lock) string) (all []string) {
+	for _, l := range t.locks {
+		same := names(t.locks, func(other *tally.Lock) bool { return sentence(other) == sentence(l) })
+		if sentence(l) == "" || same[0] != l.Name {
+			continue
+		}
+		if len(same) == len(t.locks) && len(same) > 1 {
+			same = []string{"each lock"}
+		}
+		all = append(all, fmt.Sprintf(sentence(l), plural.List(same, "and")))
+	}
+	return all
+}
+
+func downAfter(l *tally.Lock) string {
+	if l.DownAfter == 0 {
+		return ""
+	}
+	return "--down-after is " + duration.Exact(l.DownAfter) + " for %s (stock: " + duration.Exact(column.StockDownAfter) + "). No failover is faster."
+}
+
+func persistence(l *tally.Lock) string {
+	switch l.Persistence {
+	case cluster.PersistNone:
+		return "--persistence is none for %s (stock: only snapshots). A dead server comes back without its lock and its tokens."
+	case cluster.PersistEverySec, cluster.PersistAlways:
+		return "--persistence is " + l.Persistence + " for %s (stock: only snapshots)."
+	}
+	return ""
+}
+
+func (t table) slowerTry(l *tally.Lock) string {
+	if l.SlowerTry == 0 {
+		return ""
+	}
+	return "With %s, a try of redsync may take " + duration.Exact(l.SlowerTry) + " (stock: " + duration.Exact(t.r.Settings.TTL/20) + ")."
+}
+
+func (t table) stretchedHold() string {
+	s := t.r.Settings
+	words := fmt.Sprintf("To find a second holder, a server fails during a hold of %s (--work: %s).", duration.Exact(plan.Times{TTL: s.TTL}.Hold()), workOf(s))
+	if t.r.Method < tally.Method {
+		return words + " An earlier release counted that hold as work, so outages may be longer."
+	}
+	return words + " Separate tries measure the outage, with --work."
+}
+
+func workOf(s tally.Settings) string {
+	if s.LeastWork == s.MostWork {
+		return duration.Exact(s.MostWork)
+	}
+	return duration.Exact(s.LeastWork) + " to " + duration.Exact(s.MostWork)
+}
+
+// onBareMajorities says how often the condition of some rows holds by itself.
+func (t table) onBareMajorities() (all []string) {
+	for _, l := range t.locks {
+		var bare, grants int
+		for _, row := range l.Rows {
+			bare, grants = bare+row.Bare, grants+row.Won
+		}
+		if l.Voters > 0 && grants > 0 {
+			all = append(all, fmt.Sprintf("A bare majority is %d of %d servers. Workers that ask at once can cause one without any fault: with %s, %d of %s had one.",
+				l.Voters/2+1, l.Voters, l.Name, bare, plural.Count(grants, "such holder")))
+		}
+	}
+	return all
+}
+
+// onLostReleases explains an outage that is much longer than its failover.
+func (t table) onLostReleases() (all []string) {
+	for _, l := range t.locks {
+		var waited []tally.Trials
+		for _, k := range []*plan.Kind{plan.Crash, plan.ServerPause} {
+			x := l.Cell(k).WithWork(tally.Back).Sum()
+			isALease := (x.Longest - t.r.Settings.TTL).Abs() < time.Second+t.r.Settings.MostWork
+			if l.DownAfter > 0 && isALease && x.Unanswered > 0 && x.Longest-x.Unanswered > tolerance.LeastOutage(t.r.Settings.TTL) {
+				waited = append(waited, x)
+			}
+		}
+		if waited != nil {
+			all = append(all, fmt.Sprintf("With %s, the failover took %s. The workers then waited until %s, for the lease of a holder whose release had not reached the new master.",
+				l.Name, duration.Seconds(waited[0].Unanswered), duration.Seconds(waited[0].Longest)))
+		}
+	}
+	return all
+}
