@@ -7,8 +7,6 @@ import (
 	"strings"
 	"syscall"
 	"testing"
-
-	"lockchaos/internal/testtier"
 )
 
 func (s *server) appendOnly() string { return "sh append-only.sh " + s.address() }
@@ -37,27 +35,29 @@ func expectDurable(t *testing.T, s *server, earlier ...func(*server) int) {
 
 // After the mishap, the server restarts unnoticed and takes more writes. Then the operator runs the script again.
 func TestAppendOnlyFailsAtEachStep(t *testing.T) {
-	testtier.In(t, testtier.Long)
-	t.Parallel()
-	for _, mishap := range mishaps() {
-		t.Run(mishap, func(t *testing.T) {
-			t.Parallel()
-			for at := 1; ; at++ {
-				s := newGroup(t, 0, 0, "requirepass secret", "save 3600 1").servers[0]
-				before := s.writes()
-				_, steps := s.withMishap(s.appendOnly(), mishap, at)
-				until(t, "the server may exit", func() bool { return s.number("INFO persistence", "aof_rewrite_in_progress") == 0 })
-				s.restartCleanly()
-				after := s.writes()
-				s.shell(s.appendOnly()).succeeds()
-				expectDurable(t, s, before, after)
-				s.kill()
-				if len(steps) < at {
-					return
-				}
+	eachMishap(t, func(t *testing.T, mishap, saving string) {
+		for at := 1; ; at++ {
+			s := newGroup(t, 0, 0, "requirepass secret", "save 3600 1").servers[0]
+			before := s.writes()
+			_, steps := s.withMishap(s.appendOnly(), mishap, at, saving)
+			until(t, "the server may exit", func() bool { return s.number("INFO persistence", "aof_rewrite_in_progress") == 0 })
+			s.restartCleanly()
+			after := s.writes()
+			s.obey(s.appendOnly(), saving)
+			expectDurable(t, s, before, after)
+			s.kill()
+			if len(steps) < at {
+				return
 			}
-		})
-	}
+		}
+	})
+}
+
+func TestAppendOnlySavesWhenAsked(t *testing.T) {
+	t.Parallel()
+	s := newGroup(t, 0, 0).servers[0]
+	s.shell(s.appendOnly(), "REWRITE=1").succeeds()
+	expectDurable(t, s)
 }
 
 // A crash must find the snapshot, because the first append-only file is incomplete.
@@ -66,7 +66,7 @@ func TestAppendOnlyTwiceDuringTheFirstRewrite(t *testing.T) {
 	s := newGroup(t, 0, 0).servers[0]
 	s.send("CONFIG SET rdb-key-save-delay 500000")
 	s.send("CONFIG SET appendonly yes")
-	s.withMishap(s.appendOnly(), "KILL", 1)
+	s.withMishap(s.appendOnly(), "KILL", 1, "REWRITE=1")
 	s.restart()
 	if got, _ := s.ask("GET token"); got != "4711" {
 		t.Error("the snapshot is lost")
@@ -79,7 +79,7 @@ func TestAppendOnlyWithoutRoomOnTheDisk(t *testing.T) {
 	s.command = "sh -c 'ulimit -f 64 && exec " + s.command + "'"
 	s.restart()
 	s.send("SETRANGE large 1000000 x")
-	s.shell(s.appendOnly()).failsWith("cannot write the append-only file")
+	s.shell(s.appendOnly(), "REWRITE=1").failsWith("cannot write the append-only file")
 	if s.number("INFO persistence", "aof_enabled") != 0 || slices.Contains(s.lines(), "appendonly yes") {
 		t.Error("the append-only file is still on")
 	}
@@ -97,20 +97,14 @@ func TestAppendOnlyWithAReadOnlyConfig(t *testing.T) {
 	t.Parallel()
 	s := newGroup(t, 0, 0, "save 3600 1").servers[0]
 	s.withoutConfigFile()
-	s.shell(s.appendOnly()).failsWith("NO_REWRITE")
+	s.shell(s.appendOnly(), "REWRITE=1").failsWith("cannot write its config file")
 	if files, _ := filepath.Glob(filepath.Join(filepath.Dir(s.config), "append*")); files != nil {
 		t.Error("the script has begun:", files)
 	}
-	first := s.shell(s.appendOnly(), "NO_REWRITE=1")
-	first.succeeds()
+	s.shell(s.appendOnly(), "REWRITE=1", "NO_REWRITE=1").succeeds()
 	s.restartCleanly()
 	lostOn := s.writes()
-	for line := range strings.Lines(first.output) {
-		if strings.HasPrefix(line, "  ") {
-			s.write(append(s.lines(), strings.TrimSpace(line)))
-		}
-	}
-	s.shell(s.appendOnly(), "NO_REWRITE=1").succeeds()
+	s.obey(s.appendOnly())
 	expectDurable(t, s, lostOn)
 }
 
@@ -120,7 +114,7 @@ func TestAppendOnlyNoticesARestart(t *testing.T) {
 	gate := filepath.Join(t.TempDir(), "gate")
 	done := make(chan ended)
 	go func() {
-		e, _ := s.withMishap(s.appendOnly(), "touch "+gate+"; while [ -e "+gate+" ]; do sleep 0.1; done", 3)
+		e, _ := s.withMishap(s.appendOnly(), "touch "+gate+"; while [ -e "+gate+" ]; do sleep 0.1; done", 2)
 		done <- e
 	}()
 	until(t, "the file is written", func() bool { _, err := os.Stat(gate); return err == nil })

@@ -13,19 +13,16 @@ import (
 	"lockchaos/internal/testtier"
 )
 
-// sentinelUser has enough rights for Valkey's own failover.
-const sentinelUser = "user sentinel on >watch allchannels +multi +slaveof +ping +exec +subscribe +config +role +publish +info +client +script +failover"
-
 // production returns a group with passwords and append-only files.
 func production(t *testing.T, replicas int, downAfter time.Duration) *group {
-	g := newGroup(t, replicas, 0, "requirepass secret", "masterauth secret", "appendonly yes", sentinelUser)
-	g.watch(t, 3, "requirepass other", "sentinel auth-user locks sentinel", "sentinel auth-pass locks watch",
+	g := newGroup(t, replicas, 0, "requirepass secret", "masterauth secret", "appendonly yes")
+	g.watch(t, 3, "requirepass other", "sentinel auth-pass locks secret",
 		fmt.Sprint("sentinel down-after-milliseconds locks ", downAfter.Milliseconds()), "sentinel failover-timeout locks 10000")
 	return g
 }
 
-// lastCheck is the number of commands that the script sends before its first change, if the master has two replicas.
-const lastCheck = 7
+// lastCheck is the number of steps before the first change.
+const lastCheck = 4
 
 const sentinelAuth = "SENTINEL_AUTH=other"
 
@@ -105,35 +102,27 @@ func (g *group) expectSurvival(t *testing.T, keys []string) {
 
 // After each mishap, the operator runs the script again, and restarts the old master.
 func TestPlannedFailoverFailsAtEachStep(t *testing.T) {
-	testtier.In(t, testtier.Long)
-	t.Parallel()
-	for _, mishap := range mishaps() {
-		t.Run(mishap, func(t *testing.T) {
-			t.Parallel()
-			g := production(t, 2, 8*time.Second)
-			stop := g.writeEverywhere(t)
-			for at, isLast := stride(), false; !isLast; at += stride() {
-				old := g.awaitMaster(t)
-				g.awaitSentinels(t)
-				e, steps := old.withMishap(g.plannedFailover(old), mishap, at, sentinelAuth)
-				isLast = len(steps) < at
-				if strings.Contains(e.output, "has not changed the master") || strings.Contains(e.output, "is still the master") {
-					if g.awaitMaster(t) != old {
-						t.Fatal("the master has changed")
-					}
-					continue
+	eachMishap(t, func(t *testing.T, mishap, saving string) {
+		g := production(t, 2, 8*time.Second)
+		stop := g.writeEverywhere(t)
+		for at, isLast := stride(), false; !isLast; at += stride() {
+			old := g.awaitMaster(t)
+			g.awaitSentinels(t)
+			e, steps := old.withMishap(g.plannedFailover(old), mishap, at, sentinelAuth, saving)
+			isLast = len(steps) < at
+			if strings.Contains(e.output, "has not changed the master") || strings.Contains(e.output, "is still the master") {
+				if g.awaitMaster(t) != old {
+					t.Fatal("the master has changed")
 				}
-				old.shell(g.plannedFailover(old), sentinelAuth).succeeds()
-				old.restart()
-				if old.isMaster() {
-					t.Fatal("the old master has restarted as a master")
-				}
+				continue
 			}
-			keys := stop()
-			expectKeys(t, g.awaitMaster(t), keys)
-			g.expectSurvival(t, keys)
-		})
-	}
+			old.obey(g.plannedFailover(old), sentinelAuth, saving)
+			expectRestartAsReplica(t, old)
+		}
+		keys := stop()
+		expectKeys(t, g.awaitMaster(t), keys)
+		g.expectSurvival(t, keys)
+	})
 }
 
 // Nobody runs the script again after it has stopped the writes.
@@ -164,32 +153,123 @@ func TestPlannedFailoverTwice(t *testing.T) {
 	expectKeys(t, g.servers[1], stop())
 }
 
+// refuses expects that the script fails before it has paused a write, or changed a role or a config file.
+func (g *group) refuses(t *testing.T, call, reason string, env ...string) {
+	t.Helper()
+	old := g.servers[0]
+	before := g.configs()
+	old.shell(call, env...).failsWith(reason)
+	if sent := old.send("INFO commandstats"); strings.Contains(sent, "client|pause") || !old.isMaster() {
+		t.Fatalf("the writes were stopped, although %s", reason)
+	}
+	if slices.ContainsFunc(g.servers[1:], (*server).isMaster) || !slices.Equal(before, g.configs()) {
+		t.Fatalf("a role or a config file has changed, although %s", reason)
+	}
+}
+
+func (g *group) configs() (lines []string) {
+	for _, s := range g.servers {
+		lines = append(lines, s.lines()...)
+	}
+	return lines
+}
+
 func TestPlannedFailoverChecksFirst(t *testing.T) {
 	testtier.In(t, testtier.CI)
 	t.Parallel()
 	g := production(t, 2, time.Minute)
-	old, stranger := g.servers[0], newServer(t, "", "requirepass secret")
-	refuses := func(call, reason string, env ...string) {
-		t.Helper()
-		old.shell(call, env...).failsWith(reason)
-		if !old.isMaster() || !stranger.isMaster() || g.servers[1].isMaster() || g.servers[2].isMaster() {
-			t.Fatalf("a role has changed, although %s", reason)
-		}
-	}
+	old, replica, stranger := g.servers[0], g.servers[1], newServer(t, "", "requirepass secret")
 	call := g.plannedFailover(old)
-	refuses(call, "See SENTINEL_AUTH")
-	refuses(call, "cannot send", sentinelAuth, "REDISCLI_AUTH=wrong")
-	refuses(g.plannedFailover(stranger), "knows no running server", sentinelAuth)
-	for _, c := range []struct{ setting, wrong, right string }{{"masterauth", "", "secret"}, {"replica-read-only", "no", "yes"}} {
-		old.ConfigSet(t.Context(), c.setting, c.wrong)
-		refuses(call, c.setting, sentinelAuth)
-		old.ConfigSet(t.Context(), c.setting, c.right)
+	g.refuses(t, call, "See SENTINEL_AUTH")
+	g.refuses(t, call, "cannot send", sentinelAuth, "REDISCLI_AUTH=wrong")
+	g.refuses(t, g.plannedFailover(stranger), "knows no running server", sentinelAuth)
+	for _, c := range []struct {
+		on                    *server
+		setting, wrong, right string
+	}{
+		{old, "masterauth", "", "secret"},
+		{old, "masterauth", "of-last-year", "secret"},
+		{old, "masteruser", "nobody", ""},
+		{old, "replica-read-only", "no", "yes"},
+		{replica, "min-replicas-to-write", "3", "2"},
+		{replica, "maxmemory", "1", "0"},
+	} {
+		c.on.ConfigSet(t.Context(), c.setting, c.wrong)
+		g.refuses(t, call, c.setting, sentinelAuth)
+		c.on.ConfigSet(t.Context(), c.setting, c.right)
 	}
-	g.servers[1].withoutConfigFile()
-	g.awaitMaster(t)
-	refuses(call, "NO_REWRITE", sentinelAuth)
-	g.awaitSentinels(t)
-	old.shell(call, sentinelAuth, "NO_REWRITE=1").succeeds()
+	old.shell(call, sentinelAuth).succeeds()
+}
+
+func TestPlannedFailoverRefusesIfTheSentinelsCannotPromote(t *testing.T) {
+	testtier.In(t, testtier.CI)
+	t.Parallel()
+	for reason, line := range map[string]string{
+		"does not know SLAVEOF":      `rename-command SLAVEOF ""`,
+		"may not send REPLICAOF":     `rename-command REPLICAOF ""`,
+		"a replica-priority above 0": "replica-priority 0",
+	} {
+		t.Run(line, func(t *testing.T) {
+			t.Parallel()
+			g := newGroup(t, 1, 2, line)
+			g.refuses(t, g.plannedFailover(g.servers[0]), reason)
+		})
+	}
+}
+
+func TestPlannedFailoverWithASentinelThatLacksARight(t *testing.T) {
+	testtier.In(t, testtier.CI)
+	t.Parallel()
+	g := newGroup(t, 1, 0, "user sentinel on >watch allchannels +@all -config")
+	g.watch(t, 2, "sentinel auth-user locks sentinel", "sentinel auth-pass locks watch")
+	old := g.servers[0]
+	if _, err := old.ask("ACL DRYRUN sentinel PING"); err != nil { // Redis 6.2
+		old.shell(g.plannedFailover(old), "NO_REWRITE=1").failsWith("takes writes again")
+		return
+	}
+	g.refuses(t, g.plannedFailover(old), "the Sentinels cannot promote", "NO_REWRITE=1")
+}
+
+func TestPlannedFailoverRefusesAStalledSentinel(t *testing.T) {
+	testtier.In(t, testtier.CI)
+	t.Parallel()
+	g := newGroup(t, 1, 2)
+	sentinel := g.sentinels[0]
+	_ = sentinel.process.Process.Signal(syscall.SIGSTOP)
+	time.Sleep(2500 * time.Millisecond) // a Sentinel tilts after 2 s
+	_ = sentinel.process.Process.Signal(syscall.SIGCONT)
+	until(t, "the Sentinel has noticed", func() bool { return sentinel.number("INFO sentinel", "sentinel_tilt") == 1 })
+	g.refuses(t, g.plannedFailover(g.servers[0]), "sentinel_tilt")
+}
+
+// No check can see that the Sentinels use a name which the servers do not know.
+func TestPlannedFailoverGoesBackAfterARefusedPromotion(t *testing.T) {
+	testtier.In(t, testtier.CI)
+	t.Parallel()
+	g := newGroup(t, 2, 0)
+	g.watch(t, 2, "sentinel rename-command locks SLAVEOF FOLLOW")
+	old, stop := g.servers[0], g.writeEverywhere(t)
+	old.shell(g.plannedFailover(old)).failsWith("is still the master, and takes writes again")
+	expectKeys(t, g.awaitMaster(t), stop())
+	old.restart()
+	if !old.isMaster() {
+		t.Error("the master has restarted as a replica")
+	}
+}
+
+// The Sentinel of the call dies after it has accepted the failover.
+func TestPlannedFailoverTurnsToAnotherSentinel(t *testing.T) {
+	testtier.In(t, testtier.Long)
+	t.Parallel()
+	g := production(t, 2, 5*time.Second)
+	old, stop := g.servers[0], g.writeEverywhere(t)
+	e, steps := old.withMishap(g.plannedFailover(old), fmt.Sprint("kill -KILL ", g.sentinels[0].process.Process.Pid), lastCheck+4, sentinelAuth)
+	e.succeeds()
+	if !strings.HasSuffix(steps[lastCheck+3], "FAILOVER locks") || !strings.Contains(e.output, "Writes are still stopped") {
+		t.Errorf("the steps are %q, and the script says:\n%s", steps, e.output)
+	}
+	g.sentinels = g.sentinels[1:]
+	expectKeys(t, g.awaitMaster(t), stop())
 }
 
 // The script was killed after it had stopped the writes, and the Sentinels have promoted a replica with old data.

@@ -52,14 +52,14 @@ func (o *operator) take(words string) {
 		}
 	case begins("Then write into the config file of each server, in place of any other value"):
 		for _, s := range o.servers {
-			s.write(append(slices.DeleteFunc(s.lines(), func(line string) bool { return setsOneOf(line, quoted) }), quoted...))
+			s.set(quoted...)
 		}
-	case begins("Back up the data of each server, and run"):
+	case begins("Back up the data of each server, and run") && strings.Contains(words, "Then add the lines that it prints"):
 		for _, s := range o.servers {
-			s.shell(strings.Replace(quoted[0], "HOST:PORT", s.address(), 1)).succeeds()
+			s.obey(strings.Replace(quoted[0], "HOST:PORT", s.address(), 1))
 		}
 	case begins("In place of SENTINEL FAILOVER, run"):
-		o.servers[0].shell(strings.NewReplacer("MASTER_HOST:PORT", o.servers[0].address(), "SENTINEL_HOST:PORT", o.sentinels[0].address()).Replace(quoted[0])).succeeds()
+		o.servers[0].obey(strings.NewReplacer("MASTER_HOST:PORT", o.servers[0].address(), "SENTINEL_HOST:PORT", o.sentinels[0].address()).Replace(quoted[0]))
 	case begins("Without systemd, start each server with"):
 		for _, s := range o.servers {
 			s.command = strings.Replace(quoted[0], "START_COMMAND", s.command, 1)

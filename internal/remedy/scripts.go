@@ -28,7 +28,7 @@ func Call(name string) string {
 }
 
 func writeScript(name string) Step {
-	return step("Get the script with `chaos init %s`. Its head explains passwords, TLS and read-only config files.", name)
+	return step("Get the script with `chaos init %s`. Its head explains passwords, TLS and config files.", name)
 }
 
 // Handover replaces a master without a moment in which two servers take writes.

@@ -36,7 +36,7 @@ func NoEviction() Remedy {
 
 // SyncEachWrite makes a server answer only when the write is on its disk.
 func SyncEachWrite() Remedy {
-	run := step("Back up the data of each server, and run `%s` for it. Do not edit its config first: a restart would then lose the data.", Call(AppendOnly))
+	run := step("Back up the data of each server, and run `%s` for it. Then add the lines that it prints to the config. Do not edit the config first: a restart would then lose the data.", Call(AppendOnly))
 	return Remedy{
 		Name: "sync", Title: "Sync each write to the disk",
 		Steps: []Step{

@@ -53,15 +53,25 @@ func newServer(t *testing.T, flags string, lines ...string) *server {
 	s := &server{t: t, port: freePort(), config: filepath.Join(dir, "redis.conf")}
 	s.command = fmt.Sprint(serverProgram, " ", s.config, " ", flags)
 	s.write(slices.Concat(lines, []string{"bind 127.0.0.1", "port " + s.port, "dir " + dir}))
-	for _, line := range lines {
-		if password, found := strings.CutPrefix(line, "requirepass "); found {
-			s.password = password
-		}
-	}
+	s.password = passwordIn(flags + " " + strings.Join(lines, " "))
 	s.Client = s.connect()
 	t.Cleanup(func() { s.kill(); s.Close() })
 	s.start()
+	t.Cleanup(s.restart) // no step and no script may leave a server that does not start
 	return s
+}
+
+// passwordIn finds the password in flags or lines, and in the file that they include.
+func passwordIn(settings string) string {
+	words := strings.Fields(strings.NewReplacer("'", "", "--", "").Replace(settings))
+	if i := slices.Index(words, "include"); i >= 0 {
+		included, _ := os.ReadFile(words[i+1]) // without it, the server does not start
+		words = append(words, strings.Fields(string(included))...)
+	}
+	if i := slices.Index(words, "requirepass"); i >= 0 {
+		return words[i+1]
+	}
+	return ""
 }
 
 func (s *server) address() string { return "127.0.0.1:" + s.port }
@@ -83,6 +93,12 @@ func (s *server) lines() []string {
 		s.t.Fatal(err)
 	}
 	return strings.Split(string(text), "\n")
+}
+
+// set writes lines into the config file, in place of any other value.
+func (s *server) set(lines ...string) {
+	others := slices.DeleteFunc(s.lines(), func(line string) bool { return setsOneOf(line, lines) })
+	s.write(append(others, lines...))
 }
 
 func (s *server) start() {
@@ -149,13 +165,18 @@ type group struct{ servers, sentinels []*server }
 
 // newGroup returns a master that has data, also in a snapshot.
 func newGroup(t *testing.T, replicas, sentinels int, lines ...string) *group {
+	return newGroupWith(t, "", replicas, sentinels, lines...)
+}
+
+// newGroupWith also has flags for each server.
+func newGroupWith(t *testing.T, flags string, replicas, sentinels int, lines ...string) *group {
 	lines = append(lines, "repl-diskless-sync-delay 0")
-	master := newServer(t, "", lines...)
+	master := newServer(t, flags, lines...)
 	g := &group{servers: []*server{master}}
 	master.send("MSET token 4711 other 1")
 	master.send("SAVE")
 	for range replicas {
-		g.servers = append(g.servers, newServer(t, "", append(lines, "replicaof 127.0.0.1 "+master.port)...))
+		g.servers = append(g.servers, newServer(t, flags, append(lines, "replicaof 127.0.0.1 "+master.port)...))
 	}
 	until(t, "the replicas follow", func() bool { return takes(t, master.Client, "joined", replicas) })
 	if sentinels > 0 {

@@ -34,6 +34,35 @@ func (s *server) shell(call string, env ...string) ended {
 	return ended{s.t, string(output), err}
 }
 
+// obey runs a script that must succeed, and writes the lines that it prints into the config file of the server.
+func (s *server) obey(call string, env ...string) {
+	s.t.Helper()
+	e := s.shell(call, env...)
+	e.succeeds()
+	for line := range strings.Lines(e.output) {
+		if strings.HasPrefix(line, "  ") {
+			s.set(strings.TrimSpace(line))
+		}
+	}
+}
+
+// waysToSave has the variable with which the operator saves the settings, and the one with which a script does.
+var waysToSave = []string{"REWRITE=", "REWRITE=1"}
+
+// eachMishap runs a test for each mishap and each way to save.
+func eachMishap(t *testing.T, test func(t *testing.T, mishap, saving string)) {
+	testtier.In(t, testtier.Long)
+	t.Parallel()
+	for _, mishap := range mishaps() {
+		for _, saving := range waysToSave {
+			t.Run(mishap+","+saving, func(t *testing.T) {
+				t.Parallel()
+				test(t, mishap, saving)
+			})
+		}
+	}
+}
+
 func (e ended) succeeds() {
 	e.t.Helper()
 	if e.err != nil {

@@ -30,7 +30,7 @@ func certificateFile(t *testing.T) string {
 	return path
 }
 
-// The operator has only the rights that the manual names. The Sentinel lacks those for Valkey's own failover.
+// The operator has only the rights that the manual names.
 func TestScriptsWithTLSAndFewRights(t *testing.T) {
 	testtier.In(t, testtier.CI)
 	t.Parallel()
@@ -53,7 +53,7 @@ func TestScriptsWithTLSAndFewRights(t *testing.T) {
 	g.awaitSentinels(t)
 
 	cli := cliProgram + " --tls --cacert " + file
-	env := []string{"REDISCLI_AUTH=own", "REDIS_CLI=" + cli + " --user operator", "SENTINEL_CLI=" + cli}
+	env := []string{"REDISCLI_AUTH=own", "REDIS_CLI=" + cli + " --user operator", "SENTINEL_CLI=" + cli, "REWRITE=1"}
 	stop := g.writeEverywhere(t)
 	old.shell("sh append-only.sh 127.0.0.1:"+oldPort, env...).succeeds()
 	old.shell(fmt.Sprint("sh planned-failover.sh locks 127.0.0.1:", oldPort, " 127.0.0.1:", sentinelPort), env...).succeeds()

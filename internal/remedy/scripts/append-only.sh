@@ -6,8 +6,10 @@
 #
 #   REDISCLI_AUTH  the password
 #   REDIS_CLI      the client with its options, such as "redis-cli --tls --cacert ca.pem --user admin"
-#   NO_REWRITE=1   do not write the config file. The script then prints the lines for you to add.
+#   REWRITE=1      also save the settings with CONFIG REWRITE. Without it, the script prints the lines for you to add.
 #
+# CONFIG REWRITE copies the settings of includes and of the start command into the config file. With a copied user or
+# module, the server no longer starts. A copied password outlives its change. The script cannot see either source.
 # Do not add "appendonly yes" to the config before the script has succeeded: the next restart would lose the data.
 # If the script is killed, run it again.
 set -u
@@ -16,6 +18,7 @@ server=$1
 cli=${REDIS_CLI:-$(command -v redis-cli || echo valkey-cli)}
 limit=$(command -v timeout >/dev/null && echo "timeout 60")
 remains="This run has changed no setting."
+[ -z "${NO_REWRITE:-}" ] || REWRITE=0
 
 fail() {
 	printf 'FAILED: %s\n%s\n' "$1" "$remains" >&2
@@ -59,7 +62,7 @@ await_file() {
 }
 
 save_config() {
-	[ -n "${NO_REWRITE:-}" ] || ask CONFIG REWRITE >/dev/null || fail "$server cannot write its config file. See NO_REWRITE in $0"
+	[ "${REWRITE:-}" != 1 ] || ask CONFIG REWRITE >/dev/null || fail "$server cannot write its config file. Leave out REWRITE=1"
 }
 
 run_id=
@@ -83,10 +86,11 @@ save_config
 read_info
 
 echo "$server syncs each write."
-if [ -z "${NO_REWRITE:-}" ]; then
+if [ "${REWRITE:-}" = 1 ]; then
 	echo "Its config file has these lines. If a template, an include or the start command sets them too, change that now:"
 else
-	echo "This lasts only until a restart. Add these lines to its config or start command now:"
+	echo "NOT SAVED: a restart undoes this, unless its config or start command has the lines below."
+	echo "Without the first line, it then loses each write since its last snapshot. Add the lines now:"
 fi
 printf '  %s\n' "appendonly yes" "appendfsync always" "no-appendfsync-on-rewrite no"
 echo "After such a change, run this script once more before you restart the server. That replaces a stale file."

@@ -3,6 +3,7 @@
 # question. Each step adds a line to the file STEPS. The script under test is the process SCRIPT.
 case " $* " in
 *" INFO "* | *" CONFIG GET "* | *" SENTINEL MASTER "* | *" GET-MASTER"* | *" REPLICAS "* | *" SENTINELS "*) step=0 ;;
+*" ACL "* | *" CLIENT LIST "* | *" SLAVEOF ") step=0 ;;
 *) echo "$*" >>"$STEPS" && step=$(wc -l <"$STEPS") ;;
 esac
 if [ "$MISHAP" = network ] && [ "$(wc -l <"$STEPS")" -ge "$AT" ]; then
