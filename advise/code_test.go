@@ -42,6 +42,17 @@ func printed(t *testing.T, name, language string) string {
 	return file
 }
 
+// People copy the code, so its limits are in its comments.
+func TestCodeOfVersionsAndTokensHasItsLimits(t *testing.T) {
+	for _, name := range []string{"counter", "document", "fence"} {
+		for _, limit := range []string{"lost reply", "only this row", "failover of the database"} {
+			if !strings.Contains(printed(t, name, "sql"), limit) {
+				t.Errorf("%s.sql does not say %q", name, limit)
+			}
+		}
+	}
+}
+
 // The printed code works on real servers: with empty tables, concurrent clients and a stale holder.
 func TestPrintedCode(t *testing.T) {
 	testtier.In(t, testtier.Languages) // psycopg2

@@ -119,7 +119,6 @@ var Cases = []Case{
 			"A holder that was paused past its lease overwrites nothing, and Redis has no token counter to lose.",
 		},
 		Limits: []string{
-			"If the answer to a write is lost, read again to see whether it was stored. A repeated call is refused.",
 			"The runs measure the version number. To measure a fence on reads and writes, run `./chaos run single/pause-after-acquire --guard none,fence-read --on sim`.",
 		},
 		Scenario: "single/pause-after-acquire", Guard: "version", Finding: "lost-update", Harm: "an update was lost",
@@ -191,7 +190,6 @@ var Cases = []Case{
 		},
 		Limits: []string{
 			"The database refuses the second of two writes, even if its client has the lock. That client must read again, and repeat its work.",
-			"If the answer to a write is lost, the client cannot tell its own change from that of another. Store a unique key with each change if it must not happen twice.",
 		},
 		Scenario: "single/pause-after-acquire", Guard: "version", Finding: "lost-update", Harm: "an update was lost",
 		Writes: withValue("writes (value: %d)"),
