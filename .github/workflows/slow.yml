@@ -4,6 +4,16 @@ on:
   workflow_dispatch:
 permissions: {contents: read}
 jobs:
+  vulnerabilities:
+    runs-on: ubuntu-latest
+    timeout-minutes: 30
+    container: golang:1.26-bookworm
+    steps:
+      - uses: actions/checkout@v6
+        with: {persist-credentials: false}
+      - run: git config --global --add safe.directory "$PWD"
+      - run: go install golang.org/x/vuln/cmd/govulncheck@v1.11.0
+      - run: git ls-files '*go.mod' | xargs dirname | xargs -I MODULE govulncheck -C MODULE ./...
   parts:
     runs-on: ubuntu-latest
     outputs: {parts: "${{ steps.list.outputs.parts }}"}
