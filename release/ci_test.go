@@ -221,44 +221,6 @@ func (s store) github(t *testing.T, name string, j *job) bool {
 	return ok
 }
 
-// gitlab runs one job of the GitLab example.
-func (s store) gitlab(t *testing.T, name string, protected bool, j *job) bool {
-	t.Helper()
-	type gitlabJob struct {
-		Before []string `yaml:"before_script"`
-		Script []string
-		After  []string `yaml:"after_script"`
-		Cache  []struct {
-			Key, Policy, When string
-			Paths             []string
-			Unprotect         bool
-		}
-	}
-	var jobs map[string]gitlabJob
-	j.parse(t, "locks/gitlab-ci.yml", &jobs)
-	g := jobs[name]
-	suffix := "-non_protected"
-	if protected {
-		suffix = "-protected"
-	}
-	for _, c := range g.Cache {
-		if c.Unprotect {
-			t.Errorf("%s: each branch can write the cache %s", name, c.Key)
-		}
-		s.restore(t, j, c.Key+suffix, c.Paths)
-	}
-	ok := j.sh(strings.Join(append(jobs[".locks"].Before, g.Script...), "\n"), "LOCKS_ACCEPT="+fmt.Sprint(j.accept))
-	if !j.sh(strings.Join(g.After, "\n")) {
-		t.Errorf("%s: after_script failed", name)
-	}
-	for _, c := range g.Cache {
-		if c.Policy != "pull" && (ok || c.When == "always") {
-			s.save(t, j, c.Key+suffix, c.Paths)
-		}
-	}
-	return ok
-}
-
 // The steps of the CI examples save a trend, post a comment, and fail only if a lock got worse.
 func TestCI(t *testing.T) {
 	testtier.In(t, testtier.Long)
@@ -281,12 +243,12 @@ func TestCI(t *testing.T) {
 			hub,
 		},
 		"gitlab": {
-			[]string{"CI_API_V4_URL=" + lab.url, "CI_PROJECT_ID=3", "CI_DEFAULT_BRANCH=main", "CI_MERGE_REQUEST_IID=7", "CI_JOB_NAME=locks/locks", "LOCKS_TOKEN=secret"},
+			[]string{"CI_API_V4_URL=" + lab.url, "CI_PROJECT_ID=3", "CI_PROJECT_PATH=o/r", "CI_OPEN_MERGE_REQUESTS=upstream/r!8,o/r!7", "CI_JOB_NAME=locks/locks", "LOCKS_TOKEN=secret"},
 			func(s store, j *job) bool {
 				defer nights.add(t, j)
-				return s.gitlab(t, "locks-nightly", true, j)
+				return s.gitlabNight(t, j)
 			},
-			func(s store, j *job) bool { return s.gitlab(t, "locks-merge-request", false, j) },
+			func(s store, j *job) bool { return s.gitlab(t, "locks-merge-request", "-non_protected", j) },
 			lab,
 		},
 	}

@@ -14,7 +14,7 @@ import (
 // nightlyJobs runs the nightly job of each CI service.
 var nightlyJobs = map[string]func(*testing.T, store, *job) bool{
 	"github": func(t *testing.T, s store, j *job) bool { return s.github(t, "nightly", j) },
-	"gitlab": func(t *testing.T, s store, j *job) bool { return s.gitlab(t, "locks-nightly", true, j) },
+	"gitlab": func(t *testing.T, s store, j *job) bool { return s.gitlabNight(t, j) },
 }
 
 // night describes the repository on one night, and what the job must say.

@@ -35,7 +35,7 @@ func newNights(api *comments) *nights {
 	type object = map[string]any
 	handle("pipelines", func(w http.ResponseWriter, r *http.Request, _ int) {
 		list := []object{}
-		if r.FormValue("ref") != "main" || r.FormValue("source") != "schedule" {
+		if r.FormValue("ref") != "locks-nightly" || r.FormValue("source") != "schedule" {
 			list = append(list, object{"id": -1}) // of another branch
 		}
 		for id := len(n.artifacts) - 1; id >= 0; id-- {

@@ -8,7 +8,7 @@ import json
 import os
 import sys
 import urllib.request
-from typing import Any, Iterator
+from typing import Any, Iterator, List
 
 MAX_LENGTH = 65000  # GitHub allows 65,536 characters
 env = os.environ
@@ -48,14 +48,23 @@ def github(text: str) -> None:
     post(f"{env['GITHUB_WORKFLOW']}/{env['GITHUB_JOB']}", text, url, own, "PATCH", f"{issues}/comments")
 
 
+def merge_requests() -> List[str]:
+    """A branch pipeline lists its merge requests as PROJECT!NUMBER, and may have none."""
+    if "CI_MERGE_REQUEST_IID" in env:
+        return [env["CI_MERGE_REQUEST_IID"]]
+    named = (name.partition("!") for name in env.get("CI_OPEN_MERGE_REQUESTS", "").split(","))
+    return [number for project, _, number in named if project == env["CI_PROJECT_PATH"]]
+
+
 def gitlab(text: str) -> None:
     api = env["CI_API_V4_URL"]
-    url = f"{api}/projects/{env['CI_PROJECT_ID']}/merge_requests/{env['CI_MERGE_REQUEST_IID']}/notes"
     me = call("GET", f"{api}/user")["id"]
-    post(env["CI_JOB_NAME"], text, url, (c for c in listed(url) if c["author"]["id"] == me), "PUT", url)
+    for number in merge_requests():
+        url = f"{api}/projects/{env['CI_PROJECT_ID']}/merge_requests/{number}/notes"
+        post(env["CI_JOB_NAME"], text, url, (c for c in listed(url) if c["author"]["id"] == me), "PUT", url)
 
 
 if __name__ == "__main__":
     with open(sys.argv[1], encoding="utf-8") as file:
         report = file.read() or "**INCONCLUSIVE**: the job has no result. See its log."
-    (gitlab if "CI_MERGE_REQUEST_IID" in env else github)(report)
+    (gitlab if "CI_API_V4_URL" in env else github)(report)

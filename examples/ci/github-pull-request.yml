@@ -15,6 +15,7 @@ jobs:
       - uses: actions/cache/restore@v5 # the libraries that it has installed
         with: {path: ~/.cache/lockchaos/libraries, key: lock-libraries-, restore-keys: lock-libraries-}
       - run: |
+          touch comment.md
           . locks/setup.sh
           run=0 new=0
           chaos run locks/suite.yaml --results results/new --format comment >comment.md || run=$?
@@ -25,6 +26,7 @@ jobs:
             "run 0, "* | "run 1, compare 0") ;; # no failure, or only those of last night
             *) exit 1 ;; # an error, or missing evidence
           esac
+        # Dependabot's pull requests see only Dependabot secrets, so store a secret CHAOS_URL there too.
         env: {CHAOS_URL: "${{ secrets.CHAOS_URL || vars.CHAOS_URL }}"}
       - if: always()
         run: cat comment.md >>"$GITHUB_STEP_SUMMARY"

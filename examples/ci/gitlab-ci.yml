@@ -1,7 +1,8 @@
-# Tests your locks in each scheduled pipeline, and fails if something got worse. For a merge request,
-# it fails if a lock is broken that was not broken last night.
+# Tests your locks for each merge request. The job fails if a lock is broken that was not broken last night.
+# Add "include: locks/gitlab-ci.yml" to your .gitlab-ci.yml. The nightly job is in gitlab-nightly.yml.
 .locks:
-  image: node:22-bookworm # it has Node, Python and curl; or the image in which your lock runs
+  image: node:22-bookworm # it has Node, Python, git and curl; or the image in which your lock runs
+  inherit: {default: [tags]} # the nightly job sees none of your defaults: add "tags" here if your runners need them
   variables:
     XDG_CACHE_HOME: $CI_PROJECT_DIR/.cache
   before_script:
@@ -10,29 +11,21 @@
     when: always
     paths: [results, comment.md]
 
-locks-nightly:
-  extends: .locks
-  rules:
-    - if: $CI_PIPELINE_SOURCE == "schedule" && $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH
-    # To accept a result as the new baseline, run a pipeline by hand with the variable LOCKS_ACCEPT=true.
-    - if: $CI_PIPELINE_SOURCE == "web" && $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH && $LOCKS_ACCEPT == "true"
-  resource_group: locks-nightly # each night needs the baseline of the one before
-  cache:
-    - &libraries {key: lock-libraries, paths: [.cache/lockchaos/libraries], when: always}
-    # Only protected branches can write this cache. Merge requests read the artifacts of this job.
-    - {key: lock-results, paths: [results/runs, results/baseline], when: always}
-  artifacts:
-    reports: {junit: junit.xml}
-  script:
-    # The id of the pipeline is a new seed each night.
-    - python3 locks/night.py chaos run locks/suite.yaml --seed "$CI_PIPELINE_ID" --format junit >junit.xml
-
 locks-merge-request:
   extends: .locks
+  # GitLab creates no pipeline for a job in .post alone. So this job only joins the pipelines that you have, and no
+  # job of yours waits for it. In another stage, its own pipeline could hide your failed tests from a merge request.
+  stage: .post
+  needs: []
+  interruptible: true
+  allow_failure: true # remove this line to let a broken lock block the merge
   rules:
     - if: $CI_PIPELINE_SOURCE == "merge_request_event"
+    - if: $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH || $CI_COMMIT_REF_PROTECTED == "true"
+      when: never
+    - if: $CI_PIPELINE_SOURCE == "push" && $CI_COMMIT_BRANCH
   cache:
-    - *libraries
+    - {key: lock-libraries, paths: [.cache/lockchaos/libraries], when: always}
   artifacts:
     reports: {junit: results/new/*/report.junit.xml}
   script:

@@ -1,4 +1,4 @@
-"""Downloads results/runs of the latest nightly job on the default branch of a GitLab project.
+"""Downloads results/runs of the latest nightly job of a GitLab project.
 
 Each branch could overwrite a shared cache, but not the artifacts of a job that has ended.
 The token is in LOCKS_TOKEN, and needs the scope read_api or api.
@@ -12,7 +12,7 @@ import urllib.request
 import zipfile
 from typing import Optional
 
-JOB = "locks-nightly"
+JOB = BRANCH = "locks-nightly"
 env = os.environ
 
 
@@ -25,7 +25,7 @@ def get(path: str) -> bytes:
 
 def latest_job() -> Optional[int]:
     """A night with a broken lock has failed, and counts too."""
-    query = urllib.parse.urlencode({"source": "schedule", "ref": env["CI_DEFAULT_BRANCH"], "scope": "finished", "per_page": 100})
+    query = urllib.parse.urlencode({"source": "schedule", "ref": BRANCH, "scope": "finished", "per_page": 100})
     for pipeline in json.loads(get(f"pipelines?{query}")):  # the newest comes first
         for job in json.loads(get(f"pipelines/{pipeline['id']}/jobs?per_page=100")):
             if job["name"] == JOB and job.get("artifacts_file"):

@@ -78,7 +78,7 @@ def judge(chaos: str, ran: int, night: Optional[Path]) -> Tuple[int, str]:
     if code == 0:
         keep(night, PASSED)
         return 0, "**NOTHING GOT WORSE.**" + (" A failure below was in the baseline too." if ran != 0 else "")
-    accept = "To make tonight's result the baseline, start the job by hand with LOCKS_ACCEPT=true (on GitHub, tick Accept)."
+    accept = "To make tonight's result the baseline, run the job with LOCKS_ACCEPT=true: tick Accept on GitHub, or start locks-accept on GitLab."
     if code == WORSE:
         return code, f"**WORSE**: the job fails each night until this is fixed. {accept}\n\n{changes}"
     return code, inconclusive("compare", code, changes) + f"\n\nHave you changed the suite? {accept}"

@@ -4,8 +4,9 @@
 
 # chaos is one file. CHAOS_URL is the address of your copy, for Linux.
 if ! command -v chaos >/dev/null; then
+	: "${CHAOS_URL:?set it to the address of the program chaos. On GitHub, Dependabot needs its own secret, and a fork gets none. On GitLab, do not protect the variable}"
 	tools=$(mktemp -d)
-	curl --fail --silent --show-error --location --output "$tools/chaos" "${CHAOS_URL:?set it to the address of the program chaos}"
+	curl --fail --silent --show-error --location --output "$tools/chaos" "$CHAOS_URL"
 	chmod +x "$tools/chaos"
 	export PATH="$tools:$PATH"
 fi

@@ -12,7 +12,7 @@ var Files fs.FS
 // Places maps a CI service to its files, and each file to its place in the user's repository.
 var Places = map[string]map[string]string{
 	"github": {"github-nightly.yml": ".github/workflows/locks-nightly.yml", "github-pull-request.yml": ".github/workflows/locks-pull-request.yml"},
-	"gitlab": {"gitlab-ci.yml": "locks/gitlab-ci.yml", "last_night.py": "locks/last_night.py"},
+	"gitlab": {"gitlab-ci.yml": "locks/gitlab-ci.yml", "gitlab-nightly.yml": "locks/gitlab-nightly.yml", "last_night.py": "locks/last_night.py"},
 }
 
 // Of returns the job files for a CI service. Each key is the path of a file in the user's repository.
