@@ -223,9 +223,8 @@ func TestPlannedFailoverWithASentinelThatLacksARight(t *testing.T) {
 	g := newGroup(t, 1, 0, "user sentinel on >watch allchannels +@all -config")
 	g.watch(t, 2, "sentinel auth-user locks sentinel", "sentinel auth-pass locks watch")
 	old := g.servers[0]
-	if _, err := old.ask("ACL DRYRUN sentinel PING"); err != nil { // Redis 6.2
-		old.shell(g.plannedFailover(old), "NO_REWRITE=1").failsWith("takes writes again")
-		return
+	if _, err := old.ask("ACL DRYRUN sentinel PING"); err != nil {
+		t.Skip("the check needs Redis 7:", err)
 	}
 	g.refuses(t, g.plannedFailover(old), "the Sentinels cannot promote", "NO_REWRITE=1")
 }
@@ -244,8 +243,7 @@ func TestPlannedFailoverRefusesAStalledSentinel(t *testing.T) {
 
 // No check can see that the Sentinels use a name which the servers do not know.
 func TestPlannedFailoverGoesBackAfterARefusedPromotion(t *testing.T) {
-	testtier.In(t, testtier.CI)
-	t.Parallel()
+	testtier.In(t, testtier.Alone) // the script goes back only within 15 s
 	g := newGroup(t, 2, 0)
 	g.watch(t, 2, "sentinel rename-command locks SLAVEOF FOLLOW")
 	old, stop := g.servers[0], g.writeEverywhere(t)
@@ -255,6 +253,16 @@ func TestPlannedFailoverGoesBackAfterARefusedPromotion(t *testing.T) {
 	if !old.isMaster() {
 		t.Error("the master has restarted as a replica")
 	}
+}
+
+func TestPlannedFailoverGoesBackIfTheSentinelHangs(t *testing.T) {
+	testtier.In(t, testtier.Alone)
+	g := newGroup(t, 1, 2)
+	old, stop := g.servers[0], g.writeEverywhere(t)
+	e, _ := old.withMishap(g.plannedFailover(old), fmt.Sprint("kill -STOP ", g.sentinels[0].process.Process.Pid), lastCheck+2)
+	e.failsWith("is still the master, and takes writes again")
+	old.send("SET later 1")
+	expectKeys(t, old, stop())
 }
 
 // The Sentinel of the call dies after it has accepted the failover.

@@ -204,6 +204,7 @@ func (g *group) awaitSentinels(t *testing.T) {
 				strings.Count(s.send("SENTINEL REPLICAS locks"), "role-reported slave") == replicas &&
 				!strings.Contains(s.send("SENTINEL REPLICAS locks"), "master-host ?")
 		})
+		until(t, "a Sentinel is not stalled", func() bool { return s.number("INFO sentinel", "sentinel_tilt") == 0 })
 		until(t, "a Sentinel reaches the master", func() bool { return strings.Contains(s.send("SENTINEL MASTER locks"), "flags master ") })
 	}
 }

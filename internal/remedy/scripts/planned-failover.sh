@@ -249,13 +249,20 @@ promote() {
 	remains=$no_master
 	ask "$old" CLIENT UNPAUSE >/dev/null # the pause also ends by itself
 	save_role # if this fails, finish prints the line to add
-	replicas=$(printf '%s\n' "$replicas" "$(running REPLICAS)" | sort -u) # one may have returned
+	latest=$(running REPLICAS) # one may have returned
+	[ -n "$latest" ] || go_back "$sentinel does not answer, or has lost the replicas"
+	replicas=$(printf '%s\n' "$replicas" "$latest" | sort -u)
 	last_write=$(info "$old" master_repl_offset)
 	within 5 replicas_have "$last_write" || go_back "a replica lacks the last writes of $old"
 	[ "$(info "$old" role)" = slave ] || fail "$old does not answer, or has restarted as a master"
-	case $(field flags) in *o_down* | *failover_in_progress*) return ;; esac
+	case $(field flags) in
+	"") go_back "$sentinel does not answer" ;;
+	*o_down* | *failover_in_progress*) return ;;
+	esac
 	is_awake || go_back "$sentinel has stalled"
-	[ "$(master_of "$sentinel")" = "$old" ] || return
+	master=$(master_of "$sentinel")
+	[ -n "$master" ] || go_back "$sentinel does not answer"
+	[ "$master" = "$old" ] || return
 	reply=$(ask_sentinel "$sentinel" FAILOVER "$name" 2>&1) || case $reply in
 	*NOGOOD* | *NOPERM*) go_back "$sentinel refused the failover: $reply" ;;
 	*) fail "$sentinel did not confirm the failover: $reply" ;;
