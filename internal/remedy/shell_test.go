@@ -46,21 +46,21 @@ func (s *server) obey(call string, env ...string) {
 	}
 }
 
-// waysToSave has the variable with which the operator saves the settings, and the one with which a script does.
-var waysToSave = []string{"REWRITE=", "REWRITE=1"}
-
-// eachMishap runs a test for each mishap and each way to save.
+// eachMishap runs a test for each mishap while the script saves the config, which has the most steps. One more run
+// leaves the saving to the operator.
 func eachMishap(t *testing.T, test func(t *testing.T, mishap, saving string)) {
 	testtier.In(t, testtier.Long)
 	t.Parallel()
-	for _, mishap := range mishaps() {
-		for _, saving := range waysToSave {
-			t.Run(mishap+","+saving, func(t *testing.T) {
-				t.Parallel()
-				test(t, mishap, saving)
-			})
-		}
+	run := func(mishap, saving string) {
+		t.Run(mishap+","+saving, func(t *testing.T) {
+			t.Parallel()
+			test(t, mishap, saving)
+		})
 	}
+	for _, mishap := range mishaps() {
+		run(mishap, "REWRITE=1")
+	}
+	run("KILL", "REWRITE=")
 }
 
 func (e ended) succeeds() {
