@@ -34,6 +34,35 @@ func (s *server) shell(call string, env ...string) ended {
 	return ended{s.t, string(output), err}
 }
 
+// obey runs a script that must succeed, and writes the lines that it prints into the config file of the server.
+func (s *server) obey(call string, env ...string) {
+	s.t.Helper()
+	e := s.shell(call, env...)
+	e.succeeds()
+	for line := range strings.Lines(e.output) {
+		if strings.HasPrefix(line, "  ") {
+			s.set(strings.TrimSpace(line))
+		}
+	}
+}
+
+// eachMishap runs a test for each mishap while the script saves the config, which has the most steps. One more run
+// leaves the saving to the operator.
+func eachMishap(t *testing.T, test func(t *testing.T, mishap, saving string)) {
+	testtier.In(t, testtier.Long)
+	t.Parallel()
+	run := func(mishap, saving string) {
+		t.Run(mishap+","+saving, func(t *testing.T) {
+			t.Parallel()
+			test(t, mishap, saving)
+		})
+	}
+	for _, mishap := range mishaps() {
+		run(mishap, "REWRITE=1")
+	}
+	run("KILL", "REWRITE=")
+}
+
 func (e ended) succeeds() {
 	e.t.Helper()
 	if e.err != nil {
