@@ -98,7 +98,7 @@ func drawFlags(seed int64) (o Options, name string) {
 	if !d.oneIn(4) {
 		o.Guards = []string{"none"}
 	}
-	if !d.oneIn(20) {
+	if !d.oneIn(30) {
 		o.Faults = drawFaults(d, text)
 	}
 	return o, name

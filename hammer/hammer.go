@@ -66,6 +66,9 @@ func Plan(o Options) (*Call, error) {
 	if c.locks, err = o.locks(&s); err != nil {
 		return nil, err
 	}
+	for _, l := range c.locks {
+		l.skipsMinority = l.System.Replicas > 0 && slices.Equal(o.Faults, Defaults().Faults)
+	}
 	accepted, err := o.accepted()
 	if err != nil {
 		return nil, err

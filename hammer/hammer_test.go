@@ -171,7 +171,7 @@ func TestTheTableTellsTheLocksApart(t *testing.T) {
 	plain.check(t, c, dir)
 	for kind, want := range map[string]string{ // split votes and late acquires can block a lock for a moment
 		"pause": "broke broke broke", "late-write": "broke broke broke", "holder-crash": "back back back", "restart": "broke broke held",
-		"minority-restart": "- broke broke", "clock-jump": "broke broke held", "minority-clock": "- broke broke", "crash": "down back (held|back|slow)",
+		"minority-restart": "- - broke", "clock-jump": "broke broke held", "minority-clock": "- - broke", "crash": "down back (held|back|slow)",
 		"lagging-crash": "- broke -", "server-pause": "down back down", "partition": "partly-down broke down",
 	} {
 		if got := worstOf(c, kind); !regexp.MustCompile(want).MatchString(got) {

@@ -24,6 +24,9 @@ type lock struct {
 	*column.Column
 	rows     []*tally.Row
 	isUnseen bool // we cannot see it on its servers, so it gets no fault
+	// skipsMinority is set for a master with replicas, unless the user has chosen the faults. It grants alone, so its
+	// holder has no bare majority.
+	skipsMinority bool
 }
 
 func parseLocks(texts []string, servers column.Settings) (all []*lock, err error) {
@@ -38,7 +41,7 @@ func (l *lock) target() plan.Target {
 	s, sys := l.Scenario(), l.System
 	isRedis := sys.Service == cluster.KindRedis
 	on := plan.Target{
-		HasMinority: len(s.NodesIn(scenario.RoleMinority, faults.Kind{})) > 0,
+		HasMinority: !l.skipsMinority && len(s.NodesIn(scenario.RoleMinority, faults.Kind{})) > 0,
 		HasReplicas: isRedis && sys.Replicas > 0,
 		HasSentinel: sys.Sentinels > 0,
 		FailsOver:   sys.Replicas > 0 || sys.Elects,

@@ -45,13 +45,13 @@ func TestTheTableAtAUsersSettings(t *testing.T) {
 		"a greedy worker gives way": {"minority-clock", "redlock", func(o *Options) {
 			o.TTL, o.Work, o.Rest, o.Workers = 18*time.Second, "3.8s", 0, 2
 		}, 0, []string{"bare majority, then clock jump broke"}},
-		"a failover outlasts the lease":    {"crash", "sentinel:stock", func(o *Options) { o.TTL = 30 * time.Second }, 0, []string{"a server dies back in 30.", "--down-after is 30 s"}},
+		"a failover outlasts the lease":    {"crash", "sentinel:stock", func(o *Options) { o.TTL = 30 * time.Second }, 0, []string{"a server dies back in 30.", "Down-after is 30 s"}},
 		"the lease outlasts a failover":    {"crash", "sentinel:stock", func(o *Options) { o.TTL, o.Workers = time.Minute, 2 }, 0, []string{"back in 60.0 s", "the failover took 3"}},
 		"replicas lag for a slow failover": {"lagging-crash", "sentinel", func(o *Options) { o.DownAfter = 10 * time.Second }, 0, []string{"replicas lag broke 2 of 2"}},
 		"replicas lag for a long lease":    {"lagging-crash", "sentinel", func(o *Options) { o.TTL, o.Workers = time.Minute, 2 }, 0, []string{"replicas lag broke 2 of 2"}},
 		"a split leaves one worker":        {"partition", "single", func(*Options) {}, 0, []string{"splits 4 of 5 down"}},
 		"redsync crawls": {"server-pause", "redlock", func(o *Options) { o.TTL, o.Work = 8*time.Second, "200ms" }, 0,
-			[]string{"× slower", "during a hold of 6.8 s (--work: 0.2 s)"}},
+			[]string{"× slower", "stretch one hold to 6.8 s, from the --work of 0.2 s"}},
 		"a lock that renews":        {"pause,crash", "single:watchdog=true", func(o *Options) { o.Work = "1500ms" }, 0, []string{"paused broke", "dies down"}},
 		"no work fits into a lease": {"pause", "single", func(o *Options) { o.Work = "1500ms" }, 2, []string{"--work outlasted each lease of 1 s"}},
 		"tokens catch up by luck": {"restart", "single", func(o *Options) { o.Workload, o.Guards = "payment", []string{"fence"} }, 0,

@@ -17,7 +17,7 @@ fuzz slow - each fuzz target, with 10,000 inputs (FUZZTIME)
 bench slow - the benchmarks
 race-all slow test the race detector on all packages
 lint-all slow - gofmt, vet and staticcheck, also on older files
-hammer slow test hammer under load and for long (SEEDS, LONGEST, EARLIER)
+hammer slow test hammer with random flags, under load and for long (DRAWS, SEEDS, LONGEST, EARLIER)
 versus slow - versus on real servers, also under bursts of load (QUIET, BURSTS)
 adversary slow - free faults against each "no" of versus (RUNS)
 explore slow - explore on real servers, for each example lock (TIMES)

@@ -49,14 +49,14 @@ Faults of the worker that has the lock:
   late-write         The worker's write arrives after the lease has ended.
   holder-crash       The worker dies, and a new process takes its place.
 
-Faults of a server that stores the lock, while a worker has the lock:
+Faults of a server that stores the lock. Each strikes during a stretched hold, to show a second holder, and during your own --work, to measure the outage:
   restart            The server restarts without its disk.
   minority-restart   Only three of five servers get the lock. Then one of the three restarts without its disk.
   clock-jump         The server's clock jumps forward.
   minority-clock     Only three of five servers get the lock. Then the clock of one of the three jumps forward.
-  crash              The server dies, and stays down long enough for a replica to take over.
+  crash              The server dies, and stays down until each worker is back, or a lease and a failover are over.
   lagging-crash      The master dies before its replicas have the lock. This fault gets a lease that outlasts the failover.
-  server-pause       The server hangs for longer than a failover.
+  server-pause       The server hangs for longer than a failover and the timeouts of the clients.
   delay              Toxiproxy slows down the connections to the server. This fault is not in the default list.
   partition          The server and the holder are cut off from all others.
 
@@ -105,7 +105,7 @@ func (f *hammerFlags) command() *cobra.Command {
 	flags.DurationVar(&o.For, "for", 0, "how long the workers keep taking the lock (default: long enough for two faults of each kind, and at least 30s)")
 	flags.IntVar(&o.Workers, "workers", o.Workers, "how many workers compete for the lock")
 	flags.DurationVar(&o.TTL, "ttl", 0, "the length of a lease (default: 1s, or 2s with etcd)")
-	flags.StringVar(&o.Work, "work", o.Work, "how long a worker works while it has the lock: a time, or a range such as 0s-2s")
+	flags.StringVar(&o.Work, "work", o.Work, "how long a worker works while it has the lock: a time, or a range such as 0s-2s; it may outlast the lease")
 	flags.DurationVar(&o.Rest, "rest", o.Rest, "how long a worker rests after a release; with a shorter rest, refused workers also retry sooner")
 	flags.Int64Var(&o.Seed, "seed", o.Seed, "the random seed that decides the order, timing and length of the faults")
 	flags.StringSliceVar(&o.Faults, "faults", o.Faults, "the kinds of fault to inject, or none")

@@ -57,6 +57,7 @@ To change a lock, add settings after colons, as in sentinel:wait=1. You can list
   min_replicas=1      Set min-replicas-to-write in Redis, or use a synchronous standby in PostgreSQL.
   down_after=5s       Like --down-after, but only for this lock. For etcd, it sets the election timeout.
   pause_writes=true   The master pauses writes during a planned failover.
+  watchdog=true       A built-in lock renews its lease while the holder works.
   nodes=3             The number of servers for redlock.
   replicas=1          The number of replicas for sentinel.
   wait=1, kind=fair   Any other option of the lock or the library.

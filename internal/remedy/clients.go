@@ -37,3 +37,11 @@ func NoSetOnExtend() Remedy {
 		Price: "A renewal fails if most servers have lost the key.",
 	}
 }
+
+// LimitsOf names the failures that a guard does not prevent, and that no run tries. The text begins with a space, or is "".
+func LimitsOf(guard string) string {
+	if guard != "version" {
+		return ""
+	}
+	return " It does not cover a retry after a lost reply, an effect outside its row, or a failover of the database."
+}

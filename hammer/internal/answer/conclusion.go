@@ -12,6 +12,7 @@ import (
 	"lockchaos/hammer/internal/tally"
 	"lockchaos/internal/duration"
 	"lockchaos/internal/plural"
+	remedies "lockchaos/internal/remedy"
 	"lockchaos/workloads"
 	"lockchaos/workloads/workload"
 )
@@ -190,7 +191,7 @@ func (t table) onGuards() string {
 		if len(rows) > 1 && len(rows) == len(t.locks) {
 			locks = "each lock"
 		}
-		return fmt.Sprintf("Guard the data with %s. With %s, that guard kept the data right and never got stuck.", t.guardNoun(rows[0]), locks)
+		return fmt.Sprintf("Guard the data with %s. With %s, that guard kept the data right and never got stuck.%s", t.guardNoun(rows[0]), locks, remedies.LimitsOf(rows[0].Guard))
 	}
 	hasGuard := slices.ContainsFunc(t.r.Rows, func(row *tally.Row) bool { return t.formOf(row).Relies == workload.Itself })
 	if !hasGuard && slices.ContainsFunc(t.sound(), hadTwoHolders) {

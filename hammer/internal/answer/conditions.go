@@ -55,15 +55,15 @@ func downAfter(l *tally.Lock) string {
 	if l.DownAfter == 0 {
 		return ""
 	}
-	return "--down-after is " + duration.Exact(l.DownAfter) + " for %s (stock: " + duration.Exact(column.StockDownAfter) + "). No failover is faster."
+	return "Down-after is " + duration.Exact(l.DownAfter) + " for %s (stock: " + duration.Exact(column.StockDownAfter) + "). No failover is faster, so pass yours as --down-after."
 }
 
 func persistence(l *tally.Lock) string {
 	switch l.Persistence {
 	case cluster.PersistNone:
-		return "--persistence is none for %s (stock: only snapshots). A dead server comes back without its lock and its tokens."
+		return "Persistence is none for %s (stock: only snapshots). So a dead server loses its lock and its tokens: see --persistence."
 	case cluster.PersistEverySec, cluster.PersistAlways:
-		return "--persistence is " + l.Persistence + " for %s (stock: only snapshots)."
+		return "Persistence is " + l.Persistence + " for %s (stock: only snapshots)."
 	}
 	return ""
 }
@@ -77,11 +77,11 @@ func (t table) slowerTry(l *tally.Lock) string {
 
 func (t table) stretchedHold() string {
 	s := t.r.Settings
-	words := fmt.Sprintf("To find a second holder, a server fails during a hold of %s (--work: %s).", duration.Exact(plan.Times{TTL: s.TTL}.Hold()), workOf(s))
+	words := fmt.Sprintf("To show a second holder, we stretch one hold to %s, from the --work of %s.", duration.Exact(plan.Times{TTL: s.TTL}.Hold()), workOf(s))
 	if t.r.Method < tally.Method {
 		return words + " An earlier release counted that hold as work, so outages may be longer."
 	}
-	return words + " Separate tries measure the outage, with --work."
+	return words + " Separate tries measure each outage, without that."
 }
 
 func workOf(s tally.Settings) string {

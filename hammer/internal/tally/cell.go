@@ -45,7 +45,7 @@ func (t *Trials) add(more Trials) {
 	t.Unanswered = max(t.Unanswered, more.Unanswered)
 	t.WorkersDown = max(t.WorkersDown, more.WorkersDown)
 	t.Slower = max(t.Slower, more.Slower)
-	t.Outages = slices.Concat(t.Outages, more.Outages)
+	t.Outages = append(slices.Clip(t.Outages), more.Outages...)
 	t.Outages = t.Outages[:min(len(t.Outages), mostOutages)]
 }
 

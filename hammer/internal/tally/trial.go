@@ -88,7 +88,7 @@ func (c *counter) trial(f *fault, end time.Duration) (Trials, period) {
 		t.Outcome = Untested
 	}
 	if t.Reason != "" || isHidden {
-		t = Trials{Trial: t.Trial, N: t.N, Run: t.Run, Detail: t.Detail}
+		t = Trials{Trial: t.Trial, N: t.N, Run: t.Run, Detail: t.Detail, Outages: []time.Duration{}}
 		t.Work = Untested
 		return t, period{}
 	}

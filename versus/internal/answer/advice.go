@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"lockchaos/internal/column"
+	"lockchaos/internal/remedy"
 	"lockchaos/versus/internal/result"
 )
 
@@ -68,9 +69,6 @@ func anyProtection(t *result.Table, g result.Guard, fits func(result.Protection)
 	return slices.ContainsFunc(t.Locks, func(l *result.Lock) bool { return fits(t.Protection(l, g)) })
 }
 
-// guardLimits has the failures that a guard does not prevent, and that the runs do not try.
-var guardLimits = map[string]string{"version": " It does not cover a retry after a lost reply, an effect outside its row, or a failover of the database."}
-
 func guardAdvice(t *result.Table) string {
 	g, found := advisedGuard(t)
 	if !found {
@@ -78,9 +76,9 @@ func guardAdvice(t *result.Table) string {
 	}
 	text := "Guard the data with " + guardName(t, g) + ". It stayed right"
 	if anyProtection(t, g, func(p result.Protection) bool { return p.State == result.DataOpen || p.State == result.DataUnproved }) {
-		return text + " in the runs that were decided." + guardLimits[g.Name]
+		return text + " in the runs that were decided." + remedy.LimitsOf(g.Name)
 	}
-	return text + " in each run." + guardLimits[g.Name]
+	return text + " in each run." + remedy.LimitsOf(g.Name)
 }
 
 // usable returns the columns that can be advised. Each has kept two clients apart, also without a fault, and can use
