@@ -33,7 +33,8 @@ func TestWait(t *testing.T) {
 	try("b", 10*time.Second, "a", "a")
 	try("b", 20*time.Second, "a", "a")
 	try("b", 30*time.Second, "", "b")
-	if a, b := trial.Holds[0].Wait, trial.Holds[1].Wait; a != 0 || b < 50*time.Second || b > 55*time.Second {
+	longest := time.Since(start) - 10*time.Second
+	if a, b := trial.Holds[0].Wait, trial.Holds[1].Wait; a != 0 || b < 50*time.Second || b > longest {
 		t.Errorf("client a waited for %v, expected 0; client b waited for %v, expected 50s", a, b)
 	}
 }

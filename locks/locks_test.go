@@ -13,7 +13,8 @@ import (
 	"lockchaos/locks"
 )
 
-const ttl = 10 * time.Second
+// No test waits for the end of this lease in real time.
+const ttl = 10 * time.Minute
 
 // rig is one lock system on its own servers.
 type rig struct {
@@ -125,7 +126,7 @@ func TestLifeOfALock(t *testing.T) {
 		}
 
 		for _, s := range r.servers { // the lease is nearly over
-			if err := s.PExpire(t.Context(), "L", time.Second).Err(); err != nil {
+			if err := s.PExpire(t.Context(), "L", ttl/10).Err(); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -177,7 +178,7 @@ func TestForeign(t *testing.T) {
 		r.expire(t)
 		now := r.acquire(t, r.locker(t))
 		for _, s := range r.servers {
-			if err := s.PExpire(t.Context(), "L", 5*time.Second).Err(); err != nil {
+			if err := s.PExpire(t.Context(), "L", ttl/2).Err(); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -189,7 +190,7 @@ func TestForeign(t *testing.T) {
 			want(t, "extend by the former holder", err, locks.ErrLost, true)
 		}
 		for _, s := range r.servers {
-			if left := s.PTTL(t.Context(), "L").Val(); left > 5*time.Second != bare {
+			if left := s.PTTL(t.Context(), "L").Val(); left > ttl/2 != bare {
 				t.Errorf("after an extend by the former holder the lock has %s left", left)
 			}
 		}

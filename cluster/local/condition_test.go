@@ -226,7 +226,7 @@ func TestClockOfASilentNode(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			c := clocked(t, "")
+			c, began := clocked(t, ""), time.Now()
 			setRate(t, c, 50)
 			if _, err := how.silence(c, deadline(t), "n1"); err != nil {
 				t.Fatal(err)
@@ -244,7 +244,10 @@ func TestClockOfASilentNode(t *testing.T) {
 			a, err := readerOf(t, c).Best()
 			time.Sleep(100 * time.Millisecond)
 			b, err2 := readerOf(t, c).Best()
-			if gained := b.Ahead() - a.Ahead(); errors.Join(err, err2) != nil || gained.Abs() > 50*time.Millisecond || b.Ahead() > time.Minute {
+			gained := b.Ahead() - a.Ahead()
+			isFast := gained.Abs() > 50*time.Millisecond+a.Doubt+b.Doubt
+			hasJumped := b.Ahead() > 50*time.Since(began)
+			if errors.Join(err, err2) != nil || isFast || hasJumped {
 				t.Errorf("it is %s ahead, %s more than before, %v, %v", b.Ahead(), gained, err, err2)
 			}
 		})

@@ -161,7 +161,7 @@ func TestRecord(t *testing.T) {
 func TestRecordComesBeforeTheReply(t *testing.T) {
 	testtier.Needs(t, testtier.Redis)
 	t.Parallel()
-	const hosts, rounds = 6, 200
+	const hosts, grants = 6, 30
 	spec := cluster.Spec{Nodes: []cluster.NodeSpec{{Name: "n1"}}}
 	for i := range hosts {
 		spec.Hosts = append(spec.Hosts, cluster.HostSpec{Name: fmt.Sprintf("w%d", i)})
@@ -175,11 +175,11 @@ func TestRecordComesBeforeTheReply(t *testing.T) {
 			r.rec.Add(history.Event{Kind: history.Note, Text: strings.Join([]string{how, owner, h.Name}, " ")})
 		}
 		all.Go(func() {
-			for i := range rounds {
+			for i := range grants {
 				owner := fmt.Sprintf("%s-%d", h.Name, i)
-				c.send("SET", "L", owner, "NX", "PX", "60000")
-				if reply, _ := c.line(10 * time.Second); reply != "+OK" {
-					continue
+				for reply := "$-1"; reply == "$-1"; { // a rival has the lock
+					c.send("SET", "L", owner, "NX", "PX", "60000")
+					reply, _ = c.line(stalltest.Patience)
 				}
 				noteReply(owner, "set")
 				c.send("EVAL", deletes, "1", "L", owner)
@@ -205,8 +205,8 @@ func TestRecordComesBeforeTheReply(t *testing.T) {
 			}
 		}
 	}
-	if len(made) < 2*rounds/hosts {
-		t.Errorf("only %d changes", len(made))
+	if len(made) != 2*grants*hosts {
+		t.Errorf("%d changes, expected %d", len(made), 2*grants*hosts)
 	}
 }
 
@@ -342,16 +342,21 @@ func TestRecordOfClocks(t *testing.T) {
 			}
 			r := recordedOn(t, m, cluster.Spec{Nodes: []cluster.NodeSpec{{Name: "n1", Clock: true}}, Hosts: []cluster.HostSpec{{Name: "w1"}}})
 			lease := stalltest.Lease(5 * time.Second)
-			set := fmt.Sprint("SET L a PX ", lease.Milliseconds())
+			var slowest time.Duration // a lease runs while its change is on the way to the record
+			set := func() {
+				sent := time.Now()
+				r.do("w1", "n1", "+OK", fmt.Sprint("SET L a PX ", lease.Milliseconds()))
+				slowest = max(slowest, time.Since(sent))
+			}
 			for _, by := range []time.Duration{time.Hour, -time.Minute} {
-				r.do("w1", "n1", "+OK", set)
+				set()
 				jump(t, r.Cluster, by)
 				r.do("w1", "n1", "+PONG", "PING")
 			}
-			r.do("w1", "n1", "+OK", set)
+			set()
 			r.expect("n1 found", "n1 set a by w1", "n1 expire a", "n1 set a by w1", "n1 extend a by w1")
 			for _, e := range r.events() {
-				if left := e.Change.Until - e.T; e.Change.Until != 0 && (left > lease+time.Millisecond || left < lease-lease/50) {
+				if left := e.Change.Until - e.T; e.Change.Until != 0 && (left > lease+time.Millisecond || left < lease-lease/50-slowest) {
 					t.Errorf("event %d: %s: %s are left, want %s", e.Seq, e.Change.How, left, lease)
 				}
 			}

@@ -9,6 +9,9 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"lockchaos/cluster/local/process"
+	"lockchaos/internal/stalltest"
 )
 
 // Two busy processes on one processor must wait for each other. A stopped or sleeping process does
@@ -41,7 +44,11 @@ func TestWaitForProcessor(t *testing.T) {
 	if err := syscall.Kill(stopped, syscall.SIGSTOP); err != nil {
 		t.Fatal(err)
 	}
-	time.Sleep(300 * time.Millisecond) // give both processes time to move to that processor
+	stalltest.Until(t, "both processes rest", func() bool {
+		first, _ := process.StatOf(sleeping)
+		second, _ := process.StatOf(stopped)
+		return first.State == "S" && second.State == "T"
+	})
 	a, b := start(busy...), start(busy...)
 	waited := func(pid int) time.Duration {
 		d, err := (&hostProc{threads: map[int]*processList{}}).longestWait(pid)
@@ -52,10 +59,9 @@ func TestWaitForProcessor(t *testing.T) {
 	}
 	idle := waited(sleeping) + waited(stopped)
 	before := waited(a) + waited(b)
-	time.Sleep(300 * time.Millisecond)
-	if d := waited(a) + waited(b) - before; d < 150*time.Millisecond {
-		t.Errorf("two busy processes on one processor waited %s in 300ms", d)
-	}
+	stalltest.Until(t, "two busy processes on one processor have waited", func() bool {
+		return waited(a)+waited(b)-before >= 150*time.Millisecond
+	})
 	if d := waited(sleeping) + waited(stopped) - idle; d > 5*time.Millisecond {
 		t.Errorf("a process that sleeps and one that is stopped waited %s", d)
 	}

@@ -31,6 +31,7 @@ func TestRecord(t *testing.T) {
 		t.Fatal(err)
 	}
 	var want []string
+	began := time.Now()
 	do := func(change string, command func() error) {
 		t.Helper()
 		if err := command(); err != nil {
@@ -41,7 +42,7 @@ func TestRecord(t *testing.T) {
 	}
 	set := func(owner string) func() error {
 		return func() error {
-			return c.Client("w1", "n1").SetNX(deadline(t), "L", owner, 5*time.Second).Err()
+			return c.Client("w1", "n1").SetNX(deadline(t), "L", owner, time.Minute).Err()
 		}
 	}
 	for range 50 {
@@ -59,7 +60,7 @@ func TestRecord(t *testing.T) {
 		return err
 	})
 	do("expire b", func() error {
-		_, err := c.JumpClock(deadline(t), "n1", time.Minute)
+		_, err := c.JumpClock(deadline(t), "n1", time.Hour)
 		if err == nil {
 			_, err = c.Command(deadline(t), "n1", "GET", "L")
 		}
@@ -74,8 +75,8 @@ func TestRecord(t *testing.T) {
 			continue
 		}
 		got = append(got, strings.TrimSpace(strings.Join([]string{e.Change.How, e.Owner, e.Host}, " ")))
-		if left := e.Change.Until - e.T; e.Change.How == history.ChangeSet && (left > 5001*time.Millisecond || left < time.Second) {
-			t.Errorf("event %d: %s are left of a lease of 5s", e.Seq, left)
+		if left := e.Change.Until - e.T; e.Change.How == history.ChangeSet && (left > time.Minute+time.Millisecond || left < time.Minute-time.Since(began)) {
+			t.Errorf("event %d: %s are left of a lease of a minute", e.Seq, left)
 		}
 	}
 	if !slices.Equal(got, want) {
