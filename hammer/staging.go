@@ -9,6 +9,7 @@ import (
 	"lockchaos/hammer/internal/plan"
 	"lockchaos/hammer/internal/tally"
 	"lockchaos/internal/input"
+	"lockchaos/internal/ownredis"
 )
 
 // This file fits a call to the user's own Redis. It is one round, because new workers would hide one that never comes back.
@@ -42,17 +43,17 @@ func (c *Call) fitToStaging(s *tally.Settings) error {
 		return input.BadValue("rate", "%d: expected 1 to %d", rate, highestRate)
 	}
 	if i := slices.IndexFunc(c.kinds, func(k *plan.Kind) bool { return k != plan.Pause && k != plan.LateWrite }); i >= 0 {
-		return input.BadValue("faults", "%s: with --redis, chaos leaves the servers alone. Expected pause, late-write or none", c.kinds[i].Name)
+		return input.BadValue("faults", "%s: with --redis, chaos leaves the servers alone. Expected pause, late-write or none. To test it on private servers, leave out --redis", c.kinds[i].Name)
 	}
 	if c.workload.Size != nil {
 		return input.BadValue("workload", "%s: its data is full after a few writes, so it cannot run with --redis", c.workload.Name)
 	}
 	for _, l := range c.locks {
 		if scenario := l.Scenario(); !l.Lock.OnOneRedis() || len(scenario.NodeNames()) > 1 {
-			return fmt.Errorf("the lock %s needs its own servers, but --redis has one address: use single, a library or your adapter, without nodes=", l.Text)
+			return fmt.Errorf("the lock %s needs its own servers, but --redis has one address: use single, a library or your adapter, without nodes=.%s", l.Text, ownredis.Instead(l.Text))
 		}
 		if l.ChangesServers() {
-			return fmt.Errorf("the lock %s has settings of servers, but chaos changes none with --redis: remove them", l.Text)
+			return fmt.Errorf("the lock %s has settings of servers, but chaos changes none with --redis: remove them, or leave out --redis to test them on private servers", l.Text)
 		}
 		l.KeepOwnTimeouts()
 	}

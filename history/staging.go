@@ -13,7 +13,7 @@ const (
 	CodeOldPrimary   = "old-primary"   // it takes writes, but workers still work on an earlier primary, which does too
 )
 
-// CodeNewPrimary notes once that the address leads to another server than before. A restart and a SCRIPT FLUSH look the same.
+// CodeNewPrimary notes once that the address leads to another server than before. A restart looks the same.
 const CodeNewPrimary = "new-primary"
 
 // The key of the lock, in Text, as a new connection sees it. A run notes each change.

@@ -2,8 +2,6 @@ package remote
 
 import (
 	"bytes"
-	"crypto/sha1"
-	"encoding/hex"
 	"fmt"
 	"net"
 	"slices"
@@ -14,6 +12,7 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"lockchaos/internal/halfclose"
+	"lockchaos/internal/ownredis"
 	"lockchaos/internal/rediscmd"
 	"lockchaos/internal/resp"
 )
@@ -26,6 +25,7 @@ type guardedConn struct {
 	server *plainServer
 	scope  rediscmd.Scope
 	worker *workerConn // nil unless the server is a Staging
+	asker  *redis.Client
 
 	requests resp.Stream  // used only by Write
 	replies  resp.Replies // used only by Read, like head
@@ -53,6 +53,7 @@ func (c *guardedConn) Close() error {
 	if c.worker != nil {
 		c.worker.closes()
 	}
+	_ = c.asker.Close() // it fails only if it is closed
 	return c.Conn.Close()
 }
 
@@ -125,57 +126,6 @@ func (c *guardedConn) translate(cmd *command) {
 	}
 }
 
-func (c *guardedConn) checkScript(cmd *command) error {
-	var script *rediscmd.Lua
-	switch cmd.name {
-	case "SCRIPT|LOAD":
-		c.server.scripts.learn(cmd.words[len(cmd.words)-1])
-	case "SCRIPT|EXISTS":
-		for at := 2; at < len(cmd.words); at++ {
-			c.server.scripts.findOrHide(cmd, at)
-		}
-	case "EVAL", "EVAL_RO":
-		cmd.script = cmd.words[1]
-		script = c.server.scripts.learn(cmd.script)
-	case "EVALSHA", "EVALSHA_RO":
-		cmd.script = cmd.words[1]
-		script = c.server.scripts.findOrHide(cmd, 1)
-	}
-	if script == nil {
-		return nil
-	}
-	return c.scope.CheckScript(script, cmd.words, cmd.keys)
-}
-
-// scripts has each script whose text has passed a guard, by its digest.
-type scripts struct{ read sync.Map }
-
-func digestOf(script string) string {
-	sum := sha1.Sum([]byte(script))
-	return hex.EncodeToString(sum[:])
-}
-
-func (s *scripts) learn(text string) *rediscmd.Lua {
-	digest := digestOf(text)
-	script, isKnown := s.read.Load(digest)
-	if !isKnown {
-		script = rediscmd.ReadLua(text)
-		s.read.Store(digest, script)
-	}
-	return script.(*rediscmd.Lua)
-}
-
-// findOrHide returns the script that a word of a command names. Another user may have loaded a script that we have not
-// seen. Its digest is replaced, so that the server denies it, and the client sends the text.
-func (s *scripts) findOrHide(cmd *command, at int) *rediscmd.Lua {
-	if script, isKnown := s.read.Load(strings.ToLower(cmd.words[at])); isKnown {
-		return script.(*rediscmd.Lua)
-	}
-	cmd.words[at] = strings.Repeat("0", 2*sha1.Size)
-	cmd.hidesScript = true
-	return nil
-}
-
 // longestHead is enough for an error, and for the confirmation of a subscription.
 const longestHead = 1024
 
@@ -239,5 +189,5 @@ func refusedByACL(err error) bool {
 func isRedirect(err error) bool { return hasPrefix(err, "MOVED ", "ASK ") }
 
 func redirected(reply error) error {
-	return unfit("it belongs to a Redis Cluster, and sends clients to another server (%v). chaos needs all slots behind one address", reply)
+	return unfit("it belongs to a Redis Cluster, and sends clients to another server (%v). chaos needs all slots behind one address.%s", reply, ownredis.Instead("cluster"))
 }

@@ -51,7 +51,8 @@ type plainServer struct {
 	facts  facts
 	wrote  bool // keys may have been written to the server
 
-	scripts *scripts
+	scripts  *scripts
+	cautions sync.Map // the texts that the answer must have
 	// refuse ends the call because of a command or a reply. It returns its argument.
 	refuse func(error) error
 }
@@ -151,6 +152,11 @@ func (p *plainServers) warnings() []string {
 			list = append(list, fmt.Sprintf("%s has the maxmemory-policy %s: it may evict %s when its memory is full", s, s.facts.policy, keys))
 		}
 	}
+	for _, s := range p.servers {
+		for text := range s.cautions.Range {
+			list = append(list, fmt.Sprintf("%s: %s", s, text))
+		}
+	}
 	return list
 }
 
@@ -240,7 +246,7 @@ func (s *plainServer) outside(session string, follow func(from string) *workerCo
 	return outside.Server{
 		Dial: s.dial.connect, LogIn: s.dial.logIn, NoPassword: true,
 		Guard: func(from string, server net.Conn) net.Conn {
-			c := &guardedConn{Conn: server, server: s, scope: rediscmd.Scope{Prefix: session, Database: s.dial.database}}
+			c := &guardedConn{Conn: server, server: s, asker: newAsker(s.dial), scope: rediscmd.Scope{Prefix: session, Database: s.dial.database}}
 			if follow != nil {
 				c.worker = follow(from)
 			}

@@ -12,6 +12,7 @@ import (
 	"github.com/redis/go-redis/v9/maintnotifications"
 
 	"lockchaos/cluster"
+	"lockchaos/internal/ownredis"
 )
 
 // UnfitError explains why runs cannot use a plain server. A failed connection is another error.
@@ -62,7 +63,7 @@ var isReplica = unfit("it is a replica, which accepts no writes: use its master"
 func (f facts) check() error {
 	switch {
 	case f.mode == "sentinel":
-		return unfit("it is a Sentinel, which stores no keys")
+		return unfit("it is a Sentinel, which stores no keys.%s", ownredis.Instead("sentinel"))
 	case f.role != "master" && f.role != "":
 		return isReplica
 	}

@@ -32,6 +32,8 @@ type Staging struct {
 	isUsed  atomic.Bool     // a run has begun
 	call    context.Context // Close hurries if it has ended
 
+	hasSentinel bool
+
 	stop    context.CancelFunc
 	watcher sync.WaitGroup
 	mu      sync.Mutex
@@ -73,6 +75,9 @@ func (s *Staging) check(ctx context.Context) error {
 	}
 	s.server.facts, _ = s.server.ask(ctx)
 	if err := s.server.facts.check(); err != nil {
+		return err
+	}
+	if err := s.checkSentinel(ctx); err != nil {
 		return err
 	}
 	prefix := s.plains.nextPrefix()
@@ -117,11 +122,14 @@ func explained(err error, hasTLS bool) error {
 func (s *Staging) Describe() string { return s.server.describe() }
 
 // Warnings describes normal behaviour of the server that may look like a fault.
-func (s *Staging) Warnings() []string {
+func (s *Staging) Warnings() (all []string) {
 	if keys := s.server.facts.evictable(); keys != "" {
-		return []string{fmt.Sprintf("your Redis has the maxmemory-policy %s: it may evict %s when its memory is full", s.server.facts.policy, keys)}
+		all = append(all, fmt.Sprintf("your Redis has the maxmemory-policy %s: it may evict %s when its memory is full", s.server.facts.policy, keys))
 	}
-	return nil
+	if s.hasSentinel {
+		all = append(all, "a Sentinel watches your Redis. If the address did not follow a failover, keys are left on the new master. "+s.cleanUp())
+	}
+	return all
 }
 
 // watchName notes when the name of the server keeps none of its IP addresses.
@@ -178,9 +186,14 @@ func (s *Staging) deleteKeys() error {
 			return nil
 		}
 		if refusedByACL(err) || concurrent.Sleep(patience, time.Second) != nil {
-			return fmt.Errorf("%s: keys %s may be left: %w", s.server.plain.Server, pattern, err)
+			return fmt.Errorf("%s: keys %s may be left: %w\n%s", s.server.plain.Server, pattern, err, s.cleanUp())
 		}
 	}
+}
+
+func (s *Staging) cleanUp() string {
+	cli := fmt.Sprintf("redis-cli -h PRIMARY -p PORT -n %d", s.server.dial.database)
+	return fmt.Sprintf("To delete them: %s --scan --pattern '%s' | xargs -r -n1 %[1]s unlink", cli, keysOf(s.plains.session))
 }
 
 // sweepAnew uses a new connection, because an old one may lead to an old primary. Only each command has a time limit.

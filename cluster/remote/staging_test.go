@@ -174,12 +174,15 @@ func TestStagingPassesNothingOutsideThePrefix(t *testing.T) {
 	s := newStage(t, at(server.Addr), 100)
 	own := string(resp.Encode("SET", s.key(), "1"))
 	for sent, says := range map[string]string{
-		"set \"key:\\x31\" 1\r\n":                                               `"key:1"`,
-		own + string(resp.Encode("DEL", s.key(), "key:2")):                      `"key:2"`,
-		"MULTI\r\n" + own + "FLUSHALL\r\nEXEC\r\n":                              "FLUSHALL",
-		"SELECT 1\r\n" + own:                                                    "SELECT",
-		"*1\r\n+FLUSHDB\r\n":                                                    "not the protocol",
-		string(resp.Encode("EVAL", "redis.call('del', ARGV[1])", "0", "key:3")): `"key:3"`,
+		"set \"key:\\x31\" 1\r\n":                                                            `"key:1"`,
+		own + string(resp.Encode("DEL", s.key(), "key:2")):                                   `"key:2"`,
+		"MULTI\r\n" + own + "FLUSHALL\r\nEXEC\r\n":                                           "FLUSHALL",
+		"SELECT 1\r\n" + own:                                                                 "SELECT",
+		"*1\r\n+FLUSHDB\r\n":                                                                 "not the protocol",
+		string(resp.Encode("EVAL", "redis.call('del', ARGV[1])", "0", "key:3")):              `"key:3"`,
+		string(resp.Encode("EVAL", "redis.call('del', ARGV[#ARGV])", "0", s.key(), "key:4")): `"key:4" is an existing key`,
+		string(resp.Encode("EVAL", "local r = redis r.call('del', 'key:5')", "0")):           `"key:5" is an existing key`,
+		string(resp.Encode("EVAL", "pcall(redis.call, 'flushdb')", "0")):                     `"flushdb" is a command`,
 	} {
 		conn := s.logIn()
 		for i := range len(sent) {
@@ -390,6 +393,34 @@ func TestStagingSeesANewPrimaryAfterDroppedConnections(t *testing.T) {
 	r.lead(redistest.Start(t).Addr)
 	r.drop()
 	s.await(history.CodeNewPrimary, 1)
+}
+
+func TestStagingTakesAScriptFlushForNoFailover(t *testing.T) {
+	t.Parallel()
+	server := redistest.Start(t)
+	s := newStage(t, at(server.Addr), 100)
+	s.await(history.CodeServerUp, 1)
+	do(t, server, "SCRIPT", "FLUSH")
+	s.prober.finish()
+	if moves := s.notes(history.CodeNewPrimary); moves != nil {
+		t.Errorf("nothing has moved: %+v", moves)
+	}
+}
+
+func TestStagingRefusesTheOwnAddressOfASentinelsMaster(t *testing.T) {
+	t.Parallel()
+	master := redistest.Start(t)
+	ip, port, _ := net.SplitHostPort(master.Addr)
+	do(t, redistest.StartSentinel(t), "SENTINEL", "MONITOR", "main", ip, port, 1)
+	stalltest.Until(t, "the Sentinel watches", func() bool { return master.PubSubNumSub(t.Context(), helloChannel).Val()[helloChannel] > 0 })
+	_, err := OpenStaging(t.Context(), nil, Target{Plain: limited(t, master)})
+	if _, isUnfit := errors.AsType[*UnfitError](err); !isUnfit || !strings.Contains(err.Error(), "hammer --locks sentinel") {
+		t.Errorf("its own address: %v", err)
+	}
+	s := newStage(t, at(newRelay(t, master.Addr).addr), 100)
+	if warnings := s.staging.Warnings(); len(warnings) != 1 || !strings.Contains(warnings[0], "--pattern '"+keysOf(s.staging.plains.session)) {
+		t.Errorf("an address that may move: %q", warnings)
+	}
 }
 
 func TestStagingLeavesNothingWhenItsCheckFails(t *testing.T) {

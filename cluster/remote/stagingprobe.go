@@ -27,10 +27,11 @@ type prober struct {
 	done    chan struct{}
 
 	// Only the goroutine of start uses the other fields.
-	answer  string // the code of the last answer
-	fastest time.Duration
-	lockEnd time.Time // zero if the key of the lock was absent
-	script  string    // only the server that answered last has this script
+	answer     string // the code of the last answer
+	fastest    time.Duration
+	lockEnd    time.Time // zero if the key of the lock was absent
+	script     string    // only the server that answered last has this script
+	lostScript bool      // the server lacked the script, and we have not asked why
 
 	// old is an earlier connection. Like one of a worker, it stays with its server when the address moves.
 	old      net.Conn
@@ -134,15 +135,20 @@ func (p *prober) ask(ctx context.Context) (isSplit bool, err error) {
 		_ = fresh.Close()
 		return false, err
 	}
-	if !p.oldIsOtherPrimary(ctx, mark) {
+	seesMark, isPrimary := p.askOld(ctx, mark)
+	isSplit = isPrimary && !seesMark // a server before Redis 7 hands its scripts to its replicas, so it loses none
+	isSame := isPrimary && seesMark  // only SCRIPT FLUSH or an eviction took the script
+	if p.lostScript && !isSame || isSplit && !p.hasMoved {
+		p.run.note(history.Event{Code: history.CodeNewPrimary})
+	}
+	p.lostScript = false
+	p.hasMoved = isSplit
+	if !isSplit {
 		p.keep(fresh)
-		p.sameAt, p.hasMoved = began, false
+		p.sameAt = began
 		return false, nil
 	}
 	_ = fresh.Close()
-	if !p.hasMoved { // a server before Redis 7 hands its scripts to its replicas
-		p.noteNewPrimary()
-	}
 	return true, nil
 }
 
@@ -164,7 +170,7 @@ func (p *prober) askForScript(conn net.Conn) error {
 		if _, err := resp.Exchange(conn, "EVALSHA", digestOf(p.script), "1", p.marker()); !hasPrefix(err, "NOSCRIPT") {
 			return err
 		}
-		p.noteNewPrimary()
+		p.lostScript = true
 	}
 	p.script = ""
 	script := fmt.Sprintf("return 1 -- %s%s", everyPrefix, rand.Text())
@@ -173,11 +179,6 @@ func (p *prober) askForScript(conn net.Conn) error {
 	}
 	p.script = script
 	return nil
-}
-
-func (p *prober) noteNewPrimary() {
-	p.run.note(history.Event{Code: history.CodeNewPrimary})
-	p.hasMoved = true
 }
 
 // sameEnd is how far two readings of one expiry may differ.
@@ -214,23 +215,23 @@ func (p *prober) askForLock(conn net.Conn) error {
 	return nil
 }
 
-// oldIsOtherPrimary reports whether the old connection misses the mark that was just written, and can write itself.
-func (p *prober) oldIsOtherPrimary(ctx context.Context, mark string) bool {
+// askOld reports whether the old connection sees the mark that was just written, and whether it can write itself.
+func (p *prober) askOld(ctx context.Context, mark string) (seesMark, isPrimary bool) {
 	if p.old == nil {
-		return false
+		return false, false
 	}
 	ctx, cancel := context.WithTimeout(ctx, answerLimit)
 	defer cancel()
-	missesMark := false
 	err := until(ctx, p.old, func() error {
 		seen, err := resp.Exchange(p.old, "GET", p.marker())
-		missesMark = err == nil && resp.Text(seen) != mark
-		if missesMark {
-			_, err = resp.Exchange(p.old, "SET", p.marker(), "old", "PX", markerTTL)
+		if err != nil {
+			return err
 		}
+		seesMark = resp.Text(seen) == mark
+		_, err = resp.Exchange(p.old, "SET", p.marker(), "old", "PX", markerTTL)
 		return err
 	})
-	return missesMark && err == nil
+	return seesMark, err == nil
 }
 
 // keep replaces the old connection.

@@ -10,6 +10,8 @@ import (
 	"regexp"
 	"strconv"
 	"strings"
+
+	"lockchaos/internal/ownredis"
 )
 
 // PasswordVariable is the environment variable from which redis-cli takes its password, and so does a Target.
@@ -26,7 +28,12 @@ type Target struct {
 
 var errURL = errors.New("expected redis://HOST:PORT, or rediss:// for TLS, optionally with USER:PASSWORD@ before the host and /DATABASE after it")
 
-var hostForm = regexp.MustCompile(`^[A-Za-z0-9_.:%-]+$`)
+var (
+	hostForm    = regexp.MustCompile(`^[A-Za-z0-9_.:%-]+$`)
+	groupScheme = regexp.MustCompile(`sentinel|cluster`)
+	// severalAddresses matches a second URL, or a second host after the login.
+	severalAddresses = regexp.MustCompile(`(?:^|@)[\w.-]+(?::\d+)?(?:/\d*)?[,; ]+(?:\w+://|[\w.-]+(?::\d+)?(?:[,;/ ][^@]*)?$)`)
+)
 
 // ParseTarget reads a URL as go-redis does, but a password needs no escapes. files has the settings that a URL lacks.
 func ParseTarget(text string, files Plain) (Target, error) {
@@ -40,7 +47,13 @@ func ParseTarget(text string, files Plain) (Target, error) {
 	case "rediss", "valkeys":
 		t.TLS = true
 	default:
+		if kind := groupScheme.FindString(strings.ToLower(scheme)); kind != "" {
+			return t, fmt.Errorf("expected the address of one server, and not of a group.%s", ownredis.Instead(kind))
+		}
 		return t, errURL
+	}
+	if severalAddresses.MatchString(rest) {
+		return t, fmt.Errorf("expected one address, and not a list.%s", ownredis.Instead("redlock"))
 	}
 	if at := strings.LastIndexByte(rest, '@'); at >= 0 { // a password may contain any character
 		t.readLogin(rest[:at])

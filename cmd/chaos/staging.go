@@ -15,6 +15,7 @@ import (
 	"lockchaos/cmd/chaos/internal/exit"
 	"lockchaos/hammer"
 	"lockchaos/internal/input"
+	"lockchaos/internal/ownredis"
 	"lockchaos/results"
 	"lockchaos/runner"
 	"lockchaos/scenario"
@@ -29,12 +30,18 @@ type stagingFlags struct {
 }
 
 // secretURL is a flag that never shows the text that it was given, because that may have a password.
-type secretURL struct{ typed, shown string }
+type secretURL struct {
+	typed, shown string
+	isRepeated   bool // with another text
+}
 
 func (u *secretURL) String() string { return u.shown }
 func (*secretURL) Type() string     { return "url" }
 
 func (u *secretURL) Set(text string) error {
+	if u.typed != "" && u.typed != text {
+		u.isRepeated = true
+	}
 	u.typed = text
 	if strings.TrimSpace(text) != "" {
 		u.shown = "URL" // until it is parsed
@@ -75,6 +82,9 @@ func (f *hammerFlags) readStaging() (err error) {
 		if given(name) {
 			return fmt.Errorf("--%s has no meaning with --%s: remove it", name, redisFlag)
 		}
+	}
+	if s.url.isRepeated {
+		return fmt.Errorf("--%s was given several times, but hammer tests one address.%s", redisFlag, ownredis.Instead("redlock"))
 	}
 	insecure := s.target.Insecure
 	s.target, err = remote.ParseTarget(s.url.typed, s.target.Plain)

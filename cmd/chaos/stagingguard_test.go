@@ -34,11 +34,12 @@ func TestCarelessLocksChangeNoForeignKey(t *testing.T) {
 	testtier.Needs(t, testtier.Python)
 	const acquire = "        token = self.redis.eval("
 	for name, c := range map[string]struct{ right, wrong, says string }{
-		"a fixed key":       {"self.key = key", `self.key = "key:1"`, `"key:1"`},
-		"a fixed counter":   {`KEYS[1] .. ":token"`, `"key:2"`, `"key:2"`},
-		"a key as argument": {`redis.call("DEL", KEYS[1])`, `redis.call("DEL", "key:" .. ARGV[1])`, `"key:`},
-		"a flush":           {`redis.call("DEL", KEYS[1])`, `redis.call("FLUSHDB")`, "FLUSHDB"},
-		"a rename":          {acquire, "        self.redis.connect(self.redis.address)\n        self.redis.ask('RENAME', 'key:3', self.key)\n" + acquire, `"key:3"`},
+		"a fixed key":        {"self.key = key", `self.key = "key:1"`, `"key:1"`},
+		"a fixed counter":    {`KEYS[1] .. ":token"`, `"key:2"`, `"key:2"`},
+		"a key as argument":  {`redis.call("DEL", KEYS[1])`, `redis.call("DEL", "key:" .. ARGV[1])`, `"key:`},
+		"a flush":            {`redis.call("DEL", KEYS[1])`, `redis.call("FLUSHDB")`, "FLUSHDB"},
+		"a key behind pcall": {`redis.call("DEL", KEYS[1])`, `pcall(redis.call, "DEL", "key:4")`, `"key:4"`},
+		"a rename":           {acquire, "        self.redis.connect(self.redis.address)\n        self.redis.ask('RENAME', 'key:3', self.key)\n" + acquire, `"key:3"`},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := redistest.Start(t, "--enable-debug-command", "local")
@@ -55,6 +56,23 @@ func TestCarelessLocksChangeNoForeignKey(t *testing.T) {
 				t.Errorf("the digest was %v, and is %v", before, after)
 			}
 		})
+	}
+}
+
+func TestTheAnswerNamesAScriptThatWasNotFullyChecked(t *testing.T) {
+	t.Parallel()
+	testtier.Needs(t, testtier.Python)
+	const says, rule = "not fully checked", "\nACL SETUSER chaos reset on >SECRET ~*lockchaos:* &* +@all -@dangerous -@admin\n"
+	s, file := redistest.Start(t), filepath.Join(t.TempDir(), "cluster.yaml")
+	write(t, file, fmt.Sprintf("nodes:\n  - {name: a, server: %q, roles: [lock]}\n  - {name: b, server: %q, roles: [resource]}\n", s.Addr, redistest.Start(t).Addr))
+	lock := carelessLock(t, `redis.call("DEL", KEYS[1])`, `select(2, pcall(redis.call, "DEL", KEYS[1]))`)
+	onStaging(t, t.TempDir(), s.Addr, "--lock", lock, "--guard", "none", "--workers", "2", "--for", "1s", "--ttl", "1m").expect(t, results.ExitExpected, says, rule)
+
+	run := []string{"run", "single/baseline", "--guard", "none", "--on", "remote", "--cluster", file, "--i-own-these-servers", "--results", t.TempDir()}
+	command(t, append(run, "--lock", lock)...).expect(t, results.ExitExpected, says, rule)
+	ours := command(t, run...)
+	if ours.expect(t, results.ExitExpected); strings.Contains(ours.all(), says) {
+		t.Errorf("our own scripts are not followed:\n%s", ours.all())
 	}
 }
 

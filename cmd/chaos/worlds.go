@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
 	"slices"
 	"strings"
 
@@ -82,10 +83,16 @@ func (f runFlags) prepareRemote(ctx context.Context, machine *local.Machine, bat
 	if without, err = withFleet(fleet, batch, args); err != nil {
 		return "", nil, exit.Usage(errors.Join(err, fleet.Close()))
 	}
-	for _, w := range fleet.Warnings() {
+	early := fleet.Warnings()
+	for _, w := range early {
 		without += "\n" + notePrefix + w + "\n"
 	}
-	return without, fleet.Close, nil
+	return without, func() error {
+		for _, w := range fleet.Warnings()[len(early):] {
+			fmt.Fprintln(os.Stderr, notePrefix+w)
+		}
+		return fleet.Close()
+	}, nil
 }
 
 // redisHint returns a hint for a scenario that needs PostgreSQL: the same scenario can use Redis.

@@ -12,13 +12,18 @@ import (
 // Lua is what the text of a script says about its commands.
 type Lua struct {
 	unreadable error
+	literals   []string
+	isPlain    bool // see scan; a script that changes KEYS or ARGV is not plain either
 	calls      []*ast.FuncCallExpr
 	variables  map[*ast.IdentExpr]*variable // of each use of a local name
 	parameters map[*ast.FunctionExpr][]*variable
 }
 
 // variable has each value that the script gives to a name, in any branch.
-type variable struct{ values []ast.Expr }
+type variable struct {
+	values []ast.Expr
+	isOpen bool // it is a parameter, or is assigned again, so it may have further values
+}
 
 // visible has the variables of a block, by name.
 type visible map[string]*variable
@@ -31,6 +36,7 @@ func ReadLua(text string) *Lua {
 	l := &Lua{variables: map[*ast.IdentExpr]*variable{}, parameters: map[*ast.FunctionExpr][]*variable{}}
 	chunk, err := parse.Parse(strings.NewReader(text), "script")
 	l.unreadable = err
+	l.literals, l.isPlain = scan(text)
 	l.walk(reflect.ValueOf(chunk), visible{})
 	for _, call := range l.calls {
 		l.passArguments(call)
@@ -81,14 +87,26 @@ func (l *Lua) visit(node any, names visible) visible {
 	case *ast.FunctionExpr:
 		names = maps.Clone(names)
 		l.parameters[n] = names.declare(n.ParList.Names, nil)
+		for _, parameter := range l.parameters[n] {
+			parameter.isOpen = true
+		}
 	case *ast.AssignStmt:
-		for i, left := range n.Lhs[:min(len(n.Lhs), len(n.Rhs))] {
-			if name, isName := left.(*ast.IdentExpr); isName && names[name.Value] != nil {
-				names[name.Value].values = append(names[name.Value].values, n.Rhs[i])
-			}
+		for i, left := range n.Lhs {
+			l.assign(left, n.Rhs[min(i, len(n.Rhs)-1)], names) // a call at the end can return several values
 		}
 	}
 	return names
+}
+
+func (l *Lua) assign(left, value ast.Expr, names visible) {
+	if field, isField := left.(*ast.AttrGetExpr); isField && isName(field.Object, "KEYS", "ARGV") {
+		l.isPlain = false
+	}
+	if name, isName := left.(*ast.IdentExpr); isName && names[name.Value] != nil {
+		v := names[name.Value]
+		v.values = append(v.values, value)
+		v.isOpen = true
+	}
 }
 
 func (names visible) declare(declared []string, values []ast.Expr) (all []*variable) {

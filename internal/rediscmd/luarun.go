@@ -13,7 +13,10 @@ type luaRun struct {
 	*Lua
 	prefix     string
 	keys, args []string
+	guesses    map[string]bool // the texts of each word that may have another text
+
 	steps      int
+	hasGuessed bool // for the current word
 }
 
 // computed stands for a text that only the server can know.
@@ -76,10 +79,15 @@ func isName(e ast.Expr, names ...string) bool {
 // word returns the prefix for a word of which nothing is known, so that it passes as a key.
 func (r *luaRun) word(e ast.Expr) []string {
 	r.steps = 0
+	r.hasGuessed = false
 	texts := r.texts(e)
 	for i, text := range texts {
-		if strings.ReplaceAll(text, computed, "") == "" && text != "" || r.steps > mostSteps {
+		isUnknown := strings.ReplaceAll(text, computed, "") == "" && text != "" || r.steps > mostSteps
+		if isUnknown {
 			texts[i] = r.prefix
+		}
+		if isUnknown || r.hasGuessed || len(texts) > 1 {
+			r.guesses[texts[i]] = true
 		}
 	}
 	return texts
@@ -118,6 +126,9 @@ func (r *luaRun) texts(e ast.Expr) (all []string) {
 
 // ofVariable leaves out an empty text, which only declares the variable. v is nil for a global name.
 func (r *luaRun) ofVariable(v *variable) (all []string) {
+	if v != nil && v.isOpen {
+		r.hasGuessed = true
+	}
 	for i := 0; v != nil && i < len(v.values); i++ {
 		if text, isText := v.values[i].(*ast.StringExpr); !isText || text.Value != "" {
 			all = append(all, r.texts(v.values[i])...)
@@ -160,6 +171,9 @@ func (r *luaRun) field(e *ast.AttrGetExpr) []string {
 	list := map[string][]string{"KEYS": r.keys, "ARGV": r.args}[table.Value]
 	if index, err := strconv.Atoi(key[0]); err == nil && len(key) == 1 && index > 0 && index <= len(list) {
 		return []string{list[index-1]}
+	}
+	if table.Value == "ARGV" {
+		r.hasGuessed = true
 	}
 	if i := slices.IndexFunc(list, func(item string) bool { return strings.Contains(item, r.prefix) }); i >= 0 { // the script may pick this one
 		return []string{list[i]}

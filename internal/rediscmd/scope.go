@@ -90,19 +90,37 @@ func (s Scope) Check(words []string) (keys []string, err error) {
 }
 
 // CheckScript checks the calls of a script, as far as its text and its arguments show them. words are those of the
-// EVAL or EVALSHA, and keys are from Check.
-func (s Scope) CheckScript(script *Lua, words, keys []string) error {
+// EVAL or EVALSHA, and keys are from Check. If they do not show each command and key, no string or argument may be a
+// forbidden command. The caller must then check that no suspect is an existing key.
+func (s Scope) CheckScript(script *Lua, words, keys []string) (suspects []string, isFollowed bool, err error) {
 	if script.unreadable != nil {
-		return fmt.Errorf("chaos cannot read its script: %w", script.unreadable)
+		return nil, false, fmt.Errorf("chaos cannot read its script: %w", script.unreadable)
 	}
-	run := luaRun{Lua: script, keys: keys, args: words[min(3+len(keys), len(words)):], prefix: s.Prefix}
+	run := luaRun{Lua: script, keys: keys, args: words[min(3+len(keys), len(words)):], prefix: s.Prefix, guesses: map[string]bool{}}
+	isGuess := func(word string) bool { return run.guesses[word] }
+	isFollowed = script.isPlain
 	for _, call := range run.commands() {
 		if strings.Contains(call[0], s.Prefix) || strings.Contains(call[0], computed) {
+			isFollowed = false
 			continue
 		}
-		if _, err := s.Check(call); err != nil {
-			return fmt.Errorf("in its script, %w", err)
+		named, err := s.Check(call)
+		if err != nil {
+			return nil, false, fmt.Errorf("in its script, %w", err)
+		}
+		syntax, _ := confinedSyntax(FullName(call))
+		countsKeys := strings.ContainsAny(syntax, "nN")
+		if countsKeys || isGuess(call[0]) || slices.ContainsFunc(named, isGuess) {
+			isFollowed = false
 		}
 	}
-	return nil
+	if isFollowed {
+		return nil, true, nil
+	}
+	suspects = slices.Concat(script.literals, run.args)
+	if i := slices.IndexFunc(suspects, isForbidden); i >= 0 {
+		return nil, false, fmt.Errorf("chaos cannot follow its script, whose string or argument %q is a command that can reach other keys, or the whole server. Remove it from the lock", suspects[i])
+	}
+	slices.Sort(suspects)
+	return slices.DeleteFunc(slices.Compact(suspects), func(word string) bool { return strings.Contains(word, s.Prefix) }), false, nil
 }

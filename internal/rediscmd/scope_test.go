@@ -2,6 +2,7 @@ package rediscmd
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -63,7 +64,69 @@ func TestScopeOfScripts(t *testing.T) {
 		`redis.call(`: "cannot read",
 	} {
 		words := []string{"EVAL", script, "1", "p:a", "theirs", "p:b"}
-		expectRefusal(t, script, scope.CheckScript(ReadLua(script), words, words[3:4]), names)
+		_, _, err := scope.CheckScript(ReadLua(script), words, words[3:4])
+		expectRefusal(t, script, err, names)
+	}
+}
+
+func checkScript(script string, args ...string) (suspects []string, isFollowed bool, err error) {
+	words := append([]string{"EVAL", script, "1", "p:a"}, args...)
+	return scope.CheckScript(ReadLua(script), words, words[3:4])
+}
+
+// Each script can change the key theirs, in a way that its calls do not show.
+func TestScriptsThatWeCannotFollow(t *testing.T) {
+	for _, script := range []string{
+		`pcall(redis.call, 'del', 'theirs')`,
+		`local r = redis; r.call('del', "the\105rs")`,
+		`redis['call']('del', cjson.decode(ARGV[1]))`,
+		`_G['redis'].call('del', [[theirs]])`,
+		`local function send(...) return redis.call(...) end send('del', ARGV[2])`,
+		`local function drop(k) redis.call('del', k) end drop(KEYS[1]); pcall(drop, 'theirs')`,
+		`local k = {token = 'theirs'} redis.call('incr', k.token)`,
+		`redis.call('incr', ARGV[#ARGV])`,
+		`for _, k in ipairs(ARGV) do redis.call('del', k) end`,
+		`redis.call('del', KEYS[1], unpack(ARGV, 2))`,
+		`redis.call(string.lower('DEL'), 'theirs')`,
+		`KEYS[1] = 'theirs'; redis.call('del', KEYS[1])`,
+		`table.remove(ARGV, 1); redis.call('del', ARGV[1])`,
+		`local KEYS = {'theirs'}; redis.call('del', KEYS[1])`,
+		`local a, k = 1, KEYS[1]; a, k = unpack(ARGV); redis.call('del', k)`,
+		`local all = {'theirs'}; redis.call('zmpop', #all, unpack(all))`,
+		`key = 'theirs'; redis.call('del', key)`,
+	} {
+		suspects, isFollowed, err := checkScript(script, "p:b", "theirs")
+		if err != nil || isFollowed || !slices.Contains(suspects, "theirs") || slices.Contains(suspects, "p:b") {
+			t.Errorf("%s: %q, %t, %v", script, suspects, isFollowed, err)
+		}
+	}
+}
+
+func TestForbiddenWordsOfScripts(t *testing.T) {
+	for _, c := range []struct{ script, arg, names string }{
+		{`pcall(redis.call, 'flushdb')`, "", `"flushdb"`},
+		{`local r = server; r.call(ARGV[1])`, "FlushAll", `"FlushAll"`},
+		{`local r = redis; r.call('select', 1)`, "", `"select"`},
+		{`local function f(...) return redis.call(...) end f('keys', '*')`, "", `"keys"`},
+		{`local r = redis; local t = {keys = KEYS}; table.sort(t.keys) -- 'flushdb'`, "", ""},
+		{`local r = redis; r.call('hset', KEYS[1], 'client', type(r) == 'function')`, "object", ""},
+		{`redis.call('hset', KEYS[1], 'keys', ARGV[1])`, "flushdb", ""},
+	} {
+		_, _, err := checkScript(c.script, c.arg)
+		expectRefusal(t, c.script, err, c.names)
+	}
+}
+
+func TestUsualScriptsAreFollowed(t *testing.T) {
+	for _, script := range []string{
+		`if redis.call("get", KEYS[1]) == ARGV[1] then return redis.pcall("del", KEYS[1]) end return redis.error_reply("redis")`,
+		`local key = KEYS[1]; local ttl = ARGV[#ARGV]; ttl = ttl + 1; redis.call('pexpire', key .. ':token', ttl)`,
+		`for i, key in ipairs(KEYS) do server.call('set', key, ARGV[i]) end`,
+		`redis.replicate_commands(); redis.call(ARGV[1], KEYS[#KEYS] .. redis.call('time')[1], 0)`,
+	} {
+		if _, isFollowed, err := checkScript(script, "PUBLISH"); err != nil || !isFollowed {
+			t.Errorf("%s: %t, %v", script, isFollowed, err)
+		}
 	}
 }
 

@@ -1,6 +1,7 @@
 package answer
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -155,7 +156,7 @@ func (t table) onEnd(l *tally.Lock, end *tally.Answer) []string {
 	case tally.Unreachable:
 		return []string{met + noVerdict + "Check the server and the network. If the failover was still under way, repeat the test with a longer --for."}
 	case tally.NoWrites:
-		return []string{met + noVerdict + "Repair that server. If it is a replica, use the address that always leads to the primary."}
+		return []string{met + noVerdict + "Repair that server. If it is a replica, use the address that always leads to the primary. A Sentinel group has no such address: test it without --redis, with --locks sentinel."}
 	case tally.Interfered:
 		return []string{"the proxy of chaos interfered" + inBrackets(end.Said) + "." + noVerdict + "docs/managed.md explains each interference."}
 	case tally.LeftoverKey:
@@ -267,6 +268,13 @@ func (t table) stagingNotes() []string {
 	}
 	if locks := locksOf(t.r, func(row *tally.Row) bool { return row.OurClient }); locks != nil {
 		all = append(all, fmt.Sprintf("The client of %s is go-redis, which reconnects on READONLY. Most other clients do not, so try yours, as with --locks redis-py@8.2.1.", plural.List(locks, "and")))
+	}
+	for _, row := range t.r.Rows {
+		for _, line := range cmp.Or(row.Journal, new(tally.Journal)).Cautions {
+			if !slices.Contains(all, line) {
+				all = append(all, line)
+			}
+		}
 	}
 	return all
 }

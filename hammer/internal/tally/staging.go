@@ -10,6 +10,7 @@ import (
 	"lockchaos/hammer/internal/plan"
 	"lockchaos/history"
 	"lockchaos/internal/duration"
+	"lockchaos/internal/ownredis"
 	"lockchaos/results"
 )
 
@@ -53,6 +54,8 @@ type Journal struct {
 	End *Answer `json:"end,omitempty"`
 	// Client is the name and version that the Redis client has announced.
 	Client string `json:"client,omitempty"`
+	// Cautions has the lines about scripts that our proxy could not check.
+	Cautions []string `json:"cautions,omitempty"`
 	// Blind has the times in which this machine stalled.
 	Blind []Span `json:"blind,omitempty"`
 	// Omitted counts the entries that the lists have no room for.
@@ -121,6 +124,9 @@ func (c *counter) addNotes(d *Journal) {
 	}
 	for _, e := range c.notes(history.CodeClient) {
 		d.Client = e.Text
+	}
+	for _, e := range c.notes(ownredis.CodeUnchecked, ownredis.CodeUnasked) {
+		d.Cautions = append(d.Cautions, strings.Split(e.Text, "\n")...)
 	}
 	listed := map[string]bool{}
 	for _, e := range c.notes(history.CodeHeldTooLong, history.CodeSlowConnect, history.CodeLateRefusal, history.CodePortLost) {
