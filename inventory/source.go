@@ -8,7 +8,7 @@ import (
 	"github.com/alecthomas/chroma/v2"
 
 	"lockchaos/internal/lazy"
-	"lockchaos/inventory/internal/lexers"
+	"lockchaos/internal/lexers"
 )
 
 // languages maps a file extension to the name of its language in libraries.

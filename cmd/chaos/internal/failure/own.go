@@ -16,31 +16,56 @@ import (
 var (
 	kitName = lazy.Compile(`^(?i:hostkit(_?(block|election|postgres|redis|source))?)(\$[\w$]+)?\.(py|js|cjs|php|go|java|class)$`)
 	// settingsPath matches the name of a file or folder of settings, and a hidden folder.
-	settingsPath = lazy.Compile(`(?i:settings|config|secret|credential|password)|(?:^|[/_.-])(?i:conf|cfg|env|creds|keys?|private|vault)[/_.-]|(?:^|/)\.\w`)
-	// runsCode matches a function, a class, a script for Redis, or a file that passes on another one.
-	runsCode = lazy.Compile(`\b(?:def|class|function|func|sub)\b|=> ?[^ '"\d]|redis\.p?call|^#!|(?:require\(|from )['"]?\.`)
-	// harmlessText matches a quoted text that is no secret: a short one, the prefix of a key, the name of a file, or this machine.
-	harmlessText = lazy.Compile(`^.(?:.{0,5}|[\w:-]+:|use strict|[A-Z_]+|[\w./-]+\.(?:lua|php|json|sql)|(?:\w+://)?(?:localhost|127\.0\.0\.1)[:/\d]*).$`)
-	loadedName   = lazy.Compile(`(?:require\(|from )['"][\w@/.:-]+['"]`)
-	quotedText   = lazy.Compile("\"[^\"]*\"|'[^']*'|`[^`]*`")
+	settingsPath = lazy.Compile(`(?i:settings|config|secret|credential|password|constants)|(?:^|[/_.-])(?i:conf|cfg|env|creds|keys?|private|vault|prod|production)[/_.-]|(?:^|/)\.\w`)
+	// harmlessText matches a quoted text that is no secret: a short one, the prefix of a key, a version, the name of a
+	// variable or a file, this machine, or a script for Redis.
+	harmlessText = lazy.Compile(`^.(?:.{0,5}|[\w:-]+:|use strict|[A-Z]+_[A-Z_]+|\d+\.\d+\.\d+|[\w./-]+\.(?:lua|php|json|sql)|(?:\w+://)?(?:localhost|127\.0\.0\.1)[:/\d]*).$|\bredis\.p?call\(`)
+	longWord     = lazy.Compile(`^.[\w+=.!@#$%-]{10,}.$`)
+	quotedText   = lazy.Compile("\"[^\"\n]*\"|'[^'\n]*'|`[^`\n]*`")
+	// bareValue matches a comment that may have a secret without quotes.
+	bareValue = lazy.Compile(`\w *= *\S|` + secretWord + `\b`)
+	heredoc   = lazy.Compile(`<<[<~-]?[A-Z"]`) // some lexers take its text for code
+	kitImport = lazy.Compile(`\b(?:import|from) +[\w., ]*\bhostkit`)
 )
 
 func isKit(file string) bool { return kitName.MatchString(filepath.Base(file)) }
 
-// travels reports whether a file that the host needs is packed without --include. Code is, but data and settings are not.
+// travels reports whether a file that the host needs is packed without --include. Code is, but data, settings and a file
+// in doubt are not.
 func (h *host) travels(file string) bool {
 	if isKit(file) || h.isStart(file) || slices.Contains([]string{nodeManifest, "go.mod", "go.sum"}, filepath.Base(file)) {
 		return true
 	}
-	text, err := input.Source.ReadRegular(file)
-	return err == nil && isSource(file) && (strings.Contains(string(text), "hostkit") || !holdsSettings(h.inFolder(file), string(text)))
+	data, err := input.Source.ReadRegular(file)
+	s := readSource(file, data)
+	switch {
+	case err != nil || s == nil:
+		return false
+	case s.isAdapter():
+		return true
+	case settingsPath.MatchString(h.inFolder(file)) || !s.hasFunction:
+		return !s.mayHaveSecret()
+	}
+	return !slices.ContainsFunc(s.literals, isKey)
 }
 
-// holdsSettings reports whether a source file may have a secret under any name, which no pattern would find.
-func holdsSettings(name, text string) bool {
-	isCode := runsCode.MatchString(text) || filepath.Base(name) == "__init__.py"
-	mayBeSecret := func(quoted string) bool { return !harmlessText.MatchString(quoted) }
-	return (settingsPath.MatchString(name) || !isCode) && slices.ContainsFunc(quotedText.FindAllString(loadedName.ReplaceAllString(text, ""), -1), mayBeSecret)
+// isKey reports whether a string of code looks like a key or a password.
+func isKey(text string) bool {
+	return longWord.MatchString(text) && strings.ContainsAny(text, "0123456789") && !harmlessText.MatchString(text)
+}
+
+func (s *source) isAdapter() bool {
+	return kitImport.MatchString(s.code) || strings.Contains(strings.Join(s.modules, " "), "/hostkit")
+}
+
+// mayHaveSecret reports whether a file of settings has a text that may be a secret under any name.
+func (s *source) mayHaveSecret() bool {
+	texts := slices.Concat(s.literals, quotedText.FindAllString(s.comments, -1))
+	names := anyWord.FindAllString(s.code, -1)
+	return bareValue.MatchString(s.comments) || heredoc.MatchString(s.code) || slices.ContainsFunc(texts, func(text string) bool {
+		isName := slices.Contains(names, strings.Trim(text, `"'`)) // as in __all__
+		return !harmlessText.MatchString(text) && !isName
+	})
 }
 
 // isStart reports whether the command starts a file. For Java, that is the main class with its inner classes.

@@ -1,4 +1,4 @@
-// Package lexers has the lexers of the languages that the inventory reads. The package lexers of chroma would load
+// Package lexers has the lexers of the languages whose source we read. The package lexers of chroma would load
 // hundreds at the start of each process, so the folder chroma has unchanged copies of the definitions that we use.
 // They belong to github.com/alecthomas/chroma, under the licence in chroma/COPYING. A test compares them with the module.
 package lexers
