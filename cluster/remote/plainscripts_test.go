@@ -19,8 +19,8 @@ func TestAHarmlessScriptRunsWithACaution(t *testing.T) {
 	s := newStage(t, at(server.Addr), 100)
 	conn := s.logIn()
 	s.send(conn, "EVAL", "return redis.call('hset', KEYS[1], 'owner', ARGV[1])", "1", s.key(), "owner")
-	if notes := s.notes(ownredis.CodeUnchecked); notes != nil {
-		t.Errorf("a script that we can follow: %+v", notes)
+	for text := range s.server.cautions.Range {
+		t.Errorf("a script that we can follow: %s", text)
 	}
 	s.send(conn, "EVAL", hiddenIncr, "0", s.key()+":n")
 	s.await(ownredis.CodeUnchecked, 1)

@@ -402,6 +402,7 @@ func TestStagingTakesAScriptFlushForNoFailover(t *testing.T) {
 	s.await(history.CodeServerUp, 1)
 	do(t, server, "SCRIPT", "FLUSH")
 	s.prober.finish()
+	s.await(history.CodeServerUp, 2)
 	if moves := s.notes(history.CodeNewPrimary); moves != nil {
 		t.Errorf("nothing has moved: %+v", moves)
 	}
