@@ -1,6 +1,7 @@
 package compose
 
 import (
+	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -47,6 +48,19 @@ func TestScriptCallsOtherCommands(t *testing.T) {
 		s.checkEnd(t, err, 0)
 		if want := "runner: --via=./run.sh " + want + "\n"; string(out) != want {
 			t.Errorf("the output is %q, expected %q", out, want)
+		}
+	}
+}
+
+func TestScriptSimulatesWithoutServers(t *testing.T) {
+	for typed, servers := range map[string]string{"hammer --on sim": "", "versus --on=sim": "", "hammer": "default"} {
+		s := newScript(t, "v2")
+		s.Args = append([]string{"./run.sh"}, strings.Fields(typed)...)
+		s.checkEnd(t, s.Run(), 0)
+		calls, _ := os.ReadFile(filepath.Join(s.dir, "calls"))
+		isAlone := strings.Contains(string(calls), "--no-deps")
+		if !strings.Contains(string(calls), "servers: "+servers+"\n") || isAlone != (servers == "") {
+			t.Errorf("%s:\n%s", typed, calls)
 		}
 	}
 }

@@ -88,6 +88,8 @@ const (
 	usualStart = 3 * time.Second
 	// defaultTries is how often a run gets each kind of fault, if the user gives no time.
 	defaultTries = 2
+	// enoughRuns is the number of guards with which one try each is enough for a fault that needs its own round.
+	enoughRuns = 3
 )
 
 // roundLength returns a length that has room for each kind of fault that shares it.
@@ -186,7 +188,8 @@ func (c *Call) rounds(yield func(round) bool) {
 	s := c.result.Settings
 	stream, number := plan.Draw(s.Seed, c.sharing(), c.times, s.Every), 0
 	alone := c.kindsWhere(func(k *plan.Kind) bool { return k.Alone })
-	if c.isOneCycle && slices.Contains(alone, plan.LaggingCrash) { // as often as the kinds of the shared round
+	hasFewRuns := slices.ContainsFunc(c.locks, func(l *lock) bool { return len(l.rows) < enoughRuns })
+	if c.isOneCycle && hasFewRuns && slices.Contains(alone, plan.LaggingCrash) { // as often as the kinds of the shared round
 		alone = append(slices.Repeat([]*plan.Kind{plan.LaggingCrash}, defaultTries-1), alone...)
 	}
 	n, length := c.cycles()

@@ -44,6 +44,7 @@ const (
 //	at MS           the server's clock shows MS milliseconds
 //	replica         the server is a replica from now on
 //	evicting        the server's memory is full from now on
+//	shifting        a fault changes the TTLs from now on
 //
 // ACQUIRE and RELEASE are scripts.
 func TestBlame(t *testing.T) {
@@ -95,6 +96,15 @@ func TestBlame(t *testing.T) {
 			w2 > EVAL RELEASE 1 L b
 			! DEL L
 			w2 < :1`, "set a by w1; delete a; set b by w2; delete b by w2"},
+		{"a clock fault deletes the lock while the script of a rival is under way", `
+			w1 > SET L a NX PX 300
+			! SET L a PXAT 400
+			w1 < +OK
+			shifting
+			w2 > EVAL RELEASE 1 L b
+			! DEL L
+			read
+			w2 < :0`, "set a by w1; expire a"},
 		{"either of two hosts may have deleted the lock", `
 			! SET L a PXAT 400
 			w1 > DEL L
@@ -435,6 +445,9 @@ func play(t *testing.T, script string, most int) string {
 			continue
 		case w[0] == "evicting":
 			o.server.Evicting(true)
+			continue
+		case w[0] == "shifting":
+			o.server.Shifting(true)
 			continue
 		case w[0] == "at":
 			var ms int64

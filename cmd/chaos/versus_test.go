@@ -100,6 +100,22 @@ func TestVersus(t *testing.T) {
 		expect(t, results.ExitExpected, "both had the lock")
 }
 
+func TestVersusSeesWorkThatCrawls(t *testing.T) {
+	testtier.In(t, testtier.Long)
+	t.Parallel()
+	root := t.TempDir()
+	c := command(t, "versus", "--on", "sim", "--seeds", "1", "--locks", "redsync-single,redlock", "--ttl", "8s", "--results", root)
+	c.expect(t, results.ExitExpected, "× slower", "2 of 3 down")
+	dir, err := results.Latest(root)
+	if err != nil {
+		t.Fatal(err)
+	}
+	page, err := os.ReadFile(filepath.Join(dir, "versus.html"))
+	if err != nil || strings.Contains(string(page), "is less safe") {
+		t.Errorf("a row that does not apply to one Redis ranks the locks (%v)", err)
+	}
+}
+
 func TestVersusRefuses(t *testing.T) {
 	testtier.In(t, testtier.CI)
 	t.Parallel()

@@ -31,6 +31,7 @@ case "$call $*" in
 'compose logs '*) echo 'lock1 | reserved' ;;
 'logs --follow 4711')
 	[ -z "$ENDLESS" ] || mkfifo "$TMPDIR/stop"
+	echo "servers: ${CHAOS_SERVERS-default}" >>"$TMPDIR/calls"
 	eval "echo runner: $CHAOS_COMMAND $CHAOS_RUN"
 	[ -z "$ENDLESS" ] || cat "$TMPDIR/stop"
 	;;
