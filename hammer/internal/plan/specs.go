@@ -83,6 +83,9 @@ func (f Fault) untilRival(s spec, t Times, on Target) spec {
 	if f.IsWatched {
 		linger, longest = t.watch(f.Kind)
 	}
+	if on.HasSentinel && s.Kind == "pause-node" { // a worker that writes again has left the hung master
+		linger = min(linger, t.linger()+t.Rest)
+	}
 	if on.FailsOver {
 		longest += 2 * (t.Failover + grace + t.Work)
 	}
