@@ -268,6 +268,8 @@ func checkOutages(t *testing.T, c *Call, runs []*history.History) {
 			t.Errorf("%s of the only server is %s", k.Name, work)
 		case hasOneServer && k == plan.Partition && work != tally.Down && tries.Sum().WorkersDown != s.Workers-1:
 			t.Errorf("a split leaves one worker with the only server, but %d of %d are down (%s)", tries.Sum().WorkersDown, s.Workers, work)
+		case l.Voters == 0 && k != plan.Delay && work == tally.Slow:
+			t.Errorf("%s: one server answers each request or none, but the work is %.0f× slower", k.Name, tries.Sum().Slower)
 		case l.Voters > 0 && takesTheServer && work == tally.PartlyDown:
 			t.Errorf("%s hits all workers alike, but only some are down", k.Name)
 		case takesTheServer && slices.ContainsFunc(tries, func(x tally.Trials) bool { return slices.Min(x.Outages) < l.DownAfter }):

@@ -178,7 +178,7 @@ func TestTheTableTellsTheLocksApart(t *testing.T) {
 			t.Errorf("%s: %s, expected %s", kind, got, want)
 		}
 	}
-	expect(t, c, results.ExitExpected, "What happened in 6 tries", "with a fencing token yes, stuck yes, stuck yes with a version number yes yes yes",
+	expect(t, c, results.ExitExpected, "the holder is paused broke 6 of 6", "with a fencing token yes, stuck yes, stuck yes with a version number yes yes yes",
 		"Guard the data with a version number that each write checks.", "redsync waits for every server")
 	var order []string
 	for _, row := range c.result.Rows[:6] {

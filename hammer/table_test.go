@@ -37,7 +37,13 @@ func TestTheTableAtAUsersSettings(t *testing.T) {
 		"a replica's later expiry is no overwrite": {"clock-jump", "sentinel", func(o *Options) { o.Work = "0s-2s" }, 0, []string{"jumps broke"}},
 		"a master without replicas refuses the release": {"lagging-crash", "sentinel:hardened", func(o *Options) {
 			o.TTL, o.Work, o.Workers, o.DownAfter = 2*time.Second, "0s-1s", 10, 5*time.Second
-		}, 0, []string{"replicas lag down"}},
+		}, 0, []string{"replicas lag down", "even before its master dies"}},
+		"a rest is no crawl, although the fault comes first": {"partition", "single", func(o *Options) {
+			o.Workload, o.TTL, o.Work, o.Rest, o.Workers = "payment", 4*time.Second, "100ms", time.Second, 4
+		}, 0, []string{"splits 3 of 4 down"}},
+		"work beyond the lease is said": {"holder-crash", "single", func(o *Options) {
+			o.TTL, o.Work = 2*time.Second, "0s-4s"
+		}, 0, []string{"works beside the next holder"}},
 		"a new worker knows its stream": {"holder-crash", "single", func(o *Options) { o.Workload = "sessions" }, 0, []string{"dies back in 1.0 s"}},
 		"a resting rival asks": {"restart,clock-jump", "redlock:tries=1", func(o *Options) {
 			o.Work, o.Rest, o.Workers = "200ms", time.Second, 2

@@ -106,7 +106,7 @@ func (f *hammerFlags) command() *cobra.Command {
 	flags.IntVar(&o.Workers, "workers", o.Workers, "how many workers compete for the lock")
 	flags.DurationVar(&o.TTL, "ttl", 0, "the length of a lease (default: 1s, or 2s with etcd)")
 	flags.StringVar(&o.Work, "work", o.Work, "how long a worker works while it has the lock: a time, or a range such as 0s-2s; it may outlast the lease")
-	flags.DurationVar(&o.Rest, "rest", o.Rest, "how long a worker rests after a release; with a shorter rest, refused workers also retry sooner")
+	flags.DurationVar(&o.Rest, "rest", o.Rest, "how long a worker rests after a release, at most one lease; with a shorter rest, refused workers also retry sooner")
 	flags.Int64Var(&o.Seed, "seed", o.Seed, "the random seed that decides the order, timing and length of the faults")
 	flags.StringSliceVar(&o.Faults, "faults", o.Faults, "the kinds of fault to inject, or none")
 	flags.DurationVar(&o.Every, "every", 0, "the time from the start of one fault to the start of the next; faults never overlap (default: a gap of up to one TTL between faults)")

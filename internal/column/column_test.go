@@ -52,7 +52,7 @@ func TestBadColumns(t *testing.T) {
 		"sentinel:down_after=10ms":   "down_after=10ms: expected a time from 1s",
 		"etcd:down_after=2m":         "expected a time from 1s to 50s",
 		"postgres:keepalive=1s":      "keepalive is 1s, expected whole seconds, at least 2s",
-		"nats:hardened":              "this lock has no settings",
+		"nats:hardened":              `unknown setting "hardened"`,
 		"cluster:hardened":           `unknown setting "hardened"`,
 		"redisson@4.8.0:colour=blue": "colour",
 	} {

@@ -128,34 +128,49 @@ func (m *Meter) slower(fault Period, x Lasting) float64 {
 	}
 	n := time.Duration(len(jobs))
 	each := (fault.Length() - x.Longest.Length()) / n
-	wait, rest := m.usualTimes()
+	rest := m.usualRest()
+	wait, isKnown := m.usualWait()
+	delay := leastDelay
+	if !isKnown { // any prompt call could be the usual one
+		delay = Prompt
+	}
 	usualFor := func(workers int) time.Duration {
 		return max(work/n+wait, (work/n+wait+rest)/time.Duration(max(1, workers)), time.Microsecond)
 	}
 	expected := usualFor(len(m.acquires) - x.WorkersDown)
-	if each < leastSlowdown*expected || each < expected+leastDelay {
+	if each < leastSlowdown*expected || each < expected+delay {
 		return 0
 	}
 	return float64(each) / float64(usualFor(len(m.acquires)))
 }
 
-// usualTimes returns two medians of the jobs outside the faults: how long the free lock waited for a worker that
-// asked for it, and how long that worker rested afterwards.
-func (m *Meter) usualTimes() (wait, rest time.Duration) {
-	var waits, rests []time.Duration
+// usualWait returns how long the free lock waits for a worker that asks for it, as a median of the jobs outside the faults.
+func (m *Meter) usualWait() (wait time.Duration, isKnown bool) {
+	var waits []time.Duration
 	for i := 1; i < len(m.Jobs); i++ {
 		before, job := m.Jobs[i-1], m.Jobs[i]
-		g := job.Grant
-		meetsFault := func(f *facts.Fault) bool { return f.Acted(m.r, before.Grant.Returned(), g.Returned()) }
-		if slices.ContainsFunc(m.r.Faults, meetsFault) {
-			continue
-		}
-		waits = append(waits, m.sinceAsked(Period{min(before.To, job.From), job.From}, nil).Length())
-		if next := m.acquiresSince(g.Host, job.To); len(next) > 0 {
-			rests = append(rests, m.Asked(next[0])-job.To)
+		meetsFault := func(f *facts.Fault) bool { return f.Acted(m.r, before.Grant.Returned(), job.Grant.Returned()) }
+		if !slices.ContainsFunc(m.r.Faults, meetsFault) {
+			waits = append(waits, m.sinceAsked(Period{min(before.To, job.From), job.From}, nil).Length())
 		}
 	}
-	return median(waits), median(rests)
+	return median(waits), waits != nil
+}
+
+// usualRest returns the median time from the end of a release to the next acquire of that worker. No fault changes it.
+func (m *Meter) usualRest() time.Duration {
+	var rests []time.Duration
+	for _, job := range m.Jobs {
+		g := job.Grant
+		if len(g.Releases) == 0 || g.Releases[0].Ret == nil {
+			continue
+		}
+		released := g.Releases[0].Ret.T
+		if next := m.acquiresSince(g.Host, released); len(next) > 0 {
+			rests = append(rests, m.Asked(next[0])-released)
+		}
+	}
+	return median(rests)
 }
 
 func median(all []time.Duration) time.Duration {

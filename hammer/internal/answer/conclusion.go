@@ -11,6 +11,7 @@ import (
 	"lockchaos/hammer/internal/plan"
 	"lockchaos/hammer/internal/tally"
 	"lockchaos/internal/duration"
+	"lockchaos/internal/outage"
 	"lockchaos/internal/plural"
 	remedies "lockchaos/internal/remedy"
 	"lockchaos/workloads"
@@ -244,6 +245,8 @@ func (t table) onAvailability() string {
 
 func (t table) whatTheWorkDid(tries tally.Cell) string {
 	switch worst := tries.WorstWork(); worst {
+	case tally.Slow:
+		return "was up to " + outage.Slowdown(tries.WithWork(worst).Sum().Slower)
 	case tally.Held:
 		return "had no outage"
 	case tally.Back:

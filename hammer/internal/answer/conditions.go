@@ -21,10 +21,17 @@ func (t table) conditions() []string {
 	s := t.r.Settings
 	var all []string
 	if slices.ContainsFunc(t.r.Kinds(), func(k *plan.Kind) bool { return !k.OfHolder }) && t.r.HasTrials() {
-		all = slices.Concat(t.byValue(downAfter), t.byValue(persistence), []string{t.stretchedHold()})
+		all = slices.Concat(t.byValue(downAfter), t.byValue(persistence), t.stretchedHold())
 	}
 	if slices.Contains(s.Faults, plan.LaggingCrash.Name) && s.LaggingTTL != s.TTL {
 		all = append(all, `In the row "replicas lag", the lease is `+duration.Exact(s.LaggingTTL)+", to outlast the failover.")
+	}
+	if slices.ContainsFunc(t.locks, func(l *tally.Lock) bool { return l.Cell(plan.LaggingCrash).Worst() == tally.Down }) {
+		all = append(all, `In the row "replicas lag", we first cut off all replicas. A lock that waits for a replica is then down, even before its master dies.`)
+	}
+	if s.MostWork > s.TTL {
+		all = append(all, "The --work can outlast the lease. Unless the lock renews it, that worker then works beside the next holder, without any fault. "+
+			"Our workers check their lease and skip the write, so the table does not count that.")
 	}
 	all = append(all, t.byValue(t.slowerTry)...)
 	if all == nil {
@@ -52,8 +59,11 @@ func (t table) byValue(sentence func(*tally.Lock) string) (all []string) {
 }
 
 func downAfter(l *tally.Lock) string {
-	if l.DownAfter == 0 {
+	switch l.DownAfter {
+	case 0:
 		return ""
+	case column.StockDownAfter:
+		return "Down-after is " + duration.Exact(l.DownAfter) + " for %s, as in stock Redis. No failover is faster."
 	}
 	return "Down-after is " + duration.Exact(l.DownAfter) + " for %s (stock: " + duration.Exact(column.StockDownAfter) + "). No failover is faster, so pass yours as --down-after."
 }
@@ -61,9 +71,9 @@ func downAfter(l *tally.Lock) string {
 func persistence(l *tally.Lock) string {
 	switch l.Persistence {
 	case cluster.PersistNone:
-		return "Persistence is none for %s (stock: only snapshots). So a dead server loses its lock and its tokens: see --persistence."
+		return "Persistence is none for %s (stock Redis takes snapshots). So a dead server loses its lock and its tokens: see --persistence."
 	case cluster.PersistEverySec, cluster.PersistAlways:
-		return "Persistence is " + l.Persistence + " for %s (stock: only snapshots)."
+		return "Persistence is " + l.Persistence + " for %s (stock Redis takes snapshots)."
 	}
 	return ""
 }
@@ -75,13 +85,21 @@ func (t table) slowerTry(l *tally.Lock) string {
 	return "With %s, a try of redsync may take " + duration.Exact(l.SlowerTry) + " (stock: " + duration.Exact(t.r.Settings.TTL/20) + ")."
 }
 
-func (t table) stretchedHold() string {
+func (t table) stretchedHold() []string {
 	s := t.r.Settings
-	words := fmt.Sprintf("To show a second holder, we stretch one hold to %s, from the --work of %s.", duration.Exact(plan.Times{TTL: s.TTL}.Hold()), workOf(s))
-	if t.r.Method < tally.Method {
-		return words + " An earlier release counted that hold as work, so outages may be longer."
+	hold := plan.Times{TTL: s.TTL}.Hold()
+	length := duration.Exact(hold)
+	switch {
+	case s.LeastWork >= hold:
+		return nil
+	case s.MostWork > hold:
+		length = "at least " + length
 	}
-	return words + " Separate tries measure each outage, without that."
+	words := fmt.Sprintf("To show a second holder, we stretch one hold to %s, from the --work of %s.", length, workOf(s))
+	if t.r.Method < tally.Method {
+		return []string{words + " An earlier release counted that hold as work, so outages may be longer."}
+	}
+	return []string{words + " Separate tries measure each outage, without that."}
 }
 
 func workOf(s tally.Settings) string {
