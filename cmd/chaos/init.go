@@ -136,7 +136,7 @@ func afterInit(k hosts.Kit, election bool) string {
 	}
 	if cijobs.Places[k.Name] != nil {
 		return "The jobs run locks/suite.yaml. locks/setup.sh installs your packages, and downloads chaos from the address in the CI variable CHAOS_URL.\n" +
-			map[string]string{"gitlab": "Add \"include: locks/gitlab-ci.yml\" to .gitlab-ci.yml. For the nightly job, follow the first comment of locks/gitlab-nightly.yml.\n"}[k.Name] +
+			map[string]string{"gitlab": "Add \"include: locks/gitlab-ci.yml\" to .gitlab-ci.yml, or the file to its list of includes. For the nightly job, follow the first comment of locks/gitlab-nightly.yml.\n"}[k.Name] +
 			fmt.Sprintf("next: python3 locks/night.py %s run locks/suite.yaml\n", program.Name())
 	}
 	if k.Command == "" {

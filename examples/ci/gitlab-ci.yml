@@ -1,5 +1,6 @@
 # Tests your locks for each merge request. The job fails if a lock is broken that was not broken last night.
-# Add "include: locks/gitlab-ci.yml" to your .gitlab-ci.yml. The nightly job is in gitlab-nightly.yml.
+# Add "include: locks/gitlab-ci.yml" to your .gitlab-ci.yml. If that has an "include" already, add the file to its list.
+# The nightly job is in gitlab-nightly.yml.
 .locks:
   image: node:22-bookworm # it has Node, Python, git and curl; or the image in which your lock runs
   inherit: {default: [tags]} # the nightly job sees none of your defaults: add "tags" here if your runners need them

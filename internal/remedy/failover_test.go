@@ -224,7 +224,7 @@ func TestPlannedFailoverWithASentinelThatLacksARight(t *testing.T) {
 	g.watch(t, 2, "sentinel auth-user locks sentinel", "sentinel auth-pass locks watch")
 	old := g.servers[0]
 	if _, err := old.ask("ACL DRYRUN sentinel PING"); err != nil {
-		t.Skip("the check needs Redis 7:", err)
+		t.Skip("the check needs Redis 7, which make servers-test installs:", err)
 	}
 	g.refuses(t, g.plannedFailover(old), "the Sentinels cannot promote", "NO_REWRITE=1")
 }

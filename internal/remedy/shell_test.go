@@ -35,7 +35,7 @@ func (s *server) shell(call string, env ...string) ended {
 }
 
 // obey runs a script that must succeed, and writes the lines that it prints into the config file of the server.
-func (s *server) obey(call string, env ...string) {
+func (s *server) obey(call string, env ...string) (output string) {
 	s.t.Helper()
 	e := s.shell(call, env...)
 	e.succeeds()
@@ -44,6 +44,7 @@ func (s *server) obey(call string, env ...string) {
 			s.set(strings.TrimSpace(line))
 		}
 	}
+	return e.output
 }
 
 // eachMishap runs a test for each mishap while the script saves the config, which has the most steps. One more run

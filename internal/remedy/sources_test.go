@@ -91,6 +91,23 @@ func TestPlannedFailoverCopiesNoPassword(t *testing.T) {
 	})
 }
 
+// No command tells this line from the stock user.
+func TestPlannedFailoverWarnsOfTheDefaultUser(t *testing.T) {
+	testtier.In(t, testtier.CI)
+	t.Parallel()
+	fromEachSource(t, []string{"user default on nopass ~* &* +@all"}, func(t *testing.T, g *group) {
+		g.watch(t, 2)
+		old, promoted := g.servers[0], g.servers[1]
+		said := old.obey(g.plannedFailover(old))
+		if !strings.Contains(said, "delete the copy now") {
+			t.Errorf("no warning:\n%s", said)
+		}
+		expectRestartAsReplica(t, old)
+		promoted.write(slices.DeleteFunc(promoted.lines(), func(line string) bool { return strings.HasPrefix(line, "user default") }))
+		promoted.restart()
+	})
+}
+
 // With these, CONFIG REWRITE is harmless, or the operator says so.
 func TestPlannedFailoverSavesTheRole(t *testing.T) {
 	testtier.In(t, testtier.CI)

@@ -12,7 +12,8 @@
 #
 # In each failover, the Sentinels send CONFIG REWRITE to the replicas. It copies the settings of includes and of the
 # start command into the config file. With a copied user or module, a server no longer starts. So if the servers have
-# users or modules, the script needs one of the two confirmations. A copied password outlives its change.
+# further users or modules, the script needs one of the two confirmations. It cannot see a line "user default" that
+# grants everything, so it warns of that at the end. A copied password outlives its change.
 #
 # The old master stops taking writes before a replica starts, so writes fail for a few seconds.
 # If the script is killed, run it again with the same arguments. After a success, a second run replaces no master.
@@ -114,14 +115,14 @@ knows() { ask "$@" 2>&1 | grep -qE 'wrong number|not an integer|Invalid .* port|
 # is_awake fails for 30 s after the Sentinel has stalled. It would accept a failover, and delay it.
 is_awake() { [ "$(as_sentinel info "$sentinel" sentinel_tilt)" = 0 ]; }
 
-# has_stock_users succeeds if the only user is the default one, and no "user" line has changed it.
+# has_stock_users succeeds if the only user is the default one, with all rights. A "user" line may still define it.
 has_stock_users() {
 	users=$(ask "$1" ACL LIST 2>/dev/null) || return
 	[ "$(printf '%s\n' "$users" | grep -cv '^user default on .* ~\* &\* .*+@all$')" = 0 ] || return
 	case $users in *" nopass "*) ;; *) [ -n "$(setting "$1" requirepass)" ] ;; esac
 }
 
-# survives_rewrite succeeds if CONFIG REWRITE has no user and no module to copy. vectorset and lua are built in.
+# survives_rewrite succeeds if CONFIG REWRITE has no module and no further user to copy. vectorset and lua are built in.
 survives_rewrite() {
 	[ -n "$(info "$1" config_file)" ] || return 0
 	! info "$1" module | grep -qvE '^name=(vectorset|lua),' || return
@@ -135,11 +136,12 @@ has_passwords() {
 	return 1
 }
 
-# may_save succeeds if the operator has asked for CONFIG REWRITE, or if it has nothing harmful to copy from $old.
+# may_save succeeds if the operator has asked for CONFIG REWRITE, or if it has nothing harmful to copy from $old. Only
+# an aclfile rules out each "user" line.
 may_save() {
 	[ -z "${NO_REWRITE:-}" ] || return
 	[ "${REWRITE:-}" != 1 ] || return 0
-	survives_rewrite "$old" && ! has_passwords "$old" && [ -n "$(info "$old" config_file)" ]
+	[ -n "$(setting "$old" aclfile)" ] && survives_rewrite "$old" && ! has_passwords "$old" && [ -n "$(info "$old" config_file)" ]
 }
 
 save_role() { [ -n "$saves" ] && ask "$old" CONFIG REWRITE >/dev/null; }
@@ -321,6 +323,7 @@ say_what_is_left() {
 	[ "$needed" = 0 ] || echo "But $new refuses writes while fewer than $needed replicas follow it."
 	echo "If a template, an include or a start command sets replicaof, change that on each server before it restarts."
 	[ -z "$saves" ] || return 0
+	[ -n "${NO_REWRITE:-}" ] || echo "The Sentinels have written a line \"user default\" into the config file of each other server. If an include or a start command has such a line too, delete the copy now. With both, the server NO LONGER STARTS."
 	echo "NOT SAVED: $old would restart as a second master, until the Sentinels correct it and rewrite its config file."
 	echo "Each write that it took meanwhile would be lost. Add this line to its config now, in place of any other replicaof:"
 	echo "  replicaof ${new%:*} ${new##*:}"
