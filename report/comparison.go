@@ -42,6 +42,7 @@ type Comparison struct {
 	byChecks bool
 	lines    []string // the checks that have changed
 	onRates  string   // says what the rates cannot show
+	unpaired []string // the locks that only one hammer has
 }
 
 // sides has the words for A and B in the output.

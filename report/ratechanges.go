@@ -32,11 +32,17 @@ func (x *Comparison) compareRates(a, b *results.Result) {
 			fewest = min(fewest, n)
 		}
 	}
-	for _, i := range rise.Among(pairs) {
-		r, was := paired[i], pairs[i].Before
-		x.Failures = append(x.Failures, failureOf(b, results.Check{Name: r.Name, Run: r.Run, Incident: r.Incident}))
-		words := fmt.Sprintf("%d of %d faults gave the lock to two workers, against %d of %d before. That is too large a rise for chance", r.Broken, r.Faults, was.N, was.Of)
-		x.lines = append(x.lines, "more often: "+checkWords(results.Check{Name: r.Name, Words: words}))
+	risen := rise.Among(pairs)
+	for i, p := range pairs {
+		r := paired[i]
+		words := fmt.Sprintf("%d of %d faults gave the lock to two workers, against %d of %d before", r.Broken, r.Faults, p.Before.N, p.Before.Of)
+		switch {
+		case slices.Contains(risen, i) || p.IsReversed():
+			x.Failures = append(x.Failures, failureOf(b, results.Check{Name: r.Name, Run: r.Run, Incident: r.Incident}))
+			x.lines = append(x.lines, "more often: "+checkWords(results.Check{Name: r.Name, Words: words + ". That is too large a rise for chance"}))
+		case p.Before.Of > 0 && p.After.Of > 0 && (p.Before.N == 0) != (p.After.N == 0):
+			x.lines = append(x.lines, "changed: "+checkWords(results.Check{Name: r.Name, Words: words}))
+		}
 	}
 	if x.Few > 0 {
 		x.onRates = fmt.Sprintf("The test was too short to tell whether a lock breaks more often than before. That needs %d tries of each fault, not %d: use a longer --for.",
@@ -52,8 +58,14 @@ func (x *Comparison) compareOutages(a, b *results.Result) {
 			continue
 		}
 		check := results.Check{Name: now.Name + ", outage", Run: now.Run}
-		check.Words = fmt.Sprintf("nobody could work for %s, against %s before (medians). That is too large a rise for chance",
+		check.Words = fmt.Sprintf("nobody could work for %s, against %s before (medians). ",
 			duration.Seconds(rise.Median(now.Lengths)), duration.Seconds(rise.Median(a.Outages[i].Lengths)))
+		if now.Disturbed {
+			check.Words += "The machine was busy, so this does not count"
+			x.lines = append(x.lines, "changed: "+checkWords(check))
+			continue
+		}
+		check.Words += "That is too large a rise for chance"
 		x.Failures = append(x.Failures, failureOf(b, check))
 		x.lines = append(x.lines, "longer: "+checkWords(check))
 	}

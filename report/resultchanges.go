@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"lockchaos/internal/plural"
 	"lockchaos/report/clean"
 	"lockchaos/results"
 )
@@ -57,6 +58,7 @@ func CompareCauses(causes *results.SearchChanges, b *results.Result) *Comparison
 func CompareChecks(a, b *results.Result) *Comparison {
 	a = cmp.Or(a, &results.Result{Answer: "not run", Complete: true})
 	x := &Comparison{A: AnswerWords(a), B: AnswerWords(b), byChecks: true}
+	a = x.pairLocks(a, b)
 	was := map[string]results.Check{}
 	for _, c := range a.Checks {
 		was[c.Name] = c
@@ -164,11 +166,18 @@ func (x *Comparison) checksHeadline() string {
 	if gap := cmp.Or(strings.Join(open, "; "), x.Gap); gap != "" {
 		words = append(words, "INCONCLUSIVE: "+clean.Line(gap, maxWords)+".")
 	}
+	alone := x.notCompared()
 	switch {
 	case words != nil:
-		return strings.Join(words, " ")
 	case x.Empty():
 		return "Nothing was compared: no check is in both results."
+	case len(alone) > 0:
+		words = append(words, "The locks that both results have are not worse.")
+	default:
+		return "Nothing is newly broken."
 	}
-	return "Nothing is newly broken."
+	if len(alone) > 0 {
+		words = append(words, "Not compared, because only one result has "+plural.Word(len(alone), "it", "them")+": "+clean.Line(strings.Join(alone, "; "), maxWords)+".")
+	}
+	return strings.Join(words, " ")
 }

@@ -67,6 +67,8 @@ type Result struct {
 	// Rates and Outages fail no result. They matter only beside those of an earlier one.
 	Rates   []Rate    `json:"-"`
 	Outages []Outages `json:"-"`
+	// Locks has the locks of a hammer. The name of each check, rate and outage begins with one of them.
+	Locks []string `json:"-"`
 
 	// Parts are the scenarios, searches and comparisons of a suite. Elsewhere lists those of other shards.
 	Parts     []*Result `json:"parts,omitempty"`
@@ -113,6 +115,8 @@ type Outages struct {
 	Lengths   []time.Duration
 	// Method is as in Rate.
 	Method int `json:",omitempty"`
+	// Disturbed is set if a busy machine may have made them longer.
+	Disturbed bool `json:",omitempty"`
 }
 
 // ByBug returns the checks, with one for all causes of a bug.

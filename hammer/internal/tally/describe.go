@@ -44,9 +44,9 @@ func (r *Result) Describe() *results.Result {
 		d.Checks = append(d.Checks, check)
 		d.EndsWith(code)
 	}
-	var locks, sentences []string
+	var sentences []string
 	for _, l := range r.Locks() {
-		locks = append(locks, l.Series)
+		d.Locks = append(d.Locks, l.Series)
 		d.Rates = append(d.Rates, r.ratesOf(l)...)
 		for _, m := range l.Mistakes() {
 			check := results.Check{Name: l.Series + ": " + m.Name, Status: results.Known, Words: m.Words, Run: m.Run, Incident: m.Name}
@@ -74,7 +74,7 @@ func (r *Result) Describe() *results.Result {
 			d.EndsWith(results.ExitInconclusive)
 		}
 	}
-	d.Subject = strings.Join(locks, ", ")
+	d.Subject = strings.Join(d.Locks, ", ")
 	if !r.Settings.IsCounter() {
 		d.Subject += " (" + r.Settings.Workload + ")"
 	}
@@ -156,8 +156,9 @@ func (r *Result) workCheck(l *Lock, k *plan.Kind, when string, bad ...Outcome) r
 
 // outagesOf has the outages that healed by themselves.
 func (r *Result) outagesOf(l *Lock) (all []results.Outages) {
+	wasBusy := slices.ContainsFunc(l.Rows, func(row *Row) bool { return row.Disturbed > 0 })
 	for _, k := range r.Kinds() {
-		o := results.Outages{Name: l.Series + ": " + k.Name, Method: r.Method}
+		o := results.Outages{Name: l.Series + ": " + k.Name, Method: r.Method, Disturbed: wasBusy}
 		for _, t := range l.Cell(k).WithWork(Back, Held) {
 			o.Lengths = append(o.Lengths, t.Outages...)
 			o.Run = cmp.Or(o.Run, t.Run)

@@ -39,6 +39,13 @@ func Among(pairs []Pair) (risen []int) {
 	return risen
 }
 
+// IsReversed reports whether a fault that never broke a lock now always does. A staged fault does nearly the same in
+// each try, so three tries on each side are enough.
+func (p Pair) IsReversed() bool {
+	const enough = 3
+	return min(p.Before.Of, p.After.Of) >= enough && p.Before.N == 0 && p.After.N == p.After.Of
+}
+
 // Longer reports whether times have grown. Most times after must be clearly longer than nearly all times before, and
 // there must be enough of them for Fisher's exact test: at least three on each side. Neither list may be empty.
 func Longer(before, after []time.Duration) bool {

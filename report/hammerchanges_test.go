@@ -1,0 +1,50 @@
+package report
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"lockchaos/results"
+)
+
+// night returns a hammer in which a split has broken the last lock so often.
+func night(broken, tries int, locks ...string) *results.Result {
+	r := &results.Result{Kind: results.KindHammer, Complete: true, Locks: locks}
+	for _, l := range locks {
+		r.Checks = append(r.Checks, results.Check{Name: l + ", guard none", Status: results.Passed})
+		r.Rates = append(r.Rates, results.Rate{Name: l + ": partition", Faults: tries})
+	}
+	r.Rates[len(locks)-1].Broken = broken
+	return r
+}
+
+func withOutages(length time.Duration, disturbed bool) *results.Result {
+	r := night(0, 6, "single")
+	r.Outages = []results.Outages{{Name: "single: crash", Lengths: []time.Duration{length, length, length}, Disturbed: disturbed}}
+	return r
+}
+
+func TestTwoHammers(t *testing.T) {
+	for name, c := range map[string]struct {
+		a, b *results.Result
+		code int
+		says string
+	}{
+		"never, then always":    {night(0, 6, "single"), night(6, 6, "single"), 1, "6 of 6 faults gave the lock to two workers, against 0 of 6"},
+		"three tries suffice":   {night(0, 3, "single"), night(3, 3, "single"), 1, "NEWLY BROKEN"},
+		"two tries do not":      {night(0, 2, "single"), night(2, 2, "single"), 0, "changed: single: partition"},
+		"never, then sometimes": {night(0, 6, "single"), night(2, 6, "single"), 0, "changed: single: partition"},
+		"always, then never":    {night(6, 6, "single"), night(0, 6, "single"), 0, "changed: single: partition"},
+		"a lock is replaced":    {night(0, 6, "sentinel", "sentinel:wait=1"), night(6, 6, "sentinel", "sentinel:wait=0"), 1, "replaced: sentinel:wait=1 by sentinel:wait=0"},
+		"a lock is added":       {night(0, 6, "single"), night(6, 6, "single", "redlock"), 0, "Not compared, because only one result has it: redlock."},
+		"a longer outage":       {withOutages(time.Second, false), withOutages(3*time.Second, false), 1, "too large a rise"},
+		"a busy machine":        {withOutages(time.Second, false), withOutages(3*time.Second, true), 0, "The machine was busy"},
+	} {
+		x := CompareChecks(c.a, c.b)
+		var said strings.Builder
+		if err := x.Terminal(&said); err != nil || x.ExitCode() != c.code || !strings.Contains(said.String(), c.says) {
+			t.Errorf("%s: exit code %d, expected %d and %q (%v):\n%s", name, x.ExitCode(), c.code, c.says, err, &said)
+		}
+	}
+}
