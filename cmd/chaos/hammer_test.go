@@ -135,6 +135,16 @@ func TestCompareReportsARateThatHasRisen(t *testing.T) {
 	contains(t, "compare", reads(t, 0, compareCommand(), after, before, "--fail-on", "new"), "Nothing is newly broken")
 }
 
+func TestCompareSeesALockThatHasLostASafeguard(t *testing.T) {
+	testtier.In(t, testtier.CI)
+	t.Parallel()
+	night := func(lock string) string {
+		return madeBy(t, 0, "hammer", "--on", "sim", "--locks", "single,"+lock, "--workers", "2", "--faults", "lagging-crash,holder-crash", "--for", "6s")
+	}
+	before, after := night("sentinel:wait=1"), night("sentinel:wait=0")
+	contains(t, "compare", reads(t, 1, compareCommand(), before, after, "--fail-on", "new"), "replaced: ", "lagging-crash: 3 of 3")
+}
+
 func TestAServerThatDiesByItselfIsNamed(t *testing.T) {
 	testtier.Needs(t, testtier.Redis)
 	t.Parallel()

@@ -91,7 +91,7 @@ func withData(fsys fs.FS, dir string, call results.Result) *results.Result {
 	}
 	data := Of(r.Kind).readIn(fsys, dir)
 	r.Answer, r.Page, r.Checks = data.Answer, data.Page, data.Checks
-	r.Rates, r.Outages = data.Rates, data.Outages
+	r.Rates, r.Outages, r.Locks = data.Rates, data.Outages, data.Locks
 	r.EndsWith(data.ExitCode)
 	if !data.Complete {
 		r.Lacks(data.Gap)
