@@ -76,7 +76,7 @@ func TestChanceDoesNotFailAComparisonOfHammers(t *testing.T) {
 
 // splitSentinel is a simulated round with two kinds of incident.
 func splitSentinel(t *testing.T) string {
-	dir := madeBy(t, 0, "hammer", "--on", "sim", "--locks", "sentinel", "--guard", "none", "--faults", "pause,partition", "--for", "12s")
+	dir := madeBy(t, 0, "hammer", "--on", "sim", "--locks", "sentinel", "--guard", "none", "--faults", "pause,partition", "--for", "22s")
 	return filepath.Join(dir, "sentinel.hammer/none/t1")
 }
 

@@ -263,7 +263,7 @@ func (t table) onSettings() (all []string) {
 	for _, l := range t.locks {
 		waited := t.lockTrials(l).WithWork(tally.Down, tally.Slow).Where(func(x tally.Trial) bool { return tally.KindNamed(x.Kind).Silences })
 		if len(waited) > 0 && l.AgainstSilence != "" {
-			all = append(all, fmt.Sprintf("%s %s during %s: %s", l.Name, t.whatTheWorkDid(waited), nouns(waited), l.AgainstSilence))
+			all = append(all, fmt.Sprintf("%s %s during %s: %s", l.Name, t.whatTheWorkDid(waited), nouns(waited), l.OnSilence()))
 		}
 	}
 	return all

@@ -54,9 +54,10 @@ func (c *Counts) fillIn() {
 // RedsyncWaits explains an outage of redsync. It names no option: see the known bug late-release.
 const RedsyncWaits = "redsync waits for every server, even one that does not answer. Its options that shorten this wait can lose updates."
 
-// withdrawAdvice replaces the advice for redsync that 02f24b42 has saved.
-func (s *Setup) withdrawAdvice() {
+// OnSilence returns AgainstSilence, without the advice for redsync that 02f24b42 has saved.
+func (s *Setup) OnSilence() string {
 	if strings.Contains(s.AgainstSilence, "WithFailFast") {
-		s.AgainstSilence = RedsyncWaits
+		return RedsyncWaits
 	}
+	return s.AgainstSilence
 }

@@ -261,7 +261,6 @@ func (r *Result) UnmarshalJSON(text []byte) error {
 		return errors.New("expected a hammer with rows")
 	}
 	for _, row := range r.Rows {
-		row.withdrawAdvice()
 		if r.Method == 0 {
 			row.fillIn()
 		}
