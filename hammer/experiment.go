@@ -4,8 +4,10 @@ import (
 	"context"
 	"errors"
 	"io"
+	"slices"
 	"time"
 
+	"lockchaos/hammer/internal/plan"
 	"lockchaos/internal/concurrent"
 	"lockchaos/runner"
 	"lockchaos/scenario"
@@ -61,6 +63,25 @@ func (c *Call) playRounds(ctx context.Context, batch runner.Batch, meter *meter)
 		}
 		if ctx.Err() != nil {
 			break
+		}
+	}
+	return c.repeatMissedCuts(ctx, batch, meter)
+}
+
+// repeatMissedCuts gives further rounds to each lock whose holders all came just before the cut of a minority.
+func (c *Call) repeatMissedCuts(ctx context.Context, batch runner.Batch, meter *meter) error {
+	const mostRounds = 8
+	for _, k := range c.kindsWhere((*plan.Kind).Prepares) {
+		for range mostRounds {
+			f := plan.DrawAlone(k, c.result.Settings.Seed, c.played, c.times)
+			r := c.divided(round{faults: []plan.Fault{f}})[0]
+			jobs := slices.DeleteFunc(c.jobsOf(r), func(j *job) bool { return !j.lock.hasMissedCut(k) })
+			if len(jobs) == 0 || ctx.Err() != nil {
+				break
+			}
+			if err := c.play(ctx, batch, jobs, meter); err != nil {
+				return err
+			}
 		}
 	}
 	return nil

@@ -52,6 +52,13 @@ func (l *lock) knowsOutage(k *plan.Kind) bool {
 	return tries.Where(func(t tally.Trial) bool { return t.Hold == tally.Stretched }).WorstWork() != tally.Untested
 }
 
+// hasMissedCut reports whether a kind is untested, because its holder had more than a bare majority.
+func (l *lock) hasMissedCut(k *plan.Kind) bool {
+	tries := (&tally.Lock{Rows: l.rows}).Cell(k)
+	missed := tries.Where(func(t tally.Trial) bool { return t.Reason == tally.NotBare })
+	return len(missed) > 0 && tries.Worst() == tally.Untested
+}
+
 // leftOver returns jobs for the faults that stuck runs have not reached. A kind that has left the lock itself stuck
 // has shown enough.
 func leftOver(ended []*job) (jobs []*job) {

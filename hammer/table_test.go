@@ -44,6 +44,12 @@ func TestTheTableAtAUsersSettings(t *testing.T) {
 		"work beyond the lease is said": {"holder-crash", "single", func(o *Options) {
 			o.TTL, o.Work = 2*time.Second, "0s-4s"
 		}, 0, []string{"works beside the next holder"}},
+		"a slow answer is service": {"delay", "single", func(o *Options) {
+			o.TTL, o.Work, o.Rest, o.Workers = 2600*time.Millisecond, "1.5s", 0, 7
+		}, 0, []string{"is slow held"}},
+		"a rival slips in before the cut": {"server-pause,minority-restart,late-write", "redlock:retry_delay=20ms", func(o *Options) {
+			o.Seed, o.Workload, o.TTL, o.Work, o.Workers = 1411, "gift-card", 4500*time.Millisecond, "90ms", 4
+		}, 0, []string{"disk lost broke"}},
 		"a new worker knows its stream": {"holder-crash", "single", func(o *Options) { o.Workload = "sessions" }, 0, []string{"dies back in 1.0 s"}},
 		"a resting rival asks": {"restart,clock-jump", "redlock:tries=1", func(o *Options) {
 			o.Work, o.Rest, o.Workers = "200ms", time.Second, 2

@@ -40,7 +40,7 @@ const Patience = 70 * time.Second
 // If no call has failed, a time without service counts from these lengths on.
 const (
 	leastAbsence       = outage.Prompt
-	leastAfterFailover = 100 * time.Millisecond // if we have caused it
+	leastAfterFailover = 100 * time.Millisecond // if we have moved the address
 )
 
 // trouble is a call that got no proper answer.
@@ -79,7 +79,7 @@ func (c *counter) absences() (all []Absence) {
 	}
 	slices.Sort(took)
 	least := leastAfterFailover
-	if c.isStaging() {
+	if c.isStaging() || c.move() == nil {
 		least = leastAbsence
 	}
 	l := listener{c, merged(taken), max(least, 4*checker.Quantile(took, 80))} // some clients wait within an acquire
