@@ -194,9 +194,22 @@ func (d *detector) heldBetween(l *facts.Lock, g *facts.Grant, confirmed, e *fact
 		if h.Returned() > renewed {
 			break
 		}
+		if d.keptOnAnotherMaster(g, h, e) {
+			continue
+		}
 		if h != g && h.Held() && h.Called() > facts.Pos(confirmed.Ret) && !h.PromisedAt(facts.Pos(e.Ret)) && d.excludes(l, h, g) {
 			return h
 		}
 	}
 	return nil
+}
+
+// keptOnAnotherMaster reports whether e renewed a lock that its master had given to g all the time, while a second
+// master gave it to h. The client of g cannot know of h.
+func (d *detector) keptOnAnotherMaster(g, h *facts.Grant, e *facts.Op) bool {
+	isLater := func(term *history.Event) bool { return h.Returned() < facts.Pos(term) && facts.Pos(term) < facts.Pos(e.Ret) }
+	return d.r.Quorum() == 1 && len(h.Tenures) > 0 && slices.ContainsFunc(g.Tenures, func(t *facts.Tenure) bool {
+		isShared := slices.ContainsFunc(h.Tenures, func(other *facts.Tenure) bool { return other.Node == t.Node })
+		return !isShared && facts.Pos(t.Set) < h.Called() && slices.ContainsFunc(t.Terms, isLater)
+	})
 }

@@ -50,6 +50,9 @@ func TestTheTableAtAUsersSettings(t *testing.T) {
 		"a rival slips in before the cut": {"server-pause,minority-restart,late-write", "redlock:retry_delay=20ms", func(o *Options) {
 			o.Seed, o.Workload, o.TTL, o.Work, o.Workers = 1411, "gift-card", 4500*time.Millisecond, "90ms", 4
 		}, 0, []string{"disk lost broke"}},
+		"a renewal on the old master takes nothing again": {"partition", "sentinel:watchdog=true", func(o *Options) {
+			o.Workload, o.TTL, o.Work, o.Workers = "sessions", 2*time.Second, "8s", 3
+		}, 0, []string{"splits broke"}},
 		"a new worker knows its stream": {"holder-crash", "single", func(o *Options) { o.Workload = "sessions" }, 0, []string{"dies back in 1.0 s"}},
 		"a resting rival asks": {"restart,clock-jump", "redlock:tries=1", func(o *Options) {
 			o.Work, o.Rest, o.Workers = "200ms", time.Second, 2
