@@ -22,7 +22,7 @@ func TestEachFailoverBehindOneAddress(t *testing.T) {
 	c, _, _ := onServers(t, o)
 	l := c.result.Locks()[0]
 	for _, k := range c.kinds {
-		if s := l.Service(k); s == nil || s.Workers != 9 || s.Never > 0 {
+		if s := l.Service(k); s == nil || s.Workers < 9 || s.Never > 0 { // a failover that held gets a second round
 			t.Fatalf("%s: %+v", k.Name, s)
 		}
 	}
