@@ -207,7 +207,9 @@ func (d *detector) heldBetween(l *facts.Lock, g *facts.Grant, confirmed, e *fact
 // keptOnAnotherMaster reports whether e renewed a lock that its master had given to g all the time, while a second
 // master gave it to h. The client of g cannot know of h.
 func (d *detector) keptOnAnotherMaster(g, h *facts.Grant, e *facts.Op) bool {
-	isLater := func(term *history.Event) bool { return h.Returned() < facts.Pos(term) && facts.Pos(term) < facts.Pos(e.Ret) }
+	isLater := func(term *history.Event) bool {
+		return h.Returned() < facts.Pos(term) && facts.Pos(term) < facts.Pos(e.Ret)
+	}
 	return d.r.Quorum() == 1 && len(h.Tenures) > 0 && slices.ContainsFunc(g.Tenures, func(t *facts.Tenure) bool {
 		isShared := slices.ContainsFunc(h.Tenures, func(other *facts.Tenure) bool { return other.Node == t.Node })
 		return !isShared && facts.Pos(t.Set) < h.Called() && slices.ContainsFunc(t.Terms, isLater)

@@ -54,7 +54,7 @@ func (s *Schedule) claim(p Point) (claimed []*scheduledFault) {
 	return claimed
 }
 
-// dueAt returns the fault whose turn it is, if it waits at a point. mu is held.
+// dueAt returns the next fault if it is ready to strike at the step p, and nil otherwise. The caller holds mu.
 func (s *Schedule) dueAt(p Point) *scheduledFault {
 	for len(s.turns) > 0 && isClosed(s.turns[0].ended) {
 		s.turns = s.turns[1:]
@@ -72,7 +72,7 @@ func (s *Schedule) dueAt(p Point) *scheduledFault {
 // mostPassed is the number of holders that a fault with the key on_all lets pass. Some locks never take all nodes.
 const mostPassed = 20
 
-// passesOver reports whether the next fault waits for a holder on all nodes, and this one has fewer.
+// passesOver reports whether the next fault skips the current holder, because its lock is not on all nodes.
 func (s *Schedule) passesOver(p Point) bool {
 	s.mu.Lock()
 	f := s.dueAt(p)

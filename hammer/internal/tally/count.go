@@ -195,7 +195,7 @@ func (c *counter) measureTimes(n *Counts) {
 	}
 }
 
-// ready returns when the lock had been given once, and each worker had had a reply.
+// ready returns the time by which the first grant and the first reply to each worker had come.
 func (c *counter) ready() time.Duration {
 	ready, answered := c.lock.Grants[0].Got(), map[string]bool{}
 	for _, o := range c.lock.Acquires {
