@@ -16,7 +16,8 @@ func (j *judge) blameHostClocks() {
 		f := &j.findings[i]
 		ofClient := f.LibraryFault() || f.Blame == BlameHolder
 		first := slices.IndexFunc(j.r.Faults, func(x *facts.Fault) bool {
-			return x.Does(history.ShiftsHostClock) && x.Start != nil && x.Start.T <= f.At+f.Lasted
+			hasBegun := x.Does(history.ShiftsHostClock) && x.Start != nil && x.Start.T <= f.At+f.Lasted
+			return hasBegun && (x.Start.Fault.By == 0 || !j.demandsMonotonic)
 		})
 		if !ofClient || first < 0 {
 			continue

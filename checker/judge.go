@@ -17,6 +17,8 @@ type Options struct {
 	MaxFindings int
 	// From and To limit the findings to a period of a long run, if To is set. The oracles still judge the whole run.
 	From, To time.Duration
+	// DemandMonotonic lets no jump of a host's wall clock excuse a client, which can count on the monotonic clock.
+	DemandMonotonic bool
 }
 
 // Judge judges a history with the default Options. The same history always gives the same verdict.
@@ -57,7 +59,7 @@ func judgeBy(r *facts.Run, o Options, rules []rule, runRules []runRule) (*Verdic
 		v.Unused = unused(r)
 	}
 	d := &detector{r: r, faultOps: v.Faults, reports: reports, maxPairs: maxPairs * o.MaxFindings}
-	j := &judge{r: r, limit: o.MaxFindings}
+	j := &judge{r: r, limit: o.MaxFindings, demandsMonotonic: o.DemandMonotonic}
 	j.attribute(o.within(d.detect(rules, runRules)))
 	j.word(v)
 	if v.Disturbed != "" {
@@ -91,6 +93,8 @@ func cannotExtend(r *facts.Run) bool {
 
 // judge holds the state of the passes after detect: attribute and word.
 type judge struct {
+	demandsMonotonic bool // see Options
+
 	r         *facts.Run
 	limit     int
 	findings  []Finding

@@ -106,6 +106,9 @@ type Spec struct {
 	// Makes the fault wait for a holder that has the lock on all nodes. It lets at most 20 other holders pass. `from`
 	// must name a step of the holder.
 	OnAll bool `yaml:"on_all,omitempty"`
+	// With pause-host and a time in `from`: the fault starts just before the worker's next write. If none comes within
+	// this time, it starts anyway.
+	AwaitWrite locks.Duration `yaml:"await_write,omitempty"`
 	// With kill-host: a new process takes the place of the worker, and knows what the old one has written.
 	Replace bool `yaml:"replace,omitempty"`
 

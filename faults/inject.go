@@ -130,6 +130,7 @@ func (s *Schedule) start(f *scheduledFault) {
 		s.refuse(f, err)
 		return
 	case err != nil:
+		f.failed = true
 		s.log.Add(f.unproved(f.explained(err, since)))
 	case proof != "":
 		s.log.Add(f.step(history.FaultProved, proof))

@@ -10,7 +10,7 @@ import (
 var pauseHost = Kind{
 	Name: "pause-host", Noun: "a paused worker", About: "stops a worker with SIGSTOP; the worker does not notice",
 	Effects: []string{history.StopsHost},
-	Hosts:   true, Heals: true, Keys: []string{"suspend"},
+	Hosts:   true, Heals: true, Keys: []string{"suspend", "await_write"},
 	holds: []property{process},
 	make:  func(c Controls, s Spec, _ string) Fault { return &pausedHost{c, s.Hosts, s.Suspend, s.owner} },
 }

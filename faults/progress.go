@@ -147,6 +147,21 @@ func (s *Schedule) awaitEnd(f *scheduledFault, longest time.Duration) bool {
 	return false
 }
 
+// awaitWrite gives Reach the time of the key await_write to start a fault.
+func (s *Schedule) awaitWrite(f *scheduledFault) {
+	if f.spec.AwaitWrite <= 0 {
+		return
+	}
+	f.isDue.Store(true)
+	s.sleep(f.spec.AwaitWrite.D(), f.started)
+	s.paceFault(f)
+	f.isDue.Store(false)
+}
+
+func (f *scheduledFault) awaits(p Point) bool {
+	return p.Do == history.Write && p.Before && f.isDue.Load() && slices.Contains(f.spec.Hosts, p.Host)
+}
+
 // Kills returns how many faults have killed a host so far.
 func (s *Schedule) Kills(host string) (n int) {
 	for _, f := range s.faults {
@@ -154,7 +169,7 @@ func (s *Schedule) Kills(host string) (n int) {
 			continue
 		}
 		f.acting <- struct{}{} // the host may notice its end before the fault has proved it
-		if f.state != waiting && slices.Contains(f.spec.Hosts, host) {
+		if f.state != waiting && !f.failed && slices.Contains(f.spec.Hosts, host) {
 			n++
 		}
 		<-f.acting

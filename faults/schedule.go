@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"lockchaos/cluster"
@@ -69,6 +70,8 @@ type scheduledFault struct {
 	// the simulation time stands still while a goroutine waits for a mutex.
 	acting chan struct{}
 	state  state
+	failed bool        // its start has returned an error
+	isDue  atomic.Bool // it waits for a write, see awaitWrite
 
 	// For a fault that waits for a holder: how many have reached its point, and whether one has got it.
 	holders int
@@ -172,6 +175,7 @@ func (s *Schedule) runTimers(f *scheduledFault) {
 		if !s.sleep(f.spec.From.At, f.ended) || !s.paceFault(f) {
 			return
 		}
+		s.awaitWrite(f)
 		s.start(f)
 	}
 	if f.spec.After > 0 {
@@ -249,7 +253,7 @@ func (s *Schedule) Reach(ctx context.Context, host string, do history.Do, before
 		}
 	}
 	for _, f := range s.faults {
-		if hits(&f.spec.From, p, n) {
+		if hits(&f.spec.From, p, n) || f.awaits(p) {
 			s.start(f)
 		}
 		if !waitsFor(&f.spec.Until, p) {

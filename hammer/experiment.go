@@ -27,9 +27,12 @@ func (c *Call) Run(ctx context.Context, batch runner.Batch, progress io.Writer, 
 	if err := c.learnLocks(ctx, batch, meter); err != nil {
 		return false, err
 	}
-	err = c.playRounds(ctx, batch, meter)
-	if err == nil {
-		err = c.tryRemedies(ctx, batch)
+	play, explain := c.playRounds, c.tryRemedies
+	if c.isRandom() {
+		play, explain = c.playRandom, c.saveCauses
+	}
+	if err = play(ctx, batch, meter); err == nil {
+		err = explain(ctx, batch)
 	}
 	err = withInterrupt(ctx, err)
 	done, unsaved := c.finish(batch.Dir, err)
@@ -109,10 +112,14 @@ func (c *Call) play(ctx context.Context, batch runner.Batch, jobs []*job, meter 
 
 // experiment returns one round for one lock, as a file would give it.
 func (c *Call) experiment(l *lock, r round, name string, guards ...string) (*scenario.Scenario, error) {
+	return asSaved(c.unsaved(l, r, name, guards))
+}
+
+func (c *Call) unsaved(l *lock, r round, name string, guards []string) *scenario.Scenario {
 	s := c.serversAndClient(l, r, name, guards)
 	c.addWorkers(s, r)
 	c.addFaults(s, l, r)
 	c.addTimeLimits(s, l, r)
 	c.addExpectations(s)
-	return asSaved(s)
+	return s
 }

@@ -39,11 +39,14 @@ type Call struct {
 	workload workload.Workload
 	guards   []string
 	kinds    []*plan.Kind
+	sorts    []*plan.Sort // of the random faults
 	times    plan.Times
 	locks    []*lock
 	servers  column.Settings
 	staging  *Staging // nil on servers of ours
 	samples  []sample
+
+	saveFailure func(run, name string, about results.Incident) (string, error) // see Options
 	// isOneCycle is set if the call has one shared round, however long. It keeps all its runs.
 	isOneCycle bool
 	played     int // rounds so far, including those for the faults of a stuck run
@@ -55,7 +58,7 @@ func Plan(o Options) (*Call, error) {
 	if err != nil {
 		return nil, err
 	}
-	c := &Call{guards: o.Guards, staging: o.Staging}
+	c := &Call{guards: o.Guards, staging: o.Staging, saveFailure: o.SaveFailure}
 	c.workload, _ = workloads.Find(s.Workload) // settings has checked it
 	if c.kinds, err = o.kinds(); err != nil {
 		return nil, err
@@ -83,6 +86,11 @@ func Plan(o Options) (*Call, error) {
 	c.times = timesOf(c.locks, s)
 	if slices.Contains(c.kinds, plan.LaggingCrash) {
 		s.LaggingTTL = c.laggingTTL(o)
+	}
+	if o.isRandom() {
+		if err := c.planRandom(&s, o.World); err != nil {
+			return nil, err
+		}
 	}
 	c.result = &tally.Result{
 		Version: tally.Version, Method: tally.Method, Command: o.Command, World: o.World, Started: time.Now(), Settings: s, Accept: accepted,
@@ -162,7 +170,7 @@ func (c *Call) Batch() (batch runner.Batch, needed []string) {
 		if x.scenario != nil {
 			batch.Scenarios = append(batch.Scenarios, x.scenario)
 		}
-		if x.kind == nil {
+		if x.isAlone() {
 			needed = append(needed, x.scenario.Name)
 		}
 	}

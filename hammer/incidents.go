@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"slices"
 
-	"lockchaos/checker"
 	"lockchaos/hammer/internal/plan"
 	"lockchaos/hammer/internal/tally"
 	"lockchaos/history"
@@ -53,13 +52,7 @@ func Lacks(h *history.History, kind string) (string, error) {
 	return "", nil
 }
 
-func countOf(h *history.History) (*tally.Counts, error) {
-	v, err := checker.Judge(h)
-	if err != nil {
-		return nil, err
-	}
-	return tally.Count(tally.Run{History: h, Verdict: v})
-}
+func countOf(h *history.History) (*tally.Counts, error) { return tally.Count(tally.Run{History: h}) }
 
 func incidentsOf(counts *tally.Counts) (all []results.Incident) {
 	for _, m := range counts.Mistakes {
@@ -70,7 +63,11 @@ func incidentsOf(counts *tally.Counts) (all []results.Incident) {
 	}
 	kinds := plan.Kinds()
 	slices.Reverse(kinds)
-	for _, k := range append(kinds, tally.Unseen, tally.FalseClaim, tally.Overrun, tally.Stall) {
+	kinds = append(kinds, tally.Unseen, tally.FalseClaim, tally.Overrun, tally.Stall)
+	if counts.Random != nil {
+		kinds = tally.Causes()
+	}
+	for _, k := range kinds {
 		if x := counts.Example(k.Name); x != nil {
 			all = append(all, results.Incident{Kind: k.Name, Story: x.Story, From: x.At, To: x.Until})
 		}

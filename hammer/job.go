@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"lockchaos/checker"
 	"lockchaos/hammer/internal/plan"
 	"lockchaos/hammer/internal/tally"
 	"lockchaos/history"
@@ -147,9 +148,18 @@ func (j *job) count() error {
 		return err
 	}
 	j.history = h
-	j.counts, err = tally.Count(tally.Run{
-		History: h, Verdict: j.run.Verdict, Dir: j.path(), Round: j.key.Trial, CutShort: j.cutShort,
-		HasOneServer: j.lock.Servers == 1, MayOverrun: j.mayOverrun(),
-	})
+	j.counts, err = tally.Count(j.toCount(h, j.run.Verdict))
 	return err
+}
+
+// toCount describes the run of a job. v may be nil.
+func (j *job) toCount(h *history.History, v *checker.Verdict) tally.Run {
+	run := tally.Run{
+		History: h, Verdict: v, Dir: j.path(), Round: j.key.Trial, CutShort: j.cutShort,
+		HasOneServer: j.lock.Servers == 1, MayOverrun: j.mayOverrun(), Redsync: redsyncOf(j.lock),
+	}
+	if j.round.isRandom {
+		run.MachineTime = j.round.length * time.Duration(j.scenario.Hosts+len(j.scenario.NodeNames()))
+	}
+	return run
 }

@@ -27,12 +27,13 @@ type lock struct {
 	// skipsMinority is set for a master with replicas, unless the user has chosen the faults. It grants alone, so its
 	// holder has no bare majority.
 	skipsMinority bool
+	suspects      map[string][]suspect // by cause
 }
 
 func parseLocks(texts []string, servers column.Settings) (all []*lock, err error) {
 	columns, err := column.Parse(texts, servers)
 	for _, c := range columns {
-		all = append(all, &lock{Column: c})
+		all = append(all, &lock{Column: c, suspects: map[string][]suspect{}})
 	}
 	return all, err
 }
@@ -47,6 +48,9 @@ func (l *lock) target() plan.Target {
 		FailsOver:   sys.Replicas > 0 || sys.Elects,
 		Down:        l.Setup.RestartDelay,
 	}
+	on.IsRedis = isRedis
+	on.HasPeers = on.FailsOver && !sys.OneAddress && !l.IsPostgres()
+	on.HasOperator = on.HasSentinel || sys.Elects
 	on.HasVotes = sys.Quorum() > 1
 	on.EndsWithConnection = l.IsPostgres()
 	if a := l.Setup.Address; a != nil {
@@ -101,6 +105,9 @@ func (c *Call) setupOf(l *lock) tally.Setup {
 	if needsSlowerTries(l.Lock) {
 		s.SlowerTry = shortestTry
 		s.Settings = append(s.Settings, fmt.Sprintf("A try of redsync may take %s (default: a twentieth of the lease).", shortestTry))
+	}
+	if c.isRandom() && !l.target().FailsOver {
+		s.NotApplicable = []string{tally.TwoMasters.Name}
 	}
 	for _, k := range c.kinds {
 		if !k.AppliesTo(l.target()) {

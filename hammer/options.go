@@ -13,6 +13,7 @@ import (
 	"lockchaos/internal/column"
 	"lockchaos/internal/input"
 	"lockchaos/internal/nearest"
+	"lockchaos/results"
 	"lockchaos/runner"
 	"lockchaos/scenario"
 	"lockchaos/workloads"
@@ -40,6 +41,8 @@ type Options struct {
 	Command string // the line that repeats the hammer
 	// CheckHost may refuse the command of a host.
 	CheckHost func(command []string) error
+	// SaveFailure saves an incident of a run as a failure file, and returns the name with its extension. It may be nil.
+	SaveFailure func(run, name string, about results.Incident) (file string, err error)
 }
 
 // Defaults returns the options of a bare call.
@@ -105,8 +108,11 @@ func readWork(text string) (least, most time.Duration, err error) {
 	return least, most, nil
 }
 
+func (o Options) isRandom() bool { return slices.Equal(o.Faults, []string{plan.Random.Name}) }
+
+// kinds returns the staged faults.
 func (o Options) kinds() (kinds []*plan.Kind, err error) {
-	if slices.Equal(o.Faults, []string{noFaults}) {
+	if slices.Equal(o.Faults, []string{noFaults}) || o.isRandom() {
 		return nil, nil
 	}
 	var names []string
@@ -115,10 +121,10 @@ func (o Options) kinds() (kinds []*plan.Kind, err error) {
 	}
 	for i, name := range o.Faults {
 		switch {
-		case name == noFaults:
-			return nil, input.BadValue("faults", "%s: expected it alone", noFaults)
+		case name == noFaults, name == plan.Random.Name:
+			return nil, input.BadValue("faults", "%s: expected it alone", name)
 		case plan.Find(name) == nil:
-			return nil, input.BadValue("faults", "%q%s", name, nearest.Instead(name, append(names, noFaults)))
+			return nil, input.BadValue("faults", "%q%s", name, nearest.Instead(name, append(names, plan.Random.Name, noFaults)))
 		case slices.Index(o.Faults, name) != i:
 			return nil, input.BadValue("faults", "%s: it is listed twice", name)
 		}

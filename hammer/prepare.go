@@ -16,8 +16,11 @@ import (
 type sample struct {
 	lock     *lock
 	kind     *plan.Kind         // nil for the lock alone
+	sort     *plan.Sort         // in place of kind, for random faults
 	scenario *scenario.Scenario // nil if the servers of the lock lack this fault in each world
 }
+
+func (x sample) isAlone() bool { return x.kind == nil && x.sort == nil }
 
 // withoutFaults is the name of a scenario that has no fault.
 const withoutFaults = "no-fault"
@@ -28,14 +31,15 @@ func (c *Call) addSamples(l *lock) (*scenario.Scenario, error) {
 	if err != nil {
 		return nil, err
 	}
-	c.samples = append(c.samples, sample{l, nil, alone})
+	c.samples = append(c.samples, sample{lock: l, scenario: alone})
+	c.addRandomSamples(l)
 	for _, k := range c.kinds {
 		r := round{faults: []plan.Fault{{Kind: k, Size: c.times.TTL}}}
 		if k.Alone {
 			r = c.roundOf(k, 1)
 		}
 		s, _ := c.experiment(l, r, k.Name, l.guards()[0]) // the lock is valid, so only the fault can be refused
-		c.samples = append(c.samples, sample{l, k, s})
+		c.samples = append(c.samples, sample{lock: l, kind: k, scenario: s})
 	}
 	return alone, nil
 }
@@ -48,7 +52,7 @@ func (c *Call) fitToWorld(batch runner.Batch) error {
 	for _, x := range c.samples {
 		canRun := slices.Contains(batch.Scenarios, x.scenario)
 		switch {
-		case canRun || !slices.Contains(c.locks, x.lock):
+		case canRun || x.sort != nil || !slices.Contains(c.locks, x.lock):
 		case x.kind == nil:
 			c.skipLock(x.lock)
 		case x.scenario == nil:
@@ -62,6 +66,7 @@ func (c *Call) fitToWorld(batch runner.Batch) error {
 		return input.BadValue("faults", "%s: %s", first.Kind, first.Why)
 	}
 	c.kinds = c.kindsWhere(c.hasTarget)
+	c.fitSorts(batch)
 	if c.isOneCycle && c.staging == nil {
 		c.result.Settings.For = c.defaultLength()
 	}

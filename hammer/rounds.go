@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"lockchaos/faults"
 	"lockchaos/hammer/internal/plan"
 	"lockchaos/runner"
 )
@@ -16,6 +17,9 @@ type round struct {
 	number int           // from 1
 	length time.Duration // 0 if the workers end with the faults
 	faults []plan.Fault
+	// drawn has the faults of one lock, if the round isRandom.
+	drawn    []faults.Spec
+	isRandom bool
 	// repeats is set if each kind of fault has had a round before this one.
 	repeats bool
 }
@@ -114,6 +118,8 @@ func (c *Call) cycles() (n int, length time.Duration) {
 		lagging = c.lasts(c.roundOf(plan.LaggingCrash, 1))
 	}
 	switch {
+	case c.isRandom():
+		return c.result.Settings.Rounds, c.result.Settings.RoundLength
 	case c.isOneCycle:
 		return 1, all.Truncate(time.Millisecond)
 	case !c.hasSharedRounds(): // isOver ends a call with moves
@@ -131,6 +137,9 @@ func (c *Call) lasts(r round) time.Duration {
 	for _, f := range r.faults {
 		end = max(end, f.End(c.timesIn(r.alone())))
 	}
+	for _, f := range r.drawn {
+		end = max(end, f.From.At+(f.AwaitWrite+f.For+f.Down).D())
+	}
 	return end
 }
 
@@ -138,6 +147,9 @@ func (c *Call) lasts(r round) time.Duration {
 func (c *Call) expectedTime(batch runner.Batch) (sum time.Duration) {
 	if batch.Around != nil {
 		return 0
+	}
+	if c.isRandom() {
+		return c.result.Settings.For
 	}
 	for r := range c.rounds {
 		if c.isOver(r, sum) {

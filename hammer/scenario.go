@@ -41,7 +41,7 @@ func (c *Call) addWorkers(s *scenario.Scenario, r round) {
 	s.Workload = scenario.Workload{
 		Kind: set.Workload, Discipline: history.ChecksLease, Rounds: 1, For: locks.Duration(r.length), Work: workTimes(set, r.number),
 	}
-	s.Workload.Rivals = true
+	s.Workload.Rivals = !c.isRandom()
 	if c.workload.Size != nil { // its rounds are short, and each needs a write
 		s.Workload.Rounds = max(1, surely*(holdsForAWrite(set)-1)/set.Workers)
 	}
@@ -61,6 +61,7 @@ func holdsForAWrite(s tally.Settings) int {
 
 // addFaults numbers the tries of a round from 1.
 func (c *Call) addFaults(s *scenario.Scenario, l *lock, r round) {
+	s.Faults = r.drawn
 	for i, f := range r.faults {
 		s.Faults = append(s.Faults, f.Specs(i+1, c.timesIn(r.alone()), l.target())...)
 		if f.Start() == 0 {

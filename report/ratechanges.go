@@ -2,9 +2,11 @@ package report
 
 import (
 	"fmt"
+	"path/filepath"
 	"slices"
 
 	"lockchaos/internal/duration"
+	"lockchaos/report/clean"
 	"lockchaos/report/internal/rise"
 	"lockchaos/report/stats"
 	"lockchaos/results"
@@ -27,27 +29,64 @@ func (x *Comparison) compareRates(a, b *results.Result) {
 		}
 		pairs = append(pairs, rise.Pair{Before: stats.NewRate(was.Broken, was.Faults), After: stats.NewRate(now.Broken, now.Faults)})
 		paired = append(paired, now)
-		if n := min(was.Faults, now.Faults); n < rise.Enough {
+		if n := min(was.Faults, now.Faults); n < rise.Enough && now.OfRounds == "" {
 			x.Few++
 			fewest = min(fewest, n)
 		}
 	}
 	risen := rise.Among(pairs)
 	for i, p := range pairs {
-		r := paired[i]
-		words := fmt.Sprintf("%d of %d faults gave the lock to two workers, against %d of %d before", r.Broken, r.Faults, p.Before.N, p.Before.Of)
-		switch {
-		case slices.Contains(risen, i) || p.IsReversed():
-			x.Failures = append(x.Failures, failureOf(b, results.Check{Name: r.Name, Run: r.Run, Incident: r.Incident}))
-			x.lines = append(x.lines, "more often: "+checkWords(results.Check{Name: r.Name, Words: words + ". That is too large a rise for chance"}))
-		case p.Before.Of > 0 && p.After.Of > 0 && (p.Before.N == 0) != (p.After.N == 0):
-			x.lines = append(x.lines, "changed: "+checkWords(results.Check{Name: r.Name, Words: words}))
-		}
+		x.tellRate(b, paired[i], p, slices.Contains(risen, i))
 	}
 	if x.Few > 0 {
 		x.onRates = fmt.Sprintf("The test was too short to tell whether a lock breaks more often than before. That needs %d tries of each fault, not %d: use a longer --for.",
 			rise.Enough, fewest)
 	}
+}
+
+// tellRate reports each change of a staged fault. Among random faults, a rare cause comes and goes by chance.
+func (x *Comparison) tellRate(b *results.Result, r results.Rate, p rise.Pair, hasRisen bool) {
+	isRandom := r.OfRounds != ""
+	check := results.Check{Name: r.Name, Run: r.Run, Incident: r.Incident}
+	what := "faults gave the lock to two workers"
+	if isRandom {
+		what = "runs " + r.OfRounds
+	}
+	check.Words = fmt.Sprintf("%d of %d %s, against %d of %d before", r.Broken, r.Faults, what, p.Before.N, p.Before.Of)
+	change := "changed"
+	switch {
+	case hasRisen, !isRandom && p.IsReversed():
+		x.Failures = append(x.Failures, failureOf(b, check))
+		change = "more often"
+		check.Words += ". That is too large a rise for chance"
+	case p.Before.N*p.After.Of == p.After.N*p.Before.Of:
+		return
+	case isRandom && p.Before.N == 0:
+		change = "first seen"
+		check.Words += ". Chance can explain that"
+	case isRandom && p.After.N > 0:
+		return
+	}
+	line := change + ": " + checkWords(check)
+	if r.File != "" && change != "changed" {
+		line += ". Its file: " + clean.Line(filepath.Join(b.Dir, r.File), maxWords)
+	}
+	x.lines = append(x.lines, line)
+}
+
+// compareCells reports each staged fault whose outcome has changed.
+func (x *Comparison) compareCells(a, b *results.Result) {
+	for _, now := range b.Cells {
+		i := slices.IndexFunc(a.Cells, func(c results.Check) bool { return c.Name == now.Name && c.Method == now.Method })
+		if i >= 0 && a.Cells[i].Words != now.Words {
+			now.Words += ", against " + a.Cells[i].Words + " before"
+			x.lines = append(x.lines, "changed: "+checkWords(now))
+		}
+	}
+}
+
+func hasRandomFaults(r *results.Result) bool {
+	return slices.ContainsFunc(r.Rates, func(r results.Rate) bool { return r.OfRounds != "" })
 }
 
 // compareOutages adds a failure for each kind of fault whose outage has grown by more than chance explains.

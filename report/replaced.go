@@ -31,6 +31,10 @@ func (x *Comparison) pairLocks(a, b *results.Result) *results.Result {
 	}
 	same := *a
 	same.Checks, same.Rates, same.Outages = slices.Clone(a.Checks), slices.Clone(a.Rates), slices.Clone(a.Outages)
+	same.Cells = slices.Clone(a.Cells)
+	for i := range same.Cells {
+		rename(&same.Cells[i].Name)
+	}
 	for i := range same.Checks {
 		rename(&same.Checks[i].Name)
 	}

@@ -78,6 +78,9 @@ func CompareChecks(a, b *results.Result) *Comparison {
 			change = "corrected by the newer release"
 		case mayBeCorrected:
 			change, x.Gap = "only after", "the result before (an earlier release searched less, and with another version or other settings: repeat it)"
+		case c.Disturbed && before == results.Passed:
+			change = "changed"
+			c.Words += ". The machine was busy, so this does not count"
 		case fails(c.Status) && before == results.Passed, c.Status == results.Failed && !paired && a.Complete:
 			change, x.Failures = "new", append(x.Failures, failureOf(b, c))
 		case c.Status == results.Failed && !paired:
@@ -91,10 +94,14 @@ func CompareChecks(a, b *results.Result) *Comparison {
 		}
 		x.lines = append(x.lines, change+": "+checkWords(c))
 	}
+	x.compareCells(a, b)
 	x.compareRates(a, b)
 	x.compareOutages(a, b)
 	if !a.Complete && x.Compared == 0 {
 		x.Gap = "the result before (" + a.Gap + ")"
+	}
+	if a.Rates != nil && b.Rates != nil && hasRandomFaults(a) != hasRandomFaults(b) {
+		x.Gap = "one result has staged faults, and the other random ones"
 	}
 	x.Against(b)
 	return x

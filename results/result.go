@@ -67,6 +67,8 @@ type Result struct {
 	// Rates and Outages fail no result. They matter only beside those of an earlier one.
 	Rates   []Rate    `json:"-"`
 	Outages []Outages `json:"-"`
+	// Cells has the outcome of each staged fault for each lock, in Words.
+	Cells []Check `json:"-"`
 	// Locks has the locks of a hammer. The name of each check, rate and outage begins with one of them.
 	Locks []string `json:"-"`
 
@@ -96,6 +98,8 @@ type Check struct {
 	// settings. Together they tell a corrected answer from a new failure.
 	Method int    `json:"-"`
 	Tested string `json:"-"`
+	// Disturbed is set for a Known check that a busy machine may have caused.
+	Disturbed bool `json:"-"`
 }
 
 // Rate says how often one kind of fault broke one lock.
@@ -107,6 +111,10 @@ type Rate struct {
 	Broken, Faults int
 	// Run and Incident lead to the first break, as in Check.
 	Run, Incident string
+	// OfRounds is set for random faults, and says what the broken rounds had. Faults then counts rounds. File is the
+	// failure file of the first break, within the folder of the result.
+	OfRounds string `json:",omitempty"`
+	File     string `json:",omitempty"`
 }
 
 // Outages has the times without work that one kind of fault caused with one lock. Name and Run are as in Rate.

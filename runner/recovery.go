@@ -11,6 +11,7 @@ import (
 	"lockchaos/cluster"
 	"lockchaos/faults"
 	"lockchaos/history"
+	"lockchaos/host"
 	"lockchaos/internal/concurrent"
 	"lockchaos/internal/hashslot"
 	"lockchaos/locks"
@@ -180,6 +181,20 @@ func (l *activeRun) replacesHosts() bool {
 	return slices.ContainsFunc(l.Scenario.Faults, func(f faults.Spec) bool { return f.Replace })
 }
 
+// startAgain repeats a start that a fault may have spoilt, as a supervisor does. kills are those before the last start.
+func (l *activeRun) startAgain(ctx context.Context, s *session) (h host.Host, kills int, err error) {
+	init := l.init()
+	init.OnAnnounce = func(history.Abilities) {}
+	for {
+		kills = l.schedule.Kills(s.name)
+		wasCalm := l.schedule.CalmUntil(l.Scenario.Deadline.D())
+		h, err = l.cluster.StartHost(ctx, s.name, init, s.heard)
+		if err == nil || wasCalm || concurrent.Sleep(ctx, recoveryTick) != nil {
+			return h, kills, err
+		}
+	}
+}
+
 // restarted starts a new process for a host that a fault has killed, and reports whether it did.
 func (l *activeRun) restarted(ctx context.Context, s *session) bool {
 	mayRestart := l.Scenario.Workload.Recover > 0 || l.replacesHosts()
@@ -192,13 +207,11 @@ func (l *activeRun) restarted(ctx context.Context, s *session) bool {
 	case <-ctx.Done():
 		return false
 	}
-	init := l.init()
-	init.OnAnnounce = func(history.Abilities) {}
-	h, err := l.cluster.StartHost(ctx, s.name, init, s.heard)
+	h, kills, err := l.startAgain(ctx, s)
 	if ctx.Err() != nil && err != nil {
 		return false
 	}
-	s.restarts++
+	s.restarts = kills
 	s.forgetFailure()
 	if err != nil {
 		s.fail(fmt.Errorf("start it again: %w", err))

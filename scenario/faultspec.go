@@ -132,6 +132,7 @@ func (s *Scenario) validateTimes(path string, f faults.Spec, kind faults.Kind) *
 		validateHolderTime(path+".after", f.After, f.From),
 		validateHolderTime(path+".work", f.Work, f.From),
 		must(!f.OnAll || f.From.Point.Host == RoleHolder, path+".on_all", `it needs a from such as "after holder read", not %q`, f.From),
+		must(f.AwaitWrite == 0 || f.AwaitWrite > 0 && f.From.Timed, path+".await_write", `%s, expected above 0, and a from such as "at 2s"`, f.AwaitWrite),
 		must(!f.Settle || s.system().Sentinels > 0, path+".settle", "it needs Sentinels, but the lock %s has none", s.Lock.Name()),
 		must(kind.Heals || !ends, path, "%s has no end: remove until and for", f.Kind),
 		must(!kind.Heals || ends, path, "%s needs an end: add until or for", f.Kind),

@@ -86,6 +86,7 @@ type HammerCall struct {
 	// Where to run: local or sim. Default: the value of the flag `--on` of `chaos run`.
 	On string `yaml:"on"`
 	// How long the workers keep taking the lock. Default: long enough for two faults of each kind, and at least 30s.
+	// With random faults: 5m, or 1h in the simulation.
 	For *locks.Duration `yaml:"for"`
 	// How many workers compete for the lock. Default: 5.
 	Workers *int `yaml:"workers"`
@@ -97,9 +98,9 @@ type HammerCall struct {
 	Rest *locks.Duration `yaml:"rest"`
 	// The seed for the random faults. Default: the value of the flag `--seed` of `chaos run`.
 	Seed *int64 `yaml:"seed"`
-	// The kinds of fault, such as [pause, crash].
+	// The kinds of fault, such as [pause, crash], or [random].
 	Faults []string `yaml:"faults"`
-	// The time from the start of one fault to the next.
+	// The time from the start of one fault to the next. With random faults: its mean for each machine.
 	Every *locks.Duration `yaml:"every"`
 	// The guards to test with each lock, such as [none, version].
 	Guard []string `yaml:"guard"`

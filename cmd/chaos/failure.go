@@ -142,6 +142,11 @@ func saveOne(out io.Writer, dir, file string, include []string, about *results.I
 	return err
 }
 
+// saveCause saves one incident of a run under a name that lacks its extension.
+func saveCause(run, name string, about results.Incident) (file string, err error) {
+	return name + failure.Extension, saveOne(io.Discard, run, name+failure.Extension, nil, &about)
+}
+
 // saveNewFailures saves each failure of a comparison that has a run as one file in dir.
 func saveNewFailures(out io.Writer, failures []report.Failure, dir string) (errs error) {
 	for i, f := range failures {

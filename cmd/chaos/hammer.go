@@ -108,7 +108,7 @@ func (f *hammerFlags) command() *cobra.Command {
 	flags.StringVar(&o.Work, "work", o.Work, "how long a worker works while it has the lock: a time, or a range such as 0s-2s; it may outlast the lease")
 	flags.DurationVar(&o.Rest, "rest", o.Rest, "how long a worker rests after a release, at most one lease; with a shorter rest, refused workers also retry sooner")
 	flags.Int64Var(&o.Seed, "seed", o.Seed, "the random seed that decides the order, timing and length of the faults")
-	flags.StringSliceVar(&o.Faults, "faults", o.Faults, "the kinds of fault to inject, or none")
+	flags.StringSliceVar(&o.Faults, "faults", o.Faults, "the kinds of fault to stage, or random, or none")
 	flags.DurationVar(&o.Every, "every", 0, "the time from the start of one fault to the start of the next; faults never overlap (default: a gap of up to one TTL between faults)")
 	flags.StringSliceVar(&o.Guards, "guard", nil, "the guards to test with each lock (default: none,fence-read,version, or none,version for a lock without fencing tokens)")
 	flags.StringVar(&o.Workload, "workload", o.Workload, "the work that the lock protects: "+strings.Join(workloads.Names(), ", "))
@@ -148,6 +148,7 @@ func (f *hammerFlags) plan(checkHost func(command []string) error) (*hammer.Call
 			return nil, input.BadValue(name, "0s: expected more than 0")
 		}
 	}
+	o.SaveFailure = saveCause
 	o.World, o.CheckHost, o.Command = f.on, checkHost, program.Name()+" hammer"
 	for _, arg := range program.Typed(call.Of(results.KindHammer, f.flags)[1:]) {
 		flag, value, _ := strings.Cut(arg, "=")

@@ -45,3 +45,6 @@ func LimitsOf(guard string) string {
 	}
 	return " It does not cover a retry after a lost reply, an effect outside its row, or a failover of the database."
 }
+
+// Redsync is the advice for redsync, wherever a run shows one of its weaknesses.
+const Redsync = "See docs/redsync.md."

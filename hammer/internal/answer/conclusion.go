@@ -14,7 +14,6 @@ import (
 	"lockchaos/internal/outage"
 	"lockchaos/internal/plural"
 	remedies "lockchaos/internal/remedy"
-	"lockchaos/workloads"
 	"lockchaos/workloads/workload"
 )
 
@@ -28,7 +27,7 @@ func (t table) conclusion() []string {
 	case t.r.Unfinished != "":
 		return []string{"The test did not finish (" + t.r.Unfinished + "), so it gives no advice."}
 	}
-	all := slices.Concat([]string{t.onLockAlone(), t.onGuards(), t.onAvailability()}, t.onBadGuards(), t.onSettings())
+	all := slices.Concat([]string{t.onLockAlone(), t.ranking(), t.onGuards(), t.onAvailability()}, t.onBadGuards(), t.onSettings())
 	return slices.DeleteFunc(all, func(p string) bool { return p == "" })
 }
 
@@ -61,7 +60,7 @@ func hadTwoHolders(l *tally.Lock) bool {
 }
 
 func kindsOf(tries tally.Cell) []*plan.Kind {
-	return slices.DeleteFunc(append(slices.Clone(plan.Kinds()), tally.Failover), func(k *plan.Kind) bool {
+	return slices.DeleteFunc(append(slices.Clone(plan.Kinds()), tally.Failover, plan.Random), func(k *plan.Kind) bool {
 		return !slices.ContainsFunc(tries, func(t tally.Trials) bool { return t.Kind == k.Name })
 	})
 }
@@ -127,15 +126,9 @@ func (t table) priceOf(tries tally.Cell) string {
 	return ""
 }
 
-func (t table) formOf(row *tally.Row) workload.Form {
-	w, _ := workloads.Find(t.r.Settings.Workload) // a later release may have saved one that this one lacks
-	form, _ := w.Form(row.Guard)
-	return form
-}
-
 // guardNoun says exactly what a guard checks.
 func (t table) guardNoun(row *tally.Row) string {
-	switch form := t.formOf(row); {
+	switch form := t.r.FormOf(row); {
 	case form.Relies != workload.Tokens:
 		return cmp.Or(form.Noun, "the guard "+row.Guard)
 	case form.Fence.Reads:
@@ -170,7 +163,7 @@ func (t table) advised() (best []*tally.Row) {
 		failed := slices.ContainsFunc(rowsLike(g, t.locks), func(row *tally.Row) bool {
 			return row.Wrong != nil || len(row.StuckFences()) > 0 || t.caughtUpByLuck(row)
 		})
-		form := t.formOf(g)
+		form := t.r.FormOf(g)
 		isWeak := form.Relies == workload.Tokens && !form.Fence.Reads // it was only lucky
 		if g.Guarded && len(rows) > 0 && !failed && !isWeak && (best == nil || form.Relies == workload.Itself) {
 			best = rows
@@ -183,7 +176,7 @@ func (t table) advised() (best []*tally.Row) {
 // use for longer would not catch up.
 func (t table) caughtUpByLuck(row *tally.Row) bool {
 	hasFallen := row.Rightful > 0 || row.FallenTokens > 0
-	return t.formOf(row).Relies == workload.Tokens && hasFallen && len(row.StuckFences()) == 0
+	return t.r.FormOf(row).Relies == workload.Tokens && hasFallen && len(row.StuckFences()) == 0
 }
 
 func (t table) onGuards() string {
@@ -194,7 +187,7 @@ func (t table) onGuards() string {
 		}
 		return fmt.Sprintf("Guard the data with %s. With %s, that guard kept the data right and never got stuck.%s", t.guardNoun(rows[0]), locks, remedies.LimitsOf(rows[0].Guard))
 	}
-	hasGuard := slices.ContainsFunc(t.r.Rows, func(row *tally.Row) bool { return t.formOf(row).Relies == workload.Itself })
+	hasGuard := slices.ContainsFunc(t.r.Rows, func(row *tally.Row) bool { return t.r.FormOf(row).Relies == workload.Itself })
 	if !hasGuard && slices.ContainsFunc(t.sound(), hadTwoHolders) {
 		return "This test shows no guard that stays right and keeps working. To find one, leave out --guard."
 	}
@@ -274,6 +267,9 @@ func (t table) meanings() (all []string) {
 	if !t.r.HasTrials() {
 		return nil
 	}
+	if t.r.IsRandom() {
+		return t.randomMeanings()
+	}
 	down, stuck := "down: nobody could work until we repaired the fault.", "stuck: nobody could work, even after we repaired the fault."
 	if t.r.Staging != nil {
 		down, stuck = "down: your server took no writes at the end.", "stuck: your server took writes, but the workers did not resume."
@@ -324,7 +320,7 @@ func (t table) untested() (all []string) {
 	for _, why := range slices.Sorted(maps.Keys(locks)) {
 		all = append(all, fmt.Sprintf("Some tries with %s do not count: %s.", plural.List(locks[why], "and"), why))
 	}
-	return all
+	return append(all, t.spoilt()...)
 }
 
 // reach says what the table stands for.
@@ -333,6 +329,8 @@ func (t table) reach() string {
 	switch {
 	case t.r.Staging != nil || !t.r.HasTrials():
 		return "" // see notes
+	case t.r.IsRandom():
+		return t.randomReach()
 	case len(t.r.Kinds()) == 0 && s.Rest+s.MostWork > 0:
 		return "No fault was injected, so this does not prove safety. To find a race sooner, add --work 0s --rest 0s."
 	case len(t.r.Kinds()) == 0:

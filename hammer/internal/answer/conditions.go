@@ -23,6 +23,9 @@ func (t table) conditions() []string {
 	if slices.ContainsFunc(t.r.Kinds(), func(k *plan.Kind) bool { return !k.OfHolder }) && t.r.HasTrials() {
 		all = slices.Concat(t.byValue(downAfter), t.byValue(persistence), t.stretchedHold())
 	}
+	if t.r.IsRandom() {
+		all = slices.Concat(t.byValue(downAfter), t.byValue(persistence))
+	}
 	if slices.Contains(s.Faults, plan.LaggingCrash.Name) && s.LaggingTTL != s.TTL {
 		all = append(all, `In the row "replicas lag", the lease is `+duration.Exact(s.LaggingTTL)+", to outlast the failover.")
 	}

@@ -39,7 +39,7 @@ func HTML(w io.Writer, r *tally.Result, links string) error {
 		"heading": heading, "first": firstIncident, "problems": problems, "notes": notes, "key": plotKey, "name": nameOf,
 		"blocks": t.blocks, "outages": t.outages, "verdicts": t.verdicts, "corner": t.corner, "meanings": t.meanings, "untested": t.untested,
 		"conclusion": t.conclusion, "reach": t.reach, "seconds": duration.Seconds, "timeline": timeline,
-		"conditions": t.conditions, "bare": t.onBareMajorities, "releases": t.onLostReleases, "writeCounts": t.writeCounts,
+		"conditions": t.conditions, "bare": t.onBareMajorities, "releases": t.onLostReleases, "writeCounts": t.writeCounts, "files": t.files,
 		"comebacks": t.comebacks, "code": codeOf, "eachWorker": t.eachWorker, "watched": t.watched, "entries": t.entries,
 	}).Parse(pageSource)
 	if err != nil {
@@ -98,7 +98,11 @@ type harmView struct {
 // Incidents returns the incidents of each kind of fault that took effect, and those without a fault.
 func (v view) Incidents() (all []kindView) {
 	struck := v.Kinds()
-	for _, k := range slices.Concat(plan.Kinds(), tally.Unplanned()) {
+	kinds := slices.Concat(plan.Kinds(), tally.Unplanned())
+	if v.IsRandom() {
+		kinds = tally.Causes()
+	}
+	for _, k := range kinds {
 		kind := kindView{Title: capital(k.Nouns), About: k.About}
 		for _, row := range v.Rows {
 			if row.Incidents[k.Name].N > 0 {

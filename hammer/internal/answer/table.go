@@ -50,12 +50,18 @@ type table struct {
 func tableOf(r *tally.Result) table { return table{r, r.Locks()} }
 
 func (t table) blocks() [][]line {
+	if t.r.IsRandom() {
+		return [][]line{t.causes(), t.data(), t.randomMeasures()}
+	}
 	all := [][]line{t.faults(), t.service(), t.data(), t.measures()}
 	return slices.DeleteFunc(all, func(block []line) bool { return block == nil })
 }
 
 // corner stands above the labels of the first block. It has the number of tries if all kinds of fault had the same.
 func (t table) corner() string {
+	if t.r.IsRandom() {
+		return t.randomCorner()
+	}
 	var counts []int
 	for _, l := range t.locks {
 		for _, k := range t.r.Kinds() {
@@ -226,7 +232,7 @@ func (t table) data() []line {
 
 func (t table) dataCell(row *tally.Row) cell {
 	tries := tally.Cell(row.Trials)
-	lacksEvidence := row.Gap != nil || row.Unseen != nil || row.Error != nil || row.Added == 0 || row.Data != oracle.AnswerOK || len(tries) > 0 && tries.Worst() == tally.Untested
+	lacksEvidence := row.HasGap() || row.Unseen != nil || row.Error != nil || row.Added == 0 || row.Data != oracle.AnswerOK || len(tries) > 0 && tries.Worst() == tally.Untested
 	switch {
 	case row.WrongWrites > 0 && !t.hasFaults():
 		return cell{Text: fmt.Sprint(row.WrongWrites, " wrong"), Tone: bad}
@@ -243,7 +249,7 @@ func (t table) dataCell(row *tally.Row) cell {
 }
 
 // hasFaults is set if the counts of writes mostly measure for how long we left a fault on.
-func (t table) hasFaults() bool { return len(t.r.Kinds()) > 0 }
+func (t table) hasFaults() bool { return len(t.r.Kinds()) > 0 || t.r.IsRandom() }
 
 // measures has the numbers that compare locks. With faults, the cells have the outages, and the page the counts.
 func (t table) measures() []line {
@@ -319,7 +325,7 @@ func verdictCell(answer string, writes int64) cell {
 
 // outages has the longest time without work for each kind of fault, also if it broke the lock.
 func (t table) outages() []line {
-	if !t.r.HasTrials() {
+	if !t.r.HasTrials() || t.r.IsRandom() {
 		return nil
 	}
 	return t.kindLines(func(l *tally.Lock, k *plan.Kind) cell {

@@ -144,9 +144,17 @@ func Terminal(w io.Writer, r *tally.Result, dir string, room int) error {
 	for _, group := range t.paragraphs() {
 		prose(group...)
 	}
-	parts = append(parts, "page: "+filepath.Join(dir, tally.Page)+"\nrepeat: "+r.Command+"\n")
+	parts = append(parts, "page: "+filepath.Join(dir, tally.Page)+"\nrepeat: "+r.Command+"\n"+next(r))
 	_, err := io.WriteString(w, clean.Text(strings.Join(parts, "\n")))
 	return err
+}
+
+// next points from the staged faults to the random ones.
+func next(r *tally.Result) string {
+	if len(r.Kinds()) == 0 || r.Staging != nil {
+		return ""
+	}
+	return "next: these faults were staged. --faults random finds what nobody staged.\n"
 }
 
 // paragraphs returns all text after the table, in groups.
@@ -156,7 +164,7 @@ func (t table) paragraphs() [][]string {
 	for _, p := range t.conclusion() {
 		all = append(all, []string{p})
 	}
-	return append(all, []string{firstIncident(t.r)}, append([]string{t.reach()}, notes(t.r)...))
+	return append(all, []string{firstIncident(t.r)}, t.files(), append([]string{t.reach()}, notes(t.r)...))
 }
 
 // Takes says how long a hammer will take.
@@ -169,6 +177,9 @@ func Takes(expected time.Duration) string {
 
 // Progress is one line for a log. The current round has some runs, of which some have begun.
 func Progress(r *tally.Result, begun, runs int, running time.Duration) string {
+	if r.IsRandom() {
+		return fmt.Sprintf("after %s: %s. %s", duration.Exact(running.Truncate(time.Second)), roundsDone(r), r.Sums())
+	}
 	words := fmt.Sprintf("after %s: round %d has begun %d of its %s.", duration.Exact(running.Truncate(time.Second)), r.Rounds+1, begun, plural.Count(runs, "run"))
 	return strings.TrimSpace(words + " " + r.Sums())
 }
@@ -177,6 +188,9 @@ func Progress(r *tally.Result, begun, runs int, running time.Duration) string {
 func SoFar(r *tally.Result, expected, running time.Duration, room int) string {
 	t := tableOf(r)
 	text := fmt.Sprintf("Running for %s; Ctrl-C ends it.\n", duration.Exact(running.Truncate(time.Second))) + t.grid("", [][]line{t.counts()}, room)
+	if r.IsRandom() {
+		text += roundsDone(r) + ".\n"
+	}
 	if expected > 0 {
 		text = Takes(expected) + " " + text
 	}

@@ -12,6 +12,7 @@ import (
 	"lockchaos/internal/duration"
 	"lockchaos/internal/lockkey"
 	"lockchaos/internal/plural"
+	remedies "lockchaos/internal/remedy"
 	"lockchaos/results"
 	"lockchaos/scenario"
 )
@@ -26,6 +27,9 @@ func heading(r *tally.Result) string {
 	where := cmp.Or(map[string]string{scenario.Simulation: "Simulated", scenario.Remote: "Remote servers"}[r.World], "Real servers")
 	if r.Staging != nil {
 		where = "On " + r.Staging.Address
+	}
+	if r.IsRandom() {
+		return fmt.Sprintf("%d workers %s under a lock. %s: %s", s.Workers, what, where, randomTime(r))
 	}
 	var longest time.Duration
 	for _, row := range r.Rows {
@@ -90,10 +94,13 @@ func problems(r *tally.Result) (all []string) {
 	var accepted []string
 	for _, l := range r.Locks() {
 		for _, m := range l.Mistakes() {
-			if r.Accepts(m) {
+			switch {
+			case m.IsStock:
+				accepted = append(accepted, fmt.Sprintf("%s has %s, which does not fail the test. %s", l.Name, m.Name, knownBug(m)))
+			case r.Accepts(m):
 				accepted = append(accepted, fmt.Sprintf("Accepted, and still there: %s in %s.", m.Name, l.Name))
-			} else {
-				all = append(all, fmt.Sprintf("FAILED: %s has the bug %s. %s.", l.Name, m.Name, m.Words))
+			default:
+				all = append(all, strings.TrimSpace(fmt.Sprintf("FAILED: %s has the bug %s. %s. %s", l.Name, m.Name, m.Words, knownBug(m))))
 			}
 		}
 	}
@@ -124,6 +131,16 @@ func problems(r *tally.Result) (all []string) {
 		}
 	}
 	return slices.DeleteFunc(slices.Concat(all, accepted), seenBefore())
+}
+
+func knownBug(m tally.Mistake) string {
+	switch {
+	case m.Known == "":
+		return ""
+	case m.IsStock:
+		return "It is the known bug " + m.Known + " of stock redsync. " + remedies.Redsync
+	}
+	return "It is the known bug " + m.Known + " of redsync, and your shorter waits make it more likely. " + remedies.Redsync
 }
 
 func seenBefore() func(string) bool {

@@ -151,6 +151,9 @@ func Kinds() []*Kind {
 
 // Find returns the kind of that name, or nil.
 func Find(name string) *Kind {
+	if name == Random.Name {
+		return Random
+	}
 	if i := slices.IndexFunc(Kinds(), func(k *Kind) bool { return k.Name == name }); i >= 0 {
 		return Kinds()[i]
 	}

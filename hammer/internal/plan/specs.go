@@ -18,6 +18,9 @@ type Target struct {
 	HasVotes    bool // its servers are independent Redis, and a holder needs a majority of them
 	HasReplicas bool // its servers are Redis, and copy the expiry of a lock from their master
 	HasSentinel bool
+	IsRedis     bool
+	HasPeers    bool // its servers have links to each other
+	HasOperator bool // a command can replace its master or leader
 	FailsOver   bool // another server takes the place of a master or leader
 	// EndsWithConnection is set if a lock may end as soon as its connection does.
 	EndsWithConnection bool

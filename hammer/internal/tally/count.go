@@ -9,6 +9,7 @@ import (
 	"lockchaos/checker"
 	"lockchaos/checker/facts"
 	"lockchaos/checker/oracle"
+	"lockchaos/hammer/internal/plan"
 	"lockchaos/history"
 	"lockchaos/internal/outage"
 )
@@ -16,8 +17,8 @@ import (
 // Run is one saved run.
 type Run struct {
 	History *history.History
-	Verdict *checker.Verdict
-	Dir     string // within the folder of the call
+	Verdict *checker.Verdict // nil if it has none yet
+	Dir     string           // within the folder of the call
 	Round   int
 	// CutShort is set if the user has ended the run. It then promises no faults, and its lock is not stuck.
 	CutShort bool
@@ -25,6 +26,9 @@ type Run struct {
 	HasOneServer bool
 	// MayOverrun is set if the user has chosen work that outlasts the lease. Such a holder reads, but does not write.
 	MayOverrun bool
+	// MachineTime is set for a round of random faults. It is their time, summed over the machines.
+	MachineTime time.Duration
+	Redsync     Redsync
 }
 
 // counter counts one run.
@@ -33,6 +37,8 @@ type counter struct {
 	r      *facts.Run
 	lock   *facts.Lock
 	faults []*fault
+
+	isRandom bool
 	// hasFalseClaims is set if the checker has caught the client at a claim that the servers do not back.
 	hasFalseClaims bool
 
@@ -54,7 +60,13 @@ func newCounter(run Run) (*counter, error) {
 	if len(r.Locks) > 0 {
 		c.lock = r.Locks[0]
 	}
-	c.hasFalseClaims = slices.ContainsFunc(run.Verdict.Findings, func(f checker.Finding) bool {
+	c.isRandom = run.MachineTime > 0 || len(c.faults) > 0 && c.faults[0].kind == plan.Random
+	if c.Verdict == nil || c.isRandom {
+		if c.Verdict, err = checker.JudgeRun(r, checker.Options{DemandMonotonic: c.isRandom}); err != nil {
+			return nil, err
+		}
+	}
+	c.hasFalseClaims = slices.ContainsFunc(c.Verdict.Findings, func(f checker.Finding) bool {
 		return f.LibraryFault() && (f.ID == checker.NoGrant || f.ID == checker.FalseLease)
 	})
 	c.lastGrant = map[string]*facts.Grant{}
@@ -74,7 +86,9 @@ func newCounter(run Run) (*counter, error) {
 	}
 	c.working = r.Working(c.lock)
 	c.holds = c.findHolds()
-	c.leaveOutStagedWork()
+	if !c.isRandom {
+		c.leaveOutStagedWork()
+	}
 	c.ending = c.findEnding()
 	c.away = c.absences()
 	return c, nil
@@ -96,7 +110,7 @@ func Count(run Run) (*Counts, error) {
 	if err != nil {
 		return nil, err
 	}
-	v := run.Verdict
+	v := c.Verdict
 	n := &Counts{
 		Runs: 1, Added: int64(v.Counts.Writes), Value: v.Counts.Final, Lost: int64(c.lock.Resource.Missing()), Refused: v.Counts.Refused,
 		Holders: Worse(work.Porcupine, c.porcupineOn(oracle.PropertyMutex)), Data: c.porcupineOn(oracle.PropertyResource), Plot: c.plot(),
@@ -106,6 +120,33 @@ func Count(run Run) (*Counts, error) {
 	if v.Disturbed != "" {
 		n.Disturbed = 1
 	}
+	if !c.isRandom {
+		c.countStagedFaults(n)
+	}
+	absences := c.countAbsences(n)
+	c.countFindings(n)
+	c.countMistakes(n)
+	c.countIncidents(n)
+	if c.isRandom {
+		c.countRandom(n)
+	} else {
+		c.countTrials(n)
+		c.confirmLongLease(n)
+	}
+	c.measureTimes(n)
+	c.countContention(n, absences)
+	c.judgeEnding(n)
+	if n.Journal != nil {
+		c.judgeStaging(n)
+	}
+	n.Gap = cmp.Or(n.Gap, c.problem(c.gap(n)))
+	if n.Gap != nil && c.isRandom {
+		n.Random.Spoilt = 1
+	}
+	return n, nil
+}
+
+func (c *counter) countStagedFaults(n *Counts) {
 	c.moveBareMajorities()
 	for _, f := range c.faults {
 		if f.tookEffect() && f.seeksTwoHolders() {
@@ -115,20 +156,6 @@ func Count(run Run) (*Counts, error) {
 			n.Hindered[f.kind.Name]++
 		}
 	}
-	absences := c.countAbsences(n)
-	c.countFindings(n)
-	c.countMistakes(n)
-	c.countIncidents(n)
-	c.countTrials(n)
-	c.confirmLongLease(n)
-	c.measureTimes(n)
-	c.countContention(n, absences)
-	c.judgeEnding(n)
-	if n.Journal != nil {
-		c.judgeStaging(n)
-	}
-	n.Gap = cmp.Or(n.Gap, c.problem(c.gap(n)))
-	return n, nil
 }
 
 // countAbsences follows each worker through a failover behind one address.

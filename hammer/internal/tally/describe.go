@@ -25,8 +25,8 @@ func (row *Row) Failure() (*Problem, int) {
 		return &Problem{atTheEnd, row.Journal.Run}, code
 	case row.Unseen != nil:
 		return row.Unseen, results.ExitInconclusive
-	case row.Gap != nil:
-		return row.Gap, results.ExitInconclusive
+	case row.HasGap():
+		return row.gap(), results.ExitInconclusive
 	case row.Stuck != nil:
 		return &Problem{"the lock stayed stuck: " + row.Stuck.Words, row.Stuck.Run}, results.ExitAvailability
 	case row.Runs == 0:
@@ -50,6 +50,7 @@ func (r *Result) Describe() *results.Result {
 		d.Rates = append(d.Rates, r.ratesOf(l)...)
 		for _, m := range l.Mistakes() {
 			check := results.Check{Name: l.Series + ": " + m.Name, Status: results.Known, Words: m.Words, Run: m.Run, Incident: m.Name}
+			check.Run = cmp.Or(l.Evidence(m.Name).Run, m.Run)
 			if !r.Accepts(m) {
 				check.Status, d.ExitCode = results.Failed, results.ExitUnexpected
 				sentences = append(sentences, fmt.Sprintf("Bug in %s: %s.", l.Name, m.Name))
@@ -62,6 +63,7 @@ func (r *Result) Describe() *results.Result {
 				d.EndsWith(results.ExitInconclusive)
 			}
 		}
+		d.Cells = append(d.Cells, r.cellsOf(l)...)
 		d.Outages = append(d.Outages, r.outagesOf(l)...)
 		comebacks := r.comebacksOf(l)
 		d.Checks = append(d.Checks, comebacks...)
@@ -75,6 +77,9 @@ func (r *Result) Describe() *results.Result {
 		}
 	}
 	d.Subject = strings.Join(d.Locks, ", ")
+	if r.IsRandom() {
+		d.Subject += " (random faults)"
+	}
 	if !r.Settings.IsCounter() {
 		d.Subject += " (" + r.Settings.Workload + ")"
 	}
@@ -114,7 +119,7 @@ func (r *Result) checkOf(row *Row) (results.Check, int) {
 // workChecksOf asks for each guard, and for each kind of fault, whether the work went on. A Known check fails only
 // beside an earlier result in which it passed.
 func (r *Result) workChecksOf(l *Lock) (all []results.Check) {
-	if !r.HasTrials() {
+	if !r.HasTrials() || r.IsRandom() { // there, chance decides whether a fence gets stuck
 		return nil
 	}
 	for _, row := range l.Rows {
@@ -122,6 +127,7 @@ func (r *Result) workChecksOf(l *Lock) (all []results.Check) {
 		check.Method = r.Method
 		if stuck := Cell(row.Trials).WithWork(Stuck); len(stuck) > 0 {
 			check.Status, check.Run, check.Words = results.Known, stuck[0].Run, "it was stuck after "+One(KindNamed(stuck[0].Kind).Noun)
+			check.Disturbed = row.Disturbed > 0 && len(row.StuckFences()) == 0
 		}
 		if p, _ := row.Failure(); row.Guarded && p == nil {
 			all = append(all, check)
@@ -149,16 +155,30 @@ func (r *Result) workCheck(l *Lock, k *plan.Kind, when string, bad ...Outcome) r
 	check.Method = r.Method
 	if failed := cell.WithWork(bad...); len(failed) > 0 {
 		check.Status, check.Run = results.Known, failed[0].Run
+		check.Disturbed = l.wasBusy()
 		check.Words = fmt.Sprintf("%s in %d of %d tries", failed.WorstWork(), failed.N(), cell.N())
 	}
 	return check
 }
 
+func (l *Lock) wasBusy() bool {
+	return slices.ContainsFunc(l.Rows, func(row *Row) bool { return row.Disturbed > 0 })
+}
+
+// cellsOf has what each staged fault did to the work. The rates say whether it broke the lock.
+func (r *Result) cellsOf(l *Lock) (all []results.Check) {
+	for _, k := range r.Kinds() {
+		if r.HasTrials() && l.Applies(k) {
+			all = append(all, results.Check{Name: l.Series + ": " + k.Name + ", work", Words: string(l.Cell(k).WorstWork()), Method: r.Method})
+		}
+	}
+	return all
+}
+
 // outagesOf has the outages that healed by themselves.
 func (r *Result) outagesOf(l *Lock) (all []results.Outages) {
-	wasBusy := slices.ContainsFunc(l.Rows, func(row *Row) bool { return row.Disturbed > 0 })
 	for _, k := range r.Kinds() {
-		o := results.Outages{Name: l.Series + ": " + k.Name, Method: r.Method, Disturbed: wasBusy}
+		o := results.Outages{Name: l.Series + ": " + k.Name, Method: r.Method, Disturbed: l.wasBusy()}
 		for _, t := range l.Cell(k).WithWork(Back, Held) {
 			o.Lengths = append(o.Lengths, t.Outages...)
 			o.Run = cmp.Or(o.Run, t.Run)
@@ -257,6 +277,9 @@ func (l *Lock) strandedOnStaging() (never int, run string) {
 }
 
 func (r *Result) ratesOf(l *Lock) (all []results.Rate) {
+	if r.IsRandom() {
+		return r.randomRates(l)
+	}
 	for _, k := range r.Kinds() {
 		if l.Rate(k).Of == 0 {
 			continue

@@ -85,17 +85,20 @@ func (c *counter) judgeEnding(n *Counts) {
 	case len(starved) > 0:
 		n.Gap = c.problem(plural.List(starved, "and") + " never got the lock, so the holders had too few rivals")
 	case len(c.ending.waiting) > 0:
-		n.Stuck = c.problem(plural.List(c.ending.waiting, "and") + " never got the lock again" + afterTry(n.LastTry))
+		n.Stuck = c.problem(plural.List(c.ending.waiting, "and") + " never got the lock again" + c.afterTry(n.LastTry))
 	case c.givenUp() != nil && n.Added > 0 && !c.CutShort && !n.LastTry.StuckFence:
 		n.Gap = c.problem("the run was given up: " + c.givenUp().Fault.Proof)
 	}
 }
 
 func (c *counter) stuckWords(last Try) string {
-	return fmt.Sprintf("nobody could work%s. We waited %.0f s", afterTry(last), (c.end() - c.lastWork()).Seconds())
+	return fmt.Sprintf("nobody could work%s. We waited %.0f s", c.afterTry(last), (c.end() - c.lastWork()).Seconds())
 }
 
-func afterTry(last Try) string {
+func (c *counter) afterTry(last Try) string {
+	if c.isRandom {
+		return " after all random faults had ended"
+	}
 	if last.Kind == "" {
 		return ", although no fault had struck"
 	}
@@ -134,7 +137,8 @@ func (c *counter) gap(n *Counts) string {
 		return fmt.Sprintf("the free lock usually waited %s for a rival, so no rival asked in time", duration.Seconds(c.usualHandover()))
 	}
 	for _, f := range c.faults {
-		if e := f.failedEnd(); e != nil {
+		isHarmless := c.isRandom && c.givenUp() == nil // other faults often hide the end, and each worker has worked again
+		if e := f.failedEnd(); e != nil && !isHarmless {
 			return fmt.Sprintf("%s did not end as it should: %s", One(f.kind.Noun), cmp.Or(e.Fault.Proof, "nothing was observed"))
 		}
 	}

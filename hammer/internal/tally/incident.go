@@ -52,7 +52,7 @@ func Unplanned() []*plan.Kind { return []*plan.Kind{NoFault, Unseen, FalseClaim,
 
 // KindNamed returns a kind of incident. A later release may have saved a kind that this one lacks.
 func KindNamed(name string) *plan.Kind {
-	for _, k := range slices.Concat(plan.Kinds(), Unplanned(), []*plan.Kind{Failover}) {
+	for _, k := range slices.Concat(plan.Kinds(), Unplanned(), Causes(), []*plan.Kind{Failover, plan.Random}) {
 		if k.Name == name {
 			return k
 		}
@@ -123,6 +123,9 @@ func (c *counter) countIncidents(n *Counts) {
 		if n.Journal != nil && x.rival != nil {
 			n.Journal.Overlaps = keep(n.Journal, n.Journal.Overlaps, x.overlap())
 		}
+		if c.isRandom && x.rival != nil {
+			c.addSuspect(n, kind, x.first.Got(), max(x.rival.Got(), c.holds[x.first.Index].EndT))
+		}
 		incident := Incident{Kind: kind, Round: c.Round, Run: c.Dir, At: x.from, Until: x.to, Rivals: len(x.rivals), Lost: x.lost}
 		if n.wants(incident) {
 			incident.Story, incident.Timeline = c.story(x), c.timeline(x, c.holds)
@@ -191,6 +194,9 @@ func (c *counter) excess(intervals []facts.Interval) (all []pair) {
 
 // causeOf says why two workers had the lock.
 func (c *counter) causeOf(p pair, hold facts.Interval, episodes periods) cause {
+	if c.isRandom {
+		return c.randomCause(p, hold, episodes)
+	}
 	for _, f := range c.faults {
 		if f.struck(p.first) {
 			return cause{kind: f.kind, fault: f}

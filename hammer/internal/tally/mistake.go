@@ -22,7 +22,20 @@ type Mistake struct {
 	// From and To enclose its findings.
 	From time.Duration `json:"from"`
 	To   time.Duration `json:"to"`
+	// Known names the mistake in the list of known bugs. IsStock is set if the library has it with its default settings.
+	Known   string `json:"known,omitempty"`
+	IsStock bool   `json:"is_stock,omitempty"`
 }
+
+// Redsync says whether a lock is that library.
+type Redsync int
+
+// A hasty redsync has settings that shorten its wait for a server.
+const (
+	NoRedsync Redsync = iota
+	StockRedsync
+	HastyRedsync
+)
 
 // MistakeNames returns each name that a mistake can have.
 func MistakeNames() []string {
@@ -35,9 +48,10 @@ func MistakeNames() []string {
 
 func nameOf(f checker.Finding) string { return strings.ReplaceAll(f.Kind(), "/", "-") }
 
-// Accepts reports whether the user has accepted a mistake, by its name or by its finding.
+// Accepts reports whether the user has accepted a mistake, by its name or by its finding. A known bug of a library with
+// its default settings needs no such entry.
 func (r *Result) Accepts(m Mistake) bool {
-	return slices.ContainsFunc(r.Accept, func(name string) bool {
+	return m.IsStock || slices.ContainsFunc(r.Accept, func(name string) bool {
 		return name == m.Name || name == checker.DoubleGrant && strings.HasPrefix(m.Name, name)
 	})
 }
@@ -50,6 +64,9 @@ const recurs = 3
 func (c *counter) countMistakes(n *Counts) {
 	excused := map[string]int{}
 	for _, f := range c.Verdict.Findings {
+		if c.mayFollowFaults(f) {
+			continue
+		}
 		m := c.mistakeOf(f)
 		if f.Blame == checker.BlameLibrary || f.Blame == checker.BlameClient || f.ID == checker.LongLease {
 			addByName(&n.Noted, m)
@@ -90,6 +107,18 @@ func (c *counter) blamesClient(f checker.Finding) bool {
 	return f.LibraryFault() && !isSummary && !followsMistake && !hasOwnCode
 }
 
+// mayFollowFaults reports whether a finding is only a wait, during or soon after random faults. Overlapping faults can
+// keep any client from a clean-up, in more ways than the checker knows.
+func (c *counter) mayFollowFaults(f checker.Finding) bool {
+	const failover = 15 * time.Second // an old master takes writes until the Sentinels have demoted it
+	waits := []string{checker.Orphan, checker.Lockout, checker.SleepingWaiter, checker.NeedlessError, checker.FalseLoss}
+	from := f.At - c.ttl()
+	if c.r.FailsOver() {
+		from -= failover
+	}
+	return c.isRandom && slices.Contains(waits, f.ID) && len(c.faultsBetween(from, f.At+f.Lasted)) > 0
+}
+
 // isEndedSession reports whether a client only relied on a session that its servers ended around a fault. A session
 // has no deadline that a client could watch, so each client learns that late.
 func (c *counter) isEndedSession(f checker.Finding) bool {
@@ -128,10 +157,16 @@ func (c *counter) mistakeOf(f checker.Finding) Mistake {
 	if f.ID == checker.DoubleGrant {
 		words = strings.Replace(words, ": ", ", because ", 1)
 	}
-	if i := slices.IndexFunc(c.faults, func(x *fault) bool { return c.actedBetween(x, f.At, f.At) }); i >= 0 {
+	if c.isRandom {
+		words += c.activeWords(f.At, f.At)
+	} else if i := slices.IndexFunc(c.faults, func(x *fault) bool { return c.actedBetween(x, f.At, f.At) }); i >= 0 {
 		words += ". The active fault: " + c.faults[i].kind.Noun
 	}
-	return Mistake{Name: nameOf(f), Words: words, Run: c.Dir, From: f.At, To: f.At + f.Lasted}
+	m := Mistake{Name: nameOf(f), Words: words, Run: c.Dir, From: f.At, To: f.At + f.Lasted}
+	if c.Redsync != NoRedsync && f.Cause == checker.CauseStaleMessage {
+		m.Known, m.IsStock = "late-release", c.Redsync == StockRedsync
+	}
+	return m
 }
 
 // addTwoLeases adds two valid leases without a fault as a mistake, unless one of the client explains them. The checker

@@ -94,7 +94,7 @@ func (c *counter) plot() Plot {
 	}
 	p.Waits.summarise()
 	for _, f := range c.faults {
-		if f.tookEffect() {
+		if f.tookEffect() && !c.isRandom { // random faults would cover the plot
 			p.Bands = append(p.Bands, c.band(f))
 		}
 	}

@@ -11,6 +11,7 @@ import (
 
 	"lockchaos/results"
 	"lockchaos/workloads"
+	"lockchaos/workloads/workload"
 )
 
 // The files in the folder of a hammer.
@@ -73,6 +74,9 @@ type Settings struct {
 	// Faults has the planned kinds. LaggingTTL is the lease in the rounds of lagging-crash.
 	Faults     []string      `json:"faults,omitempty"`
 	LaggingTTL time.Duration `json:"lagging_ttl,omitempty"`
+	// With random faults, Rounds is the planned number, and RoundLength the time of the faults in each.
+	Rounds      int           `json:"rounds,omitempty"`
+	RoundLength time.Duration `json:"round_length,omitempty"`
 }
 
 // IsCounter reports whether the workers add 1 to a counter.
@@ -100,6 +104,8 @@ type Row struct {
 	Counts
 	// Remedies has the setting of the client against each kind of failover that kept workers away. Only the first row of a lock has it.
 	Remedies map[string]*Remedy `json:"mends,omitempty"`
+	// Evidence shows each cause and mistake among random faults. Only the first row of a lock has it.
+	Evidence []*Evidence `json:"evidence,omitempty"`
 }
 
 // Setup describes a lock before its runs.
@@ -202,6 +208,9 @@ type Counts struct {
 	Service map[string]*Service `json:"service,omitempty"`
 	// Journal is nil unless the run was on the user's own Redis.
 	Journal *Journal `json:"diary,omitempty"`
+	// Random is nil unless the faults were random. Incidents then has their causes, and a single run has Suspects.
+	Random   *Chance   `json:"random,omitempty"`
+	Suspects []Suspect `json:"-"`
 
 	Plot Plot `json:"plot"`
 	// FirstPlot has the first run, if Plot has too many faults to show them.
@@ -226,6 +235,16 @@ type Problem struct {
 	Words string `json:"words"`
 	Run   string `json:"run,omitempty"`
 }
+
+// FormOf returns the guard of a row.
+func (r *Result) FormOf(row *Row) workload.Form {
+	w, _ := workloads.Find(r.Settings.Workload) // a later release may have saved one that this one lacks
+	form, _ := w.Form(row.Guard)
+	return form
+}
+
+// ChecksTokens reports whether the guard of a row is a fence.
+func (r *Result) ChecksTokens(row *Row) bool { return r.FormOf(row).Relies == workload.Tokens }
 
 // FirstIncident returns the incident that an answer tells, and its row. Wrong data behind a guard comes first,
 // then other losses. Both are nil if there was no incident.
@@ -261,6 +280,9 @@ func (r *Result) UnmarshalJSON(text []byte) error {
 		return errors.New("expected a hammer with rows")
 	}
 	for _, row := range r.Rows {
+		if slices.Contains(row.Evidence, nil) {
+			return errors.New("expected evidence, not null")
+		}
 		if r.Method == 0 {
 			row.fillIn()
 		}

@@ -18,6 +18,9 @@ func (c *counter) story(x *conflict) string {
 	if x.rival == nil {
 		return c.outcome(x)
 	}
+	if c.isRandom {
+		return c.randomStory(x)
+	}
 	if !x.kind.OfHolder || x.kind == plan.HolderCrash {
 		return c.twoHolders(x) + ". " + c.outcome(x)
 	}

@@ -86,6 +86,7 @@ func (c *Counts) isNews(x Incident) bool {
 
 func (c *Counts) addNumbers(run *Counts) {
 	c.Runs += run.Runs
+	c.Random = c.Random.plus(run.Random)
 	c.Disturbed += run.Disturbed
 	c.Worked += run.Worked
 	c.Added += run.Added

@@ -1,0 +1,165 @@
+package answer
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+	"time"
+
+	"lockchaos/hammer/internal/plan"
+	"lockchaos/hammer/internal/tally"
+	"lockchaos/internal/duration"
+	"lockchaos/internal/plural"
+	"lockchaos/report/stats"
+	"lockchaos/scenario"
+)
+
+// This file has the parts of the answer that only random faults have.
+
+// randomTime says how long each lock was tested, and how often its machines failed.
+func randomTime(r *tally.Result) string {
+	s := r.Settings
+	length := duration.Exact((time.Duration(r.Rounds) * s.RoundLength).Round(time.Second))
+	words := fmt.Sprintf("%s of random faults for each lock and guard, in %s, lease %s.", length, plural.Count(r.Rounds, "round"), duration.Exact(s.TTL))
+	if x := tally.ChanceOf(r.Rows...); x.Drawn > 0 {
+		words += fmt.Sprintf(" Each machine fails about every %.0f s.", max(1, x.MachineTime.Seconds()/float64(x.Drawn)))
+	}
+	return words
+}
+
+func roundsDone(r *tally.Result) string {
+	return fmt.Sprintf("%d of %s done", r.Rounds, plural.Count(r.Settings.Rounds, "round"))
+}
+
+func (t table) isShrunk() bool { return t.r.World == scenario.Simulation }
+
+func (t table) randomCorner() string {
+	if t.isShrunk() {
+		return "Two holders (fewest faults)"
+	}
+	return "Two holders, by cause"
+}
+
+// causes has a line for each cause that any lock had.
+func (t table) causes() (all []line) {
+	for _, k := range tally.Causes() {
+		if slices.ContainsFunc(t.locks, func(l *tally.Lock) bool { return l.Incidents(k.Name) > 0 }) {
+			all = append(all, t.line(1, k.Row, func(l *tally.Lock) cell { return causeCell(l, k) }))
+		}
+	}
+	if all == nil {
+		all = append(all, t.line(1, "for any cause", func(*tally.Lock) cell { return cell{Text: "none"} }))
+	}
+	return all
+}
+
+func causeCell(l *tally.Lock, k *plan.Kind) cell {
+	n := l.Incidents(k.Name)
+	switch fewest := l.Evidence(k.Name).Fewest; {
+	case n == 0 && !l.Applies(k):
+		return cell{Text: notApplicable}
+	case n == 0:
+		return cell{Text: "none"}
+	case fewest == nil:
+		return cell{Text: fmt.Sprint(n), Tone: bad}
+	default:
+		return cell{Text: fmt.Sprintf("%d (%d)", n, *fewest), Tone: bad}
+	}
+}
+
+func (t table) randomMeasures() []line {
+	return []line{
+		t.line(0, "Time in which nobody could work", func(l *tally.Lock) cell {
+			share, _ := t.r.IdleShare(l)
+			return cell{Text: fmt.Sprintf("%.1f %%", 100*share)}
+		}),
+		t.line(0, "Longest outage", func(l *tally.Lock) cell {
+			if slices.ContainsFunc(l.Rows, func(row *tally.Row) bool { return row.Stuck != nil }) {
+				return t.outcomeCell(tally.Stuck, nil)
+			}
+			return cell{Text: duration.Seconds((&tally.Lock{Rows: t.r.Unfenced(l)}).Outage())}
+		}),
+		t.line(0, "Faults that took effect", func(l *tally.Lock) cell { return cell{Text: fmt.Sprint(tally.ChanceOf(l.Rows...).Faults)} }),
+	}
+}
+
+func (t table) randomMeanings() []string {
+	all := []string{"A cell counts the incidents in the runs of all guards. Porcupine checked each run."}
+	if t.isShrunk() {
+		all = append(all, "In brackets: the fewest faults with which a shorter run had the same cause.")
+	}
+	return all
+}
+
+// ranking names the pairs of locks whose difference is beyond chance. It compares only the guards that both had.
+func (t table) ranking() string {
+	const risk, standardErrors = 0.001, 3.5
+	locks := t.sound()
+	var sentences []string
+	for _, a := range locks {
+		safer := names(locks, func(b *tally.Lock) bool {
+			x, y := tally.ChanceOf(rowsAlsoIn(a, b)...).TwoHolders(), tally.ChanceOf(rowsAlsoIn(b, a)...).TwoHolders()
+			return x.N*y.Of < y.N*x.Of && stats.Fisher(x, y) < risk
+		})
+		busier := names(locks, func(b *tally.Lock) bool {
+			x, errorX := t.r.IdleShare(a)
+			y, errorY := t.r.IdleShare(b)
+			return y-x > standardErrors*math.Hypot(errorX, errorY)
+		})
+		if safer != nil {
+			sentences = append(sentences, fmt.Sprintf("With %s, fewer runs had two holders than with %s.", a.Name, plural.List(safer, "or")))
+		}
+		if busier != nil {
+			sentences = append(sentences, fmt.Sprintf("With %s, the work stood still for less time than with %s.", a.Name, plural.List(busier, "or")))
+		}
+	}
+	switch {
+	case len(locks) < 2 || !t.r.IsRandom():
+		return ""
+	case sentences == nil:
+		return "Chance can explain each difference between the locks, so this test ranks none."
+	}
+	return strings.Join(sentences, " ") + " Chance can explain any other difference."
+}
+
+func rowsAlsoIn(l, other *tally.Lock) []*tally.Row {
+	return slices.DeleteFunc(slices.Clone(l.Rows), func(row *tally.Row) bool { return rowsLike(row, []*tally.Lock{other}) == nil })
+}
+
+// spoilt counts the runs with a gap, if they are too few to make the test inconclusive.
+func (t table) spoilt() (all []string) {
+	for _, row := range t.r.Rows {
+		if row.Gap != nil && !row.HasGap() {
+			all = append(all, fmt.Sprintf("%s: %d of %d runs prove less than the others. In the first, %s.", nameOf(row), tally.ChanceOf(row).Spoilt, row.Runs, row.Gap.Words))
+		}
+	}
+	return all
+}
+
+// files lists the failure file of each cause and of each bug.
+func (t table) files() (all []string) {
+	for _, l := range t.locks {
+		var files []string
+		for _, e := range l.Rows[0].Evidence {
+			if e.File != "" {
+				files = append(files, e.File)
+			}
+			if e.Unsaved != "" {
+				all = append(all, fmt.Sprintf("%s has no file for %s: %s. Its run is %s.", l.Name, e.Kind, e.Unsaved, e.Run))
+			}
+		}
+		if files != nil {
+			all = append(all, "- "+strings.Join(files, ", "))
+		}
+	}
+	if all == nil {
+		return nil
+	}
+	return append([]string{"Each cause has a file beside the page, for chaos replay:"}, all...)
+}
+
+func (t table) randomReach() string {
+	return "These faults are far more frequent than in production, which exaggerates the causes that need several. Half of the pauses begin just before a write. " +
+		`So no number here is a rate for production, and "none" is no proof of safety.`
+}

@@ -1,0 +1,228 @@
+package tally
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+	"time"
+
+	"lockchaos/hammer/internal/plan"
+	"lockchaos/internal/tolerance"
+	"lockchaos/report/stats"
+	"lockchaos/results"
+)
+
+// This file sums up the runs with random faults.
+
+// Chance has what only runs with random faults count.
+type Chance struct {
+	// Faults counts those with a proven effect. Drawn counts all, and MachineTime is their time, summed over the machines.
+	Faults      int           `json:"faults"`
+	Drawn       int           `json:"drawn"`
+	MachineTime time.Duration `json:"machine_time"`
+	// Calm counts the runs that no busy machine has disturbed. With counts those of them that had a cause or an event.
+	Calm int            `json:"calm"`
+	With map[string]int `json:"with"`
+	// Idle sums up the share of each run in which nobody could work, and IdleSquares the squares of these shares.
+	Idle        float64 `json:"idle"`
+	IdleSquares float64 `json:"idle_squares"`
+	// Spoilt counts the runs that prove less than they should. Counts.Gap tells the first.
+	Spoilt int `json:"spoilt,omitempty"`
+}
+
+// The events of Chance.With that are no cause.
+const (
+	anyCause   = "two-holders"
+	longOutage = "long-outage"
+	stuckFence = "stuck-fence"
+)
+
+// IsRandom reports whether the faults were random.
+func (r *Result) IsRandom() bool { return slices.Contains(r.Settings.Faults, plan.Random.Name) }
+
+func (c *counter) countRandom(n *Counts) {
+	x := &Chance{Drawn: len(c.faults), MachineTime: c.MachineTime, With: map[string]int{}}
+	n.Random = x
+	for _, f := range c.faults {
+		if f.tookEffect() {
+			x.Faults++
+		}
+	}
+	for _, m := range n.Mistakes {
+		c.addSuspect(n, m.Name, max(0, m.From-c.ttl()/2), m.To)
+	}
+	if len(c.stuckFences) > 0 {
+		n.LastTry.Trial = Trial{Kind: plan.Random.Name, Outcome: Stuck, Work: Stuck, StuckFence: true}
+		n.addTrials(Trials{Trial: n.LastTry.Trial, N: 1, Run: c.Dir})
+	}
+	if len(c.lock.Grants) > 0 {
+		x.Idle = c.measureIdle(n)
+		x.IdleSquares = x.Idle * x.Idle
+	}
+	if n.Disturbed > 0 || c.CutShort {
+		return
+	}
+	x.Calm = 1
+	for kind := range n.Incidents {
+		x.With[kind], x.With[anyCause] = 1, 1
+	}
+	if len(c.stuckFences) > 0 {
+		x.With[stuckFence] = 1
+	} else if x.Idle > 0.25 {
+		x.With[longOutage] = 1
+	}
+}
+
+// measureIdle returns the share of the run that outages took, and notes the longest.
+func (c *counter) measureIdle(n *Counts) float64 {
+	var sum time.Duration
+	for _, p := range c.meter.Standstills(period{To: c.workEnd()}) {
+		if p.Length() >= tolerance.LeastOutage(c.ttl()) {
+			sum += p.Length()
+			n.Outage = Outage{max(n.Outage.Length, p.Length()), plan.Random.Name}
+		}
+	}
+	return float64(sum) / float64(c.workEnd())
+}
+
+// plus returns the sum. Both may be nil.
+func (x *Chance) plus(y *Chance) *Chance {
+	if x == nil || y == nil {
+		return cmp.Or(x, y)
+	}
+	sum := &Chance{
+		Faults: x.Faults + y.Faults, Drawn: x.Drawn + y.Drawn, MachineTime: x.MachineTime + y.MachineTime, Calm: x.Calm + y.Calm,
+		Idle: x.Idle + y.Idle, IdleSquares: x.IdleSquares + y.IdleSquares, Spoilt: x.Spoilt + y.Spoilt, With: map[string]int{},
+	}
+	for _, part := range []*Chance{x, y} {
+		for name, n := range part.With {
+			sum.With[name] += n
+		}
+	}
+	return sum
+}
+
+// ChanceOf returns the sum of some rows.
+func ChanceOf(rows ...*Row) *Chance {
+	sum := new(Chance)
+	for _, row := range rows {
+		sum = sum.plus(row.Random)
+	}
+	return sum
+}
+
+// TwoHolders returns the share of the calm runs in which two workers had the lock.
+func (x *Chance) TwoHolders() stats.Rate { return stats.NewRate(x.With[anyCause], x.Calm) }
+
+// IdleShare returns the mean share of a run in which nobody could work, and its standard error. It leaves out the runs
+// with a fence if there are others, because a stuck fence is no outage of the lock.
+func (r *Result) IdleShare(l *Lock) (share, standardError float64) {
+	rows, runs := r.Unfenced(l), 0.0
+	for _, row := range rows {
+		runs += float64(row.Runs)
+	}
+	x := ChanceOf(rows...)
+	share = x.Idle / max(1, runs)
+	const fewest = 20 // fewer runs do not show their spread
+	if runs < fewest {
+		return share, math.Inf(1)
+	}
+	return share, math.Sqrt(max(0, x.IdleSquares/runs-share*share) / (runs - 1))
+}
+
+// Unfenced returns the rows of a lock whose guard checks no token, or all if there is none.
+func (r *Result) Unfenced(l *Lock) []*Row {
+	if rows := slices.DeleteFunc(slices.Clone(l.Rows), r.ChecksTokens); len(rows) > 0 {
+		return rows
+	}
+	return l.Rows
+}
+
+// gap returns why a row proves too little, or nil. Among many runs with random faults, a few may be spoilt.
+func (row *Row) gap() *Problem {
+	switch x := row.Random; {
+	case x == nil || 4*x.Spoilt > row.Runs:
+		return row.Gap
+	case x.Faults == 0:
+		return &Problem{Words: "no fault took effect: use a longer --for, or a shorter --every"}
+	}
+	return nil
+}
+
+// HasGap reports whether the row proves less than it should.
+func (row *Row) HasGap() bool { return row.gap() != nil }
+
+// Evidence shows one cause or one mistake of a lock.
+type Evidence struct {
+	Kind  string        `json:"kind"`
+	Story string        `json:"story"`
+	Run   string        `json:"run"`
+	From  time.Duration `json:"from"`
+	To    time.Duration `json:"to"`
+	// Fewest is the number of faults in a run that was shrunk. It is nil for a whole round.
+	Fewest *int `json:"fewest_faults,omitempty"`
+	// File is the failure file in the folder of the call. Unsaved says why there is none.
+	File    string `json:"file,omitempty"`
+	Unsaved string `json:"unsaved,omitempty"`
+}
+
+// EvidenceOf returns the first mistake or incident of a kind, or nil.
+func (c *Counts) EvidenceOf(kind string) *Evidence {
+	if i := slices.IndexFunc(c.Mistakes, func(m Mistake) bool { return m.Name == kind }); i >= 0 {
+		m := c.Mistakes[i]
+		return &Evidence{Kind: kind, Story: m.Words + ".", Run: m.Run, From: m.From, To: m.To}
+	}
+	if x := c.Example(kind); x != nil {
+		return &Evidence{Kind: kind, Story: x.Story, Run: x.Run, From: x.At, To: x.Until}
+	}
+	return nil
+}
+
+// FirstEvidence returns the evidence of each mistake and of each cause, from the first row that has one.
+func (l *Lock) FirstEvidence() (all []*Evidence) {
+	var kinds []string
+	for _, m := range l.Mistakes() {
+		kinds = append(kinds, m.Name)
+	}
+	for _, k := range Causes() {
+		kinds = append(kinds, k.Name)
+	}
+	for _, kind := range kinds {
+		if i := slices.IndexFunc(l.Rows, func(row *Row) bool { return row.EvidenceOf(kind) != nil }); i >= 0 {
+			all = append(all, l.Rows[i].EvidenceOf(kind))
+		}
+	}
+	return all
+}
+
+// Evidence returns the saved evidence of a kind, or an empty one.
+func (l *Lock) Evidence(kind string) *Evidence {
+	all := l.Rows[0].Evidence
+	if i := slices.IndexFunc(all, func(e *Evidence) bool { return e.Kind == kind }); i >= 0 {
+		return all[i]
+	}
+	return new(Evidence)
+}
+
+// randomRates has the share of the calm runs with each cause, with a long outage, and with a stuck fence.
+func (r *Result) randomRates(l *Lock) (all []results.Rate) {
+	add := func(name, what string, x *Chance) *results.Rate {
+		all = append(all, results.Rate{Name: l.Series + ": " + name, Broken: x.With[name], Faults: x.Calm, Method: r.Method, OfRounds: what})
+		return &all[len(all)-1]
+	}
+	for _, k := range Causes() {
+		if k == Stall {
+			continue
+		}
+		rate := add(k.Name, fmt.Sprintf("had two holders (%s)", k.Row), ChanceOf(l.Rows...))
+		if e := l.Evidence(k.Name); e.Run != "" {
+			rate.Run, rate.Incident, rate.File = e.Run, k.Name, e.File
+		}
+	}
+	add(longOutage, "had no work for a quarter of their time", ChanceOf(r.Unfenced(l)...))
+	if i := slices.IndexFunc(l.Rows, r.ChecksTokens); i >= 0 {
+		add(stuckFence, "left the fence stuck", ChanceOf(l.Rows[i]))
+	}
+	return all
+}

@@ -1,0 +1,222 @@
+package hammer
+
+import (
+	"context"
+	"errors"
+	"io"
+	"runtime"
+	"slices"
+	"time"
+
+	"lockchaos/hammer/internal/plan"
+	"lockchaos/hammer/internal/tally"
+	"lockchaos/history"
+	"lockchaos/internal/concurrent"
+	"lockchaos/internal/input"
+	"lockchaos/internal/vclock"
+	"lockchaos/runner"
+	"lockchaos/scenario"
+)
+
+// This file plans and plays the rounds of --faults random.
+
+// The lengths of a call with random faults, if the user gives none.
+const (
+	usualRandomTime    = 5 * time.Minute
+	usualSimulatedTime = time.Hour
+	fewestUsualRounds  = 12
+)
+
+// planRandom divides the time into rounds.
+func (c *Call) planRandom(s *tally.Settings, world string) error {
+	const leastEvery = 500 * time.Millisecond
+	switch {
+	case c.staging != nil:
+		return input.BadValue("faults", "%s: with --redis, chaos leaves the servers alone. To test it on private servers, leave out --redis", plan.Random.Name)
+	case s.Every != 0 && s.Every < leastEvery:
+		return input.BadValue("every", "%s: with random faults, it is the mean time between two faults of one machine. Expected at least %s", s.Every, leastEvery)
+	}
+	c.sorts = plan.Sorts()
+	length := c.times.RandomRound()
+	usual, around := usualSimulatedTime, time.Duration(0)
+	if world != scenario.Simulation { // there, the start and the quiet end of a round take the user's time
+		usual, around = usualRandomTime, usualStart+2*s.TTL
+	}
+	if s.For == 0 {
+		s.For = max(usual, fewestUsualRounds*(length+around))
+	}
+	rounds := max(1, s.For/(length+around))
+	s.Faults = []string{plan.Random.Name}
+	s.Rounds = int(rounds)
+	s.RoundLength = max(s.For/rounds-around, min(s.For, length)).Truncate(time.Millisecond)
+	return nil
+}
+
+func (c *Call) isRandom() bool { return c.result.IsRandom() }
+
+func (c *Call) machinesOf(l *lock) plan.Machines {
+	s := l.Scenario()
+	s.Hosts = c.result.Settings.Workers
+	return plan.Machines{Workers: s.HostNames(), Servers: s.NodeNames(), Stores: s.DataNodes()}
+}
+
+// addRandomSamples asks for each sort whether a lock can get it.
+func (c *Call) addRandomSamples(l *lock) {
+	for _, sort := range c.sorts {
+		r := round{length: 8 * c.times.TTL, drawn: sort.Sample(c.times, c.machinesOf(l), l.target())}
+		s, _ := c.experiment(l, r, scenario.Word(sort.Noun), l.guards()[0]) // the lock is valid, so only the fault can be refused
+		c.samples = append(c.samples, sample{lock: l, sort: sort, scenario: s})
+	}
+}
+
+// fitSorts leaves out each sort that one of the locks cannot get here.
+func (c *Call) fitSorts(batch runner.Batch) {
+	skip := func(sort *plan.Sort, why string) {
+		if i := slices.Index(c.sorts, sort); i >= 0 {
+			c.sorts = slices.Delete(c.sorts, i, i+1)
+			c.result.Skipped = append(c.result.Skipped, tally.Skip{Kind: sort.Noun, Why: why})
+		}
+	}
+	if c.result.World != scenario.Local {
+		skip(plan.Toxic, "it needs --on local")
+	}
+	if c.isRandom() && c.result.World != scenario.Simulation {
+		if err := vclock.Probe(); err != nil {
+			skip(plan.WorkerClock, err.Error())
+		}
+	}
+	for _, x := range c.samples {
+		if x.sort != nil && slices.Contains(c.locks, x.lock) && !slices.Contains(batch.Scenarios, x.scenario) {
+			skip(x.sort, "these servers cannot have it with "+c.nameOf(x.lock))
+		}
+	}
+}
+
+// randomJobs returns the runs of a round, counted from 1. Each guard gets other faults, so that its runs add evidence.
+func (c *Call) randomJobs(number int) []*job {
+	s := c.result.Settings
+	jobs := c.jobsOf(round{number: number, length: s.RoundLength, isRandom: true})
+	for _, j := range jobs {
+		mixer := plan.Mixer{Seed: s.Seed, Series: j.row.Guard, Sorts: c.sorts, Times: c.times, Length: s.RoundLength, Every: s.Every}
+		j.round.drawn = mixer.Mix(number-1).Specs(c.machinesOf(j.lock), j.lock.target())
+	}
+	return jobs
+}
+
+// playRandom plays all rounds. On real servers, it also ends when the time is up.
+func (c *Call) playRandom(ctx context.Context, batch runner.Batch, meter *meter) error {
+	if batch.Around != nil {
+		return c.simulateRandom(ctx, batch, meter)
+	}
+	s, began := c.result.Settings, time.Now()
+	for done := 0; done < s.Rounds && ctx.Err() == nil; done++ {
+		if done > 0 && time.Since(began)*time.Duration(done+1)/time.Duration(done) > s.For {
+			break
+		}
+		if err := c.play(ctx, batch, c.randomJobs(done+1), meter); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// simulateRandom plays several rounds at once, in memory. It repeats only the runs that the answer needs on disk.
+func (c *Call) simulateRandom(ctx context.Context, batch runner.Batch, meter *meter) error {
+	const roundsAtOnce = 16
+	for all := c.result.Settings.Rounds; c.played < all; {
+		var jobs []*job
+		last := min(c.played+roundsAtOnce, all)
+		for number := c.played + 1; number <= last; number++ {
+			jobs = append(jobs, c.randomJobs(number)...)
+		}
+		err := onAllProcessors(ctx, jobs, func(j *job) error {
+			if err := c.assignQuickly(j, "hammer", j.round.number); err != nil {
+				return err
+			}
+			j.simulate(batch, batch.Seed+int64(j.round.number)-1)
+			return nil
+		})
+		if err != nil {
+			return err
+		}
+		// The rounds that Ctrl-C has cut would favour the first locks.
+		if i := slices.IndexFunc(jobs, func(j *job) bool { return j.counts == nil }); i >= 0 {
+			last = jobs[i].round.number - 1
+			jobs = slices.DeleteFunc(jobs, func(j *job) bool { return j.round.number > last })
+		}
+		c.played, c.result.Rounds = last, last
+		if err := errors.Join(c.keepSimulated(context.WithoutCancel(ctx), batch, jobs), c.saveCounts(batch.Dir)); err != nil || ctx.Err() != nil {
+			return err
+		}
+		meter.follow(c.result, "", nil)
+	}
+	return nil
+}
+
+// keepSimulated adds the counts to the rows, and saves the runs to which a row then refers.
+func (c *Call) keepSimulated(ctx context.Context, batch runner.Batch, jobs []*job) error {
+	var kept []*job
+	for _, j := range jobs {
+		j.lock.addSuspects(j)
+		if j.row.Add(j.counts) {
+			kept = append(kept, j)
+		}
+	}
+	return onAllProcessors(ctx, kept, func(j *job) error { return j.repeatOnDisk(ctx, batch) })
+}
+
+// assignQuickly leaves the faults out of the scenario's file. To write and read them takes a third as long as their run.
+func (c *Call) assignQuickly(j *job, name string, number int) error {
+	s := c.unsaved(j.lock, j.round, name, []string{j.row.Guard})
+	s.Faults = nil
+	s, err := asSaved(s)
+	if err != nil {
+		return err
+	}
+	s.Faults = j.round.drawn
+	j.assign(s, number)
+	return nil
+}
+
+// repeatOnDisk saves a simulated job with its page.
+func (j *job) repeatOnDisk(ctx context.Context, batch runner.Batch) (err error) {
+	if j.scenario, err = asSaved(j.scenario); err != nil {
+		return err
+	}
+	return errors.Join(runAndCheck(ctx, batch, []*job{j}), j.savePage(batch.Dir))
+}
+
+// simulate runs and counts a job without any file. The same seed gives a saved run the same history.
+func (j *job) simulate(batch runner.Batch, seed int64) {
+	h := new(history.History)
+	run := runner.Run{Name: j.key.String(), World: batch.WorldName, Scenario: j.scenario, Guard: j.key.Guard, Seed: seed, Keep: h}
+	var err error
+	batch.Around(func() { err = run.Thin().Do(context.Background(), batch.World, io.Discard) })
+	if err == nil {
+		j.counts, err = tally.Count(j.toCount(h, nil))
+	}
+	if err != nil {
+		j.counts = &tally.Counts{Error: &tally.Problem{Words: err.Error(), Run: j.path()}}
+	}
+}
+
+// onAllProcessors begins with the first items, and begins no further one after the end of ctx.
+func onAllProcessors[T any](ctx context.Context, items []T, do func(T) error) error {
+	const mostProcessors = 4 // each keeps a history in memory
+	next := make(chan T, len(items))
+	for _, item := range items {
+		next <- item
+	}
+	close(next)
+	return concurrent.Each(make([]struct{}, min(runtime.GOMAXPROCS(0), mostProcessors)), func(struct{}) error {
+		for item := range next {
+			if ctx.Err() != nil {
+				break
+			}
+			if err := do(item); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+}
