@@ -1,6 +1,7 @@
 package hammer
 
 import (
+	"cmp"
 	"context"
 	"path/filepath"
 	"slices"
@@ -71,43 +72,83 @@ func (c *Call) saveCauses(ctx context.Context, batch runner.Batch) error {
 // attempt is a short run with some faults of a suspect.
 type attempt struct {
 	job
+	start
 	faults int
 	// enough is the time by which the incident would have happened.
 	enough time.Duration
+	// runs counts its runs so far, and spent is their cost.
+	runs  int64
+	spent time.Duration
+	// isUnlikely is set if a fault has begun long before the hold.
+	isUnlikely bool
+}
+
+// start is where an attempt puts its incident. With a seed, it is made for one holder of that seed.
+type start struct {
+	at   time.Duration
+	seed int64
 }
 
 // shrink replaces the evidence by a run with the fewest faults that it finds.
 func (c *Call) shrink(ctx context.Context, batch runner.Batch, l *lock, e *tally.Evidence) error {
-	const mostFaults = 3
 	suspects := l.suspects[e.Kind]
-	for n := 0; n <= mostFaults && suspects != nil; n++ {
-		attempts, err := c.attemptsWith(n, l, suspects)
+	if suspects == nil {
+		return nil
+	}
+	budget := min(max(c.result.Settings.For, 5*time.Minute), 4*time.Hour)
+	for n, share := range []time.Duration{200, 4, 12, 24} { // of the budget, for 0 to 3 faults
+		starts := []start{{at: 0}, {at: 300 * time.Millisecond}} // all workers ask at once, or they take turns
+		if n == 1 && l.target().HasVotes {
+			bare, err := c.bareHolders(batch, l, suspects[0])
+			if err != nil {
+				return err
+			}
+			starts = append(starts, bare...)
+		}
+		attempts, err := c.attemptsWith(n, l, suspects, starts)
 		if err != nil {
 			return err
 		}
-		if isFound, err := c.trySeeds(ctx, batch, attempts, e); isFound || err != nil || ctx.Err() != nil {
+		if isFound, err := trySeeds(ctx, batch, attempts, budget/share, e); isFound || err != nil || ctx.Err() != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// attemptsWith has each choice of n faults of each suspect twice: while all workers ask for the first time, and when
-// they take turns.
-func (c *Call) attemptsWith(n int, l *lock, suspects []suspect) (all []attempt, err error) {
-	const inTurns = 300 * time.Millisecond
+// bareHolders finds holders that have a bare majority without any fault. Chance would rarely bring one under a fault.
+func (c *Call) bareHolders(batch runner.Batch, l *lock, like suspect) (all []start, err error) {
+	const seeds, length = 20, 4 * time.Second
+	j := &job{lock: l, row: like.row, round: round{number: like.round.number, length: length, isRandom: true}}
+	if err := c.assignQuickly(j, withoutFaults, 1); err != nil {
+		return nil, err
+	}
+	for seed := int64(1); seed <= seeds; seed++ {
+		if j.simulate(batch, seed); j.counts.LastBare > 0 {
+			all = append(all, start{j.counts.LastBare, seed})
+		}
+	}
+	return all, nil
+}
+
+// attemptsWith has each choice of n faults of each suspect, at each start.
+func (c *Call) attemptsWith(n int, l *lock, suspects []suspect, starts []start) (all []attempt, err error) {
+	const margin = 100 * time.Millisecond
 	for _, x := range suspects {
 		for _, tries := range choices(x.Near, n) {
 			chosen := slices.DeleteFunc(slices.Clone(x.round.drawn), func(s faults.Spec) bool { return !slices.Contains(tries, s.Try) })
-			start := x.From
+			begin := x.From
 			if n > 0 {
-				start = min(start, chosen[0].From.At)
+				begin = min(begin, chosen[0].From.At)
 			}
-			for _, lead := range []time.Duration{0, inTurns} {
-				a := attempt{job: job{lock: l, row: x.row}, faults: n, enough: x.To - start + lead + inTurns}
-				a.round = x.round
+			for _, s := range starts {
+				if s.seed != 0 && begin < x.From {
+					continue
+				}
+				a := attempt{job: job{lock: l, row: x.row, round: x.round}, start: s, faults: n, isUnlikely: begin < x.From-margin}
+				a.enough = x.To - begin + s.at + margin
 				a.round.length = a.enough.Round(time.Millisecond)
-				a.round.drawn = earlier(chosen, start.Truncate(time.Millisecond)-lead)
+				a.round.drawn = earlier(chosen, (begin - s.at).Truncate(time.Millisecond))
 				if err := c.assignQuickly(&a.job, x.Kind, 1); err != nil {
 					return nil, err
 				}
@@ -118,25 +159,28 @@ func (c *Call) attemptsWith(n int, l *lock, suspects []suspect) (all []attempt, 
 	return all, nil
 }
 
-// trySeeds gives all attempts one seed after the other, for a simulated time that grows with that of the call.
-func (c *Call) trySeeds(ctx context.Context, batch runner.Batch, attempts []attempt, e *tally.Evidence) (isFound bool, err error) {
-	const costOfStart = 500 * time.Millisecond
-	left := min(max(c.result.Settings.For/4, time.Minute), time.Hour)
-	if attempts != nil && attempts[0].faults == 0 { // most causes need a fault
-		left /= 20
-	}
-	for batch.Seed = 1; attempts != nil; batch.Seed++ {
-		for _, a := range attempts {
-			if left < 0 || ctx.Err() != nil {
-				return false, nil
-			}
-			left -= a.enough + costOfStart
-			if !a.shows(batch, e.Kind) {
-				continue
-			}
-			if isFound, err := a.save(context.WithoutCancel(ctx), batch, e); isFound || err != nil {
-				return isFound, err
-			}
+// trySeeds always runs the attempt that has cost least, until it has used up a simulated time.
+func trySeeds(ctx context.Context, batch runner.Batch, attempts []attempt, left time.Duration, e *tally.Evidence) (isFound bool, err error) {
+	const costOfStart, unlikely = 300 * time.Millisecond, 4
+	for left > 0 && len(attempts) > 0 && ctx.Err() == nil {
+		slices.SortStableFunc(attempts, func(a, b attempt) int { return cmp.Compare(a.spent, b.spent) })
+		a := &attempts[0]
+		cost := a.enough + costOfStart
+		left -= cost
+		if a.isUnlikely {
+			cost *= unlikely
+		}
+		a.spent += cost
+		a.runs++
+		batch.Seed = cmp.Or(a.seed, a.runs)
+		if a.seed != 0 {
+			attempts = attempts[1:]
+		}
+		if !a.shows(batch, e.Kind) {
+			continue
+		}
+		if isFound, err := a.save(context.WithoutCancel(ctx), batch, e); isFound || err != nil {
+			return isFound, err
 		}
 	}
 	return false, nil

@@ -27,6 +27,9 @@ type Options struct {
 	TimeoutFactor *float64 `json:"timeout_factor,omitempty" yaml:"timeout_factor,omitempty"`
 	// Lets redsync continue as soon as a majority of the nodes has replied.
 	FailFast bool `json:"fail_fast,omitempty" yaml:"fail_fast,omitempty"`
+	// Takes the lock with [our recipe for redsync](redsync.md): one try, and a further release in the background if a
+	// server gave no answer.
+	CleanUp bool `json:"clean_up,omitempty" yaml:"clean_up,omitempty"`
 	// Lets redsync take the lock again if a renewal finds that the key is gone.
 	SetNXOnExtend bool `json:"set_nx_on_extend,omitempty" yaml:"set_nx_on_extend,omitempty"`
 	// Where the [fencing token](fencing.md) comes from. For `redlock`: `none` (the default), `naive` (each node
@@ -161,7 +164,7 @@ func (o Options) Map() map[string]any {
 // defaults are the values in effect if an option is not set. They match the comments of Options.
 var defaults = map[string]any{
 	"tries": 1, "retry_delay": "50ms-250ms", "drift_factor": 0.01, "timeout_factor": 0.05,
-	"fail_fast": false, "set_nx_on_extend": false, "acquire_timeout": "none",
+	"fail_fast": false, "set_nx_on_extend": false, "clean_up": false, "acquire_timeout": "none",
 	"wait": 0, "wait_timeout": "100ms", "wait_checked": false, "wait_on_extend": false, "clock_ahead": "0s",
 	"context_timeout": false, "read_timeout": DefaultReadTimeout.String(), "max_retries": 3,
 	"request_timeout": "none", "keepalive": "none", "standby": false,

@@ -2,6 +2,7 @@ package locks
 
 import (
 	"context"
+	"crypto/rand"
 	"errors"
 	"slices"
 	"time"
@@ -9,9 +10,11 @@ import (
 	"github.com/go-redsync/redsync/v4"
 	"github.com/go-redsync/redsync/v4/redis"
 	"github.com/go-redsync/redsync/v4/redis/goredis/v9"
+
+	"lockchaos/locks/internal/recipe"
 )
 
-var redsyncOptions = []string{"tries", "retry_delay", "drift_factor", "timeout_factor", "fail_fast", "set_nx_on_extend"}
+var redsyncOptions = []string{"tries", "retry_delay", "drift_factor", "timeout_factor", "fail_fast", "set_nx_on_extend", "clean_up"}
 
 // redlock is the unchanged library redsync v4, over five independent nodes.
 func redlock() System {
@@ -44,6 +47,7 @@ type redsyncLocker struct {
 	name    string
 	nodes   int
 	options []redsync.Option
+	value   func() (string, error) // nil without the option clean_up
 }
 
 func newRedsync(c Config) (Locker, error) {
@@ -75,12 +79,31 @@ func newRedsync(c Config) (Locker, error) {
 	for _, client := range c.Clients {
 		pools = append(pools, goredis.NewPool(client))
 	}
-	return &redsyncLocker{rs: redsync.New(pools...), name: c.Name, nodes: len(pools), options: opts}, nil
+	l := &redsyncLocker{rs: redsync.New(pools...), name: c.Name, nodes: len(pools), options: slices.Clip(opts)}
+	if o.CleanUp {
+		l.value = c.Value
+	}
+	if o.CleanUp && c.Value == nil {
+		l.value = func() (string, error) { return rand.Text(), nil }
+	}
+	return l, nil
+}
+
+func (l *redsyncLocker) lock(ctx context.Context) (*redsync.Mutex, error) {
+	if l.value == nil {
+		m := l.rs.NewMutex(l.name, l.options...)
+		return m, m.LockContext(ctx)
+	}
+	value, err := l.value()
+	if err != nil {
+		return nil, err
+	}
+	return recipe.TryLock(ctx, l.rs, l.name, value, l.options...)
 }
 
 func (l *redsyncLocker) Acquire(ctx context.Context) (*Grant, error) {
-	m := l.rs.NewMutex(l.name, l.options...)
-	if err := m.LockContext(ctx); err != nil {
+	m, err := l.lock(ctx)
+	if err != nil {
 		return nil, l.acquireError(err)
 	}
 	return &Grant{Owner: m.Value(), Until: m.Until(), lease: &redsyncLease{l, m}}, nil

@@ -141,6 +141,7 @@ func (c *Column) addOptions(chosen []string) {
 	if c.System.Redsync && c.System.Nodes > 1 && !c.hasStockClient(chosen) { // by default, redsync waits for its slowest node
 		o.FailFast = o.FailFast || !names(chosen, "fail_fast")
 		o.ContextTimeout = o.ContextTimeout || !names(chosen, "context_timeout")
+		o.CleanUp = o.CleanUp || !names(chosen, "clean_up") && o.Tries <= 1
 	}
 	c.Options, c.Fenced = o.Map(), !c.External() && c.System.MintsWith(*o)
 }

@@ -380,6 +380,9 @@ func (c *Column) Safeguards() []string {
 	if c.Options["fail_fast"] == true && c.Options["context_timeout"] == true {
 		all = append(all, "no wait for a hung server (fail_fast and context_timeout)")
 	}
+	if c.Options["clean_up"] == true {
+		all = append(all, "a further release after a failed try (clean_up)")
+	}
 	if wait, ok := c.Options["wait"]; ok {
 		all = append(all, fmt.Sprintf("WAIT %v", wait))
 	}

@@ -36,6 +36,7 @@ type Meter struct {
 
 	r        *facts.Run
 	acquires map[string][]*facts.Op // by worker
+	refused  []Period               // the holds whose work a guard has refused
 }
 
 // New finds the jobs of a run. mayOverrun is set if the user's work can outlast the lease. A holder that then gives up
@@ -52,6 +53,8 @@ func New(r *facts.Run, l *facts.Lock, mayOverrun bool) *Meter {
 	for _, g := range l.Grants {
 		if end, isDone := m.endOfJob(g, last[g], mayOverrun); isDone {
 			m.Jobs = append(m.Jobs, Job{Period{g.Got(), end}, g})
+		} else if e := last[g]; e != nil && e.Event.Result == history.Refused {
+			m.refused = append(m.refused, Period{g.Got(), m.TimeOfEffect(e)})
 		}
 	}
 	return m

@@ -127,6 +127,12 @@ func (m *Meter) slower(fault Period, x Lasting) float64 {
 		work += job.Length()
 	}
 	n := time.Duration(len(jobs))
+	for _, hold := range m.refused { // the lock has served these holders, too
+		if fault.From < hold.From && hold.From <= fault.To {
+			work += hold.Length()
+			n++
+		}
+	}
 	each := (fault.Length() - x.Longest.Length()) / n
 	rest := m.usualRest()
 	wait, isKnown := m.usualWait()

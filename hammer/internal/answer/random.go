@@ -87,7 +87,7 @@ func (t table) randomMeasures() []line {
 func (t table) randomMeanings() []string {
 	all := []string{"A cell counts the incidents in the runs of all guards. Porcupine checked each run."}
 	if t.isShrunk() {
-		all = append(all, "In brackets: the fewest faults with which a shorter run had the same cause.")
+		all = append(all, "In brackets: the fewest faults with which a shorter run had the same cause, if we found one.")
 	}
 	return all
 }

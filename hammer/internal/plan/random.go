@@ -32,7 +32,7 @@ type Mix struct {
 
 // RandomRound returns the length of a round that has room for several long faults.
 func (t Times) RandomRound() time.Duration {
-	return max(15*time.Second, 8*t.TTL, 2*t.Failover, 10*(t.Work+t.Rest)).Round(time.Second)
+	return max(15*time.Second, 4*t.TTL, 2*t.Failover, 10*(t.Work+t.Rest)).Round(time.Second)
 }
 
 // Mixer draws the mixes of a series of rounds.
@@ -122,7 +122,7 @@ func (m Mix) faultsOf(machine string, all Machines, on Target) (drawn [][]spec) 
 	var free time.Duration
 	for at := waitingTime(rng, m.Every); at < m.Length && sorts != nil; at += waitingTime(rng, m.Every) {
 		sort := oneOf(rng, sorts...)
-		d := &draft{Machines: all, on: on, times: m.times, machine: machine, isFirst: drawn == nil, at: at}
+		d := &draft{Machines: all, on: on, times: m.times, machine: machine, isFirst: drawn == nil, at: at, end: m.Length}
 		d.length = min(waitingTime(rng, m.Scale), 4*m.Scale, m.Length-at)
 		d.rng = stream(rng.Uint64(), "", 0)
 		write := sort.ofServer

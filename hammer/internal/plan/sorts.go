@@ -52,6 +52,7 @@ type draft struct {
 	machine    string
 	isFirst    bool // of the machine
 	at, length time.Duration
+	end        time.Duration // of all faults
 	rng        *rand.Rand
 	// occupies is the time in which no other fault may stop the machine, or set its clock.
 	occupies time.Duration
@@ -130,15 +131,22 @@ func (d *draft) lateMessages() []spec {
 	return d.lasting(d.onLinks(s))
 }
 
-// lateCommand lets other commands overtake one, as a proxy or a second connection does.
-func (d *draft) lateCommand() []spec {
+// lateCommand lets other commands overtake one, as a proxy or a second connection does. That happens several times in
+// a row, because it matters only if the command arrives within a certain hold.
+func (d *draft) lateCommand() (parts []spec) {
+	const times, gap = 6, 100 * time.Millisecond
 	s := spec{Kind: "hold", Direction: string(cluster.Requests)}
 	takes, changes := []string{"SET", "SETNX", "GETSET"}, []string{"EVAL", "EVALSHA", "FCALL", "DEL", "UNLINK", "EXPIRE", "PEXPIRE"}
 	commands, once := oneOf(d.rng, takes, changes, changes, changes), !d.oneIn(4)
 	if d.on.IsRedis {
 		s.Commands, s.Once = commands, once
 	}
-	return d.lasting(d.onLinks(s))
+	s = d.onLinks(s)
+	for len(parts) < times && (parts == nil || d.at+d.length < d.end) {
+		parts = append(parts, d.lasting(s)...)
+		d.at += d.length + gap
+	}
+	return parts
 }
 
 // latency is short enough for the proof of the fault to end within its time.

@@ -41,7 +41,7 @@ const (
 func MistakeNames() []string {
 	names := checker.IDs()
 	for _, cause := range checker.Causes() {
-		names = append(names, nameOf(checker.Finding{ID: checker.DoubleGrant, Cause: cause}))
+		names = append(names, checker.DoubleGrant+"-"+cause, checker.EarlyLoss+"-"+cause)
 	}
 	return names
 }
@@ -52,7 +52,8 @@ func nameOf(f checker.Finding) string { return strings.ReplaceAll(f.Kind(), "/",
 // its default settings needs no such entry.
 func (r *Result) Accepts(m Mistake) bool {
 	return m.IsStock || slices.ContainsFunc(r.Accept, func(name string) bool {
-		return name == m.Name || name == checker.DoubleGrant && strings.HasPrefix(m.Name, name)
+		hasCauses := name == checker.DoubleGrant || name == checker.EarlyLoss
+		return name == m.Name || hasCauses && strings.HasPrefix(m.Name, name)
 	})
 }
 
@@ -158,6 +159,7 @@ func (c *counter) mistakeOf(f checker.Finding) Mistake {
 		words = strings.Replace(words, ": ", ", because ", 1)
 	}
 	if c.isRandom {
+		words, _, _ = strings.Cut(words, " (fault ") // the checker names only the latest of several
 		words += c.activeWords(f.At, f.At)
 	} else if i := slices.IndexFunc(c.faults, func(x *fault) bool { return c.actedBetween(x, f.At, f.At) }); i >= 0 {
 		words += ". The active fault: " + c.faults[i].kind.Noun

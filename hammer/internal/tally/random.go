@@ -50,7 +50,7 @@ func (c *counter) countRandom(n *Counts) {
 		}
 	}
 	for _, m := range n.Mistakes {
-		c.addSuspect(n, m.Name, max(0, m.From-c.ttl()/2), m.To)
+		c.addSuspect(n, m.Name, m.From, m.To)
 	}
 	if len(c.stuckFences) > 0 {
 		n.LastTry.Trial = Trial{Kind: plan.Random.Name, Outcome: Stuck, Work: Stuck, StuckFence: true}

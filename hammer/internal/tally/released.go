@@ -6,6 +6,7 @@ import (
 
 	"lockchaos/checker/facts"
 	"lockchaos/hammer/internal/plan"
+	"lockchaos/internal/remedy"
 )
 
 // This file completes what earlier releases have saved.
@@ -51,8 +52,8 @@ func (c *Counts) fillIn() {
 	}
 }
 
-// RedsyncWaits explains an outage of redsync. It names no option: see the known bug late-release.
-const RedsyncWaits = "redsync waits for every server, even one that does not answer. Its options that shorten this wait can lose updates."
+// RedsyncWaits explains an outage of redsync.
+const RedsyncWaits = "redsync waits for every server, even one that does not answer. On their own, its options that shorten this wait can lose updates. " + remedy.Redsync
 
 // OnSilence returns AgainstSilence, without the advice for redsync that 02f24b42 has saved.
 func (s *Setup) OnSilence() string {

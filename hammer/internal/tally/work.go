@@ -26,10 +26,18 @@ func (c *counter) leaveOutStagedWork() {
 		case i < 0:
 		case f.hold() != Usual:
 			c.meter.Jobs[i].To = min(c.meter.Jobs[i].To, f.strike().Start.T)
-		case g.Released() && g.Releases[0].Took() < outage.Prompt:
+		case isServed(g, f.strike()):
 			c.meter.Jobs[i].To = g.Releases[0].Call.T
 		}
 	}
+}
+
+// isServed reports whether the servers took a release at once. The lease may have ended during a long proof.
+func isServed(g *facts.Grant, strike *facts.Fault) bool {
+	if len(g.Releases) == 0 || g.Releases[0].Ret == nil || g.Releases[0].Took() >= outage.Prompt {
+		return false
+	}
+	return g.Released() || g.Releases[0].Result() == history.Gone && !strike.Does(history.EndsNode)
 }
 
 // workIn returns the outcome for the work with its numbers, and the longest standstill.

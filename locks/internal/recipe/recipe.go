@@ -1,0 +1,20 @@
+// Package recipe is the code that docs/redsync.md shows. The option clean_up runs it, so the tests measure this very code.
+package recipe
+
+import (
+	"context"
+
+	"github.com/go-redsync/redsync/v4"
+)
+
+// TryLock makes one try. If it fails, wait a random time, and call it again with a new value.
+func TryLock(ctx context.Context, rs *redsync.Redsync, name, value string, options ...redsync.Option) (*redsync.Mutex, error) {
+	own := func() (string, error) { return value, nil }
+	m := rs.NewMutex(name, append(options, redsync.WithGenValueFunc(own))...)
+	err := m.TryLockContext(ctx)
+	if err != nil {
+		// A slow server may have set the key after all, and redsync's own clean-up may have timed out.
+		go func() { _, _ = rs.NewMutex(name, redsync.WithValue(value)).Unlock() }()
+	}
+	return m, err
+}
