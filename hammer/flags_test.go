@@ -101,6 +101,10 @@ func drawFlags(seed int64) (o Options, name string) {
 	if !d.oneIn(30) {
 		o.Faults = drawFaults(d, text)
 	}
+	if d.oneIn(4) {
+		o.Faults = []string{plan.Random.Name}
+		o.For = max(45*time.Second, 12*o.TTL)
+	}
 	return o, name
 }
 
@@ -124,6 +128,9 @@ func commandOf(o Options) string {
 	}
 	if o.DownAfter != 0 {
 		text += " --down-after " + o.DownAfter.String()
+	}
+	if o.For != 0 {
+		text += " --for " + o.For.String()
 	}
 	if o.Guards != nil {
 		text += " --guard " + strings.Join(o.Guards, ",")
@@ -164,12 +171,23 @@ func TestRandomFlags(t *testing.T) {
 			case d.ExitCode == results.ExitInconclusive && blamesAFlag(d):
 				t.Log("nothing to test")
 				inconclusive.Add(1)
-			case d.ExitCode != results.ExitExpected:
+			case d.ExitCode != results.ExitExpected && !hasOnlyLateRelease(c):
 				t.Errorf("exit code %d for a correct lock", d.ExitCode)
 			}
 			checkOutages(t, c, runs)
+			checkEvidence(t, c, dir)
 		})
 	}
+}
+
+// hasOnlyLateRelease reports whether a call fails only because redsync, with several tries and short waits, has removed
+// its own lock. Such a lock is not correct.
+func hasOnlyLateRelease(c *Call) bool {
+	o := c.locks[0].Lock.Options
+	mistakes := c.result.Locks()[0].Mistakes()
+	isOther := func(m tally.Mistake) bool { return m.Known == "" }
+	hasFailed := func(row *tally.Row) bool { p, _ := row.Failure(); return p != nil }
+	return o.Tries > 1 && len(mistakes) > 0 && !slices.ContainsFunc(mistakes, isOther) && !slices.ContainsFunc(c.result.Rows, hasFailed)
 }
 
 // blamesAFlag reports whether each row without an answer names a flag, or else each kind of fault without one.

@@ -1,17 +1,148 @@
 package hammer
 
 import (
+	"context"
+	"encoding/json"
+	"io"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
-"io"
-"log"
-"lockchaos/cluster/sim/vtime"
+
+	"lockchaos/cluster"
+	"lockchaos/cluster/sim/vtime"
+	"lockchaos/hammer/internal/tally"
+	"lockchaos/history"
+	"lockchaos/internal/testtier"
+	"lockchaos/results"
+	"lockchaos/runner"
 )
 
-func TestProf(t *testing.T) {
-	o := options(10*time.Minute, "random", "single", "sentinel", "redlock")
+func randomOptions(length time.Duration, locks ...string) Options {
+	o := options(length, "random", locks...)
 	o.Guards = []string{"none"}
-	vtime.Tune()
-	log.SetOutput(io.Discard)
-	simulated(t, o, nil)
+	return o
+}
+
+// checkEvidence judges the saved run of each cause again, and counts its faults.
+func checkEvidence(t *testing.T, c *Call, dir string) {
+	t.Helper()
+	for _, l := range c.result.Locks() {
+		if n := l.Incidents(tally.Unexplained.Name); n > 0 {
+			t.Errorf("%s has %d incidents without a cause", l.Name, n)
+		}
+		for _, e := range l.Rows[0].Evidence {
+			h, err := history.Open(results.HistoryPath(filepath.Join(dir, e.Run)))
+			if err != nil {
+				t.Fatal(err)
+			}
+			tries := map[int]bool{}
+			for _, event := range h.Events {
+				if event.Fault != nil && event.Fault.Try > 0 {
+					tries[event.Fault.Try] = true
+				}
+			}
+			if e.Fewest != nil && len(tries) != *e.Fewest {
+				t.Errorf("%s has %d faults, not %d", e.Run, len(tries), *e.Fewest)
+			}
+			found, err := Incidents(h)
+			if !slices.ContainsFunc(found, func(x results.Incident) bool { return x.Kind == e.Kind }) {
+				t.Errorf("%s lacks %s: %v, %v", e.Run, e.Kind, found, err)
+			}
+		}
+	}
+}
+
+func fewest(l *tally.Lock, kind string) int {
+	if n := l.Evidence(kind).Fewest; n != nil {
+		return *n
+	}
+	return -1
+}
+
+func TestRandomFaultsListCauses(t *testing.T) {
+	t.Parallel()
+	o := randomOptions(3*time.Minute, "single")
+	o.Seed = 3
+	c, dir := simulated(t, o, nil)
+	expect(t, c, results.ExitExpected, "3 min of random faults", "Each machine fails about every", "a server lost the lock", "no number here is a rate for production")
+	checkEvidence(t, c, dir)
+	l := c.result.Locks()[0]
+	for _, k := range []string{tally.PausedHolder.Name, tally.LostLock.Name} {
+		if fewest(l, k) != 1 {
+			t.Errorf("%s needs %d faults:\n%s", k, fewest(l, k), said(t, c))
+		}
+	}
+	if kept := savedRuns(t, dir); len(kept) > 8 {
+		t.Errorf("%d of 12 rounds are on disk", len(kept))
+	}
+	var text strings.Builder
+	var opened Call
+	if err := c.Write(&text, "json", "", 0); err != nil {
+		t.Fatal(err)
+	}
+	if err := json.Unmarshal([]byte(text.String()), &opened); err != nil || said(t, &opened) != said(t, c) {
+		t.Errorf("the saved result says something else: %v", err)
+	}
+}
+
+func TestRandomFaultsFindABug(t *testing.T) {
+	t.Parallel()
+	c, dir := simulated(t, randomOptions(2*time.Minute, "single-bare-del"), nil)
+	expect(t, c, results.ExitUnexpected, "has the bug foreign-release")
+	checkEvidence(t, c, dir)
+}
+
+func TestNoRandomFaultIsNoEvidence(t *testing.T) {
+	t.Parallel()
+	o := randomOptions(15*time.Second, "single")
+	o.Every = 100 * time.Hour
+	c, _ := simulated(t, o, nil)
+	expect(t, c, results.ExitInconclusive, "no fault took effect")
+}
+
+func TestAnInterruptKeepsWholeRandomRounds(t *testing.T) {
+	t.Parallel()
+	c, err := Plan(randomOptions(time.Hour, "single", "single:hardened"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	ctx, interrupt := context.WithCancel(t.Context())
+	defer interrupt()
+	var runs atomic.Int64
+	batch, _ := c.Batch()
+	batch.Dir, batch.Around = t.TempDir(), func(run func()) { vtime.Bubble(t, run) }
+	batch.World = runner.WorldOf(func(ctx context.Context, spec cluster.Spec) (runner.Cluster, error) {
+		if runs.Add(1) == 13 {
+			interrupt()
+		}
+		return runner.Simulated.Up(ctx, spec)
+	})
+	done, err := c.Run(ctx, batch, io.Discard, 0)
+	rows := c.result.Rows
+	if !done || err == nil || c.result.Rounds < 5 || c.result.Rounds > 8 || rows[0].Runs != c.result.Rounds || rows[1].Runs != c.result.Rounds {
+		t.Errorf("%v, %v after %d rounds:\n%s", done, err, c.result.Rounds, said(t, c))
+	}
+	expect(t, c, results.ExitInconclusive, "did not finish")
+	checkEvidence(t, c, batch.Dir)
+}
+
+func TestRandomFaultsFindWhatNobodyStaged(t *testing.T) {
+	testtier.In(t, testtier.Hammer)
+	for _, lock := range []string{"redlock:fail_fast=true:context_timeout=true", "redlock:context_timeout=true"} {
+		o := options(0, "random", lock)
+		o.TTL = 8 * time.Second
+		c, _ := simulated(t, o, nil)
+		expect(t, c, results.ExitUnexpected, "a late command removed the lock", "the known bug late-release")
+		if x := c.result.Locks()[0].Example(tally.LateCommand.Name); x == nil || x.Lost == 0 {
+			t.Errorf("%s loses no update by a late command", lock)
+		}
+	}
+	c, _ := simulated(t, randomOptions(0, "redlock"), nil)
+	expect(t, c, results.ExitExpected)
+	if n := fewest(c.result.Locks()[0], tally.LostLock.Name); n != 1 {
+		t.Errorf("Redlock loses its lock with %d faults", n)
+	}
 }

@@ -75,6 +75,9 @@ func Gone(e *history.Event) bool {
 // acquire that shares the lock was called. It is also so if the host had no call under way,
 // but had released an earlier lock with the same owner value.
 func Stray(e *history.Event, t *Tenure) bool {
+	if t.isOfFailedTry() {
+		return false
+	}
 	if g := t.Holder(Pos(e)); g != nil && e.Change.How == history.ChangeDelete && !g.mayHaveRemoved(e) {
 		before := func(o *Grant) bool {
 			return o != g && o.Host == g.Host && len(o.Releases) > 0 && o.Releases[0].Call.T <= e.T
@@ -88,6 +91,15 @@ func Stray(e *history.Event, t *Tenure) bool {
 		taken = max(taken, g.Acquire.Call.Seq-1)
 	}
 	return e.Change.Sent > 0 && e.Change.Sent <= taken
+}
+
+// isOfFailedTry reports whether the acquire that took t has gone on with another value. The clean-up of t is then no mistake.
+func (t *Tenure) isOfFailedTry() bool {
+	return slices.ContainsFunc(t.Grants, func(g *Grant) bool {
+		return slices.ContainsFunc(g.Tenures, func(o *Tenure) bool {
+			return o.Owner != t.Owner && t.Set.Seq < o.Set.Seq && o.Set.Seq < g.Ret().Seq
+		})
+	})
 }
 
 // promisedByServers returns the intervals in which the servers had promised the lock to g: from the

@@ -66,6 +66,10 @@ func (c *Cluster) StartHost(
 		}
 	}
 	h, err := c.initHost(ctx, spec, init, events)
+	if err == nil {
+		c.hasNewHosts.Store(true)
+	}
+	maybeOld = maybeOld && !c.hasNewHosts.Load() // a fault may kill a host that is starting again
 	if _, refused := errors.AsType[*host.Error](err); maybeOld && (refused || errors.Is(err, host.ErrEnded)) {
 		old, errOld := c.initHost(ctx, spec, init.Version1(), events)
 		if errOld == nil {

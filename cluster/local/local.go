@@ -26,6 +26,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"lockchaos/cluster"
@@ -38,6 +39,8 @@ import (
 
 // Cluster is a running cluster of child processes.
 type Cluster struct {
+	hasNewHosts atomic.Bool // a host has accepted the current protocol
+
 	machine *Machine
 	spec    cluster.Spec
 	id      string // unique in the Machine

@@ -130,10 +130,11 @@ func (m Mix) faultsOf(machine string, all Machines, on Target) (drawn [][]spec) 
 			write = sort.ofWorker
 		}
 		parts := write(d)
-		if d.occupies > 0 && at < free {
-			continue
-		}
-		if d.occupies > 0 {
+		switch {
+		case d.occupies == 0:
+		case at < free:
+			parts = d.slowLinks()
+		default:
 			free = at + d.occupies
 		}
 		drawn = append(drawn, parts)

@@ -54,7 +54,7 @@ type draft struct {
 	at, length time.Duration
 	end        time.Duration // of all faults
 	rng        *rand.Rand
-	// occupies is the time in which no other fault may stop the machine, or set its clock.
+	// occupies is the time in which no other fault may stop the machine, or set its clock. Such a fault slows its links.
 	occupies time.Duration
 }
 
@@ -185,7 +185,8 @@ func (d *draft) pauseWorker() []spec {
 }
 
 func (d *draft) killWorker() []spec {
-	d.occupy(d.times.Work + d.times.Rest) // its successor starts only after that
+	const life = 5 * time.Second // the start of an interpreter takes much processor time
+	d.occupy(d.times.Work + d.times.Rest + life)
 	return d.now(spec{Kind: "kill-host", Hosts: d.itself(), Replace: true})
 }
 

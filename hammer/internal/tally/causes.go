@@ -91,7 +91,7 @@ func (c *counter) whyNoLease(p pair, hold facts.Interval) *plan.Kind {
 	}
 	hasLongWork := c.MayOverrun && hold.EndT-hold.StartT > c.ttl()*9/10 && len(g.Extends) == 0
 	switch own := c.lateByItself(g, hold, p.rival.Got()).kind; {
-	case c.claimsFalsely(p.rival, p.rival.Got()) && !p.rival.Held(), own == FalseClaim && !g.Held():
+	case c.claimsFalsely(p.rival, p.rival.Got()), own == FalseClaim && !g.Held():
 		return FalseClaim
 	case delayed(func(f *facts.Fault) bool { return f.Stops(g.Host) }):
 		return PausedHolder
@@ -111,7 +111,15 @@ func (c *counter) randomStory(x *conflict) string {
 	} else if !x.rival.Held() {
 		words = fmt.Sprintf("%s was told that it had the lock, while %s had it", x.rival.Host, x.first.Host)
 	}
-	return words + c.activeWords(x.first.Got(), x.rival.Got()) + ". " + c.outcome(x)
+	return words + c.activeWords(c.takenAt(x.first), x.rival.Got()) + ". " + c.outcome(x)
+}
+
+// takenAt returns when the servers gave a grant. Its reply may have come much later.
+func (c *counter) takenAt(g *facts.Grant) time.Duration {
+	if g.Won == 0 {
+		return g.Got()
+	}
+	return min(g.Got(), c.r.TimeOf(g.Won))
 }
 
 // faultsBetween returns the random faults that acted in a period, the latest first.

@@ -131,7 +131,7 @@ func (c *counter) isEndedSession(f checker.Finding) bool {
 	return g.Session() && slices.ContainsFunc(c.faults, func(x *fault) bool { return c.actedBetween(x, from, f.At) })
 }
 
-// needsNoStall reports whether neither the machine nor a fault can explain a finding.
+// needsNoStall reports whether neither the machine nor a staged fault can explain a finding.
 func (c *counter) needsNoStall(f checker.Finding) bool {
 	busy := c.r.Tolerance.Busy
 	from, to := f.At-busy, f.At+busy
@@ -145,7 +145,8 @@ func (c *counter) needsNoStall(f checker.Finding) bool {
 		isReleased := len(f.Grants) > 0 && hasReleased(c.r.ByGrant[f.Grants[0]])
 		return !hasFault && isReleased && f.Lasted > busy && c.stalled(from, to) < busy
 	}
-	return false
+	// Among random faults, processes start all the time, so few runs are calm as a whole. A failover may be the machine's.
+	return c.isRandom && !c.r.FailsOver() && c.stalled(f.At-c.ttl(), f.At+f.Lasted) < c.r.Tolerance.Delay
 }
 
 // hasReleased reports whether a release of a grant has a known result.

@@ -21,7 +21,7 @@ type Chance struct {
 	Faults      int           `json:"faults"`
 	Drawn       int           `json:"drawn"`
 	MachineTime time.Duration `json:"machine_time"`
-	// Calm counts the runs that no busy machine has disturbed. With counts those of them that had a cause or an event.
+	// Calm counts the runs that this machine has not slowed by a tenth. With counts those of them that had a cause or an event.
 	Calm int            `json:"calm"`
 	With map[string]int `json:"with"`
 	// Idle sums up the share of each run in which nobody could work, and IdleSquares the squares of these shares.
@@ -60,7 +60,7 @@ func (c *counter) countRandom(n *Counts) {
 		x.Idle = c.measureIdle(n)
 		x.IdleSquares = x.Idle * x.Idle
 	}
-	if n.Disturbed > 0 || c.CutShort {
+	if wasBusy := c.stalled(0, c.workEnd()) > c.workEnd()/10; wasBusy || c.CutShort {
 		return
 	}
 	x.Calm = 1

@@ -1,0 +1,84 @@
+package hammer
+
+import (
+	"os"
+	"strings"
+	"testing"
+	"time"
+
+	"lockchaos/hammer/internal/tally"
+	"lockchaos/internal/remedy"
+	"lockchaos/internal/testtier"
+	"lockchaos/report"
+	"lockchaos/results"
+)
+
+const recipe = "redlock:fail_fast=true:context_timeout=true:clean_up=true"
+
+// Each advice meets the same random faults as the lock without it. price has the words that tell a user of a longer outage.
+func TestAdviceSurvivesRandomFaults(t *testing.T) {
+	testtier.In(t, testtier.Hammer)
+	manual, err := os.ReadFile("../docs/settings.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	inManual := func(words string) string {
+		if !strings.Contains(string(manual), words) {
+			t.Errorf("settings.md lacks %q", words)
+		}
+		return words
+	}
+	calls := map[string]*Call{}
+	run := func(lock string) *Call {
+		if calls[lock] == nil {
+			o := randomOptions(time.Hour, lock)
+			o.Seed, o.TTL = *firstSeed, 3*time.Second
+			calls[lock], _ = simulated(t, o, nil)
+		}
+		return calls[lock]
+	}
+	for _, x := range []struct{ plain, advised, price string }{
+		{"single", "single:hardened", inManual("Each restart stops the work for one TTL")},
+		{"sentinel", "sentinel:hardened", inManual("The work stops while no replica answers")},
+		{"redlock", "redlock:hardened", inManual("The work stops if three servers restart within one TTL")},
+		{"redlock", recipe, ""},
+		{"redlock", "redlock:tries=1", ""},
+		{"redsync-single", "redsync-single:tries=1", ""},
+		{"single", "single:persistence=always", ""},
+		{"single", "single:restart_delay=auto", remedy.RestartDelay(time.Second).Price},
+		{"sentinel", "sentinel:wait=1:wait_on_extend=true", remedy.Wait(1, 2).Price},
+		{"sentinel", "sentinel:min_replicas=1", remedy.MinReplicas(1, 2).Price},
+		{"sentinel", "sentinel:down_after=5s", remedy.DownAfter(time.Second).Price},
+	} {
+		plain, advised := run(x.plain), run(x.advised)
+		before, after := plain.result.Locks()[0], advised.result.Locks()[0]
+		if code := advised.Describe().ExitCode; code != results.ExitExpected || len(after.Mistakes()) > 0 {
+			t.Errorf("%s ends with %d:\n%s", x.advised, code, said(t, advised))
+		}
+		for _, k := range tally.Causes() {
+			if before.Incidents(k.Name) == 0 && after.Incidents(k.Name) > 0 {
+				t.Errorf("%s brings the cause %s", x.advised, k.Name)
+			}
+		}
+		for _, f := range report.CompareChecks(plain.Describe(), advised.Describe()).Failures {
+			if f.Incident != "" {
+				t.Errorf("%s: the cause has become more frequent", f.Name)
+			}
+		}
+		was, _ := plain.result.IdleShare(before)
+		now, _ := advised.result.IdleShare(after)
+		t.Logf("%s: %d incidents and %.1f %% without work, against %d and %.1f %%", x.advised, after.Rows[0].TwoHolders, 100*now, before.Rows[0].TwoHolders, 100*was)
+		if now > was*1.1 && x.price == "" {
+			t.Errorf("%s has longer outages, and names no price", x.advised)
+		}
+	}
+}
+
+func TestTheManualShowsTheRecipe(t *testing.T) {
+	manual, errManual := os.ReadFile("../docs/redsync.md")
+	source, errSource := os.ReadFile("../locks/internal/recipe/recipe.go")
+	_, code, _ := strings.Cut(string(source), "\n)\n\n")
+	if code == "" || !strings.Contains(string(manual), code) {
+		t.Errorf("redsync.md lacks the code of the recipe (%v, %v):\n%s", errManual, errSource, code)
+	}
+}
