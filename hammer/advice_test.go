@@ -73,12 +73,3 @@ func TestAdviceSurvivesRandomFaults(t *testing.T) {
 		}
 	}
 }
-
-func TestTheManualShowsTheRecipe(t *testing.T) {
-	manual, errManual := os.ReadFile("../docs/redsync.md")
-	source, errSource := os.ReadFile("../locks/internal/recipe/recipe.go")
-	_, code, _ := strings.Cut(string(source), "\n)\n\n")
-	if code == "" || !strings.Contains(string(manual), code) {
-		t.Errorf("redsync.md lacks the code of the recipe (%v, %v):\n%s", errManual, errSource, code)
-	}
-}

@@ -29,12 +29,8 @@ const (
 
 // planRandom divides the time into rounds.
 func (c *Call) planRandom(s *tally.Settings, world string) error {
-	const leastEvery = 500 * time.Millisecond
-	switch {
-	case c.staging != nil:
+	if c.staging != nil {
 		return input.BadValue("faults", "%s: with --redis, chaos leaves the servers alone. To test it on private servers, leave out --redis", plan.Random.Name)
-	case s.Every != 0 && s.Every < leastEvery:
-		return input.BadValue("every", "%s: with random faults, it is the mean time between two faults of one machine. Expected at least %s", s.Every, leastEvery)
 	}
 	c.sorts = plan.Sorts()
 	length := c.times.RandomRound()
@@ -49,7 +45,14 @@ func (c *Call) planRandom(s *tally.Settings, world string) error {
 	s.Faults = []string{plan.Random.Name}
 	s.Rounds = int(rounds)
 	s.RoundLength = max(s.For/rounds-around, min(s.For, length)).Truncate(time.Millisecond)
+	if least := c.mixer(*s, "").LeastEvery(); s.Every != 0 && s.Every < least {
+		return input.BadValue("every", "%s: with random faults, it is the mean time between two faults of one machine. Expected at least %s", s.Every, least)
+	}
 	return nil
+}
+
+func (c *Call) mixer(s tally.Settings, series string) plan.Mixer {
+	return plan.Mixer{Seed: s.Seed, Series: series, Sorts: c.sorts, Times: c.times, Length: s.RoundLength, Every: s.Every, Workers: s.Workers}
 }
 
 func (c *Call) isRandom() bool { return c.result.IsRandom() }
@@ -97,8 +100,7 @@ func (c *Call) randomJobs(number int) []*job {
 	s := c.result.Settings
 	jobs := c.jobsOf(round{number: number, length: s.RoundLength, isRandom: true})
 	for _, j := range jobs {
-		mixer := plan.Mixer{Seed: s.Seed, Series: j.row.Guard, Sorts: c.sorts, Times: c.times, Length: s.RoundLength, Every: s.Every}
-		j.round.drawn = mixer.Mix(number-1).Specs(c.machinesOf(j.lock), j.lock.target())
+		j.round.drawn = c.mixer(s, j.row.Guard).Mix(number-1).Specs(c.machinesOf(j.lock), j.lock.target())
 	}
 	return jobs
 }

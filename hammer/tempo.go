@@ -53,7 +53,12 @@ func (c *Call) spacing() time.Duration {
 	}
 	_, length := c.cycles()
 	length = max(length, c.result.Settings.LaggingTTL)
-	tries := mostEvents / (stepEvents + serverEvents*servers) / c.result.Settings.Workers
+	events := mostEvents
+	if c.isRandom() { // it has many rounds, and several of them in memory
+		const eachSecond = 10_000
+		events = min(events, eachSecond*int(c.result.Settings.RoundLength.Seconds()))
+	}
+	tries := events / (stepEvents + serverEvents*servers) / c.result.Settings.Workers
 	return (length / time.Duration(tries)).Round(10 * time.Microsecond)
 }
 

@@ -48,3 +48,39 @@ func TestTwoHammers(t *testing.T) {
 		}
 	}
 }
+
+func TestChanceMakesNoRandomNightWorse(t *testing.T) {
+	night := func(broken, runs int) *results.Result {
+		rate := results.Rate{Name: "single: lost-lock", Broken: broken, Faults: runs, OfRounds: "had two holders", File: "single-lost-lock.zip"}
+		return &results.Result{Complete: true, Dir: "night", Rates: []results.Rate{rate}, Checks: []results.Check{{Name: "single", Status: results.Passed}}}
+	}
+	for _, c := range []struct {
+		before, after *results.Result
+		code          int
+		says          string
+	}{
+		{night(0, 120), night(2, 120), 0, "first seen: single: lost-lock: 2 of 120 runs had two holders, against 0 of 120 before. Chance can explain that. Its file: night/single-lost-lock.zip"},
+		{night(0, 3), night(3, 3), 0, "first seen"},
+		{night(4, 120), night(9, 120), 0, "Nothing is newly broken"},
+		{night(4, 120), night(40, 120), 1, "more often"},
+	} {
+		x := CompareChecks(c.before, c.after)
+		if text := x.Headline() + strings.Join(x.CauseLines(), "\n"); x.ExitCode() != c.code || !strings.Contains(text, c.says) {
+			t.Errorf("exit code %d, expected %d and %q:\n%s", x.ExitCode(), c.code, c.says, text)
+		}
+	}
+}
+
+func TestABusyNightIsChangedButNotWorse(t *testing.T) {
+	night := func(work string, status results.Status) *results.Result {
+		return &results.Result{
+			Complete: true, Cells: []results.Check{{Name: "single: crash, work", Words: work}},
+			Checks: []results.Check{{Name: "single: work during crash", Status: status, Disturbed: status == results.Known}},
+		}
+	}
+	x := CompareChecks(night("back", results.Passed), night("down", results.Known))
+	text := strings.Join(x.CauseLines(), "\n")
+	if x.ExitCode() != 0 || !strings.Contains(text, "changed: single: crash, work: down, against back before") || !strings.Contains(text, "was busy") {
+		t.Errorf("exit code %d:\n%s", x.ExitCode(), text)
+	}
+}

@@ -259,7 +259,7 @@ var bad = []struct {
 	{"very many exclamation marks", strings.Repeat("! ", 30_000) + "x\n", 1},
 	{"very many colons", strings.Repeat("a: ", 20_000) + "x\n", 1},
 	{"very many quotes", strings.Repeat("'", 60_001), 1},
-	{"over the size", good + strings.Repeat("# 34567\n", 32<<10), 0},
+	{"over the size", good + strings.Repeat("# 34567\n", 64<<10), 0},
 	{"aliases that multiply", ext("a: 1", bomb()), 1},
 	{"aliases of something large", ext("a: 1", "a: &a ["+strings.Repeat("1, ", 999)+"1], b: ["+strings.Repeat("*a, ", 999)+"*a]"), 1},
 }

@@ -96,7 +96,8 @@ func (r *Run) leftByAcquire(l *Lock, t *Tenure) (x Leftover, ok bool) {
 func (r *Run) waitedForOthers(l *Lock, o *Op, t *Tenure) bool {
 	needsOthers := r.FailsOver() || r.Quorum() > 1
 	metFault := slices.ContainsFunc(r.Faults, func(f *Fault) bool { return f.Acted(r, Pos(o.Call), r.ReturnPos(o)) })
-	return !r.History.Header.Stepped && needsOthers && metFault && r.takenBack(l, t)
+	outlastedKey := o.Ret != nil && o.Ret.T >= t.LeaseEnd()
+	return !r.History.Header.Stepped && needsOthers && metFault && (outlastedKey || r.takenBack(l, t))
 }
 
 func (r *Run) leftByRelease(g *Grant, t *Tenure) (x Leftover, ok bool) {

@@ -66,6 +66,8 @@ Failovers of a managed Redis (use --locks managed, or add :nodes=managed to a lo
   silent             The old connections get no reply, and are not closed.
   two-primaries      The old primary keeps them open, and still accepts writes.
 
+With --faults random, nothing is staged. Partitions, late commands, resets, toxics, pauses, deaths, restarts, failovers and clock skew overlap, in a new mix for each round. The table lists the causes of two holders, and each cause gets a failure file.
+
 With --redis, the lock is on your own Redis. chaos then injects no fault, and you start a failover yourself. At the end, chaos opens a new connection to your Redis. The exit code is then 70 if the server is down, 64 if it refuses the login, 3 if workers hang or stay on the old primary, and 1 if a leftover key blocks the lock.
 
 Exit codes:
@@ -84,6 +86,7 @@ func (f *hammerFlags) command() *cobra.Command {
 		Long:  hammerHelp + seeManual("hammer"),
 		Example: `  chaos hammer
   chaos hammer --on sim --seed 7
+  chaos hammer --faults random --on sim --for 24h --guard none
   chaos hammer --for 30m --locks redlock:hardened,redisson@4.8.0
   chaos hammer --locks etcd --work 0s-2s --faults server-pause --every 5s
   chaos hammer --locks redis-py@8.2.1:nodes=managed
@@ -102,14 +105,14 @@ func (f *hammerFlags) command() *cobra.Command {
 	flags.StringSliceVar(&o.Locks, "locks", o.Locks, "the locks to test; chaos list shows their names, and chaos versus --help explains their settings")
 	flags.StringVar(&f.lock, "lock", "", "also test your own lock; give its command, such as \"python3 my_lock.py\"")
 	flags.StringVar(&f.nodes, "nodes", "", nodesHelp)
-	flags.DurationVar(&o.For, "for", 0, "how long the workers keep taking the lock (default: long enough for two faults of each kind, and at least 30s)")
+	flags.DurationVar(&o.For, "for", 0, "how long the workers keep taking the lock (default: long enough for two faults of each kind, and at least 30s; with random faults 5m, or 1h in the simulation)")
 	flags.IntVar(&o.Workers, "workers", o.Workers, "how many workers compete for the lock")
 	flags.DurationVar(&o.TTL, "ttl", 0, "the length of a lease (default: 1s, or 2s with etcd)")
 	flags.StringVar(&o.Work, "work", o.Work, "how long a worker works while it has the lock: a time, or a range such as 0s-2s; it may outlast the lease")
 	flags.DurationVar(&o.Rest, "rest", o.Rest, "how long a worker rests after a release, at most one lease; with a shorter rest, refused workers also retry sooner")
 	flags.Int64Var(&o.Seed, "seed", o.Seed, "the random seed that decides the order, timing and length of the faults")
 	flags.StringSliceVar(&o.Faults, "faults", o.Faults, "the kinds of fault to stage, or random, or none")
-	flags.DurationVar(&o.Every, "every", 0, "the time from the start of one fault to the start of the next; faults never overlap (default: a gap of up to one TTL between faults)")
+	flags.DurationVar(&o.Every, "every", 0, "the time from the start of one fault to the start of the next; staged faults never overlap (default: a gap of up to one TTL); with random faults, its mean for each machine")
 	flags.StringSliceVar(&o.Guards, "guard", nil, "the guards to test with each lock (default: none,fence-read,version, or none,version for a lock without fencing tokens)")
 	flags.StringVar(&o.Workload, "workload", o.Workload, "the work that the lock protects: "+strings.Join(workloads.Names(), ", "))
 	flags.StringVar(&o.Persistence, "persistence", "", "how often Redis syncs its append-only file: none, everysec or always (default: everysec, but \"none\" for a plain built-in lock and \"always\" for one hardened Redis)")

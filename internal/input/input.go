@@ -16,8 +16,9 @@ type Limit int
 
 // The kinds of files.
 const (
-	Secret      Limit = 64 << 10 // a token or a password
-	YAML        Limit = 64 << 10 // a scenario, a suite, a cluster file, or one entry of a register
+	Secret      Limit = 64 << 10  // a token or a password
+	YAML        Limit = 64 << 10  // one entry of a register
+	Scenario    Limit = 512 << 10 // also a suite or a cluster file; a round of random faults has hundreds of them
 	Source      Limit = 1 << 20
 	Certificate Limit = 4 << 20
 	Register    Limit = 4 << 20

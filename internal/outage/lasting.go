@@ -143,11 +143,31 @@ func (m *Meter) slower(fault Period, x Lasting) float64 {
 	usualFor := func(workers int) time.Duration {
 		return max(work/n+wait, (work/n+wait+rest)/time.Duration(max(1, workers)), time.Microsecond)
 	}
-	expected := usualFor(len(m.acquires) - x.WorkersDown)
+	expected := usualFor(len(m.acquires) - max(x.WorkersDown, m.workersAway(fault)))
 	if each < leastSlowdown*expected || each < expected+delay {
 		return 0
 	}
 	return float64(each) / float64(usualFor(len(m.acquires)))
+}
+
+// workersAway counts the workers that one server left without an answer for half of a fault, even if they came back.
+func (m *Meter) workersAway(fault Period) (n int) {
+	if m.r.Quorum() > 1 { // such a wait is how a lock with votes crawls
+		return 0
+	}
+	for worker := range m.acquires {
+		served, longest := fault.From, time.Duration(0)
+		for _, o := range m.acquiresSince(worker, fault.From) {
+			if isServed := o.Result() == history.OK || o.Result() == history.Refused; isServed && served < fault.To {
+				longest = max(longest, min(o.Ret.T, fault.To)-served)
+				served = o.Ret.T
+			}
+		}
+		if longest > fault.Length()/2 {
+			n++
+		}
+	}
+	return n
 }
 
 // usualWait returns how long the free lock waits for a worker that asks for it, as a median of the jobs outside the faults.

@@ -18,8 +18,8 @@ import (
 
 // Read reads a regular file of at most the maximum size. The error for any other file is an *Error.
 func Read(path string) ([]byte, error) {
-	source, err := input.YAML.ReadRegular(path)
-	if errors.Is(err, input.TooLarge(input.YAML)) {
+	source, err := input.Scenario.ReadRegular(path)
+	if errors.Is(err, input.TooLarge(input.Scenario)) {
 		return nil, tooLarge(path)
 	}
 	if errors.Is(err, input.ErrIrregular) {
@@ -29,12 +29,12 @@ func Read(path string) ([]byte, error) {
 }
 
 func tooLarge(file string) error {
-	return &Error{File: file, Message: input.TooLarge(input.YAML).Error()}
+	return &Error{File: file, Message: input.TooLarge(input.Scenario).Error()}
 }
 
 // checkLimits refuses files that the YAML library cannot handle. into may be nil.
 func checkLimits(source []byte, file string, into reflect.Type) error {
-	if len(source) > int(input.YAML) {
+	if len(source) > int(input.Scenario) {
 		return tooLarge(file)
 	}
 	if before, _, binary := bytes.Cut(source, []byte{0}); binary {

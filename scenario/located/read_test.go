@@ -51,7 +51,7 @@ func TestReadFile(t *testing.T) {
 		"indentation":           {"any:\n" + stairs, ":257: values are nested"},
 		"long key":              {"any:\n " + strings.Repeat("k", 1025) + ": 1", ":2: this key and the keys above it"},
 		"many keys":             {"any:\n" + keys, ":1002: a mapping has more than 1000 keys"},
-		"large":                 {strings.Repeat("\n", 64<<10+1), ": the file is larger than 64 KiB"},
+		"large":                 {strings.Repeat("\n", 512<<10+1), ": the file is larger than 512 KiB"},
 		"long but flat":         {"name: x\nany:\n" + flat, "read x"},
 		"brackets in a comment": {"name: x # " + strings.Repeat("[", 300), "read x"},
 		"UTF-16":                {"\xff\xfe" + strings.Join(strings.Split("# a\r\nname: x\r\n", ""), "\x00") + "\x00", "read x"},

@@ -44,11 +44,18 @@ type Mixer struct {
 	Times  Times
 	// Length is as in Mix. Every is 0 for a time that suits the scale of each round.
 	Length, Every time.Duration
+	Workers       int
+}
+
+// LeastEvery returns the shortest Every with which the faults of a round still fit into a scenario file.
+func (x Mixer) LeastEvery() time.Duration {
+	const mostFaults, usualServers, step = 180, 6, 100 * time.Millisecond
+	return (x.Length*time.Duration(x.Workers+usualServers)/mostFaults + step).Truncate(step)
 }
 
 // Mix returns the mix of a round, counted from 0. Each sort and each range of lengths gets its turn within a few rounds.
 func (x Mixer) Mix(round int) Mix {
-	const leastEvery = 3 * time.Second
+	const usualEvery = 3 * time.Second
 	m := Mix{Length: x.Length, times: x.Times, seed: stream(uint64(x.Seed), x.Series, round).Uint64()}
 	m.OfWorkers = x.some(round, "workers", func(s *Sort) bool { return s.ofWorker != nil })
 	m.OfServers = x.some(round, "servers", func(s *Sort) bool { return s.ofServer != nil })
@@ -56,7 +63,7 @@ func (x Mixer) Mix(round int) Mix {
 	ranges := [][2]time.Duration{{2 * time.Millisecond, t.TTL / 20}, {t.TTL / 20, t.TTL / 4}, {t.TTL / 4, t.TTL}, {t.TTL, max(3*t.TTL, t.Failover)}}
 	lengths := ranges[x.dealt(round, "scale", len(ranges))]
 	m.Scale = anyMagnitude(stream(m.seed, "scale", 0), lengths[0], lengths[1])
-	m.Every = cmp.Or(x.Every, min(max(leastEvery, 3*m.Scale), x.Length))
+	m.Every = cmp.Or(x.Every, min(max(usualEvery, x.LeastEvery(), 3*m.Scale), x.Length))
 	return m
 }
 

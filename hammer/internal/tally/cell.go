@@ -1,6 +1,7 @@
 package tally
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -41,6 +42,7 @@ func (c *Counts) addTrials(more Trials) (isNew bool) {
 
 func (t *Trials) add(more Trials) {
 	t.N += more.N
+	t.Detail = cmp.Or(t.Detail, more.Detail)
 	t.Longest = max(t.Longest, more.Longest)
 	t.Unanswered = max(t.Unanswered, more.Unanswered)
 	t.WorkersDown = max(t.WorkersDown, more.WorkersDown)
@@ -183,7 +185,7 @@ func (c Cell) Explain() string {
 	case HoldEnded:
 		return "the servers lost the lock, but only after the holder had finished, just before the end of its lease. Use a longer --ttl"
 	case NotBare:
-		return "the holder got more than a bare majority, although we had cut off the other servers"
+		return "the holder got more than a bare majority, although we had cut off the other servers" + t.Detail
 	case NoRepair:
 		return "chaos could not repair its own fault"
 	case Interrupted:

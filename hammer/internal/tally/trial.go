@@ -87,6 +87,9 @@ func (c *counter) trial(f *fault, end time.Duration) (Trials, period) {
 	if t.Reason != "" {
 		t.Outcome = Untested
 	}
+	if t.Reason == NotBare && c.followsOverrun(f) {
+		t.Detail = ". The work had outlasted its lease, so another worker had the lock already: use a shorter --work, or a longer --ttl"
+	}
 	if t.Reason != "" || isHidden {
 		t = Trials{Trial: t.Trial, N: t.N, Run: t.Run, Detail: t.Detail, Outages: []time.Duration{}}
 		t.Work = Untested
@@ -94,6 +97,16 @@ func (c *counter) trial(f *fault, end time.Duration) (Trials, period) {
 	}
 	t.Outages = []time.Duration{t.Longest}
 	return t, standstill
+}
+
+// followsOverrun reports whether the last release before a fault came after the end of its lease.
+func (c *counter) followsOverrun(f *fault) bool {
+	for _, o := range slices.Backward(c.r.Ops) {
+		if o.Call.Do == history.Release && o.Ret != nil && o.Ret.Seq < f.start().Seq {
+			return o.Result() == history.Gone
+		}
+	}
+	return false
 }
 
 // hidesOutage reports whether a stretched hold may have kept workers waiting who would otherwise have met the fault. In

@@ -1,0 +1,32 @@
+package main
+
+import (
+	"path/filepath"
+	"testing"
+
+	"lockchaos/internal/testtier"
+	"lockchaos/results"
+)
+
+func TestEachRandomCauseHasAFileThatReplays(t *testing.T) {
+	testtier.In(t, testtier.Main)
+	t.Parallel()
+	root := t.TempDir()
+	command(t, "hammer", "--on", "sim", "--faults", "random", "--locks", "single", "--guard", "none", "--for", "3m", "--seed", "3", "--results", root).
+		expect(t, results.ExitExpected, "single-paused-holder.zip", "single-lost-lock.zip")
+	for _, cause := range []string{"paused-holder", "lost-lock"} {
+		command(t, "replay", filepath.Join(only(t, root), "single-"+cause+".zip")).
+			expect(t, 0, "the history is identical", "the saved failure ("+cause+") happened again")
+	}
+}
+
+func TestRandomFaultsRefuseFlagsThatDoNotFit(t *testing.T) {
+	t.Parallel()
+	for says, flags := range map[string][]string{
+		"random: expected it alone":      {"--faults", "random,pause"},
+		"two faults of one machine":      {"--faults", "random", "--every", "10ms"},
+		"chaos leaves the servers alone": {"--faults", "random", "--redis", "redis://127.0.0.1:1"},
+	} {
+		command(t, append([]string{"hammer"}, flags...)...).expect(t, results.ExitUsage, says)
+	}
+}
