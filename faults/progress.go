@@ -52,7 +52,8 @@ func (s *Schedule) Rest(ctx context.Context, host string, granted time.Time, len
 	s.mu.Lock()
 	i := slices.IndexFunc(s.faults, func(f *scheduledFault) bool { return f.endsRestOf(host, granted) })
 	_, isCalm := s.calmSince()
-	awaitsSecondHost := isCalm && s.waitsForWork && !s.hasResumed()
+	comesByTime := func(f *scheduledFault) bool { return f.spec.From.Timed && !isClosed(f.ended) } // it waits for nobody
+	awaitsSecondHost := isCalm && s.waitsForWork && !s.hasResumed() && !slices.ContainsFunc(s.faults, comesByTime)
 	if awaitsSecondHost && s.lastWork.host == host && s.inARow > 1 {
 		length = max(length, giveWay)
 	}

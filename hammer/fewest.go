@@ -124,8 +124,8 @@ func (c *Call) bareHolders(batch runner.Batch, l *lock, like suspect) (all []sta
 		return nil, err
 	}
 	for seed := int64(1); seed <= seeds; seed++ {
-		if j.simulate(batch, seed); j.counts.LastBare > 0 {
-			all = append(all, start{j.counts.LastBare, seed})
+		if j.simulate(batch, seed); j.counts.BareAt != nil {
+			all = append(all, start{slices.Max(j.counts.BareAt), seed})
 		}
 	}
 	return all, nil

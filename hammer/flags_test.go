@@ -245,18 +245,21 @@ func changesForeignLock(how string) func(*history.History) bool {
 	}
 }
 
-// tokenFalls looks only at the time before a server can have lost its counter.
+// tokenFalls looks only at the time before a server can have lost its counter. Tokens of acquires that overlap have no order.
 func tokenFalls(h *history.History) bool {
 	var highest int64
+	atCall := map[int64]int64{}
 	for _, e := range h.Events {
 		switch {
 		case e.Fault != nil && slices.Contains(e.Fault.Effects, history.EndsNode):
 			return false
+		case e.Kind == history.Call:
+			atCall[e.Op] = highest
 		case e.Kind != history.Return || e.Do != history.Acquire || e.Result != history.OK:
-		case e.Token < highest:
+		case e.Token < atCall[e.Op]:
 			return true
 		default:
-			highest = e.Token
+			highest = max(highest, e.Token)
 		}
 	}
 	return false

@@ -85,7 +85,7 @@ func (m *meter) follow(r *tally.Result, dir string, jobs []*job) {
 func (m *meter) log() {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	isLong := m.expected == 0 || m.expected > 3*time.Minute
+	isLong := m.expected == 0 || m.expected > 3*time.Minute || m.before.IsRandom()
 	if m.columns > 0 || !isLong || time.Since(m.shown) < 30*time.Second {
 		return
 	}

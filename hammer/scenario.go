@@ -41,7 +41,7 @@ func (c *Call) addWorkers(s *scenario.Scenario, r round) {
 	s.Workload = scenario.Workload{
 		Kind: set.Workload, Discipline: history.ChecksLease, Rounds: 1, For: locks.Duration(r.length), Work: workTimes(set, r.number),
 	}
-	s.Workload.Rivals = !c.isRandom()
+	s.Workload.Rivals = true
 	if c.workload.Size != nil { // its rounds are short, and each needs a write
 		s.Workload.Rounds = max(1, surely*(holdsForAWrite(set)-1)/set.Workers)
 	}

@@ -17,7 +17,7 @@ type Sort struct {
 	ofWorker, ofServer func(*draft) []spec
 }
 
-// The sorts that a machine may lack, whatever its servers are.
+// These sorts do not exist in each world.
 var (
 	WorkerClock = &Sort{Noun: "clock skew of workers", ofWorker: func(d *draft) []spec { return d.skew(spec{Hosts: d.itself()}) }}
 	Toxic       = &Sort{Noun: "toxic of Toxiproxy", ofWorker: (*draft).toxic, ofServer: (*draft).toxic}

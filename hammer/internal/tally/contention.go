@@ -30,7 +30,7 @@ func (c *counter) countContention(n *Counts, absences []Absence) {
 			n.Won++
 			if c.hasBareMajority(c.r.ByGrant[o.ID]) {
 				n.Bare++
-				n.LastBare = o.Ret.T
+				n.BareAt = append(n.BareAt, o.Ret.T)
 			}
 		case !taken.meets(o.Call.T, o.Ret.T):
 			n.Wasted++

@@ -159,8 +159,8 @@ type Counts struct {
 	Wasted int `json:"unwon,omitempty"`
 	// Bare counts those of Won that had only a bare majority of the servers.
 	Bare int `json:"bare_majorities,omitempty"`
-	// LastBare is the time of the last one in a single run.
-	LastBare time.Duration `json:"-"`
+	// BareAt has their times in a single run.
+	BareAt []time.Duration `json:"-"`
 	// WrongWrites counts the writes that undid others, or broke a rule of the workload. Damage counts the findings
 	// about wrong data. Such a finding can also be a write that has raised the counter again.
 	WrongWrites int `json:"wrong_writes,omitempty"`
