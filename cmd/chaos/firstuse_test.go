@@ -89,7 +89,7 @@ func TestInitSuite(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	installed(t, "chaos", dir, "init", "suite").expect(t, results.ExitExpected, "wrote suite.yaml", "next: chaos run suite.yaml")
-	installed(t, "chaos", dir, "run", "suite.yaml", "--on", "sim").expect(t, results.ExitExpected, "4 of 4 tests passed")
+	installed(t, "chaos", dir, "run", "suite.yaml", "--on", "sim").expect(t, results.ExitExpected, "5 of 5 tests passed")
 }
 
 func TestReleasesHaveTheVersionOfTheProgram(t *testing.T) {
