@@ -105,7 +105,7 @@ func (c *Call) randomJobs(number int) []*job {
 	return jobs
 }
 
-// playRandom plays all rounds. On real servers, it also ends when the time is up.
+// playRandom runs the rounds of random faults. On real servers, it starts no round that would end after --for.
 func (c *Call) playRandom(ctx context.Context, batch runner.Batch, meter *meter) error {
 	if batch.Around != nil {
 		return c.simulateRandom(ctx, batch, meter)
@@ -188,7 +188,7 @@ func (j *job) repeatOnDisk(ctx context.Context, batch runner.Batch) (err error) 
 	return errors.Join(runAndCheck(ctx, batch, []*job{j}), j.savePage(batch.Dir))
 }
 
-// simulate runs and counts a job without any file. The same seed gives a saved run the same history.
+// simulate runs a job in memory, and sets its counts. With the same seed, repeatOnDisk records the same history.
 func (j *job) simulate(batch runner.Batch, seed int64) {
 	h := new(history.History)
 	run := runner.Run{Name: j.key.String(), World: batch.WorldName, Scenario: j.scenario, Guard: j.key.Guard, Seed: seed, Keep: h}

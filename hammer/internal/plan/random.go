@@ -149,7 +149,7 @@ func (m Mix) faultsOf(machine string, all Machines, on Target) (drawn [][]spec) 
 	return drawn
 }
 
-// Sample returns a fault of a sort for the first worker and the first server, to ask a world whether it has that sort.
+// Sample returns example faults of this sort. The caller uses them to check that the servers can run the sort.
 func (s *Sort) Sample(t Times, all Machines, on Target) (specs []faults.Spec) {
 	for machine, write := range map[string]func(*draft) []spec{all.Workers[0]: s.ofWorker, all.Servers[0]: s.ofServer} {
 		if write != nil {

@@ -131,8 +131,8 @@ func (d *draft) lateMessages() []spec {
 	return d.lasting(d.onLinks(s))
 }
 
-// lateCommand lets other commands overtake one, as a proxy or a second connection does. That happens several times in
-// a row, because it matters only if the command arrives within a certain hold.
+// lateCommand delays one lock command, so that later ones overtake it. A late command does harm only if it arrives
+// while its worker has the lock again. That is rare, so the fault repeats several times.
 func (d *draft) lateCommand() (parts []spec) {
 	const times, gap = 6, 100 * time.Millisecond
 	s := spec{Kind: "hold", Direction: string(cluster.Requests)}
@@ -190,7 +190,7 @@ func (d *draft) killWorker() []spec {
 	return d.now(spec{Kind: "kill-host", Hosts: d.itself(), Replace: true})
 }
 
-// skew sets a wall clock forward or back, and later right again.
+// skew moves a wall clock forward or back, and corrects it at the end of the fault.
 func (d *draft) skew(s spec) []spec {
 	s.Kind = "clock-jump"
 	s.By = duration(oneOf[time.Duration](d.rng, 1, -1) * anyMagnitude(d.rng, d.times.TTL/4, 4*d.times.TTL))

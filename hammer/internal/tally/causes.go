@@ -131,7 +131,7 @@ func (c *counter) faultsBetween(from, to time.Duration) []*fault {
 	return all
 }
 
-// activeWords returns a further sentence without its full stop, or "".
+// activeWords returns ". Active faults: …" to append to a sentence, or "" if no fault was active.
 func (c *counter) activeWords(from, to time.Duration) string {
 	const most = 3
 	var nouns []string

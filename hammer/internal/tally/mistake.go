@@ -31,7 +31,7 @@ type Mistake struct {
 // Redsync says whether a lock is that library.
 type Redsync int
 
-// A hasty redsync has settings that shorten its wait for a server.
+// HastyRedsync is redsync with fail_fast, context_timeout or its own read_timeout.
 const (
 	NoRedsync Redsync = iota
 	StockRedsync
