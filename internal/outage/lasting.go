@@ -150,7 +150,8 @@ func (m *Meter) slower(fault Period, x Lasting) float64 {
 	return float64(each) / float64(usualFor(len(m.acquires)))
 }
 
-// workersAway counts the workers that one server left without an answer for half of a fault, even if they came back.
+// workersAway counts the workers that one server left without the lock for half of a fault, even if they came back.
+// Refusals are no service here: a new master refuses everybody until its copy of the lock expires.
 func (m *Meter) workersAway(fault Period) (n int) {
 	if m.r.Quorum() > 1 { // such a wait is how a lock with votes crawls
 		return 0
@@ -158,7 +159,7 @@ func (m *Meter) workersAway(fault Period) (n int) {
 	for worker := range m.acquires {
 		served, longest := fault.From, time.Duration(0)
 		for _, o := range m.acquiresSince(worker, fault.From) {
-			if isServed := o.Result() == history.OK || o.Result() == history.Refused; isServed && served < fault.To {
+			if o.Result() == history.OK && served < fault.To {
 				longest = max(longest, min(o.Ret.T, fault.To)-served)
 				served = o.Ret.T
 			}
