@@ -138,6 +138,9 @@ func lostBy(r *facts.Run, t *facts.Tenure) string {
 	if r.FailsOver() {
 		node = "" // replicas follow the clock of their master
 	}
+	if meetsJump(r, node, facts.Earliest(e), facts.Pos(e)) && !facts.By(e, t.Host) {
+		return CauseEarlyExpiry
+	}
 	jumped := func(t *facts.Tenure) bool {
 		return r.LastOf(facts.ClockFaults, facts.Pos(t.Set), facts.Pos(t.End), node) != nil
 	}

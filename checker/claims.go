@@ -70,7 +70,7 @@ func (d *detector) falseLease(g *facts.Grant, late time.Duration) {
 		if o.Call.Do == history.Check && o.Ret.Validity == 0 && d.r.History.Header.Discipline != history.ChecksLease {
 			continue // a host that does not check its lease may ignore the remaining time
 		}
-		if o.Call.Do != history.Check && meetsJump(d.r, facts.Pos(o.Call), facts.Pos(o.Ret)) {
+		if o.Call.Do != history.Check && meetsJump(d.r, "", facts.Pos(o.Call), facts.Pos(o.Ret)) {
 			break
 		}
 		said, end := assumedLease(d.r, g, o), d.r.LeaseAt(g, facts.Pos(o.Ret))
@@ -89,13 +89,14 @@ func (d *detector) falseLease(g *facts.Grant, late time.Duration) {
 }
 
 // meetsJump reports whether the clock of a real server was set between two positions. The record then has the end of a
-// lease by one clock, and its start by the other.
-func meetsJump(r *facts.Run, from, to int64) bool {
+// lease by one clock, and its start by the other, or it lacks an expiry. If node is "", each server counts.
+func meetsJump(r *facts.Run, node string, from, to int64) bool {
 	h := r.History.Header
 	return h.World != "sim" && !h.Stepped && slices.ContainsFunc(r.Faults, func(f *facts.Fault) bool {
 		isJump := f.Does(history.ShiftsClock) && f.Start != nil && f.Start.Fault.By != 0
 		isUnderWay := len(f.Steps) == 1 // the history is cut off
-		return isJump && (isUnderWay || f.Acted(r, from, to))
+		isThere := node == "" || slices.Contains(f.Targets, node)
+		return isJump && isThere && (isUnderWay || f.Acted(r, from, to))
 	})
 }
 
@@ -229,7 +230,7 @@ func tooLong(r *facts.Run, t *facts.Tenure) *history.Event {
 		if i+1 < len(t.Terms) && !answered(t, e, t.Terms[i+1]) {
 			until = min(until, t.Terms[i+1].T)
 		}
-		if until-e.T > r.Tolerance.LongLease && (e.Change.Until == 0 || !meetsJump(r, facts.Earliest(e), facts.Pos(e))) {
+		if until-e.T > r.Tolerance.LongLease && (e.Change.Until == 0 || !meetsJump(r, "", facts.Earliest(e), facts.Pos(e))) {
 			return e
 		}
 	}

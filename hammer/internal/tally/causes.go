@@ -69,8 +69,6 @@ func (c *counter) whyTwoLeases(p pair) *plan.Kind {
 	switch {
 	case f.Cause == checker.CauseStaleMessage:
 		return LateCommand
-	case f.Blame == checker.BlameLibrary && c.isBlurred(f.At):
-		return EarlyExpiry
 	case f.Blame == checker.BlameLibrary:
 		return ClientBug
 	case f.Cause == checker.CauseEarlyExpiry:

@@ -10,7 +10,6 @@ import (
 	"lockchaos/checker/facts"
 	"lockchaos/history"
 	"lockchaos/internal/duration"
-	"lockchaos/scenario"
 )
 
 // Mistake fails a call, unless the user accepts it. It is a finding that the checker blames on the client, or two
@@ -66,7 +65,7 @@ const recurs = 3
 func (c *counter) countMistakes(n *Counts) {
 	excused := map[string]int{}
 	for _, f := range c.Verdict.Findings {
-		if c.mayFollowFaults(f) || c.isBlurred(f.At) {
+		if c.mayFollowFaults(f) {
 			continue
 		}
 		m := c.mistakeOf(f)
@@ -119,14 +118,6 @@ func (c *counter) mayFollowFaults(f checker.Finding) bool {
 		from -= failover
 	}
 	return c.isRandom && slices.Contains(waits, f.ID) && len(c.faultsBetween(from, f.At+f.Lasted)) > 0
-}
-
-// isBlurred reports whether we were setting the clock of a real server at a time. Its record may then lack an expiry.
-func (c *counter) isBlurred(at time.Duration) bool {
-	return c.History.Header.World != scenario.Simulation && slices.ContainsFunc(c.r.Faults, func(f *facts.Fault) bool {
-		isJump := f.Does(history.ShiftsClock) && f.Start != nil
-		return isJump && f.Start.T <= at && at <= c.r.TimeOf(f.Until(c.r))+c.r.Tolerance.Delay
-	})
 }
 
 // isEndedSession reports whether a client only relied on a session that its servers ended around a fault. A session
