@@ -78,29 +78,29 @@ func (c *Call) finish(dir string, why error) (done bool, err error) {
 // saveCounts saves the result so far, so that a call that is killed leaves one.
 func (c *Call) saveCounts(dir string) error {
 	c.result.Unfinished = "it has not ended"
-	return c.saveAs(dir, File, "json", "")
+	return c.saveAs(dir, File, "json")
 }
 
 func (c *Call) save(dir string) error {
 	unsaved := c.savePicture(dir)
-	if err := errors.Join(c.saveAs(dir, File, "json", ""), unsaved); err != nil {
+	if err := errors.Join(c.saveAs(dir, File, "json"), unsaved); err != nil {
 		return err
 	}
-	if err := c.saveAs(dir, Page, "html", "."); err != nil {
+	if err := c.saveAs(dir, Page, "html"); err != nil {
 		return err
 	}
 	return results.SaveBytes(dir, tally.Plots, []byte(answer.Figure(c.result)))
 }
 
-func (c *Call) saveAs(dir, file, format, links string) error {
+func (c *Call) saveAs(dir, file, format string) error {
 	var text bytes.Buffer
-	if err := c.Write(&text, format, links, 0); err != nil {
+	if err := c.Write(&text, format, dir, 0); err != nil {
 		return err
 	}
 	return results.SaveBytes(dir, file, text.Bytes())
 }
 
-// savePicture saves Porcupine's picture of the first violation in the run that the answer tells.
+// savePicture saves Porcupine's own page for the run that the answer tells. It shows two holders, or else a wrong write.
 func (c *Call) savePicture(dir string) error {
 	_, first := c.result.FirstIncident()
 	if first == nil {
@@ -110,13 +110,14 @@ func (c *Call) savePicture(dir string) error {
 	if err != nil {
 		return err
 	}
-	property := oracle.PropertyWork
-	if first.Lost > 0 {
-		property = oracle.PropertyResource
+	for _, property := range []string{oracle.PropertyWork, oracle.PropertyMutex, oracle.PropertyResource} {
+		var text bytes.Buffer
+		if c.result.HasPicture, err = oracle.Visualise(h, property, oracle.Limits{}, &text); err != nil {
+			return err
+		}
+		if c.result.HasPicture {
+			return results.SaveBytes(dir, tally.Picture, text.Bytes())
+		}
 	}
-	var text bytes.Buffer
-	if c.result.HasPicture, err = oracle.Visualise(h, property, oracle.Limits{}, &text); !c.result.HasPicture || err != nil {
-		return err
-	}
-	return results.SaveBytes(dir, tally.Picture, text.Bytes())
+	return nil
 }

@@ -21,14 +21,13 @@ import (
 	"lockchaos/results"
 )
 
-// example is the folder of a default call of 02f24b42 on real servers. readmeCall has only the result of the call
-// that the README shows.
+// example has the call on real servers that the README shows. released has a call of 02f24b42, with its unguarded runs.
 const (
-	example    = "../results/example"
-	readmeCall = "testdata/readme"
+	example  = "testdata/readme"
+	released = "testdata/02f24b42"
 )
 
-func saved(t *testing.T) *Call { return loaded(t, readmeCall) }
+func saved(t *testing.T) *Call { return loaded(t, example) }
 
 func loaded(t *testing.T, dir string) *Call {
 	t.Helper()
@@ -49,7 +48,7 @@ func written(t *testing.T, c *Call, format, dir string) string {
 }
 
 func countedAgain(t *testing.T, key results.Key) *tally.Counts {
-	h, err := history.Open(results.HistoryPath(filepath.Join(example, key.Path())))
+	h, err := history.Open(results.HistoryPath(filepath.Join(released, key.Path())))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -64,11 +63,14 @@ func countedAgain(t *testing.T, key results.Key) *tally.Counts {
 	return counts
 }
 
-// The histories of the example still give its counts of two holders and of wrong writes.
-func TestTheExampleIsJudgedAgain(t *testing.T) {
+// The histories of an earlier release still give its counts of two holders and of wrong writes.
+func TestAReleasedCallIsJudgedAgain(t *testing.T) {
 	testtier.In(t, testtier.Main)
 	t.Parallel()
-	for _, row := range loaded(t, example).result.Rows {
+	for _, row := range loaded(t, released).result.Rows {
+		if row.Guarded {
+			continue
+		}
 		key := results.Key{Scenario: row.Series + "/hammer", Guard: row.Guard}
 		var again tally.Counts
 		for key.Trial = 1; key.Trial <= row.Runs; key.Trial++ {
@@ -82,24 +84,11 @@ func TestTheExampleIsJudgedAgain(t *testing.T) {
 
 func TestTheReadmeShowsARealCall(t *testing.T) {
 	c := saved(t)
-	text := said(t, c)
+	text := written(t, c, "terminal", "")
 	golden.Check(t, "../docs/lost-updates.svg", answer.Figure(c.result))
-	told, _, _ := strings.Cut(text, "\nFirst lost update")
+	told, _, _ := strings.Cut(text, "\npage: ")
 	if readme, err := os.ReadFile("../README.md"); err != nil || !strings.Contains(string(readme), told) {
 		t.Errorf("README.md lacks the answer of the example (%v):\n%s", err, told)
-	}
-}
-
-func TestTheLinksOfTheExampleLeadSomewhere(t *testing.T) {
-	page := written(t, loaded(t, example), "html", ".")
-	links := regexp.MustCompile(`href="([^"]*)"`).FindAllStringSubmatch(page, -1)
-	if len(links) == 0 || links[0][1] != "./"+tally.Picture || strings.Contains(page, "<script") {
-		t.Fatalf("the first link must lead to Porcupine's picture, and the page must have no script: %v", links)
-	}
-	for _, link := range links {
-		if _, err := os.Stat(filepath.Join(example, link[1])); err != nil {
-			t.Error(err)
-		}
 	}
 }
 
@@ -108,7 +97,7 @@ func TestTheAnswerFollowsFromItsTable(t *testing.T) {
 	long := &tally.Problem{Words: strings.Repeat("many words ", 40)}
 	for says, change := range map[string]func(*tally.Row){
 		"Guard the data with a version number":      func(*tally.Row) {},
-		"This machine was busy in 9 of 12 runs":     func(row *tally.Row) { row.Disturbed = 1 },
+		"This machine was busy in 9 of":             func(row *tally.Row) { row.Disturbed = 1 },
 		"Do not rely on a version number":           func(row *tally.Row) { row.Wrong = long },
 		"gives no reason to trust one Redis":        func(row *tally.Row) { row.Gap = long },
 		"version number untested untested untested": func(row *tally.Row) { row.Wrong, row.Data = nil, oracle.AnswerUnknown },
@@ -152,13 +141,13 @@ func TestThePageMarksEachWrongWrite(t *testing.T) {
 	for _, row := range c.result.Rows {
 		wrong += row.WrongWrites
 	}
-	_, plots, _ := strings.Cut(page, "<h2>The whole run</h2>")
-	plots, incidents, _ := strings.Cut(plots, "<h2>Incidents</h2>")
+	_, plots, _ := strings.Cut(page, "<h2>The whole test</h2>")
+	plots, incidents, _ := strings.Cut(plots, "<h2>The evidence for each cell</h2>")
 	if rings := strings.Count(plots, `class="harm"`); rings != wrong || wrong == 0 {
 		t.Errorf("%d rings for %d wrong writes", rings, wrong)
 	}
-	if !strings.Contains(incidents, ">lease ends<") || !strings.Contains(page, "A try of redsync may take 150ms") || strings.Contains(page, "href=") {
-		t.Error("the page lacks the end of a lease or a setting, or needs another file")
+	if !strings.Contains(incidents, ">lease ends<") || !strings.Contains(page, "A try of redsync may take 150ms") {
+		t.Error("the page lacks the end of a lease or a setting")
 	}
 }
 
@@ -175,9 +164,9 @@ func TestTextOfAFileStaysText(t *testing.T) {
 		x := &row.Examples[0]
 		x.Story, x.Run, x.Timeline.Lanes[0].Worker, x.Timeline.Fault.Kind = markup, "../../"+markup, markup, markup
 	}
-	for _, format := range []string{"html", "markdown", "terminal"} {
+	for _, format := range []string{"html", "markdown", "comment", "verbose"} {
 		text := written(t, c, format, ".")
-		hasMarkup := format != "terminal" && regexp.MustCompile(`[^\\]<img`).MatchString(text)
+		hasMarkup := format != "verbose" && regexp.MustCompile(`[^\\]<img`).MatchString(text)
 		if hasMarkup || strings.Contains(text, "\x1b") || strings.Contains(text, "../") {
 			t.Errorf("the format %s passes markup, a control character, or a link out of its folder", format)
 		}

@@ -18,6 +18,7 @@ import (
 //
 // The end of ctx ends the workers, and their round still counts. After an error, done says whether there is an answer.
 func (c *Call) Run(ctx context.Context, batch runner.Batch, progress io.Writer, columns int) (done bool, err error) {
+	c.Dir = batch.Dir
 	if err := c.fitToWorld(batch); err != nil {
 		return false, err
 	}

@@ -176,6 +176,7 @@ func TestRandomFlags(t *testing.T) {
 			}
 			checkOutages(t, c, runs)
 			checkEvidence(t, c, dir)
+			checkPage(t, dir)
 		})
 	}
 }

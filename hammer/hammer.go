@@ -6,9 +6,11 @@
 package hammer
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"io"
+	"path/filepath"
 	"runtime"
 	"slices"
 	"time"
@@ -18,6 +20,7 @@ import (
 	"lockchaos/hammer/internal/tally"
 	"lockchaos/internal/column"
 	"lockchaos/internal/input"
+	"lockchaos/internal/versions"
 	"lockchaos/results"
 	"lockchaos/runner"
 	"lockchaos/workloads"
@@ -35,6 +38,9 @@ const NeverBack = tally.NeverBack
 
 // Call is first a plan, and after Run also its result.
 type Call struct {
+	// Dir is the folder of the saved runs, from which the page takes its evidence. Run sets it.
+	Dir string
+
 	result   *tally.Result
 	workload workload.Workload
 	guards   []string
@@ -184,24 +190,27 @@ func (c *Call) Batch() (batch runner.Batch, needed []string) {
 	return batch, needed
 }
 
-// Write writes the result in the format terminal, html, markdown or json. dir is the folder of the call as
-// the reader sees it, or "" for a page without links. columns is the width of a terminal, or 0.
+// Write writes the result in the format terminal, verbose, comment, markdown, html or json. dir is the folder of the
+// call as the reader sees it, or "". columns is the width of a terminal, or 0.
 func (c *Call) Write(w io.Writer, format, dir string, columns int) error {
+	const widest = 80
 	switch format {
-	case "terminal":
-		return answer.Terminal(w, c.result, dir, columns)
-	case "html":
-		return answer.HTML(w, c.result, dir)
-	case "markdown":
-		return answer.Markdown(w, c.result)
 	case "json":
 		return json.NewEncoder(w).Encode(c.result)
+	case "html":
+		return answer.Of(c.result, answer.Place{Runs: cmp.Or(c.Dir, dir)}).HTML(w)
+	case "terminal", "verbose":
+		return answer.Of(c.result, answer.Place{Page: filepath.Join(dir, Page)}).Write(w, format, min(cmp.Or(columns, widest), widest))
 	}
-	return fmt.Errorf("unknown format %q", format)
+	return answer.Of(c.result, answer.Place{}).Write(w, format, 0)
 }
 
 // Describe returns the hammer in the shape of all results, with a check for each lock and guard, and for each mistake.
-func (c *Call) Describe() *results.Result { return c.result.Describe() }
+func (c *Call) Describe() *results.Result {
+	d := c.result.Describe()
+	d.Decision, d.Table, d.Program = answer.Decision(c.result), answer.Cells(c.result), versions.Commit(c.result.Machine)
+	return d
+}
 
 // UnmarshalJSON reads File. Only Write and Describe work afterwards.
 func (c *Call) UnmarshalJSON(text []byte) error {

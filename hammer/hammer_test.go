@@ -75,7 +75,7 @@ func simulated(t *testing.T, o Options, change func(*sim.Cluster, cluster.Spec) 
 func said(t testing.TB, c *Call) string {
 	t.Helper()
 	var text strings.Builder
-	if err := c.Write(&text, "terminal", "DIR", 0); err != nil {
+	if err := c.Write(&text, "verbose", "DIR", 0); err != nil {
 		t.Fatal(err)
 	}
 	return text.String()
@@ -426,7 +426,7 @@ func TestASabotagedFenceFails(t *testing.T) {
 	c, _ := simulated(t, options(5*time.Second, "pause", "single"), func(c *sim.Cluster, _ cluster.Spec) runner.Cluster {
 		return risingTokens{c, new(int64)}
 	})
-	expect(t, c, results.ExitUnexpected, "First lost update (one Redis, fenced):", "With one Redis, it did not keep the counter right")
+	expect(t, c, results.ExitUnexpected, "First lost update (one Redis with a fencing token):", "With one Redis, it did not keep the counter right")
 	if checks := c.Describe().Checks; checks[0].Status != results.Passed || checks[1].Status != results.Failed || checks[1].Run == "" {
 		t.Errorf("%+v", checks)
 	}
@@ -601,8 +601,8 @@ func TestTheMeterCountsAHistoryWhileItGrows(t *testing.T) {
 			t.Errorf("expected %s:\n%s", step.want, &screen)
 		}
 	}
-	if !strings.HasPrefix(screen.String(), "\r\x1b[8A") {
-		t.Errorf("the meter does not write over its eight lines: %q", &screen)
+	if !strings.HasPrefix(screen.String(), "\r\x1b[10A") {
+		t.Errorf("the meter does not write over its ten lines: %q", &screen)
 	}
 }
 

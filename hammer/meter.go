@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -14,8 +15,11 @@ import (
 	"sync"
 	"time"
 
+	"lockchaos/faults"
 	"lockchaos/hammer/internal/answer"
+	"lockchaos/hammer/internal/plan"
 	"lockchaos/hammer/internal/tally"
+	"lockchaos/history"
 	"lockchaos/report/clean"
 	"lockchaos/results"
 )
@@ -96,7 +100,7 @@ func (m *meter) log() {
 			begun++
 		}
 	}
-	fmt.Fprintln(m.to, answer.Progress(&m.before, begun, len(m.tails), time.Since(m.began)))
+	fmt.Fprintln(m.to, answer.Progress(&m.before, begun, len(m.tails), time.Since(m.began), m.fault()))
 }
 
 func (m *meter) forget() {
@@ -137,7 +141,18 @@ func (m *meter) draw() {
 		now.Rows[i].Value += t.value
 		now.Rows[i].Refused += t.refused
 	}
-	m.replace(answer.SoFar(&now, m.expected, time.Since(m.began), m.columns))
+	m.replace(answer.SoFar(&now, m.expected, time.Since(m.began), m.fault(), m.columns))
+}
+
+// fault names the latest fault of the first run that has had one, or returns "". The other runs get the same faults.
+func (m *meter) fault() string {
+	for _, i := range slices.Sorted(maps.Keys(m.tails)) {
+		t := m.tails[i]
+		if t.read(); t.fault != "" {
+			return t.fault
+		}
+	}
+	return ""
 }
 
 // replace writes text over the lines that the meter wrote last.
@@ -158,6 +173,7 @@ type tail struct {
 
 	added, value int64
 	refused      int
+	fault        string // the noun of the latest one
 }
 
 func (t *tail) read() {
@@ -191,5 +207,13 @@ func (t *tail) count(line []byte) {
 		_ = json.Unmarshal(line, &e) // the recorder has written it
 		t.added++
 		t.value = e.Value
+	case has(`"kind":"fault"`) && has(`"step":"start"`):
+		var e struct{ Fault history.FaultStep }
+		_ = json.Unmarshal(line, &e) // as above
+		k, _ := faults.Find(e.Fault.Name)
+		t.fault = k.Noun
+		if staged := plan.Find(e.Fault.Row); staged != nil && staged != plan.Random {
+			t.fault = staged.Row
+		}
 	}
 }

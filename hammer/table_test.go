@@ -66,7 +66,7 @@ func TestTheTableAtAUsersSettings(t *testing.T) {
 		"replicas lag for a long lease":    {"lagging-crash", "sentinel", func(o *Options) { o.TTL, o.Workers = time.Minute, 2 }, 0, []string{"replicas lag broke 2 of 2"}},
 		"a split leaves one worker":        {"partition", "single", func(*Options) {}, 0, []string{"splits 4 of 5 down"}},
 		"redsync crawls": {"server-pause", "redlock", func(o *Options) { o.TTL, o.Work = 8*time.Second, "200ms" }, 0,
-			[]string{"× slower", "stretch one hold to 6.8 s, from the --work of 0.2 s"}},
+			[]string{"× slower", "stretch one hold to 6.8 s (--work: 0.2 s)"}},
 		"a lock that renews":        {"pause,crash", "single:watchdog=true", func(o *Options) { o.Work = "1500ms" }, 0, []string{"paused broke", "dies down"}},
 		"no work fits into a lease": {"pause", "single", func(o *Options) { o.Work = "1500ms" }, 2, []string{"--work outlasted each lease of 1 s"}},
 		"tokens catch up by luck": {"restart", "single", func(o *Options) { o.Workload, o.Guards = "payment", []string{"fence"} }, 0,
@@ -89,7 +89,7 @@ func TestARowOfRedlockHasItsCondition(t *testing.T) {
 	o := unguarded("restart,minority-restart", "redlock:tries=1")
 	o.Workers, o.Rest = 10, 0
 	c, _ := simulated(t, o, nil)
-	expect(t, c, results.ExitExpected, "holder has all servers held holder has a bare majority broke", "A bare majority is 3 of 5 servers")
+	expect(t, c, results.ExitExpected, "holder has all servers held holder has a bare majority broke", "had a bare majority, 3 of 5")
 	if row := c.result.Rows[0]; row.Bare == 0 || row.Bare >= row.Won {
 		t.Errorf("%d of %d holders had a bare majority", row.Bare, row.Won)
 	}

@@ -3,14 +3,11 @@ package report
 import (
 	"cmp"
 	"fmt"
-	"io"
 	"slices"
 	"strings"
 
 	"lockchaos/checker"
-	"lockchaos/internal/markdown"
 	"lockchaos/internal/plural"
-	"lockchaos/internal/prose"
 	"lockchaos/report/clean"
 	"lockchaos/report/stats"
 	"lockchaos/results"
@@ -203,79 +200,6 @@ func (c *Change) Note() string {
 		return fmt.Sprintf("not significant: p = %.2g alone, but with this many tests it can be chance", c.P)
 	}
 	return fmt.Sprintf("the change of the rate is not significant (Fisher's exact test, p = %.2g)", c.P)
-}
-
-// Terminal writes the differences for a terminal.
-func (x *Comparison) Terminal(w io.Writer) error {
-	var s strings.Builder
-	x.terminal(&s)
-	for _, p := range x.Parts {
-		fmt.Fprintf(&s, "\n%s: ", clean.Line(prose.Titled(p.Title), maxWords))
-		p.terminal(&s)
-	}
-	_, err := io.WriteString(w, clean.Text(s.String()))
-	return err
-}
-
-func (x *Comparison) terminal(s *strings.Builder) {
-	fmt.Fprintf(s, "%s\n\nbefore: %s\nafter:  %s\n\n", x.Headline(), x.A, x.B)
-	for _, line := range x.CauseLines() {
-		fmt.Fprintln(s, line)
-	}
-	for _, c := range x.Changed {
-		fmt.Fprintf(s, "%s × %s, %s\n", clean.Line(c.System, maxWords), clean.Line(c.Guard, maxWords), clean.Line(c.Column, maxWords))
-		fmt.Fprintf(s, "  before: %s\n  after:  %s\n", c.A.Story(), c.B.Story())
-		if says := c.Note(); says != "" {
-			fmt.Fprintf(s, "  %s\n", says)
-		}
-		s.WriteByte('\n')
-	}
-	if notes := x.Notes(); notes != "" {
-		fmt.Fprintln(s, notes)
-	}
-}
-
-// Markdown writes the differences as a table for a pull-request comment.
-func (x *Comparison) Markdown(w io.Writer) error {
-	var s strings.Builder
-	fmt.Fprintf(&s, "## Lock chaos: a comparison of two %s\n\n**%s**\n\n- **Earlier result**: %s\n- **Later result**: %s\n\n", x.Sides(), md(x.Headline()), md(x.A), md(x.B))
-	x.markdown(&s)
-	for _, p := range x.Parts {
-		fmt.Fprintf(&s, "\n**In %s**: %s\n\n", md(prose.Titled(p.Title)), md(p.Headline()))
-		p.markdown(&s)
-	}
-	_, err := io.WriteString(w, s.String())
-	return err
-}
-
-func (x *Comparison) markdown(s *strings.Builder) {
-	const room = 1000 // for the notes below the table
-	lines := x.CauseLines()
-	for i, line := range lines {
-		if s.Len()+len(md(line)) > MaxMarkdown-room {
-			fmt.Fprintf(s, "- and %d more\n", len(lines)-i)
-			break
-		}
-		fmt.Fprintf(s, "- %s\n", md(line))
-	}
-	if len(x.Changed) > 0 {
-		s.WriteString(markdown.Head("lock system", "guard", "fault", "before", "after", "more than chance?"))
-	}
-	for i, c := range x.Changed {
-		says := md(c.Note())
-		if c.Significant || c.New() {
-			says = "**" + says + "**"
-		}
-		row := markdown.Row(md(c.System), md(c.Guard), md(c.Column), md(c.A.Story()), md(c.B.Story()), says)
-		if s.Len()+len(row) > MaxMarkdown-room {
-			fmt.Fprintf(s, "\n*%s left out, because the report would be too long.*\n", count(len(x.Changed)-i, "test"))
-			break
-		}
-		s.WriteString(row)
-	}
-	if notes := x.Notes(); notes != "" {
-		fmt.Fprintf(s, "\n%s\n", md(strings.ReplaceAll(notes, "\n", " ")))
-	}
 }
 
 // Change compares one cell of two sets of runs.

@@ -6,13 +6,14 @@ import (
 	"strings"
 
 	"lockchaos/checker"
+	"lockchaos/internal/document"
 	"lockchaos/internal/markdown"
 	"lockchaos/report/clean"
 )
 
 // MaxMarkdown is the maximum size of a Markdown report, in bytes. GitHub allows 65,536 characters
 // in a comment.
-const MaxMarkdown = 60_000
+const MaxMarkdown = document.MaxMarkdown
 
 // maxWords is the maximum length of an external text in a report, in characters.
 const maxWords = 600

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"lockchaos/internal/markdown"
 	"lockchaos/internal/program"
 	"lockchaos/internal/prose"
 	"lockchaos/report/clean"
@@ -114,7 +115,11 @@ func (o Overview) Terminal(w io.Writer, width int) error {
 }
 
 func markdownLine(title string, r *results.Result) string {
-	return fmt.Sprintf("**%s**: %s. %s", StatusWord(r.Status()), md(title), md(AnswerWords(r)))
+	answer := md(AnswerWords(r))
+	if r.Decision != "" && r.Complete {
+		answer = markdown.Text(r.Decision)
+	}
+	return fmt.Sprintf("**%s**: %s. %s", StatusWord(r.Status()), md(title), answer)
 }
 
 // Comment writes at most ten lines: the answer, the parts that did not pass with their failures, and the

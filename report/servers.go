@@ -1,26 +1,18 @@
 package report
 
 import (
-	"maps"
-	"regexp"
 	"slices"
 	"strings"
-)
 
-// serverVersion matches "Valkey server v=8.0.1", which a program prints, and "valkey 8.0.1", which
-// describes a plain server.
-var serverVersion = regexp.MustCompile(`\b([A-Za-z]+) (?:server v=|v?)(\d+\.\d+\.\d+)`)
+	"lockchaos/internal/versions"
+)
 
 // serversOf returns the name and version of each server of a run.
 func serversOf(t *RunSummary) (all []string) {
 	if t.Manifest == nil || t.World == "sim" {
 		return nil
 	}
-	all = slices.Sorted(maps.Values(t.Manifest.Machine.Services))
-	for _, m := range serverVersion.FindAllStringSubmatch(t.Manifest.Machine.Redis, -1) {
-		all = appendNew(all, strings.ToUpper(m[1][:1])+m[1][1:]+" "+m[2])
-	}
-	return all
+	return versions.Servers(t.Manifest.Machine)
 }
 
 // serverLine returns a line that names the real servers of the runs, or "".

@@ -50,6 +50,8 @@ type Result struct {
 	World   string    `json:"world,omitempty"`
 	Shard   *Shard    `json:"shard,omitempty"`
 	Started time.Time `json:"started,omitzero"`
+	// Commit is that of the user's repository, if the call began in one.
+	Commit string `json:"commit,omitempty"`
 	// Call has the arguments of chaos that repeat a search, a comparison or a part of a suite.
 	Call []string `json:"call,omitempty"`
 
@@ -71,6 +73,11 @@ type Result struct {
 	Cells []Check `json:"-"`
 	// Locks has the locks of a hammer. The name of each check, rate and outage begins with one of them.
 	Locks []string `json:"-"`
+	// Decision begins the answer of a hammer or a comparison, in whole sentences.
+	Decision string `json:"-"`
+	// Table has the cells of a hammer, and Program the commit of chaos that has run it.
+	Table   []Cell `json:"-"`
+	Program string `json:"-"`
 
 	// Parts are the scenarios, searches and comparisons of a suite. Elsewhere lists those of other shards.
 	Parts     []*Result `json:"parts,omitempty"`
@@ -101,6 +108,9 @@ type Check struct {
 	// Disturbed is set for a Known check that a busy machine may have caused.
 	Disturbed bool `json:"-"`
 }
+
+// Cell is one cell of the table of a hammer. Tone is its class on a page.
+type Cell struct{ Lock, Row, Text, Tone string }
 
 // Rate says how often one kind of fault broke one lock.
 type Rate struct {

@@ -7,7 +7,6 @@ package versus
 
 import (
 	"encoding/json"
-	"fmt"
 	"io"
 	"slices"
 	"time"
@@ -100,21 +99,11 @@ func (c *Comparison) Sample(bubble func(func()), part results.Shard, out io.Writ
 // endings has the ending of the saved page for each format.
 var endings = map[string]string{"terminal": ".txt", "html": ".html", "markdown": ".md", "json": ".json"}
 
-// Write writes the result in the format terminal, verbose, html, markdown or json. verbose is terminal with all
+// Write writes the result in the format terminal, verbose, comment, markdown, html or json. verbose is terminal with all
 // tables, and html draws the runs in Dir. columns is the width of a terminal, or 0.
 func (c *Comparison) Write(w io.Writer, format string, columns int) error {
-	switch format {
-	case "terminal", "verbose":
-		return c.answer.Terminal(w, columns, format == "verbose")
-	case "html":
-		c.answer.Dir = c.Dir
-		return c.answer.HTML(w)
-	case "markdown":
-		return c.answer.Markdown(w)
-	case "json":
-		return c.answer.JSON(w)
-	}
-	return fmt.Errorf("unknown format %q", format)
+	c.answer.Dir = c.Dir
+	return c.answer.Write(w, format, columns)
 }
 
 // ExitCode is 0 if every cell has a proved answer, even if this answer is two holders. A figure that a busy

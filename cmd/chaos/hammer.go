@@ -122,7 +122,7 @@ func (f *hammerFlags) command() *cobra.Command {
 	f.remote.add(flags)
 	f.ownRedis.add(flags)
 	flags.IntVar(&f.jobs, "jobs", 0, "how many runs use real servers at once (default: up to five for each processor)")
-	flags.StringVar(&f.output, "format", "terminal", "the format of the output: terminal, html, markdown or json")
+	flags.StringVar(&f.output, "format", "terminal", "the format of the output: terminal, comment, html, markdown or json")
 	flags.StringVar(&f.results, "results", results.DefaultRoot, "the directory in which to save the results")
 	call.AddInto(flags, &f.into)
 	return withLockHint(cmd)
@@ -206,12 +206,10 @@ func (f hammerFlags) show(ctx context.Context, c *hammer.Call, batch runner.Batc
 		return exit.Usage(err)
 	}
 	if _, isRefused := errors.AsType[*exit.Error](context.Cause(ctx)); done && !isRefused {
-		dir := batch.Dir
-		if f.output != "terminal" { // other formats allow no further line, and have no place for links to lead from
-			dir = ""
+		if f.output != "terminal" { // other formats allow no further line
 			fmt.Fprintln(progress, "page:", filepath.Join(batch.Dir, hammer.Page))
 		}
-		err = errors.Join(err, c.Write(out, f.output, dir, show.Columns(out)))
+		err = errors.Join(err, c.Write(out, f.output, batch.Dir, show.Columns(out)))
 		offerFailure(progress, batch.Dir, c.Describe())
 	}
 	switch {

@@ -94,7 +94,7 @@ func reportCommand() *cobra.Command {
 	cmd.Flags().StringVarP(&file, "output", "o", "", "the file to write to; a name that ends in .zip saves a failure file (default: standard output)")
 	cmd.Flags().StringArrayVar(&include, "include", nil, "with -o FILE.zip: also pack this file or folder, because your own lock needs it; may be repeated")
 	cmd.Flags().StringVar(&incident, "incident", "", "with -o FILE.zip and a run of hammer: save only the failure under this fault, such as partition (default: one zip file for each kind of failure)")
-	cmd.Flags().BoolVarP(&verbose, "verbose", "v", false, "for a result of explore, show every cause with all its commands; for a result of versus, show all tables")
+	cmd.Flags().BoolVarP(&verbose, "verbose", "v", false, "for a result of explore, show every cause with all its commands; for a result of hammer or versus, show all tables and notes")
 	cmd.Flags().Bool("trend", false, "write an HTML page that shows how the results in a directory have changed over time")
 	return cmd
 }

@@ -38,7 +38,7 @@ type versusFlags struct {
 	sample  string // the part of the seeds that this child process simulates
 }
 
-var versusFormats = []string{"html", "json", "markdown", "terminal"}
+var versusFormats = []string{"comment", "html", "json", "markdown", "terminal"}
 
 func newVersusFlags() *versusFlags {
 	return &versusFlags{runFlags: runFlags{trials: 1, format: "terminal"}, options: versus.Defaults()}
@@ -119,7 +119,7 @@ func (f *versusFlags) command() *cobra.Command {
 	flags.StringVar(&f.on, "on", scenario.Local, worldHelp)
 	f.remote.add(flags)
 	flags.IntVar(&f.jobs, "jobs", 0, "how many runs use real servers at once (default: depends on the processors, the locks and --ttl)")
-	flags.StringVar(&f.output, "format", "terminal", "the format of the output: terminal, html, markdown or json; the last three are always saved as files too")
+	flags.StringVar(&f.output, "format", "terminal", "the format of the output: terminal, comment, html, markdown or json; the last three are always saved as files too")
 	flags.StringVar(&f.results, "results", results.DefaultRoot, "the directory in which to save the results")
 	flags.BoolVarP(&f.verbose, "verbose", "v", false, "print all tables, steps and settings, and a line for each run; chaos report -v prints the same tables later")
 	flags.BoolVar(&s.KeepRuns, "keep-runs", false, "with --on sim: save every run, not only those that the page shows")

@@ -169,7 +169,7 @@ func (k Course) draw(c *canvas) {
 	if k.To > (10 * time.Minute).Seconds() {
 		unit, name = 60, "min"
 	}
-	for _, t := range roundValues(k.From/unit, k.To/unit, 8, 0.01) {
+	for _, t := range roundValues(k.From/unit, k.To/unit, min(8, int(k.Width/70)), 0.01) {
 		c.tag("path", "d", fmt.Sprintf("M%s %sv4", px(k.x(t*unit)), px(bottom)), "class", "ask")
 		c.text(k.x(t*unit), bottom+15, "mute mid", number(t, 2)+" "+name)
 	}

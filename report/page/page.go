@@ -16,6 +16,7 @@ import (
 
 	"lockchaos/checker"
 	"lockchaos/checker/timeline"
+	"lockchaos/internal/document"
 	"lockchaos/internal/program"
 	"lockchaos/report"
 	"lockchaos/report/clean"
@@ -24,7 +25,7 @@ import (
 	"lockchaos/results"
 )
 
-//go:embed page.tmpl search.tmpl batch.tmpl compare.tmpl overview.tmpl page.css
+//go:embed page.tmpl search.tmpl batch.tmpl overview.tmpl page.css
 var files embed.FS
 
 var tmpl = sync.OnceValue(func() *template.Template {
@@ -34,7 +35,7 @@ var tmpl = sync.OnceValue(func() *template.Template {
 		"verdict": report.Verdict, "unranked": report.NoRanking, "said": said, "fault": fault, "trial": trial, "world": report.WorldWords,
 		"status": report.StatusWord, "answer": report.AnswerWords, "tone": Tone, "join": func(list []string) string { return strings.Join(list, ", ") },
 		"sequence": func(steps []sequence.Step) template.HTML { return template.HTML(drawing.Sequence(steps)) },
-	}).ParseFS(files, "page.tmpl", "search.tmpl", "batch.tmpl", "compare.tmpl", "overview.tmpl"))
+	}).ParseFS(files, "page.tmpl", "search.tmpl", "batch.tmpl", "overview.tmpl"))
 })
 
 // File is the name of the page in a directory of results.
@@ -335,13 +336,11 @@ func CSS() string {
 	if err != nil {
 		panic(err) // cannot happen: the file is embedded
 	}
-	return string(b) + drawing.CSS
+	return document.BaseCSS + string(b) + drawing.CSS
 }
 
 // Compare renders two sets of runs side by side.
-func Compare(w io.Writer, x *report.Comparison) error {
-	return tmpl().ExecuteTemplate(w, "compare.tmpl", x)
-}
+func Compare(w io.Writer, x *report.Comparison) error { return x.HTML(w) }
 
 // WriteRun renders one run as a part of another page. That page must include the style sheet CSS.
 func WriteRun(w io.Writer, t *report.RunSummary) error {

@@ -28,8 +28,8 @@ type Traits struct {
 	read func(text []byte) (*results.Result, error)
 }
 
-// answer writes the format terminal, verbose, markdown or html. dir is the folder of the result as the reader sees
-// it, and columns is the width of a terminal, or 0.
+// answer writes the format terminal, verbose, comment, markdown or html. dir is the folder of the result, and
+// columns is the width of a terminal, or 0.
 type answer = func(w io.Writer, format, dir string, columns int) error
 
 // table has one entry for each kind. A folder without result.json gets the first kind whose file it has. The
@@ -66,14 +66,9 @@ func answerOfHammer(r *results.Result) (answer, error) {
 	if !Ended(r) {
 		return nil, nil
 	}
-	var c hammer.Call
+	c := hammer.Call{Dir: r.Dir}
 	if err := results.Load(r.Dir, hammer.File, &c); err != nil {
 		return nil, err
 	}
-	return func(w io.Writer, format, dir string, columns int) error {
-		if format == "verbose" {
-			format = "terminal"
-		}
-		return c.Write(w, format, dir, columns)
-	}, nil
+	return c.Write, nil
 }

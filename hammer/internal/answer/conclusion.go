@@ -27,7 +27,7 @@ func (t table) conclusion() []string {
 	case t.r.Unfinished != "":
 		return []string{"The test did not finish (" + t.r.Unfinished + "), so it gives no advice."}
 	}
-	all := slices.Concat([]string{t.onLockAlone(), t.ranking(), t.onGuards(), t.onAvailability()}, t.onBadGuards(), t.onSettings())
+	all := []string{joined(t.onLockAlone(), t.ranking(), t.onGuards()), t.onAvailability(), t.onWrongGuards(), t.onNoFailover()}
 	return slices.DeleteFunc(all, func(p string) bool { return p == "" })
 }
 
@@ -194,23 +194,29 @@ func (t table) onGuards() string {
 	return ""
 }
 
-// onBadGuards has a paragraph for each guard that was wrong or stuck.
-func (t table) onBadGuards() (all []string) {
+// onWrongGuards has a sentence for each guard that let the data go wrong.
+func (t table) onWrongGuards() (words string) {
 	for _, g := range t.guards() {
-		var wrong, stuck []*tally.Row
+		wrong := slices.DeleteFunc(rowsLike(g, t.locks), func(row *tally.Row) bool { return !row.Guarded || row.Wrong == nil })
+		if len(wrong) > 0 {
+			words = joined(words, fmt.Sprintf("Do not rely on %s. With %s, it did not keep the %s right.", t.guardNoun(g), locksIn(wrong), dataName(t.r)))
+		}
+	}
+	return words
+}
+
+// onStuckFences has a paragraph for each guard that stayed right, but got stuck.
+func (t table) onStuckFences() (all []string) {
+	for _, g := range t.guards() {
+		rows := rowsLike(g, t.locks)
+		var stuck []*tally.Row
 		var after tally.Cell
-		for _, row := range rowsLike(g, t.locks) {
-			if row.Guarded && row.Wrong != nil {
-				wrong = append(wrong, row)
-			}
+		for _, row := range rows {
 			if fences := row.StuckFences(); len(fences) > 0 {
 				stuck, after = append(stuck, row), append(after, fences...)
 			}
 		}
-		switch {
-		case wrong != nil:
-			all = append(all, fmt.Sprintf("Do not rely on %s. With %s, it did not keep the %s right.", t.guardNoun(g), locksIn(wrong), dataName(t.r)))
-		case stuck != nil:
+		if stuck != nil && !slices.ContainsFunc(rows, func(row *tally.Row) bool { return row.Wrong != nil }) {
 			all = append(all, fmt.Sprintf("The fencing token kept the %s right, but got stuck with %s: new tokens were too low, so the database refused every worker. "+
 				"That happened after %s. To repair it, raise the token counter above the last accepted token: see docs/fencing.md.", dataName(t.r), locksIn(stuck), nouns(after)))
 		}
@@ -262,53 +268,16 @@ func (t table) onSettings() (all []string) {
 	return all
 }
 
-// meanings explains each outcome that the table has.
-func (t table) meanings() (all []string) {
-	if !t.r.HasTrials() {
-		return nil
-	}
-	if t.r.IsRandom() {
-		return t.randomMeanings()
-	}
-	down, stuck := "down: nobody could work until we repaired the fault.", "stuck: nobody could work, even after we repaired the fault."
-	if t.r.Staging != nil {
-		down, stuck = "down: your server took no writes at the end.", "stuck: your server took writes, but the workers did not resume."
-	}
-	for _, m := range []struct {
-		outcome tally.Outcome
-		words   string
-	}{
-		{tally.Broke, "broke: two workers had the lock."},
-		{tally.Held, "held: only one worker had the lock, and the work went on."},
-		{tally.Back, "back in: the work stopped, and each worker had service again within that time."},
-		{tally.PartlyDown, "N of M down: that many workers had no service until we repaired the fault."},
-		{tally.Slow, "N× slower: each job took that much longer until we repaired the fault."},
-		{tally.Down, down},
-		{tally.Stuck, stuck},
-	} {
-		isShown := func(l *tally.Lock) bool {
-			isInCell := slices.ContainsFunc(append(t.r.Kinds(), tally.Failover), func(k *plan.Kind) bool { return l.Cell(k).Worst() == m.outcome })
-			return isInCell || m.outcome == tally.Stuck && slices.ContainsFunc(l.Rows, (*tally.Row).IsStuck)
-		}
-		if slices.ContainsFunc(t.locks, isShown) {
-			all = append(all, m.words)
-		}
-	}
-	if kinds := t.r.Kinds(); slices.Contains(kinds, plan.MinorityRestart) || slices.Contains(kinds, plan.MinorityClock) {
-		all = append(all, "bare majority: the holder got the lock while we cut it off from a minority.")
-	}
-	return all
-}
-
-// untested gives each reason why tries are untested once, with its locks and faults.
-func (t table) untested() (all []string) {
+// untested gives each reason why tries are untested once, with its locks and faults. It has either the cells that are
+// untested as a whole, or the others.
+func (t table) untested(asAWhole bool) (all []string) {
 	locks := map[string][]string{}
 	for _, l := range t.locks {
 		faults := map[string][]string{}
 		for _, k := range t.r.Kinds() {
 			tries := l.Cell(k)
 			hasUntested := len(tries.With(tally.Untested)) > 0 || tries.Worst() == tally.Untested
-			if !t.r.HasTrials() || !l.Applies(k) || !hasUntested || l.Unseen != nil {
+			if !t.r.HasTrials() || !l.Applies(k) || !hasUntested || l.Unseen != nil || asAWhole != (tries.Worst() == tally.Untested) {
 				continue
 			}
 			faults[tries.Explain()] = append(faults[tries.Explain()], k.Name)
@@ -320,7 +289,7 @@ func (t table) untested() (all []string) {
 	for _, why := range slices.Sorted(maps.Keys(locks)) {
 		all = append(all, fmt.Sprintf("Some tries with %s do not count: %s.", plural.List(locks[why], "and"), why))
 	}
-	return append(all, t.spoilt()...)
+	return all
 }
 
 // reach says what the table stands for.
@@ -336,5 +305,5 @@ func (t table) reach() string {
 	case len(t.r.Kinds()) == 0:
 		return "No fault was injected, so this does not prove safety."
 	}
-	return "Each fault was aimed at a lock holder. A good result is no proof of safety."
+	return "Staged faults are no proof of safety. --faults random finds what nobody staged."
 }

@@ -36,14 +36,7 @@ func (t table) conditions() []string {
 		all = append(all, "The --work can outlast the lease. Unless the lock renews it, that worker then works beside the next holder, without any fault. "+
 			"Our workers check their lease and skip the write, so the table does not count that.")
 	}
-	all = append(all, t.byValue(t.slowerTry)...)
-	if all == nil {
-		return nil
-	}
-	for i := range all {
-		all[i] = "- " + all[i]
-	}
-	return append([]string{"These settings decide cells:"}, all...)
+	return slices.Concat(all, t.byValue(t.slowerTry), []string{onAddedTokens(t.r)}, t.onBareMajorities())
 }
 
 // byValue joins the locks that have the same sentence. The sentence has a %s for their names, or is "".
@@ -68,15 +61,15 @@ func downAfter(l *tally.Lock) string {
 	case column.StockDownAfter:
 		return "Down-after is " + duration.Exact(l.DownAfter) + " for %s, as in stock Redis. No failover is faster."
 	}
-	return "Down-after is " + duration.Exact(l.DownAfter) + " for %s (stock: " + duration.Exact(column.StockDownAfter) + "). No failover is faster, so pass yours as --down-after."
+	return "Down-after is " + duration.Exact(l.DownAfter) + " for %s (stock: " + duration.Exact(column.StockDownAfter) + "). Pass yours as --down-after."
 }
 
 func persistence(l *tally.Lock) string {
 	switch l.Persistence {
 	case cluster.PersistNone:
-		return "Persistence is none for %s (stock Redis takes snapshots). So a dead server loses its lock and its tokens: see --persistence."
+		return "Persistence is none for %s (stock: snapshots). See --persistence."
 	case cluster.PersistEverySec, cluster.PersistAlways:
-		return "Persistence is " + l.Persistence + " for %s (stock Redis takes snapshots)."
+		return "Persistence is " + l.Persistence + " for %s (stock: snapshots)."
 	}
 	return ""
 }
@@ -98,11 +91,11 @@ func (t table) stretchedHold() []string {
 	case s.MostWork > hold:
 		length = "at least " + length
 	}
-	words := fmt.Sprintf("To show a second holder, we stretch one hold to %s, from the --work of %s.", length, workOf(s))
+	words := fmt.Sprintf("To show two holders, we stretch one hold to %s (--work: %s).", length, workOf(s))
 	if t.r.Method < tally.Method {
 		return []string{words + " An earlier release counted that hold as work, so outages may be longer."}
 	}
-	return []string{words + " Separate tries measure each outage, without that."}
+	return []string{words}
 }
 
 func workOf(s tally.Settings) string {
@@ -120,8 +113,7 @@ func (t table) onBareMajorities() (all []string) {
 			bare, grants = bare+row.Bare, grants+row.Won
 		}
 		if l.Voters > 0 && grants > 0 {
-			all = append(all, fmt.Sprintf("A bare majority is %d of %d servers. Workers that ask at once can cause one without any fault: with %s, %d of %s had one.",
-				l.Voters/2+1, l.Voters, l.Name, bare, plural.Count(grants, "such holder")))
+			all = append(all, fmt.Sprintf("Without a fault, %d of %s of %s had a bare majority, %d of %d.", bare, plural.Count(grants, "holder"), l.Name, l.Voters/2+1, l.Voters))
 		}
 	}
 	return all

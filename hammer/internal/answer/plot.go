@@ -8,14 +8,14 @@ import (
 
 	"lockchaos/hammer/internal/plan"
 	"lockchaos/hammer/internal/tally"
-	"lockchaos/internal/plural"
+	"lockchaos/internal/document"
 	"lockchaos/report/drawing"
 )
 
-// The widths of a plot and of a timeline, in pixels.
+// The widths of a plot and of a timeline, in pixels. A phone shows both whole.
 const (
-	plotWide = 590.0
-	lineWide = 2 * plotWide
+	plotWide = 400.0
+	lineWide = 470.0
 )
 
 // scales are the ends of the axes, which all plots of a page share.
@@ -90,9 +90,6 @@ func course(r *tally.Result, row *tally.Row, p *tally.Plot, most scales) drawing
 	k := drawing.Course{Title: nameOf(row), Width: plotWide, To: most.seconds, Panels: []drawing.Panel{
 		data, {Name: writes(r) + " a second", Height: 46, Most: most.rate, Curves: []drawing.Curve{{Points: rates(p)}}},
 	}}
-	if p == &row.Plot {
-		k.Remark = plural.Count(row.WrongWrites, "wrong write")
-	}
 	if len(p.Waits.Quantiles) > 0 {
 		k.Panels = append(k.Panels, drawing.Panel{
 			Name: "time to get the lock: median and p99", Height: 76, IsTime: true, Least: most.leastWait, Most: most.mostWait,
@@ -145,6 +142,30 @@ func courses(r *tally.Result, rows []*tally.Row, of func(*tally.Row) *tally.Plot
 	return all
 }
 
+// plots has a figure for each guard, with the locks side by side.
+func (t table) plots() (all []document.Block) {
+	add := func(of func(*tally.Row) *tally.Plot, caption string) {
+		for _, g := range t.guards() {
+			figure := document.Figure{Caption: caption}
+			for _, k := range courses(t.r, rowsLike(g, t.locks), of) {
+				figure.Pictures = append(figure.Pictures, document.Picture{SVG: k.SVG()})
+			}
+			all = append(all, figure)
+		}
+	}
+	key := plotKey(t.r) + " The time to get the lock runs from a worker's first try to its grant. Its median is solid, and its 99th percentile dashed. All plots have the same scales."
+	if t.r.Rounds > 1 {
+		key += " Each round starts with new servers, and the plots add the rounds up."
+	}
+	all = document.Paragraphs(document.Aside, key)
+	if bands := legend(t.r); bands != nil {
+		all = append(all, document.Figure{Pictures: []document.Picture{{SVG: drawing.Legend(bands, lineWide)}}})
+	}
+	add(wholePlot, "")
+	add(firstPlot, "The whole test has too many faults to draw them. This is its first round.")
+	return all
+}
+
 // Figure returns the plots of the first lock as a complete SVG file.
 func Figure(r *tally.Result) string {
 	return drawing.Sheet(heading(r), plotKey(r), courses(r, r.Locks()[0].Rows, wholePlot), legend(r))
@@ -155,13 +176,16 @@ func plotKey(r *tally.Result) string {
 }
 
 // timeline draws who had the lock around an incident, and below that the value of the resource.
-func timeline(r *tally.Result, x tally.Incident) drawing.Course {
+func timeline(r *tally.Result, x *tally.Exhibit) drawing.Course {
 	t := x.Timeline
 	at := func(ms int64) float64 { return seconds(ms, time.Millisecond) }
 	k := drawing.Course{Width: lineWide, From: at(t.From), To: at(t.To)}
 	if t.Fault != nil && t.Fault.To.Milliseconds() >= t.From {
 		k.Bands = []drawing.Span{spanOf(*t.Fault)}
 		k.Title = k.Bands[0].Name
+	}
+	for i, b := range x.Bands {
+		k.Bands = append(k.Bands, drawing.Span{Name: b.Kind, Colour: i, From: b.From.Seconds(), To: b.To.Seconds()})
 	}
 	for _, lane := range t.Lanes {
 		p := drawing.Panel{Name: lane.Worker, Height: 18}

@@ -45,11 +45,11 @@ func (t table) randomCorner() string {
 func (t table) causes() (all []line) {
 	for _, k := range tally.Causes() {
 		if slices.ContainsFunc(t.locks, func(l *tally.Lock) bool { return l.Incidents(k.Name) > 0 }) {
-			all = append(all, t.line(1, k.Row, func(l *tally.Lock) cell { return causeCell(l, k) }))
+			all = append(all, t.line(1, k.Row, func(l *tally.Lock) cell { return causeCell(l, k).about(k) }))
 		}
 	}
 	if all == nil {
-		all = append(all, t.line(1, "for any cause", func(*tally.Lock) cell { return cell{Text: "none"} }))
+		all = append(all, t.line(1, "for any cause", func(*tally.Lock) cell { return cell{Text: "none", Tone: good} }))
 	}
 	return all
 }
@@ -60,7 +60,7 @@ func causeCell(l *tally.Lock, k *plan.Kind) cell {
 	case n == 0 && !l.Applies(k):
 		return cell{Text: notApplicable}
 	case n == 0:
-		return cell{Text: "none"}
+		return cell{Text: "none", Tone: good}
 	case fewest == nil:
 		return cell{Text: fmt.Sprint(n), Tone: bad}
 	default:
@@ -85,7 +85,7 @@ func (t table) randomMeasures() []line {
 }
 
 func (t table) randomMeanings() []string {
-	all := []string{"A cell counts the incidents in the runs of all guards. Porcupine checked each run."}
+	all := []string{"A cell counts the incidents in the runs of all guards."}
 	if t.isShrunk() {
 		all = append(all, "In brackets: the fewest faults with which a shorter run had the same cause, if we found one.")
 	}
@@ -150,13 +150,10 @@ func (t table) files() (all []string) {
 			}
 		}
 		if files != nil {
-			all = append(all, "- "+strings.Join(files, ", "))
+			all = append(all, strings.Join(files, ", "))
 		}
 	}
-	if all == nil {
-		return nil
-	}
-	return append([]string{"Each cause has a file beside the page, for chaos replay:"}, all...)
+	return all
 }
 
 func (t table) randomReach() string {

@@ -8,6 +8,7 @@ import (
 
 	"lockchaos/hammer/internal/plan"
 	"lockchaos/hammer/internal/tally"
+	"lockchaos/internal/document"
 	"lockchaos/internal/duration"
 	"lockchaos/internal/plural"
 	"lockchaos/internal/program"
@@ -27,7 +28,7 @@ func (t table) service() (all []line) {
 			if !l.Applies(k) {
 				return cell{Text: notApplicable}
 			}
-			return serviceCell(l.Service(k))
+			return serviceCell(l.Service(k)).about(k)
 		}))
 	}
 	if all == nil {
@@ -56,11 +57,11 @@ func between(least, most time.Duration) string {
 }
 
 // comebacks has a paragraph for each failover that kept workers away: what happened, and what fixes it.
-func (t table) comebacks() (all [][]string) {
+func (t table) comebacks() (all []document.Block) {
 	for _, l := range t.locks {
 		for _, k := range t.moves() {
 			if s := l.Service(k); s.NeedsRemedy() {
-				all = append(all, append([]string{t.happened(l, k, s)}, remedy(l.Remedy(k), k, s)...))
+				all = slices.Concat(all, decided(t.happened(l, k, s)), remedy(l.Remedy(k), k, s))
 			}
 		}
 	}
@@ -80,65 +81,53 @@ func (t table) happened(l *tally.Lock, k *plan.Kind, s *tally.Service) string {
 	return words
 }
 
+// longestError is the most characters that an answer quotes from a client or a server.
+const longestError = 160
+
 func said(a tally.Absence) string {
-	return strings.TrimSuffix(clean.Line(a.Error, 2*width), ".") + "."
+	return strings.TrimSuffix(clean.Line(a.Error, longestError), ".") + "."
 }
 
-// codeIndent precedes a line that a user copies.
-const codeIndent = "    "
-
-// codeOf returns "" if a line is prose.
-func codeOf(line string) string {
-	if code, isCode := strings.CutPrefix(line, codeIndent); isCode {
-		return code
-	}
-	return ""
-}
-
-func remedy(m *tally.Remedy, k *plan.Kind, without *tally.Service) []string {
+func remedy(m *tally.Remedy, k *plan.Kind, without *tally.Service) []document.Block {
+	setting := func(words string) []document.Block { return append(decided(words), document.Code{Text: m.Code}) }
 	switch {
 	case m == nil && without.Never == 0:
 		return nil
 	case m == nil:
-		return needs(k)
+		return decided(needs(k))
 	case m.Code == "":
-		return []string{fmt.Sprintf("  %s has no setting against this. %s.", m.Client, m.Otherwise)}
+		return decided(fmt.Sprintf("%s has no setting against this. %s.", m.Client, m.Otherwise))
 	case m.NotRun:
-		return slices.Concat([]string{untriedSetting(m), codeIndent + m.Code}, price(m))
+		return append(setting(untriedSetting(m)), decided(price(m))...)
 	case m.Untested:
-		words := fmt.Sprintf("  %s has a setting against this, but its run did not finish, so it is untested:", m.Client)
-		return slices.Concat([]string{words, codeIndent + m.Code}, price(m))
+		return append(setting(m.Client+" has a setting against this, but its run did not finish, so it is untested:"), decided(price(m))...)
 	case !m.Works(without):
-		return append([]string{fmt.Sprintf("  A run with the setting of %s against this did not help. Your version may lack it.", m.Client)}, needs(k)...)
+		return decided(fmt.Sprintf("A run with the setting of %s against this did not help. Your version may lack it. %s", m.Client, needs(k)))
 	}
-	return slices.Concat([]string{
-		fmt.Sprintf("  To fix it, give %s this setting:", m.Client), codeIndent + m.Code,
-		fmt.Sprintf("  In a run with it, each worker was back after %s.", between(m.With.Least, m.With.Most)),
-	}, price(m), []string{"  To try it with all faults:", codeIndent + "--locks " + program.Quote(m.Lock)})
+	proof := fmt.Sprintf("In a run with it, each worker was back after %s. %s To try it with all faults:", between(m.With.Least, m.With.Most), price(m))
+	return slices.Concat(setting("To fix it, give "+m.Client+" this setting:"), decided(proof), []document.Block{document.Code{Text: "--locks " + program.Quote(m.Lock)}})
 }
 
 func untriedSetting(m *tally.Remedy) string {
 	if m.Guessed {
-		return fmt.Sprintf("  If your lock uses %s, add this setting and repeat the test. For other clients, see docs/managed.md.", m.Client)
+		return fmt.Sprintf("If your lock uses %s, add this setting and repeat the test. For other clients, see docs/managed.md.", m.Client)
 	}
-	return fmt.Sprintf("  Give %s this setting, and repeat the test:", m.Client)
+	return fmt.Sprintf("Give %s this setting, and repeat the test:", m.Client)
 }
 
-func price(m *tally.Remedy) []string {
-	return []string{"  " + strings.Join(append([]string{m.Price}, m.Caveats...), " ")}
-}
+func price(m *tally.Remedy) string { return strings.Join(append([]string{m.Price}, m.Caveats...), " ") }
 
-// needs says what any client must do.
-func needs(k *plan.Kind) []string {
+// needs says what any client must do, or returns "".
+func needs(k *plan.Kind) string {
 	switch k {
 	case plan.Demoted:
-		return []string{"  A client recovers only if it closes a connection that answers READONLY."}
+		return "A client recovers only if it closes a connection that answers READONLY."
 	case plan.Silent:
-		return []string{"  A client recovers only if each command has a timeout, after which it closes the connection."}
+		return "A client recovers only if each command has a timeout, after which it closes the connection."
 	case plan.Dropped:
-		return []string{"  A client recovers only if it connects again, and loads its scripts again."}
+		return "A client recovers only if it connects again, and loads its scripts again."
 	}
-	return nil
+	return ""
 }
 
 // allWorkers explains why a lock has more workers than the heading says.
@@ -180,32 +169,24 @@ func (t table) addressNotes() (all []string) {
 	return append(all, "These servers imitate a managed Redis. No vendor's service was tested.")
 }
 
-// workerTable has the time without service of each worker, for one kind of failover in each row.
-type workerTable struct {
-	Name    string
-	Workers []string
-	Lines   []line
-}
-
-// eachWorker returns a table for each run behind one address.
-func (t table) eachWorker() (all []workerTable) {
+// eachWorker has the time without service of each worker, in a table for each run behind one address.
+func (t table) eachWorker() (all []document.Block) {
 	for _, row := range t.r.Rows {
-		one := workerTable{Name: nameOf(row)}
+		one := document.Table{Groups: make([][]document.Row, 1)}
 		for _, k := range t.moves() {
 			s := row.Service[k.Name]
 			if s == nil {
 				continue
 			}
-			l := line{Label: k.Row}
-			one.Workers = nil
+			l := document.Row{Label: k.Row}
+			one.Columns = nil
 			for _, a := range s.Each {
-				one.Workers, l.Cells = append(one.Workers, a.Worker), append(l.Cells, absenceCell(a))
+				c := absenceCell(a)
+				one.Columns, l.Cells = append(one.Columns, document.Column{Name: a.Worker}), append(l.Cells, document.Cell{Text: c.Text, Tone: c.Tone})
 			}
-			one.Lines = append(one.Lines, l)
+			one.Groups[0] = append(one.Groups[0], l)
 		}
-		if one.Lines != nil {
-			all = append(all, one)
-		}
+		all = append(all, document.Details{Summary: "The time without service of each worker: " + nameOf(row), IsFolded: true, Blocks: []document.Block{one}})
 	}
 	return all
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"lockchaos/hammer/internal/tally"
+	"lockchaos/internal/document"
 	"lockchaos/internal/duration"
 	"lockchaos/internal/plural"
 	"lockchaos/report/clean"
@@ -94,7 +95,7 @@ func inBrackets(said string) string {
 	if said == "" {
 		return ""
 	}
-	return " (" + clean.Line(said, 2*width) + ")"
+	return " (" + clean.Line(said, longestError) + ")"
 }
 
 func (t table) stoppage(row *tally.Row, x tally.Stoppage) string {
@@ -133,18 +134,22 @@ func (t table) failoverCell(l *tally.Lock) cell {
 }
 
 // ends has a paragraph for each lock whose runs did not end well: what a new connection met, and what to do.
-func (t table) ends() (all [][]string) {
+func (t table) ends() (all []document.Block) {
 	for _, l := range t.locks {
-		if end := l.End(); end != nil && t.r.Unfinished == "" {
-			words := t.onEnd(l, end)
-			words[0] = l.Name + ": " + words[0]
-			all = append(all, words)
+		end := l.End()
+		if end == nil || t.r.Unfinished != "" {
+			continue
+		}
+		words, blamesClient := t.onEnd(end)
+		all = append(all, decided(l.Name+": "+words)...)
+		if k := l.FailoverMet(); blamesClient {
+			all = append(all, remedy(l.Remedy(k), k, &tally.Service{Never: 1})...)
 		}
 	}
 	return all
 }
 
-func (t table) onEnd(l *tally.Lock, end *tally.Answer) []string {
+func (t table) onEnd(end *tally.Answer) (words string, blamesClient bool) {
 	const noVerdict = " So this test says nothing about the client. "
 	accepted := ""
 	if slices.Contains(t.r.Accept, tally.NeverBack) {
@@ -152,23 +157,21 @@ func (t table) onEnd(l *tally.Lock, end *tally.Answer) []string {
 	}
 	switch met := "at the end, " + causes[end.Cause] + inBrackets(end.Said) + "."; end.Cause {
 	case tally.Denied:
-		return []string{met + noVerdict + "Check the user and its ACL. If the password expires, keep the new one in --password-file, which chaos reads again at each connect."}
+		return met + noVerdict + "Check the user and its ACL. If the password expires, keep the new one in --password-file, which chaos reads again at each connect.", false
 	case tally.Unreachable:
-		return []string{met + noVerdict + "Check the server and the network. If the failover was still under way, repeat the test with a longer --for."}
+		return met + noVerdict + "Check the server and the network. If the failover was still under way, repeat the test with a longer --for.", false
 	case tally.NoWrites:
-		return []string{met + noVerdict + "Repair that server. If it is a replica, use the address that always leads to the primary. A Sentinel group has no such address: test it without --redis, with --locks sentinel."}
+		return met + noVerdict + "Repair that server. If it is a replica, use the address that always leads to the primary. A Sentinel group has no such address: test it without --redis, with --locks sentinel.", false
 	case tally.Interfered:
-		return []string{"the proxy of chaos interfered" + inBrackets(end.Said) + "." + noVerdict + "docs/managed.md explains each interference."}
+		return "the proxy of chaos interfered" + inBrackets(end.Said) + "." + noVerdict + "docs/managed.md explains each interference.", false
 	case tally.LeftoverKey:
-		return []string{fmt.Sprintf("the server answers, but the key %s has blocked the lock for %s, which is longer than its lease. "+
-			"Let the lock set the key and its expiry in one command, and let no failed holder extend it.", end.Said, duration.Seconds(end.Length))}
+		return fmt.Sprintf("the server answers, but the key %s has blocked the lock for %s, which is longer than its lease. "+
+			"Let the lock set the key and its expiry in one command, and let no failed holder extend it.", end.Said, duration.Seconds(end.Length)), false
 	case tally.OldPrimary:
-		return []string{"the address leads to a new primary, but workers still work on the old one. A new process would be a second holder." + accepted +
-			" No setting of a client helps, because it gets no error. Let your failover close the connections of the old primary, or make it a replica."}
+		return "the address leads to a new primary, but workers still work on the old one. A new process would be a second holder." + accepted +
+			" No setting of a client helps, because it gets no error. Let your failover close the connections of the old primary, or make it a replica.", false
 	}
-	words := []string{"the server answers a new connection, but workers never recovered. So the client is to blame." + accepted}
-	k := l.FailoverMet()
-	return append(words, remedy(l.Remedy(k), k, &tally.Service{Never: 1})...)
+	return "the server answers a new connection, but workers never recovered. So the client is to blame." + accepted, true
 }
 
 func (t table) outage(l *tally.Lock, x tally.Interruption) entry {
@@ -208,7 +211,18 @@ func (t table) overlap(row *tally.Row, x tally.Overlap) string {
 	if x.Rivals > 1 {
 		what += fmt.Sprintf(" %d times within %s", x.Rivals, duration.Seconds(x.Length))
 	}
-	return fmt.Sprintf("Overlap%s %s: %s. %s.", t.of(row.Lock), withGuard(row), what, capital(view{Result: t.r}.Loss(x.Lost)))
+	return fmt.Sprintf("Overlap%s %s: %s. %s.", t.of(row.Lock), withGuard(row), what, capital(t.loss(x.Lost)))
+}
+
+// loss says what an incident has cost.
+func (t table) loss(n int64) string {
+	switch {
+	case n < 0:
+		return "the counter rose by " + fmt.Sprint(-n)
+	case t.r.Settings.IsCounter():
+		return plural.Either(n, "increment lost", "increments lost")
+	}
+	return plural.Count(n, "wrong write")
 }
 
 // watched says when the workers worked, or returns "".
@@ -229,29 +243,41 @@ func (t table) watched() string {
 	return words + ":"
 }
 
-// journal returns watched, and then at most some entries.
-func (t table) journal(most int) (all []string) {
+// journal lists the first entries. The details have all, with the time of each worker.
+func (t table) journal() []document.Block {
+	const most = 20
 	entries, omitted := t.entries(), 0
-	all = append(all, t.watched())
-	for _, e := range entries[:min(most, len(entries))] {
-		all = append(all, "  "+e.Clock()+"  "+e.Words)
+	var first, all []document.Item
+	for i, e := range entries {
+		if i < most {
+			first = append(first, document.Item{Text: e.Clock() + " " + e.Words})
+		}
+		all = append(all, document.Item{Text: e.Clock() + " " + e.Words, Parts: e.Details})
 	}
-	sawNone := !slices.ContainsFunc(t.locks, func(l *tally.Lock) bool { return len(l.Cell(tally.Failover)) > 0 })
-	if t.r.Staging != nil && t.r.HasTrials() && t.r.Unfinished == "" && sawNone {
-		all = append(all, "We saw no failover, so this test says nothing about one.")
+	var notes []string
+	if entries == nil {
+		notes = append(notes, t.watched())
 	}
 	if len(entries) > most {
-		all = append(all, "The page has "+plural.Either(len(entries)-most, "more entry", "more entries")+".")
+		notes = append(notes, "The page has "+plural.Either(len(entries)-most, "more entry", "more entries")+".")
 	}
 	for _, row := range t.r.Rows {
-		if row.Journal != nil {
-			omitted += row.Journal.Omitted
-		}
+		omitted += cmp.Or(row.Journal, new(tally.Journal)).Omitted
 	}
 	if omitted > 0 {
-		all = append(all, fmt.Sprintf("This list had no room for %d later events. The histories of the runs have them.", omitted))
+		notes = append(notes, fmt.Sprintf("This list had no room for %d later events. The histories of the runs have them.", omitted))
 	}
-	return all
+	whole := document.Details{From: document.Page, Summary: "Each entry, with the time of each worker", IsFolded: true, Blocks: []document.Block{document.List{Items: all}}}
+	return append([]document.Block{document.List{Title: t.watched(), Items: first}, whole}, document.Paragraphs(document.Usual, notes...)...)
+}
+
+// onNoFailover returns "" unless a test of the user's own Redis has met no failover.
+func (t table) onNoFailover() string {
+	sawOne := slices.ContainsFunc(t.locks, func(l *tally.Lock) bool { return len(l.Cell(tally.Failover)) > 0 })
+	if t.r.Staging == nil || sawOne {
+		return ""
+	}
+	return "We saw no failover, so this test says nothing about one."
 }
 
 // stagingNotes says what we could not see.

@@ -9,6 +9,7 @@ import (
 	"lockchaos/checker/oracle"
 	"lockchaos/hammer/internal/plan"
 	"lockchaos/hammer/internal/tally"
+	"lockchaos/internal/document"
 	"lockchaos/internal/duration"
 	"lockchaos/internal/outage"
 	"lockchaos/internal/plural"
@@ -24,16 +25,26 @@ type line struct {
 type cell struct {
 	Text  string
 	Count string // how many tries Text stands for, if that is not all
-	Tone  tone
+	Tone  document.Tone
+	// A cell with evidence has the kind of its tries or incidents, or the row of its guard.
+	kind *plan.Kind
+	row  *tally.Row
 }
 
-// tone is a class of the page.
-type tone string
-
 const (
-	bad     tone = "violated"
-	unclear tone = "inconclusive"
+	good    = document.Good
+	costly  = document.Costly
+	bad     = document.Bad
+	unclear = document.Unclear
 )
+
+// about gives a cell the evidence of a kind.
+func (c cell) about(k *plan.Kind) cell {
+	if c.Text != notApplicable {
+		c.kind = k
+	}
+	return c
+}
 
 const (
 	notApplicable = "n/a"
@@ -95,7 +106,7 @@ func (t table) kindLines(of func(*tally.Lock, *plan.Kind) cell) (all []line) {
 	kinds := t.r.Kinds()
 	hasVotes := slices.ContainsFunc(t.locks, func(l *tally.Lock) bool { return l.Voters > 0 })
 	add := func(depth int, label string, k *plan.Kind) {
-		all = append(all, t.line(depth, label, func(l *tally.Lock) cell { return of(l, k) }))
+		all = append(all, t.line(depth, label, func(l *tally.Lock) cell { return of(l, k).about(k) }))
 	}
 	for i, k := range kinds {
 		switch {
@@ -126,7 +137,7 @@ func (t table) faults() (all []line) {
 			isAlwaysShown = k == tally.Unseen
 		}
 		if happened || isAlwaysShown {
-			unplanned = append(unplanned, t.line(2, t.rowOf(k), func(l *tally.Lock) cell { return timesCell(l.Incidents(k.Name)) }))
+			unplanned = append(unplanned, t.line(2, t.rowOf(k), func(l *tally.Lock) cell { return timesCell(l.Incidents(k.Name)).about(k) }))
 		}
 	}
 	if unplanned != nil {
@@ -150,7 +161,7 @@ func (t table) faultCell(l *tally.Lock, k *plan.Kind) cell {
 	}
 	if !t.r.HasTrials() {
 		rate := l.Rate(k)
-		return cell{Text: fmt.Sprintf("broke %d of %d", rate.N, rate.Of), Tone: map[bool]tone{true: bad}[rate.N > 0]}
+		return cell{Text: fmt.Sprintf("broke %d of %d", rate.N, rate.Of), Tone: map[bool]document.Tone{true: bad}[rate.N > 0]}
 	}
 	worst := l.Cell(k).Worst()
 	tries := l.Cell(k).Deciding(worst)
@@ -169,13 +180,15 @@ func (t table) faultCell(l *tally.Lock, k *plan.Kind) cell {
 func (t table) outcomeCell(o tally.Outcome, tries tally.Cell) cell {
 	switch sum := tries.Sum(); o {
 	case tally.Held:
-		return cell{Text: string(o)}
+		return cell{Text: string(o), Tone: good}
 	case tally.Back:
 		return cell{Text: "back in " + duration.Seconds(sum.Longest)}
 	case tally.PartlyDown:
-		return cell{Text: fmt.Sprintf("%d of %d down", sum.WorkersDown, t.r.Settings.Workers), Tone: bad}
+		return cell{Text: fmt.Sprintf("%d of %d down", sum.WorkersDown, t.r.Settings.Workers), Tone: costly}
 	case tally.Slow:
-		return cell{Text: outage.Slowdown(sum.Slower), Tone: bad}
+		return cell{Text: outage.Slowdown(sum.Slower), Tone: costly}
+	case tally.Down:
+		return cell{Text: string(o), Tone: costly}
 	case tally.Untested:
 		return untestedCell
 	}
@@ -184,7 +197,7 @@ func (t table) outcomeCell(o tally.Outcome, tries tally.Cell) cell {
 
 func timesCell(n int) cell {
 	if n == 0 {
-		return cell{Text: "never"}
+		return cell{Text: "never", Tone: good}
 	}
 	return cell{Text: plural.Count(n, "time"), Tone: bad}
 }
@@ -225,7 +238,11 @@ func withGuard(row *tally.Row) string {
 func (t table) data() []line {
 	all := []line{{Label: "Did the " + dataName(t.r) + " stay right?"}}
 	for _, g := range t.guards() {
-		all = append(all, t.guardLine(1, withGuard(g), g, t.dataCell))
+		all = append(all, t.guardLine(1, withGuard(g), g, func(row *tally.Row) cell {
+			c := t.dataCell(row)
+			c.row = row
+			return c
+		}))
 	}
 	return all
 }
@@ -241,11 +258,11 @@ func (t table) dataCell(row *tally.Row) cell {
 	case lacksEvidence:
 		return untestedCell
 	case row.IsStuck():
-		return cell{Text: "yes, stuck", Tone: bad}
+		return cell{Text: "yes, stuck", Tone: costly}
 	case !row.Guarded && row.TwoHolders > 0:
 		return cell{Text: "by luck", Tone: unclear}
 	}
-	return cell{Text: "yes"}
+	return cell{Text: "yes", Tone: good}
 }
 
 // hasFaults is set if the counts of writes mostly measure for how long we left a fault on.
@@ -299,13 +316,7 @@ func speedCell(row *tally.Row) cell {
 // verdicts has only the answers of Porcupine.
 func (t table) verdicts() []line {
 	all := []line{
-		t.line(1, "the lock", func(l *tally.Lock) cell {
-			answer, added := "", int64(0)
-			for _, row := range l.Rows {
-				answer, added = tally.Worse(answer, row.Holders), added+row.Added
-			}
-			return verdictCell(answer, added)
-		}),
+		t.line(1, "the lock: one holder at a time", holdersCell),
 	}
 	for _, g := range t.guards() {
 		all = append(all, t.guardLine(1, "the "+dataName(t.r)+" "+withGuard(g), g, func(row *tally.Row) cell { return verdictCell(row.Data, row.Added) }))
@@ -313,12 +324,20 @@ func (t table) verdicts() []line {
 	return all
 }
 
+func holdersCell(l *tally.Lock) cell {
+	answer, added := "", int64(0)
+	for _, row := range l.Rows {
+		answer, added = tally.Worse(answer, row.Holders), added+row.Added
+	}
+	return verdictCell(answer, added)
+}
+
 func verdictCell(answer string, writes int64) cell {
 	switch {
 	case answer == oracle.AnswerIllegal:
 		return cell{Text: "no", Tone: bad}
 	case answer == oracle.AnswerOK && writes > 0:
-		return cell{Text: "yes"}
+		return cell{Text: "yes", Tone: good}
 	}
 	return cell{Text: noAnswer, Tone: unclear}
 }
@@ -336,9 +355,7 @@ func (t table) outages() []line {
 		case !l.Applies(k):
 			c = cell{Text: notApplicable}
 		case worst == tally.Held:
-			c.Text = "none"
-		case worst == tally.Back:
-			c.Text = duration.Seconds(tries.Longest())
+			c.Text = "no outage"
 		case worst == tally.Down || worst == tally.Stuck:
 			c.Text += " for " + duration.Seconds(tries.Longest())
 		}

@@ -1,4 +1,3 @@
-// Package answer writes the result of a hammer for a terminal, as Markdown and as a page. It judges nothing.
 package answer
 
 import (
@@ -68,7 +67,12 @@ func locksOf(r *tally.Result, fits func(*tally.Row) bool) (names []string) {
 	return names
 }
 
-func nameOf(row *tally.Row) string { return row.Lock + ", " + row.Label }
+func nameOf(row *tally.Row) string { return row.Lock + " " + withGuard(row) }
+
+// joined makes one paragraph of some sentences, which may be empty.
+func joined(sentences ...string) string {
+	return strings.Join(slices.DeleteFunc(slices.Clone(sentences), func(s string) bool { return s == "" }), " ")
+}
 
 // firstIncident tells the first loss, or else the first time that two workers had the lock.
 func firstIncident(r *tally.Result) string {
@@ -89,9 +93,8 @@ func firstIncident(r *tally.Result) string {
 	return what + ": " + x.Story
 }
 
-// problems lists the mistakes and the failures of the rows, the worst first.
-func problems(r *tally.Result) (all []string) {
-	var accepted []string
+// problems lists the mistakes and the failures of the rows, the worst first. Those in accepted do not fail the test.
+func problems(r *tally.Result) (all, accepted []string) {
 	for _, l := range r.Locks() {
 		for _, m := range l.Mistakes() {
 			switch {
@@ -130,7 +133,7 @@ func problems(r *tally.Result) (all []string) {
 			accepted = append(accepted, fmt.Sprintf("%s also has the finding %s, which does not fail the test by itself: %s.", l.Name, m.Name, m.Words))
 		}
 	}
-	return slices.DeleteFunc(slices.Concat(all, accepted), seenBefore())
+	return slices.DeleteFunc(all, seenBefore()), slices.DeleteFunc(accepted, seenBefore())
 }
 
 func knownBug(m tally.Mistake) string {
@@ -176,7 +179,9 @@ func notes(r *tally.Result) (all []string) {
 			nouns = nil
 		}
 	}
-	all = append(all, fenceNotes(r)...)
+	if locks := locksOf(r, tableOf(r).caughtUpByLuck); locks != nil {
+		all = append(all, "With "+plural.List(locks, "and")+", tokens fell back, and caught up only by luck. After longer use, the fence could get stuck.")
+	}
 	runs, disturbed := 0, 0
 	for _, row := range r.Rows {
 		runs += row.Runs
@@ -188,12 +193,9 @@ func notes(r *tally.Result) (all []string) {
 	return all
 }
 
-func fenceNotes(r *tally.Result) (all []string) {
-	if locks := locksOf(r, tableOf(r).caughtUpByLuck); locks != nil {
-		all = append(all, "With "+plural.List(locks, "and")+", tokens fell back, and caught up only by luck. After longer use, the fence could get stuck.")
-	}
+func onAddedTokens(r *tally.Result) string {
 	if locks := locksOf(r, func(row *tally.Row) bool { return row.AddedToken }); locks != nil {
-		all = append(all, "The library redsync has no fencing tokens, so chaos issued them for "+plural.List(locks, "and")+".")
+		return "redsync has no fencing tokens, so chaos issued them for " + plural.List(locks, "and") + "."
 	}
-	return all
+	return ""
 }

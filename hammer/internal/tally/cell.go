@@ -22,25 +22,44 @@ type Trials struct {
 	// WorkersDown and Slower are the highest values of the tries. See outage.Lasting.
 	WorkersDown int     `json:"workers_down,omitempty"`
 	Slower      float64 `json:"slower,omitempty"`
-	// Run is the folder of the first try, and Detail what its fault has reported.
+	// Run is the folder of the worst try, or of the first that broke. Detail is what the first fault has reported.
 	Run    string `json:"run"`
 	Detail string `json:"detail,omitempty"`
 }
 
 const mostOutages = 50
 
-// addTrials reports whether the result is new.
-func (c *Counts) addTrials(more Trials) (isNew bool) {
+// addTrials reports whether the counts now refer to the run of the new tries.
+func (c *Counts) addTrials(more Trials) (keep bool) {
 	i := slices.IndexFunc(c.Trials, func(old Trials) bool { return old.Trial == more.Trial })
 	if i < 0 {
 		c.Trials = append(c.Trials, more)
 		return true
 	}
 	c.Trials[i].add(more)
-	return false
+	return c.Trials[i].Run == more.Run
+}
+
+// isWorse compares the number that a cell shows first.
+func (t *Trials) isWorse(other Trials) bool {
+	return cmp.Or(cmp.Compare(t.Slower, other.Slower), t.WorkersDown-other.WorkersDown, cmp.Compare(t.Longest, other.Longest)) > 0
+}
+
+// WorstTries returns the entry that gives a cell its number. The cell must not be empty.
+func (c Cell) WorstTries() Trials {
+	worst := c[0]
+	for _, t := range c {
+		if t.isWorse(worst) {
+			worst = t
+		}
+	}
+	return worst
 }
 
 func (t *Trials) add(more Trials) {
+	if more.Outcome != Broke && more.isWorse(*t) { // an incident is the evidence of a try that broke
+		t.Run = more.Run
+	}
 	t.N += more.N
 	t.Detail = cmp.Or(t.Detail, more.Detail)
 	t.Longest = max(t.Longest, more.Longest)

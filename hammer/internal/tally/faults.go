@@ -15,7 +15,7 @@ type fault struct {
 	kind  *plan.Kind
 	try   int
 	parts []*facts.Fault
-	broke bool // countIncidents sets it
+	broke bool // incidents sets it
 }
 
 // faultsOf returns the tries of the plan, in its order.

@@ -96,19 +96,26 @@ type part struct {
 	pair
 }
 
-// countIncidents sums up the incidents of each kind, and tells those that a row may keep.
-func (c *counter) countIncidents(n *Counts) {
+// incidents returns all of the run in their order, and marks each fault that broke the lock.
+func (c *counter) incidents() []*conflict {
 	all, byGrant := c.conflicts()
 	all = c.addWrongWrites(all, byGrant)
 	slices.SortStableFunc(all, func(a, b *conflict) int { return cmp.Compare(a.from, b.from) })
 	for _, x := range all {
+		if x.fault != nil && x.fault.tookEffect() {
+			x.fault.broke = true
+		}
+	}
+	return all
+}
+
+// countIncidents sums up the incidents of each kind, and tells those that a row may keep.
+func (c *counter) countIncidents(n *Counts) {
+	for _, x := range c.incidents() {
 		kind := x.kind.Name
 		n.Incidents[kind] = Harm{n.Incidents[kind].N + 1, n.Incidents[kind].Lost + x.lost}
 		if x.rival != nil {
 			n.TwoHolders++
-		}
-		if x.fault != nil && x.fault.tookEffect() {
-			x.fault.broke = true
 		}
 		isCounted := x.fault != nil && x.fault.broke && x.fault.seeksTwoHolders()
 		if isCounted {

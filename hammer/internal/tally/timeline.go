@@ -35,16 +35,28 @@ type Lane struct {
 const maxMarks = 400
 
 func (c *counter) timeline(x *conflict, holds []facts.Interval) Timeline {
-	hold := holds[x.first.Index]
-	leaseEnd := c.leaseEnd(x.first, hold)
-	from, to := x.from, max(x.to, leaseEnd)
-	t := Timeline{}
+	leaseEnd := c.leaseEnd(x.first, holds[x.first.Index])
+	shown := period{From: x.from, To: max(x.to, leaseEnd)}
+	var band *Band
 	if x.fault != nil {
-		t.Fault = new(c.band(x.fault))
-		if from-t.Fault.To < c.r.Tolerance.Lockout { // otherwise the incident would be too small to see
-			from = min(from, t.Fault.From)
+		band = new(c.band(x.fault))
+		if shown.From-band.To < c.r.Tolerance.Lockout { // otherwise the incident would be too small to see
+			shown.From = min(shown.From, band.From)
 		}
 	}
+	t := c.timelineOf(shown, holds)
+	t.Fault = band
+	for i := range t.Lanes {
+		if t.Lanes[i].Worker == x.first.Host {
+			t.Lanes[i].LeaseEnd = leaseEnd.Milliseconds()
+		}
+	}
+	return t
+}
+
+// timelineOf shows a period with a margin.
+func (c *counter) timelineOf(p period, holds []facts.Interval) (t Timeline) {
+	from, to := p.From, p.To
 	margin := max((to-from)/8, 100*time.Millisecond)
 	from, to = max(from-margin, 0), to+margin
 	shown := slices.DeleteFunc(slices.Clone(holds), func(s facts.Interval) bool { return s.EndT < from || s.StartT > to })
@@ -52,11 +64,6 @@ func (c *counter) timeline(x *conflict, holds []facts.Interval) Timeline {
 		shown, to = shown[:maxMarks], shown[maxMarks].StartT
 	}
 	t.From, t.To, t.Lanes = from.Milliseconds(), to.Milliseconds(), c.lanes(shown)
-	for i := range t.Lanes {
-		if t.Lanes[i].Worker == x.first.Host {
-			t.Lanes[i].LeaseEnd = leaseEnd.Milliseconds()
-		}
-	}
 	for _, e := range c.r.Ledger {
 		at := c.meter.TimeOfEffect(e)
 		switch ms := at.Milliseconds(); {

@@ -234,14 +234,23 @@ func (c *counter) firstTries() map[*facts.Op]time.Duration {
 	return all
 }
 
-// countTrials adds the result of each try that began, and marks in the plot where the work stood still.
-func (c *counter) countTrials(n *Counts) {
+// tries yields each try that began, with the start of the next one or the end of the run.
+func (c *counter) tries(yield func(*fault, time.Duration) bool) {
 	begun := slices.DeleteFunc(slices.Clone(c.faults), func(f *fault) bool { return !f.wasTried() })
 	for i, f := range begun {
 		end := c.end()
 		if i+1 < len(begun) {
 			end = begun[i+1].parts[0].Steps[0].T
 		}
+		if !yield(f, end) {
+			return
+		}
+	}
+}
+
+// countTrials adds the result of each try, and marks in the plot where the work stood still.
+func (c *counter) countTrials(n *Counts) {
+	for f, end := range c.tries {
 		t, standstill := c.trial(f, end)
 		n.addTrials(t)
 		n.LastTry = Try{f.try, t.Trial}

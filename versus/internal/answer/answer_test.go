@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"errors"
 	"html"
-	"io"
 	"regexp"
 	"strings"
 	"testing"
@@ -45,7 +44,7 @@ func isPaused(c *result.Cell) bool { return c.Row.ID == result.Paused }
 func reloaded(t *testing.T, a *Answer) *Answer {
 	t.Helper()
 	saved := &Answer{Table: new(result.Table)}
-	if err := errors.Join(json.Unmarshal([]byte(written(t, a.JSON)), saved), saved.Link()); err != nil {
+	if err := errors.Join(json.Unmarshal([]byte(written(t, a, "json")), saved), saved.Link()); err != nil {
 		t.Fatal(err)
 	}
 	search.NameRows(saved.Table)
@@ -54,15 +53,16 @@ func reloaded(t *testing.T, a *Answer) *Answer {
 
 func terminal(t *testing.T, a *Answer, verbose bool) string {
 	t.Helper()
-	return strings.ReplaceAll(written(t, func(w io.Writer) error { return a.Terminal(w, 0, verbose) }), program.Name(), "chaos")
+	return strings.ReplaceAll(written(t, a, map[bool]string{false: "terminal", true: "verbose"}[verbose]), program.Name(), "chaos")
 }
 
 // allFormats returns each format as plain words on one line.
 func allFormats(t *testing.T, a *Answer) map[string]string {
 	t.Helper()
 	all := map[string]string{
-		"terminal": terminal(t, a, false), "verbose": terminal(t, a, true), "markdown": strings.ReplaceAll(written(t, a.Markdown), `\`, ""),
-		"page": html.UnescapeString(regexp.MustCompile(`<[^>]*>`).ReplaceAllString(written(t, a.HTML), " ")),
+		"terminal": terminal(t, a, false), "verbose": terminal(t, a, true),
+		"markdown": strings.ReplaceAll(written(t, a, "markdown"), `\`, ""), "comment": strings.ReplaceAll(written(t, a, "comment"), `\`, ""),
+		"page": html.UnescapeString(regexp.MustCompile(`<[^>]*>`).ReplaceAllString(written(t, a, "html"), " ")),
 	}
 	for format, text := range all {
 		all[format] = strings.Join(strings.Fields(text), " ")
@@ -70,10 +70,10 @@ func allFormats(t *testing.T, a *Answer) map[string]string {
 	return all
 }
 
-func written(t *testing.T, write func(io.Writer) error) string {
+func written(t *testing.T, a *Answer, format string) string {
 	t.Helper()
 	var b strings.Builder
-	if err := write(&b); err != nil {
+	if err := a.Write(&b, format, 0); err != nil {
 		t.Fatal(err)
 	}
 	return b.String()

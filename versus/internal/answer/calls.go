@@ -38,6 +38,9 @@ func howOften(t *result.Table) (command string, rows []*result.Row) {
 }
 
 func howOftenWords(rows []*result.Row) string {
+	if rows == nil {
+		return ""
+	}
 	names := each(rows, func(r *result.Row) string { return fmt.Sprintf("%q", r.Title) })
 	return "A YES says that a failure can happen, not how often. For " + plural.List(names, "and") + ", the hammer counts how many faults break each lock under steady work:"
 }

@@ -3,10 +3,8 @@ package answer
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
-	"time"
 
 	"lockchaos/cluster"
 	"lockchaos/internal/plural"
@@ -116,17 +114,3 @@ func Gaps(t *result.Table) (all []Gap) {
 }
 
 func cellName(c *result.Cell) string { return c.Column.Label() + ", " + c.Row.Title }
-
-// versions returns the software and the machine.
-func versions(t *result.Table) string {
-	m := t.Machine
-	all := append([]string{"server " + m.Redis}, slices.Sorted(maps.Values(m.Services))...)
-	if m.Postgres != "" && m.Services[cluster.KindPostgres] == "" {
-		all = append(all, "PostgreSQL "+m.Postgres)
-	}
-	for _, module := range slices.Sorted(maps.Keys(m.Modules)) {
-		parts := strings.Split(module, "/")
-		all = append(all, parts[min(2, len(parts)-1)]+" "+m.Modules[module])
-	}
-	return fmt.Sprintf("%s. %s on %s, %d processors, %s.", strings.Join(all, ", "), strings.TrimSpace("lockchaos "+m.Commit), m.OS, m.CPUs, t.Started.Format(time.DateOnly))
-}

@@ -20,6 +20,9 @@ func Describe(t *result.Table) *results.Result {
 		Kind: results.KindVersus, World: t.World, Started: t.Started, Complete: true, Page: result.Suite + ".html",
 		Answer: strings.Join(each(points[:min(len(points), 2)], point.String), " "),
 	}
+	if len(points) > 0 {
+		r.Decision = points[0].Text
+	}
 	var columns []*column.Column
 	for _, l := range t.Locks {
 		columns = append(columns, &l.Column)

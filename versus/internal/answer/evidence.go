@@ -2,13 +2,13 @@ package answer
 
 import (
 	"fmt"
-	"html/template"
 	"path/filepath"
 	"slices"
 	"strings"
 
 	"lockchaos/checker"
 	"lockchaos/checker/timeline"
+	"lockchaos/internal/document"
 	"lockchaos/report"
 	"lockchaos/report/drawing"
 	"lockchaos/results"
@@ -25,7 +25,7 @@ type evidence struct {
 type shownRun struct {
 	ID, Title, Folder string
 	Stories           []string
-	Timeline          template.HTML
+	Timeline          string
 	Moments           []timeline.Moment
 }
 
@@ -99,15 +99,30 @@ func (e *evidence) add(page, title string) {
 	}
 	e.runs = append(e.runs, shownRun{
 		ID: id, Title: title, Folder: runOf(page), Stories: stories,
-		Timeline: template.HTML(drawing.Timeline(picture, id)), Moments: picture.Moments,
+		Timeline: drawing.Timeline(picture, id), Moments: picture.Moments,
 	})
 }
 
-// link returns the link to a run within the page, or "".
+// runBlocks has each run, folded.
+func (e *evidence) runBlocks() (all blocks) {
+	const key = "w1, w2, … are clients: in a full bar, a client thinks that it has the lock, and a light bar is its lease. n1, n2, … are servers, with the rest of each lease. " +
+		"A dot is a write, and a cross a refusal. The run is saved as "
+	for _, run := range e.runs {
+		moments := each(run.Moments, func(m timeline.Moment) string { return fmt.Sprintf("%d: at %s, %s", m.N, drawing.Time(m.T), m.Words) })
+		all = append(all, document.Details{ID: run.ID, Summary: run.Title, IsFolded: true, Blocks: blocks{
+			document.Paragraph{Text: strings.Join(each(run.Stories, func(story string) string { return story + "." }), " ")},
+			document.Figure{Pictures: []document.Picture{{SVG: run.Timeline}}, Caption: key + run.Folder + ".", IsWide: true},
+			list("", moments...),
+		}})
+	}
+	return all
+}
+
+// link returns the ID of a run within the page, or "".
 func (e *evidence) link(page string) string {
 	for _, run := range e.runs {
 		if run.Folder == runOf(page) {
-			return "#" + run.ID
+			return run.ID
 		}
 	}
 	return ""

@@ -52,7 +52,7 @@ func TestFormatsAgree(t *testing.T) {
 				t.Fatalf("the %s lacks %q at its place", format, words)
 			}
 		}
-		for _, p := range where(advice(a.Table), func(p point) bool { return !p.isDetail || format != "terminal" }) {
+		for _, p := range where(advice(a.Table), func(p point) bool { return !p.isDetail || format != "terminal" && format != "comment" }) {
 			for _, text := range append([]string{p.Text}, p.Items...) {
 				next(text)
 			}
@@ -91,7 +91,7 @@ func TestUsersTextStaysText(t *testing.T) {
 	l := a.Locks[0]
 	a.Command, l.Head, l.Variant = text, text, text
 	l.Cells[0].Remedy = &result.Remedy{Answer: result.OneHolder, Safeguards: []remedy.Remedy{{Title: text, Price: text + "`", Steps: []remedy.Step{{Words: text}}}}}
-	if all := written(t, a.HTML) + written(t, a.Markdown); strings.Contains(strings.ReplaceAll(all, `\<`, ""), "<script>") {
+	if all := written(t, a, "html") + written(t, a, "markdown"); strings.Contains(strings.ReplaceAll(all, `\<`, ""), "<script>") {
 		t.Error(all)
 	}
 	if all := terminal(t, a, true); strings.Contains(all, "\x1b") {
@@ -104,7 +104,7 @@ func TestFewSeedsShowNoRate(t *testing.T) {
 	a.Rows[0].Cells[0].Rate = new(stats.NewRate(1, 1))
 	for seeds, shown := range map[int]bool{20: false, leastSeeds: true} {
 		a.Settings.Seeds = seeds
-		if strings.Contains(written(t, a.HTML), "at a random moment?") != shown {
+		if strings.Contains(written(t, a, "html"), "at a random moment?") != shown {
 			t.Errorf("%d seeds: a rate is shown: %v", seeds, !shown)
 		}
 	}
@@ -133,7 +133,7 @@ func TestStrongerRemedyReplacesTheWeaker(t *testing.T) {
 		r.Rank = n
 		a.Rows[i].Cells[0].Remedy = &result.Remedy{Answer: result.OneHolder, Safeguards: []remedy.Remedy{remedy.NoEviction(), r}}
 	}
-	want := regexp.MustCompile(`B. Wait until 1 .* C. Wait until 2 of 2 replicas have the lock Closes: a server hangs, together with A Replaces: B`)
+	want := regexp.MustCompile(`B. Wait until 1 .* C. Wait until 2 of 2 replicas have the lock - Closes: a server hangs, together with A - Replaces: B`)
 	if text := allFormats(t, a)["terminal"]; !want.MatchString(text) {
 		t.Error(text)
 	}

@@ -72,7 +72,7 @@ func shortGrids(t *result.Table) []Grid {
 	return footnoted(filled(holdersGrid(t), data, outages, cost))
 }
 
-// mainGrids returns the tables of -v. The first ones are those of shortGrids, in full.
+// mainGrids returns those of shortGrids, in full.
 func mainGrids(t *result.Table) []Grid {
 	return filled(holdersGrid(t), dataGrid(t), outageGrid(t), costGrid(t))
 }

@@ -3,11 +3,9 @@ package answer
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"lockchaos/internal/plural"
 	"lockchaos/internal/remedy"
-	"lockchaos/report/clean"
 	"lockchaos/scenario"
 	"lockchaos/versus/internal/result"
 )
@@ -141,16 +139,3 @@ func remaining(l *result.Lock) []string {
 
 // stepsNote stands above the steps of each column.
 const stepsNote = "Take the steps in their order, and stop at the first error. Put your own values in place of names such as " + remedy.MasterName + "."
-
-// withCode passes the plain parts of a text to one function, and those in backticks to another.
-func withCode(text string, plain, code func(string) string) string {
-	parts := strings.Split(clean.Text(text), "`")
-	for i, part := range parts {
-		if i%2 == 0 {
-			parts[i] = plain(part)
-		} else {
-			parts[i] = code(part)
-		}
-	}
-	return strings.Join(parts, "")
-}

@@ -2,7 +2,6 @@ package rounds
 
 import (
 	"context"
-	"io"
 	"strings"
 	"testing"
 
@@ -107,13 +106,13 @@ func (x *trial) gaps() []answer.Gap { return answer.Gaps(x.Table) }
 
 func terminal(t *testing.T, table *trial) string {
 	t.Helper()
-	return written(t, func(w io.Writer) error { return table.Terminal(w, 0, false) })
+	return written(t, table, "terminal")
 }
 
-func written(t *testing.T, write func(io.Writer) error) string {
+func written(t *testing.T, table *trial, format string) string {
 	t.Helper()
 	var b strings.Builder
-	if err := write(&b); err != nil {
+	if err := table.Write(&b, format, 0); err != nil {
 		t.Fatal(err)
 	}
 	return b.String()

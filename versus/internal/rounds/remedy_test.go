@@ -78,7 +78,7 @@ func TestHardenedSaysWhatClosesItsYes(t *testing.T) {
 	if plain, hardened := table.Locks[0], table.Locks[1]; plain.Mended != "" || hardened.Mended != "sentinel:hardened:pause_writes=true" {
 		t.Errorf("%q, %q", plain.Mended, hardened.Mended)
 	}
-	if page := written(t, table.HTML); !strings.Contains(page, "<code>chaos init planned-failover</code>") || !strings.Contains(page, "Price:") {
+	if page := written(t, table, "html"); !strings.Contains(page, "<code>chaos init planned-failover</code>") || !strings.Contains(page, "Price:") {
 		t.Error("the page lacks the steps or their price")
 	}
 }

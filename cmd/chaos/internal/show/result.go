@@ -85,7 +85,7 @@ func VersusFormat(format string, verbose bool) string {
 // reportOfAnswer repeats the answer that the command has printed, if its kind has one.
 func reportOfAnswer(r *results.Result, form rendering) (writer, error) {
 	load := kinds.Of(r.Kind).Answer
-	if load == nil || !slices.Contains([]string{"terminal", "markdown", "html"}, form.Format) {
+	if load == nil || !slices.Contains([]string{"terminal", "comment", "markdown", "html"}, form.Format) {
 		return nil, nil
 	}
 	write, err := load(r)
@@ -94,24 +94,9 @@ func reportOfAnswer(r *results.Result, form rendering) (writer, error) {
 	} else if write == nil {
 		return nil, nil
 	}
-	return func(w io.Writer, base string) error {
-		dir := r.Dir
-		if form.Format == "html" {
-			dir = seenFrom(base, r.Dir)
-		}
-		return write(w, VersusFormat(form.Format, form.Verbose), dir, Columns(w))
+	return func(w io.Writer, _ string) error {
+		return write(w, VersusFormat(form.Format, form.Verbose), r.Dir, Columns(w))
 	}, nil
-}
-
-// seenFrom returns the relative path from base to a folder, or "" if base is "".
-func seenFrom(base, dir string) string {
-	from, errFrom := filepath.Abs(base)
-	to, errTo := filepath.Abs(dir)
-	if base == "" || errFrom != nil || errTo != nil {
-		return ""
-	}
-	path, _ := filepath.Rel(from, to) // two absolute paths always have one
-	return path
 }
 
 // Result writes the report of a result to a file, or to out if file is "". If the result has no data at all, it

@@ -1,0 +1,122 @@
+// Package answer words the result of a hammer. It judges nothing. Of has all that hammer says.
+package answer
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"lockchaos/hammer/internal/tally"
+	"lockchaos/internal/document"
+	"lockchaos/internal/duration"
+	"lockchaos/internal/plural"
+	"lockchaos/internal/versions"
+	"lockchaos/report/drawing"
+)
+
+// Place says where the reader finds more. Each field may be "".
+type Place struct {
+	// Page is the path of the page, for a terminal. Runs is the folder from which a page takes its evidence.
+	Page, Runs string
+}
+
+// Of returns the answer.
+func Of(r *tally.Result, place Place) document.Document {
+	t := tableOf(r)
+	aside := func(texts ...string) []document.Block { return document.Paragraphs(document.Aside, texts...) }
+	from := func(depth document.Depth, summary string, blocks ...[]document.Block) []document.Block {
+		return one(document.Details{From: depth, Summary: summary, Blocks: slices.Concat(blocks...)})
+	}
+	blocks := slices.Concat(
+		document.Paragraphs(document.Usual, heading(r)),
+		t.decision(),
+		one(t.grid(t.corner(), t.blocks()...)),
+		aside(t.shortLegend(), t.onPorcupine()),
+		aside(slices.Concat(t.untested(true), t.spoilt(), notes(r))...),
+		one(document.List{Title: "These settings decide cells:", Items: document.Items(t.conditions()...)}),
+		t.journal(),
+		one(document.List{Title: "Each cause has a file beside the page, for chaos replay:", Items: document.Items(t.files()...)}),
+		from(document.Comment, "Settings and versions", one(document.List{Items: document.Items(t.settings()...)})),
+		one(document.Code{Label: "page", Text: place.Page}),
+		one(document.Code{Label: "repeat", Text: r.Command}),
+		aside(t.reach()),
+		from(document.Full, "What else the test shows",
+			document.Paragraphs(document.Usual, slices.Concat(t.onStuckFences(), t.onSettings(), t.onLostReleases(), t.untested(false), []string{firstIncident(r)})...),
+			one(t.grid("Longest outage", t.outages())),
+			one(t.grid("Porcupine: is it linearizable?", t.verdicts())),
+			t.eachWorker(),
+		),
+		from(document.Full, "The words of the table", one(document.List{Items: document.Items(t.meanings()...)})),
+		from(document.Page, "The whole test", t.plots(), t.counted()),
+		from(document.Page, "The evidence for each cell", t.evidence(place.Runs)),
+		from(document.Page, "How this was measured", aside(t.method()...)),
+	)
+	title := "Workers hammer " + plural.List(names(t.locks, func(*tally.Lock) bool { return true }), "and")
+	return document.Document{Title: title, Blocks: blocks, CSS: drawing.CSS + drawing.CourseCSS + drawing.MoreColoursCSS}
+}
+
+func one(b document.Block) []document.Block { return []document.Block{b} }
+
+func decided(texts ...string) []document.Block { return document.Paragraphs(document.Key, texts...) }
+
+// decision says what is wrong, what follows from the table, and what to do.
+func (t table) decision() (all []document.Block) {
+	failures, accepted := problems(t.r)
+	for _, words := range failures {
+		all = append(all, document.Paragraph{Text: words, Tone: bad})
+	}
+	all = slices.Concat(all, t.ends(), t.comebacks(), decided(t.conclusion()...))
+	if all == nil {
+		all = decided("This test supports no conclusion.")
+	}
+	return append(all, document.Paragraphs(document.Usual, accepted...)...)
+}
+
+// Decision returns the first sentences of the decision, for a list of several results.
+func Decision(r *tally.Result) string {
+	const enough = 400
+	words := ""
+	for _, b := range tableOf(r).decision() {
+		p, isProse := b.(document.Paragraph)
+		if !isProse || strings.HasSuffix(p.Text, ":") || len(words) > enough {
+			break
+		}
+		words = joined(words, p.Text)
+	}
+	return words
+}
+
+// settings has those of the workers, those of each lock, and the versions.
+func (t table) settings() []string {
+	s := t.r.Settings
+	all := []string{fmt.Sprintf("Lease %s, work %s, rest %s, seed %d. A refused worker tries again after about %s.",
+		duration.Exact(s.TTL), workOf(s), duration.Exact(s.Rest), s.Seed, duration.Exact(s.Retry))}
+	for _, l := range t.locks {
+		all = append(all, joined(l.Settings...))
+	}
+	return append(all, versions.Of(t.r.Machine, t.r.Started))
+}
+
+// counted has the counts that the table leaves out.
+func (t table) counted() []document.Block {
+	if !t.hasFaults() {
+		return nil
+	}
+	return append(one(t.grid("Counts", t.writeCounts())),
+		document.Paragraph{Text: "These counts mostly measure for how long each fault lasted, so they do not rank the locks.", Style: document.Aside})
+}
+
+func (t table) method() []string {
+	faults := "A fault counts only if chaos has observed its effect. Toxiproxy, which is built into chaos, delays and cuts the connections of real servers. " +
+		"A stretched hold does not count as work: separate tries measure each outage."
+	if t.r.Staging != nil {
+		faults = "chaos injected no fault. An overlap counts by what the clients told their workers."
+	}
+	return []string{
+		"Each worker takes the lock, checks its lease, reads, works, checks its lease again, writes, and releases the lock. Each lock runs once for each guard, and all runs count.",
+		faults,
+		"Porcupine, a linearizability checker, judges whether one worker at a time had the lock, and whether the values that the workers saw are linearizable. " +
+			"A second oracle, which only sorts the holds, must agree with it.",
+		"A wrong write is one that undid the write of another worker, or broke a rule of the workload.",
+	}
+}

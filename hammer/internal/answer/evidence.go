@@ -1,0 +1,194 @@
+package answer
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+
+	"lockchaos/checker/oracle"
+	"lockchaos/hammer/internal/plan"
+	"lockchaos/hammer/internal/tally"
+	"lockchaos/internal/concurrent"
+	"lockchaos/internal/document"
+	"lockchaos/internal/duration"
+	"lockchaos/internal/lazy"
+	"lockchaos/internal/program"
+	"lockchaos/report/drawing"
+)
+
+// This file gives each cell of the table its evidence: one try, from its saved run.
+
+// witness collects the evidence about one lock.
+type witness struct {
+	table
+	lock *tally.Lock
+	dir  string
+	// open has the run that was read last. A long run takes much memory.
+	open    *tally.Record
+	openRun string
+}
+
+// evidence has a section for each cell, in the order of the table. Without the runs, it has what the result itself keeps.
+func (t table) evidence(dir string) []document.Block {
+	lines := t.wholeLines()
+	sections := map[string]document.Details{}
+	var mu sync.Mutex
+	_ = concurrent.Each(t.locks, func(l *tally.Lock) error { // a missing run is no error
+		w, column := &witness{table: t, lock: l, dir: dir}, slices.Index(t.locks, l)
+		for _, x := range lines {
+			c := x.Cells[column]
+			section := document.Details{ID: t.idOf(column, c), Summary: fmt.Sprintf("%s, %s: %s", l.Name, x.Label, joined(c.Text, c.Count)), Blocks: w.blocksOf(c)}
+			mu.Lock()
+			if _, isKnown := sections[section.ID]; !isKnown {
+				sections[section.ID] = section
+			}
+			mu.Unlock()
+		}
+		return nil
+	})
+	all := document.Paragraphs(document.Aside, "Each cell of the table links to its section here. w1, w2, … are workers, and n1, n2, … are servers. "+
+		"In a timeline, a bar is a hold, and is red if it overlaps another. The fault is shaded. A red ring is a wrong write, and a green cross a refused read or write.")
+	for _, x := range lines {
+		for column, c := range x.Cells {
+			all = append(all, sections[t.idOf(column, c)])
+			delete(sections, t.idOf(column, c))
+		}
+	}
+	return all
+}
+
+func (w *witness) blocksOf(c cell) []document.Block {
+	switch k := c.kind; {
+	case c.row != nil:
+		return w.ofGuard(c.row)
+	case k == nil:
+		return nil
+	case w.lock.ExampleOf(k) != nil:
+		return slices.Concat(w.told(k.About, w.ofIncident(w.lock.ExampleOf(k))), w.repeat(k))
+	case len(w.lock.Cell(k)) > 0:
+		return slices.Concat(w.told(k.About, w.ofTry(decidingTry(w.lock.Cell(k)))), w.repeat(k))
+	case w.r.HasTrials() && slices.Contains(w.r.Kinds(), k):
+		return append(document.Paragraphs(document.Usual, "No try counts: "+w.lock.Cell(k).Explain()+"."), w.repeat(k)...)
+	}
+	return document.Paragraphs(document.Usual, "No run of this lock had such an incident. That is no proof that it cannot happen.")
+}
+
+// decidingTry returns the try that gives a cell its words. For "held", that is one which looked for a second holder.
+func decidingTry(tries tally.Cell) tally.Trials {
+	worst := tries.Worst()
+	candidates := []tally.Cell{tries.Deciding(worst).With(worst), tries}
+	if worst == tally.Held {
+		candidates = slices.Insert(candidates, 0, tries.With(worst).Where(tally.Trial.SeeksTwoHolders))
+	}
+	return candidates[slices.IndexFunc(candidates, func(c tally.Cell) bool { return len(c) > 0 })].WorstTries()
+}
+
+func (w *witness) record(run string) *tally.Record {
+	if run != w.openRun {
+		w.open, w.openRun = w.r.Open(w.dir, run, w.lock), run
+	}
+	return w.open
+}
+
+func (w *witness) ofIncident(x *tally.Incident) *tally.Exhibit {
+	if e := w.record(x.Run).Incident(x.Kind, x.At); e != nil {
+		return e
+	}
+	return &tally.Exhibit{Story: x.Story, Timeline: x.Timeline}
+}
+
+// ofTry takes the numbers from the result, so that they are those of the table.
+func (w *witness) ofTry(tries tally.Trials) *tally.Exhibit {
+	e := w.record(tries.Run).Try(tries.Trial)
+	if e == nil {
+		e = new(tally.Exhibit)
+	}
+	try := tally.Cell{tries}
+	switch {
+	case tries.Outcome == tally.Untested:
+		e.Story = joined(e.Story, "This try does not count: "+try.Explain()+".")
+	case tries.StuckFence:
+		e.Story = joined(e.Story, "The new tokens were then too low, so the fence refused every worker.")
+	case tries.Work == tally.Down:
+		e.Story = joined(e.Story, "The work was down for "+duration.Seconds(tries.Longest)+", until we repaired the fault.")
+	case tries.Work != tally.Untested:
+		e.Story = joined(e.Story, "The work "+w.whatTheWorkDid(try)+".")
+	}
+	return e
+}
+
+// ofGuard shows the first wrong write. Without one, it shows a stuck fence, or else two holders that did no harm.
+func (w *witness) ofGuard(row *tally.Row) []document.Block {
+	answer := map[string]string{oracle.AnswerOK: "found them linearizable", oracle.AnswerIllegal: "found that they are not linearizable"}[row.Data]
+	if answer == "" {
+		answer = "gave no answer"
+	}
+	about := fmt.Sprintf("%d of %d writes were wrong. Porcupine checked the reads and writes, and %s.", row.WrongWrites, row.Added, answer)
+	if row.Guarded {
+		about += fmt.Sprintf(" The guard refused %d reads and writes.", row.Refused)
+	}
+	harmful := slices.IndexFunc(row.Examples, func(x tally.Incident) bool { return x.Lost > 0 })
+	refused := slices.IndexFunc(row.Examples, func(x tally.Incident) bool { return x.Timeline.Refused != nil })
+	e := new(tally.Exhibit)
+	switch stuck := row.StuckFences(); {
+	case harmful >= 0:
+		e = w.ofIncident(&row.Examples[harmful])
+	case len(stuck) > 0:
+		e = w.ofTry(stuck[0])
+	case len(row.Examples) > 0:
+		e = w.ofIncident(&row.Examples[max(0, refused)])
+	}
+	return slices.Concat(w.told(about, e), w.repeat(nil))
+}
+
+// told has the story of an exhibit, its pictures, and its faults.
+func (w *witness) told(about string, e *tally.Exhibit) []document.Block {
+	var figure document.Figure
+	if len(e.Timeline.Lanes) > 0 {
+		course := timeline(w.r, e)
+		picture := document.Picture{Title: "Timeline", SVG: course.SVG()}
+		if e.Bands != nil {
+			picture.SVG += drawing.Legend(course.Bands, lineWide)
+		}
+		figure.Pictures = append(figure.Pictures, picture)
+	}
+	if e.Calls != nil {
+		figure.Pictures = append(figure.Pictures, porcupinePicture(e))
+	}
+	run := "The saved runs lack this try, so the page has only what the result keeps of it."
+	if e.Run != "" {
+		run = fmt.Sprintf("In the folder of the result, %s replay %s repeats this very run.", w.program(), program.Quote(e.Run))
+	}
+	if e.Story == "" && e.Run == "" {
+		run = ""
+	}
+	return []document.Block{
+		document.Paragraph{Text: about, Style: document.Aside},
+		document.Paragraph{Text: e.Story},
+		figure,
+		document.List{Title: "How the fault was made and proved:", Items: document.Items(e.Faults...), Style: document.Aside},
+		document.Paragraph{Text: run, Style: document.Aside},
+	}
+}
+
+// program is the name under which the user has called chaos.
+func (t table) program() string {
+	name, _, _ := strings.Cut(t.r.Command, " hammer")
+	return name
+}
+
+var faultsFlag = lazy.Compile(` --faults ('[^']*'|\S+)`)
+
+// repeat narrows the command to the lock, if that is a default one, and to a staged fault. k may be nil.
+func (w *witness) repeat(k *plan.Kind) []document.Block {
+	command := w.r.Command
+	hasOwnLocks := strings.Contains(command, " --lock") || strings.Contains(command, " --nodes") || w.r.Staging != nil
+	if !hasOwnLocks {
+		command += " --locks " + program.Quote(w.lock.Series)
+	}
+	if k != nil && slices.Contains(w.r.Settings.Faults, k.Name) {
+		command = faultsFlag.ReplaceAllString(command, "") + " --faults " + k.Name
+	}
+	return one(document.Code{Label: "repeat", Text: command})
+}

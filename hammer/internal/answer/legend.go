@@ -1,0 +1,85 @@
+package answer
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"lockchaos/hammer/internal/plan"
+	"lockchaos/hammer/internal/tally"
+	"lockchaos/internal/plural"
+)
+
+// This file explains the words of the table, and says who has checked it.
+
+// meanings explains each outcome that the table has.
+func (t table) meanings() (all []string) {
+	if !t.r.HasTrials() {
+		return nil
+	}
+	if t.r.IsRandom() {
+		return t.randomMeanings()
+	}
+	down, stuck := "down: nobody could work until we repaired the fault.", "stuck: nobody could work, even after we repaired the fault."
+	if t.r.Staging != nil {
+		down, stuck = "down: your server took no writes at the end.", "stuck: your server took writes, but the workers did not resume."
+	}
+	for _, m := range []struct {
+		outcome tally.Outcome
+		words   string
+	}{
+		{tally.Broke, "broke: two workers had the lock."},
+		{tally.Held, "held: only one worker had the lock, and the work went on."},
+		{tally.Back, "back in: the work stopped, and each worker had service again within that time."},
+		{tally.PartlyDown, "N of M down: that many workers had no service until we repaired the fault."},
+		{tally.Slow, "N× slower: each job took that much longer until we repaired the fault."},
+		{tally.Down, down},
+		{tally.Stuck, stuck},
+	} {
+		isShown := func(l *tally.Lock) bool {
+			isInCell := slices.ContainsFunc(append(t.r.Kinds(), tally.Failover), func(k *plan.Kind) bool { return l.Cell(k).Worst() == m.outcome })
+			return isInCell || m.outcome == tally.Stuck && slices.ContainsFunc(l.Rows, (*tally.Row).IsStuck)
+		}
+		if slices.ContainsFunc(t.locks, isShown) {
+			all = append(all, m.words)
+		}
+	}
+	if kinds := t.r.Kinds(); slices.Contains(kinds, plan.MinorityRestart) || slices.Contains(kinds, plan.MinorityClock) {
+		all = append(all, "bare majority: the holder got the lock while we cut it off from a minority.")
+	}
+	return all
+}
+
+// shortLegend explains only the words that a reader cannot guess.
+func (t table) shortLegend() (words string) {
+	if t.r.IsRandom() {
+		return joined(t.randomMeanings()...)
+	}
+	if slices.ContainsFunc(t.locks, func(l *tally.Lock) bool { return len(l.Trials().With(tally.Broke)) > 0 }) {
+		words = "broke: two workers had the lock."
+	}
+	if t.onStuckFences() != nil {
+		words = joined(words, "stuck: the fence refused every worker.")
+	}
+	return words
+}
+
+// onPorcupine says what Porcupine has checked, and what it has found.
+func (t table) onPorcupine() string {
+	runs := 0
+	for _, row := range t.r.Rows {
+		runs += row.Runs
+	}
+	var found []string
+	for _, x := range []struct{ answer, words string }{{"no", "two holders"}, {"yes", "no violation"}, {noAnswer, "no answer"}} {
+		switch locks := names(t.locks, func(l *tally.Lock) bool { return holdersCell(l).Text == x.answer }); {
+		case len(locks) == len(t.locks) && len(locks) > 1:
+			found = append(found, x.words+" with each lock")
+		case len(locks) == len(t.locks):
+			found = append(found, x.words)
+		case locks != nil:
+			found = append(found, x.words+" with "+plural.List(locks, "and"))
+		}
+	}
+	return fmt.Sprintf("Porcupine checked mutual exclusion in %s: %s.", plural.Count(runs, "run"), strings.Join(found, "; "))
+}

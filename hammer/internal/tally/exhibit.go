@@ -1,0 +1,195 @@
+package tally
+
+import (
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"lockchaos/checker/facts"
+	"lockchaos/checker/oracle"
+	"lockchaos/faults"
+	"lockchaos/hammer/internal/plan"
+	"lockchaos/history"
+	"lockchaos/internal/duration"
+	"lockchaos/internal/plural"
+	"lockchaos/results"
+	"lockchaos/scenario"
+)
+
+// This file reads one try or one incident from its saved run, as the evidence of a cell.
+
+// Exhibit shows one try or one incident.
+type Exhibit struct {
+	Run, Story string
+	Timeline   Timeline
+	// Faults says how each fault was made and proved. Bands has their times if they were random.
+	Faults []string
+	Bands  []Band
+	// Try has the numbers of a try without two holders, or is nil.
+	Try *Trials
+	// Calls and Property are those of oracle.Clash.
+	Calls    []oracle.HolderCall
+	Property string
+}
+
+// Record is a saved run with its incidents.
+type Record struct {
+	*counter
+	incidents []*conflict
+	method    int // of its result
+}
+
+// Open reads a run of a lock from the folder of the call. It returns nil if the run is gone or damaged.
+func (r *Result) Open(dir, run string, l *Lock) *Record {
+	if dir == "" || !filepath.IsLocal(run) {
+		return nil
+	}
+	saved, err := results.OpenRun(filepath.Join(dir, run))
+	if err != nil {
+		return nil
+	}
+	h, err := saved.History()
+	if err != nil {
+		return nil
+	}
+	x := Run{History: h, Verdict: saved.Verdict, Dir: run, HasOneServer: l.Machines == 1, MayOverrun: r.Settings.MostWork > h.Header.TTL*9/10}
+	if r.IsRandom() {
+		x.MachineTime = r.Settings.RoundLength
+	}
+	c, err := newCounter(x)
+	if err != nil {
+		return nil
+	}
+	if !c.isRandom {
+		c.moveBareMajorities()
+	}
+	return &Record{c, c.incidents(), r.Method}
+}
+
+// Incident returns the incident of a kind that began at a time, or nil. r may be nil.
+func (r *Record) Incident(kind string, at time.Duration) *Exhibit {
+	if r == nil {
+		return nil
+	}
+	i := slices.IndexFunc(r.incidents, func(x *conflict) bool { return x.kind.Name == kind && x.from == at })
+	if i < 0 {
+		return nil
+	}
+	x := r.incidents[i]
+	e := &Exhibit{Run: r.Dir, Story: r.story(x), Timeline: r.timeline(x, r.holds)}
+	if x.rival != nil {
+		e.Calls, e.Property = oracle.Clash(r.r, r.lock, x.rival)
+	}
+	if x.fault != nil {
+		e.Faults = r.proofs(x.fault)
+	}
+	if r.isRandom {
+		r.addRandomFaults(e, x)
+	}
+	return e
+}
+
+func (r *Record) addRandomFaults(e *Exhibit, x *conflict) {
+	const most = 6
+	near := r.faultsBetween(x.from-r.ttl(), x.to)
+	for _, f := range slices.Backward(near[:min(most, len(near))]) {
+		band := r.band(f)
+		band.Kind = nounOf(f.parts[0])
+		e.Faults, e.Bands = append(e.Faults, r.proofs(f)...), append(e.Bands, band)
+	}
+	if len(near) > most {
+		e.Faults = append(e.Faults, fmt.Sprintf("The run has %s around that time.", plural.Count(len(near)-most, "earlier fault")))
+	}
+}
+
+// Try returns the worst try with a result, or nil. r may be nil.
+func (r *Record) Try(like Trial) (e *Exhibit) {
+	if r == nil || r.isRandom {
+		return nil
+	}
+	for f, end := range r.tries {
+		t, standstill := r.trial(f, end)
+		fits := t.Trial == like || r.method < Method && t.Kind == like.Kind && t.Outcome == like.Outcome
+		if fits && (e == nil || t.isWorse(*e.Try)) {
+			e = r.exhibitOf(f, t, standstill)
+		}
+	}
+	return e
+}
+
+func (r *Record) exhibitOf(f *fault, t Trials, standstill period) *Exhibit {
+	e := &Exhibit{Run: r.Dir, Faults: r.proofs(f), Try: &t}
+	if f.strike().Start == nil {
+		return e
+	}
+	band := r.band(f)
+	shown := period{From: band.From, To: max(band.To, standstill.To)}
+	g := f.holder(r.lock.Grants)
+	if g != nil {
+		e.Story = r.storyOfTry(f, g)
+		shown = period{From: max(min(shown.From, g.Got()), shown.From-r.ttl()), To: max(shown.To, r.holds[g.Index].EndT)}
+	}
+	e.Timeline = r.timelineOf(shown, r.holds)
+	e.Timeline.Fault = &band
+	return e
+}
+
+func (r *Record) storyOfTry(f *fault, holder *facts.Grant) string {
+	words := fmt.Sprintf("%s after %s had got the lock.", r.struckServer(f), holder.Host)
+	if f.kind.OfHolder {
+		words = fmt.Sprintf("The fault hit %s while it had the lock.", holder.Host)
+	}
+	rivals := r.rivalsIn(period{From: f.strike().Start.T, To: r.holds[holder.Index].EndT}, holder.Host)
+	if len(rivals) > 0 && !f.broke {
+		words += fmt.Sprintf(" Other workers asked %s during the rest of that hold, and none got the lock before it ended.", plural.Count(len(rivals), "time"))
+	}
+	return words
+}
+
+// proofs has a sentence for the start and the end of each part of a fault, with what we then observed.
+func (c *counter) proofs(f *fault) (all []string) {
+	for _, p := range f.parts {
+		for _, e := range p.Steps {
+			switch step, last := e.Fault.Step, len(all)-1; {
+			case step == history.FaultStart:
+				all = append(all, fmt.Sprintf("At %s: %s.", duration.Exact(e.T.Round(time.Millisecond)), c.making(p)))
+			case step == history.FaultHeal:
+				all = append(all, fmt.Sprintf("At %s, chaos ended %s.", duration.Exact(e.T.Round(time.Millisecond)), p.Name))
+			case last < 0 || e.Fault.Proof == "":
+			case step == history.FaultProved || step == history.FaultHealed:
+				all[last] += " Proof: " + e.Fault.Proof + "."
+			default:
+				all[last] += " Not proved: " + e.Fault.Proof + "."
+			}
+		}
+	}
+	return all
+}
+
+// making says what a part of a fault does, and to whom.
+func (c *counter) making(p *facts.Fault) string {
+	const mostTargets = 8
+	k, _ := faults.Find(p.Name) // a later release may have saved one that this one lacks
+	does, _, _ := strings.Cut(k.About, " (")
+	targets := strings.ReplaceAll(strings.Join(p.Targets, ", "), ">", " to ")
+	if len(p.Targets) > mostTargets {
+		targets = plural.Count(len(p.Targets), "link")
+	}
+	words := fmt.Sprintf("the fault %s (%s) %s", p.Name, targets, does)
+	hitsLinks := slices.ContainsFunc(p.Targets, func(target string) bool { return strings.Contains(target, ">") })
+	if hitsLinks && c.History.Header.World != scenario.Simulation {
+		words += ", through Toxiproxy"
+	}
+	return words
+}
+
+// ExampleOf returns the incident that stands for a cause or a kind of fault, or nil.
+func (l *Lock) ExampleOf(k *plan.Kind) *Incident {
+	x, e := l.Example(k.Name), l.Evidence(k.Name)
+	if x == nil || e.Fewest == nil {
+		return x
+	}
+	return &Incident{Kind: k.Name, Run: e.Run, At: e.From, Story: e.Story}
+}
