@@ -43,6 +43,11 @@ var browsers = []string{"chromium", "chromium-browser", "google-chrome"}
 func browser(t *testing.T) *tab {
 	t.Helper()
 	testtier.In(t, testtier.Long)
+	return newTab(t)
+}
+
+func newTab(t *testing.T) *tab {
+	t.Helper()
 	var path string
 	for _, name := range browsers {
 		if p, err := exec.LookPath(name); err == nil {

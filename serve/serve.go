@@ -16,6 +16,7 @@ import (
 	"sync"
 	"time"
 
+	"lockchaos/internal/document"
 	"lockchaos/internal/program"
 	"lockchaos/internal/secret"
 	"lockchaos/report"
@@ -100,7 +101,7 @@ func style(w http.ResponseWriter, _ *http.Request) {
 	fmt.Fprint(w, css())
 }
 
-func css() string { return page.CSS() + string(embedded("style.css")) }
+func css() string { return page.CSS() + document.BlockCSS + string(embedded("style.css")) }
 
 func embedded(name string) []byte {
 	b, err := files.ReadFile("web/" + name)

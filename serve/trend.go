@@ -90,6 +90,7 @@ type trendPage struct {
 	Strips  []strip
 	HasRuns bool
 	Picture template.HTML
+	Locks   template.HTML
 	Outside outside
 	Left    int // number of older batches that are not shown
 }
@@ -190,6 +191,7 @@ func newTrend(k series, of []*batch, link func(*batch) string) *trendPage {
 		p.HasRuns = p.HasRuns || len(b.Runs) > 0
 	}
 	p.Strips = strips(p.Points)
+	p.Locks = lockTables(p.Points)
 	p.Picture = template.HTML(bars(p.Points))
 	return p
 }

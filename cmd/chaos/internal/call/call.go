@@ -24,6 +24,7 @@ func Begin(r *results.Result, root, into string) (err error) {
 		r.Started = time.Now()
 	}
 	if into == "" {
+		r.Commit = commit()
 		r.Dir, err = results.NewBatch(root, r.Started)
 	} else {
 		planned := kinds.Open(into)
