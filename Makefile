@@ -53,7 +53,6 @@ build: has-go
 # chaos installs missing packages, and hammers one Redis, Sentinel and Redlock.
 chaos: has-go deps build
 	@scripts/on-this-machine.sh hammer
-	@echo "next: ./chaos versus searches each fault at each moment, also on hardened locks. It takes some minutes."
 
 CORES := $(shell getconf _NPROCESSORS_ONLN)
 
