@@ -137,7 +137,7 @@ func TestEachCellOpensItsOwnEvidence(t *testing.T) {
 	if found := twoCalls.FindStringSubmatch(section); found == nil || found[2] != paused || found[1] == paused {
 		t.Errorf("Porcupine's picture has %v, and the story is: %s", found, x.Story)
 	}
-	for _, words := range []string{"the fault pause-host (" + paused + ")", "Proof: ", "--faults pause ", "and none got the lock before it ended", "The work was down for"} {
+	for _, words := range []string{"the fault pause-host (" + paused + ")", "Proof at ", "--faults pause ", "and none got the lock before it ended", "The work was down for"} {
 		if !strings.Contains(section, words) {
 			t.Errorf("the evidence lacks %q", words)
 		}

@@ -10,6 +10,7 @@ import (
 
 	"golang.org/x/term"
 
+	"lockchaos/internal/lazy"
 	"lockchaos/report/clean"
 )
 
@@ -104,11 +105,14 @@ func belongTogether(first, second Block) bool {
 
 func length(text string) int { return utf8.RuneCountInString(text) }
 
-// prose wraps a text behind a head, but breaks no line within code.
+// unit matches a number with its unit.
+var unit = lazy.Compile(`(\d) (m?s\b|min\b|%)`)
+
+// prose wraps a text behind a head. It breaks no line within code, or before a unit.
 func (s *screen) prose(head, text string, hasCode bool, tone Tone) {
 	const glue = "\x00" // a plain text has none
 	glued := spans(text, hasCode, plain, func(code string) string { return "`" + strings.ReplaceAll(code, " ", glue) + "`" })
-	for _, line := range wrapped(glued, s.width-length(head)) {
+	for _, line := range wrapped(unit.ReplaceAllString(glued, "$1"+glue+"$2"), s.width-length(head)) {
 		s.WriteString(head + s.painted(strings.ReplaceAll(line, glue, " "), tone) + "\n")
 		head = strings.Repeat(" ", length(head))
 	}

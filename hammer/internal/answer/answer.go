@@ -92,7 +92,14 @@ func (t table) settings() []string {
 	all := []string{fmt.Sprintf("Lease %s, work %s, rest %s, seed %d. A refused worker tries again after about %s.",
 		duration.Exact(s.TTL), workOf(s), duration.Exact(s.Rest), s.Seed, duration.Exact(s.Retry))}
 	for _, l := range t.locks {
-		all = append(all, joined(l.Settings...))
+		words := joined(l.Settings...)
+		if rest, hasSeries := strings.CutPrefix(words, l.Series+" "); hasSeries {
+			words = l.Name + " " + rest
+		}
+		if l.Machines > 1 {
+			words = joined(words, fmt.Sprintf("%s needs %d machines.", l.Name, l.Machines))
+		}
+		all = append(all, words)
 	}
 	return append(all, versions.Of(t.r.Machine, t.r.Started))
 }
@@ -108,15 +115,15 @@ func (t table) counted() []document.Block {
 
 func (t table) method() []string {
 	faults := "A fault counts only if chaos has observed its effect. Toxiproxy, which is built into chaos, delays and cuts the connections of real servers. " +
-		"A stretched hold does not count as work: separate tries measure each outage."
+		"A stretched hold lasts up to 85 % of its lease. It does not count as work: separate tries measure each outage."
 	if t.r.Staging != nil {
 		faults = "chaos injected no fault. An overlap counts by what the clients told their workers."
 	}
 	return []string{
-		"Each worker takes the lock, checks its lease, reads, works, checks its lease again, writes, and releases the lock. Each lock runs once for each guard, and all runs count.",
+		"Each worker takes the lock, checks its lease, reads, works, checks its lease again, writes, and releases the lock. Each lock has runs of its own for each guard, and all runs count.",
 		faults,
 		"Porcupine, a linearizability checker, judges whether one worker at a time had the lock, and whether the values that the workers saw are linearizable. " +
-			"A second oracle, which only sorts the holds, must agree with it.",
+			"A second oracle, which only sorts the holds, checks the same. A run in which the two disagree counts as an error.",
 		"A wrong write is one that undid the write of another worker, or broke a rule of the workload.",
 	}
 }

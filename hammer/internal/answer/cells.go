@@ -58,8 +58,12 @@ func (t table) wholeLines() (all []line) {
 				above = l
 				continue
 			}
-			if above.Label != "" && above.Depth < l.Depth {
-				l.Label = strings.TrimRight(above.Label, ":?") + ", " + l.Label
+			switch question, isQuestion := strings.CutSuffix(above.Label, "?"); {
+			case above.Label == "" || above.Depth >= l.Depth:
+			case isQuestion:
+				l.Label = strings.ToLower(question) + " " + l.Label
+			default:
+				l.Label = strings.TrimSuffix(above.Label, ":") + ", " + l.Label
 			}
 			all = append(all, l)
 		}

@@ -224,22 +224,28 @@ func (t table) onStuckFences() (all []string) {
 	return all
 }
 
-// onAvailability compares the locks after a dead server, as versus does.
+// onAvailability compares the locks after a dead and a hung server, as versus does.
 func (t table) onAvailability() string {
-	locks := slices.DeleteFunc(t.sound(), func(l *tally.Lock) bool { return len(l.Cell(plan.Crash)) == 0 || l.Machines == 0 })
-	if len(locks) < 2 || t.advised() == nil {
+	var sentences []string
+	for _, k := range []*plan.Kind{plan.Crash, plan.ServerPause} {
+		locks := slices.DeleteFunc(t.sound(), func(l *tally.Lock) bool { return len(l.Cell(k)) == 0 || l.Machines == 0 })
+		slices.SortStableFunc(locks, func(a, b *tally.Lock) int { return a.Machines - b.Machines })
+		var outcomes []string
+		for _, l := range locks {
+			words := l.Name + " " + t.whatTheWorkDid(l.Cell(k))
+			if l.DownAfter > 0 && sentences == nil {
+				words += " (with a down-after of " + duration.Exact(l.DownAfter) + ")"
+			}
+			outcomes = append(outcomes, words)
+		}
+		if len(locks) > 1 {
+			sentences = append(sentences, "When a server "+k.Did+", "+plural.List(outcomes, "and")+".")
+		}
+	}
+	if sentences == nil || t.advised() == nil {
 		return ""
 	}
-	slices.SortStableFunc(locks, func(a, b *tally.Lock) int { return a.Machines - b.Machines })
-	var outcomes []string
-	for _, l := range locks {
-		words := l.Name + " " + t.whatTheWorkDid(l.Cell(plan.Crash))
-		if l.DownAfter > 0 {
-			words += " (with a down-after of " + duration.Exact(l.DownAfter) + ")"
-		}
-		outcomes = append(outcomes, words)
-	}
-	return "Then choose the smallest set-up whose outages you can accept. When a server died, " + plural.List(outcomes, "and") + "."
+	return "Then choose the smallest set-up whose outages you can accept. " + joined(sentences...)
 }
 
 func (t table) whatTheWorkDid(tries tally.Cell) string {

@@ -13,6 +13,7 @@ import (
 	"lockchaos/internal/document"
 	"lockchaos/internal/duration"
 	"lockchaos/internal/lazy"
+	"lockchaos/internal/plural"
 	"lockchaos/internal/program"
 	"lockchaos/report/drawing"
 )
@@ -65,13 +66,28 @@ func (w *witness) blocksOf(c cell) []document.Block {
 	case k == nil:
 		return nil
 	case w.lock.ExampleOf(k) != nil:
-		return slices.Concat(w.told(k.About, w.ofIncident(w.lock.ExampleOf(k))), w.repeat(k))
+		return slices.Concat(w.told(w.onTries(k), w.ofIncident(w.lock.ExampleOf(k))), w.repeat(k))
 	case len(w.lock.Cell(k)) > 0:
-		return slices.Concat(w.told(k.About, w.ofTry(decidingTry(w.lock.Cell(k)))), w.repeat(k))
+		return slices.Concat(w.told(w.onTries(k), w.ofTry(decidingTry(w.lock.Cell(k)))), w.repeat(k))
 	case w.r.HasTrials() && slices.Contains(w.r.Kinds(), k):
 		return append(document.Paragraphs(document.Usual, "No try counts: "+w.lock.Cell(k).Explain()+"."), w.repeat(k)...)
 	}
 	return document.Paragraphs(document.Usual, "No run of this lock had such an incident. That is no proof that it cannot happen.")
+}
+
+// onTries describes a kind, and says what became of the tries that its cell does not show.
+func (w *witness) onTries(k *plan.Kind) string {
+	tries, words := w.lock.Cell(k), k.About
+	if worst := tries.Worst(); worst != tally.Untested {
+		counted := tries.Deciding(worst)
+		if milder := counted.N() - counted.With(worst).N() - counted.With(tally.Untested).N(); milder > 0 {
+			words += fmt.Sprintf(" %d of %d tries had a milder outcome.", milder, counted.N())
+		}
+		if n := tries.With(tally.Untested).N(); n > 0 {
+			words += fmt.Sprintf(" %s no evidence: %s.", plural.Either(n, "try gives", "tries give"), tries.Explain())
+		}
+	}
+	return words
 }
 
 // decidingTry returns the try that gives a cell its words. For "held", that is one which looked for a second holder.

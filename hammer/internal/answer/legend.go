@@ -20,6 +20,9 @@ func (t table) meanings() (all []string) {
 	if t.r.IsRandom() {
 		return t.randomMeanings()
 	}
+	if len(t.r.Kinds()) > 0 {
+		all = append(all, `A try is one injection of a fault. A cell shows the worst of its tries with all guards, and "5 of 6" counts them.`)
+	}
 	down, stuck := "down: nobody could work until we repaired the fault.", "stuck: nobody could work, even after we repaired the fault."
 	if t.r.Staging != nil {
 		down, stuck = "down: your server took no writes at the end.", "stuck: your server took writes, but the workers did not resume."

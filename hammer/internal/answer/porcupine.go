@@ -32,11 +32,13 @@ type order struct {
 	strings.Builder
 	workers []string
 	edges   []int64
+	// isOfWork is set if a hold lasts until its last write, and not only for its lease.
+	isOfWork bool
 }
 
 func porcupinePicture(e *tally.Exhibit) document.Picture {
 	calls := slices.SortedStableFunc(slices.Values(e.Calls), func(a, b oracle.HolderCall) int { return cmp.Compare(a.To, b.To) })
-	o := new(order)
+	o := &order{isOfWork: e.Property == oracle.PropertyWork}
 	for _, c := range calls {
 		if !slices.Contains(o.workers, c.Worker) {
 			o.workers = append(o.workers, c.Worker)
@@ -54,7 +56,7 @@ func porcupinePicture(e *tally.Exhibit) document.Picture {
 	for _, c := range calls {
 		o.call(c, c == illegal)
 	}
-	return document.Picture{Title: "Porcupine: not linearizable", SVG: o.String() + "</svg>", Caption: o.caption(calls, illegal, e.Property)}
+	return document.Picture{Title: "Porcupine: the lock had two holders", SVG: o.String() + "</svg>", Caption: o.caption(calls, illegal)}
 }
 
 func (o *order) text(x, y float64, class, words string) {
@@ -71,7 +73,11 @@ func (o *order) call(c oracle.HolderCall, isIllegal bool) {
 	}
 	fmt.Fprintf(o, `<rect x="%.1f" y="%.1f" width="%.1f" height="%.0f" rx="4" class="promise h0"/>`, left, top, right-left, callTall)
 	o.text((left+right)/2, top+16, "mid", what)
-	o.text(right, top+callTall+13, "mute end", timeOf(c))
+	at := timeOf(c)
+	if !c.Locks && o.isOfWork { // a delayed write takes effect at some time after its call
+		at = "≥ " + at
+	}
+	o.text(right, top+callTall+13, "mute end", at)
 	class, label := "stop", fmt.Sprint("legal step ", c.Step)
 	if isIllegal {
 		class, label = "harm", "illegal: the lock is taken"
@@ -84,10 +90,10 @@ func (o *order) call(c oracle.HolderCall, isIllegal bool) {
 
 func timeOf(c oracle.HolderCall) string { return duration.Exact(c.At.Round(time.Millisecond)) }
 
-func (o *order) caption(calls []oracle.HolderCall, illegal oracle.HolderCall, property string) string {
+func (o *order) caption(calls []oracle.HolderCall, illegal oracle.HolderCall) string {
 	others := slices.DeleteFunc(slices.Clone(o.workers), func(worker string) bool { return worker == illegal.Worker })
 	hold := "A worker unlocks when it releases the lock, or when its lease ends."
-	if property == oracle.PropertyWork {
+	if o.isOfWork {
 		hold = "A worker unlocks when its last read or write has reached the data, even after its lease."
 	}
 	return fmt.Sprintf("Porcupine found no legal order of these %d calls: %s locks at %s, before %s unlocks. %s",

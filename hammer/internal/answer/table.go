@@ -106,7 +106,7 @@ func (t table) kindLines(of func(*tally.Lock, *plan.Kind) cell) (all []line) {
 	kinds := t.r.Kinds()
 	hasVotes := slices.ContainsFunc(t.locks, func(l *tally.Lock) bool { return l.Voters > 0 })
 	add := func(depth int, label string, k *plan.Kind) {
-		all = append(all, t.line(depth, label, func(l *tally.Lock) cell { return of(l, k).about(k) }))
+		all = append(all, t.line(depth, label, func(l *tally.Lock) cell { return of(l, k) }))
 	}
 	for i, k := range kinds {
 		switch {
@@ -125,7 +125,7 @@ func (t table) kindLines(of func(*tally.Lock, *plan.Kind) cell) (all []line) {
 // faults has the outcome of each kind of fault, and then the overlaps that no fault explains.
 func (t table) faults() (all []line) {
 	kinds := t.r.Kinds()
-	all = t.kindLines(t.faultCell)
+	all = t.kindLines(func(l *tally.Lock, k *plan.Kind) cell { return t.faultCell(l, k).about(k) })
 	if t.r.Staging != nil && t.r.HasTrials() {
 		all = append(all, t.line(1, tally.Failover.Row, t.failoverCell))
 	}
@@ -357,7 +357,7 @@ func (t table) outages() []line {
 		case worst == tally.Held:
 			c.Text = "no outage"
 		case worst == tally.Down || worst == tally.Stuck:
-			c.Text += " for " + duration.Seconds(tries.Longest())
+			c.Count = "for " + duration.Seconds(tries.Longest())
 		}
 		return c
 	})

@@ -59,7 +59,7 @@ var (
 	MinorityRestart = afterMinorityCut(Kind{
 		Name: "minority-restart", Row: "bare majority, then disk lost", Did: "restarted without its data while the holder had a bare majority",
 		Noun: "restart with a bare majority", Nouns: "restarts with a bare majority",
-		About: "A minority of the servers is unreachable while the holder gets the lock. Then a server with the lock restarts without its disk.",
+		About: "A minority of the servers is unreachable when the holder asks for the lock. Then a server with the lock restarts without its disk.",
 	}, Restart)
 	ClockJump = &Kind{
 		Name: "clock-jump", Row: "a server's clock jumps", Noun: "clock jump", Nouns: "clock jumps", Did: "had its clock set forward", Default: true,
@@ -71,7 +71,7 @@ var (
 	MinorityClock = afterMinorityCut(Kind{
 		Name: "minority-clock", Row: "bare majority, then clock jump", Did: "had its clock set forward while the holder had a bare majority",
 		Noun: "clock jump with a bare majority", Nouns: "clock jumps with a bare majority",
-		About: "A minority of the servers is unreachable while the holder gets the lock. Then the clock of a server with the lock jumps forward.",
+		About: "A minority of the servers is unreachable when the holder asks for the lock. Then the clock of a server with the lock jumps forward.",
 	}, ClockJump)
 	Crash = withoutAddress(Kind{
 		Name: "crash", Row: "a server dies", Noun: "dead server", Nouns: "dead servers", Did: "died", Default: true, Repaired: true, Replaces: true,

@@ -80,6 +80,7 @@ func (r *Record) Incident(kind string, at time.Duration) *Exhibit {
 	x := r.incidents[i]
 	e := &Exhibit{Run: r.Dir, Story: r.story(x), Timeline: r.timeline(x, r.holds)}
 	if x.rival != nil {
+		e.Story += r.onVotes(x.first, x.rival)
 		e.Calls, e.Property = oracle.Clash(r.r, r.lock, x.rival)
 	}
 	if x.fault != nil {
@@ -89,6 +90,20 @@ func (r *Record) Incident(kind string, at time.Duration) *Exhibit {
 		r.addRandomFaults(e, x)
 	}
 	return e
+}
+
+// onVotes says which servers gave each of some holders a lock that needs a majority. Each sentence begins with a space.
+func (r *Record) onVotes(holders ...*facts.Grant) (words string) {
+	for _, g := range holders {
+		var nodes []string
+		for _, t := range g.Tenures {
+			nodes = append(nodes, t.Node)
+		}
+		if slices.Sort(nodes); nodes != nil && r.r.Quorum() > 1 {
+			words += fmt.Sprintf(" %s had the lock from %s.", g.Host, plural.List(slices.Compact(nodes), "and"))
+		}
+	}
+	return words
 }
 
 func (r *Record) addRandomFaults(e *Exhibit, x *conflict) {
@@ -128,7 +143,7 @@ func (r *Record) exhibitOf(f *fault, t Trials, standstill period) *Exhibit {
 	shown := period{From: band.From, To: max(band.To, standstill.To)}
 	g := f.holder(r.lock.Grants)
 	if g != nil {
-		e.Story = r.storyOfTry(f, g)
+		e.Story = r.storyOfTry(f, g) + r.onVotes(g)
 		shown = period{From: max(min(shown.From, g.Got()), shown.From-r.ttl()), To: max(shown.To, r.holds[g.Index].EndT)}
 	}
 	e.Timeline = r.timelineOf(shown, r.holds)
@@ -152,14 +167,15 @@ func (r *Record) storyOfTry(f *fault, holder *facts.Grant) string {
 func (c *counter) proofs(f *fault) (all []string) {
 	for _, p := range f.parts {
 		for _, e := range p.Steps {
+			at := duration.Exact(e.T.Round(time.Millisecond))
 			switch step, last := e.Fault.Step, len(all)-1; {
 			case step == history.FaultStart:
-				all = append(all, fmt.Sprintf("At %s: %s.", duration.Exact(e.T.Round(time.Millisecond)), c.making(p)))
+				all = append(all, fmt.Sprintf("At %s: %s.", at, c.making(p)))
 			case step == history.FaultHeal:
-				all = append(all, fmt.Sprintf("At %s, chaos ended %s.", duration.Exact(e.T.Round(time.Millisecond)), p.Name))
+				all = append(all, fmt.Sprintf("At %s, chaos ended %s.", at, p.Name))
 			case last < 0 || e.Fault.Proof == "":
 			case step == history.FaultProved || step == history.FaultHealed:
-				all[last] += " Proof: " + e.Fault.Proof + "."
+				all[last] += " Proof at " + at + ": " + e.Fault.Proof + "."
 			default:
 				all[last] += " Not proved: " + e.Fault.Proof + "."
 			}

@@ -50,6 +50,9 @@ func (c *counter) twoHolders(x *conflict) string {
 	if hasTwoMasters {
 		both = fmt.Sprintf("two masters gave the lock at once: %s to %s, and %s to %s", nodeOf(x.first), first, nodeOf(x.rival), rival)
 	}
+	if hasTwoMasters && c.r.LastOf([]string{history.EndsNode}, x.first.Returned(), x.rival.Returned(), nodeOf(x.first)) != nil {
+		both = fmt.Sprintf("the new master %s gave the lock to %s while the lease of %s was still valid", nodeOf(x.rival), rival, first)
+	}
 	late := fmt.Sprintf("%s got the lock while %s still worked after its lease", rival, first)
 	switch {
 	case x.kind == plan.HolderCrash:
