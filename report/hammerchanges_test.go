@@ -40,6 +40,7 @@ func TestTwoHammers(t *testing.T) {
 		"a lock is added":       {night(0, 6, "single"), night(6, 6, "single", "redlock"), 0, "Not compared, because only one result has it: redlock."},
 		"a longer outage":       {withOutages(time.Second, false), withOutages(3*time.Second, false), 1, "too large a rise"},
 		"a busy machine":        {withOutages(time.Second, false), withOutages(3*time.Second, true), 0, "The machine was busy"},
+		"a shorter outage":      {withOutages(3*time.Second, false), withOutages(time.Second, false), 0, "changed: single: crash, outage"},
 	} {
 		x := CompareChecks(c.a, c.b)
 		var said strings.Builder

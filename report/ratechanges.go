@@ -89,23 +89,30 @@ func hasRandomFaults(r *results.Result) bool {
 	return slices.ContainsFunc(r.Rates, func(r results.Rate) bool { return r.OfRounds != "" })
 }
 
-// compareOutages adds a failure for each kind of fault whose outage has grown by more than chance explains.
+// compareOutages reports each kind of fault whose outage has changed. It is a failure if the outage has grown by more
+// than chance explains.
 func (x *Comparison) compareOutages(a, b *results.Result) {
 	for _, now := range b.Outages {
 		i := slices.IndexFunc(a.Outages, func(o results.Outages) bool { return o.Name == now.Name })
-		if i < 0 || a.Outages[i].Method != now.Method || !rise.Longer(a.Outages[i].Lengths, now.Lengths) {
+		if i < 0 || a.Outages[i].Method != now.Method {
 			continue
 		}
+		before, after := rise.Median(a.Outages[i].Lengths), rise.Median(now.Lengths)
 		check := results.Check{Name: now.Name + ", outage", Run: now.Run}
-		check.Words = fmt.Sprintf("nobody could work for %s, against %s before (medians). ",
-			duration.Seconds(rise.Median(now.Lengths)), duration.Seconds(rise.Median(a.Outages[i].Lengths)))
-		if now.Disturbed {
-			check.Words += "The machine was busy, so this does not count"
-			x.lines = append(x.lines, "changed: "+checkWords(check))
+		check.Words = fmt.Sprintf("nobody could work for %s, against %s before (medians)", duration.Seconds(after), duration.Seconds(before))
+		change := "changed"
+		switch hasGrown := rise.Longer(a.Outages[i].Lengths, now.Lengths); {
+		case hasGrown && now.Disturbed:
+			check.Words += ". The machine was busy, so this does not count"
+		case hasGrown:
+			change = "longer"
+			check.Words += ". That is too large a rise for chance"
+			x.Failures = append(x.Failures, failureOf(b, check))
+		case rise.ClearlyAbove(after, before):
+			check.Words += ". These tries are too few, or differ too much, to rule out chance: use a longer --for"
+		case !rise.ClearlyAbove(before, after):
 			continue
 		}
-		check.Words += "That is too large a rise for chance"
-		x.Failures = append(x.Failures, failureOf(b, check))
-		x.lines = append(x.lines, "longer: "+checkWords(check))
+		x.lines = append(x.lines, change+": "+checkWords(check))
 	}
 }

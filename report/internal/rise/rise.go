@@ -49,15 +49,18 @@ func (p Pair) IsReversed() bool {
 // Longer reports whether times have grown. Most times after must be clearly longer than nearly all times before, and
 // there must be enough of them for Fisher's exact test: at least three on each side. Neither list may be empty.
 func Longer(before, after []time.Duration) bool {
-	const slack, chance = time.Second / 2, 0.051
+	const chance = 0.051
 	usual := slices.Sorted(slices.Values(before))[len(before)*9/10]
 	above := func(times []time.Duration) stats.Rate {
-		long := slices.DeleteFunc(slices.Clone(times), func(d time.Duration) bool { return d <= usual*5/4+slack })
+		long := slices.DeleteFunc(slices.Clone(times), func(d time.Duration) bool { return !ClearlyAbove(d, usual) })
 		return stats.NewRate(len(long), len(times))
 	}
 	p := Pair{above(before), above(after)}
 	return 2*p.After.N > p.After.Of && p.tails()[p.After.N] <= chance
 }
+
+// ClearlyAbove reports whether a time is a quarter and half a second longer than another.
+func ClearlyAbove(d, other time.Duration) bool { return d > other*5/4+time.Second/2 }
 
 // Median returns the middle one of some times.
 func Median(times []time.Duration) time.Duration {
