@@ -54,11 +54,11 @@ func TestTheTrendShowsEachLockOverTheNights(t *testing.T) {
 	o.Faults, o.TTL, o.For = []string{"random"}, 0, 3*time.Minute
 	saveHammer(t, filepath.Join(root, "night3"), "", o)
 	var page strings.Builder
-	if err := serve.Trend(&page, root); err != nil {
+	if err := serve.TrendFrom(&page, root, filepath.Dir(root)); err != nil {
 		t.Fatal(err)
 	}
 	rest := page.String()
-	for _, words := range []string{"The lock single", "commit &lt;i&gt;2222222", "commit 1111111aaa,", "the holder dies", "back in 3.", "back in 1.", "a server lost the lock", "Longest outage"} {
+	for _, words := range []string{"The lock single", "commit &lt;i&gt;2222222", "commit 1111111aaa,", "the holder dies", "back in 3.", "back in 1.", `href="./` + filepath.Base(root) + "/night2/hammer.html", "two holders: a server lost the lock", "Longest outage"} {
 		var found bool
 		if _, rest, found = strings.Cut(rest, words); !found {
 			t.Fatalf("the trend lacks %q at its place:\n%s", words, page.String())

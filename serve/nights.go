@@ -63,7 +63,10 @@ func lockTable(lock string, nights []night) document.Table {
 			rows[i].Cells[column] = document.Cell{Text: c.Text, Tone: document.Tone(c.Tone)}
 		}
 	}
-	t.Groups = [][]document.Row{rows}
+	neverHappened := func(r document.Row) bool {
+		return !slices.ContainsFunc(r.Cells, func(c document.Cell) bool { return c.Text != "never" })
+	}
+	t.Groups = [][]document.Row{slices.DeleteFunc(rows, neverHappened)}
 	return t
 }
 

@@ -2,12 +2,15 @@ package serve
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"html/template"
 	"io"
 	"maps"
 	"net/http"
 	"net/url"
+	"path"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -129,7 +132,16 @@ func (s *server) trend(w http.ResponseWriter, r *http.Request) {
 
 // Trend writes a page with the results of all suites below a directory over time. The page needs no
 // server. Its links work if it is saved in that directory.
-func Trend(w io.Writer, root string) error {
+func Trend(w io.Writer, root string) error { return TrendFrom(w, root, root) }
+
+// TrendFrom is like Trend for a page that is saved in the directory base.
+func TrendFrom(w io.Writer, root, base string) error {
+	from, errFrom := filepath.Abs(base)
+	to, errTo := filepath.Abs(root)
+	way, errWay := filepath.Rel(from, to)
+	if err := errors.Join(errFrom, errTo, errWay); err != nil {
+		return err
+	}
 	s := &server{Options: Options{Root: root}, cache: map[string]cached{}}
 	all, _, left, err := s.suites()
 	if err != nil {
@@ -137,7 +149,7 @@ func Trend(w io.Writer, root string) error {
 	}
 	var pages []*trendPage
 	for _, k := range inOrder(all) {
-		pages = append(pages, newTrend(k, all[k], func(b *batch) string { return "./" + b.Name + "/" + cmp.Or(b.Result.Page, results.ResultFile) }))
+		pages = append(pages, newTrend(k, all[k], func(b *batch) string { return "./" + path.Join(way, b.Name, cmp.Or(b.Result.Page, results.ResultFile)) }))
 	}
 	return tmpl().ExecuteTemplate(w, "trends.tmpl", map[string]any{"CSS": template.CSS(css()), "Suites": pages, "Outside": left})
 }

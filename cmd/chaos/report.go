@@ -110,5 +110,9 @@ func writeTrend(cmd *cobra.Command, args []string, file string) error {
 	if err := refuseFailureFiles(args[0]); err != nil {
 		return err
 	}
-	return show.Save(cmd.OutOrStdout(), file, func(w io.Writer) error { return serve.Trend(w, args[0]) })
+	base := args[0]
+	if file != "" {
+		base = filepath.Dir(file)
+	}
+	return show.Save(cmd.OutOrStdout(), file, func(w io.Writer) error { return serve.TrendFrom(w, args[0], base) })
 }
