@@ -74,7 +74,11 @@ func (t table) wholeLines() (all []line) {
 // Cells returns each cell of the table, for a trend.
 func Cells(r *tally.Result) (all []results.Cell) {
 	t := tableOf(r)
-	for _, l := range t.wholeLines() {
+	lines := t.wholeLines()
+	if r.IsRandom() { // each night has the same rows
+		lines = slices.Concat(t.eachCause(), lines[len(t.causes()):])
+	}
+	for _, l := range lines {
 		for i, c := range l.Cells {
 			all = append(all, results.Cell{Lock: t.locks[i].Series, Row: l.Label, Text: joined(c.Text, c.Count), Tone: string(c.Tone)})
 		}

@@ -1,7 +1,9 @@
 package answer
 
 import (
+	"cmp"
 	"fmt"
+	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
@@ -56,7 +58,28 @@ func (t table) evidence(dir string) []document.Block {
 			delete(sections, t.idOf(column, c))
 		}
 	}
+	for _, l := range t.locks {
+		all = append(all, (&witness{table: t, lock: l}).ofMistakes()...)
+	}
 	return all
+}
+
+// ofMistakes has a section for each bug of the client.
+func (w *witness) ofMistakes() (all []document.Block) {
+	for _, m := range w.lock.Mistakes() {
+		saved := w.lock.Evidence(m.Name)
+		story := document.Paragraphs(document.Usual, cmp.Or(saved.Story, m.Words+"."), w.onReplay(cmp.Or(saved.File, saved.Run, m.Run)))
+		all = append(all, document.Details{Summary: w.lock.Name + ", the bug " + m.Name, Blocks: append(story, w.repeat(nil)...)})
+	}
+	return all
+}
+
+// onReplay takes a run or a failure file. It returns "" for one outside the folder of the result.
+func (w *witness) onReplay(run string) string {
+	if !filepath.IsLocal(run) {
+		return ""
+	}
+	return fmt.Sprintf("In the folder of the result, %s replay %s repeats this very run.", w.program(), program.Quote(run))
 }
 
 func (w *witness) blocksOf(c cell) []document.Block {
@@ -174,7 +197,7 @@ func (w *witness) told(about string, e *tally.Exhibit) []document.Block {
 	}
 	run := "The saved runs lack this try, so the page has only what the result keeps of it."
 	if e.Run != "" {
-		run = fmt.Sprintf("In the folder of the result, %s replay %s repeats this very run.", w.program(), program.Quote(e.Run))
+		run = w.onReplay(e.Run)
 	}
 	if e.Story == "" && e.Run == "" {
 		run = ""

@@ -54,6 +54,14 @@ func (t table) causes() (all []line) {
 	return all
 }
 
+// eachCause counts the incidents of every cause, also of one that no lock had.
+func (t table) eachCause() (all []line) {
+	for _, k := range tally.Causes() {
+		all = append(all, t.line(0, "two holders: "+k.Row, func(l *tally.Lock) cell { return timesCell(l.Incidents(k.Name)) }))
+	}
+	return all
+}
+
 func causeCell(l *tally.Lock, k *plan.Kind) cell {
 	n := l.Incidents(k.Name)
 	switch fewest := l.Evidence(k.Name).Fewest; {
@@ -157,6 +165,11 @@ func (t table) files() (all []string) {
 }
 
 func (t table) randomReach() string {
-	return "These faults are far more frequent than in production, which exaggerates the causes that need several. Half of the pauses begin just before a write. " +
+	const fewestRounds = 10
+	words := "These faults are far more frequent than in production, which exaggerates the causes that need several. Half of the pauses begin just before a write. " +
 		`So no number here is a rate for production, and "none" is no proof of safety.`
+	if t.r.Rounds < fewestRounds {
+		words += " Each round has only a few kinds of fault, so a test this short can miss whole kinds: use a longer --for."
+	}
+	return words
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"lockchaos/checker"
 	"lockchaos/hammer/internal/tally"
 	"lockchaos/internal/duration"
 	"lockchaos/internal/lockkey"
@@ -130,6 +131,9 @@ func problems(r *tally.Result) (all, accepted []string) {
 	}
 	for _, l := range r.Locks() {
 		for _, m := range r.Noted(l) {
+			if m.Name == checker.Wedge && slices.ContainsFunc(l.Rows, (*tally.Row).IsStuck) { // that has its own sentence
+				continue
+			}
 			accepted = append(accepted, fmt.Sprintf("%s also has the finding %s, which does not fail the test by itself: %s.", l.Name, m.Name, m.Words))
 		}
 	}

@@ -133,12 +133,13 @@ func (c *counter) faultsBetween(from, to time.Duration) []*fault {
 func (c *counter) activeWords(from, to time.Duration) string {
 	const most = 3
 	var nouns []string
-	active := c.faultsBetween(from, to)
-	for _, f := range active[:min(most, len(active))] {
-		nouns = append(nouns, nounOf(f.parts[0]))
+	for _, f := range c.faultsBetween(from, to) {
+		if noun := nounOf(f.parts[0]); !slices.Contains(nouns, noun) {
+			nouns = append(nouns, noun)
+		}
 	}
-	if len(active) > most {
-		nouns = append(nouns, fmt.Sprint(len(active)-most, " more"))
+	if len(nouns) > most {
+		nouns = append(nouns[:most], fmt.Sprint(len(nouns)-most, " more"))
 	}
 	if nouns == nil {
 		return ""
