@@ -16,12 +16,13 @@ import (
 // specialSteps has the commands of the README and the tutorial that the test treats differently. Each other command must
 // end with 0, and print what its page shows.
 var specialSteps = map[string]struct {
-	varies bool // the page shows a run on real servers, whose times do not repeat
+	varies bool // the page shows a run on real servers, whose times do not repeat, or a longer one
 	code   int
 	flags  string // these make it shorter
 }{
 	// Package hammer runs the whole experiment in this tier, and compares the transcript with a saved call.
 	"hammer": {varies: true, flags: "--faults pause --for 5s"},
+	"hammer --faults random --on sim --for 24h --guard none": {varies: true, flags: "--for 1m"},
 	"run single/pause-after-acquire --guard none,fence-read": {varies: true},
 	"replay lost.zip --lock redlock":                         {code: results.ExitUnexpected},
 }
