@@ -76,7 +76,7 @@ func (t table) onPorcupine() string {
 	var found []string
 	for _, x := range []struct{ answer, words string }{{"no", "two holders"}, {"yes", "no violation"}, {noAnswer, "no answer"}} {
 		switch locks := names(t.locks, func(l *tally.Lock) bool { return holdersCell(l).Text == x.answer }); {
-		case len(locks) == len(t.locks) && len(locks) > 1:
+		case len(locks) == len(t.locks) && len(locks) > 1 && x.answer == "no":
 			found = append(found, x.words+" with each lock")
 		case len(locks) == len(t.locks):
 			found = append(found, x.words)

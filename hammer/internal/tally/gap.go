@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"lockchaos/checker/facts"
@@ -12,6 +13,7 @@ import (
 	"lockchaos/history"
 	"lockchaos/internal/duration"
 	"lockchaos/internal/plural"
+	"lockchaos/report/clean"
 )
 
 // This file says how a run ended, and why it proves less than it should.
@@ -92,8 +94,30 @@ func (c *counter) judgeEnding(n *Counts) {
 }
 
 func (c *counter) stuckWords(last Try) string {
-	return fmt.Sprintf("nobody could work%s. We waited %.0f s", c.afterTry(last), (c.end() - c.lastWork()).Seconds())
+	return fmt.Sprintf("nobody could work%s. We waited %.0f s%s", c.afterTry(last), (c.end() - c.lastWork()).Seconds(), c.onLastError())
 }
+
+// onLastError returns sentences that follow another one, without the last full stop. It returns "" unless the last
+// answer to an acquire was an error.
+func (c *counter) onLastError() string {
+	for _, o := range slices.Backward(c.lock.Acquires) {
+		switch {
+		case o.Ret == nil:
+		case o.Result() == history.OK || o.Result() == history.Refused || o.Ret.Text == "":
+			return ""
+		case c.r.FailsOver() && isReadOnly(o.Ret.Text):
+			return fmt.Sprintf(". The client of %s stayed on the old master. Its last error was %q", o.Call.Host, clean.Line(o.Ret.Text, longestError))
+		default:
+			return fmt.Sprintf(". The last error of the client was %q", clean.Line(o.Ret.Text, longestError))
+		}
+	}
+	return ""
+}
+
+const longestError = 160
+
+// isReadOnly matches the reply of a replica to a write, in the words of any client.
+func isReadOnly(text string) bool { return strings.Contains(strings.ToLower(text), "readonly") }
 
 func (c *counter) afterTry(last Try) string {
 	if c.isRandom {

@@ -288,7 +288,7 @@ func (c *counter) unseenCause(p pair, hold facts.Interval, episodes periods) cau
 // FailoverMet returns the kind of failover that the stranded workers of a lock behave like: they hang, or get errors.
 func (l *Lock) FailoverMet() *plan.Kind {
 	for _, x := range l.Interruptions() {
-		if slices.ContainsFunc(x.Hit, func(a Absence) bool { return a.Never && strings.Contains(strings.ToLower(a.Error), "readonly") }) {
+		if slices.ContainsFunc(x.Hit, func(a Absence) bool { return a.Never && isReadOnly(a.Error) }) {
 			return plan.Demoted
 		}
 		if slices.ContainsFunc(x.Hit, func(a Absence) bool { return a.Never && a.Hangs }) {
