@@ -42,3 +42,8 @@ for folder in . locks; do
 	.venv/bin/pip install --quiet "$@"
 done
 export PATH="$PWD/.venv/bin:$PATH"
+
+# The adapter of "chaos init go". It needs Go on the runner.
+for folder in lockhost locks/lockhost; do
+	[ ! -f $folder/hostkit.go ] || (cd $folder && go build -o host ./*.go)
+done

@@ -32,7 +32,8 @@ function divertOutput() {
   process.stdout.write = process.stderr.write.bind(process.stderr);
 }
 
-/** @typedef {{nodes: string[], password?: string, ttl_ms: number, sources?: boolean}} Init */
+/** @typedef {{master: string, sentinels: string[], addresses: Record<string, string>}} Sentinel */
+/** @typedef {{nodes: string[], password?: string, ttl_ms: number, sources?: boolean, sentinel?: Sentinel}} Init */
 
 /** @param {Init} init */
 function redisUrl(init) {

@@ -89,4 +89,17 @@ function deferred() {
   return { promise, resolve };
 }
 
-module.exports = { serveBlock, redisUrl, postgresUrl };
+/**
+ * Returns the options of ioredis for each server. For Sentinel, it returns those of one client that follows the master.
+ * @param {import('./hostkit.cjs').Init} init
+ */
+function redisOptions({ nodes, password, sentinel }) {
+  /** @param {string} address */
+  const place = (address) => ({ host: address.replace(/:\d+$/, ''), port: Number(address.split(':').at(-1)) });
+  if (!sentinel) return nodes.map((address) => ({ ...place(address), password }));
+  // A worker reaches each server only through a proxy of chaos.
+  const natMap = Object.fromEntries(Object.entries(sentinel.addresses).map(([told, proxy]) => [told, place(proxy)]));
+  return [{ name: sentinel.master, sentinels: sentinel.sentinels.map(place), natMap, password, sentinelPassword: password }];
+}
+
+module.exports = { serveBlock, redisUrl, redisOptions, postgresUrl };

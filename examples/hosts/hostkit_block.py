@@ -21,6 +21,7 @@ work also tells of a loss.
 """
 from __future__ import annotations
 
+import importlib
 import queue
 import sys
 import threading
@@ -29,9 +30,28 @@ from typing import Any, Callable
 
 from hostkit import Ambiguous, Grant, awaited, divert_output, postgres_url, redis_url, serve
 
-__all__ = ["postgres_url", "redis_url", "serve_block"]
+__all__ = ["postgres_url", "redis_clients", "redis_url", "serve_block"]
 
 Run = Callable[[str, Callable[..., Any]], Any]
+
+
+def redis_clients(init: dict[str, Any], **options: Any) -> list[Any]:
+    """Returns a client of redis-py for each server. For Sentinel, it returns one that follows the master."""
+    redis = importlib.import_module("redis")  # the rest of the kit needs no package
+    options["password"] = init.get("password")
+
+    def pair(address: str) -> tuple[str, int]:
+        host, port = address.rsplit(":", 1)
+        return host, int(port)
+
+    group = init.get("sentinel")
+    if not group:
+        return [redis.Redis(*pair(address), **options) for address in init["nodes"]]
+    sentinel = redis.Sentinel([pair(address) for address in group["sentinels"]], sentinel_kwargs=options, **options)
+    discover = sentinel.discover_master
+    # A worker reaches each server only through a proxy of chaos.
+    sentinel.discover_master = lambda name: pair(group["addresses"]["{}:{}".format(*discover(name))])
+    return [sentinel.master_for(group["master"])]
 
 
 def serve_block(open: Callable[[dict[str, Any]], Any], *refusals: type[BaseException], **can: Any) -> None:

@@ -9,6 +9,7 @@ import (
 	"errors"
 	"hash/crc32"
 	"math/rand"
+	"net"
 	"net/url"
 	"os"
 	"strings"
@@ -20,14 +21,31 @@ import (
 // Init has the settings of the run.
 type Init struct {
 	Host       string
-	Nodes      []string // the addresses of the servers
-	Replica    string   // the address of the replica of the only node, if it has one
+	Nodes      []string  // the addresses of the servers
+	Replica    string    // the address of the replica of the only node, if it has one
+	Sentinel   *Sentinel // nil unless the servers are a Sentinel group
 	Password   string
 	TTLMS      float64 `json:"ttl_ms"`
 	Discipline string
 	Seed       int64
 	Stepped    bool // chaos explore passes the commands on one at a time
 	Options    map[string]any
+}
+
+// Sentinel describes a Sentinel group.
+type Sentinel struct {
+	Master    string            // the name under which the Sentinels know it
+	Sentinels []string          // their addresses
+	Addresses map[string]string // a proxy for each address that a Sentinel may return
+}
+
+// Dial is the Dialer for go-redis. A worker reaches each server only through a proxy of chaos.
+func (s *Sentinel) Dial(ctx context.Context, network, address string) (net.Conn, error) {
+	if proxy, ok := s.Addresses[address]; ok {
+		address = proxy
+	}
+	dialer := net.Dialer{Timeout: 5 * time.Second} // as in go-redis
+	return dialer.DialContext(ctx, network, address)
 }
 
 // PostgresURL returns the address of PostgreSQL. With a standby, it leads to the primary.
