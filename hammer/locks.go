@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"lockchaos/cluster"
@@ -130,6 +131,10 @@ func (c *Call) nameOf(l *lock) string {
 	names := map[string]string{"single": "one Redis", "sentinel": "Sentinel", "redlock": fmt.Sprintf("Redlock (%d)", l.Servers)}
 	if c.staging != nil { // the user's Redis may be more than one
 		return l.Label()
+	}
+	isImplied := l.Machines == 1 || l.System.OneAddress || strings.Contains(l.Label(), l.Place())
+	if !isImplied {
+		return l.Label() + " (" + l.Place() + ")"
 	}
 	return cmp.Or(names[l.Label()], l.Label())
 }

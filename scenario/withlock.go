@@ -16,6 +16,7 @@ import (
 	"lockchaos/cluster"
 	"lockchaos/examples/hosts"
 	"lockchaos/faults"
+	"lockchaos/internal/lazy"
 	"lockchaos/internal/nearest"
 	"lockchaos/locks"
 	"lockchaos/workloads"
@@ -28,6 +29,9 @@ import (
 func ParseLock(text string) (Lock, error) {
 	if namesLibrary(text) {
 		return parseLibrary(text, nil)
+	}
+	if found := nodesAtEnd.FindStringSubmatch(text); found != nil {
+		return onNodesOnce(found[1], found[2])
 	}
 	words, err := shlex.Split(text)
 	if err != nil {
@@ -79,6 +83,18 @@ func ParseLock(text string) (Lock, error) {
 		}
 	}
 	return host, nil
+}
+
+// nodesAtEnd matches a command that names its nodes as a library does.
+var nodesAtEnd = lazy.Compile(`^(.*[./ ].*):nodes=(\S*)$`)
+
+// onNodesOnce refuses a command that also names other nodes at its start.
+func onNodesOnce(command, nodes string) (Lock, error) {
+	l, err := ParseLock("nodes=" + nodes + " " + command)
+	if err == nil && string(l.Layout) != nodes {
+		return Lock{}, fmt.Errorf("%q names its nodes twice, as %s and as %s", command+":nodes="+nodes, l.Layout, nodes)
+	}
+	return l, err
 }
 
 // behindAddress returns a built-in lock or host on LayoutManaged.

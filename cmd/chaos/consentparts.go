@@ -79,7 +79,8 @@ func hostsOfCall(kind results.Kind, args []string) (commands [][]string) {
 		return commands
 	}
 	f := newVersusFlags()
-	if parseFlags(f.command(), args) == nil {
+	cmd := f.command()
+	if f.flags = cmd.Flags(); parseFlags(cmd, args) == nil {
 		_, _ = f.plan(collect)
 	}
 	return commands

@@ -89,6 +89,7 @@ func (f *hammerFlags) command() *cobra.Command {
   chaos hammer --faults random --on sim --for 24h --guard none
   chaos hammer --for 30m --locks redlock:hardened,redisson@4.8.0
   chaos hammer --locks etcd --work 0s-2s --faults server-pause --every 5s
+  chaos hammer --lock ./my-lock --nodes 1,sentinel,5
   chaos hammer --locks redis-py@8.2.1:nodes=managed
   chaos hammer --redis rediss://staging.example:6380 --i-own-these-servers`,
 		Args: cobra.NoArgs,
@@ -104,7 +105,7 @@ func (f *hammerFlags) command() *cobra.Command {
 	flags, o := cmd.Flags(), &f.options
 	flags.StringSliceVar(&o.Locks, "locks", o.Locks, "the locks to test; chaos list shows their names, and chaos versus --help explains their settings")
 	flags.StringVar(&f.lock, "lock", "", "also test your own lock; give its command, such as \"python3 my_lock.py\"")
-	flags.StringVar(&f.nodes, "nodes", "", nodesHelp)
+	flags.StringVar(&f.nodes, "nodes", "", severalNodesHelp)
 	flags.DurationVar(&o.For, "for", 0, "how long the workers keep taking the lock (default: long enough for two faults of each kind, and at least 30s; with random faults 5m, or 1h in the simulation)")
 	flags.IntVar(&o.Workers, "workers", o.Workers, "how many workers compete for the lock")
 	flags.DurationVar(&o.TTL, "ttl", 0, "the length of a lease (default: 1s, or 2s with etcd)")
@@ -133,7 +134,7 @@ func (f *hammerFlags) plan(checkHost func(command []string) error) (*hammer.Call
 	if err := f.readStaging(); err != nil {
 		return nil, err
 	}
-	if err := errors.Join(f.check(), f.readLock()); err != nil {
+	if err := f.check(); err != nil {
 		return nil, err
 	}
 	if !slices.Contains(versusFormats, f.output) {
@@ -143,8 +144,9 @@ func (f *hammerFlags) plan(checkHost func(command []string) error) (*hammer.Call
 	if f.nodes == string(scenario.LayoutManaged) && !f.flags.Changed("locks") { // the default locks have no such failover
 		o.Locks = nil
 	}
-	if f.lock != "" {
-		o.Locks = append(o.Locks, f.lock)
+	var err error
+	if o.Locks, err = f.columnsOf(o.Locks); err != nil {
+		return nil, err
 	}
 	for name, value := range map[string]int64{"for": int64(o.For), "ttl": int64(o.TTL), "down-after": int64(o.DownAfter)} { // for the plan, 0 means the default
 		if value == 0 && f.flags.Changed(name) {

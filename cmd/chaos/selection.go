@@ -91,6 +91,8 @@ func furtherScenarios(l scenario.Lock) (names []string) {
 
 const nodesHelp = "the servers for the lock in --lock: 1, 3 or 5 independent Redis nodes, sentinel, cluster, managed, postgres, etcd, zookeeper or kube-apiserver (default: 1)"
 
+const severalNodesHelp = nodesHelp + "; a list such as 1,sentinel,5 compares that lock on each; without --lock, it applies to --locks"
+
 // find returns the scenarios that the arguments select. Without arguments, it returns the default
 // suite of the world.
 func find(args []string, world string) (*selection, error) {

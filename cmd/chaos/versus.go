@@ -108,7 +108,7 @@ func (f *versusFlags) command() *cobra.Command {
 	flags, s := cmd.Flags(), &f.options
 	flags.StringSliceVar(&s.Locks, "locks", s.Locks, "the locks to compare, each with its settings; chaos list shows their names")
 	flags.StringVar(&f.lock, "lock", "", "also compare your own lock; give its command, such as \"python3 my_lock.py\"")
-	flags.StringVar(&f.nodes, "nodes", "", nodesHelp)
+	flags.StringVar(&f.nodes, "nodes", "", severalNodesHelp)
 	flags.DurationVar(&s.TTL, "ttl", s.TTL, "the length of a lease")
 	flags.DurationVar(&s.Work, "work", s.Work, "how long a worker works while it has the lock")
 	flags.IntVar(&s.Hosts, "hosts", s.Hosts, "how many workers compete for the lock")
@@ -131,15 +131,16 @@ func (f *versusFlags) command() *cobra.Command {
 
 // plan checks the flags. checkHost may refuse the command of a host.
 func (f *versusFlags) plan(checkHost func(command []string) error) (*versus.Comparison, error) {
-	if err := errors.Join(f.check(), f.readLock()); err != nil {
+	if err := f.check(); err != nil {
 		return nil, err
 	}
 	if !slices.Contains(versusFormats, f.output) {
 		return nil, fmt.Errorf("--format %q%s", f.output, nearest.Instead(f.output, versusFormats))
 	}
 	o := &f.options
-	if f.lock != "" {
-		o.Locks = append(o.Locks, f.lock)
+	var err error
+	if o.Locks, err = f.columnsOf(o.Locks); err != nil {
+		return nil, err
 	}
 	o.World, o.Command, o.CheckHost = f.on, program.Name(), checkHost
 	for _, word := range program.Typed(os.Args[1:]) {

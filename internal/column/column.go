@@ -67,7 +67,7 @@ func Parse(texts []string, s Settings) ([]*Column, error) {
 	if len(texts) == 0 {
 		return nil, errors.New("--locks: no lock given")
 	}
-	var all []*Column
+	var parsed, all []*Column
 	for i, text := range texts {
 		if slices.Index(texts, text) != i {
 			return nil, fmt.Errorf("the lock %s is listed twice", text)
@@ -76,6 +76,10 @@ func Parse(texts []string, s Settings) ([]*Column, error) {
 		if err != nil {
 			return nil, err
 		}
+		parsed = append(parsed, c)
+	}
+	nameByServers(parsed)
+	for _, c := range parsed {
 		for name, n := c.Name, 2; slices.ContainsFunc(all, func(o *Column) bool { return o.Name == c.Name }); n++ {
 			c.Name = fmt.Sprintf("%s-%d", name, n) // such as redlock and "python3 redlock.py"
 		}

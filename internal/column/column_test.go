@@ -34,6 +34,36 @@ func TestColumns(t *testing.T) {
 	}
 }
 
+func TestOneLockOnSeveralKindsOfServers(t *testing.T) {
+	for _, x := range []struct{ locks, nodes, want string }{
+		{"./my", "1,sentinel, 5", "my-1 my (one Redis) 1, my-sentinel my (Sentinel) 3, my-5 my (5 Redis) 5, "},
+		{"single,./my:hardened", "3", "single single 1, my-hardened hardened my 3, "},
+		{"./my:nodes=5,./my:nodes=3:hardened", "", "my my 5, my-hardened hardened my 3, "},
+		{"redisson@4.8.0", "sentinel", "redisson-4-8-0-watchdog Redisson 4.8.0 (nodes=sentinel) 3, "},
+		{"single", "3", "single has its own nodes"},
+		{"./my", "1,4", `"4"`},
+		{"./my", "3,3", "listed twice"},
+		{"./my:nodes=5", "3", "names its nodes twice"},
+		{"nodes=5 ./my", "3", "3, but the lock says nodes=5"},
+	} {
+		texts, got := strings.Split(x.locks, ","), ""
+		var err error
+		if x.nodes != "" {
+			texts, err = OnNodes(texts, x.nodes)
+		}
+		var all []*Column
+		if err == nil {
+			all, err = Parse(texts, usual)
+		}
+		for _, c := range all {
+			got += fmt.Sprintf("%s %s %d, ", c.Name, c.Label(), c.Machines)
+		}
+		if err == nil && got != x.want || err != nil && !strings.Contains(err.Error(), x.want) {
+			t.Errorf("%s on %s: %s%v, expected %s", x.locks, x.nodes, got, err, x.want)
+		}
+	}
+}
+
 func TestBadColumns(t *testing.T) {
 	for text, says := range map[string]string{
 		"sentinl:wait=1":             "did you mean sentinel?",
