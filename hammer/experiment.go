@@ -69,17 +69,17 @@ func (c *Call) playRounds(ctx context.Context, batch runner.Batch, meter *meter)
 			break
 		}
 	}
-	return c.repeatMissedCuts(ctx, batch, meter)
+	return c.repeatAfterBadLuck(ctx, batch, meter)
 }
 
-// repeatMissedCuts gives further rounds to each lock whose holders all came just before the cut of a minority.
-func (c *Call) repeatMissedCuts(ctx context.Context, batch runner.Batch, meter *meter) error {
+// repeatAfterBadLuck gives a lock further rounds of each kind that chance has left untested.
+func (c *Call) repeatAfterBadLuck(ctx context.Context, batch runner.Batch, meter *meter) error {
 	const mostRounds = 8
-	for _, k := range c.kindsWhere((*plan.Kind).Prepares) {
+	for _, k := range c.kinds {
 		for range mostRounds {
 			f := plan.DrawAlone(k, c.result.Settings.Seed, c.played, c.times)
 			r := c.divided(round{faults: []plan.Fault{f}})[0]
-			jobs := slices.DeleteFunc(c.jobsOf(r), func(j *job) bool { return !j.lock.hasMissedCut(k) })
+			jobs := slices.DeleteFunc(c.jobsOf(r), func(j *job) bool { return !j.hadBadLuck(k, c.result.Settings) })
 			if len(jobs) == 0 || ctx.Err() != nil {
 				break
 			}

@@ -53,10 +53,13 @@ func (l *lock) knowsOutage(k *plan.Kind) bool {
 	return tries.Where(func(t tally.Trial) bool { return t.Hold == tally.Stretched }).WorstWork() != tally.Untested
 }
 
-// hasMissedCut reports whether a kind is untested, because its holder had more than a bare majority.
-func (l *lock) hasMissedCut(k *plan.Kind) bool {
-	tries := (&tally.Lock{Rows: l.rows}).Cell(k)
-	missed := tries.Where(func(t tally.Trial) bool { return t.Reason == tally.NotBare })
+// hadBadLuck reports whether a kind is untested for a reason that another try may not have. Its holder had more than a
+// bare majority, or all rivals were still at work that had outlasted their lease.
+func (j *job) hadBadLuck(k *plan.Kind, s tally.Settings) bool {
+	tries := (&tally.Lock{Rows: j.lock.rows}).Cell(k)
+	missed := tries.Where(func(t tally.Trial) bool {
+		return t.Reason == tally.NotBare || t.Reason == tally.NoRival && s.MostWork > s.TTL
+	})
 	return len(missed) > 0 && tries.Worst() == tally.Untested
 }
 

@@ -52,7 +52,11 @@ func host() workload.Section {
 			return purchase, asked
 		})
 		answered := last.Result == history.OK || last.Result == history.Refused
-		if repeat = last.Result == history.Unknown || repeat && !answered; asked && !repeat {
+		repeat = last.Result == history.Unknown || repeat && !answered
+		// A shop has few numbers, and work that outlasts each lease would use them up. Only a hammer sets Resting, so
+		// the runs that earlier releases have saved keep their numbers.
+		keepsNumber := last.Result == "" && o.Resting != nil
+		if asked && !repeat && !keepsNumber {
 			purchase += int64(o.Hosts)
 		}
 		return err
