@@ -87,7 +87,7 @@ func (r *Record) Incident(kind string, at time.Duration) *Exhibit {
 		e.Faults = r.proofs(x.fault)
 	}
 	if r.isRandom {
-		r.addRandomFaults(e, x)
+		r.addRandomFaults(e, period{From: x.from, To: x.to})
 	}
 	return e
 }
@@ -106,9 +106,9 @@ func (r *Record) onVotes(holders ...*facts.Grant) (words string) {
 	return words
 }
 
-func (r *Record) addRandomFaults(e *Exhibit, x *conflict) {
+func (r *Record) addRandomFaults(e *Exhibit, p period) {
 	const most = 6
-	near := r.faultsBetween(x.from-r.ttl(), x.to)
+	near := r.faultsBetween(p.From-r.ttl(), p.To)
 	for _, f := range slices.Backward(near[:min(most, len(near))]) {
 		band := r.band(f)
 		band.Kind = nounOf(f.parts[0])
@@ -121,8 +121,11 @@ func (r *Record) addRandomFaults(e *Exhibit, x *conflict) {
 
 // Try returns the worst try with a result, or nil. r may be nil.
 func (r *Record) Try(like Trial) (e *Exhibit) {
-	if r == nil || r.isRandom {
+	if r == nil {
 		return nil
+	}
+	if r.isRandom {
+		return r.stuckFence()
 	}
 	for f, end := range r.tries {
 		t, standstill := r.trial(f, end)
@@ -131,6 +134,18 @@ func (r *Record) Try(like Trial) (e *Exhibit) {
 			e = r.exhibitOf(f, t, standstill)
 		}
 	}
+	return e
+}
+
+// stuckFence shows the leases before a fence was first stuck among random faults. It returns nil if none was.
+func (r *Record) stuckFence() *Exhibit {
+	if len(r.stuckFences) == 0 {
+		return nil
+	}
+	at := r.stuckFences[0].T
+	shown := period{From: max(0, at-3*r.ttl()), To: at}
+	e := &Exhibit{Run: r.Dir, Story: "Random faults hit the servers of the lock.", Timeline: r.timelineOf(shown, r.holds)}
+	r.addRandomFaults(e, shown)
 	return e
 }
 
