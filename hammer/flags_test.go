@@ -311,8 +311,8 @@ func disagreement(tries tally.Cell, recounted []recountedOutage, s tally.Setting
 		idle, isDown = max(idle, x.idleWorkers), isDown || x.jobs == 0
 	}
 	slack := 2*recountStep + 2*max(s.Retry, s.Spacing) // a refused worker counts as asking only from its next try
-	if tries[0].Kind == plan.Delay.Name {              // and its refusal and the release are slow, too
-		slack += 4 * plan.Times{TTL: s.TTL}.Latency()
+	if tries[0].Kind == plan.Delay.Name {              // and its refusal, the release and a renewal before that are slow, too
+		slack += 6 * plan.Times{TTL: s.TTL}.Latency()
 	}
 	sum, work := tries.Sum(), tries.WorstWork()
 	switch {

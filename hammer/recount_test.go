@@ -173,7 +173,7 @@ func recountOutages(h *history.History, s tally.Settings) (all []recountedOutage
 	type job struct {
 		worker            string
 		got, wrote, ended time.Duration
-		isVoid            bool
+		isVoid, isLost    bool
 	}
 	var jobs []*job
 	byGrant, wantsSince := map[int64]*job{}, map[string]time.Duration{}
@@ -188,6 +188,7 @@ func recountOutages(h *history.History, s tally.Settings) (all []recountedOutage
 			byGrant[e.Op] = &job{worker: e.Host, got: e.T}
 			jobs = append(jobs, byGrant[e.Op])
 		case e.Kind == history.Return && e.Do == history.Check && e.Result != history.OK:
+			j.isLost = true
 			j.isVoid = j.wrote == 0 && (e.T-j.got < h.Header.TTL/2 || s.MostWork <= h.Header.TTL*9/10)
 		case e.Kind == history.Return && (e.Do == history.Read || e.Do == history.Write):
 			j.isVoid = e.Result != history.OK
@@ -218,7 +219,7 @@ func recountOutages(h *history.History, s tally.Settings) (all []recountedOutage
 		busy := map[string]bool{}
 		for _, j := range jobs {
 			if end := j.ended; j.got < e.T && end > start {
-				if !renews {
+				if !renews || j.isLost {
 					end = min(end, j.got+h.Header.TTL)
 				}
 				mark(isWorking, j.got, end)
