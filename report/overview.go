@@ -116,8 +116,9 @@ func (o Overview) Terminal(w io.Writer, width int) error {
 
 func markdownLine(title string, r *results.Result) string {
 	answer := md(AnswerWords(r))
-	if r.Decision != "" && r.Complete {
-		answer = markdown.Text(r.Decision)
+	if r.Decision != "" {
+		onlyGap := results.Result{Complete: r.Complete, Gap: r.Gap}
+		answer = markdown.Text(r.Decision + AnswerWords(&onlyGap))
 	}
 	return fmt.Sprintf("**%s**: %s. %s", StatusWord(r.Status()), md(title), answer)
 }
