@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"lockchaos/hammer/internal/plan"
 	"lockchaos/hammer/internal/tally"
 	"lockchaos/internal/remedy"
 	"lockchaos/internal/testtier"
@@ -37,6 +38,9 @@ func TestAdviceSurvivesRandomFaults(t *testing.T) {
 		}
 		return calls[lock]
 	}
+	// A holder with a bare majority loses its lock to one clock jump. Stock redsync has too few of them to show that in an hour.
+	knownCauses := map[string]*plan.Kind{"redlock:hardened": tally.EarlyExpiry, recipe: tally.EarlyExpiry}
+	inManual("More holders have a bare majority, which one clock jump breaks")
 	for _, x := range []struct{ plain, advised, price string }{
 		{"single", "single:hardened", inManual("Each restart stops the work for one TTL")},
 		{"sentinel", "sentinel:hardened", inManual("The work stops while no replica answers")},
@@ -44,7 +48,7 @@ func TestAdviceSurvivesRandomFaults(t *testing.T) {
 		{"redlock", recipe, ""},
 		{"redlock", "redlock:tries=1", ""},
 		{"redsync-single", "redsync-single:tries=1", ""},
-		{"single", "single:persistence=always", ""},
+		{"single", "single:persistence=always", remedy.SyncEachWrite().Price},
 		{"single", "single:restart_delay=auto", remedy.RestartDelay(time.Second).Price},
 		{"sentinel", "sentinel:wait=1:wait_on_extend=true", remedy.Wait(1, 2).Price},
 		{"sentinel", "sentinel:min_replicas=1", remedy.MinReplicas(1, 2).Price},
@@ -56,7 +60,7 @@ func TestAdviceSurvivesRandomFaults(t *testing.T) {
 			t.Errorf("%s ends with %d:\n%s", x.advised, code, said(t, advised))
 		}
 		for _, k := range tally.Causes() {
-			if before.Incidents(k.Name) == 0 && after.Incidents(k.Name) > 0 {
+			if before.Incidents(k.Name) == 0 && after.Incidents(k.Name) > 0 && knownCauses[x.advised] != k {
 				t.Errorf("%s brings the cause %s", x.advised, k.Name)
 			}
 		}

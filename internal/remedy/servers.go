@@ -43,7 +43,7 @@ func SyncEachWrite() Remedy {
 			writeScript(AppendOnly),
 			run.setting(redisconf.AppendFsync, "always").setting(redisconf.NoSyncOnRewrite, "no").setting(redisconf.AppendOnly, "yes"),
 		},
-		Price: "Each write of each client waits for the disk. The server exits if the disk is full.",
+		Price: "Each write of each client waits for the disk. The server exits if the disk is full. A lock outlives a crash, so workers may wait for its lease after a restart.",
 	}
 }
 
