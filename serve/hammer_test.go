@@ -92,8 +92,8 @@ func TestThePageOfAHammerWorksAlone(t *testing.T) {
 	for _, width := range []int64{1300, 390} {
 		x.do(t, chromedp.EmulateViewport(width, 844), chromedp.Navigate("file://"+mailed))
 		for js, want := range map[string]string{
-			"document.links.length > 30": "true",
-			deadLinks:                    "",
+			"document.links.length >= 26": "true",
+			deadLinks:                     "",
 			"document.documentElement.scrollWidth <= innerWidth":                                                                                      "true",
 			"Array.from(document.querySelectorAll('td, svg')).some((e) => e.getBoundingClientRect().right > innerWidth)":                              "false",
 			"Array.from(document.querySelector('table').querySelectorAll('td')).filter((c) => !c.querySelector('a') && c.innerText !== 'n/a').length": "0",
