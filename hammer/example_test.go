@@ -62,7 +62,7 @@ func countedAgain(t *testing.T, key results.Key) *tally.Counts {
 	return counts
 }
 
-// The histories of an earlier release still give its counts of two holders and of wrong writes.
+// We judge the histories that an earlier release saved. The counts of two holders and of wrong writes must not change.
 func TestAReleasedCallIsJudgedAgain(t *testing.T) {
 	testtier.In(t, testtier.Main)
 	t.Parallel()

@@ -208,7 +208,9 @@ func (c *Call) Write(w io.Writer, format, dir string, columns int) error {
 // Describe returns the hammer in the shape of all results, with a check for each lock and guard, and for each mistake.
 func (c *Call) Describe() *results.Result {
 	d := c.result.Describe()
-	d.Decision, d.Table, d.Program = answer.Decision(c.result), answer.Cells(c.result), versions.Commit(c.result.Machine)
+	d.Decision = answer.Decision(c.result)
+	d.Table = answer.Cells(c.result)
+	d.Program = versions.Commit(c.result.Machine)
 	return d
 }
 

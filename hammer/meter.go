@@ -148,7 +148,8 @@ func (m *meter) draw() {
 func (m *meter) fault() string {
 	for _, i := range slices.Sorted(maps.Keys(m.tails)) {
 		t := m.tails[i]
-		if t.read(); t.fault != "" {
+		t.read()
+		if t.fault != "" {
 			return t.fault
 		}
 	}

@@ -73,14 +73,16 @@ func hostsOfCall(kind results.Kind, args []string) (commands [][]string) {
 	if kind == results.KindHammer {
 		f := newHammerFlags()
 		cmd := f.command()
-		if f.flags = cmd.Flags(); parseFlags(cmd, args) == nil {
+		f.flags = cmd.Flags()
+		if parseFlags(cmd, args) == nil {
 			_, _ = f.plan(collect)
 		}
 		return commands
 	}
 	f := newVersusFlags()
 	cmd := f.command()
-	if f.flags = cmd.Flags(); parseFlags(cmd, args) == nil {
+	f.flags = cmd.Flags()
+	if parseFlags(cmd, args) == nil {
 		_, _ = f.plan(collect)
 	}
 	return commands

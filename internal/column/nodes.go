@@ -10,7 +10,7 @@ import (
 	"lockchaos/scenario"
 )
 
-// This file puts one lock on several kinds of servers.
+// This file turns a lock and --nodes 1,sentinel,5 into one column for each entry of --nodes.
 
 // OnNodes returns a text for each lock on each of some nodes, as in "1,sentinel,5". A built-in lock keeps its own
 // servers, so at least one lock must be an adapter or a library.
@@ -22,13 +22,15 @@ func OnNodes(texts []string, nodes string) (all []string, err error) {
 		for layout := range strings.SplitSeq(nodes, ",") {
 			moved, err := onLayout(bare, strings.TrimSpace(layout))
 			if errors.Is(err, errBuiltIn) {
-				refusal, all = fmt.Errorf("%s %w", bare, err), append(all, text)
+				refusal = fmt.Errorf("%s %w", bare, err)
+				all = append(all, text)
 				break
 			}
 			if err != nil {
 				return nil, err
 			}
-			hasMoved, all = true, append(all, strings.Join(append([]string{moved}, chosen...), ":"))
+			hasMoved = true
+			all = append(all, strings.Join(append([]string{moved}, chosen...), ":"))
 		}
 	}
 	if !hasMoved {

@@ -91,8 +91,13 @@ func withData(fsys fs.FS, dir string, call results.Result) *results.Result {
 	}
 	data := Of(r.Kind).readIn(fsys, dir)
 	r.Answer, r.Page, r.Checks = data.Answer, data.Page, data.Checks
-	r.Rates, r.Outages, r.Cells, r.Locks = data.Rates, data.Outages, data.Cells, data.Locks
-	r.Decision, r.Table, r.Program = data.Decision, data.Table, data.Program
+	r.Rates = data.Rates
+	r.Outages = data.Outages
+	r.Cells = data.Cells
+	r.Locks = data.Locks
+	r.Decision = data.Decision
+	r.Table = data.Table
+	r.Program = data.Program
 	r.EndsWith(data.ExitCode)
 	if !data.Complete {
 		r.Lacks(data.Gap)

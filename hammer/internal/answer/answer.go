@@ -20,7 +20,7 @@ type Place struct {
 	Page, Runs string
 }
 
-// Of returns the answer.
+// Of turns the result of a call into the document that the user reads.
 func Of(r *tally.Result, place Place) document.Document {
 	t := tableOf(r)
 	aside := func(texts ...string) []document.Block { return document.Paragraphs(document.Aside, texts...) }

@@ -20,7 +20,7 @@ import (
 	"lockchaos/report/drawing"
 )
 
-// This file gives each cell of the table its evidence: one try, from its saved run.
+// This file writes the evidence for the table. For a cell, it shows one try from the saved run.
 
 // witness collects the evidence about one lock.
 type witness struct {
@@ -64,7 +64,7 @@ func (t table) evidence(dir string) []document.Block {
 	return all
 }
 
-// ofMistakes has a section for each bug of the client.
+// ofMistakes returns one section of evidence for each bug found in the client.
 func (w *witness) ofMistakes() (all []document.Block) {
 	for _, m := range w.lock.Mistakes() {
 		saved := w.lock.Evidence(m.Name)

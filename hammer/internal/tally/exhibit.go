@@ -99,7 +99,8 @@ func (r *Record) onVotes(holders ...*facts.Grant) (words string) {
 		for _, t := range g.Tenures {
 			nodes = append(nodes, t.Node)
 		}
-		if slices.Sort(nodes); nodes != nil && r.r.Quorum() > 1 {
+		slices.Sort(nodes)
+		if nodes != nil && r.r.Quorum() > 1 {
 			words += fmt.Sprintf(" %s had the lock from %s.", g.Host, plural.List(slices.Compact(nodes), "and"))
 		}
 	}

@@ -12,7 +12,7 @@ import (
 	"lockchaos/versus/internal/result"
 )
 
-// width is that of a terminal, unless it is wider.
+// width is the least number of characters in a line of the terminal's text.
 const width = 100
 
 // Write writes the format terminal, verbose, comment, markdown, html or json. columns is the width of a terminal, or 0.
