@@ -44,6 +44,9 @@ func searchGenerated(t *testing.T, g generated, only string) *Result {
 		testtier.Needs(t, testtier.Postgres)
 		o.Server = "postgres"
 	}
+	if g.has("server=redlock") {
+		o.Nodes = 3
+	}
 	t.Log(g)
 	r, err := Search(t.Context(), o)
 	if err != nil {
@@ -138,6 +141,30 @@ func TestGeneratedSample(t *testing.T) {
 	testtier.In(t, testtier.Long)
 	for _, n := range []int{2, 5, 27} {
 		t.Run(fmt.Sprint(n), func(t *testing.T) { searchGenerated(t, generate(1, n), "contention,long-work,overrun") })
+	}
+}
+
+// The entry of each mistake names the servers, and its advice is about them.
+func TestMistakesOfRedlock(t *testing.T) {
+	testtier.In(t, testtier.Long)
+	const design = "server=redlock store=string take=set-nx renew=eval release=eval renewer=caller lease=asked"
+	for mistake, c := range map[string]struct{ only, advice string }{
+		"":                   {"contention,switch,unreachable", ""},
+		"all-must-answer":    {"contention,unreachable", "one missing vote"},
+		"take-on-minority":   {"contention,switch,unreachable", "majority"},
+		"error-is-a-vote":    {"contention,unreachable", "majority"},
+		"sum-of-tries":       {"contention,unreachable", "majority"},
+		"no-clean-up":        {"contention,switch,unreachable", "each server"},
+		"renew-on-minority":  {"long-work,unreachable", "majority"},
+		"first-release-only": {"contention,switch", "each server"},
+	} {
+		t.Run(mistake, func(t *testing.T) {
+			for _, b := range searchGenerated(t, generated{strings.Fields(design), mistakeNamed(mistake)}, c.only).report.Bugs() {
+				if !strings.Contains(b.Remedy, c.advice) || !strings.Contains(b.Summary, "Servers with the lock then: ") {
+					t.Errorf("want the servers, and an advice with %q: %+v", c.advice, b)
+				}
+			}
+		})
 	}
 }
 

@@ -14,6 +14,10 @@ var parts = map[string]map[string]string{
 		"take":  "set-nx eval evalsha watch", "renew": "eval evalsha watch", "release": "eval evalsha watch",
 		"renewer": "nobody caller watchdog", "lease": "asked asked asked fixed",
 	},
+	"redlock": {
+		"store": "string prefixed", "take": "set-nx eval evalsha", "renew": "eval evalsha", "release": "eval evalsha",
+		"renewer": "nobody caller watchdog", "lease": "asked",
+	},
 	"postgres": {
 		"store": "row kept-row local-time computed",
 		"take":  sqlWays, "renew": sqlWays, "release": sqlWays,
@@ -51,12 +55,25 @@ var mistakes = []mistake{
 	{"idle-watchdog", "renewer=watchdog", "renewal", "renewal-never-starts"},
 }
 
+// redlockMistakes take turns in the locks on three servers.
+var redlockMistakes = []mistake{
+	{"all-must-answer", "", "acquire", "acquire-fails-while-free"},
+	{"take-on-minority", "", "acquire", "acquire-claims-too-much"},
+	{"error-is-a-vote", "", "acquire", "acquire-claims-too-much"},
+	{"sum-of-tries", "", "acquire", "acquire-claims-too-much"},
+	{"no-clean-up", "", "acquire", "acquire-drops-grant"},
+	{"renew-on-minority", "renewer=caller", "extend", "extend-claims-too-much"},
+	{"first-release-only", "", "release", "release-leaves-lock"},
+	named(mistakes, "blind-release"),
+	named(mistakes, "late-take"),
+}
+
 // mistakeNamed returns no mistake for "".
 func mistakeNamed(name string) mistake {
 	if name == "" {
 		return mistake{}
 	}
-	return named(mistakes, name)
+	return named(slices.Concat(mistakes, redlockMistakes), name)
 }
 
 func named(all []mistake, name string) mistake {
@@ -103,6 +120,7 @@ func (g generated) extras() string {
 }
 
 // generate returns the nth lock of a seed. Those with an even number are correct, and the others take turns with the mistakes.
+// Each fourth pair is a Redlock.
 func generate(seed uint64, n int) generated {
 	random := rand.New(rand.NewPCG(seed, uint64(n)))
 	pick := func(choices string) string {
@@ -110,13 +128,16 @@ func generate(seed uint64, n int) generated {
 		return all[random.IntN(len(all))]
 	}
 	for {
-		server := pick("redis postgres")
+		server, possible, turn := pick("redis postgres"), mistakes, n/2
+		if n%8 >= 6 {
+			server, possible, turn = "redlock", redlockMistakes, n/8
+		}
 		g := generated{choices: []string{"server=" + server}}
 		for _, part := range slices.Sorted(maps.Keys(parts[server])) {
 			g.choices = append(g.choices, part+"="+pick(parts[server][part]))
 		}
 		if n%2 == 1 {
-			g.mistake = mistakes[n/2%len(mistakes)]
+			g.mistake = possible[turn%len(possible)]
 		}
 		if g.isPossible() {
 			g.choices = append(g.choices, "name="+pick("asked fixed hashed"), "shape="+pick("grant block waiting-block"))

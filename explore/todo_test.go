@@ -24,7 +24,7 @@ type advised struct {
 var advisedClass = regexp.MustCompile(`(?s)class (\w+)\(\w+\):\s+"""([a-z-]+) \(([a-z,-]+)\): (.*?)"""`)
 
 func advisedLocks(t *testing.T) (all []advised) {
-	for _, file := range []string{"on_redis", "on_postgres", "elections"} {
+	for _, file := range []string{"on_redis", "on_redlock", "on_postgres", "elections"} {
 		text, err := os.ReadFile("testdata/todo/" + file + ".py")
 		if err != nil {
 			t.Fatal(err)
@@ -51,6 +51,9 @@ func (a advised) search(t *testing.T, arguments string, only []string) *Result {
 	if a.file == "on_postgres" {
 		testtier.Needs(t, testtier.Postgres)
 		o.Server = stepping.Postgres
+	}
+	if a.file == "on_redlock" {
+		o.Nodes = 3
 	}
 	if slices.Contains(a.only, string(stepping.Lag)) || slices.Contains(a.only, string(stepping.Takeover)) {
 		o.Replica, o.Lock = true, o.Lock+" replica"
@@ -89,6 +92,9 @@ func (a advised) expectNoMistakeInHammer(t *testing.T, program string) {
 	lock := a.command(" fixed")
 	if a.file == "on_postgres" {
 		lock = "nodes=postgres " + lock
+	}
+	if a.file == "on_redlock" {
+		lock = "nodes=3 " + lock
 	}
 	hammer := exec.CommandContext(t.Context(), program, "hammer", "--locks", lock, "--guard", "version", "--workers", "3",
 		"--faults", "pause,holder-crash", "--for", "6s", "--results", t.TempDir())

@@ -10,6 +10,7 @@ import (
 
 	"lockchaos/cluster"
 	"lockchaos/cluster/local/internal/hidden"
+	"lockchaos/cluster/local/process"
 	"lockchaos/history"
 	"lockchaos/host"
 )
@@ -22,6 +23,7 @@ type PipedHost struct {
 
 	proc  *hostProc
 	ended *io.PipeWriter
+	read  int64 // the size of the log at the last call of NewInLog
 }
 
 // LaunchPiped starts a host that need not be in the spec, and sends it nothing.
@@ -47,6 +49,17 @@ func (p *PipedHost) Explain(err error) error {
 	case <-time.After(exitGrace):
 	}
 	return p.proc.withEnd(fmt.Errorf("worker %s: %w", p.proc.name, err))
+}
+
+// NewInLog returns the last error that the host has logged since the last call, or else its last new line.
+func (p *PipedHost) NewInLog() string {
+	from := max(p.read, p.proc.from)
+	info, err := os.Stat(p.proc.log)
+	if err != nil || info.Size() <= from {
+		return ""
+	}
+	p.read = info.Size()
+	return process.Reason(p.proc.log, from)
 }
 
 // End kills the host with all its processes.

@@ -48,6 +48,20 @@ func Rounded(d time.Duration) string {
 	return in(time.Second, d) + " s"
 }
 
+// Long is Rounded, but "90 min", "24 h" or "30 days" for a longer time.
+func Long(d time.Duration) string {
+	const day = 24 * time.Hour
+	switch {
+	case d > 2*day:
+		return in(day, d.Round(day)) + " days"
+	case d > 2*time.Hour:
+		return in(time.Hour, d.Round(time.Hour)) + " h"
+	case d > 2*time.Minute:
+		return in(time.Minute, d.Round(time.Minute)) + " min"
+	}
+	return Rounded(d)
+}
+
 // Exact is for a time that somebody has chosen: "0.25 s", "90 s" or "5 min".
 func Exact(d time.Duration) string {
 	if d >= 2*time.Minute && d%time.Minute == 0 {

@@ -2,6 +2,7 @@ package bug
 
 import (
 	"fmt"
+	"slices"
 
 	"lockchaos/checker"
 	"lockchaos/explore/internal/stepping"
@@ -17,7 +18,11 @@ var wrongAnswers = map[string]fact{
 // Rule 5: answers are true, and tokens rise.
 func answersAreTrue(x *Failure) (all []breach) {
 	if f := wrongAnswers[x.ID]; f != "" {
-		return []breach{x.asFound(f)}
+		b := x.asFound(f)
+		if key := x.lastExpired(); key != nil && f == goesBack {
+			b.words += fmt.Sprintf(". The key %s had expired in between, after %s", key.Key, key.Lasts())
+		}
+		return []breach{b}
 	}
 	for _, h := range x.parties {
 		answer := h.promise(x.end)
@@ -89,12 +94,27 @@ func (x *Failure) lateSuccess(h *hold, answer *history.Event) breach {
 	if answer.Validity > 0 {
 		words += ". It claimed that " + duration.Rounded(answer.Validity) + " were left"
 	}
-	return breach{fact: comesTooLate, step: x.mainCommand(answer.Op), words: words}
+	step := x.mainCommand(answer.Op)
+	if late := x.lateAfter(step); late != nil {
+		words += ". It had got the lock in time, but then waited for " + late.title()
+		step = late
+	}
+	return breach{fact: comesTooLate, step: step, answer: answer, words: words}
+}
+
+// lateAfter returns the slow command of another kind that a call has sent after the one that took the lock, or nil.
+func (x *Failure) lateAfter(take *command) *command {
+	if take == nil || take.Change == nil || x.failedOrSlow(take) {
+		return nil
+	}
+	return lastOf(x.commands[slices.Index(x.commands, take):], func(c *command) bool {
+		return c.Op == take.Op && c.Ran && c.Shape != take.Shape && x.failedOrSlow(c)
+	})
 }
 
 // emptyPromise returns the breach of a success that the servers do not back.
 func (x *Failure) emptyPromise(answer *history.Event) breach {
-	b := breach{fact: claimsTooMuch, call: string(answer.Do), step: x.mainCommand(answer.Op), words: x.tellCall(answer) + ". " + sentence(x.finding())}
+	b := breach{fact: claimsTooMuch, call: string(answer.Do), answer: answer, step: x.mainCommand(answer.Op), words: x.tellCall(answer) + ". " + sentence(x.finding())}
 	switch {
 	case x.is(checker.SilentReacquire): // the text of that finding assumes that the extend has worked
 		b.words, b.was = x.tellCall(answer), retakesLock.row().name

@@ -1,7 +1,7 @@
 // Package bug says which rule of a lock a failed schedule has broken, and by which facts.
 //
 // Read builds the holds and the effects of all commands. Each of eight rules then reports its breaches, and sees no
-// other rule's result. The table in names.go ranks and names them.
+// other rule's result. The table in names.go ranks and names them, and that in todo.go gives the advice.
 package bug
 
 import (
@@ -12,6 +12,7 @@ import (
 
 	"lockchaos/checker"
 	"lockchaos/explore/internal/stepping"
+	"lockchaos/history"
 	"lockchaos/internal/duration"
 )
 
@@ -56,6 +57,8 @@ type Breach struct {
 	Rule Rule `json:"rule,omitempty"`
 	// Facts says in sentences what the trace shows.
 	Facts string `json:"facts,omitempty"`
+	// ToDo is empty unless the trace shows its condition.
+	ToDo Advice `json:"to_do,omitempty"`
 	// Note is the event that shows the wrong step in a trace, or 0.
 	Note int64 `json:"note,omitempty"`
 	// Mute names the step to test. It is nil if the breach is the failure itself, such as a wrong answer.
@@ -77,6 +80,8 @@ type breach struct {
 	call  string
 	words string
 	step  *command // shows the fact; it may be nil
+
+	answer *history.Event // of the call that has made a false promise, or has left the lock
 
 	suspect  bool   // only a test can tell whether the step has caused the failure
 	decisive bool   // the trace proves this breach, so it comes before all suspects
@@ -147,7 +152,7 @@ func (x *Failure) named(b breach) Breach {
 	if b.step != nil {
 		named.Note = b.step.Note
 	}
-	if b.suspect && x.is(checker.Orphan) && x.History.Header.Quorum <= 1 {
+	if b.suspect && x.is(checker.Orphan) && !x.hasSeveralServers() {
 		named.Facts += " The lock then stayed unused for " + duration.Rounded(x.Lasted) + "."
 	}
 	if b.suspect {
@@ -155,6 +160,11 @@ func (x *Failure) named(b breach) Breach {
 	}
 	if b.vague {
 		named.Test = Unclear
+	}
+	named.Facts = strings.TrimSpace(named.Facts + " " + x.tellServers(b.step))
+	named.ToDo = x.toDo(b, named.Identity)
+	if named.ToDo == "" && x.lastingError() == nil { // the facts of a lasting error quote it
+		named.Facts = strings.TrimSpace(named.Facts + " " + x.lastError())
 	}
 	return named
 }

@@ -54,6 +54,13 @@ func (t *Trace) tidiesUp(c *command) bool {
 	})
 }
 
+// looksLikeRelease reports whether a command is one with which the lock is removed, whatever its effect was this time.
+func (t *Trace) looksLikeRelease(c *command) bool {
+	return c.Writes && (t.tidiesUp(c) || slices.ContainsFunc(t.commands, func(o *command) bool {
+		return o.Ran && o.Writes && o.releases() && !o.renews && o.Shape == c.Shape
+	}))
+}
+
 // findRenewals marks the commands that write in the background, and are no retries of an acquire or a release.
 func (t *Trace) findRenewals() {
 	shapes := map[string]bool{}

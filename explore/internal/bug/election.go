@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"lockchaos/checker"
 	"lockchaos/explore/internal/effect"
 	"lockchaos/explore/internal/stepping"
 	"lockchaos/history"
@@ -23,11 +24,13 @@ func (t *Trace) OfElection(found election.Breach) Breach {
 	if f := assumptions[t.Hit.Kind]; f != "" {
 		b = breach{fact: f, words: x.Words()}
 	}
-	step := b.step
-	b.step = nil // its command is no part of the name
-	named := (&Failure{Trace: t}).named(b)
-	if step != nil {
-		named.Note = step.Note
+	failure := &Failure{Trace: t, Finding: new(checker.Finding)}
+	unnamed := b
+	unnamed.step = nil // its command is no part of the name
+	named := failure.named(unnamed)
+	named.ToDo = failure.toDo(b, named.Identity)
+	if b.step != nil {
+		named.Note = b.step.Note
 	}
 	return named
 }

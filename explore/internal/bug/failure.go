@@ -2,8 +2,10 @@ package bug
 
 import (
 	"slices"
+	"time"
 
 	"lockchaos/checker"
+	"lockchaos/explore/internal/stepping"
 	"lockchaos/history"
 )
 
@@ -50,6 +52,24 @@ func (x *Failure) isBlockage() bool {
 func (x *Failure) mayFollowFromChange() bool {
 	return !x.is(checker.EndlessOverlap, checker.Crash, checker.NeedlessError, checker.FalseLoss, checker.Overstay, checker.HiddenLoss,
 		checker.TokenRegression, checker.SharedOwner, checker.LongLease)
+}
+
+// harmEnds returns the last moment of the finding. That of a hang has only the start of the call.
+func (x *Failure) harmEnds() time.Duration {
+	if x.Hangs() {
+		return lastOf(x.events, func(e *history.Event) bool { return e.Kind != history.Fault && e.Kind != history.End }).T
+	}
+	return x.At + x.Lasted
+}
+
+// lastExpired returns the last key for whose expiry the hosts have waited before the harm, or nil.
+func (x *Failure) lastExpired() (last *stepping.Expiry) {
+	for i, key := range x.Expired {
+		if key.Note < x.end {
+			last = &x.Expired[i]
+		}
+	}
+	return last
 }
 
 // last returns the latest event of the evidence or before it that matches, or nil.

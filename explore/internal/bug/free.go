@@ -1,6 +1,7 @@
 package bug
 
 import (
+	"fmt"
 	"maps"
 	"slices"
 
@@ -19,6 +20,10 @@ func freeLockIsGranted(x *Failure) []breach {
 			b.was = nameOf(string(history.Acquire), leavesLock)
 		}
 		return []breach{b}
+	case onlyMinorityIsDown(x, breach{}) && x.failedWhileFree() != nil:
+		try := x.failedWhileFree()
+		words := fmt.Sprintf("%s. Only a minority of the servers was unreachable, but %s %s", x.finding(), callWords(try.Call, try.Host), outcome(try.answer))
+		return []breach{{fact: failsWhileFree, step: try, words: words, was: nameOf(string(history.Acquire), dropsGrant)}}
 	case !x.is(checker.SleepingWaiter):
 		return []breach{{fact: failsWhileFree, words: x.finding(), vague: !x.staysFree()}}
 	case x.freedByExpiry():

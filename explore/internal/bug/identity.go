@@ -4,9 +4,7 @@ import (
 	"cmp"
 	"strings"
 
-	"lockchaos/explore/internal/stepping"
 	"lockchaos/history"
-	"lockchaos/internal/lazy"
 	"lockchaos/internal/rediscmd"
 )
 
@@ -48,7 +46,7 @@ func keyOf(name string) string {
 
 // Owns reports whether a name stands for this bug rather than for any other.
 func (id Identity) Owns(name string) bool {
-	return name != "" && keyOf(name) == cmp.Or(id.Key, keyOf(id.Name))
+	return name != "" && keyOf(name) == id.key()
 }
 
 // AnswersTo reports whether a name in a file can mean this bug.
@@ -70,23 +68,7 @@ func (id Identity) IsCommon() bool {
 	return f == comesTooLate || f == trustsSession
 }
 
-var byServer = lazy.Compile(`\{(.*?)\|(.*?)\}`)
-
-// ToDo names the fix for a lock on a server, see stepping.Subject. It returns "" for an unknown step.
-func (id Identity) ToDo(server string) string {
-	subject, f := split(cmp.Or(id.Key, keyOf(id.Name)))
-	if f == "" || f == hasUnknownStep {
-		return ""
-	}
-	text, choice := f.row().toDo, "$1"
-	if subject == string(history.Acquire) || subject == string(stepping.Campaign) {
-		text = cmp.Or(whileTaking[f], text)
-	}
-	if server == stepping.Postgres {
-		choice = "$2"
-	}
-	return strings.Replace(byServer.ReplaceAllString(text, choice), "%", cmp.Or(subjectWords[subject], subject), 1) + "."
-}
+func (id Identity) key() string { return cmp.Or(id.Key, keyOf(id.Name)) }
 
 func nameOf(subject string, f fact) string { return subject + "-" + string(f) }
 

@@ -104,10 +104,10 @@ func (x *Failure) keepsOthersOut(c *command) bool {
 	return inForce || x.is(checker.SleepingWaiter, checker.Orphan)
 }
 
-// wasTakenOver reports whether a rival has replaced the lock of a command in time. Its value may have the lease.
+// wasTakenOver reports whether another acquire has replaced the lock of a command in time. Its value may have the lease.
 func (x *Failure) wasTakenOver(c *command) bool {
 	return slices.ContainsFunc(x.writes, func(o *command) bool {
-		return o.taker == c && o.Client != c.Client && o.acquires() && o.endsAs(history.OK) && o.RanAt-c.RanAt < x.limits.TakenOver
+		return o.taker == c && o.Op != c.Op && o.acquires() && o.endsAs(history.OK) && o.RanAt-c.RanAt < x.limits.TakenOver
 	})
 }
 

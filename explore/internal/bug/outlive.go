@@ -41,7 +41,9 @@ func (x *Failure) waitsAtServer() bool {
 
 // mayBlock reports whether a command of an acquire that has returned may have taken the lock that keeps others out.
 func (x *Failure) mayBlock(c *command) bool {
-	return c.acquires() && c.answer != nil && (c.Change != nil || c.isUnanswered()) && x.isBlockage() && !x.sleptThrough()
+	removesIt := func(o *command) bool { return o.taker == c && o.Op == c.Op && o.removes() && !o.isLate() }
+	mayStay := (c.Change != nil && !c.removes() || c.isUnanswered()) && !slices.ContainsFunc(x.writes, removesIt)
+	return c.acquires() && c.answer != nil && mayStay && x.isBlockage() && !x.sleptThrough()
 }
 
 func (x *Failure) leftByAcquire(c *command) []breach {
@@ -82,7 +84,8 @@ func (t *Trace) sentAfter(exit *history.Event) *command {
 func (x *Failure) leftByDeath() []breach {
 	exit := x.last(isExit)
 	failsByItself := x.lastingError() != nil && (x.records == nil || x.staysFree())
-	if exit == nil || failsByItself {
+	hasOtherReason := x.records == nil && len(x.openFaults(x.harmEnds())) > 0 // only a record could tell them apart
+	if exit == nil || failsByItself || hasOtherReason {
 		return nil
 	}
 	if c := x.sentAfter(exit); c != nil {
@@ -127,7 +130,8 @@ func (x *Failure) leftByCall() []breach {
 		return []breach{{fact: leavesLock, call: string(e.Do), words: x.finding(), vague: true}}
 	}
 	left.call, left.step = string(e.Do), x.mainCommand(e.Op)
-	left.words = x.tellCall(x.returns[e.Op]) + ". The lock stayed"
+	left.answer = x.returns[e.Op]
+	left.words = x.tellCall(left.answer) + ". The lock stayed"
 	return []breach{left}
 }
 

@@ -1,6 +1,7 @@
 package bug
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
@@ -49,6 +50,11 @@ func (x *Failure) trespass(c *command, m meeting) breach {
 	b := suspected(c, ignoresOwner, "%s", m.words)
 	b.decisive = x.is(checker.ForeignExtend) && x.citesChange(c) && c.acquires() // the next try would spoil a test
 	b.suspect = !b.decisive
+	if c.Name == "" && x.meetsOwnValue(c) && c.passes(c.Met.Owner) { // the script may well compare it
+		b.fact, b.was = isShared, x.identify(b).Name
+		b.words += fmt.Sprintf(". Both workers use the owner value %.80q", c.Met.Owner)
+		return b
+	}
 	switch read := x.readBefore(c); {
 	case read == nil:
 	case c.taker != nil && read.ranAfter(c.taker): // no race: the check has seen the other hold
@@ -68,6 +74,21 @@ func (x *Failure) trespass(c *command, m meeting) breach {
 		b.suspect, b.was = false, ignoresHolder.row().name
 	}
 	return b
+}
+
+// meetsOwnValue reports whether the lock of a rival has the value with which the client of a command takes the lock too.
+// A value that the client has read before may be a copy.
+func (t *Trace) meetsOwnValue(c *command) bool {
+	return c.taker != nil && c.taker.Client != c.Client && slices.ContainsFunc(t.commands, func(o *command) bool {
+		return o.Client == c.Client && o.acquires() && o.Shape == c.taker.Shape && o.passes(c.Met.Owner) && t.readBefore(o) == nil
+	})
+}
+
+// passes reports whether a command has a value among the arguments after its keys.
+func (c *command) passes(value string) bool {
+	words := strings.Fields(c.Text)
+	arguments := strings.Join(words[min(1+len(c.Keys), len(words)):], " ")
+	return value != "" && strings.Contains(" "+arguments+" ", " "+value+" ")
 }
 
 // readBefore returns the last read of a call before one of its commands, or nil.

@@ -2,7 +2,6 @@ package bug
 
 import (
 	"fmt"
-	"maps"
 	"slices"
 	"time"
 
@@ -139,8 +138,10 @@ func (x *Failure) lostIdleConnection(h *hold) bool {
 }
 
 func startsFaultOn(e *history.Event, host string) bool {
-	return e.Kind == history.Fault && e.Fault.Step == history.FaultStart && slices.Contains(e.Fault.Targets, host+">"+stepping.NodeNames[0])
+	return e.Kind == history.Fault && e.Fault.Step == history.FaultStart && slices.Contains(e.Fault.Targets, linkOf(host))
 }
+
+func linkOf(host string) string { return host + ">" + stepping.NodeNames[0] }
 
 // wasIdle reports whether a renewal has not extended the lock. Without the server's log, the time must tell.
 func (x *Failure) wasIdle(renewal *command) bool {
@@ -159,15 +160,11 @@ func (x *Failure) leaseEnded(h *hold) time.Duration {
 
 // faultOn returns the deviation that delays the messages of a host at a time, or "".
 func (x *Failure) faultOn(host string, at time.Duration) stepping.Kind {
-	open := map[string]stepping.Kind{}
-	for _, e := range x.events {
-		switch {
-		case e.Kind != history.Fault || e.T >= at:
-		case e.Fault.Step == history.FaultHealed:
-			delete(open, e.Fault.ID)
-		case startsFaultOn(e, host):
-			open[e.Fault.ID] = stepping.Kind(e.Fault.Name)
+	var kind stepping.Kind
+	for _, f := range x.openFaults(at) {
+		if slices.Contains(f.Targets, linkOf(host)) {
+			kind = max(kind, stepping.Kind(f.Name))
 		}
 	}
-	return slices.Max(append(slices.Collect(maps.Values(open)), ""))
+	return kind
 }

@@ -38,7 +38,7 @@ func (j *judged) seqAt(ms float64) (seq int64) {
 // step adds a script. It belongs to the call that was the last event when it was sent, or else to the background.
 func (j *judged) step(host, text string, sent, ran, replied float64) *stepping.Step {
 	s := &stepping.Step{Host: host, Node: "n1", Text: text, Writes: true, Ran: true, Call: stepping.Renewal}
-	s.ID.Shape = text[:5]
+	s.ID.Shape, s.Shape = text[:5], text[:5]
 	s.Sent, s.Replied = j.seqAt(sent), j.seqAt(replied)
 	s.After, s.UpTo = j.seqAt(ran-0.1), j.seqAt(ran)
 	s.SentAt, s.RanAt = time.Duration(sent*1e6), time.Duration(ran*1e6)

@@ -161,10 +161,79 @@ func TestHoldersOfDifferentKeys(t *testing.T) {
 	}
 }
 
+func TestToDoNeedsItsCondition(t *testing.T) {
+	const leftover = `
+10-211 w1 acquire refused
+11 record n1 set w1 until=1011
+420-421 w2 acquire refused
+1011 record n1 expire owner=w1
+1501 record n1 set w2 until=2501
+1500-1502 w2 acquire ok
+1600-1602 w2 release ok
+1601 record n1 delete w2 owner=w2
+`
+	const unrenewed = `
+10-12 w1 acquire ok
+11 record n1 set w1 until=1011
+1011 record n1 expire owner=w1
+1200-1201 w1 check ok
+`
+	leave := func(j *judged) *stepping.Step {
+		j.step("w2", "drop lock", 1600, 1601, 1601).Client = 1
+		return j.step("w1", "take lock", 10, 11, 11)
+	}
+	logAt := func(ms float64) func(*judged) {
+		return func(j *judged) {
+			j.Logged = []stepping.Logged{{Host: "w1", After: j.seqAt(ms), Text: "TypeError: no ttl"}}
+		}
+	}
+	for name, c := range map[string]struct {
+		history     string
+		prepare     func(*judged)
+		toDo, facts string
+	}{
+		"no clean-up": {leftover, func(j *judged) { leave(j) }, "send a release", ""},
+		"a clean-up that failed": {leftover, func(j *judged) {
+			take := leave(j)
+			drop := j.step("w1", "drop lock", 12, 12, -1)
+			drop.Op, drop.Call, drop.Ran = take.Op, take.Call, false
+		}, "", ""},
+		"no renewal":                  {unrenewed, func(*judged) {}, "Send a renewal", ""},
+		"a renewal that logs":         {unrenewed, logAt(300), "", `The last error of w1 was "TypeError: no ttl".`},
+		"an error after the harm":     {unrenewed, logAt(1300), "Send a renewal", ""},
+		"an error before the acquire": {unrenewed, logAt(5), "Send a renewal", ""},
+	} {
+		j := judge(t, c.history)
+		c.prepare(j)
+		b := Read(&j.Result).Failure(j.finding).Breaches()[0]
+		if (b.ToDo == "") != (c.toDo == "") || !strings.Contains(string(b.ToDo), c.toDo) || !strings.Contains(b.Facts, c.facts) {
+			t.Errorf("%s: got %+v, want the advice %q and the facts %q", name, b, c.toDo, c.facts)
+		}
+	}
+}
+
+func TestJoinRepeatsNoSentence(t *testing.T) {
+	got := Join([]Advice{"Draw a value. Use {a script|a statement}.", "", "Use {a script|a statement}.", "Draw a value. Wait."}, stepping.Postgres)
+	if want := "Draw a value. Use a statement. Wait."; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestOlderSearchesKeepTheirAdvice(t *testing.T) {
+	for name, want := range map[string]string{
+		"del-ignores-owner": "Let the release change", "acquire-ignores-owner": "Let the acquire set the key", "acquire-leaves-lock": "Draw a new owner",
+		"release-leaves-lock": "Let the release remove", "acquire-fails-while-free": "After an error", "acquire-has-unknown-step": "",
+	} {
+		if got := Join([]Advice{Identity{Name: name}.UsualAdvice()}, ""); !strings.HasPrefix(got, want) || (got == "") != (want == "") {
+			t.Errorf("%s has the advice %q, want %q", name, got, want)
+		}
+	}
+}
+
 // TestEachToDoRemovesItsBug in package explore runs these locks.
 func TestALockFollowsEachToDo(t *testing.T) {
 	var followed []string
-	for _, file := range []string{"on_redis", "on_postgres", "elections"} {
+	for _, file := range []string{"on_redis", "on_redlock", "on_postgres", "elections"} {
 		text, err := os.ReadFile("../../testdata/todo/" + file + ".py")
 		if err != nil {
 			t.Fatal(err)
@@ -172,17 +241,22 @@ func TestALockFollowsEachToDo(t *testing.T) {
 		followed = append(followed, strings.Fields(string(text))...)
 	}
 	for _, r := range table[:hasUnknownStep.rank()] {
-		for _, server := range []string{"", stepping.Postgres} {
-			isFollowed := func(subject string) bool {
-				toDo := Identity{Name: nameOf(subject, r.fact)}.ToDo(server)
-				return toDo != "" && strings.Contains(strings.Join(followed, " "), "): "+toDo+`"""`)
-			}
-			if !slices.ContainsFunc([]string{"acquire", "extend", "release", "campaign"}, isFollowed) {
-				t.Errorf("no lock follows the advice for %s on the server %q: %s", r.name, server, r.toDo)
-			}
+		if !slices.ContainsFunc(toDos, func(d toDo) bool { return d.fact == r.fact }) {
+			t.Errorf("%s has no advice", r.name)
 		}
 	}
-	if toDo := (Identity{Name: nameOf("release", hasUnknownStep)}).ToDo(""); toDo != "" {
-		t.Errorf("an unknown step gets the advice %q", toDo)
+	for _, d := range toDos {
+		for _, form := range []struct {
+			server    string
+			onSeveral bool
+		}{{"", false}, {"", true}, {stepping.Postgres, false}} {
+			isFollowed := func(subject string) bool {
+				text := Join([]Advice{d.advice(subject, form.onSeveral)}, form.server)
+				return strings.Contains(strings.Join(followed, " "), "): "+text+`"""`)
+			}
+			if !slices.ContainsFunc([]string{"acquire", "extend", "release", "campaign"}, isFollowed) {
+				t.Errorf("no lock follows the advice for %s in the form %+v: %s", d.fact, form, d.text)
+			}
+		}
 	}
 }

@@ -89,6 +89,20 @@ func (t *Trace) hasFault() bool {
 	return slices.ContainsFunc(t.Hits, func(h stepping.Hit) bool { return h.Kind != stepping.Switch })
 }
 
+// openFaults returns the faults that began before a time, and had not ended. A death never ends, and does not count.
+func (t *Trace) openFaults(at time.Duration) (open []*history.FaultStep) {
+	for _, e := range t.events {
+		switch {
+		case e.Kind != history.Fault || e.T >= at || e.Fault.Name == string(stepping.Death):
+		case e.Fault.Step == history.FaultStart:
+			open = append(open, e.Fault)
+		case e.Fault.Step == history.FaultHealed:
+			open = slices.DeleteFunc(open, func(f *history.FaultStep) bool { return f.ID == e.Fault.ID })
+		}
+	}
+	return open
+}
+
 // lastOf returns the last element that matches, or nil.
 func lastOf[T any](all []*T, match func(*T) bool) *T {
 	for _, one := range slices.Backward(all) {

@@ -25,12 +25,17 @@ type Trigger struct {
 // Nothing is the Trigger.Words of a bug that needs no fault and no unusual call. Outage is a Trigger.Kind.
 const Nothing, Outage = "no fault", "an unreachable server"
 
+// NeedsNoFault reports whether the order of the workers is enough.
+func (t Trigger) NeedsNoFault() bool { return t.Kind == Nothing || t.Kind == race }
+
+const race = "a race"
+
 // triggers has the deviations, the most common first. % stands for the call, and # for a time.
 var triggers = []struct {
 	kind         stepping.Kind
 	short, words string
 }{
-	{stepping.Switch, "a race", "another client acts in the middle of one %"},
+	{stepping.Switch, race, "another client acts in the middle of one %"},
 	{stepping.Cancel, "a cancelled call", "one % is interrupted or cancelled"},
 	{stepping.Death, "a dead client", "a client dies"},
 	{stepping.NoScript, "flushed scripts", "the server forgets its scripts"},
@@ -124,10 +129,19 @@ func (x *Failure) workedTooLong(own *hold, hits []stepping.Hit) bool {
 	return hits == nil || !x.isBlockage() && (released <= hits[0].At || wasCalmAndLong)
 }
 
-// needsDeath reports whether the lock is blocked because a program has died, and not by an acquire of a live host.
+// needsDeath reports whether a host has replaced the lock of a dead one, or whether that lock blocks the others.
 func (x *Failure) needsDeath() bool {
 	exit := x.last(isExit)
-	if exit == nil || !x.isBlockage() && !x.is(checker.LongLease) {
+	if exit == nil {
+		return false
+	}
+	takesOver := func(c *command) bool {
+		return c.Kind == effect.Took && c.SentAt > exit.T && c.taker != nil && c.taker.Host == exit.Host
+	}
+	if slices.ContainsFunc(x.ran, takesOver) {
+		return true
+	}
+	if !x.isBlockage() && !x.is(checker.LongLease) {
 		return false
 	}
 	return !slices.ContainsFunc(x.ran, func(c *command) bool {
@@ -254,6 +268,9 @@ func (x *Failure) habits() (all []string) {
 	}
 	if len(x.Hits) == 0 && x.unrenewed() != nil {
 		all = append(all, "the work takes longer than one lease")
+	}
+	if key := x.lastExpired(); key != nil {
+		all = append(all, "nobody uses the lock for "+key.Lasts())
 	}
 	note("two threads share a client", func(e *history.Event) bool {
 		return e.Host != "" && e.Host != stepping.HostNames[0] && e.Kind == history.Call && x.Threaded && x.client(e.Host) == 0

@@ -31,6 +31,11 @@ func (h Harm) Rank() int {
 	return slices.Index([]Harm{TwoHolders, TwoLeaders, LostHold, OldToken, NoHolder, NoLeader, Deposed, Stops, WrongAnswer, NotShown}, h)
 }
 
+// IsDaily reports whether the workers meet a serious harm without any fault. It comes before a worse harm that needs one.
+func (h Harm) IsDaily(t bug.Trigger) bool {
+	return t.NeedsNoFault() && h != "" && h.Rank() <= NoLeader.Rank()
+}
+
 // shownHarm returns the harm that has happened in a schedule. event shows it, and is 0 if the finding itself does.
 func shownHarm(x *bug.Failure, risk Harm, first bug.Breach) (_ Harm, event int64) {
 	switch {

@@ -12,6 +12,7 @@ import (
 	"lockchaos/explore/internal/cause"
 	"lockchaos/explore/internal/stepping"
 	"lockchaos/history"
+	"lockchaos/internal/duration"
 	"lockchaos/internal/lockkey"
 	"lockchaos/internal/tolerance"
 )
@@ -36,6 +37,9 @@ func (plan *Search) Understand(ctx context.Context, equip func() error) (notes [
 	}
 	if err != nil {
 		return nil, err
+	}
+	if o.Baseline.OwnerIsProcess {
+		notes = append(notes, "The owner value has only the host name and a number, such as a process ID. Two containers can share both, so draw a random value for each acquire.")
 	}
 	onLease, err := plan.fitLease(ctx, o, equip)
 	if poll := o.Baseline.Poll; poll > tolerance.OfSearch(plan.Subject.TTL).LongPoll {
@@ -95,11 +99,11 @@ func (plan *Search) fitHold(ctx context.Context, can history.Abilities, equip fu
 		return []string{"The lock renews itself, but the search tested only its first lease. To test the renewals, give the grant in your adapter a function lost."}, nil
 	}
 	plan.Subject.Lasts = true
-	design := "renews itself"
+	seen := "renews itself"
 	if plan.Subject.NoLease {
-		design = "has no lease"
+		seen = "lasted through the longest work that we tried, " + duration.Rounded(o.Baseline.Held)
 	}
-	return []string{"The lock " + design + ", so a worker trusts it until the release. If it has a \"lock lost\" signal, pass that to work() in your adapter."}, equip()
+	return []string{"The lock " + seen + ", so a worker trusts it until the release. If it has a \"lock lost\" signal, pass that to work() in your adapter."}, equip()
 }
 
 // fitLease takes the outcome of the default schedule.

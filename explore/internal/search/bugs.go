@@ -34,7 +34,7 @@ func (r *Report) Bugs() (all []results.Bug) {
 	for _, group := range r.groups() {
 		first := group[0]
 		b := results.Bug{
-			Name: first.Bug, Rule: int(first.Rule), Summary: first.summary(), Harm: string(first.Harm), Takes: r.takes(first), Remedy: r.remedy(surest(group)),
+			Name: first.Bug, Rule: int(first.Rule), Summary: first.summary(), Harm: string(first.Harm), Takes: r.takes(first), Remedy: r.remedy(group),
 			Accepted: first.Accepted, Known: first.Known, Run: r.key(first).Scenario,
 		}
 		b.File, b.Line, b.Function = stepping.SplitSource(first.Source)
@@ -44,18 +44,29 @@ func (r *Report) Bugs() (all []results.Bug) {
 			b.Triggers = union(b.Triggers, c.Triggers)
 			b.Harms = union(b.Harms, []string{string(c.Harm)})
 		}
+		if worst := slices.MinFunc(group, byHarm); worst.Harm != first.Harm && !worst.Accepted {
+			b.Summary += " With " + worst.Trigger.Kind + ", the harm is worse: " + string(worst.Harm) + "."
+		}
 		all = append(all, b)
 	}
 	return all
 }
 
-// surest returns the first case of a bug whose step is proven, or else its first case.
-func surest(group []Case) Case {
-	i := slices.IndexFunc(group, func(c Case) bool { return c.Test != bug.Unclear })
-	if i < 0 || group[0].Known != nil {
-		return group[0]
+func byHarm(a, b Case) int { return a.Harm.Rank() - b.Harm.Rank() }
+
+// advice returns the "To do" of each case of a bug. Cases whose step is proven overrule the others.
+func advice(group []Case) (all []bug.Advice) {
+	hasProof := slices.ContainsFunc(group, func(c Case) bool { return c.Test != bug.Unclear })
+	for _, c := range group {
+		switch {
+		case c.Test == bug.Unclear && (hasProof || c.Step == 0):
+		case c.ToDo == nil:
+			all = append(all, c.Identity().UsualAdvice())
+		default:
+			all = append(all, *c.ToDo)
+		}
 	}
-	return group[i]
+	return all
 }
 
 // summary has the facts of a case and its rule, and says what the search could not show.
@@ -86,15 +97,14 @@ func (r *Report) takes(c Case) string {
 }
 
 // remedy says what the user can do. The code of a library by name is not theirs to change.
-func (r *Report) remedy(c Case) string {
+func (r *Report) remedy(group []Case) string {
+	c := group[0]
 	isOwn := scenario.Lock{Command: r.Subject.Command}.Title() == ""
 	switch {
 	case c.Known != nil && c.Known.Remedy != "":
 		return strings.TrimSpace(c.Known.Remedy + " " + c.Trial)
-	case isOwn && c.Test == bug.Unclear && c.Step == 0: // the trace shows no wrong step
-		return ""
 	case isOwn:
-		return c.Identity().ToDo(r.Subject.Server)
+		return bug.Join(advice(group), r.Subject.Server)
 	case c.Newer != "":
 		return "Search " + c.Newer + ", which may have a fix. If the bug shows there too, report it."
 	case c.Harm == cause.TwoHolders, c.Harm == cause.TwoLeaders, c.Harm == cause.LostHold:

@@ -70,6 +70,7 @@ func (r *Report) foldSecondNames() {
 		}
 		c.foldedKey = c.Key
 		c.Bug, c.Key, c.Shrunk = found[i].Bug, found[i].Key, false
+		c.ToDo = found[i].ToDo
 		if same := r.find(c.pair()); same >= 0 {
 			r.Cases[same].absorb(c)
 		} else {

@@ -85,6 +85,9 @@ func Judge(job Job, r *stepping.Result) (*Outcome, error) {
 	if r.SessionLost {
 		o.Caveats = append(o.Caveats, "by design, this lock ends with its session: if the connection breaks, a rival gets it while its holder works on")
 	}
+	if r.Unexpired.Key != "" {
+		o.Caveats = append(o.Caveats, r.Unexpired.Caveat())
+	}
 	o.Baseline = r.Baseline
 	if r.Can.Election {
 		o.judgeElection(job, r, v)

@@ -94,6 +94,8 @@ type Case struct {
 	OwnerUnseen bool     `json:"owner_unseen,omitempty"`
 	LikelyKey   string   `json:"likely_key,omitempty"`
 	HarmEvent   int64    `json:"harm_event,omitempty"`
+	// ToDo is absent in files of 02f24b42, and empty if the trace does not show the condition of any advice.
+	ToDo *bug.Advice `json:"to_do,omitempty"`
 	// Source is the place of the bug in the user's code, see history.Event.
 	Source string `json:"source,omitempty"`
 	// Unrepeated is set if new processes have shown its bug only in another schedule.
@@ -142,8 +144,8 @@ func (c Case) isLike(o Case) bool {
 	return c.name() == o.name() && c.pair().bug == o.pair().bug
 }
 
-// Faults returns the cases that show a fault. The lock's own bugs come first, by their harm. Then come those that most
-// locks share, documented limits, and accepted ones.
+// Faults returns the cases that show a fault. The lock's own bugs come first: those that need no fault, then the others,
+// each by their harm. Then come those that most locks share, documented limits, and accepted ones.
 func (r *Report) Faults() []Case {
 	rank := func(c Case) int {
 		id, _, _ := strings.Cut(c.Finding, "/")
@@ -153,6 +155,7 @@ func (r *Report) Faults() []Case {
 	slices.SortFunc(faults, func(a, b Case) int {
 		return cmp.Or(
 			lastIf(a.Accepted, b.Accepted), lastIf(a.isLimit(), b.isLimit()), lastIf(a.Identity().IsCommon(), b.Identity().IsCommon()),
+			lastIf(!a.Harm.IsDaily(a.Trigger), !b.Harm.IsDaily(b.Trigger)),
 			a.Harm.Rank()-b.Harm.Rank(), lastIf(a.Unrepeated, b.Unrepeated), lastIf(!a.Shrunk, !b.Shrunk), a.Trigger.Rarity-b.Trigger.Rarity,
 			a.Depth()-b.Depth(), rank(a)-rank(b), strings.Compare(a.Cause, b.Cause), strings.Compare(a.Bug, b.Bug),
 		)

@@ -21,10 +21,11 @@ type example struct {
 	shows cause.Cause
 }
 
-// compare orders the example first that tells more: it has the worse harm, needs less, and is shorter. The order
-// of the runs does not matter.
+// compare orders the example first that tells more: it needs no fault, has the worse harm, needs less, and is shorter.
+// The order of the runs does not matter.
 func (a example) compare(b example) int {
 	return cmp.Or(
+		lastIf(!a.shows.Harm.IsDaily(a.shows.Trigger), !b.shows.Harm.IsDaily(b.shows.Trigger)),
 		a.shows.Harm.Rank()-b.shows.Harm.Rank(), a.compareNeeds(b),
 		lastIf(a.job.Generated(), b.job.Generated()), len(a.job.Deviations)-len(b.job.Deviations),
 		a.shows.Length-b.shows.Length, cmp.Compare(fmt.Sprint(a.job.Schedule), fmt.Sprint(b.job.Schedule)),

@@ -113,6 +113,15 @@ func (s *stage) Kill(index int) {
 	}
 }
 
+var _ stepping.Logging = (*stage)(nil)
+
+func (s *stage) NewInLog(index int) string {
+	if h := s.hosts[index]; h != nil {
+		return h.NewInLog()
+	}
+	return ""
+}
+
 // cutOff breaks the connections of a host, and accepts no new ones.
 func (s *stage) cutOff(h *client) {
 	s.hosts[h.index] = nil

@@ -182,6 +182,9 @@ func (s *stage) Restart(nodes []int) error {
 
 func (s *stage) Record(rec *history.Recorder) (string, error) {
 	s.schedules++
+	for _, p := range s.processes {
+		p.NewInLog() // those lines belong to its start, or to an earlier schedule
+	}
 	if s.subject.Key == "" && !s.subject.ByGrants {
 		s.cluster.SetLockKey(s.can.Key)
 	}

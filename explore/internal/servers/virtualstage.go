@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"net"
 	"time"
 
@@ -78,6 +79,8 @@ func (s *virtualStage) OnlyPolls(only bool) {
 	}
 }
 
+func (s *virtualStage) Thin(gap time.Duration) { s.clock.Thin(gap) }
+
 // setExact chooses between exact timers and cheap ones.
 func (s *virtualStage) setExact(exact bool) {
 	if s.exact != exact {
@@ -97,9 +100,8 @@ func (s *virtualStage) configure() {
 		return
 	}
 	// A server would drop an observer, which never answers. It would connect again in real time, which is too late.
-	const week = 7 * 24 * 60 * 60
 	for _, name := range stepping.NodeNames[:s.subject.Servers()] {
-		_, errTimeout := s.cluster.Command(s.ctx, name, "CONFIG", "SET", "repl-timeout", week)
+		_, errTimeout := s.cluster.Command(s.ctx, name, "CONFIG", "SET", "repl-timeout", math.MaxInt32)
 		_, errHz := s.cluster.Command(s.ctx, name, "CONFIG", "SET", "hz", hz)
 		s.err = cmp.Or(s.err, errTimeout, errHz)
 	}

@@ -100,6 +100,8 @@ func (p *play) begin(h *actor) {
 		p.yield(h)
 	case a == pause:
 		p.awaitRival(h)
+	case a == lull:
+		p.awaitExpiry(h)
 	case a == die:
 		p.die(h)
 	case a == end:
@@ -128,6 +130,7 @@ func (h *actor) skips(a act) bool {
 
 // call sends an operation to a host.
 func (p *play) call(h *actor, a act) {
+	p.readLogs()
 	e := history.Event{Kind: history.Call, Do: a.do, Host: h.name, Lock: LockName, Op: p.log.NextOp(), Grant: h.grant}
 	if a.read || a.downgrades {
 		e.Mode = history.ModeRead

@@ -1,6 +1,9 @@
 package stepping
 
 import (
+	"maps"
+	"os"
+	"regexp"
 	"slices"
 	"time"
 
@@ -24,8 +27,11 @@ type Baseline struct {
 	Poll time.Duration
 	// InSession is set if a session of PostgreSQL has kept a grant.
 	InSession bool
-	// Hold is the result of LongHold.
+	// Hold is the result of LongHold, and Held the length of its work.
 	Hold Hold
+	Held time.Duration
+	// OwnerIsProcess is set if the owner value has only the name of the machine, and a number that never changes.
+	OwnerIsProcess bool
 	// Expiry is the time to live of the key at the first grant, or 0 if the record has none.
 	Expiry time.Duration
 	// Rival is the result of Job.RivalAfter.
@@ -92,6 +98,7 @@ func (p *play) baseline() Baseline {
 	if Observed(p.can) && len(p.route.Deviations) == 0 {
 		b.Unreadable = lockkey.WhyUnreadable(p.History.Events)
 		b.Expiry = firstExpiry(p.History.Events)
+		b.OwnerIsProcess = ownerIsProcess(p.History.Events)
 	}
 	if p.Unseen {
 		b.OtherKeys = p.otherKeys()
@@ -100,6 +107,7 @@ func (p *play) baseline() Baseline {
 	b.Poll = p.pollPause
 	if p.route.Situation == LongHold {
 		b.Hold = p.firstHold()
+		b.Held = (longHoldRenewals + 1) * p.tick.length
 	}
 	return b
 }
@@ -186,6 +194,21 @@ func firstExpiry(events []history.Event) (expiry time.Duration) {
 		}
 	}
 	return 0
+}
+
+func ownerIsProcess(events []history.Event) bool {
+	machine, err := os.Hostname()
+	if err != nil {
+		return false
+	}
+	form := regexp.MustCompile(`^[\d\W_]*(pid)?[\d\W_]*` + regexp.QuoteMeta(machine) + `[\d\W_]*(pid)?[\d\W_]*$`)
+	uses := map[[2]string]int{} // by node and value
+	for _, e := range events {
+		if e.Kind == history.Record && e.Change.How == history.ChangeSet && form.MatchString(e.Owner) {
+			uses[[2]string{e.Node, e.Owner}]++
+		}
+	}
+	return slices.ContainsFunc(slices.Collect(maps.Values(uses)), func(n int) bool { return n > 1 })
 }
 
 // TinyLease is the value of Subject.WrongLease for a lease that is too short to measure.

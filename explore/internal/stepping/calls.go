@@ -191,6 +191,8 @@ func (s callerState) allows(a act, can history.Abilities) bool {
 		return false
 	case a == work, a == die:
 		return true
+	case a == lull:
+		return !s.holds && !s.other
 	case a == end:
 		return can.Ends
 	case a.do == history.Acquire:

@@ -94,6 +94,11 @@ type Result struct {
 	Hits []Hit
 	// Steps are the commands of the lock, in the order in which they were sent.
 	Steps []*Step
+	// Expired has the keys for which a lull has waited. Unexpired is one for which it could not wait.
+	Expired   []Expiry
+	Unexpired Expiry
+	// Logged is empty without a trace.
+	Logged []Logged
 	// Knocks are in the order of their times.
 	Knocks []Knock
 	// Crashed is set if the process of a host has ended by itself.
@@ -151,6 +156,7 @@ func (l *Lane) Run(ctx context.Context, job Job) (*Result, error) {
 	p.skewAtStart()
 	finished := p.run()
 	p.Clean = (finished || p.onlyLockedOut()) && !p.route.DisturbsStart() && !p.standby.disturbed()
+	p.Clean = p.Clean && p.Expired == nil // later schedules must not begin years later
 	p.log.Add(history.Event{Kind: history.End})
 	p.Next, p.Reordered, p.Diverged = p.route.next, p.route.reordered, !p.route.ended()
 	p.Hosts = len(p.hosts)

@@ -17,6 +17,7 @@ type Step struct {
 	Op     int64      // 0 in the background
 	Call   history.Do // of Op; Renewal, or "" in the background of a client without a grant
 	Name   string     // of the command; "" for a script or a transaction
+	Shape  string     // as in ID, but also if it never ran
 	Title  string     // names it in a sentence
 	Text   string     // equal for two copies of one command
 	Keys   []string   // the first key of a command, or those of a script; nil for SQL
@@ -74,6 +75,9 @@ func (p *play) enter(m *command, node int) {
 	s.SentAt = p.elapsed()
 	s.Name, s.Text = p.dialect.identity(m)
 	s.Title = m.title()
+	withScript := *m // a command gets its script only when its turn comes
+	p.scripts[node].find(&withScript)
+	s.Shape = withScript.shape()
 	s.Keys = p.dialect.keys(m)
 	switch {
 	case h.aside == releaseAgain:

@@ -181,7 +181,7 @@ func (p *play) ready(h *actor) bool {
 }
 
 func (p *play) waitsForOthers(a act) bool {
-	return a.patient && p.unsettled() || a.joinsCrowd() && !p.gathered()
+	return a.patient && p.unsettled() || a.joinsCrowd() && !p.gathered() || a == lull && !p.othersAreDone()
 }
 
 // step lets a host do one thing.
@@ -260,6 +260,7 @@ func (p *play) sleep(h *actor) {
 }
 
 func (p *play) nextTick() {
+	p.readLogs()
 	p.tick.finish()
 	p.stalls.inLease = 0
 	p.beginTick()

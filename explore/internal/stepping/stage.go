@@ -111,6 +111,14 @@ type Zoned interface {
 type Thrifty interface {
 	// OnlyPolls says whether all calls under way are long waits that poll. Their polls may then come less often.
 	OnlyPolls(only bool)
+	// Thin lets fast timers be late by up to gap, until the next call of OnlyPolls.
+	Thin(gap time.Duration)
+}
+
+// Logging is a Stage whose hosts have a log.
+type Logging interface {
+	// NewInLog returns the last error that a host has logged since the last call, or else its last new line.
+	NewInLog(host int) string
 }
 
 // Conn is a connection from a host to a node, cut in the middle.

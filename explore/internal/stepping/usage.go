@@ -21,6 +21,8 @@ const programEnds = "program-ends"
 // manyTimes is how often a call is repeated, so that a small error adds up.
 const manyTimes = 40
 
+const longHoldRenewals = manyTimes / 2
+
 // usages returns situations that follow programs through a longer life: after a fault, through many calls, and
 // to their end.
 func usages(can history.Abilities) (all []situation) {
@@ -45,7 +47,8 @@ func usages(can history.Abilities) (all []situation) {
 	add(true, "many-extends", "acquire"+strings.Repeat(" extend", manyTimes)+" die", "work "+rival)
 	add(true, "many-holds", strings.Repeat(rival+" ", manyTimes)+"acquire"+long(1), strings.Repeat(rival+" ", manyTimes)+"work "+rival)
 	add(can.Reentry, "many-reentries", "acquire"+strings.Repeat(" reenter leave", manyTimes)+long(1), rival)
-	add(permits == 1, LongHold, "acquire"+long(manyTimes/2), rival)
+	add(permits == 1, LongHold, "acquire"+long(longHoldRenewals), rival)
+	add(true, "lulls", "acquire release acquire release lull acquire release lull", rival)
 	add(permits == 1, "slow-holder", "acquire extend!slow"+long(slowTicks), rival)
 
 	add(!Observed(can) && permits == 1, "overstayer", "acquire work work release", "work work acquire work release", "work work "+rival)

@@ -18,6 +18,8 @@ FIXED_LEASE_MS = 4000
 
 if PARTS["server"] == "redis":
     from on_redis import Store
+elif PARTS["server"] == "redlock":
+    from on_redlock import Store
 else:
     from on_postgres import Store
 

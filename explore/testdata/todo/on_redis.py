@@ -42,6 +42,31 @@ class WrongComparison(Plain):
         return self.redis.call("GET", self.key) is not None and self.redis.call("DEL", self.key)
 
 
+class ConstantValue(Plain):
+    """release-ignores-owner (contention,overrun): Draw a new random owner value for each acquire. Let the release change the
+    lock only if the stored owner value equals the caller's. Compare and write in one script."""
+
+    def take(self):
+        self.owner = self.owner if FIXED else "locked"
+        return super().take()
+
+    def acquire(self):
+        grant = super().acquire()
+        if grant and not FIXED:
+            grant.owner = ""
+        return grant
+
+    def release(self):
+        return self.script(DELETE) if FIXED else self.redis.call("DEL", self.key)
+
+
+class ComparedConstant(ConstantValue):
+    """owner-is-shared (contention,overrun): Draw a new random owner value for each acquire."""
+
+    def release(self):
+        return self.script(DELETE)
+
+
 class LookThenExtend(Plain):
     """extend-checks-too-early (contention,expire-before-request): Let the extend change the lock only if the stored owner value equals
     the caller's. Compare and write in one script."""
@@ -233,6 +258,17 @@ class NoWait(Plain):
         return super().extend() and self.confirmed()
 
 
+class UnreadWait(NoWait):
+    """acquire-ignores-replica (contention,takeover): Read the reply to WAIT. If it counts fewer than all replicas, release the
+    lock and report a failure. A failover can still lose the lock, so also guard the data."""
+
+    def confirmed(self):
+        if FIXED:
+            return super().confirmed()
+        self.is_replicated()
+        return True
+
+
 class Typo(Plain):
     """release-raises (contention,switch): Run the release once without a fault, and fix the error that it raises."""
 
@@ -344,9 +380,35 @@ class LateSuccess(Plain):
         return Grant(lambda: bool(self.release()), owner=self.owner)
 
 
+class SlowAfterTake(LateSuccess):
+    """success-comes-too-late (contention,expire-before-reply): Check the lease after the last command of the acquire. If it has
+    passed, release the lock and report a failure."""
+
+    def acquire(self):
+        end = time.monotonic() + self.ttl / 1000
+        if not self.take() or time.monotonic() >= end:
+            return self.clean_up()
+        with contextlib.suppress(OSError):
+            self.redis.call("INCR", self.key + ":uses")
+        if FIXED and time.monotonic() >= end:
+            return self.clean_up()
+        return Grant(lambda: bool(self.release()), owner=self.owner)
+
+
+class LeaseFromReply(Plain):
+    """success-comes-too-late (contention,late-reply): Count the lease from before the first request of a call, and not from a
+    reply. If none of it is left, report a failure."""
+
+    def acquire(self):
+        grant = super().acquire()
+        if grant and not FIXED:
+            grant.since = time.monotonic()
+        return grant
+
+
 class IgnoredReply(Plain):
     """extend-claims-too-much (contention,lost-request,overrun): Let the extend report a success only if the server's reply
-    confirms it, and count the lease from before the request."""
+    confirms it."""
 
     def extend(self):
         if FIXED:
@@ -366,22 +428,51 @@ class SilentRelease(Plain):
         return super().release() or not FIXED
 
 
-class ExpiringCounter(Plain):
-    """token-goes-back (contention,dead-holder,overrun): Increment the token in the step that takes the lock, and keep its
-    counter without an expiry. A server that loses its data still resets it."""
-
+class Fenced(Plain):
     def take(self):
-        expire = "" if FIXED else "redis.call('PEXPIRE', KEYS[1] .. ':token', ARGV[2]) "
         self.token = self.script(
             "if not redis.call('SET', KEYS[1], ARGV[1], 'NX', 'PX', ARGV[2]) then return 0 end "
-            f"local token = redis.call('INCR', KEYS[1] .. ':token') {expire} return token")
+            f"local token = redis.call('INCR', KEYS[1] .. ':token') {self.after_increment()} return token")
         return self.token
+
+    def after_increment(self):
+        return ""
 
     def acquire(self):
         grant = super().acquire()
         if grant:
             grant.token = self.token
         return grant
+
+
+class ExpiringCounter(Fenced):
+    """token-goes-back (lulls): Keep the counter of the tokens in a key of its own, which has no expiry and which no release
+    deletes. A server that loses its data still resets it."""
+
+    def after_increment(self):
+        return "" if FIXED else "redis.call('EXPIRE', KEYS[1] .. ':token', 30 * 86400)"
+
+
+class TokenBefore(Fenced):
+    """token-goes-back (contention,late-request): Take the lock and increment the token in one script. If another server gives the
+    token, check after its reply that the lease has not ended."""
+
+    def take(self):
+        if FIXED:
+            return super().take()
+        self.token = self.redis.call("INCR", self.key + ":token")
+        return Lock.take(self)
+
+
+class TokenFromClock(Fenced):
+    """lock-trusts-clock (contention,clock-ahead): Take the token from a counter on the server, and not from a clock. Increment
+    it in the step that takes the lock, and start it above all tokens that your data has stored."""
+
+    def take(self):
+        if FIXED:
+            return super().take()
+        self.token = time.time_ns() // 1000
+        return Lock.take(self)
 
 
 class Waiting(Plain):

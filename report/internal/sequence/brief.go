@@ -228,6 +228,9 @@ func within(steps []Step, most int) (short []Step) {
 
 func timeStep(passed time.Duration, leaseEnds bool) Step {
 	words := duration.Seconds(passed) + " pass"
+	if passed > 15*time.Minute {
+		words = duration.Long(passed) + " pass"
+	}
 	switch {
 	case passed == 0:
 		words = "the lease ends"

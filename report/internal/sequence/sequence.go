@@ -157,6 +157,9 @@ func stepOf(e *history.Event, f *checker.Finding, commands *reader) (s Step, sho
 		if e.Validity > 0 && f != nil && f.ID == checker.FalseLease {
 			words += fmt.Sprintf(", valid for %d ms", e.Validity.Milliseconds())
 		}
+		if e.Token != 0 && f != nil && f.ID == checker.TokenRegression {
+			words += fmt.Sprintf(", token %d", e.Token)
+		}
 		return Step{Host: e.Host, Words: brief(words, 56)}, true
 	}
 	return s, false

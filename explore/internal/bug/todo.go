@@ -1,0 +1,194 @@
+package bug
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"lockchaos/explore/internal/stepping"
+	"lockchaos/internal/lazy"
+)
+
+// toDo says what the code must do, and not why it fails, because the trace does not show the code.
+// A lock in explore/testdata/todo follows each text to the letter.
+type toDo struct {
+	fact fact
+	// shows is the condition: the trace proves that the code does not follow the text yet.
+	shows condition
+	// text has % for the call. {A|B} is A for Redis and B for PostgreSQL, and [A] is only for several servers.
+	text string
+}
+
+// These texts serve several facts.
+const (
+	writeIfOwner = "Let the % change the lock only if the stored owner value equals the caller's. Compare and write in {one script|one statement, with the owner in its WHERE}"
+	takeIfFree   = "{Let the % set the key only if the key is absent, or already has the caller's owner value. Check and write in one step: SET with NX and PX, or one script. Use the same key in all clients" +
+		"|Give each lock or permit one row with a unique key. Take it only with INSERT … ON CONFLICT DO UPDATE, which writes a new owner value and lease WHERE the old lease has ended. The % has won if a row has changed. Let the release delete the row WHERE the owner is its own}"
+	drawOwner        = "Draw a new random owner value for each acquire"
+	setLease         = "Let the % set the lease that its caller asked for, and do not add the time that is left{. EX and EXPIRE take seconds, PX and PEXPIRE milliseconds|}"
+	cleanUp          = "Draw a new owner value for each acquire. If the acquire fails, times out or is cancelled, send a release for that value[ to each server, also to those that did not answer,] before you return. If that fails too, the lock stays until its lease ends, so set the lease in the step that takes the lock"
+	keepRenewing     = "Send a renewal every third of the lease, from each successful acquire until the last release of its holder. Count that pause from the last request, not from its reply"
+	renewOnMajority  = "Count a renewal as a success only if a majority of all servers has confirmed it. Tell the holder when one lease has passed since you sent the last such renewal. The holder must then stop its work"
+	tellAfterLease   = "If a renewal fails, try again, and tell the holder when a whole lease has passed without a success"
+	reconnect        = "After an error, reset the state that the call has left in the client. Open a new connection{, and send the scripts again|}"
+	keepAsking       = "Let a waiter sleep for at most a tenth of the lease, and then try again, even if no signal has come"
+	countFromRequest = "Count the lease from before the first request of a call, and not from a reply. If none of it is left, report a failure"
+	tokenInScript    = "Take the lock and increment the token in one script. If another server gives the token, check after its reply that the lease has not ended"
+	tokenByCounter   = "Take the token from a counter on the server, and not from a clock. Increment it in the step that takes the lock, and start it above all tokens that your data has stored"
+)
+
+// toDos gives a breach the first text of its fact whose condition holds. If none holds, the entry has no "To do".
+// The last text of a fact is its usual one.
+var toDos = []toDo{
+	{ignoresOwner, takesLock, takeIfFree + "{. Compare the owner in each release, also after a failed acquire|}"},
+	{ignoresOwner, hasStep, writeIfOwner},
+	{checksTooEarly, takesLock, takeIfFree},
+	{checksTooEarly, hasStep, writeIfOwner},
+	{hitsNextHold, hasStep, drawOwner + ", and let the % compare it in the step that writes"},
+	{removesLock, hasStep, "Delete the lock only in the last release of its holder, and never in another call or thread"},
+	{retakesLock, isTheFinding, "Let a renewal only extend a lock that still has its owner value. If that is gone, tell the holder"},
+	{trustsSession, passesWithoutFault, "Connect past the pooler for this lock, or take it with pg_try_advisory_xact_lock in a transaction that stays open during the work. If you use no such pooler, accept this bug"},
+	{isShared, isTheFinding, drawOwner},
+
+	{floodsServer, isTheFinding, "Wait for each reply before the next try, pause between tries, and limit their number"},
+	{neverReturns, not(repliesStaySlow), "Give each command and each retry loop a timeout, and return an error when it ends"},
+	{endsEarly, isTheFinding, "Keep trying until the caller's wait is over, also after an error"},
+	{endsLate, isTheFinding, "Compute the deadline once at the call, and cut each pause and timeout to the time that is left"},
+	{raises, isTheFinding, "Run the % once without a fault, and fix the error that it raises"},
+	{crashes, isTheFinding, "Catch errors in each background thread and task, and add an error handler to the connection. " + tellAfterLease},
+
+	{mixesUnits, hasStep, setLease},
+	{setsLongLease, isTheFinding, setLease},
+	{setsNoLease, hasStep, "Set the value and its expiry in one command of the %, such as SET with NX and PX, or in one script"},
+	{setsShortLease, isTheFinding, setLease},
+	{trustsClock, tokenIsATime, tokenByCounter},
+	{trustsClock, passesWithoutFault, "Let the server's clock end the lease: use {PX, or TIME in a script|clock_timestamp()}. In the client, use a monotonic clock"},
+	{trustsZone, passesWithoutFault, "Store the end of the lease as timestamptz, or in UTC"},
+
+	{runsTwice, hasStep, "Let a second copy of the % recognise the first by a value that is new for each call, such as a random owner value. It then changes nothing, and reports success. Turning off retries only hides this bug: a lost reply still blocks the lock for a lease"},
+	{outlivesCancel, lacksCleanUp, cleanUp},
+	{outlivesError, lacksCleanUp, cleanUp},
+	{outlivesLag, lacksCleanUp, cleanUp},
+	{dropsGrant, lacksCleanUp, cleanUp},
+	{outlivesProgram, hasStep, "Run the renewals in a daemon thread, or in a timer that does not keep the process alive"},
+	{blocksOthers, not(keyHasExpiry), "Set the end of the lease in the step that takes the lock, by the server's clock. With several holders or waiters, store an end with each, and let each acquire remove those that have ended. A holder that works for longer must then renew"},
+	{leavesLock, both(takesLock, lacksCleanUp), cleanUp},
+	{leavesLock, both(not(takesLock), skipsServer), "Send the release to each server, even if another one has failed or had not confirmed the acquire"},
+	{leavesLock, both(not(takesLock), not(stepHasFailed)), "Let the release remove the lock, with the key and the owner value of the acquire{|. Unlock an advisory lock on the connection that took it}"},
+
+	{ignoresReplica, ignoresWait, "Read the reply to WAIT. If it counts fewer than all replicas, release the lock and report a failure. A failover can still lose the lock, so also guard the data"},
+	{ignoresReplica, not(sendsWait), "After each acquire and renewal, send WAIT for all replicas on the same connection, with a timeout well below the lease. If one does not confirm, release the lock and report a failure. A failover can still lose the lock, so also guard the data"},
+	{fallsBehind, not(holderLoggedError), keepRenewing},
+	{goesUnnoticed, renewsOnMinority, renewOnMajority},
+	{goesUnnoticed, isTheFinding, "Read a monotonic clock before you send the acquire and each renewal. Tell the holder when one lease has passed since the last of them that succeeded, also while a command hangs. The holder must then stop its work"},
+	{stopsAfterError, renewsOnMinority, renewOnMajority},
+	{stopsAfterError, isTheFinding, "Catch errors inside the renewal loop. " + tellAfterLease},
+	{outlivesRelease, hasStep, "Stop the renewals of a hold in its last release, before you delete the lock, so that they also stop if the delete fails"},
+	{hasNoEffect, renewsOnMinority, renewOnMajority},
+	{hasNoEffect, not(stepHasFailed), "Renew with the key and the owner value of the acquire, and read the reply. If it has not extended the lock, tell the holder"},
+	{stopsAfterDowngrade, not(holderLoggedError), keepRenewing},
+	{stopsAfterLeave, not(holderLoggedError), keepRenewing},
+	{neverStarts, not(holderLoggedError), keepRenewing},
+	{stopsEarly, not(holderLoggedError), keepRenewing},
+
+	{reliesOnSignal, isTheFinding, keepAsking},
+	{missesWakeUp, isTheFinding, keepAsking},
+	{failsWhileFree, onlyMinorityIsDown, "Count the error of a server as one missing vote, and go on with the other servers. Give each command a timeout far below the lease. The acquire has won if a majority of all servers has given it the lock"},
+	{failsWhileFree, errorOutlastsFault, reconnect},
+
+	{comesTooLate, both(followsTake, givesToken), tokenInScript},
+	{comesTooLate, followsTake, "Check the lease after the last command of the acquire. If it has passed, release the lock and report a failure"},
+	{comesTooLate, overstatesLease, countFromRequest},
+	{comesTooLate, isTheFinding, "Read a monotonic clock before you send the command[ to the first server]. If the lease has passed when the[ last] reply comes, release the lock and report a failure. Work that outlasts the rest of the lease stays unprotected, so also guard the data"},
+	{claimsTooMuch, lacksMajority, "Let the % report a success only if a majority of all servers has confirmed the same try. An error, a timeout or the vote of an earlier try does not count"},
+	{claimsTooMuch, both(overstatesLease, not(ignoresReply)), countFromRequest},
+	{claimsTooMuch, ignoresReply, "Let the % report a success only if the server's reply confirms it"},
+	{ignoresHolder, hasStep, takeIfFree},
+	{refusesHolder, isTheFinding, "In the acquire, compare the stored owner with the caller, and count an entry if they are equal"},
+	{looksExpired, isTheFinding, "Compute the end of the lease from the time of the last try, in one unit and with one clock"},
+	{hidesLoss, isTheFinding, "Return an error from the release if the server no longer had the caller's owner value"},
+	{goesBack, tokenIsATime, tokenByCounter},
+	{goesBack, countsOnEachServer, "Take the highest counter of a majority of the servers, plus 1. Before you use that token, store it on a majority, with a script that checks the owner and never lowers the counter"},
+	{goesBack, drawsTokenApart, tokenInScript},
+	{goesBack, counterBeginsAnew, "Keep the counter of the tokens in a key of its own, which has no expiry and which no release deletes. A server that loses its data still resets it"},
+
+	{ignoresLeader, isTheFinding, "Give each candidate its own owner value. " + takeIfFree},
+	{losesLease, isTheFinding, "Renew after a third of the lease, and step down when a whole lease has passed without a successful renewal"},
+	{stepsDown, isTheFinding, "Count the lease from the try that has won or renewed it, and step down only when it ends or a renewal is refused"},
+	{awaitsReply, isTheFinding, "Give each command a timeout below the lease, and step down by a monotonic clock when the lease ends"},
+	{ignoresErrors, isTheFinding, "Note when you sent the last successful renewal, and step down one lease after that, whatever the later errors were"},
+	{ignoresLoss, isTheFinding, "Let each renewal check that the lease or the session is still the leader's own, and step down if not"},
+	{outlivesStop, isTheFinding, "In stop, end the loop and wait for its current try. Then clear the role, and release the lease"},
+	{outlivesLeader, isTheFinding, "Release the lock when the leader stops or steps down, and give it a lease for the case that the leader dies"},
+	{givesUp, isTheFinding, "Catch errors inside the campaign loop, and go on after a lost lease. If your program exits then, tell the kit with exits"},
+	{keepsFailing, isTheFinding, reconnect},
+	{neverEnds, isTheFinding, "Let stop interrupt the wait of the campaign, and give its release a timeout"},
+}
+
+// firstSteps come before those texts, which would let everybody in if all workers had one owner value.
+var firstSteps = []toDo{
+	{ignoresOwner, sharesValues, drawOwner},
+	{checksTooEarly, sharesValues, drawOwner},
+	{ignoresHolder, sharesValues, drawOwner},
+}
+
+// toDo returns the advice for a breach, or "" if the trace does not show that the code needs one.
+func (x *Failure) toDo(b breach, id Identity) Advice {
+	b.call, _ = split(id.key())
+	applies := func(t toDo) bool { return t.fact == b.fact && !b.vague && t.shows(x, b) }
+	i := slices.IndexFunc(toDos, applies)
+	if i < 0 {
+		return ""
+	}
+	chosen := toDos[i]
+	if first := slices.IndexFunc(firstSteps, applies); first >= 0 {
+		chosen.text = firstSteps[first].text + ". " + chosen.text
+	}
+	return chosen.advice(b.call, x.hasSeveralServers())
+}
+
+// UsualAdvice is for the searches of older releases, which have saved no advice.
+func (id Identity) UsualAdvice() (usual Advice) {
+	subject, f := split(id.key())
+	for _, t := range toDos {
+		forTaking := strings.HasPrefix(t.text, takeIfFree) || t.text == cleanUp
+		if t.fact == f && forTaking && takesLock(nil, breach{call: subject}) {
+			return t.advice(subject, false)
+		}
+		if t.fact == f {
+			usual = t.advice(subject, false)
+		}
+	}
+	return usual
+}
+
+// Advice is a "To do" that still has its forms for both kinds of server.
+type Advice string
+
+var byServer, byNumber = lazy.Compile(`\{(.*?)\|(.*?)\}`), lazy.Compile(`\[(.*?)\]`)
+
+func (t toDo) advice(subject string, onSeveral bool) Advice {
+	choice := ""
+	if onSeveral {
+		choice = "$1"
+	}
+	text := byNumber.ReplaceAllString(t.text, choice)
+	return Advice(strings.ReplaceAll(text, "%", cmp.Or(subjectWords[subject], subject)) + ".")
+}
+
+// Join writes the advice for a server, see stepping.Subject. One bug can need several steps, but no sentence comes twice.
+func Join(all []Advice, server string) string {
+	choice := "$1"
+	if server == stepping.Postgres {
+		choice = "$2"
+	}
+	var sentences []string
+	for _, a := range all {
+		for s := range strings.SplitAfterSeq(byServer.ReplaceAllString(string(a), choice), ". ") {
+			if s = strings.TrimSpace(s); s != "" && !slices.Contains(sentences, s) {
+				sentences = append(sentences, s)
+			}
+		}
+	}
+	return strings.Join(sentences, " ")
+}
