@@ -4,7 +4,6 @@ import (
 	_ "embed"
 	"fmt"
 	"io"
-	"slices"
 	"strconv"
 	"strings"
 	"text/tabwriter"
@@ -111,15 +110,51 @@ func (c *Comparison) write(out io.Writer) {
 	}
 }
 
+const (
+	overtakenOrder = "the first copy was stopped, the second ran as far as it could, and then the first went on"
+	crossedOrder   = "both copies read, the first one wrote, and then the second"
+	damageAdvice   = "To fix it, use a version number in place of any fencing token, and read it before the data. " +
+		"Make all writes in one transaction or Lua script that raises the version. If the version has changed since the read, " +
+		"write nothing, release the lock and start again. A request to another service needs an idempotency key. See docs/fencing.md."
+)
+
+// count returns the number of stops of one order that have a result.
+func (c *Comparison) count(crossed bool, result string) (n int) {
+	for _, s := range c.Stops {
+		if strings.HasPrefix(s.At, verdict.BothBefore) == crossed && s.Result == result {
+			n++
+		}
+	}
+	return n
+}
+
+// orders names the orders that showed no damage, and the one that did not happen.
+func (c *Comparison) orders() string {
+	text := fmt.Sprintf("At %s, %s.", plural.Count(c.count(false, verdict.NoDamage), "stop"), overtakenOrder)
+	crossed, missed := c.count(true, verdict.NoDamage), c.count(true, verdict.NotReached)
+	if crossed > 0 {
+		text += fmt.Sprintf(" At %s, %s.", plural.Count(crossed, "stop"), crossedOrder)
+	}
+	if missed > 0 {
+		text += fmt.Sprintf(" Not reached at %s: %s.", plural.Count(missed, "stop"), crossedOrder)
+	} else if crossed == 0 {
+		text += " Not tried: " + crossedOrder + "."
+	}
+	return text
+}
+
 // Conclusion returns the verdict in one line, with its reach or with all that an answer needs.
 func (c *Comparison) Conclusion() string {
 	switch c.Verdict {
 	case Damage:
-		return "Damage: two overlapping copies give an outcome that no serial order gives. Make the effect conditional, atomic or idempotent."
+		order := overtakenOrder
+		if c.count(true, verdict.Damage) > 0 {
+			order = crossedOrder
+		}
+		return "Damage: " + order + ". No serial order gives this outcome. " + damageAdvice
 	case NoAnswer:
 		return "No answer: nothing was proved. " + c.reasons()
 	}
-	reached := slices.DeleteFunc(slices.Clone(c.Stops), func(s Stop) bool { return s.Result == verdict.NotReached })
 	limits := ""
 	if len(c.Trusted) > 0 {
 		limits = " chaos trusted the vendor to ignore a repeated " + shorten(strings.Join(c.Trusted, ", ")) + "."
@@ -131,7 +166,7 @@ func (c *Comparison) Conclusion() string {
 	if len(c.Reads) > 0 {
 		reads = " Requests that count as reads were not compared: " + shorten(strings.Join(c.Reads, ", ")) + ". If one has an effect, let --check print the mock's log."
 	}
-	return fmt.Sprintf("No damage at %s.%s Compared: %s.%s Other services and files were not observed: they need --through or --check.", plural.Count(len(reached), "stop"), limits, strings.Join(c.Observed, ", "), reads)
+	return fmt.Sprintf("No damage. %s%s Compared: %s.%s Other services and files were not observed: they need --through or --check.", c.orders(), limits, strings.Join(c.Observed, ", "), reads)
 }
 
 func (c *Comparison) reasons() string { return strings.Join(c.Open, " ") }

@@ -47,6 +47,8 @@ func runJob(ctx context.Context, words, args []string) error {
 	}))
 }
 
+var errStartAgain = errors.New("the version has changed")
+
 func (j job) run(ctx context.Context) error {
 	owner, lease, options := fmt.Sprintf("owner-%x", rand.Uint64()), time.Minute, os.Getenv("JOB")
 	if strings.Contains(options, "slow") && j.way != "setup" { // like a JVM, so that rounds run side by side
@@ -73,6 +75,10 @@ func (j job) run(ctx context.Context) error {
 		return j.postgres(ctx)
 	}
 	if got, err := j.locks.SetNX(ctx, "lock:user:7", owner, lease).Result(); !got {
+		if err == nil && j.way == "advised" {
+			time.Sleep(pollInterval)
+			return j.run(ctx)
+		}
 		return err
 	}
 	if strings.Contains(options, "refreshed") { // as Symfony does
@@ -88,7 +94,11 @@ func (j job) run(ctx context.Context) error {
 		keys = append(keys, "channel:7", fmt.Sprintf("latch:%x", rand.Uint64()))
 		defer j.locks.Del(ctx, keys[2])
 	}
-	if j.way != "unreleased" && j.locks.Eval(ctx, script, keys, owner).Val() == int64(0) {
+	lost := j.way != "unreleased" && j.locks.Eval(ctx, script, keys, owner).Val() == int64(0)
+	if errors.Is(err, errStartAgain) {
+		return j.run(ctx)
+	}
+	if lost {
 		return cmp.Or(err, errors.New("cannot release a lock that is no longer owned"))
 	}
 	if j.way == "wal" && err == nil {
@@ -107,6 +117,7 @@ const schema = `CREATE TABLE savings (id int PRIMARY KEY, balance int, fence int
 	CREATE TABLE audit (id uuid PRIMARY KEY DEFAULT gen_random_uuid(), took float DEFAULT random(), at timestamp DEFAULT now());
 	CREATE VIEW overview AS SELECT balance FROM savings; CREATE TABLE schema_migrations (version int);
 	CREATE TABLE leases (id int PRIMARY KEY, until timestamptz);
+	CREATE TABLE documents (id int PRIMARY KEY, body text, top int, top_owner text, top_op int); INSERT INTO documents VALUES (1, 'text', 0);
 	CREATE FUNCTION bank.store(int) RETURNS void LANGUAGE sql AS 'UPDATE savings SET balance = $1';
 	CREATE FUNCTION bank.swap(int, int) RETURNS bool LANGUAGE plpgsql AS 'BEGIN UPDATE savings SET balance = $2 WHERE balance = $1; RETURN found; END'`
 
@@ -201,10 +212,28 @@ func (j job) postgres(ctx context.Context) error {
 				return nil
 			}
 		}
+	case "token-and-owner": // the comparison of docs/fencing.md
+		const claim = "UPDATE documents SET top = %d, top_owner = '%x', top_op = 1 WHERE top < %[1]d RETURNING body"
+		const save = "UPDATE documents SET body = '%s+', top_op = 2 WHERE top = %d AND top_owner = '%x' AND top_op < 2"
+		token, owner := j.locks.Incr(ctx, "fence:7").Val(), rand.Uint64()
+		body := text(fmt.Sprintf(claim, token, owner))
+		if body == "" {
+			return errors.New("conflict")
+		}
+		return change(save, body, token, owner)
+	case "advised": // it follows damageAdvice
+		version := text("SELECT version::text FROM accounts WHERE id = 1")
+		balance := text("SELECT (balance + 5)::text FROM accounts WHERE id = 1")
+		change("BEGIN")
+		change("INSERT INTO entries DEFAULT VALUES")
+		if change("UPDATE accounts SET balance = %s, version = version + 1 WHERE id = 1 AND version = %s", balance, version) != nil {
+			return errors.Join(errStartAgain, change("ROLLBACK"))
+		}
+		return change("COMMIT")
 	case "token-and-counter":
 		j.locks.Incr(ctx, "sales")
 		fallthrough
-	case "token":
+	case "token", "token-and-version", "token-hides-conflict":
 		token = j.locks.Incr(ctx, "fence:7").Val()
 	case "two-reads", "numbered":
 		var done bool
@@ -223,8 +252,14 @@ func (j job) postgres(ctx context.Context) error {
 	switch j.way {
 	case "safe":
 		return errors.Join(change("UPDATE savings SET balance = balance + 5"), change("INSERT INTO entries (name) VALUES ('%x')", rand.Uint64()))
-	case "token", "token-and-counter":
+	case "token": // only the write carries the token
 		return change("UPDATE savings SET balance = %d, fence = %d WHERE fence < %[2]d", balance+5, token)
+	case "token-and-version", "token-and-counter", "token-hides-conflict":
+		err := change("UPDATE savings SET balance = %d, fence = %d WHERE fence < %[2]d AND balance = %[3]d", balance+5, token, balance)
+		if j.way == "token-hides-conflict" && text("SELECT fence::text FROM savings") <= fmt.Sprint(token) { // only a newer token counts as a conflict
+			return nil
+		}
+		return err
 	case "two-reads": // the condition does not cover the first read
 		return change("WITH paid AS (UPDATE savings SET balance = %d WHERE balance = %d RETURNING 1) INSERT INTO entries (name) SELECT NULL FROM paid", balance+5, balance)
 	case "numbered": // as Hibernate does
@@ -312,10 +347,14 @@ db, rows = sqlite3.connect(sys.argv[1], timeout=60, isolation_level=None), [()]
 for sql in sys.argv[2:]: rows = db.execute(sql, rows[0]).fetchall()
 print(*sum(rows, ()))' "$FILE" `
 
-func (j job) sqlite(context.Context) error {
+func (j job) sqlite(ctx context.Context) error {
 	statements := "'SELECT balance FROM savings' 'UPDATE savings SET balance = ? + 5'"
-	if j.way == "safe" {
+	switch j.way {
+	case "safe":
 		statements = "'UPDATE savings SET balance = balance + 5'"
+	case "token": // it fails if the write changes no row
+		const update = "'SELECT balance FROM savings' 'UPDATE savings SET balance = ? + 5, fence = %d WHERE fence < %[1]d RETURNING 1' | grep -q 1"
+		statements = fmt.Sprintf(update, j.locks.Incr(ctx, "fence:7").Val())
 	}
 	return exec.Command("sh", "-c", sqliteClient+statements).Run()
 }
@@ -347,6 +386,14 @@ func (j job) redis(ctx context.Context) error {
 	}
 	n, _ := j.locks.Get(ctx, "stock").Int()
 	switch j.way {
+	case "token", "token-and-version":
+		token := j.locks.Incr(ctx, "fence:7").Val()
+		old, _ := j.locks.HGet(ctx, "account", "balance").Int()
+		accepts := "tonumber(redis.call('hget', KEYS[1], 'top') or 0) < tonumber(ARGV[2])"
+		if j.way == "token-and-version" {
+			accepts += " and (redis.call('hget', KEYS[1], 'balance') or '0') == ARGV[1]"
+		}
+		return j.locks.Eval(ctx, "return "+accepts+" and redis.call('hset', KEYS[1], 'balance', ARGV[1] + 5, 'top', ARGV[2])", []string{"account"}, old, token).Err()
 	case "two-reads": // the condition does not cover the first read
 		const sell = "if (redis.call('get', KEYS[1]) or '0') == ARGV[1] then redis.call('incr', KEYS[1]) redis.call('set', KEYS[2], 1) end return 0"
 		return j.locks.Eval(ctx, sell, []string{"stock", "sold"}, n).Err()

@@ -76,6 +76,7 @@ func (c *contest) play(ctx context.Context, start *snapshot, known *Knowledge, t
 func (r *round) close() (err error) {
 	if r.gate != nil {
 		r.gate.open()
+		r.gate.crossing.open()
 		r.mu.Lock()
 		r.Steps, r.gate.counts = r.gate.steps, nil
 		r.mu.Unlock()
@@ -117,12 +118,12 @@ func (r *round) outcome(ctx context.Context, check string) (state.End, error) {
 	return state.End{State: s, Began: r.began, Ended: time.Now(), Skipped: r.skipped, Requests: requests}, nil
 }
 
-// worker returns the process that does the work of the first copy.
-func (r *round) worker(first *child) *child {
+// worker returns the process that does the work of a copy.
+func (r *round) worker(i int, command *child) *child {
 	if len(r.servers) > 0 {
-		return r.servers[0]
+		return r.servers[i%len(r.servers)]
 	}
-	return first
+	return command
 }
 
 // finish waits for the end of a copy.
@@ -196,11 +197,14 @@ func (r *round) stopFirst(ctx context.Context, at *verdict.Step, meanwhile func(
 	defer first.stop()
 	var second *child
 	if at != nil && r.reaches(ctx, first) {
-		if second, err = r.holdStill(ctx, at, r.worker(first), meanwhile); err != nil {
+		if second, err = r.holdStill(ctx, at, &g.barrier, r.worker(0, first), meanwhile); err != nil {
 			return err
 		}
 	}
 	g.open()
+	if r.Crossed {
+		r.cross(ctx, at, first, second)
+	}
 	if second != nil {
 		return errors.Join(r.finish(ctx, 0, first), r.finish(ctx, 1, second))
 	}
@@ -236,13 +240,13 @@ func (r *round) reaches(ctx context.Context, first *child) bool {
 	}
 }
 
-// holdStill also stops the other threads of the first copy, such as one that renews its lock. A server
+// holdStill also stops the other threads of a copy, such as one that renews its lock. A server
 // that both copies share keeps running.
-func (r *round) holdStill(ctx context.Context, at *verdict.Step, worker *child, meanwhile func() (*child, error)) (*child, error) {
+func (r *round) holdStill(ctx context.Context, at *verdict.Step, b *barrier, worker *child, meanwhile func() (*child, error)) (*child, error) {
 	r.Stopped = true
 	start, work := time.Now(), meanwhile
 	meanwhile = func() (*child, error) {
-		defer func() { r.paused = time.Since(start) }()
+		defer func() { r.paused = max(r.paused, time.Since(start)) }()
 		return work()
 	}
 	if len(r.servers) == 1 || at.Kind == verdict.Grant {
@@ -255,7 +259,7 @@ func (r *round) holdStill(ctx context.Context, at *verdict.Step, worker *child, 
 	}
 	signal(worker.Pause)
 	defer func() {
-		r.gate.open()
+		b.open()
 		_ = concurrent.Sleep(ctx, pollInterval+r.contest.slowest) // the reply must be there before a timeout of the client fires
 		signal(worker.Resume)
 	}()
@@ -274,9 +278,14 @@ func (r *round) endLeases() {
 }
 
 // overlap stops the first copy at a step, ends its leases, and runs the second copy as far as it comes.
+// In the crossed order, the second copy stops at the same step.
 func (r *round) overlap(ctx context.Context, at verdict.Step) error {
 	return r.stopFirst(ctx, &at, func() (*child, error) {
 		r.endLeases()
+		until := r.gate.opened
+		if at.Crossed {
+			until = r.armCrossing(at)
+		}
 		second, err := r.lab.start(r.commands[1])
 		if err != nil {
 			return nil, err
@@ -287,28 +296,42 @@ func (r *round) overlap(ctx context.Context, at verdict.Step) error {
 		case 2:
 			r.gate.second.Store(int64(r.servers[1].Pid))
 		}
-		r.Second = r.follow(ctx, second, at)
-		soon, cancel := context.WithTimeout(ctx, 2*time.Second)
-		defer cancel()
-		r.Between, _ = r.outcome(soon, "") // the first copy may have locked a table; the judge then assumes the worst
+		r.Second = r.follow(ctx, second, at, until)
+		if at.Crossed {
+			r.Crossed = r.disarmCrossing()
+		}
+		if !r.Crossed {
+			r.readBetween(ctx)
+		}
 		return second, nil
 	})
 }
 
-// follow waits until the second copy has ended, or cannot go on without the first.
-func (r *round) follow(ctx context.Context, second *child, at verdict.Step) verdict.Progress {
+// readBetween reads the data while a copy is stopped. That copy may have locked a table; the judge then
+// assumes the worst.
+func (r *round) readBetween(ctx context.Context) {
+	soon, cancel := context.WithTimeout(ctx, 2*time.Second)
+	defer cancel()
+	r.Between, _ = r.outcome(soon, "")
+}
+
+// follow waits until a copy has ended, until it cannot go on without the stopped copy, or until a channel closes.
+func (r *round) follow(ctx context.Context, running *child, at verdict.Step, until <-chan struct{}) verdict.Progress {
 	seen, active := r.seen.Load(), time.Now()
 	holdsBefore, refusedBefore := r.snapshot().grantsAndRefusals()
 	for expected := seen + r.messages; ; {
 		select {
-		case <-second.Done:
+		case <-running.Done:
 			r.awaitWork(ctx)
 			return verdict.Finished
-		case <-r.gate.opened:
+		case <-until:
 			return verdict.Finished
 		case <-ctx.Done():
 			return verdict.Stuck
 		case <-time.After(pollInterval):
+		}
+		if r.Crossed && r.gate.retried.Load() { // the stopped copy has the lock
+			return verdict.Retrying
 		}
 		r.mu.Lock()
 		slow, silent := r.blocked(2*finish), r.blocked(2*time.Second+3*r.contest.slowest)

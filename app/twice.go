@@ -21,7 +21,7 @@ type Twice struct {
 	Start
 	Serve string // a line for the shell that starts the server to which the command sends its request
 	Check string // a line for the shell that fails if the data is wrong; its output is compared, too
-	Stops int    // the maximum number of overlapped runs; 0 means DefaultStops
+	Stops int    // the maximum number of steps at which the first copy stops; 0 means DefaultStops
 }
 
 // DefaultStops is the usual value of Twice.Stops.
@@ -218,7 +218,7 @@ func (c *contest) plan() []verdict.Step {
 		stops = append(stops, s)
 	}
 	record.Planned = len(stops)
-	return stops[:min(len(stops), cmp.Or(c.Stops, DefaultStops))]
+	return verdict.WithCrossed(stops[:min(len(stops), cmp.Or(c.Stops, DefaultStops))], steps)
 }
 
 // playStops plays the second serial round, and tries each stop up to the first damage.
@@ -243,6 +243,9 @@ func (c *contest) playStops(ctx context.Context, out io.Writer) error {
 		if i == 0 {
 			c.record.Serial = append(c.record.Serial, played[0].value())
 			continue
+		}
+		if stops[i-1].Crossed && !stops[i-2].Crossed {
+			fmt.Fprintln(out, "crossed: both copies read and stop before the same write. The first copy writes, and then the second")
 		}
 		s, err := c.settle(ctx, stops[i-1], played[i])
 		if err != nil {

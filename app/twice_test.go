@@ -30,11 +30,20 @@ var twiceCases = []struct {
 	{"postgres safe", NoDamage, "serial runs differ: entries at, entries name"},
 	{"postgres unsafe endpoint long", Damage, "overlapped: 1005"},
 	{"postgres safe endpoint long", NoDamage, ""},
-	{"postgres token", NoDamage, "one copy was refused"},
-	{"postgres silent long", Damage, "its write to savings was refused after the stop, but it ended as if it had succeeded"},
+	{"postgres token", Damage, "Damage: both copies read, the first one wrote, and then the second"},
+	{"postgres token endpoint long", Damage, "with both copies before UPDATE savings"},
+	{"postgres token servers long", Damage, "with both copies before UPDATE savings"},
+	{"postgres advised long", NoDamage, "At 3 stops, both copies read"},
+	{"postgres token-and-version long", NoDamage, "At 1 stop, both copies read"},
+	{"postgres token-hides-conflict long", Damage, "ended as if it had succeeded"},
+	{"postgres token-and-owner ignore-owner long", NoDamage, "At 2 stops, both copies read"},
+	{"redis token long", Damage, "with both copies before script"},
+	{"redis token-and-version long", NoDamage, "both copies read"},
+	{"sqlite token check long", Damage, "with both copies before"},
+	{"postgres silent long", Damage, "its write to savings had no effect after the stop, but it ended as if it had succeeded"},
 	{"postgres half-fenced long", Damage, "overlapped: 1005"},
 	{"postgres rolled-back long", NoDamage, "the second copy had to wait"},
-	{"postgres row-lock long", NoDamage, "the second copy had to wait"},
+	{"postgres row-lock long", NoDamage, "the first went on. Not reached at 2 stops: both copies read"},
 	{"postgres voucher endpoint long", Damage, `answers like "result: <nil>"`},
 	{"mariadb unsafe check", Damage, "one after the other: 1010 overlapped: 1005"},
 	{"mariadb safe check endpoint long", NoDamage, ""},
@@ -213,7 +222,7 @@ func prepareJob(t *testing.T, text string) (s Servers, twice Twice) {
 		twice.Env, twice.Reset, check = append(twice.Env, "FILE="+filepath.Join(t.TempDir(), "counter")), `rm -f "$FILE"`, `cat "$FILE"`
 	case has("sqlite"):
 		twice.Env, check = append(twice.Env, "FILE="+filepath.Join(t.TempDir(), "db")), sqliteClient+"'SELECT balance FROM savings'"
-		twice.Reset = `rm -f "$FILE"; ` + sqliteClient + "'CREATE TABLE savings AS SELECT 1000 AS balance'"
+		twice.Reset = `rm -f "$FILE"; ` + sqliteClient + "'CREATE TABLE savings AS SELECT 1000 AS balance, 0 AS fence'"
 	case has(sentinelMode):
 		sentinel, master := startSentinel(t)
 		s.Redis, twice.Env, twice.Reset = []string{sentinel.Addr}, append(twice.Env, "TOPOLOGY=sentinel"), "redis-cli -u redis://"+master.Addr+" DEL stock"
@@ -227,6 +236,9 @@ func prepareJob(t *testing.T, text string) (s Servers, twice Twice) {
 	}
 	if has("ignored") {
 		s.Names.Ignore = []string{"entries"}
+	}
+	if has("ignore-owner") {
+		s.Names.Ignore = []string{"documents.top_owner"}
 	}
 	if has("ignore-amount") {
 		s.Names.Ignore = []string{"Redis lifetime_value"}

@@ -31,6 +31,7 @@ func TestRoundsOfEarlierRelease(t *testing.T) {
 	}{
 		{"charge", Damage, "POST /charges one after the other: 1 overlapped: 2"},
 		{"charge-with-header", NoDamage, "trusted the vendor"},
+		{"charge-with-header", NoDamage, "Not tried: both copies read"},
 		{"row-lock-atomic", NoAnswer, "cannot tell which copy"},
 		{"row-lock-unfenced", NoAnswer, "A lock that chaos cannot end"},
 	} {

@@ -57,6 +57,9 @@ type Round struct {
 
 	Stopped bool // the first copy came to its stop
 	Second  Progress
+	// Crossed means that the second copy stopped at the same step. First is how far the first copy came then.
+	Crossed bool     `json:",omitempty"`
+	First   Progress `json:",omitempty"`
 
 	Start state.State
 	// Between is the data before the second of two serial copies, or before the stopped copy goes on. Its
@@ -85,7 +88,7 @@ type Copy struct {
 	Stdout, Tail   string // Tail has the last lines of both outputs
 }
 
-// Progress is how far the second copy came while the first was stopped.
+// Progress is how far one copy came while the other was stopped.
 type Progress int
 
 const (
@@ -102,6 +105,7 @@ const (
 	First   Phase = iota
 	Second        // after the first copy, or while it is stopped
 	Resumed       // after the stop
+	Last          // after the stop of the second copy, in the crossed order
 	either        // after the stop, while both copies run; only in a prepared round
 )
 
@@ -121,7 +125,7 @@ type Write struct {
 	Numbers []string // all numbers among its values
 	Phase   Phase
 	Fate    Fate
-	Sender  Sender `json:",omitempty"` // known only in the phase Resumed
+	Sender  Sender `json:",omitempty"` // known only in the phases Resumed and Last
 }
 
 // target names what a write changes.
@@ -152,10 +156,11 @@ type Step struct {
 	Held   bool          // the copy had a lock
 	After  time.Duration // for the kind Timed
 	// Tables are the tables or keys that the step reads or changes, in the form of state.Name.
-	Tables []string
-	Reads  bool // the reply may show data
-	Phase  Phase
-	Path   string `json:",omitempty"` // for the kind File
+	Tables  []string
+	Reads   bool // the reply may show data
+	Phase   Phase
+	Path    string `json:",omitempty"` // for the kind File
+	Crossed bool   `json:",omitempty"` // the second copy stops there too, and goes on after the first
 }
 
 // Kind is the kind of a step.
@@ -181,6 +186,9 @@ func (s Step) String() string {
 		return "until both copies have " + s.Text
 	case Timed:
 		return s.After.Round(time.Millisecond).String() + " after it got " + s.Text
+	}
+	if s.Crossed {
+		return BothBefore + s.Text
 	}
 	return "before " + s.Text
 }

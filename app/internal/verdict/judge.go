@@ -119,7 +119,21 @@ func Judge(c *Case, ignored func(name string) bool) Result {
 	return j.Result
 }
 
+// attempt judges one stop. A crossed order that did not happen never counts as free of damage.
 func (j *judge) attempt(a *Attempt) (Stop, Need) {
+	s, need := j.rounds(a)
+	switch reason := a.Rounds[0].notCrossed(); {
+	case !a.At.Crossed || reason == "":
+	case s.Result == NoDamage:
+		s.Result, s.Note = NotReached, reason
+	case s.Result == Damage: // the second copy wrote first, as at the other stops
+		s.At = Step{Text: a.At.Text}.String()
+	}
+	return s, need
+}
+
+// rounds judges the rounds of an attempt, whichever order they had.
+func (j *judge) rounds(a *Attempt) (Stop, Need) {
 	s, r := Stop{At: a.At.String(), Result: NoDamage}, a.Rounds[0]
 	switch {
 	case !r.Stopped:
@@ -140,7 +154,7 @@ func (j *judge) attempt(a *Attempt) (Stop, Need) {
 	}
 	found, note := j.outcome(r)
 	s.Note = cmp.Or(note, s.Note)
-	if r.Second != Stuck && !certain(found) && j.keptOut(r) {
+	if !r.Crossed && r.Second != Stuck && !certain(found) && j.keptOut(r) {
 		s.Result, s.Note = Unclear, "another lock may have kept the second copy out"
 		j.doubt(otherLock)
 		j.doubtAll(slices.DeleteFunc(found, func(f finding) bool { return !f.prefix }))
@@ -227,8 +241,9 @@ func (j *judge) reach() {
 	if !j.CallsSeen && !j.ignored(Calls) {
 		uncovered("chaos cannot see the files and connections of the command, as in a container or under sudo. Add --check for them, or %s.", flag(Calls))
 	}
-	if j.Planned > len(j.Attempts) && !j.Damaged {
-		j.doubt("Only %d of %d stops were tried. Add --stops %[2]d.", len(j.Attempts), j.Planned)
+	tried := slices.DeleteFunc(slices.Clone(j.Attempts), func(a *Attempt) bool { return a.At.Crossed })
+	if j.Planned > len(tried) && !j.Damaged {
+		j.doubt("Only %d of %d stops were tried. Add --stops %[2]d.", len(tried), j.Planned)
 	}
 	j.evidence(checked)
 }

@@ -50,7 +50,7 @@ func (j *judge) outcome(r *Round) (found []finding, note string) {
 	case certain(once):
 		return found, ""
 	case len(lost) > 0:
-		return found, "its write to " + lost[0].target() + " was refused after the stop, but it ended as if it had succeeded"
+		return found, "its write to " + lost[0].target() + " had no effect after the stop, but it ended as if it had succeeded"
 	case len(own) > 0:
 		once = []finding{{doubt: otherLock}}
 	case len(hidden) > 0:

@@ -44,8 +44,12 @@ func (r *Round) prepared(at Step) *Round {
 	}
 	bothRun := r.Second != Finished || at.Is(Grant)
 	p.Writes = slices.Clone(r.Writes)
+	if r.Crossed {
+		p.uncross()
+	}
 	for i, w := range p.Writes {
 		switch {
+		case r.Crossed:
 		case w.Sender == SecondCopy:
 			p.Writes[i].Phase = Second
 		case w.Sender == UnknownCopy && w.Phase == Resumed && bothRun:
