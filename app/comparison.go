@@ -132,13 +132,15 @@ func (c *Comparison) count(crossed bool, result string) (n int) {
 func (c *Comparison) orders() string {
 	text := fmt.Sprintf("At %s, %s.", plural.Count(c.count(false, verdict.NoDamage), "stop"), overtakenOrder)
 	crossed, missed := c.count(true, verdict.NoDamage), c.count(true, verdict.NotReached)
-	if crossed > 0 {
-		text += fmt.Sprintf(" At %s, %s.", plural.Count(crossed, "stop"), crossedOrder)
+	switch {
+	case crossed+missed == 0:
+		return text + " Not tried: " + crossedOrder + "."
+	case crossed == 0:
+		return fmt.Sprintf("%s Not reached at %s: %s.", text, plural.Count(missed, "stop"), crossedOrder)
 	}
+	text += fmt.Sprintf(" At %s, %s.", plural.Count(crossed, "stop"), crossedOrder)
 	if missed > 0 {
-		text += fmt.Sprintf(" Not reached at %s: %s.", plural.Count(missed, "stop"), crossedOrder)
-	} else if crossed == 0 {
-		text += " Not tried: " + crossedOrder + "."
+		text += fmt.Sprintf(" That order was not reached at %d more.", missed)
 	}
 	return text
 }

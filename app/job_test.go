@@ -23,11 +23,12 @@ type job struct {
 	resource, way string
 	locks         redis.UniversalClient
 	answer        io.Writer
+	token         int64
 }
 
 // runJob does the work once, or for each request if it gets a port.
 func runJob(ctx context.Context, words, args []string) error {
-	j := job{words[0], words[1], nil, os.Stdout}
+	j := job{words[0], words[1], nil, os.Stdout, 0}
 	switch addr := os.Getenv("REDIS_ADDR"); os.Getenv("TOPOLOGY") {
 	case sentinelMode:
 		j.locks = redis.NewFailoverClient(&redis.FailoverOptions{MasterName: "main", SentinelAddrs: []string{addr}, ReadTimeout: time.Minute})
@@ -47,7 +48,7 @@ func runJob(ctx context.Context, words, args []string) error {
 	}))
 }
 
-var errStartAgain = errors.New("the version has changed")
+var errStartAgain = errors.New("the database has refused the job")
 
 func (j job) run(ctx context.Context) error {
 	owner, lease, options := fmt.Sprintf("owner-%x", rand.Uint64()), time.Minute, os.Getenv("JOB")
@@ -74,8 +75,16 @@ func (j job) run(ctx context.Context) error {
 	if strings.Contains(options, "bare") { // no lock in Redis
 		return j.postgres(ctx)
 	}
-	if got, err := j.locks.SetNX(ctx, "lock:user:7", owner, lease).Result(); !got {
-		if err == nil && j.way == "advised" {
+	acquire := func() (bool, error) { return j.locks.SetNX(ctx, "lock:user:7", owner, lease).Result() }
+	if strings.Contains(options, "minted") { // the token comes with the grant
+		acquire = func() (got bool, err error) {
+			const mint = "return redis.call('set', KEYS[1], ARGV[1], 'nx', 'px', 60000) and redis.call('incr', KEYS[2]) or 0"
+			j.token, err = j.locks.Eval(ctx, mint, []string{"lock:user:7", "fence:7"}, owner).Int64()
+			return j.token > 0, err
+		}
+	}
+	if got, err := acquire(); !got {
+		if err == nil && strings.Contains(options, "patient") {
 			time.Sleep(pollInterval)
 			return j.run(ctx)
 		}
@@ -117,7 +126,6 @@ const schema = `CREATE TABLE savings (id int PRIMARY KEY, balance int, fence int
 	CREATE TABLE audit (id uuid PRIMARY KEY DEFAULT gen_random_uuid(), took float DEFAULT random(), at timestamp DEFAULT now());
 	CREATE VIEW overview AS SELECT balance FROM savings; CREATE TABLE schema_migrations (version int);
 	CREATE TABLE leases (id int PRIMARY KEY, until timestamptz);
-	CREATE TABLE documents (id int PRIMARY KEY, body text, top int, top_owner text, top_op int); INSERT INTO documents VALUES (1, 'text', 0);
 	CREATE FUNCTION bank.store(int) RETURNS void LANGUAGE sql AS 'UPDATE savings SET balance = $1';
 	CREATE FUNCTION bank.swap(int, int) RETURNS bool LANGUAGE plpgsql AS 'BEGIN UPDATE savings SET balance = $2 WHERE balance = $1; RETURN found; END'`
 
@@ -142,7 +150,8 @@ func (j job) postgres(ctx context.Context) error {
 	read, token := "SELECT balance FROM savings", int64(0)
 	switch j.way {
 	case "setup":
-		return change(schema)
+		fence, err := os.ReadFile("../advise/code/fence.sql")
+		return errors.Join(err, change(schema), change("%s INSERT INTO fenced VALUES (1, 'text')", fence))
 	case "ordinary", "ordinary-retry", "ordinary-unsafe":
 		for {
 			old := strings.Fields(text("SELECT balance + 5 || ' ' || version FROM accounts WHERE id = 1"))
@@ -212,15 +221,31 @@ func (j job) postgres(ctx context.Context) error {
 				return nil
 			}
 		}
-	case "token-and-owner": // the comparison of docs/fencing.md
-		const claim = "UPDATE documents SET top = %d, top_owner = '%x', top_op = 1 WHERE top < %[1]d RETURNING body"
-		const save = "UPDATE documents SET body = '%s+', top_op = 2 WHERE top = %d AND top_owner = '%x' AND top_op < 2"
-		token, owner := j.locks.Incr(ctx, "fence:7").Val(), rand.Uint64()
-		body := text(fmt.Sprintf(claim, token, owner))
-		if body == "" {
-			return errors.New("conflict")
+	case "recipe", "recipe-function": // the fence of docs/fencing.md and of chaos advise
+		claim := "UPDATE fenced SET top = %d, top_owner = '%s', top_op = 1 WHERE top < %[1]d RETURNING body"
+		save := "UPDATE fenced SET body = '%[3]s+', top_op = 2 WHERE top = %[1]d AND top_owner = '%[2]s' AND top_op < 2 RETURNING body"
+		if j.way == "recipe-function" {
+			claim, save = "SELECT use_document(1, %d, '%s', 1)", "SELECT use_document(1, %d, '%s', 2, '%s+')"
 		}
-		return change(save, body, token, owner)
+		token, owner := j.token, text("SELECT gen_random_uuid()::text")
+		if token == 0 {
+			token = j.locks.Incr(ctx, "fence:7").Val()
+		}
+		committed := func(query string) string {
+			change("BEGIN")
+			defer change("COMMIT")
+			return text(query)
+		}
+		if body := committed(fmt.Sprintf(claim, token, owner)); body == "" || committed(fmt.Sprintf(save, token, owner, body)) == "" {
+			return errStartAgain
+		}
+		return nil
+	case "counted-twice": // a counter that rises as the tokens do, but is none
+		change("UPDATE plans SET code = '%s' WHERE id = 1", text("SELECT (coalesce(code, '0')::int + 1)::text FROM plans WHERE id = 1"))
+		if change("UPDATE savings SET fence = %d WHERE fence < %[1]d", j.token) != nil {
+			return errStartAgain
+		}
+		return nil
 	case "advised": // it follows damageAdvice
 		version := text("SELECT version::text FROM accounts WHERE id = 1")
 		balance := text("SELECT (balance + 5)::text FROM accounts WHERE id = 1")

@@ -171,11 +171,17 @@ func (c *contest) recordReach(first *Trial) error {
 // observeSerial plays the first serial round. It also shows the effects that pass no proxy.
 func (c *contest) observeSerial(ctx context.Context) error {
 	r, err := c.playSerial(ctx, c.lanes[0], true, (*round).serial)
-	if err == nil {
+	observed := err == nil
+	if observed {
 		c.record.Addresses, c.record.Files, c.record.CallsSeen = r.bypassed()
-		c.addLanes(ctx, r)
 	} else if r, err = c.playSerial(ctx, c.lanes[0], false, (*round).serial); err != nil { // sudo fails while it is observed
 		return err
+	}
+	if err := c.traceTokens(ctx, r); err != nil {
+		return err
+	}
+	if observed {
+		c.addLanes(ctx, r)
 	}
 	c.record.Serial = []*verdict.Round{r.value()}
 	if slices.ContainsFunc(r.Steps, func(s verdict.Step) bool { return slices.Contains(s.Tables, "nextval") }) {

@@ -33,10 +33,13 @@ var twiceCases = []struct {
 	{"postgres token", Damage, "Damage: both copies read, the first one wrote, and then the second"},
 	{"postgres token endpoint long", Damage, "with both copies before UPDATE savings"},
 	{"postgres token servers long", Damage, "with both copies before UPDATE savings"},
-	{"postgres advised long", NoDamage, "At 3 stops, both copies read"},
+	{"postgres advised patient long", NoDamage, "At 2 stops, both copies read, the first one wrote, and then the second. That order was not reached at 1 more."},
 	{"postgres token-and-version long", NoDamage, "At 1 stop, both copies read"},
 	{"postgres token-hides-conflict long", Damage, "ended as if it had succeeded"},
-	{"postgres token-and-owner ignore-owner long", NoDamage, "At 2 stops, both copies read"},
+	{"postgres recipe patient long", NoDamage, "fenced id=1 top is a fencing token"},
+	{"postgres recipe minted patient long", NoDamage, "At 1 stop, both copies read"},
+	{"postgres recipe-function minted patient long", NoDamage, "At 1 stop, both copies read"},
+	{"postgres counted-twice minted patient long", Damage, "plans id=1 code"},
 	{"redis token long", Damage, "with both copies before script"},
 	{"redis token-and-version long", NoDamage, "both copies read"},
 	{"sqlite token check long", Damage, "with both copies before"},
@@ -236,9 +239,6 @@ func prepareJob(t *testing.T, text string) (s Servers, twice Twice) {
 	}
 	if has("ignored") {
 		s.Names.Ignore = []string{"entries"}
-	}
-	if has("ignore-owner") {
-		s.Names.Ignore = []string{"documents.top_owner"}
 	}
 	if has("ignore-amount") {
 		s.Names.Ignore = []string{"Redis lifetime_value"}

@@ -33,6 +33,13 @@ type Case struct {
 
 	Serial   []*Round // at least two
 	Attempts []*Attempt
+	Raised   *Raised `json:",omitempty"`
+}
+
+// Raised is the outcome of two serial copies after their only counter in Redis was raised by state.Skip.
+type Raised struct {
+	End    state.End
+	OfLock bool // an acquire raises the counter
 }
 
 // Attempt has the overlapped rounds for one stop. In the first, the release of a lost lock reports

@@ -22,8 +22,10 @@ func (j *judge) keptOut(r *Round) bool {
 		mayRelease := len(writes(r.Writes).beside(w).in(Resumed)) > 0
 		return mayRelease && j.comparesDeadline(w)
 	}
+	// If the database blocks a second copy that has its locks, only the first copy can have found one busy.
+	hasLocks := r.Second == Blocked && r.grants(Second) >= j.serial.grants(First)
 	switch {
-	case r.at.Held && r.Busy > j.serial.Busy: // the lock in Redis has no TTL
+	case r.at.Held && r.Busy > j.serial.Busy && !hasLocks: // the lock in Redis has no TTL
 		return true
 	case !knowsLock && j.serial.Check != nil: // no proxy shows the work
 		return true
@@ -37,6 +39,10 @@ func (j *judge) keptOut(r *Round) bool {
 		work = work.where(func(w Write) bool { return len(serial.in(Second).done().like(w)) > 0 })
 	}
 	return slices.ContainsFunc(work, func(w Write) bool { return len(second.done().like(w)) == 0 })
+}
+
+func (r *Round) grants(in Phase) int {
+	return len(slices.DeleteFunc(slices.Clone(r.Steps), func(s Step) bool { return !s.Is(Grant) || s.Phase != in }))
 }
 
 // comparesDeadline reports whether a write compares a column that varies, as the acquire of a lease in a

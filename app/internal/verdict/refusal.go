@@ -96,13 +96,14 @@ const (
 // one is the token.
 func (j *judge) tokens(r *Round, differences []state.Difference) map[state.Place]draw {
 	found, refused := map[state.Place]draw{}, j.refusals(r)
-	var counters []state.Place
+	var counters, higher []state.Place
 	for _, d := range differences {
 		want, errWant := strconv.ParseInt(d.Want, 10, 64)
 		got, errGot := strconv.ParseInt(d.Got, 10, 64)
 		if errWant != nil || errGot != nil || d.Count || got <= want {
 			continue
 		}
+		higher = append(higher, d.Place)
 		if len(refused) == 0 && j.oneRefused(r) { // no refused write can show where the number went
 			found[d.Place] = maybeDrawn
 		}
@@ -124,7 +125,30 @@ func (j *judge) tokens(r *Round, differences []state.Difference) map[state.Place
 			found[d.Place] = maybeDrawn
 		}
 	}
+	for _, p := range j.storedTokens() {
+		if j.Raised.OfLock && slices.Contains(higher, p) || found[p] == maybeDrawn {
+			found[p] = drawn
+		}
+	}
 	return found
+}
+
+// storedTokens returns the places that rose with the counter. A counter whose numbers are stored nowhere else
+// is no source of tokens. No state has the counter of a lock.
+func (j *judge) storedTokens() (places []state.Place) {
+	if j.Raised == nil {
+		return nil
+	}
+	for _, d := range j.two.Compare(j.Raised.End) {
+		want, errWant := strconv.Atoi(d.Want)
+		if errWant == nil && d.Got == strconv.Itoa(want+state.Skip) {
+			places = append(places, d.Place)
+		}
+	}
+	if len(places) == 1 && !j.Raised.OfLock {
+		return nil
+	}
+	return places
 }
 
 // carries reports whether each of some writes has its own one of the numbers up to last.
