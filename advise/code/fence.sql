@@ -4,7 +4,7 @@ CREATE TABLE fenced (
   top bigint NOT NULL DEFAULT 0, top_owner text, top_op bigint
 );
 -- Create each document once: INSERT INTO fenced (id) VALUES (1);
--- owner is random for each grant of the lock, and op counts the calls of this owner.
+-- owner is a random UUID for each grant of the lock, and op counts the calls of this owner.
 -- Read, and commit, because the read stores the token: SELECT use_document(1, 34, 'f3a9', 1);
 -- Then write, and commit: SELECT use_document(1, 34, 'f3a9', 2, 'new');
 -- Returns the body, or NULL if it refuses. Unless you have repeated a write, take the lock again, and start with the read.

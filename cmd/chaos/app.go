@@ -37,7 +37,7 @@ type appOptions struct {
 
 const appHelp = `app tests whether your application keeps its data right when a lock fails. It really runs COMMAND many times, with all its effects. So use test data, and mocks of the outside services that it calls.
 
-With --twice, COMMAND is one job or one request. First, app runs two copies of it one after the other. Then it overlaps them: it stops the first copy before a write, lets its lease expire, and runs the second copy. It repeats this for each write or other effect, such as an outgoing request. An outcome that only the overlap gives counts as damage.
+With --twice, COMMAND is one job or one request. First, app runs two copies of it one after the other. Then it overlaps them: it stops the first copy before a write, lets its lease expire, and runs the second copy. It repeats this for each write or other effect, such as an outgoing request. It also lets both copies read before the first one writes. An outcome that only the overlap gives counts as damage.
 
 Without --twice, COMMAND is a test of yours in which several workers compete for one lock. app runs the test a few times without a fault, and then with each kind of fault.
 
