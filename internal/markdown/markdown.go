@@ -46,11 +46,6 @@ func Head(titles ...string) string {
 	return TextRow(titles...) + strings.Repeat("| --- ", len(titles)) + "|\n"
 }
 
-// HeadOfNumbers is Head for a table whose columns after the first are aligned to the right.
-func HeadOfNumbers(titles ...string) string {
-	return TextRow(titles...) + "| --- |" + strings.Repeat(" ---: |", len(titles)-1) + "\n"
-}
-
 // TextRow returns a row of plain texts.
 func TextRow(texts ...string) string {
 	cells := make([]string, len(texts))

@@ -7,7 +7,6 @@ func TestTextStaysText(t *testing.T) {
 	const escaped = `a\|b &#35; &lt;i&gt; &#64;all a@1 \$x\$ \[y\]\(https&#58;//z\) \\`
 	for _, c := range []struct{ got, want string }{
 		{Head(text, ""), "| " + escaped + " |  |\n| --- | --- |\n"},
-		{HeadOfNumbers("", text), "|  | " + escaped + " |\n| --- | ---: |\n"},
 		{TextRow(text, "1"), "| " + escaped + " | 1 |\n"},
 		{Row(Code("a || `b`\nc"), Code("")), "| `` a \\|\\| `b` c `` |  |\n"},
 	} {
