@@ -111,22 +111,65 @@ const commandsHead = `# Reference: commands
 
 <!-- Made from the help of the commands by "make names". -->
 
-This page has the help of every command, as ` + "`./chaos COMMAND --help`" + ` prints it. [How it works](how.md#words) defines words such as worker, lease, guard and fence.
+This page has the help of every command, as ` + "`./chaos COMMAND --help`" + ` prints it. A flag that several commands share is described at the first of them. [How it works](how.md#words) defines words such as worker, lease, guard and fence.
 `
 
 // manualLine matches the result of seeManual, which depends on where the program is installed.
 var manualLine = regexp.MustCompile(`\n\nManual: .*?([\w-]+\.md).*$`)
 
+// flagEntry matches one flag of a help text, with the further lines of its description.
+var flagEntry = regexp.MustCompile(`(?m)^(?:  -\w, |      )(--[\w-]+).*\n(?: {10,}\S.*\n)*`)
+
+// describedFlags maps the description of a flag to the first command that has it.
+type describedFlags map[string]string
+
+// cut removes --help from a help text, and each flag that an earlier command describes in the same words. It
+// returns the rest, and a paragraph for each such command that links to it.
+func (d describedFlags) cut(command, help string) (rest, links string) {
+	const heading = "\nFlags:\n"
+	text, flags, _ := strings.Cut(help, heading)
+	var earlier []string
+	shared := map[string][]string{}
+	flags = flagEntry.ReplaceAllStringFunc(flags, func(entry string) string {
+		name := flagEntry.FindStringSubmatch(entry)[1]
+		if name == "--help" {
+			return ""
+		}
+		words := strings.Join(strings.Fields(entry), " ")
+		first, ok := d[words]
+		if !ok {
+			d[words] = command
+			return entry
+		}
+		if shared[first] == nil {
+			earlier = append(earlier, first)
+		}
+		shared[first] = append(shared[first], "`"+name+"`")
+		return ""
+	})
+	for _, first := range earlier {
+		links += fmt.Sprintf("\nFlags shared with [`%s`](#chaos-%[1]s): %s.\n", first, strings.Join(shared[first], ", "))
+	}
+	if flags == "" {
+		return text, links
+	}
+	return text + heading + flags, links
+}
+
 func TestCommandsPage(t *testing.T) {
 	var page strings.Builder
 	page.WriteString(commandsHead)
+	described := describedFlags{}
 	for _, cmd := range withChildren(fullRoot()) {
 		if cmd.HasParent() && cmd.GroupID == "" { // cobra's own commands
 			continue
 		}
 		manual := manualLine.FindStringSubmatch(cmd.Long)
 		cmd.Long = manualLine.ReplaceAllString(cmd.Long, "")
-		fmt.Fprintf(&page, "\n## %s\n\n```text\n%s```\n", cmd.CommandPath(), printedHelp(t, cmd))
+		help, links := described.cut(cmd.Name(), printedHelp(t, cmd))
+		// The usage of a command without arguments only repeats its heading.
+		help = strings.Replace(help, "\nUsage:\n  "+cmd.CommandPath()+" [flags]\n", "", 1)
+		fmt.Fprintf(&page, "\n## %s\n\n```text\n%s```\n%s", cmd.CommandPath(), help, links)
 		if manual != nil {
 			fmt.Fprintf(&page, "\nRead more in [%s](%[1]s).\n", manual[1])
 		}
