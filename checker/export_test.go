@@ -16,7 +16,7 @@ func BlameOf(kind string) string {
 	var items []string
 	for _, why := range slices.Sorted(maps.Keys(row)) {
 		if row[why] != row[plain] {
-			items = append(items, "\n- The blame is **"+row[why]+"** if "+string(why)+".")
+			items = append(items, "\n- **"+row[why]+"** if "+string(why)+".")
 		}
 	}
 	slices.Sort(items)

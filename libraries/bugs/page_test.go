@@ -32,8 +32,8 @@ The list has COUNTS. Among the bugs that we found, LATE are the same mistake: th
 
 * **Known upstream** means that the project of the library has a fix or a bug report. **Found by us** means that we found the bug ourselves, and know of no upstream fix or bug report.
 * **Documented limit** means that the documentation already describes the behaviour.
-* **The problem occurs only if** names a condition that your set-up must meet. These conditions and the three labels above are model-labelled: a language model derived them from each library's source and documentation. They can be wrong.
-* **We saw it in** names the versions that we ran. "Outside ~chaos~" means that a separate program shows the bug, so the entry has no command.
+* **Only if** names a condition that your set-up must meet. These conditions and the three labels above are model-labelled: a language model derived them from each library's source and documentation. They can be wrong.
+* **Seen in** names the versions that we ran. "Outside ~chaos~" means that a separate program shows the bug, so the entry has no command.
 * **Probably affected** names the versions that we inferred from the source and the history of the library. If a range has no first version, we did not find out when the bug began.
 * **What to do** gives a workaround, or the releases that fixed the bug. Those releases can have other bugs, so read the library's other entries too.
 * **Affected kinds of lock** names lock types of the library that have the bug. To test one, pass ~--option kind=NAME~ to ~chaos~. For Redisson, "watchdog" is ~getLock~ without a lease time, which Redisson renews automatically. "lease" is ~getLock~ with a lease time, and "multi" is ~RedissonMultiLock~.
@@ -82,14 +82,24 @@ func entry(b *Bug) string {
 	}
 	text := fmt.Sprintf("\n### [%s](../%s)%s\n\n", title, b.File, mark)
 	text += strings.Join(kindFacts(b), " ") + "\n\n"
-	items := versionFacts(b)
+	var items []string
+	if b.Condition != "" {
+		items = append(items, "Only if "+b.Condition+".")
+	}
+	items = append(items, versionFacts(b)...)
 	if len(b.Also) > 0 {
 		items = append(items, "Affected kinds of lock: "+list(append([]string{b.Form}, b.Also...))+".")
 	}
 	var remedies, links []string
+	references := slices.Clone(b.References)
 	switch fixed := b.Fixed(); {
 	case len(fixed) == 1:
-		remedies = append(remedies, "Upgrade. The bug is fixed in "+fixed[0]+".")
+		word := "Fixed"
+		if i := slices.IndexFunc(references, func(r struct{ Type, URL string }) bool { return r.Type == "FIX" }); i >= 0 {
+			word = fmt.Sprintf("[Fixed](%s)", references[i].URL)
+			references = slices.Delete(references, i, i+1)
+		}
+		remedies = append(remedies, "Upgrade. "+word+" in "+fixed[0]+".")
 	case len(fixed) > 1:
 		remedies = append(remedies, "Upgrade to a version outside these ranges. The releases "+list(fixed)+" each brought a fix.")
 	}
@@ -99,7 +109,7 @@ func entry(b *Bug) string {
 	if remedies != nil {
 		items = append(items, "What to do: "+strings.Join(remedies, " "))
 	}
-	for _, r := range b.References {
+	for _, r := range references {
 		links = append(links, fmt.Sprintf("[%s](%s)", linkTitles[r.Type], r.URL))
 	}
 	if links != nil {
@@ -156,21 +166,18 @@ func lateGrants(all []*Bug) (n int) {
 }
 
 func kindFacts(b *Bug) []string {
-	facts := []string{"**Bug, found by us.**"}
+	facts := []string{"**Found by us.**"}
 	if isUpstream(b) {
-		facts = []string{"**Bug, known upstream.**"}
+		facts = []string{"**Known upstream.**"}
 	}
 	if b.IsLimit() {
 		facts = []string{"**Documented limit.**", b.Documented}
-	}
-	if b.Condition != "" {
-		facts = append(facts, "The problem occurs only if "+b.Condition+".")
 	}
 	return facts
 }
 
 func versionFacts(b *Bug) []string {
-	seen := "We saw it in " + cmp.Or(b.Server, list(b.Affected[0].Versions))
+	seen := "Seen in " + cmp.Or(b.Server, list(b.Affected[0].Versions))
 	if len(b.Passes) > 0 {
 		seen += ", but not in " + strings.ReplaceAll(list(b.Passes), b.Library.Name+"@", "")
 	}
