@@ -77,26 +77,26 @@ func (c *Call) findKey(ctx context.Context, batch runner.Batch, l *lock, run *fa
 	case written == nil:
 		return "a worker got the lock, but wrote no key on the servers of the test. In your adapter, connect to the servers that init names", nil
 	}
-	name := c.workload.Name
-	var fitting, quoted []string
+	var templates, quoted []string
 	for _, key := range written {
+		templates = append(templates, keyTemplate(key, c.workload.Name))
 		quoted = append(quoted, strconv.Quote(key))
-		l.setKey(keyTemplate(key, name))
-		run, err := c.tryOut(ctx, batch, l, 2)
-		if err != nil {
-			return "", err
-		}
-		if len(run.Tenures) > 0 && lockkey.WhyUnreadable(run.History.Events) == "" {
-			fitting = append(fitting, l.Lock.Key)
-		}
 	}
-	if len(fitting) != 1 {
+	key, err := lockkey.Only(templates, func(key string) (bool, error) {
+		l.setKey(key)
+		run, err := c.tryOut(ctx, batch, l, 2)
+		return err == nil && len(run.Tenures) > 0 && lockkey.WhyUnreadable(run.History.Events) == "", err
+	})
+	if err != nil {
+		return "", err
+	}
+	if key == "" {
 		return fmt.Sprintf(`it wrote %s, but none of these keys alone shows who has the lock. Set the option key in your adapter, as in key="app:{lock}", `+
 			"or set several_keys if no single key names the holder", plural.List(quoted, "and")), nil
 	}
-	l.setKey(fitting[0])
+	l.setKey(key)
 	for _, row := range l.rows {
-		row.Key = fitting[0]
+		row.Key = key
 	}
 	return "", nil
 }

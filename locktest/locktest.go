@@ -110,6 +110,9 @@ var onServers = flag.Bool("locktest.servers", false, "test locks on real redis-s
 // process is a host of this lock.
 const hostVariable = "LOCKCHAOS_LOCKTEST"
 
+// keyVariable gives such a host the key that the test has found.
+const keyVariable = "LOCKCHAOS_LOCKTEST_KEY"
+
 // tested holds the tests that have called Run. A host finds its lock by the name of the test.
 var tested sync.Map
 
@@ -126,10 +129,7 @@ func RunNodes(t *testing.T, s Service, open OpenNodes) {
 	if name == "" {
 		return
 	}
-	b := runner.Batch{World: runner.Simulated, WorldName: scenario.Simulation, Guards: []string{workload.None}, Trials: 1, Jobs: 1, Progress: runner.NoProgress{}}
-	if machine != nil {
-		b.World, b.WorldName = runner.WorldOf(machine.Up), scenario.Local
-	}
+	b := batchOn(machine)
 	suite, err := scenario.FindSuite(suites.Lock, suites.Files)
 	if err != nil {
 		t.Fatal(err)
@@ -168,6 +168,15 @@ func RunNodes(t *testing.T, s Service, open OpenNodes) {
 	})
 }
 
+// batchOn returns a batch for real servers, or for the simulation if machine is nil.
+func batchOn(machine *local.Machine) runner.Batch {
+	b := runner.Batch{World: runner.Simulated, WorldName: scenario.Simulation, Guards: []string{workload.None}, Trials: 1, Jobs: 1, Progress: runner.NoProgress{}}
+	if machine != nil {
+		b.World, b.WorldName = runner.WorldOf(machine.Up), scenario.Local
+	}
+	return b
+}
+
 // prepare registers the lock of a test, and opens the machine if the test uses real servers. In a host, it
 // serves the lock, or returns no name if another test has it.
 func prepare(t *testing.T, s Service, open OpenNodes) (name string, machine *local.Machine) {
@@ -185,24 +194,31 @@ func prepare(t *testing.T, s Service, open OpenNodes) (name string, machine *loc
 		if test != t.Name() { // a subtest has the lock of this host
 			return "", nil
 		}
+		s.can.Key = os.Getenv(keyVariable)
 		register(name, s, open)
 		if err := host.Main(t.Context()); err != nil {
 			fmt.Fprintln(os.Stderr, err)
 		}
 		os.Exit(0)
 	}
-	name = register(scenario.Word(t.Name()), s, open)
 	t.Logf("testing with go-redis %s; lockchaos may have raised this version in your go.mod", redis.Version())
-	if !*onServers {
-		return name, nil
+	if *onServers {
+		var err error
+		if machine, err = local.Open(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+		t.Cleanup(func() { _ = machine.Close() })
 	}
-	machine, err := local.Open(t.Context())
-	if err != nil {
-		t.Fatal(err)
+	offer := func(name string) string {
+		name = register(name, s, open)
+		if machine != nil {
+			machine.Command = []string{"env", hostVariable + "=" + name + " " + t.Name(), keyVariable + "=" + s.can.Key, os.Args[0], "-test.run", testPattern(t)}
+		}
+		return name
 	}
-	t.Cleanup(func() { _ = machine.Close() })
-	machine.Command = []string{"env", hostVariable + "=" + name + " " + t.Name(), os.Args[0], "-test.run", testPattern(t)}
-	return name, machine
+	name = scenario.Word(t.Name())
+	s.can.Key = findKey(t, batchOn(machine), offer(name+"-alone"), s.can)
+	return offer(name), machine
 }
 
 // Serve runs a program as a host of this lock, for chaos run --lock ./program. It returns when chaos

@@ -26,7 +26,11 @@ func (r Run) hostID() string {
 // withToldKey returns the run with the key of its lock. The key of the scenario has priority.
 func (r Run) withToldKey() Run {
 	r.key = r.Scenario.Lock.Key
-	if r.key != "" || len(r.Scenario.Lock.Command) == 0 {
+	if r.key != "" {
+		return r
+	}
+	if len(r.Scenario.Lock.Command) == 0 {
+		r.key = r.Scenario.Lock.Topology().Can.Key
 		return r
 	}
 	if told, ok := toldKeys.Load(r.hostID()); ok {

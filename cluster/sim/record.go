@@ -1,8 +1,10 @@
 package sim
 
 import (
+	"cmp"
 	"context"
 	"slices"
+	"strings"
 	"time"
 
 	"lockchaos/cluster"
@@ -15,6 +17,8 @@ type recording struct {
 	to    *history.Recorder
 	name  string                   // the name of the lock
 	locks map[*server]*record.Lock // the state that was recorded last
+	// others has the keys that were noted in place of the lock. It is nil if the spec names no key, and once the lock has changed.
+	others map[string]bool
 }
 
 // Record writes each change of the lock at a data node into rec. It uses no random numbers and no
@@ -23,11 +27,15 @@ func (c *Cluster) Record(_ context.Context, rec *history.Recorder) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	r := &recording{to: rec, name: c.spec.Lock, locks: map[*server]*record.Lock{}}
+	if c.spec.LockKey != "" {
+		r.others = map[string]bool{}
+	}
+	key := strings.ReplaceAll(cmp.Or(c.spec.LockKey, "{lock}"), "{lock}", cluster.Key(c, c.spec.Lock))
 	c.recording.Store(r)
 	for _, n := range c.spec.Nodes {
 		if slices.Contains(c.lockNodes(), n.Name) && n.Name != cluster.Tokens {
 			s := c.servers[n.Name]
-			r.locks[s] = &record.Lock{Key: cluster.Key(c, c.spec.Lock)}
+			r.locks[s] = &record.Lock{Key: key}
 			c.recordState(s)
 		}
 	}
@@ -68,10 +76,24 @@ func (c *Cluster) recordChange(s *server, m *message) {
 	l := r.locks[s]
 	found := s.peek(l.Key)
 	if found == *l {
+		r.noteOtherKeys(s)
 		return
 	}
+	r.others = nil
 	for _, step := range l.Observe(found, s.node.Now().UnixMilli()) {
 		r.put(s, m, step)
+	}
+}
+
+func (r *recording) noteOtherKeys(s *server) {
+	if r.others == nil {
+		return
+	}
+	for _, key := range s.node.Keys() {
+		if !r.others[key] {
+			r.others[key] = true
+			r.to.Add(history.Event{Kind: history.Note, Code: history.CodeOtherKey, Node: s.name, Text: key})
+		}
 	}
 }
 

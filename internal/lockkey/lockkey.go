@@ -28,6 +28,24 @@ func Written(events []history.Event) (keys []string) {
 	return keys
 }
 
+// Only returns the one key that shows who has the lock. It returns "" if no key does, or if several do.
+func Only(keys []string, showsHolder func(key string) (bool, error)) (string, error) {
+	var fitting []string
+	for _, key := range keys {
+		fits, err := showsHolder(key)
+		if err != nil {
+			return "", err
+		}
+		if fits {
+			fitting = append(fitting, key)
+		}
+	}
+	if len(fitting) != 1 {
+		return "", nil
+	}
+	return fitting[0], nil
+}
+
 // WhyUnreadable compares the key with the grants. If the clients took turns and lost no lock, then a key that says
 // otherwise shows our misreading, and no bug.
 func WhyUnreadable(events []history.Event) (why string) {

@@ -1,6 +1,7 @@
 package node
 
 import (
+	"maps"
 	"slices"
 	"time"
 
@@ -78,6 +79,13 @@ func (n *Node) Peek(key string) (value string, until int64, ok bool) {
 		return owner, f.expire, true
 	}
 	return owner, e.expire, true
+}
+
+// Keys returns the sorted names of all keys, including expired ones. Like Peek, it changes nothing.
+func (n *Node) Keys() []string {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	return slices.Sorted(maps.Keys(n.keys))
 }
 
 // typed is like find, but returns an error if the value is not of the kind k.

@@ -85,6 +85,7 @@ func subjectOf(l scenario.Choice, s stepping.Subject) (stepping.Subject, error) 
 func withDefaultsOfSystem(s stepping.Subject) stepping.Subject {
 	system, _ := locks.Find(s.System) // ParseLock has found it
 	s.Nodes = cmp.Or(s.Nodes, system.Nodes)
+	s.Key = system.Can.Key
 	if slices.Contains(system.Options, "tries") {
 		options := map[string]any{"tries": defaultTries, "retry_delay": "50ms"} // a random delay would not repeat
 		maps.Copy(options, s.Options)

@@ -23,7 +23,7 @@ func (r Runner) Run(_ context.Context, job search.Job) (*search.Outcome, error) 
 	var result *stepping.Result
 	err := errors.New("the simulation did not finish")
 	r.Bubble(func() {
-		s := newStage(r.Subject.Nodes)
+		s := newStage(r.Subject)
 		defer s.Close()
 		result, err = stepping.NewLane(r.Subject, s).Run(context.Background(), job.Job)
 	})

@@ -2,10 +2,12 @@
 package simulated
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net"
 	"slices"
+	"strings"
 	"sync"
 	"testing/synctest"
 	"time"
@@ -25,13 +27,14 @@ const key = "explored:lock"
 
 // stage is a stepping.Stage inside one bubble of virtual time.
 type stage struct {
-	nodes []*server
-	hosts [stepping.MaxHosts]*process
-	ended []*process
-	rec   *history.Recorder
-	woken chan struct{}
-	spare []stepping.Input
-	quiet bool // no host was woken since the last Wait
+	stored string // the key that the lock makes of its name
+	nodes  []*server
+	hosts  [stepping.MaxHosts]*process
+	ended  []*process
+	rec    *history.Recorder
+	woken  chan struct{}
+	spare  []stepping.Input
+	quiet  bool // no host was woken since the last Wait
 
 	mu     sync.Mutex // also guards the connections
 	inputs []stepping.Input
@@ -53,10 +56,10 @@ type process struct {
 	conns   []*conn
 }
 
-func newStage(nodes int) *stage {
-	s := &stage{woken: make(chan struct{}, 1)}
-	for range nodes {
-		s.nodes = append(s.nodes, &server{Node: node.New(node.Options{}), lock: record.Lock{Key: key}, starts: 1})
+func newStage(subject stepping.Subject) *stage {
+	s := &stage{stored: strings.ReplaceAll(cmp.Or(subject.Key, "{lock}"), "{lock}", key), woken: make(chan struct{}, 1)}
+	for range subject.Nodes {
+		s.nodes = append(s.nodes, &server{Node: node.New(node.Options{}), lock: record.Lock{Key: s.stored}, starts: 1})
 	}
 	return s
 }
@@ -173,7 +176,7 @@ func (s *stage) Restart(nodes []int) error {
 		n.Crash()
 		n.Start()
 		s.Pace()
-		n.lock, n.starts = record.Lock{Key: key}, n.starts+1
+		n.lock, n.starts = record.Lock{Key: s.stored}, n.starts+1
 		s.put(index, record.Step{How: history.ChangeFound})
 	}
 	return nil
@@ -191,8 +194,8 @@ func (s *stage) EndRecord() { s.rec = nil }
 
 // observe records how the last command has changed the lock at a node.
 func (s *stage) observe(index int) {
-	n, found := s.nodes[index], record.Lock{Key: key}
-	found.Owner, found.Until, found.Held = n.Peek(key)
+	n, found := s.nodes[index], record.Lock{Key: s.stored}
+	found.Owner, found.Until, found.Held = n.Peek(s.stored)
 	if s.rec != nil && found != n.lock {
 		for _, step := range n.lock.Observe(found, n.Now().UnixMilli()) {
 			s.put(index, step)
