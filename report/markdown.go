@@ -22,7 +22,11 @@ const maxWords = 600
 // tracker of the library.
 func Markdown(w io.Writer, d *Digest) error {
 	if d.hasOnlyIncident() {
-		return Comment(w, d)
+		err := Comment(w, d)
+		if versions := d.Runs[0].Manifest.Adapter; err == nil && versions != nil {
+			_, err = fmt.Fprintf(w, "\n%s", adapterList(versions))
+		}
+		return err
 	}
 	if len(d.Runs) == 1 && d.Runs[0].failure() != nil {
 		if h, err := d.Runs[0].History(); err == nil {

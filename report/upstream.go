@@ -271,6 +271,13 @@ func (u *upstream) versions() string {
 	for _, line := range lines {
 		text += "- " + md(line) + "\n"
 	}
+	return text + adapterList(u.Manifest.Adapter)
+}
+
+func adapterList(versions []string) (text string) {
+	for _, version := range versions {
+		text += "- adapter: " + md(version) + "\n"
+	}
 	return text
 }
 

@@ -48,6 +48,8 @@ type Manifest struct {
 	System string `json:"system"`
 	// Client is the Redis client of a built-in lock system, with its version.
 	Client string `json:"client,omitempty"`
+	// Adapter is set in a failure file of a Go adapter. It names the versions of Go and of the modules in that program.
+	Adapter []string `json:"adapter,omitempty"`
 	// Options is the scenario that was run, including all default values.
 	Options json.RawMessage `json:"options"`
 	// LockOptions holds all options of the lock system and its Redis client, including the default

@@ -28,7 +28,7 @@ func facts(t *report.RunSummary) []fact {
 	about, ttl, discipline := t.Options()
 	all := []fact{
 		{"run", m.Run}, {"scenario", about}, {"world", t.World}, {"lock system", cmp.Or(t.Library(), t.System)}, {"lease", ttl}, {"holders", discipline},
-		{"guard", t.Guard}, {"seed", fmt.Sprint(m.Seed)}, {"started", m.Started.UTC().Format(time.RFC3339)},
+		{"adapter", strings.Join(m.Adapter, ", ")}, {"guard", t.Guard}, {"seed", fmt.Sprint(m.Seed)}, {"started", m.Started.UTC().Format(time.RFC3339)},
 	}
 	if t.Took > 0 {
 		all = append(all, fact{"took", duration.Seconds(t.Took)})

@@ -50,6 +50,7 @@ type index struct {
 	// LeftOut names what the host needs from the receiver's project. PythonPath has the folders of its modules.
 	LeftOut    []string `json:"left_out,omitempty"`
 	PythonPath []string `json:"python_path,omitempty"`
+	GoBuild    *goBuild `json:"go_build,omitempty"`
 }
 
 // Entry is one file inside a failure file.

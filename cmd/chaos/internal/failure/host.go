@@ -24,6 +24,10 @@ type host struct {
 	named   []string // words of its files that may be files of data
 	notes   []string
 
+	included []string // the files of --include
+	built    goProgram
+	foreign  []string // Go packages that it imports from folders outside the project
+
 	searched   []string // folders in which Python may look for a module
 	pythonPath []string // those in which it finds one
 }
@@ -41,6 +45,13 @@ func findHost(l lock, folder string, include []string) (*host, error) {
 	}
 	if !l.hasOwnFiles() {
 		return h, nil
+	}
+	for _, name := range include {
+		files, err := filesBelow(name)
+		if err != nil {
+			return nil, fmt.Errorf("--include: %w", err)
+		}
+		h.included = append(h.included, files...)
 	}
 	h.program = h.absolute(l.Command[0])
 	for i, word := range l.Command {
@@ -60,20 +71,12 @@ func findHost(l lock, folder string, include []string) (*host, error) {
 	if err := h.checkFound(l.Command); err != nil {
 		return nil, err
 	}
-	var included []string
-	for _, name := range include {
-		files, err := filesBelow(name)
-		if err != nil {
-			return nil, fmt.Errorf("--include: %w", err)
-		}
-		included = append(included, files...)
-	}
-	h.addAll(included)
+	h.addAll(h.included)
 	for i := 0; i < len(h.needed); i++ { // the list grows
 		h.addAll(h.imports(h.needed[i]))
 	}
 	for _, file := range h.needed {
-		if h.travels(file) || slices.Contains(included, file) {
+		if h.travels(file) || slices.Contains(h.included, file) {
 			h.files = append(h.files, file)
 		}
 	}
@@ -136,6 +139,7 @@ func (h *host) addNamed(name string, isProgram bool) {
 		h.addAll(loadable(file))
 	case isPrivate(file):
 		h.notes = append(h.notes, filepath.Base(file)+" is not packed, because such files hold secrets.")
+	case h.isStart(file) && h.addGoProgram(file):
 	default:
 		h.addAll([]string{file})
 	}
@@ -230,6 +234,8 @@ func (h *host) moved(name string, isProgram bool) string {
 	file := h.absolute(name)
 	isNeeded := slices.Contains(h.needed, file) || slices.Contains(h.folders, file)
 	switch {
+	case file == h.built.file && h.built.source != "":
+		return "./" + h.relative(h.built.rebuilt())
 	case isInterpreter(file) && strings.HasPrefix(filepath.Base(file), "python"): // the name in a virtual environment may be unknown elsewhere
 		return "python3"
 	case isInterpreter(file) || isProgram && h.isInstalled(file):

@@ -45,7 +45,7 @@ func (h *host) imports(file string) []string {
 	case extension == ".py" || extension == "":
 		found = append(found, h.pythonImports(file, text, names)...)
 	case extension == ".go":
-		found = append(found, h.nearest(dir, "go.mod"), h.nearest(dir, "go.sum"))
+		found = append(found, h.goImports(file, data)...)
 	case extension == ".rb":
 		for _, name := range names {
 			found = append(found, filepath.Join(dir, name+extension))

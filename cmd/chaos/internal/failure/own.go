@@ -33,7 +33,7 @@ func isKit(file string) bool { return kitName.MatchString(filepath.Base(file)) }
 // travels reports whether a file that the host needs is packed without --include. Code is, but data, settings and a file
 // in doubt are not.
 func (h *host) travels(file string) bool {
-	if isKit(file) || h.isStart(file) || slices.Contains([]string{nodeManifest, "go.mod", "go.sum"}, filepath.Base(file)) {
+	if isKit(file) || h.isStart(file) || filepath.Base(file) == nodeManifest || slices.Contains(goManifests, filepath.Base(file)) {
 		return true
 	}
 	data, err := input.Source.ReadRegular(file)
@@ -85,7 +85,7 @@ func (h *host) isStart(file string) bool {
 func (h *host) leftOut() []string {
 	missing := slices.DeleteFunc(slices.Clone(h.needed), func(file string) bool { return slices.Contains(h.files, file) })
 	for _, file := range h.named {
-		if below(h.root, file) && h.wants(file) {
+		if below(h.root, file) && h.wants(file) && file != h.built.file {
 			missing = append(missing, file)
 		}
 	}
@@ -102,7 +102,17 @@ func (h *host) advice() []string {
 	for _, file := range missing {
 		notes = append(notes, "  --include "+program.Quote(fromHere(file)))
 	}
-	return append(notes, "To replay this file, your colleague needs "+h.command[0]+" and the packages that your code imports.",
+	needs := h.command[0] + " and the packages that your code imports."
+	if h.built.source != "" {
+		needs = "Go. The replay builds the adapter, and downloads its modules."
+	}
+	if h.foreign != nil {
+		notes = append(notes, "NOT packed, because they are outside your project: the Go packages "+strings.Join(h.foreign, ", ")+". A replay cannot build the adapter without them.")
+	}
+	if h.foreign != nil && h.built.source != "" {
+		notes = append(notes, "To pack the program itself, with all settings that are compiled into it, add --include "+program.Quote(fromHere(h.built.file)))
+	}
+	return append(notes, "To replay this file, your colleague needs "+needs,
 		"chaos replaces some secrets, such as a quoted password, and misses others. Read the files before you publish them.")
 }
 

@@ -51,7 +51,7 @@ func Pack(dir, name string, include []string, about *results.Incident) (*Packed,
 		return nil, err
 	}
 	s, files := newScrubber(l, h, run.Manifest.Lock, os.Environ()), map[string]content{}
-	if err := errors.Join(addRun(files, dir, s, about), addHost(files, h, s, run.Manifest.Started)); err != nil {
+	if err := errors.Join(addRun(files, dir, s, about, h.built.versions), addHost(files, h, s, run.Manifest.Started)); err != nil {
 		return nil, err
 	}
 	if err := addReport(files, "chaos replay "+program.Quote(name)); err != nil {
@@ -60,6 +60,9 @@ func Pack(dir, name string, include []string, about *results.Incident) (*Packed,
 	p := &Packed{Files: entries(files)}
 	if l.hasOwnFiles() {
 		p.Notes = append([]string{"A replay starts your adapter with: " + quoted(s.now)}, h.advice()...)
+	}
+	if binary, err := os.Stat(h.built.file); err == nil && binary.ModTime().After(run.Manifest.Started) {
+		p.Notes = append(p.Notes, "The adapter was built again after the run, so the versions in this file may not be those of the run.")
 	}
 	list, _ := json.MarshalIndent(h.index(p.Files), "", "\t") // texts and numbers always have a JSON form
 	files[indexFile] = content{data: append(list, '\n')}
@@ -76,20 +79,23 @@ func (h *host) index(files []Entry) index {
 	for _, file := range borrowed {
 		x.LeftOut = append(x.LeftOut, h.relative(file))
 	}
+	if h.built.source != "" {
+		x.GoBuild = &goBuild{Program: h.relative(h.built.rebuilt()), Tags: h.built.tags}
+	}
 	for _, dir := range h.pythonPath {
 		x.PythonPath = append(x.PythonPath, h.relative(dir))
 	}
 	return x
 }
 
-func addRun(files map[string]content, dir string, s *scrubber, about *results.Incident) error {
+func addRun(files map[string]content, dir string, s *scrubber, about *results.Incident, versions []string) error {
 	for _, name := range runFiles {
 		data, err := readRunFile(dir, name)
 		if errors.Is(err, fs.ErrNotExist) && name == results.ScenarioFile { // a schedule has none
 			continue
 		}
-		if err == nil && name == results.ManifestFile && about != nil {
-			data, err = withIncident(data, about)
+		if err == nil && name == results.ManifestFile && (about != nil || versions != nil) {
+			data, err = amended(data, about, versions)
 		}
 		if err == nil {
 			data, err = s.runFile(name, data)
@@ -102,12 +108,13 @@ func addRun(files map[string]content, dir string, s *scrubber, about *results.In
 	return nil
 }
 
-func withIncident(manifest []byte, about *results.Incident) ([]byte, error) {
+func amended(manifest []byte, about *results.Incident, versions []string) ([]byte, error) {
 	var m results.Manifest
 	if err := input.JSON(manifest, &m); err != nil {
 		return nil, err
 	}
 	m.Incident = about
+	m.Adapter = versions
 	return json.MarshalIndent(m, "", "  ")
 }
 
@@ -128,6 +135,7 @@ func readRunFile(dir, name string) ([]byte, error) {
 }
 
 func addHost(files map[string]content, h *host, s *scrubber, ran time.Time) error {
+	binary, notBuilt := os.Stat(h.built.file)
 	for _, file := range h.files {
 		info, err := os.Stat(file)
 		if err != nil {
@@ -140,6 +148,8 @@ func addHost(files map[string]content, h *host, s *scrubber, ran time.Time) erro
 		var remarks []string
 		if info.ModTime().After(ran) {
 			remarks = append(remarks, "CHANGED since the run")
+		} else if notBuilt == nil && info.ModTime().After(binary.ModTime()) {
+			remarks = append(remarks, "CHANGED since the adapter was built")
 		}
 		if filepath.Base(file) == nodeManifest {
 			data, remarks = forNode(data), append(remarks, "only what Node reads, and the dependencies")

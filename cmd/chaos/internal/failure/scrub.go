@@ -132,6 +132,9 @@ func isDistinct(secret string) bool {
 
 // hostFile cleans a text file of the host.
 func (s *scrubber) hostFile(name, text string) string {
+	if slices.Contains(goManifests, filepath.Base(name)) {
+		return strings.ReplaceAll(s.source(text), "=> ~", "=> /home") // Go refuses the whole file for a ~
+	}
 	if !isSource(name) && !strings.HasPrefix(text, "#!") {
 		text = inSettings.ReplaceAllString(text, "${1}"+removed)
 	}

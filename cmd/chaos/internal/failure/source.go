@@ -37,6 +37,8 @@ var (
 	// These match the code before the name of a module, and before a string that is no documentation.
 	moduleNext = lazy.Compile(`\b(?:require(?:_once|_relative)?|from|import)[ (]*(?:__DIR__ *\.)?$`)
 	valueNext  = lazy.Compile(`(?:[(,\[{=+\\]|"" *:)$`)
+	// messageNext matches the code before the text of a Go error, which counts as documentation.
+	messageNext = lazy.Compile(`\berrors\.New\($`)
 )
 
 // source is a file after its lexer.
@@ -70,7 +72,7 @@ func readSource(file string, data []byte) *source {
 		before = before[max(0, len(before)-40):]
 		isLost := t.Type == chroma.Error && t.Value != "#" && t.Value != "@" // these are newer than the lexer of JavaScript
 		isString := t.Type.InSubCategory(chroma.LiteralString)
-		isDoc := isString && before == "" || t.Type == chroma.LiteralStringDoc && !valueNext.MatchString(before)
+		isDoc := isString && (before == "" || messageNext.MatchString(before)) || t.Type == chroma.LiteralStringDoc && !valueNext.MatchString(before)
 		switch {
 		case isLost || time.Since(began) > lexerLimit:
 			return nil

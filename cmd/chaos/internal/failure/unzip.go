@@ -8,6 +8,7 @@ import (
 	"io/fs"
 	"maps"
 	"path"
+	"path/filepath"
 	"slices"
 	"strings"
 	"unicode"
@@ -126,6 +127,8 @@ func checkIndex(files map[string]content) error {
 		return fmt.Errorf("%s: format %q, expected %q", indexFile, x.Format, format)
 	case x.Version < 1 || x.Version > version:
 		return fmt.Errorf("%s: version %d, this program reads up to %d", indexFile, x.Version, version)
+	case x.GoBuild != nil && !filepath.IsLocal(x.GoBuild.Program):
+		return fmt.Errorf("%s: the program %.200q leads out of its folder", indexFile, x.GoBuild.Program)
 	}
 	return nil
 }

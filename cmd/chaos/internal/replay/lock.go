@@ -40,8 +40,11 @@ func (r *Replay) gone(bug, tried string) error {
 	return err
 }
 
-// NameLibrary prints the library of the saved run. If --lock has no kind, it gets the saved one.
+// NameLibrary prints the library of the saved run, or the versions in its Go adapter. If --lock has no kind, it gets the saved one.
 func (r *Replay) NameLibrary(m *results.Manifest) {
+	if m.Adapter != nil {
+		fmt.Fprintf(r.Out, "The saved run had %s.\n", strings.Join(m.Adapter, ", "))
+	}
 	command := failure.Command(m)
 	library, _ := libraries.OfCommand(command)
 	if library == nil {

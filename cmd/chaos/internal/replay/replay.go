@@ -45,6 +45,7 @@ func (r *Replay) Prepare(ctx context.Context, command []string, ranIn string) er
 	if err != nil {
 		return err
 	}
+	isUnbuilt := r.File != nil && r.File.Builds()
 	from := hostcmd.Origin{Saved: saved, Yes: r.Yes}
 	switch {
 	case r.File != nil:
@@ -52,13 +53,16 @@ func (r *Replay) Prepare(ctx context.Context, command []string, ranIn string) er
 			return err
 		}
 		ranIn, from.Files = r.File.Host, failure.List(r.File.HostFiles)
+		if isUnbuilt {
+			from.Files += "go build would compile them first, and download the modules that they need.\n"
+		}
 	case hostcmd.Check(command) == nil && failure.NamesFiles(command, "."), !failure.NamesFiles(command, ranIn):
 		ranIn = "."
 	}
 	if err := os.Chdir(ranIn); err != nil {
 		return err
 	}
-	if err := hostcmd.Find(command); err != nil {
+	if err := hostcmd.Find(command); err != nil && !isUnbuilt {
 		return fmt.Errorf("%w. Name your adapter with --lock, or ask for the failure as one file: %s report RUN -o FILE%s", err, program.Name(), failure.Extension)
 	}
 	if err := from.Admit(ctx, command); err != nil {
@@ -67,6 +71,9 @@ func (r *Replay) Prepare(ctx context.Context, command []string, ranIn string) er
 	r.RanStranger = r.File != nil
 	if r.RanStranger {
 		r.File.SetEnvironment()
+		if err := r.File.Build(ctx, r.Out); err != nil {
+			return err
+		}
 	}
 	return hostcmd.Install(ctx, command)
 }
