@@ -43,7 +43,9 @@ for folder in . locks; do
 done
 export PATH="$PWD/.venv/bin:$PATH"
 
-# The adapter of "chaos init go". It needs Go on the runner.
-for folder in lockhost locks/lockhost; do
-	[ ! -f $folder/hostkit.go ] || (cd $folder && go build -o host ./*.go)
+# The adapters of "chaos init go". If yours is in another folder, add that.
+for folder in lockhost locks/lockhost electionhost locks/electionhost; do
+	[ -f $folder/hostkit.go ] || continue
+	command -v go >/dev/null || { echo "$folder needs Go: install it on the runner, or choose an image that has it" >&2 && exit 1; }
+	(cd $folder && go build -o host ./*.go)
 done

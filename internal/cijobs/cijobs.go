@@ -2,8 +2,10 @@
 package cijobs
 
 import (
+	"bytes"
 	"io/fs"
 	"maps"
+	"os"
 )
 
 // Files is set by the package examples/ci, because only a package in that folder can embed them.
@@ -15,7 +17,7 @@ var Places = map[string]map[string]string{
 	"gitlab": {"gitlab-ci.yml": "locks/gitlab-ci.yml", "gitlab-nightly.yml": "locks/gitlab-nightly.yml", "last_night.py": "locks/last_night.py"},
 }
 
-// Of returns the job files for a CI service. Each key is the path of a file in the user's repository.
+// Of returns the job files for a CI service, and for the repository in the working folder. Each key is a path there.
 func Of(service string) (files map[string][]byte, err error) {
 	places := map[string]string{"setup.sh": "locks/setup.sh", "night.py": "locks/night.py", "comment.py": "locks/comment.py"}
 	maps.Copy(places, Places[service])
@@ -24,6 +26,20 @@ func Of(service string) (files map[string][]byte, err error) {
 		if files[place], err = fs.ReadFile(Files, name); err != nil {
 			return nil, err
 		}
+		if exists("go.mod") && !exists("package.json") { // setup.sh needs npm for the latter
+			files[place] = bytes.Replace(files[place], []byte(nodeImage), []byte(goImage), 1)
+		}
 	}
 	return files, nil
+}
+
+// The images of the jobs on GitLab.
+const (
+	nodeImage = "node:22-bookworm # it has Node, Python, git and curl"
+	goImage   = "golang:1 # it has Go, git and curl, and setup.sh adds Python"
+)
+
+func exists(file string) bool {
+	_, err := os.Stat(file)
+	return err == nil
 }
