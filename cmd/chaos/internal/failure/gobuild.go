@@ -96,11 +96,21 @@ func (o *Opened) Build(ctx context.Context, out io.Writer) error {
 	}
 	fmt.Fprintln(out, "Building the adapter with go build.")
 	if text, err := cmd.CombinedOutput(); err != nil {
-		return fmt.Errorf("cannot build the adapter: %w\n%s", err, strings.TrimSpace(string(text)))
+		return fmt.Errorf("cannot build the adapter: %w\n%s", err, strings.TrimSpace(string(text)+o.lacking()))
 	}
 	info, err := buildinfo.ReadFile(filepath.Join(o.Host, b.Program))
 	if err == nil {
 		fmt.Fprintf(out, "This replay has %s.\n", strings.Join(versionsOf(info), ", "))
 	}
 	return err
+}
+
+// lacking names each withheld file of which the receiver has no copy. The compiler may blame something else.
+func (o *Opened) lacking() (lines string) {
+	for _, name := range o.index.LeftOut {
+		if !isFile(filepath.Join(o.Host, name)) {
+			lines += fmt.Sprintf("The sender has withheld %q, and you have no copy.\n", name)
+		}
+	}
+	return lines
 }

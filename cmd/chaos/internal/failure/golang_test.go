@@ -115,3 +115,10 @@ func TestGoBuildStaysInItsFolder(t *testing.T) {
 		t.Error("a file can choose any folder for its build")
 	}
 }
+
+func TestFailedGoBuildNamesWithheldFiles(t *testing.T) {
+	o := &Opened{Host: project(t, map[string]string{"own.go": ""}), index: index{GoBuild: &goBuild{Program: "gone/host"}, LeftOut: []string{"config.go", "own.go"}}}
+	if err := o.Build(t.Context(), io.Discard); err == nil || !strings.Contains(err.Error(), `"config.go"`) || strings.Contains(err.Error(), "own.go") {
+		t.Error(err)
+	}
+}
