@@ -19,8 +19,10 @@ type guideStep struct {
 }
 
 var (
-	guideBlock = regexp.MustCompile("(?ms)^## ([^\n]*)|(?:In (Python|Node), save \\w+ as `([^`]+)`:\n\n)?```(\\w*)\n(.*?)^```$")
-	forOne     = regexp.MustCompile(`# for (Python|Node)`)
+	guideBlock = regexp.MustCompile("(?ms)^## ([^\n]*)|(?:(?:In (Python|Node|Go), |and )save \\w+ as `([^`]+)`:\n\n)?```(\\w*)\n(.*?)^```$")
+	forOne     = regexp.MustCompile(`# for (.*)`)
+	// setsAdapter matches the line that sets a variable. Each step has its own shell, so the steps get its value.
+	setsAdapter = regexp.MustCompile(`^ADAPTER="?(.*?)"? +#`)
 )
 
 // guideSteps returns the steps for a reader of one language.
@@ -29,13 +31,13 @@ func guideSteps(t *testing.T, language string) (steps []guideStep) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	heading := ""
+	heading, adapter := "", ""
 	for _, m := range guideBlock.FindAllStringSubmatch(string(page), -1) {
 		switch title, of, file, kind, text := m[1], m[2], m[3], m[4], m[5]; {
 		case title != "":
 			heading = title
-		case file != "" && of == language:
-			steps = append(steps, guideStep{heading: heading, file: file, text: text})
+		case file != "" && (of == language || of == ""):
+			steps = append(steps, guideStep{heading: heading, file: file, text: strings.ReplaceAll(text, "$ADAPTER", adapter)})
 		case file != "":
 		case kind == "text":
 			steps[len(steps)-1].shown = text
@@ -43,9 +45,14 @@ func guideSteps(t *testing.T, language string) (steps []guideStep) {
 			t.Fatalf("%s: a block of %s names no file", heading, kind)
 		default:
 			for line := range strings.Lines(text) {
-				if only := forOne.FindStringSubmatch(line); only == nil || only[1] == language {
-					steps = append(steps, guideStep{heading: heading, text: line})
+				if only := forOne.FindStringSubmatch(line); only != nil && !strings.Contains(only[1], language) {
+					continue
 				}
+				if set := setsAdapter.FindStringSubmatch(line); set != nil {
+					adapter = set[1]
+					continue
+				}
+				steps = append(steps, guideStep{heading: heading, text: strings.ReplaceAll(line, "$ADAPTER", adapter)})
 			}
 		}
 	}
@@ -94,12 +101,19 @@ func TestGuide(t *testing.T) {
 	testtier.In(t, testtier.Languages)
 	testtier.Needs(t, testtier.Redis, testtier.Python)
 	program := testtier.Program(t, "..")
+	root, err := filepath.Abs("..")
+	if err != nil {
+		t.Fatal(err)
+	}
 	for language, project := range map[string]string{
 		"Python": "echo redis==8.2.1 >requirements.txt && python3 -m venv .venv && .venv/bin/pip install -q -r requirements.txt && git add requirements.txt",
 		"Node":   "echo '{}' >package.json && npm install --save-exact ioredis@6.2.0 && git add package.json package-lock.json",
+		"Go":     "ln -s " + root + " ../lockchaos && go mod init example.com/shop && go get github.com/go-redsync/redsync/v4@v4.18.1 github.com/redis/go-redis/v9@v9.23.0",
 	} {
 		t.Run(language, func(t *testing.T) {
 			author := reader(t, program)
+			author.dir = filepath.Join(author.dir, "shop") // only the author has a clone of lockchaos beside the repository
+			author.write(t, "README.md", "")
 			author.must(t, "git init -q && "+project)
 			steps := guideSteps(t, language)
 			last := slices.IndexFunc(steps, func(s guideStep) bool { return strings.Contains(s.heading, "colleague") })
@@ -119,6 +133,12 @@ func TestGuide(t *testing.T) {
 			for _, s := range steps[last:] {
 				colleague.follow(t, s)
 			}
+			if language == "Go" {
+				reader(t, program).follow(t, guideStep{
+					text:  "chaos replay --yes " + filepath.Join(colleague.dir, "bug.zip"),
+					shown: "The saved run had Go 1.… github.com/go-redsync/redsync/v4 v4.18.1, github.com/redis/go-redis/v9 v9.… the outcome is the same",
+				})
+			}
 		})
 	}
 }
@@ -128,7 +148,7 @@ func TestGuideWithoutPackages(t *testing.T) {
 	testtier.In(t, testtier.CI)
 	testtier.Needs(t, testtier.Python)
 	program := testtier.Program(t, "..")
-	for _, language := range []string{"Python", "Node"} {
+	for _, language := range []string{"Python", "Node", "Go"} {
 		if _, err := exec.LookPath("node"); err != nil && language == "Node" {
 			continue
 		}
@@ -139,9 +159,11 @@ func TestGuideWithoutPackages(t *testing.T) {
 			switch {
 			case s.file != "":
 				j.follow(t, s)
-				j.must(t, map[string]string{".py": "python3 -m py_compile ", ".cjs": "node --check ", ".yaml": "chaos lint "}[filepath.Ext(s.file)]+s.file)
+				j.must(t, map[string]string{".py": "python3 -m py_compile ", ".cjs": "node --check ", ".go": "gofmt -e ", ".yaml": "chaos lint "}[filepath.Ext(s.file)]+s.file)
 			case strings.HasPrefix(command, "chaos ") && !strings.HasPrefix(command, "chaos init"):
 				j.must(t, command+" --help")
+			case strings.HasPrefix(command, "go "): // it needs modules, so empty files stand for its results
+				j.must(t, "touch go.mod go.sum locks/lockhost/host && chmod +x locks/lockhost/host")
 			case !strings.Contains(command, "night.py") && !strings.Contains(command, ".zip"):
 				j.follow(t, s)
 			}
