@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"lockchaos/checker"
 	"lockchaos/hammer/internal/plan"
 	"lockchaos/hammer/internal/tally"
 	"lockchaos/history"
@@ -171,7 +172,7 @@ func TestRandomFlags(t *testing.T) {
 			case d.ExitCode == results.ExitInconclusive && blamesAFlag(d):
 				t.Log("nothing to test")
 				inconclusive.Add(1)
-			case d.ExitCode != results.ExitExpected && !hasOnlyLateRelease(c):
+			case d.ExitCode != results.ExitExpected && !hasOnlyBugsOfRedsync(c, runs):
 				t.Errorf("exit code %d for a correct lock", d.ExitCode)
 			}
 			checkOutages(t, c, runs)
@@ -181,14 +182,40 @@ func TestRandomFlags(t *testing.T) {
 	}
 }
 
-// hasOnlyLateRelease reports whether a call fails only because redsync, with several tries and short waits, has removed
-// its own lock. Such a lock is not correct.
-func hasOnlyLateRelease(c *Call) bool {
+// hasOnlyBugsOfRedsync reports whether a call fails only because redsync did not wait for its own commands. With several
+// tries, it then removes its own lock. With fail_fast, its clean-up can overtake its SET. Such a lock is not correct.
+func hasOnlyBugsOfRedsync(c *Call, runs []*history.History) bool {
 	o := c.locks[0].Lock.Options
 	mistakes := c.result.Locks()[0].Mistakes()
-	isOther := func(m tally.Mistake) bool { return m.Known == "" }
+	isOther := func(m tally.Mistake) bool {
+		showsIt := func(h *history.History) bool { return isBlockedByRefusedTries(h, (m.From+m.To)/2) }
+		leavesKeys := o.FailFast && !o.CleanUp && m.Name == checker.Orphan && slices.ContainsFunc(runs, showsIt)
+		removesLock := o.Tries > 1 && m.Known != ""
+		return !leavesKeys && !removesLock
+	}
 	hasFailed := func(row *tally.Row) bool { p, _ := row.Failure(); return p != nil }
-	return o.Tries > 1 && len(mistakes) > 0 && !slices.ContainsFunc(mistakes, isOther) && !slices.ContainsFunc(c.result.Rows, hasFailed)
+	return len(mistakes) > 0 && !slices.ContainsFunc(mistakes, isOther) && !slices.ContainsFunc(c.result.Rows, hasFailed)
+}
+
+// isBlockedByRefusedTries reports whether a majority of the servers has a key at a time that no worker ever got as a
+// lock, and that is older than any reply could be.
+func isBlockedByRefusedTries(h *history.History, at time.Duration) bool {
+	last, granted := map[string]history.Event{}, map[string]bool{}
+	for _, e := range h.Events {
+		if e.Kind == history.Record && e.T <= at {
+			last[e.Node] = e
+		}
+		if e.Kind == history.Return && e.Result == history.OK {
+			granted[e.Owner] = true
+		}
+	}
+	left := 0
+	for _, e := range last {
+		if e.Change.How == history.ChangeSet && !granted[e.Owner] && at-e.T > 100*time.Millisecond {
+			left++
+		}
+	}
+	return left >= h.Header.Quorum
 }
 
 // blamesAFlag reports whether each row without an answer names a flag, or else each kind of fault without one.
