@@ -51,6 +51,27 @@ func sharesValues(x *Failure, _ breach) bool {
 	})
 }
 
+// reusesValue holds if another acquire has sent the same command as the step.
+func reusesValue(x *Failure, b breach) bool {
+	return slices.ContainsFunc(x.commands, func(o *command) bool {
+		return o.acquires() && o.Op != b.step.Op && o.Text == b.step.Text && o.Title != "EXEC" && o.Title != "COMMIT"
+	})
+}
+
+func stepRemoves(_ *Failure, b breach) bool { return b.step != nil && b.step.removes() }
+
+// passesOwner holds if a script has got the owner value of the hold that it has hit.
+func passesOwner(_ *Failure, b breach) bool {
+	return b.step != nil && b.step.Name == "" && b.step.Met != nil && b.step.passes(b.step.Met.Owner)
+}
+
+// hitsNextTry holds if the clean-up of one try has hit a later try of the same acquire.
+func hitsNextTry(x *Failure, b breach) bool {
+	return passesOwner(x, b) && b.step.taker != nil && b.step.taker.Op == b.step.Op
+}
+
+func keysDiffer(x *Failure, _ breach) bool { return x.usedOtherKeys() != nil }
+
 // repliesStaySlow holds if we still delayed each reply at the end. A loop with a limit may then just not have reached it.
 func repliesStaySlow(x *Failure, _ breach) bool {
 	return slices.ContainsFunc(x.openFaults(x.harmEnds()), func(f *history.FaultStep) bool { return f.Name == string(stepping.Slow) })
@@ -89,6 +110,14 @@ func holderLoggedError(x *Failure, _ breach) bool {
 	return h != nil && slices.ContainsFunc(x.Logged, func(l stepping.Logged) bool {
 		return l.Host == h.host && h.grant.Seq <= l.After && l.After < x.end
 	})
+}
+
+// findsLockGone holds if the server no longer had the holder's lock when the renewal ran. The renewal itself may be right.
+func findsLockGone(x *Failure, b breach) bool {
+	if x.records == nil {
+		return x.hasFault()
+	}
+	return b.step.Met == nil || x.holderOn(b.step.Node, b.step.Met) != b.step.Host
 }
 
 func errorOutlastsFault(x *Failure, _ breach) bool {

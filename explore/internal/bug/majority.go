@@ -123,7 +123,7 @@ func (x *Failure) tellServers(step *command) string {
 			moment = min(moment, c.After)
 		}
 	}
-	words := fmt.Sprintf("Servers that answered %s: %s.", step, listOrNone(answered))
+	words := fmt.Sprintf("Servers that answered %s without an error: %s.", step.Host, listOrNone(answered))
 	if x.records == nil {
 		return words
 	}

@@ -50,7 +50,7 @@ func (x *Failure) trespass(c *command, m meeting) breach {
 	b := suspected(c, ignoresOwner, "%s", m.words)
 	b.decisive = x.is(checker.ForeignExtend) && x.citesChange(c) && c.acquires() // the next try would spoil a test
 	b.suspect = !b.decisive
-	if c.Name == "" && x.meetsOwnValue(c) && c.passes(c.Met.Owner) { // the script may well compare it
+	if x.meetsOwnValue(c) && x.mayCompareInOneStep(c) {
 		b.fact, b.was = isShared, x.identify(b).Name
 		b.words += fmt.Sprintf(". Both workers use the owner value %.80q", c.Met.Owner)
 		return b
@@ -82,6 +82,15 @@ func (t *Trace) meetsOwnValue(c *command) bool {
 	return c.taker != nil && c.taker.Client != c.Client && slices.ContainsFunc(t.commands, func(o *command) bool {
 		return o.Client == c.Client && o.acquires() && o.Shape == c.taker.Shape && o.passes(c.Met.Owner) && t.readBefore(o) == nil
 	})
+}
+
+// mayCompareInOneStep reports whether a script has got the stored owner value, or a transaction has watched and read it.
+func (t *Trace) mayCompareInOneStep(c *command) bool {
+	watches := func(o *command) bool {
+		return o.Name == "WATCH" && o.Op == c.Op && o.Client == c.Client && c.ranAfter(o)
+	}
+	isWatched := slices.ContainsFunc(t.commands, watches) && t.readBefore(c) != nil
+	return isWatched || c.Name == "" && c.passes(c.Met.Owner)
 }
 
 // passes reports whether a command has a value among the arguments after its keys.

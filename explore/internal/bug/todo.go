@@ -21,12 +21,11 @@ type toDo struct {
 
 // These texts serve several facts.
 const (
-	writeIfOwner = "Let the % change the lock only if the stored owner value equals the caller's. Compare and write in {one script|one statement, with the owner in its WHERE}"
-	takeIfFree   = "{Let the % set the key only if the key is absent, or already has the caller's owner value. Check and write in one step: SET with NX and PX, or one script. Use the same key in all clients" +
+	takeIfFree = "{Let the % set the key only if the key is absent, or already has the caller's owner value. Check and write in one step: SET with NX and PX, or one script" +
 		"|Give each lock or permit one row with a unique key. Take it only with INSERT … ON CONFLICT DO UPDATE, which writes a new owner value and lease WHERE the old lease has ended. The % has won if a row has changed. Let the release delete the row WHERE the owner is its own}"
 	drawOwner        = "Draw a new random owner value for each acquire"
 	setLease         = "Let the % set the lease that its caller asked for, and do not add the time that is left{. EX and EXPIRE take seconds, PX and PEXPIRE milliseconds|}"
-	cleanUp          = "Draw a new owner value for each acquire. If the acquire fails, times out or is cancelled, send a release for that value[ to each server, also to those that did not answer,] before you return. If that fails too, the lock stays until its lease ends, so set the lease in the step that takes the lock"
+	cleanUp          = "If the acquire fails, times out or is cancelled, send a release for its owner value[ to each server, also to those that did not answer,] before you return. If that fails too, the lock stays until its lease ends"
 	keepRenewing     = "Send a renewal every third of the lease, from each successful acquire until the last release of its holder. Count that pause from the last request, not from its reply"
 	renewOnMajority  = "Count a renewal as a success only if a majority of all servers has confirmed it. Tell the holder when one lease has passed since you sent the last such renewal. The holder must then stop its work"
 	tellAfterLease   = "If a renewal fails, try again, and tell the holder when a whole lease has passed without a success"
@@ -40,10 +39,13 @@ const (
 // toDos gives a breach the first text of its fact whose condition holds. If none holds, the entry has no "To do".
 // The last text of a fact is its usual one.
 var toDos = []toDo{
-	{ignoresOwner, takesLock, takeIfFree + "{. Compare the owner in each release, also after a failed acquire|}"},
-	{ignoresOwner, hasStep, writeIfOwner},
+	{ignoresOwner, both(takesLock, stepRemoves), "After a failed acquire, delete the key only if it has the caller's owner value. Compare and delete in one script"},
+	{ignoresOwner, takesLock, takeIfFree},
+	{ignoresOwner, hasStep, "Let the % change the lock only if the stored owner value equals the caller's. Compare and write in {one script|one statement, with the owner in its WHERE}"},
 	{checksTooEarly, takesLock, takeIfFree},
-	{checksTooEarly, hasStep, writeIfOwner},
+	{checksTooEarly, hasStep, "Let the % compare the owner value and write in {one script|one statement, with the owner in its WHERE}"},
+	{hitsNextHold, hitsNextTry, "Draw a new random owner value for each try within an acquire"},
+	{hitsNextHold, passesOwner, drawOwner},
 	{hitsNextHold, hasStep, drawOwner + ", and let the % compare it in the step that writes"},
 	{removesLock, hasStep, "Delete the lock only in the last release of its holder, and never in another call or thread"},
 	{retakesLock, isTheFinding, "Let a renewal only extend a lock that still has its owner value. If that is gone, tell the holder"},
@@ -82,9 +84,10 @@ var toDos = []toDo{
 	{goesUnnoticed, renewsOnMinority, renewOnMajority},
 	{goesUnnoticed, isTheFinding, "Read a monotonic clock before you send the acquire and each renewal. Tell the holder when one lease has passed since the last of them that succeeded, also while a command hangs. The holder must then stop its work"},
 	{stopsAfterError, renewsOnMinority, renewOnMajority},
-	{stopsAfterError, isTheFinding, "Catch errors inside the renewal loop. " + tellAfterLease},
+	{stopsAfterError, isTheFinding, "Let no error end the renewal loop. " + tellAfterLease},
 	{outlivesRelease, hasStep, "Stop the renewals of a hold in its last release, before you delete the lock, so that they also stop if the delete fails"},
 	{hasNoEffect, renewsOnMinority, renewOnMajority},
+	{hasNoEffect, both(not(stepHasFailed), findsLockGone), "If the reply to a renewal says that it has not extended the lock, tell the holder. The holder must then stop its work"},
 	{hasNoEffect, not(stepHasFailed), "Renew with the key and the owner value of the acquire, and read the reply. If it has not extended the lock, tell the holder"},
 	{stopsAfterDowngrade, not(holderLoggedError), keepRenewing},
 	{stopsAfterLeave, not(holderLoggedError), keepRenewing},
@@ -103,6 +106,7 @@ var toDos = []toDo{
 	{claimsTooMuch, lacksMajority, "Let the % report a success only if a majority of all servers has confirmed the same try. An error, a timeout or the vote of an earlier try does not count"},
 	{claimsTooMuch, both(overstatesLease, not(ignoresReply)), countFromRequest},
 	{claimsTooMuch, ignoresReply, "Let the % report a success only if the server's reply confirms it"},
+	{ignoresHolder, keysDiffer, "Use the same key in all clients"},
 	{ignoresHolder, hasStep, takeIfFree},
 	{refusesHolder, isTheFinding, "In the acquire, compare the stored owner with the caller, and count an entry if they are equal"},
 	{looksExpired, isTheFinding, "Compute the end of the lease from the time of the last try, in one unit and with one clock"},
@@ -125,11 +129,15 @@ var toDos = []toDo{
 	{neverEnds, isTheFinding, "Let stop interrupt the wait of the campaign, and give its release a timeout"},
 }
 
-// firstSteps come before those texts, which would let everybody in if all workers had one owner value.
+// firstSteps come before those texts, which would do harm with an owner value that is used twice.
 var firstSteps = []toDo{
 	{ignoresOwner, sharesValues, drawOwner},
 	{checksTooEarly, sharesValues, drawOwner},
 	{ignoresHolder, sharesValues, drawOwner},
+	{outlivesCancel, reusesValue, drawOwner},
+	{outlivesError, reusesValue, drawOwner},
+	{outlivesLag, reusesValue, drawOwner},
+	{dropsGrant, reusesValue, drawOwner},
 }
 
 // toDo returns the advice for a breach, or "" if the trace does not show that the code needs one.

@@ -60,9 +60,9 @@ class Elector:
 
 
 class BlindTake(Elector):
-    """campaign-ignores-leader (contention,switch): Give each candidate its own owner value. Let the campaign set the key only if the key is absent,
-    or already has the caller's owner value. Check and write in one step: SET with NX and PX, or one script.
-    Use the same key in all clients."""
+    """campaign-ignores-leader (contention,switch): Give each candidate its own owner value. Let the campaign set the key only
+    if the key is absent, or already has the caller's owner value. Check and write in one step: SET with NX and PX, or one
+    script."""
 
     def take(self):
         return super().take() if FIXED else self.redis.call("SET", self.key, self.owner, "PX", round(self.ttl * 1000))

@@ -101,6 +101,27 @@ class InsertThenLook(NoUniqueKey):
         return True
 
 
+class LookThenDelete(Lock):
+    """release-checks-too-early (contention,expire-before-request): Let the release compare the owner value and write in one
+    statement, with the owner in its WHERE."""
+
+    def release(self):
+        if FIXED:
+            return super().release()
+        return self.send("SELECT FROM locks WHERE " + OWN).rowcount > 0 and self.change("DELETE FROM locks WHERE name = %(name)s")
+
+
+class OwnerOfClient(Lock):
+    """release-hits-next-hold (contention,lost-request): Draw a new random owner value for each acquire, and let the release
+    compare it in the step that writes."""
+
+    client = secrets.token_hex(16)
+
+    def take(self):
+        self.owner = self.owner if FIXED else self.client
+        return super().take()
+
+
 class DeleteByName(Lock):
     """release-ignores-owner (contention,overstayer,overrun): Let the release change the lock only if the stored owner value equals the
     caller's. Compare and write in one statement, with the owner in its WHERE."""

@@ -67,9 +67,21 @@ class ComparedConstant(ConstantValue):
         return self.script(DELETE)
 
 
+class WatchedConstant(ComparedConstant):
+    """owner-is-shared (long-work,expire-before-request): Draw a new random owner value for each acquire."""
+
+    def extend(self):
+        self.redis.call("WATCH", self.key)
+        if self.redis.call("GET", self.key) != self.owner:
+            return not self.redis.call("UNWATCH")
+        self.redis.call("MULTI")
+        self.redis.call("PEXPIRE", self.key, self.ttl)
+        return self.redis.call("EXEC")
+
+
 class LookThenExtend(Plain):
-    """extend-checks-too-early (contention,expire-before-request): Let the extend change the lock only if the stored owner value equals
-    the caller's. Compare and write in one script."""
+    """extend-checks-too-early (contention,expire-before-request): Let the extend compare the owner value and write in one
+    script."""
 
     def extend(self):
         if FIXED:
@@ -78,9 +90,8 @@ class LookThenExtend(Plain):
 
 
 class LookThenSet(Plain):
-    """acquire-checks-too-early (contention,switch): Let the acquire set the key only if the key is absent,
-    or already has the caller's owner value. Check and write in one step: SET with NX and PX, or one script.
-    Use the same key in all clients."""
+    """acquire-checks-too-early (contention,switch): Let the acquire set the key only if the key is absent, or already has the
+    caller's owner value. Check and write in one step: SET with NX and PX, or one script."""
 
     def take(self):
         if FIXED:
@@ -89,9 +100,8 @@ class LookThenSet(Plain):
 
 
 class AlwaysReleases(Plain):
-    """acquire-ignores-owner (contention): Let the acquire set the key only if the key is absent,
-    or already has the caller's owner value. Check and write in one step: SET with NX and PX, or one script.
-    Use the same key in all clients. Compare the owner in each release, also after a failed acquire."""
+    """acquire-ignores-owner (contention): After a failed acquire, delete the key only if it has the caller's owner value.
+    Compare and delete in one script."""
 
     def take(self):
         if super().take():
@@ -101,11 +111,32 @@ class AlwaysReleases(Plain):
 
 
 class OwnerOfClient(Plain):
-    """release-hits-next-hold (contention,lost-request): Draw a new random owner value for each acquire, and let the release
-    compare it in the step that writes."""
+    """release-hits-next-hold (contention,lost-request): Draw a new random owner value for each acquire."""
 
     def take(self):
         self.owner = secrets.token_hex(16) if FIXED else CLIENT
+        return super().take()
+
+
+class OwnerOfAllTries(Plain):
+    """acquire-hits-next-hold (contention,lost-request): Draw a new random owner value for each try within an acquire."""
+
+    def take(self):
+        for _ in range(2):
+            self.owner = secrets.token_hex(16) if FIXED else self.owner
+            with contextlib.suppress(OSError):
+                if super().take():
+                    return True
+            self.clean_up()
+            time.sleep(self.ttl / 1400)
+        return False
+
+
+class KeyOfClient(Plain):
+    """acquire-ignores-holder (contention,switch): Use the same key in all clients."""
+
+    def take(self):
+        self.key += "" if FIXED else ":" + CLIENT
         return super().take()
 
 
@@ -213,9 +244,8 @@ class BlindRetry(Retrying):
 
 
 class SwallowedError(Retrying):
-    """acquire-outlives-error (contention,lost-reply): Draw a new owner value for each acquire. If the acquire fails, times
-    out or is cancelled, send a release for that value before you return. If that fails too, the lock stays until its lease
-    ends, so set the lease in the step that takes the lock."""
+    """acquire-outlives-error (contention,lost-reply): If the acquire fails, times out or is cancelled, send a release for its
+    owner value before you return. If that fails too, the lock stays until its lease ends."""
 
     def after_error(self):
         if FIXED:
@@ -224,9 +254,8 @@ class SwallowedError(Retrying):
 
 
 class Unconfirmed(Plain):
-    """acquire-outlives-lag (contention,lag): Draw a new owner value for each acquire. If the acquire fails, times out or is
-    cancelled, send a release for that value before you return. If that fails too, the lock stays until its lease ends, so set
-    the lease in the step that takes the lock."""
+    """acquire-outlives-lag (contention,lag): If the acquire fails, times out or is cancelled, send a release for its owner
+    value before you return. If that fails too, the lock stays until its lease ends."""
 
     can = {"synced": True}
 
@@ -638,8 +667,8 @@ class NoTimer(Renewing):
 
 
 class DyingWatchdog(Renewing):
-    """renewal-stops-after-error (long-work,read-only,lost-request): Catch errors inside the renewal loop. If a renewal fails,
-    try again, and tell the holder when a whole lease has passed without a success."""
+    """renewal-stops-after-error (long-work,read-only,lost-request): Let no error end the renewal loop. If a renewal fails, try
+    again, and tell the holder when a whole lease has passed without a success."""
 
     def try_to_renew(self, sent):
         return super().try_to_renew(sent) if FIXED else self.renew(sent)
@@ -669,6 +698,17 @@ class UnreadRenewal(Trusting):
         self.renewer.extend()
 
 
+class UntoldLoss(Renewing):
+    """renewal-has-no-effect (long-work,restart): If the reply to a renewal says that it has not extended the lock, tell the
+    holder. The holder must then stop its work."""
+
+    def renew(self, sent):
+        if FIXED:
+            return super().renew(sent)
+        self.renewer.extend()
+        self.confirmed = sent
+
+
 class StopsAfterDelete(Renewing):
     """renewal-outlives-release (contention,lost-request): Stop the renewals of a hold in its last release, before you delete the
     lock, so that they also stop if the delete fails."""
@@ -682,9 +722,8 @@ class StopsAfterDelete(Renewing):
 
 
 class Cancelled(Renewing):
-    """acquire-outlives-cancel (callers,cancel): Draw a new owner value for each acquire. If the acquire fails, times out or
-    is cancelled, send a release for that value before you return. If that fails too, the lock stays until its lease ends, so
-    set the lease in the step that takes the lock."""
+    """acquire-outlives-cancel (callers,cancel): If the acquire fails, times out or is cancelled, send a release for its owner
+    value before you return. If that fails too, the lock stays until its lease ends."""
 
     can = {"cancel": True}
 

@@ -60,9 +60,9 @@ class ErrorIsAVote(Redlock):
 
 
 class NoCleanUp(Redlock):
-    """acquire-drops-grant (contention,switch): Draw a new owner value for each acquire. If the acquire fails, times out or is
-    cancelled, send a release for that value to each server, also to those that did not answer, before you return. If that fails
-    too, the lock stays until its lease ends, so set the lease in the step that takes the lock."""
+    """acquire-drops-grant (contention,switch): If the acquire fails, times out or is cancelled, send a release for its owner
+    value to each server, also to those that did not answer, before you return. If that fails too, the lock stays until its
+    lease ends."""
 
     def clean_up(self):
         if FIXED:
