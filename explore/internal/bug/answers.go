@@ -94,6 +94,9 @@ func (x *Failure) lateSuccess(h *hold, answer *history.Event) breach {
 	if answer.Validity > 0 {
 		words += ". It claimed that " + duration.Rounded(answer.Validity) + " were left"
 	}
+	if renewsTooLate(x, breach{answer: answer}) {
+		words += ". No renewal followed before that lease ended"
+	}
 	step := x.mainCommand(answer.Op)
 	if late := x.lateAfter(step); late != nil {
 		words += ". It had got the lock in time, but then waited for " + late.title()

@@ -125,6 +125,11 @@ func errorOutlastsFault(x *Failure, _ breach) bool {
 	return e != nil && len(x.openFaults(e.T)) == 0
 }
 
+func outlastsLease(x *Failure, b breach) bool { return x.took(b.answer) >= x.ttl }
+
+// renewsTooLate holds if a lock that renews itself was still valid at the answer.
+func renewsTooLate(x *Failure, b breach) bool { return b.answer.Validity == 0 && !outlastsLease(x, b) }
+
 // followsTake holds if the late step of a success is not the one that has taken the lock.
 func followsTake(x *Failure, b breach) bool {
 	return b.step != nil && b.step != x.mainCommand(b.step.Op)

@@ -62,20 +62,6 @@ func (x *Failure) failedWhileFree() *command {
 	})
 }
 
-// renewsOnMinority holds if the last renewal that any server accepted from the holder has lacked a majority.
-func renewsOnMinority(x *Failure, _ breach) bool {
-	h := x.unrenewed()
-	if h == nil || !x.hasSeveralServers() {
-		return false
-	}
-	last := lastOf(x.ran, func(c *command) bool { return c.Client == h.client && c.Call == stepping.Renewal && c.SetsLease() })
-	if last == nil {
-		return false
-	}
-	confirmed := slices.DeleteFunc(x.roundOf(last), func(c *command) bool { return !c.SetsLease() })
-	return len(confirmed) < x.History.Header.Quorum
-}
-
 // skipsServer holds if a release has sent nothing to a server that still had the lock of its holder.
 func skipsServer(x *Failure, b breach) bool {
 	if b.answer == nil || !x.hasSeveralServers() {
@@ -114,7 +100,10 @@ func (x *Failure) tellServers(step *command) string {
 	var answered, had []string
 	moment := max(step.After, step.Sent)
 	for _, c := range x.roundOf(step) {
-		if c.Ran && c.Replied != 0 && !c.isUnanswered() {
+		if c.After > x.end {
+			continue
+		}
+		if c.Ran && c.Replied != 0 && c.Replied <= x.end && !c.isUnanswered() {
 			answered = append(answered, c.Node)
 		}
 		if !x.looksLikeRelease(step) && !c.isLate() {

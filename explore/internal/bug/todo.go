@@ -27,7 +27,6 @@ const (
 	setLease         = "Let the % set the lease that its caller asked for, and do not add the time that is left{. EX and EXPIRE take seconds, PX and PEXPIRE milliseconds|}"
 	cleanUp          = "If the acquire fails, times out or is cancelled, send a release for its owner value[ to each server, also to those that did not answer,] before you return. If that fails too, the lock stays until its lease ends"
 	keepRenewing     = "Send a renewal every third of the lease, from each successful acquire until the last release of its holder. Count that pause from the last request, not from its reply"
-	renewOnMajority  = "Count a renewal as a success only if a majority of all servers has confirmed it. Tell the holder when one lease has passed since you sent the last such renewal. The holder must then stop its work"
 	tellAfterLease   = "If a renewal fails, try again, and tell the holder when a whole lease has passed without a success"
 	reconnect        = "After an error, reset the state that the call has left in the client. Open a new connection{, and send the scripts again|}"
 	keepAsking       = "Let a waiter sleep for at most a tenth of the lease, and then try again, even if no signal has come"
@@ -81,12 +80,9 @@ var toDos = []toDo{
 	{ignoresReplica, ignoresWait, "Read the reply to WAIT. If it counts fewer than all replicas, release the lock and report a failure. A failover can still lose the lock, so also guard the data"},
 	{ignoresReplica, not(sendsWait), "After each acquire and renewal, send WAIT for all replicas on the same connection, with a timeout well below the lease. If one does not confirm, release the lock and report a failure. A failover can still lose the lock, so also guard the data"},
 	{fallsBehind, not(holderLoggedError), keepRenewing},
-	{goesUnnoticed, renewsOnMinority, renewOnMajority},
-	{goesUnnoticed, isTheFinding, "Read a monotonic clock before you send the acquire and each renewal. Tell the holder when one lease has passed since the last of them that succeeded, also while a command hangs. The holder must then stop its work"},
-	{stopsAfterError, renewsOnMinority, renewOnMajority},
+	{goesUnnoticed, isTheFinding, "Read a monotonic clock before you send the acquire and each renewal. Tell the holder when one lease has passed since the last of them that succeeded[ on a majority of the servers], also while a command hangs. The holder must then stop its work"},
 	{stopsAfterError, isTheFinding, "Let no error end the renewal loop. " + tellAfterLease},
 	{outlivesRelease, hasStep, "Stop the renewals of a hold in its last release, before you delete the lock, so that they also stop if the delete fails"},
-	{hasNoEffect, renewsOnMinority, renewOnMajority},
 	{hasNoEffect, both(not(stepHasFailed), findsLockGone), "If the reply to a renewal says that it has not extended the lock, tell the holder. The holder must then stop its work"},
 	{hasNoEffect, not(stepHasFailed), "Renew with the key and the owner value of the acquire, and read the reply. If it has not extended the lock, tell the holder"},
 	{stopsAfterDowngrade, not(holderLoggedError), keepRenewing},
@@ -99,10 +95,11 @@ var toDos = []toDo{
 	{failsWhileFree, onlyMinorityIsDown, "Count the error of a server as one missing vote, and go on with the other servers. Give each command a timeout far below the lease. The acquire has won if a majority of all servers has given it the lock"},
 	{failsWhileFree, errorOutlastsFault, reconnect},
 
+	{comesTooLate, renewsTooLate, "Send the first renewal a third of the lease after you sent the acquire, or at once if its reply comes later"},
 	{comesTooLate, both(followsTake, givesToken), tokenInScript},
 	{comesTooLate, followsTake, "Check the lease after the last command of the acquire. If it has passed, release the lock and report a failure"},
 	{comesTooLate, overstatesLease, countFromRequest},
-	{comesTooLate, isTheFinding, "Read a monotonic clock before you send the command[ to the first server]. If the lease has passed when the[ last] reply comes, release the lock and report a failure. Work that outlasts the rest of the lease stays unprotected, so also guard the data"},
+	{comesTooLate, outlastsLease, "Read a monotonic clock before you send the command[ to the first server]. If the lease has passed when the[ last] reply comes, release the lock and report a failure. Work that outlasts the rest of the lease stays unprotected, so also guard the data"},
 	{claimsTooMuch, lacksMajority, "Let the % report a success only if a majority of all servers has confirmed the same try. An error, a timeout or the vote of an earlier try does not count"},
 	{claimsTooMuch, both(overstatesLease, not(ignoresReply)), countFromRequest},
 	{claimsTooMuch, ignoresReply, "Let the % report a success only if the server's reply confirms it"},

@@ -647,6 +647,14 @@ class PauseAfterReply(Trusting):
         return super().pause(sent) if FIXED else 0.9 * self.ttl / 1000
 
 
+class FirstPauseAfterReply(Trusting):
+    """success-comes-too-late (long-work,aftermath,late-reply): Send the first renewal a third of the lease after you sent the
+    acquire, or at once if its reply comes later."""
+
+    def pause(self, sent):
+        return super().pause(sent) if FIXED else 0.7 * self.ttl / 1000
+
+
 class OneRenewal(Trusting):
     """renewal-stops-early (long-hold): Send a renewal every third of the lease, from each successful acquire until the last
     release of its holder. Count that pause from the last request, not from its reply."""

@@ -119,8 +119,9 @@ class FirstCounter(Redlock):
 
 
 class OneRenewalIsEnough(Redlock):
-    """loss-goes-unnoticed (long-work,unreachable): Count a renewal as a success only if a majority of all servers has confirmed
-    it. Tell the holder when one lease has passed since you sent the last such renewal. The holder must then stop its work."""
+    """loss-goes-unnoticed (long-work,unreachable): Read a monotonic clock before you send the acquire and each renewal. Tell
+    the holder when one lease has passed since the last of them that succeeded on a majority of the servers, also while a command
+    hangs. The holder must then stop its work."""
 
     def acquire(self):
         self.confirmed, self.stopped = time.monotonic(), threading.Event()
