@@ -160,7 +160,7 @@ func TestMistakesOfRedlock(t *testing.T) {
 	} {
 		t.Run(mistake, func(t *testing.T) {
 			for _, b := range searchGenerated(t, generated{strings.Fields(design), mistakeNamed(mistake)}, c.only).report.Bugs() {
-				if !strings.Contains(b.Remedy, c.advice) || !strings.Contains(b.Summary, "Servers with the lock then: ") {
+				if !strings.Contains(b.Remedy, c.advice) || !strings.Contains(b.Summary, "Servers with the lock at ") {
 					t.Errorf("want the servers, and an advice with %q: %+v", c.advice, b)
 				}
 			}

@@ -118,6 +118,9 @@ func (x *Failure) lateAfter(take *command) *command {
 // emptyPromise returns the breach of a success that the servers do not back.
 func (x *Failure) emptyPromise(answer *history.Event) breach {
 	b := breach{fact: claimsTooMuch, call: string(answer.Do), answer: answer, step: x.mainCommand(answer.Op), words: x.tellCall(answer) + ". " + sentence(x.finding())}
+	if lacksMajority(x, b) && !x.is(checker.NoGrant) { // that finding counts the servers itself
+		b.words = fmt.Sprintf("%s, but only %d of the %d servers that it needs had confirmed it", x.tellCall(answer), x.votesFor(answer.Op), x.History.Header.Quorum)
+	}
 	switch {
 	case x.is(checker.SilentReacquire): // the text of that finding assumes that the extend has worked
 		b.words, b.was = x.tellCall(answer), retakesLock.row().name

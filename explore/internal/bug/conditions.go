@@ -127,6 +127,8 @@ func errorOutlastsFault(x *Failure, _ breach) bool {
 
 func outlastsLease(x *Failure, b breach) bool { return x.took(b.answer) >= x.ttl }
 
+func answersExtend(_ *Failure, b breach) bool { return b.answer.Do == history.Extend }
+
 // renewsTooLate holds if a lock that renews itself was still valid at the answer.
 func renewsTooLate(x *Failure, b breach) bool { return b.answer.Validity == 0 && !outlastsLease(x, b) }
 

@@ -16,12 +16,16 @@ import (
 
 func (t *Trace) hasSeveralServers() bool { return t.History.Header.Quorum > 1 }
 
-// lacksMajority holds if too few servers have kept a write of the call that reported success.
 func lacksMajority(x *Failure, b breach) bool {
+	return x.hasSeveralServers() && x.votesFor(b.answer.Op) < x.History.Header.Quorum
+}
+
+// votesFor returns the most servers that have kept the same write of a call.
+func (x *Failure) votesFor(op int64) int {
 	votes := map[string]string{} // the command that each server has accepted
 	for _, c := range x.writes {
 		switch {
-		case c.Op != b.answer.Op || c.isLate() || c.Kind == effect.Nothing:
+		case c.Op != op || c.isLate() || c.Kind == effect.Nothing:
 		case x.looksLikeRelease(c):
 			delete(votes, c.Node)
 		default:
@@ -33,7 +37,7 @@ func lacksMajority(x *Failure, b breach) bool {
 		alike[text]++
 		most = max(most, alike[text])
 	}
-	return x.hasSeveralServers() && most < x.History.Header.Quorum
+	return most
 }
 
 // onlyMinorityIsDown holds if each host could reach a majority during the whole blockage, but not all servers.
@@ -93,6 +97,7 @@ func (t *Trace) holderOn(node string, after *history.Event) string {
 // tellServers says which servers had the lock at a step, and which have answered it. Without a step, it tells of the
 // last try before the harm.
 func (x *Failure) tellServers(step *command) string {
+	isAtEnd := step == nil
 	step = cmp.Or(step, lastOf(x.commands, func(c *command) bool { return c.Sent < x.end && c.Writes && !x.looksLikeRelease(c) }))
 	if step == nil || !x.hasSeveralServers() {
 		return ""
@@ -116,12 +121,16 @@ func (x *Failure) tellServers(step *command) string {
 	if x.records == nil {
 		return words
 	}
+	when := "at that step"
+	if isAtEnd {
+		moment, when = x.end, "at the end"
+	}
 	for _, node := range stepping.NodeNames {
 		if host := x.holderOn(node, x.events[max(moment, 1)-1]); host != "" {
 			had = append(had, node+" for "+host)
 		}
 	}
-	return words + " Servers with the lock then: " + listOrNone(had) + "."
+	return words + " Servers with the lock " + when + ": " + listOrNone(had) + "."
 }
 
 // roundOf returns a command and its copies to the other servers.

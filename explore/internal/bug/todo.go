@@ -27,7 +27,7 @@ const (
 	setLease         = "Let the % set the lease that its caller asked for, and do not add the time that is left{. EX and EXPIRE take seconds, PX and PEXPIRE milliseconds|}"
 	cleanUp          = "If the acquire fails, times out or is cancelled, send a release for its owner value[ to each server, also to those that did not answer,] before you return. If that fails too, the lock stays until its lease ends"
 	keepRenewing     = "Send a renewal every third of the lease, from each successful acquire until the last release of its holder. Count that pause from the last request, not from its reply"
-	tellAfterLease   = "If a renewal fails, try again, and tell the holder when a whole lease has passed without a success"
+	tellAfterLease   = "If a renewal fails, try again, and tell the holder when a whole lease has passed without a success, also while a command hangs"
 	reconnect        = "After an error, reset the state that the call has left in the client. Open a new connection{, and send the scripts again|}"
 	keepAsking       = "Let a waiter sleep for at most a tenth of the lease, and then try again, even if no signal has come"
 	countFromRequest = "Count the lease from before the first request of a call, and not from a reply. If none of it is left, report a failure"
@@ -99,6 +99,7 @@ var toDos = []toDo{
 	{comesTooLate, both(followsTake, givesToken), tokenInScript},
 	{comesTooLate, followsTake, "Check the lease after the last command of the acquire. If it has passed, release the lock and report a failure"},
 	{comesTooLate, overstatesLease, countFromRequest},
+	{comesTooLate, both(outlastsLease, answersExtend), "In the extend, read a monotonic clock before you send the command, and report a failure if the lease has passed when the reply comes"},
 	{comesTooLate, outlastsLease, "Read a monotonic clock before you send the command[ to the first server]. If the lease has passed when the[ last] reply comes, release the lock and report a failure. Work that outlasts the rest of the lease stays unprotected, so also guard the data"},
 	{claimsTooMuch, lacksMajority, "Let the % report a success only if a majority of all servers has confirmed the same try. An error, a timeout or the vote of an earlier try does not count"},
 	{claimsTooMuch, both(overstatesLease, not(ignoresReply)), countFromRequest},

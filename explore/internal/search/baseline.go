@@ -26,7 +26,7 @@ func (plan *Search) Understand(ctx context.Context, equip func() error) (notes [
 	}
 	if err == nil && o.Baseline.Waits && !o.Busy {
 		plan.Subject.Waits = true
-		notes = append(notes, "The acquire blocks while the lock is busy, so the search ran the other workers meanwhile.")
+		notes = append(notes, "The acquire waits or retries while the lock is busy, so the search ran the other workers meanwhile.")
 		o, err = plan.contendAnew(ctx, equip)
 	}
 	if err == nil && o.Baseline.Unseen && plan.Subject.Key == "" {

@@ -424,6 +424,14 @@ class SlowAfterTake(LateSuccess):
         return Grant(lambda: bool(self.release()), owner=self.owner)
 
 
+class LateExtend(Plain):
+    """success-comes-too-late (long-work,expire-before-reply): In the extend, read a monotonic clock before you send the command,
+    and report a failure if the lease has passed when the reply comes."""
+
+    def extend_in_time(self):
+        return super().extend_in_time() if FIXED else bool(self.extend())
+
+
 class LeaseFromReply(Plain):
     """success-comes-too-late (contention,late-reply): Count the lease from before the first request of a call, and not from a
     reply. If none of it is left, report a failure."""
@@ -676,7 +684,7 @@ class NoTimer(Renewing):
 
 class DyingWatchdog(Renewing):
     """renewal-stops-after-error (long-work,read-only,lost-request): Let no error end the renewal loop. If a renewal fails, try
-    again, and tell the holder when a whole lease has passed without a success."""
+    again, and tell the holder when a whole lease has passed without a success, also while a command hangs."""
 
     def try_to_renew(self, sent):
         return super().try_to_renew(sent) if FIXED else self.renew(sent)
@@ -688,7 +696,7 @@ class DyingWatchdog(Renewing):
 class FatalWatchdog(Renewing):
     """process-crashes (long-work,read-only,lost-request): Catch errors in each background thread and task, and add an error
     handler to the connection. If a renewal fails, try again, and tell the holder when a whole lease has passed without a
-    success."""
+    success, also while a command hangs."""
 
     def try_to_renew(self, sent):
         threading.excepthook = lambda error: os._exit(1)
