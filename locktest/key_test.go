@@ -33,16 +33,17 @@ func (l logged) Acquire(ctx context.Context) error {
 	return l.Lock.Acquire(ctx)
 }
 
-// inChild runs the subtests that match a pattern in a child process, and returns its output. There, it calls test.
-func inChild(t *testing.T, test func(), subtests string, flags ...string) string {
+// inChild runs the subtests that match a pattern in a child process, and returns its output. There, it calls test,
+// and isChild is set.
+func inChild(t *testing.T, test func(), subtests string, flags ...string) (output string, isChild bool) {
 	if os.Getenv(wrong) != "" {
 		test()
-		t.SkipNow()
+		return "", true
 	}
 	cmd := exec.CommandContext(t.Context(), os.Args[0], append(flags, "-test.v", "-test.run", "^"+t.Name()+"$/"+subtests)...)
 	cmd.Env = append(os.Environ(), wrong+"=1", "TMPDIR="+t.TempDir())
 	out, _ := cmd.CombinedOutput()
-	return string(out)
+	return string(out), false
 }
 
 func TestRunFindsTheKey(t *testing.T) {
@@ -51,11 +52,14 @@ func TestRunFindsTheKey(t *testing.T) {
 			if servers {
 				testtier.Needs(t, testtier.Redis)
 			}
-			out := inChild(t, func() {
+			out, isChild := inChild(t, func() {
 				locktest.Run(t, locktest.Redis(1), func(c *redis.Client, key string, ttl time.Duration) locktest.Lock {
 					return logged{prefixed(c, key, ttl), c, key}
 				})
 			}, "^baseline$", fmt.Sprint("-locktest.servers=", servers))
+			if isChild {
+				return
+			}
 			if !strings.Contains(out, "--- PASS: "+t.Name()+"/baseline") || !strings.Contains(out, `"counters:{lock}"`) {
 				t.Error(out)
 			}
@@ -75,14 +79,20 @@ func withHashedKey(c *redis.Client, key string, ttl time.Duration) locktest.Lock
 }
 
 func TestUnseenKeyGetsOneAdvice(t *testing.T) {
-	out := inChild(t, func() { locktest.Run(t, locktest.Redis(1), withHashedKey) }, "")
+	out, isChild := inChild(t, func() { locktest.Run(t, locktest.Redis(1), withHashedKey) }, "")
+	if isChild {
+		return
+	}
 	if strings.Count(out, "--- FAIL") != 1 || strings.Count(out, "locktest.Abilities{SeveralKeys: true}") != 1 || strings.Contains(out, "several_keys") {
 		t.Error(out)
 	}
 }
 
 func TestAdviceForUnseenKeyWorks(t *testing.T) {
-	out := inChild(t, func() { locktest.Run(t, locktest.Redis(1).With(locktest.Abilities{SeveralKeys: true}), withHashedKey) }, "^overrun$")
+	out, isChild := inChild(t, func() { locktest.Run(t, locktest.Redis(1).With(locktest.Abilities{SeveralKeys: true}), withHashedKey) }, "^overrun$")
+	if isChild {
+		return
+	}
 	if !strings.Contains(out, "--- PASS: "+t.Name()+"/overrun") {
 		t.Error(out)
 	}
