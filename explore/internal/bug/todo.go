@@ -95,7 +95,7 @@ var toDos = []toDo{
 	{failsWhileFree, onlyMinorityIsDown, "Count the error of a server as one missing vote, and go on with the other servers. Give each command a timeout far below the lease. The acquire has won if a majority of all servers has given it the lock"},
 	{failsWhileFree, errorOutlastsFault, reconnect},
 
-	{comesTooLate, renewsTooLate, "Send the first renewal a third of the lease after you sent the acquire, or at once if its reply comes later"},
+	{comesTooLate, renewsTooLate, "Count the first lease from before the acquire, and not from its reply. Send the first renewal when a third of that lease has passed"},
 	{comesTooLate, both(followsTake, givesToken), tokenInScript},
 	{comesTooLate, followsTake, "Check the lease after the last command of the acquire. If it has passed, release the lock and report a failure"},
 	{comesTooLate, overstatesLease, countFromRequest},

@@ -170,6 +170,10 @@ func (s *stage) Pace() {
 
 func (s *stage) Dial(node int) stepping.Conn { return link{s.connect(nil, node)} }
 
+var _ stepping.Listing = (*stage)(nil)
+
+func (s *stage) Keys(node int) []string { return s.nodes[node].Keys() }
+
 func (s *stage) Restart(nodes []int) error {
 	for _, index := range nodes {
 		n := s.nodes[index]

@@ -106,12 +106,10 @@ func (p *play) expiringKeys() (all []Expiry) {
 			}
 			return reply
 		}
-		all = append(all, p.expiringIn(ask)...)
-		for _, line := range databaseLine.FindAllStringSubmatch(string(ask("INFO", "keyspace")), -1) {
-			if line[1] != "0" {
-				ask("SELECT", line[1])
-				all = append(all, p.expiringIn(ask)...)
-			}
+		if stage, listsKeys := p.stage.(Listing); listsKeys {
+			all = append(all, p.withExpiry(ask, stage.Keys(node))...)
+		} else {
+			all = append(all, p.inEachDatabase(ask)...)
 		}
 		c.Close()
 	}
@@ -119,15 +117,24 @@ func (p *play) expiringKeys() (all []Expiry) {
 	return all
 }
 
-// expiringIn reads one database. It finds the keys that the commands have named, and those with the name of the lock.
-func (p *play) expiringIn(ask func(...string) []byte) (all []Expiry) {
-	var keys []string
-	for _, s := range p.Steps {
-		keys = append(keys, s.Keys...)
+// inEachDatabase finds the keys that the commands have named, and those with the name of the lock. A server also has
+// the keys of earlier schedules.
+func (p *play) inEachDatabase(ask func(...string) []byte) (all []Expiry) {
+	for _, line := range databaseLine.FindAllStringSubmatch(string(ask("INFO", "keyspace")), -1) {
+		ask("SELECT", line[1])
+		var keys []string
+		for _, s := range p.Steps {
+			keys = append(keys, s.Keys...)
+		}
+		for _, key := range resp.Elements(ask("KEYS", "*"+p.log.name+"*")) {
+			keys = append(keys, resp.Text(key))
+		}
+		all = append(all, p.withExpiry(ask, keys)...)
 	}
-	for _, key := range resp.Elements(ask("KEYS", "*"+p.log.name+"*")) { // a simulated node has no such command
-		keys = append(keys, resp.Text(key))
-	}
+	return all
+}
+
+func (p *play) withExpiry(ask func(...string) []byte, keys []string) (all []Expiry) {
 	slices.Sort(keys)
 	for _, key := range slices.Compact(keys) {
 		const mostMillis = 1 << 42 // a Duration ends soon after it

@@ -115,6 +115,11 @@ type Thrifty interface {
 	Thin(gap time.Duration)
 }
 
+// Listing is a Stage whose nodes lack the command KEYS.
+type Listing interface {
+	Keys(node int) []string
+}
+
 // Logging is a Stage whose hosts have a log.
 type Logging interface {
 	// NewInLog returns the last error that a host has logged since the last call, or else its last new line.

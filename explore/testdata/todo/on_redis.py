@@ -655,12 +655,15 @@ class PauseAfterReply(Trusting):
         return super().pause(sent) if FIXED else 0.9 * self.ttl / 1000
 
 
-class FirstPauseAfterReply(Trusting):
-    """success-comes-too-late (long-work,aftermath,late-reply): Send the first renewal a third of the lease after you sent the
-    acquire, or at once if its reply comes later."""
+class FirstPauseAfterReply(Renewing):
+    """success-comes-too-late (contention,aftermath,late-reply): Count the first lease from before the acquire, and not from its
+    reply. Send the first renewal when a third of that lease has passed."""
 
-    def pause(self, sent):
-        return super().pause(sent) if FIXED else 0.7 * self.ttl / 1000
+    def keep(self):
+        if not FIXED:
+            self.confirmed = time.monotonic()
+            self.stopped.wait(0.7 * self.ttl / 1000)
+        super().keep()
 
 
 class OneRenewal(Trusting):
