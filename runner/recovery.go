@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
+	"net"
 	"slices"
 	"sync"
 	"time"
@@ -15,6 +17,7 @@ import (
 	"lockchaos/internal/concurrent"
 	"lockchaos/internal/hashslot"
 	"lockchaos/locks"
+	"lockchaos/scenario"
 	"lockchaos/workloads/workload"
 )
 
@@ -93,6 +96,7 @@ func (l *activeRun) superviseRecovery(ctx context.Context) string {
 		}
 		idle := l.schedule.Idle()
 		if idle > patience {
+			l.noteLostServer(ctx)
 			return fmt.Sprintf("the workers made no progress for %s, although no fault was active", patience)
 		}
 		if l.fence == nil || idle < ttl {
@@ -105,6 +109,22 @@ func (l *activeRun) superviseRecovery(ctx context.Context) string {
 		}
 	}
 	return ""
+}
+
+// noteLostServer keeps the blame from a lock whose server has gone without a fault, as it does when its agent dies.
+func (l *activeRun) noteLostServer(ctx context.Context) {
+	if _, isUsers := l.cluster.(watchedServer); isUsers || l.World != scenario.Remote {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
+	defer cancel()
+	for _, node := range l.Scenario.DataNodes() {
+		_, err := l.cluster.Command(ctx, node, "PING")
+		if _, isGone := errors.AsType[net.Error](err); isGone || errors.Is(err, io.EOF) {
+			l.rec.Add(history.Event{Kind: history.Shortage, Text: fmt.Sprintf("chaos lost its server %s without a fault: %v", node, err)})
+			return
+		}
+	}
 }
 
 // watchedServer is a cluster whose server others can take away.

@@ -26,6 +26,14 @@ func (c *counter) givenUp() *history.Event {
 	return nil
 }
 
+// shortage returns the first event by which the harness says that the run proves nothing, or nil.
+func (c *counter) shortage() *history.Event {
+	if i := slices.IndexFunc(c.History.Events, func(e history.Event) bool { return e.Kind == history.Shortage }); i >= 0 {
+		return &c.History.Events[i]
+	}
+	return nil
+}
+
 // end returns the time at which the workers had stopped.
 func (c *counter) end() time.Duration {
 	if e := c.givenUp(); e != nil {
@@ -43,13 +51,16 @@ type ending struct {
 	isStuck bool
 	// waiting has the workers that had been without the lock for long, and still asked for it.
 	waiting []string
-	// doubt is set if a busy machine may be the reason. The timeouts of a library can then fail each acquire.
+	// doubt is set if a busy machine or a lost server may be the reason. Under load, the timeouts of a library can fail each acquire.
 	doubt string
 }
 
 func (c *counter) findEnding() (x ending) {
 	if c.givenUp() == nil || c.CutShort || len(c.meter.Jobs) == 0 || c.outlastsEachLease() { // a lock that never worked is not set up
 		return x
+	}
+	if e := c.shortage(); e != nil {
+		return ending{doubt: e.Text}
 	}
 	end := c.end()
 	quiet := end - stuckLeases*c.ttl()
@@ -136,8 +147,8 @@ func (c *counter) outlastsEachLease() bool {
 
 // gap says why a run proves less than it should, or returns "".
 func (c *counter) gap(n *Counts) string {
-	if i := slices.IndexFunc(c.History.Events, func(e history.Event) bool { return e.Kind == history.Shortage }); i >= 0 {
-		return c.History.Events[i].Text
+	if e := c.shortage(); e != nil {
+		return e.Text
 	}
 	switch x := c.lock.Resource; {
 	case n.Holders == oracle.AnswerUnknown || n.Data == oracle.AnswerUnknown:

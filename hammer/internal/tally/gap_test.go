@@ -21,3 +21,29 @@ func TestAStuckLockHasTheLastErrorOfItsClient(t *testing.T) {
 		}
 	}
 }
+
+func TestALostServerMakesNoLockStuck(t *testing.T) {
+	const given = `== given up
+warmup
+ttl=1000
+10-12 w1 acquire a ok
+11 record n1 set w1 until=1011
+13-14 w1 read a ok v=0
+15-16 w1 write a ok v=1
+20-22 w1 release a ok
+21 record n1 delete w1
+30-31 w1 acquire b refused
+19000-19001 w1 acquire c refused
+20000 fault deadline deadline error
+`
+	for lines, isStuck := range map[string]bool{"": true, "19999 shortage servers\n": false} {
+		c, err := newCounter(Run{History: notation.Parse(t, given+lines)[0].H})
+		if err != nil {
+			t.Fatal(err)
+		}
+		got := c.findEnding()
+		if blamesLock := got.isStuck || got.waiting != nil; blamesLock != isStuck || (got.doubt == "") != isStuck {
+			t.Errorf("with %q, the ending is %+v", lines, got)
+		}
+	}
+}
