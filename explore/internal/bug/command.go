@@ -55,10 +55,14 @@ func (t *Trace) tidiesUp(c *command) bool {
 }
 
 // looksLikeRelease reports whether a command is one with which the lock is removed, whatever its effect was this time.
+// A client may send its acquire again during the release, so the call alone does not tell.
 func (t *Trace) looksLikeRelease(c *command) bool {
-	return c.Writes && (t.tidiesUp(c) || slices.ContainsFunc(t.commands, func(o *command) bool {
-		return o.Ran && o.Writes && o.releases() && !o.renews && o.Shape == c.Shape
-	}))
+	isOfRelease := func(o *command) bool { return o.Shape == c.Shape && o.Ran && o.releases() && !o.renews }
+	takes := func(o *command) bool {
+		opensAcquire := o.acquires() && o.call != nil && o.Sent == o.call.Seq
+		return o.Shape == c.Shape && (o.Kind == effect.Took || opensAcquire)
+	}
+	return c.Writes && (t.tidiesUp(c) || slices.ContainsFunc(t.commands, isOfRelease) && !slices.ContainsFunc(t.commands, takes))
 }
 
 // findRenewals marks the commands that write in the background, and are no retries of an acquire or a release.

@@ -193,6 +193,10 @@ func TestToDoNeedsItsCondition(t *testing.T) {
 		toDo, facts string
 	}{
 		"no clean-up": {leftover, func(j *judged) { leave(j) }, "send a release", ""},
+		"a copy of the acquire in a release": {leftover, func(j *judged) {
+			leave(j)
+			j.step("w2", "take lock", 1600, 1601.5, 1601.5).Client = 1
+		}, "send a release", ""},
 		"a clean-up that failed": {leftover, func(j *judged) {
 			take := leave(j)
 			drop := j.step("w1", "drop lock", 12, 12, -1)
