@@ -44,6 +44,8 @@ func (x *Failure) met(c *command) meeting {
 	}
 	isLater, isScript := c.taker != nil && (x.isOvertaken(c) || c.taker.SentAt > c.SentAt), c.Name == ""
 	switch {
+	case isLater && isScript && x.removesOldValue(c):
+		return meeting{}
 	case isLater && isScript && x.isCommonValue(c.Change.Owner):
 		return x.overtaken(c)
 	case isLater && isScript && strings.Contains(c.Text, c.Change.Owner):
@@ -114,6 +116,15 @@ func (t *Trace) isCommonValue(value string) bool {
 		}
 	}
 	return len(clients) > 1
+}
+
+// removesOldValue reports whether a late release has removed just the hold that it was meant for. On several servers,
+// that key can stay beside the next hold.
+func (t *Trace) removesOldValue(c *command) bool {
+	usesItAgain := func(o *command) bool {
+		return o.acquires() && o.Sent >= c.Sent && o.namesOwner(c.Change.Owner) && o.Shape != c.Shape
+	}
+	return t.hasSeveralServers() && c.releases() && c.passes(c.Change.Owner) && !slices.ContainsFunc(t.commands, usesItAgain)
 }
 
 // isOvertaken reports whether the client has called an acquire while a command was on its way.
