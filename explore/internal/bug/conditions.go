@@ -129,7 +129,7 @@ func outlastsLease(x *Failure, b breach) bool { return x.took(b.answer) >= x.ttl
 
 func answersExtend(_ *Failure, b breach) bool { return b.answer.Do == history.Extend }
 
-// renewsTooLate holds if a lock that renews itself was still valid at the answer.
+// renewsTooLate holds if a self-renewing lock reported success within its lease. Its first renewal was then too late.
 func renewsTooLate(x *Failure, b breach) bool { return b.answer.Validity == 0 && !outlastsLease(x, b) }
 
 // followsTake holds if the late step of a success is not the one that has taken the lock.

@@ -40,7 +40,7 @@ func (x *Failure) votesFor(op int64) int {
 	return most
 }
 
-// onlyMinorityIsDown holds if each host could reach a majority during the whole blockage, but not all servers.
+// onlyMinorityIsDown holds if each host could reach a majority in the middle of the blockage, but not all servers.
 func onlyMinorityIsDown(x *Failure, _ breach) bool {
 	down := map[string]bool{}
 	for _, f := range x.openFaults(x.At + x.Lasted/2) {
@@ -77,7 +77,7 @@ func skipsServer(x *Failure, b breach) bool {
 	})
 }
 
-// countsOnEachServer holds if the low token does not come from counters that have expired.
+// countsOnEachServer holds if the token of a lock on several servers went back after a fault.
 func countsOnEachServer(x *Failure, _ breach) bool {
 	return x.is(checker.TokenRegression) && x.hasSeveralServers() && x.hasFault()
 }
@@ -97,9 +97,12 @@ func (t *Trace) holderOn(node string, after *history.Event) string {
 // tellServers says which servers had the lock at a step, and which have answered it. Without a step, it tells of the
 // last try before the harm.
 func (x *Failure) tellServers(step *command) string {
+	if !x.hasSeveralServers() {
+		return ""
+	}
 	isAtEnd := step == nil
 	step = cmp.Or(step, lastOf(x.commands, func(c *command) bool { return c.Sent < x.end && c.Writes && !x.looksLikeRelease(c) }))
-	if step == nil || !x.hasSeveralServers() {
+	if step == nil {
 		return ""
 	}
 	var answered, had []string

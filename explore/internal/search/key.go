@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"lockchaos/explore/internal/stepping"
+	"lockchaos/internal/lockkey"
 )
 
 // findKey observes each key that the hosts wrote in place of the expected one. If just one follows the grants, it
@@ -20,20 +21,14 @@ func (plan *Search) findKey(ctx context.Context, unseen *Outcome, equip func() e
 			plan.Subject.FixedKeys = []string{stepping.LockName}
 		}
 	}
-	var fitting []string
-	for _, key := range unseen.Baseline.OtherKeys {
+	key, err := lockkey.Only(unseen.Baseline.OtherKeys, func(key string) (bool, error) {
 		plan.Subject.Key = key
 		o, err := plan.contendAnew(ctx, equip)
-		if err != nil {
-			return nil, err
-		}
-		if !o.Baseline.Unseen && o.Baseline.Unreadable == "" {
-			fitting = append(fitting, key)
-		}
+		return err == nil && !o.Baseline.Unseen && o.Baseline.Unreadable == "", err
+	})
+	if err != nil {
+		return nil, err
 	}
-	plan.Subject.Key = ""
-	if len(fitting) == 1 {
-		plan.Subject.Key = fitting[0]
-	}
+	plan.Subject.Key = key
 	return plan.contendAnew(ctx, equip)
 }

@@ -144,8 +144,8 @@ func (c Case) isLike(o Case) bool {
 	return c.name() == o.name() && c.pair().bug == o.pair().bug
 }
 
-// Faults returns the cases that show a fault. The lock's own bugs come first: those that need no fault, then the others,
-// each by their harm. Then come those that most locks share, documented limits, and accepted ones.
+// Faults returns the cases that show a fault, in this order: bugs that need no fault, other bugs of this lock, bugs that
+// most locks share, documented limits, and accepted bugs. Within each group, the worse harm comes first.
 func (r *Report) Faults() []Case {
 	rank := func(c Case) int {
 		id, _, _ := strings.Cut(c.Finding, "/")

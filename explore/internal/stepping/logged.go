@@ -11,7 +11,7 @@ type Logged struct {
 
 var tellsOfError = lazy.Compile(`(?i)error|exception|fail|cannot|can't|could not|couldn't|unable`)
 
-// readLogs collects the new errors of the hosts. Only a schedule with a trace needs them.
+// readLogs adds the errors in the logs of the hosts to Result.Logged. It skips a schedule without a trace, which no answer quotes.
 func (p *play) readLogs() {
 	stage, hasLogs := p.stage.(Logging)
 	if !hasLogs || !p.route.Trace || p.free {

@@ -122,7 +122,8 @@ type Listing interface {
 
 // Logging is a Stage whose hosts have a log.
 type Logging interface {
-	// NewInLog returns the last error that a host has logged since the last call, or else its last new line.
+	// NewInLog reads the lines that a host has logged since the previous call. It returns the last error among them,
+	// or the last line if there is no error.
 	NewInLog(host int) string
 }
 
