@@ -53,9 +53,15 @@ var consequences = []consequence{
 		meanwhile := cause.At < x.At+x.Lasted && x.At < cause.At+cause.Lasted
 		return blocks && meanwhile && cause.Lock == x.Lock && cause.libraryFault()
 	}},
-	{"lapses", func(x, cause *incident) bool { return cause.ID == FalseLease && cause.Grants[0] == x.Grants[0] }},
+	{"minority", func(_, cause *incident) bool { return cause.ID == Lockout || cause.ID == Wedge }},
+	{"lapses", repeatsFalseLease},
+	{"late signals", repeatsFalseLease},
 	{"hangs", func(_, cause *incident) bool { return cause.ID == Wedge }},
 	{wholeRun, func(x, cause *incident) bool { return x.doubt&settles[cause.ID] != 0 }},
+}
+
+func repeatsFalseLease(x, cause *incident) bool {
+	return cause.ID == FalseLease && cause.Grants[0] == x.Grants[0]
 }
 
 // settles names the doubts that a finding explains.

@@ -74,9 +74,38 @@ func (d *detector) lapses(l *facts.Lock) {
 	}
 }
 
+// false-lease: A "lock lost" signal may come at most a tenth of the TTL after the end of the lease.
+//
+// The checks of a holder are too far apart to show each late signal.
+func (d *detector) lateSignals(l *facts.Lock) {
+	if !d.r.History.Header.Stepped || d.r.Can.SilentLoss {
+		return
+	}
+	for _, g := range l.Grants {
+		told := endOfHold(g)
+		hasExpired := !g.Claimed && len(g.Promise) > 0 && g.Promise[0].Until == nil
+		if !hasExpired || told == nil || told.Kind != history.Lost || tellsLease(g) {
+			continue
+		}
+		ended := d.r.LeaseAt(g, facts.Pos(told))
+		isLate := ended < told.T && told.T-ended-stalledBetween(d.r, ended, told.T+d.r.Tolerance.StallLag) > d.r.Tolerance.Delay
+		if !isLate || disturbedBefore(d.r, g.Host, told, history.DelaysMessages, history.BreaksConnections, history.CutsLinks, history.RefusesWrites) {
+			continue
+		}
+		d.add(incident{ID: FalseLease, Grants: ids(g), At: ended, until: told.T, Events: seqs(g.Ret(), told)}, func(j *judge) string {
+			return fmt.Sprintf("%s relied on %s for %s after its lease had run out. Its library reported the loss at %s",
+				g.Host, j.name(l.Name), ms(told.T-ended), j.at(told))
+		})
+	}
+}
+
+func tellsLease(g *facts.Grant) bool {
+	return slices.ContainsFunc(g.Answers(), func(o *facts.Op) bool { return o.Ret.Validity > 0 })
+}
+
 // renewsItself reports whether the client of g tells no lease, and has renewed it outside all calls.
 func renewsItself(g *facts.Grant) bool {
-	if slices.ContainsFunc(g.Answers(), func(o *facts.Op) bool { return o.Ret.Validity > 0 }) {
+	if tellsLease(g) {
 		return false
 	}
 	calls := slices.Concat(g.Extends, g.Nested, g.Releases)

@@ -12,6 +12,7 @@ import (
 	"lockchaos/history"
 	"lockchaos/internal/duration"
 	"lockchaos/internal/plural"
+	"lockchaos/internal/tolerance"
 	"lockchaos/workloads/workload"
 )
 
@@ -320,7 +321,7 @@ func (j *judge) tellRegression(g1, g2 *facts.Grant) string {
 		g1.Host, g1.Token(), j.at(g1.Ret()), g2.Host, how, g2.Token(), j.at(g2.Ret()))
 	from, to := min(g1.Called(), g2.Called()), g2.Returned()
 	var faults []*facts.Fault
-	fromClock := g1.Token() >= clockTokens
+	fromClock := g1.Token() >= tolerance.ClockToken
 	if !fromClock {
 		faults = culprits(j.r, CauseStateLoss, "", from, to) // a lock server lost its token counter
 	}

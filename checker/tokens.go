@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"lockchaos/checker/facts"
+	"lockchaos/internal/tolerance"
 )
 
 // token-regression: A new holder got a fencing token that is not higher than the token of an earlier holder. A
@@ -63,13 +64,9 @@ func (d *detector) regression(g1, g2 *facts.Grant) {
 	d.add(f, func(j *judge) string { return j.tellRegression(g1, g2) })
 }
 
-// clockTokens is the lowest token that must come from a clock and not from a counter. The time since
-// 1970 is greater, in seconds and in every smaller unit.
-const clockTokens = 1e9
-
 // lowToken returns why the token of g2 is not greater than that of the earlier grant g1.
 func lowToken(r *facts.Run, g1, g2 *facts.Grant) circumstance {
-	if g1.Token() < clockTokens && (r.FailsOver() || !r.Survived(g1.Order(), g2.Returned())) {
+	if g1.Token() < tolerance.ClockToken && (r.FailsOver() || !r.Survived(g1.Order(), g2.Returned())) {
 		return counterLost
 	}
 	return tokenApart

@@ -42,3 +42,41 @@ func (d *detector) keptVotes(l *facts.Lock) {
 		return
 	}
 }
+
+// lockout: `explore` also reports a Redlock that nobody gets, because each acquire waits for an unreachable minority.
+//
+// Such calls are too slow for a series of failures, and their keys hide the vacancy.
+func (d *detector) awaitedMinority(l *facts.Lock) {
+	i := slices.IndexFunc(d.r.Faults, func(f *facts.Fault) bool { return f.Start != nil && f.Heal != nil && d.r.SparesQuorum(f) })
+	if i < 0 {
+		return
+	}
+	outage := d.r.Faults[i]
+	isOther := func(f *facts.Fault) bool { return f != outage && f.Acted(d.r, 0, facts.Pos(outage.Heal)) }
+	if slices.ContainsFunc(d.r.Faults, isOther) {
+		return
+	}
+	ttl := d.r.History.Header.TTL
+	for _, o := range l.Acquires {
+		from := max(o.Call.T, outage.Start.T)
+		lasted := outage.Heal.T - from
+		isSlow := d.r.TimeOf(d.r.ReturnPos(o))-from >= ttl && d.r.EndedIn(o) == nil
+		isLong := lasted > max(ttl+d.r.Tolerance.Wedge, d.r.Tolerance.Reconnect) // a release may have left keys for one lease
+		if !isSlow || !isLong || isUsedBetween(l, o.Call, outage.Heal) {
+			continue
+		}
+		d.add(incident{ID: Lockout, At: from, Lasted: lasted, Events: seqs(o.Call, outage.Heal)}, func(j *judge) string {
+			return fmt.Sprintf("nobody got %s for %s, although no worker had it. A majority of the nodes could be reached, and %s had asked at %s",
+				j.name(l.Name), ms(lasted), o.Call.Host, j.at(o.Call))
+		})
+		return
+	}
+}
+
+// isUsedBetween reports whether a grant began before the event to, and was not released before the event from.
+func isUsedBetween(l *facts.Lock, from, to *history.Event) bool {
+	return slices.ContainsFunc(l.Grants, func(g *facts.Grant) bool {
+		wasReleased := g.Released() && g.Releases[len(g.Releases)-1].Ret.Seq < from.Seq
+		return g.Ret().Seq < to.Seq && !wasReleased
+	})
+}

@@ -76,7 +76,7 @@ func (r *Run) vacancies(l *Lock, least time.Duration, readers bool) []Vacancy {
 		}
 	}
 	for _, f := range r.Faults {
-		if f.Start != nil && !r.sparesQuorum(f) {
+		if f.Start != nil && !r.SparesQuorum(f) {
 			occupy(f.Start.T, r.hindersUntil(f), all)
 		}
 	}
@@ -179,9 +179,9 @@ func (r *Run) Veto() int {
 	return r.Quorum()
 }
 
-// sparesQuorum reports whether a fault, together with those at the same time, leaves a quorum of the
+// SparesQuorum reports whether a fault, together with those at the same time, leaves a quorum of the
 // nodes untouched. It applies to stepped histories only: a scenario states its own demand.
-func (r *Run) sparesQuorum(f *Fault) bool {
+func (r *Run) SparesQuorum(f *Fault) bool {
 	if !r.History.Header.Stepped || r.Quorum() == 1 || !f.Does(history.CutsLinks, history.EndsNode) {
 		return false
 	}

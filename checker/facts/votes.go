@@ -62,6 +62,7 @@ func (r *Run) attachTenures() {
 		if r.FailsOver() {
 			g.keepLastMaster()
 		} else {
+			g.dropOldValues(r.Quorum())
 			g.Won = r.wonAt(g)
 		}
 		for at, list := range of[g.Host] {
@@ -84,6 +85,25 @@ func (r *Run) attachTenures() {
 			t.Grants = append(t.Grants, g)
 		}
 	}
+}
+
+// dropOldValues removes the keys that an earlier hold or try of the host has left on a minority. They are older than
+// a quorum of keys with another owner value, and the holder never renews them.
+func (g *Grant) dropOldValues(quorum int) {
+	differs := func(t *Tenure) bool { return t.Owner != g.Tenures[0].Owner }
+	if !slices.ContainsFunc(g.Tenures, differs) {
+		return
+	}
+	g.Tenures = slices.DeleteFunc(slices.Clone(g.Tenures), func(old *Tenure) bool {
+		newer, most := map[string]int{}, 0
+		for _, t := range g.Tenures {
+			if t.Owner != old.Owner && t.Set.Seq > old.Terms[len(old.Terms)-1].Seq {
+				newer[t.Owner]++
+				most = max(most, newer[t.Owner])
+			}
+		}
+		return most >= quorum
+	})
 }
 
 // namelessCopies returns the tenures that replicas have of the lock of g, if no record names their host. After a failover,

@@ -15,6 +15,7 @@ const (
 	Starved       = 2                      // stalls explain a failed operation if they took its time divided by this
 	LeasePerWait  = 3 * 3 * 2              // harness, host and node may each wait 3 times the median, and together for half a lease
 	WaitSlack     = 4                      // a waiter that counts its tries may be late by its time divided by this
+	ClockToken    = 1e9                    // a token from here on comes from a clock: the time since 1970 is greater in each unit
 	MaxStretch    = 10                     // the greatest factor by which a busy machine makes a scenario longer
 )
 
