@@ -21,7 +21,7 @@ hammer slow test hammer with random flags, under load and for long (DRAWS, SEEDS
 versus slow - versus on real servers, also under bursts of load (QUIET, BURSTS)
 adversary slow - free faults against each "no" of versus (RUNS)
 explore slow - explore on real servers, for each example lock (TIMES)
-generated slow - explore on generated locks and elections (LOCKS, SEED, LOCK, WITHOUT)
+generated slow test explore on generated locks and elections (LOCKS, SEED, LOCK, WITHOUT)
 clients slow - the line of a wrong command, with the newest clients
 libraries slow test explore for each form of each library (FORM)
 record slow test each known bug, on a version with it and one without (BUG)
