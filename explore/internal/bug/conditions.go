@@ -9,13 +9,17 @@ import (
 	"lockchaos/checker"
 	"lockchaos/explore/internal/stepping"
 	"lockchaos/history"
+	"lockchaos/internal/lazy"
+	"lockchaos/internal/tolerance"
 )
 
 // condition is what a trace must show for a "To do".
 type condition func(*Failure, breach) bool
 
-func both(a, b condition) condition {
-	return func(x *Failure, found breach) bool { return a(x, found) && b(x, found) }
+func allOf(all ...condition) condition {
+	return func(x *Failure, b breach) bool {
+		return !slices.ContainsFunc(all, func(holds condition) bool { return !holds(x, b) })
+	}
 }
 
 func not(c condition) condition { return func(x *Failure, b breach) bool { return !c(x, b) } }
@@ -34,40 +38,30 @@ func takesLock(_ *Failure, b breach) bool {
 	return b.call == string(history.Acquire) || b.call == string(stepping.Campaign)
 }
 
-// sharesValues holds if another client sends all the writes with which one has taken the lock, word for word. A script
-// may draw a value of its own, so it counts only if the record shows that it does not.
-func sharesValues(x *Failure, _ breach) bool {
-	return slices.ContainsFunc(x.holds, func(h *hold) bool {
-		take := x.mainCommand(h.grant.Op)
-		if take == nil || take.Keys == nil && take.Title != "EXEC" {
-			return false
-		}
-		storesConstant := take.Change != nil && (take.passes(take.Change.Owner) || x.isCommonValue(take.Change.Owner))
-		isUnique := func(c *command) bool {
-			repeatsIt := func(o *command) bool { return o.Client != c.Client && o.Text == c.Text }
-			return c.Op == h.grant.Op && c.Writes && !slices.ContainsFunc(x.commands, repeatsIt)
-		}
-		return (take.Name != "" || storesConstant) && !slices.ContainsFunc(x.commands, isUnique)
-	})
-}
-
-// reusesValue holds if another acquire has sent the same command as the step.
-func reusesValue(x *Failure, b breach) bool {
-	return slices.ContainsFunc(x.commands, func(o *command) bool {
-		return o.acquires() && o.Op != b.step.Op && o.Text == b.step.Text && o.Title != "EXEC" && o.Title != "COMMIT"
-	})
-}
-
 func stepRemoves(_ *Failure, b breach) bool { return b.step != nil && b.step.removes() }
 
-// passesOwner holds if a script has got the owner value of the hold that it has hit.
-func passesOwner(_ *Failure, b breach) bool {
-	return b.step != nil && b.step.Name == "" && b.step.Met != nil && b.step.passes(b.step.Met.Owner)
+// stepHasMissed holds if a release has sent nothing, or a command that ran and did not remove the lock.
+func stepHasMissed(x *Failure, b breach) bool { return !stepHasFailed(x, b) && !stepRemoves(x, b) }
+
+func needsDeviation(x *Failure, _ breach) bool { return len(x.Hits) > 0 }
+
+func keyHasExpired(x *Failure, _ breach) bool { return x.lastExpired() != nil }
+
+// hasRenewals holds if a holder relies on its library, which may not have sent its first renewal yet.
+func hasRenewals(x *Failure, _ breach) bool {
+	return x.Can.Election || slices.ContainsFunc(x.holds, (*hold).isOpenEnded)
 }
 
-// hitsNextTry holds if the clean-up of one try has hit a later try of the same acquire.
-func hitsNextTry(x *Failure, b breach) bool {
-	return passesOwner(x, b) && b.step.taker != nil && b.step.taker.Op == b.step.Op
+var absoluteExpiry = lazy.Compile(`(?i)\b(P?EXPIREAT|[EP]XAT)\b`)
+
+// serverEndsLease holds if the record shows that each lease had the usual length, and that no rival has ended one.
+func serverEndsLease(x *Failure, _ breach) bool {
+	trustsClient := func(c *command) bool {
+		isOdd := c.SetsLease() && (c.until() == 0 || (c.lease()-x.ttl).Abs() > x.limits.Slow)
+		changesRival := c.taker != nil && c.taker.Client != c.Client
+		return isOdd || changesRival || absoluteExpiry.MatchString(c.Shape+" "+c.Text)
+	}
+	return slices.ContainsFunc(x.ran, (*command).SetsLease) && !slices.ContainsFunc(x.ran, trustsClient)
 }
 
 func keysDiffer(x *Failure, _ breach) bool { return x.usedOtherKeys() != nil }
@@ -125,6 +119,12 @@ func errorOutlastsFault(x *Failure, _ breach) bool {
 	return e != nil && len(x.openFaults(e.T)) == 0
 }
 
+// lacksScript holds if a server has lost its scripts, and still rejects the last one that it gets.
+func lacksScript(x *Failure, _ breach) bool {
+	last := lastOf(x.commands, func(c *command) bool { return c.Name == "" && c.Keys != nil && c.RanAt != 0 })
+	return (x.hitBy(stepping.NoScript) || x.hitBy(stepping.Restart)) && last != nil && last.isRejected()
+}
+
 func outlastsLease(x *Failure, b breach) bool { return x.took(b.answer) >= x.ttl }
 
 func answersExtend(_ *Failure, b breach) bool { return b.answer.Do == history.Extend }
@@ -148,9 +148,8 @@ func overstatesLease(x *Failure, b breach) bool {
 	return x.is(checker.FalseLease) && b.answer.Validity > 0 && !x.Can.Block
 }
 
-// tokenIsATime takes a token above the seconds since 1970 for a time. No counter of a search gets that far by itself.
 func tokenIsATime(x *Failure, _ breach) bool {
-	return x.is(checker.TokenRegression) && x.parties[0].grant.Token >= 1e9 && x.parties[1].grant.Token >= 1e9
+	return x.is(checker.TokenRegression) && min(x.parties[0].grant.Token, x.parties[1].grant.Token) >= tolerance.ClockToken
 }
 
 // drawsTokenApart holds if an acquire has incremented a counter with a command of its own, and a fault came into that call.

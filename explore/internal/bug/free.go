@@ -6,24 +6,26 @@ import (
 	"slices"
 
 	"lockchaos/checker"
+	"lockchaos/explore/internal/effect"
 	"lockchaos/history"
+	"lockchaos/internal/duration"
 )
 
 // Rule 7: a free lock is granted.
 func freeLockIsGranted(x *Failure) []breach {
-	switch {
-	case !x.isBlockage():
+	if !x.isBlockage() {
 		return nil
+	}
+	if found := x.stoppedByMinority(); found != nil {
+		return found
+	}
+	switch {
 	case x.lastingError() != nil:
 		b := breach{fact: failsWhileFree, words: x.finding() + ". Each try ended with an error, the last with " + x.lastingError().Text}
 		if x.is(checker.Wedge) && !x.staysFree() {
 			b.was = nameOf(string(history.Acquire), leavesLock)
 		}
 		return []breach{b}
-	case onlyMinorityIsDown(x, breach{}) && x.failedWhileFree() != nil:
-		try := x.failedWhileFree()
-		words := fmt.Sprintf("%s. Only a minority of the servers was unreachable, but %s %s", x.finding(), callWords(try.Call, try.Host), outcome(try.answer))
-		return []breach{{fact: failsWhileFree, step: try, words: words, was: nameOf(string(history.Acquire), dropsGrant)}}
 	case !x.is(checker.SleepingWaiter):
 		return []breach{{fact: failsWhileFree, words: x.finding(), vague: !x.staysFree()}}
 	case x.freedByExpiry():
@@ -32,6 +34,33 @@ func freeLockIsGranted(x *Failure) []breach {
 		return []breach{x.asFound(reliesOnSignal)}
 	}
 	return []breach{x.asFound(missesWakeUp)}
+}
+
+// stoppedByMinority reports an acquire that has waited for an unreachable minority, or has failed because of it.
+func (x *Failure) stoppedByMinority() []breach {
+	if !onlyMinorityIsDown(x, breach{}) {
+		return nil
+	}
+	b := breach{fact: failsWhileFree, step: x.failedWhileFree(), was: nameOf(string(history.Acquire), dropsGrant)}
+	if x.is(checker.SleepingWaiter) {
+		b.was = reliesOnSignal.row().name
+	}
+	b.words = x.finding() + ". Only a minority of the servers was unreachable, but "
+	switch host, took := x.slowestTry(); {
+	case took >= x.limits.NearlyOver && !x.is(checker.Orphan):
+		b.words += fmt.Sprintf("%s made no progress for %s, with a lease of %s", callWords(history.Acquire, host), duration.Rounded(took), duration.Rounded(x.ttl))
+		b.decisive = true // its keys have expired meanwhile
+		b.step = lastOf(x.commands, func(c *command) bool { return c.Host == host && c.Kind == effect.Took && c.After < x.end })
+	case x.lastingError() != nil:
+		return nil
+	case b.step != nil:
+		b.words += callWords(b.step.Call, b.step.Host) + " " + outcome(b.step.answer)
+	case x.is(checker.Lockout):
+		b.words += "no acquire succeeded"
+	default:
+		return nil
+	}
+	return []breach{b}
 }
 
 // lastingError returns the last acquire of a blockage in which all ended with an error, or nil. No lock has refused them.

@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
-	"lockchaos/checker"
 	"lockchaos/explore/internal/effect"
 	"lockchaos/explore/internal/stepping"
 	"lockchaos/history"
@@ -15,6 +15,8 @@ import (
 // This file reads a lock on several servers.
 
 func (t *Trace) hasSeveralServers() bool { return t.History.Header.Quorum > 1 }
+
+func onSeveralServers(x *Failure, _ breach) bool { return x.hasSeveralServers() }
 
 func lacksMajority(x *Failure, b breach) bool {
 	return x.hasSeveralServers() && x.votesFor(b.answer.Op) < x.History.Header.Quorum
@@ -66,6 +68,39 @@ func (x *Failure) failedWhileFree() *command {
 	})
 }
 
+// slowestTry returns the acquire of a blockage whose first try has lasted longest. That try ends with the call, with the
+// blockage, or with a second write to one server.
+func (x *Failure) slowestTry() (host string, took time.Duration) {
+	for _, call := range x.events {
+		if call.Kind != history.Call || call.Do != history.Acquire || call.T < x.At-x.limits.Slow {
+			continue
+		}
+		end := x.harmEnds()
+		if answer := x.returns[call.Op]; answer != nil {
+			end = min(end, answer.T)
+		}
+		asked := map[string]bool{}
+		for _, c := range x.writes {
+			if c.Op != call.Op {
+				continue
+			}
+			if asked[c.Node] {
+				end = min(end, c.SentAt)
+			}
+			asked[c.Node] = true
+		}
+		if end-call.T > took {
+			host, took = call.Host, end-call.T
+		}
+	}
+	return host, took
+}
+
+func hasSlowTry(x *Failure, _ breach) bool {
+	_, took := x.slowestTry()
+	return took > x.limits.MostOfLease
+}
+
 // skipsServer holds if a release has sent nothing to a server that still had the lock of its holder.
 func skipsServer(x *Failure, b breach) bool {
 	if b.answer == nil || !x.hasSeveralServers() {
@@ -75,11 +110,6 @@ func skipsServer(x *Failure, b breach) bool {
 		wasAsked := slices.ContainsFunc(x.commands, func(c *command) bool { return c.Op == b.answer.Op && c.Node == node })
 		return !wasAsked && x.holderOn(node, b.answer) == b.answer.Host
 	})
-}
-
-// countsOnEachServer holds if the token of a lock on several servers went back after a fault.
-func countsOnEachServer(x *Failure, _ breach) bool {
-	return x.is(checker.TokenRegression) && x.hasSeveralServers() && x.hasFault()
 }
 
 // holderOn returns the host whose lock a server had after an event, or "".
@@ -101,30 +131,25 @@ func (x *Failure) tellServers(step *command) string {
 		return ""
 	}
 	isAtEnd := step == nil
-	step = cmp.Or(step, lastOf(x.commands, func(c *command) bool { return c.Sent < x.end && c.Writes && !x.looksLikeRelease(c) }))
+	step = cmp.Or(step, lastOf(x.commands, func(c *command) bool {
+		isOfParty := x.parties == nil || slices.ContainsFunc(x.parties, func(h *hold) bool { return h.host == c.Host })
+		return isOfParty && c.Sent < x.end && c.Writes && !x.looksLikeRelease(c)
+	}))
 	if step == nil {
 		return ""
 	}
 	var answered, had []string
-	moment := max(step.After, step.Sent)
-	for _, c := range x.roundOf(step) {
-		if c.After > x.end {
-			continue
-		}
+	round := slices.DeleteFunc(x.roundOf(step), func(c *command) bool { return c.After > x.end })
+	for _, c := range round {
 		if c.Ran && c.Replied != 0 && c.Replied <= x.end && !c.isUnanswered() {
 			answered = append(answered, c.Node)
 		}
-		if !x.looksLikeRelease(step) && !c.isLate() {
-			moment = max(moment, c.UpTo)
-		} else if c.Ran {
-			moment = min(moment, c.After)
-		}
 	}
-	words := fmt.Sprintf("Servers that answered %s without an error: %s.", step.Host, listOrNone(answered))
+	words := fmt.Sprintf("Servers that answered %s in time and without an error: %s.", step.Host, listOrNone(answered))
 	if x.records == nil {
 		return words
 	}
-	when := "at that step"
+	moment, when := x.momentOf(step, round), "at that step"
 	if isAtEnd {
 		moment, when = x.end, "at the end"
 	}
@@ -134,6 +159,24 @@ func (x *Failure) tellServers(step *command) string {
 		}
 	}
 	return words + " Servers with the lock " + when + ": " + listOrNone(had) + "."
+}
+
+// momentOf returns the event before a release, and the event after any other step. Copies to the other servers count
+// as a part of the step, unless they ran long before or after it.
+func (t *Trace) momentOf(step *command, round []*command) int64 {
+	moment := max(step.After, step.Sent)
+	if t.looksLikeRelease(step) {
+		for i := slices.Index(t.writes, step); i >= 0 && slices.Contains(round, t.writes[i]); i-- {
+			moment = t.writes[i].After
+		}
+		return moment
+	}
+	for _, c := range round {
+		if c.isLate() == step.isLate() {
+			moment = max(moment, c.UpTo)
+		}
+	}
+	return moment
 }
 
 // roundOf returns a command and its copies to the other servers.

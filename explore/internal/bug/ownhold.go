@@ -93,13 +93,6 @@ func (t *Trace) mayCompareInOneStep(c *command) bool {
 	return isWatched || c.Name == "" && c.passes(c.Met.Owner)
 }
 
-// passes reports whether a command has a value among the arguments after its keys.
-func (c *command) passes(value string) bool {
-	words := strings.Fields(c.Text)
-	arguments := strings.Join(words[min(1+len(c.Keys), len(words)):], " ")
-	return value != "" && strings.Contains(" "+arguments+" ", " "+value+" ")
-}
-
 // readBefore returns the last read of a call before one of its commands, or nil.
 func (t *Trace) readBefore(c *command) *command {
 	return lastOf(t.commands[:slices.Index(t.commands, c)], func(o *command) bool {

@@ -3,6 +3,7 @@ package bug
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"lockchaos/checker"
@@ -138,10 +139,12 @@ func (x *Failure) lostIdleConnection(h *hold) bool {
 }
 
 func startsFaultOn(e *history.Event, host string) bool {
-	return e.Kind == history.Fault && e.Fault.Step == history.FaultStart && slices.Contains(e.Fault.Targets, linkOf(host))
+	return e.Kind == history.Fault && e.Fault.Step == history.FaultStart && hitsLinkOf(e.Fault, host)
 }
 
-func linkOf(host string) string { return host + ">" + stepping.NodeNames[0] }
+func hitsLinkOf(f *history.FaultStep, host string) bool {
+	return slices.ContainsFunc(f.Targets, func(link string) bool { return strings.HasPrefix(link, host+">") })
+}
 
 // wasIdle reports whether a renewal has not extended the lock. Without the server's log, the time must tell.
 func (x *Failure) wasIdle(renewal *command) bool {
@@ -162,7 +165,7 @@ func (x *Failure) leaseEnded(h *hold) time.Duration {
 func (x *Failure) faultOn(host string, at time.Duration) stepping.Kind {
 	var kind stepping.Kind
 	for _, f := range x.openFaults(at) {
-		if slices.Contains(f.Targets, linkOf(host)) {
+		if hitsLinkOf(f, host) {
 			kind = max(kind, stepping.Kind(f.Name))
 		}
 	}

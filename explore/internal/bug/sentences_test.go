@@ -225,7 +225,7 @@ func TestJoinRepeatsNoSentence(t *testing.T) {
 
 func TestOlderSearchesKeepTheirAdvice(t *testing.T) {
 	for name, want := range map[string]string{
-		"del-ignores-owner": "Let the release change", "acquire-ignores-owner": "Let the acquire set the key", "acquire-leaves-lock": "If the acquire fails",
+		"del-ignores-owner": "Let the release change", "acquire-ignores-owner": "Let the acquire set the key", "acquire-leaves-lock": "Whenever a try of the acquire fails",
 		"release-leaves-lock": "Let the release remove", "acquire-fails-while-free": "After an error", "acquire-has-unknown-step": "",
 	} {
 		if got := Join([]Advice{Identity{Name: name}.UsualAdvice()}, ""); !strings.HasPrefix(got, want) || (got == "") != (want == "") {

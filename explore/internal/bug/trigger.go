@@ -2,6 +2,7 @@ package bug
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -189,6 +190,10 @@ func (x *Failure) describe(h stepping.Hit, words string) string {
 	}
 	if h.Kind == stepping.LostRequest && h.Arrives {
 		words += ", but its command still arrives " + x.arrivalOf(h)
+	}
+	if x.hasSeveralServers() && h.Servers > 0 {
+		some := fmt.Sprintf("%d of the servers", h.Servers)
+		words = strings.NewReplacer("reach the server", "reach "+some, "the server restarts without its data", "a restart loses the data on "+some).Replace(words)
 	}
 	return strings.NewReplacer("%", cmp.Or(subjectWords[string(h.During)], string(h.During), "call"), "#", size).Replace(words)
 }

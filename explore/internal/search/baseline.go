@@ -45,6 +45,9 @@ func (plan *Search) Understand(ctx context.Context, equip func() error) (notes [
 	if poll := o.Baseline.Poll; poll > tolerance.OfSearch(plan.Subject.TTL).LongPoll {
 		notes = append(notes, pollNote(poll.Round(grain(poll))))
 	}
+	if plan.Subject.Nodes > 1 {
+		onLease = append(onLease, "Not tested: one server that hangs for long. To test that, run chaos hammer with --faults server-pause.")
+	}
 	if o.Can != nil && o.Can.Block && !o.Can.Threads {
 		onLease = append(onLease, "Not tested: threads that share a client. To test them, set the option threads in your adapter.")
 	}

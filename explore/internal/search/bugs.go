@@ -64,6 +64,7 @@ func advice(group []Case) (all []bug.Advice) {
 			all = append(all, c.Identity().UsualAdvice())
 		default:
 			all = append(all, *c.ToDo)
+			all = append(all, c.MoreToDo...)
 		}
 	}
 	return all
@@ -84,7 +85,7 @@ func (c Case) summary() string {
 	return strings.Join(slices.DeleteFunc(sentences, func(s string) bool { return s == "" }), " ")
 }
 
-func union(a, b []string) []string {
+func union[T cmp.Ordered](a, b []T) []T {
 	return slices.Compact(slices.Sorted(slices.Values(slices.Concat(a, b))))
 }
 

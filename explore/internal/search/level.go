@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"lockchaos/explore/internal/bug"
 	"lockchaos/explore/internal/cause"
 	"lockchaos/explore/internal/stepping"
 	"lockchaos/results"
@@ -207,6 +208,9 @@ func (s *search) sight(c cause.Cause) {
 	}
 	t.count++
 	t.triggers = union(t.triggers, []string{c.Trigger.Kind})
+	if c.Bug.AddsToDo() {
+		t.toDos = union(t.toDos, []bug.Advice{c.Bug.ToDo})
+	}
 	if c.Distant {
 		t.distant++
 	}

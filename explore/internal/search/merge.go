@@ -155,6 +155,7 @@ func (r *Report) join(s *Shard, absent []int) {
 	for _, c := range s.Cases {
 		whole := &r.Cases[slices.IndexFunc(r.Cases, c.isLike)]
 		whole.Triggers = union(whole.Triggers, c.Triggers)
+		whole.MoreToDo = union(whole.MoreToDo, c.MoreToDo)
 		whole.Distant = whole.Distant && c.Distant
 		if c.Depth() == 0 && !strings.HasPrefix(c.Situation, stepping.CallerPrefix) { // each shard has counted these
 			whole.Count = max(whole.Count, c.Count)

@@ -42,10 +42,11 @@ func (r *Report) foldDistant() {
 	r.Cases = rest
 }
 
-// absorb adds the schedules and the triggers of another case.
+// absorb adds the schedules, the triggers and the advice of another case.
 func (c *Case) absorb(other Case) {
 	c.Count += other.Count
 	c.Triggers = union(c.Triggers, other.Triggers)
+	c.MoreToDo = union(c.MoreToDo, other.MoreToDo)
 }
 
 // isPartOf reports whether c shows the bug of o under another name.
@@ -70,7 +71,7 @@ func (r *Report) foldSecondNames() {
 		}
 		c.foldedKey = c.Key
 		c.Bug, c.Key, c.Shrunk = found[i].Bug, found[i].Key, false
-		c.ToDo = found[i].ToDo
+		c.ToDo, c.MoreToDo = found[i].ToDo, nil
 		if same := r.find(c.pair()); same >= 0 {
 			r.Cases[same].absorb(c)
 		} else {

@@ -96,6 +96,8 @@ type Case struct {
 	HarmEvent   int64    `json:"harm_event,omitempty"`
 	// ToDo is absent in files of 02f24b42, and empty if the trace does not show the condition of any advice.
 	ToDo *bug.Advice `json:"to_do,omitempty"`
+	// MoreToDo has the advice of all schedules of the cause, if one schedule may show only a part of the fix.
+	MoreToDo []bug.Advice `json:"more_to_do,omitempty"`
 	// Source is the place of the bug in the user's code, see history.Event.
 	Source string `json:"source,omitempty"`
 	// Unrepeated is set if new processes have shown its bug only in another schedule.

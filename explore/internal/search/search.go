@@ -135,6 +135,7 @@ func (s *search) finish() {
 		c := &s.report.Cases[i]
 		if t := s.tallies[c.pair()]; t != nil {
 			c.Count, c.Seen, c.Triggers = t.count, t.seen.Seconds(), t.triggers
+			c.MoreToDo = t.toDos
 			c.Distant = t.distant == t.count
 		}
 	}

@@ -3,6 +3,7 @@ package search
 import (
 	"time"
 
+	"lockchaos/explore/internal/bug"
 	"lockchaos/explore/internal/cause"
 )
 
@@ -11,6 +12,7 @@ type tally struct {
 	count, distant int
 	seen           time.Duration // when it first counted
 	triggers       []string
+	toDos          []bug.Advice // see Case.MoreToDo
 }
 
 // moveDistant counts each distant schedule for the shorter name of its cause, also if that name showed only later.

@@ -20,6 +20,8 @@ type Hit struct {
 	Op int64
 	// Arrives is set if a request arrives although its connection has broken.
 	Arrives bool
+	// Servers is the number of nodes that it has hit.
+	Servers int
 	// Skew is the size of a wrong clock.
 	Skew time.Duration
 }
@@ -34,7 +36,7 @@ type hit struct {
 
 // hitOf describes a deviation that happens now.
 func (p *play) hitOf(d Deviation) hit {
-	x := hit{Hit: Hit{Kind: d.Kind}, Deviation: d}
+	x := hit{Hit: Hit{Kind: d.Kind, Servers: d.Nodes.Len()}, Deviation: d}
 	if p.log.begun() {
 		_, x.At = p.log.Last()
 	}

@@ -169,8 +169,7 @@ class DyingLoop(Elector):
 
 
 class LostScript(Elector):
-    """campaign-keeps-failing (contention,no-script): After an error, reset the state that the call has left in the client.
-    Open a new connection, and send the scripts again."""
+    """campaign-keeps-failing (contention,no-script): After the error NOSCRIPT, send the script again with EVAL."""
 
     digest = None
 
@@ -179,9 +178,9 @@ class LostScript(Elector):
         self.digest = self.digest or self.redis.call("SCRIPT", "LOAD", text)
         try:
             return self.redis.call("EVALSHA", self.digest, 1, self.key, self.owner, round(self.ttl * 1000))
-        except OSError:
-            if FIXED:
-                self.digest = None
+        except OSError as error:
+            if FIXED and "NOSCRIPT" in str(error):
+                return self.redis.call("EVAL", text, 1, self.key, self.owner, round(self.ttl * 1000))
             raise
 
 

@@ -60,6 +60,15 @@ class ConstantValue(Plain):
         return self.script(DELETE) if FIXED else self.redis.call("DEL", self.key)
 
 
+class TimeAsValue(ConstantValue):
+    """release-ignores-owner (contention,overrun): Draw a new random owner value for each acquire. Let the release change the
+    lock only if the stored owner value equals the caller's. Compare and write in one script."""
+
+    def take(self):
+        self.owner = self.owner if FIXED else f"locked at {time.time()}"
+        return Plain.take(self)
+
+
 class ComparedConstant(ConstantValue):
     """owner-is-shared (contention,overrun): Draw a new random owner value for each acquire."""
 
@@ -119,7 +128,8 @@ class OwnerOfClient(Plain):
 
 
 class OwnerOfAllTries(Plain):
-    """acquire-hits-next-hold (contention,lost-request): Draw a new random owner value for each try within an acquire."""
+    """acquire-hits-next-hold (contention,lost-request): Draw a new random owner value for each try, also for a retry within one
+    acquire."""
 
     def take(self):
         for _ in range(2):
@@ -220,8 +230,8 @@ class Flood(Retrying):
 
 
 class EndlessRetry(Plain):
-    """call-never-returns (contention,lost-reply): Give each command and each retry loop a timeout, and return an error when
-    it ends."""
+    """call-never-returns (contention,lost-reply): Give the whole call a deadline that also holds while a command hangs, and
+    return an error when it ends."""
 
     def release(self):
         with contextlib.suppress(OSError):
@@ -235,17 +245,60 @@ class EndlessRetry(Plain):
 
 
 class BlindRetry(Retrying):
+    """acquire-runs-twice (contention,lost-reply): Let the acquire also succeed if the key already has its own random owner
+    value, and then set the whole lease again. Check and write in one script. Turning off retries only hides this bug: a lost
+    reply still blocks the lock for a lease."""
+
+    def after_error(self):
+        return self.script(IF_FREE_OR_OWN + TAKE) if FIXED else self.try_once()
+
+
+class BlindRetryOfClient(BlindRetry):
+    """acquire-runs-twice (contention,lost-reply): Draw a new random owner value for each acquire. Let the acquire also succeed
+    if the key already has its own random owner value, and then set the whole lease again. Check and write in one script.
+    Turning off retries only hides this bug: a lost reply still blocks the lock for a lease."""
+
+    def take(self):
+        self.owner = self.owner if FIXED else CLIENT
+        return super().take()
+
+
+class CountingRetry(Retrying):
     """acquire-runs-twice (contention,lost-reply): Let a second copy of the acquire recognise the first by a value that is new
     for each call, such as a random owner value. It then changes nothing, and reports success. Turning off retries only hides
     this bug: a lost reply still blocks the lock for a lease."""
 
-    def after_error(self):
-        return self.try_once() or FIXED and self.redis.call("GET", self.key) == self.owner
+    def try_once(self):
+        return self.script(
+            "if redis.call('EXISTS', KEYS[1]) > redis.call('HEXISTS', KEYS[1], ARGV[1]) then return 0 end "
+            f"redis.call('{'HSETNX' if FIXED else 'HINCRBY'}', KEYS[1], ARGV[1], 1) return redis.call('PEXPIRE', KEYS[1], ARGV[2])")
+
+    after_error = try_once
+
+    def extend(self):
+        return self.script("return redis.call('HGET', KEYS[1], ARGV[1]) and redis.call('PEXPIRE', KEYS[1], ARGV[2])")
+
+    def release(self):
+        return self.script(
+            "if not redis.call('HGET', KEYS[1], ARGV[1]) then return 0 end "
+            "return redis.call('HINCRBY', KEYS[1], ARGV[1], -1) > 0 and redis.call('PEXPIRE', KEYS[1], ARGV[2]) or redis.call('DEL', KEYS[1])")
+
+
+class FatalRelease(Plain):
+    """process-crashes (contention,read-only): Catch the error that has ended the process: in its thread or task, or with a
+    listener if the connection emits it."""
+
+    def release(self):
+        threading.excepthook = lambda error: os._exit(1)
+        task = threading.Thread(target=self.clean_up if FIXED else super().release)
+        task.start()
+        task.join()
+        return True
 
 
 class SwallowedError(Retrying):
-    """acquire-outlives-error (contention,lost-reply): If the acquire fails, times out or is cancelled, send a release for its
-    owner value before you return. If that fails too, the lock stays until its lease ends."""
+    """acquire-outlives-error (contention,lost-reply): Whenever a try of the acquire fails, times out or is cancelled, send a
+    release for its owner value. If that fails too, the lock stays until its lease ends."""
 
     def after_error(self):
         if FIXED:
@@ -254,8 +307,8 @@ class SwallowedError(Retrying):
 
 
 class Unconfirmed(Plain):
-    """acquire-outlives-lag (contention,lag): If the acquire fails, times out or is cancelled, send a release for its owner
-    value before you return. If that fails too, the lock stays until its lease ends."""
+    """acquire-outlives-lag (contention,lag): Whenever a try of the acquire fails, times out or is cancelled, send a release for
+    its owner value. If that fails too, the lock stays until its lease ends."""
 
     can = {"synced": True}
 
@@ -376,9 +429,28 @@ class WrongKey(Plain):
         return True
 
 
+class WrongArgument(Plain):
+    """release-leaves-lock (contention,switch): Fix the script of the release: it gets the right key and owner value, but does
+    not delete the key."""
+
+    def release(self):
+        self.script(DELETE if FIXED else DELETE.replace("ARGV[1]", "ARGV[2]"))
+        return True
+
+
+class BytesAgainstText(Plain):
+    """release-leaves-lock (contention,switch): Let one script compare the owner value and delete the key. The release reads its
+    own value, but then sends no delete."""
+
+    def release(self):
+        if FIXED or self.redis.call("GET", self.key) == self.owner.encode():
+            self.script(DELETE)
+        return True
+
+
 class BrokenForEver(Plain):
     """acquire-fails-while-free (contention,lost-request): After an error, reset the state that the call has left in the client.
-    Open a new connection, and send the scripts again."""
+    Open a new connection, however long the outage has lasted."""
 
     broken = False
 
@@ -389,6 +461,22 @@ class BrokenForEver(Plain):
             return super().take()
         except OSError:
             BrokenForEver.broken = not FIXED
+            raise
+
+
+class LoadsOnce(Plain):
+    """acquire-fails-while-free (contention,no-script,restart): After the error NOSCRIPT, send the script again with EVAL."""
+
+    @classmethod
+    def prepare(cls):
+        cls.digest = cls.redis.call("SCRIPT", "LOAD", IF_FREE_OR_OWN + TAKE)
+
+    def take(self):
+        try:
+            return self.redis.call("EVALSHA", self.digest, 1, self.key, self.owner, self.ttl)
+        except OSError as error:
+            if FIXED and "NOSCRIPT" in str(error):
+                return self.script(IF_FREE_OR_OWN + TAKE)
             raise
 
 
@@ -483,16 +571,45 @@ class Fenced(Plain):
 
 
 class ExpiringCounter(Fenced):
-    """token-goes-back (lulls): Keep the counter of the tokens in a key of its own, which has no expiry and which no release
-    deletes. A server that loses its data still resets it."""
+    """token-goes-back (lulls): Give the counter of the tokens no expiry, and run PERSIST on the counters that exist. A server
+    that loses its data still resets it."""
 
     def after_increment(self):
         return "" if FIXED else "redis.call('EXPIRE', KEYS[1] .. ':token', 30 * 86400)"
 
 
+class DeletedCounter(Fenced):
+    """token-goes-back (contention,switch): Keep the counter of the tokens in a key of its own, which has no expiry and which no
+    release deletes. A server that loses its data still resets it."""
+
+    def release(self):
+        return self.script(DELETE if FIXED else IF_OWNER + "return redis.call('DEL', KEYS[1], KEYS[1] .. ':token')")
+
+
+class LateTwice(Fenced):
+    """success-comes-too-late (contention,expire-before-reply,expire-before-request): Take the lock and increment the token in
+    one script. If another server gives the token, ask it only when you have the lock, and check after its reply that the lease
+    has not ended. Read a monotonic clock before you send the command. If the lease has passed when the reply comes, release the
+    lock and report a failure. Work that outlasts the rest of the lease stays unprotected, so also guard the data."""
+
+    can = {"block": True}
+
+    def take(self):
+        if FIXED:
+            return super().take()
+        self.token = Lock.take(self) and self.redis.call("INCR", self.key + ":token")
+        return self.token
+
+    def acquire(self):
+        grant = LateSuccess.acquire(self)
+        if grant:
+            grant.token = self.token
+        return grant
+
+
 class TokenBefore(Fenced):
-    """token-goes-back (contention,late-request): Take the lock and increment the token in one script. If another server gives the
-    token, check after its reply that the lease has not ended."""
+    """token-goes-back (contention,late-request): Take the lock and increment the token in one script. If another server gives
+    the token, ask it only when you have the lock, and check after its reply that the lease has not ended."""
 
     def take(self):
         if FIXED:
@@ -685,6 +802,38 @@ class NoTimer(Renewing):
         return super().lost() if FIXED else self.gone
 
 
+class TimeOfDay(Renewing):
+    """lock-trusts-clock (long-work,clock-behind): In the client, measure the lease and each pause with a monotonic clock, and
+    not with the time of day."""
+
+    def now(self):
+        return time.monotonic() if FIXED else time.time()
+
+    def acquire(self):
+        self.end = self.now() + self.ttl / 1000
+        return super().acquire()
+
+    def keep(self):
+        while not self.stopped.wait(self.ttl / 20_000) and not self.lost():
+            sent = self.now()
+            with contextlib.suppress(OSError):
+                if self.end - sent < self.ttl / 3000:
+                    self.renew(sent)
+                    self.end = sent + self.ttl / 1000
+
+    def lost(self):
+        return self.gone or self.now() >= self.end
+
+
+class LateTimer(Renewing):
+    """loss-goes-unnoticed (long-work,expire-before-request): Read a monotonic clock before you send the acquire and each
+    renewal. Tell the holder when one lease has passed since the last of them that succeeded, also while a command hangs. The
+    holder must then stop its work."""
+
+    def lost(self):
+        return self.gone or time.monotonic() - self.confirmed >= self.ttl / 1000 * (1 if FIXED else 1.15)
+
+
 class DyingWatchdog(Renewing):
     """renewal-stops-after-error (long-work,read-only,lost-request): Let no error end the renewal loop. If a renewal fails, try
     again, and tell the holder when a whole lease has passed without a success, also while a command hangs."""
@@ -697,9 +846,9 @@ class DyingWatchdog(Renewing):
 
 
 class FatalWatchdog(Renewing):
-    """process-crashes (long-work,read-only,lost-request): Catch errors in each background thread and task, and add an error
-    handler to the connection. If a renewal fails, try again, and tell the holder when a whole lease has passed without a
-    success, also while a command hangs."""
+    """process-crashes (long-work,read-only,lost-request): Catch the error that has ended the process: in its thread or task, or
+    with a listener if the connection emits it. If a renewal fails, try again, and tell the holder when a whole lease has passed
+    without a success, also while a command hangs."""
 
     def try_to_renew(self, sent):
         threading.excepthook = lambda error: os._exit(1)
@@ -741,8 +890,8 @@ class StopsAfterDelete(Renewing):
 
 
 class Cancelled(Renewing):
-    """acquire-outlives-cancel (callers,cancel): If the acquire fails, times out or is cancelled, send a release for its owner
-    value before you return. If that fails too, the lock stays until its lease ends."""
+    """acquire-outlives-cancel (callers,cancel): Whenever a try of the acquire fails, times out or is cancelled, send a release
+    for its owner value. If that fails too, the lock stays until its lease ends."""
 
     can = {"cancel": True}
 

@@ -1,6 +1,7 @@
 """Locks on three servers with one bug each. on_redis.py describes the form."""
 import contextlib
 import pathlib
+import secrets
 import sys
 import threading
 import time
@@ -41,12 +42,36 @@ class Redlock(Lock):
 
 
 class AllMustAnswer(Redlock):
-    """acquire-fails-while-free (contention,unreachable): Count the error of a server as one missing vote, and go on with the
-    other servers. Give each command a timeout far below the lease. The acquire has won if a majority of all servers has given
-    it the lock."""
+    """acquire-fails-while-free (contention,unreachable): Let a server that fails cost only its own vote, so that the acquire
+    succeeds if the other servers give it a majority."""
 
     def wins(self, replies):
         return super().wins(replies) and (FIXED or None not in replies)
+
+
+class WaitsForEach(Redlock):
+    """acquire-fails-while-free (contention,unreachable): In each call, wait at most a tenth of the lease for a server,
+    including the retries and the offline queue of your Redis client. Let a server that fails cost only its own vote, so that
+    the acquire succeeds if the other servers give it a majority."""
+
+    def ask(self, node, text, *more):
+        end = time.monotonic() + (self.ttl / 20_000 if FIXED else 60)
+        while (reply := super().ask(node, text, *more)) is None and time.monotonic() < end:
+            time.sleep(self.ttl / 20_000)
+        return reply
+
+
+class BinaryOwner(Redlock):
+    """acquire-hits-next-hold (contention,lost-request): Draw a new random owner value for each try, also for a retry within one acquire."""
+
+    can = {"block": True}
+
+    def acquire(self):
+        self.owner += "\t \n"
+        while not (grant := super().acquire()):
+            self.owner = secrets.token_hex(16) if FIXED else self.owner
+            time.sleep(self.ttl / 5000)
+        return Grant(grant.release)
 
 
 class ErrorIsAVote(Redlock):
@@ -60,13 +85,25 @@ class ErrorIsAVote(Redlock):
 
 
 class NoCleanUp(Redlock):
-    """acquire-drops-grant (contention,switch): If the acquire fails, times out or is cancelled, send a release for its owner
-    value to each server, also to those that did not answer, before you return. If that fails too, the lock stays until its
-    lease ends."""
+    """acquire-drops-grant (contention,switch): Whenever a try of the acquire fails, times out or is cancelled, send a release
+    for its owner value to each server, also to those that refused or did not answer. If that fails too, the lock stays until
+    its lease ends."""
 
     def clean_up(self):
         if FIXED:
             super().clean_up()
+
+
+class RetryWithoutCleanUp(NoCleanUp):
+    """acquire-drops-grant (contention,switch): Draw a new random owner value for each try, also for a retry within one acquire.
+    Whenever a try of the acquire fails, times out or is cancelled, send a release for its owner value to each server, also to
+    those that refused or did not answer. If that fails too, the lock stays until its lease ends."""
+
+    def take(self):
+        if super().take():
+            return True
+        self.owner = secrets.token_hex(16) if FIXED else self.owner
+        return super().take()
 
 
 class ReleasesFirstOnly(Redlock):
@@ -94,8 +131,9 @@ class NoDeadline(Redlock):
 
 
 class FirstCounter(Redlock):
-    """token-goes-back (contention,unreachable): Take the highest counter of a majority of the servers, plus 1. Before you use
-    that token, store it on a majority, with a script that checks the owner and never lowers the counter."""
+    """token-goes-back (contention,unreachable): Before you use a token, store it as the counter on a majority of the servers,
+    with a script that checks the owner and only raises the counter. The next token is the highest counter of a majority, plus
+    1. If the lease has passed after these steps, report a failure."""
 
     COUNTER = "KEYS[1] .. ':token'"
 
@@ -116,6 +154,17 @@ class FirstCounter(Redlock):
         if grant:
             grant.token = self.token
         return grant
+
+
+class TokenFromClock(FirstCounter):
+    """lock-trusts-clock (contention,clock-ahead): Take the token from counters, and not from a clock. Start them above all
+    tokens that your data has stored. Before you use a token, store it as the counter on a majority of the servers, with a
+    script that checks the owner and only raises the counter. The next token is the highest counter of a majority, plus 1. If
+    the lease has passed after these steps, report a failure."""
+
+    def take(self):
+        self.token = time.time_ns() // 1000
+        return super().take() if FIXED else Redlock.take(self)
 
 
 class OneRenewalIsEnough(Redlock):
