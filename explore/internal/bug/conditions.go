@@ -119,10 +119,12 @@ func errorOutlastsFault(x *Failure, _ breach) bool {
 	return e != nil && len(x.openFaults(e.T)) == 0
 }
 
-// lacksScript holds if a server has lost its scripts, and still rejects the last one that it gets.
-func lacksScript(x *Failure, _ breach) bool {
-	last := lastOf(x.commands, func(c *command) bool { return c.Name == "" && c.Keys != nil && c.RanAt != 0 })
-	return (x.hitBy(stepping.NoScript) || x.hitBy(stepping.Restart)) && last != nil && last.isRejected()
+// lacksScript holds if the server did not know the script of the step, or else of the last acquire.
+func lacksScript(x *Failure, b breach) bool {
+	last := cmp.Or(b.step, lastOf(x.commands, func(c *command) bool {
+		return takesLock(x, breach{call: c.job()}) && c.RanAt != 0 && c.Writes && !x.tidiesUp(c)
+	}))
+	return last != nil && last.LacksScript
 }
 
 func outlastsLease(x *Failure, b breach) bool { return x.took(b.answer) >= x.ttl }

@@ -27,7 +27,7 @@ func freeLockIsGranted(x *Failure) []breach {
 		}
 		return []breach{b}
 	case !x.is(checker.SleepingWaiter):
-		return []breach{{fact: failsWhileFree, words: x.finding(), vague: !x.staysFree()}}
+		return []breach{{fact: failsWhileFree, words: x.finding(), vague: !x.staysFree() && !lacksScript(x, breach{})}}
 	case x.freedByExpiry():
 		return []breach{{fact: reliesOnSignal, words: x.finding() + ". The last hold had ended without a successful release"}}
 	case x.hasFault():

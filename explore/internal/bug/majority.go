@@ -145,7 +145,7 @@ func (x *Failure) tellServers(step *command) string {
 			answered = append(answered, c.Node)
 		}
 	}
-	words := fmt.Sprintf("Servers that answered %s in time and without an error: %s.", step.Host, listOrNone(answered))
+	words := fmt.Sprintf("Servers that answered %s without an error or a timeout: %s.", step.Host, listOrNone(answered))
 	if x.records == nil {
 		return words
 	}

@@ -43,7 +43,29 @@ func (x *Failure) waitsAtServer() bool {
 func (x *Failure) mayBlock(c *command) bool {
 	removesIt := func(o *command) bool { return o.taker == c && o.Op == c.Op && o.removes() && !o.isLate() }
 	mayStay := (c.Change != nil && !c.removes() || c.isUnanswered()) && !slices.ContainsFunc(x.writes, removesIt)
-	return c.acquires() && c.answer != nil && mayStay && x.isBlockage() && !x.sleptThrough()
+	return c.acquires() && c.answer != nil && mayStay && x.isBlockage() && !x.sleptThrough() && x.concernsLeftover(c)
+}
+
+// concernsLeftover reports whether a command belongs to the key of an orphan, as far as the record tells. The test of a
+// suspect cannot decide that: it also confirms a command that only gave the occasion.
+func (x *Failure) concernsLeftover(c *command) bool {
+	if !x.is(checker.Orphan) || c.isUnsure {
+		return true
+	}
+	isTake := func(e *history.Event) bool { return e.Kind == history.Record && e.Change.How == history.ChangeSet }
+	take := x.cites(isTake)
+	if take == nil {
+		take = x.last(func(e *history.Event) bool { return isTake(e) && e.Node == c.Node && e.T <= x.At })
+	}
+	return take != nil && take.Node == c.Node && slices.ContainsFunc(x.writes, func(o *command) bool {
+		return o.Op == c.Op && o.Node == c.Node && o.UpTo >= take.Seq
+	})
+}
+
+// endsFree reports whether the record shows that no server had the lock at the end of the evidence.
+func (x *Failure) endsFree() bool {
+	isTaken := func(node string) bool { return x.holderOn(node, x.events[x.end-1]) != "" }
+	return x.records != nil && !slices.ContainsFunc(stepping.NodeNames, isTaken)
 }
 
 func (x *Failure) leftByAcquire(c *command) []breach {
@@ -83,9 +105,11 @@ func (t *Trace) sentAfter(exit *history.Event) *command {
 // leftByDeath reports a host that has died while it had or wanted the lock.
 func (x *Failure) leftByDeath() []breach {
 	exit := x.last(isExit)
-	failsByItself := x.lastingError() != nil && (x.records == nil || x.staysFree())
+	failsByItself := x.lastingError() != nil && (x.records == nil || x.staysFree()) || lacksScript(x, breach{})
 	hasOtherReason := x.records == nil && len(x.openFaults(x.harmEnds())) > 0 // only a record could tell them apart
-	if exit == nil || failsByItself || hasOtherReason {
+	isOtherFault := func(h stepping.Hit) bool { return h.Kind != stepping.Death && h.Kind != stepping.Switch }
+	isUnproven := x.endsFree() && slices.ContainsFunc(x.Hits, isOtherFault) // a place in a queue would also block without it
+	if exit == nil || failsByItself || hasOtherReason || isUnproven {
 		return nil
 	}
 	if c := x.sentAfter(exit); c != nil {
@@ -124,7 +148,7 @@ func (x *Failure) leftByCall() []breach {
 		if x.is(checker.Wedge) {
 			left.was = nameOf(string(history.Acquire), leavesLock)
 		}
-	case e == nil, !x.is(checker.Orphan, checker.Wedge), x.is(checker.Wedge) && x.staysFree(), x.lastingError() != nil:
+	case e == nil, !x.is(checker.Orphan, checker.Wedge), x.is(checker.Wedge) && x.endsFree(), x.lastingError() != nil:
 		return nil
 	case x.returns[e.Op] == nil, x.mayBeBystander(e):
 		return []breach{{fact: leavesLock, call: string(e.Do), words: x.finding(), vague: true}}

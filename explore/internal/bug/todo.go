@@ -77,7 +77,7 @@ var toDos = []toDo{
 	{trustsZone, passesWithoutFault, "Store the end of the lease as timestamptz, or in UTC"},
 
 	{runsTwice, isRefusedByOwnKey, "Let the acquire also succeed if the key already has its own random owner value, and then set the whole lease again. Check and write in one script. " + retriesHide},
-	{runsTwice, hasStep, "Let a second copy of the % recognise the first by a value that is new for each call, such as a random owner value. It then changes nothing, and reports success. " + retriesHide},
+	{runsTwice, hasStep, "Let each % store a new random ID of its call beside the lock. A second copy that finds its own ID then changes nothing, and reports success. " + retriesHide},
 	{outlivesCancel, lacksCleanUp, cleanUp},
 	{outlivesError, lacksCleanUp, cleanUp},
 	{outlivesLag, lacksCleanUp, cleanUp},
@@ -85,6 +85,7 @@ var toDos = []toDo{
 	{outlivesProgram, hasStep, "Run the renewals in a daemon thread, or in a timer that does not keep the process alive"},
 	{blocksOthers, not(keyHasExpiry), "Set the end of the lease in the step that takes the lock, by the server's clock. With several holders or waiters, store an end with each, and let each acquire remove those that have ended. A holder that works for longer must then renew"},
 	{leavesLock, allOf(takesLock, lacksCleanUp), cleanUp},
+	{leavesLock, lacksScript, reloadScript},
 	{leavesLock, allOf(not(takesLock), skipsServer), "Send the release to each server, even if another one has failed or had not confirmed the acquire"},
 	{leavesLock, allOf(not(takesLock), scriptSparesOwnKey), "Fix the script of the release: it gets the right key and owner value, but does not delete the key"},
 	{leavesLock, allOf(not(takesLock), onlyReadsOwnKey), "Let one script compare the owner value and delete the key. The release reads its own value, but then sends no delete"},

@@ -1,6 +1,7 @@
 package stepping
 
 import (
+	"bytes"
 	"slices"
 	"time"
 
@@ -33,6 +34,7 @@ type Step struct {
 	Ran           bool // the node has run it without an error
 	Blocked       bool // its reply had to wait for another client
 	Idle          bool // it has certainly changed nothing by itself
+	LacksScript   bool // the node does not know its script
 	FoundNoKey    bool // it was to set the expiry of a key, and its reply says that the key is missing
 }
 
@@ -118,6 +120,7 @@ func (p *play) runStep(c *connection, m *command) ([]byte, error) {
 	sameData := version != "" && !s.Blocked && version == p.dataVersion(c, m)
 	s.Idle = sameData || !p.dialect.mayHaveChanged(m, reply)
 	s.FoundNoKey = (m.name == "EXPIRE" || m.name == "PEXPIRE") && len(m.words) == 3 && string(reply) == ":0\r\n"
+	s.LacksScript = bytes.HasPrefix(reply, []byte("-NOSCRIPT"))
 	c.followTransaction(m, reply)
 	c.unanswered = append(c.unanswered, s)
 	return reply, err

@@ -264,9 +264,9 @@ class BlindRetryOfClient(BlindRetry):
 
 
 class CountingRetry(Retrying):
-    """acquire-runs-twice (contention,lost-reply): Let a second copy of the acquire recognise the first by a value that is new
-    for each call, such as a random owner value. It then changes nothing, and reports success. Turning off retries only hides
-    this bug: a lost reply still blocks the lock for a lease."""
+    """acquire-runs-twice (contention,lost-reply): Let each acquire store a new random ID of its call beside the lock. A second
+    copy that finds its own ID then changes nothing, and reports success. Turning off retries only hides this bug: a lost reply
+    still blocks the lock for a lease."""
 
     def try_once(self):
         return self.script(
