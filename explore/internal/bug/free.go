@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"lockchaos/checker"
 	"lockchaos/explore/internal/effect"
@@ -38,7 +39,9 @@ func freeLockIsGranted(x *Failure) []breach {
 
 // stoppedByMinority reports an acquire that has waited for an unreachable minority, or has failed because of it.
 func (x *Failure) stoppedByMinority() []breach {
-	if !onlyMinorityIsDown(x, breach{}) {
+	listens := func(c *command) bool { return c.Blocked || strings.HasSuffix(c.Name, "SUBSCRIBE") }
+	mayMissSignal := x.is(checker.SleepingWaiter) && slices.ContainsFunc(x.commands, listens)
+	if mayMissSignal || !onlyMinorityIsDown(x, breach{}) {
 		return nil
 	}
 	b := breach{fact: failsWhileFree, step: x.failedWhileFree(), was: nameOf(string(history.Acquire), dropsGrant)}

@@ -68,20 +68,20 @@ func (x *Failure) failedWhileFree() *command {
 	})
 }
 
-// slowestTry returns the acquire of a blockage whose first try has lasted longest. That try ends with the call, with the
-// blockage, or with a second write to one server.
+// slowestTry returns the longest first try of an acquire within a blockage. It ends with the call, or with a second
+// write to one server.
 func (x *Failure) slowestTry() (host string, took time.Duration) {
 	for _, call := range x.events {
-		if call.Kind != history.Call || call.Do != history.Acquire || call.T < x.At-x.limits.Slow {
+		if call.Kind != history.Call || call.Do != history.Acquire {
 			continue
 		}
-		end := x.harmEnds()
+		began, end := max(call.T, x.At), x.harmEnds()
 		if answer := x.returns[call.Op]; answer != nil {
 			end = min(end, answer.T)
 		}
 		asked := map[string]bool{}
 		for _, c := range x.writes {
-			if c.Op != call.Op {
+			if c.Op != call.Op || c.SentAt < began {
 				continue
 			}
 			if asked[c.Node] {
@@ -89,8 +89,8 @@ func (x *Failure) slowestTry() (host string, took time.Duration) {
 			}
 			asked[c.Node] = true
 		}
-		if end-call.T > took {
-			host, took = call.Host, end-call.T
+		if end-began > took {
+			host, took = call.Host, end-began
 		}
 	}
 	return host, took

@@ -10,7 +10,7 @@ database_specific:
   kind: bug
   condition: ioredis has no short `commandTimeout`
   evidence: replay
-  shows: [wait-relies-on-signal]
+  shows: [acquire-fails-while-free, wait-relies-on-signal]
   form: redlock
   search: true
   finding: false-lease
