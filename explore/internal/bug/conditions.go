@@ -141,6 +141,10 @@ func followsTake(x *Failure, b breach) bool {
 
 func givesToken(_ *Failure, b breach) bool { return b.answer.Token != 0 }
 
+func hasTokens(x *Failure, _ breach) bool {
+	return slices.ContainsFunc(x.holds, func(h *hold) bool { return h.grant.Token != 0 })
+}
+
 func ignoresReply(x *Failure, b breach) bool {
 	return x.changedNothing(b.answer.Op) || b.step != nil && b.step.FoundNoKey
 }

@@ -28,7 +28,7 @@ const (
 	setLease         = "Let the % set the lease that its caller asked for, and do not add the time that is left{. EX and EXPIRE take seconds, PX and PEXPIRE milliseconds|}"
 	cleanUp          = "Whenever a try of the acquire fails, times out or is cancelled, send a release for its owner value[ to each server, also to those that refused or did not answer]. If that fails too, the lock stays until its lease ends"
 	keepRenewing     = "Send a renewal every third of the lease, from each successful acquire until the last release of its holder. Count that pause from the last request, not from its reply"
-	tellAfterLease   = "If a renewal fails, try again, and tell the holder when a whole lease has passed without a success, also while a command hangs"
+	tellAfterLease   = "If a renewal ends with an error, try again. Tell the holder when the lock is gone, or one lease after you sent the last successful request, also while a command hangs"
 	reconnect        = "After an error, reset the state that the call has left in the client. Open a new connection{, however long the outage has lasted|}"
 	reloadScript     = "After the error NOSCRIPT, send the script again with EVAL"
 	keepAsking       = "Let a waiter sleep for at most a tenth of the lease, and then try again, even if no signal has come"
@@ -37,7 +37,7 @@ const (
 	tokenByCounter   = "Take the token from a counter on the server, and not from a clock. Increment it in the step that takes the lock, and start it above all tokens that your data has stored"
 	tokenByMajority  = "Before you use a token, store it as the counter on a majority of the servers, with a script that checks the owner and only raises the counter. The next token is the highest counter of a majority, plus 1. If the lease has passed after these steps, report a failure"
 	countersForClock = "Take the token from counters, and not from a clock. Start them above all tokens that your data has stored. " + tokenByMajority
-	missingVote      = "Let a server that fails cost only its own vote, so that the acquire succeeds if the other servers give it a majority"
+	acceptOwnKey     = "Let the acquire also succeed if the key already has its own random owner value, and then set the whole lease again. Check and write in one script"
 	catchError       = "Catch the error that has ended the process: in its thread or task, or with a listener if the connection emits it"
 	retriesHide      = "Turning off retries only hides this bug: a lost reply still blocks the lock for a lease"
 )
@@ -59,7 +59,7 @@ var toDos = []toDo{
 	{isShared, isTheFinding, drawOwner},
 
 	{floodsServer, isTheFinding, "Wait for each reply before the next try, pause between tries, and limit their number"},
-	{neverReturns, not(repliesStaySlow), "Give the whole call a deadline that also holds while a command hangs, and return an error when it ends"},
+	{neverReturns, not(repliesStaySlow), "Give the whole call a deadline that also holds while a command hangs, and return an error when it ends. If an acquire ends that way, send a release for its own random owner value"},
 	{endsEarly, isTheFinding, "Keep trying until the caller's wait is over, also after an error"},
 	{endsLate, isTheFinding, "Compute the deadline once at the call, and cut each pause and timeout to the time that is left"},
 	{raises, isTheFinding, "Run the % once without a fault, and fix the error that it raises"},
@@ -76,7 +76,8 @@ var toDos = []toDo{
 	{trustsClock, passesWithoutFault, "Let the server's clock end the lease: use {PX, or TIME in a script|clock_timestamp()}. In the client, use a monotonic clock"},
 	{trustsZone, passesWithoutFault, "Store the end of the lease as timestamptz, or in UTC"},
 
-	{runsTwice, isRefusedByOwnKey, "Let the acquire also succeed if the key already has its own random owner value, and then set the whole lease again. Check and write in one script. " + retriesHide},
+	{runsTwice, allOf(isRefusedByOwnKey, hasTokens), acceptOwnKey + ". If that script draws the token, let the second copy return the same token, without another increment. " + retriesHide},
+	{runsTwice, isRefusedByOwnKey, acceptOwnKey + ". " + retriesHide},
 	{runsTwice, hasStep, "Let each % store a new random ID of its call beside the lock. A second copy that finds its own ID then changes nothing, and reports success. " + retriesHide},
 	{outlivesCancel, lacksCleanUp, cleanUp},
 	{outlivesError, lacksCleanUp, cleanUp},
@@ -106,8 +107,8 @@ var toDos = []toDo{
 
 	{reliesOnSignal, isTheFinding, keepAsking},
 	{missesWakeUp, isTheFinding, keepAsking},
-	{failsWhileFree, allOf(onlyMinorityIsDown, hasSlowTry), "In each call, wait at most a tenth of the lease for a server, including the retries and the offline queue of your Redis client. " + missingVote},
-	{failsWhileFree, onlyMinorityIsDown, missingVote},
+	{failsWhileFree, allOf(onlyMinorityIsDown, hasSlowTry), "In each call, wait at most a tenth of the lease for a server, including the retries and the offline queue of your Redis client. Count a server that has not confirmed by then as one missing vote, and go on with the others"},
+	{failsWhileFree, onlyMinorityIsDown, "Let a server that fails cost only its own vote, so that the acquire succeeds if the other servers give it a majority"},
 	{failsWhileFree, lacksScript, reloadScript},
 	{failsWhileFree, errorOutlastsFault, reconnect},
 

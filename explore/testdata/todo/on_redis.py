@@ -231,7 +231,7 @@ class Flood(Retrying):
 
 class EndlessRetry(Plain):
     """call-never-returns (contention,lost-reply): Give the whole call a deadline that also holds while a command hangs, and
-    return an error when it ends."""
+    return an error when it ends. If an acquire ends that way, send a release for its own random owner value."""
 
     def release(self):
         with contextlib.suppress(OSError):
@@ -578,6 +578,20 @@ class ExpiringCounter(Fenced):
         return "" if FIXED else "redis.call('EXPIRE', KEYS[1] .. ':token', 30 * 86400)"
 
 
+class FencedRetry(Retrying, Fenced):
+    """acquire-runs-twice (contention,lost-reply): Let the acquire also succeed if the key already has its own random owner value, and then set the whole lease again. Check and write in one script. If that script draws the token, let the second copy return the same token, without another increment. Turning off retries only hides this bug: a lost reply still blocks the lock for a lease."""
+
+    def try_once(self):
+        if not FIXED:
+            return Fenced.take(self)
+        self.token = self.script(
+            IF_FREE_OR_OWN + "local step = 1 - redis.call('EXISTS', KEYS[1]) redis.call('SET', KEYS[1], ARGV[1], 'PX', ARGV[2]) "
+            "return redis.call('INCRBY', KEYS[1] .. ':token', step)")
+        return self.token
+
+    after_error = try_once
+
+
 class DeletedCounter(Fenced):
     """token-goes-back (contention,switch): Keep the counter of the tokens in a key of its own, which has no expiry and which no
     release deletes. A server that loses its data still resets it."""
@@ -835,8 +849,9 @@ class LateTimer(Renewing):
 
 
 class DyingWatchdog(Renewing):
-    """renewal-stops-after-error (long-work,read-only,lost-request): Let no error end the renewal loop. If a renewal fails, try
-    again, and tell the holder when a whole lease has passed without a success, also while a command hangs."""
+    """renewal-stops-after-error (long-work,read-only,lost-request): Let no error end the renewal loop. If a renewal ends with
+    an error, try again. Tell the holder when the lock is gone, or one lease after you sent the last successful request, also
+    while a command hangs."""
 
     def try_to_renew(self, sent):
         return super().try_to_renew(sent) if FIXED else self.renew(sent)
@@ -847,8 +862,8 @@ class DyingWatchdog(Renewing):
 
 class FatalWatchdog(Renewing):
     """process-crashes (long-work,read-only,lost-request): Catch the error that has ended the process: in its thread or task, or
-    with a listener if the connection emits it. If a renewal fails, try again, and tell the holder when a whole lease has passed
-    without a success, also while a command hangs."""
+    with a listener if the connection emits it. If a renewal ends with an error, try again. Tell the holder when the lock is
+    gone, or one lease after you sent the last successful request, also while a command hangs."""
 
     def try_to_renew(self, sent):
         threading.excepthook = lambda error: os._exit(1)

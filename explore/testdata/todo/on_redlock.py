@@ -51,8 +51,8 @@ class AllMustAnswer(Redlock):
 
 class WaitsForEach(Redlock):
     """acquire-fails-while-free (contention,unreachable): In each call, wait at most a tenth of the lease for a server,
-    including the retries and the offline queue of your Redis client. Let a server that fails cost only its own vote, so that
-    the acquire succeeds if the other servers give it a majority."""
+    including the retries and the offline queue of your Redis client. Count a server that has not confirmed by then as one
+    missing vote, and go on with the others."""
 
     def ask(self, node, text, *more):
         end = time.monotonic() + (self.ttl / 20_000 if FIXED else 60)
