@@ -158,18 +158,20 @@ func tokenIsATime(x *Failure, _ breach) bool {
 	return x.is(checker.TokenRegression) && min(x.parties[0].grant.Token, x.parties[1].grant.Token) >= tolerance.ClockToken
 }
 
-// drawsTokenApart holds if an acquire has incremented a counter with a command of its own, and a fault came into that call.
+// drawsTokenApart holds if the later holder had sent the increment of its token before the earlier one got the lock.
+// A waiter may have done so in an earlier try.
 func drawsTokenApart(x *Failure, _ breach) bool {
-	return slices.ContainsFunc(x.ran, func(c *command) bool {
-		isOfParty := slices.Contains(x.parties, x.holdOf(c.Op))
-		wasHit := slices.ContainsFunc(x.Hits, func(h stepping.Hit) bool { return h.Op == c.Op })
-		return isOfParty && wasHit && strings.Contains(c.Name, "INCR")
+	take := x.mainCommand(x.parties[1].grant.Op)
+	return take != nil && slices.ContainsFunc(x.ran, func(c *command) bool {
+		increments := strings.Contains(c.Shape, "INCR") && c.Shape != take.Shape
+		return increments && c.Sent < x.parties[0].grant.Seq && x.isSameCall(c, take)
 	})
 }
 
-// counterBeginsAnew holds if the later token is no greater than the first one of the schedule.
+// counterBeginsAnew holds if the later token is no greater than the first one of the schedule, and no race explains it.
 func counterBeginsAnew(x *Failure, _ breach) bool {
-	return x.parties[1].grant.Token <= x.holds[0].grant.Token
+	isRace := len(x.Hits) > 0 && x.parties[1].call.Seq < x.parties[0].grant.Seq
+	return x.parties[1].grant.Token <= x.holds[0].grant.Token && !isRace
 }
 
 // lastError quotes the last error that a client has returned or logged until the harm. It returns "" if there is none.

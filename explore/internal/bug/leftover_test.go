@@ -50,3 +50,38 @@ func TestServersAtALateRelease(t *testing.T) {
 	j.step("w1", "DEL lock", 10, 1201, -1).Call = history.Release
 	j.says(t, "Servers with the lock at that step: n1 for w2.")
 }
+
+func TestCleanUpInTheBackgroundCounts(t *testing.T) {
+	j := judge(t, `
+10-15 w1 acquire refused
+11 record n2 set w1 until=1011
+12 record n1 set w1 until=1012
+17 record n2 delete w1 owner=w1
+40-41 w2 acquire refused
+`)
+	j.finding = &checker.Finding{ID: checker.Orphan, At: 15 * time.Millisecond, Events: []int64{j.seqAt(15), j.seqAt(41)}}
+	j.step("w1", "take lock", 10, 11, 11).Node = "n2"
+	j.step("w1", "take lock", 10, 12, -1)
+	j.step("w1", "drop lock", 16, 17, 17).Node = "n2"
+	j.want(t, "acquire-outlives-error")
+}
+
+// A release in the background is overtaken by the next acquire. It does wrong only if that has the same owner value.
+func TestLateRemovalOfItsOwnKey(t *testing.T) {
+	for value, want := range map[string]whose{"second": nobodys, "first": sameOwner} {
+		j := judge(t, `
+10-12 w1 acquire ok
+11 record n1 set w1 until=1011 owner=first
+20-21 w1 release ok
+30-32 w1 acquire refused
+600 record n1 delete w1 owner=first
+`)
+		j.step("w1", "take lock first", 10, 11, 11)
+		j.step("w1", "drop lock first", 22, 600, 600)
+		j.step("w1", "take lock "+value, 30, 31, 31)
+		x := Read(&j.Result).Failure(j.finding)
+		if got := x.met(x.commands[1]); got.whose != want {
+			t.Errorf("with the value %s, the release has met %+v", value, got)
+		}
+	}
+}

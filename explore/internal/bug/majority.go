@@ -141,7 +141,7 @@ func (x *Failure) tellServers(step *command) string {
 	var answered, had []string
 	round := slices.DeleteFunc(x.roundOf(step), func(c *command) bool { return c.After > x.end })
 	for _, c := range round {
-		if c.Ran && c.Replied != 0 && c.Replied <= x.end && !c.isUnanswered() {
+		if x.gotReply(c) {
 			answered = append(answered, c.Node)
 		}
 	}
@@ -159,6 +159,14 @@ func (x *Failure) tellServers(step *command) string {
 		}
 	}
 	return words + " Servers with the lock " + when + ": " + listOrNone(had) + "."
+}
+
+// gotReply reports whether a command, or a copy that the client has sent in its place, got a good reply before the harm.
+func (x *Failure) gotReply(c *command) bool {
+	return slices.ContainsFunc(x.commands, func(o *command) bool {
+		isAnswered := o.Ran && o.Replied != 0 && o.Replied <= x.end && !o.isUnanswered()
+		return isAnswered && (o == c || c.isTwin(o) && sentBlindly(c, o))
+	})
 }
 
 // momentOf returns the event before a release, and the event after any other step. Copies to the other servers count

@@ -118,13 +118,15 @@ func (t *Trace) isCommonValue(value string) bool {
 	return len(clients) > 1
 }
 
-// removesOldValue reports whether a late release has removed just the hold that it was meant for. On several servers,
-// that key can stay beside the next hold.
+// removesOldValue reports whether a late release or clean-up has removed just the key that it was meant for: no other
+// acquire or later try has used that owner value.
 func (t *Trace) removesOldValue(c *command) bool {
+	later := t.commands[slices.Index(t.commands, c):]
 	usesItAgain := func(o *command) bool {
-		return o.acquires() && o.Sent >= c.Sent && o.namesOwner(c.Change.Owner) && o.Shape != c.Shape
+		takesWithIt := o.acquires() && o.namesOwner(c.Change.Owner) && o.Shape != c.Shape
+		return takesWithIt && (o.Op != c.taker.Op || slices.Contains(later, o))
 	}
-	return t.hasSeveralServers() && c.releases() && c.passes(c.Change.Owner) && !slices.ContainsFunc(t.commands, usesItAgain)
+	return !slices.Contains(later, c.taker) && c.passes(c.Change.Owner) && !slices.ContainsFunc(t.commands, usesItAgain)
 }
 
 // isOvertaken reports whether the client has called an acquire while a command was on its way.

@@ -41,9 +41,16 @@ func (x *Failure) waitsAtServer() bool {
 
 // mayBlock reports whether a command of an acquire that has returned may have taken the lock that keeps others out.
 func (x *Failure) mayBlock(c *command) bool {
-	removesIt := func(o *command) bool { return o.taker == c && o.Op == c.Op && o.removes() && !o.isLate() }
+	if !c.acquires() || c.answer == nil {
+		return false
+	}
+	removesIt := func(o *command) bool {
+		isInCall := o.Op == c.Op && !o.isLate()
+		isInBackground := o.Op == 0 && o.Client == c.Client && o.RanAt-c.answer.T <= x.limits.Slow
+		return o.taker == c && o.removes() && (isInCall || isInBackground)
+	}
 	mayStay := (c.Change != nil && !c.removes() || c.isUnanswered()) && !slices.ContainsFunc(x.writes, removesIt)
-	return c.acquires() && c.answer != nil && mayStay && x.isBlockage() && !x.sleptThrough() && x.concernsLeftover(c)
+	return mayStay && x.isBlockage() && !x.sleptThrough() && x.concernsLeftover(c)
 }
 
 // concernsLeftover reports whether a command belongs to the key of an orphan, as far as the record tells. The test of a

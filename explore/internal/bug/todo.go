@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"lockchaos/explore/internal/stepping"
+	"lockchaos/history"
 	"lockchaos/internal/lazy"
 )
 
@@ -73,7 +74,7 @@ var toDos = []toDo{
 	{trustsClock, allOf(tokenIsATime, onSeveralServers), countersForClock},
 	{trustsClock, tokenIsATime, tokenByCounter},
 	{trustsClock, serverEndsLease, "In the client, measure the lease and each pause with a monotonic clock, and not with the time of day"},
-	{trustsClock, passesWithoutFault, "Let the server's clock end the lease: use {PX, or TIME in a script|clock_timestamp()}. In the client, use a monotonic clock"},
+	{trustsClock, passesWithoutFault, "Let only the server's clock end the lease: use {PX, or TIME in a script|clock_timestamp()}. Compare no stored time with the clock of a client, and measure the client's own pauses with a monotonic clock"},
 	{trustsZone, passesWithoutFault, "Store the end of the lease as timestamptz, or in UTC"},
 
 	{runsTwice, allOf(isRefusedByOwnKey, hasTokens), acceptOwnKey + ". If that script draws the token, let the second copy return the same token, without another increment. " + retriesHide},
@@ -166,6 +167,9 @@ var firstSteps = []toDo{
 // toDo returns the advice for a breach, or "" if the trace does not show that the code needs one.
 func (x *Failure) toDo(b breach, id Identity) Advice {
 	b.call, _ = split(id.key())
+	if b.call == string(history.Extend) && b.step != nil && b.step.call == nil {
+		b.call = string(stepping.Renewal) // the lock may have no extend
+	}
 	applies := func(t toDo) bool { return t.fact == b.fact && !b.vague && t.shows(x, b) }
 	i := slices.IndexFunc(toDos, applies)
 	if i < 0 {
@@ -178,11 +182,11 @@ func (x *Failure) toDo(b breach, id Identity) Advice {
 	return chosen.advice(b.call, x.hasSeveralServers())
 }
 
-// AddsToDo reports whether the advice counts beside that of other schedules with the same cause. A lock can be late, or
-// fail, in several ways, and each schedule shows only one.
+// AddsToDo reports whether the advice counts beside that of other schedules with the same cause. These facts can have several
+// reasons in one lock, and each schedule shows only one.
 func (b Breach) AddsToDo() bool {
 	_, f := split(b.key())
-	return b.ToDo != "" && (f == comesTooLate || f == failsWhileFree)
+	return b.ToDo != "" && slices.Contains([]fact{comesTooLate, failsWhileFree, goesBack}, f)
 }
 
 // UsualAdvice is for the searches of older releases, which have saved no advice.

@@ -131,8 +131,8 @@ class DeleteByName(Lock):
 
 
 class ClientClock(Lock):
-    """lock-trusts-clock (contention,clock-ahead): Let the server's clock end the lease: use clock_timestamp(). In the client,
-    use a monotonic clock."""
+    """lock-trusts-clock (contention,clock-ahead): Let only the server's clock end the lease: use clock_timestamp(). Compare no
+    stored time with the clock of a client, and measure the client's own pauses with a monotonic clock."""
 
     def now(self):
         return super().now() if FIXED else f"to_timestamp({time.time()})"

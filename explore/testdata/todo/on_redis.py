@@ -404,8 +404,8 @@ class Semaphore(Plain):
 
 
 class ClientClock(Semaphore):
-    """lock-trusts-clock (contention,clock-ahead): Let the server's clock end the lease: use PX, or TIME in a script. In the
-    client, use a monotonic clock."""
+    """lock-trusts-clock (contention,clock-ahead): Let only the server's clock end the lease: use PX, or TIME in a script.
+    Compare no stored time with the clock of a client, and measure the client's own pauses with a monotonic clock."""
 
     def sweep(self):
         return super().sweep().replace(CLOCK, CLOCK if FIXED else f"local now = {round(time.time() * 1000)} ")
@@ -630,6 +630,18 @@ class TokenBefore(Fenced):
             return super().take()
         self.token = self.redis.call("INCR", self.key + ":token")
         return Lock.take(self)
+
+
+class ExpiringTokenBefore(TokenBefore):
+    """token-goes-back (lulls,contention,late-request): Give the counter of the tokens no expiry, and run PERSIST on the
+    counters that exist. A server that loses its data still resets it. Take the lock and increment the token in one script. If
+    another server gives the token, ask it only when you have the lock, and check after its reply that the lease has not
+    ended."""
+
+    def release(self):
+        if not FIXED:
+            self.redis.call("EXPIRE", self.key + ":token", 3600)
+        return super().release()
 
 
 class TokenFromClock(Fenced):
