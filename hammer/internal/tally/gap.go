@@ -113,7 +113,7 @@ func (c *counter) stuckWords(last Try) string {
 func (c *counter) onLastError() string {
 	for _, o := range slices.Backward(c.lock.Acquires) {
 		switch {
-		case o.Ret == nil:
+		case o.Ret == nil, o.Ret.Code == history.CodeNoAnswer: // that error is ours
 		case o.Result() == history.OK || o.Result() == history.Refused || o.Ret.Text == "":
 			return ""
 		case c.r.FailsOver() && isReadOnly(o.Ret.Text):
