@@ -1,6 +1,7 @@
 package bug
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -105,14 +106,23 @@ func (x *Failure) lateSuccess(h *hold, answer *history.Event) breach {
 	return breach{fact: comesTooLate, step: step, answer: answer, words: words}
 }
 
-// lateAfter returns the slow command of another kind that a call has sent after the one that took the lock, or nil.
+// lateAfter returns the command of another kind for which a call has waited after it had taken the lock in time, or nil.
 func (x *Failure) lateAfter(take *command) *command {
-	if take == nil || take.Change == nil || x.failedOrSlow(take) {
+	if take == nil || take.Change == nil || take.answer == nil || take.isUnanswered() {
 		return nil
 	}
-	return lastOf(x.commands[slices.Index(x.commands, take):], func(c *command) bool {
-		return c.Op == take.Op && c.Ran && c.Shape != take.Shape && x.failedOrSlow(c)
-	})
+	taken := x.events[take.Replied-1].T
+	leaseEnds := take.call.T + x.ttl
+	endsAfterTake := taken < leaseEnds && leaseEnds <= take.answer.T
+	if x.failedOrSlow(take) && !endsAfterTake {
+		return nil
+	}
+	later := x.commands[slices.Index(x.commands, take):]
+	isOther := func(c *command) bool { return c.Op == take.Op && c.Ran && c.Shape != take.Shape }
+	return cmp.Or(
+		lastOf(later, func(c *command) bool { return isOther(c) && x.failedOrSlow(c) }),
+		lastOf(later, func(c *command) bool { return isOther(c) && c.SentAt-taken > x.limits.Slow }), // after a reconnect
+	)
 }
 
 // emptyPromise returns the breach of a success that the servers do not back.

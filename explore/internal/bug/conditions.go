@@ -168,10 +168,9 @@ func drawsTokenApart(x *Failure, _ breach) bool {
 	})
 }
 
-// counterBeginsAnew holds if the later token is no greater than the first one of the schedule, and no race explains it.
+// counterBeginsAnew holds if the later token is no greater than the first one of the schedule, without a fault or a race.
 func counterBeginsAnew(x *Failure, _ breach) bool {
-	isRace := len(x.Hits) > 0 && x.parties[1].call.Seq < x.parties[0].grant.Seq
-	return x.parties[1].grant.Token <= x.holds[0].grant.Token && !isRace
+	return x.parties[1].grant.Token <= x.holds[0].grant.Token && len(x.Hits) == 0
 }
 
 // lastError quotes the last error that a client has returned or logged until the harm. It returns "" if there is none.

@@ -498,15 +498,18 @@ class LateSuccess(Plain):
 
 
 class SlowAfterTake(LateSuccess):
-    """success-comes-too-late (contention,expire-before-reply): Check the lease after the last command of the acquire. If it has
+    """success-comes-too-late (contention,expire-before-reply,unreachable): Check the lease after the last command of the acquire. If it has
     passed, release the lock and report a failure."""
 
     def acquire(self):
         end = time.monotonic() + self.ttl / 1000
         if not self.take() or time.monotonic() >= end:
             return self.clean_up()
-        with contextlib.suppress(OSError):
-            self.redis.call("INCR", self.key + ":uses")
+        for _ in range(20):
+            with contextlib.suppress(OSError):
+                self.redis.call("INCR", self.key + ":uses")
+                break
+            time.sleep(self.ttl / 10_000)
         if FIXED and time.monotonic() >= end:
             return self.clean_up()
         return Grant(lambda: bool(self.release()), owner=self.owner)
