@@ -72,7 +72,8 @@ func (x *Failure) failedWhileFree() *command {
 // write to one server.
 func (x *Failure) slowestTry() (host string, took time.Duration) {
 	for _, call := range x.events {
-		if call.Kind != history.Call || call.Do != history.Acquire {
+		hasDied := func(e *history.Event) bool { return isExit(e) && e.Host == call.Host }
+		if call.Kind != history.Call || call.Do != history.Acquire || x.last(hasDied) != nil {
 			continue
 		}
 		began, end := max(call.T, x.At), x.harmEnds()
