@@ -39,9 +39,11 @@ func (p *play) longestLull() time.Duration {
 	return 31 * day
 }
 
-// othersAreDone reports whether no other host still needs the lock.
+// othersAreDone reports whether no other host still needs the lock. The crowd of a semaphore gathers only after the lull.
 func (p *play) othersAreDone() bool {
-	return !slices.ContainsFunc(p.hosts, func(h *actor) bool { return !h.finished() && h.program[h.at] != lull })
+	return !slices.ContainsFunc(p.hosts, func(h *actor) bool {
+		return !h.finished() && h.program[h.at] != lull && !h.program[h.at].joinsCrowd()
+	})
 }
 
 func (p *play) awaitExpiry(h *actor) {
