@@ -118,10 +118,10 @@ func (x *Failure) lateAfter(take *command) *command {
 		return nil
 	}
 	later := x.commands[slices.Index(x.commands, take):]
-	isOther := func(c *command) bool { return c.Op == take.Op && c.Ran && c.Shape != take.Shape }
+	isOther := func(c *command) bool { return c.Op == take.Op && c.Shape != take.Shape }
 	return cmp.Or(
-		lastOf(later, func(c *command) bool { return isOther(c) && x.failedOrSlow(c) }),
-		lastOf(later, func(c *command) bool { return isOther(c) && c.SentAt-taken > x.limits.Slow }), // after a reconnect
+		lastOf(later, func(c *command) bool { return isOther(c) && c.Ran && x.failedOrSlow(c) }),
+		lastOf(later, func(c *command) bool { return isOther(c) && (!c.Ran || c.SentAt-taken > x.limits.Slow) }), // in an outage
 	)
 }
 
