@@ -73,7 +73,7 @@ func (d *detector) awaitedMinority(l *facts.Lock) {
 	}
 }
 
-// isUsedBetween reports whether a grant began before the event to, and was not released before the event from.
+// isUsedBetween reports whether a host may have held the lock between two events.
 func isUsedBetween(l *facts.Lock, from, to *history.Event) bool {
 	return slices.ContainsFunc(l.Grants, func(g *facts.Grant) bool {
 		wasReleased := g.Released() && g.Releases[len(g.Releases)-1].Ret.Seq < from.Seq

@@ -12,7 +12,7 @@ import (
 
 // This file has the conditions about owner values.
 
-// sharesValues holds if another client sends all the writes with which one has taken the lock, but for the time.
+// sharesValues holds if two clients take the lock with the same writes, apart from timestamps.
 // A script may draw a value of its own, so it counts only if the record shows that it does not.
 func sharesValues(x *Failure, _ breach) bool {
 	return slices.ContainsFunc(x.holds, func(h *hold) bool {
@@ -29,13 +29,13 @@ func sharesValues(x *Failure, _ breach) bool {
 	})
 }
 
-// timeOfDay matches the time since 1970, in seconds or a smaller unit, and the time in a date.
+// timeOfDay matches a Unix timestamp in any unit, or a time such as 12:30:59.
 var timeOfDay = lazy.Compile(`\b(1[7-9]|2\d)\d{8}(\d{3}){0,3}(\.\d+)?\b|\d\d:\d\d:\d\d(\.\d+)?`)
 
 // timeless removes the time from a text. It tells no two owners apart, because they can ask at the same moment.
 func timeless(text string) string { return timeOfDay.ReplaceAllString(text, "") }
 
-// reusesValue holds if another call has sent the command with which the call of the step has taken the lock.
+// reusesValue holds if two acquires send the same command to take the lock, and so the same owner value.
 func reusesValue(x *Failure, b breach) bool {
 	take := takeOf(b.step)
 	return slices.ContainsFunc(x.commands, func(o *command) bool { return o.repeats(take) && !x.isSameCall(o, take) })
