@@ -40,12 +40,10 @@ func TestAdviceSurvivesRandomFaults(t *testing.T) {
 	}
 	// A holder with a bare majority loses its lock to one clock jump. Stock redsync has too few of them to show that in an hour.
 	knownCauses := map[string]*plan.Kind{"redlock:hardened": tally.EarlyExpiry, recipe: tally.EarlyExpiry}
-	inManual("More holders have a bare majority, which one clock jump breaks")
 	for _, x := range []struct{ plain, advised, price string }{
 		{"single", "single:hardened", inManual("Each restart stops the work for one TTL")},
 		{"sentinel", "sentinel:hardened", inManual("The work stops while no replica answers")},
 		{"redlock", "redlock:hardened", inManual("The work stops if three servers restart within one TTL")},
-		{"redlock", recipe, ""},
 		{"redlock", "redlock:tries=1", ""},
 		{"redsync-single", "redsync-single:tries=1", ""},
 		{"single", "single:persistence=always", remedy.SyncEachWrite().Price},

@@ -27,8 +27,8 @@ type Options struct {
 	TimeoutFactor *float64 `json:"timeout_factor,omitempty" yaml:"timeout_factor,omitempty"`
 	// Lets redsync continue as soon as a majority of the nodes has replied.
 	FailFast bool `json:"fail_fast,omitempty" yaml:"fail_fast,omitempty"`
-	// Takes the lock with [our recipe for redsync](redsync.md): one try, and a further release in the background if a
-	// server gave no answer.
+	// Makes one try, and releases a failed try once more in the background. Do not copy this: with many workers, it
+	// stops all work when a server hangs.
 	CleanUp bool `json:"clean_up,omitempty" yaml:"clean_up,omitempty"`
 	// Lets redsync take the lock again if a renewal finds that the key is gone.
 	SetNXOnExtend bool `json:"set_nx_on_extend,omitempty" yaml:"set_nx_on_extend,omitempty"`

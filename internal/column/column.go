@@ -124,7 +124,7 @@ func parse(text string, s Settings) (*Column, error) {
 	} else if c.Variant == "" && c.CanHarden() {
 		c.Variant = Plain
 	}
-	c.addOptions(chosen)
+	c.addOptions()
 	return c, nil
 }
 
@@ -134,18 +134,13 @@ func (c *Column) nameLibrary(text string, chosen []string) {
 	c.Variant = cmp.Or(strings.Join(append(strings.Split(text, ":")[1:], chosen...), ":"), Plain)
 }
 
-// addOptions adds our token, and what a careful user of redsync sets, unless the column says otherwise.
-func (c *Column) addOptions(chosen []string) {
+// addOptions adds our token, unless the column says otherwise.
+func (c *Column) addOptions() {
 	c.OwnOptions = c.Lock.Options
 	o := &c.Lock.Options
 	if slices.Contains(c.System.Tokens, locks.TokenQuorum) {
 		o.Token = cmp.Or(o.Token, locks.TokenQuorum)
 		c.AddedToken = o.Token != locks.TokenNone
-	}
-	if c.System.Redsync && c.System.Nodes > 1 && !c.hasStockClient(chosen) { // by default, redsync waits for its slowest node
-		o.FailFast = o.FailFast || !names(chosen, "fail_fast")
-		o.ContextTimeout = o.ContextTimeout || !names(chosen, "context_timeout")
-		o.CleanUp = o.CleanUp || !names(chosen, "clean_up") && o.Tries <= 1
 	}
 	c.Options, c.Fenced = o.Map(), !c.External() && c.System.MintsWith(*o)
 }

@@ -377,12 +377,6 @@ func (c *Column) Safeguards() []string {
 	if c.triesOnce() { // a late release of an earlier try could remove the lock
 		all = append(all, "one try for each acquire (tries=1)")
 	}
-	if c.Options["fail_fast"] == true && c.Options["context_timeout"] == true {
-		all = append(all, "no wait for a hung server (fail_fast and context_timeout)")
-	}
-	if c.Options["clean_up"] == true {
-		all = append(all, "a further release after a failed try (clean_up)")
-	}
 	if wait, ok := c.Options["wait"]; ok {
 		all = append(all, fmt.Sprintf("WAIT %v", wait))
 	}

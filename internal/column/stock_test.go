@@ -8,7 +8,7 @@ import (
 )
 
 func TestOnlyPlainBuiltInLocksAreStock(t *testing.T) {
-	const ours = "everysec 0s map[clean_up:true context_timeout:true fail_fast:true token:quorum]"
+	const ours = "everysec 0s map[token:quorum]"
 	for text, want := range map[string]string{
 		"single":                    "none 0s map[]",
 		"sentinel":                  "none 1s map[]",

@@ -24,7 +24,7 @@ const fromFiles = "sentinel:config=redis.conf:config=sentinel.conf"
 func TestSettingsTaken(t *testing.T) {
 	writeConfs(t)
 	for text, says := range map[string][]string{
-		"redlock:hardened": {"appendonly yes", "tries=1 (redsync has 32)", "fail_fast=true"},
+		"redlock:hardened": {"appendonly yes", "tries=1 (redsync has 32)"},
 		"redlock:stock":    {"ran with: appendonly no, maxmemory 0, our token in the runs with a fence (token=quorum)."},
 		"sentinel:stock":   {"min-replicas-to-write 0, down-after-milliseconds 30000"},
 		fromFiles: {

@@ -1,4 +1,4 @@
-// Package recipe is the code that docs/redsync.md shows. The option clean_up runs it, so the tests measure this very code.
+// Package recipe is the code of the option clean_up.
 package recipe
 
 import (

@@ -4,8 +4,6 @@ import (
 	"context"
 	"crypto/rand"
 	mathrand "math/rand/v2"
-	"os"
-	"strings"
 	"testing"
 	"time"
 
@@ -36,20 +34,6 @@ func lock(ctx context.Context, rs *redsync.Redsync, name string) (*redsync.Mutex
 		case <-time.After(50*time.Millisecond + mathrand.N(100*time.Millisecond)):
 		case <-ctx.Done():
 			return nil, err
-		}
-	}
-}
-
-// The manual ends here.
-
-func TestTheManualShowsThisCode(t *testing.T) {
-	manual, _ := os.ReadFile("../../../docs/redsync.md")
-	for _, file := range []string{"recipe.go", "recipe_test.go"} {
-		source, err := os.ReadFile(file)
-		_, code, _ := strings.Cut(string(source), "\n)\n\n")
-		code, _, _ = strings.Cut(code, "\n// The manual ends")
-		if code == "" || !strings.Contains(string(manual), code) {
-			t.Errorf("redsync.md lacks the code of %s (%v):\n%s", file, err, code)
 		}
 	}
 }
