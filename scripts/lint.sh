@@ -4,7 +4,7 @@ set -euo pipefail
 cd "$(dirname "$0")/.."
 
 baseline=41394114
-releases=("$baseline" 37bea4d4 d22906e1 210ee345 35e96a05 9c4753b8 02f24b42)
+releases=("$baseline" 37bea4d4 d22906e1 210ee345 35e96a05 9c4753b8 02f24b42 bbae69f9)
 apidiff=golang.org/x/exp/cmd/apidiff@v0.0.0-20261121134650-e1094eeca1b5
 export CGO_ENABLED=0 GOGC=400
 # Each JVM lives for seconds, so its optimizing compiler only costs time.

@@ -81,3 +81,20 @@ func TestACorrectedHammerRaisesNoAlarm(t *testing.T) {
 		r.chaos(0, "the history is identical", "replay", r.glob("hammer-sessions/*/*/*/t1")[0])
 	})
 }
+
+// The hardened Redlock of bbae69f9 has the option clean_up, and its Sentinels follow the first model of the simulation.
+func TestReleasedRandomAndHardenedHammersReplay(t *testing.T) {
+	testtier.In(t, testtier.CI)
+	eachArchive(t, []string{"hammers/bbae69f9.tar.gz"}, nil, func(r released) {
+		r.printsEachFormat("hammer-random")
+		r.printsEachFormat("hammer-hardened")
+		for _, pattern := range []string{"hammer-random/*/*/*/t*", "hammer-hardened/*/*/*/t*", "failures/s*.zip"} {
+			for _, path := range r.glob(pattern) {
+				r.chaos(0, "the history is identical", "replay", path)
+			}
+		}
+		r.chaos(0, "", "hammer", "--on", "sim", "--faults", "random", "--guard", "none", "--for", "3m", "--work", "200ms", "--workers", "3",
+			"--locks", "single,sentinel,redlock,sentinel:hardened,redlock:hardened", "--results", "today")
+		r.chaos(0, "", "compare", "hammer-random/latest", "today/latest", "--fail-on", "new")
+	})
+}
