@@ -124,7 +124,10 @@ func (c *Call) bareHolders(batch runner.Batch, l *lock, like suspect) (all []sta
 		return nil, err
 	}
 	for seed := int64(1); seed <= seeds; seed++ {
-		if j.simulate(batch, seed); j.counts.BareAt != nil {
+		if err := j.simulate(batch, seed); err != nil {
+			return nil, err
+		}
+		if j.counts.BareAt != nil {
 			all = append(all, start{slices.Max(j.counts.BareAt), seed})
 		}
 	}
@@ -176,7 +179,9 @@ func trySeeds(ctx context.Context, batch runner.Batch, attempts []attempt, left 
 		if a.seed != 0 {
 			attempts = attempts[1:]
 		}
-		if !a.shows(batch, e.Kind) {
+		if isShown, err := a.shows(batch, e.Kind); err != nil {
+			return false, err
+		} else if !isShown {
 			continue
 		}
 		if isFound, err := a.save(context.WithoutCancel(ctx), batch, e); isFound || err != nil {
@@ -187,18 +192,18 @@ func trySeeds(ctx context.Context, batch runner.Batch, attempts []attempt, left 
 }
 
 // shows runs only the start of an attempt.
-func (a attempt) shows(batch runner.Batch, kind string) bool {
+func (a attempt) shows(batch runner.Batch, kind string) (bool, error) {
 	short := *a.scenario
 	short.Deadline = locks.Duration(a.enough)
 	a.scenario = &short
-	a.simulate(batch, batch.Seed)
-	return a.counts.EvidenceOf(kind) != nil
+	err := a.simulate(batch, batch.Seed)
+	return err == nil && a.counts.EvidenceOf(kind) != nil, err
 }
 
 // save runs the whole attempt. If it has the incident, it becomes the evidence.
 func (a attempt) save(ctx context.Context, batch runner.Batch, e *tally.Evidence) (isFound bool, err error) {
-	if a.simulate(batch, batch.Seed); a.counts.EvidenceOf(e.Kind) == nil {
-		return false, nil
+	if err := a.simulate(batch, batch.Seed); err != nil || a.counts.EvidenceOf(e.Kind) == nil {
+		return false, err
 	}
 	*e = *a.counts.EvidenceOf(e.Kind)
 	e.Fewest = &a.faults

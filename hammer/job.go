@@ -11,6 +11,7 @@ import (
 	"lockchaos/hammer/internal/plan"
 	"lockchaos/hammer/internal/tally"
 	"lockchaos/history"
+	"lockchaos/internal/standstill"
 	"lockchaos/locks"
 	"lockchaos/results"
 	"lockchaos/runner"
@@ -108,7 +109,7 @@ func runAndCheck(ctx context.Context, batch runner.Batch, jobs []*job) error {
 	}
 	runs, err := batch.RunRound(running, r)
 	cutShort := ctx.Err() != nil
-	if errors.Is(err, runner.ErrCommand) || cutShort && isSimulated && len(runs) < len(jobs) {
+	if errors.Is(err, runner.ErrCommand) || errors.Is(err, standstill.Err) || cutShort && isSimulated && len(runs) < len(jobs) {
 		return err // a part of a simulated round would favour the first locks
 	}
 	for _, j := range jobs {

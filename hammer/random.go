@@ -3,6 +3,7 @@ package hammer
 import (
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"runtime"
 	"slices"
@@ -13,6 +14,7 @@ import (
 	"lockchaos/history"
 	"lockchaos/internal/concurrent"
 	"lockchaos/internal/input"
+	"lockchaos/internal/standstill"
 	"lockchaos/internal/vclock"
 	"lockchaos/runner"
 	"lockchaos/scenario"
@@ -131,23 +133,19 @@ func (c *Call) simulateRandom(ctx context.Context, batch runner.Batch, meter *me
 		for number := c.played + 1; number <= last; number++ {
 			jobs = append(jobs, c.randomJobs(number)...)
 		}
-		err := onAllProcessors(ctx, jobs, func(j *job) error {
+		broken := onAllProcessors(ctx, jobs, func(j *job) error {
 			if err := c.assignQuickly(j, "hammer", j.round.number); err != nil {
 				return err
 			}
-			j.simulate(batch, batch.Seed+int64(j.round.number)-1)
-			return nil
+			return j.simulate(batch, batch.Seed+int64(j.round.number)-1)
 		})
-		if err != nil {
-			return err
-		}
-		// The rounds that Ctrl-C has cut would favour the first locks.
+		// The rounds that Ctrl-C or an error has cut would favour the first locks.
 		if i := slices.IndexFunc(jobs, func(j *job) bool { return j.counts == nil }); i >= 0 {
 			last = jobs[i].round.number - 1
 			jobs = slices.DeleteFunc(jobs, func(j *job) bool { return j.round.number > last })
 		}
 		c.played, c.result.Rounds = last, last
-		if err := errors.Join(c.keepSimulated(context.WithoutCancel(ctx), batch, jobs), c.saveCounts(batch.Dir)); err != nil || ctx.Err() != nil {
+		if err := errors.Join(broken, c.keepSimulated(context.WithoutCancel(ctx), batch, jobs), c.saveCounts(batch.Dir)); err != nil || ctx.Err() != nil {
 			return err
 		}
 		meter.follow(c.result, "", nil)
@@ -188,21 +186,25 @@ func (j *job) repeatOnDisk(ctx context.Context, batch runner.Batch) (err error) 
 	return errors.Join(runAndCheck(ctx, batch, []*job{j}), j.savePage(batch.Dir))
 }
 
-// simulate runs a job in memory, and sets its counts. With the same seed, repeatOnDisk records the same history.
-func (j *job) simulate(batch runner.Batch, seed int64) {
+// simulate runs a job in memory, and sets its counts. With the same seed, repeatOnDisk records the same history. It
+// returns only an error that ends the call.
+func (j *job) simulate(batch runner.Batch, seed int64) error {
 	h := new(history.History)
 	run := runner.Run{Name: j.key.String(), World: batch.WorldName, Scenario: j.scenario, Guard: j.key.Guard, Seed: seed, Keep: h}
-	var err error
-	batch.Around(func() { err = run.Thin().Do(context.Background(), batch.World, io.Discard) })
+	err := run.Thin().DoIn(batch.Around, batch.World, io.Discard)
+	if errors.Is(err, standstill.Err) {
+		return fmt.Errorf("%s, round %d of --seed %d: %w", j.row.Lock, j.round.number, batch.Seed, errors.Unwrap(err))
+	}
 	if err == nil {
 		j.counts, err = tally.Count(j.toCount(h, nil))
 	}
 	if err != nil {
 		j.counts = &tally.Counts{Error: &tally.Problem{Words: err.Error(), Run: j.path()}}
 	}
+	return nil
 }
 
-// onAllProcessors begins with the first items, and begins no further one after the end of ctx.
+// onAllProcessors begins with the first items, and begins no further one after an error, or after the end of ctx.
 func onAllProcessors[T any](ctx context.Context, items []T, do func(T) error) error {
 	const mostProcessors = 4 // each keeps a history in memory
 	next := make(chan T, len(items))
@@ -210,12 +212,15 @@ func onAllProcessors[T any](ctx context.Context, items []T, do func(T) error) er
 		next <- item
 	}
 	close(next)
+	ctx, stop := context.WithCancel(ctx)
+	defer stop()
 	return concurrent.Each(make([]struct{}, min(runtime.GOMAXPROCS(0), mostProcessors)), func(struct{}) error {
 		for item := range next {
 			if ctx.Err() != nil {
 				break
 			}
 			if err := do(item); err != nil {
+				stop()
 				return err
 			}
 		}

@@ -72,11 +72,10 @@ func runAlone(t *testing.T, b runner.Batch, system, key string) (*facts.Run, err
 	}
 	s.Lock.Key = key
 	run := runner.Run{Name: system, World: b.WorldName, Scenario: s, Guard: workload.None, Seed: 1, Logs: t.TempDir(), Keep: new(history.History)}
-	do := func() { err = run.Do(context.Background(), b.World, io.Discard) }
 	if b.WorldName == scenario.Simulation {
-		bubble(t)(do)
+		err = run.DoIn(bubble(t), b.World, io.Discard)
 	} else {
-		do()
+		err = run.Do(context.Background(), b.World, io.Discard)
 	}
 	if err != nil {
 		return nil, err

@@ -18,6 +18,7 @@ package locktest
 import (
 	"bytes"
 	"context"
+	"errors"
 	"flag"
 	"fmt"
 	"os"
@@ -34,6 +35,7 @@ import (
 	"lockchaos/cluster/local"
 	"lockchaos/cluster/sim/vtime"
 	"lockchaos/host"
+	"lockchaos/internal/standstill"
 	"lockchaos/locks"
 	"lockchaos/report"
 	"lockchaos/report/page"
@@ -144,7 +146,11 @@ func RunNodes(t *testing.T, s Service, open OpenNodes) {
 		if err != nil || one.Lock.Watchdog && !extends || !one.RunsOn(b.WorldName) {
 			continue
 		}
-		t.Run(path.Base(one.Name), func(t *testing.T) { runSchedule(t, b, with, 1) })
+		var broken error
+		t.Run(path.Base(one.Name), func(t *testing.T) { broken = runSchedule(t, b, with, 1) })
+		if errors.Is(broken, standstill.Err) { // each further one would take many seconds
+			t.FailNow()
+		}
 	}
 	if *onServers { // on real servers, a seed does not repeat a run
 		return
@@ -161,7 +167,7 @@ func RunNodes(t *testing.T, s Service, open OpenNodes) {
 			}
 			i := slices.IndexFunc(got.Findings, func(f runner.SeedFinding) bool { return f.Library })
 			if i >= 0 {
-				runSchedule(t, b, random, seed)
+				_ = runSchedule(t, b, random, seed)
 				shrink(t, random, seed, got.Findings[i].Kind)
 			}
 		}
@@ -257,7 +263,11 @@ expect: {none: {outcome: any, other_lock: true}}
 func bubble(t *testing.T) func(func()) {
 	return func(f func()) {
 		defer func() {
-			if r := recover(); r != nil && !strings.Contains(fmt.Sprint(r), "main bubble goroutine has exited") {
+			r := recover()
+			if err, isError := r.(error); isError && errors.Is(err, standstill.Err) {
+				panic(fmt.Errorf("%w. Change that place in your lock, or test it on real servers with -locktest.servers", err))
+			}
+			if r != nil && !strings.Contains(fmt.Sprint(r), "main bubble goroutine has exited") {
 				panic(r)
 			}
 		}()
@@ -278,8 +288,8 @@ func resultsFolder(test string) string {
 const maxFindings = 3
 
 // runSchedule runs one schedule. If the lock does not behave like a correct lock, the test fails,
-// and the run is kept with its timeline.
-func runSchedule(t *testing.T, b runner.Batch, s *scenario.Scenario, seed int64) {
+// and the run is kept with its timeline. An error of the run also fails the test.
+func runSchedule(t *testing.T, b runner.Batch, s *scenario.Scenario, seed int64) error {
 	t.Helper()
 	root := resultsFolder(strings.ReplaceAll(t.Name(), "/", "-"))
 	b.Scenarios, b.Seed, b.Root = []*scenario.Scenario{s}, seed, root
@@ -288,7 +298,8 @@ func runSchedule(t *testing.T, b runner.Batch, s *scenario.Scenario, seed int64)
 	}
 	dir, all, err := b.Run(t.Context())
 	if err != nil {
-		t.Fatal(err)
+		t.Error(err)
+		return err
 	}
 	for _, a := range all {
 		if a.AsExpected {
@@ -312,6 +323,7 @@ func runSchedule(t *testing.T, b runner.Batch, s *scenario.Scenario, seed int64)
 		_ = os.RemoveAll(dir)
 		_ = os.Remove(root) // fails if the directory has the results of other failures
 	}
+	return nil
 }
 
 // maxShrinks is the maximum number of runs that look for a smaller schedule.

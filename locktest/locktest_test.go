@@ -253,3 +253,38 @@ func TestTwoLocks(t *testing.T) {
 		}
 	}
 }
+
+// stopsClock holds a mutex during its call, and needs it from a second goroutine.
+type stopsClock struct {
+	locktest.Lock
+	mu sync.Mutex
+}
+
+func (g *stopsClock) Acquire(ctx context.Context) error {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	go func() {
+		g.mu.Lock()
+		defer g.mu.Unlock()
+	}()
+	return g.Lock.Acquire(ctx)
+}
+
+func TestALockThatStopsTheClockFails(t *testing.T) {
+	testtier.In(t, testtier.CI)
+	if os.Getenv(wrong) != "" {
+		locktest.Run(t, locktest.Redis(1), func(c *redis.Client, key string, ttl time.Duration) locktest.Lock {
+			return &stopsClock{Lock: newMutex(goredis.NewPool(c), key, ttl)}
+		})
+		return
+	}
+	t.Parallel()
+	cmd := exec.CommandContext(t.Context(), os.Args[0], "-test.run", "^"+t.Name()+"$")
+	cmd.Env = append(os.Environ(), wrong+"=1", "TMPDIR="+t.TempDir())
+	out, err := cmd.CombinedOutput()
+	for _, want := range []string{"--- FAIL", "stands still", "(*stopsClock).Acquire", "sync.Mutex.Lock", "-locktest.servers"} {
+		if err == nil || !strings.Contains(string(out), want) {
+			t.Errorf("%v, and the output lacks %q:\n%s", err, want, out)
+		}
+	}
+}

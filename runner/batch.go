@@ -18,6 +18,7 @@ import (
 
 	"lockchaos/history"
 	"lockchaos/internal/program"
+	"lockchaos/internal/standstill"
 	"lockchaos/locks"
 	"lockchaos/results"
 	"lockchaos/scenario"
@@ -220,7 +221,7 @@ func (b Batch) play(ctx context.Context, batch string, p plannedRun) (judge func
 		return func() *results.Assessment { return b.failed(p, err) }
 	}
 	broken := b.record(ctx, dir, p)
-	if errors.Is(broken, ErrCommand) && b.allUse(p.scenario.Lock.Command) {
+	if errors.Is(broken, standstill.Err) || errors.Is(broken, ErrCommand) && b.allUse(p.scenario.Lock.Command) {
 		b.stop(broken)
 	}
 	ended := time.Now()
@@ -332,8 +333,7 @@ func (b Batch) record(ctx context.Context, dir string, p plannedRun) (err error)
 		r.up, r.ready = b.up, b.ready
 		return r.Do(ctx, b.World, f)
 	}
-	b.Around(func() { err = r.Do(context.Background(), b.World, untilDone{ctx, f}) })
-	return err
+	return r.DoIn(b.Around, b.World, untilDone{ctx, f})
 }
 
 // untilDone is a writer that fails after its context has ended. Code in virtual time cannot watch a

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"lockchaos/checker"
+	"lockchaos/internal/standstill"
 	"lockchaos/scenario"
 )
 
@@ -31,7 +32,8 @@ type Shrinker struct {
 	// far.
 	Tried func(runs int, best *scenario.Scenario)
 
-	ctx context.Context
+	ctx  context.Context
+	stop context.CancelCauseFunc
 	// firstKinds has the safety findings of the first run. A schedule with other safety findings fails
 	// for another reason, even if the damage is the same.
 	firstKinds        map[string]bool
@@ -66,6 +68,8 @@ var ErrNotReproduced = errors.New("the run does not have this finding")
 // Shrink searches until it finds nothing smaller, the budget is spent, or ctx ends. If ctx ended, it
 // returns the cause. Found returns the result.
 func (k *Shrinker) Shrink(ctx context.Context, s *scenario.Scenario) error {
+	ctx, k.stop = context.WithCancelCause(ctx)
+	defer k.stop(nil)
 	k.ctx, k.seed, k.allowInconclusive, k.failed = ctx, k.Seed, true, map[[sha256.Size]byte]bool{}
 	first, err := k.renamed(s)
 	if err != nil {
@@ -163,6 +167,9 @@ func (k *Shrinker) reproducesWith(s *scenario.Scenario, seed int64) bool {
 		return false
 	}
 	k.last = runSeed(k.Bubble, k.World, s, k.Guard, seed)
+	if standstill.In(k.last.Error) {
+		k.stop(errors.New(k.last.Error))
+	}
 	k.mu.Lock()
 	k.runs++
 	k.mu.Unlock()

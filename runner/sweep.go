@@ -1,7 +1,6 @@
 package runner
 
 import (
-	"context"
 	"crypto/sha256"
 	"encoding/hex"
 	"fmt"
@@ -10,6 +9,7 @@ import (
 
 	"lockchaos/checker"
 	"lockchaos/history"
+	"lockchaos/internal/standstill"
 	"lockchaos/scenario"
 )
 
@@ -53,6 +53,9 @@ type SeedFinding struct {
 // result is not safe or has findings, it runs the seed again and compares the hashes.
 func RunSeed(bubble func(func()), w World, s *scenario.Scenario, guard string, seed int64) Seed {
 	out := runSeed(bubble, w, s, guard, seed)
+	if standstill.In(out.Error) {
+		return out
+	}
 	if out.Outcome != checker.Safe || len(out.Findings) > 0 {
 		drawn, err := s.Drawn(seed)
 		if err != nil { // the first run had the same error
@@ -75,8 +78,7 @@ func (r Run) Thin() Run {
 // hash does the run in a bubble with the thin client, and returns the hash of its history.
 func (r Run) hash(bubble func(func()), w World) (string, error) {
 	hash := sha256.New()
-	var err error
-	bubble(func() { err = r.Thin().Do(context.Background(), w, hash) })
+	err := r.Thin().DoIn(bubble, w, hash)
 	return hex.EncodeToString(hash.Sum(nil)), err
 }
 

@@ -147,9 +147,8 @@ func (r *replayFlags) simulated(ctx context.Context, saved *replay.Saved) error 
 		return supervise(ctx, append(args, "--", saved.Dir), os.Stdout)
 	}
 	simulate(ctx, func(bubble func(func())) int {
-		return exit.Finish(r.Again(saved, func(run runner.Run, w io.Writer) (err error) {
-			bubble(func() { err = run.Do(context.Background(), runner.Simulated, w) })
-			return err
+		return exit.Finish(r.Again(saved, func(run runner.Run, w io.Writer) error {
+			return run.DoIn(bubble, runner.Simulated, w)
 		}))
 	})
 	return nil

@@ -14,6 +14,7 @@ import (
 	"lockchaos/cmd/chaos/internal/call"
 	"lockchaos/cmd/chaos/internal/exit"
 	"lockchaos/cmd/chaos/internal/show"
+	"lockchaos/internal/standstill"
 	"lockchaos/internal/worker"
 	"lockchaos/report"
 	"lockchaos/results"
@@ -49,8 +50,12 @@ func (f runFlags) sweepPart(list []*scenario.Scenario, seeds results.SeedRange, 
 			seed := seeds.First + n
 			for _, s := range list {
 				for _, g := range f.guardsOf(s) {
-					if err := errors.Join(enc.Encode(runner.RunSeed(bubble, runner.Simulated, s, g, seed)), w.Flush()); err != nil {
+					done := runner.RunSeed(bubble, runner.Simulated, s, g, seed)
+					if err := errors.Join(enc.Encode(done), w.Flush()); err != nil {
 						return exit.Finish(exit.Harness(err)) // the parent process no longer reads the output
+					}
+					if standstill.In(done.Error) { // each further one would take many seconds
+						return exit.Finish(exit.Harness(errors.New(done.Error)))
 					}
 				}
 			}

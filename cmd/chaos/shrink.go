@@ -17,6 +17,7 @@ import (
 	"lockchaos/cmd/chaos/internal/replay"
 	"lockchaos/cmd/chaos/internal/show"
 	"lockchaos/internal/program"
+	"lockchaos/internal/standstill"
 	"lockchaos/report"
 	"lockchaos/report/clean"
 	"lockchaos/results"
@@ -108,6 +109,8 @@ func (s *shrinking) printResult(f runner.Shrunk, err error) error {
 	switch {
 	case errors.Is(err, exit.ErrInterrupted):
 		err = fmt.Errorf("%w after %d runs", err, f.Runs)
+	case err != nil && standstill.In(err.Error()):
+		err = exit.Harness(err)
 	case err != nil:
 		return exit.Usage(err)
 	}

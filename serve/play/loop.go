@@ -6,7 +6,6 @@
 package play
 
 import (
-	"context"
 	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
@@ -71,7 +70,7 @@ func Simulate(t Task, bubble func(func())) Answer {
 	}
 	h, hash := &history.History{Events: make([]history.Event, 0, eventCapacity)}, sha256.New()
 	r := runner.Run{Name: s.Name, World: scenario.Simulation, Scenario: s, Guard: t.Guard, Seed: t.Seed, Keep: h}
-	bubble(func() { err = r.Do(context.Background(), runner.Simulated, hash) })
+	err = r.DoIn(bubble, runner.Simulated, hash)
 	a := Answer{Hash: hex.EncodeToString(hash.Sum(nil))}
 	if err == nil {
 		a.Verdict, a.Timeline, err = timeline.Examine(h)

@@ -6,6 +6,8 @@ import (
 	"os"
 	"testing"
 	"testing/synctest"
+
+	"lockchaos/internal/standstill"
 )
 
 // Main lets an ordinary program use bubbles of virtual time. It calls f with a function that runs
@@ -27,7 +29,7 @@ func Main(f func(bubble func(func())) (exitCode int)) {
 }
 
 // Bubble runs g in a bubble of virtual time. The bubble ends when everything that g started has
-// ended.
+// ended. If its clock stands still, Bubble panics within a minute, with an error that says why.
 func Bubble(t *testing.T, g func()) {
-	synctest.Test(t, func(*testing.T) { g() })
+	standstill.Watch(func(f func()) { synctest.Test(t, func(*testing.T) { f() }) }, g)
 }

@@ -8,6 +8,7 @@ import (
 	"lockchaos/checker"
 	"lockchaos/explore/internal/search"
 	"lockchaos/explore/internal/stepping"
+	"lockchaos/internal/standstill"
 	"lockchaos/scenario"
 )
 
@@ -22,11 +23,14 @@ type Runner struct {
 func (r Runner) Run(_ context.Context, job search.Job) (*search.Outcome, error) {
 	var result *stepping.Result
 	err := errors.New("the simulation did not finish")
-	r.Bubble(func() {
+	run := func() {
 		s := newStage(r.Subject)
 		defer s.Close()
 		result, err = stepping.NewLane(r.Subject, s).Run(context.Background(), job.Job)
-	})
+	}
+	if still := standstill.Catch(func() { r.Bubble(run) }); still != nil {
+		return nil, still
+	}
 	if err != nil {
 		return nil, err
 	}

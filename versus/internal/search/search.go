@@ -1,7 +1,6 @@
 package search
 
 import (
-	"context"
 	"fmt"
 	"io"
 	"iter"
@@ -145,8 +144,7 @@ func (d *draft) simulate(bubble func(func()), seed int64) (o outcome, err error)
 	defer histories.Put(h)
 	*h = history.History{Events: h.Events[:0]}
 	r := runner.Run{Name: s.Name, World: scenario.Simulation, Scenario: s, Guard: workload.None, Seed: seed, Keep: h}
-	bubble(func() { err = r.Thin().Do(context.Background(), runner.Simulated, io.Discard) })
-	if err != nil {
+	if err := r.Thin().DoIn(bubble, runner.Simulated, io.Discard); err != nil {
 		return o, err
 	}
 	v, err := checker.Judge(h)
