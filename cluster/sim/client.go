@@ -53,7 +53,7 @@ func (l *link) newClient(p *process, o *redis.Options, simple bool) *redis.Clien
 
 // newMasterClient returns the failover client of go-redis.
 func (c *Cluster) newMasterClient(p *process, o *redis.FailoverOptions) *redis.Client {
-	h := hook{link: c.link(p.name, c.group.sentinels[0]), process: p, searching: make(chan struct{}, 1)}
+	h := hook{link: c.link(p.name, c.group.sentinels[0]), process: p, search: &masterSearch{turn: make(chan struct{}, 1)}}
 	o.Protocol, o.DisableIdentity, o.PoolSize, o.PipelinePoolSize = 2, true, poolSize, -1
 	o.ReadBufferSize, o.WriteBufferSize = bufferSize, bufferSize
 	o.MinRetryBackoff = h.link.backoff()
@@ -62,7 +62,7 @@ func (c *Cluster) newMasterClient(p *process, o *redis.FailoverOptions) *redis.C
 		name, _, _ := strings.Cut(addr, ":")
 		k := c.link(p.name, name).dial(p)
 		if k.link.server.sentinel != nil {
-			k.pooled, k.busy = true, func() bool { return len(h.searching) > 0 }
+			k.pooled, k.search = true, h.search
 		}
 		return k, nil
 	}
@@ -83,11 +83,10 @@ type adopted struct {
 	hook   hook
 }
 
-// close waits for the end of a search for the master, see hook.searching.
+// close waits for the end of a search for the master, see masterSearch.
 func (a adopted) close() {
-	if a.hook.searching != nil {
-		a.hook.searching <- struct{}{}
-		defer func() { <-a.hook.searching }()
+	if a.hook.search != nil {
+		defer a.hook.search.begin()()
 	}
 	_ = a.client.Close() // fails only if the lock has closed the client
 }
@@ -107,21 +106,17 @@ func (l *link) harnessClient() *redis.Client {
 type hook struct {
 	link    *link
 	process *process
-	// searching lets only one dial at a time search for the master. go-redis holds a mutex during the
-	// search. Other dials and the messages of Sentinels must not wait for this mutex, because virtual
-	// time would stop.
-	searching chan struct{}
+	search  *masterSearch // nil without Sentinels
 }
 
 func (h hook) DialHook(next redis.DialHook) redis.DialHook {
 	return func(ctx context.Context, network, addr string) (net.Conn, error) {
-		if h.searching == nil {
+		if h.search == nil {
 			k := h.link.dial(h.process)
 			k.pooled, k.direct = true, h.link.host == ""
 			return k, nil
 		}
-		h.searching <- struct{}{}
-		defer func() { <-h.searching }()
+		defer h.search.begin()()
 		time.Sleep(h.link.timers.Align(1)) // the last search may have ended at this instant
 		return next(ctx, network, addr)
 	}

@@ -39,20 +39,21 @@ type conn struct {
 	pooled bool
 	// thin means that the client takes each reply from its message, so no reply is encoded.
 	thin bool
-	// busy reports whether the messages of a subscription must wait. It may be nil.
-	busy func() bool
+	// search is set on a connection to a Sentinel.
+	search *masterSearch
 
 	// These fields are guarded by the cluster's mutex.
-	stream   *stream
-	changed  sync.Cond // wakes Read
-	written  resp.Stream
-	words    [][]byte
-	received bytes.Buffer
-	instant  bool // the received bytes have not used the link
-	stateful bool // the client has a transaction or a subscription, so it must notice a broken stream
-	closed   bool
-	deadline time.Time
-	alarm    time.Time // when a timer will wake Read
+	stream        *stream
+	changed       sync.Cond // wakes Read
+	written       resp.Stream
+	words         [][]byte
+	received      bytes.Buffer
+	instant       bool // the received bytes have not used the link
+	stateful      bool // the client has a transaction or a subscription, so it must notice a broken stream
+	asksForMaster bool // with its last command
+	closed        bool
+	deadline      time.Time
+	alarm         time.Time // when a timer will wake Read
 }
 
 // dial opens a connection. It never fails: if the node is down, the first Read fails.
@@ -108,6 +109,7 @@ func (k *conn) writable() error {
 }
 
 func (k *conn) send(m *message) {
+	k.asksForMaster = k.search != nil && len(m.args) > 1 && strings.EqualFold(m.args[1], "get-master-addr-by-name")
 	switch {
 	case m.is("WATCH"), m.is("MULTI"), m.is("SUBSCRIBE"):
 		k.stateful = true
@@ -158,6 +160,10 @@ func (k *conn) Read(b []byte) (int, error) {
 			return 0, err
 		}
 	}
+	if k.asksForMaster {
+		k.asksForMaster = false
+		k.search.keepFirstAnswer(k)
+	}
 	return k.received.Read(b)
 }
 
@@ -176,7 +182,7 @@ func (k *conn) readable() error {
 			return err
 		case k.closed:
 			return errClosed
-		case !k.stateful || k.busy == nil || !k.busy():
+		case !k.stateful || k.search == nil || !k.search.isUnderWay():
 			return nil
 		}
 		c.unlocked(func() { time.Sleep(k.link.timers.Align(10 * time.Millisecond)) })

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"strings"
@@ -34,22 +35,32 @@ func grouped(t *testing.T, name string, spec func(*cluster.Spec), f func(w *worl
 	t.Helper()
 	t.Run(name, func(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
-			s := cluster.Spec{Seed: 1, Hosts: []cluster.HostSpec{{Name: "w1"}, {Name: "w2"}}}
+			var s cluster.Spec
 			s.Nodes = append(s.Nodes, groupNodes...)
 			if spec != nil {
 				spec(&s)
 			}
-			w := &world{T: t, Cluster: Up(s, DefaultLatency), ctx: t.Context(), clients: map[string]*redis.Client{}}
-			for _, h := range s.Hosts {
-				p := w.newProcess(h.Name)
-				w.hosts[h.Name] = p
-				w.clients[h.Name] = w.newMasterClient(p, host.MasterOptions(host.SentinelInit{Master: cluster.Service, Sentinels: w.group.sentinels}, "", locks.Options{}))
-			}
+			w := newWorld(t, s)
 			defer w.Close()                    // Close of this world never fails
 			time.Sleep(500 * time.Millisecond) // all nodes know each other now
 			f(w)
 		})
 	})
+}
+
+// newWorld adds two hosts to a spec, and the usual nodes if it has none.
+func newWorld(t *testing.T, s cluster.Spec) *world {
+	s.Seed, s.Hosts = cmp.Or(s.Seed, 1), []cluster.HostSpec{{Name: "w1"}, {Name: "w2"}}
+	if s.Nodes == nil {
+		s.Nodes = groupNodes
+	}
+	w := &world{T: t, Cluster: Up(s, DefaultLatency), ctx: context.Background(), clients: map[string]*redis.Client{}}
+	for _, h := range s.Hosts {
+		p := w.newProcess(h.Name)
+		w.hosts[h.Name] = p
+		w.clients[h.Name] = w.newMasterClient(p, host.MasterOptions(host.SentinelInit{Master: cluster.Service, Sentinels: w.group.sentinels}, "", locks.Options{}))
+	}
+	return w
 }
 
 // at sends a command to a node, not over a link, and returns its reply or its error.
