@@ -118,7 +118,17 @@ lintJava() {
 # tidy prints the changes that go mod tidy would make.
 tidy() { go mod tidy -diff 2>&1 | sed '/^go: downloading/d'; }
 
+# followMain updates the module of the Go hosts, which repeats versions of the main module. Dependabot raises those
+# only in the main module, so a difference is no finding.
+followMain() {
+	local module=examples/hosts/go
+	[ -n "$(cd "$module" && tidy)" ] || return 0
+	go -C "$module" mod tidy
+	echo "lint: updated go.mod and go.sum in $module: commit them"
+}
+
 lintGo() {
+	followMain
 	GOBIN=$work go install "$apidiff"
 	staticcheck=$(go tool -n staticcheck)
 	for module in $(git ls-files '*go.mod' | xargs -n1 dirname); do

@@ -82,6 +82,7 @@ fuzz() {
 lintAll() {
 	! git ls-files '*.go' | xargs gofmt -l | grep . || return
 	staticcheck=$("$go" tool -n staticcheck)
+	"$go" -C examples/hosts/go mod tidy || return # it may lag behind the main module
 	for module in . kubernetes examples/hosts/go; do
 		(cd "$module" && "$go" vet ./... && "$staticcheck" ./...) || return
 	done
@@ -125,7 +126,7 @@ run() {
 		;;
 	lease)
 		command -v kube-apiserver || scripts/kube-apiserver.sh
-		"$go" install -C examples/hosts/go ./leaderelection-host
+		"$go" install -C examples/hosts/go -mod=mod ./leaderelection-host
 		forHours
 		./chaos run single/baseline --guard none --lock leaderelection
 		./chaos run single/baseline --guard none --lock leaderelection-release

@@ -13,6 +13,7 @@ jobs:
         with: {persist-credentials: false}
       - run: git config --global --add safe.directory "$PWD"
       - run: go install golang.org/x/vuln/cmd/govulncheck@v1.11.0
+      - run: go -C examples/hosts/go mod tidy # it may lag behind the main module
       - run: git ls-files '*go.mod' | xargs dirname | xargs -I MODULE govulncheck -C MODULE ./...
   parts:
     runs-on: ubuntu-latest

@@ -22,8 +22,9 @@ type Host struct {
 const curator = ".:/usr/share/java/curator-recipes.jar:/usr/share/java/slf4j-simple.jar"
 
 // install builds the hosts in the directory go. They are separate programs, because their libraries
-// are large and go-zero handles the signals of its process.
-const install = "go install -C examples/hosts/go ./... # in a clone of lockchaos"
+// are large and go-zero handles the signals of its process. With -mod=mod, the build also works
+// when the main module has newer dependencies than their go.mod lists.
+const install = "go install -C examples/hosts/go -mod=mod ./... # in a clone of lockchaos"
 
 // All lists the hosts.
 func All() []Host {
