@@ -54,6 +54,13 @@ func doctorCommand() *cobra.Command {
 // clockRows says whether the virtual clock works. chaos can run without it, so it changes no exit code.
 func clockRows(trouble error) [][]string {
 	const name, purpose = "virtual clock", "explore without waiting for leases; wrong clocks of clients"
+	if vclock.CounterIsReal() {
+		return [][]string{
+			{name, "works", purpose},
+			{"", "limit:", "this machine does not trap the instruction rdtsc, so programs that use it see the real time: Valkey 9.1, a Redis built with USE_PROCESSOR_CLOCK, and some timing libraries. The usual clocks of Go, Java, Node and Python are not affected"},
+			{"", "to do:", "for such a server or client, run explore with --clock real, and test wrong clocks on another machine"},
+		}
+	}
 	if trouble == nil {
 		return [][]string{{name, "works", purpose}}
 	}

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"lockchaos/internal/testtier"
+	"lockchaos/internal/vclock"
 )
 
 func TestExploreOnTheVirtualClock(t *testing.T) {
@@ -50,6 +51,18 @@ func TestMachineThatForbidsPtrace(t *testing.T) {
 	command(t, "doctor").behind(forbid...).expect(t, 0, "forbids ptrace", "allow ptrace and seccomp")
 	command(t, "explore", "--lock", "single", "--clock", "virtual", "--ttl", "1m", "--only", "contention,no-script", "--results", t.TempDir()).
 		behind(forbid...).expect(t, 2, "wrong clocks not tried: INCONCLUSIVE.", "--clock virtual demands")
+}
+
+func TestDoctorNamesTheRealCounter(t *testing.T) {
+	testtier.Needs(t, testtier.Redis, testtier.Python)
+	t.Parallel()
+	const limit = "rdtsc"
+	command(t, "doctor").behind("python3", "../../internal/vclock/testdata/no_counter_trap.py").expect(t, 0, "works", limit, "Valkey")
+	here := command(t, "doctor")
+	here.expect(t, 0)
+	if strings.Contains(here.out.String(), limit) != vclock.CounterIsReal() {
+		t.Errorf("CounterIsReal is %t, but doctor says:\n%s", vclock.CounterIsReal(), &here.out)
+	}
 }
 
 // Root in a container lacks these capabilities, and PostgreSQL runs as another user.

@@ -30,6 +30,7 @@ func init() {
 		fmt.Fprintf(os.Stderr, "cannot start %s: %v\n", path, launch(tracer, path))
 		os.Exit(127)
 	case os.Getenv(probeVariable) != "":
+		tryCounterTrap()
 		sleepAndTell()
 		os.Exit(0)
 	}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"runtime"
 	"strings"
 	"sync"
 	"time"
@@ -14,6 +15,12 @@ const probeSleep = time.Minute
 
 // Probe runs a small program on a new clock, once. The error says why this machine cannot have one.
 func Probe() error { return probed() }
+
+// CounterIsReal reports whether the clock works, but programs on it read the real time stamp counter. Some virtual
+// machines accept the trap for that counter, and then trap nothing.
+func CounterIsReal() bool { return Probe() == nil && counterIsReal }
+
+var counterIsReal bool // probe sets it
 
 // Remedy says what a user can do if Probe fails.
 func Remedy() string {
@@ -44,6 +51,7 @@ func probe() error {
 	if err == nil && output.String() != fmt.Sprint(began.Add(probeSleep).Unix()) {
 		return fmt.Errorf("a test program failed on the virtual clock: %s", cmp.Or(strings.TrimSpace(output.String()), "it did not wake"))
 	}
+	counterIsReal = runtime.GOARCH == "amd64" && !c.counterTrapped // on arm64, the tracer needs no help from the machine
 	return err
 }
 

@@ -71,7 +71,14 @@ var clocks = tracee.Clocks{
 // trapCounter makes each read of the time stamp counter a fault, in this thread and its programs.
 func trapCounter() error { return unix.Prctl(unix.PR_SET_TSC, unix.PR_TSC_SIGSEGV, 0, 0, 0) }
 
-// markCounterReads has nothing to do, because each kernel can trap them.
+// tryCounterTrap reads the counter under the trap. It sets the trap itself, so that a defect of the launcher cannot
+// look like a limit of the machine.
+func tryCounterTrap() {
+	_ = unix.Prctl(unix.PR_SET_TSC, unix.PR_TSC_SIGSEGV, 0, 0, 0) // the launcher has reported a refusal
+	realCounter()
+}
+
+// markCounterReads has nothing to do, because trapCounter covers them.
 func (*process) markCounterReads() error { return nil }
 
 func realCounter() uint64
@@ -113,5 +120,6 @@ func (tr *tracer) answerCounter(t *thread) bool {
 	}
 	r.Rax, r.Rdx = tr.ticks()&math.MaxUint32, tr.ticks()>>32
 	t.setRegisters(r)
+	tr.counterTrapped = true
 	return true
 }

@@ -78,6 +78,8 @@ func counterRate() uint64
 // trapCounter has nothing to do. Only new kernels have such a trap, and they remove it for each new program.
 func trapCounter() error { return nil }
 
+func tryCounterTrap() {}
+
 // markCounterReads makes each read of the counter in a new program a fault. It does not reach shared libraries.
 func (p *process) markCounterReads() error {
 	code, at, err := p.code()

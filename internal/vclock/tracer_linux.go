@@ -36,9 +36,10 @@ type tracer struct {
 	progress  progress
 	trouble   string
 
-	counterRate uint64
-	vdso        tracee.VDSO
-	user        tracee.User // see actAs
+	counterRate    uint64
+	counterTrapped bool // a read of the counter has caused a fault
+	vdso           tracee.VDSO
+	user           tracee.User // see actAs
 }
 
 // trace answers requests until the standard input ends. It also serves the threads between two requests,
@@ -55,7 +56,7 @@ func trace(counterRate uint64) {
 	tr.vdso, tr.counterRate = vdso, counterRate
 	var reading *Reading
 	for replies := gob.NewEncoder(rawFile(1)); ; {
-		_ = replies.Encode(reply{tr.now, reading, tr.trouble, tr.busy}) // if the caller is gone, the input ends too
+		_ = replies.Encode(reply{tr.now, reading, tr.trouble, tr.busy, tr.counterTrapped}) // if the caller is gone, the input ends too
 		tr.await()
 		var r request
 		if binary.Read(rawFile(0), binary.NativeEndian, &r) != nil {

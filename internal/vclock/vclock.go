@@ -7,7 +7,7 @@
 //   - A seccomp filter stops a thread at each timed wait. The tracer removes the timeout, and interrupts
 //     the call at its virtual deadline.
 //   - Programs read the time from two words that the tracer writes into their copy of the vDSO. The tracer
-//     itself answers a system call for the time, and a read of the time stamp counter.
+//     itself answers a system call for the time, and a read of the time stamp counter (but see CounterIsReal).
 //   - The filter also stops the calls through which real time could reach a program. The clock then
 //     fails for good, and the caller must discard what the programs have done.
 //
@@ -85,6 +85,8 @@ type reply struct {
 	Reading *Reading
 	Trouble string
 	Busy    bool // see ErrBusy
+
+	CounterTrapped bool
 }
 
 // Reading is what the clocks of a program showed at a moment of real time.
@@ -110,6 +112,8 @@ type Clock struct {
 	patience time.Duration
 	follows  bool
 	err      error
+
+	counterTrapped bool
 }
 
 // epoch is the wall time of each new clock. So a program that takes its random seed from the time repeats its runs.
@@ -297,6 +301,6 @@ func (c *Clock) receive() (r reply, err error) {
 	if r.Trouble != "" {
 		return r, errors.New(r.Trouble)
 	}
-	c.now = r.Now
+	c.now, c.counterTrapped = r.Now, r.CounterTrapped
 	return r, nil
 }

@@ -41,7 +41,7 @@ func TestMain(m *testing.M) {
 		fmt.Println(int(time.Since(began).Seconds()), time.Now().Unix()-began.Unix())
 	case "counts":
 		first := realCounter()
-		time.Sleep(5 * time.Second)
+		time.Sleep(time.Hour)
 		fmt.Println(realCounter() - first)
 	case "controls":
 		control()
@@ -165,10 +165,17 @@ func TestCounterFollowsTheClock(t *testing.T) {
 	t.Parallel()
 	c := newClock(t)
 	output := start(t, c, 0, os.Args[0], "counts")
-	mustPass(t, c, time.Minute)
-	ticks, _ := strconv.ParseFloat(output(), 64)
-	if seconds := ticks / float64(counterRate()); seconds < 5 || seconds > 5.05 {
-		t.Errorf("%q ticks are %f s", output(), seconds)
+	mustPass(t, c, time.Hour+time.Minute)
+	ticks, err := strconv.ParseFloat(output(), 64)
+	if err != nil {
+		t.Fatal(err)
+	}
+	seconds := ticks / float64(counterRate())
+	if follows := seconds >= 3600 && seconds <= 3600.05; follows == CounterIsReal() {
+		t.Fatalf("an hour has %q ticks, which are %f s, and CounterIsReal is %t", output(), seconds, CounterIsReal())
+	}
+	if CounterIsReal() {
+		t.Skip("this machine accepts PR_SET_TSC, but does not trap rdtsc")
 	}
 }
 
