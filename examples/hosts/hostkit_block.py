@@ -36,9 +36,15 @@ Run = Callable[[str, Callable[..., Any]], Any]
 
 
 def redis_clients(init: dict[str, Any], **options: Any) -> list[Any]:
-    """Returns a client of redis-py for each server. For Sentinel, it returns one that follows the master."""
+    """Returns a client of redis-py for each server. For Sentinel, it returns one that follows the master.
+
+    Each client has the retries of Redis.from_url(url, **options): none, unless the options ask for them. As in
+    redis.Sentinel, the Sentinels get sentinel_kwargs, or else only the options that begin with socket_.
+    """
     redis = importlib.import_module("redis")  # the rest of the kit needs no package
     options["password"] = init.get("password")
+    min_other_sentinels = options.pop("min_other_sentinels", 0)
+    sentinel_kwargs = options.pop("sentinel_kwargs", None)
 
     def pair(address: str) -> tuple[str, int]:
         host, port = address.rsplit(":", 1)
@@ -46,8 +52,17 @@ def redis_clients(init: dict[str, Any], **options: Any) -> list[Any]:
 
     group = init.get("sentinel")
     if not group:
+        if redis.VERSION >= (6,):
+            options.setdefault("retry", None)  # Redis() would add retries, unlike from_url and master_for
         return [redis.Redis(*pair(address), **options) for address in init["nodes"]]
-    sentinel = redis.Sentinel([pair(address) for address in group["sentinels"]], sentinel_kwargs=options, **options)
+    if sentinel_kwargs is None:
+        sentinel_kwargs = {name: value for name, value in options.items() if name.startswith("socket_")}
+    sentinel = redis.Sentinel(
+        [pair(address) for address in group["sentinels"]],
+        min_other_sentinels=min_other_sentinels,
+        sentinel_kwargs={**sentinel_kwargs, "password": options["password"]},
+        **options,
+    )
     discover = sentinel.discover_master
     # A worker reaches each server only through a proxy of chaos.
     sentinel.discover_master = lambda name: pair(group["addresses"]["{}:{}".format(*discover(name))])
