@@ -41,6 +41,9 @@ func (d *detector) orphans(l *facts.Lock) {
 		}
 		for _, s := range beliefs { // the time begins only when no host relies on the lock any more
 			if s.Start > a.from.Pos {
+				if d.r.FailsOver() && s.Start < a.to.Pos { // an old master can keep a key while the new one gives the lock
+					a.to = facts.Edge{Pos: s.Start, T: d.r.TimeOf(s.Start)}
+				}
 				break
 			}
 			if a.from.Pos < s.End {

@@ -37,7 +37,9 @@ type Spec struct {
 	// Seed is the seed of the random numbers in a simulated cluster. Real clusters ignore it.
 	Seed int64
 	// Thin lets a simulated cluster use a faster client than go-redis. The history stays the same.
-	Thin  bool
+	Thin bool
+	// Model is the version of the simulation that a saved run needs. 0 means the newest.
+	Model int `json:",omitempty"`
 	Nodes []NodeSpec
 	Hosts []HostSpec
 	// Logs is the directory for the logs of servers and hosts.
@@ -119,6 +121,11 @@ type NodeSpec struct {
 	// DownAfter is how long the master must be silent before a Sentinel or a standby replaces it. 0 means
 	// DefaultDownAfter. For etcd it is the election timeout, and 0 means 200 ms.
 	DownAfter time.Duration
+	// StockTimers leaves a Sentinel group the timers of Redis. Otherwise they are so short that it recovers within
+	// seconds. A DownAfter of 0 then means the default of Redis, too.
+	StockTimers bool `json:",omitempty"`
+	// FailoverTimeout replaces that timer of a Sentinel, unless it is 0.
+	FailoverTimeout time.Duration `json:",omitempty"`
 	// Linked gives a member of etcd a link to each other member.
 	Linked bool
 	// KeepAlive makes a cut silent for the kernel of the node, too, so that its TCP keepalives fail.

@@ -111,7 +111,7 @@ func (s *Schedule) start(f *scheduledFault) {
 	s.log.Add(f.step(history.FaultStart, ""))
 	limit := actionLimit
 	if f.kind.Failovers { // Sentinels with a long down-after need more time
-		limit = max(limit, f.spec.Most.D())
+		limit = max(limit, f.spec.Most.D()) + s.recovery
 	}
 	ctx, cancel := context.WithTimeout(s.ctx, limit)
 	defer cancel()
@@ -184,6 +184,9 @@ func (s *Schedule) heal(f *scheduledFault, missed bool) {
 	// The fault must end even if the run was cancelled. But after Ctrl-C, the proof gets little time,
 	// because the user is waiting.
 	limit := actionLimit
+	if f.kind.Failovers && s.ctx.Err() == nil {
+		limit += s.recovery
+	}
 	if errors.Is(s.ctx.Err(), context.Canceled) {
 		limit = cancelledLimit
 	}

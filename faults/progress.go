@@ -21,6 +21,9 @@ type piece struct {
 // WaitForWork makes each try, and Done, wait until two hosts have worked since the last fault. Call it before Run.
 func (s *Schedule) WaitForWork() { s.waitsForWork = true }
 
+// WaitLonger gives a failover, and the end of a fault with the key settle, more time. Call it before Run.
+func (s *Schedule) WaitLonger(by time.Duration) { s.recovery = by }
+
 // Worked reports that the resource has accepted the work of a host, which got the lock at began.
 func (s *Schedule) Worked(host string, began time.Time) {
 	s.mu.Lock()

@@ -52,6 +52,7 @@ type Schedule struct {
 	timers  sync.WaitGroup
 	stop    context.CancelFunc
 
+	recovery     time.Duration // see WaitLonger
 	waitsForWork bool
 	// lastWork is the latest work, and rivalWork the latest of another host.
 	lastWork, rivalWork piece

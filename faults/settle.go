@@ -17,7 +17,7 @@ func (s *Schedule) awaitSuccessor(f *scheduledFault) {
 	if !ok || !f.spec.Settle || f.kind.Name != crashNode.Name {
 		return
 	}
-	ctx, cancel := context.WithTimeout(s.ctx, f.spec.Most.D())
+	ctx, cancel := context.WithTimeout(s.ctx, f.spec.Most.D()+s.recovery)
 	defer cancel()
 	master, err := g.Master(ctx)
 	if err == nil && slices.Contains(f.spec.Nodes, master) {
@@ -32,7 +32,7 @@ func (s *Schedule) settle(f *scheduledFault, ended string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	ctx, cancel := context.WithTimeout(s.ctx, f.spec.Most.D())
+	ctx, cancel := context.WithTimeout(s.ctx, f.spec.Most.D()+s.recovery)
 	defer cancel()
 	proof, err := each(s.lockNodes, func(n string) (string, error) { return g.awaitReplica(ctx, n) })
 	return strings.TrimPrefix(ended+"; "+proof, "; "), err

@@ -12,9 +12,10 @@ import (
 	"lockchaos/internal/testtier"
 	"lockchaos/report"
 	"lockchaos/results"
+	"lockchaos/scenario"
 )
 
-const recipe = "redlock:fail_fast=true:context_timeout=true:clean_up=true"
+const recipe = "redlock:breaker=true"
 
 // Each advice meets the same random faults as the lock without it. price has the words that tell a user of a longer outage.
 func TestAdviceSurvivesRandomFaults(t *testing.T) {
@@ -44,6 +45,7 @@ func TestAdviceSurvivesRandomFaults(t *testing.T) {
 		{"single", "single:hardened", inManual("Each restart stops the work for one TTL")},
 		{"sentinel", "sentinel:hardened", inManual("The work stops while no replica answers")},
 		{"redlock", "redlock:hardened", inManual("The work stops if three servers restart within one TTL")},
+		{"redlock", recipe, ""},
 		{"redlock", "redlock:tries=1", ""},
 		{"redsync-single", "redsync-single:tries=1", ""},
 		{"single", "single:persistence=always", remedy.SyncEachWrite().Price},
@@ -72,6 +74,24 @@ func TestAdviceSurvivesRandomFaults(t *testing.T) {
 		t.Logf("%s: %d incidents and %.1f %% without work, against %d and %.1f %%", x.advised, after.Rows[0].TwoHolders, 100*now, before.Rows[0].TwoHolders, 100*was)
 		if now > was*1.1 && x.price == "" {
 			t.Errorf("%s has longer outages, and names no price", x.advised)
+		}
+	}
+}
+
+func TestTheRecipeSurvivesRandomFaultsInACrowd(t *testing.T) {
+	testtier.In(t, testtier.Hammer)
+	for _, workers := range []int{5, 50} {
+		o := randomOptions(10*time.Minute, recipe)
+		o.Seed, o.TTL, o.Workers = *firstSeed, 8*time.Second, workers
+		simulation, _ := simulated(t, o, nil)
+		o.World, o.For = scenario.Local, 4*time.Minute
+		real, _, _ := onServers(t, o)
+		for _, c := range []*Call{simulation, real} {
+			share, _ := c.result.IdleShare(c.result.Locks()[0])
+			t.Logf("%d workers, %s: %.1f %% without work", workers, c.result.World, 100*share)
+			if c.Describe().ExitCode != results.ExitExpected || len(c.result.Locks()[0].Mistakes()) > 0 || share > 0.3 {
+				t.Error(said(t, c))
+			}
 		}
 	}
 }

@@ -71,6 +71,9 @@ func failoverOf(l *lock) time.Duration {
 	if l.System.Elects { // an election begins after up to two timeouts
 		return 2*l.Setup.DownAfter + election/2
 	}
+	if l.Setup.StockTimers { // the first PING, the question to the others and INFO each wait for a second
+		return l.Setup.DownAfter + 2*election
+	}
 	return l.Setup.DownAfter + election
 }
 
@@ -101,7 +104,7 @@ func (c *Call) setupOf(l *lock) tally.Setup {
 		s.Persistence, s.Voters = l.Setup.Persistence, votersOf(l)
 	}
 	if l.System.Sentinels > 0 {
-		s.DownAfter = l.Setup.DownAfter
+		s.DownAfter, s.HasShortTimers = l.Setup.DownAfter, !l.Setup.StockTimers
 	}
 	if needsSlowerTries(l.Lock) {
 		s.SlowerTry = shortestTry

@@ -73,7 +73,7 @@ const (
 func (o Options) settings() (s tally.Settings, err error) {
 	s = tally.Settings{Workers: o.Workers, Workload: o.Workload, TTL: cmp.Or(o.TTL, defaultTTL), For: o.For, Every: o.Every, Seed: o.Seed}
 	s.Rest = o.Rest
-	s.Retry = retryFor(o.Rest, o.Workers)
+	s.Retry = retryFor(o.Rest)
 	switch {
 	case s.TTL < minTTL || s.TTL > maxTTL || s.TTL%time.Millisecond != 0:
 		return s, input.BadValue("ttl", "%s: expected whole milliseconds from %s to %s", s.TTL, minTTL, maxTTL)

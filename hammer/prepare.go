@@ -70,7 +70,9 @@ func (c *Call) fitToWorld(batch runner.Batch) error {
 	if c.isOneCycle && c.staging == nil {
 		c.result.Settings.For = c.defaultLength()
 	}
+	c.fitTempoToMachine()
 	c.result.Settings.Spacing = max(c.spacing(), c.stagingSpacing())
+	c.fitSpacingToRounds()
 	planned := c.plannedKinds()
 	for _, k := range c.kinds {
 		if slices.Contains(planned, k) {

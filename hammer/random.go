@@ -35,7 +35,7 @@ func (c *Call) planRandom(s *tally.Settings, world string) error {
 		return input.BadValue("faults", "%s: with --redis, chaos leaves the servers alone. To test it on private servers, leave out --redis", plan.Random.Name)
 	}
 	c.sorts = plan.Sorts()
-	length := c.times.RandomRound()
+	length := min(c.times.RandomRound(), max(c.longestRound(*s), 2*(s.TTL+s.MostWork), 2*c.times.Failover))
 	usual, around := usualSimulatedTime, time.Duration(0)
 	if world != scenario.Simulation { // there, the start and the quiet end of a round take the user's time
 		usual, around = usualRandomTime, usualStart+2*s.TTL

@@ -26,7 +26,7 @@ func againstSilence(l *lock) string {
 	switch {
 	case l.Servers == 1 || l.System.Service != cluster.KindRedis:
 		return ""
-	case !l.External() && l.System.Redsync && !(l.Lock.FailFast && l.Lock.ContextTimeout):
+	case !l.External() && l.System.Redsync && !l.Lock.Breaker && !(l.Lock.FailFast && l.Lock.ContextTimeout):
 		return tally.RedsyncWaits
 	case !l.External():
 		return ""

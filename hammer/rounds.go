@@ -242,7 +242,7 @@ func (c *Call) plannedKinds() []*plan.Kind {
 	return c.kindsWhere(func(k *plan.Kind) bool { return seen[k] })
 }
 
-// divided splits a round if its servers or its data cannot take all its faults.
+// divided splits a round if its servers, its data or its history cannot take all its faults.
 func (c *Call) divided(whole round) []round {
 	switch {
 	case len(c.sharing()) == 0:
@@ -250,9 +250,11 @@ func (c *Call) divided(whole round) []round {
 	case c.workload.Size != nil:
 		return c.oneForEachFault(whole)
 	case slices.ContainsFunc(c.locks, func(l *lock) bool { return l.Lock.Standby }):
-		return c.oneForEachFailover(whole)
+		// The old primary of PostgreSQL never takes over again, so a later fault would hit an idle server.
+		return c.splitAfter(whole, func(last, _ plan.Fault) bool { return last.Kind.Replaces })
 	}
-	return []round{whole}
+	longest := c.longestRound(c.result.Settings)
+	return c.splitAfter(whole, func(_, next plan.Fault) bool { return next.End(c.times) > longest })
 }
 
 // oneForEachFault gives each fault its own round. Some workloads end after a few writes, so a second fault would find
@@ -266,14 +268,19 @@ func (c *Call) oneForEachFault(whole round) (all []round) {
 	return all
 }
 
-// oneForEachFailover is for PostgreSQL, whose old primary never takes over again. A later fault would hit an idle server.
-func (c *Call) oneForEachFailover(whole round) (all []round) {
+// splitAfter begins a new round between two faults for which ends holds. Their times count from the start of the current one.
+func (c *Call) splitAfter(whole round, ends func(last, next plan.Fault) bool) (all []round) {
 	var next round
 	var start time.Duration
 	for i, f := range whole.faults {
 		f.At -= start
 		next.faults = append(next.faults, f)
-		if f.Kind.Replaces && i+1 < len(whole.faults) {
+		if i+1 == len(whole.faults) {
+			break
+		}
+		following := whole.faults[i+1]
+		following.At -= start
+		if ends(f, following) {
 			next.length = f.End(c.times)
 			all, next = append(all, next), round{}
 			start = whole.faults[i+1].At - whole.faults[0].At

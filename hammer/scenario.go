@@ -87,6 +87,7 @@ func (c *Call) addTimeLimits(s *scenario.Scenario, l *lock, r round) {
 		return
 	}
 	patience := max(surely*max(ttl, set.MostWork), leastPatience) * time.Duration(holdsForAWrite(set))
+	patience = max(patience, l.Timers().Recovery()+leastPatience/2)
 	s.Deadline = locks.Duration(end + patience)
 	for _, f := range s.Faults {
 		s.Deadline += f.Most

@@ -1,7 +1,9 @@
 package hammer
 
 import (
+	"cmp"
 	"math/rand/v2"
+	"runtime"
 	"time"
 
 	"lockchaos/hammer/internal/tally"
@@ -11,23 +13,39 @@ import (
 
 // This file says when the workers try, and for how long they work.
 
-// The mean time between two tries of all refused workers together. A refused try costs about as much as an increment, so
-// more tries would take the processors from the holder. With fewer, no rival would notice a lock that a fault has lost.
+// The mean time between two tries of all refused workers of a default call. A refused try costs about as much as an
+// increment, so more tries would take the processors from the holder. With fewer, no rival would notice a lock that a
+// fault has lost.
 const (
 	leastGap = 5 * time.Millisecond
 	mostGap  = 25 * time.Millisecond
-	// usualRivals are the refused workers of a default call.
-	usualRivals = 4
+	// usualWorkers is the number of workers of a default call.
+	usualWorkers = 5
 )
 
-// retryFor returns the mean time after a refusal. It is about the rest, so that the lock changes hands. It grows with
-// the number of workers, so that fifty keep this machine no busier than five.
-func retryFor(rest time.Duration, workers int) time.Duration {
-	return gapFor(rest) * time.Duration(max(workers-1, usualRivals))
+// retryFor returns the mean time after a refusal, for any number of workers. It is about the rest, so that the lock
+// changes hands.
+func retryFor(rest time.Duration) time.Duration {
+	const rivals = usualWorkers - 1
+	return rivals * min(max(rest/rivals, leastGap), mostGap).Truncate(10*time.Microsecond)
 }
 
-func gapFor(rest time.Duration) time.Duration {
-	return min(max(rest/usualRivals, leastGap), mostGap).Truncate(10 * time.Microsecond)
+// callsPerProcessor is how many calls to a server each second leave a slow processor time for the holder.
+const callsPerProcessor = 1200
+
+// fitTempoToMachine slows refused workers down if this machine cannot carry one run of the most expensive lock. They
+// never try less often together than those of a default call.
+func (c *Call) fitTempoToMachine() {
+	s := &c.result.Settings
+	if c.result.World == scenario.Simulation || s.Workers <= usualWorkers {
+		return
+	}
+	callsOfATry := 2 * c.mostServers() // a refused Redlock also releases
+	gap := time.Second * time.Duration(callsOfATry) / time.Duration(callsPerProcessor*runtime.GOMAXPROCS(0))
+	retry := (min(gap, s.Retry/(usualWorkers-1)) * time.Duration(s.Workers-1)).Round(time.Millisecond)
+	if retry > s.Retry {
+		s.WantedRetry, s.Retry = s.Retry, retry
+	}
 }
 
 func setTempo(w *scenario.Workload, s tally.Settings) {
@@ -36,30 +54,73 @@ func setTempo(w *scenario.Workload, s tally.Settings) {
 		w.Retry = append(w.Retry, locks.Duration(s.Retry*percent/100))
 	}
 	// A race in an acquire shows only if two workers try at once. On this beat, about each fifth retry has company.
-	w.Beat = locks.Duration(gapFor(s.Rest) / 2)
+	w.Beat = locks.Duration(s.Retry / time.Duration(2*(max(s.Workers, usualWorkers)-1)))
 	w.Spacing = locks.Duration(s.Spacing)
 }
 
 // mostEvents is well below the limit of a history.
 const mostEvents = 1_000_000
 
-// spacing returns the mean time between two tries of a worker with which a round still fits into its history.
-func (c *Call) spacing() time.Duration {
-	const stepEvents, serverEvents = 14, 2 // of one increment
+func (c *Call) mostServers() int {
 	servers := 1
 	for _, l := range c.locks {
 		s := l.Scenario()
 		servers = max(servers, len(s.DataNodes()))
 	}
+	return servers
+}
+
+func (c *Call) eventsOfIncrement() int {
+	const stepEvents, serverEvents = 14, 2
+	return stepEvents + serverEvents*c.mostServers()
+}
+
+// eventsEachSecond estimates how fast a history grows if each worker leaves a time between two tries.
+func (c *Call) eventsEachSecond(s tally.Settings, between time.Duration) float64 {
+	const refusalEvents, handover = 3, time.Millisecond
+	tries := float64(s.Workers) / between.Seconds()
+	increments := min(tries, 1/((s.LeastWork+s.MostWork)/2+handover).Seconds())
+	return tries*refusalEvents + increments*float64(c.eventsOfIncrement())
+}
+
+// longestRound returns the length of a round that fits into a history. More workers than usual get shorter rounds, so
+// that they need not try less often.
+func (c *Call) longestRound(s tally.Settings) time.Duration {
+	if s.Workers <= usualWorkers {
+		return maxFor
+	}
+	return time.Duration(mostEvents/c.eventsEachSecond(s, max(s.Retry, s.Spacing))) * time.Second
+}
+
+// spacing returns the mean time between two tries of a worker with which a round of the usual workers still fits into
+// its history.
+func (c *Call) spacing() time.Duration {
+	s := c.result.Settings
 	_, length := c.cycles()
-	length = max(length, c.result.Settings.LaggingTTL)
+	length = max(length, s.LaggingTTL)
 	events := mostEvents
 	if c.isRandom() { // it has many rounds, and several of them in memory
 		const eachSecond = 10_000
-		events = min(events, eachSecond*int(c.result.Settings.RoundLength.Seconds()))
+		events = min(events, eachSecond*int(s.RoundLength.Seconds()))
 	}
-	tries := events / (stepEvents + serverEvents*servers) / c.result.Settings.Workers
+	tries := events / c.eventsOfIncrement() / min(s.Workers, usualWorkers)
 	return (length / time.Duration(tries)).Round(10 * time.Microsecond)
+}
+
+// fitSpacingToRounds is the last resort for a round that cannot be shorter, because one fault or one job fills it.
+func (c *Call) fitSpacingToRounds() {
+	s := &c.result.Settings
+	longest := s.RoundLength
+	for r := range c.rounds {
+		if c.isRandom() || r.repeats {
+			break
+		}
+		longest = max(longest, c.lasts(r))
+	}
+	for c.longestRound(*s)*3/2 < longest && s.Spacing < s.TTL {
+		s.WantedRetry = cmp.Or(s.WantedRetry, s.Retry)
+		s.Spacing = (max(s.Retry, s.Spacing) * 5 / 4).Round(time.Millisecond)
+	}
 }
 
 // workTimes spreads the work evenly over its range, in an order that is the same for each lock.

@@ -34,7 +34,7 @@ func TestTheTempoFollowsTheRest(t *testing.T) {
 	}{
 		{Defaults().Work, Defaults().Rest, 5, 25, 25, 130},
 		{"0s", 0, 5, 200, 50, 700},
-		{"0s", Defaults().Rest, 50, 60, 60, 800},
+		{"0s", Defaults().Rest, 50, 150, 150, 1100},
 	} {
 		o := options(2*time.Second, noFaults, "single")
 		o.Guards, o.Work, o.Rest, o.Workers = []string{"none"}, want.work, want.rest, want.workers

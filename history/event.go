@@ -227,6 +227,8 @@ type Header struct {
 	// Stretch is the factor by which all times of the scenario, including the TTL, were lengthened
 	// because the machine was busy. It is absent if it is 1.
 	Stretch int `json:"stretch,omitempty"`
+	// Model is the version of the simulation. It is absent for real servers, and for the first version.
+	Model int `json:"model,omitempty"`
 	// Stepped is set if the commands of the hosts ran one at a time, in a chosen order. Every delay is then
 	// a recorded fault, a check follows each grant, and the hosts need not use the resource.
 	Stepped bool `json:"stepped,omitempty"`
@@ -251,6 +253,9 @@ type Header struct {
 	NeedsEach Phases `json:"needs_each,omitzero"`
 	Demand    Phases `json:"demand,omitzero"` // minimum numbers of acquires; with fewer, the lock was unavailable
 }
+
+// NewestModel is the Header.Model of new simulated runs.
+const NewestModel = 2
 
 // Phases counts acquires before, during and after the faults.
 type Phases struct {

@@ -36,7 +36,7 @@ func Options(addr, password string, o locks.Options) *redis.Options {
 	return &redis.Options{
 		Addr:                  addr,
 		Password:              password,
-		ContextTimeoutEnabled: o.ContextTimeout,
+		ContextTimeoutEnabled: o.ContextTimeout || o.Breaker,
 		ReadTimeout:           o.ReadTimeout.D(),
 		MaxRetries:            o.MaxRetries,
 		// Only cloud services announce planned maintenance. No server here does.

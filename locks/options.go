@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"reflect"
 	"slices"
@@ -30,6 +31,9 @@ type Options struct {
 	// Makes one try, and releases a failed try once more in the background. Do not copy this: with many workers, it
 	// stops all work when a server hangs.
 	CleanUp bool `json:"clean_up,omitempty" yaml:"clean_up,omitempty"`
+	// Takes the lock with [our recipe for redsync](redsync.md): one try for each mutex, a growing pause after a failed
+	// try, a deadline for each call, and a circuit breaker for each server.
+	Breaker bool `json:"breaker,omitempty" yaml:"breaker,omitempty"`
 	// Lets redsync take the lock again if a renewal finds that the key is gone.
 	SetNXOnExtend bool `json:"set_nx_on_extend,omitempty" yaml:"set_nx_on_extend,omitempty"`
 	// Where the [fencing token](fencing.md) comes from. For `redlock`: `none` (the default), `naive` (each node
@@ -107,6 +111,8 @@ func (o Options) Check(s System) error {
 	switch {
 	case o.Tries < 0:
 		return fmt.Errorf("tries is %d, expected 1 or more", o.Tries)
+	case o.Breaker && o.setsRedsync():
+		return errors.New("breaker makes its own tries: remove tries, retry_delay, drift_factor, fail_fast, clean_up and set_nx_on_extend")
 	case o.RetryDelay < 0:
 		return fmt.Errorf("retry_delay is %s, expected 0 or more", o.RetryDelay)
 	// This form also rejects NaN.
@@ -140,6 +146,10 @@ func (o Options) Check(s System) error {
 	return nil
 }
 
+func (o Options) setsRedsync() bool {
+	return o.Tries > 1 || o.RetryDelay != 0 || o.DriftFactor != nil || o.FailFast || o.CleanUp || o.SetNXOnExtend
+}
+
 // ForRequest returns a context that ends after RequestTimeout, if that is set.
 func (o Options) ForRequest(ctx context.Context) (context.Context, context.CancelFunc) {
 	if o.RequestTimeout == 0 {
@@ -164,7 +174,7 @@ func (o Options) Map() map[string]any {
 // defaults are the values in effect if an option is not set. They match the comments of Options.
 var defaults = map[string]any{
 	"tries": 1, "retry_delay": "50ms-250ms", "drift_factor": 0.01, "timeout_factor": 0.05,
-	"fail_fast": false, "set_nx_on_extend": false, "clean_up": false, "acquire_timeout": "none",
+	"fail_fast": false, "set_nx_on_extend": false, "clean_up": false, "breaker": false, "acquire_timeout": "none",
 	"wait": 0, "wait_timeout": "100ms", "wait_checked": false, "wait_on_extend": false, "clock_ahead": "0s",
 	"context_timeout": false, "read_timeout": DefaultReadTimeout.String(), "max_retries": 3,
 	"request_timeout": "none", "keepalive": "none", "standby": false,

@@ -60,7 +60,7 @@ func TestOptionsCheck(t *testing.T) {
 func TestOptionsEffective(t *testing.T) {
 	client := map[string]any{"acquire_timeout": "none", "context_timeout": false, "read_timeout": "5s", "max_retries": 3}
 	redsync := map[string]any{
-		"tries": 1, "retry_delay": "50ms-250ms", "drift_factor": 0.01, "timeout_factor": 0.05, "fail_fast": false, "set_nx_on_extend": false, "clean_up": false,
+		"tries": 1, "retry_delay": "50ms-250ms", "drift_factor": 0.01, "timeout_factor": 0.05, "fail_fast": false, "set_nx_on_extend": false, "clean_up": false, "breaker": false,
 		"token": "none", "acquire_timeout": "none", "context_timeout": false, "read_timeout": "5s", "max_retries": 3,
 	}
 	single := maps.Clone(client)
@@ -93,7 +93,7 @@ func TestOptionsEffective(t *testing.T) {
 // full has every option set.
 var full = locks.Options{
 	Tries: 2, RetryDelay: locks.Duration(1500 * time.Microsecond), DriftFactor: ptr(0), TimeoutFactor: ptr(0.25), FailFast: true,
-	CleanUp: true, SetNXOnExtend: true, Token: locks.TokenQuorum, ClockAhead: 1, Wait: 2, WaitTimeout: locks.Duration(time.Second), WaitChecked: true, WaitOnExtend: true,
+	CleanUp: true, Breaker: true, SetNXOnExtend: true, Token: locks.TokenQuorum, ClockAhead: 1, Wait: 2, WaitTimeout: locks.Duration(time.Second), WaitChecked: true, WaitOnExtend: true,
 	AcquireTimeout: locks.Duration(time.Second), ContextTimeout: true, ReadTimeout: locks.Duration(time.Second), MaxRetries: -1,
 	RequestTimeout: locks.Duration(time.Second), KeepAlive: locks.MinKeepAlive, Standby: true,
 }
@@ -111,7 +111,7 @@ func TestOptionsSetAndMap(t *testing.T) {
 	if v := reflect.ValueOf(full); len(full.Set()) != v.NumField() {
 		t.Errorf("%v are set, the type has %d", full.Set(), v.NumField())
 	}
-	if got := strings.Join(full.Set(), " "); got != "tries retry_delay drift_factor timeout_factor fail_fast clean_up set_nx_on_extend token clock_ahead wait wait_timeout wait_checked wait_on_extend acquire_timeout context_timeout read_timeout max_retries request_timeout keepalive standby" {
+	if got := strings.Join(full.Set(), " "); got != "tries retry_delay drift_factor timeout_factor fail_fast clean_up breaker set_nx_on_extend token clock_ahead wait wait_timeout wait_checked wait_on_extend acquire_timeout context_timeout read_timeout max_retries request_timeout keepalive standby" {
 		t.Errorf("set: %s", got)
 	}
 	if got := (locks.Options{}).Set(); len(got) != 0 {

@@ -23,7 +23,7 @@ func redlock() System {
 		About:   "redsync v4 over five independent Redis nodes; no fencing token, unless the option token is set",
 		Nodes:   5,
 		OnThree: true,
-		Options: append(slices.Clone(redsyncOptions), "token"),
+		Options: append(slices.Clone(redsyncOptions), "breaker", "token"),
 		Tokens:  []string{TokenNone, TokenNaive, TokenQuorum, TokenExternal},
 		Redsync: true,
 		New:     newRedlock,
@@ -52,6 +52,9 @@ type redsyncLocker struct {
 
 func newRedsync(c Config) (Locker, error) {
 	o := c.Options
+	if o.Breaker {
+		return newBreakerLocker(c), nil
+	}
 	opts := []redsync.Option{
 		redsync.WithExpiry(c.TTL),
 		redsync.WithTries(max(o.Tries, 1)),

@@ -94,11 +94,15 @@ func (l *tokenLocker) Acquire(ctx context.Context) (*Grant, error) {
 
 // limit returns a context with the time limit that redsync sets for one try.
 func (l *tokenLocker) limit(ctx context.Context) (context.Context, context.CancelFunc) {
+	return context.WithTimeout(ctx, tryTimeout(l.Config))
+}
+
+func tryTimeout(c Config) time.Duration {
 	factor := 0.05
-	if f := l.Options.TimeoutFactor; f != nil {
+	if f := c.Options.TimeoutFactor; f != nil {
 		factor = *f
 	}
-	return context.WithTimeout(ctx, time.Duration(float64(l.TTL)*factor))
+	return time.Duration(float64(c.TTL) * factor)
 }
 
 func (l *tokenLocker) key() string { return l.Name + ":token" }

@@ -53,6 +53,12 @@ func Repeatable(dir string) (*Manifest, *scenario.Scenario, error) {
 		if err := m.checkHistory(h); err != nil {
 			return wrong(err)
 		}
+		if h.Model > history.NewestModel {
+			return wrong(fmt.Errorf("the run needs model %d of the simulation, and this chaos has %d: upgrade it", h.Model, history.NewestModel))
+		}
+		if m.World == scenario.Simulation && h.Model == 0 {
+			s.Model = 1
+		}
 	}
 	return m, s, nil
 }

@@ -35,7 +35,7 @@ func TestRolesFindTheirNodes(t *testing.T) {
 		{"redlock", cutN1, "holder", "n2"},
 		{"sentinel", "", "minority", "n3 s3"},
 		{"sentinel", "", "all", "n1 n2 n3 s1 s2 s3"},
-		{"sentinel", failover, "holder", "n2"},
+		{"sentinel", failover, "holder", "n3"},
 	} {
 		faults := fmt.Sprintf("%s {fault: pause-node, nodes: [%s], from: after w1 read, for: 50ms}", c.before, c.role)
 		s, err := scenario.Parse(fmt.Appendf(nil, withRoles, c.lock, "w2 acquires after w1 read", faults), "roles.yaml")

@@ -157,7 +157,7 @@ func (r Run) recorder(out io.Writer, c Cluster) (*history.Recorder, error) {
 
 // Spec returns the specification of the cluster that the run needs.
 func (r Run) Spec() cluster.Spec {
-	s := cluster.Spec{Name: r.Name, Seed: r.Seed, Thin: r.thin, Logs: r.Logs, Lock: r.lockName(), LockKey: cmp.Or(r.key, r.Scenario.Lock.Key), TTL: r.Scenario.Lock.TTL.D()}
+	s := cluster.Spec{Name: r.Name, Seed: r.Seed, Thin: r.thin, Model: r.Scenario.Model, Logs: r.Logs, Lock: r.lockName(), LockKey: cmp.Or(r.key, r.Scenario.Lock.Key), TTL: r.Scenario.Lock.TTL.D()}
 	s.Nodes = append(r.Scenario.NodeSpecs(), r.resourceNode())
 	clocks, controlled := r.Scenario.Clocks(), r.Scenario.ControlledNodes()
 	for i := range s.Nodes {
@@ -191,8 +191,13 @@ func (r Run) header() history.Header {
 	if stretch == 1 {
 		stretch = 0 // the header leaves out a factor of 1
 	}
+	model := 0
+	if r.World == scenario.Simulation && s.Model != 1 {
+		model = history.NewestModel
+	}
 	return history.Header{
-		Run: r.Name, Scenario: s.Name, World: r.World, Seed: r.Seed,
+		Model: model,
+		Run:   r.Name, Scenario: s.Name, World: r.World, Seed: r.Seed,
 		Stretch: stretch, System: s.Lock.System, TTL: s.Lock.TTL.D(), Quorum: s.Quorum(),
 		Workload: s.Workload.Kind, Guard: r.Guard, Discipline: s.Workload.Discipline,
 		Faults: s.Proofs(), Needs: s.Needs, NeedsEach: s.NeedsEach, Demand: s.Demand,
@@ -223,6 +228,7 @@ func (l *activeRun) run(ctx context.Context) error {
 		return err
 	}
 	key := strings.ReplaceAll(cmp.Or(l.key, "{lock}"), "{lock}", cluster.Key(l.cluster, l.lockName()))
+	schedule.WaitLonger(l.Scenario.Nodes.Recovery())
 	schedule.LockIn(key, l.Scenario.DataNodes())
 	l.schedule, l.closing = schedule, make(chan struct{})
 	if c, ok := l.cluster.(cluster.Switching); ok {
@@ -360,7 +366,7 @@ func (l *activeRun) work(ctx context.Context) error {
 // scenario can hold back the holder for 10 s. With a TTL of 1 s, the run continues longer than
 // that.
 func (l *activeRun) stuckAfter() time.Duration {
-	return max(12*l.Scenario.Lock.TTL.D(), 5*time.Second)
+	return max(12*l.Scenario.Lock.TTL.D(), 5*time.Second) + l.Scenario.Nodes.Recovery()
 }
 
 // endIfStuck makes the sessions call end if nobody gets the lock any more, and then sets the result to

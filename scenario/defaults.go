@@ -31,6 +31,9 @@ func (s *Scenario) defaults(w presentKeys) {
 	if s.Name == "" {
 		s.Name = strings.TrimSuffix(filepath.Base(s.File), filepath.Ext(s.File))
 	}
+	if w.value("deadline") == nil {
+		s.Deadline += locks.Duration(s.Nodes.Recovery())
+	}
 	s.hammerDefaults()
 	if s.Workload.Writes == 0 {
 		s.Workload.Writes = 1

@@ -7,12 +7,15 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/goccy/go-yaml/ast"
 
 	"lockchaos/cluster"
 	"lockchaos/faults"
+	"lockchaos/history"
 	"lockchaos/internal/size"
+	"lockchaos/internal/timers"
 	"lockchaos/locks"
 	"lockchaos/scenario/located"
 )
@@ -156,10 +159,11 @@ func (s *Scenario) NodeSpecs() []cluster.NodeSpec {
 		case name == cluster.Tokens: // the token service must not lose its counter
 			spec.Persistence = cluster.PersistAlways
 		case i >= sys.Nodes+sys.Replicas:
-			spec = cluster.NodeSpec{Name: name, Role: cluster.RoleSentinel, DownAfter: s.Nodes.DownAfter.D()}
+			spec = cluster.NodeSpec{Name: name, Role: cluster.RoleSentinel, DownAfter: s.Nodes.DownAfter.D(), FailoverTimeout: s.Nodes.FailoverTimeout.D()}
 		case i >= sys.Nodes:
 			spec.Role, spec.Prefer = cluster.RoleReplica, name == s.Nodes.Prefer
 		}
+		spec.StockTimers = s.Nodes.StockTimers
 		if sys.Sharded {
 			spec.Role, spec.DownAfter = cmp.Or(spec.Role, cluster.RoleShard), s.Nodes.DownAfter.D()
 		}
@@ -171,6 +175,14 @@ func (s *Scenario) NodeSpecs() []cluster.NodeSpec {
 		specs = append(specs, spec)
 	}
 	return specs
+}
+
+// Recovery returns how long a Sentinel group can need after its last fault. It is 0 if the group has our short timers.
+func (n Nodes) Recovery() time.Duration {
+	if !n.StockTimers && n.FailoverTimeout == 0 {
+		return 0
+	}
+	return timers.Of(cluster.NodeSpec{DownAfter: n.DownAfter.D(), StockTimers: n.StockTimers, FailoverTimeout: n.FailoverTimeout.D()}, 0).Recovery()
 }
 
 // HostName is the name of the i-th host, from 0: w1, w2, …
@@ -216,6 +228,11 @@ func (s *Scenario) validateNodes() *problem {
 		must(!sys.Sharded || s.Nodes.Prefer == "", "nodes.prefer", "only for Sentinels: each master has only one replica"),
 		must(sys.Service == "" || s.Nodes.Prefer == "", "nodes.prefer", "only for Sentinels"),
 		s.validatePrefer(replicas),
+		must(sys.Sentinels > 0 || !s.Nodes.StockTimers, "nodes.stock_timers", "only for Sentinels"),
+		must(sys.Sentinels > 0 || s.Nodes.FailoverTimeout == 0, "nodes.failover_timeout", "only for Sentinels"),
+		must(s.Nodes.FailoverTimeout == 0 || s.Nodes.FailoverTimeout.D() >= time.Millisecond, "nodes.failover_timeout", "%s, expected at least 1ms", s.Nodes.FailoverTimeout),
+		must(s.Model >= 0 && s.Model <= history.NewestModel, "model", "%d, expected 1 to %d", s.Model, history.NewestModel),
+		must(s.Model != 1 || !s.Nodes.StockTimers && s.Nodes.FailoverTimeout == 0, "model", "1 has neither nodes.stock_timers nor nodes.failover_timeout"),
 		must(sys.OneAddress || !s.Nodes.NoWait, "nodes.no_wait", "only for servers behind one address: set lock.nodes to %s", LayoutManaged),
 		must(!sys.OneAddress || s.Nodes.DownAfter == 0, "nodes.down_after", "servers behind one address fail over only by the fault failover"),
 		must(s.hasPeerLinks() || s.Nodes.DownAfter == 0, "nodes.down_after", "only for a lock with replicas"),

@@ -33,6 +33,10 @@ type Scenario struct {
 	// other machines). A scenario that allows local also allows remote. Default: wherever its lock and faults work.
 	Worlds []string `yaml:"worlds,omitempty"`
 
+	// The version of the simulation. Write 1 for that of release 0.9.0 and earlier, whose dials never fail and whose
+	// Sentinels recover too fast. Default: 2.
+	Model int `yaml:"model,omitempty"`
+
 	// The lock system and its settings.
 	Lock Lock `yaml:"lock"`
 	// Settings for all servers that store the lock.
@@ -77,7 +81,7 @@ type Scenario struct {
 	// is needed if the fault can start before anyone has the lock. A fault with `optional: true` has no defaults.
 	NeedsEach history.Phases `yaml:"needs_each"`
 	// The time limit of the run. A run that reaches it is inconclusive, or gets the finding "wedge" if the lock is
-	// stuck. Default: 30s.
+	// stuck. Default: 30s, and about ten minutes more with `nodes.stock_timers`.
 	Deadline locks.Duration `yaml:"deadline,omitempty"`
 
 	// File is the path of the file, and Source its content.
@@ -148,6 +152,11 @@ type Nodes struct {
 	// and the default is 1s (Redis itself uses 30s). With PostgreSQL, the default is also 1s. With etcd, this is the
 	// election timeout, and the default is 200ms (etcd itself uses 1s).
 	DownAfter locks.Duration `yaml:"down_after,omitempty"`
+	// Gives a Sentinel group the [timers of Redis](limits.md#sentinels-timers), with a default `down_after` of 30s.
+	// Without it, they are so short that the group recovers within seconds.
+	StockTimers bool `yaml:"stock_timers,omitempty"`
+	// The Sentinel setting failover-timeout. Default: 2s, or 3m with `stock_timers`.
+	FailoverTimeout locks.Duration `yaml:"failover_timeout,omitempty"`
 }
 
 // Workload is the work that each host repeats.

@@ -3,6 +3,7 @@ package sim
 import (
 	"context"
 	"errors"
+	"fmt"
 	"net"
 	"strings"
 	"time"
@@ -40,13 +41,22 @@ func (l *link) newClient(p *process, o *redis.Options, simple bool) *redis.Clien
 	o.MaxRetryBackoff = o.MinRetryBackoff
 	o.Addr = "127.0.0.1:0" // a lock may copy the address, and a name would cause a DNS query
 	o.Dialer = func(context.Context, string, string) (net.Conn, error) { return l.dial(p), nil }
+	d := &dialer{link: l, process: p}
+	o.OnConnect = func(ctx context.Context, _ *redis.Conn) error { // unlike a Dialer, it gets the context of the command
+		l.c.mu.Lock()
+		defer l.c.mu.Unlock()
+		if err := d.connect(ctx); err != nil {
+			return fmt.Errorf("%w", err) // go-redis unwraps it once
+		}
+		return nil
+	}
 	bypass := simple && l.c.spec.Thin
 	if bypass {
 		o.PoolSize = 1
 	}
 	client := l.c.adopt(redis.NewClient(o), hook{link: l, process: p})
 	if bypass {
-		client.AddHook(&thin{link: l, process: p, options: client.Options()})
+		client.AddHook(&thin{dialer: d, options: client.Options()})
 	}
 	return client
 }
@@ -60,8 +70,14 @@ func (c *Cluster) newMasterClient(p *process, o *redis.FailoverOptions) *redis.C
 	o.MaxRetryBackoff = o.MinRetryBackoff
 	o.Dialer = func(_ context.Context, _, addr string) (net.Conn, error) {
 		name, _, _ := strings.Cut(addr, ":")
-		k := c.link(p.name, name).dial(p)
-		if k.link.server.sentinel != nil {
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		l := c.link(p.name, name)
+		if l.refuses() {
+			return nil, errRefused
+		}
+		k := l.newConn(p)
+		if l.server.isSentinel() {
 			k.pooled, k.search = true, h.search
 		}
 		return k, nil
@@ -140,8 +156,11 @@ func (h hook) ProcessPipelineHook(next redis.ProcessPipelineHook) redis.ProcessP
 func (h hook) run(ctx context.Context, command func() error) error {
 	number := h.link.number()
 	_ = h.process.pass(h.link.timers, number) // if the host was killed, the command fails
+	began := time.Now()
 	err := command()
-	if err != nil && errors.Is(err, ctx.Err()) { // one context can end the commands to several nodes
+	// One context can end the commands to several nodes, and circuit breakers can refuse several at once.
+	isInstant := !h.link.c.isFirstModel() && time.Since(began) == 0
+	if err != nil && (isInstant || errors.Is(err, ctx.Err())) {
 		h.link.timers.InOrder(number)
 	}
 	return err

@@ -17,6 +17,9 @@ func (c *Cluster) JumpClock(_ context.Context, name string, by time.Duration) (s
 	if err != nil {
 		return "", err
 	}
+	if by < 0 && !c.isFirstModel() {
+		c.deleteExpired(s)
+	}
 	s.node.Jump(by)
 	after, err := c.ahead(s)
 	if err != nil {
@@ -26,6 +29,15 @@ func (c *Cluster) JumpClock(_ context.Context, name string, by time.Duration) (s
 		return "", fmt.Errorf("its clock jumped by %s, expected %s", after-before, by)
 	}
 	return fmt.Sprintf("simulated TIME ahead by %s, then by %s", before, after), nil
+}
+
+// deleteExpired does what Redis does ten times a second. Otherwise a clock that goes back would revive a key.
+func (c *Cluster) deleteExpired(s *server) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for _, key := range s.node.Keys() {
+		c.runNow(newMessage(c.operator[s.name], "EXISTS", key))
+	}
 }
 
 // rateWindow is how long a clock is observed to measure its rate.

@@ -72,6 +72,9 @@ func (c *Cluster) EmptyNode(_ context.Context, name string) (string, error) {
 			return "", errNodeUp
 		}
 		s.node.LoseDisk()
+		if s.replication != nil {
+			s.replication.replID = noHistory
+		}
 		return "its simulated files were removed", nil
 	})
 }

@@ -56,7 +56,7 @@ type conn struct {
 	alarm         time.Time // when a timer will wake Read
 }
 
-// dial opens a connection. It never fails: if the node is down, the first Read fails.
+// dial opens a connection. It never fails: if the node is down, the first Read fails. See dialer.
 func (l *link) dial(p *process) *conn {
 	l.c.mu.Lock()
 	defer l.c.mu.Unlock()

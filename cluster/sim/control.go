@@ -114,8 +114,10 @@ func (c *Cluster) StartNode(_ context.Context, name string) (string, error) {
 		s.node.Start()
 		s.down = false
 		if s.replication != nil {
-			s.replication.offset = 0
-			s.replication.begin()
+			s.replication.restart()
+		}
+		if s.monitor != nil {
+			s.monitor.restart()
 		}
 		c.recordState(s)
 		return "run id " + s.node.RunID(), nil

@@ -14,7 +14,7 @@
 // A lock library gets the real go-redis. To keep runs repeatable, it differs in three ways:
 //
 //   - All retries of one client wait for the same time.
-//   - Its pool never makes a command wait.
+//   - Its pool never makes a command wait. A dialer stands in for the way in which the pool gives up.
 //   - If an idle connection to the master of a Sentinel group has broken, this costs one retry.
 //
 // Sweeps use a thin client for redsync and the resource. It gives the same histories.
@@ -25,16 +25,13 @@
 //
 //   - replication: a master sends its writes to its replicas in separate messages. So a replica can
 //     miss a write that the master has confirmed. WAIT and min-replicas-to-write work as in Redis.
-//   - failover: one state machine decides for all Sentinels when the master is down, which
-//     replica becomes the master, and when the old master becomes a replica. Each Sentinel
-//     finds out by PING which nodes it can reach. Only a majority can decide.
+//   - failover: each Sentinel runs the state machine of package sentinel, with the timers that real servers get.
 //
-// A failover takes about as long as on real servers. Some things are simpler than in Redis 7.0:
+// docs/limits.md lists the differences from real servers.
 //
-//   - Sentinels hold no elections. The first one that can reach a majority leads the failover.
-//   - A replica that has missed a write gets all keys again, in one message.
-//   - Without nodes.max_lag, a master that wakes from a pause knows at once that its replicas are silent.
-//   - A replica of a replica gets nothing until a Sentinel sends it to the master.
-//   - Commands between nodes are separate messages without a connection. So a later command can
-//     overtake an earlier one, and a lost command does not affect other commands.
+// # Models
+//
+// A saved run must replay byte for byte. So a change that moves an event needs a new history.NewestModel, and the old
+// behaviour stays behind a check of cluster.Spec.Model. In the first model, a dial never fails, and one simple state
+// machine decides for all Sentinels.
 package sim

@@ -30,7 +30,7 @@ func TestFailover(t *testing.T) {
 		start := time.Now()
 		_, _ = w.CrashNode(w.ctx, "n1")
 		master := w.await("n1")
-		if d := time.Since(start); d < downAfter || d > 4*time.Second {
+		if d := time.Since(start); d < cluster.DefaultDownAfter || d > 4*time.Second {
 			w.Errorf("it took %s", d)
 		}
 		var v any
@@ -111,10 +111,10 @@ func TestFailover(t *testing.T) {
 		join := w.cut([]string{"s1"}, []string{"s2", "s3", "n1", "n2", "n3"})
 		_, _ = w.CrashNode(w.ctx, "n1")
 		master := w.await("n1")
-		w.want(w.servers["s1"].sentinel.master, "n1")
+		w.want(w.servers["s1"].namedMaster(), "n1")
 		join()
 		time.Sleep(time.Second)
-		w.want(w.servers["s1"].sentinel.master, master)
+		w.want(w.servers["s1"].namedMaster(), master)
 	})
 	grouped(t, "a stopped Sentinel adopts the new master after it resumes", nil, func(w *world) {
 		_, _ = w.PauseNode(w.ctx, "s3")
@@ -123,7 +123,7 @@ func TestFailover(t *testing.T) {
 		time.Sleep(rejoin)
 		_, _ = w.ResumeNode(w.ctx, "s3")
 		time.Sleep(rejoin)
-		w.want(w.servers["s3"].sentinel.master, master)
+		w.want(w.servers["s3"].namedMaster(), master)
 	})
 	grouped(t, "several failovers in a row", nil, func(w *world) {
 		old := "n1"
@@ -185,7 +185,7 @@ func TestFailoverClient(t *testing.T) {
 		_, _ = w.PauseNode(w.ctx, "n1")
 		start := time.Now()
 		w.want(w.from("w1", "SET", "k", 2), "OK")
-		if d := time.Since(start); d < downAfter || d >= locks.DefaultReadTimeout.D() {
+		if d := time.Since(start); d < cluster.DefaultDownAfter || d >= locks.DefaultReadTimeout.D() {
 			w.Errorf("it took %s", d)
 		}
 	})

@@ -19,7 +19,7 @@ type group struct {
 	prefer     string // the replica that Sentinels prefer
 	lastReplID int
 
-	failover
+	failover // of the first model
 }
 
 // newGroup links the nodes and gives each its role. It returns nil if the cluster has no Sentinels.
@@ -46,9 +46,12 @@ func newGroup(c *Cluster, draw func(...string) *draws.Stream) *group {
 	}
 	for _, n := range c.spec.Nodes {
 		s := c.servers[n.Name]
-		if n.Role == cluster.RoleSentinel {
+		switch {
+		case n.Role == cluster.RoleSentinel && c.isFirstModel():
 			s.sentinel = &sentinel{s: s, master: g.master, seen: map[string]time.Time{}, downAfter: downAfter + n.ExtraDownAfter()}
-		} else if n.Name != cluster.Resource {
+		case n.Role == cluster.RoleSentinel:
+			s.monitor = newMonitor(g, n, draw("sentinel", n.Name))
+		case n.Name != cluster.Resource:
 			s.replication = newReplication(g, s, n, draw("wait", n.Name))
 		}
 	}
@@ -73,7 +76,9 @@ func (g *group) tick(timers *draws.Stream, n int) {
 				s.replication.heartbeat()
 			}
 		}
-		g.watch()
+		if g.c.isFirstModel() {
+			g.watch()
+		}
 		g.tick(timers, n+1)
 	})
 }

@@ -93,6 +93,11 @@ func (l *link) judge(m *message, way cluster.Direction) verdict {
 	return v
 }
 
+// isCut reports whether a rule holds or drops the messages between nodes. A rule for some commands is meant for a lock.
+func (l *link) isCut() bool {
+	return slices.ContainsFunc(l.rules, func(r rule) bool { return len(r.Commands) == 0 })
+}
+
 // travel draws the travel time of a message.
 func (l *link) travel(d *draws.Stream) time.Duration {
 	least, most := l.c.latency.Min, l.c.latency.Max

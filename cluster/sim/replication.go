@@ -33,6 +33,11 @@ type replication struct {
 	synced bool       // the replica has received all writes up to the offset
 	writes [][]string // effects of the command under way
 
+	forked       fork
+	heard        time.Time     // when a replica last got a write or a heartbeat; zero since a start
+	syncDelay    time.Duration // before a full copy
+	awaitingCopy []*replication
+
 	acks    map[string]ack // the last ACK of each replica
 	waiters []*waiter
 	// woke is set from the end of a pause until the next heartbeat. Redis counts its good replicas only then, so it
@@ -61,6 +66,7 @@ func maxLag(spec cluster.NodeSpec) time.Duration {
 func newReplication(g *group, s *server, spec cluster.NodeSpec, timers *draws.Stream) *replication {
 	r := &replication{g: g, s: s, timers: timers, minReplicas: spec.MinReplicas, maxLag: maxLag(spec), synced: true, acks: map[string]ack{}}
 	r.countsLate = spec.MaxLag > 0
+	r.forked, r.heard, r.syncDelay = fork{replID: noHistory}, time.Now(), syncDelayOf(spec)
 	s.node = node.New(node.Options{
 		Name: spec.Name, Seed: uint64(g.c.seed), Persistence: spec.Persistence,
 		OnWrite: func(args []string) { r.writes = append(r.writes, args) },
@@ -82,7 +88,7 @@ func (r *replication) do(m *message) (answered bool) {
 		r.follow(m.args[1])
 		m.reply = resp.Status("OK")
 	case m.is("SYNC"):
-		r.sendKeys(r.g.node(m.link.host))
+		r.resync(r.g.node(m.link.host))
 	case m.is("ACK"):
 		if m.args[1] == strconv.Itoa(r.replID) {
 			r.acks[m.link.host] = ack{number(m.args[2]), time.Now()}
@@ -133,6 +139,7 @@ func (r *replication) replicate(writes [][]string) {
 				to.sync()
 			case len(writes) == 0:
 				to.offset += size
+				to.heard = time.Now()
 				to.ack()
 			default:
 				to.offset += size
@@ -176,6 +183,7 @@ func (r *replication) sendKeys(to *replication) {
 		to.s.node.Load(keys)
 		r.g.c.recordState(to.s)
 		to.replID, to.offset, to.synced = replID, offset, true
+		to.heard = time.Now()
 		to.ack()
 	})
 }
@@ -239,15 +247,26 @@ func (r *replication) follow(master string) {
 
 // begin starts the role of a node after a start or a change of role.
 func (r *replication) begin() {
-	r.woke = false
+	r.woke, r.awaitingCopy = false, nil
 	r.s.node.SetReplica(r.master != "")
 	if r.master != "" {
 		r.sync()
 		return
 	}
 	clear(r.acks)
+	r.forked = fork{r.replID, r.offset}
 	r.g.lastReplID++
 	r.replID = r.g.lastReplID
+}
+
+// restart begins the role of a node after a crash. A replica without an append-only file loads the copy that its master
+// once sent, and so knows its place in the stream.
+func (r *replication) restart() {
+	if r.master == "" || r.s.node.Persistence() != node.PersistNone {
+		r.replID = noHistory
+	}
+	r.offset, r.heard = 0, time.Time{}
+	r.begin()
 }
 
 // linkUp reports whether a replica receives the writes of its master.

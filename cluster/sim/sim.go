@@ -42,6 +42,7 @@ type Cluster struct {
 	clients     []adopted // clients that Close must close
 	idle        []*trip   // trips that have ended
 	unsupported error
+	onSwitch    func(sentinel, master string)
 	servers     map[string]*server
 	hosts       map[string]*process
 }
@@ -55,6 +56,7 @@ var _ interface {
 	cluster.Conditions
 	cluster.Pacer
 	cluster.Failovers
+	cluster.Switching
 } = (*Cluster)(nil)
 
 // Up starts a simulated cluster. Close ends it.
@@ -87,6 +89,9 @@ func Up(spec cluster.Spec, latency Latency) *Cluster {
 	return c
 }
 
+// isFirstModel reports whether the cluster repeats a run of release 0.9.0 or earlier.
+func (c *Cluster) isFirstModel() bool { return c.spec.Model == 1 }
+
 func (c *Cluster) newLink(from, to string, draw func(...string) *draws.Stream) *link {
 	l := &link{
 		c: c, host: from, server: c.servers[to],
@@ -104,7 +109,7 @@ func (c *Cluster) StartHost(ctx context.Context, name string, init host.Init, ev
 	system, _ := locks.Find(init.System) // the host rejects an unknown system
 	p := c.newProcess(name)
 	dial := func(addr, _ string, o locks.Options) *redis.Client {
-		return c.link(name, addr).newClient(p, host.Options(addr, "", o), system.Redsync)
+		return c.link(name, addr).newClient(p, host.Options(addr, "", o), system.Redsync && !o.Breaker) // the thin client would skip a breaker
 	}
 	p.server = host.NewServer(dial, p.forwardEvents(events))
 	c.mu.Lock()
@@ -177,6 +182,7 @@ func (c *Cluster) Close() error {
 	c.closed.Do(func() {
 		c.recording.Store(nil)
 		c.mu.Lock()
+		c.onSwitch = nil
 		c.harness.end()
 		for _, p := range c.hosts {
 			p.end()
@@ -246,6 +252,8 @@ func (c *Cluster) perform(s *server, m *message) (answered bool) {
 		m.reply = "OK"
 	case s.sentinel != nil && m.is("SENTINEL"):
 		m.reply = c.group.answerCommand(s.sentinel, m.args[1:])
+	case s.monitor != nil && m.is("SENTINEL"):
+		m.reply = s.monitor.answerCommand(m.args[1:])
 	case s.replication != nil:
 		return s.replication.do(m)
 	default:

@@ -17,8 +17,7 @@ import (
 // connections as go-redis, but encodes nothing. It must give the same history as go-redis, byte for
 // byte, because go-redis repeats the seeds that a sweep has found.
 type thin struct {
-	link    *link
-	process *process
+	*dialer
 	options *redis.Options
 	idle    []*conn // guarded by the cluster's mutex
 }
@@ -67,11 +66,10 @@ func (t *thin) try(ctx context.Context, args []any) (reply any, retry bool, err 
 	}
 	t.link.c.mu.Lock()
 	defer t.link.c.mu.Unlock()
-	if len(t.idle) == 0 {
-		t.idle = append(t.idle, t.link.newConn(t.process))
+	k, err := t.take(ctx)
+	if err != nil {
+		return nil, errors.Is(err, errRefused), err
 	}
-	k := t.idle[len(t.idle)-1]
-	t.idle = t.idle[:len(t.idle)-1]
 	k.pooled, k.thin, k.deadline = true, true, t.deadline(ctx)
 	m := newMessage(t.link, words(args)...)
 	if err = k.writable(); err == nil {
@@ -92,6 +90,21 @@ func (t *thin) try(ctx context.Context, args []any) (reply any, retry bool, err 
 		return string(status), false, nil
 	}
 	return m.reply, false, err
+}
+
+// take returns the newest idle connection, or a new one.
+func (t *thin) take(ctx context.Context) (*conn, error) {
+	if n := len(t.idle); n > 0 {
+		k := t.idle[n-1]
+		t.idle = t.idle[:n-1]
+		return k, nil
+	}
+	k := t.link.newConn(t.process)
+	if err := t.connect(ctx); err != nil {
+		k.close()
+		return nil, err
+	}
+	return k, nil
 }
 
 func (t *thin) deadline(ctx context.Context) (end time.Time) {

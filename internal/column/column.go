@@ -191,6 +191,7 @@ func (c *Column) Scenario() scenario.Scenario {
 		Nodes: scenario.Nodes{
 			Persistence: c.Setup.Persistence, Eviction: c.Setup.Eviction,
 			MinReplicas: c.Setup.MinReplicas, MaxLag: lag, DownAfter: locks.Duration(c.Setup.DownAfter),
+			StockTimers: c.Setup.StockTimers, FailoverTimeout: locks.Duration(c.Setup.FailoverTimeout),
 			NoWait: c.Setup.Address != nil && c.Setup.Address.NoWait,
 		},
 	}

@@ -16,7 +16,7 @@ func TestColumns(t *testing.T) {
 		"single:persistence=none:hardened":       "single-persistence-none-hardened | single (persistence=none:hardened) | 1 | noeviction, a restart waits 3s",
 		"sentinel:wait=2":                        "sentinel-wait-2 | sentinel (wait=2) | 3 | WAIT 2",
 		"sentinel:hardened:wait=0":               "sentinel-hardened-wait-0 | sentinel (hardened:wait=0) | 3 | appendonly yes, min-replicas-to-write 1, down-after 3s, noeviction, a restart waits 6s",
-		"redlock:hardened":                       "redlock-hardened | hardened redlock | 5 | appendonly yes, one try for each acquire (tries=1), noeviction, a restart waits 3s",
+		"redlock:hardened":                       "redlock-hardened | hardened redlock | 5 | appendonly yes, one try for each acquire (tries=1), deadlines and a circuit breaker for each server (breaker), noeviction, a restart waits 3s",
 		"etcd":                                   "etcd | etcd | 3 | keepalives give up after 20s, request timeout 1s",
 		"postgres":                               "postgres | postgres | 2 | ",
 		"postgres:hardened":                      "postgres-hardened | hardened postgres | 2 | synchronous standby, keepalives give up after 3s, request timeout 1s",

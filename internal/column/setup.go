@@ -31,6 +31,9 @@ type Setup struct {
 	// Eviction is the policy of a user's Redis whose memory has a limit.
 	Eviction  string        `json:"eviction,omitempty"`
 	DownAfter time.Duration `json:"down_after,omitempty"`
+	// StockTimers is set if Sentinels and replicas have the timers of Redis, with the user's FailoverTimeout.
+	StockTimers     bool          `json:"stock_timers,omitempty"`
+	FailoverTimeout time.Duration `json:"failover_timeout,omitempty"`
 	// NoEviction stands for maxmemory-policy noeviction, or for a memory without a limit.
 	NoEviction bool `json:"no_eviction,omitempty"`
 	// PauseWrites is set if the master takes no more writes before a planned failover.
@@ -120,7 +123,7 @@ func (c *Column) configure(chosen []string) (err error) {
 	if c.Lock.Standby {
 		options["standby"] = true
 	}
-	if usesRedsync(c.System) && c.hasStockClient(chosen) {
+	if usesRedsync(c.System) && c.hasStockClient(chosen) && !slices.Contains(chosen, "breaker=true") {
 		options["tries"] = redsyncTries
 	}
 	for _, setting := range slices.DeleteFunc(slices.Clone(chosen), describesRedis) {
@@ -143,10 +146,20 @@ func (c *Column) configure(chosen []string) (err error) {
 	if c.Lock.Options, err = locks.FromMap(options); err != nil {
 		return err
 	}
+	c.Lock.Breaker = c.Lock.Breaker || c.followsRecipe(chosen)
 	if c.Lock.Wait > 0 && !names(chosen, "wait_checked") { // WAIT protects nothing if its answer is ignored
 		c.Lock.WaitChecked = true
 	}
 	return c.Lock.Check(c.System)
+}
+
+// followsRecipe reports whether :hardened gives redsync our recipe. Any option that the recipe lacks keeps it away.
+func (c *Column) followsRecipe(chosen []string) bool {
+	with := c.Lock.Options
+	with.Breaker = true
+	isChosen := func(name string) bool { return names(chosen, name) }
+	return c.Hardened && !c.hasStockClient(chosen) && with.Check(c.System) == nil &&
+		!slices.ContainsFunc([]string{"breaker", "context_timeout", "fail_fast", "clean_up"}, isChosen)
 }
 
 // completeSetup sets and checks what depends on several settings.
@@ -376,6 +389,9 @@ func (c *Column) Safeguards() []string {
 	}
 	if c.triesOnce() { // a late release of an earlier try could remove the lock
 		all = append(all, "one try for each acquire (tries=1)")
+	}
+	if c.Options["breaker"] == true {
+		all = append(all, "deadlines and a circuit breaker for each server (breaker)")
 	}
 	if wait, ok := c.Options["wait"]; ok {
 		all = append(all, fmt.Sprintf("WAIT %v", wait))

@@ -7,6 +7,7 @@ import (
 
 	"lockchaos/cluster"
 	"lockchaos/host"
+	"lockchaos/internal/timers"
 	"lockchaos/locks"
 )
 
@@ -37,14 +38,29 @@ func (c *Column) ownTimes() (all []string) {
 	}
 	if c.System.Sentinels > 0 {
 		add("down-after", c.Setup.DownAfter, StockDownAfter)
-		all = append(all, "failover-timeout 2s (default 3m)", "parallel-syncs 2 (default 1)", "Sentinels poll faster")
+		return append(all, shortTimers()...)
 	}
 	if c.System.Sharded {
 		add("cluster-node-timeout", cluster.NodeTimeout(c.Setup.DownAfter), cluster.NodeTimeout(StockDownAfter))
 		all = append(all, fmt.Sprintf("the client reloads its slots after %s (default 1m)", host.ClusterReload))
 	}
 	if c.System.Replicas > 0 {
-		all = append(all, "repl-ping-replica-period 1 (default 10)", "repl-diskless-sync-delay 0 (default 5)")
+		all = append(all, shortReplication...)
 	}
 	return all
+}
+
+var shortReplication = []string{"repl-ping-replica-period 1 (default 10)", "repl-diskless-sync-delay 0 (default 5)"}
+
+// shortTimers names the timers of a Sentinel group that lacks Setup.StockTimers.
+func shortTimers() []string {
+	return append([]string{"failover-timeout 2s (default 3m)", "TILT 0.5s (default 30s)", "parallel-syncs 2 (default 1)", "Sentinels poll faster"}, shortReplication...)
+}
+
+// Timers returns the timers of the column's first Sentinel. They are zero if it has none.
+func (c *Column) Timers() timers.Group {
+	if c.System.Sentinels == 0 {
+		return timers.Group{}
+	}
+	return timers.Of(cluster.NodeSpec{DownAfter: c.Setup.DownAfter, StockTimers: c.Setup.StockTimers, FailoverTimeout: c.Setup.FailoverTimeout}, 0)
 }

@@ -8,7 +8,7 @@ import (
 )
 
 func TestOnlyPlainBuiltInLocksAreStock(t *testing.T) {
-	const ours = "everysec 0s map[token:quorum]"
+	const ours = "everysec 0s map[breaker:true token:quorum]"
 	for text, want := range map[string]string{
 		"single":                    "none 0s map[]",
 		"sentinel":                  "none 1s map[]",
@@ -39,7 +39,7 @@ func TestOnlyPlainBuiltInLocksAreStock(t *testing.T) {
 func TestStockColumnNamesEachDifference(t *testing.T) {
 	given := Settings{TTL: 8 * time.Second, Persistence: "everysec", DownAfter: 5 * time.Second}
 	const replicas = "repl-ping-replica-period 1 (default 10), repl-diskless-sync-delay 0 (default 5)"
-	const sentinels = "failover-timeout 2s (default 3m), parallel-syncs 2 (default 1), Sentinels poll faster, " + replicas
+	const sentinels = "failover-timeout 2s (default 3m), TILT 0.5s (default 30s), parallel-syncs 2 (default 1), Sentinels poll faster, " + replicas
 	for _, c := range []struct {
 		text string
 		s    Settings

@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"lockchaos/cluster"
-	"lockchaos/internal/redisconf"
 	"lockchaos/locks"
 )
 
@@ -63,7 +62,7 @@ func (c *Column) failoverTimes() (all []string) {
 		all = append(all, "down-after "+c.Setup.DownAfter.String())
 	}
 	if hasSentinels := c.Machines > 0 && c.Servers > c.Machines; hasSentinels {
-		all = append(all, ofOurSentinels.Line(redisconf.FailoverTimeout))
+		all = append(all, shortTimers()...)
 	}
 	return all
 }

@@ -145,6 +145,10 @@ func (c *Column) theirSetup() Setup {
 	}
 	timeout := time.Duration(conf.Number(c.timeoutName())) * time.Millisecond
 	s.DownAfter = min(max(timeout, cluster.DefaultDownAfter), longestDownAfter)
+	if c.System.Sentinels > 0 {
+		s.StockTimers = true
+		s.FailoverTimeout = time.Duration(conf.Number(redisconf.FailoverTimeout)) * time.Millisecond
+	}
 	s.MaxLag = conf.Number(redisconf.MaxLag)
 	if s.MaxLag > 0 { // a lag of 0 switches the check off
 		s.MinReplicas = conf.Number(redisconf.MinReplicas)
@@ -175,7 +179,7 @@ func evictionOf(limit, policy string) string {
 func (c *Column) HasNoLimit() bool { return (c.Stock || c.Theirs != nil) && c.Setup.Eviction == "" }
 
 // ofOurSentinels has the settings that no column can change.
-var ofOurSentinels = redisconf.Config{redisconf.Quorum: "2", redisconf.OtherSentinels: "2", redisconf.FailoverTimeout: "2000"}
+var ofOurSentinels = redisconf.Config{redisconf.Quorum: "2", redisconf.OtherSentinels: "2"}
 
 // inEffect returns the settings of the runs. It leaves out those that have no effect.
 func (c *Column) inEffect() redisconf.Config {
@@ -202,6 +206,7 @@ func (c *Column) inEffect() redisconf.Config {
 	}
 	if c.System.Sentinels > 0 {
 		conf[redisconf.Replicas] = strconv.Itoa(c.System.Replicas)
+		conf[redisconf.FailoverTimeout] = fmt.Sprint(s.FailoverTimeout.Milliseconds())
 		maps.Copy(conf, ofOurSentinels)
 	}
 	if c.System.Sharded {
@@ -220,9 +225,6 @@ func (c *Column) account(chosen []string) {
 			t.Assumed = append(t.Assumed, ran.Line(name))
 		default:
 			t.Taken = append(t.Taken, ran.Line(name))
-		}
-		if name == redisconf.FailoverTimeout && ran[name] != "" && t.wanted[name] == "" {
-			t.NotTried = append(t.NotTried, name+" "+t.wanted.Get(name)+", the default"+c.whyNotTried(name, ran))
 		}
 		for _, source := range t.sources {
 			line := source.Line(name) + c.whyNotTried(name, ran)

@@ -26,10 +26,10 @@ func TestSettingsTaken(t *testing.T) {
 	for text, says := range map[string][]string{
 		"redlock:hardened": {"appendonly yes", "tries=1 (redsync has 32)"},
 		"redlock:stock":    {"ran with: appendonly no, maxmemory 0, our token in the runs with a fence (token=quorum)."},
-		"sentinel:stock":   {"min-replicas-to-write 0, down-after-milliseconds 30000"},
+		"sentinel:stock":   {"min-replicas-to-write 0, down-after-milliseconds 30000, failover-timeout 180000"},
 		fromFiles: {
 			"maxmemory 2gb, maxmemory-policy volatile-lru, min-replicas-to-write 1, min-replicas-max-lag 5, down-after-milliseconds 10000", "num-slaves 1",
-			"read, not tried: save 60 1 (snapshots count as no persistence), maxmemory-policy volatile-ttl (ran with volatile-lru), failover-timeout 180000, the default (ran with 2000), quorum 1 (ran with 2).",
+			"read, not tried: save 60 1 (snapshots count as no persistence), maxmemory-policy volatile-ttl (ran with volatile-lru), quorum 1 (ran with 2).",
 		},
 		fromFiles + ":hardened:replicas=3":                {"maxmemory-policy noeviction, min-replicas-to-write 1, min-replicas-max-lag 1", "num-slaves 3", "a restart waits 13s"},
 		fromFiles + ":min-slaves-max-lag=0":               {"min-replicas-to-write 1 (ran with 0)"},

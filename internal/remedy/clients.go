@@ -47,4 +47,4 @@ func LimitsOf(guard string) string {
 }
 
 // Redsync is the advice for redsync, wherever a run shows one of its weaknesses.
-const Redsync = "Let redsync try only once, and retry in your own loop: see docs/redsync.md."
+const Redsync = "docs/redsync.md has a recipe against that, with its price."

@@ -101,3 +101,20 @@ func whileTooFew(n, all int) string {
 	}
 	return fmt.Sprintf("while %d replicas are down or lag. After a failover, the old master counts as one of them.", all-n+1)
 }
+
+// stockOutages has the longest outage that each remedy has had with stock Sentinels. See docs/internals/measurements.md.
+var stockOutages = map[string]string{
+	"min-replicas":  "186 s, when the master died while one replica hung",
+	"wait":          "195 s, when the master died while one replica hung",
+	"down-after":    "down-after and 362 s, when the master died while both replicas hung",
+	"restart-delay": "down-after and 3 s, when only the master died",
+	"handover":      "2 s, with healthy servers",
+}
+
+// OnSentinels adds the longest outage of a Sentinel group to the price.
+func (r Remedy) OnSentinels() Remedy {
+	if outage, isKnown := stockOutages[r.Name]; isKnown {
+		r.Price += " The longest outage that we have seen with it on stock servers is " + outage + "."
+	}
+	return r
+}

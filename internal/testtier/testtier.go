@@ -98,6 +98,12 @@ func (t Tier) Chosen() bool {
 	return t == Main && chosen != "" || slices.Contains(strings.Split(chosen, ","), string(t))
 }
 
+// BeyondMachine skips the rest of a test that no package and no tier can make possible on this machine.
+func BeyondMachine(tb testing.TB, why string) {
+	tb.Helper()
+	tb.Skip(why)
+}
+
 // Setting returns a variable of the tier, as in "make hammer-test LONGEST=5m". It is empty in other tiers.
 func (t Tier) Setting(name string) string { return Size(t, "", os.Getenv(name)) }
 

@@ -175,7 +175,7 @@ func TestCounterFollowsTheClock(t *testing.T) {
 		t.Fatalf("an hour has %q ticks, which are %f s, and CounterIsReal is %t", output(), seconds, CounterIsReal())
 	}
 	if CounterIsReal() {
-		t.Skip("this machine accepts PR_SET_TSC, but does not trap rdtsc")
+		testtier.BeyondMachine(t, "this machine accepts PR_SET_TSC, but does not trap rdtsc")
 	}
 }
 

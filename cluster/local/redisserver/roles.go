@@ -12,52 +12,13 @@ import (
 	"strings"
 
 	"lockchaos/cluster"
+	"lockchaos/internal/timers"
 )
-
-// Settings of Sentinels, with times in milliseconds. A failover should take about a second.
-const (
-	failoverTimeout = 2000
-	quorum          = 2
-)
-
-// downAfter returns a time in milliseconds. If the master does not reply for this time, Sentinel
-// number i considers the master down. If all times were the same, each Sentinel would vote for
-// itself, and the next election would start seconds later. Sentinel 1 has the shortest time, but
-// cannot act alone. Sentinel 0 is next: it starts the election and wins. The other Sentinels only
-// vote.
-func downAfter(i int) int {
-	switch i {
-	case 0:
-		return 1000
-	case 1:
-		return 600
-	}
-	return 2500
-}
-
-// sentinelPeriods returns shorter intervals for Sentinel number i, as arguments of SENTINEL DEBUG.
-// With them, a Sentinel notices changes within 0.1 s instead of 10 s.
-//
-// Two intervals must be longer:
-//   - PING-PERIOD: while the master is down, a Sentinel queries replicas once a second, and ignores
-//     a replica whose last reply is older than five of these periods.
-//   - PUBLISH-PERIOD: a Sentinel that has not heard of a failover within four of these periods makes
-//     the new master a replica again.
-func sentinelPeriods(i int) []any {
-	ask := "1000"
-	if i == 0 { // Sentinel 0 should be elected
-		ask = "50"
-	}
-	return []any{
-		"INFO-PERIOD", "100", "PING-PERIOD", "400", "ASK-PERIOD", ask, "PUBLISH-PERIOD", "600",
-		// After a jump in time, which a busy machine can cause, a Sentinel does nothing for this
-		// long.
-		"TILT-PERIOD", "500",
-	}
-}
 
 // number returns the index of the node among the nodes with its role.
 func (n *Node) number() int { return slices.Index(n.group.WithRole(n.spec.Role), n.spec) }
+
+func (n *Node) timers() timers.Group { return timers.Of(n.spec.NodeSpec, n.number()) }
 
 func (n *Node) firstMaster() netip.AddrPort {
 	return n.group.WithRole(cluster.RolePrimary)[0].Announced
@@ -94,11 +55,11 @@ func (n *Node) configure() error {
 			fmt.Sprintf("port %d", n.Port.Number), "bind 127.0.0.1", "dir "+strconv.Quote(n.dir),
 			"logfile \"\"", "daemonize no", "set-proc-title no", "bind-source-addr "+p.Source.String(),
 			"sentinel announce-ip "+p.Announced.Addr().String(), fmt.Sprintf("sentinel announce-port %d", p.Announced.Port()),
-			fmt.Sprintf("sentinel monitor %s %s %d %d", cluster.Service, n.firstMaster().Addr(), n.firstMaster().Port(), quorum),
+			fmt.Sprintf("sentinel monitor %s %s %d %d", cluster.Service, n.firstMaster().Addr(), n.firstMaster().Port(), timers.Quorum),
 			fmt.Sprintf("sentinel auth-pass %s %s", cluster.Service, n.group.Login),
-			fmt.Sprintf("sentinel down-after-milliseconds %s %d", cluster.Service, downAfter(n.number())+int(p.ExtraDownAfter().Milliseconds())),
-			fmt.Sprintf("sentinel failover-timeout %s %d", cluster.Service, failoverTimeout),
-			fmt.Sprintf("sentinel parallel-syncs %s 2", cluster.Service),
+			fmt.Sprintf("sentinel down-after-milliseconds %s %d", cluster.Service, n.timers().DownAfter.Milliseconds()),
+			fmt.Sprintf("sentinel failover-timeout %s %d", cluster.Service, n.timers().FailoverTimeout.Milliseconds()),
+			fmt.Sprintf("sentinel parallel-syncs %s %d", cluster.Service, n.timers().ParallelSyncs),
 		)
 	}
 	if err := os.WriteFile(n.configFile(), []byte(strings.Join(lines, "\n")+"\n"), 0o600); err != nil {
@@ -122,16 +83,19 @@ func (n *Node) peerArgs() []string {
 		"--replica-announce-ip", p.Announced.Addr().String(), "--replica-announce-port", strconv.Itoa(int(p.Announced.Port())),
 		"--replica-priority", priority,
 		"--min-replicas-to-write", strconv.Itoa(p.MinReplicas), "--min-replicas-max-lag", strconv.Itoa(max(1, p.MaxLag)),
-		"--repl-ping-replica-period", "1", "--repl-diskless-sync", "yes", "--repl-diskless-sync-delay", "0",
+		"--repl-ping-replica-period", fmt.Sprint(n.timers().ReplicaPing.Seconds()),
+		"--repl-diskless-sync", "yes", "--repl-diskless-sync-delay", fmt.Sprint(n.timers().SyncDelay.Seconds()),
 	}
 }
 
 // tune shortens the timers of a Sentinel. This needs a command after each start, because the
 // configuration file has no such settings.
 func (n *Node) tune(ctx context.Context) error {
-	if n.spec.Role != cluster.RoleSentinel {
+	if n.spec.Role != cluster.RoleSentinel || n.spec.StockTimers {
 		return nil
 	}
-	_, err := n.group.Login.Ask(ctx, n.Port.Addr(), append([]any{"SENTINEL", "DEBUG"}, sentinelPeriods(n.number())...)...)
+	t := n.timers()
+	_, err := n.group.Login.Ask(ctx, n.Port.Addr(), "SENTINEL", "DEBUG", "INFO-PERIOD", t.Info.Milliseconds(), "PING-PERIOD", t.Ping.Milliseconds(),
+		"ASK-PERIOD", t.Ask.Milliseconds(), "PUBLISH-PERIOD", t.Publish.Milliseconds(), "TILT-PERIOD", t.Tilt.Milliseconds())
 	return err
 }

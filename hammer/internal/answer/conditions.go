@@ -21,10 +21,10 @@ func (t table) conditions() []string {
 	s := t.r.Settings
 	var all []string
 	if slices.ContainsFunc(t.r.Kinds(), func(k *plan.Kind) bool { return !k.OfHolder }) && t.r.HasTrials() {
-		all = slices.Concat(t.byValue(downAfter), t.byValue(persistence), t.stretchedHold())
+		all = slices.Concat(t.byValue(downAfter), t.byValue(shortTimers), t.byValue(persistence), t.stretchedHold())
 	}
 	if t.r.IsRandom() {
-		all = slices.Concat(t.byValue(downAfter), t.byValue(persistence))
+		all = slices.Concat(t.byValue(downAfter), t.byValue(shortTimers), t.byValue(persistence))
 	}
 	if slices.Contains(s.Faults, plan.LaggingCrash.Name) && s.LaggingTTL != s.TTL {
 		all = append(all, `In the row "replicas lag", the lease is `+duration.Exact(s.LaggingTTL)+", to outlast the failover.")
@@ -36,7 +36,7 @@ func (t table) conditions() []string {
 		all = append(all, "The --work can outlast the lease. Unless the lock renews it, that worker then works beside the next holder, without any fault. "+
 			"Our workers check their lease and skip the write, so the table does not count that.")
 	}
-	return slices.Concat(all, t.byValue(t.slowerTry), []string{onAddedTokens(t.r)}, t.onBareMajorities())
+	return slices.Concat(all, t.slowerWorkers(), t.byValue(t.slowerTry), []string{onAddedTokens(t.r)}, t.onBareMajorities())
 }
 
 // byValue joins the locks that have the same sentence. The sentence has a %s for their names, or is "".
@@ -62,6 +62,25 @@ func downAfter(l *tally.Lock) string {
 		return "Down-after is " + duration.Exact(l.DownAfter) + " for %s, as in stock Redis. No failover is faster."
 	}
 	return "Down-after is " + duration.Exact(l.DownAfter) + " for %s (stock: " + duration.Exact(column.StockDownAfter) + "). Pass yours as --down-after."
+}
+
+func shortTimers(l *tally.Lock) string {
+	if !l.HasShortTimers {
+		return ""
+	}
+	return "With %s, failover-timeout is 2 s (stock: 3 min), and TILT and polls are short. Stock outages can last minutes: add :stock to the lock."
+}
+
+func (t table) slowerWorkers() []string {
+	s := t.r.Settings
+	if s.WantedRetry == 0 {
+		return nil
+	}
+	words := fmt.Sprintf("A refused worker waits %s instead of %s, because ", duration.Seconds(max(s.Retry, s.Spacing)), duration.Exact(s.WantedRetry))
+	if s.Spacing > s.Retry {
+		return []string{words + "one round would not fit into a history."}
+	}
+	return []string{words + fmt.Sprintf("this machine cannot carry %d workers at that pace. With --on sim, they keep it.", s.Workers)}
 }
 
 func persistence(l *tally.Lock) string {
@@ -92,7 +111,7 @@ func (t table) stretchedHold() []string {
 		length = "at least " + length
 	}
 	words := fmt.Sprintf("To show two holders, we stretch one hold to %s (--work: %s).", length, workOf(s))
-	if t.r.Method < tally.Method {
+	if t.r.Method < 3 {
 		return []string{words + " An earlier release counted that hold as work, so outages may be longer."}
 	}
 	return []string{words}

@@ -7,6 +7,7 @@ import (
 
 	"lockchaos/cluster"
 	"lockchaos/faults"
+	"lockchaos/internal/timers"
 	"lockchaos/internal/toxic"
 )
 
@@ -200,7 +201,11 @@ func (d *draft) skew(s spec) []spec {
 	return append(d.now(s), back)
 }
 
+// serverClock gives a Sentinel a pause. That puts it into TILT, which is all that a jump of its clock would do.
 func (d *draft) serverClock() []spec {
+	if d.on.HasSentinel && !d.isStore() {
+		d.length = max(d.length, timers.TiltTrigger+100*time.Millisecond)
+	}
 	if !d.isStore() || !d.on.IsRedis {
 		return d.hang()
 	}

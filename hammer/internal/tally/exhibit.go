@@ -130,7 +130,7 @@ func (r *Record) Try(like Trial) (e *Exhibit) {
 	}
 	for f, end := range r.tries {
 		t, standstill := r.trial(f, end)
-		fits := t.Trial == like || r.method < Method && t.Kind == like.Kind && t.Outcome == like.Outcome
+		fits := t.Trial == like || r.method < 3 && t.Kind == like.Kind && t.Outcome == like.Outcome
 		if fits && (e == nil || t.isWorse(*e.Try)) {
 			e = r.exhibitOf(f, t, standstill)
 		}

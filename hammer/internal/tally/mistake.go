@@ -111,11 +111,10 @@ func (c *counter) blamesClient(f checker.Finding) bool {
 // mayFollowFaults reports whether a finding is only a wait, during or soon after random faults. Overlapping faults can
 // keep any client from a clean-up, in more ways than the checker knows.
 func (c *counter) mayFollowFaults(f checker.Finding) bool {
-	const failover = 15 * time.Second // an old master takes writes until the Sentinels have demoted it
 	waits := []string{checker.Orphan, checker.Lockout, checker.SleepingWaiter, checker.NeedlessError, checker.FalseLoss}
 	from := f.At - c.ttl()
-	if c.r.FailsOver() {
-		from -= failover
+	if c.r.FailsOver() { // Sentinels can need minutes to recover
+		from = 0
 	}
 	return c.isRandom && slices.Contains(waits, f.ID) && len(c.faultsBetween(from, f.At+f.Lasted)) > 0
 }

@@ -26,8 +26,9 @@ const (
 const Version = 1
 
 // Method rises when the faults change so much that their counts cannot be compared with earlier ones. In a file
-// without it, the faults of servers left rivals no time. With 2, a stretched hold counted as work.
-const Method = 3
+// without it, the faults of servers left rivals no time. With 2, a stretched hold counted as work. With 3, a simulated dial
+// never failed, stock Sentinels had short timers, and many workers tried less often.
+const Method = 4
 
 // Result is a whole call. Its JSON form is File.
 type Result struct {
@@ -66,6 +67,8 @@ type Settings struct {
 	// Rest is the time between a release and the next try of that worker. Retry is the mean time after a failed try.
 	Rest  time.Duration `json:"rest"`
 	Retry time.Duration `json:"retry"`
+	// WantedRetry is the Retry of five workers. It is set only if more workers had to try less often.
+	WantedRetry time.Duration `json:"wanted_retry,omitempty"`
 	// Spacing is the least mean time between two tries of a worker.
 	Spacing time.Duration `json:"spacing,omitempty"`
 	For     time.Duration `json:"for"`
@@ -118,6 +121,8 @@ type Setup struct {
 	Persistence string        `json:"persistence,omitempty"`
 	DownAfter   time.Duration `json:"down_after,omitempty"`
 	SlowerTry   time.Duration `json:"slower_try,omitempty"`
+	// HasShortTimers is set if the other timers of Sentinel are not those of Redis.
+	HasShortTimers bool `json:"short_timers,omitempty"`
 	// Voters is the number of servers of a lock that needs a majority of them.
 	Voters int `json:"voters,omitempty"`
 	// NotApplicable has the kinds of fault for which the lock has no part to hit.

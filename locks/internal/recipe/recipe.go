@@ -1,4 +1,4 @@
-// Package recipe is the code of the option clean_up.
+// Package recipe is the code of the option clean_up, which saved runs need. Package redlock has what we advise.
 package recipe
 
 import (

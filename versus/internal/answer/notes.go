@@ -33,6 +33,8 @@ func isEtcd(l *result.Lock) bool       { return l.System.Elects }
 func isManaged(l *result.Lock) bool    { return l.System.OneAddress }
 func hasSentinels(l *result.Lock) bool { return l.System.Sentinels > 0 }
 
+func hasShortTimers(l *result.Lock) bool { return hasSentinels(l) && !l.Setup.StockTimers }
+
 const interventionsTitle = "What a run does, and production does not"
 
 // interventions lists what a run does to a server or a client although production does not, and what that means for the cells.
@@ -46,10 +48,10 @@ func interventions(t *result.Table) []string {
 		{isRedis, "the servers take no snapshots. A snapshot is almost always older than a lock, so it would not save one."},
 		{func(l *result.Lock) bool { return isRedis(l) && !l.Setup.NoEviction }, "to fill a server, a run lowers maxmemory with CONFIG SET. Yours evicts the lock only when it is full."},
 		{func(l *result.Lock) bool { return isRedis(l) && isReal }, "a server pauses its writes for a moment while a run sets its clock. An observer reads its replication stream, but never counts as a replica."},
-		{hasSentinels, "each Sentinel has another down-after, so that the first election succeeds. They poll faster than by default, with failover-timeout 2s and parallel-syncs 2. " +
-			"Your failover can take seconds longer, and minutes after a split vote. Each \"no\" that needs a quick failover says so."},
+		{hasShortTimers, "each Sentinel has another down-after, so that the first election succeeds. They poll faster than by default, with failover-timeout 2s, a TILT of 0.5s and parallel-syncs 2. " +
+			"Your failover can take seconds longer, and minutes after a second fault: add :stock for the timers of Redis. Each \"no\" that needs a quick failover says so."},
 		{hasSentinels, "some tries set replica-priority, so that the replica that lags becomes the master. Each YES that needs this says so."},
-		{func(l *result.Lock) bool { return isRedis(l) && l.System.Replicas > 0 }, "a master pings its replicas each second, and sends them a full copy without delay."},
+		{func(l *result.Lock) bool { return isRedis(l) && l.System.Replicas > 0 && !l.Setup.StockTimers }, "a master pings its replicas each second, and sends them a full copy without delay."},
 		{func(l *result.Lock) bool { return l.System.Sharded }, fmt.Sprintf("the node timeout is half of down-after, not 15s. The client reloads the slots after %s, not 1m.", host.ClusterReload)},
 		{isManaged, "the servers imitate a managed Redis. A dead primary drops its connections, a planned failover demotes it, a hung one falls silent, and a split leaves two primaries. " +
 			"A restart is faster than a failover. To find two holders, the rivals connect anew after the failover."},

@@ -128,13 +128,13 @@ func TestSearchFindsWhatOneMomentMisses(t *testing.T) {
 	}
 }
 
-// The failover of real servers is faster than that of the simulation.
+// The failover of real servers takes another time than that of the simulation.
 func TestFailureInAFailoverComesWithOtherTimes(t *testing.T) {
 	var downs []string
 	for _, a := range searched(t, result.Defaults(), "restarts", "sentinel:persistence=everysec").cells[0].Attempts {
 		downs = append(downs, a.Scenario.Faults[0].Down.String())
 	}
-	if got := strings.Join(downs, " "); got != "1.4s 1.1s 1.25s 1.55s 1.7s 2.2s" {
+	if got := strings.Join(downs, " "); got != "1.1s 1.25s 1.4s 1.55s 1.7s 2.2s" {
 		t.Error(got)
 	}
 }

@@ -19,6 +19,9 @@ func (c *Cell) lacking() (all []remedy.Remedy) {
 	add := func(isMissing bool, r remedy.Remedy) {
 		rank++
 		r.Rank = rank
+		if c.lock.System.Sentinels > 0 {
+			r = r.OnSentinels()
+		}
 		if isMissing {
 			all = append(all, r)
 		}

@@ -1,0 +1,124 @@
+package sentinel
+
+import "time"
+
+// Info is what a Redis server says of itself.
+type Info struct {
+	RunID    string
+	Master   string // "" if it is one
+	IsLinked bool
+	// LinkDown is for how long a replica has been without its master.
+	LinkDown    time.Duration
+	Offset      int64
+	IsPreferred bool // by replica-priority
+}
+
+// peer is a Sentinel's view of a server, or of another Sentinel.
+type peer struct {
+	name string
+
+	isRefusing     bool
+	dialed         time.Time
+	pinged, ponged time.Time
+	silentSince    time.Time // the oldest PING without a reply; zero if there is none
+	isDown         bool      // SDOWN
+	downAt         time.Time
+
+	// These fields are for a server.
+	info                   Info
+	infoAsked, informed    time.Time
+	isReplica              bool
+	roleSince, masterSince time.Time // when its role, and the master that it follows, were first seen
+	reconf                 reconf
+	reconfSent             time.Time
+
+	// These fields are for a Sentinel.
+	answer          Answer
+	asked, answered time.Time
+}
+
+func (s *Sentinel) newPeer(name string) *peer {
+	now := s.net.Now()
+	return &peer{name: name, ponged: now, silentSince: now, roleSince: now, masterSince: now}
+}
+
+// contact sends PING and INFO when they are due.
+func (s *Sentinel) contact(p *peer, now time.Time) {
+	if p.isRefusing && now.Sub(p.dialed) < s.Ping {
+		return
+	}
+	isNew := p.isRefusing || p.pinged.IsZero()
+	p.isRefusing, p.dialed = s.net.Refuses(p.name), now
+	period := min(s.Ping, s.DownAfter)
+	pings := isNew || p.isRefusing || now.Sub(p.ponged) > period && now.Sub(p.pinged) > period/2
+	if pings {
+		p.pinged = now
+	}
+	if pings && p.silentSince.IsZero() {
+		p.silentSince = now
+	}
+	asks := now.Sub(p.informed) > s.infoPeriod(p) && now.Sub(p.infoAsked) > min(s.Info, s.Ping) && s.watches(p)
+	if p.isRefusing || !pings && !asks {
+		return
+	}
+	if asks {
+		p.infoAsked = now
+	}
+	s.net.Poll(p.name, func(info Info) {
+		if pings {
+			p.ponged, p.silentSince = s.net.Now(), time.Time{}
+		}
+		if asks && s.watches(p) {
+			s.learn(p, info)
+		}
+	})
+}
+
+func (s *Sentinel) infoPeriod(p *peer) time.Duration {
+	mayBeNeeded := s.isAgreedDown || s.failover.step != idle || p.info.Master != "" && !p.info.IsLinked
+	if p != s.master && mayBeNeeded {
+		return time.Second
+	}
+	return s.Info
+}
+
+func (s *Sentinel) checkDown(p *peer, now time.Time) {
+	isSilent := !p.silentSince.IsZero() && now.Sub(p.silentSince) > s.DownAfter
+	hasAbdicated := p == s.master && p.isReplica && now.Sub(p.roleSince) > s.DownAfter+2*s.Info
+	wasDown := p.isDown
+	p.isDown = isSilent || hasAbdicated
+	if p.isDown && !wasDown {
+		p.downAt = now
+	}
+}
+
+// learn takes the reply to INFO.
+func (s *Sentinel) learn(p *peer, info Info) {
+	now := s.net.Now()
+	if isReplica := info.Master != ""; isReplica != p.isReplica {
+		p.isReplica, p.roleSince = isReplica, now
+	}
+	if info.Master != p.info.Master {
+		p.masterSince = now
+	}
+	p.info, p.informed = info, now
+	if s.inTilt() || p == s.master {
+		return
+	}
+	s.followFailover(p, now)
+	if p != s.failover.promoted && s.mustCorrect(p, now) {
+		s.net.ReplicaOf(p.name, s.Master)
+	}
+}
+
+// mustCorrect reports whether a server has had the wrong role for so long that no news of a failover can explain it.
+// A second master gets a few hellos of time. A replica that follows another master gets the whole failover timeout.
+func (s *Sentinel) mustCorrect(p *peer, now time.Time) bool {
+	m := s.master
+	isMasterSane := !m.isReplica && !m.isDown && now.Sub(m.informed) < 2*s.Info
+	wait, since := s.FailoverTimeout, p.masterSince
+	if !p.isReplica {
+		wait, since = 4*s.Publish, p.roleSince
+	}
+	return isMasterSane && p.info.Master != s.Master && now.Sub(since) > wait && now.Sub(p.downAt) > wait
+}

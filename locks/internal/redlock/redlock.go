@@ -1,0 +1,184 @@
+package redlock
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	mathrand "math/rand/v2"
+	"sync/atomic"
+	"time"
+
+	"github.com/go-redsync/redsync/v4"
+	redsyncredis "github.com/go-redsync/redsync/v4/redis"
+	"github.com/go-redsync/redsync/v4/redis/goredis/v9"
+	"github.com/redis/go-redis/v9"
+)
+
+// Locks takes locks on independent Redis servers. Share one in your process.
+type Locks struct {
+	rs           *redsync.Redsync
+	ttl, timeout time.Duration
+}
+
+// Connect takes the options of each server. ttl is the length of a lease.
+func Connect(ttl time.Duration, servers ...redis.Options) *Locks {
+	var clients []*redis.Client
+	for _, options := range servers {
+		options.ContextTimeoutEnabled = true
+		clients = append(clients, redis.NewClient(&options))
+	}
+	return newLocks(ttl, ttl/20, clients)
+}
+
+func newLocks(ttl, timeout time.Duration, clients []*redis.Client) *Locks {
+	var pools []redsyncredis.Pool
+	for _, client := range clients {
+		client.AddHook(&breaker{client: client, timeout: timeout})
+		pools = append(pools, goredis.NewPool(client))
+	}
+	return &Locks{redsync.New(pools...), ttl, timeout}
+}
+
+// Lock tries until it has the lock, or ctx ends.
+func (l *Locks) Lock(ctx context.Context, name string) (*Lease, error) {
+	var err error
+	for failures := 0; ctx.Err() == nil; failures++ {
+		var lease *Lease
+		if lease, err = l.TryLock(name); err == nil {
+			return lease, nil
+		}
+		select {
+		case <-time.After(mathrand.N(l.longestPause(failures))):
+		case <-ctx.Done():
+		}
+	}
+	return nil, errors.Join(ctx.Err(), err)
+}
+
+// longestPause grows, so that a crowd does not split the votes again and again.
+func (l *Locks) longestPause(failures int) time.Duration {
+	return min(l.ttl/8, time.Second) >> max(0, 3-failures)
+}
+
+// TryLock tries once.
+func (l *Locks) TryLock(name string) (*Lease, error) { return l.try(name, rand.Text()) }
+
+// try needs a new value each time. Otherwise a late release of one try could delete the lock of the next.
+func (l *Locks) try(name, value string) (*Lease, error) {
+	lease := &Lease{locks: l, name: name, value: value}
+	m := lease.mutex()
+	if err := m.TryLock(); err != nil {
+		if errors.Is(err, errNoAnswer) { // the server may have set the key
+			lease.releaseLater()
+		}
+		return nil, err
+	}
+	until := m.Until()
+	lease.until.Store(&until)
+	return lease, nil
+}
+
+// Lease is one hold of a lock. Several goroutines may use it.
+type Lease struct {
+	locks       *Locks
+	name, value string
+	until       atomic.Pointer[time.Time]
+}
+
+func (l *Lease) mutex() *redsync.Mutex {
+	return l.locks.rs.NewMutex(l.name,
+		redsync.WithExpiry(l.locks.ttl), redsync.WithTimeoutFactor(float64(l.locks.timeout)/float64(l.locks.ttl)),
+		redsync.WithValue(l.value), redsync.WithGenValueFunc(func() (string, error) { return l.value, nil }))
+}
+
+// Until returns the time at which your work must stop.
+func (l *Lease) Until() time.Time { return *l.until.Load() }
+
+// Extend renews the lease. After an error, Until stays as it was.
+func (l *Lease) Extend() error {
+	before := l.until.Load()
+	if time.Now().After(*before) {
+		return redsync.ErrExtendFailed
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), l.locks.timeout)
+	defer cancel()
+	m := l.mutex()
+	if _, err := m.ExtendContext(ctx); err != nil {
+		return err
+	}
+	if until := m.Until(); !l.until.CompareAndSwap(before, &until) && l.Until().IsZero() {
+		return redsync.ErrExtendFailed // Unlock came in between
+	}
+	return nil
+}
+
+// Unlock ends the lease, also if it returns an error.
+func (l *Lease) Unlock() error {
+	l.until.Store(new(time.Time))
+	err := l.release()
+	if errors.Is(err, errNoAnswer) || errors.Is(err, errOpen) {
+		l.releaseLater()
+	}
+	return err
+}
+
+func (l *Lease) release() error {
+	ctx, cancel := context.WithTimeout(context.Background(), l.locks.timeout)
+	defer cancel()
+	_, err := l.mutex().UnlockContext(ctx)
+	return err
+}
+
+// releaseLater keeps a short stall from blocking the lock for a whole lease.
+func (l *Lease) releaseLater() {
+	for wait := l.locks.timeout; wait < l.locks.ttl; wait *= 2 {
+		time.AfterFunc(wait, func() { _ = l.release() })
+	}
+}
+
+var (
+	errNoAnswer = errors.New("no answer")
+	errOpen     = errors.New("skipped, because the server has stopped answering")
+)
+
+// breaker is a circuit breaker. It skips a server from its first failure until it answers a PING in time.
+type breaker struct {
+	client  *redis.Client
+	timeout time.Duration
+	isOpen  atomic.Bool
+}
+
+type probeKey struct{}
+
+func (b *breaker) ProcessHook(next redis.ProcessHook) redis.ProcessHook {
+	return func(ctx context.Context, cmd redis.Cmder) error {
+		if b.isOpen.Load() && ctx.Value(probeKey{}) == nil {
+			return errOpen
+		}
+		err := next(ctx, cmd)
+		if _, isReply := err.(redis.Error); err == nil || isReply {
+			return err
+		}
+		if !b.isOpen.Swap(true) {
+			time.AfterFunc(time.Millisecond, b.probe)
+		}
+		return fmt.Errorf("%w: %w", errNoAnswer, err)
+	}
+}
+
+func (b *breaker) probe() {
+	ctx, cancel := context.WithTimeout(context.WithValue(context.Background(), probeKey{}, true), b.timeout)
+	defer cancel()
+	if err := b.client.Ping(ctx).Err(); errors.Is(err, errNoAnswer) && !errors.Is(err, redis.ErrClosed) {
+		time.AfterFunc(b.timeout/4, b.probe)
+		return
+	}
+	b.isOpen.Store(false)
+}
+
+func (*breaker) DialHook(next redis.DialHook) redis.DialHook { return next }
+
+func (*breaker) ProcessPipelineHook(next redis.ProcessPipelineHook) redis.ProcessPipelineHook {
+	return next
+}
