@@ -1,6 +1,7 @@
 package failure
 
 import (
+	"cmp"
 	"os"
 	"path/filepath"
 	"slices"
@@ -26,27 +27,52 @@ var (
 	bareValue = lazy.Compile(`\w *= *\S|` + secretWord + `\b`)
 	heredoc   = lazy.Compile(`<<[<~-]?[A-Z"]`) // some lexers take its text for code
 	kitImport = lazy.Compile(`\b(?:import|from) +[\w., ]*\bhostkit`)
+
+	// namedValue matches a string that is assigned or passed to a password's name, or is its default. The group is its text.
+	namedValue = lazy.Compile(`(?:` + passwordName + `(?:["'\])]*(?:(?::? [\w|\[\] ]+?)?[ \t]*:?=>?|:|\(|[ \t]*(?:\|\||\?[?:]| or\b))|.*(?i:default|orElse)\w* ?[=:(])` +
+		`|\(\s*["'][\w.-]*?` + passwordName + `["'](?:,|\) *\{))\s*(?:\(|\[\]byte\()?\s*[bru]?(?:"""|'''|["'\x60])([^"'\x60\s{$%,)][^"'\x60\n]*)["'\x60]`)
+	// noPassword matches the name of a variable, the start of a header, and the user of PostgreSQL.
+	noPassword = lazy.Compile(`^(?:[A-Z]+_[A-Z_]+|\w+ |postgres)$`)
+	// noOtherHost matches this machine, and a URL that ends after the user of PostgreSQL.
+	noOtherHost    = lazy.Compile(`\b(?:localhost|127\.0\.0\.1)(?:[^\w.-]|$)|://postgres["']`)
+	secretInString = lazy.Compile(dsn + `|\w://\w|\b(?i:host|server|data source)=\w|` + passwordName + `=[^\s"'\x60{$%]`)
+	// secretInComment leaves out a link to a manual, which has no random word.
+	secretInComment = lazy.Compile(dsn + `|\w://\S*(?:\w@|[a-zA-Z]\d+[a-zA-Z]\w*\d|\d[A-Z][a-z])|` + passwordName + `(?: is | ?[:=] ?)[\w!@#-]*\d`)
+)
+
+const (
+	passwordName = `(?:` + secretWord + `|(?i:passphrase|credentials?|dsn|signing_?key|(?:\b|_)pw))(?:_\w+|\d)?`
+	// dsn matches user:password@host and user/password@host, but no placeholder.
+	dsn = `[:/][^\s"'\x60/:@{$%][^\s"'\x60/@{]*@[\w({\[]`
 )
 
 func isKit(file string) bool { return kitName.MatchString(filepath.Base(file)) }
 
 // travels reports whether a file that the host needs is packed without --include. Code is, but data, settings and a file
-// in doubt are not.
+// in doubt are not. No replay works without the adapter, so it stays only for a secret that we cannot replace.
 func (h *host) travels(file string) bool {
-	if isKit(file) || h.isStart(file) || filepath.Base(file) == nodeManifest || slices.Contains(goManifests, filepath.Base(file)) {
+	if filepath.Base(file) == nodeManifest || slices.Contains(goManifests, filepath.Base(file)) {
 		return true
 	}
 	data, err := input.Source.ReadRegular(file)
 	s := readSource(file, data)
 	switch {
-	case err != nil || s == nil:
+	case isKit(file) || h.isStart(file) || s != nil && s.isAdapter():
+		text := strings.ReplaceAll(withoutPasswords(string(data)), removed, "{}")
+		return !isText(data) || !showsSecret(text, cmp.Or(readSource(file, []byte(text)), &source{literals: []string{text}}))
+	case err != nil || s == nil || showsSecret(string(data), s):
 		return false
-	case s.isAdapter():
-		return true
 	case settingsPath.MatchString(h.inFolder(file)) || !s.hasFunction:
 		return !s.mayHaveSecret()
 	}
 	return !slices.ContainsFunc(s.literals, isKey)
+}
+
+// showsSecret reports whether a text has a DSN, a URL of another host, or a value beside the name of a password.
+func showsSecret(text string, s *source) bool {
+	literals := strings.Join(s.literals, "\n")
+	return secretInString.MatchString(noOtherHost.ReplaceAllString(literals, "{}")) || secretInComment.MatchString(s.comments) ||
+		slices.ContainsFunc(namedValue.FindAllStringSubmatch(text, -1), func(m []string) bool { return !noPassword.MatchString(m[1]) })
 }
 
 // isKey reports whether a string of code looks like a key or a password.

@@ -2,6 +2,7 @@ package failure
 
 import (
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -75,6 +76,66 @@ func TestCodeTravels(t *testing.T) {
 	} {
 		if !travels(t, c.name, c.text) {
 			t.Errorf("%s stays at home with %q", c.name, c.text)
+		}
+	}
+}
+
+func TestCodeWithASecretStaysAtHome(t *testing.T) {
+	for _, c := range []struct{ name, text string }{
+		{"mail.py", "def args(p): p.add_argument('--smtp-password', help='for mail', default='correct horse')"},
+		{"db.py", "def connect():\n    return pyodbc.connect('Driver={SQL};Server=db.corp;Uid=shop;Pwd=tiger')"},
+		{"alert.py", "def alert(text):\n    # post('https://chat.corp/hooks/x7Kq2mPz9')\n    print(text)"},
+		{"queue.js", "exports.open = () => amqp.connect(`amqps://shop:tiger@${host}/jobs`)"},
+		{"session.ts", "export function key(): string { return process.env['COOKIE_SECRET'] ?? 'keyboard cat' }"},
+		{"store.go", "package app\n\nfunc init() { viper.SetDefault(\"redis.password\", \"tiger\") }"},
+		{"sign.go", "package app\n\nvar hmacSecret = []byte(\"open sesame\")\n\nfunc sign() {}"},
+		{"Pool.java", "class Pool { void open() { builder.withPassword(\"tiger\".toCharArray()); } }"},
+		{"cache.php", "<?php\nfunction cache($r) { $r->auth(getenv('CACHE_PW') ?: 'tiger'); }"},
+		{"mail.rb", "def login\n  ENV.fetch('MAIL_PASSWORD') { 'tiger' }\nend"},
+	} {
+		if travels(t, c.name, c.text) {
+			t.Errorf("%s travels with %q", c.name, c.text)
+		}
+	}
+}
+
+func TestCodeThatOnlyNamesASecretTravels(t *testing.T) {
+	for _, c := range []struct{ name, text string }{
+		{"client.py", "def client(init): return Redis(password=init.get('password'), client_name='the lock')"},
+		{"url.py", "def url(host, password): return f'redis://:{password}@{host}/0'"},
+		{"mutex.py", "# Licence: http://www.apache.org/licenses/LICENSE-2.0\ndef take():\n    \"\"\"See https://redis.io/commands/set.\n\n    :param password: that of Redis\n    \"\"\""},
+		{"local.js", "exports.open = () => new Redis(process.env.REDIS_URL || 'redis://localhost:6379')"},
+		{"check.js", "function check(o) { if (!o.password) throw new Error('no password: set REDIS_PASSWORD') }"},
+		{"owner.ts", "import { Injectable } from '@nestjs/common';\nexport const owner = (): string => `${process.pid}@${hostname()}`"},
+		{"options.go", "package app\n\ntype Options struct {\n\tPassword string `json:\"password\" env:\"REDIS_PASSWORD\"`\n}\n\nfunc load() {}"},
+		{"flags.go", "package app\n\nfunc flags() { flag.String(\"password\", \"\", \"that of Redis\") }"},
+		{"Login.java", "/** @author Kim <kim@example.org> */\nclass Login { void send() { if (password != null) call(\"AUTH\", password); } }"},
+		{"token.rb", "def token\n  @token ||= SecureRandom.hex\n  redis.auth(ENV['REDIS_PASSWORD'])\nend"},
+	} {
+		if !travels(t, c.name, c.text) {
+			t.Errorf("%s stays at home with %q", c.name, c.text)
+		}
+	}
+}
+
+func TestAdapterStaysOnlyForASecretThatIsNotReplaced(t *testing.T) {
+	for text, want := range map[string]bool{
+		"Redis(password='tiger')": true, "from_url('redis://:tiger@localhost')": true,
+		"post('https://chat.corp/hooks/tiger')": false, "Redis(password=given or 'tiger', host='localhost'); pw = 'tiger'": false,
+	} {
+		if travels(t, "my_lock.py", "import hostkit\n"+text) != want {
+			t.Errorf("%s: expected %v", text, want)
+		}
+	}
+}
+
+func TestOurKitsAndExamplesTravel(t *testing.T) {
+	files, _ := filesBelow("../../../../examples")
+	for _, file := range slices.DeleteFunc(files, func(file string) bool {
+		return languages[filepath.Ext(file)].lexer == "" || strings.HasSuffix(file, "_test.go")
+	}) {
+		if h := (&host{folder: filepath.Dir(file), command: []string{file}}); !h.travels(file) {
+			t.Errorf("%s stays at home", file)
 		}
 	}
 }

@@ -174,19 +174,21 @@ func (s *scrubber) evidence(text string) string {
 // clean removes the secrets from a text, and makes the paths in the host's folder relative. It calls outside to
 // rewrite each other absolute path.
 func (s *scrubber) clean(text string, outside func(string) string) string {
-	text = s.known.Replace(text)
-	text = login.ReplaceAllString(text, "${1}"+removed+"${3}")
-	text = inPairs.ReplaceAllString(text, "${1}"+removed)
-	text = tokenConstant.ReplaceAllString(text, "${1}"+removed+"${2}")
-	text = inSource.ReplaceAllStringFunc(text, func(match string) string {
-		parts := inSource.FindStringSubmatch(match)
-		return parts[1] + anyLiteral.ReplaceAllStringFunc(parts[2], func(was string) string { return was[:1] + removed + was[:1] })
-	})
-	return s.paths.ReplaceAllStringFunc(text, func(match string) string {
+	return s.paths.ReplaceAllStringFunc(withoutPasswords(s.known.Replace(text)), func(match string) string {
 		parts := s.paths.FindStringSubmatch(match)
 		if s.root != "/" && below(s.root, parts[2]) {
 			return parts[1] + "." + strings.TrimPrefix(parts[2], s.root)
 		}
 		return parts[1] + outside(parts[2])
+	})
+}
+
+func withoutPasswords(text string) string {
+	text = login.ReplaceAllString(text, "${1}"+removed+"${3}")
+	text = inPairs.ReplaceAllString(text, "${1}"+removed)
+	text = tokenConstant.ReplaceAllString(text, "${1}"+removed+"${2}")
+	return inSource.ReplaceAllStringFunc(text, func(match string) string {
+		parts := inSource.FindStringSubmatch(match)
+		return parts[1] + anyLiteral.ReplaceAllStringFunc(parts[2], func(was string) string { return was[:1] + removed + was[:1] })
 	})
 }

@@ -37,8 +37,8 @@ var (
 	// These match the code before the name of a module, and before a string that is no documentation.
 	moduleNext = lazy.Compile(`\b(?:require(?:_once|_relative)?|from|import)[ (]*(?:__DIR__ *\.)?$`)
 	valueNext  = lazy.Compile(`(?:[(,\[{=+\\]|"" *:)$`)
-	// messageNext matches the code before the text of a Go error, which counts as documentation.
-	messageNext = lazy.Compile(`\berrors\.New\($`)
+	// docNext matches the code before the text of a Go error, or before a docstring of Python. Both count as documentation.
+	docNext = lazy.Compile(`(?:\berrors\.New\(|(?:\b(?:def|class) .*|\n *\).*):\n)\s*$`)
 )
 
 // source is a file after its lexer.
@@ -68,11 +68,11 @@ func readSource(file string, data []byte) *source {
 	var code, comments strings.Builder
 	var open *[]string // its last entry is the current string
 	for t, began := next(), time.Now(); t != chroma.EOF; t = next() {
-		before := strings.TrimSpace(code.String())
-		before = before[max(0, len(before)-40):]
+		recent := code.String()[max(0, code.Len()-200):]
+		before := strings.TrimSpace(recent)
 		isLost := t.Type == chroma.Error && t.Value != "#" && t.Value != "@" // these are newer than the lexer of JavaScript
 		isString := t.Type.InSubCategory(chroma.LiteralString)
-		isDoc := isString && (before == "" || messageNext.MatchString(before)) || t.Type == chroma.LiteralStringDoc && !valueNext.MatchString(before)
+		isDoc := isString && (strings.TrimSpace(code.String()) == "" || docNext.MatchString(recent)) || t.Type == chroma.LiteralStringDoc && !valueNext.MatchString(before)
 		switch {
 		case isLost || time.Since(began) > lexerLimit:
 			return nil
