@@ -2,7 +2,9 @@ package hammer
 
 import (
 	"cmp"
+	"encoding/json"
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -80,5 +82,27 @@ func TestRegressionsMakeTheNightRed(t *testing.T) {
 	}
 	if green > 1 {
 		t.Errorf("%d of 10 regressions leave the night green", green)
+	}
+}
+
+func TestCompareNamesSettingsAndAllTwoHolders(t *testing.T) {
+	night := func(every time.Duration, persistence string, seed int64, twoHolders int) *results.Result {
+		o := options(time.Minute, "random", "single")
+		o.Every, o.Persistence, o.Seed = every, persistence, seed
+		c, err := Plan(o)
+		if err != nil {
+			t.Fatal(err)
+		}
+		counts := fmt.Sprintf(`{"calm": 32, "with": {"two-holders": %d}}`, twoHolders)
+		if err := json.Unmarshal([]byte(counts), &c.result.Rows[0].Random); err != nil {
+			t.Fatal(err)
+		}
+		return c.result.Describe()
+	}
+	lines := report.CompareChecks(night(15*time.Second, "none", 1, 2), night(time.Second, "always", 2, 13)).CauseLines()
+	for i, want := range []string{"--every: 1s, against 15s", "appendfsync always", "13 of 32 runs had two holders, against 2 of 32"} {
+		if len(lines) != 3 || !strings.Contains(lines[i], want) {
+			t.Fatalf("line %d lacks %q: %q", i+1, want, lines)
+		}
 	}
 }

@@ -37,9 +37,10 @@ type Comparison struct {
 	Failures []Failure
 
 	byChecks bool
-	lines    []string // the checks that have changed
-	onRates  string   // says what the rates cannot show
-	unpaired []string // the locks that only one hammer has
+	lines    []string  // the checks that have changed
+	sizes    []float64 // of each line
+	onRates  string    // says what the rates cannot show
+	unpaired []string  // the locks that only one hammer has
 }
 
 // sides has the words for A and B in the output.

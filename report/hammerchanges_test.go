@@ -85,3 +85,21 @@ func TestABusyNightIsChangedButNotWorse(t *testing.T) {
 		t.Errorf("exit code %d:\n%s", x.ExitCode(), text)
 	}
 }
+
+func TestLargestChangesComeFirstAndNoiseNever(t *testing.T) {
+	night := func(every string, counts ...int) *results.Result {
+		r := &results.Result{Complete: true, Cells: []results.Check{{Name: "--every", Words: every}}}
+		for i, name := range []string{"fell by chance", "rose by chance", "rose", "fell", "rose far"} {
+			r.Rates = append(r.Rates, results.Rate{Name: name, Broken: counts[i], Faults: 32, OfRounds: "broke"})
+		}
+		r.Rates = append(r.Rates, results.Rate{Name: "staged", Broken: counts[5], Faults: 6})
+		return r
+	}
+	var got []string
+	for _, line := range CompareChecks(night("15s", 1, 0, 2, 20, 0, 2), night("1s", 0, 1, 13, 3, 15, 3)).CauseLines() {
+		got = append(got, strings.Split(line, ": ")[1])
+	}
+	if names := strings.Join(got, ", "); names != "--every, rose far, fell, rose" {
+		t.Error(names)
+	}
+}

@@ -2,8 +2,10 @@ package report
 
 import (
 	"fmt"
+	"math"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"lockchaos/internal/duration"
 	"lockchaos/report/clean"
@@ -44,7 +46,8 @@ func (x *Comparison) compareRates(a, b *results.Result) {
 	}
 }
 
-// tellRate reports each change of a staged fault. Among random faults, a rare cause comes and goes by chance.
+// tellRate lists a change that chance does not explain, a staged fault that begins or ceases to break a lock, and a
+// new cause with a failure file.
 func (x *Comparison) tellRate(b *results.Result, r results.Rate, p rise.Pair, hasRisen bool) {
 	isRandom := r.OfRounds != ""
 	check := results.Check{Name: r.Name, Run: r.Run, Incident: r.Incident}
@@ -53,34 +56,39 @@ func (x *Comparison) tellRate(b *results.Result, r results.Rate, p rise.Pair, ha
 		what = "runs " + r.OfRounds
 	}
 	check.Words = fmt.Sprintf("%d of %d %s, against %d of %d before", r.Broken, r.Faults, what, p.Before.N, p.Before.Of)
-	change := "changed"
+	change, size := "changed", math.Abs(float64(r.Broken)/float64(r.Faults)-float64(p.Before.N)/float64(p.Before.Of))
 	switch {
+	case min(r.Faults, p.Before.Of) == 0:
+		return
 	case hasRisen, !isRandom && p.IsReversed():
 		x.Failures = append(x.Failures, failureOf(b, check))
-		change = "more often"
+		change, size = "more often", sizeOfFailure+size
 		check.Words += ". That is too large a rise for chance"
-	case p.Before.N*p.After.Of == p.After.N*p.Before.Of:
-		return
-	case isRandom && p.Before.N == 0:
-		change = "first seen"
+	case p.Differs(), !isRandom && (p.Before.N == 0) != (p.After.N == 0):
+	case r.File != "" && p.Before.N == 0 && p.After.N > 0:
+		change, size = "first seen", 0
 		check.Words += ". Chance can explain that"
-	case isRandom && p.After.N > 0:
+	default:
 		return
 	}
 	line := change + ": " + checkWords(check)
-	if r.File != "" && change != "changed" {
+	if r.File != "" && (hasRisen || p.Before.N == 0) {
 		line += ". Its file: " + clean.Line(filepath.Join(b.Dir, r.File), maxWords)
 	}
-	x.lines = append(x.lines, line)
+	x.list(size, line)
 }
 
-// compareCells reports each staged fault whose outcome has changed.
+// compareCells reports each changed setting, and each staged fault whose outcome has changed.
 func (x *Comparison) compareCells(a, b *results.Result) {
 	for _, now := range b.Cells {
 		i := slices.IndexFunc(a.Cells, func(c results.Check) bool { return c.Name == now.Name && c.Method == now.Method })
 		if i >= 0 && a.Cells[i].Words != now.Words {
 			now.Words += ", against " + a.Cells[i].Words + " before"
-			x.lines = append(x.lines, "changed: "+checkWords(now))
+			size := sizeOfOutcome
+			if strings.HasPrefix(now.Name, "--") {
+				size = sizeOfSetting
+			}
+			x.list(size, "changed: "+checkWords(now))
 		}
 	}
 }
@@ -100,12 +108,12 @@ func (x *Comparison) compareOutages(a, b *results.Result) {
 		before, after := rise.Median(a.Outages[i].Lengths), rise.Median(now.Lengths)
 		check := results.Check{Name: now.Name + ", outage", Run: now.Run}
 		check.Words = fmt.Sprintf("nobody could work for %s, against %s before (medians)", duration.Seconds(after), duration.Seconds(before))
-		change := "changed"
+		change, size := "changed", float64((after-before).Abs())/float64(max(before, after, 1))
 		switch hasGrown := rise.Longer(a.Outages[i].Lengths, now.Lengths); {
 		case hasGrown && now.Disturbed:
 			check.Words += ". The machine was busy, so this does not count"
 		case hasGrown:
-			change = "longer"
+			change, size = "longer", sizeOfFailure+size
 			check.Words += ". That is too large a rise for chance"
 			x.Failures = append(x.Failures, failureOf(b, check))
 		case rise.ClearlyAbove(after, before):
@@ -113,6 +121,6 @@ func (x *Comparison) compareOutages(a, b *results.Result) {
 		case !rise.ClearlyAbove(before, after):
 			continue
 		}
-		x.lines = append(x.lines, change+": "+checkWords(check))
+		x.list(size, change+": "+checkWords(check))
 	}
 }

@@ -22,7 +22,7 @@ func (x *Comparison) pairLocks(a, b *results.Result) *results.Result {
 		x.unpaired = slices.Concat(gone, added)
 		return a
 	}
-	x.lines = append(x.lines, fmt.Sprintf("replaced: %s by %s", gone[0], added[0]))
+	x.list(sizeOfSetting, fmt.Sprintf("replaced: %s by %s", gone[0], added[0]))
 	rename := func(name *string) {
 		rest, _ := strings.CutPrefix(*name, gone[0])
 		if strings.HasPrefix(rest, ": ") || strings.HasPrefix(rest, ", guard ") {

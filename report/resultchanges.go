@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"path/filepath"
 	"slices"
+	"sort"
 	"strings"
 
 	"lockchaos/internal/plural"
@@ -54,6 +55,15 @@ func CompareCauses(causes *results.SearchChanges, b *results.Result) *Comparison
 	return x
 }
 
+// The sizes order the changes. That of a rate or an outage is between 0 and 1, and a failure adds sizeOfFailure.
+const sizeOfOutcome, sizeOfFailure, sizeOfSetting = 1.0, 2.0, 4.0
+
+// list inserts the line of a change before those of all smaller changes.
+func (x *Comparison) list(size float64, line string) {
+	i := sort.Search(len(x.sizes), func(i int) bool { return x.sizes[i] < size })
+	x.lines, x.sizes = slices.Insert(x.lines, i, line), slices.Insert(x.sizes, i, size)
+}
+
 // CompareChecks pairs the checks of two results of any kind by their names. a is nil if there is no first result.
 func CompareChecks(a, b *results.Result) *Comparison {
 	a = cmp.Or(a, &results.Result{Answer: "not run", Complete: true})
@@ -92,7 +102,7 @@ func CompareChecks(a, b *results.Result) *Comparison {
 		default:
 			continue
 		}
-		x.lines = append(x.lines, change+": "+checkWords(c))
+		x.list(cmp.Or(map[string]float64{"new": sizeOfFailure + 1, "still there": -1}[change], sizeOfOutcome), change+": "+checkWords(c))
 	}
 	x.compareCells(a, b)
 	x.compareRates(a, b)

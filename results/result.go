@@ -69,7 +69,7 @@ type Result struct {
 	// Rates and Outages fail no result. They matter only beside those of an earlier one.
 	Rates   []Rate    `json:"-"`
 	Outages []Outages `json:"-"`
-	// Cells has the outcome of each staged fault for each lock, in Words.
+	// Cells has the outcome of each staged fault for each lock, and each setting under the name of its flag, in Words.
 	Cells []Check `json:"-"`
 	// Locks has the locks of a hammer. The name of each check, rate and outage begins with one of them.
 	Locks []string `json:"-"`

@@ -38,7 +38,7 @@ func (row *Row) Failure() (*Problem, int) {
 // Describe returns the call in the shape of all results. It has a check for each row and each mistake, and a rate for
 // each lock and kind of fault.
 func (r *Result) Describe() *results.Result {
-	d := &results.Result{Kind: results.KindHammer, World: r.World, Started: r.Started, Complete: true, Page: Page}
+	d := &results.Result{Kind: results.KindHammer, World: r.World, Started: r.Started, Complete: true, Page: Page, Cells: r.settings()}
 	for _, row := range r.Rows {
 		check, code := r.checkOf(row)
 		d.Checks = append(d.Checks, check)
@@ -98,6 +98,41 @@ func (r *Result) Describe() *results.Result {
 		d.Lacks(r.Unfinished)
 	}
 	return d
+}
+
+// settings has all that may explain a change between two calls. The seed is left out, because each night has its own.
+func (r *Result) settings() (all []results.Check) {
+	add := func(flag string, value any) {
+		words := strings.Trim(fmt.Sprint(value), "[].")
+		if words == "" || words == "0s" {
+			words = "none given"
+		}
+		all = append(all, results.Check{Name: "--" + flag, Words: words})
+	}
+	s := r.Settings
+	add("on", r.World)
+	add("workload", s.Workload)
+	add("workers", s.Workers)
+	add("ttl", s.TTL)
+	add("work", s.LeastWork.String()+"-"+s.MostWork.String())
+	add("rest", s.Rest)
+	add("for", s.For)
+	add("every", s.Every)
+	add("faults", strings.Join(s.Faults, ","))
+	if r.Staging != nil {
+		add("rate", r.Staging.Rate)
+	}
+	for _, l := range r.Locks() {
+		var guards []string
+		for _, row := range l.Rows {
+			guards = append(guards, row.Guard)
+		}
+		add("guard of "+l.Series, strings.Join(guards, ","))
+		if l.Settings != nil { // the name may have the version of a library
+			add("locks "+l.Series, strings.ReplaceAll(strings.Join(l.Settings, " "), l.Name, "it"))
+		}
+	}
+	return all
 }
 
 // checkOf never fails a row for its losses without a guard, because chance decides them.

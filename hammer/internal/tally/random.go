@@ -205,7 +205,7 @@ func (l *Lock) Evidence(kind string) *Evidence {
 	return new(Evidence)
 }
 
-// randomRates has the share of the calm runs with each cause, with a long outage, and with a stuck fence.
+// randomRates has the share of the calm runs with each cause, with any cause, with a long outage, and with a stuck fence.
 func (r *Result) randomRates(l *Lock) (all []results.Rate) {
 	add := func(name, what string, x *Chance) *results.Rate {
 		all = append(all, results.Rate{Name: l.Series + ": " + name, Broken: x.With[name], Faults: x.Calm, Method: r.Method, OfRounds: what})
@@ -220,6 +220,7 @@ func (r *Result) randomRates(l *Lock) (all []results.Rate) {
 			rate.Run, rate.Incident, rate.File = e.Run, k.Name, e.File
 		}
 	}
+	add(anyCause, "had two holders", ChanceOf(l.Rows...))
 	add(longOutage, "had no work for a quarter of their time", ChanceOf(r.Unfenced(l)...))
 	if i := slices.IndexFunc(l.Rows, r.ChecksTokens); i >= 0 {
 		add(stuckFence, "left the fence stuck", ChanceOf(l.Rows[i]))

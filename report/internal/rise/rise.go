@@ -39,6 +39,11 @@ func Among(pairs []Pair) (risen []int) {
 	return risen
 }
 
+// Differs reports whether chance gives such a rise, or such a fall, at most once in 100 comparisons.
+func (p Pair) Differs() bool {
+	return min(p.tails()[p.After.N], Pair{p.After, p.Before}.tails()[p.Before.N]) <= 0.01
+}
+
 // IsReversed reports whether a fault that never broke a lock now always does. A staged fault does nearly the same in
 // each try, so three tries on each side are enough.
 func (p Pair) IsReversed() bool {
