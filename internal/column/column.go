@@ -96,7 +96,7 @@ const maxName = 60
 
 // parse reads LOCK[:hardened][:NAME=VALUE]…. See scenario.ParseLock for LOCK.
 func parse(text string, s Settings) (*Column, error) {
-	bare, chosen := splitSettings(text)
+	bare, chosen := SplitSettings(text)
 	lock, err := scenario.ParseLock(bare)
 	if err != nil {
 		return nil, err

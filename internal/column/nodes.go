@@ -18,7 +18,7 @@ func OnNodes(texts []string, nodes string) (all []string, err error) {
 	var refusal error
 	hasMoved := false
 	for _, text := range texts {
-		bare, chosen := splitSettings(text)
+		bare, chosen := SplitSettings(text)
 		for layout := range strings.SplitSeq(nodes, ",") {
 			moved, err := onLayout(bare, strings.TrimSpace(layout))
 			if errors.Is(err, errBuiltIn) {

@@ -44,9 +44,9 @@ type Setup struct {
 
 var setupNames = []string{Hardened, "persistence", "restart_delay", "min_replicas", "down_after", "pause_writes", gapName, lagName, noWaitName}
 
-// splitSettings returns the text for scenario.ParseLock, and the settings that it does not know: those of the
+// SplitSettings returns the text for scenario.ParseLock, and the settings that it does not know: those of the
 // servers, and the options of a built-in lock.
-func splitSettings(text string) (lock string, chosen []string) {
+func SplitSettings(text string) (lock string, chosen []string) {
 	parts := strings.Split(text, ":")
 	rest := parts[:1:1]
 	for _, part := range parts[1:] {
@@ -301,7 +301,7 @@ func (c *Column) failsOverByItself() bool { return c.System.Replicas > 0 && !c.S
 
 // ChangesServers reports whether the user has given the column a setting of its servers.
 func (c *Column) ChangesServers() bool {
-	_, chosen := splitSettings(c.Text)
+	_, chosen := SplitSettings(c.Text)
 	return slices.ContainsFunc(chosen, func(s string) bool { return slices.Contains(setupNames, nameIn(s)) || describesRedis(s) })
 }
 
@@ -430,7 +430,7 @@ func merged(settings []string, more ...string) []string {
 
 // TextWith returns the text of the column with further settings.
 func (c *Column) TextWith(settings ...string) string {
-	bare, chosen := splitSettings(c.Text)
+	bare, chosen := SplitSettings(c.Text)
 	return strings.Join(append([]string{bare}, merged(chosen, c.Fitting(settings)...)...), ":")
 }
 

@@ -17,6 +17,7 @@ import (
 	"lockchaos/cmd/chaos/internal/hostcmd"
 	"lockchaos/explore"
 	"lockchaos/hammer"
+	"lockchaos/internal/column"
 	"lockchaos/internal/input"
 	"lockchaos/internal/program"
 	"lockchaos/inventory"
@@ -90,10 +91,12 @@ func filesBeside(suite *scenario.Suite, locks []string) (all []string) {
 
 // commandBeside lets the command of a lock use the files next to the suite, if the working folder lacks them.
 func commandBeside(suite *scenario.Suite, text string) string {
-	if l, err := scenario.ParseLock(text); err != nil || hostcmd.Find(l.Command) == nil {
+	bare, settings := column.SplitSettings(text)
+	if l, err := scenario.ParseLock(bare); err != nil || hostcmd.Find(l.Command) == nil {
 		return text
 	}
-	words, _ := shlex.Split(text) // ParseLock has checked the quotes
+	command, _, _ := strings.Cut(bare, ":nodes=")
+	words, _ := shlex.Split(command) // ParseLock has checked the quotes
 	for i, word := range words {
 		_, missing := os.Stat(word)
 		if _, err := os.Stat(suite.Beside(word)); missing != nil && err == nil && strings.ContainsAny(word, "./") {
@@ -101,7 +104,7 @@ func commandBeside(suite *scenario.Suite, text string) string {
 		}
 		words[i] = program.Quote(word)
 	}
-	return strings.Join(words, " ")
+	return strings.Join(append([]string{strings.Join(words, " ") + bare[len(command):]}, settings...), ":")
 }
 
 // checkCommand gives no advice to start anew, because the author of a suite has a lock already.
