@@ -15,11 +15,11 @@ import (
 
 	"lockchaos/cluster/local"
 	"lockchaos/cluster/local/process"
-	"lockchaos/explore/internal/cause"
 	"lockchaos/explore/internal/search"
 	"lockchaos/explore/internal/servers"
 	"lockchaos/explore/internal/simulated"
 	"lockchaos/explore/internal/stepping"
+	"lockchaos/internal/accept"
 	"lockchaos/internal/input"
 	"lockchaos/libraries"
 	"lockchaos/locks"
@@ -155,10 +155,7 @@ func (o Options) plan() (search.Search, error) {
 	}
 	plan := search.Search{Subject: subject, Depth: o.Depth, For: o.For, Spare: o.Spare, KeepGoing: o.KeepGoing, Shard: o.Shard, Jobs: o.jobs(subject)}
 	plan.Callers, plan.Only = true, o.Only
-	if o.Accept == "" {
-		return plan, nil
-	}
-	plan.Accept, err = cause.ReadAccepted(o.Accept)
+	plan.Accept, err = accept.Read(o.Accept)
 	return plan, input.BadFlag("accept", err)
 }
 

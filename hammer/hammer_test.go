@@ -278,7 +278,10 @@ func TestAMistakeFailsUnlessItIsAccepted(t *testing.T) {
 	c, _ := simulated(t, o, nil)
 	expect(t, c, results.ExitUnexpected, "FAILED: single-bare-del has the bug foreign-release.")
 	o.Accept = filepath.Join(t.TempDir(), "accepted.txt")
-	for text, code := range map[string]int{"\ufeff# known\r\nForeign-Release-in-release \r\n": results.ExitExpected, "orphan\n": results.ExitUnexpected} {
+	for text, code := range map[string]int{
+		"\ufeff# known\r\nForeign-Release-in-release \r\n": results.ExitExpected, "orphan\nacquire-ignores-owner\n": results.ExitUnexpected,
+		"del-ignores-owner\ncall-never-returns\nclock-skew\n": results.ExitExpected,
+	} {
 		if err := os.WriteFile(o.Accept, []byte(text), 0o644); err != nil {
 			t.Fatal(err)
 		}
@@ -288,7 +291,7 @@ func TestAMistakeFailsUnlessItIsAccepted(t *testing.T) {
 	if err := os.WriteFile(o.Accept, []byte("orphan\nforeign-relase\n"), 0o644); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := Plan(o); err == nil || !strings.Contains(err.Error(), `accepted.txt:2: "foreign-relase" is no mistake, did you mean foreign-release?`) {
+	if _, err := Plan(o); err == nil || !strings.Contains(err.Error(), `accepted.txt:2: "foreign-relase" is not the name of a bug, did you mean foreign-release?`) {
 		t.Error(err)
 	}
 }

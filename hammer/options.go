@@ -174,27 +174,16 @@ func (o Options) locks(s *tally.Settings) ([]*lock, error) {
 	return parseLocks(o.Locks, servers)
 }
 
-// accepted reads the accept file. It takes the cause of a search, such as foreign-release-in-release, for its finding.
-func (o Options) accepted() ([]string, error) {
-	if o.Accept == "" {
-		return nil, nil
-	}
-	text, err := input.Source.ReadFile(o.Accept)
+// accepted reads the accept file, and translates the names of explore.
+func (o Options) accepted() (findings []string, err error) {
+	names, err := accept.Read(o.Accept)
 	if err != nil {
 		return nil, input.BadFlag("accept", err)
 	}
-	known := append(tally.MistakeNames(), tally.NeverBack)
-	names, err := accept.Parse(o.Accept, text, func(line string) (name, problem string) {
-		name, _, _ = strings.Cut(strings.ReplaceAll(line, "/", "-"), "-in-")
-		if slices.Contains(known, name) {
-			return name, ""
-		}
-		return "", " is no mistake" + cmp.Or(nearest.Hint(name, known), ": expected one name in a line, as hammer prints it, such as foreign-release")
-	})
-	if err != nil {
-		return nil, input.BadFlag("accept", err)
+	for _, name := range names {
+		findings = append(findings, accept.Findings(name)...)
 	}
-	return names, nil
+	return findings, nil
 }
 
 // shortestLease returns the lease to which the servers raise a shorter one. For etcd, that is one and a half

@@ -50,7 +50,9 @@ func TestExploreAcceptsAndCompares(t *testing.T) {
 		}
 		return "--accept=" + in("causes.txt")
 	}
-	search("single-bare-del", "one", accept("foreign-release-in-release\n")).expect(t, 1, ": 1 bug.", "double-grant-stale-message/none", "Accepted, and still there: foreign-release-in-release.")
+	search("single-bare-del", "one", accept("foreign-release-in-release\n")).expect(t, 0, "no new bug, 1 accepted.", "Accepted, and still there: foreign-release-in-release.")
+	search("single-bare-del", "finding", accept("foreign-release\nnever-came-back\n")).expect(t, 0, "no new bug, 1 accepted.", "still there: foreign-release.")
+	search("single-bare-del", "cause", accept("double-grant-stale-message\n")).expect(t, 1, ": 1 bug.", "Accepted, and still there: double-grant-stale-message.")
 	search("single-bare-del", "both", accept("foreign-release-in-release\ndouble-grant-stale-message # the same DEL\n")).expect(t, 0, "Found no new bug", "Accepted, and still there")
 	command(t, "report", in("both"), "--format", "junit").expect(t, 0, `failures="0"`, "ACCEPTED with 1 fault")
 	search("single-bare-del", "bug", accept("release-ignores-owner\n")).expect(t, 0, "no new bug, 1 accepted.")

@@ -114,7 +114,7 @@ func TestAMistakeFailsANightAndItsFixIsSeen(t *testing.T) {
 	write(t, filepath.Join(filepath.Dir(suite), "accepted.txt"), "foreign-release\n")
 	command(t, "run", suite, "--results", root).expect(t, 0, "Accepted, and still there: foreign-release")
 	write(t, filepath.Join(filepath.Dir(suite), "accepted.txt"), "\nforeign\n")
-	contains(t, "lint", reads(t, 64, lintCommand(), suite), "hammers[0].accept", `accepted.txt:2: "foreign" is no mistake`)
+	contains(t, "lint", reads(t, 64, lintCommand(), suite), "hammers[0].accept", `accepted.txt:2: "foreign" is not the name of a bug`)
 }
 
 // The first result is a copy of the second, in which no fault broke the lock.

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"lockchaos/history"
+	"lockchaos/internal/accept"
 	"lockchaos/internal/rediscmd"
 )
 
@@ -54,6 +55,9 @@ func (id Identity) AnswersTo(name string) bool {
 	return name != "" && (name == id.Name || name == id.Was || id.Owns(name))
 }
 
+// ShowsAs reports whether a name is the finding of this bug, as hammer names it. Several bugs can have one finding.
+func (id Identity) ShowsAs(name string) bool { return accept.Covers(name, id.key()) }
+
 // Is reports whether two searches have found the same bug.
 func (id Identity) Is(other Identity) bool {
 	if id.Key != "" && other.Key != "" {
@@ -80,22 +84,4 @@ func split(name string) (subject string, f fact) {
 		}
 	}
 	return "", ""
-}
-
-// IsName reports whether a text can be the name of a bug.
-func IsName(name string) bool {
-	_, f := split(name)
-	return f != ""
-}
-
-// Alike returns the names that differ from a text only after its first word.
-func Alike(text string) (names []string) {
-	subject, _, hasMore := strings.Cut(text, "-")
-	if !hasMore {
-		return nil
-	}
-	for _, r := range table {
-		names = append(names, nameOf(subject, r.fact))
-	}
-	return names
 }

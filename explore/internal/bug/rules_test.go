@@ -1,6 +1,7 @@
 package bug
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -8,6 +9,7 @@ import (
 	"lockchaos/checker/notation"
 	"lockchaos/explore/internal/stepping"
 	"lockchaos/history"
+	"lockchaos/internal/accept"
 )
 
 // judged is a history with its first finding. A test adds the commands.
@@ -446,7 +448,7 @@ func TestRenewalsThatStoppedInAnEarlierHold(t *testing.T) {
 
 func TestFindingWithoutARuleGetsNoGuess(t *testing.T) {
 	x := Read(&stepping.Result{History: &history.History{}}).Failure(&checker.Finding{ID: checker.LostUpdate, Words: "an update was lost"})
-	if b := x.Breaches()[0]; b.Rule != 0 || b.Test != Unclear || !IsName(b.Name) || b.Facts != "An update was lost." {
+	if b := x.Breaches()[0]; b.Rule != 0 || b.Test != Unclear || !accept.IsName(b.Name) || b.Facts != "An update was lost." {
 		t.Errorf("%+v", b)
 	}
 }
@@ -501,4 +503,12 @@ func TestKeyWithoutExpiryMayHaveItsLeaseInItsValue(t *testing.T) {
 	j.want(t, "acquire-sets-long-lease")
 	j.step("w2", "GETSET", 1200, 1201, 1201.5).Client = 1
 	j.want(t, "acquire-outlives-error")
+}
+
+func TestEachNameCanBeAccepted(t *testing.T) {
+	for _, r := range table {
+		if name := strings.Replace(r.name, "%", "release", 1); !accept.IsName(name) || !accept.IsName(nameOf("release", r.fact)) {
+			t.Errorf("package accept lacks the ending of %s", name)
+		}
+	}
 }

@@ -105,11 +105,13 @@ func (r *Report) hasPair(p pair) bool { return r.find(p) >= 0 }
 
 // hasName reports whether a case has a cause or a bug with this name.
 func (r *Report) hasName(name string) bool {
-	return slices.ContainsFunc(r.Cases, func(c Case) bool { return c.Cause == name || c.Identity().AnswersTo(name) })
+	return slices.ContainsFunc(r.Cases, func(c Case) bool {
+		return c.Cause == name || c.Identity().AnswersTo(name) || c.Identity().ShowsAs(name)
+	})
 }
 
 func (s Search) accepts(c cause.Cause) bool {
-	return slices.Contains(s.Accept, c.Name) || slices.ContainsFunc(s.Accept, c.Bug.AnswersTo)
+	return slices.Contains(s.Accept, c.Name) || slices.ContainsFunc(s.Accept, c.Bug.AnswersTo) || slices.ContainsFunc(s.Accept, c.Bug.ShowsAs)
 }
 
 func (r *Report) hasBug(id bug.Identity) bool {

@@ -92,7 +92,7 @@ func (r *Report) settleNames() {
 			continue
 		}
 		isHeir := func(name string) bool { return heirOf(name, found) == c.Key }
-		c.Accepted = slices.Contains(r.Accept, c.Cause) || slices.ContainsFunc(r.Accept, isHeir)
+		c.Accepted = slices.Contains(r.Accept, c.Cause) || slices.ContainsFunc(r.Accept, isHeir) || slices.ContainsFunc(r.Accept, c.Identity().ShowsAs)
 		for _, o := range found {
 			if o.Key == c.Key {
 				c.Bug = min(c.Bug, o.Bug)

@@ -37,15 +37,6 @@ const (
 	HastyRedsync
 )
 
-// MistakeNames returns each name that a mistake can have.
-func MistakeNames() []string {
-	names := checker.IDs()
-	for _, cause := range checker.Causes() {
-		names = append(names, checker.DoubleGrant+"-"+cause, checker.EarlyLoss+"-"+cause)
-	}
-	return names
-}
-
 func nameOf(f checker.Finding) string { return strings.ReplaceAll(f.Kind(), "/", "-") }
 
 // Accepts reports whether the user has accepted a mistake, by its name or by its finding. A known bug of a library with
