@@ -40,6 +40,9 @@ func takesLock(_ *Failure, b breach) bool {
 
 func stepRemoves(_ *Failure, b breach) bool { return b.step != nil && b.step.removes() }
 
+// sentNothing leaves out threads, because a command may seem to come from the other thread.
+func sentNothing(x *Failure, b breach) bool { return b.step == nil && !x.Threaded }
+
 // stepHasMissed holds if a release has sent nothing, or a command that ran and did not remove the lock.
 func stepHasMissed(x *Failure, b breach) bool { return !stepHasFailed(x, b) && !stepRemoves(x, b) }
 

@@ -81,6 +81,11 @@ func passesOwner(_ *Failure, b breach) bool {
 	return b.step != nil && b.step.Name == "" && b.step.Met != nil && b.step.passes(b.step.Met.Owner)
 }
 
+// sendsValueOfThread holds if a release has named the hold of another thread of its client.
+func sendsValueOfThread(x *Failure, b breach) bool {
+	return passesOwner(x, b) && b.step.releases() && b.step.taker != nil && b.step.taker.Host != b.step.Host
+}
+
 // passes reports whether a command has a value among the arguments after its keys. The value may be binary.
 func (c *command) passes(value string) bool {
 	_, rest, _ := strings.Cut(c.Text, " ")

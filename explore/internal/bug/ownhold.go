@@ -22,6 +22,9 @@ func changesOnlyItsHold(x *Failure) (all []breach) {
 		case m.whose == itsOwn:
 			b := suspected(c, removesLock, "%s", m.words)
 			b.was = m.was
+			if sendsValueOfThread(x, b) {
+				b.words += ". It sent the owner value of " + c.taker.Host + ", another thread of that client"
+			}
 			all = append(all, b)
 		case m.whose != nobodys:
 			b := suspected(c, hitsNextHold, "%s", m.words)

@@ -264,3 +264,42 @@ func TestALockFollowsEachToDo(t *testing.T) {
 		}
 	}
 }
+
+func (j *judged) advises(t *testing.T, want string) {
+	t.Helper()
+	if got := Read(&j.Result).Failure(j.finding).Breaches()[0].ToDo; !strings.Contains(string(got), want) {
+		t.Errorf("%q lacks %q", got, want)
+	}
+}
+
+// w2 releases in time, so the long work of w1 has no part in the failure.
+func TestReleaseWithoutACommand(t *testing.T) {
+	j := judge(t, overrun+`
+1300-1301 w2 release ok
+1400-1401 w3 acquire refused
+2101 record n1 expire owner=w2
+2201 record n1 set w3 until=3201
+2200-2202 w3 acquire ok
+`)
+	j.finding = &checker.Finding{ID: checker.Orphan, At: 1301 * time.Millisecond, Events: []int64{j.seqAt(1301)}}
+	j.says(t, "without a command for the lock. The lock stayed. It takes: no fault")
+	j.advises(t, "The release sent no command")
+}
+
+func TestReleaseWithTheValueOfAnotherThread(t *testing.T) {
+	j := judge(t, `
+10-12 w1 acquire ok validity=990 owner=first
+11 record n1 set w1 until=1011 owner=first
+1011 record n1 expire owner=first
+1100-1102 w3 acquire ok validity=990 owner=second
+1101 record n1 set w3 until=2101 owner=second
+1200-1202 w1 release ok
+1201 record n1 delete w1 owner=second
+`)
+	j.Threaded = true
+	j.step("w1", "takes lock first", 10, 11, 11)
+	j.step("w3", "takes lock second", 1100, 1101, 1101)
+	j.step("w1", "drops lock second", 1200, 1201, 1201)
+	j.says(t, "It sent the owner value of w3, another thread of that client")
+	j.advises(t, "Share no lock object between threads")
+}

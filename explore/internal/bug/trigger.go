@@ -115,8 +115,12 @@ func (x *Failure) hits() (all []stepping.Hit) {
 	if s := x.timedOutInTurn(); s != nil {
 		all = append(all, stepping.Hit{Kind: stepping.LateRequest, During: s.Call, Op: s.Op, At: s.SentAt})
 	}
-	late := slices.IndexFunc(x.holds, func(h *hold) bool { return happened(h.release, x.end) && h.hasRunOut(h.release.Seq, h.release.T) })
-	if late >= 0 && x.workedTooLong(x.holds[late], all) && !has(stepping.Overrun) {
+	isLate := func(h *hold) bool { return happened(h.release, x.end) && h.hasRunOut(h.release.Seq, h.release.T) }
+	leftInTime := func(b breach) bool { // such a release needs no earlier overrun
+		return b.answer != nil && b.answer.Do == history.Release && !slices.ContainsFunc(x.holds, func(h *hold) bool { return h.grant.Op == b.answer.Grant && isLate(h) })
+	}
+	late := slices.IndexFunc(x.holds, isLate)
+	if late >= 0 && x.workedTooLong(x.holds[late], all) && !has(stepping.Overrun) && !slices.ContainsFunc(x.leftByCall(), leftInTime) {
 		all = slices.Insert(all, 0, stepping.Hit{Kind: stepping.Overrun})
 	}
 	return all

@@ -420,6 +420,31 @@ class NoSweep(Semaphore):
         return super().sweep() if FIXED else CLOCK
 
 
+class CancelledContext(Plain):
+    """release-leaves-lock (contention,switch): The release sent no command. Send it even if the caller's context is cancelled
+    or has timed out: use a new context with its own timeout."""
+
+    def release(self):
+        return self.script(DELETE) if FIXED else True
+
+
+class SharedMutex(Plain):
+    """release-removes-lock (aftermath,overrun): Share no lock object between threads. Let each acquire draw its own random owner
+    value, and let its release send that value."""
+
+    can = {"threads": True}
+
+    def take(self):
+        self.redis = Node(":".join(self.nodes[0].address), self.nodes[0].password)
+        taken = super().take()
+        if taken:
+            SharedMutex.value = self.owner
+        return taken
+
+    def release(self):
+        return self.redis.call("EVAL", DELETE, 1, self.key, self.owner if FIXED else self.value)
+
+
 class WrongKey(Plain):
     """release-leaves-lock (contention,switch): Let the release remove the lock, with the key and the owner value of the
     acquire."""
