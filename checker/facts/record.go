@@ -78,10 +78,13 @@ type Run struct {
 	Tenures     []*Tenure // in the order of their starts
 	Trespasses  []Trespass
 	gaps        []*observationGap
-	firstHosts  map[string]string  // by owner value: the first host that took a lock with it
-	reporters   map[string]string  // by owner value: the host that reported it; "" if several did
-	refusals    map[int64]bool     // by operation
-	seen        map[[3]string]bool // node, owner value and host of each tenure
+	firstHosts  map[string]string // by owner value: the first host that took a lock with it
+
+	given     map[[2]string]time.Duration      // by lock and owner value: the end of the last lease that a host has set
+	skewed    map[*history.Event]time.Duration // see noteSkew
+	reporters map[string]string                // by owner value: the host that reported it; "" if several did
+	refusals  map[int64]bool                   // by operation
+	seen      map[[3]string]bool               // node, owner value and host of each tenure
 
 	promised map[string]*spans[*Interval] // for each lock, the intervals in which it was promised
 	inOrder  map[string][]*Grant          // for each lock, its grants in the order in which they got the lock
@@ -117,6 +120,7 @@ func New(h *history.History) (*Run, error) {
 	r := &Run{
 		History: h, opsOf: map[string][]*Op{}, refusals: map[int64]bool{}, ByOp: make(map[int64]*Op, len(h.Events)/2), ByGrant: map[int64]*Grant{}, Hosts: map[string]bool{},
 		ServerLocks: map[place]*serverLock{}, lockNodes: map[string]bool{}, firstHosts: map[string]string{}, reporters: map[string]string{}, seen: map[[3]string]bool{},
+		given: map[[2]string]time.Duration{}, skewed: map[*history.Event]time.Duration{},
 	}
 	if h.Header.TTL <= 0 {
 		return nil, &MalformedError{0, "the header has no ttl"}

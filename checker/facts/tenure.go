@@ -123,6 +123,9 @@ func Earliest(e *history.Event) int64 {
 // this if another host took the lock after the deadline that the client had reported. Such a key
 // may also have an expiry well beyond the TTL, only for cleanup.
 func (t *Tenure) Until(e *history.Event) time.Duration {
+	if given, isSkewed := t.run.skewed[e]; isSkewed && !t.mayHaveServed(e) {
+		return given
+	}
 	replaced := t.End != nil && Gone(t.End) && t.End.T < e.Change.Until
 	if cleanup := replaced && e.Change.Until-e.T > t.run.History.Header.TTL+t.run.Tolerance.Expiry; e.Change.Until != 0 && !cleanup {
 		return e.Change.Until
@@ -136,6 +139,29 @@ func (t *Tenure) Until(e *history.Event) time.Duration {
 		}
 	}
 	return cmp.Or(e.Change.Until, Forever)
+}
+
+// noteSkew finds a copy of a lease that outlasts the original after a clock fault. Only the master expires a key, so
+// the clock of a replica counts only if it takes over.
+func (r *Run) noteSkew(e *history.Event) {
+	key, until := [2]string{e.Lock, e.Owner}, e.Change.Until
+	switch given := r.given[key]; {
+	case until == 0:
+	case !ByNobody(e):
+		r.given[key] = until
+	case given > 0 && until > given+r.Tolerance.Expiry && r.FailsOver() && r.LastOf(ClockFaults, 0, Pos(e), "") != nil:
+		r.skewed[e] = given
+	}
+}
+
+// mayHaveServed reports whether the node of t may have been a master while it had the lease of e. A replica gets no
+// command of a host, and expires no key by its own clock.
+func (t *Tenure) mayHaveServed(e *history.Event) bool {
+	if t.End == nil || !ByNobody(t.Set) || !ByNobody(t.End) {
+		return true
+	}
+	promoted := t.run.MasterFrom(t.Node, Pos(t.Set))
+	return promoted.Event != nil && promoted.Pos < Pos(t.End) || t.End.Change.How == history.ChangeExpire && t.End.T >= e.Change.Until
 }
 
 // endedByRival reports whether another host removed or overwrote the lock.
@@ -305,6 +331,7 @@ func (r *Run) addChange(e *history.Event) error {
 	if r.ByClaims() {
 		return nil
 	}
+	r.noteSkew(e)
 	at := place{e.Lock, e.Node}
 	s := r.ServerLocks[at]
 	if s == nil {
