@@ -60,7 +60,7 @@ type plainServer struct {
 func newPlainServer(name string, d *dialer) *plainServer {
 	return &plainServer{
 		name: name, plain: d.Plain, dial: d, client: redis.NewClient(clientOptions(d)),
-		scripts: new(scripts), refuse: func(err error) error { return err },
+		scripts: &scripts{absent: map[string]bool{}}, refuse: func(err error) error { return err },
 	}
 }
 
@@ -165,6 +165,7 @@ func (p *plainServers) warnings() []string {
 func (p *plainServers) Close() error {
 	err := p.sweep(p.session, slices.DeleteFunc(slices.Clone(p.servers), func(s *plainServer) bool { return !s.wrote }))
 	for _, s := range p.servers {
+		err = errors.Join(err, s.newKeys())
 		_ = s.client.Close() // ignore the error: the connections are no longer needed
 	}
 	return err

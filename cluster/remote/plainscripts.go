@@ -6,12 +6,15 @@ import (
 	"crypto/sha1"
 	"encoding/hex"
 	"fmt"
+	"maps"
+	"slices"
 	"strings"
 	"sync"
 
 	"github.com/redis/go-redis/v9"
 
 	"lockchaos/internal/ownredis"
+	"lockchaos/internal/plural"
 	"lockchaos/internal/rediscmd"
 )
 
@@ -54,15 +57,7 @@ func (c *guardedConn) checkScript(cmd *command) error {
 // checkSuspects refuses a script if one of the words is an existing key. Without an answer, the server gets an unknown
 // digest in place of the script. So the client still meets what its own connection would meet, such as a reset.
 func (c *guardedConn) checkSuspects(cmd *command, words []string) error {
-	const absent = -2
-	ctx := context.Background() // Close ends the wait
-	questions := c.asker.Pipeline()
-	var answers []*redis.Cmd
-	for _, word := range words {
-		answers = append(answers, questions.Do(ctx, "PTTL", word)) // unlike EXISTS, it is among the rights that we have tried
-	}
-	_, _ = questions.Exec(ctx) // an answer that is missing is no number
-	for i, answer := range answers {
+	for i, answer := range askTTLs(c.asker, words) {
 		left, err := answer.Int64()
 		switch {
 		case refusedByACL(err) || isRedirect(err): // the script cannot reach this key either
@@ -73,10 +68,25 @@ func (c *guardedConn) checkSuspects(cmd *command, words []string) error {
 		case left != absent:
 			return fmt.Errorf("chaos cannot follow its script, whose string or argument %.200q is an existing key outside this test. "+
 				"Build each key from the name that chaos gives to the lock. If the script never uses that word as a key, test in an empty database", words[i])
+		default:
+			c.server.scripts.noteAbsent(words[i])
 		}
 	}
 	c.caution(ownredis.CodeUnchecked, uncheckedScript)
 	return nil
+}
+
+// absent is the reply to PTTL for a word that is no key.
+const absent = -2
+
+func askTTLs(client *redis.Client, words []string) (answers []*redis.Cmd) {
+	ctx := context.Background() // Close or the timeout of the client ends the wait
+	questions := client.Pipeline()
+	for _, word := range words {
+		answers = append(answers, questions.Do(ctx, "PTTL", word)) // unlike EXISTS, it is among the rights that we have tried
+	}
+	_, _ = questions.Exec(ctx) // an answer that is missing is no number
+	return answers
 }
 
 // newAsker returns the client that looks up the words of one guardedConn. It connects at its first question, so it
@@ -100,6 +110,39 @@ func (c *guardedConn) caution(code, text string) {
 type scripts struct {
 	mu            sync.Mutex
 	recent, older map[string]*rediscmd.Lua
+	absent        map[string]bool // the words of unchecked scripts that were no key when the script was sent
+}
+
+// mostAbsent limits scripts.absent, because each owner value is a new word.
+const mostAbsent = 10_000
+
+func (s *scripts) noteAbsent(word string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if len(s.absent) < mostAbsent {
+		s.absent[word] = true
+	}
+}
+
+// newKeys returns an error that names the absent words which are keys now. It deletes none, because another client may
+// have written them.
+func (s *plainServer) newKeys() error {
+	s.scripts.mu.Lock()
+	words := slices.Sorted(maps.Keys(s.scripts.absent))
+	s.scripts.mu.Unlock()
+	client := redis.NewClient(clientOptions(s.dial)) // an old connection may lead to an old primary
+	defer client.Close()
+	var keys []string
+	for i, answer := range askTTLs(client, words) {
+		if left, err := answer.Int64(); err == nil && left != absent { // the sweep reports a server that does not answer
+			keys = append(keys, words[i])
+		}
+	}
+	if keys == nil {
+		return nil
+	}
+	return fmt.Errorf("%s has %s outside this test, which a Lua script of the lock names: %.200q. chaos did not delete them. "+
+		"Build each key from the name that chaos gives to the lock", s.plain.Server, plural.Count(len(keys), "new key"), keys[:min(len(keys), 10)])
 }
 
 // mostRecent limits each map of scripts. Redis 7.4 keeps as many scripts of EVAL.

@@ -1,8 +1,10 @@
 package remote
 
 import (
+	"errors"
 	"fmt"
 	"regexp"
+	"strings"
 	"testing"
 
 	"lockchaos/internal/ownredis"
@@ -74,5 +76,16 @@ func TestOnlyScriptsInUseAreKept(t *testing.T) {
 	}
 	if s.find(digestOf("return 0")) != nil {
 		t.Error("the first of the others is still there")
+	}
+}
+
+func TestANewKeyOfAScriptIsNamedAndKept(t *testing.T) {
+	t.Parallel()
+	server := redistest.Start(t)
+	s := newStage(t, at(server.Addr), 100)
+	s.send(s.logIn(), "EVAL", hiddenIncr, "0", "fence", "no key")
+	err := errors.Join(s.Close(), s.staging.Close())
+	if !strings.Contains(fmt.Sprint(err), `["fence"]`) || server.Value(t, "fence") != "1" {
+		t.Errorf("%v, and the key is %q", err, server.Value(t, "fence"))
 	}
 }
