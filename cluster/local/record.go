@@ -2,6 +2,7 @@ package local
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -53,9 +54,34 @@ func (c *Cluster) Drain() {
 	}
 }
 
+// Killing calls kill for a node. Until Starting, the dials of hosts then fail, as they would without a link.
+func (c *Cluster) Killing(node string, kill func() (string, error)) (string, error) {
+	proof, err := kill()
+	if err != nil {
+		return "", err
+	}
+	return proof, c.refuseHosts(node, true)
+}
+
+// refuseHosts leaves out a node behind an address, which accepts connections all the same.
+func (c *Cluster) refuseHosts(node string, refuses bool) (err error) {
+	if n := c.group.Find(node); n == nil || n.Kind != cluster.KindRedis || n.OneAddress {
+		return nil
+	}
+	for p, l := range c.links {
+		if p.node == node && c.group.Find(p.host) == nil {
+			err = errors.Join(err, l.Refuse(refuses))
+		}
+	}
+	return err
+}
+
 // Starting calls start for a node that was down. Hosts can connect to the node only after its
 // observer has connected.
 func (c *Cluster) Starting(ctx context.Context, node string, start func() (string, error)) (string, error) {
+	if err := c.refuseHosts(node, false); err != nil {
+		return "", err
+	}
 	if o, ok := c.observers[node].(service.Follower); ok {
 		return o.Starting(ctx, start)
 	}

@@ -73,7 +73,9 @@ func (c *Cluster) ResumeNode(ctx context.Context, name string) (string, error) {
 
 // CrashNode kills a node. Its port stays reserved and refuses connections.
 func (c *Cluster) CrashNode(ctx context.Context, name string) (string, error) {
-	return control(c, name, func(s service.Server) (string, error) { return s.Crash(ctx) })
+	return c.Killing(name, func() (string, error) {
+		return control(c, name, func(s service.Server) (string, error) { return s.Crash(ctx) })
+	})
 }
 
 // StartNode starts a node after a crash, on its old port and with its files.
@@ -100,7 +102,9 @@ func (c *Cluster) SyncNode(ctx context.Context, name string) (string, error) {
 }
 
 func (c *Cluster) CutPower(ctx context.Context, name string) (string, error) {
-	return control(c, name, func(s service.Disk) (string, error) { return s.CutPower(ctx) })
+	return c.Killing(name, func() (string, error) {
+		return control(c, name, func(s service.Disk) (string, error) { return s.CutPower(ctx) })
+	})
 }
 
 // EmptyNode implements cluster.Replacing.

@@ -44,7 +44,7 @@ func (c *Cluster) ResumeNode(ctx context.Context, node string) (string, error) {
 }
 
 func (c *Cluster) CrashNode(ctx context.Context, node string) (string, error) {
-	return c.control(ctx, node, doCrash, controlArgs{})
+	return c.Killing(node, func() (string, error) { return c.control(ctx, node, doCrash, controlArgs{}) })
 }
 
 // StartNode starts a node that has ended, with its old files.
@@ -67,7 +67,7 @@ func (c *Cluster) SyncNode(ctx context.Context, node string) (string, error) {
 
 // CutPower kills a node, and removes from its files the data that was not yet on disk.
 func (c *Cluster) CutPower(ctx context.Context, node string) (string, error) {
-	return c.control(ctx, node, doCut, controlArgs{})
+	return c.Killing(node, func() (string, error) { return c.control(ctx, node, doCut, controlArgs{}) })
 }
 
 // EmptyNode removes the data files of a crashed node.
